@@ -6,14 +6,13 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"slices"
+	"log/slog"
+	"os"
 	"strings"
-	"time"
 
 	"github.com/viewstamp/viewstamp/impl/checkpoint"
 	"github.com/viewstamp/viewstamp/impl/datadir"
 	"github.com/viewstamp/viewstamp/impl/storage"
-	"github.com/viewstamp/viewstamp/impl/storage/overlay"
 	"github.com/viewstamp/viewstamp/impl/superblock"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/members"
@@ -30,32 +29,79 @@ import (
 // Backup takes a snapshot on the caller's goroutine. Unless the machine is a [Freezer], this node
 // applies no command meanwhile, so prefer a node that is not the primary.
 //
-// Errors: the file exists; the context's; [ErrStopped]; those of Snapshot and of the disk.
+// Errors: the file exists, or is in a data directory; the context's; [ErrStopped]; those of
+// Snapshot and of the disk.
 func (n *Node[M]) Backup(ctx context.Context, file string) error {
-	e := n.engine()
-	write := func(to io.WriterAt) (engine.Image, error) { return e.Backup(ctx, to) }
-	if err := createBackup(file, e.Runtime().Members().Cluster, write); err != nil {
+	if err := createBackup(file, n.cluster(), n.image(ctx)); err != nil {
 		return reword(fmt.Errorf("back up: %w", err))
 	}
 	return nil
 }
 
-// createBackup writes a backup file with the state file that write produces.
-func createBackup(file, cluster string, write func(io.WriterAt) (engine.Image, error)) error {
-	return recovery.Create(file, cluster, func(b *recovery.Backup) error {
-		to := b.Next()
+// BackupTo is [Node.Backup] for any destination, such as an upload or a compressor. It writes the
+// bytes of a backup file in order, and neither closes w nor reads them back. [Restore] verifies
+// them, and refuses what a failed call has left.
+//
+// A slow writer prolongs the snapshot, and the end of the context does not interrupt its Write.
+//
+// Errors: the context's; [ErrStopped]; those of Snapshot and of w.
+func (n *Node[M]) BackupTo(ctx context.Context, w io.Writer) error {
+	if err := writeBackup(w, n.cluster(), n.image(ctx)); err != nil {
+		return reword(fmt.Errorf("back up: %w", err))
+	}
+	return nil
+}
+
+func (n *Node[M]) cluster() string { return n.engine().Runtime().Members().Cluster }
+
+func (n *Node[M]) image(ctx context.Context) imageWriter {
+	return func(to io.Writer) (engine.Image, error) { return n.engine().Backup(ctx, to) }
+}
+
+// Import writes a backup of a machine that belongs to no cluster, such as an existing database.
+// Pass the file to [Restore] on each node of a new cluster, and open those nodes with empty
+// machines. They then all begin with the imported state.
+//
+// Import takes one snapshot, and neither changes nor closes the machine. Nothing else may change it
+// meanwhile. A [Durable] may have index 0, or the index that an earlier cluster has left in it.
+//
+// Errors: the file exists, or is in a data directory; those of the machine and of the disk.
+func Import(machine Machine, file string) error {
+	if machine == nil {
+		return errors.New("import: the machine is nil, expected the state to import")
+	}
+	given := func() (Machine, error) { return machine, nil }
+	applier := engine.NewApplier(adapt(given), slog.Default())
+	// No cluster has the empty name, so Restore accepts any.
+	if err := createBackup(file, clusterPrefix, applier.Import); err != nil {
+		return reword(fmt.Errorf("import: %w", err))
+	}
+	return nil
+}
+
+// imageWriter writes the state file of a backup.
+type imageWriter func(io.Writer) (engine.Image, error)
+
+func writeBackup(to io.Writer, cluster string, write imageWriter) error {
+	return recovery.Stream(to, cluster, func(to io.Writer) (checkpoint.Snapshot, int64, error) {
 		image, err := write(to)
-		if err != nil || image.Snapshot.Prepare.Op == 0 { // An empty log needs no checkpoint.
+		return image.Snapshot, image.StateBytes, err
+	})
+}
+
+// createBackup writes a backup to a new file, and verifies it as [Restore] would.
+func createBackup(file, cluster string, write imageWriter) error {
+	if err := refuseInDataDirectory(file); err != nil {
+		return err
+	}
+	return recovery.CreateFile(file, func(temporary *os.File) error {
+		if err := writeBackup(temporary, cluster, write); err != nil {
 			return err
 		}
-		image.Snapshot.Cluster = wire.ClusterIDOf(cluster)
-		snapshot, _ := checkpoint.Encode(image.Snapshot)
-		if _, err := to.WriteAt(snapshot, image.StateBytes); err != nil {
+		if err := temporary.Sync(); err != nil {
 			return err
 		}
-		return b.Add(groups.First, image.StateBytes+int64(len(snapshot)), image.StateBytes)
-	}, func(written string) error {
-		b, err := recovery.Open(written)
+		b, err := recovery.Open(temporary.Name())
 		if err != nil {
 			return err
 		}
@@ -70,10 +116,10 @@ func copyBackup(
 	b *recovery.Backup, disk storage.Disk, cluster wire.ClusterID,
 ) ([]superblock.GroupState, error) {
 	part, err := b.Read(groups.First)
-	if err != nil || part == nil {
+	if err != nil || part == nil { // Release 0.4.0 wrote no checkpoint for an empty log.
 		return nil, err
 	}
-	manifest, err := statefile.Decode(part.Snapshot.State)
+	manifest, err := engine.CheckBackup(&part.Snapshot)
 	if err != nil {
 		return nil, err
 	}
@@ -88,8 +134,8 @@ func copyBackup(
 }
 
 // Restore takes the place of [Format] for each node of a new cluster that starts from a backup.
-// Give all nodes the same file, from [Node.Backup] or [Recover]. The new cluster may have other
-// Peers, and needs another Config.Cluster than the old one, so that no old node can join it.
+// Give all nodes the same file, from [Node.Backup], [Recover] or [Import]. The new cluster may have
+// other Peers, and needs another Config.Cluster than the old one, so that no old node can join it.
 //
 // The directory must be empty or missing. After an error it is as it was.
 func Restore(config Config, file string) error {
@@ -128,106 +174,4 @@ func restore(c *Config, file string) error {
 			memberlist.Write(disk, memberlist.Stored{List: list}))
 	}
 	return recovery.Restore(id, fill, c.Dir)
-}
-
-// Recover writes a backup from what is left after a quorum is lost permanently. Stop the nodes
-// first. config is that of a surviving node, and others are the directories of any further ones.
-// Recover changes no directory. Pass the file to [Restore] next.
-//
-// The backup has each command in the newest log among the directories, also those that were never
-// acknowledged. The report is for the operator, one line for each finding. A line contains "LOST"
-// if acknowledged commands are or may be missing.
-//
-// Recover calls newMachine as [Open] does, and closes the machine. It applies commands to a
-// [Durable], so open that on a copy of the files of the node that config describes.
-//
-// Errors: the file exists; a directory is in use, or of another cluster; no copy of the state is
-// usable; those of the machine.
-func Recover[M Machine](
-	config Config, newMachine func() M, file string, others ...string,
-) (report []string, err error) {
-	if newMachine == nil {
-		return nil, errors.New("recover: newMachine is nil, expected a constructor")
-	}
-	r := &salvage{applier: engine.NewApplier(engine.Adapt[Command](newMachine))}
-	defer r.survivors.Close()
-	report, err = r.run(&config, file, others)
-	if err = errors.Join(err, r.applier.Close()); err != nil {
-		return nil, reword(fmt.Errorf("recover: %w", err))
-	}
-	return report, nil
-}
-
-// salvage is one call of [Recover].
-type salvage struct {
-	survivors recovery.Survivors
-	applier   *engine.Applier
-	// lost is the part of the report on the ops of the chosen log that have no intact copy.
-	lost string
-	// failure is an error that another copy would only hide.
-	failure error
-}
-
-func (r *salvage) run(c *Config, file string, others []string) ([]string, error) {
-	id, err := c.identify()
-	if err != nil {
-		return nil, err
-	}
-	for _, name := range append([]string{c.Dir}, others...) {
-		if err := r.survivors.Add(name, groups.LevelMax); err != nil {
-			return nil, fmt.Errorf("%s: %w", name, err)
-		}
-	}
-	if r.survivors.Cluster != wire.ClusterIDOf(id.Cluster) {
-		return nil, fmt.Errorf("%s is not of the cluster %q: check Config.Dir and Config.Cluster", c.Dir,
-			c.Cluster)
-	}
-	var report []string
-	err = createBackup(file, id.Cluster, func(to io.WriterAt) (engine.Image, error) {
-		usable, note := r.survivors.Replay(groups.First, true, r.replay)
-		last, timestamp := r.applier.Last()
-		if r.failure != nil || !usable || last.Op == 0 {
-			return engine.Image{}, cmp.Or(r.failure,
-				fmt.Errorf("no state is left: use another directory or a backup%s%s", r.lost, note))
-		}
-		report = append([]string{fmt.Sprintf("kept up to op %d of %s%s%s", last.Op,
-			time.UnixMicro(int64(timestamp)).UTC().Format(time.RFC3339Nano), r.lost, note)},
-			r.survivors.Risks()...)
-		if r.applier.Ahead() {
-			report = slices.Insert(report, 1, "also kept the later commands that the machine's files have")
-		}
-		return r.applier.Backup(context.Background(), to)
-	})
-	return report, err
-}
-
-// replayOps is how many ops a recovery reads before it applies them.
-const replayOps = 32
-
-// replay applies a copy's log to its checkpoint. It returns an error only if the copy is corrupt.
-func (r *salvage) replay(c recovery.Copy) error {
-	disk := overlay.New(c.From.Files)
-	err := r.applier.Load(&c.Snapshot, statefile.Store{Disk: disk, Group: groups.First})
-	_ = disk.Close() // Nothing was written.
-	switch {
-	case errors.Is(err, statefile.ErrCorrupt):
-		return err
-	case errors.Is(err, engine.ErrBehind):
-		r.failure = fmt.Errorf("%s has the newest log, but %w: call Recover with that node's Config and "+
-			"machine, or omit the directory", c.From.Name, err)
-	default:
-		r.failure = err
-	}
-	for last := c.Snapshot.Prepare; last.Op < c.Last && r.failure == nil && r.lost == ""; {
-		var ops []*wire.Prepare
-		for len(ops) < replayOps && last.Op < c.Last && r.lost == "" {
-			if p := r.survivors.Next(groups.First, &c, last); p != nil {
-				ops, last = append(ops, p), p.Header.ID()
-			} else {
-				r.lost = recovery.LostOps(last.Op+1, c.Last)
-			}
-		}
-		r.failure = r.applier.Replay(ops)
-	}
-	return nil
 }

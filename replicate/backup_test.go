@@ -1,6 +1,8 @@
 package replicate_test
 
 import (
+	"bytes"
+	"io"
 	"os"
 	"path/filepath"
 	"strconv"
@@ -66,6 +68,105 @@ func TestDamagedBackupIsRefusedAndLeavesNothing(t *testing.T) {
 		require.Error(t, replicate.Restore(config, file), "byte %d", at)
 		assert.NoDirExists(t, config.Dir)
 		whole[at] ^= 1
+	}
+}
+
+func TestBackupToAWriterRestoresUnlessItIsCutShort(t *testing.T) {
+	t.Parallel()
+	c, file := started(t, 1, newCounter), filepath.Join(t.TempDir(), "backup")
+	c.submit(0, "")
+	_, closed := io.Pipe()
+	require.NoError(t, closed.Close())
+	require.ErrorIs(t, c.nodes[0].BackupTo(c.ctx, closed), io.ErrClosedPipe)
+	var written bytes.Buffer
+	require.NoError(t, c.nodes[0].BackupTo(c.ctx, &written))
+
+	config := c.configs[0]
+	config.Cluster, config.Dir = "restored", t.TempDir()
+	require.NoError(t, os.WriteFile(file, written.Bytes()[:written.Len()-1], 0o600))
+	require.ErrorContains(t, replicate.Restore(config, file), "cut short")
+	require.NoError(t, os.WriteFile(file, written.Bytes(), 0o600))
+	next := restored[*counter](t, 1, file)
+	next.open(0, newCounter)
+	assert.Equal(t, "2", next.submit(0, ""))
+}
+
+func TestBackupReplacesNoFileThatAppearsMeanwhile(t *testing.T) {
+	t.Parallel()
+	file := filepath.Join(t.TempDir(), "backup")
+	c := started(t, 1, copiesOf(hooked{snapshot: func(io.Writer) error {
+		return os.WriteFile(file, []byte("other"), 0o600)
+	}}))
+	require.ErrorContains(t, c.nodes[0].Backup(c.ctx, file), "exists")
+	kept, err := os.ReadFile(file)
+	require.NoError(t, err)
+	assert.Equal(t, "other", string(kept))
+}
+
+func TestNoCallPutsAFileIntoADataDirectory(t *testing.T) {
+	t.Parallel()
+	const refusal = "is in the data directory"
+	c, link := started(t, 1, newCounter), filepath.Join(t.TempDir(), "link")
+	c.submit(0, "")
+	config := c.configs[0]
+	inside := filepath.Join(config.Dir, "file")
+	require.NoError(t, os.Symlink(filepath.Join(config.Dir, "wal"), link))
+	for _, file := range []string{inside, link + "/file", link + "/../file"} {
+		require.ErrorContains(t, c.nodes[0].Backup(c.ctx, file), refusal)
+	}
+	require.NoError(t, c.nodes[0].Close())
+	require.ErrorContains(t, replicate.Import(newCounter(), inside), refusal)
+	_, err := replicate.Recover(config, newCounter, inside)
+	require.ErrorContains(t, err, refusal)
+	config.TraceFile = inside
+	_, err = replicate.Open(config, newCounter)
+	require.ErrorContains(t, err, refusal)
+	c.open(0, newCounter)
+}
+
+// markDiverged leaves what a node does that has stopped with ErrDiverged.
+func markDiverged(t *testing.T, config replicate.Config) {
+	t.Helper()
+	require.NoError(t, os.MkdirAll(filepath.Join(config.Dir, "set-aside"), 0o700))
+	require.NoError(t, os.WriteFile(filepath.Join(config.Dir, "set-aside", "diverged"), nil, 0o600))
+}
+
+func TestRecoverUsesNoDivergedState(t *testing.T) {
+	t.Parallel()
+	c, file := formatted[*counter](t, 2), filepath.Join(t.TempDir(), "backup")
+	c.configs[1].Version = "not compared"
+	c.open(0, newCounter)
+	c.open(1, skewed(1000))
+	c.submit(0, "")
+	countAt(c, 1)
+	c.closeAll()
+	markDiverged(t, c.configs[1])
+	_, err := replicate.Recover(c.configs[1], newCounter, file)
+	require.ErrorContains(t, err, "set-aside/diverged")
+	report, err := replicate.Recover(c.configs[1], newCounter, file, c.configs[0].Dir)
+	require.NoError(t, err, report)
+	next := restored[*counter](t, 1, file)
+	next.open(0, newCounter)
+	assert.Equal(t, 1, countAt(next, 0))
+}
+
+func TestRecoverRefusesTheMachinesThatOpenRefuses(t *testing.T) {
+	t.Parallel()
+	files, file := &volume{}, filepath.Join(t.TempDir(), "backup")
+	onFiles, inMemory := started(t, 1, files.open), started(t, 1, newCounter)
+	onFiles.submit(0, "")
+	inMemory.submit(0, "")
+	onFiles.closeAll()
+	inMemory.closeAll()
+	markDiverged(t, onFiles.configs[0])
+	for want, config := range map[string]replicate.Config{
+		"set-aside/diverged":          onFiles.configs[0],
+		"but not with this directory": inMemory.configs[0],
+	} {
+		_, err := replicate.Open(config, files.open)
+		require.ErrorContains(t, err, want)
+		_, err = replicate.Recover(config, files.open, file)
+		require.ErrorContains(t, err, want)
 	}
 }
 

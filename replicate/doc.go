@@ -12,6 +12,7 @@
 // empty node up to date, and replaces a failed primary. Three nodes tolerate the loss of one, and
 // five the loss of two. The state lives in memory, or on disk if the machine is a [Durable].
 // [Node.Backup], [Recover] and [Restore] lead from the loss of more nodes to a new cluster.
+// [Import] starts a cluster from an existing database.
 //
 // Package replicatetest tests your machine and client code under simulated faults.
 // docs/tutorial/replicate.md shows both packages, and examples/kv is a complete service.
@@ -43,7 +44,8 @@
 //   - disk_full, disk_stalled: 1 if the disk is full, or a write, sync or read of the log has not
 //     returned for 1 s; alert on both.
 //
-// A machine is stuck if Apply, or a read that commands wait for, has not returned for 3 s. The
-// limit is a minute for the other methods, and starts again at each read or write of a snapshot.
-// The function that Freeze returns has no limit.
+// A machine is stuck if Apply, or a read that commands wait for, has not returned for 3 s. A call
+// of ApplyBatch has 3 s for each of its commands, and at most a minute. The limit is a minute for
+// the other methods, and starts again at each read or write of a snapshot. The function that
+// Freeze returns has no limit.
 package replicate

@@ -123,6 +123,8 @@ func TestMachineOnDiskMustBelongToItsDirectory(t *testing.T) {
 	require.NoError(t, c.nodes[0].Close())
 	_, err := replicate.Open(c.configs[0], new(volume).open)
 	require.ErrorContains(t, err, "the machine's files are lost or old")
+	require.ErrorContains(t, err, "a copy from another node")
+	require.ErrorContains(t, err, "only while enough other nodes are ready")
 	_, err = replicate.Open(c.configs[0], newCounter)
 	require.ErrorContains(t, err, "it needs a Durable machine")
 	_, err = replicate.Open(formatted[onDisk](t, 1).configs[0], files.open)

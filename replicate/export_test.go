@@ -1,4 +1,4 @@
 package replicate
 
 // Reword is what a node makes of a message of the shared runtime.
-func Reword(text string) string { return libraryWords.Replace(text) }
+func Reword(text string) string { return rewordText(text) }

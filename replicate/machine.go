@@ -5,14 +5,35 @@ import (
 	"time"
 )
 
-// Machine is the replicated state. Its methods and the functions of reads never run concurrently,
-// so it needs no lock. Its methods must not call the [Node].
+// Machine is the replicated state. Its methods must not call the [Node].
 //
 // A slow method only makes callers wait. A node whose Apply has not returned for 3 s is not ready,
 // and gives up the primary's role. A failed Snapshot is tried again. Any other error, or a panic,
 // stops the node.
 //
-// If a machine is an [io.Closer], the node closes it when it stops, or replaces the machine.
+// # What runs at the same time
+//
+// The methods of a machine never overlap with each other, and by default not with reads. So a
+// machine needs no lock. This table has all overlaps. "Isolated" stands for [Traits].IsolatedReads.
+//
+//	                           the function of a read   the function that Freeze returns
+//	Apply, ApplyBatch          if isolated              yes
+//	AppliedIndex, StateDigest  if isolated              yes
+//	Sync                       if isolated              if isolated
+//	Snapshot, Freeze           if isolated              no
+//	Restore, Close             no                       no
+//	the function of a read     if isolated, or with     yes
+//	                           Config.ConcurrentReads
+//
+// # Closing
+//
+// The node closes a [Durable], and a [Digester] or a machine with [Traits].OwnsResources that is an
+// [io.Closer], as soon as it has finished with that machine.
+//
+// Any other machine may share its handles with the program, or with the machine that replaces it
+// when the node fetches a snapshot. If it declares a method Close, the node calls that only when it
+// stops, and keeps a replaced machine until then. The node never calls a Close that such a machine
+// has only by embedding a handle, such as an *os.File.
 type Machine interface {
 	// Apply executes a committed command and returns its result. It must be deterministic: the result
 	// and the new state depend only on the old state and the command. A command that is invalid gets a
@@ -27,12 +48,29 @@ type Machine interface {
 	Restore(io.Reader) error
 }
 
+// Traits are what a machine allows beyond [Machine]. A machine declares them with this method,
+// which must return the same for all machines of a program:
+//
+//	func (*Store) Traits() replicate.Traits { return replicate.Traits{IsolatedReads: true} }
+type Traits struct {
+	// IsolatedReads lets commands go on during a long read, and checkpoints during a long snapshot.
+	// Set it if the store isolates readers from its writer, as bbolt and SQLite in WAL mode do.
+	//
+	// A read must see all commands whose Apply or ApplyBatch returned before it began, and no part of
+	// a command. It may see later commands, so use one transaction for queries that must agree. Sync
+	// must succeed, without waiting, while reads and a frozen snapshot are open.
+	IsolatedReads bool
+	// OwnsResources says that the machine's Close releases nothing that another machine or the program
+	// uses. The node then closes the machine before it makes the next one.
+	OwnsResources bool
+}
+
 // Freezer is a [Machine] whose snapshots are written while commands and reads go on.
 type Freezer interface {
 	Machine
 	// Freeze quickly captures the present state, for example by copy-on-write. The node calls write
-	// once, concurrently with later calls of Apply. write must produce the bytes that Snapshot would
-	// have written at the time of Freeze. The next Freeze comes after write has returned.
+	// once, concurrently with the calls that [Machine] lists. write must produce the bytes that
+	// Snapshot would have written at the time of Freeze.
 	Freeze() (write func(io.Writer) error)
 }
 
@@ -51,7 +89,11 @@ type Digester interface {
 //
 // [Open] makes such a machine once. It restores nothing, and applies only the commands above the
 // machine's index. The node takes a snapshot only for a peer or a backup, and compares states only
-// if the machine is a [Digester]. examples/boltkv is a complete one.
+// if the machine is a [Digester]. examples/boltkv and examples/sqlite are complete ones.
+//
+// The nodes that a cluster is formatted with must begin with equal states. To begin with an
+// existing database, use [Import], or format one node and add the others. An imported state has no
+// index until the first command. Until then each start restores it, and each checkpoint copies it.
 //
 // Its snapshots must include the index. Restore is called on the running machine, and must replace
 // the whole state and the index in one step, for example by renaming a file.
@@ -62,7 +104,8 @@ type Durable interface {
 	Machine
 	// ApplyBatch applies commands in order, and returns a result for each. The node calls it in place
 	// of Apply. Nodes divide the commands into batches differently, so the division must have no
-	// effect. An error stops the node: return one only if the disk fails.
+	// effect. A batch has as many commands as have lately taken 0.5 s, and at most 256. An error stops
+	// the node: return one only if the disk fails.
 	ApplyBatch([]Command) ([][]byte, error)
 	// AppliedIndex returns the index of the last command in the state, or 0 if there is none.
 	AppliedIndex() (uint64, error)

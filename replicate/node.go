@@ -52,9 +52,11 @@ func (n *Node[M]) Submit(ctx context.Context, command []byte) ([]byte, error) {
 // Read calls f with a state that has every command which completed before the call, on any node.
 // Reads are linearizable, do not depend on clocks, and write nothing to disk.
 //
-// f runs on the caller's goroutine, and commands wait at this node until it returns. It must not
-// change the state, keep references into it, or call the node. After an error f has not been
-// called.
+// f runs on the caller's goroutine. It must not change the state, keep references into it, or call
+// the node. After an error f has not been called.
+//
+// Commands wait at this node until f returns, unless the machine has [Traits].IsolatedReads. If
+// they have waited for 0.5 s at the primary, it hands its role over, so that the others go on.
 func (n *Node[M]) Read(ctx context.Context, f func(M)) error {
 	return n.engine().Read(ctx, true, func(machine any) { f(machine.(M)) })
 }
@@ -108,10 +110,22 @@ func (n *Node[M]) Lead(ctx context.Context, work func(context.Context)) error {
 }
 
 // HandOver gives the primary's role to another node, and returns once this node knows that another
-// one has it. The node goes on as a backup, and may become the primary again later.
+// one has it. The node goes on as a backup, and may become the primary again later. It counts
+// towards the quorum, so two running nodes of three are enough.
 //
-// Errors: the context's, if too few other nodes run; [ErrStopped]; the node is the only voter.
+// Errors: the context's, if too few nodes run; [ErrStopped]; the node is the only voter; three view
+// changes have not moved the role.
 func (n *Node[M]) HandOver(ctx context.Context) error { return n.engine().HandOver(ctx) }
+
+// HandOverTo makes the voter with a [Member].Node the primary, and returns once this node knows
+// that. Call it on any node. It waits while that voter is down, unstable or far behind. A later
+// failure or handover moves the role again.
+//
+// Errors: the context's; [ErrStopped]; the node is no voter; three view changes have not given it
+// the role.
+func (n *Node[M]) HandOverTo(ctx context.Context, node int) error {
+	return n.engine().HandOverTo(ctx, node)
+}
 
 // LowestVersion returns the lowest Config.Version among the members, learners included. Use it to
 // begin with a new kind of command only when all nodes can apply it. Runs of digits compare as

@@ -10,10 +10,8 @@ import (
 	"net"
 	"os"
 	"sync"
-	"sync/atomic"
 	"time"
 
-	"github.com/viewstamp/viewstamp/impl/datadir"
 	"github.com/viewstamp/viewstamp/impl/replica"
 	"github.com/viewstamp/viewstamp/impl/superblock"
 	"github.com/viewstamp/viewstamp/impl/transport"
@@ -61,8 +59,8 @@ func Format(config Config, origin Origin) error {
 	}
 	err := process.Format(config.Dir, id, level)
 	if errors.Is(err, superblock.ErrFormatted) {
-		return fmt.Errorf("format %s: %w: open it, or empty it to discard its data", config.Dir,
-			ErrFormatted)
+		return fmt.Errorf("format %s: %w: open it, or empty it to discard its data; %s", config.Dir,
+			ErrFormatted, engine.WhenToErase)
 	}
 	return reword(err)
 }
@@ -75,11 +73,18 @@ const (
 
 // Open starts a node from its directory. newMachine must return a new state machine in its initial
 // state at each call. For a [Durable] it is called once, and returns the machine with the state
-// that its files have. If Open fails after that call, it closes the machine.
+// that its files have. If Open fails after that call, it closes the machine as a node does.
 //
 // Open restores the last snapshot and listens, but does not wait for the other nodes. Calls of the
 // node wait until there is a primary.
 func Open[M Machine](config Config, newMachine func() M) (*Node[M], error) {
+	return OpenFunc(config, infallible(newMachine))
+}
+
+// OpenFunc is [Open] for a constructor that can fail, such as one that opens a database. The node
+// calls it only after it has locked its directory. OpenFunc wraps the error of the first call. That
+// of a later call, which replaces a machine in memory, stops the node.
+func OpenFunc[M Machine](config Config, newMachine func() (M, error)) (*Node[M], error) {
 	id, err := config.identify()
 	if err = cmp.Or(err, config.checkSecurity()); err != nil {
 		return nil, reword(fmt.Errorf("open: %w", err))
@@ -99,11 +104,30 @@ func Open[M Machine](config Config, newMachine func() M) (*Node[M], error) {
 		defer stopLog()
 		return s.shutDown()
 	})
-	if err := s.start(engine.Adapt[Command](newMachine)); err != nil {
+	if err := s.start(adapt(newMachine)); err != nil {
 		defer stopLog()
 		return nil, errors.Join(reword(fmt.Errorf("open: %w", err)), s.process.Close(nil, s.release))
 	}
 	return (*Node[M])(s.engine), nil
+}
+
+// infallible converts a constructor that cannot fail. It keeps nil.
+func infallible[M any](newMachine func() M) func() (M, error) {
+	if newMachine == nil {
+		return nil
+	}
+	return func() (M, error) { return newMachine(), nil }
+}
+
+// adapt converts a constructor for the engine.
+func adapt[M Machine](newMachine func() (M, error)) func() (*engine.Machine, error) {
+	return func() (*engine.Machine, error) {
+		m, err := newMachine()
+		if err != nil {
+			return nil, err
+		}
+		return engine.Adapt[Command, Traits](m), nil
+	}
 }
 
 func processConfig(c *Config, id groups.Identity) process.Config {
@@ -133,7 +157,7 @@ type server struct {
 	close   func() error
 }
 
-func (s *server) start(newMachine func() *engine.Machine) error {
+func (s *server) start(newMachine func() (*engine.Machine, error)) error {
 	c, p := &s.config, s.process
 	_, missing := os.Stat(c.Dir)
 	err := p.OpenStorage()
@@ -145,17 +169,11 @@ func (s *server) start(newMachine func() *engine.Machine) error {
 	if err := s.openTrace(); err != nil {
 		return fmt.Errorf("%w: check Config.TraceFile", err)
 	}
-	var durable atomic.Bool
-	makeMachine := func() *engine.Machine {
-		m := newMachine()
-		durable.Store(m.Durable())
-		return m
-	}
 	s.engine = engine.New(engine.Config{
 		Config: groups.Config{
 			Cluster: p.Members().Cluster, Replica: wire.ReplicaID(c.Self), Tick: tick, Log: c.Log,
 		},
-		Machine: makeMachine, Version: c.Version, Close: s.close,
+		Machine: newMachine, Version: c.Version, Close: s.close,
 		ConcurrentReads: c.ConcurrentReads, Go: func(f func()) { go f() },
 		Host: s.trace.Observe(groups.First, replica.Config{Seed: p.Seed(), Gather: true}),
 	}, p.Storage(), p.Environment())
@@ -163,9 +181,9 @@ func (s *server) start(newMachine func() *engine.Machine) error {
 	if err := s.engine.Start(); err != nil {
 		return cmp.Or(s.engine.Failure(), err)
 	}
-	if durable.Load() { // The next start would refuse files that the machine has put there.
-		if err := datadir.Check(c.Dir, os.O_RDONLY); err != nil {
-			return fmt.Errorf("%w: keep the machine's files outside of Config.Dir", err)
+	if s.engine.Durable() {
+		if err := refuseMachineFiles(c.Dir); err != nil {
+			return err
 		}
 	}
 	own, source := p.Members().Member(wire.ReplicaID(c.Self)).Mesh, "the node's address"
@@ -197,6 +215,11 @@ func (s *server) start(newMachine func() *engine.Machine) error {
 }
 
 func (s *server) openTrace() (err error) {
+	if file := s.config.TraceFile; file != "" {
+		if err := refuseInDataDirectory(file); err != nil {
+			return err
+		}
+	}
 	s.trace, err = tracefile.Open(tracefile.Config{
 		Path: s.config.TraceFile, MaxBytes: tracefile.DefaultMaxBytes, Log: s.config.Log,
 		Replica: s.config.Self, Founders: s.process.Members().Voters(0).Count(),

@@ -44,6 +44,27 @@ func TestWorkOfThePrimaryMovesWithItsRole(t *testing.T) {
 	}
 }
 
+func TestHandOverReachesTheChosenNodeAlsoWithOneNodeDown(t *testing.T) {
+	t.Parallel()
+	c := started(t, 3, newCounter)
+	c.submit(0, "")
+	for _, step := range []struct{ caller, chosen int }{{0, 2}, {0, 1}, {0, 0}} {
+		require.NoError(t, c.nodes[step.caller].HandOverTo(c.ctx, step.chosen))
+		assert.Equal(t, step.chosen, c.nodes[step.caller].Status().Primary)
+	}
+	for _, node := range []int{-1, 3, 256} {
+		require.ErrorContains(t, c.nodes[0].HandOverTo(c.ctx, node), "is no voter")
+	}
+
+	require.NoError(t, c.nodes[1].Close())
+	require.NoError(t, c.nodes[0].HandOver(c.ctx))
+	require.NoError(t, c.nodes[2].HandOverTo(c.ctx, 0))
+	assert.Equal(t, "2", c.submit(2, ""))
+	ctx, cancel := context.WithTimeout(c.ctx, 300*time.Millisecond)
+	defer cancel()
+	require.ErrorIs(t, c.nodes[0].HandOverTo(ctx, 1), context.DeadlineExceeded)
+}
+
 func TestOnlyVoterCannotHandOver(t *testing.T) {
 	t.Parallel()
 	c := started(t, 1, newCounter)

@@ -2,7 +2,10 @@ package replicate
 
 import (
 	"log/slog"
+	"regexp"
 	"strings"
+
+	"github.com/viewstamp/viewstamp/internal/runtime/engine"
 )
 
 const samePeers = "; Config.Peers must list the same nodes in the same order on all nodes"
@@ -27,9 +30,21 @@ var libraryWords = strings.NewReplacer(
 	"\""+clusterPrefix, "\"",
 )
 
+// advisesErasing matches a text, in the library's words, that tells the operator to replace a disk.
+var advisesErasing = regexp.MustCompile(`LostDisk|empty the directory`)
+
+// rewordText puts a text into the library's words. Advice to erase a directory gets its condition.
+func rewordText(text string) string {
+	text = libraryWords.Replace(text)
+	if advisesErasing.MatchString(text) && !strings.Contains(text, engine.WhenToErase) {
+		text += "; " + engine.WhenToErase
+	}
+	return text
+}
+
 type rewordedError struct{ error }
 
-func (e rewordedError) Error() string { return libraryWords.Replace(e.error.Error()) }
+func (e rewordedError) Error() string { return rewordText(e.error.Error()) }
 func (e rewordedError) Unwrap() error { return e.error }
 
 func reword(err error) error {
@@ -41,13 +56,13 @@ func reword(err error) error {
 
 // rewordRecord returns a copy of a log record in the library's words.
 func rewordRecord(r slog.Record) slog.Record {
-	reworded := slog.NewRecord(r.Time, r.Level, libraryWords.Replace(r.Message), r.PC)
+	reworded := slog.NewRecord(r.Time, r.Level, rewordText(r.Message), r.PC)
 	r.Attrs(func(a slog.Attr) bool {
 		switch value := a.Value.Any().(type) {
 		case error:
 			a.Value = slog.AnyValue(reword(value))
 		case string:
-			a.Value = slog.StringValue(libraryWords.Replace(value))
+			a.Value = slog.StringValue(rewordText(value))
 		}
 		reworded.AddAttrs(a)
 		return true

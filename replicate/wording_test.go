@@ -31,7 +31,7 @@ func textOf(node ast.Node) string {
 	return ""
 }
 
-func TestNoMessageNamesACommandOrSettingOfTheServer(t *testing.T) {
+func TestNoMessageSpeaksOfTheServerOrAdvisesErasingWithoutACondition(t *testing.T) {
 	t.Parallel()
 	const ownFiles = `{{if and .Module .Module.Main (ne .Name "replicate")}}` +
 		`{{range .GoFiles}}{{$.Dir}}/{{.}}{{"\n"}}{{end}}{{end}}`
@@ -39,6 +39,8 @@ func TestNoMessageNamesACommandOrSettingOfTheServer(t *testing.T) {
 	require.NoError(t, err)
 	servers := regexp.MustCompile(`'viewstamp|viewstamp [a-z-]+ --|[ (]--[a-z]|data_dir\W|` +
 		`the server |\b(cluster|mesh|listen|storage)\.[a-z]|mesh (address|port)`)
+	erases := regexp.MustCompile(`LostDisk|empty (the|this|its) directory|empty it\b`)
+	conditions := `only while enough other nodes|if this node has lost its disk|add the node again`
 	found := 0
 	for name := range strings.Lines(string(files)) {
 		file, err := parser.ParseFile(token.NewFileSet(), strings.TrimSpace(name), nil, 0)
@@ -48,6 +50,9 @@ func TestNoMessageNamesACommandOrSettingOfTheServer(t *testing.T) {
 			if servers.MatchString(text) {
 				found++
 				assert.NotRegexp(t, servers, replicate.Reword(text), name)
+			}
+			if reworded := replicate.Reword(text); erases.MatchString(reworded) {
+				assert.Regexp(t, conditions, reworded, name)
 			}
 			return text == ""
 		})

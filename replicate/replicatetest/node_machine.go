@@ -23,12 +23,13 @@ type replicaMachine struct {
 }
 
 // newMachine implements engine.Config.Machine.
-func (b *boot) newMachine() *engine.Machine {
+func (b *boot) newMachine() (*engine.Machine, error) {
 	m := &replicaMachine{b.sim.openMachine(fmt.Sprint("node ", b.ID), b.survivingFiles()), b}
 	b.machine = m
 	adapted := &engine.Machine{
 		Value: m.user.Value, Apply: m.execute, Snapshot: m.write, Restore: m.load,
-		Close: func() error { m.close(); return nil },
+		Close: func() error { m.close(); return nil }, Closing: engine.CloseAtOnce,
+		Isolated: m.user.Isolated,
 	}
 	if m.user.Freeze != nil {
 		adapted.Freeze = m.freeze
@@ -41,7 +42,7 @@ func (b *boot) newMachine() *engine.Machine {
 		adapted.ApplyBatch, adapted.Sync = m.executeBatch, m.sync
 		adapted.AppliedIndex = func() (uint64, error) { return m.index(), nil }
 	}
-	return adapted
+	return adapted, nil
 }
 
 // checkReopened finds the place of a machine on disk in the log, and checks its state there.

@@ -113,8 +113,8 @@ func adapt[M replicate.Machine](test Test[M]) (*application, error) {
 		return nil, errors.New("Test.Model lacks Init or Step, expected both")
 	}
 	app := &application{
-		newMachine: engine.Adapt[replicate.Command](test.New), setup: test.Setup, model: test.Model,
-		validates: true,
+		newMachine: func() *engine.Machine { return adaptMachine(test.New()) },
+		setup:      test.Setup, model: test.Model, validates: true,
 		operation: func(c *client) func() {
 			handle := &Client[M]{T: c.sim.t, ID: c.id, Rand: c.sim.newSource(), client: c}
 			return func() { test.Client(handle) }
@@ -126,10 +126,14 @@ func adapt[M replicate.Machine](test Test[M]) (*application, error) {
 			if err != nil {
 				return nil, err
 			}
-			return engine.Adapt[replicate.Command](func() M { return m })(), nil
+			return adaptMachine(m), nil
 		}
 	}
 	return app, nil
+}
+
+func adaptMachine(m replicate.Machine) *engine.Machine {
+	return engine.Adapt[replicate.Command, replicate.Traits](m)
 }
 
 var namedSeed = regexp.MustCompile(`/\^?seed=(\d+)\$?$`)

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"log/slog"
 	"math/bits"
 	"time"
 
@@ -31,11 +32,9 @@ const (
 )
 
 // runRequestsMax and runBytesMax bound a run of several ops. No caller gets its result, and no read
-// its turn, before the whole run is applied. One op alone has up to as many requests.
+// its turn, before the whole run is applied. So a slow machine gets shorter runs (batch.go). One op
+// alone has up to runRequestsMax requests.
 const runRequestsMax, runBytesMax = 256, CommandBytesMax
-
-// ErrBehind reports a machine whose files lack commands that the node's log no longer has.
-var ErrBehind = errors.New("the checkpoint has no copy of the state, and the machine lacks it")
 
 // sessionsConfig is the client table of every node. Snapshots store it.
 func sessionsConfig() clienttable.Config {
@@ -48,12 +47,16 @@ func sessionsConfig() clienttable.Config {
 // (R18, spec/Durable.tla). A node and a disaster recovery both use it. It is not safe for
 // concurrent use, and after an error the state cannot be trusted.
 type Applier struct {
-	newMachine func() *Machine
+	newMachine func() (*Machine, error)
+	log        *slog.Logger
 	// machine is nil before the first Load, and after Close.
 	machine *Machine
+	// retired are the replaced machines that may be closed only at the end.
+	retired []*Machine
 	// unused reports that the machine has neither applied nor restored anything.
 	unused bool
-	// index is that of the last command in the machine's state, or 0 if that is not known.
+	// index is that of the last command in the machine's state, or 0 if that is not known. A state
+	// with index 0 need not be empty (first_state.go).
 	index uint64
 	// indexChecked is set once the machine has reported the right index after several commands.
 	indexChecked bool
@@ -70,11 +73,15 @@ type Applier struct {
 
 	// watch hears of each call of the machine.
 	watch watch
+	// pace sizes the batches.
+	pace pace
 }
 
-// NewApplier returns an applier without a machine. Call [Applier.Load] first.
-func NewApplier(newMachine func() *Machine) *Applier {
-	return &Applier{newMachine: newMachine, header: statefile.Header{BlockBytes: vsr.ChunkBytes}}
+// NewApplier returns an applier without a machine. Call [Applier.Open] and [Applier.Load] first.
+func NewApplier(newMachine func() (*Machine, error), log *slog.Logger) *Applier {
+	return &Applier{
+		newMachine: newMachine, log: log, header: statefile.Header{BlockBytes: vsr.ChunkBytes},
+	}
 }
 
 // Last returns the last op that the applier has executed, and its timestamp.
@@ -96,7 +103,10 @@ func (a *Applier) open() error {
 		return nil
 	}
 	a.unused, a.index = true, 0
-	err := a.call(&methodNew, a.last.Op, func() error { a.machine = a.newMachine(); return nil })
+	err := a.call(&methodNew, a.last.Op, func() (err error) {
+		a.machine, err = a.newMachine()
+		return err
+	})
 	if err != nil {
 		return err
 	}
@@ -116,14 +126,36 @@ func (a *Applier) readIndex() error {
 	})
 }
 
-// Close closes the machine, if it has such a method.
+// Close closes the machine, and those that [Applier.retire] has kept.
 func (a *Applier) Close() error {
-	m := a.machine
-	a.machine = nil
-	if m == nil || m.Close == nil {
+	err := a.closeMachine(a.machine)
+	for _, m := range a.retired {
+		if err := a.closeMachine(m); err != nil { // It may have shared a handle with the last one.
+			a.log.Warn("a replaced state machine could not be closed", "reason", err)
+		}
+	}
+	a.machine, a.retired = nil, nil
+	return err
+}
+
+func (a *Applier) closeMachine(m *Machine) error {
+	if m == nil || m.Closing == CloseNever {
 		return nil
 	}
 	return a.call(&methodClose, a.last.Op, m.Close)
+}
+
+// retire gives up the machine, so that a new one can take its place.
+func (a *Applier) retire() error {
+	m := a.machine
+	a.machine = nil
+	if m.Closing != CloseAtStop {
+		return a.closeMachine(m)
+	}
+	a.retired = append(a.retired, m)
+	a.log.Warn("a replaced state machine stays in memory until the node stops; set " +
+		"Traits.OwnsResources to have it closed at once")
+	return nil
 }
 
 // Load continues from a checkpoint, which has op 0 for an empty log. It restores the checkpoint's
@@ -133,13 +165,10 @@ func (a *Applier) Close() error {
 func (a *Applier) Load(s *checkpoint.Snapshot, files statefile.Store) error {
 	a.table = statemachine.NewSessions(&a.collector, sessionsConfig())
 	a.last, a.timestamp = s.Prepare, s.Timestamp
-	manifest := statefile.Manifest{Omitted: true} // Every machine has the empty state.
+	var manifest statefile.Manifest
 	if s.Prepare.Op > 0 {
 		var err error
-		if manifest, err = statefile.Decode(s.State); err != nil {
-			return err
-		}
-		if err := a.table.RestoreParts(nil, s.Clients); err != nil {
+		if manifest, err = readCheckpoint(s, a.table); err != nil {
 			return err
 		}
 	}
@@ -147,7 +176,7 @@ func (a *Applier) Load(s *checkpoint.Snapshot, files statefile.Store) error {
 	a.header.Position = manifest.Position
 	// The old machine goes first, so that the two states need not fit into memory together.
 	if a.machine != nil && !a.machine.Durable() && !a.unused {
-		if err := a.Close(); err != nil {
+		if err := a.retire(); err != nil {
 			return err
 		}
 	}
@@ -256,7 +285,7 @@ func (a *Applier) Run(
 	for ; taken < len(ops) && !due; taken++ {
 		p := ops[taken]
 		requests, size = requests+wire.RequestsOf(p), size+len(p.Body)
-		if taken > 0 && (requests > runRequestsMax || size > runBytesMax) {
+		if taken > 0 && (requests > a.pace.limit() || size > runBytesMax) {
 			break
 		}
 		a.table.Decide(p, func(*wire.Prepare, clienttable.Answer) {})
@@ -268,14 +297,7 @@ func (a *Applier) Run(
 	for ; had < len(commands) && commands[had].Index <= a.index; had++ {
 		done(&commands[had], nil, false)
 	}
-	if had == len(commands) {
-		return taken, due, nil
-	}
-	a.unused, a.index = false, commands[len(commands)-1].Index
-	if a.machine.Durable() {
-		return taken, due, a.applyBatch(commands[had:], done)
-	}
-	return taken, due, a.applyEach(commands[had:], done)
+	return taken, due, a.apply(commands[had:], done)
 }
 
 // advance moves to the next op, and reports whether a snapshot is due after it.
@@ -288,55 +310,6 @@ func (a *Applier) advance(op *wire.PrepareHeader, spacing uint64) (due bool) {
 	return !first && before/spacing != h.Position/spacing
 }
 
-func (a *Applier) applyEach(requests []request, done outcome) error {
-	for i := range requests {
-		r := &requests[i]
-		var result []byte
-		err := a.call(&methodApply, wire.Op(r.Op), func() error {
-			result = a.machine.Apply(r.Command)
-			return nil
-		})
-		if err != nil {
-			return err
-		}
-		done(r, result, true)
-	}
-	return nil
-}
-
-func (a *Applier) applyBatch(requests []request, done outcome) error {
-	commands := make([]Command, len(requests))
-	for i := range requests {
-		commands[i] = requests[i].Command
-	}
-	var results [][]byte
-	err := a.call(&methodApplyBatch, wire.Op(commands[0].Op), func() (err error) {
-		results, err = a.machine.ApplyBatch(commands)
-		if err == nil && len(results) != len(requests) {
-			err = fmt.Errorf("it returned %d results, expected %d", len(results), len(requests))
-		}
-		return err
-	})
-	for i := 0; i < len(requests) && err == nil; i++ {
-		done(&requests[i], results[i], true)
-	}
-	if err == nil && !a.indexChecked {
-		a.indexChecked, err = len(commands) > 1, a.checkIndex()
-	}
-	return err
-}
-
-// checkIndex finds a machine that stores the wrong index, such as the op or that of a batch's first
-// command. Otherwise only a restart would show that, by applying commands twice.
-func (a *Applier) checkIndex() error {
-	want := a.index
-	if err := a.readIndex(); err != nil || a.index == want {
-		return err
-	}
-	return fmt.Errorf("AppliedIndex is %d after ApplyBatch, expected %d: store the Index of each "+
-		"batch's last command", a.index, want)
-}
-
 // manifest begins the manifest of the present state. It names the index only if a reader needs
 // that, so that the snapshots of other machines keep the format that earlier releases read.
 func (a *Applier) manifest() statefile.Manifest {
@@ -346,6 +319,10 @@ func (a *Applier) manifest() statefile.Manifest {
 	}
 	return m
 }
+
+// identified reports whether a checkpoint can rely on the machine's files, in place of a copy of
+// the state. The next boot cannot tell a restored state without an index from an empty machine.
+func (a *Applier) identified() bool { return a.machine.Durable() && (a.index > 0 || a.unused) }
 
 // sync makes the state of a machine on disk durable, and returns the manifest of a checkpoint that
 // relies on it.

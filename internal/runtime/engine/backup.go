@@ -3,10 +3,12 @@ package engine
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"io"
 
 	"github.com/viewstamp/viewstamp/impl/checkpoint"
 	"github.com/viewstamp/viewstamp/impl/clienttable"
+	"github.com/viewstamp/viewstamp/impl/statemachine"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/runtime/groups"
 	"github.com/viewstamp/viewstamp/internal/runtime/statefile"
@@ -18,25 +20,44 @@ import (
 
 // Image is the checkpoint of a backup.
 type Image struct {
-	// Snapshot has op 0 if the log is empty. Its cluster is not set.
+	// Snapshot lacks its cluster.
 	Snapshot checkpoint.Snapshot
 	// StateBytes is the size of the state file.
 	StateBytes int64
 }
 
+// firstOp stands for the op before the log of a cluster that starts from a state without one.
+var firstOp = wire.PrepareID{Op: 1, Checksum: wire.ChecksumOf([]byte("first state"))}
+
+// importOpsMax bounds the op of an imported machine's index, because the client table counts up to
+// it. A cluster takes years to get there.
+const importOpsMax = 1 << 32
+
+// skipOps passes empty ops through a client table, from the one after an op up to last.
+func skipOps(table *statemachine.Sessions, after, last wire.Op) {
+	var empty wire.Prepare
+	for empty.Header.Op = after + 1; empty.Header.Op <= last; empty.Header.Op++ {
+		table.Decide(&empty, func(*wire.Prepare, clienttable.Answer) {})
+	}
+}
+
 // image begins a backup of the present state. The caller must call write once, and may use the
 // applier meanwhile if the state is frozen.
 func (a *Applier) image() (
-	write func(context.Context, io.WriterAt) (Image, error), frozen bool, err error,
+	write func(context.Context, io.Writer) (Image, error), frozen bool, err error,
 ) {
-	manifest, s := a.manifest(), checkpoint.Snapshot{
-		Group: groups.First, Prepare: a.last, Timestamp: a.timestamp,
-		Clients: a.table.Table().AppendSnapshot(nil),
+	manifest, table := a.manifest(), a.table
+	s := checkpoint.Snapshot{Group: groups.First, Prepare: a.last, Timestamp: a.timestamp}
+	if a.last.Op == 0 { // The state need not be empty, and only the checkpoint of an op can have it.
+		s.Prepare, manifest.Op = firstOp, firstOp.Op
+		table = statemachine.NewSessions(&collector{}, sessionsConfig())
+		skipOps(table, 0, firstOp.Op)
 	}
+	s.Clients = table.Table().AppendSnapshot(nil)
 	snapshot, frozen, err := a.capture()
-	return func(ctx context.Context, to io.WriterAt) (Image, error) {
-		written, err := statefile.Split(ctx, manifest, snapshot, func(block []byte, at int64) error {
-			_, err := to.WriteAt(block, at)
+	return func(ctx context.Context, to io.Writer) (Image, error) {
+		written, err := statefile.Split(ctx, manifest, snapshot, func(block []byte, _ int64) error {
+			_, err := to.Write(block)
 			return err
 		})
 		if err != nil {
@@ -49,12 +70,11 @@ func (a *Applier) image() (
 
 // Backup writes the state file of a backup. If the machine is ahead of the log that it was given,
 // the backup ends at the machine's op.
-func (a *Applier) Backup(ctx context.Context, to io.WriterAt) (Image, error) {
-	for a.Ahead() {
-		a.last.Op++
+func (a *Applier) Backup(ctx context.Context, to io.Writer) (Image, error) {
+	if a.Ahead() {
+		skipOps(a.table, a.last.Op, opOf(a.index))
+		a.last = wire.PrepareID{Op: opOf(a.index), Checksum: cmp.Or(a.last, firstOp).Checksum}
 		a.header.Op = a.last.Op
-		empty := &wire.Prepare{Header: wire.PrepareHeader{Op: a.last.Op}}
-		a.table.Decide(empty, func(*wire.Prepare, clienttable.Answer) {})
 	}
 	write, _, err := a.image()
 	if err != nil {
@@ -63,9 +83,21 @@ func (a *Applier) Backup(ctx context.Context, to io.WriterAt) (Image, error) {
 	return write(ctx, to)
 }
 
+// Import writes the state file of a backup from a machine that belongs to no data directory. Call
+// it in place of [Applier.Open].
+func (a *Applier) Import(to io.Writer) (Image, error) {
+	if err := a.Load(&checkpoint.Snapshot{}, statefile.Store{}); err != nil {
+		return Image{}, err
+	}
+	if opOf(a.index) > importOpsMax {
+		return Image{}, fmt.Errorf("AppliedIndex is %d, expected 0 or the Index of a command", a.index)
+	}
+	return a.Backup(context.Background(), to)
+}
+
 // Backup writes the state file of a backup that has every command which completed before the call.
 // It calls the machine on the caller's goroutine.
-func (e *Engine) Backup(ctx context.Context, to io.WriterAt) (image Image, err error) {
+func (e *Engine) Backup(ctx context.Context, to io.Writer) (image Image, err error) {
 	c, s := e.begin(ctx), &e.state
 	defer c.end()
 	op, err := e.readIndex(c)
@@ -84,21 +116,21 @@ func (e *Engine) Backup(ctx context.Context, to io.WriterAt) (image Image, err e
 // backup is one attempt of [Engine.Backup]. If a fetched checkpoint has moved the state, it is not
 // done, and returns the op to wait for.
 func (s *state) backup(
-	c *call, op wire.Op, to io.WriterAt,
+	c *call, op wire.Op, to io.Writer,
 ) (image Image, next wire.Op, done bool, err error) {
-	if err := s.takeTurnAt(c, 0, false); err != nil {
+	if err := s.takeTurnAt(c, &s.turns, 0, false); err != nil {
 		return image, op, true, err
 	}
 	a := s.applier
 	if next = max(op, opOf(a.index)); a.last.Op < next {
-		s.endTurn()
+		s.endTurn(&s.turns)
 		return image, next, false, nil
 	}
 	write, frozen, err := a.image()
 	if frozen && err == nil {
-		s.endTurn()
+		s.endTurn(&s.turns)
 	} else {
-		defer s.endTurn()
+		defer s.endTurn(&s.turns)
 	}
 	if err == nil {
 		image, err = write(c, to)

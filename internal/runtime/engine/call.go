@@ -195,11 +195,16 @@ func (e *Engine) Read(ctx context.Context, linearizable bool, f func(machine any
 
 // readAt calls f once the state has reached an op, unless the call ends first.
 func (e *Engine) readAt(c *call, op wire.Op, f func(machine any)) error {
-	if err := e.state.takeTurnAt(c, op, e.config.ConcurrentReads); err != nil {
+	s := &e.state
+	lock, shared := &s.turns, e.config.ConcurrentReads
+	if s.isolated.Load() {
+		lock, shared = &s.readers, true
+	}
+	if err := s.takeTurnAt(c, lock, op, shared); err != nil {
 		return err
 	}
-	defer e.state.endTurn()
-	f(e.state.applier.machine.Value)
+	defer s.endTurn(lock)
+	f(s.applier.machine.Value)
 	return nil
 }
 

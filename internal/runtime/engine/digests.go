@@ -2,13 +2,10 @@ package engine
 
 import (
 	"encoding/binary"
-	"errors"
 	"fmt"
-	"io/fs"
 	"slices"
 	"sync"
 
-	"github.com/viewstamp/viewstamp/impl/datadir"
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/members"
@@ -23,11 +20,9 @@ const (
 	digestsKept = 16
 	// digestTicks is how often the digests are sent again, in case they were lost.
 	digestTicks = 100
-	// divergedMarker keeps a node from serving its state again after a restart.
-	divergedMarker = datadir.SetAside + "/diverged"
 )
 
-// digest is the checksum of the state after an op.
+// digest is the checksum of the state after an op. Op 0 stands for the first state.
 type digest struct {
 	Op  wire.Op
 	Sum wire.Checksum
@@ -50,9 +45,9 @@ type digests struct {
 	own    [digestsKept]digest
 	unsent bool
 
-	// The rest belongs to the event loop. warned is the last op of a difference that was logged.
-	peers  [vsr.ReplicaCountMax][digestsKept]digest
-	warned wire.Op
+	// The rest belongs to the event loop. Differences below the op unwarned have been logged.
+	peers    [vsr.ReplicaCountMax][digestsKept]digest
+	unwarned wire.Op
 }
 
 // useVersion chooses the nodes to compare with. A machine's own digest is not comparable with that
@@ -99,7 +94,7 @@ func (e *Engine) compareDigests() {
 		e.sendDigests(report{d.version, own, e.catchUp.own})
 	}
 	for _, mine := range slices.Backward(own[:]) {
-		if mine.Op > 0 && e.Failure() == nil {
+		if !mine.Sum.IsZero() && e.Failure() == nil {
 			e.judge(mine)
 		}
 	}
@@ -125,45 +120,27 @@ func (e *Engine) judge(mine digest) {
 	nodes := voters.Count()
 	var differing []int
 	for node := range voters.All {
-		differs := func(theirs digest) bool { return theirs.Op == mine.Op && theirs.Sum != mine.Sum }
+		differs := func(theirs digest) bool {
+			return theirs.Op == mine.Op && theirs.Sum != mine.Sum && !theirs.Sum.IsZero()
+		}
 		if slices.ContainsFunc(d.peers[node][:], differs) {
 			differing = append(differing, int(node))
 		}
 	}
-	if len(differing) > 0 && mine.Op > d.warned {
-		d.warned = mine.Op
+	if len(differing) > 0 && mine.Op >= d.unwarned {
+		d.unwarned = mine.Op + 1
 		e.counters.mismatches.Add(1)
 		e.log.Error("the snapshots of this node and a peer differ", "op", mine.Op, "peers", differing)
 	}
 	if agreeing := nodes - len(differing); 2*agreeing <= nodes {
-		err := e.fail(fmt.Errorf("%w: its snapshot at op %d is not that of nodes %v; %s", ErrDiverged,
-			mine.Op, differing, divergedRemedy))
-		e.log.Error("this node has diverged, and stops", "op", mine.Op, "reason", err)
+		err := fmt.Errorf("%w: its snapshot at op %d is not that of nodes %v; %s", ErrDiverged,
+			mine.Op, differing, divergedRemedy)
+		if mine.Op == 0 {
+			err = errOtherFirstState(differing)
+		}
+		e.log.Error("this node has diverged, and stops", "op", mine.Op, "reason", e.fail(err))
 	}
 }
 
-const divergedRemedy = "make Apply and Snapshot deterministic, or implement Digester; then, if a " +
-	"majority still runs, empty this directory and format it with LostDisk; otherwise keep it, and " +
-	"see docs/how-to/run-the-library.md"
-
-func (e *Engine) markDiverged() error {
-	f, err := e.env.Disk.Create(divergedMarker)
-	if err == nil {
-		err = errors.Join(f.Sync(), f.Close(), e.env.Disk.SyncDir(datadir.SetAside))
-	}
-	if err != nil {
-		return fmt.Errorf("record the divergence: %w", err)
-	}
-	return nil
-}
-
-func (e *Engine) refuseDiverged() error {
-	f, err := e.env.Disk.Open(divergedMarker)
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil
-	} else if err != nil {
-		return err
-	}
-	_ = f.Close() // It is empty.
-	return fmt.Errorf("%w, as the file %s records; %s", ErrDiverged, divergedMarker, divergedRemedy)
-}
+const divergedRemedy = "make Apply and Snapshot deterministic, or implement Digester; then " +
+	replaceDisk

@@ -10,7 +10,7 @@
 // lost disk it sets Identity.Replaces. At each boot it does this:
 //
 //	storage, err := replica.Open(disk, options)   with Options.DataLane set
-//	e := engine.New(config, storage, env)         config.Machine is Adapt[replicate.Command](newM)
+//	e := engine.New(config, storage, env)         config.Machine returns a machine from Adapt
 //	err = e.Start()                               restores the state; env.Shard adopts the group
 //	e.Tasks()                                     run each as a coroutine; an error ends the process
 //
@@ -46,8 +46,7 @@
 //     (R18).
 //   - A linearizable read sees every command that completed before the read began (R19).
 //   - The event loop never calls the user's code, and never waits for it (state.go).
-//   - The methods of the user's state machine and the functions of reads never overlap. Only a
-//     frozen snapshot is written concurrently, and reads overlap if Config.ConcurrentReads is set.
+//   - Calls of the user's state machine overlap only as the table of replicate.Machine allows.
 //   - A machine on disk gets each command exactly once, across crashes (spec/Durable.tla).
 //   - After a panic of the state machine or a divergence, the node sends no message, returns no
 //     result and begins no snapshot.

@@ -43,7 +43,7 @@ const (
 type Config struct {
 	groups.Config
 	// Machine returns a state machine that has applied nothing; see [Adapt].
-	Machine func() *Machine
+	Machine func() (*Machine, error)
 	// Version names the format of the state machine's snapshots.
 	Version string
 	// ConcurrentReads lets the functions of reads overlap with each other.
@@ -84,6 +84,7 @@ type Engine struct {
 	digests  digests
 	catchUp  catchUp
 	stall    stall
+	holdUp   holdUp
 	versions versions
 	// reader is the client of this node's linearizable reads, and reads numbers them.
 	reader wire.ClientID
@@ -122,7 +123,8 @@ func New(config Config, storage *replica.Storage, env groups.Environment) *Engin
 	e.running, e.stop = context.WithCancelCause(context.Background())
 	e.alive, e.release = context.WithCancel(context.Background())
 	e.state.engine, e.state.files = e, statefile.Store{Disk: env.Disk, Group: groups.First}
-	e.state.applier, e.state.queued = NewApplier(config.Machine), make(chan struct{}, 1)
+	e.state.applier, e.state.queued = NewApplier(config.Machine, e.log), make(chan struct{}, 1)
+	e.state.applier.pace.now = env.Clock.Now
 	e.state.applier.header.BlockBytes = config.BlockBytes
 	e.sessions.freed, e.sessions.byClient = make(chan struct{}, 1), map[wire.ClientID]*session{}
 	env.Network = gatedNetwork{env.Network, e}
@@ -135,7 +137,7 @@ func New(config Config, storage *replica.Storage, env groups.Environment) *Engin
 // Start restores the state machine from the newest checkpoint, and boots the group. Call
 // [Engine.Release] also after an error.
 func (e *Engine) Start() error {
-	if err := cmp.Or(e.refuseDiverged(), e.node.Load()); err != nil {
+	if err := cmp.Or(withRemedy(CheckDirectory(e.env.Disk)), e.node.Load()); err != nil {
 		return err
 	}
 	host := e.config.Host
@@ -187,7 +189,7 @@ func (e *Engine) awaitFailure(ctx context.Context) error {
 	e.env.Clock.Wait(ctx, e.failed, 0)
 	failure := e.Failure()
 	if errors.Is(failure, ErrDiverged) {
-		return errors.Join(failure, e.markDiverged())
+		return errors.Join(failure, markDiverged(e.env.Disk))
 	}
 	return failure
 }
@@ -233,6 +235,9 @@ func (e *Engine) Release(closed func(error)) {
 // Stuck reports whether a call of the state machine had outlasted its patience at the last tick.
 func (e *Engine) Stuck() bool { return e.stall.stuck.Load() != nil }
 
+// Durable reports, after [Engine.Start], whether the machine keeps its state on disk.
+func (e *Engine) Durable() bool { return e.state.durable.Load() }
+
 // Close stops the node through Config.Close.
 func (e *Engine) Close() error { return e.config.Close() }
 
@@ -243,7 +248,7 @@ func (e *Engine) Wait() error {
 }
 
 // gatedNetwork sends nothing after a failure. The host would otherwise reply with the results of a
-// state that has diverged.
+// state that has diverged. It also keeps op 1 from a later member (first_state.go).
 type gatedNetwork struct {
 	groups.Network
 	engine *Engine
@@ -259,7 +264,7 @@ func (g gatedNetwork) ReachedAt(peer wire.ReplicaID) string {
 
 // Send implements [groups.Network].
 func (g gatedNetwork) Send(to wire.ReplicaID, m wire.Message) bool {
-	return g.engine.failure.Load() == nil && g.Network.Send(to, m)
+	return g.engine.failure.Load() == nil && !g.engine.withholds(to, m) && g.Network.Send(to, m)
 }
 
 // service attaches the engine to its group.
@@ -295,7 +300,9 @@ func (s service) Serve(m *wire.Request) {
 func (s service) Tick() {
 	s.engine.node.Follow(s.engine.group.Host().ExecutedMembers())
 	s.engine.compareDigests()
+	s.engine.coverFirstState()
 	s.engine.checkMachine()
+	s.engine.avoidLongRead()
 	s.engine.publishStatus()
 }
 

@@ -17,6 +17,9 @@ type Command = struct {
 	Index uint64
 }
 
+// Traits has the fields of replicate.Traits.
+type Traits = struct{ IsolatedReads, OwnsResources bool }
+
 // indexBits is the width of a command's place among those of its op, which is the low part of its
 // index. An op has at most clienttable.BatchMax commands.
 const indexBits = 16
@@ -34,7 +37,11 @@ type Machine struct {
 
 	Freeze      func() func(io.Writer) error
 	StateDigest func() []byte
-	Close       func() error
+	// Close is set unless Closing is [CloseNever].
+	Close   func() error
+	Closing Closing
+	// Isolated reports that reads may overlap with the other calls, and Sync with a frozen snapshot.
+	Isolated bool
 	// ApplyBatch, AppliedIndex and Sync are set together, for a replicate.Durable.
 	ApplyBatch   func([]Command) ([][]byte, error)
 	AppliedIndex func() (uint64, error)
@@ -73,40 +80,47 @@ func missingMethod[C any](m any) error {
 	return fmt.Errorf("%T has ApplyBatch, but is no Durable: add the method %s", m, missing)
 }
 
-// Adapt converts a constructor of replicate.Machine. C is replicate.Command.
-func Adapt[C ~Command, M interface {
-	Apply(C) []byte
+// snapshotter has the methods of replicate.Machine that do not name a type of that package.
+type snapshotter interface {
 	Snapshot(io.Writer) error
 	Restore(io.Reader) error
-}](newMachine func() M) func() *Machine {
-	return func() *Machine {
-		m := newMachine()
-		adapted := &Machine{
-			Value: m, Snapshot: m.Snapshot, Restore: m.Restore,
-			Apply:      func(c Command) []byte { return m.Apply(C(c)) },
-			Incomplete: missingMethod[C](m),
-		}
-		if freezer, is := any(m).(interface{ Freeze() func(io.Writer) error }); is {
-			adapted.Freeze = freezer.Freeze
-		}
-		if digester, is := any(m).(interface{ StateDigest() []byte }); is {
-			adapted.StateDigest = digester.StateDigest
-		}
-		if closer, is := any(m).(io.Closer); is {
-			adapted.Close = closer.Close
-		}
-		if d, is := any(m).(durable[C]); is {
-			adapted.AppliedIndex, adapted.Sync = d.AppliedIndex, d.Sync
-			adapted.ApplyBatch = func(commands []Command) ([][]byte, error) {
-				converted := make([]C, len(commands))
-				for i, c := range commands {
-					converted[i] = C(c)
-				}
-				return d.ApplyBatch(converted)
-			}
-		}
-		return adapted
+}
+
+// Adapt converts a replicate.Machine. C is replicate.Command, and T is replicate.Traits.
+func Adapt[C ~Command, T ~Traits](m interface {
+	Apply(C) []byte
+	snapshotter
+},
+) *Machine {
+	var traits Traits
+	if declares, is := m.(interface{ Traits() T }); is {
+		traits = Traits(declares.Traits())
 	}
+	adapted := &Machine{
+		Value: m, Snapshot: m.Snapshot, Restore: m.Restore, Isolated: traits.IsolatedReads,
+		Apply:      func(c Command) []byte { return m.Apply(C(c)) },
+		Incomplete: missingMethod[C](m),
+	}
+	if freezer, is := m.(interface{ Freeze() func(io.Writer) error }); is {
+		adapted.Freeze = freezer.Freeze
+	}
+	if digester, is := m.(interface{ StateDigest() []byte }); is {
+		adapted.StateDigest = digester.StateDigest
+	}
+	if d, is := m.(durable[C]); is {
+		adapted.AppliedIndex, adapted.Sync = d.AppliedIndex, d.Sync
+		adapted.ApplyBatch = func(commands []Command) ([][]byte, error) {
+			converted := make([]C, len(commands))
+			for i, c := range commands {
+				converted[i] = C(c)
+			}
+			return d.ApplyBatch(converted)
+		}
+	}
+	if adapted.Closing = closingOf(adapted, traits); adapted.Closing != CloseNever {
+		adapted.Close = m.(io.Closer).Close
+	}
+	return adapted
 }
 
 // methodError is an error or a panic of the user's state machine.

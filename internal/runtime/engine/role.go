@@ -1,10 +1,6 @@
 package engine
 
-import (
-	"context"
-	"errors"
-	"fmt"
-)
+import "context"
 
 // term is one period in which this node is the primary, and can serve. statusMu guards it.
 type term struct {
@@ -62,24 +58,4 @@ func (e *Engine) serveTerm(c *call, work func(context.Context)) <-chan struct{} 
 	}()
 	work(ctx)
 	return t.ended
-}
-
-// HandOver returns once another node is the primary.
-func (e *Engine) HandOver(ctx context.Context) error {
-	c, self := e.begin(ctx), int(e.config.Replica)
-	defer c.end()
-	for c.Err() == nil {
-		status, next := e.observe()
-		voters := e.node.Members().Target().Voters
-		switch {
-		case status.Primary >= 0 && status.Primary != self:
-			return nil
-		case voters.Count() == 1 && voters.Has(e.config.Replica):
-			return errors.New("hand over: this node is the only voter, expected another; add a member")
-		}
-		e.node.Leave()
-		e.env.Clock.Wait(c, next, followTicks*e.config.Tick)
-	}
-	return fmt.Errorf("hand over: no other node has become the primary; a quorum of the others must "+
-		"run: %w", c.Err())
 }

@@ -19,14 +19,18 @@ func (s *state) Capture(done func(*statefile.Manifest)) {
 	s.enqueue(func() {
 		var own []byte
 		var manifest statefile.Manifest
-		comparesFile := false
+		comparesFile, postponed := false, false
 		prepared := s.inTurn(func() (err error) {
+			// The frozen state may be a read transaction, during which a store cannot always sync.
+			if postponed = a.identified() && !a.machine.Isolated && s.snapshots.held(); postponed {
+				return nil
+			}
 			manifest = a.manifest()
 			if !a.Ahead() {
 				comparesFile = a.machine.StateDigest == nil && !a.machine.Durable()
 				own, err = a.digest()
 			}
-			if err == nil && a.machine.Durable() {
+			if err == nil && a.identified() {
 				manifest, err = a.sync()
 			}
 			return err
@@ -42,9 +46,13 @@ func (s *state) Capture(done func(*statefile.Manifest)) {
 			}
 			done(m)
 		}
-		if prepared && manifest.Omitted {
+		switch {
+		case !prepared:
+		case postponed:
+			s.finish(func() { done(nil) })
+		case manifest.Omitted:
 			s.finish(func() { captured(&manifest) })
-		} else if prepared {
+		default:
 			s.writeFile(e.alive, manifest, captured)
 		}
 	})

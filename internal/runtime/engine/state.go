@@ -2,7 +2,6 @@ package engine
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"sync"
 	"sync/atomic"
@@ -16,7 +15,7 @@ import (
 // The user's code may take any time, so it never runs on the event loop. The host queues jobs here,
 // and one worker goroutine does them in order. The queue is short: the host has at most one run of
 // ops, one snapshot, one export and one load in it. Reads run on the goroutines of their callers,
-// and take turns with the worker.
+// and take turns with the worker, unless the machine isolates them.
 
 // The first byte of a stored result. A result is absent if it is too large for the client table, or
 // if this node's machine had the command before its boot.
@@ -27,14 +26,20 @@ type state struct {
 	engine *Engine
 	files  statefile.Store
 
+	// durable and isolated describe the machine of the boot, for other goroutines than the worker.
+	durable, isolated atomic.Bool
+
 	// turns guards the applier.
 	turns   turns
 	applier *Applier
 	// awaitsTurn is set while the worker waits for a read or a backup.
 	awaitsTurn atomic.Bool
 	// snapshots is held from the capture of a snapshot until it is written, and while the machine is
-	// replaced or closed. It is taken before turns.
+	// replaced or closed. It is taken before readers and turns.
 	snapshots turns
+	// readers is shared by the reads of an isolated machine, which take no turn. It is exclusive while
+	// the machine is restored, replaced or closed, and is taken before turns.
+	readers turns
 
 	mu   sync.Mutex
 	jobs []func()
@@ -81,14 +86,18 @@ func (s *state) work() {
 	}
 }
 
+// exclude takes a lock for the worker, and reports false if the boot ends first.
+func (s *state) exclude(lock *turns) bool {
+	s.awaitsTurn.Store(true)
+	defer s.awaitsTurn.Store(false)
+	return lock.take(s.engine.alive, s.engine.env.Clock, false)
+}
+
 // inTurn calls use during an exclusive turn of the worker, and reports whether that succeeded. An
 // error of use stops the node, before any read can see the state.
 func (s *state) inTurn(use func() error) bool {
 	e := s.engine
-	s.awaitsTurn.Store(true)
-	taken := s.turns.take(e.alive, e.env.Clock, false)
-	s.awaitsTurn.Store(false)
-	if !taken {
+	if !s.exclude(&s.turns) {
 		return false
 	}
 	defer s.turns.end()
@@ -153,24 +162,24 @@ func (s *state) await(ctx context.Context, op wire.Op) bool {
 	}
 }
 
-// takeTurnAt gives a caller a turn at a state that has reached an op. The caller ends it with
+// takeTurnAt gives a caller a lock at a state that has reached an op. The caller releases it with
 // [state.endTurn].
-func (s *state) takeTurnAt(c *call, op wire.Op, shared bool) error {
-	for c.Err() == nil && s.await(c, op) && s.turns.take(c, s.engine.env.Clock, shared) {
+func (s *state) takeTurnAt(c *call, lock *turns, op wire.Op, shared bool) error {
+	for c.Err() == nil && s.await(c, op) && lock.take(c, s.engine.env.Clock, shared) {
 		usable := c.Err() == nil && s.engine.Failure() == nil
-		if usable && s.applier.last.Op >= op { // A fetched checkpoint can be a little older.
+		if usable && s.lastApplied() >= op { // A fetched checkpoint can be a little older.
 			return nil
 		}
-		s.turns.end()
+		lock.end()
 	}
 	return c.Err()
 }
 
-func (s *state) endTurn() {
+func (s *state) endTurn(lock *turns) {
 	if s.awaitsTurn.Load() {
 		s.applier.watch.steps.Add(1)
 	}
-	s.turns.end()
+	lock.end()
 }
 
 // Files returns the state files.
@@ -181,49 +190,31 @@ func (s *state) Boot(from *checkpoint.Snapshot) error {
 	if from == nil {
 		from = &checkpoint.Snapshot{}
 	}
-	err := s.applier.open()
-	if err == nil && s.applier.machine.Durable() {
-		err = s.claimMachine()
-	}
+	a := s.applier
+	err := withRemedy(a.Open(s.files.Disk))
 	if err == nil {
 		err = s.load(from)
+	}
+	if err == nil {
+		err = s.reportFirstState()
 	}
 	if err != nil {
 		return s.engine.fail(err)
 	}
-	s.engine.digests.useVersion(s.engine.config.Version, s.applier.machine)
+	s.durable.Store(a.machine.Durable())
+	s.isolated.Store(a.machine.Isolated)
+	s.engine.digests.useVersion(s.engine.config.Version, a.machine)
 	s.publishApplied()
 	return nil
 }
 
-// claimMachine refuses files that a machine has filled together with another data directory. They
-// may be of another cluster, or newer than a restored backup, so their index means nothing here.
-func (s *state) claimMachine() error {
-	claimed, err := s.files.HasMachine()
-	switch {
-	case err != nil || claimed:
-		return err
-	case s.applier.index > 0:
-		return fmt.Errorf("the machine has applied commands up to index %d, but not with this "+
-			"directory: remove the machine's files whenever you format, join or restore a directory",
-			s.applier.index)
-	}
-	return s.files.MarkMachine()
-}
-
 func (s *state) load(from *checkpoint.Snapshot) error {
 	err := s.applier.Load(from, s.files)
-	switch {
-	case errors.Is(err, statefile.ErrCorrupt):
-		return fmt.Errorf("%w: empty the directory and format it with LostDisk", err)
-	case errors.Is(err, ErrBehind):
-		return fmt.Errorf("%w: if the machine's files are lost or old, remove them, empty the "+
-			"directory and format it with LostDisk", err)
-	case err == nil && from.Prepare.Op > 0:
+	if err == nil && from.Prepare.Op > 0 {
 		manifest, _ := statefile.Decode(from.State) // Load has decoded it too.
 		s.engine.counters.snapshotBytes.Store(uint64(manifest.Bytes))
 	}
-	return err
+	return withRemedy(err)
 }
 
 // Load replaces the state by that of a fetched checkpoint.
@@ -234,7 +225,12 @@ func (s *state) Load(from *checkpoint.Snapshot, done func()) {
 			return
 		}
 		defer s.snapshots.end()
-		if s.inTurn(func() error { return s.load(from) }) {
+		if !s.exclude(&s.readers) {
+			return
+		}
+		loaded := s.inTurn(func() error { return s.load(from) })
+		s.readers.end()
+		if loaded {
 			s.finish(func() { s.unexecuted = nil; done() })
 		}
 	})
@@ -296,8 +292,7 @@ func (s *state) run(ops []*wire.Prepare) (applied []appliedOp, absent bool, err 
 // op.
 func errOtherHistory(op wire.Op) error {
 	return fmt.Errorf("%w: it has applied an op %d that the cluster's log lacks; was a disk restored "+
-		"from an older copy? Keep a copy of this directory, then empty it and format it with LostDisk",
-		ErrDiverged, op)
+		"from an older copy? Keep a copy of this directory, then %s", ErrDiverged, op, replaceDisk)
 }
 
 // Execute implements statemachine.Machine. It returns the result that [state.Apply] has kept.
@@ -330,10 +325,9 @@ func (*state) Checksum() wire.Checksum { return wire.Checksum{} }
 
 // close closes the machine as soon as no other call uses it.
 func (s *state) close() error {
-	clock := s.engine.env.Clock
-	s.snapshots.take(context.Background(), clock, false)
-	defer s.snapshots.end()
-	s.turns.take(context.Background(), clock, false)
-	defer s.turns.end()
+	for _, lock := range []*turns{&s.snapshots, &s.readers, &s.turns} {
+		lock.take(context.Background(), s.engine.env.Clock, false)
+		defer lock.end()
+	}
 	return s.applier.Close()
 }

@@ -28,7 +28,6 @@ type method struct {
 
 var (
 	methodApply        = method{"Apply", commandPatience}
-	methodApplyBatch   = method{"ApplyBatch", commandPatience}
 	methodRead         = method{"the function of a read, or a backup", commandPatience}
 	methodNew          = method{"the machine's constructor", statePatience}
 	methodAppliedIndex = method{"AppliedIndex", statePatience}
@@ -39,6 +38,12 @@ var (
 	methodStateDigest  = method{"StateDigest", statePatience}
 	methodClose        = method{"Close", statePatience}
 )
+
+// methodApplyBatch allows each command of a batch the time of one Apply. Batches are sized to take
+// far less, but commands can be much slower than those before them.
+func methodApplyBatch(commands int) *method {
+	return &method{"ApplyBatch", min(time.Duration(commands)*commandPatience, statePatience)}
+}
 
 // watch shows the event loop what the machine is doing.
 type watch struct {

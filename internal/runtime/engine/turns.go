@@ -43,6 +43,13 @@ func (t *turns) try() bool {
 	return len(t.waiting) == 0 && t.admit(false)
 }
 
+// held reports whether there is a holder.
+func (t *turns) held() bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.holders != 0
+}
+
 // take waits for a turn, and reports false if the context ends first.
 func (t *turns) take(ctx context.Context, clock groups.Clock, shared bool) bool {
 	t.mu.Lock()

@@ -1,0 +1,111 @@
+package engine
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/viewstamp/viewstamp/impl/wire"
+)
+
+// The node chooses how many commands one call of ApplyBatch gets. With 256 commands of 20 ms each,
+// that call would take 5 s, although no command is slow. So the applier measures its commands, and
+// gives the machine as many as fit into batchTime.
+
+// batchTime is far above the cost of a synced transaction, so that a slow disk still gets large
+// batches. It is far below the heartbeat timeout, in which the primary must answer.
+const batchTime = 500 * time.Millisecond
+
+// pace is how many commands the machine has lately applied in batchTime. The zero value has
+// measured nothing.
+type pace struct {
+	// now returns microseconds. It is nil if no caller waits for the commands.
+	now      func() uint64
+	measured int
+}
+
+// limit returns the number of commands for the next call, at least one.
+func (p *pace) limit() int {
+	if p.now == nil {
+		return runRequestsMax
+	}
+	return max(p.measured, 1)
+}
+
+// measure times a function that applies some commands.
+func (p *pace) measure(commands int, apply func() error) error {
+	if p.now == nil {
+		return apply()
+	}
+	began := p.now()
+	err := apply()
+	took := max(int64(p.now()-began), 1) // The clock may have been set back.
+	p.measured = int(min(int64(commands)*batchTime.Microseconds()/took, runRequestsMax))
+	return err
+}
+
+// apply passes commands to the machine. A batch may end within an op, because each command has an
+// index of its own.
+func (a *Applier) apply(requests []request, done outcome) error {
+	apply := a.applyEach
+	if a.machine.Durable() {
+		apply = a.applyBatch
+	}
+	for len(requests) > 0 {
+		batch := requests[:min(len(requests), a.pace.limit())]
+		a.unused, a.index = false, batch[len(batch)-1].Index
+		if err := a.pace.measure(len(batch), func() error { return apply(batch, done) }); err != nil {
+			return err
+		}
+		requests = requests[len(batch):]
+	}
+	return nil
+}
+
+func (a *Applier) applyEach(requests []request, done outcome) error {
+	for i := range requests {
+		r := &requests[i]
+		var result []byte
+		err := a.call(&methodApply, wire.Op(r.Op), func() error {
+			result = a.machine.Apply(r.Command)
+			return nil
+		})
+		if err != nil {
+			return err
+		}
+		done(r, result, true)
+	}
+	return nil
+}
+
+func (a *Applier) applyBatch(requests []request, done outcome) error {
+	commands := make([]Command, len(requests))
+	for i := range requests {
+		commands[i] = requests[i].Command
+	}
+	var results [][]byte
+	err := a.call(methodApplyBatch(len(commands)), wire.Op(commands[0].Op), func() (err error) {
+		results, err = a.machine.ApplyBatch(commands)
+		if err == nil && len(results) != len(requests) {
+			err = fmt.Errorf("it returned %d results, expected %d", len(results), len(requests))
+		}
+		return err
+	})
+	for i := 0; i < len(requests) && err == nil; i++ {
+		done(&requests[i], results[i], true)
+	}
+	if err == nil && !a.indexChecked {
+		a.indexChecked, err = len(commands) > 1, a.checkIndex()
+	}
+	return err
+}
+
+// checkIndex finds a machine that stores the wrong index, such as the op or that of a batch's first
+// command. Otherwise only a restart would show that, by applying commands twice.
+func (a *Applier) checkIndex() error {
+	want := a.index
+	if err := a.readIndex(); err != nil || a.index == want {
+		return err
+	}
+	return fmt.Errorf("AppliedIndex is %d after ApplyBatch, expected %d: store the Index of each "+
+		"batch's last command", a.index, want)
+}

@@ -1,0 +1,67 @@
+package engine
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+)
+
+// timedStore is a machine on disk whose calls advance a clock.
+type timedStore struct {
+	plain
+	now, perCall, perCommand time.Duration
+	index                    uint64
+	// batches has the size of each call. late counts those that outlasted their patience.
+	batches []int
+	late    int
+	applier *Applier
+}
+
+func (s *timedStore) ApplyBatch(commands []Command) ([][]byte, error) {
+	took := s.perCall + time.Duration(len(commands))*s.perCommand
+	s.now, s.index = s.now+took, commands[len(commands)-1].Index
+	s.batches = append(s.batches, len(commands))
+	if took >= s.applier.watch.running.Load().patience {
+		s.late++
+	}
+	return make([][]byte, len(commands)), nil
+}
+
+func (s *timedStore) AppliedIndex() (uint64, error) { return s.index, nil }
+func (*timedStore) Sync() error                     { return nil }
+
+// applyOps applies ops of the largest size, and returns the sizes of the batches.
+func (s *timedStore) applyOps(t *testing.T, ops int) []int {
+	t.Helper()
+	if s.applier == nil {
+		s.applier = NewApplier(func() (*Machine, error) { return Adapt[Command, Traits](s), nil }, nil)
+		s.applier.pace.now = func() uint64 { return uint64(s.now.Microseconds()) }
+		require.NoError(t, s.applier.open())
+	}
+	s.batches = nil
+	for range ops {
+		requests, answered := make([]request, runRequestsMax), 0
+		for i := range requests {
+			requests[i].Index = s.index + uint64(i) + 1
+		}
+		require.NoError(t, s.applier.apply(requests, func(*request, []byte, bool) { answered++ }))
+		require.Equal(t, runRequestsMax, answered)
+	}
+	return s.batches
+}
+
+func TestBatchesAreSizedByTime(t *testing.T) {
+	t.Parallel()
+	s := &timedStore{perCommand: 20 * time.Millisecond}
+	assert.Equal(t, 25, slices.Max(s.applyOps(t, 2)))
+
+	s.perCall, s.perCommand = 100*time.Millisecond, time.Microsecond
+	assert.Equal(t, runRequestsMax, slices.Max(s.applyOps(t, 3)), "a slow sync keeps batches large")
+
+	s.perCommand = 100 * time.Millisecond
+	assert.Less(t, slices.Max(s.applyOps(t, 2)[1:]), 5, "one batch shows that commands are slower")
+	assert.Zero(t, s.late)
+}

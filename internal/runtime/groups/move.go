@@ -1,0 +1,27 @@
+package groups
+
+import (
+	"github.com/viewstamp/viewstamp/impl/vsr"
+	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/members"
+)
+
+// MoveTo sends the group to the next view that one of some nodes leads, and returns that view. It
+// returns 0 if the present view has not started, if none of those nodes may lead, or if too few
+// nodes are up for a view change. Call it in an event-loop iteration of the group's shard.
+func (g *Group) MoveTo(successors members.Nodes) wire.View {
+	now := g.observe()
+	voters := g.voters(now.View)
+	candidates, quorum := g.node.candidates(voters)
+	if !quorum || now.Status != vsr.StatusNormal || successors.Has(now.Primary) {
+		return 0
+	}
+	for view := now.View + 1; view < now.View+wire.View(voters.Count()); view++ {
+		if next := g.primaryOf(view); (successors & candidates).Has(next) && g.node.Reaches(next) {
+			g.target.view = view
+			g.Wake()
+			return view
+		}
+	}
+	return 0
+}

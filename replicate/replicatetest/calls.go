@@ -14,6 +14,8 @@ import (
 type call struct {
 	engine.Call
 	node, tick int
+	// boot is the one that the call was made at.
+	boot *boot
 	// logged is how many commands had been applied when the call began. floor is how many of those the
 	// call must see, because a call that had returned by then has seen them.
 	logged, floor int
@@ -65,7 +67,7 @@ type calls struct {
 // begin implements engine.Config.OnCall.
 func (cs *calls) begin(b *boot, begun engine.Call) func(result []byte, err error) {
 	s := cs.sim
-	c := &call{Call: begun, node: b.ID}
+	c := &call{Call: begun, node: b.ID, boot: b}
 	caller := s.callers[s.tasks.Running()]
 	if caller == nil {
 		s.fail("%s was called outside Test.Client. A machine must not call a node, and a client must "+

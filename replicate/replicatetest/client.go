@@ -40,10 +40,18 @@ func (c *Client[M]) Context() context.Context {
 	return ctx
 }
 
-// Sleep lets simulated time pass, while the nodes and the other clients run.
+// Sleep lets simulated time pass, while the nodes and the other clients run. If the machine has
+// [replicate.Traits].IsolatedReads, the function of a read may call it, so that commands overlap
+// with that read. It must hold no lock meanwhile that the machine's methods need.
 func (c *Client[M]) Sleep(d time.Duration) {
 	c.client.refuseGoroutine()
-	c.client.refuseNested("Sleep")
+	if last := c.client.last; last != nil && !last.returned && last.boot.machine.user.Isolated {
+		m := last.boot.machine
+		m.reading++
+		defer func() { m.reading-- }()
+	} else {
+		c.client.refuseNested("Sleep")
+	}
 	c.client.sleep(int((d + tick - 1) / tick))
 }
 
@@ -135,9 +143,9 @@ type runEnded struct{}
 // String is what the Go runtime prints if nothing recovers the panic. That happens only on a
 // goroutine that the application has started.
 func (runEnded) String() string {
-	return "replicatetest: clients may not start goroutines, and neither may machines. The " +
-		"goroutine below has called a node or Client.Sleep. Make the call in Test.Client itself, " +
-		"which several clients already run concurrently."
+	return "replicatetest: clients may not start goroutines, and those of a machine may not call a " +
+		"node. The goroutine below has called a node or Client.Sleep. Make the call in Test.Client " +
+		"itself, which several clients already run concurrently."
 }
 
 // Now implements groups.Clock. All nodes have the clock of the bubble.

@@ -136,6 +136,9 @@ func (m *machine) report(found cause, commands int, got, want outcome) {
 	from := max(0, commonPrefix(ours, theirs)-quotedBytes/2)
 	at, width := *m, max(len(m.name), len(m.sim.reference.machine.name))
 	at.applied = commands
+	if what == "snapshot" && m.user.Durable() {
+		found.remedy += " If only the layout of the snapshots differs, implement replicate.Digester."
+	}
 	m.sim.fail("%s\n%s  %s of %-*s  %s\n  %s of %-*s  %s\n%s", found.what, at.describe(),
 		what, width+1, m.sim.reference.machine.name+":", quoteFrom(theirs, from),
 		what, width+1, m.name+":", quoteFrom(ours, from), found.remedy)

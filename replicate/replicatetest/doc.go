@@ -26,7 +26,11 @@
 //
 // A [replicate.Durable] gets a real directory from [Test].Open. A crash leaves its files as they
 // are between two calls, without its Close. A power cut may take them back to its last Sync. Errors
-// of its disk stop the node.
+// of its disk stop the node. [CrashPoint] adds crashes between the transactions of one call.
+//
+// Nodes take backups, so that frozen snapshots overlap with commands, reads and checkpoints, as far
+// as [replicate.Machine] allows. To overlap commands with an isolated read, call [Client.Sleep] in
+// that read.
 //
 // # Checks
 //
@@ -35,7 +39,9 @@
 //     snapshot. One copy runs in another time zone.
 //   - Snapshots. A machine that is restored from a snapshot must behave like the original. The
 //     function of a [replicate.Freezer] must write the state as of Freeze.
-//     For a [replicate.Digester], its digest is compared in place of its snapshot.
+//     For a [replicate.Digester], its digest is compared in place of its snapshot. The snapshots
+//     of any other Durable are compared unless they turn out to differ for equal states, as copies
+//     of a file do. With -v the test then says that it has not compared the states.
 //   - Files. After a crash, a Durable must have the state that its index names, and all that it had
 //     at its last Sync. A batch must have the effect of its commands one by one.
 //   - Order. A Read sees every call that returned before it began. Each Submit is applied at most
@@ -59,11 +65,11 @@
 //
 // # Limits
 //
-// Clients run one at a time, and switch only within a call of a node or of Sleep. Neither clients
-// nor machines may start goroutines: one that calls a node ends the test binary with a panic. No
-// data race shows. Clocks never differ, and disks neither fill up nor corrupt data. All nodes run
-// the same version of the machine. No crash hits a Durable within a method, and nothing checks that
-// its Sync reaches the disk.
+// Clients run one at a time, and switch only within a call of a node or of Sleep. Clients may not
+// start goroutines: one that calls a node ends the test binary with a panic. A machine may have
+// goroutines that its Close ends, as database/sql does. No data race shows. Clocks never differ,
+// and disks neither fill up nor corrupt data. All nodes run the same version of the machine. A
+// crash hits a method only at a CrashPoint, and nothing checks that Sync reaches the disk.
 //
 // All copies share one process. So a machine passes although it depends on the host name, the
 // environment, files, the Go version or the architecture (the size of int, floating-point results).

@@ -60,6 +60,12 @@ func (f *filed) ApplyBatch(commands []replicate.Command) (results [][]byte, err 
 		f.index = stored
 		defer func() { f.index = last }()
 	}
+	if f.mistake == "index in a second transaction" {
+		f.index = stored
+		err = f.save()
+		f.index = last
+		return results, errors.Join(err, f.save())
+	}
 	if commands[0].Op%3 == 0 {
 		err = f.save()
 	}
@@ -68,6 +74,7 @@ func (f *filed) ApplyBatch(commands []replicate.Command) (results [][]byte, err 
 
 func (f *filed) save() error {
 	text, _ := json.Marshal(contents{Values: f.values, Index: f.index})
+	defer replicatetest.CrashPoint()
 	return os.WriteFile(f.file, text, 0o600)
 }
 
@@ -109,19 +116,20 @@ func filedTest(mistake string) replicatetest.Test[getter] {
 func TestTheCorrectMachineOnDiskPasses(t *testing.T) {
 	t.Parallel()
 	test := filedTest("")
-	test.Seeds = max(5, *seeds)
+	test.Seeds = sample(5)
 	replicatetest.Run(t, test)
 }
 
 func TestEachMistakeOfAMachineOnDiskIsFoundAndNamed(t *testing.T) {
 	t.Parallel()
 	for mistake, named := range map[string]string{
-		"index stored apart":     "not the one that AppliedIndex names",
-		"no sync":                "when Sync returned",
-		"snapshot without index": "after Restore, expected",
-		"restore in memory":      "after Restore and Sync",
-		"restore merges":         "restored from a snapshot differs",
-		"batch reads old state":  "than the same commands one by one",
+		"index stored apart":            "not the one that AppliedIndex names",
+		"index in a second transaction": "(?s)AppliedIndex names.*crash within ApplyBatch",
+		"no sync":                       "when Sync returned",
+		"snapshot without index":        "after Restore, expected",
+		"restore in memory":             "after Restore and Sync",
+		"restore merges":                "restored from a snapshot differs",
+		"batch reads old state":         "than the same commands one by one",
 	} {
 		t.Run(mistake, func(t *testing.T) {
 			t.Parallel()
@@ -158,7 +166,7 @@ func TestEachFreezeIsWritten(t *testing.T) {
 	t.Parallel()
 	pending := 0
 	replicatetest.Run(t, test{
-		Seeds: max(10, *seeds), Client: submit,
+		Seeds: sample(10), Client: submit,
 		New: func() getter { return counted{freezer{newStore("")}, &pending} },
 	})
 	require.Zero(t, pending)

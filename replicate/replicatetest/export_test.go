@@ -9,7 +9,7 @@ import (
 )
 
 // Controls break the cluster or a check on purpose.
-type Controls struct{ LostDiskIsNew, LocalIsOrdered, Validated bool }
+type Controls struct{ LostDiskIsNew, LocalIsOrdered, Validated, Impatient bool }
 
 // Outcome is what one seed has shown. Vacuous is the error for a run that checked nothing.
 type Outcome struct {
@@ -27,6 +27,9 @@ func Seed[M replicate.Machine](t *testing.T, test Test[M], seed uint64, controls
 	app.lostDiskIsNew, app.localIsOrdered = controls.LostDiskIsNew, controls.LocalIsOrdered
 	if controls.LostDiskIsNew { // The validator would forestall the check that is under test.
 		app.validates = controls.Validated
+	}
+	if controls.Impatient {
+		app.patienceTicks = faultTicks
 	}
 	var total counts
 	failure, hasModel := runSeed(t, app, seed, &total), test.Model != nil

@@ -1,6 +1,8 @@
 package replicatetest
 
 import (
+	"context"
+	"io"
 	"slices"
 
 	"github.com/viewstamp/viewstamp/impl/replica"
@@ -9,6 +11,9 @@ import (
 
 // stuckTicksMax is the longest time for which a machine hangs. A node gives up its role after 300.
 const stuckTicksMax = 500
+
+// backupTicks is the mean time between two backups. A machine on disk takes few other snapshots.
+const backupTicks = 100
 
 // faults has the rates that the seed has chosen. The zero value has no faults.
 type faults struct {
@@ -120,6 +125,9 @@ func (s *simulation) injectFaults() {
 	if s.schedule.Now < s.faults.quietUntil {
 		return
 	}
+	if s.random.Chance(1, backupTicks) {
+		s.pickNode().boot.backUp()
+	}
 	n, rate := s.pickFaultyNode(), s.faults.rate
 	s.cluster.Network.ChangeLinks()
 	s.cluster.InjectCrashOfAll(0, rate/2)
@@ -149,6 +157,18 @@ func (s *simulation) pickFaultyNode() *node {
 		return s.computers[primary]
 	}
 	return n
+}
+
+// backUp takes a snapshot at any op, so that it overlaps with commands, reads and checkpoints.
+func (b *boot) backUp() {
+	if !b.running() {
+		return
+	}
+	b.sim.spawn(func() {
+		ctx, cancel := context.WithTimeout(b.lifetime, backupTicks*tick)
+		defer cancel()
+		_, _ = b.engine.Backup(ctx, io.Discard) // A fault may hit it. The machine checks the bytes.
+	})
 }
 
 // shutDown lets a node hand over the primary's role before it stops.

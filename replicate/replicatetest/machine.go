@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"time"
 
 	"github.com/viewstamp/viewstamp/internal/runtime/engine"
@@ -45,6 +46,7 @@ type reference struct {
 func (r *reference) start() {
 	r.machine = r.sim.newMachine("the first copy")
 	r.initial.snapshot, r.initial.image = r.machine.snapshot(), r.machine.imageOfDigester()
+	r.sim.counts.isolated = r.machine.user.Isolated
 	r.twin = r.sim.newMachine("a second copy")
 	r.twin.compare(outcome{snapshot: r.twin.snapshot()}, r.initial.outcome)
 }
@@ -110,6 +112,9 @@ func (r *reference) add(c engine.Command) {
 	} else {
 		s.counts.changes++
 	}
+	if r.machine.user.StateDigest != nil && e.snapshot == nil {
+		s.counts.undigested++
+	}
 	r.twin.applyChecked()
 }
 
@@ -124,6 +129,7 @@ func (r *reference) replayLater() {
 
 // replay checks the whole log on a new copy.
 func (r *reference) replay(name string) {
+	r.sim.hasLayout = false // This copy gets the calls of the reference, so even its layout is equal.
 	m := r.sim.newMachine(name)
 	for m.applied < len(r.log) && !r.sim.failed() {
 		m.applyChecked()
@@ -131,7 +137,7 @@ func (r *reference) replay(name string) {
 	m.close()
 }
 
-// machine is one copy of the user's machine. After a failure it calls no more of the user's code.
+// machine is one copy of the user's machine. After a failure it only releases what it holds.
 type machine struct {
 	sim  *simulation
 	name string
@@ -147,7 +153,12 @@ type machine struct {
 	directory string
 	// batched reports that the machine has applied several commands in one call.
 	batched bool
-	closed  bool
+	// changing reports that ApplyBatch, Restore or Sync is running.
+	changing bool
+	// pause, if it is set, lets the node's reads run at a crash point.
+	pause func()
+	// closed reports that the simulator has finished with the machine.
+	closed bool
 }
 
 func (s *simulation) newMachine(name string) *machine { return s.openMachine(name, nil) }
@@ -155,6 +166,7 @@ func (s *simulation) newMachine(name string) *machine { return s.openMachine(nam
 // openMachine makes a copy of the user's machine, whose directory begins with some files.
 func (s *simulation) openMachine(name string, found files) *machine {
 	m := &machine{sim: s, name: name, user: &engine.Machine{}}
+	s.unclosed = append(s.unclosed, m)
 	if s.app.open == nil {
 		m.guard("Test.New", func() error { m.user = s.app.newMachine(); return nil })
 		if m.user.Incomplete != nil {
@@ -182,15 +194,38 @@ func (s *simulation) openMachine(name string, found files) *machine {
 	return m
 }
 
-// close ends a copy that is not needed any more.
+// close ends a copy that is not needed any more. Like a node, it leaves a machine that may share
+// its handles open until the end.
 func (m *machine) close() {
-	if m.user.Close != nil && !m.closed {
+	if m.closed = true; m.user.Closing != engine.CloseAtStop {
+		m.release()
+	}
+}
+
+// release calls the user's Close once, also after a failure, so that the machine's goroutines end.
+func (m *machine) release() {
+	s := m.sim
+	at := slices.Index(s.unclosed, m)
+	if at < 0 {
+		return
+	}
+	s.unclosed, m.closed = slices.Delete(s.unclosed, at, at+1), true
+	switch {
+	case m.user.Closing == engine.CloseNever:
+	case s.failed(), m.user.Closing == engine.CloseAtStop: // A shared handle can be closed only once.
+		tryTo(m.user.Close)
+	default:
 		m.guard("Close", m.user.Close)
 	}
-	m.closed = true
 	if m.directory != "" {
 		_ = os.RemoveAll(m.directory) // The end of the test tries again.
 	}
+}
+
+// tryTo calls the user's code for its cleanup, and ignores an error or a panic.
+func tryTo(call func() error) {
+	defer func() { _ = recover() }()
+	_ = call()
 }
 
 // guard calls the user's code, and fails the run for a panic or an error.
@@ -234,7 +269,7 @@ func (m *machine) applyBatch(n int) [][]byte {
 		commands[i] = m.next()
 	}
 	m.batched = m.batched || n > 1
-	m.guard("ApplyBatch", func() error {
+	m.guardDisk("ApplyBatch", func() error {
 		returned, err := m.user.ApplyBatch(commands)
 		if err == nil && len(returned) != n {
 			return fmt.Errorf("it returned %d results, expected %d", len(returned), n)
@@ -292,7 +327,7 @@ func (m *machine) restore(commands int) {
 
 func (m *machine) restoreImage(commands int, image []byte) {
 	m.applied, m.restoredAt, m.restored = commands, commands, true
-	m.guard("Restore", func() error { return m.user.Restore(&shortReader{rest: image}) })
+	m.guardDisk("Restore", func() error { return m.user.Restore(&shortReader{rest: image}) })
 	if m.user.Durable() {
 		m.checkIndex("Restore")
 	}
@@ -336,7 +371,7 @@ func (m *machine) compareSnapshot(got []byte) {
 }
 
 func (m *machine) compare(got, want outcome) {
-	if !m.sim.failed() && !got.equal(want) {
+	if m.sim.differs(got, want) {
 		m.report(m.diagnose(), m.applied, got, want)
 	}
 }

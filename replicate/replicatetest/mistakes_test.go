@@ -13,17 +13,25 @@ import (
 
 var seeds = flag.Int("seeds", 0, "how many seeds the correct store runs, if not the default")
 
+// sample returns the number of seeds for a correct machine: one with -short.
+func sample(long int) int {
+	if testing.Short() {
+		return max(1, *seeds)
+	}
+	return max(long, *seeds)
+}
+
 func TestTheCorrectStorePasses(t *testing.T) {
 	t.Parallel()
 	test := storeTest("")
-	test.Seeds = *seeds
+	test.Seeds = sample(100)
 	replicatetest.Run(t, test)
 }
 
 func TestTheCorrectFreezerPasses(t *testing.T) {
 	t.Parallel()
 	test := freezerTest("")
-	test.Seeds = max(3, *seeds)
+	test.Seeds = sample(3)
 	replicatetest.Run(t, test)
 }
 

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"slices"
 
 	"github.com/viewstamp/viewstamp/internal/runtime/engine"
 )
@@ -20,16 +19,22 @@ var errInjected = errors.New("the simulator makes this call fail")
 type replicaMachine struct {
 	*machine
 	boot *boot
+	// reading counts the reads that are waiting in Client.Sleep.
+	reading int
 }
 
 // newMachine implements engine.Config.Machine.
 func (b *boot) newMachine() (*engine.Machine, error) {
-	m := &replicaMachine{b.sim.openMachine(fmt.Sprint("node ", b.ID), b.survivingFiles()), b}
+	opened := b.sim.openMachine(fmt.Sprint("node ", b.ID), b.survivingFiles())
+	m := &replicaMachine{machine: opened, boot: b}
 	b.machine = m
 	adapted := &engine.Machine{
 		Value: m.user.Value, Apply: m.execute, Snapshot: m.write, Restore: m.load,
-		Close: func() error { m.close(); return nil }, Closing: engine.CloseAtOnce,
+		Close: func() error { m.checkAlone("Close"); m.close(); return nil }, Closing: engine.CloseAtOnce,
 		Isolated: m.user.Isolated,
+	}
+	if m.user.Isolated {
+		m.pause = func() { b.stand(b.sim.random.IntN(2)) }
 	}
 	if m.user.Freeze != nil {
 		adapted.Freeze = m.freeze
@@ -38,33 +43,13 @@ func (b *boot) newMachine() (*engine.Machine, error) {
 		adapted.StateDigest = m.snapshot
 	}
 	if m.user.Durable() {
-		m.checkReopened()
+		if m.checkReopened(b.machineFiles.syncedCommands); m.applied > 0 {
+			b.sim.counts.reopened++
+		}
 		adapted.ApplyBatch, adapted.Sync = m.executeBatch, m.sync
 		adapted.AppliedIndex = func() (uint64, error) { return m.index(), nil }
 	}
 	return adapted, nil
-}
-
-// checkReopened finds the place of a machine on disk in the log, and checks its state there.
-func (m *replicaMachine) checkReopened() {
-	s, index := m.sim, m.index()
-	at := slices.IndexFunc(s.reference.log, func(e entry) bool { return e.command.Index == index })
-	m.applied, m.restoredAt = at+1, at+1
-	switch synced := m.boot.machineFiles.syncedCommands; {
-	case at < 0 && index != 0:
-		s.fail("AppliedIndex of %s is %d after a crash, but no command has that Index.", m.name, index)
-	case m.applied < synced:
-		s.fail("%s had %d commands when Sync returned, and has %d after a crash.\nSync must write the "+
-			"whole state and its index to the files.", m.name, synced, m.applied)
-	default:
-		got, want := outcome{snapshot: m.snapshot()}, outcome{snapshot: s.reference.snapshotAfter(at + 1)}
-		if !s.failed() && !got.equal(want) {
-			m.report(causeReopen, m.applied, got, want)
-		}
-	}
-	if index > 0 {
-		s.counts.reopened++
-	}
 }
 
 // expect checks a command that follows a number of others against the reference's log.
@@ -87,8 +72,26 @@ func (m *replicaMachine) expect(commands int, c engine.Command) {
 	}
 }
 
+// checkAlone requires that neither a read nor a frozen snapshot overlaps with a method.
+func (m *replicaMachine) checkAlone(method string) {
+	if m.writing || m.reading > 0 {
+		m.sim.failDefect("%s of %s overlaps with a read or a frozen snapshot", method, m.name)
+	}
+}
+
+// countOverlaps notes what runs during a command.
+func (m *replicaMachine) countOverlaps() {
+	if m.writing {
+		m.sim.counts.duringFreeze++
+	}
+	if m.reading > 0 {
+		m.sim.counts.duringRead++
+	}
+}
+
 func (m *replicaMachine) execute(c engine.Command) []byte {
 	m.boot.delayCommand()
+	m.countOverlaps()
 	if m.expect(m.applied, c); m.sim.failed() {
 		return nil
 	}
@@ -98,6 +101,7 @@ func (m *replicaMachine) execute(c engine.Command) []byte {
 func (m *replicaMachine) executeBatch(commands []engine.Command) ([][]byte, error) {
 	s, first := m.sim, m.applied
 	m.boot.delayCommand()
+	m.countOverlaps()
 	for i, c := range commands {
 		m.expect(first+i, c)
 	}
@@ -122,7 +126,12 @@ func (m *replicaMachine) sync() error {
 	if err := b.failStorage(); err != nil {
 		return err
 	}
-	m.guard("Sync", m.user.Sync)
+	if !m.user.Isolated {
+		m.checkAlone("Sync")
+	} else if m.writing || m.reading > 0 {
+		m.sim.counts.overlappedSyncs++
+	}
+	m.guardDisk("Sync", m.user.Sync)
 	if !b.over() {
 		b.machineFiles.synced, b.machineFiles.syncedCommands = m.sim.readFiles(m.directory), m.applied
 	}
@@ -141,6 +150,10 @@ func (m *replicaMachine) write(w io.Writer) error {
 // imageOf returns what a function writes. At times it gets a writer that fails, as on a full disk.
 func (m *replicaMachine) imageOf(method string, write func(io.Writer) error) ([]byte, error) {
 	var written bytes.Buffer
+	if m.sim.failed() { // The function of Freeze may have a transaction to end.
+		tryTo(func() error { return write(failingWriter{}) })
+		return nil, errInjected
+	}
 	if !m.boot.failsSnapshot() {
 		m.guard(method, func() error { return write(&written) })
 		return written.Bytes(), nil
@@ -166,9 +179,10 @@ func (m *replicaMachine) freeze() func(io.Writer) error {
 		if err != nil {
 			return err
 		}
-		got, want := m.stateOf(image), m.sim.reference.snapshotAfter(frozenAt)
-		if !m.sim.failed() && !bytes.Equal(got, want) {
-			m.report(causeFreeze, frozenAt, outcome{snapshot: got}, outcome{snapshot: want})
+		got := outcome{snapshot: m.stateOf(image)}
+		want := outcome{snapshot: m.sim.reference.snapshotAfter(frozenAt)}
+		if m.sim.differs(got, want) {
+			m.report(causeFreeze, frozenAt, got, want)
 		}
 		return m.save(w, frozenAt, image)
 	}
@@ -200,6 +214,7 @@ func (m *replicaMachine) load(from io.Reader) error {
 		return fmt.Errorf("no machine has written the snapshot %s", quote(stored))
 	}
 	m.boot.delayState()
+	m.checkAlone("Restore")
 	m.sim.counts.restores++
 	m.restoreImage(int(commands), stored[size:])
 	if m.user.StateDigest == nil {
@@ -211,11 +226,11 @@ func (m *replicaMachine) load(from io.Reader) error {
 
 // checkRead finds a read that has changed the state.
 func (m *replicaMachine) checkRead() {
-	if m.writing {
+	if m.writing || m.changing {
 		return
 	}
 	got, want := m.snapshot(), m.sim.reference.snapshotAfter(m.applied)
-	if m.sim.failed() || bytes.Equal(got, want) {
+	if !m.sim.differs(outcome{snapshot: got}, outcome{snapshot: want}) {
 		return
 	}
 	found := m.diagnose()

@@ -97,6 +97,8 @@ type application struct {
 	lostDiskIsNew, localIsOrdered bool
 	// validates is set unless a negative control tests a check that the validator would forestall.
 	validates bool
+	// patienceTicks bounds each phase after the faults. A negative control shortens it.
+	patienceTicks int
 }
 
 func adapt[M replicate.Machine](test Test[M]) (*application, error) {
@@ -114,7 +116,7 @@ func adapt[M replicate.Machine](test Test[M]) (*application, error) {
 	}
 	app := &application{
 		newMachine: func() *engine.Machine { return adaptMachine(test.New()) },
-		setup:      test.Setup, model: test.Model, validates: true,
+		setup:      test.Setup, model: test.Model, validates: true, patienceTicks: patienceTicks,
 		operation: func(c *client) func() {
 			handle := &Client[M]{T: c.sim.t, ID: c.id, Rand: c.sim.newSource(), client: c}
 			return func() { test.Client(handle) }
@@ -162,15 +164,35 @@ func runSeed(t *testing.T, app *application, seed uint64, total *counts) string 
 	t.Helper()
 	var s *simulation
 	alone := runsAlone(t)
-	synctest.Test(t, func(t *testing.T) {
+	blocked := inBubble(t, func(t *testing.T) {
 		s = newSimulation(t, app, seed, total)
 		s.alone = alone
 		s.run()
 	})
+	if blocked && s.failure == "" {
+		return "A goroutine is blocked forever.\nClose must end all goroutines of its machine, and the " +
+			"machine must be one that a node closes (see replicate.Machine). A method must not wait for a " +
+			"read or a frozen snapshot, as it does if a pool has too few connections."
+	}
 	if s.failure == "" && app.model != nil {
 		return checkHistory(*app.model, s.history, total)
 	}
 	return s.failure
+}
+
+// inBubble runs a function on the simulated clock, and reports whether a goroutine stays blocked.
+// synctest panics in that case, which would hide the failure that has led to it.
+func inBubble(t *testing.T, run func(*testing.T)) (blocked bool) {
+	t.Helper()
+	defer func() {
+		value := recover()
+		err, _ := value.(error)
+		if blocked = err != nil && strings.HasPrefix(err.Error(), "deadlock:"); !blocked && value != nil {
+			panic(value)
+		}
+	}()
+	synctest.Test(t, run)
+	return false
 }
 
 // counts are the totals of all seeds.
@@ -185,6 +207,16 @@ type counts struct {
 	// reopened counts the machines that found commands in their files, and unsyncedLost the power cuts
 	// that took a machine's files back to its last Sync.
 	reopened, unsyncedLost int
+	// crashPoints counts the checked crashes within a method.
+	crashPoints int
+	// duringFreeze and duringRead count the calls that applied commands during a frozen snapshot and
+	// during a read. overlappedSyncs counts the calls of Sync during either.
+	duringFreeze, duringRead, overlappedSyncs int
+	// uncompared counts how often snapshots have turned out incomparable, and undigested the
+	// commands after which StateDigest returned nil.
+	uncompared, undigested int
+	// isolated reports that the machine has isolated reads.
+	isolated bool
 	// validated counts the steps of nodes that the specification allows.
 	validated int
 	// completed counts the recorded operations that returned no error.
@@ -203,7 +235,7 @@ func (c *counts) vacuous(hasModel bool) error {
 	case c.commands == 0:
 		return errors.New("nothing was checked, because no command was applied; " +
 			"call c.Node().Submit in Test.Client")
-	case c.changes == 0:
+	case c.changes == 0 && c.undigested == 0:
 		return fmt.Errorf("no state was checked, because none of %d commands changed what Snapshot "+
 			"writes; submit commands that Apply accepts, and write the whole state "+
 			"(encoding/json omits unexported fields), or cover it with StateDigest", c.commands)
@@ -224,12 +256,7 @@ func (c *counts) summary(hasModel bool) string {
 	if c.validated > 0 {
 		text += fmt.Sprintf("protocol: %d steps validated against the specification\n", c.validated)
 	}
-	if c.reopened+c.unsyncedLost > 0 {
-		text += fmt.Sprintf("files: %d machines reopened, %d taken back to their last Sync\n"+
-			"not checked: whether Sync reaches the disk, and a crash within a method\n", c.reopened,
-			c.unsyncedLost)
-	}
-	text += c.suspensionNote()
+	text += c.storeSummary() + c.suspensionNote()
 	if c.zoneUnchecked {
 		text += "not checked: other time zones, because the test calls t.Parallel\n"
 	}
@@ -237,6 +264,30 @@ func (c *counts) summary(hasModel bool) string {
 		return text + "not checked: linearizability, because Test.Model is nil"
 	}
 	return text + fmt.Sprintf("linearizable: %d completed operations", c.completed)
+}
+
+// storeSummary has the lines on files, overlaps and states that cannot be compared.
+func (c *counts) storeSummary() (text string) {
+	if c.reopened+c.unsyncedLost > 0 {
+		text += fmt.Sprintf("files: %d machines reopened, %d taken back to their last Sync, %d crashes "+
+			"within a method\nnot checked: whether Sync reaches the disk\n", c.reopened, c.unsyncedLost,
+			c.crashPoints)
+		if c.crashPoints == 0 {
+			text += "not checked: an index in a second transaction; call CrashPoint after each one\n"
+		}
+	}
+	if c.duringFreeze+c.duringRead > 0 {
+		text += fmt.Sprintf("overlaps: commands %d times with a frozen snapshot and %d times with a "+
+			"read, Sync %d times with either\n", c.duringFreeze, c.duringRead, c.overlappedSyncs)
+	}
+	if c.isolated && c.duringRead == 0 {
+		text += "not checked: commands during a read; call Client.Sleep in the function of a read\n"
+	}
+	if c.uncompared+c.undigested > 0 {
+		text += "not checked: whether all states are equal, because their snapshots differ or their " +
+			"digest is nil; implement replicate.Digester\n"
+	}
+	return text
 }
 
 func (c *counts) suspensionNote() string {

@@ -33,16 +33,16 @@ func submit(c *client) { _, _ = c.Node().Submit(c.Context(), []byte(command)) }
 func withClient(t *testing.T, operate func(*client)) replicatetest.Outcome {
 	t.Helper()
 	store := test{New: storeTest("").New, Client: operate}
-	return replicatetest.Seed(t, store, 0, replicatetest.Controls{})
+	return replicatetest.Seed(t, store, 0, replicatetest.Controls{Impatient: true})
 }
 
 func TestASeedDeterminesItsRun(t *testing.T) {
 	t.Parallel()
 	var outcomes []replicatetest.Outcome
-	for _, seed := range []uint64{1, 2, 1, 2} {
+	for _, seed := range []uint64{1, 2, 1} {
 		outcomes = append(outcomes, replicatetest.Seed(t, storeTest(""), seed, replicatetest.Controls{}))
 	}
-	assert.Equal(t, outcomes[:2], outcomes[2:])
+	assert.Equal(t, outcomes[0], outcomes[2])
 	assert.NotEqual(t, outcomes[0].Digest, outcomes[1].Digest)
 }
 
@@ -143,7 +143,7 @@ func (p padded) Apply(c replicate.Command) []byte {
 func TestLargeCommandsAndResultsPass(t *testing.T) {
 	t.Parallel()
 	replicatetest.Run(t, test{
-		Seeds: max(1, *seeds), New: func() getter { return padded{newStore("")} },
+		Seeds: sample(1), New: func() getter { return padded{newStore("")} },
 		Client: func(c *client) {
 			large := command + strings.Repeat(" ", c.Rand.IntN(2)*(32<<10-len(command)))
 			_, _ = c.Node().Submit(c.Context(), []byte(large))

@@ -50,6 +50,13 @@ type simulation struct {
 	// directory has the files of all machines, or is empty if there are none.
 	directory string
 
+	// unclosed are the machines whose Close may still be due.
+	unclosed []*machine
+	// crashImages wait for their check.
+	crashImages []crashImage
+	// hasLayout reports that the snapshots of equal states differ, and are not compared (layout.go).
+	hasLayout bool
+
 	reference reference
 	calls     calls
 	validator validator
@@ -118,6 +125,8 @@ func (s *simulation) run() {
 	s.readEverywhere()
 	if !s.failed() {
 		s.calls.settle()
+		s.end() // The timers of an open store would otherwise fire for a whole year.
+		s.ended = false
 		s.reference.replayLater()
 		s.reference.replayInAnotherZone()
 	}
@@ -126,7 +135,7 @@ func (s *simulation) run() {
 // await lets time pass until a condition holds or the run has failed. It reports false if its
 // patience ends first.
 func (s *simulation) await(done func() bool) bool {
-	for limit := s.schedule.Now + patienceTicks; !s.failed() && !done(); s.step() {
+	for limit := s.schedule.Now + s.app.patienceTicks; !s.failed() && !done(); s.step() {
 		if s.schedule.Now == limit {
 			return false
 		}
@@ -148,7 +157,7 @@ func (s *simulation) drain() {
 	s.fail("client %d has not returned from Test.Client after %v without faults.\n"+
 		"  its last call: %s\n"+
 		"Test.Client must do one operation and return, without long sleeps. A retry needs a new Node "+
-		"and a new Context.", c.id, patienceTicks*tick, last)
+		"and a new Context.", c.id, time.Duration(s.app.patienceTicks)*tick, last)
 }
 
 // readEverywhere shows that every node has all completed commands, even if the clients never read.
@@ -193,13 +202,16 @@ func (s *simulation) step() {
 		}
 		busy = s.tasks.Wake(s.schedule.Now)
 	}
+	s.checkCrashImages()
 }
 
 // end unwinds the coroutines of clients, nodes and snapshots.
 func (s *simulation) end() {
 	s.ended = true
 	s.tasks.End()
-	for _, n := range s.computers {
+	computers := s.computers
+	s.computers = nil // A run that has passed ends twice.
+	for _, n := range computers {
 		if n.Up {
 			n.Stop()
 		}
@@ -207,10 +219,8 @@ func (s *simulation) end() {
 			n.Disk.Discard()
 		}
 	}
-	for _, m := range []*machine{s.reference.machine, s.reference.twin} {
-		if m != nil {
-			m.close()
-		}
+	for _, m := range slices.Clone(s.unclosed) {
+		m.release()
 	}
 }
 

@@ -1,0 +1,57 @@
+package replicatetest
+
+import "bytes"
+
+// The snapshot of a Durable may be a copy of its file. Equal states then give different bytes,
+// because the file also counts its transactions and has free pages. Without a digest, the simulator
+// compares the bytes until experiments show that they depend on more than the state.
+
+// differs reports whether two outcomes show a mistake. It reports false after a failure.
+func (s *simulation) differs(got, want outcome) bool {
+	if s.failed() || got.equal(want) {
+		return false
+	}
+	user := s.reference.machine.user
+	if !bytes.Equal(got.result, want.result) || !user.Durable() || user.StateDigest != nil {
+		return true
+	}
+	if !s.hasLayout && s.reference.showsLayout() {
+		s.hasLayout = true
+		s.counts.uncompared++
+	}
+	return !s.hasLayout
+}
+
+// showsLayout reports whether the snapshots of a machine on disk differ for equal states. If the
+// same calls give different snapshots only once there are commands, it blames Apply instead.
+func (r *reference) showsLayout() bool {
+	s, all := r.sim, len(r.log)
+	differs := func(commands int, prepare func(*machine)) bool {
+		m := s.newMachine("a new copy")
+		defer m.close()
+		prepare(m)
+		return !bytes.Equal(m.image(), r.snapshotAfter(commands))
+	}
+	oneByOne := func(m *machine) {
+		for m.applied < all {
+			m.apply()
+			m.image() // The reference has taken one too.
+		}
+	}
+	if differs(0, func(*machine) {}) || differs(0, func(m *machine) { m.image() }) {
+		return true
+	}
+	if differs(all, oneByOne) {
+		return false
+	}
+	reopened := func(m *machine) bool {
+		oneByOne(m)
+		m.guard("Sync", m.user.Sync)
+		defer m.close()
+		again := s.openMachine("a copy of the files", s.readFiles(m.directory))
+		defer again.close()
+		return !bytes.Equal(again.image(), r.snapshotAfter(all))
+	}
+	return all > 1 && differs(all, func(m *machine) { m.applyBatch(all) }) ||
+		differs(all, func(m *machine) { m.restore(all) }) || reopened(s.newMachine("a new copy"))
+}

@@ -176,7 +176,7 @@ func loseQuorum[M replicate.Machine](c *cluster[M], commands int) replicate.Conf
 	for range commands {
 		c.submit(0, "")
 	}
-	require.NoError(c.t, c.nodes[0].Read(c.ctx, func(M) {}))
+	c.read(0, func(M) {})
 	survivor := c.killedCopy(0)
 	c.closeAll()
 	return survivor

@@ -45,13 +45,12 @@ func replaceMachine[M replicate.Machine](t *testing.T, newMachine func() M) *rep
 		c.open(i, newCounter)
 		c.submit(i, "")
 	}
-	node, err := replicate.Open(c.configs[2], newMachine)
-	require.NoError(t, err)
-	t.Cleanup(func() { _ = node.Close() })
-	_, err = node.Submit(c.ctx, nil)
-	require.NoError(t, err)
-	require.NoError(t, node.Read(c.ctx, func(M) {}))
-	return node
+	last := &cluster[M]{t: t, ctx: c.ctx, configs: c.configs[2:], nodes: []*replicate.Node[M]{nil}}
+	t.Cleanup(last.closeAll)
+	last.open(0, newMachine)
+	last.submit(0, "")
+	last.read(0, func(M) {})
+	return last.nodes[0]
 }
 
 func TestMachineKeepsTheFileThatItEmbeds(t *testing.T) {

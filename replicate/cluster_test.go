@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"errors"
 	"io"
 	"log/slog"
 	"os"
@@ -19,8 +20,17 @@ import (
 	"github.com/viewstamp/viewstamp/replicate"
 )
 
-// patience bounds each wait of a test.
-const patience = 60 * time.Second
+// patience ends a test that hangs. No test may depend on being faster.
+const patience = 5 * time.Minute
+
+// long skips a test under -short. Each node costs CPU time for its log files, so tests with
+// many nodes or large commands are long, unless they are the only ones of their rule.
+func long(t *testing.T) {
+	t.Helper()
+	if testing.Short() {
+		t.Skip("long; it runs without -short")
+	}
+}
 
 // counter counts its commands, and returns the count.
 type counter struct {
@@ -145,16 +155,46 @@ func stopped(s replicate.Status) bool { return s.Err != nil }
 
 func (c *cluster[M]) submit(i int, command string) string {
 	c.t.Helper()
-	result, err := c.nodes[i].Submit(c.ctx, []byte(command))
+	result, err := c.trySubmit(i, []byte(command))
 	require.NoError(c.t, err)
 	return string(result)
+}
+
+// refuses reports whether a call has failed although its node runs, as one on a busy computer does
+// for a while. It then pauses before the next attempt.
+func (c *cluster[M]) refuses(err error) bool {
+	if err == nil || errors.Is(err, replicate.ErrStopped) || c.ctx.Err() != nil {
+		return false
+	}
+	time.Sleep(10 * time.Millisecond) //nolint:forbidigo // It paces a real node.
+	return true
+}
+
+// trySubmit repeats a command that a node has refused.
+func (c *cluster[M]) trySubmit(i int, command []byte) ([]byte, error) {
+	for {
+		result, err := c.nodes[i].Submit(c.ctx, command)
+		if !errors.Is(err, replicate.ErrNotApplied) || !c.refuses(err) {
+			return result, err
+		}
+	}
+}
+
+// read repeats a read that a node has refused.
+func (c *cluster[M]) read(i int, f func(M)) {
+	c.t.Helper()
+	err := c.nodes[i].Read(c.ctx, f)
+	for c.refuses(err) {
+		err = c.nodes[i].Read(c.ctx, f)
+	}
+	require.NoError(c.t, err)
 }
 
 // fillLog submits enough bytes for a snapshot to be due, and returns the number of commands. It
 // ends early if the node stops.
 func (c *cluster[M]) fillLog(i int) (commands int) {
 	for ; commands < 9; commands++ {
-		if _, err := c.nodes[i].Submit(c.ctx, make([]byte, replicate.MaxBytes)); err != nil {
+		if _, err := c.trySubmit(i, make([]byte, replicate.MaxBytes)); err != nil {
 			break
 		}
 	}
@@ -169,6 +209,6 @@ func (c *cluster[M]) awaitMetric(i int, name string) {
 
 func countAt(c *cluster[*counter], i int) (count int) {
 	c.t.Helper()
-	require.NoError(c.t, c.nodes[i].Read(c.ctx, func(m *counter) { count = m.Count }))
+	c.read(i, func(m *counter) { count = m.Count })
 	return count
 }

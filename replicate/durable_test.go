@@ -193,6 +193,7 @@ func TestMachineInMemoryMovesToDisk(t *testing.T) {
 
 func TestMachineOnDiskWritesASnapshotOnlyForAPeer(t *testing.T) {
 	t.Parallel()
+	long(t)
 	c, volumes := formatted[onDisk](t, 3), []*volume{{}, {}, {}}
 	for i, v := range volumes {
 		c.open(i, v.open)
@@ -210,7 +211,7 @@ func TestMachineOnDiskWritesASnapshotOnlyForAPeer(t *testing.T) {
 	c.replaceDisk(2, replacement.open)
 	c.await(2, ready)
 	assert.Equal(t, strconv.Itoa(commands+1), c.submit(2, ""))
-	require.NoError(t, c.nodes[2].Read(c.ctx, func(d onDisk) { assert.Equal(t, commands+1, d.Count) }))
+	c.read(2, func(d onDisk) { assert.Equal(t, commands+1, d.Count) })
 	assert.Zero(t, c.nodes[0].Metrics()["snapshot_mismatches_total"])
 }
 
@@ -221,6 +222,7 @@ func (p physical) StateDigest() []byte { return fmt.Append(nil, p.Count) }
 
 func TestDigestsAreComparedInPlaceOfSnapshots(t *testing.T) {
 	t.Parallel()
+	long(t)
 	c := formatted[physical](t, 3)
 	for i := range c.nodes {
 		c.open(i, func() physical {

@@ -47,6 +47,7 @@ func TestDivergedNodeStopsAndTheOthersGoOn(t *testing.T) {
 // The steps are those of docs/how-to/run-the-library.md.
 func TestClusterRecoversAfterAllNodesHaveDiverged(t *testing.T) {
 	t.Parallel()
+	long(t)
 	c := formatted[*counter](t, 3)
 	for i := range 3 {
 		c.open(i, skewed(i))
@@ -73,6 +74,7 @@ func TestClusterRecoversAfterAllNodesHaveDiverged(t *testing.T) {
 
 func TestSnapshotsOfDifferentVersionsAreNotCompared(t *testing.T) {
 	t.Parallel()
+	long(t)
 	c := formatted[*counter](t, 3)
 	c.configs[2].Version = "2"
 	c.open(0, newCounter)

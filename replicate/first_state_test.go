@@ -16,7 +16,7 @@ func existing() *volume { return &volume{ledger: ledger{Count: 1000}} }
 
 func rowsAt(c *cluster[onDisk], i int) (rows int) {
 	c.t.Helper()
-	require.NoError(c.t, c.nodes[i].Read(c.ctx, func(d onDisk) { rows = d.Count }))
+	c.read(i, func(d onDisk) { rows = d.Count })
 	return rows
 }
 

@@ -46,6 +46,7 @@ func (c *cluster[M]) self(i int) replicate.Member {
 
 func TestAClusterGrowsReplacesAllItsNodesAndShrinks(t *testing.T) {
 	t.Parallel()
+	long(t)
 	c := started(t, 1, newCounter)
 	count := 0
 	submitAt := func(nodes ...int) {
@@ -118,9 +119,9 @@ func TestAChangeThatCannotWorkIsRefusedOrTakenBack(t *testing.T) {
 	node := c.nodes[0]
 	c.await(1, ready)
 	connected := func() bool { return node.Members()[1].Reachable && node.Members()[2].Reachable }
-	require.Eventually(t, connected, patience, patience/1000)
+	c.eventually(connected)
 	require.NoError(t, c.nodes[2].Close())
-	require.Eventually(t, func() bool { return !node.Members()[2].Reachable }, patience, patience/1000)
+	c.eventually(func() bool { return !node.Members()[2].Reachable })
 	for text, err := range map[string]error{
 		"repair or remove node 2": node.RemoveMember(c.ctx, 1),
 		"node 5 is no member":     node.RemoveMember(c.ctx, 5),
@@ -139,7 +140,7 @@ func TestAChangeThatCannotWorkIsRefusedOrTakenBack(t *testing.T) {
 	defer cancel()
 	result := make(chan error, 1)
 	go func() { result <- node.AddMember(waiting, absent[0]) }()
-	require.Eventually(t, func() bool { return len(node.Members()) == 4 }, patience, patience/1000)
+	c.eventually(func() bool { return len(node.Members()) == 4 })
 	require.Equal(t, "learner", node.Members()[3].Role)
 	require.Equal(t, "1", c.submit(0, "x"), "a learner that is down counts in no quorum")
 	require.NoError(t, node.RemoveMember(c.ctx, 3))

@@ -36,6 +36,7 @@ func formatAgain(c *cluster[*counter], i int) {
 
 func TestAMachineOfAnEarlierClusterDisturbsNoNode(t *testing.T) {
 	t.Parallel()
+	long(t)
 	c := started(t, 3, newCounter)
 	c.submit(0, "old")
 	c.join(1, newCounter, func(a string) error { return c.nodes[1].ReplaceMember(c.ctx, 0, a) })
@@ -151,6 +152,7 @@ func TestAFounderThatHasJoinedNeedsAKeyBeyondLoopback(t *testing.T) {
 
 func TestAFounderJoinsAfterALostDiskAndKeepsItsPeers(t *testing.T) {
 	t.Parallel()
+	long(t)
 	c := started(t, 3, newCounter)
 	grow(c)
 	rejoin(c, 1, c.configs[1])
@@ -160,6 +162,7 @@ func TestAFounderJoinsAfterALostDiskAndKeepsItsPeers(t *testing.T) {
 
 func TestTheFoundersMayMoveAfterANodeHasJoined(t *testing.T) {
 	t.Parallel()
+	long(t)
 	c := started(t, 3, newCounter)
 	joined := grow(c)
 	c.closeAll()

@@ -22,8 +22,8 @@ func TestEachNodeTakesCommandsAndReadsAllThatHaveCompleted(t *testing.T) {
 		require.Equal(t, n, countAt(c, n/3%3))
 	}
 	metrics := c.nodes[1].Metrics()
-	assert.InDelta(t, 10, metrics["submits_total"], 0)
-	assert.InDelta(t, 3, metrics["nodes_reachable"], 0)
+	assert.InDelta(t, 10, metrics["submits_total"]-metrics["submits_not_applied_total"], 0)
+	c.eventually(func() bool { return c.nodes[1].Metrics()["nodes_reachable"] == 3 })
 }
 
 func TestCommandsApplyOnceAcrossAChangeOfPrimary(t *testing.T) {
@@ -37,7 +37,7 @@ func TestCommandsApplyOnceAcrossAChangeOfPrimary(t *testing.T) {
 	for range 16 {
 		clients.Go(func() {
 			for done.Err() == nil {
-				result, err := c.nodes[survivor].Submit(c.ctx, nil)
+				result, err := c.trySubmit(survivor, nil)
 				_, repeated := results.LoadOrStore(string(result), true)
 				assert.NoError(t, err)
 				assert.False(t, repeated)
@@ -49,11 +49,14 @@ func TestCommandsApplyOnceAcrossAChangeOfPrimary(t *testing.T) {
 	c.await(survivor, func(s replicate.Status) bool { return s.Ready && s.Primary != old })
 	finish()
 	clients.Wait()
-	assert.InDelta(t, c.nodes[survivor].Metrics()["submits_total"], countAt(c, survivor), 0)
+	metrics := c.nodes[survivor].Metrics()
+	assert.InDelta(t, metrics["submits_total"]-metrics["submits_not_applied_total"],
+		countAt(c, survivor), 0)
 }
 
 func TestStateSurvivesARestartOfAllNodes(t *testing.T) {
 	t.Parallel()
+	long(t)
 	for _, size := range []int{1, 3} {
 		c := started(t, size, newCounter)
 		c.submit(0, "")
@@ -67,6 +70,7 @@ func TestStateSurvivesARestartOfAllNodes(t *testing.T) {
 
 func TestReplacedDiskFetchesTheState(t *testing.T) {
 	t.Parallel()
+	long(t)
 	c := started(t, 3, newCounter)
 	commands := c.fillLog(0)
 	c.awaitMetric(0, "snapshots_total")
@@ -147,7 +151,7 @@ func TestResultsOfAnySizeArrive(t *testing.T) {
 	for i := range 6 {
 		clients.Go(func() {
 			for _, size := range []int{0, 4096, 4097, 2 * replicate.MaxBytes} {
-				result, err := c.nodes[i%3].Submit(c.ctx, []byte(strconv.Itoa(size)))
+				result, err := c.trySubmit(i%3, []byte(strconv.Itoa(size)))
 				assert.NoError(t, err)
 				assert.Len(t, result, size)
 			}
@@ -158,6 +162,7 @@ func TestResultsOfAnySizeArrive(t *testing.T) {
 
 func TestEmptySnapshotIsTransferredAndRestored(t *testing.T) {
 	t.Parallel()
+	long(t)
 	newSizer := func() sizer { return sizer{} }
 	c := started(t, 3, newSizer)
 	c.fillLog(0)

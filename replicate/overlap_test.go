@@ -34,7 +34,7 @@ func TestLongReadAtThePrimaryHoldsUpOnlyItsNode(t *testing.T) {
 	c.submit(0, "")
 	primary := c.await(0, ready).Primary
 	other := (primary + 1) % 3
-	require.NoError(t, c.nodes[other].Read(c.ctx, func(*counter) {}))
+	c.read(other, func(*counter) {})
 	require.NoError(t, c.nodes[(primary+2)%3].Close()) // A stuck node then keeps its role.
 	defer c.hold(primary)()
 	assert.Equal(t, "2", c.submit(other, ""))
@@ -111,7 +111,7 @@ func TestCommandsGoOnDuringAnIsolatedRead(t *testing.T) {
 	c := started(t, 1, func() isolatedCounter { return isolatedCounter{&counter{}} })
 	defer c.hold(0)()
 	assert.Equal(t, "1", c.submit(0, ""))
-	require.NoError(t, c.nodes[0].Read(c.ctx, func(m isolatedCounter) { assert.Equal(t, 1, m.Count) }))
+	c.read(0, func(m isolatedCounter) { assert.Equal(t, 1, m.Count) })
 }
 
 type isolatedCounter struct{ *counter }

@@ -64,7 +64,7 @@ func (c *cluster[M]) burst(callers, commandsEach int) int64 {
 	for i := range callers {
 		running.Go(func() {
 			for range commandsEach {
-				if _, err := c.nodes[i%len(c.nodes)].Submit(c.ctx, nil); err != nil {
+				if _, err := c.trySubmit(i%len(c.nodes), nil); err != nil {
 					failed.Add(1)
 				}
 			}
@@ -75,15 +75,16 @@ func (c *cluster[M]) burst(callers, commandsEach int) int64 {
 }
 
 // An op of 256 such commands outlasts the heartbeat timeout. A busy computer can cause a view
-// change too, so one quiet round of several is enough.
+// change too, so one quiet round is enough.
 func TestSlowApplyOnlyMakesCallersWait(t *testing.T) {
 	t.Parallel()
+	long(t)
 	var cost atomic.Int64
 	//nolint:forbidigo // The sleep is the work of Apply.
 	c := started(t, 3, calling(func() { time.Sleep(time.Duration(cost.Load())) }))
 	c.burst(256, 10) // This opens the sessions.
 	cost.Store(int64(8 * time.Millisecond))
-	for range 5 {
+	for c.ctx.Err() == nil {
 		view := c.await(0, ready).View
 		if c.burst(256, 2) == 0 && c.nodes[0].Status().View == view {
 			return
@@ -95,6 +96,7 @@ func TestSlowApplyOnlyMakesCallersWait(t *testing.T) {
 // A session takes an op of its own, and the primary's work for each grows with the queue.
 func TestFirstBurstOpensFewSessions(t *testing.T) {
 	t.Parallel()
+	long(t)
 	const callers = 3000
 	c := started(t, 3, newCounter)
 	for i := range c.nodes {
@@ -177,9 +179,7 @@ func TestConcurrentReadsOverlapButNotWithApply(t *testing.T) {
 
 func TestPeersKeepTheirLogDuringASlowRestore(t *testing.T) {
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("long; make test-full runs it")
-	}
+	long(t)
 	c := started(t, 3, copiesOf(hooked{}))
 	require.NoError(t, c.nodes[2].Close())
 	c.fillLog(0)

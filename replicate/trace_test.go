@@ -38,9 +38,8 @@ func TestTheSpecificationAllowsALostDiskOnlyIfItIsRecorded(t *testing.T) {
 			c.open(i, newCounter)
 		}
 		submitAtEach := func() {
-			for _, node := range slices.Backward(c.nodes) {
-				_, err := node.Submit(c.ctx, []byte("x"))
-				require.NoError(t, err)
+			for i := range slices.Backward(c.nodes) {
+				c.submit(i, "x")
 			}
 		}
 		submitAtEach()

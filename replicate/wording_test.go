@@ -113,9 +113,7 @@ func TestNodeOnADirectoryOfAnEarlierClusterSuspectsItself(t *testing.T) {
 
 func TestLogOfAClusterOfLostDisksNamesTheOrigin(t *testing.T) {
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("long; make test-full runs it")
-	}
+	long(t)
 	c := formatted[*counter](t, 3)
 	for i, config := range c.configs {
 		require.NoError(t, os.RemoveAll(config.Dir))

@@ -75,14 +75,12 @@ func main() {
 	}
 	// The store and the node's data share a parent, so that they are lost or erased together.
 	config.Dir, config.Peers = filepath.Join(*directory, "node"), flag.Args()
-	config.ConcurrentReads = true
 	if *format != "" {
 		check(replicate.Format(config, replicate.Origin(*format)))
 		return
 	}
-	opened, err := store.Open(*directory)
-	check(err)
-	node, err := replicate.Open(config, func() *store.Store { return opened })
+	open := func() (*store.Store, error) { return store.Open(*directory) }
+	node, err := replicate.OpenFunc(config, open)
 	check(err)
 	stop, _ := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	context.AfterFunc(stop, func() { _ = node.Close() }) // Wait returns its error.

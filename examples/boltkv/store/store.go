@@ -42,6 +42,9 @@ var (
 	_ replicate.Digester = (*Store)(nil)
 )
 
+// Traits lets commands go on during reads, each of which has a transaction of its own.
+func (*Store) Traits() replicate.Traits { return replicate.Traits{IsolatedReads: true} }
+
 // Open opens or creates the store in a directory.
 func Open(directory string) (*Store, error) { return open(directory, bolt.Options{}) }
 

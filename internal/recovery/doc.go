@@ -17,5 +17,6 @@
 //
 // The manifest has each snapshot's checksum. A snapshot has the end of its segments' hash chain, or
 // the checksums of its state file. A broker's metadata comes last, so it is at least as new as
-// every partition.
+// every partition. The consumers' offsets in a partition's snapshot may be older than its op
+// (cmd/internal/recovery).
 package recovery

@@ -24,7 +24,7 @@ func (c *changing) Query(context.Context, protocol.Code, []byte) ([]byte, error)
 
 func TestABackupStartsAGroupAgainOnlyAFewTimes(t *testing.T) {
 	t.Parallel()
-	fill := func(b *recovery.Backup) error { return fetch(t.Context(), &changing{}, b, 1) }
+	fill := func(b *recovery.Backup) error { return fetch(t.Context(), &changing{}, b, 1, nil) }
 	require.ErrorContains(t, recovery.Create(filepath.Join(t.TempDir(), "backup"), "c", fill, nil),
 		"its checkpoint changed 5 times")
 }

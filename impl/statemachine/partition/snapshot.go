@@ -110,11 +110,8 @@ func (m *Machine) Restore(snapshot []byte) error {
 // MarkOf returns how far the segments reach that a snapshot names, for who has the files of a
 // partition and not its configuration. False: the bytes do not begin as such a snapshot does.
 func MarkOf(snapshot []byte) (mark segment.Mark, ok bool) {
-	if len(snapshot) < headBytes+8 || !known(snapshot) {
-		return mark, false
-	}
-	r := &reader{rest: snapshot[headBytes:]}
-	(&Machine{config: Config{Partition: binary.LittleEndian.Uint32(r.rest)}}).decodeState(r)
+	_, rest, err := splitSnapshot(snapshot)
+	r := &reader{rest: rest, err: err}
 	r.note(mark.UnmarshalBinary(r.take(segment.MarkBytes)))
 	return mark, r.err == nil
 }

@@ -1,0 +1,4 @@
+package recovery
+
+// CreateFrom is Create through anything that answers queries.
+var CreateFrom = create

@@ -1,0 +1,78 @@
+package partition
+
+import (
+	"encoding/binary"
+	"errors"
+	"slices"
+)
+
+// A backup copies partitions one after another. A worker may meanwhile read a job from one, write
+// the result to another that is copied already, and commit. The backup would have the commit
+// without the result. It therefore keeps the offsets that were stored before any message was
+// copied.
+
+// Progress is how far the consumers of a partition had come at one time. The zero value has no
+// consumer.
+type Progress struct {
+	offsets offsets
+	// generation is that of the last purge before that time.
+	generation uint64
+	// start is the offset of the oldest message at that time.
+	start uint64
+}
+
+// ProgressOf returns the stored offsets of a snapshot.
+func ProgressOf(snapshot []byte) (Progress, error) {
+	m, _, err := splitSnapshot(snapshot)
+	if err != nil {
+		return Progress{}, err
+	}
+	return Progress{m.offsets, m.generation, m.start}, nil
+}
+
+// HasConsumers reports whether any offset was stored.
+func (p Progress) HasConsumers() bool { return len(p.offsets) > 0 }
+
+// Rewind returns a later snapshot of the partition, in which no consumer is further than it was. It
+// also reports whether the partition has deleted a message that a consumer has committed since. That
+// consumer cannot receive the message again.
+func (p Progress) Rewind(snapshot []byte) (rewound []byte, overtaken bool, err error) {
+	m, rest, err := splitSnapshot(snapshot)
+	if err != nil {
+		return nil, false, err
+	}
+	var kept offsets
+	for _, now := range m.offsets {
+		unread := uint64(0) // The first offset that the consumer had not committed.
+		if before, found := p.offsets.get(now.consumer); found {
+			unread = min(before, now.offset) + 1
+		}
+		if m.generation != p.generation { // In the Iggy profile, a purge gives the offsets again.
+			unread = min(unread, m.start)
+		}
+		overtaken = overtaken || p.lacks(m, unread, now.offset)
+		if unread > 0 {
+			kept = append(kept, stored{now.consumer, unread - 1})
+		}
+	}
+	m.offsets = kept
+	return append(m.appendState(slices.Clone(snapshot[:headBytes])), rest...), overtaken, nil
+}
+
+// lacks reports whether a later state has deleted one of the messages from first to last, which the
+// partition may still have had at the time of the progress.
+func (p Progress) lacks(later *Machine, first, last uint64) bool {
+	first = max(first, p.start)
+	return first <= last && first < later.start
+}
+
+// splitSnapshot returns what [Machine.appendState] has written, and the bytes after that.
+func splitSnapshot(snapshot []byte) (m *Machine, rest []byte, err error) {
+	if len(snapshot) < headBytes+8 || !known(snapshot) {
+		return nil, nil, errors.New("not a partition snapshot of version 1 or 2")
+	}
+	r := &reader{rest: snapshot[headBytes:]}
+	m = &Machine{config: Config{Partition: binary.LittleEndian.Uint32(r.rest)}}
+	m.decodeState(r)
+	return m, r.rest, r.err
+}

@@ -94,7 +94,7 @@ func (n *Node[M]) change(
 // cluster has a member at own, and prepares the directory for it. Call [Open] next.
 //
 // The configuration needs only Dir, and Key or TLS. Unlike Format, Join is safe at every start: it
-// does nothing if the directory is formatted.
+// changes nothing if the directory is formatted, but refuses it if own is another member's address.
 //
 // Errors: the context's; a member refuses the key or the cluster's name; those of [Format].
 func Join(ctx context.Context, config Config, own string, via ...string) error {
@@ -116,16 +116,17 @@ func join(ctx context.Context, c *Config, own string, via []string) error {
 			return err
 		}
 	}
-	if _, formatted, err := process.Identify(c.Dir); err != nil || formatted {
-		return err
-	}
 	mesh := transport.MeshConfig{Key: c.Key, AcceptedKey: c.AcceptedKey, ClientTLS: c.TLS}
 	if c.Cluster != "" {
 		mesh.Cluster = wire.ClusterIDOf(clusterPrefix + c.Cluster)
 	}
-	list, err := process.AwaitMembership(ctx, process.Joining{
-		Mesh: mesh, Own: own, Via: via, Log: cmp.Or(c.Log, slog.Default()),
-	})
+	joining := process.Joining{Mesh: mesh, Own: own, Via: via, Log: cmp.Or(c.Log, slog.Default())}
+	if _, formatted, err := process.Identify(c.Dir); err != nil {
+		return err
+	} else if formatted {
+		return joining.CheckPlace(ctx, c.Dir)
+	}
+	list, err := process.AwaitMembership(ctx, joining)
 	if err != nil {
 		return err
 	}

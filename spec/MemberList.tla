@@ -6,7 +6,9 @@
 (*  - A node adopts a newer list only from a peer that it recognizes: by the identity,   *)
 (*    or else by the directories that the two have recorded.                             *)
 (*  - A directory that has met a quorum may hold a log. It takes an identity only from   *)
-(*    a peer that it has met.                                                            *)
+(*    a peer that it has met, or that has met one of the same founders.                  *)
+(*  - A node without peers adopts a newer list only if it has that identity, or if the   *)
+(*    peer has recorded its directory. That directory has then gone back in time.        *)
 (*  - A blank directory that is no founder's believes a list only if enough of its       *)
 (*    voters run to recover from.                                                        *)
 (*  - A node records a directory only if that answers at its member's address.           *)
@@ -26,12 +28,16 @@
 (* Assumptions, which are guards of Reinstall, Reformat and Found:                       *)
 (*  - A leftover machine has met every member of its list, and is no quorum by itself.   *)
 (*  - A stranger that expects a member at an address dials it within the founding pause. *)
+(* A reverted directory commits nothing, because its peers dial it within that pause too.*)
 EXTENDS Naturals, FiniteSets
 
 CONSTANTS NodeCount, FounderCount, MaxDirectory, MaxVersion, MaxGroup,
           Reinstalls,  \* The operator may install the cluster a second time.
           Copies,      \* It may start an empty directory away from its member's address.
           Losses,      \* A disk may be lost.
+          Staggered,   \* The founders have not met at first.
+          Vouches,     \* A handshake names the founders that a node has met (after 0.4.0).
+          Reverts,     \* The only founder may be put back to a snapshot of its time alone.
           Bugs         \* Deliberate defects.
 BugNames ==
     { "adopts_any_list",        \* R31: a node adopts any list of a higher version
@@ -41,9 +47,12 @@ BugNames ==
       "records_any_dialer",     \* R32: a node records a directory that has only dialed it
       "promotes_absent_node",   \* R30: a learner is promoted before it has started
       "retires_before_quorum",  \* R30: the old voters leave before the new ones know of it
-      "rejoins_unexecuted" }    \* R16: a replacement rejoins before it has executed its log
+      "rejoins_unexecuted",     \* R16: a replacement rejoins before it has executed its log
+      "lone_node_keeps_list",   \* R31: a node without peers adopts no list
+      "ignores_common_founder" } \* R31: a founder that both nodes have met shows nothing
 ASSUME /\ {NodeCount, FounderCount, MaxDirectory, MaxVersion, MaxGroup} \subseteq Nat
-       /\ FounderCount \in 1..NodeCount /\ {Reinstalls, Copies, Losses} \subseteq BOOLEAN
+       /\ FounderCount \in 1..NodeCount
+       /\ {Reinstalls, Copies, Losses, Staggered, Vouches, Reverts} \subseteq BOOLEAN
        /\ Bugs \subseteq BugNames
 
 VARIABLES
@@ -103,7 +112,8 @@ Init ==
     /\ meant = [d \in Directories |-> 1] /\ source = [d \in Directories |-> 1]
     /\ version = [d \in Directories |-> 0]
     /\ known = [d \in Directories |-> [n \in Nodes |->
-                   IF d <= FounderCount /\ n \in Founders \ {d - 1} THEN n + 1 ELSE 0]]
+                   IF d <= FounderCount /\ n \in Founders \ {d - 1} /\ ~Staggered
+                   THEN n + 1 ELSE 0]]
     /\ lastGroup = 0 /\ executed = [d \in Directories |-> 0]
     /\ adopted = [d \in Directories |-> Unknown] /\ upTo = [d \in Directories |-> Unknown]
 
@@ -131,8 +141,14 @@ Backed(e, n) ==
 HasMetQuorum(d) ==
     LET met == { n \in List(d).members : known[d][n] # 0 }
     IN met # {} /\ Cardinality(met) + 1 >= Quorum(List(d).members)
+Recorded(d, n) == IF n = node[d] THEN d ELSE known[d][n]
+\* A node of any cluster admits a replacement, so only a founder's directory ties two nodes.
+ShareFounder(d, e) ==
+    /\ Vouches /\ ~Bug("ignores_common_founder")
+    /\ \E n \in Nodes : Recorded(d, n) = Recorded(e, n) /\ Recorded(d, n) \notin {0} \cup replacing
 MayTakeIdentity(d, e) ==
-    e \in named /\ d \notin named /\ HasMetQuorum(d) => Bug("names_used_directory")
+    e \in named /\ d \notin named /\ HasMetQuorum(d) =>
+        ShareFounder(d, e) \/ Bug("names_used_directory")
 
 Recognizes(d, e) ==
     /\ ~Contradict(d, e)
@@ -147,13 +163,15 @@ Welcomes(e, d) == known[e][node[d]] = d /\ Recognizes(e, d)
 
 IsAlone(d) == Cardinality(List(d).members) = 1
 IsFounding(d) == IsAlone(d) /\ version[d] = 0 /\ d \notin named
+MayAdopt(d, e) ==
+    IsAlone(d) => (d \in named \/ known[e][node[d]] = d) /\ ~Bug("lone_node_keeps_list")
 
 \* Meet: directory d takes its part in a handshake with directory e. It records e only after
 \* it has dialed e, and e has either dialed it too or welcomed it.
 \* Go: model/internal/memberlist meet; internal/runtime/admission Gate.Admit.
 Meet(d, e) ==
     LET believes == Recognizes(d, e) \/ Bug("adopts_any_list")
-        adopts   == believes /\ Supersedes(e, d) /\ ~IsAlone(d)
+        adopts   == believes /\ Supersedes(e, d) /\ MayAdopt(d, e)
         holder   == IF adopts THEN e ELSE d
         records  == /\ believes /\ {node[d], node[e]} \subseteq List(holder).members
                     /\ RosterAdmits(d, e) /\ RosterAdmits(e, d)
@@ -258,6 +276,18 @@ Lose(d) ==
     /\ lost' = lost \cup {d} /\ at' = [at EXCEPT ![node[d]] = 0]
     /\ UNCHANGED <<logVars, formatted, replacing, node, meant, listVars, known, claimed, groupVars>>
 
+\* Revert: the only founder's directory is put back to a snapshot from before its cluster grew.
+\* The snapshot can have the identity only if all later directories have it. A second step goes
+\* back further, to the time before the founding.
+\* Go: model/internal/memberlist step.
+Revert(d) ==
+    /\ Reverts /\ FounderCount = 1 /\ AtAddress(d) /\ d \notin replacing
+    /\ version[d] > 0 \/ d \in named
+    /\ named' = IF version[d] > 0 /\ named = 1..formatted THEN named ELSE named \ {d}
+    /\ version' = [version EXCEPT ![d] = 0]
+    /\ known' = [known EXCEPT ![d] = [n \in Nodes |-> 0]]
+    /\ UNCHANGED <<logVars, diskVars, source, claimed, groupVars>>
+
 \* The founders of a second installation take their addresses. Some directories stay.
 Install(staying) ==
     LET new == (formatted + 1)..(formatted + FounderCount)
@@ -331,6 +361,7 @@ Next ==
     \/ \E e \in Directories, n \in Nodes : Join(e, n)
     \/ \E n \in Nodes : Replace(n)
     \/ \E d \in Directories : Lose(d)
+    \/ \E d \in Directories : Revert(d)
     \/ \E d \in Directories : Reinstall(d)
     \/ Reformat
     \/ CreateGroup
@@ -355,6 +386,20 @@ NoSecondCluster ==
 PlaceKept ==
     \A d \in 1..formatted, n \in Nodes :
         meant[d] = current => known[d][n] \in {0, at[n]} \cup lost
+
+Settled == \A d, e \in Directories : ~ENABLED Meet(d, e)
+
+\* NoStaleServer, R31: when the handshakes have ended, no node is a cluster of its own while
+\* a peer that has met it dials it with a newer list. Mutant lone_node_keeps_list breaks it.
+NoStaleServer ==
+    (\E d, e \in Directories :
+        IsAlone(d) /\ Dials(e, d) /\ known[e][node[d]] = d /\ version[e] > version[d]) => ~Settled
+
+\* FoundersConnect, R31: when the handshakes have ended, any two founders that run have
+\* admitted each other, whoever else is down. Mutant ignores_common_founder breaks it.
+FoundersConnect ==
+    (\E d, e \in Directories \ replacing :
+        meant[d] = meant[e] /\ Dials(d, e) /\ Dials(e, d) /\ known[d][node[e]] # e) => ~Settled
 
 Held(n, v) == \E d \in 1..formatted : node[d] = n /\ source[d] = current /\ version[d] >= v
 

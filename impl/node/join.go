@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"log/slog"
 	"strings"
-	"time"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/members"
@@ -40,21 +39,26 @@ func (c *Config) checkJoin() error {
 
 // Join prepares the data directory of a node whose configuration has cluster.join. If the directory
 // is missing or empty, Join waits until the cluster has a member with this node's address, and
-// formats the directory for it. Otherwise it does nothing. Call [Start] next.
+// formats the directory for it. Otherwise it changes nothing. Call [Start] next.
 //
-// Errors: the context ends; the cluster refuses the key; those of [Format].
+// Errors: the context ends; the cluster refuses the key; the directory is that of another member;
+// those of [Format].
 func Join(ctx context.Context, config Config, log *slog.Logger) error {
 	if config.Cluster.Join == "" {
-		return nil
-	}
-	if _, formatted, err := process.Identify(config.DataDir); err != nil {
-		return fmt.Errorf("data_dir: %w", err)
-	} else if formatted {
 		return nil
 	}
 	joining, err := config.joining(log)
 	if err != nil {
 		return err
+	}
+	_, formatted, err := process.Identify(config.DataDir)
+	if err == nil && formatted {
+		err = joining.CheckPlace(ctx, config.DataDir)
+	}
+	if err != nil {
+		return fmt.Errorf("data_dir: %w", err)
+	} else if formatted {
+		return nil
 	}
 	list, err := process.AwaitMembership(ctx, joining)
 	if err != nil {
@@ -124,9 +128,6 @@ func (n *Node) ownAddress() members.Address {
 	return own
 }
 
-// listTimeout bounds how long members that do not answer delay a start.
-const listTimeout = time.Second
-
 // listedAddress returns this node's addresses in the member list. They may have changed while the
 // node was down, so it asks the members in cluster.join. Without an answer the stored list counts.
 func (n *Node) listedAddress() members.Address {
@@ -139,7 +140,7 @@ func (n *Node) listedAddress() members.Address {
 	if err != nil { // Opening the mesh reports it.
 		return own.Address
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), listTimeout)
+	ctx, cancel := context.WithTimeout(context.Background(), process.ListTimeout)
 	defer cancel()
 	if list := joining.NewerList(ctx, stored); list.Has(own.Node, own.Since) {
 		own = list.Member(own.Node)

@@ -83,8 +83,9 @@ type identity struct {
 
 // revision is the highest revision of the handshake that this build has. Release 0.3.0 sends 0. If
 // both nodes have revision 1, they always exchange their lists, with the members that answer them
-// (members.go), and the listener sends pulses (pulse.go).
-const revision = 1
+// (members.go), and the listener sends pulses (pulse.go). If both have revision 2, which
+// came after release 0.4.0, they also name the founders that they have met.
+const revision = 2
 
 // levels is the range of feature levels in which a node can work with a peer (R25).
 type levels struct {

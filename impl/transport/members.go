@@ -18,11 +18,12 @@ import (
 // Two nodes may have different versions of the member list, and each may lack the other in its own
 // (R30). They therefore exchange their lists after the proofs, and only then decide whether both
 // are members. With release 0.3.0 they do so only if either list has a later version than 0, and
-// without the last byte. The dialer sends first:
+// without the flags. The dialer sends first:
 //
-//	the version of the list that added the sender 8 | size 4 | list | flags 1
+//	the version of the list that added the sender 8 | size 4 | list | flags 1 | founders 56
 //
-// The flags have bit N for each member N that answers the sender, and flagMetQuorum.
+// The flags have bit N for each member N that answers the sender, and flagMetQuorum. The founders
+// are seven identifiers of directories, and need revision 2 on both sides.
 //
 // A node that waits to be added has no number yet. It sends an empty list, and only reads the
 // answer.
@@ -77,6 +78,9 @@ func writeListing(conn net.Conn, to hello, l admission.Listing) error {
 		}
 		b = append(b, flags)
 	}
+	if to.revision > 1 {
+		b, _ = binary.Append(b, binary.LittleEndian, l.Founders) // An array of numbers cannot fail.
+	}
 	_, err := conn.Write(b)
 	return err
 }
@@ -102,6 +106,11 @@ func readListing(conn net.Conn, from hello) (l admission.Listing, err error) {
 		flags := rest[size]
 		l.Answering, l.HasMetQuorum = members.Nodes(flags&^flagMetQuorum), flags&flagMetQuorum != 0
 	}
+	if from.revision > 1 {
+		if err := binary.Read(conn, binary.LittleEndian, l.Founders[:]); err != nil {
+			return l, err
+		}
+	}
 	if size > 0 {
 		l.List, err = members.Decode(rest[:size])
 	}
@@ -116,8 +125,10 @@ func (m *Mesh) exchangeLists(conn net.Conn, peer hello, dialed bool) (admission.
 	store := m.config.Members
 	meeting := admission.Meeting{Own: admission.Listing{
 		Node: m.config.Replica, Since: store.Since(), List: store.Current(), Answering: m.answering(),
-		HasMetQuorum: m.config.Roster != nil && m.config.Roster.HasMetQuorum(),
 	}}
+	if r := m.config.Roster; r != nil {
+		meeting.Own.HasMetQuorum, meeting.Own.Founders = r.HasMetQuorum(), r.Founders()
+	}
 	var err error
 	if dialed {
 		err = writeListing(conn, peer, meeting.Own)

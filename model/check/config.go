@@ -11,6 +11,7 @@ import (
 	"github.com/viewstamp/viewstamp/model/internal/core"
 	"github.com/viewstamp/viewstamp/model/internal/failover"
 	"github.com/viewstamp/viewstamp/model/internal/host"
+	"github.com/viewstamp/viewstamp/model/internal/memberlist"
 	"github.com/viewstamp/viewstamp/model/internal/membership"
 	"github.com/viewstamp/viewstamp/model/journal"
 	"github.com/viewstamp/viewstamp/model/logspace"
@@ -76,6 +77,13 @@ func failoverConfig(cfg spec.Cfg) (failover.Config, error) {
 	cfg = offByDefault(offByDefault(cfg, "LaterViews"), "Split")
 	return configOf(byDefault(cfg, "Network", failover.NetworkAny),
 		func(r *reader, c *failover.Config) { c.Network = r.text("Network") })
+}
+
+func memberListConfig(cfg spec.Cfg) (memberlist.Config, error) {
+	for _, name := range []string{"Staggered", "Vouches", "Reverts"} {
+		cfg = offByDefault(cfg, name)
+	}
+	return plainConfig[memberlist.Config](cfg)
 }
 
 func membershipConfig(cfg spec.Cfg) (membership.Config, error) {

@@ -47,6 +47,7 @@ func (p party) listing() admission.Listing {
 	return admission.Listing{
 		Node: p.node, Since: p.store.Since(), List: p.store.Current(),
 		Answering: members.Only(p.node), HasMetQuorum: p.roster.HasMetQuorum(),
+		Founders: p.roster.Founders(),
 	}
 }
 

@@ -13,9 +13,11 @@
 //   - Otherwise neither may remember another directory in the other's place, and the newer list
 //     must have both as members.
 //   - A directory that has met a quorum may hold another cluster's log, so it takes no identity
-//     from such a peer.
+//     from such a peer, unless both nodes have recorded the directory of the same founder.
 //   - A replacement is admitted in any place, so that test shows it nothing. It believes a list
 //     only if enough voters hold that list to recover from ([Backed]). So does a node that joins.
+//   - A founder that has met no quorum stops if a running cluster's list lacks it. It stores
+//     nothing, because that cluster may be an earlier one.
 //
 // The package does no I/O of its own. Package transport calls it in each handshake.
 //
@@ -29,15 +31,18 @@
 // admitted, even while the member is down. While the member answers, the copy does not even format
 // its directory.
 //
-// # A cluster of one node
-//
-// A cluster may have grown from one node. If that node loses its disk and is formatted as at its
-// installation, it needs no peer for a quorum. So a new cluster of one node listens for 2.5 s
-// before it first serves. It exits if a node of another cluster with its name and key dials it
-// meanwhile. Later it exits only if two such nodes do, so that one leftover machine cannot stop it.
-// A node without a key or TLS, which can have peers only on loopback, does not wait.
-//
 // While the node is connected to a process there, it refuses every other process with that member's
 // number. Once a member has been reached at a new address, its peers admit it only there. The spec
 // has no such move.
+//
+// # A cluster of one node
+//
+// A cluster may have grown from one node. That node needs no peer for a quorum if it is formatted
+// as at its installation, or put back to a snapshot from that time. So a cluster's only voter
+// listens for 2.5 s at each start before it serves. A node without a key or TLS, which can have
+// peers only on loopback, does not wait.
+//
+// A node on a snapshot takes the list of the first peer that dials it, and catches up. A node that
+// has never served exits if a node of another cluster with its name and key dials it during the
+// pause. Later it exits only if two such nodes do, so that one leftover machine cannot stop it.
 package admission

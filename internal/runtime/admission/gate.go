@@ -54,13 +54,18 @@ type Meeting struct {
 //
 // Errors: [ErrStranger], [ErrNotBacked], [ErrNoMember]; those of the disk.
 func (g *Gate) Admit(m Meeting) error {
-	own, peer := m.Own.List, m.Peer
+	peer := m.Peer
 	if err := g.recognize(m); errors.Is(err, ErrNotBacked) {
 		return err
 	} else if err != nil {
+		if g.isSuperfluous(m) {
+			g.store.Dismiss()
+			err = errors.New("this directory was formatted as a founder, but the cluster runs without " +
+				"that member; to add the machine, empty the directory and let it join")
+		}
 		return fmt.Errorf("%w: %w", ErrStranger, err)
 	}
-	if len(own.Members) > 1 { // A node without peers has made every version itself.
+	if mayAdopt(m) {
 		if err := g.store.Adopt(peer.List); err != nil {
 			return err
 		}
@@ -69,6 +74,25 @@ func (g *Gate) Admit(m Meeting) error {
 		return ErrNoMember
 	}
 	return nil
+}
+
+// mayAdopt reports whether this node may take the list of a peer that it recognizes. A node without
+// peers has made every version of its list itself. A newer one therefore comes from another
+// cluster, or else this directory is an older copy, such as a snapshot from before the cluster
+// grew. The identity shows the second case, and so does the peer's record of this directory.
+func mayAdopt(m Meeting) bool {
+	own := m.Own.List
+	return len(own.Members) > 1 || own.Founded() || m.Cards != nil && m.Cards.Remembered()
+}
+
+// isSuperfluous reports whether this node was formatted as a founder of a cluster that runs without
+// it, as when a playbook installs a removed machine again. The directory holds no log, and takes no
+// list from a stranger. A leftover machine cannot stop a new founder so, because it is no quorum.
+func (g *Gate) isSuperfluous(m Meeting) bool {
+	own, peer := m.Own.List, m.Peer
+	isUnused := own.Version == 0 && !own.Founded() && !m.Own.HasMetQuorum
+	return isUnused && len(own.Members) > 1 && peer.List.Version > 0 && !peer.List.Has(g.self, 0) &&
+		peer.Answering != 0 && Backed(peer.List, wire.NoReplica, []Listing{peer})
 }
 
 // IsStranger reports whether [Gate.Admit] would refuse a peer with [ErrStranger]. It stores
@@ -102,11 +126,12 @@ func (g *Gate) recognizeUnacquainted(m Meeting) error {
 	if err := cards.Refusal(nil); err != nil {
 		return err
 	}
-	if own.Founded() && peer.HasMetQuorum || peer.List.Founded() && m.Own.HasMetQuorum {
-		// In a new cluster, nodes 0 and 1 may found it while node 2 has met only node 1. Node 0 then
-		// refuses node 2 until that has learned the identity from node 1.
+	// Nodes 0 and 1 may found a cluster while node 2 has met only node 1. Node 2 may then hold a log,
+	// but the directory of node 1 shows that it is the log of this cluster.
+	mayHoldLog := own.Founded() && peer.HasMetQuorum || peer.List.Founded() && m.Own.HasMetQuorum
+	if mayHoldLog && !m.Own.Founders.Overlap(peer.Founders) {
 		return errors.New("the two nodes have never met, and the one without an identity may hold a " +
-			"log; in a new cluster, they connect within seconds; otherwise " + strangerRemedy)
+			"log; if both are of one cluster, start the other nodes; otherwise " + strangerRemedy)
 	}
 	newer := own
 	if peer.List.Supersedes(own) {

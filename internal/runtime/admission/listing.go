@@ -6,6 +6,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/members"
+	"github.com/viewstamp/viewstamp/internal/runtime/roster"
 )
 
 // Listing is what a node tells another of its cluster's members.
@@ -20,6 +21,8 @@ type Listing struct {
 	Answering members.Nodes
 	// HasMetQuorum is [roster.Roster.HasMetQuorum] of the sender.
 	HasMetQuorum bool
+	// Founders are those that the sender has met. Releases up to 0.4.0 do not tell.
+	Founders roster.Founders
 }
 
 // Backed reports whether a list is held by a cluster that still runs, and not only by a machine

@@ -76,6 +76,13 @@ func (s *Store) Since() uint64 { return s.since.Load() }
 // Removed reports whether a newer list than the current one lacks this node.
 func (s *Store) Removed() bool { return s.removed.Load() }
 
+// Dismiss makes [Store.Removed] report true, and stores nothing. It is for a node that cannot be
+// sure that the list which lacks it is of its own cluster. The next start therefore looks again.
+func (s *Store) Dismiss() {
+	s.removed.Store(true)
+	wake.Up(s.Changed)
+}
+
 // OnChange calls f with the current list, and then with each new one.
 func (s *Store) OnChange(f func(*members.List)) {
 	s.mu.Lock()

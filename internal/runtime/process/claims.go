@@ -11,16 +11,18 @@ import (
 )
 
 // A node that is formatted as a cluster of its own may stand at the address of a member that has
-// lost its disk (R31). This file stops such a node when the member's peers dial it.
+// lost its disk (R31). This file stops such a node when the member's peers dial it. A node may also
+// run on a snapshot from before its cluster grew, and then takes its peers' list. In both cases the
+// node needs no peer for a quorum, so it must give them time to dial before it serves.
 
-// foundingPause is how long a cluster of one node listens before it serves for the first time. It
-// is longer than the longest pause between two dials of a peer, which is 2 s.
-const foundingPause = 2500 * time.Millisecond
+// solePause is how long a cluster's only voter listens at each start before it serves. It is longer
+// than the longest pause between two dials of a peer, which is 2 s.
+const solePause = 2500 * time.Millisecond
 
 // claims is what a process knows of other clusters that expect a member at its address.
 type claims struct {
 	admission.Claims
-	// isNew is set from the boot until the end of the founding pause, if that is due.
+	// isNew is set from the boot until the end of the pause, if the node has never served.
 	isNew atomic.Bool
 	// upheld receives the reason why this node must not serve.
 	upheld chan error
@@ -33,15 +35,15 @@ func (p *Process) isFounding() bool {
 	return len(list.Members) == 1 && list.Version == 0 && unused
 }
 
-// awaitClaims makes the founding pause, if that is due, and lets a later claim stop the process. A
+// awaitClaims makes the pause, if that is due, and lets a later claim stop the process. A
 // node that authenticates no peer makes no pause. It can have peers only on loopback, and
 // experiments there should start at once.
-func (p *Process) awaitClaims() error {
-	if p.claims.isNew.Load() && p.authenticates {
+func (p *Process) awaitClaims(isSoleVoter bool) error {
+	if isSoleVoter && p.authenticates {
 		select {
 		case err := <-p.claims.upheld:
 			return err
-		case <-time.After(foundingPause):
+		case <-time.After(solePause):
 		}
 	}
 	p.claims.isNew.Store(false)

@@ -31,6 +31,9 @@ import (
 // joinPause is the time between two rounds of asking for the member list.
 const joinPause = 250 * time.Millisecond
 
+// ListTimeout bounds how long members that do not answer delay a start.
+const ListTimeout = time.Second
+
 // Joining describes a node that waits to be added.
 type Joining struct {
 	// Mesh has the key and the settings for TLS, and the cluster if that is known.
@@ -82,6 +85,33 @@ func (j Joining) NewerList(ctx context.Context, stored *members.List) *members.L
 	return stored
 }
 
+// CheckPlace refuses a formatted directory if another member has this node's address, as after two
+// volumes were attached to each other's machines. Peers would find neither node. The stored list may
+// be outdated, so CheckPlace asks the members before it refuses.
+func (j Joining) CheckPlace(ctx context.Context, directory string) error {
+	id, stored, _, err := identify(directory)
+	if err != nil || stored.List == nil {
+		return err
+	}
+	self := wire.ReplicaID(id.Replica)
+	isMisplaced := func(list *members.List) bool {
+		other := list.At(j.Own)
+		return other != nil && other.Node != self && list.Has(self, stored.Since)
+	}
+	if !isMisplaced(stored.List) {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, ListTimeout)
+	defer cancel()
+	list := j.NewerList(ctx, stored.List)
+	if !isMisplaced(list) {
+		return nil
+	}
+	return fmt.Errorf("%s belongs to node %d at %s, but this node's address %s is that of node %d; "+
+		"attach each volume to its own machine, or correct the address", directory, self,
+		list.Member(self).Mesh, j.Own, list.At(j.Own).Node)
+}
+
 // ask asks all addresses at once, because a member may lag or hang. It returns an error only if
 // none has answered.
 func (j Joining) ask(ctx context.Context) (answers []admission.Listing, err error) {
@@ -129,15 +159,23 @@ func FormatMember(directory string, list *members.List, own string) error {
 // unless the directory has a member list. Identify reports false if the directory is missing or not
 // formatted.
 func Identify(directory string) (id groups.Identity, formatted bool, err error) {
+	id, _, formatted, err = identify(directory)
+	return id, formatted, err
+}
+
+// identify is [Identify] with the stored member list.
+func identify(
+	directory string,
+) (id groups.Identity, stored memberlist.Stored, formatted bool, err error) {
 	if _, err := os.Stat(directory); errors.Is(err, fs.ErrNotExist) {
-		return id, false, nil
+		return id, stored, false, nil
 	}
 	if err := datadir.Exists(directory); err != nil {
-		return id, false, err
+		return id, stored, false, err
 	}
 	disk, err := storage.OpenDirectory(directory)
 	if err != nil {
-		return id, false, err
+		return id, stored, false, err
 	}
 	defer func() { _ = disk.Close() }() // It was only read.
 	outcome, err := superblock.Read(disk, datadir.Superblock, datadir.Log)
@@ -146,18 +184,17 @@ func Identify(directory string) (id groups.Identity, formatted bool, err error) 
 	}
 	found, _ := outcome.(superblock.Present)
 	state, formatted := found.Record.Find(datadir.Identity)
-	var stored memberlist.Stored
 	if err == nil && formatted {
 		stored, err = memberlist.Read(disk)
 	}
 	if err != nil {
-		return id, false, fmt.Errorf("%s: %w", directory, err)
+		return id, stored, false, fmt.Errorf("%s: %w", directory, err)
 	}
 	id = groups.Identity{Replica: int(state.Replica), Replicas: int(state.ReplicaCount)}
 	if stored.List != nil {
 		id.Cluster = stored.List.Cluster
 	}
-	return id, formatted, nil
+	return id, stored, formatted, nil
 }
 
 // loadMembers reads the member list, or takes that of the configuration if the directory has none.

@@ -38,11 +38,12 @@ func (p *Process) OpenMesh(mesh transport.MeshConfig) (err error) {
 	mesh.Roster, mesh.Stranger = p.roster, p.noteStranger
 	p.claims.upheld = make(chan error, 1)
 	p.claims.isNew.Store(p.isFounding())
+	isSoleVoter := p.Members().Needed() == members.Only(mesh.Replica)
 	p.mesh, err = transport.OpenMesh(mesh)
 	if err != nil {
 		return err
 	}
-	return p.awaitClaims()
+	return p.awaitClaims(isSoleVoter)
 }
 
 // checkSecurity applies to a stored member list what the caller has checked of its configuration.

@@ -91,6 +91,33 @@ func (r *Roster) met(nodes detector.Nodes) (count int) {
 	return count
 }
 
+// Founders has, by node number, the identifiers of the directories that a node has recorded, its
+// own included. It leaves out each directory that has joined or replaced another, because a node of
+// any cluster would have admitted that.
+type Founders [vsr.ReplicaCountMax]uint64
+
+// Overlap reports whether two nodes have recorded the same founder.
+func (f Founders) Overlap(other Founders) bool {
+	for node, id := range f {
+		if id != 0 && id == other[node] {
+			return true
+		}
+	}
+	return false
+}
+
+// Founders returns the founders that this node has recorded. They may have left the cluster since.
+func (r *Roster) Founders() (met Founders) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for node, d := range r.directories {
+		if d.Generation == 0 {
+			met[node] = d.ID
+		}
+	}
+	return met
+}
+
 // Own returns the identifier of this node's directory, or 0 if it has none.
 func (r *Roster) Own() uint64 {
 	r.mu.Lock()
@@ -127,6 +154,11 @@ type Meeting struct {
 // of this node shows nothing, because a node of another cluster admits any replacement.
 func (m Meeting) Acquainted() bool {
 	return m.Sent.Known.ID != 0 && m.Sent.Known.ID == m.Received.Own.ID
+}
+
+// Remembered reports whether the peer has admitted this node's directory before.
+func (m Meeting) Remembered() bool {
+	return m.Received.Known.ID != 0 && m.Received.Known.ID == m.Sent.Own.ID
 }
 
 // Admit decides whether two nodes may exchange messages, and durably records what has changed. It

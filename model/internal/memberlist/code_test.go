@@ -86,6 +86,7 @@ func (c *comparison) listOf(s *State, d uint8) *members.List {
 
 // directory is the production code on one directory of the model.
 type directory struct {
+	disk    *memdisk.Disk
 	store   *store.Store
 	roster  *roster.Roster
 	listing admission.Listing
@@ -105,7 +106,7 @@ func (c *comparison) open(s *State, d uint8) directory {
 			require.NoError(c.t, file.Close())
 		}
 	}
-	opened := directory{store: store.New(disk, self, nil)}
+	opened := directory{disk: disk, store: store.New(disk, self, nil)}
 	require.NoError(c.t, opened.store.Load())
 	var err error
 	opened.roster, err = roster.Open(disk, roster.Config{
@@ -115,7 +116,7 @@ func (c *comparison) open(s *State, d uint8) directory {
 	require.NoError(c.t, err)
 	opened.listing = admission.Listing{
 		Node: self, Since: since, List: list, Answering: members.Nodes(s.answering(d)),
-		HasMetQuorum: opened.roster.HasMetQuorum(),
+		HasMetQuorum: opened.roster.HasMetQuorum(), Founders: opened.roster.Founders(),
 	}
 	return opened
 }
@@ -152,11 +153,18 @@ func (c *comparison) compareMeet(s *State, d, e uint8) error {
 	}
 	isClaimed := s.Claimed.has(d) || s.isFounding(d) && errors.Is(err, admission.ErrStranger) &&
 		admission.CheckClaimants(members.Only(peer.listing.Node), own.listing.List, true) != nil
+	stored, err := store.Read(own.disk)
+	require.NoError(c.t, err)
+	isRemoved := !stored.List.Has(own.listing.Node, stored.Since)
+	// The model has no dismissal, which stores nothing. A leftover machine must never cause one.
+	isMisled := own.store.Removed() && s.Directories[e].Meant < s.Directories[d].Meant &&
+		s.answering(e).count() == 1
 	differences := errors.Join(
+		differ("the dismissal by a leftover machine", isMisled, false),
 		differ("the claim", isClaimed, want.Claimed.has(d)),
-		differ("the removal", own.store.Removed(), !want.runs(d)),
+		differ("the removal", isRemoved, !want.runs(d)),
 		differ("the record", own.roster.Card(peer.listing.Node).Known.ID, uint64(want.known(d, e))))
-	if own.store.Removed() {
+	if isRemoved {
 		return differences
 	}
 	return errors.Join(differences, differ("the list", string(own.store.Current().Encode()),
@@ -261,20 +269,26 @@ func compareAll(t *testing.T, config Config, compared map[ActionKind]int) error 
 var (
 	copied = Config{
 		NodeCount: 2, FounderCount: 2, MaxDirectory: 3, MaxVersion: 1, MaxGroup: 1, Copies: true,
-		Losses: true,
+		Losses: true, Vouches: true,
 	}
 	reinstalled = Config{
-		NodeCount: 3, FounderCount: 2, MaxDirectory: 6, MaxVersion: 3, Reinstalls: true,
+		NodeCount: 3, FounderCount: 2, MaxDirectory: 6, MaxVersion: 3, Reinstalls: true, Vouches: true,
 	}
 	reformatted = Config{
-		NodeCount: 3, FounderCount: 1, MaxDirectory: 4, MaxVersion: 3, Reinstalls: true,
+		NodeCount: 3, FounderCount: 1, MaxDirectory: 4, MaxVersion: 3, Reinstalls: true, Vouches: true,
+	}
+	reverted = Config{
+		NodeCount: 2, FounderCount: 1, MaxDirectory: 2, MaxVersion: 3, Reverts: true, Vouches: true,
+	}
+	staggered = Config{
+		NodeCount: 3, FounderCount: 3, MaxDirectory: 3, Losses: true, Staggered: true, Vouches: true,
 	}
 )
 
 func TestTheCodeDecidesAsTheModelDoes(t *testing.T) {
 	t.Parallel()
 	compared := map[ActionKind]int{}
-	configs := []Config{copied, reinstalled, reformatted}
+	configs := []Config{copied, reinstalled, reformatted, reverted, staggered}
 	if testing.Short() {
 		configs[1].MaxVersion = 1
 	}
@@ -294,7 +308,8 @@ func TestTheCodeDiffersFromEachMutantOfADecision(t *testing.T) {
 	for bug, config := range map[Bug]Config{
 		"adopts_any_list": reinstalled, "believes_lone_machine": reinstalled,
 		"names_used_directory": reinstalled, "records_any_dialer": copied,
-		"rejoins_unexecuted": copied,
+		"rejoins_unexecuted": copied, "lone_node_keeps_list": reverted,
+		"ignores_common_founder": staggered,
 	} {
 		config.Bugs = []Bug{bug}
 		assert.ErrorIs(t, compareAll(t, config, map[ActionKind]int{}), errDiffers, bug)

@@ -1,5 +1,7 @@
 package memberlist
 
+import "github.com/viewstamp/viewstamp/model/internal/scaffold"
+
 func (s *State) supersedes(e, d uint8) bool {
 	newer, older := s.Directories[e].Version, s.Directories[d].Version
 	if s.Named.has(d) {
@@ -39,8 +41,19 @@ func (s *State) hasMetQuorum(d uint8) bool {
 	return met != 0 && met.count()+1 >= s.list(d).Members.quorum()
 }
 
+func (c Config) shareFounder(s *State, d, e uint8) bool {
+	own, other := s.Directories[d].Known, s.Directories[e].Known
+	own[s.node(d)], other[s.node(e)] = d, e
+	isShared := func(n int) bool {
+		k := own[n]
+		return k != 0 && k == other[n] && !s.Replacing.has(k)
+	}
+	return c.Vouches && !c.has("ignores_common_founder") && scaffold.Exists(nodesMax, isShared)
+}
+
 func (c Config) mayTakeIdentity(s *State, d, e uint8) bool {
-	return !s.Named.has(e) || s.Named.has(d) || !s.hasMetQuorum(d) || c.has("names_used_directory")
+	return !s.Named.has(e) || s.Named.has(d) || !s.hasMetQuorum(d) || c.shareFounder(s, d, e) ||
+		c.has("names_used_directory")
 }
 
 func (c Config) recognizes(s *State, d, e uint8) bool {
@@ -63,6 +76,10 @@ func (s *State) isAlone(d uint8) bool { return s.list(d).Members.count() == 1 }
 
 func (s *State) isFounding(d uint8) bool {
 	return s.isAlone(d) && s.Directories[d].Version == 0 && !s.Named.has(d)
+}
+
+func (c Config) mayAdopt(s *State, d, e uint8) bool {
+	return !s.isAlone(d) || (s.Named.has(d) || s.known(e, d) == d) && !c.has("lone_node_keeps_list")
 }
 
 // takeList gives directory d the list of directory e.
@@ -88,7 +105,7 @@ func (c Config) meet(s *State, d, e uint8) (t State) {
 		}
 		return t
 	}
-	if s.supersedes(e, d) && !s.isAlone(d) {
+	if s.supersedes(e, d) && c.mayAdopt(s, d, e) {
 		t.takeList(d, e)
 	}
 	areMembers := t.list(d).Members.includes(only(s.node(d)) | only(s.node(e)))

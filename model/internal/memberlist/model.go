@@ -20,6 +20,7 @@ const (
 	Join
 	Replace
 	Lose
+	Revert
 	Reinstall
 	Reformat
 	CreateGroup
@@ -29,8 +30,8 @@ const (
 )
 
 var actionNames = scaffold.Names[ActionKind]{
-	"", "Meet", "Found", "Add", "Promote", "Remove", "Retire", "Join", "Replace", "Lose", "Reinstall",
-	"Reformat", "CreateGroup", "AdoptLog", "Execute", "Rejoin",
+	"", "Meet", "Found", "Add", "Promote", "Remove", "Retire", "Join", "Replace", "Lose", "Revert",
+	"Reinstall", "Reformat", "CreateGroup", "AdoptLog", "Execute", "Rejoin",
 }
 
 // Action is an action with its arguments.
@@ -120,6 +121,10 @@ func Model(c Config) explore.Model[State, Action] {
 				c.noSecondCluster),
 			scaffold.Holds("PlaceKept", "a second directory has taken a running member's place",
 				placeKept),
+			scaffold.Holds("NoStaleServer", "a node serves alone while a peer has a newer list",
+				c.noStaleServer),
+			scaffold.Holds("FoundersConnect", "two founders that run refuse each other",
+				c.foundersConnect),
 			scaffold.Holds("VotersExist", "a voter has never had a directory",
 				func(s *State) bool { return s.holders(0).includes(s.newest().Voters) }),
 			scaffold.Holds("VotersKnow", "the old voters have left before the new ones knew of it",
@@ -151,6 +156,34 @@ func placeKept(s *State) bool {
 			return k != 0 && k != s.At[n] && !s.Lost.has(k)
 		})
 	}) == 0
+}
+
+// anyPair reports whether a condition holds for some two directories.
+func (s *State) anyPair(holds func(d, e uint8) bool) bool {
+	return s.directories(func(d uint8) bool {
+		return s.directories(func(e uint8) bool { return holds(d, e) }) != 0
+	}) != 0
+}
+
+func (c Config) settled(s *State) bool {
+	return !s.anyPair(func(d, e uint8) bool {
+		_, enabled := c.step(s, Action{Meet, d, e})
+		return enabled
+	})
+}
+
+func (c Config) noStaleServer(s *State) bool {
+	return !s.anyPair(func(d, e uint8) bool {
+		return s.isAlone(d) && s.dials(e, d) && s.known(e, d) == d &&
+			s.Directories[e].Version > s.Directories[d].Version
+	}) || !c.settled(s)
+}
+
+func (c Config) foundersConnect(s *State) bool {
+	return !s.anyPair(func(d, e uint8) bool {
+		return s.Replacing&(only(d)|only(e)) == 0 && s.Directories[d].Meant == s.Directories[e].Meant &&
+			s.dials(d, e) && s.dials(e, d) && s.known(d, e) != e
+	}) || !c.settled(s)
 }
 
 // holders returns the nodes n for which Held(n, version) is true.

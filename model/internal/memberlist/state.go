@@ -15,6 +15,7 @@ func Bugs() []Bug {
 	return []Bug{
 		"adopts_any_list", "believes_lone_machine", "names_used_directory", "founds_when_claimed",
 		"records_any_dialer", "promotes_absent_node", "retires_before_quorum", "rejoins_unexecuted",
+		"lone_node_keeps_list", "ignores_common_founder",
 	}
 }
 
@@ -23,7 +24,7 @@ const nodesMax, directoriesMax, versionsMax = 4, 7, 7
 // Config holds the constants of MemberList.tla.
 type Config struct {
 	NodeCount, FounderCount, MaxDirectory, MaxVersion, MaxGroup int
-	Reinstalls, Copies, Losses                                  bool
+	Reinstalls, Copies, Losses, Staggered, Vouches, Reverts     bool
 	Bugs                                                        []Bug
 }
 
@@ -87,7 +88,7 @@ func (c Config) initial() State {
 	for n := range s.Formatted {
 		s.At[n], s.Directories[n+1].Node = n+1, n
 		for peer := range s.Formatted {
-			if peer != n {
+			if peer != n && !c.Staggered {
 				s.Directories[n+1].Known[peer] = peer + 1
 			}
 		}

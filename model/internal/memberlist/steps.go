@@ -29,6 +29,8 @@ func (c Config) step(s *State, a Action) (t State, enabled bool) {
 		isCurrent := func(d uint8) bool { return s.Directories[d].Meant == s.Current }
 		enabled = c.Losses && s.atAddress(d) && isCurrent(d) && s.Lost&s.directories(isCurrent) == 0
 		t.Lost, t.At[s.node(d)] = s.Lost|only(d), 0
+	case Revert:
+		enabled = c.revert(&t, d)
 	case Reinstall:
 		backsAlone := func(voters Set) bool { return voters.has(s.node(d)) && voters.count() <= 2 }
 		enabled = s.runs(d) && !backsAlone(s.list(d).Voters) && !backsAlone(s.list(d).Old) &&
@@ -125,6 +127,17 @@ func (c Config) join(s *State, e, n uint8) bool {
 	}
 	s.takeList(s.Formatted, e)
 	return true
+}
+
+func (c Config) revert(s *State, d uint8) bool {
+	own := &s.Directories[d]
+	enabled := c.Reverts && c.FounderCount == 1 && s.atAddress(d) && !s.Replacing.has(d) &&
+		(own.Version > 0 || s.Named.has(d))
+	if own.Version == 0 || s.Named.count() < int(s.Formatted) {
+		s.Named &^= only(d)
+	}
+	own.Version, own.Known = 0, [nodesMax]uint8{}
+	return enabled
 }
 
 func (c Config) install(s *State, staying Set) bool {

@@ -61,6 +61,7 @@ linters:
             - "**/model/**"
             - "!**/model/internal/membership/cores_*test.go"
             - "!**/model/internal/memberlist/code_test.go"
+            - "!**/model/internal/memberrequests/code_test.go"
             - "!**/model/internal/fitness/detector_test.go"
             - "!**/model/internal/penalty/detector_test.go"
             - "!**/model/internal/placement/code_test.go"

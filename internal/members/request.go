@@ -34,13 +34,19 @@ type Request struct {
 	// Configured reports that the node runs at the address already, because its configuration says so.
 	// The list then keeps no former address, so that the configuration can move the node back.
 	Configured bool `json:"-"`
+	// Seen is the precondition of the change. Commands of release 0.4.0 and earlier send none, and
+	// nodes of those releases ignore it.
+	Seen *Seen `json:"seen,omitempty"`
+}
+
+func (r *Request) namesNode() bool {
+	return r.Action == ActionRemove || r.Action == ActionReplace || r.Action == ActionAddress
 }
 
 // Apply returns the list after the request's change, or the same list if that has begun already.
 func (r *Request) Apply(l *List) (*List, error) {
 	node := wire.ReplicaID(r.Node)
-	namesNode := r.Action == ActionRemove || r.Action == ActionReplace || r.Action == ActionAddress
-	if namesNode && (r.Node < 0 || r.Node >= NodesMax) {
+	if r.namesNode() && (r.Node < 0 || r.Node >= NodesMax) {
 		return nil, fmt.Errorf("node %d is no member, expected one of %v", r.Node, l.Nodes())
 	}
 	switch r.Action {
@@ -72,6 +78,8 @@ func (r *Request) Removes(node int) bool {
 type Report struct {
 	// Refusal is why the request has changed nothing, or is empty.
 	Refusal string `json:"refusal,omitempty"`
+	// Outdated reports that the refusal is [ErrOutdated].
+	Outdated bool `json:"outdated,omitempty"`
 	// Node has made the report, and hosts so many Groups.
 	Node   int `json:"node"`
 	Groups int `json:"groups"`
@@ -94,6 +102,8 @@ type Report struct {
 // Status is one member in a [Report].
 type Status struct {
 	Node int `json:"node"`
+	// Since is [Member].Since. It is nil in the report of release 0.4.0 or earlier.
+	Since *uint64 `json:"since,omitempty"`
 	Address
 	Role      Role `json:"role"`
 	Reachable bool `json:"reachable"`
@@ -129,7 +139,7 @@ func (r *Report) At(mesh string) *Status {
 // Done reports whether a report shows the request's change as complete. It returns an error if
 // another request has taken the change back.
 func (r *Request) Done(report *Report) (bool, error) {
-	old, added := report.Member(r.Node), report.At(r.Mesh)
+	old, added := r.named(report), report.At(r.Mesh)
 	adds := r.Action == ActionAdd || r.Action == ActionReplace
 	switch {
 	case adds && (added == nil || added.Role == RoleLeaving):

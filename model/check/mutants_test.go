@@ -18,6 +18,7 @@ import (
 	"github.com/viewstamp/viewstamp/model/internal/idle"
 	"github.com/viewstamp/viewstamp/model/internal/levels"
 	"github.com/viewstamp/viewstamp/model/internal/memberlist"
+	"github.com/viewstamp/viewstamp/model/internal/memberrequests"
 	"github.com/viewstamp/viewstamp/model/internal/membership"
 	"github.com/viewstamp/viewstamp/model/internal/penalty"
 	"github.com/viewstamp/viewstamp/model/internal/placement"
@@ -73,6 +74,7 @@ func TestGoModelsHaveTheMutantsOfTheirModules(t *testing.T) {
 		"Placement":        namesOf(placement.Bugs()),
 		"Roster":           namesOf(roster.Bugs()),
 		"MemberList":       namesOf(memberlist.Bugs()),
+		"MemberRequests":   namesOf(memberrequests.Bugs()),
 		"Clocks":           namesOf(clocks.Bugs()),
 		"Membership":       namesOf(membership.Bugs()),
 		"Levels":           namesOf(levels.Bugs()),

@@ -18,6 +18,7 @@ import (
 	"github.com/viewstamp/viewstamp/model/internal/idle"
 	"github.com/viewstamp/viewstamp/model/internal/levels"
 	"github.com/viewstamp/viewstamp/model/internal/memberlist"
+	"github.com/viewstamp/viewstamp/model/internal/memberrequests"
 	"github.com/viewstamp/viewstamp/model/internal/membership"
 	"github.com/viewstamp/viewstamp/model/internal/penalty"
 	"github.com/viewstamp/viewstamp/model/internal/placement"
@@ -50,15 +51,17 @@ var subjects = map[string]func(spec.Cfg) (subject, error){
 	"Placement":        plain(plainConfig[placement.Config], placement.Model, placement.ActionCalls),
 	"Roster":           plain(plainConfig[roster.Config], roster.Model, roster.ActionCalls),
 	"MemberList":       plain(memberListConfig, memberlist.Model, memberlist.ActionCalls),
-	"Clocks":           plain(plainConfig[clocks.Config], clocks.Model, clocks.ActionCalls),
-	"Host":             plain(hostConfig, host.Model, host.ActionCalls),
-	"Idle":             plain(plainConfig[idle.Config], idle.Model, idle.ActionCalls),
-	"Journal":          plain(JournalConfig, journal.Journal, journal.JournalActions),
-	"JournalGroups":    plain(GroupsConfig, journal.JournalGroups, journal.GroupsActions),
-	"Levels":           plain(plainConfig[levels.Config], levels.Model, levels.ActionCalls),
-	"LogSpace":         plain(LogSpaceConfig, logspace.Model, logspace.ActionCalls, spaceLiveness),
-	"Merge":            plain(MergeConfig, merge.Model, merge.ActionCalls),
-	"Paper":            plain(paperConfig, paper.Model, paper.ActionCalls),
+	"MemberRequests": plain(plainConfig[memberrequests.Config], memberrequests.Model,
+		memberrequests.ActionCalls),
+	"Clocks":        plain(plainConfig[clocks.Config], clocks.Model, clocks.ActionCalls),
+	"Host":          plain(hostConfig, host.Model, host.ActionCalls),
+	"Idle":          plain(plainConfig[idle.Config], idle.Model, idle.ActionCalls),
+	"Journal":       plain(JournalConfig, journal.Journal, journal.JournalActions),
+	"JournalGroups": plain(GroupsConfig, journal.JournalGroups, journal.GroupsActions),
+	"Levels":        plain(plainConfig[levels.Config], levels.Model, levels.ActionCalls),
+	"LogSpace":      plain(LogSpaceConfig, logspace.Model, logspace.ActionCalls, spaceLiveness),
+	"Merge":         plain(MergeConfig, merge.Model, merge.ActionCalls),
+	"Paper":         plain(paperConfig, paper.Model, paper.ActionCalls),
 	"PartitionLog": plain(PartitionConfig, partitionlog.PartitionLog,
 		partitionlog.PartitionLogActions, keepPartitionPath),
 	"Membership": plain(membershipConfig, membership.Model, membership.ActionCalls,

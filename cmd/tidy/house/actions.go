@@ -43,6 +43,7 @@ var actionKinds = []struct{ module, dir, typeName, prefix string }{
 	{"Placement", "model/internal/placement", "ActionKind", ""},
 	{"Roster", "model/internal/roster", "ActionKind", ""},
 	{"MemberList", "model/internal/memberlist", "ActionKind", ""},
+	{"MemberRequests", "model/internal/memberrequests", "ActionKind", ""},
 	{"Clocks", "model/internal/clocks", "ActionKind", ""},
 	{"Levels", "model/internal/levels", "ActionKind", ""},
 	{"Membership", "model/internal/membership", "ActionKind", ""},

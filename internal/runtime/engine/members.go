@@ -26,8 +26,8 @@ func (e *Engine) ChangeMembers(ctx context.Context, r members.Request) (*members
 	}
 	c := e.begin(ctx)
 	defer c.end()
-	for ask := r; ; ask.Action = members.ActionList {
-		report, err := e.node.EditMembers(c, ask)
+	for ask := &r; ; ask = &(members.Request{Action: members.ActionList}) {
+		report, err := e.node.Edit(c, ask)
 		if errors.Is(err, memberlist.ErrRemoved) && r.Removes(int(e.config.Replica)) {
 			return e.node.Report(), nil // The end of this very change has stopped the node.
 		} else if err != nil {

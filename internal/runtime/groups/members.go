@@ -29,8 +29,8 @@ const surveyTicks = 10
 // spreadTicks is how often a node sends the list to a silent peer that may lack it.
 const spreadTicks = 100
 
-// recentLists is how many versions of the list a node remembers. An editor looks for its proposal
-// among them after 50 ms, and a whole change of members has fewer versions.
+// recentLists is how many versions of the list a node remembers. A repeated request looks for its
+// change among them, and a whole change of members has about four versions.
 const recentLists = 16
 
 // membership is a node's part in changes of members.

@@ -13,11 +13,8 @@ import (
 
 // Several operators and nodes may edit the member list at once. The log takes only the first
 // successor of each version. So an editor reads the list from the first group's primary, proposes
-// its successor, and begins again until it reads a list that has its change.
-//
-// Another editor may take the change back before that read. For example, version 5 adds a node,
-// version 6 removes it, and the first editor reads version 6. It must not add the node again, so it
-// also ends if its node has seen the change in version 5. A node that lags may not have seen it.
+// its successor, and begins again until it reads a later version. [members.Request.Decide] then
+// says whether the change was made (R34).
 
 const (
 	// codeReadList asks for the list that the primary has executed. The reply to this linearizable
@@ -99,31 +96,64 @@ func (n *Node) readList(ctx context.Context) (*members.List, error) {
 //
 // Errors: [ErrNoAnswer]. The change may still begin.
 func (n *Node) EditMembers(ctx context.Context, request members.Request) (*members.Report, error) {
-	var before *members.List
+	return n.Edit(ctx, &request)
+}
+
+// Edit is [Node.EditMembers]. A request that names no state gets the present one in its field Seen.
+func (n *Node) Edit(ctx context.Context, request *members.Request) (*members.Report, error) {
+	send := func(r members.Request) (*members.Report, error) { return n.editSeen(ctx, r) }
+	if request.Seen != nil {
+		return send(*request)
+	}
+	stored := n.Report()
+	list, err := n.readList(ctx)
+	if err != nil {
+		return nil, err
+	}
+	report := n.report(list)
+	if request.Action == members.ActionList {
+		return report, nil
+	}
+	// The caller may have taken the number from this node's list, which can lag.
+	if request.NamesAnother(stored, report) {
+		report.Refusal = fmt.Sprintf("node %d has left, and another machine has its number; look at "+
+			"the member list", request.Node)
+		return report, nil
+	}
+	return request.Begin(report, send)
+}
+
+// editSeen makes a change the successor of the version that its sender saw, if it still can be.
+func (n *Node) editSeen(ctx context.Context, request members.Request) (*members.Report, error) {
 	for {
 		list, err := n.readList(ctx)
 		if err != nil {
 			return nil, err
 		}
-		if before != nil && (n.sawBegin(before, request) || hasLeft(before, list, request)) {
-			return n.report(list), nil
-		}
-		next, err := request.Apply(list)
+		next, err := request.Decide(list, n.recentList(request.Seen.Version+1))
 		if err == nil && next != list {
 			err = n.health(list).CheckChange(list, next)
 		}
 		if err != nil {
 			report := n.report(list)
-			report.Refusal = err.Error()
+			report.Refusal, report.Outdated = err.Error(), errors.Is(err, members.ErrOutdated)
 			return report, nil
 		}
 		if next == list {
 			return n.report(list), nil
 		}
-		before = list
 		n.propose(next)
 		n.clock.Wait(ctx, nil, surveyTicks*n.config.Tick/2)
 	}
+}
+
+// recentList returns a committed version of the list, or nil if this node does not remember it.
+func (n *Node) recentList(version uint64) *members.List {
+	list := n.members.recent[version%recentLists].Load()
+	if list == nil || list.Version != version {
+		return nil
+	}
+	return list
 }
 
 // AnnounceAddress is a task for a founder whose configuration gives its mesh address. If the stored
@@ -144,25 +174,6 @@ func (n *Node) AnnounceAddress(ctx context.Context, mesh string) error {
 			"configured", mesh, "reason", report.Refusal)
 	}
 	return nil // The only error is the end of the context.
-}
-
-// sawBegin reports whether this node has seen a request's change in the successor of a list.
-func (n *Node) sawBegin(before *members.List, request members.Request) bool {
-	seen := n.members.recent[(before.Version+1)%recentLists].Load()
-	if seen == nil || seen.Version != before.Version+1 {
-		return false
-	}
-	again, _ := request.Apply(seen) // After an error it is nil.
-	return again == seen || hasLeft(before, seen, request)
-}
-
-// hasLeft reports whether the node that a request removes has left between two lists.
-func hasLeft(before, now *members.List, request members.Request) bool {
-	if request.Action != members.ActionRemove {
-		return false
-	}
-	m := before.Member(wire.ReplicaID(request.Node))
-	return !now.Has(m.Node, m.Since)
 }
 
 // health returns what this node knows of the members of a list.
@@ -203,7 +214,7 @@ func (n *Node) report(list *members.List) *members.Report {
 		m := &list.Members[i]
 		status := members.Status{
 			Node: int(m.Node), Address: m.Address, Role: list.Role(m), Reachable: n.Reaches(m.Node),
-			Problem: health.Problem(m.Node),
+			Since: new(m.Since), Problem: health.Problem(m.Node),
 		}
 		for old := range m.Replaces.All {
 			status.Replaces = new(int(old))

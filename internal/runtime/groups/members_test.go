@@ -146,7 +146,8 @@ func TestAnEditThatIsTakenBackAtOnceIsNotMadeAgain(t *testing.T) {
 		restored, err := tc.back.Apply(n.Members())
 		require.NoError(t, err)
 		n.propose(restored)
-		c.within(200, func() bool { return ended })
+		c.within(200, func() bool { return ended && n.Members().Version >= 2 })
+		c.pass(20)
 		assert.Equal(t, founders(3).Members, n.Members().Members, tc.edit.Action)
 	}
 }

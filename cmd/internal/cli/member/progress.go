@@ -30,17 +30,21 @@ func begin(
 	if err != nil {
 		return nil, fmt.Errorf("nothing has changed: %w", err)
 	}
-	report, err := ask(ctx, c, protocol.CodeMembers, *r)
+	report, err := r.Begin(before, func(r members.Request) (*members.Report, error) {
+		return ask(ctx, c, protocol.CodeMembers, r)
+	})
 	if err != nil {
 		return nil, fmt.Errorf("%w; 'viewstamp member list' shows whether the change has begun", err)
 	}
-	// The client repeats a request whose answer is lost, and a removal may be complete by then.
+	// The client repeats a request whose answer is lost, and a removal may be complete by then. A node
+	// of release 0.4.0 or earlier refuses that request.
 	hasLeft := r.Action == members.ActionRemove && report.Member(r.Node) == nil
 	if report.Refusal != "" && !hasLeft {
 		return nil, errors.New("the change is refused: " + report.Refusal)
 	}
 	report.Refusal = ""
-	return report, nil
+	_, err = r.Done(report) // Another operator may have taken the change back already.
+	return report, err
 }
 
 // await shows the progress of a change until it is complete.

@@ -1,0 +1,132 @@
+package members
+
+import (
+	"errors"
+	"fmt"
+	"math"
+
+	"github.com/viewstamp/viewstamp/impl/wire"
+)
+
+// A sender repeats a request whose answer is lost, and other operators may act meanwhile (R34). For
+// example, version 5 removes node 3, version 7 gives that number to another machine, and the
+// removal arrives again. A request therefore names the version that its sender saw, and can only
+// become the successor of that version. The sender names a later version only after it has learned
+// that another change became that successor.
+
+// Seen is the state of the cluster on which the sender of a [Request] has decided.
+type Seen struct {
+	// ClusterID is the cluster's identity, or is empty if it had none.
+	ClusterID string `json:"cluster_id,omitempty"`
+	// Version is that of the member list.
+	Version uint64 `json:"version"`
+	// Since is [Member].Since of the node that the request names, or noSince.
+	Since uint64 `json:"since"`
+}
+
+// noSince stands for a number that no member has.
+const noSince = math.MaxUint64
+
+// ErrOutdated refuses a request that has not taken effect, and never will.
+var ErrOutdated = errors.New("another change of the members came first; repeat this one")
+
+// errUndecided refuses a request whose fate the node does not know.
+var errUndecided = errors.New("the members have changed since this change was asked for, and it " +
+	"may have been made and taken back; look at the member list before you repeat it")
+
+// Decide returns the list to propose for a request that has Seen, or the present list if the change
+// has begun. It may have been taken back since, which [Request.Done] reports. successor is the list
+// that followed the seen version, or nil if the node does not remember it.
+//
+// Errors: [ErrOutdated]; any other reason for a refusal.
+//
+// Source: R34; spec/MemberRequests.tla Receive.
+func (r *Request) Decide(present, successor *List) (*List, error) {
+	switch seen := r.Seen; {
+	case seen.ClusterID != "" && present.Founded() && seen.ClusterID != present.ID:
+		return nil, fmt.Errorf("the change is meant for the cluster with the identity %.40q, and this "+
+			"one has %s", seen.ClusterID, present.ID)
+	case present.Version == seen.Version:
+		return r.Apply(present)
+	case present.Version < seen.Version:
+		return nil, errUndecided
+	case r.hasBegun(present), successor != nil && r.hasBegun(successor):
+		return present, nil
+	case successor == nil:
+		return nil, errUndecided
+	}
+	return nil, ErrOutdated
+}
+
+// hasBegun reports whether a later list than the seen one has the request's change.
+func (r *Request) hasBegun(l *List) bool {
+	left := *r
+	if r.namesNode() && !l.Has(wire.ReplicaID(r.Node), r.Seen.Since) {
+		if r.Action != ActionReplace {
+			return r.Action == ActionRemove
+		}
+		left.Action = ActionAdd // The old node has gone, and its number may be another's.
+	}
+	again, _ := left.Apply(l) // After an error it is nil.
+	return again == l
+}
+
+// Begin sends a request that was decided on a report, until the change has begun or is refused. It
+// keeps Seen up to date. send may deliver its request any number of times.
+//
+// Errors: those of send. A refusal is in the report.
+//
+// Source: R34; spec/MemberRequests.tla Read, Rebase.
+func (r *Request) Begin(report *Report, send func(Request) (*Report, error)) (*Report, error) {
+	for {
+		if err := r.see(report); err != nil {
+			refused := *report
+			refused.Refusal, refused.Outdated = err.Error(), false
+			return &refused, nil
+		}
+		answer, err := send(*r)
+		if err != nil || !answer.Outdated {
+			return answer, err
+		}
+		report = answer
+	}
+}
+
+// see sets Seen to the state of a report. The named node must still be the same machine.
+func (r *Request) see(report *Report) error {
+	seen := Seen{ClusterID: report.ClusterID, Version: report.Version, Since: noSince}
+	m := report.Member(r.Node)
+	switch {
+	case !r.namesNode():
+	case m != nil && m.Since == nil:
+		return nil // The report is of release 0.4.0 or earlier, which cannot tell the machines apart.
+	case m != nil:
+		seen.Since = *m.Since
+	case r.Action != ActionReplace: // A replacement that is complete is no error.
+		var nodes Nodes
+		for _, member := range report.Members {
+			nodes |= Only(wire.ReplicaID(member.Node))
+		}
+		return fmt.Errorf("node %d is no member, expected one of %v", r.Node, nodes)
+	}
+	if r.Seen != nil && r.Seen.Since != seen.Since {
+		return fmt.Errorf("node %d has left meanwhile; look at the member list", r.Node)
+	}
+	r.Seen = &seen
+	return nil
+}
+
+// NamesAnother reports whether the request's number is that of another machine in a later report.
+func (r *Request) NamesAnother(earlier, later *Report) bool {
+	before, now := earlier.Member(r.Node), later.Member(r.Node)
+	return r.namesNode() && before != nil && now != nil && *before.Since != *now.Since
+}
+
+// named returns the status of the machine that the request names, or nil if that has left.
+func (r *Request) named(report *Report) *Status {
+	m := report.Member(r.Node)
+	if m != nil && m.Since != nil && r.Seen != nil && *m.Since != r.Seen.Since {
+		return nil
+	}
+	return m
+}

@@ -8,10 +8,14 @@
 (*  - A node's own checkpoint has no copy of the state. So the machine syncs first.      *)
 (*  - A peer sends its checkpoint together with its present state, which may be ahead of *)
 (*    that checkpoint. The node restores that state unless its machine has come as far.  *)
+(*  - A cluster may begin with an existing database. No log has its rows, and its index  *)
+(*    is 0, like that of an empty machine. So a later member never replays from op 1, and *)
+(*    a checkpoint with index 0 has a copy of the state, which the node restores.        *)
 (*                                                                                       *)
 (* Abstractions:                                                                         *)
 (*  - There is one node, and the committed log is given. Each op has one request, whose  *)
 (*    index is the op. The op Retry repeats the request of op 1.                         *)
+(*  - With Existing, op 1 stands for that database, and the node is a later member.      *)
 (*  - The state counts how often each op has been applied. Results are left out.         *)
 (*  - A checkpoint and a Restore are one step each. Transfer.tla has the checkpoint's    *)
 (*    phases.                                                                            *)
@@ -20,14 +24,18 @@ EXTENDS Naturals
 CONSTANTS MaxOp,
           Retry,
           Bugs   \* Deliberate defects.
+\* Whether the cluster began with an existing database. A cfg may set it to TRUE.
+Existing == FALSE
 BugNames ==
     { "replays_applied",       \* R18: a replay passes every command to the machine
       "replay_skips_table",    \* R18: commands that the machine has bypass the client table
       "index_stored_apart",    \* R18: the machine's effects are durable before its index
       "checkpoint_unsynced",   \* R18: a checkpoint does not wait for the machine's sync
       "boot_never_restores",   \* R18: a boot accepts a machine that is behind the checkpoint
+      "replays_without_first_state", \* R18: a later member begins with the log
+      "zero_index_is_empty",   \* R18: a machine with index 0 is taken to have a state with index 0
       "state_is_at_checkpoint" } \* R18: a restored state is taken to end at the checkpoint's op
-ASSUME MaxOp \in Nat /\ Retry \in 2..MaxOp /\ Bugs \subseteq BugNames
+ASSUME MaxOp \in Nat /\ Retry \in 2..MaxOp /\ Existing \in BOOLEAN /\ Bugs \subseteq BugNames
 
 VARIABLES
   phase,       \* "running", "loading" a checkpoint, or "refused" to start.
@@ -51,8 +59,10 @@ Bug(b) == b \in Bugs
 Ops == 1..MaxOp
 Request(o) == IF o = Retry THEN 1 ELSE o
 \* The index of the last command up to an op, and the right state at an index.
-IndexAt(o) == IF o = Retry THEN o - 1 ELSE o
+IndexAt(o) == LET i == IF o = Retry THEN o - 1 ELSE o IN IF Existing /\ i = 1 THEN 0 ELSE i
 StateAt(i) == [o \in Ops |-> IF o <= i /\ o # Retry THEN 1 ELSE 0]
+\* The state in a checkpoint with an index.
+CopyAt(i) == StateAt(IF Existing /\ i = 0 THEN 1 ELSE i)
 
 Init ==
     /\ phase = "running" /\ op = 0 /\ table = {} /\ skip = 0
@@ -65,8 +75,10 @@ Init ==
 Execute ==
     LET o       == op + 1
         has     == o <= skip
-        applies == Request(o) \notin table /\ (~has \/ Bug("replays_applied"))
+        inNoLog == Existing /\ o = 1
+        applies == Request(o) \notin table /\ ~inNoLog /\ (~has \/ Bug("replays_applied"))
     IN /\ phase = "running" /\ o <= MaxOp /\ op' = o
+       /\ inNoLog => Bug("replays_without_first_state")
        /\ table' = IF has /\ Bug("replay_skips_table") THEN table ELSE table \cup {Request(o)}
        /\ IF applies THEN applied' = [applied EXCEPT ![o] = @ + 1] /\ index' = o /\ skip' = o
           ELSE UNCHANGED <<machine, skip>>
@@ -80,12 +92,14 @@ WriteBack ==
     /\ UNCHANGED <<phase, op, table, skip, machine, saved>>
 
 \* Checkpoint: the machine syncs, and the node takes a checkpoint without a copy of the state.
+\* Only a state without an index is copied.
 \* Go: model/internal/durable step; internal/runtime/engine Applier.sync.
 Checkpoint ==
     /\ phase = "running" /\ op > savedOp
     /\ IF Bug("checkpoint_unsynced") THEN UNCHANGED disk
        ELSE diskApplied' = applied /\ diskIndex' = index
-    /\ savedOp' = op /\ savedTable' = table /\ savedIndex' = skip /\ savedState' = FALSE
+    /\ savedOp' = op /\ savedTable' = table /\ savedIndex' = skip
+    /\ savedState' = (Existing /\ skip = 0)
     /\ UNCHANGED <<phase, op, table, skip, machine>>
 
 \* Install: the node stores a peer's checkpoint of op c, with the peer's state after op s.
@@ -106,11 +120,12 @@ Crash ==
 \* Load: the node continues from its checkpoint, and restores the state only if it must.
 \* Go: model/internal/durable load; internal/runtime/engine Applier.Load.
 Load ==
-    LET keeps == skip >= savedIndex \/ (op = 0 /\ Bug("boot_never_restores"))
+    LET unknown == Existing /\ savedState /\ skip = 0 /\ ~Bug("zero_index_is_empty")
+        keeps   == (skip >= savedIndex /\ ~unknown) \/ (op = 0 /\ Bug("boot_never_restores"))
     IN /\ phase = "loading" /\ op' = savedOp /\ table' = savedTable
        /\ phase' = IF keeps \/ savedState THEN "running" ELSE "refused"
        /\ IF keeps \/ ~savedState THEN UNCHANGED <<machine, skip>>
-          ELSE /\ applied' = StateAt(savedIndex) /\ index' = savedIndex
+          ELSE /\ applied' = CopyAt(savedIndex) /\ index' = savedIndex
                /\ skip' = IF Bug("state_is_at_checkpoint") THEN savedOp ELSE savedIndex
        /\ UNCHANGED <<disk, saved>>
 
@@ -125,8 +140,8 @@ Spec == Init /\ [][Next]_vars
 
 -----------------------------------------------------------------------------
 \* ExactlyOnce, R18: the state has each request up to the node's op, and none twice.
-\* Mutants replays_applied, replay_skips_table, index_stored_apart, boot_never_restores and
-\* state_is_at_checkpoint break it.
+\* Mutants replays_applied, replay_skips_table, index_stored_apart, boot_never_restores,
+\* replays_without_first_state, zero_index_is_empty and state_is_at_checkpoint break it.
 ExactlyOnce ==
     phase = "running" => \E i \in 0..MaxOp : i >= op /\ applied = StateAt(i)
 

@@ -9,6 +9,7 @@ import (
 	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/model/consumergroups"
 	"github.com/viewstamp/viewstamp/model/internal/core"
+	"github.com/viewstamp/viewstamp/model/internal/durable"
 	"github.com/viewstamp/viewstamp/model/internal/failover"
 	"github.com/viewstamp/viewstamp/model/internal/host"
 	"github.com/viewstamp/viewstamp/model/internal/memberlist"
@@ -67,6 +68,10 @@ func coreConfig(cfg spec.Cfg) (core.Config, error) {
 	return configOf(cfg, func(r *reader, c *core.Config) {
 		c.Faults = read(r, "Faults", r.constants.Set)
 	})
+}
+
+func durableConfig(cfg spec.Cfg) (durable.Config, error) {
+	return plainConfig[durable.Config](offByDefault(cfg, "Existing"))
 }
 
 func hostConfig(cfg spec.Cfg) (host.Config, error) {

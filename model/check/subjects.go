@@ -45,7 +45,7 @@ var subjects = map[string]func(spec.Cfg) (subject, error){
 	"ConsumerGroups":   plain(MembersConfig, consumergroups.Model, consumergroups.ActionCalls),
 	"Core":             plain(coreConfig, core.Model, core.ActionCalls),
 	"Failover":         plain(failoverConfig, failover.Model, failover.ActionCalls),
-	"Durable":          plain(plainConfig[durable.Config], durable.Model, durable.ActionCalls),
+	"Durable":          plain(durableConfig, durable.Model, durable.ActionCalls),
 	"Fitness":          plain(plainConfig[fitness.Config], fitness.Model, fitness.ActionCalls),
 	"Penalty":          plain(plainConfig[penalty.Config], penalty.Model, penalty.ActionCalls),
 	"Placement":        plain(plainConfig[placement.Config], placement.Model, placement.ActionCalls),

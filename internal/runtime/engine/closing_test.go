@@ -55,11 +55,15 @@ func TestOnlyADeliberateCloseIsCalled(t *testing.T) {
 	}
 	for want, machines := range map[Closing][]machine{
 		CloseNever: {
-			plain{}, embedsFile{}, &embedsFile{}, embedsHandle{}, &embedsHandle{}, &embedsCloser{},
-			&wrapsEmbedder{},
+			new(plain), new(embedsFile), new(embedsHandle), new(embedsCloser), new(wrapsEmbedder),
+			machine(embedsFile{}), machine(embedsHandle{}),
 		},
 		CloseAtStop: {
-			&byPointer{}, byValue{}, &byValue{}, &flushesFirst{}, flushesAsValue{}, &flushesAsValue{},
+			&byPointer{},
+			byValue{},
+			&byValue{}, &flushesFirst{},
+			flushesAsValue{},
+			&flushesAsValue{},
 			wrapsMachine{},
 		},
 		CloseAtOnce: {hasDigest{}, &owns{}},

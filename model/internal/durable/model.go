@@ -16,7 +16,8 @@ type Bug string
 func Bugs() []Bug {
 	return []Bug{
 		"replays_applied", "replay_skips_table", "index_stored_apart", "checkpoint_unsynced",
-		"boot_never_restores", "state_is_at_checkpoint",
+		"boot_never_restores", "replays_without_first_state", "zero_index_is_empty",
+		"state_is_at_checkpoint",
 	}
 }
 
@@ -25,6 +26,7 @@ const opsMax = 7
 // Config holds the constants of Durable.tla.
 type Config struct {
 	MaxOp, Retry int
+	Existing     bool
 	Bugs         []Bug
 }
 
@@ -139,7 +141,18 @@ func (c Config) machineAt(op uint8) (m Machine) {
 			m.Applied[o], m.Index = 1, o
 		}
 	}
+	if c.Existing && m.Index == 1 {
+		m.Index = 0
+	}
 	return m
+}
+
+// copyAt returns the state in a checkpoint with an index.
+func (c Config) copyAt(index uint8) Machine {
+	if c.Existing && index == 0 {
+		return c.machineAt(1)
+	}
+	return c.machineAt(index)
 }
 
 // step returns the state after an action, and whether the action is enabled.
@@ -158,7 +171,8 @@ func (c Config) step(s State, a Action) (t State, enabled bool) {
 		if !c.has("checkpoint_unsynced") {
 			t.Disk = s.Machine
 		}
-		t.SavedOp, t.SavedTable, t.SavedIndex, t.SavedState = s.Op, s.Table, s.Skip, false
+		t.SavedOp, t.SavedTable, t.SavedIndex = s.Op, s.Table, s.Skip
+		t.SavedState = c.Existing && s.Skip == 0
 		return t, s.Phase == running && s.Op > s.SavedOp
 	case Install:
 		t.Phase, t.SavedOp, t.SavedTable = loading, a.CheckpointOp, 0
@@ -177,7 +191,9 @@ func (c Config) step(s State, a Action) (t State, enabled bool) {
 }
 
 func (c Config) execute(s State) (t State, enabled bool) {
-	if s.Phase != running || int(s.Op) == c.MaxOp {
+	inNoLog := c.Existing && s.Op == 0
+	withheld := inNoLog && !c.has("replays_without_first_state")
+	if s.Phase != running || int(s.Op) == c.MaxOp || withheld {
 		return s, false
 	}
 	t = s
@@ -186,7 +202,7 @@ func (c Config) execute(s State) (t State, enabled bool) {
 	if !has || !c.has("replay_skips_table") {
 		t.Table |= c.request(t.Op)
 	}
-	if s.Table&c.request(t.Op) == 0 && (!has || c.has("replays_applied")) {
+	if s.Table&c.request(t.Op) == 0 && !inNoLog && (!has || c.has("replays_applied")) {
 		t.Machine.Applied[t.Op]++
 		t.Machine.Index, t.Skip = t.Op, t.Op
 	}
@@ -196,14 +212,15 @@ func (c Config) execute(s State) (t State, enabled bool) {
 func (c Config) load(s State) State {
 	t := s
 	t.Phase, t.Op, t.Table = running, s.SavedOp, s.SavedTable
+	unknown := c.Existing && s.SavedState && s.Skip == 0 && !c.has("zero_index_is_empty")
 	switch {
-	case s.Skip >= s.SavedIndex || s.Op == 0 && c.has("boot_never_restores"):
+	case s.Skip >= s.SavedIndex && !unknown || s.Op == 0 && c.has("boot_never_restores"):
 	case !s.SavedState:
 		t.Phase = refused
 	case c.has("state_is_at_checkpoint"):
-		t.Machine, t.Skip = c.machineAt(s.SavedIndex), s.SavedOp
+		t.Machine, t.Skip = c.copyAt(s.SavedIndex), s.SavedOp
 	default:
-		t.Machine, t.Skip = c.machineAt(s.SavedIndex), s.SavedIndex
+		t.Machine, t.Skip = c.copyAt(s.SavedIndex), s.SavedIndex
 	}
 	return t
 }

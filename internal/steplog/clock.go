@@ -3,7 +3,9 @@ package steplog
 import (
 	"encoding/json"
 	"fmt"
+	"maps"
 	"math/big"
+	"slices"
 	"strconv"
 	"time"
 )
@@ -20,6 +22,9 @@ type Clock struct {
 	Logical map[string]int64
 	// Wall is the wall-clock time, or zero.
 	Wall time.Time
+	// Unread describes a field that was meant as a clock, but has the wrong name or form. It is
+	// usually empty. See [CheckClocks].
+	Unread string
 }
 
 // Precedes reports whether the logical clocks put c before d.
@@ -58,14 +63,32 @@ func takeClock(fields map[string]any) (c Clock, err error) {
 			delete(fields, name)
 		}
 	}
-	for _, name := range wallFields { // A time that cannot be read stays, and counts as ignored.
+	for _, name := range wallFields {
 		c.Wall = wallTime(fields[name])
 		if !c.Wall.IsZero() {
 			delete(fields, name)
 			break
 		}
 	}
+	c.Unread = c.unreadIn(fields)
 	return c, nil
+}
+
+// unreadIn describes the first of the remaining fields that may be a clock which c lacks.
+func (c Clock) unreadIn(fields map[string]any) string {
+	for _, name := range slices.Sorted(maps.Keys(fields)) {
+		switch {
+		case fields[name] == nil:
+		case c.Wall.IsZero() && slices.Contains(wallFields, name):
+			return fmt.Sprintf(`found %q:%s, expected a time in RFC 3339 such as "2026-01-05T10:00:00Z", `+
+				"or a Unix time", name, Brief(fields[name]))
+		case c.Wall.IsZero() && resembles(name, wallFields...):
+			return fmt.Sprintf(`found the field %.80q, expected "time"`, name)
+		case c.Logical == nil && resembles(name, logicalFields...) && logicalTime(fields[name]) != nil:
+			return fmt.Sprintf(`found the field %.80q, expected "clock"`, name)
+		}
+	}
+	return ""
 }
 
 // logicalTime returns nil for a value that is no logical clock.
@@ -93,11 +116,12 @@ func logicalTime(value any) map[string]int64 {
 	return vector
 }
 
-// timeLayouts are RFC 3339 and the forms of it that loggers write. Each accepts a fraction of a
-// second after a point or a comma.
+// timeLayouts are RFC 3339, the forms of it that loggers write, and the form of Go's package log.
+// Each accepts a fraction of a second after a point or a comma.
 var timeLayouts = []string{
 	time.RFC3339, "2006-01-02T15:04:05Z0700", "2006-01-02T15:04:05",
-	"2006-01-02 15:04:05Z07:00", time.DateTime,
+	"2006-01-02 15:04:05Z07:00", time.DateTime, "2006-01-02 15:04:05Z0700",
+	"2006/01/02 15:04:05",
 }
 
 // secondsMax is a Unix time in the year 5138. A larger number is in a smaller unit.

@@ -97,6 +97,7 @@ const briefMax = 200
 
 // Brief returns a value as JSON that is short enough for a message. An unknown value is _.
 func Brief(value any) string {
+	value, _ = Unmarked(value)
 	if value == nil {
 		return "_"
 	}
@@ -113,6 +114,9 @@ func Constrains(value any) bool {
 	object, isObject := value.(map[string]any)
 	if !isObject || len(object) == 0 {
 		return value != nil
+	}
+	if inner, isWhole := Unmarked(value); isWhole {
+		return inner != nil
 	}
 	if members, ok := object["#has"].([]any); ok {
 		return len(members) > 0

@@ -29,10 +29,8 @@ type Vocabulary struct {
 type Log struct {
 	Path   string
 	Events []*Event
-	// Ignored counts, by name, the fields of events that mean nothing to the specification.
-	Ignored map[string]int
-	// OtherLines counts the lines that have neither an action nor a variable.
-	OtherLines int
+	// Unused counts the nulls, fields and lines that say nothing about the specification.
+	Unused Unused
 	// CutAt is the line in which the file breaks off, or 0 if it is whole.
 	CutAt int
 	// IsBehaviour says that the file was generated, and is therefore a whole run.
@@ -45,11 +43,15 @@ func Read(path string, names *Vocabulary) (*Log, error) {
 	if err != nil {
 		return nil, err
 	}
-	log := &Log{Path: path, CutAt: cutAt, Ignored: map[string]int{}}
+	log := &Log{Path: path, CutAt: cutAt}
 	for _, r := range records {
 		if err := log.add(r, names); err != nil {
 			return nil, fmt.Errorf("%s:%d: %w", path, r.line, err)
 		}
+	}
+	if cutAt > 0 {
+		where := fmt.Sprintf("%s:%d", path, cutAt)
+		log.Unused.excuse(KindLine, "cut off", where, where+" is cut off, and was ignored", 1)
 	}
 	return log, nil
 }
@@ -67,11 +69,11 @@ func (l *Log) add(r record, names *Vocabulary) error {
 		return fmt.Errorf("found the format %.40q, which is for VSR; remove --spec", format)
 	}
 	e := &Event{File: l.Path, Line: r.line}
-	if err := names.fill(e, r.fields); err != nil {
+	if err := names.fill(e, r, &l.Unused); err != nil {
 		return err
 	}
 	if e.Action == "" && len(e.State) == 0 {
-		l.OtherLines++
+		l.Unused.excuse(KindLine, "without a step", e.Where(), "they have no action and no variable", 1)
 		return nil
 	}
 	if e.IsInitial && slices.ContainsFunc(l.Events, func(before *Event) bool {
@@ -80,9 +82,7 @@ func (l *Log) add(r record, names *Vocabulary) error {
 		return fmt.Errorf("found %s after a step, expected it only at the start; log a restart as an "+
 			"action of the spec, and give each run its own file", e.Action)
 	}
-	for name := range r.fields {
-		l.Ignored[name]++
-	}
+	l.Unused.addFields(r.fields, e.Where())
 	l.Events = append(l.Events, e)
 	return nil
 }
@@ -99,16 +99,43 @@ func take[T any](fields map[string]any, names ...string) (value T, ok bool) {
 }
 
 // fill moves the fields that have a meaning into an event.
-func (v *Vocabulary) fill(e *Event, fields map[string]any) (err error) {
-	if err := v.takeAction(e, fields); err != nil {
+func (v *Vocabulary) fill(e *Event, r record, unused *Unused) (err error) {
+	if r.isITF {
+		v.nestITF(r.fields)
+	}
+	if err := v.takeAction(e, r.fields, unused); err != nil {
 		return err
 	}
-	e.IsForbidden, _ = take[bool](fields, "forbidden")
-	e.State, err = v.TakeState(fields)
-	if err != nil || e.Action == "" && len(e.State) == 0 {
+	e.IsForbidden, _ = take[bool](r.fields, "forbidden")
+	e.State, err = v.takeState(r.fields, unused, e.Where())
+	if err != nil {
 		return err
 	}
-	return e.TakeOrigin(fields)
+	if r.isITF {
+		MarkWhole(e.State)
+	}
+	if err := v.refuseSlips(e, r.fields); err != nil || e.Action == "" && len(e.State) == 0 {
+		return err
+	}
+	return e.TakeOrigin(r.fields)
+}
+
+// nestITF moves the variables of a state of ITF into "state". A variable may then have the name of
+// any field of a line, such as time or action.
+func (v *Vocabulary) nestITF(fields map[string]any) {
+	state := map[string]any{}
+	for _, name := range v.Variables {
+		if value, ok := fields[name]; ok {
+			state[name] = value
+			delete(fields, name)
+		}
+	}
+	delete(fields, "#meta")
+	if len(state) > 0 && fields["state"] == nil {
+		fields["state"] = state
+	} else {
+		maps.Copy(fields, state)
+	}
 }
 
 // TakeOrigin moves the node and the clocks from the fields of a line into the event.
@@ -122,8 +149,11 @@ func (e *Event) TakeOrigin(fields map[string]any) (err error) {
 	return err
 }
 
-func (v *Vocabulary) takeAction(e *Event, fields map[string]any) error {
-	text, ok := take[string](fields, "action", "action_taken", "mbt::actionTaken")
+// actionFields are the fields that may name the action. The last one may also be a variable.
+var actionFields = []string{"action", "action_taken", "mbt::actionTaken", "event"}
+
+func (v *Vocabulary) takeAction(e *Event, fields map[string]any, unused *Unused) error {
+	text, ok := take[string](fields, actionFields[:len(actionFields)-1]...)
 	if !ok && !slices.Contains(v.Variables, "event") {
 		text, _ = take[string](fields, "event")
 	}
@@ -133,27 +163,54 @@ func (v *Vocabulary) takeAction(e *Event, fields map[string]any) error {
 		}
 		return nil
 	}
-	args, _ := take[any](fields, "args", "event_args")
+	inLabel := ""
 	e.Action = text
 	if parts := label.FindStringSubmatch(text); parts != nil {
-		e.Action = parts[1]
-		if parts[2] != "" {
-			args = labelArgs(parts[2])
-		}
+		e.Action, inLabel = parts[1], parts[2]
 	}
-	params, known := v.Actions[e.Action]
+	_, known := v.Actions[e.Action]
 	if !known && (strings.EqualFold(e.Action, Init) || slices.Contains(v.Initial, e.Action)) {
 		e.IsInitial = true
 		return nil
 	} else if !known {
 		return v.UnknownAction(e.Action)
 	}
-	var err error
+	if err := v.takeArguments(e, fields, inLabel, unused); err != nil {
+		return err
+	}
+	return v.takeChoices(e, fields, unused)
+}
+
+// takeArguments reads the arguments from "args", or from their text in a label such as Set(1).
+func (v *Vocabulary) takeArguments(
+	e *Event, fields map[string]any, inLabel string, unused *Unused,
+) (err error) {
+	params := v.Actions[e.Action]
+	_, isGiven := fields["args"]
+	args, _ := take[any](fields, "args", "event_args")
+	if fields["args"] == nil {
+		delete(fields, "args")
+	}
+	switch {
+	case inLabel != "" && args != nil && Text(args) != Text(labelArgs(inLabel)):
+		return fmt.Errorf(`found the arguments (%.80s) and "args":%s, expected only one of them`,
+			inLabel, Brief(args))
+	case inLabel != "":
+		args = labelArgs(inLabel)
+	}
+	if args != nil || isGiven && len(params) > 0 {
+		unused.addNulls("args", args, e.Where())
+	}
 	e.Args, err = arguments(args, params)
 	if err != nil {
 		return fmt.Errorf("%s(%s): %w", e.Action, strings.Join(params, ", "), err)
 	}
+	return nil
+}
+
+func (v *Vocabulary) takeChoices(e *Event, fields map[string]any, unused *Unused) error {
 	e.With, _ = take[map[string]any](fields, "with")
+	unused.addNulls("with", e.With, e.Where())
 	maps.DeleteFunc(e.With, func(_ string, value any) bool { return value == nil })
 	for _, name := range slices.Sorted(maps.Keys(e.With)) {
 		if !slices.Contains(v.Choices[e.Action], name) {
@@ -215,9 +272,24 @@ func arguments(logged any, params []string) ([]any, error) {
 // variable with such a name must stand inside "state".
 var reserved = slices.Concat([]string{"node", "msg", "level"}, logicalFields, wallFields)
 
-// TakeState removes the state from the fields of a line. It is the object "state", and the fields
+// TakeAnswer returns the state in the answer of a program. It leaves the other fields, and counts
+// them as unused. where is the line that the program has answered.
+func (v *Vocabulary) TakeAnswer(
+	fields map[string]any, unused *Unused, where string,
+) (map[string]any, error) {
+	state, err := v.takeState(fields, unused, where)
+	if err != nil {
+		return nil, err
+	}
+	unused.addFields(fields, where)
+	return state, v.refuseSlips(&Event{}, fields)
+}
+
+// takeState removes the state from the fields of a line. It is the object "state", and the fields
 // beside it that are variables. An unknown name is an error inside "state", and stays outside it.
-func (v *Vocabulary) TakeState(fields map[string]any) (map[string]any, error) {
+func (v *Vocabulary) takeState(
+	fields map[string]any, unused *Unused, where string,
+) (map[string]any, error) {
 	state := map[string]any{}
 	known := slices.Concat(v.Variables, v.Functions)
 	nested, isObject := fields["state"].(map[string]any)
@@ -236,24 +308,23 @@ func (v *Vocabulary) TakeState(fields map[string]any) (map[string]any, error) {
 	}
 	for _, name := range v.Variables {
 		if value, ok := fields[name]; ok && !slices.Contains(reserved, name) {
+			if inside := state[name]; inside != nil && Text(inside) != Text(value) {
+				return nil, fmt.Errorf(`found two values of %s, inside "state" and beside it; remove or `+
+					"rename one", name)
+			}
 			state[name] = value
 			delete(fields, name)
 		}
 	}
+	for _, name := range slices.Sorted(maps.Keys(state)) {
+		unused.addNulls(name, state[name], where)
+	}
 	maps.DeleteFunc(state, func(_ string, value any) bool { return value == nil })
-	return state, v.refuseSlips(fields, state)
-}
-
-// refuseSlips refuses a field that differs from a variable only in case or underscores. Ignoring
-// it would silently weaken the check.
-func (v *Vocabulary) refuseSlips(fields, state map[string]any) error {
-	plain := func(name string) string { return strings.ToLower(strings.ReplaceAll(name, "_", "")) }
-	for _, field := range slices.Sorted(maps.Keys(fields)) {
-		for _, name := range v.Variables {
-			if state[name] == nil && !slices.Contains(reserved, field) && plain(field) == plain(name) {
-				return fmt.Errorf("found the field %q, expected the variable %q; rename it", field, name)
-			}
+	for _, name := range reserved {
+		if fields[name] != nil && state[name] == nil && slices.Contains(v.Variables, name) {
+			unused.excuse("variable", name, where, `beside "state", the field of this name is the line's `+
+				`own; put the variable inside "state"`, 1)
 		}
 	}
-	return nil
+	return state, v.refuseVariableSlips(fields, state)
 }

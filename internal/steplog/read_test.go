@@ -18,6 +18,7 @@ import (
 
 var names = &steplog.Vocabulary{
 	Actions:   map[string][]string{"Send": {"n", "m"}, "Tick": nil},
+	Choices:   map[string][]string{"Send": {"to"}},
 	Variables: []string{"clock", "lastSeen", "x"},
 	Functions: []string{"Size"},
 }
@@ -69,8 +70,11 @@ func TestOtherFieldsAndLinesOfAStructuredLogAreCounted(t *testing.T) {
 	t.Parallel()
 	log := mustRead(t, `{"level":"INFO","msg":"start","state":"running","args":["-v"]}
 {"time":"2026-01-02T03:04:05.5Z","level":"INFO","msg":"step","action":"Tick","clock":7}`)
-	assert.Equal(t, 1, log.OtherLines)
-	assert.Equal(t, map[string]int{"level": 1, "msg": 1}, log.Ignored)
+	unused := strings.Join(log.Unused.Lines(), "\n")
+	for _, part := range []string{"without a step (1)", "level (1), msg (1)", "variable clock (1)"} {
+		assert.Contains(t, unused, part)
+	}
+	require.ErrorContains(t, log.Unused.Refuse(), "n1.jsonl:1: --strict")
 	e := log.Events[0]
 	assert.Equal(t, 2, e.Line)
 	assert.Empty(t, e.State, "beside the state, clock is the line's and not the variable")
@@ -99,6 +103,18 @@ func TestBadInputNamesItsLineAndARemedy(t *testing.T) {
 		`{"action":"Send","args":[1]}`:                 "Send(n, m): found an array of length 1",
 		`{"action":"Send","args":{"k":1}}`:             `unknown parameter "k"`,
 		`{"action":"Send","with":{"k":1}}`:             `Send binds no name "k"`,
+		`{"Action":"Send"}`:                            `expected "action"`,
+		`{"action":"Send","Args":[1,2]}`:               `expected "args"`,
+		`{"action":"Send","params":[1,2]}`:             `expected "args"`,
+		`{"action":"Send","args":{"n":1},"m":2}`:       `as in "args":{"m":...}`,
+		`{"action":"Send(1,2)","args":[1,3]}`:          "expected only one of them",
+		`{"action":"Send","to":2}`:                     `as in "with":{"to":...}`,
+		`{"action":"Send","With":{"to":2}}`:            `expected "with"`,
+		`{"action":"Tick","forbidden":"true"}`:         "with true or false",
+		`{"State":{"x":1}}`:                            `expected "state"`,
+		`{"action":"Tick","state":"{\"x\":1}"}`:        `expected "state" with an object`,
+		`{"action":"Tick","Size":1}`:                   `expected it inside "state"`,
+		`{"state":{"x":1},"x":2}`:                      "two values of x",
 		`{"action":"Tick","clock":"soon"}`:             "expected a whole number",
 		`{"action":"Init"}`:                            "found Init after a step",
 		"{\"action\":\nTick":                           "expected one JSON object on each line",
@@ -126,6 +142,7 @@ func TestTimesAreReadInEveryUsualUnit(t *testing.T) {
 	for _, text := range []string{
 		`1700000000.25`, `1700000000250`, `1700000000250000`, `1700000000250000000`,
 		`"2023-11-14T23:13:20.25+01:00"`, `"2023-11-14 22:13:20,250"`,
+		`"2023/11/14 22:13:20.25"`,
 	} {
 		got := mustRead(t, `{"action":"Tick","ts":`+text+`}`).Events[0].Clock.Wall
 		assert.True(t, got.Equal(time.UnixMilli(1700000000250)), "%s: %v", text, got)
@@ -145,7 +162,7 @@ func TestAFileIsDividedByNodeOnlyIfItsClocksGoBackwards(t *testing.T) {
 		return streams
 	}
 	assert.Equal(t, [][]int{{1, 2, 3}}, lines("1", "2", "2"))
-	assert.Equal(t, [][]int{{3, 1}, {2}}, lines("[2,1]", "[0,1]", "[1,0]"))
+	assert.Equal(t, [][]int{{1, 3}, {2}}, lines("[2,1]", "[0,1]", "[1,0]"))
 }
 
 func TestVectorClocksLeaveConcurrentEventsUnordered(t *testing.T) {
@@ -157,4 +174,41 @@ func TestVectorClocksLeaveConcurrentEventsUnordered(t *testing.T) {
 	assert.False(t, clock(1, 0).Precedes(clock(0, 5)))
 	assert.False(t, clock(1, 1).Precedes(clock(1, 1)))
 	assert.False(t, steplog.Clock{}.Precedes(clock(1, 1)))
+}
+
+func TestEachNullIsCounted(t *testing.T) {
+	t.Parallel()
+	log := mustRead(t, `{"action":"Send","args":[null,{"a":null}],"state":{"x":null}}
+{"action":"Send","args":null,"with":{"to":null},"x":[null]} {"action":"Tick","args":null}`)
+	require.Len(t, log.Unused.Lines(), 1)
+	assert.Contains(t, log.Unused.Lines()[0], "null in args (3), x (2), with (1)")
+}
+
+func TestTheVariablesOfITFAreWholeAndMayHaveAnyName(t *testing.T) {
+	t.Parallel()
+	log, err := read(t, `{"vars":[],"states":[{"#meta":{},"time":7,"action":"a","state":{"k":1}}]}`,
+		&steplog.Vocabulary{Variables: []string{"action", "state", "time"}})
+	require.NoError(t, err)
+	assert.JSONEq(t, `{"state":{"action":"a","state":{"#whole":{"k":1}},"time":7}}`,
+		steplog.Text(log.Events[0]))
+	assert.Empty(t, log.Unused.Parts)
+}
+
+func TestAnUnreadClockIsRefusedWhereTheOrderDependsOnIt(t *testing.T) {
+	t.Parallel()
+	for _, field := range []string{`"time":"noon"`, `"@timestamp":7`, `"Lamport":3`} {
+		log := mustRead(t, `{"action":"Tick",`+field+`}`)
+		_, err := steplog.CheckClocks(steplog.Streams([]*steplog.Log{log}), false)
+		require.NoError(t, err, field)
+		_, err = steplog.CheckClocks(steplog.Streams([]*steplog.Log{log, log}), false)
+		require.ErrorContains(t, err, "the order between the logs depends on it", field)
+	}
+}
+
+func TestALineWithoutAClockIsBoundedByTheNextOne(t *testing.T) {
+	t.Parallel()
+	log := mustRead(t, `"Tick" {"action":"Tick","clock":7} {"action":"Tick","clock":2} "Tick"`)
+	stream := steplog.Streams([]*steplog.Log{log})[0]
+	assert.Equal(t, []int64{7, 7, 2, 0}, lists.Map(stream.Bounds, steplog.Clock.Rank))
+	assert.Same(t, log.Events[2], stream.Reset())
 }

@@ -20,6 +20,8 @@ type record struct {
 	// line is where the object begins, from 1. For a state of ITF it is the number of the state.
 	line   int
 	fields map[string]any
+	// isITF says that the fields are a state of a trace in the Informal Trace Format.
+	isITF bool
 }
 
 // separators may stand between records. Brackets and commas make an array of records a log too. A
@@ -55,7 +57,7 @@ func readRecords(path string) (records []record, cutAt int, err error) {
 			return nil, 0, fmt.Errorf("%s:%d: found %.60q, expected one JSON object on each line (%w); "+
 				"repair or remove the line", path, line, first, err)
 		}
-		records = append(records, unwrapITF(record{line, fields})...)
+		records = append(records, unwrapITF(record{line: line, fields: fields})...)
 		skip(size)
 	}
 }
@@ -113,7 +115,7 @@ func unwrapITF(r record) []record {
 	}
 	records := make([]record, len(states))
 	for i, state := range states {
-		records[i].line = i + 1
+		records[i].line, records[i].isITF = i+1, true
 		records[i].fields, _ = state.(map[string]any)
 	}
 	return records

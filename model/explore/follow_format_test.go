@@ -55,6 +55,8 @@ func TestAGoModelReadsTheLinesOfALogForTLA(t *testing.T) {
 		`{"action":"Pass","with":{"kind":"c"}}`:             false,
 		`{"action":"Pass","forbidden":true,"passes":0}`:     true,
 		`{"action":"Pass","forbidden":true,"passes":1}`:     false,
+		`{"last":{"#whole":{"#map":[[[1,0],null]]}}}`:       false,
+		`{"action":"Pass","near":{"#whole":{"#has":[2]}}}`:  true,
 		`{"action":"Pass","near":{"#has":[2]}}`:             true,
 		`{"action":"Pass","near":{"#has":[0]}}`:             false,
 		`{"action":"Pass","last":{"#map":[[[1,0],1]]}}`:     true,

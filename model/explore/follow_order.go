@@ -29,6 +29,8 @@ type stream struct {
 type timedEntry struct {
 	entry
 	clock steplog.Clock
+	// bound is the first clock of the stream from this entry on.
+	bound steplog.Clock
 }
 
 // logFile is the content of one log.
@@ -99,10 +101,15 @@ func byNode(files []logFile, ignored map[string]bool) ([]stream, error) {
 			logs[i].Events, entries[event] = append(logs[i].Events, event), e
 		}
 	}
-	return lists.Map(steplog.Streams(logs), func(s steplog.Stream) stream {
-		timed := lists.Map(s.Events, func(e *steplog.Event) timedEntry {
-			return timedEntry{entries[e], e.Clock}
-		})
+	streams := steplog.Streams(logs)
+	if e, err := steplog.CheckClocks(streams, false); err != nil {
+		return nil, fmt.Errorf("%s: %w", entries[e].place, err)
+	}
+	return lists.Map(streams, func(s steplog.Stream) stream {
+		timed := make([]timedEntry, len(s.Events))
+		for i, e := range s.Events {
+			timed[i] = timedEntry{entries[e], e.Clock, s.Bounds[i]}
+		}
 		return stream{timed, files[slices.Index(logs, s.Log)].cut}
 	}), nil
 }
@@ -129,7 +136,7 @@ func (f *validator[S, A]) isReady(streams []stream, at []int, k int) bool {
 	}
 	next := streams[k].entries[at[k]].clock
 	for other, s := range streams {
-		if at[other] < len(s.entries) && s.entries[at[other]].clock.MustPrecede(next, f.skew) {
+		if at[other] < len(s.entries) && s.entries[at[other]].bound.MustPrecede(next, f.skew) {
 			return false
 		}
 	}

@@ -14,6 +14,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/internal/input"
 	"github.com/viewstamp/viewstamp/internal/lists"
+	"github.com/viewstamp/viewstamp/internal/steplog"
 )
 
 // entry is one entry of a recorded trace.
@@ -32,6 +33,8 @@ type entry struct {
 	isForbidden bool
 	// isITF says that the entry is a state of the Informal Trace Format.
 	isITF bool
+	// isWhole is set while the value inside {"#whole":...} is compared.
+	isWhole bool
 	// place names the entry in a message.
 	place string
 	// record is the entry as it was read.
@@ -180,6 +183,10 @@ func (e entry) fits(recorded, value any) bool {
 	if recorded == nil || itfText(recorded) == itfText(value) {
 		return true
 	}
+	if inner, isWhole := steplog.Unmarked(recorded); isWhole {
+		e.isWhole = true
+		return e.fits(inner, value)
+	}
 	entries := map[string]any{}
 	for _, pair := range itfEntries(value) {
 		entries[itfText(pair[0])] = pair[1]
@@ -207,14 +214,16 @@ func (e entry) fits(recorded, value any) bool {
 		// In ITF, a map lists all of its entries.
 		if some := itfEntries(recorded); recorded["#map"] != nil && len(some) > 0 && !e.isITF {
 			asList := func(pair [2]any) any { return pair[:] }
-			return e.areAmong(lists.Map(some, asList), lists.Map(itfEntries(value), asList))
+			given, all := lists.Map(some, asList), lists.Map(itfEntries(value), asList)
+			return e.areAmong(given, all) && (!e.isWhole || e.setFits(given, all))
 		}
 		for _, key := range slices.Sorted(maps.Keys(recorded)) {
 			if !has(key, recorded[key]) {
 				return false
 			}
 		}
-		return len(recorded) > 0 // An empty object claims an empty function.
+		// An empty object claims an empty function.
+		return len(recorded) > 0 && (!e.isWhole || len(recorded) == len(entries))
 	}
 	return false
 }

@@ -32,6 +32,9 @@ var (
 	longRun  = []string{"-XX:+UseParallelGC"}
 )
 
+// logToStderr keeps the JVM's own warnings out of the standard output, which this package parses.
+var logToStderr = []string{"-Xlog:disable", "-Xlog:all=warning:stderr"}
+
 // java runs a class of the jar in f, tuned by options of Java, and hands its standard
 // output to read, which must read it to the end. When ctx ends, the process is killed.
 //
@@ -41,7 +44,7 @@ func (t *Tools) java(
 	ctx context.Context, f folder, tuning []string, read func(stdout io.Reader),
 	class string, args ...string,
 ) (exit, error) {
-	options := append(slices.Clone(tuning), "-Dfile.encoding=UTF-8",
+	options := append(slices.Concat(tuning, logToStderr), "-Dfile.encoding=UTF-8",
 		"-Djava.io.tmpdir="+f.join(scratchName), "-cp", t.classPath(f.classPath...), class)
 	cmd := exec.CommandContext(ctx, t.Java, append(options, args...)...)
 	cmd.Dir = cmp.Or(f.workDir, f.path)

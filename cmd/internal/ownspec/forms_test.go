@@ -66,7 +66,7 @@ func TestEachFormOfNextAndEachKindOfValueIsFollowed(t *testing.T) {
 		}
 	})
 	t.Run("unlogged steps are bounded", func(t *testing.T) {
-		for gap, want := range map[int]runner.Status{1: runner.Failed, 2: runner.Passed} {
+		for gap, want := range map[int]runner.Status{1: runner.Undecided, 2: runner.Passed} {
 			options := validate.Options{Unlogged: []string{"Add"}, Gap: gap}
 			assert.Equal(t, want, check(t, spec, options, startAtZero+"Reset").Status, gap)
 		}
@@ -77,7 +77,7 @@ func TestEachFormOfNextAndEachKindOfValueIsFollowed(t *testing.T) {
 			"actions that never occurred: Reset, Drop, Say",
 			"actions that were never logged: Add, Reset, Drop, Say",
 			"variables that were never logged: queue, text",
-			"ignored fields: pid (1)",
+			"order: that of the file",
 		}, result.Details)
 	})
 	t.Run("behaviours take every edge that TLC finds", func(t *testing.T) { coversEdges(t, spec) })
@@ -99,7 +99,7 @@ func coversEdges(t *testing.T, spec *stepper.Stepper) {
 		return nil
 	})
 	require.NoError(t, err)
-	assert.Equal(t, "Sound", summary.Broken)
+	assert.Equal(t, "the invariant Sound", summary.Broken)
 	assert.Positive(t, summary.Forbidden)
 	tools, err := tlc.Locate(t.Context())
 	require.NoError(t, err)

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/viewstamp/viewstamp/impl/sim/coverage"
+	"github.com/viewstamp/viewstamp/internal/account"
 )
 
 // Status is the verdict of a check, as the tool's JSON writes it.
@@ -86,6 +87,8 @@ type Check struct {
 	History json.RawMessage `json:"history,omitempty"`
 	// Counterexamples lists the counterexamples to the user's own question.
 	Counterexamples json.RawMessage `json:"counterexamples,omitempty"`
+	// Supplied says what became of each part of the user's own question. See [Check.Account].
+	Supplied []*account.Part `json:"supplied,omitempty"`
 
 	// Seconds is how long it took. No verdict depends on it.
 	Seconds float64 `json:"-"`
@@ -125,6 +128,18 @@ func Done(name, engine string, figures Figures, reproduce string) Check {
 // Fail makes the check a failed one, with a reason of one line.
 func (c *Check) Fail(format string, args ...any) {
 	c.Status, c.Reason = Failed, OneLine(fmt.Sprintf(format, args...))
+}
+
+// Account adds the parts of the user's question to a finished check. The detail lists those that
+// were not checked. If one of them is a claim, a pass becomes undecided.
+func (c *Check) Account(l account.Ledger) {
+	c.Supplied = l.Parts
+	for _, line := range l.Lines() {
+		c.Detail = strings.TrimPrefix(strings.TrimSuffix(c.Detail, "\n")+"\n"+line+"\n", "\n")
+	}
+	if objection := l.Objection(); objection != "" && c.Status == Passed {
+		c.Status, c.Reason = Undecided, OneLine(objection)
+	}
 }
 
 // FailVacuous makes the check a failed one because it had none of what it should look

@@ -46,6 +46,29 @@ func (o *ownSpec) declare(flags *pflag.FlagSet) {
 		"with --spec: give up after this time without progress")
 }
 
+// valueFlags say how strictly the values of a log or of an answer are read.
+type valueFlags struct {
+	// isWhole says that each object in a state has all of its keys.
+	isWhole bool
+	// isStrict makes a null, an ignored field and an ignored line bad input.
+	isStrict bool
+}
+
+func (v *valueFlags) declareValues(flags *pflag.FlagSet) {
+	flags.BoolVar(&v.isWhole, "whole", false,
+		"with --spec: each object in a state has all of its keys")
+	flags.BoolVar(&v.isStrict, "strict", false,
+		"with --spec: refuse each null, and each field or line that would be ignored")
+}
+
+// refuse returns the error of --strict, or nil.
+func (v *valueFlags) refuse(unused *steplog.Unused) error {
+	if !v.isStrict {
+		return nil
+	}
+	return unused.Refuse()
+}
+
 // cfgHelp is the help of --cfg where it only selects a user's cfg.
 const cfgHelp = "with --spec: name or path of the cfg, if there are several"
 

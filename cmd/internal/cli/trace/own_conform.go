@@ -19,6 +19,7 @@ import (
 // ownConform is "viewstamp trace conform --spec".
 type ownConform struct {
 	ownSpec
+	valueFlags
 	options validate.Options
 	skew    time.Duration
 	// each says that every file is a run of its own.
@@ -30,6 +31,7 @@ type ownConform struct {
 func (o *ownConform) declare(command *cobra.Command) {
 	flags := command.Flags()
 	o.ownSpec.declare(flags)
+	o.declareValues(flags)
 	flags.StringVar(&o.source.Cfg, "cfg", "", cfgHelp)
 	flags.StringSliceVar(&o.options.Unlogged, "unlogged", nil,
 		"with --spec: an `ACTION` that may occur without a line; may be repeated")
@@ -40,7 +42,8 @@ func (o *ownConform) declare(command *cobra.Command) {
 }
 
 func (o *ownConform) isGiven(command *cobra.Command) (bool, error) {
-	return o.ownSpec.isGiven(command, []string{"cfg", "unlogged", "gap", "skew", "each"},
+	return o.ownSpec.isGiven(command,
+		[]string{"cfg", "unlogged", "gap", "skew", "each", "whole", "strict"},
 		[]string{"engine", "safety-only"})
 }
 
@@ -104,6 +107,16 @@ func (o *ownConform) read(files []string, outline *stepper.Outline) error {
 		}
 	}
 	logs, err := readLogs(files, outline)
+	for _, log := range logs {
+		if err := o.refuse(&log.Unused); err != nil {
+			return err
+		}
+		for _, e := range log.Events {
+			if o.isWhole {
+				steplog.MarkWhole(e.State)
+			}
+		}
+	}
 	o.runs = [][]*steplog.Log{logs}
 	if o.each || slices.ContainsFunc(logs, func(log *steplog.Log) bool { return log.IsBehaviour }) {
 		o.runs = lists.Map(logs, func(log *steplog.Log) []*steplog.Log { return []*steplog.Log{log} })
@@ -119,5 +132,6 @@ func withResult(c runner.Check, result *validate.Result, leaves []string) runner
 		"logged actions": result.Worth.Logged, "logged variables": result.Worth.Given,
 		"ignored fields": result.Worth.Ignored,
 	}
+	c.Account(result.Account)
 	return c
 }

@@ -53,6 +53,7 @@ func (g *generation) runOwn(command *cobra.Command, asJSON bool) error {
 			return err
 		}
 		c := withSummary(ownCheck(command, nil, spec.Spec), summary, spec.Leaves, g.out)
+		c.Account(spec.Account(true))
 		c.Seconds = time.Since(report.Begin).Seconds()
 		report.Add(c)
 		return nil
@@ -78,7 +79,7 @@ func withSummary(c runner.Check, s behave.Summary, leaves []string, folder strin
 		lines = append(lines, "actions that no behaviour has: "+strings.Join(missing, ", ")+remedy)
 	}
 	if s.Broken != "" {
-		lines = append(lines, "steps that break the invariant "+s.Broken+" were left out; "+
+		lines = append(lines, "steps that break "+s.Broken+" were left out; "+
 			"'viewstamp check --spec' shows one")
 	}
 	if s.Behaviours == 0 {

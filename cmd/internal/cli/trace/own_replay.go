@@ -14,6 +14,7 @@ import (
 	"github.com/viewstamp/viewstamp/cmd/internal/ownspec/behave"
 	"github.com/viewstamp/viewstamp/cmd/internal/ownspec/stepper"
 	"github.com/viewstamp/viewstamp/cmd/internal/runner"
+	"github.com/viewstamp/viewstamp/internal/account"
 	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/internal/steplog"
 )
@@ -21,6 +22,7 @@ import (
 // ownReplay is "viewstamp trace replay --spec --exec".
 type ownReplay struct {
 	ownSpec
+	valueFlags
 	exec    string
 	out     string
 	assumed []string
@@ -30,6 +32,7 @@ type ownReplay struct {
 func (o *ownReplay) declare(command *cobra.Command) {
 	flags := command.Flags()
 	o.ownSpec.declare(flags)
+	o.declareValues(flags)
 	flags.StringVar(&o.source.Cfg, "cfg", "", cfgHelp)
 	flags.StringVar(&o.exec, "exec", "", "with --spec: the shell command that starts your program")
 	flags.StringSliceVar(&o.assumed, "assume", nil,
@@ -39,7 +42,8 @@ func (o *ownReplay) declare(command *cobra.Command) {
 }
 
 func (o *ownReplay) isGiven(command *cobra.Command) (bool, error) {
-	return o.ownSpec.isGiven(command, []string{"exec", "cfg", "assume", "timeout", "out"}, nil)
+	return o.ownSpec.isGiven(command,
+		[]string{"exec", "cfg", "assume", "timeout", "out", "whole", "strict"}, nil)
 }
 
 func (t *tool) replayOwn(command *cobra.Command, args []string, o *ownReplay, asJSON bool) error {
@@ -59,7 +63,9 @@ func (t *tool) replayOwn(command *cobra.Command, args []string, o *ownReplay, as
 	run := func(spec *stepper.Stepper) error {
 		program := behave.NewCommand(command.Context(), o.exec, o.timeout)
 		defer program.Close()
-		replayer := &behave.Replayer{Spec: spec, Program: program, Assumed: o.assumed}
+		replayer := &behave.Replayer{
+			Spec: spec, Program: program, Assumed: o.assumed, IsWhole: o.isWhole,
+		}
 		c, tally := ownCheck(command, args, spec.Spec), behave.NewTally()
 		var failure *behave.Failure
 		for i := 0; i < len(files) && failure == nil; i++ {
@@ -68,7 +74,11 @@ func (t *tool) replayOwn(command *cobra.Command, args []string, o *ownReplay, as
 			if err != nil {
 				return err
 			}
+			tally.CountFile(log)
 			if failure, err = replayer.Replay(log.Events, tally); err != nil {
+				return err
+			}
+			if err := o.refuse(&tally.Unused); err != nil && failure == nil {
 				return err
 			}
 			c.Figures[runner.FigureTraces]++
@@ -82,11 +92,23 @@ func (t *tool) replayOwn(command *cobra.Command, args []string, o *ownReplay, as
 				return err
 			}
 		}
+		c.Account(o.account(spec, tally))
 		c.Seconds = time.Since(report.Begin).Seconds()
 		report.Add(c)
 		return nil
 	}
 	return o.do(command, args, report, ownJob{prepare, run})
+}
+
+// account says what became of the cfg, the files, the answers and the flags.
+func (o *ownReplay) account(spec *stepper.Stepper, tally *behave.Tally) account.Ledger {
+	l := spec.Account(false)
+	for _, name := range o.assumed {
+		l.Enter("guards and choices with", name, "").Excuse("--assume leaves them to the program")
+	}
+	l.Add(tally.Unused.Ledger)
+	l.Add(tally.Excused)
+	return l
 }
 
 // checkAssumed refuses a name that no module has.
@@ -120,8 +142,6 @@ func withTally(c *runner.Check, tally *behave.Tally, outline *stepper.Outline) {
 	}
 	if tally.Skipped > 0 {
 		c.Figures["skipped_inputs"] = float64(tally.Skipped)
-		lines = append(lines, "inputs are skipped if only an assumed guard forbids them, or if the "+
-			"program has chosen another outcome than the behaviour")
 	}
 	c.Detail = detail(lines)
 	switch {

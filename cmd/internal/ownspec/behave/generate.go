@@ -48,8 +48,8 @@ type Summary struct {
 	Forbidden int
 	// Edges is the size of the graph if every edge was taken, and otherwise 0.
 	Edges int
-	// Broken is an invariant that a step of the specification breaks, or "". No behaviour has such
-	// a step.
+	// Broken names an invariant or a property that a step of the specification breaks, or is "". No
+	// behaviour has such a step.
 	Broken string
 }
 
@@ -87,7 +87,8 @@ func Generate(
 		}
 	}
 	if len(g.initial) == 0 {
-		return g.Summary, errors.New("no initial state satisfies the cfg's invariants and constraints")
+		return g.Summary, errors.New("no initial state satisfies the cfg's invariants, properties " +
+			"and constraints")
 	}
 	limit := smallGraph
 	if plan.Edges {

@@ -1,6 +1,7 @@
 package behave
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/ownspec/stepper"
@@ -24,7 +25,7 @@ type graph struct {
 	edges   map[stepper.State][]*edge
 	// size counts the edges.
 	size int
-	// broken is an invariant that some step breaks, or "".
+	// broken names an invariant or a property that some step breaks, or "".
 	broken string
 }
 
@@ -40,9 +41,7 @@ func (g *graph) from(state stepper.State) ([]*edge, error) {
 		if err != nil {
 			return nil, err
 		}
-		if answer.Obstacle.Stage == stepper.StageInvariant {
-			g.broken = answer.Obstacle.Causes[0].Invariant
-		}
+		g.broken = cmp.Or(g.broken, g.spec.Broken(answer.Obstacle))
 		for _, step := range answer.Steps {
 			if !step.Outside && slices.Contains(g.spec.LeavesAmong(step.Calls), action) {
 				edges = append(edges, &edge{from: state, to: step.To, Call: callOf(action, step)})

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"time"
 
 	"github.com/viewstamp/viewstamp/internal/child"
@@ -86,7 +87,11 @@ func inputLine(e *steplog.Event) string {
 		input["with"] = e.With
 	}
 	if e.IsInitial {
-		input["action"], input["state"] = steplog.Init, e.State
+		state := maps.Clone(e.State)
+		for name, value := range state {
+			state[name], _ = steplog.Unmarked(value)
+		}
+		input["action"], input["state"] = steplog.Init, state
 	}
 	return steplog.Text(input) + "\n"
 }

@@ -5,11 +5,10 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
-	"strings"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/ownspec/stepper"
+	"github.com/viewstamp/viewstamp/internal/account"
 	"github.com/viewstamp/viewstamp/internal/candidates"
-	"github.com/viewstamp/viewstamp/internal/child"
 	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/internal/steplog"
 )
@@ -22,8 +21,11 @@ import (
 type Replayer struct {
 	Spec    *stepper.Stepper
 	Program Program
-	// Assumed lists actions, and names in guards. The program need not check those guards.
+	// Assumed lists actions, and names in guards. The program need not check those guards. If a
+	// name is bound by \E, the program may also choose its value itself.
 	Assumed []string
+	// IsWhole says that each object in an answer has all of its keys.
+	IsWhole bool
 
 	// refused has the forbidden inputs of the states that were met so far.
 	refused map[stepper.State][]refusal
@@ -42,6 +44,10 @@ type Tally struct {
 	// Skipped counts the inputs that were not sent, because the specification says nothing about
 	// them in the state that the program was in.
 	Skipped int
+	// Unused counts the nulls and the ignored fields of the answers.
+	Unused steplog.Unused
+	// Excused counts the other parts of inputs and answers that were not compared.
+	Excused account.Ledger
 }
 
 // NewTally returns an empty tally.
@@ -71,6 +77,8 @@ func (r *Replayer) Replay(events []*steplog.Event, tally *Tally) (*Failure, erro
 		}
 		if len(x.outcomes) == 0 {
 			tally.Skipped++
+			tally.excuse("skipped input", e.Action, e, "the spec does not offer it in the state that the "+
+				"program has chosen, or only an assumed guard forbids it")
 			continue
 		}
 		input := *e
@@ -94,6 +102,8 @@ type expectation struct {
 	outcomes []stepper.Step
 	// refusal is set if the input is forbidden in every state that the program may be in.
 	refusal *refusal
+	// mayRefuse is set if the program may be in a state in which it must not take the step.
+	mayRefuse bool
 }
 
 func (r *Replayer) expect(now []stepper.Step, e *steplog.Event) (x expectation, err error) {
@@ -113,6 +123,11 @@ func (r *Replayer) expect(now []stepper.Step, e *steplog.Event) (x expectation, 
 		x.outcomes = append(x.outcomes, answer.Steps...)
 		if len(answer.Steps) > 0 {
 			isAllowed = true
+			continue
+		}
+		x.mayRefuse = true
+		if answer.Obstacle.Stage == stepper.StageInvariant { // The program fails if it takes the step.
+			x.outcomes, isAllowed = append(x.outcomes, in), true
 			continue
 		}
 		x.refusal, err = r.refusal(in.To, e)
@@ -182,80 +197,6 @@ var word = regexp.MustCompile(`\w+`)
 func (r *Replayer) isAssumed(guard stepper.Place) bool {
 	return len(r.Assumed) > 0 && slices.ContainsFunc(word.FindAllString(r.Spec.Quote(guard), -1),
 		func(name string) bool { return slices.Contains(r.Assumed, name) })
-}
-
-// apply sends one input, and returns the states that fit the answer.
-func (r *Replayer) apply(
-	now []stepper.Step, input *steplog.Event, x expectation, tally *Tally,
-) ([]stepper.Step, *Failure, error) {
-	fields, err := r.Program.Apply(input)
-	if crash, ok := errors.AsType[*CrashError](err); ok {
-		failure := &Failure{isHang: errors.Is(crash.Cause, child.ErrNoAnswer)}
-		failure.Summary, failure.Details = crash.Error(), strings.Split(crash.Stderr, "\n")[1:]
-		return nil, failure, nil
-	} else if err != nil {
-		return nil, nil, err
-	}
-	state, err := r.Spec.TakeState(fields)
-	if err != nil {
-		return nil, nil, fmt.Errorf("the program's answer to %s: %w", input.Label(), err)
-	}
-	tally.count(input, state)
-	kept, err := r.Spec.Keep(x.outcomes, state)
-	if err != nil || len(kept.Steps) > 0 {
-		return kept.Steps, nil, err
-	}
-	if own, err := r.ownChoices(now, input, state); err != nil || len(own) > 0 {
-		return own, nil, err
-	}
-	failure := &Failure{
-		Explanation: r.Spec.Explain(kept.Obstacle, &steplog.Event{State: state}, "the program"),
-	}
-	if x.refusal != nil {
-		failure.Summary = "the spec forbids it, so it must change nothing; " + failure.Summary
-		for _, guard := range x.refusal.guards() {
-			failure.Details = append(failure.Details,
-				fmt.Sprintf("the guard at %v is false: %.300s", guard, r.Spec.Quote(guard)))
-		}
-		failure.Details = append(failure.Details, "if the program need not check that, as with a "+
-			"bound of the model, add --assume with a name from the guard")
-	}
-	return nil, failure, nil
-}
-
-// ownChoices returns the steps that fit an answer if the program has not obeyed "with". It need
-// not: in \E Q \in Quorum, for example, a program finds its own quorum.
-func (r *Replayer) ownChoices(
-	now []stepper.Step, input *steplog.Event, state map[string]any,
-) (steps []stepper.Step, err error) {
-	if len(input.With) == 0 {
-		return nil, nil
-	}
-	query := stepper.Query{Call: steplog.Call{Action: input.Action, Args: input.Args}, State: state}
-	for _, in := range now {
-		answer, err := r.Spec.Steps(in.To, query)
-		if err != nil {
-			return nil, err
-		}
-		steps = append(steps, answer.Steps...)
-	}
-	return steps, nil
-}
-
-func (t *Tally) count(input *steplog.Event, state map[string]any) {
-	switch {
-	case input.IsInitial:
-		return
-	case input.IsForbidden:
-		t.Forbidden++
-	default:
-		t.Taken[input.Action]++
-	}
-	for name, value := range state {
-		if steplog.Constrains(value) {
-			t.Reported[name]++
-		}
-	}
 }
 
 // Shrink removes inputs from a failure for as long as the program still fails. It removes long runs

@@ -3,12 +3,15 @@ package stepper
 import (
 	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
+	"unicode"
 
 	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/internal/steplog"
+	"github.com/viewstamp/viewstamp/internal/tlccfg"
 )
 
 const (
@@ -48,7 +51,7 @@ func (s *Stepper) Explain(o Obstacle, e *steplog.Event, who string) Explanation 
 	}
 	switch first := o.Causes[0]; {
 	case o.Stage == StageInvariant:
-		return Explanation{Summary: "the state then breaks the invariant " + first.Invariant}
+		return Explanation{Summary: "the state then breaks " + s.Broken(o)}
 	case o.Stage == StageField:
 		name, logged := follow(e.State, first.Path)
 		same := lists.Filter(o.Causes, func(c Cause) bool {
@@ -59,13 +62,57 @@ func (s *Stepper) Explain(o Obstacle, e *steplog.Event, who string) Explanation 
 				return steplog.Brief(c.Offered)
 			}))}
 	case first.Outcome == "":
-		return Explanation{Summary: fmt.Sprintf("%v offers no such arguments in this state; the "+
-			"nearest: %s", first.Place, alternatives(o.Causes, func(c Cause) string {
+		nearest := alternatives(o.Causes, func(c Cause) string {
 			args, _ := c.Offered.([]any)
 			return steplog.Call{Action: e.Action, Args: args}.Label()
-		}))}
+		})
+		return Explanation{
+			Summary: fmt.Sprintf("%v offers no such arguments in this state; the nearest: %s",
+				first.Place, nearest),
+			Details: s.aboutConstants(func(k tlccfg.Constant) bool {
+				return strings.HasPrefix(k.Value, "{") || unicode.IsDigit(rune(k.Value[0]))
+			}),
+		}
 	}
-	return s.explainGuards(o.Causes)
+	explanation := s.explainGuards(o.Causes)
+	names := word.FindAllString(s.Quote(o.Causes[0].Place), -1)
+	explanation.Details = append(explanation.Details, s.aboutConstants(func(k tlccfg.Constant) bool {
+		return slices.Contains(names, k.Name) && k.Value != k.Name
+	})...)
+	return explanation
+}
+
+var word = regexp.MustCompile(`\w+`)
+
+// aboutConstants names the constants that may be the cause of a rejection. A cfg for a model check
+// often has smaller ones than the real system.
+func (s *Stepper) aboutConstants(isSuspect func(tlccfg.Constant) bool) []string {
+	suspects := lists.Filter(s.Config.Constants(), isSuspect)
+	if len(suspects) == 0 {
+		return nil
+	}
+	return []string{fmt.Sprintf("the cfg has %.300s; if the system runs with other values, add "+
+		"--set NAME=VALUE", lists.Join(suspects, ", ", func(k tlccfg.Constant) string {
+		return k.Name + " = " + k.Value
+	}))}
+}
+
+// HasClaims reports whether a step of the specification can break an invariant or a property.
+func (s *Stepper) HasClaims() bool {
+	return len(s.Config.Names(tlccfg.Invariant)) > 0 ||
+		slices.ContainsFunc(s.parts, func(p Part) bool { return p.Form == "checked" })
+}
+
+// Broken names the invariant or property that is an obstacle. It returns "" for another obstacle.
+func (s *Stepper) Broken(o Obstacle) string {
+	if o.Stage != StageInvariant {
+		return ""
+	}
+	c := o.Causes[0]
+	if c.Place.Line == 0 {
+		return "the invariant " + c.Invariant
+	}
+	return fmt.Sprintf("%s (%v: %.300s)", c.Invariant, c.Place, s.Quote(c.Place))
 }
 
 func (s *Stepper) explainGuards(causes []Cause) (e Explanation) {
@@ -108,6 +155,7 @@ func follow(state map[string]any, path []any) (name string, value any) {
 	name = fmt.Sprint(path[0])
 	value = state[name]
 	for _, part := range path[1:] {
+		value, _ = steplog.Unmarked(value)
 		object, _ := value.(map[string]any)
 		position, isInArray := part.(map[string]any)
 		if !isInArray {

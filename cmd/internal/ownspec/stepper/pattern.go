@@ -8,6 +8,8 @@ import (
 	"net/url"
 	"slices"
 	"strconv"
+
+	"github.com/viewstamp/viewstamp/internal/steplog"
 )
 
 // A logged value reaches Pattern.java as words in prefix order. The first letter is the kind:
@@ -19,20 +21,29 @@ import (
 //	a2    an array; that many values follow
 //	h2    some members of a set
 //	m4    some entries of a function; keys and values follow in turn
+//	w4    all entries of a function, likewise
+
+// mapKind is the kind of an object that is not empty.
+type mapKind byte
+
+const (
+	someEntries mapKind = 'm'
+	allEntries  mapKind = 'w'
+)
 
 func appendWord(words []byte, kind byte, text string) []byte {
 	return append(append(words, ' ', kind), url.QueryEscape(text)...)
 }
 
-func appendList(words []byte, kind byte, values []any) []byte {
+func (k mapKind) appendList(words []byte, kind byte, values []any) []byte {
 	words = appendWord(words, kind, strconv.Itoa(len(values)))
 	for _, value := range values {
-		words = appendPattern(words, value)
+		words = k.appendPattern(words, value)
 	}
 	return words
 }
 
-func appendPattern(words []byte, value any) []byte {
+func (k mapKind) appendPattern(words []byte, value any) []byte {
 	switch value := value.(type) {
 	case nil:
 		return appendWord(words, '_', "")
@@ -44,38 +55,40 @@ func appendPattern(words []byte, value any) []byte {
 			return appendWord(words, 'l', strconv.FormatInt(int64(n), 10))
 		}
 	case []any:
-		return appendList(words, 'a', value)
+		return k.appendList(words, 'a', value)
 	case map[string]any:
-		return appendObject(words, value)
+		return k.appendObject(words, value)
 	}
 	return appendWord(words, 'l', fmt.Sprint(value))
 }
 
 // appendObject also knows the objects by which the Informal Trace Format writes other values.
-func appendObject(words []byte, object map[string]any) []byte {
+func (k mapKind) appendObject(words []byte, object map[string]any) []byte {
 	if len(object) == 0 { // It claims an empty value. Otherwise it would fit every function.
-		return appendList(words, 'a', nil)
+		return k.appendList(words, 'a', nil)
 	}
 	for key, inner := range object {
 		list, isList := inner.([]any)
 		digits, isText := inner.(string)
 		switch {
 		case len(object) > 1:
+		case key == steplog.WholeKey:
+			return allEntries.appendPattern(words, inner)
 		case key == "#bigint" && isText:
-			return appendPattern(words, json.Number(digits))
+			return k.appendPattern(words, json.Number(digits))
 		case key == "#has" && isList:
-			return appendList(words, 'h', list)
+			return k.appendList(words, 'h', list)
 		case (key == "#set" || key == "#tup" || key == "#map" && len(list) == 0) && isList:
-			return appendList(words, 'a', list)
+			return k.appendList(words, 'a', list)
 		case key == "#map" && isList && !slices.ContainsFunc(list, isNoPair):
 			var flat []any
 			for _, pair := range list {
 				flat = append(flat, pair.([]any)...)
 			}
-			return appendList(words, 'm', flat)
+			return k.appendList(words, byte(k), flat)
 		}
 	}
-	return appendEntries(words, object)
+	return k.appendEntries(words, object)
 }
 
 func isNoPair(value any) bool {
@@ -83,10 +96,10 @@ func isNoPair(value any) bool {
 	return len(pair) != 2
 }
 
-func appendEntries(words []byte, object map[string]any) []byte {
-	words = appendWord(words, 'm', strconv.Itoa(2*len(object)))
+func (k mapKind) appendEntries(words []byte, object map[string]any) []byte {
+	words = appendWord(words, byte(k), strconv.Itoa(2*len(object)))
 	for _, key := range slices.Sorted(maps.Keys(object)) {
-		words = appendPattern(appendWord(words, 'k', key), object[key])
+		words = k.appendPattern(appendWord(words, 'k', key), object[key])
 	}
 	return words
 }

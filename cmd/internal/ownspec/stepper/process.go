@@ -15,6 +15,8 @@ import (
 	"go.uber.org/multierr"
 
 	"github.com/viewstamp/viewstamp/internal/child"
+	"github.com/viewstamp/viewstamp/internal/lists"
+	"github.com/viewstamp/viewstamp/internal/tlccfg"
 	"github.com/viewstamp/viewstamp/model/tlc"
 )
 
@@ -30,6 +32,8 @@ const (
 	// outOfMemoryStatus is Java's exit status with ExitOnOutOfMemoryError.
 	outOfMemoryStatus = 3
 	configName        = "stepper"
+	// answerMark begins each answer of Stepper.java.
+	answerMark = "viewstamp-answer "
 )
 
 // Stepper is a running evaluator. It is not safe for concurrent use.
@@ -43,6 +47,8 @@ type Stepper struct {
 	scratch string
 	// limit is the time for one evaluation.
 	limit time.Duration
+	// parts has the conjuncts of the cfg's temporal formulas, without Init and [][Next]_vars.
+	parts []Part
 }
 
 // Start loads a specification into TLC's evaluator, which is killed when ctx ends. The caller must
@@ -90,17 +96,21 @@ func (s *Stepper) start(ctx context.Context, tools *tlc.Tools) error {
 	}
 	classPath = append(classPath, s.ClassPath...)
 	command := exec.Command(tools.Java, heap, "-XX:+UseSerialGC", "-XX:+ExitOnOutOfMemoryError",
-		"-XX:+DisplayVMOutputToStderr", "-Dfile.encoding=UTF-8", "-Djava.io.tmpdir="+s.scratch,
+		"-XX:+DisplayVMOutputToStderr", "-Xlog:disable", "-Xlog:all=warning:stderr",
+		"-Dfile.encoding=UTF-8", "-Djava.io.tmpdir="+s.scratch,
 		"-cp", strings.Join(classPath, string(filepath.ListSeparator)),
 		"tlc2.tool.impl.Stepper", modules, s.Module, configName)
+	command.Args = append(command.Args, lists.Unique(s.Config.Names(tlccfg.Property))...)
 	command.Dir = s.Dir // A specification may read files by relative paths.
 	s.java, err = child.Start(ctx, command, nil)
 	if err != nil {
 		return fmt.Errorf("start Java: %w", err)
 	}
-	if err := s.ask(nil, &struct{}{}); err != nil { // It says when it is ready.
+	var ready struct{ Parts []Part }
+	if err := s.ask(nil, &ready); err != nil {
 		return fmt.Errorf("load module %s: %w", s.Module, err)
 	}
+	s.parts = ready.Parts
 	return nil
 }
 
@@ -118,6 +128,10 @@ func (s *Stepper) Close() error {
 // ask sends a request and decodes the answer.
 func (s *Stepper) ask(request []byte, answer any) error {
 	line, err := s.java.Ask(request, s.limit)
+	for err == nil && !bytes.HasPrefix(line, []byte(answerMark)) { // The JVM has printed it.
+		line, err = s.java.Ask(nil, s.limit)
+	}
+	line = bytes.TrimPrefix(line, []byte(answerMark))
 	exit, hasExited := errors.AsType[*child.ExitError](err)
 	switch {
 	case s.interruption() != nil:

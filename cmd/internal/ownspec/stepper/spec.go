@@ -117,7 +117,7 @@ func (s Source) module(folder specdir.Folder, cfgPath string) (string, error) {
 }
 
 // stepConfig returns the cfg without what concerns a whole search. Symmetry and a view would also
-// give one fingerprint to different states.
+// give one fingerprint to different states. Claims.java reads the properties itself.
 func (s *Spec) stepConfig() string {
 	config := s.Config
 	for _, section := range s.Config.Sections {

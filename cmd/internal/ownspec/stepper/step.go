@@ -23,7 +23,7 @@ type Query struct {
 	// Waive ignores the action's false guards that read variables, and also ignores State and the
 	// invariants. A step that cannot be completed without its guard leaves the state as it is.
 	Waive bool
-	// IgnoreInvariants also returns the steps that break an invariant.
+	// IgnoreInvariants also returns the steps that break an invariant or a property.
 	IgnoreInvariants bool
 	// Label asks for [Step.Args], [Step.With] and [Step.Outside]. Together with Waive, no step
 	// changes the state.
@@ -66,7 +66,7 @@ const (
 	StageCall      Stage = iota + 1 // The action was not called with these arguments.
 	StageGuard                      // A guard of the action was false.
 	StageField                      // The step led to other values than the logged ones.
-	StageInvariant                  // The step broke an invariant.
+	StageInvariant                  // The step broke an invariant or a property.
 )
 
 // Obstacle is what stopped the attempts that came furthest. Its stage is 0 if there were none.
@@ -93,7 +93,8 @@ type Cause struct {
 	Path []any
 	// Offered is the specification's value at Path, or the arguments of the call.
 	Offered any
-	// Invariant is the name of the broken invariant.
+	// Invariant is the name in the cfg of the broken formula. Unless that is an INVARIANT, Place is
+	// the broken part of it.
 	Invariant string
 }
 
@@ -202,6 +203,7 @@ func (s *Stepper) query(verb string, from State, q Query) (answer Answer, err er
 func request(verb string, from State, q Query) []byte {
 	line := fmt.Appendf(nil, "%s %d %t %t %t %t", verb, from, q.Explain, q.Waive, q.Label,
 		q.IgnoreInvariants)
-	line = appendList(appendPattern(line, q.Action), 'a', q.Args)
-	return append(appendEntries(appendEntries(line, q.With), q.State), '\n')
+	line = someEntries.appendList(appendWord(line, 's', q.Action), 'a', q.Args)
+	line = someEntries.appendEntries(line, q.With)
+	return append(someEntries.appendEntries(line, q.State), '\n')
 }

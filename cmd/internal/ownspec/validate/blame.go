@@ -198,6 +198,5 @@ func (s *search) describe() error {
 		say("the lines were taken in the order of the file; if that is not the order of the steps, " +
 			"give each node its own file")
 	}
-	r.Details = append(r.Details, r.Worth.aboutLines()...)
 	return nil
 }

@@ -147,6 +147,8 @@ type search struct {
 	*validator
 	// skew is by how much the wall clocks may differ. If it is nil, they only say what to try first.
 	skew *time.Duration
+	// ignoresLogical makes the logical clocks only say what to try first.
+	ignoresLogical bool
 	// budget is the number of further points after which the search gives up.
 	budget int
 	// patience is how long the search may go on without explaining a further line.
@@ -266,7 +268,13 @@ func (s *search) ready(p *point) (ready []move) {
 		}
 	}
 	for _, m := range heads {
-		precedes := func(other move) bool { return other.event.Clock.MustPrecede(m.event.Clock, s.skew) }
+		precedes := func(other move) bool {
+			bound := s.streams[other.stream].Bounds[p.at[other.stream]]
+			if s.ignoresLogical {
+				bound.Logical = nil
+			}
+			return bound.MustPrecede(m.event.Clock, s.skew)
+		}
 		if !slices.ContainsFunc(heads, precedes) {
 			ready = append(ready, m)
 		}

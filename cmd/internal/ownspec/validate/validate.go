@@ -9,6 +9,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/cmd/internal/ownspec/stepper"
 	"github.com/viewstamp/viewstamp/cmd/internal/runner"
+	"github.com/viewstamp/viewstamp/internal/account"
 	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/internal/steplog"
 )
@@ -42,6 +43,9 @@ type Result struct {
 	Blocked []Blocked
 	// Worth is what the logs have covered.
 	Worth Worth
+	// Account says what became of each part of the cfg and of the logs. The caller must pass it to
+	// [runner.Check.Account], which may turn a pass into an undecided verdict.
+	Account account.Ledger
 }
 
 // Entry is a line of a log with the node that it belongs to.
@@ -79,6 +83,11 @@ func Run(spec *stepper.Stepper, logs []*steplog.Log, options Options) (*Result, 
 		answers: map[question][]stepper.Step{}, result: &Result{Status: runner.Passed},
 		alike: map[*steplog.Event]*steplog.Event{}, eventsByText: map[[sha256.Size]byte]*steplog.Event{},
 	}
+	if e, err := steplog.CheckClocks(v.streams, options.Skew != nil); err != nil {
+		return nil, fmt.Errorf("%s: %w", e.Where(), err)
+	}
+	v.result.Account = spec.Account(false)
+	accountForLines(&v.result.Account, logs)
 	v.total = lists.Sum(v.streams, func(s steplog.Stream) int { return len(s.Events) })
 	v.result.Steps, v.result.Worth = v.total, worthOf(spec.Outline, logs)
 	for _, action := range options.Unlogged {
@@ -87,7 +96,6 @@ func Run(spec *stepper.Stepper, logs []*steplog.Log, options Options) (*Result, 
 	if !v.result.Worth.constrains {
 		v.undecided(`the logs constrain nothing: no step has an "action" of the spec or a value in ` +
 			`"state"`)
-		v.result.Details = v.result.Worth.aboutLines()
 		return v.result, nil
 	}
 	events := slices.Concat(lists.Map(logs, func(l *steplog.Log) []*steplog.Event {
@@ -153,32 +161,26 @@ func (v *validator) starts(events []*steplog.Event) (starts []*point, isPartial 
 	}), isPartial, nil
 }
 
-// A rejection in the order of the wall clocks is followed by a search in any order. That search may
-// have no end, so it gets this many points beyond one for each line, and this much patience.
-const (
-	anyOrderPoints   = 20_000
-	anyOrderPatience = 5 * time.Second
-)
-
 // decide searches, and records the verdict.
 func (v *validator) decide(starts []*point) error {
 	skew := v.options.Skew
-	trustsClocks := skew == nil && v.hasOnlyWallClocks()
-	if trustsClocks {
+	if skew == nil && steplog.IsOrderedByTime(v.streams) {
 		skew = new(time.Duration)
 	}
+	order := v.accountForOrder(skew)
 	s, err := v.searchWithHorizons(starts, skew)
 	if err != nil {
 		return err
 	}
 	v.follow(s.furthest[0])
 	if s.isAccepted() {
-		v.result.Details = v.result.Worth.Lines()
+		v.result.Details = append(v.result.Worth.Lines(), order)
 		return nil
 	}
 	if err := s.blame(); err != nil {
 		return err
 	}
+	v.result.Details = append(v.result.Details, order)
 	if !s.isExhausted {
 		v.undecided("the search gave up after %d of %d steps; log clocks, arguments or more state, or "+
 			"raise --time. It was stuck at %s", s.furthest[0].done, v.total, v.result.Reason)
@@ -191,52 +193,7 @@ func (v *validator) decide(starts []*point) error {
 			return nil
 		}
 	}
-	if trustsClocks {
-		return v.doubtClocks(starts)
-	}
-	return nil
-}
-
-// hasOnlyWallClocks reports whether wall clocks are the best evidence of the order of the streams.
-func (v *validator) hasOnlyWallClocks() bool {
-	return lists.Count(v.streams, func(s steplog.Stream) bool {
-		return slices.ContainsFunc(s.Events, func(e *steplog.Event) bool {
-			return e.Clock.Logical == nil && !e.Clock.Wall.IsZero()
-		})
-	}) > 1
-}
-
-// doubtClocks revises a rejection that has assumed exact wall clocks.
-func (v *validator) doubtClocks(starts []*point) error {
-	s := &search{validator: v, budget: v.total + anyOrderPoints, patience: anyOrderPatience}
-	if err := s.run(starts); err != nil {
-		return err
-	}
-	switch {
-	case s.isAccepted():
-		v.undecided("the logs fit only in another order than that of their times; add --skew %v if the "+
-			"clocks may differ so much, or --skew 0s if they agree. By the times: %s",
-			skewOf(s.furthest[0]), v.result.Reason)
-	case !s.isExhausted:
-		v.result.Details = append(v.result.Details, "this verdict assumes that the nodes' "+
-			"clocks agree; if they do not, say by how much with --skew")
-	}
-	return nil
-}
-
-// skewOf returns a difference between clocks that allows the order of a behaviour.
-func skewOf(end *point) (skew time.Duration) {
-	var earliest time.Time // Of the later events.
-	for p := end; p.before != nil; p = p.before {
-		switch t := p.move.event.Clock.Wall; {
-		case t.IsZero():
-		case earliest.IsZero(), t.Before(earliest):
-			earliest = t
-		default:
-			skew = max(skew, t.Sub(earliest))
-		}
-	}
-	return skew.Truncate(time.Millisecond) + time.Millisecond
+	return s.revise()
 }
 
 // follow records the behaviour that ends at a point.

@@ -1,18 +1,15 @@
 package validate
 
 import (
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/ownspec/stepper"
+	"github.com/viewstamp/viewstamp/internal/account"
 	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/internal/steplog"
 )
-
-// fieldsShown is the number of ignored fields that a report names.
-const fieldsShown = 12
 
 // Worth is what some logs say about a specification. A pass shows only that some behaviour agrees
 // with what was logged, so the rest has not been checked.
@@ -27,7 +24,6 @@ type Worth struct {
 	Ignored map[string]int
 
 	outline *stepper.Outline
-	logs    []*steplog.Log
 	// constrains is set if some step rules out some behaviour.
 	constrains bool
 }
@@ -42,11 +38,13 @@ func worthOf(outline *stepper.Outline, logs []*steplog.Log) Worth {
 	}
 	w := Worth{
 		Logged: zeros(outline.Leaves), Occurred: zeros(outline.Leaves), Given: zeros(outline.Variables),
-		Ignored: map[string]int{}, outline: outline, logs: logs,
+		Ignored: map[string]int{}, outline: outline,
 	}
 	for _, log := range logs {
-		for name, count := range log.Ignored {
-			w.Ignored[name] += count
+		for _, part := range log.Unused.Parts {
+			if part.Kind == steplog.KindField {
+				w.Ignored[part.Name] += part.Count
+			}
 		}
 		for _, e := range log.Events {
 			if !e.IsInitial {
@@ -85,31 +83,43 @@ func (w *Worth) Lines() []string {
 		}
 		return strings.Join(names, ", ")
 	}
-	return append([]string{
+	return []string{
 		"actions that never occurred: " + list(absent(w.outline.Leaves, w.Occurred)),
 		"actions that were never logged: " + list(w.NeverLogged()),
 		"variables that were never logged: " + list(absent(w.outline.Variables, w.Given)),
-	}, w.aboutLines()...)
+	}
 }
 
-// aboutLines says which parts of the files were not used.
-func (w *Worth) aboutLines() (lines []string) {
-	if names := slices.Sorted(maps.Keys(w.Ignored)); len(names) > 0 {
-		text := lists.Join(names[:min(len(names), fieldsShown)], ", ", func(name string) string {
-			return fmt.Sprintf("%.40s (%d)", name, w.Ignored[name])
-		})
-		if len(names) > fieldsShown {
-			text += fmt.Sprintf(" and %d more", len(names)-fieldsShown)
-		}
-		lines = append(lines, "ignored fields: "+text)
-	}
-	if count := lists.Sum(w.logs, func(log *steplog.Log) int { return log.OtherLines }); count > 0 {
-		lines = append(lines, fmt.Sprintf("ignored lines, without an action or a variable: %d", count))
-	}
-	for _, log := range w.logs {
-		if log.CutAt > 0 {
-			lines = append(lines, fmt.Sprintf("%s:%d is cut off, and was ignored", log.Path, log.CutAt))
+// accountForLines enters each field of the logs into a ledger. order.go does that for the clocks.
+func accountForLines(l *account.Ledger, logs []*steplog.Log) {
+	for _, log := range logs {
+		l.Add(log.Unused.Ledger)
+		for _, e := range log.Events {
+			accountForLine(l, e, log.IsBehaviour)
 		}
 	}
-	return lines
+}
+
+func accountForLine(l *account.Ledger, e *steplog.Event, isGenerated bool) {
+	where := e.Where()
+	tally := func(kind, name string, status account.Status, reason string) {
+		l.Tally(account.Part{Kind: kind, Name: name, Where: where, Status: status, Reason: reason})
+	}
+	if e.IsForbidden {
+		tally("refusals of", e.Action, account.Excused, "such a line only says that nothing has changed")
+	} else if e.Action != "" {
+		tally("steps of", e.Action, account.Checked, "")
+		if len(e.Args) > 0 {
+			tally("arguments of", e.Action, account.Checked, "")
+		}
+		for _, name := range slices.Sorted(maps.Keys(e.With)) {
+			tally("choice", name, account.Checked, "")
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(e.State)) {
+		tally("value of", name, account.Checked, "")
+		if !isGenerated && steplog.IsPartial(e.State[name]) {
+			l.Tally(steplog.MissingKeys(name, where))
+		}
+	}
 }

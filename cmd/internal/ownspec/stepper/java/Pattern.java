@@ -22,7 +22,7 @@ final class Pattern {
     String word = words.next();
     kind = word.charAt(0);
     text = URLDecoder.decode(word.substring(1), StandardCharsets.UTF_8);
-    parts = new Pattern["ahm".indexOf(kind) < 0 ? 0 : Integer.parseInt(text)];
+    parts = new Pattern["ahmw".indexOf(kind) < 0 ? 0 : Integer.parseInt(text)];
     for (int i = 0; i < parts.length; i++) {
       parts[i] = new Pattern(words);
     }
@@ -32,13 +32,17 @@ final class Pattern {
     return kind == '_';
   }
 
+  private boolean isMap() {
+    return kind == 'm' || kind == 'w';
+  }
+
   /** Adds scalars that occur in every value that fits. As in MemberIndex, keys do not count. */
   Set<String> addScalars(Set<String> scalars) {
     if (kind == 'l' || kind == 's') {
       scalars.add(text);
     }
     for (int i = 0; i < parts.length; i++) {
-      if (kind != 'm' || i % 2 == 1) {
+      if (!isMap() || i % 2 == 1) {
         parts[i].addScalars(scalars);
       }
     }
@@ -59,6 +63,8 @@ final class Pattern {
         return v instanceof LargeSet ? areAmong((LargeSet) v) : areAmong(Json.members(v));
       case 'm':
         return v instanceof RecordValue ? fitsRecord((RecordValue) v) : fitsMap(Json.function(v));
+      case 'w':
+        return fitsWhole(Json.function(v));
       default:
         return fitsArray(v);
     }
@@ -89,6 +95,24 @@ final class Pattern {
       }
     }
     return function != null;
+  }
+
+  /** Reports whether the parts are all entries of a function. */
+  private boolean fitsWhole(FcnRcdValue function) {
+    if (function == null || 2 * function.values.length != parts.length || !fitsMap(function)) {
+      return false;
+    }
+    Value[] keys = Json.keys(function);
+    for (int k = 0; k < keys.length; k++) { // A key may be logged twice, in place of another.
+      boolean found = false;
+      for (int i = 0; !found && i < parts.length; i += 2) {
+        found = parts[i].fits(keys[k]) && parts[i + 1].fits(function.values[k]);
+      }
+      if (!found) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /** Reports whether a function has an entry that fits the key parts[i] and its value. */
@@ -175,7 +199,7 @@ final class Pattern {
     if (fits(v)) {
       return 100;
     }
-    FcnRcdValue function = kind == 'm' ? Json.function(v) : null;
+    FcnRcdValue function = isMap() ? Json.function(v) : null;
     int count = 0;
     for (int i = 0; function != null && i < parts.length; i += 2) {
       count += hasEntry(function, i) ? 1 : 0;
@@ -199,7 +223,7 @@ final class Pattern {
       }
     }
     Value[] keys = Json.keys(function);
-    for (int i = 0; kind == 'm' && i < parts.length && parts[i].kind == 'k'; i += 2) {
+    for (int i = 0; isMap() && i < parts.length && parts[i].kind == 'k'; i += 2) {
       for (int k = 0; k < keys.length; k++) {
         if (parts[i].fits(keys[k]) && !parts[i + 1].fits(function.values[k])) {
           path.add(Json.string(parts[i].text));

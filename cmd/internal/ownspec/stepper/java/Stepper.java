@@ -24,10 +24,11 @@ public final class Stepper {
 
   private final Tool tool;
   private final Syntax syntax;
+  private final Claims claims;
 
   private final States states = new States();
 
-  /** What each invariant uses. */
+  /** What each of claims.always uses. */
   private final List<Uses> invariantUses = new ArrayList<>();
 
   /**
@@ -44,7 +45,10 @@ public final class Stepper {
   /** The walk that is in progress, or null. */
   private Walk walk;
 
-  /** The arguments are the folder, the module and the name of the cfg. */
+  /** Each answer begins with this text. The JVM may print other lines, such as warnings. */
+  private static final String MARK = "viewstamp-answer ";
+
+  /** The arguments are the folder, the module, the name of the cfg, and the properties. */
   public static void main(String[] args) throws InterruptedException {
     PrintStream answers = new PrintStream(System.out, true, StandardCharsets.UTF_8);
     System.setOut(System.err); // TLC and the specification print there.
@@ -59,17 +63,17 @@ public final class Stepper {
       Stepper stepper = new Stepper(args);
       BufferedReader in =
           new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
-      answers.println("{}");
+      answers.println("\n" + MARK + Json.object("parts", Json.array(stepper.claims.parts)));
       for (String line = in.readLine(); line != null; line = in.readLine()) {
         try {
           stepper.walk = null;
-          answers.println(stepper.answer(new Request(line)));
+          answers.println(MARK + stepper.answer(new Request(line)));
         } catch (RuntimeException | StackOverflowError | LinkageError e) {
-          answers.println(failure(e, stepper.walk == null ? null : stepper.walk.current));
+          answers.println(MARK + failure(e, stepper.walk == null ? null : stepper.walk.current));
         }
       }
     } catch (IOException | RuntimeException | StackOverflowError | LinkageError e) {
-      answers.println(failure(e, null));
+      answers.println("\n" + MARK + failure(e, null));
     }
   }
 
@@ -82,8 +86,9 @@ public final class Stepper {
     FP64.Init(0);
     tool = new FastTool(args[1], args[2], new SimpleFilenameToStream(args[0]));
     syntax = new Syntax(tool);
-    for (Action invariant : tool.getInvariants()) {
-      invariantUses.add(new Uses(tool).add(invariant));
+    claims = new Claims(tool, syntax, Arrays.asList(args).subList(3, args.length));
+    for (Claims.Claim invariant : claims.always) {
+      invariantUses.add(new Uses(tool).add(invariant.formula));
     }
     ExprNode[] assumptions = tool.getAssumptions();
     for (int i = 0; i < assumptions.length; i++) {
@@ -130,7 +135,8 @@ public final class Stepper {
   /** The request has the logged strings as arguments, and the logged names as fields. */
   private Symmetry symmetryOf(Request request) {
     Uses uses = new Uses(tool).add(tool.getNextStateSpec());
-    Arrays.stream(tool.getInvariants()).forEach(uses::add);
+    claims.always.forEach(claim -> uses.add(claim.formula));
+    claims.steps.forEach(claim -> uses.add(claim.formula));
     for (int i = 0; i < request.fields.length; i += 2) {
       uses.add(tool.getSpecProcessor().getRootModule().getOpDef(request.fields[i].text));
     }
@@ -202,7 +208,7 @@ public final class Stepper {
   }
 
   /**
-   * Returns the number of a state that fits the logged fields and the invariants, or else -1.
+   * Returns the number of a state that fits the logged fields and the claims, or else -1.
    * before is the number of its predecessor, or -1.
    */
   private int admit(TLCState state, int before, Request request) {
@@ -213,32 +219,47 @@ public final class Stepper {
     if (request.ignoresInvariants) {
       return number;
     }
-    String invariant = brokenInvariant(number);
-    if (invariant.isEmpty()) {
+    Claims.Claim broken = brokenInvariant(number);
+    if (broken == null && before != number) { // A step that changes nothing satisfies [A]_v.
+      broken = brokenStep(before, number);
+    }
+    if (broken == null) {
       return number;
     }
-    request.obstacles.add(
-        Obstacles.INVARIANT, 0, () -> Json.object("invariant", Json.string(invariant)));
+    String cause = broken.cause;
+    request.obstacles.add(Obstacles.INVARIANT, 0, () -> cause);
     return -1;
   }
 
-  /** Returns the first invariant that a state breaks, or "". */
-  private String brokenInvariant(int number) {
-    Action[] invariants = tool.getInvariants();
-    for (int i = 0; i < invariants.length; i++) {
+  /** Returns the first invariant that a state breaks, or null. */
+  private Claims.Claim brokenInvariant(int number) {
+    for (int i = 0; i < claims.always.size(); i++) {
       long key = Hasher.pair(i, states.hashOf(number, invariantUses.get(i)));
-      if (held.contains(key)) {
-        continue;
-      }
-      if (walk != null) {
-        walk.current = invariants[i].pred;
-      }
-      if (!tool.isValid(invariants[i], states.get(number))) {
-        return tool.getInvNames()[i];
+      if (!held.contains(key) && !holds(claims.always.get(i), states.get(number), TLCState.Empty)) {
+        return claims.always.get(i);
       }
       held.add(key);
     }
-    return "";
+    return null;
+  }
+
+  /** Returns the first claim that a step breaks, or null. If before is -1, the state is initial. */
+  private Claims.Claim brokenStep(int before, int number) {
+    TLCState from = states.get(before < 0 ? number : before);
+    TLCState to = before < 0 ? TLCState.Empty : states.get(number);
+    for (Claims.Claim claim : before < 0 ? claims.initial : claims.steps) {
+      if (!holds(claim, from, to)) {
+        return claim;
+      }
+    }
+    return null;
+  }
+
+  private boolean holds(Claims.Claim claim, TLCState from, TLCState to) {
+    if (walk != null) {
+      walk.current = claim.formula.pred;
+    }
+    return tool.isValid(claim.formula, from, to);
   }
 
   private boolean fieldsFit(TLCState state, Request request) {

@@ -65,6 +65,41 @@ final class Syntax {
     return node instanceof SubstInNode ? ((SubstInNode) node).getBody() : null;
   }
 
+  /** Returns the context of body(node). Only an INSTANCE adds to it. */
+  Context inside(SemanticNode node, Context c) {
+    Context inner = c;
+    if (node instanceof SubstInNode) {
+      for (Subst s : ((SubstInNode) node).getSubsts()) {
+        inner = inner.cons(s.getOp(), tool.getVal(s.getExpr(), c, false));
+      }
+    }
+    return inner;
+  }
+
+  /**
+   * Returns the expressions that UNCHANGED node keeps, without tuples and constants. TLC evaluates
+   * a definition such as clientVars == <<>> in advance, and then takes it for an undefined name.
+   */
+  List<SemanticNode> kept(SemanticNode node) {
+    if (!(node instanceof OpApplNode)) {
+      return List.of(node);
+    }
+    OpApplNode application = (OpApplNode) node;
+    SymbolNode operator = application.getOperator();
+    if (operator.getKind() == UserDefinedOpKind && operator.getArity() == 0) {
+      OpDefNode definition = definition(application);
+      return definition == null ? List.of() : kept(definition.getBody());
+    }
+    if (opcode(application) != OPCODE_tup) {
+      return List.of(node);
+    }
+    List<SemanticNode> all = new ArrayList<>();
+    for (SemanticNode operand : application.getArgs()) {
+      all.addAll(kept(operand));
+    }
+    return all;
+  }
+
   /** Returns the conditions and formulas of an IF or a CASE. ELSE and OTHER have no condition. */
   static List<SemanticNode[]> arms(OpApplNode node) {
     SemanticNode[] operands = node.getArgs();

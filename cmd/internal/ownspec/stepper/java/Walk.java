@@ -107,14 +107,8 @@ final class Walk {
     if (role == Role.TOWARDS && !syntax.reaches(node, request.target)) {
       return;
     }
-    if (node instanceof SubstInNode) {
-      Context inner = c;
-      for (Subst s : ((SubstInNode) node).getSubsts()) {
-        inner = inner.cons(s.getOp(), tool.getVal(s.getExpr(), c, false));
-      }
-      walk(Syntax.body(node), inner, role, p, then);
-    } else if (Syntax.body(node) != null) {
-      walk(Syntax.body(node), c, role, p, then);
+    if (Syntax.body(node) != null) {
+      walk(Syntax.body(node), syntax.inside(node, c), role, p, then);
     } else if (node instanceof OpApplNode) {
       apply((OpApplNode) node, c, role, p, then);
     } else {
@@ -340,10 +334,7 @@ final class Walk {
   /** Has TLC evaluate a formula, which may give values to primed variables. */
   private void evaluate(SemanticNode node, Context c, Role role, Path p, Consumer<Path> then) {
     current = node;
-    StateVec results = new StateVec(1);
-    Action next = tool.getNextStateSpec();
-    tool.getNextStates(
-        next, node, ActionItemList.Empty, c, state, p.next.copy(), results, NO_COSTS);
+    StateVec results = nextStates(node, c, p.next.copy());
     if (results.size() == 0) {
       blame("false", node, c, p);
       if (request.waives && role == Role.INSIDE) {
@@ -358,6 +349,26 @@ final class Walk {
         then.accept(longer);
       }
     }
+  }
+
+  /** Returns each way in which a formula holds, if the primed variables so far are those of next. */
+  private StateVec nextStates(SemanticNode node, Context c, TLCState next) {
+    Action action = tool.getNextStateSpec();
+    StateVec results = new StateVec(1);
+    if (!(node instanceof OpApplNode) || Syntax.opcode((OpApplNode) node) != OPCODE_unchanged) {
+      tool.getNextStates(action, node, ActionItemList.Empty, c, state, next, results, NO_COSTS);
+      return results;
+    }
+    results.addElement(next);
+    for (SemanticNode part : syntax.kept(((OpApplNode) node).getArgs()[0])) {
+      if (results.size() > 0) {
+        TLCState before = results.elementAt(0);
+        results = new StateVec(1);
+        tool.processUnchanged(
+            action, part, ActionItemList.Empty, c, state, before, results, NO_COSTS);
+      }
+    }
+    return results;
   }
 
   private static boolean isSame(TLCState a, TLCState b) {

@@ -1,7 +1,7 @@
 ------------------------------- MODULE SetFacts -------------------------------
 (* Facts about the sizes of finite sets. The solver cannot count, so a proof     *)
-(* lists the ones that it needs under Axioms. They are all that the proofs in    *)
-(* this folder assume. A test has TLC check each one on all small sets.          *)
+(* lists the ones that it needs under Axioms. The prover then proves each one    *)
+(* for sets of any size, by counting the regions of their Venn diagram.          *)
 EXTENDS Naturals, Sequences, FiniteSets
 
 \* Two subsets that are together larger than the whole have a common member.

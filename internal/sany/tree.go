@@ -61,6 +61,9 @@ func (n *Node) IsDefinition() bool { return n.Tag() == "UserDefinedOpKind" }
 // IsVariable reports whether an entry is the declaration of a variable.
 func (n *Node) IsVariable() bool { return n.Tag() == "OpDeclNode" && n.Find("level").Text == "1" }
 
+// IsTemporal reports whether an expression or a definition is a temporal formula.
+func (n *Node) IsTemporal() bool { return n.Find("level").Text == "3" }
+
 // Operands returns the arguments of a call.
 func (n *Node) Operands() []*Node { return n.Find("operands").Children }
 
@@ -187,11 +190,21 @@ func (t *Tree) Walk(visit func(*Node) bool, roots ...*Node) {
 }
 
 // Assumptions returns the ASSUME statements of a module and of those that it extends.
-func (t *Tree) Assumptions(module string) (all []*Node) {
+func (t *Tree) Assumptions(module string) []*Node { return t.statements(module, "AssumeNode") }
+
+// Theorems returns the THEOREM and LEMMA statements of a module and of those that it extends.
+func (t *Tree) Theorems(module string) []*Node { return t.statements(module, "TheoremNode") }
+
+// TheoremName returns the name of a theorem, or "" if it has none.
+func (t *Tree) TheoremName(theorem *Node) string {
+	return t.Entry(theorem.Find("definition", "*").ID()).Name()
+}
+
+func (t *Tree) statements(module, tag string) (all []*Node) {
 	for _, ref := range t.refs(module) {
-		if entry := t.Entry(ref.ID()); entry.Tag() == "AssumeNode" {
+		if entry := t.Entry(ref.ID()); entry.Tag() == tag {
 			all = append(all, entry)
 		}
 	}
-	return all
+	return lists.Unique(all) // A module may be extended in several ways.
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/viewstamp/viewstamp/internal/sany"
 	"github.com/viewstamp/viewstamp/internal/tlccfg"
@@ -17,41 +16,7 @@ import (
 // cases is never complete. So a pass needs the opposite: the search has ended with an empty queue,
 // and everything that it used is on a list of what is known to be sound.
 
-// soundness says for which properties a keyword of a cfg is sound.
-type soundness uint8
-
-const (
-	// soundAlways: it does not change which behaviours TLC sees.
-	soundAlways soundness = iota + 1
-	// soundForSafety: it leaves out or merges states. The report says so. A constraint also ends
-	// behaviours early, which TLC then discards as unfair, and merged states may be ones that a
-	// cycle must tell apart. So TLC can miss the violation of a temporal property.
-	soundForSafety
-)
-
-// keywordUse describes a keyword of a cfg.
-type keywordUse struct {
-	sound soundness
-	// limit is what a pass does not cover. Its %s takes the names of the section.
-	limit string
-}
-
-// knownKeywords lists the keywords under which a run can pass.
-var knownKeywords = map[string]keywordUse{
-	"SPECIFICATION": {sound: soundAlways}, "INIT": {sound: soundAlways}, "NEXT": {sound: soundAlways},
-	"CONSTANT": {sound: soundAlways}, "CHECK_DEADLOCK": {sound: soundAlways},
-	tlccfg.Invariant: {sound: soundAlways}, tlccfg.Property: {sound: soundAlways},
-	tlccfg.Postcondition: {sound: soundAlways}, tlccfg.Alias: {sound: soundAlways},
-
-	"CONSTRAINT":        {soundForSafety, "not covered: what follows a state outside of %s"},
-	"ACTION_CONSTRAINT": {soundForSafety, "not covered: what follows a step outside of %s"},
-	"SYMMETRY":          {soundForSafety, "assumed: the module and properties are symmetric in %s"},
-	"VIEW": {
-		soundForSafety, "assumed: states with the same %s have the same future and the same properties",
-	},
-}
-
-// evidence is a run of TLC that found no violation, with what it ran on.
+// evidence is a run of TLC, with what it ran on.
 type evidence struct {
 	config  tlccfg.Config
 	run     *tlc.Outcome
@@ -59,30 +24,24 @@ type evidence struct {
 	module  string
 	// tree is nil for the embedded modules, whose text this package's tests vouch for.
 	tree *sany.Tree
+	// files has the text of the modules in tree.
+	files map[string][]byte
 }
 
-// judge returns Passed with what the pass does not cover, or Undecided with the reason.
-func (e evidence) judge() (status Status, reason, detail string) {
-	if reason := cmp.Or(e.unfinished(), e.unchecked(), e.unsoundKeyword()); reason != "" {
-		return Undecided, reason, ""
+// objection says why the run cannot pass, whatever its ledger says. It returns "" if it can.
+func (e evidence) objection() string {
+	if reason := cmp.Or(e.unfinished(), e.unchecked()); reason != "" || e.tree == nil {
+		return reason
 	}
-	if e.tree != nil {
-		if reason := cmp.Or(e.unknownName(), e.unsoundOperator(), e.knownDefect()); reason != "" {
-			return Undecided, reason, ""
-		}
-	}
+	return cmp.Or(e.unknownName(), e.unsoundOperator(), e.knownDefect())
+}
+
+// aboutPass returns what a pass says besides its ledger.
+func (e evidence) aboutPass() string {
 	if !e.hasBehaviours() {
-		return Passed, "", "checked: the assumptions; the cfg has no behaviours\n"
+		return "checked: the assumptions; the cfg has no behaviours\n"
 	}
-	for _, s := range e.config.Sections {
-		names := strings.Join(e.config.Names(s.Keyword), ", ")
-		if limit := knownKeywords[s.Keyword].limit; limit != "" && names != "" {
-			if line := fmt.Sprintf(limit, names) + "\n"; !strings.Contains(detail, line) {
-				detail += line
-			}
-		}
-	}
-	return Passed, "", detail + e.assumedProgress()
+	return e.assumedProgress()
 }
 
 // assumedProgress returns a line for the report if no behaviour may satisfy the specification. Its
@@ -138,21 +97,6 @@ func (e evidence) assumptions() []*sany.Node {
 	return slices.DeleteFunc(e.tree.Assumptions(e.module), func(n *sany.Node) bool {
 		return slices.Contains(sany.StandardModules, n.Module())
 	})
-}
-
-func (e evidence) unsoundKeyword() string {
-	for _, s := range e.config.Sections {
-		switch use := knownKeywords[s.Keyword]; {
-		case len(e.config.Names(s.Keyword)) == 0, use.sound == soundAlways:
-		case use.sound != soundForSafety:
-			return fmt.Sprintf("TLC found no violation, but it is not known what a pass means with %s "+
-				"(line %d of the cfg)", s.Keyword, s.Line)
-		case e.run.Temporal:
-			return "TLC found no violation, but under " + s.Keyword + " it can miss one of a temporal " +
-				"property; check those properties in a second cfg without " + s.Keyword
-		}
-	}
-	return ""
 }
 
 // unknownName finds a keyword of a later TLC, which looks like one more name of the section before.

@@ -73,6 +73,7 @@ type Outcome struct {
 	// as an outcome; else nil.
 	Err error
 
+	supplied
 	// actions counts the successors per action name and goals says which goals were
 	// reached; [Coverage] sums them up.
 	actions map[string]int

@@ -8,6 +8,8 @@ import (
 	"regexp"
 	"slices"
 
+	"github.com/viewstamp/viewstamp/internal/account"
+	"github.com/viewstamp/viewstamp/internal/pluscal"
 	"github.com/viewstamp/viewstamp/internal/sany"
 	"github.com/viewstamp/viewstamp/internal/tlccfg"
 	"github.com/viewstamp/viewstamp/internal/tlcdefects"
@@ -38,7 +40,8 @@ func TLC(ctx context.Context, tools *tlc.Tools, cfg spec.Cfg, o Options) (Outcom
 		return outcome, nil
 	}
 	var run *tlc.Outcome
-	tree, doubt, err := inspect(ctx, tools, cfg, o)
+	var ledger account.Ledger
+	tree, err := inspect(ctx, tools, cfg, o, &ledger)
 	if err == nil {
 		run, err = runTLC(ctx, tools, cfg, bugs, o)
 	}
@@ -68,9 +71,12 @@ func TLC(ctx context.Context, tools *tlc.Tools, cfg spec.Cfg, o Options) (Outcom
 		p = loose
 	}
 	outcome.Status, outcome.Reason = judge(cfg, f, p)
+	config := tlccfg.Parse(cmp.Or(o.Config, cfg.Config.String()))
+	e := evidence{config, run, o.Workers, cfg.Module, tree, o.Files}
 	if outcome.Status == Passed && f.counterexample == nil {
-		config := tlccfg.Parse(cmp.Or(o.Config, cfg.Config.String()))
-		outcome.weigh(evidence{config, run, o.Workers, cfg.Module, tree}, doubt, o.Log)
+		outcome.weigh(e, ledger, o.Log)
+	} else if f.counterexample != nil && !run.TemporalViolation {
+		outcome.doubtViolation(e)
 	}
 	if c := f.counterexample; c != nil && c.Property == tlc.Deadlock {
 		outcome.Reason += "; if the bounds end the behaviours, add CHECK_DEADLOCK FALSE to the cfg"
@@ -80,13 +86,12 @@ func TLC(ctx context.Context, tools *tlc.Tools, cfg spec.Cfg, o Options) (Outcom
 }
 
 // inspect parses a user's modules before TLC runs on them. It returns no tree for the embedded
-// modules, nor for copies that must have the manifest's figures. doubt, if not empty, says why the
-// run cannot pass.
+// modules, nor for copies that must have the manifest's figures.
 func inspect(
-	ctx context.Context, tools *tlc.Tools, cfg spec.Cfg, o Options,
-) (tree *sany.Tree, doubt string, err error) {
+	ctx context.Context, tools *tlc.Tools, cfg spec.Cfg, o Options, l *account.Ledger,
+) (tree *sany.Tree, err error) {
 	if o.Files == nil || cfg.Distinct > 0 || !cfg.IsClean() {
-		return nil, "", nil
+		return nil, nil
 	}
 	job := tlc.Job{Files: o.Files, Module: cfg.Module, ClassPath: o.ClassPath}
 	text, err := tools.Export(ctx, job)
@@ -94,20 +99,44 @@ func inspect(
 		tree, err = sany.Read(text)
 	}
 	if err != nil { // TLC describes a mistake in the modules better.
-		return nil, "it is not known which features the modules use: " + err.Error(), nil
+		l.Enter("module", cfg.Module, "").Leave("it is not known which features it uses: " + err.Error())
+		return nil, nil
 	}
-	doubt, err = checkTranslations(ctx, tools, job, tree)
-	return tree, doubt, err
+	return tree, pluscal.Account(ctx, tools, job, tree, l)
 }
 
 // weigh lets a run without a violation pass only if there is evidence for that. log may be nil.
-func (o *Outcome) weigh(e evidence, doubt string, log func(line string)) {
-	o.Status, o.Reason, o.Detail = e.judge()
-	switch {
-	case doubt != "":
-		o.Status, o.Reason, o.Detail = Undecided, "TLC found no violation, but "+doubt, ""
-	case o.Status == Passed && e.tree != nil && tlcdefects.Has(e.run.Version) && log != nil:
+func (o *Outcome) weigh(e evidence, l account.Ledger, log func(line string)) {
+	e.accountForCfg(&l)
+	e.accountForModules(&l)
+	o.supplied = account.Carry(l)
+	for _, line := range l.Lines() {
+		o.Detail += line + "\n"
+	}
+	if objection := l.Objection(); objection != "" {
+		o.Status, o.Reason = Undecided, "TLC found no violation, but "+objection
+	}
+	if objection := e.objection(); objection != "" {
+		o.Status, o.Reason = Undecided, objection
+	}
+	if o.Status != Passed {
+		return
+	}
+	o.Detail += e.aboutPass()
+	if e.tree != nil && tlcdefects.Has(e.run.Version) && log != nil {
 		log(tlcdefects.Warning)
+	}
+}
+
+// doubtViolation makes a failure undecided if TLC has ignored a conjunct of the specification. The
+// counterexample may then be no behaviour of it.
+func (o *Outcome) doubtViolation(e evidence) {
+	var l account.Ledger
+	e.accountForModules(&l)
+	if objection := l.Objection(); objection != "" {
+		o.supplied = account.Carry(l)
+		o.Status = Undecided
+		o.Reason += "; the specification may not allow this behaviour, because the " + objection
 	}
 }
 

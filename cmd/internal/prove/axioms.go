@@ -8,11 +8,14 @@ import (
 	"strconv"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/prove/logic"
+	"github.com/viewstamp/viewstamp/internal/account"
 )
 
-// Axiom is an assumed fact.
+// Axiom is a fact that the obligations assume.
 type Axiom struct {
 	Name string
+	// IsProved says that the axiom holds for sets of any size. It is then not tested.
+	IsProved bool
 	// Size is that of the largest sets on which the axiom held. It is 0 if no test had a state.
 	Size int
 	// AnyNumbers is set if the axiom also held for numbers of any magnitude, in smaller sets.
@@ -22,11 +25,30 @@ type Axiom struct {
 	threshold int64
 	// isSuspect is set if a test found a violation that the solver could not confirm.
 	isSuspect bool
+	// mayFail lists sizes that violate the axiom unless a part of Scope or Shapes rules them out.
+	mayFail string
+}
+
+// account enters the axiom into a ledger.
+func (a Axiom) account(l *account.Ledger) {
+	part := l.Enter("axiom", a.Name, "")
+	switch tested := "it is only tested, on sets of up to " + count(a.Size, "element"); {
+	case a.IsProved:
+		part.Check()
+	case a.AnyNumbers:
+		part.Assume(tested)
+	default:
+		part.Assume(tested + " and on small numbers")
+	}
 }
 
 // doubt says why the tests show too little of the axiom, or returns "".
 func (a Axiom) doubt() string {
 	switch {
+	case a.IsProved:
+	case a.mayFail != "":
+		return "the axiom " + a.Name + " is false " + a.mayFail + ", unless Scope or Shapes rules that " +
+			"out in a way that the prover cannot count; state the condition on sizes in Scope"
 	case a.isSuspect:
 		return "the axiom " + a.Name + " may be false: it fails if its quantifiers over infinite sets " +
 			"see small values only; give them finite sets, or prove it under Lemmas"
@@ -51,10 +73,16 @@ type axiomTest struct {
 	read    []string
 }
 
-// testAxiom looks for constants in Scope and variables of the right shapes that violate an axiom.
+// testAxiom proves an axiom by counting. Failing that, it looks for constants in Scope and
+// variables of the right shapes that violate it.
 func (y *system) testAxiom(
 	ctx context.Context, solver *Solver, x *expr, sizeMax int, r *Result,
 ) error {
+	sizes, err := y.decideBySizes(ctx, solver, x)
+	if err != nil || sizes.isProved {
+		r.Axioms = append(r.Axioms, Axiom{Name: x.name, IsProved: sizes.isProved})
+		return err
+	}
 	v := y.formula(x, scope{})
 	t := axiomTest{
 		system: y, solver: solver, axiom: v.expr, premise: logic.And(y.scope.expr, v.defined),
@@ -69,14 +97,17 @@ func (y *system) testAxiom(
 	for _, name := range t.read {
 		t.premise = logic.And(t.premise, logic.Member(y.now.values[name], y.shapes[name]))
 	}
-	result := Axiom{Name: x.name}
+	result := Axiom{Name: x.name, mayFail: sizes.example}
 	violation, err := t.run(ctx, sizeMax, &result)
-	if violation == nil {
+	if err != nil || violation == nil && !sizes.isCertain {
 		r.Axioms = append(r.Axioms, result)
 		return err
 	}
 	o := &Obligation{Goal: x.name, Action: defAxioms, variables: t.read}
-	text, err := y.describe(violation, o)
+	text := `\* It is false ` + sizes.example + ".\n"
+	if violation != nil { // Whole sets say more than their sizes.
+		text, err = y.describe(violation, o)
+	}
 	r.Open = append(r.Open, Open{Obligation: o, Counterexample: text})
 	return err
 }

@@ -9,7 +9,9 @@ import (
 	"strings"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/runner"
+	"github.com/viewstamp/viewstamp/internal/account"
 	"github.com/viewstamp/viewstamp/internal/lists"
+	"github.com/viewstamp/viewstamp/internal/pluscal"
 	"github.com/viewstamp/viewstamp/model/tlc"
 )
 
@@ -23,6 +25,9 @@ const (
 	// FigureTheoremsConfirmed is the number of instances on which TLC has confirmed the theorems.
 	// Only a proof with theorems has it.
 	FigureTheoremsConfirmed = "theorem_instances"
+	// FigureAssumed is the number of axioms that a proof assumes without a proof of them. A proof
+	// that has none lacks the figure.
+	FigureAssumed = "assumed_axioms"
 	// Suffix ends the name of the module that has the proof for another module.
 	Suffix = "Proof"
 	// openShownMax is the number of open obligations that a check lists.
@@ -71,11 +76,17 @@ func Check(
 	if err != nil {
 		return err
 	}
+	var algorithms account.Ledger
+	err = pluscal.Account(ctx, tools, tlc.Job{Files: files, Module: m.name}, m.tree, &algorithms)
+	if err != nil {
+		return err
+	}
 	result, err := Prove(ctx, solver, m, o)
 	if err == nil && result.isProved() {
 		result.confirmation, err = result.system.confirm(ctx, tools, solver, o)
 	}
 	if err == nil {
+		result.ledger.Add(algorithms)
 		result.report(c, solver)
 	}
 	return err
@@ -110,6 +121,19 @@ func (r *Result) report(c *runner.Check, solver *Solver) {
 		c.Detail = strings.TrimSuffix(c.Detail, "\n") + "\nScope overrides " + override + "\n"
 	}
 	c.Detail = strings.TrimPrefix(c.Detail, "\n")
+	if r.isProved() && r.confirmation.objection == nil {
+		c.Account(r.account())
+	}
+}
+
+// account returns what became of each part of the modules.
+func (r *Result) account() (l account.Ledger) {
+	l.Add(r.ledger)
+	for _, axiom := range r.Axioms {
+		axiom.account(&l)
+	}
+	l.Add(r.confirmation.ledger)
+	return l
 }
 
 // count returns a number with its noun.
@@ -128,27 +152,15 @@ func (r *Result) reportPass(c *runner.Check, solver *Solver) {
 		c.Figures[FigureTheoremsConfirmed] = float64(r.confirmation.theoremInstances)
 		c.Detail += "  and " + r.system.describeTheorem(t) + "\n"
 	}
-	if d := r.system.module.definitions[defLiveness]; d != nil && len(r.system.theorems) == 0 {
-		c.Detail += "not proved, because it has no rank: Liveness (" + d.body.where + ")\n"
+	proved := lists.Filter(r.Axioms, func(a Axiom) bool { return a.IsProved })
+	if len(proved) > 0 {
+		c.Detail += "axioms proved for sets of any size: " +
+			lists.Join(proved, ", ", func(a Axiom) string { return a.Name }) + "\n"
+	}
+	if len(proved) < len(r.Axioms) {
+		c.Figures[FigureAssumed] = float64(len(r.Axioms) - len(proved))
 	}
 	r.confirmation.report(c)
-	if d := r.system.module.definitions[defConstraint]; d != nil {
-		c.Detail += "assumed of every state: " + defConstraint + " (" + d.body.where + ")\n"
-	}
-	if len(r.Axioms) > 0 {
-		c.Detail += "assumed: " + count(len(r.Axioms), "axiom") + "\n"
-	}
-	for _, axiom := range r.Axioms {
-		c.Detail += "  " + axiom.Name + ", tested on sets of up to " +
-			count(axiom.Size, "element")
-		if !axiom.AnyNumbers {
-			c.Detail += ", and on small numbers only"
-		}
-		c.Detail += "\n"
-	}
-	for _, name := range r.system.outsiders {
-		c.Detail += "assumed: " + name + " has the type of the set that it is chosen outside of\n"
-	}
 	if len(r.Disabled) > 0 {
 		c.Detail += "never enabled in Scope: " + strings.Join(r.Disabled, ", ") + "\n"
 	}
@@ -161,6 +173,10 @@ func (r *Result) reportOpen(c *runner.Check) {
 		"may need a lemma or a fact of SetFacts"
 	if first.hasList {
 		advice = "check what " + first.usesList() + " lists"
+	}
+	if first.isSomeDue() {
+		advice += `; if the due action is that of the process with the least value, add the lemma ` +
+			`"some element is least" from docs/reference/proof-modules.md`
 	}
 	search := "the formulas are too large to search for a counterexample"
 	if first.searched > 0 {

@@ -12,14 +12,17 @@ import (
 // states, both reach the same ones.
 type comparison struct {
 	interpreter
-	// theirs has TLC's successors of each state, and its initial states under "".
+	// theirs has TLC's successors of each state, and its initial states under "". If it is nil, the
+	// translation runs alone, to look for the premises.
 	theirs map[string][]string
-	// seen has the states that were put into pending.
+	// seen has the states that were reached.
 	seen map[string]bool
 	// pending has the states that are still to be compared, by the action that led to them.
 	pending map[string][]visit
 	// compared counts the states whose successors were found to be the same.
 	compared int
+	// sought has the premises that no state has satisfied so far.
+	sought []premise
 }
 
 // visit is a state, as values and as canonical text.
@@ -62,13 +65,18 @@ func (m *comparison) match(from string, edges []edge) (difference string) {
 	}
 	for _, e := range edges {
 		text := m.canonical(e.to, m.variables)
-		if !theirs[text] {
+		if !theirs[text] && m.theirs != nil {
 			unmatched[text] = onlyTranslation
 			continue
 		}
 		delete(unmatched, text)
-		if !m.seen[text] && m.theirs[text] != nil {
-			m.seen[text], m.pending[e.action] = true, append(m.pending[e.action], visit{e.to, text})
+		if m.seen[text] {
+			continue
+		}
+		m.seen[text] = true
+		m.sought = slices.DeleteFunc(m.sought, func(p premise) bool { return p.holdsIn(e.to) })
+		if m.theirs[text] != nil || m.theirs == nil && len(m.sought) > 0 {
+			m.pending[e.action] = append(m.pending[e.action], visit{e.to, text})
 		}
 	}
 	delete(unmatched, from)

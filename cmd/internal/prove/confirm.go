@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"regexp"
 	"slices"
 	"strconv"
@@ -16,6 +17,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/cmd/internal/prove/logic"
 	"github.com/viewstamp/viewstamp/cmd/internal/runner"
+	"github.com/viewstamp/viewstamp/internal/account"
 	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/internal/sany"
 	"github.com/viewstamp/viewstamp/internal/tlcdefects"
@@ -55,6 +57,10 @@ type confirmation struct {
 	theoremObstacle string
 	// objection is not nil if TLC contradicts the proof.
 	objection *objection
+	// reached has the theorems whose premises hold in some state of an instance.
+	reached map[*theorem]bool
+	// ledger says of each theorem whether it may be vacuous.
+	ledger account.Ledger
 }
 
 // objection is a difference between TLC and the proof.
@@ -64,41 +70,71 @@ type objection struct {
 	claim string
 }
 
-// confirm has TLC check a proof that the solver has accepted.
+// confirm has TLC check a proof that the solver has accepted, and shows that its theorems are not
+// vacuous.
 func (y *system) confirm(
 	ctx context.Context, tools *tlc.Tools, solver *Solver, o Options,
 ) (whole confirmation, err error) {
 	switch {
 	case o.States < 0:
-		return confirmation{obstacle: "--confirm is 0"}, nil
+		whole.obstacle, tools = "--confirm is 0", nil
 	case len(y.variables) == 0:
-		return confirmation{obstacle: "the module has no variable"}, nil
+		whole.obstacle, tools = "the module has no variable", nil
+	}
+	if tools == nil && len(y.theorems) == 0 {
+		return whole, nil
 	}
 	instances, err := y.instances(ctx, solver, cmp.Or(o.Size, DefaultSize))
-	if err != nil || len(instances) == 0 {
-		return confirmation{obstacle: "a search found no small constants in Scope"}, err
+	if err != nil {
+		return whole, err
+	} else if len(instances) == 0 {
+		whole.obstacle = "a search found no small constants in Scope"
 	}
 	var claims []string
 	claims, whole.unevaluated = y.claims()
-	parts := make([]confirmation, len(instances))
+	runs := lists.Map(instances, func(values valuation) *harness {
+		return &harness{y, values, cmp.Or(max(o.States, 0), DefaultStates), claims, y.premises()}
+	})
+	if err := whole.collect(ctx, tools, runs, o); err != nil || whole.objection != nil {
+		return whole, err
+	}
+	o.Limit = cmp.Or(o.Limit, DefaultLimit)
+	err = auditor{y, solver, o, &whole.ledger}.accountForVacuity(ctx, tools, runs, whole.reached)
+	return whole, err
+}
+
+// collect runs the instances, and adds their results. If tools is nil, TLC does not run.
+func (f *confirmation) collect(
+	ctx context.Context, tools *tlc.Tools, runs []*harness, o Options,
+) error {
+	parts := make([]confirmation, len(runs))
 	group, ctx := errgroup.WithContext(ctx)
 	group.SetLimit(max(o.Workers, 1))
-	for i, values := range instances {
-		h := &harness{y, values, cmp.Or(o.States, DefaultStates), claims}
-		group.Go(func() error { return h.runPooled(ctx, o.Pooled, tools, &parts[i]) })
+	for i, h := range runs {
+		group.Go(func() (err error) {
+			if tools != nil {
+				err = h.runPooled(ctx, o.Pooled, tools, &parts[i])
+			}
+			if parts[i].reached == nil && len(h.premises) > 0 {
+				h.follow(nil, &parts[i])
+			}
+			return err
+		})
 	}
-	err = group.Wait()
+	err := group.Wait()
+	f.reached = map[*theorem]bool{}
 	for _, part := range parts {
-		whole.confirmed = append(whole.confirmed, part.confirmed...)
-		whole.obstacle = cmp.Or(whole.obstacle, part.obstacle)
-		whole.theoremInstances += part.theoremInstances
-		whole.theoremObstacle = cmp.Or(whole.theoremObstacle, part.theoremObstacle)
-		if whole.objection == nil || whole.objection.claim == "" && part.objection != nil &&
+		f.confirmed = append(f.confirmed, part.confirmed...)
+		f.obstacle = cmp.Or(f.obstacle, part.obstacle)
+		f.theoremInstances += part.theoremInstances
+		f.theoremObstacle = cmp.Or(f.theoremObstacle, part.theoremObstacle)
+		maps.Copy(f.reached, part.reached)
+		if f.objection == nil || f.objection.claim == "" && part.objection != nil &&
 			part.objection.claim != "" {
-			whole.objection = part.objection
+			f.objection = part.objection
 		}
 	}
-	return whole, err
+	return err
 }
 
 // claims returns the definitions that must hold in each reachable state of an instance, and those
@@ -218,14 +254,29 @@ func (h *harness) behaviour(outcome *tlc.Outcome) string {
 	return text.String()
 }
 
-// compare holds the translation to the steps of a clean run, and writes the result into c.
-func (h *harness) compare(steps map[string][]string, outcome *tlc.Outcome, c *confirmation) {
-	where := h.describeConstants(h.values)
+// follow runs the translation through TLC's steps, or alone if steps is nil. It notes in c which
+// premises it has reached, and returns the number of compared states and the first difference.
+func (h *harness) follow(steps map[string][]string, c *confirmation) (int, string) {
 	m := &comparison{
 		interpreter: interpreter{system: h.system, values: h.values, workMax: h.statesMax * workPerState},
 		theirs:      steps, seen: map[string]bool{}, pending: map[string][]visit{},
+		sought: slices.Clone(h.premises),
 	}
-	if difference := m.run(); difference != "" {
+	difference := m.run()
+	c.reached = map[*theorem]bool{}
+	for _, p := range h.premises {
+		if !slices.Contains(m.sought, p) {
+			c.reached[p.theorem] = true
+		}
+	}
+	return m.compared, difference
+}
+
+// compare holds the translation to the steps of a clean run, and writes the result into c.
+func (h *harness) compare(steps map[string][]string, outcome *tlc.Outcome, c *confirmation) {
+	where := h.describeConstants(h.values)
+	compared, difference := h.follow(steps, c)
+	if difference != "" {
 		c.objection = &objection{
 			reason: "the translation and TLC take different steps for " + where + "; this is a defect " +
 				"of one of them, so please report it with the modules",
@@ -237,8 +288,8 @@ func (h *harness) compare(steps map[string][]string, outcome *tlc.Outcome, c *co
 	if outcome.Queued > 0 {
 		line = fmt.Sprintf("%s: the first %s", where, count(outcome.Distinct, "state"))
 	}
-	if m.compared < outcome.Distinct {
-		line += fmt.Sprintf(", steps compared in %d", m.compared)
+	if compared < outcome.Distinct {
+		line += fmt.Sprintf(", steps compared in %d", compared)
 	}
 	c.confirmed = []string{line}
 }

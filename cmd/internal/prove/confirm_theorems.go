@@ -23,14 +23,18 @@ var alwaysNext = regexp.MustCompile(`\[\]\s*\[\s*[\w!]+\s*\]_\s*(\w+|<<[^>]*>>)`
 
 var notNewline = regexp.MustCompile(`[^\n]`)
 
-// theoremJob returns the run that checks the theorems. TLC refuses [][Next]_vars on the left side
-// of an implication. That conjunct holds in each behaviour of the run, so TRUE takes its place.
+// theoremJob returns the run that checks the theorems.
 func (h *harness) theoremJob() tlc.Job {
 	checks := []string{"SPECIFICATION ViewstampSpec"}
 	for _, t := range h.theorems {
 		checks = append(checks, "PROPERTY "+t.place.name)
 	}
-	job := h.job(checks)
+	return withoutAlwaysNext(h.job(checks))
+}
+
+// withoutAlwaysNext puts TRUE in the place of [][Next]_vars, which TLC refuses on the left side of
+// an implication. That conjunct holds in each behaviour of the run.
+func withoutAlwaysNext(job tlc.Job) tlc.Job {
 	for name, text := range job.Files {
 		if name == harnessModule+".tla" {
 			continue

@@ -7,12 +7,16 @@
 // counterexample.
 //
 // The module may also state liveness theorems, each with a rank. theorem.go reads them, and
-// liveness.go has the proof rule with the argument for it.
+// liveness.go has the proof rule with the argument for it. vacuity.go shows that some behaviour
+// gives each theorem something to promise.
+//
+// A pass must answer the whole question. specification.go shows that the proof is about the user's
+// Spec, and supplied.go accounts for each definition and THEOREM that the proof does not read.
 //
 // A proof trusts these files: module.go, syntax.go, translate.go, operators.go, steps.go,
-// system.go, obligations.go, attempts.go, theorem.go, liveness.go and enabled.go, and package logic
-// without its triggers and its search. docs/reference/proof-modules.md describes the subset of TLA+
-// that they accept.
+// system.go, obligations.go, attempts.go, theorem.go, liveness.go, enabled.go, always.go, sizes.go
+// and specification.go, and package logic without its triggers and its search.
+// docs/reference/proof-modules.md describes the subset of TLA+ that they accept.
 //
 // # Searches
 //
@@ -22,10 +26,11 @@
 // The search for a counterexample examines the first four open obligations. If the first constant
 // is a number, it also tries the values 5 to 8 for that.
 //
-// The test of an axiom covers sets of up to three elements if it can, and goes on while it is
+// An axiom is tested only if counting does not prove it (sizes.go).
+// The test covers sets of up to three elements if it can, and goes on while it is
 // cheap. It counts only at a size that Scope allows. A second test takes sets of two elements and
 // numbers of any magnitude. An axiom whose numbers point to a larger size than was tested, such as
-// Cardinality(S) < 50, leaves the proof undecided.
+// Len(log) < 50, leaves the proof undecided.
 //
 // # Confirmation
 //

@@ -79,16 +79,19 @@ func (y *system) isStepOfNext(st step, bound []choice) smt {
 	if len(guards) > 0 {
 		return logic.Or(guards...)
 	}
-	equals := func(next *state) smt {
-		return logic.And(lists.Map(y.ownVariables(), func(name string) smt {
-			return logic.Equal(st.next.values[name], next.values[name])
-		})...)
-	}
-	guards = []smt{equals(y.now)}
+	guards = []smt{y.sameState(st.next, y.now)}
 	for _, other := range y.quantifiedSteps {
-		guards = append(guards, forSome(other.choices, logic.And(other.guard, equals(other.next))))
+		same := y.sameState(st.next, other.next)
+		guards = append(guards, forSome(other.choices, logic.And(other.guard, same)))
 	}
 	return logic.Or(guards...)
+}
+
+// sameState says that two states agree on the variables of the specification.
+func (y *system) sameState(a, b *state) smt {
+	return logic.And(lists.Map(y.ownVariables(), func(name string) smt {
+		return logic.Equal(a.values[name], b.values[name])
+	})...)
 }
 
 // matches returns the guard of other for each way to choose among terms that gives it the next

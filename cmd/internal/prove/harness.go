@@ -29,6 +29,8 @@ type harness struct {
 	statesMax int
 	// claims names the definitions that TLC checks as invariants.
 	claims []string
+	// premises has the premise of each theorem.
+	premises []premise
 }
 
 // invariantJob returns the run that checks the claims.
@@ -37,7 +39,9 @@ func (h *harness) invariantJob() tlc.Job {
 	for i := range h.claims {
 		checks = append(checks, fmt.Sprintf("INVARIANT %s%d", claimPrefix, i))
 	}
-	return h.job(checks)
+	job := h.job(checks)
+	applyEdits(job.Files, lists.Map(h.boxes, func(box *expr) edit { return edit{of: box} }))
+	return job
 }
 
 // job returns a run whose cfg has these lines. It panics with a [logic.Error] if TLC cannot be

@@ -207,7 +207,7 @@ func (r *rule) addFair(a assumption) {
 			fails: a.name + " is due for " + r.name + ", but not enabled",
 		})
 	for _, st := range steps {
-		r.requireComplete(a, st)
+		r.requireComplete(a.action.expr, "the fair action "+a.name, st)
 		st.action = a.name
 		r.add(logic.True, r.isStepOfNext(st, slices.Concat(r.theorem.bound, a.bound)), &st, ruleClaim{
 			part: partInNext, bound: a.bound,
@@ -233,10 +233,10 @@ func (r *rule) addFair(a assumption) {
 	}
 }
 
-func (r *rule) requireComplete(a assumption, st step) {
-	for _, name := range r.ownVariables() {
+func (y *system) requireComplete(place *expr, action string, st step) {
+	for _, name := range y.ownVariables() {
 		if st.next.values[name] == nil {
-			a.action.refuse("the fair action %s gives %s no value", a.name, name)
+			place.refuse("%s gives %s no value", action, name)
 		}
 	}
 }

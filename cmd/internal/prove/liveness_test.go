@@ -55,7 +55,7 @@ func TestEachFlawOfALivenessProofIsReported(t *testing.T) {
 	for _, c := range []flaw{
 		{"N \\in Nat", "N \\in 1..9", runner.Passed, "Work, Finish, once these stop: Crash"},
 		{`(phase = "queued" ~> phase = "idle")`, `[]<>(phase = "idle")`, runner.Passed, "and Ends"},
-		{"Liveness == Ends", "Liveness == Spec", runner.Passed, "not proved, because it has no rank"},
+		{"Liveness == Ends", "Liveness == Spec", runner.Passed, "it has no rank"},
 		{while, "", runner.Failed, "Work leaves the premise of Ends without reaching the goal"},
 		{while, while + " /\\ left < N", runner.Failed, "implies neither EndsWhile nor the goal"},
 		{` /\ <>[][~Crash]_vars`, "", runner.Failed, "Crash raises EndsRank"},

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/internal/sany"
 	"github.com/viewstamp/viewstamp/model/tlc"
 )
@@ -24,6 +25,34 @@ type Module struct {
 	symbols map[string]string
 	files   map[string][]byte
 	tree    *sany.Tree
+	// shadowed has the definitions whose names stand for others, as Safety does for ProofSafety.
+	shadowed []*definition
+	// statements has the THEOREM statements of the user's modules.
+	statements []statement
+}
+
+// statement is a THEOREM or a LEMMA.
+type statement struct {
+	name   string // It may be empty.
+	body   *expr
+	source *sany.Node
+}
+
+// hasProof reports whether a proof follows the statement.
+func (s statement) hasProof() bool {
+	return slices.Contains([]string{"obvious", "by", "steps"}, s.source.Find("*").Tag())
+}
+
+// all returns each definition once.
+func (m *Module) all() []*definition {
+	names := slices.Sorted(maps.Keys(m.definitions))
+	current := lists.Map(names, func(name string) *definition { return m.definitions[name] })
+	return lists.Unique(append(current, m.shadowed...))
+}
+
+// quote returns the text of an expression, or "" if it is in a library.
+func (m *Module) quote(x *expr) string {
+	return x.source.Span().Quote(string(m.files[x.source.Module()+".tla"]))
 }
 
 // Parse reads a module through SANY. The keys of files are names like VSR.tla.
@@ -94,7 +123,15 @@ func newModule(tree *sany.Tree, files map[string][]byte, module string) *Module 
 	}
 	for _, name := range renamable {
 		if d := m.definitions[renamed+name]; d != nil {
+			if old := m.definitions[name]; old != nil {
+				m.shadowed = append(m.shadowed, old)
+			}
 			m.definitions[name] = d
+		}
+	}
+	for _, e := range tree.Theorems(module) {
+		if files[e.Module()+".tla"] != nil {
+			m.statements = append(m.statements, statement{tree.TheoremName(e), r.expr(e.Body()), e})
 		}
 	}
 	return m

@@ -90,17 +90,11 @@ func (k knowledge) with(name string, formula smt) knowledge {
 // listed returns the conjuncts of a definition, which must be names of definitions.
 func (y *system) listed(list string) []*expr {
 	all := y.module.conjuncts(list)
-	isNoName := func(x *expr) bool { return x.kind != kindDefined || len(x.args) > 0 }
-	if list == defSafety { // It may be the specification's own definition, in any form.
-		if len(all) == 1 && all[0].is("[]") {
-			all = all[0].args[0].conjuncts()
-		}
-		if slices.ContainsFunc(all, func(x *expr) bool { return isNoName(x) || !y.module.owns(x) }) {
-			return []*expr{y.module.definitions[list].call()}
-		}
+	if list == defSafety {
+		all = y.safety
 	}
 	for i, x := range all {
-		if isNoName(x) {
+		if !x.isName() {
 			x.refuse("each conjunct of %s must be the name of a definition", list)
 		}
 		if slices.ContainsFunc(all[:i], func(other *expr) bool { return other.name == x.name }) {
@@ -150,6 +144,7 @@ func (y *system) obligations() []*Obligation {
 			}
 		}
 	}
+	y.known = known
 	for _, action := range slices.Sorted(maps.Keys(y.defined)) {
 		if action != defInit {
 			isDefined(y.module.definitions[defNext].body, action, logic.And(y.defined[action]...), known)

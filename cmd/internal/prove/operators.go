@@ -65,7 +65,7 @@ var strict = map[string]func(x []smt) smt{
 	},
 	"SUBSET":         unary(logic.Powerset),
 	"Cardinality":    unary(logic.Card),
-	"IsFiniteSet":    unary(isFiniteSet),
+	"IsFiniteSet":    unary(logic.IsFiniteSet),
 	"$SetEnumerate":  variadic(logic.Listed),
 	"$CartesianProd": variadic(logic.Product),
 	"$SetOfFcns":     binary(logic.Functions),
@@ -81,13 +81,6 @@ var strict = map[string]func(x []smt) smt{
 	"Head":       func(x []smt) smt { return logic.Apply(x[0], one) },
 	"Tail":       func(x []smt) smt { return logic.SubSeq(x[0], logic.Int(2), logic.Len(x[0])) },
 	"SubSeq":     func(x []smt) smt { return logic.SubSeq(x[0], x[1], x[2]) },
-}
-
-// isFiniteSet is TRUE for a set whose form shows that it is finite. It fails for any other.
-func isFiniteSet(set smt) smt {
-	logic.ElementSort(set)
-	logic.RequireFinite(set)
-	return logic.True
 }
 
 // preconditions tell when the partial operators of strict are defined.
@@ -303,8 +296,11 @@ func (t *translator) binder(x *expr, s scope) value {
 	t.unbounded = t.unbounded || !logic.IsFinite(set.expr)
 	if below := t.order(x, set.expr, s); below != nil {
 		nonempty := logic.Exists(set.expr, func(smt) smt { return logic.True })
-		defined = logic.And(defined, t.needs(x, nonempty), t.needs(x, logic.IsOrder(set.expr, below)))
-		return value{logic.Best(set.expr, below), defined}
+		hasWitness := logic.And(nonempty, logic.IsOrder(set.expr, below))
+		if hasWitness != nonempty { // A partial order may have a greatest member too.
+			hasWitness = logic.Or(hasWitness, logic.Exists(set.expr, f))
+		}
+		return value{logic.Best(set.expr, below), logic.And(defined, t.needs(x, hasWitness))}
 	}
 	test := logic.Bind(logic.ElementSort(set.expr), f)
 	defined = logic.And(defined, t.needs(x, logic.Exists(set.expr, f)))

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/prove/logic"
+	"github.com/viewstamp/viewstamp/internal/account"
 	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/internal/suggest"
 	"github.com/viewstamp/viewstamp/model/tlc"
@@ -42,7 +43,7 @@ type Options struct {
 // Result is what [Prove] found.
 type Result struct {
 	Properties []string // The conjuncts of Safety.
-	Axioms     []Axiom  // They are tested only if every obligation is proved.
+	Axioms     []Axiom  // They are examined only if every obligation is proved.
 	Overrides  []string // The definitions whose values Scope replaces.
 	// Obligations counts those that were selected, Left those that were not.
 	Obligations, Left int
@@ -57,6 +58,8 @@ type Result struct {
 	Disabled []string
 
 	system *system
+	// ledger accounts for the modules. It stays empty unless every obligation is proved.
+	ledger account.Ledger
 	// confirmation is what TLC found. It stays empty unless the solver's part is complete.
 	confirmation confirmation
 }
@@ -102,7 +105,10 @@ func Prove(ctx context.Context, solver *Solver, m *Module, o Options) (r *Result
 		}
 	}
 	if len(r.Open) == 0 && r.Left == 0 {
-		return r, y.checkPremises(ctx, solver, all, o, r)
+		if err := y.checkPremises(ctx, solver, all, o, r); err != nil || !r.isProved() {
+			return r, err
+		}
+		return r, auditor{y, solver, o, &r.ledger}.run(ctx, all)
 	}
 	for i := range r.Open[:min(len(r.Open), searchesMax)] {
 		err = y.refute(ctx, solver, &r.Open[i], o.Size)

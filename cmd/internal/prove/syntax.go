@@ -31,6 +31,10 @@ type expr struct {
 	bindings []binding // Bound variables and their sets, or substitutions.
 	locals   []*definition
 	def      *definition
+	// isVariable tells a variable from a constant, if the kind is kindDeclared.
+	isVariable bool
+	// source is the expression in SANY's tree. It is nil for one that the prover has made.
+	source *sany.Node
 }
 
 type binding struct {
@@ -72,7 +76,7 @@ func (r reader) definition(id string) *definition {
 }
 
 func (r reader) expr(e *sany.Node) *expr {
-	x := &expr{where: e.Where()}
+	x := &expr{where: e.Where(), source: e}
 	switch e.Tag() {
 	case "NumeralNode":
 		x.kind, x.name = kindNumber, strings.TrimSpace(e.Find("IntValue").Text)
@@ -115,7 +119,7 @@ func (r reader) resolve(x *expr, id string) {
 	case entry.Tag() == "FormalParamNode":
 		x.kind = kindParameter
 	case entry.Tag() == "OpDeclNode":
-		x.kind = kindDeclared
+		x.kind, x.isVariable = kindDeclared, entry.IsVariable()
 	case entry.IsDefinition():
 		x.kind, x.def = kindDefined, r.definition(id)
 	default: // It must not pass for the built-in operator of the same name.

@@ -42,6 +42,10 @@ type system struct {
 	defined   map[string][]smt // For Init and each action.
 	// entered has the actions, and the definitions through which Next chooses among them.
 	entered map[string]*definition
+	// safety has the properties as predicates on states, and boxes each [] that was around them.
+	safety, boxes []*expr
+	// known is what holds in each state that satisfies the invariant, once obligations has run.
+	known knowledge
 	// theorems has the conjuncts of Liveness.
 	theorems []*theorem
 	// quantifiedSteps has the steps of Next with variables as choices, once a theorem needs them.
@@ -68,6 +72,7 @@ func translateSystem(m *Module, fixed map[string]smt, hazards *hazards) *system 
 	y.readShapes()
 	y.readNamed()
 	y.readSteps()
+	y.readSafety()
 	y.readTheorems()
 	return y
 }

@@ -52,7 +52,8 @@ type assumption struct {
 }
 
 // readTheorems reads Liveness. A specification may define that name without a proof of it, so a
-// Liveness without any hint is left alone, and the report says that.
+// Liveness without any hint is left to [auditor.accountForDefinitions]. The hints may also have the
+// name that a theorem had earlier, and the error then names those that it needs.
 func (y *system) readTheorems() {
 	d := y.module.definitions[defLiveness]
 	if d == nil {
@@ -61,7 +62,9 @@ func (y *system) readTheorems() {
 	hasHint := func(x *expr) bool {
 		return x.kind == kindDefined && len(y.hints(x.name, hintRank))+len(y.hints(x.name, hintDue)) > 0
 	}
-	if d.name == defLiveness && !slices.ContainsFunc(y.module.conjuncts(defLiveness), hasHint) {
+	isHint := func(d *definition) bool { return d.isOfProof() && hintName.MatchString(d.name) }
+	if d.name == defLiveness && !slices.ContainsFunc(y.module.conjuncts(defLiveness), hasHint) &&
+		!slices.ContainsFunc(y.module.all(), isHint) {
 		return
 	}
 	if y.module.definitions[defConstraint] != nil {

@@ -50,7 +50,8 @@ Square == \A n \in Nat : n * n # 1000000
 Handful == Cardinality(ready) < 50
 Sum == Cardinality(ready) - 3 - 3 <= 3
 Third == Cardinality(ready) \div 3 <= 3
-Late == Nodes \in SUBSET (IF Careful THEN {} ELSE {1}) /\ Careful \in BOOLEAN`
+Late == Nodes \in SUBSET (IF Careful THEN {} ELSE {1}) /\ Careful \in BOOLEAN
+Least == ready # {} => \E a \in ready : \A b \in ready : a <= b`
 
 // replaced returns the module in which each key stands for the definition that its value names.
 func replaced(m *Module, changes map[string]string) *Module {
@@ -92,17 +93,18 @@ func TestAVerdictSaysWhatItRestsOn(t *testing.T) {
 			changes{defScope: "Three", defAxioms: "OneIsAll"}, runner.Failed, "axiom OneIsAll is false",
 		},
 		"axiom in a large Scope": {
-			changes{defScope: "Seven", defAxioms: "OneIsAll"}, runner.Undecided, "no constants and",
+			changes{defScope: "Seven", defAxioms: "OneIsAll"}, runner.Failed, "(Nodes) = 7",
 		},
-		"untested axiom":   {changes{defAxioms: "Vast"}, runner.Undecided, "Vast could not be tested"},
+		"vast axiom":       {changes{defAxioms: "Vast"}, runner.Passed, "any size: Vast"},
 		"axiom of 100":     {changes{defAxioms: "Low"}, runner.Failed, "axiom Low is false"},
 		"axiom of 1000":    {changes{defAxioms: "Square"}, runner.Failed, "Square is false"},
-		"axiom of 50":      {changes{defAxioms: "Handful"}, runner.Undecided, "the number 50"},
-		"axiom of a sum":   {changes{defAxioms: "Sum"}, runner.Undecided, "the number 9"},
-		"axiom of a third": {changes{defAxioms: "Third"}, runner.Undecided, "the number 9"},
+		"axiom of 50":      {changes{defAxioms: "Handful"}, runner.Failed, "(ready) = 50"},
+		"axiom of a sum":   {changes{defAxioms: "Sum"}, runner.Failed, "(ready) = 10"},
+		"axiom of a third": {changes{defAxioms: "Third"}, runner.Failed, "(ready) = 12"},
 		"true axiom": {
-			changes{defAxioms: "Meet"}, runner.Passed, "assumed: 1 axiom\n  Meet, tested on sets of up to",
+			changes{defAxioms: "Meet"}, runner.Passed, "axioms proved for sets of any size: Meet",
 		},
+		"assumed axiom":          {changes{defAxioms: "Least"}, runner.Passed, "assumed: axiom Least: it is only"},
 		"counterexample of four": {changes{defSafety: "Few"}, runner.Failed, "does not imply Few"},
 		"override": {
 			changes{defScope: "Overriding"}, runner.Passed, "Scope overrides Careful == FALSE (M.tla:5)",

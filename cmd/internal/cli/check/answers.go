@@ -15,6 +15,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 	"github.com/viewstamp/viewstamp/cmd/viewstamp/verify"
+	"github.com/viewstamp/viewstamp/internal/account"
 	"github.com/viewstamp/viewstamp/internal/input"
 	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/model/check"
@@ -115,6 +116,7 @@ func (a *answers) byGo(ctx context.Context, q question, o check.Options) (check.
 // add reports the outcome of one engine. all lists its counterexamples, if there may be several.
 func (a *answers) add(q question, o check.Outcome, began time.Time, all []*check.Counterexample) {
 	c := verify.FromOutcome(o)
+	c.Supplied = account.Of(o).Parts
 	c.Seconds = time.Since(began).Round(time.Millisecond).Seconds()
 	c.Reproduce = a.reproduce(q, o.Engine)
 	if first := o.Counterexample; first != nil {

@@ -97,7 +97,7 @@ func TestAPassOfAnOwnSpecNeedsEvidence(t *testing.T) {
 		text   string
 	}{
 		"features --cfg Plain":                {cli.StatusPassed, "issues/1332"},
-		"features --cfg View":                 {cli.StatusPassed, "assumed: states with the same Parity"},
+		"features --cfg View":                 {cli.StatusPassed, "assumed: VIEW Parity"},
 		"features --cfg Level":                {cli.StatusPassed, "a state outside of Shallow"},
 		"features --cfg Stored":               {cli.StatusPassed, "4 states"},
 		"features --cfg Register --workers 1": {cli.StatusPassed, "outside of Counted"},
@@ -106,6 +106,10 @@ func TestAPassOfAnOwnSpecNeedsEvidence(t *testing.T) {
 		"alias":                               {cli.StatusPassed, "does not know ALIAS"},
 		"impossible-spec":                     {cli.StatusPassed, "satisfies the condition at M.tla:7"},
 		"fresh-pluscal":                       {cli.StatusPassed, "states"},
+
+		"always-in-spec --cfg Holds": {cli.StatusUndecided, "TLC ignores a conjunct []P"},
+		"always-in-spec --cfg Fails": {cli.StatusUndecided, "may not allow this behaviour"},
+		"always-in-spec --cfg Fair":  {cli.StatusPassed, "not checked: THEOREM Grows (M.tla:11)"},
 
 		"features --cfg Register --workers 2": {cli.StatusUndecided, "add --workers 1"},
 		"features --cfg ViewLive":             {cli.StatusUndecided, "under VIEW"},

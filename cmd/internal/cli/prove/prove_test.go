@@ -81,6 +81,18 @@ func TestEachSampleProofGetsItsVerdict(t *testing.T) {
 		"other_next":            {cli.StatusUsage, "not about the one in M.tla:5"},
 		"recursive_action":      {cli.StatusUsage, "Down is recursive and assigns variables"},
 
+		"axiom_fast_quorum":     {cli.StatusFailed, "It is false for N = 7"},
+		"theorem_renamed":       {cli.StatusUsage, "AllFinish needs a definition"},
+		"finite_subsets_of_nat": {cli.StatusUsage, "this set may be infinite"},
+		"fair_and_stops":        {cli.StatusUndecided, "TLC found no behaviour"},
+		"premise_never_reached": {cli.StatusUndecided, "satisfies its premise"},
+		"spec_has_more_actions": {cli.StatusUndecided, "each step of Crash is a step of Next"},
+		"pluscal_stale":         {cli.StatusUndecided, "may be stale"},
+		"choose_largest_set":    {cli.StatusPassed, confirmed},
+		"safety_always_formula": {cli.StatusPassed, confirmed},
+		"least_element":         {cli.StatusPassed, "and Ends"},
+		"fair_until_it_stops":   {cli.StatusPassed, "and Ends"},
+
 		"axiom_index": {cli.StatusUndecided, "the axiom Idle involves the number 100"},
 		"except_lost": {cli.StatusUndecided, "issues/1145"},
 
@@ -91,7 +103,7 @@ func TestEachSampleProofGetsItsVerdict(t *testing.T) {
 		"renamed_safety":   {cli.StatusPassed, "in Scope: Small"},
 		"dependent_typeok": {cli.StatusPassed, confirmed},
 		"label":            {cli.StatusPassed, confirmed},
-		"choose_none":      {cli.StatusPassed, "assumed: None has the type"},
+		"choose_none":      {cli.StatusPassed, "assumed: constant None: it has the type"},
 		"case_action":      {cli.StatusPassed, confirmed},
 		"is_finite":        {cli.StatusPassed, confirmed},
 		"tuples":           {cli.StatusPassed, "confirmed by TLC on 3 instances"},

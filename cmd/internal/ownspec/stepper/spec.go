@@ -1,6 +1,7 @@
 package stepper
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"os"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/cmd/internal/specdir"
 	"github.com/viewstamp/viewstamp/internal/input"
+	"github.com/viewstamp/viewstamp/internal/sany"
 	"github.com/viewstamp/viewstamp/internal/suggest"
 	"github.com/viewstamp/viewstamp/internal/tlccfg"
 )
@@ -131,40 +133,17 @@ func (s *Spec) stepConfig() string {
 	return config.String()
 }
 
-// Place is where a formula stands. Lines and columns count from 1, and the last ones are included.
+// Place is where a formula stands.
 type Place struct {
-	Module               string
-	Line, Column         int
-	LastLine, LastColumn int
+	Module string
+	sany.Span
 }
 
 // String returns the file and the first line, as in M.tla:12.
 func (p Place) String() string { return fmt.Sprintf("%s.tla:%d", p.Module, p.Line) }
 
-// tabWidth is the distance between tab stops in SANY's columns.
-const tabWidth = 8
-
 // Quote returns the formula at a place as one line, without the comments at the ends of its lines.
 func (s *Spec) Quote(p Place) string {
-	lines := strings.Split(string(s.Modules[p.Module+".tla"]), "\n")
-	if p.Line < 1 || p.LastLine > len(lines) || len(s.Modules[p.Module+".tla"]) == 0 {
-		return "a formula of module " + p.Module // The module is in a jar.
-	}
-	var words []string
-	for number := p.Line; number <= p.LastLine; number++ {
-		var kept strings.Builder
-		column := 1
-		for _, r := range lines[number-1] {
-			if (number > p.Line || column >= p.Column) && (number < p.LastLine || column <= p.LastColumn) {
-				kept.WriteRune(r)
-			}
-			if r == '\t' {
-				column += tabWidth - 1 - (column-1)%tabWidth
-			}
-			column++
-		}
-		code, _, _ := strings.Cut(kept.String(), `\*`)
-		words = append(words, strings.Fields(code)...)
-	}
-	return strings.Join(words, " ")
+	text := p.Span.Quote(string(s.Modules[p.Module+".tla"]))
+	return cmp.Or(text, "a formula of module "+p.Module) // The module is in a jar.
 }

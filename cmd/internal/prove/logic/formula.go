@@ -340,7 +340,7 @@ func Choose(set, test *Expr) *Expr {
 }
 
 // Best returns CHOOSE x \in set : \A y \in set : below(y, x), for a finite set. It is defined if
-// the set is not empty and [IsOrder] holds of below.
+// there is such an x. That is so if the set is not empty and [IsOrder] holds of below.
 func Best(set, below *Expr) *Expr {
 	RequireFiniteMembers(set)
 	larger := func(a, b *Expr) *Expr { return Ite(Call(below, a, b), b, a) }
@@ -383,13 +383,18 @@ func orders(below, a, b, c *Expr) *Expr {
 // Skolemize replaces the variable of each \E that a closed formula asserts by a new symbol, which
 // fresh must return. The result can hold if and only if the formula can.
 func Skolemize(t *Expr, fresh func(*Sort) *Expr) *Expr {
+	return skolemize(t, func(*Expr) bool { return false }, fresh)
+}
+
+// skolemize is [Skolemize], but leaves each \E that keep selects.
+func skolemize(t *Expr, keep func(*Expr) bool, fresh func(*Sort) *Expr) *Expr {
 	inParts := func(op string) []*Expr {
-		return mapped(operandsOf(op, t), func(part *Expr) *Expr { return Skolemize(part, fresh) })
+		return mapped(operandsOf(op, t), func(part *Expr) *Expr { return skolemize(part, keep, fresh) })
 	}
 	switch {
-	case t.op == opExists:
+	case t.op == opExists && !keep(t):
 		x := fresh(t.args[0].sort.elem)
-		return And(Member(x, t.args[0]), Skolemize(Call(t.args[1], x), fresh))
+		return And(Member(x, t.args[0]), skolemize(Call(t.args[1], x), keep, fresh))
 	case len(operandsOf(opAnd, t)) > 1:
 		return And(inParts(opAnd)...)
 	case len(operandsOf(opOr, t)) > 1:

@@ -22,6 +22,8 @@ type lowering struct {
 	facts  []*Expr
 	// counting adds the facts of counting.go.
 	counting bool
+	// isRetry adds the facts that few proofs need, and that slow down a large one.
+	isRetry bool
 	// inGoal is set while the goal of a [CountingScript] is lowered.
 	inGoal bool
 }
@@ -191,6 +193,9 @@ func (l *lowering) define(t *Expr) *Expr {
 		if l.counting && value.op == opFilter {
 			return And(meaning(x, value), complementFact(x, value))
 		}
+		if l.isRetry && value.op == opBest {
+			return And(meaning(x, value), greatestFact(x, value.args[0], value.args[1]))
+		}
 		return meaning(x, value)
 	})
 	return application
@@ -233,6 +238,18 @@ func bestFact(x, set, below *Expr) *Expr {
 	RequireFinite(set)
 	greatest := Forall(set, func(y *Expr) *Expr { return Call(below, y, x) })
 	return Implies(And(hasMember(set), IsOrder(set, below)), And(Member(x, set), greatest))
+}
+
+// greatestFact is the meaning of CHOOSE itself: if some member is greatest, then x is. It does not
+// need a total order, which \subseteq is not.
+func greatestFact(x, set, below *Expr) *Expr {
+	if isNumberOrder(below) {
+		return True
+	}
+	isGreatest := func(x *Expr) *Expr {
+		return Forall(set, func(y *Expr) *Expr { return Call(below, y, x) })
+	}
+	return Implies(Exists(set, isGreatest), And(Member(x, set), isGreatest(x)))
 }
 
 // selectFact describes x = SelectSeq(s, test). It is complete only where the elements that pass

@@ -12,10 +12,11 @@ func Script(formulas []*Expr, unfold []string) string {
 	return newLowering(unfold).script(formulas)
 }
 
-// CountingScript is [Script] with further facts about the sizes of sets. The last formula must be
-// the negated goal.
+// CountingScript is [Script] with further facts about the sizes of sets and about CHOOSE. The last
+// formula must be the negated goal.
 func CountingScript(formulas []*Expr, unfold []string) string {
 	l := newLowering(unfold)
+	l.isRetry = true
 	walk(formulas, map[*Expr]bool{}, func(t *Expr) { l.counting = l.counting || t.op == opCard })
 	if l.counting {
 		l.inGoal = true

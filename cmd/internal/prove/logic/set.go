@@ -229,13 +229,14 @@ func IsFinite(t *Expr) bool {
 	switch t.op {
 	case opAll, opSeqs:
 		return false
-	case opFilter, opSelect, opNamed:
+	case opFilter, opSelect:
 		return IsFinite(t.args[0])
 	case opIte:
 		return IsFinite(t.args[1]) && IsFinite(t.args[2])
 	case opLambda, opSeq:
 		return IsFinite(t.body())
-	case opRecord, opFunction, opListed, opUnion, opFlatMap, opPowerset, opRecords, opFunctions:
+	case opRecord, opFunction, opListed, opUnion, opFlatMap, opPowerset, opRecords, opFunctions,
+		opNamed:
 		return !slices.ContainsFunc(t.args, func(arg *Expr) bool { return !IsFinite(arg) })
 	}
 	return true
@@ -246,6 +247,20 @@ func RequireFinite(t *Expr) {
 	if !IsFinite(t) {
 		fail("this set may be infinite; build it from a finite set, such as an interval")
 	}
+}
+
+// IsFiniteSet returns the formula of that name. It fails unless the set is known to be finite.
+//
+// A variable does not count as finite here, because it may yet be bound to Nat, or range over
+// SUBSET Nat. The result is then a true fact about the set's size. It keeps the variable in the
+// formula, so that such a binding fails.
+func IsFiniteSet(set *Expr) *Expr {
+	set = toSet(set)
+	RequireFinite(set)
+	if slices.ContainsFunc(set.free, func(v *Expr) bool { return !v.sort.isPlain() }) {
+		return AtMost(Int(0), Card(set))
+	}
+	return True
 }
 
 // RequireFiniteMembers fails if a member of the set may be infinite, as one of SUBSET Nat is. A

@@ -106,6 +106,12 @@ func (s *Sort) isTuple() bool { return s.kind == kindRecord && s.fields[0] == "1
 // IsScalar reports whether the values are numbers, truth values or strings.
 func (s *Sort) IsScalar() bool { return s == boolSort || s == intSort || s == textSort }
 
+// HasSets reports whether a value is or contains a set.
+func (s *Sort) HasSets() bool {
+	return s.kind == kindSet || s.elem != nil && s.elem.HasSets() ||
+		slices.ContainsFunc(s.sorts, (*Sort).HasSets)
+}
+
 // isPlain reports whether the solver knows when two values of the sort are equal.
 func (s *Sort) isPlain() bool {
 	return s.elem == nil && !slices.ContainsFunc(s.sorts, func(f *Sort) bool { return !f.isPlain() })

@@ -1,19 +1,16 @@
-package check
+package pluscal
 
 import (
 	"context"
 	"errors"
-	"fmt"
 	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/viewstamp/viewstamp/internal/account"
 	"github.com/viewstamp/viewstamp/internal/sany"
 	"github.com/viewstamp/viewstamp/model/tlc"
 )
-
-// TLC checks the TLA+ translation of a PlusCal algorithm, and not the algorithm. If the algorithm
-// has changed since its translation, the verdict is about an older one.
 
 var (
 	algorithmStart = regexp.MustCompile(`--(fair\s+)?algorithm\b`)
@@ -22,11 +19,11 @@ var (
 	checksum    = regexp.MustCompile(`(?i)ch(?:ec)?ksum\(p(?:lus)?cal\)\s*(?:=\s*"(\w+)"|\\in STRING)`)
 )
 
-// checkTranslations translates each algorithm of a job's modules again. A translation that is
-// certainly stale is an error. If one cannot be shown to be fresh, doubt says why.
-func checkTranslations(
-	ctx context.Context, tools *tlc.Tools, job tlc.Job, tree *sany.Tree,
-) (doubt string, err error) {
+// Account translates each algorithm of a job's modules again, and enters it into a ledger. A
+// translation that is certainly stale is an error. One that may be stale stays unchecked.
+func Account(
+	ctx context.Context, tools *tlc.Tools, job tlc.Job, tree *sany.Tree, l *account.Ledger,
+) error {
 	for _, module := range tree.Modules() {
 		text := string(job.Files[module+".tla"])
 		old := translation.FindStringSubmatch(text)
@@ -34,20 +31,22 @@ func checkTranslations(
 		if old == nil || start == nil {
 			continue
 		}
+		part := l.Enter("the PlusCal algorithm in", module+".tla", "")
 		oldSum := checksum.FindStringSubmatch(old[1])
 		if oldSum != nil && oldSum[1] == "" {
-			continue // With "\in STRING" the author says that the two may differ.
+			part.Excuse(`its checksum is "\in STRING", which allows the translation to differ`)
+			continue
 		}
 		fresh, err := tools.Translate(ctx, module, []byte(text))
 		if failure, ok := errors.AsType[*tlc.RunError](err); ok {
-			doubt = fmt.Sprintf("the algorithm in %s.tla cannot be translated, so its translation may be "+
-				"stale: %s", module, failure.Message)
+			part.Leave("it cannot be translated, so its translation may be stale: " + failure.Message)
 			continue
 		} else if err != nil {
-			return "", err
+			return err
 		}
 		now := translation.FindStringSubmatch(string(fresh))
 		if now == nil || slices.Equal(tokensOf(old[2]), tokensOf(now[2])) {
+			part.Check()
 			continue
 		}
 		remedy := "translate it again with 'java -cp tla2tools.jar pcal.trans " + module + ".tla'"
@@ -55,14 +54,16 @@ func checkTranslations(
 		// versions also give every fair algorithm the same one.
 		switch newSum := checksum.FindStringSubmatch(now[1]); {
 		case oldSum != nil && newSum != nil && oldSum[1] != newSum[1]:
-			return "", &tlc.RunError{Module: job.Module, BadInput: true, Message: module +
+			return &tlc.RunError{Module: job.Module, BadInput: true, Message: module +
 				".tla: the PlusCal algorithm has changed since its translation; " + remedy}
 		case oldSum == nil || newSum == nil || start[1] != "":
-			doubt = "the translation in " + module + ".tla is not what the algorithm translates to, " +
-				"so it may be stale; " + remedy
+			part.Leave("the translation is not what the algorithm translates to, so it may be stale; " +
+				remedy)
+		default:
+			part.Excuse("its checksum is right, but the translation was edited or is from another version")
 		}
 	}
-	return doubt, nil
+	return nil
 }
 
 var (

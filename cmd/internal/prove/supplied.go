@@ -171,8 +171,8 @@ func (a auditor) accountForStatements(ctx context.Context) error {
 func (s statement) isStatedBy(t *theorem) bool {
 	var same func(a, b *expr) bool
 	same = func(a, b *expr) bool {
-		return a.kind == b.kind && a.name == b.name && a.id == b.id && len(a.bindings)+len(b.bindings) == 0 &&
-			slices.EqualFunc(a.args, b.args, same)
+		return a.kind == b.kind && a.name == b.name && a.id == b.id &&
+			len(a.bindings)+len(b.bindings) == 0 && slices.EqualFunc(a.args, b.args, same)
 	}
 	return same(s.body, t.place) || same(s.body, t.place.def.body)
 }

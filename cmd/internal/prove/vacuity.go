@@ -56,8 +56,8 @@ func (p premise) holdsIn(state valuation) bool {
 	return holds(p.bound)
 }
 
-// machineClosure returns the obligations under which each finite behaviour can go on so that it satisfies
-// the assumptions of a theorem.
+// machineClosure returns the obligations under which each finite behaviour can go on so that it
+// satisfies the assumptions of a theorem.
 func (y *system) machineClosure(t *theorem) []*Obligation {
 	r := &rule{system: y, theorem: t, name: t.place.name, known: y.known}
 	for _, a := range y.assumptionsOf(t, symbolFor("fair")) {

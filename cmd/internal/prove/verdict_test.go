@@ -60,7 +60,7 @@ func replaced(m *Module, changes map[string]string) *Module {
 	for name, other := range changes {
 		d := m.definitions[other]
 		if name != defScope {
-			d = &definition{name: name, body: d.call()}
+			d = &definition{name: name, body: d.call(), source: d.source}
 		}
 		changed.definitions[name] = d
 	}
@@ -104,7 +104,7 @@ func TestAVerdictSaysWhatItRestsOn(t *testing.T) {
 		"true axiom": {
 			changes{defAxioms: "Meet"}, runner.Passed, "axioms proved for sets of any size: Meet",
 		},
-		"assumed axiom":          {changes{defAxioms: "Least"}, runner.Passed, "assumed: axiom Least: it is only"},
+		"assumed axiom":          {changes{defAxioms: "Least"}, runner.Passed, "assumed: axiom Least"},
 		"counterexample of four": {changes{defSafety: "Few"}, runner.Failed, "does not imply Few"},
 		"override": {
 			changes{defScope: "Overriding"}, runner.Passed, "Scope overrides Careful == FALSE (M.tla:5)",

@@ -161,7 +161,8 @@ func (v *Venn) condition(d *diagram, t *Expr) *Expr {
 	if t.isConnective() {
 		return rebuild(t, mapped(t.args, func(arg *Expr) *Expr { return v.condition(d, arg) }))
 	}
-	if len(t.args) == 2 && slices.Contains(t.args, d.x) && t.args[0].IsClosed() != t.args[1].IsClosed() {
+	if len(t.args) == 2 && slices.Contains(t.args, d.x) &&
+		t.args[0].IsClosed() != t.args[1].IsClosed() {
 		isLeft := t.args[0] == d.x
 		other := t.args[1-slices.Index(t.args, d.x)]
 		switch {

@@ -79,10 +79,11 @@ func (a auditor) accountForDefinitions(all []*Obligation) {
 		}
 	}
 	for _, d := range definitions {
-		isClaim := d.isOfProof() && d.source.IsTemporal() && !mentioned[d] && a.partsOf(d) == nil
+		isSystem := d.name != defLiveness && a.partsOf(d) != nil
+		isClaim := d.isOfProof() && d.source.IsTemporal() && !mentioned[d]
 		enter := func() *account.Part { return a.ledger.Enter("definition", d.name, d.body.where) }
 		switch {
-		case read[d] || a.partsOf(d) != nil:
+		case read[d] || isSystem:
 		case a.module.definitions[d.name] != d:
 			enter().Excuse(renamed + d.name + " takes its place")
 		case isClaim && d.name == defLiveness:

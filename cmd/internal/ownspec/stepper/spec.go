@@ -144,6 +144,6 @@ func (p Place) String() string { return fmt.Sprintf("%s.tla:%d", p.Module, p.Lin
 
 // Quote returns the formula at a place as one line, without the comments at the ends of its lines.
 func (s *Spec) Quote(p Place) string {
-	text := p.Span.Quote(string(s.Modules[p.Module+".tla"]))
+	text := p.Quote(string(s.Modules[p.Module+".tla"]))
 	return cmp.Or(text, "a formula of module "+p.Module) // The module is in a jar.
 }

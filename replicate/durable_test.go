@@ -163,14 +163,13 @@ func TestMachineThatStoresAWrongIndexStopsItsNode(t *testing.T) {
 	require.ErrorContains(t, node.Wait(), "store the Index of each batch's last command")
 }
 
-func TestMachineFilesInTheDataDirectoryAreRefusedAtOnce(t *testing.T) {
+func TestAForeignFileInTheDataDirectoryStopsNoStart(t *testing.T) {
 	t.Parallel()
 	config := formatted[onDisk](t, 1).configs[0]
-	_, err := replicate.Open(config, func() onDisk {
-		assert.NoError(t, os.WriteFile(filepath.Join(config.Dir, "db"), nil, 0o600))
-		return new(volume).open()
-	})
-	require.ErrorContains(t, err, "keep the machine's files outside of Config.Dir")
+	require.NoError(t, os.WriteFile(filepath.Join(config.Dir, "NOBACKUP"), nil, 0o600))
+	node, err := replicate.Open(config, new(volume).open)
+	require.NoError(t, err)
+	require.NoError(t, node.Close())
 }
 
 func TestMachineInMemoryMovesToDisk(t *testing.T) {

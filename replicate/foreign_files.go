@@ -8,16 +8,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/datadir"
 )
 
-// A node refuses to start on a directory that has other files than its own. Whatever could put one
-// there is therefore refused at once, and not at the next start, which may be months later.
-
-// refuseMachineFiles refuses a data directory in which a machine's constructor has left files.
-func refuseMachineFiles(directory string) error {
-	if err := datadir.Check(directory, os.O_RDONLY); err != nil {
-		return fmt.Errorf("%w: keep the machine's files outside of Config.Dir", err)
-	}
-	return nil
-}
+// A data directory is emptied when its node must join again, and a backup in it would be lost then.
 
 // refuseInDataDirectory refuses a new file below the data directory of any node.
 func refuseInDataDirectory(file string) error {
@@ -34,7 +25,7 @@ func refuseInDataDirectory(file string) error {
 			break // A node ignores what is in there.
 		}
 		if _, err := os.Lstat(filepath.Join(at, "superblock.a")); err == nil {
-			return fmt.Errorf("%s is in the data directory %s, whose node would not start again: choose "+
+			return fmt.Errorf("%s is in the data directory %s, which belongs to its node: choose "+
 				"a file outside of it", file, at)
 		}
 	}

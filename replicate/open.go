@@ -181,11 +181,6 @@ func (s *server) start(newMachine func() (*engine.Machine, error)) error {
 	if err := s.engine.Start(); err != nil {
 		return cmp.Or(s.engine.Failure(), err)
 	}
-	if s.engine.Durable() {
-		if err := refuseMachineFiles(c.Dir); err != nil {
-			return err
-		}
-	}
 	own, source := p.Members().Member(wire.ReplicaID(c.Self)).Mesh, "the node's address"
 	if len(c.Peers) > 0 {
 		own, source = c.Peers[c.Self], fmt.Sprintf("Config.Peers[%d]", c.Self)

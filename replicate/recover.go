@@ -102,10 +102,8 @@ func (r *salvage) openMachine(directory string) error {
 	if errors.Is(err, ErrDiverged) {
 		return fmt.Errorf("%s: %w: call Recover with the Config and the machine of another node; if all "+
 			"have diverged, see 'Recover from divergence' in docs/how-to/run-the-library.md", directory, err)
-	} else if err != nil {
-		return err
 	}
-	return refuseMachineFiles(directory)
+	return err
 }
 
 // replayOps is how many ops a recovery reads before it applies them.

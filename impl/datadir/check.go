@@ -6,8 +6,11 @@ import (
 	"io/fs"
 	"os"
 	"path"
+	"strings"
 
 	"go.uber.org/multierr"
+
+	"github.com/viewstamp/viewstamp/impl/superblock"
 )
 
 // Exists refuses a path at which there is no directory. It opens nothing, so a pipe makes it wait
@@ -23,10 +26,11 @@ func Exists(name string) error {
 	return nil
 }
 
-// Check refuses a directory that holds anything but the files of a data directory, or files that
-// cannot be opened with the flag: os.O_RDONLY or os.O_RDWR, which on Linux also asks that files
-// can be made in each directory. It changes nothing: who is about to write asks it first, so that
-// no directory is half written before it is refused.
+// Check refuses a data directory whose files cannot be opened with the flag: os.O_RDONLY or
+// os.O_RDWR, which on Linux also asks that files can be made in each directory. It passes over the
+// files of other programs, but refuses visible ones in a directory without a superblock.
+// It changes nothing: who is about to write asks it first, so that no directory is half written
+// before it is refused.
 func Check(name string, flag int) (err error) {
 	if err := Exists(name); err != nil {
 		return err
@@ -36,11 +40,14 @@ func Check(name string, flag int) (err error) {
 		return err
 	}
 	defer multierr.AppendInvoke(&err, multierr.Close(root))
+	_, errA := root.Lstat(superblock.FileA)
+	_, errB := root.Lstat(superblock.FileB)
+	hasSuperblock := errA == nil || errB == nil
 	return fs.WalkDir(root.FS(), ".", func(at string, entry fs.DirEntry, err error) error {
 		whole := path.Join(name, at)
 		switch {
-		case at == LostFound && entry.IsDir():
-			return fs.SkipDir
+		case IsMarker(at), hasSuperblock && isForeign(at):
+			return skip(entry)
 		case err != nil:
 			return fmt.Errorf("%s: %w, expected to read it", whole, reason(err))
 		case !entry.IsDir() && !entry.Type().IsRegular():
@@ -90,4 +97,19 @@ func kind(mode fs.FileMode) string {
 		return "a socket"
 	}
 	return "a device"
+}
+
+// IsMarker reports whether a name is that of a hidden file, or of the folder that a file system
+// keeps at its root. Even a directory that is to be formatted may have those.
+func IsMarker(name string) bool {
+	base := path.Base(name)
+	return base == LostFound || base != "." && strings.HasPrefix(base, ".")
+}
+
+// skip is what a walk of a directory returns to pass over an entry.
+func skip(entry fs.DirEntry) error {
+	if entry.IsDir() {
+		return fs.SkipDir
+	}
+	return nil
 }

@@ -4,7 +4,8 @@
 //
 // Paths are clean, use slashes, and are relative to the data directory. Apart from the root, each
 // directory belongs to one group and one component. [Check] reports whether a directory can be a
-// data directory. The package knows no file format, and only [PinLevel] changes anything.
+// data directory. The package knows no file format, and changes nothing but the level's pin and
+// empty folders. [Own] hides the files that other programs have left.
 //
 // # Files
 //
@@ -37,5 +38,7 @@
 //   - groups/ffffffffffffffff/incoming/members.a, .b: two copies of the member list. Below feature
 //     level 3 they are absent until a node joins or the members change. Version 1, or 2 with the
 //     cluster's identity (internal/runtime/memberlist).
+//   - groups/ffffffffffffffff/incoming/plaintext: empty. The node has run without TLS, and has not
+//     yet reached all members with it (internal/runtime/process).
 //   - groups/GROUP/incoming/: other files are left by earlier releases, and removed at boot.
 package datadir

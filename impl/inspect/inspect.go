@@ -116,7 +116,7 @@ func (r Report) Refused() bool {
 //
 // Errors: no such directory, no directory, one that cannot be read, files that are none of a
 // data directory, a superblock that is missing, unreadable or another cluster's, a write-ahead log
-// that is gone, a foreign file in it. Nothing is changed, with or without an error.
+// that is gone. Nothing is changed, with or without an error.
 func Directory(name string, cluster wire.ClusterID) (report Report, err error) {
 	if err := datadir.Check(name, os.O_RDONLY); err != nil {
 		return Report{}, fmt.Errorf("inspect: %w", err)
@@ -125,7 +125,7 @@ func Directory(name string, cluster wire.ClusterID) (report Report, err error) {
 	if err != nil {
 		return Report{}, err
 	}
-	disk := overlay.New(base)
+	disk := overlay.New(datadir.OwnReadOnly{ReadOnly: base})
 	defer func() { err = multierr.Combine(err, disk.Close(), base.Close()) }()
 	outcome, err := superblock.Read(disk, datadir.Superblock, datadir.Log)
 	if err != nil {

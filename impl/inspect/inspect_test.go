@@ -96,19 +96,6 @@ func TestWhatIsNoDataDirectoryGetsOneLineAndStaysAsItIs(t *testing.T) {
 			wire.ClusterID{},
 			"no superblock",
 		},
-		"a foreign file": {func(t *testing.T, d string) string {
-			require.NoError(t, os.WriteFile(d+"/notes.txt", nil, 0o600))
-			return d
-		}, wire.ClusterID{}, "notes.txt: not part of a data directory"},
-		"a foreign file in the log": {func(t *testing.T, d string) string {
-			require.NoError(t, os.WriteFile(d+"/wal/notes.txt", nil, 0o600))
-			return d
-		}, wire.ClusterID{}, "not a log file"},
-		"a foreign file among segments": {func(t *testing.T, d string) string {
-			at := d + "/groups/0000000000000002/segments/notes.txt"
-			require.NoError(t, os.WriteFile(at, nil, 0o600))
-			return d
-		}, wire.ClusterID{}, "not a partition file"},
 		"a symbolic link that leads to itself": {func(t *testing.T, d string) string {
 			require.NoError(t, os.Symlink("loop", d+"/loop"))
 			return d + "/loop"

@@ -38,6 +38,7 @@ type Node struct {
 
 	descriptors        descriptors
 	meshTLS, clientTLS certificates
+	restart            restartCheck
 	latencies          latencies
 	waits              atomic.Int64 // Requests that wait for new messages.
 	logged             windows
@@ -117,6 +118,8 @@ func start(
 	n.storage.TimeSyncs(n.latencies.timeSync)
 	n.process.Start(n.broker)
 	n.process.Go(n.watchSpace)
+	n.checkRestart(n.process.Context())
+	n.process.Go(n.watchRestart)
 	for _, task := range n.broker.Tasks() {
 		n.process.Go(task)
 	}
@@ -165,6 +168,7 @@ type listeners struct{ mesh, client, admin net.Listener }
 // listen opens all listeners, or none.
 func (n *Node) listen() (listeners, error) {
 	own := n.ownAddress()
+	n.meshTLS.host, _, _ = net.SplitHostPort(own.Mesh) // The configuration has been checked.
 	var l listeners
 	for _, socket := range []struct {
 		key, address, otherwise string

@@ -108,6 +108,7 @@ func (s *Status) Problems() []string {
 	if !s.Ready && len(lines) == 0 {
 		lines = append(lines, "not ready")
 	}
+	lines = append(lines, s.RestartProblems...)
 	for _, p := range s.Peers {
 		if !p.Connected {
 			lines = append(lines, fmt.Sprintf("no connection to node %d", p.Replica))
@@ -133,6 +134,9 @@ func (s *Status) reasons() (lines []string) {
 	}
 	if s.DiskStalled {
 		lines = append(lines, process.DiskStalledText)
+	}
+	if s.CertificateExpired {
+		lines = append(lines, "the mesh's certificate is not valid now, so no peer could connect again")
 	}
 	if s.Degraded {
 		lines = append(lines, "the node "+groups.DegradedReasons+", so it refuses clients")

@@ -45,6 +45,12 @@ type Status struct {
 	// SoleRelay is a node that must not be restarted, because a broken link of this node would then
 	// leave no quorum.
 	SoleRelay *wire.ReplicaID `json:"sole_relay,omitempty"`
+	// CertificateExpired reports that no peer would accept a new connection of this node.
+	CertificateExpired bool `json:"certificate_expired,omitempty"`
+	// RestartProblems say why a restart or a reconnect would fail, one line each.
+	RestartProblems []string `json:"restart_problems,omitempty"`
+	// Warnings are about TLS: an expiry that is near, or peers that still lack TLS.
+	Warnings []string `json:"warnings,omitempty"`
 
 	Disk     DiskStatus     `json:"disk"`
 	Peers    []PeerStatus   `json:"peers"`
@@ -219,8 +225,9 @@ func (n *Node) status(ctx context.Context, lags bool) (Status, error) {
 	for i := range s.Groups {
 		s.Remaining.add(&s.Groups[i])
 	}
+	n.addOutlook(&s)
 	s.Ready = s.Serving && !s.StorageFull && !s.DiskStalled && s.Remaining.Groups == 0 &&
-		s.SoleRelay == nil
+		s.SoleRelay == nil && !s.CertificateExpired
 	return s, nil
 }
 

@@ -1,6 +1,8 @@
 package node
 
 import (
+	"bytes"
+	"context"
 	"crypto/tls"
 	"crypto/x509"
 	"encoding/pem"
@@ -10,9 +12,11 @@ import (
 	"path/filepath"
 	"slices"
 	"sync/atomic"
+	"time"
 
 	"github.com/viewstamp/viewstamp/impl/datadir"
 	"github.com/viewstamp/viewstamp/internal/input"
+	"github.com/viewstamp/viewstamp/internal/runtime/process"
 )
 
 // Certificates expire, and replacing them should not need a restart. This file loads the TLS files,
@@ -22,9 +26,27 @@ import (
 type certificates struct {
 	section string
 	files   TLSConfig
+	// host is the name or address at which peers reach the node. It is empty for clients.
+	host    string
 	current atomic.Pointer[tls.Config]
 	// expires is the earliest end of validity in the chain and the authority file, as Unix time.
 	expires atomic.Int64
+}
+
+// loaded is the content of the TLS files at one time.
+type loaded struct {
+	config *tls.Config
+	// expires is as in [certificates].
+	expires int64
+}
+
+func (c *certificates) use(l loaded) {
+	c.expires.Store(l.expires)
+	c.current.Store(l.config)
+}
+
+func (c *certificates) verify(config *tls.Config) (warning string, err error) {
+	return process.Certificate{Config: config, Host: c.host}.Verify(time.Now())
 }
 
 // open reads the files, and returns a server's configuration, or nil if TLS is off.
@@ -33,9 +55,11 @@ func (c *certificates) open(section string, files TLSConfig) (*tls.Config, error
 	if files.Certificate == "" {
 		return nil, nil
 	}
-	if err := c.load(); err != nil {
+	first, err := c.read()
+	if err != nil {
 		return nil, err
 	}
+	c.use(first)
 	return &tls.Config{
 		MinVersion: tls.VersionTLS13, ClientAuth: c.current.Load().ClientAuth,
 		GetConfigForClient: func(*tls.ClientHelloInfo) (*tls.Config, error) {
@@ -44,33 +68,57 @@ func (c *certificates) open(section string, files TLSConfig) (*tls.Config, error
 	}, nil
 }
 
-// load reads the PEM files, or changes nothing. With an authority, both ends must show a
-// certificate that it has signed.
-func (c *certificates) load() error {
+// read reads the PEM files. With an authority, both ends must show a certificate
+// that it has signed.
+func (c *certificates) read() (loaded, error) {
 	certificate, err := tls.LoadX509KeyPair(c.files.Certificate, c.files.Key)
 	if err != nil {
-		return fmt.Errorf("%s: read tls.certificate and tls.key: %w", c.section, err)
+		return loaded{}, fmt.Errorf("%s: read tls.certificate and tls.key: %w", c.section, err)
 	}
 	config := &tls.Config{Certificates: []tls.Certificate{certificate}, MinVersion: tls.VersionTLS13}
 	all := slices.Clone(certificate.Certificate)
 	if c.files.Authority != "" {
 		text, err := os.ReadFile(c.files.Authority)
 		if err != nil {
-			return fmt.Errorf("%s: read tls.authority: %w", c.section, err)
+			return loaded{}, fmt.Errorf("%s: read tls.authority: %w", c.section, err)
 		}
 		pool := x509.NewCertPool()
 		if !pool.AppendCertsFromPEM(text) {
-			return fmt.Errorf("%s: read tls.authority %s: no certificate, expected PEM", c.section,
-				c.files.Authority)
+			return loaded{}, fmt.Errorf("%s: read tls.authority %s: no certificate, expected PEM",
+				c.section, c.files.Authority)
 		}
 		config.RootCAs, config.ClientCAs, config.ClientAuth = pool, pool, tls.RequireAndVerifyClientCert
 		for block, rest := pem.Decode(text); block != nil; block, rest = pem.Decode(rest) {
 			all = append(all, block.Bytes)
 		}
 	}
-	c.expires.Store(earliestExpiry(all))
-	c.current.Store(config)
-	return nil
+	return loaded{config, earliestExpiry(all)}, nil
+}
+
+// readAcceptable reads the files, and refuses them if they would fail where those in use work.
+func (n *Node) readAcceptable(ctx context.Context, c *certificates) (loaded, error) {
+	next, err := c.read()
+	if err != nil {
+		return next, err
+	}
+	present := c.current.Load()
+	isSame := next.config.RootCAs.Equal(present.RootCAs) && slices.EqualFunc(
+		next.config.Certificates[0].Certificate, present.Certificates[0].Certificate, bytes.Equal)
+	if isSame {
+		return next, nil
+	}
+	// A node whose peers trust other authorities than itself never passes its own test.
+	_, err = c.verify(next.config)
+	if _, before := c.verify(present); before != nil && !process.IsExpired(err) {
+		err = nil
+	}
+	if err == nil && c == &n.meshTLS {
+		err = n.process.TryCertificate(ctx, next.config, present)
+	}
+	if err != nil {
+		return next, fmt.Errorf("%s.tls: %w", c.section, err)
+	}
+	return next, nil
 }
 
 // earliestExpiry ignores blocks that are not certificates, as the TLS library does.
@@ -85,17 +133,23 @@ func earliestExpiry(blocks [][]byte) int64 {
 }
 
 // Reload reads the TLS files again and logs the result. New connections use them, and open ones
-// stay. If the files of the mesh or of clients cannot be used, the previous ones remain in effect.
+// stay. If the files of the mesh or of clients cannot be read, or peers would refuse them, the
+// previous ones remain in effect.
 func (n *Node) Reload() {
 	n.log.Info("reloading certificates")
 	n.warnOfSecrets()
+	ctx := n.process.Context()
+	defer n.checkRestart(ctx)
+	n.restart.mu.Lock()
+	defer n.restart.mu.Unlock()
 	for _, c := range []*certificates{&n.meshTLS, &n.clientTLS} {
 		if c.files.Certificate == "" {
 			continue
 		}
-		if err := c.load(); err != nil {
+		if next, err := n.readAcceptable(ctx, c); err != nil {
 			n.log.Error("certificates were not reloaded; the previous ones stay in use", "reason", err)
 		} else {
+			c.use(next)
 			n.log.Info("certificates reloaded", "section", c.section)
 		}
 	}

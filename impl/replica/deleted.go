@@ -156,6 +156,10 @@ func (s *Storage) sweep(groups []wire.GroupID) error {
 				return fmt.Errorf("remove group %d: %w", id, err)
 			}
 		}
+		// Only a real disk has folders without files.
+		if disk, is := s.disk.(interface{ RemoveFolders(wire.GroupID) }); is {
+			disk.RemoveFolders(id)
+		}
 	}
 	err := s.super.Drop(groups...)
 	switch {

@@ -49,9 +49,7 @@ func (m *Mesh) receive(conn net.Conn) {
 	plain := conn // The variable conn changes below, while the mesh may be closing.
 	defer context.AfterFunc(m.done, func() { _ = plain.Close() })()
 	defer func() { _ = conn.Close() }()
-	if m.config.ServerTLS != nil {
-		conn = tls.Server(conn, m.config.ServerTLS)
-	}
+	conn = m.config.secure(conn)
 	self := m.identity()
 	theirs, err := self.accept(conn, m.config.Limits.Handshake, func(from wire.ReplicaID) error {
 		return m.checkCertificate(conn, from)

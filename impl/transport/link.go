@@ -273,9 +273,13 @@ func (c *MeshConfig) dial(ctx context.Context, address string) (net.Conn, error)
 	if config.ServerName == "" {
 		config.ServerName, _, _ = net.SplitHostPort(address)
 	}
-	secure := tls.Client(conn, config)
+	heard := &overheard{Conn: conn}
+	secure := tls.Client(heard, config)
 	if err := secure.HandshakeContext(ctx); err != nil {
 		_ = conn.Close() // The handshake's error says more.
+		if Verdict(heard.first) == VerdictMagic && c.allowsPlaintext() {
+			return dialer.DialContext(ctx, "tcp", address)
+		}
 		return nil, err
 	}
 	return secure, nil

@@ -41,6 +41,8 @@ type MeshConfig struct {
 	ServerTLS, ClientTLS *tls.Config
 	// RenewedTLS, if it is set, returns what replaces ClientTLS for the next connection.
 	RenewedTLS func() *tls.Config
+	// AllowsPlaintext, if it is set, reports whether a node with TLS still talks to peers without it.
+	AllowsPlaintext func() bool
 	// Receive is called for each message, on the goroutine of its connection: while it does
 	// not return, nothing more is read from that replica. The message's From is the
 	// replica from, but in a prepare, which names the primary of its op, and in requests and

@@ -22,7 +22,7 @@ import (
 type Survivor struct {
 	Name string
 	// Files is the directory, which cannot be written.
-	Files *storage.ReadOnly
+	Files datadir.OwnReadOnly
 
 	storage *replica.Storage
 	// record is the superblock as it was found, and identity its entry for the node.
@@ -75,10 +75,11 @@ func (v *Survivors) Add(name string, levelMax uint8) error {
 		return err
 	}
 	v.open = append(v.open, shared)
-	files, err := storage.OpenReadOnly(name)
+	all, err := storage.OpenReadOnly(name)
 	if err != nil {
 		return err
 	}
+	files := datadir.OwnReadOnly{ReadOnly: all}
 	disk := overlay.New(files)
 	v.open = append(v.open, files, disk)
 	level, _ := datadir.Level(disk) // The next call lists the same directory.

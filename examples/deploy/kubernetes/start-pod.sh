@@ -8,7 +8,8 @@ set -eu
 
 # The server writes nothing until the cluster has this pod as a member. A pod with files has
 # therefore been added before, and must not undo its removal.
-is_blank() { [ -z "$(ls -A "$VIEWSTAMP_DATA_DIR" 2>/dev/null)" ]; }
+# Hidden files are those of other programs.
+is_blank() { [ -z "$(ls "$VIEWSTAMP_DATA_DIR" 2>/dev/null)" ]; }
 
 add_if_new() {
 	while is_blank; do

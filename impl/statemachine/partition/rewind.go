@@ -34,8 +34,8 @@ func ProgressOf(snapshot []byte) (Progress, error) {
 func (p Progress) HasConsumers() bool { return len(p.offsets) > 0 }
 
 // Rewind returns a later snapshot of the partition, in which no consumer is further than it was. It
-// also reports whether the partition has deleted a message that a consumer has committed since. That
-// consumer cannot receive the message again.
+// also reports whether the partition has deleted a message that a consumer has committed since.
+// That consumer cannot receive the message again.
 func (p Progress) Rewind(snapshot []byte) (rewound []byte, overtaken bool, err error) {
 	m, rest, err := splitSnapshot(snapshot)
 	if err != nil {

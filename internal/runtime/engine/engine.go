@@ -235,9 +235,6 @@ func (e *Engine) Release(closed func(error)) {
 // Stuck reports whether a call of the state machine had outlasted its patience at the last tick.
 func (e *Engine) Stuck() bool { return e.stall.stuck.Load() != nil }
 
-// Durable reports, after [Engine.Start], whether the machine keeps its state on disk.
-func (e *Engine) Durable() bool { return e.state.durable.Load() }
-
 // Close stops the node through Config.Close.
 func (e *Engine) Close() error { return e.config.Close() }
 

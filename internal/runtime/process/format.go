@@ -48,7 +48,7 @@ func format(
 		return fmt.Errorf("format: %w", err)
 	}
 	defer multierr.AppendInvoke(&err, multierr.Close(lock))
-	disk, err := storage.OpenDirectory(directory)
+	disk, err := openOwn(directory)
 	if err != nil {
 		return fmt.Errorf("format: %w", err)
 	}
@@ -154,8 +154,10 @@ func openUnfinished(
 func refuseForeignFiles(directory string) error {
 	return fs.WalkDir(os.DirFS(directory), ".", func(name string, entry fs.DirEntry, err error) error {
 		switch {
-		case name == datadir.LostFound && entry.IsDir():
+		case datadir.IsMarker(name) && entry.IsDir():
 			return fs.SkipDir
+		case datadir.IsMarker(name):
+			return nil
 		case err != nil:
 			return fmt.Errorf("format %s: %w", directory, err)
 		case !entry.IsDir() && !entry.Type().IsRegular(), !datadir.Known(name, entry.IsDir()):

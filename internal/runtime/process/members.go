@@ -86,8 +86,8 @@ func (j Joining) NewerList(ctx context.Context, stored *members.List) *members.L
 }
 
 // CheckPlace refuses a formatted directory if another member has this node's address, as after two
-// volumes were attached to each other's machines. Peers would find neither node. The stored list may
-// be outdated, so CheckPlace asks the members before it refuses.
+// volumes were attached to each other's machines. Peers would find neither node. The stored list
+// may be outdated, so CheckPlace asks the members before it refuses.
 func (j Joining) CheckPlace(ctx context.Context, directory string) error {
 	id, stored, _, err := identify(directory)
 	if err != nil || stored.List == nil {
@@ -173,7 +173,7 @@ func identify(
 	if err := datadir.Exists(directory); err != nil {
 		return id, stored, false, err
 	}
-	disk, err := storage.OpenDirectory(directory)
+	disk, err := openOwn(directory)
 	if err != nil {
 		return id, stored, false, err
 	}

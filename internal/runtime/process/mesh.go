@@ -1,8 +1,10 @@
 package process
 
 import (
+	"cmp"
 	"crypto/tls"
 	"fmt"
+	"net"
 
 	"github.com/viewstamp/viewstamp/impl/transport"
 	"github.com/viewstamp/viewstamp/impl/wire"
@@ -32,6 +34,9 @@ func (p *Process) OpenMesh(mesh transport.MeshConfig) (err error) {
 		Self: mesh.Replica, Members: func() members.Nodes { return p.Members().Nodes() },
 		Since: p.members.Since(), Replaces: groups.Replaces(p.storage.Groups()), Boot: p.Seed(),
 	})
+	if err == nil {
+		err = p.planPlaintext(&mesh)
+	}
 	if err != nil {
 		return fmt.Errorf("data directory %s: %w", p.config.Directory, err)
 	}
@@ -42,6 +47,14 @@ func (p *Process) OpenMesh(mesh transport.MeshConfig) (err error) {
 	p.mesh, err = transport.OpenMesh(mesh)
 	if err != nil {
 		return err
+	}
+	p.keys = [2][]byte{mesh.Key, mesh.AcceptedKey}
+	if p.AllowsPlaintext() {
+		p.Go(p.endPlaintext)
+	}
+	if mesh.ClientTLS != nil && mesh.RenewedTLS == nil { // Who reloads the certificate watches it.
+		host, _, _ := net.SplitHostPort(p.Members().Member(mesh.Replica).Mesh)
+		p.Go(p.watchCertificate(Certificate{mesh.ClientTLS, cmp.Or(mesh.ClientTLS.ServerName, host)}))
 	}
 	return p.awaitClaims(isSoleVoter)
 }

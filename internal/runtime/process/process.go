@@ -10,6 +10,7 @@ import (
 	"log/slog"
 	"runtime"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"go.uber.org/multierr"
@@ -107,6 +108,10 @@ type Process struct {
 	// meshAddress is where the mesh listens. authenticates reports that a peer must prove who it is.
 	meshAddress   string
 	authenticates bool
+	// keys are the mesh's key and its second accepted key.
+	keys [2][]byte
+	// allowsPlaintext is set while the cluster turns TLS on (plaintext.go).
+	allowsPlaintext atomic.Bool
 
 	// work runs all goroutines that use the disk. Its context ends at the first failure, or by stop.
 	work *errgroup.Group
@@ -164,6 +169,7 @@ func (p *Process) OpenStorage() (err error) {
 	if err != nil {
 		return err
 	}
+	datadir.RemoveEmptyFolders(c.Directory)
 	if c.LevelMin > p.level {
 		if err := datadir.PinLevel(p.disk, c.LevelMin); err != nil {
 			return fmt.Errorf("data directory %s: record feature level %d: %w", c.Directory, c.LevelMin, err)
@@ -190,15 +196,27 @@ func (p *Process) OpenStorage() (err error) {
 	return nil
 }
 
+// ownDisk is a [Disk] without the files of other programs.
+type ownDisk struct {
+	datadir.Own
+	io.Closer
+}
+
+// openOwn opens a directory of the operating system.
+func openOwn(directory string) (Disk, error) {
+	disk, err := storage.OpenDirectory(directory)
+	if err != nil {
+		return nil, err
+	}
+	return ownDisk{datadir.Own{Disk: disk}, disk}, nil
+}
+
 func (p *Process) openDisk() (err error) {
-	if open := p.config.OpenDisk; open != nil {
-		p.disk, err = open(p.config.Directory)
-		return err
+	open := p.config.OpenDisk
+	if open == nil {
+		open = openOwn
 	}
-	directory, err := storage.OpenDirectory(p.config.Directory)
-	if err == nil {
-		p.disk = directory
-	}
+	p.disk, err = open(p.config.Directory)
 	return err
 }
 

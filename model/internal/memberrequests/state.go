@@ -83,7 +83,9 @@ func (c Command) canonical() string {
 }
 
 func (c Config) appendCanonical(dst []byte, s State) []byte {
-	list := func(l List) string { return scaffold.Function(1, l[1:c.MachineCount+1], Member.canonical) }
+	list := func(l List) string {
+		return scaffold.Function(1, l[1:c.MachineCount+1], Member.canonical)
+	}
 	commands := s.Commands[1 : c.OperatorCount+1]
 	return scaffold.AppendRecord(dst, []scaffold.Field{
 		{Name: "command", Value: scaffold.Function(1, commands, Command.canonical)},

@@ -73,16 +73,13 @@ func TestInspectAdoptsTheSegmentsThatANodeHasWritten(t *testing.T) {
 func TestBadFilesOfAGroupGetOneLineAndStayAsTheyAre(t *testing.T) {
 	t.Parallel()
 	good := os.DirFS(withMessages(t))
-	diary := func(path string) error { return text(filepath.Join(path, "diary")) }
 	for name, tc := range map[string]struct {
 		pattern string
 		change  func(path string) error
 		want    string
 	}{
-		"a log that is gone":             {"wal", os.RemoveAll, "log is gone"},
-		"a foreign file among snapshots": {"groups/*1/snapshots", diary, "diary is foreign"},
-		"a foreign file among segments":  {"groups/*1/segments", diary, "not a partition file"},
-		"no snapshot of the metadata":    {"groups/*0/snapshots/*", os.Remove, "is missing"},
+		"a log that is gone":          {"wal", os.RemoveAll, "log is gone"},
+		"no snapshot of the metadata": {"groups/*0/snapshots/*", os.Remove, "is missing"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

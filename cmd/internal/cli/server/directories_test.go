@@ -38,7 +38,6 @@ func badDirectories() map[string]badDirectory {
 	const known, there = "expected superblock.a, superblock.b, wal and groups", "already exists"
 	const kinds, empty = "expected files and directories only", "expected an empty directory"
 	const trust = "cannot be trusted (damaged)"
-	file := func(name string) func(*testing.T) string { return instead(name, text) }
 	return map[string]badDirectory{
 		"nothing there": {
 			alone("none", func(string) error { return nil }),
@@ -58,11 +57,6 @@ func badDirectories() map[string]badDirectory {
 		"a directory of something else": {alone("d", func(path string) error {
 			return os.MkdirAll(filepath.Join(path, "x"), 0o700)
 		}), formats(known, known, empty)},
-		"a foreign file beside": {file("diary"), formats(known, known, empty)},
-		"a foreign file in the log": {
-			file("wal/diary"),
-			formats("not a log file", "not a log file", there),
-		},
 		"another cluster's": {
 			formatted(broker.Identity{Cluster: "d", Replicas: 1}),
 			map[string]string{"serve": `cluster.name "c"`, "format": there, "format --replace": there},

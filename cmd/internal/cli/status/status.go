@@ -71,7 +71,7 @@ LAG is the number of committed ops, over all groups, that a node has not execute
 				fmt.Fprintln(env.Stdout, cli.Escape(problem))
 			}
 			for _, warning := range warned {
-				fmt.Fprintln(env.Stdout, "warning:", warning)
+				fmt.Fprintln(env.Stdout, "warning:", cli.Escape(warning))
 			}
 			showMembers(env, answers)
 		}

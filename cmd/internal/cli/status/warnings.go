@@ -16,6 +16,9 @@ func warnings(answers []answer) []string {
 		if a.Status == nil {
 			continue
 		}
+		for _, warning := range a.Status.Warnings {
+			lines = append(lines, fmt.Sprintf("node %d: %s", a.Status.Replica, warning))
+		}
 		for _, peer := range a.Status.Peers {
 			if warning := warningAbout(peer); warning != "" {
 				lines = append(lines, fmt.Sprintf("node %d: %s", a.Status.Replica, warning))

@@ -1,0 +1,104 @@
+//go:build linux
+
+package member_test
+
+import (
+	"os"
+	"slices"
+	"strings"
+	"syscall"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/internal/meshtest"
+)
+
+func newAuthority(t *testing.T, host string) meshtest.Files {
+	t.Helper()
+	files, err := meshtest.NewAuthority(t.TempDir(), host)
+	require.NoError(t, err)
+	return files
+}
+
+// install replaces a file by the contents of some others.
+func install(t *testing.T, to string, from ...string) {
+	t.Helper()
+	var all []byte
+	for _, file := range from {
+		text, err := os.ReadFile(file)
+		require.NoError(t, err)
+		all = append(all, text...)
+	}
+	require.NoError(t, os.WriteFile(to, all, 0o600))
+}
+
+// reload sends SIGHUP, and waits until the node has logged a text once more.
+func (c *cluster) reload(p *process, text string) {
+	before := strings.Count(p.log(), text)
+	require.NoError(c.t, p.running.Process.Signal(syscall.SIGHUP))
+	c.eventually("a node logs "+text, func() bool { return strings.Count(p.log(), text) > before })
+}
+
+func TestTLSIsTurnedOnNodeByNodeAndThenRequired(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t).formatAll(2) // Neither node can serve without the other.
+	c.ready()
+	plain := slices.Clone(c.nodes[1].settings)
+	settings := newAuthority(t, "127.0.0.1").Settings()
+	for _, p := range c.nodes {
+		p.settings = append(p.settings, settings...)
+		c.restart(p)
+		c.ready()
+	}
+	c.logs(c.nodes[0], "now requires it")
+
+	c.nodes[1].settings = plain
+	c.restart(c.nodes[1])
+	c.logs(c.nodes[0], "does not look like a TLS handshake")
+}
+
+func TestAReloadTakesOnlyCertificatesThatPeersAccept(t *testing.T) {
+	t.Parallel()
+	old, next := newAuthority(t, "127.0.0.1"), newAuthority(t, "127.0.0.1")
+	used := newAuthority(t, "127.0.0.1")
+	put := func(certificate meshtest.Files, authorities ...string) {
+		install(t, used.Certificate, certificate.Certificate)
+		install(t, used.Key, certificate.Key)
+		install(t, used.Authority, authorities...)
+	}
+	put(old, old.Authority)
+	c := newCluster(t)
+	c.settings = append(c.settings, used.Settings()...)
+	c.formatAll(2).ready()
+	_, admins := c.addresses()
+
+	misnamed := newAuthority(t, "127.0.0.9")
+	for reason, mistake := range map[string]func(){
+		"would be refused: x509: certificate signed by unknown": func() { put(next, old.Authority) },
+		"valid for 127.0.0.9":     func() { put(misnamed, old.Authority, misnamed.Authority) },
+		"could not connect again": func() { put(next, old.Authority, next.Authority) },
+	} {
+		mistake()
+		c.reload(c.nodes[0], "were not reloaded")
+		c.eventually("status reports: "+reason, func() bool {
+			exit, out, _ := c.execute(append([]string{"status"}, admins...)...)
+			return exit == 1 && strings.Contains(out, reason)
+		})
+	}
+	assert.NotContains(t, c.nodes[0].log(), "certificates reloaded")
+
+	for _, round := range []func(){
+		func() { put(old, old.Authority, next.Authority) },
+		func() { put(next, old.Authority, next.Authority) },
+		func() { put(next, next.Authority) },
+	} {
+		round()
+		for _, p := range c.nodes {
+			c.reload(p, "certificates reloaded")
+		}
+	}
+	c.restart(c.nodes[1])
+	c.ready()
+}

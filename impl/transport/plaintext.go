@@ -1,0 +1,77 @@
+package transport
+
+import (
+	"bytes"
+	"crypto/tls"
+	"io"
+	"net"
+	"time"
+
+	"github.com/viewstamp/viewstamp/impl/wire"
+)
+
+// A cluster turns TLS on node by node, so for a while a node with TLS has peers without it. While
+// MeshConfig.AllowsPlaintext reports true, the listener tells the two kinds of dialers apart by
+// their first byte. The dialer tries TLS first. A peer without TLS answers that with VerdictMagic,
+// and only then does the dialer connect without it.
+
+func (c *MeshConfig) allowsPlaintext() bool {
+	return c.AllowsPlaintext != nil && c.AllowsPlaintext()
+}
+
+// Encrypted reports whether this node is connected to a peer, and uses TLS for that.
+func (m *Mesh) Encrypted(to wire.ReplicaID) bool {
+	l := m.link(to)
+	if l == nil || !l.connected.Load() {
+		return false
+	}
+	_, isTLS := (*l.conn.Load()).(*tls.Conn)
+	return isTLS
+}
+
+// secure wraps an accepted connection in TLS, unless the dialer may do without and does.
+func (c *MeshConfig) secure(conn net.Conn) net.Conn {
+	if c.ServerTLS == nil {
+		return conn
+	}
+	if c.allowsPlaintext() {
+		// After an error, the handshake fails on the same one.
+		_ = conn.SetDeadline(time.Now().Add(c.Limits.Handshake))
+		first := make([]byte, 1)
+		n, _ := conn.Read(first)
+		conn = replayed{conn, io.MultiReader(bytes.NewReader(first[:n]), conn)}
+		if first[0] == helloMagic[0] {
+			return conn
+		}
+	}
+	return tls.Server(conn, c.ServerTLS)
+}
+
+// replayed is a connection whose first byte has been read already, and is read again.
+type replayed struct {
+	net.Conn
+	in io.Reader
+}
+
+func (c replayed) Read(p []byte) (int, error) { return c.in.Read(p) }
+
+// NetConn returns the wrapped connection.
+func (c replayed) NetConn() net.Conn { return c.Conn }
+
+// overheard is a connection that remembers the first byte that it has received.
+type overheard struct {
+	net.Conn
+	// first is 0 until a byte has arrived. Neither a verdict nor a record of TLS begins with 0.
+	first byte
+}
+
+func (c *overheard) Read(p []byte) (int, error) {
+	n, err := c.Conn.Read(p)
+	if c.first == 0 && n > 0 {
+		c.first = p[0]
+	}
+	return n, err
+}
+
+// NetConn returns the wrapped connection.
+func (c *overheard) NetConn() net.Conn { return c.Conn }

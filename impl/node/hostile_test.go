@@ -56,7 +56,7 @@ func TestProcessStandsHostileSockets(t *testing.T) {
 	messages, err := c.pollStrictly("s", 0, 1000)
 	require.NoError(t, err)
 	assert.Len(t, messages, sent)
-	t.Logf("slowest request %s, %.0f MiB of memory more, %d attacks", slowest, grown/(1<<20), h.count)
+	t.Logf("%.0f MiB of memory more, %d attacks", grown/(1<<20), h.count)
 }
 
 // memory is what the process has resident, in bytes.

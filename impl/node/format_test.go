@@ -69,7 +69,7 @@ func TestFormatRefuses(t *testing.T) {
 		}, "photos", nil},
 		"a log whose superblock is gone": {func(t *testing.T, d string) {
 			require.NoError(t, os.Mkdir(filepath.Join(d, "wal"), 0o700))
-			require.NoError(t, os.WriteFile(filepath.Join(d, "wal", "1"), []byte("x"), 0o600))
+			require.NoError(t, os.WriteFile(filepath.Join(d, "wal", "1.wal"), []byte("x"), 0o600))
 		}, "wal", nil},
 		"a superblock that cannot be read": {func(t *testing.T, d string) {
 			require.NoError(t, os.WriteFile(filepath.Join(d, superblock.FileA), []byte("x"), 0o600))

@@ -85,7 +85,7 @@ func badDirectories() map[string]badDirectory {
 		"a log that is a file":        {instead("wal", text), formats(known, known, empty)},
 		"a file of the log as pipe":   {instead(firstWAL, pipe), formats(kinds, kinds, empty)},
 		"a file of the log as link":   {instead(firstWAL, dangling), formats(kinds, kinds, empty)},
-		"a file of the log as socket": {instead("wal/s", socket), formats(kinds, kinds, empty)},
+		"a file of the log as socket": {instead("wal/1.wal", socket), formats(kinds, kinds, empty)},
 		"a directory in the log":      {instead(firstWAL, directory), formats(known, known, empty)},
 		"groups that are a file":      {instead("groups", text), formats(known, known, empty)},
 	}

@@ -83,6 +83,10 @@ func (p *process) recentBatches() []walread.Place {
 }
 
 // corruptIndex flips a bit at one end of a recent batch, unless its other end is already corrupt.
+//
+// Recovery can do without one index, so the flip is usually no fault that the specification needs
+// to know. But a power loss may have torn the other end of a batch that a boot has then adopted.
+// The flip then destroys the whole batch, and counts as corruption of the log.
 func (p *process) corruptIndex(chance random) {
 	recent := p.recentBatches()
 	if len(recent) == 0 {
@@ -91,6 +95,12 @@ func (p *process) corruptIndex(chance random) {
 	at := recent[chance.IntN(len(recent))]
 	if p.damage.ends[at] {
 		return
+	}
+	if !walread.HasBothIndexes(p.Disk, at) {
+		if !p.mayCorrupt() {
+			return
+		}
+		p.noteCorruption()
 	}
 	if p.damage.ends == nil {
 		p.damage.ends = map[walread.Place]bool{}

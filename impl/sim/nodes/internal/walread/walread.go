@@ -120,6 +120,17 @@ func ReadEnd(name string, content []byte, offset, end int64) (Batch, bool) {
 	return b, ok
 }
 
+// HasBothIndexes reports whether the batch at a place can be read from either end.
+func HasBothIndexes(d *memdisk.Disk, at Place) bool {
+	content, end := d.Contents(at.Path, false), at.Offset+at.Bytes
+	if end > int64(len(content)) {
+		return false
+	}
+	_, front := ReadBatch(at.Path, content, at.Offset)
+	_, back := ReadEnd(at.Path, content, at.Offset, end)
+	return front && back
+}
+
 func recordsOf(header []byte) int64 { return int64(binary.LittleEndian.Uint32(header[4:])) }
 
 // readHeader reads the header of a batch that begins at an offset of a file.

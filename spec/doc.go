@@ -75,8 +75,8 @@
 //     seconds.
 //  4. Record all graphs with --write-golden. If it reports inadequate, add a small golden cfg whose
 //     graph the mutant changes.
-//  5. If production code can have the defect, add a patch to traces/testdata/mutants. The target
-//     mutants of the Makefile checks that it applies and compiles.
+//  5. If production code can have the defect, add a patch to traces/testdata/mutants. A long
+//     test of traces/mutants checks that it applies and compiles.
 //
 // If no cfg catches the mutant, either the bounds are too small or the rule is unnecessary.
 //

@@ -54,6 +54,8 @@ type process struct {
 	id    wire.ReplicaID
 	disk  *memdisk.Disk
 	boots uint64
+	// reboots counts the boots of its kernel after the first.
+	reboots uint64
 	// hosted are its groups; down says that the others know it to be out of reach.
 	hosted []*Group
 	down   bool
@@ -94,7 +96,7 @@ func (p *process) boot() {
 	}
 	storage, err := replica.Open(p.disk, replica.Options{
 		Cluster: wire.ClusterIDOf("c"), Incarnation: wire.Incarnation{Lo: p.boots},
-		Kernel: wire.Uint128{Lo: 1}, Log: wal.Config{FileBytes: 256 << 10},
+		Kernel: wire.Uint128{Lo: 1 + p.reboots}, Log: wal.Config{FileBytes: 256 << 10},
 	})
 	require.NoError(w.t, err)
 	p.Broker = New(Config{

@@ -136,6 +136,10 @@ func (s *Session) awaitCounters(ctx context.Context) {
 		waited += s.broker.config.Tick
 		maps.DeleteFunc(behind, func(g *Group, op wire.Op) bool { return g.executed.get() >= op })
 	}
+	// A power loss may have taken the op. Each query would then wait, until the log has grown again.
+	for g, op := range behind { //nolint:maporder // Each group by itself.
+		g.acknowledged.forget(op)
+	}
 }
 
 // diagnostics answers [protocol.CodeSnapshot] with a ZIP archive of the node's statistics and its

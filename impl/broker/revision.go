@@ -23,6 +23,9 @@ func (h *maxRegister[T]) raise(to T) {
 	}
 }
 
+// forget resets the register to 0, unless it has been raised above a value.
+func (h *maxRegister[T]) forget(value T) { h.n.CompareAndSwap(uint64(value), 0) }
+
 // revisions records which metadata ops affect which partitions, as far as this boot knows.
 // [metadata.Machine.OnRevise] lists the kinds of such ops.
 type revisions struct {

@@ -74,7 +74,8 @@ const (
 	// StatusPartitionReplaced: the request names an incarnation of the partition that was deleted.
 	// Another partition now has its place.
 	StatusPartitionReplaced Status = 0x4000_0002
-	// StatusProducerExpired: the partition's client table no longer has the producer's session.
+	// StatusProducerExpired: the partition's client table no longer has the producer's session, or
+	// a power loss has taken the session's last sends.
 	StatusProducerExpired Status = 0x4000_0003
 	// StatusNotAssigned: the consumer group has assigned the partition to another member.
 	StatusNotAssigned Status = 5009

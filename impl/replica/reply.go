@@ -78,6 +78,9 @@ func (h *Host) onReply(r *wire.Reply) {
 	if err != nil {
 		panic(fmt.Sprintf("replica: parse a result that this host encoded: %v", err))
 	}
+	if h.isOrphaned(m, answer) {
+		answer.Kind = clienttable.Over
+	}
 	answer.Body = slices.Clone(answer.Body) // The network keeps it.
 	h.reply(r, answer)
 }

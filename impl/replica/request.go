@@ -54,6 +54,9 @@ func (h *Host) Request(m *wire.Request) {
 		answer.Kind = clienttable.Prepare
 	case summary.Leads:
 		answer = h.sessions.Judge(&h.preflight, m)
+		if h.mayBeOrphaned(m, answer, summary.Head) {
+			answer = clienttable.Answer{Kind: clienttable.Prepare}
+		}
 	default:
 		answer = h.sessions.Answer(m)
 	}

@@ -22,6 +22,7 @@ import (
 	"github.com/viewstamp/viewstamp/model/internal/membership"
 	"github.com/viewstamp/viewstamp/model/internal/penalty"
 	"github.com/viewstamp/viewstamp/model/internal/placement"
+	"github.com/viewstamp/viewstamp/model/internal/rollback"
 	"github.com/viewstamp/viewstamp/model/internal/roster"
 	"github.com/viewstamp/viewstamp/model/journal"
 	"github.com/viewstamp/viewstamp/model/logspace"
@@ -72,6 +73,7 @@ func TestGoModelsHaveTheMutantsOfTheirModules(t *testing.T) {
 		"Fitness":          namesOf(fitness.Bugs()),
 		"Penalty":          namesOf(penalty.Bugs()),
 		"Placement":        namesOf(placement.Bugs()),
+		"Rollback":         namesOf(rollback.Bugs()),
 		"Roster":           namesOf(roster.Bugs()),
 		"MemberList":       namesOf(memberlist.Bugs()),
 		"MemberRequests":   namesOf(memberrequests.Bugs()),

@@ -22,6 +22,7 @@ import (
 	"github.com/viewstamp/viewstamp/model/internal/membership"
 	"github.com/viewstamp/viewstamp/model/internal/penalty"
 	"github.com/viewstamp/viewstamp/model/internal/placement"
+	"github.com/viewstamp/viewstamp/model/internal/rollback"
 	"github.com/viewstamp/viewstamp/model/internal/roster"
 	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 	"github.com/viewstamp/viewstamp/model/journal"
@@ -49,6 +50,7 @@ var subjects = map[string]func(spec.Cfg) (subject, error){
 	"Fitness":          plain(plainConfig[fitness.Config], fitness.Model, fitness.ActionCalls),
 	"Penalty":          plain(plainConfig[penalty.Config], penalty.Model, penalty.ActionCalls),
 	"Placement":        plain(plainConfig[placement.Config], placement.Model, placement.ActionCalls),
+	"Rollback":         plain(plainConfig[rollback.Config], rollback.Model, rollback.ActionCalls),
 	"Roster":           plain(plainConfig[roster.Config], roster.Model, roster.ActionCalls),
 	"MemberList":       plain(memberListConfig, memberlist.Model, memberlist.ActionCalls),
 	"MemberRequests": plain(plainConfig[memberrequests.Config], memberrequests.Model,

@@ -1,0 +1,37 @@
+package replica
+
+import (
+	"github.com/viewstamp/viewstamp/impl/clienttable"
+	"github.com/viewstamp/viewstamp/impl/statemachine"
+	"github.com/viewstamp/viewstamp/impl/vsr"
+	"github.com/viewstamp/viewstamp/impl/wire"
+)
+
+// Under the policy replicated, a power loss at a quorum can take committed ops, and the client
+// table goes back with them. For example, a producer has had request 7 acknowledged and sends 8,
+// but the table now expects 7. The table takes that gap for temporary, although nobody will send 7
+// again. The producer must hear that its session is over, so that it opens a new one.
+//
+// A deposed primary sees the same gap when nothing is lost. So the primary prepares request 8, and
+// answers only once it has committed. Every replica ignores that op, also one of an earlier release
+// (R18; spec/Rollback.tla).
+
+// mayBeOrphaned reports whether a primary must prepare a request in order to learn whether the log
+// has lost its session or its predecessor. answer is what the primary would say otherwise.
+func (h *Host) mayBeOrphaned(m *wire.Request, answer clienttable.Answer, head wire.Op) bool {
+	gap := answer.Kind == clienttable.NotAccepted && answer.Reason == clienttable.GapBefore
+	// A session is the op of its Register. The table has its answer for a lower one soon enough.
+	unknownSession := answer.Kind == clienttable.Silent && wire.Op(m.Session) > head
+	return (gap || unknownSession) && h.canBeOrphaned(m)
+}
+
+// isOrphaned reports whether the answer to a committed request shows that the log has lost the
+// request's session or its predecessor.
+func (h *Host) isOrphaned(m *wire.Request, answer clienttable.Answer) bool {
+	return answer.Kind == clienttable.Silent && h.canBeOrphaned(m)
+}
+
+func (h *Host) canBeOrphaned(m *wire.Request) bool {
+	return h.config.Policy == vsr.PolicyReplicated && !m.Client.IsZero() &&
+		statemachine.MessageOfRequest(m).Kind == clienttable.Request
+}

@@ -16,7 +16,7 @@ var fullCosts = map[string]float64{
 	"core/transfer-walks": 7, "core/wipe-walks": 7, "core/server-walks": 20, "core/server-110": 33,
 	"replay/edges-ci-111": 5, "replay/walks": 10, "conform/recorded": 54,
 	"controls/field": 3, "controls/argument": 3, "controls/drop": 4, "controls/swap": 4,
-	"controls/checkpoint": 4, "controls/defects": 8, "sim/swarm": 7, "sim/nodes": 28,
+	"controls/checkpoint": 4, "controls/defects": 8, "sim/swarm": 7, "sim/nodes": 370,
 	"lin/porcupine": 4, "lin/generated": 8, "lin/long": 4,
 	"storage/edges": 14, "storage/walks": 4, "storage/checkpoints": 5, "storage/groups": 5,
 	"storage/recorded": 14, "storage/recorded-groups": 9,

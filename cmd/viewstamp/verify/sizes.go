@@ -80,7 +80,7 @@ func Full() Sizes {
 		EdgesStride: 1, Walks: 1000, Goals: 10, Recorded: 2000,
 		ControlTraces: 100, ControlsEach: 5, DefectSeeds: 300,
 		Opinion: OpinionSizes{Recorded: 40, Walks: 40, EventsMax: 120, ControlsEach: 1},
-		Seeds:   500, NodesSeeds: 250, Histories: 3000, OfModels: 100, Shipped: true, FaultStride: 3,
+		Seeds:   500, NodesSeeds: 500, Histories: 3000, OfModels: 100, Shipped: true, FaultStride: 3,
 		Storage:    StorageSizes{EdgesStride: 1, DeepStride: 7, Walks: 1000, Recordings: 2000},
 		Partitions: 150, Sessions: 1000,
 		CodeMutants: codeMutantOfVerify,

@@ -2,6 +2,7 @@ package nodes
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/viewstamp/viewstamp/impl/clienttable"
 	"github.com/viewstamp/viewstamp/impl/replica"
@@ -18,14 +19,45 @@ import (
 // SeldomSeeds is the number of seeds from which a swarm must cover even the rare events.
 const SeldomSeeds = 2000
 
-// rareRows lists the rows of the coverage that a hundred seeds may miss. Each needs two faults in a
-// row, or one at a rare moment.
+// uncommonSeeds is the number of seeds from which a swarm must cover the uncommon events.
+const uncommonSeeds = 500
+
+// A range of seeds must not fail by chance. An event is therefore required only of a range that
+// has it eight times on average, and the three sizes of range have three classes of events. For
+// example, an event in 3 % of the seeds is required of 500 seeds, and not of 100. "make
+// test-coverage" measures the rates, and names each row that is in the wrong class.
+
+// uncommonRows lists the rows that about 2 % to 10 % of the seeds have. The lasting faults and the
+// operations of the workload planes are uncommon too.
+var uncommonRows = []string{
+	"flooded", "rush", "power_loss_unflushed", "torn_write", "crash_in_move", "leave_group", "purge",
+	vsr.OutcomeBlocked.String(), lostQuorum, "unpaired_snapshot", "gap_in_state", "forked_snapshot",
+	"forked_base", "lost_batches", "foreign_snapshot", "rotten_snapshot", "older_snapshot",
+	"use_after_failed_flush", "flood_of_copies", brokerLeft, brokerHandover,
+}
+
+// rareRows lists the rows that are required only of [SeldomSeeds]. Most need two faults in a row,
+// or one at a rare moment.
 var rareRows = []string{
 	"rot_segment", "rot_inherited", "rot_oldest", "crash_when_full", "crash_in_restore", "refetched",
 	vsr.StopChecksumMismatch.String(), wal.Orphaned.String(), wal.Misdirected.String(),
 	wal.ForeignIncarnation.String(), "forked_segments", "foreign_segment", "foreign_partition",
 	"solo_wipe", "solo_rot", lostLogView, statusName(replica.StatusApplied),
-	forgedOverrun, brokerEvicted, "delete_segments",
+	forgedOverrun, brokerEvicted, "delete_segments", "create_partitions", planesPrefix + "leave",
+}
+
+// seedsNeeded returns the length of the shortest range that must cover a row. It is 0 for a
+// common one.
+func seedsNeeded(row coverage.Row) uint64 {
+	offer := row.Group == "forgery" && row.Name == wire.CommandCheckpointChunk.String()
+	switch {
+	case offer, slices.Contains(rareRows, row.Name):
+		return SeldomSeeds
+	case slices.Contains(uncommonRows, row.Name), slices.Contains(lastingNames(), row.Name),
+		strings.HasPrefix(row.Name, planesPrefix):
+		return uncommonSeeds
+	}
+	return 0
 }
 
 // NewCoverage returns an empty table of everything that a swarm of so many seeds should see happen.
@@ -79,8 +111,7 @@ func NewCoverage(judged bool, seeds uint64) coverage.Table {
 	}
 	c.Expect("refusal", coverage.Names(vsr.Refusals()), unexpectedRefusals()...)
 	for i := range c {
-		offer := c[i].Group == "forgery" && c[i].Name == wire.CommandCheckpointChunk.String()
-		if seeds < SeldomSeeds && (offer || slices.Contains(rareRows, c[i].Name)) {
+		if seeds < seedsNeeded(c[i]) {
 			c[i].Expected = false
 		}
 	}

@@ -34,6 +34,9 @@ func TestWhatIsSeldomIsDemandedOfManySeeds(t *testing.T) {
 	t.Parallel()
 	assert.NotContains(t, nodes.NewCoverage(true, nodes.SeldomSeeds-1).Missing(), "discard/orphaned")
 	assert.Contains(t, nodes.NewCoverage(true, nodes.SeldomSeeds).Missing(), "discard/orphaned")
+	// One seed in 30 has this season, so one range of 100 seeds in 20 lacks it.
+	assert.NotContains(t, nodes.NewCoverage(true, 100).Missing(), "season/rush")
+	assert.Contains(t, nodes.NewCoverage(true, 500).Missing(), "season/rush")
 }
 
 // iggy#4063: an op that no replica knows is refused by all alike, also when boots execute it again.

@@ -33,8 +33,8 @@ faulty in-memory disks, with several replica groups in each server. A single see
 settings that it chose.
 
 With at least %d seeds and no flag but --ticks, missing coverage is a failure too: every kind
-of fault, message, commit stall and log merge outcome must occur in some run. Rare events are
-required from %d seeds on.
+of fault, message, commit stall and log merge outcome must occur in some run. Uncommon events are
+required from 500 seeds on, and rare ones from %d seeds on.
 
 Every step of every replica is validated against the specification Core.tla, and a step that
 it does not allow fails the run. A seed marked "modelled" has no checkpoint and no untrusted

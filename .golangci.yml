@@ -108,6 +108,7 @@ linters:
             - "!${config-path}/internal/corecheck/**"
             - "!${config-path}/internal/tracefile/**"
             - "!${config-path}/internal/tracemerge/**"
+            - "!${config-path}/internal/pluscal/**"
           allow:
             - github.com/viewstamp/viewstamp/internal
           deny:

@@ -9,7 +9,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/internal/account"
 	"github.com/viewstamp/viewstamp/internal/sany"
-	"github.com/viewstamp/viewstamp/model/tlc" //nolint:depguard // Both model and cmd need this.
+	"github.com/viewstamp/viewstamp/model/tlc"
 )
 
 var (

@@ -33,6 +33,9 @@ func generated(t *testing.T, plant Plant, f func(t *testing.T, options GenerateO
 
 func TestGeneratedHistoriesAreLinearizable(t *testing.T) {
 	t.Parallel()
+	if testing.Short() {
+		t.Skip("long; make verify and make test-full run such a sample")
+	}
 	generated(t, PlantNone, func(t *testing.T, options GenerateOptions) {
 		h := mustGenerate(t, options)
 		assert.Len(t, h.Operations, options.Operations)

@@ -11,6 +11,9 @@ import (
 // away on histories that are linearizable: what is left must be so too.
 func TestNoDropMakesAViolation(t *testing.T) {
 	t.Parallel()
+	if testing.Short() {
+		t.Skip("long; make test-full runs it")
+	}
 	for _, model := range Models() {
 		t.Run(string(model), func(t *testing.T) {
 			t.Parallel()

@@ -8,6 +8,9 @@ import (
 
 func TestClaimsOfFailover(t *testing.T) {
 	t.Parallel()
+	if testing.Short() {
+		t.Skip("long; make test-full and verify --full run it")
+	}
 	outcome, err := Claims(t.Context(), "Failover", Options{})
 	require.NoError(t, err)
 	require.Equal(t, Passed, outcome.Status, outcome.Reason)

@@ -9,6 +9,9 @@ import (
 
 func TestClaimsOfLogSpace(t *testing.T) {
 	t.Parallel()
+	if testing.Short() {
+		t.Skip("long; make test-full and verify --full run it")
+	}
 	outcome, err := Claims(t.Context(), "LogSpace", Options{})
 	require.NoError(t, err)
 	assert.Equal(t, Passed, outcome.Status, outcome.Reason)

@@ -21,6 +21,9 @@ func seeded(seed uint64) explore.Random {
 // outlives its view.
 func TestWalksOfEachModuleReachItsGoals(t *testing.T) {
 	t.Parallel()
+	if testing.Short() {
+		t.Skip("long; make test-full runs it")
+	}
 	for _, tc := range []struct{ cfg, goal string }{
 		{"transfer-all-views", "ElectTransfers"},
 		{"transfer-all-views", "InstallOutlivesView"},

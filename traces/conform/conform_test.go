@@ -55,6 +55,9 @@ func read(t *testing.T, data []byte) *traces.Trace {
 
 func TestRecordedRunsConform(t *testing.T) {
 	t.Parallel()
+	if testing.Short() {
+		t.Skip("long; make verify and make test-full run such a sample")
+	}
 	for _, faults := range []sim.Faults{
 		sim.FaultsNone, sim.FaultsLight, sim.FaultsHeavy, sim.FaultsSwarm,
 	} {

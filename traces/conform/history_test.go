@@ -31,6 +31,9 @@ func judge(t *testing.T, trace *traces.Trace, every int) (conform.Report, int) {
 // traces that conform and for those that do not.
 func TestOpsThatArePutAsideChangeNoVerdict(t *testing.T) {
 	t.Parallel()
+	if testing.Short() {
+		t.Skip("long; make test-full runs it")
+	}
 	for _, faults := range []sim.Faults{
 		sim.FaultsNone, sim.FaultsLight, sim.FaultsHeavy, sim.FaultsSwarm,
 	} {

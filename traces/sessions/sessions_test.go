@@ -14,6 +14,9 @@ import (
 
 func TestTheTableFollowsEveryEdgeOfSmallGraphs(t *testing.T) {
 	t.Parallel()
+	if testing.Short() {
+		t.Skip("long; make test-full runs it")
+	}
 	for _, b := range sessions.Graphs() {
 		c := b.Config
 		t.Run(b.Name, func(t *testing.T) {
@@ -42,6 +45,9 @@ func TestTheTableFollowsEveryEdgeOfSmallGraphs(t *testing.T) {
 
 func TestTheTableFollowsRandomWalks(t *testing.T) {
 	t.Parallel()
+	if testing.Short() {
+		t.Skip("long; make verify and make test-full run such a sample")
+	}
 	const walks = 300
 	for _, b := range sessions.Large() {
 		t.Run(b.Name, func(t *testing.T) {

@@ -13,6 +13,9 @@ import (
 
 func TestTheModelExplainsRecordingsOfSeveralGroups(t *testing.T) {
 	t.Parallel()
+	if testing.Short() {
+		t.Skip("long; make verify and make test-full run such a sample")
+	}
 	const seeds = 400
 	for _, b := range storage.GroupsRecordingBounds() {
 		t.Run(b.Name, func(t *testing.T) {

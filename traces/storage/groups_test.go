@@ -14,6 +14,9 @@ import (
 
 func TestTheCodeFollowsWalksOfSeveralGroups(t *testing.T) {
 	t.Parallel()
+	if testing.Short() {
+		t.Skip("long; make verify and make test-full run such a sample")
+	}
 	const walks = 200
 	for _, b := range storage.GroupsBounds() {
 		t.Run(b.Name, func(t *testing.T) {

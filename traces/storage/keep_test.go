@@ -14,6 +14,9 @@ import (
 
 func TestTheCodeFollowsWalksWithCheckpoints(t *testing.T) {
 	t.Parallel()
+	if testing.Short() {
+		t.Skip("long; make verify and make test-full run such a sample")
+	}
 	const walks = 200
 	for _, b := range storage.Kept() {
 		t.Run(b.Name, func(t *testing.T) {

@@ -23,6 +23,9 @@ func recording(t *testing.T, seed uint64) storage.Recording {
 
 func TestTheModelExplainsRecordings(t *testing.T) {
 	t.Parallel()
+	if testing.Short() {
+		t.Skip("long; make verify and make test-full run such a sample")
+	}
 	const seeds = 200
 	var sum storage.Explained
 	for seed := range uint64(seeds) {

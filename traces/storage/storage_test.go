@@ -40,6 +40,9 @@ func TestTheCodeFollowsSomePathsOfLargeGraphs(t *testing.T) {
 
 func TestTheCodeFollowsRandomWalks(t *testing.T) {
 	t.Parallel()
+	if testing.Short() {
+		t.Skip("long; make verify and make test-full run such a sample")
+	}
 	const walks = 100
 	for _, b := range storage.Large() {
 		t.Run(b.Name, func(t *testing.T) {

@@ -39,6 +39,9 @@ func TestTheModelSeesWhatNoOtherCheckOfWholeProcessesDoes(t *testing.T) {
 
 func TestWholeProcessesConformToTheModel(t *testing.T) {
 	t.Parallel()
+	if testing.Short() {
+		t.Skip("long; make verify and make test-full run such a sample")
+	}
 	checks := do(t, Nodes(1, 40, nodes.Options{Ticks: 600}, true, nil))
 	require.Equal(t, []string{"sim/nodes", "sim/nodes-coverage"}, names(checks))
 	require.Equal(t, Passed, checks[0].Status, checks[0].Reason)

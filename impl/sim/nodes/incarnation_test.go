@@ -2,6 +2,7 @@ package nodes
 
 import (
 	"context"
+	"slices"
 	"testing"
 	"time"
 
@@ -80,7 +81,11 @@ func TestAllTasksEndWithTheLife(t *testing.T) {
 func TestARunWithConnectionsAndFurtherGroupsIsThatOfItsSeed(t *testing.T) {
 	t.Parallel()
 	seen := map[string]int{}
+	wanted := []string{brokerRouted, brokerNotCommitted, brokerAbsent, "removed"}
 	for seed := range uint64(24) {
+		if testing.Short() && !slices.ContainsFunc(wanted, func(n string) bool { return seen[n] == 0 }) {
+			break
+		}
 		options := Options{Seed: seed, Groups: 2, Clients: 6}
 		first, err := Run(options)
 		require.NoError(t, err)
@@ -93,7 +98,7 @@ func TestARunWithConnectionsAndFurtherGroupsIsThatOfItsSeed(t *testing.T) {
 		}
 		seen["removed"] += first.Hosts["group_removed"]
 	}
-	for _, name := range []string{brokerRouted, brokerNotCommitted, brokerAbsent, "removed"} {
+	for _, name := range wanted {
 		assert.Positive(t, seen[name], name)
 	}
 }

@@ -89,6 +89,9 @@ func TestTheWeatherIsTheSameWhateverTheClientsDo(t *testing.T) {
 
 func TestSeedsPass(t *testing.T) {
 	t.Parallel()
+	if testing.Short() {
+		t.Skip("long; make verify and make test-full run such a sample")
+	}
 	for seed := range uint64(40) {
 		result := run(t, nodes.Options{Seed: seed, Ticks: 600})
 		assert.True(t, result.Passed, result.String())
@@ -104,8 +107,12 @@ func TestMoreClientsThanRowsAreAnsweredInTime(t *testing.T) {
 
 func TestClustersOfEverySizePass(t *testing.T) {
 	t.Parallel()
+	seeds := uint64(6)
+	if testing.Short() {
+		seeds = 1
+	}
 	for replicas := 1; replicas <= 6; replicas++ {
-		for seed := range uint64(6) {
+		for seed := range seeds {
 			result := run(t, nodes.Options{Seed: seed, Ticks: 500, Replicas: replicas})
 			assert.True(t, result.Passed, result.String())
 			calm := run(t, nodes.Options{Seed: seed, Ticks: 100, Replicas: replicas, Calm: true})

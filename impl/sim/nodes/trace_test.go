@@ -126,6 +126,9 @@ func TestEachFieldOfAnEventTakesMoreThanOneValue(t *testing.T) {
 // between them shows a state that the replica never acts on.
 func TestNoEventShowsAChangeOfViewHalfDone(t *testing.T) {
 	t.Parallel()
+	if testing.Short() {
+		t.Skip("long; make test-full runs it")
+	}
 	const seedsMax = 200
 	type replica struct {
 		group string

@@ -82,7 +82,9 @@ func TestAWrongStepFailsBeforeAndAfterAChangeOfMembers(t *testing.T) {
 	} {
 		bad := &traces.Trace{Header: sound.Header, Events: slices.Clone(sound.Events)}
 		at := slices.IndexFunc(bad.Events, func(e traces.Event) bool {
-			return e.Action == tc.action && (!tc.after || e.Epoch != nil && e.Epoch.Number > 0)
+			// To set the op to 1 would not change an event of op 1.
+			return e.Action == tc.action && e.Args.Op != 1 &&
+				(!tc.after || e.Epoch != nil && e.Epoch.Number > 0)
 		})
 		require.Positive(t, at, reason)
 		tc.tamper(&bad.Events[at])

@@ -116,6 +116,7 @@ func TestWithoutTLCChecksAreSkippedAndNotPassed(t *testing.T) {
 func TestTLCCanBeDemanded(t *testing.T) {
 	t.Setenv("PATH", t.TempDir())
 	t.Setenv("JAVA_HOME", t.TempDir())
+	t.Setenv(tlc.EnvRequire, "") // make nightly sets it.
 	require.Equal(t, Skipped, FindTLC(t.Context()).status)
 	t.Setenv(tlc.EnvRequire, "1")
 	toolbox := FindTLC(t.Context())

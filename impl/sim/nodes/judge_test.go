@@ -141,7 +141,9 @@ var alterations = []alteration{
 	{"forgets a view", isWholeBoot, func(e *traces.Event) { e.After.View, e.After.LogView = 0, 0 }},
 	{"never wrote", isWholeBoot, func(e *traces.Event) { e.After.View += 5 }},
 	{"boots as if it had not", func(e *traces.Event) bool {
-		return e.Action == traces.ActionRestart && e.Choices.Wiped && e.Step > 500
+		// A replica that has never taken part in its group has nothing to lose. A founder has always
+		// taken part in the first group.
+		return e.Action == traces.ActionRestart && e.Choices.Wiped && e.Group == "0" && e.Replica < 3
 	}, func(e *traces.Event) { e.Choices.Wiped = false }},
 	{"no primary has sent", is(traces.ActionRestart), func(e *traces.Event) {
 		e.Choices.Stored = []string{"invented"}

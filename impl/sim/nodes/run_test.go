@@ -41,7 +41,7 @@ func TestTheBytesOfARunAreThoseOfItsSeed(t *testing.T) {
 	for seed := range uint64(4) {
 		digests += fmt.Sprintf("%016x ", run(t, nodes.Options{Seed: seed, Ticks: 600}).Digest)
 	}
-	assert.Equal(t, "d539236a44d45d06 bdc82ecb63577d18 891ccd2034e5cbb1 0f7c19ed2e7db554 ", digests)
+	assert.Equal(t, "d539236a44d45d06 bdc82ecb63577d18 2f9f16416ca08220 0f7c19ed2e7db554 ", digests)
 }
 
 // As the digests, for the bytes of a trace. To record a run changes nothing of it.

@@ -4,6 +4,7 @@ package member_test
 
 import (
 	"bytes"
+	"encoding/json"
 	"io"
 	"net"
 	"slices"
@@ -12,6 +13,10 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/impl/client"
+	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/internal/members"
 )
 
 // tunnel carries an operator's connections to a node. It breaks once, just after it has carried a
@@ -62,18 +67,36 @@ func newTunnel(t *testing.T, node, text string) *tunnel {
 	return u
 }
 
+// latest returns the members by a linearizable read. "member list" shows the list that the node has
+// stored, which can lag behind a change that has just begun.
+func (c *cluster) latest() (report members.Report) {
+	asker := c.open(client.Options{})
+	defer asker.Close()
+	answer, err := asker.Query(c.t.Context(), protocol.CodeMembers.Linearizable(),
+		[]byte(`{"action":"list"}`))
+	require.NoError(c.t, err)
+	require.NoError(c.t, json.Unmarshal(answer, &report))
+	return report
+}
+
+func (c *cluster) latestNumber(p *process) int {
+	report := c.latest()
+	require.NotNil(c.t, report.At(p.Mesh), "%+v", report)
+	return report.At(p.Mesh).Node
+}
+
 // loseReply runs "member" with some arguments through a tunnel. Once its change has begun, it calls
 // meanwhile, and then lets the command repeat its request.
 func (c *cluster) loseReply(t *testing.T, meanwhile func(), args ...string) (exit int, out string) {
 	t.Helper()
-	u, before := newTunnel(t, c.nodes[0].Client, `"action":"`+args[0]+`"`), c.list().Version
+	u, before := newTunnel(t, c.nodes[0].Client, `"action":"`+args[0]+`"`), c.latest().Version
 	args = c.asRoot(append([]string{"member"}, args...)...)
 	args[slices.Index(args, "--address")+1] = u.address
 	var running sync.WaitGroup
 	running.Go(func() {
 		exit, _, out = c.execute(append(args, "--timeout", "4m")...)
 	})
-	c.eventually("the change has begun", func() bool { return c.list().Version > before })
+	c.eventually("the change has begun", func() bool { return c.latest().Version > before })
 	meanwhile()
 	close(u.repaired)
 	running.Wait()
@@ -91,17 +114,17 @@ func TestACommandWhoseReplyIsLostUndoesNoLaterChange(t *testing.T) {
 	c.nodes = c.nodes[:1]
 
 	c.must("member", "add", "--mesh", first.Mesh, "--client", first.Client, "--no-wait")
-	number := c.number(first)
+	number := c.latestNumber(first)
 	exit, out := c.loseReply(t, func() {
 		c.must("member", "add", "--mesh", second.Mesh, "--client", second.Client, "--no-wait")
 	}, "remove", first.Mesh)
 	assert.Zero(t, exit, out)
-	require.Equal(t, number, c.number(second), "the second machine has the number, and keeps it")
+	require.Equal(t, number, c.latestNumber(second), "the second machine has the number, and keeps it")
 	c.must("member", "remove", second.Mesh)
 
 	exit, out = c.loseReply(t, func() { c.must("member", "remove", first.Mesh) },
 		"replace", "0", "--mesh", first.Mesh, "--client", first.Client, "--no-wait")
 	assert.Equal(t, 1, exit)
 	assert.Contains(t, out, "has been removed meanwhile")
-	assert.Len(t, c.list().Members, 1)
+	assert.Len(t, c.latest().Members, 1)
 }

@@ -17,10 +17,14 @@ func Run(ctx context.Context, command *exec.Cmd) error {
 		return err
 	}
 	defer kill(command.Process)
-	ended := make(chan error, 1)
-	go func() { ended <- command.Wait() }()
+	var err error
+	ended := make(chan struct{})
+	go func() {
+		err = command.Wait()
+		close(ended)
+	}()
 	select {
-	case err := <-ended:
+	case <-ended:
 		return err
 	case <-ctx.Done():
 	}

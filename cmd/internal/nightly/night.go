@@ -78,7 +78,8 @@ func (n *night) selected(names []string) ([]suite, error) {
 
 // status prints the suites that are not current, and returns the exit status of the gate.
 func (n *night) status() int {
-	byState, blocking := map[state][]string{}, []string{}
+	var blocking []string
+	byState := make(map[state][]string)
 	for _, s := range n.suites {
 		now := n.state(s)
 		byState[now] = append(byState[now], s.name)
@@ -107,7 +108,7 @@ func (n *night) run(
 	ctx context.Context, suites []suite, again bool,
 	execute func(context.Context, suite) (v verdict, detail string),
 ) (status int, err error) {
-	counts, unchanged := map[verdict]int{}, 0
+	counts, unchanged := make(map[verdict]int), 0
 	for _, s := range suites {
 		if !again && n.state(s) == stateCurrent {
 			unchanged++

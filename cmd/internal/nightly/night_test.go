@@ -124,7 +124,8 @@ func TestARunThatWasStoppedResumes(t *testing.T) {
 
 func TestASuiteWithoutAPassRunsAgain(t *testing.T) {
 	t.Parallel()
-	for v, want := range map[verdict]int{failed: exitFailed, undecided: exitUndecided, "": exitUndecided} {
+	statuses := map[verdict]int{failed: exitFailed, undecided: exitUndecided, "": exitUndecided}
+	for v, want := range statuses {
 		f := newFixture(t)
 		f.verdicts = map[string]verdict{"program": v}
 		_, status := f.run("")

@@ -24,6 +24,8 @@ const (
 	undecided verdict = "undecided"
 )
 
+var verdicts = []verdict{passed, failed, undecided}
+
 // entry is the latest run of a suite.
 type entry struct {
 	verdict verdict
@@ -46,7 +48,7 @@ func readRecord(file string) (record, error) {
 		if len(fields) == 0 || strings.HasPrefix(fields[0], "#") {
 			continue
 		}
-		if len(fields) != 3 || !slices.Contains([]verdict{passed, failed, undecided}, verdict(fields[1])) {
+		if len(fields) != 3 || !slices.Contains(verdicts, verdict(fields[1])) {
 			return nil, fmt.Errorf("%s:%d: found %q, expected a suite, its verdict and a hash; "+
 				"delete the line, and make nightly runs that suite again", file, i+1, line)
 		}

@@ -45,8 +45,10 @@ func Check(name string, flag int) (err error) {
 	hasSuperblock := errA == nil || errB == nil
 	return fs.WalkDir(root.FS(), ".", func(at string, entry fs.DirEntry, err error) error {
 		whole := path.Join(name, at)
+		// A node's files in incoming have any name, but it never makes a folder there.
+		foreign := isForeign(at) || entry != nil && entry.IsDir() && path.Base(path.Dir(at)) == incoming
 		switch {
-		case IsMarker(at), hasSuperblock && isForeign(at):
+		case IsMarker(at), hasSuperblock && foreign:
 			return skip(entry)
 		case err != nil:
 			return fmt.Errorf("%s: %w, expected to read it", whole, reason(err))

@@ -30,6 +30,9 @@ func TestForeignFilesStopNoStartAndStay(t *testing.T) {
 		}
 		return err
 	}))
+	inner := filepath.Join(p.dirs[0], "groups", "0000000000000000", "incoming", "@eaDir")
+	require.NoError(t, os.MkdirAll(inner, 0o750))
+	foreign = append(foreign, filepath.Join(inner, "thumbnail"))
 	for _, file := range foreign {
 		require.NoError(t, os.WriteFile(file, nil, 0o400))
 	}

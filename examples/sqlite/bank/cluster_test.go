@@ -85,7 +85,7 @@ func TestAnImportedDatabaseTakesWritesDuringALongQueryAndABackup(t *testing.T) {
 	defer endLoad()
 	for _, node := range nodes {
 		writers.Go(func() {
-			for ; load.Err() == nil; time.Sleep(10 * time.Millisecond) {
+			for ; load.Err() == nil; time.Sleep(10 * time.Millisecond) { //nolint:forbidigo // Real nodes.
 				submitted.Add(1)
 				if _, err := node.Submit(ctx, Add("new", 1)); err == nil {
 					acknowledged.Add(1)
@@ -98,7 +98,7 @@ func TestAnImportedDatabaseTakesWritesDuringALongQueryAndABackup(t *testing.T) {
 	applied := func() float64 { return nodes[0].Metrics()["commands_applied_total"] }
 	query(ctx, t, nodes[0], func(tx *sql.Tx) {
 		before, began := total(t, tx), applied()
-		time.Sleep(3 * time.Second)
+		time.Sleep(3 * time.Second) //nolint:forbidigo // It stands for a long query.
 		t.Logf("the primary has applied %v commands during the query", applied()-began)
 		require.Eventually(t, func() bool { return applied() >= began+20 }, patience, time.Millisecond)
 		assert.Equal(t, before, total(t, tx))

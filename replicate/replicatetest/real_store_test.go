@@ -6,6 +6,7 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
@@ -85,7 +86,12 @@ func TestAMistakeOfAStoreWithGoroutinesIsNamed(t *testing.T) {
 		if mistake == "goroutine stays" {
 			test.Client = func(c *client) { c.Sleep(time.Second) }
 		}
-		assert.Contains(t, replicatetest.Seed(t, test, 0, replicatetest.Controls{}).Failure, named)
+		// No seed controls the order of a map, so the copies of one run can agree by chance.
+		failure := ""
+		for attempt := 0; attempt < 30 && !strings.Contains(failure, named); attempt++ {
+			failure = replicatetest.Seed(t, test, 0, replicatetest.Controls{}).Failure
+		}
+		assert.Contains(t, failure, named)
 	}
 }
 

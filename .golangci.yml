@@ -42,7 +42,7 @@ linters:
             - slices
             - github.com/viewstamp/viewstamp/impl/wire
             - github.com/viewstamp/viewstamp/impl/clienttable
-            - github.com/viewstamp/viewstamp/internal/members
+            - github.com/viewstamp/viewstamp/internal/runtime/members
         clienttable:
           list-mode: strict
           files: ["**/impl/clienttable/*.go", "!$test"]
@@ -75,9 +75,8 @@ linters:
             - "**/impl/**"
             - "!**/impl/broker/model_*_test.go" # They read the broker's unexported state.
             - "**/internal/runtime/**"
-            - "${config-path}/internal/recovery/**"
-            - "${config-path}/internal/testbed/**"
-            - "${config-path}/internal/virtual/**"
+            - "${config-path}/internal/broker/**"
+            - "${config-path}/internal/sim/**"
           deny:
             - {pkg: github.com/viewstamp/viewstamp/model, desc: model and impl meet in traces only}
         traces:
@@ -96,26 +95,20 @@ linters:
             - github.com/viewstamp/viewstamp/spec$
           deny:
             - {pkg: github.com/viewstamp/viewstamp/, desc: spec is a leaf}
-        internal:
+        util:
           list-mode: lax
-          files:
-            - "${config-path}/internal/**"
-            - "!${config-path}/internal/runtime/**"
-            - "!${config-path}/internal/recovery/**"
-            - "!${config-path}/internal/testbed/**"
-            - "!${config-path}/internal/virtual/**"
-            - "!${config-path}/internal/members/**"
-            - "!${config-path}/internal/corecheck/**"
-            - "!${config-path}/internal/tracefile/**"
-            - "!${config-path}/internal/tracemerge/**"
-            - "!${config-path}/internal/pluscal/**"
+          files: ["${config-path}/internal/util/**"]
           allow:
-            - github.com/viewstamp/viewstamp/internal
+            - github.com/viewstamp/viewstamp/internal/util
           deny:
             - {pkg: github.com/viewstamp/viewstamp/, desc: the shared helpers are leaves}
+        tla:
+          files: ["${config-path}/internal/tla/**", "!$test"]
+          deny:
+            - {pkg: github.com/viewstamp/viewstamp/impl, desc: these tools serve any specification}
         members:
           list-mode: strict
-          files: ["${config-path}/internal/members/**", "!$test"]
+          files: ["${config-path}/internal/runtime/members/**", "!$test"]
           allow:
             - $gostd
             - github.com/viewstamp/viewstamp/impl/wire
@@ -178,7 +171,11 @@ linters:
     rules:
       # Where real time is the matter: the node, its network, its clients, the tools.
       # Elsewhere each use of it gives its reason in a nolint comment.
-      - path: '^(bench|cmd|impl/node|impl/transport|impl/client|internal/(lazy|ports|recovery|runtime/process|tracefile))/'
+      - path: '^(bench|cmd|impl/node|impl/transport|impl/client)/'
+        linters: [forbidigo]
+      - path: '^internal/(broker/recovery|runtime/(process|recovery|tracefile)|util/(lazy|ports))/'
+        linters: [forbidigo]
+      - path: '^internal/(check/(runner|tamper)|harness|tla/(ownspec|prove)|web/playground)/'
         linters: [forbidigo]
       - {path: '^examples/kv/(members|process)_test\.go$', linters: [forbidigo]}
       # These packages keep the names that model/storage released.

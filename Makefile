@@ -128,9 +128,9 @@ out/python/installed: .ci/python-tools.txt examples/iggy/requirements.txt
 
 playground: ## The playground as a static site with WebAssembly: make playground OUT=DIR
 	mkdir -p "$(OUT)"
-	$(GO) run ./cmd/internal/playground/site "$(OUT)"
+	$(GO) run ./internal/web/playground/site "$(OUT)"
 	GOOS=js GOARCH=wasm $(GO) build -ldflags='-s -w' -o "$(OUT)/engine.wasm" \
-		./cmd/internal/playground/wasm
+		./internal/web/playground/wasm
 	install -m 644 "$$($(GO) env GOROOT)/lib/wasm/wasm_exec.js" "$(OUT)"
 
 lint-web: .ci/node_modules/installed ## ESLint on all JavaScript, and tsc on the pages' modules.

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/viewstamp/viewstamp/internal/lists"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // admitUnknownInitial refuses CheckOptions.InitialUnknown where it has no meaning.

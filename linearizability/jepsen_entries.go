@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/viewstamp/viewstamp/internal/input"
+	"github.com/viewstamp/viewstamp/internal/util/input"
 	"github.com/viewstamp/viewstamp/linearizability/internal/edn"
 )
 

@@ -17,7 +17,7 @@ import (
 
 	"go.uber.org/multierr"
 
-	"github.com/viewstamp/viewstamp/internal/input"
+	"github.com/viewstamp/viewstamp/internal/util/input"
 	"github.com/viewstamp/viewstamp/linearizability/internal/edn"
 )
 

@@ -3,7 +3,7 @@ package linearizability
 import (
 	"slices"
 
-	"github.com/viewstamp/viewstamp/internal/lists"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // machine is a specification as a plain state machine, about which the checker knows nothing

@@ -4,7 +4,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/viewstamp/viewstamp/internal/lists"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 	"github.com/viewstamp/viewstamp/linearizability/internal/edn"
 	"github.com/viewstamp/viewstamp/linearizability/partitionlog"
 )

@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/viewstamp/viewstamp/internal/lists"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // setSpecification: a set that grows. What an object holds is its members as a text, in

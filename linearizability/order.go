@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/viewstamp/viewstamp/internal/lists"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // order is a sequence of operations that the search has put one behind the other:

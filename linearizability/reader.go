@@ -11,8 +11,8 @@ import (
 
 	"go.uber.org/multierr"
 
-	"github.com/viewstamp/viewstamp/internal/input"
-	"github.com/viewstamp/viewstamp/internal/suggest"
+	"github.com/viewstamp/viewstamp/internal/util/input"
+	"github.com/viewstamp/viewstamp/internal/util/suggest"
 	"github.com/viewstamp/viewstamp/linearizability/internal/edn"
 	"github.com/viewstamp/viewstamp/linearizability/internal/schema"
 )

@@ -4,7 +4,7 @@ import (
 	"math"
 	"slices"
 
-	"github.com/viewstamp/viewstamp/internal/lists"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // reduce returns what the search has to order of one partition. Operations of

@@ -8,7 +8,7 @@ import (
 	"sort"
 	"strings"
 
-	"github.com/viewstamp/viewstamp/internal/lists"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // element is one element of a set with its adds, by call.

@@ -3,7 +3,7 @@ package linearizability
 import (
 	"fmt"
 
-	"github.com/viewstamp/viewstamp/internal/lists"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // Verdict is what a check found. Only Linearizable means that the history passed.

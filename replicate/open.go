@@ -20,7 +20,7 @@ import (
 	"github.com/viewstamp/viewstamp/internal/runtime/engine"
 	"github.com/viewstamp/viewstamp/internal/runtime/groups"
 	"github.com/viewstamp/viewstamp/internal/runtime/process"
-	"github.com/viewstamp/viewstamp/internal/tracefile"
+	"github.com/viewstamp/viewstamp/internal/runtime/tracefile"
 )
 
 // Origin tells [Format] why a node has no data.

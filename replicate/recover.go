@@ -12,9 +12,9 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/storage/overlay"
 	"github.com/viewstamp/viewstamp/impl/wire"
-	"github.com/viewstamp/viewstamp/internal/recovery"
 	"github.com/viewstamp/viewstamp/internal/runtime/engine"
 	"github.com/viewstamp/viewstamp/internal/runtime/groups"
+	"github.com/viewstamp/viewstamp/internal/runtime/recovery"
 	"github.com/viewstamp/viewstamp/internal/runtime/statefile"
 )
 

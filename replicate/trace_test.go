@@ -8,8 +8,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/viewstamp/viewstamp/internal/tracefile"
-	"github.com/viewstamp/viewstamp/internal/tracemerge"
+	"github.com/viewstamp/viewstamp/internal/check/tracemerge"
+	"github.com/viewstamp/viewstamp/internal/runtime/tracefile"
 	"github.com/viewstamp/viewstamp/replicate"
 	"github.com/viewstamp/viewstamp/traces"
 )

@@ -11,7 +11,7 @@ Doubt(R, S) == [R EXCEPT !.doubtful = @ \cup (S \ (R.stored \cup R.faulty))]
 
 \* Request(r): the primary gives the next op to a request or to a change of voters, sends the
 \* prepare and begins to write it.  A change is the last op of its epoch.  R23, R30.
-\* Go: internal/coremodel State.request; impl/vsr Replica.appendPrepare.
+\* Go: internal/check/coremodel State.request; impl/vsr Replica.appendPrepare.
 Request(r) ==
   LET R == rep[r] IN
   /\ IsPrimary(r) /\ IsIdle(R) /\ ~Ends(R.tip, R.view) /\ used.requests < MaxRequest
@@ -22,7 +22,7 @@ Request(r) ==
   /\ UNCHANGED <<checkpoints, committed, stale_read>>
 
 \* BeginAppend(r): a backup begins to write the next prepare of its view.  R8.
-\* Go: internal/coremodel State.beginAppend; impl/vsr Replica.admit.
+\* Go: internal/check/coremodel State.beginAppend; impl/vsr Replica.admit.
 BeginAppend(r) ==
   LET R == rep[r] IN
   /\ IsBackup(r) /\ IsIdle(R) /\ R.installing = <<>>
@@ -32,7 +32,7 @@ BeginAppend(r) ==
 
 \* StoreAppend(r): the oldest append completes, and its op enters the log.  Only now does a
 \* primary count its own copy.  R3, R23.
-\* Go: internal/coremodel State.storeAppend; impl/vsr Replica.onPrepareStored.
+\* Go: internal/check/coremodel State.storeAppend; impl/vsr Replica.onPrepareStored.
 StoreAppend(r) ==
   LET R == rep[r]
       e == Prefix(R.tip, Len(R.log) + 1) IN
@@ -42,14 +42,14 @@ StoreAppend(r) ==
 
 \* DropAppends(r): a replica gives up the appends that found no space.  A primary has sent
 \* them, so it does that only as it leaves its view.  R17, R23.
-\* Go: internal/coremodel State.dropAppends; impl/vsr Replica.onAppendsDropped.
+\* Go: internal/check/coremodel State.dropAppends; impl/vsr Replica.onAppendsDropped.
 DropAppends(r) ==
   LET R == rep[r] IN
   /\ R.tip # R.log /\ ~(IsPrimary(r) /\ IsIdle(R))
   /\ Step(r, [R EXCEPT !.tip = R.log], msgs)
 
 \* Acknowledge(r): a backup acknowledges a stored op, if it lacks no earlier one.  R3.
-\* Go: internal/coremodel State.acknowledge; impl/vsr Replica.sendPrepareOK.
+\* Go: internal/check/coremodel State.acknowledge; impl/vsr Replica.sendPrepareOK.
 Acknowledge(r) ==
   LET R == rep[r] IN
   /\ IsBackup(r) /\ R.installing = <<>>
@@ -61,7 +61,7 @@ Acknowledge(r) ==
 
 \* Commit(r): the primary commits the next op, which a replication quorum of the voters has
 \* acknowledged in this view.  R3, R30.
-\* Go: internal/coremodel State.commit; impl/vsr Replica.commitPipeline.
+\* Go: internal/check/coremodel State.commit; impl/vsr Replica.commitPipeline.
 Commit(r) ==
   LET R == rep[r]
       op == R.commit_max + 1
@@ -74,7 +74,7 @@ Commit(r) ==
   /\ UNCHANGED <<checkpoints, stale_read, used>>
 
 \* LearnCommit(r): a replica takes a commit number from another replica of its view.  R11.
-\* Go: internal/coremodel State.learnCommit; impl/vsr Replica.learnCommit, Replica.adoptCommit.
+\* Go: internal/check/coremodel State.learnCommit; impl/vsr Replica.learnCommit, Replica.adoptCommit.
 LearnCommit(r) ==
   LET R == rep[r] IN
   /\ R.status = "normal"
@@ -84,7 +84,7 @@ LearnCommit(r) ==
 
 \* BeginExecute(r): a replica gives the next committed op to its state machine.  A change of
 \* voters waits for the op after it.  R5, R21, R30.
-\* Go: internal/coremodel State.beginExecute; impl/vsr Replica.commitWalk.
+\* Go: internal/check/coremodel State.beginExecute; impl/vsr Replica.commitWalk.
 BeginExecute(r) ==
   LET R == rep[r]
       e == Prefix(R.log, R.commit_min + 1)
@@ -96,14 +96,14 @@ BeginExecute(r) ==
   /\ Step(r, [R EXCEPT !.executing = e], msgs)
 
 \* Execute(r): the state machine has executed its op.  R5.
-\* Go: internal/coremodel State.execute; impl/vsr Replica.finishExecute.
+\* Go: internal/check/coremodel State.execute; impl/vsr Replica.finishExecute.
 Execute(r) ==
   LET R == rep[r] IN
   /\ R.status = "normal" /\ R.executing # <<>>
   /\ Step(r, [R EXCEPT !.commit_min = Len(R.executing), !.executing = <<>>], msgs)
 
 \* BeginFill(r): a replica begins to write a missing body of the log under repair.  R9, R13.
-\* Go: internal/coremodel State.beginFill; impl/vsr Replica.fill.
+\* Go: internal/check/coremodel State.beginFill; impl/vsr Replica.fill.
 BeginFill(r) ==
   LET R == rep[r] IN
   /\ IsRepairing(R)
@@ -111,13 +111,13 @@ BeginFill(r) ==
        Step(r, [R EXCEPT !.filling = @ \cup {e}, !.written = @ \cup {e}], msgs)
 
 \* StoreFill(r): the write of a repaired body completes.
-\* Go: internal/coremodel State.storeFill; impl/vsr Replica.onFilled.
+\* Go: internal/check/coremodel State.storeFill; impl/vsr Replica.onFilled.
 StoreFill(r) ==
   \E e \in rep[r].filling : Step(r, [Store(rep[r], e) EXCEPT !.filling = @ \ {e}], msgs)
 
 \* RefuseFill(r): a repaired body finds no space.  If its op is committed, this boot does
 \* not nack it.  R12, R17.
-\* Go: internal/coremodel State.refuseFill; impl/vsr Replica.onFillRefused.
+\* Go: internal/check/coremodel State.refuseFill; impl/vsr Replica.onFillRefused.
 RefuseFill(r) ==
   LET R == rep[r] IN
   \E e \in R.filling :
@@ -125,7 +125,7 @@ RefuseFill(r) ==
     IN Step(r, [R EXCEPT !.filling = @ \ {e}, !.refused = @ \cup marked], msgs)
 
 \* RepairHeaders(r): a replica follows the hash chain down into a hole.  R11.
-\* Go: internal/coremodel State.repairHeaders; impl/vsr Replica.descend.
+\* Go: internal/check/coremodel State.repairHeaders; impl/vsr Replica.descend.
 RepairHeaders(r) ==
   LET R == rep[r] IN
   /\ IsRepairing(R)
@@ -135,7 +135,7 @@ RepairHeaders(r) ==
 
 \* ReceiveRead(r): a linearizable read arrives at the primary.  It must see the committed ops,
 \* and those that the view has inherited.  R19.
-\* Go: internal/coremodel State.receiveRead; impl/vsr Replica.onReadRequest.
+\* Go: internal/check/coremodel State.receiveRead; impl/vsr Replica.onReadRequest.
 ReceiveRead(r) ==
   LET R == rep[r]
       read == [index |-> Larger(R.commit_max, Len(StartOf(R.view))), confirmed |-> {r},
@@ -148,7 +148,7 @@ ReceiveRead(r) ==
 MayConfirm(r) == rep[r].status \in {"normal", "view_change"} /\ r \in Voters(rep[r].view)
 
 \* ConfirmReads(r): a voter confirms its view to the reads that arrived before a round.  R19.
-\* Go: internal/coremodel State.confirmReads; impl/vsr Replica.onConfirmView.
+\* Go: internal/check/coremodel State.confirmReads; impl/vsr Replica.onConfirmView.
 ConfirmReads(r) ==
   LET reads == msgs[rep[r].view].reads IN
   /\ MayConfirm(r)
@@ -157,7 +157,7 @@ ConfirmReads(r) ==
               IF i <= n THEN [reads[i] EXCEPT !.confirmed = @ \cup {r}] ELSE reads[i]]])
 
 \* AnswerRead(r): the primary answers the oldest read, which a quorum has confirmed.  R19.
-\* Go: internal/coremodel State.answerRead; impl/vsr Replica.answerReads.
+\* Go: internal/check/coremodel State.answerRead; impl/vsr Replica.answerReads.
 AnswerRead(r) ==
   LET R == rep[r]
       read == Head(msgs[R.view].reads) IN

@@ -18,13 +18,13 @@ Strike(r, R) ==
   /\ UNCHANGED <<checkpoints, committed, stale_read>>
 
 \* Damage(r): a fault strikes a disk.  It shows at a later read or boot.
-\* Go: internal/coremodel State.damage.
+\* Go: internal/check/coremodel State.damage.
 Damage(r) ==
   \E f \in Faults \ (rep[r].faults \cup {"disk"}) :
     Strike(r, [rep[r] EXCEPT !.faults = @ \cup {f}, !.struck = @ \/ f # "cache" \/ Replicated])
 
 \* LoseBody(r): a replica cannot read a stored body, and marks it.  R14.
-\* Go: internal/coremodel State.loseBody; impl/vsr Replica.onPrepareLost.
+\* Go: internal/check/coremodel State.loseBody; impl/vsr Replica.onPrepareLost.
 LoseBody(r) ==
   LET R == rep[r] IN
   /\ R.faults \cap {"log", "read"} # {}
@@ -34,14 +34,14 @@ LoseBody(r) ==
             msgs)
 
 \* Wipe(r): a replica's disk is replaced with an empty one.  R16.
-\* Go: internal/coremodel State.wipe.
+\* Go: internal/check/coremodel State.wipe.
 Wipe(r) ==
   /\ "disk" \in Faults
   /\ Strike(r, [NewReplica EXCEPT !.status = "blank", !.untrusted = TRUE, !.wiped = TRUE,
                                   !.struck = TRUE])
 
 \* Create(r): a voter of epoch 0 boots for the first time, from newly formatted storage.
-\* Go: internal/coremodel State.create; impl/vsr Replica.create.
+\* Go: internal/check/coremodel State.create; impl/vsr Replica.create.
 Create(r) ==
   LET R == rep[r] IN
   /\ R.status = "" \/ (R.status = "blank" /\ Bug("created_twice"))
@@ -133,7 +133,7 @@ Reports(R) ==
 
 \* Restart(r): a replica boots from what its disk holds, and is recovering.  A learner's first
 \* boot is such a step too.  R1, R2, R14, R15, R16.
-\* Go: internal/coremodel State.restart; impl/vsr Replica.recover.
+\* Go: internal/check/coremodel State.restart; impl/vsr Replica.recover.
 Restart(r) ==
   LET R == rep[r]
       free == R.status = "" /\ r \notin Voters(0) IN
@@ -157,7 +157,7 @@ Restart(r) ==
 
 \* ReceiveProbe(r): the primary receives the first probe of a recovering replica.  Its answer
 \* must have every prepare that it has sent by now.  R4, R23.
-\* Go: internal/coremodel State.receiveProbe; impl/vsr Replica.onProbe.
+\* Go: internal/check/coremodel State.receiveProbe; impl/vsr Replica.onProbe.
 ReceiveProbe(r) ==
   /\ IsPrimary(r)
   /\ \E q \in Replicas :
@@ -166,7 +166,7 @@ ReceiveProbe(r) ==
           IN Step(q, [rep[q] EXCEPT !.answers = @ \cup {answer}], msgs)
 
 \* ConfirmToWiped(r): a voter confirms its view to a wiped replica that was offered it.  R16.
-\* Go: internal/coremodel State.confirmToWiped; impl/vsr Replica.onConfirmView.
+\* Go: internal/check/coremodel State.confirmToWiped; impl/vsr Replica.onConfirmView.
 ConfirmToWiped(r) ==
   /\ MayConfirm(r)
   /\ \E q \in Replicas :

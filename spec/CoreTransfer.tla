@@ -13,7 +13,7 @@ Release(r, R, e) ==
 
 \* TakeCheckpoint(r): a replica releases its log up to an executed op.  Only a header shows that
 \* an epoch has ended, so that op is no change of voters.  R17, R30.
-\* Go: internal/coremodel State.takeCheckpoint; impl/vsr Replica.onRebased.
+\* Go: internal/check/coremodel State.takeCheckpoint; impl/vsr Replica.onRebased.
 TakeCheckpoint(r) ==
   LET R == rep[r] IN
   /\ Checkpoints
@@ -27,14 +27,14 @@ MayInstall(R, e) ==
      \/ Bug("any_checkpoint")
 
 \* StartTransfer(r): a replica begins to fetch a checkpoint that a peer has had.  R21.
-\* Go: internal/coremodel State.startTransfer; impl/vsr Replica.startTransfer.
+\* Go: internal/check/coremodel State.startTransfer; impl/vsr Replica.startTransfer.
 StartTransfer(r) ==
   LET R == rep[r] IN
   /\ R.installing = <<>>
   /\ \E e \in checkpoints : MayInstall(R, e) /\ Step(r, [R EXCEPT !.fetching = e], msgs)
 
 \* AbandonTransfer(r): a replica gives up a fetch, or the snapshot fails verification.  R21.
-\* Go: internal/coremodel State.abandonTransfer; impl/vsr Replica.dropTransfer.
+\* Go: internal/check/coremodel State.abandonTransfer; impl/vsr Replica.dropTransfer.
 AbandonTransfer(r) ==
   LET R == rep[r] IN
   /\ R.fetching # <<>> \/ R.installing # <<>>
@@ -42,14 +42,14 @@ AbandonTransfer(r) ==
 
 \* BeginInstall(r): a replica begins to install the fetched checkpoint.  Unlike a fetch, an
 \* install outlasts a change of view.  R21.
-\* Go: internal/coremodel State.beginInstall; impl/vsr Replica.advanceTransfer.
+\* Go: internal/check/coremodel State.beginInstall; impl/vsr Replica.advanceTransfer.
 BeginInstall(r) ==
   LET R == rep[r] IN
   /\ R.fetching # <<>> /\ MayInstall(R, R.fetching)
   /\ Step(r, [R EXCEPT !.fetching = <<>>, !.installing = R.fetching], msgs)
 
 \* Install(r): the checkpoint is durable, and replaces the execution of the ops up to it.  R21.
-\* Go: internal/coremodel State.install; impl/vsr Replica.finishTransfer.
+\* Go: internal/check/coremodel State.install; impl/vsr Replica.finishTransfer.
 Install(r) ==
   LET R == rep[r]
       op == Len(R.installing) IN

@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/viewstamp/viewstamp/internal/lists"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // Config is what a cfg file says: which behaviours of a module to check, at which

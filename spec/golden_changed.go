@@ -1,6 +1,6 @@
 package spec
 
-import "github.com/viewstamp/viewstamp/internal/lists"
+import "github.com/viewstamp/viewstamp/internal/util/lists"
 
 // Changed is a module whose text is no longer that of its golden files: the Go model was
 // found equal to another text.

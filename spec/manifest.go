@@ -4,8 +4,8 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/viewstamp/viewstamp/internal/lists"
-	"github.com/viewstamp/viewstamp/internal/suggest"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
+	"github.com/viewstamp/viewstamp/internal/util/suggest"
 )
 
 // manifestFile is the manifest's path in this folder.

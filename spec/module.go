@@ -9,7 +9,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/viewstamp/viewstamp/internal/lists"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // Mutant is one deliberate defect of a module, a member of its BugNames.

@@ -7,7 +7,7 @@ import (
 	"io"
 	"slices"
 
-	"github.com/viewstamp/viewstamp/internal/lists"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // AllReplicas as Filter.Replica shows the events of every replica.

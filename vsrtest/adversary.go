@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/viewstamp/viewstamp/internal/lists"
-	"github.com/viewstamp/viewstamp/internal/states"
+	"github.com/viewstamp/viewstamp/internal/check/states"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // untilSilent is a number of waves in which any exchange of messages ends.

@@ -7,8 +7,8 @@ import (
 	"fmt"
 	"io"
 
-	"github.com/viewstamp/viewstamp/internal/child"
-	"github.com/viewstamp/viewstamp/internal/states"
+	"github.com/viewstamp/viewstamp/internal/check/states"
+	"github.com/viewstamp/viewstamp/internal/util/child"
 )
 
 // Node is one replica of the implementation under test. It has no clock and no network of its own.

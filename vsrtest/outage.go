@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/viewstamp/viewstamp/internal/lists"
-	"github.com/viewstamp/viewstamp/internal/states"
+	"github.com/viewstamp/viewstamp/internal/check/states"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // The values of Outage.Kind.

@@ -9,8 +9,8 @@ import (
 	"io"
 	"time"
 
-	"github.com/viewstamp/viewstamp/internal/child"
-	"github.com/viewstamp/viewstamp/internal/states"
+	"github.com/viewstamp/viewstamp/internal/check/states"
+	"github.com/viewstamp/viewstamp/internal/util/child"
 )
 
 // Process is a [Node] that is a running program. It is not safe for concurrent use.

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"text/tabwriter"
 
-	"github.com/viewstamp/viewstamp/internal/lists"
-	"github.com/viewstamp/viewstamp/internal/states"
+	"github.com/viewstamp/viewstamp/internal/check/states"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // Class says how grave a finding is.

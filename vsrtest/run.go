@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/viewstamp/viewstamp/internal/child"
+	"github.com/viewstamp/viewstamp/internal/util/child"
 )
 
 // Recovery is the failure model for restarts.

@@ -6,8 +6,8 @@ import (
 	"io"
 	"strings"
 
-	"github.com/viewstamp/viewstamp/internal/child"
-	"github.com/viewstamp/viewstamp/internal/states"
+	"github.com/viewstamp/viewstamp/internal/check/states"
+	"github.com/viewstamp/viewstamp/internal/util/child"
 )
 
 const scheduleFormat = "viewstamp.schedule"

@@ -1,8 +1,8 @@
 package vsrtest
 
 import (
-	"github.com/viewstamp/viewstamp/internal/lists"
-	"github.com/viewstamp/viewstamp/internal/states"
+	"github.com/viewstamp/viewstamp/internal/check/states"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // uncheckedRules returns a line for each reason why a rule could not have been broken in the runs.

@@ -3,7 +3,7 @@ package batch
 import (
 	"fmt"
 
-	"github.com/viewstamp/viewstamp/internal/lists"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // Reason says why bytes are no batch.

@@ -7,8 +7,8 @@ import (
 	"github.com/viewstamp/viewstamp/impl/internal/u128"
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/wire"
-	"github.com/viewstamp/viewstamp/internal/exchange"
-	"github.com/viewstamp/viewstamp/internal/members"
+	"github.com/viewstamp/viewstamp/internal/broker/exchange"
+	"github.com/viewstamp/viewstamp/internal/runtime/members"
 )
 
 // For each connection, the broker opens a session in a partition's client table. That session

@@ -6,9 +6,9 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/wire"
-	"github.com/viewstamp/viewstamp/internal/exchange"
+	"github.com/viewstamp/viewstamp/internal/broker/exchange"
 	"github.com/viewstamp/viewstamp/internal/runtime/groups"
-	"github.com/viewstamp/viewstamp/internal/wake"
+	"github.com/viewstamp/viewstamp/internal/util/wake"
 )
 
 // Every frame of a client enters the broker here. The server only begins a request, and gets the

@@ -9,7 +9,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/batch"
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/wire"
-	"github.com/viewstamp/viewstamp/internal/exchange"
+	"github.com/viewstamp/viewstamp/internal/broker/exchange"
 )
 
 // begin begins a plain send, and returns its responder and the work that is left.

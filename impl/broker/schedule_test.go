@@ -8,7 +8,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/wire"
-	"github.com/viewstamp/viewstamp/internal/members"
+	"github.com/viewstamp/viewstamp/internal/runtime/members"
 )
 
 func TestAwakePartitionsGetTheirTicksInBatches(t *testing.T) {

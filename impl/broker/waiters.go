@@ -4,7 +4,7 @@ import (
 	"container/list"
 	"sync"
 
-	"github.com/viewstamp/viewstamp/internal/wake"
+	"github.com/viewstamp/viewstamp/internal/util/wake"
 )
 
 // waiters is a set of channels to signal when something changes. One channel can be in many sets,

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/viewstamp/viewstamp/impl/protocol"
-	"github.com/viewstamp/viewstamp/internal/lazy"
+	"github.com/viewstamp/viewstamp/internal/util/lazy"
 )
 
 // An application should not have to know which node is the primary of what. The Client hides that:

@@ -7,7 +7,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/viewstamp/viewstamp/internal/socket"
+	"github.com/viewstamp/viewstamp/internal/runtime/socket"
 )
 
 // dialLimit is the timeout of the default dialer.

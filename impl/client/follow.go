@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/viewstamp/viewstamp/impl/protocol"
-	"github.com/viewstamp/viewstamp/internal/members"
+	"github.com/viewstamp/viewstamp/internal/runtime/members"
 )
 
 // Every node forwards requests, so a route still works after its primary has moved. It then costs

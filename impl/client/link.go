@@ -15,8 +15,8 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/wire"
-	"github.com/viewstamp/viewstamp/internal/buffers"
-	"github.com/viewstamp/viewstamp/internal/socket"
+	"github.com/viewstamp/viewstamp/internal/runtime/socket"
+	"github.com/viewstamp/viewstamp/internal/util/buffers"
 )
 
 // A Session decides what to send, but does no I/O. A link does that I/O for one session: it dials,

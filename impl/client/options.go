@@ -14,7 +14,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/wire"
-	"github.com/viewstamp/viewstamp/internal/selector"
+	"github.com/viewstamp/viewstamp/internal/broker/selector"
 )
 
 // A client cannot tell a slow node from a dead one, so timeouts decide when it tries another node.

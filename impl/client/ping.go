@@ -6,8 +6,8 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/wire"
-	"github.com/viewstamp/viewstamp/internal/members"
-	"github.com/viewstamp/viewstamp/internal/selector"
+	"github.com/viewstamp/viewstamp/internal/broker/selector"
+	"github.com/viewstamp/viewstamp/internal/runtime/members"
 )
 
 // A ping uses a connection of its own, and needs no login. It therefore tests a node and the path

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"time"
 
-	"github.com/viewstamp/viewstamp/internal/selector"
+	"github.com/viewstamp/viewstamp/internal/broker/selector"
 )
 
 // Package selector decides when the client leaves a node. This file gives it the real clock and

@@ -14,7 +14,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/wire"
-	"github.com/viewstamp/viewstamp/internal/selector"
+	"github.com/viewstamp/viewstamp/internal/broker/selector"
 )
 
 // pingedNode answers pings.

@@ -6,7 +6,7 @@ import (
 	"runtime"
 	"time"
 
-	"github.com/viewstamp/viewstamp/internal/units"
+	"github.com/viewstamp/viewstamp/internal/util/units"
 )
 
 // Config holds all settings of a node, as example.toml documents them. A field's key is its path in

@@ -9,7 +9,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/runtime/groups"
 	"github.com/viewstamp/viewstamp/internal/runtime/process"
-	"github.com/viewstamp/viewstamp/internal/tracefile"
+	"github.com/viewstamp/viewstamp/internal/runtime/tracefile"
 )
 
 // The broker does no I/O of its own, so that the simulator can run it too. This file gives it the

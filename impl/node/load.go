@@ -12,8 +12,8 @@ import (
 
 	"github.com/pelletier/go-toml/v2"
 
-	"github.com/viewstamp/viewstamp/internal/input"
-	"github.com/viewstamp/viewstamp/internal/suggest"
+	"github.com/viewstamp/viewstamp/internal/util/input"
+	"github.com/viewstamp/viewstamp/internal/util/suggest"
 )
 
 // A node's settings come from a TOML file, the environment and the command line. This file merges

@@ -10,7 +10,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/broker"
 	"github.com/viewstamp/viewstamp/impl/transport"
-	"github.com/viewstamp/viewstamp/internal/members"
+	"github.com/viewstamp/viewstamp/internal/runtime/members"
 )
 
 // metrics exports the node's state to Prometheus. It reads the state at each scrape, so that

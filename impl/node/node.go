@@ -19,7 +19,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wal"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/runtime/process"
-	"github.com/viewstamp/viewstamp/internal/tracefile"
+	"github.com/viewstamp/viewstamp/internal/runtime/tracefile"
 )
 
 // This file starts a node. The order matters: it opens the storage and binds every port before the

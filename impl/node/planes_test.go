@@ -13,7 +13,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/client"
 	"github.com/viewstamp/viewstamp/impl/internal/crossplane"
 	"github.com/viewstamp/viewstamp/impl/protocol"
-	"github.com/viewstamp/viewstamp/internal/planes"
+	"github.com/viewstamp/viewstamp/internal/check/planes"
 )
 
 // An acknowledged purge has happened, whichever node is asked next.

@@ -9,7 +9,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/broker"
 	"github.com/viewstamp/viewstamp/impl/transport"
 	"github.com/viewstamp/viewstamp/impl/wire"
-	"github.com/viewstamp/viewstamp/internal/exchange"
+	"github.com/viewstamp/viewstamp/internal/broker/exchange"
 )
 
 // connection presents the broker's session of one client to the transport.

@@ -15,8 +15,8 @@ import (
 	"time"
 
 	"github.com/viewstamp/viewstamp/impl/datadir"
-	"github.com/viewstamp/viewstamp/internal/input"
 	"github.com/viewstamp/viewstamp/internal/runtime/process"
+	"github.com/viewstamp/viewstamp/internal/util/input"
 )
 
 // Certificates expire, and replacing them should not need a restart. This file loads the TLS files,

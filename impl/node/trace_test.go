@@ -13,7 +13,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/record"
 	"github.com/viewstamp/viewstamp/impl/replica"
-	"github.com/viewstamp/viewstamp/internal/tracemerge"
+	"github.com/viewstamp/viewstamp/internal/check/tracemerge"
 	"github.com/viewstamp/viewstamp/traces"
 	"github.com/viewstamp/viewstamp/traces/conform"
 )

@@ -10,8 +10,8 @@ import (
 	"github.com/viewstamp/viewstamp/impl/statemachine"
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
-	"github.com/viewstamp/viewstamp/internal/members"
 	"github.com/viewstamp/viewstamp/internal/runtime/coreconfig"
+	"github.com/viewstamp/viewstamp/internal/runtime/members"
 )
 
 // The core does no I/O: each step only returns the work to be done. The Host does that work. It

@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
-	"github.com/viewstamp/viewstamp/internal/members"
+	"github.com/viewstamp/viewstamp/internal/runtime/members"
 )
 
 // The members of a cluster can change (R30). The first group's log orders the versions of the

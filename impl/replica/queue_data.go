@@ -7,7 +7,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/segment"
 	"github.com/viewstamp/viewstamp/impl/storage"
-	"github.com/viewstamp/viewstamp/internal/wake"
+	"github.com/viewstamp/viewstamp/internal/util/wake"
 )
 
 // dataQueue is the I/O queue for segment files and state transfer. That I/O can take long, and on a

@@ -8,7 +8,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/storage"
 	"github.com/viewstamp/viewstamp/impl/wal"
 	"github.com/viewstamp/viewstamp/impl/wire"
-	"github.com/viewstamp/viewstamp/internal/wake"
+	"github.com/viewstamp/viewstamp/internal/util/wake"
 )
 
 // A crash at any point of a checkpoint must leave either the old checkpoint with its log, or the

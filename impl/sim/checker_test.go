@@ -9,7 +9,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/statemachine"
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
-	"github.com/viewstamp/viewstamp/internal/virtual"
+	"github.com/viewstamp/viewstamp/internal/sim/virtual"
 	lin "github.com/viewstamp/viewstamp/linearizability"
 )
 

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/viewstamp/viewstamp/impl/vsr"
-	"github.com/viewstamp/viewstamp/internal/virtual"
+	"github.com/viewstamp/viewstamp/internal/sim/virtual"
 )
 
 const (

@@ -3,7 +3,7 @@ package sim
 import (
 	"math/rand/v2"
 
-	"github.com/viewstamp/viewstamp/internal/virtual"
+	"github.com/viewstamp/viewstamp/internal/sim/virtual"
 )
 
 // eventKind says what comes due.

@@ -12,7 +12,7 @@ import (
 	"go.uber.org/multierr"
 
 	"github.com/viewstamp/viewstamp/impl/storage"
-	"github.com/viewstamp/viewstamp/internal/lists"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // The names of the files, in the store's directory.

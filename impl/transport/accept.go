@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
-	"github.com/viewstamp/viewstamp/internal/socket"
-	"github.com/viewstamp/viewstamp/internal/wake"
+	"github.com/viewstamp/viewstamp/internal/runtime/socket"
+	"github.com/viewstamp/viewstamp/internal/util/wake"
 )
 
 // listen accepts until the mesh closes.

@@ -3,7 +3,7 @@ package transport
 import (
 	"context"
 
-	"github.com/viewstamp/viewstamp/internal/exchange"
+	"github.com/viewstamp/viewstamp/internal/broker/exchange"
 )
 
 // requestsOf returns the form of a session that a connection uses. The broker's sessions have that

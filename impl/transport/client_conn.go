@@ -11,8 +11,8 @@ import (
 	"os"
 	"time"
 
-	"github.com/viewstamp/viewstamp/internal/exchange"
-	"github.com/viewstamp/viewstamp/internal/socket"
+	"github.com/viewstamp/viewstamp/internal/broker/exchange"
+	"github.com/viewstamp/viewstamp/internal/runtime/socket"
 )
 
 // Each client's connection has one goroutine, which reads frames and begins their requests. This

@@ -8,8 +8,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/viewstamp/viewstamp/internal/buffers"
-	"github.com/viewstamp/viewstamp/internal/exchange"
+	"github.com/viewstamp/viewstamp/internal/broker/exchange"
+	"github.com/viewstamp/viewstamp/internal/util/buffers"
 )
 
 // A connection goes on reading while its requests are in flight. This file decides when the next

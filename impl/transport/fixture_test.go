@@ -12,7 +12,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/transport"
 	"github.com/viewstamp/viewstamp/impl/wire"
-	"github.com/viewstamp/viewstamp/internal/ports"
+	"github.com/viewstamp/viewstamp/internal/util/ports"
 )
 
 // patience bounds every wait of these tests. It is reached by failures only.

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
-	"github.com/viewstamp/viewstamp/internal/buffers"
+	"github.com/viewstamp/viewstamp/internal/util/buffers"
 )
 
 // firstBytes is how much memory a body gets before any of it has arrived, unless the connection has

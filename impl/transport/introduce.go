@@ -11,7 +11,7 @@ import (
 	"github.com/viewstamp/viewstamp/internal/runtime/admission"
 	"github.com/viewstamp/viewstamp/internal/runtime/detector"
 	"github.com/viewstamp/viewstamp/internal/runtime/roster"
-	"github.com/viewstamp/viewstamp/internal/wake"
+	"github.com/viewstamp/viewstamp/internal/util/wake"
 )
 
 // The hello shows which replica a node claims to be. It shows neither that the node is of this

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
-	"github.com/viewstamp/viewstamp/internal/wake"
+	"github.com/viewstamp/viewstamp/internal/util/wake"
 )
 
 const (

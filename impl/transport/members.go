@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
-	"github.com/viewstamp/viewstamp/internal/members"
 	"github.com/viewstamp/viewstamp/internal/runtime/admission"
+	"github.com/viewstamp/viewstamp/internal/runtime/members"
 )
 
 // Two nodes may have different versions of the member list, and each may lack the other in its own

@@ -14,12 +14,12 @@ import (
 	"time"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
-	"github.com/viewstamp/viewstamp/internal/lists"
-	"github.com/viewstamp/viewstamp/internal/members"
 	"github.com/viewstamp/viewstamp/internal/runtime/admission"
 	"github.com/viewstamp/viewstamp/internal/runtime/memberlist"
+	"github.com/viewstamp/viewstamp/internal/runtime/members"
 	"github.com/viewstamp/viewstamp/internal/runtime/roster"
-	"github.com/viewstamp/viewstamp/internal/socket"
+	"github.com/viewstamp/viewstamp/internal/runtime/socket"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // MeshConfig says who a process is among the replicas, and how much it bears.

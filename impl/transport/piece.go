@@ -6,7 +6,7 @@ import (
 	"io"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
-	"github.com/viewstamp/viewstamp/internal/buffers"
+	"github.com/viewstamp/viewstamp/internal/util/buffers"
 )
 
 // A mesh sends a large frame in pieces, so that small frames can go between them (outbox.go). The

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
-	"github.com/viewstamp/viewstamp/internal/lists"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // Session serves one client's connection. Its methods are called one at a time.

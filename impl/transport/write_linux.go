@@ -6,7 +6,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/viewstamp/viewstamp/internal/socket"
+	"github.com/viewstamp/viewstamp/internal/runtime/socket"
 )
 
 // tryWrite writes as much as the socket takes without waiting, and returns the number of bytes. It

@@ -3,7 +3,7 @@ package wal
 import (
 	"fmt"
 
-	"github.com/viewstamp/viewstamp/internal/lists"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // A test of recovery shows nothing unless a wrong recovery fails it. This file has the built-in

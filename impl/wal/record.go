@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
-	"github.com/viewstamp/viewstamp/internal/lists"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // All groups of a node share one log, so recovery must learn from each record to which group, op

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
-	"github.com/viewstamp/viewstamp/internal/lists"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // The host must know what recovery kept and what it discarded, because a log that may have lost

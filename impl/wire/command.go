@@ -1,6 +1,6 @@
 package wire
 
-import "github.com/viewstamp/viewstamp/internal/lists"
+import "github.com/viewstamp/viewstamp/internal/util/lists"
 
 // Command says what a frame is; byte 60 of the header. The numbers are Apache Iggy's, so there
 // are gaps: those belong to frames that this package does not speak.

@@ -3,7 +3,7 @@ package wire
 import (
 	"fmt"
 
-	"github.com/viewstamp/viewstamp/internal/lists"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // Reason says why [Decode] refused a frame, as a small fixed set that can be counted.

@@ -6,7 +6,7 @@ import (
 	"math"
 	"slices"
 
-	"github.com/viewstamp/viewstamp/internal/lists"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // fault is a contradiction in words, and the offsets that it is about: from 0 on, to an offset

@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/viewstamp/viewstamp/internal/sany"
-	"github.com/viewstamp/viewstamp/internal/tlccfg"
-	"github.com/viewstamp/viewstamp/internal/tlcdefects"
+	"github.com/viewstamp/viewstamp/internal/tla/sany"
+	"github.com/viewstamp/viewstamp/internal/tla/tlccfg"
+	"github.com/viewstamp/viewstamp/internal/tla/tlcdefects"
 	"github.com/viewstamp/viewstamp/model/tlc"
 )
 

@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/viewstamp/viewstamp/internal/sany"
-	"github.com/viewstamp/viewstamp/internal/tlccfg"
+	"github.com/viewstamp/viewstamp/internal/tla/sany"
+	"github.com/viewstamp/viewstamp/internal/tla/tlccfg"
 )
 
 // TLC visits each state once. That covers all behaviours only if the steps from a state, and the

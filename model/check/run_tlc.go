@@ -8,11 +8,11 @@ import (
 	"regexp"
 	"slices"
 
-	"github.com/viewstamp/viewstamp/internal/account"
-	"github.com/viewstamp/viewstamp/internal/pluscal"
-	"github.com/viewstamp/viewstamp/internal/sany"
-	"github.com/viewstamp/viewstamp/internal/tlccfg"
-	"github.com/viewstamp/viewstamp/internal/tlcdefects"
+	"github.com/viewstamp/viewstamp/internal/check/account"
+	"github.com/viewstamp/viewstamp/internal/tla/pluscal"
+	"github.com/viewstamp/viewstamp/internal/tla/sany"
+	"github.com/viewstamp/viewstamp/internal/tla/tlccfg"
+	"github.com/viewstamp/viewstamp/internal/tla/tlcdefects"
 	"github.com/viewstamp/viewstamp/model/tlc"
 	"github.com/viewstamp/viewstamp/spec"
 )

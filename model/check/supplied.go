@@ -3,9 +3,9 @@ package check
 import (
 	"slices"
 
-	"github.com/viewstamp/viewstamp/internal/account"
-	"github.com/viewstamp/viewstamp/internal/sany"
-	"github.com/viewstamp/viewstamp/internal/tlccfg"
+	"github.com/viewstamp/viewstamp/internal/check/account"
+	"github.com/viewstamp/viewstamp/internal/tla/sany"
+	"github.com/viewstamp/viewstamp/internal/tla/tlccfg"
 )
 
 // supplied carries what became of each part of the user's question to the report of the tool.

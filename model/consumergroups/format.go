@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/viewstamp/viewstamp/internal/lists"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // format returns the state as lines "name = value" for people. A member is its client, its id

@@ -11,7 +11,7 @@ import (
 	"sync/atomic"
 	"unsafe"
 
-	"github.com/viewstamp/viewstamp/internal/cpu"
+	"github.com/viewstamp/viewstamp/internal/util/cpu"
 )
 
 // Check searches the states of m breadth first, level by level, and stops after

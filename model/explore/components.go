@@ -3,7 +3,7 @@ package explore
 import (
 	"slices"
 
-	"github.com/viewstamp/viewstamp/internal/lists"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // components numbers the strongly connected components of the part of the graph that

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/viewstamp/viewstamp/internal/lists"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // oldValueMax is the longest old value, in bytes, that is printed beside the new.

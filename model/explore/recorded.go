@@ -12,9 +12,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/viewstamp/viewstamp/internal/input"
-	"github.com/viewstamp/viewstamp/internal/lists"
-	"github.com/viewstamp/viewstamp/internal/steplog"
+	"github.com/viewstamp/viewstamp/internal/tla/steplog"
+	"github.com/viewstamp/viewstamp/internal/util/input"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // entry is one entry of a recorded trace.

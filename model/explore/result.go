@@ -6,7 +6,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/viewstamp/viewstamp/internal/lists"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // Options bound and observe a search. The zero value searches everything on all

@@ -3,7 +3,7 @@ package planes
 import (
 	"strconv"
 
-	"github.com/viewstamp/viewstamp/internal/lists"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 

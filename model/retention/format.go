@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/viewstamp/viewstamp/internal/lists"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 

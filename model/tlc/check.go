@@ -12,7 +12,7 @@ import (
 
 	"go.uber.org/multierr"
 
-	"github.com/viewstamp/viewstamp/internal/tlccfg"
+	"github.com/viewstamp/viewstamp/internal/tla/tlccfg"
 )
 
 // Check has TLC check a module under a configuration and returns its verdict: a

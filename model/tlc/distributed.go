@@ -16,7 +16,7 @@ import (
 
 	"go.uber.org/multierr"
 
-	"github.com/viewstamp/viewstamp/internal/tlccfg"
+	"github.com/viewstamp/viewstamp/internal/tla/tlccfg"
 )
 
 // Server makes a [Job] the server of TLC's distributed mode. The server keeps the queue and the

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/viewstamp/viewstamp/internal/lists"
-	"github.com/viewstamp/viewstamp/internal/tlccfg"
+	"github.com/viewstamp/viewstamp/internal/tla/tlccfg"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // RunError says why TLC or SANY came to no verdict. It is one line.

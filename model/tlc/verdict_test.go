@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/viewstamp/viewstamp/internal/tlccfg"
+	"github.com/viewstamp/viewstamp/internal/tla/tlccfg"
 )
 
 // hear reads testdata/output/name.txt, which TLC 2.18 once printed about a small

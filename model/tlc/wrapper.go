@@ -5,7 +5,7 @@ import (
 	"maps"
 	"strings"
 
-	"github.com/viewstamp/viewstamp/internal/tlccfg"
+	"github.com/viewstamp/viewstamp/internal/tla/tlccfg"
 )
 
 // WrappedAction is one action of a module with its arguments.

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/viewstamp/viewstamp/internal/lists"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // Canonical appends the canonical text of a state: all variables of the spec as one

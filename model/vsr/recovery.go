@@ -3,7 +3,7 @@ package vsr
 import (
 	"slices"
 
-	"github.com/viewstamp/viewstamp/internal/lists"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // Restarting from disk and rejoining a view: module Recovery of the spec; R1, R2,

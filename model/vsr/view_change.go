@@ -1,7 +1,7 @@
 package vsr
 
 import (
-	"github.com/viewstamp/viewstamp/internal/lists"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/viewstamp/viewstamp/internal/virtual"
+	"github.com/viewstamp/viewstamp/internal/sim/virtual"
 	"github.com/viewstamp/viewstamp/replicate"
 )
 

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/viewstamp/viewstamp/impl/replica"
-	"github.com/viewstamp/viewstamp/internal/testbed"
+	"github.com/viewstamp/viewstamp/internal/sim/testbed"
 )
 
 // stuckTicksMax is the longest time for which a machine hangs. A node gives up its role after 300.

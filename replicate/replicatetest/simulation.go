@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"github.com/viewstamp/viewstamp/internal/runtime/engine"
-	"github.com/viewstamp/viewstamp/internal/testbed"
-	"github.com/viewstamp/viewstamp/internal/virtual"
+	"github.com/viewstamp/viewstamp/internal/sim/testbed"
+	"github.com/viewstamp/viewstamp/internal/sim/virtual"
 )
 
 const (

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/viewstamp/viewstamp/internal/corecheck"
-	"github.com/viewstamp/viewstamp/internal/coremodel"
+	"github.com/viewstamp/viewstamp/internal/check/corecheck"
+	"github.com/viewstamp/viewstamp/internal/check/coremodel"
 	"github.com/viewstamp/viewstamp/model/vsr"
 	"github.com/viewstamp/viewstamp/traces"
 )

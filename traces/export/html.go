@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/viewstamp/viewstamp"
-	"github.com/viewstamp/viewstamp/internal/lists"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 	"github.com/viewstamp/viewstamp/internal/web"
 	"github.com/viewstamp/viewstamp/traces"
 )

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"io"
 
-	"github.com/viewstamp/viewstamp/internal/lists"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 	"github.com/viewstamp/viewstamp/traces"
 )
 

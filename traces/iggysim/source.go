@@ -7,7 +7,7 @@ import (
 	"os"
 	"strings"
 
-	"github.com/viewstamp/viewstamp/internal/input"
+	"github.com/viewstamp/viewstamp/internal/util/input"
 	"github.com/viewstamp/viewstamp/traces"
 )
 

@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/viewstamp/viewstamp/internal/lists"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // TableFile is the table of all mutants, relative to the root of the tree, with slashes.

@@ -8,7 +8,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/wal"
 	"github.com/viewstamp/viewstamp/impl/wire"
-	"github.com/viewstamp/viewstamp/internal/lists"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 	model "github.com/viewstamp/viewstamp/model/partitionlog"
 	"github.com/viewstamp/viewstamp/traces/internal/counters"
 )

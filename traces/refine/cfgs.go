@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/viewstamp/viewstamp/internal/suggest"
+	"github.com/viewstamp/viewstamp/internal/util/suggest"
 )
 
 // Cfg is a search with a name and a place in the tiers of spec/manifest.json.

@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"github.com/viewstamp/viewstamp/impl/vsr"
-	"github.com/viewstamp/viewstamp/internal/lists"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // repeats returns the expiries of timers that send again and look again.

@@ -1,7 +1,7 @@
 package refine
 
 import (
-	"github.com/viewstamp/viewstamp/internal/corecheck"
+	"github.com/viewstamp/viewstamp/internal/check/corecheck"
 	"github.com/viewstamp/viewstamp/traces"
 )
 

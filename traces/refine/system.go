@@ -8,7 +8,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
-	"github.com/viewstamp/viewstamp/internal/corecheck"
+	"github.com/viewstamp/viewstamp/internal/check/corecheck"
 	"github.com/viewstamp/viewstamp/internal/runtime/coreconfig"
 	"github.com/viewstamp/viewstamp/traces/conform"
 )

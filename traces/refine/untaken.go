@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/viewstamp/viewstamp/impl/vsr"
-	"github.com/viewstamp/viewstamp/internal/lists"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // Untaken is a branch of the core that a search did not take.

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/viewstamp/viewstamp/impl/vsr"
-	"github.com/viewstamp/viewstamp/internal/lists"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // check prints "ok" and what was checked, or one line for each thing that is not so.

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/viewstamp/viewstamp/internal/input"
+	"github.com/viewstamp/viewstamp/internal/util/input"
 )
 
 // separator stands between a block's commands and its expected output.

@@ -6,7 +6,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/storage/memdisk"
 	"github.com/viewstamp/viewstamp/impl/superblock"
-	"github.com/viewstamp/viewstamp/internal/lists"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 	model "github.com/viewstamp/viewstamp/model/journal"
 )
 

@@ -3,7 +3,7 @@ package storage
 import (
 	"slices"
 
-	"github.com/viewstamp/viewstamp/internal/lists"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 	"github.com/viewstamp/viewstamp/model/explore"
 	model "github.com/viewstamp/viewstamp/model/journal"
 )

@@ -3,7 +3,7 @@ package storage
 import (
 	"slices"
 
-	"github.com/viewstamp/viewstamp/internal/lists"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 func (r *groupsRecorder) free() int { return r.g.config.Slots + r.base - r.written - 1 }

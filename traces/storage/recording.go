@@ -8,7 +8,7 @@ import (
 	"io"
 	"strings"
 
-	"github.com/viewstamp/viewstamp/internal/lists"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 	model "github.com/viewstamp/viewstamp/model/journal"
 )
 

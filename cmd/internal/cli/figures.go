@@ -8,8 +8,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/viewstamp/viewstamp/cmd/internal/runner"
-	"github.com/viewstamp/viewstamp/internal/lists"
+	"github.com/viewstamp/viewstamp/internal/check/runner"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // figureOrder is the order of figures in a row; others follow by name. The keys of model/check

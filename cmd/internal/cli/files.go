@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/viewstamp/viewstamp/internal/input"
+	"github.com/viewstamp/viewstamp/internal/util/input"
 )
 
 // SameFile reports whether two paths are one file, so that writing one would destroy the

@@ -7,8 +7,8 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/viewstamp/viewstamp/internal/suggest"
-	"github.com/viewstamp/viewstamp/internal/units"
+	"github.com/viewstamp/viewstamp/internal/util/suggest"
+	"github.com/viewstamp/viewstamp/internal/util/units"
 )
 
 // converted is a flag value that normalises its text before the flag's own parser sees it.

@@ -11,8 +11,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/viewstamp/viewstamp/cmd/internal/runner"
-	"github.com/viewstamp/viewstamp/internal/lists"
+	"github.com/viewstamp/viewstamp/internal/check/runner"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // Report prints the checks of one command, as a table while they come or as one JSON

@@ -15,7 +15,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/viewstamp/viewstamp/cmd/internal/runner"
+	"github.com/viewstamp/viewstamp/internal/check/runner"
 )
 
 // ShardsMax bounds N in --shard I/N. "verify --full" has about as many jobs.

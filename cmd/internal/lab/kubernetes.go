@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli/member"
-	"github.com/viewstamp/viewstamp/internal/members"
+	"github.com/viewstamp/viewstamp/internal/runtime/members"
 )
 
 // operateGuide has two blocks marked in=lab. They found the cluster, and remove two members.

@@ -9,7 +9,7 @@ import (
 	"regexp"
 	"slices"
 
-	"github.com/viewstamp/viewstamp/internal/meshtest"
+	"github.com/viewstamp/viewstamp/internal/harness/meshtest"
 )
 
 // operationTrials returns the trials that change members. Those named operations-N take a cluster

@@ -12,9 +12,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/viewstamp/viewstamp/cmd/internal/release"
-	"github.com/viewstamp/viewstamp/internal/members"
-	"github.com/viewstamp/viewstamp/internal/meshtest"
+	"github.com/viewstamp/viewstamp/internal/harness/meshtest"
+	"github.com/viewstamp/viewstamp/internal/harness/release"
+	"github.com/viewstamp/viewstamp/internal/runtime/members"
 )
 
 // proxyHost is the lab's own address on the bridge. The proxy of node N listens at proxyPort+N.

@@ -11,8 +11,8 @@ import (
 	"slices"
 	"syscall"
 
-	"github.com/viewstamp/viewstamp/internal/tracefile"
-	"github.com/viewstamp/viewstamp/internal/tracemerge"
+	"github.com/viewstamp/viewstamp/internal/check/tracemerge"
+	"github.com/viewstamp/viewstamp/internal/runtime/tracefile"
 	"github.com/viewstamp/viewstamp/traces"
 )
 

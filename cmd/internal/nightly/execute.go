@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/viewstamp/viewstamp/internal/child"
+	"github.com/viewstamp/viewstamp/internal/util/child"
 )
 
 const (

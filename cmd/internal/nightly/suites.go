@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/viewstamp/viewstamp/cmd/internal/prove"
+	"github.com/viewstamp/viewstamp/internal/tla/prove"
 	"github.com/viewstamp/viewstamp/spec"
 	"github.com/viewstamp/viewstamp/traces/refine"
 )
@@ -82,7 +82,7 @@ func proofSuites() ([]suite, error) {
 			name:     proofFamily + "/" + module,
 			commands: []string{"viewstamp prove --confirm 300 " + module},
 			needs:    needsProof,
-			inputs:   inputs{sources: append(files, "cmd/internal/prove", "internal/sany")},
+			inputs:   inputs{sources: append(files, "internal/tla/prove", "internal/tla/sany")},
 		})
 	}
 	return suites, nil
@@ -255,7 +255,7 @@ func cfgSuites(manifest *spec.Manifest) ([]suite, error) {
 		return nil
 	}
 	for _, cfg := range manifest.Select(func(c spec.Cfg) bool { return c.Tier == spec.TierNightly }) {
-		if err := add("go/"+cfg.Module, "go", cfg, nil, "model", "internal/coremodel"); err != nil {
+		if err := add("go/"+cfg.Module, "go", cfg, nil, "model", "internal/check/coremodel"); err != nil {
 			return nil, err
 		}
 	}

@@ -33,7 +33,7 @@ var actionKinds = []struct{ module, dir, typeName, prefix string }{
 	{"Retention", "model/retention", "ActionKind", ""},
 	{"ConsumerGroups", "model/consumergroups", "ActionKind", ""},
 	{"Planes", "model/planes", "ActionKind", ""},
-	{"Core", "internal/coremodel", "Kind", ""},
+	{"Core", "internal/check/coremodel", "Kind", ""},
 	{"Host", "model/internal/host", "ActionKind", ""},
 	{"Idle", "model/internal/idle", "ActionKind", ""},
 	{"Failover", "model/internal/failover", "ActionKind", ""},

@@ -11,7 +11,7 @@ import (
 // orderedFolders are the folders whose results must not depend on the order of a map.
 var orderedFolders = []string{
 	"impl/broker", "impl/clienttable", "impl/sim", "impl/vsr", "internal/runtime/engine",
-	"internal/runtime/groups", "internal/selector", "model",
+	"internal/runtime/groups", "internal/broker/selector", "model",
 }
 
 var mapOrderExcuse = regexp.MustCompile(`//nolint:maporder // \S`)

@@ -6,7 +6,7 @@ import (
 	"path"
 	"strings"
 
-	"github.com/viewstamp/viewstamp/internal/lists"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // typeWorld resolves the types of this module's packages from their source. Packages

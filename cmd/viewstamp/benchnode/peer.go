@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"github.com/viewstamp/viewstamp/impl/node/dev"
-	"github.com/viewstamp/viewstamp/internal/lists"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // The peers' protocol, little-endian, one shape both ways: length of the rest u32, id u64, then

@@ -3,8 +3,8 @@ package verify
 import (
 	"context"
 
-	"github.com/viewstamp/viewstamp/cmd/internal/bench"
-	"github.com/viewstamp/viewstamp/cmd/internal/runner"
+	"github.com/viewstamp/viewstamp/internal/check/runner"
+	"github.com/viewstamp/viewstamp/internal/harness/bench"
 )
 
 type (

@@ -6,7 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/viewstamp/viewstamp/cmd/internal/tamper"
+	"github.com/viewstamp/viewstamp/internal/check/tamper"
 	"github.com/viewstamp/viewstamp/traces"
 	"github.com/viewstamp/viewstamp/traces/conform"
 )

@@ -4,8 +4,8 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/viewstamp/viewstamp/cmd/internal/prove"
-	"github.com/viewstamp/viewstamp/cmd/internal/runner"
+	"github.com/viewstamp/viewstamp/internal/check/runner"
+	"github.com/viewstamp/viewstamp/internal/tla/prove"
 	"github.com/viewstamp/viewstamp/spec"
 )
 

@@ -5,10 +5,10 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/viewstamp/viewstamp/cmd/internal/bench"
-	"github.com/viewstamp/viewstamp/cmd/internal/runner"
 	"github.com/viewstamp/viewstamp/impl/record"
 	"github.com/viewstamp/viewstamp/impl/sim"
+	"github.com/viewstamp/viewstamp/internal/check/runner"
+	"github.com/viewstamp/viewstamp/internal/harness/bench"
 	"github.com/viewstamp/viewstamp/spec"
 	"github.com/viewstamp/viewstamp/traces"
 )

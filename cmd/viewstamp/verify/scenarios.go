@@ -8,9 +8,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/viewstamp/viewstamp/cmd/internal/runner"
 	"github.com/viewstamp/viewstamp/impl/sim/nodes"
-	"github.com/viewstamp/viewstamp/internal/lists"
+	"github.com/viewstamp/viewstamp/internal/check/runner"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 	"github.com/viewstamp/viewstamp/traces/scenario"
 	"github.com/viewstamp/viewstamp/traces/testdata"
 )

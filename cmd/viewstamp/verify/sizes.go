@@ -5,7 +5,7 @@ import (
 	"hash/fnv"
 	"slices"
 
-	"github.com/viewstamp/viewstamp/cmd/internal/prove"
+	"github.com/viewstamp/viewstamp/internal/tla/prove"
 	"github.com/viewstamp/viewstamp/spec"
 	"github.com/viewstamp/viewstamp/traces/mutants"
 	"github.com/viewstamp/viewstamp/traces/refine"

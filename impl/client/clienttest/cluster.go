@@ -11,7 +11,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/clienttable"
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/wire"
-	"github.com/viewstamp/viewstamp/internal/ports"
+	"github.com/viewstamp/viewstamp/internal/util/ports"
 )
 
 // A real cluster is slow to start, and a test cannot choose which of its requests fails. This file

@@ -8,7 +8,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/client"
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/wire"
-	"github.com/viewstamp/viewstamp/internal/planes"
+	"github.com/viewstamp/viewstamp/internal/check/planes"
 )
 
 // Stream holds the topic of the workload, and Guest is the restricted user.

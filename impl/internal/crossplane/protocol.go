@@ -6,7 +6,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/batch"
 	"github.com/viewstamp/viewstamp/impl/client"
 	"github.com/viewstamp/viewstamp/impl/protocol"
-	"github.com/viewstamp/viewstamp/internal/planes"
+	"github.com/viewstamp/viewstamp/internal/check/planes"
 )
 
 var (

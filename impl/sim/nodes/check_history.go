@@ -8,7 +8,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/internal/crossplane"
 	"github.com/viewstamp/viewstamp/impl/wire"
-	"github.com/viewstamp/viewstamp/internal/virtual"
+	"github.com/viewstamp/viewstamp/internal/sim/virtual"
 	lin "github.com/viewstamp/viewstamp/linearizability"
 )
 

@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
-	"github.com/viewstamp/viewstamp/internal/testbed"
+	"github.com/viewstamp/viewstamp/internal/sim/testbed"
 )
 
 // clientPlan is the seed's choice of how clients reach the brokers.

@@ -6,7 +6,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/replica"
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
-	"github.com/viewstamp/viewstamp/internal/testbed"
+	"github.com/viewstamp/viewstamp/internal/sim/testbed"
 )
 
 // A forgery is a valid frame from another history, such as a forgotten replica of an earlier

@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"github.com/viewstamp/viewstamp/impl/vsr"
-	"github.com/viewstamp/viewstamp/internal/members"
-	"github.com/viewstamp/viewstamp/internal/testbed"
+	"github.com/viewstamp/viewstamp/internal/runtime/members"
+	"github.com/viewstamp/viewstamp/internal/sim/testbed"
 )
 
 // lastingKind is a fault that a node keeps for the whole lasting phase.

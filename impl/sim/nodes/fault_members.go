@@ -9,8 +9,8 @@ import (
 	faultplan "github.com/viewstamp/viewstamp/impl/sim/nodes/internal/plan"
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
-	"github.com/viewstamp/viewstamp/internal/members"
-	"github.com/viewstamp/viewstamp/internal/testbed"
+	"github.com/viewstamp/viewstamp/internal/runtime/members"
+	"github.com/viewstamp/viewstamp/internal/sim/testbed"
 )
 
 // In some runs an operator adds, removes and replaces nodes among the other faults (R30). The

@@ -7,7 +7,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/storage/memdisk"
 	"github.com/viewstamp/viewstamp/impl/wal"
 	"github.com/viewstamp/viewstamp/impl/wire"
-	"github.com/viewstamp/viewstamp/internal/testbed"
+	"github.com/viewstamp/viewstamp/internal/sim/testbed"
 )
 
 // carelessCallsMax limits the random calls on one WAL. It allows each call about twice.

@@ -6,7 +6,7 @@ import (
 	"strconv"
 
 	faultplan "github.com/viewstamp/viewstamp/impl/sim/nodes/internal/plan"
-	"github.com/viewstamp/viewstamp/internal/testbed"
+	"github.com/viewstamp/viewstamp/internal/sim/testbed"
 )
 
 // Fault is one fault of a run: a line of a scenario.

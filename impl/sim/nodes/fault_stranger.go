@@ -6,11 +6,11 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/storage/memdisk"
 	"github.com/viewstamp/viewstamp/impl/wire"
-	"github.com/viewstamp/viewstamp/internal/members"
 	"github.com/viewstamp/viewstamp/internal/runtime/admission"
 	"github.com/viewstamp/viewstamp/internal/runtime/memberlist"
+	"github.com/viewstamp/viewstamp/internal/runtime/members"
 	"github.com/viewstamp/viewstamp/internal/runtime/roster"
-	"github.com/viewstamp/viewstamp/internal/testbed"
+	"github.com/viewstamp/viewstamp/internal/sim/testbed"
 )
 
 // A machine of an earlier cluster with the same name may boot at any time (R31). In runs with an

@@ -4,8 +4,8 @@ import (
 	"context"
 	"time"
 
-	"github.com/viewstamp/viewstamp/internal/testbed"
-	"github.com/viewstamp/viewstamp/internal/virtual"
+	"github.com/viewstamp/viewstamp/internal/sim/testbed"
+	"github.com/viewstamp/viewstamp/internal/sim/virtual"
 )
 
 // tickTime is the duration of a tick, as a process sees it. It is a server's default.

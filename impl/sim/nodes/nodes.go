@@ -11,8 +11,8 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
-	"github.com/viewstamp/viewstamp/internal/members"
-	"github.com/viewstamp/viewstamp/internal/testbed"
+	"github.com/viewstamp/viewstamp/internal/runtime/members"
+	"github.com/viewstamp/viewstamp/internal/sim/testbed"
 )
 
 // ClusterID is the identity of every simulated cluster.

@@ -8,7 +8,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/record"
 	"github.com/viewstamp/viewstamp/impl/replica"
 	"github.com/viewstamp/viewstamp/impl/vsr"
-	"github.com/viewstamp/viewstamp/internal/testbed"
+	"github.com/viewstamp/viewstamp/internal/sim/testbed"
 	"github.com/viewstamp/viewstamp/traces"
 )
 

@@ -8,8 +8,8 @@ import (
 	faultplan "github.com/viewstamp/viewstamp/impl/sim/nodes/internal/plan"
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
-	"github.com/viewstamp/viewstamp/internal/lists"
-	"github.com/viewstamp/viewstamp/internal/testbed"
+	"github.com/viewstamp/viewstamp/internal/sim/testbed"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // shape is the seed's choice of a run's sizes and delays.

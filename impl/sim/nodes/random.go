@@ -3,8 +3,8 @@ package nodes
 import (
 	"math/rand/v2"
 
-	"github.com/viewstamp/viewstamp/internal/testbed"
-	"github.com/viewstamp/viewstamp/internal/virtual"
+	"github.com/viewstamp/viewstamp/internal/sim/testbed"
+	"github.com/viewstamp/viewstamp/internal/sim/virtual"
 )
 
 // random is a seeded source of randomness. Equal seeds give equal runs.

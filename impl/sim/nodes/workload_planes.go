@@ -8,8 +8,8 @@ import (
 	"github.com/viewstamp/viewstamp/impl/internal/crossplane"
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/wire"
-	"github.com/viewstamp/viewstamp/internal/planes"
-	"github.com/viewstamp/viewstamp/internal/virtual"
+	"github.com/viewstamp/viewstamp/internal/check/planes"
+	"github.com/viewstamp/viewstamp/internal/sim/virtual"
 )
 
 // Actors are further clients with connections. They change one topic and use its partition back to

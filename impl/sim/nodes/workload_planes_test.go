@@ -6,7 +6,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/impl/vsr"
-	"github.com/viewstamp/viewstamp/internal/planes"
+	"github.com/viewstamp/viewstamp/internal/check/planes"
 )
 
 func TestHistoriesOfBothPlanesAreLinearizable(t *testing.T) {

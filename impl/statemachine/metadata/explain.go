@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/viewstamp/viewstamp/impl/protocol"
-	"github.com/viewstamp/viewstamp/internal/suggest"
+	"github.com/viewstamp/viewstamp/internal/util/suggest"
 )
 
 // optionValues are the allowed values, in the order of [TopicOptions.list].

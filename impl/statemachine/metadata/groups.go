@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
-	"github.com/viewstamp/viewstamp/internal/lists"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // Group is a partition that exists, with the group that replicates its log and what that

@@ -7,7 +7,7 @@ import (
 	"strconv"
 
 	"github.com/viewstamp/viewstamp/impl/protocol"
-	"github.com/viewstamp/viewstamp/internal/lists"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // Durability says when a partition acknowledges.

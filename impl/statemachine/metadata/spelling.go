@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/viewstamp/viewstamp/impl/protocol"
-	"github.com/viewstamp/viewstamp/internal/units"
+	"github.com/viewstamp/viewstamp/internal/util/units"
 )
 
 // Apache Iggy's clients may write an option as "7 days" or "10 GiB". A node converts such a value

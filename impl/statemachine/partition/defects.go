@@ -1,6 +1,6 @@
 package partition
 
-import "github.com/viewstamp/viewstamp/internal/lists"
+import "github.com/viewstamp/viewstamp/internal/util/lists"
 
 // Defect is a deliberate mistake, a mutant that the comparison of replicas must catch.
 type Defect uint8

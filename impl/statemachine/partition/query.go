@@ -7,7 +7,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/batch"
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/segment"
-	"github.com/viewstamp/viewstamp/internal/buffers"
+	"github.com/viewstamp/viewstamp/internal/util/buffers"
 )
 
 // Query answers [protocol.CodePoll] and [protocol.CodeGetOffset], at whatever level: that is

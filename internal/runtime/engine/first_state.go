@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
-	"github.com/viewstamp/viewstamp/internal/members"
+	"github.com/viewstamp/viewstamp/internal/runtime/members"
 )
 
 // A machine on disk with index 0 has applied no command, but need not be empty: it may be a

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
-	"github.com/viewstamp/viewstamp/internal/members"
+	"github.com/viewstamp/viewstamp/internal/runtime/members"
 )
 
 // A handover moves the group to the next view that the successor leads. This node takes part in

@@ -10,7 +10,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/replica"
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
-	"github.com/viewstamp/viewstamp/internal/exchange"
+	"github.com/viewstamp/viewstamp/internal/broker/exchange"
 )
 
 // outcomes is a caller that records the statuses which it is told, and the flushes of its output.

@@ -4,8 +4,8 @@ import (
 	"context"
 	"time"
 
-	"github.com/viewstamp/viewstamp/internal/labclock"
-	"github.com/viewstamp/viewstamp/internal/lazy"
+	"github.com/viewstamp/viewstamp/internal/runtime/labclock"
+	"github.com/viewstamp/viewstamp/internal/util/lazy"
 )
 
 // systemClock is the time of the machine.

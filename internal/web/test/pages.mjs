@@ -412,7 +412,7 @@ describe("the trace page", { skip }, () => {
     );
     assert.equal(await text("#detail h2"), `${bad.step}. PrimaryCommit`);
     assert.match(await text("#detail .failure"), /commit_max want/);
-    const states = "internal/states/testdata/commit-without-quorum.states.jsonl";
+    const states = "internal/check/states/testdata/commit-without-quorum.states.jsonl";
     const [, line, why] = /jsonl:(\d+): (.*)/.exec(await visit(["trace", "conform", states]));
     assert.equal(await text("#detail h2"), `${line}. State`);
     assert.ok((await text("#detail .failure")).includes(why));

@@ -1,6 +1,6 @@
 package schema
 
-import "github.com/viewstamp/viewstamp/internal/lists"
+import "github.com/viewstamp/viewstamp/internal/util/lists"
 
 // Field names one field of history.Input or history.Output.
 type Field uint8

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/viewstamp/viewstamp/internal/units"
+	"github.com/viewstamp/viewstamp/internal/util/units"
 	"github.com/viewstamp/viewstamp/model/explore"
 )
 

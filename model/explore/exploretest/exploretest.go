@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/viewstamp/viewstamp/internal/lists"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 	"github.com/viewstamp/viewstamp/model/explore"
 )
 

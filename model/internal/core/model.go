@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/viewstamp/viewstamp/internal/coremodel"
-	"github.com/viewstamp/viewstamp/internal/lists"
+	"github.com/viewstamp/viewstamp/internal/check/coremodel"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 	"github.com/viewstamp/viewstamp/model/explore"
 	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )

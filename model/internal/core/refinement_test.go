@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/viewstamp/viewstamp/internal/coremodel"
+	"github.com/viewstamp/viewstamp/internal/check/coremodel"
 	"github.com/viewstamp/viewstamp/model/vsr"
 )
 

@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/viewstamp/viewstamp/internal/coremodel"
+	"github.com/viewstamp/viewstamp/internal/check/coremodel"
 )
 
 var allFaults = []string{"log", "cache", "snapshot", "read", "disk"}

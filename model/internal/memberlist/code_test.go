@@ -13,10 +13,10 @@ import (
 	"github.com/viewstamp/viewstamp/impl/storage/memdisk"
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
-	"github.com/viewstamp/viewstamp/internal/members"
 	"github.com/viewstamp/viewstamp/internal/runtime/admission"
 	"github.com/viewstamp/viewstamp/internal/runtime/groups"
 	store "github.com/viewstamp/viewstamp/internal/runtime/memberlist"
+	"github.com/viewstamp/viewstamp/internal/runtime/members"
 	"github.com/viewstamp/viewstamp/internal/runtime/roster"
 	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )

@@ -3,7 +3,7 @@ package partial
 import (
 	"cmp"
 
-	"github.com/viewstamp/viewstamp/internal/lists"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // Invariant is a property of all runs of the protocol that a partial trace can break.

@@ -3,9 +3,9 @@ package bench
 import (
 	"github.com/spf13/cobra"
 
-	"github.com/viewstamp/viewstamp/cmd/internal/bench"
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 	"github.com/viewstamp/viewstamp/cmd/viewstamp/verify"
+	"github.com/viewstamp/viewstamp/internal/harness/bench"
 	"github.com/viewstamp/viewstamp/spec"
 )
 

@@ -11,7 +11,7 @@ import (
 	"text/tabwriter"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
-	"github.com/viewstamp/viewstamp/cmd/internal/runner"
+	"github.com/viewstamp/viewstamp/internal/check/runner"
 )
 
 // measure runs the jobs one at a time and prints their figures.

@@ -9,8 +9,8 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
-	"github.com/viewstamp/viewstamp/cmd/internal/runner"
 	"github.com/viewstamp/viewstamp/cmd/viewstamp/benchnode"
+	"github.com/viewstamp/viewstamp/internal/check/runner"
 )
 
 func TestBenchmarksPrintFiguresAndNoVerdict(t *testing.T) {

@@ -8,8 +8,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
-	"github.com/viewstamp/viewstamp/internal/lists"
-	"github.com/viewstamp/viewstamp/internal/suggest"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
+	"github.com/viewstamp/viewstamp/internal/util/suggest"
 	"github.com/viewstamp/viewstamp/spec"
 )
 

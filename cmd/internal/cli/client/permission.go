@@ -11,7 +11,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/client"
 	"github.com/viewstamp/viewstamp/impl/protocol"
-	"github.com/viewstamp/viewstamp/internal/suggest"
+	"github.com/viewstamp/viewstamp/internal/util/suggest"
 )
 
 const permissionsHelp = `PERMISSIONS are separated by commas. Each scope has its own:

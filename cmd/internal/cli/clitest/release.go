@@ -5,7 +5,7 @@ import (
 	"os"
 	"testing"
 
-	"github.com/viewstamp/viewstamp/cmd/internal/release"
+	"github.com/viewstamp/viewstamp/internal/harness/release"
 )
 
 // BuildRelease builds the program of a released commit. It skips the test without the git history,

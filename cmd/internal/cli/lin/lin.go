@@ -10,8 +10,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
-	"github.com/viewstamp/viewstamp/internal/suggest"
-	"github.com/viewstamp/viewstamp/internal/units"
+	"github.com/viewstamp/viewstamp/internal/util/suggest"
+	"github.com/viewstamp/viewstamp/internal/util/units"
 	lin "github.com/viewstamp/viewstamp/linearizability"
 )
 

@@ -30,9 +30,9 @@ import (
 	"github.com/viewstamp/viewstamp/cmd/internal/cli/server"
 	"github.com/viewstamp/viewstamp/cmd/internal/cli/status"
 	"github.com/viewstamp/viewstamp/impl/client"
-	"github.com/viewstamp/viewstamp/internal/members"
-	"github.com/viewstamp/viewstamp/internal/meshtest"
-	"github.com/viewstamp/viewstamp/internal/ports"
+	"github.com/viewstamp/viewstamp/internal/harness/meshtest"
+	"github.com/viewstamp/viewstamp/internal/runtime/members"
+	"github.com/viewstamp/viewstamp/internal/util/ports"
 )
 
 const (

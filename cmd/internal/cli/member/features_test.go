@@ -14,8 +14,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli/clitest"
-	"github.com/viewstamp/viewstamp/internal/meshtest"
-	"github.com/viewstamp/viewstamp/internal/ports"
+	"github.com/viewstamp/viewstamp/internal/harness/meshtest"
+	"github.com/viewstamp/viewstamp/internal/util/ports"
 )
 
 // featuresVariable names one seed to run in place of the usual ones.

@@ -16,7 +16,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/client"
 	"github.com/viewstamp/viewstamp/impl/protocol"
-	"github.com/viewstamp/viewstamp/internal/members"
+	"github.com/viewstamp/viewstamp/internal/runtime/members"
 )
 
 // tunnel carries an operator's connections to a node. It breaks once, just after it has carried a

@@ -12,7 +12,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/viewstamp/viewstamp/internal/meshtest"
+	"github.com/viewstamp/viewstamp/internal/harness/meshtest"
 )
 
 func newAuthority(t *testing.T, host string) meshtest.Files {

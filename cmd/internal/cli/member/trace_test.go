@@ -13,7 +13,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli/clitest"
 	"github.com/viewstamp/viewstamp/cmd/internal/cli/trace"
-	"github.com/viewstamp/viewstamp/internal/ports"
+	"github.com/viewstamp/viewstamp/internal/util/ports"
 	"github.com/viewstamp/viewstamp/traces"
 )
 

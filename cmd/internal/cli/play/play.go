@@ -11,7 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
-	"github.com/viewstamp/viewstamp/cmd/internal/playground"
+	"github.com/viewstamp/viewstamp/internal/web/playground"
 )
 
 // Command returns "viewstamp play".

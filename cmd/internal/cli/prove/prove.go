@@ -15,11 +15,11 @@ import (
 	"go.uber.org/multierr"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
-	"github.com/viewstamp/viewstamp/cmd/internal/prove"
-	"github.com/viewstamp/viewstamp/cmd/internal/runner"
-	"github.com/viewstamp/viewstamp/internal/input"
-	"github.com/viewstamp/viewstamp/internal/lists"
-	"github.com/viewstamp/viewstamp/internal/suggest"
+	"github.com/viewstamp/viewstamp/internal/check/runner"
+	"github.com/viewstamp/viewstamp/internal/tla/prove"
+	"github.com/viewstamp/viewstamp/internal/util/input"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
+	"github.com/viewstamp/viewstamp/internal/util/suggest"
 	"github.com/viewstamp/viewstamp/model/tlc"
 	"github.com/viewstamp/viewstamp/spec"
 )

@@ -15,7 +15,7 @@ import (
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 	"github.com/viewstamp/viewstamp/cmd/internal/cli/clitest"
 	command "github.com/viewstamp/viewstamp/cmd/internal/cli/prove"
-	"github.com/viewstamp/viewstamp/cmd/internal/prove"
+	"github.com/viewstamp/viewstamp/internal/tla/prove"
 	"github.com/viewstamp/viewstamp/model/tlc"
 )
 

@@ -11,8 +11,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
-	"github.com/viewstamp/viewstamp/cmd/internal/recovery"
 	"github.com/viewstamp/viewstamp/impl/broker"
+	"github.com/viewstamp/viewstamp/internal/broker/recovery"
 )
 
 func verify(env *cli.Env) *cobra.Command {

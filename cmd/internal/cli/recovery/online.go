@@ -12,9 +12,9 @@ import (
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 	connect "github.com/viewstamp/viewstamp/cmd/internal/cli/client"
 	"github.com/viewstamp/viewstamp/cmd/internal/cli/member"
-	"github.com/viewstamp/viewstamp/cmd/internal/recovery"
 	"github.com/viewstamp/viewstamp/impl/client"
 	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/internal/broker/recovery"
 )
 
 const exitHelp = "Exit status: 0 done; 1 refused or failed; 2 wrong usage."

@@ -5,8 +5,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/viewstamp/viewstamp/cmd/internal/runner"
-	"github.com/viewstamp/viewstamp/internal/lists"
+	"github.com/viewstamp/viewstamp/internal/check/runner"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // mismatches returns nothing if the shards are exactly those of one run. Otherwise it returns

@@ -54,7 +54,7 @@ func TestSchemasAcceptWhatTheToolWritesAndReads(t *testing.T) {
 			require.NoError(t, validate(t, name, text), "%s", text)
 		}
 	}
-	recording, err := os.ReadFile("../../../../internal/states/testdata/correct-1.states.jsonl")
+	recording, err := os.ReadFile("../../../../internal/check/states/testdata/correct-1.states.jsonl")
 	require.NoError(t, err)
 	for line := range strings.Lines(string(recording)) {
 		require.NoError(t, validate(t, "states", []byte(line)), line)

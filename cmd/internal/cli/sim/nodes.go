@@ -17,8 +17,8 @@ import (
 	"github.com/viewstamp/viewstamp/impl/sim"
 	"github.com/viewstamp/viewstamp/impl/sim/nodes"
 	"github.com/viewstamp/viewstamp/impl/vsr"
-	"github.com/viewstamp/viewstamp/internal/suggest"
-	"github.com/viewstamp/viewstamp/internal/units"
+	"github.com/viewstamp/viewstamp/internal/util/suggest"
+	"github.com/viewstamp/viewstamp/internal/util/units"
 	"github.com/viewstamp/viewstamp/spec"
 )
 

@@ -13,7 +13,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/sim"
 	"github.com/viewstamp/viewstamp/impl/sim/coverage"
 	"github.com/viewstamp/viewstamp/impl/sim/nodes"
-	"github.com/viewstamp/viewstamp/internal/units"
+	"github.com/viewstamp/viewstamp/internal/util/units"
 )
 
 // coverageSeeds is how many seeds a swarm must have before something that it has never

@@ -6,8 +6,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
-	"github.com/viewstamp/viewstamp/internal/suggest"
-	"github.com/viewstamp/viewstamp/internal/tracefile"
+	"github.com/viewstamp/viewstamp/internal/runtime/tracefile"
+	"github.com/viewstamp/viewstamp/internal/util/suggest"
 )
 
 func (t *tool) traceFault() *cobra.Command {

@@ -11,8 +11,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
-	"github.com/viewstamp/viewstamp/internal/tracefile"
-	"github.com/viewstamp/viewstamp/internal/tracemerge"
+	"github.com/viewstamp/viewstamp/internal/check/tracemerge"
+	"github.com/viewstamp/viewstamp/internal/runtime/tracefile"
 	"github.com/viewstamp/viewstamp/traces"
 )
 

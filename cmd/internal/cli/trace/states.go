@@ -11,8 +11,8 @@ import (
 	"strings"
 
 	"github.com/viewstamp/viewstamp/cmd/viewstamp/verify"
-	"github.com/viewstamp/viewstamp/internal/input"
-	"github.com/viewstamp/viewstamp/internal/states"
+	"github.com/viewstamp/viewstamp/internal/check/states"
+	"github.com/viewstamp/viewstamp/internal/util/input"
 	"github.com/viewstamp/viewstamp/traces"
 	"github.com/viewstamp/viewstamp/traces/export"
 )

@@ -12,7 +12,7 @@ import (
 	"github.com/viewstamp/viewstamp/cmd/internal/cli/clitest"
 )
 
-const recorded = "../../../../internal/states/testdata/"
+const recorded = "../../../../internal/check/states/testdata/"
 
 func TestConformRecognisesRecordedStates(t *testing.T) {
 	t.Parallel()

@@ -5,9 +5,9 @@ import (
 	"strings"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
-	"github.com/viewstamp/viewstamp/cmd/internal/prove"
-	"github.com/viewstamp/viewstamp/cmd/internal/runner"
 	"github.com/viewstamp/viewstamp/cmd/viewstamp/verify"
+	"github.com/viewstamp/viewstamp/internal/check/runner"
+	"github.com/viewstamp/viewstamp/internal/tla/prove"
 	"github.com/viewstamp/viewstamp/model/check"
 )
 

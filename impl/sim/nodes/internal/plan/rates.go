@@ -3,7 +3,7 @@ package plan
 import (
 	"slices"
 
-	"github.com/viewstamp/viewstamp/internal/testbed"
+	"github.com/viewstamp/viewstamp/internal/sim/testbed"
 )
 
 // Rates say how often each kind of fault happens. The comment gives the denominator.

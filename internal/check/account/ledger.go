@@ -1,0 +1,153 @@
+package account
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/viewstamp/viewstamp/internal/util/lists"
+)
+
+// Status is what became of a part.
+type Status string
+
+const (
+	// Unchecked is the status of a new part. It makes a pass undecided.
+	Unchecked Status = "unchecked"
+	// Checked says that the verdict covers the part.
+	Checked Status = "checked"
+	// Excused says that the part was not checked, and that it claims nothing about this verdict.
+	Excused Status = "excused"
+	// Assumed says that the verdict holds only if the part does.
+	Assumed Status = "assumed"
+)
+
+// Part is one thing that the user supplied.
+type Part struct {
+	// Kind is a noun such as "theorem" or "field", or a keyword of a cfg.
+	Kind string `json:"kind"`
+	// Name tells the part from others of its kind. It may be empty.
+	Name string `json:"name,omitempty"`
+	// Where is the file and the line of its first occurrence. It may be empty.
+	Where string `json:"where,omitempty"`
+	// Count is the number of occurrences of a part that [Ledger.Tally] counts, and otherwise 0.
+	Count  int    `json:"count,omitempty"`
+	Status Status `json:"status"`
+	// Reason says why the status is not [Checked].
+	Reason string `json:"reason,omitempty"`
+}
+
+// Check records that the verdict covers the part.
+func (p *Part) Check() { p.Status, p.Reason = Checked, "" }
+
+// Leave records why the part stays unchecked. The reason should end with a remedy.
+func (p *Part) Leave(reason string) { p.Status, p.Reason = Unchecked, reason }
+
+// Excuse records why a pass is possible without a check of the part.
+func (p *Part) Excuse(reason string) { p.Status, p.Reason = Excused, reason }
+
+// Assume records that the verdict rests on the part.
+func (p *Part) Assume(reason string) { p.Status, p.Reason = Assumed, reason }
+
+// nameMax is the number of characters of a name that a report shows.
+const nameMax = 80
+
+// label returns the part without its kind, as in "Inv (M.tla:7)" or "pid (12)".
+func (p *Part) label() string {
+	name := fmt.Sprintf("%.*s", nameMax, p.Name)
+	switch {
+	case p.Count > 0:
+		name += fmt.Sprintf(" (%d)", p.Count)
+	case p.Where != "":
+		name += " (" + p.Where + ")"
+	}
+	return strings.Join(strings.Fields(name), " ") // A name from a log may have line breaks.
+}
+
+// Ledger lists the parts of one question. The zero value is empty.
+type Ledger struct {
+	// Parts is in the order of entry.
+	Parts []*Part
+	// tallies has the parts that Tally counts, by their value without place and count.
+	tallies map[Part]*Part
+}
+
+// Enter adds an unchecked part. The caller then records what becomes of it.
+func (l *Ledger) Enter(kind, name, where string) *Part {
+	p := &Part{Kind: kind, Name: name, Where: where}
+	p.Leave("the checker does not know this form")
+	l.Parts = append(l.Parts, p)
+	return p
+}
+
+// Tally counts a part that may occur on many lines, such as a field of a log. Parts that differ
+// only in place and count become one. A count of 0 stands for 1.
+func (l *Ledger) Tally(p Part) {
+	key := p
+	key.Where, key.Count = "", 0
+	if l.tallies == nil {
+		l.tallies = map[Part]*Part{}
+	}
+	if l.tallies[key] == nil {
+		first := key
+		first.Where = p.Where
+		l.tallies[key], l.Parts = &first, append(l.Parts, &first)
+	}
+	l.tallies[key].Count += max(p.Count, 1)
+}
+
+// Add enters copies of the parts of another ledger.
+func (l *Ledger) Add(other Ledger) {
+	for _, p := range other.Parts {
+		if p.Count > 0 {
+			l.Tally(*p)
+		} else {
+			l.Parts = append(l.Parts, new(*p))
+		}
+	}
+}
+
+// Objection says why the question cannot pass. It is empty if no part is unchecked.
+func (l *Ledger) Objection() string {
+	for _, p := range l.Parts {
+		if p.Status != Checked && p.Status != Excused && p.Status != Assumed {
+			return fmt.Sprintf("%s %s was not checked: %s", p.Kind, p.label(), p.Reason)
+		}
+	}
+	return ""
+}
+
+// namesMax is the number of parts that one line of a report names.
+const namesMax = 12
+
+// Lines returns a line for each group of parts that were not checked for the same reason.
+func (l *Ledger) Lines() (lines []string) {
+	group := func(p *Part) Part { return Part{Kind: p.Kind, Status: p.Status, Reason: p.Reason} }
+	for _, first := range lists.Distinct(l.Parts, group) {
+		if first.Status == Checked {
+			continue
+		}
+		same := lists.Filter(l.Parts, func(p *Part) bool { return group(p) == group(first) })
+		names := lists.Join(same[:min(len(same), namesMax)], ", ", (*Part).label)
+		if len(same) > namesMax {
+			names += fmt.Sprintf(" and %d more", len(same)-namesMax)
+		}
+		verb := "not checked"
+		if first.Status == Assumed {
+			verb = "assumed"
+		}
+		lines = append(lines, fmt.Sprintf("%s: %s %s: %s", verb, first.Kind, names, first.Reason))
+	}
+	return lines
+}
+
+// Carrier carries a ledger inside a type of a public package, and adds no exported name to that
+// type. Embed it under an unexported alias, and get the ledger back with [Of].
+type Carrier struct{ carried Ledger }
+
+// Carry returns a carrier with a ledger.
+func Carry(l Ledger) Carrier { return Carrier{l} }
+
+func (c Carrier) ledger() Ledger { return c.carried }
+
+// Of returns the ledger of a value that embeds a [Carrier].
+func Of(value interface{ ledger() Ledger }) Ledger { return value.ledger() }

@@ -1,0 +1,310 @@
+package corecheck
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/viewstamp/viewstamp/internal/check/coremodel"
+	"github.com/viewstamp/viewstamp/internal/runtime/members"
+	"github.com/viewstamp/viewstamp/traces"
+)
+
+// Checker takes the events of one trace in their order. It is not safe for concurrent use.
+type Checker struct {
+	// Margin is how many ops the checker remembers around each replica's checkpoint and log.
+	Margin coremodel.Op
+	// founders are the voters of epoch 0, or none if the header does not know them.
+	founders coremodel.Replicas
+	// groups has each group that has had an event, by its ID.
+	groups map[string]*group
+	// nodes has what the groups of each node have in common.
+	nodes [coremodel.ReplicasMax]node
+}
+
+// node is one process and its disk, which all its replicas share.
+type node struct {
+	// incarnation identifies the present boot of the process.
+	incarnation string
+	// faults have struck since that boot began. A group that boots later in it may not find them.
+	faults coremodel.Faults
+}
+
+// group is the specification's state for one group, with the names that the trace uses in it.
+type group struct {
+	*coremodel.State
+	// entries has each prepare by its checksum.
+	entries map[string]*coremodel.Entry
+	// boots has the present boot of each replica.
+	boots [coremodel.ReplicasMax]boot
+	// unknown is a checksum in the present event that no ClientRequest has introduced.
+	unknown string
+	// created is set once a replica has booted in the first view of a new group.
+	created bool
+	// kept counts the prepares and views that the last call of forget has left.
+	kept int
+	// hasForgotten is set once a prepare was dropped from entries.
+	hasForgotten bool
+}
+
+// boot has the names by which messages refer to one boot of a replica.
+type boot struct {
+	// incarnation identifies the boot.
+	incarnation string
+	// earlier are the incarnations of the replica's last earlier boots, at most bootsKept.
+	earlier []string
+	// wiped is set if the boot began as that of a wiped replica.
+	wiped bool
+	// isDurable is set once the host has reported the write of the pending change.
+	isDurable bool
+	// round is the last round of confirmations that the replica has begun for reads.
+	round uint64
+	// waiting has the round that each read waits for, in the view that the replica led last.
+	waiting []uint64
+}
+
+// New returns a checker for a trace whose epoch 0 has so many voters, at most seven.
+func New(replicas int) *Checker {
+	return &Checker{Margin: defaultMargin, founders: 1<<replicas - 1, groups: map[string]*group{}}
+}
+
+// Groups returns how many groups have had an event.
+func (c *Checker) Groups() int { return len(c.groups) }
+
+// State returns the specification's state of the replica of an event, as a trace shows it.
+func (c *Checker) State(e *traces.Event) traces.ReplicaState {
+	if g := c.groups[e.Group]; g != nil && e.Replica >= 0 && e.Replica < coremodel.ReplicasMax {
+		return g.project(e.Replica)
+	}
+	return traces.ReplicaState{}
+}
+
+// Add returns why the specification does not allow the next event, or "". After a rejection the
+// checker must get no further event.
+func (c *Checker) Add(e *traces.Event) string {
+	wrong, _ := c.Try(e)
+	return wrong
+}
+
+// Try is [Checker.Add] for an event that may have come too early. If the specification does not
+// enable the event, taken is false. The checker can then get other events, and this one again.
+func (c *Checker) Try(e *traces.Event) (wrong string, taken bool) {
+	switch {
+	case !namesOnlyNodes(e):
+		return fmt.Sprintf("the event names a replica outside 0 to %d", coremodel.ReplicasMax-1), false
+	case e.Action == traces.EventFault:
+		return c.inject(e.Replica, e.Args.Reason), true
+	case e.Choices == nil:
+		return "the event has no choices, which each event of version 3 must record", false
+	}
+	g := c.group(e)
+	if wrong := g.learnConstants(e); wrong != "" {
+		return wrong, false
+	}
+	step, wrong := g.take(e)
+	if wrong != "" {
+		return wrong, false
+	}
+	if isBoot(e) {
+		c.booted(g, e)
+	}
+	wrong = g.check(e, &step)
+	g.forget(c.Margin)
+	return wrong, true
+}
+
+func isBoot(e *traces.Event) bool {
+	return e.Action == "Create" || e.Action == traces.ActionRestart
+}
+
+func namesOnlyNodes(e *traces.Event) bool {
+	for _, replica := range [...]*int{&e.Replica, e.Args.From, e.Args.To} {
+		if replica != nil && (*replica < 0 || *replica >= coremodel.ReplicasMax) {
+			return false
+		}
+	}
+	return true
+}
+
+// group returns the group of an event. A group's first event is a boot, which has its constants.
+func (c *Checker) group(e *traces.Event) *group {
+	g := c.groups[e.Group]
+	if g == nil {
+		config := &coremodel.Config{
+			Replicated: e.Choices.Replicated, Born: e.Choices.Born,
+			FirstSpan: uint32(members.EpochNumber(1).First()), Span: members.Span,
+			Voters: map[coremodel.View]coremodel.Replicas{0: c.founders},
+		}
+		g = &group{State: coremodel.New(config), entries: map[string]*coremodel.Entry{}}
+		for replica := range c.nodes {
+			g.damage(replica, c.nodes[replica].faults)
+		}
+		c.groups[e.Group] = g
+	}
+	return g
+}
+
+var faults = map[string]coremodel.Faults{
+	traces.FaultLog: coremodel.FaultLog, traces.FaultCache: coremodel.FaultCache,
+	traces.FaultSnapshot: coremodel.FaultSnapshot, traces.FaultRead: coremodel.FaultRead,
+}
+
+// inject applies a fault to every replica of a node.
+func (c *Checker) inject(replica int, name string) string {
+	fault, known := faults[name]
+	if !known && name != traces.FaultDisk {
+		return fmt.Sprintf("the fault %q is none of log, cache, snapshot, read and disk", name)
+	}
+	c.nodes[replica].faults |= fault
+	for _, g := range c.groups {
+		if known {
+			g.damage(replica, fault)
+		} else {
+			g.Apply(&coremodel.Step{Kind: coremodel.Wipe, Replica: replica})
+		}
+	}
+	return ""
+}
+
+func (g *group) damage(replica int, faults coremodel.Faults) {
+	g.Apply(&coremodel.Step{Kind: coremodel.Damage, Replica: replica, Fault: faults})
+}
+
+// booted records a boot, and keeps the faults that it cannot have seen. A process reads its WAL
+// once, as it starts, and may boot a group from that reading much later.
+func (c *Checker) booted(g *group, e *traces.Event) {
+	n, last := &c.nodes[e.Replica], &g.boots[e.Replica]
+	recent := last.earlier[max(len(last.earlier)+1-bootsKept, 0):]
+	*last = boot{
+		incarnation: e.After.Incarnation, wiped: e.Choices.Wiped,
+		earlier: append(slices.Clip(recent), last.incarnation),
+	}
+	g.created = g.created || e.Action == "Create"
+	if n.incarnation != e.After.Incarnation {
+		*n = node{incarnation: e.After.Incarnation}
+	}
+	g.damage(e.Replica, n.faults)
+}
+
+// learnConstants binds the voters of an epoch when an event first names them. All later events must
+// agree with those, and with the group's policy and first view.
+func (g *group) learnConstants(e *traces.Event) string {
+	// A node forgets retired epochs, and reports 0 for a group that began in one.
+	if isBoot(e) && g.Born == 0 && !g.created {
+		g.Born = e.Choices.Born
+	}
+	otherBirth := e.Choices.Born != g.Born && e.Choices.Born != 0
+	if isBoot(e) && (e.Choices.Replicated != g.Replicated || otherBirth) {
+		return "the replica boots with another policy or first view than the group has"
+	}
+	if e.Epoch != nil {
+		if wrong := g.learnVoters(e.After.View, e.Epoch.Voters); wrong != "" {
+			return wrong
+		}
+	}
+	return g.learnVoters(e.Args.View, e.Choices.Voters)
+}
+
+func (g *group) learnVoters(view coremodel.View, list []int) string {
+	switch known, voters := g.VotersOf(view), replicasOf(list); {
+	case voters == 0, voters == known:
+	case known == 0:
+		g.Voters[g.First(view)] = voters
+	default:
+		return fmt.Sprintf("view %d has the voters %v, and earlier had %v", view, list, known.Members())
+	}
+	return ""
+}
+
+func replicasOf(list []int) (set coremodel.Replicas) {
+	for _, replica := range list {
+		if replica >= 0 && replica < coremodel.ReplicasMax {
+			set |= coremodel.Only(replica)
+		}
+	}
+	return set
+}
+
+// take takes the step of an event if it is enabled, and otherwise changes nothing.
+func (g *group) take(e *traces.Event) (step coremodel.Step, wrong string) {
+	g.unknown = ""
+	if wrong := g.checkIncarnation(e); wrong != "" {
+		return step, wrong
+	}
+	step, wrong = g.stepOf(e)
+	switch {
+	case wrong != "":
+		return step, wrong
+	case g.unknown != "":
+		return step, g.describeUnknown()
+	case step.Kind == 0:
+		return step, ""
+	case step.Kind == g.Replicas[e.Replica].Pending.Kind && !g.boots[e.Replica].isDurable:
+		return step, "the change of view takes effect before its write has completed"
+	}
+	if refusal := g.Apply(&step); refusal != "" {
+		return step, fmt.Sprintf("%s is not enabled: %s", step.Kind, refusal)
+	}
+	return step, ""
+}
+
+// check compares the state after a step with its event, and checks the invariants.
+func (g *group) check(e *traces.Event, step *coremodel.Step) string {
+	b := &g.boots[e.Replica]
+	b.isDurable = (b.isDurable || e.Action == "StoreView") && g.Replicas[e.Replica].Pending.Kind != 0
+	if step.Kind == 0 {
+		return cmp.Or(g.compareState(e), g.checkAdmission(e), g.beginRound(e))
+	}
+	if wrong := cmp.Or(g.compareOutcome(e, step), g.compareState(e)); wrong != "" {
+		return fmt.Sprintf("%s is enabled, but %s", step.Kind, wrong)
+	}
+	if broken := g.ViolationsAfter(step); broken != nil {
+		return fmt.Sprintf("%s violates %s: %s", step.Kind, broken[0].Invariant, broken[0].Reason)
+	}
+	return ""
+}
+
+// beginRound counts a round of confirmations, if the event begins one. Spec ConfirmReads has no
+// rounds, so their numbers only tell which reads had arrived when a confirmation was asked for.
+func (g *group) beginRound(e *traces.Event) string {
+	if b := &g.boots[e.Replica]; e.Action == "BeginRound" {
+		b.round++
+		if e.Choices.Round != b.round {
+			return fmt.Sprintf("differs: round want %d, got %d", b.round, e.Choices.Round)
+		}
+	}
+	return ""
+}
+
+// checkIncarnation requires a new incarnation at each boot, and at no other event (R4).
+func (g *group) checkIncarnation(e *traces.Event) string {
+	last, now := g.boots[e.Replica].incarnation, e.After.Incarnation
+	switch {
+	case now == "":
+		return "the event has no incarnation"
+	case isBoot(e) && now == last:
+		return "a boot has the incarnation of the boot before"
+	case !isBoot(e) && now != last:
+		return "the incarnation changes without a boot"
+	}
+	return ""
+}
+
+// entry returns the prepare of a checksum. The empty checksum stands for the empty log.
+func (g *group) entry(checksum string) *coremodel.Entry {
+	e := g.entries[checksum]
+	if e == nil && checksum != "" {
+		g.unknown = checksum
+	}
+	return e
+}
+
+func (g *group) set(checksums []string) coremodel.Set {
+	var entries []*coremodel.Entry
+	for _, checksum := range checksums {
+		if e := g.entry(checksum); e != nil {
+			entries = append(entries, e)
+		}
+	}
+	return coremodel.SetOf(entries)
+}

@@ -1,0 +1,188 @@
+package corecheck
+
+import (
+	"fmt"
+	"math"
+	"slices"
+
+	"github.com/viewstamp/viewstamp/internal/check/coremodel"
+	"github.com/viewstamp/viewstamp/traces"
+)
+
+// kinds has the action of each event. The events that VSR.tla has too keep its names. An event with
+// the action 0 must change nothing.
+var kinds = map[string]coremodel.Kind{
+	traces.ActionClientRequest:          coremodel.Request,
+	traces.ActionPrimaryStore:           coremodel.StoreAppend,
+	traces.ActionReceivePrepare:         coremodel.StoreAppend,
+	traces.ActionPrimaryCommit:          coremodel.Commit,
+	traces.ActionReceiveCommit:          coremodel.LearnCommit,
+	traces.ActionWalkExecute:            coremodel.Execute,
+	traces.ActionRepairPrepare:          coremodel.StoreFill,
+	traces.ActionStartViewChange:        coremodel.EnterViewChange,
+	traces.ActionReceiveStartViewChange: coremodel.EnterViewChange,
+	traces.ActionSendDoViewChange:       coremodel.SendVote,
+	traces.ActionMergeVotes:             coremodel.Merge,
+	traces.ActionBecomePrimary:          coremodel.Lead,
+	traces.ActionReceiveStartView:       coremodel.Adopt,
+	traces.ActionRecover:                coremodel.Adopt,
+	traces.ActionRestart:                coremodel.Restart,
+	traces.ActionAnswerProbe:            0, // The adoption of the answer is checked.
+	traces.EventRaiseHead:               coremodel.Adopt,
+	traces.EventRepairHeader:            coremodel.RepairHeaders,
+	traces.EventTakeCheckpoint:          coremodel.TakeCheckpoint,
+	traces.EventStartTransfer:           coremodel.StartTransfer,
+	traces.EventResumeTransfer:          coremodel.StartTransfer,
+	traces.EventAbandonTransfer:         coremodel.AbandonTransfer,
+	traces.EventInstall:                 coremodel.Install,
+
+	"Create":           coremodel.Create,
+	"BeginAppend":      coremodel.BeginAppend,
+	"DropAppends":      coremodel.DropAppends,
+	"Acknowledge":      coremodel.Acknowledge,
+	"BeginExecute":     coremodel.BeginExecute,
+	"BeginFill":        coremodel.BeginFill,
+	"RefuseFill":       coremodel.RefuseFill,
+	"LoseBody":         coremodel.LoseBody,
+	"ReceiveRead":      coremodel.ReceiveRead,
+	"ConfirmView":      coremodel.ConfirmReads,
+	"Read":             coremodel.AnswerRead,
+	"ReceiveProbe":     coremodel.ReceiveProbe,
+	"BeginViewChange":  coremodel.BeginViewChange,
+	"Abstain":          coremodel.Abstain,
+	"BeginAdoptMerged": coremodel.BeginAdoptMerged,
+	"AdoptMerged":      coremodel.AdoptMerged,
+	"BeginLead":        coremodel.BeginLead,
+	"BeginAdopt":       coremodel.BeginAdopt,
+	"BeginEpoch":       coremodel.BeginEpoch,
+	"EnterEpoch":       coremodel.EnterEpoch,
+	"BeginInstall":     coremodel.BeginInstall,
+	"StoreView":        0,
+	"BeginRound":       0,
+	"Admit":            0,
+	"Refuse":           0,
+}
+
+// stepOf translates an event into a step, whose Kind is 0 if the event must change nothing.
+func (g *group) stepOf(e *traces.Event) (step coremodel.Step, wrong string) {
+	kind, known := kinds[e.Action]
+	if !known {
+		return step, "the specification has no such action"
+	}
+	r, a, c := &g.Replicas[e.Replica], &e.Args, e.Choices
+	step = coremodel.Step{Kind: kind, Replica: e.Replica, View: a.View, Commit: a.Commit, Base: c.Base}
+	switch kind { //nolint:exhaustive // The others have no further choice.
+	case coremodel.Request:
+		step.View = c.Change
+		wrong = g.checkNewPrepare(e)
+	case coremodel.BeginAppend, coremodel.Acknowledge, coremodel.BeginFill, coremodel.StoreFill,
+		coremodel.RefuseFill, coremodel.LoseBody, coremodel.TakeCheckpoint:
+		step.Entry = g.entry(a.Checksum)
+	case coremodel.StartTransfer:
+		step.Entry = g.entry(a.Checksum)
+		if e.Action == traces.EventResumeTransfer && r.Fetching == step.Entry && r.Fetching != nil {
+			step.Kind = 0 // Only the sender changes.
+		}
+	case coremodel.Commit:
+		step.Quorum = replicasOf(c.Quorum)
+	case coremodel.RepairHeaders:
+		step.Base = a.Op - 1
+	case coremodel.EnterViewChange:
+		if r.Pending.Kind == coremodel.EnterEpoch {
+			step.Kind = coremodel.EnterEpoch // A voter announces the view change as it enters.
+		}
+	case coremodel.SendVote:
+		step.Base = c.LogBase
+	case coremodel.Merge:
+		step.Entry, step.Base = g.entry(c.Head), c.LogBase
+		step.Quorum, step.Blank, step.Abstention = replicasOf(a.Quorum), replicasOf(c.Blank), c.Abstention
+	case coremodel.Lead:
+		step.Commit = e.After.CommitMax
+	case coremodel.BeginAdopt, coremodel.BeginEpoch:
+		step.Entry = g.entry(c.Head)
+	case coremodel.Restart:
+		step.Report = g.reportOf(e)
+	case coremodel.ReceiveProbe, coremodel.ConfirmReads:
+		wrong = g.answer(e, &step)
+	case coremodel.AnswerRead:
+		if !c.Linearizable {
+			step.Kind = 0
+		}
+	}
+	return step, wrong
+}
+
+func (g *group) checkNewPrepare(e *traces.Event) string {
+	switch checksum := e.Args.Checksum; {
+	case checksum == "" || g.entries[checksum] != nil:
+		return "the new prepare has no checksum, or that of an earlier prepare"
+	case g.entry(e.Choices.Parent) != g.Replicas[e.Replica].Tip:
+		return "the parent of the new prepare is not the primary's last prepare"
+	}
+	return ""
+}
+
+func (g *group) reportOf(e *traces.Event) *coremodel.Report {
+	c := e.Choices
+	return &coremodel.Report{
+		View: e.After.View, LogView: e.After.LogView, Log: g.entry(e.After.HeadChecksum), Base: c.Base,
+		Checkpoint: g.entry(c.Snapshot), Stored: g.set(c.Stored), Faulty: g.set(c.Faulty),
+		Doubtful: g.set(c.Doubtful), Detached: g.set(c.Detached), Untrusted: e.After.InDoubt,
+		Wiped: c.Wiped,
+	}
+}
+
+// These rounds mark a ConfirmView that no read waits for.
+const (
+	// hostRound is used by a host that asks whether its view is current.
+	hostRound = math.MaxUint64
+	// readinessRound is used by a node's readiness probe. It names no boot of a replica.
+	readinessRound = math.MaxUint64 - 1
+)
+
+// answer completes a step that answers a probe or a ConfirmView. A request of an earlier boot of
+// its sender has no effect, so the step is then addressed to the replica itself.
+func (g *group) answer(e *traces.Event, step *coremodel.Step) string {
+	peer, view := e.Args.From, g.Replicas[e.Replica].View
+	if step.Kind == coremodel.ConfirmReads {
+		peer = e.Args.To
+	}
+	switch {
+	case peer == nil || e.Args.Incarnation == "":
+		return "the event does not name the replica and the boot that have asked"
+	case e.Args.View != view:
+		return fmt.Sprintf("the replica answers for view %d, and is in view %d", e.Args.View, view)
+	case e.Choices.Round == readinessRound,
+		slices.Contains(g.boots[*peer].earlier, e.Args.Incarnation):
+		step.Peer = e.Replica
+		return ""
+	case e.Args.Incarnation != g.boots[*peer].incarnation:
+		return "no boot of the replica that has asked has that incarnation"
+	}
+	step.Peer = *peer
+	if step.Kind == coremodel.ConfirmReads && e.Choices.Round != hostRound {
+		return g.confirm(e, step)
+	}
+	return ""
+}
+
+// confirm completes a step that confirms a view to the present boot of step.Peer.
+func (g *group) confirm(e *traces.Event, step *coremodel.Step) string {
+	asker, b, view := &g.Replicas[step.Peer], &g.boots[step.Peer], e.Args.View
+	leads := g.Primary(view) == step.Peer
+	switch round := e.Choices.Round; {
+	case leads && round > b.round:
+		return "the primary has not begun that round"
+	case leads && asker.View == view && slices.Contains(b.waiting, round):
+		// A round confirms the reads that arrived before it began.
+		step.Reads, _ = slices.BinarySearch(b.waiting, round+1)
+	case leads:
+	case !b.wiped:
+		return "only the primary of the view or a wiped replica asks for a confirmation"
+	case asker.Status == coremodel.Recovering && !asker.HasAnswer(view):
+		return "the wiped replica was not offered that view"
+	default:
+		step.Kind = coremodel.ConfirmToWiped
+	}
+	return ""
+}

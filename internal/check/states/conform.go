@@ -1,0 +1,319 @@
+package states
+
+import (
+	"fmt"
+	"math/bits"
+	"slices"
+	"strings"
+
+	"github.com/viewstamp/viewstamp/internal/util/lists"
+)
+
+// The conformance rules.
+var (
+	PrimaryAppends = Rule{
+		"primary-appends", "4.1", "Within a view, the primary only appends to its log.",
+	}
+	ClientTable = Rule{
+		"client-table", "4.1", "The primary does not append a request that its log already has.",
+	}
+	BackupFollows = Rule{
+		"backup-follows-primary", "4.1",
+		"A backup logs and acknowledges only the ops of its view's primary, in their order.",
+	}
+	CommitInView = Rule{
+		"commit-in-view", "4.1", "An op commits when a quorum has logged it in one and the same view.",
+	}
+	VoteBinds = Rule{
+		"vote-binds", "4.2",
+		"A replica that has voted for a view or worked in it takes no part in an earlier view.",
+	}
+	ViewStart = Rule{
+		"view-start", "4.2", "A new primary waits for DoViewChange from a quorum, and takes the " +
+			"log with the highest last normal view and then the highest op.",
+	}
+	KeepsLog = Rule{
+		"keep-acknowledged-ops", "5.2",
+		"A replica keeps the ops that it acknowledged until it has the whole log of a later view.",
+	}
+	RecoversFirst = Rule{
+		"recover-first", "4.3", "A replica that lost its state neither votes nor acknowledges " +
+			"until a quorum, with the latest primary, has answered this Recovery.",
+	}
+)
+
+// conform infers which actions of the spec the step consists of, and checks their guards.
+func (c *Checker) conform(x *change) *Finding {
+	if x.Restart {
+		c.restart(x)
+	}
+	c.namesVotes = c.namesVotes || x.sent("DoViewChange")
+	if x.maySend("RecoveryResponse") {
+		for i := range c.replicas {
+			answers := c.replicas[i].answers
+			if _, known := answers[x.Replica]; !known && answers != nil && i != x.Replica {
+				answers[x.Replica] = x.State.View
+			}
+		}
+	}
+	if x.State.Status != Normal {
+		return c.waiting(x)
+	}
+	if f := c.keepsPromise(x); f != nil {
+		return f
+	}
+	check := c.backup
+	if x.primary {
+		check = c.primary
+	}
+	f := check(x)
+	x.r.answers = nil
+	return f
+}
+
+// restart is the spec's Crash. What the replica owes to the others outlives it.
+func (c *Checker) restart(x *change) {
+	r := x.r
+	r.answers = map[int]int{}
+	switch {
+	case len(r.log) == 0:
+		r.lastNormal = 0
+		if x.State.Status != Recovering && c.committedWithout(x.Replica) {
+			r.owed = nil
+		}
+	case r.owed.has(r.log):
+		// The replica has a disk. The lost end of its log may never have been acknowledged, since
+		// a step does not show which op a PrepareOK is for. Safety checks see a harmful loss.
+		r.owed = r.log
+	}
+}
+
+// committedWithout reports whether the replica owes ops as a primary, and a quorum of its backups
+// has held them. A primary that sends Prepare while it writes may commit so, and lose its own copy.
+func (c *Checker) committedWithout(replica int) bool {
+	r := &c.replicas[replica]
+	backups := 0
+	for i, held := range c.view(r.owedIn).held {
+		if i != replica && held >= len(r.owed) {
+			backups++
+		}
+	}
+	return r.owedIn%len(c.replicas) == replica && backups >= c.quorum
+}
+
+// keepsPromise checks the view in which a replica is normal.
+func (c *Checker) keepsPromise(x *change) *Finding {
+	r, v := x.r, x.State.View
+	if v >= r.promised {
+		return nil
+	}
+	if r.answers == nil {
+		return x.broke(VoteBinds, "is normal in view %d after it took part in view %d", v, r.promised)
+	}
+	answered, needed := 0, len(c.replicas)-c.quorum+1
+	for _, in := range r.answers {
+		if in <= v {
+			answered++
+		}
+	}
+	if answered < needed {
+		return x.broke(RecoversFirst, "took part in view %d, restarted, and is now normal in view %d; "+
+			"%d of the required %d replicas have sent a RecoveryResponse from such a view since",
+			r.promised, v, answered, needed)
+	}
+	// The paper allows this. If the forgotten vote does harm, a safety rule reports it.
+	r.promised, r.lastNormal, r.owed, r.owedIn = v, 0, nil, 0
+	return nil
+}
+
+// primary checks StartView and ReceiveRequest.
+func (c *Checker) primary(x *change) *Finding {
+	r, v := x.r, c.view(x.State.View)
+	switch {
+	case !v.started:
+		if f := c.startView(x, v); f != nil {
+			return f
+		}
+	case x.Restart && v.log.has(r.log) && len(r.log) >= len(v.start) &&
+		(len(r.log) == len(v.log) || v.log[len(r.log)].holders == 1<<x.Replica):
+		// The lost ops may never have been sent. If they were, a backup will show them.
+	case !r.log.has(v.log) && r.answers != nil:
+		return x.broke(RecoversFirst, "restarted and is primary of view %d again with the log %v; "+
+			"its log in that view was %v", v.number, r.log, v.log)
+	case !r.log.has(v.log):
+		return x.broke(PrimaryAppends, "changed its log from %v to %v as primary of view %d",
+			v.log, r.log, v.number)
+	}
+	// A replica that reports its state machine may skip a repeated request there.
+	for i := r.log.shared(x.oldLog); i < len(r.log) && x.State.Applied == nil; i++ {
+		entry := r.log[i].entry
+		first := slices.IndexFunc(r.log[:i], func(o *op) bool { return o.entry == entry })
+		if first >= 0 && entry != NoOp {
+			return x.broke(ClientTable, "logged request %s as op %d, but it is already op %d%s",
+				Word(entry), i+1, first+1, hintApplied)
+		}
+	}
+	r.promised, r.lastNormal = v.number, v.number
+	r.owed, r.owedIn = r.log[:min(x.State.Commit, len(r.log))], v.number
+	return nil
+}
+
+// startView checks the first log of a view. The log must cover the votes of a quorum. It covers a
+// vote if it extends the vote's log, or the first log of a later view than the vote comes from.
+// The paper's choice always does, whichever quorum or larger set the primary has heard.
+func (c *Checker) startView(x *change, v *view) *Finding {
+	r, base := x.r, 0
+	for _, w := range slices.Backward(c.started) {
+		if w.number < v.number && r.log.has(w.start) {
+			base = w.number
+			break
+		}
+	}
+	votes := v.votes
+	if c.intact(r, x.oldLog) {
+		votes = append(votes, vote{x.Replica, r.lastNormal, x.oldLog, true})
+	}
+	var voted, covered uint64
+	var ignored []string
+	for _, vote := range votes {
+		if !vote.sent && c.namesVotes && vote.replica != x.Replica {
+			continue
+		}
+		if vote.lastNormal < base || r.log.has(vote.log) {
+			covered |= 1 << vote.replica
+		} else if voted&(1<<vote.replica) == 0 {
+			ignored = append(ignored, fmt.Sprintf("replica %d voted with %v from view %d",
+				vote.replica, vote.log, vote.lastNormal))
+		}
+		voted |= 1 << vote.replica
+	}
+	switch {
+	case bits.OnesCount64(covered) >= c.quorum:
+		return nil
+	case bits.OnesCount64(voted) < c.quorum:
+		return x.broke(ViewStart, "started view %d when only %d of %d replicas had voted for it, "+
+			"itself included; a quorum is %d", v.number, bits.OnesCount64(voted), len(c.replicas),
+			c.quorum)
+	}
+	return x.broke(ViewStart, "started view %d with the log %v, which no quorum of votes yields: %s",
+		v.number, r.log, strings.Join(ignored, ", "))
+}
+
+// backup checks ReceivePrepare, ReceiveStartView, ReceiveNewState and Recover. A backup may report
+// the new view while it still waits for that view's log, if it keeps its old log and is silent.
+func (c *Checker) backup(x *change) *Finding {
+	r, v := x.r, c.view(x.State.View)
+	if !v.started {
+		return x.broke(ViewStart, "is normal in view %d, which replica %d has not started",
+			v.number, v.number%len(c.replicas))
+	}
+	changed := len(r.log) != len(x.oldLog) || !r.log.has(x.oldLog)
+	acknowledges := x.sent("PrepareOK")
+	if !v.log.has(r.log) {
+		if !changed && !acknowledges {
+			return nil
+		}
+		return x.broke(BackupFollows, "has the log %v in view %d, but the primary's log is %v",
+			r.log, v.number, v.log)
+	}
+	// A log that was adopted from an older message may be shorter than a stale log that happens to
+	// agree with the primary's. Only the ops that the view started with, or that the replica
+	// acknowledged in this view, must stay.
+	kept := r.owed.shared(v.start)
+	if r.owedIn == v.number {
+		kept = len(r.owed)
+	}
+	if len(r.log) < kept {
+		return x.lost(fmt.Sprintf("is normal in view %d", v.number))
+	}
+	v.held[x.Replica] = max(v.held[x.Replica], len(r.log))
+	if r.log.has(v.start) && (changed || acknowledges) {
+		r.promised, r.lastNormal = v.number, v.number
+		if r.owedIn < v.number {
+			r.owed, r.owedIn = v.start, v.number
+		}
+		if acknowledges {
+			r.owed = r.log
+		}
+	}
+	return nil
+}
+
+// waiting checks a replica in a view change or in recovery: SendDoViewChange, and that it takes no
+// part in the normal case.
+func (c *Checker) waiting(x *change) *Finding {
+	r, v := x.r, c.view(x.State.View)
+	intact := c.intact(r, r.log)
+	if x.sent("PrepareOK") {
+		last := c.view(r.lastNormal)
+		switch {
+		case !intact:
+			return x.lost("sent PrepareOK")
+		case v.started && v.log.has(r.log):
+			v.held[x.Replica] = max(v.held[x.Replica], len(r.log))
+		case r.promised > last.number && x.before.Status != Normal:
+			return x.broke(VoteBinds, "sent PrepareOK in status %s, after its vote for view %d",
+				x.State.Status, r.promised)
+		default:
+			last.held[x.Replica] = max(last.held[x.Replica], r.log.shared(last.log))
+		}
+	}
+	if x.sent("DoViewChange") {
+		if !intact {
+			return x.lost("sent DoViewChange")
+		}
+		r.promised = max(r.promised, v.number)
+	}
+	if intact && !v.started {
+		now := vote{x.Replica, r.lastNormal, r.log, x.maySend("DoViewChange")}
+		if !slices.ContainsFunc(v.votes, func(old vote) bool {
+			return old.replica == now.replica && old.sent == now.sent &&
+				old.lastNormal == now.lastNormal && len(old.log) == len(now.log) && old.log.has(now.log)
+		}) {
+			v.votes = append(v.votes, now)
+		}
+	}
+	return nil
+}
+
+// intact reports whether a log has what the replica owes, or has replaced it by a later view's log.
+func (c *Checker) intact(r *replica, l log) bool {
+	if l.has(r.owed) {
+		return true
+	}
+	for _, w := range slices.Backward(c.started) {
+		if w.number <= r.owedIn {
+			break
+		}
+		if l.has(w.start) {
+			return true
+		}
+	}
+	return false
+}
+
+// lost reports a replica that acts without ops that it owes.
+func (x *change) lost(did string) *Finding {
+	rule, when := KeepsLog, ""
+	switch {
+	case x.r.answers != nil:
+		rule, when = RecoversFirst, " before its restart"
+	case x.r.owedIn == x.State.View:
+		rule.Section = "4.2 and 5.2" // A repeated StartView, or a state transfer that has only begun.
+	}
+	return x.broke(rule, "%s with the log %v, although it had accepted %v in view %d%s",
+		did, x.r.log, x.r.owed, x.r.owedIn, when)
+}
+
+// commitInOneView checks Commit, after the step has extended the committed log.
+func (c *Checker) commitInOneView(x *change) *Finding {
+	top := len(c.committed)
+	for _, v := range slices.Backward(c.started) {
+		holders := lists.Count(v.held, func(held int) bool { return held >= top })
+		if holders >= c.quorum && v.log.has(c.committed) {
+			return nil
+		}
+	}
+	return x.broke(CommitInView, "committed op %d (%s) in view %d, but there is no view in which "+
+		"%d replicas have logged that op", top, Word(c.committed[top-1].entry), x.State.View, c.quorum)
+}

@@ -1,0 +1,195 @@
+package states
+
+import (
+	"errors"
+	"fmt"
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+	"unicode"
+
+	"github.com/viewstamp/viewstamp/internal/util/lists"
+)
+
+// The statuses of a replica.
+const (
+	Normal     = "normal"
+	ViewChange = "view_change"
+	Recovering = "recovering"
+)
+
+// ReplicasMax is the largest group that can be checked.
+const ReplicasMax = 64
+
+// State is what a replica reports after a handler. vsrtest.State documents the fields.
+type State struct {
+	Status   string    `json:"status"`
+	View     int       `json:"view"`
+	Log      []string  `json:"log"`
+	Commit   int       `json:"commit"`
+	Executed *int      `json:"executed,omitempty"`
+	LogStart int       `json:"log_start,omitempty"`
+	Applied  *[]string `json:"applied,omitempty"`
+}
+
+// Compacted is the number of ops before the first entry of the log.
+func (s State) Compacted() int { return max(s.LogStart-1, 0) }
+
+// LastOp is the highest op that the replica has, in its log or in a checkpoint.
+func (s State) LastOp() int { return s.Compacted() + len(s.Log) }
+
+// LastExecuted is the highest executed op, with the default for a state that does not give it.
+func (s State) LastExecuted() int {
+	if s.Executed != nil {
+		return *s.Executed
+	}
+	return max(min(s.Commit, s.LastOp()), s.Compacted())
+}
+
+// Validate reports a field whose value is not allowed.
+func (s State) Validate() error {
+	switch {
+	case s.Status != Normal && s.Status != ViewChange && s.Status != Recovering:
+		return fmt.Errorf(`"status" is %.40q; expected "normal", "view_change" or "recovering"`,
+			s.Status)
+	case s.View < 0:
+		return fmt.Errorf(`"view" is %d; views count from 0`, s.View)
+	case s.Commit < 0 || s.LastExecuted() < 0:
+		return errors.New(`"commit" or "executed" is negative; ops count from 1, and 0 means none`)
+	case s.LogStart < 0 || s.LogStart > math.MaxInt32:
+		return fmt.Errorf(`"log_start" is %d; expected the op number of the log's first entry`,
+			s.LogStart)
+	case slices.Contains(s.Log, ""):
+		return errors.New(`"log" has an empty or null entry; report the log up to its first gap, ` +
+			`and give "log_start" if a checkpoint has replaced its first ops`)
+	}
+	return nil
+}
+
+// String is the state in one line.
+func (s State) String() string {
+	text := fmt.Sprintf("%s view=%d log=%s commit=%d", s.Status, s.View, list(s.Log), s.Commit)
+	if s.Compacted() > 0 {
+		text += fmt.Sprintf(" log_start=%d", s.LogStart)
+	}
+	if s.LastExecuted() != min(s.Commit, s.LastOp()) {
+		text += fmt.Sprintf(" executed=%d", s.LastExecuted())
+	}
+	if s.Applied != nil {
+		text += " applied=" + list(*s.Applied)
+	}
+	return text
+}
+
+// list prints the end of a log.
+func list(entries []string) string {
+	const shown = 8
+	var words []string
+	if skipped := len(entries) - shown; skipped > 1 {
+		words, entries = append(words, fmt.Sprintf("(%d ops)", skipped)), entries[skipped:]
+	}
+	for _, e := range entries {
+		words = append(words, Word(e))
+	}
+	return "[" + strings.Join(words, " ") + "]"
+}
+
+// Word returns a user's text as it is if it is one short printable word, and quoted otherwise.
+func Word(text string) string {
+	odd := func(r rune) bool { return !unicode.IsPrint(r) || r == ' ' || r == '\uFFFD' }
+	if text == "" || len(text) > 60 || strings.ContainsFunc(text, odd) {
+		return fmt.Sprintf("%.60q", text)
+	}
+	return text
+}
+
+// Entry is the log entry of a client's request.
+func Entry(client string, number int) string { return client + "." + strconv.Itoa(number) }
+
+// NoOp is the entry for an op that no client asked for. It may occur any number of times.
+const NoOp = "noop"
+
+// Step is one handler that a replica ran.
+type Step struct {
+	Replica int
+	State   State
+	// Sent holds the kinds of the messages that the handler sent.
+	Sent []string
+	// Replies holds the entries of the requests that the handler answered.
+	Replies []string
+	// Restart is set if the handler was the first after a crash.
+	Restart bool
+}
+
+var paperKinds = []string{
+	"Prepare", "PrepareOK", "Commit", "StartViewChange", "DoViewChange", "StartView", "GetState",
+	"NewState", "Recovery", "RecoveryResponse",
+}
+
+func (s *Step) sent(kind string) bool { return slices.Contains(s.Sent, kind) }
+
+// maySend reports whether the handler sent the kind, or a kind that the paper does not name and
+// that may serve the same purpose.
+func (s *Step) maySend(kind string) bool {
+	return slices.ContainsFunc(s.Sent, func(k string) bool {
+		return k == kind || !slices.Contains(paperKinds, k)
+	})
+}
+
+// op is an entry at its place in a log. Logs that are equal up to an op share the value, so one
+// comparison of pointers compares two prefixes.
+type op struct {
+	entry   string
+	next    map[string]*op
+	holders uint64 // The replicas that have ever had this prefix in their log.
+}
+
+// log is a replica's log. Its elements are never overwritten.
+type log []*op
+
+// has reports whether prefix is a prefix of l.
+func (l log) has(prefix log) bool {
+	n := len(prefix)
+	return n == 0 || n <= len(l) && l[n-1] == prefix[n-1]
+}
+
+// shared is the length of the longest prefix of both logs.
+func (l log) shared(other log) int {
+	n := min(len(l), len(other))
+	for n > 0 && l[n-1] != other[n-1] {
+		n--
+	}
+	return n
+}
+
+func (l log) entries() []string { return lists.Map(l, func(o *op) string { return o.entry }) }
+
+func (l log) String() string { return list(l.entries()) }
+
+// intern returns the log of the entries and records that the replica holds it.
+func (c *Checker) intern(before log, entries []string, replica int) log {
+	n := 0
+	for n < len(before) && n < len(entries) && before[n].entry == entries[n] {
+		n++
+	}
+	l := before
+	if n < len(before) {
+		l = slices.Clip(before[:n])
+	}
+	for _, entry := range entries[n:] {
+		parent := &c.root
+		if len(l) > 0 {
+			parent = l[len(l)-1]
+		}
+		if parent.next == nil {
+			parent.next = map[string]*op{}
+		}
+		if parent.next[entry] == nil {
+			parent.next[entry] = &op{entry: entry}
+		}
+		parent.next[entry].holders |= 1 << replica
+		l = append(l, parent.next[entry])
+	}
+	return l
+}

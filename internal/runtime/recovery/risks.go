@@ -1,0 +1,138 @@
+package recovery
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/viewstamp/viewstamp/impl/vsr"
+	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/runtime/groups"
+	"github.com/viewstamp/viewstamp/internal/runtime/members"
+)
+
+// A recovery must never lose acknowledged writes silently, although they may have left no trace in
+// the directories. A write is acknowledged when a replication quorum has stored it. So it can be
+// missing only if there is such a quorum without a witness: a node whose directory still has all
+// that the node acknowledged. For example, let node 0 lag while nodes 1 and 2 go on and then lose
+// their disks. Their blank replacements have the right numbers, but are no witnesses.
+
+// witnesses are the nodes whose directories speak for them in one group.
+type witnesses struct {
+	// present have a directory that is not blank, and a copy that is not corrupt.
+	present members.Nodes
+	// whole are those among them that shut down cleanly, with a log that can be trusted (R15).
+	whole members.Nodes
+}
+
+// blank reports whether a directory may lack its node's past in every group. It replaces a lost
+// disk and has not rejoined (R16), or it has never received an op.
+func (s *Survivor) blank() bool {
+	first, _, err := s.storage.Salvage(groups.First)
+	return groups.Replaces(s.record.Groups) || err == nil && first.Last == 0
+}
+
+// awaits reports whether a directory has rejoined, but has yet to get a group that its lost
+// predecessor had. The identity records the last such group.
+func (s *Survivor) awaits(group wire.GroupID) bool {
+	_, has := s.record.Find(group)
+	return !has && group <= wire.GroupID(s.identity.CommitMax)
+}
+
+func (v *Survivors) noteWitnesses(group wire.GroupID, persisted bool, corrupt map[*Survivor]bool) {
+	var w witnesses
+	list := v.members()
+	for _, s := range v.All {
+		node, report := s.identity.Replica, s.storage.Report()
+		if !list.Has(node, s.members.Since) || s.isBlank || s.awaits(group) || corrupt[s] {
+			continue
+		}
+		w.present |= members.Only(node)
+		if report.Sealed && !report.InDoubt(group, persisted) {
+			w.whole |= members.Only(node)
+		}
+	}
+	if v.witnesses == nil {
+		v.witnesses = map[wire.GroupID]witnesses{}
+	}
+	v.witnesses[group] = w
+}
+
+// Risks returns the last lines of a report. They name the acknowledged writes that may be missing
+// from the groups that [Survivors.Replay] has read.
+func (v *Survivors) Risks() (lines []string) {
+	list := v.members()
+	for _, s := range v.All {
+		if !list.Has(s.identity.Replica, s.members.Since) {
+			lines = append(lines, s.Name+" was removed from its cluster, and has no later writes.")
+		} else if s.isBlank {
+			lines = append(lines, s.Name+" is blank or has not caught up, and does not count.")
+		}
+	}
+	quorumWithout := func(witnesses members.Nodes) bool {
+		return slices.ContainsFunc(list.Epochs, func(e members.Epoch) bool {
+			return (e.Voters &^ witnesses).Count() >= vsr.QuorumsOf(e.Voters.Count()).Replication
+		})
+	}
+	missing, damaged := false, false
+	for _, w := range v.witnesses {
+		missing, damaged = missing || quorumWithout(w.present), damaged || quorumWithout(w.whole)
+	}
+	switch {
+	case missing:
+		return append(lines, "MAY BE LOST: later writes that only other nodes had stored.")
+	case damaged:
+		return append(lines, "MAY BE LOST: the last writes, if the nodes that did not shut down "+
+			"cleanly lost power or have a damaged write-ahead log.")
+	}
+	return lines
+}
+
+// members returns the newest member list in the directories, or that of the founders.
+func (v *Survivors) members() *members.List {
+	newest := members.Founders("", make([]members.Address, 1))
+	for _, s := range v.All {
+		list := s.members.List
+		if list == nil {
+			list = members.Founders("", make([]members.Address, max(s.identity.ReplicaCount, 1)))
+		}
+		if cmp.Or(cmp.Compare(list.Version, newest.Version), len(list.Members)-len(newest.Members)) > 0 {
+			newest = list
+		}
+	}
+	return newest
+}
+
+// leftBehind names the directories with ops that the chosen copy lacks. The copies are in order of
+// preference, so those before the chosen one were newer but corrupt. A later one can have committed
+// ops of another history, if the group once went on without them.
+func (v *Survivors) leftBehind(group wire.GroupID, copies []Copy, chosen int) (note string) {
+	kept := &copies[chosen]
+	for _, s := range v.All {
+		state, _ := s.record.Find(group)
+		last, differs := max(state.CommitMax, state.Checkpoint.Op), false
+		if i := slices.IndexFunc(copies, func(c Copy) bool { return c.From == s }); i >= 0 {
+			c := &copies[i]
+			if p, err := s.storage.Read(group, c.Log[c.Last]); err == nil {
+				last = max(last, p.Header.Commit)
+			}
+			if i < chosen {
+				last = max(last, c.Last)
+			}
+			ours, theirs := kept.idOf(last), c.idOf(last)
+			differs = !ours.IsZero() && !theirs.IsZero() && ours != theirs
+		}
+		if last > kept.Last || differs {
+			note += fmt.Sprintf("; LOST: ops that only %s had, up to op %d", s.Name, last)
+		}
+	}
+	return note
+}
+
+// idOf returns the identity of an op, or zero if the copy does not know it.
+func (c *Copy) idOf(op wire.Op) wire.PrepareID {
+	if op == c.Snapshot.Prepare.Op {
+		return c.Snapshot.Prepare
+	}
+	return c.Log[op]
+}

@@ -1,0 +1,191 @@
+package behave
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/viewstamp/viewstamp/internal/check/account"
+	"github.com/viewstamp/viewstamp/internal/tla/ownspec/stepper"
+	"github.com/viewstamp/viewstamp/internal/tla/steplog"
+	"github.com/viewstamp/viewstamp/internal/util/child"
+)
+
+// apply sends one input, and returns the states that fit the answer.
+func (r *Replayer) apply(
+	now []stepper.Step, input *steplog.Event, x expectation, tally *Tally,
+) ([]stepper.Step, *Failure, error) {
+	fields, err := r.Program.Apply(input)
+	if crash, ok := errors.AsType[*CrashError](err); ok {
+		failure := &Failure{isHang: errors.Is(crash.Cause, child.ErrNoAnswer)}
+		failure.Summary, failure.Details = crash.Error(), strings.Split(crash.Stderr, "\n")[1:]
+		return nil, failure, nil
+	} else if err != nil {
+		return nil, nil, err
+	}
+	if complaint := r.takeError(fields); complaint != "" && !x.mayRefuse {
+		failure := &Failure{}
+		failure.Summary = "the spec allows it, but the program answered " + complaint
+		return nil, failure, nil
+	}
+	state, err := r.Spec.TakeAnswer(fields, &tally.Unused, "the answer to "+input.Where())
+	if err != nil {
+		return nil, nil, fmt.Errorf("the program's answer to %s: %w", input.Label(), err)
+	}
+	if r.IsWhole {
+		steplog.MarkWhole(state)
+	}
+	tally.count(input, state)
+	kept, err := r.Spec.Keep(x.outcomes, state)
+	if err != nil || len(kept.Steps) > 0 {
+		return kept.Steps, nil, err
+	}
+	own, err := r.ownChoices(now, input, state)
+	if len(own) > 0 {
+		tally.excuse("choices in", input.Action, input, "the program has made its own")
+	}
+	if err != nil || len(own) > 0 {
+		return own, nil, err
+	}
+	failure, err := r.explain(now, input, state, x, kept.Obstacle)
+	return nil, failure, err
+}
+
+// errorFields are the fields in which programs report an error, in lower case.
+var errorFields = []string{"error", "errors", "err", "exception", "panic"}
+
+// takeError removes the fields that can report an error from an answer. It returns the first that
+// does report one, as JSON, or "".
+func (r *Replayer) takeError(fields map[string]any) (complaint string) {
+	for _, name := range slices.Backward(slices.Sorted(maps.Keys(fields))) {
+		isVariable := slices.Contains(r.Spec.Variables, name)
+		if isVariable || !slices.Contains(errorFields, strings.ToLower(name)) {
+			continue
+		}
+		none := []string{"null", "false", "0", `""`, "[]"}
+		if !slices.Contains(none, steplog.Text(fields[name])) {
+			complaint = fmt.Sprintf("%q:%s", name, steplog.Brief(fields[name]))
+		}
+		delete(fields, name)
+	}
+	return complaint
+}
+
+// stepsFrom returns the steps that fit a query in any state that the program may be in.
+func (r *Replayer) stepsFrom(now []stepper.Step, q stepper.Query) (all stepper.Answer, err error) {
+	for _, in := range now {
+		answer, err := r.Spec.Steps(in.To, q)
+		if err != nil {
+			return all, err
+		}
+		all.Steps, all.Obstacle = append(all.Steps, answer.Steps...), all.Obstacle.Merge(answer.Obstacle)
+	}
+	return all, nil
+}
+
+// ownChoices returns the steps that fit an answer although they have other choices than "with".
+// The program may choose the names that the user has assumed. It may also find its own witness for
+// a guard, as in \E Q \in Quorum : Acked(Q) /\ done' = TRUE. The step must then have the effect
+// that the input asks for, so a program that is told to write 2 cannot write 1.
+func (r *Replayer) ownChoices(
+	now []stepper.Step, input *steplog.Event, state map[string]any,
+) (steps []stepper.Step, err error) {
+	if len(input.With) == 0 {
+		return nil, nil
+	}
+	binding := input.Call
+	binding.With = maps.Clone(input.With)
+	maps.DeleteFunc(binding.With, func(name string, _ any) bool {
+		return slices.Contains(r.Assumed, name)
+	})
+	for _, in := range now {
+		asked, err := r.Spec.Steps(in.To, stepper.Query{Call: binding, Waive: true})
+		if err != nil {
+			return nil, err
+		}
+		free := steplog.Call{Action: input.Action, Args: input.Args}
+		allowed, err := r.Spec.Steps(in.To, stepper.Query{Call: free, State: state})
+		if err != nil {
+			return nil, err
+		}
+		for _, step := range allowed.Steps {
+			if slices.ContainsFunc(asked.Steps, func(a stepper.Step) bool { return a.To == step.To }) {
+				steps = append(steps, step)
+			}
+		}
+	}
+	return steps, nil
+}
+
+// explain says why an answer fits none of the expected outcomes. obstacle is the nearest miss.
+func (r *Replayer) explain(
+	now []stepper.Step, input *steplog.Event, state map[string]any, x expectation,
+	obstacle stepper.Obstacle,
+) (*Failure, error) {
+	taken, err := r.stepsFrom(now, stepper.Query{Call: input.Call, State: state})
+	if err != nil {
+		return nil, err
+	}
+	failure := &Failure{Explanation: r.Spec.Explain(
+		obstacle.Merge(taken.Obstacle), &steplog.Event{State: state}, "the program")}
+	if x.refusal != nil {
+		failure.Summary = "the spec forbids it, so it must change nothing; " + failure.Summary
+		for _, guard := range x.refusal.guards() {
+			failure.Details = append(failure.Details,
+				fmt.Sprintf("the guard at %v is false: %.300s", guard, r.Spec.Quote(guard)))
+		}
+		failure.Details = append(failure.Details, "if the program need not check that, as with a "+
+			"bound of the model, add --assume with a name from the guard")
+	}
+	free := steplog.Call{Action: input.Action, Args: input.Args}
+	other, err := r.stepsFrom(now, stepper.Query{Call: free, State: state})
+	if len(other.Steps) > 0 {
+		failure.Details = append(failure.Details, `the answer fits another choice than that in "with"; `+
+			"if the program may choose a name itself, add --assume with that name")
+	}
+	return failure, err
+}
+
+func (t *Tally) excuse(kind, name string, input *steplog.Event, reason string) {
+	part := account.Part{Kind: kind, Name: name, Where: input.Where()}
+	part.Excuse(reason)
+	t.Excused.Tally(part)
+}
+
+func (t *Tally) count(input *steplog.Event, state map[string]any) {
+	switch {
+	case input.IsInitial:
+		return
+	case input.IsForbidden:
+		t.Forbidden++
+	default:
+		t.Taken[input.Action]++
+	}
+	if len(state) == 0 {
+		t.excuse("answers to", input.Action, input, "they have no state")
+	}
+	for _, name := range slices.Sorted(maps.Keys(state)) {
+		if steplog.Constrains(state[name]) {
+			t.Reported[name]++
+		}
+		if steplog.IsPartial(state[name]) {
+			t.Excused.Tally(steplog.MissingKeys(name, input.Where()))
+		}
+	}
+}
+
+// CountFile counts the parts of a file that a replay does not use. A generated file has the state
+// after each step only so that it is a log too.
+func (t *Tally) CountFile(log *steplog.Log) {
+	t.Unused.Add(log.Unused.Ledger)
+	for _, e := range log.Events {
+		if !log.IsBehaviour && !e.IsInitial && len(e.State) > 0 {
+			t.excuse("field", "state", e, "the program is compared with the spec, and not with the file")
+		}
+		if e.Clock.Logical != nil || !e.Clock.Wall.IsZero() {
+			t.excuse("order by", "clocks", e, "the inputs are sent in the order of the file")
+		}
+	}
+}

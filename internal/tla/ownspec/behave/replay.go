@@ -1,0 +1,222 @@
+package behave
+
+import (
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+
+	"github.com/viewstamp/viewstamp/internal/check/account"
+	"github.com/viewstamp/viewstamp/internal/check/candidates"
+	"github.com/viewstamp/viewstamp/internal/tla/ownspec/stepper"
+	"github.com/viewstamp/viewstamp/internal/tla/steplog"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
+)
+
+// Replayer drives a program through behaviours.
+//
+// It compares the program with the specification, and not with the states in the file. Where an
+// action has several outcomes, the program may therefore choose another one than the behaviour
+// did. For the same reason any subsequence of a behaviour can be replayed, as shrinking requires.
+type Replayer struct {
+	Spec    *stepper.Stepper
+	Program Program
+	// Assumed lists actions, and names in guards. The program need not check those guards. If a
+	// name is bound by \E, the program may also choose its value itself.
+	Assumed []string
+	// IsWhole says that each object in an answer has all of its keys.
+	IsWhole bool
+
+	// refused has the forbidden inputs of the states that were met so far.
+	refused map[stepper.State][]refusal
+	// initial has the initial states that fit each Init line, by its state as JSON.
+	initial map[string][]stepper.Step
+}
+
+// Tally counts what replays have done.
+type Tally struct {
+	// Taken counts the allowed steps of each action.
+	Taken map[string]int
+	// Reported counts the answers after Init that give each variable or state function.
+	Reported map[string]int
+	// Forbidden counts the forbidden inputs that were sent.
+	Forbidden int
+	// Skipped counts the inputs that were not sent, because the specification says nothing about
+	// them in the state that the program was in.
+	Skipped int
+	// Unused counts the nulls and the ignored fields of the answers.
+	Unused steplog.Unused
+	// Excused counts the other parts of inputs and answers that were not compared.
+	Excused account.Ledger
+}
+
+// NewTally returns an empty tally.
+func NewTally() *Tally { return &Tally{Taken: map[string]int{}, Reported: map[string]int{}} }
+
+// Failure is a run in which the program has left the specification.
+type Failure struct {
+	// Inputs begins with Init and ends with the input that failed.
+	Inputs []*steplog.Event
+	stepper.Explanation
+	// isHang says that the program has stopped answering.
+	isHang bool
+}
+
+// Replay sends the events of a behaviour to the program. It returns nil if the program follows.
+func (r *Replayer) Replay(events []*steplog.Event, tally *Tally) (*Failure, error) {
+	if len(events) == 0 || !events[0].IsInitial {
+		events = slices.Insert(slices.Clone(events), 0,
+			&steplog.Event{Call: steplog.Call{Action: steplog.Init}, IsInitial: true})
+	}
+	var now []stepper.Step
+	var sent []*steplog.Event
+	for _, e := range events {
+		x, err := r.expect(now, e)
+		if err != nil {
+			return nil, fmt.Errorf("%s: %w", e.Where(), err)
+		}
+		if len(x.outcomes) == 0 {
+			tally.Skipped++
+			tally.excuse("skipped input", e.Action, e, "the spec does not offer it in the state that the "+
+				"program has chosen, or only an assumed guard forbids it")
+			continue
+		}
+		input := *e
+		input.IsForbidden = x.refusal != nil
+		sent = append(sent, &input)
+		var failure *Failure
+		if now, failure, err = r.apply(now, &input, x, tally); err != nil {
+			return nil, fmt.Errorf("%s: %w", e.Where(), err)
+		} else if failure != nil {
+			failure.Inputs = sent
+			return failure, nil
+		}
+	}
+	return nil, nil
+}
+
+// expectation is what the specification says about an input.
+type expectation struct {
+	// outcomes lists the states that the program may be in afterwards. If it is empty, the input is
+	// not sent.
+	outcomes []stepper.Step
+	// refusal is set if the input is forbidden in every state that the program may be in.
+	refusal *refusal
+	// mayRefuse is set if the program may be in a state in which it must not take the step.
+	mayRefuse bool
+}
+
+func (r *Replayer) expect(now []stepper.Step, e *steplog.Event) (x expectation, err error) {
+	if e.IsInitial {
+		x.outcomes, err = r.initialStates(e)
+		return x, err
+	}
+	if e.Action == "" {
+		return x, errors.New(`the line has no "action", so there is nothing to send to the program`)
+	}
+	isAllowed := false
+	for _, in := range now {
+		answer, err := r.Spec.Steps(in.To, stepper.Query{Call: e.Call})
+		if err != nil {
+			return x, err
+		}
+		x.outcomes = append(x.outcomes, answer.Steps...)
+		if len(answer.Steps) > 0 {
+			isAllowed = true
+			continue
+		}
+		x.mayRefuse = true
+		if answer.Obstacle.Stage == stepper.StageInvariant { // The program fails if it takes the step.
+			x.outcomes, isAllowed = append(x.outcomes, in), true
+			continue
+		}
+		x.refusal, err = r.refusal(in.To, e)
+		if x.refusal == nil {
+			return expectation{}, err
+		}
+		x.outcomes = append(x.outcomes, in)
+	}
+	if isAllowed {
+		x.refusal = nil
+	}
+	x.outcomes = lists.Distinct(x.outcomes, func(step stepper.Step) stepper.State { return step.To })
+	if len(x.outcomes) > candidates.Max {
+		return x, fmt.Errorf("%w: more than %d states fit the program's answers; report more of its "+
+			"state", stepper.ErrLimit, candidates.Max)
+	}
+	return x, nil
+}
+
+func (r *Replayer) initialStates(e *steplog.Event) ([]stepper.Step, error) {
+	key := steplog.Text(e.State)
+	if r.initial == nil {
+		r.initial, r.refused = map[string][]stepper.Step{}, map[stepper.State][]refusal{}
+	}
+	if r.initial[key] == nil {
+		answer, err := r.Spec.Initial(stepper.Query{State: e.State, Explain: true})
+		if err != nil {
+			return nil, err
+		} else if len(answer.Steps) == 0 {
+			return nil, fmt.Errorf("no initial state fits: %s; use the --spec, --cfg and --set that "+
+				"generated the file", r.Spec.Explain(answer.Obstacle, e, "the file").Summary)
+		}
+		r.initial[key] = answer.Steps
+	}
+	return r.initial[key], nil
+}
+
+// refusal returns why the program must ignore an input, without the assumed guards. It returns nil
+// if the program need not.
+func (r *Replayer) refusal(state stepper.State, e *steplog.Event) (_ *refusal, err error) {
+	all, known := r.refused[state]
+	if !known {
+		if all, err = refusals(r.Spec, state); err != nil {
+			return nil, err
+		}
+		r.refused[state] = all
+	}
+	key := steplog.Text(e.Call)
+	i := slices.IndexFunc(all, func(x refusal) bool {
+		return x.Action == e.Action && steplog.Text(x.Call) == key
+	})
+	if i < 0 || slices.Contains(r.Assumed, e.Action) {
+		return nil, nil
+	}
+	found := all[i]
+	found.branches = lists.Map(found.branches, func(guards []stepper.Place) []stepper.Place {
+		return lists.Filter(guards, func(guard stepper.Place) bool { return !r.isAssumed(guard) })
+	})
+	if len(found.guards()) == 0 {
+		return nil, nil
+	}
+	return &found, nil
+}
+
+var word = regexp.MustCompile(`\w+`)
+
+func (r *Replayer) isAssumed(guard stepper.Place) bool {
+	return len(r.Assumed) > 0 && slices.ContainsFunc(word.FindAllString(r.Spec.Quote(guard), -1),
+		func(name string) bool { return slices.Contains(r.Assumed, name) })
+}
+
+// Shrink removes inputs from a failure for as long as the program still fails. It removes long runs
+// of inputs first, as delta debugging does. A hang is not shrunk, because each try would wait.
+func (r *Replayer) Shrink(failure *Failure) (*Failure, error) {
+	for before := 0; before != len(failure.Inputs) && !failure.isHang; {
+		before = len(failure.Inputs)
+		for size := before / 2; size > 0; size = min(size-1, max(size/2, 2)) {
+			for at := 1; at+size <= len(failure.Inputs); {
+				shorter := slices.Delete(slices.Clone(failure.Inputs), at, at+size)
+				again, err := r.Replay(shorter, NewTally())
+				if err != nil {
+					return nil, err
+				} else if again != nil {
+					failure = again
+				} else {
+					at += max(size/2, 1)
+				}
+			}
+		}
+	}
+	return failure, nil
+}

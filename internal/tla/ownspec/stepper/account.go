@@ -1,0 +1,67 @@
+package stepper
+
+import (
+	"fmt"
+
+	"github.com/viewstamp/viewstamp/internal/check/account"
+	"github.com/viewstamp/viewstamp/internal/tla/tlccfg"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
+)
+
+// Part is a conjunct of a property, or of the specification, as Claims.java has found it.
+type Part struct {
+	// Name is the name of the whole formula in the cfg.
+	Name string
+	// Form is "checked" if the evaluator holds each step to the part, "liveness" or "unknown".
+	Form  string
+	Place Place
+}
+
+// Account returns what the evaluator does with each line of the cfg, and with each conjunct of
+// its temporal formulas. isSearch says that the caller stays within the cfg's constraints.
+func (s *Stepper) Account(isSearch bool) (l account.Ledger) {
+	for _, entry := range s.Config.Enter(&l) {
+		switch entry.Kind {
+		case "CONSTANT", "SPECIFICATION", "INIT", "NEXT", tlccfg.Invariant:
+			entry.Check()
+		case tlccfg.Property:
+			s.accountForProperty(entry)
+		case "CONSTRAINT", "ACTION_CONSTRAINT":
+			if isSearch {
+				entry.Check()
+			} else {
+				entry.Excuse("it bounds the model, and a real run may leave those bounds")
+			}
+		case "SYMMETRY", "VIEW", tlccfg.Alias, "CHECK_DEADLOCK":
+			entry.Excuse("it concerns only a search by TLC")
+		case tlccfg.Postcondition:
+			entry.Leave("only a search by TLC can evaluate it; use a cfg without it")
+		}
+	}
+	for _, part := range s.parts {
+		entry := l.Enter("conjunct", fmt.Sprintf("%s of %s", s.Quote(part.Place), part.Name),
+			part.Place.String())
+		switch part.Form {
+		case "checked":
+			entry.Check()
+		case "liveness":
+			entry.Excuse("no finite run can violate liveness or fairness")
+		default:
+			entry.Leave(`only P, []P and [][A]_v, combined by /\ and \A, can be checked step by step; ` +
+				"restate it, or use a cfg without it")
+		}
+	}
+	return l
+}
+
+// accountForProperty leaves the reasons to the entries of the property's conjuncts.
+func (s *Stepper) accountForProperty(entry *account.Part) {
+	parts := lists.Filter(s.parts, func(p Part) bool { return p.Name == entry.Name })
+	switch checked := lists.Count(parts, func(p Part) bool { return p.Form == "checked" }); {
+	case len(parts) == 0:
+	case checked == len(parts):
+		entry.Check()
+	default:
+		entry.Excuse("a finite run does not decide all of its conjuncts")
+	}
+}

@@ -1,0 +1,170 @@
+package stepper
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"unicode"
+
+	"github.com/viewstamp/viewstamp/internal/tla/steplog"
+	"github.com/viewstamp/viewstamp/internal/tla/tlccfg"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
+)
+
+const (
+	// causesMax is the number of guards or values that an explanation lists.
+	causesMax = 3
+	// mergedMax is the number of causes from which those are picked. Many are repetitions.
+	mergedMax = 100
+)
+
+// Compare is positive if the attempts of o came further than those of other.
+func (o Obstacle) Compare(other Obstacle) int {
+	return cmp.Or(cmp.Compare(o.Stage, other.Stage), cmp.Compare(o.Progress, other.Progress))
+}
+
+// Merge returns the obstacle that came further, or the causes of both.
+func (o Obstacle) Merge(other Obstacle) Obstacle {
+	if order := o.Compare(other); order < 0 {
+		return other
+	} else if order == 0 && len(o.Causes) < mergedMax {
+		o.Causes = slices.Concat(o.Causes, other.Causes)
+	}
+	return o
+}
+
+// Explanation says why a logged step does not fit.
+type Explanation struct {
+	// Summary is one line.
+	Summary string
+	// Details has a line for each further guard.
+	Details []string
+}
+
+// Explain puts an obstacle into words. who is "the log" or "the program".
+func (s *Stepper) Explain(o Obstacle, e *steplog.Event, who string) Explanation {
+	if len(o.Causes) == 0 {
+		return Explanation{Summary: "the spec has no such step"}
+	}
+	switch first := o.Causes[0]; {
+	case o.Stage == StageInvariant:
+		return Explanation{Summary: "the state then breaks " + s.Broken(o)}
+	case o.Stage == StageField:
+		name, logged := follow(e.State, first.Path)
+		same := lists.Filter(o.Causes, func(c Cause) bool {
+			return steplog.Text(c.Path) == steplog.Text(first.Path)
+		})
+		return Explanation{Summary: fmt.Sprintf("%s has %s = %s, but the spec has %s", who, name,
+			steplog.Brief(logged), alternatives(same, func(c Cause) string {
+				return steplog.Brief(c.Offered)
+			}))}
+	case first.Outcome == "":
+		nearest := alternatives(o.Causes, func(c Cause) string {
+			args, _ := c.Offered.([]any)
+			return steplog.Call{Action: e.Action, Args: args}.Label()
+		})
+		return Explanation{
+			Summary: fmt.Sprintf("%v offers no such arguments in this state; the nearest: %s",
+				first.Place, nearest),
+			Details: s.aboutConstants(func(k tlccfg.Constant) bool {
+				return strings.HasPrefix(k.Value, "{") || unicode.IsDigit(rune(k.Value[0]))
+			}),
+		}
+	}
+	explanation := s.explainGuards(o.Causes)
+	names := word.FindAllString(s.Quote(o.Causes[0].Place), -1)
+	explanation.Details = append(explanation.Details, s.aboutConstants(func(k tlccfg.Constant) bool {
+		return slices.Contains(names, k.Name) && k.Value != k.Name
+	})...)
+	return explanation
+}
+
+var word = regexp.MustCompile(`\w+`)
+
+// aboutConstants names the constants that may be the cause of a rejection. A cfg for a model check
+// often has smaller ones than the real system.
+func (s *Stepper) aboutConstants(isSuspect func(tlccfg.Constant) bool) []string {
+	suspects := lists.Filter(s.Config.Constants(), isSuspect)
+	if len(suspects) == 0 {
+		return nil
+	}
+	return []string{fmt.Sprintf("the cfg has %.300s; if the system runs with other values, add "+
+		"--set NAME=VALUE", lists.Join(suspects, ", ", func(k tlccfg.Constant) string {
+		return k.Name + " = " + k.Value
+	}))}
+}
+
+// HasClaims reports whether a step of the specification can break an invariant or a property.
+func (s *Stepper) HasClaims() bool {
+	return len(s.Config.Names(tlccfg.Invariant)) > 0 ||
+		slices.ContainsFunc(s.parts, func(p Part) bool { return p.Form == "checked" })
+}
+
+// Broken names the invariant or property that is an obstacle. It returns "" for another obstacle.
+func (s *Stepper) Broken(o Obstacle) string {
+	if o.Stage != StageInvariant {
+		return ""
+	}
+	c := o.Causes[0]
+	if c.Place.Line == 0 {
+		return "the invariant " + c.Invariant
+	}
+	return fmt.Sprintf("%s (%v: %.300s)", c.Invariant, c.Place, s.Quote(c.Place))
+}
+
+func (s *Stepper) explainGuards(causes []Cause) (e Explanation) {
+	guards := lists.Distinct(causes, func(c Cause) Place { return c.Place })
+	for i, c := range guards[:min(len(guards), causesMax)] {
+		kind := "set"
+		if c.Outcome == "false" || c.Outcome == "true" {
+			kind = "guard"
+		}
+		text := fmt.Sprintf("the %s at %v is %s: %.300s", kind, c.Place, c.Outcome, s.Quote(c.Place))
+		var values []string
+		for _, operand := range c.Operands {
+			name, value := s.Quote(operand.Place), steplog.Brief(operand.Value)
+			if value != steplog.Brief(name) { // A model value only repeats its name.
+				values = append(values, name+" is "+value)
+			}
+		}
+		if len(values) > 0 {
+			text += "; " + strings.Join(lists.Unique(values), ", ")
+		}
+		if i == 0 {
+			e.Summary = text
+		} else {
+			e.Details = append(e.Details, "in another branch, "+text)
+		}
+	}
+	return e
+}
+
+func alternatives(causes []Cause, text func(Cause) string) string {
+	texts := lists.Unique(lists.Map(causes, text))
+	if len(texts) > causesMax {
+		texts = append(texts[:causesMax], "others")
+	}
+	return strings.Join(texts, " or ")
+}
+
+// follow returns the logged value at a path, and the path as text, such as votes["n1"].
+func follow(state map[string]any, path []any) (name string, value any) {
+	name = fmt.Sprint(path[0])
+	value = state[name]
+	for _, part := range path[1:] {
+		value, _ = steplog.Unmarked(value)
+		object, _ := value.(map[string]any)
+		position, isInArray := part.(map[string]any)
+		if !isInArray {
+			name, value = name+"["+steplog.Brief(part)+"]", object[fmt.Sprint(part)]
+			continue
+		}
+		array, _ := cmp.Or(object["#tup"], object["#set"], value).([]any)
+		index, _ := strconv.Atoi(fmt.Sprint(position["index"])) // Java has written an int.
+		name, value = name+"["+steplog.Brief(position["key"])+"]", array[index]
+	}
+	return name, value
+}

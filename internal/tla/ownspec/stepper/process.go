@@ -1,0 +1,173 @@
+package stepper
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"go.uber.org/multierr"
+
+	"github.com/viewstamp/viewstamp/internal/tla/tlccfg"
+	"github.com/viewstamp/viewstamp/internal/util/child"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
+	"github.com/viewstamp/viewstamp/model/tlc"
+)
+
+// ErrLimit reports that the evaluator has run out of memory or time. It is no verdict.
+var ErrLimit = errors.New("TLC's evaluator has reached a limit")
+
+// ErrUndefined reports that a formula has no value, such as Head(<<>>). Further queries may follow.
+var ErrUndefined = errors.New("TLC cannot evaluate")
+
+const (
+	// heap keeps Java and this program together below 2 GiB.
+	heap = "-Xmx1400m"
+	// outOfMemoryStatus is Java's exit status with ExitOnOutOfMemoryError.
+	outOfMemoryStatus = 3
+	configName        = "stepper"
+	// answerMark begins each answer of Stepper.java.
+	answerMark = "viewstamp-answer "
+)
+
+// Stepper is a running evaluator. It is not safe for concurrent use.
+type Stepper struct {
+	*Spec
+	*Outline
+	java *child.Process
+	// interruption returns why the context of Start has ended, or nil.
+	interruption func() error
+	// scratch is the temporary folder with the modules.
+	scratch string
+	// limit is the time for one evaluation.
+	limit time.Duration
+	// parts has the conjuncts of the cfg's temporal formulas, without Init and [][Next]_vars.
+	parts []Part
+}
+
+// Start loads a specification into TLC's evaluator, which is killed when ctx ends. The caller must
+// call [Stepper.Close]. If Java has no compiler, the error is a *[tlc.Unavailable].
+// Loading and each later query may take the time limit.
+func Start(
+	ctx context.Context, tools *tlc.Tools, spec *Spec, outline *Outline, limit time.Duration,
+) (*Stepper, error) {
+	scratch, err := os.MkdirTemp("", "viewstamp-stepper-")
+	if err == nil {
+		scratch, err = filepath.Abs(scratch) // Java runs in another folder.
+	}
+	if err != nil {
+		return nil, fmt.Errorf("create a folder for TLC: %w", err)
+	}
+	s := &Stepper{
+		Spec: spec, Outline: outline, scratch: scratch, limit: limit,
+		interruption: func() error { return context.Cause(ctx) },
+	}
+	if err := s.start(ctx, tools); err != nil {
+		return nil, multierr.Append(err, s.Close())
+	}
+	return s, nil
+}
+
+func (s *Stepper) start(ctx context.Context, tools *tlc.Tools) error {
+	classes, err := compile(ctx, tools, s.scratch)
+	if err != nil {
+		return err
+	}
+	modules := filepath.Join(s.scratch, "modules")
+	err = multierr.Append(os.Mkdir(modules, 0o755),
+		os.WriteFile(filepath.Join(modules, configName+".cfg"), []byte(s.stepConfig()), 0o644))
+	for name, text := range s.Modules {
+		err = multierr.Append(err, os.WriteFile(filepath.Join(modules, name), text, 0o644))
+	}
+	if err != nil {
+		return fmt.Errorf("write the modules for TLC: %w", err)
+	}
+	classPath := []string{classes, tools.Jar}
+	for _, library := range filepath.SplitList(os.Getenv(tlc.EnvTools)) {
+		if absolute, err := filepath.Abs(library); err == nil && library != "" {
+			classPath = append(classPath, absolute)
+		}
+	}
+	classPath = append(classPath, s.ClassPath...)
+	command := exec.Command(tools.Java, heap, "-XX:+UseSerialGC", "-XX:+ExitOnOutOfMemoryError",
+		"-XX:+DisplayVMOutputToStderr", "-Xlog:disable", "-Xlog:all=warning:stderr",
+		"-Dfile.encoding=UTF-8", "-Djava.io.tmpdir="+s.scratch,
+		"-cp", strings.Join(classPath, string(filepath.ListSeparator)),
+		"tlc2.tool.impl.Stepper", modules, s.Module, configName)
+	command.Args = append(command.Args, lists.Unique(s.Config.Names(tlccfg.Property))...)
+	command.Dir = s.Dir // A specification may read files by relative paths.
+	s.java, err = child.Start(ctx, command, nil)
+	if err != nil {
+		return fmt.Errorf("start Java: %w", err)
+	}
+	var ready struct{ Parts []Part }
+	if err := s.ask(nil, &ready); err != nil {
+		return fmt.Errorf("load module %s: %w", s.Module, err)
+	}
+	s.parts = ready.Parts
+	return nil
+}
+
+// Close ends the evaluator and removes its files.
+func (s *Stepper) Close() error {
+	if s.java != nil {
+		s.java.Kill()
+	}
+	if err := os.RemoveAll(s.scratch); err != nil {
+		return fmt.Errorf("remove TLC's folder: %w", err)
+	}
+	return nil
+}
+
+// ask sends a request and decodes the answer.
+func (s *Stepper) ask(request []byte, answer any) error {
+	line, err := s.java.Ask(request, s.limit)
+	for err == nil && !bytes.HasPrefix(line, []byte(answerMark)) { // The JVM has printed it.
+		line, err = s.java.Ask(nil, s.limit)
+	}
+	line = bytes.TrimPrefix(line, []byte(answerMark))
+	exit, hasExited := errors.AsType[*child.ExitError](err)
+	switch {
+	case s.interruption() != nil:
+		return s.interruption()
+	case hasExited && exit.State.ExitCode() == outOfMemoryStatus:
+		return fmt.Errorf("%w: its memory is full; use a shorter run, or log more of each step", ErrLimit)
+	case errors.Is(err, child.ErrNoAnswer):
+		return fmt.Errorf("%w: one evaluation took more than %v; raise --time", ErrLimit, s.limit)
+	case err != nil:
+		return fmt.Errorf("ask TLC's evaluator: %w%s", err, s.java.Stderr())
+	case bytes.HasPrefix(line, []byte(`{"error"`)):
+		return s.failure(line)
+	}
+	decoder := json.NewDecoder(bytes.NewReader(line))
+	decoder.UseNumber()
+	if err := decoder.Decode(answer); err != nil {
+		return fmt.Errorf("read the answer %q of TLC's evaluator: %w", child.Excerpt(line), err)
+	}
+	return nil
+}
+
+// failure returns the error that the evaluator has reported.
+func (s *Stepper) failure(line []byte) error {
+	var failure struct {
+		Error string
+		Place *Place
+	}
+	if err := json.Unmarshal(line, &failure); err != nil {
+		return fmt.Errorf("read the error of TLC's evaluator: %w", err)
+	}
+	message := fmt.Sprintf("%.1000s", strings.Join(strings.Fields(failure.Error), " "))
+	if hint := s.AboutOverrides(failure.Error); hint != "" {
+		message += "; " + hint
+	}
+	if failure.Place != nil {
+		return fmt.Errorf("%w %v: %s", ErrUndefined, failure.Place, message)
+	}
+	return fmt.Errorf("%w the spec: %s", ErrUndefined, message)
+}

@@ -1,0 +1,149 @@
+package stepper
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/viewstamp/viewstamp/internal/tla/sany"
+	"github.com/viewstamp/viewstamp/internal/tla/specdir"
+	"github.com/viewstamp/viewstamp/internal/tla/tlccfg"
+	"github.com/viewstamp/viewstamp/internal/util/input"
+	"github.com/viewstamp/viewstamp/internal/util/suggest"
+)
+
+// Source is how the user names a specification.
+type Source struct {
+	// Path is a folder of modules, or one .tla or .cfg file in such a folder.
+	Path string
+	// Cfg is the name or the path of a cfg. It may be empty if only one can be meant.
+	Cfg string
+	// Module is the root module. It may be empty if the cfg has its name, or if it is the only one.
+	Module string
+	// Set lists assignments to constants, such as MaxView=100.
+	Set []string
+	// Libraries lists further folders and jars with modules.
+	Libraries []string
+}
+
+// Spec is a root module with its configuration.
+type Spec struct {
+	specdir.Folder
+	Module string
+	Config tlccfg.Config
+}
+
+// Load reads the files of a specification.
+func (s Source) Load() (*Spec, error) {
+	dir := s.Path
+	if info, err := os.Stat(dir); err != nil {
+		return nil, fmt.Errorf("--spec: %w", err)
+	} else if !info.IsDir() {
+		dir = filepath.Dir(s.Path)
+		if filepath.Ext(s.Path) == ".cfg" && s.Cfg == "" {
+			s.Cfg = s.Path
+		} else if s.Module == "" {
+			s.Module = specdir.Stem(s.Path)
+		}
+	}
+	folder, err := specdir.Read(dir, s.Libraries)
+	if err != nil {
+		return nil, err
+	}
+	path, err := s.cfgPath(folder)
+	if err != nil {
+		return nil, err
+	}
+	text, err := input.ReadFile(path)
+	if err != nil {
+		return nil, fmt.Errorf("--cfg: %w", err)
+	}
+	spec := &Spec{Folder: folder, Config: tlccfg.Parse(strings.ReplaceAll(text, "\r\n", "\n"))}
+	spec.Module, err = s.module(folder, path)
+	if err != nil {
+		return nil, err
+	}
+	for _, assignment := range s.Set {
+		name, value, ok := strings.Cut(assignment, "=")
+		if !ok {
+			return nil, fmt.Errorf("--set %s: expected NAME=VALUE, such as N=3", assignment)
+		}
+		spec.Config, err = spec.Config.Set(strings.TrimSpace(name), strings.TrimSpace(value))
+		if err != nil {
+			return nil, fmt.Errorf("--set %s: %w", assignment, err)
+		}
+	}
+	return spec, nil
+}
+
+func (s Source) cfgPath(folder specdir.Folder) (string, error) {
+	names := slices.Sorted(maps.Keys(folder.Cfgs))
+	switch beside := folder.Cfgs[strings.TrimSuffix(s.Cfg, ".cfg")]; {
+	case beside != "":
+		return beside, nil
+	case strings.ContainsAny(s.Cfg, `./\`):
+		return s.Cfg, nil
+	case len(names) == 0:
+		return "", fmt.Errorf("--spec %s: found no .cfg file; write one with SPECIFICATION and the "+
+			"values of the constants, as for TLC", s.Path)
+	case s.Cfg != "":
+		name, err := suggest.Pick("cfg", s.Cfg, names)
+		return folder.Cfgs[name], err
+	case folder.Cfgs[s.Module] != "":
+		return folder.Cfgs[s.Module], nil
+	case len(names) == 1:
+		return folder.Cfgs[names[0]], nil
+	}
+	return "", fmt.Errorf("--spec %s has %d cfgs; choose one with --cfg: %.300s", s.Path, len(names),
+		strings.Join(names, ", "))
+}
+
+func (s Source) module(folder specdir.Folder, cfgPath string) (string, error) {
+	if s.Module != "" {
+		return suggest.Pick("module", s.Module, folder.Own)
+	}
+	for _, name := range []string{specdir.Stem(cfgPath), filepath.Base(filepath.Dir(cfgPath))} {
+		if slices.Contains(folder.Own, name) {
+			return name, nil
+		}
+	}
+	if len(folder.Own) == 1 {
+		return folder.Own[0], nil
+	}
+	return "", fmt.Errorf("no module has the name of %s; choose one with --module: %.300s", cfgPath,
+		strings.Join(folder.Own, ", "))
+}
+
+// stepConfig returns the cfg without what concerns a whole search. Symmetry and a view would also
+// give one fingerprint to different states. Claims.java reads the properties itself.
+func (s *Spec) stepConfig() string {
+	config := s.Config
+	for _, section := range s.Config.Sections {
+		if !slices.Contains([]string{
+			"CONSTANT", "SPECIFICATION", "INIT", "NEXT", tlccfg.Invariant, "CONSTRAINT",
+			"ACTION_CONSTRAINT",
+		}, section.Keyword) {
+			config = config.Without(section.Keyword)
+		}
+	}
+	return config.String()
+}
+
+// Place is where a formula stands.
+type Place struct {
+	Module string
+	sany.Span
+}
+
+// String returns the file and the first line, as in M.tla:12.
+func (p Place) String() string { return fmt.Sprintf("%s.tla:%d", p.Module, p.Line) }
+
+// Quote returns the formula at a place as one line, without the comments at the ends of its lines.
+func (s *Spec) Quote(p Place) string {
+	text := p.Quote(string(s.Modules[p.Module+".tla"]))
+	return cmp.Or(text, "a formula of module "+p.Module) // The module is in a jar.
+}

@@ -1,0 +1,58 @@
+package validate
+
+import (
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/viewstamp/viewstamp/internal/tla/steplog"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
+	"github.com/viewstamp/viewstamp/internal/web"
+)
+
+// WritePage draws a result on the trace page: the explained steps in the order that was found, and
+// then the blocked ones. Each node has a lane.
+func WritePage(w io.Writer, module string, r *Result) error {
+	entries := slices.Clone(r.Explained)
+	failures := []map[string]any{}
+	for _, b := range r.Blocked {
+		entries = append(entries, b.Entry)
+		title, why := "The spec does not allow this step", append([]string{b.Summary}, b.Details...)
+		if b.WaitsFor != nil {
+			title = "This step only waits for " + b.WaitsFor.Where()
+		}
+		failures = append(failures, map[string]any{
+			"step": len(entries), "title": title, "why": strings.Join(why, "\n"),
+		})
+	}
+	lanes := slices.Sorted(slices.Values(lists.Unique(lists.Map(entries, func(e Entry) string {
+		return e.Lane
+	}))))
+	fields := lists.Filter(slices.Sorted(maps.Keys(r.Worth.Given)), func(name string) bool {
+		return r.Worth.Given[name] > 0
+	})
+	events := [][]any{}
+	for _, e := range entries {
+		args := map[string]string{"line": e.Where(), "step": e.Label()}
+		event := []any{0, slices.Index(lanes, e.Lane), e.Action, false, args}
+		if e.Action == "" {
+			event[2] = "(any step)"
+		}
+		for _, name := range fields {
+			text := ""
+			if value, ok := e.State[name]; ok {
+				text = steplog.Brief(value)
+			}
+			event = append(event, text)
+		}
+		events = append(events, event)
+	}
+	about := fmt.Sprintf("%s: %d of %d steps fit", r.Status, len(r.Explained), r.Steps)
+	return web.WriteTracePage(w, "A run of "+module, about, map[string]any{
+		"lanes": append([]string{}, lanes...), "replicas": len(lanes), "founders": len(lanes),
+		"offset": 0, "groups": []string{"0"}, "fields": append([]string{}, fields...), "events": events,
+		"messages": []any{}, "failures": failures, "references": map[string]any{},
+	})
+}

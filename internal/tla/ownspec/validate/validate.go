@@ -1,0 +1,219 @@
+package validate
+
+import (
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/viewstamp/viewstamp/internal/check/account"
+	"github.com/viewstamp/viewstamp/internal/check/runner"
+	"github.com/viewstamp/viewstamp/internal/tla/ownspec/stepper"
+	"github.com/viewstamp/viewstamp/internal/tla/steplog"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
+)
+
+// Options say what the logs leave open.
+type Options struct {
+	// Unlogged lists the actions that may occur without a line.
+	Unlogged []string
+	// Gap is the largest number of such steps in a row.
+	Gap int
+	// Skew is by how much the wall clocks of two nodes may differ. It is nil if that is unknown.
+	Skew *time.Duration
+	// Patience is how long the search may go on without explaining a further line.
+	Patience time.Duration
+	// Progress is told how many steps have been explained. It must not be nil.
+	Progress func(done, total int)
+}
+
+// Result is the verdict on the logs of one run.
+type Result struct {
+	Status runner.Status
+	// Reason says in one line why the logs have not passed.
+	Reason string
+	// Details has further lines for people.
+	Details []string
+	// Steps counts the lines that are steps.
+	Steps int
+	// Explained lists the steps that were explained, in the order of the behaviour that was found.
+	Explained []Entry
+	// Blocked lists the lines that could have come next, with the culprits first.
+	Blocked []Blocked
+	// Worth is what the logs have covered.
+	Worth Worth
+	// Account says what became of each part of the cfg and of the logs. The caller must pass it to
+	// [runner.Check.Account], which may turn a pass into an undecided verdict.
+	Account account.Ledger
+}
+
+// Entry is a line of a log with the node that it belongs to.
+type Entry struct {
+	*steplog.Event
+	// Lane is the name of the node, or else of the file.
+	Lane string
+}
+
+// validator is one call of Run.
+type validator struct {
+	spec    *stepper.Stepper
+	options Options
+	logs    []*steplog.Log
+	streams []steplog.Stream
+	// total counts the events of all streams.
+	total int
+	// unloggedSteps has an event for each action that may occur without a line.
+	unloggedSteps []*steplog.Event
+	// initial has a point for each initial state that fits.
+	initial []*point
+	answers map[question][]stepper.Step
+	// alike has the results of firstAlike.
+	alike map[*steplog.Event]*steplog.Event
+	// eventsByText has the same events, by the digest of their text.
+	eventsByText map[[sha256.Size]byte]*steplog.Event
+	result       *Result
+}
+
+// Run validates the logs of one run of a system. An error means that TLC could not evaluate the
+// specification, or that the evaluator was interrupted or has reached a limit.
+func Run(spec *stepper.Stepper, logs []*steplog.Log, options Options) (*Result, error) {
+	v := &validator{
+		spec: spec, options: options, logs: logs, streams: steplog.Streams(logs),
+		answers: map[question][]stepper.Step{}, result: &Result{Status: runner.Passed},
+		alike: map[*steplog.Event]*steplog.Event{}, eventsByText: map[[sha256.Size]byte]*steplog.Event{},
+	}
+	if e, err := steplog.CheckClocks(v.streams, options.Skew != nil); err != nil {
+		return nil, fmt.Errorf("%s: %w", e.Where(), err)
+	}
+	v.result.Account = spec.Account(false)
+	accountForLines(&v.result.Account, logs)
+	v.total = lists.Sum(v.streams, func(s steplog.Stream) int { return len(s.Events) })
+	v.result.Steps, v.result.Worth = v.total, worthOf(spec.Outline, logs)
+	for _, action := range options.Unlogged {
+		v.unloggedSteps = append(v.unloggedSteps, &steplog.Event{Call: steplog.Call{Action: action}})
+	}
+	if !v.result.Worth.constrains {
+		v.undecided(`the logs constrain nothing: no step has an "action" of the spec or a value in ` +
+			`"state"`)
+		return v.result, nil
+	}
+	events := slices.Concat(lists.Map(logs, func(l *steplog.Log) []*steplog.Event {
+		return l.Events
+	})...)
+	if err := spec.UseSymmetry(events); err != nil {
+		return nil, err
+	}
+	starts, isPartial, err := v.starts(events)
+	if err != nil || len(starts) == 0 {
+		return v.result, err
+	}
+	v.initial = starts
+	if err := v.decide(starts); err != nil {
+		return nil, err
+	}
+	if isPartial && v.result.Status == runner.Failed {
+		v.undecided("only the first %d initial states were tried; begin the log with "+
+			`{"action":"Init","state":{...}}. From those: %s`, len(starts), v.result.Reason)
+	}
+	return v.result, nil
+}
+
+func (v *validator) undecided(format string, args ...any) {
+	v.result.Status, v.result.Reason = runner.Undecided, fmt.Sprintf(format, args...)
+}
+
+// starts returns a point for each initial state that fits every Init line. If there is none, it
+// records the rejection.
+func (v *validator) starts(events []*steplog.Event) (starts []*point, isPartial bool, err error) {
+	lines := lists.Filter(events, func(e *steplog.Event) bool { return e.IsInitial })
+	if len(lines) == 0 {
+		lines = []*steplog.Event{{}}
+	}
+	answer, err := v.spec.Initial(stepper.Query{State: lines[0].State, Explain: true})
+	isPartial = answer.Partial
+	for i, line := range lines {
+		if i > 0 && err == nil {
+			answer, err = v.spec.Keep(answer.Steps, line.State)
+		}
+		if err != nil {
+			return nil, false, err
+		}
+		if len(answer.Steps) > 0 {
+			continue
+		}
+		why := v.spec.Explain(answer.Obstacle, line, "the log").Summary
+		if answer.Obstacle.Stage == 0 {
+			return nil, false, errors.New("no state satisfies the spec's initial predicate")
+		} else if line.File == "" {
+			return nil, false, fmt.Errorf("the spec has no sound initial state: %s", why)
+		}
+		v.result.Status = runner.Failed
+		v.result.Reason = fmt.Sprintf("%s: no initial state fits: %s", line.Where(), why)
+		if isPartial {
+			v.undecided("%s; not all initial states were tried", v.result.Reason)
+		}
+		return nil, false, nil
+	}
+	at := make([]int, len(v.streams))
+	return lists.Map(answer.Steps, func(step stepper.Step) *point {
+		return &point{state: step.To, class: step.Class, at: at}
+	}), isPartial, nil
+}
+
+// decide searches, and records the verdict.
+func (v *validator) decide(starts []*point) error {
+	skew := v.options.Skew
+	if skew == nil && steplog.IsOrderedByTime(v.streams) {
+		skew = new(time.Duration)
+	}
+	order := v.accountForOrder(skew)
+	s, err := v.searchWithHorizons(starts, skew)
+	if err != nil {
+		return err
+	}
+	v.follow(s.furthest[0])
+	if s.isAccepted() {
+		v.result.Details = append(v.result.Worth.Lines(), order)
+		return nil
+	}
+	if err := s.blame(); err != nil {
+		return err
+	}
+	v.result.Details = append(v.result.Details, order)
+	if !s.isExhausted {
+		v.undecided("the search gave up after %d of %d steps; log clocks, arguments or more state, or "+
+			"raise --time. It was stuck at %s", s.furthest[0].done, v.total, v.result.Reason)
+		return nil
+	}
+	for k, stream := range v.streams {
+		if len(v.streams) > 1 && stream.Log.CutAt > 0 && s.reach[k] == len(stream.Events) {
+			v.undecided("%s:%d is cut off, and the lost step may explain %s", stream.Log.Path,
+				stream.Log.CutAt, v.result.Reason)
+			return nil
+		}
+	}
+	return s.revise()
+}
+
+// follow records the behaviour that ends at a point.
+func (v *validator) follow(end *point) {
+	for p := end; p.before != nil; p = p.before {
+		if p.move.stream != unlogged {
+			v.result.Explained = append(v.result.Explained, v.entry(p.move))
+		}
+		if len(p.calls) > 0 || p.state != p.before.state {
+			for _, action := range v.spec.LeavesAmong(p.calls) {
+				v.result.Worth.Occurred[action]++
+			}
+		}
+	}
+	slices.Reverse(v.result.Explained)
+}
+
+func (v *validator) entry(m move) Entry {
+	if m.event.Node != "" {
+		return Entry{m.event, m.event.Node}
+	}
+	return Entry{m.event, v.streams[m.stream].Name}
+}

@@ -1,0 +1,210 @@
+package sany
+
+import (
+	"encoding/xml"
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+
+	"github.com/viewstamp/viewstamp/internal/util/lists"
+)
+
+// Node is an element of SANY's XML.
+type Node struct {
+	XMLName  xml.Name
+	Text     string  `xml:",chardata"`
+	Children []*Node `xml:",any"`
+}
+
+// Find follows a path of tags. The tag * is the last child. A missing node is empty, not nil.
+func (n *Node) Find(path ...string) *Node {
+	if len(path) == 0 {
+		return n
+	}
+	for _, child := range slices.Backward(n.Children) {
+		if path[0] == "*" || child.Tag() == path[0] {
+			return child.Find(path[1:]...)
+		}
+	}
+	return &Node{}
+}
+
+// Tag returns the kind of the node, such as OpApplNode.
+func (n *Node) Tag() string { return n.XMLName.Local }
+
+// Name returns the name of a module, a definition, a declaration or a built-in operator.
+func (n *Node) Name() string { return n.Find("uniquename").Text }
+
+// ID returns the number of the entry to which a reference points.
+func (n *Node) ID() string { return n.Find("UID").Text }
+
+// Module returns the module in whose text the node stands.
+func (n *Node) Module() string { return n.Find("location", "filename").Text }
+
+// Lines returns the first and the last line of the node, from 1.
+func (n *Node) Lines() (first, last int) {
+	first, _ = strconv.Atoi(n.Find("location", "line", "begin").Text) // No location gives 0.
+	last, _ = strconv.Atoi(n.Find("location", "line", "end").Text)
+	return first, last
+}
+
+// Where returns the file and the first line of the node, as in M.tla:12.
+func (n *Node) Where() string {
+	return n.Module() + ".tla:" + n.Find("location", "line", "begin").Text
+}
+
+// IsDefinition reports whether an entry is a definition, as opposed to a declaration, a parameter
+// or a built-in operator.
+func (n *Node) IsDefinition() bool { return n.Tag() == "UserDefinedOpKind" }
+
+// IsVariable reports whether an entry is the declaration of a variable.
+func (n *Node) IsVariable() bool { return n.Tag() == "OpDeclNode" && n.Find("level").Text == "1" }
+
+// IsTemporal reports whether an expression or a definition is a temporal formula.
+func (n *Node) IsTemporal() bool { return n.Find("level").Text == "3" }
+
+// Operands returns the arguments of a call.
+func (n *Node) Operands() []*Node { return n.Find("operands").Children }
+
+// Body returns the expression of a definition, without the substitutions of an INSTANCE.
+func (n *Node) Body() *Node {
+	body := n.Find("body", "*")
+	for body.Tag() == "SubstInNode" {
+		body = body.Find("body", "*")
+	}
+	return body
+}
+
+// StandardModules come with TLC, which implements their operators in Java. Their text does not
+// give the meaning: Naturals defines a <= b as a = b.
+var StandardModules = []string{
+	"Naturals", "Integers", "Reals", "Sequences", "FiniteSets", "Bags", "TLC", "TLCExt", "Json",
+	"Randomization",
+}
+
+// Standard returns the name of a built-in operator or of an operator of a standard module, and ""
+// for any other entry. An INSTANCE copies each definition into the module that instantiates it,
+// so only the body shows where an operator comes from.
+func (n *Node) Standard() string {
+	switch name := n.Name(); {
+	case n.Tag() == "BuiltInKind":
+		return name
+	case n.IsDefinition() && slices.Contains(StandardModules, n.Body().Module()):
+		return instancePrefix.ReplaceAllString(name, "")
+	}
+	return ""
+}
+
+// instancePrefix matches the I!J! before the name of an operator.
+var instancePrefix = regexp.MustCompile(`^(\w+!)+`)
+
+// Tree is a module with all modules that it extends or instantiates.
+type Tree struct {
+	// Entries lists the modules, definitions, declarations, assumptions and parameters.
+	Entries []*Node
+	byID    map[string]*Node
+}
+
+// Read parses the output of SANY's XML exporter.
+func Read(text []byte) (*Tree, error) {
+	var root Node
+	if err := xml.Unmarshal(text, &root); err != nil {
+		return nil, fmt.Errorf("read SANY's syntax tree: %w", err)
+	}
+	t := &Tree{byID: map[string]*Node{}}
+	for _, entry := range root.Find("context").Children {
+		t.byID[entry.ID()] = entry.Find("*")
+		t.Entries = append(t.Entries, entry.Find("*"))
+	}
+	return t, nil
+}
+
+// Entry returns the entry with a number. A missing entry is empty, not nil.
+func (t *Tree) Entry(id string) *Node {
+	if entry := t.byID[id]; entry != nil {
+		return entry
+	}
+	return &Node{}
+}
+
+// Operator returns the entry of the operator that an expression applies or passes as an argument.
+func (t *Tree) Operator(x *Node) *Node {
+	if x.Tag() == "OpArgNode" {
+		return t.Entry(x.Find("argument", "*").ID())
+	}
+	return t.Entry(x.Find("operator", "*").ID())
+}
+
+// Modules returns the names of all modules.
+func (t *Tree) Modules() []string { return lists.Map(t.tagged("ModuleNode"), (*Node).Name) }
+
+func (t *Tree) tagged(tag string) []*Node {
+	return lists.Filter(t.Entries, func(n *Node) bool { return n.Tag() == tag })
+}
+
+// refs returns the references to all that a module has or extends.
+func (t *Tree) refs(module string) (all []*Node) {
+	for _, entry := range t.tagged("ModuleNode") {
+		if entry.Name() == module {
+			all = entry.Children
+		}
+	}
+	return all
+}
+
+// Symbols returns the numbers of the definitions and declarations that a module can use, by name.
+func (t *Tree) Symbols(module string) map[string]string {
+	symbols := map[string]string{}
+	for _, ref := range t.refs(module) {
+		if symbol := t.Entry(ref.ID()); symbol.IsDefinition() || symbol.Tag() == "OpDeclNode" {
+			symbols[symbol.Name()] = ref.ID()
+		}
+	}
+	return symbols
+}
+
+// Walk visits each node below the roots once, and the definitions that those nodes use. It does
+// not enter the operators of standard modules, nor a node for which visit returns false.
+func (t *Tree) Walk(visit func(*Node) bool, roots ...*Node) {
+	seen := map[*Node]bool{}
+	var walk func(n *Node)
+	walk = func(n *Node) {
+		if seen[n] || n.Tag() == "location" {
+			return
+		}
+		seen[n] = true
+		if !visit(n) {
+			return
+		}
+		if used := t.Operator(n); used.IsDefinition() && used.Standard() == "" {
+			walk(used)
+		}
+		for _, child := range n.Children {
+			walk(child)
+		}
+	}
+	for _, root := range roots {
+		walk(root)
+	}
+}
+
+// Assumptions returns the ASSUME statements of a module and of those that it extends.
+func (t *Tree) Assumptions(module string) []*Node { return t.statements(module, "AssumeNode") }
+
+// Theorems returns the THEOREM and LEMMA statements of a module and of those that it extends.
+func (t *Tree) Theorems(module string) []*Node { return t.statements(module, "TheoremNode") }
+
+// TheoremName returns the name of a theorem, or "" if it has none.
+func (t *Tree) TheoremName(theorem *Node) string {
+	return t.Entry(theorem.Find("definition", "*").ID()).Name()
+}
+
+func (t *Tree) statements(module, tag string) (all []*Node) {
+	for _, ref := range t.refs(module) {
+		if entry := t.Entry(ref.ID()); entry.Tag() == tag {
+			all = append(all, entry)
+		}
+	}
+	return lists.Unique(all) // A module may be extended in several ways.
+}

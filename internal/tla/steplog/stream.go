@@ -1,0 +1,118 @@
+package steplog
+
+import (
+	"cmp"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/viewstamp/viewstamp/internal/util/lists"
+)
+
+// Stream is a sequence of steps whose order is known, usually those of one node.
+type Stream struct {
+	// Name is the name of the node, or else of the file.
+	Name string
+	// Log is the file that the events come from.
+	Log *Log
+	// Events is empty only if the file has no step.
+	Events []*Event
+	// Bounds has, for each event, the first logical clock and the first time from that event on. A
+	// line without a clock happened no later than the next line with one.
+	Bounds []Clock
+}
+
+func newStream(name string, log *Log, events []*Event) Stream {
+	s := Stream{Name: name, Log: log, Events: events, Bounds: make([]Clock, len(events))}
+	var next Clock
+	for i, e := range slices.Backward(events) {
+		if e.Clock.Logical != nil {
+			next.Logical = e.Clock.Logical
+		}
+		if !e.Clock.Wall.IsZero() {
+			next.Wall = e.Clock.Wall
+		}
+		s.Bounds[i] = next
+	}
+	return s
+}
+
+// Reset returns the first event whose logical clock is below that of an earlier one, as after a
+// restart of the node. It returns nil if there is none.
+func (s Stream) Reset() *Event {
+	var highest int64
+	for _, e := range s.Events {
+		if e.Clock.Logical != nil && e.Clock.Rank() < highest {
+			return e
+		}
+		highest = max(highest, e.Clock.Rank())
+	}
+	return nil
+}
+
+// IsOrderedByTime reports whether times are the best evidence of the order between some streams.
+func IsOrderedByTime(streams []Stream) bool {
+	hasTime := func(s Stream) bool { return len(s.Events) > 0 && !s.Bounds[0].Wall.IsZero() }
+	hasOnlyTime := func(e *Event) bool { return e.Clock.Logical == nil && !e.Clock.Wall.IsZero() }
+	return lists.Count(streams, hasTime) > 1 && slices.ContainsFunc(streams, func(s Stream) bool {
+		return slices.ContainsFunc(s.Events, hasOnlyTime)
+	})
+}
+
+// CheckClocks returns the first event with a clock that could not be read, and an error without its
+// place. Dropping that clock would allow orders that the logs rule out. So there is no error if
+// only one stream has steps, or if the line has a logical clock and times are not asked for.
+func CheckClocks(streams []Stream, needsTimes bool) (*Event, error) {
+	if lists.Count(streams, func(s Stream) bool { return len(s.Events) > 0 }) < 2 {
+		return nil, nil
+	}
+	for _, s := range streams {
+		for _, e := range s.Events {
+			if e.Clock.Unread != "" && (e.Clock.Logical == nil || needsTimes) {
+				return e, fmt.Errorf("%s; the order between the logs depends on it", e.Clock.Unread)
+			}
+		}
+	}
+	return nil, nil
+}
+
+// Streams divides the steps of some logs into streams.
+//
+// A file is one stream, unless the clocks of its lines go backwards and the lines name their
+// nodes. The file was then put together from several, so each node gets its own stream. The lines
+// of a stream always keep their order in the file.
+func Streams(logs []*Log) (streams []Stream) {
+	for _, log := range logs {
+		steps := lists.Filter(log.Events, func(e *Event) bool { return !e.IsInitial })
+		nodes := lists.Unique(lists.Map(steps, func(e *Event) string { return e.Node }))
+		if slices.Contains(nodes, "") || !goesBackwards(steps) {
+			name, _, _ := strings.Cut(filepath.Base(log.Path), ".")
+			if len(nodes) == 1 {
+				name = cmp.Or(nodes[0], name)
+			}
+			streams = append(streams, newStream(name, log, steps))
+			continue
+		}
+		for _, node := range nodes {
+			own := lists.Filter(steps, func(e *Event) bool { return e.Node == node })
+			streams = append(streams, newStream(node, log, own))
+		}
+	}
+	return streams
+}
+
+// goesBackwards reports whether the order of the lines contradicts their clocks. It prefers
+// logical clocks, and needs more than one line with a clock.
+func goesBackwards(events []*Event) bool {
+	logical := lists.Filter(events, func(e *Event) bool { return e.Clock.Logical != nil })
+	if len(logical) > 0 {
+		return !slices.IsSortedFunc(logical, func(a, b *Event) int {
+			return cmp.Compare(a.Clock.Rank(), b.Clock.Rank())
+		})
+	}
+	timed := lists.Filter(events, func(e *Event) bool { return !e.Clock.Wall.IsZero() })
+	return !slices.IsSortedFunc(timed, func(a, b *Event) int {
+		return a.Clock.Wall.Compare(b.Clock.Wall)
+	})
+}

@@ -1,0 +1,25 @@
+// Command site writes the playground's static files into the folder that is its only argument.
+// "make playground" runs it and adds the engine. The exit status is 1 after an error.
+package main
+
+import (
+	"errors"
+	"log"
+	"os"
+	"path/filepath"
+
+	"github.com/viewstamp/viewstamp/internal/web/playground"
+)
+
+func main() {
+	if len(os.Args) != 2 {
+		log.Fatal("usage: site DIR")
+	}
+	site, err := playground.Site("wasm")
+	for name, text := range site {
+		err = errors.Join(err, os.WriteFile(filepath.Join(os.Args[1], name), text, 0o644))
+	}
+	if err != nil {
+		log.Fatal(err)
+	}
+}

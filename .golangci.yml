@@ -164,6 +164,8 @@ linters:
         - pattern: '^rand\.(New\w*|(Exp|Norm)?Float\d+|U?[Ii]nt\w*|N|Perm|Read|Seed|Shuffle)$'
           pkg: '^math/rand'
           msg: draw from the seeded source that you were given
+        - pattern: '^errors\.Join$'
+          msg: use multierr, which keeps the message on one line
     funlen: {lines: 70, statements: 50, ignore-comments: true}
     lll: {line-length: 100, tab-width: 1}
     nolintlint: {require-explanation: true, require-specific: true}
@@ -173,11 +175,16 @@ linters:
       # Elsewhere each use of it gives its reason in a nolint comment.
       - path: '^(bench|cmd|impl/node|impl/transport|impl/client)/'
         linters: [forbidigo]
+        text: 'pass a clock|the seeded source'
       - path: '^internal/(broker/recovery|runtime/(process|recovery|tracefile)|util/(lazy|ports))/'
         linters: [forbidigo]
+        text: 'pass a clock|the seeded source'
       - path: '^internal/(check/(runner|tamper)|harness|tla/(ownspec|prove)|web/playground)/'
         linters: [forbidigo]
+        text: 'pass a clock|the seeded source'
       - {path: '^examples/kv/(members|process)_test\.go$', linters: [forbidigo]}
+      # Users copy the examples, which therefore keep to the standard library.
+      - {path: '^examples/', linters: [forbidigo], text: multierr}
       # These packages keep the names that model/storage released.
       - {path: '^model/(journal|partitionlog)/', linters: [revive], text: stutters}
       - path: '_test\.go$'

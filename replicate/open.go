@@ -12,6 +12,8 @@ import (
 	"sync"
 	"time"
 
+	"go.uber.org/multierr"
+
 	"github.com/viewstamp/viewstamp/impl/replica"
 	"github.com/viewstamp/viewstamp/impl/superblock"
 	"github.com/viewstamp/viewstamp/impl/transport"
@@ -106,7 +108,7 @@ func OpenFunc[M Machine](config Config, newMachine func() (M, error)) (*Node[M],
 	})
 	if err := s.start(adapt(newMachine)); err != nil {
 		defer stopLog()
-		return nil, errors.Join(reword(fmt.Errorf("open: %w", err)), s.process.Close(nil, s.release))
+		return nil, multierr.Combine(reword(fmt.Errorf("open: %w", err)), s.process.Close(nil, s.release))
 	}
 	return (*Node[M])(s.engine), nil
 }
@@ -196,7 +198,7 @@ func (s *server) start(newMachine func() (*engine.Machine, error)) error {
 		Limits: transport.MeshLimits{QueueBytes: 32 << 20},
 	})
 	if err != nil {
-		return errors.Join(err, listener.Close())
+		return multierr.Combine(err, listener.Close())
 	}
 	p.Start(node)
 	for _, task := range s.engine.Tasks() {
@@ -224,7 +226,7 @@ func (s *server) openTrace() (err error) {
 }
 
 // release runs when the event loop has ended.
-func (s *server) release() error { return errors.Join(s.closeMachine(), s.trace.Close()) }
+func (s *server) release() error { return multierr.Combine(s.closeMachine(), s.trace.Close()) }
 
 // closeMachine closes the machine, unless a call of it does not return.
 func (s *server) closeMachine() error {
@@ -255,7 +257,7 @@ func (s *server) shutDown() error {
 		return nil
 	}, s.release)
 	if failure := s.engine.Failure(); failure != nil && !errors.Is(err, failure) {
-		err = errors.Join(failure, err)
+		err = multierr.Combine(failure, err)
 	}
 	if errors.Is(err, ErrRemoved) {
 		s.config.Log.Info("the node has stopped", "reason", err)

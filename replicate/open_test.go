@@ -146,11 +146,9 @@ func TestImporterLinksNoBrokerCheckerOrSimulator(t *testing.T) {
 	allowed := strings.Fields(`
 		impl/checkpoint impl/clienttable impl/datadir impl/internal/u128 impl/internal/witness
 		impl/replica impl/segment impl/statemachine impl/storage impl/superblock impl/transport
-		impl/storage/overlay internal/runtime/recovery
-		impl/vsr impl/wal impl/wire internal/runtime/labclock internal/util/lazy internal/util/lists internal/runtime/members
-		internal/util/buffers internal/broker/exchange
-		internal/runtime/socket internal/runtime/tolerance internal/util/wake replicate
-		impl/record internal/util/input internal/runtime/tracefile traces
+		impl/storage/overlay impl/vsr impl/wal impl/wire impl/record replicate traces
+		internal/broker/exchange internal/util/buffers internal/util/input internal/util/lazy
+		internal/util/lists internal/util/wake
 		github.com/klauspost/compress golang.org/x/text
 		github.com/zeebo/blake3 go.uber.org/multierr golang.org/x/sync golang.org/x/sys`)
 	const format = `{{with .Module}}{{if .Main}}{{$.ImportPath}}{{else}}{{.Path}}{{end}}{{end}}`

@@ -10,6 +10,8 @@ import (
 	"slices"
 	"time"
 
+	"go.uber.org/multierr"
+
 	"github.com/viewstamp/viewstamp/impl/storage/overlay"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/runtime/engine"
@@ -42,7 +44,7 @@ func Recover[M Machine](
 	r := &salvage{applier: engine.NewApplier(adapt(infallible(newMachine)), log)}
 	defer r.survivors.Close()
 	report, err = r.run(&config, file, others)
-	if err = errors.Join(err, r.applier.Close()); err != nil {
+	if err = multierr.Combine(err, r.applier.Close()); err != nil {
 		return nil, reword(fmt.Errorf("recover: %w", err))
 	}
 	return report, nil

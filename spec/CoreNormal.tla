@@ -74,7 +74,7 @@ Commit(r) ==
   /\ UNCHANGED <<checkpoints, stale_read, used>>
 
 \* LearnCommit(r): a replica takes a commit number from another replica of its view.  R11.
-\* Go: internal/check/coremodel State.learnCommit; impl/vsr Replica.learnCommit, Replica.adoptCommit.
+\* Go: internal/check/coremodel State.learnCommit; impl/vsr Replica.learnCommit.
 LearnCommit(r) ==
   LET R == rep[r] IN
   /\ R.status = "normal"

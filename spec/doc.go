@@ -55,8 +55,8 @@
 //  6. Add a row to actions.md.
 //
 // If the change gives the core a new step or a new choice, every simulated run fails until Core has
-// it too. Add it to the part of Core.tla and to internal/check/coremodel. Record it in choices.go, and
-// translate its event in internal/check/corecheck.
+// it too. Add it to the part of Core.tla and to internal/check/coremodel. Record it in choices.go,
+// and translate its event in internal/check/corecheck.
 //
 // # Add an invariant
 //

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"io"
 	"os"
+
+	"go.uber.org/multierr"
 )
 
 // Append opens a trace for more events, or begins one where there is none: a recorder that was
@@ -22,7 +24,7 @@ func Append(path string, h Header) (*Writer, error) {
 	w.inPlace = file
 	w.finish = func(bool) error { return file.Close() }
 	if err := w.resume(file, h); err != nil {
-		return nil, errors.Join(err, file.Close())
+		return nil, multierr.Combine(err, file.Close())
 	}
 	return w, nil
 }
@@ -41,7 +43,7 @@ func (t *Writer) resume(file *os.File, h Header) error {
 		if _, err := file.Seek(0, io.SeekStart); err != nil {
 			return fmt.Errorf("append to trace: %w", err)
 		}
-		return errors.Join(t.writeHeader(h), t.Flush())
+		return multierr.Combine(t.writeHeader(h), t.Flush())
 	case err != nil:
 		return err
 	}

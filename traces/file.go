@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/klauspost/compress/zstd"
+	"go.uber.org/multierr"
 
 	"github.com/viewstamp/viewstamp/internal/util/input"
 )
@@ -26,7 +27,7 @@ func Open(path string) (*Reader, error) {
 	}
 	reader, err := newReader(text, path)
 	if err != nil {
-		return nil, errors.Join(err, text.Close())
+		return nil, multierr.Combine(err, text.Close())
 	}
 	reader.close = text.Close
 	return reader, nil
@@ -39,7 +40,7 @@ func ReadFile(ctx context.Context, path string) (_ *Trace, err error) {
 	if err != nil {
 		return nil, err
 	}
-	defer func() { err = errors.Join(err, reader.Close()) }()
+	defer func() { err = multierr.Combine(err, reader.Close()) }()
 	t := &Trace{Header: reader.Header(), Path: path}
 	for ctx.Err() == nil {
 		event, err := reader.Next()
@@ -70,7 +71,7 @@ func Create(path string, h Header) (*Writer, error) {
 		encoder, err := zstd.NewWriter(file, zstd.WithEncoderConcurrency(1),
 			zstd.WithWindowSize(1<<20), zstd.WithLowerEncoderMem(true))
 		if err != nil {
-			return nil, errors.Join(fmt.Errorf("create trace %s: %w", path, err), finish(false))
+			return nil, multierr.Combine(fmt.Errorf("create trace %s: %w", path, err), finish(false))
 		}
 		sink = encoder
 		finishFile := finish
@@ -79,13 +80,13 @@ func Create(path string, h Header) (*Writer, error) {
 				return finishFile(false) // One goroutine: nothing to stop.
 			}
 			err := encoder.Close()
-			return errors.Join(err, finishFile(err == nil))
+			return multierr.Combine(err, finishFile(err == nil))
 		}
 	}
 	writer := newWriter(sink, path)
 	writer.finish = finish
 	if err := writer.writeHeader(h); err != nil {
-		return nil, errors.Join(err, writer.Abort())
+		return nil, multierr.Combine(err, writer.Abort())
 	}
 	return writer, nil
 }
@@ -99,7 +100,7 @@ func WriteFile(path string, t *Trace) error {
 	}
 	for _, event := range t.Events {
 		if err := writer.Write(event); err != nil {
-			return errors.Join(err, writer.Abort())
+			return multierr.Combine(err, writer.Abort())
 		}
 	}
 	return writer.Close()
@@ -125,12 +126,12 @@ func createFile(path string) (file *os.File, finish func(keep bool) error, err e
 		if keep {
 			err = file.Chmod(0o644) // A temporary file is the owner's only.
 		}
-		err = errors.Join(err, file.Close())
+		err = multierr.Combine(err, file.Close())
 		if keep && err == nil {
 			err = os.Rename(file.Name(), path)
 		}
 		if !keep || err != nil {
-			err = errors.Join(err, os.Remove(file.Name()))
+			err = multierr.Combine(err, os.Remove(file.Name()))
 		}
 		return err
 	}, nil

@@ -9,6 +9,8 @@ import (
 	"io"
 	"os"
 	"strconv"
+
+	"go.uber.org/multierr"
 )
 
 // ErrClosed says that a writer was used after Close or Abort.
@@ -123,7 +125,7 @@ func (t *Writer) Close() error {
 		return err
 	}
 	t.err = ErrClosed
-	return errors.Join(err, t.end(err == nil))
+	return multierr.Combine(err, t.end(err == nil))
 }
 
 // Abort gives a trace up: the unfinished file of a writer made by [Create] is

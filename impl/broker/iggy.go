@@ -10,6 +10,8 @@ import (
 	"slices"
 	"time"
 
+	"go.uber.org/multierr"
+
 	"github.com/viewstamp/viewstamp/impl/datadir"
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/superblock"
@@ -161,7 +163,7 @@ func (s *Session) diagnostics(ctx context.Context, body []byte) ([]byte, protoco
 			"addresses": s.broker.addresses(), "stats": stats,
 		})
 	}
-	if errors.Join(err, w.Close()) != nil {
+	if multierr.Combine(err, w.Close()) != nil {
 		return nil, protocol.StatusFeatureUnavailable
 	}
 	return archive.Bytes(), protocol.StatusOK

@@ -7,6 +7,8 @@ import (
 	"strconv"
 	"strings"
 
+	"go.uber.org/multierr"
+
 	"github.com/viewstamp/viewstamp/impl/storage"
 )
 
@@ -36,7 +38,7 @@ func Level(disk storage.Disk) (uint8, error) {
 func PinLevel(disk storage.Disk, level uint8) error {
 	file, err := disk.Create(fmt.Sprint(levelPrefix, level))
 	if err == nil {
-		err = errors.Join(file.Sync(), file.Close())
+		err = multierr.Combine(file.Sync(), file.Close())
 	}
 	if err != nil && !errors.Is(err, fs.ErrExist) {
 		return err

@@ -10,6 +10,8 @@ import (
 	"path"
 	"slices"
 
+	"go.uber.org/multierr"
+
 	"github.com/viewstamp/viewstamp/impl/datadir"
 	"github.com/viewstamp/viewstamp/impl/internal/witness"
 	"github.com/viewstamp/viewstamp/impl/storage"
@@ -214,7 +216,7 @@ func (h *Host) Close() error {
 		err = h.files.store.Close()
 	}
 	if c, ok := h.sessions.Machine().(io.Closer); ok {
-		err = errors.Join(err, c.Close())
+		err = multierr.Combine(err, c.Close())
 	}
 	if err != nil {
 		return fmt.Errorf("close host of group %d: %w", h.config.Group, err)

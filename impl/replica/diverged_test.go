@@ -1,11 +1,11 @@
 package replica_test
 
 import (
-	"errors"
 	"path"
 	"testing"
 
 	"github.com/stretchr/testify/require"
+	"go.uber.org/multierr"
 
 	"github.com/viewstamp/viewstamp/impl/replica"
 	"github.com/viewstamp/viewstamp/impl/storage/memdisk"
@@ -103,7 +103,7 @@ func copyOf(t *testing.T, disk *memdisk.Disk) *memdisk.Disk {
 			f, err := backup.Create(name)
 			require.NoError(t, err)
 			_, err = f.WriteAt(disk.Contents(name, false), 0)
-			require.NoError(t, errors.Join(err, f.Sync(), backup.SyncDir(directory)))
+			require.NoError(t, multierr.Combine(err, f.Sync(), backup.SyncDir(directory)))
 		}
 	}
 	return backup

@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+	"go.uber.org/multierr"
 
 	"github.com/viewstamp/viewstamp/impl/datadir"
 	"github.com/viewstamp/viewstamp/impl/replica"
@@ -17,7 +18,7 @@ import (
 func (p *process) zero(name string, from int64) {
 	f := must(p.disk.Open(name))
 	must(f.WriteAt(make([]byte, must(f.Size())-from), from))
-	require.NoError(p.c.t, errors.Join(f.Sync(), f.Close()))
+	require.NoError(p.c.t, multierr.Combine(f.Sync(), f.Close()))
 }
 
 // batchEnd returns where the n-th batch of the log's first file ends.

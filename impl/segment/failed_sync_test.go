@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+	"go.uber.org/multierr"
 
 	"github.com/viewstamp/viewstamp/impl/segment"
 	"github.com/viewstamp/viewstamp/impl/storage/memdisk"
@@ -16,7 +17,7 @@ func TestBatchesWrittenAgainAfterAFailedSyncSurviveAPowerLoss(t *testing.T) {
 	t.Parallel()
 	appendAndSync := func(l *segment.Log) error {
 		b := batch(l, 3000)
-		return errors.Join(l.Append(b), l.Sync())
+		return multierr.Combine(l.Append(b), l.Sync())
 	}
 	for seed := range uint64(16) {
 		disk := memdisk.New(seed)

@@ -8,6 +8,8 @@ import (
 	"path"
 	"slices"
 
+	"go.uber.org/multierr"
+
 	"github.com/viewstamp/viewstamp/impl/storage"
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
@@ -150,7 +152,7 @@ func (l *Log) AppendRun(batches []Batch) (int, error) {
 	s.dirty, s.cached = true, run.direct == nil
 	if err := run.write(s.file, content, s.size); err != nil {
 		if back := l.undoWrite(s); back != nil {
-			return 0, l.poison(errors.Join(err, back))
+			return 0, l.poison(multierr.Combine(err, back))
 		}
 		return 0, l.poisonUnlessFull(fmt.Errorf("append to segment: %w", err))
 	}
@@ -169,7 +171,7 @@ func (l *Log) undoWrite(s *segment) error {
 	}
 	l.segments = l.segments[:len(l.segments)-1]
 	s.dirty = false
-	if err := errors.Join(l.closeFile(s), l.unsynced.release(s.start, false)); err != nil {
+	if err := multierr.Combine(l.closeFile(s), l.unsynced.release(s.start, false)); err != nil {
 		return err
 	}
 	return l.disk.Remove(l.path(logName(s.start)))
@@ -206,7 +208,7 @@ func (l *Log) segmentFor(b Batch) (*segment, error) {
 		err = s.forceSizeUpdate()
 	}
 	if err != nil {
-		return nil, errors.Join(err, file.Close())
+		return nil, multierr.Combine(err, file.Close())
 	}
 	l.segments = append(l.segments, s)
 	return s, nil
@@ -333,7 +335,7 @@ func (l *Log) writeFile(name string, content []byte) (err error) {
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, f.Close()) }()
+	defer func() { err = multierr.Combine(err, f.Close()) }()
 	if _, err := f.WriteAt(content, 0); err != nil {
 		return err
 	}
@@ -345,14 +347,14 @@ func (l *Log) Close() error {
 	if l.unsynced == nil {
 		return nil
 	}
-	return errors.Join(l.closeFiles(), l.unsynced.releaseAll(false))
+	return multierr.Combine(l.closeFiles(), l.unsynced.releaseAll(false))
 }
 
 // closeFiles calls closeFile for every segment.
 func (l *Log) closeFiles() error {
 	var err error
 	for _, s := range slices.Concat(l.segments, l.released) {
-		err = errors.Join(err, l.closeFile(s))
+		err = multierr.Combine(err, l.closeFile(s))
 	}
 	return err
 }

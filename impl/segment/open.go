@@ -67,7 +67,7 @@ func Open(disk storage.Disk, config Config, mark Mark) (*Log, Report, error) {
 // open implements [Open] and [Store.Open].
 func open(disk storage.Disk, config Config, layout Layout, keep bool) (*Log, Report, error) {
 	o := &opener{Log: newLog(disk, config, layout.Mark), spans: layout.Spans, keepTail: keep}
-	err := errors.Join(config.check(), layout.Mark.check())
+	err := multierr.Combine(config.check(), layout.Mark.check())
 	if err == nil {
 		err = o.open()
 	}
@@ -114,7 +114,7 @@ func NewestOp(disk storage.Disk, config Config) (wire.Op, error) {
 // findSegments returns the segments that a mark covers, and changes nothing.
 func findSegments(disk storage.Disk, config Config, mark Mark) ([]*segment, error) {
 	o := &opener{Log: newLog(disk, config, mark), keepTail: true}
-	err := errors.Join(config.check(), mark.check())
+	err := multierr.Combine(config.check(), mark.check())
 	if err == nil {
 		err = o.listFiles()
 	}

@@ -71,7 +71,7 @@ func (p *prefix) advance(l *Log, end int64, data []byte) (needsPeer bool, err er
 	reason := next.walk(l, file, 0, end, stepBytes)
 	if n := next.size - p.size; n > 0 && p.rewrite {
 		_, err = io.Copy(io.NewOffsetWriter(file, p.size), io.NewSectionReader(file, p.size, n))
-		err = errors.Join(err, l.unsynced.keep(p.start, file))
+		err = multierr.Combine(err, l.unsynced.keep(p.start, file))
 	} else {
 		err = file.Close()
 	}
@@ -104,7 +104,7 @@ func (p *prefix) writePending(l *Log, end int64) (err error) {
 	}
 	_, err = file.WriteAt(whole, from)
 	storage.StartWriteback(file)
-	if err := errors.Join(err, l.unsynced.keep(p.start, file)); err != nil {
+	if err := multierr.Combine(err, l.unsynced.keep(p.start, file)); err != nil {
 		return err
 	}
 	*p = next

@@ -1,10 +1,11 @@
 package segment
 
 import (
-	"errors"
 	"fmt"
 	"io"
 	"strings"
+
+	"go.uber.org/multierr"
 
 	"github.com/viewstamp/viewstamp/impl/storage"
 )
@@ -41,7 +42,7 @@ func Receive(
 	disk storage.Disk, config Config, mark Mark, image io.ReaderAt, from, to int64,
 ) error {
 	r := &receiver{Log: newLog(disk, config, mark)}
-	err := errors.Join(config.check(), mark.check())
+	err := multierr.Combine(config.check(), mark.check())
 	if err == nil {
 		err = r.removeIncoming()
 	}
@@ -51,7 +52,7 @@ func Receive(
 	if err == nil {
 		err = r.rename()
 	} else {
-		err = errors.Join(err, r.abandon())
+		err = multierr.Combine(err, r.abandon())
 	}
 	if err != nil {
 		return fmt.Errorf("receive segments of group %d: %w", config.Group, err)
@@ -144,7 +145,7 @@ func (r *receiver) finishSegment() error {
 	}
 	file := r.file
 	r.file = nil
-	return errors.Join(file.Sync(), file.Close())
+	return multierr.Combine(file.Sync(), file.Close())
 }
 
 // rename gives the received files their final names, in the order of their offsets.
@@ -163,5 +164,5 @@ func (r *receiver) rename() error {
 
 // abandon removes the files of a Receive that has failed.
 func (r *receiver) abandon() error {
-	return errors.Join(r.finishSegment(), r.removeIncoming())
+	return multierr.Combine(r.finishSegment(), r.removeIncoming())
 }

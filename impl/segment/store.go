@@ -6,6 +6,8 @@ import (
 	"slices"
 	"sync/atomic"
 
+	"go.uber.org/multierr"
+
 	"github.com/viewstamp/viewstamp/impl/storage"
 )
 
@@ -213,7 +215,7 @@ func (s *Store) Install(layout Layout) error {
 		after = p.chainBefore
 	}
 	slices.Reverse(next.segments)
-	if err := errors.Join(next.Sync(), next.closeFiles()); err != nil {
+	if err := multierr.Combine(next.Sync(), next.closeFiles()); err != nil {
 		return err
 	}
 	for _, own := range slices.Concat(s.log.released, s.log.segments) {

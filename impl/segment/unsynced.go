@@ -1,11 +1,12 @@
 package segment
 
 import (
-	"errors"
 	"maps"
 	"slices"
 	"sync"
 	"sync/atomic"
+
+	"go.uber.org/multierr"
 
 	"github.com/viewstamp/viewstamp/impl/storage"
 )
@@ -50,7 +51,7 @@ func (u *unsyncedFiles) keep(start uint64, f storage.File) error {
 		return f.Close()
 	case syncAndClose:
 	}
-	return errors.Join(f.Sync(), f.Close())
+	return multierr.Combine(f.Sync(), f.Close())
 }
 
 // add tries to keep the file of a segment open until the next sync.
@@ -87,7 +88,7 @@ func (u *unsyncedFiles) release(start uint64, sync bool) (err error) {
 	if u.spare != nil {
 		u.spare.Add(1)
 	}
-	return errors.Join(err, f.Close())
+	return multierr.Combine(err, f.Close())
 }
 
 // releaseAll is release for all files.
@@ -96,7 +97,7 @@ func (u *unsyncedFiles) releaseAll(sync bool) (err error) {
 	starts := slices.Sorted(maps.Keys(u.files))
 	u.mu.Unlock()
 	for _, start := range starts {
-		err = errors.Join(err, u.release(start, sync))
+		err = multierr.Combine(err, u.release(start, sync))
 	}
 	return err
 }

@@ -7,6 +7,8 @@ import (
 	"sync"
 	"syscall"
 	"unsafe"
+
+	"go.uber.org/multierr"
 )
 
 // AroundBytes is what offset, length and memory of a write around the page cache are multiples of.
@@ -161,7 +163,7 @@ func (d *Directory) aroundOf(f *os.File, name string) *around {
 		if same(f, second) {
 			return second, nil
 		}
-		return nil, errors.Join(os.ErrNotExist, second.Close())
+		return nil, multierr.Combine(os.ErrNotExist, second.Close())
 	}}
 }
 

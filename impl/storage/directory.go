@@ -28,13 +28,13 @@ func OpenDirectory(name string) (*Directory, error) {
 	}
 	self, err := root.Open(".")
 	if err != nil {
-		return nil, fmt.Errorf("open directory: %w", errors.Join(err, root.Close()))
+		return nil, fmt.Errorf("open directory: %w", multierr.Combine(err, root.Close()))
 	}
 	return &Directory{root: root, self: self}, nil
 }
 
 // Close releases the directory. Files that are open stay open.
-func (d *Directory) Close() error { return errors.Join(d.self.Close(), d.root.Close()) }
+func (d *Directory) Close() error { return multierr.Combine(d.self.Close(), d.root.Close()) }
 
 // Create implements [Disk].
 func (d *Directory) Create(name string) (File, error) {

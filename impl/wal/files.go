@@ -276,7 +276,7 @@ func (l *Log) MakeRoom() (int64, error) {
 	last := len(l.spares) - 1
 	name := l.path(l.spares[last])
 	l.spares = l.spares[:last]
-	if err := errors.Join(l.disk.Remove(name), l.disk.SyncDir(l.config.Directory)); err != nil {
+	if err := multierr.Combine(l.disk.Remove(name), l.disk.SyncDir(l.config.Directory)); err != nil {
 		return 0, fmt.Errorf("free space in log: %w", l.poison(err))
 	}
 	return l.config.FileBytes, nil

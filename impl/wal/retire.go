@@ -23,7 +23,7 @@ var errNotCleared = errors.New("clear a released file")
 func (l *Log) retire(name string) error {
 	spare := l.nextSpare()
 	if err := l.renameToSpare(name, spare); errors.Is(err, errNotCleared) {
-		return errors.Join(l.disk.Remove(l.path(spare)), l.disk.SyncDir(l.config.Directory))
+		return multierr.Combine(l.disk.Remove(l.path(spare)), l.disk.SyncDir(l.config.Directory))
 	} else if err != nil {
 		return err
 	}

@@ -2,9 +2,10 @@ package wire
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"strconv"
+
+	"go.uber.org/multierr"
 )
 
 // Uint128 is an unsigned 128-bit number. On the wire it takes 16 bytes, little-endian:
@@ -39,7 +40,7 @@ func ParseUint128(s string) (Uint128, error) {
 		u.Hi, errHi = strconv.ParseUint(s[:split], 16, 64)
 	}
 	u.Lo, errLo = strconv.ParseUint(s[split:], 16, 64)
-	if errors.Join(errHi, errLo) != nil {
+	if multierr.Combine(errHi, errLo) != nil {
 		return Uint128{}, fmt.Errorf("parse %q: want hexadecimal digits only", s)
 	}
 	return u, nil

@@ -11,6 +11,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+	"go.uber.org/multierr"
 
 	"github.com/viewstamp/viewstamp/model/canonical"
 )
@@ -126,7 +127,7 @@ func TestALastLineThatIsCutOffIsLeftOut(t *testing.T) {
 	var packed bytes.Buffer
 	writer := gzip.NewWriter(&packed)
 	_, err := writer.Write([]byte(second + `{"act`))
-	require.NoError(t, errors.Join(err, writer.Flush()))
+	require.NoError(t, multierr.Combine(err, writer.Flush()))
 	for _, log := range []Log{
 		{Reader: strings.NewReader(second + `{"act`)},
 		{Reader: strings.NewReader(second + "{\"act\x00\x00")},

@@ -10,6 +10,7 @@ import (
 	"slices"
 
 	"github.com/zeebo/xxh3"
+	"go.uber.org/multierr"
 )
 
 // checksumBytes is the length of the XXH3-128 at the end of a file.
@@ -56,7 +57,7 @@ func (s *search[S, A]) load(name string) (d saved, err error) {
 	if err != nil {
 		return saved{}, err
 	}
-	defer func() { err = errors.Join(err, file.Close()) }()
+	defer func() { err = multierr.Combine(err, file.Close()) }()
 	size, err := verifyFile(file)
 	if err != nil {
 		return saved{}, err

@@ -12,6 +12,7 @@ import (
 	"slices"
 
 	"github.com/zeebo/xxh3"
+	"go.uber.org/multierr"
 
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
@@ -103,10 +104,10 @@ func (s *search[S, A]) save(name string) (err error) {
 	}
 	defer func() {
 		if err != nil {
-			err = errors.Join(fmt.Errorf("save search to %s: %w", name, err), os.Remove(file.Name()))
+			err = multierr.Combine(fmt.Errorf("save search to %s: %w", name, err), os.Remove(file.Name()))
 		}
 	}()
-	if err := errors.Join(s.writeTo(file), file.Sync(), file.Close()); err != nil {
+	if err := multierr.Combine(s.writeTo(file), file.Sync(), file.Close()); err != nil {
 		return err
 	}
 	return os.Rename(file.Name(), name)

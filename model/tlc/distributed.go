@@ -4,7 +4,6 @@ import (
 	"bufio"
 	"context"
 	_ "embed" // For the launcher.
-	"errors"
 	"fmt"
 	"io"
 	"net"
@@ -116,7 +115,7 @@ func (t *Tools) Work(
 		return fmt.Errorf("find a route to the server: %w", err)
 	}
 	local, err := netip.ParseAddrPort(route.LocalAddr().String())
-	if err = errors.Join(err, route.Close()); err != nil {
+	if err = multierr.Combine(err, route.Close()); err != nil {
 		return err
 	}
 	f, err := t.newFolder(nil, "")
@@ -165,7 +164,7 @@ func (t *Tools) launch(
 			local, port)
 	}
 	host, err := os.Hostname()
-	if err = errors.Join(err,
+	if err = multierr.Combine(err,
 		os.WriteFile(f.join("hosts"), fmt.Appendf(nil, "%s %s\n", local, host), 0o644),
 		os.WriteFile(f.join("Distributed.java"), launcher, 0o644)); err != nil {
 		return exit{}, fmt.Errorf("prepare distributed TLC: %w", err)

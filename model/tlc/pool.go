@@ -133,7 +133,7 @@ func (t *Tools) startWorker(ctx context.Context, isQuick bool) (*worker, error) 
 	cmd.Dir = f.path
 	stdin, inErr := cmd.StdinPipe()
 	stdout, outErr := cmd.StdoutPipe()
-	if err = errors.Join(inErr, outErr); err == nil {
+	if err = multierr.Combine(inErr, outErr); err == nil {
 		err = cmd.Start()
 	}
 	if err != nil {

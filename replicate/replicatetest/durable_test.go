@@ -13,6 +13,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+	"go.uber.org/multierr"
 
 	"github.com/viewstamp/viewstamp/replicate"
 	"github.com/viewstamp/viewstamp/replicate/replicatetest"
@@ -42,7 +43,7 @@ func openFiled(directory, mistake string) (getter, error) {
 	} else if err != nil {
 		return nil, err
 	}
-	return f, errors.Join(f.Restore(file), file.Close())
+	return f, multierr.Combine(f.Restore(file), file.Close())
 }
 
 func (f *filed) ApplyBatch(commands []replicate.Command) (results [][]byte, err error) {
@@ -64,7 +65,7 @@ func (f *filed) ApplyBatch(commands []replicate.Command) (results [][]byte, err 
 		f.index = stored
 		err = f.save()
 		f.index = last
-		return results, errors.Join(err, f.save())
+		return results, multierr.Combine(err, f.save())
 	}
 	if commands[0].Op%3 == 0 {
 		err = f.save()

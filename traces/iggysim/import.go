@@ -6,6 +6,8 @@ import (
 	"maps"
 	"slices"
 
+	"go.uber.org/multierr"
+
 	"github.com/viewstamp/viewstamp/model/merge"
 	"github.com/viewstamp/viewstamp/traces"
 )
@@ -92,7 +94,7 @@ func pass(sources []Source, take func(placed) error) (summary Summary, err error
 	var cursors []*cursor
 	defer func() {
 		for _, c := range cursors {
-			err = errors.Join(err, c.file.Close())
+			err = multierr.Combine(err, c.file.Close())
 		}
 	}()
 	for i, s := range sources {

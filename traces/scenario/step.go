@@ -1,9 +1,10 @@
 package scenario
 
 import (
-	"errors"
 	"fmt"
 	"slices"
+
+	"go.uber.org/multierr"
 
 	"github.com/viewstamp/viewstamp/impl/sim"
 	"github.com/viewstamp/viewstamp/impl/vsr"
@@ -41,7 +42,7 @@ func (s *stage) step(c command) error {
 	}
 	n, numberErr := c.number("n", n)
 	at, replicaErr := s.optionalReplica(c, "at")
-	if err := errors.Join(numberErr, replicaErr); err != nil {
+	if err := multierr.Combine(numberErr, replicaErr); err != nil {
 		return err
 	}
 	for range n {
@@ -140,7 +141,7 @@ func (s *stage) endStep(text string) (err error) {
 func (s *stage) inFlight(c command) (sim.Packet, error) {
 	f, filterErr := s.filter(c)
 	nth, numberErr := c.number("nth", 1)
-	if err := errors.Join(filterErr, numberErr); err != nil {
+	if err := multierr.Combine(filterErr, numberErr); err != nil {
 		return sim.Packet{}, err
 	}
 	for _, p := range s.cluster.Packets() {

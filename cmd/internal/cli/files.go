@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 
+	"go.uber.org/multierr"
+
 	"github.com/viewstamp/viewstamp/internal/util/input"
 )
 
@@ -40,7 +42,7 @@ func Writable(path string) error {
 	}
 	err = file.Close()
 	if fresh {
-		err = errors.Join(err, os.Remove(path))
+		err = multierr.Combine(err, os.Remove(path))
 	}
 	return err
 }
@@ -55,7 +57,7 @@ func Replaceable(path string) error {
 	if err != nil {
 		return bare(err)
 	}
-	return errors.Join(file.Close(), os.Remove(file.Name()))
+	return multierr.Combine(file.Close(), os.Remove(file.Name()))
 }
 
 // bare is an error of a file without the path, which the flag's message has.

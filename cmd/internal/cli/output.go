@@ -4,13 +4,13 @@ import (
 	"bytes"
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"os"
 	"slices"
 
 	"github.com/spf13/cobra"
+	"go.uber.org/multierr"
 
 	"github.com/viewstamp/viewstamp/traces"
 )
@@ -78,7 +78,7 @@ func (e *Env) WriteTrace(path string, trace *traces.Trace) error {
 	}
 	for _, event := range trace.Events {
 		if err := writer.Write(event); err != nil {
-			return errors.Join(err, writer.Abort())
+			return multierr.Combine(err, writer.Abort())
 		}
 	}
 	return writer.Close()

@@ -2,7 +2,6 @@ package cli
 
 import (
 	"crypto/sha256"
-	"errors"
 	"fmt"
 	"io"
 	"math/bits"
@@ -14,6 +13,7 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+	"go.uber.org/multierr"
 
 	"github.com/viewstamp/viewstamp/internal/check/runner"
 )
@@ -141,7 +141,7 @@ var executableSHA256 = sync.OnceValues(func() (string, error) {
 	}
 	digest := sha256.New()
 	_, err = io.Copy(digest, file)
-	return fmt.Sprintf("%x", digest.Sum(nil)), errors.Join(err, file.Close())
+	return fmt.Sprintf("%x", digest.Sum(nil)), multierr.Combine(err, file.Close())
 })
 
 // commandLine returns the command with its flags in alphabetical order.

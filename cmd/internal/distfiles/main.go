@@ -6,7 +6,6 @@
 package main
 
 import (
-	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -14,6 +13,7 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/cobra/doc"
+	"go.uber.org/multierr"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 	"github.com/viewstamp/viewstamp/cmd/internal/cli/root"
@@ -32,13 +32,13 @@ func main() {
 
 func write(folder string) error {
 	completions, man := filepath.Join(folder, "completions"), filepath.Join(folder, "man1")
-	if err := errors.Join(os.MkdirAll(completions, 0o755), os.MkdirAll(man, 0o755)); err != nil {
+	if err := multierr.Combine(os.MkdirAll(completions, 0o755), os.MkdirAll(man, 0o755)); err != nil {
 		return err
 	}
 	tree := root.New(&cli.Env{})
 	tree.DisableAutoGenTag = true
 	preformat(tree)
-	return errors.Join(
+	return multierr.Combine(
 		tree.GenBashCompletionFileV2(filepath.Join(completions, "viewstamp.bash"), true),
 		tree.GenZshCompletionFile(filepath.Join(completions, "_viewstamp")),
 		tree.GenFishCompletionFile(filepath.Join(completions, "viewstamp.fish"), true),

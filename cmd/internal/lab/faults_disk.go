@@ -3,12 +3,13 @@
 package main
 
 import (
-	"errors"
 	"os"
 	"path/filepath"
 	"slices"
 	"syscall"
 	"time"
+
+	"go.uber.org/multierr"
 
 	"github.com/viewstamp/viewstamp/traces"
 )
@@ -107,7 +108,7 @@ func fullDisk(c *cluster) {
 	})
 	c.expectUnready("its disk is full")
 	for _, filler := range fillers {
-		c.must(errors.Join(filler.Close(), os.Remove(filler.Name())))
+		c.must(multierr.Combine(filler.Close(), os.Remove(filler.Name())))
 	}
 	c.finish()
 }

@@ -17,6 +17,7 @@ import (
 	"syscall"
 	"time"
 
+	"go.uber.org/multierr"
 	"golang.org/x/sync/errgroup"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
@@ -88,7 +89,7 @@ func runParent(ctx context.Context) (status int, err error) {
 	if err != nil {
 		return 0, err
 	}
-	defer func() { err = errors.Join(err, os.RemoveAll(j.Scratch)) }()
+	defer func() { err = multierr.Combine(err, os.RemoveAll(j.Scratch)) }()
 	probe := j
 	probe.Logs = j.Scratch
 	if r := spawn(ctx, probe); r.Verdict != passed {
@@ -166,7 +167,7 @@ func runInNamespaces(ctx context.Context, j job) (r result, err error) {
 	if err != nil {
 		return r, err
 	}
-	defer func() { err = errors.Join(err, os.RemoveAll(j.Scratch)) }()
+	defer func() { err = multierr.Combine(err, os.RemoveAll(j.Scratch)) }()
 	j.Logs, err = filepath.Abs(j.Logs)
 	if err != nil {
 		return r, err

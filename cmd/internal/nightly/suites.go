@@ -94,7 +94,7 @@ func testSuites(t *tree) []suite {
 	for _, folder := range t.testedFolders() {
 		packages, in := "./"+folder+"/...", inputs{tests: []string{folder}}
 		switch folder {
-		case "cmd", "docs", "examples":
+		case "cmd", "docs", "examples", "internal":
 			in = inputs{code: true, prose: true} // These tests build programs and read the manual.
 		case "traces":
 			// A pattern skips a folder named testdata. The tests of the mutants compile the server.
@@ -255,7 +255,8 @@ func cfgSuites(manifest *spec.Manifest) ([]suite, error) {
 		return nil
 	}
 	for _, cfg := range manifest.Select(func(c spec.Cfg) bool { return c.Tier == spec.TierNightly }) {
-		if err := add("go/"+cfg.Module, "go", cfg, nil, "model", "internal/check/coremodel"); err != nil {
+		err := add("go/"+cfg.Module, "go", cfg, nil, "model", "internal/check/coremodel")
+		if err != nil {
 			return nil, err
 		}
 	}

@@ -17,6 +17,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+	"go.uber.org/multierr"
 
 	"github.com/viewstamp/viewstamp/internal/util/ports"
 	"github.com/viewstamp/viewstamp/replicate"
@@ -54,7 +55,7 @@ func openFileList(t *testing.T, file string) *fileList {
 	t.Helper()
 	l := &fileList{file: file}
 	if text, err := os.ReadFile(file); !errors.Is(err, fs.ErrNotExist) {
-		assert.NoError(t, errors.Join(err, json.Unmarshal(text, l)))
+		assert.NoError(t, multierr.Combine(err, json.Unmarshal(text, l)))
 	}
 	return l
 }
@@ -83,7 +84,7 @@ func (l *fileList) Restore(r io.Reader) error {
 
 func (l *fileList) Sync() error {
 	text, err := json.Marshal(l)
-	return errors.Join(err, os.WriteFile(l.file, text, 0o600))
+	return multierr.Combine(err, os.WriteFile(l.file, text, 0o600))
 }
 
 // list is either of the state machines above.

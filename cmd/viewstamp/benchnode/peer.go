@@ -4,7 +4,6 @@ import (
 	"bufio"
 	"context"
 	"encoding/binary"
-	"errors"
 	"fmt"
 	"io"
 	"net"
@@ -13,6 +12,8 @@ import (
 	"path/filepath"
 	"strings"
 	"time"
+
+	"go.uber.org/multierr"
 
 	"github.com/viewstamp/viewstamp/impl/node/dev"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
@@ -72,7 +73,7 @@ func startPeer(dir, binary string, kind peerKind, log io.Writer) (*peer, error) 
 	for i := range 3 {
 		home := filepath.Join(dir, fmt.Sprint(i))
 		if err := os.MkdirAll(home, 0o700); err != nil {
-			return nil, errors.Join(err, p.close())
+			return nil, multierr.Combine(err, p.close())
 		}
 		command := exec.Command(binary, "--id", fmt.Sprint(i+1), "--peers",
 			strings.Join(all[:3], ","), "--dir", home, "--client-addr", all[3+i],
@@ -83,7 +84,7 @@ func startPeer(dir, binary string, kind peerKind, log io.Writer) (*peer, error) 
 			err = command.Start()
 		}
 		if err != nil {
-			return nil, errors.Join(fmt.Errorf("start peer: %w", err), p.close())
+			return nil, multierr.Combine(fmt.Errorf("start peer: %w", err), p.close())
 		}
 		p.commands, p.stdins = append(p.commands, command), append(p.stdins, stdin)
 	}

@@ -3,7 +3,6 @@ package benchnode
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"math"
 	"slices"
@@ -137,7 +136,7 @@ func repeat(ctx context.Context, o Options, fresh bool, round func(*Bench) ([]Li
 			lines, err = round(b)
 			rounds = append(rounds, lines)
 		}
-		if err := errors.Join(err, b.Close()); err != nil {
+		if err := multierr.Combine(err, b.Close()); err != nil {
 			return nil, err
 		}
 	}

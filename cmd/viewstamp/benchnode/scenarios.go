@@ -11,6 +11,7 @@ import (
 	"sync"
 	"time"
 
+	"go.uber.org/multierr"
 	"golang.org/x/sync/errgroup"
 
 	"github.com/viewstamp/viewstamp/impl/node"
@@ -31,7 +32,7 @@ func (b *Bench) fill(ctx context.Context, megabytes int) error {
 			return err
 		})
 	}
-	return errors.Join(err, group.Wait())
+	return multierr.Combine(err, group.Wait())
 }
 
 func (b *Bench) memory(ctx context.Context, megabytes int) ([]Line, error) {
@@ -67,7 +68,8 @@ func (b *Bench) catchUp(ctx context.Context, megabytes, missed int) ([]Line, err
 	}
 	o.filled = true
 	note := func(s node.Status) bool { partition = s.Groups[len(s.Groups)-1]; return true }
-	if err := errors.Join(b.fill(ctx, megabytes), o.await(ctx, 0, time.Minute, note)); err != nil {
+	err := multierr.Combine(b.fill(ctx, megabytes), o.await(ctx, 0, time.Minute, note))
+	if err != nil {
 		return nil, err
 	}
 	backup := 2 - int(partition.Primary)/2
@@ -75,11 +77,11 @@ func (b *Bench) catchUp(ctx context.Context, megabytes, missed int) ([]Line, err
 	reached := func(s node.Status) bool {
 		return s.Ready && s.Groups[len(s.Groups)-1].CommitMin >= partition.CommitMin
 	}
-	err := errors.Join(o.await(ctx, backup, time.Minute, reached), o.kill(backup), b.fill(ctx, missed),
-		o.await(ctx, int(partition.Primary), time.Minute, note))
+	err = multierr.Combine(o.await(ctx, backup, time.Minute, reached), o.kill(backup),
+		b.fill(ctx, missed), o.await(ctx, int(partition.Primary), time.Minute, note))
 	before, unread := o.sum(ctx, "mesh_sent_bytes_total", others...)
 	clients, refused := o.clients(ctx, 1)
-	if err := errors.Join(err, unread, refused); err != nil {
+	if err := multierr.Combine(err, unread, refused); err != nil {
 		return nil, err
 	}
 	defer clients[0].Close()
@@ -110,7 +112,7 @@ func (b *Bench) catchUp(ctx context.Context, megabytes, missed int) ([]Line, err
 			Name: "catchup/bytes", Value: (after - before) / float64(missed) / 1e6, Unit: "x missed",
 			Goal: "<= 1.5",
 		},
-	}, errors.Join(err, unread)
+	}, multierr.Combine(err, unread)
 }
 
 // kill ends a node with SIGKILL.
@@ -158,14 +160,14 @@ func (o *ours) settle(ctx context.Context) (err error) {
 // idle reports the CPU time of the busiest node.
 func (b *Bench) idle(ctx context.Context, partitions int) ([]Line, error) {
 	if b.ours.added == 0 {
-		if err := errors.Join(b.ours.addTopic(ctx, partitions), b.ours.settle(ctx)); err != nil {
+		if err := multierr.Combine(b.ours.addTopic(ctx, partitions), b.ours.settle(ctx)); err != nil {
 			return nil, err
 		}
 		time.Sleep(b.options.Counted)
 	}
 	share, err := b.ours.busiest(b.options.Counted)
 	line := Line{Name: "idle", Value: share, Unit: "% of a core", Goal: "<= 3"}
-	return []Line{line}, errors.Join(err, ctx.Err())
+	return []Line{line}, multierr.Combine(err, ctx.Err())
 }
 
 // busiest waits, and returns the CPU time of the busiest node meanwhile, in percent of a core.

@@ -3,7 +3,6 @@ package benchnode
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -11,6 +10,8 @@ import (
 	"os/exec"
 	"slices"
 	"strings"
+
+	"go.uber.org/multierr"
 
 	"github.com/viewstamp/viewstamp/impl/batch"
 	"github.com/viewstamp/viewstamp/impl/client"
@@ -154,7 +155,7 @@ func (o *ours) get(ctx context.Context, replica int, path string) ([]byte, error
 		return nil, err
 	}
 	text, err := io.ReadAll(response.Body)
-	return text, errors.Join(err, response.Body.Close())
+	return text, multierr.Combine(err, response.Body.Close())
 }
 
 // sum adds up a counter of some nodes.

@@ -2,10 +2,10 @@ package benchnode
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"time"
 
+	"go.uber.org/multierr"
 	"golang.org/x/sync/errgroup"
 
 	"github.com/viewstamp/viewstamp/impl/client"
@@ -64,7 +64,7 @@ func (b *Bench) waiting(ctx context.Context, consumers int) ([]Line, error) {
 	for c.to.ID = 0; c.to.ID < waitingPartitions && err == nil; c.to.ID++ {
 		err = c.Submit(ctx, make([]byte, 256))
 	}
-	if err := errors.Join(err, all.Wait()); err != nil {
+	if err := multierr.Combine(err, all.Wait()); err != nil {
 		return nil, fmt.Errorf("deliver a message to each waiting consumer: %w", err)
 	}
 	return []Line{

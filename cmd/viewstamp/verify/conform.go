@@ -6,6 +6,8 @@ import (
 	"io"
 	"strings"
 
+	"go.uber.org/multierr"
+
 	"github.com/viewstamp/viewstamp/model/vsr"
 	"github.com/viewstamp/viewstamp/traces"
 	"github.com/viewstamp/viewstamp/traces/conform"
@@ -53,7 +55,7 @@ func ConformFile(path string) (_ Check, err error) {
 	if err != nil {
 		return Check{}, err
 	}
-	defer func() { err = errors.Join(err, reader.Close()) }()
+	defer func() { err = multierr.Combine(err, reader.Close()) }()
 	return ConformReader(reader, path)
 }
 
@@ -160,7 +162,7 @@ func readWhole(path string) (t *traces.Trace, cut *traces.FormatError, err error
 	if err != nil {
 		return nil, nil, err
 	}
-	defer func() { err = errors.Join(err, reader.Close()) }()
+	defer func() { err = multierr.Combine(err, reader.Close()) }()
 	t, cut, err = readEvents(reader, path)
 	if err == nil && len(t.Events) == 0 {
 		err = nothing(path, cut)

@@ -1,12 +1,12 @@
 package verify
 
 import (
-	"errors"
 	"path/filepath"
 	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
+	"go.uber.org/multierr"
 
 	"github.com/viewstamp/viewstamp/impl/record"
 	"github.com/viewstamp/viewstamp/impl/sim/nodes"
@@ -32,7 +32,7 @@ func recordChanges(t *testing.T, seed uint64) *traces.Trace {
 	require.NoError(t, err)
 	options.Trace = record.New(w, record.Options{})
 	_, err = nodes.Run(options)
-	require.NoError(t, errors.Join(err, w.Close()))
+	require.NoError(t, multierr.Combine(err, w.Close()))
 	trace, err := traces.ReadFile(t.Context(), path)
 	require.NoError(t, err)
 	trace.Header.Version = traces.VersionEpochs

@@ -1,11 +1,11 @@
 package verify
 
 import (
-	"errors"
 	"path/filepath"
 	"testing"
 
 	"github.com/stretchr/testify/require"
+	"go.uber.org/multierr"
 
 	"github.com/viewstamp/viewstamp/impl/record"
 	"github.com/viewstamp/viewstamp/impl/sim/nodes"
@@ -76,7 +76,7 @@ func TestTheTraceOfASoundRunOfWholeProcessesIsNotRejected(t *testing.T) {
 			require.NoError(t, err)
 			tc.options.Trace = record.New(w, record.Options{})
 			_, err = nodes.Run(tc.options)
-			require.NoError(t, errors.Join(err, w.Close()))
+			require.NoError(t, multierr.Combine(err, w.Close()))
 			check, err := ConformFile(path)
 			require.NoError(t, err)
 			require.Equal(t, tc.want, check.Status, check.Reason)

@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 
+	"go.uber.org/multierr"
+
 	"github.com/viewstamp/viewstamp/impl/checkpoint"
 	"github.com/viewstamp/viewstamp/impl/datadir"
 	"github.com/viewstamp/viewstamp/impl/internal/u128"
@@ -254,5 +256,5 @@ func Fill(disk storage.Disk) error {
 			}
 		}
 	}
-	return errors.Join(h.segments.Close(), h.log.Close())
+	return multierr.Combine(h.segments.Close(), h.log.Close())
 }

@@ -7,6 +7,8 @@ import (
 	"io"
 	"path"
 
+	"go.uber.org/multierr"
+
 	"github.com/viewstamp/viewstamp/impl/storage"
 	"github.com/viewstamp/viewstamp/impl/storage/faultmatrix"
 	"github.com/viewstamp/viewstamp/impl/storage/memdisk"
@@ -63,7 +65,7 @@ type act struct {
 func Mutants() []faultmatrix.Subject {
 	after := func(wrong func(*run) error) func(*run) error {
 		return func(r *run) error {
-			if err := errors.Join(r.ops(14), wrong(r)); err != nil {
+			if err := multierr.Combine(r.ops(14), wrong(r)); err != nil {
 				return err
 			}
 			return r.take()
@@ -78,8 +80,8 @@ func Mutants() []faultmatrix.Subject {
 // Subjects are what the matrix strikes.
 func Subjects(wrap Wrap) []faultmatrix.Subject {
 	return subjects(wrap, []act{
-		{"append", func(r *run) error { return errors.Join(r.ops(1), r.segments.Sync()) }},
-		{"roll", func(r *run) error { return errors.Join(r.ops(6), r.segments.Sync()) }},
+		{"append", func(r *run) error { return multierr.Combine(r.ops(1), r.segments.Sync()) }},
+		{"roll", func(r *run) error { return multierr.Combine(r.ops(6), r.segments.Sync()) }},
 		{"checkpoint", func(r *run) error { return r.take() }},
 		{"retention", func(r *run) error {
 			if err := r.ops(14); err != nil {
@@ -118,7 +120,7 @@ func trial(raw *memdisk.Disk, disk storage.Disk, act func(*run) error) (faultmat
 		host: h, appended: map[wire.GroupID]wire.Op{}, durable: map[wire.GroupID]wire.Op{},
 		before: map[wire.GroupID]wire.Op{}, wanted: map[wire.GroupID]wire.Op{},
 	}
-	if err := errors.Join(r.ops(20), r.take(), r.ops(5)); err != nil {
+	if err := multierr.Combine(r.ops(20), r.take(), r.ops(5)); err != nil {
 		return faultmatrix.Trial{}, err
 	}
 	r.before, r.wanted = r.wanted, map[wire.GroupID]wire.Op{}
@@ -181,7 +183,7 @@ func (h *host) same() error {
 	if twin.fold != h.fold {
 		return errors.New("the metadata differ from those of a replica that did not crash")
 	}
-	if err := errors.Join(h.take(), twin.take()); err != nil {
+	if err := multierr.Combine(h.take(), twin.take()); err != nil {
 		return err
 	}
 	for _, directory := range []string{
@@ -197,7 +199,7 @@ func (h *host) same() error {
 func sameFiles(a, b storage.Disk, directory string) error {
 	namesA, errA := a.List(directory)
 	namesB, errB := b.List(directory)
-	if err := errors.Join(errA, errB); err != nil {
+	if err := multierr.Combine(errA, errB); err != nil {
 		return err
 	}
 	if fmt.Sprint(namesA) != fmt.Sprint(namesB) {
@@ -207,7 +209,7 @@ func sameFiles(a, b storage.Disk, directory string) error {
 	for _, name := range namesA {
 		x, errX := content(a, path.Join(directory, name))
 		y, errY := content(b, path.Join(directory, name))
-		if err := errors.Join(errX, errY); err != nil {
+		if err := multierr.Combine(errX, errY); err != nil {
 			return err
 		}
 		if !bytes.Equal(x, y) {
@@ -225,11 +227,11 @@ func content(disk storage.Disk, name string) ([]byte, error) {
 	}
 	size, err := f.Size()
 	if err != nil {
-		return nil, errors.Join(err, f.Close())
+		return nil, multierr.Combine(err, f.Close())
 	}
 	p := make([]byte, size)
 	if _, err := f.ReadAt(p, 0); err != nil && !errors.Is(err, io.EOF) {
-		return nil, errors.Join(err, f.Close())
+		return nil, multierr.Combine(err, f.Close())
 	}
 	return p, f.Close()
 }

@@ -1,9 +1,10 @@
 package nodes
 
 import (
-	"errors"
 	"path"
 	"slices"
+
+	"go.uber.org/multierr"
 
 	"github.com/viewstamp/viewstamp/impl/checkpoint"
 	"github.com/viewstamp/viewstamp/impl/datadir"
@@ -120,7 +121,7 @@ func (p *process) isUntrusted() bool { return p.state(0).Untrusted }
 func (p *process) newerSuperblock() bool {
 	const version, checksum = 4, 48
 	name := path.Join(datadir.Superblock, superblock.FileB)
-	return errors.Join(p.Disk.Rot(name, version, 2), p.Disk.Rot(name, checksum, 1)) == nil
+	return multierr.Combine(p.Disk.Rot(name, version, 2), p.Disk.Rot(name, checksum, 1)) == nil
 }
 
 // corruptSnapshots flips a bit in each snapshot of the first group, if that has a checkpoint.

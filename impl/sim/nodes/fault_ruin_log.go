@@ -2,8 +2,9 @@ package nodes
 
 import (
 	"encoding/binary"
-	"errors"
 	"slices"
+
+	"go.uber.org/multierr"
 
 	"github.com/viewstamp/viewstamp/impl/datadir"
 	"github.com/viewstamp/viewstamp/impl/sim/nodes/internal/walread"
@@ -47,7 +48,7 @@ func (p *process) overwrite(name string, offset int64, content []byte) bool {
 		return false
 	}
 	_, err = f.WriteAt(content, offset)
-	return errors.Join(err, f.Sync(), f.Close()) == nil
+	return multierr.Combine(err, f.Sync(), f.Close()) == nil
 }
 
 // forked returns a prepare of the first group whose parent belongs to another history.
@@ -121,5 +122,5 @@ func (p *process) appendRecord(r wal.Record) bool {
 		return false
 	}
 	_, err = log.Append(r)
-	return errors.Join(err, log.Sync(), log.Close()) == nil
+	return multierr.Combine(err, log.Sync(), log.Close()) == nil
 }

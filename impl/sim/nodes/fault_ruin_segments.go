@@ -1,10 +1,11 @@
 package nodes
 
 import (
-	"errors"
 	"path"
 	"slices"
 	"strings"
+
+	"go.uber.org/multierr"
 
 	"github.com/viewstamp/viewstamp/impl/datadir"
 	"github.com/viewstamp/viewstamp/impl/protocol"
@@ -46,9 +47,9 @@ func (p *process) writeTwin(foreign bool) (other *memdisk.Disk, names []string) 
 			err = log.Append(b)
 			return err == nil
 		})
-		err = errors.Join(err, log.Sync())
+		err = multierr.Combine(err, log.Sync())
 	}
-	if err := errors.Join(err, opened); err != nil {
+	if err := multierr.Combine(err, opened); err != nil {
 		p.s.fail(FailStorage, "process %d: %v", p.ID, err)
 	}
 	return other, segmentFiles(other, group)

@@ -12,6 +12,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+	"go.uber.org/multierr"
 
 	"github.com/viewstamp/viewstamp/impl/checkpoint"
 	"github.com/viewstamp/viewstamp/impl/checkpoint/crashtest"
@@ -174,7 +175,7 @@ var (
 	crashActs = map[string]func(*host) error{
 		"materialise": func(h *host) error {
 			h.run(h.executed + 9)
-			return errors.Join(h.machine.Materialise(), h.machine.Persist())
+			return multierr.Combine(h.machine.Materialise(), h.machine.Persist())
 		},
 		"checkpoint": (*host).take,
 		"retention": func(h *host) error {
@@ -194,7 +195,7 @@ var (
 	wrongActs = map[string]func(*host) error{
 		"trim_before_pairing": func(h *host) error {
 			h.run(h.executed + 30)
-			return errors.Join(h.machine.Persist(), h.machine.Paired(), h.take())
+			return multierr.Combine(h.machine.Persist(), h.machine.Paired(), h.take())
 		},
 		"restore_before_pairing": func(h *host) error { return h.install(71, true) },
 		"release_before_pairing": func(h *host) error {
@@ -267,7 +268,7 @@ func (h *host) same(raw *memdisk.Disk) error {
 	if all(h.machine) != all(twin.machine) || h.machine.Unreadable() != nil {
 		return errors.New("the messages differ from those of a replica that did not crash")
 	}
-	if err := errors.Join(h.take(), twin.take()); err != nil {
+	if err := multierr.Combine(h.take(), twin.take()); err != nil {
 		return err
 	}
 	if !maps.Equal(files(failing{}, raw), files(failing{}, disk)) {

@@ -1,7 +1,7 @@
 package tracemerge
 
 import (
-	"errors"
+	"go.uber.org/multierr"
 
 	"github.com/viewstamp/viewstamp/traces"
 )
@@ -12,7 +12,7 @@ func Open(paths []string) ([]File, error) {
 	for _, path := range paths {
 		reader, err := traces.Open(path)
 		if err != nil {
-			return nil, errors.Join(err, Close(files))
+			return nil, multierr.Combine(err, Close(files))
 		}
 		files = append(files, File{Path: path, Reader: reader})
 	}
@@ -22,7 +22,7 @@ func Open(paths []string) ([]File, error) {
 // Close closes the files that [Open] has returned.
 func Close(files []File) (err error) {
 	for _, f := range files {
-		err = errors.Join(err, f.Reader.Close())
+		err = multierr.Combine(err, f.Reader.Close())
 	}
 	return err
 }

@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"unsafe"
 
+	"go.uber.org/multierr"
 	"golang.org/x/sys/unix"
 )
 
@@ -22,7 +23,7 @@ func forgetPages(directory string) (bool, error) {
 	for _, name := range names {
 		f, err := os.Open(name)
 		if err == nil {
-			err = errors.Join(unix.Fadvise(int(f.Fd()), 0, 0, unix.FADV_DONTNEED), f.Close())
+			err = multierr.Combine(unix.Fadvise(int(f.Fd()), 0, 0, unix.FADV_DONTNEED), f.Close())
 		}
 		if err != nil {
 			return false, err
@@ -46,7 +47,7 @@ func newDirectLoop(directory string, bytes int) (*bareLoop, error) {
 		return nil, err
 	}
 	if err := file.Sync(); err != nil {
-		return nil, errors.Join(err, file.Close())
+		return nil, multierr.Combine(err, file.Close())
 	}
 	frame := alignedBytes((bytes + directUnit - 1) / directUnit)
 	return &bareLoop{file: dataFile{file}, frame: frame}, nil

@@ -53,7 +53,7 @@ func benchRecovery(ctx context.Context, below string, bytes int) (f runner.Figur
 	for range recoveryRounds {
 		config.Incarnation.Lo++
 		round, err := recoverOnce(disk, filepath.Join(root, config.Directory), config)
-		if err := errors.Join(err, ctx.Err()); err != nil {
+		if err := multierr.Combine(err, ctx.Err()); err != nil {
 			return nil, err
 		}
 		ratios = append(ratios, float64(round.reading)/float64(round.recovering))

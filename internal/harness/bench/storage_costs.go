@@ -2,7 +2,6 @@ package bench
 
 import (
 	"context"
-	"errors"
 	"time"
 
 	"go.uber.org/multierr"
@@ -49,7 +48,7 @@ func countCosts(ctx context.Context, bytes int) (_ runner.Figures, err error) {
 	took := make([]time.Duration, costAppends)
 	for i := range took {
 		took[i], err = b.append(0, wire.Op(i+1))
-		if err := errors.Join(err, ctx.Err()); err != nil {
+		if err := multierr.Combine(err, ctx.Err()); err != nil {
 			return nil, err
 		}
 	}

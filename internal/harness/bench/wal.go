@@ -3,7 +3,6 @@ package bench
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -253,7 +252,7 @@ func takeTurns(
 	for turn := 1; turn <= walAppends; turn++ {
 		w, writeErr := write(turn)
 		l, loopErr := bare.flush()
-		if err := errors.Join(writeErr, loopErr, ctx.Err()); err != nil {
+		if err := multierr.Combine(writeErr, loopErr, ctx.Err()); err != nil {
 			return nil, nil, nil, err
 		}
 		took, loop = append(took, w), append(loop, l)
@@ -281,7 +280,7 @@ func newBareLoop(disk storage.Disk, bytes int) (*bareLoop, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := errors.Join(file.Allocate(walFileBytes), file.Sync()); err != nil {
+	if err := multierr.Combine(file.Allocate(walFileBytes), file.Sync()); err != nil {
 		return nil, multierr.Append(err, file.Close())
 	}
 	return &bareLoop{file: file, frame: make([]byte, bytes)}, nil
@@ -314,7 +313,7 @@ func (b *walBench) together(ctx context.Context) (runner.Figures, error) {
 		group.Go(func() {
 			for op := wire.Op(1); int(op) <= walAppends*4/appenders; op++ {
 				took, err := b.append(g, op)
-				if failed[g] = errors.Join(err, ctx.Err()); failed[g] != nil {
+				if failed[g] = multierr.Combine(err, ctx.Err()); failed[g] != nil {
 					return
 				}
 				all[g] = append(all[g], took)
@@ -323,7 +322,7 @@ func (b *walBench) together(ctx context.Context) (runner.Figures, error) {
 	}
 	group.Wait()
 	seconds := time.Since(begin).Seconds()
-	if err := errors.Join(failed...); err != nil {
+	if err := multierr.Combine(failed...); err != nil {
 		return nil, err
 	}
 	took := slices.Concat(all...)

@@ -7,12 +7,13 @@ import (
 	"crypto/x509"
 	"crypto/x509/pkix"
 	"encoding/pem"
-	"errors"
 	"math/big"
 	"net"
 	"os"
 	"path/filepath"
 	"time"
+
+	"go.uber.org/multierr"
 )
 
 // Files names the PEM files of a node, and of the authority that has signed it.
@@ -54,7 +55,7 @@ func NewAuthority(folder string, hosts ...string) (Files, error) {
 	files.Certificate = write("node.pem", "CERTIFICATE", der, err)
 	der, err = x509.MarshalPKCS8PrivateKey(nodeKey)
 	files.Key = write("node.key", "PRIVATE KEY", der, err)
-	return files, errors.Join(failures...)
+	return files, multierr.Combine(failures...)
 }
 
 // Settings returns the broker's settings for these files, each as key=value.

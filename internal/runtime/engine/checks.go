@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"io/fs"
 
+	"go.uber.org/multierr"
+
 	"github.com/viewstamp/viewstamp/impl/checkpoint"
 	"github.com/viewstamp/viewstamp/impl/datadir"
 	"github.com/viewstamp/viewstamp/impl/statemachine"
@@ -44,7 +46,7 @@ func CheckDirectory(disk storage.Disk) error {
 func markDiverged(disk storage.Disk) error {
 	f, err := disk.Create(divergedMarker)
 	if err == nil {
-		err = errors.Join(f.Sync(), f.Close(), disk.SyncDir(datadir.SetAside))
+		err = multierr.Combine(f.Sync(), f.Close(), disk.SyncDir(datadir.SetAside))
 	}
 	if err != nil {
 		return fmt.Errorf("record the divergence: %w", err)

@@ -10,6 +10,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"go.uber.org/multierr"
+
 	"github.com/viewstamp/viewstamp/impl/replica"
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
@@ -189,7 +191,7 @@ func (e *Engine) awaitFailure(ctx context.Context) error {
 	e.env.Clock.Wait(ctx, e.failed, 0)
 	failure := e.Failure()
 	if errors.Is(failure, ErrDiverged) {
-		return errors.Join(failure, markDiverged(e.env.Disk))
+		return multierr.Combine(failure, markDiverged(e.env.Disk))
 	}
 	return failure
 }

@@ -8,6 +8,8 @@ import (
 	"path"
 	"slices"
 
+	"go.uber.org/multierr"
+
 	"github.com/viewstamp/viewstamp/impl/datadir"
 	"github.com/viewstamp/viewstamp/impl/storage"
 	"github.com/viewstamp/viewstamp/impl/wire"
@@ -128,7 +130,7 @@ func writeCopy(disk storage.Disk, name string, content []byte) error {
 		return err
 	}
 	_, err = f.WriteAt(content, 0)
-	if err = errors.Join(err, f.Sync(), f.Close()); err != nil {
+	if err = multierr.Combine(err, f.Sync(), f.Close()); err != nil {
 		return err
 	}
 	if err := disk.Rename(temporary, name); err != nil {

@@ -74,7 +74,7 @@ func format(
 		store, err = openUnfinished(disk, state, err)
 	}
 	if err == nil {
-		err = errors.Join(roster.Erase(disk), memberlist.Erase(disk))
+		err = multierr.Combine(roster.Erase(disk), memberlist.Erase(disk))
 	}
 	if err == nil {
 		err = fill(disk)

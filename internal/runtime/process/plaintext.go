@@ -9,6 +9,8 @@ import (
 	"slices"
 	"time"
 
+	"go.uber.org/multierr"
+
 	"github.com/viewstamp/viewstamp/impl/datadir"
 	"github.com/viewstamp/viewstamp/impl/storage"
 	"github.com/viewstamp/viewstamp/impl/transport"
@@ -52,7 +54,7 @@ func (p *Process) planPlaintext(mesh *transport.MeshConfig) error {
 	}
 	file, err := p.disk.Create(path.Join(markFolder, plaintextMark))
 	if err == nil {
-		err = errors.Join(file.Close(), p.disk.SyncDir(markFolder))
+		err = multierr.Combine(file.Close(), p.disk.SyncDir(markFolder))
 	}
 	if errors.Is(err, storage.ErrFull) { // A full node must still start.
 		return nil

@@ -12,6 +12,8 @@ import (
 	"strings"
 	"time"
 
+	"go.uber.org/multierr"
+
 	"github.com/viewstamp/viewstamp/impl/checkpoint"
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
@@ -119,7 +121,7 @@ func (b *Backup) finish() error {
 	end := b.end()
 	_, headErr := b.file.WriteAt([]byte(header), 0)
 	_, err := b.file.WriteAt(append(text, trailer(text)...), end)
-	return errors.Join(headErr, err, b.file.Truncate(end+int64(len(text))+trailerBytes),
+	return multierr.Combine(headErr, err, b.file.Truncate(end+int64(len(text))+trailerBytes),
 		b.file.Sync())
 }
 

@@ -2,7 +2,6 @@ package recovery
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -122,7 +121,8 @@ func write(directory string, id groups.Identity, fill Fill) (err error) {
 	if err != nil {
 		return err
 	}
-	if err := errors.Join(log.Seal(), log.Close(), wal.RemoveSpares(disk, datadir.Log)); err != nil {
+	err = multierr.Combine(log.Seal(), log.Close(), wal.RemoveSpares(disk, datadir.Log))
+	if err != nil {
 		return err
 	}
 	return store.Write(append(states, identity)...)

@@ -6,6 +6,8 @@ import (
 	"io/fs"
 	"path"
 
+	"go.uber.org/multierr"
+
 	"github.com/viewstamp/viewstamp/impl/datadir"
 	"github.com/viewstamp/viewstamp/impl/storage"
 	"github.com/viewstamp/viewstamp/impl/wire"
@@ -67,7 +69,7 @@ func remove(disk storage.Disk, unwanted func(entry) bool) error {
 func store(disk storage.Disk, e entry) error {
 	file, err := disk.Create(e.path())
 	if err == nil {
-		err = errors.Join(file.Sync(), file.Close())
+		err = multierr.Combine(file.Sync(), file.Close())
 	}
 	if err == nil || errors.Is(err, fs.ErrExist) {
 		err = disk.SyncDir(folder)

@@ -10,6 +10,8 @@ import (
 	"slices"
 	"strings"
 
+	"go.uber.org/multierr"
+
 	"github.com/viewstamp/viewstamp/impl/datadir"
 	"github.com/viewstamp/viewstamp/impl/storage"
 	"github.com/viewstamp/viewstamp/impl/wire"
@@ -99,7 +101,7 @@ func (s Store) Receive(m *Manifest, at int64, block []byte) (err error) {
 	if _, err = f.WriteAt(block, at); err == nil {
 		err = f.Sync()
 	}
-	return errors.Join(err, f.Close())
+	return multierr.Combine(err, f.Close())
 }
 
 // Install makes the received file a state file. It must have all blocks.
@@ -167,7 +169,7 @@ func (s Store) MarkMachine() error {
 	if err != nil {
 		return err
 	}
-	return errors.Join(f.Sync(), f.Close(), s.Disk.SyncDir(datadir.Segments(s.Group)))
+	return multierr.Combine(f.Sync(), f.Close(), s.Disk.SyncDir(datadir.Segments(s.Group)))
 }
 
 // Reader reads a state file from its start.

@@ -3,8 +3,9 @@ package statefile
 import (
 	"cmp"
 	"context"
-	"errors"
 	"io"
+
+	"go.uber.org/multierr"
 )
 
 // syncBlocks is how many blocks are written between two syncs. It keeps a sync of the WAL from
@@ -38,7 +39,7 @@ func (s Store) Write(
 	if err == nil {
 		err = file.Sync()
 	}
-	if err = cmp.Or(errors.Join(err, file.Close()), ctx.Err()); err != nil {
+	if err = cmp.Or(multierr.Combine(err, file.Close()), ctx.Err()); err != nil {
 		return nil, err
 	}
 	if err := s.publish(nameNew, written); err != nil {

@@ -7,6 +7,8 @@ import (
 	"os"
 	"slices"
 
+	"go.uber.org/multierr"
+
 	"github.com/viewstamp/viewstamp/impl/record"
 	"github.com/viewstamp/viewstamp/traces"
 )
@@ -41,7 +43,7 @@ func AppendFault(path, fault string) error {
 	} else if err != nil {
 		return err
 	}
-	return errors.Join(f.write(record.Fault(replica, fault)), f.close())
+	return multierr.Combine(f.write(record.Fault(replica, fault)), f.close())
 }
 
 // IsRecording reports whether a file has the steps of one node of several, in version 3.
@@ -59,7 +61,7 @@ func readOwner(path string) (_ traces.Header, replica int, err error) {
 	if err != nil {
 		return traces.Header{}, 0, err
 	}
-	defer func() { err = errors.Join(err, reader.Close()) }()
+	defer func() { err = multierr.Combine(err, reader.Close()) }()
 	h := reader.Header()
 	isMerged := h.Replicas != 1 && h.Order != traces.OrderReplica
 	if h.Version != traces.VersionChoices || h.Source != traces.SourceNode || isMerged {

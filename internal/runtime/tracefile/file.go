@@ -8,6 +8,8 @@ import (
 	"os"
 	"time"
 
+	"go.uber.org/multierr"
+
 	"github.com/viewstamp/viewstamp/impl/record"
 	"github.com/viewstamp/viewstamp/internal/runtime/process"
 	"github.com/viewstamp/viewstamp/traces"
@@ -48,7 +50,7 @@ func openFile(c *Config) (*file, error) {
 		err = f.rotate(0)
 	}
 	if err != nil {
-		return nil, errors.Join(err, f.abort())
+		return nil, multierr.Combine(err, f.abort())
 	}
 	return f, nil
 }
@@ -71,7 +73,7 @@ func (f *file) open(header traces.Header) error {
 	}
 	to, err := traces.Append(f.path, header)
 	if err != nil {
-		return errors.Join(err, f.unlock())
+		return multierr.Combine(err, f.unlock())
 	}
 	f.to = to
 	return nil
@@ -97,7 +99,7 @@ func readHeader(path string) (traces.Header, error) {
 func (f *file) write(e traces.Event) error {
 	f.lastAt = max(f.lastAt+1, time.Now().UnixNano())
 	e.At = f.lastAt
-	err := errors.Join(f.to.Write(e), f.to.Flush())
+	err := multierr.Combine(f.to.Write(e), f.to.Flush())
 	f.writes++
 	if err == nil && f.writes%sizeCheckEvents == 0 {
 		err = f.rotate(f.limit)
@@ -128,7 +130,7 @@ func (f *file) rotate(limit int64) error {
 	return f.open(header)
 }
 
-func (f *file) close() error { return errors.Join(f.to.Close(), f.unlock()) }
+func (f *file) close() error { return multierr.Combine(f.to.Close(), f.unlock()) }
 
 // abort closes the file after an error.
-func (f *file) abort() error { return errors.Join(f.to.Abort(), f.unlock()) }
+func (f *file) abort() error { return multierr.Combine(f.to.Abort(), f.unlock()) }

@@ -7,6 +7,8 @@ import (
 	"sync"
 	"time"
 
+	"go.uber.org/multierr"
+
 	"github.com/viewstamp/viewstamp/impl/record"
 	"github.com/viewstamp/viewstamp/impl/replica"
 	"github.com/viewstamp/viewstamp/impl/vsr"
@@ -90,7 +92,7 @@ func start(c Config, to sink) *Recorder {
 func writeAll(to sink, events <-chan traces.Event, results chan<- error) {
 	for e := range events {
 		if err := to.write(e); err != nil {
-			results <- errors.Join(err, to.abort())
+			results <- multierr.Combine(err, to.abort())
 			return
 		}
 		results <- nil

@@ -3,12 +3,13 @@ package prove
 import (
 	"bufio"
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"os"
 	"os/exec"
 	"strings"
+
+	"go.uber.org/multierr"
 )
 
 // endOfAnswer is the line that a process prints after the output of each query.
@@ -34,7 +35,7 @@ func startProcess(path string) (*process, error) {
 	input, inErr := cmd.StdinPipe()
 	output, outErr := cmd.StdoutPipe()
 	cmd.Stderr = cmd.Stdout
-	err := errors.Join(inErr, outErr)
+	err := multierr.Combine(inErr, outErr)
 	if err == nil {
 		err = cmd.Start()
 	}

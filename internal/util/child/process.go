@@ -10,6 +10,8 @@ import (
 	"os"
 	"os/exec"
 	"time"
+
+	"go.uber.org/multierr"
 )
 
 const (
@@ -53,7 +55,7 @@ func Start(ctx context.Context, command *exec.Cmd, stderr io.Writer) (*Process, 
 	}
 	stdout, childOut, err := os.Pipe()
 	if err != nil {
-		return nil, errors.Join(err, childIn.Close(), stdin.Close())
+		return nil, multierr.Combine(err, childIn.Close(), stdin.Close())
 	}
 	p := &Process{
 		command: command, stdin: stdin, stdout: stdout,
@@ -63,8 +65,8 @@ func Start(ctx context.Context, command *exec.Cmd, stderr io.Writer) (*Process, 
 	isolate(command)
 	command.Stdin, command.Stdout, command.Stderr = childIn, childOut, &p.stderr
 	command.WaitDelay = exitGrace
-	if err := errors.Join(command.Start(), childIn.Close(), childOut.Close()); err != nil {
-		return nil, errors.Join(err, stdin.Close(), stdout.Close())
+	if err := multierr.Combine(command.Start(), childIn.Close(), childOut.Close()); err != nil {
+		return nil, multierr.Combine(err, stdin.Close(), stdout.Close())
 	}
 	go func() {
 		_ = command.Wait() // ProcessState has the outcome.

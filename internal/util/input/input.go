@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"io"
 	"os"
+
+	"go.uber.org/multierr"
 )
 
 // Stdin is the path that stands for standard input.
@@ -40,7 +42,7 @@ func ReadFile(path string) (string, error) {
 	}
 	text, err := io.ReadAll(io.LimitReader(file, ReadFileMax+1))
 	var corrupt *CorruptError
-	if err = errors.Join(err, file.Close()); errors.As(err, &corrupt) {
+	if err = multierr.Combine(err, file.Close()); errors.As(err, &corrupt) {
 		return "", fmt.Errorf("%s: %w", path, err)
 	} else if err != nil {
 		return "", err
@@ -64,11 +66,11 @@ func Spool(path string) (regular string, remove func(), err error) {
 	}
 	to, err := os.CreateTemp("", "viewstamp-input-*")
 	if err != nil {
-		return "", nil, errors.Join(err, from.Close())
+		return "", nil, multierr.Combine(err, from.Close())
 	}
 	remove = func() { _ = os.Remove(to.Name()) } // A leftover temporary file does no harm.
 	_, err = io.Copy(to, from)
-	if err = errors.Join(err, to.Close(), from.Close()); err != nil {
+	if err = multierr.Combine(err, to.Close(), from.Close()); err != nil {
 		remove()
 		return "", nil, err
 	}

@@ -14,6 +14,7 @@ import (
 
 	"github.com/klauspost/compress/zstd"
 	"github.com/stretchr/testify/require"
+	"go.uber.org/multierr"
 
 	"github.com/viewstamp/viewstamp/internal/util/input"
 )
@@ -23,7 +24,7 @@ func gzipped(t *testing.T, text string) string {
 	var b bytes.Buffer
 	w := gzip.NewWriter(&b)
 	_, err := io.WriteString(w, text)
-	require.NoError(t, errors.Join(err, w.Close()))
+	require.NoError(t, multierr.Combine(err, w.Close()))
 	return b.String()
 }
 
@@ -130,7 +131,7 @@ func TestSpooledStdinCanBeReadTwice(t *testing.T) {
 	os.Stdin = r
 	t.Cleanup(func() { os.Stdin = stdin })
 	_, err = io.WriteString(w, gzipped(t, "a\n"))
-	require.NoError(t, errors.Join(err, w.Close()))
+	require.NoError(t, multierr.Combine(err, w.Close()))
 	path, remove, err := input.Spool(input.Stdin)
 	require.NoError(t, err)
 	for range 2 {

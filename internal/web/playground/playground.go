@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"cmp"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"io"
 	"io/fs"
@@ -13,6 +12,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"go.uber.org/multierr"
 
 	"github.com/viewstamp/viewstamp"
 	"github.com/viewstamp/viewstamp/internal/web"
@@ -30,13 +31,13 @@ func Site(engine string) (map[string][]byte, error) {
 	for _, name := range strings.Fields(`index.html shared.css play.css dom.js strip.js sentences.js
 		references.js network.js session.js votes.js message.js play.js`) {
 		text, readErr := web.Files.ReadFile(name)
-		site[name], err = text, errors.Join(err, readErr)
+		site[name], err = text, multierr.Combine(err, readErr)
 	}
 	names, _ := fs.Glob(testdata.Files(), "lessons/*.txt") // The pattern is well formed.
 	for _, name := range names {
 		text, readErr := fs.ReadFile(testdata.Files(), name)
 		name = strings.TrimSuffix(strings.TrimPrefix(name, "lessons/"), ".txt")
-		lessons[name], err = string(text), errors.Join(err, readErr)
+		lessons[name], err = string(text), multierr.Combine(err, readErr)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("assemble the playground: %w", err)

@@ -2,7 +2,6 @@ package edn
 
 import (
 	"encoding/json"
-	"errors"
 	"io"
 	"strings"
 	"testing"
@@ -10,6 +9,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+	"go.uber.org/multierr"
 )
 
 var canonical = map[string]string{
@@ -69,7 +69,7 @@ func FuzzCanonical(f *testing.F) {
 		}
 		again, err := new(Parser).Parse(v.String())
 		fromJSON, jsonErr := (&Parser{JSON: true}).Parse(string(v.AppendJSON(nil)))
-		require.NoError(t, errors.Join(err, jsonErr))
+		require.NoError(t, multierr.Combine(err, jsonErr))
 		require.Equal(t, v.String(), again.String())
 		require.Equal(t, v.String(), fromJSON.String())
 	})

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"time"
 
+	"go.uber.org/multierr"
+
 	"github.com/viewstamp/viewstamp/internal/util/units"
 	"github.com/viewstamp/viewstamp/model/explore"
 )
@@ -33,7 +35,7 @@ func parse(flags *flag.FlagSet, args []string) (*settings, error) {
 	s := &settings{progress: 5 * time.Second}
 	s.define(flags)
 	if err := flags.Parse(args); err != nil {
-		return nil, errors.Join(err, errPrinted)
+		return nil, multierr.Combine(err, errPrinted)
 	}
 	for _, f := range own {
 		s.options.Identity += fmt.Sprintf("--%s=%s ", f.Name, f.Value)

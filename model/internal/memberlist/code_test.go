@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+	"go.uber.org/multierr"
 
 	"github.com/viewstamp/viewstamp/impl/datadir"
 	"github.com/viewstamp/viewstamp/impl/storage/memdisk"
@@ -159,7 +160,7 @@ func (c *comparison) compareMeet(s *State, d, e uint8) error {
 	// The model has no dismissal, which stores nothing. A leftover machine must never cause one.
 	isMisled := own.store.Removed() && s.Directories[e].Meant < s.Directories[d].Meant &&
 		s.answering(e).count() == 1
-	differences := errors.Join(
+	differences := multierr.Combine(
 		differ("the dismissal by a leftover machine", isMisled, false),
 		differ("the claim", isClaimed, want.Claimed.has(d)),
 		differ("the removal", isRemoved, !want.runs(d)),
@@ -167,7 +168,7 @@ func (c *comparison) compareMeet(s *State, d, e uint8) error {
 	if isRemoved {
 		return differences
 	}
-	return errors.Join(differences, differ("the list", string(own.store.Current().Encode()),
+	return multierr.Combine(differences, differ("the list", string(own.store.Current().Encode()),
 		string(c.listOf(&want, d).Encode())))
 }
 
@@ -184,13 +185,13 @@ func (c *comparison) compareJoin(s *State, e, n uint8) error {
 func (c *comparison) compareChange(t *State) error {
 	list, err := c.realList(t, t.Current, t.Newest[t.Current])
 	if err != nil {
-		return errors.Join(errDiffers, err)
+		return multierr.Combine(errDiffers, err)
 	}
 	got := List{Members: Set(list.Nodes()), Voters: Set(list.Target().Voters)}
 	if len(list.Epochs) > 1 {
 		got.Old = Set(list.Epochs[0].Voters)
 	}
-	return errors.Join(differ("the list", got, t.newest()),
+	return multierr.Combine(differ("the list", got, t.newest()),
 		differ("the version", list.Version, uint64(t.Newest[t.Current])))
 }
 
@@ -198,7 +199,7 @@ func (c *comparison) compareChange(t *State) error {
 func (c *comparison) compareFound(s, t *State, d uint8) error {
 	before, founded := c.listOf(s, d), c.listOf(t, d)
 	second := before.WithFounding(members.Founding{ID: fmt.Sprintf("%032x", 9)})
-	return errors.Join(differ("the first founding", founded.Succeed(before, 0), true),
+	return multierr.Combine(differ("the first founding", founded.Succeed(before, 0), true),
 		differ("the second founding", second.Succeed(founded, 0), false))
 }
 

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 
+	"go.uber.org/multierr"
+
 	"github.com/viewstamp/viewstamp/impl/storage/memdisk"
 	"github.com/viewstamp/viewstamp/impl/wal"
 	"github.com/viewstamp/viewstamp/impl/wire"
@@ -50,7 +52,7 @@ func newNode(c model.Config, sum *counts) (*node, error) {
 			break
 		}
 		_, err = log.Append(record(model.Record{Group: uint8(i%(c.Groups+1) + 1), IsState: true}))
-		err = errors.Join(err, n.releasePrelude())
+		err = multierr.Combine(err, n.releasePrelude())
 	}
 	return n, err
 }
@@ -112,9 +114,9 @@ func (n *node) write(x model.Record, s *model.State) (bool, error) {
 		return false, nil
 	}
 	if n.prelude {
-		n.prelude, err = false, errors.Join(err, n.releasePrelude())
+		n.prelude, err = false, multierr.Combine(err, n.releasePrelude())
 	}
-	return true, errors.Join(err, n.log.Sync())
+	return true, multierr.Combine(err, n.log.Sync())
 }
 
 // look releases and moves files as far as the log says, and notes what it asks of the groups.
@@ -162,7 +164,7 @@ func (n *node) take(a model.Action, before, after *model.State) error {
 		return nil
 	}
 	if took, err := n.write(x, before); err != nil || !took {
-		return errors.Join(err, fmt.Errorf("the log does not take %+v", x))
+		return multierr.Combine(err, fmt.Errorf("the log does not take %+v", x))
 	}
 	if x.IsState || n.log.Files() > files {
 		return n.look(after)
@@ -199,7 +201,7 @@ func (n *node) compare(s *model.State, enabled []model.Action) error {
 		}
 		for _, r := range refused {
 			if took, err := n.write(r, s); took || err != nil {
-				return errors.Join(err, fmt.Errorf("the log takes %+v, which the model refuses", r))
+				return multierr.Combine(err, fmt.Errorf("the log takes %+v, which the model refuses", r))
 			}
 		}
 	}

@@ -2,7 +2,6 @@ package check
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"os"
 	"runtime"
@@ -11,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+	"go.uber.org/multierr"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 	"github.com/viewstamp/viewstamp/cmd/viewstamp/verify"
@@ -271,7 +271,7 @@ func (t *tool) runCheck(ctx context.Context, f checkFlags, manifest *spec.Manife
 	if f.part.Shard != nil && f.engine != verify.EngineTLC {
 		f.part.Whole.Coverage[check.CoverageName] = models.Reached()
 	}
-	if err := errors.Join(models.Refused(), finish()); err != nil {
+	if err := multierr.Combine(models.Refused(), finish()); err != nil {
 		return err
 	}
 	return t.end(report, f.exports, models.Counterexample(f.cfg))

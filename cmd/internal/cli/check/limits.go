@@ -13,6 +13,7 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+	"go.uber.org/multierr"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 	"github.com/viewstamp/viewstamp/cmd/viewstamp/verify"
@@ -104,9 +105,9 @@ func (l *limits) throughFiles(stdout io.Writer) (finish func() error, err error)
 			err = nil
 		} else if err == nil {
 			_, err = io.Copy(stdout, file)
-			err = errors.Join(err, file.Close())
+			err = multierr.Combine(err, file.Close())
 		}
-		return errors.Join(err, os.RemoveAll(folder))
+		return multierr.Combine(err, os.RemoveAll(folder))
 	}, nil
 }
 

@@ -1,7 +1,6 @@
 package check
 
 import (
-	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -11,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+	"go.uber.org/multierr"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 	"github.com/viewstamp/viewstamp/cmd/viewstamp/verify"
@@ -99,7 +99,7 @@ func (f *checkFlags) validateOwn(command *cobra.Command) error {
 	case f.exports.trace+f.exports.html != "" && f.engine == verify.EngineTLC:
 		return cli.Usage(command, "--trace and --html need --engine go or both; use --itf or --tla")
 	}
-	return errors.Join(f.exports.validate(command), f.validateLimits(command))
+	return multierr.Combine(f.exports.validate(command), f.validateLimits(command))
 }
 
 // questions resolves --cfg, --bug, --set and --spec.
@@ -182,7 +182,7 @@ func (t *tool) checkOwn(command *cobra.Command, f checkFlags, manifest *spec.Man
 	}
 	for _, q := range questions {
 		if err := a.answer(ctx, q); err != nil {
-			return errors.Join(err, finish())
+			return multierr.Combine(err, finish())
 		}
 	}
 	if err := finish(); err != nil {

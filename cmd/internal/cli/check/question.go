@@ -13,6 +13,8 @@ import (
 	"strconv"
 	"strings"
 
+	"go.uber.org/multierr"
+
 	"github.com/viewstamp/viewstamp/internal/tla/specdir"
 	"github.com/viewstamp/viewstamp/internal/tla/tlccfg"
 	"github.com/viewstamp/viewstamp/internal/util/input"
@@ -176,7 +178,7 @@ func (f folder) moduleOf(manifest *spec.Manifest, q question, path, flag string)
 		}
 	}
 	if best == "" {
-		return "", errors.Join(q.unreadable, fmt.Errorf("--cfg %s: no known module has its "+
+		return "", multierr.Combine(q.unreadable, fmt.Errorf("--cfg %s: no known module has its "+
 			"constants; name the module with --module, and your own folder of modules with --spec", path))
 	}
 	return best, nil

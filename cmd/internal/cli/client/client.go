@@ -15,6 +15,7 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+	"go.uber.org/multierr"
 	"golang.org/x/term"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
@@ -166,7 +167,7 @@ func (t *tool) withClient(
 		}
 		c.Close()
 		if recorder != nil {
-			err = errors.Join(err, t.writeHistory(f.history, recorder))
+			err = multierr.Combine(err, t.writeHistory(f.history, recorder))
 		}
 	}
 	if err == nil {

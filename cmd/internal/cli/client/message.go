@@ -17,6 +17,7 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+	"go.uber.org/multierr"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 	"github.com/viewstamp/viewstamp/impl/client"
@@ -155,19 +156,19 @@ func (t *tool) send(
 		}
 	}
 	if err := lines.Err(); errors.Is(err, bufio.ErrTooLong) {
-		failed = errors.Join(failed, errors.New("a line is too large, expected at most 32 MiB"))
+		failed = multierr.Combine(failed, errors.New("a line is too large, expected at most 32 MiB"))
 	} else if err != nil && ctx.Err() == nil {
-		failed = errors.Join(failed, fmt.Errorf("read lines: %w", err))
+		failed = multierr.Combine(failed, fmt.Errorf("read lines: %w", err))
 	}
 	for _, p := range producers {
-		failed = errors.Join(failed, p.Close(context.WithoutCancel(ctx)))
+		failed = multierr.Combine(failed, p.Close(context.WithoutCancel(ctx)))
 	}
-	failed = errors.Join(failed, context.Cause(ctx))
+	failed = multierr.Combine(failed, context.Cause(ctx))
 	report, sent := []sentLine{}, 0
 	for i := range to {
 		line, err := gather(to[i].ID, results[i])
 		if errors.Is(err, client.ErrUnknown) && !errors.Is(failed, client.ErrUnknown) {
-			failed = errors.Join(failed, err)
+			failed = multierr.Combine(failed, err)
 		}
 		if sent += line.Messages; line.Messages > 0 {
 			report = append(report, line)
@@ -176,7 +177,7 @@ func (t *tool) send(
 	if failed != nil && sent > 0 {
 		failed = fmt.Errorf("%w (%d messages); for the rest, %w", errPartial, sent, failed)
 	}
-	return errors.Join(failed, t.print(f, map[string]any{"sent": report}, func() {
+	return multierr.Combine(failed, t.print(f, map[string]any{"sent": report}, func() {
 		for _, l := range report {
 			fmt.Fprintf(t.Stdout, "partition %d: %d messages, offsets %d to %d\n", l.Partition,
 				l.Messages, l.First, l.Last)

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
+	"go.uber.org/multierr"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 	connect "github.com/viewstamp/viewstamp/cmd/internal/cli/client"
@@ -56,7 +57,7 @@ and cannot be undone. It needs the user root, and all nodes must run.`,
 		for body, tries := []byte(nil), 0; ; body, tries = []byte{*want}, tries+1 {
 			levels, err := c.Query(ctx, protocol.CodeLevel, body)
 			if err != nil || len(levels) < 3 {
-				return errors.Join(errors.New("ask for the feature levels"), err)
+				return multierr.Combine(errors.New("ask for the feature levels"), err)
 			}
 			enabled, nodes := levels[0], levels[2:]
 			lacking := slices.IndexFunc(nodes, func(has byte) bool { return has < *want })

@@ -10,6 +10,8 @@ import (
 	"strings"
 	"unicode"
 
+	"go.uber.org/multierr"
+
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 	"github.com/viewstamp/viewstamp/internal/check/runner"
 	"github.com/viewstamp/viewstamp/internal/util/input"
@@ -39,7 +41,7 @@ func readAll(files []string) ([]shard, error) {
 			return nil, err
 		}
 		shards, err := read(text, file)
-		if err = errors.Join(err, text.Close()); err != nil {
+		if err = multierr.Combine(err, text.Close()); err != nil {
 			return nil, fmt.Errorf("%s: %w", file, err)
 		}
 		all = append(all, shards...)

@@ -3,7 +3,6 @@ package server_test
 import (
 	"context"
 	"encoding/binary"
-	"errors"
 	"fmt"
 	"io/fs"
 	"log/slog"
@@ -19,6 +18,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+	"go.uber.org/multierr"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 	"github.com/viewstamp/viewstamp/impl/broker"
@@ -37,7 +37,7 @@ var served = sync.OnceValues(func() (content fstest.MapFS, err error) {
 	if err != nil {
 		return nil, err
 	}
-	defer func() { err = errors.Join(err, os.RemoveAll(directory)) }()
+	defer func() { err = multierr.Combine(err, os.RemoveAll(directory)) }()
 	data := filepath.Join(directory, "data")
 	if err := node.Format(data, broker.Identity{Cluster: "c", Replicas: 1}); err != nil {
 		return nil, err

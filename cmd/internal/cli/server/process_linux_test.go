@@ -3,7 +3,6 @@ package server_test
 import (
 	"bytes"
 	"context"
-	"errors"
 	"io/fs"
 	"os"
 	"os/exec"
@@ -13,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+	"go.uber.org/multierr"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 	"github.com/viewstamp/viewstamp/cmd/internal/cli/clitest"
@@ -63,7 +63,7 @@ func forNobody(t *testing.T, directory string) {
 	}
 	if os.Geteuid() == 0 {
 		require.NoError(t, filepath.WalkDir(directory, func(at string, _ fs.DirEntry, err error) error {
-			return errors.Join(err, os.Chown(at, nobody, nobody))
+			return multierr.Combine(err, os.Chown(at, nobody, nobody))
 		}))
 	}
 }

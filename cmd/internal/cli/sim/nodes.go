@@ -1,7 +1,6 @@
 package sim
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -106,7 +105,7 @@ func (t *tool) traceNodes(options nodes.Options, file string) (*nodes.Result, er
 	}
 	options.Trace, options.Judge = record.New(writer, record.Options{}), verify.JudgeNodes
 	result, err := nodes.Run(options)
-	if err = errors.Join(err, options.Trace.Err()); err != nil {
+	if err = multierr.Combine(err, options.Trace.Err()); err != nil {
 		return nil, multierr.Append(err, writer.Abort())
 	}
 	return result, writer.Close()

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
+	"go.uber.org/multierr"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 	"github.com/viewstamp/viewstamp/internal/check/runner"
@@ -270,7 +271,7 @@ func (t *tester) keepAll(failures []*vsrtest.Failure) (commands []string) {
 			continue
 		}
 		var page bytes.Buffer
-		err := errors.Join(f.WriteHTML(&page), t.WriteFile(numbered(t.html, i+1), page.Bytes()))
+		err := multierr.Combine(f.WriteHTML(&page), t.WriteFile(numbered(t.html, i+1), page.Bytes()))
 		if err != nil {
 			fmt.Fprintf(t.Stderr, "viewstamp: the diagram was not saved: %v\n", err)
 		}

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+	"go.uber.org/multierr"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 	"github.com/viewstamp/viewstamp/internal/check/tracemerge"
@@ -82,9 +83,9 @@ func (t *tool) mergeByMessages(
 		return cmp.Or(err, writer.Abort())
 	}
 	if err == nil && result.IsUndecided {
-		return t.Fail(errors.Join(fmt.Errorf("the traces are incomplete: %s; name the whole file of "+
-			"each node. Without the missing events, %s", strings.Join(result.Gaps, "; "),
-			result.Rejection()), writer.Abort()))
+		incomplete := fmt.Errorf("the traces are incomplete: %s; name the whole file of each node. "+
+			"Without the missing events, %s", strings.Join(result.Gaps, "; "), result.Rejection())
+		return t.Fail(multierr.Combine(incomplete, writer.Abort()))
 	}
 	if err := writer.Close(); err != nil {
 		return t.Fail(err)

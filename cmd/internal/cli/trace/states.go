@@ -5,10 +5,11 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"io"
 	"strings"
+
+	"go.uber.org/multierr"
 
 	"github.com/viewstamp/viewstamp/cmd/viewstamp/verify"
 	"github.com/viewstamp/viewstamp/internal/check/states"
@@ -29,7 +30,7 @@ func (t *tool) conformFile(
 	if err != nil {
 		return c, fmt.Errorf("open trace: %w", err)
 	}
-	defer func() { err = errors.Join(err, file.Close()) }()
+	defer func() { err = multierr.Combine(err, file.Close()) }()
 	var source io.Reader = file
 	var read bytes.Buffer
 	if html != "" {

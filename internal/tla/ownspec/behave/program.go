@@ -2,10 +2,11 @@ package behave
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"maps"
 	"time"
+
+	"go.uber.org/multierr"
 
 	"github.com/viewstamp/viewstamp/internal/tla/steplog"
 	"github.com/viewstamp/viewstamp/internal/util/child"
@@ -77,7 +78,7 @@ func (c *Command) Apply(input *steplog.Event) (_ map[string]any, err error) {
 		return nil, fmt.Errorf(`the program answered %q, expected {"state":{...}}; standard output is `+
 			"for answers only, so log to standard error", child.Excerpt(line))
 	}
-	return fields, errors.Join(child.Surplus(line[size:]), child.Surplus(c.process.Unread()))
+	return fields, multierr.Combine(child.Surplus(line[size:]), child.Surplus(c.process.Unread()))
 }
 
 // inputLine returns what the program reads. Only Init has the state, and "args" is always there.

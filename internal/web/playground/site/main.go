@@ -3,10 +3,11 @@
 package main
 
 import (
-	"errors"
 	"log"
 	"os"
 	"path/filepath"
+
+	"go.uber.org/multierr"
 
 	"github.com/viewstamp/viewstamp/internal/web/playground"
 )
@@ -17,7 +18,7 @@ func main() {
 	}
 	site, err := playground.Site("wasm")
 	for name, text := range site {
-		err = errors.Join(err, os.WriteFile(filepath.Join(os.Args[1], name), text, 0o644))
+		err = multierr.Combine(err, os.WriteFile(filepath.Join(os.Args[1], name), text, 0o644))
 	}
 	if err != nil {
 		log.Fatal(err)

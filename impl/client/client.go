@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/internal/broker/sender"
 	"github.com/viewstamp/viewstamp/internal/util/lazy"
 )
 
@@ -19,7 +20,7 @@ import (
 
 // Client is a connection to a cluster. It has one link for the metadata, and one to each node that
 // is the primary of a partition in use. Its methods are safe for concurrent use. Concurrent sends
-// are pipelined on a connection, and other requests run one at a time.
+// share requests and connections, and other requests run one at a time.
 //
 // An error from a method wraps an [*Error]. Use errors.Is(err, [ErrUnknown]) to learn whether the
 // request may have taken effect.
@@ -42,8 +43,8 @@ type Client struct {
 	// checksRoute reports that the check of a route is in flight.
 	checksRoute bool
 	roster      protocol.Roster
-	// senders are the producer sessions of each partition that the client has sent to.
-	senders map[route]*senders
+	// senders has a sender for each partition that the client has sent to.
+	senders map[senderKey]*sender.Sender
 }
 
 // route names a partition as the caller does.
@@ -62,7 +63,7 @@ func Open(ctx context.Context, options Options) (*Client, error) {
 	}
 	c := &Client{
 		options: options, links: map[string]*link{}, routes: map[route]routed{},
-		senders: map[route]*senders{}, opened: time.Now(),
+		senders: map[senderKey]*sender.Sender{}, opened: time.Now(),
 	}
 	main, err := newLink(&c.options, append([]string(nil), options.Addresses...), false)
 	if err != nil {

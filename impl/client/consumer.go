@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/viewstamp/viewstamp/impl/protocol"
-	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
 // A poll only returns the messages at a position. A Consumer keeps that position between polls,
@@ -139,7 +138,7 @@ func (c *Consumer) unseen() uint64 {
 // after the stored offset.
 func (c *Consumer) resume(ctx context.Context) error {
 	if !c.attached && !c.client.options.Unnumbered {
-		attached, err := c.client.attach(ctx, c.of.Partition, wire.ClientID{}, c.options.Level)
+		attached, err := c.client.attach(ctx, c.of.Partition, c.options.Level)
 		if err != nil && !errors.Is(err, errNoAttach) {
 			return reportAs(protocol.CodePoll, err)
 		}
@@ -164,7 +163,7 @@ func (c *Consumer) resume(ctx context.Context) error {
 
 // reportAs attributes the failure of a preparatory request to the request that the caller made.
 func reportAs(code protocol.Code, err error) error {
-	outcome := notSent(err)
+	outcome := outcomeOrFailure(err)
 	outcome.Code = code
 	return outcome.Err()
 }

@@ -20,8 +20,16 @@
 //   - A batch of messages is appended once, however often the client resends it and wherever: sends
 //     are numbered in a producer session of the partition. [Client.Send] has the exceptions.
 //   - A poll with auto-commit is never repeated if it may have been executed.
-//   - Concurrent sends are pipelined: up to 64 on a connection, and 16 for one partition. They are
-//     appended in any order. Any other request is alone on its connection while it is in flight.
+//   - Concurrent sends are appended in any order, and the content of one never fails another.
+//   - Sends are pipelined: up to 64 requests on a connection, and 16 for one partition and value
+//     of repeat. Any other request is alone on its connection while it is in flight.
+//
+// # Shared requests
+//
+// A send leaves at once while fewer than 4 others to its partition are in flight. That number grows
+// with the round trip, and is 16 from 8 ms on. Further sends wait, and leave as one batch when a
+// reply makes room, or when they fill 256 KiB. No timer is involved. A batch above 16 KiB has a
+// request of its own.
 //
 // # The path of a request
 //

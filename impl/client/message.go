@@ -26,6 +26,10 @@ func (p Partition) route() route { return route{p.Stream, p.Topic, p.ID} }
 // its first message. After a lost connection or a failover it resends the batch until the context
 // ends, and the partition appends it once. It may take 50 ms to notice a cancelled context.
 //
+// Concurrent calls to one partition share requests, so goroutines should share a Client. Each call
+// gets its own offset, and its messages stay together. If the context ends while the call waits for
+// a request, the call has failed. Once a shared request has left, the outcome is unknown.
+//
 // Repeat matters only where the cluster cannot deduplicate: it has no producer sessions, or the
 // session was evicted during the retry. With repeat the batch is then sent again and may be in the
 // log twice. Without, the outcome is unknown.
@@ -38,30 +42,11 @@ func (c *Client) Send(
 	if err != nil {
 		return 0, Outcome{Verdict: Failed, Code: protocol.CodeSend, Cause: err}.Err()
 	}
-	m := &protocol.Send{
-		Stream: to.Stream, Topic: to.Topic, Messages: b.Header().Messages, Batch: messages,
-		Partitioning: protocol.Partitioning{Kind: protocol.ToPartition, Partition: to.ID},
-	}
 	err = c.options.Recorder.appends(to, b, func() (uint64, error) {
-		offset, err = confirmed(c.send(ctx, to, m, repeat))
+		offset, err = c.send(ctx, to, b, repeat)
 		return offset, err
 	})
 	return offset, err
-}
-
-// confirmed returns the offset that a send's reply confirms.
-func confirmed(outcome Outcome) (uint64, error) {
-	var reply protocol.SendReply
-	found, err := decodeReply(outcome, &reply)
-	switch {
-	case err != nil:
-		return 0, err
-	case !found || len(reply.Confirmations) != 1:
-		outcome.Verdict = Unknown
-		outcome.Cause = fmt.Errorf("%d confirmations, expected 1", len(reply.Confirmations))
-		return 0, outcome.Err()
-	}
-	return reply.Confirmations[0].BaseOffset, nil
 }
 
 // Message is one message of a partition. Its slices belong to the poll that returned it.

@@ -126,3 +126,11 @@ func outcomeOf(err error) (Outcome, bool) {
 	}
 	return Outcome{}, false
 }
+
+// outcomeOrFailure returns the outcome in an error's tree, or else a failure with that cause.
+func outcomeOrFailure(err error) Outcome {
+	if outcome, ok := outcomeOf(err); ok {
+		return outcome
+	}
+	return Outcome{Verdict: Failed, Cause: err}
+}

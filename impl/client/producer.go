@@ -1,7 +1,6 @@
 package client
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"sync"
@@ -9,11 +8,13 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/batch"
 	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/internal/util/combine"
 	"github.com/viewstamp/viewstamp/internal/util/wake"
 )
 
 // A send costs a round of replication however small it is. A Producer therefore collects single
-// messages into batches, for a short time or up to a size, and sends the batches in order.
+// messages into batches, for a short time or up to a size, and sends the batches in order. It
+// forms them with the same queue that combines concurrent calls of Client.Send.
 
 // ProducerOptions configures how a producer batches messages. A zero field means its default.
 type ProducerOptions struct {
@@ -43,21 +44,23 @@ type Producer struct {
 
 	mu       sync.Mutex
 	hasSpace *sync.Cond // Signalled when a full batch is taken, or at Close.
-	// full are batches that take no more messages, oldest first; builder is the next one.
-	full    []finishedBatch
-	builder batch.Builder
-	waiting []chan Sent
-	first   time.Time // When the oldest message of the builder came.
-	closed  bool
-	wake    chan struct{}
-	done    chan struct{}
+	// queue has the batches that have not been sent.
+	queue combine.Queue[pendingBatch]
+	// spare is the memory of the last batch that was sent, for the next new one.
+	spare  batch.Builder
+	closed bool
+	wake   chan struct{}
+	done   chan struct{}
 }
 
-// finishedBatch is a batch that takes no more messages, with a result channel for each of its
-// messages.
-type finishedBatch struct {
-	messages []byte
-	waiting  []chan Sent
+// pendingBatch is a batch that has not been sent.
+type pendingBatch struct {
+	// builder has the messages.
+	builder batch.Builder
+	// waiting has a result channel for each message.
+	waiting []chan Sent
+	// first is when the first message came.
+	first time.Time
 }
 
 // Sent is the result of sending one message.
@@ -98,6 +101,7 @@ func newProducer(c *Client, to Partition, options ProducerOptions) *Producer {
 		client: c, to: to, options: options,
 		wake: make(chan struct{}, 1), done: make(chan struct{}),
 	}
+	p.queue.CallsMax, p.queue.BytesMax = options.Messages, options.Bytes-batch.HeaderBytes
 	p.hasSpace = sync.NewCond(&p.mu)
 	return p
 }
@@ -112,7 +116,7 @@ var errProducerClosed = errors.New("the producer is closed")
 func (p *Producer) Send(payload []byte) (<-chan Sent, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	for len(p.full) >= queuedBatchesMax && !p.closed {
+	for p.queue.Full() >= queuedBatchesMax && !p.closed {
 		p.hasSpace.Wait()
 	}
 	if p.closed {
@@ -120,34 +124,24 @@ func (p *Producer) Send(payload []byte) (<-chan Sent, error) {
 			Verdict: Failed, Code: protocol.CodeSend, Cause: errProducerClosed,
 		}.Err()
 	}
-	batchFull := p.builder.Len() >= p.options.Messages ||
-		p.builder.Size()+batch.FrameBytes+len(payload) > p.options.Bytes
-	if p.builder.Len() > 0 && batchFull {
-		p.seal()
+	b, now := p.queue.Add(batch.FrameBytes+len(payload)), time.Now()
+	if len(b.waiting) == 0 {
+		b.builder, b.first = p.spare, now
+		p.spare = batch.Builder{}
 	}
-	now := time.Now()
-	m := batch.Message{
-		ID: random128(), Payload: payload, Timestamp: uint64(now.UnixMicro()),
-	}
-	if p.builder.Len() > 0 { // The clock may go back, but not below the batch's first message.
-		m.Timestamp = max(m.Timestamp, uint64(p.first.UnixMicro()))
-	} else {
-		p.first = now
-	}
-	if err := p.builder.Append(m); err != nil {
+	// The clock may go back, but a timestamp must not fall below that of the batch's first message.
+	timestamp := uint64(max(now.UnixMicro(), b.first.UnixMicro()))
+	m := batch.Message{ID: random128(), Payload: payload, Timestamp: timestamp}
+	if err := b.builder.Append(m); err != nil {
+		if len(b.waiting) == 0 {
+			p.queue.Remove(b)
+		}
 		return nil, Outcome{Verdict: Failed, Code: protocol.CodeSend, Cause: err}.Err()
 	}
 	result := make(chan Sent, 1)
-	p.waiting = append(p.waiting, result)
+	b.waiting = append(b.waiting, result)
 	wake.Up(p.wake)
 	return result, nil
-}
-
-// seal finishes the current batch and queues it. The caller holds the lock.
-func (p *Producer) seal() {
-	p.full = append(p.full, finishedBatch{bytes.Clone(p.builder.Bytes()), p.waiting})
-	p.waiting = nil
-	p.builder.Reset()
 }
 
 // Close stops the producer, and waits until the remaining messages are sent or the context ends.
@@ -173,11 +167,12 @@ func (p *Producer) run() {
 	for {
 		next, wait, closed := p.take()
 		switch {
-		case next.messages != nil:
-			base, err := p.send(next.messages)
+		case next != nil:
+			base, err := p.send(next.builder.Bytes())
 			for i, result := range next.waiting {
 				result <- Sent{Offset: base + uint64(i), Err: err}
 			}
+			p.recycle(next)
 			continue
 		case closed:
 			return
@@ -204,21 +199,26 @@ func (p *Producer) send(messages []byte) (base uint64, err error) {
 }
 
 // take returns a batch that is ready to send, or how long to wait for one.
-func (p *Producer) take() (next finishedBatch, wait time.Duration, closed bool) {
+func (p *Producer) take() (next *pendingBatch, wait time.Duration, closed bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if len(p.full) == 0 {
-		if p.builder.Len() == 0 {
-			return finishedBatch{}, time.Hour, p.closed
-		}
-		full := p.builder.Len() >= p.options.Messages || p.builder.Size() >= p.options.Bytes
-		wait = p.options.Linger - time.Since(p.first)
-		if !full && !p.closed && wait > 0 {
-			return finishedBatch{}, wait, false
-		}
-		p.seal()
+	next = p.queue.Oldest()
+	if next == nil {
+		return nil, time.Hour, p.closed
 	}
-	next, p.full = p.full[0], p.full[1:]
+	wait = p.options.Linger - time.Since(next.first)
+	if p.queue.Full() == 0 && !p.closed && wait > 0 {
+		return nil, wait, false
+	}
+	p.queue.Remove(next)
 	p.hasSpace.Broadcast()
 	return next, 0, p.closed
+}
+
+// recycle keeps the memory of a batch that has been sent.
+func (p *Producer) recycle(sent *pendingBatch) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.spare = sent.builder
+	p.spare.Reset()
 }

@@ -36,17 +36,17 @@ func TestBatchesOfAProducerStayWithinTheirBounds(t *testing.T) {
 			for got < count {
 				next, _, _ := p.take()
 				p.mu.Lock()
-				assert.LessOrEqual(t, len(p.full), queuedBatchesMax)
+				assert.LessOrEqual(t, p.queue.Full(), queuedBatchesMax+1)
 				p.mu.Unlock()
-				if next.messages == nil {
+				if next == nil {
 					runtime.Gosched()
 					continue
 				}
-				b, err := batch.Decode(next.messages)
+				b, err := batch.Decode(next.builder.Bytes())
 				require.NoError(t, err)
 				if n := int(b.Header().Messages); n > 1 {
 					assert.LessOrEqual(t, n, options.Messages)
-					assert.LessOrEqual(t, len(next.messages), options.Bytes)
+					assert.LessOrEqual(t, next.builder.Size(), options.Bytes)
 				}
 				assert.Len(t, next.waiting, int(b.Header().Messages))
 				got += int(b.Header().Messages)

@@ -1,0 +1,107 @@
+package sender
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"math"
+	"sync"
+
+	"github.com/viewstamp/viewstamp/impl/batch"
+	"github.com/viewstamp/viewstamp/impl/protocol"
+)
+
+// Calls that leave together become one batch. A batch stores each timestamp as a 32-bit difference
+// from that of its first message. So the call with the oldest message goes first, and a call whose
+// timestamps are far from those of the others is sent alone.
+
+// timestampReach is how far a timestamp may be from the reference, in microseconds. It is 35
+// minutes. Any two timestamps within reach differ by less than 2^32.
+const timestampReach = math.MaxUint32 / 2
+
+// call is one call of [Sender.Send] in the line.
+type call struct {
+	// batch is the caller's memory. Only [Sender.pack] reads it.
+	batch batch.Batch
+	// position is the place of the call's first message in the shared batch.
+	position uint64
+	// excluded reports that no log has the messages, and that they need a request of their own.
+	excluded bool
+	// result is the outcome, unless the call is excluded.
+	result Result
+}
+
+// builders holds memory for shared batches.
+var builders = sync.Pool{New: func() any { return new(batch.Builder) }}
+
+// pack implements [combine.Pack].
+func (s *Sender) pack(calls []*call) func(context.Context) {
+	if len(calls) == 1 {
+		own, _ := batch.View(bytes.Clone(calls[0].batch.Bytes()))
+		return func(ctx context.Context) { calls[0].result = s.request(ctx, own) }
+	}
+	shared := builders.Get().(*batch.Builder)
+	shared.Reset()
+	join(shared, calls)
+	return func(ctx context.Context) {
+		defer builders.Put(shared)
+		if shared.Len() == 0 {
+			return
+		}
+		b, _ := batch.View(shared.Bytes())
+		result := s.request(ctx, b)
+		// The node may accept each of the batches alone.
+		tooLarge := result.Status == protocol.StatusMessagesTooLarge && !result.Unknown
+		for _, c := range calls {
+			c.result, c.excluded = result, c.excluded || tooLarge
+			if result.Err == nil {
+				c.result.Offset += c.position
+			}
+		}
+	}
+}
+
+// join appends the messages of the calls to a batch, and excludes the calls that do not fit.
+func join(shared *batch.Builder, calls []*call) {
+	reference := calls[0].batch.Header().OriginTimestamp
+	var oldest *call
+	var oldestOrigin uint64
+	for _, c := range calls {
+		origin := c.batch.Header().OriginTimestamp
+		c.excluded = !joinable(c.batch, origin, reference)
+		if !c.excluded && (oldest == nil || origin < oldestOrigin) {
+			oldest, oldestOrigin = c, origin
+		}
+	}
+	if oldest != nil {
+		oldest.appendTo(shared)
+	}
+	for _, c := range calls {
+		if !c.excluded && c != oldest {
+			c.appendTo(shared)
+		}
+	}
+}
+
+// joinable reports whether a batch begins with its oldest message, at its origin, and has all its
+// timestamps within reach of the reference.
+func joinable(b batch.Batch, origin, reference uint64) bool {
+	first := true
+	for m := range b.Messages() {
+		distance := max(m.Timestamp, reference) - min(m.Timestamp, reference)
+		if distance > timestampReach || m.Timestamp < origin || (first && m.Timestamp != origin) {
+			return false
+		}
+		first = false
+	}
+	return true
+}
+
+func (c *call) appendTo(shared *batch.Builder) {
+	c.position = uint64(shared.Len())
+	for m := range c.batch.Messages() {
+		if err := shared.Append(m); err != nil { // The line bounds the size, and join the timestamps.
+			panic(fmt.Sprintf("sender: join batches: %v", err))
+		}
+	}
+}

@@ -1,0 +1,128 @@
+package sender
+
+import (
+	"cmp"
+	"context"
+	"sync"
+
+	"github.com/viewstamp/viewstamp/impl/batch"
+	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/util/combine"
+)
+
+// sharedBytesMax is the size up to which a batch may share a request. Copying a larger one costs
+// about as much as the request that it would save.
+const sharedBytesMax = 16 << 10
+
+// sessionsMax bounds the producer sessions of a Sender, and so its requests in flight.
+const sessionsMax = 16
+
+// defaultLimits keeps a shared request well below the smallest WAL file. From a round trip of 8 ms
+// on, the window lets each session carry a call of its own.
+func defaultLimits() combine.Limits {
+	return combine.Limits{
+		Calls: 1024, Bytes: 256 << 10, Requests: sessionsMax, WindowMin: 4, WindowMax: sessionsMax,
+	}
+}
+
+// Config describes a [Sender].
+type Config struct {
+	// Stream names the partition's stream.
+	Stream protocol.Identifier
+	// Topic names its topic.
+	Topic protocol.Identifier
+	// Partition is its number in that topic.
+	Partition uint32
+	// Repeat resends a batch even where the cluster cannot detect a duplicate.
+	Repeat bool
+	// Unnumbered sends without producer sessions.
+	Unnumbered bool
+	// Do takes a request to the partition's primary, and retries as far as that is safe. Several
+	// calls may run at once. It must not keep the body.
+	Do func(context.Context, Request) Result
+	// NewProducer returns an id that no session has had.
+	NewProducer func() wire.ClientID
+	// Environment is the process.
+	Environment combine.Environment
+	// Limits replaces the default limits, unless it is zero.
+	Limits combine.Limits
+}
+
+// Request has the fields of client.Request that a Sender sets.
+type Request struct {
+	// Code is the command.
+	Code protocol.Code
+	// Body is its encoded argument.
+	Body []byte
+	// Repeat allows another copy of the request after an unknown outcome.
+	Repeat bool
+	// Incarnation is the partition that the session belongs to, or 0 for any.
+	Incarnation wire.GroupID
+}
+
+// Result is the outcome of a request or a call.
+type Result struct {
+	// Payload is the reply to a request that has succeeded.
+	Payload []byte
+	// Offset is the offset of the first message of a call that has succeeded.
+	Offset uint64
+	// Err is nil for a success.
+	Err error
+	// Unknown reports that there may have been an effect in spite of Err.
+	Unknown bool
+	// Status is the node's reason for Err, or 0 if it gave none.
+	Status protocol.Status
+}
+
+// Sender appends batches to one partition. It is safe for concurrent use.
+type Sender struct {
+	// config is fixed.
+	config Config
+	// line combines the calls, and bounds the requests in flight.
+	line *combine.Line[call]
+
+	// mu guards idle.
+	mu sync.Mutex
+	// idle are the sessions without a request. The last one is used next, so a caller that sends one
+	// batch at a time always gets the same session.
+	idle []*session
+}
+
+// New returns a Sender, which opens its first session with its first send.
+func New(config Config) *Sender {
+	s := &Sender{config: config}
+	s.line = combine.NewLine(config.Environment, cmp.Or(config.Limits, defaultLimits()), s.pack)
+	return s
+}
+
+// Send appends a batch. It returns at the latest when the context has ended, and then no longer
+// uses the batch.
+func (s *Sender) Send(ctx context.Context, b batch.Batch) Result {
+	size := len(b.Bytes())
+	if size > sharedBytesMax || !b.Fresh() { // The partition refuses a batch that is not fresh.
+		size = combine.Alone
+	}
+	for ctx.Err() == nil {
+		if result, final := s.try(ctx, b, size); final {
+			return result
+		}
+		size = combine.Alone
+	}
+	return Result{Err: context.Cause(ctx)}
+}
+
+// try passes a batch through the line once. If the result is not final, the batch is in no log, and
+// needs a request of its own.
+func (s *Sender) try(ctx context.Context, b batch.Batch, size int) (result Result, final bool) {
+	if began, entered := s.line.Enter(size); entered {
+		defer s.line.Leave(began)
+		return s.request(ctx, b), true
+	}
+	c := &call{batch: b}
+	fate := s.line.Join(ctx, c, size)
+	if fate != combine.Answered {
+		return Result{Err: context.Cause(ctx), Unknown: fate == combine.Abandoned}, true
+	}
+	return c.result, !c.excluded
+}

@@ -1,0 +1,140 @@
+package sender
+
+import (
+	"context"
+	"fmt"
+	"sync"
+
+	"github.com/viewstamp/viewstamp/impl/batch"
+	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/impl/wire"
+)
+
+// A send whose reply is lost may or may not have been appended. To retry it safely, the client
+// opens a producer session in the partition and numbers its sends. The partition's client table
+// then detects a repeated number (R18).
+
+// session is a producer session. It has at most one request in flight.
+type session struct {
+	// producer is its id in the partition's client table.
+	producer wire.ClientID
+	// attached is the reply that opened it. It is zero while the session is not open.
+	attached protocol.Attached
+	// last is the number of its last send that has succeeded.
+	last wire.RequestNumber
+	// plain makes sends unnumbered. The options ask for that, or the cluster has no producer sessions.
+	plain bool
+}
+
+// bodies holds memory for the bodies of sends.
+var bodies = sync.Pool{New: func() any { return new([]byte) }}
+
+func (s *Sender) takeSession() *session {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if len(s.idle) == 0 {
+		return &session{plain: s.config.Unnumbered}
+	}
+	last := s.idle[len(s.idle)-1]
+	s.idle = s.idle[:len(s.idle)-1]
+	return last
+}
+
+func (s *Sender) putSession(in *session) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.idle = append(s.idle, in)
+}
+
+// request appends a batch in a producer session. If the session is gone while the outcome is
+// unknown, only Config.Repeat allows sending the batch in a new one.
+func (s *Sender) request(ctx context.Context, b batch.Batch) Result {
+	in := s.takeSession()
+	defer s.putSession(in)
+	for uncertain := false; ; {
+		result := s.sendOnce(ctx, in, b)
+		if result.Err == nil {
+			in.last++
+			return confirmed(result.Payload)
+		}
+		uncertain = uncertain || result.Unknown
+		result.Unknown = uncertain
+		sessionLost := result.Status == protocol.StatusProducerExpired ||
+			result.Status == protocol.StatusPartitionReplaced
+		if uncertain || sessionLost { // The number may have been used, so the session is abandoned.
+			in.attached = protocol.Attached{}
+		}
+		if !sessionLost || uncertain && !s.config.Repeat {
+			return result
+		}
+	}
+}
+
+// sendOnce sends a batch in one session, which it opens if need be.
+func (s *Sender) sendOnce(ctx context.Context, in *session, b batch.Batch) Result {
+	if !in.plain && in.attached.Session == 0 {
+		if result := s.attach(ctx, in); result.Err != nil && !in.plain {
+			result.Unknown = false // The batch has not left.
+			return result
+		}
+	}
+	c := &s.config
+	numbered := &protocol.NumberedSend{
+		Producer: in.producer, Session: in.attached.Session, Number: in.last + 1,
+		Send: protocol.Send{
+			Stream: c.Stream, Topic: c.Topic, Messages: b.Header().Messages, Batch: b.Bytes(),
+			Partitioning: protocol.Partitioning{Kind: protocol.ToPartition, Partition: c.Partition},
+		},
+	}
+	code, body := protocol.CodeSendNumbered, protocol.Body(numbered)
+	if in.plain {
+		code, body = protocol.CodeSend, &numbered.Send
+	}
+	buffer := bodies.Get().(*[]byte)
+	defer bodies.Put(buffer)
+	encoded, err := protocol.Append((*buffer)[:0], body)
+	if err != nil {
+		return Result{Err: err}
+	}
+	*buffer = encoded
+	return c.Do(ctx, Request{
+		Code: code, Body: encoded, Repeat: c.Repeat || !in.plain, Incarnation: in.attached.Incarnation,
+	})
+}
+
+// attach opens a session. It makes the session plain if the node does not know the request.
+func (s *Sender) attach(ctx context.Context, in *session) Result {
+	c := &s.config
+	in.producer, in.last = c.NewProducer(), 0
+	body, err := protocol.Encode(&protocol.Attach{
+		Stream: c.Stream, Topic: c.Topic, Partition: c.Partition, Producer: in.producer,
+	})
+	if err != nil {
+		return Result{Err: err}
+	}
+	result := c.Do(ctx, Request{Code: protocol.CodeAttach.Linearizable(), Body: body})
+	if result.Err != nil {
+		in.plain = result.Status == protocol.StatusInvalidCommand && !result.Unknown
+		return result
+	}
+	var attached protocol.Attached
+	if err := protocol.Decode(result.Payload, &attached); err != nil {
+		return Result{Err: fmt.Errorf("read the reply that opens a session: %w", err)}
+	}
+	in.attached = attached
+	return Result{}
+}
+
+// confirmed returns the offset that the reply to a send confirms.
+func confirmed(payload []byte) Result {
+	var reply protocol.SendReply
+	if len(payload) > 0 {
+		if err := protocol.Decode(payload, &reply); err != nil {
+			return Result{Err: fmt.Errorf("read the reply: %w", err), Unknown: true}
+		}
+	}
+	if n := len(reply.Confirmations); n != 1 {
+		return Result{Err: fmt.Errorf("%d confirmations, expected 1", n), Unknown: true}
+	}
+	return Result{Offset: reply.Confirmations[0].BaseOffset}
+}

@@ -1,0 +1,294 @@
+package combine
+
+import (
+	"context"
+	"math"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+)
+
+// A call that waits for company saves work, but it may wait for a whole round trip. So a line holds
+// calls back only while enough others are in flight. That number is the window, and it grows with
+// the round trip. For example, 64 callers with a round trip of 1 ms soon travel in one request. With
+// a round trip of 50 ms, each of them leaves at once, as far as the limits allow.
+
+const (
+	// callSpacing is the part of a round trip that adds one call to the window. Calls that leave
+	// alone thus make at most 2,000 requests a second, which is a fraction of a processor.
+	callSpacing = 500 * time.Microsecond
+	// roundTripGrowth lets the estimate of the round trip rise by one part in so many with each
+	// request. One slow request then changes little, and a move to a distant node is soon noticed.
+	roundTripGrowth = 16
+
+	// gatherTime bounds the wait for callers that have just been answered. In a busy process a single
+	// yield can take longer than the round trip that it was meant to save.
+	gatherTime = time.Millisecond
+	// gatherYields bounds the same wait where yielding takes no time.
+	gatherYields = 64
+	// spareYields is how often a line still yields after all answered callers have woken. The last of
+	// them need a few microseconds to call again.
+	spareYields = 8
+)
+
+// Alone is the size to give for a call that must not share its request.
+const Alone = math.MaxInt
+
+// Environment is what a line needs of its process.
+type Environment struct {
+	// Now returns the time in microseconds since any fixed moment.
+	Now func() uint64
+	// Wait reports true when it receives from signal, and false if the context ends first. A line
+	// always passes the limit 0, which never expires.
+	Wait func(ctx context.Context, signal <-chan struct{}, limit time.Duration) bool
+	// Go starts a goroutine.
+	Go func(func())
+	// Yield lets other goroutines run. It may be nil.
+	Yield func()
+}
+
+// Limits bounds the requests of a line. Each field must be positive.
+type Limits struct {
+	// Calls bounds the calls that share a request.
+	Calls int
+	// Bytes bounds the size of those calls.
+	Bytes int
+	// Requests bounds the requests in flight.
+	Requests int
+	// WindowMin is the window of a line with a short round trip.
+	WindowMin int
+	// WindowMax bounds the window.
+	WindowMax int
+}
+
+// Pack prepares the request of some calls. It runs under the line's lock, and must copy what it
+// needs of the callers' memory. The function that it returns makes the request and stores each
+// call's result in its item. That function's context ends when all of the callers have given up.
+type Pack[T any] func(items []*T) (send func(context.Context))
+
+// Fate says what became of a call.
+type Fate uint8
+
+const (
+	// Answered means that the call's item has its result.
+	Answered Fate = iota + 1
+	// NotSent means that the context ended before the call left. The call will never have an effect.
+	NotSent
+	// Abandoned means that the context ended after the call had left. The outcome is unknown, and the
+	// caller must not touch the item again.
+	Abandoned
+)
+
+// Line has the calls that may share requests. T is the item of one call, with its input and result.
+// A caller tries [Line.Enter] first, and calls [Line.Join] if that fails.
+type Line[T any] struct {
+	// env is the process.
+	env Environment
+	// limits bounds the requests.
+	limits Limits
+	// pack prepares each shared request.
+	pack Pack[T]
+
+	// mu guards the next four fields, and the groups.
+	mu sync.Mutex
+	// queue has the calls that have not left.
+	queue Queue[group[T]]
+	// requests counts the requests in flight.
+	requests int
+	// calls counts the calls in those requests.
+	calls int
+	// roundTrip estimates the shortest time of a request. It is 0 until the first one has ended.
+	roundTrip time.Duration
+
+	// joined counts all calls of Join.
+	joined atomic.Int64
+	// waking counts the callers that have been answered and have not run since.
+	waking atomic.Int64
+}
+
+// group is the calls of one request.
+type group[T any] struct {
+	// items has one item for each call.
+	items []*T
+	// waiting counts the callers that have not given up.
+	waiting int
+	// send makes the request. It is nil until the group has left.
+	send func()
+	// cancel ends the context of that request.
+	cancel context.CancelFunc
+	// answered is set once the items have their results.
+	answered bool
+	// done is closed after that.
+	done chan struct{}
+}
+
+// NewLine returns an idle line.
+func NewLine[T any](env Environment, limits Limits, pack Pack[T]) *Line[T] {
+	return &Line[T]{
+		env: env, limits: limits, pack: pack,
+		queue: Queue[group[T]]{CallsMax: limits.Calls, BytesMax: limits.Bytes},
+	}
+}
+
+// Enter reports whether a call of some size may leave at once. The caller then makes its own
+// request, and afterwards passes began to [Line.Leave].
+func (l *Line[T]) Enter(bytes int) (began uint64, entered bool) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	idle := l.queue.Oldest() == nil && l.calls < l.window()
+	if l.requests == l.limits.Requests || (!idle && bytes < l.limits.Bytes) {
+		return 0, false
+	}
+	l.requests++
+	l.calls++
+	return l.env.Now(), true
+}
+
+// Leave ends the request of a call that has entered.
+func (l *Line[T]) Leave(began uint64) {
+	l.mu.Lock()
+	l.measure(began)
+	if l.queue.Oldest() == nil {
+		l.requests--
+		l.calls--
+		l.mu.Unlock()
+		return
+	}
+	l.mu.Unlock()
+	expected := l.joined.Load() + 1
+	l.env.Go(func() { l.run(l.release(1, expected)) })
+}
+
+// Join adds a call of some size to the queue, and waits for its result or the end of the context.
+func (l *Line[T]) Join(ctx context.Context, item *T, bytes int) Fate {
+	l.mu.Lock()
+	g := l.queue.Add(bytes)
+	if g.done == nil {
+		g.done = make(chan struct{})
+	}
+	g.items = append(g.items, item)
+	g.waiting++
+	l.joined.Add(1)
+	leaving := l.depart()
+	l.mu.Unlock()
+	l.start(leaving)
+	if !l.env.Wait(ctx, g.done, 0) {
+		return l.giveUp(g, item)
+	}
+	l.waking.Add(-1)
+	return Answered
+}
+
+// giveUp withdraws a call whose context has ended.
+func (l *Line[T]) giveUp(g *group[T], item *T) Fate {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if g.answered {
+		l.waking.Add(-1)
+		return Answered
+	}
+	g.waiting--
+	if g.send != nil {
+		if g.waiting == 0 {
+			g.cancel()
+		}
+		return Abandoned
+	}
+	g.items = slices.DeleteFunc(g.items, func(other *T) bool { return other == item })
+	if g.waiting == 0 {
+		l.queue.Remove(g)
+	}
+	return NotSent
+}
+
+// window returns how many calls in flight make further ones wait. The caller holds the lock.
+func (l *Line[T]) window() int {
+	return min(max(int(l.roundTrip/callSpacing), l.limits.WindowMin), l.limits.WindowMax)
+}
+
+// measure notes the time of a request that has just ended. The caller holds the lock.
+func (l *Line[T]) measure(began uint64) {
+	took := time.Duration(max(int64(l.env.Now()-began), 1)) * time.Microsecond
+	if l.roundTrip > 0 {
+		took = min(took, l.roundTrip+l.roundTrip/roundTripGrowth)
+	}
+	l.roundTrip = took
+}
+
+// depart packs and returns the groups that may leave now. A full group gains nothing by waiting, so
+// the window does not hold it back. The caller holds the lock.
+func (l *Line[T]) depart() (leaving []*group[T]) {
+	for l.requests < l.limits.Requests {
+		g := l.queue.Oldest()
+		if g == nil || (l.queue.Full() == 0 && l.calls >= l.window()) {
+			break
+		}
+		l.queue.Remove(g)
+		l.requests++
+		l.calls += len(g.items)
+		ctx, cancel := context.WithCancel(context.Background())
+		send := l.pack(g.items)
+		g.send, g.cancel = func() { send(ctx) }, cancel
+		leaving = append(leaving, g)
+	}
+	return leaving
+}
+
+// start gives each group a goroutine, because any of its callers may return before the request has
+// ended.
+func (l *Line[T]) start(leaving []*group[T]) {
+	for _, g := range leaving {
+		l.env.Go(func() { l.run([]*group[T]{g}) })
+	}
+}
+
+// run makes the requests of some groups, and then those of the groups that leave in their place.
+func (l *Line[T]) run(leaving []*group[T]) {
+	for len(leaving) > 0 {
+		g := leaving[0]
+		l.start(leaving[1:])
+		began := l.env.Now()
+		g.send()
+		g.cancel()
+
+		l.mu.Lock()
+		l.measure(began)
+		g.answered = true
+		l.waking.Add(int64(g.waiting))
+		expected := l.joined.Load() + int64(g.waiting)
+		l.mu.Unlock()
+		close(g.done)
+		leaving = l.release(len(g.items), expected)
+	}
+}
+
+// release frees the place of a request that had some calls, and returns the groups that then leave.
+// expected is the value of joined once each of those callers has called again.
+func (l *Line[T]) release(calls int, expected int64) []*group[T] {
+	l.gather(expected)
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.requests--
+	l.calls -= calls
+	return l.depart()
+}
+
+// gather yields to the callers that have just been answered. Without it, a caller in a loop would
+// always just miss the next request, and each of its calls would take two round trips.
+func (l *Line[T]) gather(expected int64) {
+	if l.env.Yield == nil {
+		return
+	}
+	began, spare := l.env.Now(), spareYields
+	for range gatherYields {
+		late := l.env.Now()-began > uint64(gatherTime.Microseconds())
+		if l.joined.Load() >= expected || spare == 0 || late {
+			return
+		}
+		if l.waking.Load() == 0 {
+			spare--
+		}
+		l.env.Yield()
+	}
+}

@@ -11,11 +11,15 @@
 (*  - A cluster may begin with an existing database. No log has its rows, and its index  *)
 (*    is 0, like that of an empty machine. So a later member never replays from op 1, and *)
 (*    a checkpoint with index 0 has a copy of the state, which the node restores.        *)
+(*  - Several commands may share a request, which the client table executes once. The    *)
+(*    machine may store them in separate transactions, so each has an index of its own.  *)
 (*                                                                                       *)
 (* Abstractions:                                                                         *)
 (*  - There is one node, and the committed log is given. Each op has one request, whose  *)
 (*    index is the op. The op Retry repeats the request of op 1.                         *)
 (*  - With Existing, op 1 stands for that database, and the node is a later member.      *)
+(*  - With Shared, 1 and 2 are the indexes of two commands in the first request. The op  *)
+(*    Retry repeats both. No checkpoint lies between them.                               *)
 (*  - The state counts how often each op has been applied. Results are left out.         *)
 (*  - A checkpoint and a Restore are one step each. Transfer.tla has the checkpoint's    *)
 (*    phases.                                                                            *)
@@ -26,6 +30,8 @@ CONSTANTS MaxOp,
           Bugs   \* Deliberate defects.
 \* Whether the cluster began with an existing database. A cfg may set it to TRUE.
 Existing == FALSE
+\* Whether two commands share the first request. A cfg may set it to TRUE.
+Shared == FALSE
 BugNames ==
     { "replays_applied",       \* R18: a replay passes every command to the machine
       "replay_skips_table",    \* R18: commands that the machine has bypass the client table
@@ -34,8 +40,10 @@ BugNames ==
       "boot_never_restores",   \* R18: a boot accepts a machine that is behind the checkpoint
       "replays_without_first_state", \* R18: a later member begins with the log
       "zero_index_is_empty",   \* R18: a machine with index 0 is taken to have a state with index 0
+      "request_has_one_index", \* R18: the commands of a request all have the same index
       "state_is_at_checkpoint" } \* R18: a restored state is taken to end at the checkpoint's op
 ASSUME MaxOp \in Nat /\ Retry \in 2..MaxOp /\ Existing \in BOOLEAN /\ Bugs \subseteq BugNames
+ASSUME Shared \in BOOLEAN /\ (Shared => Retry > 2 /\ ~Existing)
 
 VARIABLES
   phase,       \* "running", "loading" a checkpoint, or "refused" to start.
@@ -57,7 +65,9 @@ vars == <<phase, op, table, skip, machine, disk, saved>>
 
 Bug(b) == b \in Bugs
 Ops == 1..MaxOp
-Request(o) == IF o = Retry THEN 1 ELSE o
+Request(o) == IF o = Retry \/ (Shared /\ o = 2) THEN 1 ELSE o
+\* Whether another command of the same request follows.
+Inside(o) == Shared /\ o = 1
 \* The index of the last command up to an op, and the right state at an index.
 IndexAt(o) == LET i == IF o = Retry THEN o - 1 ELSE o IN IF Existing /\ i = 1 THEN 0 ELSE i
 StateAt(i) == [o \in Ops |-> IF o <= i /\ o # Retry THEN 1 ELSE 0]
@@ -77,10 +87,12 @@ Execute ==
         has     == o <= skip
         inNoLog == Existing /\ o = 1
         applies == Request(o) \notin table /\ ~inNoLog /\ (~has \/ Bug("replays_applied"))
+        stored  == IF Inside(o) /\ Bug("request_has_one_index") THEN o + 1 ELSE o
     IN /\ phase = "running" /\ o <= MaxOp /\ op' = o
        /\ inNoLog => Bug("replays_without_first_state")
-       /\ table' = IF has /\ Bug("replay_skips_table") THEN table ELSE table \cup {Request(o)}
-       /\ IF applies THEN applied' = [applied EXCEPT ![o] = @ + 1] /\ index' = o /\ skip' = o
+       /\ table' = IF Inside(o) \/ (has /\ Bug("replay_skips_table")) THEN table
+                   ELSE table \cup {Request(o)}
+       /\ IF applies THEN applied' = [applied EXCEPT ![o] = @ + 1] /\ index' = stored /\ skip' = o
           ELSE UNCHANGED <<machine, skip>>
        /\ UNCHANGED <<phase, disk, saved>>
 
@@ -95,7 +107,7 @@ WriteBack ==
 \* Only a state without an index is copied.
 \* Go: model/internal/durable step; internal/runtime/engine Applier.sync.
 Checkpoint ==
-    /\ phase = "running" /\ op > savedOp
+    /\ phase = "running" /\ op > savedOp /\ ~Inside(op)
     /\ IF Bug("checkpoint_unsynced") THEN UNCHANGED disk
        ELSE diskApplied' = applied /\ diskIndex' = index
     /\ savedOp' = op /\ savedTable' = table /\ savedIndex' = skip
@@ -105,7 +117,7 @@ Checkpoint ==
 \* Install: the node stores a peer's checkpoint of op c, with the peer's state after op s.
 \* Go: model/internal/durable step; impl/replica Host.export.
 Install(c, s) ==
-    /\ phase = "running" /\ op < c /\ c <= s /\ phase' = "loading"
+    /\ phase = "running" /\ op < c /\ c <= s /\ ~Inside(c) /\ phase' = "loading"
     /\ savedOp' = c /\ savedTable' = { Request(o) : o \in 1..c }
     /\ savedIndex' = IndexAt(s) /\ savedState' = TRUE
     /\ UNCHANGED <<op, table, skip, machine, disk>>
@@ -144,6 +156,10 @@ Spec == Init /\ [][Next]_vars
 \* replays_without_first_state, zero_index_is_empty and state_is_at_checkpoint break it.
 ExactlyOnce ==
     phase = "running" => \E i \in 0..MaxOp : i >= op /\ applied = StateAt(i)
+
+\* OwnIndex, R18: the index on disk tells exactly which commands the disk has, also within a request.
+\* Mutant request_has_one_index breaks it.
+OwnIndex == Shared => diskApplied = StateAt(diskIndex)
 
 \* AlwaysStarts, R18: no crash leaves the machine behind a checkpoint that lacks the state.
 \* Mutant checkpoint_unsynced breaks it.

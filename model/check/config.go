@@ -71,7 +71,7 @@ func coreConfig(cfg spec.Cfg) (core.Config, error) {
 }
 
 func durableConfig(cfg spec.Cfg) (durable.Config, error) {
-	return plainConfig[durable.Config](offByDefault(cfg, "Existing"))
+	return plainConfig[durable.Config](offByDefault(offByDefault(cfg, "Existing"), "Shared"))
 }
 
 func hostConfig(cfg spec.Cfg) (host.Config, error) {

@@ -1,6 +1,7 @@
 package durable
 
 import (
+	"errors"
 	"slices"
 	"strconv"
 
@@ -17,7 +18,7 @@ func Bugs() []Bug {
 	return []Bug{
 		"replays_applied", "replay_skips_table", "index_stored_apart", "checkpoint_unsynced",
 		"boot_never_restores", "replays_without_first_state", "zero_index_is_empty",
-		"state_is_at_checkpoint",
+		"request_has_one_index", "state_is_at_checkpoint",
 	}
 }
 
@@ -27,11 +28,15 @@ const opsMax = 7
 type Config struct {
 	MaxOp, Retry int
 	Existing     bool
+	Shared       bool
 	Bugs         []Bug
 }
 
 // Validate returns an error for the first constant that the model does not support.
 func (c Config) Validate() error {
+	if c.Shared && (c.Existing || c.Retry <= 2) {
+		return errors.New("the constant Shared of Durable needs Retry above 2, and Existing = FALSE")
+	}
 	return scaffold.First("Durable", scaffold.In("MaxOp", c.MaxOp, 2, opsMax),
 		scaffold.In("Retry", c.Retry, 2, c.MaxOp), scaffold.Known(c.Bugs, Bugs()))
 }
@@ -128,11 +133,14 @@ func ActionCalls(c Config) []scaffold.ActionCall {
 
 // request returns the bit of an op's request.
 func (c Config) request(op uint8) uint8 {
-	if int(op) == c.Retry {
+	if int(op) == c.Retry || c.Shared && op == 2 {
 		return 1 << 1
 	}
 	return 1 << op
 }
+
+// inside reports whether another command of the same request follows.
+func (c Config) inside(op uint8) bool { return c.Shared && op == 1 }
 
 // machineAt returns the right state after an op.
 func (c Config) machineAt(op uint8) (m Machine) {
@@ -173,14 +181,15 @@ func (c Config) step(s State, a Action) (t State, enabled bool) {
 		}
 		t.SavedOp, t.SavedTable, t.SavedIndex = s.Op, s.Table, s.Skip
 		t.SavedState = c.Existing && s.Skip == 0
-		return t, s.Phase == running && s.Op > s.SavedOp
+		return t, s.Phase == running && s.Op > s.SavedOp && !c.inside(s.Op)
 	case Install:
 		t.Phase, t.SavedOp, t.SavedTable = loading, a.CheckpointOp, 0
 		for _, op := range scaffold.Range(1, int(a.CheckpointOp)) {
 			t.SavedTable |= c.request(op)
 		}
 		t.SavedIndex, t.SavedState = c.machineAt(a.StateOp).Index, true
-		return t, s.Phase == running && s.Op < a.CheckpointOp && a.CheckpointOp <= a.StateOp
+		ordered := s.Op < a.CheckpointOp && a.CheckpointOp <= a.StateOp
+		return t, s.Phase == running && ordered && !c.inside(a.CheckpointOp)
 	case Crash:
 		t.Phase, t.Op, t.Table, t.Machine, t.Skip = loading, 0, 0, s.Disk, s.Disk.Index
 		return t, s.Phase != refused
@@ -199,12 +208,16 @@ func (c Config) execute(s State) (t State, enabled bool) {
 	t = s
 	t.Op++
 	has := t.Op <= s.Skip
-	if !has || !c.has("replay_skips_table") {
+	bypassed := has && c.has("replay_skips_table")
+	if !bypassed && !c.inside(t.Op) {
 		t.Table |= c.request(t.Op)
 	}
 	if s.Table&c.request(t.Op) == 0 && !inNoLog && (!has || c.has("replays_applied")) {
 		t.Machine.Applied[t.Op]++
 		t.Machine.Index, t.Skip = t.Op, t.Op
+		if c.inside(t.Op) && c.has("request_has_one_index") {
+			t.Machine.Index++
+		}
 	}
 	return t, true
 }
@@ -231,6 +244,10 @@ func (c Config) exactlyOnce(s *State) bool {
 	})
 }
 
+func (c Config) ownIndex(s *State) bool {
+	return !c.Shared || s.Disk.Applied == c.machineAt(s.Disk.Index).Applied
+}
+
 // Model returns the model of Durable.tla.
 func Model(c Config) explore.Model[State, Action] {
 	actions := c.actions()
@@ -246,6 +263,7 @@ func Model(c Config) explore.Model[State, Action] {
 		},
 		Always: []explore.Property[State]{
 			scaffold.Holds("ExactlyOnce", "the state lacks a request, or has one twice", c.exactlyOnce),
+			scaffold.Holds("OwnIndex", "the index on disk does not name the state on disk", c.ownIndex),
 			scaffold.Holds("AlwaysStarts", "the machine is behind a checkpoint that lacks the state",
 				func(s *State) bool { return s.Phase != refused }),
 		},

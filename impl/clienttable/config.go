@@ -79,6 +79,9 @@ type Config struct {
 	// ReplyBytes is the size of the largest body of a reply that is kept, in bytes: 0 to
 	// [ReplyBytesMax]. A larger one goes out once; who asks again hears [Gone].
 	ReplyBytes int
+	// LargeReplyBytes is a budget for bodies above ReplyBytes, which all rows share: 0 to
+	// [ReplyBytesMax]. The table keeps the newest such bodies that fit into it.
+	LargeReplyBytes int
 }
 
 // Validate says in one line what is wrong with the configuration, nil if nothing.
@@ -94,6 +97,7 @@ func (c Config) Validate() error {
 		{"capacity", c.Capacity, 1, SlotsMax},
 		{"ring", c.Ring, 1, RingMax},
 		{"reply bytes", c.ReplyBytes, 0, ReplyBytesMax},
+		{"large reply bytes", c.LargeReplyBytes, 0, ReplyBytesMax},
 	} {
 		if bound.value < bound.from || bound.value > bound.to {
 			return fmt.Errorf("client table: %s is %d, expected %d to %d",
@@ -109,11 +113,13 @@ func (c Config) Validate() error {
 func (c Config) MemoryBytes() int64 {
 	row := int64(slotBytes + indexBytes + rowBytes)
 	asked := int64(c.Capacity) * (row + int64(c.Ring)*int64(replyBytes+c.ReplyBytes))
+	asked += int64(c.LargeReplyBytes)
 	return asked + asked/8
 }
 
 // SnapshotBytes is the size of the largest snapshot of a table of this capacity.
 func (c Config) SnapshotBytes() int64 {
 	row := snapshotRowBytes + int64(c.Ring)*int64(snapshotReplyBytes+c.ReplyBytes)
-	return snapshotHeaderBytes + int64(c.Capacity)*(1+row) + snapshotChecksumBytes
+	rows := int64(c.Capacity)*(1+row) + int64(c.LargeReplyBytes)
+	return snapshotHeaderBytes + rows + snapshotChecksumBytes
 }

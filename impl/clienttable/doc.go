@@ -76,7 +76,7 @@
 //
 // Numbers are little-endian. Nothing follows the checksum. Offset, bytes:
 //
-//	 0   4  magic             "VCT1"
+//	 0   4  magic             "VCT1", or "VCT2" if a body is larger than the reply bytes
 //	 4   1  shape             1 Numbered, 2 Upstream
 //	 5   3  zero
 //	 8   4  capacity          slots: 1 to 65536

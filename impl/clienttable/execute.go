@@ -171,10 +171,11 @@ func (t *Table) Complete(op wire.Op, body []byte) Answer {
 	w := t.executingRow
 	kept := w.push(t.config.Ring)
 	kept.Session, kept.Number, kept.Checksum, kept.Op = m.Session, m.Number, m.Checksum, op
-	kept.keep(body, t.config.ReplyBytes)
+	kept.keep(body, t.bodyBytesMax(len(body)))
 	w.Watermark, w.Newest, w.Place = m.Number, op, t.next.place
 	t.order.touch(w)
 	t.op, t.inOp, t.executing, t.executingRow = op, t.next.place, Message{}, nil
+	t.chargeLarge(len(kept.Body))
 	answer := replied(kept)
 	if kept.Omitted {
 		answer.Body = body

@@ -48,7 +48,8 @@ func (t *Table) restore(r *reader) error {
 		return damaged("%d bytes, expected at least %d",
 			len(r.left), snapshotHeaderBytes+snapshotChecksumBytes)
 	}
-	if magic := r.left[:len(snapshotMagic)]; string(magic) != snapshotMagic {
+	magic := string(r.left[:len(snapshotMagic)])
+	if magic != snapshotMagic && (magic != largeMagic || t.config.LargeReplyBytes == 0) {
 		return damaged("it begins with %q, expected %q", magic, snapshotMagic)
 	}
 	end := len(r.left) - snapshotChecksumBytes
@@ -62,7 +63,10 @@ func (t *Table) restore(r *reader) error {
 	if err != nil {
 		return err
 	}
-	return t.restoreRows(r, rows)
+	if err := t.restoreRows(r, rows); err != nil {
+		return err
+	}
+	return t.checkLarge(magic)
 }
 
 // restoreHeader reads what is before the map of slots, and returns the number of rows.
@@ -178,9 +182,9 @@ func (t *Table) restoreReply(r *reader, reply *Reply) error {
 	switch {
 	case size == omittedSize:
 		reply.Omitted = true
-	case int64(size) > int64(t.config.ReplyBytes) || int64(size) > int64(len(r.left)):
+	case int64(size) > int64(t.bodyBytesMax(int(size))) || int64(size) > int64(len(r.left)):
 		return damaged("body of %d bytes, expected at most %d and no more than the %d left",
-			size, t.config.ReplyBytes, len(r.left))
+			size, t.bodyBytesMax(int(size)), len(r.left))
 	case size > 0:
 		reply.Body = bytes.Clone(r.bytes(int(size)))
 	}

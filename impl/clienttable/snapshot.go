@@ -13,6 +13,8 @@ const ChecksumBytes = 16
 // The format is drawn in the package comment. These numbers belong to it and stay.
 const (
 	snapshotMagic = "VCT1"
+	// largeMagic is that of version 2, which may have bodies above Config.ReplyBytes.
+	largeMagic = "VCT2"
 
 	snapshotHeaderBytes   = 32
 	snapshotRowBytes      = 72
@@ -31,7 +33,7 @@ const (
 func (t *Table) AppendSnapshot(dst []byte) []byte {
 	start := len(dst)
 	dst = slices.Grow(dst, t.snapshotBytes())
-	dst = append(dst, snapshotMagic...)
+	dst = append(dst, t.magic()...)
 	dst = append(dst, byte(t.config.Shape), 0, 0, 0)
 	dst = appendU32(dst, uint32(t.capacity))
 	dst = appendU32(dst, uint32(t.config.Ring))

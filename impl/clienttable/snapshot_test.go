@@ -148,7 +148,7 @@ func TestRestoreRefuses(t *testing.T) {
 		text string
 		is   error // ErrDamaged if nil
 	}{
-		"other magic": {puts: []put{{3, 1, '2'}}, text: `it begins with "VCT2"`},
+		"other magic": {puts: []put{{3, 1, '3'}}, text: `it begins with "VCT3"`},
 		"another shape": {
 			puts: []put{{4, 1, 2}}, text: "shape upstream, expected numbered",
 			is: clienttable.ErrOtherConfig,

@@ -34,6 +34,9 @@ type Table struct {
 	order order
 	// spared are the clients that the next op should not evict. They are not part of the state.
 	spared map[wire.ClientID]struct{}
+	// largeRoom is at most the free part of Config.LargeReplyBytes. It only saves counting, and is
+	// not part of the state.
+	largeRoom int
 }
 
 // moment is when a request executes: an op, and the place in it, from 0, if several share it.

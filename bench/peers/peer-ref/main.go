@@ -2,6 +2,9 @@
 // primary. It sends each batch while it writes it, and commits when two of three replicas have
 // synced it to a preallocated ring. There is no election and no recovery.
 //
+// A broker cannot overwrite its messages. With --opt mode=keeping the log therefore goes on into new
+// blocks, which it reserves ahead.
+//
 // A batch on the wire is its length (u32), its last op and the commit number (u64 each), and its
 // records. A record is its op (u64), length and CRC (u32 each) and payload. A backup answers with
 // its last synced op (u64).
@@ -33,10 +36,11 @@ type batch struct {
 }
 
 // newWAL returns a queue whose batches share syncs. It reports the last op of each sync.
-func newWAL(dir string, synced func(op uint64)) *peer.Queue[batch] {
-	file := peer.Must(os.Create(filepath.Join(dir, "ring")))
+func newWAL(c peer.Config, synced func(op uint64)) *peer.Queue[batch] {
+	file := peer.Must(os.Create(filepath.Join(c.Dir, "log")))
 	zeros := make([]byte, 1<<20)
-	for range ringBytes / len(zeros) {
+	keeps, end := c.Option == "mode=keeping", 0
+	for ; !keeps && end < ringBytes; end += len(zeros) {
 		peer.Must(file.Write(zeros))
 	}
 	peer.Check(file.Sync())
@@ -44,7 +48,12 @@ func newWAL(dir string, synced func(op uint64)) *peer.Queue[batch] {
 	return peer.NewQueue(func(batches []batch) {
 		fd := int(file.Fd())
 		for _, b := range batches {
-			if at+len(b.records) > ringBytes {
+			switch {
+			case at+len(b.records) <= end:
+			case keeps:
+				peer.Check(syscall.Fallocate(fd, 0, int64(end), ringBytes))
+				end += ringBytes
+			default:
 				at = 0
 			}
 			at += peer.Must(syscall.Pwrite(fd, b.records, int64(at)))
@@ -111,7 +120,7 @@ func (p *primary) acknowledge(replica int, op uint64) {
 
 func lead(c peer.Config) {
 	p := &primary{}
-	p.wal = newWAL(c.Dir, func(op uint64) { p.acknowledge(0, op) })
+	p.wal = newWAL(c, func(op uint64) { p.acknowledge(0, op) })
 	for i, address := range c.Peers[1:] {
 		conn := peer.Dial(address)
 		p.links = append(p.links, peer.NewQueue(func(parts [][]byte) {
@@ -132,7 +141,7 @@ func lead(c peer.Config) {
 
 func follow(c peer.Config) {
 	var conn net.Conn
-	wal := newWAL(c.Dir, func(op uint64) { _, _ = conn.Write(le.AppendUint64(nil, op)) })
+	wal := newWAL(c, func(op uint64) { _, _ = conn.Write(le.AppendUint64(nil, op)) })
 	conn = peer.Must(peer.Must(net.Listen("tcp", c.Peers[c.ID-1])).Accept())
 	var pending [][]byte
 	var state peer.Digest

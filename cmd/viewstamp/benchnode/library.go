@@ -47,8 +47,15 @@ func measureLibrary(
 		best := slices.MinFunc(all[1:], func(a, b Comparison) int {
 			return cmp.Compare(a.Share, b.Share)
 		})
-		lines = append(lines,
-			Line{fmt.Sprint(row, "/", count), best.Share, "x " + best.Name, ">= 1.2", o.Rounds, all})
+		line := Line{fmt.Sprint(row, "/", count), best.Share, "x " + best.Name, ">= 1.2", o.Rounds, all}
+		if !o.embedded {
+			lines = append(lines, line)
+			continue
+		}
+		line.Goal = goalFor(count, ">= 1.5")
+		tail := float64(all[0].P99) / float64(best.P99)
+		lines = append(lines, line,
+			Line{fmt.Sprint("p99/", count), tail, line.Unit, goalFor(count, "<= 1"), o.Rounds, nil})
 	}
 	return lines, nil
 }

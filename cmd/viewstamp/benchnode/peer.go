@@ -23,6 +23,7 @@ import (
 // op or status u8, then payload or body.
 const (
 	peerSubmit, peerStatus = 1, 2
+	peerLoad, peerShare    = 3, 4
 	peerOK                 = 0
 	peerHeadBytes          = 9
 	peerFrameMax           = 16 << 20
@@ -37,6 +38,9 @@ var peerKinds = []peerKind{
 	{"ideal", "peer-ref", "mode=ideal"},
 	{"etcdraft", "peer-etcdraft", ""},
 }
+
+// keepingIdeal is the ideal log without its ring. Like a broker, it writes each message to new blocks.
+var keepingIdeal = peerKind{"keeping", "peer-ref", "mode=keeping"}
 
 // buildPeer builds a peer from its sources, without the network. It returns why it cannot.
 func buildPeer(ctx context.Context, sources, out string, kind peerKind) (string, error) {
@@ -124,6 +128,15 @@ func (p *peer) clients(ctx context.Context, count int) ([]Client, error) {
 	return all, nil
 }
 
+// dialPrimary opens one connection to the primary.
+func (p *peer) dialPrimary(ctx context.Context) (*peerClient, error) {
+	all, err := p.clients(ctx, 1)
+	if err != nil {
+		return nil, err
+	}
+	return all[0].(*peerClient), nil
+}
+
 // primary asks all until one says that it would take a payload.
 func (p *peer) primary(ctx context.Context) (string, error) {
 	ticker := time.NewTicker(50 * time.Millisecond)
@@ -172,6 +185,12 @@ func (c *peerClient) Submit(ctx context.Context, payload []byte) error {
 	return err
 }
 
+func appendFrame(to []byte, id uint64, op byte, payload []byte) []byte {
+	to = binary.LittleEndian.AppendUint32(to, uint32(peerHeadBytes+len(payload)))
+	to = binary.LittleEndian.AppendUint64(to, id)
+	return append(append(to, op), payload...)
+}
+
 func (c *peerClient) ask(ctx context.Context, op byte, payload []byte) ([]byte, error) {
 	deadline, ok := ctx.Deadline()
 	if !ok {
@@ -181,9 +200,7 @@ func (c *peerClient) ask(ctx context.Context, op byte, payload []byte) ([]byte, 
 		return nil, err
 	}
 	c.last++
-	frame := binary.LittleEndian.AppendUint32(c.frame[:0], uint32(peerHeadBytes+len(payload)))
-	frame = binary.LittleEndian.AppendUint64(frame, c.last)
-	c.frame = append(append(frame, op), payload...)
+	c.frame = appendFrame(c.frame[:0], c.last, op, payload)
 	if _, err := c.conn.Write(c.frame); err != nil {
 		return nil, err
 	}

@@ -32,14 +32,14 @@ func (l Line) Met() bool {
 // Rows returns the names that [Measure] accepts.
 func Rows() []string {
 	return []string{
-		"small", "large", "nats", "library", "store", "polls", "replicated", "delivery", "waiting",
-		"memory", "catchup", "idle", "create",
+		"small", "shared", "large", "nats", "library", "embedded", "store", "polls", "replicated",
+		"delivery", "waiting", "memory", "catchup", "idle", "create",
 	}
 }
 
-// Measure runs one workload on new clusters. Clients are the client counts of "small",
-// "library" and "store". Scale multiplies the amounts of data and the numbers of partitions in the
-// workloads without a peer.
+// Measure runs one workload on new clusters. Clients are the client counts of "small", "shared",
+// "library", "embedded" and "store". Scale multiplies the amounts of data and the numbers of
+// partitions in the workloads without a peer.
 func Measure(ctx context.Context, row string, o Options, clients []int, scale float64) (
 	[]Line, error,
 ) {
@@ -48,11 +48,16 @@ func Measure(ctx context.Context, row string, o Options, clients []int, scale fl
 	switch row {
 	case "small":
 		o.against = &peerKinds[1]
+	case "shared":
+		return measureShared(ctx, o, clients)
 	case "large":
 		o.against, o.Bytes, o.messages, o.partitions = &peerKinds[0], 1000, 250, 4
 	case "nats":
 		o.against, o.Bytes, o.messages = &peerKind{"nats", "peer-nats", "256"}, 256, 1000
 	case "library":
+		return measureLibrary(ctx, row, libraries, o, clients)
+	case "embedded":
+		o.embedded = true
 		return measureLibrary(ctx, row, libraries, o, clients)
 	case "store":
 		return measureLibrary(ctx, row, stores, o, clients)
@@ -98,6 +103,11 @@ func measureSends(ctx context.Context, row string, o Options, clients []int) (
 	if row != "small" {
 		clients = []int{4}
 	}
+	if row == "large" {
+		if err := b.startPeer(ctx, keepingIdeal); err != nil {
+			return nil, err
+		}
+	}
 	for _, count := range clients {
 		report, err := b.Run(ctx, count)
 		if err != nil {
@@ -113,7 +123,11 @@ func measureSends(ctx context.Context, row string, o Options, clients []int) (
 			}
 		case "large":
 			line.Goal = ">= 0.85"
-			return []Line{line, {"large/p99", all[0].Tail, "x p50", "<= 5", o.Rounds, nil}}, nil
+			return []Line{
+				line,
+				{"large/keeping", all[2].Share, "x " + all[2].Name, "none", o.Rounds, nil},
+				{"large/p99", all[0].Tail, "x p50", "<= 5", o.Rounds, nil},
+			}, nil
 		}
 		lines = append(lines, line)
 	}

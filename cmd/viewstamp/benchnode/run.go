@@ -13,6 +13,8 @@ import (
 
 	"github.com/prometheus/procfs"
 	"go.uber.org/multierr"
+
+	"github.com/viewstamp/viewstamp/internal/harness/closedloop"
 )
 
 // Options say what to measure.
@@ -37,6 +39,8 @@ type Options struct {
 	against *peerKind
 	// messages is the number of messages in a request, and partitions that of the topic; 0 is 1.
 	messages, partitions int
+	// embedded makes each peer run the callers in the process of its primary.
+	embedded bool
 }
 
 // Comparison is what one thing came to, as medians over the rounds.
@@ -199,6 +203,11 @@ func (b *Bench) Run(ctx context.Context, clients int) (Report, error) {
 
 // turn loads one thing once.
 func (b *Bench) turn(ctx context.Context, t target, count int) (Result, error) {
+	o := b.options
+	if o.embedded {
+		plan := closedloop.Plan{Callers: count, Bytes: o.Bytes, Warm: o.Warm, Counted: o.Counted}
+		return b.account(ctx, t, func() (Result, error) { return t.(*peer).loadInside(ctx, plan) })
+	}
 	clients, err := t.clients(ctx, count)
 	defer func() {
 		for _, c := range clients {
@@ -212,11 +221,20 @@ func (b *Bench) turn(ctx context.Context, t target, count int) (Result, error) {
 	if err != nil {
 		return Result{}, err
 	}
+	return b.account(ctx, t, func() (Result, error) {
+		return Load(ctx, clients, o.Bytes*max(o.messages, 1), o.Warm, o.Counted), nil
+	})
+}
+
+// account runs a load, and adds the target's CPU time to the result.
+func (b *Bench) account(ctx context.Context, t target, load func() (Result, error)) (Result, error) {
 	// What the previous system left in the page cache must not be written during this turn.
 	_ = exec.CommandContext(ctx, "sync", "-f", b.root).Run() // Not every system has the command.
 	before, _ := usage(t.pids()...)
-	o := b.options
-	r := Load(ctx, clients, o.Bytes*max(o.messages, 1), o.Warm, o.Counted)
+	r, err := load()
+	if err != nil {
+		return r, err
+	}
 	after, _ := usage(t.pids()...)
 	r.cpu = (after - before) / time.Duration(max(r.submits, 1))
 	if r.PerSecond == 0 {

@@ -8,7 +8,7 @@
 //
 // # The benchmark of whole nodes
 //
-// "make bench-node" takes about 20 minutes and 10 GB of disk, and its row waiting needs about
+// "make bench-node" takes about 25 minutes and 15 GB of disk, and its row waiting needs about
 // 25,000 open files. ROWS=small,large selects rows, and ARGS='--rounds 3 --turn 1s --scale 0.1'
 // shortens them. The cluster and its peer take turns of 2 s after a warm-up of 0.5 s. The command
 // also prints each system's p50 and p99, its servers' CPU time for each request, and the peak
@@ -24,6 +24,12 @@
 // clients 30 % and each backup 10 %. System calls on the clients' sockets take 21 % and hashing 5
 // %, and the rest is spread thinly. The peers have no login, routing or deduplication, and their
 // frames have a header of 13 bytes instead of 256.
+//
+// The row shared removes most of that work, because many messages share a request. Its client waits
+// for each request before it sends the next, so the round trip limits it as well as CPU time.
+//
+// GODEBUG=gctrace=1 shows the cause of a result of the row memory: the peak is about twice the
+// largest live heap of the run.
 //
 // Poll gives each reply memory of its own. The benchmark's heap is small, so the garbage collector
 // then takes 40 % of the client's CPU time. With GOGC=800, Poll reaches 0.8 of Borrow.

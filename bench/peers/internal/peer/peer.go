@@ -19,6 +19,8 @@ import (
 
 const (
 	opSubmit  = 1
+	opLoad    = 3
+	opShare   = 4
 	headBytes = 9
 	frameMax  = 16 << 20
 )
@@ -74,10 +76,12 @@ type Request struct {
 	Reply   func(ok bool)
 }
 
-// Serve answers clients forever. Each client has at most one request in flight.
+// Serve answers clients forever. A connection has at most one request in flight, unless its client
+// has asked to share it.
 func Serve(c Config, leading func() bool, submit func(Request)) {
 	Accept(c.Client, func(conn net.Conn) {
 		r := bufio.NewReaderSize(conn, 64<<10)
+		write := func(frame []byte) { _, _ = conn.Write(frame) } // The next read fails too.
 		for {
 			head := make([]byte, 4+headBytes, 5+headBytes)
 			_, err := io.ReadFull(r, head)
@@ -94,18 +98,36 @@ func Serve(c Config, leading func() bool, submit func(Request)) {
 				if head[12] = 0; !ok {
 					head[12] = 2
 				}
-				_, _ = conn.Write(append(head, body...)) // The next read fails too.
+				write(append(head, body...))
 			}
 			switch {
 			case !leading():
 				reply(false)
 			case head[12] == opSubmit:
 				submit(Request{body, func(ok bool) { reply(ok) }})
+			case head[12] == opLoad:
+				reply(true, runLoad(body, submit)...)
+			case head[12] == opShare:
+				reply(true)
+				write = sharedWriter(conn)
 			default:
 				reply(true, 1)
 			}
 		}
 	})
+}
+
+// sharedWriter returns a function that queues a frame. Frames that wait together share a write.
+func sharedWriter(conn net.Conn) func(frame []byte) {
+	var joined []byte
+	queue := NewQueue(func(frames [][]byte) {
+		joined = joined[:0]
+		for _, frame := range frames {
+			joined = append(joined, frame...)
+		}
+		_, _ = conn.Write(joined) // The next read fails too.
+	})
+	return func(frame []byte) { queue.Put(frame) }
 }
 
 // Dial connects to a replica, and waits for it to start.

@@ -31,10 +31,14 @@ the messages that one sync made durable. Use an idle machine.
 
 --rows prints the project's performance table instead, or some of its rows:
   small    messages of --bytes from each number of --clients, against etcd's Raft
-  large    4 producers, 4 partitions, batches of 250 x 1,000 B, against an ideal log
+  shared   the same from callers that share one client; the line that ends in /1 compares
+           with etcd's Raft on one shared connection
+  large    4 producers, 4 partitions, batches of 250 x 1,000 B, against an ideal log that
+           overwrites a ring file, and one that keeps its messages
   nats     4 producers, 1 partition, batches of 1,000 x 256 B, against NATS JetStream
   library  package replicate as in small, against etcd's Raft, hashicorp/raft and dragonboat
-  store    the same with the state in bbolt, against hashicorp/raft and dragonboat
+  embedded the same with the callers in the process of the primary, and their p99
+  store    library with the state in bbolt, against hashicorp/raft and dragonboat
   polls    4 consumers poll 250 x 1,000 B at primaries and at backups, against NATS
   replicated  the workload of large on a replicated topic, against a persisted one
   delivery the time from a send's acknowledgement to a waiting consumer, against the send
@@ -43,7 +47,7 @@ the messages that one sync made durable. Use an idle machine.
   catchup  a backup returns after it missed 80 MB of a 2 GB partition, and writes go on
   idle     the CPU time of the busiest node with 1,000 idle partitions
   create   the creation of 10,000 partitions
-The first six need --peers bench/peers. A request is one batch. CPU time is that of all
+The first eight need --peers bench/peers. A request is one batch. CPU time is that of all
 three nodes, and peak memory that of the largest. MISSED marks a result that is short of its
 goal, which does not change the exit status. catchup kills a node, so its peers log that.`
 
@@ -112,7 +116,7 @@ func checkNodeFlags(
 	command *cobra.Command, o benchnode.Options, clients []int, rows []string, scale float64,
 ) error {
 	unknown := func(row string) bool { return !slices.Contains(benchnode.Rows(), row) }
-	compares := func(row string) bool { return slices.Contains(benchnode.Rows()[:6], row) }
+	compares := func(row string) bool { return slices.Contains(benchnode.Rows()[:8], row) }
 	_, noPeers := os.ReadDir(o.Peers)
 	switch {
 	case o.Rounds < 1:
@@ -128,8 +132,8 @@ func checkNodeFlags(
 	case !(scale > 0 && scale <= 1):
 		return cli.Usage(command, "--scale %v, expected more than 0 and at most 1", scale)
 	case slices.ContainsFunc(rows, compares) && noPeers != nil:
-		return cli.Usage(command, "--peers %q is no directory, and the rows small, large, nats, "+
-			"library, store and polls need one; give --peers bench/peers", o.Peers)
+		return cli.Usage(command, "--peers %q is no directory, and the rows small, shared, "+
+			"large, nats, library, embedded, store and polls need one; give --peers bench/peers", o.Peers)
 	}
 	return nil
 }

@@ -46,8 +46,9 @@ type Config struct {
 	// tells when all members have been upgraded.
 	Version string
 	// FeatureLevel, if it is set, is a level that this node requires of its peers from now on. A new
-	// cluster has the highest level without it. Set it to 3 once all nodes of a cluster of release
-	// 0.3.0 are upgraded; the cluster then gets an identity. That cannot be undone.
+	// cluster has the highest level without it. Set it to 4 once all nodes of an older cluster are
+	// upgraded. The other nodes then adopt the level too. That cannot be undone. Level 3 gives the
+	// cluster an identity, and level 4 lets concurrent commands share a request.
 	FeatureLevel int
 	// Log receives the node's events. The default is slog.Default. If its handler blocks, the
 	// node drops records and goes on.

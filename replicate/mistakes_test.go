@@ -194,11 +194,11 @@ func TestNodesThatAreRestoredFromTwoBackupsRefuseEachOther(t *testing.T) {
 	assert.False(t, c.nodes[0].Status().Ready)
 }
 
-func TestAClusterOfTheLastReleaseGetsAnIdentityAtTheLevelThatItsNodesRequire(t *testing.T) {
+func TestAClusterOfLevelTwoGetsAnIdentityAtTheLevelThatItsNodesRequire(t *testing.T) {
 	t.Parallel()
 	c := formatted[*counter](t, 2)
-	for i, config := range c.configs { // That release pins a new directory to level 2.
-		require.NoError(t, os.Rename(filepath.Join(config.Dir, "feature-level-3"),
+	for i, config := range c.configs { // Release 0.3.0 pins a new directory to level 2.
+		require.NoError(t, os.Rename(filepath.Join(config.Dir, "feature-level-4"),
 			filepath.Join(config.Dir, "feature-level-2")))
 		c.open(i, newCounter)
 	}

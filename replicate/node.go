@@ -44,6 +44,9 @@ func (n *Node[M]) engine() *engine.Engine { return (*engine.Engine)(n) }
 // it waits, so give the context a deadline. On a node that keeps pausing, has a slow disk or has
 // slow or failing links, it fails early while other nodes can serve. So does [Node.Read].
 //
+// From feature level 4 on, concurrent small commands share a request. Each keeps its own index and
+// result. If the context ends after a shared request has left, the outcome is unknown.
+//
 // Errors: [ErrNotApplied], [ErrUnknown], [ErrResultLost].
 func (n *Node[M]) Submit(ctx context.Context, command []byte) ([]byte, error) {
 	return n.engine().Submit(ctx, command)

@@ -9,6 +9,7 @@ import (
 	"log/slog"
 	"net"
 	"os"
+	"runtime"
 	"sync"
 	"time"
 
@@ -176,7 +177,7 @@ func (s *server) start(newMachine func() (*engine.Machine, error)) error {
 			Cluster: p.Members().Cluster, Replica: wire.ReplicaID(c.Self), Tick: tick, Log: c.Log,
 		},
 		Machine: newMachine, Version: c.Version, Close: s.close,
-		ConcurrentReads: c.ConcurrentReads, Go: func(f func()) { go f() },
+		ConcurrentReads: c.ConcurrentReads, Go: func(f func()) { go f() }, Yield: runtime.Gosched,
 		Host: s.trace.Observe(groups.First, replica.Config{Seed: p.Seed(), Gather: true}),
 	}, p.Storage(), p.Environment())
 	// The peers take an open port for a live node, so the restore comes first.

@@ -22,7 +22,8 @@
 // drops messages, and is partitioned in one or both directions. Snapshots are frequent, and lagging
 // nodes fetch them. In half of the runs, nodes are also added, removed and replaced. Machines are
 // slow or hang for seconds, the writer of a snapshot fails, and Restore gets short reads. Then all
-// faults end.
+// faults end. In a third of the runs, the clients crowd at one node, and their commands share
+// requests.
 //
 // A [replicate.Durable] gets a real directory from [Test].Open. A crash leaves its files as they
 // are between two calls, without its Close. A power cut may take them back to its last Sync. Errors

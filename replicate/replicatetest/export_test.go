@@ -17,6 +17,8 @@ type Outcome struct {
 	Vacuous error
 	Digest  uint64
 	Summary string
+	// Combined counts the commands that have shared a request.
+	Combined int
 }
 
 // Seed runs one seed without failing the test.
@@ -33,5 +35,17 @@ func Seed[M replicate.Machine](t *testing.T, test Test[M], seed uint64, controls
 	}
 	var total counts
 	failure, hasModel := runSeed(t, app, seed, &total), test.Model != nil
-	return Outcome{failure, total.vacuous(hasModel), total.digest, total.summary(hasModel)}
+	return Outcome{
+		failure, total.vacuous(hasModel), total.digest, total.summary(hasModel), total.combined,
+	}
+}
+
+// CrowdedSeeds returns the first seeds whose nodes combine commands.
+func CrowdedSeeds(count int) (seeds []uint64) {
+	for seed := uint64(0); len(seeds) < count; seed++ {
+		if isCrowded(seed) {
+			seeds = append(seeds, seed)
+		}
+	}
+	return seeds
 }

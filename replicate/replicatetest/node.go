@@ -118,7 +118,7 @@ func (b *boot) open() (err error) {
 		Machine:    b.newMachine,
 		Host:       s.validator.observing(b.ID, replica.Config{Seed: s.random.Uint64(), Gather: true}),
 		BlockBytes: s.blockBytes, SnapshotSpacing: s.snapshotSpacing, Close: b.close,
-		Go:     s.spawn,
+		Go: s.spawn, Combining: s.combining(),
 		OnCall: func(c engine.Call) func([]byte, error) { return s.calls.begin(b, c) },
 	}, b.storage, groups.Environment{
 		Clock: s, Network: b, Disk: b.Disk,
@@ -157,6 +157,7 @@ func (n *node) Stop() {
 	b.keepFiles()
 	b.engine.Release(func(error) {}) // The machine's guard has reported any error.
 	n.Disk.Inject(nil)
+	n.sim.counts.combined += int(b.engine.Combined())
 	n.sim.counts.transfers += int(b.group.Host().Counters().Installed)
 }
 

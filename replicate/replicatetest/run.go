@@ -202,6 +202,8 @@ type counts struct {
 	commands, changes, reads, unknown                          int
 	crashes, powerLosses, lostDisks, partitions, pauses, views int
 	restores, transfers, epochs                                int
+	// combined counts the commands that have left their node in a request with others.
+	combined int
 	// stuck counts the machines that hung, and failedCalls the calls that a fault made fail.
 	stuck, failedCalls int
 	// reopened counts the machines that found commands in their files, and unsyncedLost the power cuts

@@ -46,6 +46,8 @@ type simulation struct {
 	view int
 	// snapshotSpacing and blockBytes are the same on all nodes.
 	snapshotSpacing, blockBytes int64
+	// crowded makes the clients use the same node, and the nodes combine as few as two commands.
+	crowded bool
 
 	// directory has the files of all machines, or is empty if there are none.
 	directory string
@@ -81,6 +83,7 @@ func newSimulation(t *testing.T, app *application, seed uint64, total *counts) *
 		snapshotSpacing: 512 << 10 << r.IntN(4), blockBytes: int64(r.Pick(512, 4096)),
 		began: time.Now(), //nolint:forbidigo // It is simulated.
 	}
+	s.crowded = isCrowded(seed)
 	s.ticked, s.reference.sim, s.calls.sim, s.validator.sim = s.began, s, s, s
 	s.buildCluster()
 	s.buildNodes()
@@ -227,6 +230,9 @@ func (s *simulation) end() {
 // pickEngine prefers a node that runs.
 func (s *simulation) pickEngine() *engine.Engine {
 	n := s.pickNode()
+	if s.crowded && s.random.Chance(7, 8) {
+		n = s.crowdedNode()
+	}
 	for tries := 0; n.boot.over() && tries < 3; tries++ {
 		n = s.pickNode()
 	}

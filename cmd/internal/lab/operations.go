@@ -9,6 +9,7 @@ import (
 	"regexp"
 	"slices"
 
+	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
 	"github.com/viewstamp/viewstamp/internal/harness/meshtest"
 )
 
@@ -59,8 +60,8 @@ func (o *operator) operate() {
 	if o.features.Learner && o.features.Release { // A level needs all members.
 		o.do("member", "remove", o.address(absent).Mesh)
 	}
-	o.await("level 3 is enabled", func() bool {
-		_, err := o.online("level", "--enable", "3")
+	o.await("the highest level is enabled", func() bool {
+		_, err := o.online("level", "--enable", fmt.Sprint(metadata.LevelMax()))
 		return err == nil
 	})
 	o.finishChange()

@@ -88,6 +88,8 @@ type client struct {
 	actor *crossplane.Actor
 	// member is an actor's state in the shared consumer group.
 	member member
+	// carrier, if not nil, makes the client carry the requests of the shared client.
+	carrier *carrier
 }
 
 func newClient(s *simulation, place int) *client {
@@ -107,7 +109,7 @@ func newClient(s *simulation, place int) *client {
 // unnumbered reports whether the client behaves as Apache Iggy's do: its Registers have no number,
 // and its request numbers have gaps. Such clients share the client tables with the others.
 func (c *client) unnumbered() bool {
-	return !c.s.options.Calm && (c.index%3 == 2) != (c.actor != nil)
+	return !c.s.options.Calm && c.carrier == nil && (c.index%3 == 2) != (c.actor != nil)
 }
 
 // clientOf returns the index of the client that an id belongs to.

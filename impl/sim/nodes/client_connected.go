@@ -42,6 +42,11 @@ func (c *client) newConnected(token string) *connected {
 func (c *client) submit() {
 	var r library.Request
 	switch {
+	case c.carrier != nil:
+		var waiting bool
+		if r, waiting = c.carry(); !waiting {
+			return
+		}
 	case c.actor != nil:
 		r = c.nextAction()
 	case c.wantsRead():
@@ -53,7 +58,8 @@ func (c *client) submit() {
 		r.Code = protocol.CodeOf(c.request.Operation)
 		r.Body = c.bodyWithTopic(r.Code)
 	}
-	c.connected.selection.movable = c.reading || c.group == metadataGroup && c.actor == nil
+	c.connected.selection.movable = c.reading || c.carrier != nil ||
+		c.group == metadataGroup && c.actor == nil
 	c.apply(c.connected.session.Submit(r), nil)
 	if c.busy && c.connected.connection == nil {
 		c.connect()
@@ -182,6 +188,8 @@ func (c *client) apply(out library.Output, reply *wire.Reply) {
 // check fails if it had an effect after all.
 func (c *client) conclude(o *library.Outcome, reply *wire.Reply) {
 	switch {
+	case c.carrier != nil:
+		c.finishCarrying(o)
 	case c.actor != nil:
 		c.finishAction(o)
 	case o.Verdict == library.Unknown:

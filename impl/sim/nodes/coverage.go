@@ -141,12 +141,13 @@ const (
 	brokerAsleep       = "asleep"          // A tick skipped at least one group.
 	brokerPingRefused  = "ping_refused"    // A node refused a health ping.
 	brokerLeft         = "client_left"     // A client gave up waiting for a node.
+	brokerCombined     = "combined"        // A send carried several calls of a shared client.
 )
 
 var brokerNames = []string{
 	brokerPassedOn, brokerLogin, brokerRouted, brokerNotCommitted, brokerUnknown, brokerEvicted,
 	brokerProposed, brokerAbsent, brokerReturned, brokerAsleep, brokerRelayed,
-	brokerHandover, brokerGap, brokerPingRefused, brokerLeft,
+	brokerHandover, brokerGap, brokerPingRefused, brokerLeft, brokerCombined,
 }
 
 // kindNames returns the kinds of linearizable reads.

@@ -41,7 +41,8 @@
 // the broker routes and retries for them (client_connected.go). Local reads run alongside. In many
 // storm runs further clients purge, delete and create one topic between their sends and polls.
 // Their history must be linearizable across metadata and partitions (workload_planes.go). One seed
-// in 16 is dedicated to that workload.
+// in 16 is dedicated to that workload. A run with many connections also has six callers that share
+// the Go client's real sender, which combines and numbers their sends (workload_shared.go).
 //
 // New kinds of fault belong in this package. The simulator of cores stays as it is, because
 // recorded results depend on the order of its random draws.

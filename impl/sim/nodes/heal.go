@@ -227,6 +227,7 @@ func (s *simulation) finish() error {
 		s.compareStates()
 		s.readAll(s.processes[0], (processesMax+1)*readerIDsPerProcess, lin.LevelLinearizable)
 	}
+	s.shared.leaveOpen()
 	for _, c := range s.clients {
 		if c.busy && !c.registering && !c.reading {
 			c.operation.Open = true

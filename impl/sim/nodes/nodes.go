@@ -42,6 +42,8 @@ type simulation struct {
 	operator *testbed.Operator
 	// clients has the ordinary clients, and then the actors.
 	clients []*client
+	// shared is nil unless several callers share a Go client.
+	shared *sharedClient
 	// history records what the clients have seen.
 	history history
 	// check checks the safety properties.
@@ -164,6 +166,7 @@ func (s *simulation) buildCluster() {
 
 // release ends all tasks, and returns the run's memory to the pools.
 func (s *simulation) release() {
+	s.shared.end()
 	s.schedule.Reset()
 	s.history.release()
 	for _, p := range s.computers {
@@ -198,6 +201,7 @@ func (s *simulation) start() error {
 	for i := range s.plan.clients.actors {
 		s.clients = append(s.clients, newActor(s, i))
 	}
+	s.startSharedClient()
 	return nil
 }
 
@@ -242,6 +246,7 @@ func (s *simulation) tick() {
 	for _, p := range s.processes {
 		p.tick()
 	}
+	s.shared.tick()
 	for _, c := range s.clients {
 		if s.schedule.Now >= c.sendAt {
 			c.tick()

@@ -41,7 +41,7 @@ func TestTheBytesOfARunAreThoseOfItsSeed(t *testing.T) {
 	for seed := range uint64(4) {
 		digests += fmt.Sprintf("%016x ", run(t, nodes.Options{Seed: seed, Ticks: 600}).Digest)
 	}
-	assert.Equal(t, "d539236a44d45d06 bdc82ecb63577d18 2f9f16416ca08220 0f7c19ed2e7db554 ", digests)
+	assert.Equal(t, "d539236a44d45d06 658c21c95c6334e1 c64cdaa2fdeb1b52 0f7c19ed2e7db554 ", digests)
 }
 
 // As the digests, for the bytes of a trace. To record a run changes nothing of it.
@@ -56,7 +56,7 @@ func TestTheTraceOfASeedHasThePinnedHash(t *testing.T) {
 	options.Trace = record.New(w, record.Options{})
 	assert.Equal(t, unrecorded.Digest, run(t, options).Digest)
 	require.NoError(t, w.Close())
-	assert.Equal(t, "a843d7c48be8547209c05dd1cc36aceb9c2d4005e364aa3c91c01452bfc9ff60",
+	assert.Equal(t, "7ef30a700d4c68b68b746b0c9a4eb0dfc9dd5e515618fd1ef325640b25136753",
 		fmt.Sprintf("%x", hash.Sum(nil)))
 }
 

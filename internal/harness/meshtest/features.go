@@ -6,7 +6,7 @@ import "math/rand/v2"
 // takes a cluster through all operations, and its seed chooses the features.
 
 // LastRelease is the commit with which a cluster begins if it is to be upgraded.
-const LastRelease = "101d85c7"
+const LastRelease = "4e552c24"
 
 // Features are the choices of one run.
 type Features struct {
@@ -35,8 +35,8 @@ func FeaturesOf(seed int) Features {
 	return Features{bits&1 != 0, bits&2 != 0, bits&4 != 0, bits&8 != 0, bits&16 != 0}
 }
 
-// HasKey reports whether the nodes share a key. The last release cannot change members without one.
-func (f Features) HasKey() bool { return !f.TLS || f.Release }
+// HasKey reports whether the nodes share a key.
+func (f Features) HasKey() bool { return !f.TLS }
 
 // FounderSettings returns the settings of the first nodes, each as key=value.
 func (f Features) FounderSettings() []string {
@@ -53,9 +53,5 @@ func (f Features) JoinerSettings() []string {
 	if !f.Settings {
 		return nil
 	}
-	settings := []string{"batches.pipeline=8", "run.shards=1", "run.tick=15ms"}
-	if f.Release { // Below feature level 3, all nodes need the same capacity.
-		settings = append(settings, "clients.sessions_max=64")
-	}
-	return settings
+	return []string{"batches.pipeline=8", "run.shards=1", "run.tick=15ms"}
 }

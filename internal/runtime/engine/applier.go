@@ -31,15 +31,16 @@ const (
 	spacingMax = 1 << 30
 )
 
-// runRequestsMax and runBytesMax bound a run of several ops. No caller gets its result, and no read
-// its turn, before the whole run is applied. So a slow machine gets shorter runs (batch.go). One op
-// alone has up to runRequestsMax requests.
+// runRequestsMax and runBytesMax bound the commands in a run of several ops. No caller gets its
+// result, and no read its turn, before the whole run is applied. So a slow machine gets shorter runs
+// (batch.go). One op alone has up to runRequestsMax requests.
 const runRequestsMax, runBytesMax = 256, CommandBytesMax
 
 // sessionsConfig is the client table of every node. Snapshots store it.
 func sessionsConfig() clienttable.Config {
 	return clienttable.Config{
 		Shape: clienttable.Numbered, Capacity: sessionsKept, Ring: 1, ReplyBytes: 1 + keptResultBytes,
+		LargeReplyBytes: sharedResultBytes,
 	}
 }
 
@@ -223,27 +224,44 @@ type request struct {
 	Command
 	client wire.ClientID
 	number wire.RequestNumber
+	// place is the command's position in a shared request, from 0.
+	place int
+	// shared is the number of commands in that request, or 0 if the command has its own.
+	shared int
 }
 
 // collector stands behind the applier's client table, and lists the commands that it lets through.
 type collector struct{ requests []request }
 
-// Execute implements statemachine.Machine. It copies the command, because the host keeps the
+// Execute implements statemachine.Machine. It copies the commands, because the host keeps the
 // prepare for repair.
 func (c *collector) Execute(p *wire.Prepare) []byte {
 	h := &p.Header
-	if h.Operation != operationApply { // Others change the members.
-		return nil
+	switch h.Operation { //nolint:exhaustive // Others change the members.
+	case operationApply:
+		c.add(h, p.Body, 0, 0)
+	case operationApplyMany:
+		commands := splitParts(p.Body)
+		for place, command := range commands {
+			c.add(h, command, place, len(commands))
+		}
 	}
+	return nil
+}
+
+// add lists a command, and gives it the next index of its op.
+func (c *collector) add(h *wire.PrepareHeader, command []byte, place, shared int) {
 	index := uint64(h.Op) << indexBits
 	if n := len(c.requests); n > 0 {
 		index = max(index, c.requests[n-1].Index+1)
 	}
-	c.requests = append(c.requests, request{Command{
-		Data: bytes.Clone(p.Body), Op: uint64(h.Op), Index: index,
-		Time: time.UnixMicro(int64(h.Timestamp)).UTC(),
-	}, h.Client, h.Request})
-	return nil
+	c.requests = append(c.requests, request{
+		Command: Command{
+			Data: bytes.Clone(command), Op: uint64(h.Op), Index: index,
+			Time: time.UnixMicro(int64(h.Timestamp)).UTC(),
+		},
+		client: h.Client, number: h.Request, place: place, shared: shared,
+	})
 }
 
 // Checksum implements statemachine.Machine.
@@ -281,11 +299,12 @@ func (a *Applier) Replay(ops []*wire.Prepare) error {
 func (a *Applier) Run(
 	ops []*wire.Prepare, spacing uint64, done outcome,
 ) (taken int, due bool, err error) {
-	requests, size := 0, 0
+	size := 0
 	for ; taken < len(ops) && !due; taken++ {
 		p := ops[taken]
-		requests, size = requests+wire.RequestsOf(p), size+len(p.Body)
-		if taken > 0 && (requests > a.pace.limit() || size > runBytesMax) {
+		size += len(p.Body)
+		room := a.pace.limit() - len(a.collector.requests)
+		if taken > 0 && (size > runBytesMax || commandsOf(p) > room) {
 			break
 		}
 		a.table.Decide(p, func(*wire.Prepare, clienttable.Answer) {})

@@ -79,21 +79,54 @@ func (e *Engine) Submit(ctx context.Context, command []byte) (result []byte, err
 		return nil, fmt.Errorf("%w: it has %d bytes, and the limit is %d; split it", ErrNotApplied,
 			len(command), CommandBytesMax)
 	}
+	if !e.levels.enabled.Load() || len(command) > sharedBytesMax || ctx.Err() != nil {
+		return e.submitAlone(ctx, command, func() {})
+	}
+	if began, entered := e.line.Enter(len(command)); entered {
+		return e.submitAlone(ctx, command, func() { e.line.Leave(began) })
+	}
+	return e.submitShared(ctx, command)
+}
+
+// submitAlone gives a command a request of its own. It calls ended when that request is over, which
+// can be long before this node has the result.
+func (e *Engine) submitAlone(ctx context.Context, command []byte, ended func()) ([]byte, error) {
 	c := e.begin(ctx)
 	defer c.end()
+	s, reply, err := e.request(c, operationApply, bytes.Clone(command))
+	ended()
+	if err != nil {
+		return nil, err
+	}
+	defer e.sessions.put(s)
+	if result, follows := readResult(reply.Body); follows {
+		return result, nil
+	}
+	return e.ownResult(s, 0, e.awaitApplied(c, reply.Op))
+}
+
+// request has the cluster execute a request at most once. Unless there is an error, the caller must
+// put the session back.
+func (e *Engine) request(
+	c *call, operation wire.Operation, body []byte,
+) (*session, *wire.Reply, error) {
 	s := e.sessions.take()
 	for ; s == nil; s = e.sessions.take() {
 		if !e.env.Clock.Wait(c, e.sessions.freed, 0) {
-			return nil, fmt.Errorf("%w: %w", ErrNotApplied, c.Err())
+			return nil, nil, fmt.Errorf("%w: %w", ErrNotApplied, c.Err())
 		}
 	}
-	defer e.sessions.put(s)
-	request := wire.Request{Operation: operationApply, Body: bytes.Clone(command)}
+	request := wire.Request{Operation: operation, Body: body}
 	request.HashBody()
-	return e.submit(c, s, request)
+	reply, err := e.submit(c, s, request)
+	if err != nil {
+		e.sessions.put(s)
+		return nil, nil, err
+	}
+	return s, reply, nil
 }
 
-func (e *Engine) submit(c *call, s *session, request wire.Request) ([]byte, error) {
+func (e *Engine) submit(c *call, s *session, request wire.Request) (*wire.Reply, error) {
 	held, status := false, uint32(0) // held reports that a log may hold a copy of the request.
 	var ended error
 	for ended = c.Err(); ended == nil; ended = e.mustEnd(c) {
@@ -111,7 +144,7 @@ func (e *Engine) submit(c *call, s *session, request wire.Request) ([]byte, erro
 			held = true
 		case status == 0, status == replica.StatusApplied:
 			s.last++
-			return e.result(c, s, reply)
+			return reply, nil
 		case status == groups.StatusUnknown, groups.Refused(reply):
 			e.pause(c)
 		case status == replica.StatusTooLarge && !held:
@@ -131,22 +164,6 @@ func (e *Engine) submit(c *call, s *session, request wire.Request) ([]byte, erro
 		return nil, fmt.Errorf("%w: %w: %w", ErrNotApplied, errDiskFull, ended)
 	}
 	return nil, fmt.Errorf("%w: %w", ErrNotApplied, ended)
-}
-
-// result returns the result of a command that was applied. If the reply lacks it, the call waits
-// until this node has applied the command too.
-func (e *Engine) result(c *call, s *session, reply *wire.Reply) ([]byte, error) {
-	if len(reply.Body) > 0 && reply.Body[0] == resultFollows {
-		return bytes.Clone(reply.Body[1:]), nil // The client table may share the body.
-	}
-	cause := errSkipped
-	if !e.state.await(c, reply.Op) {
-		cause = c.Err()
-	}
-	if result, kept := e.sessions.takeResult(s); kept {
-		return result, nil
-	}
-	return nil, fmt.Errorf("%w: %w", ErrResultLost, cause)
 }
 
 // register tries to open a session, and returns the status of the reply. A Register without an

@@ -73,7 +73,7 @@ func (e *Engine) receiveDigests(from wire.ReplicaID, body []byte) {
 	if err != nil {
 		return
 	}
-	e.versions.note(from, body[size:])
+	e.versions.note(from, e.noteLevels(from, body[size:]))
 	e.noteCatchUp(from, r.CatchingUp)
 	if r.Version != e.digests.version {
 		clear(r.Digests[:])
@@ -102,7 +102,7 @@ func (e *Engine) compareDigests() {
 
 func (e *Engine) sendDigests(r report) {
 	body, _ := binary.Append(nil, binary.LittleEndian, r) // Its size is fixed.
-	body = append(body, versionFollows+e.config.Version...)
+	body = append(e.appendLevels(body), versionFollows+e.config.Version...)
 	m := &wire.Request{
 		Cluster: wire.ClusterIDOf(e.config.Cluster), Client: e.reader, Number: 1, Code: codeDigests,
 		Operation: wire.OperationNonReplicated, Body: body,

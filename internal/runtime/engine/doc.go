@@ -44,6 +44,8 @@
 //
 //   - A command is applied at most once, and [ErrNotApplied] is returned only if no log can hold it
 //     (R18).
+//   - Commands that share a request keep their own indexes, results and outcomes (combine.go). No
+//     node sends such a request before all members hold its feature level (levels.go).
 //   - A linearizable read sees every command that completed before the read began (R19).
 //   - The event loop never calls the user's code, and never waits for it (state.go).
 //   - Calls of the user's state machine overlap only as the table of replicate.Machine allows.

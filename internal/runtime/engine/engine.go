@@ -17,6 +17,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/runtime/groups"
 	"github.com/viewstamp/viewstamp/internal/runtime/statefile"
+	"github.com/viewstamp/viewstamp/internal/util/combine"
 )
 
 // The errors of package replicate.
@@ -37,6 +38,8 @@ const (
 
 	// operationApply is the operation of a user's command. Logs store it.
 	operationApply wire.Operation = 128
+	// operationApplyMany is the operation of several commands in one request (combine.go).
+	operationApplyMany wire.Operation = 129
 	// codeReadIndex and codeDigests are the requests that enter no log.
 	codeReadIndex, codeDigests = 1, 2
 )
@@ -52,6 +55,8 @@ type Config struct {
 	ConcurrentReads bool
 	// Go starts a goroutine that may call the state machine.
 	Go func(func())
+	// Yield lets other goroutines run. It is nil in a simulator.
+	Yield func()
 	// Host may set the seed, the limits and the observers of the group's host. The engine fills in the
 	// GroupConfig and the sessions, and the timers if they are zero.
 	Host replica.Config
@@ -61,6 +66,8 @@ type Config struct {
 	// BlockBytes is the size of a state file's blocks, and SnapshotSpacing the least distance of two
 	// snapshots in the schedule, a power of two. Zero means the default. All nodes must agree on both.
 	BlockBytes, SnapshotSpacing int64
+	// Combining replaces the default limits of shared requests, unless it is zero.
+	Combining combine.Limits
 	// OnCall sees each Submit and Read begin, and the function that it returns sees the call end. Both
 	// run on the caller's goroutine, and may wait.
 	OnCall func(Call) (returned func(result []byte, err error))
@@ -88,6 +95,10 @@ type Engine struct {
 	stall    stall
 	holdUp   holdUp
 	versions versions
+	// line combines concurrent commands.
+	line *combine.Line[submission]
+	// levels tells whether they may be combined yet.
+	levels levels
 	// reader is the client of this node's linearizable reads, and reads numbers them.
 	reader wire.ClientID
 	reads  atomic.Uint64
@@ -129,6 +140,7 @@ func New(config Config, storage *replica.Storage, env groups.Environment) *Engin
 	e.state.applier.pace.now = env.Clock.Now
 	e.state.applier.header.BlockBytes = config.BlockBytes
 	e.sessions.freed, e.sessions.byClient = make(chan struct{}, 1), map[wire.ClientID]*session{}
+	e.line, e.levels.wanted = e.newLine(), make(chan struct{}, 1)
 	env.Network = gatedNetwork{env.Network, e}
 	e.node = groups.New(config.Config, storage, env)
 	e.group = e.node.NewGroup(groups.First, service{e})
@@ -165,7 +177,7 @@ func (e *Engine) Runtime() *groups.Node { return e.node }
 
 // Tasks returns the background work. A task returns nil when its context ends or its work is done.
 func (e *Engine) Tasks() []func(context.Context) error {
-	return []func(context.Context) error{e.rejoin, e.awaitFailure, e.node.KeepMembers}
+	return []func(context.Context) error{e.rejoin, e.awaitFailure, e.node.KeepMembers, e.adoptLevel}
 }
 
 // rejoin records when a directory that replaces a lost one holds the log again (R16).
@@ -298,6 +310,7 @@ func (s service) Serve(m *wire.Request) {
 // Tick implements [groups.Service].
 func (s service) Tick() {
 	s.engine.node.Follow(s.engine.group.Host().ExecutedMembers())
+	s.engine.followLevels()
 	s.engine.compareDigests()
 	s.engine.coverFirstState()
 	s.engine.checkMachine()

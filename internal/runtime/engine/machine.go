@@ -21,7 +21,7 @@ type Command = struct {
 type Traits = struct{ IsolatedReads, OwnsResources bool }
 
 // indexBits is the width of a command's place among those of its op, which is the low part of its
-// index. An op has at most clienttable.BatchMax commands.
+// index. An op has at most runRequestsMax requests, each with at most sharedCommandsMax commands.
 const indexBits = 16
 
 // opOf returns the op of the command with an index.

@@ -10,7 +10,7 @@ import (
 )
 
 const (
-	// sessionsMax bounds the commands that a node has in flight.
+	// sessionsMax bounds the requests that a node has in flight.
 	sessionsMax = 1024
 	// sessionsKept is the capacity of the client table. Snapshots store it.
 	sessionsKept = 8 * sessionsMax
@@ -19,7 +19,7 @@ const (
 	openingMax = 16
 )
 
-// session is an entry in the client table. It has at most one command in flight.
+// session is an entry in the client table. It has at most one request in flight.
 //
 // A session whose command has an unknown outcome gets a new client. A late reply to that command
 // could otherwise be taken for the reply to the next one.
@@ -30,9 +30,10 @@ type session struct {
 
 	// opening reports that the session counts towards openingMax. sessions.mu guards it and the rest.
 	opening bool
-	// result is what this node's own machine returned for the request resultOf.
-	result   []byte
-	resultOf wire.RequestNumber
+	// results has what this node's own machine has returned, by the command's place in its request.
+	results map[int][]byte
+	// resultsOf is the number of that request.
+	resultsOf wire.RequestNumber
 }
 
 // sessions is the pool of a node's sessions.
@@ -97,7 +98,7 @@ func (p *sessions) put(s *session) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.inUse--
-	s.result = nil
+	clear(s.results)
 	if s.number == 0 {
 		p.unopened = append(p.unopened, s)
 	} else {
@@ -122,18 +123,31 @@ func (p *sessions) reset(s *session) {
 	*s = session{opening: s.opening}
 }
 
-// keepResult copies a result if its client is a session of this node.
-func (p *sessions) keepResult(client wire.ClientID, number wire.RequestNumber, result []byte) {
+// keepResult copies the result of a command if its client is a session of this node.
+func (p *sessions) keepResult(r *request, result []byte) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if s := p.byClient[client]; s != nil {
-		s.result, s.resultOf = bytes.Clone(result), number
+	s := p.byClient[r.client]
+	if s == nil {
+		return
 	}
+	if s.results == nil {
+		s.results = map[int][]byte{}
+	}
+	if s.resultsOf != r.number {
+		clear(s.results)
+		s.resultsOf = r.number
+	}
+	s.results[r.place] = bytes.Clone(result)
 }
 
-// takeResult returns what keepResult has kept for a session's last command.
-func (p *sessions) takeResult(s *session) (result []byte, kept bool) {
+// keptResult returns what keepResult has kept for a command of a session's last request.
+func (p *sessions) keptResult(s *session, place int) (result []byte, kept bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return s.result, s.resultOf == s.last
+	if s.resultsOf != s.last {
+		return nil, false
+	}
+	result, kept = s.results[place]
+	return result, kept
 }

@@ -17,10 +17,6 @@ import (
 // ops, one snapshot, one export and one load in it. Reads run on the goroutines of their callers,
 // and take turns with the worker, unless the machine isolates them.
 
-// The first byte of a stored result. A result is absent if it is too large for the client table, or
-// if this node's machine had the command before its boot.
-const resultFollows, resultAbsent = 1, 2
-
 // state presents the user's state machine to the host, as a streaming one.
 type state struct {
 	engine *Engine
@@ -58,7 +54,7 @@ type state struct {
 // appliedOp is what the host needs to execute an op that the machine has applied.
 type appliedOp struct {
 	id wire.PrepareID
-	// results are those of the op's remaining commands, as the client table stores them.
+	// results are those of the op's remaining requests, as the client table stores them.
 	results [][]byte
 	// snapshotDue reports that the schedule has a snapshot after this op.
 	snapshotDue bool
@@ -264,21 +260,21 @@ func (s *state) run(ops []*wire.Prepare) (applied []appliedOp, absent bool, err 
 	applied = make([]appliedOp, len(ops))
 	stateBytes, durable := e.counters.snapshotBytes.Load(), s.applier.machine.Durable()
 	spacing := spacingFor(e.config.SnapshotSpacing, int64(stateBytes))
+	var stored []byte // It has the results of the current request so far.
 	taken, due, err := s.applier.Run(ops, spacing, func(r *request, result []byte, wasApplied bool) {
-		var stored []byte
-		if wasApplied && len(result) <= keptResultBytes {
-			stored = append(append(make([]byte, 0, 1+len(result)), resultFollows), result...)
-		} else {
-			stored, absent = []byte{resultAbsent}, true
+		follows := wasApplied && len(result) <= keptResultBytes
+		absent = absent || !follows
+		stored = appendResult(stored, result, follows, r.shared > 0)
+		if r.place+1 >= r.shared {
+			op := &applied[wire.Op(r.Op)-first]
+			op.results, stored = append(op.results, stored), nil
 		}
-		op := &applied[wire.Op(r.Op)-first]
-		op.results = append(op.results, stored)
 		if wasApplied {
 			e.counters.applied.Add(1)
 		}
 		// A primary with a machine on disk may lack even a small result.
-		if wasApplied && (durable || len(result) > keptResultBytes) {
-			e.sessions.keepResult(r.client, r.number, result)
+		if wasApplied && (durable || !follows) {
+			e.sessions.keepResult(r, result)
 		}
 	})
 	for i := range taken {
@@ -298,7 +294,8 @@ func errOtherHistory(op wire.Op) error {
 // Execute implements statemachine.Machine. It returns the result that [state.Apply] has kept.
 func (s *state) Execute(p *wire.Prepare) (result []byte) {
 	op := &s.unexecuted[0]
-	if p.Header.Operation == operationApply && len(op.results) > 0 { // Executed checks the op.
+	applies := p.Header.Operation == operationApply || p.Header.Operation == operationApplyMany
+	if applies && len(op.results) > 0 { // Executed checks the op.
 		result, op.results = op.results[0], op.results[1:]
 	}
 	return result

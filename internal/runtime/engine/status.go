@@ -18,10 +18,12 @@ type Status struct {
 // counters count since the boot, except for snapshotBytes and missingOps.
 type counters struct {
 	submitted, notApplied, unknown, applied atomic.Uint64
-	reads, readsFailed                      atomic.Uint64
-	snapshots, snapshotBytes, mismatches    atomic.Uint64
-	snapshotsFailed                         atomic.Uint64
-	transfers, transferBytes, missingOps    atomic.Uint64
+	// combined counts the commands that have left in a request with others.
+	combined                             atomic.Uint64
+	reads, readsFailed                   atomic.Uint64
+	snapshots, snapshotBytes, mismatches atomic.Uint64
+	snapshotsFailed                      atomic.Uint64
+	transfers, transferBytes, missingOps atomic.Uint64
 }
 
 func (c *counters) countSubmit(err error) {

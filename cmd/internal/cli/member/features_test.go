@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli/clitest"
+	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
 	"github.com/viewstamp/viewstamp/internal/harness/meshtest"
 	"github.com/viewstamp/viewstamp/internal/util/ports"
 )
@@ -92,12 +93,13 @@ func (f features) run(t *testing.T, release string) {
 	load.advance()
 
 	upgrade(c.nodes[0])
+	highest := fmt.Sprint(metadata.LevelMax())
 	if f.Learner && f.Release { // A level needs all members.
-		c.refused("start node", "level", "--enable", "3")
+		c.refused("start node", "level", "--enable", highest)
 		c.must("member", "remove", learner)
 	}
-	c.eventually("level 3 is enabled", func() bool {
-		exit, _, _ := c.execute(c.asRoot("level", "--enable", "3")...)
+	c.eventually("the highest level is enabled", func() bool {
+		exit, _, _ := c.execute(c.asRoot("level", "--enable", highest)...)
 		return exit == 0
 	})
 	c.eventually("the cluster has an identity", func() bool { return c.list().ClusterID != "" })

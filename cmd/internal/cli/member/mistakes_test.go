@@ -16,7 +16,6 @@ import (
 	"github.com/viewstamp/viewstamp/cmd/internal/cli/clitest"
 	"github.com/viewstamp/viewstamp/impl/client"
 	"github.com/viewstamp/viewstamp/impl/protocol"
-	"github.com/viewstamp/viewstamp/internal/harness/meshtest"
 	"github.com/viewstamp/viewstamp/internal/util/ports"
 )
 
@@ -143,7 +142,7 @@ func TestTheCopyThatAMoveLeavesBehindTakesNoPlace(t *testing.T) {
 func TestAHaltedVoterDoesNotCountAsHealthy(t *testing.T) {
 	long(t)
 	c := newCluster(t)
-	c.program = clitest.BuildRelease(t, meshtest.LastRelease)
+	c.program = clitest.BuildRelease(t, "101d85c7")
 	c.found(3, func(replica int, dir string) {
 		c.formatAs(replica, 3, dir)
 		c.nodes[2].settings = []string{"clients.sessions_max=2"}

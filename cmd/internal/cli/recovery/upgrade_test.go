@@ -19,7 +19,7 @@ import (
 // send fails.
 func TestRollingUpgradeAndDowngrade(t *testing.T) {
 	t.Parallel()
-	for commit, level := range map[string]int{"dee009b": 1, "101d85c7": 2} {
+	for commit, level := range map[string]int{"dee009b": 1, "101d85c7": 2, "4e552c24": 3} {
 		t.Run(commit, func(t *testing.T) {
 			next := drill(t)
 			upgradeAndDowngrade(t, clitest.BuildRelease(t, commit), next, level)

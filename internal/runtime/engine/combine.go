@@ -1,0 +1,171 @@
+package engine
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/binary"
+	"fmt"
+
+	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/util/combine"
+)
+
+// A request costs a hash, an entry of the client table and several wake-ups, however small its
+// command is. So concurrent small commands leave as one request, which the client table executes
+// once. The machine still gets each as a command with its own index (spec/Durable.tla).
+//
+// The body of an operationApplyMany is a sequence of parts, one for each command. A part is its
+// length as an unsigned varint, and then its bytes.
+
+const (
+	// sharedCommandsMax bounds the commands of a request, so that those of an op fit into indexBits.
+	sharedCommandsMax = 1 << indexBits / runRequestsMax
+	// sharedBytesMax is the size up to which a command may share a request. A larger one costs more
+	// than its request.
+	sharedBytesMax = 16 << 10
+	// sharedResultBytes is the client table's budget for the results of shared requests. It holds as
+	// many results of the largest kept size as the table has sessions, with their framing.
+	sharedResultBytes = sessionsKept * (binary.MaxVarintLen16 + 1 + keptResultBytes)
+)
+
+// submission is one call of Submit in the line.
+type submission struct {
+	// command is the caller's memory. Only [Engine.pack] reads it.
+	command []byte
+	// result is the command's result, unless err is set.
+	result []byte
+	// err is the outcome of a call without a result.
+	err error
+	// late is nil unless the reply lacks the result. It is closed when result and err are final.
+	late chan struct{}
+}
+
+func (e *Engine) newLine() *combine.Line[submission] {
+	limits := cmp.Or(e.config.Combining, combine.Limits{
+		Calls: sharedCommandsMax, Bytes: 256 << 10, Requests: sessionsMax,
+		WindowMin: 4, WindowMax: sessionsMax,
+	})
+	return combine.NewLine(combine.Environment{
+		Now: e.env.Clock.Now, Wait: e.env.Clock.Wait, Go: e.config.Go, Yield: e.config.Yield,
+	}, limits, e.pack)
+}
+
+// Combined returns how many commands have left this node in a request with others.
+func (e *Engine) Combined() uint64 { return e.counters.combined.Load() }
+
+// submitShared lets a command leave with the others that wait. The caller need not watch the node,
+// because all requests end when it stops.
+func (e *Engine) submitShared(ctx context.Context, command []byte) ([]byte, error) {
+	s := &submission{command: command}
+	switch e.line.Join(ctx, s, len(command)) {
+	case combine.NotSent:
+		return nil, fmt.Errorf("%w: %w", ErrNotApplied, ctx.Err())
+	case combine.Abandoned:
+		return nil, fmt.Errorf("%w: %w", ErrUnknown, ctx.Err())
+	case combine.Answered:
+	}
+	if s.late != nil && !e.env.Clock.Wait(ctx, s.late, 0) {
+		return nil, fmt.Errorf("%w: %w", ErrResultLost, ctx.Err())
+	}
+	return s.result, s.err
+}
+
+// pack implements [combine.Pack].
+func (e *Engine) pack(all []*submission) func(context.Context) {
+	operation, body := e.encode(all)
+	return func(ctx context.Context) {
+		c := e.begin(ctx)
+		defer c.end()
+		in, reply, err := e.request(c, operation, body)
+		if err != nil {
+			for _, s := range all {
+				s.err = err
+			}
+			return
+		}
+		stored := [][]byte{reply.Body}
+		if operation == operationApplyMany {
+			stored = splitParts(reply.Body)
+		}
+		e.distribute(all, stored, in, reply.Op)
+	}
+}
+
+func (e *Engine) encode(all []*submission) (wire.Operation, []byte) {
+	if len(all) == 1 {
+		return operationApply, bytes.Clone(all[0].command)
+	}
+	e.counters.combined.Add(uint64(len(all)))
+	size := 0
+	for _, s := range all {
+		size += binary.MaxVarintLen16 + len(s.command)
+	}
+	body := make([]byte, 0, size)
+	for _, s := range all {
+		body = append(binary.AppendUvarint(body, uint64(len(s.command))), s.command...)
+	}
+	return operationApplyMany, body
+}
+
+// distribute gives each call its stored result, and puts the session back. A call whose result is
+// absent must wait for this node's machine. That wait holds up neither the other calls nor the line.
+func (e *Engine) distribute(all []*submission, stored [][]byte, in *session, op wire.Op) {
+	var late chan struct{}
+	for place, s := range all {
+		follows := false
+		if place < len(stored) { // The client table may have dropped the whole reply.
+			s.result, follows = readResult(stored[place])
+		}
+		if follows {
+			continue
+		}
+		if late == nil {
+			late = make(chan struct{})
+		}
+		s.late = late
+	}
+	if late == nil {
+		e.sessions.put(in)
+		return
+	}
+	e.config.Go(func() {
+		c := e.begin(context.Background())
+		defer c.end()
+		cause := e.awaitApplied(c, op)
+		for place, s := range all {
+			if s.late != nil {
+				s.result, s.err = e.ownResult(in, place, cause)
+			}
+		}
+		e.sessions.put(in)
+		close(late)
+	})
+}
+
+// splitParts returns the parts of a body, in its memory. Checksums protect each body that gets here,
+// so a malformed one is a defect.
+func splitParts(body []byte) (parts [][]byte) {
+	for len(body) > 0 {
+		size, n := binary.Uvarint(body)
+		if n <= 0 || size > uint64(len(body)-n) {
+			panic("engine: a shared request or its reply ends within a part")
+		}
+		end := n + int(size)
+		parts, body = append(parts, body[n:end]), body[end:]
+	}
+	return parts
+}
+
+// commandsOf returns how many commands an op has at most.
+func commandsOf(p *wire.Prepare) (commands int) {
+	// The client table reports an op that is malformed.
+	_ = wire.EachRequest(p, func(r *wire.Prepare) {
+		if r.Header.Operation == operationApplyMany {
+			commands += len(splitParts(r.Body))
+		} else {
+			commands++
+		}
+	})
+	return commands
+}

@@ -1,0 +1,117 @@
+package engine
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"sync/atomic"
+	"time"
+
+	"github.com/viewstamp/viewstamp/impl/datadir"
+	"github.com/viewstamp/viewstamp/impl/storage"
+	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/runtime/members"
+	"github.com/viewstamp/viewstamp/internal/util/wake"
+)
+
+// Release 0.4.0 would skip a shared request that the other nodes apply. So no node sends one before
+// all members hold its feature level (R25). The library has no metadata log to record that, and uses
+// the report that each node sends every second (digests.go):
+//
+//  1. A node holds the level if it was formatted with it, or by Config.FeatureLevel. Its reports say
+//     so.
+//  2. A node that gets such a report pins its own directory, and refuses older builds. A node that
+//     has joined, or has a new disk, learns of the level in the same way.
+//  3. A node enables the level once all members have reported it, or one has enabled it.
+//
+// Step 3 is not stored. If all nodes restart and one stays down, commands leave one by one until it
+// returns or is removed.
+
+const (
+	// combiningLevel is the feature level of operationApplyMany, and of the client table's version 2.
+	combiningLevel = 4
+	// levelHeld precedes the version in the report of a node that holds the level.
+	levelHeld = "\x02"
+	// levelEnabled does so once the node has enabled it.
+	levelEnabled = "\x03"
+	// pinPause is the time between two attempts to pin a directory on a full disk.
+	pinPause = time.Second
+)
+
+// levels follows the adoption of combiningLevel.
+type levels struct {
+	// holders are the peers that have reported the level since this boot. It belongs to the event
+	// loop.
+	holders members.Nodes
+	// enabled is set once all members are known to hold the level.
+	enabled atomic.Bool
+	// wanted has a value when a peer has reported the level and this node lacks it.
+	wanted chan struct{}
+}
+
+// appendLevels adds this node's part in the adoption to a report.
+func (e *Engine) appendLevels(report []byte) []byte {
+	switch {
+	case e.levels.enabled.Load():
+		return append(report, levelEnabled...)
+	case e.node.Holds(combiningLevel):
+		return append(report, levelHeld...)
+	}
+	return report
+}
+
+// noteLevels reads what appendLevels has added to a peer's report, and returns the rest.
+func (e *Engine) noteLevels(peer wire.ReplicaID, report []byte) (rest []byte) {
+	rest, enabled := bytes.CutPrefix(report, []byte(levelEnabled))
+	rest, held := bytes.CutPrefix(rest, []byte(levelHeld))
+	if !held && !enabled {
+		return rest
+	}
+	e.levels.holders |= members.Only(peer)
+	if !e.node.Holds(combiningLevel) {
+		wake.Up(e.levels.wanted)
+	} else if enabled {
+		e.enableLevel()
+	}
+	return rest
+}
+
+// followLevels runs at each tick, because a member that lacks the level may also be removed.
+func (e *Engine) followLevels() {
+	holders := e.levels.holders | members.Only(e.config.Replica)
+	if e.node.Holds(combiningLevel) && e.node.Members().Nodes()&^holders == 0 {
+		e.enableLevel()
+	}
+}
+
+func (e *Engine) enableLevel() {
+	if !e.levels.enabled.Swap(true) {
+		e.log.Info("all members hold the feature level, so concurrent commands share requests",
+			"feature_level", combiningLevel)
+	}
+}
+
+// adoptLevel is the task that makes this node hold the level once a peer does.
+func (e *Engine) adoptLevel(ctx context.Context) error {
+	if !e.env.Clock.Wait(ctx, e.levels.wanted, 0) {
+		return nil
+	}
+	err := datadir.PinLevel(e.env.Disk, combiningLevel)
+	for errors.Is(err, storage.ErrFull) {
+		e.env.Clock.Wait(ctx, nil, pinPause)
+		if ctx.Err() != nil {
+			return nil
+		}
+		err = datadir.PinLevel(e.env.Disk, combiningLevel)
+	}
+	if err != nil {
+		return fmt.Errorf("record feature level %d: %w", combiningLevel, err)
+	}
+	if network, is := e.env.Network.(interface{ RequireLevel(level uint8) }); is {
+		network.RequireLevel(combiningLevel)
+	}
+	e.node.HoldLevel(combiningLevel)
+	e.log.Info("this node now requires a feature level", "feature_level", combiningLevel)
+	return nil
+}

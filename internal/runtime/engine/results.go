@@ -1,0 +1,59 @@
+package engine
+
+import (
+	"bytes"
+	"context"
+	"encoding/binary"
+	"fmt"
+	"slices"
+
+	"github.com/viewstamp/viewstamp/impl/wire"
+)
+
+// The client table stores the result of each request, and the reply carries it. A stored result is
+// one byte, and then the machine's result unless that is absent. A shared request has one such
+// result for each command, as parts (combine.go).
+//
+// A result is absent if it is too large for the client table, or if the primary's machine had the
+// command before its boot. The submitting node then takes the result from its own machine.
+
+// The first byte of a stored result.
+const resultFollows, resultAbsent = 1, 2
+
+// appendResult appends the stored form of a command's result.
+func appendResult(stored, result []byte, follows, shared bool) []byte {
+	marker := byte(resultFollows)
+	if !follows {
+		marker, result = resultAbsent, nil
+	}
+	if shared {
+		stored = binary.AppendUvarint(stored, uint64(1+len(result)))
+	}
+	return append(append(slices.Grow(stored, 1+len(result)), marker), result...)
+}
+
+// readResult returns a copy of a stored result, because the client table may share the memory.
+func readResult(stored []byte) (result []byte, follows bool) {
+	if len(stored) == 0 || stored[0] != resultFollows {
+		return nil, false
+	}
+	return bytes.Clone(stored[1:]), true
+}
+
+// awaitApplied waits until this node's state has an op. It returns the reason for any result of that
+// op which the node then lacks.
+func (e *Engine) awaitApplied(ctx context.Context, op wire.Op) (cause error) {
+	if !e.state.await(ctx, op) {
+		return ctx.Err()
+	}
+	return errSkipped
+}
+
+// ownResult returns what this node's machine has returned for a command of a session's last
+// request. Without such a result it returns an error with the cause.
+func (e *Engine) ownResult(s *session, place int, cause error) ([]byte, error) {
+	if result, kept := e.sessions.keptResult(s, place); kept {
+		return result, nil
+	}
+	return nil, fmt.Errorf("%w: %w", ErrResultLost, cause)
+}

@@ -2,6 +2,8 @@ package wire
 
 import (
 	"cmp"
+	"encoding/binary"
+	"encoding/hex"
 	"fmt"
 	"strconv"
 
@@ -25,7 +27,15 @@ func (u Uint128) Compare(v Uint128) int {
 
 // String returns the number as exactly 32 hexadecimal digits, most significant first. Since
 // the wire is little-endian, these are the bytes of a frame in reverse.
-func (u Uint128) String() string { return fmt.Sprintf("%016x%016x", u.Hi, u.Lo) }
+func (u Uint128) String() string {
+	// Each recorded event has several of these, and package fmt would take most of its time.
+	var raw [16]byte
+	var digits [32]byte
+	binary.BigEndian.PutUint64(raw[:], u.Hi)
+	binary.BigEndian.PutUint64(raw[8:], u.Lo)
+	hex.Encode(digits[:], raw[:])
+	return string(digits[:])
+}
 
 // ParseUint128 reads what [Uint128.String] writes: 1 to 32 hexadecimal digits of either case,
 // most significant first, without sign, prefix or spaces. On an error the result is zero.

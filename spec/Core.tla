@@ -56,10 +56,12 @@ InOrder ==
 OneStart == \A v \in Views : msgs[v].starts <= 1 /\ Cardinality(msgs[v].logs) <= 1
 
 \* A replication quorum of its voters keeps each committed op, apart from what faults destroy.
+\* If Exact, a fault at op 7 excuses a replica from the ops up to 7, and from no later one.
 \* Mutant learner_acknowledges.
 Durable ==
   \A e \in Above(committed, 0) :
-    LET Keeps(R) == e \in R.stored \/ Len(e) <= R.checkpoint \/ R.struck
+    LET Keeps(R) == \/ e \in R.stored \/ Len(e) <= R.checkpoint
+                    \/ R.struck \/ \E x \in R.exposed : Has(x, e)
     IN Cardinality({ r \in Voters(ViewOf(e)) : Keeps(rep[r]) }) >= ReplicationQuorum(ViewOf(e))
 
 \* The log of a view has every op that was committed in an earlier view or epoch, apart from

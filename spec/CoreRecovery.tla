@@ -17,28 +17,45 @@ Strike(r, R) ==
   /\ used' = [used EXCEPT !.faults = @ + 1, !.victims = @ \cup {r}]
   /\ UNCHANGED <<checkpoints, committed, stale_read>>
 
+MayLose(R, e) == ~Exact \/ e \in R.exposed
+
+\* The bodies that must not depend on the page cache. Under the replicated policy those are the
+\* bodies of a log that ends with a change of voters, which the next epoch inherits. R3, R30.
+Synced(R) == { e \in R.stored : ~Replicated \/ (Ends(R.log, R.view) /\ Has(R.log, e)) }
+
+\* The bodies that fault f may name.
+Reach(R, f) == IF Exact /\ f = "log" THEN R.written
+               ELSE IF Exact /\ f = "cache" THEN R.written \ Synced(R) ELSE {}
+
+\* The entry that stands for all ops of a checkpoint.
+Covered(R) == IF R.checkpoint = 0 THEN {} ELSE {Prefix(R.log, R.checkpoint)}
+
 \* Damage(r): a fault strikes a disk.  It shows at a later read or boot.
 \* Go: internal/check/coremodel State.damage.
 Damage(r) ==
-  \E f \in Faults \ (rep[r].faults \cup {"disk"}) :
-    Strike(r, [rep[r] EXCEPT !.faults = @ \cup {f}, !.struck = @ \/ f # "cache" \/ Replicated])
+  \E f \in Faults \ {"disk"} : \E named \in SUBSET Reach(rep[r], f) :
+    /\ f \notin rep[r].faults \/ ~(named \subseteq rep[r].exposed)
+    /\ Strike(r, [rep[r] EXCEPT !.faults = @ \cup {f}, !.exposed = @ \cup named,
+                                !.struck = @ \/ (~Exact /\ (f # "cache" \/ Replicated))])
 
 \* LoseBody(r): a replica cannot read a stored body, and marks it.  R14.
 \* Go: internal/check/coremodel State.loseBody; impl/vsr Replica.onPrepareLost.
 LoseBody(r) ==
   LET R == rep[r] IN
   /\ R.faults \cap {"log", "read"} # {}
-  /\ \E e \in R.stored :
-       Step(r, [R EXCEPT !.stored = @ \ {e},
+  /\ \E e \in { e \in R.stored : "read" \in R.faults \/ MayLose(R, e) } :
+       Step(r, [R EXCEPT !.stored = @ \ {e}, !.exposed = IF Exact THEN @ \cup {e} ELSE @,
                          !.faulty = IF Knows(R, e) \/ Has(R.pending.log, e) THEN @ \cup {e} ELSE @],
             msgs)
 
 \* Wipe(r): a replica's disk is replaced with an empty one.  R16.
 \* Go: internal/check/coremodel State.wipe.
 Wipe(r) ==
+  LET R == rep[r]
+      held == R.exposed \cup R.stored \cup Covered(R) IN
   /\ "disk" \in Faults
   /\ Strike(r, [NewReplica EXCEPT !.status = "blank", !.untrusted = TRUE, !.wiped = TRUE,
-                                  !.struck = TRUE])
+                                  !.exposed = IF Exact THEN held ELSE {}, !.struck = ~Exact])
 
 \* Create(r): a voter of epoch 0 boots for the first time, from newly formatted storage.
 \* Go: internal/check/coremodel State.create; impl/vsr Replica.create.
@@ -89,6 +106,7 @@ LosesPart(R, b) ==
   /\ IF Has(view.tip, b.log) THEN Has(b.log, StartOf(b.log_view))
      ELSE b.log = b.checkpoint
   /\ LosesPrepares(R.faults) /\ (b.log_view < R.log_view => "log" \in R.faults)
+  /\ "log" \notin R.faults /\ Len(b.log) < Len(R.log) => MayLose(R, Prefix(R.log, Len(b.log) + 1))
   /\ b.untrusted \/ Bug("damage_is_trusted")
 \* Repair can supply the one record that cut a log short. The next boot then finds the log whole,
 \* and trusts it unless the disk has other damage.
@@ -106,6 +124,7 @@ MayBeAcked(R, b) ==
      ELSE IF R.untrusted \/ b.untrusted THEN missing ELSE Of(Holding(R))
 BodiesOK(R, b) ==
   /\ (Above(b.log, Len(b.checkpoint)) \cap R.stored) \ b.stored # {} => LosesPrepares(R.faults)
+  /\ \A e \in (Above(R.log, Len(b.checkpoint)) \cap R.stored) \ b.stored : MayLose(R, e)
   /\ MayBeAcked(R, b) \subseteq b.faulty \cup b.doubtful
 
 MayBoot(R, b) ==
@@ -131,6 +150,10 @@ Reports(R) ==
     : log \in Prefixes(msgs[log_view].tip) \cup Prefixes(committed) }
     : log_view \in { v \in Views : msgs[v].logs # {} } }
 
+\* A body that a boot finds has survived the faults so far. A lost checkpoint takes its ops along.
+ExposedAfter(R, b) ==
+  (R.exposed \ b.stored) \cup (IF Exact /\ Len(b.checkpoint) < R.checkpoint THEN Covered(R) ELSE {})
+
 \* Restart(r): a replica boots from what its disk holds, and is recovering.  A learner's first
 \* boot is such a step too.  R1, R2, R14, R15, R16.
 \* Go: internal/check/coremodel State.restart; impl/vsr Replica.recover.
@@ -147,7 +170,7 @@ Restart(r) ==
                     !.doubtful = b.doubtful, !.detached = b.detached, !.untrusted = b.untrusted,
                     !.wiped = b.wiped, !.checkpoint = Len(b.checkpoint),
                     !.commit_min = Len(b.checkpoint), !.commit_max = b.base,
-                    !.struck = R.struck,
+                    !.struck = R.struck, !.exposed = ExposedAfter(R, b),
                     !.intact = IF ~b.untrusted \/ FindsPending(R, b) THEN <<>>
                                ELSE IF R.untrusted \/ b.wiped THEN R.intact
                                ELSE <<Holding(R)>>], msgs)

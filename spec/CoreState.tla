@@ -29,6 +29,7 @@ CONSTANTS N,           \* Replicas are 0..N-1, learners included.
           Replicated,  \* TRUE: an acknowledgement promises only that the OS has the op.
           Checkpoints, \* TRUE: replicas take checkpoints, and send suffixes of their logs.
           Faults,      \* The faults that may strike, a subset of FaultNames.
+          Exact,       \* TRUE: a fault names the bodies that it can destroy, and excuses no other.
           MaxEpoch,    \* The last epoch, 0 or 1.
           MaxView,     \* An epoch has MaxView + 1 views.
           MaxRequest,  \* Prepares in one behaviour.
@@ -107,7 +108,8 @@ NewReplica ==
    confirmations |-> {},  \* [from, view]: sent to this boot of a wiped replica.
    abstained |-> 0,       \* The highest view in which this boot has abstained.
    faults |-> {},         \* The faults that no boot has accounted for yet.
-   struck |-> FALSE]      \* Ghost: a fault that can destroy an op has struck this replica.
+   exposed |-> {},        \* Ghost, if Exact: the entries that a fault can have destroyed.
+   struck |-> FALSE]      \* Ghost, unless Exact: a fault that can destroy any op has struck.
 
 Silence ==
   [left |-> {},           \* The replicas that have announced the change to this view.

@@ -6,7 +6,8 @@ import (
 )
 
 // EventFault is the action of an event that records an injected fault, from [VersionChoices] on.
-// The fault strikes a node, so the event has no group and no state. Args.Reason names the fault.
+// Args.Reason names the fault. The event has no state. It has no group if the fault can strike all
+// groups of its node.
 const EventFault = "Fault"
 
 // The faults of a disk. Each explains only the losses that it can cause.

@@ -39,7 +39,7 @@ type Event struct {
 	After ReplicaState `json:"after"`
 	// Epoch is that of After.View. It is nil while the replica knows only the header's replicas.
 	Epoch *Epoch `json:"epoch,omitempty"`
-	// Choices is nil before [VersionChoices], and in an [EventFault].
+	// Choices is nil before [VersionChoices], and in an [EventFault] that is not exact.
 	Choices *Choices `json:"choices,omitempty"`
 	// Open names the fields that this event does not say beside those of Header.Open:
 	// "view" is one of after, "args.op" one of args. Their values mean nothing.

@@ -65,7 +65,7 @@ func plainConfig[C interface{ Validate() error }](cfg spec.Cfg) (C, error) {
 }
 
 func coreConfig(cfg spec.Cfg) (core.Config, error) {
-	return configOf(cfg, func(r *reader, c *core.Config) {
+	return configOf(offByDefault(cfg, "Exact"), func(r *reader, c *core.Config) {
 		c.Faults = read(r, "Faults", r.constants.Set)
 	})
 }

@@ -14,6 +14,12 @@ import (
 type Checker struct {
 	// Margin is how many ops the checker remembers around each replica's checkpoint and log.
 	Margin coremodel.Op
+	// Cases, if it is not nil, counts the disjuncts that the steps take; see [coremodel.Cases].
+	Cases map[string]int
+	// struck is set once the trace has had a fault.
+	struck bool
+	// exact is set if that first fault had choices, so that each fault names what it can destroy.
+	exact bool
 	// founders are the voters of epoch 0, or none if the header does not know them.
 	founders coremodel.Replicas
 	// groups has each group that has had an event, by its ID.
@@ -39,6 +45,10 @@ type group struct {
 	boots [coremodel.ReplicasMax]boot
 	// unknown is a checksum in the present event that no ClientRequest has introduced.
 	unknown string
+	// cases is [Checker].Cases.
+	cases map[string]int
+	// late has the faults that have struck only this group since each node's process began.
+	late [coremodel.ReplicasMax]lateFaults
 	// created is set once a replica has booted in the first view of a new group.
 	created bool
 	// kept counts the prepares and views that the last call of forget has left.
@@ -93,7 +103,7 @@ func (c *Checker) Try(e *traces.Event) (wrong string, taken bool) {
 	case !namesOnlyNodes(e):
 		return fmt.Sprintf("the event names a replica outside 0 to %d", coremodel.ReplicasMax-1), false
 	case e.Action == traces.EventFault:
-		return c.inject(e.Replica, e.Args.Reason), true
+		return c.inject(e), true
 	case e.Choices == nil:
 		return "the event has no choices, which each event of version 3 must record", false
 	}
@@ -131,43 +141,17 @@ func (c *Checker) group(e *traces.Event) *group {
 	g := c.groups[e.Group]
 	if g == nil {
 		config := &coremodel.Config{
-			Replicated: e.Choices.Replicated, Born: e.Choices.Born,
+			Replicated: e.Choices.Replicated, Born: e.Choices.Born, Exact: c.exact,
 			FirstSpan: uint32(members.EpochNumber(1).First()), Span: members.Span,
 			Voters: map[coremodel.View]coremodel.Replicas{0: c.founders},
 		}
-		g = &group{State: coremodel.New(config), entries: map[string]*coremodel.Entry{}}
+		g = &group{State: coremodel.New(config), entries: map[string]*coremodel.Entry{}, cases: c.Cases}
 		for replica := range c.nodes {
-			g.damage(replica, c.nodes[replica].faults)
+			g.damageAll(replica, c.nodes[replica].faults)
 		}
 		c.groups[e.Group] = g
 	}
 	return g
-}
-
-var faults = map[string]coremodel.Faults{
-	traces.FaultLog: coremodel.FaultLog, traces.FaultCache: coremodel.FaultCache,
-	traces.FaultSnapshot: coremodel.FaultSnapshot, traces.FaultRead: coremodel.FaultRead,
-}
-
-// inject applies a fault to every replica of a node.
-func (c *Checker) inject(replica int, name string) string {
-	fault, known := faults[name]
-	if !known && name != traces.FaultDisk {
-		return fmt.Sprintf("the fault %q is none of log, cache, snapshot, read and disk", name)
-	}
-	c.nodes[replica].faults |= fault
-	for _, g := range c.groups {
-		if known {
-			g.damage(replica, fault)
-		} else {
-			g.Apply(&coremodel.Step{Kind: coremodel.Wipe, Replica: replica})
-		}
-	}
-	return ""
-}
-
-func (g *group) damage(replica int, faults coremodel.Faults) {
-	g.Apply(&coremodel.Step{Kind: coremodel.Damage, Replica: replica, Fault: faults})
 }
 
 // booted records a boot, and keeps the faults that it cannot have seen. A process reads its WAL
@@ -183,7 +167,12 @@ func (c *Checker) booted(g *group, e *traces.Event) {
 	if n.incarnation != e.After.Incarnation {
 		*n = node{incarnation: e.After.Incarnation}
 	}
-	g.damage(e.Replica, n.faults)
+	g.damageAll(e.Replica, n.faults)
+	if late := &g.late[e.Replica]; late.incarnation == n.incarnation {
+		g.Apply(&coremodel.Step{
+			Kind: coremodel.Damage, Replica: e.Replica, Fault: late.faults, Named: late.named,
+		})
+	}
 }
 
 // learnConstants binds the voters of an epoch when an event first names them. All later events must
@@ -242,10 +231,22 @@ func (g *group) take(e *traces.Event) (step coremodel.Step, wrong string) {
 	case step.Kind == g.Replicas[e.Replica].Pending.Kind && !g.boots[e.Replica].isDurable:
 		return step, "the change of view takes effect before its write has completed"
 	}
-	if refusal := g.Apply(&step); refusal != "" {
+	if refusal := g.apply(&step); refusal != "" {
 		return step, fmt.Sprintf("%s is not enabled: %s", step.Kind, refusal)
 	}
 	return step, ""
+}
+
+// apply takes a step of the trace, and counts its disjuncts if the caller has asked for that.
+func (g *group) apply(step *coremodel.Step) coremodel.Refusal {
+	if g.cases == nil {
+		return g.Apply(step)
+	}
+	taken, refusal := g.ApplyAndClassify(step)
+	for _, name := range taken {
+		g.cases[name]++
+	}
+	return refusal
 }
 
 // check compares the state after a step with its event, and checks the invariants.

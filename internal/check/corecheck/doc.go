@@ -9,7 +9,7 @@
 //   - The invariants of the specification hold after the step.
 //
 // There is no verdict "undecided". A replica may lose stored data only if the trace records a fault
-// of its node that can cause that loss.
+// that can cause that loss (faults.go).
 //
 // # What the validator misses
 //

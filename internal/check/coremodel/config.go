@@ -6,6 +6,8 @@ import "math/bits"
 type Config struct {
 	// Replicated is set if an acknowledgement promises only that the operating system has the op.
 	Replicated bool
+	// Exact is set if a fault names the bodies that it can destroy, and excuses no other.
+	Exact bool
 	// FirstSpan is the number of views in epoch 0.
 	FirstSpan View
 	// Span is the number of views in each later epoch.

@@ -82,6 +82,7 @@ func (s *State) neededOps(margin Op) opRanges {
 			exactly(r.Intact.Had...)
 		}
 		exactly(r.Executing, r.Fetching, r.Installing)
+		exactly(r.Exposed...)
 		exactly(slices.Concat(r.Filling, r.Stored, r.Faulty, r.Doubtful, r.Refused, r.Detached)...)
 	}
 	for _, m := range s.Views {

@@ -99,12 +99,24 @@ func (s *State) checkDurable(above Op) []Violation {
 				keepers |= Only(replica)
 			}
 		}
-		if keepers &= s.VotersOf(e.View); keepers.Count() < s.replicationQuorum(e.View) {
+		keepers &= s.VotersOf(e.View)
+		if lacking := s.replicationQuorum(e.View) - keepers.Count(); lacking > 0 &&
+			(s.excusedFrom(e)&^keepers).Count() < lacking {
 			return violation("Durable", "only the voters %v keep the committed op %d",
 				keepers.Members(), e.Op)
 		}
 	}
 	return nil
+}
+
+// excusedFrom returns the voters of an entry at which a fault has exposed it, or a later entry.
+func (s *State) excusedFrom(e *Entry) (excused Replicas) {
+	for _, voter := range s.VotersOf(e.View).Members() {
+		if !s.Replicas[voter].Exposed.Above(e.Op - 1).all(func(x *Entry) bool { return !x.Has(e) }) {
+			excused |= Only(voter)
+		}
+	}
+	return excused
 }
 
 // checkViews checks a view's log and votes against the commits of an earlier view.

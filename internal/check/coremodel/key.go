@@ -55,9 +55,13 @@ func (k key) replica(r *Replica) key {
 	k = append(k, 0, byte(r.View), byte(r.Promised), byte(r.LogView), byte(r.Base),
 		byte(r.Checkpoint), byte(r.CommitMin), byte(r.CommitMax), byte(r.Abstained), byte(r.Faults),
 		byte(p.Kind), byte(p.View), byte(p.LogView), byte(p.Commit),
-		flags(r.Untrusted, r.Wiped, r.Voted, r.Struck, r.Merged != nil, r.Intact != nil))
+		flags(r.Untrusted, r.Wiped, r.Voted, r.Struck, r.Merged != nil, r.Intact != nil,
+			len(r.Exposed) > 0))
 	k = k.logs(r.Log, r.Tip, r.Executing, r.Fetching, r.Installing, p.Log)
 	k = k.sets(r.Written, r.Filling, r.Stored, r.Faulty, r.Doubtful, r.Refused, r.Detached)
+	if len(r.Exposed) > 0 {
+		k = k.sets(r.Exposed)
+	}
 	if h := r.Intact; h != nil {
 		k = append(k, byte(h.LogView), byte(h.Base)).logs(h.Log).sets(h.Had)
 	}

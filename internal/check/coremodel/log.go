@@ -162,6 +162,9 @@ func (s Set) Lacking(log *Entry, above Op) []Op {
 	return ops
 }
 
+// with returns a new set that also has some other entries.
+func (s Set) with(others ...*Entry) Set { return SetOf(slices.Concat(s, others)) }
+
 func (s Set) all(holds func(*Entry) bool) bool {
 	return !slices.ContainsFunc(s, func(e *Entry) bool { return !holds(e) })
 }

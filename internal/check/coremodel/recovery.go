@@ -45,11 +45,47 @@ type Report struct {
 	Wiped bool
 }
 
-// damage injects step.Fault.
+// damage injects step.Fault, which can destroy step.Named.
 func (s *State) damage(r *Replica, step *Step) Refusal {
+	if step.Fault == FaultCache && slices.ContainsFunc(step.Named, s.syncedAt(r)) {
+		return "a stored prepare was only in the page cache, although the policy or a change of " +
+			"voters requires a sync"
+	}
 	r.Faults |= step.Fault
-	r.Struck = r.Struck || r.Faults&^FaultCache != 0 || s.losesPrepares(r)
+	if s.Exact {
+		r.Exposed = r.Exposed.with(step.Named...)
+	} else {
+		r.Struck = r.Struck || r.Faults&^FaultCache != 0 || s.losesPrepares(r)
+	}
 	return ""
+}
+
+// syncedAt returns the test for the bodies of a replica that must not depend on the page cache.
+// Spec Synced.
+func (s *State) syncedAt(r *Replica) func(*Entry) bool {
+	return func(e *Entry) bool {
+		return r.Stored.Has(e) && (!s.Replicated || s.ends(r.Log, r.View) && r.Log.Has(e))
+	}
+}
+
+// mayLose reports whether the faults that have struck a replica can have destroyed an entry.
+func (s *State) mayLose(r *Replica, e *Entry) bool { return !s.Exact || r.Exposed.Has(e) }
+
+// covered returns the entry that stands for all ops of the checkpoint, if there is one.
+func (r *Replica) covered() Set {
+	if r.Checkpoint == 0 {
+		return nil
+	}
+	return Set{r.Log.Prefix(r.Checkpoint)}
+}
+
+// exposedAfter returns the entries that remain exposed after a boot.
+func (s *State) exposedAfter(r *Replica, b *Report) Set {
+	exposed := r.Exposed.Where(func(e *Entry) bool { return !b.Stored.Has(e) })
+	if s.Exact && b.Checkpoint.Len() < r.Checkpoint {
+		return exposed.with(r.covered()...)
+	}
+	return exposed
 }
 
 // loseBody finds that the body of step.Entry cannot be read.
@@ -58,8 +94,11 @@ func (s *State) loseBody(r *Replica, step *Step) Refusal {
 	switch {
 	case !r.Stored.Has(e):
 		return "the body is not stored"
-	case r.Faults&(FaultLog|FaultRead) == 0:
+	case r.Faults&FaultRead == 0 && (r.Faults&FaultLog == 0 || !s.mayLose(r, e)):
 		return "no recorded fault explains the loss of a body"
+	}
+	if s.Exact {
+		r.Exposed = r.Exposed.with(e)
 	}
 	r.Stored.remove(e)
 	if r.knows(e) || r.Pending.Log.Has(e) {
@@ -73,7 +112,11 @@ func (s *State) wipe(r *Replica, _ *Step) Refusal {
 		*r = Replica{} // It has promised nothing in this group.
 		return ""
 	}
-	*r = Replica{Status: Blank, Untrusted: true, Wiped: true, Struck: true}
+	var held Set
+	if s.Exact {
+		held = r.Exposed.with(r.Stored...).with(r.covered()...)
+	}
+	*r = Replica{Status: Blank, Untrusted: true, Wiped: true, Exposed: held, Struck: !s.Exact}
 	return ""
 }
 
@@ -116,6 +159,7 @@ func (s *State) restart(r *Replica, step *Step) Refusal {
 		Faulty: slices.Clone(b.Faulty), Doubtful: slices.Clone(b.Doubtful), Detached: b.Detached,
 		Untrusted: b.Untrusted, Wiped: b.Wiped, Struck: r.Struck, Intact: intact,
 		Checkpoint: b.Checkpoint.Len(), CommitMin: b.Checkpoint.Len(), CommitMax: b.Base,
+		Exposed: s.exposedAfter(r, b),
 	}
 	if b.Checkpoint != nil {
 		s.Checkpoints.add(b.Checkpoint)
@@ -224,6 +268,9 @@ func (s *State) checkLog(r *Replica, b *Report) Refusal {
 		return "the boot finds a log that the replica never had"
 	case !s.losesPrepares(r) || b.LogView < r.LogView && r.Faults&FaultLog == 0:
 		return "no recorded fault explains the loss of a part of the log"
+	case r.Faults&FaultLog == 0 && b.Log.Len() < r.Log.Len() &&
+		!s.mayLose(r, r.Log.Prefix(b.Log.Len()+1)):
+		return "no recorded fault explains the loss of a part of the log that was synced"
 	case !b.Untrusted && !s.Bugs.DamageIsTrusted:
 		return "the log has lost a part, and is still trusted"
 	}
@@ -240,6 +287,11 @@ func (r *Replica) MayHaveAcked(b *Report, e *Entry) bool {
 }
 
 func (s *State) checkBodies(r *Replica, b *Report) Refusal {
+	for _, e := range r.Stored.Above(b.Checkpoint.Len()) {
+		if !b.Stored.Has(e) && !s.mayLose(r, e) && r.Log.Has(e) {
+			return "no recorded fault explains the loss of a body"
+		}
+	}
 	for _, e := range b.Log.Above(b.Checkpoint.Len()) {
 		switch {
 		case b.Stored.Has(e):

@@ -70,3 +70,53 @@ func TestAFaultExplainsOnlyWhatItCanCause(t *testing.T) {
 		}
 	}
 }
+
+func TestAnExactFaultExplainsOnlyTheLossOfWhatItNames(t *testing.T) {
+	t.Parallel()
+	loseBody := func(b *Report) { b.Faulty, b.Stored = b.Stored, nil }
+	loseEnd := func(b *Report) { b.Log, b.Stored, b.Untrusted = b.Checkpoint, nil, true }
+	for _, lose := range []func(*Report){loseBody, loseEnd} {
+		for _, fault := range []Faults{FaultLog, FaultCache} {
+			for _, namesIt := range []bool{false, true} {
+				s, report := primaryWithTwoOps(t, true)
+				s.Exact = true
+				damage := Step{Kind: Damage, Fault: fault}
+				if namesIt {
+					damage.Named = Set{report.Log}
+				}
+				require.Empty(t, s.Apply(&damage))
+				lose(&report)
+				refusal := s.Apply(&Step{Kind: Restart, Report: &report})
+				assert.Equal(t, namesIt, refusal == "", "fault %d: %s", fault, refusal)
+			}
+		}
+	}
+}
+
+func TestAnExactFaultExcusesNoLaterLoss(t *testing.T) {
+	t.Parallel()
+	s, report := primaryWithTwoOps(t, false)
+	s.Exact = true
+	require.Empty(t, s.Apply(&Step{Kind: Damage, Fault: FaultLog, Named: Set{report.Log}}))
+	require.Empty(t, s.Apply(&Step{Kind: Restart, Report: &report}), "the body has survived")
+	require.Empty(t, s.Apply(&Step{Kind: Damage, Fault: FaultLog}))
+	assert.NotEmpty(t, s.Apply(&Step{Kind: LoseBody, Entry: report.Log}))
+}
+
+func TestThePersistedPolicyLeavesNoStoredPrepareInTheCache(t *testing.T) {
+	t.Parallel()
+	s, report := primaryWithTwoOps(t, false)
+	s.Exact = true
+	assert.NotEmpty(t, s.Apply(&Step{Kind: Damage, Fault: FaultCache, Named: Set{report.Log}}))
+}
+
+func TestAStepIsClassifiedByTheDisjunctsThatItTakes(t *testing.T) {
+	t.Parallel()
+	s, report := primaryWithTwoOps(t, false)
+	require.Empty(t, s.Apply(&Step{Kind: Damage, Fault: FaultLog}))
+	report.Faulty, report.Stored = report.Stored, nil
+	taken, refusal := s.ApplyAndClassify(&Step{Kind: Restart, Report: &report})
+	require.Empty(t, refusal)
+	assert.Equal(t, []string{"Restart", "Restart/faulty"}, taken)
+	assert.Subset(t, Cases(), taken)
+}

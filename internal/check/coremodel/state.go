@@ -94,7 +94,9 @@ type Replica struct {
 	Abstained View
 	// Faults are the injected faults that no boot has accounted for yet.
 	Faults Faults
-	// Struck is set once a fault that can destroy an op has struck the replica.
+	// Exposed are the entries that a fault can have destroyed, with [Config].Exact. It is immutable.
+	Exposed Set
+	// Struck is set, without [Config].Exact, once a fault that can destroy any op has struck.
 	Struck bool
 }
 

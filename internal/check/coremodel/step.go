@@ -75,6 +75,8 @@ type Step struct {
 	Reads int
 	// Fault is the fault that is injected.
 	Fault Faults
+	// Named are the bodies that this fault can destroy, with [Config].Exact.
+	Named Set
 	// Report is what a boot finds.
 	Report *Report
 }

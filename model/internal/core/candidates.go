@@ -97,8 +97,8 @@ func (c *Config) boundedCandidates(s *State, next step, try func(step)) {
 	case coremodel.Damage:
 		for bit, name := range faultNames {
 			next.Fault = 1 << bit
-			if mayStrike && r.Faults&next.Fault == 0 && slices.Contains(c.Faults, name) {
-				try(next)
+			if mayStrike && slices.Contains(c.Faults, name) {
+				c.damages(r, next, try)
 			}
 		}
 	case coremodel.Wipe:
@@ -107,6 +107,21 @@ func (c *Config) boundedCandidates(s *State, next step, try func(step)) {
 		}
 	default:
 		c.viewCandidates(s, next, try)
+	}
+}
+
+// damages completes a fault with each set of bodies that it may name. Spec Reach.
+func (c *Config) damages(r *coremodel.Replica, next step, try func(step)) {
+	var reach coremodel.Set
+	if c.Exact && next.Fault&(coremodel.FaultLog|coremodel.FaultCache) != 0 {
+		reach = r.Written
+	}
+	for chosen := range 1 << len(reach) {
+		next.Named = reach.Where(func(e *entry) bool { return chosen>>slices.Index(reach, e)&1 != 0 })
+		exposesMore := len(next.Named.Where(r.Exposed.Has)) < len(next.Named)
+		if r.Faults&next.Fault == 0 || exposesMore {
+			try(next)
+		}
 	}
 }
 

@@ -20,7 +20,7 @@ func Bugs() []Bug { return scaffold.BugsOf[coremodel.Bugs, Bug]() }
 // Config holds the constants of CoreState.tla, which explains them.
 type Config struct {
 	N, Founders, Leavers, Born             int
-	Replicated, Checkpoints                bool
+	Replicated, Checkpoints, Exact         bool
 	Faults                                 []string
 	MaxEpoch, MaxView, MaxRequest, MaxRead int
 	MaxRestart, MaxFault, MaxVictim        int
@@ -109,7 +109,7 @@ func Model(c Config) explore.Model[State, Action] {
 	constants := &coremodel.Config{
 		Replicated: c.Replicated, FirstSpan: span, Span: span, Born: coremodel.View(c.Born),
 		Voters: map[coremodel.View]coremodel.Replicas{0: 1<<c.Founders - 1, span: 1<<c.N - 1<<c.Leavers},
-		Bugs:   scaffold.Switches[coremodel.Bugs](c.Bugs),
+		Bugs:   scaffold.Switches[coremodel.Bugs](c.Bugs), Exact: c.Exact,
 	}
 	actions := c.actions()
 	return explore.Model[State, Action]{

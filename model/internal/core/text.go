@@ -68,7 +68,7 @@ func replicaRecord(r *coremodel.Replica) record {
 		"executing": logText(r.Executing), "fetching": logText(r.Fetching),
 		"installing": logText(r.Installing), "voted": scaffold.Bool(r.Voted), "merged": merged,
 		"abstained": number(r.Abstained), "struck": scaffold.Bool(r.Struck),
-		"refused": entriesText(r.Refused), "intact": intact,
+		"refused": entriesText(r.Refused), "intact": intact, "exposed": entriesText(r.Exposed),
 		"pending": record{
 			"kind": strconv.Quote(kind), "view": number(p.View), "log_view": number(p.LogView),
 			"log": logText(p.Log), "commit": number(p.Commit),

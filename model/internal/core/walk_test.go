@@ -28,6 +28,8 @@ func largeBounds() []Config {
 		all = append(all, c)
 		c.Replicated = true
 		all = append(all, c)
+		c.Exact = true
+		all = append(all, c)
 	}
 	return all
 }

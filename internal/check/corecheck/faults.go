@@ -1,0 +1,93 @@
+package corecheck
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/viewstamp/viewstamp/internal/check/coremodel"
+	"github.com/viewstamp/viewstamp/traces"
+)
+
+// A fault excuses the loss of stored data, so a vague record of it can hide a defect. Suppose that
+// one bit flips in the body of op 7 of group 2, and the next boot also drops op 5 of group 1.
+//
+// A test of real nodes knows only that it has damaged the WAL. Its fault strikes all groups of the
+// node, and excuses both losses. A simulator knows which bytes it has changed. Its fault names group
+// 2 and the prepare of op 7, and the validator rejects that boot. A trace whose first fault has
+// choices is validated with the constant Exact.
+
+var faults = map[string]coremodel.Faults{
+	traces.FaultLog: coremodel.FaultLog, traces.FaultCache: coremodel.FaultCache,
+	traces.FaultSnapshot: coremodel.FaultSnapshot, traces.FaultRead: coremodel.FaultRead,
+}
+
+// lateFaults are the faults of one replica that have struck while its process ran. The process may
+// boot the replica afterwards from an earlier reading of the WAL, which does not show them.
+type lateFaults struct {
+	// incarnation identifies the boot of the process.
+	incarnation string
+	// faults are their kinds.
+	faults coremodel.Faults
+	// named are the bodies that they can destroy.
+	named coremodel.Set
+}
+
+// inject applies a fault to the replica that it names, or else to every replica of its node.
+func (c *Checker) inject(e *traces.Event) string {
+	fault, known := faults[e.Args.Reason]
+	if !known && e.Args.Reason != traces.FaultDisk {
+		return fmt.Sprintf("the fault %q is none of log, cache, snapshot, read and disk", e.Args.Reason)
+	}
+	if !c.struck {
+		c.struck, c.exact = true, e.Choices != nil
+		for _, g := range c.groups {
+			g.Exact = c.exact
+		}
+	}
+	if known && c.exact && e.Choices != nil && e.Group != "" {
+		return c.injectInGroup(e, fault)
+	}
+	c.nodes[e.Replica].faults |= fault
+	for _, g := range c.groups {
+		if known {
+			g.damageAll(e.Replica, fault)
+		} else {
+			g.apply(&coremodel.Step{Kind: coremodel.Wipe, Replica: e.Replica})
+		}
+	}
+	return ""
+}
+
+// injectInGroup applies a fault that names its group and the prepares that it can destroy. It skips
+// a prepare that the checker has forgotten, because no replica depends on that any more.
+func (c *Checker) injectInGroup(e *traces.Event, fault coremodel.Faults) string {
+	g := c.groups[e.Group]
+	if g == nil {
+		return "" // No replica has booted, so none has anything to lose.
+	}
+	named := g.set(e.Choices.Faulty)
+	step := coremodel.Step{Kind: coremodel.Damage, Replica: e.Replica, Fault: fault, Named: named}
+	if refusal := g.apply(&step); refusal != "" {
+		return fmt.Sprintf("%s is not enabled: %s", step.Kind, refusal)
+	}
+	late, now := &g.late[e.Replica], c.nodes[e.Replica].incarnation
+	if late.incarnation != now {
+		*late = lateFaults{incarnation: now}
+	}
+	late.faults |= fault
+	late.named = coremodel.SetOf(slices.Concat(late.named, named))
+	return ""
+}
+
+// damageAll applies faults that name no prepare. Those of the WAL can destroy any that the replica
+// has written.
+func (g *group) damageAll(replica int, faults coremodel.Faults) {
+	if faults == 0 {
+		return
+	}
+	step := coremodel.Step{Kind: coremodel.Damage, Replica: replica, Fault: faults}
+	if g.Exact && faults&(coremodel.FaultLog|coremodel.FaultCache) != 0 {
+		step.Fault, step.Named = faults|coremodel.FaultLog, g.Replicas[replica].Written
+	}
+	g.apply(&step)
+}

@@ -45,8 +45,8 @@ func combined[M replicate.Machine](n *replicate.Node[M]) uint64 {
 	return (*engine.Engine)(n).Combined()
 }
 
-// burst submits commands from many goroutines at once, and returns the outcome of each. Some results
-// are too large for a reply, and some contexts end early.
+// burst submits commands from many goroutines at once, and returns the outcome of each. Some
+// results are too large for a reply, and some contexts end early.
 func burst(c *cluster[*echo], node, round int) map[string]error {
 	var mu sync.Mutex
 	var callers sync.WaitGroup

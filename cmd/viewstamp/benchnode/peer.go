@@ -39,7 +39,8 @@ var peerKinds = []peerKind{
 	{"etcdraft", "peer-etcdraft", ""},
 }
 
-// keepingIdeal is the ideal log without its ring. Like a broker, it writes each message to new blocks.
+// keepingIdeal is the ideal log without its ring. Like a broker, it writes each message to new
+// blocks.
 var keepingIdeal = peerKind{"keeping", "peer-ref", "mode=keeping"}
 
 // buildPeer builds a peer from its sources, without the network. It returns why it cannot.

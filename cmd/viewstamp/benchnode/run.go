@@ -227,7 +227,9 @@ func (b *Bench) turn(ctx context.Context, t target, count int) (Result, error) {
 }
 
 // account runs a load, and adds the target's CPU time to the result.
-func (b *Bench) account(ctx context.Context, t target, load func() (Result, error)) (Result, error) {
+func (b *Bench) account(
+	ctx context.Context, t target, load func() (Result, error),
+) (Result, error) {
 	// What the previous system left in the page cache must not be written during this turn.
 	_ = exec.CommandContext(ctx, "sync", "-f", b.root).Run() // Not every system has the command.
 	before, _ := usage(t.pids()...)

@@ -21,7 +21,8 @@ import (
 // A run with many connections also has goroutines that share one Go client. They are tasks here,
 // and call the real sender, which combines and numbers their sends. Further clients with
 // connections, the carriers, take its requests to the brokers. Each message is an operation of the
-// partition's history. A wrong offset, a duplicate, or an effect after a failure thus fails the run.
+// partition's history. A wrong offset, a duplicate, or an effect after a failure thus fails the
+// run.
 
 const (
 	// sharedFromConnections is the number of connections from which a run has a shared client.
@@ -211,8 +212,8 @@ func (c *client) carry() (library.Request, bool) {
 	return q.request, true
 }
 
-// finishCarrying hands the outcome of a request to the sender. Only a send that has succeeded counts
-// as progress.
+// finishCarrying hands the outcome of a request to the sender. Only a send that has succeeded
+// counts as progress.
 func (c *client) finishCarrying(o *library.Outcome) {
 	q := c.carrier.carried
 	q.outcome = o
@@ -222,7 +223,7 @@ func (c *client) finishCarrying(o *library.Outcome) {
 			c.answered++
 		}
 		var m protocol.NumberedSend
-		if protocol.Decode(q.request.Body, &m) == nil && m.Send.Messages > 2 { // No call has as many.
+		if protocol.Decode(q.request.Body, &m) == nil && m.Messages > 2 { // No call has as many.
 			c.s.result.Brokers[brokerCombined]++
 		}
 	}

@@ -58,7 +58,7 @@ func (w *world) do(ctx context.Context, r sender.Request) sender.Result {
 	var m protocol.NumberedSend
 	require.NoError(w.t, protocol.Decode(append([]byte(nil), r.Body...), &m))
 	w.tasks.Wait(ctx, nil, w.now, w.now+w.roundTrip)
-	b, err := batch.Decode(m.Send.Batch)
+	b, err := batch.Decode(m.Batch)
 	require.NoError(w.t, err)
 	switch {
 	case ctx.Err() != nil:

@@ -32,8 +32,8 @@ const (
 )
 
 // runRequestsMax and runBytesMax bound the commands in a run of several ops. No caller gets its
-// result, and no read its turn, before the whole run is applied. So a slow machine gets shorter runs
-// (batch.go). One op alone has up to runRequestsMax requests.
+// result, and no read its turn, before the whole run is applied. So a slow machine gets shorter
+// runs (batch.go). One op alone has up to runRequestsMax requests.
 const runRequestsMax, runBytesMax = 256, CommandBytesMax
 
 // sessionsConfig is the client table of every node. Snapshots store it.

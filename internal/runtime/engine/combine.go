@@ -109,7 +109,8 @@ func (e *Engine) encode(all []*submission) (wire.Operation, []byte) {
 }
 
 // distribute gives each call its stored result, and puts the session back. A call whose result is
-// absent must wait for this node's machine. That wait holds up neither the other calls nor the line.
+// absent must wait for this node's machine. That wait holds up neither the other calls nor the
+// line.
 func (e *Engine) distribute(all []*submission, stored [][]byte, in *session, op wire.Op) {
 	var late chan struct{}
 	for place, s := range all {
@@ -143,8 +144,8 @@ func (e *Engine) distribute(all []*submission, stored [][]byte, in *session, op 
 	})
 }
 
-// splitParts returns the parts of a body, in its memory. Checksums protect each body that gets here,
-// so a malformed one is a defect.
+// splitParts returns the parts of a body, in its memory. Checksums protect each body that gets
+// here, so a malformed one is a defect.
 func splitParts(body []byte) (parts [][]byte) {
 	for len(body) > 0 {
 		size, n := binary.Uvarint(body)

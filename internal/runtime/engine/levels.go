@@ -16,11 +16,11 @@ import (
 )
 
 // Release 0.4.0 would skip a shared request that the other nodes apply. So no node sends one before
-// all members hold its feature level (R25). The library has no metadata log to record that, and uses
-// the report that each node sends every second (digests.go):
+// all members hold its feature level (R25). The library has no metadata log to record that, and
+// uses the report that each node sends every second (digests.go):
 //
-//  1. A node holds the level if it was formatted with it, or by Config.FeatureLevel. Its reports say
-//     so.
+//  1. A node holds the level if it was formatted with it, or by Config.FeatureLevel. Its reports
+//     say so.
 //  2. A node that gets such a report pins its own directory, and refuses older builds. A node that
 //     has joined, or has a new disk, learns of the level in the same way.
 //  3. A node enables the level once all members have reported it, or one has enabled it.

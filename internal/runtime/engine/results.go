@@ -40,8 +40,8 @@ func readResult(stored []byte) (result []byte, follows bool) {
 	return bytes.Clone(stored[1:]), true
 }
 
-// awaitApplied waits until this node's state has an op. It returns the reason for any result of that
-// op which the node then lacks.
+// awaitApplied waits until this node's state has an op. It returns the reason for any result of
+// that op which the node then lacks.
 func (e *Engine) awaitApplied(ctx context.Context, op wire.Op) (cause error) {
 	if !e.state.await(ctx, op) {
 		return ctx.Err()

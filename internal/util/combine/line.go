@@ -11,8 +11,8 @@ import (
 
 // A call that waits for company saves work, but it may wait for a whole round trip. So a line holds
 // calls back only while enough others are in flight. That number is the window, and it grows with
-// the round trip. For example, 64 callers with a round trip of 1 ms soon travel in one request. With
-// a round trip of 50 ms, each of them leaves at once, as far as the limits allow.
+// the round trip. For example, 64 callers with a round trip of 1 ms soon travel in one request.
+// With a round trip of 50 ms, each of them leaves at once, as far as the limits allow.
 
 const (
 	// callSpacing is the part of a round trip that adds one call to the window. Calls that leave

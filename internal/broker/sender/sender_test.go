@@ -221,3 +221,24 @@ func TestLargeBatchesLeaveAloneAndSixteenAtATime(t *testing.T) {
 	require.Equal(t, 20, w.sends)
 	w.requireAt(last, 1, large)
 }
+
+// A caller that misses the next request waits for two round trips.
+func TestCallersInALoopTakeOneRoundTripForEachCall(t *testing.T) {
+	t.Parallel()
+	const callers, rounds, settling = 40, 10, 2
+	w := newWorld(t, 1)
+	for range callers {
+		w.tasks.Spawn(func() {
+			for round := range rounds {
+				began := w.now
+				require.NoError(t, w.sender.Send(t.Context(), w.batch(1, "a")).Err)
+				if round >= settling {
+					require.Equal(t, 1, w.now-began)
+				}
+			}
+		})
+	}
+	w.pass(2 * rounds)
+	require.Len(t, w.log, callers*rounds)
+	require.Less(t, w.sends, 2*rounds)
+}

@@ -22,14 +22,12 @@ const (
 	// request. One slow request then changes little, and a move to a distant node is soon noticed.
 	roundTripGrowth = 16
 
-	// gatherTime bounds the wait for callers that have just been answered. In a busy process a single
-	// yield can take longer than the round trip that it was meant to save.
-	gatherTime = time.Millisecond
-	// gatherYields bounds the same wait where yielding takes no time.
-	gatherYields = 64
-	// spareYields is how often a line still yields after all answered callers have woken. The last of
-	// them need a few microseconds to call again.
-	spareYields = 8
+	// gatherYields is how often a line yields after all answered callers have woken. The last of them
+	// need a few microseconds to call again.
+	gatherYields = 16
+	// gatherTime ends those yields early. In a busy process a single one can take longer than the
+	// round trip that it was meant to save.
+	gatherTime = 200 * time.Microsecond
 )
 
 // Alone is the size to give for a call that must not share its request.
@@ -103,8 +101,6 @@ type Line[T any] struct {
 
 	// joined counts all calls of Join.
 	joined atomic.Int64
-	// waking counts the callers that have been answered and have not run since.
-	waking atomic.Int64
 }
 
 // group is the calls of one request.
@@ -121,6 +117,10 @@ type group[T any] struct {
 	answered bool
 	// done is closed after that.
 	done chan struct{}
+	// waking counts the callers that have been answered and have not run since.
+	waking atomic.Int64
+	// woken is closed when the last of them has run.
+	woken chan struct{}
 }
 
 // NewLine returns an idle line.
@@ -165,7 +165,7 @@ func (l *Line[T]) Join(ctx context.Context, item *T, bytes int) Fate {
 	l.mu.Lock()
 	g := l.queue.Add(bytes)
 	if g.done == nil {
-		g.done = make(chan struct{})
+		g.done, g.woken = make(chan struct{}), make(chan struct{})
 	}
 	g.items = append(g.items, item)
 	g.waiting++
@@ -176,8 +176,14 @@ func (l *Line[T]) Join(ctx context.Context, item *T, bytes int) Fate {
 	if !l.env.Wait(ctx, g.done, 0) {
 		return l.giveUp(g, item)
 	}
-	l.waking.Add(-1)
+	g.noteWoken()
 	return Answered
+}
+
+func (g *group[T]) noteWoken() {
+	if g.waking.Add(-1) == 0 {
+		close(g.woken)
+	}
 }
 
 // giveUp withdraws a call whose context has ended.
@@ -185,7 +191,7 @@ func (l *Line[T]) giveUp(g *group[T], item *T) Fate {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if g.answered {
-		l.waking.Add(-1)
+		g.noteWoken()
 		return Answered
 	}
 	g.waiting--
@@ -255,10 +261,14 @@ func (l *Line[T]) run(leaving []*group[T]) {
 		l.mu.Lock()
 		l.measure(began)
 		g.answered = true
-		l.waking.Add(int64(g.waiting))
-		expected := l.joined.Load() + int64(g.waiting)
+		answered := int64(g.waiting)
+		g.waking.Store(answered)
+		expected := l.joined.Load() + answered
 		l.mu.Unlock()
 		close(g.done)
+		if answered > 0 { // They are runnable, so only the scheduler decides how long this takes.
+			l.env.Wait(context.Background(), g.woken, 0)
+		}
 		leaving = l.release(len(g.items), expected)
 	}
 }
@@ -274,20 +284,18 @@ func (l *Line[T]) release(calls int, expected int64) []*group[T] {
 	return l.depart()
 }
 
-// gather yields to the callers that have just been answered. Without it, a caller in a loop would
-// always just miss the next request, and each of its calls would take two round trips.
+// gather yields to the callers that have just been answered. A caller in a loop would otherwise
+// just miss the next request, and its call would take two round trips. If only one call in 100
+// does, the 99th percentile of the latency doubles.
 func (l *Line[T]) gather(expected int64) {
 	if l.env.Yield == nil {
 		return
 	}
-	began, spare := l.env.Now(), spareYields
+	began := l.env.Now()
 	for range gatherYields {
 		late := l.env.Now()-began > uint64(gatherTime.Microseconds())
-		if l.joined.Load() >= expected || spare == 0 || late {
+		if l.joined.Load() >= expected || late {
 			return
-		}
-		if l.waking.Load() == 0 {
-			spare--
 		}
 		l.env.Yield()
 	}

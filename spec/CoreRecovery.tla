@@ -150,9 +150,11 @@ Reports(R) ==
     : log \in Prefixes(msgs[log_view].tip) \cup Prefixes(committed) }
     : log_view \in { v \in Views : msgs[v].logs # {} } }
 
-\* A body that a boot finds has survived the faults so far. A lost checkpoint takes its ops along.
+\* An exposed entry excuses the ops before it too, so it counts until a boot finds all of those.
+\* A lost checkpoint takes its ops along.
 ExposedAfter(R, b) ==
-  (R.exposed \ b.stored) \cup (IF Exact /\ Len(b.checkpoint) < R.checkpoint THEN Covered(R) ELSE {})
+  { e \in R.exposed : ~(Above(e, Len(b.checkpoint)) \subseteq b.stored) }
+  \cup (IF Exact /\ Len(b.checkpoint) < R.checkpoint THEN Covered(R) ELSE {})
 
 \* Restart(r): a replica boots from what its disk holds, and is recovering.  A learner's first
 \* boot is such a step too.  R1, R2, R14, R15, R16.

@@ -81,7 +81,9 @@ func (r *Replica) covered() Set {
 
 // exposedAfter returns the entries that remain exposed after a boot.
 func (s *State) exposedAfter(r *Replica, b *Report) Set {
-	exposed := r.Exposed.Where(func(e *Entry) bool { return !b.Stored.Has(e) })
+	exposed := r.Exposed.Where(func(e *Entry) bool {
+		return !e.Above(b.Checkpoint.Len()).all(b.Stored.Has)
+	})
 	if s.Exact && b.Checkpoint.Len() < r.Checkpoint {
 		return exposed.with(r.covered()...)
 	}

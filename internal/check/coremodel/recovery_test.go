@@ -120,3 +120,15 @@ func TestAStepIsClassifiedByTheDisjunctsThatItTakes(t *testing.T) {
 	assert.Equal(t, []string{"Restart", "Restart/faulty"}, taken)
 	assert.Subset(t, Cases(), taken)
 }
+
+// A replica loses its checkpoint at op 1 and the body of op 2, and then repairs only that body.
+func TestAnEntryStaysExposedWhileAnOpBeforeItIsMissing(t *testing.T) {
+	t.Parallel()
+	s, report := primaryWithTwoOps(t, false)
+	s.Exact = true
+	r := &s.Replicas[0]
+	r.Exposed = Set{report.Log}
+	assert.Empty(t, s.exposedAfter(r, &report))
+	r.Checkpoint, report.Checkpoint = 0, nil
+	assert.Equal(t, r.Exposed, s.exposedAfter(r, &report))
+}

@@ -2,8 +2,8 @@
 // primary. It sends each batch while it writes it, and commits when two of three replicas have
 // synced it to a preallocated ring. There is no election and no recovery.
 //
-// A broker cannot overwrite its messages. With --opt mode=keeping the log therefore goes on into new
-// blocks, which it reserves ahead.
+// A broker cannot overwrite its messages. With --opt mode=keeping the log therefore goes on into
+// new blocks, which it reserves ahead.
 //
 // A batch on the wire is its length (u32), its last op and the commit number (u64 each), and its
 // records. A record is its op (u64), length and CRC (u32 each) and payload. A backup answers with

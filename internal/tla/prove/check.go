@@ -50,28 +50,11 @@ func Proved(files map[string][]byte) (modules []string) {
 func Check(
 	ctx context.Context, files map[string][]byte, module string, o Options, c *runner.Check,
 ) error {
-	solver, err := LocateSolver(ctx)
-	var tools *tlc.Tools
-	if err == nil {
-		defer solver.Close()
-		tools, err = tlc.Locate(ctx)
-	}
-	_, noSolver := errors.AsType[*Unavailable](err)
-	parser, noParser := errors.AsType[*tlc.Unavailable](err)
-	if noParser {
-		err = fmt.Errorf("the TLA+ parser is not available: %s; it needs Java 11 or newer, and Maven "+
-			"once, as from `apt-get install default-jre-headless maven`", parser.Reason)
-	}
-	switch {
-	case (noSolver || noParser) && Required():
-		c.Fail("%s=1 requires the proofs: %v", EnvRequire, err)
-		return nil
-	case noSolver || noParser:
-		c.Status, c.Reason = runner.Skipped, runner.OneLine(err.Error())
-		return nil
-	case err != nil:
+	solver, tools, err := locate(ctx, c)
+	if tools == nil {
 		return err
 	}
+	defer solver.Close()
 	m, err := Parse(ctx, tools, files, module+Suffix)
 	if err != nil {
 		return err
@@ -85,11 +68,37 @@ func Check(
 	if err == nil && result.isProved() {
 		result.confirmation, err = result.system.confirm(ctx, tools, solver, o)
 	}
+	if err == nil && o.Suggests {
+		result.addSuggestion(ctx, solver, o.Seed)
+	}
 	if err == nil {
 		result.ledger.Add(algorithms)
 		result.report(c, solver)
 	}
 	return err
+}
+
+// locate finds Z3 and TLC. If one is missing, it records that in c, and returns no tools.
+func locate(ctx context.Context, c *runner.Check) (solver *Solver, tools *tlc.Tools, err error) {
+	solver, err = LocateSolver(ctx)
+	if err == nil {
+		tools, err = tlc.Locate(ctx)
+	}
+	_, noSolver := errors.AsType[*Unavailable](err)
+	parser, noParser := errors.AsType[*tlc.Unavailable](err)
+	if noParser {
+		err = fmt.Errorf("the TLA+ parser is not available: %s; it needs Java 11 or newer, and Maven "+
+			"once, as from `apt-get install default-jre-headless maven`", parser.Reason)
+	}
+	switch {
+	case (noSolver || noParser) && Required():
+		c.Fail("%s=1 requires the proofs: %v", EnvRequire, err)
+		return nil, nil, nil
+	case noSolver || noParser:
+		c.Status, c.Reason = runner.Skipped, runner.OneLine(err.Error())
+		return nil, nil, nil
+	}
+	return solver, tools, err
 }
 
 // isProved reports whether the solver's part of the check has passed.

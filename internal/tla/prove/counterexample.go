@@ -47,6 +47,7 @@ func (y *system) refute(ctx context.Context, solver *Solver, o *Open, sizeMax in
 			if o.Defined {
 				o.cause = y.blame(o.Obligation, found.example)
 			}
+			o.example = found.example
 			o.Counterexample, err = y.describe(found.example, o.Obligation)
 			return err
 		case b.first > 0:

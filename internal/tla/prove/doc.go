@@ -18,6 +18,8 @@
 // and specification.go, and package logic without its triggers and its search.
 // docs/reference/proof-modules.md describes the subset of TLA+ that they accept.
 //
+// [Infer] finds an invariant for a module that lacks one. infer.go lists its files.
+//
 // # Searches
 //
 // A search expands a formula over small values and gives it to Z3 as a SAT problem. It tries ever

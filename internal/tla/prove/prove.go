@@ -38,6 +38,8 @@ type Options struct {
 	States int
 	// Pooled, if not nil, are tools from [tlc.Tools.Pooled], whose JVMs confirm the proof.
 	Pooled *tlc.Tools
+	// Suggests lets [Check] look for a conjunct that excludes a counterexample to induction.
+	Suggests bool
 }
 
 // Result is what [Prove] found.
@@ -77,6 +79,8 @@ type Open struct {
 	tooLarge bool   // Whether larger sets were beyond the search.
 	// isSuspect is set if the search found a counterexample that the solver could not confirm.
 	isSuspect bool
+	// example has the values of Counterexample. It is nil for an axiom.
+	example *instance
 }
 
 // Prove checks the proof in a module. Its error is an *[InputError] if the module is at fault.

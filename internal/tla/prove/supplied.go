@@ -83,7 +83,7 @@ func (a auditor) accountForDefinitions(all []*Obligation) {
 		isClaim := d.isOfProof() && d.source.IsTemporal() && !mentioned[d]
 		enter := func() *account.Part { return a.ledger.Enter("definition", d.name, d.body.where) }
 		switch {
-		case read[d] || isSystem:
+		case read[d] || isSystem || d.source.Body().Module() == "SetFacts": // An INSTANCE copies all.
 		case a.module.definitions[d.name] != d:
 			enter().Excuse(renamed + d.name + " takes its place")
 		case isClaim && d.name == defLiveness:

@@ -59,7 +59,11 @@ func newSystem(m *Module, fixed map[string]smt) *system { return translateSystem
 func translateSystem(m *Module, fixed map[string]smt, hazards *hazards) *system {
 	for _, name := range []string{defInit, defNext, defShapes, defInductive, defSafety} {
 		if m.definitions[name] == nil || len(m.definitions[name].params) > 0 {
-			panic(&InputError{m.name + ".tla", "a proof needs a definition " + name + " == ..."})
+			message := "a proof needs a definition " + name + " == ..."
+			if name == defInductive {
+				message += "; --infer searches for one"
+			}
+			panic(&InputError{m.name + ".tla", message})
 		}
 	}
 	y := &system{

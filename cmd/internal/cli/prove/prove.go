@@ -10,6 +10,7 @@ import (
 	"regexp"
 	"runtime"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 	"go.uber.org/multierr"
@@ -27,6 +28,9 @@ import (
 const help = `Have Z3 check the proof in MODULEProof.tla, or in every proof module: an inductive
 invariant for safety, and a rank for each liveness theorem. A failure shows a small
 counterexample. This needs Java and z3.
+
+With --infer, the proof module needs only Scope and Safety. The command searches for an inductive
+invariant, writes it into that module, and then checks the proof as usual.
 
 TLC then confirms the proof on up to three small instances of Scope. It checks the invariant, the
 axioms, the properties and the theorems on your own text, and the prover's translation must take
@@ -46,6 +50,10 @@ type request struct {
 	folder, only string
 	states       int // The value of --confirm.
 	options      prove.Options
+	// infers is the value of --infer.
+	infers bool
+	// patience is the value of --time.
+	patience time.Duration
 }
 
 // Command returns "viewstamp prove".
@@ -55,7 +63,8 @@ func Command(env *cli.Env) *cobra.Command {
 		Short: "prove safety and liveness for any number of replicas",
 		Long: cli.Long(help,
 			"viewstamp prove VSR",
-			"viewstamp prove --spec myspec"),
+			"viewstamp prove --spec myspec",
+			"viewstamp prove --spec myspec --infer"),
 		Args: cobra.ArbitraryArgs,
 	}
 	var q request
@@ -71,8 +80,15 @@ func Command(env *cli.Env) *cobra.Command {
 	flags.IntVar(&q.states, "confirm", prove.DefaultStates,
 		"the most `states` of each instance that TLC checks; 0 leaves the proof unconfirmed")
 	flags.StringVar(&q.options.Dump, "dump", "", "write the solver's input files to this `folder`")
+	flags.BoolVar(&q.infers, "infer", false,
+		"search for an inductive invariant, and write it into the proof module")
+	flags.DurationVar(&q.patience, "time", prove.DefaultInferTime,
+		"with --infer: stop the search after this time, and keep what it has found")
 	asJSON := cli.JSONFlag(flags)
 	command.RunE = func(command *cobra.Command, args []string) error {
+		if err := q.checkInference(flags.Changed("time")); err != nil {
+			return cli.Usage(command, "%v", err)
+		}
 		files, modules, err := q.read(args)
 		if err != nil {
 			return cli.Usage(command, "%v", err)
@@ -108,8 +124,8 @@ func (q *request) read(args []string) (files map[string][]byte, modules []string
 	}
 	modules = prove.Proved(files)
 	if len(modules) == 0 {
-		return nil, nil, fmt.Errorf("--spec %s: found no proof, expected a file like MyModule%s.tla",
-			q.folder, prove.Suffix)
+		return nil, nil, fmt.Errorf("--spec %s: found no proof, expected a file like MyModule%s.tla "+
+			"that extends MyModule; with --infer it needs only Scope and Safety", q.folder, prove.Suffix)
 	}
 	if len(args) > 0 {
 		if modules, err = pick(args, modules); err != nil {
@@ -173,7 +189,7 @@ func readModules(folder string) (map[string][]byte, error) {
 func (q *request) run(
 	ctx context.Context, report *cli.Report, files map[string][]byte, modules []string,
 ) (err error) {
-	q.options.Workers = runtime.GOMAXPROCS(0)
+	q.options.Workers, q.options.Suggests = runtime.GOMAXPROCS(0), q.folder != ""
 	if len(modules) > 1 { // A shared JVM starts slowly, and pays off from the second module on.
 		if tools, missing := tlc.Locate(ctx); missing == nil { // Each check reports a missing TLC.
 			var release func() error
@@ -190,7 +206,7 @@ func (q *request) run(
 		var mistake error
 		job := runner.NewJob("prove/"+module, prove.Engine, q.command(module),
 			func(ctx context.Context, c *runner.Check) error {
-				err := prove.Check(ctx, files, module, q.options, c)
+				err := q.check(ctx, report, files, module, c)
 				if isMistake(err) {
 					mistake = err
 				}
@@ -211,7 +227,7 @@ func (q *request) run(
 func isMistake(err error) bool {
 	_, outside := errors.AsType[*prove.InputError](err)
 	parse, unparsed := errors.AsType[*tlc.RunError](err)
-	return outside || unparsed && parse.BadInput
+	return outside || unparsed && parse.BadInput || errors.Is(err, errUnsaved)
 }
 
 // command returns the command line that checks one module in the same way.
@@ -225,10 +241,14 @@ func (q *request) command(module string) string {
 		{"limit", fmt.Sprint(q.options.Limit), fmt.Sprint(prove.DefaultLimit)},
 		{"size", fmt.Sprint(q.options.Size), fmt.Sprint(prove.DefaultSize)},
 		{"confirm", fmt.Sprint(q.states), fmt.Sprint(prove.DefaultStates)},
+		{"time", q.patience.String(), prove.DefaultInferTime.String()},
 	} {
 		if flag[1] != flag[2] {
 			line += " --" + flag[0] + " " + cli.ShellWord(flag[1])
 		}
+	}
+	if q.infers {
+		line += " --infer"
 	}
 	return line
 }

@@ -38,6 +38,8 @@ func TestProveRefusesBadArguments(t *testing.T) {
 		"VSR --only (":                   "--only: ",
 		"--spec ../check/testdata/specs": "found no proof",
 		"--spec prove.go":                "expected a folder",
+		"VSR --infer":                    "--infer needs --spec",
+		"VSR --time 1s":                  "--time needs --infer",
 	} {
 		status, text := proveWith(t, strings.Fields(line)...)
 		assert.Equal(t, cli.StatusUsage, status, line)

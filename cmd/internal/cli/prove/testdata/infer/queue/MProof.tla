@@ -1,0 +1,7 @@
+---- MODULE MProof ----
+EXTENDS M, Integers
+Scope == Job \in SUBSET Int
+Shapes == TypeOK
+Inductive == Shapes /\ Short
+Safety == Short
+====

@@ -1,0 +1,5 @@
+---- MODULE MProof ----
+EXTENDS M, Integers
+Scope == Node \in SUBSET Int
+Safety == NoneAhead
+====

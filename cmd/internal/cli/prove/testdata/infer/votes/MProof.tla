@@ -1,0 +1,5 @@
+---- MODULE MProof ----
+EXTENDS M, Integers
+Scope == Member \in SUBSET Int
+Safety == OneLeader
+====

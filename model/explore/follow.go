@@ -113,7 +113,7 @@ func FollowLogs[S any, A Action](
 			return result, err
 		}
 	}
-	streams, clockErr := byNode(files, ignored)
+	streams, sorted, clockErr := byNode(files, ignored)
 	switch {
 	case len(files) == 1 && len(streams) <= 1:
 		return result, err
@@ -123,7 +123,15 @@ func FollowLogs[S any, A Action](
 	if result, err = f.newResult(files, ignored); err != nil {
 		return nil, err
 	}
-	return result, f.followStreams(ctx, initial, streams, result)
+	err = f.followStreams(ctx, initial, streams, result)
+	if errors.Is(err, ErrNotABehaviour) && sorted != nil { // A logger may have swapped some lines.
+		again, _ := f.newResult(files, ignored) // It has just succeeded.
+		f.skew = options.Skew
+		if f.followStreams(ctx, initial, sorted, again) == nil {
+			return again, nil
+		}
+	}
+	return result, err
 }
 
 // newResult returns a result that says what of some files will not be compared.

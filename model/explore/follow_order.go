@@ -83,7 +83,9 @@ func inFileOrder(file logFile) []stream {
 
 // byNode divides files into streams, as for a TLA+ spec. It removes the fields that it has used
 // from ignored.
-func byNode(files []logFile, ignored map[string]bool) ([]stream, error) {
+//
+// sorted has the same lines in the order of each node's clocks, if that is another one.
+func byNode(files []logFile, ignored map[string]bool) (all, sorted []stream, err error) {
 	entries := map[*steplog.Event]entry{}
 	logs := make([]*steplog.Log, len(files))
 	for i, file := range files {
@@ -93,7 +95,7 @@ func byNode(files []logFile, ignored map[string]bool) ([]stream, error) {
 			maps.DeleteFunc(fields, func(name string, _ any) bool { return e.values[name] != nil })
 			event := &steplog.Event{}
 			if err := event.TakeOrigin(fields); err != nil {
-				return nil, fmt.Errorf("%s: %w", e.place, err)
+				return nil, nil, fmt.Errorf("%s: %w", e.place, err)
 			}
 			maps.DeleteFunc(ignored, func(name string, _ bool) bool {
 				return e.record[name] != nil && fields[name] == nil
@@ -103,15 +105,16 @@ func byNode(files []logFile, ignored map[string]bool) ([]stream, error) {
 	}
 	streams := steplog.Streams(logs)
 	if e, err := steplog.CheckClocks(streams, false); err != nil {
-		return nil, fmt.Errorf("%s: %w", entries[e].place, err)
+		return nil, nil, fmt.Errorf("%s: %w", entries[e].place, err)
 	}
-	return lists.Map(streams, func(s steplog.Stream) stream {
+	convert := func(s steplog.Stream) stream {
 		timed := make([]timedEntry, len(s.Events))
 		for i, e := range s.Events {
 			timed[i] = timedEntry{entries[e], e.Clock, s.Bounds[i]}
 		}
 		return stream{timed, files[slices.Index(logs, s.Log)].cut}
-	}), nil
+	}
+	return lists.Map(streams, convert), lists.Map(steplog.SortedByClocks(streams), convert), nil
 }
 
 func (e timedEntry) hasOnlyTime() bool { return e.clock.Logical == nil && !e.clock.Wall.IsZero() }

@@ -87,6 +87,7 @@ func (t *Tools) parse(ctx context.Context, job Job) error {
 		}
 		message = fmt.Sprintf("SANY ended with %s: %s", ended.words, firstLine(ended.stderr))
 	}
+	message += whereToGet(message)
 	return &RunError{Module: job.Module, ExitStatus: ended.status, Message: message, BadInput: failed}
 }
 

@@ -42,6 +42,9 @@ type Event struct {
 	Clock Clock `json:"-"`
 	// IsInitial says that the line describes the initial state, and is no step.
 	IsInitial bool `json:"-"`
+	// Unlogged is a step that may occur before this one without a line, or nil. Only a [Mapping]
+	// sets it.
+	Unlogged *Event `json:"-"`
 
 	Call
 	// IsForbidden says that the action was offered and refused, so the state has not changed.

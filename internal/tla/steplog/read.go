@@ -2,6 +2,7 @@ package steplog
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -31,6 +32,8 @@ type Log struct {
 	Events []*Event
 	// Unused counts the nulls, fields and lines that say nothing about the specification.
 	Unused Unused
+	// Skipped counts the fields and lines that a mapping has left out on purpose.
+	Skipped Unused
 	// CutAt is the line in which the file breaks off, or 0 if it is whole.
 	CutAt int
 	// IsBehaviour says that the file was generated, and is therefore a whole run.
@@ -38,15 +41,21 @@ type Log struct {
 }
 
 // Read reads a file, a pipe or standard input. An error names the file and the line.
-func Read(path string, names *Vocabulary) (*Log, error) {
-	records, cutAt, err := readRecords(path)
+func Read(path string, names *Vocabulary) (*Log, error) { return ReadMapped(path, names, nil) }
+
+// ReadMapped is [Read] for a log that needs a mapping, which may be nil.
+func ReadMapped(path string, names *Vocabulary, m *Mapping) (*Log, error) {
+	records, cutAt, err := readRecords(path, m != nil && m.SkipUnknown)
 	if err != nil {
 		return nil, err
 	}
 	log := &Log{Path: path, CutAt: cutAt}
 	for _, r := range records {
-		if err := log.add(r, names); err != nil {
-			return nil, fmt.Errorf("%s:%d: %w", path, r.line, err)
+		where := fmt.Sprintf("%s:%d", path, r.line)
+		if kind := m.rewrite(&r, names, &log.Skipped, where); kind != "" {
+			log.Skipped.excuse(KindLine, kind, where, "the mapping skips them", 1)
+		} else if err := log.add(r, names); err != nil {
+			return nil, fmt.Errorf("%s: %w", where, err)
 		}
 	}
 	if cutAt > 0 {
@@ -82,8 +91,20 @@ func (l *Log) add(r record, names *Vocabulary) error {
 		return fmt.Errorf("found %s after a step, expected it only at the start; log a restart as an "+
 			"action of the spec, and give each run its own file", e.Action)
 	}
+	for _, path := range r.tested {
+		r.fields = without(r.fields, path)
+	}
 	l.Unused.addFields(r.fields, e.Where())
 	l.Events = append(l.Events, e)
+	if r.unlogged == nil {
+		return nil
+	}
+	e.Unlogged = &Event{File: e.File, Line: e.Line}
+	if err := names.takeAction(e.Unlogged, r.unlogged, &l.Unused); err != nil {
+		return fmt.Errorf("the mapping's unlogged step: %w", err)
+	} else if e.Unlogged.Action == "" || e.Unlogged.IsInitial || len(r.unlogged) > 0 {
+		return errors.New("the mapping's unlogged step needs an action, and may have args and with")
+	}
 	return nil
 }
 
@@ -169,16 +190,20 @@ func (v *Vocabulary) takeAction(e *Event, fields map[string]any, unused *Unused)
 		e.Action, inLabel = parts[1], parts[2]
 	}
 	_, known := v.Actions[e.Action]
-	if !known && (strings.EqualFold(e.Action, Init) || slices.Contains(v.Initial, e.Action)) {
+	if !known && v.isInitial(e.Action) {
 		e.IsInitial = true
 		return nil
 	} else if !known {
-		return v.UnknownAction(e.Action)
+		return fmt.Errorf("%w; --map can rename such lines, or skip them", v.UnknownAction(e.Action))
 	}
 	if err := v.takeArguments(e, fields, inLabel, unused); err != nil {
 		return err
 	}
 	return v.takeChoices(e, fields, unused)
+}
+
+func (v *Vocabulary) isInitial(name string) bool {
+	return strings.EqualFold(name, Init) || slices.Contains(v.Initial, name)
 }
 
 // takeArguments reads the arguments from "args", or from their text in a label such as Set(1).

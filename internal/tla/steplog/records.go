@@ -22,6 +22,12 @@ type record struct {
 	fields map[string]any
 	// isITF says that the fields are a state of a trace in the Informal Trace Format.
 	isITF bool
+	// isText says that the line is neither JSON nor an action. It then has no fields.
+	isText bool
+	// tested has the paths by which a mapping has recognised the line.
+	tested []string
+	// unlogged has the fields of the step that a mapping allows before the line, or nil.
+	unlogged map[string]any
 }
 
 // separators may stand between records. Brackets and commas make an array of records a log too. A
@@ -31,8 +37,9 @@ const separators = " \t\r\n[],\x00\ufeff"
 // label matches an action with optional arguments, as in Set(1).
 var label = regexp.MustCompile(`^\s*([\w!]*[A-Za-z][\w!]*)\s*(?:\((.*)\))?\s*$`)
 
-// readRecords splits a file into records. If the file breaks off, cutAt is the line at which.
-func readRecords(path string) (records []record, cutAt int, err error) {
+// readRecords splits a file into records. If the file breaks off, cutAt is the line at which. A
+// line of plain text is an error, unless allowsText is set.
+func readRecords(path string, allowsText bool) (records []record, cutAt int, err error) {
 	text, isTruncated, err := ReadText(path)
 	if err != nil {
 		return nil, 0, err
@@ -51,9 +58,14 @@ func readRecords(path string) (records []record, cutAt int, err error) {
 		}
 		fields, size, err := firstRecord(text)
 		first, _, hasMore := bytes.Cut(text, []byte("\n"))
-		if errors.Is(err, io.ErrUnexpectedEOF) && !hasMore {
+		switch {
+		case errors.Is(err, io.ErrUnexpectedEOF) && !hasMore:
 			return records, line, nil
-		} else if err != nil {
+		case err != nil && allowsText && text[0] != '{':
+			records = append(records, record{line: line, isText: true})
+			skip(len(first))
+			continue
+		case err != nil:
 			return nil, 0, fmt.Errorf("%s:%d: found %.60q, expected one JSON object on each line (%w); "+
 				"repair or remove the line", path, line, first, err)
 		}

@@ -102,6 +102,35 @@ func Streams(logs []*Log) (streams []Stream) {
 	return streams
 }
 
+// SortedByClocks returns the streams with the lines of each node in the order of their logical
+// clocks. It returns nil if that is the order which they have.
+//
+// Suppose that a node's lines have the clocks 2, 1, 3. Its logger may have swapped two lines, or
+// the node may have restarted. A caller should try the order of the file first, and then this one.
+// With the clocks 1, 2, 1, 2 only a restart explains the lines, so they keep their order.
+func SortedByClocks(streams []Stream) []Stream {
+	sorted, isChanged := slices.Clone(streams), false
+	for i, s := range streams {
+		if s.Reset() == nil || slices.ContainsFunc(s.Events, func(e *Event) bool {
+			return e.Node != s.Name || e.Clock.Logical == nil
+		}) {
+			continue
+		}
+		ranks := slices.Compact(lists.Map(s.Events, func(e *Event) int64 { return e.Clock.Rank() }))
+		if len(lists.Unique(ranks)) < len(ranks) {
+			continue
+		}
+		events := slices.SortedStableFunc(slices.Values(s.Events), func(a, b *Event) int {
+			return cmp.Compare(a.Clock.Rank(), b.Clock.Rank())
+		})
+		sorted[i], isChanged = newStream(s.Name, s.Log, events), true
+	}
+	if !isChanged {
+		return nil
+	}
+	return sorted
+}
+
 // goesBackwards reports whether the order of the lines contradicts their clocks. It prefers
 // logical clocks, and needs more than one line with a clock.
 func goesBackwards(events []*Event) bool {

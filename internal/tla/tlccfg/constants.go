@@ -83,19 +83,30 @@ func (c Config) Set(name, value string) (Config, error) {
 	if err != nil {
 		return c, err
 	}
-	for _, k := range slices.Backward(constants) { // Backwards, so that the offsets stay valid.
+	i := slices.IndexFunc(constants, func(k Constant) bool { return k.Name == name })
+	spelled, err := constants[i].spell(value)
+	if err != nil {
+		return c, err
+	}
+	return c.Replace(name, spelled), nil
+}
+
+// Replace returns the configuration with a constant's value as it is spelled here.
+func (c Config) Replace(name, spelled string) Config {
+	for _, k := range slices.Backward(c.Constants()) { // Backwards, so that the offsets stay valid.
 		if k.Name != name {
 			continue
-		}
-		spelled, err := k.spell(value)
-		if err != nil {
-			return c, err
 		}
 		from, to := k.sign.at, k.value[len(k.value)-1].end()
 		lines := strings.Repeat("\n", strings.Count(c.text[from:to], "\n"))
 		c.text = c.text[:from] + "= " + spelled + lines + c.text[to:]
 	}
-	return Parse(c.text), nil
+	return Parse(c.text)
+}
+
+// Members returns the members of a set of atoms, as the file spells them.
+func (k Constant) Members() []string {
+	return atom.FindAllString(lists.Join(k.value, "", func(w word) string { return w.text }), -1)
 }
 
 var (

@@ -197,12 +197,14 @@ func countActions(c *runner.Check, leaves []string, counts map[string]int) (miss
 	return missing
 }
 
-func readLogs(files []string, outline *stepper.Outline) (logs []*steplog.Log, err error) {
+func readLogs(
+	files []string, outline *stepper.Outline, mapping *steplog.Mapping,
+) (logs []*steplog.Log, err error) {
 	for i, file := range files {
 		if slices.Contains(files[:i], file) {
 			return nil, fmt.Errorf("%s is named twice, expected each log once", file)
 		}
-		log, err := steplog.Read(file, &outline.Vocabulary)
+		log, err := steplog.ReadMapped(file, &outline.Vocabulary, mapping)
 		if err != nil {
 			return nil, err
 		}

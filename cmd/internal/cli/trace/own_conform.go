@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
+	"github.com/viewstamp/viewstamp/internal/check/account"
 	"github.com/viewstamp/viewstamp/internal/check/runner"
 	"github.com/viewstamp/viewstamp/internal/tla/ownspec/stepper"
 	"github.com/viewstamp/viewstamp/internal/tla/ownspec/validate"
@@ -26,6 +27,12 @@ type ownConform struct {
 	each bool
 	// runs has the logs of each run.
 	runs [][]*steplog.Log
+	// mapPath is the value of --map.
+	mapPath string
+	// collected lists the constant sets whose members come from the logs.
+	collected []string
+	// account says what became of the mapping and of those constants.
+	account account.Ledger
 }
 
 func (o *ownConform) declare(command *cobra.Command) {
@@ -39,11 +46,17 @@ func (o *ownConform) declare(command *cobra.Command) {
 	flags.DurationVar(&o.skew, "skew", 0,
 		"with --spec: the wall clocks of two nodes differ by at most this much")
 	flags.BoolVar(&o.each, "each", false, "with --spec: each file is a whole run, not one node's log")
+	flags.StringVar(&o.mapPath, "map", "",
+		"with --spec: read the lines through the mapping in this TOML `FILE`")
+	flags.StringSliceVar(&o.collected, "collect", nil,
+		"with --spec: take the members of this `CONSTANT` set from the logs; may be repeated")
+	flags.BoolVar(&o.options.Resumes, "resume", false,
+		"with --spec: the logs begin in mid-run, with a line that gives the whole state")
 }
 
 func (o *ownConform) isGiven(command *cobra.Command) (bool, error) {
 	return o.ownSpec.isGiven(command,
-		[]string{"cfg", "unlogged", "gap", "skew", "each", "whole", "strict"},
+		[]string{"cfg", "unlogged", "gap", "skew", "each", "whole", "strict", "map", "collect", "resume"},
 		[]string{"engine", "safety-only"})
 }
 
@@ -66,13 +79,13 @@ func (t *tool) conformOwn(
 	if command.Flags().Changed("skew") {
 		o.options.Skew = &o.skew
 	}
-	prepare := func(_ *stepper.Spec, outline *stepper.Outline) error {
+	prepare := func(spec *stepper.Spec, outline *stepper.Outline) error {
 		if err := o.read(files, outline); err != nil {
 			return err
 		} else if html != "" && len(o.runs) > 1 {
 			return cli.Usage(command, "--html draws one run, but the files are %d runs", len(o.runs))
 		}
-		return nil
+		return o.collect(spec, outline)
 	}
 	run := func(spec *stepper.Stepper) error {
 		report.Details = len(o.runs) == 1
@@ -86,6 +99,7 @@ func (t *tool) conformOwn(
 			if err != nil {
 				return err
 			}
+			result.Account.Add(o.account)
 			c.Seconds = time.Since(begin).Seconds()
 			report.Add(withResult(c, result, spec.Leaves))
 			if html != "" {
@@ -106,7 +120,15 @@ func (o *ownConform) read(files []string, outline *stepper.Outline) error {
 			return fmt.Errorf("--unlogged: %w", outline.UnknownAction(action))
 		}
 	}
-	logs, err := readLogs(files, outline)
+	var mapping *steplog.Mapping
+	if o.mapPath != "" {
+		var err error
+		if mapping, err = steplog.ReadMapping(o.mapPath); err != nil {
+			return fmt.Errorf("--map: %w", err)
+		}
+	}
+	logs, err := readLogs(files, outline, mapping)
+	o.account = mapping.Account()
 	for _, log := range logs {
 		if err := o.refuse(&log.Unused); err != nil {
 			return err
@@ -122,6 +144,23 @@ func (o *ownConform) read(files []string, outline *stepper.Outline) error {
 		o.runs = lists.Map(logs, func(log *steplog.Log) []*steplog.Log { return []*steplog.Log{log} })
 	}
 	return err
+}
+
+// collect gives each constant of --collect the members that the logs have.
+func (o *ownConform) collect(spec *stepper.Spec, outline *stepper.Outline) error {
+	var events []*steplog.Event
+	for _, log := range slices.Concat(o.runs...) {
+		events = append(events, log.Events...)
+	}
+	for _, constant := range lists.Unique(o.collected) {
+		value, err := spec.Collect(outline, constant, events)
+		if err != nil {
+			return fmt.Errorf("--collect %s: %w", constant, err)
+		}
+		o.account.Enter("constant", constant+" = "+value, "").
+			Assume("--collect has taken its members from the logs, so each of them counts as valid")
+	}
+	return nil
 }
 
 func withResult(c runner.Check, result *validate.Result, leaves []string) runner.Check {

@@ -6,4 +6,14 @@
 // A behaviour has only steps that the specification allows, so it never shows that a program lacks
 // a check. Behaviours therefore also offer inputs that a guard forbids (see forbidden.go), and the
 // program must leave its state as it is.
+//
+// # Why a failure is right
+//
+// The replayer keeps every state of the specification that fits the program's answers so far.
+// Suppose that Pick may set x to 1 or 2, and that the program does not report x. Both states are
+// kept. If the next answer shows y = x + 1 = 3, only the second remains. The program fails only
+// when no state remains, so no behaviour of the specification explains its answers.
+//
+// An input counts as forbidden only if it is forbidden in all kept states. If the specification
+// says nothing about an input in one of them, the input is not sent, and the report counts it.
 package behave

@@ -20,8 +20,6 @@ const (
 	graphMax = 100_000
 	// refusalsPerState is the number of forbidden inputs that a walk offers in each state.
 	refusalsPerState = 8
-	// retries is the number of further walks, for each requested one, that look for missing actions.
-	retries = 4
 )
 
 // Plan says which behaviours to generate. If neither Edges nor Walks is set, a small graph is
@@ -72,7 +70,9 @@ func Generate(
 	spec *stepper.Stepper, plan Plan, save func([]*steplog.Event) error,
 ) (Summary, error) {
 	g := &generator{
-		graph:   graph{spec: spec, edges: map[stepper.State][]*edge{}},
+		graph: graph{
+			spec: spec, edges: map[stepper.State][]*edge{}, targets: map[string][]stepper.State{},
+		},
 		Summary: Summary{Taken: map[string]int{}},
 		plan:    plan, random: rand.New(rand.NewPCG(plan.Seed, 0)), save: save,
 		visited: map[stepper.State]bool{}, offered: map[string]int{},
@@ -138,37 +138,29 @@ func (g *generator) coverEdges() error {
 
 // coverActions writes the walks, and then paths to the actions that the walks have not taken.
 func (g *generator) coverActions() error {
-	isNew := func(e *edge) bool { return g.Taken[e.Action] == 0 }
-	for i := range g.plan.Count * (1 + retries) {
-		if i >= g.plan.Count && len(g.Taken) == len(g.spec.Leaves) {
-			break
-		}
-		path, err := g.walk()
-		if err == nil && len(path) > 0 && (i < g.plan.Count || slices.ContainsFunc(path, isNew)) {
+	for range g.plan.Count {
+		path, err := g.walk(g.initial, g.plan.Steps)
+		if err == nil && len(path) > 0 {
 			err = g.write(path, false)
 		}
 		if err != nil {
 			return err
 		}
 	}
-	for path := g.nearest(g.initial, isNew); path != nil; path = g.nearest(g.initial, isNew) {
-		if err := g.write(path, false); err != nil {
-			return err
-		}
-	}
-	return nil
+	return g.pursueMissing()
 }
 
-// walk takes random steps. It first picks an action and then its arguments, so that an action with
-// many arguments does not crowd out the others. Each walk weighs the actions differently: an action
-// that is always enabled, such as a crash, would otherwise keep every walk shallow.
-func (g *generator) walk() (path []*edge, err error) {
+// walk takes random steps from one of some states. It first picks an action and then its arguments,
+// so that an action with many arguments does not crowd out the others. Each walk weighs the actions
+// differently: an action that is always enabled, such as a crash, would otherwise keep every walk
+// shallow.
+func (g *generator) walk(starts []stepper.State, steps int) (path []*edge, err error) {
 	weights := map[string]float64{}
 	for _, action := range g.spec.Leaves {
 		weights[action] = float64(int(1) << g.random.IntN(5))
 	}
-	state := g.initial[g.random.IntN(len(g.initial))]
-	for len(path) < g.plan.Steps {
+	state := starts[g.random.IntN(len(starts))]
+	for len(path) < steps {
 		edges, err := g.from(state)
 		if err != nil {
 			return nil, err

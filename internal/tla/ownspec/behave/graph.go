@@ -23,6 +23,8 @@ type graph struct {
 	spec    *stepper.Stepper
 	initial []stepper.State
 	edges   map[stepper.State][]*edge
+	// targets has the states to which each action has led.
+	targets map[string][]stepper.State
 	// size counts the edges.
 	size int
 	// broken names an invariant or a property that some step breaks, or "".
@@ -57,6 +59,9 @@ func (g *graph) from(state stepper.State) ([]*edge, error) {
 	})
 	g.edges[state] = edges
 	g.size += len(edges)
+	for _, e := range edges {
+		g.targets[e.Action] = append(g.targets[e.Action], e.to)
+	}
 	return edges, nil
 }
 

@@ -9,6 +9,12 @@
 // No TLA+ is generated. The specification is loaded as it is, and logged values reach Java only as
 // data, so a string in a log cannot change the meaning of a formula.
 //
+// Take Next == \E n \in Node : Up(n) /\ Grant(n), and the line Grant("n1"). Walk.java follows Next
+// down to the call of Grant, keeps only n = "n1", and has TLC evaluate Up(n) and the body of Grant.
+// Pattern.java compares each resulting state with the line's values, and Claims.java with the cfg's
+// invariants and properties. Every formula on the way is evaluated, so each answer is a step of
+// Next. Unbounded.java and Start.java take values from the line where TLC cannot list them.
+//
 // [ReadOutline] finds the actions and variables in SANY's syntax tree, so that a log can be checked
 // for wrong names before the evaluator starts.
 package stepper

@@ -69,9 +69,9 @@ func (s *Stepper) Explain(o Obstacle, e *steplog.Event, who string) Explanation 
 		return Explanation{
 			Summary: fmt.Sprintf("%v offers no such arguments in this state; the nearest: %s",
 				first.Place, nearest),
-			Details: s.aboutConstants(func(k tlccfg.Constant) bool {
+			Details: append(s.aboutConstants(func(k tlccfg.Constant) bool {
 				return strings.HasPrefix(k.Value, "{") || unicode.IsDigit(rune(k.Value[0]))
-			}),
+			}), s.offerToCollect(e)...),
 		}
 	}
 	explanation := s.explainGuards(o.Causes)
@@ -79,7 +79,23 @@ func (s *Stepper) Explain(o Obstacle, e *steplog.Event, who string) Explanation 
 	explanation.Details = append(explanation.Details, s.aboutConstants(func(k tlccfg.Constant) bool {
 		return slices.Contains(names, k.Name) && k.Value != k.Name
 	})...)
+	explanation.Details = append(explanation.Details, s.offerToCollect(e)...)
 	return explanation
+}
+
+// offerToCollect names each constant set that lacks a value which a line gives as its member.
+func (s *Stepper) offerToCollect(e *steplog.Event) (offers []string) {
+	for _, k := range s.Config.Constants() {
+		for _, at := range s.origins[k.Name] {
+			value := at.valueIn(e.Call)
+			member, err := spell(value, k.Members())
+			if err == nil && !slices.Contains(k.Members(), member) {
+				offers = append(offers, fmt.Sprintf("%s is not in %s; to take that set from the logs, add "+
+					"--collect %[2]s", steplog.Brief(value), k.Name))
+			}
+		}
+	}
+	return lists.Unique(offers)
 }
 
 var word = regexp.MustCompile(`\w+`)

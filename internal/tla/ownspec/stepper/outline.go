@@ -22,6 +22,8 @@ type Outline struct {
 	// Leaves lists the actions among which the next-state relation finally chooses. Coverage is
 	// counted in them. It ends with Next if that relation has a branch without a name.
 	Leaves []string
+	// origins has the places at which lines give the members of each constant set.
+	origins map[string][]origin
 }
 
 // LeavesAmong returns the leaves that a step with these calls has taken.
@@ -39,9 +41,7 @@ func (o *Outline) LeavesAmong(calls []string) []string {
 func ReadOutline(ctx context.Context, tools *tlc.Tools, spec *Spec) (*Outline, error) {
 	job := tlc.Job{Files: spec.Modules, Module: spec.Module, ClassPath: spec.ClassPath}
 	text, err := tools.Export(ctx, job)
-	if err != nil && strings.Contains(err.Error(), "Cannot find source file") {
-		return nil, fmt.Errorf("%w Name the folder or jar that has it with --library", err)
-	} else if err != nil {
+	if err != nil {
 		return nil, err
 	}
 	tree, err := sany.Read(text)
@@ -49,10 +49,13 @@ func ReadOutline(ctx context.Context, tools *tlc.Tools, spec *Spec) (*Outline, e
 		return nil, err
 	}
 	r := outliner{
-		Outline: &Outline{}, tree: tree, symbols: tree.Symbols(spec.Module),
+		Outline: &Outline{origins: map[string][]origin{}}, tree: tree,
+		symbols: tree.Symbols(spec.Module), listed: map[string]bool{},
+		passed:       map[*sany.Node]*sany.Node{},
 		replacements: map[string]string{}, entered: map[*sany.Node][]string{},
 	}
 	for _, k := range spec.Config.Constants() {
+		r.listed[k.Name] = strings.HasPrefix(k.Value, "{") && strings.Count(k.Value, "{") == 1
 		if strings.HasPrefix(k.Value, "<-") {
 			r.replacements[k.Name] = strings.TrimSpace(k.Value[strings.LastIndexAny(k.Value, "-]")+1:])
 		}
@@ -66,7 +69,9 @@ func ReadOutline(ctx context.Context, tools *tlc.Tools, spec *Spec) (*Outline, e
 	}
 	r.Actions, r.Choices = map[string][]string{r.Next: nil}, map[string][]string{}
 	r.Choices[r.Next] = r.addActions(next)
+	r.history = r.historyVariables(next)
 	r.addLeaves(next)
+	r.addOrigins(next, map[*sany.Node]string{}, []string{r.Next})
 	r.addState()
 	return r.Outline, nil
 }
@@ -89,6 +94,12 @@ type outliner struct {
 	replacements map[string]string
 	// entered has the definitions whose actions have been added, with the names that each binds.
 	entered map[*sany.Node][]string
+	// listed says of each constant whether the cfg lists its members.
+	listed map[string]bool
+	// passed has the action that each parameter stands for, while the body of its operator is read.
+	passed map[*sany.Node]*sany.Node
+	// history has the variables that only record the past.
+	history map[*sany.Node]bool
 }
 
 // definition returns the definition that a name of the root module stands for.
@@ -99,10 +110,10 @@ func (r outliner) definition(name string) *sany.Node {
 	return r.tree.Entry(r.symbols[name])
 }
 
-// callee returns the definition that an expression calls, or nil.
+// callee returns the definition that an expression calls or passes as an argument, or nil.
 func (r outliner) callee(x *sany.Node) *sany.Node {
 	switch operator := r.tree.Operator(x); {
-	case x.Tag() != "OpApplNode" || !operator.IsDefinition() || operator.Standard() != "":
+	case !operator.IsDefinition() || operator.Standard() != "":
 		return nil
 	case r.replacements[operator.Name()] != "":
 		return r.definition(operator.Name())
@@ -168,23 +179,45 @@ func (r outliner) parts(x *sany.Node) (parts []*sany.Node, ok bool) {
 	default:
 		return nil, false
 	}
-	return lists.Filter(parts, func(part *sany.Node) bool { return level(part) == levelAction }), true
+	return lists.Filter(parts, r.isAction), true
+}
+
+// isAction reports whether a formula is an action. SANY's level leaves out that of the parameters.
+func (r outliner) isAction(x *sany.Node) bool {
+	return level(x) == levelAction || r.usesPassed(x)
+}
+
+// usesPassed reports whether a formula has a parameter that stands for an action.
+func (r outliner) usesPassed(x *sany.Node) bool {
+	return len(r.passed) > 0 &&
+		(r.passed[r.tree.Operator(x)] != nil || slices.ContainsFunc(x.Children, r.usesPassed))
+}
+
+// params returns the parameters of a definition.
+func (r outliner) params(definition *sany.Node) []*sany.Node {
+	return lists.Map(definition.Find("params").Children, func(param *sany.Node) *sany.Node {
+		return r.tree.Entry(param.Find("FormalParamNodeRef").ID())
+	})
 }
 
 // addActions adds every action that a formula can call. It returns the names that the formula and
 // those actions bind with \E.
 func (r outliner) addActions(x *sany.Node) (bound []string) {
-	if callee := r.callee(x); callee != nil && level(x) == levelAction {
+	if callee := r.callee(x); callee != nil && r.isActionCall(x) {
 		if _, isEntered := r.entered[callee]; !isEntered {
 			r.entered[callee] = nil // This ends a recursion.
 			r.entered[callee] = r.addActions(callee.Body())
 		}
 		operator := r.tree.Operator(x)
-		if _, known := r.Actions[operator.Name()]; !known {
+		if _, known := r.Actions[operator.Name()]; !known && operator.Name() != lambda {
 			r.Actions[operator.Name()] = r.namesIn(operator.Find("params"))
 			r.Choices[operator.Name()] = r.entered[callee]
 		}
-		return r.entered[callee]
+		bound = slices.Clone(r.entered[callee])
+		for _, operand := range lists.Filter(x.Operands(), r.isActionCall) {
+			bound = append(bound, r.addActions(operand)...)
+		}
+		return lists.Unique(bound)
 	}
 	parts, ok := r.parts(x)
 	if ok {
@@ -194,6 +227,15 @@ func (r outliner) addActions(x *sany.Node) (bound []string) {
 		bound = append(bound, r.addActions(part)...)
 	}
 	return lists.Unique(bound)
+}
+
+// lambda is the name that SANY gives to each LAMBDA.
+const lambda = "LAMBDA"
+
+// isActionCall reports whether x is an action, or an operator for one that is passed as an
+// argument.
+func (r outliner) isActionCall(x *sany.Node) bool {
+	return r.isAction(x) || x.Tag() == "OpArgNode" && level(r.tree.Operator(x)) == levelAction
 }
 
 // namesIn returns the names in a list of parameters or of bound variables.
@@ -206,68 +248,6 @@ func (r outliner) namesIn(list *sany.Node) (names []string) {
 		}
 	}
 	return names
-}
-
-// choice is what a formula chooses among.
-type choice struct {
-	// calls lists the branches that are calls of actions.
-	calls []*sany.Node
-	// hasOthers is set if a branch assigns variables itself, or combines several actions.
-	hasOthers bool
-	// binds is set if the formula chooses arguments with \E, and has no guard.
-	binds bool
-}
-
-func (r outliner) choiceOf(x *sany.Node) (c choice) {
-	parts, ok := r.parts(x)
-	operator := r.tree.Operator(x).Name()
-	if r.callee(x) != nil && level(x) == levelAction {
-		return choice{calls: []*sany.Node{x}}
-	}
-	if isConjunction(operator) {
-		parts = lists.Filter(parts, func(part *sany.Node) bool {
-			return r.tree.Operator(part).Name() != "UNCHANGED"
-		})
-	}
-	if !ok || isConjunction(operator) && len(parts) != 1 {
-		return choice{hasOthers: true}
-	}
-	for _, part := range parts {
-		inner := r.choiceOf(part)
-		c.calls = append(c.calls, inner.calls...)
-		c.hasOthers = c.hasOthers || inner.hasOthers
-		c.binds = c.binds || inner.binds
-	}
-	c.binds = (c.binds || operator == "$BoundedExists") && !isConjunction(operator)
-	return c
-}
-
-func (r outliner) addLeaves(next *sany.Node) {
-	c := r.choiceOf(next)
-	for _, call := range c.calls {
-		r.Leaves = append(r.Leaves, r.leavesOf(call, nil)...)
-	}
-	if c.hasOthers || len(c.calls) == 0 {
-		r.Leaves = append(r.Leaves, r.Next)
-	}
-	r.Leaves = lists.Unique(r.Leaves)
-}
-
-// leavesOf returns the leaves below a call. For example, Receive(n) == \E m \in msgs : Grant(n, m)
-// only chooses, so its leaf is Grant. Ask(n) == Send([src |-> n]) is a leaf itself.
-func (r outliner) leavesOf(call *sany.Node, above []*sany.Node) (leaves []string) {
-	callee, itself := r.callee(call), []string{r.tree.Operator(call).Name()}
-	c := r.choiceOf(callee.Body())
-	if c.hasOthers || slices.Contains(above, callee) {
-		return itself
-	}
-	for _, inner := range c.calls {
-		leaves = append(leaves, r.leavesOf(inner, append(above, callee))...)
-	}
-	if len(lists.Unique(leaves)) < 2 && !c.binds || len(leaves) == 0 {
-		return itself
-	}
-	return leaves
 }
 
 // addState adds the variables and the state functions.

@@ -19,6 +19,8 @@ import (
 //	sn1   a string or a model value; the text is URL-encoded, so it has no space or newline
 //	kn1   the key of an object, which may also stand for a number or a boolean
 //	a2    an array; that many values follow
+//	e2    an array that is marked as a set
+//	t2    an array that is marked as a sequence or a function
 //	h2    some members of a set
 //	m4    some entries of a function; keys and values follow in turn
 //	w4    all entries of a function, likewise
@@ -65,7 +67,7 @@ func (k mapKind) appendPattern(words []byte, value any) []byte {
 // appendObject also knows the objects by which the Informal Trace Format writes other values.
 func (k mapKind) appendObject(words []byte, object map[string]any) []byte {
 	if len(object) == 0 { // It claims an empty value. Otherwise it would fit every function.
-		return k.appendList(words, 'a', nil)
+		return k.appendList(words, 't', nil)
 	}
 	for key, inner := range object {
 		list, isList := inner.([]any)
@@ -78,8 +80,10 @@ func (k mapKind) appendObject(words []byte, object map[string]any) []byte {
 			return k.appendPattern(words, json.Number(digits))
 		case key == "#has" && isList:
 			return k.appendList(words, 'h', list)
-		case (key == "#set" || key == "#tup" || key == "#map" && len(list) == 0) && isList:
-			return k.appendList(words, 'a', list)
+		case key == "#set" && isList:
+			return k.appendList(words, 'e', list)
+		case (key == "#tup" || key == "#map" && len(list) == 0) && isList:
+			return k.appendList(words, 't', list)
 		case key == "#map" && isList && !slices.ContainsFunc(list, isNoPair):
 			var flat []any
 			for _, pair := range list {

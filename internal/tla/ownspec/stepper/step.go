@@ -35,6 +35,9 @@ type Answer struct {
 	Steps []Step
 	// Partial is set if there are more initial states than Steps lists.
 	Partial bool
+	// Guessed is an infinite set of which only the values in the query were tried, or nil. There may
+	// then be more steps than Steps lists.
+	Guessed *Place
 	// Obstacle says why other steps did not fit.
 	Obstacle Obstacle
 }
@@ -101,6 +104,10 @@ type Cause struct {
 // Initial returns the initial states that fit q.State.
 func (s *Stepper) Initial(q Query) (Answer, error) { return s.query("init", 0, q) }
 
+// Resume returns the state that q.State gives in full, unless it breaks an invariant. q.State must
+// have every variable.
+func (s *Stepper) Resume(q Query) (Answer, error) { return s.query("resume", 0, q) }
+
 // Steps returns the steps from a state that fit a query.
 func (s *Stepper) Steps(from State, q Query) (Answer, error) {
 	if q.Action == s.Next {
@@ -159,6 +166,9 @@ func mentions(events []*steplog.Event) Query {
 	texts, names := map[string]bool{}, map[string]any{}
 	for _, e := range events {
 		addStrings(texts, []any{e.Args, e.With, e.State})
+		if e.Unlogged != nil {
+			addStrings(texts, []any{e.Unlogged.Args, e.Unlogged.With})
+		}
 		for name := range e.State {
 			names[name] = nil
 		}

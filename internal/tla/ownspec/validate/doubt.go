@@ -31,7 +31,8 @@ func (s *search) doubtEarlierLines() (doubts []string, err error) {
 	var doubted []*steplog.Event // The latest comes first.
 	first := s.furthest[0]
 	for ; first.before != nil && len(doubted) < doubtedMax; first = first.before {
-		if e := first.move.event; !e.IsForbidden && len(e.Args)+len(e.With)+len(e.State) > 0 {
+		e := first.move.event
+		if first.move.stream != unlogged && !e.IsForbidden && len(e.Args)+len(e.With)+len(e.State) > 0 {
 			doubted = append(doubted, e)
 		}
 	}

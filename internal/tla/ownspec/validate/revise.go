@@ -42,7 +42,11 @@ func (s *search) revise() error {
 }
 
 func (s *search) doubtGap() (bool, error) {
-	if len(s.unloggedSteps) == 0 {
+	hasUnlogged := func(e *steplog.Event) bool { return e.Unlogged != nil }
+	allowsUnlogged := func(stream steplog.Stream) bool {
+		return slices.ContainsFunc(stream.Events, hasUnlogged)
+	}
+	if len(s.unloggedSteps) == 0 && !slices.ContainsFunc(s.streams, allowsUnlogged) {
 		return false, nil
 	}
 	wider := s.looser()

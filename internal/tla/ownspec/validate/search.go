@@ -94,7 +94,8 @@ type question struct {
 	state stepper.State
 }
 
-// fitting returns the steps that an event can stand for in a state.
+// fitting returns the steps that an event can stand for in a state. The answer depends only on the
+// state and on what the line says, so a thousand equal lines in one state cost one evaluation.
 func (s *search) fitting(q question) ([]stepper.Step, error) {
 	if q.event == s.doubted {
 		q.event = s.blank
@@ -125,6 +126,10 @@ func (v *validator) firstAlike(e *steplog.Event) *steplog.Event {
 }
 
 // evaluate asks the specification about an event. options has the further settings of the query.
+//
+// A line with an action, such as Lock(a), is one step of that action. A line with values alone is
+// any step or none, since TLA+ always allows a step that changes nothing. A forbidden line is no
+// step, so the state must already have its values.
 func (v *validator) evaluate(q question, options stepper.Query) (all stepper.Answer, err error) {
 	e, query := q.event, options
 	query.Call, query.State = e.Call, e.State
@@ -134,12 +139,24 @@ func (v *validator) evaluate(q question, options stepper.Query) (all stepper.Ans
 	if err == nil && !e.IsForbidden {
 		var moved stepper.Answer
 		moved, err = v.spec.Steps(q.state, query)
+		if moved.Guessed != nil && v.guessed == "" {
+			v.guessed = fmt.Sprintf("%s does not say which member of the infinite set at %v it takes",
+				describeEvent(e), moved.Guessed)
+		}
 		all.Steps, all.Obstacle = append(all.Steps, moved.Steps...), all.Obstacle.Merge(moved.Obstacle)
 	}
 	if err != nil && e.File != "" {
 		err = fmt.Errorf("%s: %w", e.Where(), err)
 	}
 	return all, err
+}
+
+// describeEvent returns the place of a line, or the name of a step that --unlogged allows.
+func describeEvent(e *steplog.Event) string {
+	if e.File == "" {
+		return "the unlogged step " + e.Label()
+	}
+	return e.Where()
 }
 
 // search is one depth-first search.
@@ -229,6 +246,10 @@ func (s *search) run(starts []*point) error {
 }
 
 // enter records a point. It returns false if the point has been tried before.
+//
+// What can follow a point depends only on its state, its position and its gap. So Lock(a), Ping(b)
+// and Ping(b), Lock(a) need one search between them. A smaller gap allows more unlogged steps, so a
+// point that is reached with one is tried again.
 func (s *search) enter(p *point) bool {
 	key := p.key()
 	if gap, seen := s.seen[key]; seen && gap <= p.gap {
@@ -251,15 +272,25 @@ func (s *search) enter(p *point) bool {
 // moves returns what may happen after a point, with the likeliest first.
 func (s *search) moves(p *point) []move {
 	moves := s.ready(p)
-	for _, step := range s.unloggedSteps {
-		if p.gap < s.options.Gap {
-			moves = append(moves, move{step, unlogged})
+	if p.gap >= s.options.Gap {
+		return moves
+	}
+	for _, m := range moves {
+		if m.event.Unlogged != nil {
+			moves = append(moves, move{m.event.Unlogged, unlogged})
 		}
+	}
+	for _, step := range s.unloggedSteps {
+		moves = append(moves, move{step, unlogged})
 	}
 	return moves
 }
 
 // ready returns the next event of each stream, unless the clocks put another one before it.
+//
+// If the next lines of a and b have the Lamport clocks 5 and 7, only that of a is ready. If both
+// have 5, both are. It is enough to compare the next lines, because the later lines of a stream
+// cannot come before its next one. The sorting only says which to try first.
 func (s *search) ready(p *point) (ready []move) {
 	var heads []move
 	for k, stream := range s.streams {

@@ -2,7 +2,6 @@ package validate
 
 import (
 	"crypto/sha256"
-	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -22,6 +21,8 @@ type Options struct {
 	Gap int
 	// Skew is by how much the wall clocks of two nodes may differ. It is nil if that is unknown.
 	Skew *time.Duration
+	// Resumes says that the logs begin in mid-run, with a line that gives the whole state.
+	Resumes bool
 	// Patience is how long the search may go on without explaining a further line.
 	Patience time.Duration
 	// Progress is told how many steps have been explained. It must not be nil.
@@ -72,14 +73,42 @@ type validator struct {
 	alike map[*steplog.Event]*steplog.Event
 	// eventsByText has the same events, by the digest of their text.
 	eventsByText map[[sha256.Size]byte]*steplog.Event
-	result       *Result
+	// guessed is the first line for which only some members of an infinite set were tried, or "".
+	guessed string
+	result  *Result
 }
 
 // Run validates the logs of one run of a system. An error means that TLC could not evaluate the
 // specification, or that the evaluator was interrupted or has reached a limit.
 func Run(spec *stepper.Stepper, logs []*steplog.Log, options Options) (*Result, error) {
+	if options.Resumes {
+		logs = withStart(logs)
+	}
+	streams := steplog.Streams(logs)
+	result, err := runInOrder(spec, logs, streams, options)
+	sorted := steplog.SortedByClocks(streams)
+	if err != nil || result.Status == runner.Passed || sorted == nil {
+		return result, err
+	}
+	again, err := runInOrder(spec, logs, sorted, options)
+	if err != nil || again.Status != runner.Passed {
+		return result, unlessUndefined(err)
+	}
+	last := len(again.Details) - 1 // It describes the order.
+	if len(streams) == 1 {
+		again.Details = again.Details[:last]
+	}
+	again.Details = append(again.Details, "order of a node's lines: by their clocks, since they do "+
+		"not fit in the order of the file")
+	return again, nil
+}
+
+// runInOrder is [Run] for one order of each node's lines.
+func runInOrder(
+	spec *stepper.Stepper, logs []*steplog.Log, streams []steplog.Stream, options Options,
+) (*Result, error) {
 	v := &validator{
-		spec: spec, options: options, logs: logs, streams: steplog.Streams(logs),
+		spec: spec, options: options, logs: logs, streams: streams,
 		answers: map[question][]stepper.Step{}, result: &Result{Status: runner.Passed},
 		alike: map[*steplog.Event]*steplog.Event{}, eventsByText: map[[sha256.Size]byte]*steplog.Event{},
 	}
@@ -123,44 +152,6 @@ func (v *validator) undecided(format string, args ...any) {
 	v.result.Status, v.result.Reason = runner.Undecided, fmt.Sprintf(format, args...)
 }
 
-// starts returns a point for each initial state that fits every Init line. If there is none, it
-// records the rejection.
-func (v *validator) starts(events []*steplog.Event) (starts []*point, isPartial bool, err error) {
-	lines := lists.Filter(events, func(e *steplog.Event) bool { return e.IsInitial })
-	if len(lines) == 0 {
-		lines = []*steplog.Event{{}}
-	}
-	answer, err := v.spec.Initial(stepper.Query{State: lines[0].State, Explain: true})
-	isPartial = answer.Partial
-	for i, line := range lines {
-		if i > 0 && err == nil {
-			answer, err = v.spec.Keep(answer.Steps, line.State)
-		}
-		if err != nil {
-			return nil, false, err
-		}
-		if len(answer.Steps) > 0 {
-			continue
-		}
-		why := v.spec.Explain(answer.Obstacle, line, "the log").Summary
-		if answer.Obstacle.Stage == 0 {
-			return nil, false, errors.New("no state satisfies the spec's initial predicate")
-		} else if line.File == "" {
-			return nil, false, fmt.Errorf("the spec has no sound initial state: %s", why)
-		}
-		v.result.Status = runner.Failed
-		v.result.Reason = fmt.Sprintf("%s: no initial state fits: %s", line.Where(), why)
-		if isPartial {
-			v.undecided("%s; not all initial states were tried", v.result.Reason)
-		}
-		return nil, false, nil
-	}
-	at := make([]int, len(v.streams))
-	return lists.Map(answer.Steps, func(step stepper.Step) *point {
-		return &point{state: step.To, class: step.Class, at: at}
-	}), isPartial, nil
-}
-
 // decide searches, and records the verdict.
 func (v *validator) decide(starts []*point) error {
 	skew := v.options.Skew
@@ -177,6 +168,7 @@ func (v *validator) decide(starts []*point) error {
 		v.result.Details = append(v.result.Worth.Lines(), order)
 		return nil
 	}
+	guessed := v.guessed // The experiments below leave out values, so they guess more often.
 	if err := s.blame(); err != nil {
 		return err
 	}
@@ -184,6 +176,11 @@ func (v *validator) decide(starts []*point) error {
 	if !s.isExhausted {
 		v.undecided("the search gave up after %d of %d steps; log clocks, arguments or more state, or "+
 			"raise --time. It was stuck at %s", s.furthest[0].done, v.total, v.result.Reason)
+		return nil
+	}
+	if guessed != "" {
+		v.undecided("%s; log that value as an argument or in \"with\". With the line's other values: %s",
+			guessed, v.result.Reason)
 		return nil
 	}
 	for k, stream := range v.streams {

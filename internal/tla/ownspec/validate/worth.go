@@ -94,6 +94,7 @@ func (w *Worth) Lines() []string {
 func accountForLines(l *account.Ledger, logs []*steplog.Log) {
 	for _, log := range logs {
 		l.Add(log.Unused.Ledger)
+		l.Add(log.Skipped.Ledger)
 		for _, e := range log.Events {
 			accountForLine(l, e, log.IsBehaviour)
 		}

@@ -10,7 +10,11 @@ import tlc2.value.impl.*;
  * pattern.go writes the words that the constructor reads, and lists their kinds.
  */
 final class Pattern {
-  private final char kind;
+  /** The kind, with a for each kind of array. */
+  final char kind;
+
+  /** The kind as it was written. Only Readings.like tells a set from a sequence by it. */
+  final char tag;
 
   /** The text of a scalar or a key. */
   final String text;
@@ -20,7 +24,8 @@ final class Pattern {
 
   Pattern(Iterator<String> words) {
     String word = words.next();
-    kind = word.charAt(0);
+    tag = word.charAt(0);
+    kind = tag == 'e' || tag == 't' ? 'a' : tag;
     text = URLDecoder.decode(word.substring(1), StandardCharsets.UTF_8);
     parts = new Pattern["ahmw".indexOf(kind) < 0 ? 0 : Integer.parseInt(text)];
     for (int i = 0; i < parts.length; i++) {
@@ -32,7 +37,11 @@ final class Pattern {
     return kind == '_';
   }
 
-  private boolean isMap() {
+  boolean isScalar() {
+    return kind == 'l' || kind == 's' || kind == 'k';
+  }
+
+  boolean isMap() {
     return kind == 'm' || kind == 'w';
   }
 

@@ -2,10 +2,13 @@ package tlc2.tool.impl;
 
 import java.util.Arrays;
 import java.util.Iterator;
+import java.util.List;
+import tla2sany.semantic.SemanticNode;
+import tla2sany.semantic.SymbolNode;
 
 /** One line of input, as step.go writes it. */
 final class Request {
-  /** One of init, step, stay, show, symmetry, window and class. */
+  /** One of init, resume, step, stay, show, symmetry, window and class. */
   final String verb;
 
   /** The number of the state that the request is about. */
@@ -37,6 +40,9 @@ final class Request {
 
   final Obstacles obstacles;
 
+  /** An infinite set of which the answer has tried only some members, or null. */
+  SemanticNode guessed;
+
   Request(String line) {
     Iterator<String> words = Arrays.asList(line.split(" ")).iterator();
     verb = words.next();
@@ -50,5 +56,29 @@ final class Request {
     choices = new Pattern(words).parts;
     fields = new Pattern(words).parts;
     obstacles = new Obstacles(explains);
+  }
+
+  /** Returns a request for all steps, with nothing logged. */
+  static Request anyStep() {
+    return new Request("step 0 false false false true s a0 m0 m0");
+  }
+
+  /** Returns the logged value of a variable as a list of one, or null. */
+  List<Pattern> valueOf(SymbolNode variable) {
+    return find(fields, variable);
+  }
+
+  /** Returns the value that "with" gives to a name as a list of one, or null. */
+  List<Pattern> choiceOf(SymbolNode name) {
+    return find(choices, name);
+  }
+
+  private static List<Pattern> find(Pattern[] pairs, SymbolNode name) {
+    for (int i = 0; i < pairs.length; i += 2) {
+      if (pairs[i].text.equals(name.getName().toString())) {
+        return List.of(pairs[i + 1]);
+      }
+    }
+    return null;
   }
 }

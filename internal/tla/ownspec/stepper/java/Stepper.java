@@ -119,9 +119,10 @@ public final class Stepper {
         isPartial = !initial(request, steps);
         break;
       case "stay":
-        if (admit(states.get(request.from), request.from, request) >= 0) {
-          steps.add(Json.object("to", request.from, "class", classOf(request.from)));
-        }
+        stay(request.from, request, steps);
+        break;
+      case "resume":
+        stay(states.numberOf(new Start(tool, syntax, request).resumed(), -1), request, steps);
         break;
       default:
         TLCState from = states.get(request.from);
@@ -129,7 +130,10 @@ public final class Stepper {
         walk.run();
     }
     return Json.object(
-        "steps", Json.array(steps), "partial", isPartial, "obstacle", request.obstacles.json());
+        "steps", Json.array(steps),
+        "partial", isPartial,
+        "guessed", request.guessed == null ? null : Json.place(request.guessed),
+        "obstacle", request.obstacles.json());
   }
 
   /** The request has the logged strings as arguments, and the logged names as fields. */
@@ -151,26 +155,35 @@ public final class Stepper {
 
   /** Lists the initial states that fit, and reports whether those are all of them. */
   private boolean initial(Request request, Set<String> steps) {
+    IStateFunctor add =
+        state -> {
+          requireComplete(state);
+          int number = admit(state.copy(), -1, request);
+          if (number >= 0) {
+            boolean isOutside = request.labels && !tool.isInModel(state);
+            steps.add(Json.object("to", number, "class", classOf(number), "outside", isOutside));
+          }
+          if (steps.size() > INITIAL_MAX) {
+            throw new IllegalStateException("too many initial states");
+          }
+          return null;
+        };
     try {
-      tool.getInitStates(
-          state -> {
-            requireComplete(state);
-            int number = admit(state.copy(), -1, request);
-            if (number >= 0) {
-              boolean isOutside = request.labels && !tool.isInModel(state);
-              steps.add(Json.object("to", number, "class", classOf(number), "outside", isOutside));
-            }
-            if (steps.size() > INITIAL_MAX) {
-              throw new IllegalStateException("too many initial states");
-            }
-            return null;
-          });
+      tool.getInitStates(add);
     } catch (RuntimeException e) { // TLC may have wrapped the exception above.
       if (steps.size() <= INITIAL_MAX) {
-        throw e;
+        // TLC may have met an infinite set. Any other error occurs again.
+        new Start(tool, syntax, request).initial(add::addElement);
       }
     }
     return steps.size() <= INITIAL_MAX;
+  }
+
+  /** Adds a step that changes nothing, if a state fits the logged fields and the invariants. */
+  private void stay(int number, Request request, Set<String> steps) {
+    if (admit(states.get(number), number, request) >= 0) {
+      steps.add(Json.object("to", number, "class", classOf(number)));
+    }
   }
 
   private void step(TLCState from, Walk.Path path, Request request, Set<String> steps) {

@@ -4,8 +4,10 @@ import static tlc2.tool.ToolGlobals.*;
 
 import java.util.*;
 import tla2sany.semantic.*;
+import tlc2.tool.Action;
 import tlc2.tool.BuiltInOPs;
 import tlc2.util.Context;
+import tlc2.value.impl.LazyValue;
 
 /** Answers questions about the form of Next. outline.go finds the actions by the same rules. */
 final class Syntax {
@@ -14,8 +16,45 @@ final class Syntax {
   /** For each formula that was asked about, the names of the actions that it can call. */
   private final Map<SemanticNode, Set<String>> callees = new IdentityHashMap<>();
 
+  /**
+   * The actions that some call passes for each parameter. For Only(Inc) \/ Only(Dec), the parameter
+   * of Only has Inc and Dec. So reaches may say yes too often, but Walk asks again once it knows
+   * which call it is in.
+   */
+  private final Map<SymbolNode, Set<SemanticNode>> passed = new IdentityHashMap<>();
+
   Syntax(Tool tool) {
     this.tool = tool;
+    Action next = tool.getNextStateSpec();
+    boolean hasGrown = next != null;
+    while (hasGrown) { // An action may be passed on from one operator to another.
+      hasGrown = findPassed(next.pred, Collections.newSetFromMap(new IdentityHashMap<>()));
+    }
+  }
+
+  /** Notes the actions that are arguments below a formula, and reports whether one was new. */
+  private boolean findPassed(SemanticNode node, Set<SemanticNode> seen) {
+    if (!seen.add(node)) {
+      return false;
+    }
+    boolean isNew = false;
+    OpDefNode callee = node instanceof OpApplNode ? definition((OpApplNode) node) : null;
+    for (int i = 0; callee != null && i < callee.getArity(); i++) {
+      SemanticNode operand = ((OpApplNode) node).getArgs()[i];
+      if (!parts(operand).isEmpty()) { // A value such as x' has no parts.
+        SymbolNode parameter = callee.getParams()[i];
+        isNew |= passed.computeIfAbsent(parameter, unused -> new LinkedHashSet<>()).add(operand);
+      }
+    }
+    for (SemanticNode part : parts(node)) {
+      isNew |= findPassed(part, seen);
+    }
+    return isNew;
+  }
+
+  /** Reports whether a node is a parameter that stands for an action, or a call of one. */
+  boolean isPassed(OpApplNode node) {
+    return passed.containsKey(node.getOperator());
   }
 
   static String name(OpApplNode node) {
@@ -26,8 +65,24 @@ final class Syntax {
     return BuiltInOPs.getOpCode(node.getOperator().getName());
   }
 
-  static boolean isAction(SemanticNode node) {
-    return ((LevelNode) node).getLevel() == LevelConstants.ActionLevel;
+  /** Reports whether a formula is an action. SANY's own level leaves out that of the parameters. */
+  boolean isAction(SemanticNode node) {
+    LevelNode formula = (LevelNode) node;
+    return formula.getLevel() == LevelConstants.ActionLevel
+        || !passed.isEmpty() && formula.getLevelParams().stream().anyMatch(passed::containsKey);
+  }
+
+  /** Returns the variable of the root module that an expression is, or null. */
+  static SymbolNode variable(SemanticNode node, Context c) {
+    SymbolNode symbol = node instanceof OpApplNode ? ((OpApplNode) node).getOperator() : null;
+    if (symbol == null || symbol.getKind() != VariableDeclKind) {
+      return null;
+    }
+    Object substitute = c.lookup(symbol); // An INSTANCE replaces the variables of its module.
+    if (substitute instanceof LazyValue) {
+      return variable(((LazyValue) substitute).expr, ((LazyValue) substitute).con);
+    }
+    return substitute == null ? symbol : null;
   }
 
   /** Returns what a parameter or a bound variable stands for in c, and null for anything else. */
@@ -116,10 +171,14 @@ final class Syntax {
 
   /** Returns the definition that a node calls, after the cfg's replacements, or null. */
   OpDefNode definition(OpApplNode node) {
-    if (node.getOperator().getKind() != UserDefinedOpKind) {
+    return definition(node.getOperator());
+  }
+
+  private OpDefNode definition(SymbolNode operator) {
+    if (operator.getKind() != UserDefinedOpKind) {
       return null;
     }
-    Object meaning = tool.lookup(node.getOperator(), Context.Empty, false);
+    Object meaning = tool.lookup(operator, Context.Empty, false);
     return meaning instanceof OpDefNode ? (OpDefNode) meaning : null;
   }
 
@@ -128,13 +187,20 @@ final class Syntax {
     if (body(node) != null) {
       return List.of(body(node));
     }
-    if (!(node instanceof OpApplNode) || !isAction(node)) {
+    SymbolNode operator = operator(node);
+    if (passed.containsKey(operator)) {
+      return new ArrayList<>(passed.get(operator));
+    }
+    if (operator == null || !isAction(node)) {
+      return List.of();
+    }
+    if (definition(operator) != null) {
+      return List.of(definition(operator).getBody());
+    }
+    if (!(node instanceof OpApplNode)) {
       return List.of();
     }
     OpApplNode application = (OpApplNode) node;
-    if (definition(application) != null) {
-      return List.of(definition(application).getBody());
-    }
     List<SemanticNode> parts = new ArrayList<>();
     switch (opcode(application)) {
       case OPCODE_cl:
@@ -153,14 +219,32 @@ final class Syntax {
     return parts;
   }
 
+  /** Returns the operator that a node applies or passes as an argument, or null. */
+  private static SymbolNode operator(SemanticNode node) {
+    if (node instanceof OpArgNode) {
+      return ((OpArgNode) node).getOp();
+    }
+    return node instanceof OpApplNode ? ((OpApplNode) node).getOperator() : null;
+  }
+
   /** Reports whether a formula can call an action. */
   boolean reaches(SemanticNode node, String action) {
     Set<String> names = callees.get(node);
     if (names == null) {
       names = new HashSet<>();
-      collect(node, names, Collections.newSetFromMap(new IdentityHashMap<>()));
+      collect(node, true, names, Collections.newSetFromMap(new IdentityHashMap<>()));
       callees.put(node, names);
     }
+    return names.contains(action);
+  }
+
+  /** Reports whether a call can reach an action otherwise than through its own arguments. */
+  boolean reachesAlone(OpApplNode call, String action) {
+    if (passed.isEmpty()) {
+      return reaches(call, action);
+    }
+    Set<String> names = new HashSet<>();
+    collect(call, false, names, Collections.newSetFromMap(new IdentityHashMap<>()));
     return names.contains(action);
   }
 
@@ -169,21 +253,35 @@ final class Syntax {
     if (!reaches(node, action)) {
       return List.of();
     }
-    if (node instanceof OpApplNode && definition((OpApplNode) node) != null) {
-      return List.of((OpApplNode) node);
+    OpApplNode call = node instanceof OpApplNode ? (OpApplNode) node : null;
+    if (call != null && (definition(call) != null || isPassed(call))) {
+      return List.of(call);
     }
     List<OpApplNode> calls = new ArrayList<>();
     parts(node).forEach(part -> calls.addAll(firstCalls(part, action)));
     return calls;
   }
 
-  private void collect(SemanticNode node, Set<String> names, Set<SemanticNode> seen) {
-    if (!seen.add(node)) {
+  /**
+   * Adds the actions that a formula can call. Unless followsPassed is set, it leaves out what the
+   * formula's own arguments, or other callers, pass for a parameter.
+   */
+  private void collect(
+      SemanticNode node, boolean followsPassed, Set<String> names, Set<SemanticNode> seen) {
+    boolean isInner = !seen.isEmpty();
+    if (!seen.add(node) || !followsPassed && passed.containsKey(operator(node))) {
       return;
     }
-    if (node instanceof OpApplNode && isAction(node) && definition((OpApplNode) node) != null) {
-      names.add(name((OpApplNode) node));
+    if (isInner && !followsPassed && node instanceof OpApplNode) {
+      for (SemanticNode operand : ((OpApplNode) node).getArgs()) {
+        if (operand != null) { // The condition of OTHER is null.
+          collect(operand, false, names, seen);
+        }
+      }
     }
-    parts(node).forEach(part -> collect(part, names, seen));
+    if (operator(node) != null && isAction(node) && definition(operator(node)) != null) {
+      names.add(operator(node).getName().toString());
+    }
+    parts(node).forEach(part -> collect(part, followsPassed, names, seen));
   }
 }

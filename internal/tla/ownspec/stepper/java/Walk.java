@@ -77,6 +77,9 @@ final class Walk {
   /** The formula that TLC was last asked about, for the message of an error. */
   SemanticNode current;
 
+  /** Whether the last call of bindings has taken values from the line, and not from their set. */
+  private boolean isFromLine;
+
   Walk(Tool tool, Syntax syntax, TLCState state, Request request, Consumer<Path> found) {
     this.tool = tool;
     this.syntax = syntax;
@@ -97,7 +100,7 @@ final class Walk {
         return; // The path went through another branch than the logged one.
       }
     }
-    if (p.call == null || argumentsFit(p, true)) {
+    if (p.call == null ? request.target.isEmpty() : argumentsFit(p, true)) {
       found.accept(p);
     }
   }
@@ -128,9 +131,11 @@ final class Walk {
           conjoin(operands, 0, i, c, Role.BESIDE, p, then);
         }
       }
-    } else if (syntax.definition(node) != null && (Syntax.isAction(node) || request.explains)) {
-      call(node, c, role, p, then);
-    } else if (!Syntax.isAction(node)) {
+    } else if (syntax.definition(node) != null && (syntax.isAction(node) || request.explains)) {
+      call(node, syntax.definition(node), Syntax.name(node), c, role, p, then);
+    } else if (syntax.isPassed(node)) {
+      passed(node, c, role, p, then);
+    } else if (!syntax.isAction(node)) {
       evaluate(node, c, role, p, then);
     } else if (opcode == OPCODE_dl || opcode == OPCODE_lor) {
       for (SemanticNode operand : operands) {
@@ -140,7 +145,7 @@ final class Walk {
       exists(node, c, role, p, then);
     } else if (opcode == OPCODE_ite || opcode == OPCODE_case) {
       branch(node, c, role, p, then);
-    } else {
+    } else if (opcode != OPCODE_in || !assign(node, c, p, then)) {
       evaluate(node, c, role, p, then);
     }
   }
@@ -156,9 +161,52 @@ final class Walk {
     walk(all[i], c, i == towards ? Role.TOWARDS : role, p, rest);
   }
 
-  private void call(OpApplNode node, Context c, Role role, Path p, Consumer<Path> then) {
-    boolean isTarget = role == Role.TOWARDS && Syntax.name(node).equals(request.target);
-    Path called = p.with(q -> q.calls = append(p.calls, Json.string(Syntax.name(node))));
+  /** Follows a parameter that stands for an action, as A does in Only(A) and Op in Each(Op(_)). */
+  private void passed(OpApplNode node, Context c, Role role, Path p, Consumer<Path> then) {
+    Object meaning = c.lookup(node.getOperator());
+    if (meaning instanceof LazyValue) {
+      walk(((LazyValue) meaning).expr, ((LazyValue) meaning).con, role, p, then);
+    } else if (meaning instanceof OpDefNode) {
+      OpDefNode definition = (OpDefNode) meaning;
+      call(node, definition, definition.getName().toString(), c, role, p, then);
+    } else {
+      evaluate(node, c, role, p, then);
+    }
+  }
+
+  /** Handles x' \in S, if x' has no value yet and S is infinite. It reports whether that was so. */
+  private boolean assign(OpApplNode node, Context c, Path p, Consumer<Path> then) {
+    SemanticNode left = node.getArgs()[0];
+    if (!(left instanceof OpApplNode) || Syntax.opcode((OpApplNode) left) != OPCODE_prime) {
+      return false;
+    }
+    SymbolNode variable = Syntax.variable(((OpApplNode) left).getArgs()[0], c);
+    Value set = variable == null ? null : valueOf(node.getArgs()[1], c, p);
+    if (set == null || p.next.lookup(variable.getName()) != null || !Unbounded.isInfinite(set)) {
+      return false;
+    }
+    current = node;
+    Value[] members =
+        Unbounded.members(set, request.valueOf(variable), request, node).elems.toArray();
+    if (members.length == 0) {
+      blame("false", node, c, p);
+    }
+    for (Value v : members) {
+      then.accept(p.with(q -> q.next = p.next.copy().bind(variable.getName(), v)));
+    }
+    return true;
+  }
+
+  private void call(
+      OpApplNode node,
+      OpDefNode definition,
+      String name,
+      Context c,
+      Role role,
+      Path p,
+      Consumer<Path> then) {
+    boolean isTarget = role == Role.TOWARDS && name.equals(request.target);
+    Path called = p.with(q -> q.calls = append(p.calls, Json.string(name)));
     if (isTarget) {
       called.call = node;
       called.context = c;
@@ -166,18 +214,18 @@ final class Walk {
         return;
       }
     }
-    OpDefNode definition = syntax.definition(node);
     Context inner = tool.getOpContext(definition, node.getArgs(), c, true);
     walk(definition.getBody(), inner, isTarget ? Role.INSIDE : role, called, then);
   }
 
   private void exists(OpApplNode node, Context c, Role role, Path p, Consumer<Path> then) {
     current = node;
+    isFromLine = false;
     IContextEnumerator all = bindings(node, c, role, p);
     SemanticNode body = node.getArgs()[0];
     boolean looksAhead = role == Role.TOWARDS && !request.explains;
     List<OpApplNode> calls = looksAhead ? syntax.firstCalls(body, request.target) : null;
-    String outcome = "empty";
+    String outcome = isFromLine ? "without the logged value" : "empty";
     for (Context bound = all.nextElement(); bound != null; bound = all.nextElement()) {
       Path chosen = role == Role.INSIDE ? choose(node, bound, p) : p;
       if (chosen == null) {
@@ -202,19 +250,82 @@ final class Walk {
     ExprNode[] sets = quantifier.getBdedQuantBounds();
     for (int i = 0; i < sets.length; i++) {
       Value set = tool.eval(sets[i], c, state, p.next, EvalControl.Clear, NO_COSTS);
-      if (!(set instanceof Enumerable) || quantifier.isBdedQuantATuple()[i]) {
+      boolean isInfinite = Unbounded.isInfinite(set);
+      if (!isInfinite && !(set instanceof Enumerable) || quantifier.isBdedQuantATuple()[i]) {
         return tool.contexts(quantifier, c, state, p.next, EvalControl.Clear, NO_COSTS);
       }
       for (FormalParamNode name : quantifier.getBdedQuantSymbolLists()[i]) {
-        Enumerable narrowed = (Enumerable) set;
-        if (set instanceof LargeSet && !request.explains) {
+        Enumerable narrowed;
+        boolean isHuge = isInfinite || Unbounded.isWide(set);
+        List<Pattern> given = isHuge ? loggedValues(name, quantifier, role, p) : null;
+        if (isInfinite || given != null && !request.labels) {
+          narrowed = Unbounded.members(set, given, request, sets[i]);
+          isFromLine = true;
+        } else if (set instanceof LargeSet && !request.explains) {
           narrowed = ((LargeSet) set).narrow(loggedScalars(name, quantifier, role, p));
+        } else {
+          narrowed = (Enumerable) set;
         }
         names.add(name);
         values.add(narrowed.elements());
       }
     }
     return new ContextEnumerator(names.toArray(), values.toArray(new ValueEnumeration[0]), c);
+  }
+
+  /** Returns logged values of which a name that a quantifier binds must fit one, or null. */
+  private List<Pattern> loggedValues(SymbolNode name, OpApplNode quantifier, Role role, Path p) {
+    if (role == Role.TOWARDS) {
+      return valuesInCalls(name, quantifier.getArgs()[0], List.of());
+    }
+    boolean isFirst = role == Role.INSIDE && !p.choices.containsKey(name.getName().toString());
+    return isFirst ? request.choiceOf(name) : null;
+  }
+
+  /**
+   * Returns the logged argument that a name becomes on each way from a formula to the target. It
+   * returns null if one way does not pass the name on as it is. callers ends a recursion.
+   */
+  private List<Pattern> valuesInCalls(SymbolNode name, SemanticNode node, List<OpDefNode> callers) {
+    List<Pattern> all = new ArrayList<>();
+    for (OpApplNode call : syntax.firstCalls(node, request.target)) {
+      ExprOrOpArgNode[] operands = call.getArgs();
+      OpDefNode callee = syntax.definition(call);
+      List<Pattern> values = null;
+      if (callee != null && !syntax.reachesAlone(call, request.target)) {
+        values = valuesInOperands(name, operands, callers);
+      }
+      for (int i = 0; values == null && callee != null && i < operands.length; i++) {
+        boolean isName =
+            operands[i] instanceof OpApplNode && ((OpApplNode) operands[i]).getOperator() == name;
+        if (!isName || callers.contains(callee)) {
+          continue;
+        } else if (!Syntax.name(call).equals(request.target)) {
+          values = valuesInCalls(callee.getParams()[i], callee.getBody(), append(callers, callee));
+        } else if (operands.length == request.args.length && !request.args[i].isUnknown()) {
+          values = List.of(request.args[i]);
+        }
+      }
+      if (values == null) {
+        return null;
+      }
+      all.addAll(values);
+    }
+    return all;
+  }
+
+  /** This is valuesInCalls for the actions that a call such as Only(Deposit(n)) passes on. */
+  private List<Pattern> valuesInOperands(
+      SymbolNode name, SemanticNode[] operands, List<OpDefNode> callers) {
+    List<Pattern> all = new ArrayList<>();
+    for (SemanticNode operand : operands) {
+      List<Pattern> values = valuesInCalls(name, operand, callers);
+      if (values == null || operand instanceof OpArgNode) {
+        return null;
+      }
+      all.addAll(values);
+    }
+    return all;
   }
 
   /** Returns scalars that must occur in the value of a name that a quantifier binds. */
@@ -246,7 +357,7 @@ final class Walk {
       OpDefNode callee = syntax.definition(call);
       Set<String> scalars = new HashSet<>();
       for (int i = 0; i < operands.length; i++) {
-        if (!Syntax.isPartOf(operands[i], name) || callers.contains(callee)) {
+        if (callee == null || !Syntax.isPartOf(operands[i], name) || callers.contains(callee)) {
           continue;
         } else if (!Syntax.name(call).equals(request.target)) {
           SymbolNode parameter = callee.getParams()[i];
@@ -380,7 +491,7 @@ final class Walk {
    * waived: it says which arguments belong to the action, and not when the action may occur.
    */
   private void passOver(SemanticNode guard, Path p, Consumer<Path> then) {
-    if (Syntax.isAction(guard)) {
+    if (syntax.isAction(guard)) {
       giveUp(waive(guard, p));
     } else if (((LevelNode) guard).getLevel() == LevelConstants.VariableLevel) {
       try {

@@ -1,0 +1,99 @@
+package behave
+
+import (
+	"slices"
+
+	"github.com/viewstamp/viewstamp/internal/tla/ownspec/stepper"
+	"github.com/viewstamp/viewstamp/internal/tla/steplog"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
+)
+
+// Random walks rarely reach an action that needs a long preparation. A state transfer may need a
+// view change, two requests in the new view, and a replica that has missed all of it. But the
+// action's guards show how near a state is: there, four of six hold. So further walks begin in the
+// nearest states that are known, until one enables the action.
+
+const (
+	// retries is the number of further walks, for each requested one, that look for missing actions.
+	retries = 10
+	// freshShare makes one in so many of those walks begin anew. The nearest states may be dead ends.
+	freshShare = 6
+	// shortShare divides the length of the other walks. A long one would only stray.
+	shortShare = 4
+	// rareActions is the number of actions, from the rarest on, after which a walk may begin.
+	rareActions = 3
+)
+
+// pursuit is the search for one action.
+type pursuit struct {
+	// nearest is the furthest that an attempt at the action has come.
+	nearest stepper.Obstacle
+	// starts has the states in which a walk has first come so far.
+	starts []stepper.State
+}
+
+// pursueMissing writes a behaviour for each missing action that further walks can reach.
+func (g *generator) pursueMissing() error {
+	isNew := func(e *edge) bool { return g.Taken[e.Action] == 0 }
+	pursuits := map[string]*pursuit{}
+	for i := 0; ; i++ {
+		for path := g.nearest(g.initial, isNew); path != nil; path = g.nearest(g.initial, isNew) {
+			if err := g.write(path, false); err != nil {
+				return err
+			}
+		}
+		missing := lists.Filter(g.spec.Leaves, func(action string) bool { return g.Taken[action] == 0 })
+		if len(missing) == 0 || i == retries*g.plan.Count {
+			return nil
+		}
+		action := missing[i%len(missing)]
+		if pursuits[action] == nil {
+			pursuits[action] = &pursuit{}
+		}
+		path, err := g.walkTowards(pursuits[action])
+		if err == nil {
+			err = g.rate(path, action, pursuits[action])
+		}
+		if err != nil {
+			return err
+		}
+	}
+}
+
+// walkTowards takes one further walk. Half of the short ones begin after a rare action, because an
+// answer is possible only after its request, however many of its guards hold elsewhere.
+func (g *generator) walkTowards(p *pursuit) ([]*edge, error) {
+	seen := lists.Filter(g.spec.Leaves, func(action string) bool { return len(g.targets[action]) > 0 })
+	if len(p.starts) == 0 || g.random.IntN(freshShare) == 0 {
+		return g.walk(g.initial, g.plan.Steps)
+	}
+	starts := p.starts
+	if g.random.IntN(2) == 0 {
+		slices.SortStableFunc(seen, func(a, b string) int {
+			return len(g.targets[a]) - len(g.targets[b])
+		})
+		starts = g.targets[seen[g.random.IntN(min(len(seen), rareActions))]]
+	}
+	return g.walk(starts, g.plan.Steps/shortShare+1)
+}
+
+// rate notes the first state of a path that is nearest to an action, unless a nearer one is known.
+// The first one has the most of the model's bounds left.
+func (g *generator) rate(path []*edge, action string, p *pursuit) error {
+	query := stepper.Query{Call: steplog.Call{Action: action}, Explain: true}
+	isNoted := false
+	for _, e := range path {
+		answer, err := g.spec.Steps(e.to, query)
+		if err != nil {
+			return err
+		}
+		order := answer.Obstacle.Compare(p.nearest)
+		if order > 0 {
+			p.nearest, p.starts = answer.Obstacle, nil
+		}
+		if order > 0 || order == 0 && !isNoted {
+			p.starts, isNoted = append(p.starts, e.to), true
+		}
+	}
+	return nil
+}

@@ -1,0 +1,164 @@
+package stepper
+
+import (
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"unicode"
+
+	"github.com/viewstamp/viewstamp/internal/tla/sany"
+	"github.com/viewstamp/viewstamp/internal/tla/steplog"
+	"github.com/viewstamp/viewstamp/internal/tla/tlccfg"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
+	"github.com/viewstamp/viewstamp/internal/util/suggest"
+)
+
+// A cfg for a model check has Key = {a, b}, while the real system has keys such as "user:17". In
+// \E k \in Key : Put(k, v), the first argument of each logged Put must be a member of Key. So the
+// logs themselves say what Key is. This file finds those places, and collects their values.
+
+// origin is a place at which a line gives a member of a constant set.
+type origin struct {
+	action string
+	// choice is a name in "with". If it is empty, the place is the argument at position.
+	choice   string
+	position int
+}
+
+// valueIn returns what a call has at the place, or nil.
+func (o origin) valueIn(c steplog.Call) any {
+	switch {
+	case c.Action != o.action:
+		return nil
+	case o.choice != "":
+		return c.With[o.choice]
+	case o.position < len(c.Args):
+		return c.Args[o.position]
+	}
+	return nil
+}
+
+// addOrigins follows the names that \E binds over constants down to the calls of actions. sets has
+// the constant of each such name, and above the definitions through which x is reached.
+func (r outliner) addOrigins(x *sany.Node, sets map[*sany.Node]string, above []string) {
+	sets = maps.Clone(sets)
+	for _, group := range x.Find("boundSymbols").Children {
+		constant := r.constantIn(group.Find("*"))
+		for _, ref := range group.Children {
+			if constant == "" || ref.Tag() != "FormalParamNodeRef" || group.Find("tuple").Tag() != "" {
+				continue
+			}
+			name := r.tree.Entry(ref.ID())
+			sets[name] = constant
+			for _, action := range above {
+				r.origins[constant] = append(r.origins[constant], origin{action: action, choice: name.Name()})
+			}
+		}
+	}
+	action := r.tree.Operator(x).Name()
+	if callee := r.callee(x); callee != nil && !slices.Contains(above, action) {
+		params := r.params(callee)
+		for i, operand := range x.Operands() {
+			if constant := sets[r.tree.Operator(operand)]; constant != "" {
+				r.origins[constant] = append(r.origins[constant], origin{action: action, position: i})
+				sets[params[i]] = constant
+			}
+			if level(operand) == levelAction {
+				r.addOrigins(operand, sets, above)
+			}
+		}
+		r.addOrigins(callee.Body(), sets, append(slices.Clone(above), action))
+	}
+	parts, _ := r.parts(x)
+	for _, part := range parts {
+		r.addOrigins(part, sets, above)
+	}
+}
+
+// constantIn returns the constant that a set is, also through a definition Keys == Key, or "".
+func (r outliner) constantIn(set *sany.Node) string {
+	for seen := map[*sany.Node]bool{}; !seen[set] && len(set.Operands()) == 0; {
+		seen[set] = true
+		operator := r.tree.Operator(set)
+		if r.listed[operator.Name()] {
+			return operator.Name()
+		}
+		if !operator.IsDefinition() {
+			break
+		}
+		set = operator.Body()
+	}
+	return ""
+}
+
+// collectable returns the constant sets whose members an action's lines can give, sorted.
+func (o *Outline) collectable(action string) []string {
+	return lists.Filter(slices.Sorted(maps.Keys(o.origins)), func(constant string) bool {
+		return slices.ContainsFunc(o.origins[constant], func(at origin) bool {
+			return action == "" || at.action == action
+		})
+	})
+}
+
+// Collect gives a constant set the members that some events have, and returns its new value.
+//
+// If the events use a member that the cfg has, the cfg's other members stay too. A cfg with three
+// nodes then keeps its quorums, although only two of the nodes have logged a step.
+func (s *Spec) Collect(o *Outline, constant string, events []*steplog.Event) (string, error) {
+	if o.origins[constant] == nil {
+		return "", fmt.Errorf(`no action takes a value from \E x \in %s, with a set of that name in the `+
+			"cfg; %s", constant, suggest.Hint(constant, o.collectable("")))
+	}
+	constants := s.Config.Constants()
+	old := constants[slices.IndexFunc(constants, func(k tlccfg.Constant) bool {
+		return k.Name == constant
+	})].Members()
+	var members []string
+	for _, e := range events {
+		for _, at := range lists.Unique(o.origins[constant]) {
+			value := at.valueIn(e.Call)
+			if value == nil {
+				continue
+			}
+			member, err := spell(value, old)
+			if err != nil {
+				return "", fmt.Errorf("%s: %w", e.Where(), err)
+			}
+			members = append(members, member)
+		}
+	}
+	if len(members) == 0 || slices.ContainsFunc(old, func(m string) bool {
+		return slices.Contains(members, m)
+	}) {
+		members = append(old, members...)
+	}
+	value := "{" + strings.Join(lists.Unique(members), ", ") + "}"
+	s.Config = s.Config.Replace(constant, value)
+	return value, nil
+}
+
+// spell returns a logged value in the syntax of a cfg. A string stays a model value if it is one of
+// the old members. Any other string is quoted, so it cannot change the meaning of the cfg.
+func spell(value any, old []string) (string, error) {
+	isOdd := func(r rune) bool { return r == '"' || r == '\\' || r > unicode.MaxASCII || r < ' ' }
+	switch value := value.(type) {
+	case json.Number:
+		if n, err := value.Int64(); err == nil && n == int64(int32(n)) {
+			return value.String(), nil
+		}
+	case string:
+		if slices.Contains(old, value) && word.FindString(value) == value && !isNumber(value) {
+			return value, nil
+		}
+		if !strings.ContainsFunc(value, isOdd) {
+			return `"` + value + `"`, nil
+		}
+	}
+	return "", fmt.Errorf("found %s, but a cfg can hold only numbers of 32 bits, and ASCII strings "+
+		"without quotes and backslashes; let the spec use STRING or Int for this set",
+		steplog.Brief(value))
+}
+
+func isNumber(text string) bool { return strings.Trim(text, "0123456789") == "" }

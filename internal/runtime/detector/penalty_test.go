@@ -220,3 +220,17 @@ func TestCandidatesAreTheBestNodesThatFormAQuorum(t *testing.T) {
 		assert.Equal(t, tc.quorum, quorum, name)
 	}
 }
+
+// A node may go down without having been late. If it was a relay, no majority may be fit
+// afterwards.
+func TestEachLossOfTheLastRouteIsALapse(t *testing.T) {
+	t.Parallel()
+	for _, fit := range []Nodes{Only(0) | Only(1) | Only(2), Only(0)} {
+		d := newCluster().nodes[0]
+		now := *d.Verdict()
+		d.routes[2].unrouted = 1
+		d.updatePenalties(fit, &now)
+		assert.Positive(t, d.penalties[2].due)
+		assert.Zero(t, d.penalties[1].due)
+	}
+}

@@ -135,3 +135,15 @@ func TestARebalanceIsDueAfterEachPeriodWithoutAChangeOfNodes(t *testing.T) {
 		assert.Equal(t, want, rebalances.Load()-before)
 	}
 }
+
+// A node whose disk is slow may store each op in time, and yet fall far behind in executing them.
+func TestThePreferredNodeLagsByTheOpsThatItHasNotExecuted(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, 3, 3)
+	primary, preferred := c.nodes[0].Group(3), c.nodes[2].Group(3)
+	executed := preferred.host.Standing().CommitMin
+	ok := &wire.PrepareOK{Replica: 2, Op: executed + 205, Commit: executed + 200}
+	preferred.reportBacklog(ok)
+	primary.noteTarget(ok)
+	assert.Equal(t, executed+5, primary.target.preferredHolds)
+}

@@ -17,7 +17,6 @@ import (
 // Group is the metadata or one partition at this node. Except for [Group.ID] and [Group.Ask], use
 // it only in the event loop of its shard.
 type Group struct {
-	handle
 	// runtime is the runtime's side of the group, which has the host and the pending requests.
 	runtime *groups.Group
 	// broker is the broker that hosts the group.
@@ -57,14 +56,10 @@ type Group struct {
 	members *memberTracker
 }
 
-// handle lets the simulator give the group to an event loop of the runtime.
-type handle = groups.Handle
-
 func (b *Broker) newGroup(id wire.GroupID) *Group {
 	g := &Group{broker: b, id: id}
 	g.shard, g.readers = b.env.loopOf(id)
 	g.runtime = b.runtime.NewGroup(id, service{g})
-	g.handle = g.runtime.Handle()
 	return g
 }
 

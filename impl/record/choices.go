@@ -18,6 +18,9 @@ func Fault(node int, fault string) traces.Event {
 // RecordFault writes the event of [Fault].
 func (r *Recorder) RecordFault(node int, fault string) { r.write(Fault(node, fault)) }
 
+// RecordEvent writes an event that no core has emitted, such as an exact fault.
+func (r *Recorder) RecordEvent(e traces.Event) { r.write(e) }
+
 func choices(c *vsr.Choices) *traces.Choices {
 	if c == nil {
 		return nil

@@ -17,12 +17,14 @@ import (
 // start boots the process from its disk. It may inject a crash into the boot.
 func (p *process) start() {
 	s := p.s
-	p.recordLostCache()
 	p.replaceDiskWithoutSuperblock()
 	if s.result.Failure != nil {
 		return
 	}
 	f := predictRecovery(p.Disk)
+	if p.damage.sinceBoot && s.isRecorded() {
+		p.recordCorruption(f)
+	}
 	dies := s.possible(s.plan.rates.CrashInBoot) && p.mayBecomeUntrusted() &&
 		s.inject(s.random.faults, "crash_in_boot", p.Site(), s.plan.rates.CrashInBoot, 100)
 	// If the end of the WAL was erased, the only evidence may be in the page cache. A crash before a
@@ -38,10 +40,13 @@ func (p *process) start() {
 	s.guard(p, func() { err = p.bootAndCheck(f) })
 	p.Disk.EvictOnClose(true)
 	p.Disk.Inject(nil)
+	if !p.Up {
+		p.noteFoundBatches()
+	}
 	switch {
 	case dies && s.result.Failure == nil:
 		p.Up = true
-		p.Crash(!keepsPower && s.plan.atlas.mayLosePower(p) && s.random.faults.Chance(1, 2))
+		p.Crash(!keepsPower && p.MayLosePower() && s.random.faults.Chance(1, 2))
 	case err != nil:
 		p.handleBootError(err)
 	}
@@ -82,29 +87,27 @@ const (
 // scrubTicks is the pause between two scrubs. It is short enough for several scrubs in a run.
 const scrubTicks = 400
 
-// liveFiles makes half of the runs that take checkpoints reclaim the WAL as promptly as a server.
+// liveFiles returns replica.Options.LiveFiles. A run without checkpoints releases no file.
 func (s *simulation) liveFiles() int {
-	if s.plan.shape.checkpointOps == replica.DefaultCheckpointOps || s.options.Seed%4 < 2 {
+	if s.plan.shape.checkpointOps == replica.DefaultCheckpointOps {
 		return 0
 	}
-	return 2
+	return s.plan.settings.liveFiles
 }
 
-// logFileBytes returns the size of the process's WAL files. In one run of six, one process has the
-// planned size, and a single file of each other process is larger than that whole WAL.
+// logFileBytes returns the size of the process's WAL files.
 func (p *process) logFileBytes() int {
 	const largest = 1 << 20 // Larger files would only cost memory.
-	o, shape := &p.s.options, &p.s.plan.shape
-	larger := min((shape.logFiles+1)*shape.logFileBytes, max(largest, shape.logFileBytes))
-	if o.Calm || o.Seed%6 != 5 || p.ID == int(o.Seed/6)%shape.replicas {
+	settings, shape := &p.s.plan.settings, &p.s.plan.shape
+	if !settings.unevenLogs || p.ID == settings.smallLog%shape.replicas {
 		return shape.logFileBytes
 	}
-	return larger
+	return min((shape.logFiles+1)*shape.logFileBytes, max(largest, shape.logFileBytes))
 }
 
 // storageOptions returns the options for this boot. The seed varies the limits.
 func (p *process) storageOptions() replica.Options {
-	s := p.s
+	s, settings := p.s, &p.s.plan.settings
 	return replica.Options{
 		Cluster:     ClusterID,
 		Incarnation: wire.Incarnation{Hi: uint64(p.ID) + 1, Lo: uint64(p.Boot) + 1},
@@ -115,9 +118,8 @@ func (p *process) storageOptions() replica.Options {
 			RecordsMax: s.plan.space.records,
 		},
 		Bounds: s.plan.space.bounds, Defects: s.options.Defects,
-		DataLane: s.options.Seed%8 != 0, TailBytes: []int64{1, 2000, 0}[s.options.Seed%3],
-		LiveFiles: s.liveFiles(), ScrubTicks: scrubTicks,
-		PrepareBytes: []int64{0, 0, 0, 0, 0, 16 << 10, 2 << 10}[s.options.Seed%7],
+		DataLane: settings.dataLane, TailBytes: int64(settings.tailBytes),
+		LiveFiles: s.liveFiles(), ScrubTicks: scrubTicks, PrepareBytes: int64(settings.prepareBytes),
 	}
 }
 
@@ -149,7 +151,7 @@ func (p *process) bootAndCheck(f expectedRecovery) error {
 	}
 	s := p.s
 	s.check.checkRecovery(p, f)
-	p.Up, p.joined, p.unseenDamage = true, true, false
+	p.Up, p.joined, p.unseenDamage, p.damage.sinceBoot = true, true, false, false
 	p.mayRefuseBoot = p.mayRefuseBoot && p.awaitsGroup()
 	s.check.afterRecovery(p)
 	s.check.checkRejoin(p)
@@ -172,11 +174,10 @@ func (p *process) configuredCapacity() int {
 	return capacity
 }
 
-// configuredLimits returns the process's own limits for batches. In one run of three, each process
-// has smaller ones than the process before it.
+// configuredLimits returns the process's own limits for batches.
 func (p *process) configuredLimits() vsr.Limits {
 	limits := p.s.plan.limits
-	if o := &p.s.options; !o.Calm && o.Seed%3 == 2 && limits.Pipeline > 0 {
+	if p.s.plan.settings.unevenLimits && limits.Pipeline > 0 {
 		limits.Pipeline = max(1, limits.Pipeline-p.ID)
 		limits.BatchRequests = max(min(limits.BatchRequests, 2), limits.BatchRequests>>p.ID)
 	}
@@ -198,7 +199,7 @@ func (p *process) hostConfig(group wire.GroupID) replica.Config {
 		Limits: p.configuredLimits(), Gather: s.plan.gathers,
 		CheckpointOps: s.plan.shape.checkpointOps, ChunkBytes: s.plan.shape.chunkBytes,
 		Suffix:  s.plan.shape.suffix,
-		OnEvent: s.recorder(p, group), RecordChoices: true,
+		OnEvent: s.observer(p, group), RecordChoices: true,
 		OnRestore: func(id wire.PrepareID) { s.check.onRestore(p, group, id) },
 		OnExecute: func(h *wire.PrepareHeader, answers []clienttable.Answer) {
 			s.check.onExecute(p, group, h, answers)

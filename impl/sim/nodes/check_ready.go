@@ -10,10 +10,10 @@ import (
 func (p *process) unready() (wire.GroupID, broker.Unready) {
 	judge := p.broker.Readiness()
 	for _, g := range p.hosted {
-		if g == nil {
+		if g == nil || p.broker.Group(g.ID()) == nil { // A deleted group is unlisted before it stops.
 			continue
 		}
-		if why := judge(g); why != "" {
+		if why := judge(p.broker.Group(g.ID())); why != "" {
 			return g.ID(), why
 		}
 	}

@@ -20,8 +20,8 @@ import (
 // expectedRecovery is what R14 says that a boot must make of a disk. It is computed from the raw
 // bytes, without package wal's scanner.
 type expectedRecovery struct {
-	// adopted is the number of batches that the boot must adopt.
-	adopted int
+	// adopted has the checksums of the batches that the boot must adopt.
+	adopted map[string]bool
 	// leftover is the number of batches that lie at the offset which they were written for, but must
 	// not be adopted.
 	leftover int
@@ -32,7 +32,7 @@ type expectedRecovery struct {
 // predictRecovery applies R14 to a disk. A batch is adopted if it continues the chain, or if later
 // batches show that the gap before it was once synced.
 func predictRecovery(d *memdisk.Disk) expectedRecovery {
-	f := expectedRecovery{superblock: newerCopy(d)}
+	f := expectedRecovery{adopted: map[string]bool{}, superblock: newerCopy(d)}
 	var readable []walread.Batch
 	names := walread.LiveFiles(d)
 	for _, name := range names {
@@ -57,7 +57,7 @@ func predictRecovery(d *memdisk.Disk) expectedRecovery {
 		if b.Sequence == next && (before == "" || b.Chain == before) ||
 			b.Sequence > next && provesGapSynced(readable[i:]) {
 			next, before = b.Sequence+1, b.Checksum
-			f.adopted++
+			f.adopted[b.Checksum] = true
 			f.leftover--
 		}
 	}
@@ -145,9 +145,9 @@ func provesGapSynced(batches []walread.Batch) bool {
 // superblock. The boot may report an orphaned or foreign batch only if the disk has a leftover one.
 func (c *checker) checkRecovery(p *process, f expectedRecovery) {
 	report := p.storage.Report()
-	if report.Batches != f.adopted {
+	if report.Batches != len(f.adopted) {
 		c.s.fail(FailBoot, "process %d: recovery adopted %d batches, expected %d",
-			p.ID, report.Batches, f.adopted)
+			p.ID, report.Batches, len(f.adopted))
 	}
 	for _, now := range p.storage.Groups() {
 		if had, _ := f.superblock.Find(now.Group); now.View < had.View {

@@ -28,6 +28,10 @@ type checker struct {
 	groups []*groupRecord
 	// answers counts the results of executed requests, by kind.
 	answers [clienttable.NotAccepted + 1]int
+	// levels are the feature levels, as far as any replica has executed the metadata.
+	levels metadata.Levels
+	// cacheLostAt is the history's time of the last loss of a page cache.
+	cacheLostAt int64
 	// answerBuffer is reused to hash the results of one op.
 	answerBuffer []byte
 }
@@ -91,7 +95,15 @@ type groupRecord struct {
 	repairAttempts [processesMax]repairAttempts
 	// messages has the payload that clients have seen at each offset. Only a trimmed partition uses
 	// it.
-	messages map[uint64]string
+	messages map[uint64]seenMessage
+	// excusedThrough is the last op that a former victim may have lost.
+	excusedThrough [processesMax]wire.Op
+	// uncached has the copies of prepares that were unsynced when a page cache was lost.
+	uncached map[uncachedCopy]bool
+	// losses counts how often the group has gone on without executed ops.
+	losses int
+	// lostAt is the history's time of the last such loss.
+	lostAt int64
 }
 
 // viewOp is an op in the log of one view.
@@ -108,6 +120,8 @@ type executedOp struct {
 	checksum wire.Checksum
 	// view is that of the first replica to execute the op. All later views have the op.
 	view wire.View
+	// at is the history's time of that execution.
+	at int64
 	// answers is a hash of the results of the op's requests.
 	answers xxh3.Uint128
 	// state is the checksum of the state machine and the client table after the op. It is zero unless
@@ -131,7 +145,7 @@ func newGroupRecord() *groupRecord {
 	w := &groupRecord{
 		prepared: map[viewOp]wire.Checksum{}, framePrefixes: map[wire.PrepareID][]byte{},
 		checkpoints: map[wire.Op]wire.Checksum{}, lastRequests: map[wire.ClientID]*request{},
-		heads: viewHeads{}, messages: map[uint64]string{},
+		heads: viewHeads{}, messages: map[uint64]seenMessage{}, uncached: map[uncachedCopy]bool{},
 	}
 	for i := range w.foundAt {
 		w.foundAt[i] = map[wire.PrepareID]memdisk.Found{}
@@ -180,7 +194,7 @@ func (c *checker) onExecute(
 		got.state = p.sessions(group).Checksum()
 	}
 	if int(h.Op) > len(w.log) {
-		got.view = p.hostOf(group).Standing().View
+		got.view, got.at = p.hostOf(group).Standing().View, c.s.history.clock
 		w.log = append(w.log, got)
 		c.onFirstExecution(p, h)
 		return
@@ -208,6 +222,7 @@ func (c *checker) onFirstExecution(p *process, h *wire.PrepareHeader) {
 	if m, ok := p.sessions(h.Group).Machine().(*metadataMachine); ok {
 		c.noteGroups(m.Machine, h.Op)
 		c.checkHandovers(m.Machine, h)
+		c.levels = m.Levels()
 	}
 	switch {
 	case h.Operation == wire.OperationLogout && h.Request == math.MaxUint64:
@@ -448,7 +463,7 @@ func (c *checker) onReply(p *process, m *wire.Reply) {
 }
 
 // checkQuorumStored requires that an acknowledged op is on the disks of a replication quorum. A
-// disk that the atlas allows to have lost the op counts as having it.
+// disk that may have lost the op to a fault counts as having it.
 func (c *checker) checkQuorumStored(p *process, m *wire.Reply) {
 	w := c.groups[m.Group]
 	id := wire.PrepareID{Op: m.Op, Checksum: w.log[m.Op-1].checksum}
@@ -461,7 +476,8 @@ func (c *checker) checkQuorumStored(p *process, m *wire.Reply) {
 	unlikely := make([]*process, 0, processesMax)
 	for _, other := range c.s.processes {
 		switch _, had := w.foundAt[other.ID][id]; {
-		case c.s.plan.atlas.mayLack(other, m.Group, id.Op), had && c.holds(other, m.Group, id, needle):
+		case c.s.plan.atlas.mayLack(other, m.Group, id.Op),
+			w.uncached[uncachedCopy{other.ID, id.Checksum}], had && c.holds(other, m.Group, id, needle):
 			holders++
 		case !had:
 			unlikely = append(unlikely, other)

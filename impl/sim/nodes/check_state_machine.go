@@ -63,10 +63,7 @@ func (m *partitionMachine) Execute(p *wire.Prepare) []byte {
 // Restore implements statemachine.Snapshotter. It may inject a crash while the machine opens the
 // files of a fetched checkpoint, to which the superblock already refers (R21).
 func (m *partitionMachine) Restore(snapshot []byte) error {
-	s := m.check.s
-	p, rate := s.computers[m.process], s.plan.rates.CrashInRestore
-	if p.Up && !p.crashArmed && p.mayBecomeUntrusted() &&
-		s.inject(s.random.timing, "crash_in_restore", p.Site(), rate, 100) {
+	if p := m.check.s.computers[m.process]; p.Up && !p.crashArmed && p.strikes(restorePoint) {
 		p.armCrash()
 	}
 	return m.Machine.Restore(snapshot) //nolint:wrapcheck // This type only wraps the machine.

@@ -58,25 +58,35 @@ func header(o Options, p plan, spec string) traces.Header {
 	return h
 }
 
-// recorder returns the callback for a replica's events, or nil if the run is neither traced nor
-// validated.
-func (s *simulation) recorder(p *process, group wire.GroupID) func(vsr.Event) {
-	if s.options.Trace == nil && s.judge == nil {
+// observer returns the callback for a replica's events, or nil if the run has no use for them. The
+// specification sees each event first, so the other checks follow only a loss that it has accepted.
+func (s *simulation) observer(p *process, group wire.GroupID) func(vsr.Event) {
+	if s.options.Calm && !s.isRecorded() {
 		return nil
 	}
-	id := strconv.FormatUint(uint64(group), 10)
+	id := groupName(group)
 	return func(e vsr.Event) {
+		p.recordNewCorruption()
 		if s.options.Trace != nil {
 			s.options.Trace.RecordOf(id, p.ID, e)
 		}
-		if s.judge == nil || e.Action == vsr.EventRefuse {
-			return
+		if s.judge != nil && e.Action != vsr.EventRefuse {
+			event := record.Event(p.ID, e)
+			event.Group = id
+			s.validate(event)
 		}
-		event := record.Event(p.ID, e)
-		event.Group = id
-		s.validate(event)
+		if e.Action == vsr.ActionBecomePrimary {
+			s.check.followLoss(group, e.View, e.Op)
+		}
+		p.reachState(group, &e)
 	}
 }
+
+// isRecorded reports whether the run is traced or validated.
+func (s *simulation) isRecorded() bool { return s.options.Trace != nil || s.judge != nil }
+
+// groupName names a group in a trace.
+func groupName(group wire.GroupID) string { return strconv.FormatUint(uint64(group), 10) }
 
 // validate gives the judge an event, and fails the run if the specification does not allow it.
 func (s *simulation) validate(event traces.Event) {
@@ -86,33 +96,4 @@ func (s *simulation) validate(event traces.Event) {
 	if wrong := s.judge(event); wrong != "" {
 		s.fail(FailConform, "%s", wrong)
 	}
-}
-
-// recordFault tells the trace and the judge that a fault has struck the process's disk. Without
-// such a record, the specification lets a replica lose nothing that it has stored.
-func (p *process) recordFault(fault string) {
-	s := p.s
-	if s.options.Trace != nil {
-		s.options.Trace.RecordFault(p.ID, fault)
-	}
-	if s.judge != nil {
-		s.validate(record.Fault(p.ID, fault))
-	}
-}
-
-// pageCache identifies the page cache of a process's disk. A reboot or a new mount empties it.
-type pageCache struct{ kernel, mount uint64 }
-
-func (p *process) pageCache() pageCache { return pageCache{p.Kernel, p.mount} }
-
-// recordLostCache records the loss of the page cache since the last boot, if there was one.
-func (p *process) recordLostCache() {
-	if p.cache != (pageCache{}) && p.cache != p.pageCache() {
-		p.recordFault(traces.FaultCache)
-		if p.damage.hidden {
-			p.damage.hidden = false
-			p.recordFault(traces.FaultLog)
-		}
-	}
-	p.cache = p.pageCache()
 }

@@ -29,6 +29,9 @@ type client struct {
 	key string
 	// target is the process that it sends to.
 	target int
+	// name is the high half of its id. It changes at the first Register after a loss, because the
+	// group may then give an old session's number again. A real client draws an id for each session.
+	name uint64
 	// registration is the number of its last Register.
 	registration wire.RequestNumber
 	// session is its current session, or 0 if it has none.
@@ -102,6 +105,9 @@ func newClient(s *simulation, place int) *client {
 	// The first client never has a connection, because loseQuorum controls it directly.
 	if place > 0 && place <= s.plan.clients.connections && s.workloadOf(group) != (register{}) {
 		c.connected = c.newConnected(rootToken)
+		if !c.unnumbered() && s.random.clients.Chance(3, 4) {
+			c.connected.producer = newProducer(c)
+		}
 	}
 	return c
 }
@@ -188,8 +194,8 @@ func (c *client) send() {
 // envelope returns a request with only the fields that identify the client.
 func (c *client) envelope() wire.Request {
 	return wire.Request{
-		Cluster: ClusterID, Group: c.group, Client: wire.ClientID{Lo: uint64(c.index) + 1},
-		UserID: rootUser,
+		Cluster: ClusterID, Group: c.group, UserID: rootUser,
+		Client: wire.ClientID{Hi: c.name, Lo: uint64(c.index) + 1},
 	}
 }
 
@@ -198,6 +204,8 @@ const rootUser = metadata.RootID
 
 // register asks for a session.
 func (c *client) register() {
+	const names = 4 // The names below this are those of readers, connections and pings.
+	c.name = uint64(names * c.s.check.groups[c.group].losses)
 	c.registration++
 	c.busy, c.registering = true, true
 	c.request = c.envelope()
@@ -265,7 +273,7 @@ func groupKey(group wire.GroupID) string { return "group-" + strconv.Itoa(int(gr
 func (c *client) endRequest() {
 	c.busy, c.registering, c.reading = false, false, false
 	c.chore, c.refusals = nil, 0
-	c.sendAt = c.s.schedule.Now + c.s.random.clients.Between(1, c.s.plan.shape.thinkTicks)
+	c.sendAt = c.s.schedule.Now + c.s.random.clients.Between(1, c.s.thinkTicks(c.group))
 }
 
 // onReply handles a reply. It ignores those that do not match the request in flight.
@@ -341,6 +349,10 @@ func (c *client) abandonRequest() {
 
 // finish decodes the result of a write, and records it.
 func (c *client) finish(m *wire.Reply) {
+	if c.spansLoss() {
+		c.discardAnswer()
+		return
+	}
 	var wrong string
 	if c.chore != nil {
 		wrong = c.endChore(m.Body)

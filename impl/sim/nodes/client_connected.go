@@ -20,6 +20,10 @@ type connected struct {
 	paused bool
 	// served counts this client's connections that a process still serves, including abandoned ones.
 	served int
+	// producer sends its messages in producer sessions. It is nil if its sends are plain.
+	producer *producer
+	// autoCommits is set if its latest poll makes the broker store an offset.
+	autoCommits bool
 	// selection chooses its nodes in the lasting phase.
 	selection *selection
 }
@@ -57,6 +61,9 @@ func (c *client) submit() {
 		c.begin()
 		r.Code = protocol.CodeOf(c.request.Operation)
 		r.Body = c.bodyWithTopic(r.Code)
+		if producer := c.connected.producer; producer != nil && r.Code == protocol.CodeSend {
+			r = producer.begin(r.Body)
+		}
 	}
 	c.connected.selection.movable = c.reading || c.carrier != nil ||
 		c.group == metadataGroup && c.actor == nil
@@ -168,7 +175,11 @@ func (c *client) apply(out library.Output, reply *wire.Reply) {
 		s.result.Brokers[brokerLogin]++
 	}
 	if out.Done != nil {
-		c.conclude(out.Done, reply)
+		if next, goesOn := k.producer.resume(out.Done); goesOn {
+			defer func() { c.apply(k.session.Submit(next), nil) }() // After the rest of this output.
+		} else {
+			c.conclude(out.Done, reply)
+		}
 	}
 	switch {
 	case out.Drop:

@@ -75,6 +75,9 @@ func (p *process) accept(c *client) *connection {
 		defer session.Close()
 		for !k.closedByServer && k.incarnation.Wait(ctx, k.arrived, 0) && !k.closedByClient {
 			k.checkClientIDs(k.incarnation.tasks.Running().Draws)
+			if c.reading && c.connected.autoCommits { // The reply hides whether the offset was stored.
+				k.unknownOutcomes++
+			}
 			frame, err := session.Serve(ctx, k.frame)
 			k.closedByServer = err != nil
 			if !k.incarnation.over() && !k.closedByClient {

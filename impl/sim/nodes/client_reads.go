@@ -34,6 +34,9 @@ func (c *client) onReadReply(m *wire.Reply) {
 	case m.Status != 0:
 		c.s.fail(FailReply, "client %d: status %d of a read", c.index, m.Status)
 		return
+	case c.spansLoss():
+		c.discardAnswer()
+		return
 	case m.Op < c.readFloor:
 		c.s.fail(FailRead, "client %d, group %d: process %d shows op %d, but op %d was "+
 			"acknowledged before the read began", c.index, c.group, m.Replica, m.Op, c.readFloor)
@@ -46,6 +49,10 @@ func (c *client) onReadReply(m *wire.Reply) {
 
 // finishRead decodes the result of a read, and records it.
 func (c *client) finishRead(answer []byte) {
+	if c.spansLoss() {
+		c.discardAnswer()
+		return
+	}
 	if wrong := c.s.workloadOf(c.group).endRead(c, answer); wrong != "" {
 		c.s.fail(FailReply, "client %d, group %d: %s", c.index, c.group, wrong)
 		return

@@ -5,18 +5,48 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/internal/broker/selector"
 )
 
-// In these seeds, a client with a connection meets a faulty node in the lasting phase.
+// In some seeds, a client with a connection meets a faulty node in the lasting phase.
 func TestClientsLeaveFaultyNodesByTheirRule(t *testing.T) {
 	t.Parallel()
 	left, refused := 0, 0
-	for _, seed := range []uint64{34, 96, 98, 100} {
-		result, err := Run(Options{Seed: seed, Ticks: 100})
+	for seed := uint64(0); left == 0 || refused == 0; seed++ {
+		require.Less(t, seed, uint64(500))
+		options, err := Options{Seed: seed, Ticks: 100}.withDefaults()
+		require.NoError(t, err)
+		p := planFor(options, new(newRandomSources(seed)))
+		if p.clients.connections == 0 || p.season != SeasonStorm || p.shape.clients > 24 {
+			continue
+		}
+		result, err := Run(options)
 		require.NoError(t, err)
 		require.Nil(t, result.Failure, "seed %d", seed)
 		left, refused = left+result.Brokers[brokerLeft], refused+result.Brokers[brokerPingRefused]
 	}
-	assert.Positive(t, left)
-	assert.Positive(t, refused)
+}
+
+func TestANodeWithoutPeersRefusesAHealthPing(t *testing.T) {
+	t.Parallel()
+	options, err := Options{Seed: 1, Replicas: 3, Groups: 2, Clients: 1, Calm: true}.withDefaults()
+	require.NoError(t, err)
+	s := newSimulation(options)
+	t.Cleanup(s.release)
+	require.NoError(t, s.start())
+	p := s.processes[1]
+	ping := func() (results []selector.PingResult) {
+		for range isolatedTicks {
+			s.tick()
+		}
+		p.servePing(s.clients[0], func(r selector.PingResult) { results = append(results, r) })
+		for range 20 {
+			s.tick()
+		}
+		return results
+	}
+	assert.Equal(t, []selector.PingResult{selector.Healthy}, ping())
+	s.processes[0].PausedUntil, s.processes[2].PausedUntil = never, never
+	assert.Equal(t, []selector.PingResult{selector.Refused}, ping())
 }

@@ -27,13 +27,15 @@ const uncommonSeeds = 500
 // example, an event in 3 % of the seeds is required of 500 seeds, and not of 100. "make
 // test-coverage" measures the rates, and names each row that is in the wrong class.
 
-// uncommonRows lists the rows that about 2 % to 10 % of the seeds have. The lasting faults and the
-// operations of the workload planes are uncommon too.
+// uncommonRows lists the rows that about 2 % to 10 % of the seeds have. The lasting faults, the
+// eras, the points and the operations of the workload planes are uncommon too.
 var uncommonRows = []string{
 	"flooded", "rush", "power_loss_unflushed", "torn_write", "crash_in_move", "leave_group", "purge",
 	vsr.OutcomeBlocked.String(), lostQuorum, "unpaired_snapshot", "gap_in_state", "forked_snapshot",
 	"forked_base", "lost_batches", "foreign_snapshot", "rotten_snapshot", "older_snapshot",
-	"use_after_failed_flush", "flood_of_copies", brokerLeft, brokerHandover,
+	"use_after_failed_flush", "flood_of_copies", brokerLeft, brokerHandover, "crowded", hostLoss,
+	raiseLevel, "member_concurrent", "member_reply_lost", "disk_replaced", "lost_write",
+	"forked_record", "lost_log_view",
 }
 
 // rareRows lists the rows that are required only of [SeldomSeeds]. Most need two faults in a row,
@@ -44,6 +46,8 @@ var rareRows = []string{
 	wal.ForeignIncarnation.String(), "forked_segments", "foreign_segment", "foreign_partition",
 	"solo_wipe", "solo_rot", lostLogView, statusName(replica.StatusApplied),
 	forgedOverrun, brokerEvicted, "delete_segments", "create_partitions", planesPrefix + "leave",
+	brokerExpired, "at_adopt_merged", "at_body_lost", "at_change_stored", "at_epoch", "at_install",
+	"at_no_space",
 }
 
 // seedsNeeded returns the length of the shortest range that must cover a row. It is 0 for a
@@ -54,6 +58,7 @@ func seedsNeeded(row coverage.Row) uint64 {
 	case offer, slices.Contains(rareRows, row.Name):
 		return SeldomSeeds
 	case slices.Contains(uncommonRows, row.Name), slices.Contains(lastingNames(), row.Name),
+		slices.Contains(eraNames, row.Name), slices.Contains(pointNames(), row.Name),
 		strings.HasPrefix(row.Name, planesPrefix):
 		return uncommonSeeds
 	}
@@ -64,7 +69,8 @@ func seedsNeeded(row coverage.Row) uint64 {
 // If judged is set, it includes the actions of the specification.
 func NewCoverage(judged bool, seeds uint64) coverage.Table {
 	var c coverage.Table
-	c.Expect("fault", slices.Concat(FeatureNames(), effectNames, lastingNames()))
+	c.Expect("fault", slices.Concat(
+		FeatureNames(), effectNames, lastingNames(), eraNames, pointNames()))
 	c.Expect("message", coverage.Names(wire.Commands()))
 	c.Expect("answer", coverage.Names([]clienttable.AnswerKind{
 		clienttable.Replied, clienttable.SessionGiven, clienttable.Over,
@@ -81,7 +87,7 @@ func NewCoverage(judged bool, seeds uint64) coverage.Table {
 	c.Expect("merge", coverage.Names(vsr.Outcomes()), vsr.OutcomeAwaitingRepair.String())
 	c.Expect("host", []string{
 		"checkpoint", "installed", "refetched", "state_repeated", "file_released",
-		"body_moved", "group_hosted_late", "group_removed", hostAbstained, hostStopped,
+		"body_moved", "group_hosted_late", "group_removed", hostLoss, hostAbstained, hostStopped,
 	}, hostStopped)
 	c.Expect("broker", brokerNames)
 	c.Expect("season", coverage.Names(seasons))
@@ -91,7 +97,8 @@ func NewCoverage(judged bool, seeds uint64) coverage.Table {
 	c.Expect("discard", coverage.Names([]wal.Reason{
 		wal.TornTail, wal.Rot, wal.StaleRecycled, wal.Orphaned, wal.Misdirected, wal.ForeignIncarnation,
 	}))
-	var ruined, operations []string
+	var ruined []string
+	operations := []string{raiseLevel}
 	for _, r := range ruins {
 		ruined = append(ruined, r.name)
 	}
@@ -126,28 +133,29 @@ const hostAbstained = "abstained"
 
 // The events that Result.Brokers counts.
 const (
-	brokerPassedOn     = "passed_on"       // A request or reply was forwarded.
-	brokerLogin        = "login"           // A client logged in.
-	brokerRouted       = "routed"          // A request on a connection was answered.
-	brokerNotCommitted = "not_committed"   // The broker's deadline passed first.
-	brokerUnknown      = "outcome_unknown" // The client library gave a request up.
-	brokerEvicted      = "evicted"         // The broker sent an eviction.
-	brokerProposed     = "proposed"        // The broker proposed an op of its own.
-	brokerAbsent       = "member_absent"   // An absent member was logged out.
-	brokerHandover     = "handover_ended"  // A partition was handed over.
-	brokerGap          = "number_skipped"  // A client skipped a request number.
-	brokerReturned     = "catalogue_back"  // A replaced disk has the metadata again.
-	brokerRelayed      = "relayed"         // A message was sent to or by a relay.
-	brokerAsleep       = "asleep"          // A tick skipped at least one group.
-	brokerPingRefused  = "ping_refused"    // A node refused a health ping.
-	brokerLeft         = "client_left"     // A client gave up waiting for a node.
-	brokerCombined     = "combined"        // A send carried several calls of a shared client.
+	brokerPassedOn     = "passed_on"        // A request or reply was forwarded.
+	brokerLogin        = "login"            // A client logged in.
+	brokerRouted       = "routed"           // A request on a connection was answered.
+	brokerNotCommitted = "not_committed"    // The broker's deadline passed first.
+	brokerUnknown      = "outcome_unknown"  // The client library gave a request up.
+	brokerEvicted      = "evicted"          // The broker sent an eviction.
+	brokerProposed     = "proposed"         // The broker proposed an op of its own.
+	brokerAbsent       = "member_absent"    // An absent member was logged out.
+	brokerHandover     = "handover_ended"   // A partition was handed over.
+	brokerGap          = "number_skipped"   // A client skipped a request number.
+	brokerReturned     = "catalogue_back"   // A replaced disk has the metadata again.
+	brokerRelayed      = "relayed"          // A message was sent to or by a relay.
+	brokerAsleep       = "asleep"           // A tick skipped at least one group.
+	brokerPingRefused  = "ping_refused"     // A node refused a health ping.
+	brokerExpired      = "producer_expired" // A sender found its session ended.
+	brokerLeft         = "client_left"      // A client gave up waiting for a node.
+	brokerCombined     = "combined"         // A send carried several calls of a shared client.
 )
 
 var brokerNames = []string{
 	brokerPassedOn, brokerLogin, brokerRouted, brokerNotCommitted, brokerUnknown, brokerEvicted,
 	brokerProposed, brokerAbsent, brokerReturned, brokerAsleep, brokerRelayed,
-	brokerHandover, brokerGap, brokerPingRefused, brokerLeft, brokerCombined,
+	brokerHandover, brokerGap, brokerPingRefused, brokerLeft, brokerExpired, brokerCombined,
 }
 
 // kindNames returns the kinds of linearizable reads.
@@ -165,7 +173,7 @@ var effectNames = []string{
 	"killed", "power_lost", "torn_write", "corrupt_dropped", "overflow", "clogged", "filtered",
 	"disk_replaced", "rot_segment", "scattered_prepare", "scattered_state", "scattered_batch",
 	"partition_uniform_size", "partition_uniform", "partition_isolate", "partition_one_way",
-	"partition_clients",
+	"partition_clients", "member_concurrent", "member_reply_lost",
 	diedIn(vsr.StatusNormal), diedIn(vsr.StatusViewChange), diedIn(vsr.StatusRecovering),
 }
 

@@ -7,10 +7,13 @@
 // ([ParseScenario]).
 //
 // A run begins with 1 to 6 processes. Each hosts replicas of several groups, which share its
-// write-ahead log (WAL) and superblock: the metadata, partitions and registers. In one run of six,
-// one node's whole WAL is smaller than one WAL file of the others.
+// write-ahead log (WAL) and superblock: the metadata, partitions and registers. The seed draws
+// their settings (plan_settings.go) and their feature level (plan_level.go).
 //
 // # First phase: faults
+//
+// A storm has up to three eras, each with its own faults, victims and goal for the members
+// (eras.go). The second phase follows each of them.
 //
 // The seed enables a subset of these faults (plan.go):
 //
@@ -19,30 +22,34 @@
 //	           history that the receiver can recognize (fault_forge.go)
 //	processes  kill or power loss between two disk operations, within a batch or a boot, singly
 //	           or all at once; pauses; fast or slow clocks; full or long queues; a primary that
-//	           leaves its view; a second crash soon after a boot or during repair; a crash during
-//	           a move, a release, a snapshot write or a checkpoint install, or with a full WAL;
-//	           loss of the page cache without a reboot; a clean shutdown before a reboot
+//	           leaves its view; a second crash soon after a boot or during repair; a crash with a
+//	           full WAL; loss of the page cache without a reboot; a clean shutdown before a reboot
 //	disks      torn, lost and misdirected writes; failed operations; corruption of any file; a
 //	           disk that is full or slow for a while, or lost; corrupt newest batches; loss of both
 //	           superblock copies, after which the boot is refused and the disk replaced; corruption
 //	           of the last batch or state record at a crash, or of a body before its execution
 //	members    nodes that are added, removed, replaced or moved, also while an earlier change is
-//	           unfinished (fault_members.go); such a run has no forgery or final damage
-//	space      WALs with few files or a small index; a group that is idle or cut off
-//	           (fault_space.go), or is created or removed (groups.go) while the others continue
+//	           unfinished (fault_members.go); two operators at once, and lost replies to them; such
+//	           a run has no forgery or final damage
+//	points     a crash, a power loss at most nodes or a full disk at a rare moment (fault_points.go)
+//	space      WALs with few files or a small index; a disk that is short of space; a group that is
+//	           idle or cut off (fault_space.go), or is created or removed (groups.go)
 //
 // The seed also picks a profile ([Season]). Most runs mix these faults (storm). One in 8 puts up to
 // 16 groups in a small WAL (cramped), one in 8 corrupts all logs (scattered), one in 32 has 256
-// clients (rush), and one in 32 fills a small WAL with large ops (flooded).
+// clients (rush), one in 32 fills a small WAL with large ops (flooded), and one in 32 keeps more
+// than 32 groups awake (crowded). One storm in six has quiet metadata, replicated partitions and
+// power losses at all nodes (plan_outages.go).
 //
 // Clients send every kind of operation, and linearizable reads, to any process, which forwards them
 // to the primary. After a refusal they follow the reported view and back off. Most clients submit
 // directly to a group. Others are sessions of the client library: they log in on a connection, and
-// the broker routes and retries for them (client_connected.go). Local reads run alongside. In many
-// storm runs further clients purge, delete and create one topic between their sends and polls.
-// Their history must be linearizable across metadata and partitions (workload_planes.go). One seed
-// in 16 is dedicated to that workload. A run with many connections also has six callers that share
-// the Go client's real sender, which combines and numbers their sends (workload_shared.go).
+// the broker routes and retries for them (client_connected.go). Most of those send through the Go
+// client's sender (client_producer.go). Local reads run alongside. In many storm runs further
+// clients purge, delete and create one topic between their sends and polls. Their history must be
+// linearizable across metadata and partitions (workload_planes.go). One storm in 12 is dedicated to
+// that workload. A run with many connections also has six callers that share one sender, which
+// combines their sends (workload_shared.go).
 //
 // New kinds of fault belong in this package. The simulator of cores stays as it is, because
 // recorded results depend on the order of its random draws.
@@ -50,6 +57,7 @@
 // # Second phase: liveness
 //
 // All faults heal. Each group must then answer its clients, reach one view and agree on one state.
+// That may take 25 s, and more for each client, chunk of a checkpoint and change of members.
 //
 // # Third phase: lasting faults
 //
@@ -85,18 +93,19 @@
 // after a failed sync, and floods it with copies (fault_misuse_log.go).
 //
 // Options.Judge validates every event of a run, up to that final damage, against spec/Core.tla. The
-// simulator tells it of each fault that can destroy stored data (check_trace.go). One storm run in
+// simulator tells it which prepares each fault can destroy (fault_record.go). One storm run in
 // seven has no checkpoints and no untrusted logs, and is validated against VSR.tla too.
 //
 // # The fault atlas
 //
-// The protocol guarantees nothing if a whole replication quorum loses what it acknowledged. A run's
-// fault atlas (fault_atlas.go) therefore names the faulty processes, or victims. They are one fewer
-// than that quorum, and only they may lose such data. All other faults, including the loss of
-// unsynced data, affect every process. If a group has the policy replicated, only the faulty
-// processes lose power. Until the replicas on a new disk have rejoined, a view-change quorum of the
-// others keeps trusted logs, except that a log which was corrupt earlier may be untrusted again
-// after any boot.
+// The protocol guarantees nothing if a whole replication quorum loses what it has synced. A run's
+// fault atlas (fault_atlas.go) therefore names the faulty processes of each era, or victims. They
+// are one fewer than that quorum, and only they may lose such data. All other faults affect every
+// process. Under the policy replicated a power loss can then take an acknowledged op from all of
+// them. The checks follow such a loss if the specification accepts it (check_loss.go).
+//
+// Until the replicas on a new disk have rejoined, a view-change quorum of the others keeps trusted
+// logs, except that a log which was corrupt earlier may be untrusted again after any boot.
 //
 // The scattered profile has no fixed faulty processes. The atlas applies the same bound to each op,
 // and the disk checks exempt only the ops that were corrupted (fault_scatter.go).
@@ -146,8 +155,8 @@
 // "100 kill p0".
 //
 // The nodes line takes the seed and flags of sim nodes: ticks=, replicas=, groups=, clients=,
-// season=, workload=, only=, defect=, faults=none and writes. Every other line is a fault, and no
-// other fault occurs:
+// season=, workload=, only=, defect=, faults=none and writes. It may also give the number of eras=.
+// Every other line is a fault, and no other fault occurs:
 //
 //   - tick: when the fault occurs.
 //   - kind: any kind that --only accepts.

@@ -10,26 +10,25 @@ import (
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wal"
 	"github.com/viewstamp/viewstamp/impl/wire"
-	"github.com/viewstamp/viewstamp/traces"
 )
 
 // atlas decides which processes may lose data that they have acknowledged.
 //
 // The protocol guarantees nothing if a whole replication quorum loses the same op. So for each op,
 // one process fewer than that quorum may lose it: one of three, or two of five. Most runs choose
-// those processes at the start, as victims that may lose anything. A scattered run has no victims.
+// those processes for each era, as victims that may lose anything. A scattered run has no victims.
 // There the first processes that corruption hits at an op become faulty for that op.
 //
-// Faults that lose only unacknowledged data may hit every process: kills, torn and unsynced writes,
-// full disks and failed operations.
+// Kills, power losses, torn writes, full disks and failed operations may hit every process. Under
+// the replicated policy a power loss can take acknowledged ops, and the specification then judges
+// whether the group may go on without them (check_loss.go).
 type atlas struct {
 	// victims marks the processes that may lose anything.
 	victims [processesMax]bool
 	// faulty lists the processes that have lost each op. It is nil unless the run is scattered.
 	faulty map[groupOp][]int
-	// powerLossEverywhere is set if all processes may lose power, even at once. That requires that no
-	// group has the policy replicated, which acknowledges before it syncs.
-	powerLossEverywhere bool
+	// formerVictims marks the processes that were victims in an earlier era, and have recovered.
+	formerVictims [processesMax]bool
 }
 
 // groupOp is an op of one group.
@@ -51,15 +50,16 @@ func groupOpOf(x walread.Record) groupOp {
 	return groupOp{x.Group, x.Op}
 }
 
-// drawAtlas chooses the victims. replicated is the number of groups with that policy.
-func drawAtlas(r random, replicas int, replicated int) atlas {
-	a := atlas{powerLossEverywhere: replicated == 0}
-	order := r.Perm(replicas)
-	for _, p := range order[:vsr.QuorumsOf(replicas).Replication-1] {
+// drawAtlas chooses the victims of the first era.
+func drawAtlas(r random, replicas int) (a atlas) {
+	for _, p := range r.Perm(replicas)[:vsr.QuorumsOf(replicas).Replication-1] {
 		a.victims[p] = true
 	}
 	return a
 }
+
+// mayHaveLost reports whether a process is a victim, or has been one.
+func (a *atlas) mayHaveLost(p *process) bool { return a.victims[p.ID] || a.formerVictims[p.ID] }
 
 // mayLose reports whether a process may lose acknowledged data, by corruption or by a lost or
 // misdirected write.
@@ -67,7 +67,8 @@ func (a *atlas) mayLose(p *process) bool { return a.victims[p.ID] }
 
 // mayLack reports whether a fault may have removed an op from a process's disk.
 func (a *atlas) mayLack(p *process, group wire.GroupID, op wire.Op) bool {
-	return a.victims[p.ID] || slices.Contains(a.faulty[groupOp{group, op}], p.ID)
+	return a.victims[p.ID] || slices.Contains(a.faulty[groupOp{group, op}], p.ID) ||
+		a.formerVictims[p.ID] && op <= p.s.check.groups[group].excusedThrough[p.ID]
 }
 
 // tryGrant makes a process faulty for the ops of all the given records, and reports whether it
@@ -94,12 +95,10 @@ func (a *atlas) tryGrant(p *process, records []walread.Record) bool {
 	return true
 }
 
-// mayLosePower reports whether a process may lose its unsynced writes. It may not while its disk
-// hides a lost write. Until a later batch is synced, no recovery could tell the gap from the end of
-// the log.
-func (a *atlas) mayLosePower(p *process) bool {
-	return (a.powerLossEverywhere || a.victims[p.ID]) && !p.hidesLostWrite() && p.mayBecomeUntrusted()
-}
+// MayLosePower implements testbed.Process. A process may not lose its unsynced writes while its
+// disk hides a lost write. Until a later batch is synced, no recovery could tell the gap from the
+// end of the log.
+func (p *process) MayLosePower() bool { return !p.hidesLostWrite() && p.mayBecomeUntrusted() }
 
 // mayLoseDisk reports whether a process may lose its whole disk. A wiped replica joins no quorum
 // until the others have started a view (R16). That needs at least three voters.
@@ -118,7 +117,7 @@ func (p *process) mayCorrupt() bool {
 	p.unrepairedLog = true
 	defer func() { p.unrepairedLog = before }()
 	// Below feature level 2, no other log is untrusted while this disk is being replaced.
-	return p.replaced && p.s.plan.upgrade != upgradeDone || p.mayMissVote(0)
+	return p.replaced && !p.s.atHighestLevel() || p.mayMissVote(0)
 }
 
 // mayMissVote reports whether the cluster can still change views if this process's vote is
@@ -142,14 +141,14 @@ func (p *process) mayMissVote(replaced int) bool {
 	}
 	n := p.s.fewestVoters()
 	quorums := vsr.QuorumsOf(n)
-	allCanVote := replaced == 0 || p.s.plan.upgrade == upgradeDone
+	allCanVote := replaced == 0 || p.s.atHighestLevel()
 	return (allCanVote || missing <= n-quorums.ViewChange) && (!rotten || missing <= n-quorums.Nack)
 }
 
 // mayBeUntrusted reports whether a process's next vote may be untrusted, or may be unable to nack
 // an op. It assumes so if the process is down, or does not host all groups yet.
 func (p *process) mayBeUntrusted() bool {
-	relapses := p.damage.lasting && p.s.plan.upgrade != upgradeDone
+	relapses := p.damage.lasting && !p.s.atHighestLevel()
 	return !p.Up || p.unseenDamage || relapses || p.awaitsGroup() ||
 		slices.ContainsFunc(p.hosts, (*replica.Host).Doubts)
 }
@@ -162,8 +161,8 @@ func (p *process) wiped() bool {
 
 // noteCorruption records that a fault has damaged the process's WAL.
 func (p *process) noteCorruption() {
-	p.damage.beyondIndexes, p.unseenDamage, p.unrepairedLog = true, true, true
-	p.recordFault(traces.FaultLog)
+	p.unseenDamage, p.unrepairedLog = true, true
+	p.noteDamagedLog()
 }
 
 // updateRecovered runs at each tick, and clears the flags of damage that the process has repaired.
@@ -180,7 +179,7 @@ func (p *process) updateRecovered() {
 	}
 }
 
-// describe returns where data and power may be lost, for Result.Features.
+// describe returns where synced data may be lost in the first era, for Result.Features.
 func (a *atlas) describe() string {
 	var victims []string
 	for i, victim := range a.victims {
@@ -192,14 +191,10 @@ func (a *atlas) describe() string {
 	if len(victims) > 0 {
 		where = strings.Join(victims, ",")
 	}
-	power := where
-	if a.powerLossEverywhere {
-		power = "everywhere"
-	}
 	if a.faulty != nil {
 		where = "by_op"
 	}
-	return fmt.Sprintf("loss:%s power_loss:%s", where, power)
+	return "loss:" + where
 }
 
 // hasLastingDamage reports whether the next boot may find the same damage as this one.

@@ -6,11 +6,11 @@ package nodes
 func (p *process) detachOrShutDown() {
 	const outOf = 10_000
 	s, r := p.s, &p.s.plan.rates
-	if s.possible(r.Detach) && p.Up && s.plan.atlas.mayLosePower(p) &&
+	if s.possible(r.Detach) && p.Up && p.MayLosePower() &&
 		s.inject(s.random.timing, "detach", p.Site(), r.Detach, outOf) {
 		p.Crash(false)
 		p.mount++ // The page cache is lost, and the boot id stays.
-		p.Disk.PowerLoss(nil)
+		p.LoseCache()
 	}
 	// After a clean shutdown any process may lose power. Its log must stay whole and trusted.
 	if s.possible(r.Shutdown) && p.Up && !p.unseenDamage && !p.hidesLostWrite() &&

@@ -19,6 +19,10 @@ type damage struct {
 	// beyondIndexes is set if the WAL has lost more than single indexes, which recovery can do
 	// without.
 	beyondIndexes bool
+	// sinceBoot is set if a fault has changed the WAL since the last complete boot.
+	sinceBoot bool
+	// unrecorded is set until the specification has been told what that fault has destroyed.
+	unrecorded bool
 	// hidden reports that the disk has dropped or misplaced a write which the page cache still has.
 	// Boots find that write until the cache is lost.
 	hidden bool

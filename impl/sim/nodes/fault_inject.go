@@ -4,6 +4,7 @@ import (
 	"path"
 
 	"github.com/viewstamp/viewstamp/impl/datadir"
+	"github.com/viewstamp/viewstamp/impl/replica"
 	"github.com/viewstamp/viewstamp/impl/storage/memdisk"
 	"github.com/viewstamp/viewstamp/impl/superblock"
 	"github.com/viewstamp/viewstamp/impl/wire"
@@ -52,6 +53,9 @@ func (s *simulation) due(r random, kind string, at site, rate, outOf int) bool {
 	return hit
 }
 
+// fullTicksMax is the longest time for which a disk is full.
+const fullTicksMax = 400
+
 // injectFaults injects this tick's faults that depend on neither a frame nor a job of the disk.
 func (s *simulation) injectFaults() {
 	const outOf = 10_000
@@ -64,17 +68,13 @@ func (s *simulation) injectFaults() {
 		p.InjectCrash(kill, r.PowerLoss)
 		p.detachOrShutDown()
 	}
-	powerLossAll := 0
-	if s.plan.atlas.powerLossEverywhere {
-		powerLossAll = r.PowerLossAll
-	}
-	s.cluster.InjectCrashOfAll(r.KillAll, powerLossAll)
+	s.cluster.InjectCrashOfAll(r.KillAll, r.PowerLossAll)
 	p := s.processes[chance.IntN(len(s.processes))]
 	p.InjectPause(r.Pause)
 	if p.Up && p.fullUntil == 0 && s.inject(chance, "full_disk", p.Site(), r.FullDisk, outOf) {
-		p.Disk.Limit(p.Disk.UsedBytes() + int64(chance.IntN(s.plan.shape.logFileBytes)))
-		p.fullUntil = now + chance.Skewed(400)
+		p.fillDisk(chance.IntN(s.plan.shape.logFileBytes), chance.Skewed(fullTicksMax))
 	}
+	p.injectLowSpace()
 	if p.Up && s.inject(chance, "leave_view", p.Site(), r.LeaveView, outOf) {
 		h := p.hosts[chance.IntN(len(p.hosts))]
 		p.run(h, h.LeaveView)
@@ -151,7 +151,7 @@ func (s *simulation) corruptFile(p *process) {
 	// A boot refuses a corrupt snapshot of the metadata only if the superblock refers to it. If not,
 	// the boot drops a checkpoint that an earlier boot may have used.
 	if ofCheckpoint {
-		p.recordFault(traces.FaultSnapshot)
+		p.recordFault(traces.FaultSnapshot, groupName(group))
 	}
 	if !repairable || chance.Chance(2, 3) {
 		p.Crash(false)
@@ -183,9 +183,9 @@ func (p *process) logFile(r random) string {
 
 // strayWriteFault may return a fault for the next job on a victim's WAL: the disk loses a write, or
 // puts it in the wrong place. The page cache hides that until it is lost.
-func (p *process) strayWriteFault() func(memdisk.Operation) *memdisk.Fault {
+func (p *process) strayWriteFault(lane replica.Lane) func(memdisk.Operation) *memdisk.Fault {
 	s, r := p.s, &p.s.plan.rates
-	if !s.possible(r.LostWrite) && !s.possible(r.MisdirectedWrite) {
+	if lane != replica.LaneLog || !s.possible(r.LostWrite) && !s.possible(r.MisdirectedWrite) {
 		return nil
 	}
 	if !s.plan.atlas.mayLose(p) || p.hidesLostWrite() || !p.mayCorrupt() {

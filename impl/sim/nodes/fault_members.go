@@ -20,12 +20,10 @@ import (
 // editTicks is how long the operator waits for a node to answer.
 const editTicks = 150
 
-// drawMembers enables changes of members in half of the runs that support them.
+// drawMembers enables changes of members for the first era, in half of the runs that support them.
 func (p *plan) drawMembers(o *Options, random random) {
 	chosen := random.Chance(1, 2) && len(o.Only) == 0 || slices.Contains(o.Only, faultplan.Member)
-	able := !o.Calm && !p.modelled && p.upgrade == upgradeDone && p.season == SeasonStorm &&
-		p.hasMetadata()
-	if !chosen || !able {
+	if !chosen || !p.mayChangeMembers(o) {
 		return
 	}
 	p.rates.Member, p.rates.Forge = random.Pick(30, 60, 120), 0
@@ -35,6 +33,51 @@ func (p *plan) drawMembers(o *Options, random random) {
 		p.atlas.victims[random.IntN(p.shape.replicas)] = true
 	} else {
 		p.votersMin = 1
+	}
+}
+
+// mayChangeMembers reports whether the run supports changes of members.
+func (p *plan) mayChangeMembers(o *Options) bool {
+	asked := len(o.Only) == 0 || slices.Contains(o.Only, faultplan.Member)
+	return asked && !o.Calm && !p.modelled && p.upgrade == upgradeDone && p.hasMetadata() &&
+		(p.season == SeasonStorm || p.season == seasonCrowded)
+}
+
+// directOperator gives the operator the goal of a new era. tolerated is how many victims the
+// present voters tolerate, and the result is how many the era may have.
+func (s *simulation) directOperator(tolerated int) (victims int) {
+	plan, voters := &s.plan, len(s.processes)
+	smallest := plan.smallest
+	// A node without peers refuses a WAL with a corrupt batch, even if that was repaired.
+	if slices.ContainsFunc(s.processes, func(p *process) bool { return p.damage.beyondIndexes }) {
+		smallest = max(smallest, 2)
+	}
+	plan.votersMin = min(voters, smallest)
+	fewest, most := plan.votersMin, replicasMax
+	switch plan.goal {
+	case goalKeep:
+		plan.votersMin = voters
+		s.operator.Redirect(0, voters, voters)
+		return tolerated
+	case goalShrink:
+		most = fewest
+	case goalGrow:
+		plan.votersMin, fewest = min(voters, 3), replicasMax
+	case goalChurn:
+	}
+	s.operator.Redirect(plan.rates.Member, fewest, most)
+	if plan.votersMin < 3 {
+		return 0
+	}
+	return 1
+}
+
+// checkVoters requires that the voters are no fewer than the operator has asked for. A request that
+// is repeated, or overtaken by another, could otherwise remove a second node (R34).
+func (s *simulation) checkVoters() {
+	if list := s.operator.Members(); list.Target().Voters.Count() < s.plan.votersMin {
+		s.fail(FailAgreement, "no request has asked for fewer than %d voters: %s", s.plan.votersMin,
+			list.Encode())
 	}
 }
 
@@ -50,7 +93,7 @@ func (s *simulation) newOperator() *testbed.Operator {
 	return testbed.NewOperator(s.cluster, testbed.OperatorConfig{
 		Software: software{s}, Random: s.random.members, Rate: s.plan.rates.Member,
 		Founders: members.Founders(clusterName, addresses), VotersMin: s.plan.votersMin,
-		VotersMax: replicasMax,
+		VotersMax: replicasMax, Hasty: s.random.members.Chance(1, 2),
 	})
 }
 

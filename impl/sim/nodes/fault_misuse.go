@@ -6,6 +6,7 @@ import (
 	"errors"
 
 	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
+	"github.com/viewstamp/viewstamp/impl/storage"
 	"github.com/viewstamp/viewstamp/impl/superblock"
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
@@ -35,7 +36,9 @@ func (p *process) checkStaleUpdate(stale superblock.GroupState) {
 	}
 	p.s.result.Misuses[misuseStaleUpdate]++
 	var back *superblock.RegressionError
-	if err := p.storage.Identify(stale); !errors.As(err, &back) {
+	// A full disk may stop the write earlier, as it completes an update that has failed.
+	err := p.storage.Identify(stale)
+	if !errors.As(err, &back) && !errors.Is(err, storage.ErrFull) {
 		p.s.fail(FailMonotone, "process %d, group %d: its superblock does not refuse to go back to "+
 			"view %d, log view %d, checkpoint %d: %v", p.ID, stale.Group, stale.View, stale.LogView,
 			stale.Checkpoint.Op, err)

@@ -86,7 +86,8 @@ func (s *simulation) ruin() {
 		return
 	}
 	for _, p := range s.processes {
-		if s.plan.atlas.mayLose(p) || p.damage.beyondIndexes { // Its boot may fail for another reason.
+		// The boot of such a process may fail for another reason.
+		if s.plan.atlas.mayHaveLost(p) || p.damage.beyondIndexes {
 			s.guard(p, p.misuseLog)
 			continue
 		}

@@ -70,10 +70,13 @@ func (s *simulation) loseQuorum() {
 	if !hasBody || !s.tickUntil(func() bool { return !c.awaitsAnswers() }) {
 		return
 	}
+	// The header must stay on a process that was no victim, because a victim may have lost it earlier.
+	sound := func(p *process) bool { return !s.plan.atlas.mayHaveLost(p) }
+	witness := slices.IndexFunc(holders, sound)
+	if witness < 0 {
+		return
+	}
 	s.result.Ruins[lostQuorum]++
-	// The header must stay on a process that is no victim, because a victim may have lost it earlier.
-	// The holders outnumber the victims, so there is one.
-	witness := slices.IndexFunc(holders, func(p *process) bool { return !s.plan.atlas.mayLose(p) })
 	for i, p := range holders {
 		p.corruptRecords(wal.KindPrepare, func(b *walread.Batch, x walread.Record) {
 			if i == witness && x.Op == lost {

@@ -6,7 +6,6 @@ import (
 	"github.com/viewstamp/viewstamp/impl/sim/nodes/internal/walread"
 	"github.com/viewstamp/viewstamp/impl/wal"
 	"github.com/viewstamp/viewstamp/impl/wire"
-	"github.com/viewstamp/viewstamp/traces"
 )
 
 // A scattered run corrupts the logs of all processes, each at different ops. No log is then
@@ -106,8 +105,7 @@ func (p *process) corruptRecord(chance random, batches []walread.Batch, x walrea
 	} else {
 		p.flipBit(at.Path, x.Offset+int64(chance.IntN(int(x.Bytes))))
 	}
-	p.damage.beyondIndexes = true
-	p.recordFault(traces.FaultLog)
+	p.noteDamagedLog()
 	p.s.result.Injected[kind]++
 	p.s.result.Injected[rotScattered]++
 	return true

@@ -100,12 +100,20 @@ func (p *plan) allow(faults []Fault) {
 	}
 }
 
-// switchOn enables the named kinds of fault at their lowest rate, unless they are enabled already.
+// switchOn enables the named kinds of fault in all eras at their lowest rate, unless they are
+// enabled already.
 func (p *plan) switchOn(names []string) {
 	for i := range faultplan.Features {
 		f := &faultplan.Features[i]
-		if rate := f.Rate(&p.rates); *rate == 0 && slices.Contains(names, f.Name) {
+		if !slices.Contains(names, f.Name) {
+			continue
+		}
+		if rate := f.Rate(&p.rates); *rate == 0 {
 			*rate, p.modelled = f.Base, p.modelled && slices.Contains(modelledFaults, f.Name)
+		}
+		for j := range p.laterEras {
+			rate := f.Rate(&p.laterEras[j].rates)
+			*rate = max(*rate, f.Base)
 		}
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wal"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/sim/testbed"
 )
 
 // space is the seed's choice of what makes the WAL run short of space (R17). That is small limits,
@@ -54,6 +55,10 @@ func (p *plan) drawSpace(random random) {
 	s, groups := &p.space, len(p.shape.policies)
 	s.bounds = replica.DefaultBounds()
 	s.bounds.UnflushedBytes = random.Pick(2000, s.bounds.UnflushedBytes)
+	// A server syncs after 10 ticks, but also commits in far less than one. Here a commit takes
+	// several ticks, so only a longer bound leaves as many committed ops unsynced.
+	s.bounds.UnflushedTicks = random.Pick(s.bounds.UnflushedTicks, 30, 80, 200)
+	p.shape.suffix = random.Pick(0, 0, 2, 8)
 	p.limits.RepairBytes = random.Pick(100, 2000, vsr.RepairBytesMax, vsr.RepairBytesMax)
 	for i, w := range p.shape.workloads {
 		if w == (partitionLog{}) && random.Chance(1, 3) {
@@ -86,19 +91,23 @@ func (p *plan) drawSpace(random random) {
 	if p.season != SeasonRush {
 		s.padding = random.Pick(0, 0, 0, p.shape.logFileBytes/64)
 	}
-	if p.season == SeasonCramped {
+	switch p.season {
+	case SeasonCramped:
 		p.cramp(random)
-	}
-	if p.season == SeasonFlooded {
+	case SeasonFlooded:
 		p.flood(random)
+	case seasonCrowded:
+		p.crowd()
+	case SeasonStorm, SeasonRush, SeasonScattered:
 	}
 }
 
 func (s *space) describe(repairBytes int) string {
-	return fmt.Sprintf("records=%d unflushed<=%d repair<=%d padding<=%d state<=%d idle_from=%d "+
-		"idle_at=%d stagger=%d cut_off=%t creation=%d removal=%d churn=%t keeper_cut_at=%d",
-		s.records, s.bounds.UnflushedBytes, repairBytes, s.padding, s.stateTicks, s.idleFrom, s.idleAt,
-		s.stagger, s.cutOff, s.creation, s.removal, s.churn, s.metadataCutAt)
+	return fmt.Sprintf("records=%d unflushed<=%d,%d repair<=%d padding<=%d state<=%d "+
+		"idle_from=%d idle_at=%d stagger=%d cut_off=%t creation=%d removal=%d churn=%t keeper_cut_at=%d",
+		s.records, s.bounds.UnflushedBytes, s.bounds.UnflushedTicks, repairBytes, s.padding,
+		s.stateTicks, s.idleFrom, s.idleAt, s.stagger, s.cutOff, s.creation, s.removal, s.churn,
+		s.metadataCutAt)
 }
 
 // lastGroup returns the last group that has clients. It may be created late, or deleted.
@@ -178,4 +187,48 @@ func (p *process) walTooSmall() bool {
 	bytes := ops*(opBytes+plan.space.padding) + len(p.hosts)*stateBytes
 	return plan.space.records > 0 && 2*(ops+len(p.hosts)) > plan.space.records ||
 		4*bytes > 3*(plan.shape.logFiles-1)*p.logFileBytes()
+}
+
+// lowSpaceTicksMax is the longest time for which a disk is short of space.
+const lowSpaceTicksMax = 600
+
+// coverTicks is how often a server whose disk is short of space makes its groups take checkpoints.
+const coverTicks = 100
+
+// injectLowSpace may make a process's disk short of space for a while. Its primaries then refuse
+// sends. If the space is critical, its backups drop them too.
+func (p *process) injectLowSpace() {
+	s, chance := p.s, p.s.random.space
+	if p.lowSpaceUntil <= s.schedule.Now &&
+		s.inject(chance, "low_space", p.Site(), s.plan.rates.LowSpace, testbed.RateTicks) {
+		p.lowSpaceUntil = s.schedule.Now + chance.Skewed(lowSpaceTicksMax)
+		p.lowSpace = []replica.Space{replica.SpaceLow, replica.SpaceCritical}[chance.IntN(2)]
+	}
+}
+
+// watchSpace does at each tick what package node does about the space on its disk.
+func (p *process) watchSpace() {
+	now := p.s.schedule.Now
+	if now >= p.lowSpaceUntil {
+		p.storage.SetSpace(replica.SpaceAmple)
+		return
+	}
+	p.storage.SetSpace(p.lowSpace)
+	if now%coverTicks == 0 {
+		for _, h := range p.hosts {
+			p.run(h, func() { h.Cover() })
+		}
+	}
+}
+
+// fillDisk leaves a disk so many free bytes for a while.
+func (p *process) fillDisk(free, ticks int) {
+	p.Disk.Limit(p.Disk.UsedBytes() + int64(free))
+	p.fullUntil = p.s.schedule.Now + ticks
+}
+
+// freeDisk ends what fillDisk has begun.
+func (p *process) freeDisk() {
+	p.Disk.Limit(0)
+	p.fullUntil, p.fullAt = 0, 0
 }

@@ -17,7 +17,7 @@ import (
 // file wait for them.
 
 // corruptTail kills a victim, and corrupts both indexes of its last batch. Recovery cannot tell
-// that from a torn write. With an odd seed it zeroes the recent batches of the last file instead,
+// that from a torn write. Half of the time it zeroes the recent batches of the last file instead,
 // so that the WAL seems to end cleanly.
 func (s *simulation) corruptTail(p *process) {
 	const outOf = 10_000
@@ -31,7 +31,7 @@ func (s *simulation) corruptTail(p *process) {
 	p.Crash(false)
 	p.noteCorruption()
 	p.damage.batches++
-	if s.options.Seed%2 == 0 {
+	if chance.Chance(1, 2) {
 		p.corruptIndexes(at)
 		return
 	}
@@ -81,7 +81,7 @@ func (p *process) corruptNewState() bool {
 func (p *process) loseUnsynced() bool {
 	s, b, rate := p.s, &p.wal.newest, p.s.plan.rates.PowerLossUnflushed
 	if !s.possible(rate) || b.Sequence < b.Synced+2 || p.wal.syncedChecksum == b.Checksum ||
-		!s.plan.atlas.mayLosePower(p) ||
+		!p.MayLosePower() ||
 		!s.inject(s.random.timing, "power_loss_unflushed", p.Site(), rate, 100) {
 		return false
 	}
@@ -166,16 +166,21 @@ func (p *process) injectAfterBoot() {
 
 // crashIfDue carries out a crash that an earlier fault has scheduled.
 func (p *process) crashIfDue() {
-	if p.losesPowerNext && p.Up && !p.s.healed && p.s.plan.atlas.mayLosePower(p) {
+	if p.losesPowerNext && p.Up && !p.s.healed && p.MayLosePower() {
 		p.losesPowerNext = false
 		p.Crash(true)
 	}
 	if p.crashAt == 0 || p.s.schedule.Now < p.crashAt {
 		return
 	}
-	p.crashAt = 0
-	if !p.s.healed {
-		p.Crash(p.s.plan.atlas.mayLosePower(p) && p.s.random.timing.Chance(1, 2))
+	s, blackout := p.s, p.blackout
+	p.crashAt, p.blackout = 0, false
+	switch {
+	case s.healed:
+	case blackout:
+		p.blackOut()
+	default:
+		p.Crash(p.MayLosePower() && s.random.timing.Chance(1, 2))
 	}
 }
 
@@ -267,47 +272,6 @@ func (p *process) crashWhenFull() bool {
 	return true
 }
 
-// reclaimFault returns faults for a job in which the WAL may free space (R17). The process may
-// crash in a move, which shows as a write after a read, and leave the copy torn or unsynced. It may
-// also crash at the directory sync that releases a file.
-func (p *process) reclaimFault() func(memdisk.Operation) *memdisk.Fault {
-	s, r, chance := p.s, &p.s.plan.rates, p.s.random.timing
-	if !s.possible(r.CrashInMove) && !s.possible(r.CrashInRelease) {
-		return nil
-	}
-	var last memdisk.Operation
-	return func(op memdisk.Operation) *memdisk.Fault {
-		moves := last.Kind == memdisk.OperationRead && op.Kind == memdisk.OperationWrite
-		releases := last.Kind == memdisk.OperationRename && path.Ext(last.Path) == walread.Suffix
-		last = op
-		switch {
-		case moves && p.mayBecomeUntrusted() &&
-			s.inject(chance, "crash_in_move", p.Site(), r.CrashInMove, 100):
-			sectors := chance.Between(1, int(op.Bytes/memdisk.SectorBytes))
-			return &memdisk.Fault{
-				Err: testbed.ErrInjected, Bytes: sectors * memdisk.SectorBytes, After: chance.Chance(1, 4),
-			}
-		case releases && s.inject(chance, "crash_in_release", p.Site(), r.CrashInRelease, 100):
-			return &memdisk.Fault{Err: testbed.ErrInjected}
-		}
-		return nil
-	}
-}
-
-// snapshotFault returns a fault for a job that may write a snapshot. The process crashes after the
-// rename, before the directory is synced. The next boot then finds a snapshot that is not durable
-// (R17).
-func (p *process) snapshotFault() func(memdisk.Operation) *memdisk.Fault {
-	return func(op memdisk.Operation) *memdisk.Fault {
-		s, rate := p.s, p.s.plan.rates.CrashInSnapshot
-		if path.Ext(op.To) == ".snapshot" &&
-			s.inject(s.random.timing, "crash_in_snapshot", p.Site(), rate, 1000) {
-			return &memdisk.Fault{Err: testbed.ErrInjected, After: true}
-		}
-		return nil
-	}
-}
-
 // isUnexecuted reports whether a replica has an op in its log that it has not executed in this
 // boot.
 func (p *process) isUnexecuted(group wire.GroupID, op wire.Op) bool {
@@ -316,4 +280,20 @@ func (p *process) isUnexecuted(group wire.GroupID, op wire.Op) bool {
 	}
 	now := p.state(group)
 	return op > now.CommitMin && op <= now.Head
+}
+
+// blackOut cuts the power of this process and, with few exceptions, of the others. An op survives
+// if any disk happens to have it, so in most blackouts no disk has anything that was unsynced.
+func (p *process) blackOut() {
+	chance := p.s.random.timing
+	total := chance.Chance(3, 4)
+	for _, other := range p.s.processes {
+		if total {
+			other.Survival = memdisk.Nothing
+		}
+		if other == p || chance.Chance(15, 16) {
+			other.Crash(other.MayLosePower())
+		}
+		other.Survival = nil
+	}
 }

@@ -38,11 +38,20 @@ func (p *plan) initialGroups() wire.GroupID {
 // their creation.
 func (p *plan) topicOf(group wire.GroupID) *protocol.CreateTopic {
 	topic := &protocol.CreateTopic{Stream: groupsStream, Name: groupKey(group), Partitions: 1}
+	form := p.settings.topicForms >> (2 * group % 64)
 	if p.shape.policies[group] == vsr.PolicyPersisted {
-		topic.Options = append(topic.Options, persistedOption)
+		persisted := persistedOption
+		if form&1 != 0 { // One log has both, so persisted offsets make the messages persisted too.
+			persisted.Key = protocol.OptionOffsetDurability
+		}
+		topic.Options = append(topic.Options, persisted)
 	}
 	if p.shape.workloads[group] == (trimmedLog{}) {
-		topic.Options = append(topic.Options, protocol.NumberOption(protocol.OptionExpiry, trimmedExpiry))
+		expiry := protocol.NumberOption(protocol.OptionExpiry, trimmedExpiry)
+		topic.Options = append(topic.Options, expiry)
+		if form&2 != 0 && p.upgrade == upgradeDone {
+			topic.Options = append(topic.Options, protocol.TextOption(protocol.OptionKeepUnread, "true"))
+		}
 	}
 	return topic
 }
@@ -75,7 +84,7 @@ func (p *plan) seedMetadata(m *metadata.Machine) {
 			protocol.MustAppend(nil, &protocol.CreateStream{Name: "groups"}))
 	}
 	for group := metadataGroup + 1; group < p.initialGroups(); group++ {
-		execute(rootUser, protocol.OperationCreateTopic, protocol.MustAppend(nil, p.topicOf(group)))
+		execute(rootUser, metadata.OperationCreateTopic2, protocol.MustAppend(nil, p.topicOf(group)))
 	}
 	if p.clients.actors > 0 {
 		seedActors(execute)

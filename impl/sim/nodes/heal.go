@@ -18,14 +18,18 @@ import (
 const (
 	// healTicksMax limits how long the cluster may take to recover once the faults have healed. It
 	// covers the longest backoff of a repair, the probes of processes that all restart at once, and
-	// ten view changes.
-	healTicksMax = 6000
+	// a few view changes.
+	healTicksMax = 2500
 	// chunkTicks is added to that limit for each chunk of a checkpoint that arrives. A transfer in
 	// many small chunks takes longer than everything else.
 	chunkTicks = 20
-	// healFactorMax caps the limit at this multiple of healTicksMax, so that an endless transfer still
-	// fails the run.
-	healFactorMax = 10
+	// clientTicks is added for each client. With a pipeline of one op, the requests of 96 clients
+	// take ten seconds even without faults.
+	clientTicks = 10
+	// memberTicks is added for each step of a change of members, which waits behind those requests.
+	memberTicks = 1000
+	// workTicksMax caps the sum of these additions, so that an endless transfer still fails the run.
+	workTicksMax = 50_000
 	// healedRequests is how many requests each client must begin and complete after the faults. The
 	// first is always a write, and the second may be a read.
 	healedRequests = 2
@@ -35,14 +39,14 @@ const (
 // within 20 ticks.
 func (s *simulation) heal() {
 	s.healed = true
-	s.healedAt, s.healedChunks = s.schedule.Now, 0
+	s.healedAt, s.healedChunks, s.healedVersion = s.schedule.Now, 0, s.memberVersion()
 	s.network.Heal()
 	shape := &s.plan.shape
 	shape.PacketMean, shape.diskTicks = min(shape.PacketMean, 2), min(shape.diskTicks, 3)
 	shape.resendTicks = max(shape.resendTicks, 100)
 	for _, p := range s.processes {
-		p.PausedUntil, p.fullUntil, p.DeafUntil = 0, 0, 0
-		p.Disk.Limit(0)
+		p.PausedUntil, p.lowSpaceUntil, p.DeafUntil = 0, 0, 0
+		p.freeDisk()
 		if p.leaving { // Its shutdown ends. It may be the only node that can start a view.
 			p.Crash(false)
 		}
@@ -60,15 +64,24 @@ func (s *simulation) healAndWait() {
 	}
 }
 
-// livenessTicks returns how many ticks a phase that requires progress may take.
-func (s *simulation) livenessTicks() int {
-	return min(healTicksMax+chunkTicks*s.healedChunks, healFactorMax*healTicksMax)
+// workTicks returns the time that a phase may take for its work, beyond its fixed limit.
+func (s *simulation) workTicks() int {
+	steps := s.memberVersion() - s.healedVersion
+	return min(chunkTicks*s.healedChunks+clientTicks*len(s.clients)+memberTicks*steps, workTicksMax)
+}
+
+// memberVersion returns the version of the newest member list.
+func (s *simulation) memberVersion() int {
+	if s.operator == nil {
+		return 0
+	}
+	return int(s.operator.Members().Version)
 }
 
 // hasConverged reports whether all clients are answered and all replicas have caught up. It fails
-// the run if that takes longer than livenessTicks (R10; property NoStall).
+// the run if that takes too long (R10; property NoStall).
 func (s *simulation) hasConverged() bool {
-	patience := s.livenessTicks()
+	patience := healTicksMax + s.workTicks()
 	if s.schedule.Now-s.healedAt < patience {
 		return !slices.ContainsFunc(s.clients, (*client).awaitsAnswers) && s.missingProgress() == ""
 	}
@@ -88,6 +101,9 @@ func (c *client) awaitsAnswers() bool {
 func (s *simulation) missingProgress() string {
 	if change := s.pendingChange(); change != "" {
 		return change
+	}
+	if levels := s.check.levels; levels.Proposed > levels.Enabled {
+		return fmt.Sprintf("feature level %d is proposed but not enabled", levels.Proposed)
 	}
 	for _, c := range s.clients {
 		if c.awaitsAnswers() {

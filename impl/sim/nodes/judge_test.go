@@ -138,7 +138,9 @@ var alterations = []alteration{
 	{"the loss of the disk", isWholeBoot, func(e *traces.Event) {
 		e.Choices.Wiped, e.After.InDoubt = true, true
 	}},
-	{"forgets a view", isWholeBoot, func(e *traces.Event) { e.After.View, e.After.LogView = 0, 0 }},
+	{"forgets a view", isWholeBoot, func(e *traces.Event) {
+		e.After.View, e.After.LogView, e.Epoch = 0, 0, nil
+	}},
 	{"never wrote", isWholeBoot, func(e *traces.Event) { e.After.View += 5 }},
 	{"boots as if it had not", func(e *traces.Event) bool {
 		// A replica that has never taken part in its group has nothing to lose. A founder has always
@@ -176,7 +178,7 @@ var alterations = []alteration{
 	{"no recorded fault explains the loss of a body", is("Acknowledge"), func(e *traces.Event) {
 		e.Action = "LoseBody"
 	}},
-	{"no read is waiting", is(traces.ActionPrimaryStore), func(e *traces.Event) {
+	{"AnswerRead is", is(traces.ActionPrimaryStore), func(e *traces.Event) {
 		e.Action, e.Choices.Linearizable = "Read", true
 	}},
 	{"no such action", is(traces.ActionWalkExecute), func(e *traces.Event) { e.Action = "Guess" }},

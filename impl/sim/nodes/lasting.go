@@ -15,6 +15,9 @@ import (
 // keep their faults. Each group must still answer its clients, and its view must stay put.
 
 const (
+	// lastingTicksMax limits the phase. It covers the time until the faulty nodes have lost their
+	// groups, and then the steady rounds of requests.
+	lastingTicksMax = 6000
 	// steadyTicks is how long all views must stay put while clients are answered. It spans several
 	// periods of every recurring fault, and several rebalances.
 	steadyTicks = 700
@@ -50,7 +53,7 @@ type lastingPhase struct {
 // hasLastingPhase reports whether the run can tolerate a faulty node, and promises to.
 func (s *simulation) hasLastingPhase() bool {
 	nodes := len(s.processes)
-	return s.plan.lasting && vsr.QuorumsOf(nodes).ViewChange < nodes
+	return s.plan.lasting && s.atHighestLevel() && vsr.QuorumsOf(nodes).ViewChange < nodes
 }
 
 // runLastingPhase injects the lasting faults, and returns once the healthy quorum has served
@@ -72,7 +75,7 @@ func (s *simulation) runLastingPhase() {
 	phase.firstViews, phase.steadySince = maps.Clone(phase.views), s.schedule.Now
 	phase.nextRound = s.schedule.Now + s.random.lasting.Between(1, roundPauseMax)
 	phase.draining = phase.faults.roughOnset
-	s.healedChunks = 0
+	s.healedChunks, s.healedVersion = 0, s.memberVersion()
 	for s.result.Failure == nil {
 		phase.faults.apply(s)
 		s.tick()
@@ -82,7 +85,7 @@ func (s *simulation) runLastingPhase() {
 		if steady && phase.rounds >= steadyRounds {
 			break
 		}
-		if took := s.schedule.Now - phase.began; took > s.livenessTicks() {
+		if took := s.schedule.Now - phase.began; took > lastingTicksMax+s.workTicks() {
 			s.fail(FailStalled, "%d ticks with a healthy quorum (%s): %s, and a view last changed "+
 				"at tick %d; %s", took, &phase.faults, owed, phase.steadySince, s.describeReplicas())
 		}

@@ -72,7 +72,7 @@ func (p *process) Receive(packet *testbed.Packet) {
 		return
 	}
 	if request, ok := m.(*wire.Request); ok && from < 0 {
-		p.hosted[m.GroupID()].Ask(request, p)
+		p.hosted[m.GroupID()].Offer(request, p)
 		return
 	}
 	if p.forge(p.hostOf(m.GroupID()), packet, m); !p.Up {

@@ -48,8 +48,12 @@ type simulation struct {
 	history history
 	// check checks the safety properties.
 	check checker
-	// healed is set from the end of the first phase on. No random fault is injected after that.
+	// healed is set between two eras, and after the last. No random fault is injected meanwhile.
 	healed bool
+	// healedVersion is the version of the member list when the faults last healed.
+	healedVersion int
+	// strikes counts the faults of this era at each point.
+	strikes map[int]int
 	// lasting is nil outside of the phase with lasting faults.
 	lasting *lastingPhase
 	// lastingFaults depend only on the seed and the members, so shrinking a run rarely changes them.
@@ -91,8 +95,9 @@ type digest interface {
 }
 
 // Run runs one seed in three phases. Safety is checked in all of them. The first has random
-// faults. In the second they heal, and all nodes must catch up. In the third a quorum is healthy
-// and must serve, while the other nodes keep their faults. At the end the history is checked.
+// faults. In the second they heal, and all nodes must catch up. A run repeats these two for each of
+// its eras. In the third a quorum is healthy and must serve, while the other nodes keep their
+// faults. At the end the history is checked.
 //
 // A violation is reported in the result. Run returns an error only if an option is out of range, or
 // a history cannot be checked.
@@ -106,11 +111,7 @@ func Run(options Options) (*Result, error) {
 	if err := s.start(); err != nil {
 		return nil, fmt.Errorf("run simulation: %w", err)
 	}
-	for s.schedule.Now < s.options.Ticks && s.result.Failure == nil {
-		s.tick()
-	}
-	s.result.HealedAt = s.schedule.Now
-	s.healAndWait()
+	s.runEras()
 	if s.result.Failure == nil && s.hasLastingPhase() {
 		s.runLastingPhase()
 		s.healAndWait()
@@ -130,16 +131,17 @@ func newSimulation(options Options) *simulation {
 		schedule:   schedules.Get().(*testbed.Schedule), //nolint:forcetypeassert // It has no other.
 		digest:     xxh3.New(),
 		linkDigest: xxh3.New(), history: newHistory(), script: newScript(&options),
-		result: newResult(options),
+		result: newResult(options), strikes: map[int]int{},
 	}
 	s.plan = planFor(options, &s.random)
 	s.plan.allow(options.Faults)
 	s.buildCluster()
 	s.operator = s.newOperator()
 	s.result.Features = s.plan.describe(options.Scripted)
+	s.result.eras = 1 + len(s.plan.laterEras)
 	s.result.Chosen = Chosen{
 		Replicas: s.plan.shape.replicas, Groups: len(s.plan.shape.policies),
-		Clients: s.plan.shape.clients, Faults: s.plan.rates.On(), Modelled: s.plan.modelled,
+		Clients: s.plan.shape.clients, Faults: s.plan.faultsOn(), Modelled: s.plan.modelled,
 		Season: s.plan.season,
 	}
 	s.lastingFaults = drawLastingFaults(s.random.lasting, members.Below(s.plan.shape.replicas))
@@ -169,6 +171,11 @@ func (s *simulation) release() {
 	s.shared.end()
 	s.schedule.Reset()
 	s.history.release()
+	for _, c := range s.clients {
+		if c.connected != nil {
+			c.connected.producer.end()
+		}
+	}
 	for _, p := range s.computers {
 		p.incarnation.end()
 		if p.Disk != nil {
@@ -241,6 +248,7 @@ func (s *simulation) tick() {
 	}
 	if s.operator != nil {
 		s.operator.Tick()
+		s.checkVoters()
 		s.injectStranger()
 	}
 	for _, p := range s.processes {

@@ -23,14 +23,19 @@ const (
 	// clientsMax limits the ordinary clients.
 	clientsMax = 256
 	// groupsMax limits the groups that have clients.
-	groupsMax = 16
+	groupsMax = 40
+	// crampedGroups limits them in a cramped run.
+	crampedGroups = 16
+	// crowdedGroups is the number of awake groups from which an event loop batches their ticks.
+	crowdedGroups = 32
 )
 
 // Options says what to run. The zero value of each field is its default.
 type Options struct {
 	// Seed decides everything that is left to chance.
 	Seed uint64
-	// Ticks is the length of the phase with random faults. Zero means [DefaultTicks].
+	// Ticks is the length of the phase with random faults, in all its eras together.
+	// Zero means [DefaultTicks].
 	Ticks int
 	// Replicas is the initial number of processes. If it is zero, the seed chooses.
 	Replicas int
@@ -65,6 +70,9 @@ type Options struct {
 	// Faults lists the faults of a scenario. Each happens only if the run offers an occasion for it.
 	Faults []Fault
 
+	// eras is the number of eras. If it is zero the seed chooses, except that a scenario or Only has
+	// one era.
+	eras int
 	// recordFaults lists the random faults in the result, for [Shrink].
 	recordFaults bool
 	// judgeAlone switches the other checks off, to show what the judge finds by itself.
@@ -122,10 +130,13 @@ func (o Options) withDefaults() (Options, error) {
 		return o, fmt.Errorf("replicas %d: expected 1 to %d", o.Replicas, replicasMax)
 	case o.Groups < 0 || o.Groups > groupsMax:
 		return o, fmt.Errorf("groups %d: expected 1 to %d", o.Groups, groupsMax)
+	case o.eras < 0 || o.eras > erasMax:
+		return o, fmt.Errorf("eras %d: expected 1 to %d", o.eras, erasMax)
 	case o.Clients < 0 || o.Clients > clientsMax:
 		return o, fmt.Errorf("clients %d: expected 1 to %d", o.Clients, clientsMax)
 	case o.Season != "" && !slices.Contains(seasons, o.Season):
-		return o, fmt.Errorf("season %q: expected storm, rush, cramped, flooded or scattered", o.Season)
+		return o, fmt.Errorf("season %q: expected storm, rush, cramped, flooded, crowded or scattered",
+			o.Season)
 	case o.Workload != "" && o.Workload != workloadPlanes && workloadNamed(o.Workload) == nil:
 		return o, fmt.Errorf("workload %q: expected register, partition or planes", o.Workload)
 	}
@@ -185,4 +196,10 @@ func (o Options) settings() (all []string) {
 		}
 	}
 	return all
+}
+
+// leavesAllOpen reports whether the seed chooses the faults, the profile, the groups and the load.
+func (o *Options) leavesAllOpen() bool {
+	return !o.Calm && o.Workload == "" && o.Season == "" && o.Groups == 0 && o.Clients == 0 &&
+		len(o.Only) == 0
 }

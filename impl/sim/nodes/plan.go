@@ -55,8 +55,12 @@ type shape struct {
 
 // plan is everything that a seed chooses before the run begins.
 type plan struct {
-	// rates says how often each kind of fault happens.
-	rates faultplan.Rates
+	// era is the present era.
+	era
+	// laterEras are those that have not begun.
+	laterEras []era
+	// settings says how the nodes are configured.
+	settings settings
 	// shape has the sizes and delays.
 	shape shape
 	// timers are the protocol's timeouts.
@@ -77,9 +81,17 @@ type plan struct {
 	modelled bool
 	// upgrade says which nodes hold the highest feature level.
 	upgrade upgrade
-	// lasting reports that the run has a phase with lasting faults, if it has enough nodes.
+	// upgradeAt is the tick from which an operator raises the level, or 0 if none does.
+	upgradeAt int
+	// onPlanes is set if the run is made for its actors (workload_planes.go).
+	onPlanes bool
+	// outages is set if the run is made for power losses at all nodes (plan_outages.go).
+	outages bool
+	// lasting reports that the run has a phase with lasting faults, if it has enough nodes and
+	// has reached the highest level.
 	lasting bool
-	// votersMin is the fewest voters that the operator leaves, or 0 if the members are fixed.
+	// votersMin is the fewest voters that the operator leaves in this era, or 0 if the members are
+	// fixed.
 	votersMin int
 }
 
@@ -97,10 +109,33 @@ func planFor(o Options, chances *randomSources) plan {
 	if o.Writes {
 		p.shape.reads = 0
 	}
-	groups := pick(1, 1, 2, 3, 5)
-	p.season = seasonOf(&o)
+	p.drawGroups(&o, chances)
+	p.atlas = drawAtlas(random, p.shape.replicas)
+	p.drawUpgrade(&o, chances.settings)
+	p.lasting = !o.Calm && len(o.Only) == 0
+	p.drawFaults(&o, chances)
+	p.drawMembers(&o, chances.members)
+	p.drawClients(chances.brokers, o.Calm)
+	p.drawActors(chances.brokers, &o)
+	p.drawEras(&o, chances.eras)
+	if p.outages {
+		p.prepareOutages(chances.settings)
+	}
+	return p
+}
+
+// drawGroups chooses the profile, and with it the number of nodes and the groups.
+func (p *plan) drawGroups(o *Options, chances *randomSources) {
+	random := chances.shape
+	groups := random.Pick(1, 1, 2, 3, 5)
+	p.season, p.settings = seasonOf(o, chances.settings), drawSettings(chances.settings, o.Calm)
+	p.drawFocus(o, chances.settings)
+	p.drawOutages(o, chances.settings)
+	if p.season == seasonCrowded {
+		groups, p.shape.replicas = chances.season.Between(crowdedGroups+1, groupsMax), 3
+	}
 	if p.season == SeasonCramped {
-		groups, p.shape.replicas = chances.season.Between(8, groupsMax), chances.season.Pick(1, 3, 3)
+		groups, p.shape.replicas = chances.season.Between(8, crampedGroups), chances.season.Pick(1, 3, 3)
 	}
 	if p.season == SeasonScattered {
 		p.shape.replicas = max(2, p.shape.replicas)
@@ -109,18 +144,18 @@ func planFor(o Options, chances *randomSources) plan {
 		groups, p.shape.replicas = 1, max(3, p.shape.replicas)
 		o.Workload = cmp.Or(o.Workload, "partition")
 	}
-	smallest := pick(8, 16)
-	mixed := random.Chance(1, 2)
+	smallest := random.Pick(8, 16)
+	mixed := random.Chance(2, 3)
 	for range groupsMax {
 		policy := vsr.PolicyPersisted
-		if mixed && random.Chance(1, 2) {
+		if mixed && random.Chance(2, 3) {
 			policy = vsr.PolicyReplicated
 		}
 		p.shape.policies = append(p.shape.policies, policy)
 		p.shape.workloads = append(p.shape.workloads, workloads[random.IntN(len(workloads))])
 	}
 	override(&groups, o.Groups)
-	if o.focusesOnPlanes() {
+	if p.onPlanes || p.outages {
 		groups = max(groups, 2)
 	}
 	override(&p.shape.clients, o.Clients)
@@ -129,20 +164,13 @@ func planFor(o Options, chances *randomSources) plan {
 		p.shape.logFiles = min(p.shape.logFiles, smallest)
 	}
 	p.shape.policies, p.shape.workloads = p.shape.policies[:groups], p.shape.workloads[:groups]
+	p.shape.policies[0] = vsr.PolicyPersisted // A broker's first group has no other.
 	if groups > 1 {
-		p.shape.workloads[0], p.shape.policies[0] = metadataWorkload{}, vsr.PolicyPersisted
+		p.shape.workloads[0] = metadataWorkload{}
 	}
 	if w := workloadNamed(o.Workload); w != nil {
 		p.shape.workloads = slices.Repeat([]workload{w}, groups)
 	}
-	p.atlas = drawAtlas(random, p.shape.replicas, p.replicated())
-	p.upgrade = upgradeOf(&o)
-	p.lasting = p.upgrade == upgradeDone && !o.Calm && len(o.Only) == 0
-	p.drawFaults(&o, chances)
-	p.drawMembers(&o, chances.members)
-	p.drawClients(chances.brokers, o.Calm)
-	p.drawActors(chances.brokers, &o)
-	return p
 }
 
 // draw chooses the delays and sizes. The pinned digests depend on the order of the draws.
@@ -179,11 +207,13 @@ func (p *plan) drawFaults(o *Options, chances *randomSources) {
 		p.rush()
 	case SeasonCramped, SeasonFlooded:
 		p.speedUp(chances.season, 1)
+	case seasonCrowded:
+		p.speedUp(chances.season, 2)
 	case SeasonScattered:
 		p.scatter(chances.season)
 	case SeasonStorm:
 	}
-	if random.Chance(1, 7) && !o.Calm && p.season == SeasonStorm && !o.focusesOnPlanes() {
+	if random.Chance(1, 7) && !o.Calm && p.season == SeasonStorm && !p.onPlanes && !p.outages {
 		p.keepToModel(o.Only)
 	}
 	if !o.Calm && !p.modelled {
@@ -212,6 +242,15 @@ func (p *plan) describe(scripted bool) []string {
 	if p.votersMin > 0 {
 		words = append(words, fmt.Sprint("voters>=", p.votersMin))
 	}
+	for i := range p.laterEras {
+		words = append(words, p.laterEras[i].describe(i+2, scripted))
+	}
+	if p.upgradeAt > 0 {
+		words = append(words, fmt.Sprint("upgrade_at=", p.upgradeAt))
+	}
+	if p.outages {
+		words = append(words, "outages")
+	}
 	if p.modelled {
 		words = append(words, "modelled")
 	}
@@ -219,8 +258,9 @@ func (p *plan) describe(scripted bool) []string {
 		words = append(words, p.space.describe(p.limits.RepairBytes))
 	}
 	return append(words, p.shape.describe(len(p.shape.policies), p.replicated()),
-		fmt.Sprintf("heartbeat=%d repair=%d", p.timers.HeartbeatTicks, p.timers.RepairTicks),
-		p.describeLimits(), p.clients.describe(), p.atlas.describe())
+		fmt.Sprintf("heartbeat=%d repair=%d suffix=%d", p.timers.HeartbeatTicks, p.timers.RepairTicks,
+			p.shape.suffix),
+		p.describeLimits(), p.settings.describe(), p.clients.describe(), p.atlas.describe())
 }
 
 // keepToModel limits the run to the features of VSR.tla. It does nothing if no fault would remain,

@@ -26,34 +26,41 @@ const (
 	// SeasonFlooded has large ops that fill a small WAL. It has no crashes, because a restart would
 	// hide that a replica is stuck waiting for space (R17).
 	SeasonFlooded Season = "flooded"
+	// seasonCrowded has so many busy groups that an event loop gives them their ticks in batches, and
+	// that they take turns at checkpoints, moves and fetches.
+	seasonCrowded Season = "crowded"
 )
 
-var seasons = []Season{SeasonStorm, SeasonRush, SeasonCramped, SeasonScattered, SeasonFlooded}
+var seasons = []Season{
+	SeasonStorm, SeasonRush, SeasonCramped, SeasonScattered, SeasonFlooded,
+	seasonCrowded,
+}
 
 // String returns the name.
 func (s Season) String() string { return string(s) }
 
-// seasonOf returns the profile of a run. It depends on the seed's number, so that any 32
-// consecutive seeds have every profile. Only one of them is a rush, which takes as long as a dozen
-// storms.
+// seasonOf draws the profile of a run. A rush and a crowded run each take as long as several
+// storms, so they are the rarest.
 //
 // Options that set groups, clients or faults select a storm, unless they name a profile or a fault
 // that needs one.
-func seasonOf(o *Options) Season {
-	switch {
+func seasonOf(o *Options, random random) Season {
+	switch drawn := random.IntN(32); {
 	case o.Calm:
 	case o.Season != "":
 		return o.Season
 	case slices.Contains(o.Only, rotScattered):
 		return SeasonScattered
 	case o.Groups != 0 || o.Clients != 0 || len(o.Only) > 0 || o.Workload == workloadPlanes:
-	case o.Seed%32 == 26:
+	case drawn == 0:
 		return SeasonRush
-	case o.Seed%32 == 18:
+	case drawn == 1:
 		return SeasonFlooded
-	case o.Seed%8 == 5:
+	case drawn == 2:
+		return seasonCrowded
+	case drawn < 7:
 		return SeasonCramped
-	case o.Seed%8 == 7 && o.Replicas != 1:
+	case drawn < 11 && o.Replicas != 1:
 		return SeasonScattered
 	}
 	return SeasonStorm
@@ -67,6 +74,13 @@ func (p *plan) rush() {
 	s.logFileBytes, s.chunkBytes = 256<<10, 64<<10
 	s.checkpointOps, s.stateEvery = 16*s.checkpointOps, 64
 	p.limits = vsr.Limits{Pipeline: 8, BatchRequests: clientsMax, Queue: clientsMax}
+}
+
+// crowd gives each of many groups one client, whose pauses are too short for the group to sleep.
+func (p *plan) crowd() {
+	s := &p.shape
+	s.clients, s.thinkTicks, s.logFiles, s.logFileBytes = len(s.policies), 30, 64, 64<<10
+	p.space = space{bounds: p.space.bounds}
 }
 
 // flood sets up large ops in a small WAL. It keeps only the faults that leave a replica behind or

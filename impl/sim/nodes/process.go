@@ -10,6 +10,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/storage/memdisk"
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/runtime/groups"
 	"github.com/viewstamp/viewstamp/internal/runtime/members"
 	"github.com/viewstamp/viewstamp/internal/sim/testbed"
 	"github.com/viewstamp/viewstamp/traces"
@@ -50,8 +51,6 @@ type process struct {
 	unrepairedLog bool
 	// mount identifies the mount of its volume. It changes when the volume is detached.
 	mount uint64
-	// cache is the page cache that the last boot ran with.
-	cache pageCache
 	// storage is the storage of the current boot, or nil while the process is down.
 	storage *replica.Storage
 	// incarnation is the latest boot, which may be over.
@@ -59,7 +58,7 @@ type process struct {
 	// broker is the broker of the current boot, or nil.
 	broker *broker.Broker
 	// hosted is indexed by group number, and is nil for a group that the process does not host.
-	hosted []*broker.Group
+	hosted []*groups.Group
 	// hosts has the hosts of those groups, in the order in which they started.
 	hosts []*replica.Host
 	// ruined is set once the run is over, and a ruin has damaged the disk (fault_ruin.go).
@@ -74,6 +73,12 @@ type process struct {
 	leaving bool
 	// fullUntil is the tick at which its full disk gets free space again, or 0 if it is not full.
 	fullUntil int
+	// fullAt has the points at which each write fails until then (fault_points.go).
+	fullAt pointSet
+	// lowSpaceUntil is the tick until which its disk is short of space.
+	lowSpaceUntil int
+	// lowSpace says how short.
+	lowSpace replica.Space
 	// crashArmed is set during a step in which the process may crash, at a disk operation or a send.
 	// The checks must not read the disk meanwhile, because their reads would trigger the fault.
 	crashArmed bool
@@ -101,8 +106,10 @@ type process struct {
 	damage damage
 	// wal is the simulator's record of its WAL.
 	wal walRecord
-	// crashAt is the tick of a crash that is scheduled soon after a boot, or 0.
+	// crashAt is the tick of a crash that a boot or a rare point has scheduled, or 0.
 	crashAt int
+	// blackout makes that crash a power loss at most or all processes.
+	blackout bool
 	// repairReply measures its answer to the current repair request.
 	repairReply repairReply
 }
@@ -110,7 +117,8 @@ type process struct {
 func newProcess(s *simulation) *process {
 	p := &process{s: s, mount: 1, fastClock: s.random.shape.Chance(1, 2)}
 	s.cluster.Add(&p.Node, p)
-	p.OnFailedRead = func() { p.recordFault(traces.FaultRead) }
+	p.OnFailedRead = func() { p.recordFault(traces.FaultRead, wholeNode) }
+	p.OnCacheLoss = p.noteCacheLoss
 	s.computers = append(s.computers, p)
 	return p
 }
@@ -145,14 +153,14 @@ func (p *process) joinWith(list *members.List) {
 // format forgets everything about the previous disk, and calls write to create the next.
 func (p *process) format(replicas int, write func(seed uint64) error) {
 	if p.disks > 0 {
-		p.recordFault(traces.FaultDisk)
+		p.recordFault(traces.FaultDisk, wholeNode)
 	}
 	p.disks++
 	p.replicas = replicas
 	p.formattedAt, p.reached = wire.Op(len(p.s.check.groups[metadataGroup].log)), 0
 	p.committedAtFormat = p.s.check.committedOps()
 	p.fullUntil, p.lostWriteVisibleAt, p.damage, p.mayRefuseBoot = 0, 0, damage{}, false
-	p.unrepairedLog = false
+	p.unrepairedLog, p.fullAt = false, 0
 	p.wal = walRecord{}
 	p.s.check.forgetDisk(p)
 	p.rejoining, p.replaced = p.disks > 1, p.disks > 1
@@ -169,17 +177,16 @@ func (p *process) Restart() {
 	}
 }
 
-// MayLosePower implements testbed.Process.
-func (p *process) MayLosePower() bool { return p.s.plan.atlas.mayLosePower(p) }
-
 // tick advances the clocks of the storage and the groups, and then runs the broker's tasks.
 func (p *process) tick() {
 	if p.fullUntil > 0 && p.s.schedule.Now >= p.fullUntil {
-		p.Disk.Limit(0)
-		p.fullUntil = 0
+		p.freeDisk()
 	}
 	p.crashIfDue()
 	if !p.Up || p.Paused() {
+		return
+	}
+	if p.watchSpace(); !p.Up {
 		return
 	}
 	for range p.ticks() {
@@ -245,8 +252,8 @@ func (p *process) run(h *replica.Host, do func()) {
 		s.fail(FailAgreement, "process %d, group %d: received a log that lacks committed ops", p.ID,
 			h.Group())
 	}
-	if !s.expectsForks && p.Up && len(p.storage.SetAside()) > 0 {
-		s.fail(FailDurability, "process %d: reports lost ops in %s", p.ID, p.storage.SetAside()[0])
+	if !s.expectsForks && p.Up {
+		s.check.checkSetAside(p)
 	}
 	if !p.crashIfTriggered() {
 		p.scheduleDisk()
@@ -262,7 +269,7 @@ func (p *process) crashIfTriggered() bool {
 	p.crashArmed = false
 	if p.Disk.Inject(nil); p.crashTriggered {
 		p.s.result.Injected["crash_in_host"]++
-		p.Crash(p.s.plan.atlas.mayLosePower(p) && p.s.random.faults.Chance(1, 2))
+		p.Crash(p.MayLosePower() && p.s.random.faults.Chance(1, 2))
 	}
 	return p.crashTriggered
 }
@@ -302,6 +309,7 @@ func (p *process) Work(lane replica.Lane) {
 		p.WorkAfter(hungTicks, lane)
 		return
 	}
+	p.recordNewCorruption()
 	chance := s.random.faults
 	dies := s.possible(s.plan.rates.CrashInWork) && p.mayBecomeUntrusted() &&
 		s.inject(chance, "crash_in_work", p.Site(), s.plan.rates.CrashInWork, 1000)
@@ -309,24 +317,20 @@ func (p *process) Work(lane replica.Lane) {
 		s.inject(chance, "failed_operation", p.Site(), s.plan.rates.FailedOperation, 1000)
 	if dies || fails {
 		p.FailOperation(dies, workOperations, nil)
-	} else if lane == replica.LaneLog {
-		faults := p.strayWriteFault()
-		if faults == nil {
-			faults = p.reclaimFault()
-		}
-		p.Disk.Inject(faults)
+	} else if stray := p.strayWriteFault(lane); stray != nil {
+		p.Disk.Inject(stray)
 	} else {
-		p.Disk.Inject(p.snapshotFault())
+		p.watchDisk(true)
 	}
 	var done []replica.Completion
 	var err error
 	s.guard(p, func() { done, err = p.storage.Work(lane) })
-	p.Disk.Inject(nil)
+	p.unwatchDisk()
 	switch {
 	case s.result.Failure != nil:
 		return
 	case errors.Is(err, testbed.ErrInjected) || dies:
-		p.Crash(dies && s.plan.atlas.mayLosePower(p) && chance.Chance(1, 2)) // A disk error is fatal.
+		p.Crash(dies && p.MayLosePower() && chance.Chance(1, 2)) // A disk error is fatal.
 		return
 	case err != nil:
 		s.fail(FailStorage, "process %d: %v", p.ID, err)

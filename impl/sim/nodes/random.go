@@ -43,6 +43,12 @@ type randomSources struct {
 	// members decides whether and how the members change.
 	members random
 
+	// settings decides the profile, the feature level and the nodes' settings.
+	settings random
+	// eras decides the eras of the run.
+	eras random
+	// points decides the faults at rare points (fault_points.go).
+	points random
 	// seed is the run's seed.
 	seed uint64
 	// sources has the generators behind all of the above, for reseed.
@@ -58,7 +64,8 @@ func newRandomSources(seed uint64) randomSources {
 	}
 	for _, r := range []*random{
 		&c.shape, &c.links, &c.packets, &c.faults, &c.disks, &c.order, &c.clients, &c.corruption,
-		&c.timing, &c.space, &c.season, &c.brokers, &c.lasting, &c.members,
+		&c.timing, &c.space, &c.season, &c.brokers, &c.lasting, &c.members, &c.settings, &c.eras,
+		&c.points,
 	} {
 		*r = random{Random: virtual.Random{Rand: next()}, Whether: next()}
 	}

@@ -133,6 +133,8 @@ type Result struct {
 	// Faults lists the faults that happened, in order. It is set only for a scenario, and by [Shrink].
 	Faults []Fault
 
+	// eras is the number of eras that the seed or the options have chosen.
+	eras int
 	// options are the options of the run.
 	options Options
 }

@@ -4,6 +4,7 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -41,7 +42,7 @@ func TestTheBytesOfARunAreThoseOfItsSeed(t *testing.T) {
 	for seed := range uint64(4) {
 		digests += fmt.Sprintf("%016x ", run(t, nodes.Options{Seed: seed, Ticks: 600}).Digest)
 	}
-	assert.Equal(t, "d539236a44d45d06 658c21c95c6334e1 c64cdaa2fdeb1b52 0f7c19ed2e7db554 ", digests)
+	assert.Equal(t, "5dd3072107068109 c783d0824d5edab3 d48cbb89d1a1e00f f2265fefec8973e9 ", digests)
 }
 
 // As the digests, for the bytes of a trace. To record a run changes nothing of it.
@@ -56,7 +57,7 @@ func TestTheTraceOfASeedHasThePinnedHash(t *testing.T) {
 	options.Trace = record.New(w, record.Options{})
 	assert.Equal(t, unrecorded.Digest, run(t, options).Digest)
 	require.NoError(t, w.Close())
-	assert.Equal(t, "7ef30a700d4c68b68b746b0c9a4eb0dfc9dd5e515618fd1ef325640b25136753",
+	assert.Equal(t, "51b7c8855d548c43cd607895afe281a81e302119704053065308a0637d8cbc36",
 		fmt.Sprintf("%x", hash.Sum(nil)))
 }
 
@@ -80,6 +81,7 @@ func TestTheWeatherIsTheSameWhateverTheClientsDo(t *testing.T) {
 		many := run(t, nodes.Options{Seed: seed, Replicas: 3, Only: only, Clients: 9, Groups: 4})
 		writes := run(t, nodes.Options{Seed: seed, Replicas: 3, Only: only, Clients: 1, Writes: true})
 		assert.Equal(t, one.Weather, writes.Weather, "seed %d", seed)
+		require.True(t, many.Passed, many.String())
 		require.NotEqual(t, one.Digest, many.Digest)
 		assert.Equal(t, one.Weather, many.Weather, "seed %d", seed)
 		weather[one.Weather] = true
@@ -98,11 +100,17 @@ func TestSeedsPass(t *testing.T) {
 	}
 }
 
-// Seed 4 has a table of 16 rows: one after the other its 48 clients need more than a run has.
+// If 48 clients took turns at a table of 16 rows, they would need more time than a run has.
 func TestMoreClientsThanRowsAreAnsweredInTime(t *testing.T) {
 	t.Parallel()
-	result := run(t, nodes.Options{Seed: 4, Clients: 48})
-	assert.True(t, result.Passed, result.String())
+	for seed := range uint64(20) {
+		result := run(t, nodes.Options{Seed: seed, Groups: 1, Clients: 48})
+		assert.True(t, result.Passed, result.String())
+		if strings.Contains(strings.Join(result.Features, " "), " table=16 ") {
+			return
+		}
+	}
+	assert.Fail(t, "no seed has such a table")
 }
 
 func TestClustersOfEverySizePass(t *testing.T) {
@@ -170,7 +178,7 @@ func TestOptionsOutOfRangeAreRefused(t *testing.T) {
 		"replicas 7: expected 1 to 6":         {Replicas: 7},
 		`season "spring": expected storm`:     {Season: "spring"},
 		`workload "queue": expected register`: {Workload: "queue"},
-		"groups 17: expected 1 to 16":         {Groups: 17},
+		"groups 41: expected 1 to 40":         {Groups: 41},
 		"clients 257: expected 1 to 256":      {Clients: 257},
 		`only "flood": expected one of lose`:  {Only: []string{"kill", "flood"}},
 	} {

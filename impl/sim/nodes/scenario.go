@@ -26,6 +26,9 @@ func (r *Result) Scenario() string {
 	for _, setting := range r.options.settings() {
 		b.WriteString(" " + strings.Replace(setting, " ", "=", 1))
 	}
+	if r.eras > 1 {
+		fmt.Fprintf(&b, " eras=%d", r.eras)
+	}
 	b.WriteString("\n")
 	for _, f := range r.Faults {
 		b.WriteString(f.String() + "\n")
@@ -83,6 +86,7 @@ func (o *Options) parseHead(settings []string) error {
 	o.Scripted = true
 	numbers := map[string]*int{
 		"ticks": &o.Ticks, "replicas": &o.Replicas, "groups": &o.Groups, "clients": &o.Clients,
+		"eras": &o.eras,
 	}
 	for _, setting := range settings {
 		var err error
@@ -107,7 +111,7 @@ func (o *Options) parseHead(settings []string) error {
 			o.Writes = true
 		default:
 			return fmt.Errorf("%q: expected seed=, ticks=, replicas=, groups=, clients=, season=, "+
-				"workload=, only=, defect=, faults=none or writes", setting)
+				"eras=, workload=, only=, defect=, faults=none or writes", setting)
 		}
 		if err != nil {
 			return fmt.Errorf("%q: expected a number", setting)

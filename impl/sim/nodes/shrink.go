@@ -9,8 +9,8 @@ import (
 // ErrPasses means that the run does not fail, so there is nothing to shrink.
 var ErrPasses = errors.New("the run passes; find a failing seed with 'viewstamp sim nodes'")
 
-// Shrink looks for the smallest run that fails like the given one. It first reduces the kinds of
-// fault, the groups, clients, processes and ticks. It then removes single faults, so only
+// Shrink looks for the smallest run that fails like the given one. It first reduces the eras, the
+// kinds of fault, the groups, clients, processes and ticks. It then removes single faults, so only
 // [Result.Scenario] can repeat the result. Each step keeps the failure's Kind and AfterRun, but its
 // text may change.
 //
@@ -30,9 +30,11 @@ func Shrink(ctx context.Context, options Options, tried func(runs int)) (*Result
 	if first.Chosen.Season != SeasonStorm { // Setting groups, clients or faults would select a storm.
 		options.Season = first.Chosen.Season
 	}
+	options.eras = first.eras
 	s := &shrinker{ctx: ctx, best: first, options: options, tried: tried}
 	for changed := true; changed && s.err == nil; {
-		changed = s.dropFaults()
+		changed = s.lower(func(o *Options) *int { return &o.eras }, s.best.eras)
+		changed = s.dropFaults() || changed
 		changed = s.lower(func(o *Options) *int { return &o.Groups }, s.best.Chosen.Groups) || changed
 		changed = s.lower(func(o *Options) *int { return &o.Clients }, s.best.Chosen.Clients) || changed
 		changed = s.lower(func(o *Options) *int { return &o.Replicas },

@@ -36,18 +36,18 @@ func (p *process) newBroker() *broker.Broker {
 		OnReply: func(m *wire.Reply) { s.check.onReply(p, m) },
 	}, p.storage, broker.Surroundings{
 		Clock: l, Network: p, Disk: p.Disk, Random: l, Members: store,
-		Shard: func(wire.GroupID) broker.Shard { return l },
+		Loop: func(wire.GroupID) groups.Shard { return l },
 	})
 }
 
-// Adopt implements broker.Shard.
-func (l *incarnation) Adopt(g *broker.Group) {
+// Adopt implements groups.Shard.
+func (l *incarnation) Adopt(g *groups.Group) {
 	p := l.p
 	for int(g.ID()) >= len(p.hosted) {
 		p.hosted = append(p.hosted, nil)
 	}
 	p.hosted[g.ID()], p.hosts = g, append(p.hosts, g.Host())
-	l.shard.Adopt(groups.Of(g))
+	l.shard.Adopt(g)
 	p.s.check.checkWiped(p, g.ID())
 	if l.booted {
 		p.s.result.Hosts["group_hosted_late"]++
@@ -59,19 +59,19 @@ func (l *incarnation) Adopt(g *broker.Group) {
 	}
 }
 
-// Drop implements broker.Shard.
-func (l *incarnation) Drop(g *broker.Group) {
+// Drop implements groups.Shard.
+func (l *incarnation) Drop(g *groups.Group) {
 	p := l.p
-	l.shard.Drop(groups.Of(g))
+	l.shard.Drop(g)
 	p.hosted[g.ID()] = nil
 	p.hosts = slices.DeleteFunc(p.hosts, func(h *replica.Host) bool { return h == g.Host() })
 	p.s.result.Hosts["group_removed"]++
 }
 
-// Offer implements broker.Shard.
-func (l *incarnation) Offer(e broker.Event) bool { return l.shard.Offer(groups.Event(e)) }
+// Offer implements groups.Shard.
+func (l *incarnation) Offer(e groups.Event) bool { return l.shard.Offer(e) }
 
-// Do implements broker.Shard.
+// Do implements groups.Shard.
 func (l *incarnation) Do(ctx context.Context, f func()) error { return l.shard.Do(ctx, f) }
 
 // handle handles an event as one step of its host. A backup that is short of space and lacks a
@@ -164,7 +164,9 @@ func (p *process) Answer(m *wire.Reply) { p.s.sendReply(p, m) }
 // wake runs the broker's tasks whose waits are over.
 func (p *process) wake() {
 	l, woken := p.incarnation, false
+	p.watchDisk(false)
 	p.s.guard(p, func() { woken = l.wake() })
+	p.unwatchDisk()
 	switch {
 	case p.crashIfTriggered(), l.over(): // A task that restores a snapshot can crash the process.
 	case l.err != nil:

@@ -165,7 +165,11 @@ func (c *client) beginGroupChange() bool {
 	next := wire.Op(len(s.check.groups[metadataGroup].log) + 1)
 	switch {
 	case space.creation > 0 && next >= space.creation && s.gone(last):
-		c.startChore(new(fixedChore(protocol.OperationCreateTopic, s.plan.topicOf(last))))
+		creation := fixedChore(protocol.OperationCreateTopic, s.plan.topicOf(last))
+		if c.connected == nil { // A broker logs this operation in place of the client's.
+			creation.operation = metadata.OperationCreateTopic2
+		}
+		c.startChore(&creation)
 	case space.removal > 0 && next >= space.removal && !s.gone(last):
 		c.startChore(new(fixedChore(protocol.OperationDeleteTopic,
 			&protocol.TopicRef{Stream: groupsStream, Topic: protocol.Named(groupKey(last))})))

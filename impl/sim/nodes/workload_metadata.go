@@ -15,7 +15,7 @@ type metadataWorkload struct{}
 func (metadataWorkload) String() string { return "metadata" }
 
 func (metadataWorkload) begin(c *client) {
-	if c.beginGroupChange() || c.beginChore(metadataChores, 4) {
+	if c.beginUpgrade() || c.beginGroupChange() || c.beginChore(metadataChores, 4) {
 		return
 	}
 	chance, o := c.s.random.clients, &c.operation

@@ -49,7 +49,7 @@ func (partitionLog) begin(c *client) {
 		o.Kind, o.Input.Number = lin.StoreOffset, lin.Int(int64(offset))
 		c.request.Operation = protocol.OperationStoreOffset
 		c.request.Body = protocol.MustAppend(nil, &protocol.StoreOffset{
-			GetOffset: consumer(o.Key), Offset: uint64(offset), Quorum: true,
+			GetOffset: consumer(o.Key), Offset: uint64(offset), Quorum: chance.Chance(3, 4),
 		})
 	default:
 		o.Kind = lin.DeleteOffset

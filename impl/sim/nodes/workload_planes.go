@@ -24,17 +24,16 @@ const (
 	guestID uint32 = 1
 )
 
-// focusesOnPlanes reports whether a run is made for its actors: one seed in 16, unless the options
-// ask for something else.
-func (o *Options) focusesOnPlanes() bool {
-	return o.Workload == workloadPlanes || o.Seed%16 == 2 && !o.Calm && o.Workload == "" &&
-		o.Season == "" && o.Groups == 0 && o.Clients == 0 && len(o.Only) == 0
+// drawFocus makes one storm in 12 for its actors, unless the options ask for something else.
+func (p *plan) drawFocus(o *Options, random random) {
+	p.onPlanes = random.Chance(1, 12) && o.leavesAllOpen() && p.season == SeasonStorm ||
+		o.Workload == workloadPlanes
 }
 
 // drawActors adds actors to the storms that may create further groups. A run that focuses on actors
 // is fast and has time between its faults, so that they finish many scripts.
 func (p *plan) drawActors(random random, o *Options) {
-	if o.focusesOnPlanes() {
+	if p.onPlanes {
 		p.space.creation, p.space.idleAt, p.space.cutOff, p.space.stagger = 0, 0, false, 0
 		if !o.Calm && len(o.Only) == 0 {
 			p.speedUp(random, 2)

@@ -164,6 +164,8 @@ func (k *sharedClient) record(caller int, result sender.Result) {
 	s := k.s
 	for i, o := range k.calls[caller] {
 		switch {
+		case o.Call < s.check.groups[k.group].lostAt: // Its op may no longer exist.
+			s.history.add(lin.Partition, withoutOutcome(o))
 		case result.Err == nil:
 			o.Output.Number = lin.Int(int64(result.Offset) + int64(i))
 			o.Return = s.history.nextStep()
@@ -194,6 +196,9 @@ func (k *sharedClient) do(ctx context.Context, r sender.Request) sender.Result {
 		q.carrier.apply(q.carrier.connected.session.GiveUp(), nil)
 	}
 	o := q.outcome
+	if o.Status == protocol.StatusProducerExpired {
+		k.s.result.Brokers[brokerExpired]++
+	}
 	return sender.Result{
 		Payload: o.Payload, Err: o.Err(), Unknown: o.Verdict == library.Unknown, Status: o.Status,
 	}

@@ -30,9 +30,26 @@ func (l trimmedLog) end(c *client, result []byte) string {
 	return c.checkMessage(uint64(c.knownNumber), c.operation.Input.Value.Text)
 }
 
+// beginRead polls with any strategy. A client with a connection may also let the broker store the
+// offset of what it has polled.
 func (trimmedLog) beginRead(c *client) uint32 {
+	chance, ask := c.s.random.clients, consumer(choreName)
+	poll := protocol.Poll{
+		Consumer: ask.Consumer, Stream: ask.Stream, Topic: ask.Topic, Partition: ask.Partition,
+		Strategy: protocol.Strategy(chance.Between(int(protocol.FromOffset), int(protocol.FromNext))),
+		Count:    pollMax, AutoCommit: c.connected != nil && chance.Chance(1, 2),
+	}
+	if c.connected != nil {
+		c.connected.autoCommits = poll.AutoCommit
+	}
+	if poll.Strategy == protocol.FromOffset {
+		poll.Value = uint64(chance.IntN(int(c.knownNumber) + 2))
+	}
+	if poll.Strategy == protocol.FromTimestamp {
+		poll.Value = chance.Uint64N(c.s.Now() + 1)
+	}
 	c.operation.Kind, c.model = lin.Poll, unrecorded
-	c.request.Body = pollBody(uint64(c.s.random.clients.IntN(int(c.knownNumber)+2)), pollMax)
+	c.request.Body = protocol.MustAppend(nil, &poll)
 	return uint32(protocol.CodePoll)
 }
 
@@ -44,14 +61,23 @@ func (trimmedLog) endRead(c *client, answer []byte) string {
 	return wrong
 }
 
+// seenMessage is what clients have seen at an offset.
+type seenMessage struct {
+	// payload is the message.
+	payload string
+	// at is the history's time at which the first of them saw it.
+	at int64
+}
+
 // checkMessage records the payload at an offset. It returns a description of the violation if
 // another payload was seen there, and otherwise "".
 func (c *client) checkMessage(offset uint64, payload string) string {
 	seen := c.s.check.groups[c.group].messages
-	if before, known := seen[offset]; known && before != payload {
-		return fmt.Sprintf("offset %d has %q, but earlier had %q", offset, payload, before)
+	if before, known := seen[offset]; known && before.payload != payload {
+		return fmt.Sprintf("offset %d has %q, but earlier had %q", offset, payload, before.payload)
+	} else if !known {
+		seen[offset] = seenMessage{payload, c.s.history.clock}
 	}
-	seen[offset] = payload
 	return ""
 }
 

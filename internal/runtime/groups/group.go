@@ -186,15 +186,3 @@ func (g *Group) Tick() {
 		maps.DeleteFunc(g.pending, func(_ callKey, c Call) bool { return g.ticks-c.since > expiry })
 	}
 }
-
-// Handle carries a group inside a type of a public package, and adds no exported method to that
-// type. Embed it under an unexported alias, and get the group back with [Of].
-type Handle struct{ held *Group }
-
-// Handle returns the group's handle.
-func (g *Group) Handle() Handle { return Handle{g} }
-
-func (h Handle) runtimeGroup() *Group { return h.held }
-
-// Of returns the group of a value that embeds a [Handle].
-func Of(carrier interface{ runtimeGroup() *Group }) *Group { return carrier.runtimeGroup() }

@@ -31,9 +31,14 @@ type Process interface {
 type Node struct {
 	// OnFailedRead, if not nil, is called when [Node.FailOperation] makes a read fail.
 	OnFailedRead func()
-	ID           int
-	Disk         *memdisk.Disk
-	Up           bool
+	// OnCacheLoss, if not nil, is called just before the node's page cache is lost.
+	OnCacheLoss func()
+	// Survival says which unsynced writes that loss spares. If it is nil, chance decides.
+	Survival memdisk.Survival
+
+	ID   int
+	Disk *memdisk.Disk
+	Up   bool
 	// Boot counts the crashes, and Kernel changes when the power is lost.
 	Boot   int
 	Kernel uint64
@@ -100,12 +105,20 @@ func (n *Node) Crash(powerLoss bool) {
 	if powerLoss {
 		config.Injector.Count("power_lost")
 		n.Kernel++
-		n.Disk.PowerLoss(nil)
+		n.LoseCache()
 	} else {
 		config.Injector.Count("killed")
 		n.Disk.Kill()
 	}
 	n.RestartAfter(config.Faults.Skewed(config.Shape.RestartTicks))
+}
+
+// LoseCache drops or tears the unsynced writes of a node that is down.
+func (n *Node) LoseCache() {
+	if n.OnCacheLoss != nil {
+		n.OnCacheLoss()
+	}
+	n.Disk.PowerLoss(n.Survival)
 }
 
 // RestartAfter boots the node so many ticks from now, if it is down then.

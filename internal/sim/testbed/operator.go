@@ -44,6 +44,17 @@ type OperatorConfig struct {
 	Rate int
 	// The operator never asks for fewer than VotersMin voters, or for more than VotersMax.
 	VotersMin, VotersMax int
+	// Hasty adds a second operator, who does not wait for the requests of the first, and loses some
+	// replies. Each request then names the version that it was decided on (R34).
+	Hasty bool
+}
+
+// request is a change that an operator has asked for, and has no answer to.
+type request struct {
+	members.Request
+
+	// asking is set while a node works on it.
+	asking bool
 }
 
 // Operator changes the members of a cluster.
@@ -53,10 +64,10 @@ type Operator struct {
 	// newest is the latest list that any node has stored.
 	newest *members.List
 	voters map[members.EpochNumber]members.Nodes
-	// pending is repeated until it has an answer, since it could otherwise take effect together with
-	// the next request. awaited is the version of that answer.
-	pending *members.Request
-	asking  bool
+	// pending are repeated until they have an answer, since one could otherwise take effect together
+	// with the next request.
+	pending []*request
+	// awaited is the newest version in an answer.
 	awaited uint64
 	// installAt has the tick at which each new member starts, or 0.
 	installAt [NodesMax]int
@@ -122,7 +133,7 @@ func (o *Operator) Settled() bool {
 	lags := func(n *Node) bool {
 		return !n.Vacant && (!o.Has(n) || n.Members.Current().Version < list.Version)
 	}
-	return o.pending == nil && list.Version >= o.awaited && !list.Changing() &&
+	return len(o.pending) == 0 && list.Version >= o.awaited && !list.Changing() &&
 		!slices.ContainsFunc(o.cluster.nodes, lags)
 }
 
@@ -141,13 +152,42 @@ func (o *Operator) Tick() {
 			o.config.Software.SwitchOff(n.ID)
 		}
 	}
-	idle := o.pending == nil && list.Version >= o.awaited && !c.config.Injector.Healed()
-	if idle && c.config.Injector.Inject(o.config.Random, "member", Site{}, o.config.Rate, RateTicks) {
-		o.pending = o.draw(list)
+	free := len(o.pending) == 0 || o.config.Hasty && len(o.pending) == 1
+	if free && list.Version >= o.awaited && !c.config.Injector.Healed() &&
+		c.config.Injector.Inject(o.config.Random, "member", Site{}, o.config.Rate, RateTicks) {
+		o.begin(list)
 	}
-	if n := c.nodes[o.config.Random.IntN(len(c.nodes))]; o.pending != nil && !o.asking && n.Up {
-		o.asking = true
-		o.config.Software.Edit(n.ID, *o.pending, o.answered)
+	n := c.nodes[o.config.Random.IntN(len(c.nodes))]
+	if i := slices.IndexFunc(o.pending, func(r *request) bool { return !r.asking }); i >= 0 && n.Up {
+		r := o.pending[i]
+		r.asking = true
+		o.config.Software.Edit(n.ID, r.Request, func(report *members.Report) { o.answered(r, report) })
+	}
+}
+
+// Redirect changes those fields of the operator's configuration. No change may be in progress.
+func (o *Operator) Redirect(rate, votersMin, votersMax int) {
+	o.config.Rate, o.config.VotersMin, o.config.VotersMax = rate, votersMin, votersMax
+}
+
+// begin decides on a request. Half of the time a hasty operator's colleague decides on another at
+// the same moment.
+func (o *Operator) begin(list *members.List) {
+	r := o.draw(list)
+	if r == nil {
+		return
+	}
+	o.pending = append(o.pending, &request{Request: *r})
+	if !o.config.Hasty {
+		return
+	}
+	o.pending[len(o.pending)-1].Seen = &members.Seen{
+		ClusterID: list.ID, Version: list.Version, Since: list.Member(wire.ReplicaID(r.Node)).Since,
+	}
+	if len(o.pending) > 1 {
+		o.cluster.config.Injector.Count("member_concurrent")
+	} else if o.config.Random.Chance(1, 2) {
+		o.begin(list)
 	}
 }
 
@@ -158,17 +198,28 @@ func (o *Operator) isOrphan(n *Node) bool {
 	return n.Up && !slices.ContainsFunc(n.Members.Current().Members, stays)
 }
 
-func (o *Operator) answered(report *members.Report) {
-	o.asking = false
+// lostTicksMax is the longest time for which an operator waits for a reply that is lost. Other
+// changes can begin and end meanwhile.
+const lostTicksMax = 500
+
+func (o *Operator) answered(r *request, report *members.Report) {
+	c, random := o.cluster, o.config.Random
+	if report != nil && o.config.Hasty && !c.config.Injector.Healed() && random.Chance(1, 3) {
+		c.config.Injector.Count("member_reply_lost")
+		c.After(random.Skewed(lostTicksMax), func() { r.asking = false })
+		return
+	}
+	r.asking = false
 	if report == nil {
 		return
 	}
-	kind := "member_" + string(o.pending.Action)
+	kind := "member_" + string(r.Action)
 	if report.Refusal != "" {
 		kind = "member_refused"
 	}
-	o.cluster.config.Injector.Count(kind)
-	o.pending, o.awaited = nil, report.Version
+	c.config.Injector.Count(kind)
+	o.pending = slices.DeleteFunc(o.pending, func(other *request) bool { return other == r })
+	o.awaited = max(o.awaited, report.Version)
 }
 
 // install starts a member that has no computer yet, when its time has come.

@@ -40,8 +40,8 @@ it does not allow fails the run. A seed marked "modelled" has no checkpoint and 
 log, and is validated against VSR.tla too.
 
 --season selects a workload profile: storm (frequent mixed faults), rush (high load),
-cramped (many groups in a small write-ahead log), flooded (large ops that fill it) or
-scattered (corruption on every server, at different ops).`,
+cramped (many groups in a small write-ahead log), flooded (large ops that fill it),
+crowded (more than 32 busy groups) or scattered (corruption on every server, at different ops).`,
 				coverageSeeds, nodes.SeldomSeeds),
 			"viewstamp sim nodes --seeds 1..500",
 			"viewstamp sim nodes --seeds 7 --only kill,power_loss --ticks 400",
@@ -128,8 +128,8 @@ func (f *nodesFlags) add(flags *pflag.FlagSet) {
 	flags.StringVar(&f.faults, "faults", string(sim.FaultsSwarm),
 		"none, or swarm, where the seed chooses the kinds of fault")
 	flags.StringVar(&f.season, "season", "",
-		"profile: storm, rush, cramped, flooded or scattered; by default the seed chooses, but "+
-			"--groups, --clients and --only imply storm")
+		"profile: storm, rush, cramped, flooded, crowded or scattered; by default the seed chooses, "+
+			"but --groups, --clients and --only imply storm")
 	flags.StringVar(&f.workload, "workload", "",
 		"register or partition for all groups, or planes for metadata changes between sends and "+
 			"polls; by default the seed chooses")

@@ -36,7 +36,10 @@ type Rates struct {
 	CrashInRelease                int // per 100 files that a WAL releases
 	CrashWhenFull                 int // per 100 state records that a full WAL syncs
 	CrashInRestore                int // per 100 checkpoints that a partition has fetched
-	CrashInSnapshot               int // per 1,000 snapshots
+	CrashInSnapshot               int // per 100 snapshots
+	CrashAt, FullAt               int // per 100 times that a process first reaches a point
+	Blackout                      int // per 100 executions of an op that no process has synced
+	LowSpace                      int // per 10,000 ticks
 	Overload                      int // per 1,000 events and forwarded requests
 	RotScattered                  int // per 10,000 ticks
 	Detach, Shutdown              int // per 10,000 ticks and process
@@ -103,11 +106,15 @@ var Features = []Feature{
 	{"crash_in_release", func(r *Rates) *int { return &r.CrashInRelease }, 5, 2, true},
 	{"crash_when_full", func(r *Rates) *int { return &r.CrashWhenFull }, 5, 2, true},
 	{"crash_in_restore", func(r *Rates) *int { return &r.CrashInRestore }, 10, 2, true},
-	{"crash_in_snapshot", func(r *Rates) *int { return &r.CrashInSnapshot }, 5, 2, true},
+	{"crash_in_snapshot", func(r *Rates) *int { return &r.CrashInSnapshot }, 1, 1, true},
 	{"overload", func(r *Rates) *int { return &r.Overload }, 2, 4, true},
 	{"rot_scattered", func(r *Rates) *int { return &r.RotScattered }, 0, 0, true}, // See scatter.
 	{"detach", func(r *Rates) *int { return &r.Detach }, 5, 4, true},
 	{"shutdown", func(r *Rates) *int { return &r.Shutdown }, 3, 3, true},
+	{"crash_at_point", func(r *Rates) *int { return &r.CrashAt }, 20, 2, true},
+	{"full_at_point", func(r *Rates) *int { return &r.FullAt }, 20, 2, true},
+	{"blackout", func(r *Rates) *int { return &r.Blackout }, 25, 2, true},
+	{"low_space", func(r *Rates) *int { return &r.LowSpace }, 5, 3, true},
 	{Member, func(r *Rates) *int { return &r.Member }, 0, 0, true},
 }
 

@@ -58,8 +58,8 @@ type Record struct {
 	InDoubt bool
 	// Fill is set in a prepare that only supplies a body.
 	Fill bool
-	// Identity is 64 bits of a prepare's checksum.
-	Identity uint64
+	// Identity is a prepare's checksum.
+	Identity wire.Checksum
 	// Offset is where in the file the body begins.
 	Offset int64
 	// Bytes is the size of the body.
@@ -167,7 +167,8 @@ func (b *Batch) read(header, index []byte) bool {
 		b.Records = append(b.Records, Record{
 			Kind: wal.Kind(x[56]), Group: wire.GroupID(u64(x)), Op: wire.Op(u64(x[8:])),
 			View: wire.View(u32(x[48:])), InDoubt: x[57]&2 != 0, Offset: body, Bytes: size,
-			Sum: u64(x[32:]), Identity: u64(x[16:]), Fill: x[57]&1 != 0,
+			Sum: u64(x[32:]), Identity: wire.Checksum{Lo: u64(x[16:]), Hi: u64(x[24:])},
+			Fill: x[57]&1 != 0,
 		})
 		body += size
 	}

@@ -1,0 +1,115 @@
+package nodes
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/impl/sim/nodes/internal/walread"
+	"github.com/viewstamp/viewstamp/impl/storage/memdisk"
+	"github.com/viewstamp/viewstamp/impl/vsr"
+	"github.com/viewstamp/viewstamp/impl/wal"
+)
+
+// withUnsyncedOps returns a validated run of one partition. Its replicas have executed ops that the
+// replicated policy has not synced yet.
+func withUnsyncedOps(t *testing.T, policy vsr.Policy) *simulation {
+	t.Helper()
+	options, err := Options{
+		Seed: 1, Replicas: 3, Groups: 2, Clients: 4, Only: []string{"delay"}, Judge: validator,
+	}.withDefaults()
+	require.NoError(t, err)
+	s := newSimulation(options)
+	t.Cleanup(s.release)
+	shape, bounds := &s.plan.shape, &s.plan.space.bounds
+	s.plan.modelled, s.plan.atlas, s.plan.settings = false, atlas{}, settings{dataLane: true}
+	s.plan.space, s.plan.clients, s.plan.outages = space{}, clientPlan{absenceTicks: 400}, true
+	shape.workloads[1], shape.policies[1] = partitionLog{}, policy
+	shape.checkpointOps, shape.logFileBytes = 1<<20, 1<<20
+	shape.PacketMean, shape.diskTicks, shape.thinkTicks, bounds.UnflushedTicks = 0, 1, 1, 1000
+	bounds.UnflushedBytes = 1 << 20
+	require.NoError(t, s.start())
+	for unsynced := 0; unsynced < 4 && s.result.Failure == nil; {
+		require.Less(t, s.schedule.Now, 1000)
+		executed, syncs := len(s.check.groups[1].log), syncsOf(s)
+		s.tick()
+		unsynced += len(s.check.groups[1].log) - executed
+		if executed < 10 || policy == vsr.PolicyReplicated && syncsOf(s) > syncs {
+			unsynced = 0
+		}
+	}
+	require.Nil(t, s.result.Failure)
+	return s
+}
+
+func syncsOf(s *simulation) (syncs uint64) {
+	for _, p := range s.processes {
+		syncs += p.wal.syncedSequence
+	}
+	return syncs
+}
+
+func cutAllPower(s *simulation) {
+	for _, p := range s.processes {
+		p.Survival = memdisk.Nothing
+		p.Crash(true)
+	}
+}
+
+func TestARunGoesOnAfterALossThatThePolicyAllows(t *testing.T) {
+	t.Parallel()
+	for policy, losses := range map[vsr.Policy]int{vsr.PolicyReplicated: 1, vsr.PolicyPersisted: 0} {
+		s := withUnsyncedOps(t, policy)
+		cutAllPower(s)
+		s.healAndWait()
+		require.NoError(t, s.finish())
+		require.Nil(t, s.result.Failure)
+		assert.Equal(t, losses, s.result.Hosts[hostLoss])
+	}
+}
+
+func TestALossWithoutARecordedFaultFails(t *testing.T) {
+	t.Parallel()
+	s := withUnsyncedOps(t, vsr.PolicyReplicated)
+	for _, p := range s.processes {
+		p.OnCacheLoss = nil
+	}
+	cutAllPower(s)
+	s.healAndWait()
+	require.NotNil(t, s.result.Failure)
+	assert.Zero(t, s.result.Hosts[hostLoss])
+}
+
+func TestTheRecordOfOneCorruptPrepareExcusesNoOther(t *testing.T) {
+	t.Parallel()
+	for _, unrecorded := range []bool{false, true} {
+		s := withUnsyncedOps(t, vsr.PolicyPersisted)
+		p := s.processes[1]
+		s.plan.atlas.victims[p.ID] = true
+		p.Crash(false)
+		var flips []func()
+		batches, _ := walread.Log(p.Disk)
+		for _, b := range batches {
+			for _, x := range b.Records {
+				if x.Kind == wal.KindPrepare && x.Group == 1 {
+					flips = append(flips, func() { p.flipBit(b.At.Path, x.Offset+x.Bytes-1) })
+				}
+			}
+		}
+		flips[2]()
+		p.noteCorruption()
+		p.recordNewCorruption()
+		p.damage.sinceBoot = false
+		if unrecorded {
+			flips[4]()
+		}
+		s.healAndWait()
+		if !unrecorded {
+			require.Nil(t, s.result.Failure)
+			continue
+		}
+		require.NotNil(t, s.result.Failure)
+		assert.Contains(t, s.result.Failure.Text, "no recorded fault explains the loss of a body")
+	}
+}

@@ -1,0 +1,203 @@
+package nodes
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	faultplan "github.com/viewstamp/viewstamp/impl/sim/nodes/internal/plan"
+	"github.com/viewstamp/viewstamp/impl/vsr"
+	"github.com/viewstamp/viewstamp/impl/wire"
+)
+
+// A power loss tears op 344 on one node, and a peer repairs it. Later the cluster shrinks to that
+// node, whose next boot takes the torn record for a lost op. No single stretch of faults finds that
+// bug: a cluster that may shrink to one node can tolerate no damage.
+//
+// A storm therefore runs in eras. Each has its own kinds of fault, its own victims and its own goal
+// for the members. The cluster must recover between two eras, but its disks keep their past.
+
+// erasMax limits the eras of a run. They share its ticks, and each needs time for several crashes.
+const erasMax = 3
+
+// era is a stretch of random faults.
+type era struct {
+	// rates says how often each kind of fault happens.
+	rates faultplan.Rates
+	// points has the points at which the shared faults may strike.
+	points pointSet
+	// goal says what the operator does to the members.
+	goal goal
+	// smallest is the fewest voters that the operator would like to leave.
+	smallest int
+	// victimOrder ranks the node numbers. The first members in it become the victims.
+	victimOrder []int
+}
+
+// goal is what an operator does to the members in one era.
+type goal string
+
+const (
+	goalKeep   goal = "keep"   // It makes no change.
+	goalChurn  goal = "churn"  // It adds, removes and replaces nodes.
+	goalShrink goal = "shrink" // It removes nodes.
+	goalGrow   goal = "grow"   // It adds and replaces nodes.
+)
+
+// The events of eras that Result.Injected counts.
+const (
+	eraPrefix    = "era_"
+	eraNewVictim = eraPrefix + "new_victim"
+)
+
+var eraNames = []string{
+	eraPrefix + string(goalKeep), eraPrefix + string(goalChurn), eraPrefix + string(goalShrink),
+	eraPrefix + string(goalGrow), eraNewVictim,
+}
+
+// drawEras chooses the points of the first era, and the later eras.
+func (p *plan) drawEras(o *Options, random random) {
+	p.points = drawPoints(o, random)
+	count := random.Pick(1, 2, 2, erasMax)
+	if o.eras > 0 || o.Scripted || len(o.Only) > 0 {
+		count = max(o.eras, 1)
+	}
+	if o.Calm || p.modelled || p.onPlanes || p.season != SeasonStorm {
+		return
+	}
+	for range count - 1 {
+		next := era{
+			points: drawPoints(o, random), smallest: random.Pick(1, 1, 3),
+			goal:        []goal{goalKeep, goalKeep, goalChurn, goalShrink, goalGrow}[random.IntN(5)],
+			victimOrder: random.Perm(processesMax),
+		}
+		next.rates.Draw(random.Between, o.Only, false)
+		next.rates.Draw(random.Between, o.Only, true)
+		next.rates.Member = random.Pick(60, 120, 240)
+		if next.goal == goalKeep || !p.mayChangeMembers(o) {
+			next.goal, next.rates.Member = goalKeep, 0
+		} else if p.votersMin == 0 {
+			p.votersMin = p.shape.replicas // The operator is there from the start.
+		}
+		p.laterEras = append(p.laterEras, next)
+	}
+	if p.votersMin > 0 { // A forgery assumes fixed members.
+		p.rates.Forge = 0
+		for i := range p.laterEras {
+			p.laterEras[i].rates.Forge = 0
+		}
+	}
+}
+
+// drawPoints enables about three points in four, or all if the options name the kinds of fault.
+func drawPoints(o *Options, random random) pointSet {
+	drawn := pointSet(random.Uint64() | random.Uint64())
+	if len(o.Only) > 0 {
+		return ^pointSet(0)
+	}
+	return drawn
+}
+
+// faultsOn lists the kinds of fault that some era enables.
+func (p *plan) faultsOn() []string {
+	on := p.rates.On()
+	for i := range p.laterEras {
+		on = append(on, p.laterEras[i].rates.On()...)
+	}
+	return slices.DeleteFunc(FeatureNames(), func(name string) bool {
+		return !slices.Contains(on, name)
+	})
+}
+
+// describe returns a later era for Result.Features.
+func (e *era) describe(number int, scripted bool) string {
+	words := []string{string(e.goal)}
+	if !scripted {
+		words = append(words, e.rates.On()...)
+	}
+	return fmt.Sprintf("era%d=%s", number, strings.Join(words, ","))
+}
+
+// runEras runs the faults of each era, and waits for the cluster to recover from them. The eras
+// have equal shares of [DefaultTicks], so a shorter run is a beginning of the longer one.
+func (s *simulation) runEras() {
+	share, stormy := DefaultTicks/(1+len(s.plan.laterEras)), s.plan.shape
+	for left := s.options.Ticks; ; {
+		ticks := left
+		if len(s.plan.laterEras) > 0 {
+			ticks = min(left, share)
+		}
+		for range s.ticks(ticks) {
+			left--
+		}
+		s.result.HealedAt = s.schedule.Now
+		if left > 0 && s.result.Failure == nil {
+			s.revealDamage()
+		}
+		if s.healAndWait(); left == 0 || s.result.Failure != nil {
+			return
+		}
+		s.plan.shape = stormy // Healing has shortened the delays.
+		s.beginEra()
+	}
+}
+
+// revealDamage restarts the victims, so that they find and repair their damage before other
+// processes may be hit.
+func (s *simulation) revealDamage() {
+	for _, p := range s.processes {
+		if p.hasLatentDamage() {
+			p.Crash(p.damage.hidden && p.MayLosePower())
+		}
+	}
+}
+
+// hasLatentDamage reports whether a fault may have destroyed data that the process counts on.
+func (p *process) hasLatentDamage() bool {
+	return p.damage.sinceBoot || p.damage.hidden || p.mayRefuseBoot
+}
+
+// beginEra ends the pause between two eras. If a victim may still hide damage, the victims and the
+// operator go on as before, and only the kinds of fault change.
+func (s *simulation) beginEra() {
+	next := s.plan.laterEras[0]
+	s.plan.laterEras, s.healed = s.plan.laterEras[1:], false
+	s.beginRound()
+	clear(s.strikes)
+	if slices.ContainsFunc(s.processes, (*process).hasLatentDamage) {
+		next.rates.Member = s.plan.rates.Member
+		s.plan.era = next
+		return
+	}
+	s.plan.era = next
+	s.result.Injected[eraPrefix+string(next.goal)]++
+	victims := vsr.QuorumsOf(len(s.processes)).Replication - 1
+	if s.operator != nil {
+		victims = s.directOperator(victims)
+	}
+	s.replaceVictims(victims)
+}
+
+// replaceVictims excuses the present victims from the ops so far, and chooses so many new ones.
+func (s *simulation) replaceVictims(count int) {
+	a := &s.plan.atlas
+	for node, victim := range a.victims {
+		if victim {
+			a.formerVictims[node] = true
+			for _, w := range s.check.groups {
+				w.excusedThrough[node] = wire.Op(len(w.log))
+			}
+		}
+	}
+	before := a.victims
+	a.victims = [processesMax]bool{}
+	for _, node := range s.plan.victimOrder {
+		if count > 0 && s.nodes().Has(wire.ReplicaID(node)) {
+			a.victims[node] = true
+			count--
+			if !before[node] {
+				s.result.Injected[eraNewVictim]++
+			}
+		}
+	}
+}

@@ -1,0 +1,131 @@
+package nodes
+
+import (
+	"bytes"
+	"maps"
+	"slices"
+
+	"github.com/viewstamp/viewstamp/impl/record"
+	"github.com/viewstamp/viewstamp/impl/sim/nodes/internal/walread"
+	"github.com/viewstamp/viewstamp/impl/wal"
+	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/traces"
+)
+
+// The specification lets a replica lose stored data only after a recorded fault. Suppose that a bit
+// flips in op 7 of group 2, and a faulty boot also drops op 5 of group 1. A record that says only
+// "the WAL is corrupt" would excuse both. So each record names a group and the prepares that the
+// fault can have destroyed. The simulator finds those in the disk's bytes, without asking the host.
+
+// wholeNode stands for the group of a fault that strikes all groups.
+const wholeNode = ""
+
+// recordFault tells the trace and the judge that a fault has struck the process's disk.
+func (p *process) recordFault(fault, group string, prepares ...string) {
+	s, e := p.s, record.Fault(p.ID, fault)
+	e.Group, e.Choices = group, &traces.Choices{Faulty: prepares}
+	if s.options.Trace != nil {
+		s.options.Trace.RecordEvent(e)
+	}
+	if s.judge != nil {
+		s.validate(e)
+	}
+}
+
+// recordLosses records a fault for each group that has one of the given records.
+func (p *process) recordLosses(fault string, lost []walread.Record) {
+	prepares := map[wire.GroupID][]string{}
+	for _, x := range lost {
+		named := prepares[x.Group]
+		if x.Kind == wal.KindPrepare {
+			named = append(named, x.Identity.String())
+		}
+		prepares[x.Group] = named
+	}
+	for _, group := range slices.Sorted(maps.Keys(prepares)) {
+		p.recordFault(fault, groupName(group), prepares[group]...)
+	}
+}
+
+// noteCacheLoss runs just before the process loses its page cache. It records the unsynced prepares
+// of the replicated groups. A persisted group has not counted any of those as stored.
+func (p *process) noteCacheLoss() {
+	s := p.s
+	s.check.cacheLostAt = s.history.nextStep()
+	if p.damage.hidden {
+		p.damage.hidden, p.damage.sinceBoot = false, true
+	}
+	var unsynced []walread.Record
+	for i := range p.wal.live {
+		b := &p.wal.live[i]
+		if b.Sequence <= p.wal.syncedSequence || p.isStable(b.At) {
+			continue
+		}
+		for _, x := range b.Records {
+			if x.Kind == wal.KindPrepare && s.replicated(x.Group) {
+				unsynced = append(unsynced, x)
+				s.check.groups[x.Group].uncached[uncachedCopy{p.ID, x.Identity}] = true
+			}
+		}
+	}
+	p.recordLosses(traces.FaultCache, unsynced)
+}
+
+// isStable reports whether a power loss would leave a part of a file as it is.
+func (p *process) isStable(at walread.Place) bool {
+	part := func(stable bool) []byte {
+		content := p.Disk.Contents(at.Path, stable)
+		size := int64(len(content))
+		return content[min(at.Offset, size):min(at.Offset+at.Bytes, size)]
+	}
+	return bytes.Equal(part(true), part(false))
+}
+
+// noteDamagedLog notes that a fault is about to change the WAL's bytes. The record follows before
+// the process can see the change.
+func (p *process) noteDamagedLog() {
+	p.damage.beyondIndexes, p.damage.sinceBoot, p.damage.unrecorded = true, true, true
+}
+
+// recordNewCorruption records what the faults since its last call have destroyed.
+func (p *process) recordNewCorruption() {
+	if p.damage.unrecorded && p.s.isRecorded() {
+		p.recordCorruption(predictRecovery(p.Disk))
+	}
+}
+
+// recordCorruption records the WAL's records that a boot would not find intact. Those are the
+// prepares that fail their checksums, and all records of the batches that it must not adopt.
+func (p *process) recordCorruption(f expectedRecovery) {
+	p.damage.unrecorded = false
+	var lost []walread.Record
+	for i := range p.wal.live {
+		b := &p.wal.live[i]
+		for _, x := range b.Records {
+			if !f.adopted[b.Checksum] || x.Kind == wal.KindPrepare && !p.decodes(b.At.Path, x) {
+				lost = append(lost, x)
+			}
+		}
+	}
+	p.recordLosses(traces.FaultLog, lost)
+}
+
+// decodes reports whether the record of a prepare in a file is intact.
+func (p *process) decodes(name string, x walread.Record) bool {
+	content, frame := p.Disk.Contents(name, false), make([]byte, x.Bytes)
+	copy(frame, content[min(x.Offset, int64(len(content))):]) // Unwritten bytes are zeros.
+	_, err := wire.Decode(frame)
+	return err == nil
+}
+
+// noteFoundBatches runs after a crash within a boot. That boot may have adopted batches that the
+// previous one was writing as it crashed, and a later fault can destroy those too.
+func (p *process) noteFoundBatches() {
+	all, _ := walread.Log(p.Disk)
+	known := map[string]bool{}
+	for i := range p.wal.live {
+		known[p.wal.live[i].Checksum] = true
+	}
+	p.wal.live = append(p.wal.live,
+		slices.DeleteFunc(all, func(b walread.Batch) bool { return known[b.Checksum] })...)
+}

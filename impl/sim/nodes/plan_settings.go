@@ -1,0 +1,42 @@
+package nodes
+
+import "fmt"
+
+// settings is the seed's choice of how the nodes and their topics are configured. Each choice is a
+// draw of its own. Remainders of the seed would not be independent: if seeds that are 5 modulo 6
+// had uneven WALs and even seeds a rush, no run would have both.
+type settings struct {
+	// liveFiles is replica.Options.LiveFiles. A server has 2, and so reclaims its WAL promptly.
+	liveFiles int
+	// dataLane is replica.Options.DataLane.
+	dataLane bool
+	// tailBytes is replica.Options.TailBytes.
+	tailBytes int
+	// prepareBytes is replica.Options.PrepareBytes.
+	prepareBytes int
+	// unevenLogs gives one process the planned WAL, and the others files that are larger than that
+	// whole WAL.
+	unevenLogs bool
+	// smallLog selects that process.
+	smallLog int
+	// unevenLimits gives each process smaller limits for batches than the process before it.
+	unevenLimits bool
+	// topicForms has two bits for each group, which select how its topic is created (genesis.go).
+	topicForms uint64
+}
+
+// drawSettings chooses the settings. The nodes of a calm run all have the same.
+func drawSettings(random random, calm bool) settings {
+	return settings{
+		liveFiles: random.Pick(0, 2), dataLane: random.Chance(7, 8), tailBytes: random.Pick(1, 2000, 0),
+		prepareBytes: random.Pick(0, 0, 0, 0, 0, 16<<10, 2<<10),
+		unevenLogs:   random.Chance(1, 6) && !calm, smallLog: random.IntN(1 << 10),
+		unevenLimits: random.Chance(1, 3) && !calm, topicForms: random.Uint64(),
+	}
+}
+
+func (s *settings) describe() string {
+	return fmt.Sprintf("live_files=%d data_lane=%t tail<=%d prepares<=%d uneven_logs=%t "+
+		"uneven_limits=%t", s.liveFiles, s.dataLane, s.tailBytes, s.prepareBytes, s.unevenLogs,
+		s.unevenLimits)
+}

@@ -207,6 +207,9 @@ golden: ## Rewrite expected output; read the diff before you commit it.
 	$(GO) test $(GOLDEN) -update
 	$(VIEWSTAMP) check --write-golden spec/golden
 
+corpus: ## Find seeds of the node simulator that take each disjunct of Core: make corpus SEARCH=1..9000
+	$(GO) test ./cmd/internal/corpus -run FindACorpus -timeout 24h -search '$(or $(SEARCH),1..5000)'
+
 docs: ## Regenerate the command and configuration reference.
 	$(GO) test ./docs -run GeneratedReference -update
 
@@ -237,5 +240,5 @@ MATRIX = $(sort $(dir $(shell grep -rl VIEWSTAMP_FAULT_MATRIX --include='*_test.
 .PHONY: bench-node lint-modules test-docs test-install test-slurm test-kubernetes test-systemd
 .PHONY: playground lint-web test-web picture
 .PHONY: verify-full test-processes test-full compat lab members nightly-status
-.PHONY: test-counterexamples test-coverage test-unreduced test-faults
+.PHONY: test-counterexamples test-coverage test-unreduced test-faults corpus
 .PHONY: help verify quick test nightly race lint tidy vet fuzz bench golden docs soak sim ci

@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"go.uber.org/multierr"
 
+	"github.com/viewstamp/viewstamp/cmd/internal/corpus"
 	"github.com/viewstamp/viewstamp/impl/record"
 	"github.com/viewstamp/viewstamp/impl/sim/nodes"
 	"github.com/viewstamp/viewstamp/impl/vsr"
@@ -82,4 +83,13 @@ func TestTheTraceOfASoundRunOfWholeProcessesIsNotRejected(t *testing.T) {
 			require.Equal(t, tc.want, check.Status, check.Reason)
 		})
 	}
+}
+
+func TestACorpusFailsIfItsSeedsNoLongerTakeTheirDisjuncts(t *testing.T) {
+	t.Parallel()
+	job := nodesCorpus()
+	require.Equal(t, Passed, checkCorpus(t.Context(), job, corpus.Corpus{2: {"Commit"}}).Status)
+	c := checkCorpus(t.Context(), job, corpus.Corpus{2: {"Commit", "Restart/lower_view"}})
+	require.Equal(t, Failed, c.Status)
+	require.Contains(t, c.Reason, "no longer take Restart/lower_view")
 }

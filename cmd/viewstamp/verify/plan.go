@@ -38,8 +38,7 @@ func Plan(sizes Sizes, toolbox Toolbox) ([]Section, error) {
 				Controls(sizes.ControlTraces, sizes.ControlsEach, sizes.DefectSeeds)...),
 			section("core simulator",
 				Swarm(1, sizes.Seeds, sim.Options{Faults: sim.FaultsSwarm}, sizes.Judges, nil)),
-			section("node simulator",
-				Nodes(1, sizes.NodesSeeds, nodes.Options{Ticks: nodes.DefaultTicks}, sizes.Judges, nil)),
+			section("node simulator", nodesJobs(sizes)...),
 			section("scenarios", lists.Map(ScenarioFolders(), Scenarios)...),
 			section("linearizability", historyJobs(sizes)...),
 			named("storage faults", "", FaultMatrix(sizes.FaultStride)),
@@ -55,6 +54,15 @@ func Plan(sizes Sizes, toolbox Toolbox) ([]Section, error) {
 	)
 	estimate(sections, sizes)
 	return sections, nil
+}
+
+func nodesJobs(sizes Sizes) []Job {
+	options := nodes.Options{Ticks: nodes.DefaultTicks}
+	jobs := []Job{Nodes(1, sizes.NodesSeeds, options, sizes.Judges, nil)}
+	if sizes.Corpus {
+		jobs = append(jobs, nodesCorpus())
+	}
+	return jobs
 }
 
 func section(name string, jobs ...Job) Section { return Section{Name: name, Jobs: jobs} }

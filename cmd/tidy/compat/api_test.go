@@ -59,7 +59,9 @@ func load(t *testing.T, dir string) source {
 	s := source{packages: map[string]*packages.Package{}}
 	for _, p := range loaded {
 		require.Empty(t, p.Errors, p.PkgPath)
-		if p.Name != "main" && !strings.Contains(p.PkgPath+"/", "/internal/") {
+		if strings.Contains(p.PkgPath+"/", "/internal/") {
+			forgetFolder(p.Types)
+		} else if p.Name != "main" {
 			s.packages[p.PkgPath] = p
 		}
 		for _, file := range p.Syntax {
@@ -68,6 +70,17 @@ func load(t *testing.T, dir string) source {
 	}
 	require.NotEmpty(t, s.packages)
 	return s
+}
+
+// forgetFolder gives the types of an internal package an import path without its folders. An
+// exported field may have such a type. No other program can write that path, so it may change.
+func forgetFolder(internal *types.Package) {
+	anywhere := types.NewPackage("internal/"+internal.Name(), internal.Name())
+	for _, name := range internal.Scope().Names() {
+		if declared, ok := internal.Scope().Lookup(name).(*types.TypeName); ok {
+			*declared = *types.NewTypeName(declared.Pos(), anywhere, name, declared.Type())
+		}
+	}
 }
 
 // records returns the tagged field names of each struct in a file, such as "json:seconds".

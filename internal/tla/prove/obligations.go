@@ -209,9 +209,13 @@ func (y *system) assume(o *Obligation, known knowledge) *Obligation {
 		o.variables = y.variables
 	}
 	list := o.usesList()
+	listed := slices.Concat(y.module.conjuncts(list), y.module.conjuncts(list+"In"+o.Action))
 	o.hasList = y.module.definitions[list] != nil
+	if o.Defined && y.module.definitions[defDefinedUses] != nil {
+		o.hasList, listed = true, append(listed, y.sharedUses(known)...)
+	}
 	wanted := []string{defShapes, o.Goal}
-	for _, x := range slices.Concat(y.module.conjuncts(list), y.module.conjuncts(list+"In"+o.Action)) {
+	for _, x := range listed {
 		name := y.used(x)
 		switch {
 		case x.kind == kindString:
@@ -239,6 +243,13 @@ func (y *system) assume(o *Obligation, known knowledge) *Obligation {
 		}
 	}
 	return o
+}
+
+// sharedUses returns the conjuncts of DefinedUses, without the facts that are not stated yet.
+func (y *system) sharedUses(known knowledge) []*expr {
+	return lists.Filter(y.module.conjuncts(defDefinedUses), func(x *expr) bool {
+		return x.kind == kindString || known.formulas[y.used(x)] != nil
+	})
 }
 
 // used returns the name that a conjunct of a Uses list has in [knowledge].

@@ -170,6 +170,10 @@ func TestEachFlawOfAProofIsReported(t *testing.T) {
 			"Next == Step", "Stop == x > N /\\ UNCHANGED <<x, log>>\nNext == Step \\/ Stop",
 			runner.Passed, "never enabled in Scope: Stop",
 		},
+		"short DefinedUses list": {
+			safety, safety + "\nLast == x > 0 => log[x] > 0\nLemmas == Last\nDefinedUses == Last",
+			runner.Undecided, "LastDefinedUses",
+		},
 		"short Uses list": {
 			safety, "Fits == Len(log) <= N\nFitsUses == Counts\nSafety == Fits", runner.Undecided,
 			"FitsUses",

@@ -102,7 +102,7 @@ func (a auditor) accountForDefinitions(all []*Obligation) {
 func (a auditor) roots(all []*Obligation) (roots []*expr) {
 	names := []string{
 		defInit, defNext, defScope, defShapes, defAxioms, defNamed, defInductive, defSafety, defLemmas,
-		defStepLemmas, defConstraint, defHistory + defInit, "BugNames",
+		defStepLemmas, defDefinedUses, defConstraint, defHistory + defInit, "BugNames",
 	}
 	for _, action := range a.actions {
 		names = append(names, defHistory+"Of"+action)

@@ -11,19 +11,20 @@ import (
 
 // The definitions of a proof module that have a fixed meaning.
 const (
-	defScope      = "Scope"
-	defShapes     = "Shapes"
-	defAxioms     = "Axioms"
-	defNamed      = "Named"
-	defInductive  = "Inductive"
-	defSafety     = "Safety"
-	defLiveness   = "Liveness"
-	defConstraint = "ProofConstraint" // Many specifications have a Constraint for TLC.
-	defLemmas     = "Lemmas"
-	defStepLemmas = "StepLemmas"
-	defInit       = "Init"
-	defNext       = "Next"
-	defHistory    = "History" // A prefix: HistoryInit, and HistoryOfA for an action A.
+	defScope       = "Scope"
+	defShapes      = "Shapes"
+	defAxioms      = "Axioms"
+	defNamed       = "Named"
+	defInductive   = "Inductive"
+	defSafety      = "Safety"
+	defLiveness    = "Liveness"
+	defConstraint  = "ProofConstraint" // Many specifications have a Constraint for TLC.
+	defLemmas      = "Lemmas"
+	defStepLemmas  = "StepLemmas"
+	defDefinedUses = "DefinedUses" // What each proof that an expression has a value may use.
+	defInit        = "Init"
+	defNext        = "Next"
+	defHistory     = "History" // A prefix: HistoryInit, and HistoryOfA for an action A.
 )
 
 // system is a translated specification: its constants, states and steps.

@@ -252,6 +252,25 @@ func substitute(t *Expr, values map[*Expr]*Expr) *Expr {
 	return visit(t)
 }
 
+// replace puts a term in the place of each occurrence of another outside lambdas, and simplifies.
+// The result has the value of t wherever the two terms are equal.
+func replace(t, old, replacement *Expr) *Expr {
+	done := map[*Expr]*Expr{old: replacement}
+	var visit func(t *Expr) *Expr
+	visit = func(t *Expr) *Expr {
+		if done[t] == nil {
+			done[t] = t
+			if t.op != opLambda {
+				if args := mapped(t.args, visit); !slices.Equal(args, t.args) {
+					done[t] = rebuild(t, args)
+				}
+			}
+		}
+		return done[t]
+	}
+	return visit(t)
+}
+
 func freshVariables(lambda *Expr) []*Expr {
 	return mapped(lambda.variables(), func(v *Expr) *Expr { return Variable(v.sort) })
 }

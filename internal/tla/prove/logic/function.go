@@ -26,9 +26,22 @@ func Field(r *Expr, name string) *Expr {
 	case r.op == opRecord:
 		return r.args[slices.Index(r.sort.fields, name)]
 	case r.op == opIte:
-		return inBranches(r, func(x *Expr) *Expr { return Field(x, name) })
+		return fieldOfBranches(r, name)
 	}
 	return intern(Expr{op: opField, name: name, sort: r.sort.field(name), args: []*Expr{r}})
+}
+
+// fieldOfBranches returns a field of an IF, and drops the IF if the field does not depend on it.
+//
+// Take the step f' = [f EXCEPT ![x].log = e]. Then f'[y].view is IF y = x THEN f[x].view ELSE
+// f[y].view, which is f[y].view in both cases. A claim about the views alone is thus the same term
+// before and after the step, and needs no solver.
+func fieldOfBranches(r *Expr, name string) *Expr {
+	test, then, otherwise := r.args[0], Field(r.args[1], name), Field(r.args[2], name)
+	if test.op == opEqual && replace(otherwise, test.args[0], test.args[1]) == then {
+		return otherwise
+	}
+	return Ite(test, then, otherwise)
 }
 
 // HasField says that the record has a field.

@@ -238,6 +238,10 @@ func asSet(t *Expr, want *Sort) *Expr {
 	switch {
 	case t.sort.elem == never:
 		return node(opListed, want)
+	case t.op == opListed:
+		return node(opListed, want, mapped(t.args, func(x *Expr) *Expr { return As(x, want.elem) })...)
+	case t.op == opIte:
+		return inBranches(t, func(branch *Expr) *Expr { return As(branch, want) })
 	case t.op == opUnion:
 		return Union(As(t.args[0], want), As(t.args[1], want))
 	case t.op == opRecords && want.elem.kind == kindRecord:

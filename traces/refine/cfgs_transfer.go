@@ -1,7 +1,7 @@
 package refine
 
-// transferCfgs are searches with checkpoints and state transfer, held against Transfer.tla, and
-// those in which disks are lost.
+// transferCfgs are searches with checkpoints and state transfer, and those in which disks are
+// lost. Each is validated against Core.tla.
 func transferCfgs() []Cfg {
 	return []Cfg{
 		{
@@ -15,8 +15,8 @@ func transferCfgs() []Cfg {
 			Bounds: Bounds{Replicas: 3, Requests: 2, Checkpoints: 1, Suffix: 1},
 		},
 		{
-			Name: "core-transfer-110", Verify: true,
-			Bounds: Bounds{Replicas: 3, Requests: 1, Views: 1, Checkpoints: 1, Suffix: 1},
+			Name: "core-transfer-110", Nightly: true,
+			Bounds: Bounds{Replicas: 3, Requests: 1, Views: 1, Checkpoints: 1, Chunks: 2, Suffix: 1},
 		},
 		{
 			Name: "core-transfer-walks", Verify: true, Walks: 200, Steps: 1000,

@@ -17,10 +17,8 @@ type cluster struct {
 	belief             *belief
 	requests, crashes  int
 	checkpoints, wipes int
-	// history is what has happened, if the model has none of it.
-	history  *history
-	transfer *transferModel // what the search is held against, or nil
-	broken   string
+	// broken says why the replicas have stalled, if they have.
+	broken string
 }
 
 // next is a successor in the making.
@@ -32,19 +30,16 @@ type next struct {
 
 // initial returns the state of a freshly formatted cluster.
 func (s *system) initial() *cluster {
-	c := &cluster{transfer: s.transfer}
+	c := &cluster{}
 	var boots outcome
 	for r := range s.bounds.Replicas {
 		n := &member{id: r}
 		s.boot(n, &boots)
 		c.members = append(c.members, s.intern(n))
 	}
-	switch {
-	case s.bounds.usesCore():
+	if s.bounds.usesCore() {
 		c.belief = s.firstCoreBelief(boots.events)
-	case s.transfer != nil:
-		c.history = &history{}
-	default:
+	} else {
 		c.belief = s.firstBelief()
 	}
 	n := next{cluster: c, system: s}
@@ -58,7 +53,7 @@ func (s *system) after(c *cluster, out *outcome) *cluster {
 		cluster: &cluster{
 			members: slices.Clone(c.members), network: c.network, belief: c.belief,
 			requests: c.requests, crashes: c.crashes,
-			checkpoints: c.checkpoints, wipes: c.wipes, history: c.history, transfer: c.transfer,
+			checkpoints: c.checkpoints, wipes: c.wipes,
 		},
 		system: s,
 	}
@@ -67,7 +62,7 @@ func (s *system) after(c *cluster, out *outcome) *cluster {
 	}
 	n.settle()
 	if slices.Equal(n.members, c.members) && slices.Equal(n.network, c.network) &&
-		n.belief == c.belief && n.history == c.history {
+		n.belief == c.belief {
 		return nil
 	}
 	return n.cluster
@@ -79,15 +74,10 @@ func (n *next) take(out *outcome) {
 		n.members[r] = out.next
 		n.changed = true
 	}
-	if out.mismatch != "" {
-		n.broken = out.mismatch
-		n.changed = true
-	}
 	if belief := n.system.explain(n.belief, out); belief != n.belief {
 		n.belief = belief
 		n.changed = true
 	}
-	n.history = n.history.after(n.cluster, out)
 	for _, m := range out.sent {
 		n.send(m)
 	}
@@ -204,6 +194,5 @@ func (c *cluster) appendKey(dst []byte) []byte {
 		dst = binary.BigEndian.AppendUint64(dst, c.belief.hash.Lo)
 	}
 	dst = append(dst, byte(c.requests), byte(c.crashes), byte(c.checkpoints), byte(c.wipes))
-	dst = c.history.appendKey(dst)
 	return append(dst, c.broken...)
 }

@@ -28,44 +28,20 @@
 //
 // # Checkpoints and state transfer
 //
-// VSR.tla has neither. With Bounds.Checkpoints, replicas take, fetch and install checkpoints
-// and release their logs, and Transfer.tla replaces VSR.tla. Each state, projected to that module's
-// variables, must satisfy its invariants (transfer.go). Each step must be a stutter or a sequence
-// of its actions (transfer_step.go).
+// VSR.tla has neither. With Bounds.Checkpoints, replicas take, fetch and install checkpoints and
+// release their logs. That implies the server's configuration, and Core.tla replaces VSR.tla: each
+// event must be a step of it, and its invariants must hold.
 //
 // A replica may crash before and after each part of a checkpoint: the snapshot, the checkpoint
 // reference and the state record. When a replica releases part of its log, one successor state
-// loses its messages about that part. The module and the core differ as follows, only in timing or
-// in what they remember:
-//
-//   - A core reads what its peers sent, while the module reads their current state. The mapping
-//     therefore takes the peers' states from the messages. If the module only requires that some
-//     peer could have sent a prepare, an acknowledgement or a commit number, the mapping assumes
-//     such a peer, and the invariants check the result.
-//   - The core has no admission barrier, because the client table decides what executes (R18). The
-//     invariant Admission is omitted, and this package's NoStall replaces the module's.
-//   - The module makes a merge durable at once. The core does so when the view starts, or when the
-//     new primary needs a checkpoint. Bodies and headers fetched earlier prove nothing in a vote.
-//   - Headers repaired in a hole, and those below an adopted suffix that does not chain, are not
-//     durable. A boot or an adoption may forget those of committed ops. Everything below a base is
-//     committed, which the module learns later.
-//   - An op handed to the state machine is executed, even if a fetch or view change has begun
-//     since.
-//   - A local checkpoint counts from its snapshot on, in any status. An offer of a newer checkpoint
-//     ends one fetch and begins another. The bounds set the number of chunks, while the module here
-//     has one. A slow sender is treated as one that is gone.
-//
-// Three things are not compared: writes that landed unreported after the record of a checkpoint
-// (the resulting states are), the parts of a local checkpoint (Journal.tla covers them), and
-// replicas beyond the module's five.
+// loses its messages about that part.
 //
 // # The server's configuration
 //
 // With Bounds.Server the cores have the server's options (internal/runtime/coreconfig) and the
-// pre-vote. Core.tla then replaces both modules: each event must be a step of it, and its
-// invariants must hold. A view still ends by [vsr.LeaveView], at any time. That includes every time
-// at which a pre-vote could end it. The search has no reads, no corruption and no change of voters;
-// only the simulators validate those.
+// pre-vote. They are validated against Core.tla too. A view still ends by [vsr.LeaveView], at any
+// time. That includes every time at which a pre-vote could end it. The search has no reads, no
+// corruption and no change of voters; only the simulators validate those.
 //
 // Bounds.Wipes implies this configuration, and lets replicas lose their disks (R16). A view change
 // may then wait for a body that a vote showed and whose disk was lost. Only the next view ends that

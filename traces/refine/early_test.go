@@ -23,7 +23,4 @@ func TestAProbeDuringThePrimarysWriteRefinesTheModel(t *testing.T) {
 	r, err = Check(t.Context(), bounds, explore.Options{})
 	require.NoError(t, err)
 	assert.Contains(t, r.Story, "Recover")
-
-	bounds.Checkpoints = 1
-	assert.ErrorContains(t, Supported(bounds), "Transfer.tla has no EarlyPrepare")
 }

@@ -11,24 +11,20 @@ import (
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
-	"github.com/viewstamp/viewstamp/model/transfer"
 	"github.com/viewstamp/viewstamp/traces"
 )
 
 // member is one state of one replica with its disk and what its host has under way. It is
 // immutable but for what is remembered of its steps; equal members are one.
 type member struct {
-	id    int
-	core  *vsr.Replica // never stepped: a step takes a clone
-	state vsr.State
-	// footing and its projection to Transfer.tla are set only in a search against that module.
-	footing   vsr.Footing
-	projected transfer.Replica
-	disk      disk
-	writes    []write
-	reads     []vsr.Read
-	executes  []wire.PrepareID
-	boots     uint64
+	id       int
+	core     *vsr.Replica // never stepped: a step takes a clone
+	state    vsr.State
+	disk     disk
+	writes   []write
+	reads    []vsr.Read
+	executes []wire.PrepareID
+	boots    uint64
 	// applied is what the state machine has executed last, checkpointing what the host has under
 	// way of checkpoints.
 	applied       wire.PrepareID
@@ -58,15 +54,9 @@ type outcome struct {
 	events []traces.Event // of the specification's actions
 	// released: the log up to an op was let go, which is that op.
 	released wire.Op
-	// committed are the prepares that a primary has committed by it.
-	committed []wire.PrepareID
 	// accepted: a request was given an op.
 	accepted bool
 	did      string // the actions in one text
-	// all are the events that VSR.tla does not know of, too.
-	all []vsr.Event
-	// mismatch says why the step is none of Transfer.tla, or nothing.
-	mismatch string
 }
 
 // do returns what comes of a stimulus. A core is deterministic, so it is asked once.
@@ -113,9 +103,6 @@ func (s *system) step(m *member, in stimulus) *outcome {
 		n.cause = in.message
 	}
 	out.next = s.intern(n)
-	if s.transfer != nil && out.next.broken == "" {
-		out.mismatch = s.transfer.mismatch(m, out.next, in, out)
-	}
 	out.did = lists.Join(out.events, "+", func(e traces.Event) string { return e.Action })
 	return out
 }
@@ -201,6 +188,10 @@ func (s *system) crash(m, n *member, landed int, out *outcome) {
 func (s *system) boot(n *member, out *outcome) {
 	n.boots++
 	defer n.catch()
+	if !n.disk.pairing.IsZero() && !slices.Contains(n.disk.snapshots, n.disk.pairing) {
+		n.broken = "R17: the superblock names a snapshot that is not on the disk"
+		return
+	}
 	found := n.disk.recovered()
 	if i := len(n.disk.snapshots); i > 0 { // also one that the superblock does not name yet (R17)
 		n.disk.pairing = n.disk.snapshots[i-1]
@@ -274,12 +265,6 @@ func (s *system) note(replica int, events []vsr.Event, out *outcome) {
 		s.cover(e)
 		if !e.Stutter {
 			out.events = append(out.events, record.Event(replica, e))
-			if s.transfer != nil {
-				out.all = append(out.all, e)
-			}
-		}
-		if e.Action == vsr.ActionPrimaryCommit {
-			out.committed = append(out.committed, wire.PrepareID{Op: e.Op, Checksum: e.Checksum})
 		}
 	}
 }
@@ -307,10 +292,6 @@ func (s *system) intern(n *member) *member {
 	} else {
 		key = n.core.AppendKey(key)
 		n.state = n.core.State()
-		if s.transfer != nil {
-			n.footing = n.core.Footing()
-			n.projected = s.transfer.replica(n)
-		}
 	}
 	n.hash = xxh3.Hash128(key)
 	s.mutex.Lock()

@@ -135,13 +135,10 @@ func (c *cluster) wrong() string {
 			return m.broken
 		}
 	}
-	if c.belief != nil {
-		if c.belief.broken != "" || c.belief.core != nil { // Core.tla has Agreement.
-			return c.belief.broken
-		}
-		return c.disagreement()
+	if c.belief != nil && (c.belief.broken != "" || c.belief.core != nil) { // Core has Agreement.
+		return c.belief.broken
 	}
-	return c.history.wrong(c)
+	return c.disagreement()
 }
 
 // disagreement says which executed ops of two replicas differ, or nothing. It is what is

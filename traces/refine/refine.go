@@ -26,12 +26,12 @@ type Bounds struct {
 	Requests, Views, Crashes int
 	// Checkpoints are those that all replicas together take of what they executed (R17), each
 	// as long as Chunks; a replica keeps Retain of them besides its newest. A StartView carries
-	// at least Suffix headers. Zero: none are taken, and logs are sent whole.
+	// at least Suffix headers. Zero: none are taken, and logs are sent whole. Only Core.tla has
+	// checkpoints, so they imply Server.
 	Checkpoints, Chunks, Retain, Suffix int
 	// Wipes is how many disks are lost (R16). Only Core.tla has that fault, so it implies Server.
 	Wipes int
 	// EarlyPrepare runs the cores with that option of [vsr.Config] (R23) and with CommitFromPrepare.
-	// It excludes Checkpoints, because Transfer.tla lacks the rule.
 	EarlyPrepare bool
 	// Server runs the cores with all options of the server and with the pre-vote. Each step is then
 	// validated against Core.tla, which allows every other bound (server.go).
@@ -45,7 +45,8 @@ type Bounds struct {
 }
 
 // usesCore reports whether the cores have the server's options, and are validated against Core.tla.
-func (b Bounds) usesCore() bool { return b.Server || b.Wipes > 0 }
+// Only that module has checkpoints and lost disks.
+func (b Bounds) usesCore() bool { return b.Server || b.Wipes > 0 || b.Checkpoints > 0 }
 
 // sendsEarly reports whether a primary sends a prepare while it writes it (R23).
 func (b Bounds) sendsEarly() bool { return b.EarlyPrepare || b.usesCore() }
@@ -142,8 +143,7 @@ func expected(b Bounds) []string {
 	return names
 }
 
-// ofCheckpoints are the actions of Transfer.tla that VSR.tla does not have. A chunk that is fetched
-// is told by the install, and what only the module's late StartView does by ReceiveStartView.
+// ofCheckpoints are the events of checkpoints and state transfer, which VSR.tla does not have.
 var ofCheckpoints = []vsr.Action{
 	vsr.EventTakeCheckpoint, vsr.EventStartTransfer, vsr.EventResumeTransfer,
 	vsr.EventAbandonTransfer, vsr.EventInstall, vsr.EventRaiseHead, vsr.EventRepairHeader,
@@ -177,15 +177,6 @@ func newSystem(bounds Bounds) (*system, error) {
 	}
 	if _, err := vsr.New(s.config(&member{boots: 1}), vsr.Recovered{Formatted: true}); err != nil {
 		return nil, fmt.Errorf("explore %v: %w", bounds, err)
-	}
-	if bounds.EarlyPrepare && bounds.Checkpoints > 0 && !bounds.usesCore() {
-		return nil, fmt.Errorf("explore %v: Transfer.tla has no EarlyPrepare; leave out that or the "+
-			"checkpoints", bounds)
-	}
-	var err error
-	s.transfer, err = newTransferModel(s)
-	if err != nil {
-		return nil, err
 	}
 	return s, nil
 }

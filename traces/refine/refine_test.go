@@ -95,7 +95,10 @@ func projections(t *testing.T, b Bounds) map[string]bool {
 				}
 				state := member.state
 				state.Incarnation = wire.Incarnation{} // boots that nobody saw are counted in it
-				fmt.Fprintf(&text, "%+v %+v\n", state, member.projected)
+				fmt.Fprintf(&text, "%+v\n", state)
+				if b.Checkpoints > 0 {
+					fmt.Fprintf(&text, "%+v\n", member.core.Footing())
+				}
 			}
 			mutex.Lock()
 			defer mutex.Unlock()

@@ -5,9 +5,9 @@ import (
 	"github.com/viewstamp/viewstamp/traces"
 )
 
-// VSR.tla and Transfer.tla each lack some of the server's features, so a search against one of them
-// must switch those off. With Bounds.Server the cores have the server's options, and each step is
-// validated against Core.tla, as a recorded trace is.
+// VSR.tla lacks some of the server's features, so a search against it must switch those off. With
+// Bounds.Server the cores have the server's options, and each step is validated against Core.tla,
+// as a recorded trace is.
 
 // serverCfgs are the searches in the server's configuration.
 func serverCfgs() []Cfg {

@@ -23,9 +23,7 @@ type system struct {
 	frames  map[xxh3.Uint128]*message
 	beliefs map[xxh3.Uint128]*belief
 	covered map[string]bool
-	// transfer is what a search with checkpoints is held against.
-	transfer *transferModel
-	repeats  []stimulus
+	repeats []stimulus
 	// headers are those of all prepares that a replica has stored.
 	headers map[wire.PrepareID]wire.PrepareHeader
 	// onEqual, if not nil, sees a member that is equal to a known one; for tests.
@@ -172,7 +170,7 @@ func (s *system) cover(e vsr.Event) {
 // belief is what the model says, and what it says after each outcome.
 type belief struct {
 	states conform.Belief
-	// core takes the place of states with Bounds.Server.
+	// core takes the place of states in a search against Core.tla.
 	core   *corecheck.Checker
 	hash   xxh3.Uint128
 	broken string

@@ -17,7 +17,7 @@ func fetching(b Bounds) Bounds {
 	return b
 }
 
-func TestCoresRefineTransfer(t *testing.T) {
+func TestCoresWithCheckpointsOrLostDisksRefineCore(t *testing.T) {
 	t.Parallel()
 	for _, b := range []Bounds{
 		fetching(Bounds{}),
@@ -49,19 +49,19 @@ func TestADefectOfTransferIsFound(t *testing.T) {
 	}{
 		{
 			"the walk goes on in a transfer",
-			fetching(Bounds{Defects: vsr.DefectTransferRewinds}), "no step of Transfer",
+			fetching(Bounds{Defects: vsr.DefectTransferRewinds}), "BeginExecute is not enabled",
 		},
 		{
 			"a checkpoint of no known chain is fetched",
-			fetching(Bounds{Defects: vsr.DefectLoose}), "StartTransfer(2) is not enabled",
+			fetching(Bounds{Defects: vsr.DefectLoose}), "StartTransfer is not enabled",
 		},
 		{
 			"a fetch outlives its view",
-			fetching(Bounds{Views: 1, Defects: vsr.DefectFetchOutlivesView}), "no step of Transfer",
+			fetching(Bounds{Views: 1, Defects: vsr.DefectFetchOutlivesView}), "still being fetched",
 		},
 		{
 			"the superblock names a snapshot that is not there",
-			fetching(Bounds{Host: PairingBeforeSnapshot}), "no step of Transfer",
+			fetching(Bounds{Crashes: 1, Host: PairingBeforeSnapshot}), "not on the disk",
 		},
 		{
 			"a replica without its disk adopts any view",

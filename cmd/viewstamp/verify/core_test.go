@@ -41,6 +41,6 @@ func TestASearchThatFindsADefectOfTransferFails(t *testing.T) {
 	cfg.Bounds.Defects = vsr.DefectLoose
 	c := Core(cfg, 1, nil).Run(t.Context())[0]
 	require.Equal(t, Failed, c.Status)
-	require.Contains(t, c.Reason, "no step of Transfer")
+	require.Contains(t, c.Reason, "no step of Core.tla")
 	require.Contains(t, c.Detail, "initial state")
 }

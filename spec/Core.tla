@@ -1,13 +1,13 @@
 --------------------------------- MODULE Core ---------------------------------
-(* The production core as the server runs it, for one to seven replicas: early          *)
+(* The production core as the server runs it, with all its features: early              *)
 (* prepares, checkpoints and state transfer, reads, corrupt and untrusted logs, lost    *)
 (* disks, both policies, learners and epochs. VSR, Merge, Transfer, Reads and           *)
 (* Membership each detail one of these and leave out the others.                        *)
 (*                                                                                      *)
-(* This module exists so that every recorded run can be validated. Its actions have the *)
-(* grain of the core's events. It has no proof, and could repeat a mistake of the code. *)
-(* So the invariants below are checked after every event of a run, in searches at the   *)
-(* smallest bounds, and on random walks at larger ones.                                 *)
+(* Its actions have the grain of the core's events, so each event of a recorded run is  *)
+(* checked against one of them. CoreProof proves the same text safe for any size,       *)
+(* within two limits on faults. The invariants below are also checked after every event *)
+(* of a run, within those limits or not.                                                *)
 (*                                                                                      *)
 (* Read CoreState first.                                                                *)
 EXTENDS CoreNormal, CoreViewChange, CoreTransfer, CoreRecovery
@@ -44,12 +44,14 @@ Agreement ==
        /\ Has(committed, R.executing)
 
 \* A checkpoint covers only executed ops. Those, and the ops below a base, are committed.
+\* An install takes no replica back.
 \* Mutant any_checkpoint.
 InOrder ==
   \A r \in Replicas :
     LET R == rep[r]
     IN /\ R.checkpoint <= Smaller(R.base, R.commit_min)
        /\ Larger(R.base, R.commit_min) <= Smaller(R.commit_max, Len(R.log))
+       /\ R.installing # <<>> => R.commit_min <= Len(R.installing)
 
 \* A view starts once, with one log. It therefore has one prepare for each op.
 \* Mutant created_twice.

@@ -14,7 +14,8 @@ Doubt(R, S) == [R EXCEPT !.doubtful = @ \cup (S \ (R.stored \cup R.faulty))]
 \* Go: internal/check/coremodel State.request; impl/vsr Replica.appendPrepare.
 Request(r) ==
   LET R == rep[r] IN
-  /\ IsPrimary(r) /\ IsIdle(R) /\ ~Ends(R.tip, R.view) /\ used.requests < MaxRequest
+  /\ IsPrimary(r) /\ IsIdle(R) /\ used.requests < MaxRequest
+  /\ ~Ends(R.tip, R.view) \/ Bug("core_append_after_change")
   /\ \E change \in {0} \cup { v \in Views : v = First(v) + 1 /\ First(v) > First(R.view) } :
        LET e == Append(R.tip, [view |-> R.view, change |-> change])
        IN Put(r, [R EXCEPT !.tip = e, !.written = @ \cup {e}], [msgs EXCEPT ![R.view].tip = e])
@@ -54,9 +55,10 @@ Acknowledge(r) ==
   LET R == rep[r] IN
   /\ IsBackup(r) /\ R.installing = <<>>
   /\ \E e \in R.stored :
-       /\ Knows(R, e)
-       /\ Len(e) > R.commit_min => /\ R.base <= R.commit_min
-                                   /\ Above(e, R.commit_min) \subseteq R.stored
+       /\ Knows(R, e) \/ (Bug("core_stale_body") /\ Len(e) <= Len(R.log))
+       /\ \/ Len(e) <= R.commit_min
+          \/ R.base <= R.commit_min /\ Above(e, R.commit_min) \subseteq R.stored
+          \/ Bug("core_ack_over_hole")
        /\ Step(r, R, [msgs EXCEPT ![R.view].acks[r] = Larger(@, Len(e))])
 
 \* Commit(r): the primary commits the next op, which a replication quorum of the voters has
@@ -65,10 +67,19 @@ Acknowledge(r) ==
 Commit(r) ==
   LET R == rep[r]
       op == R.commit_max + 1
-      e == Prefix(R.log, op)
-      counted == IF Bug("learner_acknowledges") THEN Replicas ELSE Voters(R.view) IN
-  /\ IsPrimary(r) /\ op <= Len(R.log)
-  /\ Cardinality({ q \in counted : msgs[R.view].acks[q] >= op }) >= ReplicationQuorum(R.view)
+      log == IF Bug("core_commit_before_store") THEN R.tip ELSE R.log
+      e == Prefix(log, op)
+      Acked(q) == \/ msgs[R.view].acks[q] >= op
+                  \/ Bug("core_commit_before_store") /\ q = r
+                  \/ Bug("core_prepare_ok_of_any_view") /\ \E v \in Views : msgs[v].acks[q] >= op
+      counted == CASE Bug("learner_acknowledges") -> Replicas
+                   [] Bug("core_change_by_new_voters") /\ ChangeOf(e) # 0 -> Voters(ChangeOf(e))
+                   [] OTHER -> Voters(R.view)
+      quorum == CASE Bug("core_commit_quorum_minus_one") -> ReplicationQuorum(R.view) - 1
+                  [] Bug("core_old_quorum_sizes") -> ReplicationQuorum(0)
+                  [] OTHER -> ReplicationQuorum(R.view) IN
+  /\ IsPrimary(r) /\ op <= Len(log)
+  /\ Cardinality({ q \in counted : Acked(q) }) >= quorum
   /\ Put(r, [R EXCEPT !.commit_max = op], msgs)
   /\ committed' = IF Parent(e) = committed THEN e ELSE committed
   /\ UNCHANGED <<checkpoints, stale_read, used>>
@@ -87,13 +98,16 @@ LearnCommit(r) ==
 \* Go: internal/check/coremodel State.beginExecute; impl/vsr Replica.commitWalk.
 BeginExecute(r) ==
   LET R == rep[r]
-      e == Prefix(R.log, R.commit_min + 1)
-      IsReady(op) == /\ op > R.base /\ op <= Smaller(R.commit_max, Len(R.log))
-                     /\ Prefix(R.log, op) \in R.stored IN
-  /\ R.status = "normal" /\ IsIdle(R) /\ R.fetching = <<>> /\ R.installing = <<>>
+      Bodies(op) == IF Bug("core_walk_by_op_not_checksum") THEN { e \in R.stored : Len(e) = op }
+                    ELSE {Prefix(R.log, op)} \cap R.stored
+      IsReady(op) == /\ op > R.base /\ op <= Len(R.log) /\ Bodies(op) # {}
+                     /\ op <= R.commit_max \/ Bug("core_walk_takes_pipeline") IN
+  /\ R.status = "normal" /\ IsIdle(R) /\ R.fetching = <<>>
+  /\ R.installing = <<>> \/ Bug("core_transfer_rewinds")
   /\ IsReady(R.commit_min + 1)
-  /\ ChangeOf(e) # 0 => IsReady(R.commit_min + 2)
-  /\ Step(r, [R EXCEPT !.executing = e], msgs)
+  /\ \E e \in Bodies(R.commit_min + 1) :
+       /\ ChangeOf(e) # 0 => IsReady(R.commit_min + 2)
+       /\ Step(r, [R EXCEPT !.executing = e], msgs)
 
 \* Execute(r): the state machine has executed its op.  R5.
 \* Go: internal/check/coremodel State.execute; impl/vsr Replica.finishExecute.
@@ -138,14 +152,16 @@ RepairHeaders(r) ==
 \* Go: internal/check/coremodel State.receiveRead; impl/vsr Replica.onReadRequest.
 ReceiveRead(r) ==
   LET R == rep[r]
-      read == [index |-> Larger(R.commit_max, Len(StartOf(R.view))), confirmed |-> {r},
+      inherited == IF Bug("core_inherited_not_committed") THEN 0 ELSE Len(StartOf(R.view))
+      read == [index |-> Larger(R.commit_max, inherited), confirmed |-> {r},
                committed |-> Len(committed)] IN
   /\ IsPrimary(r) /\ IsIdle(R) /\ ~Ends(R.tip, R.view) /\ used.reads < MaxRead
   /\ Put(r, R, [msgs EXCEPT ![R.view].reads = Append(@, read)])
   /\ used' = [used EXCEPT !.reads = @ + 1]
   /\ UNCHANGED <<checkpoints, committed, stale_read>>
 
-MayConfirm(r) == rep[r].status \in {"normal", "view_change"} /\ r \in Voters(rep[r].view)
+MayConfirm(r) == /\ rep[r].status \in {"normal", "view_change"}
+                 /\ r \in Voters(rep[r].view) \/ Bug("core_learner_confirms")
 
 \* ConfirmReads(r): a voter confirms its view to the reads that arrived before a round.  R19.
 \* Go: internal/check/coremodel State.confirmReads; impl/vsr Replica.onConfirmView.
@@ -162,7 +178,7 @@ AnswerRead(r) ==
   LET R == rep[r]
       read == Head(msgs[R.view].reads) IN
   /\ IsPrimary(r) /\ msgs[R.view].reads # <<>>
-  /\ Cardinality(read.confirmed) >= ReplicationQuorum(R.view)
+  /\ Cardinality(read.confirmed) >= ReplicationQuorum(R.view) \/ Bug("core_read_without_round")
   /\ R.commit_min >= read.index \/ Bug("read_too_early")
   /\ Put(r, R, [msgs EXCEPT ![R.view].reads = Tail(@)])
   /\ stale_read' = (stale_read \/ R.commit_min < read.committed)

@@ -72,27 +72,31 @@ Create(r) ==
 
 \* The report is consistent, and invents no data.
 ShapeOK(R, b) ==
-  /\ b.log_view <= b.view /\ (b.wiped => b.untrusted)
-  /\ b.base >= Len(b.checkpoint) /\ Has(b.log, b.checkpoint) /\ Settled(b.log, b.base)
+  /\ b.view \in Views /\ b.log_view \in 0..b.view /\ (b.wiped => b.untrusted)
+  /\ b.base \in Bases(0, Len(b.log)) /\ Settled(b.log, b.base, b.view)
+  /\ b.base >= Len(b.checkpoint) /\ Has(b.log, b.checkpoint)
   /\ \A e \in b.stored : Len(e) > Len(b.checkpoint) /\ e \in R.written
   /\ \A e \in b.detached : b.untrusted /\ e \in b.stored /\ ~Has(b.log, e)
 
 \* Only the superblock holds a view safely (R1). One that a boot took from a state record, and
-\* that the replica has not acted in, can be lost with that record.
+\* that the replica has not acted in, can be lost with that record. A replica
+\* stops being wiped when it writes the adopted view to the superblock (R16).
+EndsWipe(R, b) == R.wiped /\ ~b.wiped
 ViewOK(R, b) ==
-  /\ b.view >= R.promised
+  /\ b.view >= R.promised \/ Bug("core_volatile_view")
   /\ b.view > R.view => b.view \in {R.pending.view, R.pending.log_view}
-  /\ b.view < R.view => "log" \in R.faults
+  /\ b.view < R.view => "log" \in R.faults \/ Bug("core_volatile_view")
   /\ b.wiped => R.wiped \/ R.status = ""
-  /\ R.wiped => b.wiped \/ ChangesLog(R.pending)
+  /\ EndsWipe(R, b) => ChangesLog(R.pending) /\ b.view = R.pending.view
 
 CheckpointOK(R, b) ==
-  /\ Len(b.checkpoint) < R.checkpoint => "snapshot" \in R.faults
+  /\ Len(b.checkpoint) < R.checkpoint => "snapshot" \in R.faults \/ Bug("core_install_not_atomic")
   /\ Len(b.checkpoint) > R.commit_min => b.checkpoint \in {R.executing, R.installing}
   /\ ChangeOf(b.checkpoint) = 0
 
 FindsPending(R, b) ==
-  ChangesLog(R.pending) /\ b.log_view = R.pending.log_view /\ b.log = R.pending.log
+  /\ ChangesLog(R.pending) /\ b.log_view = R.pending.log_view
+  /\ b.log = R.pending.log \/ (Bug("core_headers_volatile") /\ b.log = R.log)
 \* The boot finds the log of holding H again, with some of the appends that were in flight.
 Holding(R) == [log_view |-> R.log_view, log |-> R.log, base |-> R.base,
                had |-> R.stored \cup R.faulty \cup R.doubtful]
@@ -113,14 +117,15 @@ LosesPart(R, b) ==
 FindsIntact(R, b) == R.intact # <<>> /\ KeepsLog(R, R.intact[1], b)
 RegainsTrust(R, b) == R.untrusted /\ ~b.untrusted /\ ~FindsPending(R, b)
 LogOK(R, b) ==
-  IF RegainsTrust(R, b) THEN FindsIntact(R, b)
+  IF RegainsTrust(R, b) /\ ~Bug("core_restart_clears_doubt") THEN FindsIntact(R, b)
   ELSE FindsPending(R, b) \/ KeepsLog(R, Holding(R), b) \/ FindsIntact(R, b) \/ LosesPart(R, b)
 
 \* The missing bodies of a log that the replica must not nack after the boot (R12, R15).
 MayBeAcked(R, b) ==
   LET missing == Above(b.log, b.base) \ b.stored
       Of(H) == { e \in missing : e \in H.had \/ Len(e) <= H.base }
-  IN IF RegainsTrust(R, b) /\ R.intact # <<>> THEN Of(R.intact[1])
+  IN IF Bug("core_lost_is_hollow") THEN {}
+     ELSE IF RegainsTrust(R, b) /\ R.intact # <<>> THEN Of(R.intact[1])
      ELSE IF R.untrusted \/ b.untrusted THEN missing ELSE Of(Holding(R))
 BodiesOK(R, b) ==
   /\ (Above(b.log, Len(b.checkpoint)) \cap R.stored) \ b.stored # {} => LosesPrepares(R.faults)
@@ -142,7 +147,7 @@ Report(R, v, log_view, log, checkpoint, base, stored, untrusted, wiped) ==
 Reports(R) ==
   UNION { UNION { UNION {
     { Report(R, v, log_view, log, checkpoint, base, stored, untrusted, wiped) :
-        v \in {R.promised, R.view, R.pending.view, R.pending.log_view},
+        v \in {R.promised, R.view, R.pending.view, R.pending.log_view, R.log_view},
         base \in Bases(Len(checkpoint), Len(log)),
         stored \in SUBSET { e \in R.written : Len(e) > Len(checkpoint) },
         untrusted \in {FALSE, R.untrusted \/ R.faults # {}}, wiped \in {FALSE, R.wiped} }
@@ -164,9 +169,11 @@ Restart(r) ==
       free == R.status = "" /\ r \notin Voters(0) IN
   /\ free \/ used.restarts < MaxRestart
   /\ \E b \in Reports(R) :
+       LET resumes == Bug("core_primary_resumes") /\ IsPrimary(r) /\ b.view = R.view IN
        /\ MayBoot(R, b)
        /\ Put(r, [NewReplica EXCEPT
-                    !.status = "recovering", !.view = b.view, !.promised = R.promised,
+                    !.status = IF resumes THEN "normal" ELSE "recovering", !.view = b.view,
+                    !.promised = IF EndsWipe(R, b) THEN b.view ELSE R.promised,
                     !.log_view = b.log_view, !.log = b.log, !.tip = b.log, !.base = b.base,
                     !.written = R.written, !.stored = b.stored, !.faulty = b.faulty,
                     !.doubtful = b.doubtful, !.detached = b.detached, !.untrusted = b.untrusted,
@@ -175,7 +182,8 @@ Restart(r) ==
                     !.struck = R.struck, !.exposed = ExposedAfter(R, b),
                     !.intact = IF ~b.untrusted \/ FindsPending(R, b) THEN <<>>
                                ELSE IF R.untrusted \/ b.wiped THEN R.intact
-                               ELSE <<Holding(R)>>], msgs)
+                               ELSE <<Holding(R)>>],
+              IF resumes THEN [msgs EXCEPT ![R.view].starts = @ + 1] ELSE msgs)
        /\ checkpoints' = (checkpoints \cup {b.checkpoint}) \ {<<>>}
   /\ used' = [used EXCEPT !.restarts = IF free THEN @ ELSE @ + 1]
   /\ UNCHANGED <<committed, stale_read>>
@@ -187,7 +195,8 @@ ReceiveProbe(r) ==
   /\ IsPrimary(r)
   /\ \E q \in Replicas :
        /\ rep[q].status = "recovering" /\ \A a \in rep[q].answers : a.view # rep[r].view
-       /\ LET answer == [view |-> rep[r].view, op |-> Len(rep[r].tip)]
+       /\ LET sent == IF Bug("core_answer_before_store") THEN rep[r].log ELSE rep[r].tip
+              answer == [view |-> rep[r].view, op |-> Len(sent)]
           IN Step(q, [rep[q] EXCEPT !.answers = @ \cup {answer}], msgs)
 
 \* ConfirmToWiped(r): a voter confirms its view to a wiped replica that was offered it.  R16.

@@ -19,8 +19,8 @@
 (*  - A replica that has crashed takes no step until it restarts.                       *)
 (*  - A vote, a boot and a new primary may take an op for committed because a header    *)
 (*    says so. Headers have no commit number here, so those guards read the ghost       *)
-(*    committed.                                                                        *)
-EXTENDS Naturals, Sequences, FiniteSets
+(*    committed; see Settled.                                                           *)
+EXTENDS Naturals, Sequences, FiniteSets, CoreMutants
 
 CONSTANTS N,           \* Replicas are 0..N-1, learners included.
           Founders,    \* The voters of epoch 0 are 0..Founders-1.
@@ -29,24 +29,16 @@ CONSTANTS N,           \* Replicas are 0..N-1, learners included.
           Replicated,  \* TRUE: an acknowledgement promises only that the OS has the op.
           Checkpoints, \* TRUE: replicas take checkpoints, and send suffixes of their logs.
           Faults,      \* The faults that may strike, a subset of FaultNames.
-          Exact,       \* TRUE: a fault names the bodies that it can destroy, and excuses no other.
           MaxEpoch,    \* The last epoch, 0 or 1.
           MaxView,     \* An epoch has MaxView + 1 views.
           MaxRequest,  \* Prepares in one behaviour.
           MaxRead,     \* Linearizable reads in one behaviour.
           MaxRestart,  \* Boots in one behaviour, without the first of each replica.
           MaxFault,    \* Faults in one behaviour.
-          MaxVictim,   \* Replicas that faults strike. A quorum may only lose caches.
-          Bugs         \* The enabled mutants, a subset of BugNames.
+          MaxVictim    \* Replicas that faults strike. A quorum may only lose caches.
 
-BugNames ==
-  { "learner_acknowledges", \* R30: a commit counts the acknowledgement of a learner
-    "enter_uncommitted",    \* R30: a replica enters an epoch before the change is committed
-    "lone_vote",            \* R12: a primary-elect merges without a quorum
-    "damage_is_trusted",    \* R15: a log that has lost a part is still trusted
-    "created_twice",        \* R16: a replica with a new disk starts as if the group were new
-    "read_too_early",       \* R19: a read does not wait for the ops that it must see
-    "any_checkpoint" }      \* R21: a replica installs whatever checkpoint a peer has
+\* If a cfg sets this to TRUE, a fault names the bodies that it can destroy, and excuses no other.
+Exact == FALSE
 
 \* What each fault can destroy. Without a fault, a replica keeps every completed write.
 FaultNames ==
@@ -68,7 +60,6 @@ VARIABLES rep,         \* The state of each replica; see NewReplica.
 vars == <<rep, msgs, checkpoints, committed, stale_read, used>>
 
 Replicas == 0..N-1
-Bug(b) == b \in Bugs
 Larger(a, b) == IF a > b THEN a ELSE b
 Smaller(a, b) == IF a < b THEN a ELSE b
 
@@ -125,17 +116,21 @@ Silence ==
 \* Epochs (R30). After epoch 0, the first view of an epoch has no primary. Its log is the
 \* opening log, which ends with the change of voters.
 Span == MaxView + 1
-Views == 0..(MaxEpoch + 1) * Span - 1
-First(v) == v - (v % Span)
+LastView == IF MaxEpoch = 0 THEN MaxView ELSE Span + MaxView
+Views == 0..LastView
+First(v) == IF v < Span THEN 0 ELSE Span
 Opens(v) == v > 0 /\ v = First(v)
 Voters(v) == IF v < Span THEN 0..Founders-1 ELSE Leavers..N-1
-Leads(r, v) == /\ r \in Voters(v) /\ ~Opens(v)
-               /\ Cardinality({ q \in Voters(v) : q < r }) = (v % Span) % Cardinality(Voters(v))
+Primary(v) == (IF v < Span THEN 0 ELSE Leavers) + ((v - First(v)) % Cardinality(Voters(v)))
+Leads(r, v) == ~Opens(v) /\ r = Primary(v)
 
 Rules == INSTANCE MergeVote WITH Policy <- "persisted", Bugs <- {}
 ReplicationQuorum(v) == Rules!ReplicationQuorum(Cardinality(Voters(v)))
-ViewChangeQuorum(v)  == Rules!ViewChangeQuorum(Cardinality(Voters(v)))
-NackQuorum(v)        == Rules!NackQuorum(Cardinality(Voters(v)))
+ViewChangeQuorum(v) ==
+  IF Bug("core_one_quorum") THEN ReplicationQuorum(v)
+  ELSE Rules!ViewChangeQuorum(Cardinality(Voters(v)))
+NackQuorum(v) ==
+  Rules!NackQuorum(Cardinality(Voters(v))) - (IF Bug("core_nack_quorum_minus_one") THEN 1 ELSE 0)
 
 Prefix(log, op) == SubSeq(log, 1, Smaller(op, Len(log)))
 Prefixes(log) == { Prefix(log, op) : op \in 0..Len(log) }
@@ -146,7 +141,9 @@ ViewOf(e) == e[Len(e)].view
 \* The view in which new voters begin if the log ends with a change, and otherwise 0.
 ChangeOf(log) == IF log = <<>> THEN 0 ELSE log[Len(log)].change
 Ends(log, v) == First(ChangeOf(log)) > First(v)
-Settled(log, op) == op <= Len(log) /\ Has(committed, Prefix(log, op))
+\* A header in view v can only know of the commits of that view and of earlier ones.
+CommittedBy(v, op) == op = 0 \/ \E u \in 0..v : op <= msgs[u].commit
+Settled(log, op, v) == op <= Len(log) /\ Has(committed, Prefix(log, op)) /\ CommittedBy(v, op)
 StartOf(v) == CHOOSE log \in msgs[v].logs : TRUE
 \* The ops at which a log may begin.
 Bases(low, high) == IF Checkpoints THEN low..high ELSE {0}

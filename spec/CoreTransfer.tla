@@ -15,9 +15,11 @@ Release(r, R, e) ==
 \* an epoch has ended, so that op is no change of voters.  R17, R30.
 \* Go: internal/check/coremodel State.takeCheckpoint; impl/vsr Replica.onRebased.
 TakeCheckpoint(r) ==
-  LET R == rep[r] IN
+  LET R == rep[r]
+      executed == IF Bug("core_serve_checkpoint_ahead_of_commit") THEN R.log
+                  ELSE Prefix(R.log, R.commit_min) IN
   /\ Checkpoints
-  /\ \E e \in Above(Prefix(R.log, R.commit_min), R.checkpoint) : ChangeOf(e) = 0 /\ Release(r, R, e)
+  /\ \E e \in Above(executed, R.checkpoint) : ChangeOf(e) = 0 /\ Release(r, R, e)
 
 \* A checkpoint must be known to be committed, and be in the hash chain of the adopted log.
 MayInstall(R, e) ==
@@ -52,9 +54,11 @@ BeginInstall(r) ==
 \* Go: internal/check/coremodel State.install; impl/vsr Replica.finishTransfer.
 Install(r) ==
   LET R == rep[r]
-      op == Len(R.installing) IN
+      op == Len(R.installing)
+      Kept(log) == IF Bug("core_install_truncates") THEN R.installing ELSE log IN
   /\ R.installing # <<>>
   /\ Release(r, [R EXCEPT !.commit_min = op, !.executing = <<>>, !.installing = <<>>,
+                          !.log = Kept(@), !.tip = Kept(@),
                           !.merged = IF @ = <<>> THEN @
                                      ELSE <<[@[1] EXCEPT !.base = Larger(@, op)]>>],
              R.installing)

@@ -19,20 +19,26 @@ NewBases(R) == Bases(R.checkpoint,
 
 InView(R, status) ==
   [R EXCEPT !.status = status, !.view = R.pending.view, !.promised = R.pending.view,
-            !.pending = Idle, !.voted = FALSE, !.merged = <<>>, !.answers = {},
-            !.confirmations = {}]
+            !.pending = Idle, !.voted = FALSE, !.answers = {}, !.confirmations = {},
+            !.merged = IF Bug("core_merge_kept_over_views") /\ status = "view_change" THEN @
+                       ELSE <<>>]
 
 \* Adoption makes a log trusted. The replica must still never nack an op that it may have
 \* acknowledged, so the missing bodies of an untrusted log become doubtful. So do those of
 \* committed ops, whose marks may have been dropped below a base. R12, R15.
 WithLog(R, status, base) ==
   LET p == R.pending
-      missing == Above(p.log, base) \ R.stored
+      log == IF Bug("core_suffixless_adoption_trusts_old_entries") /\ base = Len(p.log)
+                /\ base = Len(R.log) THEN R.log ELSE p.log
+      missing == Above(log, base) \ R.stored
+      doubts_all == /\ R.untrusted /\ ~Bug("core_adoption_clears_doubt")
+                    /\ ~(Bug("core_wiped_is_trusted") /\ R.wiped)
+      known == IF Bug("core_doubt_ends_below_base") THEN 0 ELSE R.commit_max
   IN [InView(R, status) EXCEPT
-        !.log_view = p.log_view, !.log = p.log, !.tip = p.log, !.base = base,
+        !.log_view = p.log_view, !.log = log, !.tip = log, !.base = base,
         !.commit_max = Larger(@, p.commit), !.faulty = @ \cap missing,
         !.doubtful = { e \in missing \ R.faulty :
-                         e \in R.doubtful \/ R.untrusted \/ Len(e) <= R.commit_max },
+                         e \in R.doubtful \/ doubts_all \/ Len(e) <= known },
         !.untrusted = FALSE, !.wiped = FALSE, !.detached = {}, !.abstained = 0,
         !.refused = {}, !.intact = <<>>]
 
@@ -41,12 +47,13 @@ WithLog(R, status, base) ==
 \* Go: internal/check/coremodel State.beginViewChange; impl/vsr Replica.enterView.
 BeginViewChange(r) ==
   LET R == rep[r] IN
-  /\ IsUp(R) /\ IsIdle(R) /\ ~R.wiped
+  /\ IsUp(R) /\ IsIdle(R) /\ (~R.wiped \/ Bug("core_wiped_votes"))
   /\ \E v \in Views :
-       /\ v > R.view /\ v > First(Born) /\ r \in Voters(v)
+       /\ v > R.view /\ v > First(Born) /\ (r \in Voters(v) \/ Bug("core_learner_votes"))
        /\ IF First(v) = First(R.view) THEN v = R.view + 1 \/ msgs[v].left # {}
           ELSE /\ v = First(v) + 1
-               /\ \E u \in Views : u >= v /\ First(u) = First(v) /\ msgs[u].logs # {}
+               /\ \/ \E u \in Views : u >= v /\ First(u) = First(v) /\ msgs[u].logs # {}
+                  \/ Bug("core_merge_takes_old_log")
        /\ Begin(r, [Idle EXCEPT !.kind = "EnterViewChange", !.view = v], msgs)
 
 \* EnterViewChange(r): the new view is durable, and the replica announces it.  R1.
@@ -58,12 +65,16 @@ EnterViewChange(r) ==
 
 VoteOf(r, R, base) ==
   LET commit == Larger(R.commit_min, base)
-      ops == Above(R.log, commit)
-  IN [from |-> r, log_view |-> R.log_view, log |-> R.log, base |-> base, commit |-> commit,
+      hollow == { Len(e) : e \in Above(R.log, commit) \ R.stored }
+      log == IF Bug("core_vote_forgets_hollow") /\ hollow # {}
+             THEN Prefix(R.log, Rules!Min(hollow) - 1) ELSE R.log
+      ops == Above(log, commit)
+      spared == R.refused \cup (IF Bug("core_nack_faulty") THEN {} ELSE R.faulty)
+                          \cup (IF Bug("core_nack_in_doubt") THEN {} ELSE R.doubtful)
+  IN [from |-> r, log_view |-> R.log_view, log |-> log, base |-> base, commit |-> commit,
       untrusted |-> R.untrusted, stored |-> ops \cap R.stored,
       faulty |-> (ops \ R.stored) \cap R.faulty, detached |-> R.detached \cap R.stored,
-      nacked |-> IF R.untrusted THEN {}
-                 ELSE ops \ (R.stored \cup R.faulty \cup R.doubtful \cup R.refused)]
+      nacked |-> IF R.untrusted THEN {} ELSE ops \ (R.stored \cup spared)]
 
 \* SendVote(r): a voter sends its vote once a quorum has announced the view.  The vote may
 \* leave out committed ops.  R11, R12.
@@ -71,9 +82,9 @@ VoteOf(r, R, base) ==
 SendVote(r) ==
   LET R == rep[r] IN
   /\ R.status = "view_change" /\ ~R.voted /\ IsIdle(R) /\ r \in msgs[R.view].left
-  /\ Cardinality(msgs[R.view].left) >= ViewChangeQuorum(R.view)
+  /\ Cardinality(msgs[R.view].left) >= ViewChangeQuorum(R.view) \/ Bug("core_vote_before_quorum")
   /\ \E base \in Bases(R.base, Len(R.log)) :
-       /\ Settled(R.log, base)
+       /\ Settled(R.log, base, R.view)
        /\ Step(r, [R EXCEPT !.voted = TRUE],
                [msgs EXCEPT ![R.view].votes = @ \cup {VoteOf(r, R, base)}])
 
@@ -87,7 +98,7 @@ Abstain(r) ==
   /\ \E v \in Views :
        LET reached == UNION { msgs[u].left : u \in { u \in Views : u >= v /\ First(u) = First(v) } }
        IN /\ r \in Voters(v) /\ msgs[v].left # {}
-          /\ Cardinality(reached \ {r}) >= ViewChangeQuorum(v)
+          /\ Cardinality(reached \ {r}) >= ViewChangeQuorum(v) \/ Bug("core_abstains_early")
           /\ Step(r, [R EXCEPT !.abstained = Larger(@, v)],
                   [msgs EXCEPT ![v].left = @ \cup {r}, ![v].votes = @ \cup {blank}])
 
@@ -95,20 +106,31 @@ Abstain(r) ==
 \* The merge of a set D of votes. R12, R14, R15.
 
 IsBlank(m) == m.untrusted /\ m.log_view = 0 /\ m.log = <<>> /\ m.detached = {}
-Nacks(m, e) == ~m.untrusted /\ (~Has(m.log, e) \/ e \in m.nacked)
-Count(D, Holds(_)) == Cardinality({ m \in D : Holds(m) })
+Nacks(m, e) == (~m.untrusted \/ Bug("core_untrusted_nacks")) /\ (~Has(m.log, e) \/ e \in m.nacked)
+Senders(D) == { m.from : m \in D }
+Count(D, Holds(_)) == Cardinality(Senders({ m \in D : Holds(m) }))
+AllVoted(D, v) == Cardinality(Senders(D)) = Cardinality(Voters(v))
+
+\* A merge needs a quorum of trusted votes, or the votes of all. One vote must have a log of the
+\* view's epoch.
+IsBallot(D, v) ==
+  /\ \/ Count(D, LAMBDA m : ~m.untrusted \/ Bug("core_untrusted_counts")) >= ViewChangeQuorum(v)
+     \/ AllVoted(D, v)
+     \/ Bug("lone_vote")
+  /\ \E m \in D : m.log_view >= First(v) \/ Bug("core_merge_takes_old_log")
 
 \* The winner has the longest log of the highest log view, trusted or not.
 Winners(D) ==
-  { top \in D : \A m \in D : \/ m.log_view < top.log_view
-                             \/ m.log_view = top.log_view /\ Len(m.log) <= Len(top.log) }
+  LET LogView(m) == IF Bug("core_longest_log") THEN 0 ELSE m.log_view
+  IN { top \in D : \A m \in D : \/ LogView(m) < LogView(top)
+                                \/ LogView(m) = LogView(top) /\ Len(m.log) <= Len(top.log) }
 
 \* The winner's log goes on with the ops that an untrusted log knows to be committed, and then
 \* with the detached prepares of the winner's log view.
-RECURSIVE Attached(_, _, _)
 Attached(D, log, v) ==
-  LET next == { e \in UNION { m.detached : m \in D } : Parent(e) = log /\ ViewOf(e) = v }
-  IN IF next = {} THEN log ELSE Attached(D, CHOOSE e \in next : TRUE, v)
+  LET spare == { e \in UNION { m.detached : m \in D } : ViewOf(e) = v }
+      longer == {log} \cup { e \in spare : Has(e, log) /\ Above(e, Len(log)) \subseteq spare }
+  IN CHOOSE e \in longer : \A d \in longer : Len(d) <= Len(e)
 Continued(D, top) ==
   LET ahead == { m \in D : m.untrusted /\ m.commit > Len(top.log) }
       most == CHOOSE m \in ahead : \A x \in ahead : x.commit <= m.commit
@@ -120,12 +142,13 @@ Continued(D, top) ==
 Fate(R, D, e) ==
   LET held == e \in R.stored /\ (Has(R.log, e) \/ (R.merged # <<>> /\ Has(R.merged[1].log, e)))
       losses == Count(D, LAMBDA m : e \in m.faulty)
-      last_resort == \/ Replicated /\ losses < ReplicationQuorum(R.view)
+      may_lose == Replicated \/ Bug("core_last_resort_when_persisted")
+      last_resort == \/ may_lose /\ losses < ReplicationQuorum(R.view)
                      \/ losses = 0 /\ \E m \in D : IsBlank(m)
   IN CASE held \/ (\E m \in D : e \in m.stored \cup m.detached) -> "keep"
        [] Count(D, LAMBDA m : Nacks(m, e)) >= NackQuorum(R.view) -> "drop"
-       [] Cardinality(D) = Cardinality(Voters(R.view)) /\ last_resort -> "drop"
-       [] OTHER -> "open"
+       [] AllVoted(D, R.view) /\ last_resort -> "drop"
+       [] OTHER -> IF Bug("core_drop_without_nacks") THEN "drop" ELSE "open"
 
 \* The voters of the earlier epoch have committed the opening log, so nacks say nothing about it.
 Decide(R, D, log) ==
@@ -137,11 +160,13 @@ Decide(R, D, log) ==
 
 \* Under the replicated policy, a power loss at a quorum can take the newest committed ops. The
 \* group goes on without them, so they no longer count as committed. That is allowed only if all
-\* voters have voted, and none of them holds the first op that the merged log lacks.
+\* voters have voted, and none of them holds the first op that the merged log lacks. A late merge
+\* also lacks the ops of later views, and those are not lost.
 Surviving(voters, v, log) ==
   LET Holds(R, e) == e \in R.stored \/ Len(e) <= R.checkpoint
       lost == { e \in Above(committed, 0) :
-                  Has(log, Parent(e)) /\ ~Has(log, e) /\ \A q \in voters : ~Holds(rep[q], e) }
+                  /\ Has(log, Parent(e)) /\ ~Has(log, e) /\ CommittedBy(v, Len(e))
+                  /\ \A q \in voters : ~Holds(rep[q], e) }
   IN IF Replicated /\ voters = Voters(v) /\ lost # {} THEN Parent(CHOOSE e \in lost : TRUE)
      ELSE committed
 
@@ -153,12 +178,8 @@ Merge(r) ==
   /\ R.status = "view_change" /\ Leads(r, R.view) /\ R.voted /\ IsIdle(R)
   /\ R.merged # <<>> => R.merged[1].open # {} /\ R.log_view # R.view
   /\ \E D \in SUBSET msgs[R.view].votes :
-       LET voters == { m.from : m \in D } IN
-       /\ Cardinality(voters) = Cardinality(D) /\ r \in voters
-       /\ \/ Count(D, LAMBDA m : ~m.untrusted) >= ViewChangeQuorum(R.view)
-          \/ voters = Voters(R.view)
-          \/ Bug("lone_vote")
-       /\ \E m \in D : m.log_view >= First(R.view)
+       LET voters == Senders(D) IN
+       /\ Cardinality(voters) = Cardinality(D) /\ r \in voters /\ IsBallot(D, R.view)
        /\ \E top \in Winners(D) :
             LET merged == Decide(R, D, Continued(D, top))
                 known == Larger(R.commit_max, merged.commit)
@@ -200,7 +221,8 @@ BeginLead(r) ==
   LET R == rep[r] IN
   /\ R.merged # <<>> /\ IsIdle(R) /\ R.fetching = <<>> /\ R.installing = <<>>
   /\ R.merged[1].base <= R.commit_min
-  /\ Above(R.merged[1].log, Larger(R.merged[1].base, R.checkpoint)) \subseteq R.stored
+  /\ \/ Above(R.merged[1].log, Larger(R.merged[1].base, R.checkpoint)) \subseteq R.stored
+     \/ Bug("core_start_hollow")
   /\ BeginMerged(r, "Lead")
 
 \* Lead(r): the merged log is durable, and the view starts.  R2, R13.
@@ -211,7 +233,7 @@ Lead(r) ==
       known == Larger(R.commit_max, R.pending.commit) IN
   /\ MayComplete(R, "Lead")
   /\ \E base \in NewBases(R), commit \in known..(IF Checkpoints THEN Len(log) ELSE known) :
-       /\ base <= R.commit_min /\ (commit > known => Settled(log, commit))
+       /\ base <= R.commit_min /\ (commit > known => Settled(log, commit, R.view))
        /\ Step(r, [WithLog(R, "normal", base) EXCEPT !.commit_max = commit],
                [msgs EXCEPT ![R.view].starts = @ + 1, ![R.view].acks[r] = Len(log)])
 
@@ -220,9 +242,10 @@ Lead(r) ==
 \* cannot have formed a view-change quorum with it (R16).
 MayRecover(R, v, log) ==
   LET confirmed == { q \in Replicas : Leads(q, v) \/ [from |-> q, view |-> v] \in R.confirmations }
-  IN /\ \E a \in R.answers : a.view = v /\ a.op <= Len(log)
-     /\ R.wiped => /\ v >= R.abstained /\ ~Ends(log, v)
-                   /\ Cardinality(confirmed) > Cardinality(Voters(v)) - ViewChangeQuorum(v)
+  IN /\ (\E a \in R.answers : a.view = v /\ a.op <= Len(log)) \/ Bug("core_no_nonce")
+     /\ R.wiped => /\ v >= R.abstained /\ (~Ends(log, v) \/ Bug("core_wiped_rejoins_ended"))
+                   /\ \/ Cardinality(confirmed) > Cardinality(Voters(v)) - ViewChangeQuorum(v)
+                      \/ Bug("core_wiped_any_view")
 
 \* BeginAdopt(r): a replica begins to write a log that the primary of a started view has had.
 \* Within its own view, that log must be longer than its own.  R7, R11.
@@ -235,7 +258,8 @@ BeginAdopt(r) ==
        /\ \E log \in Prefixes(msgs[v].tip) :
             /\ Has(log, StartOf(v))
             /\ R.status = "normal" /\ v = R.view =>
-                 Checkpoints /\ Len(log) > Len(R.log) /\ R.tip = R.log
+                 /\ R.tip = R.log
+                 /\ (Checkpoints /\ Len(log) > Len(R.log)) \/ Bug("core_same_view_sv")
             /\ R.status = "recovering" => MayRecover(R, v, log)
             /\ \E commit \in 0..Smaller(msgs[v].commit, Len(log)) :
                  Begin(r, [kind |-> "Adopt", view |-> v, log_view |-> v, log |-> log,
@@ -255,11 +279,11 @@ BeginEpoch(r) ==
   LET R == rep[r]
       knows == R.status = "normal" /\ (R.commit_max >= Len(R.log) \/ Bug("enter_uncommitted"))
       told == UNION { msgs[v].logs : v \in { v \in Views : Opens(v) } } IN
-  /\ IsUp(R) /\ IsIdle(R) /\ ~R.wiped
+  /\ IsUp(R) /\ IsIdle(R) /\ (~R.wiped \/ Bug("core_wiped_enters_fresh"))
   /\ \E log \in {<<>>} \cup told \cup (IF knows THEN {R.log} ELSE {}) :
        LET named == IF log = <<>> THEN Born ELSE ChangeOf(log)
            first == First(named) IN
-       /\ first > R.view
+       /\ first > R.view \/ (Bug("core_enter_again") /\ first > 0)
        /\ \E v \in {first} \cup (IF r \in Voters(named) THEN {named} ELSE {}) :
             Begin(r, [kind |-> "EnterEpoch", view |-> v, log_view |-> first, log |-> log,
                       commit |-> Len(log)], Choose(first, log))

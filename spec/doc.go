@@ -73,6 +73,9 @@
 //  3. Add the smallest cfg that catches it, and a manifest entry. viewstamp check --cfg NAME prints
 //     the length of the counterexample. Set "tier_tlc": "nightly" if TLC needs more than a few
 //     seconds.
+//
+// A search of Core ends after a few steps, so a mutant of that module gets a run in CoreRuns.tla
+// and a cfg of CoreReplay instead. One of the golden cfgs of CoreReplay must follow that run too.
 //  4. Record all graphs with --write-golden. If it reports inadequate, add a small golden cfg whose
 //     graph the mutant changes.
 //  5. If production code can have the defect, add a patch to traces/testdata/mutants. A long

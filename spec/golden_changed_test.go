@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -60,7 +61,8 @@ func TestAChangedWordIsFoundInTheModulesThatHaveIt(t *testing.T) {
 		}
 		assert.Equal(t, stale, found, "a word of %s", module)
 		// They have no graphs: TLC checks the first, follows traces by the second, and Z3 the rest.
-		proof := strings.HasSuffix(module, "Proof") || module == "SetFacts" || module == "VSRLive"
+		partsOfProofs := []string{"CoreInvariant", "SetFacts", "VSRLive"}
+		proof := strings.HasSuffix(module, "Proof") || slices.Contains(partsOfProofs, module)
 		if module == "Refinement" || module == "TraceVSR" || proof {
 			assert.Empty(t, stale)
 			continue

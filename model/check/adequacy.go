@@ -87,7 +87,7 @@ func (o *AdequacyOutcome) list(cfgs []spec.Cfg) error {
 		if !cfg.IsClean() {
 			return fmt.Errorf("cfg %s enables a mutant, expected cfgs without mutants", cfg.Name)
 		}
-		if slices.ContainsFunc(o.Mutants, func(s MutantSeen) bool { return s.Module == cfg.Module }) {
+		if slices.ContainsFunc(o.Mutants, func(s MutantSeen) bool { return s.belongsTo(cfg) }) {
 			continue
 		}
 		mutants, err := spec.Mutants(cfg.Module)
@@ -99,6 +99,12 @@ func (o *AdequacyOutcome) list(cfgs []spec.Cfg) error {
 		}
 	}
 	return nil
+}
+
+// belongsTo reports whether a cfg can switch the mutant on. Several modules may share their
+// mutants, as CoreReplay has those of Core.
+func (s *MutantSeen) belongsTo(cfg spec.Cfg) bool {
+	return spec.ModuleOfMutants(cfg.Module) == spec.ModuleOfMutants(s.Module)
 }
 
 // glanceStates bounds the first look at a cfg: nearly every mutant shows within some
@@ -121,7 +127,7 @@ func (s *MutantSeen) search(
 	ctx context.Context, cfgs []spec.Cfg, first bool, states int,
 ) error {
 	for _, cfg := range cfgs {
-		if cfg.Module != s.Module {
+		if !s.belongsTo(cfg) {
 			continue
 		}
 		clean, err := newSubject(cfg, nil)

@@ -70,6 +70,24 @@ func coreConfig(cfg spec.Cfg) (core.Config, error) {
 	})
 }
 
+func coreReplayConfig(cfg spec.Cfg) (core.ReplayConfig, error) {
+	whole, err := coreConfig(cfg)
+	if err != nil {
+		return core.ReplayConfig{}, err
+	}
+	runs, err := core.ParseRuns(string(spec.Files()["CoreRuns.tla"]))
+	if err != nil {
+		return core.ReplayConfig{}, err
+	}
+	r := &reader{constants: cfg.Config.Constants}
+	followed := read(r, "Followed", r.constants.Set)
+	config := core.ReplayConfig{Config: whole, Followed: followed, Runs: runs}
+	if err := cmp.Or(r.err, config.Validate()); err != nil {
+		return core.ReplayConfig{}, fmt.Errorf("cfg %s: %w", cfg.Name, err)
+	}
+	return config, nil
+}
+
 func durableConfig(cfg spec.Cfg) (durable.Config, error) {
 	return plainConfig[durable.Config](offByDefault(offByDefault(cfg, "Existing"), "Shared"))
 }

@@ -90,10 +90,11 @@ func mutantsOf(t *testing.T, cfgs []spec.Cfg) int {
 	t.Helper()
 	modules, count := map[string]bool{}, 0
 	for _, cfg := range cfgs {
-		if modules[cfg.Module] {
+		owner := spec.ModuleOfMutants(cfg.Module)
+		if modules[owner] {
 			continue
 		}
-		modules[cfg.Module] = true
+		modules[owner] = true
 		mutants, err := spec.Mutants(cfg.Module)
 		require.NoError(t, err)
 		count += len(mutants)

@@ -66,6 +66,7 @@ func TestGoModelsHaveTheMutantsOfTheirModules(t *testing.T) {
 		"Planes":           namesOf(planes.Bugs()),
 		"ConsumerGroups":   namesOf(consumergroups.Bugs()),
 		"Core":             namesOf(core.Bugs()),
+		"CoreReplay":       namesOf(core.Bugs()),
 		"Host":             namesOf(host.Bugs()),
 		"Idle":             namesOf(idle.Bugs()),
 		"Failover":         namesOf(failover.Bugs()),

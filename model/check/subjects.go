@@ -45,6 +45,7 @@ var subjects = map[string]func(spec.Cfg) (subject, error){
 	"AtomicViewChange": plain(atomicConfig, atomic.Model, atomic.ActionCalls),
 	"ConsumerGroups":   plain(MembersConfig, consumergroups.Model, consumergroups.ActionCalls),
 	"Core":             plain(coreConfig, core.Model, core.ActionCalls),
+	"CoreReplay":       plain(coreReplayConfig, core.ReplayModel, core.ReplayCalls),
 	"Failover":         plain(failoverConfig, failover.Model, failover.ActionCalls),
 	"Durable":          plain(durableConfig, durable.Model, durable.ActionCalls),
 	"Fitness":          plain(plainConfig[fitness.Config], fitness.Model, fitness.ActionCalls),

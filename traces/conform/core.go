@@ -11,8 +11,8 @@ import (
 )
 
 // A trace of version 3 is validated against Core.tla, which has every feature of the server. If the
-// run stays within the features of VSR.tla, it must be a behaviour of that module too. VSR.tla has
-// a proof, so this second check ties the two specifications together on real runs.
+// run stays within the features of VSR.tla, it must be a behaviour of that module too. Only a few
+// simulated runs do, because a real node takes checkpoints.
 
 // newForCore returns the checker of a trace of version 3.
 func newForCore(header traces.Header, path string) (*Checker, error) {

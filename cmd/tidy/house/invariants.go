@@ -123,8 +123,12 @@ var cfgBugs = regexp.MustCompile(`(?m)^\s*Bugs\s*=\s*\{([^}]*)\}`)
 func checkMutants(t *Tree, report report) {
 	known := map[string]bool{}
 	all := t.cfgs()
-	all["VSR"] = append(all["VSR"], all["Refinement"]...) // Refinement has the mutants of VSR.
-	delete(all, "Refinement")
+	for borrower, owner := range map[string]string{"Refinement": "VSR", "CoreReplay": "Core"} {
+		if all[borrower] != nil { // It has the mutants of the owner.
+			all[owner] = append(all[owner], all[borrower]...)
+			delete(all, borrower)
+		}
+	}
 	for module, cfgs := range all {
 		total := 0
 		for _, part := range t.closure(module) {

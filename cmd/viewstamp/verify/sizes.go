@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"hash/fnv"
 	"slices"
+	"strings"
 
 	"github.com/viewstamp/viewstamp/internal/tla/prove"
 	"github.com/viewstamp/viewstamp/spec"
@@ -97,7 +98,7 @@ func Default() Sizes {
 	s.CleanTLC = cheapest(1, s.CleanTLC, quick.CleanTLC)
 	s.MutantsTLC = cheapest(2, s.MutantsTLC, quick.MutantsTLC)
 	small := func(c spec.Cfg) bool { // TLC needs seconds even for the smallest graph of Core.
-		return c.Golden && c.Distinct <= 1500 && c.Module != "Core"
+		return c.Golden && c.Distinct <= 1500 && !strings.HasPrefix(c.Module, "Core")
 	}
 	s.Graphs = cheapest(1, small, quick.Graphs)
 	s.proofStates = 0
@@ -116,8 +117,8 @@ func Default() Sizes {
 
 // longSearches lists the searches of cores that take too long for the default set.
 var longSearches = []string{
-	"core-210", "core-011-unreduced", "core-early-walks", "core-transfer-200", "core-transfer-110",
-	"core-wipe-110", "core-server-110",
+	"core-210", "core-011-unreduced", "core-early-walks", "core-transfer-200", "core-wipe-110",
+	"core-server-110",
 }
 
 // cheapest selects, for each module, the n cfgs accepted by keep that cost TLC the least.

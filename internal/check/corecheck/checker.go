@@ -49,6 +49,8 @@ type group struct {
 	cases map[string]int
 	// late has the faults that have struck only this group since each node's process began.
 	late [coremodel.ReplicasMax]lateFaults
+	// limits follows whether the group stays within what the proof of Core assumes.
+	limits coremodel.Limits
 	// created is set once a replica has booted in the first view of a new group.
 	created bool
 	// kept counts the prepares and views that the last call of forget has left.
@@ -80,6 +82,18 @@ func New(replicas int) *Checker {
 
 // Groups returns how many groups have had an event.
 func (c *Checker) Groups() int { return len(c.groups) }
+
+// BeyondProof returns, for each group that has left the assumptions of CoreProof.tla, the first one
+// that it has broken. The validator has checked the invariants in those groups too.
+func (c *Checker) BeyondProof() map[string]coremodel.Excess {
+	excesses := map[string]coremodel.Excess{}
+	for id, g := range c.groups {
+		if g.limits.Excess != "" {
+			excesses[id] = g.limits.Excess
+		}
+	}
+	return excesses
+}
 
 // State returns the specification's state of the replica of an event, as a trace shows it.
 func (c *Checker) State(e *traces.Event) traces.ReplicaState {
@@ -238,13 +252,18 @@ func (g *group) take(e *traces.Event) (step coremodel.Step, wrong string) {
 }
 
 // apply takes a step of the trace, and counts its disjuncts if the caller has asked for that.
-func (g *group) apply(step *coremodel.Step) coremodel.Refusal {
+func (g *group) apply(step *coremodel.Step) (refusal coremodel.Refusal) {
+	var taken []string
 	if g.cases == nil {
-		return g.Apply(step)
+		refusal = g.Apply(step)
+	} else {
+		taken, refusal = g.ApplyAndClassify(step)
 	}
-	taken, refusal := g.ApplyAndClassify(step)
 	for _, name := range taken {
 		g.cases[name]++
+	}
+	if refusal == "" {
+		g.limits.Note(g.State, step)
 	}
 	return refusal
 }

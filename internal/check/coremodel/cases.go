@@ -116,12 +116,12 @@ var faultDisjuncts = []disjunct{
 	{Restart, "installed", func(t *transition) bool {
 		return t.before.Installing != nil && t.Report.Checkpoint == t.before.Installing
 	}},
-	{Restart, "pending_log", func(t *transition) bool { return t.before.findsPending(t.Report) }},
+	{Restart, "pending_log", func(t *transition) bool { return t.findsPending(t.before, t.Report) }},
 	{Restart, "appended", func(t *transition) bool {
 		was := t.before
 		return was.keepsLog(was.LogView, was.Log, t.Report) && t.Report.Log != was.Log
 	}},
-	{Restart, "regains_trust", func(t *transition) bool { return t.before.regainsTrust(t.Report) }},
+	{Restart, "regains_trust", func(t *transition) bool { return t.regainsTrust(t.before, t.Report) }},
 	{Restart, "shorter_log", func(t *transition) bool {
 		return t.Report.LogView == t.before.LogView && !t.Report.Log.Has(t.before.Log)
 	}},
@@ -142,7 +142,7 @@ func (t *transition) drops() bool { return t.Entry != t.canonical }
 // isNacked reports whether a nack quorum exists for the first op that a merge has dropped.
 func (t *transition) isNacked() bool {
 	dropped := t.canonical.Prefix(t.Entry.Len() + 1)
-	nacks := count(t.votes, func(v *Vote) bool { return v.nacks(dropped) })
+	nacks := count(t.votes, func(v *Vote) bool { return t.nacks(v, dropped) })
 	return nacks >= t.nackQuorum(t.before.View)
 }
 

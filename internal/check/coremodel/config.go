@@ -20,15 +20,65 @@ type Config struct {
 	Bugs Bugs
 }
 
-// Bugs has a switch for each member of BugNames in CoreState.tla, which explains them.
+// Bugs has a switch for each member of BugNames in CoreMutants.tla, which explains them.
 type Bugs struct {
-	LearnerAcknowledges bool
-	EnterUncommitted    bool
-	LoneVote            bool
-	DamageIsTrusted     bool
-	CreatedTwice        bool
-	ReadTooEarly        bool
-	AnyCheckpoint       bool
+	LearnerAcknowledges                    bool
+	EnterUncommitted                       bool
+	LoneVote                               bool
+	DamageIsTrusted                        bool
+	CreatedTwice                           bool
+	ReadTooEarly                           bool
+	AnyCheckpoint                          bool
+	CoreCommitQuorumMinusOne               bool
+	CoreCommitBeforeStore                  bool
+	CorePrepareOkOfAnyView                 bool
+	CoreAckOverHole                        bool
+	CoreStaleBody                          bool
+	CoreWalkByOpNotChecksum                bool
+	CoreWalkTakesPipeline                  bool
+	CoreVolatileView                       bool
+	CoreHeadersVolatile                    bool
+	CoreNoNonce                            bool
+	CoreAnswerBeforeStore                  bool
+	CorePrimaryResumes                     bool
+	CoreSameViewSv                         bool
+	CoreStartHollow                        bool
+	CoreVoteForgetsHollow                  bool
+	CoreLongestLog                         bool
+	CoreOneQuorum                          bool
+	CoreNackQuorumMinusOne                 bool
+	CoreDropWithoutNacks                   bool
+	CoreLastResortWhenPersisted            bool
+	CoreMergeKeptOverViews                 bool
+	CoreNackFaulty                         bool
+	CoreNackInDoubt                        bool
+	CoreUntrustedNacks                     bool
+	CoreUntrustedCounts                    bool
+	CoreLostIsHollow                       bool
+	CoreAdoptionClearsDoubt                bool
+	CoreRestartClearsDoubt                 bool
+	CoreDoubtEndsBelowBase                 bool
+	CoreVoteBeforeQuorum                   bool
+	CoreWipedVotes                         bool
+	CoreWipedAnyView                       bool
+	CoreWipedIsTrusted                     bool
+	CoreAbstainsEarly                      bool
+	CoreSuffixlessAdoptionTrustsOldEntries bool
+	CoreServeCheckpointAheadOfCommit       bool
+	CoreTransferRewinds                    bool
+	CoreInstallTruncates                   bool
+	CoreInstallNotAtomic                   bool
+	CoreReadWithoutRound                   bool
+	CoreInheritedNotCommitted              bool
+	CoreLearnerVotes                       bool
+	CoreLearnerConfirms                    bool
+	CoreAppendAfterChange                  bool
+	CoreChangeByNewVoters                  bool
+	CoreOldQuorumSizes                     bool
+	CoreEnterAgain                         bool
+	CoreMergeTakesOldLog                   bool
+	CoreWipedEntersFresh                   bool
+	CoreWipedRejoinsEnded                  bool
 }
 
 // First returns the first view of the epoch of a view.
@@ -68,5 +118,17 @@ var (
 )
 
 func (c *Config) replicationQuorum(v View) int { return replicationQuorums[c.VotersOf(v).Count()] }
-func (c *Config) viewChangeQuorum(v View) int  { return viewChangeQuorums[c.VotersOf(v).Count()] }
-func (c *Config) nackQuorum(v View) int        { return nackQuorums[c.VotersOf(v).Count()] }
+
+func (c *Config) viewChangeQuorum(v View) int {
+	if c.Bugs.CoreOneQuorum {
+		return c.replicationQuorum(v)
+	}
+	return viewChangeQuorums[c.VotersOf(v).Count()]
+}
+
+func (c *Config) nackQuorum(v View) int {
+	if c.Bugs.CoreNackQuorumMinusOne {
+		return nackQuorums[c.VotersOf(v).Count()] - 1
+	}
+	return nackQuorums[c.VotersOf(v).Count()]
+}

@@ -45,16 +45,33 @@ func (s *State) Forget(all Set, margin Op) Set {
 
 func (s *State) forgetViews() {
 	oldestRecent := s.Views[max(len(s.Views)-viewsKept, 0)].View
-	s.Views = slices.DeleteFunc(s.Views, func(m *Messages) bool {
+	isNeeded := func(v View) bool {
 		for i := range s.Replicas {
 			r := &s.Replicas[i]
-			isNear := m.View >= r.View && m.View-r.View < viewsKept
-			if isNear || m.View == r.LogView || m.View == r.Pending.View {
-				return false
+			isNear := v >= r.View && v-r.View < viewsKept
+			if isNear || v == r.LogView || v == r.Pending.View {
+				return true
 			}
 		}
-		return m.View < oldestRecent && !s.opens(m.View)
-	})
+		return v >= oldestRecent || s.opens(v)
+	}
+	// Of a run of views that are not needed, the one with the highest commit number stays, so that
+	// committedBy keeps its answer for each view that is needed.
+	var kept []*Messages
+	var highest Op
+	for _, m := range s.Views {
+		switch {
+		case isNeeded(m.View):
+			kept = append(kept, m)
+		case m.Commit <= highest:
+		case len(kept) > 0 && !isNeeded(kept[len(kept)-1].View):
+			kept[len(kept)-1] = m
+		default:
+			kept = append(kept, m)
+		}
+		highest = max(highest, m.Commit)
+	}
+	s.Views = kept
 }
 
 // neededOps returns the ops of all entries in the state, and those that a step can still name.

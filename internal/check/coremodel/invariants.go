@@ -79,6 +79,10 @@ func (s *State) checkReplica(replica int) (all []Violation) {
 			"commit_max %d and head %d", replica, r.Checkpoint, r.Base, r.CommitMin, r.CommitMax,
 			r.Log.Len())...)
 	}
+	if r.Installing != nil && r.CommitMin > r.Installing.Op {
+		all = append(all, violation("InOrder", "replica %d has executed op %d, and installs the "+
+			"checkpoint of op %d", replica, r.CommitMin, r.Installing.Op)...)
+	}
 	return all
 }
 
@@ -130,7 +134,7 @@ func (s *State) checkViews(earlier, later *Messages) (all []Violation) {
 	}
 	for _, vote := range later.Votes {
 		for e := committed.Prefix(earlier.Acks[vote.From]); e.Len() > vote.Commit; e = e.Parent {
-			if vote.nacks(e) {
+			if s.nacks(vote, e) {
 				return append(all, violation("NacksAreTrue", "in view %d replica %d nacks the committed "+
 					"op %d, which it acknowledged in view %d", later.View, vote.From, e.Op, earlier.View)...)
 			}

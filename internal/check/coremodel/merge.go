@@ -9,8 +9,10 @@ func (v *Vote) IsBlank() bool {
 	return v.Untrusted && v.LogView == 0 && v.Log == nil && len(v.Detached) == 0
 }
 
-// nacks reports whether the vote states that its replica never acknowledged an entry.
-func (v *Vote) nacks(e *Entry) bool { return !v.Untrusted && (!v.Log.Has(e) || v.Nacked.Has(e)) }
+// nacks reports whether a vote states that its replica never acknowledged an entry.
+func (s *State) nacks(v *Vote, e *Entry) bool {
+	return (!v.Untrusted || s.Bugs.CoreUntrustedNacks) && (!v.Log.Has(e) || v.Nacked.Has(e))
+}
 
 func (m *Merged) withBase(base Op) *Merged {
 	moved := *m
@@ -22,7 +24,8 @@ func (m *Merged) withBase(base Op) *Merged {
 // headers above step.Base.
 func (s *State) merge(r *Replica, step *Step) Refusal {
 	votes := s.Ballot(r.View, step.Quorum, step.Blank)
-	trusted := count(votes, func(v *Vote) bool { return !v.Untrusted })
+	trusted := count(votes, func(v *Vote) bool { return !v.Untrusted || s.Bugs.CoreUntrustedCounts })
+	ofEpoch := count(votes, func(v *Vote) bool { return v.LogView >= s.First(r.View) })
 	switch {
 	case r.Status != ViewChange || s.Primary(r.View) != step.Replica || !r.Voted:
 		return "the replica is not a primary-elect that has voted"
@@ -34,7 +37,7 @@ func (s *State) merge(r *Replica, step *Step) Refusal {
 		return "a vote was never sent, or the replica's own is not counted"
 	case trusted < s.viewChangeQuorum(r.View) && step.Quorum != s.VotersOf(r.View) && !s.Bugs.LoneVote:
 		return "the votes are neither a quorum of trusted logs nor those of all voters"
-	case count(votes, func(v *Vote) bool { return v.LogView >= s.First(r.View) }) == 0:
+	case ofEpoch == 0 && !s.Bugs.CoreMergeTakesOldLog:
 		return "no vote has a log of this epoch"
 	}
 	for _, m := range s.Merges(step.Replica, votes, step.Abstention) {
@@ -48,7 +51,7 @@ func (s *State) merge(r *Replica, step *Step) Refusal {
 		}
 		r.Merged = m.withBase(step.Base)
 		if s.Replicated && step.Quorum == s.VotersOf(r.View) {
-			s.giveUpLostOps(step.Quorum, m.Log)
+			s.giveUpLostOps(step.Quorum, r.View, m.Log)
 		}
 		return ""
 	}
@@ -58,12 +61,12 @@ func (s *State) merge(r *Replica, step *Step) Refusal {
 // giveUpLostOps shortens the committed log to its part in a merged log, if no voter holds the next
 // op. For example, all replicas acknowledge op 119 from their page caches, and then lose power. The
 // replicated policy allows the next view to give that number to another op. Spec Surviving.
-func (s *State) giveUpLostOps(voters Replicas, merged *Entry) {
+func (s *State) giveUpLostOps(voters Replicas, v View, merged *Entry) {
 	var lost *Entry
 	for e := s.Committed; !merged.Has(e); e = e.Parent {
 		lost = e
 	}
-	if lost == nil {
+	if lost == nil || !s.committedBy(v, lost.Op) {
 		return
 	}
 	for _, voter := range voters.Members() {
@@ -95,14 +98,19 @@ func (s *State) Ballot(v View, quorum, blank Replicas) []*Vote {
 func (s *State) Merges(replica int, votes []*Vote, abstention bool) []*Merged {
 	var results []*Merged
 	for _, top := range votes {
-		beats := func(v *Vote) bool {
-			return v.LogView > top.LogView || v.LogView == top.LogView && v.Log.Len() > top.Log.Len()
-		}
-		if !slices.ContainsFunc(votes, beats) {
+		if !slices.ContainsFunc(votes, func(v *Vote) bool { return s.beats(v, top) }) {
 			results = append(results, s.decide(replica, votes, continued(votes, top), abstention))
 		}
 	}
 	return results
+}
+
+// beats reports whether one vote has a more recent log than another. Spec Winners.
+func (s *State) beats(a, b *Vote) bool {
+	if a.LogView != b.LogView && !s.Bugs.CoreLongestLog {
+		return a.LogView > b.LogView
+	}
+	return a.Log.Len() > b.Log.Len()
 }
 
 // continued returns the log of the winning vote, extended with what damaged logs still hold.
@@ -146,16 +154,17 @@ func (s *State) decide(replica int, votes []*Vote, log *Entry, abstention bool) 
 		}
 	}
 	allVoted := len(votes) == s.VotersOf(r.View).Count()
+	mayLose := s.Replicated || s.Bugs.CoreLastResortWhenPersisted
 	abstained := abstention && slices.ContainsFunc(votes, (*Vote).IsBlank)
 	for _, e := range log.Above(m.Commit) {
 		held := r.Stored.Has(e) && (r.Log.Has(e) || r.Merged != nil && r.Merged.Log.Has(e))
 		proofs := count(votes, func(v *Vote) bool { return v.Stored.Has(e) || v.Detached.Has(e) })
-		nacks := count(votes, func(v *Vote) bool { return v.nacks(e) })
+		nacks := count(votes, func(v *Vote) bool { return s.nacks(v, e) })
 		losses := count(votes, func(v *Vote) bool { return v.Faulty.Has(e) })
-		lastResort := s.Replicated && losses < s.replicationQuorum(r.View) || abstained && losses == 0
+		lastResort := mayLose && losses < s.replicationQuorum(r.View) || abstained && losses == 0
 		switch {
 		case held || proofs > 0:
-		case nacks >= s.nackQuorum(r.View) || allVoted && lastResort:
+		case nacks >= s.nackQuorum(r.View) || allVoted && lastResort, s.Bugs.CoreDropWithoutNacks:
 			m.Log = e.Parent
 			return m
 		default:

@@ -10,7 +10,7 @@ func (s *State) request(r *Replica, step *Step) Refusal {
 		return notPrimary
 	case !r.isIdle():
 		return notIdle
-	case s.ends(r.Tip, r.View):
+	case s.ends(r.Tip, r.View) && !s.Bugs.CoreAppendAfterChange:
 		return "the log ends with a change of voters"
 	case change != 0 && (s.First(change) <= s.First(r.View) || s.opens(change)):
 		return "the change names no view with a primary in a later epoch"
@@ -72,9 +72,10 @@ func (s *State) acknowledge(r *Replica, step *Step) Refusal {
 		return notBackup
 	case r.Installing != nil:
 		return installing
-	case !r.knows(e) || !r.Stored.Has(e):
+	case !r.Stored.Has(e), !r.knows(e) && (!s.Bugs.CoreStaleBody || e.Op > r.Log.Len()):
 		return "the prepare is not stored in the log"
-	case e.Op > r.CommitMin && (r.Base > r.CommitMin || r.Stored.Lacking(e, r.CommitMin) != nil):
+	case e.Op <= r.CommitMin || s.Bugs.CoreAckOverHole:
+	case r.Base > r.CommitMin || r.Stored.Lacking(e, r.CommitMin) != nil:
 		return "an earlier op is neither executed nor stored"
 	}
 	acked := &s.send(r.View).Acks[step.Replica]
@@ -85,33 +86,80 @@ func (s *State) acknowledge(r *Replica, step *Step) Refusal {
 // commit commits the next op with the acknowledgements of step.Quorum.
 func (s *State) commit(r *Replica, step *Step) Refusal {
 	op := r.CommitMax + 1
+	e := s.committable(r).Prefix(op)
 	switch {
 	case !s.IsPrimary(step.Replica):
 		return notPrimary
-	case op > r.Log.Len():
+	case e.Len() < op:
 		return "the primary has not stored the op"
-	case step.Quorum&^s.VotersOf(r.View) != 0 && !s.Bugs.LearnerAcknowledges:
+	case step.Quorum&^s.counted(r, e) != 0:
 		return "the quorum counts a learner"
-	case step.Quorum&^s.Acknowledgers(r.View, op) != 0:
+	case step.Quorum&^s.acknowledgers(step.Replica) != 0:
 		return "the quorum counts a replica that has not acknowledged the op in this view"
-	case step.Quorum.Count() < s.replicationQuorum(r.View):
+	case step.Quorum.Count() < s.commitQuorum(r.View):
 		return "the acknowledgements are fewer than a replication quorum"
 	}
 	r.CommitMax = op
-	if e := r.Log.Prefix(op); e.Parent == s.Committed {
+	if e.Parent == s.Committed {
 		s.Committed = e
 	}
 	return ""
 }
 
-// Acknowledgers returns the replicas that have acknowledged an op in a view.
-func (s *State) Acknowledgers(v View, op Op) (all Replicas) {
-	for replica, acked := range s.In(v).Acks {
-		if acked >= op {
-			all |= Only(replica)
+// committable returns the log whose ops a primary may commit.
+func (s *State) committable(r *Replica) *Entry {
+	if s.Bugs.CoreCommitBeforeStore {
+		return r.Tip
+	}
+	return r.Log
+}
+
+// counted returns the replicas whose acknowledgements of an entry a primary may count.
+func (s *State) counted(r *Replica, e *Entry) Replicas {
+	switch {
+	case s.Bugs.LearnerAcknowledges:
+		return ^Replicas(0)
+	case s.Bugs.CoreChangeByNewVoters && e.change() != 0:
+		return s.VotersOf(e.Change)
+	}
+	return s.VotersOf(r.View)
+}
+
+// commitQuorum returns the number of acknowledgements that commit an op in a view.
+func (s *State) commitQuorum(v View) int {
+	switch {
+	case s.Bugs.CoreCommitQuorumMinusOne:
+		return s.replicationQuorum(v) - 1
+	case s.Bugs.CoreOldQuorumSizes:
+		return s.replicationQuorum(0)
+	}
+	return s.replicationQuorum(v)
+}
+
+// acknowledgers returns the replicas that have acknowledged the next op of a primary.
+func (s *State) acknowledgers(primary int) (all Replicas) {
+	r := &s.Replicas[primary]
+	views := []*Messages{s.In(r.View)}
+	if s.Bugs.CorePrepareOkOfAnyView {
+		views = s.Views
+	}
+	for _, view := range views {
+		for replica, acked := range view.Acks {
+			if acked > r.CommitMax {
+				all |= Only(replica)
+			}
 		}
 	}
+	if s.Bugs.CoreCommitBeforeStore {
+		all |= Only(primary)
+	}
 	return all
+}
+
+// Supporters returns all replicas that a primary can count for its next commit.
+func (s *State) Supporters(primary int) Replicas {
+	r := &s.Replicas[primary]
+	return s.acknowledgers(primary) & s.counted(r, s.committable(r).Prefix(r.CommitMax+1))
 }
 
 // learnCommit takes the commit number step.Commit from another replica of the view.
@@ -130,25 +178,33 @@ func (s *State) learnCommit(r *Replica, step *Step) Refusal {
 	return ""
 }
 
-func (s *State) beginExecute(r *Replica, _ *Step) Refusal {
+// beginExecute gives the next op to the state machine. Only a mutant reads step.Entry.
+func (s *State) beginExecute(r *Replica, step *Step) Refusal {
 	op := r.CommitMin + 1
-	isReady := func(op Op) bool {
-		return op > r.Base && op <= min(r.CommitMax, r.Log.Len()) && r.Stored.Has(r.Log.Prefix(op))
+	e := r.Log.Prefix(op)
+	if s.Bugs.CoreWalkByOpNotChecksum {
+		e = step.Entry
 	}
 	switch {
 	case r.Status != Normal:
 		return "the replica is not in status normal"
 	case !r.isIdle():
 		return notIdle
-	case r.Fetching != nil || r.Installing != nil:
+	case r.Fetching != nil || r.Installing != nil && !s.Bugs.CoreTransferRewinds:
 		return "a state transfer is in progress"
-	case !isReady(op):
+	case e.Len() != op || !s.isReady(r, e):
 		return "the next op is not committed and stored"
-	case r.Log.Prefix(op).Change != 0 && !isReady(op+1):
+	case e.Change != 0 && (r.Log.Len() == op || !s.isReady(r, r.Log.Prefix(op+1))):
 		return "the op after a change of voters is not committed and stored"
 	}
-	r.Executing = r.Log.Prefix(op)
+	r.Executing = e
 	return ""
+}
+
+// isReady reports whether a replica has the body of an entry, and knows that its op is committed.
+func (s *State) isReady(r *Replica, e *Entry) bool {
+	isCommitted := e.Op <= r.CommitMax || s.Bugs.CoreWalkTakesPipeline
+	return isCommitted && e.Op > r.Base && e.Op <= r.Log.Len() && r.Stored.Has(e)
 }
 
 func (s *State) execute(r *Replica, _ *Step) Refusal {
@@ -236,10 +292,11 @@ func (s *State) receiveRead(r *Replica, step *Step) Refusal {
 		return "the log ends with a change of voters"
 	}
 	view := s.send(r.View)
-	view.Reads = append(view.Reads, Read{
-		Index: max(r.CommitMax, view.Logs[0].Len()), Confirmed: Only(step.Replica),
-		Committed: s.Committed.Len(),
-	})
+	read := Read{Index: r.CommitMax, Confirmed: Only(step.Replica), Committed: s.Committed.Len()}
+	if !s.Bugs.CoreInheritedNotCommitted {
+		read.Index = max(read.Index, view.Logs[0].Len())
+	}
+	view.Reads = append(view.Reads, read)
 	return ""
 }
 
@@ -248,7 +305,7 @@ func (s *State) mayConfirm(replica int) Refusal {
 	switch r := &s.Replicas[replica]; {
 	case r.Status != Normal && r.Status != ViewChange:
 		return "a recovering replica confirms no view"
-	case !s.VotersOf(r.View).Has(replica):
+	case !s.VotersOf(r.View).Has(replica) && !s.Bugs.CoreLearnerConfirms:
 		return notVoter
 	}
 	return ""
@@ -273,7 +330,7 @@ func (s *State) answerRead(r *Replica, step *Step) Refusal {
 		return notPrimary
 	case len(view.Reads) == 0:
 		return "no read is waiting"
-	case view.Reads[0].Confirmed.Count() < s.replicationQuorum(r.View):
+	case view.Reads[0].Confirmed.Count() < s.replicationQuorum(r.View) && !s.Bugs.CoreReadWithoutRound:
 		return "no replication quorum has confirmed the view since the read arrived"
 	case r.CommitMin < view.Reads[0].Index && !s.Bugs.ReadTooEarly:
 		return "the primary has not executed every op that the read must see"

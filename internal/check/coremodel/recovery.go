@@ -150,13 +150,21 @@ func (s *State) restart(r *Replica, step *Step) Refusal {
 		}
 	}
 	var intact *Holding
-	if b.Untrusted && !r.findsPending(b) {
+	if b.Untrusted && !s.findsPending(r, b) {
 		if intact = r.Intact; !r.Untrusted && !b.Wiped {
 			intact = r.holding()
 		}
 	}
+	status, promised := Recovering, r.Promised
+	if s.Bugs.CorePrimaryResumes && s.IsPrimary(step.Replica) && b.View == r.View {
+		status = Normal
+		s.send(r.View).Starts++
+	}
+	if r.endsWipe(b) {
+		promised = b.View
+	}
 	*r = Replica{
-		Status: Recovering, View: b.View, Promised: r.Promised, LogView: b.LogView,
+		Status: status, View: b.View, Promised: promised, LogView: b.LogView,
 		Log: b.Log, Tip: b.Log, Base: b.Base, Written: r.Written, Stored: slices.Clone(b.Stored),
 		Faulty: slices.Clone(b.Faulty), Doubtful: slices.Clone(b.Doubtful), Detached: b.Detached,
 		Untrusted: b.Untrusted, Wiped: b.Wiped, Struck: r.Struck, Intact: intact,
@@ -175,7 +183,8 @@ func (s *State) checkShape(r *Replica, b *Report) Refusal {
 	switch {
 	case b.LogView > b.View || b.Wiped && !b.Untrusted:
 		return "the log view is above the view, or a wiped replica trusts its log"
-	case b.Base < b.Checkpoint.Len() || !b.Log.Has(b.Checkpoint) || !s.settled(b.Log, b.Base):
+	case b.Base < b.Checkpoint.Len() || !b.Log.Has(b.Checkpoint),
+		!s.settled(b.Log, b.Base, b.View):
 		return "the log does not begin at a committed op at or above the checkpoint"
 	case !b.Stored.all(func(e *Entry) bool { return e.Op > b.Checkpoint.Len() && r.Written.Has(e) }):
 		return "the boot finds a body that was never written to this disk"
@@ -189,27 +198,30 @@ func (s *State) checkView(r *Replica, b *Report) Refusal {
 	p := &r.Pending
 	isPending := p.Kind != 0 && (b.View == p.View || p.ChangesLog() && b.View == p.LogView)
 	switch {
-	case b.View < r.Promised:
+	case b.View < r.Promised && !s.Bugs.CoreVolatileView:
 		return "the boot forgets a view that the replica has acted in"
 	case b.View == r.View, isPending && b.View > r.View:
 	case b.View > r.View:
 		return "the boot finds a view that the replica never wrote"
-	case r.Faults&FaultLog == 0:
+	case r.Faults&FaultLog == 0 && !s.Bugs.CoreVolatileView:
 		return "no recorded fault explains the lower view"
 	}
 	switch {
 	case b.Wiped && !r.Wiped && r.Status != "":
 		return "no recorded fault explains the loss of the disk"
-	case !b.Wiped && r.Wiped && !p.ChangesLog():
+	case r.endsWipe(b) && (!p.ChangesLog() || b.View != p.View):
 		return "the replica has lost its disk, and boots as if it had not"
 	}
 	return ""
 }
 
+// endsWipe reports whether a boot finds that a wiped replica has adopted a view.
+func (r *Replica) endsWipe(b *Report) bool { return r.Wiped && !b.Wiped }
+
 func (s *State) checkCheckpoint(r *Replica, b *Report) Refusal {
 	e := b.Checkpoint
 	switch {
-	case e.Len() < r.Checkpoint && r.Faults&FaultSnapshot == 0:
+	case e.Len() < r.Checkpoint && r.Faults&FaultSnapshot == 0 && !s.Bugs.CoreInstallNotAtomic:
 		return "no recorded fault explains the loss of the checkpoint"
 	case e.Len() > r.CommitMin && e != r.Executing && e != r.Installing:
 		return "the checkpoint was neither executed nor being installed here"
@@ -230,8 +242,8 @@ func (r *Replica) holding() *Holding {
 }
 
 // regainsTrust reports whether a boot trusts a log that was untrusted, without an adoption.
-func (r *Replica) regainsTrust(b *Report) bool {
-	return r.Untrusted && !b.Untrusted && !r.findsPending(b)
+func (s *State) regainsTrust(r *Replica, b *Report) bool {
+	return r.Untrusted && !b.Untrusted && !s.findsPending(r, b)
 }
 
 // keepsLog reports whether a boot finds a log again, with some of the appends that were in flight.
@@ -246,8 +258,9 @@ func (r *Replica) findsIntact(b *Report) bool {
 }
 
 // findsPending reports whether a boot finds the log that the replica was writing.
-func (r *Replica) findsPending(b *Report) bool {
-	return r.Pending.ChangesLog() && b.LogView == r.Pending.LogView && b.Log == r.Pending.Log
+func (s *State) findsPending(r *Replica, b *Report) bool {
+	hasLog := b.Log == r.Pending.Log || s.Bugs.CoreHeadersVolatile && b.Log == r.Log
+	return r.Pending.ChangesLog() && b.LogView == r.Pending.LogView && hasLog
 }
 
 func (s *State) checkLog(r *Replica, b *Report) Refusal {
@@ -257,9 +270,9 @@ func (s *State) checkLog(r *Replica, b *Report) Refusal {
 		isOfView = b.Log.Has(view.Logs[0])
 	}
 	switch {
-	case r.findsPending(b):
+	case s.findsPending(r, b):
 		return ""
-	case r.regainsTrust(b):
+	case s.regainsTrust(r, b) && !s.Bugs.CoreRestartClearsDoubt:
 		if !r.findsIntact(b) {
 			return "an untrusted log is trusted again, and is neither whole nor newly adopted"
 		}
@@ -280,8 +293,11 @@ func (s *State) checkLog(r *Replica, b *Report) Refusal {
 }
 
 // MayHaveAcked reports whether a boot must mark an entry of its log whose body it lacks.
-func (r *Replica) MayHaveAcked(b *Report, e *Entry) bool {
-	if r.regainsTrust(b) && r.Intact != nil {
+func (s *State) MayHaveAcked(r *Replica, b *Report, e *Entry) bool {
+	if s.Bugs.CoreLostIsHollow {
+		return false
+	}
+	if s.regainsTrust(r, b) && r.Intact != nil {
 		return e.Op > b.Base && (r.Intact.Had.Has(e) || e.Op <= r.Intact.Base)
 	}
 	had := r.Stored.Has(e) || r.Faulty.Has(e) || r.Doubtful.Has(e)
@@ -299,7 +315,7 @@ func (s *State) checkBodies(r *Replica, b *Report) Refusal {
 		case b.Stored.Has(e):
 		case r.Stored.Has(e) && !s.losesPrepares(r):
 			return "no recorded fault explains the loss of a body"
-		case r.MayHaveAcked(b, e) && !b.Faulty.Has(e) && !b.Doubtful.Has(e):
+		case s.MayHaveAcked(r, b, e) && !b.Faulty.Has(e) && !b.Doubtful.Has(e):
 			return "a missing body may have been acknowledged, and is not marked"
 		}
 	}
@@ -312,8 +328,12 @@ func (s *State) receiveProbe(r *Replica, step *Step) Refusal {
 	if !s.IsPrimary(step.Replica) {
 		return notPrimary
 	}
+	sent := r.Tip
+	if s.Bugs.CoreAnswerBeforeStore {
+		sent = r.Log
+	}
 	if peer.Status == Recovering && !peer.HasAnswer(r.View) {
-		peer.Answers = append(peer.Answers, Answer{View: r.View, Op: r.Tip.Len()})
+		peer.Answers = append(peer.Answers, Answer{View: r.View, Op: sent.Len()})
 	}
 	return ""
 }
@@ -346,15 +366,15 @@ func (s *State) mayRecover(r *Replica, step *Step) Refusal {
 		}
 	}
 	switch {
-	case !slices.ContainsFunc(r.Answers, answers):
+	case !slices.ContainsFunc(r.Answers, answers) && !s.Bugs.CoreNoNonce:
 		return "the log answers no probe of this boot, or lacks a prepare sent before the probe"
 	case !r.Wiped:
 		return ""
 	case v < r.Abstained:
 		return "the replica has abstained in a later view"
-	case s.ends(step.Entry, v):
+	case s.ends(step.Entry, v) && !s.Bugs.CoreWipedRejoinsEnded:
 		return "the log ends its epoch, and the lost disk may have voted in the next"
-	case confirmed.Count() <= s.VotersOf(v).Count()-s.viewChangeQuorum(v):
+	case confirmed.Count() <= s.VotersOf(v).Count()-s.viewChangeQuorum(v) && !s.Bugs.CoreWipedAnyView:
 		return "too few voters have confirmed the view to the wiped replica"
 	}
 	return ""

@@ -282,9 +282,15 @@ func (s *State) isBackup(replica int) bool {
 	return s.Replicas[replica].Status == Normal && !s.IsPrimary(replica)
 }
 
-// settled reports whether a log is committed up to an op.
-func (s *State) settled(log *Entry, op Op) bool {
-	return op <= log.Len() && s.Committed.Has(log.Prefix(op))
+// committedBy reports whether a view or an earlier one has committed an op.
+func (s *State) committedBy(v View, op Op) bool {
+	hasCommitted := func(m *Messages) bool { return m.View <= v && op <= m.Commit }
+	return op == 0 || slices.ContainsFunc(s.Views, hasCommitted)
+}
+
+// settled reports whether a replica in a view can know that a log is committed up to an op.
+func (s *State) settled(log *Entry, op Op, v View) bool {
+	return op <= log.Len() && s.Committed.Has(log.Prefix(op)) && s.committedBy(v, op)
 }
 
 // isUp reports whether the replica has booted from its present disk.

@@ -6,7 +6,8 @@ package coremodel
 func (s *State) takeCheckpoint(r *Replica, step *Step) Refusal {
 	e := step.Entry
 	switch {
-	case e.Len() <= r.Checkpoint || e.Op > r.CommitMin || !r.Log.Has(e):
+	case e.Len() <= r.Checkpoint || !r.Log.Has(e),
+		e.Op > r.CommitMin && !s.Bugs.CoreServeCheckpointAheadOfCommit:
 		return "the op is not executed here, or the checkpoint already covers it"
 	case e.Change != 0:
 		return "no checkpoint may end at a change of voters"
@@ -81,6 +82,9 @@ func (s *State) install(r *Replica, _ *Step) Refusal {
 	}
 	s.release(r, e)
 	r.CommitMin, r.Executing, r.Installing = e.Op, nil, nil
+	if s.Bugs.CoreInstallTruncates {
+		r.Log, r.Tip = e, e
+	}
 	if r.Merged != nil {
 		r.Merged = r.Merged.withBase(max(r.Merged.Base, e.Op))
 	}

@@ -15,15 +15,16 @@ func (s *State) beginViewChange(r *Replica, step *Step) Refusal {
 		return notUp
 	case !r.isIdle():
 		return notIdle
-	case r.Wiped:
+	case r.Wiped && !s.Bugs.CoreWipedVotes:
 		return "a wiped replica joins no view change"
 	case v <= r.View || v <= s.First(s.Born):
 		return "the view is not newer, or is of an epoch before the group began"
-	case !s.VotersOf(v).Has(step.Replica):
+	case !s.VotersOf(v).Has(step.Replica) && !s.Bugs.CoreLearnerVotes:
 		return notVoter
 	case sameEpoch && v != r.View+1 && s.In(v).Left == 0:
 		return "the view is not the next one, and no replica has announced it"
-	case !sameEpoch && (v != s.First(v)+1 || !slices.ContainsFunc(s.from(v), hasLog)):
+	case sameEpoch:
+	case v != s.First(v)+1, !slices.ContainsFunc(s.from(v), hasLog) && !s.Bugs.CoreMergeTakesOldLog:
 		return "without the opening log, a voter joins only an epoch in which a view has a log"
 	}
 	r.Pending = Pending{Kind: EnterViewChange, View: v}
@@ -51,27 +52,35 @@ func (r *Replica) mayComplete(step *Step) Refusal {
 }
 
 // complete puts the pending change into effect.
-func (r *Replica) complete(status Status, base Op) {
+func (s *State) complete(r *Replica, status Status, base Op) {
 	p := r.Pending
+	if s.Bugs.CoreSuffixlessAdoptionTrustsOldEntries && base == p.Log.Len() && base == r.Log.Len() {
+		p.Log = r.Log
+	}
+	if !s.Bugs.CoreMergeKeptOverViews || status != ViewChange {
+		r.Merged = nil
+	}
 	if p.ChangesLog() {
-		r.Faulty, r.Doubtful = r.marksIn(p.Log, base)
+		r.Faulty, r.Doubtful = s.marksIn(r, p.Log, base)
 		r.LogView, r.Log, r.Tip, r.Base = p.LogView, p.Log, p.Log, base
 		r.CommitMax = max(r.CommitMax, p.Commit)
 		r.Untrusted, r.Wiped, r.Detached, r.Abstained = false, false, nil, 0
 		r.Refused, r.Intact = nil, nil
 	}
 	r.Status, r.View, r.Promised = status, p.View, p.View
-	r.Pending, r.Voted, r.Merged, r.Answers, r.Confirmations = Pending{}, false, nil, nil, nil
+	r.Pending, r.Voted, r.Answers, r.Confirmations = Pending{}, false, nil, nil
 }
 
 // marksIn returns the missing bodies of a new log that the replica must never nack.
-func (r *Replica) marksIn(log *Entry, base Op) (faulty, doubtful Set) {
+func (s *State) marksIn(r *Replica, log *Entry, base Op) (faulty, doubtful Set) {
+	clearsDoubt := s.Bugs.CoreAdoptionClearsDoubt || s.Bugs.CoreWipedIsTrusted && r.Wiped
+	doubtsAll := r.Untrusted && !clearsDoubt
 	for _, e := range log.Above(base) {
 		switch {
 		case r.Stored.Has(e):
 		case r.Faulty.Has(e):
 			faulty = append(faulty, e)
-		case r.Doubtful.Has(e) || r.Untrusted || e.Op <= r.CommitMax:
+		case r.Doubtful.Has(e) || doubtsAll, e.Op <= r.CommitMax && !s.Bugs.CoreDoubtEndsBelowBase:
 			doubtful = append(doubtful, e)
 		}
 	}
@@ -82,7 +91,7 @@ func (s *State) enterViewChange(r *Replica, step *Step) Refusal {
 	if refusal := r.mayComplete(step); refusal != "" {
 		return refusal
 	}
-	r.complete(ViewChange, 0)
+	s.complete(r, ViewChange, 0)
 	s.send(r.View).Left |= Only(step.Replica)
 	return ""
 }
@@ -94,29 +103,43 @@ func (s *State) sendVote(r *Replica, step *Step) Refusal {
 		return "the replica is in no view change, or has voted in it"
 	case !r.isIdle():
 		return notIdle
-	case left.Count() < s.viewChangeQuorum(r.View):
+	case left.Count() < s.viewChangeQuorum(r.View) && !s.Bugs.CoreVoteBeforeQuorum:
 		return "no view-change quorum has announced the view"
-	case step.Base < r.Base || !s.settled(r.Log, step.Base):
+	case step.Base < r.Base || !s.settled(r.Log, step.Base, r.View):
 		return "the vote leaves out an op that is not committed"
 	}
+	r.Voted = true
+	s.send(r.View).addVote(s.voteOf(step.Replica, step.Base))
+	return ""
+}
+
+// voteOf returns the vote of a replica, with the headers above a base.
+func (s *State) voteOf(replica int, base Op) *Vote {
+	r := &s.Replicas[replica]
 	vote := &Vote{
-		From: step.Replica, LogView: r.LogView, Log: r.Log, Base: step.Base,
-		Commit: max(r.CommitMin, step.Base), Untrusted: r.Untrusted,
-		Detached: r.Detached.Where(r.Stored.Has),
+		From: replica, LogView: r.LogView, Log: r.Log, Base: base, Commit: max(r.CommitMin, base),
+		Untrusted: r.Untrusted, Detached: r.Detached.Where(r.Stored.Has),
 	}
-	for _, e := range r.Log.Above(vote.Commit) {
-		switch {
-		case r.Stored.Has(e):
+	if s.Bugs.CoreVoteForgetsHollow {
+		if hollow := r.Stored.Lacking(r.Log, vote.Commit); hollow != nil {
+			vote.Log = r.Log.Prefix(hollow[0] - 1)
+		}
+	}
+	for _, e := range vote.Log.Above(vote.Commit) {
+		if r.Stored.Has(e) {
 			vote.Stored = append(vote.Stored, e)
-		case r.Faulty.Has(e):
+			continue
+		}
+		if r.Faulty.Has(e) {
 			vote.Faulty = append(vote.Faulty, e)
-		case !r.Doubtful.Has(e) && !r.Refused.Has(e) && !r.Untrusted:
+		}
+		isMarked := r.Faulty.Has(e) && !s.Bugs.CoreNackFaulty ||
+			r.Doubtful.Has(e) && !s.Bugs.CoreNackInDoubt
+		if !isMarked && !r.Refused.Has(e) && !r.Untrusted {
 			vote.Nacked = append(vote.Nacked, e)
 		}
 	}
-	r.Voted = true
-	s.send(r.View).addVote(vote)
-	return ""
+	return vote
 }
 
 // addVote adds a vote, unless it repeats a blank one.
@@ -143,7 +166,7 @@ func (s *State) abstain(r *Replica, step *Step) Refusal {
 		return notIdle
 	case !s.VotersOf(v).Has(step.Replica):
 		return notVoter
-	case s.In(v).Left == 0 || others.Count() < s.viewChangeQuorum(v):
+	case s.In(v).Left == 0 || others.Count() < s.viewChangeQuorum(v) && !s.Bugs.CoreAbstainsEarly:
 		return "no view-change quorum of the others has reached the view"
 	}
 	r.Abstained = max(r.Abstained, v)
@@ -186,7 +209,7 @@ func (s *State) adoptMerged(r *Replica, step *Step) Refusal {
 		return refusal
 	}
 	merged := r.Merged.withBase(step.Base)
-	r.complete(ViewChange, step.Base)
+	s.complete(r, ViewChange, step.Base)
 	r.Merged, r.Voted = merged, true
 	return ""
 }
@@ -199,7 +222,8 @@ func (s *State) beginLead(r *Replica, _ *Step) Refusal {
 		return notIdle
 	case r.Fetching != nil || r.Installing != nil:
 		return "a state transfer is in progress"
-	case m.Base > r.CommitMin || r.Stored.Lacking(m.Log, max(m.Base, r.Checkpoint)) != nil:
+	case m.Base > r.CommitMin,
+		r.Stored.Lacking(m.Log, max(m.Base, r.Checkpoint)) != nil && !s.Bugs.CoreStartHollow:
 		return "a header or a body of the merged log is missing"
 	}
 	s.beginMerged(r, Lead)
@@ -217,10 +241,10 @@ func (s *State) lead(r *Replica, step *Step) Refusal {
 		return "the log has a hole"
 	case step.Commit < known:
 		return "the commit number is below that of the replica or of a vote"
-	case step.Commit > known && !s.settled(r.Pending.Log, step.Commit):
+	case step.Commit > known && !s.settled(r.Pending.Log, step.Commit, r.View):
 		return "the commit number covers an op that is not committed"
 	}
-	r.complete(Normal, step.Base)
+	s.complete(r, Normal, step.Base)
 	r.CommitMax = step.Commit
 	view := s.send(r.View)
 	view.Starts++
@@ -244,7 +268,8 @@ func (s *State) beginAdopt(r *Replica, step *Step) Refusal {
 		return "the primary of that view never had that log"
 	case step.Commit > min(view.Commit, log.Len()):
 		return "the primary of that view never had that commit number"
-	case r.Status == Normal && v == r.View && (log.Len() <= r.Log.Len() || r.Tip != r.Log):
+	case r.Status != Normal || v != r.View:
+	case r.Tip != r.Log || log.Len() <= r.Log.Len() && !s.Bugs.CoreSameViewSv:
 		return "a log of the replica's own view must extend a log that has no write in flight"
 	}
 	if r.Status == Recovering {
@@ -260,7 +285,7 @@ func (s *State) adopt(r *Replica, step *Step) Refusal {
 	if refusal := r.mayComplete(step); refusal != "" {
 		return refusal
 	}
-	r.complete(Normal, step.Base)
+	s.complete(r, Normal, step.Base)
 	return ""
 }
 
@@ -279,9 +304,9 @@ func (s *State) beginEpoch(r *Replica, step *Step) Refusal {
 		return notUp
 	case !r.isIdle():
 		return notIdle
-	case r.Wiped:
+	case r.Wiped && !s.Bugs.CoreWipedEntersFresh:
 		return "a wiped replica adopts no opening log"
-	case first <= r.View || first != s.First(named):
+	case first <= r.View && !s.Bugs.CoreEnterAgain, first != s.First(named):
 		return "the log does not end with a change to that epoch, or the epoch is not newer"
 	case log != nil && !own && !told:
 		return "the replica does not know that the change is committed"
@@ -297,7 +322,7 @@ func (s *State) enterEpoch(r *Replica, step *Step) Refusal {
 	if refusal := r.mayComplete(step); refusal != "" {
 		return refusal
 	}
-	r.complete(ViewChange, step.Base)
+	s.complete(r, ViewChange, step.Base)
 	if !s.opens(r.View) {
 		s.send(r.View).Left |= Only(step.Replica)
 	}

@@ -87,6 +87,14 @@ func TestTheTranslationHasTheStateGraphsOfTLC(t *testing.T) {
 	long(t)
 	t.Parallel()
 	for module, c := range map[string]struct{ cfgs, disabled []string }{
+		"Core": {
+			cfgs: []string{
+				"core-graph-solo", "core-graph-read", "core-graph-transfer", "core-graph-born",
+			},
+			disabled: []string{
+				"Abstain", "ConfirmToWiped", "Damage", "LoseBody", "ReceiveProbe", "Wipe",
+			},
+		},
 		"Paper": {cfgs: []string{
 			"paper-graph-batch", "paper-graph-nonce", "paper-graph-recovery", "paper-graph-views",
 		}},

@@ -44,11 +44,14 @@ func (c *Config) candidates(s *State, next step, try func(step)) {
 	case coremodel.StartTransfer:
 		withEntries(s.Checkpoints)
 	case coremodel.Commit:
-		next.Quorum = s.Acknowledgers(r.View, r.CommitMax+1)
-		if !s.Bugs.LearnerAcknowledges {
-			next.Quorum &= s.VotersOf(r.View)
-		}
+		next.Quorum = s.Supporters(next.Replica)
 		try(next)
+	case coremodel.BeginExecute:
+		if s.Bugs.CoreWalkByOpNotChecksum {
+			withEntries(r.Stored)
+		} else {
+			try(next)
+		}
 	case coremodel.LearnCommit:
 		for next.Commit = r.CommitMax + 1; next.Commit <= s.In(r.View).Commit; next.Commit++ {
 			try(next)
@@ -204,7 +207,8 @@ func (c *Config) merges(s *State, next step, try func(step)) {
 func (c *Config) adoptions(s *State, next step, try func(step)) {
 	r := &s.Replicas[next.Replica]
 	for _, m := range s.Views {
-		if m.Starts == 0 || m.View == r.View && r.Status == coremodel.Normal && !c.Checkpoints {
+		isOwn := m.View == r.View && r.Status == coremodel.Normal
+		if m.Starts == 0 || isOwn && !c.Checkpoints && !s.Bugs.CoreSameViewSv {
 			continue
 		}
 		next.View = m.View
@@ -227,7 +231,7 @@ func (c *Config) reports(s *State, r *coremodel.Replica, try func(*coremodel.Rep
 		for _, b.Log = range distinct(append(prefixes(m.Tip), prefixes(s.Committed)...)) {
 			for b.Base = range min(c.lastBase(), b.Log.Len(), s.Committed.Len()) + 1 {
 				for _, b.Checkpoint = range prefixes(b.Log.Prefix(b.Base)) {
-					withBodies(r, b, try)
+					withBodies(s, r, b, try)
 				}
 			}
 		}
@@ -235,14 +239,14 @@ func (c *Config) reports(s *State, r *coremodel.Replica, try func(*coremodel.Rep
 }
 
 // withBodies completes a report that has its log and its checkpoint. Spec Report.
-func withBodies(r *coremodel.Replica, b coremodel.Report, try func(*coremodel.Report)) {
+func withBodies(s *State, r *coremodel.Replica, b coremodel.Report, try func(*coremodel.Report)) {
 	written := r.Written.Above(b.Checkpoint.Len())
-	views := distinct([]view{r.Promised, r.View, r.Pending.View, r.Pending.LogView})
+	views := distinct([]view{r.Promised, r.View, r.Pending.View, r.Pending.LogView, r.LogView})
 	for chosen := range 1 << len(written) {
 		b.Stored = written.Where(func(e *entry) bool { return chosen>>slices.Index(written, e)&1 != 0 })
 		for _, b.Untrusted = range distinct([]bool{false, r.Untrusted || r.Faults != 0}) {
 			marked := b.Log.Above(0).Where(func(e *entry) bool {
-				return !b.Stored.Has(e) && r.MayHaveAcked(&b, e)
+				return !b.Stored.Has(e) && s.MayHaveAcked(r, &b, e)
 			})
 			b.Faulty = marked.Where(func(e *entry) bool { return r.Stored.Has(e) || r.Faulty.Has(e) })
 			b.Doubtful = marked.Where(func(e *entry) bool { return !b.Faulty.Has(e) })

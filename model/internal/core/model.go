@@ -11,7 +11,7 @@ import (
 	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 
-// Bug is a mutant, by its name in BugNames of CoreState.tla.
+// Bug is a mutant, by its name in BugNames of CoreMutants.tla.
 type Bug string
 
 // Bugs returns all mutants, in the order of BugNames.
@@ -115,20 +115,26 @@ func Model(c Config) explore.Model[State, Action] {
 	return explore.Model[State, Action]{
 		Name: "Core",
 		Init: func() []State { return []State{{State: coremodel.New(constants)}} },
-		Next: func(s State, yield func(Action, State)) {
-			next := s.Clone() // A refused step changes nothing, so one copy serves until a step is taken.
-			try := func(step coremodel.Step) {
-				if next.Apply(&step) == "" {
-					yield(Action{step.Kind, step.Replica}, State{next, s.after(&step)})
-					next = s.Clone()
-				}
-			}
-			for _, a := range actions {
-				c.candidates(&s, coremodel.Step{Kind: a.Kind, Replica: a.Replica}, try)
-			}
-		},
-		Key: appendKey, Canonical: c.appendCanonical, Format: c.format,
+		Next: func(s State, yield func(Action, State)) { c.outcomes(s, actions, yield) },
+		Key:  appendKey, Canonical: c.appendCanonical, Format: c.format,
 		Always: invariants(), Sometimes: c.goals(),
+	}
+}
+
+// outcomes yields the state after each step that some actions can take.
+func (c *Config) outcomes(s State, actions []Action, yield func(Action, State)) {
+	var next *coremodel.State // A refused step changes nothing, so a copy serves until one is taken.
+	try := func(step coremodel.Step) {
+		if next == nil {
+			next = s.Clone()
+		}
+		if next.Apply(&step) == "" {
+			yield(Action{step.Kind, step.Replica}, State{next, s.after(&step)})
+			next = nil
+		}
+	}
+	for _, a := range actions {
+		c.candidates(&s, coremodel.Step{Kind: a.Kind, Replica: a.Replica}, try)
 	}
 }
 

@@ -121,6 +121,11 @@ func (s *State) globals() record {
 }
 
 func (c *Config) appendCanonical(dst []byte, s State) []byte {
+	return scaffold.AppendRecord(dst, c.variables(s).fields())
+}
+
+// variables returns the canonical text of each variable.
+func (c *Config) variables(s State) record {
 	variables := s.globals()
 	variables["rep"] = scaffold.FunctionOf(0, s.Replicas[:c.N], func(r *coremodel.Replica) string {
 		return replicaRecord(r).String()
@@ -128,7 +133,7 @@ func (c *Config) appendCanonical(dst []byte, s State) []byte {
 	variables["msgs"] = scaffold.Indexed(0, int(c.views()), func(v int) string {
 		return c.messagesRecord(s.In(view(v))).String()
 	})
-	return scaffold.AppendRecord(dst, variables.fields())
+	return variables
 }
 
 // format gives each field of each replica and view a line, so that a step shows only what changes.

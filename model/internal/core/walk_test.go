@@ -136,6 +136,9 @@ func TestRandomWalksFindEachMutant(t *testing.T) {
 		t.Skip("some mutants need hundreds of walks")
 	}
 	for _, bug := range Bugs() {
+		if strings.HasPrefix(string(bug), "core_") {
+			continue // It has a run in CoreRuns.tla, which a test in replay_test.go follows.
+		}
 		t.Run(string(bug), func(t *testing.T) {
 			t.Parallel()
 			for seed := range uint64(400) {

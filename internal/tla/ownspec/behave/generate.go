@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"math"
 	"math/rand/v2"
 	"slices"
 
@@ -58,6 +59,8 @@ type generator struct {
 	plan   Plan
 	random *rand.Rand
 	save   func([]*steplog.Event) error
+	// isPursuing is set once the requested walks are written, and others look for missing actions.
+	isPursuing bool
 	// visited has the states in which forbidden inputs have been offered.
 	visited map[stepper.State]bool
 	// offered counts the forbidden inputs by their action and false guards.
@@ -158,6 +161,9 @@ func (g *generator) walk(starts []stepper.State, steps int) (path []*edge, err e
 	weights := map[string]float64{}
 	for _, action := range g.spec.Leaves {
 		weights[action] = float64(int(1) << g.random.IntN(5))
+		if g.isPursuing { // The actions that are seldom enabled are the ones that lead further.
+			weights[action] /= math.Pow(float64(1+len(g.targets[action])), rarityPower)
+		}
 	}
 	state := starts[g.random.IntN(len(starts))]
 	for len(path) < steps {

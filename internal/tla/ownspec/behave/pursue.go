@@ -22,6 +22,8 @@ const (
 	shortShare = 4
 	// rareActions is the number of actions, from the rarest on, after which a walk may begin.
 	rareActions = 3
+	// rarityPower makes a walk prefer an action a hundredfold if it is enabled a tenth as often.
+	rarityPower = 2
 )
 
 // pursuit is the search for one action.
@@ -35,6 +37,7 @@ type pursuit struct {
 // pursueMissing writes a behaviour for each missing action that further walks can reach.
 func (g *generator) pursueMissing() error {
 	isNew := func(e *edge) bool { return g.Taken[e.Action] == 0 }
+	g.isPursuing = true
 	pursuits := map[string]*pursuit{}
 	for i := 0; ; i++ {
 		for path := g.nearest(g.initial, isNew); path != nil; path = g.nearest(g.initial, isNew) {

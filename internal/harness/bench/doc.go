@@ -20,10 +20,8 @@
 // it stops.
 //
 // The disk and CPU time together limit the rows large and nats. CPU time limits small with many
-// clients. With 256, a profile of the whole machine (perf record -a) gives the primary 41 %, the
-// clients 30 % and each backup 10 %. System calls on the clients' sockets take 21 % and hashing 5
-// %, and the rest is spread thinly. The peers have no login, routing or deduplication, and their
-// frames have a header of 13 bytes instead of 256.
+// clients. The largest single cost is then the system calls on the clients' sockets. The peers have
+// no login, routing or deduplication, and their frames have a header of 13 bytes instead of 256.
 //
 // The row shared removes most of that work, because many messages share a request. Its client waits
 // for each request before it sends the next, so the round trip limits it as well as CPU time.
@@ -32,5 +30,5 @@
 // largest live heap of the run.
 //
 // Poll gives each reply memory of its own. The benchmark's heap is small, so the garbage collector
-// then takes 40 % of the client's CPU time. With GOGC=800, Poll reaches 0.8 of Borrow.
+// then runs often. A higher GOGC brings Poll closer to Borrow.
 package bench

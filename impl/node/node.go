@@ -97,7 +97,8 @@ func start(
 		c.RequestMax = min(wire.MaxBodyBytes, c.MemoryMax-wire.HeaderBytes)
 	}
 	direct := n.process.WALIsDirect()
-	if n.trace, err = n.openTrace(log); err != nil {
+	n.trace, err = n.openTrace(log)
+	if err != nil {
 		return nil, fmt.Errorf("trace.file: %w", err)
 	}
 	n.broker = n.newBroker(password)

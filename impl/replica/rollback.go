@@ -9,8 +9,8 @@ import (
 
 // Under the policy replicated, a power loss at a quorum can take committed ops, and the client
 // table goes back with them. For example, a producer has had request 7 acknowledged and sends 8,
-// but the table now expects 7. The table takes that gap for temporary, although nobody will send 7
-// again. The producer must hear that its session is over, so that it opens a new one.
+// but the table now expects 7. The table takes that gap for temporary, although the producer will
+// never send 7 again. The producer must hear that its session is over, so that it opens a new one.
 //
 // A deposed primary sees the same gap when nothing is lost. So the primary prepares request 8, and
 // answers only once it has committed. Every replica ignores that op, also one of an earlier release

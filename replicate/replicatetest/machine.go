@@ -197,7 +197,8 @@ func (s *simulation) openMachine(name string, found files) *machine {
 // close ends a copy that is not needed any more. Like a node, it leaves a machine that may share
 // its handles open until the end.
 func (m *machine) close() {
-	if m.closed = true; m.user.Closing != engine.CloseAtStop {
+	m.closed = true
+	if m.user.Closing != engine.CloseAtStop {
 		m.release()
 	}
 }

@@ -215,7 +215,8 @@ func Import(database, backup string) error {
 	if _, err := digestOf(db); err != nil {
 		return fmt.Errorf("%s: %w, expected a table accounts with name and balance", database, err)
 	}
-	// The index of an earlier cluster would make the new one skip commands.
+	// replicate.Import continues after the index of a Durable, but source is none, so the new log
+	// begins at op 1. A table of an earlier cluster would bring a higher index into the restored file.
 	if replicated, err := isReplicated(db); err != nil || replicated {
 		return errors.Join(err, fmt.Errorf("%s has a table replication: drop it in a copy", database))
 	}

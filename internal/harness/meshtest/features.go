@@ -28,7 +28,7 @@ const PairwiseSeeds = 6
 
 // FeaturesOf returns the choices of a seed. Beyond [PairwiseSeeds] they are random.
 func FeaturesOf(seed int) Features {
-	bits := rand.New(rand.NewPCG(uint64(seed), 0)).Uint() //nolint:forbidigo // The seed is given.
+	bits := rand.New(rand.NewPCG(uint64(seed), 0)).Uint()
 	if seed >= 1 && seed <= PairwiseSeeds {
 		bits = [PairwiseSeeds]uint{0b11111, 0b00000, 0b00111, 0b11001, 0b01010, 0b10100}[seed-1]
 	}

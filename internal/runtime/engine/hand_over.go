@@ -109,7 +109,8 @@ func (e *Engine) avoidLongRead() {
 	if h.moved || waited < holdUpMax || !e.group.Host().Standing().Leads {
 		return
 	}
-	if h.moved = e.move(^members.Only(e.config.Replica)) > 0; h.moved {
+	h.moved = e.move(^members.Only(e.config.Replica)) > 0
+	if h.moved {
 		e.log.Warn("commands wait for a read or a backup, so this node hands over the primary's role; " +
 			"see Traits.IsolatedReads and Freezer")
 	}

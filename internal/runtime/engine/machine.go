@@ -117,7 +117,8 @@ func Adapt[C ~Command, T ~Traits](m interface {
 			return d.ApplyBatch(converted)
 		}
 	}
-	if adapted.Closing = closingOf(adapted, traits); adapted.Closing != CloseNever {
+	adapted.Closing = closingOf(adapted, traits)
+	if adapted.Closing != CloseNever {
 		adapted.Close = m.(io.Closer).Close
 	}
 	return adapted

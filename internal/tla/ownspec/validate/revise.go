@@ -70,7 +70,8 @@ func (s *search) doubtGap() (bool, error) {
 func (s *search) doubtClocks() (bool, error) {
 	reset := slices.IndexFunc(s.streams, func(s steplog.Stream) bool { return s.Reset() != nil })
 	free := s.looser()
-	if free.skew = s.options.Skew; free.skew != nil && len(s.streams) > 1 {
+	free.skew = s.options.Skew
+	if free.skew != nil && len(s.streams) > 1 {
 		s.result.Reason += fmt.Sprintf("; --skew allows the clocks to differ by %v", *free.skew)
 	}
 	free.ignoresLogical = reset >= 0 && len(s.streams) > 1

@@ -5,12 +5,12 @@ import (
 	"flag"
 	"fmt"
 	"os"
-	"os/exec"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/viewstamp/viewstamp/internal/harness/spawn"
 	"github.com/viewstamp/viewstamp/internal/util/ports"
 	"github.com/viewstamp/viewstamp/replicate"
 )
@@ -25,7 +25,7 @@ var (
 type remote struct {
 	b       *testing.B
 	config  replicate.Config
-	command *exec.Cmd
+	process *spawn.Process
 	orders  *json.Encoder
 	reports *json.Decoder
 }
@@ -37,22 +37,17 @@ func (r *remote) start(origin replicate.Origin) {
 		"Dir": r.config.Dir, "Cluster": r.config.Cluster, "Peers": r.config.Peers, "Self": r.config.Self,
 	})
 	require.NoError(r.b, err)
-	r.command = exec.Command(os.Args[0])
-	r.command.Env, r.command.Stderr = append(os.Environ(), nodeVariable+"="+string(config)), os.Stderr
+	command := spawn.Self(nodeVariable + "=" + string(config))
+	command.Stderr = os.Stderr
 	if *spareMiB > 0 {
-		r.command.Env = append(r.command.Env, fmt.Sprintf("GOMEMLIMIT=%dMiB", *stateMiB+*spareMiB))
+		command.Env = append(command.Env, fmt.Sprintf("GOMEMLIMIT=%dMiB", *stateMiB+*spareMiB))
 	}
-	in, err := r.command.StdinPipe()
+	in, err := command.StdinPipe()
 	require.NoError(r.b, err)
-	out, err := r.command.StdoutPipe()
+	out, err := command.StdoutPipe()
 	require.NoError(r.b, err)
 	r.orders, r.reports = json.NewEncoder(in), json.NewDecoder(out)
-	require.NoError(r.b, r.command.Start())
-}
-
-func (r *remote) kill() {
-	_ = r.command.Process.Kill() // It may have ended.
-	_ = r.command.Wait()
+	r.process.Start(command)
 }
 
 func (r *remote) order(order string) (report nodeReport) {
@@ -96,9 +91,9 @@ func BenchmarkLargeState(b *testing.B) {
 	var nodes []*remote
 	for i := range peers {
 		config := replicate.Config{Cluster: "large", Peers: peers, Self: i}
-		nodes = append(nodes, &remote{b: b, config: config})
+		process := spawn.New(b, fmt.Sprint("node ", i))
+		nodes = append(nodes, &remote{b: b, config: config, process: process})
 		nodes[i].start(replicate.NewCluster)
-		defer nodes[i].kill()
 	}
 	for range *stateMiB << 20 / (growValues * valueBytes) {
 		nodes[0].order("grow")
@@ -118,7 +113,7 @@ func BenchmarkLargeState(b *testing.B) {
 		return all
 	})
 	nodes[0].order((time.Second / time.Duration(max(*padMiB, 1))).String())
-	nodes[2].kill()
+	nodes[2].process.Kill()
 	nodes[2].start(replicate.LostDisk)
 	observe(b, "catchup", nodes, func(r [3]nodeReport) bool {
 		const lagOps = 100

@@ -1,11 +1,9 @@
 package main
 
 import (
-	"bytes"
 	"encoding/json"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -17,6 +15,7 @@ import (
 	"github.com/viewstamp/viewstamp/cmd/internal/cli/clitest"
 	"github.com/viewstamp/viewstamp/cmd/internal/cli/root"
 	"github.com/viewstamp/viewstamp/cmd/viewstamp/verify"
+	"github.com/viewstamp/viewstamp/internal/harness/spawn"
 )
 
 var program = clitest.Program(root.New)
@@ -253,8 +252,6 @@ func TestReproduceCommandsAreCommands(t *testing.T) {
 // The program itself, for what only a process has: its exit status and its two outputs.
 func TestTheProgram(t *testing.T) {
 	t.Parallel()
-	self, err := os.Executable()
-	require.NoError(t, err)
 	for _, tc := range []struct {
 		arguments string
 		status    int
@@ -265,20 +262,15 @@ func TestTheProgram(t *testing.T) {
 		{"trace conform nowhere.jsonl --json", cli.StatusUsage},
 		{"lin check --timeout 1ns --json testdata/stale_read.jsonl", cli.StatusUndecided},
 	} {
-		command := exec.Command(self, strings.Fields(tc.arguments)...)
-		command.Env = append(os.Environ(), asProgram+"=1")
-		var stdout, stderr bytes.Buffer
-		command.Stdout, command.Stderr = &stdout, &stderr
-		err := command.Run()
-		require.Equal(t, tc.status, command.ProcessState.ExitCode(), "%s: %v %s", tc.arguments, err,
-			&stderr)
+		result := spawn.Run(t, spawn.Self(asProgram+"=1", strings.Fields(tc.arguments)...))
+		require.Equal(t, tc.status, result.Status, "%s: %s", tc.arguments, result.Stderr)
 		if strings.Contains(tc.arguments, "--json") && tc.status != cli.StatusUsage {
-			require.True(t, json.Valid(stdout.Bytes()), tc.arguments)
-			require.Empty(t, stderr.String(), tc.arguments)
+			require.True(t, json.Valid([]byte(result.Stdout)), tc.arguments)
+			require.Empty(t, result.Stderr, tc.arguments)
 		}
 		if tc.status == cli.StatusUsage {
-			require.Empty(t, stdout.String())
-			require.Equal(t, 1, strings.Count(stderr.String(), "\n"))
+			require.Empty(t, result.Stdout)
+			require.Equal(t, 1, strings.Count(result.Stderr, "\n"))
 		}
 	}
 }

@@ -6,8 +6,6 @@ import (
 	"io"
 	"math/rand/v2"
 	"net/http"
-	"os"
-	"os/exec"
 	"slices"
 	"strconv"
 	"testing"
@@ -15,6 +13,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/viewstamp/viewstamp/internal/harness/spawn"
 	"github.com/viewstamp/viewstamp/internal/util/ports"
 	"github.com/viewstamp/viewstamp/linearizability"
 	"github.com/viewstamp/viewstamp/replicate"
@@ -22,29 +21,13 @@ import (
 
 // member is a process that joins, and may be removed.
 type member struct {
+	*spawn.Process
 	peer, http string
 	admin      string
 	args       []string
-	running    *exec.Cmd
-	ended      chan struct{}
 }
 
-func (m *member) start(tb testing.TB) {
-	tb.Helper()
-	command, ended := exec.Command(os.Args[0], m.args...), make(chan struct{})
-	command.Env, command.Stderr = append(os.Environ(), serveVariable+"=1"), tb.Output()
-	_, err := command.StdinPipe()
-	require.NoError(tb, err)
-	require.NoError(tb, command.Start())
-	m.running, m.ended = command, ended
-	go func() { _ = command.Wait(); close(ended) }() // A removed node ends with status 1.
-	tb.Cleanup(m.kill)
-}
-
-func (m *member) kill() {
-	_ = m.running.Process.Kill() // It may have ended by itself.
-	<-m.ended
-}
+func (m *member) start() { m.Start(spawn.Self(serveVariable+"=1", m.args...)) }
 
 // put asks a node for a change. The list is nil if that has failed.
 func (m *member) put(tb testing.TB, query string) (list []replicate.Member) {
@@ -79,6 +62,7 @@ func (o *operator) newMember() *member {
 	n := len(o.free) / 3
 	m := &member{peer: o.free[n+o.steps], http: o.free[o.steps], admin: o.free[2*n+o.steps]}
 	m.args = []string{"-dir", o.tb.TempDir(), "-http", m.http, "-admin", m.admin}
+	m.Process = spawn.New(o.tb, "the node at "+m.peer)
 	o.nodes = append(o.nodes, m)
 	return m
 }
@@ -88,10 +72,10 @@ func (o *operator) found() *member {
 	first := o.newMember()
 	args := first.args
 	first.args = slices.Concat(args, []string{"-format", "new", first.peer})
-	first.start(o.tb)
-	<-first.ended
+	first.start()
+	require.Zero(o.tb, first.Wait())
 	first.args = slices.Concat(args, []string{first.peer})
-	first.start(o.tb)
+	first.start()
 	return first
 }
 
@@ -105,7 +89,7 @@ func (o *operator) step(adds bool, leaving *member) {
 	if adds {
 		m := o.newMember()
 		m.args = append(m.args, "-join", m.peer, asked.peer)
-		m.start(o.tb)
+		m.start()
 		query = "add=" + m.peer
 	}
 	if leaving != nil {
@@ -126,13 +110,13 @@ func (o *operator) step(adds bool, leaving *member) {
 	}()
 	if o.kills {
 		time.Sleep(rand.N(300 * time.Millisecond))
-		victim.kill()
+		victim.Kill()
 		time.Sleep(rand.N(500 * time.Millisecond))
-		victim.start(o.tb)
+		victim.start()
 	}
 	o.await(complete)
 	if leaving != nil {
-		o.await(leaving.ended)
+		leaving.Wait()
 	}
 	o.awaitWrites()
 }

@@ -21,6 +21,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/viewstamp/viewstamp/internal/harness/spawn"
 	"github.com/viewstamp/viewstamp/internal/util/ports"
 	"github.com/viewstamp/viewstamp/linearizability"
 )
@@ -32,10 +33,6 @@ func TestMain(m *testing.M) {
 	if os.Getenv(serveVariable) == "" {
 		os.Exit(m.Run())
 	}
-	go func() { // A test that is killed leaves no node behind.
-		_, _ = io.Copy(io.Discard, os.Stdin)
-		os.Exit(2)
-	}()
 	main()
 }
 
@@ -44,7 +41,7 @@ type processes struct {
 	t           *testing.T
 	root        string
 	peers, http []string
-	running     [3]*exec.Cmd
+	nodes       [3]*spawn.Process
 }
 
 func newProcesses(t *testing.T) *processes {
@@ -52,6 +49,9 @@ func newProcesses(t *testing.T) *processes {
 	addresses, err := ports.Free(6)
 	require.NoError(t, err)
 	p := &processes{t: t, root: t.TempDir(), peers: addresses[:3], http: addresses[3:]}
+	for i := range p.nodes {
+		p.nodes[i] = spawn.New(t, "node "+strconv.Itoa(i))
+	}
 	t.Cleanup(func() { p.kill(0, 1, 2) })
 	return p
 }
@@ -60,33 +60,27 @@ func (p *processes) dir(i int) string { return filepath.Join(p.root, strconv.Ito
 
 func (p *processes) command(i int, flags ...string) *exec.Cmd {
 	flags = append(flags, "-self", strconv.Itoa(i), "-dir", p.dir(i), "-http", p.http[i])
-	command := exec.Command(os.Args[0], append(flags, p.peers...)...)
-	command.Env, command.Stderr = append(os.Environ(), serveVariable+"=1"), p.t.Output()
-	_, err := command.StdinPipe()
-	require.NoError(p.t, err)
-	return command
+	return spawn.Self(serveVariable+"=1", append(flags, p.peers...)...)
 }
 
 func (p *processes) format(origin string, nodes ...int) {
 	for _, i := range nodes {
 		require.NoError(p.t, os.RemoveAll(p.dir(i)))
-		require.NoError(p.t, p.command(i, "-format", origin).Run())
+		result := spawn.Run(p.t, p.command(i, "-format", origin))
+		require.Zero(p.t, result.Status, result.Stderr)
 	}
 }
 
 func (p *processes) start(nodes ...int) {
 	for _, i := range nodes {
-		p.running[i] = p.command(i)
-		require.NoError(p.t, p.running[i].Start())
+		p.nodes[i].Start(p.command(i))
 	}
 }
 
 func (p *processes) kill(nodes ...int) {
 	for _, i := range nodes {
-		if command := p.running[i]; command != nil {
-			assert.NoError(p.t, command.Process.Kill())
-			assert.ErrorContains(p.t, command.Wait(), "killed", "node %d had ended by itself", i)
-			p.running[i] = nil
+		if p.nodes[i].Started() {
+			assert.True(p.t, p.nodes[i].Kill(), "node %d had ended by itself", i)
 		}
 	}
 }
@@ -266,7 +260,5 @@ func TestNodeEndsCleanlyAtSIGTERM(t *testing.T) {
 		_, body, _ := r.exchange("http://"+p.http[0], "")
 		return strings.Contains(body, `"ready":`)
 	}, time.Minute, 5*time.Millisecond)
-	require.NoError(t, p.running[0].Process.Signal(syscall.SIGTERM))
-	require.NoError(t, p.running[0].Wait())
-	p.running[0] = nil
+	p.nodes[0].Stop()
 }

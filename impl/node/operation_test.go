@@ -54,13 +54,13 @@ func TestTheSystemdUnitRestartsANodeThatHasCrashed(t *testing.T) {
 	p := newProcesses(t, 1)
 	p.startAll()
 	p.signal(0, syscall.SIGQUIT) // The Go runtime then exits as after a panic.
-	command := p.take(0)
-	require.Error(t, command.Wait())
+	status := p.nodes[0].Wait()
+	require.NotZero(t, status)
 	unit, err := os.ReadFile(deployment + "viewstamp.service")
 	require.NoError(t, err)
 	assert.Regexp(t, `(?m)^Restart=(on-failure|always)$`, string(unit))
-	assert.NotRegexp(t, fmt.Sprintf(`(?m)^(RestartPrevent|Success)ExitStatus=.*\b%d\b`,
-		command.ProcessState.ExitCode()), string(unit))
+	assert.NotRegexp(t, fmt.Sprintf(`(?m)^(RestartPrevent|Success)ExitStatus=.*\b%d\b`, status),
+		string(unit))
 }
 
 func TestOtherUsersCannotReadADataDirectory(t *testing.T) {

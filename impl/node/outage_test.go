@@ -81,7 +81,7 @@ func BenchmarkOutage(b *testing.B) {
 func outage(b *testing.B, partitions uint32, inject func(*processes)) (longest time.Duration) {
 	b.Helper()
 	p := newProcessesAs(b, 3, layout{tick: "10ms"})
-	defer p.cleanup()
+	defer p.killAll()
 	p.startAll()
 	ctx, cancel := context.WithTimeout(b.Context(), time.Minute)
 	defer cancel()

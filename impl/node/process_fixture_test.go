@@ -8,11 +8,9 @@ import (
 	"io"
 	"net/http"
 	"os"
-	"os/exec"
 	"os/signal"
 	"path/filepath"
 	"strings"
-	"sync"
 	"syscall"
 	"testing"
 	"time"
@@ -24,6 +22,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/node"
 	"github.com/viewstamp/viewstamp/impl/node/dev"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/harness/spawn"
 )
 
 // Set in the environment of a process of these tests: its configuration file.
@@ -70,10 +69,7 @@ type processes struct {
 	meshes  []string
 	admins  []string
 	dirs    []string
-
-	mu      sync.Mutex
-	running []*exec.Cmd
-	stderr  []*os.File
+	nodes   []*spawn.Process
 }
 
 // layout is what differs from one cluster of these tests to another; zero fields change nothing.
@@ -100,9 +96,7 @@ func newProcesses(t *testing.T, n int) *processes {
 
 func newProcessesAs(t testing.TB, n int, as layout) *processes {
 	t.Helper()
-	p := &processes{
-		t: t, running: make([]*exec.Cmd, n), stderr: make([]*os.File, n),
-	}
+	p := &processes{t: t}
 	all, err := dev.FreeAddresses(3 * n)
 	require.NoError(t, err)
 	base := t.TempDir()
@@ -119,8 +113,8 @@ func newProcessesAs(t testing.TB, n int, as layout) *processes {
 		p.configs, p.dirs = append(p.configs, file), append(p.dirs, dir)
 		p.meshes = append(p.meshes, all[3*i])
 		p.clients, p.admins = append(p.clients, all[3*i+1]), append(p.admins, all[3*i+2])
+		p.nodes = append(p.nodes, spawn.New(t, fmt.Sprint("process ", i)))
 	}
-	t.Cleanup(p.cleanup)
 	return p
 }
 
@@ -151,87 +145,54 @@ func (as layout) config(i, n int, dir string, addresses []string) string {
 	return text
 }
 
-// cleanup leaves no process behind, and shows what they said if the test failed.
-func (p *processes) cleanup() {
-	for i := range p.running {
-		p.kill(i)
-		if content, err := os.ReadFile(p.configs[i] + ".log"); err == nil && p.t.Failed() {
-			said, stacks, _ := strings.Cut(string(content), "SIGQUIT: quit")
-			lines := strings.Split(said, "\n")
-			p.t.Logf("process %d:\n%s\n%s", i, strings.Join(lines[max(0, len(lines)-60):], "\n"),
-				stacks)
-		}
-	}
-}
-
+// start starts a process, as the last argument of the command in wrapper if there is one.
 func (p *processes) start(i int, wrapper ...string) {
 	p.t.Helper()
-	log, err := os.OpenFile(p.configs[i]+".log", os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
-	require.NoError(p.t, err)
-	wrapper = append(wrapper, os.Args[0])
-	command := exec.Command(wrapper[0], wrapper[1:]...)
-	command.Env = append(os.Environ(), configVariable+"="+p.configs[i])
-	command.Stderr = log
-	command.SysProcAttr = childOf()
-	require.NoError(p.t, command.Start())
-	require.NoError(p.t, log.Close())
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	p.running[i] = command
+	words := append(wrapper, os.Args[0])
+	command := spawn.Command(words[0], words[1:]...)
+	command.Env = append(command.Env, configVariable+"="+p.configs[i])
+	p.nodes[i].Start(command)
 }
 
 func (p *processes) startAll() {
 	p.t.Helper()
-	for i := range p.running {
+	for i := range p.nodes {
 		p.start(i)
 	}
-	for i := range p.running {
+	for i := range p.nodes {
 		p.ready(i)
 	}
 }
 
-func (p *processes) take(i int) *exec.Cmd {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	command := p.running[i]
-	p.running[i] = nil
-	return command
-}
-
 // kill ends a process with SIGKILL.
-func (p *processes) kill(i int) {
-	if command := p.take(i); command != nil {
-		_ = command.Process.Kill() // It may have ended by itself.
-		_ = command.Wait()
-	}
-}
+func (p *processes) kill(i int) { p.nodes[i].Kill() }
 
-// signal sends a signal to a process: SIGSTOP and SIGCONT, say.
-func (p *processes) signal(i int, s syscall.Signal) {
-	p.t.Helper()
-	p.mu.Lock()
-	command := p.running[i]
-	p.mu.Unlock()
-	if command != nil {
-		require.NoError(p.t, command.Process.Signal(s), "process %d", i)
+// killAll ends all processes with SIGKILL.
+func (p *processes) killAll() {
+	for _, process := range p.nodes {
+		process.Kill()
 	}
 }
 
 // stop ends a process with SIGTERM, gracefully.
-func (p *processes) stop(i int) {
+func (p *processes) stop(i int) { p.nodes[i].Stop() }
+
+// signal sends a signal, such as SIGSTOP, to a process unless the test has ended it.
+func (p *processes) signal(i int, s syscall.Signal) {
 	p.t.Helper()
-	command := p.take(i)
-	require.NoError(p.t, command.Process.Signal(syscall.SIGTERM))
-	require.NoError(p.t, command.Wait(), "process %d", i)
+	if p.nodes[i].Started() {
+		p.nodes[i].Signal(s)
+	}
 }
 
-// eventually waits until a condition holds, with pauses that a dead process ends.
+// eventually waits until a condition holds. If it gives up, it shows the status and the goroutines
+// of each process.
 func (p *processes) eventually(what string, holds func() bool) {
 	p.t.Helper()
 	if assert.Eventually(p.t, holds, patience, 10*time.Millisecond, what) {
 		return
 	}
-	for i := range p.running {
+	for i := range p.nodes {
 		_, body := p.get(i, "/status")
 		p.t.Logf("process %d: %s", i, body)
 		p.signal(i, syscall.SIGQUIT) // It says where its goroutines are.

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"net/http"
-	"os/exec"
 	"sync"
 	"testing"
 	"time"
@@ -12,6 +11,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/viewstamp/viewstamp/internal/harness/spawn"
 	lin "github.com/viewstamp/viewstamp/linearizability"
 )
 
@@ -185,12 +185,10 @@ func TestProcessRefusalsAndStatus(t *testing.T) {
 	t.Parallel()
 	p := newProcesses(t, 1)
 	p.startAll()
-	second := exec.Command(p.running[0].Path)
-	second.Env = append(second.Environ(), configVariable+"="+p.configs[0])
-	out, err := second.CombinedOutput()
-	require.Error(t, err)
-	assert.Contains(t, string(out), "another process uses it")
-	_, err = newTester(p.clients, "wrong").poll("s", 0, 0, 1)
+	second := spawn.Run(t, spawn.Self(configVariable+"="+p.configs[0]))
+	require.NotZero(t, second.Status)
+	assert.Contains(t, second.Stderr, "another process uses it")
+	_, err := newTester(p.clients, "wrong").poll("s", 0, 0, 1)
 	require.ErrorContains(t, err, "invalid_credentials")
 	c := newTester(p.clients, rootPassword)
 	_, err = c.poll("s", 0, 0, 1)

@@ -119,9 +119,4 @@ func TestANodeWithACorruptSegmentSaysSoAndIsNotReady(t *testing.T) {
 }
 
 // logOf returns all that process i has logged, in all its runs.
-func (p *processes) logOf(i int) string {
-	p.t.Helper()
-	content, err := os.ReadFile(p.configs[i] + ".log")
-	require.NoError(p.t, err)
-	return string(content)
-}
+func (p *processes) logOf(i int) string { return p.nodes[i].Log() }

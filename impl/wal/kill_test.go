@@ -5,7 +5,6 @@ import (
 	"encoding/binary"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"testing"
 
@@ -15,6 +14,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/storage"
 	"github.com/viewstamp/viewstamp/impl/wal"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/harness/spawn"
 )
 
 const (
@@ -92,23 +92,22 @@ func killedConfig(boot uint64) (wal.Config, error) {
 
 // killAfterAcknowledgement lets a child process store the batches and kills it.
 func killAfterAcknowledgement(t *testing.T, directory, policy string) {
-	child := exec.CommandContext(t.Context(), os.Args[0])
-	child.Env = append(os.Environ(), killedDirectory+"="+directory, killedPolicy+"="+policy)
-	child.Stderr = os.Stderr
-	keepsOpen, err := child.StdinPipe()
+	command := spawn.Self(killedDirectory + "=" + directory)
+	command.Env = append(command.Env, killedPolicy+"="+policy)
+	keepsOpen, err := command.StdinPipe()
 	require.NoError(t, err)
 	defer func() { _ = keepsOpen.Close() }()
-	output, err := child.StdoutPipe()
+	output, err := command.StdoutPipe()
 	require.NoError(t, err)
-	require.NoError(t, child.Start())
+	child := spawn.New(t, "the writer")
+	child.Start(command)
 	lines := bufio.NewScanner(output)
 	acknowledged := 0
 	for acknowledged < killedBatches && lines.Scan() {
 		acknowledged++
 		assert.Equal(t, fmt.Sprint("acknowledged ", acknowledged), lines.Text())
 	}
-	require.NoError(t, child.Process.Kill())
-	require.ErrorContains(t, child.Wait(), "killed")
+	require.True(t, child.Kill(), "the writer had ended by itself")
 	require.Equal(t, killedBatches, acknowledged)
 }
 

@@ -14,6 +14,7 @@ import (
 	"github.com/klauspost/compress/zstd"
 	"github.com/stretchr/testify/require"
 
+	"github.com/viewstamp/viewstamp/internal/harness/spawn"
 	"github.com/viewstamp/viewstamp/internal/util/ports"
 )
 
@@ -106,15 +107,11 @@ func (c cluster) serve() cluster {
 		}
 		file := filepath.Join(c.dir, fmt.Sprintf("n%d.toml", i))
 		require.NoError(t, os.WriteFile(file, []byte(config), 0o600))
-		var log strings.Builder
-		node := c.command(t.Context(), "serve", "--config", file) // Killed when the test ends.
-		node.Stderr = &log
-		require.NoError(t, node.Start())
+		node := spawn.New(t, fmt.Sprint("node ", i))
+		node.Start(c.command("serve", "--config", file))
 		t.Cleanup(func() {
-			if err := node.Wait(); node.ProcessState.Exited() {
-				t.Errorf("node %d ended on its own: %v\n%s", i, err, &log)
-			} else if t.Failed() {
-				t.Logf("node %d: %v\n%s", i, err, &log)
+			if !node.Kill() {
+				t.Errorf("node %d has ended by itself", i)
 			}
 		})
 	}

@@ -1,8 +1,6 @@
 package compat
 
 import (
-	"bytes"
-	"context"
 	"flag"
 	"fmt"
 	"os"
@@ -11,9 +9,10 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/internal/harness/spawn"
 )
 
 var (
@@ -56,8 +55,7 @@ type result struct {
 
 func newProgram(t *testing.T) program {
 	t.Helper()
-	return program{t: t, dir: t.TempDir(), env: slices.DeleteFunc(os.Environ(),
-		func(v string) bool { return strings.HasPrefix(v, "VIEWSTAMP_") })}
+	return program{t: t, dir: t.TempDir()}
 }
 
 // with returns the program with more environment variables.
@@ -66,22 +64,17 @@ func (p program) with(env ...string) program {
 	return p
 }
 
-func (p program) command(ctx context.Context, args ...string) *exec.Cmd {
-	command := exec.CommandContext(ctx, *binary, args...)
-	command.Dir, command.Env, command.Stdin = p.dir, p.env, strings.NewReader(p.stdin)
+func (p program) command(args ...string) *exec.Cmd {
+	command := spawn.Command(*binary, args...)
+	command.Dir, command.Stdin = p.dir, strings.NewReader(p.stdin)
+	command.Env = append(command.Env, p.env...)
 	return command
 }
 
 func (p program) run(args ...string) result {
 	p.t.Helper()
-	ctx, cancel := context.WithTimeout(p.t.Context(), 2*time.Minute)
-	defer cancel()
-	var stdout, stderr bytes.Buffer
-	command := p.command(ctx, args...)
-	command.Stdout, command.Stderr = &stdout, &stderr
-	err := command.Run()
-	require.NotNil(p.t, command.ProcessState, "viewstamp %v: %v", args, err)
-	return result{stdout.String(), stderr.String(), command.ProcessState.ExitCode()}
+	ended := spawn.Run(p.t, p.command(args...))
+	return result{ended.Stdout, ended.Stderr, ended.Status}
 }
 
 // copyIn copies a file into the program's folder, changed by edit if that is not nil.

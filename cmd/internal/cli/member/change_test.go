@@ -19,6 +19,7 @@ import (
 	"github.com/klauspost/compress/zstd"
 	"github.com/stretchr/testify/require"
 
+	"github.com/viewstamp/viewstamp/internal/harness/spawn"
 	"github.com/viewstamp/viewstamp/internal/runtime/members"
 )
 
@@ -59,17 +60,17 @@ func (o *operator) step(leaving *process, args ...string) {
 		if args[1] != "remove" {
 			version += uint64(o.steps % 2)
 		}
-		o.eventually("the change begins", func() bool { return o.list().Version > version })
+		spawn.Eventually(o.t, "the change begins", func() bool { return o.list().Version > version })
 		time.Sleep(rand.N(100 * time.Millisecond))
-		victim.kill()
+		victim.Kill()
 		time.Sleep(rand.N(time.Second))
 		o.start(victim)
 	}
 	outcome := <-ended
 	require.True(o.t, strings.HasPrefix(outcome, "exit status 0"), "%v: %s", args, outcome)
 	if leaving != nil {
-		o.awaitExit(leaving)
-		require.Contains(o.t, leaving.log(), "removed from the cluster")
+		leaving.Wait()
+		require.Contains(o.t, leaving.Log(), "removed from the cluster")
 		o.forget(leaving)
 	}
 	took := time.Since(began)

@@ -4,20 +4,16 @@ package member_test
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
-	"net/http"
 	"os"
-	"os/exec"
 	"os/signal"
 	"path/filepath"
 	"slices"
 	"strings"
 	"syscall"
 	"testing"
-	"time"
 
 	"github.com/spf13/cobra"
 	"github.com/stretchr/testify/require"
@@ -31,16 +27,13 @@ import (
 	"github.com/viewstamp/viewstamp/cmd/internal/cli/status"
 	"github.com/viewstamp/viewstamp/impl/client"
 	"github.com/viewstamp/viewstamp/internal/harness/meshtest"
+	"github.com/viewstamp/viewstamp/internal/harness/spawn"
 	"github.com/viewstamp/viewstamp/internal/runtime/members"
 	"github.com/viewstamp/viewstamp/internal/util/ports"
 )
 
-const (
-	// patience bounds every wait. Only failures reach it.
-	patience = 4 * time.Minute
-	// serveVariable makes the test binary run as viewstamp.
-	serveVariable = "MEMBER_TEST_SERVE"
-)
+// serveVariable makes the test binary run as viewstamp.
+const serveVariable = "MEMBER_TEST_SERVE"
 
 var viewstamp = clitest.WithGroup(func(env *cli.Env) []*cobra.Command {
 	return slices.Concat(server.Commands(env), recovery.Commands(env))
@@ -56,6 +49,7 @@ func TestMain(m *testing.M) {
 
 // process is one node on loopback.
 type process struct {
+	*spawn.Process
 	members.Address
 	admin, dir string
 	// identity is the part of its configuration that says which node it is.
@@ -64,9 +58,7 @@ type process struct {
 	settings []string
 	program  string
 	// proxy stands at the mesh address, if the cluster has proxies.
-	proxy   *meshtest.Proxy
-	running *exec.Cmd
-	ended   chan struct{}
+	proxy *meshtest.Proxy
 }
 
 // cluster is the processes that are members, or about to be, from the oldest to the newest.
@@ -102,12 +94,7 @@ func (c *cluster) newProcess() *process {
 		c.t.Cleanup(p.proxy.Close)
 		p.settings = append(p.settings, "listen.mesh="+free[3])
 	}
-	c.t.Cleanup(func() {
-		p.kill()
-		if log := p.log(); c.t.Failed() {
-			c.t.Logf("the node at %s:\n%s", p.Mesh, log[max(0, len(log)-4000):])
-		}
-	})
+	p.Process = spawn.New(c.t, "the node at "+p.Mesh)
 	c.nodes = append(c.nodes, p)
 	return p
 }
@@ -151,7 +138,7 @@ func (c *cluster) add() *process {
 func (c *cluster) replace(old *process) *process {
 	p := c.joiner()
 	c.must("member", "replace", old.Mesh, "--mesh", p.Mesh, "--client", p.Client)
-	require.Zero(c.t, c.awaitExit(old))
+	require.Zero(c.t, old.Wait())
 	c.forget(old)
 	return p
 }
@@ -177,53 +164,21 @@ func (c *cluster) start(p *process) {
 		"wal_max = \"256 MiB\"\n[users]\nroot_password = %q\n[cluster]\nkey = %q\n%s",
 		p.dir, p.admin, c.walFile, c.password, c.key, p.identity)
 	require.NoError(c.t, os.WriteFile(p.dir+".toml", []byte(config), 0o600))
-	log, err := os.OpenFile(p.dir+".log", os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
-	require.NoError(c.t, err)
 	args := []string{"serve", "--config", p.dir + ".toml"}
 	for _, setting := range p.settings {
 		args = append(args, "--set", setting)
 	}
-	command, ended := exec.Command(cmp.Or(p.program, os.Args[0]), args...), make(chan struct{})
-	command.Stderr, command.Env = log, []string{serveVariable + "=1"}
-	command.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
-	require.NoError(c.t, command.Start())
-	require.NoError(c.t, log.Close())
-	p.running, p.ended = command, ended
-	go func() { _ = command.Wait(); close(ended) }() // ProcessState has the outcome.
-}
-
-func (p *process) log() string {
-	text, _ := os.ReadFile(p.dir + ".log") // A node that never ran has none.
-	return string(text)
-}
-
-func (p *process) kill() {
-	if p.running != nil {
-		_ = p.running.Process.Kill() // It may have ended by itself.
-		<-p.ended
+	if p.program == "" {
+		p.Start(spawn.Self(serveVariable+"=1", args...))
+	} else {
+		p.Start(spawn.Command(p.program, args...))
 	}
 }
 
 // restart stops a node gracefully, and starts it again.
 func (c *cluster) restart(p *process) {
-	require.NoError(c.t, p.running.Process.Signal(syscall.SIGTERM))
-	require.Zero(c.t, c.awaitExit(p))
+	p.Stop()
 	c.start(p)
-}
-
-// logs waits until a node has logged a text.
-func (c *cluster) logs(p *process, text string) {
-	c.eventually("a node logs "+text, func() bool { return strings.Contains(p.log(), text) })
-}
-
-// awaitExit returns the exit status of a node that stops by itself.
-func (c *cluster) awaitExit(p *process) int {
-	select {
-	case <-p.ended:
-	case <-time.After(patience):
-		require.Fail(c.t, "the node has not stopped", p.Mesh)
-	}
-	return p.running.ProcessState.ExitCode()
 }
 
 func (c *cluster) forget(p *process) {
@@ -238,7 +193,7 @@ func (c *cluster) addresses() (clients, admins []string) {
 }
 
 func (c *cluster) execute(args ...string) (exit int, stdout, stderr string) {
-	ctx, cancel := context.WithTimeout(c.t.Context(), patience)
+	ctx, cancel := context.WithTimeout(c.t.Context(), spawn.Patience)
 	defer cancel()
 	var out, diagnostics bytes.Buffer
 	exit = viewstamp.Run(ctx, args, &out, &diagnostics)
@@ -283,32 +238,18 @@ func (c *cluster) number(p *process) string {
 	return fmt.Sprint(report.At(p.Mesh).Node)
 }
 
-func (c *cluster) eventually(what string, holds func() bool) {
-	for end := time.Now().Add(patience); !holds(); time.Sleep(50 * time.Millisecond) {
-		require.False(c.t, time.Now().After(end) || c.t.Failed(), what)
-	}
-}
-
 // ready waits until "viewstamp status" finds all members ready.
 func (c *cluster) ready() {
-	c.eventually("all nodes are ready", func() bool {
+	spawn.Eventually(c.t, "all nodes are ready", func() bool {
 		_, admins := c.addresses()
 		exit, _, _ := c.execute(append([]string{"status"}, admins...)...)
 		return exit == 0
 	})
 }
 
-// awaitReady waits until one node is ready, whatever the others are.
-func (c *cluster) awaitReady(p *process) {
-	c.eventually("the node is ready", func() bool {
-		response, err := http.Get("http://" + p.admin + "/readyz")
-		return err == nil && response.Body.Close() == nil && response.StatusCode == http.StatusOK
-	})
-}
-
 func (c *cluster) open(options client.Options) *client.Client {
 	options.Addresses, _ = c.addresses()
-	options.Timeout = patience
+	options.Timeout = spawn.Patience
 	if options.Token == "" && options.User == "" {
 		options.User, options.Password = "root", c.password
 	}

@@ -11,6 +11,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/internal/harness/spawn"
 )
 
 // These tests let ordinary events happen to the machines and volumes of real processes.
@@ -18,11 +20,11 @@ import (
 // snapshot copies the directory of a running node, as a hypervisor would.
 func (c *cluster) snapshot(p *process) string {
 	copied := c.t.TempDir()
-	require.NoError(c.t, p.running.Process.Signal(syscall.SIGSTOP))
-	c.eventually("the directory holds still", func() bool {
+	p.Signal(syscall.SIGSTOP)
+	spawn.Eventually(c.t, "the directory holds still", func() bool {
 		return os.RemoveAll(copied) == nil && os.CopyFS(copied, os.DirFS(p.dir)) == nil
 	})
-	require.NoError(c.t, p.running.Process.Signal(syscall.SIGCONT))
+	p.Signal(syscall.SIGCONT)
 	return copied
 }
 
@@ -48,7 +50,7 @@ func TestANodeThatIsRevertedToItsTimeAloneCatchesUp(t *testing.T) {
 	c.revert(founder, alone)
 	load.advance()
 	c.ready()
-	c.nodes[1].kill() // The reverted node is now needed for each quorum.
+	c.nodes[1].Kill() // The reverted node is now needed for each quorum.
 	load.advance()
 	c.start(c.nodes[1])
 	c.ready()
@@ -61,15 +63,15 @@ func TestARemovedMachineThatIsFormattedAsAFounderStops(t *testing.T) {
 	c.ready()
 	removed := c.nodes[0]
 	c.must("member", "remove", removed.Mesh)
-	require.Zero(t, c.awaitExit(removed))
+	require.Zero(t, removed.Wait())
 	c.forget(removed)
 
 	c.wipe(removed)
-	require.NoError(t, os.Remove(removed.dir+".log"))
+	removed.ClearLog()
 	c.formatAs(0, 3, removed.dir)
 	c.start(removed)
-	assert.Zero(t, c.awaitExit(removed))
-	assert.Contains(t, removed.log(), "has been removed from the cluster")
+	assert.Zero(t, removed.Wait())
+	assert.Contains(t, removed.Log(), "has been removed from the cluster")
 	c.ready()
 }
 
@@ -79,7 +81,7 @@ func TestJoinedNodesRefuseEachOthersVolumes(t *testing.T) {
 	joined := slices.Clone(c.nodes[1:])
 	swap := func() {
 		for _, p := range joined {
-			p.kill()
+			p.Kill()
 		}
 		joined[0].dir, joined[1].dir = joined[1].dir, joined[0].dir
 		for _, p := range joined {
@@ -88,8 +90,8 @@ func TestJoinedNodesRefuseEachOthersVolumes(t *testing.T) {
 	}
 	swap()
 	for i, p := range joined {
-		assert.Equal(t, 1, c.awaitExit(p))
-		assert.Contains(t, p.log(), fmt.Sprintf("belongs to node %d at %s", 2-i, joined[1-i].Mesh))
+		assert.Equal(t, 1, p.Wait())
+		assert.Contains(t, p.Log(), fmt.Sprintf("belongs to node %d at %s", 2-i, joined[1-i].Mesh))
 	}
 	swap()
 	c.ready()

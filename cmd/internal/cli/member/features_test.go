@@ -16,6 +16,7 @@ import (
 	"github.com/viewstamp/viewstamp/cmd/internal/cli/clitest"
 	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
 	"github.com/viewstamp/viewstamp/internal/harness/meshtest"
+	"github.com/viewstamp/viewstamp/internal/harness/spawn"
 	"github.com/viewstamp/viewstamp/internal/util/ports"
 )
 
@@ -78,7 +79,7 @@ func (f features) run(t *testing.T, release string) {
 			p.program = ""
 			c.restart(p)
 			load.advance()
-			c.awaitReady(p)
+			spawn.AwaitReady(c.t, p.admin)
 		}
 	}
 	learner := ""
@@ -98,11 +99,13 @@ func (f features) run(t *testing.T, release string) {
 		c.refused("start node", "level", "--enable", highest)
 		c.must("member", "remove", learner)
 	}
-	c.eventually("the highest level is enabled", func() bool {
+	spawn.Eventually(c.t, "the highest level is enabled", func() bool {
 		exit, _, _ := c.execute(c.asRoot("level", "--enable", highest)...)
 		return exit == 0
 	})
-	c.eventually("the cluster has an identity", func() bool { return c.list().ClusterID != "" })
+	spawn.Eventually(c.t, "the cluster has an identity", func() bool {
+		return c.list().ClusterID != ""
+	})
 	load.advance()
 	load.verify()
 	f.recover(t, c, load)
@@ -116,7 +119,7 @@ func (f features) recover(t *testing.T, c *cluster, load *load) {
 	assert.Contains(t, c.offline("backup", "verify", backup), ids[0])
 	rebuild := []string{"rebuild", "--yes"}
 	for _, p := range c.nodes {
-		p.kill()
+		p.Kill()
 		rebuild = append(rebuild, "--from", p.dir)
 	}
 	for _, args := range [][]string{{"backup", "restore", "--from", backup}, rebuild} {
@@ -125,14 +128,16 @@ func (f features) recover(t *testing.T, c *cluster, load *load) {
 		next.found(2, func(replica int, dir string) {
 			require.NoError(t, os.CopyFS(dir, os.DirFS(dirs[replica])))
 		})
-		next.eventually("the cluster has an identity", func() bool { return next.list().ClusterID != "" })
+		spawn.Eventually(next.t, "the cluster has an identity", func() bool {
+			return next.list().ClusterID != ""
+		})
 		assert.NotContains(t, ids, next.list().ClusterID)
 		ids = append(ids, next.list().ClusterID)
 		next.add()
 		load.cluster = next
 		load.verify()
 		for _, p := range next.nodes {
-			p.kill()
+			p.Kill()
 		}
 	}
 }

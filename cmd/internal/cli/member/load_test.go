@@ -16,6 +16,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/batch"
 	"github.com/viewstamp/viewstamp/impl/client"
 	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/internal/harness/spawn"
 	lin "github.com/viewstamp/viewstamp/linearizability"
 )
 
@@ -53,7 +54,7 @@ func (c *cluster) startLoad(partitions int) *load {
 	c.must("client", "stream", "create", "load")
 	for topic, n := range map[string]int{"many": partitions, "recorded": 1} {
 		c.must("client", "topic", "create", "load", topic, "--partitions", fmt.Sprint(n),
-			"--option", "durability=persisted", "--timeout", patience.String())
+			"--option", "durability=persisted", "--timeout", spawn.Patience.String())
 	}
 	root := c.open(client.Options{})
 	token, err := root.CreateToken(c.t.Context(), protocol.CreateToken{Name: "load"})
@@ -118,7 +119,7 @@ func (l *load) advance() {
 		before[id] = l.acknowledged[id].Load()
 	}
 	for id := range before {
-		l.cluster.eventually(fmt.Sprint("partition ", id, " takes sends"), func() bool {
+		spawn.Eventually(l.cluster.t, fmt.Sprint("partition ", id, " takes sends"), func() bool {
 			return l.acknowledged[id].Load() > before[id]
 		})
 	}

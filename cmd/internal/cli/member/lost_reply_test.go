@@ -16,6 +16,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/client"
 	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/internal/harness/spawn"
 	"github.com/viewstamp/viewstamp/internal/runtime/members"
 )
 
@@ -96,7 +97,7 @@ func (c *cluster) loseReply(t *testing.T, meanwhile func(), args ...string) (exi
 	running.Go(func() {
 		exit, _, out = c.execute(append(args, "--timeout", "4m")...)
 	})
-	c.eventually("the change has begun", func() bool { return c.latest().Version > before })
+	spawn.Eventually(c.t, "the change has begun", func() bool { return c.latest().Version > before })
 	meanwhile()
 	close(u.repaired)
 	running.Wait()

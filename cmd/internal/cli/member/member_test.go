@@ -18,6 +18,7 @@ import (
 	"github.com/viewstamp/viewstamp/cmd/internal/cli/clitest"
 	"github.com/viewstamp/viewstamp/impl/client"
 	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/internal/harness/spawn"
 	"github.com/viewstamp/viewstamp/internal/util/ports"
 )
 
@@ -72,7 +73,7 @@ func TestOtherCommandsKnowTheMembers(t *testing.T) {
 	load := c.startLoad(2)
 	old, added := c.nodes[0], c.joiner()
 	c.must("member", "replace", "0", "--mesh", added.Mesh, "--client", added.Client)
-	assert.Zero(t, c.awaitExit(old))
+	assert.Zero(t, old.Wait())
 	c.forget(old)
 	load.advance()
 	load.verify()
@@ -87,7 +88,7 @@ func TestOtherCommandsKnowTheMembers(t *testing.T) {
 
 	backup := filepath.Join(c.home, "backup")
 	c.must("backup", "create", backup)
-	added.kill()
+	added.Kill()
 	assert.Contains(t, c.offline("inspect", old.dir), "replica 0, which has been removed")
 	assert.Contains(t, c.offline("inspect", added.dir), "replica 1 of the members [1]")
 	assert.Contains(t, c.offline("rebuild", "--yes", "--from", old.dir, t.TempDir()), "was removed")
@@ -122,7 +123,7 @@ func TestNodeMovesToAnotherAddress(t *testing.T) {
 	require.NoError(t, err)
 	out := c.must("member", "address", "1", "--mesh", free[0], "--client", free[1])
 	assert.Contains(t, out, free[1])
-	p.kill()
+	p.Kill()
 	p.identity = strings.Replace(p.identity, p.Mesh, free[0], 1)
 	p.Mesh, p.Client = free[0], free[1]
 	c.start(p)
@@ -140,11 +141,11 @@ func TestNodeLearnsOfAMoveThatWasAnnouncedWhileItWasDown(t *testing.T) {
 		c.must("member", "add", "--mesh", p.Mesh, "--client", p.Client)
 	}
 	p := c.nodes[2]
-	p.kill()
+	p.Kill()
 	free, err := ports.Free(2)
 	require.NoError(t, err)
 	c.must("member", "address", "2", "--mesh", free[0], "--client", free[1])
-	c.eventually("the node in cluster.join has stored the new address", func() bool {
+	spawn.Eventually(c.t, "the node in cluster.join has stored the new address", func() bool {
 		_, out, _ := c.execute("status", "--json", c.nodes[1].admin)
 		return strings.Contains(out, free[0])
 	})
@@ -152,8 +153,8 @@ func TestNodeLearnsOfAMoveThatWasAnnouncedWhileItWasDown(t *testing.T) {
 	p.Mesh, p.Client = free[0], free[1]
 	c.start(p)
 	c.ready()
-	assert.Contains(t, p.log(), "client="+p.Client)
-	assert.NotContains(t, p.log(), "another address for this node")
+	assert.Contains(t, p.Log(), "client="+p.Client)
+	assert.NotContains(t, p.Log(), "another address for this node")
 }
 
 // With two voters, a node that no peer can dial would leave no quorum for the correction.
@@ -165,18 +166,18 @@ func TestAMistypedAddressCanBeCorrected(t *testing.T) {
 	wrong, err := ports.Free(1)
 	require.NoError(t, err)
 	assert.Contains(t, c.must("member", "address", p.Mesh, "--mesh", wrong[0]), "restart node 1")
-	c.eventually("the node has stored its new address", func() bool {
+	spawn.Eventually(c.t, "the node has stored its new address", func() bool {
 		_, out, _ := c.execute("status", "--json", p.admin)
 		return strings.Contains(out, wrong[0])
 	})
-	p.kill()
-	c.eventually("status lists the members without a quorum", func() bool {
+	p.Kill()
+	spawn.Eventually(c.t, "status lists the members without a quorum", func() bool {
 		_, out, _ := c.execute("status", c.nodes[0].admin)
 		return strings.Contains(out, wrong[0]) && strings.Contains(out, "1 of the 2 voters")
 	})
 	c.start(p)
 	c.must("member", "address", "1", "--mesh", p.Mesh)
-	assert.Contains(t, p.log(), "the member list has another address for this node")
+	assert.Contains(t, p.Log(), "the member list has another address for this node")
 }
 
 func TestAClientSendsThroughAnotherNodeIfItCannotReachThePrimary(t *testing.T) {
@@ -187,7 +188,7 @@ func TestAClientSendsThroughAnotherNodeIfItCannotReachThePrimary(t *testing.T) {
 	c.must("member", "address", "0", "--client", wrong[0])
 	c.must("client", "stream", "create", "load")
 	c.must("client", "topic", "create", "load", "t")
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	ctx, cancel := context.WithTimeout(t.Context(), spawn.Patience)
 	defer cancel()
 	_, err = send(ctx, c.open(client.Options{}), partition("t", 0), "x")
 	require.NoError(t, err)

@@ -16,6 +16,7 @@ import (
 	"github.com/viewstamp/viewstamp/cmd/internal/cli/clitest"
 	"github.com/viewstamp/viewstamp/impl/client"
 	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/internal/harness/spawn"
 	"github.com/viewstamp/viewstamp/internal/util/ports"
 )
 
@@ -33,7 +34,7 @@ func grown(t *testing.T) *cluster {
 
 // wipe kills a node and empties its directory.
 func (c *cluster) wipe(p *process) {
-	p.kill()
+	p.Kill()
 	require.NoError(c.t, os.RemoveAll(p.dir))
 }
 
@@ -50,12 +51,12 @@ func TestAMachineOfAnEarlierClusterDisturbsNoNode(t *testing.T) {
 		c.formatAs(i, 3, p.dir)
 	}
 	c.start(founders[1])
-	c.logs(founders[1], "the peer is not of this node's cluster")
+	founders[1].AwaitLog("the peer is not of this node's cluster")
 	c.start(founders[0])
 	c.start(founders[2])
 	load := c.startLoad(2)
 	c.restart(leftover)
-	c.logs(leftover, "it has the identity "+c.list().ClusterID)
+	leftover.AwaitLog("it has the identity " + c.list().ClusterID)
 	for _, p := range founders {
 		c.restart(p)
 	}
@@ -73,11 +74,11 @@ func TestAFounderThatIsFormattedAgainFoundsNoSecondCluster(t *testing.T) {
 	c.wipe(founder)
 	c.formatAs(0, 1, founder.dir)
 	for range 2 { // A supervisor restarts it.
-		require.NoError(t, os.Remove(founder.dir+".log"))
+		founder.ClearLog()
 		c.start(founder)
-		assert.Equal(t, 1, c.awaitExit(founder))
-		assert.Contains(t, founder.log(), "expects a member at this node's address")
-		assert.NotContains(t, founder.log(), "msg=serving")
+		assert.Equal(t, 1, founder.Wait())
+		assert.Contains(t, founder.Log(), "expects a member at this node's address")
+		assert.NotContains(t, founder.Log(), "msg=serving")
 	}
 
 	c.wipe(founder) // The remedy of that error.
@@ -98,16 +99,16 @@ func TestACopyOfAMembersConfigurationTakesNoPlace(t *testing.T) {
 	copied.identity = member.identity
 	copied.settings = []string{"listen.mesh=" + elsewhere[0], "listen.client=" + copied.Client}
 	c.start(copied)
-	c.logs(copied, "keeps its place")
+	copied.AwaitLog("keeps its place")
 
 	// While the member is down, the copy formats its directory. No peer finds it at the address.
-	member.kill()
-	c.logs(copied, "msg=serving")
-	c.logs(copied, "is admitted only once it has answered")
+	member.Kill()
+	copied.AwaitLog("msg=serving")
+	copied.AwaitLog("is admitted only once it has answered")
 	c.start(member)
 	c.ready()
-	c.logs(c.nodes[0], "another process answers at this replica's address")
-	copied.kill()
+	c.nodes[0].AwaitLog("another process answers at this replica's address")
+	copied.Kill()
 	for _, p := range c.nodes {
 		c.restart(p)
 	}
@@ -118,19 +119,21 @@ func TestACopyOfAMembersConfigurationTakesNoPlace(t *testing.T) {
 func TestTheCopyThatAMoveLeavesBehindTakesNoPlace(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t).formatAll(3)
-	c.eventually("the cluster has an identity", func() bool { return c.list().ClusterID != "" })
+	spawn.Eventually(c.t, "the cluster has an identity", func() bool {
+		return c.list().ClusterID != ""
+	})
 	old, moved := c.nodes[2], c.newProcess()
 	c.must("member", "address", "2", "--mesh", moved.Mesh, "--client", moved.Client)
-	old.kill()
+	old.Kill()
 	require.NoError(t, os.CopyFS(moved.dir, os.DirFS(old.dir)))
 	moved.identity = fmt.Sprintf("address = %q\njoin = %q\n", moved.Mesh, c.nodes[0].Mesh)
 	c.start(moved)
 	for _, p := range c.nodes[:2] {
-		c.logs(p, "version=2") // A peer has reached it there.
+		p.AwaitLog("version=2") // A peer has reached it there.
 	}
-	moved.kill()
+	moved.Kill()
 	c.start(old)
-	c.logs(old, "is admitted only once it has answered")
+	old.AwaitLog("is admitted only once it has answered")
 	assert.False(t, c.list().Members[2].Reachable)
 
 	c.start(moved)
@@ -157,7 +160,7 @@ func TestAHaltedVoterDoesNotCountAsHealthy(t *testing.T) {
 		c.ready()
 	}
 	c.must("level", "--enable", "3")
-	c.eventually("node 2 has halted", func() bool {
+	spawn.Eventually(c.t, "node 2 has halted", func() bool {
 		return strings.Contains(c.list().Members[2].Problem, "halted")
 	})
 	assert.Contains(t, c.must("member", "list"), "survives the loss of only 0")
@@ -193,7 +196,9 @@ func TestAClientFollowsAClusterThatIsRestoredAtItsAddresses(t *testing.T) {
 	out := c.offline("backup", "restore", "--from", p.dir+".backup", p.dir)
 	p.settings = append(p.settings, "cluster.name="+restoredName(out))
 	c.start(p)
-	c.eventually("the new cluster has an identity", func() bool { return c.list().ClusterID != "" })
+	spawn.Eventually(c.t, "the new cluster has an identity", func() bool {
+		return c.list().ClusterID != ""
+	})
 	assert.NotEqual(t, before, c.list().ClusterID)
 	offset, err := send(t.Context(), producer, partition("t", 0), "second")
 	require.NoError(t, err)
@@ -206,7 +211,7 @@ func TestARemovedNodeEndsWithoutAFailureAtEachStart(t *testing.T) {
 	removed := c.nodes[0]
 	c.replace(removed)
 	c.start(removed)
-	assert.Zero(t, c.awaitExit(removed))
+	assert.Zero(t, removed.Wait())
 }
 
 // changeKey makes the three rounds of restarts that change the key, and calls between after each
@@ -230,7 +235,7 @@ func TestTheKeyChangesNodeByNode(t *testing.T) {
 	p := c.nodes[1]
 	p.settings = append(p.settings, "cluster.key=key")
 	c.restart(p)
-	c.logs(p, "another key")
+	p.AwaitLog("another key")
 }
 
 func TestANewNodeInheritsTheCapacityOfTheClientTable(t *testing.T) {
@@ -241,7 +246,7 @@ func TestANewNodeInheritsTheCapacityOfTheClientTable(t *testing.T) {
 	c.must("client", "topic", "create", "load", "t", "--option", "durability=persisted")
 	c.settings = nil
 	founder, joined := c.nodes[0], c.add()
-	c.logs(joined, "clients.sessions_max")
+	joined.AwaitLog("clients.sessions_max")
 
 	// The fifth producer evicts the first, whose next send is executed only after a new Register.
 	var producers []*client.Client
@@ -302,7 +307,7 @@ func TestANodeBehindAProxyReturnsAfterItsMachineHasVanished(t *testing.T) {
 	c.formatAll(3).ready()
 	p := c.nodes[2]
 	p.proxy.Vanish()
-	p.kill()
+	p.Kill()
 	began := time.Now()
 	c.start(p)
 	c.ready()

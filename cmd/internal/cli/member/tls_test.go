@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/internal/harness/meshtest"
+	"github.com/viewstamp/viewstamp/internal/harness/spawn"
 )
 
 func newAuthority(t *testing.T, host string) meshtest.Files {
@@ -36,9 +37,11 @@ func install(t *testing.T, to string, from ...string) {
 
 // reload sends SIGHUP, and waits until the node has logged a text once more.
 func (c *cluster) reload(p *process, text string) {
-	before := strings.Count(p.log(), text)
-	require.NoError(c.t, p.running.Process.Signal(syscall.SIGHUP))
-	c.eventually("a node logs "+text, func() bool { return strings.Count(p.log(), text) > before })
+	before := strings.Count(p.Log(), text)
+	p.Signal(syscall.SIGHUP)
+	spawn.Eventually(c.t, "a node logs "+text, func() bool {
+		return strings.Count(p.Log(), text) > before
+	})
 }
 
 func TestTLSIsTurnedOnNodeByNodeAndThenRequired(t *testing.T) {
@@ -52,11 +55,11 @@ func TestTLSIsTurnedOnNodeByNodeAndThenRequired(t *testing.T) {
 		c.restart(p)
 		c.ready()
 	}
-	c.logs(c.nodes[0], "now requires it")
+	c.nodes[0].AwaitLog("now requires it")
 
 	c.nodes[1].settings = plain
 	c.restart(c.nodes[1])
-	c.logs(c.nodes[0], "does not look like a TLS handshake")
+	c.nodes[0].AwaitLog("does not look like a TLS handshake")
 }
 
 func TestAReloadTakesOnlyCertificatesThatPeersAccept(t *testing.T) {
@@ -82,12 +85,12 @@ func TestAReloadTakesOnlyCertificatesThatPeersAccept(t *testing.T) {
 	} {
 		mistake()
 		c.reload(c.nodes[0], "were not reloaded")
-		c.eventually("status reports: "+reason, func() bool {
+		spawn.Eventually(c.t, "status reports: "+reason, func() bool {
 			exit, out, _ := c.execute(append([]string{"status"}, admins...)...)
 			return exit == 1 && strings.Contains(out, reason)
 		})
 	}
-	assert.NotContains(t, c.nodes[0].log(), "certificates reloaded")
+	assert.NotContains(t, c.nodes[0].Log(), "certificates reloaded")
 
 	for _, round := range []func(){
 		func() { put(old, old.Authority, next.Authority) },

@@ -36,7 +36,7 @@ func TestNodesRecordAcrossChangesOfMembers(t *testing.T) {
 	require.NoError(t, err)
 	c.must("member", "address", "0", "--mesh", free[0])
 	c.must("member", "address", "0", "--mesh", node.Mesh)
-	node.kill()
+	node.Kill()
 	tool.Expect(t, "trace conform "+files[0], 0, "PASSED")
 	c.start(node)
 
@@ -47,14 +47,14 @@ func TestNodesRecordAcrossChangesOfMembers(t *testing.T) {
 		node = c.newProcess()
 		record(node, fmt.Sprintf("address = %q\njoin = %q\n", node.Mesh, old.Mesh))
 		c.must("member", "replace", number, "--mesh", node.Mesh, "--client", node.Client)
-		require.Zero(t, c.awaitExit(old))
+		require.Zero(t, old.Wait())
 		c.forget(old)
-		node.kill()
+		node.Kill()
 		c.start(node)
 		c.must("client", "stream", "create", fmt.Sprint("later", i))
 	}
 	last := c.number(node)
-	node.kill()
+	node.Kill()
 
 	merged := filepath.Join(c.home, "merged.jsonl")
 	tool.Expect(t, "trace merge --out "+merged+" "+strings.Join(files, " "), 0, "of 3 traces")

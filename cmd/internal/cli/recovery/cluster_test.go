@@ -5,13 +5,11 @@ import (
 	"context"
 	"fmt"
 	"maps"
-	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
 	"sync"
-	"syscall"
 	"testing"
 	"time"
 
@@ -22,12 +20,11 @@ import (
 	"github.com/viewstamp/viewstamp/impl/client"
 	"github.com/viewstamp/viewstamp/impl/node/dev"
 	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/internal/harness/spawn"
 )
 
 const (
-	root = "../../../.."
-	// patience bounds every wait. Only failures reach it.
-	patience = 90 * time.Second
+	root     = "../../../.."
 	password = "secret"
 )
 
@@ -79,7 +76,7 @@ type cluster struct {
 	program, home, name   string
 	dirs                  []string
 	mesh, clients, admins []string
-	running               [3]*exec.Cmd
+	nodes                 [3]*spawn.Process
 }
 
 // newCluster plans a cluster whose directories do not exist yet.
@@ -93,15 +90,8 @@ func newCluster(t *testing.T, program, name string) *cluster {
 	}
 	for i := range 3 {
 		c.dirs = append(c.dirs, filepath.Join(c.home, fmt.Sprint("data", i)))
+		c.nodes[i] = spawn.New(t, fmt.Sprintf("%s, node %d", name, i))
 	}
-	t.Cleanup(func() {
-		for i := range 3 {
-			c.kill(i)
-			if log := c.log(i); t.Failed() {
-				t.Logf("%s, node %d:\n%s", c.name, i, log[max(0, len(log)-3000):])
-			}
-		}
-	})
 	return c
 }
 
@@ -139,16 +129,13 @@ func (c *cluster) run(args ...string) (string, int) {
 
 func (c *cluster) runAs(env []string, program string, args ...string) (string, int) {
 	c.t.Helper()
-	ctx, cancel := context.WithTimeout(c.t.Context(), patience)
-	defer cancel()
-	command := exec.CommandContext(ctx, program, args...)
+	command := spawn.Command(program, args...)
 	command.Dir = c.home
 	command.Env = append([]string{
 		"VIEWSTAMP_ADDRESS=" + strings.Join(c.clients, ","), "VIEWSTAMP_PASSWORD=" + password,
 	}, env...)
-	out, err := command.CombinedOutput()
-	require.NotNil(c.t, command.ProcessState, "%v: %v", args, err)
-	return string(out), command.ProcessState.ExitCode()
+	result := spawn.Run(c.t, command)
+	return result.Stdout + result.Stderr, result.Status
 }
 
 func (c *cluster) must(args ...string) string {
@@ -181,22 +168,9 @@ func (c *cluster) config(i int) string {
 	return file
 }
 
-func (c *cluster) logFile(i int) string { return filepath.Join(c.home, fmt.Sprint("log", i)) }
-
-func (c *cluster) log(i int) string {
-	text, _ := os.ReadFile(c.logFile(i)) // A node that never ran has none.
-	return string(text)
-}
-
 func (c *cluster) start(i int, program string) {
 	c.t.Helper()
-	log, err := os.OpenFile(c.logFile(i), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
-	require.NoError(c.t, err)
-	command := exec.Command(program, "serve", "--config", c.config(i))
-	command.Stderr, command.Env, command.SysProcAttr = log, []string{}, childOf()
-	require.NoError(c.t, command.Start())
-	c.running[i] = command
-	require.NoError(c.t, log.Close())
+	c.nodes[i].Start(spawn.Command(program, "serve", "--config", c.config(i)))
 }
 
 func (c *cluster) startAll(program string) {
@@ -207,51 +181,20 @@ func (c *cluster) startAll(program string) {
 	c.ready()
 }
 
-func (c *cluster) stop(i int) {
-	c.t.Helper()
-	require.NoError(c.t, c.running[i].Process.Signal(syscall.SIGTERM))
-	require.NoError(c.t, c.running[i].Wait())
-	c.running[i] = nil
-}
-
-func (c *cluster) kill(i int) {
-	if command := c.running[i]; command != nil {
-		_, _ = command.Process.Kill(), command.Wait() // It may have ended by itself.
-		c.running[i] = nil
-	}
-}
-
-func (c *cluster) eventually(what string, holds func() bool) {
-	c.t.Helper()
-	for end := time.Now().Add(patience); !holds(); time.Sleep(20 * time.Millisecond) {
-		require.False(c.t, time.Now().After(end), what)
-	}
-}
-
-func (c *cluster) logs(i int, text string) {
-	c.t.Helper()
-	c.eventually("a node logs "+text, func() bool { return strings.Contains(c.log(i), text) })
-}
-
-func (c *cluster) isReady(i int) bool {
-	response, err := http.Get("http://" + c.admins[i] + "/readyz")
-	return err == nil && response.Body.Close() == nil && response.StatusCode == http.StatusOK
-}
-
 // ready waits for all nodes that run.
 func (c *cluster) ready() {
 	c.t.Helper()
 	for i := range 3 {
-		c.eventually(fmt.Sprint("ready: node ", i), func() bool {
-			return c.running[i] == nil || c.isReady(i)
-		})
+		if c.nodes[i].Started() {
+			spawn.AwaitReady(c.t, c.admins[i])
+		}
 	}
 }
 
 func (c *cluster) open(addresses ...string) *client.Client {
 	c.t.Helper()
 	opened, err := client.Open(c.t.Context(), client.Options{
-		Addresses: addresses, User: "root", Password: password, Timeout: patience,
+		Addresses: addresses, User: "root", Password: password, Timeout: spawn.Patience,
 	})
 	require.NoError(c.t, err)
 	c.t.Cleanup(opened.Close)
@@ -364,8 +307,7 @@ func (l *load) advance(n int) {
 	l.cluster.t.Helper()
 	before := l.acknowledged()
 	for _, topic := range topics {
-		l.cluster.eventually("sends are acknowledged", func() bool {
-			require.False(l.cluster.t, l.cluster.t.Failed())
+		spawn.Eventually(l.cluster.t, "sends are acknowledged", func() bool {
 			return l.acknowledged()[topic] >= before[topic]+n
 		})
 	}

@@ -21,6 +21,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/node"
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/harness/spawn"
 )
 
 // digest covers the names and contents of all files below a directory.
@@ -45,7 +46,7 @@ func (c *cluster) adopt(output string) {
 	c.name = name[1]
 	c.startAll(c.program)
 	for i := range 3 {
-		assert.NotContains(c.t, c.log(i), "ERROR")
+		assert.NotContains(c.t, c.nodes[i].Log(), "ERROR")
 	}
 }
 
@@ -107,7 +108,7 @@ func TestBackupUnderLoadAndRestore(t *testing.T) {
 	after := restored.startLoad()
 	after.stop()
 	for i := range 3 {
-		restored.kill(i)
+		restored.nodes[i].Kill()
 	}
 	restored.startAll(program)
 	restored.holds(after.acknowledged())
@@ -118,7 +119,7 @@ func TestReplaceEachDiskUnderLoad(t *testing.T) {
 	c := startCluster(t, program)
 	load := c.startLoad()
 	for i := range 3 {
-		c.stop(i)
+		c.nodes[i].Stop()
 		require.NoError(t, os.RemoveAll(c.dirs[i]))
 		c.format(i, "--replace")
 		load.advance(20)
@@ -132,15 +133,15 @@ func TestReplaceEachDiskUnderLoad(t *testing.T) {
 func TestRebuildAfterTwoDisksAreLost(t *testing.T) {
 	program := drill(t)
 	c := startCluster(t, program)
-	c.stop(1) // So node 2 is in every quorum, and has all that is acknowledged.
+	c.nodes[1].Stop() // So node 2 is in every quorum, and has all that is acknowledged.
 	load := c.startLoad()
 	load.advance(600) // Past a checkpoint.
 	rebuilt := newCluster(t, program, "second")
 	command := append([]string{"rebuild", "--from", c.dirs[2]}, rebuilt.dirs...)
 	rebuilt.refused("another process uses it", command...)
 	acknowledged := load.acknowledged()
-	c.kill(0)
-	c.kill(2)
+	c.nodes[0].Kill()
+	c.nodes[2].Kill()
 	load.stop()
 
 	before := digest(t, c.dirs[2])
@@ -153,11 +154,11 @@ func TestRebuildAfterTwoDisksAreLost(t *testing.T) {
 	rebuilt.holds(acknowledged)
 
 	// An old node that comes back at its address stays outside.
-	rebuilt.stop(0)
+	rebuilt.nodes[0].Stop()
 	c.mesh = rebuilt.mesh
 	c.start(0, program)
-	c.logs(0, "another cluster")
-	assert.False(t, c.isReady(0))
+	c.nodes[0].AwaitLog("another cluster")
+	assert.False(t, spawn.IsReady(c.admins[0]))
 	rebuilt.holds(acknowledged)
 }
 
@@ -203,10 +204,10 @@ func giveUp(t *testing.T, program string, distance func([]byte) int) {
 	load.stop()
 	sent := c.read("persisted", client.Linearizable)
 	for i := range 3 { // Each node has stored the op once it serves the message.
-		c.eventually("the node has all messages", func() bool { return c.executed(i, 1) })
+		spawn.Eventually(c.t, "the node has all messages", func() bool { return c.executed(i, 1) })
 	}
 	for i := range 3 {
-		c.kill(i)
+		c.nodes[i].Kill()
 	}
 	require.NoError(t, os.CopyFS(filepath.Join(c.home, "intact"), os.DirFS(c.dirs[1])))
 	for i := range 3 {
@@ -215,11 +216,11 @@ func giveUp(t *testing.T, program string, distance func([]byte) int) {
 	for i := range 3 {
 		c.start(i, program)
 	}
-	c.logs(0, "the group has no primary")
-	assert.False(t, c.isReady(0))
+	c.nodes[0].AwaitLog("the group has no primary")
+	assert.False(t, spawn.IsReady(c.admins[0]))
 	// Only the lost op's own header can show that the op just before it is committed.
 	var readable []int
-	c.eventually("earlier messages are readable", func() bool {
+	spawn.Eventually(c.t, "earlier messages are readable", func() bool {
 		readable = c.read("persisted", client.Local)
 		return len(readable) >= lost-1
 	})
@@ -227,7 +228,7 @@ func giveUp(t *testing.T, program string, distance func([]byte) int) {
 	assert.Contains(t, c.must("client", "poll", "s", "persisted", "--level", "local", "--count", "1"),
 		"<persisted-000000>")
 	for i := range 3 {
-		c.stop(i)
+		c.nodes[i].Stop()
 	}
 
 	next := newCluster(t, program, "second")

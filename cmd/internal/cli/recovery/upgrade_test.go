@@ -13,6 +13,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli/clitest"
 	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
+	"github.com/viewstamp/viewstamp/internal/harness/spawn"
 )
 
 // Each release with feature levels and this build serve together under load, up and back down. No
@@ -36,7 +37,7 @@ func upgradeAndDowngrade(t *testing.T, old, next string, level int) {
 	load := c.startLoad()
 	roll := func(program string, nodes ...int) {
 		for _, i := range nodes {
-			c.stop(i)
+			c.nodes[i].Stop()
 			load.advance(5)
 			c.start(i, program)
 			c.ready()
@@ -54,7 +55,7 @@ func upgradeAndDowngrade(t *testing.T, old, next string, level int) {
 	roll(next, 0, 1, 2)
 
 	assert.Contains(t, c.must("level", "--enable", highest), "enabled   level "+highest)
-	c.logs(0, "the cluster has its identity")
+	c.nodes[0].AwaitLog("the cluster has its identity")
 	c.refused("cannot be lowered", "level", "--enable", "1")
 	c.must("client", "stream", "create", " gated ")
 	roll(next, 0) // A failover by the rules of the new level.
@@ -69,13 +70,13 @@ func upgradeAndDowngrade(t *testing.T, old, next string, level int) {
 	out, status := c.runAs(nil, next, "backup", "create", "upgraded")
 	require.Zero(t, status, out)
 	c.refused(tooOld, "backup", "verify", "upgraded")
-	c.stop(2)
+	c.nodes[2].Stop()
 	c.refused(tooOld, "serve", "--config", c.config(2))
 	require.NoError(t, os.RemoveAll(c.dirs[2]))
 	c.format(2, "--replace")
 	c.start(2, old)
-	c.logs(2, "no feature level in common")
-	assert.False(t, c.isReady(2))
+	c.nodes[2].AwaitLog("no feature level in common")
+	assert.False(t, spawn.IsReady(c.admins[2]))
 	roll(next, 2)
 	assert.FileExists(t, filepath.Join(c.dirs[2], "feature-level-"+highest))
 	load.stop()
@@ -90,20 +91,20 @@ func TestUpgradeFromTheFirstRelease(t *testing.T) {
 	c.program = current
 	load := c.startOldLoad(released)
 	for i := range 3 {
-		c.stop(i)
+		c.nodes[i].Stop()
 	}
 	acknowledged := load()
 	c.start(0, current)
 	c.start(1, released)
-	c.logs(0, "another protocol")
-	c.kill(1)
+	c.nodes[0].AwaitLog("another protocol")
+	c.nodes[1].Kill()
 	c.start(1, current)
 	c.start(2, current)
 	c.ready()
 	assert.Contains(t, c.must("level"), "enabled   level 1\n")
 	c.holds(acknowledged)
 	after := c.startLoad()
-	c.stop(0)
+	c.nodes[0].Stop()
 	after.advance(5)
 	c.start(0, current)
 	c.ready()

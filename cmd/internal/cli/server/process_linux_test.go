@@ -5,7 +5,6 @@ import (
 	"context"
 	"io/fs"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strconv"
 	"syscall"
@@ -17,6 +16,7 @@ import (
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 	"github.com/viewstamp/viewstamp/cmd/internal/cli/clitest"
 	"github.com/viewstamp/viewstamp/impl/storage"
+	"github.com/viewstamp/viewstamp/internal/harness/spawn"
 )
 
 // asProgram makes the test binary the program itself.
@@ -37,20 +37,15 @@ const nobody = 65534
 // the superuser's, who may do everything.
 func doAsNobody(t *testing.T, arguments ...string) (status int, stdout, stderr string) {
 	t.Helper()
-	command := exec.CommandContext(t.Context(), "/proc/self/exe", arguments...)
-	command.Env = append(os.Environ(), asProgram+"=1")
+	command := spawn.Self(asProgram+"=1", arguments...)
+	command.Path = "/proc/self/exe" // That user may not enter the folder of the test binary.
 	if os.Geteuid() == 0 {
 		command.SysProcAttr = &syscall.SysProcAttr{
 			Credential: &syscall.Credential{Uid: nobody, Gid: nobody},
 		}
 	}
-	var out, err bytes.Buffer
-	command.Stdout, command.Stderr = &out, &err
-	if failed := command.Run(); failed != nil {
-		var exit *exec.ExitError
-		require.ErrorAs(t, failed, &exit)
-	}
-	return command.ProcessState.ExitCode(), out.String(), err.String()
+	result := spawn.Run(t, command)
+	return result.Status, result.Stdout, result.Stderr
 }
 
 // forNobody lets nobody reach and write a directory of a test.

@@ -10,6 +10,25 @@ import (
 	"github.com/viewstamp/viewstamp/traces"
 )
 
+// This file takes the events of a trace one by one. Suppose that replica 1 records that it has
+// acknowledged op 7. The checker then does the following:
+//
+//  1. It finds the specification's state of the event's group, and the prepare that the checksum
+//     names.
+//  2. It translates the event into the step Acknowledge of that replica and prepare (steps.go).
+//  3. It has coremodel take that step. If the replica has not stored op 7, the guard is false, and
+//     the event is rejected.
+//  4. It compares the replica's state in the specification with the one in the event (compare.go).
+//  5. It checks the invariants.
+//
+// Only steps of coremodel change the state of a replica, and each starts from the result of the one
+// before. The accepted events are therefore a behaviour of Core, whatever the code has recorded. A
+// wrong translation can only choose a step that is refused, or one whose result differs from the
+// event.
+//
+// The constants are the exception, because a trace has no list of them. The checker takes the
+// voters of an epoch from the first event that names them, and holds all later events to those.
+
 // Checker takes the events of one trace in their order. It is not safe for concurrent use.
 type Checker struct {
 	// Margin is how many ops the checker remembers around each replica's checkpoint and log.
@@ -137,10 +156,12 @@ func (c *Checker) Try(e *traces.Event) (wrong string, taken bool) {
 	return wrong, true
 }
 
+// isBoot reports whether an event is the first of a replica since its process started.
 func isBoot(e *traces.Event) bool {
 	return e.Action == "Create" || e.Action == traces.ActionRestart
 }
 
+// namesOnlyNodes reports whether each replica number of an event can index the checker's arrays.
 func namesOnlyNodes(e *traces.Event) bool {
 	for _, replica := range [...]*int{&e.Replica, e.Args.From, e.Args.To} {
 		if replica != nil && (*replica < 0 || *replica >= coremodel.ReplicasMax) {
@@ -208,6 +229,8 @@ func (g *group) learnConstants(e *traces.Event) string {
 	return g.learnVoters(e.Args.View, e.Choices.Voters)
 }
 
+// learnVoters records the voters of a view's epoch, or returns how they differ from those on
+// record. An empty list says nothing.
 func (g *group) learnVoters(view coremodel.View, list []int) string {
 	switch known, voters := g.VotersOf(view), replicasOf(list); {
 	case voters == 0, voters == known:
@@ -219,6 +242,7 @@ func (g *group) learnVoters(view coremodel.View, list []int) string {
 	return ""
 }
 
+// replicasOf returns the set of the valid replica numbers in a list.
 func replicasOf(list []int) (set coremodel.Replicas) {
 	for _, replica := range list {
 		if replica >= 0 && replica < coremodel.ReplicasMax {
@@ -297,6 +321,9 @@ func (g *group) beginRound(e *traces.Event) string {
 }
 
 // checkIncarnation requires a new incarnation at each boot, and at no other event (R4).
+//
+// A replica tells the answers to its own probes from those to an earlier boot by the incarnation.
+// If two boots shared one, a late answer could make the second adopt an old view.
 func (g *group) checkIncarnation(e *traces.Event) string {
 	last, now := g.boots[e.Replica].incarnation, e.After.Incarnation
 	switch {
@@ -311,6 +338,9 @@ func (g *group) checkIncarnation(e *traces.Event) string {
 }
 
 // entry returns the prepare of a checksum. The empty checksum stands for the empty log.
+//
+// For an unknown checksum it returns nil too, and notes it in g.unknown, for which the caller
+// rejects the event.
 func (g *group) entry(checksum string) *coremodel.Entry {
 	e := g.entries[checksum]
 	if e == nil && checksum != "" {
@@ -319,6 +349,7 @@ func (g *group) entry(checksum string) *coremodel.Entry {
 	return e
 }
 
+// set returns the prepares of some checksums. It notes an unknown one as [group.entry] does.
 func (g *group) set(checksums []string) coremodel.Set {
 	var entries []*coremodel.Entry
 	for _, checksum := range checksums {

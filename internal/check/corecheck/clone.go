@@ -6,8 +6,13 @@ import (
 	"slices"
 )
 
-// A search of real cores validates every path that it takes. It copies the checker at each step,
-// and takes two checkers with equal keys for one.
+// This file lets a search of real cores validate every path that it takes. From one state the
+// search may deliver a prepare, or lose it. It copies the checker for each of those, so that
+// neither path sees the events of the other.
+//
+// Two paths can lead to the same state of the cores, and the search then follows only one. It may
+// do so only if their checkers would also accept the same further events. The checker's key is
+// therefore part of the search's state.
 
 // Clone returns a checker that accepts the same further events, independently of c.
 func (c *Checker) Clone() *Checker {

@@ -9,9 +9,21 @@ import (
 	"github.com/viewstamp/viewstamp/traces"
 )
 
+// An enabled step does not show that the code has done what the step does. A backup might be
+// allowed to learn commit number 7, and set its own to 8. This file therefore compares each event
+// with the result of its step. It would reject that one with "commit_max want 7, got 8".
+//
+// A log is compared by its last prepare alone. That is enough, because each checksum covers that of
+// its parent, and so names the whole log up to it.
+//
+// The state does not show what a replica has sent. So the prepare, vote or merged log that an event
+// reports is compared too. A vote that wrongly nacks an op is then rejected when it is sent, even
+// if no merge ever uses it.
+
 // differences collects the fields in which an event differs from the specification.
 type differences []string
 
+// compare notes a field whose value in the event, got, is not that of the specification, want.
 func compare[T comparable](d *differences, field string, want, got T) {
 	if want != got {
 		*d = append(*d, fmt.Sprintf("%s want %v, got %v", field, want, got))
@@ -43,6 +55,7 @@ func (d differences) String() string {
 	return "differs: " + strings.Join(d, "; ")
 }
 
+// describe names prepares by op and view, which tell a reader more than their checksums.
 func describe(entries ...*coremodel.Entry) string {
 	texts := make([]string, len(entries))
 	for i, e := range entries {
@@ -153,6 +166,8 @@ func (g *group) compareOutcome(e *traces.Event, step *coremodel.Step) string {
 	return d.String()
 }
 
+// compareVote compares the vote in an event with the one that SendVote has just added to the view's
+// messages.
 func (g *group) compareVote(d *differences, e *traces.Event) {
 	c, self := e.Choices, coremodel.Only(e.Replica)
 	view := g.Replicas[e.Replica].View

@@ -11,26 +11,21 @@
 // There is no verdict "undecided". A replica may lose stored data only if the trace records a fault
 // that can cause that loss (faults.go).
 //
+// checker.go follows one event through these checks, and says why an accepted trace is a behaviour
+// of Core. spec/CoreProof.tla proves the same text safe.
+//
 // # What the validator misses
 //
-// Fifty one-token changes were drawn at random from the functions of impl/vsr, without the files
-// that only model checkers and mutants use. Each ran with the seeds 1 to 20 of "sim nodes", at 600
-// ticks and with the other checkers off. Two that changed a guarded step also ran with further
-// seeds.
+// Suppose that a defect makes a replica ask the wrong peer for a repair. Each of its steps is still
+// allowed, so the validator accepts the run. It does not see a defect that changes only one of
+// these:
 //
-// The validator rejects 9 of the 50. Another 8 panic, and 3 stall the cluster, before they take a
-// step that it could reject. The other 30 survive. By a reading of the code:
+//   - Timing, or the number of messages, such as the choice of a peer or the size of a batch.
+//   - A limit, such as the length of the request queue. Core has none of those.
+//   - A value that Core leaves out: a timestamp, the fields of a refusal, or the report of ops that
+//     a quorum has lost.
+//   - A step that the run never takes. An acknowledgement without the body is forbidden, but a run
+//     shows that defect only if a replica is asked for one while it lacks the body.
 //
-//   - 5 change nothing. They are in continued, jitter.below, fitted, onProbe and endsWithChange.
-//   - 9 change only timing or the number of messages. They are in the choice of a peer for repair,
-//     in the gathering of a batch, in the reset of highestDropped, and in ownBelow,
-//     onCheckpointChunk, needs, abstain, Idle and awaits.
-//   - 7 change a limit, which Core leaves out: five in the request queue or the stash, and two in
-//     the checks of a configuration.
-//   - 3 weaken or invert an assertion that these runs do not trigger.
-//   - 2 change only a name, or a field of a refusal.
-//   - 1 changes the timestamp of a batch, and 1 the report of ops that a quorum has lost. Core has
-//     neither.
-//   - 2 allow a forbidden step that these runs never reach: a second write of a stored body in
-//     hole.go, and an acknowledgement without the body in sendPrepareOK.
+// docs/reference/performance.md says what share of random changes to impl/vsr it rejects.
 package corecheck

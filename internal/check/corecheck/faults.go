@@ -12,10 +12,12 @@ import (
 // one bit flips in the body of op 7 of group 2, and the next boot also drops op 5 of group 1.
 //
 // A test of real nodes knows only that it has damaged the WAL. Its fault strikes all groups of the
-// node, and excuses both losses. A simulator knows which bytes it has changed. Its fault names group
-// 2 and the prepare of op 7, and the validator rejects that boot. A trace whose first fault has
-// choices is validated with the constant Exact.
+// node, and excuses both losses. A simulator knows which bytes it has changed. Its fault names
+// group 2 and the prepare of op 7, and the validator rejects that boot. A trace whose first fault
+// has choices is validated with the constant Exact.
 
+// faults has the specification's fault for each name in a trace. A lost disk is a step of its own,
+// Wipe.
 var faults = map[string]coremodel.Faults{
 	traces.FaultLog: coremodel.FaultLog, traces.FaultCache: coremodel.FaultCache,
 	traces.FaultSnapshot: coremodel.FaultSnapshot, traces.FaultRead: coremodel.FaultRead,

@@ -8,8 +8,12 @@ import (
 	"github.com/viewstamp/viewstamp/internal/check/coremodel"
 )
 
-// The checker's memory must not grow with the length of a trace. So it forgets the prepares, views
-// and boots that no replica deals with any more. That can only make it reject an event.
+// The checker's memory must not grow with the length of a trace. If all replicas have a checkpoint
+// at op 90,000, none will name op 100 again. So the checker forgets the prepares, views and boots
+// that no replica deals with any more.
+//
+// That cannot hide a defect. If a replica does name op 100, its checksum is unknown, and the event
+// is rejected. The message then says that the prepare may have been forgotten.
 
 const (
 	// defaultMargin is twice the distance between two checkpoints of a server. A replica that
@@ -27,6 +31,7 @@ func (c *Checker) Remembered() (count int) {
 	return count
 }
 
+// size counts the prepares and views that the checker holds for a group.
 func (g *group) size() int { return len(g.entries) + len(g.Views) }
 
 // forget drops what is no longer needed, each time that the group has grown to twice what was left.

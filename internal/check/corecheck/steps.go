@@ -9,6 +9,18 @@ import (
 	"github.com/viewstamp/viewstamp/traces"
 )
 
+// This file translates an event into a step of Core. An action of the specification leaves choices
+// open, and the event has the ones that the code has made. For example, Commit(r) needs some quorum
+// that has acknowledged the op. The event PrimaryCommit lists the replicas that the primary has
+// counted, and those become the step's Quorum.
+//
+// The translation does not believe these choices. The guard of the step checks them against the
+// specification's own state, so a replica in that list that never acknowledged the op gets the
+// event rejected.
+//
+// Some events have no action, such as a refused message. They become a stuttering step, which every
+// specification allows, and the replica's state must then be unchanged.
+
 // kinds has the action of each event. The events that VSR.tla has too keep its names. An event with
 // the action 0 must change nothing.
 var kinds = map[string]coremodel.Kind{
@@ -112,6 +124,9 @@ func (g *group) stepOf(e *traces.Event) (step coremodel.Step, wrong string) {
 	return step, wrong
 }
 
+// checkNewPrepare ties a new checksum to the prepare that Request creates. The specification
+// identifies a prepare by its place in a chain, and the trace by a checksum. Each checksum must
+// name one prepare, with the same parent in both.
 func (g *group) checkNewPrepare(e *traces.Event) string {
 	switch checksum := e.Args.Checksum; {
 	case checksum == "" || g.entries[checksum] != nil:
@@ -122,6 +137,8 @@ func (g *group) checkNewPrepare(e *traces.Event) string {
 	return ""
 }
 
+// reportOf returns what a replica claims to have found on its disk at a boot. The guard of Restart
+// compares that with what it had stored, and with the faults since.
 func (g *group) reportOf(e *traces.Event) *coremodel.Report {
 	c := e.Choices
 	return &coremodel.Report{
@@ -167,6 +184,10 @@ func (g *group) answer(e *traces.Event, step *coremodel.Step) string {
 }
 
 // confirm completes a step that confirms a view to the present boot of step.Peer.
+//
+// Suppose that read A arrives, the primary begins round 4, and read B arrives. A backup's answer to
+// round 4 may be older than B, so it confirms only A. The step says how many of the waiting reads
+// are confirmed, and Core then allows no answer to B yet.
 func (g *group) confirm(e *traces.Event, step *coremodel.Step) string {
 	asker, b, view := &g.Replicas[step.Peer], &g.boots[step.Peer], e.Args.View
 	leads := g.Primary(view) == step.Peer

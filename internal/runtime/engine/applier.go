@@ -18,12 +18,32 @@ import (
 	"github.com/viewstamp/viewstamp/internal/runtime/statefile"
 )
 
+// This file turns committed ops into calls of the user's state machine. Two things could apply a
+// command twice.
+//
+// The first is a retry. A caller resends request 5 after a view change, and the log has it as op 8
+// and as op 11. The applier passes each op through a client table, which lets only the first copy
+// through. The table depends on nothing but the log, so all nodes drop the same copies.
+//
+// The second is a replay. A machine on disk has stored the commands up to op 12, the node's
+// checkpoint is at op 9, and the node restarts. Ops 10 to 12 must pass through the client table
+// again, or it would forget those requests. But the machine must not get them. So each command has
+// an index, which the log alone determines and which rises along it. The machine stores the index
+// of its last command together with that command's effects. The applier skips exactly the commands
+// up to that index (spec/Durable.tla).
+//
+// No command is left out either. A machine syncs before a checkpoint relies on it, so after a crash
+// it has all commands up to the checkpoint. If it lacks some, as after its files were lost,
+// [Applier.Load] restores it or fails.
+
 // Replicas can compare only snapshots of the same op, so the schedule of snapshots is a function of
 // the log. Each op has a position, which grows with the bytes, the ops and the time of the log. A
 // snapshot is due when the position passes a multiple of the spacing. The spacing is a power of two
 // that follows the size of the state, so that writing snapshots costs about as much as writing the
 // log. Replicas whose spacings differ for a while still share the multiples of the larger one.
 const (
+	// opPosition is what each op adds to the position besides its bytes, so that small ops lead to a
+	// snapshot too.
 	opPosition = 8 << 10
 	// spacingMin is 32 MiB of commands, 4,096 ops or 67 s.
 	spacingMin = 32 << 20
@@ -48,8 +68,10 @@ func sessionsConfig() clienttable.Config {
 // (R18, spec/Durable.tla). A node and a disaster recovery both use it. It is not safe for
 // concurrent use, and after an error the state cannot be trusted.
 type Applier struct {
+	// newMachine is the user's constructor.
 	newMachine func() (*Machine, error)
-	log        *slog.Logger
+	// log gets the warnings about replaced machines.
+	log *slog.Logger
 	// machine is nil before the first Load, and after Close.
 	machine *Machine
 	// retired are the replaced machines that may be closed only at the end.
@@ -64,10 +86,12 @@ type Applier struct {
 
 	// table decides which requests are commands. It runs ahead of the host's table, and has no
 	// results. It passes the commands to collector.
-	table     *statemachine.Sessions
+	table *statemachine.Sessions
+	// collector has the commands of the present run. It is empty between two runs.
 	collector collector
-	// last is the last op that the table has executed, and timestamp is that op's time.
-	last      wire.PrepareID
+	// last is the last op that the table has executed.
+	last wire.PrepareID
+	// timestamp is the time of that op.
 	timestamp uint64
 	// header has the place of last in the schedule of snapshots.
 	header statefile.Header
@@ -117,6 +141,7 @@ func (a *Applier) open() error {
 	return a.readIndex()
 }
 
+// readIndex asks a machine on disk for the index of its last command.
 func (a *Applier) readIndex() error {
 	if !a.machine.Durable() {
 		return nil
@@ -139,6 +164,7 @@ func (a *Applier) Close() error {
 	return err
 }
 
+// closeMachine calls the user's Close, if the machine has one that the node may call.
 func (a *Applier) closeMachine(m *Machine) error {
 	if m == nil || m.Closing == CloseNever {
 		return nil
@@ -191,8 +217,9 @@ func (a *Applier) Load(s *checkpoint.Snapshot, files statefile.Store) error {
 	return a.restore(&manifest, files.NewReader(&manifest))
 }
 
-// has reports whether the machine has all commands of a checkpoint. If a state file names no index,
-// only a command of a later op shows that.
+// has reports whether the machine has all commands of a checkpoint. A machine gets its commands in
+// the order of their indexes, so one with index 900 has all of a checkpoint that ends at index 700.
+// If a state file names no index, only a command of a later op shows that.
 func (a *Applier) has(m *statefile.Manifest) bool {
 	if m.Index == 0 && !m.Omitted {
 		return opOf(a.index) > m.Op
@@ -200,6 +227,10 @@ func (a *Applier) has(m *statefile.Manifest) bool {
 	return a.machine.Durable() && a.index >= m.Index
 }
 
+// restore replaces the machine's state by that of a state file. A machine on disk must then report
+// the file's index. If it kept its old one, the applier would repeat or skip commands.
+//
+// A corrupt file is reported as such, whatever error it has caused in the user's Restore.
 func (a *Applier) restore(m *statefile.Manifest, from *statefile.Reader) error {
 	a.unused = false
 	err := a.call(&methodRestore, m.Op, func() error {
@@ -222,7 +253,9 @@ func (a *Applier) restore(m *statefile.Manifest, from *statefile.Reader) error {
 // request is a command with the caller that waits for its result.
 type request struct {
 	Command
+	// client is the session that has sent the command.
 	client wire.ClientID
+	// number is the request's number in that session.
 	number wire.RequestNumber
 	// place is the command's position in a shared request, from 0.
 	place int
@@ -250,6 +283,10 @@ func (c *collector) Execute(p *wire.Prepare) []byte {
 }
 
 // add lists a command, and gives it the next index of its op.
+//
+// The index is the op, followed by indexBits bits that count the commands within it. The three
+// commands of op 2 thus have 131072, 131073 and 131074. A run never ends within an op, so each node
+// and each replay computes the same indexes.
 func (c *collector) add(h *wire.PrepareHeader, command []byte, place, shared int) {
 	index := uint64(h.Op) << indexBits
 	if n := len(c.requests); n > 0 {
@@ -274,6 +311,9 @@ func (*collector) AppendSnapshot(dst []byte) []byte { return dst }
 func (*collector) Restore([]byte) error { return nil }
 
 // spacingFor returns the distance of two snapshots of a size.
+//
+// It is the next power of two above the size, within its limits. A state of 100 MiB gets a snapshot
+// for each 128 MiB of positions.
 func spacingFor(least, stateBytes int64) uint64 {
 	return max(uint64(least), min(uint64(1)<<bits.Len64(uint64(stateBytes)), spacingMax))
 }
@@ -296,6 +336,10 @@ func (a *Applier) Replay(ops []*wire.Prepare) error {
 
 // Run applies the first ops, at least one, which must follow [Applier.Last]. It ends early at an op
 // after which a snapshot is due, and then reports that.
+//
+// A run has two phases. The client table first decides all its ops, which lists the commands. The
+// machine then gets those that it lacks, in batches. Indexes rise, so the commands that it already
+// has are the first ones of the list.
 func (a *Applier) Run(
 	ops []*wire.Prepare, spacing uint64, done outcome,
 ) (taken int, due bool, err error) {
@@ -320,6 +364,8 @@ func (a *Applier) Run(
 }
 
 // advance moves to the next op, and reports whether a snapshot is due after it.
+//
+// With a spacing of 32 MiB, an op that moves the position from 63 MiB to 65 MiB makes one due.
 func (a *Applier) advance(op *wire.PrepareHeader, spacing uint64) (due bool) {
 	h, before := &a.header, a.header.Position
 	a.last, a.timestamp = op.ID(), op.Timestamp
@@ -331,6 +377,9 @@ func (a *Applier) advance(op *wire.PrepareHeader, spacing uint64) (due bool) {
 
 // manifest begins the manifest of the present state. It names the index only if a reader needs
 // that, so that the snapshots of other machines keep the format that earlier releases read.
+//
+// For example, a machine in memory that was restored from a peer's snapshot can be ahead of the
+// log. Its own snapshot must then say which commands it already has.
 func (a *Applier) manifest() statefile.Manifest {
 	m := statefile.Manifest{Header: a.header}
 	if a.machine.Durable() || a.Ahead() {
@@ -345,6 +394,9 @@ func (a *Applier) identified() bool { return a.machine.Durable() && (a.index > 0
 
 // sync makes the state of a machine on disk durable, and returns the manifest of a checkpoint that
 // relies on it.
+//
+// The order matters. The checkpoint releases the log, so a power loss must no longer be able to
+// take a command before it from the machine.
 func (a *Applier) sync() (statefile.Manifest, error) {
 	m := a.manifest()
 	m.Omitted = true

@@ -19,7 +19,8 @@ const batchTime = 500 * time.Millisecond
 // measured nothing.
 type pace struct {
 	// now returns microseconds. It is nil if no caller waits for the commands.
-	now      func() uint64
+	now func() uint64
+	// measured is the number of commands that would fit into batchTime, at the speed of the last call.
 	measured int
 }
 
@@ -61,6 +62,7 @@ func (a *Applier) apply(requests []request, done outcome) error {
 	return nil
 }
 
+// applyEach passes commands to a machine in memory, one call for each.
 func (a *Applier) applyEach(requests []request, done outcome) error {
 	for i := range requests {
 		r := &requests[i]
@@ -77,6 +79,11 @@ func (a *Applier) applyEach(requests []request, done outcome) error {
 	return nil
 }
 
+// applyBatch passes commands to a machine on disk in one call, so that they share a transaction. No
+// caller gets a result if that call fails.
+//
+// It checks the machine's index after each batch, until one has had several commands. Only such a
+// batch tells the index of its last command from that of its first.
 func (a *Applier) applyBatch(requests []request, done outcome) error {
 	commands := make([]Command, len(requests))
 	for i := range requests {

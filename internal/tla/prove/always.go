@@ -2,6 +2,14 @@ package prove
 
 import "slices"
 
+// A specification often states its property as Safety == []Agreement, while the prover shows that a
+// predicate holds in each reachable state. This file takes the [] away. That is sound, because a
+// predicate that holds in each reachable state always holds.
+//
+// It also turns \A n \in Nodes : []Safe(n) into \A n \in Nodes : Safe(n). That needs a constant
+// set. If a variable holds the set, the formula speaks of its members in the first state, and the
+// predicate of those in each later state. Such a [] stays, and the translation then refuses it.
+
 // withoutAlways returns P for a formula []P, and the operators [] that it has removed. It also
 // removes them below /\, \A and definitions, because [] distributes over those. A conjunct without
 // [] stays as it is, so "P always holds" implies the formula.
@@ -48,4 +56,5 @@ func (y *system) readSafety() {
 	}
 }
 
+// isName reports whether x uses a definition without parameters.
 func (x *expr) isName() bool { return x.kind == kindDefined && len(x.args) == 0 }

@@ -12,8 +12,14 @@ import (
 	"github.com/viewstamp/viewstamp/internal/tla/prove/logic"
 )
 
-// No single way to run the solver suits all obligations, so the prover makes several attempts. The
-// choice of attempts affects which proofs are found, and never what is true.
+// This file gives the obligations to the solver. A hypothesis such as \A n \in Nodes : Safe(n)
+// helps only once the solver has put a suitable term in the place of n, and no single way to choose
+// such terms suits all obligations. So the prover makes several attempts.
+//
+// The first has the whole goal, and most obligations need no other. If the goal A /\ B stays open,
+// the prover tries A and B separately, each with several methods. It accepts the goal only if the
+// solver has answered "unsat" for the whole, or for each part. The choice of attempts thus affects
+// which proofs are found, and never what is true.
 
 // method says where the solver gets the terms with which it instantiates a quantifier.
 type method int
@@ -30,6 +36,7 @@ const (
 
 // retry is one way to run the solver on a part of a goal that the first attempt has left open.
 type retry struct {
+	// method is how the solver instantiates quantifiers.
 	method method
 	// counting adds the costly facts about the sizes of sets.
 	counting bool

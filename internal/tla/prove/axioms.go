@@ -11,8 +11,20 @@ import (
 	"github.com/viewstamp/viewstamp/internal/tla/prove/logic"
 )
 
+// An axiom is a fact that the obligations use without a proof, such as that two majorities of the
+// nodes have a member in common. A false axiom can prove anything, so this file examines each one.
+//
+// It first tries to prove the axiom by counting (sizes.go), which covers sets of any size.
+// Otherwise it searches small sets for a violation, and a violation fails the proof. A search that
+// finds none proves nothing, so the report then lists the axiom as assumed. The proof is undecided
+// if the search could not have found one, as for Len(log) < 50 with sequences of three items.
+//
+// Both methods assume only Scope and Shapes. An axiom must hold in every state of those shapes,
+// reachable or not.
+
 // Axiom is a fact that the obligations assume.
 type Axiom struct {
+	// Name is that of the conjunct of Axioms.
 	Name string
 	// IsProved says that the axiom holds for sets of any size. It is then not tested.
 	IsProved bool
@@ -66,11 +78,14 @@ func (a Axiom) doubt() string {
 // axiomTest has the questions that test one axiom.
 type axiomTest struct {
 	*system
+	// solver runs the searches.
 	solver *Solver
-	axiom  smt
+	// axiom is the formula that is tested.
+	axiom smt
 	// premise says that the constants are in Scope, and that the variables in read have their shapes.
 	premise smt
-	read    []string
+	// read has the variables that the axiom depends on, directly or through their shapes.
+	read []string
 }
 
 // testAxiom proves an axiom by counting. Failing that, it looks for constants in Scope and

@@ -15,6 +15,18 @@ import (
 	"github.com/viewstamp/viewstamp/model/tlc"
 )
 
+// This file runs the whole check of "viewstamp prove", and turns its result into a verdict:
+//
+//   - It fails if there is a counterexample to an obligation or an axiom, if the hypotheses
+//     contradict each other, or if TLC finds a claim false.
+//   - It is undecided if Z3 has found no proof and the search no counterexample. It is also
+//     undecided if --only has left obligations out, if the proof may be vacuous, if a claim of the
+//     module is left unchecked, or if TLC takes other steps than the translation.
+//   - It passes if every obligation is proved and none of the above applies.
+//
+// A counterexample to an obligation need not be reachable. It shows that the proof is wrong, and
+// the specification may still be right.
+
 const (
 	// Engine names the solver in a report.
 	Engine = "z3"
@@ -106,6 +118,7 @@ func (r *Result) isProved() bool {
 	return len(r.Open) == 0 && r.Left == 0 && r.Contradiction == "" && r.Doubt == ""
 }
 
+// report writes the verdict into c. It is undecided unless one of the cases shows more.
 func (r *Result) report(c *runner.Check, solver *Solver) {
 	c.Figures[FigureObligations] = float64(r.Obligations - len(r.Open))
 	c.Status = runner.Undecided
@@ -153,6 +166,7 @@ func count(n int, noun string) string {
 	return fmt.Sprintf("%d %ss", n, noun)
 }
 
+// reportPass says what was proved, and what the proof rests on.
 func (r *Result) reportPass(c *runner.Check, solver *Solver) {
 	c.Status = runner.Passed
 	c.Detail = fmt.Sprintf("proved by Z3 %s, for all constants in Scope: %s\n",
@@ -175,6 +189,8 @@ func (r *Result) reportPass(c *runner.Check, solver *Solver) {
 	}
 }
 
+// reportOpen lists the open obligations, with advice for the first. It fails the check only if one
+// has a counterexample.
 func (r *Result) reportOpen(c *runner.Check) {
 	c.Figures["open"] = float64(len(r.Open))
 	first := r.Open[0]
@@ -218,6 +234,7 @@ func (r *Result) reportOpen(c *runner.Check) {
 	}
 }
 
+// claim says in words what the obligation states, such as "Vote keeps OneLeader".
 func (o *Obligation) claim() string {
 	switch {
 	case o.Defined:
@@ -232,6 +249,7 @@ func (o *Obligation) claim() string {
 	return o.Action + " keeps " + o.Goal
 }
 
+// refutation says in words that the obligation is false.
 func (o *Open) refutation() string {
 	switch {
 	case o.cause != "":

@@ -7,6 +7,11 @@ import (
 	"github.com/viewstamp/viewstamp/internal/tla/prove/logic"
 )
 
+// This file compares the steps of the translation with those of TLC, state by state. If TLC goes
+// from x = 1 to x = 2 and x = 0, and the translation only to x = 2, the proof has overlooked a
+// step. The report then shows both states of that step. A step that only the translation takes is
+// reported too, because it also shows a defect.
+
 // comparison runs a translation through the states that TLC has visited. The initial states must be
 // the same, and so must the successors of each state, apart from stuttering. If that holds for all
 // states, both reach the same ones.
@@ -27,8 +32,10 @@ type comparison struct {
 
 // visit is a state, as values and as canonical text.
 type visit struct {
+	// state has the values of the constants and the variables.
 	state valuation
-	text  string
+	// text is the form in which TLC's graph has the state.
+	text string
 }
 
 // run returns the first difference, or "". The interpreter is much slower than TLC, and may reach

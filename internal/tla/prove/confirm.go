@@ -25,8 +25,16 @@ import (
 )
 
 // The solver proves formulas that the translator has made, so a defect of the translator can prove
-// a false claim. TLC shares only the parser with it. On a few small instances of Scope, TLC checks
-// the claims on the user's own text, and the translation must take the same steps as TLC.
+// a false claim. Suppose that it dropped one disjunct of Next. Z3 would then prove the invariant
+// for a system that lacks those steps.
+//
+// This file lets TLC look for such a defect, because TLC shares only the parser with the
+// translator. On a few small instances of Scope, such as N = 2, TLC checks the claims on the user's
+// own text. The translation must also take the same steps as TLC (comparison.go), which would show
+// the dropped disjunct even if it broke no claim.
+//
+// This is a test, and no part of the proof. It can take a pass away, and it never grants one. If
+// TLC cannot run an instance, the report says that the proof is unconfirmed.
 
 const (
 	// DefaultStates is the number of states after which TLC stops in an instance.
@@ -65,6 +73,7 @@ type confirmation struct {
 
 // objection is a difference between TLC and the proof.
 type objection struct {
+	// reason is one line for the verdict, and detail has the states that show the difference.
 	reason, detail string
 	// claim is the definition that TLC found to be false. It is empty for any other difference.
 	claim string
@@ -163,6 +172,7 @@ func (y *system) claims() (checked, unevaluated []string) {
 var beyondTLC = regexp.MustCompile(`(?i)enumera|overflow|too (many|big|large|deep)|out of memory|` +
 	`can't handle a number`)
 
+// searchTime returns the time after which TLC ends its search of an instance.
 func (h *harness) searchTime() time.Duration {
 	return time.Duration(max(h.statesMax, DefaultStates)) * timePerState
 }
@@ -238,6 +248,7 @@ func (h *harness) doubtTLC(version string, o *objection) {
 	}
 }
 
+// explore has TLC check the claims, and returns the successors of each state that it has visited.
 func (h *harness) explore(
 	ctx context.Context, tools *tlc.Tools,
 ) (steps map[string][]string, outcome *tlc.Outcome, err error) {

@@ -15,12 +15,15 @@ import (
 	"github.com/viewstamp/viewstamp/model/tlc"
 )
 
-// TLC confirms the theorems of an instance in a second run. It searches the states that it visits
-// for a fair cycle, and uses neither the hints nor the rule.
+// This file has TLC confirm the liveness theorems of an instance, in a second run. Suppose that a
+// defect of the rule accepted "each request is served" although the server may retry forever. TLC
+// would find that loop as a fair cycle among the states that it visits. It uses neither the hints
+// nor the rule, so it does not share their mistakes.
 
 // alwaysNext matches a formula such as [][Next]_vars.
 var alwaysNext = regexp.MustCompile(`\[\]\s*\[\s*[\w!]+\s*\]_\s*(\w+|<<[^>]*>>)`)
 
+// notNewline matches each character that is blanked when a formula is cut out of a module.
 var notNewline = regexp.MustCompile(`[^\n]`)
 
 // theoremJob returns the run that checks the theorems.

@@ -11,6 +11,14 @@ import (
 	"github.com/viewstamp/viewstamp/internal/tla/prove/logic"
 )
 
+// The solver answers an open obligation with "unknown", which does not tell the user whether the
+// invariant is too weak or the solver is. This file looks for a concrete state and step that
+// violate the obligation, and prints them as TLA+.
+//
+// It tries sets of one element first, then larger ones, and shrinks what it finds. The state must
+// satisfy the whole invariant, and not only the conjuncts in a Uses list. A list that is too short
+// thus yields no counterexample. The file affects only how a proof fails, and cannot make one pass.
+
 // smallSize is the size of sets that a search always tries, if it can.
 const smallSize = 3
 
@@ -119,6 +127,8 @@ func (y *system) askWhere(o *Obligation, formula smt) question {
 	return y.ask(logic.And(append(known, formula)...), o.variables, o.choices)
 }
 
+// describe returns the text of a counterexample: the constants, the state, and the state after the
+// step if there is one.
 func (y *system) describe(example *instance, o *Obligation) (text string, err error) {
 	defer logic.Catch(&err)
 	var lines []string

@@ -6,6 +6,10 @@
 // conjunct of the invariant (attempts.go). If Z3 does not, Prove searches for a small
 // counterexample.
 //
+// Each file begins with its job, an example, and the reason why its rules are sound. To follow a
+// proof from the text to the solver, read system.go, translate.go, operators.go, steps.go and
+// obligations.go, and then lower.go in package logic.
+//
 // The module may also state liveness theorems, each with a rank. theorem.go reads them, and
 // liveness.go has the proof rule with the argument for it. vacuity.go shows that some behaviour
 // gives each theorem something to promise.

@@ -8,8 +8,17 @@ import (
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
-// An obligation about a step holds for all of its choices, so those are symbols. This file has the
-// two formulas which say that some choices exist. Their steps have variables as choices.
+// This file says that some step exists, as ENABLED A does. An obligation about a step holds for all
+// of its choices, so those are symbols (steps.go). Here they must be variables of an \E instead.
+// For example:
+//
+//	A == \E m \in net : m.to = n /\ net' = net \ {m}
+//
+//	ENABLED A    is    \E m \in net : m.to = n
+//
+// The assignments drop out, because a step gives each variable a term, and so can be taken whenever
+// its guard holds. The file also says that a given step is one of Next, which needs the same \E
+// over the choices of Next.
 
 // enabled translates ENABLED x. A bound variable of x that witnesses names gets that value, so with
 // witnesses the result only implies ENABLED x.

@@ -13,6 +13,18 @@ import (
 	"github.com/viewstamp/viewstamp/model/tlc"
 )
 
+// This file writes the modules and the cfg with which TLC runs one instance of a proof. For N = 2
+// and the claim Counted, the generated module is in essence:
+//
+//	EXTENDS CounterProof
+//	ViewstampValue0 == 2
+//	ViewstampClaim0 == Counted
+//	ViewstampNext   == Budget /\ (UNCHANGED vars \/ Next)
+//
+// The cfg replaces N by that value, and checks the claim as an invariant. Budget stops TLC after
+// enough states or time. Init, Next and the claims remain the user's text, so the run does not
+// depend on the translation.
+
 // TLC confirms a proof through two generated modules. The first extends the proof module, so it
 // must add no name that a user might have taken, not even an operator of a standard module. The
 // second module therefore holds all that needs those operators.
@@ -25,7 +37,9 @@ const (
 // harness is a run of TLC on one instance of a proof.
 type harness struct {
 	*system
-	values    valuation
+	// values has the constants of the instance.
+	values valuation
+	// statesMax is the number of states after which TLC stops.
 	statesMax int
 	// claims names the definitions that TLC checks as invariants.
 	claims []string
@@ -106,6 +120,7 @@ func (h *harness) format(name string) string {
 	return logic.Format(h.values.evaluator().Expand(h.constants[name]))
 }
 
+// assume matches both spellings of the keyword.
 var assume = regexp.MustCompile(`\bASSUM(E|PTION)\b`)
 
 // withoutAssumptions returns the files with AXIOM in place of each ASSUME, which makes TLC skip

@@ -6,8 +6,13 @@ import (
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
+// TLC needs some formulas in another form than the user has written. It checks Agreement as an
+// invariant, but not []Agreement. This file makes such changes in the copies of the modules that
+// TLC gets, at the places that SANY has reported.
+
 // edit changes the text of an expression in the modules that TLC gets.
 type edit struct {
+	// of is the expression to change.
 	of *expr
 	// text takes the place of the expression. If it is empty, only a [] at the start is removed.
 	text string

@@ -13,6 +13,16 @@ import (
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
+// The invariant of a proof may read history variables, to which the user's Next gives no value. TLC
+// could then take no step. This file writes a second Next for it. With Next == \E n \in Nodes :
+// Vote(n), and a history variable voted, it adds:
+//
+//	zote(n) == Vote(n) /\ HistoryOfVote(n)
+//	zext == \E n \in Nodes : zote(n)
+//
+// The odd names have the lengths of the originals, because the columns of a list of conjuncts
+// matter in TLA+.
+
 // copier writes a Next that also assigns the history variables. It copies the text of the
 // definitions that choose among actions, and replaces each action A in them by one that is defined
 // as A /\ HistoryOfA. The actions themselves remain the user's text.

@@ -11,6 +11,13 @@ import (
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
+// This file chooses the constants on which TLC confirms a proof. Scope may allow any N > 0, and TLC
+// needs a number. The prover takes N = 1, 2 and 3.
+//
+// Scope can be any formula, so a search finds values that satisfy it, and then tries to add wishes
+// such as N = 2. A wish that contradicts Scope is dropped. With Scope == N \in Nat /\ N >= 3, the
+// three instances may thus be the same, and TLC runs only one.
+
 // instances returns up to three different values of the constants that satisfy Scope and have an
 // initial state. As far as Scope allows, each number and the size of each set is 1 in the first, 2
 // in the second and 3 in the third. The first has few states, so a search reaches its last
@@ -67,9 +74,12 @@ func (y *system) wishes(goal int, earlier []valuation) [][]smt {
 // finder narrows a question step by step, and keeps an answer to it.
 type finder struct {
 	*system
-	solver   *Solver
+	// solver runs the searches.
+	solver *Solver
+	// question has the wishes that were granted so far.
 	question question
-	example  *instance
+	// example is an answer to question.
+	example *instance
 }
 
 // prefer adds as many of the wishes to the question as can hold together. Earlier ones go first.

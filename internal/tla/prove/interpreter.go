@@ -9,6 +9,11 @@ import (
 	"github.com/viewstamp/viewstamp/model/tlc/tlaval"
 )
 
+// This file runs a translated system, so that its steps can be compared with TLC's. For each step
+// it tries every value of the choices, evaluates the guard, and evaluates the next value of each
+// variable. For example, the guard m \in {1, 2} /\ m > x has one solution in the state x = 1, and
+// so gives one successor.
+
 // evaluationSize bounds the quantifiers over Int and Seq(S) when a formula is evaluated. TLC cannot
 // evaluate those at all.
 const evaluationSize = 2
@@ -16,6 +21,7 @@ const evaluationSize = 2
 // valuation gives explicit values to constants, variables and choices.
 type valuation map[string]smt
 
+// evaluator returns what computes the values of terms under the valuation.
 func (v valuation) evaluator() *logic.Finite { return logic.NewFinite(evaluationSize, v) }
 
 // interpreter runs the steps of a translation for given constants. It evaluates the formulas that
@@ -23,7 +29,8 @@ func (v valuation) evaluator() *logic.Finite { return logic.NewFinite(evaluation
 // [logic.Error] if a formula is too large.
 type interpreter struct {
 	*system
-	values valuation // Of the constants.
+	// values has the constants.
+	values valuation
 	// work counts the terms that were evaluated so far, and workMax is its limit.
 	work, workMax int
 	// ambiguous is set if the last call of take met a CHOOSE with several witnesses.
@@ -33,6 +40,7 @@ type interpreter struct {
 // edge is a step to a state. The valuation to has the constants, and all variables.
 type edge struct {
 	*step
+	// to is the state after the step.
 	to valuation
 	// from has the state before the step, and the step's choices.
 	from valuation
@@ -42,6 +50,7 @@ func (in *interpreter) initialStates() []edge { return in.take(in.initial, in.va
 
 func (in *interpreter) successors(from valuation) []edge { return in.take(in.steps, from) }
 
+// take returns an edge for each step, and each value of its choices, whose guard holds in a state.
 func (in *interpreter) take(steps []step, from valuation) (edges []edge) {
 	in.ambiguous = false
 	known := maps.Clone(from)

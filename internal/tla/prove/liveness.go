@@ -7,7 +7,17 @@ import (
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
-// This file has the rule that proves a theorem T of the form Assumptions => P ~> Q.
+// This file proves that something good eventually happens. Take a counter that a fair action Tick
+// lowers:
+//
+//	Stops        == Spec => count > 0 ~> count = 0
+//	StopsRank    == count
+//	StopsDueTick == TRUE
+//
+// No step may raise the count, and Tick must stay enabled and lower it. A positive number cannot
+// fall forever, so the count reaches 0.
+
+// The general rule proves a theorem T of the form Assumptions => P ~> Q.
 //
 // The proof module gives a rank TRank and, for some fair actions F, a predicate TDueF. It may give
 // a predicate TWhile, which is P by default. A state is waiting if it satisfies the invariant,
@@ -62,16 +72,21 @@ type effect struct {
 // rule collects the obligations of one theorem.
 type rule struct {
 	*system
+	// theorem is what the rule proves.
 	theorem *theorem
-	name    string
-	known   knowledge
+	// name is the theorem's name, which begins the names of its hints.
+	name string
+	// known has the invariant, the axioms and the lemmas.
+	known knowledge
 
+	// while is TWhile, goal is Q, and rank is TRank.
 	while, goal, rank scoped
 	// waiting says that the current state is waiting.
 	waiting smt
 	// effects has those of the steps of Next. Their field waits excludes the steps that stop.
 	effects []effect
-	all     []*Obligation
+	// all has the obligations so far.
+	all []*Obligation
 }
 
 // eventually returns the obligations of a theorem.
@@ -157,10 +172,13 @@ func (r *rule) after(x scoped, st *step) smt {
 	return r.translate(x.expr, x.scope).expr
 }
 
+// due returns the predicate TDueF of a fair action F.
 func (r *rule) due(a assumption) scoped {
 	return r.hint(r.theorem, hintDue+a.name, slices.Concat(r.theorem.bound, a.bound))
 }
 
+// effectOf translates the goal, TWhile and the rank in the state after a step. If the step leaves
+// the term of TWhile as it is, a waiting state keeps it without a proof.
 func (r *rule) effectOf(st step) effect {
 	defer r.rank.locate()
 	while, goal := r.after(r.while, &st), r.after(r.goal, &st)
@@ -233,6 +251,7 @@ func (r *rule) addFair(a assumption) {
 	}
 }
 
+// requireComplete refuses a step that leaves a variable of the specification open.
 func (y *system) requireComplete(place *expr, action string, st step) {
 	for _, name := range y.ownVariables() {
 		if st.next.values[name] == nil {
@@ -271,6 +290,8 @@ func (r *rule) addDefined(action string, bound []choice, formula smt) {
 	r.addFor(action, logic.True, logic.Prune(formula), nil, ruleClaim{bound: bound})
 }
 
+// addFor makes an obligation of the theorem. Its hypotheses are those of a safety obligation,
+// given, and that each bound variable is in its set.
 func (r *rule) addFor(action string, given, formula smt, st *step, claim ruleClaim) {
 	claim.bound = slices.Concat(r.theorem.bound, claim.bound)
 	if given != logic.True {

@@ -14,17 +14,26 @@ import (
 	"github.com/viewstamp/viewstamp/model/tlc"
 )
 
+// This file loads a proof module, and finds its definitions by name. A proof talks to the prover
+// through names with a fixed meaning, such as Inductive and Safety (system.go). The prover must
+// therefore be sure which definition such a name stands for. A proof of the wrong Next would be
+// correct, and would tell the user nothing.
+
 // Module is a parsed module, with everything that it extends.
 type Module struct {
-	name        string
+	// name is that of the root module, such as VSRProof.
+	name string
+	// definitions has each operator that the root module can use, by its name.
 	definitions map[string]*definition
 	// variables and constants are the names that the module declares, sorted.
 	variables, constants []string
 	// symbols has SANY's number for each name. A module that is instantiated may use the same
 	// names for other things.
 	symbols map[string]string
-	files   map[string][]byte
-	tree    *sany.Tree
+	// files has the text of the user's modules, by names such as VSR.tla. It lacks the libraries.
+	files map[string][]byte
+	// tree is what SANY has made of the files.
+	tree *sany.Tree
 	// shadowed has the definitions whose names stand for others, as Safety does for ProofSafety.
 	shadowed []*definition
 	// statements has the THEOREM statements of the user's modules.
@@ -33,8 +42,11 @@ type Module struct {
 
 // statement is a THEOREM or a LEMMA.
 type statement struct {
-	name   string // It may be empty.
-	body   *expr
+	// name is empty for a statement without a name.
+	name string
+	// body is the formula that it states.
+	body *expr
+	// source is the statement in SANY's tree, with its proof if it has one.
 	source *sany.Node
 }
 
@@ -100,10 +112,12 @@ func explainMistake(files map[string][]byte, failure error) error {
 // The proof module can then put the prefix renamed before that name.
 const renamed = "Proof"
 
+// renamable has the names that may get the prefix [renamed].
 var renamable = []string{
 	defScope, defAxioms, defNamed, defInductive, defSafety, defLiveness, defLemmas, defStepLemmas,
 }
 
+// newModule sorts the symbols of the root module into definitions, variables and constants.
 func newModule(tree *sany.Tree, files map[string][]byte, module string) *Module {
 	m := &Module{
 		name: module, definitions: map[string]*definition{}, symbols: tree.Symbols(module),
@@ -198,6 +212,8 @@ func (x *expr) isInherited(name string) bool {
 // owns reports whether the symbol of x is the one that the module knows by that name.
 func (m *Module) owns(x *expr) bool { return x.id != "" && m.symbols[x.name] == x.id }
 
+// isVariable reports whether x is a variable of the root module. A variable of an instantiated
+// module is none, even if it has the same name.
 func (m *Module) isVariable(x *expr) bool {
 	return m.owns(x) && slices.Contains(m.variables, x.name)
 }

@@ -10,6 +10,25 @@ import (
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
+// This file has the rule that proves Safety, which is induction over the steps of a behaviour. With
+// Inductive == Shapes /\ Counted, and one action Finish, the solver must prove:
+//
+//	Init/Shapes, Init/Counted        each initial state satisfies the conjunct
+//	Finish/Shapes, Finish/Counted    it holds after a step from a state with Inductive
+//	Inductive/NeverTooMany           a state with Inductive has this conjunct of Safety
+//	defined/Finish, defined/Counted  their expressions have values; likewise for the others
+//
+// The first two lines show that Inductive holds in each reachable state, and the third that Safety
+// does. The last line justifies reading each expression as its term (translate.go).
+//
+// A proof may state more on the way. A lemma follows from the invariant in one state, and a step
+// lemma from the invariant and the guard of a step. A conjunct may also use that an earlier
+// conjunct holds after the step. Each of these is proved before it may be used, so no argument is
+// circular. Only an axiom is used without an obligation; axioms.go examines it.
+//
+// A Uses list gives the solver fewer hypotheses. That can lose a proof, but it cannot prove
+// anything false.
+
 // defined is the goal of an obligation that an action's expressions have values.
 const defined = "defined"
 
@@ -23,18 +42,27 @@ type Obligation struct {
 	// Defined is true if the obligation is that Goal's expressions have values.
 	Defined bool
 
-	place   *expr
-	formula smt   // What must follow.
-	given   []smt // From this.
-	known   []smt // All that could be given.
+	// place is the expression that an error points to.
+	place *expr
+	// formula is what must follow.
+	formula smt
+	// given has the hypotheses that the solver gets.
+	given []smt
+	// known has all hypotheses about the state before the step, whether or not a Uses list selects
+	// them.
+	known []smt
 	// premises are those in known that a counterexample must satisfy: all but axioms and lemmas.
 	premises []smt
+	// unfolded has the Named definitions whose bodies the solver gets.
 	unfolded []string
-	step     *step
-	hasList  bool // Whether a Uses list selects the hypotheses.
-	// variables and choices are the unknowns of a counterexample, besides the constants.
+	// step is nil if the obligation is about one state.
+	step *step
+	// hasList reports whether a Uses list selects the hypotheses.
+	hasList bool
+	// variables are the unknown variables of a counterexample.
 	variables []string
-	choices   []choice
+	// choices are its unknown choices.
+	choices []choice
 	// rule is not nil if Goal is a theorem.
 	rule *ruleClaim
 }
@@ -67,6 +95,9 @@ func (o *Obligation) isTrivial() bool {
 }
 
 // script returns the solver's input. The function write is [logic.Script] or one like it.
+//
+// The script asserts the hypotheses and the negated goal. The answer "unsat" says that no state has
+// both, so the goal follows.
 func (o *Obligation) script(write func([]smt, []string) string) (text string, err error) {
 	defer catch(&err)
 	defer o.place.locate()
@@ -76,10 +107,14 @@ func (o *Obligation) script(write func([]smt, []string) string) (text string, er
 // knowledge is what has been stated so far, in order. An obligation may use nothing else, so no
 // proof is circular.
 type knowledge struct {
-	order    []string
+	// order has the names of the facts, oldest first. That of a fact after a step ends in a prime.
+	order []string
+	// formulas has each fact by its name.
 	formulas map[string]smt
 }
 
+// with returns a copy that has one more fact, so that what is proved in one step stays out of the
+// others.
 func (k knowledge) with(name string, formula smt) knowledge {
 	k.order = append(slices.Clone(k.order), name)
 	k.formulas = maps.Clone(k.formulas)

@@ -7,6 +7,21 @@ import (
 	"github.com/viewstamp/viewstamp/internal/tla/prove/logic"
 )
 
+// This file translates the operators of TLA+ and of the standard modules. Each rule gives a result,
+// and the condition under which the expression has one (translate.go):
+//
+//	Expression            It has a value if its operands have, and
+//	a + b, a \in S        always
+//	f[x]                  x \in DOMAIN f
+//	a \div b              b > 0
+//	CHOOSE x \in S : p    some x \in S satisfies p
+//
+// Some operators do not need all their operands. Len(s) > 0 /\ s[1] = 3 has a value for the empty
+// sequence too. That is sound whatever <<>>[1] may be, because FALSE /\ p is FALSE for each p. The
+// same holds for \/, =>, IF and CASE.
+//
+// An operator without a rule is refused.
+
 func unary(f func(a smt) smt) func([]smt) smt {
 	return func(x []smt) smt { return f(x[0]) }
 }
@@ -23,6 +38,7 @@ func variadic(f func(x ...smt) smt) func([]smt) smt {
 	return func(x []smt) smt { return f(x...) }
 }
 
+// zero and one are the literal numbers.
 var zero, one = logic.Int(0), logic.Int(1)
 
 // strict has the operators that evaluate all their operands, by SANY's names.
@@ -97,6 +113,7 @@ var preconditions = map[string]func(x []smt) smt{
 	},
 }
 
+// builtIn translates an operator that no module defines.
 func (t *translator) builtIn(x *expr, s scope) value {
 	switch x.name {
 	case "$ConjList", `\land`, "$DisjList", `\lor`, "=>":
@@ -154,6 +171,9 @@ func describe(operator string) string {
 
 // junction evaluates from left to right, as TLC does. An operand needs to be defined only if the
 // earlier ones leave the result open.
+//
+// All three operators are built as a conjunction, which the variable open holds: a \/ b is ~(~a /\
+// ~b), and a => b is ~(a /\ ~b).
 func (t *translator) junction(x *expr, s scope) value {
 	open, defined := logic.True, logic.True
 	for i, arg := range x.args {
@@ -173,6 +193,9 @@ func (t *translator) junction(x *expr, s scope) value {
 	return value{logic.Not(open), defined}
 }
 
+// conditional translates IF test THEN then ELSE otherwise. Only the branch that is taken needs a
+// value. A branch that the constants rule out is not translated at all, so it may be outside the
+// subset.
 func (t *translator) conditional(test, then *expr, s scope, otherwise func() value) value {
 	c := t.translate(test, s)
 	var v value
@@ -203,6 +226,7 @@ func (t *translator) cases(x *expr, arms []*expr, s scope) value {
 // isOther reports whether the test of a CASE arm is OTHER, which SANY writes as a string.
 func (x *expr) isOther() bool { return x.kind == kindString }
 
+// record translates [a |-> x, b |-> y] and [a : A, b : B].
 func (t *translator) record(x *expr, s scope) value {
 	fields, defined := map[string]smt{}, logic.True
 	for _, pair := range x.args {
@@ -215,6 +239,11 @@ func (t *translator) record(x *expr, s scope) value {
 	return value{logic.Record(fields), defined}
 }
 
+// except translates [f EXCEPT ![x].a = e, ![y] = g], one update after the other. A longer path is a
+// nested update, so the first one here is ![x] = [f[x] EXCEPT !.a = e].
+//
+// In TLA+, an update outside the domain changes nothing. The prover demands instead that the key is
+// in the domain. That can only fail more proofs, and it finds a misspelt field.
 func (t *translator) except(x *expr, s scope) value {
 	result := t.translate(x.args[0], s)
 	var update func(old smt, path []*expr, to *expr) value
@@ -246,6 +275,7 @@ func over(set value, body func(member smt) value) (f func(smt) smt, defined smt)
 	return logic.Abstract(member, v.expr), logic.And(set.defined, isDefined)
 }
 
+// selectSeq translates SelectSeq(s, Test). The test must have a value for each item of s.
 func (t *translator) selectSeq(x *expr, s scope) value {
 	seq, test := t.translate(x.args[0], s), t.closure("", x.args[1], s, nil)
 	items := logic.Image(logic.Domain(seq.expr), func(i smt) smt { return logic.Apply(seq.expr, i) })
@@ -257,6 +287,10 @@ func (t *translator) selectSeq(x *expr, s scope) value {
 }
 
 // quantifier translates \A, \E and {e : x \in S}, which may bind several variables.
+//
+// It takes them one at a time, so \A a \in A, b \in B : p is \A a \in A : \A b \in B : p. The body
+// must have a value for every member, even where an earlier member would decide the result, because
+// a set has no order.
 func (t *translator) quantifier(x *expr, bindings []binding, s scope) value {
 	if len(bindings) == 0 {
 		v := t.translate(x.args[0], s)
@@ -280,6 +314,13 @@ func (t *translator) quantifier(x *expr, bindings []binding, s scope) value {
 }
 
 // binder translates {x \in S : p}, [x \in S |-> e] and CHOOSE.
+//
+// The solver learns of CHOOSE x \in S : p only that it is some member that satisfies p. A proof
+// therefore holds for whichever member TLA+ takes.
+//
+// CHOOSE x \in S : \A y \in S : y <= x has a rule of its own. That a finite set has a greatest
+// member takes induction, which the solver cannot do. The rule asks only that S is not empty, and
+// that the comparison is total and transitive on it. A finite set then has such a member.
 func (t *translator) binder(x *expr, s scope) value {
 	set := t.translate(x.bindings[0].to, s)
 	f, defined := over(set, func(member smt) value {

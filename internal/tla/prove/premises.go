@@ -10,6 +10,14 @@ import (
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
+// This file looks for proofs that succeed for the wrong reason. With Scope == N \in Nat /\ N < 0,
+// the solver proves every obligation, because anything follows from a contradiction. A mistyped
+// guard that disables all actions has a similar effect.
+//
+// There are two tests. The solver tries to derive FALSE from the hypotheses, and success fails the
+// proof. The solver may miss a contradiction, so a search must also find real constants and an
+// initial state that enables an action. Without those the proof is undecided.
+
 // vacuityLimit is the limit for an attempt to derive FALSE from hypotheses.
 const vacuityLimit = 100_000
 

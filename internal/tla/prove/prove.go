@@ -14,6 +14,11 @@ import (
 	"github.com/viewstamp/viewstamp/model/tlc"
 )
 
+// This file has the solver's part of a check, in order. [Prove] translates the module, makes the
+// obligations, and gives them to Z3. If one stays open, it searches for a counterexample to show
+// the user. If all are proved, it makes sure that their hypotheses can hold (premises.go), and that
+// no claim of the module was passed over (supplied.go).
+
 const (
 	// DefaultLimit is the solver's resource limit for one obligation. The hardest one of VSR needs
 	// between 0.6 and 9.5 million, depending on the seed.
@@ -26,6 +31,7 @@ const (
 
 // Options change how a proof is checked. The zero value checks all of it, on one core.
 type Options struct {
+	// Seed is the solver's random seed. It can change which proofs Z3 finds.
 	Seed    int
 	Limit   int            // 0 stands for [DefaultLimit].
 	Size    int            // 0 stands for [DefaultSize].
@@ -51,7 +57,8 @@ type Result struct {
 	Obligations, Left int
 	// Resources is the most that the solver used for an obligation that it proved.
 	Resources int
-	Open      []Open
+	// Open has the obligations that are not proved, or else an axiom that is false.
+	Open []Open
 	// Contradiction is not empty if the proof is vacuous. It names what cannot hold.
 	Contradiction string
 	// Doubt is not empty if the premises were neither confirmed nor refuted. It has the remedy.
@@ -59,6 +66,7 @@ type Result struct {
 	// Disabled lists the actions that can never happen.
 	Disabled []string
 
+	// system is the translated module.
 	system *system
 	// ledger accounts for the modules. It stays empty unless every obligation is proved.
 	ledger account.Ledger
@@ -74,9 +82,12 @@ type Open struct {
 	// Counterexample is a state or step that violates the obligation, in TLA+. It may be empty.
 	Counterexample string
 
-	cause    string // The line and the reason, if an expression has no value in Counterexample.
-	searched int    // The size of the largest sets that the search tried.
-	tooLarge bool   // Whether larger sets were beyond the search.
+	// cause has the line and the reason, if an expression has no value in Counterexample.
+	cause string
+	// searched is the size of the largest sets that the search has tried.
+	searched int
+	// tooLarge reports that larger sets were beyond the search.
+	tooLarge bool
 	// isSuspect is set if the search found a counterexample that the solver could not confirm.
 	isSuspect bool
 	// example has the values of Counterexample. It is nil for an axiom.

@@ -8,6 +8,14 @@ import (
 	"github.com/viewstamp/viewstamp/internal/tla/prove/logic"
 )
 
+// This file finds small values that satisfy a formula, such as three nodes and a state that
+// violates an obligation. It limits each unknown set and sequence to a few elements. All
+// quantifiers can then be written out (logic.Finite), and Z3 solves what remains as a SAT problem.
+//
+// The encoding has short numbers, whose sums can overflow. So each answer is evaluated again with
+// exact numbers, and is dropped if the formula is false for it. A search that finds nothing says
+// nothing about larger values.
+
 const (
 	// searchLimit is the solver's resource limit for one search.
 	searchLimit = 10_000_000
@@ -31,9 +39,12 @@ type bound struct {
 
 // question asks for values of some unknowns that satisfy a formula.
 type question struct {
+	// formula is what the values must satisfy.
 	formula smt
-	names   []string
-	values  []smt
+	// names has the name of each unknown.
+	names []string
+	// values has the term of each unknown, in the same order.
+	values []smt
 	// state, if not nil, gives the variables as terms of the unknowns.
 	state *state
 }
@@ -55,16 +66,22 @@ func (y *system) ask(formula smt, variables []string, choices []choice) question
 
 // instance has a literal value for each unknown of a question.
 type instance struct {
-	size  int
+	// size is the bound of the search that has found the values.
+	size int
+	// known has the value of each unknown, by its name.
 	known map[string]smt
 }
 
 // finding is the result of one search. If it has no example and is not exhausted, it shows nothing.
 type finding struct {
-	example   *instance
-	exhausted bool // No values within the bound satisfy the formula.
-	tooLarge  bool // The search ran out of resources, so a larger one would too.
-	costly    bool // The search was not cheap.
+	// example has values that satisfy the formula, or is nil.
+	example *instance
+	// exhausted reports that no values within the bound satisfy the formula.
+	exhausted bool
+	// tooLarge reports that the search ran out of resources, so that a larger one would too.
+	tooLarge bool
+	// costly reports that the search has exceeded cheapVisits or cheapResources.
+	costly bool
 	// sized is set if the bound has limited the length of a sequence or the ends of an interval.
 	sized bool
 }

@@ -12,12 +12,21 @@ import (
 
 // An axiom about quorums can hold up to six nodes and fail for seven, which no test on small sets
 // shows. This file decides such an axiom for all sizes; logic/venn.go has the method.
+//
+// Take the axiom that two subsets of Nodes meet if each has more than half of the nodes. Its
+// negation becomes arithmetic about the sizes of two disjoint subsets: 2a > n, 2b > n and a + b <=
+// n. That has no solution, so the axiom is proved.
+//
+// A premise that cannot be counted is left out. That keeps a proof sound, because it then assumes
+// less. But a solution may then violate that premise, so it refutes the axiom only if nothing was
+// left out.
 
 // sizesLimit is the solver's resource limit for one question about sizes.
 const sizesLimit = 5_000_000
 
 // sizesVerdict is what counting shows of an axiom. It is zero if counting shows nothing.
 type sizesVerdict struct {
+	// isProved says that the axiom holds for sets of any size.
 	isProved bool
 	// example lists sizes for which the axiom fails, or is empty.
 	example string
@@ -59,6 +68,7 @@ func (y *system) decideBySizes(ctx context.Context, solver *Solver, x *expr) (si
 	return sizesVerdict{example: example, isCertain: q.hasAllPremises}, nil
 }
 
+// magnitude returns the sum of the positive ones among some literal numbers.
 func magnitude(literals []smt) int64 {
 	_, sum := logic.Extremes(logic.Magnitude(literals))
 	return sum
@@ -66,9 +76,11 @@ func magnitude(literals []smt) int64 {
 
 // sizesQuestion is arithmetic that has a solution if an axiom is false.
 type sizesQuestion struct {
+	// formula is the arithmetic.
 	formula smt
-	// values are the numbers that describe a solution, and labels has a format for each.
+	// values are the numbers that describe a solution.
 	values []smt
+	// labels has a format for each of those numbers.
 	labels []string
 	// isExact says that the formula has the whole meaning of the axiom.
 	isExact bool
@@ -76,6 +88,8 @@ type sizesQuestion struct {
 	hasAllPremises bool
 }
 
+// askAboutSizes translates the negation of an axiom and its premises. It returns an error if they
+// are beyond counting.
 func (y *system) askAboutSizes(x *expr) (q sizesQuestion, err error) {
 	defer catch(&err)
 	defer logic.Catch(&err)

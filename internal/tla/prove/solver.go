@@ -12,6 +12,14 @@ import (
 	"sync"
 )
 
+// This file finds Z3, and runs one query on it. A query is a script that asserts some formulas. Z3
+// answers "unsat" if they contradict each other, "sat" if it has values for them, and "unknown" if
+// it gives up. Only "unsat" ever counts as a proof.
+//
+// The verdict must be the first line that Z3 prints. If Z3 rejects a command of the script, its
+// complaint comes first, and the query is an error. The limit of a query counts Z3's own units of
+// work, so a busy machine gives the same verdict as an idle one.
+
 // EnvSolver is the environment variable that names the z3 program, if it is not the one in PATH.
 const EnvSolver = "VIEWSTAMP_Z3"
 
@@ -31,8 +39,10 @@ func (u *Unavailable) Error() string {
 
 // Solver is the Z3 program. Its methods may be called concurrently.
 type Solver struct {
+	// Path is the program's file, and Version is what it reports, such as 4.8.12.
 	Path, Version string
 
+	// mutex guards idle.
 	mutex sync.Mutex
 	// idle has the processes that have answered their last query. Starting a process costs more
 	// than most obligations, so the next query takes one of these.
@@ -66,20 +76,32 @@ const (
 
 // query is one run of the solver.
 type query struct {
+	// script declares the symbols, and asserts the formulas.
 	script string
-	seed   int
-	limit  int    // Of Z3's resource count, which does not depend on the machine's speed or load.
-	check  string // The command that asks for the answer.
-	after  string // Commands whose output is wanted if the answer is sat.
+	// seed is the solver's random seed.
+	seed int
+	// limit bounds Z3's resource count, which does not depend on the machine's speed or load.
+	limit int
+	// check is the command that asks for the answer.
+	check string
+	// after has commands whose output is wanted if the answer is sat.
+	after string
+	// method is how the solver instantiates quantifiers.
 	method method
 }
 
+// answer is the outcome of a query.
 type answer struct {
-	verdict   string
+	// verdict is unsat, sat or unknown.
+	verdict string
+	// resources is the work that Z3 has done, in the units of the limit.
 	resources int
-	output    string
+	// output is what the commands in the query's field after have printed.
+	output string
 }
 
+// proofCheck asks Z3's core solver directly, so that Z3 does not choose a tactic by the form of the
+// script.
 const proofCheck = "(check-sat-using smt)"
 
 var resourceCount = regexp.MustCompile(`(?m)^\(:rlimit (\d+)\)$`)
@@ -92,6 +114,7 @@ func (q query) text() string {
 		q.seed, q.method != byModels, q.method != byTriggers, q.script, q.limit, q.check, q.after)
 }
 
+// run has a process answer a query. A process that has failed is stopped, and not used again.
 func (s *Solver) run(ctx context.Context, q query) (answer, error) {
 	p, err := s.take()
 	if err != nil {

@@ -12,6 +12,10 @@ import (
 	"go.uber.org/multierr"
 )
 
+// This file talks to one Z3 process through its pipes. A proof has many small queries, and starting
+// Z3 takes longer than most of them, so a process answers one after another. Z3 does not mark the
+// end of an answer. Each query therefore ends with a command that prints a fixed line.
+
 // endOfAnswer is the line that a process prints after the output of each query.
 const endOfAnswer = "viewstamp: end of answer"
 
@@ -24,11 +28,15 @@ const allocatorTuning = "GLIBC_TUNABLES=glibc.malloc.hugetlb=1:" +
 // process is a running Z3 that answers one query after another. The command (reset) between them
 // discards all terms and the resource count, so an answer does not depend on the earlier queries.
 type process struct {
-	cmd    *exec.Cmd
-	input  io.Writer
+	// cmd is the running program.
+	cmd *exec.Cmd
+	// input is its standard input.
+	input io.Writer
+	// output has both its standard output and its standard error.
 	output *bufio.Reader
 }
 
+// startProcess starts Z3, which then reads commands from its standard input.
 func startProcess(path string) (*process, error) {
 	cmd := exec.Command(path, "-in")
 	cmd.Env = append([]string{allocatorTuning}, os.Environ()...) // The user's setting prevails.
@@ -70,6 +78,7 @@ func (p *process) ask(ctx context.Context, commands string) (string, error) {
 	}
 }
 
+// stop kills the process, and waits for its end.
 func (p *process) stop() {
 	_ = p.cmd.Process.Kill() // It may have ended already.
 	_ = p.cmd.Wait()         // It reports the kill.

@@ -9,6 +9,8 @@ import (
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
+// This file shows that a proof is about the system that the user has specified.
+//
 // A proof is about Init and Next, but the user's system is Spec, which may be
 // Init /\ [][Next \/ Crash]_vars. The proof carries over to Spec if
 //
@@ -23,6 +25,7 @@ const defSpec = "Spec"
 
 // specification is a conjunction with an initial predicate and a formula [][A]_v.
 type specification struct {
+	// initial has the conjuncts without a temporal operator.
 	initial []scoped
 	// next is the formula [A]_v.
 	next scoped
@@ -38,6 +41,8 @@ func (y *system) partsOf(d *definition) *specification {
 	return y.specificationOf(d.body)
 }
 
+// specificationOf sorts the conjuncts of a formula. It returns nil unless there is an initial
+// predicate and a formula [][A]_v.
 func (y *system) specificationOf(x *expr) *specification {
 	spec := &specification{}
 	var read func(x *expr, s scope)

@@ -8,24 +8,58 @@ import (
 	"github.com/viewstamp/viewstamp/internal/tla/prove/logic"
 )
 
+// This file splits Init and Next into steps. A step has a guard, and a term for the next value of
+// each variable. For example, this action has two steps:
+//
+//	Send(n) == \E m \in Msgs : \/ up[n] /\ net' = net \cup {m}
+//	                           \/ UNCHANGED net
+//
+//	guard: m \in Msgs /\ up[n]    net: net \cup {m}
+//	guard: m \in Msgs             net: net
+//
+// Each rule replaces a formula by an equivalent one, so the steps together allow exactly what the
+// action allows:
+//
+//   - A \/ B has the steps of both. IF c THEN A ELSE B is (c /\ A) \/ (~c /\ B), and CASE is a
+//     chain of those.
+//   - A /\ B continues each step of A with B, because /\ distributes over \/.
+//   - \E m \in S : A makes m an unknown constant, and adds m \in S to the guard. An obligation
+//     holds for all values of its constants, and so covers every choice.
+//   - The first x' = e assigns x, and x' \in S assigns it a choice from S. Once x has a value, such
+//     a formula is a guard.
+//   - A formula that assigns nothing is a guard.
+//
+// Any other form is refused, such as \A n \in Nodes : x'[n] = 0.
+
 // step is one way to take an action: one disjunct of it, with a constant for each \E.
 type step struct {
-	action  string // The definition that Next calls; or Init.
-	call    *expr  // That call, and its scope.
-	scope   scope
+	// action names the definition that Next calls, or is Init.
+	action string
+	// call is the call of that action. It is nil for Init, and for a step that Next spells out itself.
+	call *expr
+	// scope is that of call.
+	scope scope
+	// choices has one entry for each \E on the way to the step.
 	choices []choice
-	guard   smt
-	next    *state
+	// guard is the condition under which the step can be taken. It includes that each choice is in its
+	// set.
+	guard smt
+	// next has the term of each variable after the step.
+	next *state
 }
 
+// choice is a bound variable that has become an unknown.
 type choice struct {
-	name, key   string // The bound variable's name, and the symbol's.
+	// name is the bound variable's text, for counterexamples. key is the name of its symbol.
+	name, key string
+	// symbol is the unknown, and set is what it ranges over.
 	symbol, set smt
 }
 
 // splitter splits Init or Next into steps. It reads from left to right, as TLC does.
 type splitter struct {
 	*translator
+	// initial is set for Init, where x = e assigns x without a prime.
 	initial bool
 	// quantified makes each choice a variable instead of a symbol. The caller must bind it.
 	quantified bool
@@ -48,6 +82,8 @@ func newStep(action string) step {
 	return step{action: action, guard: logic.True, next: &state{map[string]smt{}}}
 }
 
+// require records that an expression must have a value whenever the guard so far holds. In i \in
+// DOMAIN f /\ x' = f[i], the first conjunct thus protects the second.
 func (p *splitter) require(st step, defined smt) {
 	fails := logic.And(st.guard, logic.Not(defined))
 	if p.quantified {
@@ -56,6 +92,7 @@ func (p *splitter) require(st step, defined smt) {
 	p.defined[st.action] = append(p.defined[st.action], logic.Not(fails))
 }
 
+// value translates an expression within a step, and requires that it has a value there.
 func (p *splitter) value(x *expr, s scope, st step) smt {
 	s.next, s.primed = st.next, p.initial
 	v := p.translate(x, s)
@@ -72,6 +109,7 @@ func given(st step, guard smt) []step {
 	return []step{st}
 }
 
+// each continues each of some steps with the formula x.
 func (p *splitter) each(steps []step, x *expr, s scope) (after []step) {
 	for _, st := range steps {
 		after = append(after, p.split(x, s, st)...)
@@ -79,6 +117,7 @@ func (p *splitter) each(steps []step, x *expr, s scope) (after []step) {
 	return after
 }
 
+// split returns the ways in which a step can go on so that it satisfies the formula x.
 func (p *splitter) split(x *expr, s scope, st step) []step {
 	defer x.locate()
 	if name := p.assigned(x, s, st); name != "" {
@@ -138,6 +177,7 @@ func offersActions(x *expr) bool {
 	return x.kind == kindDefined
 }
 
+// splitBuiltIn has the rules for the operators that may contain assignments.
 func (p *splitter) splitBuiltIn(x *expr, s scope, st step) (steps []step) {
 	switch {
 	case x.isConjunction():
@@ -213,12 +253,15 @@ func (p *splitter) choose(st step, name string, set smt) ([]step, smt) {
 	return given(st, logic.Member(member, set)), member
 }
 
+// assign returns the step with a next value for a variable. The value must have the variable's
+// type, and only finite sets, so that the unknown current state can stand for it at the next step.
 func (p *splitter) assign(st step, name string, to smt) step {
 	st.next = &state{maps.Clone(st.next.values)}
 	st.next.values[name] = logic.Stored(to, p.shapes[name])
 	return st
 }
 
+// unchanged reads UNCHANGED <<a, b>> as a' = a /\ b' = b.
 func (p *splitter) unchanged(x *expr, s scope, st step) []step {
 	if body, inner := p.open(x, s); body != nil {
 		return p.unchanged(body, inner, st)

@@ -13,17 +13,26 @@ import (
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
-// The prover reads only the definitions whose names it knows. This file accounts for the rest of
-// the modules, so that a claim under another name cannot drop out of a passing proof.
+// The prover reads only the definitions whose names it knows. A user may write Livenes == Spec =>
+// <>Done, see a pass, and believe that the misspelt theorem is proved. This file accounts for the
+// rest of the modules, so that no claim drops out of a passing proof.
+//
+// Each part gets one entry in a ledger (package account). It is checked if the proof covers it, and
+// assumed if the proof rests on it. It is excused if it claims nothing, like a helper that nothing
+// uses. A claim that is left over makes the result undecided.
 
 // auditor accounts for the modules of a proof whose obligations are proved.
 type auditor struct {
 	*system
-	solver  *Solver
+	// solver proves the obligations that are outside the proof itself.
+	solver *Solver
+	// options are those of the proof.
 	options Options
-	ledger  *account.Ledger
+	// ledger gets an entry for each part of the modules.
+	ledger *account.Ledger
 }
 
+// run accounts for all parts. all has the obligations of the proof.
 func (a auditor) run(ctx context.Context, all []*Obligation) error {
 	for _, x := range a.module.conjuncts(defScope) {
 		a.ledger.Enter("conjunct of Scope", a.module.quote(x), x.where).Check()
@@ -44,6 +53,8 @@ func (a auditor) run(ctx context.Context, all []*Obligation) error {
 	return a.accountForStatements(ctx)
 }
 
+// accountForAssumptions lists each ASSUME, which the proof does not use, and what the proof assumes
+// besides Scope and the axioms.
 func (a auditor) accountForAssumptions() {
 	for _, entry := range a.module.tree.Assumptions(a.module.name) {
 		if a.module.files[entry.Module()+".tla"] != nil {

@@ -8,6 +8,13 @@ import (
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
+// This file turns SANY's tree into the small type [expr], which the rest of the prover reads. It
+// gives no expression a meaning. For example, \A n \in Nodes : Safe(n) becomes the built-in
+// operator $BoundedForall, with one binding for n and one argument that calls Safe.
+//
+// Each use of a name keeps SANY's number for its symbol. Two bound variables that are both called n
+// thus stay apart, and the prover never resolves a name itself.
+
 // The kinds of expressions.
 const (
 	kindNumber    = "number"
@@ -23,31 +30,46 @@ const (
 
 // expr is an expression as SANY, the parser of TLC, has resolved it.
 type expr struct {
-	kind     string
-	name     string // An operator's name, or a literal's text.
-	id       string // SANY's number for the symbol that name refers to.
-	where    string // File and line.
-	args     []*expr
-	bindings []binding // Bound variables and their sets, or substitutions.
-	locals   []*definition
-	def      *definition
+	// kind is one of the constants above.
+	kind string
+	// name is the name of an operator, or the text of a literal.
+	name string
+	// id is SANY's number for the symbol that name refers to.
+	id string
+	// where is the file and the line, for messages.
+	where string
+	// args are the operands. The body of a quantifier is its only operand.
+	args []*expr
+	// bindings are the bound variables with their sets, or the substitutions of an INSTANCE.
+	bindings []binding
+	// locals are the definitions of a LET.
+	locals []*definition
+	// def is the definition that is called, if the kind is kindDefined.
+	def *definition
 	// isVariable tells a variable from a constant, if the kind is kindDeclared.
 	isVariable bool
 	// source is the expression in SANY's tree. It is nil for one that the prover has made.
 	source *sany.Node
 }
 
+// binding is x \in S in a quantifier, or x <- e in an INSTANCE.
 type binding struct {
+	// id is SANY's number for x, and name is its text.
 	id, name string
-	to       *expr // Nil for a bound variable without a set.
+	// to is S or e. It is nil for a bound variable without a set.
+	to *expr
 	// parts has the variables of a tuple such as <<a, b>> \in S. The binding then has no id.
 	parts []binding
 }
 
+// definition is an operator that a module or a LET defines.
 type definition struct {
+	// id is SANY's number for the operator, and name is its text.
 	id, name string
-	params   []string // Their numbers.
-	body     *expr
+	// params has SANY's number for each parameter.
+	params []string
+	// body is the right side of ==. It is nil while the reader is still within it.
+	body *expr
 	// recursive is true if the body calls the definition, directly or not.
 	recursive bool
 	// source is the definition in SANY's tree, which has its place in the text.
@@ -56,10 +78,14 @@ type definition struct {
 
 // reader turns SANY's tree into expressions.
 type reader struct {
-	tree        *sany.Tree
-	definitions map[string]*definition // By number.
+	// tree is the input.
+	tree *sany.Tree
+	// definitions has those that were met so far, by SANY's number.
+	definitions map[string]*definition
 }
 
+// definition reads a definition once. It finds recursion by meeting a definition whose body is not
+// complete yet.
 func (r reader) definition(id string) *definition {
 	if r.definitions[id] == nil {
 		e := r.tree.Entry(id)
@@ -75,6 +101,8 @@ func (r reader) definition(id string) *definition {
 	return r.definitions[id]
 }
 
+// expr reads one expression. A node that the prover does not know becomes a built-in operator
+// without a translation, so it is refused if a proof reaches it.
 func (r reader) expr(e *sany.Node) *expr {
 	x := &expr{where: e.Where(), source: e}
 	switch e.Tag() {
@@ -110,6 +138,7 @@ func (r reader) expr(e *sany.Node) *expr {
 	return x
 }
 
+// resolve sets the kind and the name of x from the symbol that it uses.
 func (r reader) resolve(x *expr, id string) {
 	entry := r.tree.Entry(id)
 	x.kind, x.id, x.name = kindBuiltIn, id, entry.Name()
@@ -127,6 +156,8 @@ func (r reader) resolve(x *expr, id string) {
 	}
 }
 
+// application reads an operator with its operands and bound variables. It writes [a \in A, b \in B
+// |-> e] as a function of one tuple <<a, b>> \in A \X B, which is what TLA+ defines it to be.
 func (r reader) application(x *expr, e *sany.Node) {
 	r.resolve(x, e.Find("operator", "*").ID())
 	for _, operand := range e.Operands() {
@@ -160,6 +191,7 @@ func (r reader) application(x *expr, e *sany.Node) {
 	}
 }
 
+// tupleOf returns the binding <<a, b>> \in set.
 func tupleOf(parts []binding, set *expr) binding {
 	names := lists.Join(parts, ", ", func(b binding) string { return b.name })
 	return binding{name: "<<" + names + ">>", to: set, parts: parts}
@@ -194,6 +226,7 @@ func (x *expr) isConjunction() bool { return x.is("$ConjList", `\land`) }
 
 func (x *expr) isDisjunction() bool { return x.is("$DisjList", `\lor`) }
 
+// conjuncts returns A, B and C for A /\ (B /\ C). It does not look into definitions.
 func (x *expr) conjuncts() (all []*expr) {
 	if !x.isConjunction() {
 		return []*expr{x}

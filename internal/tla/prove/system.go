@@ -9,6 +9,20 @@ import (
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
+// This file translates a whole proof module into a [system]. A small one reads:
+//
+//	Scope     == N \in Nat /\ N > 0
+//	Shapes    == count \in Int /\ done \subseteq 1..N
+//	Inductive == Shapes /\ Counted
+//	Safety    == NeverTooMany
+//
+// Scope makes N an unknown number, so the proof holds for each N that it allows. Shapes makes count
+// and done unknowns of their types, which together stand for any state. Init and Next become lists
+// of steps (steps.go).
+//
+// Shapes only chooses the types here. That each state really has those shapes is proved, as the
+// first conjunct of the invariant.
+
 // The definitions of a proof module that have a fixed meaning.
 const (
 	defScope       = "Scope"
@@ -30,17 +44,28 @@ const (
 // system is a translated specification: its constants, states and steps.
 type system struct {
 	*translator
-	scope     value          // What is assumed of the constants.
-	fixed     map[string]smt // The values that replace those of Scope.
-	overrides []string       // The definitions to which Scope gives values, with their lines.
-	unknown   []string       // The constants that have no fixed value.
-	outsiders []string       // The unknown constants that are defined as CHOOSE v : v \notin S.
-	variables []string       // Each after those that its set in Shapes reads.
-	history   []string       // The variables that only the proof has.
-	initial   []step
-	steps     []step
-	actions   []string         // Of Next, in order.
-	defined   map[string][]smt // For Init and each action.
+	// scope is what is assumed of the constants.
+	scope value
+	// fixed has the values that replace those of Scope, such as the mutants in Bugs.
+	fixed map[string]smt
+	// overrides describes the definitions to which Scope gives values, with their lines.
+	overrides []string
+	// unknown has the constants without a fixed value.
+	unknown []string
+	// outsiders has the unknown constants that are defined as CHOOSE v : v \notin S.
+	outsiders []string
+	// variables has all variables, each after those that its set in Shapes reads.
+	variables []string
+	// history has the variables that only the proof has.
+	history []string
+	// initial has the steps of Init.
+	initial []step
+	// steps has those of Next.
+	steps []step
+	// actions has the names of the actions of Next, in order.
+	actions []string
+	// defined has, for Init and each action, the formulas which say that its expressions have values.
+	defined map[string][]smt
 	// entered has the actions, and the definitions through which Next chooses among them.
 	entered map[string]*definition
 	// safety has the properties as predicates on states, and boxes each [] that was around them.
@@ -82,6 +107,8 @@ func translateSystem(m *Module, fixed map[string]smt, hazards *hazards) *system 
 	return y
 }
 
+// readScope gives each constant its term, and assumes the conjuncts of Scope. N = 3 makes N a
+// literal, and N \in Nat an unknown number.
 func (y *system) readScope(fixed map[string]smt) {
 	y.scope = total(logic.True)
 	all := y.module.conjuncts(defScope)
@@ -102,6 +129,8 @@ func (y *system) readScope(fixed map[string]smt) {
 	}
 }
 
+// assumeOfConstants adds a conjunct to the scope. It needs a value only where the earlier ones
+// hold.
 func (y *system) assumeOfConstants(v value) {
 	y.scope.defined = logic.And(y.scope.defined, logic.Implies(y.scope.expr, v.defined))
 	y.scope.expr = logic.And(y.scope.expr, v.expr)
@@ -123,6 +152,8 @@ func (y *system) constantOf(c *expr) string {
 	return left.name
 }
 
+// declare gives a constant its term, from a conjunct C = e or C \in S. A fixed value takes
+// precedence.
 func (y *system) declare(c *expr, name string, fixed smt) {
 	defer c.locate()
 	right := y.translate(c.args[1], scope{}).expr
@@ -220,6 +251,7 @@ func (y *system) readShape(c *expr) smt {
 	return shape
 }
 
+// readNamed reads Named, the set of definitions whose bodies the solver does not see by default.
 func (y *system) readNamed() {
 	isNoDefinition := func(x *expr) bool {
 		return x.kind != kindString || y.module.definitions[x.name] == nil
@@ -239,6 +271,7 @@ func (y *system) readNamed() {
 	clear(y.memo)
 }
 
+// readSteps splits Init and Next, and completes each step with its history variables.
 func (y *system) readSteps() {
 	first := &splitter{translator: y.translator, defined: y.defined, initial: true}
 	y.initial = first.split(y.module.definitions[defInit].body, scope{}, newStep(defInit))
@@ -284,6 +317,11 @@ func (y *system) historyOf(st step) (*definition, scope) {
 
 // record gives the history variables their next values. A definition for that may only assign
 // them, so it cannot rule out a step of the specification.
+//
+// For example, HistoryOfVote(n) == voted' = voted \cup {n} lets the invariant speak of votes that
+// the specification forgets. No action may assign voted, and each step gets exactly one next value
+// for it. Every behaviour of the specification is therefore one of the extended system, with the
+// history left out.
 func (y *system) record(p *splitter, st step, d *definition, s scope) step {
 	place := y.module.definitions[defNext].body
 	if p.initial {
@@ -316,6 +354,9 @@ func (y *system) record(p *splitter, st step, d *definition, s scope) step {
 }
 
 // constrain lets a step lead only to states that satisfy ProofConstraint, if there is one.
+//
+// This is the only rule that removes steps. The report therefore lists the constraint as an
+// assumption.
 func (y *system) constrain(p *splitter, st step) step {
 	if d := y.module.definitions[defConstraint]; d != nil {
 		v := y.formula(d.body, scope{next: st.next, primed: true})

@@ -11,7 +11,18 @@ import (
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
-// This file reads the theorems that Liveness lists. liveness.go has the rule that proves them.
+// This file reads the theorems that Liveness lists. liveness.go has the rule that proves them. For
+// example:
+//
+//	Served == Spec => \A c \in Clients : Waiting(c) ~> Done(c)
+//	Spec   == Init /\ [][Next]_vars /\ \A c \in Clients : WF_vars(Serve(c))
+//
+// The theorem has the premise Waiting(c) and the goal Done(c). Its c becomes an unknown constant,
+// so one proof covers each client. That needs a constant set of clients. The only assumption
+// besides Init and Next is the fairness of Serve, which gives that name to the hint ServedDueServe.
+//
+// The forms <>Q and []<>Q are read as TRUE ~> Q, which implies both. An assumption of any other
+// form than those of [assumption] is refused.
 
 // A hint is a definition whose name is that of a theorem, followed by one of these suffixes.
 const (
@@ -23,6 +34,7 @@ const (
 
 // theorem is a formula \A x \in S : Assumptions => \A y \in T : P ~> Q.
 type theorem struct {
+	// place is the theorem's name, as Liveness lists it.
 	place *expr
 	// bound has a symbol for each of x and y.
 	bound []choice
@@ -37,13 +49,15 @@ type theorem struct {
 // scoped is an expression with the meaning of its names.
 type scoped struct {
 	*expr
+	// scope gives the names of the expression their meaning.
 	scope scope
 }
 
 // assumption is a conjunct \A r \in S : WF_vars(A), or \A r \in S : <>[][~A]_vars.
 type assumption struct {
 	// name is that of the first action that A calls.
-	name   string
+	name string
+	// action is A.
 	action scoped
 	// bound has a term for each variable such as r.
 	bound []choice
@@ -92,6 +106,8 @@ func (y *system) opened(x *expr, s scope) (*expr, scope) {
 	return y.unfold(x, s)
 }
 
+// readTheorem takes the quantifiers and implications off a theorem, until it reaches the temporal
+// operator.
 func (y *system) readTheorem(place *expr) *theorem {
 	t, x := &theorem{place: place}, place
 	for t.goal == nil {
@@ -182,6 +198,7 @@ func (y *system) bindAll(x *expr, s scope, bound []choice, term termFor) (scope,
 	return s, bound
 }
 
+// reads reports whether a term depends on one of some variables.
 func (y *system) reads(t smt, variables []string) bool {
 	symbols := logic.Symbols(t)
 	return slices.ContainsFunc(variables, func(name string) bool { return symbols[name] })
@@ -270,6 +287,9 @@ func firstAction(x *expr) string {
 
 // checkSubscript refuses a subscript that a step could leave unchanged although it changes a
 // variable of the specification.
+//
+// WF_x(A) demands only the steps of A that change x. The rule shows that a step changes the state,
+// which implies that only if the subscript has every variable.
 func (y *system) checkSubscript(x *expr, s scope) {
 	p := y.newSplitter()
 	kept := p.unchanged(x, s, newStep(""))

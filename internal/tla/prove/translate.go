@@ -8,6 +8,29 @@ import (
 	"github.com/viewstamp/viewstamp/internal/tla/prove/logic"
 )
 
+// This file and operators.go translate a TLA+ expression into a term of package logic. This one
+// handles names: parameters, LET, INSTANCE, constants and variables.
+//
+// Each expression becomes a [value], which is two terms. One is its result, and the other says when
+// it has a result. For example:
+//
+//	Last(s) == s[Len(s)]
+//
+//	Last(log) = 3    result:   log[Len(log)] = 3
+//	                 defined:  1 <= Len(log)
+//
+// TLA+ does not say what <<>>[0] is, while the solver gives every term some value. A proof about
+// results alone could exploit that value. So the prover also proves each term "defined" wherever
+// the expression is evaluated (obligations.go).
+//
+// An argument is passed as text, with the names of the place where it was written. That is the rule
+// of TLA+, and it matters for primes: with Changed(v) == v' # v, Changed(x) must mean x' # x.
+// Passing the value of x would make it FALSE.
+//
+// A variable stands for its term in the current state, and x' for the term that the step has
+// assigned to x. After x' = x + 1, the formula (x > 0)' is therefore x + 1 > 0, and the solver sees
+// no next state at all.
+
 // smt is an expression of the logic.
 type smt = *logic.Expr
 
@@ -17,6 +40,8 @@ type InputError struct{ Where, Message string }
 
 func (e *InputError) Error() string { return e.Where + ": " + e.Message }
 
+// refuse ends the translation with an [InputError] at the line of x. The prover refuses whatever it
+// cannot translate exactly, and never guesses.
 func (x *expr) refuse(format string, args ...any) {
 	panic(&InputError{x.where, fmt.Sprintf(format, args...)})
 }
@@ -47,35 +72,50 @@ func catch(err *error) {
 // Otherwise the expression reads outside a function's domain, or chooses from nothing.
 type value struct{ expr, defined smt }
 
+// total returns the value of an expression that always has one.
 func total(t smt) value { return value{t, logic.True} }
 
 // names is a list of what the symbols in a scope stand for. A name is bound to a term, or to an
 // expression with the names of the place where it was written.
 type names struct {
-	id     string
-	bound  smt
-	expr   *expr
-	def    *definition // If expr is the body of an operator.
-	primed bool        // Whether bound was translated with the variables' next values.
+	// id is SANY's number for the symbol.
+	id string
+	// bound is the term that a bound variable stands for. It is nil if expr is set.
+	bound smt
+	// expr is the text that an argument or a definition stands for.
+	expr *expr
+	// def is set if expr is the body of an operator.
+	def *definition
+	// primed reports that bound was translated with the next values of the variables.
+	primed bool
+	// within gives the symbols of expr their meaning.
 	within lexical
-	next   *names
+	// next has the names that were bound earlier.
+	next *names
 }
 
 // lexical is the part of a scope that the text fixes.
 type lexical struct {
-	local    *names // Parameters, bound variables and LET definitions.
-	instance *names // The substitutions of the innermost INSTANCE.
+	// local has the parameters, bound variables and LET definitions.
+	local *names
+	// instance has the substitutions of the innermost INSTANCE.
+	instance *names
 }
 
 // state gives values to variables. It is never changed, so its address identifies it.
 type state struct{ values map[string]smt }
 
+// scope is all that the translation of an expression depends on, besides the constants and the
+// current state.
 type scope struct {
 	lexical
-	next   *state // The variables that the step has assigned so far.
-	primed bool   // Whether a variable stands for its next value.
+	// next has the variables that the step has assigned so far.
+	next *state
+	// primed is set below a prime, where a variable stands for its next value.
+	primed bool
 }
 
+// find returns the innermost binding of a symbol, or nil.
 func (n *names) find(id string) *names {
 	for n != nil && n.id != id {
 		n = n.next
@@ -83,6 +123,7 @@ func (n *names) find(id string) *names {
 	return n
 }
 
+// bind returns the scope in which a symbol stands for a term.
 func (s scope) bind(id string, t smt) scope {
 	s.local = &names{id: id, bound: t, primed: s.primed, next: s.local}
 	return s
@@ -103,27 +144,39 @@ func (s scope) bindMember(b binding, member smt) scope {
 	return s
 }
 
+// memoKey identifies a translation whose result can be used again.
 type memoKey struct {
+	// x is the expression.
 	x *expr
+	// s is its scope.
 	s scope
 }
 
 // translator turns expressions into terms. It knows the operators of TLA+ and of the standard
 // modules, and no definition of a specification.
 type translator struct {
-	module    *Module
-	constants map[string]smt // Also the definitions that Scope gives a value.
-	now       *state
+	// module has the definitions.
+	module *Module
+	// constants has the term of each constant, and of each definition to which Scope gives a value.
+	constants map[string]smt
+	// now has the term of each variable in the current state.
+	now *state
 	// shapes has the set of the possible values of each variable. It is nil until all have one.
 	shapes map[string]smt
-	named  []string
-	memo   map[memoKey]value
-	calls  []*definition // Those whose bodies are being translated.
+	// named has the definitions that Named lists.
+	named []string
+	// memo has the translations of names and calls, which a large invariant repeats many times.
+	memo map[memoKey]value
+	// calls has the recursive definitions whose bodies are being translated.
+	calls []*definition
 	// unbounded is set once a quantifier or CHOOSE over an infinite set has been translated.
 	unbounded bool
-	hazards   *hazards // Not nil only in a translation that explains a counterexample.
+	// hazards is nil, except in a translation that explains a counterexample (undefined.go).
+	hazards *hazards
 }
 
+// translate returns the value of an expression. It panics with an [InputError] if the expression is
+// outside the subset.
 func (t *translator) translate(x *expr, s scope) value {
 	if known, ok := t.memo[memoKey{x, s}]; ok {
 		return known
@@ -166,6 +219,7 @@ func (t *translator) translateNew(x *expr, s scope) value {
 	return total(t.declared(x, s))
 }
 
+// isTopLevel reports whether x calls a definition of a module, and not one of a LET.
 func (t *translator) isTopLevel(x *expr, s scope) bool {
 	return x.kind == kindDefined && s.local.find(x.id) == nil
 }
@@ -267,6 +321,7 @@ func (t *translator) closure(id string, arg *expr, s scope, next *names) *names 
 	return &bound
 }
 
+// declared returns the term of a constant or a variable.
 func (t *translator) declared(x *expr, s scope) smt {
 	if !t.module.owns(x) {
 		x.refuse("the prover cannot tell what %s stands for here; move the INSTANCE or definition "+
@@ -288,6 +343,12 @@ func (t *translator) declared(x *expr, s scope) smt {
 }
 
 // fold translates the call of a definition that Named lists.
+//
+// With Named == {"IsQuorum"}, the solver sees IsQuorum(S) as an unknown predicate of S, unless a
+// Uses list asks for its body. That is sound, because what holds for every predicate holds for this
+// one. Each translated body gets a symbol of its own, so a definition that reads a variable is
+// another predicate after a step that changes that variable. The condition for having a value is
+// never hidden.
 func (t *translator) fold(x *expr, s scope) value {
 	inner := s
 	inner.local = nil

@@ -8,9 +8,18 @@ import (
 	"github.com/viewstamp/viewstamp/internal/tla/prove/logic"
 )
 
+// This file explains why an expression has no value. Take log[i] + m.term, and a state in which the
+// proof that it has a value fails. The user needs to know which of the two reads is at fault.
+//
+// The module is translated again, with a switch on each condition such as i \in DOMAIN log. A
+// switch that is on excuses its condition. The prover evaluates the counterexample with all
+// switches on, and turns them off one by one. The first that makes it fail names the cause. No
+// proof uses this translation, so it affects only the message.
+
 // hazards lists the ways in which the expressions of a module can lack a value.
 type hazards struct{ causes []string }
 
+// excuse returns the name of the switch for a hazard.
 func excuse(hazard int) string { return "excuse " + strconv.Itoa(hazard) }
 
 // needs returns the condition without which x has no value. In a translation with hazards, a

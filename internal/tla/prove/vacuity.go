@@ -12,6 +12,9 @@ import (
 	"github.com/viewstamp/viewstamp/model/tlc"
 )
 
+// This file shows that a liveness theorem promises something. "Each waiting client is served" holds
+// trivially if a mistake in a guard lets no client ever wait.
+//
 // A theorem Assumptions => P ~> Q is true, and worthless, if no behaviour satisfies the assumptions
 // and reaches P. So a pass needs such a behaviour. There are two ways to get one.
 //
@@ -26,9 +29,11 @@ import (
 // premise is the P of a theorem, with a symbol for each variable that the theorem binds.
 type premise struct {
 	*theorem
+	// formula is P in the current state.
 	formula smt
 }
 
+// premises returns the premise of each theorem. That of <>Q is TRUE.
 func (y *system) premises() []premise {
 	return lists.Map(y.theorems, func(t *theorem) premise {
 		if t.premise == nil {

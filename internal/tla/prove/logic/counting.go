@@ -1,7 +1,12 @@
 package logic
 
-// This file has further facts about the sizes of finite sets, which [CountingScript] adds. They
-// compare each set that the goal counts with each other set, which is too costly for a large proof.
+// This file has further facts about the sizes of finite sets, which [CountingScript] adds. Without
+// them the solver knows little more than whether a size is 0. It could not show that a quorum stays
+// one when it gains members, which needs A \subseteq B => |A| <= |B|.
+//
+// That follows from |A| - |A \ B| = |B| - |B \ A|, where both sides count the common members. Each
+// fact here is true of all finite sets. They compare each set that the goal counts with each other
+// set, which is too costly for a large proof.
 
 // count lowers Cardinality(S), and states the facts about the sizes of the sets of its sort.
 func (l *lowering) count(t *Expr) *Expr {

@@ -6,9 +6,19 @@ import (
 	"strings"
 )
 
+// This file has the operations on the explicit values of [Finite]. An explicit value has a fixed
+// number of parts, although those may be unknown. A set is a bag of entries, each with a condition:
+//
+//	{x \in {1, 2} : x > n}    is the bag    (1 > n, 1), (2 > n, 2)
+//
+// A sequence is a list with a length and room for its longest value. A function is a table with a
+// bag of keys, and a value for each. Two entries of a bag may turn out to be equal, so a size
+// counts only the first of them, and a lookup takes the first.
+
 // entry is a value that is present if a condition holds.
 type entry struct{ when, value *Expr }
 
+// entries returns those of a bag.
 func entries(set *Expr) []entry {
 	all := make([]entry, len(set.args)/2)
 	for i := range all {
@@ -25,6 +35,8 @@ func conditions(all []entry) []*Expr {
 	return list
 }
 
+// bag returns the set of some entries. It joins those with the same term, and drops those that are
+// certainly absent.
 func bag(sort *Sort, all []entry) *Expr {
 	var args []*Expr
 	position := map[*Expr]int{}
@@ -39,7 +51,7 @@ func bag(sort *Sort, all []entry) *Expr {
 	return node(opBag, sort, args...)
 }
 
-// keys returns the arguments of a list or table, and pairs returns their values.
+// keys returns the arguments of a list or table, each with the condition that it is in the domain.
 func keys(t *Expr) []entry {
 	if t.op == opTable {
 		return entries(t.args[0])
@@ -51,6 +63,7 @@ func keys(t *Expr) []entry {
 	return all
 }
 
+// pairs returns the values of a list or table, with the conditions of [keys].
 func pairs(t *Expr) []entry {
 	all := keys(t)
 	for i := range all {
@@ -78,6 +91,8 @@ func blank(sort *Sort) *Expr {
 	return intern(Expr{op: opLiteral, sort: sort})
 }
 
+// lookup returns t[x] for a list or table. Outside the domain it returns some value of the right
+// sort.
 func (f *Finite) lookup(t, x *Expr) *Expr {
 	value := blank(t.sort.elem)
 	for i, key := range slices.Backward(keys(t)) {
@@ -89,6 +104,7 @@ func (f *Finite) lookup(t, x *Expr) *Expr {
 	return value
 }
 
+// has says that one of the entries is present and equals x.
 func (f *Finite) has(all []entry, x *Expr) *Expr {
 	var cases []*Expr
 	for _, e := range all {
@@ -97,6 +113,7 @@ func (f *Finite) has(all []entry, x *Expr) *Expr {
 	return Or(cases...)
 }
 
+// count returns the number of different values among the entries that are present.
 func (f *Finite) count(all []entry) *Expr {
 	count := Int(0)
 	for i, e := range all {
@@ -105,6 +122,8 @@ func (f *Finite) count(all []entry) *Expr {
 	return count
 }
 
+// equal says that two explicit values of one sort are equal. Two bags are if each has the members
+// of the other.
 func (f *Finite) equal(a, b *Expr) *Expr {
 	if a == b || a.sort.IsScalar() {
 		return Equal(a, b)
@@ -249,6 +268,7 @@ func Format(t *Expr) string {
 	return "[" + strings.Join(parts, ", ") + "]"
 }
 
+// present returns the texts of the entries that are certainly present.
 func present(all []entry) (texts []string) {
 	for _, e := range all {
 		if e.when == True {
@@ -258,6 +278,7 @@ func present(all []entry) (texts []string) {
 	return texts
 }
 
+// formatTable writes a function as TLC does, such as (1 :> "a" @@ 2 :> "b").
 func formatTable(t *Expr) string {
 	var parts []string
 	arguments, values := present(keys(t)), present(pairs(t))

@@ -6,6 +6,15 @@ import (
 	"strconv"
 )
 
+// This file has the term, and the operations on its variables: binding, substitution and renaming.
+//
+// Equal terms are one pointer (intern.go), so a == b in Go shows that two terms have the same
+// value. Different pointers show nothing: x + y and y + x are two terms. The simplifications rely
+// only on the first direction, except for literals, which are equal only if they are the same term.
+//
+// A bound variable is named by its position, and not by the user's text. \E a \in S : a > 0 and \E
+// b \in S : b > 0 are therefore one term.
+
 // The operators. Those that SMT-LIB has too carry its name.
 const (
 	opVariable  = "variable"
@@ -57,17 +66,27 @@ const (
 // Expr is an immutable expression. Terms that differ only in the names of their bound variables
 // are one pointer.
 type Expr struct {
-	op     string
-	name   string // Of a variable, symbol, definition or field; or a string's text.
-	number int64  // Of a literal number; 1 for TRUE.
-	args   []*Expr
-	sort   *Sort
+	// op is one of the operators above.
+	op string
+	// name is that of a variable, symbol, definition or field, or the text of a string.
+	name string
+	// number is the value of a literal number. It is 1 for TRUE.
+	number int64
+	// args are the operands.
+	args []*Expr
+	// sort is the type of the value. That of a lambda is the type of its body.
+	sort *Sort
 
-	id     uint64
-	free   []*Expr // The free variables, in the order of their first occurrence.
-	height int     // The number of variables on the deepest path of nested lambdas.
-	home   *table  // The table that has the term.
-	next   *Expr   // Another term of that table with the same hash.
+	// id is unique among all terms, and rises with the time of their creation.
+	id uint64
+	// free has the free variables, in the order of their first occurrence.
+	free []*Expr
+	// height is the number of variables on the deepest path of nested lambdas.
+	height int
+	// home is the table that has the term.
+	home *table
+	// next is another term of that table with the same hash.
+	next *Expr
 }
 
 // identify returns a map key for a list of terms.
@@ -79,6 +98,7 @@ func identify(list []*Expr) string {
 	return string(ids)
 }
 
+// node returns the term of an operator, and does not simplify it.
 func node(op string, sort *Sort, args ...*Expr) *Expr {
 	return intern(Expr{op: op, sort: sort, args: args})
 }
@@ -225,6 +245,8 @@ func Extremes(t *Expr) (low, high int64) {
 	return low, high
 }
 
+// substitute puts values in the places of free variables, and simplifies. Each lambda on the way
+// gets new variables, so that it cannot capture a variable of those values.
 func substitute(t *Expr, values map[*Expr]*Expr) *Expr {
 	done := map[*Expr]*Expr{}
 	var visit func(t *Expr) *Expr
@@ -271,6 +293,7 @@ func replace(t, old, replacement *Expr) *Expr {
 	return visit(t)
 }
 
+// freshVariables returns a new variable for each one that a lambda binds.
 func freshVariables(lambda *Expr) []*Expr {
 	return mapped(lambda.variables(), func(v *Expr) *Expr { return Variable(v.sort) })
 }

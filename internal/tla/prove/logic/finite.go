@@ -6,6 +6,19 @@ import (
 	"strconv"
 )
 
+// This file writes a formula out over small values, so that no quantifier remains. With a size of
+// 2, an unknown set S of numbers becomes two unknown numbers s0 and s1, each with a flag that says
+// whether S has it:
+//
+//	\E x \in S : x > 5    becomes    (has0 /\ s0 > 5) \/ (has1 /\ s1 > 5)
+//
+// A SAT solver can find values for that (search.go). If S has a known value, the same code yields
+// TRUE or FALSE, and so serves as an evaluator.
+//
+// No obligation is proved in this way, because larger sets are not covered. The expansion finds
+// counterexamples and instances, tests axioms, and runs the translation for the comparison with
+// TLC.
+
 // The explicit values of [Finite], besides scalar terms and records.
 const (
 	opList  = "list"  // A length, then one item for each position that the sequence may have.
@@ -21,20 +34,29 @@ const (
 // small values only. CHOOSE takes the first element that fits, and of literal numbers the least;
 // of the same literal witnesses it always takes the same one.
 type Finite struct {
-	size    int
-	known   map[string]*Expr
-	bounds  []*Expr
-	memo    map[finiteKey]*Expr
-	budget  int
-	partial bool // Whether a result rests on the small members of an infinite set.
+	// size is the most elements of an unknown set or sequence.
+	size int
+	// known has the explicit values of some symbols, by their names.
+	known map[string]*Expr
+	// bounds has the conditions under which each value fits into its expansion.
+	bounds []*Expr
+	// memo has the result for each term that was expanded.
+	memo map[finiteKey]*Expr
+	// budget is how many more terms may be visited.
+	budget int
+	// partial is set once a result rests on the small members of an infinite set.
+	partial bool
 	// ambiguous is set once a CHOOSE has had several witnesses.
 	ambiguous bool
 	// chosen has the text of the value that CHOOSE took, by the text of its set of witnesses.
 	chosen map[string]string
 }
 
+// finiteKey identifies an expansion whose result can be used again.
 type finiteKey struct {
-	t    *Expr
+	// t is the term.
+	t *Expr
+	// free identifies the values of its free variables.
 	free string
 }
 
@@ -76,8 +98,10 @@ func (f *Finite) Members(set *Expr) (members []*Expr) {
 
 // environment gives values to bound variables.
 type environment struct {
+	// variable is the innermost bound variable, and value is its explicit value.
 	variable, value *Expr
-	outer           *environment
+	// outer has the variables that were bound earlier.
+	outer *environment
 }
 
 func (e *environment) find(variable *Expr) *Expr {
@@ -87,6 +111,7 @@ func (e *environment) find(variable *Expr) *Expr {
 	return e.value
 }
 
+// call expands the body of a lambda for some explicit arguments.
 func (f *Finite) call(lambda *Expr, env *environment, args ...*Expr) *Expr {
 	for i, v := range lambda.variables() {
 		env = &environment{v, args[i], env}
@@ -109,6 +134,7 @@ func (f *Finite) expand(t *Expr, env *environment) *Expr {
 	return f.memo[key]
 }
 
+// spend counts work, and fails once the budget is used up.
 func (f *Finite) spend(work int) {
 	f.budget -= work
 	if f.budget < 0 {
@@ -146,6 +172,7 @@ func (f *Finite) expandNew(t *Expr, env *environment) *Expr {
 	return f.operator(t, mapped(t.args, expand))
 }
 
+// operator expands an operator without a lambda, whose operands are explicit.
 func (f *Finite) operator(t *Expr, args []*Expr) *Expr {
 	switch t.op {
 	case opSymbol:
@@ -170,6 +197,8 @@ func (f *Finite) operator(t *Expr, args []*Expr) *Expr {
 	return rebuild(t, args)
 }
 
+// remainder expands a % b into one case for each small b, so that the solver divides only by
+// literals.
 func (f *Finite) remainder(a, b *Expr) *Expr {
 	if b.op == opLiteral {
 		return Mod(a, b)
@@ -217,6 +246,8 @@ func (f *Finite) binder(t, over *Expr, body func(args ...*Expr) *Expr) *Expr {
 	return bag(t.sort, kept)
 }
 
+// choose expands CHOOSE into the first entry that fits. It notes whether a known set has several
+// such entries.
 func (f *Finite) choose(t *Expr, all []entry, body func(args ...*Expr) *Expr) *Expr {
 	chosen := blank(t.sort)
 	var witnesses []entry
@@ -256,6 +287,7 @@ func (f *Finite) chooseAgain(witnesses, first *Expr) *Expr {
 	return first
 }
 
+// selectSeq builds the result from the end, and puts each item that passes in front of it.
 func (f *Finite) selectSeq(s *Expr, passes func(args ...*Expr) *Expr) *Expr {
 	result := blank(s.sort)
 	for _, e := range slices.Backward(pairs(s)) {
@@ -265,6 +297,7 @@ func (f *Finite) selectSeq(s *Expr, passes func(args ...*Expr) *Expr) *Expr {
 	return result
 }
 
+// symbol returns the known value of a symbol, or else an unknown one.
 func (f *Finite) symbol(t *Expr, args []*Expr) *Expr {
 	if value := f.known[t.name]; value != nil {
 		for _, arg := range args {
@@ -382,6 +415,8 @@ func (f *Finite) interval(from, to *Expr) (all []entry) {
 	return all
 }
 
+// subsets returns an entry for each subset of some entries. A subset is present if all its members
+// are.
 func (f *Finite) subsets(sort *Sort, base []entry) []entry {
 	all := []entry{{True, blank(sort)}}
 	for _, e := range base {

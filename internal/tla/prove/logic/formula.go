@@ -5,6 +5,19 @@ import (
 	"slices"
 )
 
+// This file builds formulas and arithmetic. Each constructor simplifies, and each simplification is
+// an equivalence:
+//
+//	p /\ ~p                           FALSE
+//	\E x \in {a, b} : p(x)            p(a) \/ p(b)
+//	\E x \in A \cup B : p(x)          (\E x \in A : p(x)) \/ (\E x \in B : p(x))
+//	\E x \in {y \in S : q(y)} : p(x)  \E x \in S : q(x) /\ p(x)
+//	\E x \in S : x = e /\ p(x)        e \in S /\ p(e)
+//
+// The purpose is to leave few quantifiers, over plain sets, because the solver must guess the terms
+// for each one that remains. There is only one quantifier: \A x \in S : p is written ~\E x \in S :
+// ~p, so that each rule serves both.
+
 // Not returns ~t.
 func Not(t *Expr) *Expr {
 	t = As(t, boolSort)
@@ -26,6 +39,9 @@ func Or(operands ...*Expr) *Expr { return junction(opOr, False, operands) }
 // Implies returns a => b.
 func Implies(a, b *Expr) *Expr { return Not(And(a, Not(b))) }
 
+// junction builds a conjunction or a disjunction. unit is the operand that changes nothing, which
+// is TRUE for a conjunction. It flattens the operands, drops repeated ones, and notices one beside
+// its negation.
 func junction(op string, unit *Expr, operands []*Expr) *Expr {
 	var flat []*Expr
 	seen := map[*Expr]bool{unit: true}
@@ -90,6 +106,8 @@ func Split(t *Expr) (parts []*Expr) {
 // Prune returns an equivalent formula without the parts that an earlier conjunct has decided.
 func Prune(t *Expr) *Expr { return prune(t, map[*Expr]bool{}) }
 
+// prune is [Prune] under some formulas that are known to hold. For example, p /\ (p => q) becomes p
+// /\ q.
 func prune(t *Expr, known map[*Expr]bool) *Expr {
 	switch {
 	case known[t] || known[Not(t)]:
@@ -143,6 +161,10 @@ func inBranches(t *Expr, f func(*Expr) *Expr) *Expr {
 }
 
 // Equal returns a = b.
+//
+// Two compound values are equal if their parts are, so {x} = S becomes x \in S /\ \A y \in S : y =
+// x. Values of different types are an error and not unequal, because TLA+ does not say whether 1 =
+// "a".
 func Equal(a, b *Expr) *Expr {
 	a, b = unify(a, b)
 	if a.op == opLiteral {
@@ -226,11 +248,15 @@ func Div(a, b *Expr) *Expr { return arithmetic(opDiv, a, b) }
 // Mod returns a % b, which is defined for b > 0.
 func Mod(a, b *Expr) *Expr { return arithmetic(opMod, a, b) }
 
+// folds computes the operators on literals. Div and Mod of package big round as TLA+ does for a
+// positive divisor, so -1 \div 2 is -1.
 var folds = map[string]func(z, x, y *big.Int) *big.Int{
 	opPlus: (*big.Int).Add, opMinus: (*big.Int).Sub, opTimes: (*big.Int).Mul,
 	opDiv: (*big.Int).Div, opMod: (*big.Int).Mod,
 }
 
+// arithmetic builds an operator on two numbers. It computes that of two literals, unless the result
+// is too large for a literal. The solver's numbers have no bound, so nothing overflows.
 func arithmetic(op string, a, b *Expr) *Expr {
 	a, b = As(a, intSort), As(b, intSort)
 	literal := a.op == opLiteral && b.op == opLiteral
@@ -253,6 +279,7 @@ func arithmetic(op string, a, b *Expr) *Expr {
 	return node(op, intSort, a, b)
 }
 
+// atLeastZero returns the larger of n and 0.
 func atLeastZero(n *Expr) *Expr { return Ite(AtMost(Int(0), n), n, Int(0)) }
 
 // Exists returns \E x \in set : f(x).
@@ -375,6 +402,7 @@ func IsOrder(set, below *Expr) *Expr {
 	})
 }
 
+// orders says that below is total and transitive on three elements.
 func orders(below, a, b, c *Expr) *Expr {
 	total := Or(Call(below, a, b), Call(below, b, a))
 	return And(total, Implies(And(Call(below, a, b), Call(below, b, c)), Call(below, a, c)))

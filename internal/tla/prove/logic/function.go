@@ -5,6 +5,17 @@ import (
 	"strconv"
 )
 
+// This file builds records, tuples, sequences and functions. A constructed function is a domain and
+// a lambda, and a sequence is a length and a lambda. Reading one calls the lambda, so the update
+// disappears:
+//
+//	[f EXCEPT ![a] = v][x]    IF x = a THEN v ELSE f[x]
+//	Append(s, v)[i]           IF i <= Len(s) THEN s[i] ELSE v
+//
+// Both sides are equal wherever the left one has a value. Outside the domain they may differ: the
+// second rule gives v for each i beyond the end. That is harmless, because the caller proves that
+// no read is outside its domain.
+
 // Record returns [a |-> x, b |-> y, ...].
 func Record(values map[string]*Expr) *Expr { return record(sortedFields(values)) }
 
@@ -60,6 +71,7 @@ func Tuple(values ...*Expr) *Expr {
 	return record(tupleFields(len(values)), values)
 }
 
+// listedSeq returns the sequence of some values, which must have a common sort.
 func listedSeq(values []*Expr) *Expr {
 	return sequence(Int(int64(len(values))), Bind(intSort, func(i *Expr) *Expr {
 		if len(values) == 0 {
@@ -82,6 +94,7 @@ func function(domain, values *Expr) *Expr {
 	return node(opFunction, functionSort(domain.sort.elem, values.sort), domain, values)
 }
 
+// isFromOne reports whether a set is written 1..n.
 func isFromOne(set *Expr) bool { return set.op == opInterval && set.args[0] == Int(1) }
 
 // Function returns [x \in domain |-> f(x)]. If the domain is written 1..n, that is a sequence.
@@ -95,6 +108,7 @@ func Function(domain *Expr, f func(x *Expr) *Expr) *Expr {
 	return function(domain, Bind(domain.sort.elem, f))
 }
 
+// asSeq returns a tuple as a sequence, and a sequence unchanged. It fails for any other term.
 func asSeq(t *Expr) *Expr {
 	switch {
 	case t.sort == never:
@@ -128,6 +142,7 @@ func Len(s *Expr) *Expr {
 	return node(opLen, intSort, s)
 }
 
+// at returns s[i] for a sequence.
 func at(s, i *Expr) *Expr {
 	switch {
 	case s.op == opSeq:
@@ -140,6 +155,7 @@ func at(s, i *Expr) *Expr {
 	return node(opAt, s.sort.elem, s, As(i, intSort))
 }
 
+// apply returns f[x] for a function that is no sequence.
 func apply(f, x *Expr) *Expr {
 	switch f.op {
 	case opFunction:

@@ -15,8 +15,10 @@ import (
 // table holds terms by their hash.
 type table struct {
 	// age is the number of the variable that owns the table. It is 0 for [permanent].
-	age   uint64
+	age uint64
+	// mutex guards terms, because several obligations are written at once.
 	mutex sync.Mutex
+	// terms has the newest term for each hash. The others follow through their field next.
 	terms map[uint64]*Expr
 }
 

@@ -5,6 +5,20 @@ import (
 	"strconv"
 )
 
+// The solver knows numbers, records and unknown functions, but no sets or sequences. This file
+// replaces those by unknown functions, and states facts about them. For example:
+//
+//	Len(log)          len(log)     with  \A s : 0 <= len(s)
+//	x \in S           member(x, S)
+//	IsQuorum({a, b})  IsQuorum(c)  with  \A y : member(y, c) <=> y = a \/ y = b
+//
+// This is sound because each fact is true of real finite sets and sequences. A real state that
+// violated an obligation would satisfy the script, with len read as Len, member as \in and c as {a,
+// b}. If the solver shows that nothing satisfies the script, there is no such state.
+//
+// The facts are not complete. A true claim that needs more, such as induction over a sequence,
+// stays unproved.
+
 // The operators that only the lowering makes.
 const (
 	opForall    = "forall"    // A lambda, and then a trigger if one is prescribed.
@@ -15,11 +29,16 @@ const (
 // sorts with unknown accessors. Each remaining constructor becomes a symbol with a fact that
 // defines it. The facts in this file and in counting.go are all that the solver knows of them.
 type lowering struct {
-	unfold []string // The names whose definitions the solver gets.
-	done   map[*Expr]*Expr
-	names  map[*Expr]string // The symbol for each closed lambda, or named one.
-	stated map[*Expr]bool   // The symbols, without arguments, whose facts are stated.
-	facts  []*Expr
+	// unfold has the names whose definitions the solver gets.
+	unfold []string
+	// done has the result for each term that was lowered.
+	done map[*Expr]*Expr
+	// names has the symbol for each closed lambda, or named one.
+	names map[*Expr]string
+	// stated has the symbols whose facts are stated, each with placeholders as its arguments.
+	stated map[*Expr]bool
+	// facts has what the script asserts besides the caller's formulas.
+	facts []*Expr
 	// counting adds the facts of counting.go.
 	counting bool
 	// isRetry adds the facts that few proofs need, and that slow down a large one.
@@ -34,6 +53,7 @@ func newLowering(unfold []string) *lowering {
 	}
 }
 
+// lower returns the first-order form of a term, and states the facts about the symbols in it.
 func (l *lowering) lower(t *Expr) *Expr {
 	if l.done[t] == nil {
 		l.done[t] = l.lowerNew(t)
@@ -87,6 +107,7 @@ func (l *lowering) operand(t *Expr) *Expr {
 	return l.lower(t)
 }
 
+// hasQuantifier reports whether a formula has a quantifier that only connectives enclose.
 func hasQuantifier(t *Expr) bool {
 	connective := t.op == opNot || t.op == opAnd || t.op == opOr || t.op == opIte
 	return t.op == opExists || connective && slices.ContainsFunc(t.args, hasQuantifier)
@@ -108,6 +129,8 @@ func (l *lowering) quantifier(t *Expr) *Expr {
 	return Not(forall(variables, Not(And(conditions...))))
 }
 
+// forall returns a quantifier of the solver, which ranges over whole sorts. Without a trigger it
+// drops the variables that the body does not use.
 func forall(variables []*Expr, body *Expr, trigger ...*Expr) *Expr {
 	variables = slices.DeleteFunc(slices.Clone(variables), func(v *Expr) bool {
 		return !body.mentions(v) && len(trigger) == 0
@@ -135,6 +158,8 @@ func (l *lowering) state(application *Expr, fact func(application *Expr) *Expr) 
 	l.facts = append(l.facts, forall(variables, lowered, general))
 }
 
+// accessor replaces an operator such as Len by an unknown function of its operands. fact, unless it
+// is nil, says what holds of each application.
 func (l *lowering) accessor(name string, t *Expr, fact func(*Expr) *Expr) *Expr {
 	application := Symbol("$"+name, t.sort, mapped(t.args, l.operand)...)
 	if fact != nil {
@@ -150,10 +175,12 @@ func sameFact(same *Expr) *Expr {
 		And(Not(node(opIdentical, boolSort, a, b)), Not(equalParts(a, b))))
 }
 
+// cardFact says that the size of a finite set is positive if it has a member, and 0 otherwise.
 func cardFact(n *Expr) *Expr {
 	return Ite(hasMember(n.args[0]), Less(Int(0), n), Equal(n, Int(0)))
 }
 
+// hasMember says that a set is not empty.
 func hasMember(set *Expr) *Expr { return Exists(set, func(*Expr) *Expr { return True }) }
 
 // remainderFact bounds a % b, and gives its value for a from -b to 2b-1, as in a ring of processes.
@@ -167,6 +194,8 @@ func remainderFact(r *Expr) *Expr {
 	return And(facts...)
 }
 
+// nameOf returns the symbol for a lambda. Equal lambdas get the same one, and different ones never
+// do.
 func (l *lowering) nameOf(lambda *Expr, hint string) string {
 	if l.names[lambda] == "" {
 		l.names[lambda] = hint + "." + strconv.Itoa(len(l.names))
@@ -174,6 +203,8 @@ func (l *lowering) nameOf(lambda *Expr, hint string) string {
 	return l.names[lambda]
 }
 
+// named replaces the call of a [Named] definition by an unknown function. It states the definition
+// only if the caller has asked for it.
 func (l *lowering) named(t *Expr) *Expr {
 	lambda := t.args[0]
 	name := l.nameOf(t.with(t.args[:1]), "!"+t.name)
@@ -185,6 +216,10 @@ func (l *lowering) named(t *Expr) *Expr {
 }
 
 // define replaces a term by a function of its free variables.
+//
+// The fact about that function only gives a name to a value that exists, so it cannot introduce a
+// contradiction. That is why [meaning] requires a set to be finite, and says nothing of a CHOOSE
+// without a witness.
 func (l *lowering) define(t *Expr) *Expr {
 	lambda := Lambda(t.free, t)
 	application := Symbol(l.nameOf(lambda, "#"+t.op), t.sort, t.free...)

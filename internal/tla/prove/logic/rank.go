@@ -2,6 +2,14 @@ package logic
 
 import "slices"
 
+// A liveness proof shows that some rank falls until the goal is reached (../liveness.go). That is
+// an argument only if no rank can fall forever, as a number could through 0, -1, -2 and so on. This
+// file has the orders that the prover accepts, none of which has such a chain.
+//
+// For example, the rank <<views, pending>> falls from <<2, {a}>> to <<1, {a, b}>>, because the
+// first part decides. The first part can fall only finitely often, and between two such falls so
+// can the second.
+
 // Compare relates the values of a rank before and after a step. If kept holds, the rank has not
 // risen. If lowered holds too, it has fallen in an order that has no infinite descending chain.
 //

@@ -6,6 +6,18 @@ import (
 	"strings"
 )
 
+// This file writes lowered terms (lower.go) as SMT-LIB, the solver's input language. For example, 0
+// < Len(log) becomes in essence:
+//
+//	(declare-sort S2 0)
+//	(declare-fun log () S2)
+//	(declare-fun len (S2) Int)
+//	(assert (not (<= (len log) 0)))
+//
+// A record becomes a datatype, so two records are equal exactly if their fields are. Sets,
+// sequences, functions and strings become sorts of which the solver knows nothing but the stated
+// facts. Each string literal is a constant, and the script says that they all differ.
+
 // Script returns SMT-LIB commands that assert the formulas, and the facts about their terms. The
 // solver gets the definitions of the [Named] terms in unfold. Equal arguments give equal scripts.
 func Script(formulas []*Expr, unfold []string) string {
@@ -26,6 +38,7 @@ func CountingScript(formulas []*Expr, unfold []string) string {
 	return l.script(formulas)
 }
 
+// script lowers the formulas, and asserts them after the facts that this has stated.
 func (l *lowering) script(formulas []*Expr) string {
 	lowered := mapped(formulas, l.lower)
 	p := newPrinter()
@@ -40,12 +53,18 @@ func (l *lowering) script(formulas []*Expr) string {
 
 // printer writes first-order terms, and declares what they use.
 type printer struct {
+	// commands is the script so far.
 	commands strings.Builder
-	sorts    map[*Sort]string
-	symbols  map[string]string // By name and signature.
-	shown    map[*Expr]string
-	bound    int
-	texts    []string // The string literals, each declared as a constant.
+	// sorts has the solver's name for each declared sort.
+	sorts map[*Sort]string
+	// symbols has the solver's name for each declared function, by its name and signature.
+	symbols map[string]string
+	// shown has the text of each term that was written.
+	shown map[*Expr]string
+	// bound counts the variables that have got a name.
+	bound int
+	// texts has the constant of each string literal.
+	texts []string
 }
 
 func newPrinter() *printer {
@@ -61,6 +80,7 @@ func (p *printer) command(format string, args ...any) {
 
 func (p *printer) assert(formula *Expr) { p.command("(assert %s)", p.show(formula)) }
 
+// sort returns the solver's name for a sort, and declares it at its first use.
 func (p *printer) sort(s *Sort) string {
 	if p.sorts[s] != "" {
 		return p.sorts[s]
@@ -102,6 +122,7 @@ func symbolRune(r rune) rune {
 	return '_'
 }
 
+// show returns the text of a term, and declares what it uses.
 func (p *printer) show(t *Expr) string {
 	if p.shown[t] == "" {
 		p.shown[t] = p.showNew(t)
@@ -142,6 +163,8 @@ func (p *printer) showAll(list []*Expr) string {
 	return strings.Join(parts, " ")
 }
 
+// literal writes a truth value, a string or a number. SMT-LIB has no negative numerals, so -3 is (-
+// 3).
 func (p *printer) literal(t *Expr) string {
 	switch {
 	case t.sort == boolSort:
@@ -155,6 +178,8 @@ func (p *printer) literal(t *Expr) string {
 	return strconv.FormatInt(t.number, 10)
 }
 
+// quantifier writes a quantifier with its prescribed trigger, or else with those that trigger.go
+// chooses.
 func (p *printer) quantifier(t *Expr) string {
 	variables, body := t.args[0].variables(), t.args[0].body()
 	chosen := [][]*Expr{t.args[1:]}

@@ -10,6 +10,11 @@ import (
 	"strings"
 )
 
+// This file asks the solver for values of an expanded formula (finite.go), and reads them back.
+// Such a formula has only unknown truth values, numbers and strings. For has0 /\ s0 > 5, the solver
+// may answer has0 = TRUE and s0 = 6. [Search.Read] puts those literals into the explicit value of
+// the set, which then prints as {6}.
+
 // Search asks a solver for values that make an expanded formula true. It writes numbers and strings
 // as short bit vectors, which makes the question one for a SAT solver. A sum can then overflow, so
 // the caller must check the answer. [NewIntegerSearch] uses unbounded integers instead.
@@ -17,14 +22,21 @@ type Search struct {
 	// Script asserts the formula. Request, after the answer sat, prints what Read needs.
 	Script, Request string
 
-	values   []*Expr
-	scalars  []*Expr // The unknown scalars of values.
-	texts    []*Expr // The string literals. Each is written as its index.
-	width    int     // Of a bit vector, or 0 for integers.
-	names    map[*Expr]string
+	// values are the explicit values whose scalars are wanted.
+	values []*Expr
+	// scalars has the unknown scalars of values, in the order of the request.
+	scalars []*Expr
+	// texts has the string literals. Each is written as its index.
+	texts []*Expr
+	// width is the number of bits of a number, or 0 for unbounded integers.
+	width int
+	// names has the constant that stands for each part of the formula.
+	names map[*Expr]string
+	// commands has the declarations of those constants.
 	commands strings.Builder
 }
 
+// bitVectorOps has the signed operators that take the place of those on integers.
 var bitVectorOps = map[string]string{
 	opAtMost: "bvsle", opPlus: "bvadd", opMinus: "bvsub", opTimes: "bvmul", opDiv: "bvsdiv",
 	opMod: "bvsmod",
@@ -54,6 +66,7 @@ func newSearch(formula *Expr, values []*Expr, bitVectors bool) *Search {
 	return s
 }
 
+// unknownScalars returns the parts of explicit values that are neither compound nor literal.
 func unknownScalars(values []*Expr) (scalars []*Expr) {
 	for _, t := range values {
 		if !t.sort.IsScalar() {
@@ -85,6 +98,8 @@ func (s *Search) survey(list []*Expr, seen map[*Expr]bool) (largest uint64) {
 	return largest
 }
 
+// show returns the name of a term. Each part gets a constant of its own, so a part that occurs many
+// times is written once.
 func (s *Search) show(t *Expr) string {
 	if s.names[t] != "" {
 		return s.names[t]
@@ -119,6 +134,7 @@ func (s *Search) show(t *Expr) string {
 	return name
 }
 
+// numeral writes a number, as an integer or in two's complement.
 func (s *Search) numeral(n int64) string {
 	if s.width == 0 {
 		return newPrinter().literal(Int(n))

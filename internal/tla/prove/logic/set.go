@@ -2,6 +2,22 @@ package logic
 
 import "slices"
 
+// This file builds sets. Most never reach the solver, because [Member] replaces a membership by the
+// definition of its set:
+//
+//	x \in A \cup B           x \in A \/ x \in B
+//	x \in {y \in S : p(y)}   x \in S /\ p(x)
+//	x \in SUBSET S           \A y \in x : y \in S
+//	x \in 1..n               1 <= x /\ x <= n
+//
+// Only memberships in unknown sets remain, such as the value of a variable.
+//
+// The solver is told facts that hold only of finite sets, such as that a set of numbers has a
+// greatest member (lower.go). Applied to Nat, that would be a contradiction, from which anything
+// follows. So an unknown or a variable always stands for a finite set. Nat may appear on the right
+// of \in or as the range of a quantifier. The functions whose names begin with Require refuse it
+// wherever it could become such a value.
+
 // ElementSort returns the sort of a set's elements.
 func ElementSort(set *Expr) *Sort {
 	if set.sort == never {
@@ -13,6 +29,7 @@ func ElementSort(set *Expr) *Sort {
 	return set.sort.elem
 }
 
+// toSet gives a term the sort of a set. It fails if the term is of another type.
 func toSet(t *Expr) *Expr { return As(t, setSort(ElementSort(t))) }
 
 // IsUntyped reports whether the set is {} and nothing tells the type of its elements.
@@ -66,6 +83,7 @@ func Filter(set *Expr, f func(x *Expr) *Expr) *Expr {
 	return filter(set, Bind(set.sort.elem, func(x *Expr) *Expr { return As(f(x), boolSort) }))
 }
 
+// filter is [Filter] for a lambda. It drops a test that all members pass, or that none does.
 func filter(set, test *Expr) *Expr {
 	if IsFinite(set) {
 		passes := func(x *Expr) *Expr { return Call(test, x) }
@@ -173,6 +191,7 @@ func Member(x, set *Expr) *Expr {
 	return node(opMember, boolSort, x, set)
 }
 
+// valuesIn says that each value of a function or a sequence is in a set.
 func valuesIn(f, set *Expr) *Expr {
 	return Forall(Domain(f), func(x *Expr) *Expr { return Member(Apply(f, x), set) })
 }
@@ -186,6 +205,9 @@ func Subset(a, b *Expr) *Expr {
 }
 
 // Card returns Cardinality(set).
+//
+// It computes the size where the form of the set tells it. That of {a, b} is 1 + (IF b = a THEN 0
+// ELSE 1), because a and b may be equal.
 func Card(set *Expr) *Expr {
 	set = toSet(set)
 	RequireFinite(set)

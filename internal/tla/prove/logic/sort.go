@@ -8,6 +8,15 @@ import (
 	"sync"
 )
 
+// TLA+ has no types, but the solver needs one for each term. This file has those types, called
+// sorts, and the conversions between them. The sort of a term follows from its operands, so the
+// user declares none.
+//
+// Values that meet in one set, IF or equation need a common sort. A set of messages may have [type
+// |-> "ask"] and [type |-> "vote", term |-> 3]. Their common sort has the fields type and term, and
+// a flag "term?" that is FALSE in the first. A conversion changes how a value is written, and never
+// which value it is. If there is no common sort, as in {1, "a"}, the module is refused.
+
 // Error says that an expression is outside the logic.
 type Error string
 
@@ -46,12 +55,18 @@ const (
 // records have equal parts. A conversion must keep that: the undefined value of one sort does not
 // convert to the undefined value of another.
 type Sort struct {
-	kind   string
-	key    *Sort // Of a function.
-	elem   *Sort // Of a sequence, a set or a function.
+	// kind is one of the constants above.
+	kind string
+	// key is the sort of a function's arguments.
+	key *Sort
+	// elem is the sort of the items of a sequence, the members of a set, or the values of a function.
+	elem *Sort
+	// fields has the names of a record's fields, in the order of [sortedFields].
 	fields []string
-	sorts  []*Sort // Of the fields.
-	name   string
+	// sorts has the sort of each of those fields.
+	sorts []*Sort
+	// name is the sort in the notation of TLA+, and identifies it.
+	name string
 }
 
 // The sorts without parts. The elements of {} and <<>> have the sort never.
@@ -62,6 +77,7 @@ var (
 	never    = &Sort{kind: kindNever, name: kindNever}
 )
 
+// sortsByName has every sort, so that equal sorts are one pointer.
 var sortsByName sync.Map
 
 func (s *Sort) String() string { return s.name }
@@ -158,6 +174,8 @@ func join(a, b *Sort) *Sort {
 	return joinRecords(a, b)
 }
 
+// joinRecords returns the sort with the fields of both records, and a flag for each field that only
+// one has.
 func joinRecords(a, b *Sort) *Sort {
 	sorts := map[string]*Sort{}
 	for _, pair := range [][2]*Sort{{a, b}, {b, a}} {
@@ -234,6 +252,8 @@ func missingField(from *Sort, name string, sort *Sort) *Expr {
 	return undefined(sort)
 }
 
+// asSet converts each member of a set. It keeps the form of the set where it can, because [Member]
+// simplifies by that form.
 func asSet(t *Expr, want *Sort) *Expr {
 	switch {
 	case t.sort.elem == never:

@@ -1,5 +1,10 @@
 package logic
 
+// A search evaluates a quantifier over Nat on a few small numbers. It would take \E k \in Nat : k >
+// 100 for false, and could report a counterexample that is none. This file prepares the check of
+// such a counterexample. It puts the values that were found into the formula, and leaves the
+// infinite quantifiers for the solver.
+
 // Specialize returns a closed formula with the known values in place of its symbols, all of which
 // must have one. It evaluates each part that it can evaluate exactly, and leaves the quantifiers
 // over infinite sets. A solver can then decide what [Finite.Expand] only samples.
@@ -11,8 +16,10 @@ func (f *Finite) Specialize(formula *Expr) *Expr {
 	return s.visit(formula)
 }
 
+// specializer is one run of [Finite.Specialize].
 type specializer struct {
 	*Finite
+	// done has the result for each term that was visited.
 	done map[*Expr]*Expr
 }
 
@@ -63,6 +70,7 @@ func (s specializer) quantifier(t *Expr) *Expr {
 	return exists(set, s.visit(test))
 }
 
+// hasInfiniteSet reports whether Int, Nat, STRING or Seq(S) occurs in a term.
 func hasInfiniteSet(t *Expr) (found bool) {
 	walk([]*Expr{t}, map[*Expr]bool{}, func(t *Expr) {
 		found = found || t.op == opAll || t.op == opSeqs

@@ -1,5 +1,10 @@
 package logic
 
+// The false axiom Cardinality(S) <= 9 passes every test on sets of three elements. This file reads
+// from the numbers in a formula how large a set would have to be to matter. If the tests did not
+// get that far, the proof is undecided. The estimate can only take a pass away, so it need not be
+// exact.
+
 // Threshold estimates the size of a set at which a formula can change its truth value. It is the
 // largest literal number, or the largest number that the literals of one comparison add up to. For
 // example, Cardinality(S) - 3 - 3 <= 3 and Cardinality(S) \div 3 <= 3 both give 9.
@@ -26,6 +31,7 @@ type offset struct {
 	divisor float64
 }
 
+// offsetOf adds up the literals of an arithmetic term.
 func offsetOf(t *Expr) offset {
 	switch t.op {
 	case opLiteral:

@@ -5,6 +5,14 @@ import (
 	"strings"
 )
 
+// The solver cannot try every value in a hypothesis such as \A m \in msgs : m.term <= term[m.from].
+// It uses the hypothesis only for the terms that match a pattern, the trigger. With the trigger m
+// \in msgs, it does so for each term that it has seen tested for membership in msgs.
+//
+// This file chooses the triggers. One that matches too seldom loses a proof, and one that matches
+// too often exhausts the limit. Each instance of a true hypothesis is true, so no choice can prove
+// anything false.
+
 // triggersMax limits the alternative triggers of one quantifier.
 const triggersMax = 16
 
@@ -40,8 +48,10 @@ func triggers(variables []*Expr, body *Expr) [][]*Expr {
 	return covers(variables, chosen, candidates)
 }
 
+// isMembership reports whether a lowered term is x \in S.
 func isMembership(t *Expr) bool { return t.op == opSymbol && t.name == "$"+opMember }
 
+// isNamed reports whether a lowered term calls a [Named] definition.
 func isNamed(t *Expr) bool { return t.op == opSymbol && strings.HasPrefix(t.name, "!") }
 
 // unbound returns the variables that occur in none of the terms.

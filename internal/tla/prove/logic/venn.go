@@ -29,17 +29,23 @@ type Venn struct {
 	// Witnesses has a symbol for each \E that [Venn.Assertion] has removed.
 	Witnesses []*Expr
 
+	// diagrams has one diagram for each sort of elements.
 	diagrams []*diagram
-	images   []image
-	done     map[*Expr]*Expr
-	facts    []*Expr
+	// images has the images that the formulas speak of (venn_images.go).
+	images []image
+	// done has the translation of each term.
+	done map[*Expr]*Expr
+	// facts has what is known of the images.
+	facts []*Expr
+	// unknowns counts the symbols that were made, to give each a name of its own.
 	unknowns int
 }
 
 // diagram is the Venn diagram of one sort of elements.
 type diagram struct {
 	// x is the variable that stands for an element.
-	x     *Expr
+	x *Expr
+	// atoms has the properties that divide the elements into regions.
 	atoms []atom
 	// flags has a variable for the truth of each atom. A condition is a formula over these.
 	flags []*Expr
@@ -49,8 +55,10 @@ type diagram struct {
 
 // atom is a property of an element x.
 type atom struct {
+	// kind says which property it is.
 	kind atomKind
-	of   *Expr
+	// of is the bound, the value, the set or the formula.
+	of *Expr
 }
 
 type atomKind int
@@ -147,6 +155,7 @@ func (v *Venn) count(sort *Sort, test func(x *Expr) *Expr) *Expr {
 	return v.countIn(d, v.condition(d, test(d.x)))
 }
 
+// countIn returns a symbol for the number of elements that satisfy a condition over the flags.
 func (v *Venn) countIn(d *diagram, condition *Expr) *Expr {
 	n := v.unknown(intSort)
 	d.counts = append(d.counts, [2]*Expr{n, condition})
@@ -188,6 +197,7 @@ func (t *Expr) isConnective() bool {
 	return t.op == opNot || t.op == opAnd || t.op == opOr || t.op == opIte && t.sort == boolSort
 }
 
+// flag returns the variable for the truth of an atom, and adds the atom if it is new.
 func (d *diagram) flag(a atom) *Expr {
 	if !slices.Contains(d.atoms, a) {
 		d.atoms, d.flags = append(d.atoms, a), append(d.flags, Variable(boolSort))

@@ -13,11 +13,14 @@ import "slices"
 
 // image is the set {f(a) : a \in set}.
 type image struct {
+	// set is the set of votes, say, and f is the lambda that gives the sender of one.
 	set, f *Expr
 	// flag says that an element is in the image, and size is the number of those.
 	flag, size *Expr
 }
 
+// imageOf returns the image of a set. At its first use it adds the image to the diagram, with the
+// facts about its size and its subsets.
 func (v *Venn) imageOf(set, f *Expr) image {
 	for _, known := range v.images {
 		if known.set == set && known.f == f {

@@ -10,8 +10,6 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
-
-	"github.com/viewstamp/viewstamp/cmd/tidy/house"
 )
 
 // A list of folders goes stale when a package is added. The test of links finds the opposite case.
@@ -19,7 +17,7 @@ import (
 // packages returns one file of each Go package in the repository, by the package's folder.
 func packages(t *testing.T) map[string]string {
 	t.Helper()
-	tree, err := house.Load("..")
+	tree, err := repository()
 	require.NoError(t, err)
 	found := map[string]string{}
 	for _, f := range tree.Files {
@@ -35,7 +33,7 @@ func packages(t *testing.T) map[string]string {
 func TestArchitectureGivesEachPackageAJob(t *testing.T) {
 	t.Parallel()
 	// A folder below one of these, or a model, belongs to the job of the folder above it.
-	patterns := []string{"*", "impl/*", "impl/internal/*", "internal/*/*"}
+	patterns := []string{"*", "impl/*", "impl/internal/*", "internal/*/*", "cmd/internal/*"}
 	architecture := read(t, "../ARCHITECTURE.md")
 	for folder := range packages(t) {
 		isJob := slices.ContainsFunc(patterns, func(pattern string) bool {

@@ -38,6 +38,9 @@ var build = sync.OnceValues(func() ([]byte, error) {
 		CombinedOutput()
 })
 
+// repository reads the files of the checkout, once for all tests.
+var repository = sync.OnceValues(func() (*house.Tree, error) { return house.Load("..") })
+
 // environment builds viewstamp and returns a reader's environment: the program is on the PATH,
 // and no variable points it at a cluster or changes its configuration.
 func environment(t *testing.T) []string {
@@ -85,7 +88,7 @@ func TestTheIndexListsEveryPage(t *testing.T) {
 
 func TestLinksAndAnchorsExist(t *testing.T) {
 	t.Parallel()
-	tree, err := house.Load("..")
+	tree, err := repository()
 	require.NoError(t, err)
 	links := slices.DeleteFunc(house.Rules(), func(r house.Rule) bool { return r.Name != "links" })
 	require.Len(t, links, 1)

@@ -39,6 +39,11 @@ func interpret(t *testing.T, m *Module, cfg spec.Cfg) *cfgInterpreter {
 			in.values[c.Name] = logic.Bool(v)
 		case string:
 			in.values[c.Name] = logic.Text(v)
+		case []string:
+			if slices.Contains(in.unknown, c.Name) {
+				set := logic.As(logic.Listed(lists.Map(v, logic.Text)...), in.constants[c.Name].Sort())
+				in.values[c.Name] = in.values.evaluator().Expand(set)
+			}
 		}
 	}
 	within := in.scope.expr

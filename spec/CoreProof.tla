@@ -633,6 +633,7 @@ BodiesAreSentUsesInBeginFill ==
 LogsFitUses ==
   /\ Trees /\ "Has" /\ "IsCopy" /\ Roles /\ Pendings /\ PendingsFit /\ FitsLater /\ CopiesFit
   /\ TipsGrow /\ FitsStay
+LogsFitUsesInStoreAppend == "Fits"
 LogsFitUsesInCreate == ChosenLogs
 LogsFitUsesInWipe == ChosenLogs /\ "Fits"
 LogsFitUsesInRestart ==

@@ -67,3 +67,9 @@ func TestASpecIsTakenAsItIs(t *testing.T) {
 		})
 	})
 }
+
+func TestAnOperatorThatAnotherActionCallsIsNoAction(t *testing.T) {
+	t.Parallel()
+	spec := start(t, stepper.Source{Path: "testdata/helper"})
+	assert.Equal(t, []string{"Ask", "Answer"}, spec.Leaves)
+}

@@ -145,16 +145,33 @@ func (r outliner) historyVariables(next *sany.Node) map[*sany.Node]bool {
 	return history
 }
 
+// addLeaves looks for the leaves twice. Answer == \E m \in msgs : m.type = "ask" /\ Reply(m) seems
+// to choose only the argument of Reply. If the first search finds another leaf that calls Reply
+// too, then Reply is a helper, and the second search takes Answer.
 func (r outliner) addLeaves(next *sany.Node) {
+	first := r.leavesOfNext(next)
+	r.helpers = map[string]bool{}
+	for _, leaf := range first {
+		if definition := r.definition(leaf); definition != nil && leaf != r.Next {
+			r.tree.Walk(func(n *sany.Node) bool {
+				r.helpers[r.tree.Operator(n).Name()] = true
+				return true
+			}, definition.Body())
+		}
+	}
+	r.Leaves = r.leavesOfNext(next)
+}
+
+func (r outliner) leavesOfNext(next *sany.Node) (leaves []string) {
 	c := r.choiceOf(next, true)
 	for _, call := range c.calls {
 		isOnly := len(c.calls) == 1 && !c.hasOthers && len(call.Operands()) == 0
-		r.Leaves = append(r.Leaves, r.leavesOf(call, nil, isOnly)...)
+		leaves = append(leaves, r.leavesOf(call, nil, isOnly)...)
 	}
 	if c.hasOthers || len(c.calls) == 0 {
-		r.Leaves = append(r.Leaves, r.Next)
+		leaves = append(leaves, r.Next)
 	}
-	r.Leaves = lists.Unique(r.Leaves)
+	return lists.Unique(leaves)
 }
 
 // leavesOf returns the leaves below a call. For example, Receive(n) == \E m \in msgs : Grant(n, m)
@@ -171,7 +188,8 @@ func (r outliner) leavesOf(call *sany.Node, above []*sany.Node, isTop bool) (lea
 	for _, inner := range c.calls {
 		leaves = append(leaves, r.leavesOf(inner, append(above, callee), false)...)
 	}
-	if len(lists.Unique(leaves)) < 2 && !c.binds || len(leaves) == 0 {
+	leaves = lists.Unique(leaves)
+	if len(leaves) == 0 || len(leaves) == 1 && (!c.binds || r.helpers[leaves[0]]) {
 		return itself
 	}
 	return leaves

@@ -100,6 +100,8 @@ type outliner struct {
 	passed map[*sany.Node]*sany.Node
 	// history has the variables that only record the past.
 	history map[*sany.Node]bool
+	// helpers has the names of the operators that some leaf calls.
+	helpers map[string]bool
 }
 
 // definition returns the definition that a name of the root module stands for.

@@ -69,8 +69,7 @@ HistoryOfDamage(r) == damaged' = IF AreHarmless(rep'[r].faults) THEN damaged ELS
 HistoryOfWipe(r) == damaged' = damaged \cup {r} /\ replaced' = replaced \cup {r}
 
 -----------------------------------------------------------------------------
-\* The limits on faults. Both hold if no fault strikes, and if all faults strike fewer voters than
-\* a replication quorum and only one of those loses its disk.
+\* The limits on faults. The first holds if they strike fewer voters than a replication quorum.
 
 ShowsDamage(m) == m.untrusted \/ \E e \in Above(m.log, m.commit) : e \notin m.stored \cup m.nacked
 DamagedVoters(v) == { r \in damaged : \E m \in msgs[v].votes : m.from = r /\ ShowsDamage(m) }
@@ -80,7 +79,8 @@ DamagedVoters(v) == { r \in damaged : \E m \in msgs[v].votes : m.from = r /\ Sho
 FewDamagedVotes == \A v \in Views : Cardinality(DamagedVoters(v)) < ReplicationQuorum(v)
 
 \* One replica may lose its disk, any number of times. A second one could forget that it has left
-\* a view, and then confirm that view to the first.
+\* a view, and then confirm that view to the first. A new replica may call itself wiped at its first
+\* boot. It counts here only if it abstains, because it can then forget that too.
 OneReplaced == \A r, q \in replaced : r = q
 
 -----------------------------------------------------------------------------
@@ -348,6 +348,11 @@ InProgress ==
     /\ R.executing # <<>> => Len(R.executing) = R.commit_min + 1 /\ Has(committed, R.executing)
     /\ R.installing # <<>> => Done(R) <= Len(R.installing)
     /\ Larger(Done(R), Len(R.installing)) <= Smaller(R.commit_max, Len(R.log))
+
+\* Each checkpoint that a replica has had, is fetching or is installing is that of a committed op.
+CheckpointsAreCommitted ==
+  /\ \A e \in checkpoints : Has(committed, e)
+  /\ \A r \in Replicas : Has(committed, rep[r].fetching) /\ Has(committed, rep[r].installing)
 
 \* A replica that adopts a log of its own view again loses nothing by it (R4, R7, R23).
 Readopts ==

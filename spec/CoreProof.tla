@@ -24,17 +24,22 @@ Inductive ==
   /\ TipsAreSent /\ ChangesEnd /\ BodiesAreSent /\ LogsFit /\ PendingsFit /\ VotesFit
   /\ PrimaryHasAll /\ AcksAreTrue
   /\ DecisionsInOrder /\ DecisionsAreTrue /\ OpeningIsCommitted /\ CommitNumbers
-  /\ SentCommitsAreKnown /\ LogsAgree /\ InOrder /\ InProgress /\ Readopts
-  /\ ExecutedAreKept /\ LeaderHasBodies /\ LogsKeep /\ IntactsKeep /\ AnswersKeep /\ VotesKeep
-  /\ MergesKeep /\ StartsKeep /\ EarlierViewsClosed /\ WipedIsFenced /\ ReadsWait /\ FreshReads
+  /\ SentCommitsAreKnown /\ LogsAgree /\ InOrder /\ InProgress /\ CheckpointsAreCommitted
+  /\ Readopts /\ ExecutedAreKept /\ LeaderHasBodies /\ LogsKeep /\ IntactsKeep /\ AnswersKeep
+  /\ VotesKeep /\ MergesKeep /\ StartsKeep /\ EarlierViewsClosed /\ WipedIsFenced /\ ReadsWait
+  /\ FreshReads
 
-\* This is Durable, except that it excuses each replica that a fault has damaged.
+\* A replication quorum of the voters that committed an op keep it. Each has the body, unless a
+\* fault has ever damaged that replica. Even then, a trusted log has the op and does not nack it.
+Keeps(r, e) == /\ Safe(rep[r], e) \/ r \in damaged
+               /\ rep[r].untrusted \/ (Has(rep[r].log, e) /\ Marked(rep[r], e))
 CommittedAreKept ==
   \A e \in Above(committed, 0) :
-    LET keepers == { r \in Voters(ViewOf(e)) : Safe(rep[r], e) \/ r \in damaged }
-    IN Cardinality(keepers) >= ReplicationQuorum(ViewOf(e))
+    Cardinality({ r \in Voters(ViewOf(e)) : Keeps(r, e) }) >= ReplicationQuorum(ViewOf(e))
 
-Safety == Agreement /\ KeepsCommitted /\ CommittedAreKept /\ OneStart /\ InOrder /\ FreshReads
+Safety ==
+  /\ Agreement /\ KeepsCommitted /\ CommittedAreKept /\ OneStart /\ InOrder
+  /\ CheckpointsAreCommitted /\ FreshReads
 
 FoundersOverlap == Overlap(0..Founders-1)
 SuccessorsOverlap == Overlap(Leavers..N-1)
@@ -51,7 +56,8 @@ Axioms ==
   /\ FoundersOutnumber /\ SuccessorsOutnumber
 
 \* No list below unfolds Reports. The proof therefore holds for every boot that MayBoot accepts,
-\* and not only for the few that a search tries.
+\* and not only for the few that a search tries. The lists unfold Primary only to show that it is a
+\* voter. So the proof holds for any order of primaries, and for any numbering of the replicas.
 Named ==
   { "Prefix", "Has", "ViewOf", "ChangeOf", "Primary", "ReplicationQuorum", "ViewChangeQuorum",
     "NackQuorum", "IsBallot", "Winners", "Attached", "Continued", "Fate", "Decide", "Surviving",
@@ -686,6 +692,10 @@ InProgressUses == Trees /\ "Has" /\ InOrder /\ PendingsHaveCommits /\ CommitsSta
 InProgressUsesInStoreAppend == LogsFit
 InProgressUsesInBeginExecute == LogsAgree
 InProgressUsesInBeginInstall == Elects
+CheckpointsAreCommittedUses == Trees /\ "Has"
+CheckpointsAreCommittedUsesInCommit == CommitsStay
+CheckpointsAreCommittedUsesInMerge == CommitsStay
+CheckpointsAreCommittedUsesInTakeCheckpoint == LogsAgree /\ InOrder
 ReadoptsUses == Roles /\ Pendings /\ Answers
 ReadoptsUsesInDropAppends == Trees /\ "Has" /\ LogsFit
 ReadoptsUsesInBeginAdopt == "MayRecover"

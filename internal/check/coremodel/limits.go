@@ -17,6 +17,9 @@ const (
 	TwoReplaced Excess = "two replicas have lost their disks"
 	// SecondChange goes beyond the two epochs of Core.tla.
 	SecondChange Excess = "the voters have changed again"
+	// Outsider has a replica that is a voter of neither epoch. Core.tla has such a learner only if
+	// the voters never change.
+	Outsider Excess = "a replica is a voter neither before nor after the change"
 	// NoAbstention is a merge of a blank vote at a feature level that Core.tla does not have.
 	NoAbstention Excess = "a blank vote was merged by the rule of an earlier feature level"
 )
@@ -49,7 +52,7 @@ func (l *Limits) Note(s *State, step *Step) {
 		}
 	case Abstain:
 		l.replaced |= replica
-	case SendVote, Merge, Request:
+	case SendVote, Merge, Request, EnterEpoch, Restart:
 	default:
 		return
 	}
@@ -67,12 +70,28 @@ func (l *Limits) excess(s *State, step *Step) Excess {
 		}
 	case step.Kind == Merge && step.Blank != 0 && !step.Abstention:
 		return NoAbstention
+	case s.hasOutsider():
+		return Outsider
 	case l.replaced.Count() > 1:
 		return TwoReplaced
 	case slices.ContainsFunc(s.Views, hasDamagedQuorum):
 		return DamagedQuorum
 	}
 	return ""
+}
+
+// hasOutsider reports whether a group of two epochs has a replica that votes in neither.
+func (s *State) hasOutsider() bool {
+	var voters Replicas
+	for _, ofEpoch := range s.Voters {
+		voters |= ofEpoch
+	}
+	for replica := range s.Replicas {
+		if len(s.Voters) > 1 && s.Replicas[replica].Status != "" && !voters.Has(replica) {
+			return true
+		}
+	}
+	return false
 }
 
 // showingDamage returns the replicas with a vote that is untrusted, or that neither proves nor

@@ -16,6 +16,9 @@ import (
 const (
 	// retries is the number of further walks, for each requested one, that look for missing actions.
 	retries = 10
+	// retriesMin is the least number of them. A deep action is no easier to find for a user who wants
+	// few behaviours.
+	retriesMin = 1000
 	// freshShare makes one in so many of those walks begin anew. The nearest states may be dead ends.
 	freshShare = 6
 	// shortShare divides the length of the other walks. A long one would only stray.
@@ -46,7 +49,7 @@ func (g *generator) pursueMissing() error {
 			}
 		}
 		missing := lists.Filter(g.spec.Leaves, func(action string) bool { return g.Taken[action] == 0 })
-		if len(missing) == 0 || i == retries*g.plan.Count {
+		if len(missing) == 0 || i == max(retries*g.plan.Count, retriesMin) {
 			return nil
 		}
 		action := missing[i%len(missing)]

@@ -54,7 +54,7 @@
 //  5. Emit its event in impl/vsr, and give it a case in traces/replay.
 //  6. Add a row to actions.md.
 //
-// If the change gives the core a new step or a new choice, every simulated run fails until Core has
+// If the change gives the core a new step or a new choice, the node simulator fails until Core has
 // it too. Add it to the part of Core.tla and to internal/check/coremodel. Record it in choices.go,
 // and translate its event in internal/check/corecheck.
 //

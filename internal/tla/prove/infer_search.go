@@ -28,7 +28,8 @@ const (
 	// worldSizeMax is the size of the largest world with which the search begins. Four nodes are the
 	// fewest with which a clause about two messages can have different nodes in all places.
 	worldSizeMax = 4
-	// walksPerWorld is the number of walks in each first world, and walksMore that in any other.
+	// walksPerWorld is the number of walks in each first world whose sets all have one size, and
+	// walksMore that in any other world. infer_worlds.go says what a world is.
 	walksPerWorld, walksMore = 40, 8
 )
 
@@ -251,8 +252,9 @@ func (f *inference) breaks(ctx context.Context, premises, goals []*conjunct) (bo
 	return false, nil
 }
 
-// minimize removes each conjunct without which the rest stays inductive. It tries the costliest
-// first. Many that were added early turn out to be needless once the later ones are there.
+// minimize removes each inferred conjunct without which the rest stays inductive, and keeps those
+// of the user. It tries the costliest first. Many that were added early turn out to be needless
+// once the later ones are there.
 func (f *inference) minimize(ctx context.Context) error {
 	candidates := lists.Filter(f.conjuncts, func(c *conjunct) bool { return c.supports != nil })
 	slices.Reverse(candidates)

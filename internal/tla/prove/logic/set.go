@@ -273,9 +273,10 @@ func RequireFinite(t *Expr) {
 
 // IsFiniteSet returns the formula of that name. It fails unless the set is known to be finite.
 //
-// A variable does not count as finite here, because it may yet be bound to Nat, or range over
-// SUBSET Nat. The result is then a true fact about the set's size. It keeps the variable in the
-// formula, so that such a binding fails.
+// Take \A S \in SUBSET Nat : IsFiniteSet(S). The quantifier must be refused, because a variable
+// stands only for finite sets. But it is built after its body, and a body of TRUE would make it
+// vanish unchecked. So for a set with a variable, the result is a true fact about the set's size.
+// That keeps the variable in the formula.
 func IsFiniteSet(set *Expr) *Expr {
 	set = toSet(set)
 	RequireFinite(set)
@@ -308,8 +309,9 @@ func RequireFiniteMembers(set *Expr) {
 	}
 }
 
-// Unknown returns a term that can stand for each member of shape that has only finite sets. The
-// domains of its functions are those of the shape.
+// Unknown returns a term that can stand for each member of shape that has only finite sets. A shape
+// is the set of the possible values of a variable, such as [Nodes -> Nat]. The domains of the
+// term's functions are those of the shape.
 func Unknown(name string, shape *Expr, args ...*Expr) *Expr {
 	if IsUntyped(shape) {
 		fail("%s can have no value", name)

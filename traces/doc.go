@@ -190,10 +190,10 @@
 //	{"step":9,"group":"","replica":1,"action":"Fault","args":{"reason":"log"},"stutter":true,
 //	 "after":{},"open":["status"]}
 //
-// That fault excuses the loss of any part of any log of its node. A simulator knows what it has hit,
-// and records exact faults, which have choices. An exact fault of the WAL or of the page cache names
-// one group, and lists in choices.faulty the prepares that it can destroy. An exact fault of a
-// snapshot names its group. The first fault of a trace decides whether its faults are exact. A
+// That fault excuses the loss of any part of any log of its node. A simulator knows what it has
+// hit, and records exact faults, which have choices. An exact fault of the WAL or of the page cache
+// names one group, and lists in choices.faulty the prepares that it can destroy. An exact fault of
+// a snapshot names its group. The first fault of a trace decides whether its faults are exact. A
 // reader that ignores the group and the choices accepts at least the same traces.
 //
 // # Invariants

@@ -11,6 +11,7 @@
 //   - A call that fails without Result.Unknown has appended nothing, and never will.
 //   - A call's messages are appended together and in order. They are appended once, unless
 //     Config.Repeat is set and the cluster cannot detect a duplicate (R18).
-//   - The content of one call never fails another call.
+//   - The content of one call never fails another call. But if a node refuses a shared request as
+//     too large after a copy of it had no answer, all of its calls have an unknown outcome.
 //   - Nodes see only ordinary sends, so combining works with every release.
 package sender

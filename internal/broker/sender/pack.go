@@ -50,7 +50,11 @@ func (s *Sender) pack(calls []*call) func(context.Context) {
 		}
 		b, _ := batch.View(shared.Bytes())
 		result := s.request(ctx, b)
-		// The node may accept each of the batches alone.
+		// The node may accept each of the batches alone. But if an earlier copy of the request has had no
+		// answer, the calls cannot be sent again. So later requests stay below the node's limit.
+		if result.Status == protocol.StatusMessagesTooLarge {
+			s.line.Shrink(len(b.Bytes()) / 2)
+		}
 		tooLarge := result.Status == protocol.StatusMessagesTooLarge && !result.Unknown
 		for _, c := range calls {
 			c.result, c.excluded = result, c.excluded || tooLarge

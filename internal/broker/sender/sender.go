@@ -3,6 +3,7 @@ package sender
 import (
 	"cmp"
 	"context"
+	"errors"
 	"sync"
 
 	"github.com/viewstamp/viewstamp/impl/batch"
@@ -17,6 +18,10 @@ const sharedBytesMax = 16 << 10
 
 // sessionsMax bounds the producer sessions of a Sender, and so its requests in flight.
 const sessionsMax = 16
+
+// errNotFresh refuses a batch that the partition would drop without giving a reason.
+var errNotFresh = errors.New("the batch is a part of another one, so its messages are not " +
+	"counted from 0; append them to a new batch.Builder")
 
 // defaultLimits keeps a shared request well below the smallest WAL file. From a round trip of 8 ms
 // on, the window lets each session carry a call of its own.
@@ -99,8 +104,11 @@ func New(config Config) *Sender {
 // Send appends a batch. It returns at the latest when the context has ended, and then no longer
 // uses the batch.
 func (s *Sender) Send(ctx context.Context, b batch.Batch) Result {
+	if !b.Fresh() {
+		return Result{Err: errNotFresh}
+	}
 	size := len(b.Bytes())
-	if size > sharedBytesMax || !b.Fresh() { // The partition refuses a batch that is not fresh.
+	if size > sharedBytesMax {
 		size = combine.Alone
 	}
 	for ctx.Err() == nil {

@@ -31,6 +31,8 @@ type world struct {
 	log []batch.Message
 	// sends counts the requests with a batch.
 	sends int
+	// refusals counts those that were too large.
+	refusals int
 }
 
 func newWorld(t *testing.T, roundTrip int) *world {
@@ -64,10 +66,10 @@ func (w *world) do(ctx context.Context, r sender.Request) sender.Result {
 	case ctx.Err() != nil:
 		return sender.Result{Err: ctx.Err(), Unknown: true}
 	case len(b.Bytes()) > w.bytesMax:
+		w.refusals++
 		return sender.Result{Err: errors.New("too large"), Status: protocol.StatusMessagesTooLarge}
-	case !b.Fresh():
-		return sender.Result{Err: errors.New("not fresh")}
 	}
+	require.True(w.t, b.Fresh())
 	confirmation := protocol.Confirmation{BaseOffset: uint64(len(w.log))}
 	for message := range b.Messages() {
 		w.log = append(w.log, message)
@@ -156,8 +158,32 @@ func TestTheContentOfOneCallFailsNoOther(t *testing.T) {
 	w.requireAt(late, dayLater, "b")
 	w.requireAt(after, 1, "c")
 	require.Equal(t, protocol.StatusMessagesTooLarge, oversized.Status)
-	require.EqualError(t, notFresh.Err, "not fresh")
+	require.ErrorContains(t, notFresh.Err, "not counted from 0")
+	require.False(t, notFresh.Unknown)
 	require.Len(t, w.log, 7)
+}
+
+func TestSharedRequestsShrinkToTheLimitOfTheNode(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, 1)
+	w.bytesMax = 4000
+	round := func() {
+		var results []*sender.Result
+		for range 64 {
+			results = append(results, w.send(t.Context(), w.batch(1, strings.Repeat("x", 200))))
+		}
+		w.pass(20)
+		for _, result := range results {
+			require.NoError(t, result.Err)
+		}
+	}
+	round()
+	require.Positive(t, w.refusals)
+	round()
+	w.refusals, w.sends = 0, 0
+	round()
+	require.Zero(t, w.refusals)
+	require.Less(t, w.sends, 32, "calls still share requests")
 }
 
 func TestEachCallHasItsOwnOutcomeWhenItsContextEnds(t *testing.T) {

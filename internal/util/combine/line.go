@@ -131,13 +131,20 @@ func NewLine[T any](env Environment, limits Limits, pack Pack[T]) *Line[T] {
 	}
 }
 
+// Shrink lowers the bound on the size of a shared request, for the calls that join from now on.
+func (l *Line[T]) Shrink(bytes int) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.queue.BytesMax = min(l.queue.BytesMax, max(bytes, 1))
+}
+
 // Enter reports whether a call of some size may leave at once. The caller then makes its own
 // request, and afterwards passes began to [Line.Leave].
 func (l *Line[T]) Enter(bytes int) (began uint64, entered bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	idle := l.queue.Oldest() == nil && l.calls < l.window()
-	if l.requests == l.limits.Requests || (!idle && bytes < l.limits.Bytes) {
+	if l.requests == l.limits.Requests || (!idle && bytes < l.queue.BytesMax) {
 		return 0, false
 	}
 	l.requests++

@@ -52,6 +52,10 @@ func ReadMapped(path string, names *Vocabulary, m *Mapping) (*Log, error) {
 	log := &Log{Path: path, CutAt: cutAt}
 	for _, r := range records {
 		where := fmt.Sprintf("%s:%d", path, r.line)
+		if r.repeated > 0 {
+			log.Unused.excuse(KindField, "with a repeated key", where, "only the last value counts",
+				r.repeated)
+		}
 		if kind := m.rewrite(&r, names, &log.Skipped, where); kind != "" {
 			log.Skipped.excuse(KindLine, kind, where, "the mapping skips them", 1)
 		} else if err := log.add(r, names); err != nil {

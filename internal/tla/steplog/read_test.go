@@ -184,6 +184,16 @@ func TestEachNullIsCounted(t *testing.T) {
 	assert.Contains(t, log.Unused.Lines()[0], "null in args (3), x (2), with (1)")
 }
 
+func TestAValueThatARepeatedKeyReplacesIsCounted(t *testing.T) {
+	t.Parallel()
+	log, err := read(t, `{"state":{"x":"a:\":b"}}`, names)
+	require.NoError(t, err)
+	require.NoError(t, log.Unused.Refuse())
+	log, err = read(t, `{"state":{"x":4,"x":5}}`, names)
+	require.NoError(t, err)
+	require.ErrorContains(t, log.Unused.Refuse(), "with a repeated key")
+}
+
 func TestTheVariablesOfITFAreWholeAndMayHaveAnyName(t *testing.T) {
 	t.Parallel()
 	log, err := read(t, `{"vars":[],"states":[{"#meta":{},"time":7,"action":"a","state":{"k":1}}]}`,

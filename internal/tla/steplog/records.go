@@ -24,6 +24,8 @@ type record struct {
 	isITF bool
 	// isText says that the line is neither JSON nor an action. It then has no fields.
 	isText bool
+	// repeated counts the values that a later one with the same key has replaced.
+	repeated int
 	// tested has the paths by which a mapping has recognised the line.
 	tested []string
 	// unlogged has the fields of the step that a mapping allows before the line, or nil.
@@ -69,7 +71,11 @@ func readRecords(path string, allowsText bool) (records []record, cutAt int, err
 			return nil, 0, fmt.Errorf("%s:%d: found %.60q, expected one JSON object on each line (%w); "+
 				"repair or remove the line", path, line, first, err)
 		}
-		records = append(records, unwrapITF(record{line: line, fields: fields})...)
+		found := unwrapITF(record{line: line, fields: fields})
+		if len(found) > 0 && text[0] == '{' {
+			found[0].repeated = keysWritten(text[:size]) - keysIn(fields)
+		}
+		records = append(records, found...)
 		skip(size)
 	}
 }

@@ -72,7 +72,7 @@ func Check(
 		return err
 	}
 	var algorithms account.Ledger
-	err = pluscal.Account(ctx, tools, tlc.Job{Files: files, Module: m.name}, m.tree, &algorithms)
+	err = pluscal.Account(ctx, tools, tlc.Job{Files: m.files, Module: m.name}, m.tree, &algorithms)
 	if err != nil {
 		return err
 	}

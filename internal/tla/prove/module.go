@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/viewstamp/viewstamp/internal/tla/sany"
+	"github.com/viewstamp/viewstamp/internal/tla/tlccfg"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 	"github.com/viewstamp/viewstamp/model/tlc"
 )
@@ -32,6 +33,8 @@ type Module struct {
 	symbols map[string]string
 	// files has the text of the user's modules, by names such as VSR.tla. It lacks the libraries.
 	files map[string][]byte
+	// configured has the SPECIFICATION of M.cfg, where this module is MProof. It may be empty.
+	configured []string
 	// tree is what SANY has made of the files.
 	tree *sany.Tree
 	// shadowed has the definitions whose names stand for others, as Safety does for ProofSafety.
@@ -67,10 +70,13 @@ func (m *Module) quote(x *expr) string {
 	return x.source.Span().Quote(string(m.files[x.source.Module()+".tla"]))
 }
 
-// Parse reads a module through SANY. The keys of files are names like VSR.tla.
+// Parse reads a module through SANY. The keys of files are names like VSR.tla or VSR.cfg.
 func Parse(
 	ctx context.Context, tools *tlc.Tools, files map[string][]byte, module string,
 ) (*Module, error) {
+	config := tlccfg.Parse(string(files[strings.TrimSuffix(module, Suffix)+".cfg"]))
+	files = maps.Clone(files)
+	maps.DeleteFunc(files, func(name string, _ []byte) bool { return strings.HasSuffix(name, ".cfg") })
 	text, err := tools.Export(ctx, tlc.Job{Files: files, Module: module})
 	if err != nil {
 		return nil, explainMistake(files, err)
@@ -86,6 +92,7 @@ func Parse(
 		}
 	}
 	m := newModule(tree, files, module)
+	m.configured = config.Names("SPECIFICATION")
 	return m, m.checkSubject()
 }
 

@@ -107,7 +107,8 @@ func (y *system) covers(spec *specification) (all []*Obligation) {
 }
 
 // accountForSpecifications shows that the proof is about the user's system. That is Spec. Without
-// that name it may be any of the specifications, since the others may be ones that it refines.
+// that name it may be any of the specifications, since the others may be ones that it refines. A
+// specification that the module's cfg names is the user's system in either case.
 func (a auditor) accountForSpecifications(ctx context.Context) error {
 	named := a.module.definitions[defSpec]
 	if named != nil && !named.source.IsTemporal() {
@@ -132,7 +133,7 @@ func (a auditor) accountForSpecifications(ctx context.Context) error {
 		case obstacle == "":
 			part.Check()
 			isCovered = true
-		case d == named:
+		case d == named || slices.Contains(a.module.configured, d.name):
 			part.Leave("the proof is about Init and Next, and " + obstacle)
 		default:
 			part.Leave("the proof is about Init and Next, and " + obstacle)

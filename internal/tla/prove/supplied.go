@@ -146,11 +146,13 @@ func usedBy(roots []*expr) map[*definition]bool {
 }
 
 // accountForStatements accounts for each THEOREM. It proves those of the form Spec => []P, because
-// the user will take a pass for a proof of them.
+// the user will take a pass for a proof of them. Any other theorem about behaviours is a claim too,
+// unless it is in the specification and asks another question.
 func (a auditor) accountForStatements(ctx context.Context) error {
 	for _, s := range a.module.statements {
 		part := a.ledger.Enter("THEOREM", s.name, s.source.Where())
-		isClaim := strings.HasSuffix(s.source.Module(), Suffix)
+		isClaim := strings.HasSuffix(s.source.Module(), Suffix) ||
+			s.source.IsTemporal() && !a.isLivenessOrRefinement(s.body)
 		obstacle := "it is neither of the form Spec => []P nor listed under Liveness"
 		if slices.ContainsFunc(a.theorems, s.isStatedBy) {
 			obstacle = ""
@@ -192,18 +194,38 @@ func (s statement) isStatedBy(t *theorem) bool {
 // asInvariance returns the parts of Spec, and P, if a formula is Spec => []P. Otherwise it returns
 // nil.
 func (a auditor) asInvariance(x *expr) (*specification, *expr) {
+	premise, conclusion := asImplication(x)
+	if premise == nil {
+		return nil, nil
+	}
+	spec := a.specificationOf(premise)
+	predicate, boxes := withoutAlways(conclusion)
+	if spec == nil || len(boxes) == 0 || predicate.reaches((*expr).isTemporalOperator) {
+		return nil, nil
+	}
+	return spec, predicate
+}
+
+// isLivenessOrRefinement reports whether a formula is Spec => F, where F promises progress or is
+// another specification.
+func (a auditor) isLivenessOrRefinement(x *expr) bool {
+	_, conclusion := asImplication(x)
+	return conclusion != nil && conclusion.reaches(func(part *expr) bool {
+		return part.is("<>", "~>", "$WF", "$SF") || part.kind == kindInstance ||
+			part.def != nil && a.partsOf(part.def) != nil
+	})
+}
+
+// asImplication returns both sides of a formula P => Q, or of one that is defined as that.
+// Otherwise it returns nil.
+func asImplication(x *expr) (premise, conclusion *expr) {
 	for x.kind == kindDefined && len(x.args) == 0 && !x.def.recursive {
 		x = x.def.body
 	}
 	if !x.is("=>") {
 		return nil, nil
 	}
-	spec := a.specificationOf(x.args[0])
-	predicate, boxes := withoutAlways(x.args[1])
-	if spec == nil || len(boxes) == 0 || predicate.reaches((*expr).isTemporalOperator) {
-		return nil, nil
-	}
-	return spec, predicate
+	return x.args[0], x.args[1]
 }
 
 // side returns an obligation outside the proof itself. It holds in a step or, if st is nil, in a

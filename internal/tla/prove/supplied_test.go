@@ -121,3 +121,50 @@ FalseOwners == \A A \in SUBSET Items : Cardinality(A) >= N => \E a \in A : By(a)
 		}
 	}
 }
+
+// A user's module may state claims that the proof module never mentions.
+func TestTheClaimsOfASpecificationBearOnItsProof(t *testing.T) {
+	long(t)
+	t.Parallel()
+	findTools(t)
+	findSolver(t)
+	const module = `---- MODULE M ----
+EXTENDS Naturals
+CONSTANT N
+VARIABLE x
+Init == x = 0
+Next == x' = (x + 1) % 5
+Safe == Init /\ [][Next]_x
+Wild == Init /\ [][Next \/ x' = 7]_x
+`
+	const proof = `---- MODULE MProof ----
+EXTENDS M
+Scope == N \in Nat
+Shapes == x \in 0..4
+Inductive == Shapes
+Safety == Shapes
+====
+`
+	for _, c := range []struct {
+		theorem, cfg string
+		status       runner.Status
+	}{
+		{"", "SPECIFICATION Safe", runner.Passed},
+		{"", "SPECIFICATION Wild", runner.Undecided},
+		{"THEOREM ASSUME N > 0 PROVE Safe => [](x < 3)", "", runner.Undecided},
+		{"THEOREM Safe => [][x' = x]_x", "", runner.Undecided},
+		{"THEOREM Safe => <>(x = 3)", "", runner.Passed},
+		{"THEOREM Safe => Wild", "", runner.Passed},
+	} {
+		t.Run(c.theorem+c.cfg, func(t *testing.T) {
+			t.Parallel()
+			got := runner.Check{Figures: runner.Figures{}}
+			files := map[string][]byte{
+				"M.tla": []byte(module + c.theorem + "\n====\n"), "M.cfg": []byte(c.cfg),
+				"MProof.tla": []byte(proof),
+			}
+			require.NoError(t, Check(t.Context(), files, "M", Options{States: -1}, &got))
+			require.Equal(t, c.status, got.Status, got.Reason)
+		})
+	}
+}

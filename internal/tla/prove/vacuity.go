@@ -109,7 +109,7 @@ func (a auditor) accountForVacuity(
 	ctx context.Context, tools *tlc.Tools, instances []*harness, reached map[*theorem]bool,
 ) error {
 	for _, t := range a.theorems {
-		part := a.ledger.Enter("the premise and assumptions of", t.place.name, "")
+		part := a.ledger.Enter("the reachability of the premise of", t.place.name, "")
 		obstacle, err := a.attempt(ctx, func() []*Obligation { return a.machineClosure(t) })
 		isFound := obstacle == "" && reached[t]
 		for i := 0; err == nil && tools != nil && !isFound && i < len(instances); i++ {

@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"runtime"
+	"slices"
 	"strings"
 	"time"
 
@@ -158,7 +159,8 @@ func pick(args, known []string) (modules []string, err error) {
 // moduleFile matches the names of the files that can be modules, and not an editor's backups.
 var moduleFile = regexp.MustCompile(`^\w*[A-Za-z]\w*\.tla$`)
 
-// readModules returns the embedded modules, or those of a folder and the embedded SetFacts.
+// readModules returns the embedded modules, or those of a folder and the embedded SetFacts. It adds
+// M.cfg if the folder has that file and a proof of M.
 func readModules(folder string) (map[string][]byte, error) {
 	files := map[string][]byte{}
 	for name, text := range spec.Files() {
@@ -174,7 +176,11 @@ func readModules(folder string) (map[string][]byte, error) {
 		return nil, fmt.Errorf("--spec: expected a folder of modules: %w", err)
 	}
 	for _, entry := range entries {
-		if !moduleFile.MatchString(entry.Name()) {
+		module, isCfg := strings.CutSuffix(entry.Name(), ".cfg")
+		hasProof := isCfg && slices.ContainsFunc(entries, func(other os.DirEntry) bool {
+			return other.Name() == module+prove.Suffix+".tla"
+		})
+		if !hasProof && !moduleFile.MatchString(entry.Name()) {
 			continue
 		}
 		text, err := input.ReadFile(filepath.Join(folder, entry.Name()))

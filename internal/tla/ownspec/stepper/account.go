@@ -45,12 +45,13 @@ func (s *Stepper) Account(isSearch bool) (l account.Ledger) {
 		case "checked":
 			entry.Check()
 		case "liveness":
-			entry.Excuse("no finite run can violate liveness or fairness")
+			entry.Excuse("liveness and fairness are checked only on infinite behaviours")
 		default:
 			entry.Leave(`only P, []P and [][A]_v, combined by /\ and \A, can be checked step by step; ` +
 				"restate it, or use a cfg without it")
 		}
 	}
+	l.Add(s.theorems)
 	return l
 }
 

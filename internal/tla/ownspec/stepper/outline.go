@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/viewstamp/viewstamp/internal/check/account"
 	"github.com/viewstamp/viewstamp/internal/tla/sany"
 	"github.com/viewstamp/viewstamp/internal/tla/steplog"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
@@ -24,6 +25,8 @@ type Outline struct {
 	Leaves []string
 	// origins has the places at which lines give the members of each constant set.
 	origins map[string][]origin
+	// theorems has an excused part for each THEOREM of the modules.
+	theorems account.Ledger
 }
 
 // LeavesAmong returns the leaves that a step with these calls has taken.
@@ -73,6 +76,10 @@ func ReadOutline(ctx context.Context, tools *tlc.Tools, spec *Spec) (*Outline, e
 	r.addLeaves(next)
 	r.addOrigins(next, map[*sany.Node]string{}, []string{r.Next})
 	r.addState()
+	for _, theorem := range tree.Theorems(spec.Module) {
+		r.theorems.Enter("THEOREM", tree.TheoremName(theorem), theorem.Where()).
+			Excuse("only what the cfg lists is checked")
+	}
 	return r.Outline, nil
 }
 

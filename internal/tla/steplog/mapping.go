@@ -167,8 +167,13 @@ func (r *rule) fill(template any, fields map[string]any, taken *[]string) any {
 	case map[string]any:
 		object := map[string]any{}
 		for _, key := range slices.Sorted(maps.Keys(template)) {
-			name, value := r.fill(key, fields, taken), r.fill(template[key], fields, taken)
-			if name != nil && value != nil {
+			var read []string
+			name, value := r.fill(key, fields, taken), r.fill(template[key], fields, &read)
+			if name == nil { // The value has no place, so its fields stay in the line and are counted.
+				continue
+			}
+			*taken = append(*taken, read...)
+			if value != nil {
 				object[fmt.Sprint(name)] = value
 			}
 		}

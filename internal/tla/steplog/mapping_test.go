@@ -76,6 +76,13 @@ func TestAPathThatNoLineHasPreventsAPass(t *testing.T) {
 	assert.Contains(t, ledger.Objection(), "$trem of rule 1")
 }
 
+func TestAValueWhoseKeyTheLineLacksIsCounted(t *testing.T) {
+	t.Parallel()
+	_, log := readMapped(t, `rule = [{ state.data."$key" = "$after" }]`,
+		`{"action":"Put","after":999}`)
+	assert.ErrorContains(t, log.Unused.Refuse(), `field "after"`)
+}
+
 func TestABadMappingIsRefusedWithItsPlace(t *testing.T) {
 	t.Parallel()
 	for text, want := range map[string]string{

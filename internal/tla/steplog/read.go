@@ -136,6 +136,9 @@ func (v *Vocabulary) fill(e *Event, r record, unused *Unused) (err error) {
 	if err != nil {
 		return err
 	}
+	if err := refuseLargeNumbers([]any{e.Args, e.With, e.State}); err != nil {
+		return err
+	}
 	if r.isITF {
 		MarkWhole(e.State)
 	}

@@ -116,6 +116,7 @@ func TestBadInputNamesItsLineAndARemedy(t *testing.T) {
 		`{"action":"Tick","Size":1}`:                   `expected it inside "state"`,
 		`{"state":{"x":1},"x":2}`:                      "two values of x",
 		`{"action":"Tick","clock":"soon"}`:             "expected a whole number",
+		`{"action":"Send","args":[1,3000000000]}`:      "TLC's numbers have 32 bits",
 		`{"action":"Init"}`:                            "found Init after a step",
 		"{\"action\":\nTick":                           "expected one JSON object on each line",
 		"panic: out of range":                          "neither JSON nor the name of an action",

@@ -20,8 +20,12 @@ func TestLogsAreTakenAsTheyAre(t *testing.T) {
 		store + "service.log --map @store/service.toml --collect Key": {
 			cli.StatusPassed, `assumed: constant Key = {"user:17", "user:18"}`,
 		},
-		store + "resume.jsonl --resume":     {cli.StatusPassed, "assumed: first state"},
-		"@mutex @mutex/swapped-lines.jsonl": {cli.StatusPassed, "by their clocks, since"},
+		"@bank @bank/idle.jsonl --collect Account": {
+			cli.StatusPassed, `assumed: constant Account = {"x", "y"}`,
+		},
+		"@bank @bank/debt.jsonl --collect Account --resume": {cli.StatusFailed, "NoDebt"},
+		store + "resume.jsonl --resume":                     {cli.StatusPassed, "assumed: first state"},
+		"@mutex @mutex/swapped-lines.jsonl":                 {cli.StatusPassed, "by their clocks, since"},
 	} {
 		t.Run(line, func(t *testing.T) {
 			t.Parallel()

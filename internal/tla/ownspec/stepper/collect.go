@@ -17,7 +17,8 @@ import (
 
 // A cfg for a model check has Key = {a, b}, while the real system has keys such as "user:17". In
 // \E k \in Key : Put(k, v), the first argument of each logged Put must be a member of Key. So the
-// logs themselves say what Key is. This file finds those places, and collects their values.
+// logs themselves say what Key is. If Init has data = [k \in Key |-> 0], the logged keys of data are
+// members too. This file finds those places, and collects their values.
 
 // origin is a place at which a line gives a member of a constant set.
 type origin struct {
@@ -77,6 +78,53 @@ func (r outliner) addOrigins(x *sany.Node, sets map[*sany.Node]string, above []s
 	}
 }
 
+// addIndexed finds each v = [x \in S |-> e] and v \in [S -> T] in the initial predicate.
+func (r outliner) addIndexed() {
+	r.indexed = map[string][]string{}
+	r.tree.Walk(func(x *sany.Node) bool {
+		name, sides := r.tree.Operator(x).Name(), x.Operands()
+		if name != "=" && name != `\in` || len(sides) != 2 || !r.tree.Operator(sides[0]).IsVariable() {
+			return true
+		}
+		var constant string
+		switch groups := sides[1].Find("boundSymbols").Children; r.tree.Operator(sides[1]).Name() {
+		case "$SetOfFcns":
+			constant = r.constantIn(sides[1].Operands()[0])
+		case "$FcnConstructor":
+			if len(groups) == 1 && len(r.namesIn(sides[1].Find("boundSymbols"))) == 1 {
+				constant = r.constantIn(groups[0].Find("*"))
+			}
+		}
+		if constant != "" {
+			r.indexed[constant] = append(r.indexed[constant], r.tree.Operator(sides[0]).Name())
+		}
+		return true
+	}, lists.Map(r.Initial, func(name string) *sany.Node { return r.definition(name).Body() })...)
+}
+
+// keysOf returns the keys of a logged function. JSON writes each key as a string, so one made of
+// digits stands for a number, unless a member is known to be that string.
+func keysOf(value any, isKnown map[string]bool) (keys []any) {
+	value, _ = steplog.Unmarked(value)
+	object, _ := value.(map[string]any)
+	pairs, _ := object["#map"].([]any)
+	for _, pair := range pairs {
+		if !isNoPair(pair) {
+			keys = append(keys, pair.([]any)[0])
+		}
+	}
+	for _, key := range slices.Sorted(maps.Keys(object)) {
+		switch {
+		case strings.HasPrefix(key, "#"):
+		case key != "" && isNumber(key) && !isKnown[`"`+key+`"`]:
+			keys = append(keys, json.Number(key))
+		default:
+			keys = append(keys, key)
+		}
+	}
+	return keys
+}
+
 // constantIn returns the constant that a set is, also through a definition Keys == Key, or "".
 func (r outliner) constantIn(set *sany.Node) string {
 	for seen := map[*sany.Node]bool{}; !seen[set] && len(set.Operands()) == 0; {
@@ -115,19 +163,9 @@ func (s *Spec) Collect(o *Outline, constant string, events []*steplog.Event) (st
 	old := constants[slices.IndexFunc(constants, func(k tlccfg.Constant) bool {
 		return k.Name == constant
 	})].Members()
-	var members []string
-	for _, e := range events {
-		for _, at := range lists.Unique(o.origins[constant]) {
-			value := at.valueIn(e.Call)
-			if value == nil {
-				continue
-			}
-			member, err := spell(value, old)
-			if err != nil {
-				return "", fmt.Errorf("%s: %w", e.Where(), err)
-			}
-			members = append(members, member)
-		}
+	members, err := o.loggedMembers(constant, events, old)
+	if err != nil {
+		return "", err
 	}
 	if len(members) == 0 || slices.ContainsFunc(old, func(m string) bool {
 		return slices.Contains(members, m)
@@ -139,11 +177,48 @@ func (s *Spec) Collect(o *Outline, constant string, events []*steplog.Event) (st
 	return value, nil
 }
 
+// loggedMembers returns the members of a constant set that some events give, as a cfg spells them.
+// old has the members that the cfg lists.
+func (o *Outline) loggedMembers(
+	constant string, events []*steplog.Event, old []string,
+) (members []string, err error) {
+	isKnown := map[string]bool{}
+	add := func(e *steplog.Event, value any) {
+		if value == nil || err != nil {
+			return
+		}
+		member, refusal := spell(value, old)
+		if refusal != nil {
+			err = fmt.Errorf("%s: %w", e.Where(), refusal)
+		} else if !isKnown[member] {
+			isKnown[member] = true
+			members = append(members, member)
+		}
+	}
+	for _, e := range events {
+		for _, at := range lists.Unique(o.origins[constant]) {
+			add(e, at.valueIn(e.Call))
+		}
+	}
+	for _, e := range events {
+		for _, variable := range o.indexed[constant] {
+			for _, key := range keysOf(e.State[variable], isKnown) {
+				add(e, key)
+			}
+		}
+	}
+	return members, err
+}
+
 // spell returns a logged value in the syntax of a cfg. A string stays a model value if it is one of
 // the old members. Any other string is quoted, so it cannot change the meaning of the cfg.
 func spell(value any, old []string) (string, error) {
 	isOdd := func(r rune) bool { return r == '"' || r == '\\' || r > unicode.MaxASCII || r < ' ' }
 	switch value := value.(type) {
+	case map[string]any:
+		if digits, isNumber := value["#bigint"].(string); isNumber {
+			return spell(json.Number(digits), old)
+		}
 	case json.Number:
 		if n, err := value.Int64(); err == nil && n == int64(int32(n)) {
 			return value.String(), nil

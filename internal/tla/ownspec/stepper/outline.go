@@ -25,6 +25,8 @@ type Outline struct {
 	Leaves []string
 	// origins has the places at which lines give the members of each constant set.
 	origins map[string][]origin
+	// indexed has, for each constant set, the variables that begin as functions on it.
+	indexed map[string][]string
 	// theorems has an excused part for each THEOREM of the modules.
 	theorems account.Ledger
 }
@@ -75,6 +77,7 @@ func ReadOutline(ctx context.Context, tools *tlc.Tools, spec *Spec) (*Outline, e
 	r.history = r.historyVariables(next)
 	r.addLeaves(next)
 	r.addOrigins(next, map[*sany.Node]string{}, []string{r.Next})
+	r.addIndexed()
 	r.addState()
 	for _, theorem := range tree.Theorems(spec.Module) {
 		r.theorems.Enter("THEOREM", tree.TheoremName(theorem), theorem.Where()).

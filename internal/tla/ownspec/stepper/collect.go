@@ -17,8 +17,8 @@ import (
 
 // A cfg for a model check has Key = {a, b}, while the real system has keys such as "user:17". In
 // \E k \in Key : Put(k, v), the first argument of each logged Put must be a member of Key. So the
-// logs themselves say what Key is. If Init has data = [k \in Key |-> 0], the logged keys of data are
-// members too. This file finds those places, and collects their values.
+// logs themselves say what Key is. If Init has data = [k \in Key |-> 0], the logged keys of data
+// are members too. This file finds those places, and collects their values.
 
 // origin is a place at which a line gives a member of a constant set.
 type origin struct {

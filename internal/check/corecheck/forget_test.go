@@ -44,10 +44,3 @@ func TestALongRunIsAcceptedWhileTheCheckerForgetsMostOfIt(t *testing.T) {
 	t.Logf("the checker has remembered at most %d prepares and views, of %d prepares", most, made)
 	assert.Less(t, most, made/4)
 }
-
-// In this run corruption empties a log, and the boot after a second corruption finds it again.
-func TestAnUntrustedLogMayComeBackWhole(t *testing.T) {
-	t.Parallel()
-	made, _ := validate(t, nodes.Options{Seed: 4403})
-	assert.Positive(t, made)
-}

@@ -20,14 +20,16 @@ import (
 // notChecks lists the targets of the Makefile that neither the gate nor a suite must run.
 var notChecks = []string{
 	"help", "ci", "nightly", // They run the others.
-	"golden", "docs", "picture", "playground", // They write files.
+	"golden", "docs", "picture", "playground", "corpus", // They write files.
 	"bench", "bench-node", "examples-defects", // They measure, and have no verdict.
 	"quick", "sim", "vet", // verify and lint contain them.
 	"verify-full", "lab", // The suites call their programs, shard by shard.
 }
 
 // notSwitches lists the variables that vary a test's input, but turn no test on.
-var notSwitches = []string{"VIEWSTAMP_RANDOM_MODULES", "VIEWSTAMP_IGGYSIM", "VIEWSTAMP_FEATURES"}
+var notSwitches = []string{
+	"VIEWSTAMP_RANDOM_MODULES", "VIEWSTAMP_IGGYSIM", "VIEWSTAMP_FEATURES", "VIEWSTAMP_ADDRESS",
+}
 
 // sets is what the gate and the suites of this repository run.
 type sets struct {

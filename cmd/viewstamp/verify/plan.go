@@ -59,7 +59,7 @@ func Plan(sizes Sizes, toolbox Toolbox) ([]Section, error) {
 func nodesJobs(sizes Sizes) []Job {
 	options := nodes.Options{Ticks: nodes.DefaultTicks}
 	jobs := []Job{Nodes(1, sizes.NodesSeeds, options, sizes.Judges, nil)}
-	if sizes.Corpus {
+	if sizes.hasCorpus {
 		jobs = append(jobs, nodesCorpus())
 	}
 	return jobs

@@ -47,8 +47,8 @@ type Sizes struct {
 	// Seeds and NodesSeeds are the seeds of the core and node simulators. Histories is the number of
 	// generated histories, and OfModels that of each history model and each of its mutants.
 	Seeds, NodesSeeds, Histories, OfModels uint64
-	// Corpus adds the seeds of the node simulator that take each disjunct of Core.
-	Corpus bool
+	// hasCorpus adds the seeds of the node simulator that take each disjunct of Core.
+	hasCorpus bool
 	// Shipped adds the histories that ship with Porcupine.
 	Shipped bool
 	// FaultStride injects a fault at every nth storage operation.
@@ -85,7 +85,7 @@ func Full() Sizes {
 		Opinion: OpinionSizes{Recorded: 40, Walks: 40, EventsMax: 120, ControlsEach: 1},
 		Seeds:   500, NodesSeeds: 500, Histories: 3000, OfModels: 100, Shipped: true, FaultStride: 3,
 		Storage:    StorageSizes{EdgesStride: 1, DeepStride: 7, Walks: 1000, Recordings: 2000},
-		Partitions: 150, Sessions: 1000, Corpus: true,
+		Partitions: 150, Sessions: 1000, hasCorpus: true,
 		CodeMutants: codeMutantOfVerify,
 	}
 }

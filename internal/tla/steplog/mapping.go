@@ -8,10 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/pelletier/go-toml/v2"
-
 	"github.com/viewstamp/viewstamp/internal/check/account"
-	"github.com/viewstamp/viewstamp/internal/util/input"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
@@ -73,31 +70,15 @@ type rule struct {
 // unloggedField is the key of a template for the steps before a line.
 const unloggedField = "unlogged"
 
-// ReadMapping reads a mapping from a TOML file.
-func ReadMapping(path string) (*Mapping, error) {
-	text, err := input.ReadFile(path)
-	if err != nil {
-		return nil, err
-	}
-	m := &Mapping{path: path}
-	err = toml.NewDecoder(strings.NewReader(text)).DisallowUnknownFields().Decode(m)
-	if unknown, ok := errors.AsType[*toml.StrictMissingError](err); ok {
-		line, _ := unknown.Errors[0].Position()
-		return nil, fmt.Errorf("%s:%d: unknown key %.80q, expected skip_unknown, [actions], or [[rule]] "+
-			"with when, skip, ignore, action, args, with, state, forbidden, node, clock, time and unlogged",
-			path, line, strings.Join(unknown.Errors[0].Key(), "."))
-	} else if malformed, ok := errors.AsType[*toml.DecodeError](err); ok {
-		line, _ := malformed.Position()
-		return nil, fmt.Errorf("%s:%d: %w", path, line, err)
-	} else if err != nil {
-		return nil, fmt.Errorf("%s: %w", path, err)
-	}
+// Prepare checks a mapping that has been decoded from the file at path, and makes it ready for use.
+func (m *Mapping) Prepare(path string) error {
+	m.path = path
 	for i, r := range m.Rules {
 		if err := r.prepare(); err != nil {
-			return nil, fmt.Errorf("%s: rule %d: %w", path, i+1, err)
+			return fmt.Errorf("%s: rule %d: %w", path, i+1, err)
 		}
 	}
-	return m, nil
+	return nil
 }
 
 // prepare gives the rule's values the types of decoded JSON.

@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/internal/tla/steplog"
+	"github.com/viewstamp/viewstamp/internal/tla/steplog/mapfile"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
@@ -27,7 +28,7 @@ func saved(t *testing.T, name, text string) string {
 
 func readMapped(t *testing.T, mapping, text string) (*steplog.Mapping, *steplog.Log) {
 	t.Helper()
-	m, err := steplog.ReadMapping(saved(t, "m.toml", mapping))
+	m, err := mapfile.Read(saved(t, "m.toml", mapping))
 	require.NoError(t, err)
 	log, err := steplog.ReadMapped(saved(t, "a.log", text), storeNames, m)
 	require.NoError(t, err)
@@ -91,7 +92,7 @@ func TestABadMappingIsRefusedWithItsPlace(t *testing.T) {
 		"[[rule]]\nwhen.a = 1": "rule 1: it has no effect",
 		"[[rule]]\nargs = nan": "rule 1: expected values that JSON has too",
 	} {
-		_, err := steplog.ReadMapping(saved(t, "m.toml", text))
+		_, err := mapfile.Read(saved(t, "m.toml", text))
 		assert.ErrorContains(t, err, want)
 	}
 }

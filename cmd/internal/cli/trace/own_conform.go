@@ -14,6 +14,7 @@ import (
 	"github.com/viewstamp/viewstamp/internal/tla/ownspec/stepper"
 	"github.com/viewstamp/viewstamp/internal/tla/ownspec/validate"
 	"github.com/viewstamp/viewstamp/internal/tla/steplog"
+	"github.com/viewstamp/viewstamp/internal/tla/steplog/mapfile"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
@@ -123,7 +124,7 @@ func (o *ownConform) read(files []string, outline *stepper.Outline) error {
 	var mapping *steplog.Mapping
 	if o.mapPath != "" {
 		var err error
-		if mapping, err = steplog.ReadMapping(o.mapPath); err != nil {
+		if mapping, err = mapfile.Read(o.mapPath); err != nil {
 			return fmt.Errorf("--map: %w", err)
 		}
 	}

@@ -171,7 +171,7 @@ func TestEachFlawOfAProofIsReported(t *testing.T) {
 			runner.Passed, "never enabled in Scope: Stop",
 		},
 		"short DefinedUses list": {
-			safety, safety + "\nLast == x > 0 => log[x] > 0\nLemmas == Last\nDefinedUses == Last",
+			safety, safety + "\nLast == x > 0 => log[x] < x\nLemmas == Last\nDefinedUses == Last",
 			runner.Undecided, "LastDefinedUses",
 		},
 		"short Uses list": {

@@ -80,10 +80,10 @@ func TestEveryCheckAndCfgBelongsToASet(t *testing.T) {
 	// The negative control takes one check of each kind out of its set.
 	s.commands = strings.NewReplacer(
 		"make fuzz", "", "--confirm 300 Paper", "", "--engine go --cfg nightly-222", "",
-		"--engine tlc --cfg nightly-122", "", "--core --cfg core-121", "", "./model/...", "",
+		"--engine tlc --cfg ci-211", "", "--core --cfg core-121", "", "./model/...", "",
 	).Replace(s.commands)
 	assert.Subset(t, s.orphans(t), []string{
-		"make fuzz", "proof Paper", "cfg nightly-222 in Go", "cfg nightly-122 in TLC",
+		"make fuzz", "proof Paper", "cfg nightly-222 in Go", "cfg ci-211 in TLC",
 		"search core-121", "model/check/check_test.go",
 	})
 }
@@ -103,7 +103,8 @@ func (s sets) orphanCfgs(t *testing.T) (orphans []string) {
 		if !full.Clean(cfg) && !full.Mutants(cfg) && !s.runs("--engine go --cfg "+cfg.Name) {
 			orphans = append(orphans, "cfg "+cfg.Name+" in Go")
 		}
-		if cfg.TierTLC != spec.TierNever && !full.CleanTLC(cfg) && !full.MutantsTLC(cfg) &&
+		needsTLC := cfg.Tier == spec.TierCI && cfg.TierTLC != spec.TierNever
+		if needsTLC && !full.CleanTLC(cfg) && !full.MutantsTLC(cfg) &&
 			!s.runs("--engine tlc --cfg "+cfg.Name) {
 			orphans = append(orphans, "cfg "+cfg.Name+" in TLC")
 		}

@@ -234,8 +234,8 @@ func coreSuites() []suite {
 }
 
 // cfgSuites returns the model checks that the full set leaves out. The cfgs of a module share one
-// suite for each engine. A cfg that is long even for the Go model can take TLC a quarter of an
-// hour, and has a suite of its own there.
+// suite for each engine. Only the Go model searches a cfg that is long even for it. TLC would need
+// six more hours to repeat those searches, and the smaller cfgs already compare the two engines.
 func cfgSuites(manifest *spec.Manifest) ([]suite, error) {
 	var suites []suite
 	add := func(name, engine string, cfg spec.Cfg, needs []string, checker ...string) error {
@@ -260,14 +260,10 @@ func cfgSuites(manifest *spec.Manifest) ([]suite, error) {
 			return nil, err
 		}
 	}
-	inTLC := func(c spec.Cfg) bool { return c.TierTLC == spec.TierNightly }
+	inTLC := func(c spec.Cfg) bool { return c.TierTLC == spec.TierNightly && c.Tier == spec.TierCI }
 	for _, cfg := range manifest.Select(inTLC) {
-		name := "tlc/" + cfg.Module
-		if cfg.Tier == spec.TierNightly {
-			name += "/" + cfg.Name
-		}
 		// This file pins the version of TLC.
-		if err := add(name, "tlc", cfg, needsTLC, "model/tlc/tools.go"); err != nil {
+		if err := add("tlc/"+cfg.Module, "tlc", cfg, needsTLC, "model/tlc/tools.go"); err != nil {
 			return nil, err
 		}
 	}

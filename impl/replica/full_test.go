@@ -154,3 +154,37 @@ func TestACheckpointThatFoundNoRoomIsTakenLater(t *testing.T) {
 		assert.GreaterOrEqual(t, p.hosts[0].Checkpoint().Op, wire.Op(90))
 	}
 }
+
+// A server's I/O queues run whenever they are ready. A superblock that is tried again at once would
+// therefore keep a processor busy for as long as the disk is full.
+func TestASuperblockThatFindsTheDiskFullWaitsForTicks(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, vsr.PolicyPersisted, 1)
+	c.options = small
+	c.boot()
+	c.register(0)
+	p := c.processes[1]
+	updates := p.storage.Updates()
+	p.disk.Limit(1)
+	p.hosts[0].LeaveView()
+
+	const jobsMax = 100
+	jobs := 0
+	for ready := true; ready && jobs < jobsMax; {
+		ready = false
+		for _, lane := range replica.Lanes() {
+			if p.storage.Ready(lane) {
+				_, err := p.storage.Work(lane)
+				require.NoError(t, err)
+				ready = true
+				jobs++
+			}
+		}
+	}
+	require.Less(t, jobs, jobsMax, "the queues never pause")
+	require.Equal(t, updates, p.storage.Updates())
+
+	p.disk.Limit(0)
+	c.ticks(50)
+	assert.Greater(t, p.storage.Updates(), updates)
+}

@@ -289,8 +289,9 @@ func (s *Storage) Counts() (batches, syncs int) {
 }
 
 // freeSpare deletes a spare WAL file, and lets the state queue retry the write that needed space.
+// If there is no spare, that queue stays paused, or it would fail and ask again without end.
 func (s *Storage) freeSpare() error {
-	if _, err := s.log.MakeRoom(); err != nil {
+	if freed, err := s.log.MakeRoom(); err != nil || freed == 0 {
 		return err
 	}
 	s.stateQueue.tryAgain()

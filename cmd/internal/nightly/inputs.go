@@ -14,6 +14,8 @@ import (
 type inputs struct {
 	// code selects every file but the prose.
 	code bool
+	// product selects every file but the prose, the tests and their data.
+	product bool
 	// prose selects every Markdown file.
 	prose bool
 	// sources selects files, and all below folders except tests, their data and prose.
@@ -66,6 +68,7 @@ func (t *tree) selected(in inputs) ([]string, error) {
 		switch {
 		case file == recordFile:
 		case in.code && !isProse(file),
+			in.product && !isProse(file) && !isOfTests(file),
 			in.prose && isProse(file),
 			compiled[file],
 			len(in.tests) > 0 && isData,

@@ -5,8 +5,13 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"runtime"
 	"slices"
 	"strings"
+	"sync"
+
+	"golang.org/x/sync/errgroup"
+	"golang.org/x/sync/semaphore"
 )
 
 // state says what the record knows about a suite as the tree has it now.
@@ -30,6 +35,13 @@ type night struct {
 	file   string
 	// out gets one line for each suite that runs, and a summary.
 	out io.Writer
+	// cores is the number of processors.
+	cores int64
+
+	// mu guards record, out and counts while suites run.
+	mu sync.Mutex
+	// counts has the number of suites with each verdict in this run.
+	counts map[verdict]int
 }
 
 func newNight(t *tree, suites []suite, file string, out io.Writer) (*night, error) {
@@ -37,7 +49,10 @@ func newNight(t *tree, suites []suite, file string, out io.Writer) (*night, erro
 	if err != nil {
 		return nil, err
 	}
-	n := &night{suites: suites, hashes: map[string]string{}, record: r, file: file, out: out}
+	n := &night{
+		suites: suites, hashes: map[string]string{}, record: r, file: file, out: out,
+		cores: int64(runtime.GOMAXPROCS(0)), counts: map[verdict]int{},
+	}
 	for _, s := range suites {
 		if n.hashes[s.name], err = t.hash(s); err != nil {
 			return nil, err
@@ -102,41 +117,65 @@ func (n *night) status() int {
 	return exitPassed
 }
 
-// run runs those of the suites that are not current, or all if again is set. execute returns an
-// empty verdict if the suite could not run or was interrupted, and the record then stays as it is.
+// executor runs one suite. It returns an empty verdict if the suite could not run or was
+// interrupted, and the record then stays as it is.
+type executor func(context.Context, suite) (v verdict, detail string)
+
+// run runs those of the suites that are not current, or all if again is set. They begin in their
+// order, and each waits until the processors that it uses are free.
 func (n *night) run(
-	ctx context.Context, suites []suite, again bool,
-	execute func(context.Context, suite) (v verdict, detail string),
+	ctx context.Context, suites []suite, again bool, execute executor,
 ) (status int, err error) {
-	counts, unchanged := make(map[verdict]int), 0
-	for _, s := range suites {
-		if !again && n.state(s) == stateCurrent {
-			unchanged++
-			continue
+	due := slices.DeleteFunc(slices.Clone(suites), func(s suite) bool {
+		return !again && n.state(s) == stateCurrent
+	})
+	var running errgroup.Group
+	free := semaphore.NewWeighted(n.cores)
+	for _, s := range due {
+		cores := n.cores
+		if s.oneCore {
+			cores = 1
 		}
-		if ctx.Err() != nil {
-			continue
+		if free.Acquire(ctx, cores) != nil {
+			break
 		}
-		v, detail := execute(ctx, s)
-		if v == "" {
-			fmt.Fprintf(n.out, "nightly: %s SKIPPED: %s\n", s.name, detail)
-			continue
-		}
-		fmt.Fprintf(n.out, "nightly: %s %s %s\n", s.name, v, detail)
-		counts[v]++
-		n.record[s.name] = entry{verdict: v, hash: n.hashes[s.name]}
-		if err := n.record.write(n.file); err != nil {
-			return 0, err
-		}
+		running.Go(func() error {
+			defer free.Release(cores)
+			v, detail := execute(ctx, s)
+			return n.note(s, v, detail)
+		})
 	}
-	notRun := len(suites) - unchanged - counts[passed] - counts[failed] - counts[undecided]
+	if err := running.Wait(); err != nil {
+		return 0, err
+	}
+	return n.summarize(len(due), len(suites)-len(due)), nil
+}
+
+// note prints the outcome of a suite, and saves its verdict.
+func (n *night) note(s suite, v verdict, detail string) error {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if v == "" {
+		fmt.Fprintf(n.out, "nightly: %s SKIPPED: %s\n", s.name, detail)
+		return nil
+	}
+	fmt.Fprintf(n.out, "nightly: %s %s %s\n", s.name, v, detail)
+	n.counts[v]++
+	n.record[s.name] = entry{verdict: v, hash: n.hashes[s.name]}
+	return n.record.write(n.file)
+}
+
+// summarize prints the counts of a run, and returns its exit status.
+func (n *night) summarize(due, unchanged int) (status int) {
+	counts := n.counts
+	notRun := due - counts[passed] - counts[failed] - counts[undecided]
 	fmt.Fprintf(n.out, "nightly: %d passed, %d unchanged, %d failed, %d undecided, %d not run\n",
 		counts[passed], unchanged, counts[failed], counts[undecided], notRun)
 	switch {
 	case counts[failed] > 0:
-		return exitFailed, nil
+		return exitFailed
 	case counts[undecided]+notRun > 0:
-		return exitUndecided, nil
+		return exitUndecided
 	}
-	return exitPassed, nil
+	return exitPassed
 }

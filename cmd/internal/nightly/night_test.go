@@ -6,9 +6,12 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"testing/fstest"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -169,4 +172,32 @@ func TestAnInputThatDoesNotExistIsAnError(t *testing.T) {
 	t.Parallel()
 	_, err := newFixture(t).tree().hash(suite{inputs: inputs{sources: []string{"moved"}}})
 	assert.ErrorContains(t, err, "its input moved does not exist")
+}
+
+func TestSuitesOfOneCoreRunSideBySide(t *testing.T) {
+	t.Parallel()
+	n := newFixture(t).night()
+	n.cores = 2
+	suites := slices.Clone(fixtureSuites)
+	suites[0].oneCore, suites[1].oneCore = true, true
+	meeting := make(chan struct{})
+	var running atomic.Int32
+	status, err := n.run(t.Context(), suites, false, func(_ context.Context, s suite) (verdict, string) {
+		defer running.Add(-1)
+		if running.Add(1) > 1 && !s.oneCore {
+			return failed, "it has shared the processors"
+		}
+		if !s.oneCore {
+			return passed, ""
+		}
+		select {
+		case meeting <- struct{}{}:
+		case <-meeting:
+		case <-time.After(time.Minute):
+			return failed, "it has run alone"
+		}
+		return passed, ""
+	})
+	require.NoError(t, err)
+	assert.Equal(t, exitPassed, status)
 }

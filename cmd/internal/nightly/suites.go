@@ -24,6 +24,8 @@ type suite struct {
 	needs []string
 	// inputs are the files that can change the verdict.
 	inputs inputs
+	// oneCore is set if it uses one processor, so that other such suites can run beside it.
+	oneCore bool
 }
 
 const (
@@ -145,20 +147,22 @@ func targetSuites() []suite {
 	target := func(name string, in inputs, needs ...string) suite {
 		return suite{name: name, commands: []string{"make " + name}, needs: needs, inputs: in}
 	}
-	code, storage := inputs{code: true}, inputs{tests: []string{"impl"}}
+	product, storage := inputs{product: true}, inputs{tests: []string{"impl"}}
+	examples := inputs{product: true, tests: []string{"examples"}}
+	members := inputs{product: true, tests: []string{"cmd/internal/cli/member", "examples"}}
 	return []suite{
-		target("test-web", code, "npm", "chromium"),
-		target("interop", code, "python3"),
-		target("interop-crate", code, "cargo"),
-		target("examples", code, "python3"),
-		target("examples-full", code, "python3"),
+		target("test-web", product, "npm", "chromium"),
+		target("interop", product, "python3"),
+		target("interop-crate", product, "cargo"),
+		target("examples", examples, "python3"),
+		target("examples-full", examples, "python3"),
 		target("test-coverage", inputs{tests: []string{"cmd/viewstamp/verify"}}),
 		target("test-counterexamples", inputs{tests: []string{"cmd/viewstamp/verify"}}, needsTLC...),
 		target("test-unreduced", inputs{tests: []string{"traces/refine"}}),
 		target("test-faults", storage),
 		target("soak", storage),
-		target("members", code),
-		target("fuzz", code),
+		target("members", members),
+		target("fuzz", inputs{code: true}),
 	}
 }
 
@@ -194,7 +198,10 @@ func pageSuites(fsys fs.FS, files []string) ([]suite, error) {
 				name:     "page/" + name + "/" + strings.TrimSuffix(path.Base(file), ".md"),
 				commands: []string{"make " + place.target + " PAGE=" + page},
 				needs:    place.needs,
-				inputs:   inputs{code: true, sources: []string{file}},
+				inputs: inputs{
+					product: true, tests: []string{"docs"}, sources: []string{file},
+					code: name == "clone", // Those pages run the tests.
+				},
 			})
 		}
 	}
@@ -247,8 +254,10 @@ func cfgSuites(manifest *spec.Manifest) ([]suite, error) {
 			}
 			files = append(files, "spec/manifest/"+cfg.Module+".json", "spec/cfg/"+cfg.Module)
 			at = len(suites)
-			suites = append(suites,
-				suite{name: name, needs: needs, inputs: inputs{sources: append(files, checker...)}})
+			suites = append(suites, suite{
+				name: name, needs: needs, inputs: inputs{sources: append(files, checker...)},
+				oneCore: engine == "tlc", // Only one worker finds the depth that the manifest records.
+			})
 		}
 		suites[at].commands = append(suites[at].commands,
 			"viewstamp check --engine "+engine+" --cfg "+cfg.Name)

@@ -40,7 +40,8 @@ Spec == Init /\ [][Next]_vars
 Agreement ==
   \A r \in Replicas :
     LET R == rep[r]
-    IN /\ R.commit_max <= Len(committed) /\ Has(committed, Prefix(R.log, R.commit_max))
+        known == IF MayBeMisled(R) THEN Certain(R) ELSE R.commit_max
+    IN /\ known <= Len(committed) /\ Has(committed, Prefix(R.log, known))
        /\ Has(committed, R.executing)
 
 \* A checkpoint covers only executed ops. Those, and the ops below a base, are committed.

@@ -42,6 +42,7 @@ BugNames ==
     "core_nack_quorum_minus_one",   \* R12: one nack too few drops an op
     "core_drop_without_nacks",      \* R12: an open op is dropped at once
     "core_last_resort_when_persisted", \* R12: without a body, all votes drop an op under any policy
+    "core_commit_outlives_loss",    \* R12: a replica keeps a commit number that a loss has undone
     "core_merge_kept_over_views",   \* R12: a merged log outlives its view
     "core_nack_faulty",             \* R12: a vote nacks a body that its replica has lost
     "core_nack_in_doubt",           \* R12: a vote nacks an op that it may have acknowledged

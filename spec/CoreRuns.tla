@@ -51,7 +51,7 @@ Deposed == Three \o Prepare(0) \o Elect(1, 2) \o Start(1)
 \* View 1 has then committed another op in its place.
 Superseded == Deposed \o Prepare(1) \o CatchUp(2) \o Commit(1)
 \* Replica 1 has lost the body of the committed op, and votes with replica 2, which never had it.
-Rotten == Committed \o LoseBody(1) \o Elect(1, 2)
+Corrupted == Committed \o LoseBody(1) \o Elect(1, 2)
 \* Faults have struck both copies of the committed op, and all replicas vote.
 Gone == Committed \o LoseBody(0) \o Damage(1) \o ElectAll
 \* Replica 1 has lost its log, has adopted the header of the committed op again, and votes.
@@ -93,13 +93,15 @@ Runs == [
     Three \o Prepare(0) \o Prepare(0) \o Elect(1, 2) \o Start(1) \o Join(2) \o Replicate(1, 2)
     \o Elect(2, 0) \o Merge(2) \o Fill(2) \o Fill(2) \o Lead(2),
   one_quorum |-> Three \o Create(3) \o Replicate(0, 3) \o Elect(1, 2) \o Start(1),
-  nack_quorum_minus_one |-> Rotten \o Start(1),
-  drop_without_nacks |-> Rotten \o Start(1),
+  nack_quorum_minus_one |-> Corrupted \o Start(1),
+  drop_without_nacks |-> Corrupted \o Start(1),
   last_resort_when_persisted |-> Gone \o Start(1),
+  commit_outlives_loss |->
+    Committed \o Learn(2) \o Damage(0) \o Damage(1) \o ElectAll \o Start(1) \o Join(2),
   merge_kept_over_views |->
     Three \o Prepare(0) \o Elect(1, 2) \o Merge(1) \o Leave(1) \o Lead(1) \o Elect(2, 0)
     \o Merge(2) \o Fill(2) \o Lead(2),
-  nack_faulty |-> Rotten,
+  nack_faulty |-> Corrupted,
   nack_in_doubt |-> Readopted,
   untrusted_nacks |-> Gone \o Merge(1),
   untrusted_counts |-> Committed \o Damage(1) \o Elect(1, 2) \o Start(1),

@@ -145,6 +145,12 @@ Ends(log, v) == First(ChangeOf(log)) > First(v)
 CommittedBy(v, op) == op = 0 \/ \E u \in 0..v : op <= msgs[u].commit
 Settled(log, op, v) == op <= Len(log) /\ Has(committed, Prefix(log, op)) /\ CommittedBy(v, op)
 StartOf(v) == CHOOSE log \in msgs[v].logs : TRUE
+\* During a view change, a replica may still take ops for committed that a power loss has taken.
+\* It is certain only of those that it has executed or installs, and of those below its base.
+MayBeMisled(R) == Replicated /\ R.status = "view_change"
+Certain(R) ==
+  LET handed == Larger(Len(R.executing), Len(R.installing))
+  IN Smaller(R.commit_max, Larger(Larger(R.base, R.commit_min), handed))
 \* The ops at which a log may begin.
 Bases(low, high) == IF Checkpoints THEN low..high ELSE {0}
 

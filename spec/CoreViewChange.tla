@@ -13,9 +13,18 @@ Choose(v, log) == IF log \in msgs[v].logs THEN msgs
                   ELSE [msgs EXCEPT ![v].logs = @ \cup {log}, ![v].tip = log]
 
 MayComplete(R, kind) == R.pending.kind = kind /\ R.tip = R.log /\ R.fetching = <<>>
+
+\* A backup hears that op 5 is committed, but never gets it. A power loss takes op 5 from the other
+\* replicas, and the next view gives its number to a new op; see Surviving. The backup must not take
+\* that op for committed. It notices the loss because the new log has no op 5 of an earlier view. R12.
+OutlivesLoss(R) ==
+  LET log == R.pending.log IN
+  /\ MayBeMisled(R) /\ R.commit_max > 0 /\ ~Bug("core_commit_outlives_loss")
+  /\ R.commit_max > Len(log) \/ log[R.commit_max].view > R.log_view
+\* The commit number with which a replica puts its pending log into effect.
+NewCommit(R) == Larger(IF OutlivesLoss(R) THEN Certain(R) ELSE R.commit_max, R.pending.commit)
 \* A new log may begin at any op that the replica knows to be committed.
-NewBases(R) == Bases(R.checkpoint,
-                     Smaller(Len(R.pending.log), Larger(R.commit_max, R.pending.commit)))
+NewBases(R) == Bases(R.checkpoint, Smaller(Len(R.pending.log), NewCommit(R)))
 
 InView(R, status) ==
   [R EXCEPT !.status = status, !.view = R.pending.view, !.promised = R.pending.view,
@@ -36,7 +45,7 @@ WithLog(R, status, base) ==
       known == IF Bug("core_doubt_ends_below_base") THEN 0 ELSE R.commit_max
   IN [InView(R, status) EXCEPT
         !.log_view = p.log_view, !.log = log, !.tip = log, !.base = base,
-        !.commit_max = Larger(@, p.commit), !.faulty = @ \cap missing,
+        !.commit_max = NewCommit(R), !.faulty = @ \cap missing,
         !.doubtful = { e \in missing \ R.faulty :
                          e \in R.doubtful \/ doubts_all \/ Len(e) <= known },
         !.untrusted = FALSE, !.wiped = FALSE, !.detached = {}, !.abstained = 0,
@@ -230,7 +239,7 @@ BeginLead(r) ==
 Lead(r) ==
   LET R == rep[r]
       log == R.pending.log
-      known == Larger(R.commit_max, R.pending.commit) IN
+      known == NewCommit(R) IN
   /\ MayComplete(R, "Lead")
   /\ \E base \in NewBases(R), commit \in known..(IF Checkpoints THEN Len(log) ELSE known) :
        /\ base <= R.commit_min /\ (commit > known => Settled(log, commit, R.view))

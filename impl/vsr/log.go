@@ -202,6 +202,25 @@ func (r *Replica) refusesLog(l log) Refusal {
 	return 0
 }
 
+// forgetLostCommits runs before a replica in a view change adopts a log. It lowers commit max if
+// the group has lost the op of that number.
+//
+// For example, a backup hears that op 5 is committed, but never gets it. Under PolicyReplicated a
+// power loss may take op 5 from the other replicas, and the next view then gives its number to a
+// new op. The backup would execute that op before it commits. It notices the loss because the log
+// has no op 5 of an earlier view. R12; spec/CoreViewChange.tla OutlivesLoss.
+func (r *Replica) forgetLostCommits(adopted log) {
+	op := r.commitMax
+	lost := op > adopted.head() || adopted.has(op) && adopted.at(op).View > r.logView
+	if !lost || r.config.Policy != PolicyReplicated || r.status != StatusViewChange {
+		return
+	}
+	r.commitMax = max(r.log.base.Op, r.handedOut())
+	if r.installing() {
+		r.commitMax = max(r.commitMax, r.transfer.target.Op)
+	}
+}
+
 // adoptLog replaces the log, once the new log is durable. It is the only place where ops leave the
 // log or change (R7). The new log must contain every executed op, or the cluster has lost an
 // acknowledged write.
@@ -211,6 +230,7 @@ func (r *Replica) adoptLog(adopted log) {
 			op, adopted.head())
 	}
 	r.adoptMissing(adopted)
+	r.forgetLostCommits(adopted)
 	r.log = adopted.clone()
 	r.commitMax = max(r.commitMax, adopted.base.Op) // what lies below a base is committed
 }

@@ -149,3 +149,39 @@ func TestRepairAsksFirstForWhatTheCommitWalkNeeds(t *testing.T) {
 		}
 	}
 }
+
+// Backup r2 hears that op 1 is committed, and never gets it. A power loss takes it from the others.
+func TestACommitNumberEndsWithTheOpsThatAPowerLossHasTaken(t *testing.T) {
+	t.Parallel()
+	for name, tc := range map[string]struct {
+		// views has the view of each op in the log of view 1.
+		views []wire.View
+		want  wire.Op
+	}{
+		"the op has survived":         {views: []wire.View{0}, want: 1},
+		"the new log ends below it":   {want: 0},
+		"a new op has got its number": {views: []wire.View{1}, want: 0},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			r := running(t, 2)
+			r.config.Policy = PolicyReplicated
+			r.Step(Receive{Message: &wire.Commit{Commit: 1}})
+			require.Equal(t, wire.Op(1), r.Standing().CommitMax)
+			r.Step(Receive{Message: &wire.StartViewChange{View: 1, Replica: 1}})
+			r.Step(SuperblockStored{Superblock: Superblock{View: 1}})
+
+			start := &wire.StartView{View: 1, Replica: 1}
+			for _, view := range tc.views {
+				p := &wire.Prepare{Header: wire.PrepareHeader{Op: 1, View: view, Operation: 240}}
+				p.Seal()
+				start.Headers = append(start.Headers, p.Header)
+			}
+			r.Step(Receive{Message: start})
+			r.Step(StateStored{LogView: 1})
+			r.Step(SuperblockStored{Superblock: Superblock{View: 1, LogView: 1}})
+			require.Equal(t, StatusNormal, r.Standing().Status)
+			require.Equal(t, tc.want, r.Standing().CommitMax)
+		})
+	}
+}

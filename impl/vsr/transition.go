@@ -125,8 +125,8 @@ func (r *Replica) takeEffect() {
 	r.view = t.view
 	r.learnVoters()
 	if t.hasLog {
-		r.logView = t.logView
 		r.adoptLog(t.log)
+		r.logView = t.logView
 		r.lost = lostDisk{}
 	}
 	r.pipeline = nil

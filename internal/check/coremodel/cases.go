@@ -88,7 +88,7 @@ var viewDisjuncts = []disjunct{
 	}},
 	{SendVote, "untrusted", func(t *transition) bool { return t.before.Untrusted }},
 	{Lead, "settled", func(t *transition) bool {
-		return t.Commit > max(t.before.CommitMax, t.before.Pending.Commit)
+		return t.Commit > t.NewCommit(t.before)
 	}},
 	{BeginAdopt, "own_view", func(t *transition) bool {
 		return t.before.Status == Normal && t.View == t.before.View

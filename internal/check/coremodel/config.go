@@ -49,6 +49,7 @@ type Bugs struct {
 	CoreNackQuorumMinusOne                 bool
 	CoreDropWithoutNacks                   bool
 	CoreLastResortWhenPersisted            bool
+	CoreCommitOutlivesLoss                 bool
 	CoreMergeKeptOverViews                 bool
 	CoreNackFaulty                         bool
 	CoreNackInDoubt                        bool

@@ -70,9 +70,14 @@ func (s *State) ViolationsAfter(step *Step) []Violation {
 func (s *State) checkReplica(replica int) (all []Violation) {
 	r := &s.Replicas[replica]
 	known := r.Log.Prefix(r.CommitMax)
-	if r.CommitMax > s.Committed.Len() || !s.Committed.Has(known) || !s.Committed.Has(r.Executing) {
+	claimed := r.CommitMax
+	if s.mayBeMisled(r) {
+		claimed = r.certain()
+	}
+	isPrefix := claimed <= s.Committed.Len() && s.Committed.Has(r.Log.Prefix(claimed))
+	if !isPrefix || !s.Committed.Has(r.Executing) {
 		all = violation("Agreement", "replica %d takes its log for committed up to op %d, and the "+
-			"committed log of %d ops is another one", replica, r.CommitMax, s.Committed.Len())
+			"committed log of %d ops is another one", replica, claimed, s.Committed.Len())
 	}
 	if r.Checkpoint > min(r.Base, r.CommitMin) || max(r.Base, r.CommitMin) > known.Len() {
 		all = append(all, violation("InOrder", "replica %d has checkpoint %d, base %d, commit_min %d, "+

@@ -33,7 +33,7 @@ func (s *State) beginViewChange(r *Replica, step *Step) Refusal {
 
 // mayComplete returns why a step cannot put the pending change into effect. A new log begins above
 // step.Base.
-func (r *Replica) mayComplete(step *Step) Refusal {
+func (s *State) mayComplete(r *Replica, step *Step) Refusal {
 	switch p := &r.Pending; {
 	case p.Kind != step.Kind:
 		return "the replica has not begun to write that change"
@@ -45,10 +45,30 @@ func (r *Replica) mayComplete(step *Step) Refusal {
 		return ""
 	case step.Base < r.Checkpoint || step.Base > p.Log.Len():
 		return "the base is not between the checkpoint and the head"
-	case step.Base > max(r.CommitMax, p.Commit):
+	case step.Base > s.NewCommit(r):
 		return "the base is not known to be committed"
 	}
 	return ""
+}
+
+// NewCommit returns the commit number with which a replica puts its pending log into effect. That
+// is lower than its present one if a power loss has taken ops which it takes for committed.
+func (s *State) NewCommit(r *Replica) Op {
+	known, log := r.CommitMax, r.Pending.Log
+	if s.mayBeMisled(r) && known > 0 && !s.Bugs.CoreCommitOutlivesLoss {
+		if e := log.Prefix(known); known > log.Len() || e.Len() == known && e.View > r.LogView {
+			known = r.certain()
+		}
+	}
+	return max(known, r.Pending.Commit)
+}
+
+// mayBeMisled reports whether a replica may take ops for committed that a power loss has taken.
+func (s *State) mayBeMisled(r *Replica) bool { return s.Replicated && r.Status == ViewChange }
+
+// certain returns the last op that no power loss can have taken, as far as a replica knows.
+func (r *Replica) certain() Op {
+	return min(r.CommitMax, max(r.Base, r.CommitMin, r.Executing.Len(), r.Installing.Len()))
 }
 
 // complete puts the pending change into effect.
@@ -62,8 +82,8 @@ func (s *State) complete(r *Replica, status Status, base Op) {
 	}
 	if p.ChangesLog() {
 		r.Faulty, r.Doubtful = s.marksIn(r, p.Log, base)
+		r.CommitMax = s.NewCommit(r)
 		r.LogView, r.Log, r.Tip, r.Base = p.LogView, p.Log, p.Log, base
-		r.CommitMax = max(r.CommitMax, p.Commit)
 		r.Untrusted, r.Wiped, r.Detached, r.Abstained = false, false, nil, 0
 		r.Refused, r.Intact = nil, nil
 	}
@@ -88,7 +108,7 @@ func (s *State) marksIn(r *Replica, log *Entry, base Op) (faulty, doubtful Set) 
 }
 
 func (s *State) enterViewChange(r *Replica, step *Step) Refusal {
-	if refusal := r.mayComplete(step); refusal != "" {
+	if refusal := s.mayComplete(r, step); refusal != "" {
 		return refusal
 	}
 	s.complete(r, ViewChange, 0)
@@ -205,7 +225,7 @@ func (s *State) beginAdoptMerged(r *Replica, _ *Step) Refusal {
 }
 
 func (s *State) adoptMerged(r *Replica, step *Step) Refusal {
-	if refusal := r.mayComplete(step); refusal != "" {
+	if refusal := s.mayComplete(r, step); refusal != "" {
 		return refusal
 	}
 	merged := r.Merged.withBase(step.Base)
@@ -232,10 +252,10 @@ func (s *State) beginLead(r *Replica, _ *Step) Refusal {
 
 // lead starts the view with the commit number step.Commit.
 func (s *State) lead(r *Replica, step *Step) Refusal {
-	if refusal := r.mayComplete(step); refusal != "" {
+	if refusal := s.mayComplete(r, step); refusal != "" {
 		return refusal
 	}
-	known := max(r.CommitMax, r.Pending.Commit)
+	known := s.NewCommit(r)
 	switch {
 	case step.Base > r.CommitMin:
 		return "the log has a hole"
@@ -282,7 +302,7 @@ func (s *State) beginAdopt(r *Replica, step *Step) Refusal {
 }
 
 func (s *State) adopt(r *Replica, step *Step) Refusal {
-	if refusal := r.mayComplete(step); refusal != "" {
+	if refusal := s.mayComplete(r, step); refusal != "" {
 		return refusal
 	}
 	s.complete(r, Normal, step.Base)
@@ -319,7 +339,7 @@ func (s *State) beginEpoch(r *Replica, step *Step) Refusal {
 }
 
 func (s *State) enterEpoch(r *Replica, step *Step) Refusal {
-	if refusal := r.mayComplete(step); refusal != "" {
+	if refusal := s.mayComplete(r, step); refusal != "" {
 		return refusal
 	}
 	s.complete(r, ViewChange, step.Base)

@@ -72,8 +72,9 @@ var brokenInCore = map[string]string{
 	"read_too_early":                              "AnswerRead/FreshReads",
 }
 
-// beyondCoreProof shows only if a whole quorum votes with damage, which the proof excludes.
-const beyondCoreProof = "core_last_resort_when_persisted"
+// beyondCoreProof has the mutants that show only if a whole quorum votes with damage, which the
+// proof excludes.
+var beyondCoreProof = []string{"core_last_resort_when_persisted", "core_commit_outlives_loss"}
 
 // provesInCore reports whether the solver proves one obligation of Core with some mutants on.
 func provesInCore(t *testing.T, solver *Solver, name string, bugs ...string) bool {
@@ -97,7 +98,7 @@ func TestEachMutantOfCoreLeavesAnObligationOpen(t *testing.T) {
 	mutants, err := spec.Mutants("Core")
 	require.NoError(t, err)
 	for _, mutant := range mutants {
-		if mutant.Name == beyondCoreProof {
+		if slices.Contains(beyondCoreProof, mutant.Name) {
 			continue
 		}
 		name := brokenInCore[mutant.Name]

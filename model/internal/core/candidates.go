@@ -140,7 +140,7 @@ func (c *Config) viewCandidates(s *State, next step, try func(step)) {
 		coremodel.EnterEpoch:
 		c.withBases(next, try)
 	case coremodel.Lead:
-		known := max(r.CommitMax, r.Pending.Commit)
+		known := s.NewCommit(r)
 		for next.Commit = known; next.Commit <= max(known, c.lastBase()); next.Commit++ {
 			c.withBases(next, try)
 		}

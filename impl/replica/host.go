@@ -146,6 +146,7 @@ type Host struct {
 	outage     outage
 	divergence divergence
 	retention  retention
+	unsynced   unsynced
 	// executedMembers is a part of the replicated state, like the client table.
 	executedMembers *members.List
 
@@ -305,6 +306,8 @@ func (h *Host) Complete(done Completion) {
 	case done.read != nil:
 		done.read.done(done.read.results)
 		h.run()
+	case done.message != nil:
+		h.sendSynced(done.message)
 	case done.input != nil:
 		h.step(done.input)
 		h.receiveEarly()
@@ -440,7 +443,10 @@ func (h *Host) apply(in vsr.Input) {
 	}
 	out := h.core.Step(in)
 	h.checkDivergence(in)
-	if _, changed := in.(vsr.SuperblockStored); changed {
+	if stored, changed := in.(vsr.SuperblockStored); changed {
+		if sb := stored.Superblock; sb.LogView == sb.View {
+			h.unsynced.stored = false // The state record of the new log has synced all before it.
+		}
 		h.adopted()
 		h.askForViewStart()
 	}
@@ -463,7 +469,10 @@ func (h *Host) carryOut(out *vsr.Output) {
 		h.storage.storeSuperblock(h.group, *out.StoreSuperblock, h.core.Standing().CommitMax)
 	}
 	for _, e := range out.Messages {
-		h.sendTo(e.To, e.Message)
+		h.sendFromCore(e)
+	}
+	if len(out.StorePrepares) > 0 && !h.syncsPrepares() { // Those messages had none of them.
+		h.unsynced.stored = true
 	}
 	for _, read := range out.Reads {
 		h.read(read)

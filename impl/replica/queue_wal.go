@@ -67,8 +67,8 @@ type walQueue struct {
 	batches, syncs, released, moved int
 }
 
-// logJob is a record to append. If then is set, it has no record: it is a checkpoint that waits for
-// the sync of all earlier records.
+// logJob is a record to append. A job without a record waits for the sync of all earlier records. It
+// is the checkpoint in then, or the message in done.
 type logJob struct {
 	record  wal.Record
 	durable bool // The job completes only after a sync.
@@ -150,6 +150,8 @@ func (l *walQueue) tick(bounds wal.Bounds) {
 		wake.Up(l.wake)
 	}
 }
+
+func (j *logJob) hasRecord() bool { return j.record.Kind != 0 }
 
 // storePrepares queues prepares. If durable is set, they complete only after a sync. executed is
 // the group's last executed op.

@@ -113,7 +113,7 @@ func (s *Storage) append(batch []logJob) (appended, held []logJob, err error) {
 	records := make([]wal.Record, 0, len(batch))
 	durable := false
 	for _, job := range batch {
-		if job.then == nil {
+		if job.hasRecord() {
 			records = append(records, job.record)
 			durable = durable || job.durable
 		}
@@ -138,11 +138,11 @@ func (s *Storage) append(batch []logJob) (appended, held []logJob, err error) {
 		if s.refusesEarly(job, &refused) {
 			continue
 		}
-		if job.then == nil {
+		if job.hasRecord() {
 			err = s.write(job.durable, job.record)
 		}
 		switch {
-		case job.then != nil || err == nil:
+		case !job.hasRecord() || err == nil:
 			appended = append(appended, job)
 		case errors.Is(err, wal.ErrFull):
 			held = append(held, job)
@@ -201,7 +201,7 @@ func (l *walQueue) splitBlocked(batch []logJob) (free, waiting []logJob) {
 // mustWait reports whether a job must wait behind held jobs. A prepare always must. A state record
 // waits only behind another of its group. It may overtake prepares, because it ends below them.
 func mustWait(held []logJob, job *logJob) bool {
-	if len(held) == 0 || job.then != nil {
+	if len(held) == 0 || !job.hasRecord() {
 		return false
 	}
 	if job.record.Kind == wal.KindPrepare {

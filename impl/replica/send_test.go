@@ -1,0 +1,45 @@
+package replica_test
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/impl/replica"
+	"github.com/viewstamp/viewstamp/impl/vsr"
+	"github.com/viewstamp/viewstamp/impl/wal"
+	"github.com/viewstamp/viewstamp/impl/wire"
+)
+
+// Replica 2 adopts a log whose newest ops the others have only in their page caches. They lose power
+// before it has repaired any of those ops.
+func TestAGroupGoesOnAfterAPowerLossThatFollowsAnAdoption(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, vsr.PolicyReplicated, 1)
+	c.config = func(config *replica.Config) { config.Suffix = 2 }
+	kernel := wire.Uint128{Lo: 1}
+	c.options = func(o *replica.Options) {
+		o.Kernel = kernel
+		o.Bounds = wal.Bounds{UnflushedTicks: 1000, UnflushedBytes: 1 << 20}
+	}
+	c.boot()
+	session := c.register(0)
+	c.processes[2].kill(false)
+	c.writes(session, 1, 6)
+	c.drop = func(m wire.Message) bool { return m.Command() == wire.CommandRepairPrepare }
+	c.processes[2].boot()
+	c.ticks(20)
+	require.Equal(t, c.processes[0].hosts[0].Standing().Head, c.processes[2].hosts[0].Standing().Head)
+
+	c.drop, kernel = nil, wire.Uint128{Lo: 2}
+	for _, p := range c.processes[:2] {
+		p.kill(true)
+	}
+	for _, p := range c.processes[:2] {
+		p.boot()
+	}
+	c.ticks(3000)
+	for _, p := range c.processes {
+		require.Equal(t, vsr.StatusNormal, p.hosts[0].Standing().Status, "replica %d", p.id)
+	}
+}

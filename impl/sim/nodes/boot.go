@@ -65,6 +65,7 @@ func (p *process) handleBootError(err error) {
 		p.newDisk()
 		p.RestartAfter(1)
 	case errors.Is(err, storage.ErrFull): // The process exits, and is restarted.
+		s.check.checkSparesGivenUp(p, err)
 		p.Up = true
 		p.Crash(false)
 	default:
@@ -132,6 +133,7 @@ func (p *process) startBroker() error {
 	if err != nil {
 		return fmt.Errorf("boot storage: %w", err)
 	}
+	p.s.check.checkSalvage(p)
 	p.incarnation = newIncarnation(p)
 	p.broker = p.newBroker()
 	if err := p.broker.Start(); err != nil {

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/viewstamp/viewstamp/impl/replica"
+	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	lin "github.com/viewstamp/viewstamp/linearizability"
 )
@@ -55,6 +57,17 @@ func (c *checker) followLoss(group wire.GroupID, view wire.View, head wire.Op) {
 			client.knownNumber = -1
 		}
 	}
+}
+
+// mayBeMisled reports whether a replica takes an op for committed that it has not executed, and that
+// a power loss may have taken. As primary-elect it then refuses the votes, and the next one starts
+// the view.
+func (c *checker) mayBeMisled(h *replica.Host) bool {
+	w, now := c.groups[h.Group()], h.Standing()
+	if now.Status != vsr.StatusViewChange || now.CommitMax == now.CommitMin || len(w.uncached) == 0 {
+		return false
+	}
+	return int(now.CommitMax) > len(w.log) || w.log[now.CommitMax-1].at < c.cacheLostAt
 }
 
 // checkSetAside requires that a process reports lost ops only if a power loss can have taken some.

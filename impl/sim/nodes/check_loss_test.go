@@ -24,7 +24,7 @@ func withUnsyncedOps(t *testing.T, policy vsr.Policy) *simulation {
 	t.Cleanup(s.release)
 	shape, bounds := &s.plan.shape, &s.plan.space.bounds
 	s.plan.modelled, s.plan.atlas, s.plan.settings = false, atlas{}, settings{dataLane: true}
-	s.plan.space, s.plan.clients, s.plan.outages = space{}, clientPlan{absenceTicks: 400}, true
+	s.plan.space, s.plan.clients, s.plan.typical = space{}, clientPlan{absenceTicks: 400}, true
 	shape.workloads[1], shape.policies[1] = partitionLog{}, policy
 	shape.checkpointOps, shape.logFileBytes = 1<<20, 1<<20
 	shape.PacketMean, shape.diskTicks, shape.thinkTicks, bounds.UnflushedTicks = 0, 1, 1, 1000

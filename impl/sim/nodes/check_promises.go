@@ -37,6 +37,7 @@ func (c *checker) checkPromise(p *process, group wire.GroupID, view wire.View, i
 		id.Op <= w.durable[p.ID].Checkpoint.Op {
 		return
 	}
+	c.checkSyncedEnough(p, group, id)
 	if _, err := p.storage.Read(group, id); err != nil {
 		c.s.fail(FailPromise, "process %d, group %d: claims to hold op %d, but cannot read it: %v",
 			p.ID, group, id.Op, err)

@@ -141,6 +141,17 @@ func provesGapSynced(batches []walread.Batch) bool {
 	return last.Synced+1 >= batches[0].Sequence
 }
 
+// checkSparesGivenUp runs when a process exits because its disk is full. If its storage has not even
+// opened, it must have deleted the WAL's spare files first. A node on a full disk could otherwise
+// never start, and so never free any space (R17).
+func (c *checker) checkSparesGivenUp(p *process, err error) {
+	names, _ := p.Disk.List(datadir.Log) // After an error the list is empty.
+	isSpare := func(name string) bool { return path.Ext(name) == ".spare" }
+	if p.storage == nil && slices.ContainsFunc(names, isSpare) {
+		c.s.fail(FailBoot, "process %d: keeps spare files, and does not boot: %v", p.ID, err)
+	}
+}
+
 // checkRecovery requires that a boot has adopted exactly the expected batches and the newer
 // superblock. The boot may report an orphaned or foreign batch only if the disk has a leftover one.
 func (c *checker) checkRecovery(p *process, f expectedRecovery) {

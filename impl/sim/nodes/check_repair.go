@@ -1,8 +1,6 @@
 package nodes
 
 import (
-	"slices"
-
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
@@ -65,7 +63,7 @@ func (c *checker) checkPrimaryRepair(p *process, m *wire.RequestPrepares, now vs
 // before any later one (R9).
 func (c *checker) checkRepairOrder(p *process, m *wire.RequestPrepares, now vsr.Standing) {
 	next := now.CommitMin + 1
-	for slices.Contains(c.groups[m.Group].changes, next) { // It is executed with the op after it.
+	for c.groups[m.Group].mayChangeAt(next) { // It is executed with the op after it.
 		next++
 	}
 	if now.Leads || now.Status != vsr.StatusNormal || now.Stop != vsr.StopMissingBody ||

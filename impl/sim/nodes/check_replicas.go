@@ -64,8 +64,8 @@ type groupRecord struct {
 	prepared map[viewOp]wire.Checksum
 	// framePrefixes has the first bytes of each prepare's frame. The checker searches disks for them.
 	framePrefixes map[wire.PrepareID][]byte
-	// changes are the ops at which some view has prepared a change of voters.
-	changes []wire.Op
+	// changes are the prepares that change the voters.
+	changes []wire.PrepareID
 	// foundAt caches where on each disk those bytes were last found.
 	foundAt [processesMax]map[wire.PrepareID]memdisk.Found
 	// acknowledged is the highest op that any reply to a client has shown.
@@ -100,6 +100,8 @@ type groupRecord struct {
 	excusedThrough [processesMax]wire.Op
 	// uncached has the copies of prepares that were unsynced when a page cache was lost.
 	uncached map[uncachedCopy]bool
+	// readAt is the tick at which a primary last took a linearizable read.
+	readAt int
 	// losses counts how often the group has gone on without executed ops.
 	losses int
 	// lostAt is the history's time of the last such loss.
@@ -269,6 +271,9 @@ func (c *checker) checkSuperblock(p *process) {
 		if now.LogView > was.LogView {
 			c.checkStateRecord(p, now.Group)
 		}
+		if now.Checkpoint.Op > was.Checkpoint.Op {
+			c.checkCoveredOpSynced(p, now.Group, now.Checkpoint.Op)
+		}
 		c.compareCheckpoint(p, now.Group, now.Checkpoint)
 	}
 	for group, w := range c.groups {
@@ -338,6 +343,7 @@ func (c *checker) onSend(p *process, group wire.GroupID, m wire.Message) {
 		c.checkViewMonotonic(p, group, m.View, m.Command())
 	case *wire.StartView:
 		w.heads.noteStartView(m)
+		c.checkLogSynced(p, group, m.Headers)
 		if !members.Opens(m.View) { // An opening log is committed, so it promises nothing.
 			c.checkViewDurable(p, group, m.View, m.Command())
 		}
@@ -363,12 +369,17 @@ func (c *checker) checkPrimaryCommit(p *process, group wire.GroupID, at viewOp) 
 // notePrepare records the first bytes of a prepare's frame, and whether it changes the voters.
 func (w *groupRecord) notePrepare(p *wire.Prepare) {
 	id := p.Header.ID()
-	if _, is := members.Change(&p.Header); is && !slices.Contains(w.changes, id.Op) {
-		w.changes = append(w.changes, id.Op)
+	if _, is := members.Change(&p.Header); is && !slices.Contains(w.changes, id) {
+		w.changes = append(w.changes, id)
 	}
 	if w.framePrefixes[id] == nil {
 		w.framePrefixes[id] = wire.AppendPrepareHeader(nil, &p.Header)[:framePrefixBytes]
 	}
+}
+
+// mayChangeAt reports whether some view has prepared a change of voters at an op.
+func (w *groupRecord) mayChangeAt(op wire.Op) bool {
+	return slices.ContainsFunc(w.changes, func(id wire.PrepareID) bool { return id.Op == op })
 }
 
 // checkStored requires that a prepare which a process vouches for is on its disk, as the group's

@@ -157,4 +157,5 @@ func (w *executionObserver) observe(h *wire.PrepareHeader) {
 		*places = make([]request, 0, len(of.requestsByOp[h.Op-1]))
 	}
 	*places, *newest = append(*places, asked), asked
+	s.noteForEviction(w.group, asked)
 }

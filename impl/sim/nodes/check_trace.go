@@ -78,6 +78,10 @@ func (s *simulation) observer(p *process, group wire.GroupID) func(vsr.Event) {
 		if e.Action == vsr.ActionBecomePrimary {
 			s.check.followLoss(group, e.View, e.Op)
 		}
+		if e.Action == "ReceiveRead" {
+			s.check.groups[group].readAt = s.schedule.Now
+		}
+		s.check.checkCorruptionIsReal(p, group, &e)
 		p.reachState(group, &e)
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/runtime/members"
 )
 
 // viewHeads records how far the log of each view reaches, by the StartView messages and prepares of
@@ -30,6 +31,9 @@ func (h viewHeads) notePrepared(view wire.View, op wire.Op) {
 // noteStartView records the log in a StartView. The first one of a view shows what it has
 // inherited.
 func (h viewHeads) noteStartView(m *wire.StartView) {
+	if members.Opens(m.View) && len(m.Headers) == 0 {
+		return // It only names an epoch, whose opening log the sender no longer has.
+	}
 	top, inherited := h[m.View], m.Base.Op
 	top.op = max(top.op, m.Base.Op)
 	for i := range m.Headers {

@@ -35,6 +35,10 @@ type walRecord struct {
 	unsyncedBytes int64
 	// idleTicks counts the process's ticks since the last job on the WAL.
 	idleTicks int
+	// writeRefused is set during a job in which a write has found the disk full.
+	writeRefused bool
+	// refusedAfter is the batch that was the newest at the end of the last such job.
+	refusedAfter uint64
 	// untrustedSince has the groups whose logs the last boot reported as untrusted. The value is the
 	// batch that was the newest when that began.
 	untrustedSince map[wire.GroupID]uint64
@@ -117,6 +121,9 @@ func (c *checker) afterLogWork(p *process) {
 			p.ID, t.unsyncedBytes, most)
 	}
 	c.readNewBatches(p)
+	if t.writeRefused { // A move that fails leaves copies, which promise nothing and need no sync.
+		t.writeRefused, t.refusedAfter, t.unsyncedBytes = false, t.newest.Sequence, 0
+	}
 	if t.unsyncedBytes > most && p.Disk.Flushed(t.newest.At.Path) {
 		t.unsyncedBytes = 0
 	}
@@ -133,12 +140,14 @@ func (c *checker) afterLogWork(p *process) {
 	}
 }
 
-// checkSyncMarker runs at each tick. An idle WAL must not end with a prepare, if its file has space
-// for a sync marker. Recovery would take the corruption of that prepare for a torn write (R14).
+// checkSyncMarker runs at each tick. An idle WAL must not end with a prepare, if its file and its
+// disk have space for a sync marker. Recovery would take the corruption of that prepare for a torn
+// write (R14).
 func (c *checker) checkSyncMarker(p *process) {
 	t := &p.wal
 	t.idleTicks++
-	if t.idleTicks != replica.RestTicks || p.storage.Ready(replica.LaneLog) {
+	if t.idleTicks != replica.RestTicks || p.storage.Ready(replica.LaneLog) ||
+		t.refusedAfter == t.newest.Sequence {
 		return
 	}
 	extends := func(x walread.Record) bool { return x.Kind == wal.KindPrepare && !x.Fill }

@@ -163,7 +163,10 @@ func TestASnapshotMayBeRewrittenWithTheSameBytes(t *testing.T) {
 // A batch whose first index has rotted is read by the one at its end.
 func TestABatchIsReadByEitherIndex(t *testing.T) {
 	t.Parallel()
-	_, p := warmedUp(t)
+	s, p := warmedUp(t)
+	for len(p.wal.live) <= 3 {
+		s.tick()
+	}
 	before, broken := walread.Log(p.Disk)
 	require.Empty(t, broken)
 	require.Greater(t, len(before), 3)

@@ -35,7 +35,7 @@ func (p *plan) drawClients(random random, calm bool) {
 	if !calm {
 		f.sticky, f.fillLinks = random.Pick(0, 2, 16), random.Chance(1, 4)
 	}
-	if p.hasMetadata() && !calm && p.season != SeasonCramped && random.Chance(1, 2) {
+	if p.hasMetadata() && !calm && p.season != SeasonCramped && random.Chance(3, 4) {
 		f.connections = min(p.shape.clients-1, random.Pick(2, 6, 12))
 		p.shape.capacity += 2 * f.connections
 	}

@@ -5,8 +5,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/viewstamp/viewstamp/impl/datadir"
 	"github.com/viewstamp/viewstamp/impl/replica"
 	"github.com/viewstamp/viewstamp/impl/sim/nodes/internal/walread"
+	"github.com/viewstamp/viewstamp/impl/storage"
 	"github.com/viewstamp/viewstamp/impl/superblock"
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wal"
@@ -69,6 +71,15 @@ func TestEachCheckOfRoomAndOfPartitionsFails(t *testing.T) {
 		"a copy of its superblock has view 7": func(s *simulation, p *process) {
 			newer := []superblock.GroupState{{VsrState: superblock.VsrState{View: 7}}}
 			s.check.checkRecovery(p, expectedRecovery{superblock: superblock.Record{Groups: newer}})
+		},
+		"keeps spare files": func(s *simulation, p *process) {
+			_, _ = p.Disk.Create(datadir.Log + "/1.spare")
+			p.storage = nil
+			s.check.checkSparesGivenUp(p, storage.ErrFull)
+		},
+		"only crashes have struck its WAL": func(s *simulation, p *process) {
+			corrupt := &vsr.Choices{Faulty: make([]wire.Checksum, 1)}
+			s.check.checkCorruptionIsReal(p, 0, &vsr.Event{Action: vsr.ActionRestart, Choices: corrupt})
 		},
 		"has asked 5 times": func(s *simulation, p *process) {
 			for range 5 {

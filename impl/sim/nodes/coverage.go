@@ -27,27 +27,25 @@ const uncommonSeeds = 500
 // example, an event in 3 % of the seeds is required of 500 seeds, and not of 100. "make
 // test-coverage" measures the rates, and names each row that is in the wrong class.
 
-// uncommonRows lists the rows that about 2 % to 10 % of the seeds have. The lasting faults, the
+// uncommonRows lists the rows that about 3 % to 15 % of the seeds have. The lasting faults, the
 // eras, the points and the operations of the workload planes are uncommon too.
 var uncommonRows = []string{
 	"flooded", "rush", "power_loss_unflushed", "torn_write", "crash_in_move", "leave_group", "purge",
 	vsr.OutcomeBlocked.String(), lostQuorum, "unpaired_snapshot", "gap_in_state", "forked_snapshot",
 	"forked_base", "lost_batches", "foreign_snapshot", "rotten_snapshot", "older_snapshot",
 	"use_after_failed_flush", "flood_of_copies", brokerLeft, brokerHandover, "crowded", hostLoss,
-	raiseLevel, "member_concurrent", "member_reply_lost", "disk_replaced", "lost_write",
-	"forked_record", "lost_log_view",
+	raiseLevel, "member_reply_lost", "disk_replaced", "forked_record", "lost_log_view",
+	"rot_oldest", "rot_snapshot", "rot_segment", "crash_when_full", "crash_in_restore", "solo_wipe",
+	vsr.OutcomeAwaitingRepair.String(), statusName(replica.StatusApplied), brokerEvicted,
+	brokerExpired, wal.Orphaned.String(), "delete_segments", "create_partitions",
 }
 
 // rareRows lists the rows that are required only of [SeldomSeeds]. Most need two faults in a row,
 // or one at a rare moment.
 var rareRows = []string{
-	"rot_segment", "rot_inherited", "rot_oldest", "crash_when_full", "crash_in_restore", "refetched",
-	vsr.StopChecksumMismatch.String(), wal.Orphaned.String(), wal.Misdirected.String(),
+	"rot_inherited", "refetched", vsr.StopChecksumMismatch.String(), wal.Misdirected.String(),
 	wal.ForeignIncarnation.String(), "forked_segments", "foreign_segment", "foreign_partition",
-	"solo_wipe", "solo_rot", lostLogView, statusName(replica.StatusApplied),
-	forgedOverrun, brokerEvicted, "delete_segments", "create_partitions", planesPrefix + "leave",
-	brokerExpired, "at_adopt_merged", "at_body_lost", "at_change_stored", "at_epoch", "at_install",
-	"at_no_space",
+	"solo_rot", lostLogView, forgedOverrun, "at_body_lost", "at_open_merge",
 }
 
 // seedsNeeded returns the length of the shortest range that must cover a row. It is 0 for a
@@ -70,7 +68,8 @@ func seedsNeeded(row coverage.Row) uint64 {
 func NewCoverage(judged bool, seeds uint64) coverage.Table {
 	var c coverage.Table
 	c.Expect("fault", slices.Concat(
-		FeatureNames(), effectNames, lastingNames(), eraNames, pointNames()))
+		FeatureNames(), effectNames, lastingNames(), eraNames, pointNames()),
+		"at_fetched_file") // Fewer than 8 in 2,000 seeds have a fault at this point.
 	c.Expect("message", coverage.Names(wire.Commands()))
 	c.Expect("answer", coverage.Names([]clienttable.AnswerKind{
 		clienttable.Replied, clienttable.SessionGiven, clienttable.Over,
@@ -83,8 +82,7 @@ func NewCoverage(judged bool, seeds uint64) coverage.Table {
 	}
 	c.Expect("reply", statuses)
 	c.Expect("stop", coverage.Names(vsr.StopReasons()))
-	// A view change waits for repair only if voters have lost an op that no other replica holds.
-	c.Expect("merge", coverage.Names(vsr.Outcomes()), vsr.OutcomeAwaitingRepair.String())
+	c.Expect("merge", coverage.Names(vsr.Outcomes()))
 	c.Expect("host", []string{
 		"checkpoint", "installed", "refetched", "state_repeated", "file_released",
 		"body_moved", "group_hosted_late", "group_removed", hostLoss, hostAbstained, hostStopped,
@@ -173,7 +171,7 @@ var effectNames = []string{
 	"killed", "power_lost", "torn_write", "corrupt_dropped", "overflow", "clogged", "filtered",
 	"disk_replaced", "rot_segment", "scattered_prepare", "scattered_state", "scattered_batch",
 	"partition_uniform_size", "partition_uniform", "partition_isolate", "partition_one_way",
-	"partition_clients", "member_concurrent", "member_reply_lost",
+	"partition_clients", "member_concurrent", "member_reply_lost", respiteName, silenceName,
 	diedIn(vsr.StatusNormal), diedIn(vsr.StatusViewChange), diedIn(vsr.StatusRecovering),
 }
 

@@ -13,7 +13,8 @@
 // # First phase: faults
 //
 // A storm has up to three eras, each with its own faults, victims and goal for the members
-// (eras.go). The second phase follows each of them.
+// (eras.go). The second phase follows each of them. Some eras are sparse: they have few kinds of
+// fault, so that a change of members or a state transfer gets far enough to meet one.
 //
 // The seed enables a subset of these faults (plan.go):
 //
@@ -31,15 +32,18 @@
 //	members    nodes that are added, removed, replaced or moved, also while an earlier change is
 //	           unfinished (fault_members.go); two operators at once, and lost replies to them; such
 //	           a run has no forgery or final damage
-//	points     a crash, a power loss at most nodes or a full disk at a rare moment (fault_points.go)
+//	points     a crash, a power loss at most nodes, a full disk or corruption at a rare moment
+//	           (fault_points.go)
+//	groups     one replica that lags; sessions that end while their replies are lost (fault_group.go)
 //	space      WALs with few files or a small index; a disk that is short of space; a group that is
 //	           idle or cut off (fault_space.go), or is created or removed (groups.go)
 //
 // The seed also picks a profile ([Season]). Most runs mix these faults (storm). One in 8 puts up to
 // 16 groups in a small WAL (cramped), one in 8 corrupts all logs (scattered), one in 32 has 256
 // clients (rush), one in 32 fills a small WAL with large ops (flooded), and one in 32 keeps more
-// than 32 groups awake (crowded). One storm in six has quiet metadata, replicated partitions and
-// power losses at all nodes (plan_outages.go).
+// than 32 groups awake (crowded). One storm in three has quiet metadata, and clients that all send
+// through brokers. Half of those have replicated partitions and power losses at all nodes
+// (plan_typical.go).
 //
 // Clients send every kind of operation, and linearizable reads, to any process, which forwards them
 // to the primary. After a refusal they follow the reported view and back off. Most clients submit
@@ -58,6 +62,10 @@
 //
 // All faults heal. Each group must then answer its clients, reach one view and agree on one state.
 // That may take 25 s, and more for each client, chunk of a checkpoint and change of members.
+//
+// A later crash or request can hide that a replica is stuck. So this phase also follows soon after
+// a rare fault, and the clients often wait until every replica is idle (respite.go). If the members
+// have changed, all processes finally restart once more.
 //
 // # Third phase: lasting faults
 //
@@ -80,7 +88,9 @@
 // An independent parser (internal/walread) compares each boot with the bytes of the WAL and with
 // what was synced before (check_wal.go). Synced data may be missing only from an untrusted log, a
 // log stays untrusted until a state record clears that, and the superblock must have both copies.
-// Recovery must adopt exactly what R14 prescribes (check_recovery.go).
+// Recovery must adopt exactly what R14 prescribes (check_recovery.go). A write that needs a sync
+// must have had it when a process relies on it (check_synced.go). Disaster recovery and the reads
+// of a stalled group must find the agreed log (check_salvage.go).
 //
 // After a run has passed, the simulator damages disks more than the protocol tolerates. The code
 // calls that damage a ruin. The boots must then fail or report the damage (fault_ruin.go). The
@@ -114,6 +124,8 @@
 //
 // The simulator replaces package node (surroundings.go, incarnation.go), so it tests neither
 // sockets nor real concurrency. It hashes no password: clients log in with a token (genesis.go).
+// Its only streaming state machine keeps no state on disk (machine_streamed.go), and it does not
+// run the library's engine. Package replicatetest covers those.
 //
 // # Invariants
 //

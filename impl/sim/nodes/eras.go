@@ -32,6 +32,8 @@ type era struct {
 	smallest int
 	// victimOrder ranks the node numbers. The first members in it become the victims.
 	victimOrder []int
+	// sparse is set if the era has few kinds of fault, and short delays.
+	sparse bool
 }
 
 // goal is what an operator does to the members in one era.
@@ -65,11 +67,15 @@ func (p *plan) drawEras(o *Options, random random) {
 	if o.Calm || p.modelled || p.onPlanes || p.season != SeasonStorm {
 		return
 	}
+	p.drawSparse(o, random)
 	for range count - 1 {
 		next := era{
 			points: drawPoints(o, random), smallest: random.Pick(1, 1, 3),
-			goal:        []goal{goalKeep, goalKeep, goalChurn, goalShrink, goalGrow}[random.IntN(5)],
+			goal:        []goal{goalKeep, goalChurn, goalShrink, goalGrow}[random.IntN(4)],
 			victimOrder: random.Perm(processesMax),
+		}
+		if p.outages && random.Chance(1, 2) { // Fewer nodes must make do with what the outages left.
+			next.goal, next.smallest = goalShrink, 1
 		}
 		next.rates.Draw(random.Between, o.Only, false)
 		next.rates.Draw(random.Between, o.Only, true)
@@ -79,6 +85,7 @@ func (p *plan) drawEras(o *Options, random random) {
 		} else if p.votersMin == 0 {
 			p.votersMin = p.shape.replicas // The operator is there from the start.
 		}
+		next.drawSparse(o, random)
 		p.laterEras = append(p.laterEras, next)
 	}
 	if p.votersMin > 0 { // A forgery assumes fixed members.
@@ -87,6 +94,27 @@ func (p *plan) drawEras(o *Options, random random) {
 			p.laterEras[i].rates.Forge = 0
 		}
 	}
+}
+
+// drawSparse may turn an era into a sparse one, unless the options name the kinds of fault.
+//
+// In a usual era a group has no primary half of the time. A change of members or a state transfer
+// then seldom gets far before the faults heal, and its later steps meet none. A sparse era keeps
+// one kind of fault in six, and has the faults at points. Two in three changes of members get one.
+func (e *era) drawSparse(o *Options, random random) {
+	drawn := random.Chance(1, 5) || e.rates.Member > 0 && random.Chance(3, 5)
+	e.sparse = drawn && len(o.Only) == 0
+	if !e.sparse {
+		return
+	}
+	for _, f := range faultplan.Features {
+		if f.Name != faultplan.Member && random.Chance(5, 6) {
+			*f.Rate(&e.rates) = 0
+		}
+	}
+	e.rates.CrashAt, e.rates.FullAt = random.Pick(10, 40), random.Pick(0, 10, 40)
+	e.rates.LeaveView = max(e.rates.LeaveView, random.Pick(5, 40))
+	e.rates.Member *= 2
 }
 
 // drawPoints enables about three points in four, or all if the options name the kinds of fault.
@@ -112,6 +140,9 @@ func (p *plan) faultsOn() []string {
 // describe returns a later era for Result.Features.
 func (e *era) describe(number int, scripted bool) string {
 	words := []string{string(e.goal)}
+	if e.sparse {
+		words = append(words, "sparse")
+	}
 	if !scripted {
 		words = append(words, e.rates.On()...)
 	}
@@ -121,7 +152,9 @@ func (e *era) describe(number int, scripted bool) string {
 // runEras runs the faults of each era, and waits for the cluster to recover from them. The eras
 // have equal shares of [DefaultTicks], so a shorter run is a beginning of the longer one.
 func (s *simulation) runEras() {
-	share, stormy := DefaultTicks/(1+len(s.plan.laterEras)), s.plan.shape
+	share := DefaultTicks / (1 + len(s.plan.laterEras))
+	s.stormyShape = s.plan.shape
+	s.setDelays()
 	for left := s.options.Ticks; ; {
 		ticks := left
 		if len(s.plan.laterEras) > 0 {
@@ -129,6 +162,7 @@ func (s *simulation) runEras() {
 		}
 		for range s.ticks(ticks) {
 			left--
+			s.takeRespiteIfDue()
 		}
 		s.result.HealedAt = s.schedule.Now
 		if left > 0 && s.result.Failure == nil {
@@ -137,8 +171,22 @@ func (s *simulation) runEras() {
 		if s.healAndWait(); left == 0 || s.result.Failure != nil {
 			return
 		}
-		s.plan.shape = stormy // Healing has shortened the delays.
 		s.beginEra()
+	}
+}
+
+// resumeFaults ends what heal has begun.
+func (s *simulation) resumeFaults() {
+	s.healed = false
+	s.setDelays()
+	s.beginRound()
+}
+
+// setDelays gives the network and the disks the delays of the present era.
+func (s *simulation) setDelays() {
+	s.plan.shape = s.stormyShape
+	if s.plan.sparse {
+		s.plan.shape.shortenDelays()
 	}
 }
 
@@ -161,15 +209,17 @@ func (p *process) hasLatentDamage() bool {
 // operator go on as before, and only the kinds of fault change.
 func (s *simulation) beginEra() {
 	next := s.plan.laterEras[0]
-	s.plan.laterEras, s.healed = s.plan.laterEras[1:], false
-	s.beginRound()
-	clear(s.strikes)
-	if slices.ContainsFunc(s.processes, (*process).hasLatentDamage) {
+	s.plan.laterEras = s.plan.laterEras[1:]
+	hidesDamage := slices.ContainsFunc(s.processes, (*process).hasLatentDamage)
+	if hidesDamage {
 		next.rates.Member = s.plan.rates.Member
-		s.plan.era = next
-		return
 	}
 	s.plan.era = next
+	s.resumeFaults()
+	clear(s.strikes)
+	if hidesDamage {
+		return
+	}
 	s.result.Injected[eraPrefix+string(next.goal)]++
 	victims := vsr.QuorumsOf(len(s.processes)).Replication - 1
 	if s.operator != nil {

@@ -49,6 +49,7 @@ func TestALaterEraShrinksAClusterThatAnEarlierOneHasDamaged(t *testing.T) {
 	s.plan.rates.Member, s.plan.rates.PowerLoss = 0, 50
 	next := &s.plan.laterEras[0]
 	next.goal, next.smallest, next.rates.Member = goalShrink, 1, 1000
+	next.rates.PowerLoss = 0 // No node can be removed while another is down.
 	require.NoError(t, s.start())
 	s.runEras()
 	require.Nil(t, s.result.Failure)

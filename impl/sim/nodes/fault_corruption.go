@@ -7,6 +7,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/sim/nodes/internal/walread"
 	"github.com/viewstamp/viewstamp/impl/storage/memdisk"
 	"github.com/viewstamp/viewstamp/impl/superblock"
+	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
 // damage records what faults have done to a process's disk. The checks use it to excuse what a boot
@@ -40,6 +41,8 @@ type damage struct {
 	superblockLost bool
 	// segments is set if a file of a partition was corrupted.
 	segments bool
+	// snapshots has the snapshot that a fault has last struck in each group.
+	snapshots map[wire.GroupID]string
 	// removed has the paths of the segment and snapshot files that a fault has removed.
 	removed []string
 }

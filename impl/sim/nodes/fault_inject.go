@@ -6,9 +6,6 @@ import (
 	"github.com/viewstamp/viewstamp/impl/datadir"
 	"github.com/viewstamp/viewstamp/impl/replica"
 	"github.com/viewstamp/viewstamp/impl/storage/memdisk"
-	"github.com/viewstamp/viewstamp/impl/superblock"
-	"github.com/viewstamp/viewstamp/impl/wire"
-	"github.com/viewstamp/viewstamp/traces"
 )
 
 // inject decides whether a fault happens, with a probability of rate in outOf, and counts it.
@@ -73,8 +70,11 @@ func (s *simulation) injectFaults() {
 	p.InjectPause(r.Pause)
 	if p.Up && p.fullUntil == 0 && s.inject(chance, "full_disk", p.Site(), r.FullDisk, outOf) {
 		p.fillDisk(chance.IntN(s.plan.shape.logFileBytes), chance.Skewed(fullTicksMax))
+		s.planRespite(false)
 	}
 	p.injectLowSpace()
+	p.injectLag()
+	s.injectEviction()
 	if p.Up && s.inject(chance, "leave_view", p.Site(), r.LeaveView, outOf) {
 		h := p.hosts[chance.IntN(len(p.hosts))]
 		p.run(h, h.LeaveView)
@@ -116,7 +116,7 @@ func (s *simulation) injectLoss() {
 
 // corruptLog flips a bit anywhere in the WAL, both in the page cache and on the disk.
 func (s *simulation) corruptLog(p *process) {
-	name := p.logFile(s.random.faults)
+	name := p.anyFile(datadir.Log)
 	if name == "" {
 		return
 	}
@@ -125,60 +125,6 @@ func (s *simulation) corruptLog(p *process) {
 	if err := p.Disk.Rot(name, offset, 1<<s.random.faults.IntN(8)); err != nil {
 		s.result.Injected["rot_beyond_end"]++
 	}
-}
-
-// corruptFile corrupts one or both copies of the superblock, a snapshot or a segment file. A
-// partition's files may also be removed, or be hit while the process runs, and it must repair them.
-// If a boot refuses any other damage, the process gets a new disk.
-func (s *simulation) corruptFile(p *process) {
-	chance, repairable, ofCheckpoint := s.random.faults, false, false
-	files := []string{superblock.FileA, superblock.FileB}
-	if chance.Chance(2, 3) {
-		files = files[chance.IntN(2):][:1]
-	}
-	group := wire.GroupID(chance.IntN(len(s.plan.shape.policies)))
-	names, err := p.Disk.List(datadir.Snapshots(group))
-	if err == nil && len(names) > 0 && chance.Chance(1, 2) {
-		files = []string{path.Join(datadir.Snapshots(group), names[chance.IntN(len(names))])}
-		repairable, ofCheckpoint = group != metadataGroup, true
-	}
-	names, err = p.Disk.List(datadir.Segments(group))
-	if err == nil && len(names) > 0 && chance.Chance(3, 4) {
-		files = []string{path.Join(datadir.Segments(group), names[chance.IntN(len(names))])}
-		p.damage.segments, repairable, ofCheckpoint = true, true, true
-		s.result.Injected["rot_segment"]++
-	}
-	// A boot refuses a corrupt snapshot of the metadata only if the superblock refers to it. If not,
-	// the boot drops a checkpoint that an earlier boot may have used.
-	if ofCheckpoint {
-		p.recordFault(traces.FaultSnapshot, groupName(group))
-	}
-	if !repairable || chance.Chance(2, 3) {
-		p.Crash(false)
-	}
-	p.replaced, p.mayRefuseBoot = true, p.mayRefuseBoot || !repairable
-	if repairable && chance.Chance(1, 4) && p.Disk.Remove(files[0]) == nil {
-		p.damage.removed = append(p.damage.removed, files[0])
-		return
-	}
-	for _, file := range files {
-		offset := int64(chance.Skewed(1<<12) - 1)
-		if chance.Chance(1, 2) {
-			offset = int64(chance.IntN(1 << 12))
-		}
-		for p.Disk.Rot(file, offset, 1<<chance.IntN(8)) != nil && offset > 0 {
-			offset /= 2 // The offset is beyond the end of the file.
-		}
-	}
-}
-
-// logFile returns the path of a random file of the WAL, or "" if there is none.
-func (p *process) logFile(r random) string {
-	names, err := p.Disk.List(datadir.Log)
-	if err != nil || len(names) == 0 {
-		return ""
-	}
-	return datadir.Log + "/" + names[r.IntN(len(names))]
 }
 
 // strayWriteFault may return a fault for the next job on a victim's WAL: the disk loses a write, or
@@ -197,7 +143,7 @@ func (p *process) strayWriteFault(lane replica.Lane) func(memdisk.Operation) *me
 		fault.Lost = true
 	case s.inject(chance, "misdirected_write", p.Site(), r.MisdirectedWrite, 1000):
 		fault.Elsewhere = &memdisk.Place{
-			Path:   p.logFile(chance),
+			Path:   p.anyFile(datadir.Log),
 			Offset: int64(chance.IntN(s.plan.shape.logFileBytes/memdisk.SectorBytes)) * memdisk.SectorBytes,
 		}
 		if chance.Chance(1, 2) { // Half of them stay in the same file.

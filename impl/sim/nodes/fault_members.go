@@ -72,6 +72,20 @@ func (s *simulation) directOperator(tolerated int) (victims int) {
 	return 1
 }
 
+// restartFinalMembers kills all processes once the members have changed for the last time. Their
+// disks were written under earlier members, and the run might otherwise end before any boot reads
+// them under the final ones.
+func (s *simulation) restartFinalMembers() {
+	if s.result.Failure != nil || s.memberVersion() == 0 {
+		return
+	}
+	for _, p := range s.processes {
+		p.Crash(false)
+	}
+	s.beginRound()
+	s.healAndWait()
+}
+
 // checkVoters requires that the voters are no fewer than the operator has asked for. A request that
 // is repeated, or overtaken by another, could otherwise remove a second node (R34).
 func (s *simulation) checkVoters() {
@@ -213,6 +227,5 @@ func (s *simulation) pendingChange() string {
 
 // awaitsChange reports whether the next op of a replica may be a change of voters.
 func (c *checker) awaitsChange(h *replica.Host) bool {
-	changes := c.groups[h.Group()].changes
-	return len(changes) > 0 && slices.Contains(changes, h.Standing().CommitMin+1)
+	return c.groups[h.Group()].mayChangeAt(h.Standing().CommitMin + 1)
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/storage/memdisk"
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/runtime/members"
 	"github.com/viewstamp/viewstamp/internal/sim/testbed"
 )
 
@@ -39,6 +40,8 @@ var (
 	crashAtPoint    = &pointFault{"crash_at_point", func(r *rates) int { return r.CrashAt }, true}
 	fullAtPoint     = &pointFault{"full_at_point", func(r *rates) int { return r.FullAt }, true}
 	blackoutFault   = ownFault("blackout", func(r *rates) int { return r.Blackout })
+	rotInMerge      = ownFault("rot_in_merge", func(r *rates) int { return r.RotInMerge })
+	rotSnapshot     = ownFault("rot_snapshot", func(r *rates) int { return r.RotSnapshot })
 	crashInMove     = ownFault("crash_in_move", func(r *rates) int { return r.CrashInMove })
 	crashInRelease  = ownFault("crash_in_release", func(r *rates) int { return r.CrashInRelease })
 	crashInSnapshot = ownFault("crash_in_snapshot", func(r *rates) int { return r.CrashInSnapshot })
@@ -58,6 +61,11 @@ type point struct {
 	fault *pointFault
 	// after, if it is not nil, recognizes the point in an event. The process crashes soon afterwards.
 	after func(p *process, group wire.GroupID, e *vsr.Event) bool
+	// plan, if it is not nil, schedules that crash together with further faults.
+	plan func(p *process, group wire.GroupID, e *vsr.Event)
+	// rare is set if few runs reach the point. A shared fault then strikes at the first visit of
+	// each era, and a respite follows any strike.
+	rare bool
 	// at, if it is not nil, recognizes the point in an operation of the disk, and the one before it.
 	at func(previous, op *memdisk.Operation) bool
 	// crash, if it is not nil, returns how that operation fails as the process crashes. Otherwise the
@@ -73,11 +81,17 @@ type pointSet uint64
 
 func (s pointSet) has(point int) bool { return s>>point&1 != 0 }
 
-// restorePoint is the index of the point that partitionMachine.Restore reports itself.
-const restorePoint = 0
+const (
+	// restorePoint is the index of the point that partitionMachine.Restore reports itself.
+	restorePoint = iota
+	// walPoint is that of a write to the WAL. Its files are allocated, but a copy-on-write file system
+	// can still run out of space there.
+	walPoint
+)
 
 var points = []point{
 	restorePoint: {name: "restore", fault: crashInRestore},
+	walPoint:     {name: "wal", fault: fullAtPoint, at: writeTo(walread.Suffix)},
 
 	{name: "move", fault: crashInMove, at: movesBody, crash: tearWrite},
 	{name: "release", fault: crashInRelease, at: syncsRelease, crash: failBefore},
@@ -85,23 +99,38 @@ var points = []point{
 
 	{name: "superblock", fault: fullAtPoint, at: writeTo("superblock.tmp")},
 	{name: "snapshot", fault: fullAtPoint, at: writeTo("/snapshots/")},
-	{name: "segment", fault: fullAtPoint, at: writeTo("/segments/")},
 	{name: "member_list", fault: fullAtPoint, at: writeTo("members.tmp")},
-	{name: "feature_level", fault: fullAtPoint, at: recordsLevel},
+	{name: "feature_level", fault: fullAtPoint, at: recordsLevel, rare: true},
+	{name: "group_removed", fault: fullAtPoint, at: dropsGroup, rare: true},
+	{name: "fetched_file", fault: fullAtPoint, at: writesFetched, rare: true},
+	{name: "segment", fault: fullAtPoint, at: writeTo("/segments/")},
 
-	{name: "unsynced_commit", fault: blackoutFault, after: (*process).commitsUnsynced},
-	{name: "change_stored", fault: crashAtPoint, after: (*process).storesChange},
+	{
+		name: "unsynced_commit", fault: blackoutFault,
+		after: (*process).commitsUnsynced, plan: (*process).planBlackout,
+	},
+	{
+		name: "unshared_op", fault: rotInMerge,
+		after: (*process).storesUnshared, plan: (*process).planRotInMerge,
+	},
+	{
+		name: "checkpoint", fault: rotSnapshot, rare: true,
+		after: (*process).takesCheckpoint, plan: (*process).planRotSnapshot,
+	},
+	{name: "change_stored", fault: crashAtPoint, after: (*process).storesChange, rare: true},
+	{name: "open_merge", fault: crashAtPoint, after: leavesOpOpen, rare: true},
 	{name: "untrusted_vote", fault: crashAtPoint, after: votesUntrusted},
 	{name: "bodies_missing", fault: crashAtPoint, after: adoptsWithoutBodies},
+	{name: "first_vote_of_epoch", fault: crashAtPoint, after: votesInNewEpoch, rare: true},
 	{name: "rejoin", fault: crashAtPoint, after: rejoins},
-	{name: "abstain", fault: crashAtPoint, after: event("Abstain")},
+	{name: "abstain", fault: crashAtPoint, after: event("Abstain"), rare: true},
 	{name: "merge", fault: crashAtPoint, after: event(vsr.ActionMergeVotes)},
-	{name: "adopt_merged", fault: crashAtPoint, after: event("BeginAdoptMerged", "AdoptMerged")},
+	{name: "adopt_merged", fault: crashAtPoint, after: event("BeginAdoptMerged", "AdoptMerged"), rare: true},
 	{name: "lead", fault: crashAtPoint, after: event("BeginLead", vsr.ActionBecomePrimary)},
-	{name: "epoch", fault: crashAtPoint, after: event("BeginEpoch")},
+	{name: "epoch", fault: crashAtPoint, after: event("BeginEpoch"), rare: true},
 	{name: "install", fault: crashAtPoint, after: event("BeginInstall", vsr.EventInstall)},
-	{name: "no_space", fault: crashAtPoint, after: event("DropAppends", "RefuseFill")},
-	{name: "body_lost", fault: crashAtPoint, after: event("LoseBody")},
+	{name: "no_space", fault: crashAtPoint, after: event("DropAppends", "RefuseFill"), rare: true},
+	{name: "body_lost", fault: crashAtPoint, after: event("LoseBody"), rare: true},
 }
 
 // event recognizes the events of some actions.
@@ -118,6 +147,16 @@ func votesUntrusted(_ *process, _ wire.GroupID, e *vsr.Event) bool {
 func adoptsWithoutBodies(_ *process, _ wire.GroupID, e *vsr.Event) bool {
 	adopts := e.Action == vsr.ActionRecover || e.Action == vsr.ActionReceiveStartView
 	return adopts && len(e.After.Hollow) > 0
+}
+
+// votesInNewEpoch recognizes a vote in an epoch in which the replica has not seen a view start.
+func votesInNewEpoch(_ *process, _ wire.GroupID, e *vsr.Event) bool {
+	return e.Action == vsr.ActionSendDoViewChange && members.EpochOf(e.View) > 0 &&
+		e.Choices.LogView <= members.EpochOf(e.View).First()
+}
+
+func leavesOpOpen(_ *process, _ wire.GroupID, e *vsr.Event) bool {
+	return e.Action == vsr.ActionMergeVotes && len(e.Choices.Open) > 0
 }
 
 // rejoins recognizes that a replica on a new disk begins to write its first log (R16).
@@ -154,7 +193,7 @@ func (p *process) commitsUnsynced(group wire.GroupID, e *vsr.Event) bool {
 // storesChange recognizes that a change of voters has entered the log.
 func (p *process) storesChange(group wire.GroupID, e *vsr.Event) bool {
 	stores := e.Action == vsr.ActionPrimaryStore || e.Action == vsr.ActionReceivePrepare
-	return stores && slices.Contains(p.s.check.groups[group].changes, e.Op)
+	return stores && p.s.check.groups[group].mayChangeAt(e.Op)
 }
 
 // movesBody recognizes the move of a body in the WAL, which is a write after a read. A crash leaves
@@ -172,6 +211,17 @@ func syncsRelease(previous, _ *memdisk.Operation) bool {
 // namesSnapshot recognizes the rename of a new snapshot. After a crash there, the boot finds a
 // snapshot whose name is not durable (R17).
 func namesSnapshot(_, op *memdisk.Operation) bool { return path.Ext(op.To) == ".snapshot" }
+
+// dropsGroup recognizes the update of the superblock that follows the removal of a group's files.
+func dropsGroup(previous, op *memdisk.Operation) bool {
+	return strings.HasPrefix(previous.Path, "groups/") && strings.Contains(op.Path, "superblock.tmp") &&
+		previous.Kind == memdisk.OperationSyncDir
+}
+
+// writesFetched recognizes a write to a segment or a state file that a state transfer brings.
+func writesFetched(_, op *memdisk.Operation) bool {
+	return op.Kind == memdisk.OperationWrite && strings.Contains(path.Base(op.Path), "incoming")
+}
 
 func recordsLevel(_, op *memdisk.Operation) bool {
 	return op.Kind == memdisk.OperationCreate && strings.HasPrefix(op.Path, "feature-level-")
@@ -217,8 +267,11 @@ func (p *process) strikes(index int) bool {
 		if !s.plan.points.has(index) {
 			return false
 		}
+		if at.rare && rate > 0 {
+			rate = 100
+		}
 		rate >>= 2 * s.strikes[index]
-	} else if at.fault == blackoutFault {
+	} else if at.plan != nil {
 		rate >>= s.strikes[index] // The cluster would otherwise commit little between two.
 	}
 	tears := at.crash != nil || index == restorePoint // A torn write can make the log untrusted.
@@ -227,6 +280,7 @@ func (p *process) strikes(index int) bool {
 		return false
 	}
 	s.strikes[index]++
+	s.planRespite(at.rare)
 	if at.fault.shared {
 		s.result.Injected[pointPrefix+at.name]++
 	}
@@ -237,21 +291,34 @@ func (p *process) strikes(index int) bool {
 // crash comes within a few ticks, so it falls before, between or after the writes that follow.
 func (p *process) reachState(group wire.GroupID, e *vsr.Event) {
 	s, r := p.s, &p.s.plan.rates
-	if !p.Up || p.crashAt != 0 || !s.possible(r.CrashAt+r.Blackout) {
+	if !p.Up || p.crashAt != 0 || !s.possible(r.CrashAt+r.Blackout+r.RotInMerge+r.RotSnapshot) {
 		return
 	}
 	for i := range points {
 		if at := &points[i]; at.after != nil && at.after(p, group, e) && p.strikes(i) {
-			chance := s.random.points
-			delay := chance.Pick(0, 0, 1, 2, 4, 8)
-			if at.fault == blackoutFault {
-				delay /= 4 // The next sync would end the danger.
+			plan := at.plan
+			if plan == nil {
+				plan = (*process).planCrash
 			}
-			p.crashAt = s.schedule.Now + delay
-			p.blackout = at.fault == blackoutFault || chance.Chance(1, 4)
+			plan(p, group, e)
 			return
 		}
 	}
+}
+
+// planCrash schedules the usual crash at a point. One in four is a blackout.
+func (p *process) planCrash(group wire.GroupID, _ *vsr.Event) {
+	chance := p.s.random.points
+	p.crashAt = p.s.schedule.Now + chance.Pick(0, 0, 1, 2, 4, 8)
+	if chance.Chance(1, 4) {
+		p.crashHow = func() { p.blackOut(group) }
+	}
+}
+
+// planBlackout schedules a blackout at once, because the next sync would end the danger.
+func (p *process) planBlackout(group wire.GroupID, _ *vsr.Event) {
+	p.crashAt = p.s.schedule.Now + p.s.random.points.Pick(0, 0, 0, 0, 1, 2)
+	p.crashHow = func() { p.blackOut(group) }
 }
 
 // watchDisk looks for points in the disk's operations until unwatchDisk. mayCrash is set if the
@@ -269,6 +336,7 @@ func (p *process) watchDisk(mayCrash bool) {
 			case at.at == nil || !at.at(&last, &op):
 			case at.crash == nil && (p.fullAt.has(i) || p.strikes(i)):
 				p.fullAt |= 1 << i
+				p.wal.writeRefused = p.wal.writeRefused || i == walPoint
 				return &memdisk.Fault{Err: storage.ErrFull}
 			case at.crash != nil && mayCrash && p.strikes(i):
 				return new(at.crash(p.s.random.points, &op))

@@ -55,12 +55,16 @@ func (p *process) noteCacheLoss() {
 	if p.damage.hidden {
 		p.damage.hidden, p.damage.sinceBoot = false, true
 	}
+	p.recordReturningDamage()
 	var unsynced []walread.Record
-	for i := range p.wal.live {
-		b := &p.wal.live[i]
-		if b.Sequence <= p.wal.syncedSequence || p.isStable(b.At) {
-			continue
-		}
+	// A batch that has reached the disk is still lost if one before it has not.
+	first := slices.IndexFunc(p.wal.live, func(b walread.Batch) bool {
+		return b.Sequence > p.wal.syncedSequence && !p.isStable(b.At)
+	})
+	if first < 0 {
+		return
+	}
+	for _, b := range p.wal.live[first:] {
 		for _, x := range b.Records {
 			if x.Kind == wal.KindPrepare && s.replicated(x.Group) {
 				unsynced = append(unsynced, x)

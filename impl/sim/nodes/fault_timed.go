@@ -17,8 +17,8 @@ import (
 // file wait for them.
 
 // corruptTail kills a victim, and corrupts both indexes of its last batch. Recovery cannot tell
-// that from a torn write. Half of the time it zeroes the recent batches of the last file instead,
-// so that the WAL seems to end cleanly.
+// that from a torn write. Half of the time it zeroes one or more of the last file's newest batches
+// instead, so that the WAL seems to end cleanly.
 func (s *simulation) corruptTail(p *process) {
 	const outOf = 10_000
 	chance := s.random.timing
@@ -36,9 +36,11 @@ func (s *simulation) corruptTail(p *process) {
 		return
 	}
 	p.damage.erased = true
-	for _, recent := range p.recentBatches() {
-		if recent.Path == at.Path {
-			p.overwrite(recent.Path, recent.Offset, make([]byte, recent.Bytes))
+	// Only a reboot empties the page cache, so a disk that loses data takes a synced batch too.
+	first := p.wal.syncedSequence - min(p.wal.syncedSequence, uint64(chance.Pick(0, 0, 1, recentMax)))
+	for i := range p.wal.live {
+		if b := &p.wal.live[i]; b.Sequence >= first && b.At.Path == at.Path {
+			p.overwrite(b.At.Path, b.At.Offset, make([]byte, b.At.Bytes))
 		}
 	}
 }
@@ -173,12 +175,12 @@ func (p *process) crashIfDue() {
 	if p.crashAt == 0 || p.s.schedule.Now < p.crashAt {
 		return
 	}
-	s, blackout := p.s, p.blackout
-	p.crashAt, p.blackout = 0, false
+	s, how := p.s, p.crashHow
+	p.crashAt, p.crashHow = 0, nil
 	switch {
 	case s.healed:
-	case blackout:
-		p.blackOut()
+	case how != nil:
+		how()
 	default:
 		p.Crash(p.MayLosePower() && s.random.timing.Chance(1, 2))
 	}
@@ -251,7 +253,9 @@ func (p *process) corruptBody(kind string, fits func(*walread.Batch, walread.Rec
 	p.damage.batches++
 	chance := p.s.random.timing
 	at := bodies[chance.IntN(len(bodies))]
-	p.flipBit(at.Path, at.Offset+int64(chance.IntN(int(at.Bytes))))
+	// Most of a small record is its header. Without that, the replica would not know what it has lost.
+	offset := chance.Pick(int(at.Bytes)-1, int(at.Bytes)-1, chance.IntN(int(at.Bytes)))
+	p.flipBit(at.Path, at.Offset+int64(offset))
 }
 
 // crashWhenFull may kill a process whose WAL is full, just after it has synced a state record. That
@@ -282,18 +286,34 @@ func (p *process) isUnexecuted(group wire.GroupID, op wire.Op) bool {
 	return op > now.CommitMin && op <= now.Head
 }
 
-// blackOut cuts the power of this process and, with few exceptions, of the others. An op survives
-// if any disk happens to have it, so in most blackouts no disk has anything that was unsynced.
-func (p *process) blackOut() {
+// blackOut cuts the power of this process and of the others. An op survives if any disk happens to
+// have it, so in most blackouts no disk has anything that was unsynced. Half of them spare the
+// process that has the least of a group, which may have heard of ops that the others now lose.
+func (p *process) blackOut(group wire.GroupID) {
 	chance := p.s.random.timing
-	total := chance.Chance(3, 4)
+	total := chance.Chance(3, 4) && (p.s.plan.space.padding == 0 || chance.Chance(1, 2))
+	var spared *process
+	if chance.Chance(1, 2) {
+		spared = p.s.furthestBehind(group)
+	}
 	for _, other := range p.s.processes {
 		if total {
 			other.Survival = memdisk.Nothing
 		}
-		if other == p || chance.Chance(15, 16) {
+		if other == p || other != spared {
 			other.Crash(other.MayLosePower())
 		}
 		other.Survival = nil
 	}
+}
+
+// furthestBehind returns the running process that has executed the least of a group, or nil.
+func (s *simulation) furthestBehind(group wire.GroupID) (last *process) {
+	executed := &s.check.groups[group].executedThrough
+	for _, p := range s.processes {
+		if p.has(group) && (last == nil || executed[p.ID] < executed[last.ID]) {
+			last = p
+		}
+	}
+	return last
 }

@@ -113,7 +113,11 @@ func (p *plan) hasMetadata() bool { return p.shape.workloads[metadataGroup] == m
 func (p *process) machine(group wire.GroupID, config partition.Config) statemachine.Machine {
 	if p.s.workloadOf(group) == (register{}) {
 		machine, _ := statemachine.NewRegister().(*statemachine.Register) // It has no other type.
-		return &registerMachine{Register: machine, executionObserver: p.newObserver(group)}
+		observed := registerMachine{Register: machine, executionObserver: p.newObserver(group)}
+		if p.s.streams(group) {
+			return &streamedRegisters{registerMachine: observed, p: p}
+		}
+		return &observed
 	}
 	config.Segments = segmentConfig(group)
 	config.Partition += p.renumbered

@@ -38,12 +38,11 @@ const (
 // heal ends all faults. Every link works, every disk has free space, and every process restarts
 // within 20 ticks.
 func (s *simulation) heal() {
-	s.healed = true
+	s.drawSilence()
+	s.healed, s.respiteAt = true, 0
 	s.healedAt, s.healedChunks, s.healedVersion = s.schedule.Now, 0, s.memberVersion()
 	s.network.Heal()
-	shape := &s.plan.shape
-	shape.PacketMean, shape.diskTicks = min(shape.PacketMean, 2), min(shape.diskTicks, 3)
-	shape.resendTicks = max(shape.resendTicks, 100)
+	s.plan.shape.shortenDelays()
 	for _, p := range s.processes {
 		p.PausedUntil, p.lowSpaceUntil, p.DeafUntil = 0, 0, 0
 		p.freeDisk()
@@ -82,7 +81,11 @@ func (s *simulation) memberVersion() int {
 // the run if that takes too long (R10; property NoStall).
 func (s *simulation) hasConverged() bool {
 	patience := healTicksMax + s.workTicks()
+	s.silent = s.silent && s.missingProgress() != ""
 	if s.schedule.Now-s.healedAt < patience {
+		if s.silent {
+			return false
+		}
 		return !slices.ContainsFunc(s.clients, (*client).awaitsAnswers) && s.missingProgress() == ""
 	}
 	if owed := s.missingProgress(); owed != "" {
@@ -106,7 +109,7 @@ func (s *simulation) missingProgress() string {
 		return fmt.Sprintf("feature level %d is proposed but not enabled", levels.Proposed)
 	}
 	for _, c := range s.clients {
-		if c.awaitsAnswers() {
+		if c.awaitsAnswers() && !s.silent {
 			return fmt.Sprintf("client %d of group %d has %d of %d requests answered", c.index,
 				c.group, c.answered, healedRequests)
 		}
@@ -141,6 +144,9 @@ func (s *simulation) missingProgress() string {
 			return fmt.Sprintf("process %d, group %d: the group was deleted but its data is "+
 				"still kept", p.ID, left[0])
 		}
+	}
+	if s.silent {
+		return s.unfinishedWork()
 	}
 	return ""
 }

@@ -138,9 +138,11 @@ var alterations = []alteration{
 	{"the loss of the disk", isWholeBoot, func(e *traces.Event) {
 		e.Choices.Wiped, e.After.InDoubt = true, true
 	}},
-	{"forgets a view", isWholeBoot, func(e *traces.Event) {
-		e.After.View, e.After.LogView, e.Epoch = 0, 0, nil
-	}},
+	{"forgets a view", func(e *traces.Event) bool {
+		// In view 0, a base would be refused first, because it is not yet committed.
+		return e.Action == traces.ActionRestart && e.After.View > 0 && e.Choices.Base == 0 &&
+			!e.After.InDoubt
+	}, func(e *traces.Event) { e.After.View, e.After.LogView, e.Epoch = 0, 0, nil }},
 	{"never wrote", isWholeBoot, func(e *traces.Event) { e.After.View += 5 }},
 	{"boots as if it had not", func(e *traces.Event) bool {
 		// A replica that has never taken part in its group has nothing to lose. A founder has always

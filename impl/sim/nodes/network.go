@@ -62,7 +62,7 @@ func (s *simulation) decode(p *testbed.Packet) wire.Message {
 // Receive implements testbed.Process.
 func (p *process) Receive(packet *testbed.Packet) {
 	from, m := packet.From, p.s.decode(packet)
-	if m == nil {
+	if m == nil || p.misses(m) {
 		return
 	}
 	if !p.has(m.GroupID()) {

@@ -50,6 +50,16 @@ type simulation struct {
 	check checker
 	// healed is set between two eras, and after the last. No random fault is injected meanwhile.
 	healed bool
+	// silent is set while the clients wait for the cluster to recover by itself (respite.go).
+	silent bool
+	// respiteAt is the tick at which a respite begins, or 0 if none is planned.
+	respiteAt int
+	// eviction is the latest eviction of a group's sessions (fault_group.go).
+	eviction groupFault
+	// evicted has the requests whose sessions that eviction ends at the end of this tick.
+	evicted []request
+	// stormyShape is the plan's shape with the delays that healing shortens.
+	stormyShape shape
 	// healedVersion is the version of the member list when the faults last healed.
 	healedVersion int
 	// strikes counts the faults of this era at each point.
@@ -112,6 +122,7 @@ func Run(options Options) (*Result, error) {
 		return nil, fmt.Errorf("run simulation: %w", err)
 	}
 	s.runEras()
+	s.restartFinalMembers()
 	if s.result.Failure == nil && s.hasLastingPhase() {
 		s.runLastingPhase()
 		s.healAndWait()
@@ -256,7 +267,7 @@ func (s *simulation) tick() {
 	}
 	s.shared.tick()
 	for _, c := range s.clients {
-		if s.schedule.Now >= c.sendAt {
+		if s.schedule.Now >= c.sendAt && !s.silent {
 			c.tick()
 		}
 	}

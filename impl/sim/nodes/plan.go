@@ -85,7 +85,9 @@ type plan struct {
 	upgradeAt int
 	// onPlanes is set if the run is made for its actors (workload_planes.go).
 	onPlanes bool
-	// outages is set if the run is made for power losses at all nodes (plan_outages.go).
+	// typical is set if the run has quiet metadata, and clients with connections (plan_typical.go).
+	typical bool
+	// outages is set if such a run is made for power losses at all nodes.
 	outages bool
 	// lasting reports that the run has a phase with lasting faults, if it has enough nodes and
 	// has reached the highest level.
@@ -118,8 +120,14 @@ func planFor(o Options, chances *randomSources) plan {
 	p.drawClients(chances.brokers, o.Calm)
 	p.drawActors(chances.brokers, &o)
 	p.drawEras(&o, chances.eras)
-	if p.outages {
-		p.prepareOutages(chances.settings)
+	if p.typical {
+		p.prepareTypical(chances.settings)
+	}
+	if p.onPlanes && len(o.Only) == 0 && !o.Calm {
+		p.rates.Lag = max(p.rates.Lag, 40)
+	}
+	if p.upgradeAt > 0 && !p.modelled && len(o.Only) == 0 { // Only such a run records a level.
+		p.switchOn([]string{fullAtPoint.name})
 	}
 	return p
 }
@@ -130,7 +138,7 @@ func (p *plan) drawGroups(o *Options, chances *randomSources) {
 	groups := random.Pick(1, 1, 2, 3, 5)
 	p.season, p.settings = seasonOf(o, chances.settings), drawSettings(chances.settings, o.Calm)
 	p.drawFocus(o, chances.settings)
-	p.drawOutages(o, chances.settings)
+	p.drawTypical(o, chances.settings)
 	if p.season == seasonCrowded {
 		groups, p.shape.replicas = chances.season.Between(crowdedGroups+1, groupsMax), 3
 	}
@@ -155,7 +163,7 @@ func (p *plan) drawGroups(o *Options, chances *randomSources) {
 		p.shape.workloads = append(p.shape.workloads, workloads[random.IntN(len(workloads))])
 	}
 	override(&groups, o.Groups)
-	if p.onPlanes || p.outages {
+	if p.onPlanes || p.typical {
 		groups = max(groups, 2)
 	}
 	override(&p.shape.clients, o.Clients)
@@ -188,6 +196,12 @@ func (s *shape) draw(random, links random) {
 	s.Unpartition, s.ClogTicks = links.Pick(1, 1, 2, 5, 10), links.Pick(50, 200, 200, 400)
 }
 
+// shortenDelays makes the network and the disks quick, and the clients patient.
+func (s *shape) shortenDelays() {
+	s.PacketMean, s.diskTicks = min(s.PacketMean, 2), min(s.diskTicks, 3)
+	s.resendTicks = max(s.resendTicks, 100)
+}
+
 // drawFaults chooses the faults, limits and load for a run of the plan's shape and profile.
 func (p *plan) drawFaults(o *Options, chances *randomSources) {
 	random := chances.shape
@@ -198,7 +212,7 @@ func (p *plan) drawFaults(o *Options, chances *randomSources) {
 		p.rates.Draw(chances.timing.Between, o.Only, true)
 	}
 	p.drawLimits(random, o.Calm)
-	if crowd := random.Pick(0, 0, 24, 48, 96); !o.Calm && o.Clients == 0 {
+	if crowd := random.Pick(0, 0, 24, 48, 96); !o.Calm && o.Clients == 0 && !p.typical {
 		p.growClients(crowd)
 	}
 	switch p.season {
@@ -213,7 +227,7 @@ func (p *plan) drawFaults(o *Options, chances *randomSources) {
 		p.scatter(chances.season)
 	case SeasonStorm:
 	}
-	if random.Chance(1, 7) && !o.Calm && p.season == SeasonStorm && !p.onPlanes && !p.outages {
+	if random.Chance(1, 6) && !o.Calm && p.season == SeasonStorm && !p.onPlanes && !p.typical {
 		p.keepToModel(o.Only)
 	}
 	if !o.Calm && !p.modelled {
@@ -247,6 +261,12 @@ func (p *plan) describe(scripted bool) []string {
 	}
 	if p.upgradeAt > 0 {
 		words = append(words, fmt.Sprint("upgrade_at=", p.upgradeAt))
+	}
+	if p.sparse {
+		words = append(words, "sparse")
+	}
+	if p.typical {
+		words = append(words, "typical")
 	}
 	if p.outages {
 		words = append(words, "outages")

@@ -23,6 +23,8 @@ type settings struct {
 	unevenLimits bool
 	// topicForms has two bits for each group, which select how its topic is created (genesis.go).
 	topicForms uint64
+	// streams makes registers in the first group a streaming state machine (machine_streamed.go).
+	streams bool
 }
 
 // drawSettings chooses the settings. The nodes of a calm run all have the same.
@@ -32,11 +34,12 @@ func drawSettings(random random, calm bool) settings {
 		prepareBytes: random.Pick(0, 0, 0, 0, 0, 16<<10, 2<<10),
 		unevenLogs:   random.Chance(1, 6) && !calm, smallLog: random.IntN(1 << 10),
 		unevenLimits: random.Chance(1, 3) && !calm, topicForms: random.Uint64(),
+		streams: random.Chance(2, 3) && !calm,
 	}
 }
 
 func (s *settings) describe() string {
 	return fmt.Sprintf("live_files=%d data_lane=%t tail<=%d prepares<=%d uneven_logs=%t "+
-		"uneven_limits=%t", s.liveFiles, s.dataLane, s.tailBytes, s.prepareBytes, s.unevenLogs,
-		s.unevenLimits)
+		"uneven_limits=%t streams=%t", s.liveFiles, s.dataLane, s.tailBytes, s.prepareBytes, s.unevenLogs,
+		s.unevenLimits, s.streams)
 }

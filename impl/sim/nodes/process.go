@@ -7,6 +7,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/datadir"
 	"github.com/viewstamp/viewstamp/impl/replica"
 	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
+	"github.com/viewstamp/viewstamp/impl/storage"
 	"github.com/viewstamp/viewstamp/impl/storage/memdisk"
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
@@ -108,8 +109,10 @@ type process struct {
 	wal walRecord
 	// crashAt is the tick of a crash that a boot or a rare point has scheduled, or 0.
 	crashAt int
-	// blackout makes that crash a power loss at most or all processes.
-	blackout bool
+	// crashHow, if it is not nil, carries out that crash together with further faults.
+	crashHow func()
+	// lag says which of its replicas lags, and for how long (fault_group.go).
+	lag groupFault
 	// repairReply measures its answer to the current repair request.
 	repairReply repairReply
 }
@@ -179,8 +182,8 @@ func (p *process) Restart() {
 
 // tick advances the clocks of the storage and the groups, and then runs the broker's tasks.
 func (p *process) tick() {
-	if p.fullUntil > 0 && p.s.schedule.Now >= p.fullUntil {
-		p.freeDisk()
+	if p.fullUntil > 0 && p.s.schedule.Now >= p.fullUntil && p.s.respiteAt == 0 {
+		p.freeDisk() // Otherwise the respite does, so that no request comes in between.
 	}
 	p.crashIfDue()
 	if !p.Up || p.Paused() {
@@ -206,8 +209,14 @@ func (p *process) tick() {
 	for _, h := range p.hosts {
 		p.s.stops[h.Stop()]++
 	}
+	if m, streams := p.sessions(metadataGroup).Machine().(*streamedRegisters); streams {
+		if m.work(p.hostOf(metadataGroup)); !p.Up {
+			return
+		}
+	}
 	if p.wake(); p.Up {
 		p.updateRecovered()
+		p.s.check.checkStalledReads(p)
 		p.s.check.checkReadiness(p)
 	}
 }
@@ -248,7 +257,7 @@ func (p *process) run(h *replica.Host, do func()) {
 		}
 	})
 	s.check.checkClientTable(p, h)
-	if h.Refused(vsr.RefuseDivergence) > diverged && !s.expectsForks {
+	if h.Refused(vsr.RefuseDivergence) > diverged && !s.expectsForks && !s.check.mayBeMisled(h) {
 		s.fail(FailAgreement, "process %d, group %d: received a log that lacks committed ops", p.ID,
 			h.Group())
 	}
@@ -331,6 +340,9 @@ func (p *process) Work(lane replica.Lane) {
 		return
 	case errors.Is(err, testbed.ErrInjected) || dies:
 		p.Crash(dies && p.MayLosePower() && chance.Chance(1, 2)) // A disk error is fatal.
+		return
+	case errors.Is(err, storage.ErrFull) && p.fullAt.has(walPoint):
+		p.Crash(false) // The WAL could not erase what the failed write may have left.
 		return
 	case err != nil:
 		s.fail(FailStorage, "process %d: %v", p.ID, err)

@@ -42,7 +42,7 @@ func TestTheBytesOfARunAreThoseOfItsSeed(t *testing.T) {
 	for seed := range uint64(4) {
 		digests += fmt.Sprintf("%016x ", run(t, nodes.Options{Seed: seed, Ticks: 600}).Digest)
 	}
-	assert.Equal(t, "5dd3072107068109 c783d0824d5edab3 d48cbb89d1a1e00f f2265fefec8973e9 ", digests)
+	assert.Equal(t, "5c0fac5985299489 7842b2ce4dab26b9 396d3961a0b4fba6 96a9ad4c126fa2fa ", digests)
 }
 
 // As the digests, for the bytes of a trace. To record a run changes nothing of it.
@@ -57,7 +57,7 @@ func TestTheTraceOfASeedHasThePinnedHash(t *testing.T) {
 	options.Trace = record.New(w, record.Options{})
 	assert.Equal(t, unrecorded.Digest, run(t, options).Digest)
 	require.NoError(t, w.Close())
-	assert.Equal(t, "51b7c8855d548c43cd607895afe281a81e302119704053065308a0637d8cbc36",
+	assert.Equal(t, "3bf56a039f800ec090651113854293b1afac45e1fc06aa50431694ecfd7c7760",
 		fmt.Sprintf("%x", hash.Sum(nil)))
 }
 

@@ -117,7 +117,7 @@ func (s *simulation) startSharedClient() {
 
 func (k *sharedClient) newProducer() wire.ClientID {
 	k.producers++
-	return wire.ClientID{Hi: 4, Lo: k.producers}
+	return wire.ClientID{Hi: k.producers} // The producers of single clients have a low half too.
 }
 
 func (k *sharedClient) wait(ctx context.Context, signal <-chan struct{}, _ time.Duration) bool {

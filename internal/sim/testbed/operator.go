@@ -131,7 +131,8 @@ func (o *Operator) Vacate(n *Node) {
 func (o *Operator) Settled() bool {
 	list := o.Members()
 	lags := func(n *Node) bool {
-		return !n.Vacant && (!o.Has(n) || n.Members.Current().Version < list.Version)
+		hasBooted := n.Members != nil
+		return !n.Vacant && (!o.Has(n) || !hasBooted || n.Members.Current().Version < list.Version)
 	}
 	return len(o.pending) == 0 && list.Version >= o.awaited && !list.Changing() &&
 		!slices.ContainsFunc(o.cluster.nodes, lags)

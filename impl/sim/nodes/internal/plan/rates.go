@@ -39,6 +39,9 @@ type Rates struct {
 	CrashInSnapshot               int // per 100 snapshots
 	CrashAt, FullAt               int // per 100 times that a process first reaches a point
 	Blackout                      int // per 100 executions of an op that no process has synced
+	RotInMerge                    int // per 100 ops that a victim stores before another backup
+	RotSnapshot                   int // per 100 checkpoints of a victim's partition
+	Lag, Evict                    int // per 10,000 ticks
 	LowSpace                      int // per 10,000 ticks
 	Overload                      int // per 1,000 events and forwarded requests
 	RotScattered                  int // per 10,000 ticks
@@ -115,6 +118,10 @@ var Features = []Feature{
 	{"full_at_point", func(r *Rates) *int { return &r.FullAt }, 20, 2, true},
 	{"blackout", func(r *Rates) *int { return &r.Blackout }, 25, 2, true},
 	{"low_space", func(r *Rates) *int { return &r.LowSpace }, 5, 3, true},
+	{"rot_in_merge", func(r *Rates) *int { return &r.RotInMerge }, 25, 2, true},
+	{"rot_snapshot", func(r *Rates) *int { return &r.RotSnapshot }, 10, 2, true},
+	{"lag", func(r *Rates) *int { return &r.Lag }, 10, 3, true},
+	{"evict", func(r *Rates) *int { return &r.Evict }, 20, 3, true},
 	{Member, func(r *Rates) *int { return &r.Member }, 0, 0, true},
 }
 

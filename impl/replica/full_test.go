@@ -1,13 +1,18 @@
 package replica_test
 
 import (
+	"bytes"
+	"path"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/impl/replica"
+	"github.com/viewstamp/viewstamp/impl/storage"
+	"github.com/viewstamp/viewstamp/impl/storage/memdisk"
 	"github.com/viewstamp/viewstamp/impl/vsr"
+	"github.com/viewstamp/viewstamp/impl/wal"
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
@@ -187,4 +192,35 @@ func TestASuperblockThatFindsTheDiskFullWaitsForTicks(t *testing.T) {
 	p.disk.Limit(0)
 	c.ticks(50)
 	assert.Greater(t, p.storage.Updates(), updates)
+}
+
+// R15: the WAL begins a file, and the first write to it finds a copy-on-write disk full. The batch
+// that is written next must still be synced, so that the witness shows the file.
+func TestAFileIsSyncedAlthoughItsFirstWriteFoundTheDiskFull(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, vsr.PolicyReplicated, 1)
+	c.options = func(o *replica.Options) {
+		small(o)
+		o.Bounds = wal.Bounds{UnflushedTicks: 1000, UnflushedBytes: 1 << 20}
+	}
+	c.boot()
+	session, p := c.register(0), c.processes[1]
+	p.still = replica.LaneState // The state record of a checkpoint would sync the file.
+	file := ""
+	p.disk.Inject(func(op memdisk.Operation) *memdisk.Fault {
+		begins := op.Kind == memdisk.OperationWrite && op.Offset == 0 && path.Ext(op.Path) == ".wal"
+		if !begins {
+			return nil
+		}
+		file = op.Path
+		return &memdisk.Fault{Err: storage.ErrFull}
+	})
+	for n := 1; file == ""; n++ {
+		c.writes(session, n, n)
+	}
+	p.disk.Inject(nil)
+	c.ticks(20)
+	require.Equal(t, c.processes[0].hosts[0].Standing().Head, p.hosts[0].Standing().Head)
+	first := p.disk.Contents(file, false)[:wal.SectorBytes]
+	assert.True(t, bytes.HasPrefix(p.disk.Contents(file, true), first), "no batch is synced")
 }

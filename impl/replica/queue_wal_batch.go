@@ -57,12 +57,12 @@ func (s *Storage) appendLog() ([]Completion, error) {
 		return nil, err
 	}
 	// The witness records only synced batches. It must show that a new file exists before any batch
-	// in that file is acknowledged (R15).
-	beganFile := s.log.Files() > files
+	// in that file is acknowledged (R15). An earlier write that failed may have begun the file.
+	beganFile, mustSync := s.log.Files() > files, s.witness.Lags()
 	var done []logJob
 	bytes := 0
 	for i := range appended {
-		appended[i].durable = appended[i].durable || beganFile
+		appended[i].durable = appended[i].durable || mustSync
 	}
 	for _, job := range appended {
 		bytes += job.record.Bytes()

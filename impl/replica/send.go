@@ -35,8 +35,11 @@ func (h *Host) sendFromCore(e vsr.Envelope) {
 	h.storage.walQueue.submit(logJob{durable: true, done: done})
 }
 
-// sendSynced sends a message whose sync has finished.
+// sendSynced sends a message whose sync has finished, unless it is a vote for a view that the replica
+// has left meanwhile.
 func (h *Host) sendSynced(e *vsr.Envelope) {
 	h.unsynced.waiting--
-	h.sendTo(e.To, e.Message)
+	if vote, is := e.Message.(*wire.DoViewChange); !is || vote.View == h.core.View() {
+		h.sendTo(e.To, e.Message)
+	}
 }

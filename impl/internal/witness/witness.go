@@ -50,6 +50,12 @@ func (w *File) Update(durable bool) error {
 	return nil
 }
 
+// Lags reports whether the log has a newer file than the synced record shows.
+func (w *File) Lags() bool {
+	newest, _, _ := w.log.NewestPlace()
+	return newest != w.syncedIn
+}
+
 func (w *File) update(durable bool) (err error) {
 	if w.file == nil {
 		w.file, err = openOrCreate(w.disk)

@@ -187,3 +187,19 @@ func TestANodeWhoseTimersLagIsUnstableEvenIfItsReportKeepsChanging(t *testing.T)
 		assert.Equal(t, unstable, c.nodes[0].peers.Verdict().Unstable.Has(slow.id), skipped)
 	}
 }
+
+// Nodes 0 and 2 may both blame themselves. Without heartbeats neither learns that of the other, and
+// both would leave every view that they are to lead.
+func TestANodeGivesUpItsPrimariesOnlyIfItCanTellItsPeers(t *testing.T) {
+	t.Parallel()
+	c, all := &cluster{t: t}, nodesOf(0, 1, 2)
+	t.Cleanup(c.tasks.End)
+	c.addNode(3)
+	n := c.nodes[0]
+	n.assume(detector.Verdict{Up: all, Unstable: nodesOf(0)})
+	for level, want := range map[uint8]detector.Nodes{1: all, failoverLevel: nodesOf(1, 2)} {
+		n.HoldLevel(level)
+		candidates, _ := n.candidates(all)
+		assert.Equal(t, want, candidates, "level %d", level)
+	}
+}

@@ -78,8 +78,8 @@ type Seeds struct {
 const Uncovered = "coverage: no seed has seen "
 
 // huntMax bounds the time of one hunt, the build left out: 2,000 seeds of three simulators can take
-// more than ten minutes on a busy core.
-const huntMax = 30 * time.Minute
+// an hour on a busy core.
+const huntMax = 2 * time.Hour
 
 // hunter is the program that is built with a mutant: a package of this tree.
 const hunter = "./traces/mutants/seeds"

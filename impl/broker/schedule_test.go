@@ -91,9 +91,11 @@ func TestAnUnstableNodeHandsNoPartitionOver(t *testing.T) {
 	w, _ := idleWorld(t)
 	w.processes[2].boot()
 	w.pass(3 * calmTicks)
+	for _, p := range w.processes {
+		p.runtime.HoldLevel(2) // Below this level, no heartbeat carries blame.
+	}
 	w.loses = func(_, _ wire.ReplicaID, m wire.Message) bool {
-		commit, is := m.(*wire.Commit)
-		return is && commit.Kind == wire.CommitAlive
+		return m.Command() == wire.CommandHeartbeat
 	}
 	w.pass(1)
 	passWith := func(blames uint8) {

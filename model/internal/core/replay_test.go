@@ -90,6 +90,8 @@ func boundsOf(t *testing.T, cfg spec.Cfg) Config {
 	}
 	c.Checkpoints, err = cfg.Config.Constants.Bool("Checkpoints")
 	require.NoError(t, err)
+	c.Replicated, err = cfg.Config.Constants.Bool("Replicated")
+	require.NoError(t, err)
 	c.Faults, err = cfg.Config.Constants.Set("Faults")
 	require.NoError(t, err)
 	return c

@@ -32,8 +32,8 @@ func TestASeasonLeavesWhatWasAskedFor(t *testing.T) {
 
 func TestWhatIsSeldomIsDemandedOfManySeeds(t *testing.T) {
 	t.Parallel()
-	assert.NotContains(t, nodes.NewCoverage(true, nodes.SeldomSeeds-1).Missing(), "discard/orphaned")
-	assert.Contains(t, nodes.NewCoverage(true, nodes.SeldomSeeds).Missing(), "discard/orphaned")
+	assert.NotContains(t, nodes.NewCoverage(true, nodes.SeldomSeeds-1).Missing(), "discard/misdirected")
+	assert.Contains(t, nodes.NewCoverage(true, nodes.SeldomSeeds).Missing(), "discard/misdirected")
 	// One seed in 30 has this season, so one range of 100 seeds in 20 lacks it.
 	assert.NotContains(t, nodes.NewCoverage(true, 100).Missing(), "season/rush")
 	assert.Contains(t, nodes.NewCoverage(true, 500).Missing(), "season/rush")

@@ -319,7 +319,10 @@ func (c *checker) onSend(p *process, group wire.GroupID, m wire.Message) {
 		c.checkPrimaryCommit(p, group, viewOp{m.Header.View, m.Header.Commit})
 		c.checkSentBody(p, group, m)
 	case *wire.Commit:
-		c.checkPrimaryCommit(p, group, viewOp{m.View, m.Commit})
+		// In a node's heartbeat of feature level 1, that field reports its disk space.
+		if m.Kind != wire.CommitAlive && m.Kind != wire.CommitLeaving {
+			c.checkPrimaryCommit(p, group, viewOp{m.View, m.Commit})
+		}
 	case *wire.RepairPrepare:
 		w.notePrepare(&m.Prepare)
 		c.checkRepairSize(p, m)

@@ -58,6 +58,7 @@ func received(t *testing.T, image []byte, mark segment.Mark) bool {
 	disk := memdisk.New(1)
 	err := segment.Receive(disk, config, mark, bytes.NewReader(image), 0, int64(len(image)))
 	if err == nil {
+		disk.PowerLoss(memdisk.Nothing) // What Receive has taken must be durable.
 		require.NoError(t, segment.Check(disk, config, mark))
 		return true
 	}

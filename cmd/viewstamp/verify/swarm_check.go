@@ -52,7 +52,7 @@ func swarmCheck(ctx context.Context, job Job, s *seeds.Swarm) Check {
 		}
 	case len(s.Undecided) > 0:
 		c.Status = Undecided
-		c.Reason = fmt.Sprintf("the histories of %d seeds could not be decided, such as that of %d",
+		c.Reason = fmt.Sprintf("%d seeds are undecided; run seed %d alone to see why",
 			len(s.Undecided), s.Undecided[0])
 	case !s.Complete():
 		c.Status = Undecided

@@ -90,7 +90,7 @@ type Result struct {
 	Digest uint64
 	// Weather is a hash of the changes of the links.
 	Weather uint64
-	// Undecided says why the history was not decided; empty if it was.
+	// Undecided is set if the history was not decided, or if no fault of Options.Only has struck.
 	Undecided string
 	// Features describes everything that the seed chose.
 	Features []string

@@ -22,6 +22,7 @@ func run(t *testing.T, options nodes.Options) *nodes.Result {
 	t.Helper()
 	result, err := nodes.Run(options)
 	require.NoError(t, err)
+	require.Empty(t, result.Undecided)
 	return result
 }
 
@@ -68,6 +69,16 @@ func TestAKindOfFaultThatIsAskedForHappens(t *testing.T) {
 		assert.True(t, result.Passed, result.String())
 		assert.Positive(t, result.Injected["kill"], "seed %d", seed)
 	}
+}
+
+// A blackout waits for a rare point, which a correct run need not reach.
+func TestARunIsUndecidedIfNoChosenFaultStrikes(t *testing.T) {
+	t.Parallel()
+	result, err := nodes.Run(nodes.Options{Seed: 31, Ticks: 500, Only: []string{"blackout"}})
+	require.NoError(t, err)
+	require.Empty(t, result.Injected, "the runs have changed, so pick another seed")
+	assert.Nil(t, result.Failure)
+	assert.Contains(t, result.Undecided, "none of the chosen faults")
 }
 
 // What the clients ask for, and how many they are, moves no other source of chance: links are

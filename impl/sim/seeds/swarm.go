@@ -29,7 +29,7 @@ type Swarm struct {
 	From, To, Seeds uint64
 	// Failures are the outcomes of the seeds that failed, by seed.
 	Failures []Outcome
-	// Undecided are the seeds whose history could not be decided within its limit.
+	// Undecided are the seeds without a verdict, such as one whose history exceeded a limit.
 	Undecided []uint64
 	Figures   map[string]int
 	Coverage  coverage.Table

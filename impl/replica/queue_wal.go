@@ -67,8 +67,8 @@ type walQueue struct {
 	batches, syncs, released, moved int
 }
 
-// logJob is a record to append. A job without a record waits for the sync of all earlier records. It
-// is the checkpoint in then, or the message in done.
+// logJob is a record to append. A job without a record waits for the sync of all earlier records.
+// It is the checkpoint in then, or the message in done.
 type logJob struct {
 	record  wal.Record
 	durable bool // The job completes only after a sync.

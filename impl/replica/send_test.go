@@ -11,8 +11,8 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
-// Replica 2 adopts a log whose newest ops the others have only in their page caches. They lose power
-// before it has repaired any of those ops.
+// Replica 2 adopts a log whose newest ops the others have only in their page caches. They lose
+// power before it has repaired any of those ops.
 func TestAGroupGoesOnAfterAPowerLossThatFollowsAnAdoption(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, vsr.PolicyReplicated, 1)

@@ -51,7 +51,7 @@ func newNight(t *tree, suites []suite, file string, out io.Writer) (*night, erro
 	}
 	n := &night{
 		suites: suites, hashes: map[string]string{}, record: r, file: file, out: out,
-		cores: int64(runtime.GOMAXPROCS(0)), counts: map[verdict]int{},
+		cores: int64(runtime.GOMAXPROCS(0)), counts: make(map[verdict]int),
 	}
 	for _, s := range suites {
 		if n.hashes[s.name], err = t.hash(s); err != nil {

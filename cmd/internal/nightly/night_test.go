@@ -182,7 +182,7 @@ func TestSuitesOfOneCoreRunSideBySide(t *testing.T) {
 	suites[0].oneCore, suites[1].oneCore = true, true
 	meeting := make(chan struct{})
 	var running atomic.Int32
-	status, err := n.run(t.Context(), suites, false, func(_ context.Context, s suite) (verdict, string) {
+	execute := func(_ context.Context, s suite) (verdict, string) {
 		defer running.Add(-1)
 		if running.Add(1) > 1 && !s.oneCore {
 			return failed, "it has shared the processors"
@@ -197,7 +197,8 @@ func TestSuitesOfOneCoreRunSideBySide(t *testing.T) {
 			return failed, "it has run alone"
 		}
 		return passed, ""
-	})
+	}
+	status, err := n.run(t.Context(), suites, false, execute)
 	require.NoError(t, err)
 	assert.Equal(t, exitPassed, status)
 }

@@ -59,9 +59,9 @@ func (c *checker) followLoss(group wire.GroupID, view wire.View, head wire.Op) {
 	}
 }
 
-// mayBeMisled reports whether a replica takes an op for committed that it has not executed, and that
-// a power loss may have taken. As primary-elect it then refuses the votes, and the next one starts
-// the view.
+// mayBeMisled reports whether a replica takes an op for committed that it has not executed, and
+// that a power loss may have taken. As primary-elect it then refuses the votes, and the next one
+// starts the view.
 func (c *checker) mayBeMisled(h *replica.Host) bool {
 	w, now := c.groups[h.Group()], h.Standing()
 	if now.Status != vsr.StatusViewChange || now.CommitMax == now.CommitMin || len(w.uncached) == 0 {

@@ -141,9 +141,9 @@ func provesGapSynced(batches []walread.Batch) bool {
 	return last.Synced+1 >= batches[0].Sequence
 }
 
-// checkSparesGivenUp runs when a process exits because its disk is full. If its storage has not even
-// opened, it must have deleted the WAL's spare files first. A node on a full disk could otherwise
-// never start, and so never free any space (R17).
+// checkSparesGivenUp runs when a process exits because its disk is full. If its storage has not
+// even opened, it must have deleted the WAL's spare files first. A node on a full disk could
+// otherwise never start, and so never free any space (R17).
 func (c *checker) checkSparesGivenUp(p *process, err error) {
 	names, _ := p.Disk.List(datadir.Log) // After an error the list is empty.
 	isSpare := func(name string) bool { return path.Ext(name) == ".spare" }

@@ -40,8 +40,9 @@ func (c *checker) checkStalledReads(p *process) {
 	}
 }
 
-// checkSalvage runs after the storage has opened, and before any group has a host. Disaster recovery
-// must find each op of a persisted group that the process has acknowledged in its log view.
+// checkSalvage runs after the storage has opened, and before any group has a host. Disaster
+// recovery must find each op of a persisted group that the process has acknowledged in its log
+// view.
 func (c *checker) checkSalvage(p *process) {
 	if p.Boot%salvageBoots != 1 || p.ruined || c.s.plan.atlas.mayHaveLost(p) ||
 		p.damage.beyondIndexes {

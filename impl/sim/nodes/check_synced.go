@@ -78,8 +78,8 @@ func (c *checker) checkCoveredOpSynced(p *process, group wire.GroupID, op wire.O
 }
 
 // checkCorruptionIsReal requires that a boot reports a body as corrupt only if a fault has damaged
-// the WAL. A crash can tear a body, but a merge may drop a torn op and must keep a corrupt one (R12,
-// R14).
+// the WAL. A crash can tear a body, but a merge may drop a torn op and must keep a corrupt one
+// (R12, R14).
 func (c *checker) checkCorruptionIsReal(p *process, group wire.GroupID, e *vsr.Event) {
 	if e.Action != vsr.ActionRestart || len(e.Choices.Faulty) == 0 || p.damage.beyondIndexes {
 		return

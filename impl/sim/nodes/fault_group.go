@@ -37,8 +37,8 @@ func (p *process) injectLag() {
 	}
 }
 
-// misses reports whether a message for the process is lost to a lag or an eviction. Requests and the
-// heartbeats of nodes still arrive.
+// misses reports whether a message for the process is lost to a lag or an eviction. Requests and
+// the heartbeats of nodes still arrive.
 func (p *process) misses(m wire.Message) bool {
 	switch command := m.Command(); {
 	case p.s.healed, command == wire.CommandRequest, command == wire.CommandHeartbeat:

@@ -125,7 +125,10 @@ var points = []point{
 	{name: "rejoin", fault: crashAtPoint, after: rejoins},
 	{name: "abstain", fault: crashAtPoint, after: event("Abstain"), rare: true},
 	{name: "merge", fault: crashAtPoint, after: event(vsr.ActionMergeVotes)},
-	{name: "adopt_merged", fault: crashAtPoint, after: event("BeginAdoptMerged", "AdoptMerged"), rare: true},
+	{
+		name: "adopt_merged", fault: crashAtPoint, after: event("BeginAdoptMerged", "AdoptMerged"),
+		rare: true,
+	},
 	{name: "lead", fault: crashAtPoint, after: event("BeginLead", vsr.ActionBecomePrimary)},
 	{name: "epoch", fault: crashAtPoint, after: event("BeginEpoch"), rare: true},
 	{name: "install", fault: crashAtPoint, after: event("BeginInstall", vsr.EventInstall)},
@@ -214,8 +217,8 @@ func namesSnapshot(_, op *memdisk.Operation) bool { return path.Ext(op.To) == ".
 
 // dropsGroup recognizes the update of the superblock that follows the removal of a group's files.
 func dropsGroup(previous, op *memdisk.Operation) bool {
-	return strings.HasPrefix(previous.Path, "groups/") && strings.Contains(op.Path, "superblock.tmp") &&
-		previous.Kind == memdisk.OperationSyncDir
+	return previous.Kind == memdisk.OperationSyncDir && strings.HasPrefix(previous.Path, "groups/") &&
+		strings.Contains(op.Path, "superblock.tmp")
 }
 
 // writesFetched recognizes a write to a segment or a state file that a state transfer brings.

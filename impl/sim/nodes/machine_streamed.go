@@ -53,7 +53,8 @@ func (m *streamedRegisters) work(h *replica.Host) {
 }
 
 func (m *streamedRegisters) fail(format string, args ...any) {
-	m.p.s.fail(FailExecution, "process %d, group %d: %s", m.p.ID, m.group, fmt.Sprintf(format, args...))
+	problem := fmt.Sprintf(format, args...)
+	m.p.s.fail(FailExecution, "process %d, group %d: %s", m.p.ID, m.group, problem)
 }
 
 // Files returns the state files.

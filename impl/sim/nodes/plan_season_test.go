@@ -32,8 +32,9 @@ func TestASeasonLeavesWhatWasAskedFor(t *testing.T) {
 
 func TestWhatIsSeldomIsDemandedOfManySeeds(t *testing.T) {
 	t.Parallel()
-	assert.NotContains(t, nodes.NewCoverage(true, nodes.SeldomSeeds-1).Missing(), "discard/misdirected")
-	assert.Contains(t, nodes.NewCoverage(true, nodes.SeldomSeeds).Missing(), "discard/misdirected")
+	const rare = "discard/misdirected"
+	assert.NotContains(t, nodes.NewCoverage(true, nodes.SeldomSeeds-1).Missing(), rare)
+	assert.Contains(t, nodes.NewCoverage(true, nodes.SeldomSeeds).Missing(), rare)
 	// One seed in 30 has this season, so one range of 100 seeds in 20 lacks it.
 	assert.NotContains(t, nodes.NewCoverage(true, 100).Missing(), "season/rush")
 	assert.Contains(t, nodes.NewCoverage(true, 500).Missing(), "season/rush")

@@ -55,6 +55,8 @@ type request struct {
 
 	// asking is set while a node works on it.
 	asking bool
+	// unanswered is set once an attempt has ended without an answer.
+	unanswered bool
 }
 
 // Operator changes the members of a cluster.
@@ -69,6 +71,9 @@ type Operator struct {
 	pending []*request
 	// awaited is the newest version in an answer.
 	awaited uint64
+	// unsure is set once a request was refused whose earlier attempt may still take effect. Each
+	// later request then names the version that it was decided on.
+	unsure bool
 	// installAt has the tick at which each new member starts, or 0.
 	installAt [NodesMax]int
 	addresses int
@@ -179,11 +184,13 @@ func (o *Operator) begin(list *members.List) {
 		return
 	}
 	o.pending = append(o.pending, &request{Request: *r})
+	if o.config.Hasty || o.unsure {
+		o.pending[len(o.pending)-1].Seen = &members.Seen{
+			ClusterID: list.ID, Version: list.Version, Since: list.Member(wire.ReplicaID(r.Node)).Since,
+		}
+	}
 	if !o.config.Hasty {
 		return
-	}
-	o.pending[len(o.pending)-1].Seen = &members.Seen{
-		ClusterID: list.ID, Version: list.Version, Since: list.Member(wire.ReplicaID(r.Node)).Since,
 	}
 	if len(o.pending) > 1 {
 		o.cluster.config.Injector.Count("member_concurrent")
@@ -212,11 +219,12 @@ func (o *Operator) answered(r *request, report *members.Report) {
 	}
 	r.asking = false
 	if report == nil {
+		r.unanswered = true
 		return
 	}
 	kind := "member_" + string(r.Action)
 	if report.Refusal != "" {
-		kind = "member_refused"
+		kind, o.unsure = "member_refused", o.unsure || r.unanswered
 	}
 	c.config.Injector.Count(kind)
 	o.pending = slices.DeleteFunc(o.pending, func(other *request) bool { return other == r })

@@ -30,6 +30,17 @@ type uncachedCopy struct {
 	prepare wire.Checksum
 }
 
+// lostFromCache reports whether a power loss has found a copy of an op unsynced. That may precede
+// the op's execution, because the acknowledgement of that copy may still be on its way.
+func (w *groupRecord) lostFromCache(op executedOp) bool {
+	for process := range processesMax {
+		if w.uncached[uncachedCopy{process, op.checksum}] {
+			return true
+		}
+	}
+	return false
+}
+
 // followLoss runs when a view starts with a log up to head. If that log lacks ops which an earlier
 // view has executed, and a power loss explains that, the checks go back to head. Otherwise they
 // stay as they are, and fail at the next op.
@@ -39,7 +50,7 @@ func (c *checker) followLoss(group wire.GroupID, view wire.View, head wire.Op) {
 		return
 	}
 	first := w.log[head]
-	if first.view >= view || first.at >= c.cacheLostAt { // A slow view may start after a later one.
+	if first.view >= view || !w.lostFromCache(first) { // A slow view may start after a later one.
 		return
 	}
 	s.result.Hosts[hostLoss]++
@@ -67,7 +78,7 @@ func (c *checker) mayBeMisled(h *replica.Host) bool {
 	if now.Status != vsr.StatusViewChange || now.CommitMax == now.CommitMin || len(w.uncached) == 0 {
 		return false
 	}
-	return int(now.CommitMax) > len(w.log) || w.log[now.CommitMax-1].at < c.cacheLostAt
+	return int(now.CommitMax) > len(w.log) || w.lostFromCache(w.log[now.CommitMax-1])
 }
 
 // checkSetAside requires that a process reports lost ops only if a power loss can have taken some.

@@ -10,6 +10,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/storage/memdisk"
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wal"
+	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
 // withUnsyncedOps returns a validated run of one partition. Its replicas have executed ops that the
@@ -67,6 +68,18 @@ func TestARunGoesOnAfterALossThatThePolicyAllows(t *testing.T) {
 		require.Nil(t, s.result.Failure)
 		assert.Equal(t, losses, s.result.Hosts[hostLoss])
 	}
+}
+
+// An acknowledgement can arrive after its sender has lost power, so the op is executed later still.
+func TestALossIsFollowedIfTheOpWasExecutedAfterThePowerLoss(t *testing.T) {
+	t.Parallel()
+	s := withUnsyncedOps(t, vsr.PolicyReplicated)
+	cutAllPower(s)
+	w := s.check.groups[1]
+	head := len(w.log) - 1
+	w.log[head].at = s.history.nextStep()
+	s.check.followLoss(1, w.log[head].view+1, wire.Op(head))
+	assert.Len(t, w.log, head)
 }
 
 func TestALossWithoutARecordedFaultFails(t *testing.T) {

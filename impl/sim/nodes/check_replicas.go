@@ -30,8 +30,6 @@ type checker struct {
 	answers [clienttable.NotAccepted + 1]int
 	// levels are the feature levels, as far as any replica has executed the metadata.
 	levels metadata.Levels
-	// cacheLostAt is the history's time of the last loss of a page cache.
-	cacheLostAt int64
 	// answerBuffer is reused to hash the results of one op.
 	answerBuffer []byte
 }

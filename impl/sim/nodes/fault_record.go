@@ -51,7 +51,6 @@ func (p *process) recordLosses(fault string, lost []walread.Record) {
 // of the replicated groups. A persisted group has not counted any of those as stored.
 func (p *process) noteCacheLoss() {
 	s := p.s
-	s.check.cacheLostAt = s.history.nextStep()
 	if p.damage.hidden {
 		p.damage.hidden, p.damage.sinceBoot = false, true
 	}

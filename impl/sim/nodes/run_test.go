@@ -43,7 +43,7 @@ func TestTheBytesOfARunAreThoseOfItsSeed(t *testing.T) {
 	for seed := range uint64(4) {
 		digests += fmt.Sprintf("%016x ", run(t, nodes.Options{Seed: seed, Ticks: 600}).Digest)
 	}
-	assert.Equal(t, "5c0fac5985299489 7842b2ce4dab26b9 396d3961a0b4fba6 96a9ad4c126fa2fa ", digests)
+	assert.Equal(t, "a2b35f52b1c75f61 92b8a494e0fb3ef7 ea0bd36098af6f84 96a9ad4c126fa2fa ", digests)
 }
 
 // As the digests, for the bytes of a trace. To record a run changes nothing of it.
@@ -58,7 +58,7 @@ func TestTheTraceOfASeedHasThePinnedHash(t *testing.T) {
 	options.Trace = record.New(w, record.Options{})
 	assert.Equal(t, unrecorded.Digest, run(t, options).Digest)
 	require.NoError(t, w.Close())
-	assert.Equal(t, "3bf56a039f800ec090651113854293b1afac45e1fc06aa50431694ecfd7c7760",
+	assert.Equal(t, "5f37e9345612249f6e6099f7015906ab31080b514cb498af5103e70ddd1e2ecc",
 		fmt.Sprintf("%x", hash.Sum(nil)))
 }
 

@@ -1,0 +1,217 @@
+package nodes
+
+import (
+	"slices"
+
+	"github.com/viewstamp/viewstamp/impl/datadir"
+	"github.com/viewstamp/viewstamp/impl/superblock"
+	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/runtime/members"
+)
+
+// onSend checks a message at the moment at which a process sends it.
+func (c *checker) onSend(p *process, group wire.GroupID, m wire.Message) {
+	w := c.groups[group]
+	switch m := m.(type) {
+	case *wire.Prepare:
+		w.notePrepare(m)
+		w.announcedCommit = max(w.announcedCommit, m.Header.Commit)
+		w.heads.notePrepared(m.Header.View, m.Header.Op)
+		at := viewOp{m.Header.View, m.Header.Op}
+		if known, ok := w.prepared[at]; ok && known != m.Header.Checksum {
+			c.s.fail(FailPrimary, "process %d, group %d: op %d of view %d is prepared a second "+
+				"time, differently", p.ID, group, at.op, at.view)
+		}
+		w.batches.sent(c.s.result, w, m)
+		w.prepared[at] = m.Header.Checksum
+		c.checkPrimaryCommit(p, group, viewOp{m.Header.View, m.Header.Commit})
+		c.checkSentBody(p, group, m)
+	case *wire.Commit:
+		// In a node's heartbeat of feature level 1, that field reports its disk space.
+		if m.Kind != wire.CommitAlive && m.Kind != wire.CommitLeaving {
+			c.checkPrimaryCommit(p, group, viewOp{m.View, m.Commit})
+		}
+	case *wire.RepairPrepare:
+		w.notePrepare(&m.Prepare)
+		c.checkRepairSize(p, m)
+		w.batches.repaired(c.s.result, &m.Prepare)
+		c.checkSentBody(p, group, &m.Prepare)
+	case *wire.PrepareOK:
+		c.checkStored(p, group, wire.PrepareID{Op: m.Op, Checksum: m.PrepareChecksum}, "promises")
+		c.checkPromise(p, group, m.View, wire.PrepareID{Op: m.Op, Checksum: m.PrepareChecksum})
+		c.checkViewMonotonic(p, group, m.View, m.Command())
+		c.checkPrefixHeld(p, group, m)
+	case *wire.StartViewChange:
+		c.checkViewDurable(p, group, m.View, m.Command())
+		c.checkViewMonotonic(p, group, m.View, m.Command())
+	case *wire.DoViewChange:
+		if p.state(group).Wiped && m.Untrusted && len(m.Headers) == 0 {
+			c.s.result.Hosts[hostAbstained]++ // A blank vote promises nothing (R16).
+			return
+		}
+		c.checkVote(p, group, m)
+		c.checkViewDurable(p, group, m.View, m.Command())
+		c.checkViewMonotonic(p, group, m.View, m.Command())
+	case *wire.StartView:
+		w.heads.noteStartView(m)
+		c.checkLogSynced(p, group, m.Headers)
+		if !members.Opens(m.View) { // An opening log is committed, so it promises nothing.
+			c.checkViewDurable(p, group, m.View, m.Command())
+		}
+	case *wire.RequestPrepares:
+		c.checkPrimaryRepair(p, m, p.state(group))
+		c.checkRepairOrder(p, m, p.state(group))
+	case *wire.Request, *wire.Reply, *wire.RequestStartView,
+		*wire.ConfirmView, *wire.ConfirmViewOK, *wire.RequestCheckpoint, *wire.CheckpointChunk,
+		*wire.PreVote, *wire.Heartbeat, *wire.Relay:
+	}
+}
+
+// checkPrimaryCommit requires that a primary has stored an op of its view that it reports as
+// committed. Sending the prepare promised nothing, because the primary was still writing it (R23).
+func (c *checker) checkPrimaryCommit(p *process, group wire.GroupID, at viewOp) {
+	if checksum, sent := c.groups[group].prepared[at]; sent && c.leads(p, at.view) {
+		id := wire.PrepareID{Op: at.op, Checksum: checksum}
+		c.checkStored(p, group, id, "commits")
+		c.checkPromise(p, group, at.view, id)
+	}
+}
+
+// notePrepare records the first bytes of a prepare's frame, and whether it changes the voters.
+func (w *groupRecord) notePrepare(p *wire.Prepare) {
+	id := p.Header.ID()
+	if _, is := members.Change(&p.Header); is && !slices.Contains(w.changes, id) {
+		w.changes = append(w.changes, id)
+	}
+	if w.framePrefixes[id] == nil {
+		w.framePrefixes[id] = wire.AppendPrepareHeader(nil, &p.Header)[:framePrefixBytes]
+	}
+}
+
+// mayChangeAt reports whether some view has prepared a change of voters at an op.
+func (w *groupRecord) mayChangeAt(op wire.Op) bool {
+	return slices.ContainsFunc(w.changes, func(id wire.PrepareID) bool { return id.Op == op })
+}
+
+// checkStored requires that a prepare which a process vouches for is on its disk, as the group's
+// policy demands (R3). verb is for the message.
+func (c *checker) checkStored(p *process, group wire.GroupID, id wire.PrepareID, verb string) {
+	needle := c.groups[group].framePrefixes[id]
+	if needle == nil || c.s.options.Calm || c.s.plan.atlas.mayLack(p, group, id.Op) {
+		return // It was never sent, or a fault may have destroyed it.
+	}
+	if !c.holds(p, group, id, needle) {
+		c.s.fail(FailPromise, "process %d, group %d: %s op %d, but that prepare is not on its "+
+			"disk (R3)", p.ID, group, verb, id.Op)
+	}
+}
+
+// holds reports whether a process has an op in its WAL or in its durable checkpoint. Under the
+// persisted policy the bytes must be synced.
+//
+// The bytes are compared at every call. The search begins where they were last found, or else where
+// the previous search ended. That only saves time, and never changes the result (memdisk.Holds).
+func (c *checker) holds(p *process, group wire.GroupID, id wire.PrepareID, needle []byte) bool {
+	w := c.groups[group]
+	if id.Op <= w.durable[p.ID].Checkpoint.Op {
+		return true
+	}
+	near, known := w.foundAt[p.ID][id]
+	if !known {
+		near = p.lastFound
+	}
+	if !p.Disk.Holds(datadir.Log, needle, !c.s.replicated(group), &near) {
+		return false
+	}
+	if !known {
+		p.lastFound = near
+	}
+	w.foundAt[p.ID][id] = near
+	return true
+}
+
+// checkViewDurable requires that a message's view is in the superblock before it is sent (R1).
+func (c *checker) checkViewDurable(
+	p *process, group wire.GroupID, view wire.View, command wire.Command,
+) {
+	if p.crashArmed {
+		return
+	}
+	outcome, err := superblock.Read(p.Disk, datadir.Superblock, datadir.Log)
+	present, ok := outcome.(superblock.Present)
+	if err != nil || !ok {
+		c.s.fail(FailDurableFirst, "process %d: its superblock is unreadable: %v", p.ID, err)
+		return
+	}
+	if state, _ := present.Record.Find(group); state.View < view {
+		c.s.fail(FailDurableFirst, "process %d, group %d: sends %s of view %d; its superblock has "+
+			"view %d", p.ID, group, command, view, state.View)
+	}
+}
+
+// checkViewMonotonic requires that a process never votes or acknowledges in a view below one that
+// it has reached, unless it has lost its disk.
+func (c *checker) checkViewMonotonic(
+	p *process, group wire.GroupID, view wire.View, command wire.Command,
+) {
+	w := c.groups[group]
+	if view < w.views[p.ID] && p.disks == 1 {
+		c.s.fail(FailMonotone, "process %d, group %d: sends %s of view %d after view %d", p.ID,
+			group, command, view, w.views[p.ID])
+	}
+	w.views[p.ID] = max(w.views[p.ID], view)
+}
+
+// onReply requires that some replica has executed the op that a reply reports.
+func (c *checker) onReply(p *process, m *wire.Reply) {
+	switch {
+	case m.Status != 0:
+		c.s.result.Replies[statusName(m.Status)]++
+		return
+	case m.Operation == wire.OperationNonReplicated:
+		c.checkRead(p, m)
+		return
+	}
+	w := c.groups[m.Group]
+	if m.Op == 0 || int(m.Op) > len(w.log) {
+		c.s.fail(FailReply, "process %d, group %d: answers with op %d, which no replica executed",
+			p.ID, m.Group, m.Op)
+		return
+	}
+	w.acknowledged = max(w.acknowledged, m.Op)
+	if !c.s.options.Calm {
+		c.checkQuorumStored(p, m)
+	}
+}
+
+// checkQuorumStored requires that an acknowledged op is on the disks of a replication quorum. A
+// disk that may have lost the op to a fault counts as having it.
+func (c *checker) checkQuorumStored(p *process, m *wire.Reply) {
+	w := c.groups[m.Group]
+	id := wire.PrepareID{Op: m.Op, Checksum: w.log[m.Op-1].checksum}
+	needle := w.framePrefixes[id]
+	if needle == nil || c.s.gone(m.Group) {
+		return
+	}
+	// Searching a disk that lacks the op is slow, so the disks that never had it come last.
+	holders, quorum := 0, c.s.fewestHolders(w.log[m.Op-1].view)
+	unlikely := make([]*process, 0, processesMax)
+	for _, other := range c.s.processes {
+		switch _, had := w.foundAt[other.ID][id]; {
+		case c.s.plan.atlas.mayLack(other, m.Group, id.Op),
+			w.uncached[uncachedCopy{other.ID, id.Checksum}], had && c.holds(other, m.Group, id, needle):
+			holders++
+		case !had:
+			unlikely = append(unlikely, other)
+		}
+	}
+	for _, other := range unlikely {
+		if holders < quorum && c.holds(other, m.Group, id, needle) {
+			holders++
+		}
+	}
+	if holders < quorum {
+		c.s.fail(FailDurability, "process %d, group %d: op %d is acknowledged, but %d disks hold it",
+			p.ID, m.Group, m.Op, holders)
+	}
+}

@@ -269,7 +269,7 @@ func (n *Node) candidates(voters detector.Nodes) (nodes detector.Nodes, quorum b
 	if n.peers.leaving.Load() { // The detector learns of it only at its next tick.
 		now.Leaving |= detector.Only(n.config.Replica)
 	}
-	// Without heartbeats, the peers cannot know that this node blames itself. They would keep handing
+	// Below level 2, the peers cannot know that this node blames itself. They would keep handing
 	// it their groups, or all step aside at once.
 	if !n.Holds(failoverLevel) {
 		now.Unstable &^= detector.Only(n.config.Replica)

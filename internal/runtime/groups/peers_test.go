@@ -188,7 +188,7 @@ func TestANodeWhoseTimersLagIsUnstableEvenIfItsReportKeepsChanging(t *testing.T)
 	}
 }
 
-// Nodes 0 and 2 may both blame themselves. Without heartbeats neither learns that of the other, and
+// Nodes 0 and 2 may both blame themselves. Below level 2 neither learns that of the other, and
 // both would leave every view that they are to lead.
 func TestANodeGivesUpItsPrimariesOnlyIfItCanTellItsPeers(t *testing.T) {
 	t.Parallel()

@@ -20,8 +20,8 @@ const (
 	// covers the longest backoff of a repair, the probes of processes that all restart at once, and
 	// a few view changes.
 	healTicksMax = 2500
-	// chunkTicks is added to that limit for each chunk of a checkpoint that arrives. A transfer in
-	// many small chunks takes longer than everything else.
+	// chunkTicks is added to that limit for each chunk that arrives (isChunk). A transfer in many
+	// small chunks takes longer than everything else.
 	chunkTicks = 20
 	// clientTicks is added for each client. With a pipeline of one op, the requests of 96 clients
 	// take ten seconds even without faults.
@@ -67,6 +67,15 @@ func (s *simulation) healAndWait() {
 func (s *simulation) workTicks() int {
 	steps := s.memberVersion() - s.healedVersion
 	return min(chunkTicks*s.healedChunks+clientTicks*len(s.clients)+memberTicks*steps, workTicksMax)
+}
+
+// isChunk reports whether a message is a piece of a transfer that takes a round trip of its own.
+// A repair of the log is such a transfer if its window has no room for two of its prepares.
+func (s *simulation) isChunk(m wire.Message) bool {
+	if repair, ok := m.(*wire.RepairPrepare); ok {
+		return 2*repair.Prepare.Header.BodyBytes() > s.plan.limits.RepairBytes
+	}
+	return m.Command() == wire.CommandCheckpointChunk
 }
 
 // memberVersion returns the version of the newest member list.

@@ -51,7 +51,7 @@ func (s *simulation) decode(p *testbed.Packet) wire.Message {
 		s.fail(FailInternal, "a frame of %d was refused: %v", p.From, err)
 	default:
 		s.delivered[m.Command()]++
-		if s.healed && p.Command == wire.CommandCheckpointChunk {
+		if s.healed && s.isChunk(m) {
 			s.healedChunks++
 		}
 		return m

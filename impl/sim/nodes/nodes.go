@@ -77,7 +77,7 @@ type simulation struct {
 	pollBodies [pollOffsetMax][]byte
 	// healedAt is the tick at which the faults last healed.
 	healedAt int
-	// healedChunks counts the chunks of checkpoints that have arrived in the current phase.
+	// healedChunks counts the chunks of transfers that have arrived in the current phase.
 	healedChunks int
 	// stops counts the ticks of all hosts, by the reason why execution had stopped.
 	stops [math.MaxUint8 + 1]int

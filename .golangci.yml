@@ -65,6 +65,7 @@ linters:
             - "!**/model/internal/fitness/detector_test.go"
             - "!**/model/internal/penalty/detector_test.go"
             - "!**/model/internal/placement/code_test.go"
+            - "!**/model/internal/backoff/code_test.go"
             - "!**/model/internal/failover/cores_test.go"
             - "!**/model/internal/host/core_test.go"
             - "!**/model/internal/idle/*_test.go"

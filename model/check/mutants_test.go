@@ -9,6 +9,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/model/atomic"
 	"github.com/viewstamp/viewstamp/model/consumergroups"
+	"github.com/viewstamp/viewstamp/model/internal/backoff"
 	"github.com/viewstamp/viewstamp/model/internal/clocks"
 	"github.com/viewstamp/viewstamp/model/internal/core"
 	"github.com/viewstamp/viewstamp/model/internal/durable"
@@ -74,6 +75,7 @@ func TestGoModelsHaveTheMutantsOfTheirModules(t *testing.T) {
 		"Fitness":          namesOf(fitness.Bugs()),
 		"Penalty":          namesOf(penalty.Bugs()),
 		"Placement":        namesOf(placement.Bugs()),
+		"Backoff":          namesOf(backoff.Bugs()),
 		"Rollback":         namesOf(rollback.Bugs()),
 		"Roster":           namesOf(roster.Bugs()),
 		"MemberList":       namesOf(memberlist.Bugs()),

@@ -8,7 +8,7 @@ import (
 
 func TestClaimsOfTheModulesOnWhoMayLead(t *testing.T) {
 	t.Parallel()
-	for _, module := range []string{"Fitness", "Penalty", "Placement"} {
+	for _, module := range []string{"Fitness", "Penalty", "Placement", "Backoff"} {
 		outcome, err := Claims(t.Context(), module, Options{})
 		require.NoError(t, err)
 		require.Equal(t, Passed, outcome.Status, "%s: %s", module, outcome.Reason)

@@ -41,6 +41,7 @@ var actionKinds = []struct{ module, dir, typeName, prefix string }{
 	{"Fitness", "model/internal/fitness", "ActionKind", ""},
 	{"Penalty", "model/internal/penalty", "ActionKind", ""},
 	{"Placement", "model/internal/placement", "ActionKind", ""},
+	{"Backoff", "model/internal/backoff", "ActionKind", ""},
 	{"Rollback", "model/internal/rollback", "ActionKind", ""},
 	{"Roster", "model/internal/roster", "ActionKind", ""},
 	{"MemberList", "model/internal/memberlist", "ActionKind", ""},

@@ -28,6 +28,8 @@ type target struct {
 	// preferredHolds is the last op that the preferred node has acknowledged to this primary, less the
 	// backlog that it has reported. It is 0 before the first acknowledgement.
 	preferredHolds wire.Op
+	// backoff delays a move to the preferred node after others have failed.
+	backoff placement.Backoff
 	// unsettled counts the ticks without a usable primary. changing reports that one is expected
 	// soon, so that refused requests should wait for it. Any goroutine may read changing.
 	unsettled int
@@ -81,13 +83,15 @@ func (g *Group) moveToPreferred() (done bool) {
 	}
 	g.observe()
 	view, due := g.situation().HandOver()
-	if !due {
+	period := g.node.peers.rebalances.Load()
+	if !due || !g.target.backoff.Allows(g.preferred(), period) {
 		return true
 	}
 	if !g.takeTurn(turnToHandOver, workTicks) {
 		return false
 	}
 	g.target.view = view
+	g.target.backoff.HandedOver(g.preferred(), period)
 	g.Wake()
 	return true
 }
@@ -109,8 +113,12 @@ func (g *Group) noteTarget(m wire.Message) {
 		}
 	case *wire.RequestStartView:
 		g.target.preferredHolds = 0
+		if m.Incarnation.IsZero() {
+			return
+		}
+		g.target.backoff.Restarted(m.Replica)
 		// A primary that probes has restarted, and will never lead its view again (R4).
-		if now := g.observe(); !m.Incarnation.IsZero() && m.View == now.View && m.Replica == now.Primary {
+		if now := g.observe(); m.View == now.View && m.Replica == now.Primary {
 			g.target.view = max(g.target.view, now.View+1)
 		}
 	}
@@ -147,6 +155,9 @@ func (g *Group) steer() {
 	if now.Status == vsr.StatusNormal && now.View != c.started {
 		c.started, c.preferredHolds = now.View, 0
 		g.abandonAttempts(now.View)
+		if now.Leads {
+			c.backoff.Returned(g.node.peers.rebalances.Load())
+		}
 	}
 }
 

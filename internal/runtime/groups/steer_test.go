@@ -68,6 +68,33 @@ func TestAPrimaryHandsOverOnlyToAStableNodeThatKeepsUp(t *testing.T) {
 	}
 }
 
+// The preferred node passes every test for a move, but cannot keep the view.
+func TestAGroupWaitsAfterAMoveThatDidNotLast(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, 3, 2, rebalancing)
+	period := int(c.nodes[0].config.ticks(c.nodes[0].config.Rebalance))
+	losesView := func() {
+		g := c.nodes[1].Group(2)
+		g.target.view = g.observe().View + 1
+		g.Wake()
+		c.within(period, c.leads(2, 2))
+	}
+	losesView()
+	c.within(2*period, c.leads(1, 2)) // Node 2 has not handed the group over before.
+
+	losesView()
+	c.pass((placement.WaitFactor - 1) * period)
+	assert.True(t, c.leads(2, 2)(), "the group must wait")
+	c.within(2*period, c.leads(1, 2))
+
+	losesView()
+	c.pass(2 * placement.WaitFactor * period)
+	assert.True(t, c.leads(2, 2)(), "the second wait is longer")
+	restart := &wire.RequestStartView{Replica: 1, Incarnation: wire.Incarnation{Lo: 2}}
+	c.nodes[2].Group(2).noteTarget(restart)
+	c.within(2*period, c.leads(1, 2))
+}
+
 // R4: a primary that has restarted never leads its view again.
 func TestOnlyAProbeOfTheRestartedPrimaryEndsItsView(t *testing.T) {
 	t.Parallel()

@@ -1,0 +1,61 @@
+package placement
+
+import "github.com/viewstamp/viewstamp/impl/wire"
+
+// A node can pass every test for a move, and still lose the view under load. For example, its disk
+// may be just fast enough to count as fit. The group would then move there in every period, and
+// stall each time. So a primary waits longer after each move that fails (spec/Backoff.tla).
+
+// The unit of these times is the period at which a node considers its moves.
+const (
+	// TrialPeriods is how soon a group must be back for its move to have failed.
+	TrialPeriods = 8
+	// WaitFactor is the wait after the first failure, and the factor for each further one in a row.
+	WaitFactor = 4
+	// WaitPeriodsMax is the longest wait.
+	WaitPeriodsMax = 64
+)
+
+// Backoff is what a replica remembers of the moves that it has begun. The zero value allows a move.
+// The argument now of its methods is the number of the present period.
+type Backoff struct {
+	// node is where the group went last.
+	node wire.ReplicaID
+	// away reports that this replica has not led the group since then.
+	away bool
+	// since is when the group has left or returned, and wait how long it stays after a return.
+	since, wait uint64
+}
+
+// Allows reports whether the group may move to a node. Spec Backoff MayMove.
+func (b *Backoff) Allows(node wire.ReplicaID, now uint64) bool {
+	return node != b.node || b.away || now >= b.since+b.wait
+}
+
+// HandedOver notes that this replica leaves its view for a node. Spec Backoff HandOver.
+func (b *Backoff) HandedOver(node wire.ReplicaID, now uint64) {
+	if node != b.node { // A change of members has given the group another preferred node.
+		b.wait = 0
+	}
+	b.node, b.away, b.since = node, true, now
+}
+
+// Returned notes that this replica has started a view as its primary. Spec Backoff Return.
+func (b *Backoff) Returned(now uint64) {
+	if !b.away {
+		return
+	}
+	wait := uint64(0)
+	if now <= b.since+TrialPeriods {
+		wait = min(max(b.wait, 1)*WaitFactor, WaitPeriodsMax)
+	}
+	b.away, b.since, b.wait = false, now, wait
+}
+
+// Restarted notes that a node has restarted. That explains the loss of its view, and the node may
+// have been repaired. Spec Backoff Restart.
+func (b *Backoff) Restarted(node wire.ReplicaID) {
+	if node == b.node {
+		*b = Backoff{}
+	}
+}

@@ -6,11 +6,11 @@ import (
 	"io/fs"
 	"os"
 	"path"
-	"strings"
 
 	"go.uber.org/multierr"
 
 	"github.com/viewstamp/viewstamp/impl/superblock"
+	"github.com/viewstamp/viewstamp/internal/runtime/layout"
 )
 
 // Exists refuses a path at which there is no directory. It opens nothing, so a pipe makes it wait
@@ -46,9 +46,10 @@ func Check(name string, flag int) (err error) {
 	return fs.WalkDir(root.FS(), ".", func(at string, entry fs.DirEntry, err error) error {
 		whole := path.Join(name, at)
 		// A node's files in incoming have any name, but it never makes a folder there.
-		foreign := isForeign(at) || entry != nil && entry.IsDir() && path.Base(path.Dir(at)) == incoming
+		foreign := layout.IsForeign(at) ||
+			entry != nil && entry.IsDir() && path.Base(path.Dir(at)) == layout.Incoming
 		switch {
-		case IsMarker(at), hasSuperblock && foreign:
+		case layout.IsMarker(at), hasSuperblock && foreign:
 			return skip(entry)
 		case err != nil:
 			return fmt.Errorf("%s: %w, expected to read it", whole, reason(err))
@@ -99,13 +100,6 @@ func kind(mode fs.FileMode) string {
 		return "a socket"
 	}
 	return "a device"
-}
-
-// IsMarker reports whether a name is that of a hidden file, or of the folder that a file system
-// keeps at its root. Even a directory that is to be formatted may have those.
-func IsMarker(name string) bool {
-	base := path.Base(name)
-	return base == LostFound || base != "." && strings.HasPrefix(base, ".")
 }
 
 // skip is what a walk of a directory returns to pass over an entry.

@@ -4,39 +4,26 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"strconv"
-	"strings"
 
 	"go.uber.org/multierr"
 
 	"github.com/viewstamp/viewstamp/impl/storage"
+	"github.com/viewstamp/viewstamp/internal/runtime/layout"
 )
-
-// levelPrefix begins the name of an empty file that pins the directory to a feature level (R25).
-const levelPrefix = "feature-level-"
-
-// levelOf returns the level that a file name pins, or 0.
-func levelOf(name string) uint8 {
-	number, found := strings.CutPrefix(name, levelPrefix)
-	if level, err := strconv.ParseUint(number, 10, 8); found && err == nil {
-		return uint8(level)
-	}
-	return 0
-}
 
 // Level returns the feature level that a build needs to use the directory.
 func Level(disk storage.Disk) (uint8, error) {
 	names, err := disk.List(".")
 	level := uint8(1)
 	for _, name := range names {
-		level = max(level, levelOf(name))
+		level = max(level, layout.LevelOf(name))
 	}
 	return level, err
 }
 
 // PinLevel durably records that the directory needs a feature level.
 func PinLevel(disk storage.Disk, level uint8) error {
-	file, err := disk.Create(fmt.Sprint(levelPrefix, level))
+	file, err := disk.Create(fmt.Sprint(layout.LevelPrefix, level))
 	if err == nil {
 		err = multierr.Combine(file.Sync(), file.Close())
 	}

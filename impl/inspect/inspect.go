@@ -16,6 +16,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/storage/overlay"
 	"github.com/viewstamp/viewstamp/impl/superblock"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/runtime/layout"
 	"github.com/viewstamp/viewstamp/internal/runtime/memberlist"
 )
 
@@ -125,7 +126,7 @@ func Directory(name string, cluster wire.ClusterID) (report Report, err error) {
 	if err != nil {
 		return Report{}, err
 	}
-	disk := overlay.New(datadir.OwnReadOnly{ReadOnly: base})
+	disk := overlay.New(layout.OwnReadOnly{ReadOnly: base})
 	defer func() { err = multierr.Combine(err, disk.Close(), base.Close()) }()
 	outcome, err := superblock.Read(disk, datadir.Superblock, datadir.Log)
 	if err != nil {

@@ -15,6 +15,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/storage"
 	"github.com/viewstamp/viewstamp/impl/superblock"
 	"github.com/viewstamp/viewstamp/internal/runtime/groups"
+	"github.com/viewstamp/viewstamp/internal/runtime/layout"
 	"github.com/viewstamp/viewstamp/internal/runtime/memberlist"
 	"github.com/viewstamp/viewstamp/internal/runtime/roster"
 )
@@ -154,9 +155,9 @@ func openUnfinished(
 func refuseForeignFiles(directory string) error {
 	return fs.WalkDir(os.DirFS(directory), ".", func(name string, entry fs.DirEntry, err error) error {
 		switch {
-		case datadir.IsMarker(name) && entry.IsDir():
+		case layout.IsMarker(name) && entry.IsDir():
 			return fs.SkipDir
-		case datadir.IsMarker(name):
+		case layout.IsMarker(name):
 			return nil
 		case err != nil:
 			return fmt.Errorf("format %s: %w", directory, err)

@@ -23,6 +23,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/transport"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/runtime/groups"
+	"github.com/viewstamp/viewstamp/internal/runtime/layout"
 	"github.com/viewstamp/viewstamp/internal/runtime/memberlist"
 	"github.com/viewstamp/viewstamp/internal/runtime/members"
 	"github.com/viewstamp/viewstamp/internal/runtime/roster"
@@ -169,7 +170,7 @@ func (p *Process) OpenStorage() (err error) {
 	if err != nil {
 		return err
 	}
-	datadir.RemoveEmptyFolders(c.Directory)
+	layout.RemoveEmptyFolders(c.Directory)
 	if c.LevelMin > p.level {
 		if err := datadir.PinLevel(p.disk, c.LevelMin); err != nil {
 			return fmt.Errorf("data directory %s: record feature level %d: %w", c.Directory, c.LevelMin, err)
@@ -198,7 +199,7 @@ func (p *Process) OpenStorage() (err error) {
 
 // ownDisk is a [Disk] without the files of other programs.
 type ownDisk struct {
-	datadir.Own
+	layout.Own
 	io.Closer
 }
 
@@ -208,7 +209,7 @@ func openOwn(directory string) (Disk, error) {
 	if err != nil {
 		return nil, err
 	}
-	return ownDisk{datadir.Own{Disk: disk}, disk}, nil
+	return ownDisk{layout.Own{Disk: disk}, disk}, nil
 }
 
 func (p *Process) openDisk() (err error) {

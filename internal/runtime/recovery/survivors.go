@@ -14,6 +14,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/superblock"
 	"github.com/viewstamp/viewstamp/impl/wal"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/runtime/layout"
 	"github.com/viewstamp/viewstamp/internal/runtime/memberlist"
 	"github.com/viewstamp/viewstamp/internal/runtime/process"
 )
@@ -22,7 +23,7 @@ import (
 type Survivor struct {
 	Name string
 	// Files is the directory, which cannot be written.
-	Files datadir.OwnReadOnly
+	Files layout.OwnReadOnly
 
 	storage *replica.Storage
 	// record is the superblock as it was found, and identity its entry for the node.
@@ -79,7 +80,7 @@ func (v *Survivors) Add(name string, levelMax uint8) error {
 	if err != nil {
 		return err
 	}
-	files := datadir.OwnReadOnly{ReadOnly: all}
+	files := layout.OwnReadOnly{ReadOnly: all}
 	disk := overlay.New(files)
 	v.open = append(v.open, files, disk)
 	level, _ := datadir.Level(disk) // The next call lists the same directory.

@@ -1,4 +1,4 @@
-package datadir
+package layout
 
 import (
 	"os"
@@ -20,10 +20,10 @@ import (
 var ownName = regexp.MustCompile(`^(machine|new\.tmp|incoming\.tmp|` +
 	`[0-9][^.]*\.(wal|spare|dropped|snapshot|log|log\.incoming|index|state))$`)
 
-// isForeign reports whether a path is none that a node uses.
-func isForeign(name string) bool {
+// IsForeign reports whether a path is none that a node uses.
+func IsForeign(name string) bool {
 	folder := path.Dir(name)
-	if folder == Log || path.Base(folder) == snapshots || path.Base(folder) == segments {
+	if folder == Log || path.Base(folder) == Snapshots || path.Base(folder) == Segments {
 		return !ownName.MatchString(path.Base(name))
 	}
 	return IsMarker(name) || !Known(name, false) && !Known(name, true)
@@ -48,16 +48,14 @@ func (d OwnReadOnly) List(directory string) ([]string, error) {
 func listOwn(list func(string) ([]string, error), directory string) ([]string, error) {
 	names, err := list(directory)
 	return slices.DeleteFunc(names, func(name string) bool {
-		return isForeign(path.Join(directory, name))
+		return IsForeign(path.Join(directory, name))
 	}), err
 }
 
 // RemoveFolders removes those folders of a deleted group that are empty.
 func (d Own) RemoveFolders(group wire.GroupID) {
-	for _, folder := range []string{
-		Segments(group), Snapshots(group), Incoming(group), path.Dir(Segments(group)),
-	} {
-		_ = d.Remove(folder) // It may be missing, or have another program's file.
+	for _, folder := range []string{Segments, Snapshots, Incoming, "."} {
+		_ = d.Remove(path.Clean(Of(group, folder))) // It may be missing, or have another program's file.
 	}
 }
 
@@ -66,7 +64,7 @@ func (d Own) RemoveFolders(group wire.GroupID) {
 func RemoveEmptyFolders(directory string) {
 	entries, _ := os.ReadDir(filepath.Join(directory, groups)) // There may be none.
 	for _, entry := range entries {
-		for _, inner := range []string{segments, snapshots, incoming, "."} {
+		for _, inner := range []string{Segments, Snapshots, Incoming, "."} {
 			name := filepath.Join(directory, groups, entry.Name(), inner)
 			if info, err := os.Lstat(name); err == nil && info.IsDir() && isGroup(entry.Name()) {
 				_ = os.Remove(name) // It fails unless the folder is empty.

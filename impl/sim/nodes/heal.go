@@ -347,13 +347,13 @@ func (s *simulation) readAll(p *process, reader int, level lin.Level) {
 // checkVacuity fails a run that has tested nothing. A run whose user has chosen the faults is
 // undecided if none has struck, because some wait for a moment that a correct run may lack.
 func (s *simulation) checkVacuity() {
-	spared := !s.options.Calm && !s.options.Scripted && len(s.result.Injected) == 0
+	spared := !s.options.Scripted && len(s.result.Injected) == 0
 	switch {
 	case s.result.Committed == 0:
 		s.fail(FailVacuous, "nothing was committed")
 	case spared && len(s.options.Only) > 0:
 		s.result.Undecided = "none of the chosen faults has struck; try more ticks or further faults"
-	case spared:
+	case spared && !s.options.Calm:
 		s.fail(FailVacuous, "no fault was injected")
 	case s.result.Comparisons == 0 && len(s.processes) > 1:
 		s.fail(FailVacuous, "no op was executed by two replicas")

@@ -74,11 +74,16 @@ func TestAKindOfFaultThatIsAskedForHappens(t *testing.T) {
 // A blackout waits for a rare point, which a correct run need not reach.
 func TestARunIsUndecidedIfNoChosenFaultStrikes(t *testing.T) {
 	t.Parallel()
-	result, err := nodes.Run(nodes.Options{Seed: 31, Ticks: 500, Only: []string{"blackout"}})
-	require.NoError(t, err)
-	require.Empty(t, result.Injected, "the runs have changed, so pick another seed")
-	assert.Nil(t, result.Failure)
-	assert.Contains(t, result.Undecided, "none of the chosen faults")
+	for _, options := range []nodes.Options{
+		{Seed: 31, Ticks: 500, Only: []string{"blackout"}},
+		{Seed: 31, Ticks: 500, Only: []string{"kill"}, Calm: true},
+	} {
+		result, err := nodes.Run(options)
+		require.NoError(t, err)
+		require.Empty(t, result.Injected, "the runs have changed, so pick another seed")
+		assert.Nil(t, result.Failure)
+		assert.Contains(t, result.Undecided, "none of the chosen faults")
+	}
 }
 
 // What the clients ask for, and how many they are, moves no other source of chance: links are

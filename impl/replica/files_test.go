@@ -263,6 +263,29 @@ func TestABackupWithAStalledWALDropsPreparesAndCatchesUp(t *testing.T) {
 	c.agree()
 }
 
+func TestABackupAsksForNoMorePreparesThanItHasMemoryFor(t *testing.T) {
+	t.Parallel()
+	const room = 3
+	c := newPartitions(t, -1, func(o *replica.Options) { o.PrepareBytes = room * messageBytes })
+	c.processes[2].kill(false)
+	c.send(12)
+	answered, most := 0, 0
+	c.drop = func(m wire.Message) bool {
+		if m.Command() == wire.CommandRequestPrepares {
+			answered = 0
+		} else if m.Command() == wire.CommandRepairPrepare {
+			answered++
+			most = max(most, answered)
+		}
+		return false
+	}
+	c.processes[2].boot()
+	c.ticks(300)
+	c.agree()
+	assert.Positive(t, most)
+	assert.LessOrEqual(t, most, room)
+}
+
 // A repair sends many prepares in one step, and a gap makes the backup hold those behind it.
 func TestNoHostKeepsLargeBodiesAfterARepair(t *testing.T) {
 	t.Parallel()

@@ -90,12 +90,16 @@ func DefaultLimits() vsr.Limits {
 }
 
 // withDefaults fills in zero fields, and limits a request batch to what fits into a WAL file.
-func withDefaults(l vsr.Limits, bodyMax int) vsr.Limits {
-	standard := DefaultLimits()
+//
+// It also limits a repair to the memory for prepares. The host would drop the excess, and if the
+// network reorders, that may be the op which the commit walk needs, in attempt after attempt.
+func withDefaults(l vsr.Limits, s *Storage) vsr.Limits {
+	standard, bodyMax := DefaultLimits(), s.bodyMax()
 	l.Pipeline = cmp.Or(l.Pipeline, standard.Pipeline)
 	l.Queue = cmp.Or(l.Queue, standard.Queue)
 	l.BatchRequests = cmp.Or(l.BatchRequests, standard.BatchRequests)
 	l.BatchBytes = min(cmp.Or(l.BatchBytes, vsr.BatchBytesMax), bodyMax)
+	l.RepairBytes = int(min(int64(cmp.Or(l.RepairBytes, vsr.RepairBytesMax)), s.options.PrepareBytes))
 	return l
 }
 
@@ -219,7 +223,7 @@ func NewHost(
 		ReplicaCount: config.ReplicaCount, Policy: config.Policy, Timers: config.Timers,
 		Incarnation: storage.options.Incarnation, Seed: config.Seed, Suffix: config.Suffix,
 		RecordEvents: config.OnEvent != nil, Defects: config.Core,
-		Limits: withDefaults(config.Limits, storage.bodyMax()),
+		Limits: withDefaults(config.Limits, storage),
 		Gather: config.Gather, RecordChoices: config.RecordChoices && config.OnEvent != nil,
 		Members: config.Members, Born: config.Born,
 	}), boot.Recovered)

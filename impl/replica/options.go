@@ -36,7 +36,7 @@ type Options struct {
 	TailBytes int64
 	// PrepareBytes bounds the prepares from other replicas that wait for the WAL; 64 MiB if zero.
 	// Three quarters as many bytes may wait to be executed, and half as many for a missing
-	// predecessor.
+	// predecessor. One request for repair asks for no more.
 	PrepareBytes int64
 	// LiveFiles, if not zero, is how many files the WAL may have before it asks for checkpoints.
 	// Otherwise it asks only when it is half full. Each 128 groups add 64 MiB to that limit.

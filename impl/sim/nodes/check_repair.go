@@ -1,6 +1,8 @@
 package nodes
 
 import (
+	"cmp"
+
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
@@ -15,16 +17,23 @@ type repairReply struct {
 	bytes int
 }
 
+// repairBytes returns the limit for the bodies of one repair request or answer. It is lower than
+// the configured one if a node has less memory for prepares.
+func (p *plan) repairBytes() int {
+	limit := cmp.Or(p.limits.RepairBytes, vsr.RepairBytesMax)
+	return min(limit, cmp.Or(p.settings.prepareBytes, limit))
+}
+
 // checkRepairSize requires that the answer to one repair request is a single body, or stays within
-// the configured limit (R9).
+// the limit (R9).
 func (c *checker) checkRepairSize(p *process, m *wire.RepairPrepare) {
 	if !p.repairReply.active || len(m.Prepare.Body) == 0 {
 		return
 	}
 	p.repairReply.prepares++
 	p.repairReply.bytes += len(m.Prepare.Body)
-	most := c.s.plan.limits.RepairBytes
-	if most > 0 && p.repairReply.prepares > 1 && p.repairReply.bytes > most {
+	most := c.s.plan.repairBytes()
+	if p.repairReply.prepares > 1 && p.repairReply.bytes > most {
 		c.s.fail(FailBound, "process %d, group %d: answered one repair request with %d bytes, "+
 			"expected at most %d", p.ID, m.Group, p.repairReply.bytes, most)
 	}

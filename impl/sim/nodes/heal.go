@@ -73,7 +73,7 @@ func (s *simulation) workTicks() int {
 // A repair of the log is such a transfer if its window has no room for two of its prepares.
 func (s *simulation) isChunk(m wire.Message) bool {
 	if repair, ok := m.(*wire.RepairPrepare); ok {
-		return 2*repair.Prepare.Header.BodyBytes() > s.plan.limits.RepairBytes
+		return 2*repair.Prepare.Header.BodyBytes() > s.plan.repairBytes()
 	}
 	return m.Command() == wire.CommandCheckpointChunk
 }

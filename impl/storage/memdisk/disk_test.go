@@ -186,6 +186,26 @@ func TestAFailedSyncIsNotRepairedByASecondOne(t *testing.T) {
 	assert.Less(t, lost, 20, "every seed lost everything")
 }
 
+// The failed sync may have lost the file's new size too, while the page cache still shows it.
+func TestBytesThatAreWrittenAgainAfterAFailedSyncSurvive(t *testing.T) {
+	t.Parallel()
+	for seed := range uint64(20) {
+		disk := memdisk.New(seed)
+		f := create(t, disk, "f")
+		require.NoError(t, disk.SyncDir("."))
+		write(t, f, 0, []byte("content"))
+		disk.Inject(func(memdisk.Operation) *memdisk.Fault {
+			return &memdisk.Fault{Err: errors.New("medium error")}
+		})
+		require.Error(t, f.Sync())
+		disk.Inject(nil)
+		write(t, f, 0, []byte("content"))
+		require.NoError(t, f.Sync())
+		disk.PowerLoss(memdisk.Nothing)
+		assert.Equal(t, "content", string(read(t, disk, "f")), "seed %d", seed)
+	}
+}
+
 func TestFaultsHitTheOperationTheyAreMeantFor(t *testing.T) {
 	t.Parallel()
 	broken := errors.New("broken")

@@ -33,7 +33,8 @@
 //
 // A failed sync writes only some of its pages and marks all of them clean, so a second sync
 // succeeds without writing anything. Linux behaves this way, which is why a failed sync must be
-// fatal. With [Disk.EvictOnClose], a file that is closed before its sync loses those writes.
+// fatal. Bytes that are written again and then synced do reach the disk, with the size that they
+// need. With [Disk.EvictOnClose], a file that is closed before its sync loses those writes.
 //
 // # Invariants
 //

@@ -73,11 +73,21 @@ func (n *inode) resize(size int64) {
 	n.sizes = append(n.sizes, size)
 }
 
+// sizeAfterSync returns the size that the disk would have after a successful sync.
+func (n *inode) sizeAfterSync() int64 {
+	if len(n.sizes) == 0 {
+		return n.stable.size
+	}
+	return n.sizes[len(n.sizes)-1]
+}
+
 // write puts p into the page cache.
 func (n *inode) write(p []byte, offset int64) {
 	end := offset + int64(len(p))
 	if end > n.cached.size {
 		n.resize(end)
+	} else if end > n.sizeAfterSync() { // A failed sync has lost the size that the cache shows.
+		n.sizes = append(n.sizes, end)
 	}
 	if len(n.replaced.bytes) > len(n.stable.written) { // A copy of it all takes less.
 		n.part()

@@ -310,8 +310,8 @@ func (h *Host) Complete(done Completion) {
 	case done.read != nil:
 		done.read.done(done.read.results)
 		h.run()
-	case done.message != nil:
-		h.sendSynced(done.message)
+	case done.synced != nil:
+		done.synced()
 	case done.input != nil:
 		h.step(done.input)
 		h.receiveEarly()
@@ -467,7 +467,7 @@ func (h *Host) carryOut(out *vsr.Output) {
 		h.storage.storePrepares(h.group, h.syncsPrepares(), h.checkpoints.applied.Op, out.StorePrepares)
 	}
 	if out.StoreState != nil && h.checkAdoption() {
-		h.storage.storeState(h.group, out.StoreState)
+		h.storeState(out.StoreState)
 	}
 	if out.StoreSuperblock != nil {
 		h.storage.storeSuperblock(h.group, *out.StoreSuperblock, h.core.Standing().CommitMax)

@@ -36,10 +36,10 @@ func (l Lane) String() string { return lists.Name(queueNames[:], l, "lane") }
 // Completion is finished work of the storage. Pass it to [Host.Complete] of its group's host.
 type Completion struct {
 	Group wire.GroupID
-	// One field is set: an input for the core, a message whose sync has finished, or a finished
+	// One field is set: an input for the core, work that has waited for a sync, or a finished
 	// checkpoint, data job or read.
 	input      vsr.Input
-	message    *vsr.Envelope
+	synced     func()
 	checkpoint *checkpointDone
 	data       *dataJob
 	read       *readJob

@@ -68,7 +68,7 @@ type walQueue struct {
 }
 
 // logJob is a record to append. A job without a record waits for the sync of all earlier records.
-// It is the checkpoint in then, or the message in done.
+// It is the checkpoint in then, or the function in done.
 type logJob struct {
 	record  wal.Record
 	durable bool // The job completes only after a sync.
@@ -178,10 +178,10 @@ func (s *Storage) isFar(p *wire.Prepare, executed wire.Op) bool {
 	return 2*int64(p.Header.Op-executed)*int64(p.Header.Size) > s.options.Log.FileBytes
 }
 
-// storeState queues a state record, which is always synced (R2). It shortens the record to fit into
-// a WAL file, however far the log is above its checkpoint. It shortens the record further in a WAL
-// that is short of space, because the headers of many lagging groups could fill that WAL (R17).
-func (s *Storage) storeState(g *group, state *vsr.StateRecord) {
+// stateJob returns the job for a state record, which is always synced (R2). It shortens the record
+// to fit into a WAL file, however far the log is above its checkpoint. It shortens it further in a
+// WAL that is short of space, because the headers of many lagging groups could fill that WAL (R17).
+func (s *Storage) stateJob(g *group, state *vsr.StateRecord) logJob {
 	headers := s.stateOps()
 	if s.walQueue.pressed.Load() {
 		headers = s.stateOpsMin()
@@ -189,10 +189,10 @@ func (s *Storage) storeState(g *group, state *vsr.StateRecord) {
 	state = state.Within(headers)
 	kept := *state // A copy, because the core reuses the slices.
 	kept.Headers, kept.Doubtful = slices.Clone(state.Headers), slices.Clone(state.Doubtful)
-	s.walQueue.submit(logJob{
+	return logJob{
 		record: stateRecord(g.config.Group, state), durable: true, state: &kept,
 		done: Completion{Group: g.config.Group, input: vsr.StateStored{LogView: state.LogView}},
-	})
+	}
 }
 
 // workLog does the most urgent piece of the WAL's work. In order of priority, that is a sync, a

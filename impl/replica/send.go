@@ -17,30 +17,51 @@ import (
 type unsynced struct {
 	// stored is set if the host has stored one since it last asked for a sync.
 	stored bool
-	// waiting counts the messages that wait for a sync.
+	// waiting counts the calls of afterSync that wait for a sync.
 	waiting int
 }
 
-// sendFromCore sends a message of the core, after a sync if it carries a log that may not be
-// synced.
-func (h *Host) sendFromCore(e vsr.Envelope) {
-	u, command := &h.unsynced, e.Message.Command()
-	carriesLog := command == wire.CommandStartView || command == wire.CommandDoViewChange
-	if !carriesLog || !u.stored && u.waiting == 0 {
-		h.sendTo(e.To, e.Message)
+// afterSync calls then once the WAL has synced all prepares that the host has stored so far.
+func (h *Host) afterSync(then func()) {
+	u := &h.unsynced
+	if !u.stored && u.waiting == 0 {
+		then()
 		return
 	}
 	u.stored = false
 	u.waiting++
-	done := Completion{Group: h.config.Group, message: new(e)}
+	done := Completion{Group: h.config.Group, synced: func() {
+		u.waiting--
+		then()
+	}}
 	h.storage.walQueue.submit(logJob{durable: true, done: done})
 }
 
-// sendSynced sends a message whose sync has finished, unless it is a vote for a view that the
-// replica has left meanwhile.
-func (h *Host) sendSynced(e *vsr.Envelope) {
-	h.unsynced.waiting--
-	if vote, is := e.Message.(*wire.DoViewChange); !is || vote.View == h.core.View() {
+// sendFromCore sends a message of the core, after a sync if it carries a log. It drops a vote for a
+// view that the replica has left meanwhile.
+func (h *Host) sendFromCore(e vsr.Envelope) {
+	command := e.Message.Command()
+	if command != wire.CommandStartView && command != wire.CommandDoViewChange {
 		h.sendTo(e.To, e.Message)
+		return
+	}
+	to, m := e.To, e.Message
+	h.afterSync(func() {
+		if vote, is := m.(*wire.DoViewChange); !is || vote.View >= h.core.View() {
+			h.sendTo(to, m)
+		}
+	})
+}
+
+// storeState stores a state record of the core. A solo replica first syncs the log with which it
+// begins a view. Its boot ends the log below a torn op, and would otherwise find a log that is
+// shorter than the one with which its log view began.
+func (h *Host) storeState(state *vsr.StateRecord) {
+	job := h.storage.stateJob(h.group, state)
+	submit := func() { h.storage.walQueue.submit(job) }
+	if h.config.alone() && state.LogView > h.core.Standing().LogView {
+		h.afterSync(submit)
+	} else {
+		submit()
 	}
 }

@@ -1,11 +1,14 @@
 package replica_test
 
 import (
+	"path"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/viewstamp/viewstamp/impl/datadir"
 	"github.com/viewstamp/viewstamp/impl/replica"
+	"github.com/viewstamp/viewstamp/impl/storage/memdisk"
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wal"
 	"github.com/viewstamp/viewstamp/impl/wire"
@@ -42,4 +45,30 @@ func TestAGroupGoesOnAfterAPowerLossThatFollowsAnAdoption(t *testing.T) {
 	for _, p := range c.processes {
 		require.Equal(t, vsr.StatusNormal, p.hosts[0].Standing().Status, "replica %d", p.id)
 	}
+}
+
+// If one sync covered both, a power loss could keep the new log view and tear an op of its log.
+func TestASoloReplicaSyncsItsOpsBeforeItStoresANewView(t *testing.T) {
+	t.Parallel()
+	c := soloCluster(t, 1)
+	c.policy = vsr.PolicyReplicated
+	c.options = func(o *replica.Options) {
+		o.Bounds = wal.Bounds{UnflushedTicks: 1000, UnflushedBytes: 1 << 20}
+	}
+	c.boot()
+	c.writes(c.register(0), 1, 2)
+	p := c.processes[0]
+	before, view := len(p.disk.Operations()), p.hosts[0].Standing().LogView
+	p.hosts[0].LeaveView()
+	c.ticks(20)
+	require.Greater(t, p.hosts[0].Standing().LogView, view)
+	var kinds []memdisk.OperationKind
+	for _, op := range p.disk.Operations()[before:] {
+		changes := op.Kind == memdisk.OperationWrite || op.Kind == memdisk.OperationSync
+		if changes && path.Dir(op.Path) == datadir.Log {
+			kinds = append(kinds, op.Kind)
+		}
+	}
+	require.Contains(t, kinds, memdisk.OperationWrite)
+	require.Equal(t, memdisk.OperationSync, kinds[0])
 }

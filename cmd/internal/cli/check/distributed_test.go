@@ -148,6 +148,6 @@ func TestDistributedTLCRefusesWhatDependsOnSteps(t *testing.T) {
 	for _, name := range []string{"action-property", "action-constraint"} {
 		status, stdout, stderr, _ := distribute(t, 1, "--spec", filepath.Join("testdata", "specs", name))
 		require.Equal(t, cli.StatusUsage, status, stdout+stderr)
-		require.Contains(t, stderr, "check it on one machine")
+		require.Contains(t, stderr, "check this cfg on one machine")
 	}
 }

@@ -53,14 +53,15 @@ func TestOwnSpecsGetTheirVerdictsWithAllThatTLCKnows(t *testing.T) {
 		"needs-library": {cli.StatusUsage, []string{"SequencesExt", "--library", "CommunityModules"}},
 
 		"needs-library --library testdata/specs/library": {cli.StatusPassed, nil},
-		"lock --cfg Safety": {cli.StatusFailed, []string{
+		// Without --keep-going, a busy machine may leave the other properties undecided.
+		"lock --cfg Safety --keep-going": {cli.StatusFailed, []string{
 			"Idle is violated in state 2", "Few is also violated, in state 3", "these hold: TypeOK",
 			`state = (p1 :> "in" @@ p2 :> "out")`, "busy = TRUE",
 		}},
-		"lock --cfg Safety --set Procs=a --set Most=1": {cli.StatusFailed, []string{
+		"lock --cfg Safety --keep-going --set Procs=a --set Most=1": {cli.StatusFailed, []string{
 			`state = (a :> "in")`, "these hold: TypeOK, Few",
 		}},
-		"lock --cfg Liveness": {cli.StatusFailed, []string{
+		"lock --cfg Liveness --keep-going": {cli.StatusFailed, []string{
 			"TLC: Enters is violated", "stuttering: stays in state 1 forever", "these hold: Exists",
 		}},
 

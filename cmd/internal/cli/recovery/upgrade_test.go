@@ -69,7 +69,11 @@ func upgradeAndDowngrade(t *testing.T, old, next string, level int) {
 	// The old build refuses its directory, a backup of the cluster, and with a new disk the peers.
 	out, status := c.runAs(nil, next, "backup", "create", "upgraded")
 	require.Zero(t, status, out)
-	c.refused(tooOld, "backup", "verify", "upgraded")
+	if level == 1 { // Release 0.2.0 cannot decode the snapshot that names the level.
+		c.refused("decode snapshot of group 0: damaged", "backup", "verify", "upgraded")
+	} else {
+		c.refused(tooOld, "backup", "verify", "upgraded")
+	}
 	c.nodes[2].Stop()
 	c.refused(tooOld, "serve", "--config", c.config(2))
 	require.NoError(t, os.RemoveAll(c.dirs[2]))

@@ -3,6 +3,7 @@ package replica
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
 
 	"github.com/viewstamp/viewstamp/impl/segment"
@@ -42,13 +43,17 @@ func (l *dataQueue) submit(job *dataJob) {
 	wake.Up(l.wake)
 }
 
-func (l *dataQueue) length() int {
+func (l *dataQueue) hasScrubStep() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return len(l.jobs)
+	return slices.ContainsFunc(l.jobs, func(job *dataJob) bool { return job.done == nil })
 }
 
-func (l *dataQueue) ready() bool { return l.length() > 0 }
+func (l *dataQueue) ready() bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return len(l.jobs) > 0
+}
 
 func (s *Storage) workData() ([]Completion, error) {
 	l := &s.dataQueue

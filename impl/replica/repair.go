@@ -150,12 +150,11 @@ func (h *Host) serveSegment(m *wire.RequestCheckpoint) {
 	})
 }
 
-// scrubBacklogMax is the length of the data queue at which the scrub pauses. On a slow disk its
-// steps would otherwise pile up, and each append to a segment would wait behind them.
-const scrubBacklogMax = 32
-
 // tickScrub paces the scrub, which visits one group after the other. A pass begins soon after the
 // boot, and then Options.ScrubTicks after the end of the last one.
+//
+// Only one step waits at a time. On a slow disk the steps would otherwise pile up, and each append
+// to a segment would wait behind them.
 func (s *Storage) tickScrub() {
 	s.mu.Lock()
 	if s.options.ScrubTicks == 0 || s.ticks%scrubStepTicks != 0 {
@@ -173,7 +172,7 @@ func (s *Storage) tickScrub() {
 		}
 	}
 	s.mu.Unlock()
-	if g != nil && s.dataQueue.length() < scrubBacklogMax {
+	if g != nil && !s.dataQueue.hasScrubStep() {
 		s.dataQueue.submit(&dataJob{group: g, work: func() error { return nil }})
 	}
 }

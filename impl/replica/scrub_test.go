@@ -20,6 +20,5 @@ func TestTheScrubDoesNotFillTheQueueOfASlowDisk(t *testing.T) {
 		_, err := storage.Work(replica.LaneData)
 		require.NoError(t, err)
 	}
-	require.Positive(t, jobs)
-	require.LessOrEqual(t, jobs, 32)
+	require.Equal(t, 1, jobs)
 }

@@ -53,12 +53,15 @@ func (c *checker) checkSyncedEnough(p *process, group wire.GroupID, id wire.Prep
 }
 
 // checkLogSynced runs when a process sends a StartView. It must have synced the last op of that log
-// (R11).
+// (R11). The exception is an op that it is still repairing: a new voter passes on the opening log
+// of an epoch before it has the bodies, which the former voters have synced (R30).
 func (c *checker) checkLogSynced(p *process, group wire.GroupID, headers []wire.PrepareHeader) {
 	if len(headers) == 0 || c.s.options.Calm {
 		return
 	}
-	if last := &headers[len(headers)-1]; p.unsyncedCopy(last.Checksum) != nil {
+	last := &headers[len(headers)-1]
+	if p.unsyncedCopy(last.Checksum) != nil &&
+		!slices.Contains(p.hostOf(group).State().Hollow, last.Op) {
 		c.s.fail(FailDurableFirst, "process %d, group %d: starts a view at a peer with op %d, which "+
 			"its WAL has not synced (R11)", p.ID, group, last.Op)
 	}

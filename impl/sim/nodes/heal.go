@@ -29,7 +29,8 @@ const (
 	// memberTicks is added for each step of a change of members, which waits behind those requests.
 	memberTicks = 1000
 	// workTicksMax caps the sum of these additions, so that an endless transfer still fails the run.
-	workTicksMax = 50_000
+	// A transfer of 200 KB in chunks of 100 bytes takes 50,000 ticks without any retry.
+	workTicksMax = 200_000
 	// healedRequests is how many requests each client must begin and complete after the faults. The
 	// first is always a write, and the second may be a read.
 	healedRequests = 2

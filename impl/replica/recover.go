@@ -108,6 +108,9 @@ func (s *Storage) boot(c GroupConfig) (*group, Boot, error) {
 		lostLogView := g.state.LogView > r.LogView
 		r.Untrusted = wiped || s.report.InDoubt(c.Group, g.durable()) || lostLogView || b.Shortened
 	}
+	if b.lost != nil {
+		doubtCovered(r, b.lost.Expected.Op)
+	}
 	if err := s.findUnplaced(r, c.Group); err != nil {
 		return nil, Boot{}, err
 	}

@@ -3,6 +3,7 @@ package replica
 import (
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wal"
@@ -93,4 +94,16 @@ func (s *Storage) findUnplaced(r *vsr.Recovered, group wire.GroupID) error {
 		}
 	}
 	return nil
+}
+
+// doubtCovered marks the ops of a lost snapshot as possibly acknowledged (R12). The WAL may have
+// released their bodies while its newest state record still lists them. That happens if a crash
+// came between the checkpoint and the state record that begins above it.
+func doubtCovered(r *vsr.Recovered, checkpoint wire.Op) {
+	marked := r.Doubtful
+	for i := range r.Headers {
+		if id := r.Headers[i].ID(); id.Op <= checkpoint && !slices.Contains(marked, id) {
+			r.Doubtful = append(r.Doubtful, id)
+		}
+	}
 }

@@ -30,7 +30,8 @@ Owned == \A k \in Nat : k < 3 /\ k # 1 => owner[k] = k
 Allows == Shapes /\ Logged /\ Owned
 Even == \E k \in Nat : k + k = x
 Short == \A s \in Seq({0}) : Len(s) <= x
-SomeExceeded == Cardinality(seen) > 1 => Exceeded`
+SomeExceeded == Cardinality(seen) > 1 => Exceeded
+SomeExtended == Cardinality(seen) > 1 => Extended`
 
 func TestOnlyARealCounterexampleFailsAProof(t *testing.T) {
 	t.Parallel()
@@ -61,10 +62,15 @@ func TestOnlyARealCounterexampleFailsAProof(t *testing.T) {
 		assert.Contains(t, got.Detail, "not proved: Inductive/"+c.claim)
 	}
 
-	// The axiom is true, but only its test on sets of one element is conclusive.
-	assumed := replaced(m, map[string]string{defAxioms: "SomeExceeded"})
-	got, err := verdict(t, assumed, Options{Size: 2})
+	// Counting proves this axiom, so the search among small numbers cannot cast doubt on it.
+	got, err := verdict(t, replaced(m, map[string]string{defAxioms: "SomeExceeded"}), Options{Size: 2})
+	require.NoError(t, err)
+	assert.Contains(t, got.Detail, "axioms proved for sets of any size: SomeExceeded")
+
+	// This one is true too, but only its test on sets of one element is conclusive.
+	assumed := replaced(m, map[string]string{defAxioms: "SomeExtended"})
+	got, err = verdict(t, assumed, Options{Size: 2})
 	require.NoError(t, err)
 	assert.Equal(t, runner.Undecided, got.Status, got.Reason)
-	assert.Contains(t, got.Reason, "the axiom SomeExceeded may be false")
+	assert.Contains(t, got.Reason, "the axiom SomeExtended may be false")
 }

@@ -1,6 +1,7 @@
 package nodes
 
 import (
+	"slices"
 	"strconv"
 
 	"github.com/zeebo/xxh3"
@@ -148,11 +149,28 @@ func (c *client) tick() {
 	} else if c.connected != nil {
 		c.retry()
 		return
+	} else if c.s.drownsInResends(c.group) {
+		c.sendAt = c.s.schedule.Now + c.s.plan.shape.resendTicks
+		return
 	} else {
 		c.s.result.Resent++
 		c.target = c.s.nextTarget(c.target)
 	}
 	c.send()
+}
+
+// drownsInResends reports whether the clients of a group must not resend for now. Without the
+// preflight, which no server turns off, each resend becomes an op. A crowd of clients would then
+// add ops faster than a primary that is short of memory executes them.
+func (s *simulation) drownsInResends(group wire.GroupID) bool {
+	const backlogMax = 256
+	return s.plan.shape.noPreflight && slices.ContainsFunc(s.processes, func(p *process) bool {
+		if !p.has(group) {
+			return false
+		}
+		now := p.state(group)
+		return now.Leads && now.CommitMax-now.CommitMin > backlogMax
+	})
 }
 
 // wantsRead decides whether the next request is a read. After the faults have healed, each client's

@@ -324,7 +324,7 @@ EndWait(g) ==
 
 \* WriteState(g): the state record of g is appended, where no op may go, too.  From now on
 \* the log may go up to the checkpoint.
-\* Go: model/logspace writeState; impl/replica Storage.storeState, Storage.release.
+\* Go: model/logspace writeState; impl/replica Host.storeState, Storage.release.
 WriteState(g) ==
     /\ Hosted(g) /\ owes[g] /\ StateFits(g)
     /\ booting' = (booting /\ g # Keeper)

@@ -26,6 +26,9 @@ const (
 	// clientTicks is added for each client. With a pipeline of one op, the requests of 96 clients
 	// take ten seconds even without faults.
 	clientTicks = 10
+	// turnTicks is added for each turn of clients that outnumber the rows of the client table. A turn
+	// is a Register and two requests, one after the other.
+	turnTicks = 100
 	// memberTicks is added for each step of a change of members, which waits behind those requests.
 	memberTicks = 1000
 	// workTicksMax caps the sum of these additions, so that an endless transfer still fails the run.
@@ -67,7 +70,9 @@ func (s *simulation) healAndWait() {
 // workTicks returns the time that a phase may take for its work, beyond its fixed limit.
 func (s *simulation) workTicks() int {
 	steps := s.memberVersion() - s.healedVersion
-	return min(chunkTicks*s.healedChunks+clientTicks*len(s.clients)+memberTicks*steps, workTicksMax)
+	turns, _ := s.turns()
+	forClients := clientTicks*len(s.clients) + turnTicks*turns
+	return min(chunkTicks*s.healedChunks+forClients+memberTicks*steps, workTicksMax)
 }
 
 // isChunk reports whether a message is a piece of a transfer that takes a round trip of its own.

@@ -311,7 +311,7 @@ func (h *Host) Complete(done Completion) {
 		done.read.done(done.read.results)
 		h.run()
 	case done.synced != nil:
-		done.synced()
+		(*done.synced)()
 	case done.input != nil:
 		h.step(done.input)
 		h.receiveEarly()

@@ -39,7 +39,7 @@ type Completion struct {
 	// One field is set: an input for the core, work that has waited for a sync, or a finished
 	// checkpoint, data job or read.
 	input      vsr.Input
-	synced     func()
+	synced     *func() // A pointer, so that the type stays comparable.
 	checkpoint *checkpointDone
 	data       *dataJob
 	read       *readJob

@@ -30,10 +30,11 @@ func (h *Host) afterSync(then func()) {
 	}
 	u.stored = false
 	u.waiting++
-	done := Completion{Group: h.config.Group, synced: func() {
+	synced := func() {
 		u.waiting--
 		then()
-	}}
+	}
+	done := Completion{Group: h.config.Group, synced: &synced}
 	h.storage.walQueue.submit(logJob{durable: true, done: done})
 }
 

@@ -119,6 +119,11 @@ func (c *cluster) format() *cluster { return c.formatAll(1) }
 // formatAll starts a new cluster of n nodes.
 func (c *cluster) formatAll(n int) *cluster {
 	c.found(n, func(replica int, dir string) { c.formatAs(replica, n, dir) })
+	for _, p := range c.nodes { // A node is ready before its new cluster has enabled a feature level.
+		if p.program == "" { // An earlier release may not log this.
+			p.AwaitLog("the cluster has its identity")
+		}
+	}
 	return c
 }
 

@@ -42,7 +42,7 @@ func (c *checker) checkStalledReads(p *process) {
 
 // checkSalvage runs after the storage has opened, and before any group has a host. Disaster
 // recovery must find each op of a persisted group that the process has acknowledged in its log
-// view.
+// view, unless that group was deleted.
 func (c *checker) checkSalvage(p *process) {
 	if p.Boot%salvageBoots != 1 || p.ruined || c.s.plan.atlas.mayHaveLost(p) ||
 		p.damage.beyondIndexes {
@@ -50,7 +50,7 @@ func (c *checker) checkSalvage(p *process) {
 	}
 	for i, w := range c.groups {
 		group, made := wire.GroupID(i), &w.promises[p.ID]
-		if c.s.replicated(group) || len(made.ids) == 0 {
+		if c.s.replicated(group) || c.s.gone(group) || len(made.ids) == 0 {
 			continue
 		}
 		// An injected fault may fail the call, and then fails the boot too.

@@ -188,10 +188,11 @@ func (c *client) wantsRead() bool {
 // unfinished clients send. The table evicts its least recently used row, so it never evicts one of
 // those.
 func (c *client) waitsForTurn() bool {
-	turns, places := c.s.turns()
-	if turns == 0 {
+	groups, capacity := len(c.s.plan.shape.policies), c.s.plan.shape.capacity
+	if (len(c.s.clients)+groups-1)/groups <= capacity {
 		return false
 	}
+	places := max(1, capacity/2)
 	for _, other := range c.s.clients[:c.index] {
 		if other.group == c.group && (other.busy || other.answered < healedRequests) {
 			if places--; places == 0 {
@@ -200,18 +201,6 @@ func (c *client) waitsForTurn() bool {
 		}
 	}
 	return false
-}
-
-// turns returns in how many turns the clients of a group send, and how many of them at a time. Both
-// are 0 if the client table has a row for each.
-func (s *simulation) turns() (turns, places int) {
-	groups, capacity := len(s.plan.shape.policies), s.plan.shape.capacity
-	clients := (len(s.clients) + groups - 1) / groups
-	if clients <= capacity {
-		return 0, 0
-	}
-	places = max(1, capacity/2)
-	return (clients + places - 1) / places, places
 }
 
 // send sends the request to the target, and sets the time for a resend.
@@ -400,8 +389,6 @@ func (c *client) recordAnswer() {
 	c.operation.Return = c.s.history.nextStep()
 	c.s.history.add(c.model, c.operation)
 	c.s.result.Operations++
-	if c.begunHealed {
-		c.answered++
-	}
+	c.noteAnswer()
 	c.endRequest()
 }

@@ -61,8 +61,8 @@
 // # Second phase: liveness
 //
 // All faults heal. Each group must then answer its clients, reach one view and agree on one state.
-// That may take 25 s, and more for each client, chunk of a transfer and change of members.
-// A chunk counts even if it repeats another, so a wasteful transfer passes as long as it ends.
+// The run fails after 25 s in which no client, repair, transfer or change of members has advanced
+// (progress.go). A stall passes only if the faults have left no copy of an op (check_stranded.go).
 //
 // A later crash or request can hide that a replica is stuck. So this phase also follows soon after
 // a rare fault, and the clients often wait until every replica is idle (respite.go). If the members

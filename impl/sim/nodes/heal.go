@@ -16,24 +16,10 @@ import (
 )
 
 const (
-	// healTicksMax limits how long the cluster may take to recover once the faults have healed. It
-	// covers the longest backoff of a repair, the probes of processes that all restart at once, and
-	// a few view changes.
+	// healTicksMax limits how long a recovery may make no progress (progress.go). It covers the
+	// longest backoff of a repair, the probes of processes that all restart at once, and a few view
+	// changes.
 	healTicksMax = 2500
-	// chunkTicks is added to that limit for each chunk that arrives (isChunk). A transfer in many
-	// small chunks takes longer than everything else.
-	chunkTicks = 20
-	// clientTicks is added for each client. With a pipeline of one op, the requests of 96 clients
-	// take ten seconds even without faults.
-	clientTicks = 10
-	// turnTicks is added for each turn of clients that outnumber the rows of the client table. A turn
-	// is a Register and two requests, one after the other.
-	turnTicks = 100
-	// memberTicks is added for each step of a change of members, which waits behind those requests.
-	memberTicks = 1000
-	// workTicksMax caps the sum of these additions, so that an endless transfer still fails the run.
-	// A transfer of 200 KB in chunks of 100 bytes takes 50,000 ticks without any retry.
-	workTicksMax = 200_000
 	// healedRequests is how many requests each client must begin and complete after the faults. The
 	// first is always a write, and the second may be a read.
 	healedRequests = 2
@@ -44,7 +30,7 @@ const (
 func (s *simulation) heal() {
 	s.drawSilence()
 	s.healed, s.respiteAt = true, 0
-	s.healedAt, s.healedChunks, s.healedVersion = s.schedule.Now, 0, s.memberVersion()
+	s.beginPhase()
 	s.network.Heal()
 	s.plan.shape.shortenDelays()
 	for _, p := range s.processes {
@@ -67,44 +53,19 @@ func (s *simulation) healAndWait() {
 	}
 }
 
-// workTicks returns the time that a phase may take for its work, beyond its fixed limit.
-func (s *simulation) workTicks() int {
-	steps := s.memberVersion() - s.healedVersion
-	turns, _ := s.turns()
-	forClients := clientTicks*len(s.clients) + turnTicks*turns
-	return min(chunkTicks*s.healedChunks+forClients+memberTicks*steps, workTicksMax)
-}
-
-// isChunk reports whether a message is a piece of a transfer that takes a round trip of its own.
-// A repair of the log is such a transfer if its window has no room for two of its prepares.
-func (s *simulation) isChunk(m wire.Message) bool {
-	if repair, ok := m.(*wire.RepairPrepare); ok {
-		return 2*repair.Prepare.Header.BodyBytes() > s.plan.repairBytes()
-	}
-	return m.Command() == wire.CommandCheckpointChunk
-}
-
-// memberVersion returns the version of the newest member list.
-func (s *simulation) memberVersion() int {
-	if s.operator == nil {
-		return 0
-	}
-	return int(s.operator.Members().Version)
-}
-
 // hasConverged reports whether all clients are answered and all replicas have caught up. It fails
 // the run if that takes too long (R10; property NoStall).
 func (s *simulation) hasConverged() bool {
-	patience := healTicksMax + s.workTicks()
+	overdue := s.overdue(healTicksMax)
 	s.silent = s.silent && s.missingProgress() != ""
-	if s.schedule.Now-s.healedAt < patience {
+	if overdue == "" {
 		if s.silent {
 			return false
 		}
 		return !slices.ContainsFunc(s.clients, (*client).awaitsAnswers) && s.missingProgress() == ""
 	}
 	if owed := s.missingProgress(); owed != "" {
-		s.fail(FailStalled, "%d ticks after the last fault %s; %s", patience, owed, s.describeReplicas())
+		s.stall("%s after the last fault: %s; %s", overdue, owed, s.describeReplicas())
 	}
 	return s.result.Failure == nil
 }
@@ -260,7 +221,8 @@ func (s *simulation) finish() error {
 			r.Requests += len(requests)
 		}
 	}
-	if r.Failure == nil {
+	stranded := s.acceptStranding()
+	if r.Failure == nil && !stranded {
 		s.compareStates()
 		s.readAll(s.processes[0], (processesMax+1)*readerIDsPerProcess, lin.LevelLinearizable)
 	}
@@ -282,7 +244,7 @@ func (s *simulation) finish() error {
 		}
 	}
 	s.checkVacuity()
-	if r.Failure == nil && !s.options.Calm && s.operator == nil {
+	if r.Failure == nil && !stranded && !s.options.Calm && s.operator == nil {
 		if s.ruin(); r.Failure != nil {
 			r.Failure.AfterRun = true
 		}

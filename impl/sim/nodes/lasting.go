@@ -75,7 +75,7 @@ func (s *simulation) runLastingPhase() {
 	phase.firstViews, phase.steadySince = maps.Clone(phase.views), s.schedule.Now
 	phase.nextRound = s.schedule.Now + s.random.lasting.Between(1, roundPauseMax)
 	phase.draining = phase.faults.roughOnset
-	s.healedChunks, s.healedVersion = 0, s.memberVersion()
+	s.beginPhase()
 	for s.result.Failure == nil {
 		phase.faults.apply(s)
 		s.tick()
@@ -85,9 +85,9 @@ func (s *simulation) runLastingPhase() {
 		if steady && phase.rounds >= steadyRounds {
 			break
 		}
-		if took := s.schedule.Now - phase.began; took > lastingTicksMax+s.workTicks() {
-			s.fail(FailStalled, "%d ticks with a healthy quorum (%s): %s, and a view last changed "+
-				"at tick %d; %s", took, &phase.faults, owed, phase.steadySince, s.describeReplicas())
+		if overdue := s.overdue(lastingTicksMax); overdue != "" {
+			s.fail(FailStalled, "%s with a healthy quorum (%s): %s, and a view last changed "+
+				"at tick %d; %s", overdue, &phase.faults, owed, phase.steadySince, s.describeReplicas())
 		}
 	}
 	s.lasting = nil

@@ -51,9 +51,6 @@ func (s *simulation) decode(p *testbed.Packet) wire.Message {
 		s.fail(FailInternal, "a frame of %d was refused: %v", p.From, err)
 	default:
 		s.delivered[m.Command()]++
-		if s.healed && s.isChunk(m) {
-			s.healedChunks++
-		}
 		return m
 	}
 	return nil
@@ -65,6 +62,7 @@ func (p *process) Receive(packet *testbed.Packet) {
 	if m == nil || p.misses(m) {
 		return
 	}
+	p.notePiece(m)
 	if !p.has(m.GroupID()) {
 		if from >= 0 { // The node may have to relay it.
 			p.broker.Receive(wire.ReplicaID(from), m)

@@ -60,8 +60,6 @@ type simulation struct {
 	evicted []request
 	// stormyShape is the plan's shape with the delays that healing shortens.
 	stormyShape shape
-	// healedVersion is the version of the member list when the faults last healed.
-	healedVersion int
 	// strikes counts the faults of this era at each point.
 	strikes map[int]int
 	// lasting is nil outside of the phase with lasting faults.
@@ -75,10 +73,8 @@ type simulation struct {
 	script *script
 	// pollBodies caches the bodies of local polls, by their first offset.
 	pollBodies [pollOffsetMax][]byte
-	// healedAt is the tick at which the faults last healed.
-	healedAt int
-	// healedChunks counts the chunks of transfers that have arrived in the current phase.
-	healedChunks int
+	// progress is that of the phase which began when the faults last healed or became lasting.
+	progress progress
 	// stops counts the ticks of all hosts, by the reason why execution had stopped.
 	stops [math.MaxUint8 + 1]int
 	// delivered counts the delivered frames, by command.

@@ -157,6 +157,7 @@ func (p *process) joinWith(list *members.List) {
 func (p *process) format(replicas int, write func(seed uint64) error) {
 	if p.disks > 0 {
 		p.recordFault(traces.FaultDisk, wholeNode)
+		p.noteLostDisk()
 	}
 	p.disks++
 	p.replicas = replicas

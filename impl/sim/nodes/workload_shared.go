@@ -224,9 +224,7 @@ func (c *client) finishCarrying(o *library.Outcome) {
 	q.outcome = o
 	close(q.done)
 	if o.Verdict == library.Succeeded && q.request.Code == protocol.CodeSendNumbered {
-		if c.begunHealed {
-			c.answered++
-		}
+		c.noteAnswer()
 		var m protocol.NumberedSend
 		if protocol.Decode(q.request.Body, &m) == nil && m.Messages > 2 { // No call has as many.
 			c.s.result.Brokers[brokerCombined]++

@@ -1,0 +1,42 @@
+package nodes
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/impl/storage/memdisk"
+	"github.com/viewstamp/viewstamp/impl/vsr"
+)
+
+// A stall is excused only if both faults have struck, and no copy of the op is left.
+func TestOnlyAGroupWithoutACopyIsStranded(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		powerLosses        int
+		lostDisk, stranded bool
+	}{
+		"both faults":       {powerLosses: 2, lostDisk: true, stranded: true},
+		"one copy is left":  {powerLosses: 1, lostDisk: true},
+		"power losses only": {powerLosses: 3},
+	} {
+		s := withUnsyncedOps(t, vsr.PolicyReplicated)
+		for i, p := range s.processes {
+			p.Survival = memdisk.Nothing
+			p.Crash(i < c.powerLosses)
+		}
+		if c.lostDisk {
+			s.plan.atlas.victims[2] = true
+			s.processes[2].newDisk()
+		}
+		for _, p := range s.processes {
+			p.start()
+		}
+		require.Nil(t, s.result.Failure, name)
+		s.stall("no primary")
+		require.NoError(t, s.finish())
+		assert.Equal(t, c.stranded, s.result.Passed, name)
+		assert.Equal(t, c.stranded, s.result.Ruins[strandedName] == 1, name)
+	}
+}

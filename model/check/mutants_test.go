@@ -9,6 +9,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/model/atomic"
 	"github.com/viewstamp/viewstamp/model/consumergroups"
+	"github.com/viewstamp/viewstamp/model/internal/adoption"
 	"github.com/viewstamp/viewstamp/model/internal/backoff"
 	"github.com/viewstamp/viewstamp/model/internal/clocks"
 	"github.com/viewstamp/viewstamp/model/internal/core"
@@ -77,6 +78,7 @@ func TestGoModelsHaveTheMutantsOfTheirModules(t *testing.T) {
 		"Placement":        namesOf(placement.Bugs()),
 		"Backoff":          namesOf(backoff.Bugs()),
 		"Rollback":         namesOf(rollback.Bugs()),
+		"Adoption":         namesOf(adoption.Bugs()),
 		"Roster":           namesOf(roster.Bugs()),
 		"MemberList":       namesOf(memberlist.Bugs()),
 		"MemberRequests":   namesOf(memberrequests.Bugs()),

@@ -8,6 +8,7 @@ import (
 	"github.com/viewstamp/viewstamp/model/atomic"
 	"github.com/viewstamp/viewstamp/model/consumergroups"
 	"github.com/viewstamp/viewstamp/model/explore"
+	"github.com/viewstamp/viewstamp/model/internal/adoption"
 	"github.com/viewstamp/viewstamp/model/internal/backoff"
 	"github.com/viewstamp/viewstamp/model/internal/boxed"
 	"github.com/viewstamp/viewstamp/model/internal/clocks"
@@ -54,6 +55,7 @@ var subjects = map[string]func(spec.Cfg) (subject, error){
 	"Placement":        plain(plainConfig[placement.Config], placement.Model, placement.ActionCalls),
 	"Backoff":          plain(plainConfig[backoff.Config], backoff.Model, backoff.ActionCalls),
 	"Rollback":         plain(plainConfig[rollback.Config], rollback.Model, rollback.ActionCalls),
+	"Adoption":         plain(plainConfig[adoption.Config], adoption.Model, adoption.ActionCalls),
 	"Roster":           plain(plainConfig[roster.Config], roster.Model, roster.ActionCalls),
 	"MemberList":       plain(memberListConfig, memberlist.Model, memberlist.ActionCalls),
 	"MemberRequests": plain(plainConfig[memberrequests.Config], memberrequests.Model,

@@ -43,6 +43,7 @@ var actionKinds = []struct{ module, dir, typeName, prefix string }{
 	{"Placement", "model/internal/placement", "ActionKind", ""},
 	{"Backoff", "model/internal/backoff", "ActionKind", ""},
 	{"Rollback", "model/internal/rollback", "ActionKind", ""},
+	{"Adoption", "model/internal/adoption", "ActionKind", ""},
 	{"Roster", "model/internal/roster", "ActionKind", ""},
 	{"MemberList", "model/internal/memberlist", "ActionKind", ""},
 	{"MemberRequests", "model/internal/memberrequests", "ActionKind", ""},

@@ -15,6 +15,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/storage/memdisk"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/runtime/groups"
+	"github.com/viewstamp/viewstamp/internal/runtime/members"
 )
 
 // leveledNetwork is a network whose second peer reports a given feature level.
@@ -77,6 +78,16 @@ func TestANewClusterProposesTheHighestLevelUnlessAPeerLacksIt(t *testing.T) {
 		p.proposeInitialLevel()
 		w.pass(50)
 		assert.Equal(t, want, p.meta.levels.Load().Proposed == highest, "peer at %d", peer)
+	}
+}
+
+// A new cluster is ready before all its nodes have confirmed the level. None needs an upgrade.
+func TestAChangeOfMembersSaysWhatItsLevelWaitsFor(t *testing.T) {
+	t.Parallel()
+	p := newWorld(t, 3).processes[0]
+	for proposed, advice := range map[uint8]string{1: "upgrade all nodes", 2: "try again"} {
+		p.meta.levels.Store(&metadata.Levels{Enabled: 1, Proposed: proposed})
+		assert.Contains(t, p.editRefusal(members.Request{Action: members.ActionAdd}), advice)
 	}
 }
 

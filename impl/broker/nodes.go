@@ -57,7 +57,12 @@ func (b *Broker) EditMembers(ctx context.Context, r members.Request) (*members.R
 
 // editRefusal returns the reason why the broker refuses a change of members, or "" if it does not.
 func (b *Broker) editRefusal(r members.Request) string {
-	if r.Action != members.ActionList && b.meta.levels.Load().Enabled < groups.MembersLevel {
+	levels := b.meta.levels.Load()
+	if r.Action != members.ActionList && levels.Enabled < groups.MembersLevel {
+		if levels.Proposed >= groups.MembersLevel {
+			return "a change of members needs feature level 2, which takes effect once every node " +
+				"has confirmed it; start the nodes that are down, and try again"
+		}
 		return "the cluster has feature level 1, and a change of members needs level 2; upgrade all " +
 			"nodes, and enable the level with 'viewstamp level --enable 2'"
 	}

@@ -34,6 +34,8 @@ const (
 // simulator runs seeds.
 type simulator struct {
 	name string
+	// turnSeeds is how many of its seeds take about a second.
+	turnSeeds uint64
 	// run runs one seed and says why it failed; empty if it did not.
 	run func(seed uint64) string
 	// missing names what the runs so far should have seen, and have not.
@@ -81,26 +83,34 @@ func usage(expected string) {
 	os.Exit(statusUsage)
 }
 
-// hunt runs the seeds until one fails, each in all simulators.
+// hunt runs the seeds until one fails. The simulators take turns of about equal cost, so a mutant
+// that a quick one finds does not wait for as many seeds of a slow one.
 func hunt(simulators []simulator, from, to uint64) mutants.Seeds {
-	for seed := from; seed <= to; seed++ {
-		ran := seed - from + 1
+	total := to - from + 1
+	for turn := range total {
 		for _, s := range simulators {
-			if failure := attempt(s, seed); failure != "" {
-				return mutants.Seeds{Ran: ran, Seed: seed, Simulator: s.name, Failure: failure}
-			}
-			if ran != coverageSeeds {
-				continue
-			}
-			if missing := s.missing(); len(missing) > 0 {
-				return mutants.Seeds{
-					Ran: ran, Seed: seed, Simulator: s.name,
-					Failure: mutants.Uncovered + strings.Join(missing, ", "),
+			for done := turn * s.turnSeeds; done < min((turn+1)*s.turnSeeds, total); done++ {
+				seed, ran := from+done, done+1
+				failure := attempt(s, seed)
+				if failure == "" && ran == coverageSeeds {
+					failure = uncovered(s)
+				}
+				if failure != "" {
+					return mutants.Seeds{Ran: ran, Seed: seed, Simulator: s.name, Failure: failure}
 				}
 			}
 		}
 	}
-	return mutants.Seeds{Ran: to - from + 1}
+	return mutants.Seeds{Ran: total}
+}
+
+// uncovered describes what the runs of a simulator have failed to see, or returns "".
+func uncovered(s simulator) string {
+	missing := s.missing()
+	if len(missing) == 0 {
+		return ""
+	}
+	return mutants.Uncovered + strings.Join(missing, ", ")
 }
 
 // count runs all seeds and says how many fail, in one of the simulators at least, and which is the

@@ -10,6 +10,9 @@ import (
 	"github.com/viewstamp/viewstamp/traces/mutants"
 )
 
+// coreTurnSeeds is how many seeds of cores cost about as much as one of nodes.
+const coreTurnSeeds = 25
+
 // cores is the simulator of real cores on disks that keep what they are told.
 func cores() simulator {
 	return coresWith(mutants.SimulatorCores, sim.Options{Faults: sim.FaultsSwarm})
@@ -33,7 +36,7 @@ func byTurns(name string, o sim.Options) simulator {
 	o.Replicas = 5
 	five := coresWith(name, o)
 	return simulator{
-		name: name,
+		name: name, turnSeeds: coreTurnSeeds,
 		run: func(seed uint64) string {
 			if seed%2 == 0 {
 				return three.run(seed)
@@ -45,7 +48,7 @@ func byTurns(name string, o sim.Options) simulator {
 }
 
 func coresWith(name string, o sim.Options) simulator {
-	return counting(name, sim.NewCoverage(), func(seed uint64) (*sim.Result, error) {
+	return counting(name, coreTurnSeeds, sim.NewCoverage(), func(seed uint64) (*sim.Result, error) {
 		o.Seed = seed
 		return sim.Run(o)
 	})
@@ -53,7 +56,7 @@ func coresWith(name string, o sim.Options) simulator {
 
 // nodes is the simulator of whole processes on disks that fail.
 func nodes() simulator {
-	return counting(mutants.SimulatorNodes, whole.NewCoverage(true, coverageSeeds),
+	return counting(mutants.SimulatorNodes, 1, whole.NewCoverage(true, coverageSeeds),
 		func(seed uint64) (*whole.Result, error) {
 			return whole.Run(whole.Options{Seed: seed, Judge: judge})
 		})
@@ -70,10 +73,10 @@ func judge(h traces.Header) (whole.Judge, error) {
 
 // counting is a simulator that counts what seeds that pass have seen.
 func counting[R interface{ Outcome() seeds.Outcome }](
-	name string, seen coverage.Table, run func(seed uint64) (R, error),
+	name string, turnSeeds uint64, seen coverage.Table, run func(seed uint64) (R, error),
 ) simulator {
 	return simulator{
-		name: name,
+		name: name, turnSeeds: turnSeeds,
 		run: func(seed uint64) string {
 			result, err := run(seed)
 			if err != nil {

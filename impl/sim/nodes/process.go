@@ -2,6 +2,7 @@ package nodes
 
 import (
 	"errors"
+	"strings"
 
 	"github.com/viewstamp/viewstamp/impl/broker"
 	"github.com/viewstamp/viewstamp/impl/datadir"
@@ -344,6 +345,9 @@ func (p *process) Work(lane replica.Lane) {
 		return
 	case errors.Is(err, storage.ErrFull) && p.fullAt.has(walPoint):
 		p.Crash(false) // The WAL could not erase what the failed write may have left.
+		return
+	case errors.Is(err, storage.ErrFull) && strings.Contains(err.Error(), "could not be set aside"):
+		p.Crash(false) // A node exits rather than discard its copy of a lost op.
 		return
 	case err != nil:
 		s.fail(FailStorage, "process %d: %v", p.ID, err)

@@ -22,7 +22,9 @@ type Detector struct {
 	// roundTrips has the last round trip to each peer, in ticks. It is unmeasured until the first,
 	// and again once the peer has been down.
 	roundTrips [vsr.ReplicaCountMax]atomic.Int64
-	verdict    atomic.Pointer[Verdict]
+	// incarnations has the incarnation in each peer's last recovery probe, or nil.
+	incarnations [vsr.ReplicaCountMax]atomic.Pointer[wire.Incarnation]
+	verdict      atomic.Pointer[Verdict]
 
 	routes    [vsr.ReplicaCountMax]route
 	penalties [vsr.ReplicaCountMax]penalty
@@ -62,7 +64,7 @@ func (d *Detector) SetMembers(members, voters Nodes) {
 	for node := range (members &^ d.members).All {
 		// A peer is not heard yet, and gets the whole timeout to connect.
 		d.routes[node] = route{silent: d.times.linkTicks(), unrouted: -d.times.linkTicks()}
-		d.penalties[node] = penalty{excused: d.times.Timeout}
+		d.penalties[node] = penalty{excused: d.times.Timeout, missed: true}
 		d.roundTrips[node].Store(unmeasured)
 	}
 	for node := range (d.members &^ members).All {
@@ -83,6 +85,11 @@ func (d *Detector) Heard(from wire.ReplicaID) {
 
 // Report notes a node's heartbeat, direct or relayed. This node's own state is reported likewise.
 func (d *Detector) Report(from wire.ReplicaID, m *wire.Heartbeat) { d.reports[from].Store(m) }
+
+// Probed notes the incarnation in a peer's recovery probe. A new one shows that it has restarted.
+func (d *Detector) Probed(from wire.ReplicaID, incarnation wire.Incarnation) {
+	d.incarnations[from].Store(&incarnation)
+}
 
 // RoundTrip notes how many ticks a heartbeat to a peer and its echo have spent on their way.
 func (d *Detector) RoundTrip(peer wire.ReplicaID, ticks int) {

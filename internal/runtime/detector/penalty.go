@@ -8,7 +8,8 @@ import "github.com/viewstamp/viewstamp/impl/wire"
 //
 // The loss of a node's last route is a lapse too, and needs only a majority that still has routes.
 // The node may go down without ever having been late. It may also have been a relay, so that its
-// failure leaves no majority fit.
+// failure leaves no majority fit. A node can crash and return before all its relays have noticed.
+// Its recovery probe then shows the loss.
 
 // lapsesMax is how many lapses a penalty holds. A repaired node thus leads again within two
 // memories.
@@ -26,6 +27,22 @@ type penalty struct {
 	excused int
 	// routeLost reports that the lapse which is due includes the loss of the node's last route.
 	routeLost bool
+	// incarnation is that of the node's last boot, as far as its probes have shown.
+	incarnation wire.Incarnation
+	// missed reports that the node has lost its route or announced a shutdown since that boot.
+	missed bool
+}
+
+// restartedUnnoticed reports whether a probe shows a restart of which there has been no other sign.
+// absent is set while there is such a sign.
+func (p *penalty) restartedUnnoticed(probed *wire.Incarnation, absent bool) bool {
+	p.missed = p.missed || absent
+	if probed == nil || *probed == p.incarnation {
+		return false
+	}
+	unnoticed := !p.missed
+	p.incarnation, p.missed = *probed, false
+	return unnoticed
 }
 
 // tick lets one tick pass. Spec Penalty Pass.
@@ -71,6 +88,8 @@ func (d *Detector) updatePenalties(fit Nodes, now *Verdict) {
 	for node := range d.members.All {
 		p, r := &d.penalties[node], &d.routes[node]
 		lostRoute := r.met && r.unrouted == 1
+		absent := r.unrouted > 0 || now.Leaving.Has(node)
+		lostRoute = p.restartedUnnoticed(d.incarnations[node].Load(), absent) || lostRoute
 		p.routeLost = lostRoute || p.routeLost && p.due > 0
 		if !majorityIsRouted || !majorityIsFit && !p.routeLost {
 			p.cancel()

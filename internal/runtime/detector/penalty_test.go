@@ -130,6 +130,33 @@ func TestCrashesAreLapsesButShutdownsAreNot(t *testing.T) {
 	}
 }
 
+// A supervisor may restart a node so soon that its peers still count on a relay for it.
+func TestEachCrashIsOneLapseHoweverShortItIs(t *testing.T) {
+	t.Parallel()
+	for _, downTicks := range []int{0, times.Timeout} {
+		for leaving, want := range map[bool]Nodes{false: Only(2), true: 0} {
+			c := newCluster()
+			c.nodes[0].Probed(2, wire.Incarnation{Lo: 1})
+			for crash := range uint64(2) {
+				require.Zero(t, c.at(0).Blames, "down for %d ticks", downTicks)
+				c.reports[2].Leaving = leaving
+				c.pass(times.Interval)
+				c.dead, c.reports[2].Leaving = Only(2), false
+				c.pass(downTicks)
+				if c.dead = 0; downTicks > 0 {
+					c.boot(2)
+				}
+				for range 2 { // The probe may come late, and is repeated.
+					c.pass(times.Timeout)
+					c.nodes[0].Probed(2, wire.Incarnation{Lo: 2 + crash})
+				}
+				c.pass(times.Timeout)
+			}
+			assert.Equal(t, want, c.at(0).Blames, "down for %d ticks", downTicks)
+		}
+	}
+}
+
 func TestNoNodeIsBlamedIfAllBecomeSlowAtAboutTheSameTime(t *testing.T) {
 	t.Parallel()
 	c := newCluster()

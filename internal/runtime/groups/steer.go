@@ -116,6 +116,7 @@ func (g *Group) noteTarget(m wire.Message) {
 		if m.Incarnation.IsZero() {
 			return
 		}
+		g.node.peers.Probed(m.Replica, m.Incarnation)
 		g.target.backoff.Restarted(m.Replica)
 		// A primary that probes has restarted, and will never lead its view again (R4).
 		if now := g.observe(); m.View == now.View && m.Replica == now.Primary {

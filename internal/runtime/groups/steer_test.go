@@ -108,6 +108,20 @@ func TestOnlyAProbeOfTheRestartedPrimaryEndsItsView(t *testing.T) {
 	assert.Equal(t, wire.View(1), g.target.view)
 }
 
+func TestANodeWhoseProbesShowRestartsIsBlamed(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, 3, First)
+	n := c.nodes[0]
+	for boot := range uint64(3) {
+		c.pass(Timers().HeartbeatTicks + 1)
+		assert.Zero(t, n.peers.Verdict().Blames)
+		n.Group(First).noteTarget(
+			&wire.RequestStartView{Replica: 2, Incarnation: wire.Incarnation{Lo: 100 + boot}})
+	}
+	c.pass(Timers().HeartbeatTicks)
+	assert.True(t, n.peers.Verdict().Blames.Has(2))
+}
+
 func TestANodeThatLeavesHandsOverAndStaysOutForTwoTimeouts(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 3, 1)

@@ -59,6 +59,7 @@ func (c *checker) onSend(p *process, group wire.GroupID, m wire.Message) {
 			c.checkViewDurable(p, group, m.View, m.Command())
 		}
 	case *wire.RequestPrepares:
+		c.checkRequestSize(p, m)
 		c.checkPrimaryRepair(p, m, p.state(group))
 		c.checkRepairOrder(p, m, p.state(group))
 	case *wire.Request, *wire.Reply, *wire.RequestStartView,
@@ -77,7 +78,7 @@ func (c *checker) checkPrimaryCommit(p *process, group wire.GroupID, at viewOp) 
 	}
 }
 
-// notePrepare records the first bytes of a prepare's frame, and whether it changes the voters.
+// notePrepare records a prepare's first bytes and size, and whether it changes the voters.
 func (w *groupRecord) notePrepare(p *wire.Prepare) {
 	id := p.Header.ID()
 	if _, is := members.Change(&p.Header); is && !slices.Contains(w.changes, id) {
@@ -85,6 +86,7 @@ func (w *groupRecord) notePrepare(p *wire.Prepare) {
 	}
 	if w.framePrefixes[id] == nil {
 		w.framePrefixes[id] = wire.AppendPrepareHeader(nil, &p.Header)[:framePrefixBytes]
+		w.bodyBytes[id.Checksum] = p.Header.BodyBytes()
 	}
 }
 

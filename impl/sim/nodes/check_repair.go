@@ -3,6 +3,7 @@ package nodes
 import (
 	"cmp"
 
+	"github.com/viewstamp/viewstamp/impl/sim/nodes/internal/walread"
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
@@ -36,6 +37,20 @@ func (c *checker) checkRepairSize(p *process, m *wire.RepairPrepare) {
 	if p.repairReply.prepares > 1 && p.repairReply.bytes > most {
 		c.s.fail(FailBound, "process %d, group %d: answered one repair request with %d bytes, "+
 			"expected at most %d", p.ID, m.Group, p.repairReply.bytes, most)
+	}
+}
+
+// checkRequestSize requires the same of the bodies that a repair request names (R9).
+func (c *checker) checkRequestSize(p *process, m *wire.RequestPrepares) {
+	named, total := 0, 0
+	for _, checksum := range m.Wanted {
+		if size := c.groups[m.Group].bodyBytes[checksum]; size > 0 {
+			named, total = named+1, total+size
+		}
+	}
+	if most := c.s.plan.repairBytes(); named > 1 && total > most {
+		c.s.fail(FailBound, "process %d, group %d: asks for %d bytes in one repair request, "+
+			"expected at most %d", p.ID, m.Group, total, most)
 	}
 }
 
@@ -81,4 +96,29 @@ func (c *checker) checkRepairOrder(p *process, m *wire.RequestPrepares, now vsr.
 	}
 	c.s.fail(FailStalled, "process %d, group %d: waits for op %d, and asks for those from %d on", p.ID,
 		m.Group, next, m.FromOp)
+}
+
+// checkEarlyFill runs for each record of a new batch. Repair closes a hole from the top down, so
+// its bodies could leave a small WAL without space for the op that must be executed first. A body
+// far above that op may therefore enter only a WAL that is about a quarter full (R17).
+func (c *checker) checkEarlyFill(p *process, x walread.Record) {
+	if !x.Fill || !p.has(x.Group) {
+		return
+	}
+	now := p.state(x.Group)
+	far := x.Op > now.CommitMin && int64(x.Op-now.CommitMin)*x.Bytes > int64(p.logFileBytes())
+	if !far || now.Stop != vsr.StopMissingHeader {
+		return
+	}
+	files := map[string]bool{}
+	for i := range p.wal.live {
+		if x.IsIn(&p.wal.live[i]) {
+			return // The WAL only moves the body.
+		}
+		files[p.wal.live[i].At.Path] = true
+	}
+	if most := c.s.plan.shape.logFiles; len(files) > most/4+1 {
+		c.s.fail(FailBound, "process %d, group %d: stores op %d in a WAL that uses %d of %d files, "+
+			"although it lacks op %d (R17)", p.ID, x.Group, x.Op, len(files), most, now.CommitMin+1)
+	}
 }

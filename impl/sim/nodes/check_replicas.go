@@ -60,6 +60,8 @@ type groupRecord struct {
 	prepared map[viewOp]wire.Checksum
 	// framePrefixes has the first bytes of each prepare's frame. The checker searches disks for them.
 	framePrefixes map[wire.PrepareID][]byte
+	// bodyBytes has the size of each prepare's body.
+	bodyBytes map[wire.Checksum]int
 	// changes are the prepares that change the voters.
 	changes []wire.PrepareID
 	// foundAt caches where on each disk those bytes were last found.
@@ -146,7 +148,7 @@ func newGroupRecord() *groupRecord {
 		prepared: map[viewOp]wire.Checksum{}, framePrefixes: map[wire.PrepareID][]byte{},
 		checkpoints: map[wire.Op]wire.Checksum{}, lastRequests: map[wire.ClientID]*request{},
 		heads: viewHeads{}, messages: map[uint64]seenMessage{}, uncached: map[uncachedCopy]bool{},
-		onLostDisk: map[wire.Checksum]bool{},
+		onLostDisk: map[wire.Checksum]bool{}, bodyBytes: map[wire.Checksum]int{},
 	}
 	for i := range w.foundAt {
 		w.foundAt[i] = map[wire.PrepareID]memdisk.Found{}

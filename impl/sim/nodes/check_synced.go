@@ -67,6 +67,26 @@ func (c *checker) checkLogSynced(p *process, group wire.GroupID, headers []wire.
 	}
 }
 
+// checkSoloViewSynced runs for each record of a new batch. If that is a state record with which a
+// solo replica begins a view, an earlier sync must have covered the last op of its log (R11).
+func (c *checker) checkSoloViewSynced(p *process, b *walread.Batch, x walread.Record) {
+	solo := len(c.s.processes) == 1 && c.s.operator == nil
+	if x.Kind != wal.KindState || !solo || !p.has(x.Group) || x.View <= p.state(x.Group).LogView {
+		return
+	}
+	isHead := func(y walread.Record) bool {
+		return y.Kind == wal.KindPrepare && !y.Fill && y.Group == x.Group && y.Op == x.Op
+	}
+	hasUnsyncedHead := func(earlier walread.Batch) bool {
+		unsynced := earlier.Sequence > max(b.Synced, p.wal.bootSequence)
+		return unsynced && slices.ContainsFunc(earlier.Records, isHead)
+	}
+	if slices.ContainsFunc(p.wal.live, hasUnsyncedHead) {
+		c.s.fail(FailDurableFirst, "process %d, group %d: stores view %d before its WAL has synced "+
+			"op %d (R11)", p.ID, x.Group, x.View, x.Op)
+	}
+}
+
 // checkCoveredOpSynced runs when a superblock refers to a new checkpoint. If the process has taken
 // that itself, its WAL must have synced the checkpoint's last op (R17).
 func (c *checker) checkCoveredOpSynced(p *process, group wire.GroupID, op wire.Op) {

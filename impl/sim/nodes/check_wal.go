@@ -100,6 +100,8 @@ func (c *checker) checkBatch(p *process, b *walread.Batch) {
 		if x.Fill && x.Bytes > 0 && p.damage.beyondIndexes {
 			c.checkCopiedBody(p, b, x)
 		}
+		c.checkEarlyFill(p, x)
+		c.checkSoloViewSynced(p, b, x)
 		// A state record has headers for at most a quarter of a file. The rest is for their flags.
 		if most := int64(p.logFileBytes() / 3); x.Kind == wal.KindState && x.Bytes > most {
 			c.s.fail(FailBound, "process %d, group %d: a state record of %d bytes, expected at most %d",

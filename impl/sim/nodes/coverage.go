@@ -45,7 +45,7 @@ var uncommonRows = []string{
 var rareRows = []string{
 	"rot_inherited", "refetched", vsr.StopChecksumMismatch.String(), wal.Misdirected.String(),
 	wal.ForeignIncarnation.String(), "forked_segments", "foreign_segment", "foreign_partition",
-	"solo_rot", lostLogView, forgedOverrun, "at_body_lost", "at_open_merge",
+	"solo_rot", lostLogView, "at_body_lost", "at_open_merge",
 }
 
 // seedsNeeded returns the length of the shortest range that must cover a row. It is 0 for a

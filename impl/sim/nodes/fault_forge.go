@@ -28,6 +28,11 @@ const forgedOverrun = "chunk_beyond_total"
 // forge may give a host a forgery of a message, just before the real one arrives.
 func (p *process) forge(h *replica.Host, of *testbed.Packet, m wire.Message) {
 	s := p.s
+	chunk, isChunk := m.(*wire.CheckpointChunk)
+	isChunk = isChunk && !chunk.IsOffer()
+	if isChunk && s.result.Forgeries[forgedOverrun] == 0 { // No host sees it, so any run may try.
+		s.checkOverrunRefused(*chunk)
+	}
 	if !s.possible(s.plan.rates.Forge) {
 		return
 	}
@@ -36,8 +41,7 @@ func (p *process) forge(h *replica.Host, of *testbed.Packet, m wire.Message) {
 		!s.due(s.random.timing, "forge", of.Site(), s.plan.rates.Forge, 1000) {
 		return
 	}
-	if chunk, ok := m.(*wire.CheckpointChunk); ok && !chunk.IsOffer() {
-		s.checkOverrunRefused(*chunk)
+	if isChunk {
 		p.sendCorruptChunk(h, *chunk)
 	}
 	forged := s.forgeryOf(m, &before)
@@ -47,6 +51,28 @@ func (p *process) forge(h *replica.Host, of *testbed.Packet, m wire.Message) {
 	s.result.Injected["forge"]++
 	s.result.Forgeries[forged.Command().String()]++
 	p.checkIgnored(h, forged)
+}
+
+// forgeLateAnswer runs after a wiped replica has abstained from the view of m. It gives the replica
+// an answer to its probe from the view before. The replica must not ask its peers to confirm that
+// view, because it could then acknowledge ops which its blank vote has hidden (R16).
+func (p *process) forgeLateAnswer(m wire.Message) {
+	s, group, view := p.s, m.GroupID(), m.InView()-1
+	primary := wire.ReplicaID(uint64(view) % uint64(len(s.processes)))
+	if !s.possible(s.plan.rates.Forge) || !p.has(group) || int(primary) == p.ID {
+		return
+	}
+	h := p.hostOf(group)
+	p.run(h, func() {})
+	frames := s.result.Frames
+	p.checkIgnored(h, &wire.StartView{
+		Cluster: ClusterID, Group: group, View: view, Replica: primary,
+		Incarnation: p.storageOptions().Incarnation,
+	})
+	if s.result.Frames > frames {
+		s.fail(FailPromise, "process %d, group %d: considers view %d after it has abstained from "+
+			"the next (R16)", p.ID, group, view)
+	}
 }
 
 // checkOverrunRefused requires that the codec refuses a chunk that ends one byte beyond its

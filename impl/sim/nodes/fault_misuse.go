@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"errors"
 
+	"github.com/viewstamp/viewstamp/impl/clienttable"
 	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
 	"github.com/viewstamp/viewstamp/impl/storage"
 	"github.com/viewstamp/viewstamp/impl/superblock"
@@ -42,6 +43,20 @@ func (p *process) checkStaleUpdate(stale superblock.GroupState) {
 		p.s.fail(FailMonotone, "process %d, group %d: its superblock does not refuse to go back to "+
 			"view %d, log view %d, checkpoint %d: %v", p.ID, stale.Group, stale.View, stale.LogView,
 			stale.Checkpoint.Op, err)
+	}
+}
+
+// checkRefusedRestore restores the metadata from a valid client table and an invalid state. That
+// must change neither, or the replica would go on with parts of two checkpoints (R17).
+func (p *process) checkRefusedRestore() {
+	sessions := p.sessions(metadataGroup)
+	if _, ok := sessions.Machine().(*metadataMachine); !ok {
+		return
+	}
+	before := sessions.Checksum()
+	empty := clienttable.New(sessions.Table().Config()).AppendSnapshot(nil)
+	if sessions.RestoreParts([]byte("no snapshot"), empty) == nil || sessions.Checksum() != before {
+		p.s.fail(FailState, "process %d: an invalid snapshot has changed its metadata", p.ID)
 	}
 }
 

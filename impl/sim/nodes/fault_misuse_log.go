@@ -60,6 +60,33 @@ func (p *process) misuseLog() {
 	p.Disk.PowerLoss(memdisk.Nothing)
 	p.checkStillHolds(u.held)
 	u.flood()
+	p.checkReadVerifies()
+}
+
+// checkReadVerifies corrupts all bodies of an open WAL, which must then return none of them (R14).
+// The host verifies a prepare again, but a move copies what the WAL has read.
+func (p *process) checkReadVerifies() {
+	log, _, err := p.openLog()
+	if err != nil {
+		return
+	}
+	batches, _ := walread.Log(p.Disk)
+	var corrupted []walread.Record
+	for i := range batches {
+		for _, x := range batches[i].Records {
+			if x.Kind == wal.KindPrepare && x.Bytes > 0 {
+				_ = p.Disk.Rot(batches[i].At.Path, x.Offset+x.Bytes-1, 1) // The file may have lost its end.
+				corrupted = append(corrupted, x)
+			}
+		}
+	}
+	for _, x := range corrupted {
+		body, err := log.Read(x.Group, wire.PrepareID{Op: x.Op, Checksum: x.Identity})
+		if _, invalid := wire.Decode(body); err == nil && invalid != nil {
+			p.s.fail(FailCorruption, "process %d, group %d: its WAL returns the corrupt body of op %d",
+				p.ID, x.Group, x.Op)
+		}
+	}
 }
 
 // repeatStates appends a state record for each group, without a sync.

@@ -26,6 +26,8 @@ type ruin struct {
 	noticed func(p *process) bool
 	// mustBoot is set if the boot must succeed, because the peers have what the process needs.
 	mustBoot bool
+	// seldom is set if few disks have what it needs. Half of the disks try such ruins first.
+	seldom bool
 }
 
 var ruins = []ruin{
@@ -57,14 +59,18 @@ var ruins = []ruin{
 	},
 	{
 		name: "lost_batches", apply: (*process).loseBatches,
-		noticed: (*process).isUntrusted, mustBoot: true,
+		noticed: (*process).isUntrusted, mustBoot: true, seldom: true,
 	},
-	{name: "forked_segments", apply: (*process).forkSegments},
+	{
+		name: "rotten_last_body", apply: (*process).corruptLastBody,
+		noticed: (*process).keepsLastOp, mustBoot: true,
+	},
+	{name: "forked_segments", apply: (*process).forkSegments, seldom: true},
 	{
 		name: "foreign_segment", apply: (*process).misdirectSegment,
-		noticed: (*process).hidesFirstMessage,
+		noticed: (*process).hidesFirstMessage, seldom: true,
 	},
-	{name: "foreign_partition", apply: (*process).renumberPartition},
+	{name: "foreign_partition", apply: (*process).renumberPartition, seldom: true},
 	{name: "solo_wipe", apply: func(p *process) bool { p.newDisk(); return true }},
 	{name: "solo_rot", apply: (*process).corruptAcknowledged},
 }
@@ -82,6 +88,7 @@ func (s *simulation) ruin() {
 	}
 	s.options.Trace, s.judge = nil, nil
 	s.guard(s.processes[0], s.processes[0].flipSnapshotBits)
+	s.guard(s.processes[0], s.processes[0].checkRefusedRestore)
 	if s.ruinCluster() {
 		return
 	}
@@ -92,7 +99,12 @@ func (s *simulation) ruin() {
 			continue
 		}
 		p.Disk.Kill()
-		for _, i := range s.random.timing.Perm(len(choice)) {
+		order := s.random.timing.Perm(len(choice))
+		if s.random.timing.Chance(1, 2) {
+			isCommon := func(i int) bool { return !choice[i].seldom }
+			order = append(slices.DeleteFunc(slices.Clone(order), isCommon), order...)
+		}
+		for _, i := range order {
 			if choice[i].apply(p) {
 				s.guard(p, func() { p.bootRuined(&choice[i]) })
 				break
@@ -164,9 +176,7 @@ func swapSnapshot(change func(*checkpoint.Snapshot)) func(*process) bool {
 	}
 }
 
-// corruptAcknowledged corrupts every copy of the first or the last executed op after the snapshot.
-// It returns true only if recovery can tell that from a torn write, because the boot that stored
-// the op later recorded it as synced.
+// corruptAcknowledged corrupts the header of the first or the last executed op after the snapshot.
 func (p *process) corruptAcknowledged() bool {
 	w := p.s.check.groups[0]
 	found, err := checkpoint.Inspect(p.Disk, datadir.Snapshots(0), 0, w.durable[p.ID])
@@ -174,19 +184,48 @@ func (p *process) corruptAcknowledged() bool {
 	if err != nil || op > wire.Op(len(w.log)) {
 		return false
 	}
-	op = wire.Op(p.s.random.timing.Pick(int(op), len(w.log)))
+	copies := p.syncedCopies(wire.Op(p.s.random.timing.Pick(int(op), len(w.log))))
+	for _, at := range copies {
+		p.flipBit(at.Path, at.Offset)
+	}
+	return len(copies) > 0
+}
+
+// corruptLastBody corrupts the body of the last op, and leaves its header intact.
+func (p *process) corruptLastBody() bool {
+	copies := p.syncedCopies(wire.Op(len(p.s.check.groups[0].log)))
+	if len(copies) == 0 || copies[len(copies)-1].Bytes <= wire.HeaderBytes {
+		return false
+	}
+	for _, at := range copies {
+		p.flipBit(at.Path, at.Offset+at.Bytes-1)
+	}
+	return true
+}
+
+// keepsLastOp reports whether the log of the first group still has the header of its last op. A
+// merge could otherwise drop an acknowledged op that no other voter has (R12, R14).
+func (p *process) keepsLastOp() bool { return int(p.state(0).Head) >= len(p.s.check.groups[0].log) }
+
+// syncedCopies returns the places of all copies of an op of the first group. It returns none unless
+// recovery can tell their corruption from a torn write. That needs a later batch of the same boot,
+// which records the newest copy as synced.
+func (p *process) syncedCopies(op wire.Op) (copies []walread.Place) {
 	all, _ := walread.Log(p.Disk)
 	known := false
 	for i := range all {
 		b := &all[i]
 		for _, x := range b.Records {
 			if x.Kind == wal.KindPrepare && x.Group == 0 && x.Op == op && x.Bytes > 0 {
-				p.flipBit(b.At.Path, x.Offset)
+				copies = append(copies, walread.Place{Path: b.At.Path, Offset: x.Offset, Bytes: x.Bytes})
 				known = slices.ContainsFunc(all[i:], func(later walread.Batch) bool {
 					return later.Boot == b.Boot && later.Synced >= b.Sequence
 				})
 			}
 		}
 	}
-	return known
+	if !known {
+		return nil
+	}
+	return copies
 }

@@ -58,7 +58,7 @@ func (s *simulation) ruinCluster() bool {
 //
 // For example, of three replicas, 0 and 1 commit op 9 while 2 is cut off. Replica 0 then loses the
 // op's body, and replica 1 the whole batch. Replicas 1 and 2 have no trace of op 9, but must not
-// nack it together.
+// nack it together. Replica 1 may instead lose its whole disk, and abstain (R16).
 func (s *simulation) loseQuorum() {
 	holders, w, c := s.cutToQuorum(), s.check.groups[0], s.clients[0]
 	// Send two more requests. The batch of the second records that the first was synced.
@@ -77,7 +77,15 @@ func (s *simulation) loseQuorum() {
 		return
 	}
 	s.result.Ruins[lostQuorum]++
+	wipes := len(s.processes) > 2 && s.atHighestLevel() && s.random.corruption.Chance(1, 2)
 	for i, p := range holders {
+		if wipes && i == (witness+1)%len(holders) {
+			s.plan.atlas.victims[p.ID] = true
+			p.Crash(false)
+			p.newDisk()
+			p.RestartAfter(1)
+			continue
+		}
 		p.corruptRecords(wal.KindPrepare, func(b *walread.Batch, x walread.Record) {
 			if i == witness && x.Op == lost {
 				p.flipBit(b.At.Path, x.Offset+x.Bytes-1)

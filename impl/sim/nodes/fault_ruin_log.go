@@ -24,10 +24,20 @@ func (p *process) loseLogView() bool {
 	return view > 0 && i > 0 && p.loseFrom(all[i].At)
 }
 
-// loseBatches erases all batches of a WAL that has released its first files.
+// loseBatches erases all batches of a WAL that has released its first files. The WAL must notice
+// that by itself, because an older directory has no witness. Half of the time it is therefore
+// opened once without one.
 func (p *process) loseBatches() bool {
 	oldest := walread.OldestFile(p.Disk)
-	return oldest != walread.FileName(1) && p.loseFrom(walread.Place{Path: oldest})
+	if oldest == walread.FileName(1) || !p.loseFrom(walread.Place{Path: oldest}) {
+		return false
+	}
+	if p.s.random.timing.Chance(1, 2) {
+		if _, report, err := p.openLog(); err == nil && !report.Damaged {
+			p.s.fail(FailBoot, "process %d: its WAL has lost all batches, and reports no damage", p.ID)
+		}
+	}
+	return true
 }
 
 // loseFrom erases the WAL from a place on, as if nothing had been written there.

@@ -77,8 +77,12 @@ func (p *process) Receive(packet *testbed.Packet) {
 		return
 	}
 	p.repairReply = repairReply{active: packet.Command == wire.CommandRequestPrepares}
+	abstentions := p.s.result.Hosts[hostAbstained]
 	p.broker.Receive(wire.ReplicaID(from), m)
 	p.repairReply.active = false
+	if p.s.result.Hosts[hostAbstained] > abstentions {
+		p.forgeLateAnswer(m)
+	}
 }
 
 // sendReply sends a reply to the client that waits for it.

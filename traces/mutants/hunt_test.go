@@ -175,11 +175,5 @@ func TestTheTableOfTheSwarmIsThatOfThePatches(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, SwarmTable(patches, hunted), string(text),
 		"write it anew: go run ./cmd/viewstamp check --code-mutants --by-swarm --write-table")
-	// Only unit tests catch these. The simulator seldom reaches an abstention, a full small WAL,
-	// or the restart of a cluster that has just shrunk to one node.
-	shortfall := []string{
-		"replica_solo_cuts_at_repaired_op", "vsr_abstainer_goes_back", "vsr_abstains_early",
-		"vsr_abstention_drops_corrupt_op", "vsr_no_fill_is_early",
-	}
-	require.Equal(t, shortfall, Open(patches, hunted), "hunt what is new with 2,000 seeds")
+	require.Empty(t, Open(patches, hunted), "hunt what is new with 2,000 seeds")
 }

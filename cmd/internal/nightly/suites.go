@@ -10,6 +10,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/internal/tla/prove"
 	"github.com/viewstamp/viewstamp/spec"
+	"github.com/viewstamp/viewstamp/traces/mutants"
 	"github.com/viewstamp/viewstamp/traces/refine"
 )
 
@@ -33,8 +34,8 @@ const (
 	needsRoot = "root"
 	// proofFamily has the suites that the gate requires to be current.
 	proofFamily = "proof"
-	// fullShards and labShards divide the full set and the lab into suites of some ten minutes.
-	fullShards, labShards = 4, 8
+	// These divide the full set, the lab and the search for mutants into suites of some ten minutes.
+	fullShards, labShards, swarmShards = 4, 8, 8
 )
 
 var (
@@ -67,8 +68,12 @@ func allSuites(t *tree) ([]suite, error) {
 	if err != nil {
 		return nil, err
 	}
+	swarm, err := swarmSuites(t)
+	if err != nil {
+		return nil, err
+	}
 	return slices.Concat(proofs, testSuites(t), fullSuites(), targetSuites(), pages, labSuites(),
-		coreSuites(), cfgs), nil
+		swarm, coreSuites(), cfgs), nil
 }
 
 // proofSuites returns one suite for each proof. A stale proof stops the gate, so the inputs are
@@ -135,11 +140,42 @@ func fullSuites() []suite {
 		name:     "mutants/code",
 		commands: []string{"viewstamp check --code-mutants"},
 		inputs:   inputs{code: true},
-	}, suite{
-		name:     "mutants/swarm",
-		commands: []string{"viewstamp check --code-mutants --by-swarm"},
-		inputs:   inputs{code: true},
 	})
+}
+
+// swarmSuites returns the shards of the search for the mutants that the simulators must find.
+func swarmSuites(t *tree) ([]suite, error) {
+	var names, files [swarmShards][]string
+	next := 0
+	for _, file := range t.files {
+		name, isPatch := strings.CutSuffix(path.Base(file), ".patch")
+		if !isPatch || !within(file, mutants.Folder) {
+			continue
+		}
+		text, err := fs.ReadFile(t.fsys, file)
+		if err != nil {
+			return nil, err
+		}
+		patch, err := mutants.Parse(name, string(text))
+		if err != nil {
+			return nil, err
+		}
+		if len(patch.Concerns()) > 0 {
+			names[next], files[next] = append(names[next], name), append(files[next], file)
+			next = (next + 1) % swarmShards
+		}
+	}
+	var suites []suite
+	for i := range swarmShards {
+		suites = append(suites, suite{
+			name: fmt.Sprint("mutants/swarm/", i+1),
+			commands: []string{
+				"viewstamp check --code-mutants --by-swarm --name " + strings.Join(names[i], ","),
+			},
+			inputs: inputs{programs: []string{"traces/mutants"}, sources: files[i]},
+		})
+	}
+	return suites, nil
 }
 
 // targetSuites returns the suites that are one target of the Makefile each.

@@ -427,6 +427,9 @@ func (h *Host) apply(in vsr.Input) {
 	}
 	out := h.core.Step(in)
 	h.checkDivergence(in)
+	if _, stored := in.(vsr.PrepareStored); stored && !h.group.durable() {
+		h.unsynced.stored = true
+	}
 	if stored, changed := in.(vsr.SuperblockStored); changed {
 		if sb := stored.Superblock; sb.LogView == sb.View {
 			h.unsynced.stored = false // The state record of the new log has synced all before it.
@@ -454,9 +457,6 @@ func (h *Host) carryOut(out *vsr.Output) {
 	}
 	for _, e := range out.Messages {
 		h.sendFromCore(e)
-	}
-	if len(out.StorePrepares) > 0 && !h.syncsPrepares() { // Those messages had none of them.
-		h.unsynced.stored = true
 	}
 	for _, read := range out.Reads {
 		h.read(read)

@@ -15,7 +15,8 @@ import (
 
 // unsynced tracks the prepares of a host that its WAL may not have synced yet.
 type unsynced struct {
-	// stored is set if the host has stored one since it last asked for a sync.
+	// stored is set if the WAL has written one since the host last asked for a sync. It is not set
+	// as the write is queued, because a sync overtakes a write that waits for space.
 	stored bool
 	// waiting counts the calls of afterSync that wait for a sync.
 	waiting int

@@ -8,6 +8,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/datadir"
 	"github.com/viewstamp/viewstamp/impl/replica"
+	"github.com/viewstamp/viewstamp/impl/storage"
 	"github.com/viewstamp/viewstamp/impl/storage/memdisk"
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wal"
@@ -45,6 +46,51 @@ func TestAGroupGoesOnAfterAPowerLossThatFollowsAnAdoption(t *testing.T) {
 	for _, p := range c.processes {
 		require.Equal(t, vsr.StatusNormal, p.hosts[0].Standing().Status, "replica %d", p.id)
 	}
+}
+
+// A prepare waits for disk space, and the sync for one StartView overtakes it. The next StartView
+// includes that prepare, and needs a sync of its own.
+func TestALogIsSyncedAlthoughItsLastOpWaitedForSpace(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, vsr.PolicyReplicated, 1)
+	c.options = func(o *replica.Options) {
+		o.Bounds = wal.Bounds{UnflushedTicks: 1000, UnflushedBytes: 1 << 20}
+	}
+	c.boot()
+	session, p := c.register(0), c.processes[0]
+	h := p.hosts[0]
+	askForLog := func() {
+		h.Receive(&wire.RequestStartView{Cluster: p.storageOptions().Cluster, Replica: 2, Head: 1})
+		c.settle()
+	}
+	head, full := h.Standing().Head, true
+	var file string
+	p.disk.Inject(func(op memdisk.Operation) *memdisk.Fault {
+		if !full || op.Kind != memdisk.OperationWrite || path.Dir(op.Path) != datadir.Log {
+			return nil
+		}
+		file = op.Path
+		return &memdisk.Fault{Err: storage.ErrFull}
+	})
+	h.Request(write(0, session, 1, 1, 1))
+	c.settle()
+	askForLog()
+	require.Equal(t, head, h.Standing().Head)
+	full = false
+	for tick := 0; tick < 100 && h.Standing().Head == head; tick++ {
+		c.ticks(1)
+	}
+	require.False(t, p.disk.Flushed(file))
+
+	var synced []bool
+	c.drop = func(m wire.Message) bool {
+		if m.Command() == wire.CommandStartView {
+			synced = append(synced, p.disk.Flushed(file))
+		}
+		return false
+	}
+	askForLog()
+	require.Equal(t, []bool{true}, synced)
 }
 
 // If one sync covered both, a power loss could keep the new log view and tear an op of its log.

@@ -52,6 +52,12 @@ type walRecord struct {
 // moves to another file, the previous file must be synced, because no later sync covers it (R14).
 func (c *checker) readNewBatches(p *process) {
 	t := &p.wal
+	defer func() {
+		exceeds := t.unsyncedBytes > int64(c.s.plan.space.bounds.UnflushedBytes)
+		if exceeds && p.Disk.Flushed(t.newest.At.Path) {
+			t.unsyncedBytes = 0
+		}
+	}()
 	for {
 		b, ok := walread.ReadBatch(t.next.Path, p.Disk.Contents(t.next.Path, false), t.next.Offset)
 		if !ok {
@@ -125,9 +131,6 @@ func (c *checker) afterLogWork(p *process) {
 	c.readNewBatches(p)
 	if t.writeRefused { // A move that fails leaves copies, which promise nothing and need no sync.
 		t.writeRefused, t.refusedAfter, t.unsyncedBytes = false, t.newest.Sequence, 0
-	}
-	if t.unsyncedBytes > most && p.Disk.Flushed(t.newest.At.Path) {
-		t.unsyncedBytes = 0
 	}
 	if _, flushes := p.storage.Counts(); flushes > t.syncs {
 		t.syncs, t.syncedChecksum, t.syncedSequence = flushes, t.newest.Checksum, t.newest.Sequence

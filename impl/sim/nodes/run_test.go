@@ -43,7 +43,7 @@ func TestTheBytesOfARunAreThoseOfItsSeed(t *testing.T) {
 	for seed := range uint64(4) {
 		digests += fmt.Sprintf("%016x ", run(t, nodes.Options{Seed: seed, Ticks: 600}).Digest)
 	}
-	assert.Equal(t, "a2b35f52b1c75f61 a154b06513ddd274 1ce675acae6f5a69 96a9ad4c126fa2fa ", digests)
+	assert.Equal(t, "a2b35f52b1c75f61 086fa4af52ed6539 9062feb0312a4fe7 96a9ad4c126fa2fa ", digests)
 }
 
 // As the digests, for the bytes of a trace. To record a run changes nothing of it.

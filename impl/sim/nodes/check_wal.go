@@ -129,7 +129,8 @@ func (c *checker) afterLogWork(p *process) {
 			p.ID, t.unsyncedBytes, most)
 	}
 	c.readNewBatches(p)
-	if t.writeRefused { // A move that fails leaves copies, which promise nothing and need no sync.
+	// A move that finds the disk full leaves copies, which promise nothing and need no sync.
+	if t.writeRefused || p.fullUntil > 0 && t.endsWithCopies() {
 		t.writeRefused, t.refusedAfter, t.unsyncedBytes = false, t.newest.Sequence, 0
 	}
 	if _, flushes := p.storage.Counts(); flushes > t.syncs {
@@ -143,6 +144,15 @@ func (c *checker) afterLogWork(p *process) {
 			c.checkStateRecord(p, wire.GroupID(group))
 		}
 	}
+}
+
+// endsWithCopies reports whether the newest batch only repeats prepares of earlier batches.
+func (t *walRecord) endsWithCopies() bool {
+	isNew := func(x walread.Record) bool {
+		has := func(b walread.Batch) bool { return b.Sequence < t.newest.Sequence && x.IsIn(&b) }
+		return !x.Fill || !slices.ContainsFunc(t.live, has)
+	}
+	return len(t.newest.Records) > 0 && !slices.ContainsFunc(t.newest.Records, isNew)
 }
 
 // checkSyncMarker runs at each tick. An idle WAL must not end with a prepare, if its file and its

@@ -98,8 +98,8 @@ type groupRecord struct {
 	excusedThrough [processesMax]wire.Op
 	// uncached has the copies of prepares that were unsynced when a page cache was lost.
 	uncached map[uncachedCopy]bool
-	// onLostDisk has the checksums of the prepares that were in the WAL of a lost disk.
-	onLostDisk map[wire.Checksum]bool
+	// struck has the checksums of the prepares that were in a corrupt batch, or on a lost disk.
+	struck map[wire.Checksum]bool
 	// readAt is the tick at which a primary last took a linearizable read.
 	readAt int
 	// losses counts how often the group has gone on without executed ops.
@@ -148,7 +148,7 @@ func newGroupRecord() *groupRecord {
 		prepared: map[viewOp]wire.Checksum{}, framePrefixes: map[wire.PrepareID][]byte{},
 		checkpoints: map[wire.Op]wire.Checksum{}, lastRequests: map[wire.ClientID]*request{},
 		heads: viewHeads{}, messages: map[uint64]seenMessage{}, uncached: map[uncachedCopy]bool{},
-		onLostDisk: map[wire.Checksum]bool{}, bodyBytes: map[wire.Checksum]int{},
+		struck: map[wire.Checksum]bool{}, bodyBytes: map[wire.Checksum]int{},
 	}
 	for i := range w.foundAt {
 		w.foundAt[i] = map[wire.PrepareID]memdisk.Found{}

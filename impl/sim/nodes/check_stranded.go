@@ -3,14 +3,15 @@ package nodes
 import (
 	"slices"
 
-	"github.com/viewstamp/viewstamp/impl/wal"
+	"github.com/viewstamp/viewstamp/impl/sim/nodes/internal/walread"
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
 // Under the replicated policy, nodes 0 and 2 commit op 26, and node 3 stores a later header which
-// says so. Node 2 then loses its copy with its page cache, and node 0 loses its disk. Each fault
-// alone is allowed. Together they leave no copy of an op that the group knows to be committed. The
-// group is stranded: it must start no view until an operator gives that op up.
+// says so. Node 2 then loses its copy with its page cache, and node 0 loses its copy by corruption
+// or with its disk. Each fault alone is allowed. Together they leave no copy of an op that the
+// group knows to be committed. The group is stranded: it must start no view until an operator gives
+// that op up.
 //
 // The simulator does not avoid this case. Such a run ends at the stall, and its history is checked.
 
@@ -18,12 +19,12 @@ import (
 // acceptStranding removes it.
 const strandedName = "stranded"
 
-// noteLostDisk records the prepares that a process loses with its disk.
-func (p *process) noteLostDisk() {
+// noteStruck records the prepares in those batches of the WAL that a fault destroys or corrupts.
+func (p *process) noteStruck(strikes func(walread.Place) bool) {
 	for i := range p.wal.live {
-		for _, x := range p.wal.live[i].Records {
-			if x.Kind == wal.KindPrepare {
-				p.s.check.groups[x.Group].onLostDisk[x.Identity] = true
+		if b := &p.wal.live[i]; strikes(b.At) {
+			for _, x := range b.Records {
+				p.s.check.groups[x.Group].struck[x.Identity] = true
 			}
 		}
 	}
@@ -40,8 +41,8 @@ func (s *simulation) stall(format string, args ...any) {
 	s.fail(kind, format, args...)
 }
 
-// isStranded reports whether a group has no primary, and a power loss and a lost disk have taken
-// all copies of an executed op.
+// isStranded reports whether a group has no primary, and a power loss and damage to a disk have
+// taken all copies of an executed op.
 func (s *simulation) isStranded(group wire.GroupID) bool {
 	leads := func(p *process) bool { return p.has(group) && p.state(group).Leads }
 	if s.gone(group) || slices.ContainsFunc(s.processes, leads) {
@@ -51,7 +52,7 @@ func (s *simulation) isStranded(group wire.GroupID) bool {
 	for i, op := range w.log {
 		id := wire.PrepareID{Op: wire.Op(i + 1), Checksum: op.checksum}
 		holds := func(p *process) bool { return p.mayServe(group, id) }
-		if w.onLostDisk[op.checksum] && w.lostFromCache(op) && !slices.ContainsFunc(s.processes, holds) {
+		if w.struck[op.checksum] && w.lostFromCache(op) && !slices.ContainsFunc(s.processes, holds) {
 			return true
 		}
 	}

@@ -143,6 +143,9 @@ func (p *process) corruptBatch(chance random) {
 // flipBit flips a random bit of one byte in a file. If the file or the byte does not exist, it only
 // counts that.
 func (p *process) flipBit(name string, offset int64) {
+	p.noteStruck(func(b walread.Place) bool {
+		return b.Path == name && b.Offset <= offset && offset < b.Offset+b.Bytes
+	})
 	if err := p.Disk.Rot(name, offset, 1<<p.s.random.corruption.IntN(8)); err != nil {
 		p.s.result.Injected["rot_beyond_end"]++
 	}

@@ -7,6 +7,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/broker"
 	"github.com/viewstamp/viewstamp/impl/datadir"
 	"github.com/viewstamp/viewstamp/impl/replica"
+	"github.com/viewstamp/viewstamp/impl/sim/nodes/internal/walread"
 	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
 	"github.com/viewstamp/viewstamp/impl/storage"
 	"github.com/viewstamp/viewstamp/impl/storage/memdisk"
@@ -158,7 +159,7 @@ func (p *process) joinWith(list *members.List) {
 func (p *process) format(replicas int, write func(seed uint64) error) {
 	if p.disks > 0 {
 		p.recordFault(traces.FaultDisk, wholeNode)
-		p.noteLostDisk()
+		p.noteStruck(func(walread.Place) bool { return true })
 	}
 	p.disks++
 	p.replicas = replicas

@@ -161,7 +161,13 @@ func (p *process) servePing(from *client, answer func(selector.PingResult)) {
 func (p *process) requireNotIsolated() {
 	kind := p.lastingFault().kind
 	isolated := kind == lastingDeaf || kind == lastingMute || kind == lastingCutOff
-	if isolated && p.s.schedule.Now-p.s.lasting.began > isolatedTicks {
+	slowest := 1 // A mute node learns of its fault only as its peers' timers expire.
+	for _, peer := range p.s.processes {
+		if kind == lastingMute {
+			slowest = max(slowest, peer.lastingFault().slowdown())
+		}
+	}
+	if isolated && p.s.schedule.Now-p.s.lasting.began > slowest*isolatedTicks {
 		p.s.fail(FailPromise, "process %d reports good health to a client despite its fault %s", p.ID,
 			kind)
 	}

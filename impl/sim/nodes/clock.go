@@ -35,6 +35,14 @@ func (c *checker) checkTimestamp(h *wire.PrepareHeader) {
 	}
 }
 
+// slowdown returns how many ticks pass for each tick of the node's timers.
+func (f lastingFault) slowdown() int {
+	if f.kind != lastingSlowClock {
+		return 1
+	}
+	return 2 + f.on%8
+}
+
 // speed returns how many ticks a node with a fast clock has in each tick of the run: 2 to 4.
 func (f lastingFault) speed() int { return 2 + f.on%3 }
 

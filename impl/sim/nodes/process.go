@@ -230,7 +230,7 @@ func (p *process) ticks() int {
 	switch fault := p.lastingFault(); {
 	case fault.kind == lastingFastClock:
 		return fault.speed()
-	case fault.kind == lastingSlowClock && p.s.schedule.Now%(2+fault.on%8) != 0:
+	case p.s.schedule.Now%fault.slowdown() != 0:
 		return 0
 	case !p.s.inject(p.s.random.faults, "skew", p.Site(), p.s.plan.rates.Skew, 1000):
 		return 1

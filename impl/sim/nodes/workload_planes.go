@@ -115,13 +115,17 @@ func (c *client) finishAction(o *library.Outcome) {
 // planesPrefix marks the operations of actors among those that the coverage counts.
 const planesPrefix = "planes_"
 
+// planesStepsMax bounds the search of the actors' history. That history cannot be divided by key,
+// and one in 2,000 needs more steps than a key may take.
+const planesStepsMax = 20 * virtual.HistorySteps
+
 // checkActors is [history.check] for the actors.
 func (h *history) checkActors() (violation, undecided string) {
 	operations := h.planes.Operations()
 	if len(operations) == 0 {
 		return "", ""
 	}
-	switch err := planes.Check(operations, virtual.HistorySteps); {
+	switch err := planes.Check(operations, planesStepsMax); {
 	case errors.Is(err, planes.ErrUndecided):
 		return "", err.Error()
 	case err != nil:

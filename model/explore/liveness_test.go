@@ -131,7 +131,7 @@ func (z maze) reachedOpen(in func(int) bool, p LeadsTo[int], depth []int) bool {
 func TestLivenessAgreesWithTheDefinition(t *testing.T) {
 	t.Parallel()
 	broken := 0
-	rapid.Check(t, func(t *rapid.T) {
+	checkUntil(t, func() bool { return broken > 0 }, func(t *rapid.T) {
 		z := drawMaze(t, 7, 14)
 		flags := func(name string) []bool {
 			return rapid.SliceOfN(rapid.Bool(), len(z.out), len(z.out)).Draw(t, name)
@@ -152,7 +152,6 @@ func TestLivenessAgreesWithTheDefinition(t *testing.T) {
 			}
 		}
 	})
-	assert.Positive(t, broken)
 }
 
 // notFairLasso says why a violation is none, "" if it is one.
@@ -216,10 +215,22 @@ func (z maze) fairCycle(cycle []Step[int, label], start int, fair Fairness[int, 
 	return true
 }
 
+// checkUntil checks a property on further samples until they have had the cases that matter. The
+// sample of a short run is small enough to lack one by chance.
+func checkUntil(t *testing.T, covered func() bool, property func(*rapid.T)) {
+	t.Helper()
+	for range 50 {
+		if rapid.Check(t, property); covered() {
+			return
+		}
+	}
+	t.Fatal("no sample has had the cases that this test needs")
+}
+
 func TestFairCycleIsFoundIfAndOnlyIfThereIsOne(t *testing.T) {
 	t.Parallel()
 	cycles := 0
-	rapid.Check(t, func(t *rapid.T) {
+	checkUntil(t, func() bool { return cycles > 0 }, func(t *rapid.T) {
 		z := drawMaze(t, 7, 14)
 		fair := pushIsFair()
 		cycle, err := FairCycle(context.Background(), z.model(false), fair, 0)
@@ -256,7 +267,6 @@ func TestFairCycleIsFoundIfAndOnlyIfThereIsOne(t *testing.T) {
 			at = step.State
 		}
 	})
-	assert.Positive(t, cycles)
 }
 
 // Two switches that a lazy or a busy system never sets, and what fairness owes.

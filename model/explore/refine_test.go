@@ -42,7 +42,7 @@ func lengthByDefinition(concrete, abstract maze, image []int) int {
 func TestRefineAgreesWithTheDefinition(t *testing.T) {
 	t.Parallel()
 	refined, broken := 0, 0
-	rapid.Check(t, func(t *rapid.T) {
+	checkUntil(t, func() bool { return refined > 0 && broken > 0 }, func(t *rapid.T) {
 		concrete, abstract := drawMaze(t, 6, 8), drawMaze(t, 4, 10)
 		state := rapid.IntRange(0, len(abstract.out)-1)
 		image := rapid.SliceOfN(state, len(concrete.out), len(concrete.out)).Draw(t, "image")
@@ -71,8 +71,6 @@ func TestRefineAgreesWithTheDefinition(t *testing.T) {
 			t.Fatalf("state %d is not seen as %d", v.Path[n-2].State, v.From)
 		}
 	})
-	assert.Positive(t, refined)
-	assert.Positive(t, broken)
 }
 
 // Writing and syncing are one step of the abstract model, which has no word for a write

@@ -30,7 +30,7 @@ func TestModuleFilesFollowExtends(t *testing.T) {
 
 	_, err = ModuleFiles("Vsr")
 	require.ErrorContains(t, err,
-		`module "Vsr": no such module, expected AtomicViewChange, Backoff, Clocks`)
+		`module "Vsr": no such module, expected Adoption, AtomicViewChange, Backoff`)
 
 	files, err = ModuleFiles("Refinement")
 	require.NoError(t, err)

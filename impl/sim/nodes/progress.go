@@ -61,7 +61,7 @@ func (c *client) noteAnswer() {
 // notePiece counts a message as an advance if it is a new piece of a repair or a transfer.
 func (p *process) notePiece(m wire.Message) {
 	s, key := p.s, piece{process: p.ID, group: m.GroupID(), command: m.Command()}
-	switch m := m.(type) {
+	switch m := m.(type) { //nolint:gochecksumtype // No other message is a piece.
 	case *wire.RepairPrepare:
 		key.op = m.Prepare.Header.ID()
 	case *wire.CheckpointChunk:

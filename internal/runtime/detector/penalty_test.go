@@ -143,7 +143,8 @@ func TestEachCrashIsOneLapseHoweverShortItIs(t *testing.T) {
 				c.pass(times.Interval)
 				c.dead, c.reports[2].Leaving = Only(2), false
 				c.pass(downTicks)
-				if c.dead = 0; downTicks > 0 {
+				c.dead = 0
+				if downTicks > 0 {
 					c.boot(2)
 				}
 				for range 2 { // The probe may come late, and is repeated.

@@ -4,6 +4,8 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -84,8 +86,9 @@ const huntMax = 2 * time.Hour
 // hunter is the program that is built with a mutant: a package of this tree.
 const hunter = "./traces/mutants/seeds"
 
-// Hunt builds the simulators of a mutant with it and runs seeds, from 1 up, until one fails; that
-// seed must pass without it. It waits while [AtOnceMax] others are tried.
+// Hunt builds the simulators with a mutant, and looks for a seed up to seeds that fails only with
+// it. It tries the seed that [SwarmFile] names first, and then all from 1 up. It waits while
+// [AtOnceMax] others are tried.
 //
 // The verdict is Caught if a seed fails, or if all together have not seen what they should, and
 // Survived if not.
@@ -93,8 +96,15 @@ func (r *Runner) Hunt(ctx context.Context, p Patch, seeds uint64) (Verdict, Seed
 	var found Seeds
 	later := func() error { return nil } // Only the seed that fails is run without the patch.
 	v := r.try(ctx, p, target{folder: hunter}, later, func(program string) (v Verdict, ran result) {
-		ran = r.hunt(ctx, p.Simulators(), program, 1, seeds)
-		if v, found = judgeHunt(ctx, ran); v.Outcome != Caught {
+		if last, known := r.lastFind(p); known && last.Seed <= seeds {
+			ran = r.hunt(ctx, last.Simulator, program, last.Seed, last.Seed)
+			v, found = judgeHunt(ctx, ran)
+		}
+		if found.Failure == "" {
+			ran = r.hunt(ctx, p.Simulators(), program, 1, seeds)
+			v, found = judgeHunt(ctx, ran)
+		}
+		if v.Outcome != Caught {
 			return v, ran
 		}
 		from := found.Seed
@@ -107,6 +117,18 @@ func (r *Runner) Hunt(ctx context.Context, p Patch, seeds uint64) (Verdict, Seed
 		return v, ran
 	})
 	return v, found
+}
+
+// lastFind returns the seed and the simulator that found a mutant when the table was written. They
+// only shorten the search, so a table that cannot be read is no error.
+func (r *Runner) lastFind(p Patch) (last Seeds, known bool) {
+	text, err := os.ReadFile(filepath.Join(r.root, filepath.FromSlash(SwarmFile)))
+	if err != nil {
+		return Seeds{}, false
+	}
+	table, err := ReadSwarm(string(text))
+	last = table[p.Name]
+	return last, err == nil && last.Failure != ""
 }
 
 func (r *Runner) hunt(ctx context.Context, names, program string, from, to uint64) result {

@@ -29,8 +29,7 @@ func Hunted(patches []Patch) []Patch {
 	return slices.DeleteFunc(slices.Clone(patches), func(p Patch) bool { return p.Simulators() == "" })
 }
 
-// SwarmTable returns the text of the table. hunted has the result of each mutant, by name. The
-// table omits the exact seed and tick of a failure, which any change to a simulator moves.
+// SwarmTable returns the text of the table. hunted has the result of each mutant, by name.
 func SwarmTable(patches []Patch, hunted map[string]Seeds) string {
 	var b, rows strings.Builder
 	row := beginTable(&rows, swarmColumns)
@@ -43,7 +42,7 @@ func SwarmTable(patches []Patch, hunted map[string]Seeds) string {
 			open++
 		case s.Failure != "":
 			found++
-			seeds = within + strconv.FormatUint(max(s.Seed, swarmSeedsMax), 10)
+			seeds = within + strconv.FormatUint(s.Seed, 10)
 			how, simulator = short(s.Failure), s.Simulator
 		default:
 			survived++

@@ -10,8 +10,8 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// fixtureSeeds stands for the program that runs seeds: its seventh fails if Double is wrong, and
-// its third if it is right and the file "unwell" is there.
+// fixtureSeeds stands for the program that runs seeds. Its seventh and ninth fail if Double is
+// wrong, and its third if the file "unwell" is there.
 const fixtureSeeds = `package main
 
 import (
@@ -29,7 +29,10 @@ func main() {
 	switch {
 	case x.Double(2) == 0:
 		panic("no report")
-	case os.Args[3] != "6" && x.Double(2) != 4:
+	case os.Args[2] == "9" && x.Double(2) != 4:
+		fmt.Println("{\"ran\":1,\"seed\":9,\"failure\":\"it is wrong\"}")
+		os.Exit(1)
+	case os.Args[2] == "1" && os.Args[3] != "6" && x.Double(2) != 4:
 		fmt.Println("{\"ran\":7,\"seed\":7,\"failure\":\"it is wrong\"}")
 		os.Exit(1)
 	}
@@ -71,6 +74,28 @@ func TestAMutantIsHuntedUntilASeedFindsIt(t *testing.T) {
 	stop()
 	v, _ = r.Hunt(stopped, mutant(t), 10)
 	require.Equal(t, Ended, v.Outcome)
+}
+
+func TestAHuntBeginsWithTheSeedOfTheTable(t *testing.T) {
+	t.Parallel()
+	r := newHunt(t)
+	file := filepath.Join(r.root, filepath.FromSlash(SwarmFile))
+	require.NoError(t, os.MkdirAll(filepath.Dir(file), 0o700))
+	for _, tc := range []struct {
+		why, cell   string
+		limit, want uint64
+	}{
+		{"the seed still fails", "within 9", 10, 9},
+		{"the seed passes now", "within 8", 10, 7},
+		{"the seed is beyond the limit", "within 9", 8, 7},
+		{"the table is damaged", "few", 10, 7},
+	} {
+		row := "| [x](x.patch) | R1 | storage | text | cores | " + tc.cell + " | boot |\n"
+		require.NoError(t, os.WriteFile(file, []byte(row), 0o600))
+		v, found := r.Hunt(t.Context(), mutant(t), tc.limit)
+		require.Equal(t, Caught, v.Outcome, tc.why)
+		require.Equal(t, tc.want, found.Seed, tc.why)
+	}
 }
 
 // What fails without the mutant has not found it.
@@ -119,19 +144,19 @@ func TestTheTableOfTheSwarmKeepsWhatWasHunted(t *testing.T) {
 	require.Contains(t, table,
 		"4 mutants: 1 found, 2 not found by the seeds given, 1 not searched.")
 	require.Contains(t, table, `what \| is wrong`)
-	require.Contains(t, table, `| nodes | within 2000 | a \| b |`)
+	require.Contains(t, table, `| nodes | within 12 | a \| b |`)
 	require.Contains(t, table, "| cores rare nodes | none of 300 | - |")
 	require.Contains(t, table, "| cores rare nodes | none of 2000 |")
 	require.Contains(t, table, "| cores rare nodes | - | not searched |")
 	require.NotContains(t, table, "[e]")
 	read, err := ReadSwarm(table)
 	require.NoError(t, err)
-	hunted["a"] = Seeds{Ran: 2000, Seed: 2000, Simulator: SimulatorNodes, Failure: "a | b"}
+	hunted["a"] = Seeds{Ran: 12, Seed: 12, Simulator: SimulatorNodes, Failure: "a | b"}
 	require.Equal(t, hunted, read)
 	require.Equal(t, table, SwarmTable(patches, read))
 	long := SwarmTable(patches, map[string]Seeds{"a": {Seed: 1, Failure: strings.Repeat("é ", 300)}})
 	require.Contains(t, long, "| "+strings.Repeat("é ", 20)+"|")
-	_, err = ReadSwarm(strings.Replace(table, "| within 2000 |", "| few |", 1))
+	_, err = ReadSwarm(strings.Replace(table, "| within 12 |", "| few |", 1))
 	require.ErrorContains(t, err, `a needs "few" seeds`)
 	_, err = ReadSwarm("| [a](a.patch) | R1 |\n")
 	require.ErrorContains(t, err, "a has 2 cells, expected 7")

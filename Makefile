@@ -24,7 +24,12 @@ PACKAGES := ./... ./traces/testdata
 # does not see what such a process reads, so they have a target of their own that never uses it.
 PROCESSES := ./cmd/internal/cli/member ./docs ./examples/go ./impl/node ./traces/mutants
 MODULE = $(shell $(GO) list -m)
-IN_PROCESS = $(filter-out $(PROCESSES:./%=$(MODULE)/%),$(shell $(GO) list $(PACKAGES)))
+# With -e, a package that cannot be read stays in the list, and its test then fails.
+IN_PROCESS = $(or $(filter-out $(PROCESSES:./%=$(MODULE)/%),$(shell $(GO) list -e $(PACKAGES))), \
+	$(error $(PACKAGES) has no package for make test; make test-processes runs $(PROCESSES)))
+
+# The short tests draw the same random inputs in every run. The long tests draw new ones.
+test test-processes compat: export RAPID_SEED ?= 1
 
 EXAMPLE_MODULES := $(dir $(wildcard examples/*/go.mod))
 
@@ -43,7 +48,7 @@ DOCSTEST = $(GO) test -C "$(CURDIR)/docs" -count=1 -timeout=1h -v -run '^TestPla
 WEBTOOLS := .ci/node_modules/.bin
 
 help: ## Show this list.
-	@awk -F':.*## ' '/^[a-z-]+:.*## /{printf "  %-12s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
+	@awk -F':.*## ' '/^[a-z0-9-]+:.*## /{printf "  %-12s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
 verify: ## Check every layer, with TLC if Java is present; a few minutes.
 	$(VIEWSTAMP) verify

@@ -13,7 +13,8 @@
 // .ci/nightly.txt has one line for each suite that has run: its name, its latest verdict, and a
 // hash of its commands and input files at that time. A suite is current if it has passed and the
 // hash is unchanged, and a run skips such a suite. The file is rewritten after each suite, so a run
-// that is stopped loses only the suite in progress.
+// that is stopped loses only the suite in progress. A checkout allows one run at a time. A suite
+// whose inputs change during a run gets no verdict from that run.
 //
 // The hash does not cover the machine or the versions of its tools. -again runs the selected suites
 // although they are current.

@@ -11,7 +11,10 @@ import (
 	"strings"
 	"time"
 
+	"github.com/gofrs/flock"
+
 	"github.com/viewstamp/viewstamp/internal/util/child"
+	"github.com/viewstamp/viewstamp/model/tlc"
 )
 
 const (
@@ -30,6 +33,21 @@ var errHung = fmt.Errorf("it did not end within %s", suiteTimeMax)
 // machine runs suites in the checkout at root, which is an absolute path.
 type machine struct{ root string }
 
+// lock keeps a second run out of the checkout, because each run rewrites the whole record.
+func (m machine) lock() (unlock func(), err error) {
+	folder := filepath.Join(m.root, logFolder)
+	if err := os.MkdirAll(folder, 0o755); err != nil {
+		return nil, err
+	}
+	lock := flock.New(filepath.Join(folder, "lock"))
+	// Some network file systems have no locks. A run is then only at risk from a second one.
+	if locked, err := lock.TryLock(); err == nil && !locked {
+		return nil, fmt.Errorf("another run is at work in %s; wait for it, or use a second clone",
+			m.root)
+	}
+	return func() { _ = lock.Close() }, nil // The end of the process unlocks it too.
+}
+
 // build compiles the programs that the suites call.
 func (m machine) build(ctx context.Context, out io.Writer) error {
 	// The pattern matches nothing on a system that cannot run the lab.
@@ -42,7 +60,7 @@ func (m machine) build(ctx context.Context, out io.Writer) error {
 
 // execute runs a suite. The verdict is empty if the suite cannot run here, or if ctx has ended.
 func (m machine) execute(ctx context.Context, s suite) (v verdict, detail string) {
-	if missing := missingNeeds(s.needs); len(missing) > 0 {
+	if missing := missingNeeds(ctx, s.needs); len(missing) > 0 {
 		return "", fmt.Sprintf("it needs %s; `.ci/install nightly` installs the tools on Debian",
 			strings.Join(missing, ", "))
 	}
@@ -85,11 +103,22 @@ func (m machine) shell(ctx context.Context, line string, out io.Writer) error {
 	return child.Run(ctx, command)
 }
 
-func missingNeeds(needs []string) (missing []string) {
+// missingNeeds describes the needs that this machine does not meet.
+func missingNeeds(ctx context.Context, needs []string) (missing []string) {
 	for _, need := range needs {
-		_, err := exec.LookPath(need)
-		if need == needsRoot && os.Geteuid() != 0 || need != needsRoot && err != nil {
-			missing = append(missing, need)
+		switch need {
+		case needsRoot:
+			if os.Geteuid() != 0 {
+				missing = append(missing, need)
+			}
+		case needsJar:
+			if _, err := tlc.Locate(ctx); err != nil {
+				missing = append(missing, fmt.Sprintf("%s (%v)", need, err))
+			}
+		default:
+			if _, err := exec.LookPath(need); err != nil {
+				missing = append(missing, need)
+			}
 		}
 	}
 	return missing

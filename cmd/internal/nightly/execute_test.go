@@ -33,6 +33,28 @@ func TestTheFirstCommandThatDoesNotPassGivesTheVerdict(t *testing.T) {
 	}
 }
 
+func TestASuiteWithoutTheJarIsSkipped(t *testing.T) {
+	t.Setenv("PATH", t.TempDir())
+	t.Setenv("JAVA_HOME", "")
+	s := suite{commands: []string{"exit 1"}, needs: []string{needsJar}}
+	got, detail := newMachine(t).execute(t.Context(), s)
+	assert.Empty(t, got)
+	assert.Contains(t, detail, "TLC is not available")
+}
+
+func TestASecondRunInOneCheckoutIsRefused(t *testing.T) {
+	t.Parallel()
+	m := newMachine(t)
+	unlock, err := m.lock()
+	require.NoError(t, err)
+	_, err = m.lock()
+	require.ErrorContains(t, err, "another run is at work")
+	unlock()
+	unlock, err = m.lock()
+	require.NoError(t, err)
+	unlock()
+}
+
 func TestAnInterruptedSuiteCleansUpAndHasNoVerdict(t *testing.T) {
 	t.Parallel()
 	m := newMachine(t)

@@ -46,6 +46,14 @@ func run(ctx context.Context) (status int, err error) {
 	if err != nil {
 		return 0, err
 	}
+	m := machine{root: root}
+	if !*gate && !*list {
+		unlock, err := m.lock()
+		if err != nil {
+			return 0, err
+		}
+		defer unlock()
+	}
 	t, err := loadTree(ctx, root)
 	if err != nil {
 		return 0, err
@@ -71,7 +79,7 @@ func run(ctx context.Context) (status int, err error) {
 		}
 		return exitPassed, nil
 	}
-	m := machine{root: root}
+	n.reload = func(ctx context.Context) (*tree, error) { return loadTree(ctx, root) }
 	if err := m.build(ctx, os.Stderr); err != nil {
 		return 0, err
 	}

@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"maps"
@@ -12,6 +13,8 @@ import (
 
 	"golang.org/x/sync/errgroup"
 	"golang.org/x/sync/semaphore"
+
+	"github.com/viewstamp/viewstamp/internal/util/suggest"
 )
 
 // state says what the record knows about a suite as the tree has it now.
@@ -30,6 +33,8 @@ type night struct {
 	// suites are all suites of the tree, and hashes has the present hash of each.
 	suites []suite
 	hashes map[string]string
+	// reload reads the tree again, which the user may change during a run.
+	reload func(context.Context) (*tree, error)
 	// record is saved in file after each suite.
 	record record
 	file   string
@@ -83,7 +88,8 @@ func (n *night) state(s suite) state {
 func (n *night) selected(names []string) ([]suite, error) {
 	for _, name := range names {
 		if !slices.ContainsFunc(n.suites, func(s suite) bool { return within(s.name, name) }) {
-			return nil, fmt.Errorf("unknown suite %q; make nightly ARGS=-list prints the names", name)
+			return nil, fmt.Errorf("unknown suite %q, %s (make nightly ARGS=-list prints all)", name,
+				suggest.Hint(name, slices.Sorted(maps.Keys(n.hashes))))
 		}
 	}
 	return slices.DeleteFunc(slices.Clone(n.suites), func(s suite) bool {
@@ -141,7 +147,7 @@ func (n *night) run(
 		}
 		running.Go(func() error {
 			defer free.Release(cores)
-			v, detail := execute(ctx, s)
+			v, detail := n.executeUnchanged(ctx, s, execute)
 			return n.note(s, v, detail)
 		})
 	}
@@ -149,6 +155,36 @@ func (n *night) run(
 		return 0, err
 	}
 	return n.summarize(len(due), len(suites)-len(due)), nil
+}
+
+// executeUnchanged runs a suite. It gives no verdict unless the inputs before and after are those
+// with which the run began, because the programs were built from those.
+func (n *night) executeUnchanged(
+	ctx context.Context, s suite, execute executor,
+) (v verdict, detail string) {
+	if err := n.checkInputs(ctx, s); err != nil {
+		return "", err.Error()
+	}
+	if v, detail = execute(ctx, s); v == "" {
+		return v, detail
+	}
+	if err := n.checkInputs(context.WithoutCancel(ctx), s); err != nil {
+		return "", err.Error()
+	}
+	return v, detail
+}
+
+// checkInputs returns an error if the hash of a suite is no longer the one in n.hashes.
+func (n *night) checkInputs(ctx context.Context, s suite) error {
+	t, err := n.reload(ctx)
+	if err != nil {
+		return err
+	}
+	hash, err := t.hash(s)
+	if err == nil && hash != n.hashes[s.name] {
+		return errors.New("its inputs have changed since this run began; run make nightly again")
+	}
+	return err
 }
 
 // note prints the outcome of a suite, and saves its verdict.

@@ -64,6 +64,7 @@ func (f *fixture) night() *night {
 	f.printed.Reset()
 	n, err := newNight(f.tree(), fixtureSuites, f.file, &f.printed)
 	require.NoError(f.t, err)
+	n.reload = func(context.Context) (*tree, error) { return f.tree(), nil }
 	return n
 }
 
@@ -162,10 +163,38 @@ func TestTheGateFailsOnAFailureOrAStaleProofAlone(t *testing.T) {
 
 func TestAMergeConflictInTheRecordIsRefusedWithItsLine(t *testing.T) {
 	t.Parallel()
-	file := filepath.Join(t.TempDir(), "nightly.txt")
-	require.NoError(t, os.WriteFile(file, []byte("a passed 12\r\n<<<<<<< HEAD\r\n"), 0o600))
-	_, err := readRecord(file)
-	assert.ErrorContains(t, err, "nightly.txt:2: found")
+	for second, want := range map[string]string{
+		"<<<<<<< HEAD": "nightly.txt:2: found a merge conflict",
+		"a passed 12":  "nightly.txt:2: found a second line for a",
+		"=======":      "nightly.txt:2: found \"=======",
+	} {
+		file := filepath.Join(t.TempDir(), "nightly.txt")
+		require.NoError(t, os.WriteFile(file, []byte("a failed 12\r\n"+second+"\r\n"), 0o600))
+		_, err := readRecord(file)
+		assert.ErrorContains(t, err, want)
+	}
+}
+
+func TestAVerdictOnOtherInputsIsNotRecorded(t *testing.T) {
+	t.Parallel()
+	// The file changes during the first suite, or during the one that reads it.
+	for _, during := range []string{"proof/P", "tests/a"} {
+		f := newFixture(t)
+		status, err := f.night().run(t.Context(), fixtureSuites, false,
+			func(_ context.Context, s suite) (verdict, string) {
+				if s.name == during {
+					f.change("a/a_test.go")
+				}
+				return passed, ""
+			})
+		require.NoError(t, err)
+		assert.Equal(t, exitUndecided, status)
+		assert.Contains(t, f.printed.String(), "tests/a SKIPPED: its inputs have changed")
+
+		f.files["a/a_test.go"] = &fstest.MapFile{}
+		ran, _ := f.run("")
+		assert.Equal(t, []string{"tests/a"}, ran)
+	}
 }
 
 func TestAnInputThatDoesNotExistIsAnError(t *testing.T) {

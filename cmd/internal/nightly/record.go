@@ -48,9 +48,17 @@ func readRecord(file string) (record, error) {
 		if len(fields) == 0 || strings.HasPrefix(fields[0], "#") {
 			continue
 		}
+		if strings.HasPrefix(line, "<<<<<<<") {
+			return nil, fmt.Errorf("%s:%d: found a merge conflict; delete its markers, and keep "+
+				"one line for each suite", file, i+1)
+		}
 		if len(fields) != 3 || !slices.Contains(verdicts, verdict(fields[1])) {
 			return nil, fmt.Errorf("%s:%d: found %q, expected a suite, its verdict and a hash; "+
 				"delete the line, and make nightly runs that suite again", file, i+1, line)
+		}
+		if _, twice := r[fields[0]]; twice {
+			return nil, fmt.Errorf("%s:%d: found a second line for %s; keep the one that says "+
+				"failed, or else either", file, i+1, fields[0])
 		}
 		r[fields[0]] = entry{verdict: verdict(fields[1]), hash: fields[2]}
 	}

@@ -122,7 +122,7 @@ func (s sets) orphanCfgs(t *testing.T) (orphans []string) {
 	return orphans
 }
 
-var makeTarget = regexp.MustCompile(`(?m)^([a-z-]+):.*## `)
+var makeTarget = regexp.MustCompile(`(?m)^([\w-]+):.*## `)
 
 func (s sets) orphanTargets(t *testing.T) (orphans []string) {
 	t.Helper()
@@ -136,7 +136,28 @@ func (s sets) orphanTargets(t *testing.T) (orphans []string) {
 
 var testSwitch = regexp.MustCompile(`Getenv\("(VIEWSTAMP_\w+)"\)`)
 
-// orphanTests returns the tests that are in no suite, and the switches that no target sets.
+// buildLine matches a build constraint, and builtTags are the tags with which some set builds.
+var (
+	buildLine = regexp.MustCompile(`(?m)^//go:build .*`)
+	builtTags = []string{"linux", "unix", "race"}
+)
+
+// unbuiltTags returns the tags in the build constraint of a Go file that no set provides.
+func unbuiltTags(source string) []string {
+	constraint := strings.TrimPrefix(buildLine.FindString(source), "//go:build")
+	isOperator := func(r rune) bool { return strings.ContainsRune(" !&|()", r) }
+	tags := strings.FieldsFunc(constraint, isOperator)
+	return slices.DeleteFunc(tags, func(tag string) bool { return slices.Contains(builtTags, tag) })
+}
+
+func TestABuildTagThatNoSetProvidesIsFound(t *testing.T) {
+	t.Parallel()
+	assert.Empty(t, unbuiltTags("//go:build unix && !race\n"))
+	assert.Equal(t, []string{"slow"}, unbuiltTags("//go:build (linux && slow)\n"))
+}
+
+// orphanTests returns the tests that are in no suite, and the switches and build tags that no
+// target sets.
 func (s sets) orphanTests(t *testing.T) (orphans []string) {
 	t.Helper()
 	makefile := s.read(t, "Makefile")
@@ -151,6 +172,9 @@ func (s sets) orphanTests(t *testing.T) (orphans []string) {
 		covered := inModule && s.runs("./"+top+"/...") || !inModule && top == "examples"
 		if !covered && !s.runs("./"+folder) {
 			orphans = append(orphans, file)
+		}
+		for _, tag := range unbuiltTags(s.read(t, file)) {
+			orphans = append(orphans, "build tag "+tag+" in "+file)
 		}
 		for _, match := range testSwitch.FindAllStringSubmatch(s.read(t, file), -1) {
 			if !slices.Contains(notSwitches, match[1]) && !strings.Contains(makefile, match[1]+"=") {

@@ -21,7 +21,7 @@ type suite struct {
 	// commands run in turn, each in a shell at the root of the tree, until one does not pass. The
 	// programs viewstamp and lab on their PATH are built from the tree.
 	commands []string
-	// needs are the programs that must be on the PATH, and needsRoot if the user must be root.
+	// needs are the programs that must be on the PATH, and may include needsRoot and needsJar.
 	needs []string
 	// inputs are the files that can change the verdict.
 	inputs inputs
@@ -32,6 +32,8 @@ type suite struct {
 const (
 	// needsRoot stands among the needs of a suite for the rights of root.
 	needsRoot = "root"
+	// needsJar stands among them for TLC's jar, which is cached or can be fetched.
+	needsJar = "TLC's jar"
 	// proofFamily has the suites that the gate requires to be current.
 	proofFamily = "proof"
 	// These divide the full set, the lab and the search for mutants into suites of some ten minutes.
@@ -39,8 +41,8 @@ const (
 )
 
 var (
-	needsTLC   = []string{"java", "javac"}
-	needsProof = []string{"java", "javac", "z3"}
+	needsTLC   = []string{"java", "javac", needsJar}
+	needsProof = []string{"java", "javac", needsJar, "z3"}
 	needsLab   = []string{needsRoot, "ip", "nft", "mkfs.ext4", "busybox"}
 )
 
@@ -276,6 +278,13 @@ func coreSuites() []suite {
 	return suites
 }
 
+// goEngine has the Go models and the code that searches them. All that they import would include
+// every specification, so a change to one module would repeat the searches of all.
+var goEngine = []string{
+	"model", "internal/check/account", "internal/check/candidates", "internal/check/coremodel",
+	"internal/tla/tlccfg", "internal/util/lists",
+}
+
 // cfgSuites returns the model checks that the full set leaves out. The cfgs of a module share one
 // suite for each engine. Only the Go model searches a cfg that is long even for it. TLC would need
 // six more hours to repeat those searches, and the smaller cfgs already compare the two engines.
@@ -300,8 +309,7 @@ func cfgSuites(manifest *spec.Manifest) ([]suite, error) {
 		return nil
 	}
 	for _, cfg := range manifest.Select(func(c spec.Cfg) bool { return c.Tier == spec.TierNightly }) {
-		err := add("go/"+cfg.Module, "go", cfg, nil, "model", "internal/check/coremodel")
-		if err != nil {
+		if err := add("go/"+cfg.Module, "go", cfg, nil, goEngine...); err != nil {
 			return nil, err
 		}
 	}

@@ -65,6 +65,14 @@ var ruins = []ruin{
 		name: "rotten_last_body", apply: (*process).corruptLastBody,
 		noticed: (*process).keepsLastOp, mustBoot: true,
 	},
+	{
+		name: "rotten_last_state", apply: (*process).corruptLastState,
+		noticed: (*process).isUntrusted, mustBoot: true,
+	},
+	{
+		name: "old_wiped_mark", apply: (*process).appendWipedMark,
+		noticed: func(p *process) bool { return p.isUntrusted() && !p.state(0).Wiped }, mustBoot: true,
+	},
 	{name: "forked_segments", apply: (*process).forkSegments, seldom: true},
 	{
 		name: "foreign_segment", apply: (*process).misdirectSegment,

@@ -7,21 +7,74 @@ import (
 	"go.uber.org/multierr"
 
 	"github.com/viewstamp/viewstamp/impl/datadir"
+	"github.com/viewstamp/viewstamp/impl/internal/witness"
 	"github.com/viewstamp/viewstamp/impl/sim/nodes/internal/walread"
+	"github.com/viewstamp/viewstamp/impl/storage/memdisk"
 	"github.com/viewstamp/viewstamp/impl/wal"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/sim/testbed"
 )
 
 // These ruins damage the WAL. They imitate a disk that lied about its syncs, and records from
 // another history.
 
 // loseLogView erases the WAL without a trace, from the first state record of the superblock's log
-// view on.
+// view on. Half of the time it also removes the witness, which would otherwise show the loss.
 func (p *process) loseLogView() bool {
 	view := p.s.check.groups[0].durable[p.ID].LogView
 	all, _ := walread.Log(p.Disk)
 	i := slices.IndexFunc(all, func(b walread.Batch) bool { return b.HasState(0, view, false) })
-	return view > 0 && i > 0 && p.loseFrom(all[i].At)
+	if view == 0 || i <= 0 || !p.loseFrom(all[i].At) {
+		return false
+	}
+	if p.s.random.timing.Chance(1, 2) {
+		_ = p.Disk.Remove(witness.Path) // A fault may have removed it already.
+	}
+	return true
+}
+
+// corruptLastState ends the WAL with a corrupt state record. The witness does not know that batch,
+// as after a power loss, so the WAL alone must notice the damage and keep the evidence (R15).
+func (p *process) corruptLastState() bool {
+	if !p.appendState(wire.PrepareID{}) {
+		return false
+	}
+	all, _ := walread.Log(p.Disk)
+	last := &all[len(all)-1]
+	p.flipBit(last.At.Path, last.Records[0].Offset)
+	p.interruptRecoveries()
+	return true
+}
+
+// interruptRecoveries opens the WAL again and again, and kills the process before its first write,
+// then before its second, and so on.
+func (p *process) interruptRecoveries() {
+	const writesMax = 4
+	for allowed := range writesMax {
+		writes := 0
+		p.Disk.Inject(func(o memdisk.Operation) *memdisk.Fault {
+			if o.Kind == memdisk.OperationWrite {
+				writes++
+			}
+			if writes > allowed {
+				return &memdisk.Fault{Err: testbed.ErrInjected}
+			}
+			return nil
+		})
+		_, _, _ = p.openLog() // The boot after the ruin is checked, and not these.
+		p.Disk.Inject(nil)
+		p.Disk.Kill()
+	}
+}
+
+// appendWipedMark appends the record with which release 42e5bda marked a new disk. Corruption of
+// later records can expose it. The replica has since entered a view, so it must not count as wiped.
+func (p *process) appendWipedMark() bool {
+	const emptyStateBytes = 32
+	mark := wal.Record{
+		Head: wal.Head{Kind: wal.KindState, InDoubt: true}, Body: make([]byte, emptyStateBytes),
+	}
+	return p.s.check.groups[0].durable[p.ID].View > 0 && p.appendRecord(mark)
 }
 
 // loseBatches erases all batches of a WAL that has released its first files. The WAL must notice

@@ -207,6 +207,18 @@ func (c *cluster[M]) awaitMetric(i int, name string) {
 		5*time.Millisecond, "node %d: %s", i, name)
 }
 
+// awaitCheckpoints waits until each of the nodes has a checkpoint. A node without one could still
+// send a peer the whole log, and the peer would need no state transfer.
+func (c *cluster[M]) awaitCheckpoints(nodes ...int) {
+	c.t.Helper()
+	for _, i := range nodes {
+		require.Eventually(c.t, func() bool {
+			metrics := c.nodes[i].Metrics()
+			return metrics["snapshots_total"]+metrics["transfers_total"] > 0
+		}, patience, 5*time.Millisecond, "node %d has no checkpoint", i)
+	}
+}
+
 func countAt(c *cluster[*counter], i int) (count int) {
 	c.t.Helper()
 	c.read(i, func(m *counter) { count = m.Count })

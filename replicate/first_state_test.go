@@ -40,12 +40,7 @@ func TestReplacedDiskGetsTheRowsThatAllFoundersBeganWith(t *testing.T) {
 		c.open(i, existing().open)
 	}
 	c.submit(0, "")
-	for i := range 2 {
-		c.eventually(func() bool {
-			metrics := c.nodes[i].Metrics()
-			return metrics["snapshots_total"]+metrics["transfers_total"] > 0
-		})
-	}
+	c.awaitCheckpoints(0, 1)
 	c.replaceDisk(2, new(volume).open)
 	assert.Equal(t, 1001, rowsAt(c, 2))
 }

@@ -73,7 +73,7 @@ func TestReplacedDiskFetchesTheState(t *testing.T) {
 	long(t)
 	c := started(t, 3, newCounter)
 	commands := c.fillLog(0)
-	c.awaitMetric(0, "snapshots_total")
+	c.awaitCheckpoints(0, 1)
 	c.replaceDisk(2, newCounter)
 	c.await(2, ready)
 	c.awaitMetric(2, "transfers_total")
@@ -166,7 +166,7 @@ func TestEmptySnapshotIsTransferredAndRestored(t *testing.T) {
 	newSizer := func() sizer { return sizer{} }
 	c := started(t, 3, newSizer)
 	c.fillLog(0)
-	c.awaitMetric(0, "snapshots_total")
+	c.awaitCheckpoints(0, 1)
 	c.replaceDisk(2, newSizer)
 	c.awaitMetric(2, "transfers_total")
 	require.NoError(t, c.nodes[2].Close())

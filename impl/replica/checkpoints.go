@@ -245,13 +245,17 @@ func (h *Host) Cover() bool {
 const checkpointRetryTicks = 4 * retryTicks
 
 // onCheckpoint continues when the superblock refers to a checkpoint, or when the checkpoint has
-// failed because the disk was full, the state machine's snapshot failed, or a newer one was
-// installed.
+// failed because the disk was full, the state machine's snapshot failed or differs from an earlier
+// one of the same op, or a newer one was installed.
 func (h *Host) onCheckpoint(done *checkpointDone) {
 	c, job := &h.checkpoints, done.job
 	c.inFlight--
 	h.leaveLine()
 	h.stream.trimDue = true
+	if done.differs {
+		h.repair.unreproducible = job.snapshot.Prepare.Op
+		c.next = job.snapshot.Prepare.Op + 1
+	}
 	if done.failed || job.id.Op < c.prepare.Op {
 		c.wait = checkpointRetryTicks
 		h.stream.checkpointDue = h.stream.machine != nil && c.applied.Op > c.prepare.Op

@@ -29,6 +29,9 @@ type repair struct {
 	scrubbing, begun bool
 	// snapshot is the op of a snapshot that the boot could not read, until another replaces it.
 	snapshot wire.Op
+	// unreproducible is the op of a corrupt snapshot whose bytes the replica could not write again.
+	// The checkpoint of the next op replaces it.
+	unreproducible wire.Op
 }
 
 // checkRead begins a repair if an error reports a corrupt segment.
@@ -209,7 +212,8 @@ func (h *Host) scrub() {
 // checkSnapshot replaces the snapshot from memory if its file could not be read. A newer
 // checkpoint may have removed the file instead.
 func (h *Host) checkSnapshot(ref wire.PrepareID, unread error) {
-	if c := &h.checkpoints; unread != nil && ref == c.ref && c.inFlight == 0 {
+	c := &h.checkpoints
+	if unread != nil && ref == c.ref && c.inFlight == 0 && c.applied.Op != h.repair.unreproducible {
 		h.config.Log.Error("a snapshot is corrupt; writing it again", "group", h.config.Group,
 			"reason", unread)
 		h.takeCheckpoint()

@@ -33,6 +33,8 @@ type checkpointDone struct {
 	job *checkpointJob
 	// failed is set if the disk was full, the group was deleted, or a newer checkpoint exists.
 	failed bool
+	// differs is set with failed if the superblock refers to other bytes for the same op.
+	differs bool
 }
 
 func (j *checkpointJob) succeeded() Completion {
@@ -43,6 +45,19 @@ func (j *checkpointJob) failed() Completion {
 	done := j.succeeded()
 	done.checkpoint.failed = true
 	return done
+}
+
+// differsFrom reports whether the job would replace the referenced snapshot by other bytes. The
+// superblock would refuse that, and the next boot would find no snapshot that matches it.
+//
+// A replica takes a second snapshot of an op to replace a corrupt one. The bytes need not be the
+// same: the first may have come from a peer, or the state machine may write a map in random order.
+func (j *checkpointJob) differsFrom(referenced wire.PrepareID) bool {
+	if j.snapshot.Prepare.Op != referenced.Op {
+		return false
+	}
+	_, id := checkpoint.Encode(j.snapshot)
+	return id != referenced
 }
 
 // takeCheckpoint queues a checkpoint. The WAL is synced first, because a snapshot may cover only
@@ -62,6 +77,11 @@ func (l *stateQueue) snapshot(job *checkpointJob) {
 func (s *Storage) writeSnapshot(job *checkpointJob) ([]Completion, error) {
 	if s.isGone(job.group) || job.snapshot.Prepare.Op < job.group.state.Checkpoint.Op {
 		return []Completion{job.failed()}, nil
+	}
+	if !job.install && job.differsFrom(job.group.state.Checkpoint) {
+		done := job.failed()
+		done.checkpoint.differs = true
+		return []Completion{done}, nil
 	}
 	directory := datadir.Snapshots(job.group.config.Group)
 	id, err := checkpoint.Write(s.disk, directory, job.snapshot)

@@ -41,6 +41,21 @@ type pin struct {
 	idle     int // Ticks since the last request.
 }
 
+// total returns the bytes of the snapshot and of the files that follow it.
+func (p *pin) total() uint64 {
+	return uint64(len(p.content)) + uint64(p.layout.Bytes()+p.manifest.Bytes)
+}
+
+// hasOffset reports whether a peer that fetches this checkpoint can ask for an offset. It may ask
+// for the end while it waits to install.
+func (p *pin) hasOffset(offset uint64) bool {
+	size := uint64(len(p.content))
+	if p.manifest.Bytes > 0 && size < offset && offset < p.total() {
+		return int64(offset-size)%p.manifest.BlockBytes == 0
+	}
+	return offset <= p.total()
+}
+
 func (h *Host) unpin(p *pin) {
 	h.pins = slices.DeleteFunc(h.pins, func(o *pin) bool { return o == p })
 }
@@ -118,12 +133,16 @@ func (h *Host) withImage(content, state []byte) ([]byte, error) {
 
 // readPinned answers with one chunk. Offsets count through the snapshot, which is in memory, and
 // then through the segments or the state file, which are read from disk.
+//
+// The library's replicas can have snapshots of different sizes for one op. A peer that has begun
+// with another sender may thus ask for an offset at which no chunk begins here. It gets the first
+// chunk, whose checksum makes it start again.
 func (h *Host) readPinned(p *pin, asked vsr.ReadChunk) {
-	size, limit := uint64(len(p.content)), h.config.ChunkBytes
-	answer := vsr.ChunkRead{
-		ReadChunk: asked, Snapshot: p.ref.Checksum,
-		Total: size + uint64(p.layout.Bytes()+p.manifest.Bytes),
+	if !p.hasOffset(asked.Offset) {
+		asked.Offset = 0
 	}
+	size, limit := uint64(len(p.content)), h.config.ChunkBytes
+	answer := vsr.ChunkRead{ReadChunk: asked, Snapshot: p.ref.Checksum, Total: p.total()}
 	if p.content == nil {
 		return // The peer asks again.
 	}

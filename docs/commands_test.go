@@ -167,7 +167,11 @@ func (s *shell) run(c command) error {
 			return err
 		}
 		// A background job of bash ignores SIGINT, and viewstamp treats both signals alike.
-		return s.run(command{text: "kill $!; wait $!"})
+		stop := command{text: "kill $!; wait $!"}
+		if strings.HasSuffix(text, ".sh") { // A server shuts down, but a script dies of the signal.
+			stop.status = 128 + int(syscall.SIGTERM)
+		}
+		return s.run(stop)
 	}
 	s.count++
 	log := filepath.Join(s.logs, strconv.Itoa(s.count))

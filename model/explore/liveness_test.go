@@ -219,8 +219,13 @@ func (z maze) fairCycle(cycle []Step[int, label], start int, fair Fairness[int, 
 // sample of a short run is small enough to lack one by chance.
 func checkUntil(t *testing.T, covered func() bool, property func(*rapid.T)) {
 	t.Helper()
-	for range 50 {
-		if rapid.Check(t, property); covered() {
+	for attempt := range 50 {
+		rapid.Check(t, func(t *rapid.T) {
+			// With a fixed seed, only these extra draws make one sample differ from the last.
+			rapid.SliceOfN(rapid.Uint64(), attempt, attempt).Draw(t, "skipped")
+			property(t)
+		})
+		if covered() {
 			return
 		}
 	}

@@ -3,6 +3,8 @@ package replicate_test
 import (
 	"context"
 	"io"
+	"os"
+	"path/filepath"
 	"strconv"
 	"sync"
 	"testing"
@@ -11,6 +13,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/viewstamp/viewstamp/impl/datadir"
 	"github.com/viewstamp/viewstamp/replicate"
 )
 
@@ -66,6 +69,18 @@ func TestStateSurvivesARestartOfAllNodes(t *testing.T) {
 		}
 		assert.Equal(t, "2", c.submit(size-1, ""))
 	}
+}
+
+func TestANodeWithASnapshotOpensWithoutTheWitnessOfItsLog(t *testing.T) {
+	t.Parallel()
+	long(t)
+	c := started(t, 1, newCounter)
+	commands := c.fillLog(0)
+	c.awaitCheckpoints(0)
+	c.closeAll()
+	require.NoError(t, os.Remove(filepath.Join(c.configs[0].Dir, datadir.Incoming(0), "wal-synced")))
+	c.open(0, newCounter)
+	assert.Equal(t, strconv.Itoa(commands+1), c.submit(0, ""))
 }
 
 func TestReplacedDiskFetchesTheState(t *testing.T) {

@@ -2,6 +2,8 @@ package witness
 
 import (
 	"fmt"
+	"path"
+	"slices"
 
 	"github.com/viewstamp/viewstamp/impl/datadir"
 	"github.com/viewstamp/viewstamp/impl/segment"
@@ -57,7 +59,7 @@ func compareGroups(
 			return fmt.Sprintf("the log of group %d ends at op %d, but its checkpoint has op %d",
 				g.Group, head, g.Checkpoint.Op), nil
 		}
-		op, err := segment.NewestOp(disk, segment.DefaultConfig(datadir.Segments(g.Group), g.Group))
+		op, err := newestInSegments(disk, g.Group)
 		if err != nil {
 			return "", err
 		}
@@ -67,4 +69,16 @@ func compareGroups(
 		}
 	}
 	return "", nil
+}
+
+// newestInSegments returns the newest op in a group's segments, or 0 if it has none. The library
+// keeps its state files in the same directory, and package segment would refuse those.
+func newestInSegments(disk storage.Disk, group wire.GroupID) (wire.Op, error) {
+	directory := datadir.Segments(group)
+	names, err := disk.List(directory)
+	isSegment := func(name string) bool { return path.Ext(name) == ".log" }
+	if err != nil || !slices.ContainsFunc(names, isSegment) {
+		return 0, err
+	}
+	return segment.NewestOp(disk, segment.DefaultConfig(directory, group))
 }

@@ -237,10 +237,11 @@ func (c *checker) onFirstExecution(p *process, h *wire.PrepareHeader) {
 
 // checkClientTable requires that a host's client table is at the same op as its state machine, even
 // after a failed install of a checkpoint. Otherwise the table would answer for requests that the
-// state lacks (R18, R21). A ruin may have changed the op of a snapshot, and not that of its table.
+// state lacks (R18, R21).
 func (c *checker) checkClientTable(p *process, h *replica.Host) {
 	table, machine := h.Sessions().Op(), c.groups[h.Group()].executedThrough[p.ID]
-	if table != machine && !p.ruined {
+	forged := p.ruined && machine == table+1 // The ruin forked_snapshot raises only the op.
+	if table != machine && !forged {
 		c.s.fail(FailState, "process %d, group %d: its client table is at op %d, its state "+
 			"machine at op %d", p.ID, h.Group(), table, machine)
 	}

@@ -46,14 +46,13 @@ func (p *pin) total() uint64 {
 	return uint64(len(p.content)) + uint64(p.layout.Bytes()+p.manifest.Bytes)
 }
 
-// hasOffset reports whether a peer that fetches this checkpoint can ask for an offset. It may ask
-// for the end while it waits to install.
+// hasOffset reports whether a chunk of this checkpoint can begin at an offset.
 func (p *pin) hasOffset(offset uint64) bool {
 	size := uint64(len(p.content))
 	if p.manifest.Bytes > 0 && size < offset && offset < p.total() {
 		return int64(offset-size)%p.manifest.BlockBytes == 0
 	}
-	return offset <= p.total()
+	return offset < p.total()
 }
 
 func (h *Host) unpin(p *pin) {
@@ -136,7 +135,8 @@ func (h *Host) withImage(content, state []byte) ([]byte, error) {
 //
 // The library's replicas can have snapshots of different sizes for one op. A peer that has begun
 // with another sender may thus ask for an offset at which no chunk begins here. It gets the first
-// chunk, whose checksum makes it start again.
+// chunk, whose checksum makes it start again. A peer that has all of this snapshot asks for the end
+// while it waits to install, and ignores that answer.
 func (h *Host) readPinned(p *pin, asked vsr.ReadChunk) {
 	if !p.hasOffset(asked.Offset) {
 		asked.Offset = 0
@@ -146,8 +146,8 @@ func (h *Host) readPinned(p *pin, asked vsr.ReadChunk) {
 	if p.content == nil {
 		return // The peer asks again.
 	}
-	if asked.Offset < size || asked.Offset >= answer.Total {
-		answer.Data = p.content[min(size, asked.Offset):]
+	if asked.Offset < size {
+		answer.Data = p.content[asked.Offset:]
 		answer.Data = answer.Data[:min(len(answer.Data), limit)]
 		h.inputs = append(h.inputs, answer)
 		return

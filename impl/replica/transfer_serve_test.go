@@ -65,8 +65,8 @@ func TestOnlyAnOffsetOfABlockBelongsToAStateFile(t *testing.T) {
 	const snapshotBytes = 100
 	file := statefile.Manifest{Header: statefile.Header{BlockBytes: 16, Bytes: 40}}
 	for offset, want := range map[uint64]bool{
-		0: true, 99: true, 100: true, 116: true, 132: true, 140: true,
-		101: false, 115: false, 141: false, 148: false,
+		0: true, 99: true, 100: true, 116: true, 132: true,
+		101: false, 115: false, 140: false, 141: false, 148: false,
 	} {
 		assert.Equal(t, want, replica.PinHasOffset(snapshotBytes, file, offset), offset)
 	}

@@ -34,6 +34,10 @@ test test-processes compat: export RAPID_SEED ?= 1
 EXAMPLE_MODULES := $(dir $(wildcard examples/*/go.mod))
 
 RACE := ./impl/... ./internal/runtime/... ./linearizability/... ./replicate
+# A run of the node simulator has one goroutine, so only runs beside each other can race. Its short
+# tests have such runs, and its long ones would take the race detector over 20 minutes.
+RACE_SHORT = $(filter $(MODULE)/impl/sim/nodes,$(shell $(GO) list -e $(RACE)))
+RACE_LONG = $(filter-out $(RACE_SHORT),$(shell $(GO) list -e $(RACE)))
 
 # The searches and simulators allocate quickly, and a larger heap saves CPU time. The linter
 # includes go vet.
@@ -170,7 +174,8 @@ test-faults: ## Every fault and flipped bit of the storage, of which the tests t
 	@VIEWSTAMP_FAULT_MATRIX=1 $(GOTEST) -timeout=3h -run='Matrix|Flipped|NoFault|FormatIs' $(MATRIX)
 
 race: ## The product and the history checkers under the race detector.
-	@$(GOTEST) -race -timeout=30m -shuffle=on $(RACE)
+	@$(if $(RACE_LONG),$(GOTEST) -race -timeout=30m -shuffle=on $(RACE_LONG))
+	@$(if $(RACE_SHORT),$(GOTEST) -race -timeout=30m -shuffle=on -short $(RACE_SHORT))
 
 lint: ## Linters and formatters, at the version in .ci/tools.mod.
 	@# The linter takes minutes to build, so other GOFLAGS must not cause a second build.

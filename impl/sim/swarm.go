@@ -5,6 +5,7 @@ import (
 	"errors"
 
 	"github.com/viewstamp/viewstamp/impl/sim/seeds"
+	"github.com/viewstamp/viewstamp/internal/check/required"
 )
 
 // Swarm runs the seeds from and to and all between with the same options, on all cores, and
@@ -27,5 +28,5 @@ func Swarm(
 		}
 		return result.Outcome(), nil
 	}
-	return seeds.Sum(ctx, from, to, NewCoverage(), run, progress)
+	return seeds.Sum(ctx, from, to, required.OfCores(NewCoverage(), to-from+1), run, progress)
 }

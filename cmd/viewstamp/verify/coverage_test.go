@@ -11,6 +11,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/sim/coverage"
 	"github.com/viewstamp/viewstamp/impl/sim/nodes"
 	"github.com/viewstamp/viewstamp/impl/sim/seeds"
+	"github.com/viewstamp/viewstamp/internal/check/required"
 )
 
 // A range of seeds fails if it lacks an expected event. An event that 2 % of the seeds have is
@@ -76,5 +77,7 @@ func TestEachEventRequiredOfCoresIsCommonEnough(t *testing.T) {
 		}
 		return result.Outcome(), nil
 	})
-	assertCommonEnough(t, shares, sim.NewCoverage(), 100)
+	for _, length := range []int{100, required.UncommonSeeds} {
+		assertCommonEnough(t, shares, required.OfCores(sim.NewCoverage(), uint64(length)), length)
+	}
 }

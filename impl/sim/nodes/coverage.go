@@ -38,7 +38,7 @@ var uncommonRows = []string{
 	"rot_oldest", "rot_snapshot", "rot_segment", "crash_when_full", "crash_in_restore", "solo_wipe",
 	vsr.OutcomeAwaitingRepair.String(), statusName(replica.StatusApplied), brokerEvicted,
 	brokerExpired, wal.Orphaned.String(), "delete_segments", "create_partitions",
-	"rotten_last_state", "old_wiped_mark",
+	"rotten_last_state", "old_wiped_mark", "newer_superblock", "rotten_last_body",
 }
 
 // rareRows lists the rows that are required only of [SeldomSeeds]. Most need two faults in a row,

@@ -13,6 +13,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/sim"
 	"github.com/viewstamp/viewstamp/impl/sim/coverage"
 	"github.com/viewstamp/viewstamp/impl/sim/nodes"
+	"github.com/viewstamp/viewstamp/internal/check/required"
 	"github.com/viewstamp/viewstamp/internal/util/units"
 )
 
@@ -32,8 +33,8 @@ than --seeds, --shard and --json selects only the first; 'sim nodes' has the fla
 second.
 
 With at least %d seeds and --faults swarm, missing coverage is a failure too: every kind of
-message, fault and refusal must occur in some run.`,
-				coverageSeeds),
+message, fault and refusal must occur in some run. Uncommon events are required from %d seeds on.`,
+				coverageSeeds, required.UncommonSeeds),
 			"viewstamp sim swarm --seeds 1..500"),
 		Args: cli.None,
 	}
@@ -89,7 +90,7 @@ func (s swarms) core(ctx context.Context, options sim.Options, judge bool) {
 	sharded := s.report.Shard != nil
 	s.run(ctx, verify.Swarm(s.first, s.last, options, judge && !sharded, s.report.Bar.Swarm))
 	if judge && sharded {
-		s.leaveToMerge("sim/coverage", sim.NewCoverage())
+		s.leaveToMerge("sim/coverage", required.OfCores(sim.NewCoverage(), s.total))
 	}
 }
 

@@ -4,6 +4,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/spec"
 )
 
 func TestClaimsOfCore(t *testing.T) {
@@ -14,4 +16,17 @@ func TestClaimsOfCore(t *testing.T) {
 	outcome, err := Claims(t.Context(), "Core", Options{})
 	require.NoError(t, err)
 	require.Equal(t, Passed, outcome.Status, outcome.Reason)
+}
+
+// A state of Core refers to its constants, and the mutants are among them.
+func TestAdequacySeesTheMutantsOfCore(t *testing.T) {
+	t.Parallel()
+	for name, mutant := range map[string]string{
+		"replay-three":    "core_commit_quorum_minus_one",
+		"core-graph-view": "lone_vote",
+	} {
+		seen := MutantSeen{Module: "Core", Mutant: mutant}
+		require.NoError(t, seen.look(t.Context(), []spec.Cfg{lookup(t, name)}, true))
+		require.Len(t, seen.At, 1, mutant)
+	}
 }

@@ -62,6 +62,16 @@ type State struct {
 	used used
 }
 
+// with returns s under the given constants. A state refers to the constants of the model that made
+// it. A mutated model that is given a clean model's state must still take its own steps.
+func (s State) with(constants *coremodel.Config) State {
+	if s.Config != constants {
+		s.State = s.Clone()
+		s.Config = constants
+	}
+	return s
+}
+
 type used struct {
 	requests, reads, restarts, faults int
 	victims                           coremodel.Replicas
@@ -115,7 +125,7 @@ func Model(c Config) explore.Model[State, Action] {
 	return explore.Model[State, Action]{
 		Name: "Core",
 		Init: func() []State { return []State{{State: coremodel.New(constants)}} },
-		Next: func(s State, yield func(Action, State)) { c.outcomes(s, actions, yield) },
+		Next: func(s State, yield func(Action, State)) { c.outcomes(s.with(constants), actions, yield) },
 		Key:  appendKey, Canonical: c.appendCanonical, Format: c.format,
 		Always: invariants(), Sometimes: c.goals(),
 	}

@@ -56,6 +56,7 @@ func ReplayCalls(c ReplayConfig) []scaffold.ActionCall {
 func ReplayModel(c ReplayConfig) explore.Model[ReplayState, Action] {
 	scaffold.MustValidate(c)
 	whole := Model(c.Config)
+	constants := whole.Init()[0].Config
 	return explore.Model[ReplayState, Action]{
 		Name: "CoreReplay",
 		Init: func() []ReplayState {
@@ -63,7 +64,10 @@ func ReplayModel(c ReplayConfig) explore.Model[ReplayState, Action] {
 				return ReplayState{core: whole.Init()[0], run: name}
 			})
 		},
-		Next: c.turn,
+		Next: func(s ReplayState, yield func(Action, ReplayState)) {
+			s.core = s.core.with(constants)
+			c.turn(s, yield)
+		},
 		Key: func(dst []byte, s ReplayState) []byte {
 			return appendKey(fmt.Appendf(dst, "%s %d ", s.run, s.taken), s.core)
 		},

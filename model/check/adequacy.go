@@ -54,6 +54,9 @@ type AdequacyOptions struct {
 // sharp as its cfgs: if some mutant changes none of them, the set is inadequate
 // (Failed), for a model with that very defect would pass.
 //
+// Some mutants change no step, but only the fairness or what a module derives from a state. Such a
+// mutant counts as seen at a cfg whose properties it violates, because that search would fail.
+//
 // The cfgs must be clean. Where the context ends, the outcome is Undecided. Errors:
 // a cfg that is not clean, constants that the model refuses.
 func Adequacy(
@@ -119,7 +122,29 @@ func (s *MutantSeen) look(ctx context.Context, cfgs []spec.Cfg, first bool) erro
 			return err
 		}
 	}
-	return s.search(ctx, cfgs, first, 0)
+	if err := s.search(ctx, cfgs, first, 0); err != nil || len(s.At) > 0 {
+		return err
+	}
+	return s.findViolation(ctx, cfgs)
+}
+
+// findViolation enters the first cfg whose properties the mutant violates.
+func (s *MutantSeen) findViolation(ctx context.Context, cfgs []spec.Cfg) error {
+	for _, cfg := range cfgs {
+		if !s.belongsTo(cfg) {
+			continue
+		}
+		outcome, err := Go(ctx, cfg, Options{Bug: s.Mutant})
+		if err != nil {
+			return err
+		}
+		if c := outcome.Counterexample; c != nil {
+			change := c.Property + " is violated"
+			s.At = append(s.At, Sight{Cfg: cfg.Name, Steps: c.States - 1, Change: change})
+			return nil
+		}
+	}
+	return nil
 }
 
 // search is look, with at most so many states of each cfg; 0 means all.

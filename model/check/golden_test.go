@@ -193,3 +193,17 @@ func TestAWrongClaimFails(t *testing.T) {
 	require.NoError(t, err)
 	assert.Equal(t, Failed, outcome.Status)
 }
+
+func TestAMutantThatChangesNoStepIsSeenByItsViolation(t *testing.T) {
+	t.Parallel()
+	for _, tc := range []struct{ cfg, mutant, change string }{
+		{"penalty", "one_lapse_deposes", "OneLapseIsForgiven is violated"},
+		{"membership-graph-handover", "removed_stays_silent", "Progress is violated"},
+	} {
+		cfg := lookup(t, tc.cfg)
+		seen := MutantSeen{Module: cfg.Module, Mutant: tc.mutant}
+		require.NoError(t, seen.look(t.Context(), []spec.Cfg{cfg}, true))
+		require.Len(t, seen.At, 1, tc.mutant)
+		assert.Equal(t, tc.change, seen.At[0].Change)
+	}
+}

@@ -26,7 +26,8 @@ func TestAdequacySeesTheMutantsOfCore(t *testing.T) {
 		"core-graph-view": "lone_vote",
 	} {
 		seen := MutantSeen{Module: "Core", Mutant: mutant}
-		require.NoError(t, seen.look(t.Context(), []spec.Cfg{lookup(t, name)}, true))
+		// Only a changed step counts here. The method look would also accept a violation.
+		require.NoError(t, seen.search(t.Context(), []spec.Cfg{lookup(t, name)}, true, 0))
 		require.Len(t, seen.At, 1, mutant)
 	}
 }

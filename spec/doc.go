@@ -77,7 +77,8 @@
 // A search of Core ends after a few steps, so a mutant of that module gets a run in CoreRuns.tla
 // and a cfg of CoreReplay instead. One of the golden cfgs of CoreReplay must follow that run too.
 //  4. Record all graphs with --write-golden. If it reports inadequate, add a small golden cfg whose
-//     graph the mutant changes.
+//     graph the mutant changes. If the mutant changes no step, that cfg must list a property that
+//     the mutant violates.
 //  5. If production code can have the defect, add a patch to traces/testdata/mutants. A long
 //     test of traces/mutants checks that it applies and compiles.
 //

@@ -40,3 +40,13 @@ func TestOnlyAGroupWithoutACopyIsStranded(t *testing.T) {
 		assert.Equal(t, c.stranded, s.result.Ruins[strandedName] == 1, name)
 	}
 }
+
+// A stranded run passes without the final comparison, so the report of a range must show it.
+func TestARangeCountsItsStrandedRuns(t *testing.T) {
+	t.Parallel()
+	table := NewCoverage(true, SeldomSeeds)
+	assert.NotContains(t, table.Missing(), "ruin/"+strandedName, "no range must have one")
+	result := Result{Ruins: map[string]int{strandedName: 1}}
+	table.Add(result.Outcome().Seen)
+	assert.Equal(t, 1, table.Counts()["ruin"][strandedName])
+}

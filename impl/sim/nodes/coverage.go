@@ -107,7 +107,7 @@ func NewCoverage(judged bool, seeds uint64) coverage.Table {
 	for _, kind := range planes.Kinds() {
 		operations = append(operations, planesPrefix+string(kind))
 	}
-	c.Expect("ruin", append(ruined, lostQuorum, lostLogView))
+	c.Expect("ruin", append(ruined, lostQuorum, lostLogView, strandedName), strandedName)
 	c.Expect("misuse", misuseNames)
 	c.Expect("operation", operations)
 	if judged {

@@ -72,12 +72,12 @@ func (r *Runner) build(ctx context.Context, t target, program, overlay string) (
 	if overlay != "" {
 		arguments = append(arguments, "-overlay", overlay)
 	}
-	built := r.start(ctx, buildMax, r.root, r.tool, append(arguments, t.folder)...)
+	built := r.start(ctx, hangMax, r.root, r.tool, append(arguments, t.folder)...)
 	switch {
 	case built.err != nil:
 		return built, built.err
 	case built.late:
-		return built, fmt.Errorf("%s: the build took more than %s", t.folder, buildMax)
+		return built, fmt.Errorf("%s: the build took more than %s", t.folder, hangMax)
 	case built.status != 0:
 		return built, fmt.Errorf("%s does not compile: %s", t.folder, oneLine(built.output))
 	}

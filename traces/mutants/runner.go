@@ -14,9 +14,9 @@ import (
 const (
 	// AtOnceMax bounds the mutants that are built and run at once.
 	AtOnceMax = 2
-	// buildMax bounds the time of one build, runMaxDefault that of one run.
-	buildMax      = 3 * time.Minute
-	runMaxDefault = time.Minute
+	// hangMax ends a build or a run that hangs. No mutant counts as caught because of it, so it is
+	// far above what either takes on a busy machine.
+	hangMax = 10 * time.Minute
 )
 
 // Outcome is what trying a mutant came to.
@@ -71,7 +71,7 @@ func NewRunner(root string) (*Runner, error) {
 		return nil, &Unavailable{"the Go tool, which builds the mutants, is not in PATH"}
 	}
 	return &Runner{
-		root: root, tool: tool, slots: make(chan struct{}, AtOnceMax), runMax: runMaxDefault,
+		root: root, tool: tool, slots: make(chan struct{}, AtOnceMax), runMax: hangMax,
 		outcomes: map[string]func() error{},
 	}, nil
 }

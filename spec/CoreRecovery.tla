@@ -127,9 +127,12 @@ MayBeAcked(R, b) ==
   IN IF Bug("core_lost_is_hollow") THEN {}
      ELSE IF RegainsTrust(R, b) /\ R.intact # <<>> THEN Of(R.intact[1])
      ELSE IF R.untrusted \/ b.untrusted THEN missing ELSE Of(Holding(R))
+\* The bodies that only a fault may take. An earlier boot may have lost the header of a committed
+\* op and found its body. That body still counts as a copy, so this boot must find it too (R14).
+Relied(R) == R.stored \cap (Above(R.log, 0) \cup (R.detached \cap Above(committed, 0)))
 BodiesOK(R, b) ==
   /\ (Above(b.log, Len(b.checkpoint)) \cap R.stored) \ b.stored # {} => LosesPrepares(R.faults)
-  /\ \A e \in (Above(R.log, Len(b.checkpoint)) \cap R.stored) \ b.stored : MayLose(R, e)
+  /\ \A e \in Relied(R) \ b.stored : Len(e) > Len(b.checkpoint) => MayLose(R, e)
   /\ MayBeAcked(R, b) \subseteq b.faulty \cup b.doubtful
 
 MayBoot(R, b) ==

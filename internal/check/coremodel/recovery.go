@@ -304,9 +304,14 @@ func (s *State) MayHaveAcked(r *Replica, b *Report, e *Entry) bool {
 	return e.Op > b.Base && (had || r.Untrusted || b.Untrusted || e.Op <= r.Base)
 }
 
+// isRelied reports whether only a fault may take a stored body from a replica.
+func (s *State) isRelied(r *Replica, e *Entry) bool {
+	return r.Log.Has(e) || r.Detached.Has(e) && s.Committed.Has(e)
+}
+
 func (s *State) checkBodies(r *Replica, b *Report) Refusal {
 	for _, e := range r.Stored.Above(b.Checkpoint.Len()) {
-		if !b.Stored.Has(e) && !s.mayLose(r, e) && r.Log.Has(e) {
+		if !b.Stored.Has(e) && !s.mayLose(r, e) && s.isRelied(r, e) {
 			return "no recorded fault explains the loss of a body"
 		}
 	}

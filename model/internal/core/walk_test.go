@@ -2,6 +2,7 @@ package core
 
 import (
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"testing"
 
@@ -135,6 +136,8 @@ func TestRandomWalksFindEachMutant(t *testing.T) {
 	if testing.Short() {
 		t.Skip("some mutants need hundreds of walks")
 	}
+	// The first has no epochs, and the second has a learner and a change of voters.
+	bounds := slices.DeleteFunc(largeBounds(), func(c Config) bool { return c.Replicated })[:2]
 	for _, bug := range Bugs() {
 		if strings.HasPrefix(string(bug), "core_") {
 			continue // It has a run in CoreRuns.tla, which a test in replay_test.go follows.
@@ -142,7 +145,7 @@ func TestRandomWalksFindEachMutant(t *testing.T) {
 		t.Run(string(bug), func(t *testing.T) {
 			t.Parallel()
 			for seed := range uint64(400) {
-				c := largeBounds()[2*(seed%2)]
+				c := bounds[seed%2]
 				c.Bugs = []Bug{bug}
 				if broken, _ := walk(c, seed, map[coremodel.Kind]int{}); broken != nil {
 					t.Log(seed, broken[0])

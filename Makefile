@@ -34,9 +34,10 @@ test test-processes compat: export RAPID_SEED ?= 1
 EXAMPLE_MODULES := $(dir $(wildcard examples/*/go.mod))
 
 RACE := ./impl/... ./internal/runtime/... ./linearizability/... ./replicate
-# A run of the node simulator has one goroutine, so only runs beside each other can race. Its short
-# tests have such runs, and its long ones would take the race detector over 20 minutes.
-RACE_SHORT = $(filter $(MODULE)/impl/sim/nodes,$(shell $(GO) list -e $(RACE)))
+# The node simulator and the failure detector start no goroutine, so only tests beside each other can
+# race. Their short tests run that way, and their long ones would take the race detector half an hour.
+ONE_GOROUTINE = $(MODULE)/impl/sim/nodes $(MODULE)/internal/runtime/detector
+RACE_SHORT = $(filter $(ONE_GOROUTINE),$(shell $(GO) list -e $(RACE)))
 RACE_LONG = $(filter-out $(RACE_SHORT),$(shell $(GO) list -e $(RACE)))
 
 # The searches and simulators allocate quickly, and a larger heap saves CPU time. The linter

@@ -3,6 +3,7 @@ package replicate_test
 import (
 	"bytes"
 	"context"
+	"encoding/binary"
 	"encoding/json"
 	"errors"
 	"io"
@@ -11,6 +12,7 @@ import (
 	"path/filepath"
 	"strconv"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -34,12 +36,16 @@ func long(t *testing.T) {
 
 // counter counts its commands, and returns the count.
 type counter struct {
-	Count int
+	Count  int
+	Filled lastFiller `json:",omitempty"`
 	// before, if it is set, sees each command first.
 	before func(*counter, replicate.Command)
 }
 
 func (c *counter) Apply(command replicate.Command) []byte {
+	if c.Filled.isRepeat(command) {
+		return nil
+	}
 	if c.before != nil {
 		c.before(c, command)
 	}
@@ -190,11 +196,37 @@ func (c *cluster[M]) read(i int, f func(M)) {
 	require.NoError(c.t, err)
 }
 
+// fillerPrefix and a rising number begin each command of fillLog.
+const fillerPrefix = "filler"
+
+var fillers atomic.Uint64
+
+// lastFiller is the number of the last command of fillLog that a machine has applied.
+type lastFiller uint64
+
+// isRepeat reports whether fillLog has sent a command before, and notes a new one.
+func (last *lastFiller) isRepeat(command replicate.Command) bool {
+	rest, isFiller := bytes.CutPrefix(command.Data, []byte(fillerPrefix))
+	if !isFiller {
+		return false
+	}
+	before := *last
+	*last = max(before, lastFiller(binary.BigEndian.Uint64(rest)))
+	return *last == before
+}
+
 // fillLog submits enough bytes for a snapshot to be due, and returns the number of commands. It
-// ends early if the node stops.
+// ends early if the node stops. On a busy computer, a node may give up on so large a command without
+// knowing its outcome. fillLog then sends it again, and the counting machines skip the repeat.
 func (c *cluster[M]) fillLog(i int) (commands int) {
 	for ; commands < 9; commands++ {
-		if _, err := c.trySubmit(i, make([]byte, replicate.MaxBytes)); err != nil {
+		command := make([]byte, replicate.MaxBytes)
+		copy(command, binary.BigEndian.AppendUint64([]byte(fillerPrefix), fillers.Add(1)))
+		_, err := c.nodes[i].Submit(c.ctx, command)
+		for c.refuses(err) {
+			_, err = c.nodes[i].Submit(c.ctx, command)
+		}
+		if err != nil {
 			break
 		}
 	}

@@ -18,8 +18,9 @@ import (
 
 // ledger is the state of an [onDisk].
 type ledger struct {
-	Count int
-	Index uint64
+	Count  int
+	Index  uint64
+	Filled lastFiller
 }
 
 // volume stands in for the files of an [onDisk], and counts the calls of its machines.
@@ -53,7 +54,10 @@ func (d onDisk) ApplyBatch(commands []replicate.Command) (results [][]byte, _ er
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	for _, c := range commands {
-		d.Count, d.Index, d.applied = d.Count+1, c.Index, d.applied+1
+		d.Index, d.applied = c.Index, d.applied+1
+		if !d.Filled.isRepeat(c) {
+			d.Count++
+		}
 		results = append(results, strconv.AppendInt(nil, int64(d.Count), 10))
 	}
 	return results, nil
@@ -63,7 +67,8 @@ func (d onDisk) Snapshot(w io.Writer) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.snapshots++
-	_, err := fmt.Fprintf(w, `{"Count": %d, "Index": %d, "Pages": "%p"}`, d.Count, d.Index, d.volume)
+	_, err := fmt.Fprintf(w, `{"Count": %d, "Index": %d, "Filled": %d, "Pages": "%p"}`,
+		d.Count, d.Index, d.Filled, d.volume)
 	return err
 }
 

@@ -34,10 +34,10 @@ test test-processes compat: export RAPID_SEED ?= 1
 EXAMPLE_MODULES := $(dir $(wildcard examples/*/go.mod))
 
 RACE := ./impl/... ./internal/runtime/... ./linearizability/... ./replicate
-# The node simulator and the failure detector start no goroutine, so only tests beside each other can
-# race. Their short tests run that way, and their long ones would take the race detector half an hour.
-ONE_GOROUTINE = $(MODULE)/impl/sim/nodes $(MODULE)/internal/runtime/detector
-RACE_SHORT = $(filter $(ONE_GOROUTINE),$(shell $(GO) list -e $(RACE)))
+# These simulators and the failure detector take one step at a time, so only runs beside each other can
+# race. Their short tests have such runs, and their long ones would take the race detector over 45 minutes.
+SEQUENTIAL = impl/sim/nodes internal/runtime/detector replicate/replicatetest
+RACE_SHORT = $(filter $(SEQUENTIAL:%=$(MODULE)/%),$(shell $(GO) list -e $(RACE)))
 RACE_LONG = $(filter-out $(RACE_SHORT),$(shell $(GO) list -e $(RACE)))
 
 # The searches and simulators allocate quickly, and a larger heap saves CPU time. The linter

@@ -216,8 +216,8 @@ func (last *lastFiller) isRepeat(command replicate.Command) bool {
 }
 
 // fillLog submits enough bytes for a snapshot to be due, and returns the number of commands. It
-// ends early if the node stops. On a busy computer, a node may give up on so large a command without
-// knowing its outcome. fillLog then sends it again, and the counting machines skip the repeat.
+// ends early if the node stops. On a busy computer, a call may fail although its command takes
+// effect. fillLog then sends the command again, and the counting machines skip the repeat.
 func (c *cluster[M]) fillLog(i int) (commands int) {
 	for ; commands < 9; commands++ {
 		command := make([]byte, replicate.MaxBytes)

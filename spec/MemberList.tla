@@ -224,7 +224,7 @@ Add(d) ==
 \* Go: model/internal/memberlist change; internal/runtime/members List.Promote.
 Promote(d, n) ==
     /\ Newest.old = {} /\ n \in Newest.members \ Newest.voters
-    /\ (d <= formatted /\ n \in Answering(d) /\ HoldsNewest(at[n])) \/ Bug("promotes_absent_node")
+    /\ (AtAddress(d) /\ n \in Answering(d) /\ HoldsNewest(at[n])) \/ Bug("promotes_absent_node")
     /\ Commit(d, [Newest EXCEPT !.old = Newest.voters, !.voters = @ \cup {n}])
 
 \* Remove: a voter begins to leave.

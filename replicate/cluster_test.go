@@ -196,23 +196,28 @@ func (c *cluster[M]) read(i int, f func(M)) {
 	require.NoError(c.t, err)
 }
 
-// fillerPrefix and a rising number begin each command of fillLog.
+// fillerPrefix and a number begin each command of fillLog. The number's upper half rises with each
+// command, and its lower half with each attempt.
 const fillerPrefix = "filler"
 
 var fillers atomic.Uint64
 
-// lastFiller is the number of the last command of fillLog that a machine has applied.
+// lastFiller is the number of the last command of fillLog that a machine has counted.
 type lastFiller uint64
 
-// isRepeat reports whether fillLog has sent a command before, and notes a new one.
+// isRepeat reports whether a machine has counted another attempt of a command, or a later command.
+// If the library applies the same attempt twice in a row, the machine counts it twice.
 func (last *lastFiller) isRepeat(command replicate.Command) bool {
 	rest, isFiller := bytes.CutPrefix(command.Data, []byte(fillerPrefix))
 	if !isFiller {
 		return false
 	}
-	before := *last
-	*last = max(before, lastFiller(binary.BigEndian.Uint64(rest)))
-	return *last == before
+	number := lastFiller(binary.BigEndian.Uint64(rest))
+	if number != *last && number>>32 <= *last>>32 {
+		return true
+	}
+	*last = number
+	return false
 }
 
 // fillLog submits enough bytes for a snapshot to be due, and returns the number of commands. It
@@ -220,11 +225,17 @@ func (last *lastFiller) isRepeat(command replicate.Command) bool {
 // effect. fillLog then sends the command again, and the counting machines skip the repeat.
 func (c *cluster[M]) fillLog(i int) (commands int) {
 	for ; commands < 9; commands++ {
-		command := make([]byte, replicate.MaxBytes)
-		copy(command, binary.BigEndian.AppendUint64([]byte(fillerPrefix), fillers.Add(1)))
-		_, err := c.nodes[i].Submit(c.ctx, command)
+		number := fillers.Add(1) << 32
+		attempt := func() error {
+			number++
+			command := make([]byte, replicate.MaxBytes)
+			copy(command, binary.BigEndian.AppendUint64([]byte(fillerPrefix), number))
+			_, err := c.nodes[i].Submit(c.ctx, command)
+			return err
+		}
+		err := attempt()
 		for c.refuses(err) {
-			_, err = c.nodes[i].Submit(c.ctx, command)
+			err = attempt()
 		}
 		if err != nil {
 			break

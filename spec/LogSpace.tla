@@ -191,14 +191,16 @@ StateFits(g) ==
 \* appended before it, and what the groups do meanwhile they might have done before.
 \* Go: model/logspace looked; impl/replica Storage.releaseLog, moveOldest;
 \*     impl/wal Log.Release, Log.Move.
+\* Inside ENABLED, TLC evaluates an argument again at each use, and a recursion multiplies that
+\* cost. Each argument is therefore bound to a value first, and Looked is a set of one result.
 RECURSIVE Looked(_, _, _)
 Looked(fs, known, was) ==
-    IF Goes(fs, known) THEN Looked(Tail(fs), known, FALSE)
+    IF Goes(fs, known) THEN UNION { Looked(rest, known, FALSE) : rest \in {Tail(fs)} }
     ELSE IF Tight(fs, known) /\ ~was /\ ~Bug("nothing_moved")
-    THEN Looked(Move(fs, known, 1), known, TRUE)
-    ELSE [files |-> fs, moved |-> was, asked |-> [g \in Group |-> Asked(fs, known, g)]]
-LookAt(fs, known) ==
-    \E log \in {Looked(fs, known, moved)} :
+    THEN UNION { Looked(after, known, TRUE) : after \in {Move(fs, known, 1)} }
+    ELSE {[files |-> fs, moved |-> was, asked |-> [g \in Group |-> Asked(fs, known, g)]]}
+LookAt(newFiles, newKnown) ==
+    \E fs \in {newFiles}, known \in {newKnown} : \E log \in Looked(fs, known, moved) :
         files' = log.files /\ moved' = log.moved /\ asked' = log.asked
 
 \* An op is appended.  The log is looked at if that took another file.

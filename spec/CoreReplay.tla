@@ -87,26 +87,33 @@ Next == \E r \in C!Replicas, name \in Actions : Turn(name, r)
 Spec == Init /\ [][Next]_vars
 
 ---------------------------------------------------------------------------------
-\* Core explains the invariants.
+\* Core explains the invariants in full. A counterexample quotes the sentences here.
 
+\* What a replica executes, or takes for committed, is a prefix of the one committed log.
 \* Mutant core_walk_takes_pipeline.
 Agreement == C!Agreement
 
+\* A checkpoint covers only executed ops, and an install takes no replica back.
 \* Mutant core_transfer_rewinds.
 InOrder == C!InOrder
 
+\* A view starts once, with one log.
 \* Mutant core_primary_resumes.
 OneStart == C!OneStart
 
+\* A replication quorum of its voters keeps each committed op, apart from what faults destroy.
 \* Mutant core_ack_over_hole.
 Durable == C!Durable
 
+\* The log of a view has every surviving op that was committed in an earlier view or epoch.
 \* Mutant core_longest_log.
 KeepsCommitted == C!KeepsCommitted
 
+\* No replica nacks a committed op that it has acknowledged, whatever its disk has lost since.
 \* Mutant core_nack_faulty.
 NacksAreTrue == C!NacksAreTrue
 
+\* A linearizable read sees every op that was committed before it arrived.
 \* Mutant core_read_without_round.
 FreshReads == C!FreshReads
 =================================================================================

@@ -75,20 +75,28 @@ var ownersOnce = sync.OnceValue(func() map[string]string {
 })
 
 func moduleOfMutants(files map[string][]byte, module string) string {
-	var seen []string
+	for _, name := range withExtended(files, module) {
+		if bugNames.Match(files[name+moduleSuffix]) {
+			return name
+		}
+	}
+	return ""
+}
+
+// withExtended returns module and the modules in files that it extends, nearest first. Only these
+// define the names that a cfg of module can list. A named instance may have the same names.
+func withExtended(files map[string][]byte, module string) []string {
+	var found []string
 	for pending := []string{module}; len(pending) > 0; pending = pending[1:] {
 		name := pending[0]
 		text, ours := files[name+moduleSuffix]
-		if !ours || slices.Contains(seen, name) {
+		if !ours || slices.Contains(found, name) {
 			continue
 		}
-		if bugNames.Match(text) {
-			return name
-		}
-		seen = append(seen, name)
+		found = append(found, name)
 		pending = append(pending, extends(text)...)
 	}
-	return ""
+	return found
 }
 
 // Mutants returns the members of the BugNames of module or of a module that it
@@ -138,7 +146,7 @@ func Invariants(module string) ([]Invariant, error) {
 	}
 	var invariants []Invariant
 	for _, name := range sortedNames(listed) {
-		invariant, ok := findInvariant(files, name, mutants)
+		invariant, ok := findInvariant(files, module, name, mutants)
 		if !ok {
 			return nil, fmt.Errorf("%s: lists %s, which no file of module %s defines",
 				configFile(listed[name]), name, module)
@@ -150,8 +158,11 @@ func Invariants(module string) ([]Invariant, error) {
 
 // findInvariant looks for the definition of name and reads the comments of its
 // paragraph, that is, of the lines above it up to an empty one.
-func findInvariant(files map[string][]byte, name string, mutants []Mutant) (Invariant, bool) {
-	for _, file := range sortedNames(files) {
+func findInvariant(
+	files map[string][]byte, module, name string, mutants []Mutant,
+) (Invariant, bool) {
+	for _, owner := range withExtended(files, module) {
+		file := owner + moduleSuffix
 		lines := strings.Split(string(files[file]), "\n")
 		for i, line := range lines {
 			match := definition.FindStringSubmatch(line)

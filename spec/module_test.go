@@ -104,6 +104,12 @@ func TestEveryInvariantNamesItsMutant(t *testing.T) {
 		require.NotEmpty(t, invariants)
 		for _, inv := range invariants {
 			assert.Empty(t, withoutMutant(module, inv, manifest.Unbroken))
+			// The full set checks the comment with these cfgs.
+			for _, mutant := range inv.Mutants {
+				cfgs := manifest.Select(func(c Cfg) bool { return c.Module == module && c.Mutant == mutant })
+				assert.NotEmpty(t, cfgs, "%s:%d: module %s has no cfg with mutant %s",
+					inv.File, inv.Line, module, mutant)
+			}
 		}
 	}
 }
@@ -154,7 +160,7 @@ Silent == TRUE
 Guard == TRUE
 `
 	files := map[string][]byte{"M.tla": []byte(text)}
-	whole, ok := findInvariant(files, "Whole", mutants)
+	whole, ok := findInvariant(files, "M", "Whole", mutants)
 	require.True(t, ok)
 	assert.Equal(t, Invariant{
 		Name: "Whole", File: "M.tla", Line: 8,
@@ -163,16 +169,16 @@ Guard == TRUE
 	assert.Empty(t, withoutMutant("M", whole, nil))
 	assert.NotEmpty(t, withoutMutant("M", whole, map[string]string{"M.Whole": "none"}))
 
-	guard, ok := findInvariant(files, "Guard", mutants)
+	guard, ok := findInvariant(files, "M", "Guard", mutants)
 	require.True(t, ok)
 	assert.True(t, guard.Unbroken)
 	assert.Empty(t, withoutMutant("M", guard, nil))
 
 	bare := map[string][]byte{"M.tla": []byte("\nNaked == TRUE\n")}
-	naked, ok := findInvariant(bare, "Naked", mutants)
+	naked, ok := findInvariant(bare, "M", "Naked", mutants)
 	require.True(t, ok)
 	assert.NotEmpty(t, withoutMutant("M", naked, nil), "the check must be able to fail")
 
-	_, ok = findInvariant(files, "Absent", mutants)
+	_, ok = findInvariant(files, "M", "Absent", mutants)
 	assert.False(t, ok)
 }

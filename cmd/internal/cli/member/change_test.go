@@ -33,6 +33,13 @@ func partitionCount() int {
 	return 50
 }
 
+// changePatience stops a change of members that hangs. Every partition moves by itself, so the
+// limit grows with their number. On two cores, a fifth node can need four minutes for 1,000.
+func changePatience() time.Duration {
+	const partitionsPerPatience = 250
+	return spawn.Patience * time.Duration(max(1, partitionCount()/partitionsPerPatience))
+}
+
 // operator changes the members of a cluster under load.
 type operator struct {
 	*cluster
@@ -51,7 +58,7 @@ func (o *operator) step(leaving *process, args ...string) {
 	args = o.asRoot(append([]string{"member"}, args...)...)
 	ended := make(chan string, 1)
 	go func() {
-		exit, stdout, stderr := o.execute(args...)
+		exit, stdout, stderr := o.executeWithin(changePatience(), args...)
 		ended <- fmt.Sprintf("exit status %d\n%s%s", exit, stdout, stderr)
 	}()
 	o.steps++

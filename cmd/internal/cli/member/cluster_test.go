@@ -14,6 +14,7 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+	"time"
 
 	"github.com/spf13/cobra"
 	"github.com/stretchr/testify/require"
@@ -198,10 +199,14 @@ func (c *cluster) addresses() (clients, admins []string) {
 }
 
 func (c *cluster) execute(args ...string) (exit int, stdout, stderr string) {
-	ctx, cancel := context.WithTimeout(c.t.Context(), spawn.Patience)
+	return c.executeWithin(spawn.Patience, args...)
+}
+
+func (c *cluster) executeWithin(limit time.Duration, args ...string) (int, string, string) {
+	ctx, cancel := context.WithTimeout(c.t.Context(), limit)
 	defer cancel()
 	var out, diagnostics bytes.Buffer
-	exit = viewstamp.Run(ctx, args, &out, &diagnostics)
+	exit := viewstamp.Run(ctx, args, &out, &diagnostics)
 	return exit, out.String(), diagnostics.String()
 }
 

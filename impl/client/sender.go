@@ -69,6 +69,9 @@ func awaitSignal(ctx context.Context, signal <-chan struct{}, _ time.Duration) b
 }
 
 func (c *Client) doForSender(ctx context.Context, at route, r sender.Request) sender.Result {
+	if !r.Flight.Depart() {
+		return sender.Result{Err: context.Canceled}
+	}
 	if _, has := ctx.Deadline(); !has { // Only a shared request has none.
 		var cancel context.CancelFunc
 		ctx, cancel = lazy.WithTimeout(ctx, sharedTimeout)

@@ -182,6 +182,9 @@ func (k *sharedClient) record(caller int, result sender.Result) {
 
 // do implements sender.Config.Do. It waits for a carrier, and then for the outcome.
 func (k *sharedClient) do(ctx context.Context, r sender.Request) sender.Result {
+	if !r.Flight.Depart() {
+		return sender.Result{Err: context.Canceled}
+	}
 	q := &sharedRequest{done: make(chan struct{}), request: library.Request{
 		Code: r.Code, Body: bytes.Clone(r.Body), Repeat: r.Repeat, Incarnation: r.Incarnation,
 	}}

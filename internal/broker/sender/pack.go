@@ -9,6 +9,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/batch"
 	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/internal/util/combine"
 )
 
 // Calls that leave together become one batch. A batch stores each timestamp as a 32-bit difference
@@ -35,21 +36,23 @@ type call struct {
 var builders = sync.Pool{New: func() any { return new(batch.Builder) }}
 
 // pack implements [combine.Pack].
-func (s *Sender) pack(calls []*call) func(context.Context) {
+func (s *Sender) pack(calls []*call) func(context.Context, *combine.Flight) {
 	if len(calls) == 1 {
 		own, _ := batch.View(bytes.Clone(calls[0].batch.Bytes()))
-		return func(ctx context.Context) { calls[0].result = s.request(ctx, own) }
+		return func(ctx context.Context, flight *combine.Flight) {
+			calls[0].result, calls[0].excluded = s.request(ctx, own, flight), false
+		}
 	}
 	shared := builders.Get().(*batch.Builder)
 	shared.Reset()
 	join(shared, calls)
-	return func(ctx context.Context) {
+	return func(ctx context.Context, flight *combine.Flight) {
 		defer builders.Put(shared)
 		if shared.Len() == 0 {
 			return
 		}
 		b, _ := batch.View(shared.Bytes())
-		result := s.request(ctx, b)
+		result := s.request(ctx, b, flight)
 		// The node may accept each of the batches alone. But if an earlier copy of the request has had no
 		// answer, the calls cannot be sent again. So later requests stay below the node's limit.
 		if result.Status == protocol.StatusMessagesTooLarge {

@@ -64,6 +64,8 @@ type Request struct {
 	Repeat bool
 	// Incarnation is the partition that the session belongs to, or 0 for any.
 	Incarnation wire.GroupID
+	// Flight must allow each copy before it leaves. It is nil unless calls of the line are at stake.
+	Flight *combine.Flight
 }
 
 // Result is the outcome of a request or a call.
@@ -125,7 +127,7 @@ func (s *Sender) Send(ctx context.Context, b batch.Batch) Result {
 func (s *Sender) try(ctx context.Context, b batch.Batch, size int) (result Result, final bool) {
 	if began, entered := s.line.Enter(size); entered {
 		defer s.line.Leave(began)
-		return s.request(ctx, b), true
+		return s.request(ctx, b, nil), true
 	}
 	c := &call{batch: b}
 	fate := s.line.Join(ctx, c, size)

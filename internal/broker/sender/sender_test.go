@@ -25,6 +25,8 @@ type world struct {
 	now    int
 	// roundTrip is the ticks that a send takes.
 	roundTrip int
+	// downUntil is the tick before which no send can leave.
+	downUntil int
 	// bytesMax is the largest batch that the partition accepts.
 	bytesMax int
 	// log has the messages that the partition has appended.
@@ -55,6 +57,12 @@ func newWorld(t *testing.T, roundTrip int) *world {
 func (w *world) do(ctx context.Context, r sender.Request) sender.Result {
 	if r.Code != protocol.CodeSendNumbered {
 		return sender.Result{Payload: protocol.MustAppend(nil, &protocol.Attached{Session: 1})}
+	}
+	if w.now < w.downUntil {
+		w.tasks.Wait(ctx, nil, w.now, w.downUntil)
+	}
+	if !r.Flight.Depart() {
+		return sender.Result{Err: context.Canceled}
 	}
 	w.sends++
 	var m protocol.NumberedSend
@@ -205,6 +213,25 @@ func TestEachCallHasItsOwnOutcomeWhenItsContextEnds(t *testing.T) {
 	w.requireAt(patient, 1, "patient")
 	require.Len(t, w.log, 6)
 	require.Equal(t, "abandoned", string(w.log[4].Payload))
+}
+
+func TestACallThatWasPackedButHasNotLeftFailsAndTheOthersGoOn(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, 3)
+	w.fillWindow()
+	w.downUntil = 10
+	ctx, cancel := context.WithCancel(t.Context())
+	before := w.send(t.Context(), w.batch(1, "before"))
+	withdrawn := w.send(ctx, w.batch(1, "withdrawn"))
+	after := w.send(t.Context(), w.batch(1, "after"))
+	w.pass(5)
+	cancel()
+	w.pass(1)
+	require.Equal(t, sender.Result{Err: context.Canceled}, *withdrawn)
+	w.pass(10)
+	w.requireAt(before, 1, "before")
+	w.requireAt(after, 1, "after")
+	require.Len(t, w.log, 6)
 }
 
 func TestARequestEndsWithItsLastCaller(t *testing.T) {

@@ -8,6 +8,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/batch"
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/util/combine"
 )
 
 // A send whose reply is lost may or may not have been appended. To retry it safely, the client
@@ -48,11 +49,11 @@ func (s *Sender) putSession(in *session) {
 
 // request appends a batch in a producer session. If the session is gone while the outcome is
 // unknown, only Config.Repeat allows sending the batch in a new one.
-func (s *Sender) request(ctx context.Context, b batch.Batch) Result {
+func (s *Sender) request(ctx context.Context, b batch.Batch, flight *combine.Flight) Result {
 	in := s.takeSession()
 	defer s.putSession(in)
 	for uncertain := false; ; {
-		result := s.sendOnce(ctx, in, b)
+		result := s.sendOnce(ctx, in, b, flight)
 		if result.Err == nil {
 			in.last++
 			return confirmed(result.Payload)
@@ -71,7 +72,9 @@ func (s *Sender) request(ctx context.Context, b batch.Batch) Result {
 }
 
 // sendOnce sends a batch in one session, which it opens if need be.
-func (s *Sender) sendOnce(ctx context.Context, in *session, b batch.Batch) Result {
+func (s *Sender) sendOnce(
+	ctx context.Context, in *session, b batch.Batch, flight *combine.Flight,
+) Result {
 	if !in.plain && in.attached.Session == 0 {
 		if result := s.attach(ctx, in); result.Err != nil && !in.plain {
 			result.Unknown = false // The batch has not left.
@@ -99,6 +102,7 @@ func (s *Sender) sendOnce(ctx context.Context, in *session, b batch.Batch) Resul
 	*buffer = encoded
 	return c.Do(ctx, Request{
 		Code: code, Body: encoded, Repeat: c.Repeat || !in.plain, Incarnation: in.attached.Incarnation,
+		Flight: flight,
 	})
 }
 

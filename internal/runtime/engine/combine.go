@@ -72,9 +72,12 @@ func (e *Engine) submitShared(ctx context.Context, command []byte) ([]byte, erro
 }
 
 // pack implements [combine.Pack].
-func (e *Engine) pack(all []*submission) func(context.Context) {
+func (e *Engine) pack(all []*submission) func(context.Context, *combine.Flight) {
 	operation, body := e.encode(all)
-	return func(ctx context.Context) {
+	return func(ctx context.Context, flight *combine.Flight) {
+		if !flight.Depart() {
+			return
+		}
 		c := e.begin(ctx)
 		defer c.end()
 		in, reply, err := e.request(c, operation, body)

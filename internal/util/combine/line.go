@@ -63,18 +63,22 @@ type Limits struct {
 // Pack prepares the request of some calls. It runs under the line's lock, and must copy what it
 // needs of the callers' memory. The function that it returns makes the request and stores each
 // call's result in its item. That function's context ends when all of the callers have given up.
-type Pack[T any] func(items []*T) (send func(context.Context))
+//
+// That function must call [Flight.Depart] before each copy leaves, and return if it reports false.
+// The line then packs the calls of the remaining callers again, so the second request must
+// overwrite any result that the first has stored.
+type Pack[T any] func(items []*T) (send func(context.Context, *Flight))
 
-// Fate says what became of a call.
+// Fate says what became of a call. Unless it is Answered, the caller must not touch the item again.
 type Fate uint8
 
 const (
 	// Answered means that the call's item has its result.
 	Answered Fate = iota + 1
-	// NotSent means that the context ended before the call left. The call will never have an effect.
+	// NotSent means that the context ended before the call left, or after all its copies were
+	// refused. The call will never have an effect.
 	NotSent
-	// Abandoned means that the context ended after the call had left. The outcome is unknown, and the
-	// caller must not touch the item again.
+	// Abandoned means that the context ended after the call had left. The outcome is unknown.
 	Abandoned
 )
 
@@ -109,8 +113,12 @@ type group[T any] struct {
 	items []*T
 	// waiting counts the callers that have not given up.
 	waiting int
-	// send makes the request. It is nil until the group has left.
+	// gone has the items whose callers have given up since the group was packed.
+	gone []*T
+	// send makes the request. It is nil until the group is packed.
 	send func()
+	// flight records whether that request has left.
+	flight *Flight
 	// cancel ends the context of that request.
 	cancel context.CancelFunc
 	// answered is set once the items have their results.
@@ -203,8 +211,12 @@ func (l *Line[T]) giveUp(g *group[T], item *T) Fate {
 	}
 	g.waiting--
 	if g.send != nil {
+		g.gone = append(g.gone, item)
 		if g.waiting == 0 {
 			g.cancel()
+		}
+		if g.flight.Withdraw() {
+			return NotSent
 		}
 		return Abandoned
 	}
@@ -240,12 +252,35 @@ func (l *Line[T]) depart() (leaving []*group[T]) {
 		l.queue.Remove(g)
 		l.requests++
 		l.calls += len(g.items)
-		ctx, cancel := context.WithCancel(context.Background())
-		send := l.pack(g.items)
-		g.send, g.cancel = func() { send(ctx) }, cancel
+		l.prepare(g)
 		leaving = append(leaving, g)
 	}
 	return leaving
+}
+
+// prepare packs the calls whose callers still wait. The caller holds the lock.
+func (l *Line[T]) prepare(g *group[T]) {
+	items := g.items
+	if len(g.gone) > 0 {
+		isGone := func(item *T) bool { return slices.Contains(g.gone, item) }
+		items = slices.DeleteFunc(slices.Clone(items), isGone)
+	}
+	ctx, cancel := context.WithCancel(context.Background())
+	send, flight := l.pack(items), new(Flight)
+	g.send, g.flight, g.cancel = func() { send(ctx, flight) }, flight, cancel
+}
+
+// request makes the request of a group, and another each time that a caller has withdrawn it.
+func (l *Line[T]) request(g *group[T]) {
+	for again := true; again; {
+		g.send()
+		g.cancel()
+		l.mu.Lock()
+		if again = g.waiting > 0 && g.flight.wasStopped(); again {
+			l.prepare(g)
+		}
+		l.mu.Unlock()
+	}
 }
 
 // start gives each group a goroutine, because any of its callers may return before the request has
@@ -262,8 +297,7 @@ func (l *Line[T]) run(leaving []*group[T]) {
 		g := leaving[0]
 		l.start(leaving[1:])
 		began := l.env.Now()
-		g.send()
-		g.cancel()
+		l.request(g)
 
 		l.mu.Lock()
 		l.measure(began)

@@ -36,7 +36,8 @@ type Certificate struct {
 // chain returns the node's certificate and those that it sends with it. It is empty if a callback
 // supplies them.
 func (c Certificate) chain() (chain []*x509.Certificate) {
-	if len(c.Config.Certificates) != 1 {
+	overridden := c.Config.GetCertificate != nil || c.Config.GetConfigForClient != nil
+	if len(c.Config.Certificates) != 1 || overridden {
 		return nil
 	}
 	for _, der := range c.Config.Certificates[0].Certificate {
@@ -60,19 +61,17 @@ func (c Certificate) Verify(now time.Time) (warning string, err error) {
 	for _, intermediate := range chain[1:] {
 		options.Intermediates.AddCert(intermediate)
 	}
-	usages := []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth}
 	if c.Host == "" {
 		options.Roots = x509.NewCertPool()
 		options.Roots.AddCert(chain[0])
-	} else if c.Config.ClientAuth == tls.RequireAndVerifyClientCert {
-		usages = append(usages, x509.ExtKeyUsageClientAuth) // The node also dials with it.
 	}
-	var verified [][]*x509.Certificate
-	for _, usage := range usages {
-		options.KeyUsages = []x509.ExtKeyUsage{usage}
-		if verified, err = chain[0].Verify(options); err != nil {
-			return "", fmt.Errorf("the certificate would be refused: %w", err)
-		}
+	verified, err := chain[0].Verify(options)
+	if err == nil && c.isAlsoForDialling() {
+		options.KeyUsages = []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth}
+		verified, err = chain[0].Verify(options)
+	}
+	if err != nil {
+		return "", fmt.Errorf("the certificate would be refused: %w", err)
 	}
 	// While an authority is renewed there are two chains, and one that lasts is enough.
 	for _, path := range verified {
@@ -81,6 +80,13 @@ func (c Certificate) Verify(now time.Time) (warning string, err error) {
 		}
 	}
 	return warning, nil
+}
+
+// isAlsoForDialling reports whether peers verify the certificate as that of a client. Package tls
+// ignores Certificates for dialling if GetClientCertificate is set.
+func (c Certificate) isAlsoForDialling() bool {
+	return c.Host != "" && c.Config.ClientAuth == tls.RequireAndVerifyClientCert &&
+		c.Config.GetClientCertificate == nil
 }
 
 func expiryWarning(chain []*x509.Certificate, now time.Time) string {

@@ -40,4 +40,16 @@ func TestACertificateIsJudgedByItsDatesAndUsage(t *testing.T) {
 	c.Config.ClientAuth = tls.RequireAndVerifyClientCert
 	_, err = c.Verify(issued.Add(day))
 	require.ErrorContains(t, err, "key usage")
+
+	another := &tls.Certificate{}
+	c.Config.GetClientCertificate = func(*tls.CertificateRequestInfo) (*tls.Certificate, error) {
+		return another, nil
+	}
+	_, err = c.Verify(issued.Add(day))
+	require.NoError(t, err, "the node dials with another certificate")
+	c.Config.GetCertificate = func(*tls.ClientHelloInfo) (*tls.Certificate, error) {
+		return another, nil
+	}
+	_, err = c.Verify(issued.Add(91 * day))
+	require.NoError(t, err, "a callback may have renewed it")
 }

@@ -125,3 +125,27 @@ func TestNoCommandsAreCombinedBeforeAllMembersHoldTheLevel(t *testing.T) {
 	c.awaitLog(0, "concurrent commands share requests")
 	require.FileExists(t, pin(2, 4))
 }
+
+// The node has open sessions, and then loses its only peer. Each call ends at another moment, so
+// most give up while their shared request still waits.
+func TestCommandsThatNeverLeftAreNotApplied(t *testing.T) {
+	t.Parallel()
+	c := started(t, 2, newEcho)
+	c.awaitLog(1, "concurrent commands share requests")
+	burst(c, 1, 0)
+	require.NoError(t, c.nodes[0].Close())
+	c.eventually(func() bool { return c.nodes[1].Metrics()["nodes_reachable"] == 1 })
+	var callers sync.WaitGroup
+	for caller := range 100 {
+		callers.Go(func() {
+			ctx, cancel := context.WithTimeout(c.ctx, time.Duration(caller)*3*time.Millisecond)
+			defer cancel()
+			_, err := c.nodes[1].Submit(ctx, []byte("withdrawn"))
+			assert.ErrorIs(t, err, replicate.ErrNotApplied)
+		})
+	}
+	callers.Wait()
+	c.open(0, newEcho)
+	c.submit(1, "last")
+	c.read(1, func(m *echo) { assert.Zero(t, m.seen["withdrawn"]) })
+}

@@ -9,6 +9,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/replica"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/runtime/groups"
+	"github.com/viewstamp/viewstamp/internal/util/combine"
 )
 
 // refusedTicks is the pause before a refused request is sent again.
@@ -93,7 +94,7 @@ func (e *Engine) Submit(ctx context.Context, command []byte) (result []byte, err
 func (e *Engine) submitAlone(ctx context.Context, command []byte, ended func()) ([]byte, error) {
 	c := e.begin(ctx)
 	defer c.end()
-	s, reply, err := e.request(c, operationApply, bytes.Clone(command))
+	s, reply, err := e.request(c, operationApply, bytes.Clone(command), new(combine.Flight))
 	ended()
 	if err != nil {
 		return nil, err
@@ -108,7 +109,7 @@ func (e *Engine) submitAlone(ctx context.Context, command []byte, ended func()) 
 // request has the cluster execute a request at most once. Unless there is an error, the caller must
 // put the session back.
 func (e *Engine) request(
-	c *call, operation wire.Operation, body []byte,
+	c *call, operation wire.Operation, body []byte, flight *combine.Flight,
 ) (*session, *wire.Reply, error) {
 	s := e.sessions.take()
 	for ; s == nil; s = e.sessions.take() {
@@ -118,7 +119,7 @@ func (e *Engine) request(
 	}
 	request := wire.Request{Operation: operation, Body: body}
 	request.HashBody()
-	reply, err := e.submit(c, s, request)
+	reply, err := e.submit(c, s, request, flight)
 	if err != nil {
 		e.sessions.put(s)
 		return nil, nil, err
@@ -126,7 +127,9 @@ func (e *Engine) request(
 	return s, reply, nil
 }
 
-func (e *Engine) submit(c *call, s *session, request wire.Request) (*wire.Reply, error) {
+func (e *Engine) submit(
+	c *call, s *session, request wire.Request, flight *combine.Flight,
+) (*wire.Reply, error) {
 	held, status := false, uint32(0) // held reports that a log may hold a copy of the request.
 	var ended error
 	for ended = c.Err(); ended == nil; ended = e.mustEnd(c) {
@@ -137,9 +140,11 @@ func (e *Engine) submit(c *call, s *session, request wire.Request) (*wire.Reply,
 		attempt := request // The event loop may still read the previous copy.
 		attempt.Client, attempt.Session, attempt.Number = s.client, s.number, s.last+1
 		var reply *wire.Reply
-		reply, held = e.group.Attempt(c, &attempt, held)
+		reply, held = e.group.Attempt(c, &attempt, held, flight)
 		status = reply.Status
 		switch {
+		case status == groups.StatusWithdrawn: // The line sends the other commands again.
+			return nil, ErrNotApplied
 		case e.Failure() != nil && !groups.Refused(reply): // Apply may have panicked in this command.
 			held = true
 		case status == 0, status == replica.StatusApplied:
@@ -150,6 +155,7 @@ func (e *Engine) submit(c *call, s *session, request wire.Request) (*wire.Reply,
 		case status == replica.StatusTooLarge && !held:
 			return nil, fmt.Errorf("%w: it does not fit into the log; split it", ErrNotApplied)
 		case status == replica.StatusInvalidSession && !held:
+			flight.Refused()
 			e.sessions.reset(s)
 		default:
 			e.sessions.reset(s)
@@ -157,7 +163,7 @@ func (e *Engine) submit(c *call, s *session, request wire.Request) (*wire.Reply,
 		}
 	}
 	switch {
-	case held:
+	case held && !flight.Withdraw():
 		e.sessions.reset(s)
 		return nil, fmt.Errorf("%w: %w", ErrUnknown, ended)
 	case status == replica.StatusDiskFull:

@@ -75,16 +75,13 @@ func (e *Engine) submitShared(ctx context.Context, command []byte) ([]byte, erro
 func (e *Engine) pack(all []*submission) func(context.Context, *combine.Flight) {
 	operation, body := e.encode(all)
 	return func(ctx context.Context, flight *combine.Flight) {
-		if !flight.Depart() {
-			return
-		}
 		c := e.begin(ctx)
 		defer c.end()
-		in, reply, err := e.request(c, operation, body)
+		in, reply, err := e.request(c, operation, body, flight)
+		for _, s := range all {
+			s.err = err
+		}
 		if err != nil {
-			for _, s := range all {
-				s.err = err
-			}
 			return
 		}
 		stored := [][]byte{reply.Body}

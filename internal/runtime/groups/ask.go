@@ -7,6 +7,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/replica"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/broker/exchange"
+	"github.com/viewstamp/viewstamp/internal/util/combine"
 )
 
 // RetryPause is how long a request waits for a reply before it is sent again. The log executes it
@@ -20,6 +21,9 @@ const (
 	// statusNewView tells a [Submission] or a [Waiter] that the primary which got its request will not
 	// answer. No client sees it.
 	statusNewView uint32 = 0x4000_0101
+	// StatusWithdrawn ends a request that its [combine.Flight] has kept from leaving. No client sees
+	// it.
+	StatusWithdrawn uint32 = 0x4000_0102
 )
 
 // Waiter is the [Asker] of one copy of a request.
@@ -54,16 +58,22 @@ func (w *Waiter) Wait(ctx context.Context, clock Clock) *wire.Reply {
 // The reply is a refusal only if no log can hold a copy of the request. Otherwise Ask waits for a
 // definite answer, and returns [StatusUnknown] if there is none.
 func (g *Group) Ask(ctx context.Context, request *wire.Request) *wire.Reply {
-	reply, _ := g.Attempt(ctx, request, false)
+	reply, _ := g.Attempt(ctx, request, false, nil)
 	return reply
 }
 
 // Attempt is [Group.Ask] for a request of which a log may already hold a copy, as held reports. It
 // returns whether a log may hold another copy than the one that was answered. If the context has
 // already ended, it sends nothing.
-func (g *Group) Attempt(ctx context.Context, request *wire.Request, held bool) (*wire.Reply, bool) {
+//
+// flight may be nil. Otherwise a caller can withdraw the request through it until a copy has left.
+// A copy that this node refuses by itself has not left.
+func (g *Group) Attempt(
+	ctx context.Context, request *wire.Request, held bool, flight *combine.Flight,
+) (*wire.Reply, bool) {
 	result := &outcome{known: make(chan struct{})}
 	s := g.NewSubmission(context.Background(), request, held, result)
+	s.flight = flight
 	if ctx.Err() == nil {
 		s.Start()
 		if Await(ctx, g.node.clock, result.known) {

@@ -57,7 +57,7 @@ func TestARequestIsRepeatedUntilItsOutcomeIsKnown(t *testing.T) {
 			c := newCluster(t, 1, First)
 			g := c.nodes[0].Group(First)
 			arrivals := answerWith(c, g, tc.script...)
-			reply, held := g.Attempt(c.after(170), c.nodes[0].request(First), tc.held)
+			reply, held := g.Attempt(c.after(170), c.nodes[0].request(First), tc.held, nil)
 			assert.Equal(t, tc.want, reply.Status)
 			assert.Equal(t, tc.wantHeld, held)
 			assert.Equal(t, tc.arrivals, *arrivals)
@@ -71,7 +71,7 @@ func TestAFullQueueRefusesOnlyARequestThatNoLogHolds(t *testing.T) {
 	n := c.nodes[0]
 	n.queueFull = true
 	for held, want := range map[bool]uint32{false: replica.StatusNotAccepted, true: StatusUnknown} {
-		reply, stillHeld := n.Group(First).Attempt(c.after(10), n.request(First), held)
+		reply, stillHeld := n.Group(First).Attempt(c.after(10), n.request(First), held, nil)
 		assert.Equal(t, want, reply.Status)
 		assert.Equal(t, held, stillHeld)
 	}

@@ -94,6 +94,7 @@ func (g *Group) route(c Call) {
 	switch {
 	case overloaded || isolated || changingView:
 		g.Refuse(c)
+	case !c.depart():
 	case local:
 		g.await(c)
 		if !g.serveList(c.request) {

@@ -8,6 +8,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/replica"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/broker/exchange"
+	"github.com/viewstamp/viewstamp/internal/util/combine"
 )
 
 // A request or its reply can be lost, and the primary can change while the request waits. The
@@ -36,6 +37,8 @@ type Submission struct {
 	group *Group
 	// ctx ends the submission, at the group's next tick.
 	ctx context.Context
+	// flight, if it is set, hears of each copy that reaches a host or a peer.
+	flight *combine.Flight
 
 	// mu guards the next four fields against GiveUp. It is never held during another call.
 	mu sync.Mutex
@@ -48,6 +51,8 @@ type Submission struct {
 	// unanswered is set while the newest copy has no reply.
 	unanswered bool
 
+	// departed is set while flight counts the newest copy. It belongs to the event loop.
+	departed bool
 	// due is the group's tick at which the next copy is sent. It belongs to the event loop.
 	due uint64
 	// pauseTicks doubles with each refusal of a held request, up to [RetryPause]. It belongs to the
@@ -138,6 +143,19 @@ func (s *Submission) send() {
 	}
 }
 
+// depart reports whether a call's request may go to a host or a peer now. If a caller has been told
+// that the request has no effect, depart ends the submission instead.
+func (c Call) depart() bool {
+	s, isSubmission := c.asker.(*Submission)
+	if !isSubmission {
+		return true
+	}
+	if s.departed = s.flight.Depart(); !s.departed {
+		s.Answer(s.group.ReplyTo(c.request, StatusWithdrawn))
+	}
+	return s.departed
+}
+
 // Answer implements [Asker]. It decides whether the reply to a copy is the request's outcome.
 func (s *Submission) Answer(m *wire.Reply) {
 	g := s.group
@@ -146,6 +164,10 @@ func (s *Submission) Answer(m *wire.Reply) {
 	s.unanswered = false
 	held := s.held
 	s.mu.Unlock()
+	if s.departed && !held && Refused(m) {
+		s.flight.Refused()
+	}
+	s.departed = false
 	switch {
 	case m.Status == statusNewView:
 		s.due = g.now()

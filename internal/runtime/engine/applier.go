@@ -53,7 +53,7 @@ const (
 
 // runRequestsMax and runBytesMax bound the commands in a run of several ops. No caller gets its
 // result, and no read its turn, before the whole run is applied. So a slow machine gets shorter
-// runs (batch.go). One op alone has up to runRequestsMax requests.
+// runs (pace.go). One op alone has up to runRequestsMax requests.
 const runRequestsMax, runBytesMax = 256, CommandBytesMax
 
 // sessionsConfig is the client table of every node. Snapshots store it.
@@ -360,7 +360,9 @@ func (a *Applier) Run(
 	for ; had < len(commands) && commands[had].Index <= a.index; had++ {
 		done(&commands[had], nil, false)
 	}
-	return taken, due, a.apply(commands[had:], done)
+	err = a.apply(commands[had:], done)
+	a.pace.completed(taken)
+	return taken, due, err
 }
 
 // advance moves to the next op, and reports whether a snapshot is due after it.

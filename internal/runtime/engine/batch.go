@@ -2,47 +2,9 @@ package engine
 
 import (
 	"fmt"
-	"time"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
-
-// The node chooses how many commands one call of ApplyBatch gets. With 256 commands of 20 ms each,
-// that call would take 5 s, although no command is slow. So the applier measures its commands, and
-// gives the machine as many as fit into batchTime.
-
-// batchTime is far above the cost of a synced transaction, so that a slow disk still gets large
-// batches. It is far below the heartbeat timeout, in which the primary must answer.
-const batchTime = 500 * time.Millisecond
-
-// pace is how many commands the machine has lately applied in batchTime. The zero value has
-// measured nothing.
-type pace struct {
-	// now returns microseconds. It is nil if no caller waits for the commands.
-	now func() uint64
-	// measured is the number of commands that would fit into batchTime, at the speed of the last call.
-	measured int
-}
-
-// limit returns the number of commands for the next call, at least one.
-func (p *pace) limit() int {
-	if p.now == nil {
-		return runRequestsMax
-	}
-	return max(p.measured, 1)
-}
-
-// measure times a function that applies some commands.
-func (p *pace) measure(commands int, apply func() error) error {
-	if p.now == nil {
-		return apply()
-	}
-	began := p.now()
-	err := apply()
-	took := max(int64(p.now()-began), 1) // The clock may have been set back.
-	p.measured = int(min(int64(commands)*batchTime.Microseconds()/took, runRequestsMax))
-	return err
-}
 
 // apply passes commands to the machine. A batch may end within an op, because each command has an
 // index of its own.

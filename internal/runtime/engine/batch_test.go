@@ -65,3 +65,19 @@ func TestBatchesAreSizedByTime(t *testing.T) {
 	assert.Less(t, slices.Max(s.applyOps(t, 2)[1:]), 5, "one batch shows that commands are slower")
 	assert.Zero(t, s.late)
 }
+
+func TestOneCheapCommandDoesNotAdmitManyExpensiveOnes(t *testing.T) {
+	t.Parallel()
+	s := &timedStore{perCommand: 40 * time.Millisecond}
+	s.applyOps(t, 1)
+	p := &s.applier.pace
+	assert.Equal(t, 13, p.inFlight())
+	require.NoError(t, p.measure(1, func() error { return nil }))
+	assert.Equal(t, 13, p.inFlight())
+}
+
+func TestASlowTransactionGetsMoreThanOneCommand(t *testing.T) {
+	t.Parallel()
+	s := &timedStore{perCall: 300 * time.Millisecond}
+	assert.Greater(t, slices.Max(s.applyOps(t, 3)), 100)
+}

@@ -80,6 +80,10 @@ func (e *Engine) Submit(ctx context.Context, command []byte) (result []byte, err
 		return nil, fmt.Errorf("%w: it has %d bytes, and the limit is %d; split it", ErrNotApplied,
 			len(command), CommandBytesMax)
 	}
+	// The caller need not watch the node, because all requests end when it stops.
+	if !e.inFlight.take(ctx, e.env.Clock, true) {
+		return nil, fmt.Errorf("%w: %w", ErrNotApplied, ctx.Err())
+	}
 	if !e.levels.enabled.Load() || len(command) > sharedBytesMax || ctx.Err() != nil {
 		return e.submitAlone(ctx, command, func() {})
 	}
@@ -96,6 +100,7 @@ func (e *Engine) submitAlone(ctx context.Context, command []byte, ended func()) 
 	defer c.end()
 	s, reply, err := e.request(c, operationApply, bytes.Clone(command), new(combine.Flight))
 	ended()
+	e.inFlight.end()
 	if err != nil {
 		return nil, err
 	}

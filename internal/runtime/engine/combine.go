@@ -58,7 +58,9 @@ func (e *Engine) Combined() uint64 { return e.counters.combined.Load() }
 // because all requests end when it stops.
 func (e *Engine) submitShared(ctx context.Context, command []byte) ([]byte, error) {
 	s := &submission{command: command}
-	switch e.line.Join(ctx, s, len(command)) {
+	fate := e.line.Join(ctx, s, len(command))
+	e.inFlight.end()
+	switch fate {
 	case combine.NotSent:
 		return nil, fmt.Errorf("%w: %w", ErrNotApplied, ctx.Err())
 	case combine.Abandoned:

@@ -70,7 +70,8 @@ func (d *digests) add(newest digest) {
 func (e *Engine) receiveDigests(from wire.ReplicaID, body []byte) {
 	var r report
 	size, err := binary.Decode(body, binary.LittleEndian, &r)
-	if err != nil {
+	if err != nil { // The body is shorter than a report.
+		e.receiveCondition(from, body)
 		return
 	}
 	e.versions.note(from, e.noteLevels(from, body[size:]))
@@ -102,7 +103,11 @@ func (e *Engine) compareDigests() {
 
 func (e *Engine) sendDigests(r report) {
 	body, _ := binary.Append(nil, binary.LittleEndian, r) // Its size is fixed.
-	body = append(e.appendLevels(body), versionFollows+e.config.Version...)
+	e.tellPeers(append(e.appendLevels(body), versionFollows+e.config.Version...))
+}
+
+// tellPeers sends a codeDigests to the other members.
+func (e *Engine) tellPeers(body []byte) {
 	m := &wire.Request{
 		Cluster: wire.ClusterIDOf(e.config.Cluster), Client: e.reader, Number: 1, Code: codeDigests,
 		Operation: wire.OperationNonReplicated, Body: body,

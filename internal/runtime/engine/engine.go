@@ -93,8 +93,17 @@ type Engine struct {
 	digests  digests
 	catchUp  catchUp
 	stall    stall
-	holdUp   holdUp
 	versions versions
+	// backlog is how long a command would wait for the machine.
+	backlog backlog
+	// conditions has what the nodes have said about their machines.
+	conditions conditions
+	// sender is the peer from which this node fetches a checkpoint.
+	sender sender
+	// leadsUntil is the tick before which a slow primary begins no further handover.
+	leadsUntil uint64
+	// inFlight has a shared holder for each command that is in the line or in a request.
+	inFlight turns
 	// line combines concurrent commands.
 	line *combine.Line[submission]
 	// levels tells whether they may be combined yet.
@@ -138,6 +147,7 @@ func New(config Config, storage *replica.Storage, env groups.Environment) *Engin
 	e.state.engine, e.state.files = e, statefile.Store{Disk: env.Disk, Group: groups.First}
 	e.state.applier, e.state.queued = NewApplier(config.Machine, e.log), make(chan struct{}, 1)
 	e.state.applier.pace.now = env.Clock.Now
+	e.inFlight.sharedMax = e.state.applier.pace.inFlight
 	e.state.applier.header.BlockBytes = config.BlockBytes
 	e.sessions.freed, e.sessions.byClient = make(chan struct{}, 1), map[wire.ClientID]*session{}
 	e.line, e.levels.wanted = e.newLine(), make(chan struct{}, 1)
@@ -307,14 +317,35 @@ func (s service) Serve(m *wire.Request) {
 	})
 }
 
+// Admits implements [groups.Filter].
+func (s service) Admits(m wire.Message) bool {
+	e := s.engine
+	if chunk, is := m.(*wire.CheckpointChunk); is && e.state.durable.Load() {
+		return e.admitsChunk(chunk)
+	}
+	return true
+}
+
+// Recipient implements [groups.Filter].
+func (s service) Recipient(to wire.ReplicaID, m wire.Message) wire.ReplicaID {
+	if _, is := m.(*wire.RequestCheckpoint); is && s.engine.sender.chosen {
+		return s.engine.sender.node
+	}
+	return to
+}
+
 // Tick implements [groups.Service].
 func (s service) Tick() {
 	s.engine.node.Follow(s.engine.group.Host().ExecutedMembers())
 	s.engine.followLevels()
 	s.engine.compareDigests()
 	s.engine.coverFirstState()
+	s.engine.inFlight.reconsider()
+	s.engine.watchBacklog()
 	s.engine.checkMachine()
-	s.engine.avoidLongRead()
+	s.engine.sendCondition()
+	s.engine.relievePrimary()
+	s.engine.watchSender()
 	s.engine.publishStatus()
 }
 

@@ -62,56 +62,66 @@ func (e *Engine) moveRole(ctx context.Context, successors members.Nodes, failed 
 // requestMove is [Engine.move] for a caller outside the event loop.
 func (e *Engine) requestMove(c *call, successors members.Nodes) wire.View {
 	moved := make(chan wire.View, 1) // The function may still run after Do has failed.
-	if e.env.Shard(e.group.ID()).Do(c, func() { moved <- e.move(successors) }) != nil {
+	move := func() {
+		present := e.backlogOf(e.group.Host().Standing().Primary)
+		moved <- e.move(successors, present+backlogMargin/2)
+	}
+	if e.env.Shard(e.group.ID()).Do(c, move) != nil {
 		return 0
 	}
 	return <-moved
 }
 
-// move begins a change to the next view of a successor, and returns that view. It returns 0 if no
-// successor can lead now. One that is catching up would answer nothing until it is done.
-func (e *Engine) move(successors members.Nodes) wire.View {
-	for node, until := range e.catchUp.until {
-		if until > e.group.Ticks() {
-			successors &^= members.Only(wire.ReplicaID(node))
+// move begins a change to the next view of the successor with the least backlog, and returns that
+// view. It returns 0 if no successor can lead now with a backlog of at most backlogMax.
+func (e *Engine) move(successors members.Nodes, backlogMax time.Duration) wire.View {
+	if successors.Has(e.group.Host().Standing().Primary) {
+		return 0
+	}
+	usable := e.usablePeers()
+	usable.AddIf(!e.catchUp.own, e.config.Replica)
+	for _, node := range e.byBacklog(successors & usable) {
+		if e.backlogOf(node) > backlogMax {
+			break
+		}
+		if view := e.group.MoveTo(members.Only(node)); view > 0 {
+			return view
 		}
 	}
-	return e.group.MoveTo(successors)
+	return 0
 }
 
-// The primary answers a command only after its own machine has applied it. A long read or backup
-// there would therefore stop the commands of all nodes, and the application does not choose where
-// the primary is. So the primary hands over, and only its own callers go on waiting.
+// The primary answers a command only after its own machine has applied it. A backlog there stops
+// the commands of all nodes, and the application does not choose where the primary is. So the
+// primary hands over if another machine is much prompter. That also corrects a view change after a
+// crash or a shutdown, which takes the next node in turn whatever its backlog.
 
-// holdUpMax is how long the primary lets commands wait for a read. It is well above the time of a
-// view change, so that the remedy costs less than the wait.
-const holdUpMax = 500 * time.Millisecond
+const (
+	// holdUpMax is how long the primary lets commands wait for work that the other nodes do not have:
+	// a read, a backup or a snapshot for a peer. It is well above the time of a view change, so that
+	// the remedy costs less than the wait.
+	holdUpMax = 500 * time.Millisecond
+	// reliefTicks is the least time between two such handovers of one node. The role comes back if the
+	// successor cannot lead, and each attempt interrupts the commands.
+	reliefTicks = 150
+)
 
-// holdUp is the present wait of the worker for a read or a backup. It belongs to the event loop.
-type holdUp struct {
-	// applied is the last op before the wait, and ticks is how long the wait has lasted.
-	applied wire.Op
-	ticks   int
-	// moved reports that this wait has caused a handover. If all nodes have long reads, further ones
-	// would only pass the role around.
-	moved bool
-}
-
-// avoidLongRead runs at each tick.
-func (e *Engine) avoidLongRead() {
-	h, applied := &e.holdUp, e.state.lastApplied()
-	if !e.state.awaitsTurn.Load() || applied != h.applied {
-		*h = holdUp{applied: applied}
+// relievePrimary runs at each tick.
+func (e *Engine) relievePrimary() {
+	b, s := &e.backlog, &e.state
+	exports := s.exporting && s.applier.watch.running.Load() == &methodSnapshot
+	heldUp := b.busy >= holdUpMax && (s.awaitsTurn.Load() || exports)
+	if !heldUp && !b.behind() || !e.group.Host().Standing().Leads || e.group.Ticks() < e.leadsUntil {
 		return
 	}
-	h.ticks++
-	waited := time.Duration(h.ticks) * e.config.Tick
-	if h.moved || waited < holdUpMax || !e.group.Host().Standing().Leads {
+	if e.move(^members.Only(e.config.Replica), b.own()/2) == 0 {
 		return
 	}
-	h.moved = e.move(^members.Only(e.config.Replica)) > 0
-	if h.moved {
+	e.leadsUntil = e.group.Ticks() + reliefTicks
+	if heldUp {
 		e.log.Warn("commands wait for a read or a backup, so this node hands over the primary's role; " +
 			"see Traits.IsolatedReads and Freezer")
+	} else {
+		e.log.Warn("the state machine is far behind, so this node hands over the primary's role")
 	}
 }

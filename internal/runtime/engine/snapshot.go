@@ -61,9 +61,14 @@ func (s *state) Capture(done func(*statefile.Manifest)) {
 // Export writes the present state for a peer that fetches a checkpoint. A shutdown does not wait
 // for it.
 func (s *state) Export(of statefile.Header, done func(*statefile.Manifest)) {
+	s.exporting = true
+	ended := func(m *statefile.Manifest) {
+		s.exporting = false
+		done(m)
+	}
 	s.enqueue(func() {
 		// Only the worker changes the index, so it needs no turn to read it.
-		s.writeFile(s.engine.running, statefile.Manifest{Header: of, Index: s.applier.index}, done)
+		s.writeFile(s.engine.running, statefile.Manifest{Header: of, Index: s.applier.index}, ended)
 	})
 }
 

@@ -28,6 +28,8 @@ type state struct {
 	// turns guards the applier.
 	turns   turns
 	applier *Applier
+	// working is set while the worker has a job.
+	working atomic.Bool
 	// awaitsTurn is set while the worker waits for a read or a backup.
 	awaitsTurn atomic.Bool
 	// snapshots is held from the capture of a snapshot until it is written, and while the machine is
@@ -49,6 +51,8 @@ type state struct {
 	// unexecuted are the ops that the machine has applied and the host has not executed, oldest
 	// first. They belong to the event loop.
 	unexecuted []appliedOp
+	// exporting is set from the call of Export until its end. It belongs to the event loop.
+	exporting bool
 }
 
 // appliedOp is what the host needs to execute an op that the machine has applied.
@@ -76,9 +80,11 @@ func (s *state) work() {
 		jobs := s.jobs
 		s.jobs = nil
 		s.mu.Unlock()
+		s.working.Store(true)
 		for _, job := range jobs {
 			job()
 		}
+		s.working.Store(false)
 	}
 }
 

@@ -44,7 +44,7 @@ func (e *Engine) publishStatus() {
 	_, needsRelay := e.node.SoleRelay()
 	serves, applied := e.group.Unready() == "" && !e.Stuck(), e.state.lastApplied()
 	status := Status{
-		Primary: -1, Ready: serves && !needsRelay, View: uint64(now.View),
+		Primary: -1, Ready: serves && !needsRelay && !e.backlog.behind(), View: uint64(now.View),
 		Committed: uint64(max(now.CommitMax, applied)), Applied: uint64(applied),
 	}
 	if e.node.Serves(now) {
@@ -126,6 +126,7 @@ func (e *Engine) Metrics() map[string]float64 {
 		"snapshot_bytes":            float64(c.snapshotBytes.Load()),
 		"snapshot_mismatches_total": float64(c.mismatches.Load()),
 		"snapshots_failed_total":    float64(c.snapshotsFailed.Load()),
+		"machine_backlog_seconds":   e.backlog.own().Seconds(),
 		"machine_stuck":             truth(e.Stuck()),
 		"transfers_total":           float64(c.transfers.Load()),
 		"transfer_bytes_total":      float64(c.transferBytes.Load()),

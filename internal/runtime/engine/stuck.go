@@ -28,6 +28,7 @@ type method struct {
 
 var (
 	methodApply        = method{"Apply", commandPatience}
+	methodHungBatch    = method{"ApplyBatch", commandPatience}
 	methodRead         = method{"the function of a read, or a backup", commandPatience}
 	methodNew          = method{"the machine's constructor", statePatience}
 	methodAppliedIndex = method{"AppliedIndex", statePatience}
@@ -40,9 +41,10 @@ var (
 )
 
 // methodApplyBatch allows each command of a batch the time of one Apply. Batches are sized to take
-// far less, but commands can be much slower than those before them.
+// far less, but commands can be much slower than those before them. That excuse ends
+// when another machine has got through them.
 func methodApplyBatch(commands int) *method {
-	return &method{"ApplyBatch", min(time.Duration(commands)*commandPatience, statePatience)}
+	return &method{methodHungBatch.name, min(time.Duration(commands)*commandPatience, statePatience)}
 }
 
 // watch shows the event loop what the machine is doing.
@@ -95,6 +97,9 @@ func (e *Engine) checkMachine() {
 	running, steps := w.running.Load(), w.steps.Load()
 	if running == nil && e.state.awaitsTurn.Load() {
 		running = &methodRead
+	}
+	if running != nil && running.name == methodHungBatch.name && e.backlog.behind() {
+		running = &methodHungBatch
 	}
 	s.ticks++
 	if running == nil || steps != s.steps {

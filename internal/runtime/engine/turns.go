@@ -12,6 +12,9 @@ import (
 // arrival, so neither reads nor commands starve. It waits through a [groups.Clock], which the usual
 // semaphores cannot.
 type turns struct {
+	// sharedMax, if it is set, returns the present bound on shared holders, at least 1.
+	sharedMax func() int
+
 	mu sync.Mutex
 	// holders is the number of shared holders, or -1 for an exclusive one.
 	holders int
@@ -26,7 +29,7 @@ type turn struct {
 // admit adds a holder if the present ones allow it.
 func (t *turns) admit(shared bool) bool {
 	switch {
-	case shared && t.holders >= 0:
+	case shared && t.holders >= 0 && (t.sharedMax == nil || t.holders < t.sharedMax()):
 		t.holders++
 	case t.holders == 0:
 		t.holders = -1
@@ -79,6 +82,13 @@ func (t *turns) end() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.holders = max(t.holders-1, 0)
+	t.grant()
+}
+
+// reconsider admits the waiters for which a higher bound has made room.
+func (t *turns) reconsider() {
+	t.mu.Lock()
+	defer t.mu.Unlock()
 	t.grant()
 }
 

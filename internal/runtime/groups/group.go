@@ -31,6 +31,15 @@ type Service interface {
 	Alarm()
 }
 
+// Filter is a [Service] that has a say in the messages of its replica. The protocol is safe
+// whatever it decides, but stays live only if the filter gives way in the end.
+type Filter interface {
+	// Admits reports whether the replica gets a peer's message.
+	Admits(m wire.Message) bool
+	// Recipient returns the node that gets a message which the replica has addressed to a peer.
+	Recipient(to wire.ReplicaID, m wire.Message) wire.ReplicaID
+}
+
 // Group is one group's host with its requests in flight. Use it only in the event loop of its
 // shard, unless a method says otherwise.
 type Group struct {
@@ -38,6 +47,8 @@ type Group struct {
 	id      wire.GroupID
 	shard   Shard
 	service Service
+	// filter is the service if that is a [Filter], and otherwise nil.
+	filter Filter
 
 	host    *replica.Host
 	pending map[callKey]Call
@@ -60,8 +71,10 @@ type Group struct {
 
 // NewGroup returns a group that has no host yet.
 func (n *Node) NewGroup(id wire.GroupID, service Service) *Group {
+	filter, _ := service.(Filter)
 	return &Group{
 		node: n, id: id, shard: n.env.Shard(id), service: service, pending: map[callKey]Call{},
+		filter: filter,
 	}
 }
 
@@ -139,6 +152,9 @@ func (g *Group) Every(ticks uint64) bool { return (g.ticks+uint64(g.id))%ticks <
 func (g *Group) Send(_ wire.GroupID, to wire.ReplicaID, m wire.Message) {
 	if ok, is := m.(*wire.PrepareOK); is {
 		g.reportBacklog(ok)
+	}
+	if g.filter != nil {
+		to = g.filter.Recipient(to, m)
 	}
 	g.node.send(to, m)
 }

@@ -26,6 +26,7 @@
 //     and token. From 0.3.0 on, the members of that cluster have changed.
 //   - Library. Three nodes of the library, of which one has replaced another, open the release's
 //     directories with every command. From 0.4.0 on, their state is on disk, and a backup restores.
+//     From 0.5.0 on, a program of that release is built unchanged, and reads its own data.
 //   - Backup. The release's backup restores to a cluster with the same messages and offsets.
 //   - Files. The release's trace, history and recorded states pass with all their records. Its
 //     saved schedule shows the same violation. A saved search of each module resumes to the right

@@ -10,6 +10,7 @@ import (
 	"io/fs"
 	"log/slog"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
 	"testing"
@@ -133,7 +134,7 @@ func storedMachine(t *testing.T, stored, dir string, i int) func() list {
 
 func TestTheStoredLibraryOfEachReleaseOpensWhole(t *testing.T) {
 	t.Parallel()
-	forEachStored(t, "library/d1.tar.zst", func(t *testing.T, _, file string) {
+	forEachThatStored(t, "library/d1.tar.zst", func(t *testing.T, _, file string) {
 		ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 		defer cancel()
 		stored, dir := filepath.Dir(file), t.TempDir()
@@ -164,7 +165,7 @@ func TestTheStoredLibraryOfEachReleaseOpensWhole(t *testing.T) {
 
 func TestTheStoredBackupOfEachReleaseOfTheLibraryRestoresWhole(t *testing.T) {
 	t.Parallel()
-	forEachStored(t, "library/backup.zst", func(t *testing.T, _, file string) {
+	forEachThatStored(t, "library/backup.zst", func(t *testing.T, _, file string) {
 		ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 		defer cancel()
 		dir := t.TempDir()
@@ -180,5 +181,28 @@ func TestTheStoredBackupOfEachReleaseOfTheLibraryRestoresWhole(t *testing.T) {
 		require.NoError(t, replicate.Restore(config, whole))
 		node := openList(t, config, storedMachine(t, filepath.Dir(file), dir, 0))
 		assert.Equal(t, commands(commandsInBackup), readList(ctx, t, node))
+	})
+}
+
+// From 0.5.0 on, a release stores a whole program of the library with its data. The program checks
+// that data itself. It uses the fixed loopback ports that its directories name, so no other
+// test runs beside it.
+func TestTheStoredProgramOfEachReleaseReadsItsData(t *testing.T) {
+	forEachStored(t, "program/data.tar.zst", func(t *testing.T, _, file string) {
+		dir := t.TempDir()
+		program := filepath.Join(dir, "program")
+		out, err := exec.CommandContext(t.Context(), "go", "build", "-o", program,
+			"./"+filepath.Dir(file)).CombinedOutput()
+		require.NoError(t, err, "%s", out)
+		read := func() ([]byte, error) {
+			return exec.CommandContext(t.Context(), program, "read", dir).CombinedOutput()
+		}
+		_, err = read()
+		require.Error(t, err, "the negative control: no data")
+
+		untar(t, bytes.NewReader(decompress(t, file)), dir)
+		out, err = read()
+		require.NoError(t, err, "%s", out)
+		assert.Contains(t, string(out), "PASSED")
 	})
 }

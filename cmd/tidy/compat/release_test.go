@@ -70,7 +70,14 @@ func forEachStored(t *testing.T, name string, check func(t *testing.T, release, 
 	skipIfShort(t)
 	all := releases(t)
 	require.FileExists(t, filepath.Join("testdata", all[len(all)-1], name))
-	for _, release := range all {
+	forEachThatStored(t, name, check)
+}
+
+// forEachThatStored is forEachStored for a file that the last release need not have.
+func forEachThatStored(t *testing.T, name string, check func(t *testing.T, release, file string)) {
+	t.Helper()
+	skipIfShort(t)
+	for _, release := range releases(t) {
 		file := filepath.Join("testdata", release, name)
 		if _, err := os.Stat(file); err == nil {
 			t.Run(release, func(t *testing.T) {

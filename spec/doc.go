@@ -73,14 +73,14 @@
 //  3. Add the smallest cfg that catches it, and a manifest entry. viewstamp check --cfg NAME prints
 //     the length of the counterexample. Set "tier_tlc": "nightly" if TLC needs more than a few
 //     seconds.
-//
-// A search of Core ends after a few steps, so a mutant of that module gets a run in CoreRuns.tla
-// and a cfg of CoreReplay instead. One of the golden cfgs of CoreReplay must follow that run too.
 //  4. Record all graphs with --write-golden. If it reports inadequate, add a small golden cfg whose
 //     graph the mutant changes. If the mutant changes no step, that cfg must list a property that
 //     the mutant violates.
 //  5. If production code can have the defect, add a patch to traces/testdata/mutants. A long
 //     test of traces/mutants checks that it applies and compiles.
+//
+// A search of Core ends after a few steps, so a mutant of that module gets a run in CoreRuns.tla
+// and a cfg of CoreReplay instead. One of the golden cfgs of CoreReplay must follow that run too.
 //
 // If no cfg catches the mutant, either the bounds are too small or the rule is unnecessary.
 //
@@ -90,8 +90,8 @@
 // digest. make golden writes it only if TLC and the Go model produce the same graph. The Go tests
 // then recompute the digest without Java.
 //
-// A golden file also has a hash of the modules, so a change to a module makes it stale. Comments do
-// not count. A test verifies that every mutant changes at least one golden graph.
+// The folder also has one hash for each module, so a change to a module makes its files stale.
+// Comments do not count. make adequacy verifies that every mutant changes at least one golden graph.
 //
 // # Names of mutants' cfgs
 //

@@ -11,7 +11,7 @@ import (
 	"sync"
 )
 
-//go:embed *.tla cfg/*/*.cfg manifest.json manifest/*.json golden/*.json
+//go:embed *.tla cfg/*/*.cfg manifest.json manifest/*.json golden/*.json golden/*.sha256
 var embedded embed.FS
 
 // Files returns every embedded file by its slash-separated path in spec/: "VSR.tla",

@@ -12,8 +12,9 @@ import (
 // the golden file was written.
 type Golden struct {
 	Module string `json:"module"`
-	// SpecSHA256 is [MeaningSHA256] of the module at that time.
-	SpecSHA256 string `json:"spec_sha256"`
+	// SpecSHA256 is [MeaningSHA256] of the module at that time. The golden files of a module
+	// share one hash, in MODULE.sha256. [ReadGolden] fills it in, unless the file has its own.
+	SpecSHA256 string `json:"spec_sha256,omitempty"`
 	// Constants are those of the cfg, as one JSON object.
 	Constants json.RawMessage `json:"constants"`
 	Graph     GoldenGraph     `json:"graph"`
@@ -55,7 +56,16 @@ func parseGoldenOf(files map[string][]byte, cfg Cfg) (Golden, error) {
 		return Golden{}, fmt.Errorf("cfg %s: no file %s, expected one: run make golden",
 			cfg.Name, file)
 	}
-	return ParseGolden(file, text)
+	golden, err := ParseGolden(file, text)
+	return golden.withSharedHash(files), err
+}
+
+// withSharedHash gives a golden file without a hash that of its module.
+func (g Golden) withSharedHash(files map[string][]byte) Golden {
+	if g.SpecSHA256 == "" {
+		g.SpecSHA256 = string(bytes.TrimSpace(files["golden/"+g.Module+".sha256"]))
+	}
+	return g
 }
 
 // ParseGolden reads the text of a golden file. The name of the file goes into
@@ -76,6 +86,7 @@ func ParseGolden(file string, text []byte) (Golden, error) {
 // the golden file was made for the present text of cfg's module and for cfg's
 // constants.
 func (g Golden) CheckCurrent(cfg Cfg) error {
+	g = g.withSharedHash(storedFiles())
 	if g.SpecSHA256 == SHA256(cfg.Module) { // The hash of the whole text implies the meaning.
 		return g.checkCurrent(cfg, g.SpecSHA256)
 	}

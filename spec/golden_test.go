@@ -18,7 +18,7 @@ func TestGoldenFilesAreCurrent(t *testing.T) {
 	require.NoError(t, err)
 	var expected []string
 	for _, cfg := range manifest.GoldenCfgs() {
-		expected = append(expected, goldenFile(cfg.Name))
+		expected = append(expected, goldenFile(cfg.Name), "golden/"+cfg.Module+".sha256")
 		golden, err := ReadGolden(cfg)
 		require.NoError(t, err)
 		assert.Equal(t, cfg.Distinct, golden.Graph.States, cfg.Name)
@@ -27,6 +27,7 @@ func TestGoldenFilesAreCurrent(t *testing.T) {
 			edges += count
 		}
 		assert.Equal(t, golden.Graph.Edges, edges, "%s: edges per action add up", cfg.Name)
+		golden.SpecSHA256 = ""
 		text, err := golden.Text()
 		require.NoError(t, err)
 		assert.Equal(t, string(text), string(Files()[goldenFile(cfg.Name)]),
@@ -39,7 +40,7 @@ func TestGoldenFilesAreCurrent(t *testing.T) {
 		}
 	}
 	slices.Sort(expected)
-	assert.Equal(t, expected, found, "golden files and golden cfgs of the manifest")
+	assert.Equal(t, slices.Compact(expected), found, "golden files and golden cfgs of the manifest")
 }
 
 func TestGoldenIsStale(t *testing.T) {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"github.com/viewstamp/viewstamp/model/tlc"
 	"github.com/viewstamp/viewstamp/spec"
@@ -66,7 +67,8 @@ var ErrGraphsDiffer = errors.New("TLC and the Go model differ, nothing written")
 // for the given cfgs only, and returns the comparisons. Each file is written only if
 // TLC's graph and the Go model's are equal; the first pair that is not ends the
 // work with an error that wraps [ErrGraphsDiffer] and shows the difference. Files
-// written until then stay.
+// written until then stay. Once it has written all golden files of a module, it records the
+// module's hash in MODULE.sha256.
 //
 // Errors beside: those of [Graphs], those of the disk, no tools, the end of the
 // context.
@@ -77,11 +79,12 @@ func WriteGolden(
 		return nil, errors.New("write golden files: TLC is not available, and a golden file " +
 			"needs its state graph")
 	}
+	manifest, err := spec.Read()
+	if err != nil {
+		return nil, err
+	}
+	unwritten := manifest.GoldenCfgs()
 	if len(cfgs) == 0 {
-		manifest, err := spec.Read()
-		if err != nil {
-			return nil, err
-		}
 		cfgs = manifest.GoldenCfgs()
 	}
 	var outcomes []GraphOutcome
@@ -97,6 +100,14 @@ func WriteGolden(
 		if err := writeGolden(dir, cfg, outcome); err != nil {
 			return outcomes, err
 		}
+		unwritten = slices.DeleteFunc(unwritten, func(c spec.Cfg) bool { return c.Name == cfg.Name })
+		if slices.ContainsFunc(unwritten, func(c spec.Cfg) bool { return c.Module == cfg.Module }) {
+			continue
+		}
+		hash := []byte(spec.MeaningSHA256(cfg.Module) + "\n")
+		if err := os.WriteFile(filepath.Join(dir, cfg.Module+".sha256"), hash, 0o644); err != nil {
+			return outcomes, fmt.Errorf("write the hash of %s: %w", cfg.Module, err)
+		}
 	}
 	return outcomes, nil
 }
@@ -111,10 +122,7 @@ func writeGolden(dir string, cfg spec.Cfg, outcome GraphOutcome) (err error) {
 	if err != nil {
 		return fmt.Errorf("write golden file of %s: %w", cfg.Name, err)
 	}
-	golden := spec.Golden{
-		Module: cfg.Module, SpecSHA256: spec.MeaningSHA256(cfg.Module), Constants: constants,
-		Graph: outcome.TLC,
-	}
+	golden := spec.Golden{Module: cfg.Module, Constants: constants, Graph: outcome.TLC}
 	text, err := golden.Text()
 	if err != nil {
 		return err

@@ -11,7 +11,8 @@ import (
 
 // WriteGolden writes the golden files of all golden cfgs, or of the one that is named,
 // into a folder: each only if TLC's graph and the Go model's are equal. The first one
-// that is not ends it with a failed check.
+// that is not ends it with a failed check. If the named cfg's module has changed, all its
+// golden files are written, because they share one hash.
 func WriteGolden(ctx context.Context, toolbox Toolbox, folder, cfg string) []Check {
 	reproduce := "viewstamp check --write-golden " + folder
 	if toolbox.tools == nil {
@@ -19,11 +20,10 @@ func WriteGolden(ctx context.Context, toolbox Toolbox, folder, cfg string) []Che
 	}
 	var cfgs []spec.Cfg
 	if cfg != "" {
-		found, err := spec.Lookup(cfg)
-		if err != nil {
+		var err error
+		if cfgs, err = withStaleSiblings(cfg); err != nil {
 			return []Check{Errored("golden/write", EngineTLC, reproduce, err)}
 		}
-		cfgs = append(cfgs, found)
 	}
 	outcomes, err := check.WriteGolden(ctx, toolbox.tools, folder, cfgs...)
 	var checks []Check
@@ -37,4 +37,20 @@ func WriteGolden(ctx context.Context, toolbox Toolbox, folder, cfg string) []Che
 		checks = append(checks, runner.Conclude(ctx, job.Empty(), err))
 	}
 	return checks
+}
+
+// withStaleSiblings returns a cfg, or all golden cfgs of its module if that has changed.
+func withStaleSiblings(name string) ([]spec.Cfg, error) {
+	manifest, err := spec.Read()
+	if err != nil {
+		return nil, err
+	}
+	cfg, err := manifest.Lookup(name)
+	if err != nil {
+		return nil, err
+	}
+	changed, err := spec.ChangedSinceGolden([]spec.Cfg{cfg})
+	return manifest.Select(func(c spec.Cfg) bool {
+		return c.Name == cfg.Name || len(changed) > 0 && c.Golden && c.Module == cfg.Module
+	}), err
 }

@@ -1,4 +1,4 @@
-# The commands of this repository. `make` alone prints the list.
+# The commands of this repository. `make` alone prints the main ones, and `make targets` all.
 # Targets that fetch a tool or a module need the network the first time; test and verify need
 # only the Go modules.
 .DEFAULT_GOAL := help
@@ -45,15 +45,23 @@ RACE_LONG = $(filter-out $(RACE_SHORT),$(shell $(GO) list -e $(RACE)))
 LINTER := github.com/golangci/golangci-lint/v2/cmd/golangci-lint
 # HIDE=none lists the skipped tests with their reasons.
 HIDE ?= skipped
-GOTEST := GOGC=300 $(GO) tool gotestsum --format=pkgname --format-hide-empty-pkg \
-	--format-icons=text --hide-summary=$(HIDE) -- -vet=off
+GOTESTSUM := GOGC=300 $(GO) tool gotestsum --format=pkgname --format-hide-empty-pkg \
+	--format-icons=text --hide-summary=$(HIDE)
+GOTEST := $(GOTESTSUM) -- -vet=off
 VIEWSTAMP := $(GO) run ./cmd/viewstamp
 PAGE ?= .
 DOCSTEST = $(GO) test -C "$(CURDIR)/docs" -count=1 -timeout=1h -v -run '^TestPlace$$/$(PAGE)'
 WEBTOOLS := .ci/node_modules/.bin
 
-help: ## Show this list.
-	@awk -F':.*## ' '/^[a-z0-9-]+:.*## /{printf "  %-12s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
+MAIN_TARGETS := test test-processes quick verify tidy lint golden docs ci nightly
+DESCRIBE := awk -F':.*\#\# ' '/^[a-z0-9-]+:.*\#\# /{printf "  %-20s %s\n", $$1, $$2}'
+
+help: ## Show the main targets.
+	@for target in $(MAIN_TARGETS); do grep "^$$target:" Makefile; done | $(DESCRIBE)
+	@echo "make targets lists all others."
+
+targets: ## Show all targets.
+	@$(DESCRIBE) Makefile
 
 verify: ## Check every layer, with TLC if Java is present; a few minutes.
 	$(VIEWSTAMP) verify
@@ -77,16 +85,81 @@ test-full: ## All tests, with their long variants, shuffled; some need Java and 
 compat: ## Compare this tree with each release: names, commands and stored data.
 	@$(GOTEST) -count=1 ./cmd/tidy/compat
 
-nightly: ## All checks that the gate lacks, unless they are current; hours: SUITES='proof lab/1'
-	@$(GO) build -o out/bin/ ./cmd/internal/nightly
-	@PATH="$$PATH:$(CURDIR)/out/kubernetes/bin" exec out/bin/nightly $(ARGS) $(SUITES)
+STEPS ?= nightly-seeds nightly-tests nightly-lab nightly-proofs nightly-models nightly-pages
 
-nightly-status: ## Print the suites that are not current; fail on a failed one or a stale proof.
-	@$(GO) run ./cmd/internal/nightly -status
+nightly: ## The long checks, with new seeds; or some of them: make nightly STEPS=nightly-lab
+	@.ci/nightly $(STEPS)
 
-examples: ## Test the example replicas in Python and Go, and the examples that are modules.
+nightly-seeds: seeds-nodes seeds-library
+nightly-tests: test-full race-short
+nightly-models: adequacy core-server
+nightly-pages: test-docs test-web interop
+
+# The gate proves Core.
+nightly-proofs:
+	@$(MAKE) prove PROOFS='$(filter-out Core,$(PROOFS))'
+
+# One scenario for each kind of fault. operations-1 also upgrades a cluster of the last release.
+LAB_SAMPLE := operations-1 deaf-primary.3 star.5 flapping-link.3 congested-card.3 lossy-links.3 \
+	small-mtu.3 new-address.3 closed-to-clients.3 frozen-disk.3 full-disk.3 pausing.3 crash-loop.3 \
+	blocked-log.3 descriptors.3 clock-ahead.3 blank-volume.3 lost-wal.3 write-back.1 power-all.3 \
+	no-quorum.3 kv-cut-off.3 boltkv-power-replace.3
+
+nightly-lab:
+	@$(MAKE) lab LAB='$(LAB_SAMPLE)'
+
+# The seeds begin at the clock's second. A run tries fewer than one a second, so none is repeated.
+FIRST_SEED := $(shell date +%s)
+NODE_SEEDS ?= 1400
+LIBRARY_SEEDS ?= 100
+seed_range = $(FIRST_SEED)..$(shell echo $$(($(FIRST_SEED) + $(1) - 1)))
+
+seeds-nodes: ## New seeds of the node simulator; or given ones: FIRST_SEED=7 NODE_SEEDS=100
+	@echo "seeds of sim nodes: $(call seed_range,$(NODE_SEEDS))"
+	$(VIEWSTAMP) sim nodes --seeds $(call seed_range,$(NODE_SEEDS))
+
+seeds-library: ## New seeds of replicatetest on the examples' real stores: LIBRARY_SEEDS=100
+	@echo "seeds of replicatetest: $(call seed_range,$(LIBRARY_SEEDS))"
+	@VIEWSTAMP_SEEDS=$(call seed_range,$(LIBRARY_SEEDS)) $(MAKE) examples-modules
+
+PROOFS ?= $(patsubst spec/%Proof.tla,%,$(wildcard spec/*Proof.tla))
+
+prove: ## The proofs, by Z3 and confirmed by TLC; or some: make prove PROOFS=Core
+	$(VIEWSTAMP) prove --confirm 300 $(PROOFS)
+
+adequacy: ## Require that each mutant of a specification changes some golden graph.
+	@VIEWSTAMP_ADEQUACY=1 $(GOTEST) -timeout=1h -run=GoldenCfgsAreAdequate ./model/check
+
+SERVER_SEARCHES := core-server-101 core-server-110 core-server-walks
+
+core-server: $(SERVER_SEARCHES) ## Search real cores that have the server's options.
+
+$(SERVER_SEARCHES):
+	$(VIEWSTAMP) check --core --cfg $@
+
+deep-models: ## Search all cfgs with the Go models, also the largest.
+	$(VIEWSTAMP) check --all --tier nightly
+
+deep-tlc: ## Search all cfgs that TLC can finish.
+	$(VIEWSTAMP) check --all --tier nightly --engine tlc
+
+deep-cores: ## All searches of real cores.
+	$(VIEWSTAMP) check --core --all --tier nightly
+
+mutants: ## Require that its test catches each patch mutant of the production code.
+	$(VIEWSTAMP) check --code-mutants
+
+mutants-swarm: ## Require that the simulators find the mutants of liveness, storage and recovery.
+	$(VIEWSTAMP) check --code-mutants --by-swarm --write-table
+
+examples: examples-modules ## Test the example replicas in Python and Go, and the examples that are modules.
 	@VIEWSTAMP_EXAMPLES=ci $(GOTEST) -count=1 ./examples/go
-	@for module in $(EXAMPLE_MODULES); do $(GO) -C "$$module" test -count=1 -timeout=1h ./...; done
+
+examples-modules:
+	@status=0; for module in $(EXAMPLE_MODULES); do \
+		$(GOTESTSUM) --raw-command -- $(GO) -C "$$module" test -json -count=1 -timeout=1h ./... || \
+			status=1; \
+	done; exit $$status
 
 examples-full: ## The same with 1,000 seeds for each group size and every bug in both languages.
 	VIEWSTAMP_EXAMPLES=full $(GO) test -count=1 -timeout=2h -v ./examples/go
@@ -107,7 +180,7 @@ interop-crate: ## Test an outside implementation, the crate viewstamped-replicat
 	@examples/interop/run.sh
 
 test-docs: ## The manual's long commands; needs Java, Maven, z3, Python and their registries.
-	VIEWSTAMP_DOCS=long $(DOCSTEST)
+	VIEWSTAMP_DOCS=long $(GOTEST) -count=1 -timeout=1h -run '^TestPlace$$/$(PAGE)' ./docs
 
 test-install: ## The manual's commands that need a clone: installing, and changing a spec.
 	VIEWSTAMP_DOCS=clone $(DOCSTEST)
@@ -117,13 +190,14 @@ test-slurm: ## The manual's job array, on a Slurm on loopback; needs root and sl
 	PATH="$(CURDIR)/out/bin:$$PATH" VIEWSTAMP_DOCS=slurm examples/shards/test-slurm.sh $(DOCSTEST)
 
 test-kubernetes: ## The manual's Job and StatefulSet, on a Kubernetes control plane on loopback.
-	VIEWSTAMP_DOCS=kubernetes examples/shards/test-kubernetes.sh $(DOCSTEST)
+	PATH="$$PATH:$(CURDIR)/out/kubernetes/bin" VIEWSTAMP_DOCS=kubernetes \
+		examples/shards/test-kubernetes.sh $(DOCSTEST)
 
 test-systemd: ## The manual's deployment, in a container; needs root and systemd-nspawn.
 	VIEWSTAMP_DOCS=systemd $(DOCSTEST)
 
 lint-shell: ## ShellCheck on all shell scripts.
-	shellcheck --external-sources --source-path=SCRIPTDIR .ci/run .ci/install \
+	shellcheck --external-sources --source-path=SCRIPTDIR .ci/run .ci/install .ci/nightly \
 		$$(find examples -name '*.sh')
 
 lint-python: out/python/installed ## ruff on all Python code, and mypy on the examples.
@@ -178,6 +252,9 @@ race: ## The product and the history checkers under the race detector.
 	@$(if $(RACE_LONG),$(GOTEST) -race -timeout=30m -shuffle=on $(RACE_LONG))
 	@$(if $(RACE_SHORT),$(GOTEST) -race -timeout=30m -shuffle=on -short $(RACE_SHORT))
 
+race-short: ## The same with the short tests alone.
+	@$(GOTEST) -race -timeout=30m -shuffle=on -short $(RACE)
+
 lint: ## Linters and formatters, at the version in .ci/tools.mod.
 	@# The linter takes minutes to build, so other GOFLAGS must not cause a second build.
 	GOFLAGS=-buildvcs=false $(GO) build -modfile=.ci/tools.mod -o bin/ $(LINTER)
@@ -228,7 +305,7 @@ soak: ## Real processes killed, stopped, cut off and wiped, for ten minutes: mak
 	VIEWSTAMP_SOAK=$(SOAK) $(GO) test ./impl/node -run HistoriesOf -v -timeout 24h
 
 members: ## Changes of members on real processes, with 1,000 partitions; needs an idle machine.
-	VIEWSTAMP_PARTITIONS=1000 $(GO) test -p 1 -count=1 -v -timeout 2h -run 'Replaced|EachRelease' \
+	VIEWSTAMP_PARTITIONS=1000 $(GO) test -p 1 -count=1 -v -timeout 4h -run 'Replaced|EachRelease' \
 		-bench Pause -benchtime 1x ./cmd/internal/cli/member ./examples/kv
 
 lab: ## Real nodes under lasting faults; needs root: make lab LAB='star mute.3' ARGS='-jobs 4'
@@ -250,6 +327,9 @@ MATRIX = $(sort $(dir $(shell grep -rl VIEWSTAMP_FAULT_MATRIX --include='*_test.
 .PHONY: examples examples-defects examples-full interop interop-crate lint-python lint-shell
 .PHONY: bench-node lint-modules test-docs test-install test-slurm test-kubernetes test-systemd
 .PHONY: playground lint-web test-web picture
-.PHONY: verify-full test-processes test-full compat lab members nightly-status
+.PHONY: verify-full test-processes test-full compat lab members targets race-short
+.PHONY: nightly-seeds nightly-tests nightly-lab nightly-proofs nightly-models nightly-pages
+.PHONY: seeds-nodes seeds-library prove adequacy core-server $(SERVER_SEARCHES) examples-modules
+.PHONY: deep-models deep-tlc deep-cores mutants mutants-swarm
 .PHONY: test-counterexamples test-coverage test-unreduced test-faults corpus
 .PHONY: help verify quick test nightly race lint tidy vet fuzz bench golden docs soak sim ci

@@ -1,6 +1,7 @@
 package check
 
 import (
+	"os"
 	"strings"
 	"testing"
 
@@ -65,8 +66,8 @@ func TestACfgWithoutGoldenFileFails(t *testing.T) {
 // Graph equality at the golden cfgs would notice each mutant, even those that break
 // no invariant at these bounds.
 func TestGoldenCfgsAreAdequate(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long; make test-full runs it")
+	if os.Getenv("VIEWSTAMP_ADEQUACY") == "" {
+		t.Skip("long; make adequacy runs it")
 	}
 	t.Parallel()
 	done := 0

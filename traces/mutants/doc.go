@@ -38,6 +38,10 @@
 // A hunk's line numbers are ignored, and its lines locate it. If they occur more than once, the
 // declaration in the hunk's heading selects the place.
 //
+// To add a mutant, copy a patch and change the code. Take the hunk from git diff -U0, or -U1 if no
+// line is removed, and undo the change. If a patch no longer applies, refresh it, because its rule
+// still needs a mutant.
+//
 // # Invariants
 //
 //   - A patch applies at exactly one place. Otherwise the error names the hunk as stale or

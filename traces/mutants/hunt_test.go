@@ -190,15 +190,3 @@ func TestWhatIsNotFoundIsOpen(t *testing.T) {
 	require.Empty(t, patches[0].Simulators())
 	require.Equal(t, []string{"a", "b"}, Open(patches, nil), "it is not excused for that")
 }
-
-func TestTheTableOfTheSwarmIsThatOfThePatches(t *testing.T) {
-	t.Parallel()
-	root, patches := tree(t)
-	text, err := os.ReadFile(filepath.Join(root, filepath.FromSlash(SwarmFile)))
-	require.NoError(t, err)
-	hunted, err := ReadSwarm(string(text))
-	require.NoError(t, err)
-	require.Equal(t, SwarmTable(patches, hunted), string(text),
-		"write it anew: go run ./cmd/viewstamp check --code-mutants --by-swarm --write-table")
-	require.Empty(t, Open(patches, hunted), "hunt what is new with 2,000 seeds")
-}

@@ -75,7 +75,7 @@ func summary(patches []Patch) string {
 		}
 	}
 	rules := slices.Concat(lists.Map(patches, func(p Patch) []string { return p.Rules })...)
-	for number := 1; number <= 33; number++ {
+	for number := 1; number <= 99; number++ {
 		if rule := fmt.Sprintf("R%d", number); slices.Contains(rules, rule) {
 			broken = append(broken, rule)
 		}

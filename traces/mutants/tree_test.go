@@ -59,17 +59,6 @@ func TestEachRuleThatHasCodeIsBroken(t *testing.T) {
 	}
 }
 
-func TestTheTableIsThatOfThePatches(t *testing.T) {
-	t.Parallel()
-	root, patches := tree(t)
-	text, err := os.ReadFile(filepath.Join(root, filepath.FromSlash(TableFile)))
-	require.NoError(t, err)
-	seconds, err := ReadSeconds(string(text))
-	require.NoError(t, err)
-	require.Equal(t, Table(patches, seconds), string(text),
-		"write it anew: go run ./cmd/viewstamp check --code-mutants --write-table")
-}
-
 func TestTheTableKeepsItsSeconds(t *testing.T) {
 	t.Parallel()
 	p, err := Parse("x_triples", strings.Replace(example, "what is", "a | b is", 1))

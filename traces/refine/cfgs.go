@@ -11,7 +11,7 @@ import (
 // Cfg is a search with a name and a place in the tiers of spec/manifest.json.
 type Cfg struct {
 	Name string
-	// Nightly is set for a search of many minutes, which has its own suite in "make nightly".
+	// Nightly is set for a search of many minutes, which only "make deep-cores" runs.
 	Nightly bool
 	// Verify is set for a search that is part of "viewstamp verify --full".
 	Verify bool

@@ -39,7 +39,7 @@
 // of both kinds. All nodes must be ready again once the fault ends.
 //
 // The summary gives the worst group's figures, and how busy the processors were. From 95 % on, a
-// stall may be the machine's. A miss is then UNDECIDED, and counts as skipped. It still fails if
+// stall may be the machine's. A miss is then UNDECIDED. It still fails if
 // writes resume after more than 15 s, or a group is down for more than half of the time.
 //
 // # Validation

@@ -135,7 +135,8 @@ func TestTheSummaryFailsWithAnyScenario(t *testing.T) {
 	assert.Zero(t, summarize(&out, results[:2], "logs"))
 	assert.Equal(t, 1, summarize(&out, results, "logs"))
 	assert.Contains(t, out.String(),
-		"skipped b: needs FUSE\nfailed c: lost; logs in logs/c\n1 passed, 1 failed, 1 skipped\n")
+		"skipped b: needs FUSE\nfailed c: lost; logs in logs/c\n"+
+			"1 passed, 1 failed, 0 undecided, 1 skipped\n")
 }
 
 func TestTheCatalogueDescribesExactlyTheScenarios(t *testing.T) {

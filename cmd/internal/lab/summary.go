@@ -65,13 +65,13 @@ func summarize(out io.Writer, results []result, logs string) int {
 		case failed:
 			fmt.Fprintf(out, "failed %s: %s; logs in %s/%[1]s\n", r.Name, r.reasons(), logs)
 		case undecided:
-			fmt.Fprintf(out, "skipped %s: undecided, because the processors were saturated: %s\n",
+			fmt.Fprintf(out, "undecided %s: the processors were saturated: %s\n",
 				r.Name, r.reasons())
 		case skipped:
 			fmt.Fprintf(out, "skipped %s: %s\n", r.Name, r.reasons())
 		}
 	}
-	fmt.Fprintf(out, "%d passed, %d failed, %d skipped\n", counts[passed]+counts[measured],
-		counts[failed], counts[skipped]+counts[undecided])
+	fmt.Fprintf(out, "%d passed, %d failed, %d undecided, %d skipped\n",
+		counts[passed]+counts[measured], counts[failed], counts[undecided], counts[skipped])
 	return min(counts[failed], 1)
 }

@@ -69,6 +69,8 @@ func Command(env *cli.Env) *cobra.Command {
 				"--serve splits one search")
 		case f.list && f.own.spec != "":
 			return t.listFolder(manifest, f)
+		case f.list && f.codeMutants && !f.json:
+			return t.listCode(f.bySwarm)
 		case f.list:
 			return t.list(manifest, f.own.module, f.json)
 		case f.isOwn(command):
@@ -116,7 +118,8 @@ func Command(env *cli.Env) *cobra.Command {
 func (f *checkFlags) flags(flags *pflag.FlagSet) {
 	flags.StringVar(&f.cfg, "cfg", "", "check this cfg, such as ci-111, or this TLC cfg file")
 	flags.BoolVar(&f.list, "list", false,
-		"list the cfgs and mutants, of all modules or of --module; with --spec, the folder's cfgs")
+		"list the cfgs and mutants, of all modules or of --module; with --spec, the folder's cfgs"+
+			"; with --code-mutants, their table")
 	f.own.flags(flags)
 	flags.StringVar(&f.engine, "engine", verify.EngineGo, "model checker: go, tlc or both")
 	flags.StringVar(&f.bug, "bug", "",

@@ -115,11 +115,8 @@ func hunt(
 ) error {
 	table := map[string]mutants.Seeds{}
 	if f.writeTable && found.Root != "" {
-		text, err := os.ReadFile(filepath.Join(found.Root, filepath.FromSlash(mutants.SwarmFile)))
-		if err != nil && !errors.Is(err, os.ErrNotExist) {
-			return fmt.Errorf("--write-table: %w", err)
-		}
-		if table, err = mutants.ReadSwarm(string(text)); err != nil {
+		var err error
+		if table, err = readSwarm(found.Root); err != nil {
 			return fmt.Errorf("--write-table: %w", err)
 		}
 	}
@@ -136,6 +133,33 @@ func hunt(
 		return nil
 	}
 	return writeTable(found.Root, mutants.SwarmFile, mutants.SwarmTable(found.Patches, table))
+}
+
+// readSwarm returns the results that earlier runs of --write-table have left in a source tree.
+func readSwarm(root string) (map[string]mutants.Seeds, error) {
+	text, err := os.ReadFile(filepath.Join(root, filepath.FromSlash(mutants.SwarmFile)))
+	if err != nil && !errors.Is(err, os.ErrNotExist) {
+		return nil, err
+	}
+	return mutants.ReadSwarm(string(text))
+}
+
+// listCode is --code-mutants --list. It prints one of the two tables, and runs no mutant.
+func (t *tool) listCode(bySwarm bool) error {
+	found := verify.FindCodeMutants()
+	if len(found.Patches) == 0 {
+		return errors.New("no code mutants found; run this inside the source tree, with Go installed")
+	}
+	table := mutants.Table(found.Patches, nil)
+	if bySwarm {
+		hunted, err := readSwarm(found.Root)
+		if err != nil {
+			return fmt.Errorf("%w; delete %s", err, mutants.SwarmFile)
+		}
+		table = mutants.SwarmTable(found.Patches, hunted)
+	}
+	_, err := fmt.Fprint(t.Stdout, table)
+	return err
 }
 
 // writeTable writes a table into the source tree.

@@ -1,0 +1,124 @@
+package main
+
+import (
+	"io/fs"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+)
+
+const checkout = "../.."
+
+// notChecks lists the targets of the Makefile that need no place in checks.md.
+var notChecks = []string{
+	"help", "targets", // They list the others.
+	"golden", "docs", "picture", "playground", "corpus", // They write files.
+	"bench", "bench-node", "examples-defects", // They measure, and have no verdict.
+	"sim", "vet", // verify and lint contain them.
+}
+
+// notSwitches lists the variables that vary a test's input, but turn no test on.
+var notSwitches = []string{
+	"VIEWSTAMP_RANDOM_MODULES", "VIEWSTAMP_IGGYSIM", "VIEWSTAMP_FEATURES", "VIEWSTAMP_ADDRESS",
+}
+
+var (
+	makeTarget = regexp.MustCompile(`(?m)^([\w-]+):.*## `)
+	testSwitch = regexp.MustCompile(`Getenv\("(VIEWSTAMP_\w+)"\)`)
+)
+
+func readCheckout(t *testing.T, file string) string {
+	t.Helper()
+	text, err := os.ReadFile(filepath.Join(checkout, file))
+	require.NoError(t, err)
+	return string(text)
+}
+
+// unscheduled returns the checks of a Makefile that a text does not name.
+func unscheduled(makefile, text string) (targets []string) {
+	for _, match := range makeTarget.FindAllStringSubmatch(makefile, -1) {
+		named := regexp.MustCompile(`make ` + match[1] + `[^\w-]`)
+		if !slices.Contains(notChecks, match[1]) && !named.MatchString(text) {
+			targets = append(targets, match[1])
+		}
+	}
+	return targets
+}
+
+func TestTheGateRunsEachCheckOrTheManualSaysWhenTo(t *testing.T) {
+	t.Parallel()
+	makefile := readCheckout(t, "Makefile")
+	text := readCheckout(t, ".ci/run") + readCheckout(t, "docs/reference/checks.md")
+	assert.Empty(t, unscheduled(makefile, text), "add these targets to checks.md")
+	assert.Contains(t, unscheduled(makefile, strings.ReplaceAll(text, "make fuzz", "")), "fuzz",
+		"the negative control")
+}
+
+func TestSomeTargetTurnsEachOptionalTestOn(t *testing.T) {
+	t.Parallel()
+	makefile, switches := readCheckout(t, "Makefile"), 0
+	visit := func(file string, entry fs.DirEntry, err error) error {
+		if slices.Contains([]string{".git", ".ci", "out"}, file) && entry.IsDir() {
+			return fs.SkipDir
+		}
+		if err != nil || !strings.HasSuffix(file, "_test.go") {
+			return err
+		}
+		for _, match := range testSwitch.FindAllStringSubmatch(readCheckout(t, file), -1) {
+			switches++
+			isSet := slices.Contains(notSwitches, match[1]) || strings.Contains(makefile, match[1]+"=")
+			assert.True(t, isSet, "%s reads %s, which no target sets", file, match[1])
+		}
+		return nil
+	}
+	require.NoError(t, fs.WalkDir(os.DirFS(checkout), ".", visit))
+	assert.Positive(t, switches)
+}
+
+const stepsOfANight = `
+tests:
+	@echo 'DONE 10 tests, 2 skipped, 1 failure in 3.0s'; exit 1
+checks:
+	@echo 'PASSED: 3 of 4 checks passed, 1 skipped (not counted as passed); 1.0 s'
+lab:
+	@echo '5 passed, 0 failed, 2 undecided, 0 skipped'
+web:
+	@printf '\043 pass 6\n\043 fail 0\n'; echo 'DONE 1 tests in 1s'
+nothing:
+	@true
+`
+
+func TestANightGoesOnAfterAFailureAndCountsEachOutcome(t *testing.T) {
+	t.Parallel()
+	if _, err := exec.LookPath("make"); err != nil {
+		t.Skip("this test needs make")
+	}
+	dir := t.TempDir()
+	require.NoError(t, os.WriteFile(filepath.Join(dir, "Makefile"), []byte(stepsOfANight), 0o600))
+	night := func(steps ...string) (string, error) {
+		arguments := append([]string{"-c", readCheckout(t, ".ci/nightly"), "nightly"}, steps...)
+		command := exec.CommandContext(t.Context(), "bash", arguments...)
+		command.Dir = dir
+		out, err := command.CombinedOutput()
+		return string(out), err
+	}
+	out, err := night("tests", "checks", "lab", "web")
+	require.Error(t, err)
+	assert.Regexp(t, `tests +FAILED +\S+ +7 +1 +0 +2\n`, out)
+	assert.Regexp(t, `checks +partial +\S+ +3 +0 +0 +1\n`, out)
+	assert.Regexp(t, `lab +undecided +\S+ +5 +0 +2 +0\n`, out)
+	assert.Regexp(t, `web +passed +\S+ +7 +0 +0 +0\n`, out)
+
+	_, err = night("web")
+	require.NoError(t, err)
+	out, err = night("nothing")
+	require.Error(t, err)
+	assert.Regexp(t, `nothing +undecided`, out)
+}

@@ -109,7 +109,7 @@ func TestNoCommandsAreCombinedBeforeAllMembersHoldTheLevel(t *testing.T) {
 		return filepath.Join(c.configs[node].Dir, fmt.Sprint("feature-level-", level))
 	}
 	for i := range c.configs { // That release pins a new directory to level 3.
-		require.NoError(t, os.Rename(pin(i, 4), pin(i, 3)))
+		require.NoError(t, os.Rename(pin(i, 5), pin(i, 3)))
 	}
 	c.configs[0].FeatureLevel = 4
 	c.open(0, newEcho)

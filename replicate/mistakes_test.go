@@ -198,7 +198,7 @@ func TestAClusterOfLevelTwoGetsAnIdentityAtTheLevelThatItsNodesRequire(t *testin
 	t.Parallel()
 	c := formatted[*counter](t, 2)
 	for i, config := range c.configs { // Release 0.3.0 pins a new directory to level 2.
-		require.NoError(t, os.Rename(filepath.Join(config.Dir, "feature-level-4"),
+		require.NoError(t, os.Rename(filepath.Join(config.Dir, "feature-level-5"),
 			filepath.Join(config.Dir, "feature-level-2")))
 		c.open(i, newCounter)
 	}

@@ -19,7 +19,7 @@ const (
 )
 
 // LevelMax returns the highest feature level of this build.
-func LevelMax() uint8 { return 4 }
+func LevelMax() uint8 { return 5 }
 
 // Levels is what the log records of feature levels.
 type Levels struct {

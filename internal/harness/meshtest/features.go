@@ -6,7 +6,7 @@ import "math/rand/v2"
 // takes a cluster through all operations, and its seed chooses the features.
 
 // LastRelease is the commit with which a cluster begins if it is to be upgraded.
-const LastRelease = "4e552c24"
+const LastRelease = "49893542"
 
 // Features are the choices of one run.
 type Features struct {

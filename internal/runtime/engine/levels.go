@@ -11,6 +11,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/datadir"
 	"github.com/viewstamp/viewstamp/impl/storage"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/runtime/groups"
 	"github.com/viewstamp/viewstamp/internal/runtime/members"
 	"github.com/viewstamp/viewstamp/internal/util/wake"
 )
@@ -27,6 +28,8 @@ import (
 //
 // Step 3 is not stored. If all nodes restart and one stays down, commands leave one by one until it
 // returns or is removed.
+//
+// A level above 4 needs only steps 1 and 2, because it adds no operation.
 
 const (
 	// combiningLevel is the feature level of operationApplyMany, and of the client table's version 2.
@@ -35,6 +38,9 @@ const (
 	levelHeld = "\x02"
 	// levelEnabled does so once the node has enabled it.
 	levelEnabled = "\x03"
+	// higherLevel precedes those marks if the node holds a level above 4, and that level follows it.
+	// Such a node is connected to no release that lacks this mark.
+	higherLevel = "\x10"
 	// pinPause is the time between two attempts to pin a directory on a full disk.
 	pinPause = time.Second
 )
@@ -46,12 +52,20 @@ type levels struct {
 	holders members.Nodes
 	// enabled is set once all members are known to hold the level.
 	enabled atomic.Bool
+	// reported is the highest level that a peer has reported.
+	reported atomic.Uint32
 	// wanted has a value when a peer has reported the level and this node lacks it.
 	wanted chan struct{}
 }
 
 // appendLevels adds this node's part in the adoption to a report.
 func (e *Engine) appendLevels(report []byte) []byte {
+	for level := uint8(groups.LevelMax); level > combiningLevel; level-- {
+		if e.node.Holds(level) {
+			report = append(report, higherLevel[0], level)
+			break
+		}
+	}
 	switch {
 	case e.levels.enabled.Load():
 		return append(report, levelEnabled...)
@@ -63,13 +77,18 @@ func (e *Engine) appendLevels(report []byte) []byte {
 
 // noteLevels reads what appendLevels has added to a peer's report, and returns the rest.
 func (e *Engine) noteLevels(peer wire.ReplicaID, report []byte) (rest []byte) {
+	level := uint8(combiningLevel)
+	if after, found := bytes.CutPrefix(report, []byte(higherLevel)); found && len(after) > 0 {
+		level, report = min(after[0], groups.LevelMax), after[1:]
+	}
 	rest, enabled := bytes.CutPrefix(report, []byte(levelEnabled))
 	rest, held := bytes.CutPrefix(rest, []byte(levelHeld))
 	if !held && !enabled {
 		return rest
 	}
 	e.levels.holders |= members.Only(peer)
-	if !e.node.Holds(combiningLevel) {
+	if !e.node.Holds(level) {
+		e.levels.reported.Store(max(e.levels.reported.Load(), uint32(level)))
 		wake.Up(e.levels.wanted)
 	} else if enabled {
 		e.enableLevel()
@@ -94,24 +113,34 @@ func (e *Engine) enableLevel() {
 
 // adoptLevel is the task that makes this node hold the level once a peer does.
 func (e *Engine) adoptLevel(ctx context.Context) error {
-	if !e.env.Clock.Wait(ctx, e.levels.wanted, 0) {
+	for !e.node.Holds(groups.LevelMax) && e.env.Clock.Wait(ctx, e.levels.wanted, 0) {
+		if err := e.holdLevel(ctx, uint8(e.levels.reported.Load())); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// holdLevel pins the directory to a level, and then refuses the builds that lack it.
+func (e *Engine) holdLevel(ctx context.Context, level uint8) error {
+	if e.node.Holds(level) {
 		return nil
 	}
-	err := datadir.PinLevel(e.env.Disk, combiningLevel)
+	err := datadir.PinLevel(e.env.Disk, level)
 	for errors.Is(err, storage.ErrFull) {
 		e.env.Clock.Wait(ctx, nil, pinPause)
 		if ctx.Err() != nil {
 			return nil
 		}
-		err = datadir.PinLevel(e.env.Disk, combiningLevel)
+		err = datadir.PinLevel(e.env.Disk, level)
 	}
 	if err != nil {
-		return fmt.Errorf("record feature level %d: %w", combiningLevel, err)
+		return fmt.Errorf("record feature level %d: %w", level, err)
 	}
 	if network, is := e.env.Network.(interface{ RequireLevel(level uint8) }); is {
-		network.RequireLevel(combiningLevel)
+		network.RequireLevel(level)
 	}
-	e.node.HoldLevel(combiningLevel)
-	e.log.Info("this node now requires a feature level", "feature_level", combiningLevel)
+	e.node.HoldLevel(level)
+	e.log.Info("this node now requires a feature level", "feature_level", level)
 	return nil
 }

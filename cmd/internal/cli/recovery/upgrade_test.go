@@ -20,7 +20,8 @@ import (
 // send fails.
 func TestRollingUpgradeAndDowngrade(t *testing.T) {
 	t.Parallel()
-	for commit, level := range map[string]int{"dee009b": 1, "101d85c7": 2, "4e552c24": 3} {
+	levels := map[string]int{"dee009b": 1, "101d85c7": 2, "4e552c24": 3, "49893542": 4}
+	for commit, level := range levels {
 		t.Run(commit, func(t *testing.T) {
 			next := drill(t)
 			upgradeAndDowngrade(t, clitest.BuildRelease(t, commit), next, level)

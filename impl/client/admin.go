@@ -45,12 +45,18 @@ func (c *Client) SetPermissions(
 }
 
 // ChangePassword replaces a user's password. Current is that user's password, also if an
-// administrator asks. A client that changes its own password must be opened again afterwards.
+// administrator asks. A client that changes its own password uses the new one from then on.
+// Other clients of that user need [Client.SetCredentials].
 func (c *Client) ChangePassword(
 	ctx context.Context, user protocol.Identifier, current, next string,
 ) error {
-	return c.change(ctx, protocol.CodeChangePassword,
+	err := c.change(ctx, protocol.CodeChangePassword,
 		&protocol.ChangePassword{User: user, Current: current, New: next})
+	name, id := c.credentials.owner()
+	if err == nil && name != "" && (user == protocol.Named(name) || user == protocol.ID(id)) {
+		return c.credentials.set(name, next, "")
+	}
+	return err
 }
 
 // Tokens lists the access tokens of the client's own user.

@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
+	"math/rand/v2"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -18,9 +20,9 @@ import (
 // it learns the cluster's nodes, keeps a connection to each node that it needs, and follows
 // failovers.
 
-// Client is a connection to a cluster. It has one link for the metadata, and one to each node that
-// is the primary of a partition in use. Its methods are safe for concurrent use. Concurrent sends
-// share requests and connections, and other requests run one at a time.
+// Client is a connection to a cluster. It has one connection for the metadata and consumer groups,
+// and one to each node that is the primary of a partition in use. Its methods are safe for
+// concurrent use. The context of a call ends only that call, and never a connection.
 //
 // An error from a method wraps an [*Error]. Use errors.Is(err, [ErrUnknown]) to learn whether the
 // request may have taken effect.
@@ -33,13 +35,26 @@ type Client struct {
 	// closing ends when Close calls endWaits.
 	closing  context.Context //nolint:containedctx // It is the client's lifetime.
 	endWaits context.CancelFunc
+	// credentials are those for the next login.
+	credentials credentials
+	// calls counts the requests whose callers still wait.
+	calls sync.WaitGroup
+	// waiter does their waiting.
+	waiter lazy.Waiter
+	// requests holds unused values of pipedRequest.
+	requests sync.Pool
 
 	mu     sync.Mutex
 	closed bool
-	links  map[string]*link
-	// idleWaitLinks are the connections for [Client.Wait] that are not in use.
-	idleWaitLinks []*link
-	routes        map[route]routed
+	// connections has all that are open.
+	connections map[*connection]bool
+	// pipes has the pipe to each node that has had a partition's request.
+	pipes map[string]*pipe
+	// idleWaitPipes are the pipes for [Client.Wait] that are not in use.
+	idleWaitPipes []*pipe
+	// presence has the consumer groups that the client has joined.
+	presence presence
+	routes   map[route]routed
 	// checksRoute reports that the check of a route is in flight.
 	checksRoute bool
 	roster      protocol.Roster
@@ -62,16 +77,16 @@ func Open(ctx context.Context, options Options) (*Client, error) {
 		return nil, err
 	}
 	c := &Client{
-		options: options, links: map[string]*link{}, routes: map[route]routed{},
+		options: options, pipes: map[string]*pipe{}, routes: map[route]routed{},
 		senders: map[senderKey]*sender.Sender{}, opened: time.Now(),
+		connections: map[*connection]bool{},
+		presence:    presence{groups: map[protocol.GroupRef]bool{}},
 	}
-	main, err := newLink(&c.options, append([]string(nil), options.Addresses...), false)
-	if err != nil {
-		return nil, err
+	if err := c.credentials.set(options.User, options.Password, options.Token); err != nil {
+		return nil, fmt.Errorf("open client: %w", err)
 	}
 	c.closing, c.endWaits = context.WithCancel(context.WithoutCancel(ctx))
-	main.seek, main.nodes = c.seekMetadata, c.candidates
-	c.main = main
+	c.main = &link{client: c, turn: tokens(1), session: options.session()}
 	if _, err := c.Roster(ctx); err != nil {
 		c.Close()
 		var login *LoginError
@@ -83,22 +98,56 @@ func Open(ctx context.Context, options Options) (*Client, error) {
 	return c, nil
 }
 
-// Close closes the connections. It waits for requests in flight, except that a [Client.Wait]
-// returns at once. The sessions stay in the cluster until they are evicted; see [Client.Logout].
+// Close closes the connections. It first waits for the replies to requests in flight, except that a
+// [Client.Wait] returns at once. No request is sent again, so one whose reply does not come has an
+// unknown outcome. The sessions stay in the cluster until they are evicted; see [Client.Logout].
 func (c *Client) Close() {
 	c.mu.Lock()
 	c.closed = true
 	c.endWaits()
-	all := append([]*link{c.main}, c.idleWaitLinks...)
-	for _, l := range c.links {
-		all = append(all, l)
-	}
+	open := slices.Collect(maps.Keys(c.connections))
 	c.mu.Unlock()
-	for _, l := range all {
-		_ = l.slots.Acquire(context.Background(), pipeDepth) // Only a context can make it fail.
-		l.close()
-		l.session.Disconnected()
-		l.slots.Release(pipeDepth)
+	c.calls.Wait()
+	for _, conn := range open {
+		conn.fail(errClosed)
+	}
+}
+
+// beginCall adds one to calls, or reports false if the client is closed.
+func (c *Client) beginCall() bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if !c.closed {
+		c.calls.Add(1)
+	}
+	return !c.closed
+}
+
+// track lets Close find a new connection, or reports false if the client is closed.
+func (c *Client) track(conn *connection) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if !c.closed {
+		c.connections[conn] = true
+	}
+	return !c.closed
+}
+
+func (c *Client) untrack(conn *connection) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	delete(c.connections, conn)
+}
+
+// pause sleeps for a random time between d/2 and 3d/2, or until the context or the client ends.
+func (c *Client) pause(ctx context.Context, d time.Duration) {
+	if d <= 0 {
+		return
+	}
+	select {
+	case <-time.After(d/2 + rand.N(d)):
+	case <-ctx.Done():
+	case <-c.closing.Done():
 	}
 }
 
@@ -124,12 +173,6 @@ func (c *Client) metadata(
 	}
 	ctx, cancel := c.withDefaultTimeout(ctx)
 	defer cancel()
-	c.mu.Lock()
-	closed := c.closed
-	c.mu.Unlock()
-	if closed {
-		return false, Outcome{Verdict: Failed, Code: code, Cause: errClosed}.Err()
-	}
 	return decodeReply(c.doOnMain(ctx, r), reply)
 }
 
@@ -140,16 +183,6 @@ func (c *Client) doOnMain(ctx context.Context, r Request) Outcome {
 		c.refreshRoster(ctx, c.main.do)
 	}
 	return outcome
-}
-
-// primaryOf returns the address of the metadata's primary, or "" if the roster has no healthy one.
-func primaryOf(roster protocol.Roster) string {
-	for _, m := range roster.Members {
-		if m.Role == protocol.RolePrimary && m.Health == protocol.Healthy && m.TCP != 0 {
-			return hostPort(m.Address, m.TCP)
-		}
-	}
-	return ""
 }
 
 func request(code protocol.Code, body protocol.Body) (Request, error) {
@@ -177,35 +210,6 @@ func decodeReply(outcome Outcome, reply protocol.Body) (found bool, err error) {
 			outcome.Code, err)
 	}
 	return true, nil
-}
-
-// seekMetadata chooses another node after the current one has refused a request. It asks that node
-// for the roster, and prefers the metadata group's primary. It returns "" to stay.
-func (c *Client) seekMetadata(ctx context.Context, l *link) string {
-	payload, ok := l.ask(ctx, Request{Code: protocol.CodeClusterMetadata})
-	var roster protocol.Roster
-	if !ok || protocol.Decode(payload, &roster) != nil {
-		return ""
-	}
-	c.rememberRoster(roster)
-	if primary := primaryOf(roster); primary != "" {
-		return primary
-	}
-	var healthy, lost []string
-	for _, m := range roster.Members {
-		if m.TCP != 0 && m.Health == protocol.Healthy {
-			healthy = append(healthy, hostPort(m.Address, m.TCP))
-		} else if m.TCP != 0 {
-			lost = append(lost, hostPort(m.Address, m.TCP))
-		}
-	}
-	switch {
-	case slices.Contains(lost, l.address) && len(healthy) > 0: // The node's own disk hangs.
-		return healthy[l.moves%len(healthy)]
-	case 2*len(lost) > len(roster.Members): // The node cannot get a primary, so try one of the rest.
-		return lost[l.moves%len(lost)]
-	}
-	return ""
 }
 
 // Logout ends the client's metadata session, and closes the client.

@@ -230,7 +230,7 @@ func TestDeadlinesEndRequests(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 	defer cancel()
 	_, err := c.CreateStream(ctx, "late")
-	require.ErrorIs(t, err, client.ErrUnknown, "the connection broke with it")
+	require.ErrorIs(t, err, context.DeadlineExceeded)
 	_, err = c.CreateStream(ctx, "later")
 	require.ErrorIs(t, err, context.DeadlineExceeded)
 	require.NotErrorIs(t, err, client.ErrUnknown)

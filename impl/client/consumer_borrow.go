@@ -3,6 +3,8 @@ package client
 import (
 	"context"
 	"sync"
+
+	"github.com/viewstamp/viewstamp/internal/util/buffers"
 )
 
 // The messages of a poll point into its reply, and the application may keep them. Each reply
@@ -11,15 +13,15 @@ import (
 
 // pollMemory holds the reply to a poll, and its decoded messages. The zero value allocates both.
 type pollMemory struct {
-	frame    []byte
+	reply    rawReply
 	messages []Message
 }
 
 // lendable is shared by all consumers, so that an idle consumer holds no memory.
 var lendable = sync.Pool{New: func() any { return new(pollMemory) }}
 
-// Borrow is [Consumer.Poll] without new memory for each reply. It passes the messages to use, also
-// if there are none, and returns the error of the poll or of use. The position advances before
+// Borrow is [Consumer.Poll] without new memory for each large reply. It passes the messages to use,
+// also if there are none, and returns the error of the poll or of use. The position advances before
 // use is called, so use may call Commit. An error of use does not move the position back.
 //
 // The slice, the payloads and the user headers are valid only until use returns. A later poll of
@@ -27,6 +29,10 @@ var lendable = sync.Pool{New: func() any { return new(pollMemory) }}
 func (c *Consumer) Borrow(ctx context.Context, use func([]Message) error) error {
 	memory := lendable.Get().(*pollMemory) //nolint:forcetypeassert // The pool has no other type.
 	defer lendable.Put(memory)
+	defer func() {
+		buffers.Put(memory.reply.frame)
+		memory.reply = rawReply{}
+	}()
 	messages, err := c.poll(ctx, memory)
 	if err != nil {
 		return err

@@ -13,7 +13,7 @@ import (
 // dialLimit is the timeout of the default dialer.
 const dialLimit = 2 * time.Second
 
-// connect opens the connection of a link. It gives up early on a node that loses a race.
+// connect opens a socket. It gives up early on a node that loses a race.
 func (o *Options) connect(ctx context.Context, address string) (net.Conn, error) {
 	// After a success, attempt ends only with ctx, because a dialer may tie the connection to it.
 	attempt, cancel := context.WithCancel(ctx)

@@ -4,7 +4,6 @@ import (
 	"time"
 
 	"github.com/viewstamp/viewstamp/impl/protocol"
-	"github.com/viewstamp/viewstamp/internal/runtime/members"
 )
 
 // Every node forwards requests, so a route still works after its primary has moved. It then costs
@@ -65,7 +64,7 @@ func (c *Client) followPrimary(at route, from string) {
 		return
 	}
 	o, primary := &c.options, hostPort(found.Address, found.TCP)
-	if primary == from || o.selector.Avoids(primary) || o.loginRefused.Load() {
+	if primary == from || o.selector.Avoids(primary) || c.credentials.areRefused() {
 		return
 	}
 	if !c.servesAt(primary) {
@@ -82,12 +81,7 @@ func (c *Client) followPrimary(at route, from string) {
 // servesAt reports whether the client can log in at a node, and that node reports good health. The
 // route must not move before the login: if the password has changed, only old sessions still work.
 func (c *Client) servesAt(address string) bool {
-	l, err := c.link(address)
-	if err != nil {
-		return false
-	}
-	ping := Request{Code: protocol.CodePing, Body: []byte(members.HealthPing)}
-	return l.do(c.closing, ping).Verdict == Succeeded
+	return c.pipe(address).do(c.closing, c.options.healthPing()).Verdict == Succeeded
 }
 
 func (at route) findPrimary() *protocol.FindPrimary {

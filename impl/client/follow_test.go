@@ -51,7 +51,9 @@ func TestARouteDoesNotReturnToANodeThatHasFailed(t *testing.T) {
 				return nil, syscall.ECONNREFUSED
 			}
 		},
-		"a changed password": func(c *Client, _ string) { c.options.Password = "outdated" },
+		"a changed password": func(c *Client, _ string) {
+			require.NoError(t, c.credentials.set(clienttest.User, "outdated", ""))
+		},
 	} {
 		c, outdated, primary := withOutdatedRoute(t)
 		fail(c, primary)
@@ -88,8 +90,8 @@ func TestACheckDoesNotUndoANewerRoute(t *testing.T) {
 func TestOnlyOneRouteIsCheckedAtATime(t *testing.T) {
 	t.Parallel()
 	c, outdated, _ := withOutdatedRoute(t)
-	require.NoError(t, c.main.slots.Acquire(t.Context(), pipeDepth)) // The first check cannot end.
-	defer c.main.slots.Release(pipeDepth)
+	<-c.main.turn // The first check cannot end.
+	defer func() { c.main.turn <- struct{}{} }()
 	begun := 0
 	for partition := range uint32(100) {
 		at := route{followed.stream, followed.topic, partition}

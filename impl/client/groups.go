@@ -44,14 +44,19 @@ func (c *Client) Group(ctx context.Context, group protocol.GroupRef, level Level
 	return reply, found, err
 }
 
-// JoinGroup makes the client a member. It stays one until it leaves, logs out, or is disconnected
-// for longer than the nodes allow.
+// JoinGroup makes the client a member. It stays one until it leaves, logs out, or reaches no node
+// for longer than the nodes allow. The client keeps a member's connection alive by itself.
 func (c *Client) JoinGroup(ctx context.Context, group protocol.GroupRef) error {
-	return c.change(ctx, protocol.CodeJoinGroup, &group)
+	err := c.change(ctx, protocol.CodeJoinGroup, &group)
+	if verdictOf(err) != Failed {
+		c.noteMembership(group, true)
+	}
+	return err
 }
 
 // LeaveGroup ends the membership.
 func (c *Client) LeaveGroup(ctx context.Context, group protocol.GroupRef) error {
+	c.noteMembership(group, false)
 	return c.change(ctx, protocol.CodeLeaveGroup, &group)
 }
 

@@ -116,7 +116,7 @@ func (c *Client) poll(
 	if err != nil {
 		return Polled{}, err
 	}
-	r.reply = &memory.frame
+	r.reply = &memory.reply
 	return c.options.Recorder.poll(of.Partition, from, count, level, func() (Polled, error) {
 		return readPoll(c.consume(ctx, of, consumer, r), memory)
 	})

@@ -9,24 +9,22 @@ import (
 	"fmt"
 	"net"
 	"sync"
-	"sync/atomic"
 	"time"
 
-	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/broker/selector"
 )
 
 // A client cannot tell a slow node from a dead one, so timeouts decide when it tries another node.
-// This file has those settings with their defaults, and derives the connection, the login and the
-// session from the options.
+// This file has those settings with their defaults, and derives a session
+// from the options.
 
 // Options configures a client. Addresses and the credentials are required. Any other zero field
 // means its default.
 type Options struct {
 	// Addresses are host:port of any of the nodes; the others are learned from them.
 	Addresses []string
-	// User with Password, or Token.
+	// User with Password, or Token. [Client.SetCredentials] replaces them later.
 	User, Password, Token string
 	// TLS is used for every connection if it is set. ServerName defaults to the host.
 	TLS *tls.Config
@@ -52,8 +50,6 @@ type Options struct {
 
 	// selector decides when a request leaves its node, and remembers which nodes to avoid.
 	selector *selector.Selector
-	// loginRefused reports that the cluster has refused the last login, as after a change of password.
-	loginRefused *atomic.Bool
 	// nodes has the addresses of the roster as its keys.
 	nodes *sync.Map
 	// cluster is the cluster whose nodes the client uses.
@@ -78,7 +74,7 @@ func (o *Options) withDefaults() error {
 	orElse(&o.PauseMax, 500*time.Millisecond)
 	orElse(&o.Patience, 2*time.Second)
 	o.selector = selector.New(environment{o}, o.probeDelay())
-	o.nodes, o.loginRefused = &sync.Map{}, &atomic.Bool{}
+	o.nodes = &sync.Map{}
 	o.cluster = &clusterIdentity{}
 	if o.Dial == nil {
 		o.Dial = o.dial
@@ -92,28 +88,9 @@ func orElse(d *time.Duration, byDefault time.Duration) {
 	}
 }
 
-// login returns the body of a Register.
-func (o *Options) login() ([]byte, error) {
-	version := protocol.Version{
-		Protocol: protocol.ProtocolVersion, Library: "viewstamp-go", Release: "1",
-	}
-	if o.Token != "" {
-		return protocol.Encode(&protocol.LoginWithToken{Version: version, Token: o.Token})
-	}
-	return protocol.Encode(&protocol.Login{
-		Version: version, User: o.User, Password: o.Password,
-	})
-}
-
-// session returns a session with a new random client ID.
-func (o *Options) session() (*Session, error) {
-	login, err := o.login()
-	if err != nil {
-		return nil, fmt.Errorf("open client: %w", err)
-	}
-	return NewSession(SessionConfig{
-		Client: wire.ClientID(random128()), Login: login, Unnumbered: o.Unnumbered,
-	}), nil
+// session returns a session with a new random client ID. Each login gives it the credentials.
+func (o *Options) session() *Session {
+	return NewSession(SessionConfig{Client: wire.ClientID(random128()), Unnumbered: o.Unnumbered})
 }
 
 // random128 returns a random number that is not zero.

@@ -7,7 +7,6 @@ import (
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/broker/selector"
-	"github.com/viewstamp/viewstamp/internal/runtime/members"
 )
 
 // A ping uses a connection of its own, and needs no login. It therefore tests a node and the path
@@ -36,10 +35,7 @@ func (o *Options) reportsHealth(ctx context.Context, address string) bool {
 	_ = conn.SetDeadline(deadline) // If this fails, so does the read.
 	request := wire.Request{
 		Client: wire.ClientID(random128()), Operation: wire.OperationNonReplicated,
-		Code: uint32(protocol.CodePing),
-	}
-	if !o.Unnumbered { // Apache Iggy's ping has no body.
-		request.Body = []byte(members.HealthPing)
+		Code: uint32(protocol.CodePing), Body: o.healthPing().Body,
 	}
 	_, _ = conn.Write(wire.AppendClientRequest(nil, &request)) // If it fails, so does the read.
 	frame, err := readFrame(conn)

@@ -1,202 +1,176 @@
 package client
 
 import (
-	"bufio"
 	"cmp"
 	"context"
-	"errors"
-	"fmt"
-	"maps"
-	"net"
-	"os"
-	"slices"
 	"sync"
-	"time"
+	"sync/atomic"
 
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/wire"
-	"github.com/viewstamp/viewstamp/internal/runtime/members"
-	"github.com/viewstamp/viewstamp/internal/util/lazy"
 )
 
-// With one request at a time, a connection carries one send for each round trip. Numbered sends are
-// safe to repeat, so they can share the connection and be matched to their replies by number.
+// The requests of partitions need nothing of a session but its login. They can therefore share a
+// connection, and be matched to their replies by number. A pipe makes one attempt at such a
+// request. route.go decides whether and where to try again.
 
-// pipeDepth is the number of sends that may be in flight on one connection.
-const pipeDepth = 64
-
-// pipe lets numbered sends share a link's connection. A numbered send is appended once however
-// often it is repeated, so any trouble may simply break the connection for all of them.
-//
-// No goroutine belongs to the pipe. One of the waiting senders reads replies for all, until its own
-// arrives.
+// pipe is the client's way to one node. Any goroutine may call its methods.
 type pipe struct {
-	conn    net.Conn
-	reader  *bufio.Reader
-	reading chan struct{} // Holds a token while a sender reads.
+	// client owns the pipe.
+	client *Client
+	// address is the node's.
+	address string
+	// session logs in on each connection. Only the goroutine that opens one uses it.
+	session *Session
+	// sequence is the number of the last request.
+	sequence atomic.Uint64
 
-	writing sync.Mutex // Guards writes, and the request numbers of the link's session.
-
-	mu      sync.Mutex
-	waiting map[wire.RequestNumber]chan wire.FromNode
-	broken  error
-	heard   time.Time // When the last frame arrived.
+	// mu guards last.
+	mu sync.Mutex
+	// last is the latest attempt to connect, or nil.
+	last *opening
 }
 
-func newPipe(conn net.Conn, reader *bufio.Reader) *pipe {
-	return &pipe{
-		conn: conn, reader: reader, reading: make(chan struct{}, 1),
-		waiting: map[wire.RequestNumber]chan wire.FromNode{},
-	}
+// opening is one attempt to connect and log in. It goes on if its callers give up.
+type opening struct {
+	// done is closed once the other fields are set.
+	done chan struct{}
+	// conn is nil if the attempt has failed.
+	conn *connection
+	// session is the state after the login. Each request works on a copy of it.
+	session Session
+	// failure says why the attempt has failed.
+	failure Outcome
 }
 
-// share is [link.do] without holding up other requests, unless the link must log in first.
-func (l *link) share(ctx context.Context, r Request) Outcome {
-	if r.Code == protocol.CodeClusterMetadata {
-		r.Body = []byte(members.UnorderedRoster)
-	}
-	if outcome, tried := l.pipeline(ctx, r); tried {
-		return outcome
-	}
-	return l.do(ctx, r)
+// pipedRequest is the memory of one attempt. The client reuses it.
+type pipedRequest struct {
+	exchange
+	// own is a copy of the session. It follows this one request, so that the usual rules decide the
+	// outcome.
+	own Session
 }
 
-// pipeline is [link.do] for a repeatable request that runs concurrently with others. It makes one
-// attempt. If the link is not logged in, it sends nothing and returns false.
-func (l *link) pipeline(ctx context.Context, r Request) (Outcome, bool) {
-	if ctx.Err() != nil || !l.slots.TryAcquire(1) && l.slots.Acquire(ctx, 1) != nil {
-		return Outcome{}, false
-	}
-	defer l.slots.Release(1)
-	p := l.pipe
-	if l.conn == nil || !l.session.Ready() || p.fail(nil) != nil {
-		return Outcome{}, false
-	}
-	defer l.guard(ctx)()
-	reply := make(chan wire.FromNode, 1)
-
-	// A copy of the session follows this one request, so that the usual rules decide its outcome.
-	p.writing.Lock()
-	session := *l.session
-	l.session.sequence++
-	buffer := bodies.Get().(*[]byte)
-	session.buffer = (*buffer)[:0]
-	out := session.Submit(r)
-	if out.Send != nil {
-		p.mu.Lock()
-		p.waiting[session.sequence] = reply
-		p.mu.Unlock()
-		_, err := p.conn.Write(out.Send)
-		_, *buffer = p.fail(err), out.Send
-	}
-	bodies.Put(buffer)
-	p.writing.Unlock()
-
-	if out.Done == nil {
-		if from, arrived := p.await(reply); arrived {
-			out = session.receive(from)
-		}
-	}
-	if out.Done == nil && !out.Drop {
-		out = session.GiveUp()
-	}
-	if out.Drop {
-		_ = p.fail(cmp.Or(context.Cause(ctx), errDropped))
-	}
-	outcome := cmp.Or(out.Done, session.GiveUp().Done)
-	unexplained := outcome.Status == 0 && outcome.Eviction == 0 && outcome.Cause == nil
-	if outcome.Verdict != Succeeded && unexplained {
-		outcome.Cause = fmt.Errorf("node %s: %w", l.address, p.fail(errDropped))
-	}
-	return *outcome, true
+func (c *Client) newPipe(address string) *pipe {
+	return &pipe{client: c, address: address, session: c.options.session()}
 }
 
-// guard breaks the pipe if the context ends or the node is silent, until stop has returned. It
-// takes a single timer unless the request is slow.
-func (l *link) guard(ctx context.Context) (stop func()) {
-	p, began, stopped := l.pipe, time.Now(), make(chan struct{})
-	deadline, _ := ctx.Deadline()
-	timer := time.AfterFunc(min(lazy.Grace, l.options.Silence, deadline.Sub(began)), func() {
-		defer l.options.selector.Watch(l.address, !l.options.Unnumbered, func() { interrupt(p.conn) })()
-		for err := error(nil); p.fail(err) == nil; {
-			p.mu.Lock()
-			left := l.options.Silence - min(time.Since(began), time.Since(p.heard))
-			p.mu.Unlock()
-			select {
-			case <-stopped:
-				return
-			case <-ctx.Done():
-				err = context.Cause(ctx)
-			case <-time.After(left):
-				if left <= 0 {
-					err = os.ErrDeadlineExceeded
-				}
-			}
-		}
-		<-stopped
-	})
-	return func() {
-		if !timer.Stop() {
-			stopped <- struct{}{}
-		}
-	}
-}
-
-var errDropped = errors.New("the node ended the session or sent an invalid reply")
-
-// fail closes the connection unless err is nil. It returns the first error that did so.
-func (p *pipe) fail(err error) error {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if err != nil && p.broken == nil {
-		p.broken = err
-		_ = p.conn.Close() // It ends every read and write.
-	}
-	return p.broken
-}
-
-// await returns a request's reply, or reports false once the pipe is broken.
-func (p *pipe) await(reply chan wire.FromNode) (wire.FromNode, bool) {
+// isOver reports whether the attempt has failed, or its connection has ended.
+func (o *opening) isOver() bool {
 	select {
-	case from := <-reply:
-		return from, true
-	case p.reading <- struct{}{}:
-		defer func() { <-p.reading }()
+	case <-o.done:
+		return o.conn == nil || o.conn.err() != nil
+	default:
+		return false
 	}
-	for len(reply) == 0 {
-		frame, err := readFrame(p.reader)
-		if err == nil {
-			err = p.deliver(frame)
-		}
-		if p.fail(err) != nil && len(reply) == 0 {
-			return wire.FromNode{}, false
-		}
-	}
-	return <-reply, true
 }
 
-// deliver hands a frame to the sender that waits for it, and ignores a duplicate. An eviction names
-// no request, so it is an answer only if a single request is in flight.
-func (p *pipe) deliver(frame []byte) error {
-	from, err := wire.DecodeFromNode(frame)
-	if err != nil {
-		return err
-	}
+// needsLogin reports whether the next request would start a login.
+func (p *pipe) needsLogin() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.heard = time.Now()
-	var number wire.RequestNumber
-	switch {
-	case from.Reply != nil:
-		number = from.Reply.Number
-	case len(p.waiting) == 1:
-		number = slices.Collect(maps.Keys(p.waiting))[0]
+	return p.last == nil || p.last.isOver()
+}
+
+// open returns the present connection, or the attempt to get one.
+func (p *pipe) open() *opening {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.last == nil || p.last.isOver() {
+		p.last = &opening{done: make(chan struct{})}
+		go p.logIn(p.last)
+	}
+	return p.last
+}
+
+func (p *pipe) logIn(o *opening) {
+	defer close(o.done)
+	conn, out, err := p.client.logIn(p.address, p.session)
+	if out.LoggedIn != nil {
+		o.conn, o.session = conn, *p.session
+		return
+	}
+	if conn != nil {
+		conn.fail(errDropped)
+	}
+	switch refused := out.LoginFailed; {
+	case refused != nil:
+		o.failure = Outcome{Status: refused.Status, Eviction: refused.Eviction, Cause: refused}
+	case out.Pause.Open():
+		o.failure.Status = out.Pause
 	default:
-		return fmt.Errorf("the node ended the session: %s", from.Eviction.Reason)
+		o.failure.Cause = cmp.Or(err, errDropped)
 	}
-	if reply := p.waiting[number]; reply != nil {
-		delete(p.waiting, number)
-		reply <- from
+}
+
+// do makes one attempt at a request. It returns at the latest when the context ends.
+func (p *pipe) do(ctx context.Context, r Request) Outcome {
+	if ctx.Err() != nil {
+		return r.failed(context.Cause(ctx))
 	}
-	return nil
+	o := p.open()
+	if !p.client.waiter.Wait(ctx, o.done) {
+		return r.failed(context.Cause(ctx))
+	}
+	if o.conn == nil {
+		failure := o.failure
+		failure.Verdict, failure.Code = Failed, r.Code
+		return failure
+	}
+	if r.flight != nil && o.conn.needsProbe(ctx) {
+		p.client.noteRoster(p.attempt(ctx, o, p.client.rosterQuery()))
+	}
+	return p.attempt(ctx, o, r)
+}
+
+func (p *pipe) attempt(ctx context.Context, o *opening, r Request) Outcome {
+	conn := o.conn
+	if ctx.Err() != nil || !p.client.waiter.Wait(ctx, conn.slots) {
+		return r.failed(context.Cause(ctx))
+	}
+	x := p.newRequest(o, r)
+	out := x.own.Submit(r)
+	if out.Done != nil {
+		conn.slots <- struct{}{}
+		return *out.Done
+	}
+	err := conn.roundTrip(ctx, &x.exchange, out.Send)
+	if x.abandoned {
+		if r.Code == protocol.CodeWait { // Nothing else would end it at the node.
+			conn.fail(err)
+		}
+		return r.conclude(r.failed(err))
+	}
+	defer p.client.requests.Put(x)
+	if err == nil {
+		out = x.deliver()
+	}
+	x.from, x.frame = wire.FromNode{}, nil // The pool must not keep a large reply alive.
+	if out.Drop {
+		conn.fail(errDropped)
+		err = conn.err()
+	}
+	if out.Done == nil {
+		out = x.own.GiveUp()
+	}
+	outcome := *out.Done
+	if outcome.Verdict == Failed && !x.sent.IsZero() {
+		r.flight.Refused()
+	}
+	if !outcome.hasReason() && outcome.Cause == nil {
+		outcome.Cause = err
+	}
+	return outcome
+}
+
+func (p *pipe) newRequest(o *opening, r Request) *pipedRequest {
+	x, reused := p.client.requests.Get().(*pipedRequest)
+	if !reused {
+		x = &pipedRequest{exchange: exchange{ended: make(chan struct{}, 1)}}
+	}
+	buffer := frames.Get().(*[]byte)
+	x.exchange = exchange{session: &x.own, flight: r.flight, buffer: buffer, ended: x.ended}
+	x.own = o.session
+	x.own.buffer, x.own.sequence = (*buffer)[:0], wire.RequestNumber(p.sequence.Add(1)-1)
+	return x
 }

@@ -8,12 +8,13 @@ import (
 	"time"
 
 	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/internal/runtime/members"
 )
 
 // The roster lists the cluster's nodes and their addresses. Fetching it only after a failure is not
 // enough: if all nodes are replaced and the client's node leaves last, every known address is dead
 // by the first failure. An active client therefore refreshes the roster periodically. An idle
-// client sends nothing.
+// client sends nothing, unless it is a member of a consumer group.
 
 // rosterLife is how long an active client keeps a roster. It must be shorter than the 5 s for which
 // a leaving node still serves.
@@ -35,11 +36,25 @@ func (c *Client) refreshRoster(ctx context.Context, do func(context.Context, Req
 	if int64(now) < due || !c.rosterDue.CompareAndSwap(due, int64(now+rosterLife)) {
 		return
 	}
-	var roster protocol.Roster
-	outcome := do(ctx, Request{Code: protocol.CodeClusterMetadata})
-	if found, err := decodeReply(outcome, &roster); found && err == nil {
-		c.rememberRoster(roster)
+	c.noteRoster(do(ctx, c.rosterQuery()))
+}
+
+// rosterQuery returns a request for the roster that holds up no send on its connection.
+func (c *Client) rosterQuery() Request {
+	if c.options.Unnumbered {
+		return Request{Code: protocol.CodeClusterMetadata}
 	}
+	return Request{Code: protocol.CodeClusterMetadata, Body: []byte(members.UnorderedRoster)}
+}
+
+// noteRoster remembers and returns the roster in a reply. It is empty if the query has failed.
+func (c *Client) noteRoster(outcome Outcome) protocol.Roster {
+	var roster protocol.Roster
+	if found, err := decodeReply(outcome, &roster); !found || err != nil {
+		return protocol.Roster{}
+	}
+	c.rememberRoster(roster)
+	return roster
 }
 
 func (c *Client) rememberRoster(roster protocol.Roster) {

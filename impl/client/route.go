@@ -1,6 +1,7 @@
 package client
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -18,48 +19,44 @@ import (
 func (c *Client) partition(ctx context.Context, at route, r Request) Outcome {
 	ctx, cancel := c.withDefaultTimeout(ctx)
 	defer cancel()
-	uncertain, lastStatus := false, protocol.StatusOK
+	return c.deliver(ctx, at, r)
+}
+
+// deliver is [Client.partition] without the default timeout.
+func (c *Client) deliver(ctx context.Context, at route, r Request) Outcome {
+	if !c.beginCall() {
+		return r.failed(errClosed)
+	}
+	defer c.calls.Done()
+	r.track()
 	var last outage
+	var lastStatus protocol.Status
 	for tries := 0; ; tries++ {
 		address := c.address(ctx, at, tries, last.address)
-		l, err := c.link(address)
-		if err != nil {
-			return Outcome{Verdict: Failed, Code: r.Code, Cause: err}
-		}
-		began := time.Now()
-		do := l.do
-		if r.Code == protocol.CodeSendNumbered {
-			do = l.share
-		}
-		outcome := do(ctx, r)
+		p, began := c.pipe(address), time.Now()
+		outcome := p.do(ctx, r)
 		if outcome.Verdict == Succeeded {
-			c.refreshRoster(ctx, do)
+			c.refreshRoster(ctx, p.do)
 			return outcome
 		}
-		repeatable := outcome.Verdict == Unknown && r.Repeat
-		uncertain = uncertain || outcome.Verdict == Unknown
-		var login *LoginError
-		loginRefused := errors.As(outcome.Cause, &login)
-		mayRetry := repeatable || retryable(outcome)
-		if ctx.Err() != nil || loginRefused || !mayRetry {
-			if uncertain {
-				outcome.Verdict = Unknown // An earlier copy may have been executed.
+		lastStatus = cmp.Or(outcome.Status, lastStatus)
+		again := retryable(outcome) || outcome.Verdict == Unknown && r.Repeat
+		if again && ctx.Err() == nil { // A caller's impatience says nothing about the node.
+			last.note(address, began, outcome)
+			if !last.since.IsZero() && time.Since(last.since) > c.options.Patience {
+				// The node may answer pings, but the request does not get through.
+				c.options.selector.NoteFailure(address)
 			}
-			if outcome.Status == 0 && outcome.Eviction == 0 {
+			c.forget(at)
+			c.pause(ctx, c.options.Pause)
+		}
+		if stopped := c.stopCause(ctx); stopped != nil || !again {
+			if !outcome.hasReason() {
 				outcome.Status = lastStatus // Why earlier attempts failed, such as a full disk.
 			}
-			return outcome
+			outcome.addCause(stopped)
+			return r.conclude(outcome)
 		}
-		if outcome.Status != 0 {
-			lastStatus = outcome.Status
-		}
-		last.note(address, began, outcome)
-		if !last.since.IsZero() && time.Since(last.since) > c.options.Patience {
-			// The node may answer pings, but the request does not get through.
-			c.options.selector.NoteFailure(address)
-		}
-		c.forget(at)
-		l.wait(ctx, c.options.Pause)
 	}
 }
 
@@ -72,7 +69,7 @@ type outage struct {
 
 func (o *outage) note(address string, began time.Time, outcome Outcome) {
 	switch {
-	case outcome.Status != 0 || outcome.Eviction != 0:
+	case outcome.hasReason():
 		*o = outage{address: address}
 	case address != o.address || o.since.IsZero():
 		*o = outage{address, began}
@@ -82,29 +79,24 @@ func (o *outage) note(address string, began time.Time, outcome Outcome) {
 // retryable reports whether a request failed without effect, for a reason that another node or a
 // later attempt may not have.
 func retryable(o Outcome) bool {
-	noAnswer := o.Status == 0 && o.Eviction == 0
 	sessionLost := o.Status == protocol.StatusUnauthenticated ||
-		o.Status == protocol.StatusInvalidSession
-	transient := o.Status.Open() || noAnswer || sessionLost
-	return o.Verdict == Failed && transient && !errors.Is(o.Cause, errTooLarge)
+		o.Status == protocol.StatusInvalidSession || o.Status == protocol.StatusStaleClient
+	transient := o.Status.Open() || !o.hasReason() || sessionLost
+	final := errors.Is(o.Cause, errTooLarge) || errors.Is(o.Cause, errWithdrawn) ||
+		errors.As(o.Cause, new(*LoginError))
+	return o.Verdict == Failed && transient && !final
 }
 
-// link returns the link to a node, and creates it if necessary.
-func (c *Client) link(address string) (*link, error) {
+// pipe returns the pipe to a node, and creates it if necessary.
+func (c *Client) pipe(address string) *pipe {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.closed {
-		return nil, errClosed
+	p := c.pipes[address]
+	if p == nil {
+		p = c.newPipe(address)
+		c.pipes[address] = p
 	}
-	if l := c.links[address]; l != nil {
-		return l, nil
-	}
-	l, err := newLink(&c.options, []string{address}, true)
-	if err != nil {
-		return nil, err
-	}
-	c.links[address] = l
-	return l, nil
+	return p
 }
 
 // address returns the node for a partition's request, and remembers it. failed is the node of the

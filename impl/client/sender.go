@@ -3,7 +3,6 @@ package client
 import (
 	"context"
 	"runtime"
-	"sync"
 	"time"
 
 	"github.com/viewstamp/viewstamp/impl/batch"
@@ -11,7 +10,6 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/broker/sender"
 	"github.com/viewstamp/viewstamp/internal/util/combine"
-	"github.com/viewstamp/viewstamp/internal/util/lazy"
 )
 
 // Package sender combines and numbers the sends to a partition, but does no I/O. This file gives it
@@ -24,10 +22,6 @@ type senderKey struct {
 	// repeat is their argument of [Client.Send].
 	repeat bool
 }
-
-// sharedTimeout stands for no deadline. A shared request ends when its last caller gives up, so
-// Options.Timeout must not end it before a caller with a later deadline does.
-const sharedTimeout = 100 * 365 * 24 * time.Hour
 
 // sender returns the sender of a partition, and creates it if necessary.
 func (c *Client) sender(to Partition, repeat bool) *sender.Sender {
@@ -50,35 +44,32 @@ func (c *Client) newSender(at route, repeat bool) *sender.Sender {
 			return c.doForSender(ctx, at, r)
 		},
 		NewProducer: func() wire.ClientID { return wire.ClientID(random128()) },
+		Background:  c.inBackground,
 		Environment: combine.Environment{
-			Now:   func() uint64 { return uint64(time.Since(c.opened).Microseconds()) },
-			Wait:  awaitSignal,
+			Now: func() uint64 { return uint64(time.Since(c.opened).Microseconds()) },
+			Wait: func(ctx context.Context, signal <-chan struct{}, _ time.Duration) bool {
+				return c.waiter.Wait(ctx, signal)
+			},
 			Go:    func(f func()) { go f() },
 			Yield: runtime.Gosched,
 		},
 	})
 }
 
-func awaitSignal(ctx context.Context, signal <-chan struct{}, _ time.Duration) bool {
-	select {
-	case <-signal:
-		return true
-	case <-ctx.Done():
-		return false
-	}
+// inBackground starts work that no caller waits for.
+func (c *Client) inBackground(work func(context.Context)) {
+	go func() {
+		ctx, cancel := c.withDefaultTimeout(c.closing)
+		defer cancel()
+		work(ctx)
+	}()
 }
 
+// doForSender sets no timeout. A shared request ends when its last caller gives up, and that caller
+// may have a later deadline than Options.Timeout.
 func (c *Client) doForSender(ctx context.Context, at route, r sender.Request) sender.Result {
-	if !r.Flight.Depart() {
-		return sender.Result{Err: context.Canceled}
-	}
-	if _, has := ctx.Deadline(); !has { // Only a shared request has none.
-		var cancel context.CancelFunc
-		ctx, cancel = lazy.WithTimeout(ctx, sharedTimeout)
-		defer cancel()
-	}
-	outcome := c.partition(ctx, at, Request{
-		Code: r.Code, Body: r.Body, Repeat: r.Repeat, Incarnation: r.Incarnation,
+	outcome := c.deliver(ctx, at, Request{
+		Code: r.Code, Body: r.Body, Repeat: r.Repeat, Incarnation: r.Incarnation, flight: r.Flight,
 	})
 	return sender.Result{
 		Payload: outcome.Payload, Err: outcome.Err(), Unknown: outcome.Verdict == Unknown,
@@ -120,6 +111,3 @@ func (c *Client) attach(ctx context.Context, of Partition, level Level) (
 	}
 	return reply, err
 }
-
-// bodies holds memory for the frames of sends.
-var bodies = sync.Pool{New: func() any { return new([]byte) }}

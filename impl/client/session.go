@@ -6,6 +6,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/util/combine"
 )
 
 // A client must retry across lost connections and failovers, without executing a request twice or
@@ -37,8 +38,10 @@ type Request struct {
 	// [protocol.Attach].
 	Incarnation wire.GroupID
 
-	// reply, unless it is nil, is the buffer into which a link reads the reply. The link may grow it.
-	reply *[]byte
+	// reply, unless it is nil, gets the parts of the reply that the outcome omits.
+	reply *rawReply
+	// flight records the copies that have left (verdict.go). It is nil for a request that only reads.
+	flight *combine.Flight
 }
 
 // Output is what the caller has to do after an input, in the order of the fields.
@@ -260,10 +263,7 @@ func (s *Session) newCall(r Request) (*call, *Outcome) {
 		refused.Cause = errTooLarge
 		return nil, refused
 	}
-	if r.Code.Query() == protocol.CodePoll {
-		var poll protocol.Poll
-		o.commits = protocol.Decode(r.Body, &poll) == nil && poll.AutoCommit
-	}
+	o.commits = r.autoCommits()
 	if r.Code == protocol.CodeSendNumbered {
 		// The checksum only matches a reply to its request, and the prefix names the send uniquely. The
 		// messages have checksums of their own, and the node hashes the body for the client table.
@@ -297,6 +297,13 @@ func (s *Session) Retry() Output {
 		return s.proceed()
 	}
 	return Output{}
+}
+
+// notSent reports that the last frame has not left, and never will.
+func (s *Session) notSent() {
+	if s.pending != nil {
+		s.pending.inFlight = false
+	}
 }
 
 // GiveUp ends the pending request, because the caller waits no longer.

@@ -34,10 +34,14 @@ func (s *Session) loginFailed(failed *LoginError) Output {
 	return out
 }
 
+func (s *Session) answersLogin(r *wire.Reply) bool {
+	return r.Operation == wire.OperationRegister && r.Client == s.config.Client &&
+		r.Number == s.registration
+}
+
 // onLoginReply handles the reply to a Register.
 func (s *Session) onLoginReply(r *wire.Reply) Output {
-	if r.Operation != wire.OperationRegister || r.Client != s.config.Client ||
-		r.Number != s.registration {
+	if !s.answersLogin(r) {
 		return Output{}
 	}
 	switch status := protocol.Status(r.Status); status { //nolint:exhaustive // The others are alike.

@@ -40,6 +40,19 @@ func (s *Session) receive(from wire.FromNode) Output {
 	return Output{}
 }
 
+// expects reports whether a frame answers what the session has sent. It changes nothing.
+func (s *Session) expects(from wire.FromNode) bool {
+	switch {
+	case from.Eviction != nil:
+		return from.Eviction.Client == s.config.Client
+	case s.phase == registering:
+		return s.answersLogin(from.Reply)
+	case s.query != nil:
+		return s.matches(s.query, from.Reply)
+	}
+	return s.matches(s.pending, from.Reply)
+}
+
 // matches reports whether a reply answers the request. A zero checksum matches any request, because
 // Apache Iggy's nodes omit it for requests that are not deduplicated.
 func (s *Session) matches(o *call, r *wire.Reply) bool {

@@ -67,7 +67,7 @@ func (c *Client) waitAtNodes(ctx context.Context, consumers []*Consumer) bool {
 	if deadline, ok := ctx.Deadline(); ok && deadline.Before(until) {
 		until = deadline
 	}
-	// Ending a request closes its connection, and the next wait would need a new login. So a request
+	// Ending a wait closes its connection, and the next wait would need a new login. So a request
 	// that is left behind gets a moment to end by itself.
 	requests, cancel := context.WithCancel(c.closing)
 	defer func() { time.AfterFunc(c.options.probeDelay(), cancel) }()
@@ -141,17 +141,14 @@ func (c *Client) waitAt(
 	if err != nil {
 		return Outcome{Verdict: Failed, Code: protocol.CodeWait, Cause: err}
 	}
-	l, err := c.takeWaitLink(address)
-	if err != nil {
-		return Outcome{Verdict: Failed, Code: protocol.CodeWait, Cause: err}
-	}
-	defer c.returnWaitLink(l)
+	p := c.takeWaitPipe(address)
+	defer c.returnWaitPipe(p)
 	// Open sessions outlive a change of password, so the consumer can go on polling. Its waits must
 	// not keep trying the old password, because the nodes would throttle all logins of the user.
-	if !l.session.Ready() && c.options.loginRefused.Load() {
+	if p.needsLogin() && c.credentials.areRefused() {
 		return Outcome{Verdict: Failed, Code: protocol.CodeWait, Cause: errNoLogin}
 	}
-	return l.do(ctx, r)
+	return p.do(ctx, r)
 }
 
 // waitBody returns the request for some consumers, or nil if no request can express the wait.
@@ -172,39 +169,31 @@ func (c *Client) waitBody(consumers []*Consumer) *protocol.Wait {
 	return body
 }
 
-// takeWaitLink returns an idle link to a node, or a new one.
-func (c *Client) takeWaitLink(address string) (*link, error) {
+// takeWaitPipe returns an idle pipe to a node, or a new one.
+func (c *Client) takeWaitPipe(address string) *pipe {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.closed {
-		return nil, errClosed
+	i := slices.IndexFunc(c.idleWaitPipes, func(p *pipe) bool { return p.address == address })
+	if i < 0 {
+		return c.newPipe(address)
 	}
-	leadsThere := func(l *link) bool { return l.known[0] == address }
-	if i := slices.IndexFunc(c.idleWaitLinks, leadsThere); i >= 0 {
-		l := c.idleWaitLinks[i]
-		c.idleWaitLinks = slices.Delete(c.idleWaitLinks, i, i+1)
-		return l, nil
-	}
-	l, err := newLink(&c.options, []string{address}, true)
-	if err == nil {
-		l.waits = true
-	}
-	return l, err
+	p := c.idleWaitPipes[i]
+	c.idleWaitPipes = slices.Delete(c.idleWaitPipes, i, i+1)
+	return p
 }
 
-func (c *Client) returnWaitLink(l *link) {
+func (c *Client) returnWaitPipe(p *pipe) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.closed {
-		l.close()
-	} else {
-		c.idleWaitLinks = append(c.idleWaitLinks, l)
-	}
+	c.idleWaitPipes = append(c.idleWaitPipes, p)
 }
 
-func sleep(ctx context.Context, d time.Duration) {
+// sleep waits, and reports false if the context ends first.
+func sleep(ctx context.Context, d time.Duration) bool {
 	select {
 	case <-time.After(d):
+		return true
 	case <-ctx.Done():
+		return false
 	}
 }

@@ -1,13 +1,27 @@
 package selector
 
-import "sync/atomic"
+import (
+	"sync/atomic"
+	"time"
+)
 
 // Watch calls leave if a request should give up on its node, until stop is called. It checks after
 // each probe delay. A request that is not movable would end with an unknown outcome, so it stays
 // unless the node does not answer at all.
 func (s *Selector) Watch(address string, movable bool, leave func()) (stop func()) {
+	return s.watchAfter(s.probeDelay, address, movable, leave)
+}
+
+// WatchOverdue is [Selector.Watch] for a request that has already waited for a probe delay.
+func (s *Selector) WatchOverdue(address string, movable bool, leave func()) (stop func()) {
+	return s.watchAfter(0, address, movable, leave)
+}
+
+func (s *Selector) watchAfter(
+	delay time.Duration, address string, movable bool, leave func(),
+) (stop func()) {
 	w := &watch{selector: s, address: address, movable: movable, leave: leave}
-	cancel := s.environment.After(s.probeDelay, w.check)
+	cancel := s.environment.After(delay, w.check)
 	return func() {
 		w.stopped.Store(true)
 		cancel()

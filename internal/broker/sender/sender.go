@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"sync"
+	"sync/atomic"
 
 	"github.com/viewstamp/viewstamp/impl/batch"
 	"github.com/viewstamp/viewstamp/impl/protocol"
@@ -48,6 +49,8 @@ type Config struct {
 	Do func(context.Context, Request) Result
 	// NewProducer returns an id that no session has had.
 	NewProducer func() wire.ClientID
+	// Background, unless it is nil, starts work that no caller waits for, with a limit on its time.
+	Background func(work func(context.Context))
 	// Environment is the process.
 	Environment combine.Environment
 	// Limits replaces the default limits, unless it is zero.
@@ -89,10 +92,13 @@ type Sender struct {
 	// line combines the calls, and bounds the requests in flight.
 	line *combine.Line[call]
 
+	// reopening is set while a session is being opened in the background.
+	reopening atomic.Bool
+
 	// mu guards idle.
 	mu sync.Mutex
-	// idle are the sessions without a request. The last one is used next, so a caller that sends one
-	// batch at a time always gets the same session.
+	// idle are the open sessions without a request. The last one is used next, so a caller that sends
+	// one batch at a time always gets the same session.
 	idle []*session
 }
 

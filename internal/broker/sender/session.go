@@ -41,17 +41,37 @@ func (s *Sender) takeSession() *session {
 	return last
 }
 
+func (in *session) isOpen() bool { return in.plain || in.attached.Session != 0 }
+
+// putSession keeps a session for the next request, if it is open.
 func (s *Sender) putSession(in *session) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.idle = append(s.idle, in)
+	if in.isOpen() {
+		s.idle = append(s.idle, in)
+	}
+}
+
+// release ends a request's use of a session. If the caller's deadline has cost the session, another
+// is opened in the background. Otherwise callers with time for only one round trip would each spend
+// it on a new session, and lose that too.
+func (s *Sender) release(ctx context.Context, in *session) {
+	if in.isOpen() || s.config.Background == nil || ctx.Err() == nil || s.reopening.Swap(true) {
+		s.putSession(in)
+		return
+	}
+	s.config.Background(func(ctx context.Context) {
+		defer s.reopening.Store(false)
+		s.attach(ctx, in)
+		s.putSession(in)
+	})
 }
 
 // request appends a batch in a producer session. If the session is gone while the outcome is
 // unknown, only Config.Repeat allows sending the batch in a new one.
 func (s *Sender) request(ctx context.Context, b batch.Batch, flight *combine.Flight) Result {
 	in := s.takeSession()
-	defer s.putSession(in)
+	defer s.release(ctx, in)
 	for uncertain := false; ; {
 		result := s.sendOnce(ctx, in, b, flight)
 		if result.Err == nil {
@@ -75,7 +95,7 @@ func (s *Sender) request(ctx context.Context, b batch.Batch, flight *combine.Fli
 func (s *Sender) sendOnce(
 	ctx context.Context, in *session, b batch.Batch, flight *combine.Flight,
 ) Result {
-	if !in.plain && in.attached.Session == 0 {
+	if !in.isOpen() {
 		if result := s.attach(ctx, in); result.Err != nil && !in.plain {
 			result.Unknown = false // The batch has not left.
 			return result

@@ -45,8 +45,31 @@ func (f *Flight) Refused() {
 	f.copies--
 }
 
+// Settle takes back every Depart so far, because none of those copies can have an effect.
+func (f *Flight) Settle() {
+	if f == nil {
+		return
+	}
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.copies = 0
+}
+
+// Departed reports whether a copy has left, and may have an effect.
+func (f *Flight) Departed() bool {
+	if f == nil {
+		return false
+	}
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return f.copies > 0
+}
+
 // Withdraw reports whether the request has had no effect. If so, no copy of it leaves any more.
 func (f *Flight) Withdraw() bool {
+	if f == nil {
+		return true
+	}
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.withdrawn = f.copies == 0

@@ -1,0 +1,318 @@
+package client
+
+import (
+	"bufio"
+	"context"
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"net"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/runtime/socket"
+	"github.com/viewstamp/viewstamp/internal/util/combine"
+)
+
+// Many calls share a connection, so none of them may block in its I/O or close it. A goroutine of
+// the connection reads all replies, and so also notices when the node closes an idle connection. A
+// caller only waits on channels, and may stop waiting at any time.
+
+const (
+	// readBytes is the size of the read buffer. It holds the replies to many pipelined sends. The
+	// start of a large reply is copied out of it, so a larger one would slow down polls.
+	readBytes = 16 << 10
+	// directBytes is how much a socket takes without blocking. It is the default size of Linux's send
+	// buffer. A caller writes its own frame while no more than that is unanswered.
+	directBytes = 16 << 10
+	// pipeDepth is the number of requests that may be in flight on one connection. A node reads no
+	// more than that.
+	pipeDepth = 64
+)
+
+var (
+	errDropped   = errors.New("the node ended the session or sent an invalid reply")
+	errWithdrawn = errors.New("a caller has given up before the request left")
+)
+
+// connection is one socket to a node. Any goroutine may call its methods.
+type connection struct {
+	// client owns the connection.
+	client *Client
+	// address is the node's.
+	address string
+	// socket carries the frames.
+	socket net.Conn
+	// buffered reports that the socket is known to take directBytes without blocking.
+	buffered bool
+	// release ends the context in which the socket was dialed.
+	release context.CancelFunc
+	// slots has a token for each further request that may be in flight.
+	slots chan struct{}
+	// writable has a token while no frame is being written.
+	writable chan struct{}
+
+	// mu guards the fields below.
+	mu sync.Mutex
+	// inFlight has the requests without a reply, oldest first.
+	inFlight []*exchange
+	// unanswered is the size of their frames.
+	unanswered int
+	// heard is when the last frame arrived.
+	heard time.Time
+	// broken is why the connection has ended, or nil.
+	broken error
+	// watchdog ends the connection if the node does not answer.
+	watchdog watchdog
+}
+
+// exchange is one frame to a node, and its reply.
+type exchange struct {
+	// session has made the frame, and recognizes the reply. Only the connection may use it while the
+	// exchange is in flight.
+	session *Session
+	// flight must allow the frame to leave. It may be nil.
+	flight *combine.Flight
+	// buffer, unless it is nil, holds the frame. It returns to the pool after the write.
+	buffer *[]byte
+	// ended gets a value when from or err is set.
+	ended chan struct{}
+
+	// sent is when the frame left, or zero if it has not.
+	sent time.Time
+	// bytes is the size of the frame.
+	bytes int
+	// abandoned is set if the caller has stopped waiting. The exchange then stays in flight.
+	abandoned bool
+
+	// from is the reply.
+	from wire.FromNode
+	// frame is the memory of the reply.
+	frame []byte
+	// err is why there is no reply.
+	err error
+}
+
+// frames holds memory for the frames of requests.
+var frames = sync.Pool{New: func() any { return new([]byte) }}
+
+// dial opens a connection. Only the client's end or the node's silence can cut that short.
+func (c *Client) dial(address string) (*connection, error) {
+	// A dialer may tie the socket to its context, so that must outlast the requests in flight.
+	ctx, release := context.WithCancel(context.WithoutCancel(c.closing))
+	defer context.AfterFunc(c.closing, release)()
+	defer time.AfterFunc(max(c.options.Timeout, dialLimit), release).Stop()
+	dialed, err := c.options.connect(ctx, address)
+	if err != nil {
+		release()
+		return nil, fmt.Errorf("connect to %s: %w", address, err)
+	}
+	depth := pipeDepth
+	if c.options.Unnumbered { // Apache Iggy's clients have one request in flight.
+		depth = 1
+	}
+	conn := &connection{
+		client: c, address: address, socket: socket.Wrap(dialed), buffered: isTCP(dialed),
+		release: release, slots: tokens(depth), writable: tokens(1),
+	}
+	if !c.track(conn) {
+		conn.fail(errClosed)
+		return nil, errClosed
+	}
+	go conn.read()
+	return conn, nil
+}
+
+func isTCP(conn net.Conn) bool {
+	if secure, is := conn.(*tls.Conn); is {
+		conn = secure.NetConn()
+	}
+	_, is := conn.(*net.TCPConn)
+	return is
+}
+
+// tokens returns a semaphore. Receiving takes a token, and sending gives it back.
+func tokens(count int) chan struct{} {
+	all := make(chan struct{}, count)
+	for range count {
+		all <- struct{}{}
+	}
+	return all
+}
+
+// step sends the frame of a session that has the connection to itself, and gives that session the
+// reply. It does not return before the node has answered or the connection has ended.
+func (c *connection) step(s *Session, frame []byte, flight *combine.Flight) (Output, error) {
+	<-c.slots
+	x := &exchange{session: s, flight: flight, ended: make(chan struct{}, 1)}
+	if err := c.roundTrip(context.Background(), x, frame); err != nil {
+		return Output{}, err
+	}
+	if !s.Ready() {
+		if err := c.client.options.checkCluster(c.client.closing, c.address, x.frame); err != nil {
+			c.fail(err)
+			return Output{}, c.err()
+		}
+	}
+	return x.deliver(), nil
+}
+
+// deliver gives the reply to the session.
+func (x *exchange) deliver() Output {
+	if o := x.session.pending; o != nil && o.inFlight && o.reply != nil && x.from.Reply != nil {
+		*o.reply = rawReply{frame: x.frame, timestamp: x.from.Reply.Timestamp}
+	}
+	return x.session.receive(x.from)
+}
+
+// roundTrip writes a frame and waits for its reply. The caller has taken a slot. If the frame does
+// not leave, roundTrip tells the session so.
+func (c *connection) roundTrip(ctx context.Context, x *exchange, frame []byte) error {
+	if err := c.send(ctx, x, frame); err != nil {
+		c.slots <- struct{}{}
+		x.session.notSent()
+		return err
+	}
+	if c.client.waiter.Wait(ctx, x.ended) {
+		return x.err
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	select {
+	case <-x.ended:
+		return x.err
+	default:
+		x.abandoned = true
+		return context.Cause(ctx)
+	}
+}
+
+// send starts the write of a frame. After an error, no byte of it has left.
+func (c *connection) send(ctx context.Context, x *exchange, frame []byte) error {
+	if !c.client.waiter.Wait(ctx, c.writable) {
+		return context.Cause(ctx)
+	}
+	fits, err := c.depart(x, len(frame))
+	switch {
+	case err != nil:
+		c.writable <- struct{}{}
+	case fits:
+		c.write(frame, x.buffer)
+	default:
+		go c.write(frame, x.buffer)
+	}
+	return err
+}
+
+// depart is the one place at which a request begins to count as sent. It also reports whether the
+// socket takes the frame without blocking.
+func (c *connection) depart(x *exchange, bytes int) (fits bool, _ error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.broken != nil {
+		return false, c.broken
+	}
+	if !x.flight.Depart() {
+		return false, errWithdrawn
+	}
+	x.sent, x.bytes = time.Now(), bytes
+	c.inFlight = append(c.inFlight, x)
+	c.unanswered += bytes
+	c.armWatchdog(c.overdueAfter())
+	return c.buffered && c.unanswered <= directBytes, nil
+}
+
+func (c *connection) write(frame []byte, buffer *[]byte) {
+	if _, err := c.socket.Write(frame); err != nil {
+		c.fail(err)
+	}
+	if buffer != nil {
+		*buffer = frame
+		frames.Put(buffer)
+	}
+	c.writable <- struct{}{}
+}
+
+// read hands out the replies until the connection ends.
+func (c *connection) read() {
+	reader := bufio.NewReaderSize(c.socket, readBytes)
+	for {
+		frame, err := readFrame(reader)
+		if err == nil {
+			err = c.dispatch(frame)
+		}
+		if err != nil {
+			c.fail(err)
+			return
+		}
+	}
+}
+
+// dispatch ends the exchange that a frame answers, and ignores a duplicate. An eviction ends the
+// connection. It names no request, so it is an answer only if a single request is in flight.
+func (c *connection) dispatch(frame []byte) error {
+	from, err := wire.DecodeFromNode(frame)
+	if err != nil {
+		return err
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.heard = time.Now()
+	i := slices.IndexFunc(c.inFlight, func(x *exchange) bool { return x.session.expects(from) })
+	if i >= 0 && (from.Reply != nil || len(c.inFlight) == 1) {
+		c.inFlight[i].from, c.inFlight[i].frame = from, frame
+		c.end(i)
+	}
+	if from.Eviction != nil {
+		return fmt.Errorf("the node ended the session: %s", from.Eviction.Reason)
+	}
+	return nil
+}
+
+// end wakes the caller of an exchange in flight. The caller of end holds the lock.
+func (c *connection) end(i int) {
+	x := c.inFlight[i]
+	c.inFlight = slices.Delete(c.inFlight, i, i+1)
+	c.unanswered -= x.bytes
+	if i == 0 {
+		c.stopRace()
+	}
+	c.slots <- struct{}{}
+	x.ended <- struct{}{}
+}
+
+// fail ends the connection and all its exchanges. Only the first call has an effect.
+func (c *connection) fail(cause error) {
+	c.mu.Lock()
+	if c.broken != nil {
+		c.mu.Unlock()
+		return
+	}
+	c.broken = fmt.Errorf("node %s: %w", c.address, cause)
+	for len(c.inFlight) > 0 {
+		c.inFlight[0].err = c.broken
+		c.end(0)
+	}
+	c.mu.Unlock()
+	_ = c.socket.Close() // A failure to close changes no outcome.
+	c.release()
+	c.client.untrack(c)
+}
+
+// err returns why the connection has ended, or nil.
+func (c *connection) err() error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.broken
+}
+
+// code returns the command of an exchange, or 0 for a login or a side query.
+func (x *exchange) code() protocol.Code {
+	if o := x.session.pending; o != nil && o.inFlight {
+		return o.Code
+	}
+	return 0
+}

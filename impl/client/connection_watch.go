@@ -1,0 +1,120 @@
+package client
+
+import (
+	"context"
+	"errors"
+	"os"
+	"slices"
+	"time"
+
+	"github.com/viewstamp/viewstamp/impl/protocol"
+)
+
+// A node that freezes or loses power closes no connection. This file notices that. A connection has
+// one timer for all its requests, which looks at the oldest of them.
+
+const (
+	// recheckPause is the time between two looks at a request that is overdue.
+	recheckPause = 50 * time.Millisecond
+	// trustedQuiet is how long a connection counts as open after its last frame. No machine loses its
+	// power and serves again in less time.
+	trustedQuiet = 2 * time.Second
+)
+
+var errBlocked = errors.New("an earlier request has no answer, and blocks the connection")
+
+// watchdog is the timer of a connection. The connection's lock guards it.
+type watchdog struct {
+	// armed reports that a call of inspect is scheduled.
+	armed bool
+	// stopRace ends the selector's watch over the oldest request. It is nil while there is none.
+	stopRace func()
+	// movable reports that this watch leaves a node which is merely worse than another.
+	movable bool
+}
+
+// overdueAfter returns how long a request may take before the connection looks into it.
+func (c *connection) overdueAfter() time.Duration {
+	return min(c.client.options.probeDelay(), c.client.options.Silence)
+}
+
+// armWatchdog needs the lock, as do stopRace and inspectOldest.
+func (c *connection) armWatchdog(delay time.Duration) {
+	if !c.watchdog.armed {
+		c.watchdog.armed = true
+		time.AfterFunc(delay, c.inspect)
+	}
+}
+
+func (c *connection) stopRace() {
+	if stop := c.watchdog.stopRace; stop != nil {
+		c.watchdog.stopRace = nil
+		stop()
+	}
+}
+
+func (c *connection) inspect() {
+	c.mu.Lock()
+	c.watchdog.armed = false
+	err := c.inspectOldest()
+	c.mu.Unlock()
+	if err != nil {
+		c.fail(err)
+	}
+}
+
+// inspectOldest returns why the connection must end, or else schedules the next inspection.
+func (c *connection) inspectOldest() error {
+	if len(c.inFlight) == 0 {
+		return nil
+	}
+	o, oldest := &c.client.options, c.inFlight[0]
+	age := time.Since(oldest.sent)
+	quiet := min(age, time.Since(c.heard))
+	switch {
+	case oldest.code() == protocol.CodeWait: // It has a connection and a deadline of its own.
+		return nil
+	case age < c.overdueAfter():
+		c.armWatchdog(c.overdueAfter() - age)
+		return nil
+	case quiet >= o.Silence:
+		return os.ErrDeadlineExceeded
+	case quiet >= 2*o.probeDelay() && c.isBlockedInVain():
+		return errBlocked
+	}
+	movable := !slices.ContainsFunc(c.inFlight, func(x *exchange) bool {
+		return !x.abandoned && !x.session.movable()
+	})
+	if w := &c.watchdog; w.stopRace == nil || w.movable != movable {
+		c.stopRace()
+		w.movable = movable
+		w.stopRace = o.selector.WatchOverdue(c.address, movable, func() { c.fail(errSilent) })
+	}
+	c.armWatchdog(recheckPause)
+	return nil
+}
+
+// isBlockedInVain reports whether a request that nobody waits for holds up one that is wanted. A
+// node overlaps only sends. So the poll of a partition without a primary would block the polls of
+// all other partitions, long after its own caller has given up.
+func (c *connection) isBlockedInVain() bool {
+	isWanted := func(x *exchange) bool { return !x.abandoned }
+	isOrdered := func(x *exchange) bool { return x.code() != protocol.CodeSendNumbered }
+	return c.inFlight[0].abandoned && slices.ContainsFunc(c.inFlight, isWanted) &&
+		slices.ContainsFunc(c.inFlight, isOrdered)
+}
+
+// needsProbe reports whether a query should test the connection before a request with an effect
+// uses it. For example, all nodes lose power while the client is idle. Its next send would leave on
+// a dead connection, and have an unknown outcome. A caller with a near deadline skips the probe,
+// because it may have no time for two round trips.
+func (c *connection) needsProbe(ctx context.Context) bool {
+	c.mu.Lock()
+	heard := c.heard
+	c.mu.Unlock()
+	if time.Since(heard) < trustedQuiet {
+		return false
+	}
+	deadline, has := ctx.Deadline()
+	return !has || time.Until(deadline) > c.client.options.probeDelay()
+}

@@ -1,0 +1,119 @@
+package client
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+
+	"github.com/viewstamp/viewstamp/impl/protocol"
+)
+
+// Each new connection logs in, also months after the client was opened. By then the password may
+// have changed, or the token may have expired. So a running client can take new credentials.
+
+// credentials is how a client logs in. Any goroutine may call its methods.
+type credentials struct {
+	// mu guards the fields below.
+	mu sync.Mutex
+	// user is the user's name, or "" if the client uses a token.
+	user string
+	// login is the body of a Register.
+	login []byte
+	// userID is the user of the last login that has succeeded.
+	userID uint32
+	// refused reports that the cluster has refused the last login with this body. Work in the
+	// background then stops trying, because the nodes would throttle all logins of the user.
+	refused bool
+}
+
+// set replaces the credentials by a user with a password, or by a token.
+func (k *credentials) set(user, password, token string) error {
+	version := protocol.Version{
+		Protocol: protocol.ProtocolVersion, Library: "viewstamp-go", Release: "1",
+	}
+	var body protocol.Body = &protocol.Login{Version: version, User: user, Password: password}
+	if token != "" {
+		body = &protocol.LoginWithToken{Version: version, Token: token}
+	}
+	login, err := protocol.Encode(body)
+	if err != nil {
+		return err
+	}
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	k.user, k.login, k.refused = user, login, false
+	return nil
+}
+
+func (k *credentials) body() []byte {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	return k.login
+}
+
+func (k *credentials) owner() (name string, id uint32) {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	return k.user, k.userID
+}
+
+func (k *credentials) areRefused() bool {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	return k.refused
+}
+
+// note records the answer to a login, unless the credentials have changed meanwhile.
+func (k *credentials) note(login []byte, out Output) {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	switch {
+	case !bytes.Equal(login, k.login):
+	case out.LoggedIn != nil:
+		k.userID, k.refused = out.LoggedIn.UserID, false
+	case out.LoginFailed != nil:
+		k.refused = true
+	}
+}
+
+// logIn connects a session to a node, and returns its output after the reply to the login. The
+// connection is nil if the dial has failed.
+func (c *Client) logIn(address string, s *Session) (*connection, Output, error) {
+	conn, err := c.dial(address)
+	if err != nil {
+		return nil, Output{}, err
+	}
+	s.config.Login = c.credentials.body()
+	out, err := c.register(conn, s, s.Connected().Send)
+	return conn, out, err
+}
+
+// register sends the Register of a session. Close need not wait for its reply.
+func (c *Client) register(conn *connection, s *Session, frame []byte) (Output, error) {
+	defer context.AfterFunc(c.closing, func() { conn.fail(errClosed) })()
+	out, err := conn.step(s, frame, nil)
+	c.credentials.note(s.config.Login, out)
+	return out, err
+}
+
+// SetCredentials makes later logins use a user with a password, or else a token. It tries them
+// first, and changes nothing if that fails. Open connections and group memberships stay.
+//
+// Errors: those of [Open]; the credentials belong to another user than the client's.
+func (c *Client) SetCredentials(ctx context.Context, user, password, token string) error {
+	options := c.options
+	options.Addresses = c.candidates()
+	options.User, options.Password, options.Token = user, password, token
+	trial, err := Open(ctx, options)
+	if err != nil {
+		return fmt.Errorf("set credentials: %w", err)
+	}
+	_ = trial.Logout(ctx) // Otherwise the cluster evicts that session later.
+	_, found := trial.credentials.owner()
+	if _, own := c.credentials.owner(); found != own {
+		return errors.New("set credentials: they belong to another user; open a new client for it")
+	}
+	return c.credentials.set(user, password, token)
+}

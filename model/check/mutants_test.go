@@ -16,6 +16,7 @@ import (
 	"github.com/viewstamp/viewstamp/model/internal/durable"
 	"github.com/viewstamp/viewstamp/model/internal/failover"
 	"github.com/viewstamp/viewstamp/model/internal/fitness"
+	"github.com/viewstamp/viewstamp/model/internal/histories"
 	"github.com/viewstamp/viewstamp/model/internal/host"
 	"github.com/viewstamp/viewstamp/model/internal/idle"
 	"github.com/viewstamp/viewstamp/model/internal/levels"
@@ -82,6 +83,7 @@ func TestGoModelsHaveTheMutantsOfTheirModules(t *testing.T) {
 		"Roster":           namesOf(roster.Bugs()),
 		"MemberList":       namesOf(memberlist.Bugs()),
 		"MemberRequests":   namesOf(memberrequests.Bugs()),
+		"Histories":        namesOf(histories.Bugs()),
 		"Clocks":           namesOf(clocks.Bugs()),
 		"Membership":       namesOf(membership.Bugs()),
 		"Levels":           namesOf(levels.Bugs()),

@@ -16,6 +16,7 @@ import (
 	"github.com/viewstamp/viewstamp/model/internal/durable"
 	"github.com/viewstamp/viewstamp/model/internal/failover"
 	"github.com/viewstamp/viewstamp/model/internal/fitness"
+	"github.com/viewstamp/viewstamp/model/internal/histories"
 	"github.com/viewstamp/viewstamp/model/internal/host"
 	"github.com/viewstamp/viewstamp/model/internal/idle"
 	"github.com/viewstamp/viewstamp/model/internal/levels"
@@ -60,6 +61,7 @@ var subjects = map[string]func(spec.Cfg) (subject, error){
 	"MemberList":       plain(memberListConfig, memberlist.Model, memberlist.ActionCalls),
 	"MemberRequests": plain(plainConfig[memberrequests.Config], memberrequests.Model,
 		memberrequests.ActionCalls),
+	"Histories":     plain(plainConfig[histories.Config], histories.Model, histories.ActionCalls),
 	"Clocks":        plain(plainConfig[clocks.Config], clocks.Model, clocks.ActionCalls),
 	"Host":          plain(hostConfig, host.Model, host.ActionCalls),
 	"Idle":          plain(plainConfig[idle.Config], idle.Model, idle.ActionCalls),

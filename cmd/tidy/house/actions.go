@@ -47,6 +47,7 @@ var actionKinds = []struct{ module, dir, typeName, prefix string }{
 	{"Roster", "model/internal/roster", "ActionKind", ""},
 	{"MemberList", "model/internal/memberlist", "ActionKind", ""},
 	{"MemberRequests", "model/internal/memberrequests", "ActionKind", ""},
+	{"Histories", "model/internal/histories", "ActionKind", ""},
 	{"Clocks", "model/internal/clocks", "ActionKind", ""},
 	{"Levels", "model/internal/levels", "ActionKind", ""},
 	{"Membership", "model/internal/membership", "ActionKind", ""},

@@ -19,14 +19,18 @@ func (c *MeshConfig) allowsPlaintext() bool {
 	return c.AllowsPlaintext != nil && c.AllowsPlaintext()
 }
 
-// Encrypted reports whether this node is connected to a peer, and uses TLS for that.
+// Encrypted reports whether this node and a peer have each dialed the other with TLS. One direction
+// is not enough, because a certificate that is only for servers fails in the other.
 func (m *Mesh) Encrypted(to wire.ReplicaID) bool {
 	l := m.link(to)
 	if l == nil || !l.connected.Load() {
 		return false
 	}
-	_, isTLS := (*l.conn.Load()).(*tls.Conn)
-	return isTLS
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	_, dialed := (*l.conn.Load()).(*tls.Conn)
+	_, accepted := m.accepted[to].(*tls.Conn)
+	return dialed && accepted
 }
 
 // secure wraps an accepted connection in TLS, unless the dialer may do without and does.

@@ -22,6 +22,15 @@ type Files struct{ Certificate, Key, Authority string }
 // NewAuthority makes an authority in a folder, and one certificate for some host names and
 // addresses.
 func NewAuthority(folder string, hosts ...string) (Files, error) {
+	return newAuthority(folder, hosts, x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth)
+}
+
+// NewServerAuthority is [NewAuthority] with a certificate that peers refuse from a dialer.
+func NewServerAuthority(folder string, hosts ...string) (Files, error) {
+	return newAuthority(folder, hosts, x509.ExtKeyUsageServerAuth)
+}
+
+func newAuthority(folder string, hosts []string, usages ...x509.ExtKeyUsage) (Files, error) {
 	authorityPublic, authorityKey, _ := ed25519.GenerateKey(nil) // It fails only with a given reader.
 	nodePublic, nodeKey, _ := ed25519.GenerateKey(nil)
 	authority := &x509.Certificate{
@@ -32,7 +41,7 @@ func NewAuthority(folder string, hosts ...string) (Files, error) {
 	node := &x509.Certificate{
 		SerialNumber: big.NewInt(2), Subject: pkix.Name{CommonName: "node"},
 		NotAfter: authority.NotAfter, KeyUsage: x509.KeyUsageDigitalSignature,
-		ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth},
+		ExtKeyUsage: usages,
 	}
 	for _, host := range hosts {
 		if address := net.ParseIP(host); address != nil {

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -60,6 +61,29 @@ func TestTLSIsTurnedOnNodeByNodeAndThenRequired(t *testing.T) {
 	c.nodes[1].settings = plain
 	c.restart(c.nodes[1])
 	c.nodes[0].AwaitLog("does not look like a TLS handshake")
+}
+
+// Node 0 can dial node 1 with TLS, but not the other way round. It must not require TLS yet.
+func TestTheLastStepToTLSCanBeTakenBackIfItsCertificateIsBad(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t).formatAll(2)
+	c.ready()
+	good := newAuthority(t, "127.0.0.1")
+	bad, err := meshtest.NewServerAuthority(t.TempDir(), "127.0.0.1")
+	require.NoError(t, err)
+	install(t, good.Authority, good.Authority, bad.Authority)
+	bad.Authority = good.Authority
+	plain := slices.Clone(c.nodes[1].settings)
+	for i, files := range []meshtest.Files{good, bad} {
+		c.nodes[i].settings = append(c.nodes[i].settings, files.Settings()...)
+		c.restart(c.nodes[i])
+	}
+	c.nodes[0].AwaitLog("incompatible key usage")
+	<-time.After(2 * time.Second) // Node 0 dials meanwhile.
+	require.NotContains(t, c.nodes[0].Log(), "now requires it")
+	c.nodes[1].settings = plain
+	c.restart(c.nodes[1])
+	c.ready()
 }
 
 func TestAReloadTakesOnlyCertificatesThatPeersAccept(t *testing.T) {

@@ -37,6 +37,8 @@
 //
 //   - A request to a partition sees every metadata operation that was acknowledged before it began
 //     (R22). Mutants broker_purge_after_send and broker_acknowledges_unfenced break it.
+//   - No commit that names a history, and no deletion of segments, affects a message that got its
+//     offset after a power loss or a restore (R35; history.go).
 //
 // # Polls at a backup
 //

@@ -79,6 +79,10 @@ func parseAddressing(m *wire.Request) (a addressing, ok bool) {
 		r := &protocol.StoreOffset{}
 		read(r)
 		offset(&r.GetOffset)
+	case m.Operation == protocol.OperationCommitOffset:
+		r := &protocol.CommitOffset{}
+		read(r)
+		offset(&r.GetOffset)
 	case m.Operation == protocol.OperationDeleteOffset:
 		r := &protocol.DeleteOffset{}
 		read(r)
@@ -153,7 +157,10 @@ func (s *Session) locate(ctx context.Context, m *wire.Request, strict bool) (
 			s.pause(ctx)
 		case !checked:
 			checked = true
-			if !s.synchronize(ctx, strict) && strict {
+			// The client may have seen a later partition than this node has. Only current metadata can tell
+			// that from an older partition that has got the name, by a rename or a restore.
+			mayLag := status == protocol.StatusPartitionReplaced && m.Group > t.desc.ID
+			if !s.synchronize(ctx, strict) && (strict || mayLag) {
 				return t, protocol.StatusNotAccepted
 			}
 		case status == protocol.StatusNotAccepted: // The partition is being started.
@@ -231,10 +238,10 @@ func (s *Session) locateLocally(ctx context.Context, m *wire.Request) (
 		return t, status, nil
 	case may != protocol.StatusOK:
 		return t, may, nil
-	case m.Group > t.desc.ID: // The client has seen a later partition than this replica has.
-		return t, protocol.StatusNotAccepted, nil
 	case m.Group != 0 && m.Group != t.desc.ID:
 		return t, protocol.StatusPartitionReplaced, nil
+	case s.broker.isForeign(a.body):
+		return t, protocol.StatusHistoryEnded, nil
 	}
 	if a.isConsumerGroup() {
 		if status, err = s.checkConsumerGroup(ctx, r, &a, &t); err != nil || status != protocol.StatusOK {
@@ -263,7 +270,7 @@ func (a *addressing) isGroupPoll() bool {
 // changesOffset reports whether the request stores or deletes an offset.
 func (a *addressing) changesOffset() bool {
 	switch a.body.(type) {
-	case *protocol.StoreOffset, *protocol.DeleteOffset:
+	case *protocol.StoreOffset, *protocol.CommitOffset, *protocol.DeleteOffset:
 		return true
 	}
 	return false

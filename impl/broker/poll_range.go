@@ -77,7 +77,7 @@ func (s *Session) pollLinearizably(ctx context.Context, t target) *wire.Reply {
 	var named pollRange
 	_, _ = binary.Decode(reply.Body, binary.LittleEndian, &named) // The size is right.
 	if answer := s.readRange(ctx, t.group, reply.View, named); answer != nil {
-		return &wire.Reply{Body: answer}
+		return &wire.Reply{Body: answer, View: reply.View}
 	}
 	return s.readStamped(ctx, t.group, t.stamp, protocol.CodePoll, t.body)
 }

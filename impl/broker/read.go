@@ -103,10 +103,12 @@ type filePoller interface {
 func (g *Group) pollFiles(read func() ([]byte, error), answer func([]byte, protocol.Status)) {
 	var polled []byte
 	var err error
-	start := g.retention.machine.Stats().Start
+	start, view := g.retention.machine.Stats().Start, g.Host().Standing().View
 	accepted := g.readers.Offload(func() { polled, err = read() }, func() {
 		switch {
 		case g.Host() == nil: // The group was removed meanwhile.
+		case g.Host().Standing().View != view: // The reply would name the wrong history.
+			answer(nil, protocol.StatusNotAccepted)
 		case err == nil:
 			answer(polled, protocol.StatusOK)
 		default:
@@ -136,6 +138,8 @@ func (g *Group) read(m *wire.Request) {
 			answer(nil, statusStale)
 		case code == codeRequire:
 			answer(nil, protocol.StatusOK)
+		case code == codeCover:
+			answer(g.cover(m.Body))
 		case code == codePollRange:
 			g.nameRange(m, answer)
 		case g.isMetadata() && (code == codeUser || code == codeToken):
@@ -272,7 +276,16 @@ func (s *Session) read(ctx context.Context, m *wire.Request, code protocol.Code,
 	// Apache Iggy's clients, whose logins have no number, cannot choose between a local and a strict
 	// read. They expect to read what was acknowledged.
 	strict = strict || !s.numbered
+	commits := code == protocol.CodePoll && asksAutoCommit(m.Body)
+	strict = strict || commits // The commit needs a quorum anyway, and must name the history.
 	t, reply := s.routeRead(ctx, m, code, strict)
+	for commits && reply.Status == 0 && t.group != nil {
+		if reply.Status = uint32(s.autoCommit(ctx, t, reply)); reply.Status != uint32(statusStale) {
+			break
+		}
+		t, reply = s.routeRead(ctx, m, code, strict)
+	}
+	var history uint64
 	switch status := protocol.Status(reply.Status); {
 	case status == statusHandover: // The member gets no messages until the partition is handed over.
 		reply.Body = protocol.MustAppend(nil, &protocol.PollReply{Partition: t.desc.Partition})
@@ -283,10 +296,8 @@ func (s *Session) read(ctx context.Context, m *wire.Request, code protocol.Code,
 		return s.refuse(m, status), nil
 	case t.group == nil: // The member does not own the partition, and must fetch its assignment.
 		reply.Body = protocol.MustAppend(nil, &protocol.PollReply{Partition: resync})
-	case code == protocol.CodePoll:
-		if refused := s.autoCommit(ctx, t, reply.Body); refused != protocol.StatusOK {
-			return s.refuse(m, refused), nil
-		}
+	case code == protocol.CodePoll && strict && s.numbered:
+		history = s.broker.history(reply.View)
 	}
-	return s.answerApart(m, reply.Body), nil // No other reply shares this body.
+	return s.answerApart(m, reply.Body, history), nil // No other reply shares this body.
 }

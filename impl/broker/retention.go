@@ -8,6 +8,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
 	"github.com/viewstamp/viewstamp/impl/statemachine/partition"
+	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/runtime/groups"
 )
@@ -255,6 +256,11 @@ func (s *Session) withOffset(ctx context.Context, body []byte) ([]byte, error) {
 		return nil, errBehind
 	}
 	below := binary.LittleEndian.Uint64(reply.Body)
+	// The metadata would keep the offset after a power loss that has given it to new messages (R35).
+	canBeLost := below > where.Below && policyOf(where.Options) == vsr.PolicyReplicated
+	if canBeLost && !s.awaitCover(ctx, g, reply) {
+		return nil, errBehind
+	}
 	return metadata.WithGroup(metadata.WithOffset(body, below), where.ID), nil
 }
 

@@ -166,15 +166,17 @@ func (s *Session) Close() {
 // apartBytes is the size from which a copy of a body costs more than a vectored write.
 const apartBytes = 32 << 10
 
-// answerApart is like answer, for a body that the caller gives up. For a large body it returns only
-// the header, and leaves the body in replyBody.
-func (s *Session) answerApart(m *wire.Request, body []byte) []byte {
+// answerApart is like answer, for a body that the caller gives up, and names a history unless that
+// is 0. For a large body it returns only the header, and leaves the body in replyBody.
+func (s *Session) answerApart(m *wire.Request, body []byte, history uint64) []byte {
+	reply := s.replyTo(m, protocol.StatusOK, body)
+	reply.Timestamp = history
 	if len(body) < apartBytes {
 		defer buffers.Put(body) // The frame is a copy.
-		return s.answer(m, protocol.StatusOK, body)
+		return wire.AppendClientReply(buffers.Get(wire.HeaderBytes+len(body)), reply)
 	}
 	s.replyBody = body
-	return wire.AppendClientReplyHeader(nil, s.replyTo(m, protocol.StatusOK, body))
+	return wire.AppendClientReplyHeader(nil, reply)
 }
 
 // answer returns the reply to a request that entered no log.

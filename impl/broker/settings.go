@@ -30,12 +30,16 @@ func (b *Broker) warnOfSettings() {
 // withClusterID puts the cluster's identity into a reply, so that a client can tell the nodes of
 // two clusters apart (R31). A cluster that has no identity yet goes by its name.
 func (b *Broker) withClusterID(reply []byte) []byte {
-	id := b.cluster
-	if list := b.Members(); list.Founded() {
-		id = wire.ClusterIDOf(list.ID)
-	}
-	wire.NameCluster(reply, id)
+	wire.NameCluster(reply, b.clusterID())
 	return reply
+}
+
+// clusterID returns the cluster's identity, which a restore changes.
+func (b *Broker) clusterID() wire.ClusterID {
+	if list := b.Members(); list.Founded() {
+		return wire.ClusterIDOf(list.ID)
+	}
+	return b.cluster
 }
 
 // hostConfig returns a host's configuration with the cluster's settings in place of this node's.

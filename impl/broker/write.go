@@ -4,7 +4,6 @@ import (
 	"context"
 
 	"github.com/viewstamp/viewstamp/impl/protocol"
-	"github.com/viewstamp/viewstamp/impl/statemachine/partition"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/broker/exchange"
 )
@@ -204,42 +203,6 @@ func (w *write) finish(result *wire.Reply) exchange.Reply {
 	response.Operation = m.Operation
 	response.Client, response.Number, response.RequestChecksum = m.Client, m.Number, m.RequestChecksum
 	return exchange.Reply{Frame: wire.AppendClientReply(nil, &response)}
-}
-
-// autoCommit stores the offset of the last polled message, if the poll asks for that. It returns a
-// status if the poll must be refused, because the consumer would otherwise get the same messages
-// forever.
-func (s *Session) autoCommit(ctx context.Context, t target, answer []byte) protocol.Status {
-	var ask protocol.Poll
-	if protocol.Decode(t.body, &ask) != nil || !ask.AutoCommit {
-		return protocol.StatusOK
-	}
-	offset, found := partition.Reached(answer)
-	if !found {
-		return protocol.StatusOK
-	}
-	store := &wire.Request{Group: t.desc.ID, Operation: protocol.OperationStoreOffset}
-	store.Body = protocol.MustAppend(nil, &protocol.StoreOffset{
-		GetOffset: protocol.GetOffset{
-			Consumer: ask.Consumer, Stream: ask.Stream, Topic: ask.Topic,
-			Partition: protocol.InPartition(t.desc.Partition),
-		},
-		Offset: offset, Quorum: true,
-	})
-	waiting := newWaitingResponder()
-	w := s.newWrite(ctx, store, waiting)
-	w.operation = partition.OperationAdvanceOffset
-	waiting.await(ctx, s.broker.env.Clock, w.submitOrRefuse)
-	reply := w.result
-	switch status := protocol.Status(reply.Status); {
-	case tooManyOffsets(reply):
-		return protocol.StatusTooManyOffsets
-	case status == protocol.StatusNotAccepted, status == protocol.StatusDiskFull:
-		return status
-	case status != protocol.StatusOK: // The offset may be stored, or is another member's by now.
-		s.broker.config.Log.Debug("offset not stored", "group", t.group.id, "status", reply.Status)
-	}
-	return protocol.StatusOK
 }
 
 // tooManyOffsets reports whether a partition has refused to store an offset because of its limit.

@@ -42,7 +42,8 @@ func newLatencies() latencies {
 	kinds := [256]string{
 		protocol.OperationSend: "send", protocol.OperationSendNumbered: "send",
 		protocol.OperationStoreOffset: "offset", protocol.OperationDeleteOffset: "offset",
-		wire.OperationNonReplicated: "read", wire.OperationRegister: "login",
+		protocol.OperationCommitOffset: "offset",
+		wire.OperationNonReplicated:    "read", wire.OperationRegister: "login",
 	}
 	for i := range l.byOperation {
 		l.byOperation[i] = l.request.WithLabelValues(cmp.Or(kinds[i], "metadata"))

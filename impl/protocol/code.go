@@ -78,6 +78,8 @@ const (
 	// CodeWait waits until a poll would find new messages: [Wait]. The answer has no body. Apache
 	// Iggy does not have it.
 	CodeWait Code = 0x4000_0004
+	// CodeCommitOffset stores an offset under conditions: [CommitOffset]. It needs feature level 5.
+	CodeCommitOffset Code = 0x4000_0005
 	// CodeLevel asks for the feature levels. The answer has one byte for the enabled level, one for
 	// the proposed level, and one for the highest level of each node, or 0 if it is not connected.
 	// With a body of one byte, root proposes that level if all nodes have it.
@@ -124,6 +126,8 @@ const (
 
 	// OperationSendNumbered carries [CodeSendNumbered]. It enters the log as [OperationSend].
 	OperationSendNumbered wire.Operation = 208
+	// OperationCommitOffset carries [CodeCommitOffset].
+	OperationCommitOffset wire.Operation = 229
 )
 
 // Plane says whose log an operation enters.
@@ -145,7 +149,8 @@ func PlaneOf(o wire.Operation) Plane {
 	case o == wire.OperationRegister, o == wire.OperationLogout,
 		o >= OperationCreateStream && o <= OperationLeaveGroup:
 		return PlaneMetadata
-	case o >= OperationSend && o <= OperationDeleteOffset, o == OperationSendNumbered:
+	case o >= OperationSend && o <= OperationDeleteOffset, o == OperationSendNumbered,
+		o == OperationCommitOffset:
 		return PlanePartition
 	}
 	return PlaneNone
@@ -218,6 +223,7 @@ var codeRows = map[Code]codeRow{
 	CodeBackup:            {"backup", asked},
 	CodeMembers:           {"members", asked},
 	CodeSendNumbered:      {"send_numbered", OperationSendNumbered},
+	CodeCommitOffset:      {"commit_offset", OperationCommitOffset},
 }
 
 // Operation returns the operation that carries the code: [wire.OperationNonReplicated] for a

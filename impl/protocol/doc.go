@@ -112,6 +112,8 @@
 //   - [CodeSendNumbered], operation 208: producer u128, session u64, number u64, then as 101.
 //   - [CodeWait]: a wait for new messages. Request: stream, topic, milliseconds u32, n u32, then n
 //     positions {partition u32, offset u64}. The reply is empty.
+//   - [CodeCommitOffset], operation 229: as 120, then offset u64, history u64, below u64. After a
+//     numbered login, the reply to a linearizable poll has the history in its header's timestamp.
 //   - [CodeMembers]: the nodes of the cluster. Request: JSON with action (list, add, remove,
 //     replace or address), node, mesh and client. Reply: what "viewstamp member list --json"
 //     prints, with a refusal if nothing has changed.

@@ -29,7 +29,26 @@ func (o *StoreOffset) layout(c *coder) {
 	c.flag("quorum", &o.Quorum)
 }
 
-// DeleteOffset removes it.
+// CommitOffset stores an offset under two conditions (R35).
+type CommitOffset struct {
+	GetOffset
+	Offset uint64
+	// History is the timestamp field in the header of the reply to a linearizable poll. The request
+	// fails with [StatusHistoryEnded] unless that is still the partition's history. A reply with 0
+	// there comes from a cluster that does not take this request.
+	History uint64
+	// Below makes the request fail with [StatusOffsetMoved] if this offset or a higher one is stored.
+	Below uint64
+}
+
+func (o *CommitOffset) layout(c *coder) {
+	o.GetOffset.layout(c)
+	c.u64("offset", &o.Offset)
+	c.u64("history", &o.History)
+	c.u64("below", &o.Below)
+}
+
+// DeleteOffset removes a stored offset.
 type DeleteOffset struct {
 	GetOffset
 	// Quorum is as in [StoreOffset].

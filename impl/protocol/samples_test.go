@@ -158,6 +158,7 @@ func samplesOfRest() []sample {
 		of("poll_reply", PollReply{Partition: 1, Current: 2, Count: 3, Batches: []byte("batches")}),
 		of("get_offset", sampleOffset),
 		of("store_offset", StoreOffset{GetOffset: sampleOffset, Offset: 41, Quorum: true}),
+		of("commit_offset", CommitOffset{GetOffset: sampleOffset, Offset: 41, History: 7, Below: 42}),
 		of("delete_offset", DeleteOffset{GetOffset: sampleOffset, Quorum: true}),
 		of("offset_reply", OffsetReply{Partition: 1, Current: 2, Stored: 3}),
 		of("create_user", CreateUser{

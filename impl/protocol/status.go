@@ -77,6 +77,11 @@ const (
 	// StatusProducerExpired: the partition's client table no longer has the producer's session, or
 	// a power loss has taken the session's last sends.
 	StatusProducerExpired Status = 0x4000_0003
+	// StatusHistoryEnded: the partition has changed its view or was restored since the poll that a
+	// [CommitOffset] names. It may have lost the polled messages.
+	StatusHistoryEnded Status = 0x4000_0004
+	// StatusOffsetMoved: the stored offset is higher than a [CommitOffset] allows.
+	StatusOffsetMoved Status = 0x4000_0005
 	// StatusNotAssigned: the consumer group has assigned the partition to another member.
 	StatusNotAssigned Status = 5009
 )
@@ -145,6 +150,8 @@ var statusTexts = map[Status]string{
 	StatusInvalidSession:     "the session has ended",
 	StatusPartitionReplaced:  "the partition was deleted and created again",
 	StatusProducerExpired:    "the producer's session has expired",
+	StatusHistoryEnded:       "the partition may have lost messages since they were polled",
+	StatusOffsetMoved:        "another consumer has stored a higher offset",
 	StatusNotAssigned:        "the partition is assigned to another member of the consumer group",
 }
 

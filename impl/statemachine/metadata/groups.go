@@ -185,3 +185,13 @@ func (m *Machine) dropPartitions(t *topic, count int) {
 	}
 	t.partitions = t.partitions[:keep]
 }
+
+// LimitDeletion lowers a group's Below to the end of its partition. Recovery needs that when the
+// partition is older than the metadata, or new messages would be deleted (R35).
+func (m *Machine) LimitDeletion(id wire.GroupID, end uint64) {
+	if h, found := m.homes[id]; found {
+		p := &h.topic.partitions[h.partition]
+		p.below = min(p.below, end)
+		m.touch(id)
+	}
+}

@@ -77,6 +77,8 @@ func (m *Machine) Execute(p *wire.Prepare) []byte {
 		return m.send(p)
 	case protocol.OperationStoreOffset, OperationAdvanceOffset:
 		return framed(m.storeOffset(p))
+	case protocol.OperationCommitOffset:
+		return framed(m.commitOffset(p))
 	case protocol.OperationDeleteOffset:
 		return framed(m.deleteOffset(p))
 	case OperationTruncate:
@@ -114,6 +116,9 @@ func (m *Machine) Stats() Stats {
 	}
 	return s
 }
+
+// Start returns the first offset that is kept.
+func (m *Machine) Start() uint64 { return m.start }
 
 // Unreadable implements statemachine.Fallible: what the last question met that could not be read,
 // nil if the answer was whole: a poll's has no room for it. It wraps a [*segment.LostError] where

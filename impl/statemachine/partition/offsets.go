@@ -46,6 +46,26 @@ func (m *Machine) storeOffset(p *wire.Prepare) protocol.Status {
 	if protocol.Decode(p.Body, &body) != nil {
 		return protocol.StatusInvalidFormat
 	}
+	return m.setOffset(p, &body)
+}
+
+// commitOffset sets an offset if the op was prepared in the view in which the consumer polled
+// (R35), and if no other consumer of that name has come further.
+func (m *Machine) commitOffset(p *wire.Prepare) protocol.Status {
+	var body protocol.CommitOffset
+	if protocol.Decode(p.Body, &body) != nil {
+		return protocol.StatusInvalidFormat
+	}
+	if wire.View(body.History) != p.Header.View {
+		return protocol.StatusHistoryEnded
+	}
+	if present, found := m.offsets.get(body.Consumer); found && present >= body.Below {
+		return protocol.StatusOffsetMoved
+	}
+	return m.setOffset(p, &protocol.StoreOffset{GetOffset: body.GetOffset, Offset: body.Offset})
+}
+
+func (m *Machine) setOffset(p *wire.Prepare, body *protocol.StoreOffset) protocol.Status {
 	if body.Offset >= m.next {
 		return protocol.StatusInvalidOffset
 	}

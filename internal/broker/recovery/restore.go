@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/viewstamp/viewstamp/impl/broker"
 	"github.com/viewstamp/viewstamp/impl/datadir"
@@ -77,14 +78,19 @@ func (s *Source) copyTo(disk storage.Disk, cluster wire.ClusterID) (
 	states []superblock.GroupState, summary string, err error,
 ) {
 	groups, messages, bytes := s.catalogue.Groups(), uint64(0), int64(0)
-	for _, g := range append([]metadata.Group{metadataGroup}, groups...) {
+	// The metadata comes last, because its deletion marks depend on where the partitions end.
+	for _, g := range append(slices.Clone(groups), metadataGroup) {
+		var mark segment.Mark
 		p, err := s.read(g)
 		if err == nil && p != nil {
+			if g.ID == metadata.MetadataGroup {
+				p.Snapshot.State = s.catalogue.AppendSnapshot(nil)
+			}
 			var state superblock.GroupState
 			if err = install(p, g, disk); err == nil {
 				state, err = p.WriteSnapshot(disk, cluster)
 			}
-			mark, _ := partition.MarkOf(p.Snapshot.State)
+			mark, _ = partition.MarkOf(p.Snapshot.State)
 			messages, bytes = messages+mark.Next-mark.Start, bytes+p.Data.Size()
 			states = append(states, state)
 			p.Close()
@@ -92,7 +98,11 @@ func (s *Source) copyTo(disk storage.Disk, cluster wire.ClusterID) (
 		if err != nil {
 			return nil, "", fmt.Errorf("%s: %w", s.describe(g), err)
 		}
+		s.catalogue.LimitDeletion(g.ID, mark.Next)
 	}
+	slices.SortFunc(states, func(a, b superblock.GroupState) int {
+		return cmp.Compare(a.Group, b.Group)
+	})
 	return states, fmt.Sprintf("%s: %d partitions, %d messages, %d bytes", s.origin, len(groups),
 		messages, bytes), nil
 }

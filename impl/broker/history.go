@@ -1,0 +1,69 @@
+package broker
+
+import (
+	"context"
+	"encoding/binary"
+
+	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/impl/wire"
+)
+
+// A power loss or a restore can take the end of a partition. Suppose that a worker has read offsets
+// 0 to 19, and that 10 to 19 are then lost and given to new messages. The worker's commit of offset
+// 19 would skip those. So an offset names its history (R35; spec/Histories.tla).
+//
+// A history is one view of one cluster, because a log only grows within a view. Its name has 32
+// bits of the cluster's identity, and then the view. The reply to a poll has that name, and a
+// commit repeats it. The client's node compares the cluster, and the state machine the view.
+
+const (
+	// historyLevel is the feature level from which partitions execute protocol.OperationCommitOffset.
+	historyLevel = 5
+	// codeCover asks a partition's primary for a checkpoint that covers an op, of 8 bytes. The answer
+	// has one byte while that checkpoint is missing, and is then empty. A node of release 0.5.0 gives
+	// the empty answer at once.
+	codeCover protocol.Code = 0x4000_0106
+)
+
+// history returns the name of a view's history, or 0 if the feature level is too low for commits
+// that name one.
+func (b *Broker) history(view wire.View) uint64 {
+	if b.meta.levels.Load().Enabled < historyLevel {
+		return 0
+	}
+	return (b.clusterID().Lo|1)<<32 | uint64(view)
+}
+
+// isForeign reports whether a request is a commit whose history is not one of this cluster.
+func (b *Broker) isForeign(body protocol.Body) bool {
+	commit, is := body.(*protocol.CommitOffset)
+	return is && (commit.History == 0 || commit.History != b.history(wire.View(commit.History)))
+}
+
+// awaitCover waits until no power loss can take the messages that a partition had when it gave an
+// answer. It reports false if the answer's history ends first, or the context does.
+func (s *Session) awaitCover(ctx context.Context, g *Group, answer *wire.Reply) bool {
+	op := binary.LittleEndian.AppendUint64(nil, uint64(answer.Op))
+	for ; ctx.Err() == nil; s.pause(ctx) {
+		reply := s.readLinearizably(ctx, g, codeCover, op)
+		if reply.Status != 0 || reply.View != answer.View {
+			return false
+		}
+		if len(reply.Body) == 0 {
+			return true
+		}
+	}
+	return false
+}
+
+// cover answers [codeCover].
+func (g *Group) cover(body []byte) ([]byte, protocol.Status) {
+	if len(body) != 8 {
+		return nil, protocol.StatusInvalidFormat
+	}
+	if g.Host().Checkpoint().Op >= wire.Op(binary.LittleEndian.Uint64(body)) {
+		return nil, protocol.StatusOK
+	}
+	g.Host().Cover()
+	return []byte{1}, protocol.StatusOK
+}

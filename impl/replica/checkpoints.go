@@ -48,7 +48,15 @@ type checkpoints struct {
 	inFlight int
 	// ticket is the host's place in the storage's checkpointLine, or 0.
 	ticket uint64
+	// start is the first offset that a partition keeps.
+	start uint64
+	// deletedAt is the last op that has moved start.
+	deletedAt wire.Op
 }
+
+// freesSpace reports whether a checkpoint would let the host remove segment files. They stay while
+// the newest checkpoint refers to them, and a quiet partition has no other reason to take one.
+func (c *checkpoints) freesSpace() bool { return c.deletedAt > c.prepare.Op }
 
 // restore loads the boot's snapshot into the state machine and the client table.
 func (h *Host) restore(boot *Boot) error {
@@ -91,6 +99,9 @@ func (h *Host) restoreSnapshot(s *checkpoint.Snapshot) error {
 		return err
 	}
 	h.checkpoints.atChange = false
+	if h.files.store != nil {
+		h.checkpoints.start = h.files.machine.Start()
+	}
 	return h.restoreList(s.Members)
 }
 
@@ -148,6 +159,9 @@ func (h *Host) executed(header *wire.PrepareHeader) {
 	c := &h.checkpoints
 	c.applied, c.appliedAt, c.atChange = header.ID(), header.Timestamp, h.isChange(header)
 	c.bytes += int64(header.BodyBytes())
+	if f := &h.files; f.store != nil && f.machine.Start() != c.start {
+		c.start, c.deletedAt = f.machine.Start(), header.Op
+	}
 	due := header.Op >= c.next || c.bytes >= h.storage.options.Log.FileBytes
 	if h.stream.machine != nil {
 		due = h.stream.machine.Executed(header) || h.stream.checkpointDue
@@ -311,6 +325,9 @@ func (h *Host) tickCheckpoints() {
 	case need.State: // A new record does not help if only ops hold the file.
 		h.counters.Repeated++
 		h.step(vsr.RepeatState{})
+	}
+	if c.wait == 0 && c.freesSpace() {
+		h.joinLine() // The purge of a stream makes this true for many partitions at once.
 	}
 	h.advanceInLine()
 }

@@ -26,6 +26,7 @@ type detachable interface {
 	Flush(persist bool) func() ([]byte, error)
 	Refresh()
 	TailBytes() int64
+	Start() uint64
 	Layout(snapshot []byte) (segment.Layout, error)
 }
 

@@ -86,7 +86,7 @@ func Open(ctx context.Context, options Options) (*Client, error) {
 		return nil, fmt.Errorf("open client: %w", err)
 	}
 	c.closing, c.endWaits = context.WithCancel(context.WithoutCancel(ctx))
-	c.main = &link{client: c, turn: tokens(1), session: options.session()}
+	c.main = c.newLink()
 	if _, err := c.Roster(ctx); err != nil {
 		c.Close()
 		var login *LoginError
@@ -162,27 +162,11 @@ func (c *Client) withDefaultTimeout(ctx context.Context) (context.Context, conte
 	return lazy.WithTimeout(ctx, c.options.Timeout)
 }
 
-// metadata sends a request over the main link. It decodes the payload into reply, unless that is
-// nil. found is false if the payload is empty.
+// metadata is [link.call] on the main link.
 func (c *Client) metadata(
 	ctx context.Context, code protocol.Code, body, reply protocol.Body,
 ) (found bool, err error) {
-	r, err := request(code, body)
-	if err != nil {
-		return false, err
-	}
-	ctx, cancel := c.withDefaultTimeout(ctx)
-	defer cancel()
-	return decodeReply(c.doOnMain(ctx, r), reply)
-}
-
-func (c *Client) doOnMain(ctx context.Context, r Request) Outcome {
-	outcome := c.main.do(ctx, r)
-	if outcome.Verdict == Succeeded && r.Code != protocol.CodeClusterMetadata &&
-		r.Code != protocol.CodeLogout {
-		c.refreshRoster(ctx, c.main.do)
-	}
-	return outcome
+	return c.main.call(ctx, code, body, reply)
 }
 
 func request(code protocol.Code, body protocol.Body) (Request, error) {
@@ -229,9 +213,7 @@ func (c *Client) Stats(ctx context.Context) (protocol.Stats, error) {
 // Query sends a query with an encoded body to the node that the client is connected to, and
 // returns the encoded answer. It is for codes without a method, such as [protocol.CodeLevel].
 func (c *Client) Query(ctx context.Context, code protocol.Code, body []byte) ([]byte, error) {
-	ctx, cancel := c.withDefaultTimeout(ctx)
-	defer cancel()
-	outcome := c.doOnMain(ctx, Request{Code: code, Body: body})
+	outcome := c.main.request(ctx, Request{Code: code, Body: body})
 	_, err := decodeReply(outcome, nil)
 	return outcome.Payload, err
 }

@@ -335,6 +335,27 @@ func TestProducerAndConsumer(t *testing.T) {
 	require.Error(t, err)
 }
 
+func TestAProducerSplitsABatchThatIsTooLarge(t *testing.T) {
+	t.Parallel()
+	cluster := start(t, 1)
+	c := open(t, cluster, nil)
+	shop(t, c)
+	tooLarge := clienttest.Fault{Code: protocol.CodeSend, Status: protocol.StatusMessagesTooLarge}
+	cluster.Inject(tooLarge, tooLarge, tooLarge) // Four messages, two, and then the first alone.
+	p := c.NewProducer(orders, client.ProducerOptions{Linger: time.Hour})
+	var results []<-chan client.Sent
+	for range 4 {
+		result, err := p.Send([]byte("m"))
+		require.NoError(t, err)
+		results = append(results, result)
+	}
+	require.NoError(t, p.Close(t.Context()))
+	require.ErrorIs(t, (<-results[0]).Err, client.StatusError(protocol.StatusMessagesTooLarge))
+	for i, result := range results[1:] {
+		assert.Equal(t, client.Sent{Offset: uint64(i)}, <-result)
+	}
+}
+
 // The histories that clients record are those that the checker reads, and they are true: so
 // is the violation that is planted in one.
 func TestRecordedHistoriesAreChecked(t *testing.T) {

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"os"
 	"slices"
 	"sync"
 	"time"
@@ -201,8 +202,9 @@ func (c *connection) send(ctx context.Context, x *exchange, frame []byte) error 
 		c.writable <- struct{}{}
 	case fits:
 		c.write(frame, x.buffer)
+		c.writable <- struct{}{}
 	default:
-		go c.write(frame, x.buffer)
+		go c.writeSlowly(frame, x.buffer)
 	}
 	return err
 }
@@ -233,6 +235,14 @@ func (c *connection) write(frame []byte, buffer *[]byte) {
 		*buffer = frame
 		frames.Put(buffer)
 	}
+}
+
+// writeSlowly does a write that may block. The watchdog does not suffice to end it, because a node
+// can refuse a large frame before it has read all of it.
+func (c *connection) writeSlowly(frame []byte, buffer *[]byte) {
+	limit := time.AfterFunc(c.client.options.Silence, func() { c.fail(os.ErrDeadlineExceeded) })
+	c.write(frame, buffer)
+	limit.Stop()
 	c.writable <- struct{}{}
 }
 

@@ -1,6 +1,7 @@
 package client
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"time"
@@ -38,30 +39,40 @@ const defaultInterval = 100 * time.Millisecond
 // If the partition is deleted and created again, Poll or Commit fails with
 // [protocol.StatusPartitionReplaced]. The next Poll then starts over in the new partition.
 //
-// A partition can lose its newest messages, as in a restore, and then gives their offsets to new
-// ones. A linearizable Poll that finds this fails once with [ErrAhead].
+// A partition can lose its newest messages, in a restore or a power loss, and then gives their
+// offsets to new ones. At the level Linearizable, Poll or Commit then fails once with [ErrAhead].
+//
+// The polls of a group's member are empty while the partition is another member's. Afterwards they
+// continue after the group's offset. A [GroupConsumer] manages such consumers.
 type Consumer struct {
 	client  *Client
 	of      pinned
 	options ConsumerOptions
-	// from is where the next poll begins; zero until the stored offset is known.
+	// from is where the next poll begins.
 	from PollFrom
+	// chosen reports that the application has set the position, and has not committed since.
+	chosen bool
 	// attached is set once the consumer has asked for the partition's incarnation.
-	attached    bool
-	uncommitted bool // Messages were returned and are not committed.
-	// last identifies the message before from if this consumer has read it, and is zero otherwise.
-	last fingerprint
-	// checked is the start of the last poll that found the position valid. warned is set once
-	// ErrAhead has reported a position that the application chose.
+	attached bool
+	// uncommitted reports that the messages up to the end of the trail are not all committed.
+	uncommitted bool
+	// highestSent is the highest offset that a commit has named since the position last jumped.
+	highestSent uint64
+	// trail identifies the messages that the consumer has read in a row.
+	trail trail
+	// history is the last one that was known to have those messages, or 0 if the cluster names none.
+	history uint64
+	// checked is when that was last known.
 	checked time.Time
-	warned  bool
+	// warned is set once ErrAhead has reported a position that the application chose.
+	warned bool
 	// end is the offset after the partition's newest message, if the last poll was empty and
 	// reported it. wokeInVain is set if the last wait ended at once, and no message has come since.
 	end        uint64
 	wokeInVain bool
 }
 
-// NewConsumer returns a consumer. It asks for the stored offset with the first poll.
+// NewConsumer returns a consumer. It sends no request before its first poll.
 func (c *Client) NewConsumer(of Partition, options ConsumerOptions) *Consumer {
 	if options.Count == 0 {
 		options.Count = 1000
@@ -72,21 +83,54 @@ func (c *Client) NewConsumer(of Partition, options ConsumerOptions) *Consumer {
 	if options.Level == 0 {
 		options.Level = Linearizable
 	}
-	return &Consumer{client: c, of: pinned{Partition: of}, options: options, from: options.From}
+	consumer := &Consumer{client: c, of: pinned{Partition: of}, options: options}
+	consumer.Rewind()
+	return consumer
 }
 
 // storesOffset reports whether the consumer has a name to store an offset under.
 func (c *Consumer) storesOffset() bool { return c.options.ID.Kind != 0 }
 
+// afterStored lets the partition look up the stored offset within each poll. A copy of that offset
+// in the consumer could be outdated by a power loss, or by another member's commit.
+var afterStored = PollFrom{Strategy: protocol.FromNext}
+
+// moveTo makes the position jump.
+func (c *Consumer) moveTo(from PollFrom) {
+	c.from, c.end = from, 0
+	c.uncommitted, c.highestSent = false, 0
+}
+
 // Seek makes the next poll begin at an offset.
 func (c *Consumer) Seek(offset uint64) {
-	c.from, c.uncommitted = PollFrom{Strategy: protocol.FromOffset, Value: offset}, false
-	c.last, c.warned, c.end = fingerprint{}, false, 0
+	c.moveTo(PollFrom{Strategy: protocol.FromOffset, Value: offset})
+	c.trail, c.chosen, c.warned = c.trail[:0], true, false
 }
 
 // Rewind makes the next poll begin where a new consumer's would. Unlike a new consumer, this one
 // still reports a partition that was replaced since its last poll.
-func (c *Consumer) Rewind() { c.from, c.uncommitted, c.last = c.options.From, false, fingerprint{} }
+func (c *Consumer) Rewind() {
+	c.startOver()
+	if from := c.options.From; from.Strategy != 0 {
+		c.from, c.chosen = from, from.Strategy != protocol.FromNext
+	}
+}
+
+// startOver resets the position: to after the stored offset, or to the first message if the options
+// chose the starting point.
+func (c *Consumer) startOver() {
+	c.Seek(0)
+	if c.options.From.Strategy == 0 && c.storesOffset() {
+		c.from, c.chosen = afterStored, false
+	}
+}
+
+// yield notes that another member may have read the partition since this one did.
+func (c *Consumer) yield() {
+	if len(c.trail) > 0 {
+		c.from, c.chosen = afterStored, false
+	}
+}
 
 // Poll returns the next messages, none if there are no new ones. The caller may keep them.
 // [Consumer.Borrow] is faster for a caller that does not.
@@ -98,32 +142,52 @@ func (c *Consumer) Poll(ctx context.Context) ([]Message, error) {
 }
 
 func (c *Consumer) poll(ctx context.Context, memory *pollMemory) ([]Message, error) {
-	if err := c.resume(ctx); err != nil {
+	if err := c.attach(ctx); err != nil {
 		return nil, err
 	}
-	began := time.Now()
-	polled, err := c.client.poll(ctx, c.of, c.options.ID, c.from, c.options.Count, false,
+	from, began := c.from, time.Now()
+	polled, err := c.client.poll(ctx, c.of, c.options.ID, from, c.options.Count, false,
 		c.options.Level, memory)
-	if err == nil {
-		err = c.checkPosition(ctx, polled, began)
+	if err == nil && polled.reassigned {
+		c.yield()
+		return nil, nil
 	}
-	if err != nil {
+	if err == nil {
+		err = c.checkPosition(ctx, polled)
+	}
+	if err != nil || c.from != from {
 		return nil, c.failed(err)
 	}
-	if n := len(polled.Messages); n > 0 {
-		c.Seek(polled.Messages[n-1].Offset + 1)
-		c.uncommitted, c.last = true, fingerprintOf(&polled.Messages[n-1])
-		c.wokeInVain = false
-		return polled.Messages, nil
+	if from.Strategy == protocol.FromOffset || len(polled.Messages) > 0 {
+		c.history, c.checked = cmp.Or(polled.history, c.history), began
 	}
+	if len(polled.Messages) == 0 {
+		return polled.Messages, c.noteEnd(ctx, polled.Current)
+	}
+	if from.Strategy != protocol.FromOffset {
+		c.trail, c.highestSent = c.trail[:0], 0
+	}
+	c.trail = c.trail.extend(polled.marks)
+	c.from, c.end = PollFrom{protocol.FromOffset, c.trail.last().offset + 1}, 0
+	c.uncommitted, c.wokeInVain = true, false
+	return polled.Messages, nil
+}
+
+// noteEnd records where the partition ends, after an empty poll that has reported its newest
+// offset. A partition that never had a message reports 0 too, but it has no stored offset.
+func (c *Consumer) noteEnd(ctx context.Context, newest uint64) (err error) {
 	if c.from.Strategy == protocol.FromLast {
 		c.Seek(0) // The partition is empty, so all that will come is new.
 	}
-	c.end = 0
-	if polled.Current > 0 { // A partition that never had a message reports 0 too.
-		c.end = polled.Current + 1
+	hadMessages := newest > 0
+	if !hadMessages && c.from == afterStored && c.storesOffset() {
+		_, hadMessages, err = c.client.StoredOffset(ctx, c.of.Partition, c.options.ID, c.options.Level)
 	}
-	return polled.Messages, nil
+	c.end = 0
+	if hadMessages {
+		c.end = newest + 1
+	}
+	return err
 }
 
 // unseen returns the offset of the first message that the next poll could return.
@@ -134,9 +198,8 @@ func (c *Consumer) unseen() uint64 {
 	return c.end
 }
 
-// resume prepares the first poll. It learns the partition's incarnation, and then the position
-// after the stored offset.
-func (c *Consumer) resume(ctx context.Context) error {
+// attach prepares the first poll. It learns the partition's incarnation.
+func (c *Consumer) attach(ctx context.Context) error {
 	if !c.attached && !c.client.options.Unnumbered {
 		attached, err := c.client.attach(ctx, c.of.Partition, c.options.Level)
 		if err != nil && !errors.Is(err, errNoAttach) {
@@ -144,20 +207,6 @@ func (c *Consumer) resume(ctx context.Context) error {
 		}
 		c.of.incarnation, c.attached = attached.Incarnation, true
 	}
-	if c.from.Strategy != 0 {
-		return nil
-	}
-	next := uint64(0)
-	if c.storesOffset() {
-		stored, found, err := c.client.StoredOffset(ctx, c.of.Partition, c.options.ID, c.options.Level)
-		if err != nil {
-			return err
-		}
-		if found {
-			next = stored.Stored + 1
-		}
-	}
-	c.Seek(next)
 	return nil
 }
 
@@ -168,22 +217,15 @@ func reportAs(code protocol.Code, err error) error {
 	return outcome.Err()
 }
 
-// failed forgets the position if it belongs to a partition that no longer exists.
+// failed forgets the position if its partition no longer exists, or is another member's.
 func (c *Consumer) failed(err error) error {
-	if errors.Is(err, StatusError(protocol.StatusPartitionReplaced)) {
+	if hasStatus(err, protocol.StatusPartitionReplaced) {
 		c.attached = false
 		c.startOver()
+	} else if isReassigned(err) && c.options.ID.Kind == protocol.Group {
+		c.yield()
 	}
 	return err
-}
-
-// startOver resets the position: to after the stored offset, or to the first message if the options
-// chose the starting point.
-func (c *Consumer) startOver() {
-	c.from, c.uncommitted, c.last = PollFrom{}, false, fingerprint{}
-	if c.options.From.Strategy != 0 {
-		c.Seek(0)
-	}
 }
 
 // Next returns the next messages. If there are none, it waits for them as [Client.Wait] does, until
@@ -198,25 +240,4 @@ func (c *Consumer) Next(ctx context.Context) ([]Message, error) {
 			return nil, err
 		}
 	}
-}
-
-// Commit stores the offset of the last message that was returned, if there is a new one.
-func (c *Consumer) Commit(ctx context.Context) error {
-	if !c.uncommitted {
-		return nil
-	}
-	return c.CommitThrough(ctx, c.from.Value-1)
-}
-
-// CommitThrough stores the offset of one of the messages that were returned, for an application
-// that has processed only some of them.
-func (c *Consumer) CommitThrough(ctx context.Context, offset uint64) error {
-	if !c.uncommitted || !c.storesOffset() {
-		return nil
-	}
-	err := c.client.storeOffset(ctx, c.of, c.options.ID, offset)
-	if err == nil && offset == c.from.Value-1 {
-		c.uncommitted = false
-	}
-	return c.failed(err)
 }

@@ -7,71 +7,105 @@ import (
 	"time"
 
 	"github.com/viewstamp/viewstamp/impl/protocol"
-	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
-// A partition that is restored from a backup loses its newest messages, and gives their offsets to
-// new ones. A consumer that had read past that point would silently skip those. It therefore checks
-// that the message before its position is still the one that it read.
+// After a power loss or a restore, a partition can lack its newest messages, and give their offsets
+// to new ones. A consumer that had read past that point would silently skip those (R35).
+//
+// The reply to each poll therefore names the partition's history, and that name changes with every
+// event that could lose messages. Most such events, like a failover, lose none. So the consumer
+// then looks whether the messages that it remembers are still there.
 
 // ErrAhead reports that a [Consumer] is ahead of its partition, so that it would skip new messages.
-// If the consumer reached that position by reading, the next poll starts over: after the stored
-// offset, or at the first message. If the application chose the position, the consumer stays there
-// and waits.
+// If the consumer reached that position by reading, it has gone back to a message that survived,
+// and the next poll continues after that. Commit no offset that was returned before the error. If
+// the application chose the position, the consumer stays there and waits.
 var ErrAhead = errors.New("the consumer is ahead of the partition")
 
-// recheckAfter is the pause after which the partition may have lost messages and grown again.
+// recheckAfter is the pause after which a partition that names no history may have lost messages
+// and grown again.
 const recheckAfter = time.Second
 
-// fingerprint distinguishes a message from a later one with the same offset.
-type fingerprint struct {
-	known     bool
-	id        wire.Uint128
-	timestamp uint64
-	payload   wire.Checksum // Of its first 256 bytes.
+// isInDoubt reports whether the partition may have lost what the consumer has read. history is the
+// one that the partition has named last.
+func (c *Consumer) isInDoubt(history uint64) bool {
+	return history != c.history || history == 0 && time.Since(c.checked) > recheckAfter
 }
 
-func fingerprintOf(m *Message) fingerprint {
-	beginning := m.Payload[:min(len(m.Payload), 256)]
-	return fingerprint{true, m.ID, m.Timestamp, wire.ChecksumOf(beginning)}
-}
-
-// checkPosition checks that the partition still has the last message that this consumer read. That
-// costs an extra poll, so it is done only after a pause, or if the reply puts the end of the
-// partition below the position.
-func (c *Consumer) checkPosition(ctx context.Context, polled Polled, began time.Time) error {
+// checkPosition checks that a poll from an offset has skipped nothing.
+func (c *Consumer) checkPosition(ctx context.Context, polled polledPartition) error {
 	next := c.from.Value
-	canCheck := c.options.Level != Local && c.from.Strategy == protocol.FromOffset && next > 0
-	if !canCheck || c.warned {
-		c.checked = began
+	beyond := len(polled.Messages) == 0 && next > polled.Current+1
+	switch {
+	case c.options.Level == Local || c.from.Strategy != protocol.FromOffset:
+		return nil
+	case len(c.trail) > 0 && (beyond || c.isInDoubt(polled.history)):
+		return c.compare(ctx)
+	case !beyond || c.warned:
 		return nil
 	}
-	beyond := len(polled.Messages) == 0 && next-1 > polled.Current
-	paused := c.last.known && time.Since(c.checked) > recheckAfter
-	if !beyond && !paused {
-		c.checked = began
+	// A group's poll reports no end during a handover, so poll without a consumer.
+	found, err := c.peek(ctx, next-1)
+	if err != nil || next <= found.Current+1 {
+		return err
+	}
+	c.warned = true
+	return fmt.Errorf("%w: it waits for offset %d, but the newest is %d", ErrAhead, next,
+		found.Current)
+}
+
+// peek reads the message at an offset.
+func (c *Consumer) peek(ctx context.Context, offset uint64) (polledPartition, error) {
+	return c.client.poll(ctx, c.of, protocol.Consumer{}, PollFrom{protocol.FromOffset, offset}, 1,
+		false, Linearizable, new(pollMemory))
+}
+
+// compare adopts the partition's present history if that has the last message that the consumer has
+// read. Otherwise it goes back, and returns ErrAhead.
+func (c *Consumer) compare(ctx context.Context) error {
+	last, began := c.trail.last(), time.Now()
+	found, err := c.peek(ctx, last.offset)
+	switch {
+	case err != nil:
+		return err
+	case last.survivesIn(found):
+		c.history, c.checked = found.history, began
+		return nil
+	case last.offset == 0 && len(found.Messages) == 0:
+		c.startOver() // The only message may merely have expired, so this is no error.
 		return nil
 	}
-	// A group's poll is also empty while the partition is another member's, so poll without a
-	// consumer.
-	before := PollFrom{Strategy: protocol.FromOffset, Value: next - 1}
-	found, err := c.client.poll(ctx, c.of, protocol.Consumer{}, before, 1, false, c.options.Level,
-		new(pollMemory))
+	kept, err := c.countSurvivors(ctx)
 	if err != nil {
 		return err
 	}
-	c.checked = began
-	same := len(found.Messages) == 0 || found.Messages[0].Offset != next-1 || !c.last.known ||
-		fingerprintOf(&found.Messages[0]) == c.last
-	switch {
-	case next-1 <= found.Current && same:
-		return nil
-	case !c.last.known:
-		c.warned = true
-		return fmt.Errorf("%w: it waits for offset %d, but the newest is %d", ErrAhead, next,
-			found.Current)
+	next := "starting over"
+	if kept == 0 {
+		c.startOver()
+	} else { // The history stays in doubt, because it may have changed again during the search.
+		c.trail, c.checked = c.trail[:kept], time.Time{}
+		c.moveTo(PollFrom{protocol.FromOffset, c.trail.last().offset + 1})
+		next = fmt.Sprint("continuing at offset ", c.from.Value)
 	}
-	c.startOver()
-	return fmt.Errorf("%w: the message at offset %d is lost, as after a restore; starting over",
-		ErrAhead, next-1)
+	return fmt.Errorf("%w: the message at offset %d is lost, as after a restore or a power loss; %s",
+		ErrAhead, last.offset, next)
+}
+
+// countSurvivors returns how much of the trail the partition still has, given that it lacks the
+// last mark. A loss always takes the end of a log, so a binary search finds the place.
+func (c *Consumer) countSurvivors(ctx context.Context) (int, error) {
+	low, high := 0, len(c.trail)-1
+	for low < high {
+		middle := (low + high) / 2
+		found, err := c.peek(ctx, c.trail[middle].offset)
+		if err != nil {
+			return 0, err
+		}
+		if c.trail[middle].survivesIn(found) {
+			low = middle + 1
+		} else {
+			high = middle
+		}
+	}
+	return low, nil
 }

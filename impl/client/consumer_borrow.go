@@ -11,10 +11,11 @@ import (
 // therefore needs new memory, and collecting it costs a fast consumer more than reading it. An
 // application that does not keep its messages can borrow them instead.
 
-// pollMemory holds the reply to a poll, and its decoded messages. The zero value allocates both.
+// pollMemory holds the reply to a poll, and its decoded messages. The zero value allocates them.
 type pollMemory struct {
 	reply    rawReply
 	messages []Message
+	marks    []mark
 }
 
 // lendable is shared by all consumers, so that an idle consumer holds no memory.

@@ -1,8 +1,9 @@
 // Package client is the Go client library for a viewstamp cluster.
 //
 // [Client] has a method for each request. It finds nodes and primaries, waits and retries.
-// [Producer] and [Consumer] build on it. The package can also record a client's calls and results
-// as a history for the linearizability checker.
+// [Producer], [Consumer] and [GroupConsumer] build on it, and docs/tutorial/workers.md shows them
+// in use. The package can also record a client's calls and results as a history for the
+// linearizability checker.
 //
 // [Session] is the protocol state beneath a Client: logins, request numbers, and the request in
 // flight. It has no socket, clock, goroutine, lock or randomness. Its caller reports connections,
@@ -21,8 +22,23 @@
 //     are numbered in a producer session of the partition. [Client.Send] has the exceptions.
 //   - A poll with auto-commit is never repeated if it may have been executed.
 //   - Concurrent sends are appended in any order, and the content of one never fails another.
-//   - Sends are pipelined: up to 64 requests on a connection, and 16 for one partition and value
-//     of repeat. Any other request is alone on its connection while it is in flight.
+//   - A request whose bytes have not left has failed, whatever has ended the call.
+//
+// The tests in internal/sim/applications check the whole client under faults.
+//
+// # Connections
+//
+// The client dials, logs in and reads replies in the background. A call's context ends only that
+// call's wait. Up to 64 requests of partitions share the connection to a node, which overlaps the
+// sends and answers the others in order. Metadata requests run one at a time, and so do those of
+// one group member.
+//
+// The client closes a connection whose node is silent. It also closes one on which an abandoned
+// request has been unanswered for a second, if other requests of partitions wait behind it.
+//
+// A node that loses power closes no connection. After 2 s without a frame, the client therefore
+// tests a connection with a query before it writes a request with an effect. A call with less than
+// half a second left skips that test.
 //
 // # Shared requests
 //
@@ -54,9 +70,11 @@
 //
 // If a partition is deleted and created again, or purged in the Iggy profile, a [Consumer] returns
 // one error and then starts over. If a partition has lost messages that a Consumer has read, as in
-// a restore, its next linearizable poll returns [ErrAhead]. It then starts over, behind its stored
-// offset or at the first message.
+// a restore or a power loss, its next linearizable poll or commit returns [ErrAhead]. It then
+// continues where the old and the new history part. If more than 256 batches were lost, it may go
+// back further. If it remembers no surviving message, it starts over.
 //
+// A member of a consumer group pings its node each second, and connects again by itself.
 // Logins never evict a group member from the client table while the table holds any other session.
 // The client logs in again when an idle session was evicted.
 //

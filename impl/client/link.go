@@ -19,13 +19,14 @@ import (
 // Each request runs on a goroutine of its own. If the caller gives up, that goroutine still
 // finishes a login or reads the reply, so the next request finds the connection in order.
 
-// link drives the client's main session over successive connections, one request at a time.
+// link drives one session over successive connections, one request at a time. A client has a main
+// link, and each [GroupConsumer] has its own.
 type link struct {
 	// client owns the link.
 	client *Client
 	// turn has a token while no request runs. It guards the fields down to mu.
 	turn chan struct{}
-	// session is the main session.
+	// session numbers the requests.
 	session *Session
 	// conn is nil while the session is offline.
 	conn *connection
@@ -52,6 +53,34 @@ type link struct {
 
 // movesMax is how often a request follows a hint to another node. After that it waits instead.
 const movesMax = 3
+
+func (c *Client) newLink() *link {
+	return &link{client: c, turn: tokens(1), session: c.options.session()}
+}
+
+// call sends a request, and decodes the payload into reply, unless that is nil. found is false if
+// the payload is empty.
+func (l *link) call(
+	ctx context.Context, code protocol.Code, body, reply protocol.Body,
+) (found bool, err error) {
+	r, err := request(code, body)
+	if err != nil {
+		return false, err
+	}
+	return decodeReply(l.request(ctx, r), reply)
+}
+
+// request is [link.do] with the default timeout. It also keeps the roster fresh.
+func (l *link) request(ctx context.Context, r Request) Outcome {
+	ctx, cancel := l.client.withDefaultTimeout(ctx)
+	defer cancel()
+	outcome := l.do(ctx, r)
+	if outcome.Verdict == Succeeded && r.Code != protocol.CodeClusterMetadata &&
+		r.Code != protocol.CodeLogout {
+		l.client.refreshRoster(ctx, l.do)
+	}
+	return outcome
+}
 
 // do sends one request and returns its outcome, at the latest when the context ends.
 func (l *link) do(ctx context.Context, r Request) Outcome {
@@ -187,6 +216,12 @@ func (l *link) backoff() time.Duration {
 		return 0
 	}
 	return min(l.client.options.Pause<<min(rounds-1, 10), l.client.options.PauseMax)
+}
+
+// end closes the connection of a link that gets no further request.
+func (l *link) end() {
+	<-l.turn
+	l.close()
 }
 
 func (l *link) close() {

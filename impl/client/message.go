@@ -1,6 +1,7 @@
 package client
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -24,11 +25,11 @@ func (p Partition) route() route { return route{p.Stream, p.Topic, p.ID} }
 
 // Send appends a batch, as [batch.Builder] makes it, to a partition, and returns the offset of
 // its first message. After a lost connection or a failover it resends the batch until the context
-// ends, and the partition appends it once. It may take 50 ms to notice a cancelled context.
+// ends, and the partition appends it once.
 //
 // Concurrent calls to one partition share requests, so goroutines should share a Client. Each call
-// gets its own offset, and its messages stay together. If the context ends while the call waits for
-// a request, the call has failed. Once a shared request has left, the outcome is unknown.
+// gets its own offset, and its messages stay together. If the context ends before the messages have
+// left, the call has failed. Afterwards the outcome is unknown.
 //
 // Repeat matters only where the cluster cannot deduplicate: it has no producer sessions, or the
 // session was evicted during the retry. With repeat the batch is then sent again and may be in the
@@ -72,39 +73,51 @@ type PollFrom struct {
 // strategy next, and for autoCommit, which stores the offset of the last message.
 //
 // With autoCommit the node stores the offset before the application has the messages, so delivery
-// is at most once. If the reply is lost the poll is not repeated: the error matches [ErrUnknown],
+// is at most once. From feature level 5 on, that also holds for polls with the strategy next that
+// overlap. If the reply is lost the poll is not repeated: the error matches [ErrUnknown],
 // and the stored offset may be past messages that the application has not seen. A [Consumer]
 // delivers at least once.
 func (c *Client) Poll(
 	ctx context.Context, of Partition, consumer protocol.Consumer, from PollFrom, count uint32,
 	autoCommit bool, level Level,
 ) (Polled, error) {
-	return c.poll(ctx, pinned{Partition: of}, consumer, from, count, autoCommit, level,
+	polled, err := c.poll(ctx, pinned{Partition: of}, consumer, from, count, autoCommit, level,
 		new(pollMemory))
+	return polled.Polled, err
+}
+
+// polledPartition is the result of a poll, with what only a [Consumer] needs.
+type polledPartition struct {
+	Polled
+	// history names the partition's history (R35). It is 0 if the node has named none.
+	history uint64
+	// marks has one for the last message of each batch.
+	marks []mark
+	// reassigned reports that the partition belongs to another member of the group.
+	reassigned bool
 }
 
 // pinned is one incarnation of a partition, or any if incarnation is 0.
 type pinned struct {
 	Partition
 	incarnation wire.GroupID
+	// member has the session that is the member of a consumer group. Nil means the main link.
+	member *link
 }
 
-// consume sends a consumer's request. A group's request goes over the main link, because that
-// link's session is the member.
+// consume sends a consumer's request. A group's request goes over the member's link.
 func (c *Client) consume(ctx context.Context, of pinned, who protocol.Consumer, r Request) Outcome {
 	r.Incarnation = of.incarnation
 	if who.Kind != protocol.Group {
 		return c.partition(ctx, of.route(), r)
 	}
-	ctx, cancel := c.withDefaultTimeout(ctx)
-	defer cancel()
-	return c.main.do(ctx, r)
+	return cmp.Or(of.member, c.main).request(ctx, r)
 }
 
 func (c *Client) poll(
 	ctx context.Context, of pinned, consumer protocol.Consumer, from PollFrom, count uint32,
 	autoCommit bool, level Level, memory *pollMemory,
-) (Polled, error) {
+) (polled polledPartition, _ error) {
 	if consumer.ID == (protocol.Identifier{}) {
 		consumer = protocol.Consumer{Kind: protocol.Single, ID: protocol.ID(0)}
 	}
@@ -114,61 +127,79 @@ func (c *Client) poll(
 		Count: count, AutoCommit: autoCommit,
 	})
 	if err != nil {
-		return Polled{}, err
+		return polled, err
 	}
 	r.reply = &memory.reply
-	return c.options.Recorder.poll(of.Partition, from, count, level, func() (Polled, error) {
-		return readPoll(c.consume(ctx, of, consumer, r), memory)
+	_, err = c.options.Recorder.poll(of.Partition, from, count, level, func() (Polled, error) {
+		polled, err = readPoll(c.consume(ctx, of, consumer, r), memory)
+		return polled.Polled, err
 	})
+	if !c.options.Unnumbered { // Apache Iggy's nodes may put a time there.
+		polled.history = memory.reply.timestamp
+	}
+	return polled, err
 }
 
-func readPoll(outcome Outcome, memory *pollMemory) (Polled, error) {
+func readPoll(outcome Outcome, memory *pollMemory) (polledPartition, error) {
 	var reply protocol.PollReply
 	found, err := decodeReply(outcome, &reply)
 	if err != nil || !found {
-		return Polled{}, err
+		return polledPartition{}, err
 	}
-	p := Polled{Current: reply.Current}
 	count := min(int(reply.Count), len(reply.Batches)/batch.FrameBytes)
-	memory.messages = slices.Grow(memory.messages[:0], count)
-	p.Messages = memory.messages
+	messages, marks := slices.Grow(memory.messages[:0], count), memory.marks[:0]
 	for rest := reply.Batches; len(rest) > 0; {
 		var b batch.Batch
 		if b, rest, err = batch.DecodeFirst(rest); err != nil {
-			return Polled{}, fmt.Errorf("%s: read reply: %w", outcome.Code, err)
+			return polledPartition{}, fmt.Errorf("%s: read reply: %w", outcome.Code, err)
 		}
+		before := len(messages)
 		for m := range b.Messages() {
-			p.Messages = append(p.Messages, m)
+			messages = append(messages, m)
+		}
+		if len(messages) > before {
+			marks = append(marks, markOf(b, &messages[len(messages)-1]))
 		}
 	}
-	if len(p.Messages) != int(reply.Count) {
-		return Polled{}, fmt.Errorf("%s: read reply: %d messages, expected %d", outcome.Code,
-			len(p.Messages), reply.Count)
+	memory.messages, memory.marks = messages, marks
+	if len(messages) != int(reply.Count) {
+		return polledPartition{}, fmt.Errorf("%s: read reply: %d messages, expected %d", outcome.Code,
+			len(messages), reply.Count)
 	}
-	return p, nil
+	return polledPartition{
+		Polled: Polled{Messages: messages, Current: reply.Current}, marks: marks,
+		reassigned: reply.Partition == protocol.NoPartition,
+	}, nil
 }
 
 // StoreOffset stores a consumer's offset, also a lower one than before, and waits until a
 // quorum has it. Only the member that the partition is assigned to may store a group's offset.
 // Outside the Iggy profile, any client may while the group has no members.
+//
+// The offset names no history, so after a power loss it can skip messages. Prefer a [Consumer].
 func (c *Client) StoreOffset(
 	ctx context.Context, of Partition, consumer protocol.Consumer, offset uint64,
 ) error {
-	return c.storeOffset(ctx, pinned{Partition: of}, consumer, offset)
+	return c.storeOffset(ctx, pinned{Partition: of},
+		&protocol.CommitOffset{GetOffset: offsetOf(of, consumer), Offset: offset})
 }
 
-func (c *Client) storeOffset(
-	ctx context.Context, of pinned, consumer protocol.Consumer, offset uint64,
-) error {
-	r, err := request(protocol.CodeStoreOffset, &protocol.StoreOffset{
-		GetOffset: offsetOf(of.Partition, consumer), Offset: offset, Quorum: true,
-	})
+// storeOffset ignores the conditions of a commit that names no history.
+func (c *Client) storeOffset(ctx context.Context, of pinned, commit *protocol.CommitOffset) error {
+	code, body := protocol.CodeCommitOffset, protocol.Body(commit)
+	if commit.History == 0 {
+		code = protocol.CodeStoreOffset
+		body = &protocol.StoreOffset{GetOffset: commit.GetOffset, Offset: commit.Offset, Quorum: true}
+	}
+	r, err := request(code, body)
 	if err != nil {
 		return err
 	}
-	o := lin.Operation{Kind: lin.StoreOffset, Input: lin.Input{Number: number(offset)}}
-	return c.options.Recorder.offset(of.Partition, consumer, o, func(*lin.Output) error {
-		return c.consume(ctx, of, consumer, r).Err()
+	o := lin.Operation{Kind: lin.StoreOffset, Input: lin.Input{Number: number(commit.Offset)}}
+	return c.options.Recorder.offset(of.Partition, commit.Consumer, o, func(*lin.Output) error {
+		outcome := c.consume(ctx, of, commit.Consumer, r)
+		outcome.Code = protocol.CodeStoreOffset // Errors do not depend on the feature level.
+		return outcome.Err()
 	})
 }
 

@@ -3,6 +3,7 @@ package client
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/viewstamp/viewstamp/impl/protocol"
@@ -133,4 +134,10 @@ func outcomeOrFailure(err error) Outcome {
 		return outcome
 	}
 	return Outcome{Verdict: Failed, Cause: err}
+}
+
+// hasStatus reports whether a request has failed with one of some statuses.
+func hasStatus(err error, statuses ...protocol.Status) bool {
+	o, found := outcomeOf(err)
+	return found && o.Verdict == Failed && slices.Contains(statuses, o.Status)
 }

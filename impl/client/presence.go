@@ -8,7 +8,7 @@ import (
 	"github.com/viewstamp/viewstamp/internal/runtime/members"
 )
 
-// The cluster removes a member of a consumer group whose main session has no connection for
+// The cluster removes a member of a consumer group whose session has no connection for
 // clients.member_absence. A member that waits for messages, or works on them, sends no request that
 // would notice a restart of its node. So the client keeps that connection alive by itself.
 

@@ -3,6 +3,8 @@ package client
 import (
 	"context"
 	"errors"
+	"fmt"
+	"slices"
 	"sync"
 	"time"
 
@@ -19,7 +21,8 @@ import (
 // ProducerOptions configures how a producer batches messages. A zero field means its default.
 type ProducerOptions struct {
 	// Messages and Bytes limit a batch. The defaults are 1,000 and 1,000 KiB, which fits into the
-	// smallest WAL file. A larger message gets a batch of its own.
+	// smallest WAL file. A larger message gets a batch of its own. The producer splits a batch that
+	// the nodes refuse as too large.
 	Messages, Bytes int
 	// Linger is how long a message may wait for others. The default is 5 ms, and a negative value
 	// disables the wait.
@@ -168,10 +171,7 @@ func (p *Producer) run() {
 		next, wait, closed := p.take()
 		switch {
 		case next != nil:
-			base, err := p.send(next.builder.Bytes())
-			for i, result := range next.waiting {
-				result <- Sent{Offset: base + uint64(i), Err: err}
-			}
+			p.deliver(next.builder.Bytes(), next.waiting)
 			p.recycle(next)
 			continue
 		case closed:
@@ -185,17 +185,53 @@ func (p *Producer) run() {
 	}
 }
 
-func (p *Producer) send(messages []byte) (base uint64, err error) {
+// deliver sends a batch, and gives each message its result. If the batch is too large for the
+// nodes, it sends the two halves instead, and keeps later batches as small.
+func (p *Producer) deliver(messages []byte, results []chan Sent) {
 	if err := p.ctx.Err(); err != nil {
-		return 0, Outcome{Verdict: Failed, Code: protocol.CodeSend, Cause: err}.Err()
+		announce(results, 0, Outcome{Verdict: Failed, Code: protocol.CodeSend, Cause: err}.Err())
+		return
 	}
+	base, err := p.send(messages)
+	if half := len(results) / 2; half > 0 && hasStatus(err, protocol.StatusMessagesTooLarge) {
+		p.mu.Lock()
+		p.queue.BytesMax = min(p.queue.BytesMax, len(messages)/2)
+		p.mu.Unlock()
+		whole, _ := batch.View(messages)
+		all := slices.Collect(whole.Messages())
+		p.deliver(rebuild(all[:half]), results[:half])
+		p.deliver(rebuild(all[half:]), results[half:])
+		return
+	}
+	if err != nil {
+		p.fail(err)
+	}
+	announce(results, base, err)
+}
+
+func announce(results []chan Sent, base uint64, err error) {
+	for i, result := range results {
+		result <- Sent{Offset: base + uint64(i), Err: err}
+	}
+}
+
+// rebuild returns a batch with some of the messages of another.
+func rebuild(messages []Message) []byte {
+	var b batch.Builder
+	for _, m := range messages {
+		m.Timestamp = max(m.Timestamp, messages[0].Timestamp) // The clock may have gone back.
+		if err := b.Append(m); err != nil {
+			panic(fmt.Sprintf("client: split a batch: %v", err))
+		}
+	}
+	return b.Bytes()
+}
+
+func (p *Producer) send(messages []byte) (base uint64, err error) {
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
 	defer context.AfterFunc(p.ctx, func() { time.AfterFunc(time.Second, cancel) })()
-	if base, err = p.client.Send(ctx, p.to, messages, p.options.Repeat); err != nil {
-		p.fail(err)
-	}
-	return base, err
+	return p.client.Send(ctx, p.to, messages, p.options.Repeat)
 }
 
 // take returns a batch that is ready to send, or how long to wait for one.

@@ -86,12 +86,17 @@ func read(t *testing.T, c *client.Client) (texts []string) {
 
 func restore(t *testing.T, s *recovery.Source) *client.Client {
 	t.Helper()
+	c, _ := restoreUntil(t, s)
+	return c
+}
+
+func restoreUntil(t *testing.T, s *recovery.Source) (c *client.Client, stop func()) {
+	t.Helper()
 	defer s.Close()
 	directory := t.TempDir()
 	_, err := s.Restore(broker.Identity{Cluster: s.ID, Replicas: 1}, directory)
 	require.NoError(t, err)
-	c, _ := serve(t, directory, s.ID)
-	return c
+	return serve(t, directory, s.ID)
 }
 
 func TestEveryDamageToABackupIsFound(t *testing.T) {

@@ -5,10 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"maps"
 	"os"
 	"os/signal"
-	"slices"
 	"syscall"
 	"time"
 
@@ -16,7 +14,6 @@ import (
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 	"github.com/viewstamp/viewstamp/impl/client"
-	"github.com/viewstamp/viewstamp/impl/protocol"
 )
 
 func (t *tool) groupJoin(f *clientFlags) *cobra.Command {
@@ -45,110 +42,65 @@ more than it prints, and what it takes is committed.`,
 		signal.Notify(closed, syscall.SIGPIPE)
 		defer signal.Stop(closed)
 		return t.withClient(command, f, func(ctx context.Context, c *client.Client) error {
-			m := member{tool: t, flags: f, client: c, group: f.groupRef(given), limit: *limit}
-			m.interval = *interval
+			consumer, err := c.NewGroupConsumer(ctx, f.groupRef(given), client.GroupOptions{
+				Interval: *interval,
+				OnError:  func(err error) { fmt.Fprintf(t.Stderr, "viewstamp: %v\n", err) },
+			})
+			if err != nil {
+				return err
+			}
+			m := member{tool: t, flags: f, consumer: consumer, limit: *limit, interval: *interval}
 			return m.run(ctx)
 		})
 	}
 	return command
 }
 
-// member reads its share of a topic.
+// member prints its share of a topic.
 type member struct {
 	tool     *tool
 	flags    *clientFlags
-	client   *client.Client
-	group    protocol.GroupRef
+	consumer *client.GroupConsumer
 	limit    int
 	printed  int
 	interval time.Duration
-	// consumers read the partitions that were assigned in this generation. If stale, they must go
-	// back to the committed offsets.
-	generation uint64
-	stale      bool
-	consumers  map[uint32]*client.Consumer
 }
 
 // leaveLimit is how long a member that ends takes to commit, and then to leave.
 const leaveLimit = 2 * time.Second
 
 func (m *member) run(ctx context.Context) error {
-	if err := m.client.JoinGroup(ctx, m.group); err != nil {
-		return err
-	}
 	defer func() {
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), leaveLimit)
 		defer cancel()
-		// Leaving needs a permission, which may have been revoked. A logout needs none.
-		if m.client.LeaveGroup(ctx, m.group) != nil {
-			_ = m.client.Logout(ctx) // Else the member loses its place by its absence.
-		}
+		_ = m.consumer.Close(ctx) // Else the member loses its place by its absence.
 	}()
-	for {
-		some, err := m.round(ctx)
-		m.stale = err != nil
-		var asked *client.Error
-		switch {
-		case ctx.Err() != nil || errors.Is(err, syscall.EPIPE) && !errors.As(err, &asked):
-			return nil
-		case err == nil || reassigned(err):
-		case errors.Is(err, client.StatusError(protocol.StatusMemberNotFound)):
-			if err := m.client.JoinGroup(ctx, m.group); err != nil { // It was away for too long.
-				return err
-			}
-		case !errors.As(err, &asked) || final(err) || m.done():
-			return err
-		default:
-			fmt.Fprintf(m.tool.Stderr, "viewstamp: %v; trying again\n", err)
-		}
-		if !some && m.stale {
-			sleep(ctx, m.interval)
-		} else if !some {
-			m.wait(ctx)
-		}
-		if _, closed := pipeState(m.tool.Stdout); closed || m.done() || ctx.Err() != nil {
-			return nil
-		}
-	}
-}
-
-// wait returns when the share may have new messages or has changed, or when the reader of the
-// output has exited.
-func (m *member) wait(ctx context.Context) {
-	ctx, stop := context.WithCancel(ctx)
+	reading, stop := context.WithCancel(ctx)
 	defer stop()
-	go m.stayConnected(ctx)
-	go func() {
-		for sleep(ctx, m.interval) {
-			if _, closed := pipeState(m.tool.Stdout); closed {
-				stop()
-			}
+	go m.watchOutput(reading, stop)
+	for !m.done() {
+		partition, messages, err := m.consumer.Next(reading)
+		if err == nil {
+			err = m.deliver(reading, partition, messages)
 		}
-	}()
-	var consumers []*client.Consumer
-	for _, p := range slices.Sorted(maps.Keys(m.consumers)) {
-		consumers = append(consumers, m.consumers[p])
+		outputClosed := errors.Is(err, syscall.EPIPE) && !errors.As(err, new(*client.Error))
+		if reading.Err() != nil || outputClosed {
+			return nil
+		}
+		if err != nil {
+			return err
+		}
 	}
-	if len(consumers) == 0 { // The group has more members than partitions.
-		sleep(ctx, m.interval)
-		return
-	}
-	_ = m.client.Wait(ctx, consumers...) // The caller checks why the context has ended.
+	return nil
 }
 
-// stayConnected keeps the node from disconnecting this member as idle, until the context ends.
-func (m *member) stayConnected(ctx context.Context) {
-	for sleep(ctx, time.Second) {
-		// Cancelling a request would close the member's connection.
-		_ = m.client.Ping(context.WithoutCancel(ctx)) // The next request reports a lasting failure.
+// watchOutput calls stop when the reader of the output has exited.
+func (m *member) watchOutput(ctx context.Context, stop func()) {
+	for sleep(ctx, m.interval) {
+		if _, closed := pipeState(m.tool.Stdout); closed {
+			stop()
+		}
 	}
-}
-
-// reassigned reports whether a request failed because the member's share has changed.
-func reassigned(err error) bool {
-	return errors.Is(err, client.StatusError(protocol.StatusNotAssigned)) ||
-		errors.Is(err, client.StatusError(protocol.StatusPartitionNotFound)) ||
-		errors.Is(err, client.StatusError(protocol.StatusPartitionReplaced))
 }
 
 func (m *member) done() bool { return m.limit > 0 && m.printed >= m.limit }
@@ -165,55 +117,8 @@ func sleep(ctx context.Context, d time.Duration) bool {
 	}
 }
 
-// round polls each partition of the share as it is now.
-func (m *member) round(ctx context.Context) (some bool, err error) {
-	share, err := m.client.SyncGroup(ctx, m.group)
-	if err != nil {
-		return false, err
-	}
-	if m.consumers == nil || m.stale || m.generation != share.Generation {
-		kept := map[uint32]*client.Consumer{} // Only an old consumer notices a new partition.
-		for _, p := range share.Partitions {
-			if kept[p] = m.consumers[p]; kept[p] != nil {
-				kept[p].Rewind()
-			}
-		}
-		m.generation, m.consumers = share.Generation, kept
-	}
-	for _, p := range share.Partitions {
-		if m.consumers[p] == nil {
-			m.consumers[p] = m.client.NewConsumer(
-				client.Partition{Stream: m.group.Stream, Topic: m.group.Topic, ID: p},
-				client.ConsumerOptions{
-					ID: protocol.Consumer{Kind: protocol.Group, ID: m.group.Group}, Interval: m.interval,
-				})
-		}
-		err := m.consumers[p].Borrow(ctx, func(messages []client.Message) error {
-			if len(messages) == 0 {
-				return nil
-			}
-			some = true
-			return m.deliver(ctx, p, messages)
-		})
-		if errors.Is(err, client.StatusError(protocol.StatusPartitionReplaced)) {
-			fmt.Fprintf(m.tool.Stderr, replacedNotice, p)
-		}
-		if errors.Is(err, client.ErrAhead) {
-			fmt.Fprintf(m.tool.Stderr, aheadNotice, p, err)
-			continue
-		}
-		if err != nil || m.done() {
-			return some, err
-		}
-	}
-	return some, nil
-}
-
 // deliver prints messages up to the limit, and then commits them.
 func (m *member) deliver(ctx context.Context, partition uint32, messages []client.Message) error {
-	waiting, stop := context.WithCancel(ctx) // The reader of the output may be slow.
-	defer stop()
-	go m.stayConnected(waiting)
 	if m.limit > 0 {
 		messages = messages[:min(len(messages), m.limit-m.printed)]
 	}
@@ -230,7 +135,10 @@ func (m *member) deliver(ctx context.Context, partition uint32, messages []clien
 	lasting, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	defer cancel()
 	defer context.AfterFunc(ctx, func() { time.AfterFunc(leaveLimit, cancel) })()
-	return m.consumers[partition].CommitThrough(lasting, messages[len(messages)-1].Offset)
+	if m.done() { // The command is about to end, so it does not outwait an outage.
+		defer time.AfterFunc(m.flags.timeout, cancel).Stop()
+	}
+	return m.consumer.CommitThrough(lasting, partition, messages[len(messages)-1].Offset)
 }
 
 // awaitReader waits until the reader of a pipe has taken what was written to it. A write succeeds
@@ -244,8 +152,9 @@ func awaitReader(ctx context.Context, w io.Writer) error {
 			return nil
 		case closed:
 			return syscall.EPIPE
-		case !sleep(ctx, pause):
+		case ctx.Err() != nil:
 			return context.Cause(ctx)
 		}
+		sleep(ctx, pause)
 	}
 }

@@ -285,6 +285,8 @@ notice on standard error says where to continue. 'tail --from first' reads all m
 		case *commit && r.consumer == "":
 			return cli.Usage(command, "--commit needs --consumer NAME")
 		}
+		// The node's own commit is atomic, but never lowers the offset, as another --from may ask.
+		claims := *commit && from.Strategy == protocol.FromNext
 		return t.withClient(command, f, func(ctx context.Context, c *client.Client) error {
 			of, err := partitions(ctx, c, f.ident(given[0]), f.ident(given[1]), *r.partition)
 			if err != nil {
@@ -292,7 +294,7 @@ notice on standard error says where to continue. 'tail --from first' reads all m
 			}
 			lines, notices := []messageLine{}, ""
 			for _, p := range of {
-				polled, err := c.Poll(ctx, p, r.who(), from, r.count, false, level)
+				polled, err := c.Poll(ctx, p, r.who(), from, r.count, claims, level)
 				if err != nil {
 					return err
 				}
@@ -309,7 +311,7 @@ notice on standard error says where to continue. 'tail --from first' reads all m
 					notices += fmt.Sprintf("viewstamp: one poll returned only %d messages, and there "+
 						"are more; continue with --partition %d --from %d\n", n, p.ID, last+1)
 				}
-				if *commit {
+				if *commit && !claims {
 					if err := c.StoreOffset(ctx, p, r.who(), last); err != nil {
 						return err
 					}

@@ -1,0 +1,56 @@
+package client
+
+import (
+	"encoding/binary"
+
+	"github.com/viewstamp/viewstamp/impl/batch"
+)
+
+// mark distinguishes a message from a later one with the same offset.
+type mark struct {
+	// offset is the message's offset.
+	offset uint64
+	// appended is when the primary accepted its batch, in microseconds.
+	appended uint64
+	// checksum covers its id and content.
+	checksum uint64
+}
+
+// markOf returns the mark of a batch's last message, whose frame begins with its checksum.
+func markOf(b batch.Batch, last *Message) mark {
+	frame := len(b.Bytes()) - batch.FrameBytes - len(last.Payload) - len(last.UserHeaders)
+	return mark{last.Offset, b.Header().BaseTimestamp, binary.LittleEndian.Uint64(b.Bytes()[frame:])}
+}
+
+// survivesIn judges the reply to a poll for the marked offset. A message that retention has deleted
+// counts as a survivor, because nothing up to its offset is left to be skipped.
+func (m mark) survivesIn(found polledPartition) bool {
+	if len(found.marks) == 0 { // A partition that never had a message reports offset 0 too.
+		return found.Current > 0 && m.offset <= found.Current
+	}
+	return found.marks[0].offset > m.offset || found.marks[0] == m
+}
+
+// trailMax bounds a trail to 12 KiB.
+const trailMax = 512
+
+// trail has marks of the batches that a consumer has read, oldest first. It has each of the last
+// 256, and ever fewer of the older ones. After a small loss the consumer thus resumes at the exact
+// place, and after a large one it reads some messages again.
+type trail []mark
+
+func (t trail) last() mark { return t[len(t)-1] }
+
+// extend appends marks. A full trail drops every second mark of its older half.
+func (t trail) extend(marks []mark) trail {
+	for _, m := range marks {
+		if len(t) == trailMax {
+			for i := range trailMax / 4 {
+				t[i] = t[2*i]
+			}
+			t = append(t[:trailMax/4], t[trailMax/2:]...)
+		}
+		t = append(t, m)
+	}
+	return t
+}

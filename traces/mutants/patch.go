@@ -40,9 +40,9 @@ type Hunk struct {
 
 var (
 	namePattern = regexp.MustCompile(`^[a-z][a-z0-9_]*$`)
-	rulePattern = regexp.MustCompile(`^R([1-9]|1[0-9]|2[0-9]|3[0-3])$`)
+	rulePattern = regexp.MustCompile(`^R([1-9]|1[0-9]|2[0-9]|3[0-5])$`)
 	hunkPattern = regexp.MustCompile(`^@@ [-+0-9, ]*@@ ?(.*)$`)
-	filePattern = regexp.MustCompile(`^(impl|internal/runtime)/[a-z0-9_/]+\.go$`)
+	filePattern = regexp.MustCompile(`^(impl|internal/(runtime|broker|util))/[a-z0-9_/]+\.go$`)
 )
 
 // The fields of the head.
@@ -131,7 +131,7 @@ func (p *Patch) set(values map[string]string) error {
 	p.Rules = strings.Fields(values["rule"])
 	for _, rule := range p.Rules {
 		if !rulePattern.MatchString(rule) {
-			return fmt.Errorf("rule %q, expected R1 to R33", rule)
+			return fmt.Errorf("rule %q, expected R1 to R35", rule)
 		}
 	}
 	p.Breaks, p.Like = values["breaks"], values["like"]
@@ -161,7 +161,7 @@ func (p *parser) change() error {
 	case old != "--- a/"+name || line != "+++ b/"+name:
 		return fmt.Errorf("%q after %q, expected --- a/FILE and +++ b/FILE", line, old)
 	case !filePattern.MatchString(name) || strings.HasSuffix(name, "_test.go"):
-		return fmt.Errorf("file %s, expected production code below impl/ or internal/runtime/", name)
+		return fmt.Errorf("file %s, expected production code below impl/ or internal/", name)
 	}
 	p.at++
 	c := Change{File: name}

@@ -97,6 +97,8 @@ var catalogue = []struct{ title, description string }{
 	{"power-all", "all nodes lose power once for each 8 s of -hold; only the persisted " +
 		"topic is checked"},
 	{"power-large", "as power-all, and every tenth send has 250 kB"},
+	{"power-member", "all nodes lose power, and a message that a group's member is working " +
+		"on; that member must get the next message with the same offset"},
 	{"power-replace", "a disk is replaced, and a minority of other nodes loses power before " +
 		"that node is back; all nodes must become ready, and keep the persisted " +
 		"topic"},

@@ -79,6 +79,7 @@ var scenarios = []scenario{
 	{"power-minority", threeAndFive, powerCutsOfAMinority, false},
 	{"power-all", threeAndFive, powerCutsOfAll, false},
 	{"power-large", []int{3}, powerCutsWithLargeSends, true},
+	{"power-member", []int{3}, powerCutUnderAMember, true},
 	{"power-replace", threeAndFive, powerCutsDuringAReplacement, false},
 	{"no-quorum", []int{3}, noQuorum, false},
 }

@@ -1,0 +1,22 @@
+// Package applications has tests that run programs on the real Go client against simulated brokers.
+//
+// The brokers run on package testbed, as the library does in replicatetest. The client needs no
+// hook but Options.Dial: it runs with its own goroutines and timers in the virtual time of package
+// testing/synctest. A seed fixes the order of the faults. Go's scheduler and the
+// client's jitter still vary, so a failure may take several runs of its seed to show again.
+//
+// Each run has every kind of fault in faults_test.go, each followed by a calm period. It requires:
+//
+//   - A send that has failed is in no log, and no message is in a log twice.
+//   - An acknowledged message stays at its offset, unless a power loss was allowed to take it.
+//   - A send whose bytes have not reached a socket does not have an unknown outcome.
+//   - In a calm period, the first calls of an idle client succeed, and impatient callers close no
+//     connection.
+//   - A member that only waits stays in its group.
+//   - A group's offset never passes a message that the group has not received. On a persisted topic
+//     it never falls.
+//   - Each surviving message reaches each group.
+//
+// The patch mutants whose names begin with application_ are the negative controls. The runs have no
+// TLS, no restore, no change of members and no disk fault.
+package applications

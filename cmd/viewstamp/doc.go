@@ -13,5 +13,6 @@
 //     line each, and name the file, the line and what was expected.
 //   - The table and the JSON come from the same list of checks.
 //   - Progress is shown on a terminal only, and on stderr.
-//   - No input makes it panic; a defect of its own ends it with one line and status 1.
+//   - No input makes it panic; a defect of its own ends it with one line and status 1. A checker
+//     then has status 3, because 1 would accuse its input.
 package main

@@ -29,7 +29,7 @@ func NewRoot() *cobra.Command {
 
 // Run builds a command tree, runs one command line and returns the exit status.
 func Run(ctx context.Context, tree func(*Env) *cobra.Command, arguments []string, env *Env) int {
-	return guarded(env.Stderr, func() int {
+	return guarded(env.Stderr, statusOfPanic(arguments), func() int {
 		root := tree(env)
 		root.SetArgs(twoDashes(arguments))
 		root.SetOut(env.Stdout)
@@ -47,13 +47,24 @@ func asksForJSON(arguments []string) bool {
 	return slices.Contains(arguments, "--json") || slices.Contains(arguments, "--json=true")
 }
 
-// guarded turns a panic into one line and the status of a failed check.
-func guarded(stderr io.Writer, do func() int) (status int) {
+// checkers are the commands whose status 1 says that the user's input has a fault.
+var checkers = []string{"check", "prove", "trace", "lin", "test"}
+
+// statusOfPanic returns the exit status of a command line that ends in a panic.
+func statusOfPanic(arguments []string) int {
+	if len(arguments) > 0 && slices.Contains(checkers, arguments[0]) {
+		return StatusUndecided
+	}
+	return StatusFailed
+}
+
+// guarded turns a panic into one line and the status onPanic.
+func guarded(stderr io.Writer, onPanic int, do func() int) (status int) {
 	defer func() {
 		if reason := recover(); reason != nil {
 			fmt.Fprintf(stderr, "viewstamp: internal error (panic), please report it: %s\n%s",
 				runner.OneLine(fmt.Sprint(reason)), runner.Stack())
-			status = StatusFailed
+			status = onPanic
 		}
 	}()
 	return do()

@@ -34,6 +34,11 @@ type Part struct {
 	Status Status `json:"status"`
 	// Reason says why the status is not [Checked].
 	Reason string `json:"reason,omitempty"`
+
+	// isSuspect is set by [Part.Suspect].
+	isSuspect bool
+	// isInvalidating is set by [Part.Invalidate].
+	isInvalidating bool
 }
 
 // Check records that the verdict covers the part.
@@ -47,6 +52,19 @@ func (p *Part) Excuse(reason string) { p.Status, p.Reason = Excused, reason }
 
 // Assume records that the verdict rests on the part.
 func (p *Part) Assume(reason string) { p.Status, p.Reason = Assumed, reason }
+
+// Suspect excuses a part that may hide a mistake. [Ledger.Tighten] withdraws the excuse.
+func (p *Part) Suspect(reason string) {
+	p.Excuse(reason)
+	p.isSuspect = true
+}
+
+// Invalidate records that the checker has answered another question because of the part, as when a
+// misspelt name drops a bound. A failure is then as undecided as a pass.
+func (p *Part) Invalidate(reason string) {
+	p.Leave(reason)
+	p.isInvalidating = true
+}
 
 // nameMax is the number of characters of a name that a report shows.
 const nameMax = 80
@@ -110,10 +128,33 @@ func (l *Ledger) Add(other Ledger) {
 func (l *Ledger) Objection() string {
 	for _, p := range l.Parts {
 		if p.Status != Checked && p.Status != Excused && p.Status != Assumed {
-			return fmt.Sprintf("%s %s was not checked: %s", p.Kind, p.label(), p.Reason)
+			return p.objection()
 		}
 	}
 	return ""
+}
+
+// ObjectionToFailure says why the question cannot fail either. It is usually empty.
+func (l *Ledger) ObjectionToFailure() string {
+	for _, p := range l.Parts {
+		if p.isInvalidating {
+			return p.objection()
+		}
+	}
+	return ""
+}
+
+func (p *Part) objection() string {
+	return fmt.Sprintf("%s %s was not checked: %s", p.Kind, p.label(), p.Reason)
+}
+
+// Tighten makes each suspect part unchecked, as --strict demands.
+func (l *Ledger) Tighten() {
+	for _, p := range l.Parts {
+		if p.isSuspect {
+			p.Status = Unchecked
+		}
+	}
 }
 
 // namesMax is the number of parts that one line of a report names.

@@ -131,7 +131,8 @@ func (c *Check) Fail(format string, args ...any) {
 }
 
 // Account adds the parts of the user's question to a finished check. The detail lists those that
-// were not checked. If one of them is a claim, a pass becomes undecided.
+// were not checked. If one of them is a claim, a pass becomes undecided. If one has changed the
+// question, so does a failure.
 func (c *Check) Account(l account.Ledger) {
 	c.Supplied = l.Parts
 	for _, line := range l.Lines() {
@@ -139,6 +140,9 @@ func (c *Check) Account(l account.Ledger) {
 	}
 	if objection := l.Objection(); objection != "" && c.Status == Passed {
 		c.Status, c.Reason = Undecided, OneLine(objection)
+	}
+	if objection := l.ObjectionToFailure(); objection != "" && c.Status == Failed {
+		c.Status, c.Reason = Undecided, OneLine(objection+". Without it: "+c.Reason)
 	}
 }
 

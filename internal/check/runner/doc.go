@@ -9,5 +9,5 @@
 //   - Checks are reported in plan order, whichever job ends first.
 //   - A check that did not pass has a one-line reason and a command that reproduces it.
 //   - A job that an interruption stopped, or kept from starting, is undecided.
-//   - A job that panics is one failed check, and the other jobs continue.
+//   - A job that panics is one failed or undecided check, and the other jobs continue.
 package runner

@@ -3,6 +3,7 @@ package runner
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"runtime/debug"
@@ -209,8 +210,10 @@ func (r *run) finish(s Section, at int, results [][]Check) []Check {
 	return checks
 }
 
-// do runs the job. A panic in it is one failed check; how long it took is noted in
-// its first check, if that has not done so itself.
+// do runs the job. How long it took is noted in its first check, if that has not done so itself.
+//
+// A simulation and a replay run the code under test, so a panic in them is a failure. A panic in
+// any other engine is a defect of the checker, and says nothing about its input.
 func (j Job) do(ctx context.Context) (checks []Check) {
 	one := j.Empty()
 	if ctx.Err() != nil {
@@ -222,6 +225,9 @@ func (j Job) do(ctx context.Context) (checks []Check) {
 	defer func() {
 		if reason := recover(); reason != nil {
 			one.Fail("panic: %v", reason)
+			if j.Engine != EngineSim && j.Engine != EngineReplay {
+				one.Status, one.Reason = Undecided, OneLine(internalError(reason).Error())
+			}
 			one.Detail = Stack()
 			checks = []Check{one}
 		}
@@ -230,6 +236,19 @@ func (j Job) do(ctx context.Context) (checks []Check) {
 		}
 	}()
 	return j.Run(ctx)
+}
+
+// ErrInternal marks a defect of a checker, or of a tool that it runs. It is no verdict.
+var ErrInternal = errors.New("internal error, please report it")
+
+func internalError(reason any) error { return fmt.Errorf("%w: panic: %v", ErrInternal, reason) }
+
+// Recover must be deferred. It stores a panic in err, as an [ErrInternal]. A checker's own
+// goroutines need it, because a panic in one of them would end the program.
+func Recover(err *error) {
+	if reason := recover(); reason != nil {
+		*err = internalError(fmt.Sprint(reason, "\n", Stack()))
+	}
 }
 
 // Empty is a check of the job that has found nothing yet.
@@ -279,13 +298,15 @@ func Stack() string {
 }
 
 // Conclude returns the check as it stands, or undecided if the context ended it before
-// anything had failed, or failed if an error did.
+// anything had failed, or failed if an error did. An [ErrInternal] is undecided too.
 func Conclude(ctx context.Context, c Check, err error) Check {
 	switch {
 	case err == nil || c.Status == Failed && !c.vacuous:
 	case ctx.Err() != nil:
 		c.Status = Undecided
 		c.Reason = OneLine(fmt.Sprintf("interrupted: %v", context.Cause(ctx)))
+	case errors.Is(err, ErrInternal):
+		c.Status, c.Reason = Undecided, OneLine(err.Error())
 	default:
 		c.Fail("%v", err)
 	}

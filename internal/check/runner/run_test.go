@@ -98,6 +98,21 @@ func TestAPanicIsOneFailedCheck(t *testing.T) {
 	require.Equal(t, Passed, checks[1].Status)
 }
 
+func TestAPanicOfACheckerIsUndecided(t *testing.T) {
+	t.Parallel()
+	plain := NewJob("plain", EngineLin, "", func(context.Context, *Check) error { panic("defect") })
+	recovered := NewJob("recovered", EngineLin, "", func(context.Context, *Check) (err error) {
+		defer Recover(&err)
+		panic("defect")
+	})
+	checks := Run(t.Context(), []Section{{Jobs: []Job{plain, recovered}}}, 1, Observer{})
+	require.Len(t, checks, 2)
+	for _, c := range checks {
+		require.Equal(t, Undecided, c.Status, c.Name)
+		require.Contains(t, c.Reason, "internal error, please report it: panic: defect")
+	}
+}
+
 func TestWhatDidNotBeginIsUndecided(t *testing.T) {
 	t.Parallel()
 	ctx, cancel := context.WithCancelCause(t.Context())

@@ -26,6 +26,8 @@ type evidence struct {
 	tree *sany.Tree
 	// files has the text of the modules in tree.
 	files map[string][]byte
+	// classPath has the folder of the modules, and then their libraries.
+	classPath []string
 }
 
 // objection says why the run cannot pass, whatever its ledger says. It returns "" if it can.

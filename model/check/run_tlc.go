@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"regexp"
 	"slices"
 
@@ -72,10 +73,10 @@ func TLC(ctx context.Context, tools *tlc.Tools, cfg spec.Cfg, o Options) (Outcom
 	}
 	outcome.Status, outcome.Reason = judge(cfg, f, p)
 	config := tlccfg.Parse(cmp.Or(o.Config, cfg.Config.String()))
-	e := evidence{config, run, o.Workers, cfg.Module, tree, o.Files}
+	e := evidence{config, run, o.Workers, cfg.Module, tree, o.Files, o.ClassPath}
 	if outcome.Status == Passed && f.counterexample == nil {
 		outcome.weigh(e, ledger, o.Log)
-	} else if f.counterexample != nil && !run.TemporalViolation {
+	} else if f.counterexample != nil {
 		outcome.doubtViolation(e)
 	}
 	if c := f.counterexample; c != nil && c.Property == tlc.Deadlock {
@@ -128,11 +129,14 @@ func (o *Outcome) weigh(e evidence, l account.Ledger, log func(line string)) {
 	}
 }
 
-// doubtViolation makes a failure undecided if TLC has ignored a conjunct of the specification. The
-// counterexample may then be no behaviour of it.
+// doubtViolation makes a failure undecided if TLC has ignored a misspelt bound, or a conjunct of
+// the specification. The counterexample may then be no behaviour of it.
 func (o *Outcome) doubtViolation(e evidence) {
 	var l account.Ledger
-	e.accountForModules(&l)
+	e.config.AccountForConstants(&l, e.tree, e.module)
+	if !e.run.TemporalViolation {
+		e.accountForModules(&l)
+	}
 	if objection := l.Objection(); objection != "" {
 		o.supplied = account.Carry(l)
 		o.Status = Undecided
@@ -145,6 +149,10 @@ func (o *Outcome) doubtViolation(e evidence) {
 var limitOfTLC = regexp.MustCompile(
 	`(non-?|not |not both |must be |is )enumerable|cannot be enumerated|` +
 		`ran out of memory|OutOfMemoryError`)
+
+// defectOfTLC matches the errors of TLC or Java themselves.
+var defectOfTLC = regexp.MustCompile(`^Java ended with|gave no reason|probably a TLC bug|` +
+	`(NullPointer|ClassCast|IndexOutOfBounds)Exception|(NoClassDefFound|NoSuch\w+|StackOverflow)Error`)
 
 // The exit statuses of a Java process that a signal has ended. Java catches SIGTERM.
 const exitKilled, exitTerminated = -1, 143
@@ -159,9 +167,11 @@ func (o Outcome) failedRun(module string, run *tlc.Outcome, err error) Outcome {
 			o.Status = Undecided
 			o.Reason = "a signal ended TLC before its verdict; check the machine's limits on memory " +
 				"and processor time"
-		case limitOfTLC.MatchString(failure.Message):
+		case limitOfTLC.MatchString(failure.Message), defectOfTLC.MatchString(failure.Message):
 			o.Status = Undecided
 		}
+	} else if _, isOfSystem := errors.AsType[*os.PathError](err); isOfSystem {
+		o.Status = Undecided
 	}
 	if run != nil && len(run.Trace) > 0 {
 		o.Counterexample = counterexampleOfTLC(module, run)

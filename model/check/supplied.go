@@ -5,6 +5,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/internal/check/account"
 	"github.com/viewstamp/viewstamp/internal/tla/sany"
+	"github.com/viewstamp/viewstamp/internal/tla/specdir"
 	"github.com/viewstamp/viewstamp/internal/tla/tlccfg"
 )
 
@@ -13,9 +14,10 @@ type supplied = account.Carrier
 
 // accountForCfg says what TLC does with each line of the cfg.
 func (e evidence) accountForCfg(l *account.Ledger) {
+	e.config.AccountForConstants(l, e.tree, e.module)
 	for _, part := range e.config.Enter(l) {
 		switch part.Kind {
-		case "SPECIFICATION", "INIT", "NEXT", "CONSTANT", "CHECK_DEADLOCK", tlccfg.Invariant,
+		case "SPECIFICATION", "INIT", "NEXT", "CHECK_DEADLOCK", tlccfg.Invariant,
 			tlccfg.Property, tlccfg.Postcondition, tlccfg.Alias:
 			part.Check()
 			continue
@@ -47,6 +49,9 @@ func (e evidence) accountForModules(l *account.Ledger) {
 		return
 	}
 	for _, theorem := range e.tree.Theorems(e.module) {
+		if !specdir.IsOwn(e.files, e.classPath, theorem.Module()) {
+			continue
+		}
 		l.Enter("THEOREM", e.tree.TheoremName(theorem), theorem.Where()).
 			Excuse("TLC checks only what the cfg lists")
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/viewstamp/viewstamp/internal/tla/specdir"
 	"github.com/viewstamp/viewstamp/internal/tla/tlccfg"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
@@ -119,24 +120,36 @@ var (
 	proofModule   = regexp.MustCompile(`^TLAPS$|(Theorems|Induction|_proofs)$`)
 )
 
+// The commands that fetch the public libraries. That of TLAPS imports CommunityModules.
+const (
+	clone          = "git clone --depth 1 https://github.com/"
+	cloneCommunity = clone + "tlaplus/CommunityModules"
+	cloneProofs    = clone + "tlaplus/tlapm; " + cloneCommunity
+	cloneApalache  = clone + "apalache-mc/apalache"
+)
+
+// howToGet returns the steps that make the folders of a library available.
+func howToGet(commands string, folders ...string) string {
+	return fmt.Sprintf("run '%s', and add '--library %s'; %s can list libraries for all commands",
+		commands, strings.Join(folders, " --library "), specdir.EnvLibrary)
+}
+
 // whereToGet says where a missing module comes from. It returns "" for other errors.
 func whereToGet(failure string) string {
-	const remedy = " Name the folder or jar that has it with --library, or the jar in " +
-		EnvTools + "."
+	const community = "CommunityModules/modules"
 	switch match := missingModule.FindStringSubmatch(failure); {
 	case match == nil:
 		return ""
 	case proofModule.MatchString(match[1]):
-		return remedy + " It belongs to TLAPS: see the folder library of " +
-			"https://github.com/tlaplus/tlapm"
+		return " It is a library for TLAPS: " + howToGet(cloneProofs, "tlapm/library", community)
 	case match[1] == "TLCExt" || match[1] == "Json":
 		return " It comes with newer builds of TLC: " + useNewer + ". If you use none of its " +
 			"operators, it is enough to name a folder with " + match[1] + ".tla with --library"
 	case match[1] == "Apalache" || match[1] == "Variants":
-		return remedy + " It belongs to https://github.com/apalache-mc/apalache"
+		return " It belongs to Apalache: " + howToGet(cloneApalache, "apalache/src/tla")
 	}
-	return remedy + " Modules such as SequencesExt, FiniteSetsExt and Functions come from " +
-		"https://github.com/tlaplus/CommunityModules"
+	return " Name the folder or jar that has it with --library. For a module of CommunityModules, " +
+		"such as SequencesExt or Functions, " + howToGet(cloneCommunity, community)
 }
 
 // wrapping are the lines that TLC puts around any exception.

@@ -104,10 +104,10 @@ func TestFailures(t *testing.T) {
 			`Encountered "1" at line 5, column 20 and token "+"`},
 		"semantic_errors": {150, "U.tla:5: Unknown operator: `foo'. (the first of 3 errors)"},
 		"missing_module": {150, "Cannot find source file for module Missing imported in module X. " +
-			"Name the " +
-			"folder or jar that has it with --library, or the jar in TLA_TOOLS. Modules such as " +
-			"SequencesExt, FiniteSetsExt and Functions come from " +
-			"https://github.com/tlaplus/CommunityModules"},
+			"Name the folder or jar that has it with --library. For a module of CommunityModules, such " +
+			"as SequencesExt or Functions, run 'git clone --depth 1 " +
+			"https://github.com/tlaplus/CommunityModules', and add '--library CommunityModules/modules'; " +
+			"VIEWSTAMP_LIBRARY can list libraries for all commands"},
 		"undefined_invariant": {151, "The invariant Nope specified in the configuration file " +
 			"is not defined in the specification."},
 		"bad_config": {255, "TLC found an error in the configuration file at line 2 " +

@@ -9,6 +9,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/viewstamp/viewstamp/internal/check/runner"
 	"github.com/viewstamp/viewstamp/internal/tla/prove/logic"
 )
 
@@ -79,7 +80,8 @@ func (s *Solver) decide(ctx context.Context, all []*Obligation, o Options) ([]an
 			answers[i].verdict = unsat
 			continue
 		}
-		group.Go(func() error {
+		group.Go(func() (err error) {
+			defer runner.Recover(&err)
 			script, err := obligation.script(logic.Script)
 			if err != nil {
 				return err

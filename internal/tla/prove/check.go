@@ -67,7 +67,7 @@ func Check(
 		return err
 	}
 	defer solver.Close()
-	m, err := Parse(ctx, tools, files, module+Suffix)
+	m, err := Parse(ctx, tools, files, module+Suffix, o.ClassPath...)
 	if err != nil {
 		return err
 	}

@@ -121,6 +121,7 @@ func (f *confirmation) collect(
 	group.SetLimit(max(o.Workers, 1))
 	for i, h := range runs {
 		group.Go(func() (err error) {
+			defer runner.Recover(&err)
 			if tools != nil {
 				err = h.runPooled(ctx, o.Pooled, tools, &parts[i])
 			}

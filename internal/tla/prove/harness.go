@@ -109,6 +109,7 @@ func (h *harness) job(checks []string) tlc.Job {
 	files[valuesModule+".tla"] = []byte(strings.Join(values, "\n") + "\n====\n")
 	return tlc.Job{
 		Files: files, Module: harnessModule, Config: strings.Join(config, "\n") + "\n", Short: true,
+		ClassPath: h.module.classPath,
 	}
 }
 

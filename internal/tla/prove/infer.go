@@ -25,6 +25,7 @@ import (
 //	infer_atoms.go        their variants with \E, and the formula of a clause
 //	infer_worlds.go       small values of the constants, and the truth of the atoms in a state
 //	infer_samples.go      random walks through the reachable states
+//	infer_violations.go   when a sample refutes the property
 //	infer_induction.go    counterexamples to induction in one world
 //	infer_search.go       the loop that excludes each counterexample by a clause
 //	infer_proof.go        the proof for all constants, and the lines for the module
@@ -35,7 +36,8 @@ const (
 	DefaultInferTime = 2 * time.Minute
 	// FigureInferred is the number of conjuncts that inference has written.
 	FigureInferred = "inferred_conjuncts"
-	// retreatShare divides the time of the search. The result bounds the sorting of a partial result.
+	// retreatShare divides the time of the search. The result bounds each of the two steps after a
+	// search without success: the walks in larger worlds, and the sorting of the partial result.
 	retreatShare = 4
 	// defTypes is what specifications usually call their Shapes.
 	defTypes = "TypeOK"
@@ -93,7 +95,7 @@ func Infer(
 	if err != nil {
 		return err
 	}
-	m, err := Parse(ctx, tools, bare, module+Suffix)
+	m, err := Parse(ctx, tools, bare, module+Suffix, o.ClassPath...)
 	if err != nil {
 		return err
 	}
@@ -154,6 +156,9 @@ func infer(
 	bounded, cancel := context.WithTimeoutCause(ctx, in.Time, errTimeIsUp)
 	defer cancel()
 	if err = f.completeOrStop(bounded, base, o); err != nil {
+		if !f.isRefutation(err) {
+			err = cmp.Or(f.refuteInLargerWorlds(ctx, in.Time/retreatShare), err)
+		}
 		if found, err = f.explain(err, in.Time); err != nil || found.behaviour != "" {
 			return found, err
 		}
@@ -200,7 +205,7 @@ func startDraft(m *Module, o Options) (*draft, *system) {
 // givenConjuncts returns the user's invariant and the properties, with which the search begins.
 func (y *system) givenConjuncts() []*expr {
 	for _, property := range y.listed(defSafety) {
-		if source := property.def.source; source != nil && source.IsTemporal() {
+		if property.def.source.IsTemporal() {
 			property.refuse("--infer cannot make %s a part of the invariant, because it has []; name the "+
 				"predicate inside, and list that under Safety", property.name)
 		}
@@ -217,8 +222,7 @@ func (f *inference) explain(err error, limit time.Duration) (found inferred, _ e
 	_, isStuck := errors.AsType[*stuckError](err)
 	_, isTooLarge := errors.AsType[logic.Error](err)
 	switch {
-	// A quantifier over Nat sees small numbers only, so a sample may then be wrong.
-	case isViolation && violation.sample.isReachable && !f.unbounded:
+	case f.isRefutation(err):
 		found.obstacle = violation.conjunct + " is false in a reachable state"
 		found.behaviour = f.describeBehaviour(violation.sample)
 	case isViolation:

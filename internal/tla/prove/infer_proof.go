@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/viewstamp/viewstamp/internal/tla/prove/logic"
+	"github.com/viewstamp/viewstamp/internal/tla/sany"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
@@ -48,7 +49,7 @@ func newDraft(m *Module) *draft {
 
 // define adds a definition, and returns a use of it.
 func (d *draft) define(name string, body *expr) *expr {
-	added := &definition{id: "inferred " + name, name: name, body: body}
+	added := &definition{id: "inferred " + name, name: name, body: body, source: &sany.Node{}}
 	d.module.definitions[name], d.module.symbols[name] = added, added.id
 	d.added = append(d.added, added)
 	return added.call()
@@ -201,12 +202,12 @@ func (f *inference) learnFrom(ctx context.Context, y *system, open *Open, size i
 func (f *inference) sampleOf(ctx context.Context, open *Open) (*sampled, error) {
 	constants := valuation{}
 	for _, name := range f.unknown {
-		constants[name] = open.example.known[name]
+		constants[name] = open.example.valueOf(f.constants[name])
 	}
 	w, err := f.addWorld(ctx, constants, open.example.size, walksMore)
 	s := &sampled{world: w, values: maps.Clone(w.constants)}
 	for _, name := range open.variables {
-		s.values[name] = logic.Canonical(open.example.known[name])
+		s.values[name] = logic.Canonical(open.example.valueOf(f.now.values[name]))
 	}
 	return s, err
 }

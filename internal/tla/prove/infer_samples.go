@@ -67,6 +67,9 @@ func (f *inference) record(s *sampled) (*sampled, error) {
 		}
 	}
 	s.world.visited[key] = s
+	if s.world.isOnlyWalked {
+		return s, nil
+	}
 	seen := f.observe(s.world, s.values)
 	f.learner.Add(seen)
 	f.samples++

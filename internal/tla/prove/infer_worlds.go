@@ -25,6 +25,8 @@ type world struct {
 	unknown *unknownState
 	// isSearched is set once unknown has been built, even if it was too large.
 	isSearched bool
+	// isOnlyWalked says that the search has ended, so that the samples need not be learned.
+	isOnlyWalked bool
 	// kept has the conjuncts that have no counterexample here.
 	kept map[*conjunct]bool
 }

@@ -2,7 +2,6 @@ package prove
 
 import (
 	"context"
-	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -109,8 +108,10 @@ const outsiderBase = -1_987_654_321_000
 
 // constantsOf returns the values of the unknown constants in an answer.
 func (y *system) constantsOf(example *instance) valuation {
-	values := maps.Clone(example.known)
-	maps.DeleteFunc(values, func(name string, _ smt) bool { return !slices.Contains(y.unknown, name) })
+	values := valuation{}
+	for _, name := range y.unknown {
+		values[name] = example.valueOf(y.constants[name])
+	}
 	for i, name := range y.outsiders {
 		if n := int64(outsiderBase - i); values[name].Sort() == zero.Sort() {
 			values[name] = logic.Int(n)

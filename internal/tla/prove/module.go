@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/viewstamp/viewstamp/internal/tla/sany"
+	"github.com/viewstamp/viewstamp/internal/tla/specdir"
 	"github.com/viewstamp/viewstamp/internal/tla/tlccfg"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 	"github.com/viewstamp/viewstamp/model/tlc"
@@ -31,8 +32,10 @@ type Module struct {
 	// symbols has SANY's number for each name. A module that is instantiated may use the same
 	// names for other things.
 	symbols map[string]string
-	// files has the text of the user's modules, by names such as VSR.tla. It lacks the libraries.
+	// files has the text of the modules, by names such as VSR.tla. It lacks those in jars.
 	files map[string][]byte
+	// classPath is [Options.ClassPath].
+	classPath []string
 	// configured has the SPECIFICATION of M.cfg, where this module is MProof. It may be empty.
 	configured []string
 	// tree is what SANY has made of the files.
@@ -73,11 +76,17 @@ func (m *Module) quote(x *expr) string {
 // Parse reads a module through SANY. The keys of files are names like VSR.tla or VSR.cfg.
 func Parse(
 	ctx context.Context, tools *tlc.Tools, files map[string][]byte, module string,
+	classPath ...string,
 ) (*Module, error) {
 	config := tlccfg.Parse(string(files[strings.TrimSuffix(module, Suffix)+".cfg"]))
 	files = maps.Clone(files)
 	maps.DeleteFunc(files, func(name string, _ []byte) bool { return strings.HasSuffix(name, ".cfg") })
-	text, err := tools.Export(ctx, tlc.Job{Files: files, Module: module})
+	for _, name := range sany.StandardModules { // The library of TLAPS has copies of some.
+		if !specdir.IsOwn(files, classPath, name) {
+			delete(files, name+".tla")
+		}
+	}
+	text, err := tools.Export(ctx, tlc.Job{Files: files, Module: module, ClassPath: classPath})
 	if err != nil {
 		return nil, explainMistake(files, err)
 	}
@@ -91,7 +100,7 @@ func Parse(
 				"its operators by built-in ones; rename the module, or delete the file if it is a copy"}
 		}
 	}
-	m := newModule(tree, files, module)
+	m := newModule(tree, files, module, classPath)
 	m.configured = config.Names("SPECIFICATION")
 	return m, m.checkSubject()
 }
@@ -125,10 +134,12 @@ var renamable = []string{
 }
 
 // newModule sorts the symbols of the root module into definitions, variables and constants.
-func newModule(tree *sany.Tree, files map[string][]byte, module string) *Module {
+func newModule(
+	tree *sany.Tree, files map[string][]byte, module string, classPath []string,
+) *Module {
 	m := &Module{
 		name: module, definitions: map[string]*definition{}, symbols: tree.Symbols(module),
-		files: files, tree: tree,
+		files: files, classPath: classPath, tree: tree,
 	}
 	r := reader{m.tree, map[string]*definition{}}
 	for _, name := range slices.Sorted(maps.Keys(m.symbols)) {
@@ -151,11 +162,16 @@ func newModule(tree *sany.Tree, files map[string][]byte, module string) *Module 
 		}
 	}
 	for _, e := range tree.Theorems(module) {
-		if files[e.Module()+".tla"] != nil {
+		if m.isOwn(e) {
 			m.statements = append(m.statements, statement{tree.TheoremName(e), r.expr(e.Body()), e})
 		}
 	}
 	return m
+}
+
+// isOwn reports whether a statement is the user's. That of a library is no part of the question.
+func (m *Module) isOwn(statement *sany.Node) bool {
+	return specdir.IsOwn(m.files, m.classPath, statement.Module())
 }
 
 // checkSubject refuses a module MProof that is not about the module M beside it. A proof that was

@@ -44,6 +44,8 @@ type Options struct {
 	States int
 	// Pooled, if not nil, are tools from [tlc.Tools.Pooled], whose JVMs confirm the proof.
 	Pooled *tlc.Tools
+	// ClassPath is that of a specdir.Folder. It is nil if there are no libraries.
+	ClassPath []string
 	// Suggests lets [Check] look for a conjunct that excludes a counterexample to induction.
 	Suggests bool
 }

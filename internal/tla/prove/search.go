@@ -173,6 +173,12 @@ func (in *instance) evaluate(formula smt, s *state) (holds, exact bool) {
 	return holds, finite.IsExact()
 }
 
+// valueOf returns the value of the term of an unknown.
+//
+// That can differ from its entry in known. The term of Weight \in [1..N -> Nat] takes its length
+// from N, and only its items from the entry. So [instance.shrink] may leave an entry of length 0.
+func (in *instance) valueOf(term smt) smt { return logic.NewFinite(in.size, in.known).Expand(term) }
+
 // shrink removes elements from the values and lowers their numbers, as long as the formula holds.
 // What remains is easier to read, because most of it matters.
 func (in *instance) shrink(q question) {

@@ -35,7 +35,7 @@ func (r *Result) addSuggestion(ctx context.Context, solver *Solver, seed int) {
 	defer cancel()
 	text, err := r.system.suggest(ctx, solver, open, seed)
 	violation, isViolation := errors.AsType[*violationError](err)
-	if isViolation && !r.system.unbounded {
+	if isViolation && r.system.isRefutation(err) {
 		text = `\* No further conjunct can help: ` + violation.conjunct + " is false in a reachable " +
 			"state.\n" + r.system.describeBehaviour(violation.sample)
 	}

@@ -57,7 +57,7 @@ func (a auditor) run(ctx context.Context, all []*Obligation) error {
 // besides Scope and the axioms.
 func (a auditor) accountForAssumptions() {
 	for _, entry := range a.module.tree.Assumptions(a.module.name) {
-		if a.module.files[entry.Module()+".tla"] != nil {
+		if a.module.isOwn(entry) {
 			a.ledger.Enter("ASSUME", "", entry.Where()).Excuse("Scope takes its place")
 		}
 	}

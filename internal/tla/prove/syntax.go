@@ -72,7 +72,8 @@ type definition struct {
 	body *expr
 	// recursive is true if the body calls the definition, directly or not.
 	recursive bool
-	// source is the definition in SANY's tree, which has its place in the text.
+	// source is the definition in SANY's tree, which has its place in the text. It is an empty node
+	// for a definition that inference has made.
 	source *sany.Node
 }
 

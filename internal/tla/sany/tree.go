@@ -61,6 +61,9 @@ func (n *Node) IsDefinition() bool { return n.Tag() == "UserDefinedOpKind" }
 // IsVariable reports whether an entry is the declaration of a variable.
 func (n *Node) IsVariable() bool { return n.Tag() == "OpDeclNode" && n.Find("level").Text == "1" }
 
+// IsConstant reports whether an expression or an entry depends on no variable.
+func (n *Node) IsConstant() bool { return n.Find("level").Text == "0" }
+
 // IsTemporal reports whether an expression or a definition is a temporal formula.
 func (n *Node) IsTemporal() bool { return n.Find("level").Text == "3" }
 

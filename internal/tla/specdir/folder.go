@@ -24,13 +24,13 @@ type Folder struct {
 	Own []string
 	// Cfgs has the path of each cfg, by its name.
 	Cfgs map[string]string
-	// ClassPath is where TLC looks for Java classes and for modules in jars.
+	// ClassPath is where TLC looks for Java classes and for modules in jars. It begins with Dir.
 	ClassPath []string
 	// uncompiled names the library modules whose Java overrides are there only as source.
 	uncompiled []string
 }
 
-// Read reads a folder, and the folders and jars of its libraries.
+// Read reads a folder, and the folders and jars of its libraries. Those in [EnvLibrary] come last.
 func Read(dir string, libraries []string) (f Folder, err error) {
 	f = Folder{Dir: dir, Cfgs: map[string]string{}}
 	f.Modules, err = readModules(dir)
@@ -56,7 +56,15 @@ func Read(dir string, libraries []string) (f Folder, err error) {
 	}
 	for _, library := range append([]string{dir}, libraries...) {
 		if err := f.addLibrary(library); err != nil {
-			return f, err
+			return f, fmt.Errorf("--library %w", err)
+		}
+	}
+	for _, library := range filepath.SplitList(os.Getenv(EnvLibrary)) {
+		if library == "" {
+			continue
+		}
+		if err := f.addLibrary(library); err != nil {
+			return f, fmt.Errorf("%s names %w", EnvLibrary, err)
 		}
 	}
 	return f, nil

@@ -1,38 +1,59 @@
 package specdir
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 )
 
+// EnvLibrary is the environment variable that lists libraries for every command, as PATH does.
+const EnvLibrary = "VIEWSTAMP_LIBRARY"
+
+// LibraryHelp is the help of the flag --library.
+const LibraryHelp = "with --spec: also take modules from this folder or jar, before those in " +
+	EnvLibrary + "; may be repeated"
+
+// IsOwn reports whether a module is the user's, and not a library's or TLC's. modules and classPath
+// are those of a [Folder]. Without a class path, all of modules are the user's.
+func IsOwn(modules map[string][]byte, classPath []string, module string) bool {
+	source := slices.IndexFunc(classPath, func(dir string) bool {
+		_, err := os.Stat(filepath.Join(dir, module+".tla"))
+		return err == nil
+	})
+	// No folder has a file for a module that is appended to one of the user's.
+	return modules[module+".tla"] != nil && source <= 0
+}
+
 // addLibrary makes the modules of a folder or a jar available to the modules of --spec. The jars
 // in a folder count too. Of two modules with one name, the one that was added first is used.
+// An error begins with the path.
 func (f *Folder) addLibrary(path string) error {
 	info, err := os.Stat(path)
 	if err != nil {
-		return fmt.Errorf("--library: %w; expected a folder of modules or a jar", err)
+		return fmt.Errorf("%s: %w; expected a folder of modules or a jar", path, errors.Unwrap(err))
 	}
 	absolute, err := filepath.Abs(path)
 	if err != nil {
-		return fmt.Errorf("--library %s: %w", path, err)
+		return fmt.Errorf("%s: %w", path, err)
 	}
 	if !info.IsDir() {
 		if filepath.Ext(path) != ".jar" {
-			return fmt.Errorf("--library %s: found a file, expected a folder of modules or a jar", path)
+			return fmt.Errorf("%s: found a file, expected a folder of modules or a jar", path)
 		}
 		f.ClassPath = append(f.ClassPath, absolute)
 		return nil
 	}
 	modules, err := readModules(path)
 	if err != nil {
-		return fmt.Errorf("--library: %w", err)
+		return fmt.Errorf("%s: %w", path, err)
 	}
 	jars := glob(absolute, "*.jar")
 	if len(modules)+len(jars) == 0 {
-		return fmt.Errorf("--library %s: found no .tla or .jar file; name the folder that has them, "+
+		return fmt.Errorf("%s: found no .tla or .jar file; name the folder that has them, "+
 			"such as CommunityModules/modules", path)
 	}
 	for name, text := range modules {

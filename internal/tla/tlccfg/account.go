@@ -1,15 +1,21 @@
 package tlccfg
 
-import "github.com/viewstamp/viewstamp/internal/check/account"
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
 
-// Enter adds each constant and each name of the file to a ledger, with its keyword as its kind. It
-// returns the new parts, which are unchecked.
+	"github.com/viewstamp/viewstamp/internal/check/account"
+	"github.com/viewstamp/viewstamp/internal/tla/sany"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
+	"github.com/viewstamp/viewstamp/internal/util/suggest"
+)
+
+// Enter adds each name of the file to a ledger, with its keyword as its kind. It returns the new
+// parts, which are unchecked. It leaves the constants to [Config.AccountForConstants].
 func (c Config) Enter(l *account.Ledger) []*account.Part {
 	before := len(l.Parts)
-	for _, k := range c.Constants() {
-		value := c.text[k.value[0].at:k.value[len(k.value)-1].end()]
-		l.Enter("CONSTANT", k.Name+" "+k.sign.text+" "+value, "")
-	}
 	for _, s := range c.Sections {
 		for _, w := range s.words {
 			if s.Keyword != "CONSTANT" {
@@ -18,4 +24,67 @@ func (c Config) Enter(l *account.Ledger) []*account.Part {
 		}
 	}
 	return l.Parts[before:]
+}
+
+// AccountForConstants says what TLC does with each assignment. If tree is nil, all count as used.
+//
+// TLC silently ignores an assignment to a name that the module lacks. That is harmless in a cfg
+// which several modules share. But MaxStep = 5 was meant to override MaxSteps == 2, and TLC would
+// search within the wrong bound.
+func (c Config) AccountForConstants(l *account.Ledger, tree *sany.Tree, module string) {
+	for _, k := range c.Constants() {
+		value := c.text[k.value[0].at:k.value[len(k.value)-1].end()]
+		part := l.Enter("CONSTANT", k.Name+" "+k.sign.text+" "+value, "")
+		target := cmp.Or(k.module(), module)
+		if tree == nil || tree.Symbols(target)[k.symbol()] != "" || c.declaresModelValue(k) {
+			part.Check()
+			continue
+		}
+		c.accountForStray(part, k, constantsOf(tree, target))
+	}
+}
+
+// accountForStray accounts for an assignment to none of the module's names.
+func (c Config) accountForStray(part *account.Part, k Constant, names []string) {
+	const reason = "the module has no such name, so TLC ignores it; "
+	assigned := lists.Map(c.Constants(), Constant.symbol)
+	for _, name := range names {
+		withoutInstance := name[strings.LastIndex(name, "!")+1:]
+		isOverridden := slices.Contains(assigned, name) || slices.Contains(c.Replacements(), name)
+		if k.Value != k.Name && !isOverridden && suggest.IsSlip(k.symbol(), withoutInstance) {
+			part.Invalidate(reason + "write " + name + ", or remove the line")
+			return
+		}
+	}
+	part.Suspect(reason + suggest.Hint(k.symbol(), names))
+}
+
+// declaresModelValue reports whether an assignment is a = a, beside one such as Node = {a, b}.
+func (c Config) declaresModelValue(k Constant) bool {
+	return k.Value == k.Name && slices.ContainsFunc(c.Constants(), func(other Constant) bool {
+		return other.Name != k.Name && slices.Contains(other.Members(), k.Name)
+	})
+}
+
+// constantsOf returns the constants of a module, and its constant definitions without parameters.
+func constantsOf(tree *sany.Tree, module string) []string {
+	symbols := tree.Symbols(module)
+	return lists.Filter(slices.Sorted(maps.Keys(symbols)), func(name string) bool {
+		entry := tree.Entry(symbols[name])
+		return entry.IsConstant() && entry.Find("arity").Text == "0" && entry.Standard() == ""
+	})
+}
+
+// symbol returns the name without the arguments of an assignment such as Weight(a) = 2.
+func (k Constant) symbol() string {
+	name, _, _ := strings.Cut(k.Name, "(")
+	return strings.TrimSpace(name)
+}
+
+// module returns the M of an assignment such as Max = [M] 3, or "".
+func (k Constant) module() string {
+	if len(k.value) > 1 && k.value[0].text == "[" {
+		return k.value[1].text
+	}
+	return ""
 }

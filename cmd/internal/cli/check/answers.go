@@ -77,7 +77,7 @@ func (a *answers) byTLC(ctx context.Context, q question, o check.Options) error 
 		outcome.Status, a.refused = check.Undecided, append(a.refused, outcome.Err)
 	case failed:
 		if hint := a.dir.AboutOverrides(failure.Detail); hint != "" {
-			outcome.Reason += " " + hint
+			outcome.Status, outcome.Reason = check.Undecided, outcome.Reason+" "+hint
 		}
 	case outcome.Counterexample != nil && outcome.Err == nil && q.cfg.IsClean() &&
 		o.Server == nil && o.Walks == nil:

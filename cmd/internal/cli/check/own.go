@@ -14,6 +14,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 	"github.com/viewstamp/viewstamp/cmd/viewstamp/verify"
+	"github.com/viewstamp/viewstamp/internal/tla/specdir"
 	"github.com/viewstamp/viewstamp/model/check"
 	"github.com/viewstamp/viewstamp/spec"
 )
@@ -33,8 +34,7 @@ type ownFlags struct {
 func (o *ownFlags) flags(flags *pflag.FlagSet) {
 	flags.StringArrayVar(&o.set, "set", nil, "override a constant, as in MaxCrash=1; may be repeated")
 	flags.StringVar(&o.spec, "spec", "", "check the modules and cfgs in this folder with TLC")
-	flags.StringArrayVar(&o.libraries, "library", nil,
-		"with --spec: also take modules from this folder or jar; may be repeated")
+	flags.StringArrayVar(&o.libraries, "library", nil, specdir.LibraryHelp)
 	flags.BoolVar(&o.keepGoing, "keep-going", false,
 		"after a violation, let TLC search for those of other properties however long it takes")
 	flags.IntVar(&o.workers, "workers", 0, "number of threads for one search (default all CPUs)")

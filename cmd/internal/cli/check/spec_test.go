@@ -231,6 +231,6 @@ func TestAnErrorInALibraryPointsToItsJavaOverrides(t *testing.T) {
 		"tlc2/overrides/Lib.java": {},
 	}))
 	status, text := checkSpec(t, "needs-override", "--library", library)
-	require.Equal(t, cli.StatusFailed, status, text)
+	require.Equal(t, cli.StatusUndecided, status, text)
 	assert.Contains(t, text, "TLA+ definitions of Lib, because --library has its Java overrides only")
 }

@@ -19,6 +19,7 @@ import (
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 	"github.com/viewstamp/viewstamp/internal/check/runner"
 	"github.com/viewstamp/viewstamp/internal/tla/prove"
+	"github.com/viewstamp/viewstamp/internal/tla/specdir"
 	"github.com/viewstamp/viewstamp/internal/util/input"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 	"github.com/viewstamp/viewstamp/internal/util/suggest"
@@ -51,6 +52,8 @@ type request struct {
 	folder, only string
 	states       int // The value of --confirm.
 	options      prove.Options
+	// libraries has the values of --library.
+	libraries []string
 	// infers is the value of --infer.
 	infers bool
 	// patience is the value of --time.
@@ -71,6 +74,7 @@ func Command(env *cli.Env) *cobra.Command {
 	var q request
 	flags := command.Flags()
 	flags.StringVar(&q.folder, "spec", "", "read the modules from this `folder`")
+	flags.StringArrayVar(&q.libraries, "library", nil, specdir.LibraryHelp)
 	flags.StringSliceVar(&q.options.Bugs, "bug", nil, "switch this `mutant` on")
 	flags.StringVar(&q.only, "only", "", "check only the obligations that match this `regexp`")
 	flags.IntVar(&q.options.Seed, "seed", 0, "the solver's random seed")
@@ -128,6 +132,9 @@ func (q *request) read(args []string) (files map[string][]byte, modules []string
 		return nil, nil, fmt.Errorf("--spec %s: found no proof, expected a file like MyModule%s.tla "+
 			"that extends MyModule; with --infer it needs only Scope and Safety", q.folder, prove.Suffix)
 	}
+	if err := q.addLibraries(files); err != nil {
+		return nil, nil, err
+	}
 	if len(args) > 0 {
 		if modules, err = pick(args, modules); err != nil {
 			return nil, nil, err
@@ -141,6 +148,28 @@ func (q *request) read(args []string) (files map[string][]byte, modules []string
 		err = os.MkdirAll(q.options.Dump, 0o755)
 	}
 	return files, modules, err
+}
+
+// addLibraries adds the modules that the folder's own may import.
+func (q *request) addLibraries(files map[string][]byte) error {
+	if q.folder == "" && len(q.libraries) > 0 {
+		return errors.New("--library needs --spec DIR")
+	} else if q.folder == "" {
+		return nil
+	}
+	folder, err := specdir.Read(q.folder, q.libraries)
+	if err != nil {
+		return err
+	}
+	for name, text := range folder.Modules {
+		if files[name] == nil {
+			files[name] = text
+		}
+	}
+	if len(folder.ClassPath) > 1 { // Runs with a class path cannot share a JVM.
+		q.options.ClassPath = folder.ClassPath
+	}
+	return nil
 }
 
 // pick returns the modules that the arguments name, each once.
@@ -215,6 +244,9 @@ func (q *request) run(
 				err := q.check(ctx, report, files, module, c)
 				if isMistake(err) {
 					mistake = err
+				} else if err != nil && ctx.Err() == nil { // A tool or the prover is at fault.
+					c.Status, c.Reason = runner.Undecided, runner.OneLine(err.Error())
+					return nil
 				}
 				return err
 			})
@@ -252,6 +284,9 @@ func (q *request) command(module string) string {
 		if flag[1] != flag[2] {
 			line += " --" + flag[0] + " " + cli.ShellWord(flag[1])
 		}
+	}
+	for _, library := range q.libraries {
+		line += " --library " + cli.ShellWord(library)
 	}
 	if q.infers {
 		line += " --infer"

@@ -16,6 +16,7 @@ import (
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 	"github.com/viewstamp/viewstamp/internal/check/runner"
 	"github.com/viewstamp/viewstamp/internal/tla/ownspec/stepper"
+	"github.com/viewstamp/viewstamp/internal/tla/specdir"
 	"github.com/viewstamp/viewstamp/internal/tla/steplog"
 	"github.com/viewstamp/viewstamp/model/tlc"
 )
@@ -40,8 +41,7 @@ func (o *ownSpec) declare(flags *pflag.FlagSet) {
 		"with --spec: the root module, if it cannot be inferred")
 	flags.StringArrayVar(&o.source.Set, "set", nil,
 		"with --spec: override a constant, as in N=5; may be repeated")
-	flags.StringArrayVar(&o.source.Libraries, "library", nil,
-		"with --spec: also take modules from this folder or jar; may be repeated")
+	flags.StringArrayVar(&o.source.Libraries, "library", nil, specdir.LibraryHelp)
 	flags.DurationVar(&o.patience, "time", time.Minute,
 		"with --spec: give up after this time without progress")
 }
@@ -121,7 +121,7 @@ func (o *ownSpec) do(command *cobra.Command, args []string, report *cli.Report, 
 		return report.End()
 	case isUnavailable && !tlc.Required():
 		c.Status, c.Reason = runner.Skipped, err.Error()
-	case errors.Is(err, stepper.ErrLimit):
+	case errors.Is(err, stepper.ErrLimit), errors.Is(err, runner.ErrInternal):
 		c.Status, c.Reason = runner.Undecided, err.Error()
 	default:
 		return err

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/viewstamp/viewstamp/internal/check/account"
+	"github.com/viewstamp/viewstamp/internal/tla/specdir"
 	"github.com/viewstamp/viewstamp/internal/tla/tlccfg"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
@@ -20,9 +21,10 @@ type Part struct {
 // Account returns what the evaluator does with each line of the cfg, and with each conjunct of
 // its temporal formulas. isSearch says that the caller stays within the cfg's constraints.
 func (s *Stepper) Account(isSearch bool) (l account.Ledger) {
+	s.Config.AccountForConstants(&l, s.tree, s.Module)
 	for _, entry := range s.Config.Enter(&l) {
 		switch entry.Kind {
-		case "CONSTANT", "SPECIFICATION", "INIT", "NEXT", tlccfg.Invariant:
+		case "SPECIFICATION", "INIT", "NEXT", tlccfg.Invariant:
 			entry.Check()
 		case tlccfg.Property:
 			s.accountForProperty(entry)
@@ -51,7 +53,12 @@ func (s *Stepper) Account(isSearch bool) (l account.Ledger) {
 				"restate it, or use a cfg without it")
 		}
 	}
-	l.Add(s.theorems)
+	for _, theorem := range s.tree.Theorems(s.Module) {
+		if specdir.IsOwn(s.Modules, s.ClassPath, theorem.Module()) {
+			l.Enter("THEOREM", s.tree.TheoremName(theorem), theorem.Where()).
+				Excuse("only what the cfg lists is checked")
+		}
+	}
 	return l
 }
 

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/viewstamp/viewstamp/internal/check/account"
 	"github.com/viewstamp/viewstamp/internal/tla/sany"
 	"github.com/viewstamp/viewstamp/internal/tla/steplog"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
@@ -27,8 +26,8 @@ type Outline struct {
 	origins map[string][]origin
 	// indexed has, for each constant set, the variables that begin as functions on it.
 	indexed map[string][]string
-	// theorems has an excused part for each THEOREM of the modules.
-	theorems account.Ledger
+	// tree is the syntax tree of the modules.
+	tree *sany.Tree
 }
 
 // LeavesAmong returns the leaves that a step with these calls has taken.
@@ -54,7 +53,7 @@ func ReadOutline(ctx context.Context, tools *tlc.Tools, spec *Spec) (*Outline, e
 		return nil, err
 	}
 	r := outliner{
-		Outline: &Outline{origins: map[string][]origin{}}, tree: tree,
+		Outline: &Outline{origins: map[string][]origin{}, tree: tree},
 		symbols: tree.Symbols(spec.Module), listed: map[string]bool{},
 		passed:       map[*sany.Node]*sany.Node{},
 		replacements: map[string]string{}, entered: map[*sany.Node][]string{},
@@ -79,10 +78,6 @@ func ReadOutline(ctx context.Context, tools *tlc.Tools, spec *Spec) (*Outline, e
 	r.addOrigins(next, map[*sany.Node]string{}, []string{r.Next})
 	r.addIndexed()
 	r.addState()
-	for _, theorem := range tree.Theorems(spec.Module) {
-		r.theorems.Enter("THEOREM", tree.TheoremName(theorem), theorem.Where()).
-			Excuse("only what the cfg lists is checked")
-	}
 	return r.Outline, nil
 }
 
@@ -97,7 +92,6 @@ func level(n *sany.Node) string { return n.Find("level").Text }
 // outliner fills an outline. Syntax.java follows the same forms of Next.
 type outliner struct {
 	*Outline
-	tree *sany.Tree
 	// symbols has the entry of each name that the root module can use.
 	symbols map[string]string
 	// replacements has the definition by which the cfg replaces a name.

@@ -14,6 +14,7 @@ import (
 
 	"go.uber.org/multierr"
 
+	"github.com/viewstamp/viewstamp/internal/check/runner"
 	"github.com/viewstamp/viewstamp/internal/tla/tlccfg"
 	"github.com/viewstamp/viewstamp/internal/util/child"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
@@ -141,14 +142,15 @@ func (s *Stepper) ask(request []byte, answer any) error {
 	case errors.Is(err, child.ErrNoAnswer):
 		return fmt.Errorf("%w: one evaluation took more than %v; raise --time", ErrLimit, s.limit)
 	case err != nil:
-		return fmt.Errorf("ask TLC's evaluator: %w%s", err, s.java.Stderr())
+		return fmt.Errorf("%w: ask TLC's evaluator: %w%s", runner.ErrInternal, err, s.java.Stderr())
 	case bytes.HasPrefix(line, []byte(`{"error"`)):
 		return s.failure(line)
 	}
 	decoder := json.NewDecoder(bytes.NewReader(line))
 	decoder.UseNumber()
 	if err := decoder.Decode(answer); err != nil {
-		return fmt.Errorf("read the answer %q of TLC's evaluator: %w", child.Excerpt(line), err)
+		return fmt.Errorf("%w: read the answer %q of TLC's evaluator: %w", runner.ErrInternal,
+			child.Excerpt(line), err)
 	}
 	return nil
 }

@@ -94,6 +94,7 @@ func check(ctx context.Context, h *History, spec *specification, options CheckOp
 	started := now()
 	options = options.withDefaults(spec)
 	options.Order = options.Order && len(h.Operations) <= OrderOperationsMax
+	ended := func() StopReason { return endedBy(ctx) }
 	spec = spec.withTies(clientOrderOf(h), options)
 	partitions := partitionsOf(h)
 	for i := range partitions {
@@ -103,8 +104,9 @@ func check(ctx context.Context, h *History, spec *specification, options CheckOp
 			})
 		}
 	}
-	ended := func() StopReason { return endedBy(ctx) }
-	searched := searchPartitions(ended, spec, partitions, options)
+	bounded := *spec // The report keeps spec, and outlives the context.
+	bounded.ended = ended
+	searched := searchPartitions(ended, &bounded, partitions, options)
 	report := Report{Operations: len(h.Operations), Partitions: searched.reports, spec: spec}
 	report.decide()
 	if report.Verdict == Violation && !options.SkipWitness {

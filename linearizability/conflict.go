@@ -81,6 +81,9 @@ func (s *shrinker) conflict(operations []*Operation) *Conflict {
 		return nil
 	}
 	for _, pair := range precedences(operations, s.spec.ties) {
+		if !s.goesOn() {
+			break
+		}
 		if s.judge(overlapping(operations, pair)) == Linearizable {
 			first, second := *pair.first, *pair.second
 			return &Conflict{Kind: conflictKind(&first, &second), First: &first, Second: &second}

@@ -19,6 +19,9 @@ import (
 //
 // An operation of unknown outcome may take effect at any moment after its call, or never. The
 // checker tries both, so Step needs only to describe the case that it does.
+//
+// The checker looks at its context between the calls of Step and Equal, and waits for a call that
+// is running. A step that can block should use StepContext.
 type CustomModel struct {
 	// Model needs Init and Step or StepContext. Without Partition, each key of the file is an
 	// object of its own. Without Equal, [reflect.DeepEqual] compares the states.

@@ -78,13 +78,13 @@ func (s *shrinker) beginsWith(operations []*Operation, w *Operation) []*Operatio
 func (s *shrinker) origins(
 	kept, others []*Operation, counts func(*Operation) bool,
 ) map[*Operation]bool {
-	var shown []Value
+	shown := map[Value]bool{}
 	want := func(o *Operation) {
 		switch {
 		case o.Kind == CAS && constrains(o) && o.Output.OK:
-			shown = append(shown, o.Input.From)
+			shown[o.Input.From] = true
 		case o.Kind != CAS && constrains(o):
-			shown = append(shown, o.Output.Value)
+			shown[o.Output.Value] = true
 		}
 	}
 	for _, o := range kept {
@@ -92,14 +92,7 @@ func (s *shrinker) origins(
 	}
 	explain := func(o *Operation) bool {
 		v, mutates := writtenBy(o)
-		matches := func(answer Value) bool { return s.spec.explains(answer, v) }
-		if !mutates || !slices.ContainsFunc(shown, matches) {
-			return false
-		}
-		if s.spec.once {
-			shown = slices.DeleteFunc(shown, matches)
-		}
-		return true
+		return mutates && s.ended() == StopNone && s.spec.explains(shown, v)
 	}
 	for _, o := range kept {
 		if counts(o) {
@@ -226,6 +219,9 @@ func (s *shrinker) window(operations []*Operation, stuck []int64) ([]*Operation,
 	for _, moment := range stuck {
 		from, _ := slices.BinarySearch(times, moment)
 		for _, t := range times[from:min(from+windowEnds, len(times))] {
+			if !s.goesOn() {
+				return nil, false
+			}
 			ended := s.endsAt(operations, t)
 			writes := cutWrites(ended)
 			for back := 1; back <= min(windowWrites, len(writes)); back *= 2 {

@@ -187,6 +187,7 @@ func (r *Reader) decodeSlots(slots []schema.Slot, o *Operation, w *wireOperation
 		v, there := field(object, s.Name)
 		if fits = fits && (there || s.Optional); !there {
 			missing = append(missing, s.Name)
+			o.Output.OK = o.Output.OK || s.Field == schema.OutputOK // Only a refusal must be stated.
 			continue
 		}
 		known++

@@ -20,6 +20,7 @@ var synonyms = map[string][]string{
 	"return": {"end", "ret", "returned", "finish", "finished", "complete", "completed", "stop"},
 	"output": {"out", "result", "response", "reply"},
 	"key":    {"k", "keys", "register", "object"},
+	"ok":     {"success", "succeeded"},
 }
 
 // extraField counts a field that the format does not have, or refuses it. missing are the names
@@ -116,6 +117,9 @@ func (r *Reader) extraSlot(w *wireOperation, name string, v edn.Value, missing [
 // reads and writes have the same other names as in Jepsen's histories.
 func kindOf(model Model, name string) Kind {
 	name = strings.ToLower(strings.TrimSpace(name))
+	if model == versionedKV {
+		model = KV
+	}
 	if kind := jepsenKinds[model][name]; kind != "" && (model == KV || model == Register) &&
 		(kind != Write || !isDelete(name)) {
 		return kind

@@ -27,6 +27,7 @@
 // The direct methods take O(n log n) time, and are sound and complete:
 //
 //	register   at least 64 operations, unique writes, no compare-and-set    zones.go
+//	kv         at least 8 operations, unique puts and appends               appends.go
 //	set        always                                                       set_levels.go
 //	queue      unique elements                                              model_queue.go
 //	partition  unique records                                               package partitionlog

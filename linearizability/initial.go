@@ -40,7 +40,7 @@ func checkFromAnyInitial(
 			if tried := check(ctx, part, &from, options); best.Verdict == 0 || tried.better(best) {
 				best = tried
 			}
-			if best.Verdict == Linearizable {
+			if best.Verdict == Linearizable || best.Stop == StopTime {
 				break
 			}
 		}

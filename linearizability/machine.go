@@ -20,6 +20,9 @@ type machine struct {
 	// describe shows a state, and bytes estimates its size; bytes may be nil.
 	describe func(state any) string
 	bytes    func(state any) uint64
+	// onlyReads reports whether an operation leaves every state as it is. If it is nil, only those of
+	// the kind Read do.
+	onlyReads func(o *Operation) bool
 	// twins is set if pending operations of equal kind and input are interchangeable.
 	twins bool
 }
@@ -45,6 +48,9 @@ func (m *machine) moves(
 		o := c.operation
 		result[i] = move{
 			operation: o, reads: o.Kind == Read, answered: int32(answered), after: after[o],
+		}
+		if m.onlyReads != nil {
+			result[i].reads = m.onlyReads(o)
 		}
 		if r := (request{o.Kind, o.Input}); o.Open && m.twins && after[o] == nil {
 			result[i].twin, last[r] = last[r], o
@@ -119,6 +125,9 @@ func (s *shrinker) trim(history []*Operation, failing *Operation) (witness []*Op
 	t.final, t.stale, _ = t.replay(t.order)
 	state := s.spec.machine.initial
 	t.keep(filter(t.order, func(o *Operation) bool { // Most reads go at once.
+		if s.ended() != StopNone {
+			return true
+		}
 		before := state
 		_, state = s.spec.machine.step(state, o)
 		return !s.spec.machine.same(before, state)
@@ -172,6 +181,9 @@ func (t *trimmer) replay(order []*Operation) (state any, stale, valid bool) {
 	state = m.initial
 	for _, o := range order {
 		t.stepsLeft -= min(t.stepsLeft, 1)
+		if t.ended() != StopNone {
+			return nil, false, false
+		}
 		if !stale {
 			stale, _ = m.step(state, t.failing)
 		}

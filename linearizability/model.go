@@ -3,7 +3,6 @@ package linearizability
 import (
 	"fmt"
 	"math"
-	"strings"
 
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 	"github.com/viewstamp/viewstamp/linearizability/internal/schema"
@@ -22,12 +21,11 @@ type specification struct {
 	observers func() observers
 	// machine replaces initial, step and observers.
 	machine *machine
-	// explains reports whether a write of v contributes to a result. once is set if the last such
-	// write is enough.
-	explains func(answer, v Value) bool
-	once     bool
+	// explains reports whether a write of v contributes to one of some results. It removes those for
+	// which that write is enough.
+	explains func(results map[Value]bool, v Value) bool
 	// opaque is set if only step can read the state, so that a result does not identify the
-	// write that produced it. explains and once do not apply then.
+	// write that produced it. explains does not apply then.
 	opaque bool
 	// long, if set, decides a partition of at least longFrom operations without a search, or
 	// reports that its method does not apply.
@@ -37,7 +35,11 @@ type specification struct {
 	admit func(all []Operation) *fault
 	// ties is the order of the tied operations of the history being checked, or nil if it has none.
 	ties *clientOrder
+	// ended says whether the time of the check is up. It is nil outside a check.
+	ended func() StopReason
 }
+
+func (s *specification) hasEnded() bool { return s.ended != nil && s.ended() != StopNone }
 
 func (s *specification) searchable() bool { return s.step != nil || s.machine != nil }
 
@@ -100,14 +102,7 @@ func observing(note func(s *observed, o *Operation)) func() observers {
 func (s *observed) add(o *Operation) { s.note(s, o) }
 
 func (s *observed) sees(v Value) bool {
-	if s.parts {
-		for whole := range s.values {
-			if strings.Contains(whole.Text, v.Text) {
-				return true
-			}
-		}
-	}
-	return s.all || s.present && v.Present || s.values[v]
+	return s.all || s.present && v.Present || s.values[v] || s.parts && isPartOfAny(s.values, v)
 }
 
 // specifications has the specification of each model.
@@ -117,7 +112,7 @@ var specifications = func() map[Model]*specification {
 		&registerSpecification, &kvSpecification, &partitionSpecification, &offsetsSpecification,
 		&metadataSpecification, &sessionsSpecification, &setSpecification, &mutexSpecification,
 		&queueSpecification, &counterSpecification, &multiRegisterSpecification, &kafkaSpecification,
-		&uniqueSpecification,
+		&uniqueSpecification, &versionedSpecification,
 	} {
 		all[s.model] = s
 	}
@@ -171,7 +166,8 @@ func constrains(o *Operation) bool {
 		return o.Output.Number.Present // Of a partition.
 	case o.Kind == Delete:
 		return o.Input.Value.Present // Of a name.
+	case o.Kind == Put:
+		return o.Input.Number.Present || o.Output.Number.Present // With a version.
 	}
-	return o.Kind != Write && o.Kind != Put && o.Kind != StoreOffset && o.Kind != Add &&
-		o.Kind != Enqueue
+	return o.Kind != Write && o.Kind != StoreOffset && o.Kind != Add && o.Kind != Enqueue
 }

@@ -15,8 +15,19 @@ var kvSpecification = specification{
 		return nil
 	},
 	step:      stepKV,
-	explains:  func(answer, v Value) bool { return strings.Contains(answer.Text, v.Text) },
+	explains:  isPartOfAny,
+	long:      decideAppends,
+	longFrom:  appendsFrom,
 	observers: observing(noteKV),
+}
+
+func isPartOfAny(results map[Value]bool, v Value) bool {
+	for whole := range results {
+		if strings.Contains(whole.Text, v.Text) {
+			return true
+		}
+	}
+	return false
 }
 
 func stepKV(state Value, o *Operation) (bool, Value) {

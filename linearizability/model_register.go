@@ -5,11 +5,16 @@ package linearizability
 var registerSpecification = specification{
 	model:     Register,
 	step:      stepRegister,
-	explains:  func(answer, v Value) bool { return answer == v },
-	once:      true,
+	explains:  explainsWhole,
 	long:      decideZones,
 	longFrom:  zonesFrom,
 	observers: observing(noteRegister),
+}
+
+func explainsWhole(results map[Value]bool, v Value) bool {
+	isShown := results[v]
+	delete(results, v)
+	return isShown
 }
 
 func stepRegister(state Value, o *Operation) (bool, Value) {

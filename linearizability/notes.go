@@ -2,15 +2,50 @@ package linearizability
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
+	"github.com/viewstamp/viewstamp/internal/check/account"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // addNote adds a sentence to the report. It may quote the history.
 func (r *Result) addNote(format string, args ...any) {
 	r.Notes = append(r.Notes, printable(fmt.Sprintf(format, args...)))
+}
+
+// supplied carries the fields that a pass has ignored to "lin check --strict".
+type supplied = account.Carrier
+
+// unreadValues begin the descriptions in Counts.Ignored of values that the model does not use.
+var unreadValues = []string{"arguments of ", "results of ", "further fields "}
+
+// noteUnread names the fields that a history which has passed may depend on.
+func (r *Result) noteUnread() {
+	s := r.Source
+	if len(s.unread) > 0 {
+		r.addNote("the check ignored the %s %s; the pass does not hold if such a field gives an "+
+			"operation's key or result, or says that it failed",
+			plural(len(s.unread), "field", "fields"), strings.Join(s.unread, ", "))
+	}
+	isVersion := func(name string) bool { return strings.EqualFold(name, `"version"`) }
+	if s.History.Model == KV && slices.ContainsFunc(s.unread, isVersion) {
+		r.addNote("to check the versions, name the model %s in the header or with --model", versionedKV)
+	}
+	var l account.Ledger
+	reason := fmt.Sprintf("the model %s does not read it; remove it, or leave out --strict",
+		s.History.Model)
+	for _, name := range s.unread {
+		l.Enter("field", name, "").Suspect(reason)
+	}
+	for _, what := range slices.Sorted(maps.Keys(s.Counts.Ignored)) {
+		begins := func(start string) bool { return strings.HasPrefix(what, start) }
+		if slices.ContainsFunc(unreadValues, begins) {
+			l.Enter("data in", what, "").Suspect(reason)
+		}
+	}
+	r.supplied = account.Carry(l)
 }
 
 // noteUnpolled says how much of a Kafka history that passed was never read back.

@@ -67,7 +67,8 @@ func withoutSilent(operations []*Operation) []*Operation {
 }
 
 // dropUnseen drops as many of the droppable operations as it can, so that none of
-// those kept sees a value of one that is dropped. It keeps the order.
+// those kept sees a value of one that is dropped. It keeps the order. Once the time is up, it keeps
+// the changes that it has not looked at.
 func dropUnseen(
 	spec *specification, operations []*Operation, droppable func(*Operation) bool,
 ) []*Operation {
@@ -89,7 +90,7 @@ func dropUnseen(
 		size = len(doubtful)
 		doubtful = slices.DeleteFunc(doubtful, func(o *Operation) bool {
 			v, _ := writtenBy(o)
-			if !seen.sees(v) {
+			if !spec.hasEnded() && !seen.sees(v) {
 				return false
 			}
 			seen.add(o)

@@ -35,7 +35,8 @@ func (s *Source) Check(ctx context.Context, options CheckOptions) (*Result, erro
 	if err != nil {
 		return nil, err
 	}
-	if s.custom != nil && ctx.Err() != nil && r.Verdict == Violation {
+	if s.custom != nil && s.custom.model.StepContext != nil && ctx.Err() != nil &&
+		r.Verdict == Violation {
 		// A StepContext that is cancelled rejects every step, which looks like a violation.
 		r.Verdict, r.Stop, r.Witness = Undecided, StopTime, nil
 	}
@@ -53,10 +54,8 @@ func (s *Source) Check(ctx context.Context, options CheckOptions) (*Result, erro
 	case r.Verdict != Linearizable && s.Counts.OK > 0 && (model == Set || model == Counter):
 		r.noteConvergence(options.Initial)
 	}
-	if r.Verdict == Linearizable && len(s.unread) > 0 {
-		r.addNote("the check ignored the %s %s; the pass does not hold if such a field gives an "+
-			"operation's key or result, or says that it failed",
-			plural(len(s.unread), "field", "fields"), strings.Join(s.unread, ", "))
+	if r.Verdict == Linearizable {
+		r.noteUnread()
 	}
 	if r.Verdict == Linearizable && r.tiesPartial {
 		r.addNote("several clients have a return and their next call at one and the same time; the " +
@@ -108,6 +107,9 @@ func (r *Result) compare(ctx context.Context, chosen CheckOptions) {
 	const memoryMax = 256 << 20 // A note is not worth a second search of the largest size.
 	base.MemoryMaxBytes = min(cmp.Or(base.MemoryMaxBytes, memoryMax), memoryMax)
 	verdict := func(h *History, options CheckOptions) Verdict {
+		if ctx.Err() != nil {
+			return Undecided
+		}
 		report, _ := Check(ctx, h, options) // An error leaves no verdict, and so no note.
 		return report.Verdict
 	}
@@ -149,7 +151,7 @@ func (r *Result) compare(ctx context.Context, chosen CheckOptions) {
 		}
 	}
 	for _, other := range r.Source.rereadings {
-		if other.only != 0 && other.only != r.Verdict {
+		if other.only != 0 && other.only != r.Verdict || ctx.Err() != nil {
 			continue
 		}
 		if reread, err := other.build(); err == nil {

@@ -1,6 +1,8 @@
 package linearizability
 
 import (
+	"fmt"
+	"runtime/debug"
 	"slices"
 	"sync/atomic"
 
@@ -81,7 +83,12 @@ func (r *rounds) run(stepsEach uint64) bool {
 	var group errgroup.Group
 	group.SetLimit(r.workers)
 	for _, i := range undecided {
-		group.Go(func() error {
+		group.Go(func() (err error) {
+			defer func() {
+				if reason := recover(); reason != nil {
+					err = fmt.Errorf("%v\n%s", reason, debug.Stack())
+				}
+			}()
 			r.searchOne(i, stepsEach, func() StopReason {
 				if int(first.Load()) < i {
 					return StopElsewhere
@@ -94,7 +101,9 @@ func (r *rounds) run(stepsEach uint64) bool {
 			return nil
 		})
 	}
-	_ = group.Wait() // No search fails: what it cannot decide is in its report.
+	if err := group.Wait(); err != nil {
+		panic(err) // The caller can recover only from a panic in its own goroutine.
+	}
 	if int(first.Load()) < len(r.reports) {
 		r.forgetBehind(int(first.Load()), undecided)
 		return true

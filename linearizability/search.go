@@ -40,9 +40,6 @@ type outcome struct {
 	stuck   []int64 // Where the deepest order does not go on.
 }
 
-// endedEvery is how many steps pass between two questions whether to go on.
-const endedEvery = 256
-
 // searcher runs Porcupine under limits that Porcupine does not have. Once a limit
 // is reached it answers every further step with "not possible", which unwinds the
 // search in time linear in its depth; the result is then no verdict.
@@ -65,7 +62,7 @@ type searcher struct {
 
 // search decides whether the candidates, all of one partition, can be ordered: by a descent if
 // that finds an order, and otherwise by Porcupine. Each of the two gets the limits. The search
-// asks ended now and then whether to go on: StopNone means yes.
+// asks ended whether to go on: StopNone means yes.
 func search(
 	ended func() StopReason, spec *specification, candidates []candidate, limits limits,
 ) outcome {
@@ -75,7 +72,7 @@ func search(
 		deepest: empty,
 	}
 	ordered := !limits.porcupineOnly && s.descend(new(*empty), candidates, prepared)
-	if !ordered {
+	if !ordered && s.stop != StopTime {
 		s.stop, s.steps, s.memory, s.stepBytes = StopNone, 0, 0, 232+uint64(len(candidates))/8
 		history := make([]porcupine.Operation, len(candidates))
 		for i, c := range candidates {
@@ -108,6 +105,9 @@ func (s *searcher) model(empty *order) porcupine.Model {
 	}
 	if m := s.spec.machine; m != nil {
 		model.Equal = func(a, b any) bool {
+			if s.ended() != StopNone { // The next step ends the search, whatever this answers.
+				return false
+			}
 			same := m.same(a.(*order).state, b.(*order).state)
 			if !same {
 				s.countCollision()
@@ -170,7 +170,7 @@ func (s *searcher) stopped() bool {
 		s.stop = StopSteps
 	case s.limits.memoryBytes > 0 && s.memory >= s.limits.memoryBytes:
 		s.stop = StopMemory
-	case s.steps%endedEvery == 0:
+	default: // One step of a caller's model may be slow, so each step asks.
 		s.stop = s.ended()
 	}
 	return s.stop != StopNone

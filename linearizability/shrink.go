@@ -154,6 +154,10 @@ func (s *shrinker) goesOn() bool { return s.stepsLeft > 0 && s.ended() == StopNo
 
 // violates says whether the operations are known to be a violation.
 func (s *shrinker) violates(operations []*Operation) bool {
+	if !s.goesOn() {
+		s.undecided = true
+		return false
+	}
 	return s.judge(reduce(s.spec, operations)) == Violation
 }
 

@@ -97,6 +97,7 @@ type Report struct {
 	spec *specification
 	// tiesPartial is set if a pass has not covered the ties of several clients together.
 	tiesPartial bool
+	supplied
 }
 
 // Linearized sums the longest orders of all partitions: how far the search came.

@@ -75,6 +75,11 @@ func zoneOrder(operations []*Operation, all []zone, zoneOf func(Value) *zone) []
 			clusters[zoneOf(o.Output.Value)] = append(clusters[zoneOf(o.Output.Value)], o)
 		}
 	}
+	return inOrderOfZones(all, clusters)
+}
+
+// inOrderOfZones is zoneOrder, given the operations that follow the write of each zone.
+func inOrderOfZones(all []zone, clusters map[*zone][]*Operation) []*Operation {
 	var written []*zone
 	for i := 1; i < len(all); i++ {
 		if all[i].shown || !all[i].write.Open {
@@ -96,7 +101,7 @@ func zoneOrder(operations []*Operation, all []zone, zoneOf func(Value) *zone) []
 // they stand by value; false if a value does not tell its write.
 func writtenZones(operations []*Operation, initial Value) ([]zone, map[string]int32, bool) {
 	all := make([]zone, 1, 1+len(operations)/2)
-	all[0] = zone{first: math.MinInt64, last: math.MinInt64}
+	all[0] = newZone(nil)
 	byValue := make(map[string]int32, len(operations)/2)
 	for _, o := range operations {
 		switch {
@@ -109,15 +114,23 @@ func writtenZones(operations []*Operation, initial Value) ([]zone, map[string]in
 			return nil, nil, false
 		}
 		byValue[o.Input.Value.Text] = int32(len(all))
-		all = append(all, zone{write: o, early: o, late: o, first: endOf(o), last: o.Call})
+		all = append(all, newZone(o))
 	}
 	return all, byValue, true
 }
 
-// take adds an answer that shows the value.
+// newZone returns the zone of a write alone. For nil, it returns that of the initial value.
+func newZone(write *Operation) zone {
+	if write == nil {
+		return zone{first: math.MinInt64, last: math.MinInt64}
+	}
+	return zone{write: write, early: write, late: write, first: endOf(write), last: write.Call}
+}
+
+// take adds an answer that shows the value, or an append that extends it.
 func (z *zone) take(o *Operation) {
 	z.shown = true
-	if o.Return < z.first {
+	if endOf(o) < z.first {
 		z.first, z.early = o.Return, o
 	}
 	if o.Call > z.last {

@@ -25,7 +25,9 @@ func (o Operation) request() string {
 	if o.Input.Value.Present || slices.Contains([]Kind{Write, Put, Append}, o.Kind) {
 		arguments = append(arguments, o.Input.Value.String())
 	}
-	if o.Input.Number.Present {
+	if o.isConditional() {
+		arguments = append(arguments, "if version "+o.Input.Number.String())
+	} else if o.Input.Number.Present {
 		arguments = append(arguments, o.Input.Number.String())
 	}
 	if o.Input.Max.Present {
@@ -37,6 +39,9 @@ func (o Operation) request() string {
 	return string(o.Kind) + "(" + strings.Join(arguments, ", ") + ")"
 }
 
+// isConditional reports whether the operation is a put that expects a version.
+func (o Operation) isConditional() bool { return o.Kind == Put && o.Input.Number.Present }
+
 func (o Operation) answer() string {
 	switch {
 	case o.Open || o.Output.Unknown:
@@ -47,6 +52,10 @@ func (o Operation) answer() string {
 			values[i] = Text(text).String()
 		}
 		return " -> [" + strings.Join(values, " ") + "]"
+	case (o.Kind == Get || o.Kind == Put) && o.Output.Number.Present:
+		version := o.Output.Number
+		o.Output.Number = Number{}
+		return o.answer() + ", version " + version.String()
 	case slices.Contains([]Kind{GetOffset, Create, Lookup, Execute, Count}, o.Kind),
 		o.Output.Number.Present:
 		return " -> " + o.Output.Number.String()
@@ -54,7 +63,8 @@ func (o Operation) answer() string {
 		return " -> " + o.Output.Value.String()
 	case o.Output.OK:
 		return " -> ok"
-	case o.Kind == CAS || o.Kind == DeleteOffset || o.Kind == Delete && o.Input.Value.Present:
+	case o.Kind == CAS || o.Kind == DeleteOffset || o.Kind == Delete && o.Input.Value.Present,
+		o.isConditional():
 		return " -> failed"
 	}
 	return ""

@@ -51,13 +51,15 @@ type Model struct {
 const LiteralMark = "\xf8\xf9\xfa"
 
 var (
-	valueIn   = []Slot{{Name: "value", Field: InputValue}}
-	nameIn    = []Slot{{Name: "name", Field: InputValue}}
-	idOut     = []Slot{{Name: "id", Field: OutputNumber, Null: true}}
-	okOut     = []Slot{{Name: "ok", Field: OutputOK}}
-	valuesOut = []Slot{{Name: "values", Field: OutputValues}}
-	nullOut   = []Slot{{Name: "value", Field: OutputValue, Null: true}}
-	numeric   = []Field{InputNumber, InputMax, InputLevel, OutputValues, OutputNumber}
+	valueIn    = []Slot{{Name: "value", Field: InputValue}}
+	nameIn     = []Slot{{Name: "name", Field: InputValue}}
+	idOut      = []Slot{{Name: "id", Field: OutputNumber, Null: true}}
+	okOut      = []Slot{{Name: "ok", Field: OutputOK}}
+	valuesOut  = []Slot{{Name: "values", Field: OutputValues}}
+	nullOut    = []Slot{{Name: "value", Field: OutputValue, Null: true}}
+	versionIn  = Slot{Name: "version", Field: InputNumber, Null: true, Optional: true}
+	versionOut = Slot{Name: "version", Field: OutputNumber, Null: true, Optional: true}
+	numeric    = []Field{InputNumber, InputMax, InputLevel, OutputValues, OutputNumber}
 )
 
 // Models is the table of all models.
@@ -139,6 +141,14 @@ var Models = []Model{
 	}},
 	{Name: "unique-ids", Shapes: []Shape{
 		{Kind: "generate", Output: []Slot{{Name: "id", Field: OutputValue}}},
+	}},
+	{Name: "versioned-kv", Shapes: []Shape{
+		{Kind: "get", Output: []Slot{{Name: "value", Field: OutputValue}, versionOut}},
+		{
+			Kind: "put", Mutates: true, Input: []Slot{{Name: "value", Field: InputValue}, versionIn},
+			Output: []Slot{{Name: "ok", Field: OutputOK, Optional: true}, versionOut},
+		},
+		{Kind: "delete", Mutates: true},
 	}},
 }
 

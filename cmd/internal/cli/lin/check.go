@@ -15,6 +15,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 	"github.com/viewstamp/viewstamp/cmd/viewstamp/verify"
+	"github.com/viewstamp/viewstamp/internal/check/account"
 	lin "github.com/viewstamp/viewstamp/linearizability"
 )
 
@@ -144,6 +145,11 @@ func (c *checker) row(ctx context.Context, file string, result *lin.Result) veri
 			lin.StopTime: "; raise --timeout", lin.StopMemory: "; raise --memory",
 		}[result.Stop]
 	}
+	if c.flags.strict {
+		ignored := account.Of(result)
+		ignored.Tighten()
+		row.Account(ignored)
+	}
 	return row
 }
 
@@ -174,6 +180,9 @@ func (c *checker) command(file string, source *lin.Source) string {
 		if name, value, standard := flag[0], flag[1], flag[2]; cmp.Or(value, standard) != standard {
 			words = append(words, "--"+name, cli.ShellWord(value))
 		}
+	}
+	if f.strict {
+		words = append(words, "--strict")
 	}
 	if f.initialUnknown {
 		words = append(words, "--initial-unknown")

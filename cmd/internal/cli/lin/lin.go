@@ -33,6 +33,7 @@ Models (--model); each key is an object of its own:
 
   register        read, write, compare-and-set
   kv              get, put, append, delete; also Jepsen's list-append
+  versioned-kv    get, delete, and put if the key has a version, as in etcd
   multi-register  transactions that read and write several registers
   set             add, read all elements
   counter         add, read
@@ -68,6 +69,7 @@ type flags struct {
 	model, from, keys, initial, nilRead, failedCAS, html, memory string
 
 	initialUnknown bool
+	strict         bool
 	ignore         []string
 	timeout        time.Duration
 }
@@ -110,6 +112,8 @@ func checkCommand(env *cli.Env) *cobra.Command {
 	set.StringVar(&f.failedCAS, "failed-cas", auto,
 		"what a :fail of a cas shows:\nignore (nothing) or mismatch (another value was there)")
 	set.StringSliceVar(&f.ignore, "ignore", nil, "leave out the Jepsen operations with this :f")
+	set.BoolVar(&f.strict, "strict", false,
+		"make a pass undecided if the model has ignored a field of an operation")
 	set.StringVar(&f.html, "html", "", "draw the history into this web page")
 	set.DurationVar(&f.timeout, "timeout", timeoutDefault,
 		"time limit for reading and checking each file; 0 means none")

@@ -1,0 +1,238 @@
+package linearizability
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"sort"
+	"strings"
+
+	"github.com/viewstamp/viewstamp/internal/util/lists"
+)
+
+// Twenty concurrent appends have 20! orders, and each gives another text, so a search cannot merge
+// them. But if each value is written once, a get of "abc" shows the order itself: "a", "b", "c".
+//
+// The gets thus link the writes into runs. A run begins with a put or with the initial value, and
+// continues with the appends that were seen after it. Each get stands behind the last write that it
+// shows. An append that no get shows is a run of its own: as after a put of a value that nobody
+// reads, no get can follow it until the next put.
+//
+// In any linearization the operations of a run stand together. So a key's history is linearizable
+// exactly if the order within each run agrees with the times, and the runs can be ordered. The
+// second question is that of a register with unique writes, which zones.go answers.
+
+const (
+	// appendsFrom is the number of operations from which the method is tried. Below it the search is
+	// fast even if all of them overlap, and it shows the states of its order besides.
+	appendsFrom = 8
+	// shrunkMax is the size of the largest witness that the shrinker gets. It searches, and a larger
+	// witness consists of appends that its gets show, which it could not drop.
+	shrunkMax = 16
+)
+
+// link is a write, with its place in a run.
+type link struct {
+	// write is nil for the initial value.
+	write *Operation
+	// before and after are its neighbours, or nil.
+	before, after *link
+	// linkedBy is a get that shows it behind before.
+	linkedBy *Operation
+	// gets are those whose result ends with this write, by call.
+	gets []*Operation
+}
+
+// runs is the writes of one key.
+type runs struct {
+	// links has the initial value, and then each write by call.
+	links []*link
+	// starts has the values with which a text can begin, and appends those that can follow.
+	starts, appends pieces
+	// opening is a put or a delete that precedes all other operations, or nil. No get can then show
+	// the initial value, so a test may clear its key first.
+	opening *Operation
+}
+
+// decideAppends decides a partition of a key-value store. It applies if no value is put twice or
+// appended twice, and no result can be split into those values in two ways.
+func decideAppends(operations []*Operation, bounds longBounds) (longResult, bool) {
+	gets := filter(operations, func(o *Operation) bool { return o.Kind == Get && constrains(o) })
+	found, applies := decideGets(operations, gets, bounds)
+	if found.verdict != Violation || bounds.skipWitness {
+		return found, applies
+	}
+	// Later gets repeat a violation with longer results. The first one often shows it alone.
+	slices.SortStableFunc(gets, byReturn)
+	adopt := func(fewer []*Operation) bool {
+		smaller, _ := decideGets(operations, fewer, bounds)
+		if smaller.verdict == Violation {
+			found = smaller
+		}
+		return smaller.verdict == Violation
+	}
+	first := sort.Search(len(gets)-1, func(i int) bool { return adopt(gets[:i+1]) })
+	adopt(gets[first : first+1])
+	return found, true
+}
+
+// decideGets is decideAppends for the writes among the operations, and some of the gets.
+func decideGets(operations, gets []*Operation, bounds longBounds) (longResult, bool) {
+	r, isUnique := newRuns(operations, bounds.initial)
+	if !isUnique {
+		return longResult{}, false
+	}
+	// In this order, a result follows one of which it is a prefix, and can reuse its split.
+	gets = slices.SortedFunc(slices.Values(gets), func(a, b *Operation) int {
+		return cmp.Or(strings.Compare(b.Output.Value.Text, a.Output.Value.Text), byCall(a, b))
+	})
+	var current *split
+	for _, get := range gets {
+		text := get.Output.Value.Text
+		if current == nil || !strings.HasPrefix(current.text, text) {
+			current = r.split(text, bounds.ended)
+		}
+		switch end := current.ends[len(text)]; {
+		case bounds.ended() != StopNone:
+			return longResult{verdict: Undecided}, true
+		case end == nil:
+			return r.refute(of(get), "no sequence of the writes gives the result of %s", placed(get)), true
+		case end.isAmbiguous:
+			return longResult{}, false
+		default:
+			if other := end.attach(get); other != nil {
+				return r.refuteResults(other, get), true
+			}
+		}
+	}
+	return r.compareWithTimes(), true
+}
+
+func newRuns(operations []*Operation, initial Value) (r *runs, isUnique bool) {
+	r = &runs{links: []*link{{}}}
+	if len(operations) > 1 && endOf(operations[0]) < operations[1].Call &&
+		(operations[0].Kind == Put || operations[0].Kind == Delete) {
+		r.opening = operations[0]
+	} else {
+		r.starts.add(initial.Text, r.links[0])
+	}
+	for _, o := range filter(operations, func(o *Operation) bool { return o.Kind != Get }) {
+		l, text := &link{write: o}, o.Input.Value.Text
+		if o.Kind == Append {
+			isUnique = text != "" && r.appends.add(text, l)
+		} else {
+			isUnique = r.starts.add(text, l)
+		}
+		if !isUnique {
+			return nil, false
+		}
+		r.links = append(r.links, l)
+	}
+	return r, true
+}
+
+// attach links the writes that a get shows, and puts the get behind the last of them. It returns a
+// get that has shown other neighbours, or nil.
+func (b *boundary) attach(get *Operation) (contradicting *Operation) {
+	b.link.gets = append(b.link.gets, get)
+	for ; b.before != nil && !b.isLinked; b = b.before {
+		earlier, later := b.before.link, b.link
+		switch {
+		case later.before != nil && later.before != earlier:
+			return later.linkedBy
+		case earlier.after != nil && earlier.after != later:
+			return earlier.after.linkedBy
+		}
+		earlier.after, later.before, later.linkedBy, b.isLinked = later, earlier, get, true
+	}
+	return nil
+}
+
+// compareWithTimes decides a history whose gets agree on the runs.
+func (r *runs) compareWithTimes() longResult {
+	heads := lists.Filter(r.links, func(l *link) bool { return l.before == nil })
+	zones, clusters := make([]zone, len(heads)), map[*zone][]*Operation{}
+	for i, head := range heads {
+		z := &zones[i]
+		*z = newZone(head.write)
+		for _, group := range head.followers() {
+			isTooEarly := func(o *Operation) bool { return endOf(o) < z.last }
+			if at := slices.IndexFunc(group, isTooEarly); at >= 0 {
+				return r.refuteOrder(group[at], z.late)
+			}
+			for _, o := range group {
+				z.take(o)
+			}
+			clusters[z] = append(clusters[z], group...)
+		}
+	}
+	// The run of the initial value comes first. This case of compareZones has a simpler explanation.
+	for _, z := range zones[1:] {
+		if z.first < zones[0].last {
+			return r.refuteOrder(z.early, zones[0].late)
+		}
+	}
+	if members, isViolated := compareZones(zones); isViolated {
+		return r.refute(members, "the times and the results allow no order of %s",
+			lists.Join(members, ", ", placed))
+	}
+	order := func() []*Operation { return inOrderOfZones(zones, clusters) }
+	return longResult{verdict: Linearizable, order: order}
+}
+
+// followers returns the rest of a run after its first write. The operations of one group may stand
+// in any order.
+func (l *link) followers() [][]*Operation {
+	groups := [][]*Operation{l.gets}
+	for next := l.after; next != nil; next = next.after {
+		groups = append(groups, of(next.write), next.gets)
+	}
+	return groups
+}
+
+func (r *runs) refuteResults(a, b *Operation) longResult {
+	if a == b {
+		return r.refute(of(a), "the result of %s has one append twice", placed(a))
+	}
+	return r.refute(of(a, b), "no order of the appends gives both the result of %s and that of %s",
+		placed(a), placed(b))
+}
+
+// refuteOrder reports two operations whose times give one order, and the results the other.
+func (r *runs) refuteOrder(first, second *Operation) longResult {
+	conflict := &Conflict{Kind: conflictKind(first, second), First: first, Second: second}
+	return r.refute(of(first, second), "%s", conflict.sentence(placed))
+}
+
+// refute returns a violation by some operations. Its witness also has a get that shows the place of
+// each append among them, and all writes that its gets show.
+func (r *runs) refute(members []*Operation, reason string, args ...any) longResult {
+	witness := slices.Clone(members)
+	for _, l := range r.links {
+		if l.before != nil && slices.Contains(members, l.write) {
+			witness = append(witness, l.nextGet())
+		}
+	}
+	for _, get := range filter(witness, func(o *Operation) bool { return o.Kind == Get }) {
+		witness = append(witness, r.writesIn(get.Output.Value.Text)...)
+	}
+	found := refuted(append(witness, r.opening), reason, args...)
+	found.exact = len(found.witness) > shrunkMax
+	return found
+}
+
+// nextGet returns the get with the shortest result that shows a write. Each run ends with a get.
+func (l *link) nextGet() *Operation {
+	for len(l.gets) == 0 {
+		l = l.after
+	}
+	return l.gets[0]
+}
+
+// placed names an operation in a sentence. It leaves out the result, which may be very long.
+func placed(o *Operation) string {
+	if o.Input.Value.Present {
+		return fmt.Sprintf("the %s of %s (%s)", o.Kind, brief(o.Input.Value), placeOf(o))
+	}
+	return fmt.Sprintf("the %s (%s)", o.Kind, placeOf(o))
+}

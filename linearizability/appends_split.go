@@ -1,0 +1,85 @@
+package linearizability
+
+import "slices"
+
+// A result has no separators, so it must be split into the values that were written. With the
+// appends "v1", "v12" and "v3", the text "v12v3" has one split, because "2v3" is no value. With
+// "1", "2" and "12", the text "12" has two, and only a search can tell which one has happened.
+
+// pieces finds the written values with which a text begins. The zero value has none.
+type pieces struct {
+	byText map[string]*link
+	// lengths has each length of a value once, in rising order.
+	lengths []int
+}
+
+// add reports whether the value is new.
+func (p *pieces) add(text string, l *link) bool {
+	if p.byText == nil {
+		p.byText = map[string]*link{}
+	}
+	if p.byText[text] != nil {
+		return false
+	}
+	p.byText[text] = l
+	if at, isKnown := slices.BinarySearch(p.lengths, len(text)); !isKnown {
+		p.lengths = slices.Insert(p.lengths, at, len(text))
+	}
+	return true
+}
+
+// split has the ways to write each prefix of a text.
+type split struct {
+	text string
+	// ends has a boundary for each prefix that some writes give, by the length of the prefix.
+	ends map[int]*boundary
+	// longest is the largest of those lengths.
+	longest int
+}
+
+// boundary is the end of a write within a text.
+type boundary struct {
+	link *link
+	// before is the end of the previous write, or nil.
+	before *boundary
+	// isAmbiguous says that another sequence of writes gives the same prefix.
+	isAmbiguous bool
+	// isLinked says that the writes up to here are linked into their run.
+	isLinked bool
+}
+
+// split takes a text apart. The result is incomplete if ended has stopped it.
+func (r *runs) split(text string, ended func() StopReason) *split {
+	s := &split{text: text, ends: map[int]*boundary{}}
+	s.extend(0, nil, r.starts)
+	for at := 0; at <= s.longest && ended() == StopNone; at++ {
+		if before := s.ends[at]; before != nil {
+			s.extend(at, before, r.appends)
+		}
+	}
+	return s
+}
+
+// extend adds a boundary behind each value that the text has at an offset.
+func (s *split) extend(at int, before *boundary, values pieces) {
+	for _, length := range values.lengths {
+		end := at + length
+		if end > len(s.text) {
+			return
+		}
+		if l := values.byText[s.text[at:end]]; l != nil {
+			isAmbiguous := s.ends[end] != nil || before != nil && before.isAmbiguous
+			s.ends[end] = &boundary{link: l, before: before, isAmbiguous: isAmbiguous}
+			s.longest = max(s.longest, end)
+		}
+	}
+}
+
+// writesIn returns the writes that give a text, or else the longest prefix that any writes give.
+func (r *runs) writesIn(text string) (writes []*Operation) {
+	s := r.split(text, func() StopReason { return StopNone })
+	for b := s.ends[s.longest]; b != nil; b = b.before {
+		writes = append(writes, b.link.write)
+	}
+	return writes
+}

@@ -128,6 +128,8 @@ func FollowLogs[S any, A Action](
 		again, _ := f.newResult(files, ignored) // It has just succeeded.
 		f.skew = options.Skew
 		if f.followStreams(ctx, initial, sorted, again) == nil {
+			again.Unchecked = append(again.Unchecked, "the order of the file, since only that of the "+
+				"clocks fits")
 			return again, nil
 		}
 	}

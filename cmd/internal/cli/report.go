@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/viewstamp/viewstamp/internal/check/account"
 	"github.com/viewstamp/viewstamp/internal/check/runner"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
@@ -22,6 +23,8 @@ type Report struct {
 	JSON bool
 	// Details shows the detail of passed checks too. Minor shows the rows of minor checks.
 	Details, Minor bool
+	// Accounts shows what passed checks have left unchecked, also where their detail is hidden.
+	Accounts bool
 	// Uncut shows a detail of any length.
 	Uncut bool
 	// Quiet collects the checks without printing rows, for a command that prints its own.
@@ -43,6 +46,8 @@ type Report struct {
 	verb string
 	// notBegun says why some checks have not begun, empty if all have.
 	notBegun string
+	// hidden has the supplied parts of the checks that have no row.
+	hidden account.Ledger
 }
 
 // NewReport starts the report of a command; verb is its name in the JSON output.
@@ -80,13 +85,17 @@ func (r *Report) Add(c runner.Check) {
 	case c.NotBegun: // There may be many, and they have nothing to say.
 		r.notBegun = c.Reason
 		return
-	case r.JSON, r.Quiet, c.Minor && !r.Minor && c.Status == runner.Passed:
+	case r.JSON, r.Quiet:
+		return
+	case c.Minor && !r.Minor && c.Status == runner.Passed:
+		r.hidden.Add(account.Ledger{Parts: c.Supplied})
 		return
 	}
 	r.Bar.Clear()
 	fmt.Fprint(r.env.Stdout, Row(c))
 	switch {
 	case !r.Details && c.Status == runner.Passed:
+		r.printAccount(account.Ledger{Parts: c.Supplied})
 	case r.Uncut:
 		fmt.Fprint(r.env.Stdout, indent(c.Detail, math.MaxInt))
 	default:
@@ -94,9 +103,16 @@ func (r *Report) Add(c runner.Check) {
 	}
 }
 
+func (r *Report) printAccount(l account.Ledger) {
+	if r.Accounts {
+		fmt.Fprint(r.env.Stdout, Indent(lists.Join(l.Lines(), "\n", Escape)))
+	}
+}
+
 // End prints the verdict and returns it as the command's error.
 func (r *Report) End() error {
 	r.Bar.Clear()
+	r.printAccount(r.hidden)
 	if r.notBegun != "" && !r.JSON {
 		fmt.Fprintf(r.env.Stdout, "the other checks did not start: %s\n", r.notBegun)
 	}

@@ -31,6 +31,8 @@
 //   - Files. The release's trace, history and recorded states pass with all their records. Its
 //     saved schedule shows the same violation. A saved search of each module resumes to the right
 //     state count. Its behaviour of a user's spec passes with all its steps; that needs a JDK.
+//   - Checkers. Users' kinds of logs, mappings, cfgs and histories keep the exit statuses in
+//     testdata/checkers/statuses.txt.
 //   - State graphs. Each released cfg keeps its number of states and its depth.
 //
 // verify and bench take too long for the list of command lines, so only the check of field names

@@ -137,7 +137,7 @@ func (l *Ledger) Objection() string {
 // ObjectionToFailure says why the question cannot fail either. It is usually empty.
 func (l *Ledger) ObjectionToFailure() string {
 	for _, p := range l.Parts {
-		if p.isInvalidating {
+		if p.isInvalidating && p.Status == Unchecked {
 			return p.objection()
 		}
 	}
@@ -168,6 +168,7 @@ func (l *Ledger) Lines() (lines []string) {
 			continue
 		}
 		same := lists.Filter(l.Parts, func(p *Part) bool { return group(p) == group(first) })
+		same = lists.Distinct(same, (*Part).label) // Several runs share one cfg.
 		names := lists.Join(same[:min(len(same), namesMax)], ", ", (*Part).label)
 		if len(same) > namesMax {
 			names += fmt.Sprintf(" and %d more", len(same)-namesMax)

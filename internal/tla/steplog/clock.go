@@ -7,6 +7,7 @@ import (
 	"math/big"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 )
 
@@ -22,8 +23,8 @@ type Clock struct {
 	Logical map[string]int64
 	// Wall is the wall-clock time, or zero.
 	Wall time.Time
-	// Unread describes a field that was meant as a clock, but has the wrong name or form. It is
-	// usually empty. See [CheckClocks].
+	// Unread describes a field that was meant as a clock, but has the wrong form. It is usually
+	// empty. See [CheckClocks].
 	Unread string
 }
 
@@ -74,21 +75,44 @@ func takeClock(fields map[string]any) (c Clock, err error) {
 	return c, nil
 }
 
-// unreadIn describes the first of the remaining fields that may be a clock which c lacks.
+// unreadIn describes the first of the remaining fields that should be the time which c lacks.
 func (c Clock) unreadIn(fields map[string]any) string {
-	for _, name := range slices.Sorted(maps.Keys(fields)) {
-		switch {
-		case fields[name] == nil:
-		case c.Wall.IsZero() && slices.Contains(wallFields, name):
+	for _, name := range wallFields {
+		if c.Wall.IsZero() && fields[name] != nil {
 			return fmt.Sprintf(`found %q:%s, expected a time in RFC 3339 such as "2026-01-05T10:00:00Z", `+
 				"or a Unix time", name, Brief(fields[name]))
-		case c.Wall.IsZero() && resembles(name, wallFields...):
-			return fmt.Sprintf(`found the field %.80q, expected "time"`, name)
-		case c.Logical == nil && resembles(name, logicalFields...) && logicalTime(fields[name]) != nil:
-			return fmt.Sprintf(`found the field %.80q, expected "clock"`, name)
 		}
 	}
 	return ""
+}
+
+// LikelyClock is a line's clock, completed by a field such as @timestamp or Clock. The format does
+// not have those names, so their order is enforced only on request.
+type LikelyClock struct {
+	Clock
+	// Fields has the names of those fields.
+	Fields []string
+}
+
+// takeLikely removes the fields that look like a clock which c lacks. It is nil if there are none.
+func (c Clock) takeLikely(fields map[string]any) *LikelyClock {
+	likely := LikelyClock{Clock: c}
+	for _, field := range slices.Sorted(maps.Keys(fields)) {
+		switch name, value := strings.TrimPrefix(field, "@"), fields[field]; {
+		case likely.Wall.IsZero() && resembles(name, wallFields...) && !wallTime(value).IsZero():
+			likely.Wall = wallTime(value)
+		case likely.Logical == nil && resembles(name, logicalFields...) && logicalTime(value) != nil:
+			likely.Logical = logicalTime(value)
+		default:
+			continue
+		}
+		likely.Fields = append(likely.Fields, field)
+		delete(fields, field)
+	}
+	if likely.Fields == nil {
+		return nil
+	}
+	return &likely
 }
 
 // logicalTime returns nil for a value that is no logical clock.

@@ -40,6 +40,8 @@ type Event struct {
 	Node string `json:"-"`
 	// Clock is the line's logical and wall-clock time.
 	Clock Clock `json:"-"`
+	// Likely is nil unless the line has a clock under another name.
+	Likely *LikelyClock `json:"-"`
 	// IsInitial says that the line describes the initial state, and is no step.
 	IsInitial bool `json:"-"`
 	// Unlogged is a step that may occur before this one without a line, or nil. Only a [Mapping]

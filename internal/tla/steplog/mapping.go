@@ -6,10 +6,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
-
-	"github.com/viewstamp/viewstamp/internal/check/account"
-	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // Mapping says how to read a log that was not written for this tool. Suppose that a system logs
@@ -35,6 +31,11 @@ type Mapping struct {
 
 	// path is the file of the mapping.
 	path string
+	// matched has the names of the mapping that some line has had.
+	matched map[mention]bool
+	// kept describes the lines that became steps. dropped describes those that did not, although no
+	// rule skips them.
+	kept, dropped census
 }
 
 // rule rewrites some lines. Its fields from Action on are templates: in them, a string or a key
@@ -65,6 +66,8 @@ type rule struct {
 	lines int
 	// found says, for each path of the template, whether one of those lines had it.
 	found map[string]bool
+	// wanted has the alternatives of When as JSON, sorted by path.
+	wanted []mention
 }
 
 // unloggedField is the key of a template for the steps before a line.
@@ -72,7 +75,8 @@ const unloggedField = "unlogged"
 
 // Prepare checks a mapping that has been decoded from the file at path, and makes it ready for use.
 func (m *Mapping) Prepare(path string) error {
-	m.path = path
+	m.path, m.matched = path, map[mention]bool{}
+	m.kept, m.dropped = census{}, census{}
 	for i, r := range m.Rules {
 		if err := r.prepare(); err != nil {
 			return fmt.Errorf("%s: rule %d: %w", path, i+1, err)
@@ -99,6 +103,11 @@ func (r *rule) prepare() error {
 	r.template, _ = both.([]any)[0].(map[string]any)
 	r.When, _ = both.([]any)[1].(map[string]any)
 	r.found = map[string]bool{}
+	for _, path := range slices.Sorted(maps.Keys(r.When)) {
+		for _, value := range alternativesOf(r.When[path]) {
+			r.wanted = append(r.wanted, mention{path, Text(value)})
+		}
+	}
 	return nil
 }
 
@@ -115,128 +124,105 @@ func flatten(prefix string, table map[string]any) map[string]any {
 	return paths
 }
 
+func alternativesOf(wanted any) []any {
+	if alternatives, isList := wanted.([]any); isList {
+		return alternatives
+	}
+	return []any{wanted}
+}
+
 func (r *rule) appliesTo(fields map[string]any) bool {
-	for path, wanted := range r.When { //nolint:maporder // Any mismatch gives the same result.
-		alternatives, isList := wanted.([]any)
-		if !isList {
-			alternatives = []any{wanted}
-		}
-		value := Text(lookUp(fields, path))
-		if !slices.ContainsFunc(alternatives, func(one any) bool { return Text(one) == value }) {
+	for path := range r.When { //nolint:maporder // Any mismatch gives the same result.
+		if !slices.Contains(r.wanted, mention{path, Text(lookUp(fields, path))}) {
 			return false
 		}
 	}
 	return true
 }
 
-// fill returns a template with the values of a line, and adds the paths that it reads to taken. A
-// path that the line lacks gives nil, which is an unknown value.
-func (r *rule) fill(template any, fields map[string]any, taken *[]string) any {
-	switch template := template.(type) {
-	case string:
-		path, isPath := strings.CutPrefix(template, "$")
-		if !isPath {
-			return template
-		}
-		value := lookUp(fields, path)
-		r.found[path], *taken = r.found[path] || value != nil, append(*taken, path)
-		return value
-	case []any:
-		return append([]any{}, lists.Map(template, func(part any) any {
-			return r.fill(part, fields, taken)
-		})...)
-	case map[string]any:
-		object := map[string]any{}
-		for _, key := range slices.Sorted(maps.Keys(template)) {
-			var read []string
-			name, value := r.fill(key, fields, taken), r.fill(template[key], fields, &read)
-			if name == nil { // The value has no place, so its fields stay in the line and are counted.
-				continue
-			}
-			*taken = append(*taken, read...)
-			if value != nil {
-				object[fmt.Sprint(name)] = value
-			}
-		}
-		if len(object) > 0 || len(template) == 0 { // {} would claim an empty value.
-			return object
-		}
+const skipReason = "the mapping skips them"
+
+// add rewrites a record, and adds it to a log unless the mapping skips it.
+func (m *Mapping) add(log *Log, r record, names *Vocabulary) error {
+	where := fmt.Sprintf("%s:%d", log.Path, r.line)
+	if r.isText {
+		m.skipText(log, r, names, where)
 		return nil
 	}
-	return template
-}
-
-// rewrite applies the rules to a record. It returns the name under which the line is skipped, or
-// "".
-func (m *Mapping) rewrite(r *record, names *Vocabulary, unused *Unused, where string) string {
-	if m == nil {
-		return ""
-	} else if r.isText {
-		return "of plain text"
-	}
-	set, taken := map[string]any{}, []string(nil)
+	w := rewriting{mapping: m, names: names, raw: r.fields}
+	tested := m.match(w.raw)
 	for i, rule := range m.Rules {
-		if !rule.appliesTo(r.fields) {
+		if !rule.appliesTo(w.raw) {
 			continue
 		}
 		rule.lines++
 		if rule.Skip {
-			return fmt.Sprint("of rule ", i+1)
+			log.Skipped.excuse(KindLine, fmt.Sprint("of rule ", i+1), where, skipReason, 1)
+			return nil
 		}
-		filled, _ := rule.fill(rule.template, r.fields, &taken).(map[string]any)
-		set = Merge(set, filled)
-		for _, path := range rule.Ignore {
-			if lookUp(r.fields, path) != nil {
-				unused.excuse(KindField, path, where, "the mapping ignores it", 1)
-				taken = append(taken, path)
-			}
-		}
-		r.tested = append(r.tested, slices.Sorted(maps.Keys(rule.When))...)
+		w.apply(rule)
 	}
-	for _, path := range taken {
-		r.fields = without(r.fields, path)
+	w.finish(&r)
+	if action, isSkipped := m.rename(r.fields, names); isSkipped {
+		m.dropped.addLine(w.raw, append(tested, mention{actionNames, action}))
+		skipAction(log, action, names, where)
+		return nil
 	}
-	r.unlogged, _ = take[map[string]any](set, unloggedField)
-	r.fields = Merge(r.fields, set)
-	return m.rename(r.fields, names)
+	w.account(log, where)
+	before := len(log.Events)
+	err := log.add(r, names)
+	if len(log.Events) > before {
+		m.kept.addLine(w.raw, tested)
+	} else {
+		m.dropped.addLine(w.raw, tested)
+	}
+	return err
 }
 
-// rename replaces the name of a line's action. It returns the name under which the line is skipped,
-// or "".
-func (m *Mapping) rename(fields map[string]any, names *Vocabulary) string {
+// skipText counts a line of plain text. It may be a step behind a prefix, such as a date.
+func (m *Mapping) skipText(log *Log, r record, names *Vocabulary, where string) {
+	isTaken := slices.ContainsFunc(m.Rules, func(rule *rule) bool {
+		return !rule.Skip && len(rule.When) > 0 && rule.appliesTo(r.fields)
+	})
+	for _, value := range flatten("", r.fields) { //nolint:maporder // Any match gives the same result.
+		isTaken = isTaken || m.isAction(value, names)
+	}
+	if isTaken {
+		log.Skipped.suspect(KindLine, "with text before a step in "+log.Path, where,
+			"they count as plain text; remove the text before each {")
+	} else {
+		log.Skipped.excuse(KindLine, "of plain text", where, skipReason, 1)
+	}
+}
+
+// skipAction counts a line whose action the specification lacks.
+func skipAction(log *Log, action string, names *Vocabulary, where string) {
+	name := fmt.Sprintf("with the action %.40q", action)
+	if meant := slipAmong(action, slices.Sorted(maps.Keys(names.Actions))); meant != "" {
+		log.Skipped.suspect(KindLine, name, where, fmt.Sprintf("%s, but the spec has %s; name them "+
+			"under [actions], or in a rule with skip = true", skipReason, meant))
+	} else {
+		log.Skipped.excuse(KindLine, name, where, skipReason, 1)
+	}
+}
+
+// isAction reports whether a value is the log's or the specification's name for an action.
+func (m *Mapping) isAction(value any, names *Vocabulary) bool {
+	name, isName := value.(string)
+	return isName && (m.Actions[name] != "" || names.isAction(name) || names.isInitial(name))
+}
+
+// rename replaces the name of a line's action. It returns the name as the line had it.
+func (m *Mapping) rename(fields map[string]any, names *Vocabulary) (action string, isSkipped bool) {
 	for _, field := range actionFields {
 		name, isName := fields[field].(string)
 		if !isName || field == "event" && slices.Contains(names.Variables, field) {
 			continue
 		}
 		if other := m.Actions[name]; other != "" {
-			fields[field] = other
-		} else if m.SkipUnknown && !names.isAction(name) && !names.isInitial(name) {
-			return fmt.Sprintf("with the action %.40q", name)
+			fields[field], m.matched[mention{actionNames, name}] = other, true
 		}
-		break
+		return name, m.SkipUnknown && !m.isAction(name, names)
 	}
-	return ""
-}
-
-// Account says what became of each rule, once all logs have been read. A path that none of a rule's
-// lines has is probably misspelt, and the value that was meant has then not been checked.
-func (m *Mapping) Account() (l account.Ledger) {
-	if m == nil {
-		return l
-	}
-	for i, r := range m.Rules {
-		entry := l.Enter("rule", fmt.Sprint(i+1), m.path)
-		entry.Check()
-		if r.lines == 0 {
-			entry.Excuse("it applies to no line")
-		}
-		for _, path := range slices.Sorted(maps.Keys(r.found)) {
-			if !r.found[path] {
-				l.Enter("path", fmt.Sprintf("$%s of rule %d", path, i+1), m.path).
-					Leave("no line to which the rule applies has it; correct the path, or remove it")
-			}
-		}
-	}
-	return l
+	return "", false
 }

@@ -66,14 +66,14 @@ unlogged = { action = "Fill", args = ["$now"] }
 			"the mapping skips them",
 		"not checked: field term (1): the mapping ignores it",
 	}, log.Skipped.Lines())
-	ledger := m.Account()
+	ledger := m.Account(storeNames)
 	assert.Empty(t, ledger.Objection())
 }
 
 func TestAPathThatNoLineHasPreventsAPass(t *testing.T) {
 	t.Parallel()
 	m, _ := readMapped(t, "[[rule]]\nstate.term = \"$trem\"", `{"action":"Put","epoch":1}`)
-	ledger := m.Account()
+	ledger := m.Account(storeNames)
 	assert.Contains(t, ledger.Objection(), "$trem of rule 1")
 }
 

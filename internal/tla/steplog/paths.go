@@ -35,15 +35,21 @@ func asObject(value any) map[string]any {
 
 // lookUp returns the value at a path, or nil.
 func lookUp(value any, path string) any {
+	found, _ := find(value, path)
+	return found
+}
+
+// find is [lookUp], and tells a null from a path that is missing.
+func find(value any, path string) (found any, isPresent bool) {
 	object := asObject(value)
 	key, rest, ok := split(object, path)
 	switch {
 	case !ok:
-		return nil
-	case rest == "":
-		return object[key]
+		return nil, false
+	case rest == "" || object[key] == nil:
+		return object[key], true
 	}
-	return lookUp(object[key], rest)
+	return find(object[key], rest)
 }
 
 // without returns a copy of an object without the value at a path, and without what that leaves

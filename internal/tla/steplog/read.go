@@ -38,6 +38,8 @@ type Log struct {
 	CutAt int
 	// IsBehaviour says that the file was generated, and is therefore a whole run.
 	IsBehaviour bool
+	// IsITF says that the file is a trace in the Informal Trace Format, and begins with a state.
+	IsITF bool
 }
 
 // Read reads a file, a pipe or standard input. An error names the file and the line.
@@ -56,9 +58,12 @@ func ReadMapped(path string, names *Vocabulary, m *Mapping) (*Log, error) {
 			log.Unused.excuse(KindField, "with a repeated key", where, "only the last value counts",
 				r.repeated)
 		}
-		if kind := m.rewrite(&r, names, &log.Skipped, where); kind != "" {
-			log.Skipped.excuse(KindLine, kind, where, "the mapping skips them", 1)
-		} else if err := log.add(r, names); err != nil {
+		if m == nil {
+			err = log.add(r, names)
+		} else {
+			err = m.add(log, r, names)
+		}
+		if err != nil {
 			return nil, fmt.Errorf("%s: %w", where, err)
 		}
 	}
@@ -66,7 +71,22 @@ func ReadMapped(path string, names *Vocabulary, m *Mapping) (*Log, error) {
 		where := fmt.Sprintf("%s:%d", path, cutAt)
 		log.Unused.excuse(KindLine, "cut off", where, where+" is cut off, and was ignored", 1)
 	}
+	log.accountForFile(records)
 	return log, nil
+}
+
+// accountForFile lists a file that adds nothing to its run. That is usual for an idle node, but a
+// file without any JSON is probably in another format.
+func (l *Log) accountForFile(records []record) {
+	if len(l.Events) > 0 {
+		return
+	}
+	part := l.Skipped.Enter("file", l.Path, "")
+	if len(records) == 0 || slices.ContainsFunc(records, func(r record) bool { return !r.isText }) {
+		part.Excuse("none of its lines is a step")
+	} else {
+		part.Suspect("it has only plain text; convert its steps to JSON, or leave the file out")
+	}
 }
 
 func (l *Log) add(r record, names *Vocabulary) error {
@@ -89,13 +109,16 @@ func (l *Log) add(r record, names *Vocabulary) error {
 		l.Unused.excuse(KindLine, "without a step", e.Where(), "they have no action and no variable", 1)
 		return nil
 	}
+	if r.isITF && r.line == 1 && len(l.Events) == 0 && e.Action == "" {
+		l.IsITF, e.IsInitial = true, true
+	}
 	if e.IsInitial && slices.ContainsFunc(l.Events, func(before *Event) bool {
 		return before.Node == e.Node && !before.IsInitial
 	}) {
 		return fmt.Errorf("found %s after a step, expected it only at the start; log a restart as an "+
 			"action of the spec, and give each run its own file", e.Action)
 	}
-	for _, path := range r.tested {
+	for _, path := range r.read {
 		r.fields = without(r.fields, path)
 	}
 	l.Unused.addFields(r.fields, e.Where())
@@ -145,7 +168,9 @@ func (v *Vocabulary) fill(e *Event, r record, unused *Unused) (err error) {
 	if err := v.refuseSlips(e, r.fields); err != nil || e.Action == "" && len(e.State) == 0 {
 		return err
 	}
-	return e.TakeOrigin(r.fields)
+	err = e.TakeOrigin(r.fields)
+	e.Likely = e.Clock.takeLikely(r.fields)
+	return err
 }
 
 // nestITF moves the variables of a state of ITF into "state". A variable may then have the name of

@@ -207,7 +207,7 @@ func TestTheVariablesOfITFAreWholeAndMayHaveAnyName(t *testing.T) {
 
 func TestAnUnreadClockIsRefusedWhereTheOrderDependsOnIt(t *testing.T) {
 	t.Parallel()
-	for _, field := range []string{`"time":"noon"`, `"@timestamp":7`, `"Lamport":3`} {
+	for _, field := range []string{`"time":"noon"`, `"ts":true`} {
 		log := mustRead(t, `{"action":"Tick",`+field+`}`)
 		_, err := steplog.CheckClocks(steplog.Streams([]*steplog.Log{log}), false)
 		require.NoError(t, err, field)

@@ -22,12 +22,13 @@ type record struct {
 	fields map[string]any
 	// isITF says that the fields are a state of a trace in the Informal Trace Format.
 	isITF bool
-	// isText says that the line is neither JSON nor an action. It then has no fields.
+	// isText says that the line is neither JSON nor an action. Its fields are then those of a JSON
+	// object within the text, or nil.
 	isText bool
 	// repeated counts the values that a later one with the same key has replaced.
 	repeated int
-	// tested has the paths by which a mapping has recognised the line.
-	tested []string
+	// read has the paths that a mapping has tested or read, and has left in the line.
+	read []string
 	// unlogged has the fields of the step that a mapping allows before the line, or nil.
 	unlogged map[string]any
 }
@@ -64,7 +65,7 @@ func readRecords(path string, allowsText bool) (records []record, cutAt int, err
 		case errors.Is(err, io.ErrUnexpectedEOF) && !hasMore:
 			return records, line, nil
 		case err != nil && allowsText && text[0] != '{':
-			records = append(records, record{line: line, isText: true})
+			records = append(records, record{line: line, isText: true, fields: objectWithin(first)})
 			skip(len(first))
 			continue
 		case err != nil:
@@ -78,6 +79,17 @@ func readRecords(path string, allowsText bool) (records []record, cutAt int, err
 		records = append(records, found...)
 		skip(size)
 	}
+}
+
+// objectWithin returns the JSON object that follows a prefix such as a date, or nil.
+func objectWithin(line []byte) map[string]any {
+	start := bytes.IndexByte(line, '{')
+	if start < 0 {
+		return nil
+	}
+	value, _, _ := Decode(line[start:]) // Other text gives nil.
+	object, _ := value.(map[string]any)
+	return object
 }
 
 // ReadText returns the text of a log. isTruncated says that compressed data has ended early.

@@ -11,10 +11,11 @@ import (
 // ignored. But a field such as "Args" was plainly meant to be checked, and ignoring it would let a
 // wrong log pass. This file finds such fields among those that the reader has left over.
 
-// plain returns a name without its case and without the signs that differ between conventions.
+// plain returns a name without its case and without the signs that differ between conventions. An
+// @ stays, because it marks the fields of a logger: @version is not the variable version.
 func plain(name string) string { return strings.ToLower(withoutSigns.Replace(name)) }
 
-var withoutSigns = strings.NewReplacer("_", "", "-", "", "@", "")
+var withoutSigns = strings.NewReplacer("_", "", "-", "")
 
 // resembles reports whether a field differs from one of some names at most in case and signs.
 func resembles(field string, names ...string) bool {

@@ -84,14 +84,10 @@ func CheckClocks(streams []Stream, needsTimes bool) (*Event, error) {
 // of a stream always keep their order in the file.
 func Streams(logs []*Log) (streams []Stream) {
 	for _, log := range logs {
-		steps := lists.Filter(log.Events, func(e *Event) bool { return !e.IsInitial })
-		nodes := lists.Unique(lists.Map(steps, func(e *Event) string { return e.Node }))
+		steps := log.steps()
+		nodes := nodesOf(steps)
 		if slices.Contains(nodes, "") || !goesBackwards(steps) {
-			name, _, _ := strings.Cut(filepath.Base(log.Path), ".")
-			if len(nodes) == 1 {
-				name = cmp.Or(nodes[0], name)
-			}
-			streams = append(streams, newStream(name, log, steps))
+			streams = append(streams, log.stream())
 			continue
 		}
 		for _, node := range nodes {
@@ -100,6 +96,24 @@ func Streams(logs []*Log) (streams []Stream) {
 		}
 	}
 	return streams
+}
+
+func (l *Log) steps() []*Event {
+	return lists.Filter(l.Events, func(e *Event) bool { return !e.IsInitial })
+}
+
+func nodesOf(events []*Event) []string {
+	return lists.Unique(lists.Map(events, func(e *Event) string { return e.Node }))
+}
+
+// stream returns all steps of a file, in its order.
+func (l *Log) stream() Stream {
+	steps := l.steps()
+	name, _, _ := strings.Cut(filepath.Base(l.Path), ".")
+	if nodes := nodesOf(steps); len(nodes) == 1 {
+		name = cmp.Or(nodes[0], name)
+	}
+	return newStream(name, l, steps)
 }
 
 // SortedByClocks returns the streams with the lines of each node in the order of their logical

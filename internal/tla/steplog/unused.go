@@ -24,6 +24,13 @@ func (u *Unused) excuse(kind, name, where, reason string, count int) {
 	})
 }
 
+// suspect counts a part that may hide a mistake.
+func (u *Unused) suspect(kind, name, where, reason string) {
+	part := account.Part{Kind: kind, Name: name, Where: where}
+	part.Suspect(reason)
+	u.Tally(part)
+}
+
 // addFields counts the fields that the reader has left over.
 func (u *Unused) addFields(fields map[string]any, where string) {
 	for _, name := range slices.Sorted(maps.Keys(fields)) {

@@ -92,21 +92,26 @@ func (c Config) Set(name, value string) (Config, error) {
 }
 
 // Replace returns the configuration with a constant's value as it is spelled here.
-func (c Config) Replace(name, spelled string) Config {
+func (c Config) Replace(name, spelled string) Config { return c.assign(name, "= "+spelled) }
+
+// assign replaces the sign and the value of a constant.
+func (c Config) assign(name, signAndValue string) Config {
 	for _, k := range slices.Backward(c.Constants()) { // Backwards, so that the offsets stay valid.
 		if k.Name != name {
 			continue
 		}
 		from, to := k.sign.at, k.value[len(k.value)-1].end()
 		lines := strings.Repeat("\n", strings.Count(c.text[from:to], "\n"))
-		c.text = c.text[:from] + "= " + spelled + lines + c.text[to:]
+		c.text = c.text[:from] + signAndValue + lines + c.text[to:]
 	}
 	return Parse(c.text)
 }
 
 // Members returns the members of a set of atoms, as the file spells them.
-func (k Constant) Members() []string {
-	return atom.FindAllString(lists.Join(k.value, "", func(w word) string { return w.text }), -1)
+func (k Constant) Members() []string { return atom.FindAllString(k.withoutComments(), -1) }
+
+func (k Constant) withoutComments() string {
+	return lists.Join(k.value, "", func(w word) string { return w.text })
 }
 
 var (

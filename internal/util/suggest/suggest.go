@@ -35,6 +35,13 @@ func Hint[S ~string](name string, names []S) string {
 	if len(names) <= listMax {
 		return "expected " + or(names)
 	}
+	return "did you mean " + or(byDistance(name, names)[:nearestMax]) + "?"
+}
+
+// Nearest returns the one of some names that is most like name. There must be at least one.
+func Nearest(name string, names []string) string { return byDistance(name, names)[0] }
+
+func byDistance[S ~string](name string, names []S) []S {
 	name = fold(fmt.Sprintf("%.*s", nameMax, name))
 	distance := map[S]float64{}
 	for _, known := range names {
@@ -47,7 +54,7 @@ func Hint[S ~string](name string, names []S) string {
 	}
 	sorted := slices.Clone(names)
 	slices.SortStableFunc(sorted, func(a, b S) int { return cmp.Compare(distance[a], distance[b]) })
-	return "did you mean " + or(sorted[:nearestMax]) + "?"
+	return sorted
 }
 
 func fold(name string) string {
@@ -89,7 +96,8 @@ func IsSlip(a, b string) bool {
 		return length >= oneSlipFrom
 	case 2:
 		isSwap := slices.Equal(sortedLetters(a), sortedLetters(b))
-		return isSwap || min(len(a), len(b)) >= twoSlipsFrom
+		// Related names often begin differently, as MinSteps and MaxSteps or reconnected do.
+		return isSwap || min(len(a), len(b)) >= twoSlipsFrom && a[:2] == b[:2]
 	}
 	return false
 }

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/internal/util/suggest"
@@ -30,4 +31,15 @@ func TestAnUnknownNameGetsTheNearest(t *testing.T) {
 	require.Equal(t, "expected go, tlc or both", suggest.Hint("z3", []string{"go", "tlc", "both"}))
 	_, err = suggest.Pick("cfg", strings.Repeat("x", 1<<20), names)
 	require.Less(t, len(err.Error()), 200)
+}
+
+func TestASlipIsToldFromARelatedName(t *testing.T) {
+	t.Parallel()
+	for pair, want := range map[[2]string]bool{
+		{"MaxStep", "MaxSteps"}: true, {"max_steps", "MaxSteps"}: true, {"Gte", "Get"}: true,
+		{"Get", "Set"}: false, {"phase1", "phase2"}: false, {"connected", "reconnected"}: false,
+		{"MinSteps", "MaxSteps"}: false,
+	} {
+		assert.Equal(t, want, suggest.IsSlip(pair[0], pair[1]), pair)
+	}
 }

@@ -249,6 +249,6 @@ func (t *tool) ownReport(f checkFlags, dir folder, questions []question) *cli.Re
 		report.Spec.Changed = slices.Compact(slices.Sorted(slices.Values(differs)))
 	}
 	report.Details, report.Minor = len(questions) == 1, true
-	report.Uncut = true
+	report.Uncut, report.Accounts = true, true
 	return report
 }

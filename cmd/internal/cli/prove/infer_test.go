@@ -86,3 +86,26 @@ func TestASearchThatStopsIsUndecidedAndALaterOneReplacesItsResult(t *testing.T) 
 	s.expect(t, inferring, cli.StatusPassed, "inferred 1 conjunct")
 	assert.Equal(t, 1, strings.Count(s.read(t, "MProof.tla"), "BEGIN INFERRED"))
 }
+
+func TestInferenceAccusesOnlyWithinScope(t *testing.T) {
+	t.Parallel()
+	copySample(t, "constant-function").expect(t, inferring, cli.StatusPassed, "proved by Z3")
+	s := copySample(t, "five-nodes")
+	s.expect(t, inferring, cli.StatusFailed, "With N = 5")
+	s.replace(t, "MProof.tla", `Nat \ {0}`, "1..4")
+	s.expect(t, inferring, cli.StatusPassed, "proved by Z3")
+}
+
+func TestInferenceLeavesTheLivenessOfASpecificationAlone(t *testing.T) {
+	t.Parallel()
+	copySample(t, "own-liveness").expect(t, inferring, cli.StatusPassed, "definition Liveness")
+}
+
+func TestTheTheoremsOfALibraryAreNoPartOfAProof(t *testing.T) {
+	t.Parallel()
+	folder := string(copySample(t, "library-flag"))
+	status, text := proveWith(t, "--spec", folder, "--library", filepath.Join(folder, "lib"),
+		"--infer", "--time", "30m", "--confirm", "0")
+	assert.Equal(t, cli.StatusPassed, status, text)
+	assert.NotContains(t, text, "OfTheLibrary")
+}

@@ -14,6 +14,7 @@ import (
 	"go.uber.org/multierr"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
+	"github.com/viewstamp/viewstamp/internal/check/account"
 	"github.com/viewstamp/viewstamp/internal/check/runner"
 	"github.com/viewstamp/viewstamp/internal/tla/ownspec/stepper"
 	"github.com/viewstamp/viewstamp/internal/tla/specdir"
@@ -50,7 +51,8 @@ func (o *ownSpec) declare(flags *pflag.FlagSet) {
 type valueFlags struct {
 	// isWhole says that each object in a state has all of its keys.
 	isWhole bool
-	// isStrict makes a null, an ignored field and an ignored line bad input.
+	// isStrict makes a null, an ignored field and an ignored line bad input. It makes a pass with a
+	// suspect part undecided.
 	isStrict bool
 }
 
@@ -58,7 +60,8 @@ func (v *valueFlags) declareValues(flags *pflag.FlagSet) {
 	flags.BoolVar(&v.isWhole, "whole", false,
 		"with --spec: each object in a state has all of its keys")
 	flags.BoolVar(&v.isStrict, "strict", false,
-		"with --spec: refuse each null, and each field or line that would be ignored")
+		"with --spec: refuse each null, and each field or line that would be ignored;\n"+
+			"a pass with a suspicion is undecided")
 }
 
 // refuse returns the error of --strict, or nil.
@@ -67,6 +70,14 @@ func (v *valueFlags) refuse(unused *steplog.Unused) error {
 		return nil
 	}
 	return unused.Refuse()
+}
+
+// settle adds a ledger to a finished check, as strictly as the flags ask.
+func (v *valueFlags) settle(c *runner.Check, l account.Ledger) {
+	if v.isStrict {
+		l.Tighten()
+	}
+	c.Account(l)
 }
 
 // cfgHelp is the help of --cfg where it only selects a user's cfg.

@@ -46,6 +46,9 @@ func (o *ownConform) declare(command *cobra.Command) {
 	flags.IntVar(&o.options.Gap, "gap", 2, "with --unlogged: most unlogged steps in a row")
 	flags.DurationVar(&o.skew, "skew", 0,
 		"with --spec: the wall clocks of two nodes differ by at most this much")
+	flags.StringVar(&o.options.Order, "order", "",
+		"with --spec: where the lines of a file and their clocks disagree, follow: file or clocks")
+	cli.Choices(command, "order", validate.OrderFile, validate.OrderClocks)
 	flags.BoolVar(&o.each, "each", false, "with --spec: each file is a whole run, not one node's log")
 	flags.StringVar(&o.mapPath, "map", "",
 		"with --spec: read the lines through the mapping in this TOML `FILE`")
@@ -56,9 +59,10 @@ func (o *ownConform) declare(command *cobra.Command) {
 }
 
 func (o *ownConform) isGiven(command *cobra.Command) (bool, error) {
-	return o.ownSpec.isGiven(command,
-		[]string{"cfg", "unlogged", "gap", "skew", "each", "whole", "strict", "map", "collect", "resume"},
-		[]string{"engine", "safety-only"})
+	own := []string{
+		"cfg", "unlogged", "gap", "skew", "order", "each", "whole", "strict", "map", "collect", "resume",
+	}
+	return o.ownSpec.isGiven(command, own, []string{"engine", "safety-only"})
 }
 
 func (t *tool) conformOwn(
@@ -89,7 +93,7 @@ func (t *tool) conformOwn(
 		return o.collect(spec, outline)
 	}
 	run := func(spec *stepper.Stepper) error {
-		report.Details = len(o.runs) == 1
+		report.Details, report.Accounts = len(o.runs) == 1, true
 		for _, logs := range o.runs {
 			c, begin := ownCheck(command, args, spec.Spec), report.Begin
 			if len(o.runs) > 1 {
@@ -102,8 +106,11 @@ func (t *tool) conformOwn(
 			}
 			result.Account.Add(o.account)
 			c.Seconds = time.Since(begin).Seconds()
-			report.Add(withResult(c, result, spec.Leaves))
+			c = withResult(c, result, spec.Leaves)
+			o.settle(&c, result.Account)
+			report.Add(c)
 			if html != "" {
+				result.Status = c.Status
 				return t.WriteOutput(command.Context(), html, func(w io.Writer) error {
 					return validate.WritePage(w, spec.Module, result)
 				})
@@ -129,7 +136,7 @@ func (o *ownConform) read(files []string, outline *stepper.Outline) error {
 		}
 	}
 	logs, err := readLogs(files, outline, mapping)
-	o.account = mapping.Account()
+	o.account = mapping.Account(&outline.Vocabulary)
 	for _, log := range logs {
 		if err := o.refuse(&log.Unused); err != nil {
 			return err
@@ -154,12 +161,9 @@ func (o *ownConform) collect(spec *stepper.Spec, outline *stepper.Outline) error
 		events = append(events, log.Events...)
 	}
 	for _, constant := range lists.Unique(o.collected) {
-		value, err := spec.Collect(outline, constant, events)
-		if err != nil {
+		if err := spec.Collect(outline, constant, events, &o.account); err != nil {
 			return fmt.Errorf("--collect %s: %w", constant, err)
 		}
-		o.account.Enter("constant", constant+" = "+value, "").
-			Assume("--collect has taken its members from the logs, so each of them counts as valid")
 	}
 	return nil
 }
@@ -172,6 +176,5 @@ func withResult(c runner.Check, result *validate.Result, leaves []string) runner
 		"logged actions": result.Worth.Logged, "logged variables": result.Worth.Given,
 		"ignored fields": result.Worth.Ignored,
 	}
-	c.Account(result.Account)
 	return c
 }

@@ -27,6 +27,8 @@ type ownReplay struct {
 	out     string
 	assumed []string
 	timeout time.Duration
+	// allowsErrors is the value of --allow-errors.
+	allowsErrors bool
 }
 
 func (o *ownReplay) declare(command *cobra.Command) {
@@ -37,13 +39,15 @@ func (o *ownReplay) declare(command *cobra.Command) {
 	flags.StringVar(&o.exec, "exec", "", "with --spec: the shell command that starts your program")
 	flags.StringSliceVar(&o.assumed, "assume", nil,
 		"with --spec: do not test the guards that mention `NAME`, or those of the action NAME")
+	flags.BoolVar(&o.allowsErrors, "allow-errors", false,
+		"with --exec: an allowed input may be answered with an error, if the state fits")
 	flags.DurationVar(&o.timeout, "timeout", 10*time.Second, "with --exec: time for one answer")
 	flags.StringVar(&o.out, "out", "", "with --exec: write a shrunk failure to this file")
 }
 
 func (o *ownReplay) isGiven(command *cobra.Command) (bool, error) {
 	return o.ownSpec.isGiven(command,
-		[]string{"exec", "cfg", "assume", "timeout", "out", "whole", "strict"}, nil)
+		[]string{"exec", "cfg", "assume", "timeout", "out", "whole", "strict", "allow-errors"}, nil)
 }
 
 func (t *tool) replayOwn(command *cobra.Command, args []string, o *ownReplay, asJSON bool) error {
@@ -65,6 +69,7 @@ func (t *tool) replayOwn(command *cobra.Command, args []string, o *ownReplay, as
 		defer program.Close()
 		replayer := &behave.Replayer{
 			Spec: spec, Program: program, Assumed: o.assumed, IsWhole: o.isWhole,
+			AllowsErrors: o.allowsErrors,
 		}
 		c, tally := ownCheck(command, args, spec.Spec), behave.NewTally()
 		var failure *behave.Failure
@@ -92,7 +97,7 @@ func (t *tool) replayOwn(command *cobra.Command, args []string, o *ownReplay, as
 				return err
 			}
 		}
-		c.Account(o.account(spec, tally))
+		o.settle(&c, o.account(spec, tally))
 		c.Seconds = time.Since(report.Begin).Seconds()
 		report.Add(c)
 		return nil

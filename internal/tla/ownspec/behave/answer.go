@@ -26,9 +26,14 @@ func (r *Replayer) apply(
 		return nil, nil, err
 	}
 	if complaint := r.takeError(fields); complaint != "" && !x.mayRefuse {
-		failure := &Failure{}
-		failure.Summary = "the spec allows it, but the program answered " + complaint
-		return nil, failure, nil
+		if !r.AllowsErrors {
+			failure := &Failure{}
+			failure.Summary = "the spec allows it, but the program answered " + complaint +
+				"; if the spec models this refusal, add --allow-errors"
+			return nil, failure, nil
+		}
+		tally.excuse("errors in answers to", input.Action, input,
+			"--allow-errors compares only the state")
 	}
 	state, err := r.Spec.TakeAnswer(fields, &tally.Unused, "the answer to "+input.Where())
 	if err != nil {
@@ -180,6 +185,7 @@ func (t *Tally) count(input *steplog.Event, state map[string]any) {
 // after each step only so that it is a log too.
 func (t *Tally) CountFile(log *steplog.Log) {
 	t.Unused.Add(log.Unused.Ledger)
+	t.Excused.Add(log.Skipped.Ledger)
 	for _, e := range log.Events {
 		if !log.IsBehaviour && !e.IsInitial && len(e.State) > 0 {
 			t.excuse("field", "state", e, "the program is compared with the spec, and not with the file")

@@ -26,6 +26,8 @@ type Replayer struct {
 	Assumed []string
 	// IsWhole says that each object in an answer has all of its keys.
 	IsWhole bool
+	// AllowsErrors lets the program answer an allowed input with an error. Its state must still fit.
+	AllowsErrors bool
 
 	// refused has the forbidden inputs of the states that were met so far.
 	refused map[stepper.State][]refusal

@@ -43,10 +43,13 @@ func (s *Stepper) Account(isSearch bool) (l account.Ledger) {
 	for _, part := range s.parts {
 		entry := l.Enter("conjunct", fmt.Sprintf("%s of %s", s.Quote(part.Place), part.Name),
 			part.Place.String())
-		switch part.Form {
-		case "checked":
+		switch {
+		case s.isChecked(part):
 			entry.Check()
-		case "liveness":
+		case part.Form == "checked":
+			entry.Suspect(fmt.Sprintf("TLC cannot evaluate it in every step (%.200s); restate it, or "+
+				"replace an infinite set in the cfg, as in Nat <- Small", s.unevaluated[part.Place]))
+		case part.Form == "liveness":
 			entry.Excuse("liveness and fairness are checked only on infinite behaviours")
 		default:
 			entry.Leave(`only P, []P and [][A]_v, combined by /\ and \A, can be checked step by step; ` +
@@ -62,14 +65,19 @@ func (s *Stepper) Account(isSearch bool) (l account.Ledger) {
 	return l
 }
 
+// isChecked reports whether the evaluator has held each step so far to a part.
+func (s *Stepper) isChecked(p Part) bool {
+	return p.Form == "checked" && s.unevaluated[p.Place] == ""
+}
+
 // accountForProperty leaves the reasons to the entries of the property's conjuncts.
 func (s *Stepper) accountForProperty(entry *account.Part) {
 	parts := lists.Filter(s.parts, func(p Part) bool { return p.Name == entry.Name })
-	switch checked := lists.Count(parts, func(p Part) bool { return p.Form == "checked" }); {
+	switch checked := lists.Count(parts, s.isChecked); {
 	case len(parts) == 0:
 	case checked == len(parts):
 		entry.Check()
 	default:
-		entry.Excuse("a finite run does not decide all of its conjuncts")
+		entry.Excuse("this run does not decide all of its conjuncts")
 	}
 }

@@ -1,13 +1,16 @@
 package stepper
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 	"unicode"
 
+	"github.com/viewstamp/viewstamp/internal/check/account"
 	"github.com/viewstamp/viewstamp/internal/tla/sany"
 	"github.com/viewstamp/viewstamp/internal/tla/steplog"
 	"github.com/viewstamp/viewstamp/internal/tla/tlccfg"
@@ -102,6 +105,39 @@ func (r outliner) addIndexed() {
 	}, lists.Map(r.Initial, func(name string) *sany.Node { return r.definition(name).Body() })...)
 }
 
+// addSized finds the constant sets on whose size a step may depend. A smaller Key only takes steps
+// away from \E k \in Key. But a smaller Node adds steps to a guard with Cardinality(Node) or with
+// \A n \in Node. So each use counts that does not just supply members.
+func (r outliner) addSized(next *sany.Node) {
+	r.sized = map[string]*sany.Node{}
+	roots := []*sany.Node{next}
+	for _, name := range slices.Concat(r.Initial, slices.Sorted(maps.Keys(r.replacements))) {
+		roots = append(roots, r.definition(name))
+	}
+	supplies := map[*sany.Node]bool{}
+	r.tree.Walk(func(x *sany.Node) bool {
+		if constant := r.constantIn(x); constant != "" {
+			if !supplies[x] {
+				r.sized[constant] = cmp.Or(r.sized[constant], x)
+			}
+			return false
+		}
+		switch r.tree.Operator(x).Name() {
+		case "$BoundedExists", "$FcnConstructor":
+			for _, group := range x.Find("boundSymbols").Children {
+				supplies[group.Find("*")] = true
+			}
+		case `\in`:
+			supplies[x.Find("operands", "*")] = true
+		case `\`, `\union`, "SUBSET", "$CartesianProd", "$SetOfFcns", "$SetOfRcds", "$Pair":
+			for _, operand := range x.Operands() {
+				supplies[operand] = supplies[x]
+			}
+		}
+		return true
+	}, roots...)
+}
+
 // keysOf returns the keys of a logged function. JSON writes each key as a string, so one made of
 // digits stands for a number, unless a member is known to be that string.
 func keysOf(value any, isKnown map[string]bool) (keys []any) {
@@ -116,7 +152,7 @@ func keysOf(value any, isKnown map[string]bool) (keys []any) {
 	for _, key := range slices.Sorted(maps.Keys(object)) {
 		switch {
 		case strings.HasPrefix(key, "#"):
-		case key != "" && isNumber(key) && !isKnown[`"`+key+`"`]:
+		case isNumber(key) && !isKnown[`"`+key+`"`]:
 			keys = append(keys, json.Number(key))
 		default:
 			keys = append(keys, key)
@@ -150,13 +186,15 @@ func (o *Outline) collectable(action string) []string {
 	})
 }
 
-// Collect gives a constant set the members that some events have, and returns its new value.
+// Collect gives a constant set the members that some events have, and enters it into a ledger.
 //
 // If the events use a member that the cfg has, the cfg's other members stay too. A cfg with three
 // nodes then keeps its quorums, although only two of the nodes have logged a step.
-func (s *Spec) Collect(o *Outline, constant string, events []*steplog.Event) (string, error) {
+func (s *Spec) Collect(
+	o *Outline, constant string, events []*steplog.Event, l *account.Ledger,
+) error {
 	if o.origins[constant] == nil {
-		return "", fmt.Errorf(`no action takes a value from \E x \in %s, with a set of that name in the `+
+		return fmt.Errorf(`no action takes a value from \E x \in %s, with a set of that name in the `+
 			"cfg; %s", constant, suggest.Hint(constant, o.collectable("")))
 	}
 	constants := s.Config.Constants()
@@ -165,7 +203,7 @@ func (s *Spec) Collect(o *Outline, constant string, events []*steplog.Event) (st
 	})].Members()
 	members, err := o.loggedMembers(constant, events, old)
 	if err != nil {
-		return "", err
+		return err
 	}
 	if len(members) == 0 || slices.ContainsFunc(old, func(m string) bool {
 		return slices.Contains(members, m)
@@ -174,7 +212,14 @@ func (s *Spec) Collect(o *Outline, constant string, events []*steplog.Event) (st
 	}
 	value := "{" + strings.Join(lists.Unique(members), ", ") + "}"
 	s.Config = s.Config.Replace(constant, value)
-	return value, nil
+	l.Enter("constant", constant+" = "+value, "").
+		Assume("--collect has taken its members from the logs, so each of them counts as valid")
+	if use := o.sized[constant]; use != nil && len(members) < len(old) {
+		l.Enter("size of", constant, use.Where()).Suspect(fmt.Sprintf("--collect has shrunk the set "+
+			"from %d members to %d, and a quorum may shrink with it; list all members with --set %s=...",
+			len(old), len(members), constant))
+	}
+	return nil
 }
 
 // loggedMembers returns the members of a constant set that some events give, as a cfg spells them.
@@ -236,4 +281,4 @@ func spell(value any, old []string) (string, error) {
 		steplog.Brief(value))
 }
 
-func isNumber(text string) bool { return strings.Trim(text, "0123456789") == "" }
+var isNumber = regexp.MustCompile(`^-?\d+$`).MatchString

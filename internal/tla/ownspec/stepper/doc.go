@@ -6,8 +6,8 @@
 // specification into TLC's evaluator once, in a small Java program (see the folder java), and a
 // [Stepper] asks that program over a pipe. States stay in Java and are known by number.
 //
-// No TLA+ is generated. The specification is loaded as it is, and logged values reach Java only as
-// data, so a string in a log cannot change the meaning of a formula.
+// The specification is loaded as it is, and logged strings reach Java only as data, so a string in
+// a log cannot change the meaning of a formula.
 //
 // Take Next == \E n \in Node : Up(n) /\ Grant(n), and the line Grant("n1"). Walk.java follows Next
 // down to the call of Grant, keeps only n = "n1", and has TLC evaluate Up(n) and the body of Grant.

@@ -26,6 +26,8 @@ type Outline struct {
 	origins map[string][]origin
 	// indexed has, for each constant set, the variables that begin as functions on it.
 	indexed map[string][]string
+	// sized has, for each constant set, the first formula that may depend on its size.
+	sized map[string]*sany.Node
 	// tree is the syntax tree of the modules.
 	tree *sany.Tree
 }
@@ -77,6 +79,7 @@ func ReadOutline(ctx context.Context, tools *tlc.Tools, spec *Spec) (*Outline, e
 	r.addLeaves(next)
 	r.addOrigins(next, map[*sany.Node]string{}, []string{r.Next})
 	r.addIndexed()
+	r.addSized(next)
 	r.addState()
 	return r.Outline, nil
 }

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -50,6 +51,8 @@ type Stepper struct {
 	limit time.Duration
 	// parts has the conjuncts of the cfg's temporal formulas, without Init and [][Next]_vars.
 	parts []Part
+	// unevaluated has TLC's first error in each of those parts.
+	unevaluated map[Place]string
 }
 
 // Start loads a specification into TLC's evaluator, which is killed when ctx ends. The caller must
@@ -66,7 +69,7 @@ func Start(
 		return nil, fmt.Errorf("create a folder for TLC: %w", err)
 	}
 	s := &Stepper{
-		Spec: spec, Outline: outline, scratch: scratch, limit: limit,
+		Spec: spec, Outline: outline, scratch: scratch, limit: limit, unevaluated: map[Place]string{},
 		interruption: func() error { return context.Cause(ctx) },
 	}
 	if err := s.start(ctx, tools); err != nil {
@@ -80,10 +83,12 @@ func (s *Stepper) start(ctx context.Context, tools *tlc.Tools) error {
 	if err != nil {
 		return err
 	}
+	config, root, files := s.stepConfig().WithNegativeNumbers(s.Module)
+	maps.Copy(files, s.Modules)
 	modules := filepath.Join(s.scratch, "modules")
 	err = multierr.Append(os.Mkdir(modules, 0o755),
-		os.WriteFile(filepath.Join(modules, configName+".cfg"), []byte(s.stepConfig()), 0o644))
-	for name, text := range s.Modules {
+		os.WriteFile(filepath.Join(modules, configName+".cfg"), []byte(config), 0o644))
+	for name, text := range files {
 		err = multierr.Append(err, os.WriteFile(filepath.Join(modules, name), text, 0o644))
 	}
 	if err != nil {
@@ -100,7 +105,7 @@ func (s *Stepper) start(ctx context.Context, tools *tlc.Tools) error {
 		"-XX:+DisplayVMOutputToStderr", "-Xlog:disable", "-Xlog:all=warning:stderr",
 		"-Dfile.encoding=UTF-8", "-Djava.io.tmpdir="+s.scratch,
 		"-cp", strings.Join(classPath, string(filepath.ListSeparator)),
-		"tlc2.tool.impl.Stepper", modules, s.Module, configName)
+		"tlc2.tool.impl.Stepper", modules, root, configName)
 	command.Args = append(command.Args, lists.Unique(s.Config.Names(tlccfg.Property))...)
 	command.Dir = s.Dir // A specification may read files by relative paths.
 	s.java, err = child.Start(ctx, command, nil)

@@ -120,7 +120,7 @@ func (s Source) module(folder specdir.Folder, cfgPath string) (string, error) {
 
 // stepConfig returns the cfg without what concerns a whole search. Symmetry and a view would also
 // give one fingerprint to different states. Claims.java reads the properties itself.
-func (s *Spec) stepConfig() string {
+func (s *Spec) stepConfig() tlccfg.Config {
 	config := s.Config
 	for _, section := range s.Config.Sections {
 		if !slices.Contains([]string{
@@ -130,7 +130,7 @@ func (s *Spec) stepConfig() string {
 			config = config.Without(section.Keyword)
 		}
 	}
-	return config.String()
+	return config
 }
 
 // Place is where a formula stands.

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/viewstamp/viewstamp/internal/check/runner"
 	"github.com/viewstamp/viewstamp/internal/tla/steplog"
 )
 
@@ -204,9 +205,20 @@ func (s *Stepper) Show(state State) (map[string]any, error) {
 	return answer.State, err
 }
 
-func (s *Stepper) query(verb string, from State, q Query) (answer Answer, err error) {
-	err = s.ask(request(verb, from, q), &answer)
-	return answer, err
+func (s *Stepper) query(verb string, from State, q Query) (Answer, error) {
+	var answer struct {
+		Answer
+		// Unevaluated lists the parts of properties for which TLC has newly found no value.
+		Unevaluated []struct {
+			Error string
+			Place Place
+		}
+	}
+	err := s.ask(request(verb, from, q), &answer)
+	for _, part := range answer.Unevaluated {
+		s.unevaluated[part.Place] = runner.OneLine(part.Error)
+	}
+	return answer.Answer, err
 }
 
 // request returns the line that Request.java reads.

@@ -45,7 +45,8 @@ func (s *search) blame() error {
 	var all []*Blocked
 	ready := s.ready(s.furthest[0])
 	if len(ready) == 0 {
-		return errors.New("the logical clocks contradict the times of the lines; raise --skew")
+		return fmt.Errorf("%w: the logical clocks contradict the times of the lines; raise --skew",
+			errClocks)
 	}
 	for _, m := range ready {
 		b, err := s.examine(m, len(ready) > 1)
@@ -192,9 +193,9 @@ func (s *search) describe() error {
 		say("no line has the actions %s; if the system takes one without logging it, add --unlogged "+
 			"ACTION", strings.Join(missing, ", "))
 	}
-	if len(s.streams) == 1 && slices.ContainsFunc(s.streams[0].Events, func(e *steplog.Event) bool {
-		return e.Node != culprit.Node
-	}) {
+	isOfOtherNode := func(e *steplog.Event) bool { return e.Node != culprit.Node }
+	if s.order == OrderFile && len(s.streams) == 1 &&
+		slices.ContainsFunc(s.streams[0].Events, isOfOtherNode) {
 		say("the lines were taken in the order of the file; if that is not the order of the steps, " +
 			"give each node its own file")
 	}

@@ -1,6 +1,7 @@
 package validate
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -17,6 +18,9 @@ const (
 	vectorClocks  = "vector clocks"
 	times         = "times"
 )
+
+// errClocks reports clocks that give no order.
+var errClocks = errors.New("cannot order the lines")
 
 func kindsOf(c steplog.Clock) (kinds []string) {
 	if _, isLamport := c.Logical[""]; isLamport {
@@ -41,11 +45,11 @@ func (v *validator) accountForOrder(skew *time.Duration) string {
 		}
 		if e := s.Reset(); e != nil {
 			v.result.Account.Enter("clock", "that goes back", e.Where()).
-				Excuse("the lines of one node keep the order of the file; if that is wrong, sort them")
+				Excuse("the lines of one node keep the order of the file; if that is wrong, add --order clocks")
 		}
 	}
 	if len(streams) < 2 {
-		return "order: that of the file"
+		return "order: that of the " + v.order
 	}
 	between := "order between files: "
 	if len(v.streams) > len(v.logs) {
@@ -79,6 +83,8 @@ func (v *validator) accountForClock(e *steplog.Event, enforced []string, streams
 		case slices.Contains(enforced, kind):
 			part.Check()
 			isOrdered = true
+		case streams < 2 && v.order == OrderClocks && kind == kinds[0]:
+			part.Check()
 		case streams < 2:
 			part.Excuse("the lines of one file are taken in their order")
 		case kind == times && len(kinds) > 1 && v.options.Skew == nil:
@@ -86,6 +92,12 @@ func (v *validator) accountForClock(e *steplog.Event, enforced []string, streams
 		default:
 			part.Excuse("no other file has a clock of this kind")
 		}
+		v.result.Account.Tally(part)
+	}
+	if e.Likely != nil {
+		fields := strings.Join(e.Likely.Fields, ", ")
+		part := account.Part{Kind: "order by", Name: fields, Where: e.Where()}
+		part.Excuse("a clock of this name is enforced only with --order clocks, --skew or --strict")
 		v.result.Account.Tally(part)
 	}
 	if !isOrdered && len(enforced) > 0 {

@@ -50,6 +50,9 @@ func WritePage(w io.Writer, module string, r *Result) error {
 		events = append(events, event)
 	}
 	about := fmt.Sprintf("%s: %d of %d steps fit", r.Status, len(r.Explained), r.Steps)
+	for _, line := range r.Account.Lines() {
+		about += ". " + line
+	}
 	return web.WriteTracePage(w, "A run of "+module, about, map[string]any{
 		"lanes": append([]string{}, lanes...), "replicas": len(lanes), "founders": len(lanes),
 		"offset": 0, "groups": []string{"0"}, "fields": append([]string{}, fields...), "events": events,

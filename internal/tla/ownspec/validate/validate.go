@@ -21,6 +21,8 @@ type Options struct {
 	Gap int
 	// Skew is by how much the wall clocks of two nodes may differ. It is nil if that is unknown.
 	Skew *time.Duration
+	// Order is OrderFile, OrderClocks, or empty if the user has not chosen.
+	Order string
 	// Resumes says that the logs begin in mid-run, with a line that gives the whole state.
 	Resumes bool
 	// Patience is how long the search may go on without explaining a further line.
@@ -56,12 +58,10 @@ type Entry struct {
 	Lane string
 }
 
-// validator is one call of Run.
+// validator is one attempt of Run.
 type validator struct {
-	spec    *stepper.Stepper
-	options Options
-	logs    []*steplog.Log
-	streams []steplog.Stream
+	request
+	attempt
 	// total counts the events of all streams.
 	total int
 	// unloggedSteps has an event for each action that may occur without a line.
@@ -84,38 +84,38 @@ func Run(spec *stepper.Stepper, logs []*steplog.Log, options Options) (*Result, 
 	if options.Resumes {
 		logs = withStart(logs)
 	}
-	streams := steplog.Streams(logs)
-	result, err := runInOrder(spec, logs, streams, options)
-	sorted := steplog.SortedByClocks(streams)
-	if err != nil || result.Status == runner.Passed || sorted == nil {
-		return result, err
+	if options.Skew != nil {
+		logs = steplog.WithLikelyClocks(logs)
 	}
-	again, err := runInOrder(spec, logs, sorted, options)
-	if err != nil || again.Status != runner.Passed {
-		return result, unlessUndefined(err)
+	result, err := request{spec, logs, options}.inChosenOrder()
+	if err != nil {
+		return nil, err
 	}
-	last := len(again.Details) - 1 // It describes the order.
-	if len(streams) == 1 {
-		again.Details = again.Details[:last]
-	}
-	again.Details = append(again.Details, "order of a node's lines: by their clocks, since they do "+
-		"not fit in the order of the file")
-	return again, nil
+	// Only the search shows which properties TLC can evaluate.
+	ofLogs := result.Account
+	result.Account = spec.Account(false)
+	result.Account.Add(ofLogs)
+	return result, nil
 }
 
-// runInOrder is [Run] for one order of each node's lines.
-func runInOrder(
-	spec *stepper.Stepper, logs []*steplog.Log, streams []steplog.Stream, options Options,
-) (*Result, error) {
+// request is the arguments of [Run].
+type request struct {
+	spec    *stepper.Stepper
+	logs    []*steplog.Log
+	options Options
+}
+
+// try validates the logs in one order of their lines.
+func (r request) try(a attempt) (*Result, error) {
+	spec, logs, options := r.spec, r.logs, r.options
 	v := &validator{
-		spec: spec, options: options, logs: logs, streams: streams,
+		request: r, attempt: a,
 		answers: map[question][]stepper.Step{}, result: &Result{Status: runner.Passed},
 		alike: map[*steplog.Event]*steplog.Event{}, eventsByText: map[[sha256.Size]byte]*steplog.Event{},
 	}
 	if e, err := steplog.CheckClocks(v.streams, options.Skew != nil); err != nil {
-		return nil, fmt.Errorf("%s: %w", e.Where(), err)
+		return nil, fmt.Errorf("%s: %w: %w", e.Where(), errClocks, err)
 	}
-	v.result.Account = spec.Account(false)
 	accountForLines(&v.result.Account, logs)
 	v.total = lists.Sum(v.streams, func(s steplog.Stream) int { return len(s.Events) })
 	v.result.Steps, v.result.Worth = v.total, worthOf(spec.Outline, logs)
@@ -166,6 +166,16 @@ func (v *validator) decide(starts []*point) error {
 	v.follow(s.furthest[0])
 	if s.isAccepted() {
 		v.result.Details = append(v.result.Worth.Lines(), order)
+		return nil
+	}
+	if v.isProbe {
+		v.result.Status = runner.Undecided
+		if s.isExhausted {
+			v.result.Status = runner.Failed
+		}
+		v.result.Reason = lists.Join(s.ready(s.furthest[0]), ", ", func(m move) string {
+			return m.event.Where()
+		})
 		return nil
 	}
 	guessed := v.guessed // The experiments below leave out values, so they guess more often.

@@ -47,7 +47,7 @@ func worthOf(outline *stepper.Outline, logs []*steplog.Log) Worth {
 			}
 		}
 		for _, e := range log.Events {
-			if !e.IsInitial {
+			if !e.IsInitial || log.IsITF { // One state is a whole trace in ITF.
 				w.count(e)
 			}
 		}

@@ -23,9 +23,16 @@ final class Claims {
     /** What a step that breaks the claim reports, as Cause in step.go describes it. */
     final String cause;
 
-    Claim(Action formula, String name, boolean hasPlace) {
+    /** Whether the claim is a part of a temporal formula, and not an INVARIANT. */
+    final boolean isPart;
+
+    /** Whether TLC has once failed to evaluate it. */
+    boolean isUnevaluated;
+
+    Claim(Action formula, String name, boolean isPart) {
+      this.isPart = isPart;
       this.formula = formula;
-      String place = hasPlace ? Json.place(formula.pred) : null;
+      String place = isPart ? Json.place(formula.pred) : null;
       this.cause = Json.object("invariant", Json.string(name), "place", place);
     }
   }

@@ -37,6 +37,9 @@ public final class Stepper {
    */
   private final Set<Long> held = new HashSet<>();
 
+  /** The errors in parts of properties that no answer has reported yet, as JSON. */
+  private final List<String> unevaluated = new ArrayList<>();
+
   private Symmetry symmetry = new Symmetry();
 
   /** The symmetries of parts of the logs, by their numbers. */
@@ -129,8 +132,11 @@ public final class Stepper {
         walk = new Walk(tool, syntax, from, request, path -> step(from, path, request, steps));
         walk.run();
     }
+    String errors = unevaluated.isEmpty() ? null : Json.array(unevaluated);
+    unevaluated.clear();
     return Json.object(
         "steps", Json.array(steps),
+        "unevaluated", errors,
         "partial", isPartial,
         "guessed", request.guessed == null ? null : Json.place(request.guessed),
         "obstacle", request.obstacles.json());
@@ -272,7 +278,19 @@ public final class Stepper {
     if (walk != null) {
       walk.current = claim.formula.pred;
     }
-    return tool.isValid(claim.formula, from, to);
+    try {
+      return tool.isValid(claim.formula, from, to);
+    } catch (RuntimeException | StackOverflowError e) {
+      if (!claim.isPart) {
+        throw e;
+      }
+      // A true property may quantify over Nat. The steps for which it has a value still count.
+      if (!claim.isUnevaluated) {
+        unevaluated.add(failure(e, claim.formula.pred));
+      }
+      claim.isUnevaluated = true;
+      return true;
+    }
   }
 
   private boolean fieldsFit(TLCState state, Request request) {

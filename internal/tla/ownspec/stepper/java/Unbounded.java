@@ -40,21 +40,9 @@ final class Unbounded {
    * member must fit one, or is null. place is the set's expression.
    */
   static SetEnumValue members(Value set, List<Pattern> given, Request request, SemanticNode place) {
-    if (request.labels) {
-      throw new IllegalArgumentException(
-          "its set is infinite, so its steps cannot be listed; replace it by a finite one in the "
-              + "cfg, as in Nat <- Small");
-    }
-    List<Pattern> sources = given;
-    if (given == null) {
-      sources = new ArrayList<>();
-      for (Pattern[] logged : List.of(request.args, request.choices, request.fields)) {
-        addParts(logged, sources);
-      }
-    }
     ValueVec members = new ValueVec();
     boolean isExact = given != null;
-    for (Pattern source : sources) {
+    for (Pattern source : sources(given, request)) {
       int before = members.size();
       Readings.all(source).stream().filter(v -> has(set, v)).forEach(members::addElement);
       // An object may leave out keys, so it may stand for a member although it is none itself.
@@ -64,6 +52,57 @@ final class Unbounded {
       request.guessed = place;
     }
     return new SetEnumValue(members, false);
+  }
+
+  /** This is members for \E <<a, b>> \in S. given has an entry for each of the names. */
+  static SetEnumValue tuples(
+      Value set, List<List<Pattern>> given, Request request, SemanticNode place) {
+    List<Value[]> rows = Collections.singletonList(new Value[0]);
+    for (List<Pattern> logged : given) {
+      Map<String, Value> distinct = new TreeMap<>();
+      for (Pattern source : sources(logged, request)) {
+        Readings.all(source).forEach(v -> distinct.put(v.toString(), v));
+      }
+      rows = extended(rows, distinct.values());
+    }
+    ValueVec members = new ValueVec();
+    rows.stream().map(TupleValue::new).filter(v -> has(set, v)).forEach(members::addElement);
+    for (List<Pattern> logged : given) {
+      if (logged == null || members.size() == 0 && !logged.stream().allMatch(Pattern::isScalar)) {
+        request.guessed = place;
+      }
+    }
+    return new SetEnumValue(members, false);
+  }
+
+  /** Returns each row with each of some values appended. */
+  private static List<Value[]> extended(List<Value[]> rows, Collection<Value> values) {
+    List<Value[]> all = new ArrayList<>();
+    for (Value[] row : rows) {
+      for (Value v : values) {
+        Value[] longer = Arrays.copyOf(row, row.length + 1);
+        longer[row.length] = v;
+        all.add(longer);
+      }
+    }
+    return all;
+  }
+
+  /** Returns the logged values to try: those that are given, or else all of the line. */
+  private static List<Pattern> sources(List<Pattern> given, Request request) {
+    if (request.labels) {
+      throw new IllegalArgumentException(
+          "its set is infinite, so its steps cannot be listed; replace it by a finite one in the "
+              + "cfg, as in Nat <- Small");
+    }
+    if (given != null) {
+      return given;
+    }
+    List<Pattern> all = new ArrayList<>();
+    for (Pattern[] logged : List.of(request.args, request.choices, request.fields)) {
+      addParts(logged, all);
+    }
+    return all;
   }
 
   private static void addParts(Pattern[] patterns, List<Pattern> all) {

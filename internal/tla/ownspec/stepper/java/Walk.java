@@ -251,10 +251,22 @@ final class Walk {
     for (int i = 0; i < sets.length; i++) {
       Value set = tool.eval(sets[i], c, state, p.next, EvalControl.Clear, NO_COSTS);
       boolean isInfinite = Unbounded.isInfinite(set);
-      if (!isInfinite && !(set instanceof Enumerable) || quantifier.isBdedQuantATuple()[i]) {
+      if (!isInfinite && !(set instanceof Enumerable)) {
         return tool.contexts(quantifier, c, state, p.next, EvalControl.Clear, NO_COSTS);
       }
-      for (FormalParamNode name : quantifier.getBdedQuantSymbolLists()[i]) {
+      FormalParamNode[] bound = quantifier.getBdedQuantSymbolLists()[i];
+      if (quantifier.isBdedQuantATuple()[i]) {
+        if (isInfinite) {
+          List<List<Pattern>> given = new ArrayList<>();
+          Arrays.stream(bound).forEach(name -> given.add(loggedValues(name, quantifier, role, p)));
+          set = Unbounded.tuples(set, given, request, sets[i]);
+          isFromLine = true;
+        }
+        names.add(bound);
+        values.add(((Enumerable) set).elements());
+        continue;
+      }
+      for (FormalParamNode name : bound) {
         Enumerable narrowed;
         boolean isHuge = isInfinite || Unbounded.isWide(set);
         List<Pattern> given = isHuge ? loggedValues(name, quantifier, role, p) : null;

@@ -1,0 +1,4 @@
+---- MODULE Extra ----
+Yes == TRUE
+THEOREM OfTheLibrary == [](~Yes)
+====

@@ -1,0 +1,34 @@
+package compat
+
+import (
+	"path/filepath"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/model/tlc"
+)
+
+// Users run the checkers in their CI, so a new refusal of an old kind of input is a break.
+func TestUsersKindsOfInputKeepTheirExitStatus(t *testing.T) {
+	t.Parallel()
+	skipIfShort(t)
+	folder := filepath.Join("testdata", "checkers")
+	_, noJava := tlc.Locate(t.Context())
+	for _, row := range lines(t, filepath.Join(folder, "statuses.txt")) {
+		command, text, _ := strings.Cut(row, " # ")
+		status, arguments, _ := strings.Cut(command, " ")
+		t.Run(arguments, func(t *testing.T) {
+			t.Parallel()
+			if strings.Contains(arguments, "--spec") && noJava != nil && !tlc.Required() {
+				t.Skip("SKIPPED: ", noJava)
+			}
+			got := program{t: t, dir: folder}.run(strings.Fields(arguments)...)
+			output := got.stdout + got.stderr
+			require.Equal(t, status, strconv.Itoa(got.status), output)
+			require.Contains(t, output, text)
+		})
+	}
+}

@@ -1,0 +1,147 @@
+package validate
+
+import (
+	"errors"
+	"fmt"
+
+	"github.com/viewstamp/viewstamp/internal/check/runner"
+	"github.com/viewstamp/viewstamp/internal/tla/ownspec/stepper"
+	"github.com/viewstamp/viewstamp/internal/tla/steplog"
+)
+
+// A node's lines have the clocks 5, 6, 1. If the node has restarted, the file has the right order.
+// If its logger has written a line late, the clocks have. A log may fit only in the order that did
+// not happen, so without the user's choice both are tried, and the report says if they differ.
+
+// The values of [Options.Order].
+const (
+	OrderFile   = "file"
+	OrderClocks = "clocks"
+)
+
+// attempt is one order of the lines.
+type attempt struct {
+	streams []steplog.Stream
+	// order says whether the lines of one stream follow the file or the clocks.
+	order string
+	// isProbe says that a rejection needs no explanation. Its reason only lists the blocked lines.
+	isProbe bool
+}
+
+func (r request) byFile() attempt {
+	return attempt{streams: steplog.InFileOrder(r.logs), order: OrderFile}
+}
+
+func (r request) byClocks() attempt {
+	return attempt{streams: steplog.InClockOrder(r.logs), order: OrderClocks}
+}
+
+func (r request) inChosenOrder() (*Result, error) {
+	switch r.options.Order {
+	case OrderFile:
+		return r.try(r.byFile())
+	case OrderClocks:
+		return r.try(r.byClocks())
+	}
+	usual := steplog.Streams(r.logs)
+	result, err := r.try(attempt{streams: usual, order: OrderFile})
+	switch {
+	case err != nil:
+		return nil, err
+	case result.Status == runner.Passed:
+		return result, r.doubtPass(result, usual)
+	}
+	if result, err = r.retryByClocks(result, usual); err != nil {
+		return nil, err
+	}
+	return result, r.offerFileOrder(result, usual)
+}
+
+// tryOther is try for an order that may be wrong. The specification need not be defined for such
+// an order, and its clocks need not be consistent. So only a fault of the evaluator is an error.
+func (r request) tryOther(a attempt) (*Result, error) {
+	if a.isProbe {
+		r.options.Patience = min(r.options.Patience, looserPatience)
+	}
+	result, err := r.try(a)
+	if errors.Is(err, stepper.ErrUndefined) || errors.Is(err, errClocks) {
+		return &Result{Status: runner.Failed, Reason: err.Error()}, nil
+	}
+	return result, err
+}
+
+const chooseOrder = "; say which is right with --order file or --order clocks"
+
+// doubtPass says whether logs that have passed also fit in the order of their clocks.
+func (r request) doubtPass(result *Result, usual []steplog.Stream) error {
+	other := r.byClocks()
+	if steplog.IsSameOrder(usual, other.streams) {
+		return nil
+	}
+	other.isProbe = true
+	probe, err := r.tryOther(other)
+	if err != nil {
+		return err
+	}
+	part := result.Account.Enter("order", "of the clocks", "")
+	switch probe.Status { //nolint:exhaustive // No attempt is skipped.
+	case runner.Passed:
+		part.Check()
+		result.Details = append(result.Details, "the lines also fit in the order of their clocks")
+	case runner.Failed:
+		part.Suspect("only the order of the file fits, and that of the clocks ends at " + probe.Reason +
+			chooseOrder)
+	default:
+		part.Suspect("the order of the file fits, and a short search has not decided that of the " +
+			"clocks" + chooseOrder)
+	}
+	return nil
+}
+
+// retryByClocks returns the result of logs that have not passed in the usual order.
+//
+// They pass by the clocks only if a logger may have swapped the lines of a node. Otherwise, as with
+// the clocks 1, 2, 1, 2, the user must ask for that order. If neither order fits, the one that
+// explains more lines is the likelier, and the other would blame an innocent line.
+func (r request) retryByClocks(first *Result, usual []steplog.Stream) (*Result, error) {
+	other, swapped := r.byClocks(), steplog.SortedByClocks(usual)
+	if swapped != nil {
+		other.streams = swapped
+	} else if steplog.IsSameOrder(usual, other.streams) {
+		return first, nil
+	}
+	second, err := r.tryOther(other)
+	switch {
+	case err != nil:
+		return nil, err
+	case second.Status == runner.Passed && swapped != nil:
+		second.Account.Enter("order", "of the file", "").Suspect("the lines were taken by their " +
+			"clocks, since only that order fits" + chooseOrder)
+		return second, nil
+	case second.Status == runner.Passed:
+		first.offer(OrderClocks)
+	case len(second.Explained) > len(first.Explained) && second.Status == first.Status:
+		second.Details = append(second.Details, "fewer steps fit in the order of the file")
+		return second, nil
+	}
+	return first, nil
+}
+
+// offerFileOrder tries a rejected file that was divided by node as one sequence.
+func (r request) offerFileOrder(result *Result, usual []steplog.Stream) error {
+	other := r.byFile()
+	if result.Status == runner.Passed || steplog.IsSameOrder(usual, other.streams) {
+		return nil
+	}
+	other.isProbe = true
+	probe, err := r.tryOther(other)
+	if err == nil && probe.Status == runner.Passed {
+		result.offer(OrderFile)
+	}
+	return err
+}
+
+func (r *Result) offer(order string) {
+	r.Details = append(r.Details, fmt.Sprintf("the lines fit only in the order of the %s; if that is "+
+		"the order of the steps, add --order %[1]s", order))
+}

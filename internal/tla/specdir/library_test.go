@@ -1,0 +1,30 @@
+package specdir
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+	"testing/fstest"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+)
+
+func TestTheLibrariesOfTheEnvironmentComeLast(t *testing.T) {
+	t.Chdir(t.TempDir())
+	files := fstest.MapFS{}
+	for _, path := range []string{"own/A", "flag/A", "flag/B", "env/B", "env/C"} {
+		files[path+".tla"] = &fstest.MapFile{Data: []byte(path)}
+	}
+	require.NoError(t, os.CopyFS(".", files))
+	t.Setenv(EnvLibrary, "env"+string(filepath.ListSeparator))
+	f, err := Read("own", []string{"flag"})
+	require.NoError(t, err)
+	for module, source := range map[string]string{"A": "own/A", "B": "flag/B", "C": "env/C"} {
+		assert.Equal(t, source, string(f.Modules[module+".tla"]))
+		assert.Equal(t, module == "A", IsOwn(f.Modules, f.ClassPath, module), module)
+	}
+	t.Setenv(EnvLibrary, "gone")
+	_, err = Read("own", nil)
+	assert.ErrorContains(t, err, "VIEWSTAMP_LIBRARY names gone")
+}

@@ -77,13 +77,14 @@ func (e evidence) unfinished() string {
 
 // unchecked says why the run had nothing to find, or returns "".
 func (e evidence) unchecked() string {
+	const remedy = "; list one under INVARIANT or PROPERTY"
 	switch {
 	case e.hasBehaviours() && len(e.config.Checked()) > 0:
 		return ""
 	case e.hasBehaviours() && e.config.ChecksDeadlock():
-		return "the cfg lists no invariant or property, so nothing was checked but deadlock"
+		return "the cfg lists no invariant or property, so nothing was checked but deadlock" + remedy
 	case e.hasBehaviours():
-		return "the cfg lists no invariant or property, so nothing was checked"
+		return "the cfg lists no invariant or property, so nothing was checked" + remedy
 	case len(e.config.Names(tlccfg.Invariant, tlccfg.Property)) > 0:
 		return "the cfg has no SPECIFICATION, and no INIT and NEXT, so its invariants and properties " +
 			"were checked in no state"

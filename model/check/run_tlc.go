@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"regexp"
 	"slices"
@@ -256,7 +257,14 @@ func runOwnTLC(
 			return nil, err
 		}
 	}
-	return tools.Check(ctx, job)
+	config, root, files := tlccfg.Parse(job.Config).WithNegativeNumbers(job.Module)
+	maps.Copy(files, job.Files)
+	job.Config, job.Module, job.Files = config, root, files
+	run, err = tools.Check(ctx, job)
+	if failure, ok := errors.AsType[*tlc.RunError](err); ok {
+		failure.Module = cfg.Module
+	}
+	return run, err
 }
 
 // newJob returns a job for the module of cfg with constants only.

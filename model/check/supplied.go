@@ -36,8 +36,12 @@ func (e evidence) accountForCfg(l *account.Ledger) {
 		// A constraint ends behaviours early, which TLC then discards as unfair. Merged states may be
 		// ones that a cycle must tell apart.
 		if e.run.Temporal {
+			remedy := "check those properties in a second cfg without " + part.Kind
+			if slices.Contains(boundingKeywords, part.Kind) {
+				remedy += ", and keep its states finite with guards in the actions"
+			}
 			part.Leave("under " + part.Kind + ", TLC can miss the violation of a temporal property; " +
-				"check those properties in a second cfg without " + part.Kind)
+				remedy)
 		}
 	}
 }

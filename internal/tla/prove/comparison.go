@@ -1,6 +1,7 @@
 package prove
 
 import (
+	"context"
 	"maps"
 	"slices"
 
@@ -41,11 +42,11 @@ type visit struct {
 // run returns the first difference, or "". The interpreter is much slower than TLC, and may reach
 // its limit. So the actions take turns, and each goes on from its newest state. A rare action
 // deep in the graph then gets as much of the work as a common one.
-func (m *comparison) run() (difference string) {
+func (m *comparison) run(ctx context.Context) (difference string) {
 	var limit error // It only ends the comparison.
 	defer logic.Catch(&limit)
 	difference = m.match("", m.initialStates())
-	for difference == "" && len(m.pending) > 0 {
+	for difference == "" && len(m.pending) > 0 && ctx.Err() == nil {
 		for _, action := range slices.Sorted(maps.Keys(m.pending)) {
 			stack := m.pending[action]
 			next := stack[len(stack)-1]

@@ -126,9 +126,9 @@ func (f *confirmation) collect(
 				err = h.runPooled(ctx, o.Pooled, tools, &parts[i])
 			}
 			if parts[i].reached == nil && len(h.premises) > 0 {
-				h.follow(nil, &parts[i])
+				h.follow(ctx, nil, &parts[i])
 			}
-			return err
+			return cmp.Or(err, context.Cause(ctx))
 		})
 	}
 	err := group.Wait()
@@ -220,7 +220,7 @@ func (h *harness) run(ctx context.Context, tools *tlc.Tools, c *confirmation) er
 				len(outcome.Trace), where),
 		}
 	default:
-		h.compare(steps, outcome, c)
+		h.compare(ctx, steps, outcome, c)
 	}
 	if c.objection != nil && outcome != nil {
 		h.doubtTLC(outcome.Version, c.objection)
@@ -268,13 +268,15 @@ func (h *harness) behaviour(outcome *tlc.Outcome) string {
 
 // follow runs the translation through TLC's steps, or alone if steps is nil. It notes in c which
 // premises it has reached, and returns the number of compared states and the first difference.
-func (h *harness) follow(steps map[string][]string, c *confirmation) (int, string) {
+func (h *harness) follow(
+	ctx context.Context, steps map[string][]string, c *confirmation,
+) (int, string) {
 	m := &comparison{
 		interpreter: interpreter{system: h.system, values: h.values, workMax: h.statesMax * workPerState},
 		theirs:      steps, seen: map[string]bool{}, pending: map[string][]visit{},
 		sought: slices.Clone(h.premises),
 	}
-	difference := m.run()
+	difference := m.run(ctx)
 	c.reached = map[*theorem]bool{}
 	for _, p := range h.premises {
 		if !slices.Contains(m.sought, p) {
@@ -285,9 +287,11 @@ func (h *harness) follow(steps map[string][]string, c *confirmation) (int, strin
 }
 
 // compare holds the translation to the steps of a clean run, and writes the result into c.
-func (h *harness) compare(steps map[string][]string, outcome *tlc.Outcome, c *confirmation) {
+func (h *harness) compare(
+	ctx context.Context, steps map[string][]string, outcome *tlc.Outcome, c *confirmation,
+) {
 	where := h.describeConstants(h.values)
-	compared, difference := h.follow(steps, c)
+	compared, difference := h.follow(ctx, steps, c)
 	if difference != "" {
 		c.objection = &objection{
 			reason: "the translation and TLC take different steps for " + where + "; this is a defect " +

@@ -207,7 +207,8 @@ func (y *system) givenConjuncts() []*expr {
 	for _, property := range y.listed(defSafety) {
 		if property.def.source.IsTemporal() {
 			property.refuse("--infer cannot make %s a part of the invariant, because it has []; name the "+
-				"predicate inside, and list that under Safety", property.name)
+				"predicate inside, and list that under Safety, or under ProofSafety if the specification "+
+				"defines Safety", property.name)
 		}
 	}
 	all := slices.Concat(y.listed(defInductive), y.listed(defSafety))

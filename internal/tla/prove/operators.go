@@ -140,7 +140,8 @@ func (t *translator) builtIn(x *expr, s scope) value {
 	}
 	operator := strict[x.name]
 	if operator == nil {
-		x.refuse("%s is outside the subset of TLA+ that can be proved", describe(x.name))
+		x.refuse("%s is outside the subset of TLA+ that can be proved; write the formula without it, "+
+			"or check one instance with 'viewstamp check --spec'", describe(x.name))
 	}
 	var operands, defined []smt
 	for _, arg := range x.args {

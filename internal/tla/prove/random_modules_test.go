@@ -174,13 +174,13 @@ func TestNothingThatTLCRefutesIsProvedOfRandomModules(t *testing.T) {
 		text := lists.Join(slices.Sorted(maps.Keys(own)), "\n", func(n string) string {
 			return string(own[n])
 		})
-		y, obligations, err := translateAll(newModule(tree, own, fmt.Sprint("M", i)))
+		y, obligations, err := translateAll(newModule(tree, own, fmt.Sprint("M", i), nil))
 		require.NoError(t, err, text)
 		h := &harness{system: y, values: valuation{}, statesMax: DefaultStates}
 		steps, outcome, err := h.explore(t.Context(), tools)
 		require.NoError(t, err, text)
 		var found confirmation
-		h.compare(steps, outcome, &found)
+		h.compare(t.Context(), steps, outcome, &found)
 		require.Nil(t, found.objection, "%+v\n%s", found.objection, text)
 
 		start := steps[""][0]

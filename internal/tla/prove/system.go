@@ -221,7 +221,8 @@ func (y *system) readShapes() {
 	for _, name := range y.module.variables {
 		if shapes[name] == nil {
 			y.module.definitions[defShapes].body.refuse("Shapes needs a conjunct %s \\in set, whose "+
-				"set does not depend on %[1]s", name)
+				"set does not depend on %[1]s; write it in the proof module, as in "+
+				`Shapes == TypeOK /\ %[1]s \in ...`, name)
 		}
 	}
 	y.shapes = shapes

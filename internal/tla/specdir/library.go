@@ -8,6 +8,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // EnvLibrary is the environment variable that lists libraries for every command, as PATH does.
@@ -81,4 +83,24 @@ func (f *Folder) AboutOverrides(detail string) string {
 		}
 	}
 	return ""
+}
+
+// AboutInfiniteSet returns the remedies for an error about a set that TLC cannot list, or "". TLC
+// may not say where the set is, and IOEnv of IOUtils is one unless its Java override is used.
+func (f *Folder) AboutInfiniteSet(message string) string {
+	if !strings.Contains(message, "enumera") {
+		return ""
+	}
+	hint := "Replace the infinite set by a finite one in the cfg, as in Nat <- Small"
+	imported := lists.Filter(f.uncompiled, func(module string) bool {
+		mention := regexp.MustCompile(`(EXTENDS|INSTANCE)[\s\w,]*\b` + regexp.QuoteMeta(module) + `\b`)
+		return slices.ContainsFunc(f.Own, func(own string) bool {
+			return mention.Match(f.Modules[own+".tla"])
+		})
+	})
+	if len(imported) > 0 {
+		hint += ". If the set is in " + strings.Join(imported, " or ") + ", name the library's jar " +
+			"instead of its folder, which has the Java overrides only as source"
+	}
+	return hint
 }

@@ -7,9 +7,9 @@ import (
 	"strings"
 )
 
-// TLC's cfg files have no negative numbers, but a log may have the key -1. For Key = {-1, a}, a new
-// root module therefore defines the value, and the cfg replaces Key by that definition. The model
-// value stays in the cfg, as the value of a new constant.
+// TLC reads no negative numbers in a cfg. But Apalache does, and a log may have the key -1. For
+// Key = {-1, a}, a new root module therefore defines the value, and the cfg replaces Key by that
+// definition. The model value stays in the cfg, as the value of a new constant.
 
 const (
 	rootModule = "ViewstampRoot"

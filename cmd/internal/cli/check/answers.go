@@ -78,6 +78,8 @@ func (a *answers) byTLC(ctx context.Context, q question, o check.Options) error 
 	case failed:
 		if hint := a.dir.AboutOverrides(failure.Detail); hint != "" {
 			outcome.Status, outcome.Reason = check.Undecided, outcome.Reason+" "+hint
+		} else if hint := a.dir.AboutInfiniteSet(failure.Message); hint != "" {
+			outcome.Reason = strings.TrimSuffix(outcome.Reason, ".") + ". " + hint
 		}
 	case outcome.Counterexample != nil && outcome.Err == nil && q.cfg.IsClean() &&
 		o.Server == nil && o.Walks == nil:

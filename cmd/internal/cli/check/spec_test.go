@@ -121,7 +121,7 @@ func TestAPassOfAnOwnSpecNeedsEvidence(t *testing.T) {
 		"infinite-bound":                      {cli.StatusUndecided, "non-enumerable"},
 		"infinite-sets --cfg Filter":          {cli.StatusUndecided, "is not enumerable"},
 		"infinite-sets --cfg Start":           {cli.StatusUndecided, "is not enumerable"},
-		"infinite-sets --cfg Union":           {cli.StatusUndecided, "enumerable"},
+		"infinite-sets --cfg Union":           {cli.StatusUndecided, "as in Nat <- Small"},
 		"stops-early":                         {cli.StatusUndecided, "TLC stopped after"},
 		"except-lost":                         {cli.StatusUndecided, "Slots.tla:7 applies Tail"},
 		"except-nested":                       {cli.StatusUndecided, "Logs.tla:7 applies Tail"},

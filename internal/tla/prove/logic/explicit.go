@@ -94,6 +94,10 @@ func blank(sort *Sort) *Expr {
 // lookup returns t[x] for a list or table. Outside the domain it returns some value of the right
 // sort.
 func (f *Finite) lookup(t, x *Expr) *Expr {
+	// An Append reads each item. With the loop below, one step on a log of 2,000 items takes seconds.
+	if t.op == opList && x.op == opLiteral && 1 <= x.number && x.number < int64(len(t.args)) {
+		return t.args[x.number]
+	}
 	value := blank(t.sort.elem)
 	for i, key := range slices.Backward(keys(t)) {
 		if t.op == opList {

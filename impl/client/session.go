@@ -151,7 +151,7 @@ type Session struct {
 	nextKnown bool
 	pending   *call
 	query     *call
-	// buffer is memory for the next frame, or nil.
+	// buffer is empty memory for the next frame and its checksum, or nil.
 	buffer []byte
 	// broken is a mutant that a test has switched on.
 	broken defect
@@ -269,7 +269,7 @@ func (s *Session) newCall(r Request) (*call, *Outcome) {
 		// messages have checksums of their own, and the node hashes the body for the client table.
 		r.Body = r.Body[:min(len(r.Body), protocol.NumberedSendPrefixBytes)]
 	}
-	o.checksum = wire.ChecksumOf(append([]byte{uint8(o.operation)}, r.Body...))
+	o.checksum = wire.ChecksumOf(append(append(s.buffer, uint8(o.operation)), r.Body...))
 	return o, nil
 }
 

@@ -25,6 +25,10 @@ type session struct {
 	last wire.RequestNumber
 	// plain makes sends unnumbered. The options ask for that, or the cluster has no producer sessions.
 	plain bool
+	// send is memory for the request. The codec takes interfaces, so a local variable would escape.
+	send protocol.NumberedSend
+	// reply is such memory for its reply.
+	reply protocol.SendReply
 }
 
 // bodies holds memory for the bodies of sends.
@@ -76,7 +80,7 @@ func (s *Sender) request(ctx context.Context, b batch.Batch, flight *combine.Fli
 		result := s.sendOnce(ctx, in, b, flight)
 		if result.Err == nil {
 			in.last++
-			return confirmed(result.Payload)
+			return in.confirmed(result.Payload)
 		}
 		uncertain = uncertain || result.Unknown
 		result.Unknown = uncertain
@@ -102,20 +106,21 @@ func (s *Sender) sendOnce(
 		}
 	}
 	c := &s.config
-	numbered := &protocol.NumberedSend{
+	in.send = protocol.NumberedSend{
 		Producer: in.producer, Session: in.attached.Session, Number: in.last + 1,
 		Send: protocol.Send{
 			Stream: c.Stream, Topic: c.Topic, Messages: b.Header().Messages, Batch: b.Bytes(),
 			Partitioning: protocol.Partitioning{Kind: protocol.ToPartition, Partition: c.Partition},
 		},
 	}
-	code, body := protocol.CodeSendNumbered, protocol.Body(numbered)
+	code, body := protocol.CodeSendNumbered, protocol.Body(&in.send)
 	if in.plain {
-		code, body = protocol.CodeSend, &numbered.Send
+		code, body = protocol.CodeSend, &in.send.Send
 	}
 	buffer := bodies.Get().(*[]byte)
 	defer bodies.Put(buffer)
 	encoded, err := protocol.Append((*buffer)[:0], body)
+	in.send.Batch = nil // It is the caller's memory.
 	if err != nil {
 		return Result{Err: err}
 	}
@@ -150,15 +155,15 @@ func (s *Sender) attach(ctx context.Context, in *session) Result {
 }
 
 // confirmed returns the offset that the reply to a send confirms.
-func confirmed(payload []byte) Result {
-	var reply protocol.SendReply
+func (in *session) confirmed(payload []byte) Result {
+	in.reply = protocol.SendReply{}
 	if len(payload) > 0 {
-		if err := protocol.Decode(payload, &reply); err != nil {
+		if err := protocol.Decode(payload, &in.reply); err != nil {
 			return Result{Err: fmt.Errorf("read the reply: %w", err), Unknown: true}
 		}
 	}
-	if n := len(reply.Confirmations); n != 1 {
+	if n := len(in.reply.Confirmations); n != 1 {
 		return Result{Err: fmt.Errorf("%d confirmations, expected 1", n), Unknown: true}
 	}
-	return Result{Offset: reply.Confirmations[0].BaseOffset}
+	return Result{Offset: in.reply.Confirmations[0].BaseOffset}
 }

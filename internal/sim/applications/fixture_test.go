@@ -23,7 +23,7 @@ var (
 		partitionOf(persisted, 0), partitionOf(persisted, 1),
 		partitionOf(replicated, 0), partitionOf(replicated, 1),
 	}
-	groupNames = []string{"pool", "by hand"}
+	groupNames = []string{"pool", "by hand", "alone"}
 )
 
 const partitionsPerTopic = 2
@@ -53,7 +53,7 @@ func (c *cluster) createTopics() *client.Client {
 	return admin
 }
 
-// createTopic creates a topic with both groups, and returns its first partition.
+// createTopic creates a topic with all groups, and returns its first partition.
 func (c *cluster) createTopic(
 	admin *client.Client, name string, partitions uint32, options ...protocol.Option,
 ) client.Partition {

@@ -64,7 +64,9 @@ func (r *run) process(
 	ctx context.Context, group protocol.GroupRef, messages []client.Message,
 ) (outlasted bool) {
 	r.ledger.noteReceived(group.Group.Name, messages)
-	if last := messages[len(messages)-1]; group.Topic == replicated && r.ledger.isRecent(last) {
+	// In the other groups, a second member would get the messages that a wrong commit skips.
+	last := messages[len(messages)-1]
+	if group == groupOf(replicated, "alone") && r.ledger.isRecent(last) {
 		select {
 		case r.busy <- string(last.Payload):
 			return sleep(ctx, faultTime+settlingTime)

@@ -122,6 +122,7 @@ func (r *run) startConsumers(admin *client.Client) (stop func()) {
 	pool, byHand := r.workersPath.open(), r.newPath(0).open()
 	for _, topic := range []protocol.Identifier{persisted, replicated} {
 		running.Go(func() { r.work(ctx, pool, groupOf(topic, "pool")) })
+		running.Go(func() { r.work(ctx, r.near, groupOf(topic, "alone")) })
 		running.Go(func() { r.workByHand(ctx, byHand, groupOf(topic, "by hand")) })
 	}
 	for _, p := range partitions {

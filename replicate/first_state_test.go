@@ -1,8 +1,12 @@
 package replicate_test
 
 import (
+	"fmt"
+	"io"
+	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -109,4 +113,139 @@ func TestCheckpointWithoutAnIndexDoesNotTrustTheFiles(t *testing.T) {
 	require.NoError(t, c.nodes[0].Close())
 	c.open(0, new(volume).open)
 	assert.Equal(t, 1000, rowsAt(c, 0))
+}
+
+// undigested is a machine on disk without a digest. Its snapshots end with a layout, which is no
+// part of the state.
+type undigested struct {
+	onDisk
+	layout string
+}
+
+func (undigested) StateDigest() []byte { return nil }
+
+func (u undigested) Snapshot(w io.Writer) error {
+	_, err := fmt.Fprintf(w, `{"Count": %d, "Index": %d} %s`, u.Count, u.Index, u.layout)
+	return err
+}
+
+func (v *volume) withLayout(layout string) func() undigested {
+	return func() undigested { return undigested{v.open(), layout} }
+}
+
+func requireRefusedUnchanged[M replicate.Machine](c *cluster[M], i int, files *volume) {
+	c.t.Helper()
+	err := c.await(i, stopped).Err
+	require.ErrorIs(c.t, err, replicate.ErrDiverged)
+	require.ErrorContains(c.t, err, "keep the machine's files")
+	require.Equal(c.t, existing().ledger, files.copy().ledger)
+}
+
+// Only node 0 has the database. If it starts late, the others have released the first ops, and it
+// learns of their first state from a checkpoint.
+func TestFounderWithoutADigestKeepsItsOnlyDatabase(t *testing.T) {
+	t.Parallel()
+	for name, each := range map[string]struct {
+		late    bool
+		layouts [3]string
+	}{
+		"from the log":                {},
+		"from a checkpoint":           {late: true},
+		"no two snapshots are common": {true, [3]string{strings.Repeat("row", 1000), "a", "b"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			if each.late {
+				long(t)
+			}
+			c, files := formatted[undigested](t, 3), existing()
+			c.open(1, new(volume).withLayout(each.layouts[1]))
+			c.open(2, new(volume).withLayout(each.layouts[2]))
+			c.await(1, ready)
+			if each.late {
+				c.submit(1, "")
+				c.awaitCheckpoints(1, 2)
+			}
+			c.open(0, files.withLayout(each.layouts[0]))
+			requireRefusedUnchanged(c, 0, files)
+			c.submit(1, "")
+		})
+	}
+}
+
+func TestLateFounderIsRefusedAlsoAfterTheOthersHaveRestarted(t *testing.T) {
+	t.Parallel()
+	long(t)
+	c, volumes := formatted[onDisk](t, 3), []*volume{existing(), {}, {}}
+	for range 2 {
+		c.closeAll()
+		c.open(1, volumes[1].open)
+		c.open(2, volumes[2].open)
+		c.submit(1, "")
+	}
+	c.open(0, volumes[0].open)
+	requireRefusedUnchanged(c, 0, volumes[0])
+}
+
+// The snapshots do not show whether the states differ. The nodes restart before the first command,
+// and then write other bytes again.
+func TestFoundersWhoseSnapshotsAllDifferTakeTheHeaviestState(t *testing.T) {
+	t.Parallel()
+	long(t)
+	c, volumes := formatted[undigested](t, 3), []*volume{{ledger: ledger{Count: 7}}, {}, existing()}
+	for boot := range 2 {
+		c.closeAll()
+		for _, i := range []int{2, 1, 0} {
+			c.open(i, volumes[i].withLayout(fmt.Sprint(boot, i)))
+		}
+		for i := range volumes {
+			c.read(i, func(u undigested) { assert.Equal(t, 1000, u.Count) })
+		}
+		if boot == 0 {
+			kept, _ := filepath.Glob(filepath.Join(c.configs[0].Dir, "set-aside", "first-state-*"))
+			require.Len(t, kept, 1)
+			text, err := os.ReadFile(kept[0])
+			require.NoError(t, err)
+			assert.Contains(t, string(text), `"Count": 7`)
+		}
+	}
+	assert.Equal(t, "1001", c.submit(0, ""))
+}
+
+// The log cannot carry these snapshots. Those of nodes 0 and 1 are equal.
+func TestLargeFirstStateIsKeptOnlyIfItsBytesAreEqual(t *testing.T) {
+	t.Parallel()
+	long(t)
+	noise := make([]byte, replicate.MaxBytes)
+	_, _ = rand.NewChaCha8([32]byte{}).Read(noise) //nolint:forbidigo // It is seeded.
+	c, volumes := formatted[undigested](t, 3), []*volume{existing(), existing(), existing()}
+	for i, v := range volumes {
+		c.open(i, v.withLayout(fmt.Sprint(i/2, string(noise))))
+	}
+	requireRefusedUnchanged(c, 2, volumes[2])
+	require.ErrorContains(t, c.nodes[2].Wait(), "only a Digester")
+	assert.Equal(t, "1001", c.submit(0, ""))
+}
+
+func TestDiskThatIsReplacedBeforeTheFirstCommandGetsTheFirstState(t *testing.T) {
+	t.Parallel()
+	long(t)
+	c := started(t, 3, func() onDisk { return existing().open() })
+	for i := range c.nodes {
+		c.await(i, ready)
+	}
+	c.replaceDisk(2, new(volume).open)
+	assert.Equal(t, 1000, rowsAt(c, 2))
+}
+
+// Import sees no Durable, so the new log begins at op 1. The snapshot still has an old index.
+func TestIndexThatImportHasNotSeenIsRefusedAtEachStart(t *testing.T) {
+	t.Parallel()
+	file, source := filepath.Join(t.TempDir(), "backup"), &volume{ledger: ledger{Index: 50_000_000}}
+	require.NoError(t, replicate.Import(struct{ replicate.Machine }{source.open()}, file))
+	config, files := restored[onDisk](t, 1, file).configs[0], &volume{}
+	for range 2 {
+		_, err := replicate.Open(config, files.open)
+		require.ErrorContains(t, err, "pass the database to Import as a Durable")
+	}
 }

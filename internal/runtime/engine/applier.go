@@ -3,6 +3,7 @@ package engine
 import (
 	"bytes"
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -83,6 +84,14 @@ type Applier struct {
 	index uint64
 	// indexChecked is set once the machine has reported the right index after several commands.
 	indexChecked bool
+	// origin describes the state before the first command.
+	origin origin
+	// files are those of the data directory, from the first Load on.
+	files statefile.Store
+	// alive ends when the applier must begin no further write.
+	alive context.Context
+	// retries, if it is set, waits after a failed snapshot and reports whether to take another.
+	retries func(error) bool
 
 	// table decides which requests are commands. It runs ahead of the host's table, and has no
 	// results. It passes the commands to collector.
@@ -106,6 +115,7 @@ type Applier struct {
 func NewApplier(newMachine func() (*Machine, error), log *slog.Logger) *Applier {
 	return &Applier{
 		newMachine: newMachine, log: log, header: statefile.Header{BlockBytes: vsr.ChunkBytes},
+		alive: context.Background(),
 	}
 }
 
@@ -188,10 +198,10 @@ func (a *Applier) retire() error {
 // Load continues from a checkpoint, which has op 0 for an empty log. It restores the checkpoint's
 // state file, unless a machine on disk has come as far.
 //
-// Errors: [ErrBehind]; statefile.ErrCorrupt; those of the disk and of the machine.
+// Errors: [ErrBehind]; [ErrDiverged]; statefile.ErrCorrupt; those of the disk and of the machine.
 func (a *Applier) Load(s *checkpoint.Snapshot, files statefile.Store) error {
 	a.table = statemachine.NewSessions(&a.collector, sessionsConfig())
-	a.last, a.timestamp = s.Prepare, s.Timestamp
+	a.last, a.timestamp, a.files = s.Prepare, s.Timestamp, files
 	var manifest statefile.Manifest
 	if s.Prepare.Op > 0 {
 		var err error
@@ -207,7 +217,13 @@ func (a *Applier) Load(s *checkpoint.Snapshot, files statefile.Store) error {
 			return err
 		}
 	}
-	if err := a.open(); err != nil || s.Prepare.Op == 0 || a.has(&manifest) {
+	if err := a.open(); err != nil || s.Prepare.Op == 0 {
+		return err
+	}
+	if a.machine.Durable() {
+		a.origin.cluster = manifest.First
+	}
+	if has, err := a.has(&manifest); has || err != nil {
 		return err
 	}
 	if manifest.Omitted {
@@ -220,11 +236,18 @@ func (a *Applier) Load(s *checkpoint.Snapshot, files statefile.Store) error {
 // has reports whether the machine has all commands of a checkpoint. A machine gets its commands in
 // the order of their indexes, so one with index 900 has all of a checkpoint that ends at index 700.
 // If a state file names no index, only a command of a later op shows that.
-func (a *Applier) has(m *statefile.Manifest) bool {
-	if m.Index == 0 && !m.Omitted {
-		return opOf(a.index) > m.Op
+func (a *Applier) has(m *statefile.Manifest) (bool, error) {
+	switch {
+	case !a.machine.Durable():
+		return false, nil
+	case a.index == 0:
+		return a.keepsFirstState(m)
+	case a.origin.unchecked: // No command of this cluster has left that index.
+		return false, nil
+	case m.Index == 0 && !m.Omitted:
+		return opOf(a.index) > m.Op, nil
 	}
-	return a.machine.Durable() && a.index >= m.Index
+	return a.index >= m.Index, nil
 }
 
 // restore replaces the machine's state by that of a state file. A machine on disk must then report
@@ -232,10 +255,7 @@ func (a *Applier) has(m *statefile.Manifest) bool {
 //
 // A corrupt file is reported as such, whatever error it has caused in the user's Restore.
 func (a *Applier) restore(m *statefile.Manifest, from *statefile.Reader) error {
-	a.unused = false
-	err := a.call(&methodRestore, m.Op, func() error {
-		return a.machine.Restore(watchedReader{from, &a.watch})
-	})
+	err := a.restoreFrom(from)
 	if errors.Is(from.Err(), statefile.ErrCorrupt) {
 		return from.Err()
 	}
@@ -243,11 +263,18 @@ func (a *Applier) restore(m *statefile.Manifest, from *statefile.Reader) error {
 		return err
 	}
 	a.index = m.Index
-	if err := a.readIndex(); err != nil || m.Index == 0 || a.index == m.Index {
+	switch err := a.readIndex(); {
+	case err != nil:
 		return err
+	case m.Index == 0 && opOf(a.index) > m.Op:
+		return fmt.Errorf("AppliedIndex is %d after Restore, but the snapshot was taken without an "+
+			"index, so the node would skip commands: pass the database to Import as a Durable, or set "+
+			"its index to 0 first", a.index)
+	case m.Index != 0 && a.index != m.Index:
+		return fmt.Errorf("AppliedIndex is %d after Restore, expected %d: the snapshot must include "+
+			"the index", a.index, m.Index)
 	}
-	return fmt.Errorf("AppliedIndex is %d after Restore, expected %d: the snapshot must include the "+
-		"index", a.index, m.Index)
+	return a.accept()
 }
 
 // request is a command with the caller that waits for its result.
@@ -264,7 +291,12 @@ type request struct {
 }
 
 // collector stands behind the applier's client table, and lists the commands that it lets through.
-type collector struct{ requests []request }
+type collector struct {
+	// requests are those commands.
+	requests []request
+	// firstState is the body of the first operationFirstState before them, or nil.
+	firstState []byte
+}
 
 // Execute implements statemachine.Machine. It copies the commands, because the host keeps the
 // prepare for repair.
@@ -273,6 +305,10 @@ func (c *collector) Execute(p *wire.Prepare) []byte {
 	switch h.Operation { //nolint:exhaustive // Others change the members.
 	case operationApply:
 		c.add(h, p.Body, 0, 0)
+	case operationFirstState:
+		if c.firstState == nil && len(c.requests) == 0 {
+			c.firstState = p.Body
+		}
 	case operationApplyMany:
 		commands := splitParts(p.Body)
 		for place, command := range commands {
@@ -356,6 +392,17 @@ func (a *Applier) Run(
 	}
 	commands := a.collector.requests
 	defer func() { clear(commands); a.collector.requests = commands[:0] }()
+	if body := a.collector.firstState; body != nil {
+		a.collector.firstState = nil
+		if err := a.executeFirstState(body); err != nil {
+			return taken, due, err
+		}
+	}
+	if len(commands) > 0 {
+		if err := a.beginCommands(); err != nil {
+			return taken, due, err
+		}
+	}
 	had := 0
 	for ; had < len(commands) && commands[had].Index <= a.index; had++ {
 		done(&commands[had], nil, false)
@@ -392,7 +439,12 @@ func (a *Applier) manifest() statefile.Manifest {
 
 // identified reports whether a checkpoint can rely on the machine's files, in place of a copy of
 // the state. The next boot cannot tell a restored state without an index from an empty machine.
-func (a *Applier) identified() bool { return a.machine.Durable() && (a.index > 0 || a.unused) }
+// Without a digest, it may not recognize a founder's first state either.
+func (a *Applier) identified() bool {
+	first := a.origin.cluster
+	recognizable := a.unused && (!first.Known() || first.Basis == statefile.BasisDigest)
+	return a.machine.Durable() && (a.index > 0 || recognizable)
+}
 
 // sync makes the state of a machine on disk durable, and returns the manifest of a checkpoint that
 // relies on it.
@@ -416,16 +468,19 @@ func (a *Applier) digest() (sum []byte, err error) {
 	return sum, err
 }
 
+// snapshot calls the machine's Snapshot.
+func (a *Applier) snapshot(w io.Writer) error {
+	return a.call(&methodSnapshot, a.last.Op, func() error {
+		return a.machine.Snapshot(watchedWriter{w, &a.watch})
+	})
+}
+
 // capture returns the function that writes the present state. The caller must call it once. If the
 // state is frozen, the applier may be used meanwhile.
 func (a *Applier) capture() (write func(io.Writer) error, frozen bool, err error) {
 	m, op := a.machine, a.last.Op
 	if m.Freeze == nil {
-		return func(w io.Writer) error {
-			return a.call(&methodSnapshot, op, func() error {
-				return m.Snapshot(watchedWriter{w, &a.watch})
-			})
-		}, false, nil
+		return a.snapshot, false, nil
 	}
 	var thaw func(io.Writer) error
 	err = a.call(&methodFreeze, op, func() error { thaw = m.Freeze(); return nil })

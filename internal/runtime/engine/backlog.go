@@ -49,8 +49,9 @@ func (b *backlog) own() time.Duration { return time.Duration(b.estimate.Load()) 
 // behind reports whether another voter would serve a caller much sooner.
 func (b *backlog) behind() bool { return b.excessive >= behindPatience }
 
-// farAbove reports whether the difference of two backlogs is more than an error of the estimates.
-func farAbove(backlog, other time.Duration) bool { return backlog >= 2*other+backlogMargin }
+// tolerable returns the largest backlog whose difference from another may be an error of the
+// estimates.
+func tolerable(other time.Duration) time.Duration { return 2*other + backlogMargin - backlogStep }
 
 // watchBacklog runs at each tick. The end of a snapshot, a read or a hung call cannot be foreseen,
 // so a job that has taken 5 s is expected to take 5 s more.
@@ -78,7 +79,7 @@ func (e *Engine) watchBacklog() {
 // hasPrompterVoter reports whether a backlog is far above one that another voter has reported.
 func (e *Engine) hasPrompterVoter(own time.Duration) bool {
 	for node := range (e.node.Members().Target().Voters & e.usablePeers()).All {
-		if peer, known := e.conditionOf(node); known && farAbove(own, peer.Backlog) {
+		if peer, known := e.conditionOf(node); known && own > tolerable(peer.Backlog) {
 			return true
 		}
 	}

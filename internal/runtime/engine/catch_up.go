@@ -30,7 +30,7 @@ type catchUp struct {
 // watchCatchUp runs at each tick, and reports whether the peers must hear of a change.
 func (e *Engine) watchCatchUp() (changed bool) {
 	progress, before := e.group.Host().Progress(), e.catchUp.own
-	if progress.Transfer > 0 || progress.Missing >= farBehindOps {
+	if progress.Transfer > 0 || progress.Missing >= farBehindOps || e.needsFirstCheckpoint() {
 		e.catchUp.own = true
 	} else if e.group.Unready() == "" {
 		e.catchUp.own = false

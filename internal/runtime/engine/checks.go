@@ -70,14 +70,25 @@ func (a *Applier) Open(disk storage.Disk) error {
 	files := statefile.Store{Disk: disk, Group: groups.First}
 	claimed, err := files.HasMachine()
 	switch {
-	case err != nil || claimed:
+	case err != nil:
+		return err
+	case claimed:
+		a.origin.unchecked, err = files.Unchecked()
 		return err
 	case a.index > 0:
-		return fmt.Errorf("the machine has applied commands up to index %d, but not with this "+
-			"directory: if other nodes or a backup have that state, remove the machine's files; "+
-			"otherwise start a new cluster from them with Import", a.index)
+		return errForeignIndex(a.index)
+	}
+	a.origin.unchecked = true
+	if err := files.MarkUnchecked(); err != nil {
+		return err
 	}
 	return files.MarkMachine()
+}
+
+func errForeignIndex(index uint64) error {
+	return fmt.Errorf("the machine has applied commands up to index %d, but not with this "+
+		"directory: if other nodes or a backup have that state, remove the machine's files; "+
+		"otherwise start a new cluster from them with Import", index)
 }
 
 // readCheckpoint returns the manifest of a checkpoint, and loads its client table.
@@ -103,7 +114,9 @@ func CheckBackup(s *checkpoint.Snapshot) (statefile.Manifest, error) {
 
 // withRemedy adds to a refusal of a boot what the node's operator can do.
 func withRemedy(err error) error {
+	_, hasRemedy := errors.AsType[firstStateError](err)
 	switch {
+	case hasRemedy:
 	case errors.Is(err, ErrDiverged):
 		return fmt.Errorf("%w; %s", err, divergedRemedy)
 	case errors.Is(err, statefile.ErrCorrupt):

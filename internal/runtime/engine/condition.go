@@ -6,6 +6,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/runtime/statefile"
 )
 
 // Each node tells its peers the condition of its machine, soon after each change and otherwise once
@@ -26,6 +27,10 @@ type condition struct {
 	// Exporting reports that a snapshot for a peer is due or is being written, and that the machine
 	// is not stuck.
 	Exporting bool
+	// InMemory reports that the machine is no Durable, so that it has no first state of its own.
+	InMemory bool
+	// First identifies the state with which the machine began, or is zero.
+	First statefile.FirstState
 }
 
 // conditions belongs to the event loop.
@@ -61,7 +66,10 @@ func (e *Engine) receiveCondition(from wire.ReplicaID, body []byte) {
 
 // sendCondition runs at each tick.
 func (e *Engine) sendCondition() {
-	own := condition{Backlog: e.backlog.own(), Exporting: e.state.exporting && !e.Stuck()}
+	own := condition{
+		Backlog: e.backlog.own(), Exporting: e.state.exporting && !e.Stuck(),
+		InMemory: !e.state.durable.Load(), First: e.founding.own,
+	}
 	self := e.config.Replica
 	age, changed := e.group.Ticks()-e.conditions.at[self], own != e.conditions.last[self]
 	if age >= digestTicks || changed && age >= conditionTicks {

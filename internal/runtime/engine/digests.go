@@ -141,7 +141,7 @@ func (e *Engine) judge(mine digest) {
 		err := fmt.Errorf("%w: its snapshot at op %d is not that of nodes %v; %s", ErrDiverged,
 			mine.Op, differing, divergedRemedy)
 		if mine.Op == 0 {
-			err = errOtherFirstState(differing)
+			err = errOtherFirstState
 		}
 		e.log.Error("this node has diverged, and stops", "op", mine.Op, "reason", e.fail(err))
 	}

@@ -40,6 +40,8 @@ const (
 	operationApply wire.Operation = 128
 	// operationApplyMany is the operation of several commands in one request (combine.go).
 	operationApplyMany wire.Operation = 129
+	// operationFirstState records the identity of the founders' state (first_state.go).
+	operationFirstState wire.Operation = 130
 	// codeReadIndex and codeDigests are the requests that enter no log.
 	codeReadIndex, codeDigests = 1, 2
 )
@@ -100,6 +102,8 @@ type Engine struct {
 	conditions conditions
 	// sender is the peer from which this node fetches a checkpoint.
 	sender sender
+	// founding is this node's part in the choice of the first state.
+	founding founding
 	// leadsUntil is the tick before which a slow primary begins no further handover.
 	leadsUntil uint64
 	// inFlight has a shared holder for each command that is in the line or in a request.
@@ -147,6 +151,7 @@ func New(config Config, storage *replica.Storage, env groups.Environment) *Engin
 	e.state.engine, e.state.files = e, statefile.Store{Disk: env.Disk, Group: groups.First}
 	e.state.applier, e.state.queued = NewApplier(config.Machine, e.log), make(chan struct{}, 1)
 	e.state.applier.pace.now = env.Clock.Now
+	e.state.applier.alive = e.alive
 	e.inFlight.sharedMax = e.state.applier.pace.inFlight
 	e.state.applier.header.BlockBytes = config.BlockBytes
 	e.sessions.freed, e.sessions.byClient = make(chan struct{}, 1), map[wire.ClientID]*session{}
@@ -269,7 +274,7 @@ func (e *Engine) Wait() error {
 }
 
 // gatedNetwork sends nothing after a failure. The host would otherwise reply with the results of a
-// state that has diverged. It also keeps op 1 from a later member (first_state.go).
+// state that has diverged. It also keeps op 1 from a later member (founding.go).
 type gatedNetwork struct {
 	groups.Network
 	engine *Engine
@@ -305,6 +310,11 @@ func (s service) Intercept(c groups.Call) bool {
 // for.
 func (s service) Serve(m *wire.Request) {
 	e := s.engine
+	if e.awaitsFirstState() && m.Operation != wire.OperationRegister &&
+		m.Operation != operationFirstState {
+		e.group.Deliver(e.group.ReplyTo(m, replica.StatusNotAccepted))
+		return
+	}
 	if m.Operation != wire.OperationNonReplicated {
 		e.group.Host().Request(m)
 		return
@@ -323,7 +333,7 @@ func (s service) Admits(m wire.Message) bool {
 	if chunk, is := m.(*wire.CheckpointChunk); is && e.state.durable.Load() {
 		return e.admitsChunk(chunk)
 	}
-	return true
+	return !carriesFirstOp(m) || !e.needsFirstCheckpoint()
 }
 
 // Recipient implements [groups.Filter].
@@ -339,6 +349,7 @@ func (s service) Tick() {
 	s.engine.node.Follow(s.engine.group.Host().ExecutedMembers())
 	s.engine.followLevels()
 	s.engine.compareDigests()
+	s.engine.tickFounding()
 	s.engine.coverFirstState()
 	s.engine.inFlight.reconsider()
 	s.engine.watchBacklog()

@@ -64,7 +64,7 @@ func (e *Engine) requestMove(c *call, successors members.Nodes) wire.View {
 	moved := make(chan wire.View, 1) // The function may still run after Do has failed.
 	move := func() {
 		present := e.backlogOf(e.group.Host().Standing().Primary)
-		moved <- e.move(successors, present+backlogMargin/2)
+		moved <- e.move(successors, tolerable(present))
 	}
 	if e.env.Shard(e.group.ID()).Do(c, move) != nil {
 		return 0

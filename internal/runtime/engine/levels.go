@@ -29,7 +29,8 @@ import (
 // Step 3 is not stored. If all nodes restart and one stays down, commands leave one by one until it
 // returns or is removed.
 //
-// A level above 4 needs only steps 1 and 2, because it adds no operation.
+// A level above 4 needs only steps 1 and 2, because level 5 adds an operation only for new
+// clusters.
 
 const (
 	// combiningLevel is the feature level of operationApplyMany, and of the client table's version 2.

@@ -70,7 +70,7 @@ func (e *Engine) prefersSender(node wire.ReplicaID) bool {
 	}
 	peer, _ := e.conditionOf(node)
 	least := e.backlogOf(e.byBacklog(peers)[0])
-	return peers.Has(node) && (peer.Exporting || !farAbove(peer.Backlog, least))
+	return peers.Has(node) && (peer.Exporting || peer.Backlog <= tolerable(least))
 }
 
 // watchSender runs at each tick, and gives up a sender that is down or does nothing.

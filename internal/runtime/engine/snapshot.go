@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"time"
 
 	"github.com/viewstamp/viewstamp/impl/storage"
 	"github.com/viewstamp/viewstamp/impl/wire"
@@ -33,6 +34,7 @@ func (s *state) Capture(done func(*statefile.Manifest)) {
 			if err == nil && a.identified() {
 				manifest, err = a.sync()
 			}
+			manifest.First = s.recordedFirstState()
 			return err
 		})
 		captured := func(m *statefile.Manifest) {
@@ -68,7 +70,8 @@ func (s *state) Export(of statefile.Header, done func(*statefile.Manifest)) {
 	}
 	s.enqueue(func() {
 		// Only the worker changes the index, so it needs no turn to read it.
-		s.writeFile(s.engine.running, statefile.Manifest{Header: of, Index: s.applier.index}, ended)
+		m := statefile.Manifest{Header: of, Index: s.applier.index, First: s.recordedFirstState()}
+		s.writeFile(s.engine.running, m, ended)
 	})
 }
 
@@ -141,6 +144,19 @@ func (s *state) tolerate(err error) error {
 	}
 	e.counters.snapshotsFailed.Add(1)
 	return nil
+}
+
+// snapshotPause is the time between two attempts at a snapshot that no checkpoint repeats.
+const snapshotPause = time.Second
+
+// retries implements Applier.retries.
+func (s *state) retries(err error) bool {
+	e := s.engine
+	if panicked(err) != nil || s.tolerate(err) != nil {
+		return false
+	}
+	e.env.Clock.Wait(e.running, nil, snapshotPause)
+	return e.running.Err() == nil
 }
 
 // panicked returns the panic that an error reports, or nil.

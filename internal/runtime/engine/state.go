@@ -25,6 +25,9 @@ type state struct {
 	// durable and isolated describe the machine of the boot, for other goroutines than the worker.
 	durable, isolated atomic.Bool
 
+	// undecided is set while the founders have yet to agree on the first state (founding.go).
+	undecided atomic.Bool
+
 	// turns guards the applier.
 	turns   turns
 	applier *Applier
@@ -136,6 +139,7 @@ func (s *state) publishApplied() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.applied = s.applier.last.Op
+	s.undecided.Store(s.applier.origin.cluster.Basis == statefile.BasisUndecided)
 	if s.changed != nil {
 		close(s.changed)
 		s.changed = nil
@@ -195,6 +199,9 @@ func (s *state) Boot(from *checkpoint.Snapshot) error {
 	a := s.applier
 	err := withRemedy(a.Open(s.files.Disk))
 	if err == nil {
+		err = s.bootOrigin(from)
+	}
+	if err == nil {
 		err = s.load(from)
 	}
 	if err == nil {
@@ -203,6 +210,7 @@ func (s *state) Boot(from *checkpoint.Snapshot) error {
 	if err != nil {
 		return s.engine.fail(err)
 	}
+	a.retries = s.retries
 	s.durable.Store(a.machine.Durable())
 	s.isolated.Store(a.machine.Isolated)
 	s.engine.digests.useVersion(s.engine.config.Version, a.machine)
@@ -219,20 +227,24 @@ func (s *state) load(from *checkpoint.Snapshot) error {
 	return withRemedy(err)
 }
 
+// alone is [state.inTurn] for a function that may restore the machine. It also excludes isolated
+// reads and frozen snapshots.
+func (s *state) alone(use func() error) bool {
+	if !s.snapshots.take(s.engine.alive, s.engine.env.Clock, false) {
+		return false
+	}
+	defer s.snapshots.end()
+	if !s.exclude(&s.readers) {
+		return false
+	}
+	defer s.readers.end()
+	return s.inTurn(use)
+}
+
 // Load replaces the state by that of a fetched checkpoint.
 func (s *state) Load(from *checkpoint.Snapshot, done func()) {
-	e := s.engine
 	s.enqueue(func() {
-		if !s.snapshots.take(e.alive, e.env.Clock, false) {
-			return
-		}
-		defer s.snapshots.end()
-		if !s.exclude(&s.readers) {
-			return
-		}
-		loaded := s.inTurn(func() error { return s.load(from) })
-		s.readers.end()
-		if loaded {
+		if s.alone(func() error { return s.load(from) }) {
 			s.finish(func() { s.unexecuted = nil; done() })
 		}
 	})
@@ -243,13 +255,18 @@ func (s *state) Apply(ops []*wire.Prepare, done func(last wire.Op)) {
 	s.enqueue(func() {
 		var applied []appliedOp
 		var announce bool
-		if !s.inTurn(func() (err error) { applied, announce, err = s.run(ops); return err }) {
+		turn, founds := s.inTurn, s.mayFound(ops)
+		if founds {
+			turn = s.alone
+		}
+		if !turn(func() (err error) { applied, announce, err = s.run(ops); return err }) {
 			return
 		}
 		s.finish(func() {
 			s.unexecuted = append(s.unexecuted, applied...)
 			done(applied[len(applied)-1].id.Op)
-			if announce { // A backup may be waiting to apply a command whose result is absent.
+			// A backup may be waiting for the first state, or to apply a command whose result is absent.
+			if announce || founds {
 				s.engine.group.Host().Announce()
 			}
 		})

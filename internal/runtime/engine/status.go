@@ -42,7 +42,8 @@ func (e *Engine) publishStatus() {
 	host := e.group.Host()
 	now, counted := host.Standing(), host.Counters()
 	_, needsRelay := e.node.SoleRelay()
-	serves, applied := e.group.Unready() == "" && !e.Stuck(), e.state.lastApplied()
+	serves := e.group.Unready() == "" && !e.Stuck() && !e.awaitsFirstState()
+	applied := e.state.lastApplied()
 	status := Status{
 		Primary: -1, Ready: serves && !needsRelay && !e.backlog.behind(), View: uint64(now.View),
 		Committed: uint64(max(now.CommitMax, applied)), Applied: uint64(applied),

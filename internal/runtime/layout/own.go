@@ -17,7 +17,7 @@ import (
 
 // ownName matches the names of a node's files in the WAL's folder, and among a group's snapshots
 // and segments. A component that gives a file a new kind of name must add it here.
-var ownName = regexp.MustCompile(`^(machine|new\.tmp|incoming\.tmp|` +
+var ownName = regexp.MustCompile(`^(machine|unchecked|new\.tmp|incoming\.tmp|` +
 	`[0-9][^.]*\.(wal|spare|dropped|snapshot|log|log\.incoming|index|state))$`)
 
 // IsForeign reports whether a path is none that a node uses.

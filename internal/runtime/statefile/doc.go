@@ -15,6 +15,7 @@
 //
 //	OP-DIGEST.state  the state for the checkpoint of op OP (20 decimal digits)
 //	machine          empty; a state machine that keeps its state on disk has used the directory
+//	unchecked        empty; the node has not yet accepted the state that this machine came with
 //	new.tmp          a state file that is being written
 //	incoming.tmp     a state file that is being fetched
 //
@@ -24,14 +25,15 @@
 //
 //	offset  bytes
 //	     0      4  magic "VSSF"
-//	     4      2  version   1, or 2 if the index or the flags are not zero
+//	     4      2  version   3 with a first state; else 2 with an index or flags; else 1
 //	     6      2  zero
 //	     8      8  bytes of a block; the last one may be shorter
 //	    16      8  op
 //	    24      8  bytes of the file
 //	    32      8  bytes of the bodies of all ops up to op
 //	    40      8  position of op in the schedule of snapshots
-//	    48      8  only in version 2: index of the last command in the state
-//	    56      8  only in version 2: flags; 1 means that there is no state file
+//	    48      8  from version 2: index of the last command in the state
+//	    56      8  from version 2: flags; 1 means that there is no state file
+//	    64     48  in version 3: the fields of FirstState, in their order
 //	               checksums of the blocks, 16 bytes each
 package statefile

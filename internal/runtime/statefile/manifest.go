@@ -12,6 +12,8 @@ const (
 	magic = "VSSF"
 	// versionPlain has neither an index nor flags, and is written whenever both are zero.
 	versionPlain, versionIndexed = 1, 2
+	// versionFirst adds the cluster's first state, and needs feature level 5.
+	versionFirst = 3
 	// flagOmitted marks a manifest without a file.
 	flagOmitted = 1
 	sumBytes    = 16
@@ -34,6 +36,8 @@ type Manifest struct {
 	Index uint64
 	// Omitted reports that there is no state file, because the state machine has the state on disk.
 	Omitted bool
+	// First identifies the state with which the cluster began.
+	First FirstState
 
 	sums []byte
 }
@@ -48,7 +52,9 @@ func (m *Manifest) Encode() []byte {
 		more.Flags = flagOmitted
 	}
 	version, parts := uint32(versionIndexed), []any{m.Header, more}
-	if more == (extension{}) {
+	if m.First.Basis != BasisNone {
+		version, parts = versionFirst, append(parts, m.First)
+	} else if more == (extension{}) {
 		version, parts = versionPlain, parts[:1]
 	}
 	b := binary.LittleEndian.AppendUint32([]byte(magic), version)
@@ -71,9 +77,11 @@ func Decode(b []byte) (m Manifest, err error) {
 	case versionPlain:
 		parts = parts[:1]
 	case versionIndexed:
+	case versionFirst:
+		parts = append(parts, &m.First)
 	default:
-		return m, fmt.Errorf("the state file has version %d, expected %d or %d: run a newer release",
-			version, versionPlain, versionIndexed)
+		return m, fmt.Errorf("the state file has version %d, expected %d to %d: run a newer release",
+			version, versionPlain, versionFirst)
 	}
 	m.sums = b[headerAt:]
 	for _, part := range parts {

@@ -46,11 +46,13 @@ func (s Store) remove(name string) error {
 	return nil
 }
 
-func (s Store) recreate(name string) (storage.File, error) {
-	if err := s.remove(name); err != nil {
+func (s Store) recreate(name string) (storage.File, error) { return s.recreateAt(s.path(name)) }
+
+func (s Store) recreateAt(file string) (storage.File, error) {
+	if err := s.Disk.Remove(file); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
 	}
-	return s.Disk.Create(s.path(name))
+	return s.Disk.Create(file)
 }
 
 // publish durably gives a synced temporary file its final name.
@@ -164,8 +166,10 @@ func (s Store) HasMachine() (bool, error) {
 
 // MarkMachine durably records that a state machine which keeps its state on disk uses this
 // directory.
-func (s Store) MarkMachine() error {
-	f, err := s.recreate(nameMachine)
+func (s Store) MarkMachine() error { return s.mark(nameMachine) }
+
+func (s Store) mark(name string) error {
+	f, err := s.recreate(name)
 	if err != nil {
 		return err
 	}

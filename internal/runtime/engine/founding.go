@@ -1,0 +1,243 @@
+package engine
+
+import (
+	"context"
+	"encoding/binary"
+	"slices"
+
+	"github.com/viewstamp/viewstamp/impl/checkpoint"
+	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/runtime/members"
+	"github.com/viewstamp/viewstamp/internal/runtime/statefile"
+	"github.com/viewstamp/viewstamp/internal/util/combine"
+)
+
+// Founders with machines on disk choose their first state before the primary takes a command or a
+// read. Each tells the others the identity of its own state (condition.go). A founder proposes that
+// identity if a majority has the same one. If no majority agrees and there are no digests, the
+// founder with the heaviest snapshot proposes, so that an empty database never replaces a full one.
+// The first proposal in the log counts, and first_state.go says what each node makes of it.
+//
+// A node that was added later, or whose disk was replaced, brings no state of its own. It never
+// gets op 1, and so must fetch a checkpoint. A node takes its first checkpoint as soon as it has a
+// command or such a peer.
+
+const (
+	// firstStateLevel is the feature level of operationFirstState, and of manifests that repeat it.
+	firstStateLevel = 5
+	// foundingPatienceTicks is how long founders that disagree wait for one that has not started. It
+	// could make a majority, or have the only database.
+	foundingPatienceTicks = 300
+)
+
+// founding belongs to the event loop.
+type founding struct {
+	// joins reports that the node was added later, or has booted on a replaced disk.
+	joins bool
+	// busy is set while the identity is being computed or proposed.
+	busy bool
+	// own is the identity of this node's state, or zero.
+	own statefile.FirstState
+	// image is the compressed snapshot that goes with it, or nil.
+	image []byte
+	// disagreedTicks counts the ticks in which a majority has reported, but has not agreed.
+	disagreedTicks int
+}
+
+// bootOrigin tells the applier what kind of node boots, before the first load.
+func (s *state) bootOrigin(from *checkpoint.Snapshot) error {
+	e, a, list := s.engine, s.applier, s.engine.node.Members()
+	self := list.Member(e.config.Replica)
+	e.founding.joins = e.node.Rejoining() || self != nil && addedLater(*self)
+	manifest, _ := statefile.Decode(from.State) // The load reports an error.
+	restored := from.Prepare.Op > 0 && !manifest.Omitted && manifest.First.Basis == statefile.BasisNone
+	a.origin.expendable = e.founding.joins || restored
+	a.origin.version = wire.ChecksumOf([]byte(e.config.Version))
+	switch {
+	case !a.origin.unchecked || from.Prepare.Op > 0:
+	case a.index > 0:
+		return errForeignIndex(a.index)
+	case len(list.Members) > 1: // The only founder needs no agreement.
+		a.origin.cluster.Basis = statefile.BasisUndecided
+	}
+	return nil
+}
+
+// recordedFirstState returns what a checkpoint says about the first state. Only the worker may call
+// it.
+func (s *state) recordedFirstState() statefile.FirstState {
+	if first := s.applier.origin.cluster; first.Known() || s.engine.node.Holds(firstStateLevel) {
+		return first
+	}
+	return statefile.FirstState{}
+}
+
+// mayFound reports whether one of some ops may decide the first state. Only the worker may call it.
+func (s *state) mayFound(ops []*wire.Prepare) (found bool) {
+	if s.applier.index > 0 || s.applier.origin.cluster.Known() {
+		return false
+	}
+	for _, p := range ops {
+		// The client table reports an op that is malformed.
+		_ = wire.EachRequest(p, func(r *wire.Prepare) {
+			found = found || r.Header.Operation == operationFirstState
+		})
+	}
+	return found
+}
+
+// awaitsFirstState reports whether the node must serve no command and no read yet.
+func (e *Engine) awaitsFirstState() bool {
+	return e.state.undecided.Load() && e.node.Holds(firstStateLevel)
+}
+
+// tickFounding takes the next step towards the first state.
+func (e *Engine) tickFounding() {
+	switch f := &e.founding; {
+	case !e.awaitsFirstState():
+		f.image = nil
+	case f.busy || f.joins && e.group.Unready() != "":
+	case !f.own.Known():
+		f.busy = true
+		e.state.enqueue(e.identifyFirstState)
+	default:
+		if first, proposes := e.chooseFirstState(); proposes {
+			f.busy = true
+			body, _ := binary.Append(nil, binary.LittleEndian, first) // Its size is fixed.
+			body = append(body, f.image...)
+			e.config.Go(func() { e.proposeFirstState(body) })
+		}
+	}
+}
+
+// identifyFirstState is a job of the worker. A shutdown ends its snapshot.
+func (e *Engine) identifyFirstState() {
+	s, f := &e.state, &e.founding
+	identify := func() error {
+		if err := s.applier.identify(e.running); e.running.Err() == nil {
+			return err
+		}
+		return nil
+	}
+	if s.undecided.Load() && s.alone(identify) && e.running.Err() == nil {
+		own, image := s.applier.origin.own, s.applier.origin.image
+		s.finish(func() { f.own, f.image, f.busy = own, image, false })
+	}
+}
+
+// votersOnDisk returns the voters, except those whose machines are known to be in memory.
+func (e *Engine) votersOnDisk() (voters members.Nodes) {
+	for node := range e.node.Members().Target().Voters.All {
+		peer, _ := e.conditionOf(node)
+		voters.AddIf(!peer.InMemory, node)
+	}
+	return voters
+}
+
+// chooseFirstState returns the identity that this node should propose, if any.
+func (e *Engine) chooseFirstState() (first statefile.FirstState, proposes bool) {
+	f, voters := &e.founding, e.votersOnDisk()
+	majority := voters.Count()/2 + 1
+	votes := map[wire.Checksum]int{}
+	reported, agreed, heaviest, computing := 0, false, true, false
+	for node := range voters.All {
+		peer, runs := e.conditionOf(node)
+		if !peer.First.Known() {
+			computing = computing || runs && peer.Backlog > 0
+			continue
+		}
+		reported++
+		votes[peer.First.Sum]++
+		agreed = agreed || votes[peer.First.Sum] >= majority
+		heaviest = heaviest && peer.First.Weight <= f.own.Weight
+	}
+	first = f.own
+	if agreed || reported < majority {
+		if first.Basis == statefile.BasisSnapshot {
+			first.Basis = statefile.BasisCommonSnapshot
+		}
+		return first, votes[first.Sum] >= majority
+	}
+	f.disagreedTicks++
+	if first.Basis == statefile.BasisDigest {
+		if f.disagreedTicks == foundingPatienceTicks {
+			e.log.Error("the founders began with different states, so the cluster waits for a majority " +
+				"that agrees; start the other founders, or start from one database with Import and Restore")
+		}
+		return first, false
+	}
+	waited := f.disagreedTicks >= foundingPatienceTicks && !computing
+	return first, heaviest && (reported == voters.Count() || waited)
+}
+
+// proposeFirstState returns when the log has the proposal or another one, or when the node stops.
+func (e *Engine) proposeFirstState(body []byte) {
+	c := e.begin(context.Background())
+	defer c.end()
+	for ; c.Err() == nil && e.state.undecided.Load(); e.pause(c) {
+		if s, _, err := e.request(c, operationFirstState, body, new(combine.Flight)); err == nil {
+			e.sessions.put(s)
+			return
+		}
+	}
+}
+
+// addedLater reports whether a member is no founder of its cluster.
+func addedLater(m members.Member) bool { return m.Since > 0 }
+
+// carriesFirstOp reports whether a message has the body of op 1.
+func carriesFirstOp(m wire.Message) bool {
+	switch m := m.(type) { //nolint:gochecksumtype // No other message has the body of an op.
+	case *wire.Prepare:
+		return m.Header.Op == 1
+	case *wire.RepairPrepare:
+		return m.Prepare.Header.Op == 1
+	}
+	return false
+}
+
+// needsFirstCheckpoint reports whether this node must not build its state from op 1. No peer can
+// have a checkpoint before that op is committed.
+func (e *Engine) needsFirstCheckpoint() bool {
+	return e.founding.joins && e.state.durable.Load() && e.state.lastApplied() == 0 &&
+		(e.node.Members().Founded() || e.group.Host().Standing().CommitMax > 0)
+}
+
+// withholds reports whether a message would let a later member begin without the first state. That
+// member may run an earlier release, which takes op 1.
+func (e *Engine) withholds(to wire.ReplicaID, m wire.Message) bool {
+	if relay, is := m.(*wire.Relay); is {
+		return e.withholds(relay.To, relay.Message)
+	}
+	if !carriesFirstOp(m) || !e.state.durable.Load() {
+		return false
+	}
+	member := e.node.Members().Member(to)
+	return member != nil && addedLater(*member)
+}
+
+// coverFirstState runs at each tick, and begins the first checkpoint when that is due.
+func (e *Engine) coverFirstState() {
+	host := e.group.Host()
+	if !e.state.durable.Load() || host.Checkpoint().Op > 0 {
+		return
+	}
+	wanted := e.keepsLogForPeer() || slices.ContainsFunc(e.node.Members().Members, addedLater)
+	if wanted || e.counters.applied.Load() > 0 {
+		host.Cover()
+	}
+}
+
+// reportFirstState gives the peers the digest of a founder's state before op 1. Founders that all
+// differ thus stop in place of waiting, at any feature level.
+func (s *state) reportFirstState() error {
+	e, a := s.engine, s.applier
+	if !a.machine.Durable() || a.last.Op > 0 || a.index > 0 || e.node.Rejoining() {
+		return nil
+	}
+	sum, err := a.digest()
+	if sum != nil {
+		e.digests.add(digest{0, wire.ChecksumOf(sum)})
+	}
+	return err
+}

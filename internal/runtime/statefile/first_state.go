@@ -1,0 +1,88 @@
+package statefile
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"path"
+	"slices"
+
+	"go.uber.org/multierr"
+
+	"github.com/viewstamp/viewstamp/impl/datadir"
+	"github.com/viewstamp/viewstamp/impl/wire"
+)
+
+// nameUnchecked is the marker of a machine that the node has not accepted yet.
+const nameUnchecked = "unchecked"
+
+// Basis says what the identity of a first state was computed from. Logs and manifests store it.
+type Basis uint64
+
+const (
+	// BasisNone is for a cluster that has recorded no first state, and never will.
+	BasisNone Basis = iota
+	// BasisUndecided is for a cluster whose founders have yet to agree.
+	BasisUndecided
+	// BasisDigest is the machine's own digest.
+	BasisDigest
+	// BasisSnapshot is a snapshot. Another snapshot of the same state may have other bytes.
+	BasisSnapshot
+	// BasisCommonSnapshot is a snapshot for which a majority of the founders wrote the same bytes.
+	BasisCommonSnapshot
+)
+
+// FirstState identifies what a machine on disk holds before its first command.
+type FirstState struct {
+	// Basis says what Sum covers.
+	Basis Basis
+	// Sum is the checksum of the digest or the snapshot.
+	Sum wire.Checksum
+	// Version is the checksum of the application's version, which names their format.
+	Version wire.Checksum
+	// Weight counts the bytes of the snapshot that are not zero. Unlike the size, it tells a database
+	// page with rows from an empty one.
+	Weight int64
+}
+
+// Known reports whether the value identifies a state.
+func (f FirstState) Known() bool { return f.Basis > BasisUndecided }
+
+// Unchecked reports whether [Store.MarkUnchecked] is in effect.
+func (s Store) Unchecked() (bool, error) {
+	names, err := s.Disk.List(datadir.Segments(s.Group))
+	return slices.Contains(names, nameUnchecked), err
+}
+
+// MarkUnchecked durably records that the machine's files are as the user has supplied them.
+func (s Store) MarkUnchecked() error { return s.mark(nameUnchecked) }
+
+// MarkChecked durably ends that.
+func (s Store) MarkChecked() error {
+	if err := s.remove(nameUnchecked); err != nil {
+		return err
+	}
+	return s.Disk.SyncDir(datadir.Segments(s.Group))
+}
+
+// SetAside durably keeps a snapshot of a first state for the operator, and returns the file's name.
+// No node reads or removes that file.
+func (s Store) SetAside(
+	ctx context.Context, first FirstState, snapshot func(io.Writer) error,
+) (name string, err error) {
+	const blockBytes = 1 << 20
+	name = path.Join(datadir.SetAside, fmt.Sprintf("first-state-%016x", first.Sum.Lo))
+	file, err := s.recreateAt(name)
+	if err != nil {
+		return "", err
+	}
+	blocks := Manifest{Header: Header{BlockBytes: blockBytes}}
+	_, err = Split(ctx, blocks, snapshot, func(block []byte, at int64) error {
+		_, err := file.WriteAt(block, at)
+		return err
+	})
+	if err == nil {
+		err = multierr.Combine(file.Sync(), s.Disk.SyncDir(datadir.SetAside))
+	}
+	return name, multierr.Combine(err, file.Close())
+}

@@ -20,6 +20,8 @@ type Bank struct {
 	options
 	// writer has one connection. readers has one for each open query and frozen snapshot.
 	writer, readers *sql.DB
+	// gate keeps those readers from letting the WAL grow without bound.
+	gate readGate
 	// index and digest are those in the file. The digest is the XOR of the hashes of all accounts.
 	index  uint64
 	digest int64
@@ -62,12 +64,20 @@ func balanceOf(ctx context.Context, db querier, account string) (balance int64, 
 
 // Balance returns the balance of an account. Call it in the function of a read.
 func (b *Bank) Balance(ctx context.Context, account string) (int64, error) {
+	if err := b.awaitRead(ctx); err != nil {
+		return 0, err
+	}
+	defer b.endRead()
 	return balanceOf(ctx, b.readers, account)
 }
 
 // Query runs any queries on one consistent state. They cannot write. Call it in the function of a
 // read.
 func (b *Bank) Query(ctx context.Context, queries func(*sql.Tx) error) error {
+	if err := b.awaitRead(ctx); err != nil {
+		return err
+	}
+	defer b.endRead()
 	tx, err := b.readers.BeginTx(ctx, nil)
 	if err != nil {
 		return err
@@ -91,10 +101,12 @@ func (b *Bank) ApplyBatch(commands []replicate.Command) ([][]byte, error) {
 		b.index = c.Index
 	}
 	_, err = tx.Exec(`UPDATE replication SET applied = ?, digest = ?`, int64(b.index), b.digest)
-	if err == nil {
-		err = tx.Commit()
+	if err != nil {
+		return nil, err
 	}
+	err = tx.Commit()
 	b.committed()
+	b.limitWAL()
 	return results, err
 }
 

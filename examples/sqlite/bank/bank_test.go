@@ -5,9 +5,13 @@ import (
 	"database/sql"
 	"fmt"
 	"math"
+	"os"
+	"path/filepath"
 	"testing"
+	"testing/synctest"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"github.com/viewstamp/viewstamp/replicate"
 	"github.com/viewstamp/viewstamp/replicate/replicatetest"
@@ -61,4 +65,62 @@ func TestARefusedCommandChangesOnlyTheIndex(t *testing.T) {
 		require.Equal(t, uint64(i+2), b.index)
 		require.Equal(t, digest, b.StateDigest())
 	}
+}
+
+func TestImportRefusesASchemaOnWhichACommandCouldFail(t *testing.T) {
+	t.Parallel()
+	const plain = accountsTable + "; "
+	for _, each := range []struct{ schema, refusal string }{
+		{plain + `CREATE INDEX rich ON accounts (balance); CREATE TABLE other (x)`, ""},
+		{`"Accounts"(name text not null primary key, balance integer default 0) STRICT`, ""},
+		{`other (x)`, "no accounts"},
+		{`accounts (id INTEGER PRIMARY KEY, name TEXT, balance INTEGER)`, "id INTEGER"},
+		{`accounts (name TEXT PRIMARY KEY, balance INTEGER CHECK (balance < 9))`, "CHECK"},
+		{`accounts (name TEXT PRIMARY KEY COLLATE NOCASE, balance INTEGER)`, "NOCASE"},
+		{plain + `CREATE UNIQUE INDEX one ON accounts (balance)`, `index "one"`},
+		{plain + `CREATE INDEX parsed ON accounts (json(name))`, `index "parsed"`},
+		{plain + `CREATE TRIGGER audit AFTER INSERT ON accounts BEGIN SELECT 1; END`, "trigger"},
+		{plain + `INSERT INTO accounts VALUES ('a', 1.5)`, "another type"},
+		{plain + `CREATE TABLE Replication (x)`, "drop it"},
+	} {
+		file := filepath.Join(t.TempDir(), "old.db")
+		db := pool(file, "_pragma=synchronous(OFF)")
+		_, err := db.Exec(`CREATE TABLE ` + each.schema)
+		require.NoError(t, err)
+		require.NoError(t, db.Close())
+		if err := Import(file, file+".backup"); each.refusal == "" {
+			require.NoError(t, err)
+		} else {
+			require.ErrorContains(t, err, each.refusal)
+		}
+	}
+}
+
+// Each query ends only after the next one has begun, unless that one is made to wait.
+func TestOverlappingQueriesLetTheWALRestart(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		b, err := openSimulated(t.TempDir())
+		require.NoError(t, err)
+		defer func() { require.NoError(t, b.Close()) }()
+		previous := make(chan struct{})
+		defer func() { close(previous); synctest.Wait() }()
+		for index := range uint64(100) {
+			end := make(chan struct{})
+			go func() {
+				assert.NoError(t, b.Query(t.Context(), func(tx *sql.Tx) error {
+					defer func() { <-end }()
+					return tx.QueryRow(`SELECT applied FROM replication`).Scan(new(int))
+				}))
+			}()
+			synctest.Wait()
+			close(previous)
+			previous = end
+			synctest.Wait()
+			b.Apply(replicate.Command{Data: Add(fmt.Sprintf("%-200000d", index), 1), Index: index + 1})
+			wal, err := os.Stat(b.file + "-wal")
+			require.NoError(t, err)
+			require.Less(t, wal.Size(), int64(drainBytes+walBytes))
+		}
+	})
 }

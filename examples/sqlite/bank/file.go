@@ -60,7 +60,9 @@ func (b *Bank) synchronous() string {
 
 // connect refuses a database that was copied into the directory, because other nodes lack its rows.
 func (b *Bank) connect() error {
-	b.writer, b.readers = pool(b.file, b.synchronous()), pool(b.file, "_pragma=query_only(1)")
+	shrinks := fmt.Sprintf("&_pragma=journal_size_limit(%d)", walBytes)
+	b.writer = pool(b.file, b.synchronous()+shrinks)
+	b.readers = pool(b.file, "_pragma=query_only(1)")
 	b.writer.SetMaxOpenConns(1)
 	err := b.writer.QueryRow(`SELECT applied, digest FROM replication`).Scan(&b.index, &b.digest)
 	if err == nil {
@@ -108,7 +110,8 @@ func (b *Bank) syncFile(name string) error {
 }
 
 func isReplicated(db *sql.DB) (found bool, err error) {
-	err = db.QueryRow(`SELECT count(*) FROM sqlite_schema WHERE name = 'replication'`).Scan(&found)
+	const query = `SELECT count(*) > 0 FROM sqlite_schema WHERE name = 'replication' COLLATE NOCASE`
+	err = db.QueryRow(query).Scan(&found)
 	return found, err
 }
 
@@ -118,7 +121,7 @@ func addTables(db *sql.DB) error {
 	if err != nil || complete {
 		return err
 	}
-	_, err = db.Exec(`CREATE TABLE IF NOT EXISTS accounts (name TEXT PRIMARY KEY, balance INTEGER);
+	_, err = db.Exec(`CREATE TABLE IF NOT EXISTS ` + accountsTable + `;
 		CREATE TABLE replication (applied INTEGER, digest INTEGER, syncs INTEGER)`)
 	if err != nil {
 		return err
@@ -164,7 +167,14 @@ func (b *Bank) Restore(r io.Reader) error {
 func (b *Bank) Snapshot(w io.Writer) error { return b.Freeze()(w) }
 
 // Freeze implements [replicate.Freezer]. A read transaction keeps the present state.
-func (b *Bank) Freeze() func(io.Writer) error { return freeze(b.readers, b.file+".copy") }
+func (b *Bank) Freeze() func(io.Writer) error {
+	b.beginRead()
+	write := freeze(b.readers, b.file+".copy")
+	return func(w io.Writer) error {
+		defer b.endRead()
+		return write(w)
+	}
+}
 
 // freeze begins a read transaction. The function that it returns copies that state by way of a
 // scratch file.
@@ -212,8 +222,9 @@ func copyPages(driver any, to string) error {
 func Import(database, backup string) error {
 	db := pool(database, "mode=ro")
 	defer func() { _ = db.Close() }() // It was only read.
-	if _, err := digestOf(db); err != nil {
-		return fmt.Errorf("%s: %w, expected a table accounts with name and balance", database, err)
+	if err := checkAccounts(db); err != nil {
+		return fmt.Errorf("%s: %w, expected a table %s: move the rows into such a table in a copy",
+			database, err, accountsTable)
 	}
 	// replicate.Import continues after the index of a Durable, but source is none, so the new log
 	// begins at op 1. A table of an earlier cluster would bring a higher index into the restored file.

@@ -1,6 +1,7 @@
 package replicatetest
 
 import (
+	"bytes"
 	"slices"
 	"sync"
 )
@@ -14,7 +15,8 @@ var calling sync.Map
 // CrashPoint tells the simulator that a crash could hit the calling machine now. Let the tests of a
 // [replicate.Durable] call it after each transaction, for example from a hook in the store. The
 // simulator copies the machine's files, and requires that the copy has the state that its index
-// names. That finds an index which is stored in a transaction of its own.
+// names. It also gives the copy the next commands, because a stored digest may be as wrong as the
+// index. That finds an index which is stored in a transaction of its own.
 //
 // If the machine has [replicate.Traits].IsolatedReads, reads may run during CrashPoint, so hold no
 // lock that they need. CrashPoint does nothing outside ApplyBatch, Restore and Sync of a simulated
@@ -38,11 +40,27 @@ type crashImage struct {
 	// name describes the copy in a failure.
 	name  string
 	files files
+	// logged is the length of the reference's log at the crash.
+	logged int
+}
+
+// followingCommands is how many commands a crashed copy gets. They may repeat or read what the
+// crash has left wrong.
+const followingCommands = 8
+
+// oddCrash is a crashed copy whose digest is right, and whose snapshot is not that of the reference.
+type oddCrash struct {
+	// name describes the copy in a failure.
+	name string
+	// commands is how many commands its index stands for.
+	commands int
+	// image is its snapshot.
+	image []byte
 }
 
 // guardDisk is [machine.guard] for a method that may have crash points.
 func (m *machine) guardDisk(method string, call func() error) {
-	if m.directory != "" {
+	if m.directory != "" && !m.crashed {
 		goroutine := currentGoroutine()
 		calling.Store(goroutine, &diskCall{m, method, m.sim.random.Chance(1, 16)})
 		defer calling.Delete(goroutine)
@@ -56,22 +74,54 @@ func (c *diskCall) crashPoint() {
 	m, s := c.machine, c.machine.sim
 	if c.sampled && !s.failed() {
 		name := m.name + " after a crash within " + c.method
-		s.crashImages = append(s.crashImages, crashImage{name, s.readFiles(m.directory)})
+		image := crashImage{name, s.readFiles(m.directory), len(s.reference.log)}
+		s.crashImages = append(s.crashImages, image)
 	}
 	if m.pause != nil {
 		m.pause()
 	}
 }
 
-// checkCrashImages runs between ticks, when the reference has the commands of all images.
-func (s *simulation) checkCrashImages() {
-	images := s.crashImages
-	s.crashImages = nil
-	for _, image := range images {
+// checkCrashImages runs between ticks. It checks the images after which the log has grown by some
+// commands.
+func (s *simulation) checkCrashImages(grown int) {
+	for len(s.crashImages) > 0 && s.crashImages[0].logged+grown <= len(s.reference.log) {
+		image := s.crashImages[0]
+		s.crashImages = slices.Delete(s.crashImages, 0, 1)
 		m := s.openMachine(image.name, image.files)
 		m.checkReopened(0)
+		m.noteOddSnapshot()
+		m.checkFollowing()
 		m.close()
 		s.counts.crashPoints++
+	}
+}
+
+// noteOddSnapshot keeps a difference that a digest hides, for [reference.findLostState].
+func (m *machine) noteOddSnapshot() {
+	s := m.sim
+	if s.oddCrash != nil || m.user.StateDigest == nil {
+		return
+	}
+	if image := m.image(); !bytes.Equal(image, s.reference.imageAfter(m.applied)) {
+		s.oddCrash = &oddCrash{m.name, m.applied, image}
+	}
+}
+
+// checkFollowing requires that a crashed copy goes on like the reference.
+func (m *machine) checkFollowing() {
+	s, log := m.sim, m.sim.reference.log
+	m.crashed = true
+	for _, want := range log[m.applied:min(m.applied+followingCommands, len(log))] {
+		got := outcome{m.apply(), m.snapshot()}
+		if !s.differs(got, want.outcome) {
+			continue
+		}
+		found := m.diagnose()
+		if found == causeOutside {
+			found = causeReopen
+		}
+		m.report(found, m.applied, got, want.outcome)
 	}
 }
 

@@ -66,6 +66,8 @@ var (
 	}
 )
 
+const remedyLayout = " If only the layout of the snapshots differs, implement replicate.Digester."
+
 // experiments is how often diagnose repeats a step that may be random. A loop over a map with two
 // keys has its rarer order one time in eight.
 const experiments = 128
@@ -137,7 +139,7 @@ func (m *machine) report(found cause, commands int, got, want outcome) {
 	at, width := *m, max(len(m.name), len(m.sim.reference.machine.name))
 	at.applied = commands
 	if what == "snapshot" && m.user.Durable() {
-		found.remedy += " If only the layout of the snapshots differs, implement replicate.Digester."
+		found.remedy += remedyLayout
 	}
 	m.sim.fail("%s\n%s  %s of %-*s  %s\n  %s of %-*s  %s\n%s", found.what, at.describe(),
 		what, width+1, m.sim.reference.machine.name+":", quoteFrom(theirs, from),

@@ -30,6 +30,7 @@ func Seed[M replicate.Machine](t *testing.T, test Test[M], seed uint64, controls
 	if controls.LostDiskIsNew { // The validator would forestall the check that is under test.
 		app.validates = controls.Validated
 	}
+	app.foundsOnSnapshots = true
 	if controls.Impatient {
 		app.patienceTicks = faultTicks
 	}

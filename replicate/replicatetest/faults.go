@@ -88,9 +88,10 @@ func (b *boot) stand(ticks int) {
 	}
 }
 
-// delayCommand makes some commands slow.
-func (b *boot) delayCommand() {
+// delayCommands is the time of a call that applies commands. Some such calls are slow.
+func (b *boot) delayCommands(commands int) {
 	s := b.sim
+	b.stand(commands * b.commandTicks)
 	if s.random.Chance(s.faults.slowPercent, 100) {
 		b.stand(s.random.Skewed(16))
 	}
@@ -100,9 +101,9 @@ func (b *boot) delayCommand() {
 // delayState is the time of a call that handles the whole state.
 func (b *boot) delayState() { b.stand(b.sim.random.Skewed(16)) }
 
-// failsSnapshot reports whether the writer of a snapshot fails.
+// failsSnapshot reports whether the writer of a snapshot fails. A boot cannot try again.
 func (b *boot) failsSnapshot() bool {
-	fails := !b.sim.Healed() && b.sim.random.Chance(1, 16)
+	fails := b.lifetime != nil && !b.sim.Healed() && b.sim.random.Chance(1, 16)
 	if fails {
 		b.sim.counts.failedCalls++
 	}

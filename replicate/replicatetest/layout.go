@@ -4,7 +4,8 @@ import "bytes"
 
 // The snapshot of a Durable may be a copy of its file. Equal states then give different bytes,
 // because the file also counts its transactions and has free pages. Without a digest, the simulator
-// compares the bytes until experiments show that they depend on more than the state.
+// compares the bytes until experiments show that they depend on more than the state. Lost rows look
+// the same at first, so the end of the run examines that excuse (lost_state.go).
 
 // differs reports whether two outcomes show a mistake. It reports false after a failure.
 func (s *simulation) differs(got, want outcome) bool {
@@ -16,7 +17,7 @@ func (s *simulation) differs(got, want outcome) bool {
 		return true
 	}
 	if !s.hasLayout && s.reference.showsLayout() {
-		s.hasLayout = true
+		s.hasLayout, s.layoutAt = true, len(s.reference.log)
 		s.counts.uncompared++
 	}
 	return !s.hasLayout

@@ -153,6 +153,8 @@ type machine struct {
 	directory string
 	// batched reports that the machine has applied several commands in one call.
 	batched bool
+	// crashed reports that the machine is the copy of a crash point, and has none of its own.
+	crashed bool
 	// changing reports that ApplyBatch, Restore or Sync is running.
 	changing bool
 	// pause, if it is set, lets the node's reads run at a crash point.

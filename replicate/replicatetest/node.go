@@ -35,6 +35,9 @@ type node struct {
 	// boot is the latest one, which may be over.
 	boot         *boot
 	machineFiles machineFiles
+	// commandTicks and snapshotTicks are what each command and each snapshot take at least. Only this
+	// package's test of availability sets them.
+	commandTicks, snapshotTicks int
 }
 
 // boot is one incarnation of a node. It is the engine's network.
@@ -118,7 +121,7 @@ func (b *boot) open() (err error) {
 		Machine:    b.newMachine,
 		Host:       s.validator.observing(b.ID, replica.Config{Seed: s.random.Uint64(), Gather: true}),
 		BlockBytes: s.blockBytes, SnapshotSpacing: s.snapshotSpacing, Close: b.close,
-		Go: s.spawn, Combining: s.combining(),
+		Go: s.spawn, Combining: s.sharing,
 		OnCall: func(c engine.Call) func([]byte, error) { return s.calls.begin(b, c) },
 	}, b.storage, groups.Environment{
 		Clock: s, Network: b, Disk: b.Disk,

@@ -47,9 +47,22 @@ func (b *boot) newMachine() (*engine.Machine, error) {
 			b.sim.counts.reopened++
 		}
 		adapted.ApplyBatch, adapted.Sync = m.executeBatch, m.sync
+		adapted.StateDigest = m.digest
 		adapted.AppliedIndex = func() (uint64, error) { return m.index(), nil }
 	}
 	return adapted, nil
+}
+
+// digest is the StateDigest of a machine on disk. The simulator has itself compared the states with
+// which the copies begin.
+func (m *replicaMachine) digest() (sum []byte) {
+	if m.user.StateDigest != nil {
+		sum = m.snapshot()
+	}
+	if sum == nil && m.applied == 0 && !m.sim.app.foundsOnSnapshots {
+		return []byte("no command")
+	}
+	return sum
 }
 
 // expect checks a command that follows a number of others against the reference's log.
@@ -90,7 +103,7 @@ func (m *replicaMachine) countOverlaps() {
 }
 
 func (m *replicaMachine) execute(c engine.Command) []byte {
-	m.boot.delayCommand()
+	m.boot.delayCommands(1)
 	m.countOverlaps()
 	if m.expect(m.applied, c); m.sim.failed() {
 		return nil
@@ -100,7 +113,7 @@ func (m *replicaMachine) execute(c engine.Command) []byte {
 
 func (m *replicaMachine) executeBatch(commands []engine.Command) ([][]byte, error) {
 	s, first := m.sim, m.applied
-	m.boot.delayCommand()
+	m.boot.delayCommands(len(commands))
 	m.countOverlaps()
 	for i, c := range commands {
 		m.expect(first+i, c)
@@ -149,6 +162,9 @@ func (m *replicaMachine) write(w io.Writer) error {
 
 // imageOf returns what a function writes. At times it gets a writer that fails, as on a full disk.
 func (m *replicaMachine) imageOf(method string, write func(io.Writer) error) ([]byte, error) {
+	if m.applied > 0 {
+		m.boot.stand(m.boot.snapshotTicks)
+	}
 	var written bytes.Buffer
 	if m.sim.failed() { // The function of Freeze may have a transaction to end.
 		tryTo(func() error { return write(failingWriter{}) })

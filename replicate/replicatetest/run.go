@@ -5,6 +5,7 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"os"
 	"regexp"
 	"strconv"
 	"strings"
@@ -43,7 +44,10 @@ type Test[M replicate.Machine] struct {
 
 // Run tests an application with the seeds from 0 on, and stops at the first failure. Each seed is a
 // subtest. The flag -run 'TestName/seed=N' runs only seed N, also if N is beyond Test.Seeds. With
-// -v, Run logs what it has checked.
+// -v, Run logs what it has checked. The environment variable VIEWSTAMP_SEEDS=FIRST..LAST selects
+// other seeds than Test.Seeds does.
+//
+// If Run finds no mistake but cannot compare the machine's states, the test ends as skipped.
 func Run[M replicate.Machine](t *testing.T, test Test[M]) {
 	t.Helper()
 	app, err := adapt(test)
@@ -51,7 +55,10 @@ func Run[M replicate.Machine](t *testing.T, test Test[M]) {
 		t.Fatalf("replicatetest: %v", err)
 	}
 	var total counts
-	first, count := seedsOf(test.Seeds, flag.Lookup("test.run").Value.String())
+	first, count, err := seedsOf(test.Seeds, flag.Lookup("test.run").Value.String())
+	if err != nil {
+		t.Fatalf("replicatetest: %v", err)
+	}
 	for seed := first; seed-first < count; seed++ {
 		failedBefore := t.Failed()
 		passed := t.Run(fmt.Sprint("seed=", seed), func(sub *testing.T) {
@@ -80,6 +87,11 @@ func Run[M replicate.Machine](t *testing.T, test Test[M]) {
 		t.Fatalf("replicatetest: %v", err)
 	}
 	t.Log(total.summary(app.model != nil))
+	if total.undecided() {
+		// Without -v, go test shows neither a log nor a skip. The caller may have checks of its own.
+		fmt.Fprintf(os.Stderr, "replicatetest: %s is %s\n", t.Name(), undecidedNote)
+		t.Cleanup(t.SkipNow)
+	}
 }
 
 // application is a [Test] without its type parameter.
@@ -95,6 +107,9 @@ type application struct {
 	// The negative controls of this package set these. The first formats a lost disk as a new one, and
 	// the second requires of ReadLocal what holds only for Read.
 	lostDiskIsNew, localIsOrdered bool
+	// foundsOnSnapshots lets the founders of a machine without a digest compare their snapshots. The
+	// small simulated log cannot carry the snapshot of every user's machine.
+	foundsOnSnapshots bool
 	// validates is set unless a negative control tests a check that the validator would forestall.
 	validates bool
 	// patienceTicks bounds each phase after the faults. A negative control shortens it.
@@ -140,17 +155,34 @@ func adaptMachine(m replicate.Machine) *engine.Machine {
 
 var namedSeed = regexp.MustCompile(`/\^?seed=(\d+)\$?$`)
 
+// seedsVariable is the environment variable that has a range of seeds.
+const seedsVariable = "VIEWSTAMP_SEEDS"
+
 // seedsOf returns the seeds to run, given Test.Seeds and the flag -run.
-func seedsOf(seeds int, pattern string) (first, count uint64) {
+func seedsOf(seeds int, pattern string) (first, count uint64, err error) {
 	if match := namedSeed.FindStringSubmatch(pattern); match != nil {
 		if seed, err := strconv.ParseUint(match[1], 10, 64); err == nil {
-			return seed, 1
+			return seed, 1, nil
 		}
 	}
-	if testing.Short() {
-		return 0, uint64(cmp.Or(seeds, shortSeeds))
+	if text := os.Getenv(seedsVariable); text != "" {
+		return parseSeeds(text)
 	}
-	return 0, uint64(cmp.Or(seeds, defaultSeeds))
+	if testing.Short() {
+		return 0, uint64(cmp.Or(seeds, shortSeeds)), nil
+	}
+	return 0, uint64(cmp.Or(seeds, defaultSeeds)), nil
+}
+
+// parseSeeds reads a range that includes both of its ends.
+func parseSeeds(text string) (first, count uint64, err error) {
+	from, to, _ := strings.Cut(text, "..")
+	first, badFirst := strconv.ParseUint(from, 10, 63)
+	last, badLast := strconv.ParseUint(to, 10, 63)
+	if badFirst != nil || badLast != nil || last < first {
+		return 0, 0, fmt.Errorf("%s is %q, expected FIRST..LAST, such as 100..199", seedsVariable, text)
+	}
+	return first, last - first + 1, nil
 }
 
 // patternOf returns the value of -run that selects only one test, quoted for a shell.
@@ -248,6 +280,14 @@ func (c *counts) vacuous(hasModel bool) error {
 	return nil
 }
 
+const undecidedNote = "undecided: no mistake was found, but the states could not be compared, so " +
+	"the machine may lose data; implement replicate.Digester"
+
+// undecided reports whether lost rows could have gone unnoticed in a whole run.
+func (c *counts) undecided() bool {
+	return c.uncompared > 0 || c.commands > 0 && c.undigested == c.commands
+}
+
 func (c *counts) summary(hasModel bool) string {
 	text := fmt.Sprintf("seeds passed: %d; %d commands, %d reads, %d unknown outcomes\n"+
 		"faults: %d crashes (%d with power loss), %d lost disks, %d partitions, %d pauses, "+
@@ -255,6 +295,9 @@ func (c *counts) summary(hasModel bool) string {
 		"recoveries: %d views, %d restored snapshots (%d fetched from a peer)\n",
 		c.seeds, c.commands, c.reads, c.unknown, c.crashes, c.powerLosses, c.lostDisks, c.partitions,
 		c.pauses, c.epochs, c.stuck, c.failedCalls, c.views, c.restores, c.transfers)
+	if c.undecided() {
+		text = undecidedNote + "\n" + text
+	}
 	if c.validated > 0 {
 		text += fmt.Sprintf("protocol: %d steps validated against the specification\n", c.validated)
 	}

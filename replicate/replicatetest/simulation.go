@@ -14,6 +14,7 @@ import (
 	"github.com/viewstamp/viewstamp/internal/runtime/engine"
 	"github.com/viewstamp/viewstamp/internal/sim/testbed"
 	"github.com/viewstamp/viewstamp/internal/sim/virtual"
+	"github.com/viewstamp/viewstamp/internal/util/combine"
 )
 
 const (
@@ -48,6 +49,8 @@ type simulation struct {
 	snapshotSpacing, blockBytes int64
 	// crowded makes the clients use the same node, and the nodes combine as few as two commands.
 	crowded bool
+	// sharing has the limits of each node's shared requests. Zero means those of a real node.
+	sharing combine.Limits
 
 	// directory has the files of all machines, or is empty if there are none.
 	directory string
@@ -58,6 +61,10 @@ type simulation struct {
 	crashImages []crashImage
 	// hasLayout reports that the snapshots of equal states differ, and are not compared (layout.go).
 	hasLayout bool
+	// layoutAt is the length of the log when that was found.
+	layoutAt int
+	// oddCrash is the first crash that has left the right digest with another snapshot, or nil.
+	oddCrash *oddCrash
 
 	reference reference
 	calls     calls
@@ -84,6 +91,7 @@ func newSimulation(t *testing.T, app *application, seed uint64, total *counts) *
 		began: time.Now(), //nolint:forbidigo // It is simulated.
 	}
 	s.crowded = isCrowded(seed)
+	s.sharing = s.combining()
 	s.ticked, s.reference.sim, s.calls.sim, s.validator.sim = s.began, s, s, s
 	s.buildCluster()
 	s.buildNodes()
@@ -103,22 +111,32 @@ func (s *simulation) run() {
 		s.app.setup()
 	}
 	defer s.recoverDefect()
-	s.reference.start()
-	s.validator.start(len(s.computers))
-	s.nodes = slices.Clone(s.computers)
-	for _, n := range s.nodes {
-		n.format()
-		n.Restart()
-	}
-	for id := range clientCount {
-		c := &client{sim: s, id: id}
-		s.clients = append(s.clients, c)
-		c.start(s.app.operation(c))
-	}
+	s.start((*node).format, clientCount)
 	for s.schedule.Now < faultTicks && !s.failed() {
 		s.injectFaults()
 		s.step()
 	}
+	s.finish()
+}
+
+// start boots the first nodes on the disks that install gives them, and starts some clients.
+func (s *simulation) start(install func(*node), clients int) {
+	s.reference.start()
+	s.validator.start(len(s.computers))
+	s.nodes = slices.Clone(s.computers)
+	for _, n := range s.nodes {
+		install(n)
+		n.Restart()
+	}
+	for id := range clients {
+		c := &client{sim: s, id: id}
+		s.clients = append(s.clients, c)
+		c.start(s.app.operation(c))
+	}
+}
+
+// finish ends the faults, and makes the checks that need the whole run.
+func (s *simulation) finish() {
 	s.heal()
 	if !s.await(s.allReady) {
 		s.failDefect("the cluster has not recovered since the faults ended\n%s", s.describeNodes())
@@ -130,6 +148,8 @@ func (s *simulation) run() {
 		s.calls.settle()
 		s.end() // The timers of an open store would otherwise fire for a whole year.
 		s.ended = false
+		s.checkCrashImages(0)
+		s.reference.findLostState()
 		s.reference.replayLater()
 		s.reference.replayInAnotherZone()
 	}
@@ -169,7 +189,7 @@ func (s *simulation) readEverywhere() {
 		return
 	}
 	s.draining = false
-	c := &client{sim: s, id: clientCount}
+	c := &client{sim: s, id: len(s.clients)}
 	c.start(func() {
 		for _, n := range s.nodes {
 			for n.boot.engine.Read(context.Background(), true, func(any) {}) != nil {
@@ -205,7 +225,7 @@ func (s *simulation) step() {
 		}
 		busy = s.tasks.Wake(s.schedule.Now)
 	}
-	s.checkCrashImages()
+	s.checkCrashImages(followingCommands)
 }
 
 // end unwinds the coroutines of clients, nodes and snapshots.

@@ -100,6 +100,11 @@ func write(directory string, id groups.Identity, fill Fill) (err error) {
 		return err
 	}
 	defer multierr.AppendInvoke(&err, multierr.Close(disk))
+	return WriteDisk(disk, id, fill)
+}
+
+// WriteDisk is [Restore] for one empty disk.
+func WriteDisk(disk storage.Disk, id groups.Identity, fill Fill) error {
 	identity := id.State()
 	store, err := superblock.Format(disk, datadir.Superblock, identity.Cluster, datadir.Log)
 	if err != nil {

@@ -1,0 +1,185 @@
+package replicatetest_test
+
+import (
+	"encoding/json"
+	"fmt"
+	"io"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+
+	"github.com/viewstamp/viewstamp/replicate"
+	"github.com/viewstamp/viewstamp/replicate/replicatetest"
+)
+
+// tally is a machine on disk whose commands have no results, so only its state can show a mistake.
+// "+k" counts the key k, and "-k" removes it.
+type tally struct {
+	// Counts is the state.
+	Counts map[string]int
+	// Index is that of the last command.
+	Index uint64
+	// Digest is stored with the index, and depends only on the commands.
+	Digest uint64
+	// Layout is no part of the state.
+	Layout string
+	// file has the exported fields.
+	file string
+	// traits names the machine's mistakes and its kind of layout.
+	traits string
+}
+
+func (m *tally) is(trait string) bool { return strings.Contains(m.traits, trait) }
+
+// note adds to the layout if the machine has a trait.
+func (m *tally) note(trait, text string) {
+	if m.is(trait) {
+		m.Layout += text
+	}
+}
+
+func (m *tally) ApplyBatch(batch []replicate.Command) ([][]byte, error) {
+	for i, c := range batch {
+		switch key := string(c.Data[1:]); {
+		case m.is("batch ends early") && i > 0, m.is("batch skips one") && i == 1:
+		case c.Data[0] == '+':
+			m.Counts[key]++
+		case m.Counts[key] > 0:
+			delete(m.Counts, key)
+			m.note("free pages", "f")
+		}
+		m.note("journal", string(c.Data))
+	}
+	if m.is("two transactions") {
+		if err := m.Sync(); err != nil {
+			return nil, err
+		}
+	}
+	m.note("counts transactions", "t")
+	if m.Index = batch[len(batch)-1].Index; m.is("digest") {
+		m.Digest += uint64(len(batch))
+	}
+	return make([][]byte, len(batch)), nil
+}
+
+func (m *tally) Restore(r io.Reader) error {
+	clear(m.Counts)
+	err := json.NewDecoder(r).Decode(m)
+	switch {
+	case m.is("restore loses all"):
+		clear(m.Counts)
+	case m.is("restore loses one") && len(m.Counts) > 0:
+		delete(m.Counts, slices.Sorted(maps.Keys(m.Counts))[0])
+	case m.is("free pages"), m.is("journal"):
+		m.Layout = ""
+	}
+	m.note("counts restores", "r")
+	return err
+}
+
+func (m *tally) Sync() error {
+	stored := *m
+	if m.is("file loses all") {
+		stored.Counts = map[string]int{}
+	}
+	text, _ := json.Marshal(stored)
+	defer replicatetest.CrashPoint()
+	return os.WriteFile(m.file, text, 0o600)
+}
+
+func (*tally) Apply(replicate.Command) []byte  { panic("the node calls ApplyBatch") }
+func (m *tally) Snapshot(w io.Writer) error    { return json.NewEncoder(w).Encode(m) }
+func (m *tally) AppliedIndex() (uint64, error) { return m.Index, nil }
+func (*tally) Close() error                    { return nil }
+
+type digestedTally struct{ *tally }
+
+func (m digestedTally) StateDigest() []byte { return fmt.Append(nil, m.Digest) }
+
+func tallyTest(traits string) replicatetest.Test[replicate.Durable] {
+	return replicatetest.Test[replicate.Durable]{
+		Seeds: 1,
+		Open: func(directory string) (_ replicate.Durable, err error) {
+			m := &tally{Counts: map[string]int{}, file: filepath.Join(directory, "state"), traits: traits}
+			if text, unread := os.ReadFile(m.file); unread == nil {
+				err = json.Unmarshal(text, m)
+			}
+			if m.is("digest") {
+				return digestedTally{m}, err
+			}
+			return m, err
+		},
+		Client: func(c *replicatetest.Client[replicate.Durable]) {
+			command := []byte{"++-"[c.Rand.IntN(3)], byte('a' + c.Rand.IntN(8))}
+			_, _ = c.Node().Submit(c.Context(), command)
+		},
+	}
+}
+
+func TestLostStateIsNotExcusedByALayoutOrADigest(t *testing.T) {
+	t.Parallel()
+	const batch, restore, reopen = "one by one", "restored from a snapshot", "AppliedIndex names"
+	for traits, named := range map[string]string{
+		"restore loses all":                      restore,
+		"restore loses one":                      restore,
+		"file loses all":                         reopen,
+		"batch ends early":                       batch,
+		"batch skips one":                        batch,
+		"restore loses all, counts transactions": restore,
+		"batch ends early, counts transactions":  batch,
+		"file loses all, digest":                 reopen,
+		"two transactions, digest":               reopen,
+	} {
+		t.Run(traits, func(t *testing.T) {
+			t.Parallel()
+			if testing.Short() && traits != "restore loses one" {
+				t.Skip("long; it runs without -short")
+			}
+			failure := ""
+			for seed := uint64(0); seed < 3 && failure == ""; seed++ {
+				failure = replicatetest.Seed(t, tallyTest(traits), seed, replicatetest.Controls{}).Failure
+			}
+			assert.Contains(t, failure, named)
+		})
+	}
+}
+
+func TestALayoutIsNoMistake(t *testing.T) {
+	t.Parallel()
+	if testing.Short() {
+		t.Skip("long; it runs without -short")
+	}
+	for _, layout := range []string{
+		"", "counts transactions", "counts restores", "free pages", "journal",
+	} {
+		for seed := range uint64(2) {
+			plain := replicatetest.Seed(t, tallyTest(layout), seed, replicatetest.Controls{})
+			assert.Empty(t, plain.Failure, layout)
+			assert.Equal(t, layout != "", strings.HasPrefix(plain.Summary, "undecided"), layout)
+			digested := replicatetest.Seed(t, tallyTest(layout+", digest"), seed, replicatetest.Controls{})
+			assert.Empty(t, digested.Failure, layout)
+			assert.NotContains(t, digested.Summary, "undecided", layout)
+		}
+	}
+}
+
+func TestATestThatCannotCompareStatesEndsAsSkipped(t *testing.T) {
+	t.Parallel()
+	var inner *testing.T
+	returned := false
+	t.Cleanup(func() {
+		assert.True(t, inner.Skipped())
+		assert.True(t, returned, "the test's own checks after Run still run")
+	})
+	t.Run("user", func(t *testing.T) {
+		t.Parallel()
+		inner = t
+		replicatetest.Run(t, tallyTest("counts restores"))
+		returned = true
+	})
+}

@@ -310,9 +310,11 @@ func (c *collector) Execute(p *wire.Prepare) []byte {
 			c.firstState = p.Body
 		}
 	case operationApplyMany:
-		commands := splitParts(p.Body)
-		for place, command := range commands {
-			c.add(h, command, place, len(commands))
+		rest, shared := p.Body, countParts(p.Body)
+		for place := range shared {
+			var command []byte
+			command, rest = cutPart(rest)
+			c.add(h, command, place, shared)
 		}
 	}
 	return nil

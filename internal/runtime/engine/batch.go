@@ -26,13 +26,16 @@ func (a *Applier) apply(requests []request, done outcome) error {
 
 // applyEach passes commands to a machine in memory, one call for each.
 func (a *Applier) applyEach(requests []request, done outcome) error {
+	a.watch.begin(&methodApply)
+	defer a.watch.begin(nil)
 	for i := range requests {
 		r := &requests[i]
 		var result []byte
-		err := a.call(&methodApply, wire.Op(r.Op), func() error {
+		err := guard(methodApply.name, wire.Op(r.Op), func() error {
 			result = a.machine.Apply(r.Command)
 			return nil
 		})
+		a.watch.steps.Add(1)
 		if err != nil {
 			return err
 		}

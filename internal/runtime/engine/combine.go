@@ -146,16 +146,28 @@ func (e *Engine) distribute(all []*submission, stored [][]byte, in *session, op 
 	})
 }
 
-// splitParts returns the parts of a body, in its memory. Checksums protect each body that gets
-// here, so a malformed one is a defect.
-func splitParts(body []byte) (parts [][]byte) {
-	for len(body) > 0 {
-		size, n := binary.Uvarint(body)
-		if n <= 0 || size > uint64(len(body)-n) {
-			panic("engine: a shared request or its reply ends within a part")
-		}
-		end := n + int(size)
-		parts, body = append(parts, body[n:end]), body[end:]
+// cutPart returns the first part of a body and the rest, in the body's memory. Checksums protect
+// each body that gets here, so a malformed one is a defect.
+func cutPart(body []byte) (part, rest []byte) {
+	size, n := binary.Uvarint(body)
+	if n <= 0 || size > uint64(len(body)-n) {
+		panic("engine: a shared request or its reply ends within a part")
+	}
+	end := n + int(size)
+	return body[n:end], body[end:]
+}
+
+func countParts(body []byte) (count int) {
+	for ; len(body) > 0; count++ {
+		_, body = cutPart(body)
+	}
+	return count
+}
+
+func splitParts(body []byte) [][]byte {
+	parts := make([][]byte, countParts(body))
+	for i := range parts {
+		parts[i], body = cutPart(body)
 	}
 	return parts
 }
@@ -165,7 +177,7 @@ func commandsOf(p *wire.Prepare) (commands int) {
 	// The client table reports an op that is malformed.
 	_ = wire.EachRequest(p, func(r *wire.Prepare) {
 		if r.Header.Operation == operationApplyMany {
-			commands += len(splitParts(r.Body))
+			commands += countParts(r.Body)
 		} else {
 			commands++
 		}

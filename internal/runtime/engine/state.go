@@ -78,16 +78,17 @@ func (s *state) enqueue(job func()) {
 // work is the worker. It ends with the boot.
 func (s *state) work() {
 	e := s.engine
+	var jobs []func()
 	for e.env.Clock.Wait(e.alive, s.queued, 0) {
 		s.mu.Lock()
-		jobs := s.jobs
-		s.jobs = nil
+		jobs, s.jobs = s.jobs, jobs[:0]
 		s.mu.Unlock()
 		s.working.Store(true)
 		for _, job := range jobs {
 			job()
 		}
 		s.working.Store(false)
+		clear(jobs)
 	}
 }
 

@@ -23,6 +23,10 @@ func (systemClock) WithTimeout(
 
 // Wait implements [groups.Clock].
 func (systemClock) Wait(ctx context.Context, signal <-chan struct{}, limit time.Duration) bool {
+	if limit == 0 && ctx.Done() == nil { // A receive costs much less than a select.
+		<-signal
+		return true
+	}
 	if signal != nil && limit > lazy.Grace {
 		grace := time.NewTimer(lazy.Grace)
 		defer grace.Stop()

@@ -11,6 +11,8 @@
 (*  - A cluster may begin with an existing database. No log has its rows, and its index  *)
 (*    is 0, like that of an empty machine. So a later member never replays from op 1, and *)
 (*    a checkpoint with index 0 has a copy of the state, which the node restores.        *)
+(*  - A founder may begin with another database than its cluster. The log and each       *)
+(*    checkpoint identify the first state, and such a founder stops with its rows intact. *)
 (*  - Several commands may share a request, which the client table executes once. The    *)
 (*    machine may store them in separate transactions, so each has an index of its own.  *)
 (*                                                                                       *)
@@ -18,6 +20,8 @@
 (*  - There is one node, and the committed log is given. Each op has one request, whose  *)
 (*    index is the op. The op Retry repeats the request of op 1.                         *)
 (*  - With Existing, op 1 stands for that database, and the node is a later member.      *)
+(*  - With Foreign too, the node is that founder. Its rows count as op 1 applied twice.  *)
+(*    The identity tells the two states apart, as a digest does.                         *)
 (*  - With Shared, 1 and 2 are the indexes of two commands in the first request. The op  *)
 (*    Retry repeats both. No checkpoint lies between them.                               *)
 (*  - The state counts how often each op has been applied. Results are left out.         *)
@@ -32,6 +36,8 @@ CONSTANTS MaxOp,
 Existing == FALSE
 \* Whether two commands share the first request. A cfg may set it to TRUE.
 Shared == FALSE
+\* Whether the node is a founder with another database. A cfg may set it to TRUE.
+Foreign == FALSE
 BugNames ==
     { "replays_applied",       \* R18: a replay passes every command to the machine
       "replay_skips_table",    \* R18: commands that the machine has bypass the client table
@@ -41,9 +47,12 @@ BugNames ==
       "replays_without_first_state", \* R18: a later member begins with the log
       "zero_index_is_empty",   \* R18: a machine with index 0 is taken to have a state with index 0
       "request_has_one_index", \* R18: the commands of a request all have the same index
+      "founder_ignores_identity", \* R18: a founder applies the log to whatever rows it has
+      "founder_is_overwritten",   \* R18: a founder restores a checkpoint over other rows
       "state_is_at_checkpoint" } \* R18: a restored state is taken to end at the checkpoint's op
 ASSUME MaxOp \in Nat /\ Retry \in 2..MaxOp /\ Existing \in BOOLEAN /\ Bugs \subseteq BugNames
 ASSUME Shared \in BOOLEAN /\ (Shared => Retry > 2 /\ ~Existing)
+ASSUME Foreign \in BOOLEAN /\ (Foreign => Existing)
 
 VARIABLES
   phase,       \* "running", "loading" a checkpoint, or "refused" to start.
@@ -73,10 +82,12 @@ IndexAt(o) == LET i == IF o = Retry THEN o - 1 ELSE o IN IF Existing /\ i = 1 TH
 StateAt(i) == [o \in Ops |-> IF o <= i /\ o # Retry THEN 1 ELSE 0]
 \* The state in a checkpoint with an index.
 CopyAt(i) == StateAt(IF Existing /\ i = 0 THEN 1 ELSE i)
+\* What the machine begins with.
+FirstRows == IF Foreign THEN [StateAt(0) EXCEPT ![1] = 2] ELSE StateAt(0)
 
 Init ==
     /\ phase = "running" /\ op = 0 /\ table = {} /\ skip = 0
-    /\ applied = StateAt(0) /\ index = 0 /\ diskApplied = StateAt(0) /\ diskIndex = 0
+    /\ applied = FirstRows /\ index = 0 /\ diskApplied = FirstRows /\ diskIndex = 0
     /\ savedOp = 0 /\ savedTable = {} /\ savedIndex = 0 /\ savedState = FALSE
 
 -----------------------------------------------------------------------------
@@ -89,12 +100,13 @@ Execute ==
         applies == Request(o) \notin table /\ ~inNoLog /\ (~has \/ Bug("replays_applied"))
         stored  == IF Inside(o) /\ Bug("request_has_one_index") THEN o + 1 ELSE o
     IN /\ phase = "running" /\ o <= MaxOp /\ op' = o
-       /\ inNoLog => Bug("replays_without_first_state")
+       /\ inNoLog => Foreign \/ Bug("replays_without_first_state")
+       /\ phase' = IF inNoLog /\ Foreign /\ ~Bug("founder_ignores_identity") THEN "refused" ELSE phase
        /\ table' = IF Inside(o) \/ (has /\ Bug("replay_skips_table")) THEN table
                    ELSE table \cup {Request(o)}
        /\ IF applies THEN applied' = [applied EXCEPT ![o] = @ + 1] /\ index' = stored /\ skip' = o
           ELSE UNCHANGED <<machine, skip>>
-       /\ UNCHANGED <<phase, disk, saved>>
+       /\ UNCHANGED <<disk, saved>>
 
 \* WriteBack: the machine's state becomes durable without a request of the node.
 \* Go: model/internal/durable step.
@@ -134,9 +146,10 @@ Crash ==
 Load ==
     LET unknown == Existing /\ savedState /\ skip = 0 /\ ~Bug("zero_index_is_empty")
         keeps   == (skip >= savedIndex /\ ~unknown) \/ (op = 0 /\ Bug("boot_never_restores"))
+        restores == savedState /\ (~Foreign \/ Bug("founder_is_overwritten"))
     IN /\ phase = "loading" /\ op' = savedOp /\ table' = savedTable
-       /\ phase' = IF keeps \/ savedState THEN "running" ELSE "refused"
-       /\ IF keeps \/ ~savedState THEN UNCHANGED <<machine, skip>>
+       /\ phase' = IF keeps \/ restores THEN "running" ELSE "refused"
+       /\ IF keeps \/ ~restores THEN UNCHANGED <<machine, skip>>
           ELSE /\ applied' = CopyAt(savedIndex) /\ index' = savedIndex
                /\ skip' = IF Bug("state_is_at_checkpoint") THEN savedOp ELSE savedIndex
        /\ UNCHANGED <<disk, saved>>
@@ -153,9 +166,10 @@ Spec == Init /\ [][Next]_vars
 -----------------------------------------------------------------------------
 \* ExactlyOnce, R18: the state has each request up to the node's op, and none twice.
 \* Mutants replays_applied, replay_skips_table, index_stored_apart, boot_never_restores,
-\* replays_without_first_state, zero_index_is_empty and state_is_at_checkpoint break it.
+\* replays_without_first_state, zero_index_is_empty, founder_ignores_identity and
+\* state_is_at_checkpoint break it.
 ExactlyOnce ==
-    phase = "running" => \E i \in 0..MaxOp : i >= op /\ applied = StateAt(i)
+    phase = "running" /\ (Foreign => op > 0) => \E i \in 0..MaxOp : i >= op /\ applied = StateAt(i)
 
 \* OwnIndex, R18: the index on disk tells exactly which commands the disk has, also within a request.
 \* Mutant request_has_one_index breaks it.
@@ -163,5 +177,9 @@ OwnIndex == Shared => diskApplied = StateAt(diskIndex)
 
 \* AlwaysStarts, R18: no crash leaves the machine behind a checkpoint that lacks the state.
 \* Mutant checkpoint_unsynced breaks it.
-AlwaysStarts == phase # "refused"
+AlwaysStarts == phase # "refused" \/ Foreign
+
+\* KeepsForeignRows, R18: a node never changes a database that is not its cluster's first state.
+\* Mutant founder_is_overwritten breaks it.
+KeepsForeignRows == Foreign => applied = FirstRows
 =============================================================================

@@ -89,7 +89,8 @@ func coreReplayConfig(cfg spec.Cfg) (core.ReplayConfig, error) {
 }
 
 func durableConfig(cfg spec.Cfg) (durable.Config, error) {
-	return plainConfig[durable.Config](offByDefault(offByDefault(cfg, "Existing"), "Shared"))
+	cfg = offByDefault(offByDefault(cfg, "Existing"), "Shared")
+	return plainConfig[durable.Config](offByDefault(cfg, "Foreign"))
 }
 
 func hostConfig(cfg spec.Cfg) (host.Config, error) {

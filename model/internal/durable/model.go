@@ -18,7 +18,8 @@ func Bugs() []Bug {
 	return []Bug{
 		"replays_applied", "replay_skips_table", "index_stored_apart", "checkpoint_unsynced",
 		"boot_never_restores", "replays_without_first_state", "zero_index_is_empty",
-		"request_has_one_index", "state_is_at_checkpoint",
+		"request_has_one_index", "founder_ignores_identity", "founder_is_overwritten",
+		"state_is_at_checkpoint",
 	}
 }
 
@@ -29,6 +30,7 @@ type Config struct {
 	MaxOp, Retry int
 	Existing     bool
 	Shared       bool
+	Foreign      bool
 	Bugs         []Bug
 }
 
@@ -36,6 +38,9 @@ type Config struct {
 func (c Config) Validate() error {
 	if c.Shared && (c.Existing || c.Retry <= 2) {
 		return errors.New("the constant Shared of Durable needs Retry above 2, and Existing = FALSE")
+	}
+	if c.Foreign && !c.Existing {
+		return errors.New("the constant Foreign of Durable needs Existing = TRUE")
 	}
 	return scaffold.First("Durable", scaffold.In("MaxOp", c.MaxOp, 2, opsMax),
 		scaffold.In("Retry", c.Retry, 2, c.MaxOp), scaffold.Known(c.Bugs, Bugs()))
@@ -163,6 +168,14 @@ func (c Config) copyAt(index uint8) Machine {
 	return c.machineAt(index)
 }
 
+// firstRows returns what the machine begins with.
+func (c Config) firstRows() (m Machine) {
+	if c.Foreign {
+		m.Applied[1] = 2
+	}
+	return m
+}
+
 // step returns the state after an action, and whether the action is enabled.
 func (c Config) step(s State, a Action) (t State, enabled bool) {
 	t = s
@@ -201,12 +214,15 @@ func (c Config) step(s State, a Action) (t State, enabled bool) {
 
 func (c Config) execute(s State) (t State, enabled bool) {
 	inNoLog := c.Existing && s.Op == 0
-	withheld := inNoLog && !c.has("replays_without_first_state")
+	withheld := inNoLog && !c.Foreign && !c.has("replays_without_first_state")
 	if s.Phase != running || int(s.Op) == c.MaxOp || withheld {
 		return s, false
 	}
 	t = s
 	t.Op++
+	if inNoLog && c.Foreign && !c.has("founder_ignores_identity") {
+		t.Phase = refused
+	}
 	has := t.Op <= s.Skip
 	bypassed := has && c.has("replay_skips_table")
 	if !bypassed && !c.inside(t.Op) {
@@ -228,7 +244,7 @@ func (c Config) load(s State) State {
 	unknown := c.Existing && s.SavedState && s.Skip == 0 && !c.has("zero_index_is_empty")
 	switch {
 	case s.Skip >= s.SavedIndex && !unknown || s.Op == 0 && c.has("boot_never_restores"):
-	case !s.SavedState:
+	case !s.SavedState, c.Foreign && !c.has("founder_is_overwritten"):
 		t.Phase = refused
 	case c.has("state_is_at_checkpoint"):
 		t.Machine, t.Skip = c.copyAt(s.SavedIndex), s.SavedOp
@@ -239,7 +255,8 @@ func (c Config) load(s State) State {
 }
 
 func (c Config) exactlyOnce(s *State) bool {
-	return s.Phase != running || scaffold.ExistsIn(s.Op, uint8(c.MaxOp), func(op uint8) bool {
+	serves := s.Phase == running && (!c.Foreign || s.Op > 0)
+	return !serves || scaffold.ExistsIn(s.Op, uint8(c.MaxOp), func(op uint8) bool {
 		return s.Machine.Applied == c.machineAt(op).Applied
 	})
 }
@@ -253,7 +270,9 @@ func Model(c Config) explore.Model[State, Action] {
 	actions := c.actions()
 	return explore.Model[State, Action]{
 		Name: "Durable", Key: c.appendCanonical, Canonical: c.appendCanonical,
-		Init: func() []State { return []State{{Phase: running}} },
+		Init: func() []State {
+			return []State{{Phase: running, Machine: c.firstRows(), Disk: c.firstRows()}}
+		},
 		Next: func(s State, yield func(Action, State)) {
 			for _, a := range actions {
 				if t, enabled := c.step(s, a); enabled {
@@ -265,7 +284,9 @@ func Model(c Config) explore.Model[State, Action] {
 			scaffold.Holds("ExactlyOnce", "the state lacks a request, or has one twice", c.exactlyOnce),
 			scaffold.Holds("OwnIndex", "the index on disk does not name the state on disk", c.ownIndex),
 			scaffold.Holds("AlwaysStarts", "the machine is behind a checkpoint that lacks the state",
-				func(s *State) bool { return s.Phase != refused }),
+				func(s *State) bool { return s.Phase != refused || c.Foreign }),
+			scaffold.Holds("KeepsForeignRows", "the node has changed a founder's other database",
+				func(s *State) bool { return !c.Foreign || s.Machine.Applied == c.firstRows().Applied }),
 		},
 		Sometimes: []explore.Goal[State]{
 			{Name: "BootsAhead", Reached: func(s State) bool {

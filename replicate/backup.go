@@ -64,6 +64,7 @@ func (n *Node[M]) image(ctx context.Context) imageWriter {
 //
 // Import takes one snapshot, and neither changes nor closes the machine. Nothing else may change it
 // meanwhile. A [Durable] may have index 0, or the index that an earlier cluster has left in it.
+// If the snapshot of any other machine restores such an index, [Open] refuses it.
 //
 // Errors: the file exists, or is in a data directory; those of the machine and of the disk.
 func Import(machine Machine, file string) error {

@@ -33,6 +33,7 @@
 //   - submits_total, submits_not_applied_total, submits_unknown_total: calls of Submit at this
 //     node.
 //   - commands_applied_total: commands that the machine has applied since the start.
+//   - machine_backlog_seconds: how long a new command would wait for this node's machine.
 //   - machine_stuck: 1 while the machine is stuck; alert on it.
 //   - reads_total, reads_failed_total: reads that were served, and that failed.
 //   - snapshots_total, snapshot_bytes: snapshots taken, and the size of the last.
@@ -45,7 +46,7 @@
 //     returned for 1 s; alert on both.
 //
 // A machine is stuck if Apply, or a read that commands wait for, has not returned for 3 s. A call
-// of ApplyBatch has 3 s for each of its commands, and at most a minute. The limit is a minute for
-// the other methods, and starts again at each read or write of a snapshot. The function that
-// Freeze returns has no limit.
+// of ApplyBatch has 3 s too if the node is far behind another. Otherwise it has 3 s for each of its
+// commands, and at most a minute. The limit is a minute for the other methods, and starts again at
+// each read or write of a snapshot. The function that Freeze returns has no limit.
 package replicate

@@ -7,9 +7,9 @@ import (
 
 // Machine is the replicated state. Its methods must not call the [Node].
 //
-// A slow method only makes callers wait. A node whose Apply has not returned for 3 s is not ready,
-// and gives up the primary's role. A failed Snapshot is tried again. Any other error, or a panic,
-// stops the node.
+// A slow method only makes callers wait. A node is not ready, and gives up the primary's role, if
+// its machine is far behind that of another node, or if Apply has not returned for 3 s. A failed
+// Snapshot is tried again. Any other error, or a panic, stops the node.
 //
 // # What runs at the same time
 //
@@ -88,10 +88,13 @@ type Digester interface {
 // transactions, but no part of one.
 //
 // [Open] makes such a machine once. It restores nothing, and applies only the commands above the
-// machine's index. The node takes a snapshot only for a peer or a backup, and compares states only
-// if the machine is a [Digester]. examples/boltkv and examples/sqlite are complete ones.
+// machine's index. After the first command, the node takes a snapshot only for a peer or a backup,
+// and compares states only if the machine is a [Digester]. examples/boltkv and examples/sqlite are
+// complete ones.
 //
-// The nodes that a cluster is formatted with must begin with equal states. To begin with an
+// The nodes that a cluster is formatted with must begin with equal states. They compare their
+// digests, or else their snapshots, as docs/how-to/keep-state-on-disk.md describes. A node that
+// finds another state stops with [ErrDiverged] before it changes the machine. To begin with an
 // existing database, use [Import], or format one node and add the others. An imported state has no
 // index until the first command. Until then each start restores it, and each checkpoint copies it.
 //

@@ -45,7 +45,8 @@ func (n *Node[M]) engine() *engine.Engine { return (*engine.Engine)(n) }
 // slow or failing links, it fails early while other nodes can serve. So does [Node.Read].
 //
 // From feature level 4 on, concurrent small commands share a request. Each keeps its own index and
-// result. If the context ends after a shared request has left, the outcome is unknown.
+// result. If the context ends after a shared request has left, the outcome is unknown. A node keeps
+// about 0.5 s of its machine's work in flight, and further calls wait.
 //
 // Errors: [ErrNotApplied], [ErrUnknown], [ErrResultLost].
 func (n *Node[M]) Submit(ctx context.Context, command []byte) ([]byte, error) {
@@ -75,9 +76,9 @@ type Status struct {
 	// Primary is the primary's [Member].Node, or -1 if this node reaches none. It is a hint and no
 	// lock: two nodes can briefly both take themselves for the primary.
 	Primary int
-	// Ready reports that the node reaches a primary and has caught up, that its machine is not stuck,
-	// and that no broken link makes its quorum depend on one relaying node. The next node may then be
-	// restarted or replaced.
+	// Ready reports that the node reaches a primary and has caught up, that its machine is neither
+	// stuck nor far behind that of another voter, and that no broken link makes its quorum depend on
+	// one relaying node. The next node may then be restarted or replaced.
 	Ready bool
 	// View rises with each change of primary.
 	View uint64
@@ -114,7 +115,8 @@ func (n *Node[M]) Lead(ctx context.Context, work func(context.Context)) error {
 
 // HandOver gives the primary's role to another node, and returns once this node knows that another
 // one has it. The node goes on as a backup, and may become the primary again later. It counts
-// towards the quorum, so two running nodes of three are enough.
+// towards the quorum, so two running nodes of three are enough. The successor is the voter whose
+// machine has the least backlog. HandOver waits while all are far behind.
 //
 // Errors: the context's, if too few nodes run; [ErrStopped]; the node is the only voter; three view
 // changes have not moved the role.

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
-	"flag"
 	"fmt"
 	"io"
 	"os"
@@ -218,7 +217,7 @@ func (d *drill) hang() {
 	hung := d.afterPrimary(0)
 	hung.boot.stuckUntil = d.schedule.Now + 800
 	if d.pass(7 * time.Second); hung.boot.ready() || !hung.boot.engine.Stuck() {
-		d.fail("node %d does not report that its machine hangs", hung.ID)
+		d.fail("node %d does not report that its machine hangs\n%s", hung.ID, d.describeNodes())
 	}
 }
 
@@ -284,8 +283,7 @@ func TestCommandsGoOnWithSlowMachines(t *testing.T) {
 	if testing.Short() {
 		t.Skip("long; it runs without -short")
 	}
-	first, count, err := seedsOf(24, flag.Lookup("test.run").Value.String())
-	require.NoError(t, err)
+	first, count := Seeds(t, 24)
 	for seed := first; seed-first < count; seed++ {
 		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
 			t.Parallel()

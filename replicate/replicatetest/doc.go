@@ -42,9 +42,11 @@
 //     function of a [replicate.Freezer] must write the state as of Freeze.
 //     For a [replicate.Digester], its digest is compared in place of its snapshot. The snapshots
 //     of any other Durable are compared unless they turn out to differ for equal states, as copies
-//     of a file do. With -v the test then says that it has not compared the states.
+//     of a file do. Experiments without faults then try to tell lost data from such a layout. If
+//     they find no loss, the test prints "undecided" and ends as skipped.
 //   - Files. After a crash, a Durable must have the state that its index names, and all that it had
-//     at its last Sync. A batch must have the effect of its commands one by one.
+//     at its last Sync. A copy from a [CrashPoint] must also get the next commands right. A batch
+//     must have the effect of its commands one by one.
 //   - Order. A Read sees every call that returned before it began. Each Submit is applied at most
 //     once, returns the result of that Apply, and is not applied after [replicate.ErrNotApplied].
 //   - Protocol. The specification of the protocol, spec/Core.tla, must allow every step of every
@@ -79,6 +81,9 @@
 // each seed. A test that calls t.Parallel therefore omits this check, and says so with -v. A
 // program that has set time.Local to time.UTC needs no such check. The check misses a zone that the
 // application has saved beforehand, and one that only Restore or a read uses.
+//
+// A digest that the machine stores stays right when rows are lost. The loss of only some rows then
+// shows only through a later result, digest or checked read.
 //
 // A field that Snapshot omits is found only if it affects a later result or snapshot, or a read
 // that a client checks. Each copy takes a snapshot after each command, so a large state is slow to

@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -171,4 +172,27 @@ func TestEachFreezeIsWritten(t *testing.T) {
 		New: func() getter { return counted{freezer{newStore("")}, &pending} },
 	})
 	require.Zero(t, pending)
+}
+
+// Each start gives a machine another layout, so the founders must restore one of their snapshots.
+// The first command comes late, so that crashes and lost disks hit a state without an index.
+func TestFoundersWithoutADigestAgreeUnderFaults(t *testing.T) {
+	t.Parallel()
+	first, count := replicatetest.Seeds(t, sample(20))
+	for seed := first; seed-first < count; seed++ {
+		plain, starts := tallyTest(""), 0
+		test := replicatetest.Test[replicate.Durable]{
+			Open: func(directory string) (replicate.Durable, error) {
+				m, err := plain.Open(directory)
+				starts++
+				m.(*tally).Layout = fmt.Sprintf("%06d", starts)
+				return m, err
+			},
+			Client: func(c *replicatetest.Client[replicate.Durable]) {
+				c.Sleep(12 * time.Second)
+				plain.Client(c)
+			},
+		}
+		assert.Empty(t, replicatetest.Seed(t, test, seed, replicatetest.Controls{}).Failure, seed)
+	}
 }

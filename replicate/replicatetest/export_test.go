@@ -1,6 +1,7 @@
 package replicatetest
 
 import (
+	"flag"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -49,4 +50,12 @@ func CrowdedSeeds(count int) (seeds []uint64) {
 		}
 	}
 	return seeds
+}
+
+// Seeds returns the seeds that Run would use.
+func Seeds(t *testing.T, seeds int) (first, count uint64) {
+	t.Helper()
+	first, count, err := seedsOf(seeds, flag.Lookup("test.run").Value.String())
+	require.NoError(t, err)
+	return first, count
 }

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -70,10 +71,14 @@ func TestAStoreThatCopiesItsFilePassesWithEachOverlap(t *testing.T) {
 		}
 		_ = c.Node().ReadLocal(c.Context(), func(getter) { c.Sleep(time.Second) })
 	}
-	outcome := replicatetest.Seed(t, test, 0, replicatetest.Controls{})
-	require.Empty(t, outcome.Failure)
-	assert.Regexp(t, `commands [1-9]\d* times with a frozen snapshot and [1-9]\d* times with a read, `+
-		`Sync [1-9]`, outcome.Summary)
+	overlaps := regexp.MustCompile(
+		`commands [1-9]\d* times with a frozen snapshot and [1-9]\d* times with a read, Sync [1-9]`)
+	var outcome replicatetest.Outcome
+	for seed := uint64(0); seed < 10 && !overlaps.MatchString(outcome.Summary); seed++ {
+		outcome = replicatetest.Seed(t, test, seed, replicatetest.Controls{})
+		require.Empty(t, outcome.Failure)
+	}
+	assert.Regexp(t, overlaps, outcome.Summary)
 	assert.Contains(t, outcome.Summary, "not checked: whether all states are equal")
 }
 

@@ -271,7 +271,8 @@ func (s *simulation) describeNodes() string {
 	for _, n := range s.nodes {
 		state := "down"
 		if !n.boot.over() {
-			state = fmt.Sprintf("%+v %s", n.boot.group.Host().Standing(), n.boot.group.Unready())
+			state = fmt.Sprintf("%+v backlog %v s %s", n.boot.group.Host().Standing(),
+				n.boot.engine.Metrics()["machine_backlog_seconds"], n.boot.group.Unready())
 		}
 		lines = append(lines, fmt.Sprintf("  node %d: %s", n.ID, state))
 	}

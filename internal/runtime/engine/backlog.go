@@ -67,7 +67,8 @@ func (e *Engine) watchBacklog() {
 
 	wasBehind := b.behind()
 	b.excessive += e.config.Tick
-	if !e.hasPrompterVoter(own) {
+	standsStill := wasBehind && b.busy > 0 // A hung machine is no better when the others get busy.
+	if !standsStill && !e.hasPrompterVoter(own) {
 		b.excessive = 0
 	}
 	if b.behind() && !wasBehind {

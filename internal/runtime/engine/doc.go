@@ -50,6 +50,8 @@
 //   - The event loop never calls the user's code, and never waits for it (state.go).
 //   - Calls of the user's state machine overlap only as the table of replicate.Machine allows.
 //   - A machine on disk gets each command exactly once, across crashes (spec/Durable.tla).
+//   - From feature level 5 on, a founder's machine on disk gets no command and no snapshot before
+//     the node has compared it with the cluster's first state (first_state.go).
 //   - After a panic of the state machine or a divergence, the node sends no message, returns no
 //     result and begins no snapshot.
 //

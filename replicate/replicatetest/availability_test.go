@@ -266,8 +266,11 @@ func (d *drill) run() {
 		name string
 		run  func()
 	}{
-		{"a steady load", d.steadyLoad}, {"a handover", d.handOver}, {"a shutdown", d.shutDown},
-		{"a hung primary", d.hang}, {"a lost disk", d.replaceDisk},
+		{"a steady load", d.steadyLoad},
+		{"a handover", d.handOver},
+		{"a shutdown", d.shutDown},
+		{"a hung primary", d.hang},
+		{"a lost disk", d.replaceDisk},
 	}
 	for _, i := range r.Perm(len(events))[:3] {
 		d.event, d.pauseMax = events[i].name, plainPause

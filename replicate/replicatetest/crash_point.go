@@ -48,7 +48,7 @@ type crashImage struct {
 // crash has left wrong.
 const followingCommands = 8
 
-// oddCrash is a crashed copy whose digest is right, and whose snapshot is not that of the reference.
+// oddCrash is a crashed copy whose digest is right, and whose snapshot differs.
 type oddCrash struct {
 	// name describes the copy in a failure.
 	name string

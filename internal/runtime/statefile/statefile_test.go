@@ -128,9 +128,9 @@ func TestManifestKeepsItsLayoutAndRefusesOthers(t *testing.T) {
 		_, err := statefile.Decode(stored[:size])
 		require.Error(t, err, "%d bytes", size)
 	}
-	stored[4] = 3
+	stored[4] = 4
 	_, err = statefile.Decode(stored)
-	require.ErrorContains(t, err, "version 3, expected 1 or 2")
+	require.ErrorContains(t, err, "version 4, expected 1 to 3")
 
 	omitted := statefile.Manifest{Header: statefile.Header{BlockBytes: 1}, Index: 5, Omitted: true}
 	stored = omitted.Encode()
@@ -139,4 +139,15 @@ func TestManifestKeepsItsLayoutAndRefusesOthers(t *testing.T) {
 	decoded, err := statefile.Decode(stored)
 	require.NoError(t, err)
 	assert.Equal(t, stored, decoded.Encode())
+
+	omitted.First = statefile.FirstState{
+		Basis: statefile.BasisSnapshot, Sum: wire.Checksum{Lo: 6}, Version: wire.Checksum{Hi: 7},
+		Weight: 8,
+	}
+	assert.Equal(t, "5653534603000000"+hex.EncodeToString(stored[8:])+"0300000000000000"+
+		"0600000000000000"+strings.Repeat("00", 16)+"0700000000000000"+"0800000000000000",
+		hex.EncodeToString(omitted.Encode()))
+	decoded, err = statefile.Decode(omitted.Encode())
+	require.NoError(t, err)
+	assert.Equal(t, omitted.First, decoded.First)
 }

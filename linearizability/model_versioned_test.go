@@ -64,7 +64,7 @@ func TestAnUnclearRefusalOfAPutIsBadInput(t *testing.T) {
 	for operation, want := range map[string]string{
 		`put {"value":"a"} {"ok":false}`:                    `expected a "version"`,
 		`put {"value":"a","version":1} {"succeeded":false}`: `expected the field "ok"`,
-		`put {"value":"a","verison":1} {}`:                  `expected the field "version"`,
+		`put {"value":"a","versioh":1} {}`:                  `expected the field "version"`,
 	} {
 		text := strings.NewReader(versionedLines([]string{operation}))
 		_, err := LoadFrom(t.Context(), text, "h", LoadOptions{Model: versionedKV})

@@ -48,7 +48,7 @@ func (p *Part) Check() { p.Status, p.Reason = Checked, "" }
 func (p *Part) Leave(reason string) { p.Status, p.Reason = Unchecked, reason }
 
 // Excuse records why a pass is possible without a check of the part.
-func (p *Part) Excuse(reason string) { p.Status, p.Reason = Excused, reason }
+func (p *Part) Excuse(reason string) { p.Status, p.Reason, p.isSuspect = Excused, reason, false }
 
 // Assume records that the verdict rests on the part.
 func (p *Part) Assume(reason string) { p.Status, p.Reason = Assumed, reason }

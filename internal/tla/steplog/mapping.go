@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+
+	"github.com/viewstamp/viewstamp/internal/util/suggest"
 )
 
 // Mapping says how to read a log that was not written for this tool. Suppose that a system logs
@@ -36,6 +38,10 @@ type Mapping struct {
 	// kept describes the lines that became steps. dropped describes those that did not, although no
 	// rule skips them.
 	kept, dropped census
+	// droppedCalls has the action of a dropped line that had a value for each argument, by the number
+	// of those. Such a line looks like a step, whatever its name. One argument is no evidence, since
+	// every line may name its node.
+	droppedCalls map[int]string
 }
 
 // rule rewrites some lines. Its fields from Action on are templates: in them, a string or a key
@@ -76,7 +82,7 @@ const unloggedField = "unlogged"
 // Prepare checks a mapping that has been decoded from the file at path, and makes it ready for use.
 func (m *Mapping) Prepare(path string) error {
 	m.path, m.matched = path, map[mention]bool{}
-	m.kept, m.dropped = census{}, census{}
+	m.kept, m.dropped, m.droppedCalls = census{}, census{}, map[int]string{}
 	for i, r := range m.Rules {
 		if err := r.prepare(); err != nil {
 			return fmt.Errorf("%s: rule %d: %w", path, i+1, err)
@@ -165,6 +171,9 @@ func (m *Mapping) add(log *Log, r record, names *Vocabulary) error {
 	w.finish(&r)
 	if action, isSkipped := m.rename(r.fields, names); isSkipped {
 		m.dropped.addLine(w.raw, append(tested, mention{actionNames, action}))
+		if args := asObject(r.fields["args"]); len(args) > 1 && nullsIn(args) == 0 {
+			m.droppedCalls[len(args)] = action
+		}
 		skipAction(log, action, names, where)
 		return nil
 	}
@@ -198,7 +207,8 @@ func (m *Mapping) skipText(log *Log, r record, names *Vocabulary, where string) 
 // skipAction counts a line whose action the specification lacks.
 func skipAction(log *Log, action string, names *Vocabulary, where string) {
 	name := fmt.Sprintf("with the action %.40q", action)
-	if meant := slipAmong(action, slices.Sorted(maps.Keys(names.Actions))); meant != "" {
+	known := slices.Sorted(maps.Keys(names.Actions))
+	if meant := firstAlike(action, known, suggest.IsSlip); meant != "" {
 		log.Skipped.suspect(KindLine, name, where, fmt.Sprintf("%s, but the spec has %s; name them "+
 			"under [actions], or in a rule with skip = true", skipReason, meant))
 	} else {

@@ -79,10 +79,10 @@ func (m *Mapping) match(fields map[string]any) (values []mention) {
 	return values
 }
 
-// slipAmong returns the first of some names that is nearly the given one, or "".
-func slipAmong(name string, names []string) string {
+// firstAlike returns the first of some names that is like the given one, or "".
+func firstAlike(name string, names []string, isAlike func(a, b string) bool) string {
 	for _, other := range names {
-		if suggest.IsSlip(strings.Trim(name, `"`), strings.Trim(other, `"`)) {
+		if isAlike(strings.Trim(name, `"`), strings.Trim(other, `"`)) {
 			return other
 		}
 	}
@@ -115,8 +115,12 @@ func (m *Mapping) Account(names *Vocabulary) (l account.Ledger) {
 		action := m.Actions[logged]
 		part := l.Enter("action", fmt.Sprintf("%s = %q", logged, action), m.path)
 		m.judge(part, mention{actionNames, logged})
-		if part.Status == account.Excused && !names.isAction(action) && !names.isInitial(action) {
+		switch withArguments := m.droppedCalls[len(names.Actions[action])]; {
+		case part.Status != account.Excused:
+		case !names.isAction(action) && !names.isInitial(action):
 			part.Suspect(names.UnknownAction(action).Error())
+		case withArguments != "":
+			part.Suspect(aboutDropped(withArguments))
 		}
 	}
 	for i, r := range m.Rules {
@@ -136,14 +140,23 @@ func (m *Mapping) Account(names *Vocabulary) (l account.Ledger) {
 
 // judge says whether a name has matched a line, and otherwise what that has cost.
 func (m *Mapping) judge(part *account.Part, name mention) {
-	if m.matched[name] {
+	rivals := m.rivals(m.dropped, name)
+	slip := firstAlike(name.name, rivals, suggest.IsSlip)
+	switch near := firstAlike(name.name, rivals, suggest.IsNear); {
+	case m.matched[name]:
 		part.Check()
-	} else if meant := slipAmong(name.name, m.rivals(m.dropped, name)); meant != "" {
-		part.Invalidate(fmt.Sprintf("no line has it, and the lines with %s have dropped out; correct "+
-			"the name, or give those lines a rule with skip = true", meant))
-	} else {
+	case slip != "":
+		part.Invalidate(aboutDropped(slip))
+	case near != "":
+		part.Suspect(aboutDropped(near))
+	default:
 		part.Excuse("no line has it" + m.nearest(name))
 	}
+}
+
+func aboutDropped(name string) string {
+	return fmt.Sprintf("no line has it, and the lines with %.80s have dropped out; correct the name, "+
+		"or give those lines a rule with skip = true", name)
 }
 
 func (m *Mapping) accountForConditions(
@@ -155,7 +168,7 @@ func (m *Mapping) accountForConditions(
 			wanted = path
 		}
 		m.judge(part, wanted)
-		switch meant := slipAmong(wanted.name, m.rivals(m.kept, wanted)); {
+		switch meant := firstAlike(wanted.name, m.rivals(m.kept, wanted), suggest.IsNear); {
 		case part.Status == account.Checked:
 		case r.Skip: // Its lines were not meant to be checked.
 			part.Excuse("no line has it" + m.nearest(wanted))

@@ -127,12 +127,15 @@ func TestAFieldThatARuleReadsKeepsItsMeaning(t *testing.T) {
 func TestWhatMayBeALostStepIsASuspicion(t *testing.T) {
 	t.Parallel()
 	for text, want := range map[string]string{
-		`{"action":"put"}`:          "the spec has Put",
-		`10:00 {"action":"Put"}`:    "text before a step",
-		`{"action":"Put","term":3}`: "variable term",
-		"action=Put key=a":          "only plain text",
+		`{"action":"put"}`:                  "the spec has Put",
+		`10:00 {"action":"Put"}`:            "text before a step",
+		`{"action":"Put","term":3}`:         "variable term",
+		"action=Put key=a":                  "only plain text",
+		`{"action":"stored"}`:               "the lines with stored",
+		`{"action":"wrote","args":["a",1]}`: "the lines with wrote",
 	} {
 		const mapping = `skip_unknown = true
+actions = { storedat = "Put" }
 rule = [{ when.term = 3, args.k = "$term" }]`
 		r := readingOf(t, mapping, text)
 		assert.Empty(t, r.ledger.Objection(), text)

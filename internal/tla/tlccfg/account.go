@@ -51,7 +51,7 @@ func (c Config) accountForStray(part *account.Part, k Constant, names []string) 
 	for _, name := range names {
 		withoutInstance := name[strings.LastIndex(name, "!")+1:]
 		isOverridden := slices.Contains(assigned, name) || slices.Contains(c.Replacements(), name)
-		if k.Value != k.Name && !isOverridden && suggest.IsSlip(k.symbol(), withoutInstance) {
+		if k.Value != k.Name && !isOverridden && suggest.IsNear(k.symbol(), withoutInstance) {
 			part.Invalidate(reason + "write " + name + ", or remove the line")
 			return
 		}

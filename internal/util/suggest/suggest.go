@@ -3,7 +3,6 @@ package suggest
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -75,33 +74,3 @@ func or[S ~string](names []S) string {
 	}
 	return text
 }
-
-// The lengths from which one edit and two edits count as a slip. Shorter names that differ so
-// little, such as Get and Set or Lock and Unlock, are usually both meant.
-const oneSlipFrom, twoSlipsFrom = 4, 8
-
-// IsSlip reports whether one name is probably a misspelling of the other. Names that differ only
-// in a number, such as phase1 and phase2, are not.
-func IsSlip(a, b string) bool {
-	a, b = strings.ReplaceAll(fold(a), "_", ""), strings.ReplaceAll(fold(b), "_", "")
-	if a == b {
-		return true
-	}
-	length := max(len(a), len(b))
-	if length > nameMax || digits.ReplaceAllString(a, "") == digits.ReplaceAllString(b, "") {
-		return false
-	}
-	switch levenshtein.ComputeDistance(a, b) {
-	case 1:
-		return length >= oneSlipFrom
-	case 2:
-		isSwap := slices.Equal(sortedLetters(a), sortedLetters(b))
-		// Related names often begin differently, as MinSteps and MaxSteps or reconnected do.
-		return isSwap || min(len(a), len(b)) >= twoSlipsFrom && a[:2] == b[:2]
-	}
-	return false
-}
-
-var digits = regexp.MustCompile(`\d+`)
-
-func sortedLetters(name string) []rune { return slices.Sorted(slices.Values([]rune(name))) }

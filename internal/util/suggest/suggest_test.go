@@ -38,8 +38,11 @@ func TestASlipIsToldFromARelatedName(t *testing.T) {
 	for pair, want := range map[[2]string]bool{
 		{"MaxStep", "MaxSteps"}: true, {"max_steps", "MaxSteps"}: true, {"Gte", "Get"}: true,
 		{"Get", "Set"}: false, {"phase1", "phase2"}: false, {"connected", "reconnected"}: false,
-		{"MinSteps", "MaxSteps"}: false,
+		{"MinSteps", "MaxSteps"}: false, {"stored", "sorted"}: false, {"stored", "started"}: false,
 	} {
 		assert.Equal(t, want, suggest.IsSlip(pair[0], pair[1]), pair)
+		assert.Equal(t, want, suggest.IsNear(pair[0], pair[1]), pair)
 	}
+	assert.False(t, suggest.IsSlip("fetch", "fetched"))
+	assert.True(t, suggest.IsNear("fetch", "fetched"))
 }

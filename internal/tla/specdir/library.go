@@ -88,10 +88,10 @@ func (f *Folder) AboutOverrides(detail string) string {
 // AboutInfiniteSet returns the remedies for an error about a set that TLC cannot list, or "". TLC
 // may not say where the set is, and IOEnv of IOUtils is one unless its Java override is used.
 func (f *Folder) AboutInfiniteSet(message string) string {
-	if !strings.Contains(message, "enumera") {
+	if !strings.Contains(message, "enumera") && !strings.Contains(message, "unbounded CHOOSE") {
 		return ""
 	}
-	hint := "Replace the infinite set by a finite one in the cfg, as in Nat <- Small"
+	hint := "Replace the infinite set or the definition in the cfg, as in Nat <- Small"
 	imported := lists.Filter(f.uncompiled, func(module string) bool {
 		mention := regexp.MustCompile(`(EXTENDS|INSTANCE)[\s\w,]*\b` + regexp.QuoteMeta(module) + `\b`)
 		return slices.ContainsFunc(f.Own, func(own string) bool {
@@ -99,7 +99,7 @@ func (f *Folder) AboutInfiniteSet(message string) string {
 		})
 	})
 	if len(imported) > 0 {
-		hint += ". If the set is in " + strings.Join(imported, " or ") + ", name the library's jar " +
+		hint += ". If it is in " + strings.Join(imported, " or ") + ", name the library's jar " +
 			"instead of its folder, which has the Java overrides only as source"
 	}
 	return hint

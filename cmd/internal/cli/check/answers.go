@@ -65,6 +65,9 @@ func (a *answers) byTLC(ctx context.Context, q question, o check.Options) error 
 	outcome := a.tlc.Check(ctx, q.cfg, o)
 	var all []*check.Counterexample
 	failure, failed := errors.AsType[*tlc.RunError](outcome.Err)
+	if failed {
+		a.addRemedy(&outcome, failure)
+	}
 	switch {
 	case failed && failure.BadInput && a.alone:
 		if strings.Contains(failure.Message, "the first of") { // SANY has found several errors.
@@ -75,18 +78,26 @@ func (a *answers) byTLC(ctx context.Context, q question, o check.Options) error 
 		return outcome.Err
 	case failed && failure.BadInput:
 		outcome.Status, a.refused = check.Undecided, append(a.refused, outcome.Err)
-	case failed:
-		if hint := a.dir.AboutOverrides(failure.Detail); hint != "" {
-			outcome.Status, outcome.Reason = check.Undecided, outcome.Reason+" "+hint
-		} else if hint := a.dir.AboutInfiniteSet(failure.Message); hint != "" {
-			outcome.Reason = strings.TrimSuffix(outcome.Reason, ".") + ". " + hint
-		}
 	case outcome.Counterexample != nil && outcome.Err == nil && q.cfg.IsClean() &&
 		o.Server == nil && o.Walks == nil:
 		all = a.searchFurther(ctx, q, o, &outcome, time.Since(began))
 	}
 	a.add(q, outcome, began, all)
 	return nil
+}
+
+// addRemedy completes an error of TLC. One in a library's stand-in for Java code is no verdict.
+func (a *answers) addRemedy(outcome *check.Outcome, failure *tlc.RunError) {
+	hint := a.dir.AboutOverrides(failure.Detail)
+	if hint != "" {
+		outcome.Status = check.Undecided
+	} else {
+		hint = a.dir.AboutInfiniteSet(failure.Message)
+	}
+	if hint != "" {
+		outcome.Err = fmt.Errorf("%w %s", outcome.Err, hint)
+		outcome.Reason = outcome.Err.Error()
+	}
 }
 
 func (a *answers) byGo(ctx context.Context, q question, o check.Options) (check.Outcome, error) {

@@ -59,7 +59,7 @@ type Consumer struct {
 	// highestSent is the highest offset that a commit has named since the position last jumped.
 	highestSent uint64
 	// trail identifies the messages that the consumer has read in a row.
-	trail trail
+	trail *trail
 	// history is the last one that was known to have those messages, or 0 if the cluster names none.
 	history uint64
 	// checked is when that was last known.
@@ -83,7 +83,7 @@ func (c *Client) NewConsumer(of Partition, options ConsumerOptions) *Consumer {
 	if options.Level == 0 {
 		options.Level = Linearizable
 	}
-	consumer := &Consumer{client: c, of: pinned{Partition: of}, options: options}
+	consumer := &Consumer{client: c, of: pinned{Partition: of}, options: options, trail: new(trail)}
 	consumer.Rewind()
 	return consumer
 }
@@ -104,7 +104,8 @@ func (c *Consumer) moveTo(from PollFrom) {
 // Seek makes the next poll begin at an offset.
 func (c *Consumer) Seek(offset uint64) {
 	c.moveTo(PollFrom{Strategy: protocol.FromOffset, Value: offset})
-	c.trail, c.chosen, c.warned = c.trail[:0], true, false
+	c.trail.keep(0)
+	c.chosen, c.warned = true, false
 }
 
 // Rewind makes the next poll begin where a new consumer's would. Unlike a new consumer, this one
@@ -127,7 +128,7 @@ func (c *Consumer) startOver() {
 
 // yield notes that another member may have read the partition since this one did.
 func (c *Consumer) yield() {
-	if len(c.trail) > 0 {
+	if !c.trail.isEmpty() {
 		c.from, c.chosen = afterStored, false
 	}
 }
@@ -165,9 +166,10 @@ func (c *Consumer) poll(ctx context.Context, memory *pollMemory) ([]Message, err
 		return polled.Messages, c.noteEnd(ctx, polled.Current)
 	}
 	if from.Strategy != protocol.FromOffset {
-		c.trail, c.highestSent = c.trail[:0], 0
+		c.trail.keep(0)
+		c.highestSent = 0
 	}
-	c.trail = c.trail.extend(polled.marks)
+	c.trail.extend(polled.marks)
 	c.from, c.end = PollFrom{protocol.FromOffset, c.trail.last().offset + 1}, 0
 	c.uncommitted, c.wokeInVain = true, false
 	return polled.Messages, nil

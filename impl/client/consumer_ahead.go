@@ -39,7 +39,7 @@ func (c *Consumer) checkPosition(ctx context.Context, polled polledPartition) er
 	switch {
 	case c.options.Level == Local || c.from.Strategy != protocol.FromOffset:
 		return nil
-	case len(c.trail) > 0 && (beyond || c.isInDoubt(polled.history)):
+	case !c.trail.isEmpty() && (beyond || c.isInDoubt(polled.history)):
 		return c.compare(ctx)
 	case !beyond || c.warned:
 		return nil
@@ -83,7 +83,8 @@ func (c *Consumer) compare(ctx context.Context) error {
 	if kept == 0 {
 		c.startOver()
 	} else { // The history stays in doubt, because it may have changed again during the search.
-		c.trail, c.checked = c.trail[:kept], time.Time{}
+		c.trail.keep(kept)
+		c.checked = time.Time{}
 		c.moveTo(PollFrom{protocol.FromOffset, c.trail.last().offset + 1})
 		next = fmt.Sprint("continuing at offset ", c.from.Value)
 	}
@@ -94,14 +95,14 @@ func (c *Consumer) compare(ctx context.Context) error {
 // countSurvivors returns how much of the trail the partition still has, given that it lacks the
 // last mark. A loss always takes the end of a log, so a binary search finds the place.
 func (c *Consumer) countSurvivors(ctx context.Context) (int, error) {
-	low, high := 0, len(c.trail)-1
+	low, high := 0, len(c.trail.marks)-1
 	for low < high {
 		middle := (low + high) / 2
-		found, err := c.peek(ctx, c.trail[middle].offset)
+		found, err := c.peek(ctx, c.trail.marks[middle].offset)
 		if err != nil {
 			return 0, err
 		}
-		if c.trail[middle].survivesIn(found) {
+		if c.trail.marks[middle].survivesIn(found) {
 			low = middle + 1
 		} else {
 			high = middle

@@ -37,20 +37,24 @@ const trailMax = 512
 // trail has marks of the batches that a consumer has read, oldest first. It has each of the last
 // 256, and ever fewer of the older ones. After a small loss the consumer thus resumes at the exact
 // place, and after a large one it reads some messages again.
-type trail []mark
+type trail struct{ marks []mark }
 
-func (t trail) last() mark { return t[len(t)-1] }
+func (t *trail) isEmpty() bool { return len(t.marks) == 0 }
+
+func (t *trail) last() mark { return t.marks[len(t.marks)-1] }
+
+// keep drops all marks but the oldest ones.
+func (t *trail) keep(count int) { t.marks = t.marks[:count] }
 
 // extend appends marks. A full trail drops every second mark of its older half.
-func (t trail) extend(marks []mark) trail {
+func (t *trail) extend(marks []mark) {
 	for _, m := range marks {
-		if len(t) == trailMax {
+		if len(t.marks) == trailMax {
 			for i := range trailMax / 4 {
-				t[i] = t[2*i]
+				t.marks[i] = t.marks[2*i]
 			}
-			t = append(t[:trailMax/4], t[trailMax/2:]...)
+			t.marks = append(t.marks[:trailMax/4], t.marks[trailMax/2:]...)
 		}
-		t = append(t, m)
+		t.marks = append(t.marks, m)
 	}
-	return t
 }

@@ -12,15 +12,16 @@ import (
 func TestALongTrailKeepsItsFirstMarkAndAllRecentOnes(t *testing.T) {
 	t.Parallel()
 	const recent = trailMax / 2
-	var marks trail
+	var read trail
 	for offset := range uint64(10 * trailMax) {
-		marks = marks.extend([]mark{{offset: offset}})
+		read.extend([]mark{{offset: offset}})
+		marks := read.marks
 		require.LessOrEqual(t, len(marks), trailMax)
 		if offset >= recent {
 			require.Equal(t, offset-recent, marks[len(marks)-1-recent].offset)
 		}
 	}
-	assert.Zero(t, marks[0].offset)
+	assert.Zero(t, read.marks[0].offset)
 	byOffset := func(a, b mark) int { return cmp.Compare(a.offset, b.offset) }
-	assert.True(t, slices.IsSortedFunc(marks, byOffset))
+	assert.True(t, slices.IsSortedFunc(read.marks, byOffset))
 }

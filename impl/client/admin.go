@@ -31,9 +31,14 @@ func (c *Client) User(
 	return reply, found, err
 }
 
-// UpdateUser renames, activates or deactivates a user. Nil fields stay as they are.
+// UpdateUser renames, activates or deactivates a user. Nil fields stay as they are. What
+// [Client.ChangePassword] says of later logins also holds for a new name.
 func (c *Client) UpdateUser(ctx context.Context, update protocol.UpdateUser) error {
-	return c.change(ctx, protocol.CodeUpdateUser, &update)
+	err := c.change(ctx, protocol.CodeUpdateUser, &update)
+	if _, password, isOwn := c.credentials.of(update.User); isOwn && update.Name != nil {
+		return c.adoptCredentials(ctx, *update.Name, password, err)
+	}
+	return err
 }
 
 // SetPermissions replaces all permissions of a user. Nil removes them.
@@ -47,14 +52,16 @@ func (c *Client) SetPermissions(
 // ChangePassword replaces a user's password. Current is that user's password, also if an
 // administrator asks. A client that changes its own password uses the new one from then on.
 // Other clients of that user need [Client.SetCredentials].
+//
+// If the outcome is unknown, the client tries the new password, and keeps it if it works. The
+// context may end before that. So if a later call fails with a [*LoginError], call SetCredentials.
 func (c *Client) ChangePassword(
 	ctx context.Context, user protocol.Identifier, current, next string,
 ) error {
 	err := c.change(ctx, protocol.CodeChangePassword,
 		&protocol.ChangePassword{User: user, Current: current, New: next})
-	name, id := c.credentials.owner()
-	if err == nil && name != "" && (user == protocol.Named(name) || user == protocol.ID(id)) {
-		return c.credentials.set(name, next, "")
+	if name, _, isOwn := c.credentials.of(user); isOwn {
+		return c.adoptCredentials(ctx, name, next, err)
 	}
 	return err
 }

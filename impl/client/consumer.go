@@ -43,7 +43,8 @@ const defaultInterval = 100 * time.Millisecond
 // offsets to new ones. At the level Linearizable, Poll or Commit then fails once with [ErrAhead].
 //
 // The polls of a group's member are empty while the partition is another member's. Afterwards they
-// continue after the group's offset. A [GroupConsumer] manages such consumers.
+// continue after the group's offset. A [GroupConsumer] manages such consumers. Without one, name
+// the group by its id, or a late commit can reach a group that was created again under its name.
 type Consumer struct {
 	client  *Client
 	of      pinned
@@ -58,6 +59,8 @@ type Consumer struct {
 	uncommitted bool
 	// highestSent is the highest offset that a commit has named since the position last jumped.
 	highestSent uint64
+	// resumedAt is the first offset that was returned since the partition last chose the position.
+	resumedAt uint64
 	// trail identifies the messages that the consumer has read in a row.
 	trail *trail
 	// history is the last one that was known to have those messages, or 0 if the cluster names none.
@@ -167,7 +170,7 @@ func (c *Consumer) poll(ctx context.Context, memory *pollMemory) ([]Message, err
 	}
 	if from.Strategy != protocol.FromOffset {
 		c.trail.keep(0)
-		c.highestSent = 0
+		c.highestSent, c.resumedAt = 0, polled.Messages[0].Offset
 	}
 	c.trail.extend(polled.marks)
 	c.from, c.end = PollFrom{protocol.FromOffset, c.trail.last().offset + 1}, 0

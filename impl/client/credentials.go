@@ -19,6 +19,8 @@ type credentials struct {
 	mu sync.Mutex
 	// user is the user's name, or "" if the client uses a token.
 	user string
+	// password is kept for the login after a rename of the user.
+	password string
 	// login is the body of a Register.
 	login []byte
 	// userID is the user of the last login that has succeeded.
@@ -43,7 +45,7 @@ func (k *credentials) set(user, password, token string) error {
 	}
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	k.user, k.login, k.refused = user, login, false
+	k.user, k.password, k.login, k.refused = user, password, login, false
 	return nil
 }
 
@@ -53,10 +55,18 @@ func (k *credentials) body() []byte {
 	return k.login
 }
 
-func (k *credentials) owner() (name string, id uint32) {
+func (k *credentials) owner() uint32 {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	return k.user, k.userID
+	return k.userID
+}
+
+// of returns the name and the password, and whether the client logs in with them as a given user.
+func (k *credentials) of(user protocol.Identifier) (name, password string, isOwn bool) {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	isOwn = k.user != "" && (user == protocol.Named(k.user) || user == protocol.ID(k.userID))
+	return k.user, k.password, isOwn
 }
 
 func (k *credentials) areRefused() bool {
@@ -98,6 +108,18 @@ func (c *Client) register(conn *connection, s *Session, frame []byte) (Output, e
 	return out, err
 }
 
+// adoptCredentials follows a request that changes the client's own name or password, and returns
+// that request's error. After an unknown outcome, a trial login shows whether the new ones hold.
+func (c *Client) adoptCredentials(ctx context.Context, user, password string, err error) error {
+	if err == nil {
+		return c.credentials.set(user, password, "")
+	}
+	if errors.Is(err, ErrUnknown) {
+		_ = c.SetCredentials(ctx, user, password, "") // If it fails, the old ones stay.
+	}
+	return err
+}
+
 // SetCredentials makes later logins use a user with a password, or else a token. It tries them
 // first, and changes nothing if that fails. Open connections and group memberships stay.
 //
@@ -111,8 +133,7 @@ func (c *Client) SetCredentials(ctx context.Context, user, password, token strin
 		return fmt.Errorf("set credentials: %w", err)
 	}
 	_ = trial.Logout(ctx) // Otherwise the cluster evicts that session later.
-	_, found := trial.credentials.owner()
-	if _, own := c.credentials.owner(); found != own {
+	if trial.credentials.owner() != c.credentials.owner() {
 		return errors.New("set credentials: they belong to another user; open a new client for it")
 	}
 	return c.credentials.set(user, password, token)

@@ -1,6 +1,7 @@
 package client
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -35,6 +36,9 @@ type GroupOptions struct {
 // Delivery is at least once: call Next, process the messages, and call Commit. What a member has
 // not committed when it loses a partition goes to the next owner. The work between two calls may
 // take any time.
+//
+// If the group's name or its topic's name passes to a new one, the consumer moves to the new group.
+// It commits nothing there that it has read for the old group.
 type GroupConsumer struct {
 	// client has the connections for waits.
 	client *Client
@@ -46,6 +50,12 @@ type GroupConsumer struct {
 	options GroupOptions
 	// leave ends the member's pings. It is nil after Close.
 	leave context.CancelFunc
+	// mayHaveJoined reports that a join of the member's session may have taken effect.
+	mayHaveJoined bool
+	// groupID is the id of the group that the session has joined, or zero until it is known.
+	groupID protocol.Identifier
+	// returnedEnd has, for each partition, the offset after the last message that Next has returned.
+	returnedEnd map[uint32]uint64
 
 	// share is the assignment at the start of this round. A round polls each of its partitions once.
 	share protocol.Assignment
@@ -63,15 +73,38 @@ func (c *Client) NewGroupConsumer(
 	ctx context.Context, group protocol.GroupRef, options GroupOptions,
 ) (*GroupConsumer, error) {
 	orElse(&options.Interval, defaultInterval)
-	present, leave := context.WithCancel(c.closing)
-	g := &GroupConsumer{client: c, member: c.newLink(), group: group, options: options, leave: leave}
-	if _, err := g.member.call(ctx, protocol.CodeJoinGroup, &g.group, nil); err != nil {
+	g := &GroupConsumer{client: c, group: group, options: options, returnedEnd: map[uint32]uint64{}}
+	g.beginSession()
+	if err := g.join(ctx); err != nil {
 		// The join may have taken effect. Without a logout, the member's absence undoes it.
 		c.inBackground(func(ctx context.Context) { _ = g.Close(ctx) })
 		return nil, err
 	}
-	go g.member.stayPresent(present)
 	return g, nil
+}
+
+// beginSession gives the consumer a session that is in no group.
+func (g *GroupConsumer) beginSession() {
+	present, leave := context.WithCancel(g.client.closing)
+	g.member, g.leave, g.groupID = g.client.newLink(), leave, protocol.Identifier{}
+	go g.member.stayPresent(present)
+}
+
+// join makes the consumer a member of the group that has the name now. After a rename of the topic,
+// the session may still hold partitions in a group that it can no longer name. So each session
+// joins only once, and a logout frees what the previous one holds.
+func (g *GroupConsumer) join(ctx context.Context) error {
+	if g.mayHaveJoined {
+		previous := g.member
+		g.leave()
+		g.client.inBackground(func(ctx context.Context) {
+			_ = previous.logOut(ctx) // Otherwise its absence ends the membership.
+		})
+		g.beginSession()
+	}
+	_, err := g.member.call(ctx, protocol.CodeJoinGroup, &g.group, nil)
+	g.mayHaveJoined = verdictOf(err) != Failed
+	return err
 }
 
 // Close leaves the group, so that the other members get its partitions at once. It commits nothing.
@@ -82,10 +115,7 @@ func (g *GroupConsumer) Close(ctx context.Context) error {
 	}
 	g.leave()
 	g.leave = nil
-	// A logout needs no permission, unlike a request to leave.
-	_, err := g.member.call(ctx, protocol.CodeLogout, nil, nil)
-	go g.member.end()
-	return err
+	return g.member.logOut(ctx) // A logout needs no permission, unlike a request to leave.
 }
 
 // Next returns the next messages of one partition, and waits if there are none. The partitions take
@@ -102,6 +132,7 @@ func (g *GroupConsumer) Next(ctx context.Context) (partition uint32, _ []Message
 		partition, messages, err := g.pollRound(ctx)
 		switch {
 		case len(messages) > 0:
+			g.returnedEnd[partition] = messages[len(messages)-1].Offset + 1
 			return partition, messages, nil
 		case err != nil:
 			if err := g.overcome(ctx, partition, err); err != nil {
@@ -144,9 +175,12 @@ func (g *GroupConsumer) rebalance(ctx context.Context) error {
 	share, err := g.assignment(ctx)
 	if hasStatus(err, protocol.StatusMemberNotFound) {
 		g.consumers = nil
-		if _, err = g.member.call(ctx, protocol.CodeJoinGroup, &g.group, nil); err == nil {
+		if err = g.join(ctx); err == nil {
 			share, err = g.assignment(ctx)
 		}
+	}
+	if err == nil && g.groupID == (protocol.Identifier{}) {
+		err = g.learnGroupID(ctx)
 	}
 	if err != nil {
 		return err
@@ -171,13 +205,30 @@ func (g *GroupConsumer) rebalance(ctx context.Context) error {
 	return nil
 }
 
+// learnGroupID asks for the id that commits name. A commit by name could reach a later group of
+// that name, because a group without members accepts anyone's commit.
+func (g *GroupConsumer) learnGroupID(ctx context.Context) error {
+	var details protocol.GroupDetails
+	found, err := g.member.call(ctx, Linearizable.code(protocol.CodeGetGroup), &g.group, &details)
+	if err != nil {
+		return err
+	}
+	if !found { // It was deleted just now. The next round finds out whether another has its name.
+		return Outcome{
+			Verdict: Failed, Code: protocol.CodeGetGroup, Status: protocol.StatusMemberNotFound,
+		}.Err()
+	}
+	g.groupID = protocol.ID(details.ID)
+	return nil
+}
+
 func (g *GroupConsumer) newConsumer(partition uint32) *Consumer {
 	of := Partition{Stream: g.group.Stream, Topic: g.group.Topic, ID: partition}
 	consumer := g.client.NewConsumer(of, ConsumerOptions{
 		ID:    protocol.Consumer{Kind: protocol.Group, ID: g.group.Group},
 		Count: g.options.Count, Interval: g.options.Interval,
 	})
-	consumer.of.member = g.member
+	consumer.of.member, consumer.of.groupID = g.member, g.groupID
 	return consumer
 }
 
@@ -221,13 +272,22 @@ func (g *GroupConsumer) Commit(ctx context.Context) error {
 }
 
 // CommitThrough is [GroupConsumer.Commit] for one partition, whose messages from the last call of
-// Next the application has processed only up to an offset.
+// Next the application has processed only up to an offset. An offset below an earlier commit does
+// not move the group back.
+//
+// Errors: also an offset beyond the last message that Next has returned for the partition.
 func (g *GroupConsumer) CommitThrough(ctx context.Context, partition uint32, offset uint64) error {
+	if offset >= g.returnedEnd[partition] {
+		cause := fmt.Errorf("offset %d of partition %d was not delivered; pass the offset of the "+
+			"last message that was processed", offset, partition)
+		return Outcome{Verdict: Failed, Code: protocol.CodeStoreOffset, Cause: cause}.Err()
+	}
 	i := slices.IndexFunc(g.consumers, func(c *Consumer) bool { return c.of.ID == partition })
-	if i < 0 {
+	if i < 0 || offset < g.consumers[i].resumedAt {
 		return nil
 	}
-	return g.commit(ctx, g.consumers[i], offset)
+	// An earlier commit of a higher offset may have failed, so it is repeated and not skipped.
+	return g.commit(ctx, g.consumers[i], max(offset, g.consumers[i].highestSent))
 }
 
 func (g *GroupConsumer) commit(ctx context.Context, consumer *Consumer, offset uint64) error {
@@ -237,6 +297,10 @@ func (g *GroupConsumer) commit(ctx context.Context, consumer *Consumer, offset u
 	var unknown error // An attempt that may have had an effect outweighs a later one that has failed.
 	for {
 		err := consumer.CommitThrough(ctx, offset)
+		if hasStatus(err, protocol.StatusGroupIDNotFound) { // That is final unless it has a successor.
+			_, byName := g.assignment(ctx)
+			err = cmp.Or(byName, err)
+		}
 		if err == nil || isReassigned(err) {
 			return nil
 		}

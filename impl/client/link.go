@@ -218,10 +218,14 @@ func (l *link) backoff() time.Duration {
 	return min(l.client.options.Pause<<min(rounds-1, 10), l.client.options.PauseMax)
 }
 
-// end closes the connection of a link that gets no further request.
-func (l *link) end() {
-	<-l.turn
-	l.close()
+// logOut ends the session and the connection of a link that gets no further request.
+func (l *link) logOut(ctx context.Context) error {
+	_, err := l.call(ctx, protocol.CodeLogout, nil, nil)
+	go func() {
+		<-l.turn
+		l.close()
+	}()
+	return err
 }
 
 func (l *link) close() {

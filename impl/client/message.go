@@ -103,6 +103,8 @@ type pinned struct {
 	incarnation wire.GroupID
 	// member has the session that is the member of a consumer group. Nil means the main link.
 	member *link
+	// groupID, unless it is zero, replaces the name of that group in commits.
+	groupID protocol.Identifier
 }
 
 // consume sends a consumer's request. A group's request goes over the member's link.
@@ -186,6 +188,8 @@ func (c *Client) StoreOffset(
 
 // storeOffset ignores the conditions of a commit that names no history.
 func (c *Client) storeOffset(ctx context.Context, of pinned, commit *protocol.CommitOffset) error {
+	who := commit.Consumer // The recorded history names the consumer as the application does.
+	commit.Consumer.ID = cmp.Or(of.groupID, who.ID)
 	code, body := protocol.CodeCommitOffset, protocol.Body(commit)
 	if commit.History == 0 {
 		code = protocol.CodeStoreOffset
@@ -196,8 +200,8 @@ func (c *Client) storeOffset(ctx context.Context, of pinned, commit *protocol.Co
 		return err
 	}
 	o := lin.Operation{Kind: lin.StoreOffset, Input: lin.Input{Number: number(commit.Offset)}}
-	return c.options.Recorder.offset(of.Partition, commit.Consumer, o, func(*lin.Output) error {
-		outcome := c.consume(ctx, of, commit.Consumer, r)
+	return c.options.Recorder.offset(of.Partition, who, o, func(*lin.Output) error {
+		outcome := c.consume(ctx, of, who, r)
 		outcome.Code = protocol.CodeStoreOffset // Errors do not depend on the feature level.
 		return outcome.Err()
 	})

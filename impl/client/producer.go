@@ -148,6 +148,7 @@ func (p *Producer) Send(payload []byte) (<-chan Sent, error) {
 }
 
 // Close stops the producer, and waits until the remaining messages are sent or the context ends.
+// It does not report failed sends. Only the channels from [Producer.Send] show each result.
 func (p *Producer) Close(ctx context.Context) error {
 	p.mu.Lock()
 	p.closed = true

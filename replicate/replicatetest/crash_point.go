@@ -1,7 +1,6 @@
 package replicatetest
 
 import (
-	"bytes"
 	"slices"
 	"sync"
 )
@@ -16,7 +15,8 @@ var calling sync.Map
 // [replicate.Durable] call it after each transaction, for example from a hook in the store. The
 // simulator copies the machine's files, and requires that the copy has the state that its index
 // names. It also gives the copy the next commands, because a stored digest may be as wrong as the
-// index. That finds an index which is stored in a transaction of its own.
+// index. That finds an index which is stored in a transaction of its own, unless a stored digest
+// and all results are independent of the rows (see the limits of this package).
 //
 // If the machine has [replicate.Traits].IsolatedReads, reads may run during CrashPoint, so hold no
 // lock that they need. CrashPoint does nothing outside ApplyBatch, Restore and Sync of a simulated
@@ -47,16 +47,6 @@ type crashImage struct {
 // followingCommands is how many commands a crashed copy gets. They may repeat or read what the
 // crash has left wrong.
 const followingCommands = 8
-
-// oddCrash is a crashed copy whose digest is right, and whose snapshot differs.
-type oddCrash struct {
-	// name describes the copy in a failure.
-	name string
-	// commands is how many commands its index stands for.
-	commands int
-	// image is its snapshot.
-	image []byte
-}
 
 // guardDisk is [machine.guard] for a method that may have crash points.
 func (m *machine) guardDisk(method string, call func() error) {
@@ -90,21 +80,10 @@ func (s *simulation) checkCrashImages(grown int) {
 		s.crashImages = slices.Delete(s.crashImages, 0, 1)
 		m := s.openMachine(image.name, image.files)
 		m.checkReopened(0)
-		m.noteOddSnapshot()
+		s.noteOtherBytes("a CrashPoint", s.reference.imageAfter(m.applied), m.imageOfDigester())
 		m.checkFollowing()
 		m.close()
 		s.counts.crashPoints++
-	}
-}
-
-// noteOddSnapshot keeps a difference that a digest hides, for [reference.findLostState].
-func (m *machine) noteOddSnapshot() {
-	s := m.sim
-	if s.oddCrash != nil || m.user.StateDigest == nil {
-		return
-	}
-	if image := m.image(); !bytes.Equal(image, s.reference.imageAfter(m.applied)) {
-		s.oddCrash = &oddCrash{m.name, m.applied, image}
 	}
 }
 

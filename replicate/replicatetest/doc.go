@@ -42,8 +42,8 @@
 //     function of a [replicate.Freezer] must write the state as of Freeze.
 //     For a [replicate.Digester], its digest is compared in place of its snapshot. The snapshots
 //     of any other Durable are compared unless they turn out to differ for equal states, as copies
-//     of a file do. Experiments without faults then try to tell lost data from such a layout. If
-//     they find no loss, the test prints "undecided" and ends as skipped.
+//     of a file do. The test then fails if a batch, Restore or a restart turns many different
+//     states into one snapshot. Otherwise it prints "undecided" and ends as skipped.
 //   - Files. After a crash, a Durable must have the state that its index names, and all that it had
 //     at its last Sync. A copy from a [CrashPoint] must also get the next commands right. A batch
 //     must have the effect of its commands one by one.
@@ -82,8 +82,11 @@
 // program that has set time.Local to time.UTC needs no such check. The check misses a zone that the
 // application has saved beforehand, and one that only Restore or a read uses.
 //
-// A digest that the machine stores stays right when rows are lost. The loss of only some rows then
-// shows only through a later result, digest or checked read.
+// The simulator believes a digest. One that the machine stores, such as a hash chain of its
+// commands, stays right when some or all rows are lost, or are written in another transaction than
+// the index. Such a machine can pass, unless a later result, digest or checked read depends on
+// those rows. With -v, the test quotes snapshots that differ although their digests are equal. To
+// have the rows checked, let StateDigest compute its result from them in tests.
 //
 // A field that Snapshot omits is found only if it affects a later result or snapshot, or a read
 // that a client checks. Each copy takes a snapshot after each command, so a large state is slow to

@@ -174,7 +174,7 @@ func TestEachFreezeIsWritten(t *testing.T) {
 	require.Zero(t, pending)
 }
 
-// Each start gives a machine another layout, so the founders must restore one of their snapshots.
+// Each start gives a machine another layout, so no two founders have the same snapshot.
 // The first command comes late, so that crashes and lost disks hit a state without an index.
 func TestFoundersWithoutADigestAgreeUnderFaults(t *testing.T) {
 	t.Parallel()

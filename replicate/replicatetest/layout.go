@@ -17,7 +17,7 @@ func (s *simulation) differs(got, want outcome) bool {
 		return true
 	}
 	if !s.hasLayout && s.reference.showsLayout() {
-		s.hasLayout, s.layoutAt = true, len(s.reference.log)
+		s.hasLayout = true
 		s.counts.uncompared++
 	}
 	return !s.hasLayout

@@ -5,18 +5,15 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/viewstamp/viewstamp/internal/runtime/engine"
 )
 
 // A snapshot that differs after Restore may show a compacted file, or lost rows. A stored digest
 // survives that loss too. So at the end of a run, the simulator gives variations of the log to new
-// copies, without any fault. Two findings rule out the layout as the cause:
-//
-//   - The machine's snapshots do not show how it has reached its state. Neither the order of two
-//     independent commands nor an overwritten command leaves a trace, as with sorted JSON. Other
-//     bytes then mean another state.
-//   - A step turns many different states into the same snapshot. It has then lost them.
+// copies, without any fault. A step that turns many different states into the same snapshot has
+// lost them. Other bytes alone prove nothing, because a Restore may drop tombstones, for example.
 
 const (
 	// trials is how many variations each experiment tries. Each opens a few copies of the machine.
@@ -137,34 +134,6 @@ func (r *reference) variation(places ...int) []engine.Command {
 	return commands
 }
 
-// hidesOrder reports whether two commands that each have an effect give the same snapshot in either
-// order. The pages of a database show the order.
-func (r *reference) hidesOrder() bool {
-	after := func(a, b int) []byte { return r.sim.probe(r.variation(a, b)...).end() }
-	for a := range trials {
-		b := a + 1
-		both := after(a, b)
-		if same(both, after(b, a)) && distinct(both, after(a, a)) && distinct(both, after(b, b)) {
-			return true
-		}
-	}
-	return false
-}
-
-// forgets reports whether the log's commands give the same snapshot if they have all run once
-// before. A count of transactions or of free pages would show the first round. So would a state
-// that only adds up, and such a machine stays undecided.
-func (r *reference) forgets() bool {
-	first, second := r.commands(len(r.log)), r.commands(len(r.log))
-	last := first[len(first)-1]
-	for i := range second {
-		second[i].Op += last.Op
-		second[i].Index += last.Index
-		second[i].Time = last.Time
-	}
-	return same(r.sim.probe(slices.Concat(first, second)...).end(), r.sim.probe(second...).end())
-}
-
 // findLostState judges the differences that the run has put down to the layout, and those that a
 // digest may have hidden.
 func (r *reference) findLostState() {
@@ -173,20 +142,28 @@ func (r *reference) findLostState() {
 		return
 	}
 	hasDigest := r.machine.user.StateDigest != nil
-	if hasDigest || s.hasLayout {
-		for _, each := range steps {
+	for _, each := range steps {
+		if hasDigest || s.hasLayout {
 			r.requireStatesStayApart(each)
 		}
-	}
-	if s.hasLayout && r.hidesOrder() && r.forgets() {
-		for _, each := range steps {
-			r.requireSameBytes(each)
+		if hasDigest && !s.failed() {
+			want, got := each.take(s, r.commands(trialCommands))
+			s.noteOtherBytes(each.name, want, got)
 		}
 	}
-	changesBytes := func(each step) bool { return !same(each.take(s, r.commands(len(r.log)))) }
-	if c := s.oddCrash; c != nil && r.hidesOrder() && !slices.ContainsFunc(steps, changesBytes) {
-		s.failStep(causeReopen, c.name, r.imageAfter(c.commands), c.image)
+}
+
+// noteOtherBytes keeps, for the summary, the first case in which a step has changed the snapshot of
+// a Digester. Only its author can tell lost rows from a layout there.
+func (s *simulation) noteOtherBytes(after string, want, got []byte) {
+	heading := "not checked: rows that a stored digest does not show; the snapshot differs after " +
+		after + "\n"
+	if !distinct(want, got) || strings.Contains(s.counts.otherBytes, heading) {
+		return
 	}
+	from := max(0, commonPrefix(want, got)-quotedBytes/2)
+	s.counts.otherBytes += fmt.Sprintf("%s  snapshot: %s\n  expected: %s\n", heading,
+		quoteFrom(got, from), quoteFrom(want, from))
 }
 
 // requireStatesStayApart fails if a step gives the same snapshot whatever the commands were.
@@ -215,21 +192,6 @@ func (r *reference) requireStatesStayApart(each step) {
 	if len(states) >= trials/2 {
 		name := fmt.Sprintf("%d different states after %s", len(states), each.name)
 		r.sim.failStep(each.cause, name, last, first)
-	}
-}
-
-// requireSameBytes fails if a step changes the snapshot. A step that changes even that of an empty
-// machine is excused, because the machine may count its restores or its starts.
-func (r *reference) requireSameBytes(each step) {
-	if !same(each.take(r.sim, nil)) {
-		return
-	}
-	for _, count := range []int{r.sim.layoutAt, len(r.log)} {
-		if want, got := each.take(r.sim, r.commands(count)); distinct(want, got) {
-			found := each.cause
-			found.remedy += remedyLayout
-			r.sim.failStep(found, fmt.Sprintf("%d commands after %s", count, each.name), want, got)
-		}
 	}
 }
 

@@ -44,11 +44,20 @@ func (m *tally) note(trait, text string) {
 }
 
 func (m *tally) ApplyBatch(batch []replicate.Command) ([][]byte, error) {
+	if m.is("dirty flag") {
+		m.Layout = "dirty"
+		if err := m.Sync(); err != nil {
+			return nil, err
+		}
+		m.Layout = ""
+	}
 	for i, c := range batch {
 		switch key := string(c.Data[1:]); {
 		case m.is("batch ends early") && i > 0, m.is("batch skips one") && i == 1:
 		case c.Data[0] == '+':
 			m.Counts[key]++
+		case m.is("tombstones"):
+			m.Counts[key] = 0
 		case m.Counts[key] > 0:
 			delete(m.Counts, key)
 			m.note("free pages", "f")
@@ -75,6 +84,8 @@ func (m *tally) Restore(r io.Reader) error {
 		clear(m.Counts)
 	case m.is("restore loses one") && len(m.Counts) > 0:
 		delete(m.Counts, slices.Sorted(maps.Keys(m.Counts))[0])
+	case m.is("tombstones"):
+		maps.DeleteFunc(m.Counts, func(_ string, count int) bool { return count == 0 })
 	case m.is("free pages"), m.is("journal"):
 		m.Layout = ""
 	}
@@ -99,7 +110,12 @@ func (*tally) Close() error                    { return nil }
 
 type digestedTally struct{ *tally }
 
-func (m digestedTally) StateDigest() []byte { return fmt.Append(nil, m.Digest) }
+func (m digestedTally) StateDigest() []byte {
+	if m.is("computed") {
+		return fmt.Append(nil, m.Counts)
+	}
+	return fmt.Append(nil, m.Digest)
+}
 
 func tallyTest(traits string) replicatetest.Test[replicate.Durable] {
 	return replicatetest.Test[replicate.Durable]{
@@ -126,18 +142,18 @@ func TestLostStateIsNotExcusedByALayoutOrADigest(t *testing.T) {
 	const batch, restore, reopen = "one by one", "restored from a snapshot", "AppliedIndex names"
 	for traits, named := range map[string]string{
 		"restore loses all":                      restore,
-		"restore loses one":                      restore,
 		"file loses all":                         reopen,
 		"batch ends early":                       batch,
 		"batch skips one":                        batch,
 		"restore loses all, counts transactions": restore,
 		"batch ends early, counts transactions":  batch,
+		"two transactions, computed digest":      reopen,
+		"restore loses one, computed digest":     restore,
 		"file loses all, digest":                 reopen,
-		"two transactions, digest":               reopen,
 	} {
 		t.Run(traits, func(t *testing.T) {
 			t.Parallel()
-			if testing.Short() && traits != "restore loses one" {
+			if testing.Short() && traits != "restore loses all" {
 				t.Skip("long; it runs without -short")
 			}
 			failure := ""
@@ -146,6 +162,25 @@ func TestLostStateIsNotExcusedByALayoutOrADigest(t *testing.T) {
 			}
 			assert.Contains(t, failure, named)
 		})
+	}
+}
+
+// The first two machines are correct, and their snapshots differ as those of the others do.
+func TestOtherBytesAloneAreReportedAndDoNotFail(t *testing.T) {
+	t.Parallel()
+	if testing.Short() {
+		t.Skip("long; it runs without -short")
+	}
+	for traits, note := range map[string]string{
+		"tombstones":                  "undecided",
+		"dirty flag, computed digest": "differs after a CrashPoint",
+		"restore loses one":           "undecided",
+		"restore loses one, digest":   "differs after Restore",
+		"two transactions, digest":    "differs after a CrashPoint",
+	} {
+		run := replicatetest.Seed(t, tallyTest(traits), 0, replicatetest.Controls{})
+		assert.Empty(t, run.Failure, traits)
+		assert.Contains(t, run.Summary, note, traits)
 	}
 }
 

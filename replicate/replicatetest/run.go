@@ -249,6 +249,8 @@ type counts struct {
 	// uncompared counts how often snapshots have turned out incomparable, and undigested the
 	// commands after which StateDigest returned nil.
 	uncompared, undigested int
+	// otherBytes has the summary's lines on snapshots that differ although their digests are equal.
+	otherBytes string
 	// isolated reports that the machine has isolated reads.
 	isolated bool
 	// validated counts the steps of nodes that the specification allows.
@@ -332,7 +334,7 @@ func (c *counts) storeSummary() (text string) {
 		text += "not checked: whether all states are equal, because their snapshots differ or their " +
 			"digest is nil; implement replicate.Digester\n"
 	}
-	return text
+	return text + c.otherBytes
 }
 
 func (c *counts) suspensionNote() string {

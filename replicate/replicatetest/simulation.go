@@ -61,10 +61,6 @@ type simulation struct {
 	crashImages []crashImage
 	// hasLayout reports that the snapshots of equal states differ, and are not compared (layout.go).
 	hasLayout bool
-	// layoutAt is the length of the log when that was found.
-	layoutAt int
-	// oddCrash is the first crash that has left the right digest with another snapshot, or nil.
-	oddCrash *oddCrash
 
 	reference reference
 	calls     calls

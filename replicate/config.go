@@ -46,9 +46,10 @@ type Config struct {
 	// tells when all members have been upgraded.
 	Version string
 	// FeatureLevel, if it is set, is a level that this node requires of its peers from now on. A new
-	// cluster has the highest level without it. Set it to 4 once all nodes of an older cluster are
+	// cluster has the highest level without it. Set it to 5 once all nodes of an older cluster are
 	// upgraded. The other nodes then adopt the level too. That cannot be undone. Level 3 gives the
 	// cluster an identity, and level 4 lets concurrent commands share a request.
+	// docs/how-to/upgrade.md lists all levels.
 	FeatureLevel int
 	// Log receives the node's events. The default is slog.Default. If its handler blocks, the
 	// node drops records and goes on.

@@ -6,7 +6,6 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
-	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -141,35 +140,28 @@ func requireRefusedUnchanged[M replicate.Machine](c *cluster[M], i int, files *v
 	require.Equal(c.t, existing().ledger, files.copy().ledger)
 }
 
-// Only node 0 has the database. If it starts late, the others have released the first ops, and it
-// learns of their first state from a checkpoint.
-func TestFounderWithoutADigestKeepsItsOnlyDatabase(t *testing.T) {
+func requireRows(c *cluster[undigested], rows ...int) {
+	c.t.Helper()
+	for i, want := range rows {
+		c.read(i, func(u undigested) { assert.Equal(c.t, want, u.Count, "node %d", i) })
+	}
+}
+
+// Only node 0 has the database. The others have released the first ops at their restart, so node 0
+// could only go on with a snapshot of theirs.
+func TestFounderWithoutADigestStopsBeforeItIsOverwritten(t *testing.T) {
 	t.Parallel()
-	for name, each := range map[string]struct {
-		late    bool
-		layouts [3]string
-	}{
-		"from the log":                {},
-		"from a checkpoint":           {late: true},
-		"no two snapshots are common": {true, [3]string{strings.Repeat("row", 1000), "a", "b"}},
-	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			if each.late {
-				long(t)
-			}
-			c, files := formatted[undigested](t, 3), existing()
-			c.open(1, new(volume).withLayout(each.layouts[1]))
-			c.open(2, new(volume).withLayout(each.layouts[2]))
-			c.await(1, ready)
-			if each.late {
-				c.submit(1, "")
-				c.awaitCheckpoints(1, 2)
-			}
-			c.open(0, files.withLayout(each.layouts[0]))
-			requireRefusedUnchanged(c, 0, files)
+	long(t)
+	for _, layouts := range [][3]string{{}, {"a", "b", "c"}} {
+		c, volumes := formatted[undigested](t, 3), []*volume{existing(), {}, {}}
+		for range 2 {
+			c.closeAll()
+			c.open(1, volumes[1].withLayout(layouts[1]))
+			c.open(2, volumes[2].withLayout(layouts[2]))
 			c.submit(1, "")
-		})
+		}
+		c.open(0, volumes[0].withLayout(layouts[0]))
+		requireRefusedUnchanged(c, 0, volumes[0])
 	}
 }
 
@@ -189,41 +181,84 @@ func TestLateFounderIsRefusedAlsoAfterTheOthersHaveRestarted(t *testing.T) {
 
 // The snapshots do not show whether the states differ. The nodes restart before the first command,
 // and then write other bytes again.
-func TestFoundersWhoseSnapshotsAllDifferTakeTheHeaviestState(t *testing.T) {
+func TestFoundersWhoseSnapshotsAllDifferKeepTheirRows(t *testing.T) {
 	t.Parallel()
 	long(t)
 	c, volumes := formatted[undigested](t, 3), []*volume{{ledger: ledger{Count: 7}}, {}, existing()}
 	for boot := range 2 {
 		c.closeAll()
-		for _, i := range []int{2, 1, 0} {
-			c.open(i, volumes[i].withLayout(fmt.Sprint(boot, i)))
+		for i, v := range volumes {
+			c.open(i, v.withLayout(fmt.Sprint(boot, i)))
 		}
-		for i := range volumes {
-			c.read(i, func(u undigested) { assert.Equal(t, 1000, u.Count) })
-		}
-		if boot == 0 {
-			kept, _ := filepath.Glob(filepath.Join(c.configs[0].Dir, "set-aside", "first-state-*"))
-			require.Len(t, kept, 1)
-			text, err := os.ReadFile(kept[0])
-			require.NoError(t, err)
-			assert.Contains(t, string(text), `"Count": 7`)
-		}
+		requireRows(c, 7, 0, 1000)
 	}
-	assert.Equal(t, "1001", c.submit(0, ""))
+	for i, v := range volumes {
+		kept, _ := filepath.Glob(filepath.Join(c.configs[i].Dir, "set-aside", "first-state-*"))
+		require.Len(t, kept, 1)
+		text, err := os.ReadFile(kept[0])
+		require.NoError(t, err)
+		assert.Contains(t, string(text), fmt.Sprintf(`"Count": %d,`, v.copy().Count))
+	}
 }
 
-// The log cannot carry these snapshots. Those of nodes 0 and 1 are equal.
-func TestLargeFirstStateIsKeptOnlyIfItsBytesAreEqual(t *testing.T) {
+// Node 2 starts after the first command.
+func TestEqualFoundersWithOtherBytesGoOn(t *testing.T) {
 	t.Parallel()
-	long(t)
 	noise := make([]byte, replicate.MaxBytes)
 	_, _ = rand.NewChaCha8([32]byte{}).Read(noise) //nolint:forbidigo // It is seeded.
-	c, volumes := formatted[undigested](t, 3), []*volume{existing(), existing(), existing()}
-	for i, v := range volumes {
-		c.open(i, v.withLayout(fmt.Sprint(i/2, string(noise))))
+	for name, layouts := range map[string][3]string{
+		"a longer counter":      {"1", "1", "10"},
+		"times of creation":     {"1", "2", "3"},
+		"too large for the log": {string(noise), string(noise), string(noise) + "2"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			if name != "a longer counter" {
+				long(t)
+			}
+			c := formatted[undigested](t, 3)
+			c.open(0, existing().withLayout(layouts[0]))
+			c.open(1, existing().withLayout(layouts[1]))
+			c.submit(0, "")
+			c.open(2, existing().withLayout(layouts[2]))
+			requireRows(c, 1001, 1001, 1001)
+			c.awaitCheckpoints(0, 1, 2)
+		})
 	}
-	requireRefusedUnchanged(c, 2, volumes[2])
-	require.ErrorContains(t, c.nodes[2].Wait(), "only a Digester")
+}
+
+func TestEqualFoundersGoOnIfOnlySomeHaveADigest(t *testing.T) {
+	t.Parallel()
+	long(t)
+	for _, digesters := range []int{1, 2} {
+		c := formatted[replicate.Durable](t, 3)
+		for i := range c.nodes {
+			c.open(i, func() replicate.Durable {
+				if i < digesters {
+					return new(volume).open()
+				}
+				return undigested{onDisk: new(volume).open()}
+			})
+		}
+		c.submit(0, "")
+		for i := range c.nodes {
+			c.read(i, func(replicate.Durable) {})
+		}
+	}
+}
+
+func TestDatabaseThatIsInstalledBeforeTheFirstCommandStays(t *testing.T) {
+	t.Parallel()
+	long(t)
+	c := formatted[undigested](t, 3)
+	for _, rows := range []int{0, 1000} {
+		c.closeAll()
+		for i := range c.nodes {
+			files := &volume{ledger: ledger{Count: rows}}
+			c.open(i, files.withLayout(""))
+		}
+		requireRows(c, rows, rows, rows)
+	}
 	assert.Equal(t, "1001", c.submit(0, ""))
 }
 

@@ -92,9 +92,10 @@ type Digester interface {
 // and compares states only if the machine is a [Digester]. examples/boltkv and examples/sqlite are
 // complete ones.
 //
-// The nodes that a cluster is formatted with must begin with equal states. They compare their
-// digests, or else their snapshots, as docs/how-to/keep-state-on-disk.md describes. A node that
-// finds another state stops with [ErrDiverged] before it changes the machine. To begin with an
+// The nodes that a cluster is formatted with must begin with equal states. A node whose digest
+// proves another state stops with [ErrDiverged] before it changes the machine. Different snapshots
+// prove nothing, so without a digest the node warns and goes on with its own state. It stops only
+// if it starts too late to follow the log (docs/how-to/keep-state-on-disk.md). To begin with an
 // existing database, use [Import], or format one node and add the others. An imported state has no
 // index until the first command. Until then each start restores it, and each checkpoint copies it.
 //

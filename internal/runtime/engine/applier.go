@@ -441,12 +441,7 @@ func (a *Applier) manifest() statefile.Manifest {
 
 // identified reports whether a checkpoint can rely on the machine's files, in place of a copy of
 // the state. The next boot cannot tell a restored state without an index from an empty machine.
-// Without a digest, it may not recognize a founder's first state either.
-func (a *Applier) identified() bool {
-	first := a.origin.cluster
-	recognizable := a.unused && (!first.Known() || first.Basis == statefile.BasisDigest)
-	return a.machine.Durable() && (a.index > 0 || recognizable)
-}
+func (a *Applier) identified() bool { return a.machine.Durable() && (a.index > 0 || a.unused) }
 
 // sync makes the state of a machine on disk durable, and returns the manifest of a checkpoint that
 // relies on it.

@@ -18,22 +18,18 @@ import (
 // later checkpoint repeats it. A node compares its own machine with that identity before the
 // machine gets a command or a snapshot (spec/Durable.tla):
 //
-//   - If the two are equal, the node keeps its files.
-//   - If they differ, the node stops, and has changed nothing.
-//   - Without a digest, other bytes need not mean another state: two empty databases can differ in
-//     their time of creation. If the snapshots allow both, the node sets its own aside and restores
-//     the cluster's.
+//   - If the two are equal, the node goes on.
+//   - If they are different digests of one version, the node stops, and has changed nothing.
+//   - Any other difference proves nothing: two empty databases can differ in their time of
+//     creation. The node warns, and goes on with its own files. It stops only if a peer's snapshot
+//     would have to replace them.
 //
 // The body of an operationFirstState is a statefile.FirstState in little-endian order. A snapshot
-// follows it, compressed with DEFLATE, unless there is a digest or the snapshot does not fit.
+// follows it, compressed with DEFLATE, unless there is a digest or the snapshot does not fit. Only
+// a node that brings no state of its own restores that snapshot.
 
-const (
-	// firstImageBytesMax bounds that compressed snapshot, so that the op is no larger than a command.
-	firstImageBytesMax = CommandBytesMax - 1<<10
-	// layoutWeight and one part in layoutShare of the weight are what the layout of a file may add to
-	// a snapshot. They allow for longer paths and counters, and for stale copies of a few pages.
-	layoutWeight, layoutShare = 256, 8
-)
+// firstImageBytesMax bounds that compressed snapshot, so that the op is no larger than a command.
+const firstImageBytesMax = CommandBytesMax - 1<<10
 
 // origin is what an applier knows about the state before the first command.
 type origin struct {
@@ -53,24 +49,6 @@ type origin struct {
 	expendable bool
 }
 
-// weigher gets the snapshot of a first state.
-type weigher struct {
-	// weight counts the bytes that are not zero.
-	weight int64
-	// packer compresses the snapshot into image, until that is too large.
-	packer *flate.Writer
-	// image is the packer's output.
-	image bytes.Buffer
-}
-
-func (w *weigher) add(block []byte, _ int64) (err error) {
-	w.weight += int64(len(block) - bytes.Count(block, []byte{0}))
-	if w.image.Len() <= firstImageBytesMax {
-		_, err = w.packer.Write(block)
-	}
-	return err
-}
-
 // identify computes the identity of the machine's state, unless that is known.
 func (a *Applier) identify(ctx context.Context) error {
 	o := &a.origin
@@ -84,17 +62,23 @@ func (a *Applier) identify(ctx context.Context) error {
 		return err
 	}
 	return a.persist(func() error {
-		var w weigher
-		w.packer, _ = flate.NewWriter(&w.image, flate.BestSpeed) // The level is valid.
-		written, err := statefile.Split(ctx, statefile.Manifest{Header: a.header}, a.snapshot, w.add)
+		var image bytes.Buffer
+		packer, _ := flate.NewWriter(&image, flate.BestSpeed) // The level is valid.
+		pack := func(block []byte, _ int64) (err error) {
+			if image.Len() <= firstImageBytesMax {
+				_, err = packer.Write(block)
+			}
+			return err
+		}
+		written, err := statefile.Split(ctx, statefile.Manifest{Header: a.header}, a.snapshot, pack)
 		if err != nil {
 			return err
 		}
 		o.own = statefile.FirstState{
-			Basis: statefile.BasisSnapshot, Sum: written.Digest(), Version: o.version, Weight: w.weight,
+			Basis: statefile.BasisSnapshot, Sum: written.Digest(), Version: o.version,
 		}
-		if w.packer.Close() == nil && w.image.Len() <= firstImageBytesMax {
-			o.image = w.image.Bytes()
+		if packer.Close() == nil && image.Len() <= firstImageBytesMax {
+			o.image = image.Bytes()
 		}
 		return nil
 	})
@@ -109,50 +93,51 @@ func (a *Applier) persist(attempt func() error) error {
 	return err
 }
 
-// showsOtherRows reports whether two identities with different sums are taken for different states.
-//
-// For example, two founders write the same snapshot of weight 300. A third one of weight 300 may
-// differ only in a timestamp, but one of weight 340 has other rows. If no two founders agree, small
-// differences in weight mean nothing, and only a clearly heavier state is worth stopping for.
-func showsOtherRows(own, cluster statefile.FirstState) bool {
-	switch {
-	case own.Basis == statefile.BasisDigest || cluster.Basis == statefile.BasisDigest:
-		return true
-	case cluster.Basis == statefile.BasisCommonSnapshot && own.Version == cluster.Version:
-		return own.Weight != cluster.Weight
-	}
-	return own.Weight > cluster.Weight+cluster.Weight/layoutShare+layoutWeight
-}
-
-// checkFirstState compares a machine with index 0 with the cluster's first state, and reports
-// whether it may be kept. hasCopy says that the caller can restore a state of the cluster instead.
+// keepOwnState lets a machine with index 0 go on with its files, unless they provably differ from
+// the cluster's first state.
 //
 // Errors: [ErrDiverged]; those of the disk and of the machine.
-func (a *Applier) checkFirstState(hasCopy bool) (keeps bool, err error) {
+func (a *Applier) keepOwnState() error {
 	o := &a.origin
-	if o.expendable && hasCopy {
-		return false, a.accept()
+	switch err := a.identify(a.alive); {
+	case err != nil:
+		return err
+	case o.own.Contradicts(o.cluster):
+		return errOtherFirstState
+	case o.own.Sum == o.cluster.Sum && o.cluster.Basis != statefile.BasisDisputed:
+		return a.accept()
+	case o.unchecked && o.expendable:
+		return errUnprovenFirstState
 	}
-	if err := a.identify(a.alive); err != nil {
-		return false, err
+	a.log.Warn("this machine's first state is not known to equal those of the other founders; the " +
+		"node goes on with it, and if the rows differ, the nodes give different results; implement " +
+		"Digester, or start from one database with Import and Restore")
+	if !o.unchecked {
+		return nil
 	}
-	own, cluster := o.own, o.cluster
-	sameDigester := own.Basis == statefile.BasisDigest && cluster.Basis == statefile.BasisDigest &&
-		own.Version == cluster.Version
-	switch {
-	case own.Sum == cluster.Sum:
-		return true, a.accept()
-	case o.unchecked && cluster.Known() && showsOtherRows(own, cluster), sameDigester && !hasCopy:
-		return false, errOtherFirstState
-	case hasCopy:
-		return false, a.setAside()
-	case o.unchecked:
-		return false, errIncomparableFirstState
-	}
-	return true, nil // An earlier boot has accepted it, and opening a database can change its bytes.
+	return a.setAside() // A peer's snapshot replaces the rows if this node ever falls behind.
 }
 
-// setAside keeps a snapshot of a first state that is about to be replaced.
+// releaseOwnState must succeed before a checkpoint's snapshot replaces a machine with index 0.
+//
+// Errors: [ErrDiverged]; those of the disk and of the machine.
+func (a *Applier) releaseOwnState() error {
+	o := &a.origin
+	switch err := a.identify(a.alive); {
+	case err != nil:
+		return err
+	case o.own.Sum == o.cluster.Sum && o.cluster.Basis != statefile.BasisDisputed:
+		return a.accept()
+	case !o.unchecked, !o.cluster.Known(), o.own.Sum == o.cluster.Sum:
+		// Opening an accepted database can change its bytes, and an older cluster has no identity.
+		return a.setAside()
+	case o.own.Contradicts(o.cluster):
+		return errOtherFirstState
+	}
+	return errUnprovenFirstState
+}
+
+// setAside keeps a snapshot of a first state that the peers may lack, and accepts the machine.
 func (a *Applier) setAside() error {
 	var file string
 	err := a.persist(func() (err error) {
@@ -162,8 +147,8 @@ func (a *Applier) setAside() error {
 	if err != nil {
 		return fmt.Errorf("keep a copy of the machine's first state: %w", err)
 	}
-	a.log.Warn("the machine's state is not known to equal the cluster's first state, so this node "+
-		"restores the cluster's; a snapshot of its own stays in the data directory", "file", file)
+	a.log.Warn("a peer's snapshot may replace this machine's first state, so a snapshot of that "+
+		"state stays in the data directory", "file", file)
 	return a.accept()
 }
 
@@ -191,7 +176,10 @@ func (a *Applier) executeFirstState(body []byte) error {
 		return err
 	}
 	image := body[size:]
-	if keeps, err := a.checkFirstState(len(image) > 0); keeps || err != nil {
+	if !o.expendable || len(image) == 0 {
+		return a.keepOwnState()
+	}
+	if err := a.accept(); err != nil {
 		return err
 	}
 	return a.restoreFrom(flate.NewReader(bytes.NewReader(image)))
@@ -217,11 +205,14 @@ func (a *Applier) keepsFirstState(m *statefile.Manifest) (bool, error) {
 		return m.Index == 0, nil
 	case m.First.Basis == statefile.BasisUndecided: // The log will tell.
 		return supplied, nil
+	case m.Omitted, supplied && m.First.Known() && m.Index == 0:
+		return true, a.keepOwnState()
 	case !m.First.Known() && !supplied:
 		return false, nil
+	case o.expendable:
+		return false, a.accept()
 	}
-	keeps, err := a.checkFirstState(!m.Omitted)
-	return keeps && m.Index == 0, err
+	return false, a.releaseOwnState()
 }
 
 // restoreFrom calls the machine's Restore.
@@ -240,9 +231,9 @@ const firstStateRemedy = "keep the machine's files, which are unchanged, and sta
 type firstStateError string
 
 const (
-	errOtherFirstState        firstStateError = "its machine began with another state"
-	errIncomparableFirstState firstStateError = "its machine began with another snapshot, and only " +
-		"a Digester could show that states of this size are equal"
+	errOtherFirstState    firstStateError = "its machine began with another state"
+	errUnprovenFirstState firstStateError = "its machine may have begun with another state, " +
+		"which the cluster's would overwrite; only equal snapshots or digests rule that out"
 )
 
 func (e firstStateError) Error() string {

@@ -14,19 +14,19 @@ import (
 
 // Founders with machines on disk choose their first state before the primary takes a command or a
 // read. Each tells the others the identity of its own state (condition.go). A founder proposes that
-// identity if a majority has the same one. If no majority agrees and there are no digests, the
-// founder with the heaviest snapshot proposes, so that an empty database never replaces a full one.
+// identity if a majority has the same one. If a majority has reported and does not agree, a founder
+// proposes its identity as disputed, unless a peer's digest proves that their states differ.
 // The first proposal in the log counts, and first_state.go says what each node makes of it.
 //
 // A node that was added later, or whose disk was replaced, brings no state of its own. It never
-// gets op 1, and so must fetch a checkpoint. A node takes its first checkpoint as soon as it has a
-// command or such a peer.
+// gets op 1, and so must fetch a checkpoint. A node takes its first checkpoint as soon as it has
+// such a peer, or once it has a command and all founders have checked their machines. Until then a
+// late founder can follow the log, so that no snapshot has to replace its files.
 
 const (
 	// firstStateLevel is the feature level of operationFirstState, and of manifests that repeat it.
 	firstStateLevel = 5
-	// foundingPatienceTicks is how long founders that disagree wait for one that has not started. It
-	// could make a majority, or have the only database.
+	// foundingPatienceTicks is how long founders with different digests wait before they say so.
 	foundingPatienceTicks = 300
 )
 
@@ -139,35 +139,27 @@ func (e *Engine) chooseFirstState() (first statefile.FirstState, proposes bool) 
 	f, voters := &e.founding, e.votersOnDisk()
 	majority := voters.Count()/2 + 1
 	votes := map[wire.Checksum]int{}
-	reported, agreed, heaviest, computing := 0, false, true, false
+	reported, agreed, contradicted := 0, false, false
 	for node := range voters.All {
-		peer, runs := e.conditionOf(node)
+		peer, _ := e.conditionOf(node)
 		if !peer.First.Known() {
-			computing = computing || runs && peer.Backlog > 0
 			continue
 		}
 		reported++
 		votes[peer.First.Sum]++
 		agreed = agreed || votes[peer.First.Sum] >= majority
-		heaviest = heaviest && peer.First.Weight <= f.own.Weight
+		contradicted = contradicted || f.own.Contradicts(peer.First)
 	}
 	first = f.own
 	if agreed || reported < majority {
-		if first.Basis == statefile.BasisSnapshot {
-			first.Basis = statefile.BasisCommonSnapshot
-		}
 		return first, votes[first.Sum] >= majority
 	}
-	f.disagreedTicks++
-	if first.Basis == statefile.BasisDigest {
-		if f.disagreedTicks == foundingPatienceTicks {
-			e.log.Error("the founders began with different states, so the cluster waits for a majority " +
-				"that agrees; start the other founders, or start from one database with Import and Restore")
-		}
-		return first, false
+	if f.disagreedTicks++; contradicted && f.disagreedTicks == foundingPatienceTicks {
+		e.log.Error("the founders began with different states, so the cluster waits for a majority " +
+			"that agrees; start the other founders, or start from one database with Import and Restore")
 	}
-	waited := f.disagreedTicks >= foundingPatienceTicks && !computing
-	return first, heaviest && (reported == voters.Count() || waited)
+	first.Basis = statefile.BasisDisputed
+	return first, !contradicted
 }
 
 // proposeFirstState returns when the log has the proposal or another one, or when the node stops.
@@ -222,8 +214,14 @@ func (e *Engine) coverFirstState() {
 	if !e.state.durable.Load() || host.Checkpoint().Op > 0 {
 		return
 	}
-	wanted := e.keepsLogForPeer() || slices.ContainsFunc(e.node.Members().Members, addedLater)
-	if wanted || e.counters.applied.Load() > 0 {
+	list := e.node.Members()
+	wanted, awaitsFounder := slices.ContainsFunc(list.Members, addedLater), false
+	for node := range list.Nodes().All {
+		peer := e.conditions.last[node] // A founder that has stopped since need not check again.
+		wanted = wanted || peer.NeedsCheckpoint
+		awaitsFounder = awaitsFounder || !peer.Founded && e.node.Holds(firstStateLevel)
+	}
+	if wanted || e.counters.applied.Load() > 0 && !awaitsFounder {
 		host.Cover()
 	}
 }

@@ -34,6 +34,6 @@
 //	    40      8  position of op in the schedule of snapshots
 //	    48      8  from version 2: index of the last command in the state
 //	    56      8  from version 2: flags; 1 means that there is no state file
-//	    64     48  in version 3: the fields of FirstState, in their order
+//	    64     40  in version 3: the fields of FirstState, in their order
 //	               checksums of the blocks, 16 bytes each
 package statefile

@@ -28,8 +28,8 @@ const (
 	BasisDigest
 	// BasisSnapshot is a snapshot. Another snapshot of the same state may have other bytes.
 	BasisSnapshot
-	// BasisCommonSnapshot is a snapshot for which a majority of the founders wrote the same bytes.
-	BasisCommonSnapshot
+	// BasisDisputed is the digest or snapshot of one founder, on which no majority has agreed.
+	BasisDisputed
 )
 
 // FirstState identifies what a machine on disk holds before its first command.
@@ -40,13 +40,17 @@ type FirstState struct {
 	Sum wire.Checksum
 	// Version is the checksum of the application's version, which names their format.
 	Version wire.Checksum
-	// Weight counts the bytes of the snapshot that are not zero. Unlike the size, it tells a database
-	// page with rows from an empty one.
-	Weight int64
 }
 
 // Known reports whether the value identifies a state.
 func (f FirstState) Known() bool { return f.Basis > BasisUndecided }
+
+// Contradicts reports whether two identities prove that their states differ. Only digests of one
+// version can.
+func (f FirstState) Contradicts(other FirstState) bool {
+	return f.Basis == BasisDigest && other.Basis == BasisDigest && f.Version == other.Version &&
+		f.Sum != other.Sum
+}
 
 // Unchecked reports whether [Store.MarkUnchecked] is in effect.
 func (s Store) Unchecked() (bool, error) {

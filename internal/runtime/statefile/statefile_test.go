@@ -142,10 +142,9 @@ func TestManifestKeepsItsLayoutAndRefusesOthers(t *testing.T) {
 
 	omitted.First = statefile.FirstState{
 		Basis: statefile.BasisSnapshot, Sum: wire.Checksum{Lo: 6}, Version: wire.Checksum{Hi: 7},
-		Weight: 8,
 	}
 	assert.Equal(t, "5653534603000000"+hex.EncodeToString(stored[8:])+"0300000000000000"+
-		"0600000000000000"+strings.Repeat("00", 16)+"0700000000000000"+"0800000000000000",
+		"0600000000000000"+strings.Repeat("00", 16)+"0700000000000000",
 		hex.EncodeToString(omitted.Encode()))
 	decoded, err = statefile.Decode(omitted.Encode())
 	require.NoError(t, err)

@@ -10,7 +10,7 @@
 (* of a run, within those limits or not.                                                *)
 (*                                                                                      *)
 (* Read CoreState first.                                                                *)
-EXTENDS CoreNormal, CoreViewChange, CoreTransfer, CoreRecovery
+EXTENDS CoreNormal, CoreSeal, CoreViewChange, CoreTransfer, CoreRecovery
 
 Init ==
   /\ rep = [r \in Replicas |-> NewReplica]
@@ -30,7 +30,7 @@ Next ==
     \/ EnterEpoch(r) \/ TakeCheckpoint(r) \/ StartTransfer(r) \/ AbandonTransfer(r)
     \/ BeginInstall(r) \/ Install(r) \/ Create(r) \/ Restart(r)
     \/ ReceiveProbe(r) \/ ConfirmToWiped(r) \/ Damage(r) \/ LoseBody(r)
-    \/ Wipe(r)
+    \/ Wipe(r) \/ BeginSeal(r) \/ ConfirmSeal(r) \/ Seal(r)
 
 Spec == Init /\ [][Next]_vars
 
@@ -40,7 +40,7 @@ Spec == Init /\ [][Next]_vars
 Agreement ==
   \A r \in Replicas :
     LET R == rep[r]
-        known == IF MayBeMisled(R) THEN Certain(R) ELSE R.commit_max
+        known == IF MayBeMisled(r, R) THEN Certain(R) ELSE R.commit_max
     IN /\ known <= Len(committed) /\ Has(committed, Prefix(R.log, known))
        /\ Has(committed, R.executing)
 

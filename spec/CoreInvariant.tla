@@ -15,27 +15,39 @@ VARIABLES chosen,    \* The views for which a log has been chosen.
           start,     \* That log.
           decision,  \* For each view: the highest commit in that view or an earlier one. It has
                      \* the op, the view, and the replicas whose acknowledgements it counted.
+          newest,    \* The first view of the newest epoch that has an opening log.
+          ending,    \* For each view of an earlier epoch: the commit that has ended that epoch.
           given_up,  \* For each view: the first op that its primary has sent and then dropped
                      \* for lack of space, or 0.
-          acted,     \* The highest view in which each replica has voted or acknowledged.
-          announced, \* The highest view that each replica has announced.
-          damaged,   \* The replicas that a fault which can destroy an op has ever struck.
-          replaced   \* The replicas that have ever lost their disk or abstained.
+          acted,     \* The highest view in which each replica has voted or acknowledged, or in
+                     \* which it has been together with a quorum.
+          frontier,  \* The highest view in which a quorum has been at the same time.
+          present,   \* For each replica: the voters that were in its view when it last asked them.
+          forgotten, \* The highest view that a lost disk had reached.
+          hasty,     \* A vote without a seal may have counted the announcement of a lost disk.
+          damaged,   \* The replicas that may have lost an op to a fault, and are not repaired yet.
+          marred     \* For each view: the replicas that were damaged when they voted in it.
 
 Tip(v) == msgs[v].tip
 Acks(v, r) == msgs[v].acks[r]
 Entry(v, i) == Prefix(Tip(v), i)
 \* The highest op that view v or an earlier one has committed.
 Known(v) == decision[v].op
-\* Epoch 1 has its opening log.
-Opened == Span \in chosen
-Opening == start[Span]
+\* The epoch of view v has its opening log. That of epoch 0 is empty.
+Opened(v) == First(v) \in chosen
+Opening(v) == start[First(v)]
+\* The group has run in the epoch of view v and has left it, or has passed over that epoch.
+Over(v) == v < newest /\ Opened(v) /\ v >= First(Born)
+Skipped(v) == v < newest /\ ~Over(v)
+\* The log with which an epoch that is over has ended.
+Final(v) == Tip(ending[v].view)
 
 HistoryInit ==
   /\ chosen = {0} /\ start = [v \in Views |-> <<>>] /\ given_up = [v \in Views |-> 0]
   /\ decision = [v \in Views |-> [op |-> 0, view |-> 0, by |-> {}]]
-  /\ acted = [r \in Replicas |-> 0] /\ announced = [r \in Replicas |-> 0]
-  /\ damaged = {} /\ replaced = {}
+  /\ acted = [r \in Replicas |-> 0] /\ frontier = 0 /\ present = [r \in Replicas |-> {}]
+  /\ forgotten = 0 /\ hasty = FALSE /\ damaged = {} /\ marred = [v \in Views |-> {}]
+  /\ newest = 0 /\ ending = [v \in Views |-> [op |-> 0, view |-> 0, by |-> {}]]
 
 Raised(views, r, v) == [views EXCEPT ![r] = Larger(@, v)]
 \* The first log that a replica begins to write for a view is that view's log.
@@ -51,41 +63,65 @@ HistoryOfCommit(r) ==
         op == rep[r].commit_max + 1
         new == [op |-> op, view |-> v, by |-> { q \in Voters(v) : Acks(v, q) >= op }]
     IN [w \in Views |-> IF v <= w /\ Known(w) < op THEN new ELSE decision[w]]
-HistoryOfEnterViewChange(r) == announced' = Raised(announced, r, rep'[r].view)
-HistoryOfEnterEpoch(r) == announced' = Raised(announced, r, rep'[r].view)
-HistoryOfSendVote(r) == acted' = Raised(acted, r, rep[r].view)
+
+\* The voters whose present disk has reached view v.
+Reached(v) == { q \in Voters(v) : ~rep[q].wiped /\ rep[q].promised >= v }
+IsReached(v) == Cardinality(Reached(v)) >= ViewChangeQuorum(v)
+ActedWith(v) ==
+  [q \in Replicas |-> IF IsReached(v) /\ q \in Reached(v) THEN Larger(acted[q], v) ELSE acted[q]]
+FrontierWith(v) == IF IsReached(v) THEN Larger(frontier, v) ELSE frontier
+HastyWith(v) == hasty \/ ((~Seals \/ Upgrades) /\ frontier < v /\ v <= forgotten)
+
+HistoryOfBeginSeal(r) ==
+  /\ acted' = ActedWith(rep[r].view) /\ frontier' = FrontierWith(rep[r].view)
+  /\ present' = [present EXCEPT ![r] = Reached(rep[r].view)]
+HistoryOfSendVote(r) ==
+  /\ acted' = Raised(ActedWith(rep[r].view), r, rep[r].view)
+  /\ frontier' = FrontierWith(rep[r].view) /\ hasty' = HastyWith(rep[r].view)
+  /\ marred' = [marred EXCEPT ![rep[r].view] = IF r \in damaged THEN @ \cup {r} ELSE @]
 HistoryOfAbstain(r) ==
-  /\ acted' = Raised(acted, r, rep'[r].abstained)
-  /\ announced' = Raised(announced, r, rep'[r].abstained)
-  /\ replaced' = replaced \cup {r}
+  /\ acted' = Raised(ActedWith(rep'[r].abstained), r, rep'[r].abstained)
+  /\ frontier' = FrontierWith(rep'[r].abstained) /\ hasty' = HastyWith(rep'[r].abstained)
+  /\ marred' = [v \in Views |-> IF r \in damaged /\ v <= rep'[r].abstained
+                                THEN marred[v] \cup {r} ELSE marred[v]]
 HistoryOfBeginAdoptMerged(r) ==
   chosen' = ChosenWith(rep'[r].pending) /\ start' = StartWith(rep'[r].pending)
 HistoryOfBeginLead(r) ==
   chosen' = ChosenWith(rep'[r].pending) /\ start' = StartWith(rep'[r].pending)
 HistoryOfBeginEpoch(r) ==
-  chosen' = ChosenWith(rep'[r].pending) /\ start' = StartWith(rep'[r].pending)
+  /\ chosen' = ChosenWith(rep'[r].pending) /\ start' = StartWith(rep'[r].pending)
+  /\ newest' = Larger(newest, rep'[r].pending.log_view)
+  /\ ending' = [v \in Views |-> IF v < newest THEN ending[v] ELSE decision[rep[r].view]]
 AreHarmless(faults) == \A f \in faults : f = "cache" /\ ~Replicated
+\* A replica has booted since its last fault, and holds every op of its view's log again.
+IsRepaired(R) ==
+  R.status = "normal" /\ AreHarmless(R.faults) /\ Above(R.log, R.checkpoint) \subseteq R.stored
+HistoryOfExecute(r) == damaged' = IF IsRepaired(rep[r]) THEN damaged \ {r} ELSE damaged
 HistoryOfDamage(r) == damaged' = IF AreHarmless(rep'[r].faults) THEN damaged ELSE damaged \cup {r}
-HistoryOfWipe(r) == damaged' = damaged \cup {r} /\ replaced' = replaced \cup {r}
+HistoryOfWipe(r) == damaged' = damaged \cup {r} /\ forgotten' = Larger(forgotten, rep[r].promised)
 
 -----------------------------------------------------------------------------
 \* The limits on faults. The first holds if they strike fewer voters than a replication quorum.
 
 ShowsDamage(m) == m.untrusted \/ \E e \in Above(m.log, m.commit) : e \notin m.stored \cup m.nacked
-DamagedVoters(v) == { r \in damaged : \E m \in msgs[v].votes : m.from = r /\ ShowsDamage(m) }
+DamagedVoters(v) == { r \in marred[v] : \E m \in msgs[v].votes : m.from = r /\ ShowsDamage(m) }
 
 \* Faults may strike every replica. But in no view change does a replication quorum vote with
 \* damage that is not repaired. All copies of an op could then be gone.
 FewDamagedVotes == \A v \in Views : Cardinality(DamagedVoters(v)) < ReplicationQuorum(v)
 
-\* One replica may lose its disk, any number of times. A second one could forget that it has left
-\* a view, and then confirm that view to the first. A new replica may call itself wiped at its first
-\* boot. It counts here only if it abstains, because it can then forget that too.
-OneReplaced == \A r, q \in replaced : r = q
+\* This limit concerns only votes without a seal, below feature level 5. Any replicas may lose their
+\* disks, but none between entering a view and the first vote for that view or a later one.
+NoHastyVote == ~hasty
 
 -----------------------------------------------------------------------------
 Log == Seq([view : Int, change : Int])
 Logs == SUBSET Log
+Boots == SUBSET [from : Replicas, boot : Int]
+\* All that the proof knows of epochs: each is a range of views, with some replicas as voters.
+EpochsAreRanges ==
+  /\ \A v \in Views : First(v) \in 0..v /\ Voters(v) \subseteq Replicas
+  /\ \A v, w \in Views : First(v) <= w => First(v) <= First(w)
 Shapes ==
   /\ rep \in [Replicas ->
        [status : STRING, view : Views, promised : Views, log_view : Views, log : Log, base : Nat,
@@ -95,11 +131,12 @@ Shapes ==
         checkpoint : Nat, commit_min : Nat, commit_max : Nat, executing : Log, fetching : Log,
         installing : Log,
         pending : [kind : STRING, view : Views, log_view : Views, log : Log, commit : Int],
+        boot : Nat, asked : Boots, stayed : SUBSET Replicas,
         voted : BOOLEAN, merged : Seq([log : Log, base : Int, commit : Int, open : SUBSET Int]),
         answers : SUBSET [view : Views, op : Int], confirmations : SUBSET [from : Int, view : Int],
         abstained : Views, faults : SUBSET STRING, exposed : Logs, struck : BOOLEAN]]
   /\ msgs \in [Views ->
-       [left : SUBSET Replicas,
+       [left : SUBSET Replicas, boots : Boots, sealed : BOOLEAN,
         votes : SUBSET [from : Replicas, log_view : Views, log : Log, base : Int, commit : Nat,
                         untrusted : BOOLEAN, stored : Logs, faulty : Logs, detached : Logs,
                         nacked : Logs],
@@ -109,8 +146,10 @@ Shapes ==
   /\ used \in [requests : Int, reads : Int, restarts : Int, faults : Int, victims : SUBSET Int]
   /\ chosen \in SUBSET Views /\ start \in [Views -> Log] /\ given_up \in [Views -> Nat]
   /\ decision \in [Views -> [op : Nat, view : Views, by : SUBSET Replicas]]
-  /\ acted \in [Replicas -> Views] /\ announced \in [Replicas -> Views]
-  /\ damaged \in SUBSET Replicas /\ replaced \in SUBSET Int
+  /\ acted \in [Replicas -> Views] /\ frontier \in Views /\ forgotten \in Int
+  /\ damaged \in SUBSET Replicas /\ present \in [Replicas -> SUBSET Replicas] /\ hasty \in BOOLEAN
+  /\ newest \in Views /\ ending \in [Views -> [op : Nat, view : Views, by : SUBSET Replicas]]
+  /\ marred \in [Views -> SUBSET Replicas] /\ EpochsAreRanges
 
 \* Op i has committed in view v, or still can: no member of some replication quorum has gone on to
 \* a later view without acknowledging it.
@@ -122,7 +161,7 @@ Protected(v, i) ==
 \* A log may start view w: it has the opening log, and the protected ops of the epoch's earlier
 \* views. Those views can protect no op beyond their logs.
 Covers(log, w) ==
-  /\ w >= Span => Opened /\ Has(log, Opening)
+  /\ Opened(w) /\ Has(log, Opening(w))
   /\ \A v \in First(w)..w-1 :
        /\ ~Protected(v, Len(Tip(v)) + 1)
        /\ \A i \in 1..Len(Tip(v)) : Protected(v, i) => Has(log, Entry(v, i))
@@ -175,8 +214,8 @@ Pendings ==
     /\ p.kind = "Adopt" =>
          p.view >= R.view /\ p.log_view = p.view /\ ~Opens(p.view) /\ ~Leads(r, p.view)
     /\ p.kind = "EnterEpoch" =>
-         /\ R.view < Span /\ p.log_view = Span /\ p.view >= Span
-         /\ p.view > Span => r \in Voters(p.view)
+         /\ R.view < p.log_view /\ p.log_view = First(p.view)
+         /\ p.view > p.log_view => r \in Voters(p.view)
 
 \* Only a recovering replica has answers, and no replica answers or confirms to itself.
 Answers ==
@@ -193,18 +232,22 @@ WithoutCheckpoints ==
 -----------------------------------------------------------------------------
 \* Views and epochs.
 
-\* No replica is in epoch 1 before it has an opening log.
+\* No replica is in an epoch before it has an opening log.
 EpochOpens ==
-  ~Opened => /\ \A r \in Replicas : rep[r].view < Span /\ rep[r].pending.view < Span
-             /\ \A v \in Views : v >= Span => v \notin chosen /\ msgs[v].left = {}
+  /\ \A r \in Replicas : Opened(rep[r].view) /\ Opened(rep[r].pending.view)
+  /\ \A v \in Views : v \in chosen \/ msgs[v].left # {} => Opened(v)
 
-\* A group that is born in epoch 1 never runs in epoch 0.
+NewestIsLast ==
+  /\ newest \in chosen /\ First(newest) = newest /\ \A v \in chosen : First(v) <= newest
+  /\ newest > 0 => Opened(Born)
+
+\* A group that is born in a later epoch never runs in the epochs before it.
 BornLater ==
-  Born # 0 =>
-    /\ \A v \in Views : v < Span => msgs[v].starts = 0 /\ Tip(v) = <<>>
-    /\ \A r \in Replicas :
-         /\ rep[r].status \in {"normal", "view_change"} => rep[r].view >= Span
-         /\ ~IsIdle(rep[r]) => rep[r].pending.view >= Span
+  /\ \A v \in Views : v < First(Born) =>
+       msgs[v].starts = 0 /\ Tip(v) = <<>> /\ (v \in chosen => v = 0)
+  /\ \A r \in Replicas :
+       /\ rep[r].status \in {"normal", "view_change"} => rep[r].view >= First(Born)
+       /\ ~IsIdle(rep[r]) => rep[r].pending.view >= First(Born)
 
 \* A replica stays out of the views below one in which it has acted (R1, R16).
 Promises ==
@@ -214,11 +257,10 @@ Promises ==
     /\ R.pending.kind = "Adopt" => acted[r] <= R.pending.view
     /\ R.voted => R.view <= acted[r]
     /\ R.abstained <= acted[r]
-    /\ r \notin replaced => announced[r] <= R.promised /\ (R.wiped => acted[r] = 0)
 
 Announcements ==
   \A v \in Views :
-    /\ \A r \in msgs[v].left : r \in Voters(v) /\ v <= announced[r]
+    /\ \A r \in msgs[v].left : r \in Voters(v)
     /\ \A m \in msgs[v].votes : m.from \in Voters(v) /\ v <= acted[m.from]
 
 ChosenLogs ==
@@ -259,11 +301,11 @@ Running ==
 
 TipsAreSent == \A v \in Views : \A e \in Above(Tip(v), 0) : SentBy(e, v)
 
-\* A change of voters is the last op of epoch 0.
+\* A change of voters is the last op of its epoch.
 ChangesEnd ==
   \A v \in Views : \A e \in Above(Tip(v), 0) :
-    ChangeOf(e) # 0 => /\ ChangeOf(e) \in Views /\ ChangeOf(e) > Span /\ ViewOf(e) < Span
-                       /\ v < Span => Len(e) = Len(Tip(v))
+    ChangeOf(e) # 0 => /\ ChangeOf(e) \in Views /\ ViewOf(e) < First(ChangeOf(e))
+                       /\ v < First(ChangeOf(e)) => Len(e) = Len(Tip(v))
 
 BodiesAreSent ==
   /\ \A r \in Replicas : \A e \in rep[r].written \cup rep[r].detached :
@@ -314,19 +356,32 @@ DecisionsInOrder ==
   /\ \A v, w \in Views : decision[w].view <= v => Known(w) <= Known(v)
 
 \* A replication quorum has acknowledged each commit.
-DecisionsAreTrue ==
-  \A w \in Views : Known(w) > 0 =>
-    LET d == decision[w]
-        v == d.view IN
+IsTrue(d) ==
+  LET v == d.view IN
     /\ d.by \subseteq Voters(v) /\ Cardinality(d.by) >= ReplicationQuorum(v)
     /\ \A q \in d.by : Acks(v, q) >= d.op
     /\ msgs[v].starts > 0 /\ (given_up[v] = 0 \/ d.op < given_up[v])
     /\ d.op <= Len(Tip(v)) /\ Has(committed, Entry(v, d.op))
+DecisionsAreTrue == \A w \in Views : Known(w) > 0 => IsTrue(decision[w])
 
-\* Epoch 0 has committed the opening log.
+\* An earlier epoch has committed each opening log, which ends with the change to its own epoch.
 OpeningIsCommitted ==
-  Opened => IF Born # 0 THEN Opening = <<>>
-            ELSE ChangeOf(Opening) # 0 /\ Has(committed, Opening) /\ Len(Opening) <= Known(MaxView)
+  \A v \in chosen : First(v) = v =>
+    IF v <= First(Born) THEN start[v] = <<>>
+    ELSE /\ start[v] # <<>> /\ ChangeOf(start[v]) \in Views /\ First(ChangeOf(start[v])) = v
+         /\ Has(committed, start[v]) /\ Len(start[v]) <= Known(v - 1)
+
+\* The epochs form one chain. Each that is over has committed a change, and its final log opens the
+\* epoch which that change names. No later epoch opens with less.
+OneChain ==
+  \A v \in Views : Over(v) =>
+    LET d == ending[v]
+        change == ChangeOf(Final(v)) IN
+    /\ IsTrue(d) /\ First(d.view) = First(v) /\ d.op = Len(Final(v)) /\ d.op \in 1..Known(d.view)
+    /\ change \in Views /\ v < First(change) /\ Opened(change) /\ Opening(change) = Final(v)
+
+OpeningsGrow ==
+  \A v \in Views, w \in chosen : Over(v) /\ v < w /\ First(w) = w => ending[v].op <= Len(start[w])
 
 SentCommitsAreKnown == \A v \in Views : msgs[v].commit <= Known(v)
 
@@ -410,9 +465,9 @@ VotesKeep ==
   \A w \in Views : \A m \in msgs[w].votes, v \in 0..w-1 : \A i \in 1..Acks(v, m.from) :
     Protected(v, i) =>
       LET e == Entry(v, i) IN
-      /\ ~m.untrusted \/ m.from \notin damaged =>
+      /\ ~m.untrusted \/ m.from \notin marred[w] =>
            v <= m.log_view /\ Has(m.log, e) /\ e \notin m.nacked
-      /\ m.from \notin damaged => i <= m.commit \/ e \in m.stored
+      /\ m.from \notin marred[w] => i <= m.commit \/ e \in m.stored
 
 \* So have the merged log, and the log with which the view starts.
 MergesKeep ==
@@ -427,20 +482,44 @@ StartsKeep == \A v \in chosen : Covers(start[v], v)
 \* A replica with a new disk does not return to a view below one in which it has acted (R16).
 
 \* The log of view v has the committed change of voters.
-Ended(v) == v < Span /\ Opened /\ Len(Opening) <= Known(v)
+Ended(v) == Over(v) /\ ending[v].op <= Known(v)
 Confirms(R, q, v) == \/ [from |-> q, view |-> v] \in R.confirmations
                      \/ q = Primary(v) /\ \E a \in R.answers : a.view = v
-\* A view-change quorum has announced later views than v, and each member passes a test.
+\* A view-change quorum has acted in later views than v, and each member passes a test.
 Abandoned(v, Passes(_)) ==
   \E S \in SUBSET Voters(v) :
-    Cardinality(S) >= ViewChangeQuorum(v) /\ \A q \in S : announced[q] > v /\ Passes(q)
-Closed(v) == Ended(v) \/ Abandoned(v, LAMBDA q : TRUE)
+    Cardinality(S) >= ViewChangeQuorum(v) /\ \A q \in S : acted[q] > v /\ Passes(q)
+Closed(v) == Skipped(v) \/ Ended(v) \/ Abandoned(v, LAMBDA q : TRUE)
 
-EarlierViewsClosed == \A r \in Replicas : \A v \in 0..acted[r]-1 : Closed(v)
+EarlierViewsClosed == \A v \in 0..frontier-1 : Closed(v)
+
+\* A boot stays in each view that it has announced, or goes on to a later one.
+BootsStay ==
+  \A v \in Views : \A b \in msgs[v].boots :
+    /\ Seals /\ b.from \in Voters(v) /\ b.boot <= rep[b.from].boot
+    /\ b.boot = rep[b.from].boot => ~rep[b.from].wiped /\ rep[b.from].promised >= v
+
+\* Only the voters that were in the view at the time of a question can answer it.
+AnswersWerePresent ==
+  \A r \in Replicas :
+    LET R == rep[r] IN
+    /\ R.stayed \subseteq present[r]
+    /\ \A b \in R.asked : /\ Seals /\ r \in R.stayed /\ b.boot <= rep[b.from].boot
+                          /\ b.boot = rep[b.from].boot => b.from \in present[r]
+    /\ R.stayed # {} /\ Cardinality(present[r]) >= ViewChangeQuorum(R.view) => R.view <= frontier
+
+SealsAreTrue == \A v \in Views : msgs[v].sealed => v <= frontier
+ActedAtFrontier == \A r \in Replicas : acted[r] <= frontier
+
+\* A disk stays in each view that it has announced. A vote without a seal relies on that.
+DisksStay ==
+  \A v \in Views : \A r \in msgs[v].left :
+    v <= Larger(frontier, forgotten) \/ (~rep[r].wiped /\ rep[r].promised >= v)
 
 \* Replica r cannot adopt view v. The answer would end the epoch, or too few can confirm the view.
 Fenced(r, v) ==
-  \/ Ended(v) /\ \A a \in rep[r].answers : a.view = v => Len(Opening) <= a.op
+  \/ Skipped(v)
+  \/ Ended(v) /\ \A a \in rep[r].answers : a.view = v => ending[v].op <= a.op
   \/ Abandoned(v, LAMBDA q : ~Confirms(rep[r], q, v))
 
 WipedIsFenced ==

@@ -72,7 +72,10 @@ BugNames ==
     "core_enter_again",             \* R30: a replayed opening log takes a replica back
     "core_merge_takes_old_log",     \* R30: voters are pulled into an epoch, and an old log wins
     "core_wiped_enters_fresh",      \* R30: a wiped replica adopts an opening log
-    "core_wiped_rejoins_ended" }    \* R30: a wiped replica rejoins an epoch that has ended
+    "core_wiped_rejoins_ended",     \* R30: a wiped replica rejoins an epoch that has ended
+    "core_vote_without_seal",       \* R16: a vote counts announcements of disks that are gone
+    "core_seal_by_any_boot",        \* R16: a new disk answers for the announcement of an old one
+    "core_learner_keeps_commit" }   \* R12: a learner keeps a commit number that a loss has undone
 
 Bug(b) == b \in Bugs
 ===============================================================================

@@ -16,7 +16,7 @@ Request(r) ==
   LET R == rep[r] IN
   /\ IsPrimary(r) /\ IsIdle(R) /\ used.requests < MaxRequest
   /\ ~Ends(R.tip, R.view) \/ Bug("core_append_after_change")
-  /\ \E change \in {0} \cup { v \in Views : v = First(v) + 1 /\ First(v) > First(R.view) } :
+  /\ \E change \in {0} \cup { v \in Views : v > First(v) /\ First(v) > First(R.view) } :
        LET e == Append(R.tip, [view |-> R.view, change |-> change])
        IN Put(r, [R EXCEPT !.tip = e, !.written = @ \cup {e}], [msgs EXCEPT ![R.view].tip = e])
   /\ used' = [used EXCEPT !.requests = @ + 1]

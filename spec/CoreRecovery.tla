@@ -55,6 +55,7 @@ Wipe(r) ==
       held == R.exposed \cup R.stored \cup Covered(R) IN
   /\ "disk" \in Faults
   /\ Strike(r, [NewReplica EXCEPT !.status = "blank", !.untrusted = TRUE, !.wiped = TRUE,
+                                  !.boot = NextBoot(R),
                                   !.exposed = IF Exact THEN held ELSE {}, !.struck = ~Exact])
 
 \* Create(r): a voter of epoch 0 boots for the first time, from newly formatted storage.
@@ -86,6 +87,7 @@ ViewOK(R, b) ==
   /\ b.view >= R.promised \/ Bug("core_volatile_view")
   /\ b.view > R.view => b.view \in {R.pending.view, R.pending.log_view}
   /\ b.view < R.view => "log" \in R.faults \/ Bug("core_volatile_view")
+  /\ b.view < R.view => msgs[First(b.view)].logs # {} \* A disk has only views of opened epochs.
   /\ b.wiped => R.wiped \/ R.status = ""
   /\ EndsWipe(R, b) => ChangesLog(R.pending) /\ b.view = R.pending.view
 
@@ -109,8 +111,10 @@ LosesPart(R, b) ==
   /\ b.log_view <= R.log_view /\ view.logs # {}
   /\ IF Has(view.tip, b.log) THEN Has(b.log, StartOf(b.log_view))
      ELSE b.log = b.checkpoint
-  /\ LosesPrepares(R.faults) /\ (b.log_view < R.log_view => "log" \in R.faults)
-  /\ "log" \notin R.faults /\ Len(b.log) < Len(R.log) => MayLose(R, Prefix(R.log, Len(b.log) + 1))
+  /\ \/ "log" \in R.faults
+     \/ HiddenDamage /\ Len(b.checkpoint) < R.checkpoint
+     \/ /\ LosesPrepares(R.faults) /\ b.log_view = R.log_view
+        /\ Len(b.log) < Len(R.log) => MayLose(R, Prefix(R.log, Len(b.log) + 1))
   /\ b.untrusted \/ Bug("damage_is_trusted")
 \* Repair can supply the one record that cut a log short. The next boot then finds the log whole,
 \* and trusts it unless the disk has other damage.
@@ -176,6 +180,7 @@ Restart(r) ==
        /\ MayBoot(R, b)
        /\ Put(r, [NewReplica EXCEPT
                     !.status = IF resumes THEN "normal" ELSE "recovering", !.view = b.view,
+                    !.boot = NextBoot(R),
                     !.promised = IF EndsWipe(R, b) THEN b.view ELSE R.promised,
                     !.log_view = b.log_view, !.log = b.log, !.tip = b.log, !.base = b.base,
                     !.written = R.written, !.stored = b.stored, !.faulty = b.faulty,

@@ -5,7 +5,7 @@
 (*  - Its state graphs tie the Go model, which validates the server's traces, to the      *)
 (*    text of Core at real sizes. A graph has every outcome of each step of a run. It     *)
 (*    also shows which other actions that replica could have taken, and which not.        *)
-EXTENDS Naturals, Sequences, CoreMutants
+EXTENDS Naturals, Sequences, CoreMutants, CoreSwitches
 
 CONSTANTS Followed, \* The names of the runs. The other constants are those of CoreState.
           N, Founders, Leavers, Born, Replicated, Checkpoints, Faults, MaxEpoch, MaxView,
@@ -27,7 +27,8 @@ Actions ==
     "EnterViewChange", "SendVote", "Abstain", "Merge", "BeginAdoptMerged", "AdoptMerged",
     "BeginLead", "Lead", "BeginAdopt", "Adopt", "BeginEpoch", "EnterEpoch", "TakeCheckpoint",
     "StartTransfer", "AbandonTransfer", "BeginInstall", "Install", "Create", "Restart",
-    "ReceiveProbe", "ConfirmToWiped", "Damage", "LoseBody", "Wipe" }
+    "ReceiveProbe", "ConfirmToWiped", "Damage", "LoseBody", "Wipe", "BeginSeal", "ConfirmSeal",
+    "Seal" }
 
 Does(name, r) ==
   CASE name = "Request" -> C!Request(r)
@@ -71,6 +72,9 @@ Does(name, r) ==
     [] name = "Damage" -> C!Damage(r)
     [] name = "LoseBody" -> C!LoseBody(r)
     [] name = "Wipe" -> C!Wipe(r)
+    [] name = "BeginSeal" -> C!BeginSeal(r)
+    [] name = "ConfirmSeal" -> C!ConfirmSeal(r)
+    [] name = "Seal" -> C!Seal(r)
 
 Init == C!Init /\ run \in Followed /\ taken = 0
 

@@ -41,6 +41,10 @@ Read(p, r) == Do(p, <<"ReceiveRead">>) \o Do(r, <<"ConfirmReads">>) \o Do(p, <<"
 \* Replicas p and q enter a later view, and vote.
 Elect(p, q) == Leave(p) \o Leave(q) \o Vote(p) \o Vote(q)
 ElectAll == Leave(0) \o Leave(1) \o Leave(2) \o Vote(0) \o Vote(1) \o Vote(2)
+\* Replica p seals its view with the answer of q.
+Seal(p, q) == Do(p, <<"BeginSeal">>) \o Do(q, <<"ConfirmSeal">>) \o Do(p, <<"Seal">>)
+\* Replica r gets a new disk, and rejoins the view of replica 0, which q confirms.
+Replace(r, q) == Wipe(r) \o Answer(0) \o Confirm(q) \o Join(r)
 Start(p) == Merge(p) \o Lead(p)
 
 Three == Create(0) \o Create(1) \o Create(2)
@@ -141,6 +145,17 @@ Runs == [
   wiped_rejoins_ended |->
     Moved \o Wipe(1) \o Answer(0) \o Confirm(2) \o Join(1) \o Enter(1) \o Vote(1) \o Merge(1)
     \o Fill(1) \o Lead(1),
+  vote_without_seal |->
+    Three \o Leave(1) \o Replace(1, 2) \o Leave(2) \o Vote(2) \o Replace(2, 1) \o Replicate(0, 2)
+    \o Leave(1) \o Vote(1) \o Start(1),
+  seal_by_any_boot |->
+    Three \o Create(3) \o Leave(1) \o Replace(1, 2) \o Leave(2) \o Replace(2, 1) \o Leave(3)
+    \o Do(3, <<"BeginSeal">>) \o Leave(1) \o Do(1, <<"ConfirmSeal">>) \o Replace(1, 2) \o Leave(2)
+    \o Do(2, <<"ConfirmSeal">>) \o Do(3, <<"Seal">>) \o Vote(3) \o Replace(3, 1)
+    \o Replicate(0, 3),
+  learner_keeps_commit |->
+    Three \o Restart(3) \o Answer(0) \o Join(3) \o Replicate(0, 1) \o Learn(3) \o Damage(0)
+    \o Damage(1) \o ElectAll \o Start(1) \o Join(3),
 
   \* These runs are correct, and reach their ends. Together with those above they take each action.
   elect_transfers |->
@@ -156,6 +171,14 @@ Runs == [
   wiped_abstains |->
     Committed \o Wipe(2) \o LoseBody(1) \o Leave(0) \o Leave(1) \o Do(2, <<"Abstain">>) \o Vote(0)
     \o Vote(1) \o Merge(1) \o Fill(1) \o Lead(1),
+  seals_after_two_disks |->
+    Three \o Leave(1) \o Replace(1, 2) \o Replicate(0, 1) \o Wipe(2) \o Leave(0) \o Leave(1)
+    \o Seal(0, 1) \o Do(2, <<"Abstain">>) \o Vote(0) \o Vote(1) \o Start(1),
+  snapshot_hid_damage |-> Released \o Damage(0),
+  grows_and_shrinks |->
+    Create(0) \o Restart(1) \o Prepare(0) \o Commit(0) \o Enter(0) \o Enter(1) \o Vote(0) \o Vote(1)
+    \o Merge(0) \o Lead(0) \o CatchUp(1) \o Replicate(0, 1) \o Enter(0) \o Vote(0) \o Start(0)
+    \o Join(1),
   five_change_view |->
     Three \o Create(3) \o Create(4) \o Prepare(0) \o Follow(1) \o Follow(2) \o Commit(0)
     \o LoseBody(1) \o Wipe(4) \o Leave(1) \o Leave(2) \o Leave(3) \o Vote(1) \o Vote(2) \o Vote(3)

@@ -1,7 +1,7 @@
 ------------------------------- MODULE CoreState ------------------------------
 (* The constants, variables and helpers of Core, which specifies the production core    *)
-(* with all its features at once. CoreNormal, CoreViewChange, CoreTransfer and          *)
-(* CoreRecovery add the actions.                                                        *)
+(* with all its features at once. CoreNormal, CoreSeal, CoreViewChange, CoreTransfer    *)
+(* and CoreRecovery add the actions.                                                    *)
 (*                                                                                      *)
 (* A log is a sequence of [view, change]. A prepare's checksum covers its parent, so a  *)
 (* prepare, or entry, is written as the whole log that ends with it. Its op is its      *)
@@ -17,19 +17,18 @@
 (*  - Timeouts, pre-votes, queues and windows only decide when a step is taken, so they *)
 (*    are left out. So is the source of a repaired body, which its checksum identifies. *)
 (*  - A replica that has crashed takes no step until it restarts.                       *)
-(*  - A vote, a boot and a new primary may take an op for committed because a header    *)
-(*    says so. Headers have no commit number here, so those guards read the ghost       *)
-(*    committed; see Settled.                                                           *)
-EXTENDS Naturals, Sequences, FiniteSets, CoreMutants
+(*  - A header carries its primary's commit number. Like that of any other message, it  *)
+(*    is part of msgs[v].commit; see Settled.                                           *)
+EXTENDS Naturals, Sequences, FiniteSets, CoreMutants, CoreSwitches
 
 CONSTANTS N,           \* Replicas are 0..N-1, learners included.
-          Founders,    \* The voters of epoch 0 are 0..Founders-1.
-          Leavers,     \* The voters of epoch 1 are Leavers..N-1.
-          Born,        \* The view in which the group begins: 0, or the second view of epoch 1.
+          Founders,    \* The voters of epochs 0, 2, 4 and so on are 0..Founders-1.
+          Leavers,     \* The voters of the other epochs are Leavers..N-1.
+          Born,        \* The view in which the group begins: 0, or one of a later epoch.
           Replicated,  \* TRUE: an acknowledgement promises only that the OS has the op.
           Checkpoints, \* TRUE: replicas take checkpoints, and send suffixes of their logs.
           Faults,      \* The faults that may strike, a subset of FaultNames.
-          MaxEpoch,    \* The last epoch, 0 or 1.
+          MaxEpoch,    \* The last epoch.
           MaxView,     \* An epoch has MaxView + 1 views.
           MaxRequest,  \* Prepares in one behaviour.
           MaxRead,     \* Linearizable reads in one behaviour.
@@ -48,7 +47,7 @@ FaultNames ==
     "read",     \* A failed read: a body, until the next boot.
     "disk" }    \* A replaced disk: everything.
 
-ASSUME /\ N \in 1..7 /\ Founders \in 1..N /\ Leavers \in 0..N-1 /\ MaxEpoch \in 0..1
+ASSUME /\ N \in 1..7 /\ Founders \in 1..N /\ Leavers \in 0..N-1 /\ MaxEpoch \in Nat
        /\ Faults \subseteq FaultNames /\ Bugs \subseteq BugNames
 
 VARIABLES rep,         \* The state of each replica; see NewReplica.
@@ -70,6 +69,7 @@ Idle == [kind |-> "", view |-> 0, log_view |-> 0, log |-> <<>>, commit |-> 0]
 NewReplica ==
   [status |-> "",         \* "" before the first boot, and "blank" after the loss of the disk.
                           \* Otherwise "normal", "view_change" or "recovering".
+   boot |-> 0,            \* The incarnation, if Seals. No two boots of a replica share one.
    view |-> 0,
    promised |-> 0,        \* The last view that the replica has acted in (R1).
    log_view |-> 0,
@@ -93,6 +93,8 @@ NewReplica ==
    fetching |-> <<>>,     \* The checkpoint that is being fetched.
    installing |-> <<>>,   \* The checkpoint that is being installed.
    pending |-> Idle,
+   asked |-> {},          \* The boots that were asked whether they are still in this view.
+   stayed |-> {},         \* The replicas that have answered the latest such question.
    voted |-> FALSE,
    merged |-> <<>>,       \* <<>>, or a primary-elect's <<[log, base, commit, open]>>.
    answers |-> {},        \* [view, op]: a primary got a probe of this boot after sending op.
@@ -104,6 +106,8 @@ NewReplica ==
 
 Silence ==
   [left |-> {},           \* The replicas that have announced the change to this view.
+   boots |-> {},          \* [from, boot] of each such announcement, if Seals.
+   sealed |-> FALSE,      \* A replica has told the others that they may vote.
    votes |-> {},
    logs |-> {},           \* The logs that were chosen for the view.
    starts |-> 0,          \* How often the view has started.
@@ -116,12 +120,19 @@ Silence ==
 \* Epochs (R30). After epoch 0, the first view of an epoch has no primary. Its log is the
 \* opening log, which ends with the change of voters.
 Span == MaxView + 1
-LastView == IF MaxEpoch = 0 THEN MaxView ELSE Span + MaxView
+LastView == MaxEpoch * Span + MaxView
 Views == 0..LastView
-First(v) == IF v < Span THEN 0 ELSE Span
+\* This is v - (v % Span), in a form that needs no nonlinear arithmetic of the solver.
+First(v) == LET firsts == {0} \cup { u \in Span..v : u % Span = 0 }
+            IN CHOOSE first \in firsts : \A u \in firsts : u <= first
 Opens(v) == v > 0 /\ v = First(v)
-Voters(v) == IF v < Span THEN 0..Founders-1 ELSE Leavers..N-1
-Primary(v) == (IF v < Span THEN 0 ELSE Leavers) + ((v - First(v)) % Cardinality(Voters(v)))
+\* A search alternates between two lists of voters. The proof holds for any list in each epoch.
+HasFounders(first) == (first \div Span) % 2 = 0
+VotersFrom(first) == IF HasFounders(first) THEN 0..Founders-1 ELSE Leavers..N-1
+Voters(v) == VotersFrom(First(v))
+Primary(v) ==
+  IF HasFounders(First(v)) THEN (v - First(v)) % Founders
+  ELSE Leavers + ((v - First(v)) % (N - Leavers))
 Leads(r, v) == ~Opens(v) /\ r = Primary(v)
 
 Rules == INSTANCE MergeVote WITH Policy <- "persisted", Bugs <- {}
@@ -141,16 +152,26 @@ ViewOf(e) == e[Len(e)].view
 \* The view in which new voters begin if the log ends with a change, and otherwise 0.
 ChangeOf(log) == IF log = <<>> THEN 0 ELSE log[Len(log)].change
 Ends(log, v) == First(ChangeOf(log)) > First(v)
-\* A header in view v can only know of the commits of that view and of earlier ones.
 CommittedBy(v, op) == op = 0 \/ \E u \in 0..v : op <= msgs[u].commit
-Settled(log, op, v) == op <= Len(log) /\ Has(committed, Prefix(log, op)) /\ CommittedBy(v, op)
+\* The header of op 9 says that op 7 is committed. That holds for the op 7 in its own hash chain,
+\* which is the log of its view. A vote, a boot and a new primary rely on such headers.
+CalledCommitted(e, v) == e = <<>> \/ \E u \in 0..v : Len(e) <= msgs[u].commit /\ Has(msgs[u].tip, e)
+Settled(log, op, v) == op <= Len(log) /\ CalledCommitted(Prefix(log, op), v)
 StartOf(v) == CHOOSE log \in msgs[v].logs : TRUE
-\* During a view change, a replica may still take ops for committed that a power loss has taken.
-\* It is certain only of those that it has executed or installs, and of those below its base.
-MayBeMisled(R) == Replicated /\ R.status = "view_change"
+\* A replica may still take ops for committed that a power loss has taken. A voter is then in a view
+\* change, because the loss needs the votes of all. A learner can have any status.
+MayBeMisled(r, R) ==
+  /\ Replicated
+  /\ \/ R.status = "view_change"
+     \/ r \notin Voters(R.view) /\ \E v \in Views : v > R.log_view /\ msgs[v].left # {}
+\* Such a replica is certain only of the ops that it has executed or installs. A vote also protects
+\* those below its base.
 Certain(R) ==
   LET handed == Larger(Len(R.executing), Len(R.installing))
-  IN Smaller(R.commit_max, Larger(Larger(R.base, R.commit_min), handed))
+      base == IF R.status = "view_change" THEN R.base ELSE 0
+  IN Smaller(R.commit_max, Larger(Larger(base, R.commit_min), handed))
+BootOf(r) == [from |-> r, boot |-> rep[r].boot]
+NextBoot(R) == IF Seals THEN R.boot + 1 ELSE R.boot
 \* The ops at which a log may begin.
 Bases(low, high) == IF Checkpoints THEN low..high ELSE {0}
 
@@ -166,10 +187,10 @@ IsRepairing(R) == R.merged # <<>> \/ R.status = "normal"
 UnderRepair(R) == IF R.merged # <<>> THEN R.merged[1] ELSE R
 
 \* Replica r takes the state R, and the messages become net. A replica in status normal may
-\* send its commit number at any time.
+\* send its commit number at any time. That of a misled learner reaches no voter.
 Put(r, R, net) ==
   /\ rep' = [rep EXCEPT ![r] = R]
-  /\ msgs' = IF R.status # "normal" THEN net
+  /\ msgs' = IF R.status # "normal" \/ MayBeMisled(r, R) THEN net
              ELSE [net EXCEPT ![R.view].commit = Larger(@, R.commit_max)]
 Step(r, R, net) == Put(r, R, net) /\ UNCHANGED <<checkpoints, committed, stale_read, used>>
 ===============================================================================

@@ -12,6 +12,15 @@ Begin(r, pending, net) == Step(r, [rep[r] EXCEPT !.pending = pending], net)
 Choose(v, log) == IF log \in msgs[v].logs THEN msgs
                   ELSE [msgs EXCEPT ![v].logs = @ \cup {log}, ![v].tip = log]
 
+Announce(r, v) ==
+  [msgs EXCEPT ![v].left = @ \cup {r}, ![v].boots = IF Seals THEN @ \cup {BootOf(r)} ELSE @]
+
+\* A vote needs a sealed view. Below feature level 5 it is enough that a quorum has announced it.
+MayVote(v, announcers) ==
+  \/ msgs[v].sealed
+  \/ /\ ~Seals \/ Upgrades \/ Bug("core_vote_without_seal")
+     /\ Cardinality(announcers) >= ViewChangeQuorum(v)
+
 MayComplete(R, kind) == R.pending.kind = kind /\ R.tip = R.log /\ R.fetching = <<>>
 
 \* A backup hears that op 5 is committed, but never gets it. A power loss takes op 5 from the other
@@ -19,7 +28,9 @@ MayComplete(R, kind) == R.pending.kind = kind /\ R.tip = R.log /\ R.fetching = <
 \* that op for committed. It notices the loss because the new log has no op 5 of an earlier view. R12.
 OutlivesLoss(R) ==
   LET log == R.pending.log IN
-  /\ MayBeMisled(R) /\ R.commit_max > 0 /\ ~Bug("core_commit_outlives_loss")
+  /\ Replicated /\ R.commit_max > 0 /\ ~Bug("core_commit_outlives_loss")
+  /\ \/ R.status = "view_change"
+     \/ R.pending.log_view > R.log_view /\ ~Bug("core_learner_keeps_commit")
   /\ R.commit_max > Len(log) \/ log[R.commit_max].view > R.log_view
 \* The commit number with which a replica puts its pending log into effect.
 NewCommit(R) == Larger(IF OutlivesLoss(R) THEN Certain(R) ELSE R.commit_max, R.pending.commit)
@@ -29,6 +40,7 @@ NewBases(R) == Bases(R.checkpoint, Smaller(Len(R.pending.log), NewCommit(R)))
 InView(R, status) ==
   [R EXCEPT !.status = status, !.view = R.pending.view, !.promised = R.pending.view,
             !.pending = Idle, !.voted = FALSE, !.answers = {}, !.confirmations = {},
+            !.asked = {}, !.stayed = {},
             !.merged = IF Bug("core_merge_kept_over_views") /\ status = "view_change" THEN @
                        ELSE <<>>]
 
@@ -70,7 +82,7 @@ BeginViewChange(r) ==
 EnterViewChange(r) ==
   LET R == rep[r] IN
   /\ MayComplete(R, "EnterViewChange")
-  /\ Step(r, InView(R, "view_change"), [msgs EXCEPT ![R.pending.view].left = @ \cup {r}])
+  /\ Step(r, InView(R, "view_change"), Announce(r, R.pending.view))
 
 VoteOf(r, R, base) ==
   LET commit == Larger(R.commit_min, base)
@@ -85,13 +97,13 @@ VoteOf(r, R, base) ==
       faulty |-> (ops \ R.stored) \cap R.faulty, detached |-> R.detached \cap R.stored,
       nacked |-> IF R.untrusted THEN {} ELSE ops \ (R.stored \cup spared)]
 
-\* SendVote(r): a voter sends its vote once a quorum has announced the view.  The vote may
+\* SendVote(r): a voter sends its vote once a quorum has entered the view.  The vote may
 \* leave out committed ops.  R11, R12.
 \* Go: internal/check/coremodel State.sendVote; impl/vsr Replica.sendDoViewChange.
 SendVote(r) ==
   LET R == rep[r] IN
   /\ R.status = "view_change" /\ ~R.voted /\ IsIdle(R) /\ r \in msgs[R.view].left
-  /\ Cardinality(msgs[R.view].left) >= ViewChangeQuorum(R.view) \/ Bug("core_vote_before_quorum")
+  /\ MayVote(R.view, msgs[R.view].left) \/ Bug("core_vote_before_quorum")
   /\ \E base \in Bases(R.base, Len(R.log)) :
        /\ Settled(R.log, base, R.view)
        /\ Step(r, [R EXCEPT !.voted = TRUE],
@@ -107,7 +119,7 @@ Abstain(r) ==
   /\ \E v \in Views :
        LET reached == UNION { msgs[u].left : u \in { u \in Views : u >= v /\ First(u) = First(v) } }
        IN /\ r \in Voters(v) /\ msgs[v].left # {}
-          /\ Cardinality(reached \ {r}) >= ViewChangeQuorum(v) \/ Bug("core_abstains_early")
+          /\ MayVote(v, reached \ {r}) \/ Bug("core_abstains_early")
           /\ Step(r, [R EXCEPT !.abstained = Larger(@, v)],
                   [msgs EXCEPT ![v].left = @ \cup {r}, ![v].votes = @ \cup {blank}])
 
@@ -306,5 +318,5 @@ EnterEpoch(r) ==
   /\ MayComplete(R, "EnterEpoch")
   /\ \E base \in NewBases(R) :
        Step(r, WithLog(R, "view_change", base),
-            IF Opens(v) THEN msgs ELSE [msgs EXCEPT ![v].left = @ \cup {r}])
+            IF Opens(v) THEN msgs ELSE Announce(r, v))
 ===============================================================================

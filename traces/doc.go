@@ -175,7 +175,10 @@
 //	ReceiveProbe      view, from, incarnation
 //	BeginViewChange   view                   voters
 //	StoreView
-//	Abstain           view                   voters
+//	BeginSeal         view, from, incarnation round
+//	ConfirmSeal       view, to, incarnation  round
+//	Seal              view
+//	Abstain           view, incarnation      voters
 //	BeginAdopt        view, op, commit       voters, head
 //	BeginLead         view, op, commit       voters, head
 //	BeginAdoptMerged  view, op, commit       voters, head
@@ -183,6 +186,9 @@
 //	AdoptMerged
 //	EnterEpoch
 //	BeginInstall      op, checksum
+//
+// BeginSeal names the announcement that has prompted it. A boot that has recorded one votes only in
+// sealed views. Abstain has an incarnation if that boot of a peer has called the view sealed.
 //
 // The test that injects a fault into a disk records it, before any event that shows its effect. The
 // replica is the node, and the reason is one of [FaultLog] and the constants after it:

@@ -27,6 +27,10 @@ const (
 	suffixDiffers = "-differs" + suffixHalted
 	// unverifiedMax bounds the replaced logs that wait for repair to show their fate.
 	unverifiedMax = 4
+	// rivalOffersMax is how often a running view must offer a log that lacks an executed op before a
+	// working replica halts. The replica asks for that log again at most once in a view-change
+	// interval, so three offers take about a second.
+	rivalOffersMax = 3
 )
 
 // divergence is what a host tracks to detect that its group has lost a committed op.
@@ -36,8 +40,25 @@ type divergence struct {
 	// refused is the core's count of logs that lack a committed op.
 	refused        uint64
 	halted, warned bool
+	// rival is the later view whose log this replica has last refused in status normal.
+	rival rivalView
 	// differs reports that the replica is halted because its state is not that of its peers.
 	differs bool
+}
+
+// rivalView is the evidence that another part of the group runs a view without an executed op.
+//
+// Nodes 0 and 4 still follow view 0, and the others run view 1 without op 9. Both sides would stay
+// ready, each with its own data. But one stray StartView must not halt a working replica (R20), and
+// neither must its duplicates. So an offer counts only if its view has shown since the last one
+// that it is running.
+type rivalView struct {
+	// view is the number of that view.
+	view wire.View
+	// running is set if another message of that view, or of a later one, has followed its last offer.
+	running bool
+	// offers counts the refused logs that followed such a message.
+	offers int
 }
 
 // SetAside lists the files in which this directory records lost ops, relative to the directory. An
@@ -129,6 +150,12 @@ func (h *Host) checkDivergence(in vsr.Input) {
 	v := &h.divergence
 	received, _ := in.(vsr.Receive)
 	start, _ := received.Message.(*wire.StartView)
+	switch m := received.Message; {
+	case v.rival.view <= h.core.View():
+		v.rival = rivalView{}
+	case m != nil && start == nil && m.InView() >= v.rival.view:
+		v.rival.running = true
+	}
 	if refused := h.core.Refused(vsr.RefuseDivergence); refused > v.refused {
 		v.refused = refused
 		_, merging := in.(vsr.Tick)
@@ -156,7 +183,22 @@ func (h *Host) refusedLog(merging bool, start *wire.StartView) {
 	case merging: // No view starts with that log; watchOutage reports it.
 	case start == nil || h.core.Stop() == vsr.StopNotNormal:
 		h.halt()
-	case !h.divergence.warned: // One stray message must not halt a working replica (R20).
+	default:
+		h.refusedRival(start)
+	}
+}
+
+// refusedRival counts a log that a working replica has refused, and halts if the evidence lasts.
+func (h *Host) refusedRival(start *wire.StartView) {
+	rival := &h.divergence.rival
+	if rival.running {
+		rival.offers++
+	}
+	rival.view, rival.running = start.View, false
+	switch {
+	case rival.offers >= rivalOffersMax:
+		h.halt()
+	case !h.divergence.warned:
 		h.divergence.warned = true
 		h.config.Log.Error("refused the log of a later view, which lacks ops that this replica has "+
 			"executed; was a disk restored from an older copy?", "group", h.config.Group,

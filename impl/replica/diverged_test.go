@@ -77,6 +77,28 @@ func TestCommittedOpsThatTheGroupHasLostAreKeptAndReported(t *testing.T) {
 	}
 }
 
+// A backup has executed a write. The primary of a later view then offers it the empty log.
+func TestAWorkingReplicaHaltsOnlyIfAViewWithoutItsOpsKeepsRunning(t *testing.T) {
+	t.Parallel()
+	for _, running := range []bool{false, true} {
+		c := newCluster(t, vsr.PolicyPersisted, 1)
+		c.logged()
+		c.boot()
+		request := write(0, c.register(0), 1, 1, 1)
+		require.Zero(t, c.request(request).Status)
+		c.ticks(100)
+		backup := c.processes[2].hosts[0]
+		for offers := range 10 {
+			if running {
+				backup.Receive(&wire.Commit{Cluster: clusterID, View: 1, Replica: 1})
+			}
+			backup.Receive(&wire.StartView{Cluster: clusterID, View: 1, Replica: 1})
+			c.ticks(10)
+			require.Equal(t, running && offers >= 3, backup.Progress().Halted, "offer %d", offers)
+		}
+	}
+}
+
 // requireFrames checks that a file ends with the prepares of the five writes.
 func requireFrames(t *testing.T, content []byte, session wire.SessionNumber) {
 	t.Helper()

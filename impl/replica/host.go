@@ -304,6 +304,9 @@ func (h *Host) LeaveView() { h.step(vsr.LeaveView{}) }
 // EnablePreVote is [vsr.EnablePreVote].
 func (h *Host) EnablePreVote() { h.step(vsr.EnablePreVote{}) }
 
+// EnableSeals is [vsr.EnableSeals].
+func (h *Host) EnableSeals() { h.step(vsr.EnableSeals{}) }
+
 // SuspectPrimary is [vsr.SuspectPrimary].
 func (h *Host) SuspectPrimary() { h.step(vsr.SuspectPrimary{}) }
 

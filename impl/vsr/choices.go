@@ -26,6 +26,9 @@ const (
 	eventReceiveProbe     Action = "ReceiveProbe"
 	eventBeginViewChange  Action = "BeginViewChange"
 	eventStoreView        Action = "StoreView"
+	eventBeginSeal        Action = "BeginSeal"
+	eventConfirmSeal      Action = "ConfirmSeal"
+	eventSeal             Action = "Seal"
 	eventAbstain          Action = "Abstain"
 	eventBeginAdoptMerged Action = "BeginAdoptMerged"
 	eventAdoptMerged      Action = "AdoptMerged"
@@ -114,8 +117,8 @@ func (r *Replica) addChoices(e *Event) {
 
 func (r *Replica) describeBoot(c *Choices) {
 	c.Policy, c.Born, c.Snapshot = r.config.Policy, r.config.Born, r.checkpoint.Checksum
-	for _, checksums := range r.journal.stored {
-		c.Stored = append(c.Stored, checksums...)
+	for _, id := range r.journal.stored {
+		c.Stored = append(c.Stored, id.Checksum)
 	}
 	for _, id := range r.missing.faulty {
 		c.Faulty = append(c.Faulty, id.Checksum)
@@ -203,9 +206,20 @@ func (r *Replica) recordTransition(action Action, commit wire.Op) {
 	}
 }
 
-func (r *Replica) recordAbstention(v wire.View) {
+func (r *Replica) recordAbstention(m *wire.StartViewChange) {
 	if r.config.RecordChoices {
-		r.emit(Event{Action: eventAbstain, View: v, Choices: &Choices{Voters: r.votersOf(v)}})
+		r.emit(Event{
+			Action: eventAbstain, View: m.View, Incarnation: m.Incarnation,
+			Choices: &Choices{Voters: r.votersOf(m.View)},
+		})
+	}
+}
+
+// recordSeal records a question for a seal, or an answer.
+func (r *Replica) recordSeal(e Event, round uint64) {
+	if r.config.RecordChoices {
+		e.View, e.Choices = r.view, &Choices{Round: round}
+		r.emit(e)
 	}
 }
 

@@ -31,6 +31,8 @@
 //
 // # Half-broken replicas
 //
+// Send [EnableSeals] after each boot if more than one replica may ever lose its disk.
+//
 // By default any replica that times out deposes the primary, as in the paper. Send [EnablePreVote]
 // after [New], so that a view ends only when a quorum has given up on it (R26; pre_vote.go).
 //

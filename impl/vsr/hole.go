@@ -80,8 +80,8 @@ func (r *Replica) requestBelow() {
 func (r *Replica) ownBelow(next wire.PrepareID) []wire.PrepareID {
 	ids := []wire.PrepareID{next}
 	for op := next.Op - 1; op > r.commitMin && op+RepairWindow > next.Op; op-- {
-		for _, checksum := range r.journal.at(op) {
-			ids = append(ids, wire.PrepareID{Op: op, Checksum: checksum})
+		for _, id := range r.journal.at(op) {
+			ids = append(ids, id)
 		}
 	}
 	return ids

@@ -6,7 +6,13 @@ import "github.com/viewstamp/viewstamp/impl/wire"
 // whose view cannot start.
 
 // StoredAt returns the checksums of the prepares that are stored for an op. Do not change them.
-func (r *Replica) StoredAt(op wire.Op) []wire.Checksum { return r.journal.at(op) }
+func (r *Replica) StoredAt(op wire.Op) []wire.Checksum {
+	var checksums []wire.Checksum
+	for _, id := range r.journal.at(op) {
+		checksums = append(checksums, id.Checksum)
+	}
+	return checksums
+}
 
 // KnownCommitted returns the last op that the replica or a prepare in its log records as committed.
 func (r *Replica) KnownCommitted() wire.Op {

@@ -23,13 +23,9 @@ func (r *Replica) AppendKey(dst []byte) []byte {
 	k.number(uint64(r.status), uint64(r.view), uint64(r.logView))
 	k.log(r.log)
 	r.appendBase(&k)
-	k.number(uint64(len(r.journal.stored)))
-	for _, checksums := range r.journal.stored {
-		k.number(uint64(len(checksums)))
-		for _, c := range slices.SortedFunc(slices.Values(checksums), compareChecksums) {
-			k.checksum(c)
-		}
-	}
+	k.ids(slices.SortedFunc(slices.Values(r.journal.stored), func(a, b wire.PrepareID) int {
+		return compareChecksums(a.Checksum, b.Checksum)
+	}))
 	k.ids(r.missing.faulty)
 	k.ids(r.missing.maybeAcked)
 	if k.flag(r.untrusted); r.untrusted {
@@ -105,6 +101,7 @@ func (r *Replica) appendBase(k *keyWriter) {
 
 func (r *Replica) appendViewChange(k *keyWriter) {
 	r.preVote.appendKey(k)
+	r.seal.appendKey(k)
 	if k.flag(r.transition != nil); r.transition != nil {
 		k.number(uint64(r.transition.phase), uint64(r.transition.view))
 		k.flag(r.transition.hasLog)

@@ -35,7 +35,7 @@ func TestEachFieldIsInTheKeyOrDecidesNothing(t *testing.T) {
 			"appending": inKey, "filling": inKey, "pipeline": inKey, "transition": inKey,
 			"svcFrom": inKey, "votes": inKey, "vote": inKey, "merged": inKey,
 			"startView": inKey, "timers": inKey, "reads": inKey,
-			"queue": inKey, "stash": inKey, "preVote": inKey,
+			"queue": inKey, "stash": inKey, "preVote": inKey, "seal": inKey,
 			"highestDropped": inKey,
 		},
 		reflect.TypeFor[preVote](): {

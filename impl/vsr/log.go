@@ -111,58 +111,6 @@ func (l log) hasSpare(n int) bool {
 // clone returns a copy that shares nothing that changes.
 func (l log) clone() log { return log{base: l.base, headers: slices.Clone(l.headers)} }
 
-// journal is the set of stored bodies above the checkpoint (R3). It holds their checksums by op,
-// with op base+1 at index 0. An op can have bodies from several views.
-type journal struct {
-	base   wire.Op
-	stored [][]wire.Checksum
-}
-
-// at returns the checksums of the bodies stored at op.
-func (j journal) at(op wire.Op) []wire.Checksum {
-	if op <= j.base || op > j.base+wire.Op(len(j.stored)) {
-		return nil
-	}
-	return j.stored[op-j.base-1]
-}
-
-func (j journal) has(id wire.PrepareID) bool { return slices.Contains(j.at(id.Op), id.Checksum) }
-
-// hasOther reports whether the op has a body, but of another prepare.
-func (j journal) hasOther(id wire.PrepareID) bool { return len(j.at(id.Op)) > 0 && !j.has(id) }
-
-func (j *journal) add(id wire.PrepareID) {
-	if id.Op <= j.base || j.has(id) {
-		return
-	}
-	for j.base+wire.Op(len(j.stored)) < id.Op {
-		j.stored = append(j.stored, nil)
-	}
-	// Clones share the checksums of an op, so adding must copy: clip the capacity.
-	old := slices.Clip(j.stored[id.Op-j.base-1])
-	j.stored[id.Op-j.base-1] = append(old, id.Checksum)
-}
-
-// remove forgets a body that cannot be read any more.
-func (j *journal) remove(id wire.PrepareID) {
-	var left []wire.Checksum // clones share the old ones
-	for _, c := range j.at(id.Op) {
-		if c != id.Checksum {
-			left = append(left, c)
-		}
-	}
-	j.stored[id.Op-j.base-1] = left
-}
-
-// release forgets everything up to op.
-func (j *journal) release(op wire.Op) {
-	if op <= j.base {
-		return
-	}
-	gone := min(int(op-j.base), len(j.stored))
-	j.base, j.stored = op, slices.Clone(j.stored[gone:])
-}
-
 // holds reports whether the body of the log's op is stored.
 func (r *Replica) holds(op wire.Op) bool { return r.journal.has(r.log.at(op).ID()) }
 
@@ -202,20 +150,27 @@ func (r *Replica) refusesLog(l log) Refusal {
 	return 0
 }
 
-// forgetLostCommits runs before a replica in a view change adopts a log. It lowers commit max if
+// forgetLostCommits runs before a replica adopts the log of a view. It lowers commit max if
 // the group has lost the op of that number.
 //
 // For example, a backup hears that op 5 is committed, but never gets it. Under PolicyReplicated a
 // power loss may take op 5 from the other replicas, and the next view then gives its number to a
 // new op. The backup would execute that op before it commits. It notices the loss because the log
 // has no op 5 of an earlier view. R12; spec/CoreViewChange.tla OutlivesLoss.
-func (r *Replica) forgetLostCommits(adopted log) {
+//
+// A voter's vote has protected the ops below its base. A learner takes no part in the view change,
+// so it can have any status, and is certain only of what it has executed.
+func (r *Replica) forgetLostCommits(adopted log, logView wire.View) {
 	op := r.commitMax
 	lost := op > adopted.head() || adopted.has(op) && adopted.at(op).View > r.logView
-	if !lost || r.config.Policy != PolicyReplicated || r.status != StatusViewChange {
+	isLater := r.status == StatusViewChange || logView > r.logView
+	if !lost || !isLater || r.config.Policy != PolicyReplicated {
 		return
 	}
-	r.commitMax = max(r.log.base.Op, r.handedOut())
+	r.commitMax = r.handedOut()
+	if r.status == StatusViewChange {
+		r.commitMax = max(r.commitMax, r.log.base.Op)
+	}
 	if r.installing() {
 		r.commitMax = max(r.commitMax, r.transfer.target.Op)
 	}
@@ -224,13 +179,13 @@ func (r *Replica) forgetLostCommits(adopted log) {
 // adoptLog replaces the log, once the new log is durable. It is the only place where ops leave the
 // log or change (R7). The new log must contain every executed op, or the cluster has lost an
 // acknowledged write.
-func (r *Replica) adoptLog(adopted log) {
+func (r *Replica) adoptLog(adopted log, logView wire.View) {
 	if op := r.lacksExecuted(adopted); op != 0 {
 		r.violated("an adopted log holds every executed op", "op=%d adopted_head=%d",
 			op, adopted.head())
 	}
 	r.adoptMissing(adopted)
-	r.forgetLostCommits(adopted)
+	r.forgetLostCommits(adopted, logView)
 	r.log = adopted.clone()
 	r.commitMax = max(r.commitMax, adopted.base.Op) // what lies below a base is committed
 }

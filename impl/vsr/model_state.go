@@ -38,12 +38,7 @@ func (r *Replica) Footing() Footing {
 	for op := l.base.Op; op <= l.head(); op++ {
 		f.Log = append(f.Log, l.identity(op))
 	}
-	for i, checksums := range r.journal.stored {
-		for _, c := range checksums {
-			id := wire.PrepareID{Op: r.journal.base + wire.Op(i) + 1, Checksum: c}
-			f.Stored = append(f.Stored, id)
-		}
-	}
+	f.Stored = append(f.Stored, r.journal.stored...)
 	switch {
 	case r.installing():
 		f.Installs = r.transfer.target

@@ -64,6 +64,7 @@ type Replica struct {
 	transition *transition
 
 	preVote   preVote
+	seal      seal
 	svcFrom   replicaSet           // the senders of StartViewChange for this view
 	votes     []*wire.DoViewChange // of this view, by replica; nil if none
 	vote      *wire.DoViewChange   // this replica's vote, once it has been sent
@@ -150,6 +151,8 @@ func (r *Replica) dispatch(in Input) {
 		r.startViewChange()
 	case EnablePreVote:
 		r.preVote.enabled = true
+	case EnableSeals:
+		r.enableSeals()
 	case SuspectPrimary:
 		r.onSuspectPrimary()
 	case Announce:

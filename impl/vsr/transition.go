@@ -125,7 +125,7 @@ func (r *Replica) takeEffect() {
 	r.view = t.view
 	r.learnVoters()
 	if t.hasLog {
-		r.adoptLog(t.log)
+		r.adoptLog(t.log, t.logView)
 		r.logView = t.logView
 		r.lost = lostDisk{}
 	}
@@ -135,6 +135,7 @@ func (r *Replica) takeEffect() {
 	r.startView = nil
 	r.svcFrom = 0
 	r.preVote = preVote{enabled: r.preVote.enabled}
+	r.seal = seal{enabled: r.seal.enabled, round: r.seal.round}
 	clear(r.votes)
 	r.vote = nil
 	r.below = nil

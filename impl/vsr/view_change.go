@@ -45,10 +45,16 @@ func (r *Replica) startViewChange() {
 // onStartViewChange joins the sender's view change and counts the sender. VRR 4.2, step 1; spec
 // ReceiveStartViewChange.
 func (r *Replica) onStartViewChange(m *wire.StartViewChange) {
+	if !m.Incarnation.IsZero() {
+		r.enableSeals() // A new disk may not have learned of the cluster's feature level yet.
+	}
 	if r.lost.wiped {
 		r.abstain(m)
 	}
-	r.joinViewChange(m, func(r *Replica) { r.svcFrom.add(uint8(m.From())) })
+	r.joinViewChange(m, func(r *Replica) {
+		r.svcFrom.add(uint8(m.From()))
+		r.advanceSeal(m)
+	})
 }
 
 // advanceViewChange takes the next enabled step of a view change: vote, merge the votes, or start
@@ -95,20 +101,20 @@ func (r *Replica) enteredViewChange(action Action, v wire.View, from wire.Replic
 	r.status = StatusViewChange
 	r.svcFrom.add(uint8(r.config.Replica))
 	r.emit(Event{Action: action, View: v, From: from, HasFrom: from != wire.NoReplica})
+	if r.seal.enabled {
+		r.beginSeal(r.config.Replica, r.config.Incarnation)
+	}
 	r.broadcastStartViewChange()
 }
 
 func (r *Replica) broadcastStartViewChange() {
-	r.broadcast(&wire.StartViewChange{
-		Cluster: r.config.Cluster, Group: r.config.Group, View: r.view,
-		Replica: r.config.Replica,
-	})
+	r.broadcast(r.newAnnouncement())
 }
 
 // sendDoViewChange sends this replica's vote to the primary-elect once a view-change quorum has
 // left the old view. VRR 4.2, step 2; R12; spec SendDoViewChange.
 func (r *Replica) sendDoViewChange() {
-	if r.svcFrom.count() < r.quorums.ViewChange {
+	if !r.mayVote() {
 		return
 	}
 	r.vote = r.newVote()

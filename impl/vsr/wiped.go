@@ -18,10 +18,10 @@ import "github.com/viewstamp/viewstamp/impl/wire"
 // If another log is untrusted too, a view may need the votes of all replicas to start (R15). A
 // wiped replica therefore abstains from a view change: it sends a blank vote, and stays wiped.
 //
-// The protocol assumes that no StartViewChange of the earlier incarnation reaches a replica after
-// that replica has confirmed a view to the new incarnation.
+// The others may lose their disks in turn, so that quorum must have been beyond the old view at the
+// same time. seal.go makes sure of that.
 //
-// Spec Merge Wipe, ReceiveStartView; mutants wiped_votes, wiped_any_view, wiped_is_trusted.
+// Spec Core Wipe, MayRecover; mutants wiped_votes, wiped_any_view, wiped_is_trusted.
 
 // lostDisk is the state of a replica that has lost its disk and has not rejoined yet.
 type lostDisk struct {
@@ -44,18 +44,8 @@ type lostDisk struct {
 // could otherwise acknowledge ops there that its vote hides. Spec Merge Abstain.
 func (r *Replica) abstain(m *wire.StartViewChange) {
 	lost := &r.lost
-	if !lost.asked && !r.preVote.enabled {
-		return
-	}
-	lost.entered[m.Replica] = max(lost.entered[m.Replica], m.View)
-	left, voters := 0, r.votersOf(m.View)
-	for voter := range voters.All {
-		if view := lost.entered[voter]; view >= m.View && r.epochOf(view) == r.epochOf(m.View) {
-			left++
-		}
-	}
 	primary := r.primaryOf(m.View)
-	if m.View == 0 || left < QuorumsOf(voters.Count()).ViewChange || primary == r.config.Replica {
+	if m.View == 0 || !r.mayAbstain(m) || primary == r.config.Replica {
 		return
 	}
 	lost.abstained = max(lost.abstained, m.View)
@@ -66,7 +56,27 @@ func (r *Replica) abstain(m *wire.StartViewChange) {
 		Cluster: r.config.Cluster, Group: r.config.Group, View: m.View, Replica: r.config.Replica,
 		Untrusted: true,
 	})
-	r.recordAbstention(m.View)
+	r.recordAbstention(m)
+}
+
+// mayAbstain reports whether a quorum of the others has left for the view of m. A sender that seals
+// its views says so. For other senders it counts the announcements.
+func (r *Replica) mayAbstain(m *wire.StartViewChange) bool {
+	if !m.Incarnation.IsZero() {
+		return m.Sealed
+	}
+	lost := &r.lost
+	if !lost.asked && !r.preVote.enabled {
+		return false
+	}
+	lost.entered[m.Replica] = max(lost.entered[m.Replica], m.View)
+	left, voters := 0, r.votersOf(m.View)
+	for voter := range voters.All {
+		if view := lost.entered[voter]; view >= m.View && r.epochOf(view) == r.epochOf(m.View) {
+			left++
+		}
+	}
+	return left >= QuorumsOf(voters.Count()).ViewChange
 }
 
 // isBlank reports whether a vote has no log, as that of a replica that abstains. Spec MergeVote

@@ -81,9 +81,9 @@
 //
 //	152 commit 8 | 168 group 8 | 176 kind 1
 //
-// StartViewChange (10), no body.
+// StartViewChange (10), no body. Below feature level 5, all fields after the group are zero.
 //
-//	128 group 8
+//	128 group 8 | 136 round 8 | 144 sealed 1 | 224 asker 16 | 240 incarnation 16
 //
 // DoViewChange (11), op = the head. Body: n headers of prepares in op order, then
 // ceil(n/8) bytes of present bits, then as many of nack bits and of faulty bits; bit i belongs

@@ -184,7 +184,9 @@ func drawMessage(t *rapid.T, c Command) Message {
 	case CommandCommit:
 		return &Commit{e.cluster, e.group, e.view, e.replica, op, CommitKind(op % 4)}
 	case CommandStartViewChange:
-		return &StartViewChange{e.cluster, e.group, e.view, e.replica}
+		return drawAnnouncement(t, StartViewChange{
+			Cluster: e.cluster, Group: e.group, View: e.view, Replica: e.replica,
+		})
 	case CommandDoViewChange:
 		base, headers, commit := drawLog(t, e)
 		m := &DoViewChange{
@@ -287,4 +289,14 @@ func drawFailover(t *rapid.T, e envelope, c Command) Message {
 		Clock: rapid.Uint64().Draw(t, "clock"), Members: rapid.Uint64().Draw(t, "members"),
 		GroupsLeft: rapid.Uint32().Draw(t, "groups left"),
 	}
+}
+
+// drawAnnouncement gives half of the announcements the fields of a seal.
+func drawAnnouncement(t *rapid.T, m StartViewChange) *StartViewChange {
+	if rapid.Bool().Draw(t, "seals") {
+		m.Incarnation = Incarnation{Lo: rapid.Uint64Min(1).Draw(t, "incarnation")}
+		m.Asker = Incarnation{Hi: rapid.Uint64().Draw(t, "asker")}
+		m.Round, m.Sealed = rapid.Uint64().Draw(t, "round"), rapid.Bool().Draw(t, "sealed")
+	}
+	return &m
 }

@@ -135,6 +135,15 @@ type StartViewChange struct {
 	Group   GroupID
 	View    View
 	Replica ReplicaID
+	// Incarnation is the sender's boot. It and the fields below are zero unless the sender seals a
+	// view before it votes, as from feature level 5 on (R16).
+	Incarnation Incarnation
+	// Round, if it is not 0, numbers the question whether the receiver is still in View.
+	Round uint64
+	// Asker is zero in that question. The answer repeats Round, and has the asker's boot here.
+	Asker Incarnation
+	// Sealed is set if a view-change quorum has been in View at the same time.
+	Sealed bool
 }
 
 // DoViewChange is a vote for View and the sender's log. VRR 4.2, step 2; merge in R12.

@@ -220,7 +220,7 @@ func viewChangeSamples() []sample {
 		Incarnation: sv.Incarnation, Head: 19,
 	}
 	return []sample{
-		{svc, shared(10, 256, 6, 2, place{128, sampleGroup}), nil},
+		{svc, shared(10, 256, 6, 2, place{128, sampleGroup}, place{240, svc.Incarnation}), nil},
 		{
 			dvc, shared(11, 256+3*256+3, 6, 2, place{128, uint64(22)}, place{136, uint64(19)},
 				place{144, sampleGroup}, place{152, uint32(5)}, place{156, uint32(3)},

@@ -5,26 +5,53 @@ import "fmt"
 // Frames of a view change and of joining a view: StartViewChange, DoViewChange, StartView,
 // RequestStartView. VRR 4.2.
 
-const startViewChangeGroup = 128
+const (
+	startViewChangeGroup       = 128
+	startViewChangeRound       = 136
+	startViewChangeSealed      = 144
+	startViewChangeAsker       = 224
+	startViewChangeIncarnation = 240
+)
 
-var startViewChangeReserved = []span{{136, 256}}
+var startViewChangeReserved = []span{{145, 224}}
+
+// unsealedReserved takes its place in a frame without an incarnation.
+var unsealedReserved = []span{{136, 256}}
 
 func putStartViewChange(frame []byte, m *StartViewChange) {
 	putGroup(frame, startViewChangeGroup, m.Group)
+	putU64(frame, startViewChangeRound, m.Round)
+	putU128(frame, startViewChangeAsker, Uint128(m.Asker))
+	putU128(frame, startViewChangeIncarnation, Uint128(m.Incarnation))
+	if m.Sealed {
+		frame[startViewChangeSealed] = 1
+	}
 }
 
 func getStartViewChange(frame []byte) (Message, *FrameError) {
 	if refused := checkNoBody(frame); refused != nil {
 		return nil, refused
 	}
-	if refused := checkReserved(frame, startViewChangeReserved); refused != nil {
+	incarnation := Incarnation(getU128(frame, startViewChangeIncarnation))
+	reserved := startViewChangeReserved
+	if incarnation.IsZero() {
+		reserved = unsealedReserved
+	}
+	if refused := checkReserved(frame, reserved); refused != nil {
 		return nil, refused
 	}
+	if sealed := frame[startViewChangeSealed]; sealed > 1 {
+		return nil, refuse(ReasonRange, "sealed", sealed, "0 or 1")
+	}
 	return &StartViewChange{
-		Cluster: clusterOf(frame),
-		Group:   getGroup(frame, startViewChangeGroup),
-		View:    viewOf(frame),
-		Replica: replicaOf(frame),
+		Cluster:     clusterOf(frame),
+		Group:       getGroup(frame, startViewChangeGroup),
+		View:        viewOf(frame),
+		Replica:     replicaOf(frame),
+		Incarnation: incarnation,
+		Round:       getU64(frame, startViewChangeRound),
+		Asker:       Incarnation(getU128(frame, startViewChangeAsker)),
+		Sealed:      frame[startViewChangeSealed] == 1,
 	}, nil
 }
 

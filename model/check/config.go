@@ -65,7 +65,10 @@ func plainConfig[C interface{ Validate() error }](cfg spec.Cfg) (C, error) {
 }
 
 func coreConfig(cfg spec.Cfg) (core.Config, error) {
-	return configOf(offByDefault(cfg, "Exact"), func(r *reader, c *core.Config) {
+	for _, name := range []string{"Exact", "Seals", "Upgrades", "HiddenDamage"} {
+		cfg = offByDefault(cfg, name)
+	}
+	return configOf(cfg, func(r *reader, c *core.Config) {
 		c.Faults = read(r, "Faults", r.constants.Set)
 	})
 }

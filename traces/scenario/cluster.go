@@ -236,7 +236,7 @@ func (s *stage) restart(_ command, r int) error {
 	if err := s.cluster.Restart(r); err != nil {
 		return err
 	}
-	s.enablePreVote(r)
+	s.enableFeatures(r)
 	return nil
 }
 

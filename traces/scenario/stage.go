@@ -20,6 +20,9 @@ const settleMax = 100_000
 // scenario in the mutant alone.
 const mutantNoPreVote = "no_pre_vote"
 
+// mutantNoSeal overrides the argument seals in the same way.
+const mutantNoSeal = "vote_without_seal"
+
 // stage is what a scenario runs on: a cluster of cores or a partition of logs.
 type stage struct {
 	cluster   *sim.Cluster
@@ -40,6 +43,7 @@ type stage struct {
 	ticks     int               // run by tick and elect
 	turn      int               // ticks that step has given, to one replica at a time
 	stepwise  bool              // disks answer at once, and a violated invariant fails the scenario
+	seals     bool              // a replica votes only in a sealed view
 	preVote   bool              // a replica asks a quorum before it leaves its view
 	move      move              // the current step
 	onStep    func(command string) error
@@ -137,9 +141,13 @@ func (s *stage) halt(c command) error {
 func (s *stage) start(c command) error {
 	defects := vsr.Defects(0)
 	_, preVote := c.lookup("pre_vote")
-	if name, ok := c.lookup("mutant"); name == mutantNoPreVote {
+	_, seals := c.lookup("seals")
+	switch name, ok := c.lookup("mutant"); {
+	case name == mutantNoPreVote:
 		preVote = false
-	} else if ok {
+	case name == mutantNoSeal:
+		seals = false
+	case ok:
 		d, err := vsr.ParseDefect(name)
 		if err != nil {
 			return err
@@ -156,6 +164,7 @@ func (s *stage) start(c command) error {
 	*s = stage{
 		out: s.out, held: map[held]bool{}, votes: map[string]string{},
 		answered: map[wire.RequestNumber]bool{}, onStep: s.onStep, move: s.move, preVote: preVote,
+		seals: seals,
 		monitor: monitor{
 			prepared: map[wire.Checksum]int{}, voted: map[[2]int]bool{}, damaged: map[int]bool{},
 			broken: map[string]string{},
@@ -178,16 +187,19 @@ func (s *stage) start(c command) error {
 	}
 	s.cluster, s.replicas = cluster, make([]snapshot, replicas)
 	for r := range replicas {
-		s.enablePreVote(r)
+		s.enableFeatures(r)
 	}
 	s.state()
 	return nil
 }
 
-// enablePreVote does for a replica that has booted what its host does at feature level 2.
-func (s *stage) enablePreVote(r int) {
+// enableFeatures does for a replica that has booted what its host does at a feature level.
+func (s *stage) enableFeatures(r int) {
 	if s.preVote {
 		s.cluster.Input(r, vsr.EnablePreVote{})
+	}
+	if s.seals {
+		s.cluster.Input(r, vsr.EnableSeals{})
 	}
 }
 

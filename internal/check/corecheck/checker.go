@@ -90,6 +90,9 @@ type boot struct {
 	isDurable bool
 	// round is the last round of confirmations that the replica has begun for reads.
 	round uint64
+	// sealRound is the last round of questions that the replica has begun for a seal. If it is 0,
+	// the boot may vote without a seal.
+	sealRound uint64
 	// waiting has the round that each read waits for, in the view that the replica led last.
 	waiting []uint64
 }
@@ -177,6 +180,7 @@ func (c *Checker) group(e *traces.Event) *group {
 	if g == nil {
 		config := &coremodel.Config{
 			Replicated: e.Choices.Replicated, Born: e.Choices.Born, Exact: c.exact,
+			Seals: true, Upgrades: true, HiddenDamage: true,
 			FirstSpan: uint32(members.EpochNumber(1).First()), Span: members.Span,
 			Voters: map[coremodel.View]coremodel.Replicas{0: c.founders},
 		}
@@ -296,6 +300,9 @@ func (g *group) apply(step *coremodel.Step) (refusal coremodel.Refusal) {
 func (g *group) check(e *traces.Event, step *coremodel.Step) string {
 	b := &g.boots[e.Replica]
 	b.isDurable = (b.isDurable || e.Action == "StoreView") && g.Replicas[e.Replica].Pending.Kind != 0
+	if step.Kind == coremodel.BeginSeal {
+		b.sealRound = e.Choices.Round
+	}
 	if step.Kind == 0 {
 		return cmp.Or(g.compareState(e), g.checkAdmission(e), g.beginRound(e))
 	}

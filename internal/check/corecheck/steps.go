@@ -69,6 +69,9 @@ var kinds = map[string]coremodel.Kind{
 	"BeginEpoch":       coremodel.BeginEpoch,
 	"EnterEpoch":       coremodel.EnterEpoch,
 	"BeginInstall":     coremodel.BeginInstall,
+	"BeginSeal":        coremodel.BeginSeal,
+	"ConfirmSeal":      coremodel.ConfirmSeal,
+	"Seal":             coremodel.Seal,
 	"StoreView":        0,
 	"BeginRound":       0,
 	"Admit":            0,
@@ -104,7 +107,13 @@ func (g *group) stepOf(e *traces.Event) (step coremodel.Step, wrong string) {
 			step.Kind = coremodel.EnterEpoch // A voter announces the view change as it enters.
 		}
 	case coremodel.SendVote:
-		step.Base = c.LogBase
+		step.Base, step.Sealed = c.LogBase, g.boots[e.Replica].sealRound > 0
+	case coremodel.Abstain:
+		step.Sealed = a.Incarnation != ""
+	case coremodel.BeginSeal:
+		wrong = g.checkQuestion(e)
+	case coremodel.ConfirmSeal:
+		wrong = g.answerQuestion(e, &step)
 	case coremodel.Merge:
 		step.Entry, step.Base = g.entry(c.Head), c.LogBase
 		step.Quorum, step.Blank, step.Abstention = replicasOf(a.Quorum), replicasOf(c.Blank), c.Abstention

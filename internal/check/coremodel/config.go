@@ -8,6 +8,12 @@ type Config struct {
 	Replicated bool
 	// Exact is set if a fault names the bodies that it can destroy, and excuses no other.
 	Exact bool
+	// Seals is set if replicas seal a view before they vote in it.
+	Seals bool
+	// Upgrades is set if a replica may also vote without a seal.
+	Upgrades bool
+	// HiddenDamage is set if a boot that loses its checkpoint may also lose a part of its log.
+	HiddenDamage bool
 	// FirstSpan is the number of views in epoch 0.
 	FirstSpan View
 	// Span is the number of views in each later epoch.
@@ -80,6 +86,9 @@ type Bugs struct {
 	CoreMergeTakesOldLog                   bool
 	CoreWipedEntersFresh                   bool
 	CoreWipedRejoinsEnded                  bool
+	CoreVoteWithoutSeal                    bool
+	CoreSealByAnyBoot                      bool
+	CoreLearnerKeepsCommit                 bool
 }
 
 // First returns the first view of the epoch of a view.

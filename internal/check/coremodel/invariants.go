@@ -71,7 +71,7 @@ func (s *State) checkReplica(replica int) (all []Violation) {
 	r := &s.Replicas[replica]
 	known := r.Log.Prefix(r.CommitMax)
 	claimed := r.CommitMax
-	if s.mayBeMisled(r) {
+	if s.mayBeMisled(replica) {
 		claimed = r.certain()
 	}
 	isPrefix := claimed <= s.Committed.Len() && s.Committed.Has(r.Log.Prefix(claimed))

@@ -18,6 +18,29 @@ func (s *State) AppendKey(dst []byte) []byte {
 	for _, view := range s.Views {
 		k = k.messages(view)
 	}
+	if s.Seals { // Saved searches of releases have keys without this part.
+		k = k.seals(s)
+	}
+	return k
+}
+
+func (k key) seals(s *State) key {
+	for replica := range s.Replicas {
+		r := &s.Replicas[replica]
+		k = append(k, byte(r.Boot), byte(r.Stayed)).boots(r.Asked)
+	}
+	for _, view := range s.Views {
+		k = append(k, flags(view.Sealed)).boots(view.Boots)
+	}
+	return k
+}
+
+func (k key) boots(boots []Boot) key {
+	k = append(k, byte(len(boots)))
+	for _, b := range boots {
+		k = append(k, byte(b.Number<<3|b.From))
+	}
+	slices.Sort(k[len(k)-len(boots):])
 	return k
 }
 

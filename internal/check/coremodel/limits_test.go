@@ -32,7 +32,9 @@ func TestARunLeavesTheProofOnlyByBreakingAnAssumption(t *testing.T) {
 		"two voters have lost a body":   {[][]move{rot(0), rot(1), elect}, DamagedQuorum},
 		"one of two has repaired it":    {[][]move{rot(0), rot(1), repair, elect}, ""},
 		"one replica loses its disk":    {[][]move{{{Wipe, 1}}}, ""},
-		"two replicas lose their disks": {[][]move{{{Wipe, 1}, {Wipe, 2}}}, TwoReplaced},
+		"two replicas lose their disks": {[][]move{{{Wipe, 1}, {Wipe, 2}}}, ""},
+		"a vote counts a lost disk":     {[][]move{elect[:4], {{Wipe, 1}, {SendVote, 0}}}, HastyVote},
+		"a disk is lost after a vote":   {[][]move{elect[:5], {{Wipe, 0}, {SendVote, 1}}}, ""},
 	} {
 		s := New(&Config{FirstSpan: 10, Span: 10, Voters: map[View]Replicas{0: 0b111}})
 		var limits Limits

@@ -118,7 +118,10 @@ func (s *State) wipe(r *Replica, _ *Step) Refusal {
 	if s.Exact {
 		held = r.Exposed.with(r.Stored...).with(r.covered()...)
 	}
-	*r = Replica{Status: Blank, Untrusted: true, Wiped: true, Exposed: held, Struck: !s.Exact}
+	*r = Replica{
+		Status: Blank, Boot: s.nextBoot(r), Untrusted: true, Wiped: true, Exposed: held,
+		Struck: !s.Exact,
+	}
 	return ""
 }
 
@@ -164,7 +167,7 @@ func (s *State) restart(r *Replica, step *Step) Refusal {
 		promised = b.View
 	}
 	*r = Replica{
-		Status: status, View: b.View, Promised: promised, LogView: b.LogView,
+		Status: status, Boot: s.nextBoot(r), View: b.View, Promised: promised, LogView: b.LogView,
 		Log: b.Log, Tip: b.Log, Base: b.Base, Written: r.Written, Stored: slices.Clone(b.Stored),
 		Faulty: slices.Clone(b.Faulty), Doubtful: slices.Clone(b.Doubtful), Detached: b.Detached,
 		Untrusted: b.Untrusted, Wiped: b.Wiped, Struck: r.Struck, Intact: intact,
@@ -205,6 +208,8 @@ func (s *State) checkView(r *Replica, b *Report) Refusal {
 		return "the boot finds a view that the replica never wrote"
 	case r.Faults&FaultLog == 0 && !s.Bugs.CoreVolatileView:
 		return "no recorded fault explains the lower view"
+	case s.First(b.View) > 0 && len(s.In(s.First(b.View)).Logs) == 0:
+		return "the boot finds a view of an epoch that has never begun"
 	}
 	switch {
 	case b.Wiped && !r.Wiped && r.Status != "":
@@ -281,12 +286,13 @@ func (s *State) checkLog(r *Replica, b *Report) Refusal {
 		return ""
 	case b.LogView > r.LogView || !isOfView:
 		return "the boot finds a log that the replica never had"
-	case !s.losesPrepares(r) || b.LogView < r.LogView && r.Faults&FaultLog == 0:
+	case r.Faults&FaultLog != 0, s.HiddenDamage && b.Checkpoint.Len() < r.Checkpoint:
+	case !s.losesPrepares(r) || b.LogView < r.LogView:
 		return "no recorded fault explains the loss of a part of the log"
-	case r.Faults&FaultLog == 0 && b.Log.Len() < r.Log.Len() &&
-		!s.mayLose(r, r.Log.Prefix(b.Log.Len()+1)):
+	case b.Log.Len() < r.Log.Len() && !s.mayLose(r, r.Log.Prefix(b.Log.Len()+1)):
 		return "no recorded fault explains the loss of a part of the log that was synced"
-	case !b.Untrusted && !s.Bugs.DamageIsTrusted:
+	}
+	if !b.Untrusted && !s.Bugs.DamageIsTrusted {
 		return "the log has lost a part, and is still trusted"
 	}
 	return ""

@@ -36,6 +36,8 @@ const (
 type Replica struct {
 	// Status is empty before the first boot.
 	Status Status
+	// Boot numbers the incarnations, with [Config].Seals.
+	Boot int
 	// View is the current view.
 	View View
 	// Promised is the last view that the replica has acted in. No boot may go below it.
@@ -82,6 +84,10 @@ type Replica struct {
 	Installing *Entry
 	// Pending is the change of view or log that is being written.
 	Pending Pending
+	// Asked are the boots that were asked whether they are still in this view. It is immutable.
+	Asked []Boot
+	// Stayed are the replicas that have answered the latest such question.
+	Stayed Replicas
 	// Voted is set once the replica has voted in its view.
 	Voted bool
 	// Merged is the log that a primary-elect has chosen, or nil. It is immutable.
@@ -163,6 +169,10 @@ type Messages struct {
 	View View
 	// Left are the replicas that have announced the view change to this view.
 	Left Replicas
+	// Boots are the senders of those announcements, with [Config].Seals. It is immutable.
+	Boots []Boot
+	// Sealed is set once a replica has told the others that they may vote.
+	Sealed bool
 	// Votes are the votes for this view. Each is immutable.
 	Votes []*Vote
 	// Logs are the logs that were chosen for the view. There should be at most one.
@@ -288,9 +298,12 @@ func (s *State) committedBy(v View, op Op) bool {
 	return op == 0 || slices.ContainsFunc(s.Views, hasCommitted)
 }
 
-// settled reports whether a replica in a view can know that a log is committed up to an op.
+// settled reports whether a message of a view, or of an earlier one, has called a log committed up
+// to an op.
 func (s *State) settled(log *Entry, op Op, v View) bool {
-	return op <= log.Len() && s.Committed.Has(log.Prefix(op)) && s.committedBy(v, op)
+	e := log.Prefix(op)
+	callsCommitted := func(m *Messages) bool { return m.View <= v && op <= m.Commit && m.Tip.Has(e) }
+	return op == 0 || op <= log.Len() && slices.ContainsFunc(s.Views, callsCommitted)
 }
 
 // isUp reports whether the replica has booted from its present disk.

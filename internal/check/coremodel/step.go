@@ -46,6 +46,9 @@ const (
 	Damage
 	LoseBody
 	Wipe
+	BeginSeal
+	ConfirmSeal
+	Seal
 )
 
 // Step is one action of one replica, with the choices that the action leaves open. Each action's
@@ -71,6 +74,8 @@ type Step struct {
 	Blank Replicas
 	// Abstention is set if the cluster's feature level lets a wiped replica abstain.
 	Abstention bool
+	// Sealed is set if a vote relies on a seal, although [Config].Upgrades allows one without.
+	Sealed bool
 	// Reads is the number of waiting reads that a confirmation covers.
 	Reads int
 	// Fault is the fault that is injected.
@@ -139,6 +144,9 @@ var actions = [...]struct {
 	Damage:           {"Damage", (*State).damage},
 	LoseBody:         {"LoseBody", (*State).loseBody},
 	Wipe:             {"Wipe", (*State).wipe},
+	BeginSeal:        {"BeginSeal", (*State).beginSeal},
+	ConfirmSeal:      {"ConfirmSeal", (*State).confirmSeal},
+	Seal:             {"Seal", (*State).seal},
 }
 
 // Kinds returns all actions.
@@ -160,7 +168,7 @@ func (s *State) Apply(step *Step) Refusal {
 		return refusal
 	}
 	// A replica in status normal may send its commit number at any time. Spec Put.
-	if r.Status == Normal && r.CommitMax > s.In(r.View).Commit {
+	if r.Status == Normal && r.CommitMax > s.In(r.View).Commit && !s.mayBeMisled(step.Replica) {
 		s.send(r.View).Commit = r.CommitMax
 	}
 	return ""

@@ -55,7 +55,8 @@ func (s *State) mayComplete(r *Replica, step *Step) Refusal {
 // is lower than its present one if a power loss has taken ops which it takes for committed.
 func (s *State) NewCommit(r *Replica) Op {
 	known, log := r.CommitMax, r.Pending.Log
-	if s.mayBeMisled(r) && known > 0 && !s.Bugs.CoreCommitOutlivesLoss {
+	isLater := r.Pending.LogView > r.LogView && !s.Bugs.CoreLearnerKeepsCommit
+	if s.Replicated && (r.Status == ViewChange || isLater) && known > 0 && !s.Bugs.CoreCommitOutlivesLoss {
 		if e := log.Prefix(known); known > log.Len() || e.Len() == known && e.View > r.LogView {
 			known = r.certain()
 		}
@@ -64,11 +65,22 @@ func (s *State) NewCommit(r *Replica) Op {
 }
 
 // mayBeMisled reports whether a replica may take ops for committed that a power loss has taken.
-func (s *State) mayBeMisled(r *Replica) bool { return s.Replicated && r.Status == ViewChange }
+func (s *State) mayBeMisled(replica int) bool {
+	r := &s.Replicas[replica]
+	if !s.Replicated || r.Status == ViewChange {
+		return s.Replicated
+	}
+	isAnnounced := func(m *Messages) bool { return m.Left != 0 }
+	return !s.VotersOf(r.View).Has(replica) && slices.ContainsFunc(s.from(r.LogView+1), isAnnounced)
+}
 
 // certain returns the last op that no power loss can have taken, as far as a replica knows.
 func (r *Replica) certain() Op {
-	return min(r.CommitMax, max(r.Base, r.CommitMin, r.Executing.Len(), r.Installing.Len()))
+	op := max(r.CommitMin, r.Executing.Len(), r.Installing.Len())
+	if r.Status == ViewChange {
+		op = max(op, r.Base)
+	}
+	return min(r.CommitMax, op)
 }
 
 // complete puts the pending change into effect.
@@ -89,6 +101,7 @@ func (s *State) complete(r *Replica, status Status, base Op) {
 	}
 	r.Status, r.View, r.Promised = status, p.View, p.View
 	r.Pending, r.Voted, r.Answers, r.Confirmations = Pending{}, false, nil, nil
+	r.Asked, r.Stayed = nil, 0
 }
 
 // marksIn returns the missing bodies of a new log that the replica must never nack.
@@ -112,19 +125,20 @@ func (s *State) enterViewChange(r *Replica, step *Step) Refusal {
 		return refusal
 	}
 	s.complete(r, ViewChange, 0)
-	s.send(r.View).Left |= Only(step.Replica)
+	s.announce(step.Replica)
 	return ""
 }
 
 // sendVote sends a vote whose headers begin above step.Base.
 func (s *State) sendVote(r *Replica, step *Step) Refusal {
-	switch left := s.In(r.View).Left; {
+	left := s.In(r.View).Left
+	switch early := s.mayVote(step, r.View, left); {
 	case r.Status != ViewChange || r.Voted || !left.Has(step.Replica):
 		return "the replica is in no view change, or has voted in it"
 	case !r.isIdle():
 		return notIdle
-	case left.Count() < s.viewChangeQuorum(r.View) && !s.Bugs.CoreVoteBeforeQuorum:
-		return "no view-change quorum has announced the view"
+	case early != "" && !s.Bugs.CoreVoteBeforeQuorum:
+		return early
 	case step.Base < r.Base || !s.settled(r.Log, step.Base, r.View):
 		return "the vote leaves out an op that is not committed"
 	}
@@ -179,15 +193,17 @@ func (s *State) abstain(r *Replica, step *Step) Refusal {
 			others |= m.Left &^ Only(step.Replica)
 		}
 	}
-	switch {
+	switch early := s.mayVote(step, v, others); {
 	case r.Status != Recovering || !r.Wiped:
 		return "only a wiped replica abstains"
 	case !r.isIdle():
 		return notIdle
 	case !s.VotersOf(v).Has(step.Replica):
 		return notVoter
-	case s.In(v).Left == 0 || others.Count() < s.viewChangeQuorum(v) && !s.Bugs.CoreAbstainsEarly:
-		return "no view-change quorum of the others has reached the view"
+	case s.In(v).Left == 0:
+		return "no replica has announced the view"
+	case early != "" && !s.Bugs.CoreAbstainsEarly:
+		return early
 	}
 	r.Abstained = max(r.Abstained, v)
 	view := s.send(v)
@@ -344,7 +360,7 @@ func (s *State) enterEpoch(r *Replica, step *Step) Refusal {
 	}
 	s.complete(r, ViewChange, step.Base)
 	if !s.opens(r.View) {
-		s.send(r.View).Left |= Only(step.Replica)
+		s.announce(step.Replica)
 	}
 	return ""
 }

@@ -67,6 +67,8 @@ type Group struct {
 	announceDue bool
 	// preVotes reports that the host has been told to use the pre-vote.
 	preVotes bool
+	// seals reports that it has been told to seal its views.
+	seals bool
 }
 
 // NewGroup returns a group that has no host yet.
@@ -170,6 +172,9 @@ func (g *Group) announce() {
 	}
 }
 
+// sealLevel is the feature level from which a replica seals a view before it votes (R16).
+const sealLevel = 5
+
 // Tick lets one tick pass, together with those that the schedule has held back.
 func (g *Group) Tick() {
 	n := g.node
@@ -181,6 +186,10 @@ func (g *Group) Tick() {
 	if !g.preVotes && n.Holds(failoverLevel) {
 		g.preVotes = true
 		g.host.EnablePreVote()
+	}
+	if !g.seals && n.Holds(sealLevel) {
+		g.seals = true
+		g.host.EnableSeals()
 	}
 	g.updateMembers()
 	if g.waitsToFetch() {

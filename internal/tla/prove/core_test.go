@@ -15,7 +15,7 @@ import (
 // brokenInCore has, for each mutant of Core, an obligation of the proof that it makes false.
 var brokenInCore = map[string]string{
 	"any_checkpoint":                              "BeginInstall/InProgress",
-	"core_abstains_early":                         "Abstain/EarlierViewsClosed",
+	"core_abstains_early":                         "Abstain/ActedAtFrontier",
 	"core_ack_over_hole":                          "Acknowledge/LogsKeep",
 	"core_adoption_clears_doubt":                  "Adopt/LogsKeep",
 	"core_answer_before_store":                    "ReceiveProbe/AnswersKeep",
@@ -55,7 +55,7 @@ var brokenInCore = map[string]string{
 	"core_untrusted_counts":                       "Inductive/SomeVoteHas",
 	"core_untrusted_nacks":                        "Inductive/NeverDropped",
 	"core_volatile_view":                          "Restart/Roles",
-	"core_vote_before_quorum":                     "SendVote/EarlierViewsClosed",
+	"core_vote_before_quorum":                     "SendVote/ActedAtFrontier",
 	"core_vote_forgets_hollow":                    "SendVote/VotesKeep",
 	"core_walk_by_op_not_checksum":                "BeginExecute/InProgress",
 	"core_walk_takes_pipeline":                    "BeginExecute/InProgress",
@@ -64,6 +64,8 @@ var brokenInCore = map[string]string{
 	"core_wiped_is_trusted":                       "Adopt/LogsKeep",
 	"core_wiped_rejoins_ended":                    "Inductive/FencesHold",
 	"core_wiped_votes":                            "BeginViewChange/Pendings",
+	"core_vote_without_seal":                      "SendVote/ActedAtFrontier",
+	"core_seal_by_any_boot":                       "ConfirmSeal/AnswersWerePresent",
 	"created_twice":                               "Create/OneStart",
 	"damage_is_trusted":                           "Restart/LogsKeep",
 	"enter_uncommitted":                           "BeginEpoch/OpeningIsCommitted",
@@ -74,7 +76,9 @@ var brokenInCore = map[string]string{
 
 // beyondCoreProof has the mutants that show only if a whole quorum votes with damage, which the
 // proof excludes.
-var beyondCoreProof = []string{"core_last_resort_when_persisted", "core_commit_outlives_loss"}
+var beyondCoreProof = []string{
+	"core_last_resort_when_persisted", "core_commit_outlives_loss", "core_learner_keeps_commit",
+}
 
 // provesInCore reports whether the solver proves one obligation of Core with some mutants on.
 func provesInCore(t *testing.T, solver *Solver, name string, bugs ...string) bool {
@@ -112,7 +116,7 @@ func TestEachMutantOfCoreLeavesAnObligationOpen(t *testing.T) {
 // the solver never gets the definition of that set.
 func TestTheProofOfCoreNeverUnfoldsReports(t *testing.T) {
 	t.Parallel()
-	text := string(spec.Files()["CoreProof.tla"])
+	text := string(spec.Files()["CoreProof.tla"]) + string(spec.Files()["CoreLemmas.tla"])
 	_, named, _ := strings.Cut(text, "\nNamed ==")
 	named, _, _ = strings.Cut(named, "}")
 	assert.Contains(t, named, `"Reports"`)

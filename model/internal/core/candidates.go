@@ -82,9 +82,7 @@ func (c *Config) boundedCandidates(s *State, next step, try func(step)) {
 	switch next.Kind { //nolint:exhaustive // The other two functions have the rest.
 	case coremodel.Request:
 		for next.View = 0; next.View < c.views() && u.requests < c.MaxRequest; next.View++ {
-			if next.View == 0 || next.View == s.First(next.View)+1 {
-				try(next)
-			}
+			try(next)
 		}
 	case coremodel.ReceiveRead:
 		if u.reads < c.MaxRead {
@@ -144,6 +142,10 @@ func (c *Config) viewCandidates(s *State, next step, try func(step)) {
 		for next.Commit = known; next.Commit <= max(known, c.lastBase()); next.Commit++ {
 			c.withBases(next, try)
 		}
+	case coremodel.ConfirmSeal:
+		for next.Peer = range c.N {
+			try(next)
+		}
 	case coremodel.Merge:
 		c.merges(s, next, try)
 	case coremodel.BeginAdoptMerged:
@@ -153,7 +155,10 @@ func (c *Config) viewCandidates(s *State, next step, try func(step)) {
 	case coremodel.BeginAdopt:
 		c.adoptions(s, next, try)
 	case coremodel.BeginEpoch:
-		logs := append([]*entry{nil, r.Log}, s.In(s.Span).Logs...)
+		logs := []*entry{nil, r.Log}
+		for _, m := range s.Views {
+			logs = append(logs, m.Logs...)
+		}
 		for _, next.Entry = range distinct(logs) {
 			for next.View = s.Span; next.View < c.views(); next.View++ {
 				try(next)

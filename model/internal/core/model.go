@@ -21,6 +21,7 @@ func Bugs() []Bug { return scaffold.BugsOf[coremodel.Bugs, Bug]() }
 type Config struct {
 	N, Founders, Leavers, Born             int
 	Replicated, Checkpoints, Exact         bool
+	Seals, Upgrades, HiddenDamage          bool
 	Faults                                 []string
 	MaxEpoch, MaxView, MaxRequest, MaxRead int
 	MaxRestart, MaxFault, MaxVictim        int
@@ -38,15 +39,17 @@ func (c Config) Validate() error {
 	unknownFault := slices.ContainsFunc(c.Faults, func(name string) bool {
 		return name != faultDisk && !slices.Contains(faultNames, name)
 	})
+	span := max(c.MaxView+1, 1)
+	isOfLaterEpoch := c.Born > span && c.Born < int(c.views()) && c.Born%span != 0
 	return scaffold.First("Core",
 		scaffold.In("N", c.N, 1, coremodel.ReplicasMax), scaffold.In("Founders", c.Founders, 1, c.N),
-		scaffold.In("Leavers", c.Leavers, 0, c.N-1), scaffold.In("MaxEpoch", c.MaxEpoch, 0, 1),
-		scaffold.In("MaxView", c.MaxView, c.MaxEpoch, (most+1)/max(1, c.MaxEpoch+1)-1),
+		scaffold.In("Leavers", c.Leavers, 0, c.N-1), scaffold.In("MaxEpoch", c.MaxEpoch, 0, 4),
+		scaffold.In("MaxView", c.MaxView, min(c.MaxEpoch, 1), (most+1)/max(1, c.MaxEpoch+1)-1),
 		scaffold.In("MaxRequest", c.MaxRequest, 0, most), scaffold.In("MaxRead", c.MaxRead, 0, most),
 		scaffold.In("MaxRestart", c.MaxRestart, 0, most), scaffold.In("MaxFault", c.MaxFault, 0, most),
 		scaffold.In("MaxVictim", c.MaxVictim, 0, c.N),
-		scaffold.Refuse(c.Born != 0 && (c.MaxEpoch == 0 || c.Born != c.MaxView+2),
-			"Born is %d, expected 0 or the second view of epoch 1", c.Born),
+		scaffold.Refuse(c.Born != 0 && !isOfLaterEpoch,
+			"Born is %d, expected 0 or a view of a later epoch that has a primary", c.Born),
 		scaffold.Refuse(unknownFault, "Faults is %q, expected a subset of FaultNames", c.Faults),
 		scaffold.Known(c.Bugs, Bugs()),
 	)
@@ -118,8 +121,13 @@ func Model(c Config) explore.Model[State, Action] {
 	span := coremodel.View(c.MaxView + 1)
 	constants := &coremodel.Config{
 		Replicated: c.Replicated, FirstSpan: span, Span: span, Born: coremodel.View(c.Born),
-		Voters: map[coremodel.View]coremodel.Replicas{0: 1<<c.Founders - 1, span: 1<<c.N - 1<<c.Leavers},
+		Voters: map[coremodel.View]coremodel.Replicas{},
 		Bugs:   scaffold.Switches[coremodel.Bugs](c.Bugs), Exact: c.Exact,
+		Seals: c.Seals, Upgrades: c.Upgrades, HiddenDamage: c.HiddenDamage,
+	}
+	alternating := [2]coremodel.Replicas{1<<c.Founders - 1, 1<<c.N - 1<<c.Leavers}
+	for epoch := range view(c.MaxEpoch + 1) {
+		constants.Voters[epoch*span] = alternating[epoch%2]
 	}
 	actions := c.actions()
 	return explore.Model[State, Action]{

@@ -94,6 +94,7 @@ func boundsOf(t *testing.T, cfg spec.Cfg) Config {
 	require.NoError(t, err)
 	c.Faults, err = cfg.Config.Constants.Set("Faults")
 	require.NoError(t, err)
+	c.Seals, _ = cfg.Config.Constants.Bool("Seals") // It is off by default.
 	return c
 }
 

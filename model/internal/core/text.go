@@ -39,6 +39,10 @@ func logText(log *entry) string {
 
 func entriesText(set coremodel.Set) string { return setOf(set, logText) }
 
+func bootText(b coremodel.Boot) string {
+	return record{"from": number(b.From), "boot": number(b.Number)}.String()
+}
+
 func replicaRecord(r *coremodel.Replica) record {
 	p, kind, merged, intact := &r.Pending, "", "[]", "[]"
 	if h := r.Intact; h != nil {
@@ -69,6 +73,7 @@ func replicaRecord(r *coremodel.Replica) record {
 		"installing": logText(r.Installing), "voted": scaffold.Bool(r.Voted), "merged": merged,
 		"abstained": number(r.Abstained), "struck": scaffold.Bool(r.Struck),
 		"refused": entriesText(r.Refused), "intact": intact, "exposed": entriesText(r.Exposed),
+		"boot": number(r.Boot), "asked": setOf(r.Asked, bootText), "stayed": scaffold.Bits(r.Stayed),
 		"pending": record{
 			"kind": strconv.Quote(kind), "view": number(p.View), "log_view": number(p.LogView),
 			"log": logText(p.Log), "commit": number(p.Commit),
@@ -89,6 +94,7 @@ func (c *Config) messagesRecord(m *coremodel.Messages) record {
 	return record{
 		"left": scaffold.Bits(m.Left), "logs": setOf(m.Logs, logText), "starts": number(m.Starts),
 		"tip": logText(m.Tip), "commit": number(m.Commit),
+		"boots": setOf(m.Boots, bootText), "sealed": scaffold.Bool(m.Sealed),
 		"acks": scaffold.Function(0, m.Acks[:c.N], number),
 		"reads": scaffold.Function(1, m.Reads, func(read coremodel.Read) string {
 			return record{

@@ -1,0 +1,146 @@
+package vsr
+
+import "github.com/viewstamp/viewstamp/impl/wire"
+
+// An announcement can outlive its sender's disk. Replica 1 of three announces view 1, gets a new
+// disk, and rejoins view 0. Replica 2 counts that announcement and votes. It too gets a new disk
+// and rejoins view 0, where it acknowledges an op. Its old vote then starts view 1 without that op.
+//
+// So a replica that has heard a quorum announce a view asks them again. If the same boots answer,
+// they were all in the view when it asked. The view is then sealed: too few voters remain to
+// confirm an earlier view to a new disk (wiped.go). Replicas vote only in a sealed view.
+//
+// The question, the answer and the news of a seal are all fields of StartViewChange, so the
+// retransmission of that message repeats them. R16; spec/CoreSeal.tla.
+
+// EnableSeals makes the replica seal each view before it votes, for the rest of this incarnation.
+// Without that, successive replacements of two disks can lose a committed op. Send it only when all
+// replicas understand [wire.StartViewChange].Incarnation. The others follow by themselves.
+type EnableSeals struct{}
+
+func (EnableSeals) isInput() {}
+
+// seal is a replica's progress towards sealing its view.
+type seal struct {
+	// enabled is set by [EnableSeals]. It outlasts the view.
+	enabled bool
+	// round is the number of this boot's latest question. It outlasts the view.
+	round uint64
+	// boots has the incarnation with which each replica last announced the view.
+	boots [ReplicaCountMax]wire.Incarnation
+	// heard are the replicas with an entry in boots.
+	heard replicaSet
+	// stayed are those that have answered the latest question with that incarnation.
+	stayed replicaSet
+	// done is set once this replica or another has sealed the view.
+	done bool
+}
+
+// enableSeals also repeats an announcement that this replica has made without its incarnation.
+func (r *Replica) enableSeals() {
+	if r.seal.enabled {
+		return
+	}
+	r.seal.enabled = true
+	if r.status == StatusViewChange && r.isVoter() {
+		r.beginSeal(r.config.Replica, r.config.Incarnation)
+		r.broadcastStartViewChange()
+	}
+}
+
+// mayVote reports whether enough replicas have left the earlier views. Spec Core MayVote.
+func (r *Replica) mayVote() bool {
+	if r.seal.enabled {
+		return r.seal.done
+	}
+	return r.svcFrom.count() >= r.quorums.ViewChange
+}
+
+// advanceSeal handles the fields of an announcement of this replica's view.
+func (r *Replica) advanceSeal(m *wire.StartViewChange) {
+	if m.Incarnation.IsZero() {
+		return
+	}
+	s := &r.seal
+	switch {
+	case s.done:
+	case m.Sealed:
+		s.done = true
+	case m.Incarnation != s.boots[m.Replica]:
+		r.beginSeal(m.Replica, m.Incarnation)
+		if r.asksForSeal() {
+			r.broadcastStartViewChange()
+		}
+	case m.Asker == r.config.Incarnation && m.Round == s.round:
+		r.countAnswer(m.Replica)
+		if s.done {
+			r.broadcastStartViewChange()
+		}
+	}
+	if m.Round != 0 && m.Asker.IsZero() {
+		r.confirmSeal(m)
+	}
+}
+
+// beginSeal records a boot that has announced the view, and begins a new question. The earlier
+// answers do not count for it, because their senders may have lost their disks before that boot
+// entered the view. Spec Core BeginSeal.
+func (r *Replica) beginSeal(from wire.ReplicaID, boot wire.Incarnation) {
+	s := &r.seal
+	s.boots[from] = boot
+	s.heard.add(uint8(from))
+	s.round++
+	s.stayed = 0
+	r.recordSeal(Event{Action: eventBeginSeal, From: from, HasFrom: true, Incarnation: boot}, s.round)
+	r.countAnswer(r.config.Replica)
+}
+
+// asksForSeal reports whether enough boots have announced the view for a question to succeed.
+func (r *Replica) asksForSeal() bool {
+	return !r.seal.done && r.seal.heard.count() >= r.quorums.ViewChange
+}
+
+// confirmSeal answers a question. Spec Core ConfirmSeal.
+func (r *Replica) confirmSeal(m *wire.StartViewChange) {
+	answer := r.newAnnouncement()
+	answer.Asker, answer.Round = m.Incarnation, m.Round
+	r.send(m.Replica, answer)
+	r.recordSeal(Event{
+		Action: eventConfirmSeal, To: m.Replica, HasTo: true, Incarnation: m.Incarnation,
+	}, m.Round)
+}
+
+// countAnswer seals the view once a quorum has answered the latest question. Spec Core Seal.
+func (r *Replica) countAnswer(from wire.ReplicaID) {
+	r.seal.stayed.add(uint8(from))
+	if r.seal.stayed.count() >= r.quorums.ViewChange {
+		r.seal.done = true
+		r.record(eventSeal, wire.PrepareID{})
+	}
+}
+
+// newAnnouncement returns this replica's StartViewChange, with its open question if it has one.
+func (r *Replica) newAnnouncement() *wire.StartViewChange {
+	m := &wire.StartViewChange{
+		Cluster: r.config.Cluster, Group: r.config.Group, View: r.view, Replica: r.config.Replica,
+	}
+	if r.seal.enabled {
+		m.Incarnation, m.Sealed = r.config.Incarnation, r.seal.done
+	}
+	if r.asksForSeal() {
+		m.Round = r.seal.round
+	}
+	return m
+}
+
+// appendKey adds this state to the key of [Replica.AppendKey].
+func (s *seal) appendKey(k *keyWriter) {
+	if k.flag(s.enabled); !s.enabled {
+		return
+	}
+	k.flag(s.done)
+	k.number(s.round, uint64(s.stayed))
+	for _, boot := range s.boots {
+		k.number(boot.Lo, boot.Hi)
+	}
+}

@@ -52,6 +52,7 @@
 //   - TLC trace validation: TLC and the Go validator accept the same traces and reject at the same
 //     line.
 //   - TLC mutants: TLC finds the manifest's violation for the spec mutants.
+//   - text of Core: the TLA+ text allows each step of a few runs of whole nodes (not in quick).
 //   - proofs: Z3 checks every proof, and TLC confirms it on 2,000 states of each instance (full
 //     only).
 //   - code mutants: the named test catches a patch of the production code.

@@ -104,6 +104,9 @@ func planTLC(sizes Sizes, models *Models, manifest *spec.Manifest) []Section {
 		named("TLC mutants", "",
 			MutantSection("mutants/tlc", EngineTLC, manifest.Select(sizes.MutantsTLC), models.ByTLC)),
 	}
+	if sizes.hasCorpus {
+		sections = append(sections, section("text of Core", coreText(models.TLC)))
+	}
 	sections = append(sections, planProofs(sizes, models)...)
 	if models.TLC.tools == nil {
 		return sections

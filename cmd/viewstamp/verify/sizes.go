@@ -47,7 +47,8 @@ type Sizes struct {
 	// Seeds and NodesSeeds are the seeds of the core and node simulators. Histories is the number of
 	// generated histories, and OfModels that of each history model and each of its mutants.
 	Seeds, NodesSeeds, Histories, OfModels uint64
-	// hasCorpus adds the seeds of the node simulator that take each disjunct of Core.
+	// hasCorpus adds the seeds of the node simulator that take each disjunct of Core, and a few
+	// that its TLA+ text judges.
 	hasCorpus bool
 	// Shipped adds the histories that ship with Porcupine.
 	Shipped bool

@@ -35,6 +35,8 @@ type Checker struct {
 	Margin coremodel.Op
 	// Cases, if it is not nil, counts the disjuncts that the steps take; see [coremodel.Cases].
 	Cases map[string]int
+	// OnStep, if it is not nil, gets each step that the model takes, and the state after it.
+	OnStep func(group string, s *coremodel.State, step *coremodel.Step)
 	// struck is set once the trace has had a fault.
 	struck bool
 	// exact is set if that first fault had choices, so that each fault names what it can destroy.
@@ -68,8 +70,10 @@ type group struct {
 	cases map[string]int
 	// late has the faults that have struck only this group since each node's process began.
 	late [coremodel.ReplicasMax]lateFaults
-	// limits follows whether the group stays within what the proof of Core assumes.
-	limits coremodel.Limits
+	// id names the group in the trace.
+	id string
+	// onStep is [Checker].OnStep.
+	onStep func(group string, s *coremodel.State, step *coremodel.Step)
 	// created is set once a replica has booted in the first view of a new group.
 	created bool
 	// kept counts the prepares and views that the last call of forget has left.
@@ -104,18 +108,6 @@ func New(replicas int) *Checker {
 
 // Groups returns how many groups have had an event.
 func (c *Checker) Groups() int { return len(c.groups) }
-
-// BeyondProof returns, for each group that has left the assumptions of CoreProof.tla, the first one
-// that it has broken. The validator has checked the invariants in those groups too.
-func (c *Checker) BeyondProof() map[string]coremodel.Excess {
-	excesses := map[string]coremodel.Excess{}
-	for id, g := range c.groups {
-		if g.limits.Excess != "" {
-			excesses[id] = g.limits.Excess
-		}
-	}
-	return excesses
-}
 
 // State returns the specification's state of the replica of an event, as a trace shows it.
 func (c *Checker) State(e *traces.Event) traces.ReplicaState {
@@ -184,9 +176,9 @@ func (c *Checker) group(e *traces.Event) *group {
 			FirstSpan: uint32(members.EpochNumber(1).First()), Span: members.Span,
 			Voters: map[coremodel.View]coremodel.Replicas{0: c.founders},
 		}
-		g = &group{State: coremodel.New(config), entries: map[string]*coremodel.Entry{}, cases: c.Cases}
-		for replica := range c.nodes {
-			g.damageAll(replica, c.nodes[replica].faults)
+		g = &group{
+			State: coremodel.New(config), entries: map[string]*coremodel.Entry{}, cases: c.Cases,
+			id: e.Group, onStep: c.OnStep,
 		}
 		c.groups[e.Group] = g
 	}
@@ -208,9 +200,7 @@ func (c *Checker) booted(g *group, e *traces.Event) {
 	}
 	g.damageAll(e.Replica, n.faults)
 	if late := &g.late[e.Replica]; late.incarnation == n.incarnation {
-		g.Apply(&coremodel.Step{
-			Kind: coremodel.Damage, Replica: e.Replica, Fault: late.faults, Named: late.named,
-		})
+		g.damage(e.Replica, late.faults, late.named)
 	}
 }
 
@@ -290,8 +280,8 @@ func (g *group) apply(step *coremodel.Step) (refusal coremodel.Refusal) {
 	for _, name := range taken {
 		g.cases[name]++
 	}
-	if refusal == "" {
-		g.limits.Note(g.State, step)
+	if refusal == "" && g.onStep != nil {
+		g.onStep(g.id, g.State, step)
 	}
 	return refusal
 }

@@ -68,9 +68,8 @@ func (c *Checker) injectInGroup(e *traces.Event, fault coremodel.Faults) string 
 		return "" // No replica has booted, so none has anything to lose.
 	}
 	named := g.set(e.Choices.Faulty)
-	step := coremodel.Step{Kind: coremodel.Damage, Replica: e.Replica, Fault: fault, Named: named}
-	if refusal := g.apply(&step); refusal != "" {
-		return fmt.Sprintf("%s is not enabled: %s", step.Kind, refusal)
+	if refusal := g.damage(e.Replica, fault, named); refusal != "" {
+		return fmt.Sprintf("%s is not enabled: %s", coremodel.Damage, refusal)
 	}
 	late, now := &g.late[e.Replica], c.nodes[e.Replica].incarnation
 	if late.incarnation != now {
@@ -84,12 +83,26 @@ func (c *Checker) injectInGroup(e *traces.Event, fault coremodel.Faults) string 
 // damageAll applies faults that name no prepare. Those of the WAL can destroy any that the replica
 // has written.
 func (g *group) damageAll(replica int, faults coremodel.Faults) {
-	if faults == 0 {
-		return
+	if g.Exact && faults&coremodel.FaultCache != 0 {
+		faults |= coremodel.FaultLog
 	}
-	step := coremodel.Step{Kind: coremodel.Damage, Replica: replica, Fault: faults}
-	if g.Exact && faults&(coremodel.FaultLog|coremodel.FaultCache) != 0 {
-		step.Fault, step.Named = faults|coremodel.FaultLog, g.Replicas[replica].Written
+	g.damage(replica, faults, g.Replicas[replica].Written)
+}
+
+// damage takes one step for each of some faults. The first that can destroy bodies gets those of
+// the named ones that the replica has written.
+func (g *group) damage(replica int, all coremodel.Faults, named coremodel.Set) coremodel.Refusal {
+	for fault := coremodel.FaultLog; fault <= all; fault <<= 1 {
+		if all&fault == 0 {
+			continue
+		}
+		step := coremodel.Step{Kind: coremodel.Damage, Replica: replica, Fault: fault}
+		if g.NamesBodies(fault) {
+			step.Named, named = named.Where(g.Replicas[replica].Written.Has), nil
+		}
+		if refusal := g.apply(&step); refusal != "" {
+			return refusal
+		}
 	}
-	g.apply(&step)
+	return ""
 }

@@ -47,7 +47,12 @@ type Report struct {
 
 // damage injects step.Fault, which can destroy step.Named.
 func (s *State) damage(r *Replica, step *Step) Refusal {
-	if step.Fault == FaultCache && slices.ContainsFunc(step.Named, s.syncedAt(r)) {
+	switch {
+	case !r.isUp():
+		return "" // The disk has nothing of this group.
+	case len(step.Named) > 0 && !s.NamesBodies(step.Fault), !step.Named.all(r.Written.Has):
+		return "the fault names a body that it cannot reach"
+	case step.Fault == FaultCache && slices.ContainsFunc(step.Named, s.syncedAt(r)):
 		return "a stored prepare was only in the page cache, although the policy or a change of " +
 			"voters requires a sync"
 	}
@@ -55,10 +60,13 @@ func (s *State) damage(r *Replica, step *Step) Refusal {
 	if s.Exact {
 		r.Exposed = r.Exposed.with(step.Named...)
 	} else {
-		r.Struck = r.Struck || r.Faults&^FaultCache != 0 || s.losesPrepares(r)
+		r.Struck = r.Struck || step.Fault != FaultCache || s.Replicated
 	}
 	return ""
 }
+
+// NamesBodies reports whether a fault says which bodies it can destroy. Spec Reach.
+func (c *Config) NamesBodies(f Faults) bool { return c.Exact && f&(FaultLog|FaultCache) != 0 }
 
 // syncedAt returns the test for the bodies of a replica that must not depend on the page cache.
 // Spec Synced.
@@ -110,9 +118,8 @@ func (s *State) loseBody(r *Replica, step *Step) Refusal {
 }
 
 func (s *State) wipe(r *Replica, _ *Step) Refusal {
-	if r.Status == "" {
-		*r = Replica{} // It has promised nothing in this group.
-		return ""
+	if !r.isUp() {
+		return "" // The disk has nothing of this group.
 	}
 	var held Set
 	if s.Exact {

@@ -83,7 +83,7 @@ func boundsOf(t *testing.T, cfg spec.Cfg) Config {
 	for name, field := range map[string]*int{
 		"N": &c.N, "Founders": &c.Founders, "MaxEpoch": &c.MaxEpoch, "MaxView": &c.MaxView,
 		"MaxRequest": &c.MaxRequest, "MaxRead": &c.MaxRead, "MaxRestart": &c.MaxRestart,
-		"MaxFault": &c.MaxFault, "MaxVictim": &c.MaxVictim,
+		"MaxFault": &c.MaxFault, "MaxVictim": &c.MaxVictim, "Leavers": &c.Leavers,
 	} {
 		*field, err = cfg.Config.Constants.Int(name)
 		require.NoError(t, err)

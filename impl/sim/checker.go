@@ -7,35 +7,34 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
-// checker holds what the whole cluster has done against what it may do. It believes disks,
-// executions and frames; of a core's events it takes only what the core claims.
+// checker compares what the replicas really do with what their events report. Core judges the
+// events, but it cannot see a frame that leaves before its write is durable, or a reply that goes
+// to the wrong request. So the checker reads disks, frames, executions and replies.
 type checker struct {
 	s *simulation
-	// committed is the one log: the checksum of each op that some primary has committed, op 1
-	// first. states are the checksums of the state machine after each executed op.
-	committed, states []wire.Checksum
-	// committedIn is the view of the primary that committed each op first.
-	committedIn []wire.View
-	replicas    []watched
-	// primaries says which views have been started, prepared which prepare a view has at an
-	// op, started which prepare the StartViews of a view name at an op.
-	primaries map[wire.View]bool
-	prepared  map[viewOp]wire.Checksum
-	started   map[viewOp]wire.Checksum
-	// startedAt is the head of the log that the primary of a view has sent first.
+	// committed has the checksum of each committed op, op 1 first.
+	committed []wire.Checksum
+	// states has the checksum of the state machine after each executed op, op 1 first.
+	states   []wire.Checksum
+	replicas []watched
+	// prepared has the prepare that the primary of a view has sent for an op.
+	prepared map[viewOp]wire.Checksum
+	// started has the prepare that the StartViews of a view name for an op.
+	started map[viewOp]wire.Checksum
+	// startedAt has the last op of the first StartView of each view.
 	startedAt map[wire.View]wire.Op
 	// newest is the highest view that a primary has started.
 	newest wire.View
-	// writes[key] is what wrote each value of a key, by op; acknowledged is the highest op
-	// that some client knows to be executed.
-	writes       [][]registerWrite
+	// writes has the executed writes of each key, in the order of their ops.
+	writes [][]registerWrite
+	// acknowledged is the highest op that some client knows to be executed.
 	acknowledged wire.Op
-	// lost is how many disks were lost: so many copies fewer there may be of each op.
+	// lost counts the disks that have lost data. Each excuses one copy of every op.
 	lost int
-	// moved says that a log has changed other than by growing: what is committed and promised
-	// is looked for on the disks again.
+	// moved is set when a log was replaced or shortened. The end of the tick then searches the
+	// disks for all committed and acknowledged ops, which is too slow to do at every tick.
 	moved bool
-	// asked are the questions whether a replica is in a view (R16, R19).
+	// asked has each ConfirmView that was sent, so that an answer can be matched (R16, R19).
 	asked map[asking]bool
 }
 
@@ -44,33 +43,40 @@ type viewOp struct {
 	op   wire.Op
 }
 
-// watched is what is known of one replica.
+// watched is what the checker remembers of one replica.
 type watched struct {
-	last       vsr.State // after its last event
-	view       wire.View // the highest it has been in, over all boots
+	// last is its state after its last event.
+	last vsr.State
+	// superblock is the last one that was seen on its disk.
 	superblock vsr.Superblock
-	durable    wire.View
-	executed   wire.Op   // of this boot
-	spoken     wire.View // the highest it has asked to change to
-	voted      map[wire.View]bool
-	votes      map[wire.View]frameID
-	promises   promises
-	transfer   transferring
-	rejoining  rejoining
-	adopting   adopting
-	serving    serving
-	turning    turning
-	pacing     pacing
-	// doubted says of its votes whether the log was in doubt.
+	// durable is the last view that was seen on its disk.
+	durable wire.View
+	// executed is the last op that its present boot has executed.
+	executed wire.Op
+	// spoken is the highest view that it has announced. It must not act in an earlier one.
+	spoken wire.View
+	// voted has the views in which it has voted, and votes has the frame of each vote.
+	voted map[wire.View]bool
+	votes map[wire.View]frameID
+	// doubted has the views in which it voted while its disk had an untrusted log.
 	doubted map[wire.View]bool
-	// acked is what it has acknowledged and no log has superseded, over all boots and disks.
+	// acked has the ops that it has acknowledged on any disk, until an adopted log replaces them.
 	acked map[wire.PrepareID]bool
+
+	// Each remaining field belongs to the check in the file that defines its type.
+	promises  promises
+	transfer  transferring
+	rejoining rejoining
+	adopting  adopting
+	serving   serving
+	turning   turning
+	pacing    pacing
 }
 
 func newChecker(s *simulation) *checker {
 	c := &checker{
 		s: s, replicas: make([]watched, s.options.Replicas),
-		primaries: map[wire.View]bool{0: true}, prepared: map[viewOp]wire.Checksum{},
+		prepared:  map[viewOp]wire.Checksum{},
 		started:   map[viewOp]wire.Checksum{},
 		startedAt: map[wire.View]wire.Op{}, writes: make([][]registerWrite, keysMax),
 		asked: map[asking]bool{},
@@ -93,10 +99,9 @@ func (c *checker) newestPrimary() int { return int(c.newest) % c.s.options.Repli
 
 func (c *checker) disk(replica int) *disk { return &c.s.cluster.members[replica].disk }
 
-// onEvent counts an event and checks what it claims.
+// onEvent counts an event, and notes what the disks and frames must show after it.
 func (c *checker) onEvent(replica int, e *vsr.Event) {
 	r, w := c.s.result, &c.replicas[replica]
-	before := w.last
 	w.last = e.After
 	r.Stops[e.After.Stop.String()]++
 	c.followTransfer(replica, e)
@@ -118,32 +123,22 @@ func (c *checker) onEvent(replica int, e *vsr.Event) {
 	case vsr.ActionPrimaryStore:
 		c.storedOwn(replica, wire.PrepareID{Op: e.Op, Checksum: e.Checksum}, "counts")
 	case vsr.ActionPrimaryCommit:
-		c.commit(replica, wire.PrepareID{Op: e.Op, Checksum: e.Checksum})
+		c.commit(wire.PrepareID{Op: e.Op, Checksum: e.Checksum})
 	case vsr.ActionBecomePrimary:
-		c.becamePrimary(replica, e)
+		r.ViewChanges++
+		c.supersedes(replica)
+		c.newest = max(c.newest, e.View)
 	case vsr.ActionSendDoViewChange:
-		if w.voted[e.View] {
-			c.s.fail(FailVote, "replica %d votes a second time in view %d", replica, e.View)
-		}
 		w.voted[e.View] = true
 		c.doubts(replica, e.View)
-	case vsr.ActionMergeVotes:
-		c.merges(replica, e)
 	case vsr.ActionRecover:
-		c.adopts(replica, e.After.View)
+		w.rejoining.adopted = w.rejoining.answered
 		c.adoptsLog(replica, e)
-	case vsr.EventRaiseHead:
+	case vsr.EventRaiseHead, vsr.ActionReceiveStartView:
 		c.adoptsLog(replica, e)
-	case vsr.ActionReceiveStartView:
-		c.adoptsLog(replica, e)
-		if before.Status == vsr.StatusRecovering {
-			c.s.fail(FailIncarnation, "replica %d, recovering, accepts a StartView of view %d "+
-				"that answers none of its probes", replica, e.View)
-		}
 	}
 	r.Actions[string(e.Action)]++
 	c.moved = c.moved || movesLog(e.Action)
-	c.checkClaims(replica, &e.After)
 }
 
 // movesLog reports whether an action changes a log other than by adding to it, or hands it on.
@@ -157,52 +152,16 @@ func movesLog(a vsr.Action) bool {
 	return false
 }
 
-// checkClaims checks the state that a replica shows: views never go back, and nothing is
-// known as committed that no primary has committed (CommitAgree).
-func (c *checker) checkClaims(replica int, after *vsr.State) {
-	w := &c.replicas[replica]
-	if after.View < w.view {
-		c.s.fail(FailMonotone, "replica %d is in view %d after view %d", replica, after.View, w.view)
-	}
-	w.view = after.View
-	if int(after.CommitMax) > len(c.committed) {
-		c.s.fail(FailAgreement, "replica %d considers op %d committed, but only %d ops are "+
-			"committed",
-			replica, after.CommitMax, len(c.committed))
-	}
-}
-
-func (c *checker) becamePrimary(replica int, e *vsr.Event) {
-	c.s.result.ViewChanges++
-	if c.primaries[e.View] {
-		c.s.fail(FailPrimary, "view %d is started a second time, by replica %d", e.View, replica)
-	}
-	c.primaries[e.View] = true
-	c.supersedes(replica)
-	c.newest = max(c.newest, e.View)
-	if len(e.After.Hollow) > 0 {
-		c.s.fail(FailHollow, "replica %d starts view %d without the bodies of ops %v", replica,
-			e.View, e.After.Hollow)
-	}
-}
-
-// commit compares what a primary commits with the one log, or adds to it: then a quorum must
-// have it on disk (AckedDurable).
-func (c *checker) commit(replica int, id wire.PrepareID) {
-	switch n := wire.Op(len(c.committed)); {
-	case id.Op > n+1:
-		c.s.fail(FailAgreement, "replica %d commits op %d after op %d", replica, id.Op, n)
-	case id.Op == n+1:
+// commit records an op when a primary first commits it. A quorum must have it on disk by then.
+func (c *checker) commit(id wire.PrepareID) {
+	if int(id.Op) == len(c.committed)+1 {
 		c.committed = append(c.committed, id.Checksum)
-		c.committedIn = append(c.committedIn, c.state(replica).View)
 		c.checkDurable(id)
-	case c.committed[id.Op-1] != id.Checksum:
-		c.s.fail(FailAgreement, "replica %d commits %v, but %v was committed", replica, id,
-			c.committed[id.Op-1])
 	}
 }
 
-// checkDurable demands that a committed op is in the logs and journals of a quorum of disks.
+// checkDurable requires that a replication quorum of disks holds a committed op. A disk holds it
+// in a checkpoint, or as a header in its log together with the body.
 func (c *checker) checkDurable(id wire.PrepareID) {
 	holders := 0
 	for replica := range c.replicas {
@@ -267,7 +226,7 @@ func (c *checker) countRequests(replica int, op wire.Op) {
 	}
 }
 
-// replied checks that what a client is told has committed, and is what it asked for.
+// replied requires that a reply names a committed op, and that this op holds the request.
 func (c *checker) replied(replica int, m *wire.Reply) {
 	if m.Status != 0 {
 		return
@@ -277,7 +236,7 @@ func (c *checker) replied(replica int, m *wire.Reply) {
 		return
 	}
 	id := wire.PrepareID{Op: m.Op, Checksum: c.committed[m.Op-1]}
-	if p := c.disk(replica).read(id); p == nil || !asks(p, m) {
+	if p := c.disk(replica).read(id); p == nil || !holdsRequest(p, m) {
 		c.s.fail(FailReply, "replica %d answers request %d with op %d, which belongs to "+
 			"another request", replica,
 			m.Number, m.Op)
@@ -285,8 +244,8 @@ func (c *checker) replied(replica int, m *wire.Reply) {
 	c.checkDurable(id)
 }
 
-// asks reports whether a prepare is of the request that a reply answers.
-func asks(p *wire.Prepare, m *wire.Reply) bool {
+// holdsRequest reports whether a prepare holds the request that a reply answers.
+func holdsRequest(p *wire.Prepare, m *wire.Reply) bool {
 	requests, err := wire.Unbatch(p)
 	return err == nil && slices.ContainsFunc(requests, func(q *wire.Prepare) bool {
 		return q.Header.Client == m.Client && q.Header.Request == m.Number

@@ -15,16 +15,13 @@ type adopting struct {
 	told  wire.Op
 }
 
-// adoptsLog demands that whoever adopts a log takes its commit point with it (R11), and that who
-// recovers takes the answer to a probe of this boot, and nobody else takes any (R4).
+// adoptsLog requires that a replica takes the commit number of the log that it adopts (R11), and that
+// only a recovering replica takes the answer to a probe (R4).
 func (c *checker) adoptsLog(replica int, e *vsr.Event) {
 	switch {
 	case e.Action != vsr.ActionRecover && !e.Incarnation.IsZero():
 		c.s.fail(FailIncarnation, "replica %d accepts the answer to a probe, a log of view %d, "+
 			"although it is no longer recovering", replica, e.View)
-	case e.Action == vsr.ActionRecover && e.Incarnation != c.s.cluster.incarnation(replica):
-		c.s.fail(FailIncarnation, "replica %d takes a log of view %d that answers a probe of an "+
-			"earlier boot", replica, e.View)
 	case e.After.CommitMax < e.Commit:
 		c.s.fail(FailOwed, "replica %d adopts a log that is committed up to op %d, but its "+
 			"commit max is only %d", replica, e.Commit, e.After.CommitMax)
@@ -54,7 +51,9 @@ func (c *checker) acknowledgesAdopted(replica int) {
 	if w.transfer.installing {
 		return // due at its end
 	}
-	for op := max(a.commit, placed.base.Op) + 1; op <= placed.head(); op++ {
+	// A backup acknowledges no op above one that it lacks (R3).
+	last := min(placed.head(), c.s.cluster.State(replica).Contiguous)
+	for op := max(a.commit, placed.base.Op) + 1; op <= last; op++ {
 		id := wire.PrepareID{Op: op, Checksum: placed.checksums[op-placed.base.Op-1]}
 		if d.read(id) != nil && a.acked[op] != id.Checksum {
 			c.s.fail(FailOwed, "replica %d adopts op %d of view %d, holds it and does not acknowledge it",

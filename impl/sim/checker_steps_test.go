@@ -37,9 +37,6 @@ func TestEachCheckOfAdoptionFails(t *testing.T) {
 	}
 	another := wire.Incarnation{Hi: 9, Lo: 9}
 	fails(t, map[string]spoiled{
-		"the answer to a probe of an earlier boot": {
-			FailIncarnation, adopts(vsr.Event{Action: vsr.ActionRecover, Incarnation: another}),
-		},
 		"the answer to a probe after another way back": {
 			FailIncarnation, adopts(vsr.Event{Action: vsr.ActionReceiveStartView, Incarnation: another}),
 		},
@@ -167,12 +164,6 @@ func TestEachCheckOfWhoHasLostItsDiskFails(t *testing.T) {
 			s.check.replicas[1].last.Status = vsr.StatusRecovering
 			promises(s)
 		}},
-		"it adopts a view that one other is in": {FailIncarnation, func(s *simulation) {
-			lost(s)
-			s.check.hears(1, &wire.ConfirmViewOK{View: 3, Incarnation: s.cluster.incarnation(1)})
-			s.check.disk(1).wiped = false // The log is stored before it counts.
-			s.check.adopts(1, 3)
-		}},
 		"it goes back to an older view": {FailIncarnation, func(s *simulation) {
 			lost(s)
 			s.check.sent(envelope(1, &wire.ConfirmView{Cluster: ClusterID, Replica: 1, View: 4}))
@@ -188,8 +179,7 @@ func TestEachCheckOfWhoHasLostItsDiskFails(t *testing.T) {
 	})
 }
 
-// What who has lost its disk may do passes: it takes part in nothing, asks, and adopts a view that
-// two others are in.
+// A replica with a new disk may probe, and ask who is in the view that it was offered.
 func TestAReplicaThatHasLostItsDiskMayComeBack(t *testing.T) {
 	t.Parallel()
 	s := warmUp(t)
@@ -199,7 +189,5 @@ func TestAReplicaThatHasLostItsDiskMayComeBack(t *testing.T) {
 	s.check.sent(envelope(1, &wire.RequestStartView{Cluster: ClusterID, Replica: 1}))
 	s.check.sent(envelope(1, &wire.ConfirmView{Cluster: ClusterID, Replica: 1, View: 3}))
 	s.check.asksAgain(1)
-	s.check.hears(1, &wire.ConfirmViewOK{View: 3, Replica: 2, Incarnation: boot})
-	s.check.adopts(1, 3)
 	require.Nil(t, s.result.Failure)
 }

@@ -49,22 +49,11 @@ func TestEachCheckFails(t *testing.T) {
 		want  string
 		spoil func(*simulation)
 	}{
-		"another prepare is committed at a committed op": {FailAgreement, func(s *simulation) {
-			s.check.commit(0, wire.PrepareID{Op: 3, Checksum: other})
-		}},
-		"an op is committed above a gap": {FailAgreement, func(s *simulation) {
-			s.check.commit(0, wire.PrepareID{
-				Op: wire.Op(len(s.check.committed)) + 2, Checksum: other,
-			})
-		}},
 		"more is said to be committed than is": {FailAgreement, func(s *simulation) {
 			s.check.sent(envelope(0, &wire.Commit{Cluster: ClusterID, Commit: 1000}))
 		}},
-		"more is known to be committed than is": {FailAgreement, func(s *simulation) {
-			s.check.checkClaims(1, &vsr.State{CommitMax: 1000})
-		}},
 		"a committed op is on one disk only": {FailDurability, func(s *simulation) {
-			s.check.commit(0, wire.PrepareID{
+			s.check.commit(wire.PrepareID{
 				Op: wire.Op(len(s.check.committed)) + 1, Checksum: other,
 			})
 		}},
@@ -120,14 +109,6 @@ func TestEachCheckFails(t *testing.T) {
 		"two machines part": {FailState, func(s *simulation) {
 			s.check.replicas[1].executed = 3
 			s.check.executed(1)
-		}},
-		"a view is started twice": {FailPrimary, func(s *simulation) {
-			e := &vsr.Event{Action: vsr.ActionBecomePrimary, View: 1}
-			s.check.becamePrimary(1, e)
-			s.check.becamePrimary(1, e)
-		}},
-		"a view is started without its bodies": {FailHollow, func(s *simulation) {
-			s.check.becamePrimary(1, &vsr.Event{View: 1, After: vsr.State{Hollow: []wire.Op{3}}})
 		}},
 		"a view starts with two logs": {FailPrimary, func(s *simulation) {
 			s.check.disk(1).superblock.View = 1
@@ -212,15 +193,6 @@ func TestEachCheckFails(t *testing.T) {
 				Cluster: ClusterID, View: 1, Replica: 1, Commit: 1,
 			}))
 		}},
-		"a replica decides to vote twice": {FailVote, func(s *simulation) {
-			e := &vsr.Event{Action: vsr.ActionSendDoViewChange, View: 1}
-			s.check.onEvent(1, e)
-			s.check.onEvent(1, e)
-		}},
-		"a view goes back": {FailMonotone, func(s *simulation) {
-			s.check.checkClaims(1, &vsr.State{View: 2})
-			s.check.checkClaims(1, &vsr.State{View: 1})
-		}},
 		"a superblock goes back": {FailMonotone, func(s *simulation) {
 			s.check.replicas[1].superblock.View = 3
 			s.check.written(1)
@@ -234,12 +206,6 @@ func TestEachCheckFails(t *testing.T) {
 			d.records, d.settled = d.records[:3], placement{}
 			s.check.booted(1)
 		}},
-		"a recovering replica takes an unsolicited StartView": {
-			FailIncarnation, func(s *simulation) {
-				s.check.crashed(1)
-				s.check.onEvent(1, &vsr.Event{Action: vsr.ActionReceiveStartView, View: 1})
-			},
-		},
 		"a client is told of an op that is not committed": {FailReply, func(s *simulation) {
 			s.check.replied(0, &wire.Reply{Op: 1000})
 		}},

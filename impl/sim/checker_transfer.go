@@ -1,8 +1,6 @@
 package sim
 
 import (
-	"slices"
-
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
@@ -203,11 +201,12 @@ func (c *checker) owesNothing(replica int) {
 	if state.Status != vsr.StatusNormal || primary || placed.logView != state.View {
 		return
 	}
-	for op := max(state.CommitMax, placed.base.Op) + 1; op <= min(state.OpHead, placed.head()); op++ {
+	last := min(state.Contiguous, placed.head()) // R3 forbids the acknowledgement of later ops.
+	for op := max(state.CommitMax, placed.base.Op) + 1; op <= last; op++ {
 		promised, sent := w.promises.ids[op]
 		sent = sent && w.promises.view == state.View &&
 			promised == placed.checksums[op-placed.base.Op-1]
-		if !sent && !slices.Contains(state.Hollow, op) {
+		if !sent {
 			c.s.fail(FailTransfer, "replica %d does not acknowledge op %d, which it holds, at the end "+
 				"of an install", replica, op)
 			return

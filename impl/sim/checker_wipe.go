@@ -1,16 +1,12 @@
 package sim
 
 import (
-	"math/bits"
-
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
 // rejoining is what is known of a replica on an empty disk in its present boot (R16).
 type rejoining struct {
-	// told are the replicas that have told this boot that they are in a view, by view, as bits.
-	told map[wire.View]uint64
 	// adopted says that it has adopted a log since it booted.
 	adopted bool
 	// offered is the highest view whose log has answered a probe of this boot; answered says
@@ -35,19 +31,6 @@ func (c *checker) isOut(replica int) bool {
 	return c.disk(replica).wiped && !c.replicas[replica].rejoining.adopted
 }
 
-// tells takes note of a frame that tells the present boot of its receiver which view its sender
-// is in.
-func (c *checker) tells(replica int, m wire.Message, boot wire.Incarnation) {
-	if boot != c.s.cluster.incarnation(replica) {
-		return
-	}
-	w := &c.replicas[replica].rejoining
-	if w.told == nil {
-		w.told = map[wire.View]uint64{}
-	}
-	w.told[m.InView()] |= 1 << m.From()
-}
-
 // speaksForLog demands that a replica that has lost its disk says nothing that a quorum counts
 // before it has a log again, and one that recovers before it has a view again (R4).
 func (c *checker) speaksForLog(p *Packet) {
@@ -62,22 +45,6 @@ func (c *checker) speaksForLog(p *Packet) {
 			c.s.fail(FailPromise, "replica %d has lost its disk and has no log yet, but sends "+
 				"%s of view %d", p.From, p.Message.Command(), p.Message.InView())
 		}
-	}
-}
-
-// adopts demands that a replica which has lost its disk adopts the log of a view only after so
-// many others have told this boot that they are in it that the rest, with itself, are too few
-// for a vote of a later view.
-func (c *checker) adopts(replica int, view wire.View) {
-	n, w := len(c.replicas), &c.replicas[replica].rejoining
-	if !w.answered || w.adopted { // Its disk has the log by now, and no longer says that it was new.
-		return
-	}
-	w.adopted = true
-	enough := n - vsr.QuorumsOf(n).ViewChange + 1
-	if told := bits.OnesCount64(w.told[view]); told < enough {
-		c.s.fail(FailIncarnation, "replica %d, which has lost its disk, adopts view %d, and %d "+
-			"replicas have told it that they are in it: expected %d", replica, view, told, enough)
 	}
 }
 
@@ -103,17 +70,10 @@ func (c *checker) confirms(p *Packet, m *wire.ConfirmViewOK) {
 
 // hears takes note of what arrives at a replica that has lost its disk.
 func (c *checker) hears(replica int, m wire.Message) {
-	if !c.isOut(replica) {
-		return
-	}
-	switch m := m.(type) { //nolint:gochecksumtype // the others tell nothing about views
-	case *wire.ConfirmViewOK:
-		c.tells(replica, m, m.Incarnation)
-	case *wire.StartView:
-		c.tells(replica, m, m.Incarnation)
-		if r := &c.replicas[replica].rejoining; m.Incarnation == c.s.cluster.incarnation(replica) {
-			r.offered, r.answered = max(r.offered, m.View), true
-		}
+	offer, is := m.(*wire.StartView)
+	if is && c.isOut(replica) && offer.Incarnation == c.s.cluster.incarnation(replica) {
+		r := &c.replicas[replica].rejoining
+		r.offered, r.answered = max(r.offered, offer.View), true
 	}
 }
 

@@ -7,6 +7,8 @@ import (
 	"github.com/viewstamp/viewstamp/impl/statemachine"
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/sim/judged"
+	"github.com/viewstamp/viewstamp/traces"
 )
 
 // Config says what cluster to set up.
@@ -18,6 +20,9 @@ type Config struct {
 	Defects  vsr.Defects
 	// EarlyPrepare and CommitFromPrepare are vsr.Config's. The server sets both.
 	EarlyPrepare, CommitFromPrepare bool
+	// Server, if it is not nil, sets all of the server's options, and validates each step against
+	// Core. Only the project's own packages set it.
+	Server *judged.Group
 	// Suffix is vsr.Config's.
 	Suffix      int
 	Checkpoints Checkpoints
@@ -155,6 +160,9 @@ func (c *Cluster) Input(replica int, in vsr.Input) {
 		if i == 0 || e.Message != out.Messages[i-1].Message { // most go to several, as they are
 			frame = wire.Encode(e.Message)
 		}
+		if syncsFor(m.core, e.Message) {
+			m.disk.cached = 0
+		}
 		c.sent++
 		c.packets = append(c.packets, Packet{
 			Number: c.sent, From: replica, To: int(e.To), Frame: frame, Message: e.Message,
@@ -190,11 +198,13 @@ func (c *Cluster) guard(replica int, step func()) (ended bool) {
 }
 
 func (c *Cluster) report(replica int, events []vsr.Event) {
-	if c.config.OnEvent == nil {
-		return
-	}
 	for _, e := range events {
-		c.config.OnEvent(replica, e)
+		if c.config.OnEvent != nil && !e.Action.NeedsChoices() {
+			plain := e
+			plain.Choices = nil
+			c.config.OnEvent(replica, plain)
+		}
+		c.config.Server.Event(replica, &e)
 	}
 }
 
@@ -332,6 +342,7 @@ func (c *Cluster) Crash(replica int, landed func(done vsr.Input) bool) {
 func (c *Cluster) Wipe(replica int) {
 	c.Crash(replica, nil)
 	c.members[replica].disk = disk{booted: true, wiped: true}
+	c.config.Server.Fault(replica, traces.FaultDisk)
 }
 
 // incarnation is that of a replica's present boot, or of its last one if it is down.
@@ -345,6 +356,7 @@ func (c *Cluster) incarnation(replica int) wire.Incarnation {
 func (c *Cluster) Rot(replica int, op wire.Op) bool {
 	id := c.members[replica].disk.rot(op)
 	if !id.IsZero() {
+		c.config.Server.Fault(replica, traces.FaultLog)
 		c.Input(replica, vsr.PrepareLost{ID: id})
 	}
 	return !id.IsZero()
@@ -372,6 +384,7 @@ func (c *Cluster) Restart(replica int) error {
 		Seed:        c.config.Seed, RecordEvents: c.config.OnEvent != nil, Defects: c.config.Defects,
 		EarlyPrepare: c.config.EarlyPrepare, CommitFromPrepare: c.config.CommitFromPrepare,
 	}
+	config = c.config.Server.Configure(config)
 	var core *vsr.Replica
 	if !c.guard(replica, func() { core, err = vsr.New(config, recovered) }) {
 		return fmt.Errorf("boot replica %d: %s", replica, c.caught)

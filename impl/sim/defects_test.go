@@ -49,31 +49,31 @@ func TestEachDefectIsCaught(t *testing.T) {
 		tolerated []string
 		want      []string
 	}{
-		{name: "stall_is_pipeline", want: []string{FailContradiction}},
+		{name: "stall_is_pipeline", want: []string{FailCore, FailContradiction}},
 		{name: "narrow_repair", want: []string{FailStalled}},
-		{name: "volatile_view", want: []string{FailMonotone}},
+		{name: "volatile_view", want: []string{FailCore}},
 		{
-			name: "volatile_view", tolerated: []string{FailMonotone},
-			want: []string{FailVote, FailPromise, FailContradiction, FailPrimary},
+			name: "volatile_view", tolerated: []string{FailCore},
+			want: []string{FailMonotone, FailVote, FailPromise, FailContradiction, FailPrimary},
 		},
 		{name: "send_first", want: []string{FailDurableFirst}},
-		{name: "no_nonce", want: []string{FailIncarnation}},
+		{name: "no_nonce", want: []string{FailCore}},
 		{
-			name: "no_nonce", tolerated: []string{FailIncarnation},
+			name: "no_nonce", tolerated: []string{FailCore},
 			want: []string{FailPromise, FailDurability, FailContradiction, FailAgreement},
 		},
-		{name: "start_hollow", want: []string{FailHollow}},
+		{name: "start_hollow", want: []string{FailCore}},
 		{
-			name: "start_hollow", tolerated: []string{FailHollow},
+			name: "start_hollow", tolerated: []string{FailCore},
 			want: []string{FailDurability, FailStalled, FailDurableFirst},
 		},
 		{
-			name: "longest_log",
+			name: "longest_log", tolerated: []string{FailCore},
 			want: []string{FailAgreement, FailDurability, FailContradiction, FailPromise},
 		},
-		{name: "wiped_votes", want: wipedKinds},
-		{name: "wiped_any_view", want: []string{FailIncarnation}},
-		{name: "wiped_any_view", tolerated: []string{FailIncarnation}, want: wipedKinds},
+		{name: "wiped_votes", tolerated: []string{FailCore}, want: wipedKinds},
+		{name: "wiped_any_view", want: []string{FailCore}},
+		{name: "wiped_any_view", tolerated: []string{FailCore}, want: wipedKinds},
 	} {
 		t.Run(fmt.Sprint(tc.name, " tolerating ", tc.tolerated), func(t *testing.T) {
 			t.Parallel()

@@ -16,6 +16,8 @@ type disk struct {
 	booted     bool // a replica has run on it
 	wiped      bool // it replaces one that was lost: a durable mark until a log is adopted (R16)
 	torn       bool // the end of its log is lost, and no state record has been stored since (R15)
+	// cached counts the newest prepares that a server of the policy replicated has not synced.
+	cached int
 	// bodies are the durable prepares by identity.
 	bodies map[wire.PrepareID]*wire.Prepare
 	// settled is what the records say up to the first that is not durable.
@@ -78,6 +80,11 @@ func (d *disk) beginSuperblock(s vsr.Superblock) write {
 
 // finish makes a write durable.
 func (d *disk) finish(w write) {
+	if w.kind == writeRecord && w.record.prepare != nil {
+		d.cached++
+	} else {
+		d.cached = 0
+	}
 	switch w.kind {
 	case writeSuperblock:
 		d.superblock = w.superblock

@@ -17,11 +17,14 @@
 //   - Replicas crash at any moment, singly or all at once. Each unfinished write lands or is lost.
 //   - Replicas pause, their clocks drift, and an operator forces view changes.
 //
-// Safety is checked at each step (checker*.go). In the second phase the faults stop, and the
+// The cores have the server's options, and each of their steps must be one of spec/Core.tla. Further
+// checks compare frames, disks and replies with those steps (checker*.go).
+//
+// In the second phase the faults stop, and the
 // cluster must answer its clients, agree on one view, and execute the whole log to the same state
 // (heal.go). Finally the client history must be linearizable.
 //
-// The checks trust only disks, frames, executions and replies. What a core reports about itself
+// Those checks trust only disks, frames, executions and replies. What a core reports about itself
 // must be consistent with those. No check reads a core's log.
 //
 // In most seeds of FaultsSwarm the replicas take checkpoints independently and release the log

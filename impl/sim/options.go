@@ -75,15 +75,9 @@ type Options struct {
 }
 
 // EarlyPrepare reports whether the primaries of the run send a prepare while they write it (R23).
-// Half of the seeds of FaultsSwarm choose that. A run with a trace does what its header says.
-func (o Options) EarlyPrepare() bool {
-	if o.Trace != nil {
-		return o.Trace.EarlyPrepare()
-	}
-	const stream = 0x5233 // A source of its own leaves the other choices of a seed as they are.
-	return o.Defects.Has(vsr.DefectAnswerBeforeStore) ||
-		o.Faults == FaultsSwarm && newRandom(o.Seed^stream<<32).IntN(2) == 0
-}
+// They do, as in the server, unless the header of the run's trace says otherwise. Core cannot judge
+// such a run.
+func (o Options) EarlyPrepare() bool { return o.Trace == nil || o.Trace.EarlyPrepare() }
 
 // withDefaults fills in what is zero. Errors: an option out of range.
 func (o Options) withDefaults() (Options, error) {

@@ -5,6 +5,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/traces"
 )
 
 // rarely is what happens to a run with Options.Rare, and is too much or too seldom for all: one
@@ -169,6 +170,7 @@ func (s *simulation) loseUnderACrash() {
 	s.result.Injected["lost_"+[...]string{"", "tail", "body"}[r.loss]]++
 	r.loss = lossNone
 	s.check.loses(r.replica)
+	s.cluster.config.Server.Fault(r.replica, traces.FaultLog)
 }
 
 // slowExecution is how much longer an execution takes.

@@ -77,20 +77,5 @@ func TestEachCheckOfDoubtFails(t *testing.T) {
 			s.check.onEvent(1, &vsr.Event{Action: vsr.ActionSendDoViewChange, View: 1})
 			s.check.saysUntrusted(1, &wire.DoViewChange{View: 1})
 		}},
-		"votes of logs in doubt make up a quorum": {FailVote, func(s *simulation) {
-			s.check.replicas[0].doubted = map[wire.View]bool{1: true}
-			s.check.merges(1, &vsr.Event{
-				View: 1, Quorum: []int{0, 1}, Op: wire.Op(len(s.check.committed)),
-			})
-		}},
-		"a merge drops what is committed": {FailAgreement, func(s *simulation) {
-			s.check.merges(1, &vsr.Event{View: 1, Quorum: []int{0, 1}, Op: 3})
-		}},
 	})
-	s := warmUp(t)
-	s.check.replicas[0].doubted = map[wire.View]bool{1: true}
-	s.check.merges(1, &vsr.Event{
-		View: 1, Quorum: []int{0, 1, 2}, Op: wire.Op(len(s.check.committed)),
-	})
-	require.Nil(t, s.result.Failure, "all have voted")
 }

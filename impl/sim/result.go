@@ -4,6 +4,7 @@ import "fmt"
 
 // The kinds of [Failure].
 const (
+	FailCore          = "core"                // spec/Core.tla does not allow a step
 	FailAgreement     = "agreement"           // two prepares committed or executed at one op
 	FailDurability    = "durability"          // a committed op is not on the disks of a quorum
 	FailExecution     = "execution"           // an op executed twice, out of order or uncommitted
@@ -14,7 +15,7 @@ const (
 	FailPromise       = "promise"             // a promised op is forgotten, a left view spoken for
 	FailDurableFirst  = "durable_before_send" // a message left before what it speaks for was stored
 	FailIncarnation   = "incarnation"         // a recovering replica took what was not its answer
-	FailHollow        = "hollow"              // a view started without the bodies of its log
+	FailHollow        = "hollow"              // unused: Core refuses a start without the bodies
 	FailReply         = "reply"               // a reply to a request that did not commit
 	FailCorruption    = "corruption"          // a damaged frame was taken for a good one
 	FailContradiction = "contradiction"       // a core found its own state impossible

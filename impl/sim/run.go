@@ -7,6 +7,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/statemachine"
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/sim/judged"
 	"github.com/viewstamp/viewstamp/internal/sim/virtual"
 )
 
@@ -94,9 +95,13 @@ func newSimulation(options Options) (*simulation, error) {
 	s.network = newNetwork(options.Replicas)
 	s.processes = make([]process, options.Replicas)
 	s.check = newChecker(s)
+	var server *judged.Group
+	if s.plan.early {
+		server = judged.New(options.Replicas, func(why string) { s.fail(FailCore, "%s", why) })
+	}
 	cluster, err := NewCluster(Config{
 		Seed: options.Seed, Replicas: options.Replicas, Timers: s.plan.timers,
-		Limits: s.plan.limits, EarlyPrepare: s.plan.early, CommitFromPrepare: s.plan.early,
+		Limits: s.plan.limits, Server: server,
 		Suffix: s.plan.suffix, Checkpoints: s.checkpoints(),
 		Defects: options.Defects, Machine: statemachine.NewRegister,
 		OnEvent:   s.onEvent,

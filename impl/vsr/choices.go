@@ -39,6 +39,20 @@ const (
 	eventBeginInstall     Action = "BeginInstall"
 )
 
+// NeedsChoices reports whether a core emits such events only with [Config].RecordChoices.
+func (a Action) NeedsChoices() bool {
+	switch a { //nolint:exhaustive // The exported actions are always emitted.
+	case eventCreate, eventBeginAppend, eventDropAppends, eventAcknowledge, eventBeginExecute,
+		eventBeginFill, eventRefuseFill, eventLoseBody, eventReceiveRead, eventBeginRound,
+		eventConfirmView, eventReceiveProbe, eventBeginViewChange, eventStoreView,
+		eventBeginSeal, eventConfirmSeal, eventSeal, eventAbstain, eventBeginAdoptMerged,
+		eventAdoptMerged, eventBeginLead, eventBeginAdopt, eventBeginEpoch, eventEnterEpoch,
+		eventBeginInstall:
+		return true
+	}
+	return false
+}
+
 // Choices is the part of an [Event] that only [Config].RecordChoices fills. Fields that do not
 // apply to the event are zero.
 type Choices struct {

@@ -493,6 +493,8 @@ function show(step) {
       ),
     ),
   );
+  const verdict = f.refused ? `refuses a step: ${f.refused}` : "allows every step so far";
+  byId("judge").textContent = f.judged ? `The proved specification, Core, ${verdict}.` : "";
   update(
     byId("history"),
     [...Array(at).keys()]
@@ -540,7 +542,7 @@ function show(step) {
 function loadFree(commands) {
   const mutant = control("mutant").value,
     rest = frames[0].command.replace(/ (mutant|replicas)=\S*/g, "");
-  const start = `${commands.length > 0 ? rest : "cluster stepwise"} replicas=${control("size").value}`;
+  const start = `${commands.length > 0 ? rest : "cluster server stepwise"} replicas=${control("size").value}`;
   return load(
     scenarioOf([start + (mutant && ` mutant=${mutant}`), ...commands]),
     commands.length > 0 ? at : 0,

@@ -37,6 +37,8 @@ import { sentenceOf } from "./sentences.js";
  * @property {Message[]} [drops]
  * @property {string[]} requests
  * @property {Record<string, string>} broken
+ * @property {boolean} judged
+ * @property {string} [refused]
  */
 /** @typedef {{frames?: Frame[], file?: string, error?: string}} Answer */
 /** @typedef {(request: {text: string, from?: number, save?: boolean}) => Promise<Answer>} Engine */

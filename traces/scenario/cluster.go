@@ -40,6 +40,9 @@ var clusterCommands = map[string]func(s *stage, c command) error{
 	"crash":      atRunning((*stage).crash),
 	"restart":    atReplica((*stage).restart),
 	"wipe":       atReplica((*stage).wipe),
+	"lose_power": atReplica((*stage).losePower),
+	"no_space":   atRunning((*stage).noSpace),
+	"voters":     (*stage).changeVoters,
 	"rot":        atReplica((*stage).rot),
 	"checkpoint": atRunning((*stage).checkpoint),
 	"state":      func(s *stage, _ command) error { s.state(); return nil },
@@ -162,9 +165,8 @@ func (s *stage) running() []int {
 func (s *stage) primary() int {
 	best, view := -1, wire.View(0)
 	for _, r := range s.running() {
-		state := s.cluster.State(r)
-		leads := state.Status == vsr.StatusNormal && int(state.View)%s.cluster.Replicas() == r
-		if leads && (best < 0 || state.View > view) {
+		state := s.cluster.Core(r).Standing()
+		if state.Leads && (best < 0 || state.View > view) {
 			best, view = r, state.View
 		}
 	}
@@ -207,7 +209,7 @@ func (s *stage) elect(_ command, r int) error {
 		for s.cluster.Writes(r) > 0 {
 			s.cluster.FinishWrite(r, 0)
 		}
-		if int(s.cluster.State(r).View)%n == r {
+		if int(s.cluster.Core(r).Standing().Primary) == r {
 			break
 		}
 	}
@@ -247,12 +249,8 @@ func (s *stage) state() {
 			continue
 		}
 		state := s.cluster.State(r)
-		role := "backup"
-		if int(state.View)%s.cluster.Replicas() == r {
-			role = "primary"
-		}
 		text := fmt.Sprintf("r%d %s %s view=%d log_view=%d op_head=%d commit=%d/%d", r,
-			state.Status, role, state.View, state.LogView, state.OpHead, state.CommitMin,
+			state.Status, s.role(r), state.View, state.LogView, state.OpHead, state.CommitMin,
 			state.CommitMax)
 		corrupt := s.cluster.Core(r).Corrupt()
 		hollow := slices.DeleteFunc(state.Hollow, func(op wire.Op) bool {

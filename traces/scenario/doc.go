@@ -8,7 +8,7 @@
 // line of four dashes, then the expected output. Lines that begin with # are comments. A block of
 // only comments explains what follows.
 //
-//	cluster
+//	cluster server
 //	----
 //	r0 normal primary view=0 log_view=0 op_head=0 commit=0/0
 //	...
@@ -22,7 +22,12 @@
 // Commands for a cluster of replicas:
 //
 //	cluster [mutant=NAME]     start the cluster, optionally with a mutant that breaks a rule
-//	        [replicas=N]      default 3
+//	        [server]          run with the server's options, and print FAILED at the first step
+//	                          that spec/Core.tla refuses; it includes early_prepare, and a
+//	                          backup acknowledges no op above one that it lacks (R3)
+//	        [replicas=N]      the voters; default 3
+//	        [learners=N]      with server: further replicas, which follow the log and do not vote
+//	        [policy=NAME]     with server: persisted (the default) or replicated
 //	        [suffix=N]        committed headers that a view change carries; with few of them,
 //	                          and checkpoints, a lagging replica needs state transfer
 //	        [chunk=N]         bytes of a checkpoint sent at a time
@@ -51,6 +56,10 @@
 //	elect rI                  change views until rI is the primary
 //	crash rI | restart rI     (a crash loses unfinished writes)
 //	wipe rI                   stop rI and give it an empty disk
+//	lose_power rI             crash rI; under policy=replicated it also loses the prepares since
+//	                          its last sync, and no longer trusts its log
+//	no_space rI               fail the held writes of rI that a full log would give up
+//	voters rI rJ ...          with server: ask the primary to make these the voters
 //	rot rI op=N               corrupt the stored body of op N at rI
 //	checkpoint rI             make rI take a checkpoint and release the log below it
 //	state                     print the state of every replica

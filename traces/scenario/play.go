@@ -35,6 +35,9 @@ type frame struct {
 	Drops    []message         `json:"drops,omitempty"`
 	Requests []string          `json:"requests"` // waiting, answered, refused or lost
 	Broken   map[string]string `json:"broken"`
+	// Judged is set if Core judges the steps. Refused is then the first step that it has refused.
+	Judged  bool   `json:"judged"`
+	Refused string `json:"refused,omitempty"`
 	// Votes are those that a primary-elect has merged in this step.
 	Votes []*message `json:"votes,omitempty"`
 }
@@ -178,6 +181,7 @@ func (s *stage) frame(command, note string) json.RawMessage {
 	f := frame{
 		move: s.move, Command: command, Note: note, Replicas: s.replicas, Flight: []*message{},
 		Requests: append([]string{}, s.outcomes...), Broken: s.broken,
+		Judged: s.server != nil, Refused: s.rejection,
 	}
 	f.Events = f.Events[:min(len(f.Events), eventsMax)]
 	f.Votes = s.mergedVotes()

@@ -11,6 +11,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/statemachine"
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/sim/judged"
 )
 
 // settleMax bounds what one settle may take.
@@ -46,6 +47,8 @@ type stage struct {
 	seals     bool              // a replica votes only in a sealed view
 	preVote   bool              // a replica asks a quorum before it leaves its view
 	move      move              // the current step
+	server    *judged.Group     // nil without the argument server
+	rejection string            // the first step that Core has refused
 	onStep    func(command string) error
 
 	monitor
@@ -129,7 +132,9 @@ func (s *stage) halt(c command) error {
 	if r := s.move.Replica; strings.HasPrefix(s.down, fmt.Sprintf("vsr: replica %d ", r)) &&
 		s.cluster.Up(r) {
 		for _, e := range s.cluster.Core(r).BootEvents() {
-			s.move.Events = append(s.move.Events, eventOf(r, e))
+			if !e.Action.NeedsChoices() {
+				s.move.Events = append(s.move.Events, eventOf(r, e))
+			}
 		}
 	}
 	if c.name == "step" {
@@ -175,9 +180,13 @@ func (s *stage) start(c command) error {
 	if s.stepwise {
 		timers.HeartbeatTicks = stepwiseHeartbeatTicks
 	}
+	replicas, err := s.serve(c, replicas)
+	if err != nil {
+		return err
+	}
 	cluster, err := sim.NewCluster(sim.Config{
 		Seed: 1, Replicas: replicas, Timers: timers, Defects: defects,
-		EarlyPrepare: early, CommitFromPrepare: early,
+		EarlyPrepare: early, CommitFromPrepare: early, Server: s.server,
 		Suffix: suffix, Checkpoints: sim.Checkpoints{ChunkBytes: chunk},
 		Machine: statemachine.NewRegister, OnEvent: s.onEvent, OnReply: s.onReply,
 		OnRead: s.onRead, OnReadRefused: s.onReadRefused,
@@ -301,6 +310,9 @@ func (s *stage) watchVote(p sim.Packet) {
 }
 
 func (s *stage) onReply(replica int, reply *wire.Reply) {
+	if reply.Client.IsZero() {
+		return // It answers a change of voters.
+	}
 	s.outcomes[reply.Number-1] = "refused"
 	if reply.Status == 0 {
 		s.answered[reply.Number], s.outcomes[reply.Number-1] = true, "answered"

@@ -1,6 +1,7 @@
 package verify
 
 import (
+	"cmp"
 	"context"
 	"strings"
 
@@ -25,7 +26,9 @@ func WriteGolden(ctx context.Context, toolbox Toolbox, folder, cfg string) []Che
 			return []Check{Errored("golden/write", EngineTLC, reproduce, err)}
 		}
 	}
-	outcomes, err := check.WriteGolden(ctx, toolbox.tools, folder, cfgs...)
+	pooled, release := toolbox.tools.Pooled()
+	outcomes, err := check.WriteGolden(ctx, pooled, folder, cfgs...)
+	err = cmp.Or(err, release())
 	var checks []Check
 	for _, o := range outcomes {
 		c := FromOutcome(o.Outcome)

@@ -1,0 +1,71 @@
+package judged
+
+import (
+	"fmt"
+
+	"github.com/viewstamp/viewstamp/impl/record"
+	"github.com/viewstamp/viewstamp/impl/vsr"
+	"github.com/viewstamp/viewstamp/internal/check/corecheck"
+	"github.com/viewstamp/viewstamp/internal/check/coremodel"
+	"github.com/viewstamp/viewstamp/internal/runtime/coreconfig"
+	"github.com/viewstamp/viewstamp/internal/runtime/members"
+	"github.com/viewstamp/viewstamp/traces"
+)
+
+// Group configures and judges the cores of one group. A nil Group changes and checks nothing.
+type Group struct {
+	// Policy is the durability policy with which a replica boots.
+	Policy vsr.Policy
+	// Members is the member list with which a replica boots. If it is nil, all replicas vote.
+	Members *members.List
+	// Taken counts the accepted steps by their action of Core.
+	Taken map[coremodel.Kind]int
+
+	// checker is nil after a rejection, because Core has no state from which to go on.
+	checker  *corecheck.Checker
+	onReject func(why string)
+}
+
+// New returns a group that begins with so many voters. It calls onReject for the first step that
+// Core does not allow.
+func New(voters int, onReject func(why string)) *Group {
+	g := &Group{Taken: map[coremodel.Kind]int{}, checker: corecheck.New(voters), onReject: onReject}
+	g.checker.OnStep = func(_ string, _ *coremodel.State, step *coremodel.Step) {
+		g.Taken[step.Kind]++
+	}
+	return g
+}
+
+// Configure returns the configuration of a core with the server's options.
+func (g *Group) Configure(config vsr.Config) vsr.Config {
+	if g == nil {
+		return config
+	}
+	config.Policy, config.Members = g.Policy, g.Members
+	config.RecordEvents, config.RecordChoices = true, true
+	return coreconfig.Server(config)
+}
+
+// Event validates the next event of a replica.
+func (g *Group) Event(replica int, e *vsr.Event) {
+	if g != nil && e.Action != vsr.EventRefuse {
+		g.validate(record.Event(replica, *e))
+	}
+}
+
+// Fault tells Core that a fault, such as [traces.FaultLog], has struck the disk of a replica.
+func (g *Group) Fault(replica int, fault string) {
+	if g != nil {
+		g.validate(record.Fault(replica, fault))
+	}
+}
+
+func (g *Group) validate(e traces.Event) {
+	if g.checker == nil {
+		return
+	}
+	if why := g.checker.Add(&e); why != "" {
+		g.checker = nil
+		g.onReject(fmt.Sprintf("r%d %s: %s", e.Replica, e.Action, why))
+	}
+}

@@ -90,7 +90,7 @@ STEPS ?= nightly-seeds nightly-tests nightly-lab nightly-proofs nightly-models n
 nightly: ## The long checks, with new seeds; or some of them: make nightly STEPS=nightly-lab
 	@.ci/nightly $(STEPS)
 
-nightly-seeds: seeds-nodes seeds-library
+nightly-seeds: seeds-nodes seeds-text seeds-library
 nightly-tests: test-full race-short
 nightly-models: adequacy core-server
 nightly-pages: test-docs test-web interop
@@ -117,6 +117,12 @@ seed_range = $(FIRST_SEED)..$(shell echo $$(($(FIRST_SEED) + $(1) - 1)))
 seeds-nodes: ## New seeds of the node simulator; or given ones: FIRST_SEED=7 NODE_SEEDS=100
 	@echo "seeds of sim nodes: $(call seed_range,$(NODE_SEEDS))"
 	$(VIEWSTAMP) sim nodes --seeds $(call seed_range,$(NODE_SEEDS))
+
+TEXT_SEEDS ?= 50
+
+seeds-text: ## New seeds, with each step also checked on the text of Core.tla: TEXT_SEEDS=200
+	VIEWSTAMP_TEXT_SEEDS=$(call seed_range,$(TEXT_SEEDS)) go test -count=1 -v -timeout 0 \
+		-run TheTextAcceptsARange ./cmd/viewstamp/verify
 
 seeds-library: ## New seeds of replicatetest on the examples' real stores: LIBRARY_SEEDS=100
 	@echo "seeds of replicatetest: $(call seed_range,$(LIBRARY_SEEDS))"
@@ -298,8 +304,8 @@ golden: ## Rewrite expected output; read the diff before you commit it.
 corpus: ## Find seeds of the node simulator that take each disjunct of Core: make corpus SEARCH=1..9000
 	$(GO) test ./cmd/internal/corpus -run FindACorpus -timeout 24h -search '$(or $(SEARCH),1..5000)'
 
-docs: ## Regenerate the command and configuration reference.
-	$(GO) test ./docs -run GeneratedReference -update
+docs: ## Regenerate the command and configuration reference, and the diagrams.
+	$(GO) test ./docs -run 'GeneratedReference|TheDiagrams' -update
 
 soak: ## Real processes killed, stopped, cut off and wiped, for ten minutes: make soak SOAK=1h
 	VIEWSTAMP_SOAK=$(SOAK) $(GO) test ./impl/node -run HistoriesOf -v -timeout 24h
@@ -329,6 +335,7 @@ MATRIX = $(sort $(dir $(shell grep -rl VIEWSTAMP_FAULT_MATRIX --include='*_test.
 .PHONY: playground lint-web test-web picture
 .PHONY: verify-full test-processes test-full compat lab members targets race-short
 .PHONY: nightly-seeds nightly-tests nightly-lab nightly-proofs nightly-models nightly-pages
+.PHONY: seeds-text
 .PHONY: seeds-nodes seeds-library prove adequacy core-server $(SERVER_SEARCHES) examples-modules
 .PHONY: deep-models deep-tlc deep-cores mutants mutants-swarm
 .PHONY: test-counterexamples test-coverage test-unreduced test-faults corpus

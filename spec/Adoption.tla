@@ -1,6 +1,6 @@
 ------------------------------ MODULE Adoption ------------------------------
 (* When a primary may send a log for a backup to adopt, under the policy replicated     *)
-(* (R11). A quorum may have committed op 2 from its page caches. A backup that adopts a *)
+(* (R36). A quorum may have committed op 2 from its page caches. A backup that adopts a *)
 (* log above op 2 stores the headers alone, and with them the fact that op 2 has        *)
 (* committed. If power losses now take every body of op 2, each later merge waits for   *)
 (* that op. The rule:                                                                   *)
@@ -18,8 +18,8 @@ EXTENDS Naturals, FiniteSets
 CONSTANTS MaxOp, \* The length of the log.
           Bugs   \* Deliberate defects.
 BugNames ==
-    { "sends_unsynced",      \* R11: a log leaves without a sync
-      "chooses_after_sync" } \* R11: a log includes ops that were committed after the sync
+    { "sends_unsynced",      \* R36: a log leaves without a sync
+      "chooses_after_sync" } \* R36: a log includes ops that were committed after the sync
 ASSUME MaxOp \in Nat \ {0} /\ Bugs \subseteq BugNames
 
 Replicas == 0..2
@@ -93,7 +93,7 @@ Next == \/ \E r \in Replicas : Store(r) \/ Sync(r) \/ LosePower(r)
 Spec == Init /\ [][Next]_vars
 
 -----------------------------------------------------------------------------
-\* AdoptedOpsSurvive, R11: some replica has the body of each op that a state record calls
+\* AdoptedOpsSurvive, R36: some replica has the body of each op that a state record calls
 \* committed. Mutants sends_unsynced and chooses_after_sync break it.
 AdoptedOpsSurvive == \E r \in Replicas : stored[r] >= floor
 =============================================================================

@@ -1,4 +1,5 @@
 --------------------------- MODULE AtomicViewChange ---------------------------
+\* This module teaches the protocol, and takes no new behaviour. Core specifies the server.
 (* The view change as an observer should see it, in two atomic steps. In the first, a   *)
 (* replica leaves its view and promises its log. In the second, the new primary decides *)
 (* the log, fetches the missing bodies and starts the view.                             *)

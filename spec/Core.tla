@@ -6,8 +6,8 @@
 (*                                                                                      *)
 (* Its actions have the grain of the core's events, so each event of a recorded run is  *)
 (* checked against one of them. CoreProof proves the same text safe for any size,       *)
-(* within two limits on faults. The invariants below are also checked after every event *)
-(* of a run, within those limits or not.                                                *)
+(* under its assumptions on faults. The invariants below are also checked after every   *)
+(* event of a run, whatever its faults.                                                 *)
 (*                                                                                      *)
 (* Read CoreState first.                                                                *)
 EXTENDS CoreNormal, CoreSeal, CoreViewChange, CoreTransfer, CoreRecovery

@@ -42,7 +42,7 @@ BugNames ==
     "core_nack_quorum_minus_one",   \* R12: one nack too few drops an op
     "core_drop_without_nacks",      \* R12: an open op is dropped at once
     "core_last_resort_when_persisted", \* R12: without a body, all votes drop an op under any policy
-    "core_commit_outlives_loss",    \* R12: a replica keeps a commit number that a loss has undone
+    "core_commit_outlives_loss",    \* R37: a replica keeps a commit number that a loss has undone
     "core_merge_kept_over_views",   \* R12: a merged log outlives its view
     "core_nack_faulty",             \* R12: a vote nacks a body that its replica has lost
     "core_nack_in_doubt",           \* R12: a vote nacks an op that it may have acknowledged
@@ -73,9 +73,9 @@ BugNames ==
     "core_merge_takes_old_log",     \* R30: voters are pulled into an epoch, and an old log wins
     "core_wiped_enters_fresh",      \* R30: a wiped replica adopts an opening log
     "core_wiped_rejoins_ended",     \* R30: a wiped replica rejoins an epoch that has ended
-    "core_vote_without_seal",       \* R16: a vote counts announcements of disks that are gone
-    "core_seal_by_any_boot",        \* R16: a new disk answers for the announcement of an old one
-    "core_learner_keeps_commit" }   \* R12: a learner keeps a commit number that a loss has undone
+    "core_vote_without_seal",       \* R38: a vote counts announcements of disks that are gone
+    "core_seal_by_any_boot",        \* R38: a new disk answers for the announcement of an old one
+    "core_learner_keeps_commit" }   \* R37: a learner keeps a commit number that a loss has undone
 
 Bug(b) == b \in Bugs
 ===============================================================================

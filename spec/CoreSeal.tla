@@ -7,11 +7,11 @@
 (* A quorum had announced view 1, but no quorum was ever in it at the same time. So a     *)
 (* replica asks the announcers again before it votes. If the same boots answer, they were *)
 (* all in the view when it asked. The view is then sealed: too few voters remain to       *)
-(* confirm an earlier view to a new disk, however many disks are lost in turn. R16.       *)
+(* confirm an earlier view to a new disk, however many disks are lost in turn. R38.       *)
 EXTENDS CoreState
 
 \* BeginSeal(r): a voter asks the boots that have announced its view again.  It discards the
-\* answers to its earlier questions.  R16.
+\* answers to its earlier questions.  R38.
 \* Go: internal/check/coremodel State.beginSeal; impl/vsr Replica.beginSeal.
 BeginSeal(r) ==
   LET R == rep[r] IN
@@ -19,7 +19,7 @@ BeginSeal(r) ==
   /\ Step(r, [R EXCEPT !.asked = msgs[R.view].boots, !.stayed = {r}], msgs)
 
 \* ConfirmSeal(r): a voter answers that question.  The answer counts only if the same boot has made
-\* the announcement.  R16.
+\* the announcement.  R38.
 \* Go: internal/check/coremodel State.confirmSeal; impl/vsr Replica.confirmSeal.
 ConfirmSeal(r) ==
   /\ rep[r].status = "view_change"
@@ -28,7 +28,7 @@ ConfirmSeal(r) ==
        /\ \E b \in rep[q].asked : b.from = r /\ (b = BootOf(r) \/ Bug("core_seal_by_any_boot"))
        /\ Step(q, [rep[q] EXCEPT !.stayed = @ \cup {r}], msgs)
 
-\* Seal(r): a quorum has answered, and the voter tells the others that they may vote.  R16.
+\* Seal(r): a quorum has answered, and the voter tells the others that they may vote.  R38.
 \* Go: internal/check/coremodel State.seal; impl/vsr Replica.countAnswer.
 Seal(r) ==
   LET R == rep[r] IN

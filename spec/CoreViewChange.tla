@@ -25,7 +25,7 @@ MayComplete(R, kind) == R.pending.kind = kind /\ R.tip = R.log /\ R.fetching = <
 
 \* A backup hears that op 5 is committed, but never gets it. A power loss takes op 5 from the other
 \* replicas, and the next view gives its number to a new op; see Surviving. The backup must not take
-\* that op for committed. It notices the loss because the new log has no op 5 of an earlier view. R12.
+\* that op for committed. It notices the loss because the new log has no op 5 of an earlier view. R37.
 OutlivesLoss(R) ==
   LET log == R.pending.log IN
   /\ Replicated /\ R.commit_max > 0 /\ ~Bug("core_commit_outlives_loss")

@@ -1,4 +1,5 @@
 ------------------------------ MODULE Membership ------------------------------
+\* This module studies one part, and takes no new behaviour. Core specifies the server.
 (* How a group changes its voters (R30).                                                *)
 (* docs/explain/membership.md explains the design.                                      *)
 (*                                                                                      *)

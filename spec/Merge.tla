@@ -1,4 +1,5 @@
 -------------------------------- MODULE Merge --------------------------------
+\* This module studies one part, and takes no new behaviour. Core specifies the server.
 (* The merge of a view change under storage faults (VRR 4.2; R12, R13, R15, R16). A new *)
 (* primary may drop an op only if enough voters prove that they never acknowledged it.  *)
 (* Such a proof is a nack. A replica that lost a body, the end of its log or its whole  *)

@@ -1,4 +1,5 @@
 -------------------------------- MODULE Normal -------------------------------
+\* This module teaches the protocol, and takes no new behaviour. Core specifies the server.
 (* The normal case (VRR 4.1). The primary gives each request the next op number and     *)
 (* sends a Prepare. Each backup stores the prepare and replies with PrepareOK. The op   *)
 (* commits when a replication quorum has stored it.                                     *)

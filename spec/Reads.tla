@@ -1,4 +1,5 @@
 -------------------------------- MODULE Reads --------------------------------
+\* This module studies one part, and takes no new behaviour. Core specifies the server.
 (* Linearizable reads that bypass the log: confirm the view before a read (R19). A      *)
 (* deposed primary does not know that it was deposed, so it could answer from stale     *)
 (* state. VRR 6.3 prevents that with leases. This module uses a round of messages       *)

@@ -1,4 +1,5 @@
 ------------------------------- MODULE Transfer -------------------------------
+\* This module studies one part, and takes no new behaviour. Core specifies the server.
 (* State transfer. A replica reclaims the part of its log that a checkpoint covers, so  *)
 (* a lagging peer may need ops that no log holds any more. The peer then installs a     *)
 (* checkpoint (R17, R21). This module also covers rejoining a view and repair by hash   *)

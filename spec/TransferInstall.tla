@@ -1,4 +1,5 @@
 --------------------------- MODULE TransferInstall ---------------------------
+\* This module studies one part, and takes no new behaviour. Core specifies the server.
 (* Checkpoints, reclaiming the log that they cover (R17), and installing a peer's       *)
 (* checkpoint (R21). A replica can crash at any step. A replica that reclaimed its log  *)
 (* before the checkpoint was durable would restart with neither.                        *)

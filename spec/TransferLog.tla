@@ -1,4 +1,5 @@
 ----------------------------- MODULE TransferLog -----------------------------
+\* This module studies one part, and takes no new behaviour. Core specifies the server.
 (* The log of a group whose replicas reclaim the ops below a checkpoint. This module    *)
 (* defines the constants and variables, and how an op is prepared, committed, repaired  *)
 (* and carried into the next view (R5-R7, R9-R11, R13).                                 *)

@@ -45,18 +45,17 @@
 //
 // # Add an action
 //
-//  1. Define it in the module of its sub-protocol. Start its comment with \* Name(r): who does
-//     what., which counterexamples print. Add the section of the paper, and Go: model/vsr Name;
-//     impl/vsr Replica.onName.
-//  2. Add it to Next in VSR.tla, and to FairStep if a live system keeps taking it.
-//  3. Add it to traces/action.go.
-//  4. Add its ActionKind, function and guard to model/vsr.
-//  5. Emit its event in impl/vsr, and give it a case in traces/replay.
-//  6. Add a row to actions.md.
+// A new step of the protocol goes into Core. VSR and the studies of one part take none.
 //
-// If the change gives the core a new step or a new choice, the node simulator fails until Core has
-// it too. Add it to the part of Core.tla and to internal/check/coremodel. Record it in choices.go,
-// and translate its event in internal/check/corecheck.
+//  1. Define it in the module of its part, such as CoreViewChange.tla. Put it behind a switch in
+//     CoreSwitches.tla, so that existing cfgs keep their state graphs.
+//  2. Start its comment with \* Name(r): who does what., which counterexamples print. Add its rules,
+//     and Go: internal/check/coremodel State.name; impl/vsr Replica.onName.
+//  3. Add it to Next in Core.tla, to CoreReplay.tla, and to a run of CoreRuns.tla.
+//  4. Add its Kind and function to internal/check/coremodel, and its candidate steps to
+//     model/internal/core.
+//  5. Record its event in impl/vsr/choices.go, and translate that in internal/check/corecheck.
+//  6. Add a scenario that takes it, and run viewstamp prove Core.
 //
 // # Add an invariant
 //

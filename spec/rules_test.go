@@ -15,11 +15,7 @@ import (
 // ruleSection matches a section of the page of rules: its number, and its list of mutants.
 var ruleSection = regexp.MustCompile(`(?m)^## R(\d+): .+\n(?:(?:[^#\n].*)?\n)*?- Mutants: (.+)`)
 
-var (
-	ruleName  = regexp.MustCompile(`\bR\d+\b`)
-	snakeCase = regexp.MustCompile("`([a-z0-9]+(?:_[a-z0-9]+)*)`")
-	wholeTLA  = regexp.MustCompile("those of `(\\w+)\\.tla`")
-)
+var ruleName = regexp.MustCompile(`\bR\d+\b`)
 
 // R20 is about frames, which no module has.
 const ruleWithoutOne = "R20"
@@ -39,11 +35,10 @@ func ruleTable(t *testing.T) map[string]string {
 	return rows
 }
 
-// rulesOfMutants returns the mutants by the rules that their comments name, as "Owner.name",
-// and all of their names.
-func rulesOfMutants(t *testing.T) (byRule map[string][]string, names []string) {
+// rulesOfMutants returns the mutants by the rules that their comments name, as "Owner.name".
+func rulesOfMutants(t *testing.T) map[string][]string {
 	t.Helper()
-	byRule = map[string][]string{}
+	byRule := map[string][]string{}
 	owners := map[string]bool{}
 	for _, module := range configured(t) {
 		owner := ModuleOfMutants(module)
@@ -54,14 +49,13 @@ func rulesOfMutants(t *testing.T) (byRule map[string][]string, names []string) {
 		mutants, err := Mutants(module)
 		require.NoError(t, err)
 		for _, m := range mutants {
-			names = append(names, m.Name)
 			rules, _, _ := strings.Cut(m.Meaning, ":")
 			for _, rule := range ruleName.FindAllString(rules, -1) {
 				byRule[rule] = append(byRule[rule], owner+"."+m.Name)
 			}
 		}
 	}
-	return byRule, names
+	return byRule
 }
 
 // A rule that no defect breaks is not checked by anything: each has a mutant, whose cfg names
@@ -70,7 +64,7 @@ func TestEachRuleHasAMutantThatAnInvariantCatches(t *testing.T) {
 	t.Parallel()
 	manifest, err := Read()
 	require.NoError(t, err)
-	byRule, _ := rulesOfMutants(t)
+	byRule := rulesOfMutants(t)
 	for rule := range ruleTable(t) {
 		if rule == ruleWithoutOne {
 			assert.Empty(t, byRule[rule], "%s has a mutant now", rule)
@@ -88,24 +82,5 @@ func TestEachRuleHasAMutantThatAnInvariantCatches(t *testing.T) {
 	}
 	for rule := range byRule {
 		assert.Contains(t, ruleTable(t), rule, "mutants %v name a rule that there is not", byRule[rule])
-	}
-}
-
-// The table of rules names mutants and modules that exist.
-func TestTheTableOfRulesNamesWhatThereIs(t *testing.T) {
-	t.Parallel()
-	_, names := rulesOfMutants(t)
-	modules := Modules()
-	for rule, breaks := range ruleTable(t) {
-		named := 0
-		for _, match := range snakeCase.FindAllStringSubmatch(breaks, -1) {
-			named++
-			assert.Contains(t, names, match[1], "%s is broken by what is no mutant", rule)
-		}
-		for _, match := range wholeTLA.FindAllStringSubmatch(breaks, -1) {
-			named++
-			assert.Contains(t, modules, match[1], "%s names a module that there is not", rule)
-		}
-		assert.Equal(t, rule != ruleWithoutOne, named > 0, "%s: %s", rule, breaks)
 	}
 }

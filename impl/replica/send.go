@@ -11,7 +11,7 @@ import (
 // others, every later merge waits for it, because the backup's vote calls it committed.
 //
 // So a message from which a replica adopts a log leaves only once the sender has synced that log
-// (R11). Such messages are rare, and all groups share the sync.
+// (R36). Such messages are rare, and all groups share the sync.
 
 // unsynced tracks the prepares of a host that its WAL may not have synced yet.
 type unsynced struct {

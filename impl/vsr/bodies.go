@@ -99,7 +99,7 @@ func (r *Replica) adoptMissing(adopted log) {
 
 // onPrepareLost records that a stored body can no longer be read (R14). Repair fetches the body
 // again. The replica never nacks the op, because a commit may have counted its acknowledgement.
-// Spec Merge Rot.
+// Spec Core LoseBody; Merge Rot.
 func (r *Replica) onPrepareLost(id wire.PrepareID) {
 	if !r.journal.has(id) {
 		return

@@ -83,7 +83,8 @@ func (r *Replica) storeLog(l log) {
 	}
 }
 
-// onRebased releases what the checkpoint covers. R17; spec Transfer TakeCheckpoint, Install.
+// onRebased releases what the checkpoint covers. R17; spec Core TakeCheckpoint; Transfer
+// TakeCheckpoint, Install.
 func (r *Replica) onRebased() {
 	id := r.rebase.to
 	r.rebase.to = wire.PrepareID{}

@@ -105,7 +105,8 @@
 // Read replica.go and transition.go first. Then follow the protocol: normal.go with classify.go,
 // commit_walk.go, repair.go, view_change.go with merge.go, and recovery.go. The other files extend
 // it: stash.go, queue.go, wiped.go, reads.go, checkpoint.go, suffix.go, hole.go, transfer.go.
-// Each handler names its action in spec/ and its section of VRR. Branches on functions named
+// A comment such as "spec Core Lead; VSR BecomePrimary" names the action of spec/Core.tla, and then
+// that of a simpler module. Branches on functions named
 // mutant* break a rule on purpose, for negative controls (defects.go); skip them.
 //
 // # Principles

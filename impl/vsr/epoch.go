@@ -13,7 +13,8 @@ import (
 // Only the header of a change shows that a log has ended, so no checkpoint may end at a change. A
 // replica executes a change only together with the op after it, which the new primary supplies.
 //
-// Source: R30; spec/Membership.tla. Nothing here acts unless Config.Members is set.
+// Source: R30; spec/Core.tla, spec/Membership.tla. Nothing here acts unless
+// Config.Members is set.
 
 // SetMembers gives the replica a newer version of Config.Members, which the host has stored. The
 // replica acts on it from the next Step on.
@@ -143,7 +144,7 @@ func (r *Replica) followChange() {
 }
 
 // advanceEpoch enters the next epoch once the change is known to be committed. A primary first
-// answers the requests before the change. VRR 7.1; spec Enter.
+// answers the requests before the change. VRR 7.1; spec Core BeginEpoch; Membership Enter.
 func (r *Replica) advanceEpoch() {
 	head := r.log.head()
 	uncommitted := r.commitMax < head && !r.mutantEntersUncommitted()
@@ -159,7 +160,7 @@ func (r *Replica) advanceEpoch() {
 }
 
 // enterEpoch adopts an opening log. A voter then begins the view change to view v, and a learner
-// waits for a view to start. Spec Open.
+// waits for a view to start. Spec Core BeginEpoch; Membership Open.
 func (r *Replica) enterEpoch(opening log, v wire.View) {
 	first := members.EpochOf(v).First()
 	voter := r.votersOf(v).Has(r.config.Replica)

@@ -39,7 +39,7 @@ func (r *Replica) sendCommitPoint() {
 }
 
 // adoptCommit raises the primary's commit max to the commit number that a backup has sent. Spec
-// TransferLog ReceiveCommit.
+// Core LearnCommit; TransferLog ReceiveCommit.
 func (r *Replica) adoptCommit(m *wire.Commit) {
 	if m.Commit <= r.commitMax || m.Commit > r.log.head() {
 		r.refuse(RefuseStatus, m)

@@ -105,6 +105,7 @@ func (r *Replica) takeBelow(p *wire.Prepare) bool {
 }
 
 // descend extends the log downwards with the buffered prepares, as far as the hash chain reaches.
+// Spec Core RepairHeaders.
 func (r *Replica) descend() {
 	l := r.logUnderRepair()
 	var headers []wire.PrepareHeader // the highest first

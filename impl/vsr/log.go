@@ -156,7 +156,7 @@ func (r *Replica) refusesLog(l log) Refusal {
 // For example, a backup hears that op 5 is committed, but never gets it. Under PolicyReplicated a
 // power loss may take op 5 from the other replicas, and the next view then gives its number to a
 // new op. The backup would execute that op before it commits. It notices the loss because the log
-// has no op 5 of an earlier view. R12; spec/CoreViewChange.tla OutlivesLoss.
+// has no op 5 of an earlier view. R37; spec/CoreViewChange.tla OutlivesLoss.
 //
 // A voter's vote has protected the ops below its base. A learner takes no part in the view change,
 // so it can have any status, and is certain only of what it has executed.

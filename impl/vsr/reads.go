@@ -71,7 +71,7 @@ type waitingRead struct {
 func (s *reads) waiting() int { return len(s.next) + len(s.asked) + len(s.confirmed) }
 
 // onReadRequest accepts or refuses a read. A local read is answered at once, in any status. Spec
-// ReceiveRead, ReadLocally; R19.
+// Core ReceiveRead; Reads ReceiveRead, ReadLocally; R19.
 func (r *Replica) onReadRequest(in ReadRequest) {
 	switch {
 	case in.Level == ReadLocal:
@@ -141,7 +141,8 @@ func (r *Replica) repeatRound() {
 // onConfirmView confirms a view to a primary that serves a read, or to a wiped replica that was
 // offered the view's log (R16). This replica need not have adopted that log. It only must not have
 // entered a higher view. Its view is durable, so a restart cannot make it confirm a view that it
-// has left (R1). A recovering replica confirms nothing. Spec ConfirmView.
+// has left (R1). A recovering replica confirms nothing. Spec Core ConfirmReads, ConfirmToWiped;
+// Reads ConfirmView.
 func (r *Replica) onConfirmView(m *wire.ConfirmView) {
 	switch {
 	case m.View > r.view:
@@ -193,7 +194,8 @@ func (r *Replica) finishRound() {
 }
 
 // answerReads answers the confirmed reads whose index is executed. It runs after each step. Indexes
-// never decrease along the list, so it stops at the first read that must wait. Spec AnswerRead.
+// never decrease along the list, so it stops at the first read that must wait. Spec Core
+// AnswerRead; Reads AnswerRead.
 func (r *Replica) answerReads() {
 	s := &r.reads
 	done := 0

@@ -13,9 +13,9 @@ import (
 
 // recover restores view, log view, log and bodies from storage (R1, R2, R3). Commit numbers are not
 // stored; the replica restarts from its checkpoint and learns the rest from the primary. Unless the
-// storage is newly formatted, the replica starts in status recovering. A primary
-// therefore never continues its view, in which it may have sent a prepare that it has lost (R23).
-// Spec Restart.
+// storage is newly formatted, the replica starts in status recovering. A primary therefore never
+// continues its view, in which it may have sent a prepare that it has lost (R23). Spec Core
+// Restart; VSR Restart.
 func (r *Replica) recover(stored Recovered) error {
 	l, err := stored.log()
 	if err != nil {
@@ -142,7 +142,7 @@ func (r *Replica) askStartView(of wire.ReplicaID) {
 //
 // A recovering replica may have acknowledged ops of this view before it crashed. It therefore gets
 // the current log, marked with the incarnation of its probe. A replica that was never in the view
-// gets the StartView that began it. Spec AnswerProbe; R4, R11.
+// gets the StartView that began it. Spec Core ReceiveProbe; VSR AnswerProbe; R4, R11.
 func (r *Replica) onRequestStartView(m *wire.RequestStartView) {
 	switch {
 	case !r.isPrimary():
@@ -165,7 +165,7 @@ func (r *Replica) onRequestStartView(m *wire.RequestStartView) {
 //
 // The prober may have acknowledged such a prepare before it crashed. It replaces its log with the
 // answer, so an earlier answer would delete a copy that this primary counts. Later prepares do not
-// matter, because a recovering replica acknowledges nothing. Spec Ahead.
+// matter, because a recovering replica acknowledges nothing. Spec Core ReceiveProbe; VSR Ahead.
 func (r *Replica) onProbe(m *wire.RequestStartView) {
 	if len(r.appending) == 0 || !r.sendsEarly() || r.mutantAnswersBeforeStore() {
 		r.answerProbe(m)
@@ -176,7 +176,8 @@ func (r *Replica) onProbe(m *wire.RequestStartView) {
 		func(old *wire.RequestStartView) bool { return old.Replica == m.Replica }), m)
 }
 
-// answerProbe sends the current log to a recovering replica. Spec AnswerProbe.
+// answerProbe sends the current log to a recovering replica. Spec Core ReceiveProbe; VSR
+// AnswerProbe.
 func (r *Replica) answerProbe(m *wire.RequestStartView) {
 	to, answer := m.From(), r.newStartView(r.commitMax)
 	answer.Incarnation = m.Incarnation

@@ -11,7 +11,7 @@ import "github.com/viewstamp/viewstamp/impl/wire"
 // confirm an earlier view to a new disk (wiped.go). Replicas vote only in a sealed view.
 //
 // The question, the answer and the news of a seal are all fields of StartViewChange, so the
-// retransmission of that message repeats them. R16; spec/CoreSeal.tla.
+// retransmission of that message repeats them. R38; spec/CoreSeal.tla.
 
 // EnableSeals makes the replica seal each view before it votes, for the rest of this incarnation.
 // Without that, successive replacements of two disks can lose a committed op. Send it only when all

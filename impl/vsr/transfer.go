@@ -212,8 +212,8 @@ func (r *Replica) onOffer(m *wire.CheckpointChunk) {
 }
 
 // startTransfer begins or resumes the fetch of a checkpoint. A primary-elect first makes its merged
-// log durable, because an install moves the base of the durable log. Spec TransferInstall
-// StartTransfer.
+// log durable, because an install moves the base of the durable log. Spec Core StartTransfer;
+// TransferInstall StartTransfer.
 func (r *Replica) startTransfer(target wire.PrepareID, from wire.ReplicaID) {
 	if r.merged != nil && r.logView != r.view {
 		r.adoptMerged(from)
@@ -239,6 +239,7 @@ func (r *Replica) startTransfer(target wire.PrepareID, from wire.ReplicaID) {
 //
 // The transfer begins at the next offer, so repair returns to the peer that has made this one. It
 // may be the only peer with a checkpoint, and a round through the others can outlast the view.
+// Spec Core BeginAdoptMerged.
 func (r *Replica) adoptMerged(offeredBy wire.ReplicaID) {
 	if len(r.merged.open) > 0 {
 		return // an op is undecided
@@ -312,6 +313,7 @@ func (r *Replica) abandonTransfer() {
 
 // dropTransfer ends a fetch because the view has ended, no sender answers, or it is no longer
 // needed. The fetched bytes are kept, in case the same checkpoint is offered again.
+// Spec Core AbandonTransfer.
 func (r *Replica) dropTransfer() {
 	if r.transfer.stage != stageFetching {
 		return
@@ -326,6 +328,7 @@ func (r *Replica) dropTransfer() {
 }
 
 // advanceTransfer begins the install once every chunk is stored and the state machine is idle.
+// Spec Core BeginInstall.
 func (r *Replica) advanceTransfer() {
 	t := &r.transfer
 	fetched := t.stage == stageFetching && t.total > 0 && t.stored >= t.total && !t.storing
@@ -373,6 +376,7 @@ func (r *Replica) onCheckpointRefused(id wire.PrepareID) {
 
 // finishTransfer applies a durable install to the state in memory. The checkpoint supersedes any op
 // that was being executed.
+// Spec Core Install.
 func (r *Replica) finishTransfer(id wire.PrepareID) {
 	r.appliedAt = r.transfer.timestamp
 	r.transfer = transfer{}

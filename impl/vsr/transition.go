@@ -33,6 +33,7 @@ const (
 )
 
 // enterView begins a transition to view v that keeps the log.
+// Spec Core BeginViewChange.
 func (r *Replica) enterView(v wire.View, apply func(*Replica)) {
 	r.transition = &transition{phase: phaseDraining, view: v, apply: apply}
 	r.recordTransition(eventBeginViewChange, 0)
@@ -112,6 +113,7 @@ func (r *Replica) onSuperblockStored(stored Superblock) {
 	r.takeEffect()
 }
 
+// takeEffect puts a durable view or log into effect. Spec Core AdoptMerged, EnterEpoch.
 func (r *Replica) takeEffect() {
 	// This emits an event, so it comes first. Until apply has run, the replica has the new view with
 	// the old status, and no event may show that state.

@@ -24,7 +24,7 @@ type merged struct {
 // startViewChange moves the replica to the next view. It runs when the primary is silent, a view
 // change times out, no primary answers a recovery probe, or the host sends LeaveView. With the
 // pre-vote, a timeout first needs the grants of a quorum (R26). The new view is durable before
-// StartViewChange is sent (R1). VRR 4.2, step 1; spec StartViewChange.
+// StartViewChange is sent (R1). VRR 4.2, step 1; spec Core BeginViewChange; VSR StartViewChange.
 func (r *Replica) startViewChange() {
 	if r.transition != nil {
 		return // a change of view or log is already being stored
@@ -43,7 +43,7 @@ func (r *Replica) startViewChange() {
 }
 
 // onStartViewChange joins the sender's view change and counts the sender. VRR 4.2, step 1; spec
-// ReceiveStartViewChange.
+// Core BeginViewChange; VSR ReceiveStartViewChange.
 func (r *Replica) onStartViewChange(m *wire.StartViewChange) {
 	if !m.Incarnation.IsZero() {
 		r.enableSeals() // A new disk may not have learned of the cluster's feature level yet.
@@ -97,6 +97,7 @@ func (r *Replica) joinViewChange(m wire.Message, join func(*Replica)) {
 	}
 }
 
+// enteredViewChange announces a view that has become durable. Spec Core EnterViewChange.
 func (r *Replica) enteredViewChange(action Action, v wire.View, from wire.ReplicaID) {
 	r.status = StatusViewChange
 	r.svcFrom.add(uint8(r.config.Replica))
@@ -112,7 +113,7 @@ func (r *Replica) broadcastStartViewChange() {
 }
 
 // sendDoViewChange sends this replica's vote to the primary-elect once a view-change quorum has
-// left the old view. VRR 4.2, step 2; R12; spec SendDoViewChange.
+// left the old view. VRR 4.2, step 2; R12; spec Core SendVote; VSR SendDoViewChange.
 func (r *Replica) sendDoViewChange() {
 	if !r.mayVote() {
 		return
@@ -132,6 +133,7 @@ func (r *Replica) sendDoViewChange() {
 // For each op the vote reports the body as present, as faulty (stored once, now corrupt), or
 // nacked. A nack states that this replica never acknowledged the op. A replica with an untrusted
 // log cannot know that, so it nacks nothing (R15).
+// Spec Core VoteOf.
 func (r *Replica) newVote() *wire.DoViewChange {
 	l := r.suffix(r.log, r.commitMin)
 	n := len(l.headers)
@@ -183,7 +185,7 @@ func (r *Replica) onDoViewChange(m *wire.DoViewChange) {
 // own. The primary-elect then waits until repair has fetched every body of that log.
 //
 // An op is open if no vote has its body and too few votes nack it. While an op is open, each
-// further vote repeats the merge. VRR 4.2, step 3; R12; spec MergeVotes.
+// further vote repeats the merge. VRR 4.2, step 3; R12; spec Core Merge; VSR MergeVotes.
 func (r *Replica) mergeVotes() {
 	held := r.heldVotes()
 	if r.merged != nil && (len(r.merged.open) == 0 || len(held) == len(r.merged.voters)) {
@@ -228,6 +230,7 @@ func (r *Replica) decide(votes []*wire.DoViewChange) Merge {
 // acceptMerge makes the result of a merge the merged log, and starts the repair of its missing
 // bodies. It returns false and keeps the previous merged log if the votes are no quorum, if the
 // result lacks a committed op, or if allDecided is set and an op is open.
+// Spec Core Merge.
 func (r *Replica) acceptMerge(votes []*wire.DoViewChange, m Merge, allDecided bool) bool {
 	r.outcomes[m.Outcome]++
 	if m.Outcome == OutcomeAwaitingQuorum || allDecided && m.Outcome != OutcomeReady {
@@ -307,7 +310,8 @@ func (r *Replica) Lacks() wire.Op {
 }
 
 // startMergedView starts the view once every body of the merged log is stored (R13). The log and
-// the log view become durable first, then becomePrimary runs. VRR 4.2, step 4; spec BecomePrimary.
+// the log view become durable first, then becomePrimary runs. VRR 4.2, step 4; spec Core BeginLead;
+// VSR BecomePrimary.
 func (r *Replica) startMergedView() {
 	if r.lacksPrepares() && !r.mutantStartsWithoutBodies() || r.installing() {
 		return
@@ -320,6 +324,7 @@ func (r *Replica) startMergedView() {
 
 // becomePrimary puts the uncommitted ops of the new log into the pipeline and broadcasts StartView.
 // The backups acknowledge those ops again in the new view.
+// Spec Core Lead.
 func (r *Replica) becomePrimary(m *merged) {
 	r.status = StatusNormal
 	r.commitMax = max(r.commitMax, m.commit)
@@ -350,7 +355,7 @@ func (r *Replica) becomePrimary(m *merged) {
 // A recovering replica accepts only the answer to its own probe (R4). A delayed StartView from
 // before its crash could lack ops that it has acknowledged since.
 //
-// VRR 4.2, step 5; R11; spec ReceiveStartView and Recover.
+// VRR 4.2, step 5; R11; spec Core BeginAdopt; VSR ReceiveStartView and Recover.
 func (r *Replica) onStartView(m *wire.StartView) {
 	if m.From() != r.primaryOf(m.View) {
 		r.refuse(RefuseSender, m)
@@ -404,6 +409,7 @@ func (r *Replica) onStartView(m *wire.StartView) {
 
 // adopt makes the replica a backup of the view of m, after the new log is durable. It acknowledges
 // each uncommitted op whose body it has, and requests the missing bodies.
+// Spec Core Adopt.
 func (r *Replica) adopt(action Action, m *wire.StartView) {
 	r.status = StatusNormal
 	r.commitMax = max(r.commitMax, m.Commit)

@@ -33,7 +33,7 @@ var concerns = []struct {
 		[]string{"R1", "R2", "R3", "R14", "R16", "R17"},
 		[]string{"impl/wal/", "impl/superblock/"},
 	},
-	{Recovery, []string{"R4", "R11", "R14", "R15", "R16", "R17", "R21"}, nil},
+	{Recovery, []string{"R4", "R11", "R14", "R15", "R16", "R17", "R21", "R36", "R38"}, nil},
 }
 
 // Concerns returns what a mutant is about, in a fixed order; nothing if it is about none of them.

@@ -35,7 +35,7 @@
 //	                          (R23), and backups learn the commit number from prepares
 //	        [pre_vote]        as in the server: a replica that times out asks a quorum before
 //	                          it leaves its view (R26); mutant=no_pre_vote switches it off
-//	        [seals]           as in the server: a replica votes only in a sealed view (R16);
+//	        [seals]           as in the server: a replica votes only in a sealed view (R38);
 //	                          mutant=vote_without_seal switches it off
 //	        [stepwise]        for the playground: disks answer within each command, backups
 //	                          time out sooner, and invariants are checked after each step

@@ -81,7 +81,7 @@ func specCases(t *testing.T) map[string]ruleCase {
 func tableCases(t *testing.T) map[string]ruleCase {
 	t.Helper()
 	row := "| ask | 4.1 | R1 | `ClientRequest` | `vsr.ClientRequest` | `Replica.onRequest` " +
-		"| `ClientRequest` | `normal/ask.txt` |\n"
+		"| `ClientRequest` | - (no Core) |\n"
 	change := func(old, replacement string) map[string]string {
 		return edit(t, tablePath, old, replacement)
 	}
@@ -119,12 +119,12 @@ func tableCases(t *testing.T) map[string]ruleCase {
 			tablePath + `:7: trace-table: Replica.onAsk in the column "core handler" does`,
 		},
 		"a trace action of another row": {
-			change("| `ClientRequest` | `normal", "| `StallTruncate` | `normal"),
+			change("| `ClientRequest` | - (no", "| `StallTruncate` | - (no"),
 			tablePath + `:7: trace-table: StallTruncate in the column "trace action" does`,
 		},
-		"a scenario that does not exist": {
-			change("`normal/ask.txt`", "`normal/asks.txt`"),
-			tablePath + `:7: trace-table: normal/asks.txt in the column "scenario" does`,
+		"an action of Core that does not exist": {
+			change("- (no Core)", "`Ask`"),
+			tablePath + `:7: trace-table: Ask in the column "action of Core" does`,
 		},
 		"a dash without a reason": {
 			change("- (mutants only)", "-"),
@@ -133,6 +133,32 @@ func tableCases(t *testing.T) map[string]ruleCase {
 		"an empty cell": {
 			change("| R6 |", "| |"),
 			tablePath + `:8: trace-table: the column "rule" of StallTruncate is empty`,
+		},
+	}
+}
+
+func ruleMapCases(t *testing.T) map[string]ruleCase {
+	t.Helper()
+	return map[string]ruleCase{
+		"a rule without a test": {
+			edit(t, rulesPath, "- Test:", "- See:"),
+			rulesPath + `:3: rule-map: R1 has no line "- Test: "`,
+		},
+		"an action that has moved to another module": {
+			edit(t, rulesPath, "spec/Normal.tla", "spec/VSR.tla"),
+			rulesPath + ":5: rule-map: R1: spec/VSR.tla does not define ClientRequest",
+		},
+		"an entry with neither link nor reason": {
+			edit(t, rulesPath, "none, because asking is always safe", "none"),
+			rulesPath + ":6: rule-map: R1: Property leads nowhere",
+		},
+		"a function that has moved to another file": {
+			edit(t, rulesPath, "vsr/replica.go", "vsr/doc.go"),
+			rulesPath + ":8: rule-map: R1: impl/vsr/doc.go does not define Replica.onRequest",
+		},
+		"a rule with a mutant that does not exist": {
+			edit(t, rulesPath, "ack_early", "ack_late"),
+			rulesPath + ":10: rule-map: R1: ack_late is no mutant",
 		},
 	}
 }

@@ -61,6 +61,7 @@ func Rules() []Rule {
 		},
 		{"mutants", "every mutant has a cfg that switches it on", checkMutants},
 		{"trace-table", tablePath + " has one row of existing names for every action", checkTraceTable},
+		{"rule-map", "each rule in " + rulesPath + " leads to names that exist", checkRuleMap},
 		{"links", "relative links in Markdown resolve", checkLinks},
 		{"places", "no file names a machine-specific path or a package registry", checkPlaces},
 	}

@@ -45,7 +45,7 @@ func ruleCases(t *testing.T) map[string]ruleCase {
 	t.Helper()
 	cases := map[string]ruleCase{}
 	for _, group := range []map[string]ruleCase{
-		sizeCases(t), mapOrderCases(t), specCases(t), tableCases(t), documentCases(t),
+		sizeCases(t), mapOrderCases(t), specCases(t), tableCases(t), documentCases(t), ruleMapCases(t),
 	} {
 		for name, tc := range group {
 			require.NotContains(t, cases, name)

@@ -10,15 +10,12 @@ import (
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
-const (
-	tablePath   = "spec/actions.md"
-	scenarioDir = "traces/testdata"
-)
+const tablePath = "spec/actions.md"
 
 // tableColumns are the columns of the traceability table, by their headings.
 var tableColumns = []string{
 	"step", "VRR", "rule", "TLA+ action", "model function", "core handler", "trace action",
-	"scenario",
+	"action of Core",
 }
 
 // tableRow is one row: a cell for each of tableColumns.
@@ -125,9 +122,8 @@ func (t *Tree) checkRow(report report, row tableRow, action string, inVSR bool) 
 	t.checkCell(report, row, "trace action", func(name string) bool {
 		return inVSR && name == action // That the format has it is the matter of checkActions.
 	})
-	t.checkCell(report, row, "scenario", func(name string) bool {
-		return t.exists(path.Join(path.Dir(tablePath), name)) ||
-			t.exists(path.Join(scenarioDir, name))
+	t.checkCell(report, row, "action of Core", func(name string) bool {
+		return slices.Contains(t.nextActions("Core"), name)
 	})
 	for _, column := range []string{"step", "VRR", "rule"} {
 		if row.cells[column] == "" {
@@ -154,18 +150,14 @@ func (t *Tree) checkCell(report report, row tableRow, column string, known func(
 
 var (
 	codeName     = regexp.MustCompile("`([^`]+)`")
-	linkedName   = regexp.MustCompile(`\]\(([^)\s]+)\)`)
 	packagedName = regexp.MustCompile(`^(?:[\w./-]+/)?(?:vsr|storage)\.`)
 )
 
-// cellNames returns the names in a cell: targets of links, else code spans, else,
-// where there is neither and no dash, the words between commas. A name loses its
+// cellNames returns the names in a cell: its code spans or else,
+// where there is no dash, the words between commas. A name loses its
 // package and its arguments.
 func cellNames(cell string) []string {
-	matches := linkedName.FindAllStringSubmatch(cell, -1)
-	if len(matches) == 0 {
-		matches = codeName.FindAllStringSubmatch(cell, -1)
-	}
+	matches := codeName.FindAllStringSubmatch(cell, -1)
 	dash := strings.HasPrefix(cell, "-") || strings.HasPrefix(cell, "–") ||
 		strings.HasPrefix(cell, "—") || strings.HasPrefix(cell, "none")
 	if len(matches) == 0 && !dash && cell != "" {

@@ -53,7 +53,7 @@ func (c *checker) checkSyncedEnough(p *process, group wire.GroupID, id wire.Prep
 }
 
 // checkLogSynced runs when a process sends a StartView. It must have synced the last op of that log
-// (R11). The exception is an op that it is still repairing: a new voter passes on the opening log
+// (R36). The exception is an op that it is still repairing: a new voter passes on the opening log
 // of an epoch before it has the bodies, which the former voters have synced (R30).
 func (c *checker) checkLogSynced(p *process, group wire.GroupID, headers []wire.PrepareHeader) {
 	if len(headers) == 0 || c.s.options.Calm {
@@ -63,12 +63,12 @@ func (c *checker) checkLogSynced(p *process, group wire.GroupID, headers []wire.
 	if p.unsyncedCopy(last.Checksum) != nil &&
 		!slices.Contains(p.hostOf(group).State().Hollow, last.Op) {
 		c.s.fail(FailDurableFirst, "process %d, group %d: starts a view at a peer with op %d, which "+
-			"its WAL has not synced (R11)", p.ID, group, last.Op)
+			"its WAL has not synced (R36)", p.ID, group, last.Op)
 	}
 }
 
 // checkSoloViewSynced runs for each record of a new batch. If that is a state record with which a
-// solo replica begins a view, an earlier sync must have covered the last op of its log (R11).
+// solo replica begins a view, an earlier sync must have covered the last op of its log (R36).
 func (c *checker) checkSoloViewSynced(p *process, b *walread.Batch, x walread.Record) {
 	solo := len(c.s.processes) == 1 && c.s.operator == nil
 	if x.Kind != wal.KindState || !solo || !p.has(x.Group) || x.View <= p.state(x.Group).LogView {
@@ -83,7 +83,7 @@ func (c *checker) checkSoloViewSynced(p *process, b *walread.Batch, x walread.Re
 	}
 	if slices.ContainsFunc(p.wal.live, hasUnsyncedHead) {
 		c.s.fail(FailDurableFirst, "process %d, group %d: stores view %d before its WAL has synced "+
-			"op %d (R11)", p.ID, x.Group, x.View, x.Op)
+			"op %d (R36)", p.ID, x.Group, x.View, x.Op)
 	}
 }
 

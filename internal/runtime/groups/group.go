@@ -172,7 +172,7 @@ func (g *Group) announce() {
 	}
 }
 
-// sealLevel is the feature level from which a replica seals a view before it votes (R16).
+// sealLevel is the feature level from which a replica seals a view before it votes (R38).
 const sealLevel = 5
 
 // Tick lets one tick pass, together with those that the schedule has held back.

@@ -121,12 +121,14 @@ seeds-nodes: ## New seeds of the node simulator; or given ones: FIRST_SEED=7 NOD
 TEXT_SEEDS ?= 50
 
 seeds-text: ## New seeds, with each step also checked on the text of Core.tla: TEXT_SEEDS=200
-	VIEWSTAMP_TEXT_SEEDS=$(call seed_range,$(TEXT_SEEDS)) go test -count=1 -v -timeout 0 \
+	VIEWSTAMP_TEXT_SEEDS=$(call seed_range,$(TEXT_SEEDS)) $(GO) test -count=1 -v -timeout 0 \
 		-run TheTextAcceptsARange ./cmd/viewstamp/verify
 
 seeds-library: ## New seeds of replicatetest on the examples' real stores: LIBRARY_SEEDS=100
 	@echo "seeds of replicatetest: $(call seed_range,$(LIBRARY_SEEDS))"
 	@VIEWSTAMP_SEEDS=$(call seed_range,$(LIBRARY_SEEDS)) $(MAKE) examples-modules
+	VIEWSTAMP_SEEDS=$(call seed_range,$(LIBRARY_SEEDS)) $(GO) test -count=1 -timeout 0 \
+		-run 'CorrectMachineOnDisk|GoOnWithSlow|AgreeUnderFaults' ./replicate/replicatetest
 
 PROOFS ?= $(patsubst spec/%Proof.tla,%,$(wildcard spec/*Proof.tla))
 

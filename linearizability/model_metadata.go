@@ -26,26 +26,26 @@ func stepMetadata(state Value, o *Operation) (bool, Value) {
 	case o.Kind == Create && exists:
 		return o.Open || !o.Output.Number.Present, state
 	case o.Kind == Create && o.Open:
-		n.of = slices.Insert(n.of, at, named{name: name})
+		n.entries = slices.Insert(n.entries, at, named{name: name})
 	case o.Kind == Create:
 		id := o.Output.Number
-		possible = id.Present && n.given.add(id.Value)
-		n.of = slices.Insert(n.of, at, named{name: name, id: id})
+		possible = id.Present && n.usedIDs.add(id.Value)
+		n.entries = slices.Insert(n.entries, at, named{name: name, id: id})
 	case o.Kind == Delete:
 		possible = o.Open || o.Output.OK == exists
 		if exists {
-			n.of = slices.Delete(n.of, at, at+1)
+			n.entries = slices.Delete(n.entries, at, at+1)
 		}
 	case !constrains(o):
 		return o.Kind == Lookup || o.Kind == NameOf, state
-	case o.Kind == Lookup && exists && !n.of[at].id.Present:
+	case o.Kind == Lookup && exists && !n.entries[at].id.Present:
 		possible = o.Output.Number.Present && n.bind(at, o.Output.Number.Value)
 	case o.Kind == Lookup:
-		return exists && o.Output.Number == n.of[at].id || !exists && !o.Output.Number.Present, state
+		return exists && o.Output.Number == n.entries[at].id || !exists && !o.Output.Number.Present, state
 	case o.Kind == NameOf && o.Output.Value.Present:
-		possible = n.is(o.Output.Value.Text, o.Input.Number)
+		possible = n.assumeID(o.Output.Value.Text, o.Input.Number)
 	case o.Kind == NameOf:
-		possible = n.isNobody(o.Input.Number)
+		possible = n.assumeFree(o.Input.Number)
 	default:
 		return false, state
 	}

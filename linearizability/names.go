@@ -7,33 +7,44 @@ import (
 	"strings"
 )
 
-// names is what a space of names holds, decoded from its text: those that exist, in order, and the
-// ids given so far. A search takes each step from a text to a text, often enough that it shows.
-type names struct {
-	of    []named
-	given ids
+// namespace is the decoded state of one set of names, such as the topics of a stream. The search
+// stores each state as text:
+//
+//	"orders" = 4
+//	"refunds" = ? 7
+//	given = 2 4
+//
+// Here "refunds" exists, and its id is unknown but is not 7. Each step decodes and encodes this
+// text, so both avoid allocations.
+type namespace struct {
+	// entries are the existing names, sorted.
+	entries []named
+	// usedIDs are all ids that are known to have been assigned. None is assigned twice.
+	usedIDs ids
 }
 
-// named is a name that exists: its id, or if that is unknown (null) the ids that it is not.
+// named is one existing name.
 type named struct {
 	name string
-	id   Number
-	not  []int64
+	// id is absent if no client has seen it, as after a creation that got no reply.
+	id Number
+	// excluded are the ids that such a name cannot have, sorted.
+	excluded []int64
 }
 
-// ids are numbers in order, each with a space behind it: they are many, and most steps ask for none
-// of them.
+// ids is a sorted set of numbers, each followed by a space: "2 4 ". It stays text, because the set
+// grows with the history and most steps never read it.
 type ids string
 
-// givenPrefix begins the line of the ids given so far, the last one of a text.
+// givenPrefix begins the last line of a state, which has the used ids.
 const givenPrefix = "given = "
 
-// decodeNames reads a state into the memory given, as far as it is enough.
-func decodeNames(text string, memory []named) names {
-	n := names{of: memory[:0]}
+// decodeNames decodes a state. It reuses memory for the entries.
+func decodeNames(text string, memory []named) namespace {
+	n := namespace{entries: memory[:0]}
 	for text != "" {
 		if given, is := strings.CutPrefix(text, givenPrefix); is {
-			n.given = ids(given)
+			n.usedIDs = ids(given)
 			break
 		}
 		line, rest, _ := strings.Cut(text, "\n")
@@ -42,12 +53,12 @@ func decodeNames(text string, memory []named) names {
 		one := named{name: unquote(line[:end])}
 		if not, unknown := strings.CutPrefix(line[end+len(" = "):], "?"); unknown {
 			for id := range strings.FieldsSeq(not) {
-				one.not = append(one.not, idOf(id))
+				one.excluded = append(one.excluded, idOf(id))
 			}
 		} else {
 			one.id = Int(idOf(line[end+len(" = "):]))
 		}
-		n.of = append(n.of, one)
+		n.entries = append(n.entries, one)
 	}
 	return n
 }
@@ -70,19 +81,19 @@ func idOf(text string) int64 {
 	return id
 }
 
-func (n names) encode() Value {
+func (n namespace) encode() Value {
 	var b strings.Builder
-	b.Grow(len(givenPrefix) + len(n.given) + 64*len(n.of))
+	b.Grow(len(givenPrefix) + len(n.usedIDs) + 64*len(n.entries))
 	var buffer [64]byte
-	for i := range n.of {
-		one := &n.of[i]
+	for i := range n.entries {
+		one := &n.entries[i]
 		b.Write(strconv.AppendQuote(buffer[:0], one.name))
 		b.WriteString(" = ")
 		if one.id.Present {
 			b.Write(strconv.AppendInt(buffer[:0], one.id.Value, 10))
 		} else {
 			b.WriteByte('?')
-			for _, not := range one.not {
+			for _, not := range one.excluded {
 				b.WriteByte(' ')
 				b.Write(strconv.AppendInt(buffer[:0], not, 10))
 			}
@@ -90,74 +101,75 @@ func (n names) encode() Value {
 		b.WriteByte('\n')
 	}
 	b.WriteString(givenPrefix)
-	b.WriteString(string(n.given))
+	b.WriteString(string(n.usedIDs))
 	return Text(b.String())
 }
 
-// find returns where a name is, or would be.
-func (n names) find(name string) (at int, exists bool) {
-	return slices.BinarySearchFunc(n.of, name, func(one named, name string) int {
+// find returns the index of a name, or the index at which to insert it.
+func (n namespace) find(name string) (at int, exists bool) {
+	return slices.BinarySearchFunc(n.entries, name, func(one named, name string) int {
 		return cmp.Compare(one.name, name)
 	})
 }
 
-// is says whether the name exists and can have the id, and gives it to a name without.
-func (n *names) is(name string, id Number) bool {
+// assumeID reports whether a name exists and can have an id. A name without a known id gets it.
+func (n *namespace) assumeID(name string, id Number) bool {
 	at, exists := n.find(name)
-	if !exists || n.of[at].id.Present {
-		return exists && n.of[at].id == id
+	if !exists || n.entries[at].id.Present {
+		return exists && n.entries[at].id == id
 	}
 	return n.bind(at, id.Value)
 }
 
-// bind gives an id to a name whose id is unknown.
-func (n *names) bind(at int, id int64) bool {
-	one := &n.of[at]
-	if slices.Contains(one.not, id) || !n.given.add(id) {
+// bind gives an id to an entry whose id is unknown. It reports false for a used or excluded id.
+func (n *namespace) bind(at int, id int64) bool {
+	one := &n.entries[at]
+	if slices.Contains(one.excluded, id) || !n.usedIDs.add(id) {
 		return false
 	}
-	one.id, one.not = Int(id), nil
+	one.id, one.excluded = Int(id), nil
 	return true
 }
 
-// isNobody says whether no name has the id, and notes it where the id is unknown.
-func (n *names) isNobody(id Number) bool {
-	given := n.given.has(id.Value)
-	for i := range n.of {
-		one := &n.of[i]
+// assumeFree reports whether an id can belong to no name. It excludes that id for each name whose
+// id is unknown.
+func (n *namespace) assumeFree(id Number) bool {
+	given := n.usedIDs.has(id.Value)
+	for i := range n.entries {
+		one := &n.entries[i]
 		if one.id == id {
 			return false
 		}
 		if !one.id.Present && !given {
-			if at, found := slices.BinarySearch(one.not, id.Value); !found {
-				one.not = slices.Insert(one.not, at, id.Value)
+			if at, found := slices.BinarySearch(one.excluded, id.Value); !found {
+				one.excluded = slices.Insert(one.excluded, at, id.Value)
 			}
 		}
 	}
 	return true
 }
 
-// has says whether an id is among them.
+// has reports whether the set has an id.
 func (s ids) has(id int64) bool {
 	var buffer [24]byte
 	text := append(strconv.AppendInt(append(buffer[:0], ' '), id, 10), ' ')
 	return strings.HasPrefix(string(s), string(text[1:])) || strings.Contains(string(s), string(text))
 }
 
-// add puts in an id that is not there; false if it is.
+// add inserts an id, and reports false if the set already has it.
 func (s *ids) add(id int64) bool {
-	behind := len(*s) // of the first that is larger: most are larger than all
-	for behind > 0 {
-		before := strings.LastIndexByte(string((*s)[:behind-1]), ' ') + 1
-		other := idOf(string((*s)[before : behind-1]))
+	end := len(*s) // A new id is usually the largest, so the search starts at the end.
+	for end > 0 {
+		before := strings.LastIndexByte(string((*s)[:end-1]), ' ') + 1
+		other := idOf(string((*s)[before : end-1]))
 		if other == id {
 			return false
 		}
 		if other < id {
 			break
 		}
-		behind = before
+		end = before
 	}
-	*s = (*s)[:behind] + ids(strconv.FormatInt(id, 10)) + " " + (*s)[behind:]
+	*s = (*s)[:end] + ids(strconv.FormatInt(id, 10)) + " " + (*s)[end:]
 	return true
 }

@@ -136,6 +136,7 @@ func TestEachCheckFails(t *testing.T) {
 			s.check.onEvent(1, &vsr.Event{Action: vsr.EventAdmit, Class: vsr.RefuseConflict})
 		}},
 		"a prepare is sent before it is stored": {FailDurableFirst, func(s *simulation) {
+			s.plan.early = false
 			p := prepare(s, 5)
 			p.Header.Op = 1000
 			p.Seal()

@@ -56,7 +56,8 @@ func TestEachDefectIsCaught(t *testing.T) {
 			name: "volatile_view", tolerated: []string{FailCore},
 			want: []string{FailMonotone, FailVote, FailPromise, FailContradiction, FailPrimary},
 		},
-		{name: "send_first", want: []string{FailDurableFirst}},
+		{name: "send_first", want: []string{FailCore}},
+		{name: "send_first", tolerated: []string{FailCore}, want: []string{FailDurableFirst}},
 		{name: "no_nonce", want: []string{FailCore}},
 		{
 			name: "no_nonce", tolerated: []string{FailCore},

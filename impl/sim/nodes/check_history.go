@@ -107,8 +107,8 @@ func (h *history) add(model lin.Model, o lin.Operation) {
 	of := h.operations[model]
 	if len(of) == cap(of) { // Operations are large, so double the capacity.
 		of = slices.Grow(of, max(64, len(of)))
-		// Write the new memory now. The garbage collector would read it first, and each fresh page would
-		// then fault twice.
+		// Write the new memory now. The garbage collector would read it first, and each fresh page
+		// would then fault twice.
 		clear(of[len(of):cap(of)])
 	}
 	h.operations[model] = append(of, o)

@@ -24,7 +24,7 @@ func withUnsyncedOps(t *testing.T, policy vsr.Policy) *simulation {
 	s := newSimulation(options)
 	t.Cleanup(s.release)
 	shape, bounds := &s.plan.shape, &s.plan.space.bounds
-	s.plan.modelled, s.plan.atlas, s.plan.settings = false, atlas{}, settings{dataLane: true}
+	s.plan.modelled, s.plan.faultLimits, s.plan.settings = false, faultLimits{}, settings{dataLane: true}
 	s.plan.space, s.plan.clients, s.plan.typical = space{}, clientPlan{absenceTicks: 400}, true
 	shape.workloads[1], shape.policies[1] = partitionLog{}, policy
 	shape.checkpointOps, shape.logFileBytes = 1<<20, 1<<20
@@ -99,7 +99,7 @@ func TestTheRecordOfOneCorruptPrepareExcusesNoOther(t *testing.T) {
 	for _, unrecorded := range []bool{false, true} {
 		s := withUnsyncedOps(t, vsr.PolicyPersisted)
 		p := s.processes[1]
-		s.plan.atlas.victims[p.ID] = true
+		s.plan.faultLimits.victims[p.ID] = true
 		p.Crash(false)
 		var flips []func()
 		batches, _ := walread.Log(p.Disk)

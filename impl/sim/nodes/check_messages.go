@@ -99,7 +99,7 @@ func (w *groupRecord) mayChangeAt(op wire.Op) bool {
 // policy demands (R3). verb is for the message.
 func (c *checker) checkStored(p *process, group wire.GroupID, id wire.PrepareID, verb string) {
 	needle := c.groups[group].framePrefixes[id]
-	if needle == nil || c.s.options.Calm || c.s.plan.atlas.mayLack(p, group, id.Op) {
+	if needle == nil || c.s.options.Calm || c.s.plan.faultLimits.mayLack(p, group, id.Op) {
 		return // It was never sent, or a fault may have destroyed it.
 	}
 	if !c.holds(p, group, id, needle) {
@@ -200,7 +200,7 @@ func (c *checker) checkQuorumStored(p *process, m *wire.Reply) {
 	unlikely := make([]*process, 0, processesMax)
 	for _, other := range c.s.processes {
 		switch _, had := w.foundAt[other.ID][id]; {
-		case c.s.plan.atlas.mayLack(other, m.Group, id.Op),
+		case c.s.plan.faultLimits.mayLack(other, m.Group, id.Op),
 			w.uncached[uncachedCopy{other.ID, id.Checksum}], had && c.holds(other, m.Group, id, needle):
 			holders++
 		case !had:

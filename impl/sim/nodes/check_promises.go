@@ -33,7 +33,7 @@ func (p *promises) add(view wire.View, id wire.PrepareID) {
 func (c *checker) checkPromise(p *process, group wire.GroupID, view wire.View, id wire.PrepareID) {
 	w := c.groups[group]
 	w.promises[p.ID].add(view, id)
-	if c.s.options.Calm || p.crashArmed || c.s.plan.atlas.mayLack(p, group, id.Op) ||
+	if c.s.options.Calm || p.crashArmed || c.s.plan.faultLimits.mayLack(p, group, id.Op) ||
 		id.Op <= w.durable[p.ID].Checkpoint.Op {
 		return
 	}
@@ -47,7 +47,7 @@ func (c *checker) checkPromise(p *process, group wire.GroupID, view wire.View, i
 // checkSentBody requires that a body which a process sends matches its header, even if the
 // process's disk is corrupt (R3).
 func (c *checker) checkSentBody(p *process, group wire.GroupID, m *wire.Prepare) {
-	if c.s.plan.atlas.mayLack(p, group, m.Header.Op) &&
+	if c.s.plan.faultLimits.mayLack(p, group, m.Header.Op) &&
 		wire.ChecksumOf(m.Body) != m.Header.ChecksumBody {
 		c.s.fail(FailCorruption, "process %d, group %d: sent a body for op %d that does not "+
 			"match its header", p.ID, group, m.Header.Op)

@@ -56,7 +56,7 @@ func TestEachCheckOfAWitnessFails(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			s, p := warmedUp(t)
-			s.plan.atlas.victims[p.ID] = tc.victim
+			s.plan.faultLimits.victims[p.ID] = tc.victim
 			require.Nil(t, s.result.Failure)
 			s.check.checkBootedGroups(p)
 			require.Nil(t, s.result.Failure)

@@ -164,7 +164,7 @@ func (c *checker) noteBoot(p *process, group wire.GroupID) {
 // onRestore requires that a restored checkpoint ends at an op of the agreed log.
 func (c *checker) onRestore(p *process, group wire.GroupID, id wire.PrepareID) {
 	w := c.groups[group]
-	if !p.ruined && (int(id.Op) > len(w.log) || w.log[id.Op-1].checksum != id.Checksum) {
+	if !p.damagedForGood && (int(id.Op) > len(w.log) || w.log[id.Op-1].checksum != id.Checksum) {
 		c.s.fail(FailAgreement, "process %d, group %d: resumed from a checkpoint of %s, which "+
 			"no replica executed", p.ID, group, id)
 	}
@@ -240,7 +240,7 @@ func (c *checker) onFirstExecution(p *process, h *wire.PrepareHeader) {
 // state lacks (R18, R21).
 func (c *checker) checkClientTable(p *process, h *replica.Host) {
 	table, machine := h.Sessions().Op(), c.groups[h.Group()].executedThrough[p.ID]
-	forged := p.ruined && machine == table+1 // The ruin forked_snapshot raises only the op.
+	forged := p.damagedForGood && machine == table+1 // forked_snapshot raises only the op.
 	if table != machine && !forged {
 		c.s.fail(FailState, "process %d, group %d: its client table is at op %d, its state "+
 			"machine at op %d", p.ID, h.Group(), table, machine)

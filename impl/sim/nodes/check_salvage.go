@@ -44,7 +44,7 @@ func (c *checker) checkStalledReads(p *process) {
 // recovery must find each op of a persisted group that the process has acknowledged in its log
 // view, unless that group was deleted.
 func (c *checker) checkSalvage(p *process) {
-	if p.Boot%salvageBoots != 1 || p.ruined || c.s.plan.atlas.mayHaveLost(p) ||
+	if p.Boot%salvageBoots != 1 || p.damagedForGood || c.s.plan.faultLimits.mayHaveLost(p) ||
 		p.damage.beyondIndexes {
 		return
 	}

@@ -27,7 +27,7 @@ func TestOnlyAGroupWithoutACopyIsStranded(t *testing.T) {
 			p.Crash(i < c.powerLosses)
 		}
 		if c.lostDisk {
-			s.plan.atlas.victims[2] = true
+			s.plan.faultLimits.victims[2] = true
 			s.processes[2].newDisk()
 		}
 		for _, p := range s.processes {

@@ -107,7 +107,7 @@ func (c *checker) checkCorruptionIsReal(p *process, group wire.GroupID, e *vsr.E
 	if e.Action != vsr.ActionRestart || len(e.Choices.Faulty) == 0 || p.damage.beyondIndexes {
 		return
 	}
-	if !p.ruined && !p.hasMovedLostBody() {
+	if !p.damagedForGood && !p.hasMovedLostBody() {
 		c.s.fail(FailBoot, "process %d, group %d: reports %d corrupt bodies, but only crashes have "+
 			"struck its WAL", p.ID, group, len(e.Choices.Faulty))
 	}

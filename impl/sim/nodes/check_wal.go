@@ -85,7 +85,7 @@ func (c *checker) checkBatch(p *process, b *walread.Batch) {
 	if b.Synced == t.newest.Sequence {
 		t.unsyncedBytes = 0
 		stable, at := p.Disk.Contents(t.newest.At.Path, true), t.newest.At.Offset+walread.CheckedBytes
-		if b.At.Offset > 0 && !c.s.plan.atlas.mayHaveLost(p) &&
+		if b.At.Offset > 0 && !c.s.plan.faultLimits.mayHaveLost(p) &&
 			!bytes.HasPrefix(stable[min(at, int64(len(stable))):], []byte(t.newest.Checksum)) {
 			c.s.fail(FailPromise, "process %d: batch %d records the previous batch as synced, "+
 				"but that batch is not on the disk", p.ID, b.Sequence)
@@ -194,7 +194,7 @@ func (c *checker) checkEvidenceKept(p *process) {
 func (c *checker) checkStateRecord(p *process, group wire.GroupID) {
 	view := c.groups[group].durable[p.ID].LogView
 	if view == 0 || p.crashArmed || !p.has(group) || c.s.options.Calm ||
-		c.s.plan.atlas.mayLack(p, group, logViewOp) {
+		c.s.plan.faultLimits.mayLack(p, group, logViewOp) {
 		return
 	}
 	if !p.onDisk(func(b *walread.Batch) bool { return b.HasState(group, view, false) }) {
@@ -266,7 +266,7 @@ func (c *checker) checkSnapshots(p *process) {
 			name := fmt.Sprintf("%s/%020d.snapshot", datadir.Snapshots(group), op)
 			stable := p.Disk.Contents(name, true)
 			rewritten := op == paired &&
-				(c.s.plan.atlas.mayHaveLost(p) || bytes.Equal(stable, p.Disk.Contents(name, false)))
+				(c.s.plan.faultLimits.mayHaveLost(p) || bytes.Equal(stable, p.Disk.Contents(name, false)))
 			if op > 0 && (stable == nil || !p.Disk.Flushed(name) && !rewritten) &&
 				!slices.Contains(p.damage.removed, name) {
 				c.s.fail(FailDurableFirst, "process %d: booted, but %s is not on its disk",

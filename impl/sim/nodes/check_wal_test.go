@@ -130,7 +130,7 @@ func TestEachCheckOfALogFails(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			s, p := warmedUp(t)
-			s.plan.atlas.victims[p.ID] = false
+			s.plan.faultLimits.victims[p.ID] = false
 			s.check.afterRecovery(p)
 			require.Nil(t, s.result.Failure)
 			tc.spoil(t, s, p)
@@ -144,7 +144,7 @@ func TestEachCheckOfALogFails(t *testing.T) {
 func TestASnapshotMayBeRewrittenWithTheSameBytes(t *testing.T) {
 	t.Parallel()
 	s, p := warmedUp(t)
-	s.plan.atlas.victims[p.ID] = false
+	s.plan.faultLimits.victims[p.ID] = false
 	for p.hostOf(0).Checkpoint().Op < 2 && s.result.Failure == nil {
 		p.run(p.hostOf(0), func() { p.hostOf(0).Cover() })
 		s.tick()

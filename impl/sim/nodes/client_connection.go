@@ -10,8 +10,8 @@ import (
 
 // clientPlan is the seed's choice of how clients reach the brokers.
 type clientPlan struct {
-	// connections is how many clients after the first use the client protocol, unless their group is a
-	// register. The others submit directly to a group, as a broker's session does.
+	// connections is how many clients after the first use the client protocol, unless their group is
+	// a register. The others submit directly to a group, as a broker's session does.
 	connections int
 	// actors is how many further clients mix metadata and partition requests (workload_planes.go).
 	actors int
@@ -35,7 +35,7 @@ func (p *plan) drawClients(random random, calm bool) {
 	if !calm {
 		f.sticky, f.fillLinks = random.Pick(0, 2, 16), random.Chance(1, 4)
 	}
-	if p.hasMetadata() && !calm && p.season != SeasonCramped && random.Chance(3, 4) {
+	if p.hasMetadata() && !calm && p.profile != SeasonCramped && random.Chance(3, 4) {
 		f.connections = min(p.shape.clients-1, random.Pick(2, 6, 12))
 		p.shape.capacity += 2 * f.connections
 	}

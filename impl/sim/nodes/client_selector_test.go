@@ -18,7 +18,7 @@ func TestClientsLeaveFaultyNodesByTheirRule(t *testing.T) {
 		options, err := Options{Seed: seed, Ticks: 100}.withDefaults()
 		require.NoError(t, err)
 		p := planFor(options, new(newRandomSources(seed)))
-		if p.clients.connections == 0 || p.season != SeasonStorm || p.shape.clients > 24 {
+		if p.clients.connections == 0 || p.profile != SeasonStorm || p.shape.clients > 24 {
 			continue
 		}
 		result, err := Run(options)

@@ -23,7 +23,7 @@ func withSegments(t *testing.T) (*simulation, *process) {
 	require.NoError(t, err)
 	s := newSimulation(options)
 	s.plan.shape.workloads[0], s.plan.shape.checkpointOps = partitionLog{}, 8
-	s.plan.atlas = atlas{}
+	s.plan.faultLimits = faultLimits{}
 	require.NoError(t, s.start())
 	for range 200 {
 		s.tick()
@@ -155,11 +155,11 @@ func TestEachCheckOfRoomAndOfPartitionsFails(t *testing.T) {
 			p.checkStillHolds([]wal.Recovered{absent})
 		},
 		"boots from a disk with nothing": func(_ *simulation, p *process) {
-			p.bootRuined(&ruin{name: "nothing", noticed: (*process).isUntrusted})
+			p.bootAfterFinalDamage(&finalDamage{name: "nothing", noticed: (*process).isUntrusted})
 		},
 		"refuses a disk with another version": func(_ *simulation, p *process) {
 			p.newerSuperblock()
-			p.bootRuined(&ruin{name: "another version", mustBoot: true})
+			p.bootAfterFinalDamage(&finalDamage{name: "another version", mustBoot: true})
 		},
 	} {
 		t.Run(want, func(t *testing.T) {
@@ -179,7 +179,7 @@ func TestATailBehindTheCheckpointOfAReplicatedPartitionFails(t *testing.T) {
 	s := newSimulation(options)
 	shape := &s.plan.shape
 	shape.workloads[1], shape.policies[1] = partitionLog{}, vsr.PolicyReplicated
-	shape.checkpointOps, s.plan.atlas = 8, atlas{}
+	shape.checkpointOps, s.plan.faultLimits = 8, faultLimits{}
 	require.NoError(t, s.start())
 	for range 400 {
 		s.tick()

@@ -89,17 +89,17 @@ func NewCoverage(judged bool, seeds uint64) coverage.Table {
 		"body_moved", "group_hosted_late", "group_removed", hostLoss, hostAbstained, hostStopped,
 	}, hostStopped)
 	c.Expect("broker", brokerNames)
-	c.Expect("season", coverage.Names(seasons))
+	c.Expect("season", coverage.Names(profiles))
 	c.Expect("forgery", append(coverage.Names(forgedCommands), forgedOverrun))
 	c.Expect("batch", batchNames)
 	c.Expect("read", kindNames())
 	c.Expect("discard", coverage.Names([]wal.Reason{
 		wal.TornTail, wal.Rot, wal.StaleRecycled, wal.Orphaned, wal.Misdirected, wal.ForeignIncarnation,
 	}))
-	var ruined []string
+	var damagedForGood []string
 	operations := []string{raiseLevel}
-	for _, r := range ruins {
-		ruined = append(ruined, r.name)
+	for _, r := range finalDamages {
+		damagedForGood = append(damagedForGood, r.name)
 	}
 	for _, chore := range slices.Concat(metadataChores, partitionChores) {
 		operations = append(operations, chore.name)
@@ -107,7 +107,7 @@ func NewCoverage(judged bool, seeds uint64) coverage.Table {
 	for _, kind := range planes.Kinds() {
 		operations = append(operations, planesPrefix+string(kind))
 	}
-	c.Expect("ruin", append(ruined, lostQuorum, lostLogView, strandedName), strandedName)
+	c.Expect("ruin", append(damagedForGood, lostQuorum, lostLogView, strandedName), strandedName)
 	c.Expect("misuse", misuseNames)
 	c.Expect("operation", operations)
 	if judged {

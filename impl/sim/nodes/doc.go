@@ -94,9 +94,9 @@
 // of a stalled group must find the agreed log (check_salvage.go).
 //
 // After a run has passed, the simulator damages disks more than the protocol tolerates. The code
-// calls that damage a ruin. The boots must then fail or report the damage (fault_ruin.go). The
-// simulator may instead corrupt all copies of an op, or all state records; then no view may start
-// without the committed ops (fault_ruin_cluster.go).
+// calls that final damage a "ruin". The boots must then fail or report the damage (fault_final.go).
+// The simulator may instead corrupt all copies of an op, or all state records; then no view may
+// start without the committed ops (fault_final_cluster.go).
 //
 // A correct host never reaches the guards of the layers below it, so the simulator also acts as a
 // faulty caller. It repeats an old superblock update, and restores a metadata snapshot with a
@@ -107,10 +107,10 @@
 // simulator tells it which prepares each fault can destroy (fault_record.go). One storm run in
 // seven has no checkpoints and no untrusted logs, and is validated against VSR.tla too.
 //
-// # The fault atlas
+// # The fault limits
 //
 // The protocol guarantees nothing if a whole replication quorum loses what it has synced. A run's
-// fault atlas (fault_atlas.go) therefore names the faulty processes of each era, or victims. They
+// fault limits (fault_limits.go) therefore name the faulty processes of each era, or victims. They
 // are one fewer than that quorum, and only they may lose such data. All other faults affect every
 // process. Under the policy replicated a power loss can then take an acknowledged op from all of
 // them. The checks follow such a loss if the specification accepts it (check_loss.go).
@@ -118,8 +118,8 @@
 // Until the replicas on a new disk have rejoined, a view-change quorum of the others keeps trusted
 // logs, except that a log which was corrupt earlier may be untrusted again after any boot.
 //
-// The scattered profile has no fixed faulty processes. The atlas applies the same bound to each op,
-// and the disk checks exempt only the ops that were corrupted (fault_scatter.go).
+// The scattered profile has no fixed faulty processes. The fault limits apply the same bound to
+// each op, and the disk checks exempt only the ops that were corrupted (fault_scatter.go).
 //
 // # Limits
 //
@@ -168,8 +168,8 @@
 // "100 kill p0".
 //
 // The nodes line takes the seed and flags of sim nodes: ticks=, replicas=, groups=, clients=,
-// season=, workload=, only=, defect=, faults=none and writes. It may also give the number of eras=.
-// Every other line is a fault, and no other fault occurs:
+// profile=, workload=, only=, defect=, faults=none and writes. It may also give the number of
+// eras=. Every other line is a fault, and no other fault occurs:
 //
 //   - tick: when the fault occurs.
 //   - kind: any kind that --only accepts.

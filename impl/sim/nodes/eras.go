@@ -64,7 +64,7 @@ func (p *plan) drawEras(o *Options, random random) {
 	if o.eras > 0 || o.Scripted || len(o.Only) > 0 {
 		count = max(o.eras, 1)
 	}
-	if o.Calm || p.modelled || p.onPlanes || p.season != SeasonStorm {
+	if o.Calm || p.modelled || p.onPlanes || p.profile != SeasonStorm {
 		return
 	}
 	p.drawSparse(o, random)
@@ -230,7 +230,7 @@ func (s *simulation) beginEra() {
 
 // replaceVictims excuses the present victims from the ops so far, and chooses so many new ones.
 func (s *simulation) replaceVictims(count int) {
-	a := &s.plan.atlas
+	a := &s.plan.faultLimits
 	for node, victim := range a.victims {
 		if victim {
 			a.formerVictims[node] = true

@@ -17,7 +17,7 @@ func TestTheSeedsHaveEachPairOfSettings(t *testing.T) {
 		require.NoError(t, err)
 		p := planFor(options, new(newRandomSources(seed)))
 		chosen := []string{
-			fmt.Sprint("season=", p.season), fmt.Sprint("upgrade=", p.upgrade),
+			fmt.Sprint("season=", p.profile), fmt.Sprint("upgrade=", p.upgrade),
 			fmt.Sprint("live_files=", p.settings.liveFiles), fmt.Sprint("tail=", p.settings.tailBytes),
 			fmt.Sprint("data_lane=", p.settings.dataLane), fmt.Sprint("logs=", p.settings.unevenLogs),
 			fmt.Sprint("limits=", p.settings.unevenLimits),

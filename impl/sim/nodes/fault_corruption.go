@@ -73,7 +73,7 @@ func (s *simulation) corruptRecentWrites(p *process) {
 	if p.copiesIntact() && s.inject(chance, "rot_superblock", p.Site(), r.RotSuperblock, outOf) {
 		p.corruptSuperblock(chance)
 	}
-	if s.possible(r.SuperblockGone) && p.joined && !p.replaced && s.plan.atlas.mayLoseDisk(p) &&
+	if s.possible(r.SuperblockGone) && p.joined && !p.replaced && s.plan.faultLimits.mayLoseDisk(p) &&
 		s.inject(chance, "superblock_gone", p.Site(), r.SuperblockGone, outOf) {
 		p.loseSuperblock(chance)
 	}

@@ -72,14 +72,14 @@ func (p *process) recordReturningDamage() {
 // first. Its peers may have only older ones, and no further op may come.
 func (p *process) takesCheckpoint(group wire.GroupID, e *vsr.Event) bool {
 	return e.Action == vsr.EventTakeCheckpoint && group != metadataGroup &&
-		p.s.plan.rates.RotSnapshot > 0 && p.s.plan.atlas.mayLoseDisk(p)
+		p.s.plan.rates.RotSnapshot > 0 && p.s.plan.faultLimits.mayLoseDisk(p)
 }
 
 // planRotSnapshot schedules the corruption of that checkpoint's snapshot.
 func (p *process) planRotSnapshot(group wire.GroupID, _ *vsr.Event) {
 	p.crashAt = p.s.schedule.Now + 1
 	p.crashHow = func() {
-		if p.Up && p.s.plan.atlas.mayLoseDisk(p) {
+		if p.Up && p.s.plan.faultLimits.mayLoseDisk(p) {
 			p.corruptSnapshot(group)
 		}
 	}

@@ -92,7 +92,7 @@ func (s *simulation) injectLoss() {
 	const outOf = 10_000
 	r, chance := &s.plan.rates, s.random.faults
 	for _, p := range s.processes {
-		if !s.plan.atlas.mayLose(p) {
+		if !s.plan.faultLimits.mayLose(p) {
 			continue
 		}
 		if s.possible(r.Rot) && p.mayCorrupt() && s.inject(chance, "rot", p.Site(), r.Rot, outOf) {
@@ -102,11 +102,11 @@ func (s *simulation) injectLoss() {
 		s.corruptTail(p)
 		s.corruptOldState(p)
 		s.corruptOldest(p)
-		if s.possible(r.RotFile) && p.Up && s.plan.atlas.mayLoseDisk(p) &&
+		if s.possible(r.RotFile) && p.Up && s.plan.faultLimits.mayLoseDisk(p) &&
 			s.inject(chance, "rot_file", p.Site(), r.RotFile, outOf) {
 			s.corruptFile(p)
 		}
-		if s.possible(r.Wipe) && p.Up && s.plan.atlas.mayLoseDisk(p) &&
+		if s.possible(r.Wipe) && p.Up && s.plan.faultLimits.mayLoseDisk(p) &&
 			s.inject(chance, "wipe", p.Site(), r.Wipe, outOf) {
 			p.Crash(false)
 			p.newDisk()
@@ -134,7 +134,7 @@ func (p *process) strayWriteFault(lane replica.Lane) func(memdisk.Operation) *me
 	if lane != replica.LaneLog || !s.possible(r.LostWrite) && !s.possible(r.MisdirectedWrite) {
 		return nil
 	}
-	if !s.plan.atlas.mayLose(p) || p.hidesLostWrite() || !p.mayCorrupt() {
+	if !s.plan.faultLimits.mayLose(p) || p.hidesLostWrite() || !p.mayCorrupt() {
 		return nil
 	}
 	chance, fault := s.random.faults, memdisk.Fault{}

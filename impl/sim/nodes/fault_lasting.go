@@ -89,8 +89,8 @@ type lastingFaults struct {
 	hub int
 	// partial is set if links between the healthy nodes other than the hub fail.
 	partial bool
-	// unnoticed is set if sockets stay connected over a failed link, as they do behind a firewall that
-	// drops packets.
+	// unnoticed is set if sockets stay connected over a failed link, as they do behind a firewall
+	// that drops packets.
 	unnoticed bool
 	// lagging is a healthy node that at first receives nothing.
 	lagging int

@@ -28,9 +28,9 @@ func (p *plan) drawMembers(o *Options, random random) {
 	}
 	p.rates.Member, p.rates.Forge = random.Pick(30, 60, 120), 0
 	p.votersMin = min(p.shape.replicas, random.Pick(1, 3, 3))
-	p.atlas.victims = [processesMax]bool{}
+	p.faultLimits.victims = [processesMax]bool{}
 	if p.votersMin == 3 {
-		p.atlas.victims[random.IntN(p.shape.replicas)] = true
+		p.faultLimits.victims[random.IntN(p.shape.replicas)] = true
 	} else {
 		p.votersMin = 1
 	}
@@ -40,7 +40,7 @@ func (p *plan) drawMembers(o *Options, random random) {
 func (p *plan) mayChangeMembers(o *Options) bool {
 	asked := len(o.Only) == 0 || slices.Contains(o.Only, faultplan.Member)
 	return asked && !o.Calm && !p.modelled && p.upgrade == upgradeDone && p.hasMetadata() &&
-		(p.season == SeasonStorm || p.season == seasonCrowded)
+		(p.profile == SeasonStorm || p.profile == profileCrowded)
 }
 
 // directOperator gives the operator the goal of a new era. tolerated is how many victims the
@@ -125,7 +125,7 @@ func (w software) Install(node int, list *members.List) {
 	if !slices.Contains(s.processes, p) {
 		s.processes = append(slices.Clone(s.processes), p)
 	}
-	victims := &s.plan.atlas.victims
+	victims := &s.plan.faultLimits.victims
 	victimStays := slices.ContainsFunc(s.processes, func(q *process) bool {
 		return victims[q.ID] && q != p
 	})

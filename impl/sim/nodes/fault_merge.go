@@ -20,7 +20,7 @@ const mergePauseTicks = 400
 func (p *process) storesUnshared(group wire.GroupID, e *vsr.Event) bool {
 	s := p.s
 	if e.Action != vsr.ActionReceivePrepare || s.plan.rates.RotInMerge == 0 ||
-		!s.plan.atlas.mayLose(p) || p.damage.batches >= corruptBatchesMax {
+		!s.plan.faultLimits.mayLose(p) || p.damage.batches >= corruptBatchesMax {
 		return false
 	}
 	lacks := func(other *process) bool { return other.has(group) && other.state(group).Head < e.Op }
@@ -43,7 +43,7 @@ func (p *process) planRotInMerge(group wire.GroupID, _ *vsr.Event) {
 // rotInMerge stops the primary, kills the victim, and corrupts a body that no other backup has.
 func (p *process) rotInMerge(group wire.GroupID, primary *process) {
 	s := p.s
-	if !p.Up || !s.plan.atlas.mayLose(p) || !p.mayCorrupt() {
+	if !p.Up || !s.plan.faultLimits.mayLose(p) || !p.mayCorrupt() {
 		return
 	}
 	var shared wire.Op

@@ -84,8 +84,8 @@ func (s pointSet) has(point int) bool { return s>>point&1 != 0 }
 const (
 	// restorePoint is the index of the point that partitionMachine.Restore reports itself.
 	restorePoint = iota
-	// walPoint is that of a write to the WAL. Its files are allocated, but a copy-on-write file system
-	// can still run out of space there.
+	// walPoint is that of a write to the WAL. Its files are allocated, but a copy-on-write file
+	// system can still run out of space there.
 	walPoint
 )
 

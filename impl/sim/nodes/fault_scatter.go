@@ -14,18 +14,19 @@ import (
 const (
 	// rotScattered is the name of this fault.
 	rotScattered = "rot_scattered"
-	// scatterTries is how many ops are tried at one process until the atlas allows a corruption. The
-	// last try is for the state records.
+	// scatterTries is how many ops are tried at one process until the fault limits allow a
+	// corruption. The last try is for the state records.
 	scatterTries = 4
 )
 
-// scatter sets up a scattered run: an atlas without victims, and several ops in flight at a time.
+// scatter sets up a scattered run: fault limits without victims, and several ops in flight at a
+// time.
 func (p *plan) scatter(random random) {
 	think := p.shape.thinkTicks
 	p.speedUp(random, 2)
 	p.shape.thinkTicks, p.shape.RestartTicks = 4*think, 20
 	p.shape.clients, p.limits.Pipeline = max(p.shape.clients, 6), max(p.limits.Pipeline, 4)
-	p.atlas.victims, p.atlas.faulty = [processesMax]bool{}, map[groupOp][]int{}
+	p.faultLimits.victims, p.faultLimits.faulty = [processesMax]bool{}, map[groupOp][]int{}
 	p.shape.checkpointOps = random.Pick(4, 8, p.shape.checkpointOps)
 	p.rates.LeaveView = max(p.rates.LeaveView, 20) // It writes log views that can be lost.
 	p.rates.RotScattered = 10 << random.Between(0, 2)
@@ -70,8 +71,8 @@ func (s *simulation) scatterCorruption() {
 	}
 }
 
-// corruptOp corrupts the records of an op as far as the atlas allows, and reports whether it hit
-// any. For logViewOp, those are the state records of the newest log view.
+// corruptOp corrupts the records of an op as far as the fault limits allow, and reports whether it
+// hit any. For logViewOp, those are the state records of the newest log view.
 func (p *process) corruptOp(chance random, at groupOp) (struck bool) {
 	view := p.s.check.groups[at.group].durable[p.ID].LogView
 	for i := range p.wal.live {
@@ -85,7 +86,7 @@ func (p *process) corruptOp(chance random, at groupOp) (struck bool) {
 }
 
 // corruptRecord flips a bit in a record of the first of the batches, or in both indexes of that
-// batch. It reports false if the atlas does not allow the loss.
+// batch. It reports false if the fault limits do not allow the loss.
 func (p *process) corruptRecord(chance random, batches []walread.Batch, x walread.Record) bool {
 	lost, resumes, kind := []walread.Record{x}, true, "scattered_prepare"
 	indexes := chance.Chance(1, 4)
@@ -93,7 +94,7 @@ func (p *process) corruptRecord(chance random, batches []walread.Batch, x walrea
 		lost, resumes = lostWith(batches)
 		kind = "scattered_state"
 	}
-	if !p.s.plan.atlas.tryGrant(p, lost) {
+	if !p.s.plan.faultLimits.tryGrant(p, lost) {
 		return false
 	}
 	if !resumes { // Recovery would also truncate whatever the process wrote next.

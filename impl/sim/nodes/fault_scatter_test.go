@@ -11,7 +11,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
-func TestTheAtlasLeavesEachOpACopyInEveryQuorum(t *testing.T) {
+func TestTheFaultLimitsLeaveEachOpACopyInEveryQuorum(t *testing.T) {
 	t.Parallel()
 	s := newSimulation(Options{Replicas: 5, Season: SeasonScattered})
 	require.NoError(t, s.start())
@@ -32,11 +32,11 @@ func TestTheAtlasLeavesEachOpACopyInEveryQuorum(t *testing.T) {
 		{"but at another op", 2, []walread.Record{op(3)}, true},
 		{"not what is uncommitted", 3, []walread.Record{op(4)}, false},
 	} {
-		granted := s.plan.atlas.tryGrant(s.processes[step.process], step.records)
+		granted := s.plan.faultLimits.tryGrant(s.processes[step.process], step.records)
 		assert.Equal(t, step.granted, granted, step.name)
 	}
-	assert.True(t, s.plan.atlas.mayLack(s.processes[2], 0, 3))
-	assert.False(t, s.plan.atlas.mayLack(s.processes[2], 0, 2), "a refusal excuses nothing")
+	assert.True(t, s.plan.faultLimits.mayLack(s.processes[2], 0, 3))
+	assert.False(t, s.plan.faultLimits.mayLack(s.processes[2], 0, 2), "a refusal excuses nothing")
 }
 
 func TestAnIllegibleBatchTakesThoseAlongThatShareItsFlush(t *testing.T) {

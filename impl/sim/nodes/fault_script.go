@@ -16,8 +16,8 @@ type Fault struct {
 	// Kind is one of [FeatureNames].
 	Kind string
 	// Where names a process (p1) or a frame (prepare p0>p2, reply p0>c3). It is empty for the whole
-	// cluster. If the same fault could happen there several times in one tick, the second time has the
-	// suffix @2, and so on.
+	// cluster. If the same fault could happen there several times in one tick, the second time has
+	// the suffix @2, and so on.
 	Where string
 }
 

@@ -18,8 +18,8 @@ type space struct {
 	records int
 	// bounds limits the unsynced writes of replicated groups.
 	bounds wal.Bounds
-	// idleAt is the tick at which some groups become idle, or 0 if none does. They stay idle until the
-	// faults have healed and the other groups' clients are answered.
+	// idleAt is the tick at which some groups become idle, or 0 if none does. They stay idle until
+	// the faults have healed and the other groups' clients are answered.
 	idleAt int
 	// idleFrom is the first of the idle groups. All later groups are idle too.
 	idleFrom wire.GroupID
@@ -27,16 +27,16 @@ type space struct {
 	// other groups begin only then. For example, with idleAt 20, stagger 5 and idleFrom 2, group 4 of
 	// five stops at tick 20, group 3 at 25 and group 2 at 30.
 	stagger int
-	// stateTicks is the longest extra time that a write of a snapshot or the superblock takes. The WAL
-	// fills meanwhile.
+	// stateTicks is the longest extra time that a write of a snapshot or the superblock takes. The
+	// WAL fills meanwhile.
 	stateTicks int
 	// padding is the most bytes that are added to a message to make it larger.
 	padding int
 	// cutOff drops all messages of a group while it is idle. Its stored ops then cannot commit, and
 	// must not block the other groups.
 	cutOff bool
-	// creation is the metadata op from which clients create the last group, or 0 if it exists from the
-	// start. A run with a creation has neither removal nor churn.
+	// creation is the metadata op from which clients create the last group, or 0 if it exists from
+	// the start. A run with a creation has neither removal nor churn.
 	creation wire.Op
 	// removal is the metadata op from which clients delete the last group, or 0.
 	removal wire.Op
@@ -66,7 +66,7 @@ func (p *plan) drawSpace(random random) {
 		}
 	}
 	switch scarce := random.IntN(3); {
-	case p.season == SeasonRush:
+	case p.profile == SeasonRush:
 	case scarce == 0:
 		p.shape.logFiles, p.shape.logFileBytes = 3+groups, 32<<10
 	case scarce == 1:
@@ -81,22 +81,22 @@ func (p *plan) drawSpace(random random) {
 	case !p.hasMetadata():
 	case fate == 1:
 		s.removal = wire.Op(random.Between(2, 40))
-	case p.season == SeasonStorm:
+	case p.profile == SeasonStorm:
 		s.creation = wire.Op(random.Between(2, 20))
 	}
-	if p.season == SeasonStorm && s.idleAt == 0 && p.hasMetadata() && random.Chance(1, 3) {
+	if p.profile == SeasonStorm && s.idleAt == 0 && p.hasMetadata() && random.Chance(1, 3) {
 		s.churn, s.creation, s.records = true, 0, 0 // Further groups need more space.
 		p.shape.logFiles = max(p.shape.logFiles, 16)
 	}
-	if p.season != SeasonRush {
+	if p.profile != SeasonRush {
 		s.padding = random.Pick(0, 0, 0, p.shape.logFileBytes/64)
 	}
-	switch p.season {
+	switch p.profile {
 	case SeasonCramped:
 		p.cramp(random)
 	case SeasonFlooded:
 		p.flood(random)
-	case seasonCrowded:
+	case profileCrowded:
 		p.crowd()
 	case SeasonStorm, SeasonRush, SeasonScattered:
 	}
@@ -150,7 +150,7 @@ func (s *simulation) isCutOff(group wire.GroupID) bool {
 // its replica lacks a committed op, which is when a full WAL is most dangerous.
 func (p *process) slowness(lane replica.Lane) (rate, least int) {
 	rate = p.s.plan.rates.SlowDisk
-	if lane != replica.LaneLog || p.s.plan.season != SeasonFlooded {
+	if lane != replica.LaneLog || p.s.plan.profile != SeasonFlooded {
 		return rate, 0
 	}
 	if lacksOp(p.hosts[0]) {

@@ -56,7 +56,7 @@ func (p *process) corruptIndexes(at walread.Place) {
 // which has no second copy. It reports whether it did.
 func (p *process) corruptNewState() bool {
 	s, t, chance := p.s, &p.wal, p.s.random.timing
-	if !s.plan.atlas.mayLose(p) || t.syncedChecksum != t.newest.Checksum ||
+	if !s.plan.faultLimits.mayLose(p) || t.syncedChecksum != t.newest.Checksum ||
 		p.damage.batches >= corruptBatchesMax ||
 		!p.mayCorrupt() {
 		return false
@@ -160,7 +160,7 @@ func (p *process) injectAfterBoot() {
 	if s.inject(chance, "crash_again", p.Site(), s.plan.rates.CrashAgain, 100) {
 		p.crashAt = s.schedule.Now + chance.Skewed(32)
 	}
-	if s.plan.atlas.mayLose(p) && p.damage.batches < corruptBatchesMax && p.mayCorrupt() &&
+	if s.plan.faultLimits.mayLose(p) && p.damage.batches < corruptBatchesMax && p.mayCorrupt() &&
 		s.due(chance, "rot_waiting", p.Site(), s.plan.rates.RotWaiting, 100) {
 		p.corruptUnexecuted()
 	}
@@ -216,7 +216,7 @@ func (p *process) corruptInherited(m wire.Message) {
 	const deafTimeouts = 48 // Repair timeouts: enough for five requests with their backoff.
 	s, rate := p.s, p.s.plan.rates.RotInherited
 	view, starts := m.(*wire.StartView)
-	if !starts || len(view.Headers) == 0 || !s.possible(rate) || !s.plan.atlas.mayLose(p) {
+	if !starts || len(view.Headers) == 0 || !s.possible(rate) || !s.plan.faultLimits.mayLose(p) {
 		return
 	}
 	last := &view.Headers[len(view.Headers)-1]
@@ -253,7 +253,8 @@ func (p *process) corruptBody(kind string, fits func(*walread.Batch, walread.Rec
 	p.damage.batches++
 	chance := p.s.random.timing
 	at := bodies[chance.IntN(len(bodies))]
-	// Most of a small record is its header. Without that, the replica would not know what it has lost.
+	// Most of a small record is its header. Without that, the replica would not know what it has
+	// lost.
 	offset := chance.Pick(int(at.Bytes)-1, int(at.Bytes)-1, chance.IntN(int(at.Bytes)))
 	p.flipBit(at.Path, at.Offset+int64(offset))
 }

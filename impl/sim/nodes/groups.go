@@ -74,7 +74,7 @@ func (p *process) identity() broker.Identity {
 func (c *checker) checkWiped(p *process, group wire.GroupID) {
 	last, wiped := &c.groups[group].hostedOn[p.ID], &c.groups[group].wiped[p.ID]
 	*wiped = *wiped || *last > 0 && *last < p.disks
-	if *wiped && !p.hostOf(group).Wiped() && !p.ruined {
+	if *wiped && !p.hostOf(group).Wiped() && !p.damagedForGood {
 		c.s.fail(FailBoot, "process %d, group %d: lost its disk, but participates as if the "+
 			"group were new", p.ID, group)
 	}

@@ -193,7 +193,7 @@ func (s *simulation) describeReplicas() string {
 	return b.String()
 }
 
-// finish completes the result, and runs the final checks: states, histories and ruins.
+// finish completes the result, and runs the final checks: states, histories and final damage.
 func (s *simulation) finish() error {
 	r := s.result
 	r.Ticks, r.Digest, r.Weather = s.schedule.Now, s.digest.Sum64(), s.linkDigest.Sum64()
@@ -245,7 +245,7 @@ func (s *simulation) finish() error {
 	}
 	s.checkVacuity()
 	if r.Failure == nil && !stranded && !s.options.Calm && s.operator == nil {
-		if s.ruin(); r.Failure != nil {
+		if s.finalDamage(); r.Failure != nil {
 			r.Failure.AfterRun = true
 		}
 	}

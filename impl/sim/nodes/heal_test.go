@@ -33,7 +33,7 @@ func TestAProcessMayDieInATask(t *testing.T) {
 func TestAViewStartsBesideAnUntrustedLogAndAWipedOne(t *testing.T) {
 	t.Parallel()
 	s, p := warmedUp(t)
-	s.plan.atlas.victims = [processesMax]bool{true, true}
+	s.plan.faultLimits.victims = [processesMax]bool{true, true}
 	restart := func(p *process) { p.Crash(false); p.start() }
 	all, _ := walread.Log(p.Disk)
 	p.noteCorruption()

@@ -66,8 +66,8 @@ type simulation struct {
 	lasting *lastingPhase
 	// lastingFaults depend only on the seed and the members, so shrinking a run rarely changes them.
 	lastingFaults lastingFaults
-	// expectsForks is set during a forgery or a ruin. A replica may then meet a log that contradicts
-	// the agreed one, which would otherwise fail the run.
+	// expectsForks is set during a forgery or final damage. A replica may then meet a log that
+	// contradicts the agreed one, which would otherwise fail the run.
 	expectsForks bool
 	// script records or dictates the faults. It is nil in most runs.
 	script *script
@@ -149,7 +149,7 @@ func newSimulation(options Options) *simulation {
 	s.result.Chosen = Chosen{
 		Replicas: s.plan.shape.replicas, Groups: len(s.plan.shape.policies),
 		Clients: s.plan.shape.clients, Faults: s.plan.faultsOn(), Modelled: s.plan.modelled,
-		Season: s.plan.season,
+		Season: s.plan.profile,
 	}
 	s.lastingFaults = drawLastingFaults(s.random.lasting, members.Below(s.plan.shape.replicas))
 	s.check = newChecker(s)
@@ -161,7 +161,7 @@ func (s *simulation) buildCluster() {
 	shape, c := &s.plan.shape.Shape, &s.random
 	shape.ClientsFillLinks = s.plan.clients.fillLinks
 	shape.KeepaliveTicks = s.plan.clients.keepaliveTicks
-	if s.plan.season == SeasonFlooded {
+	if s.plan.profile == SeasonFlooded {
 		shape.ChunkLoss = 700 // The WAL fills before a state transfer succeeds.
 	}
 	s.cluster = testbed.New(testbed.Config{
@@ -271,7 +271,7 @@ func (s *simulation) tick() {
 	if !s.healed {
 		s.network.ChangeLinks()
 		s.injectFaults()
-	} else if s.plan.season == SeasonCramped && s.plan.space.cutOff {
+	} else if s.plan.profile == SeasonCramped && s.plan.space.cutOff {
 		s.plan.space.cutOff = !slices.ContainsFunc(s.processes, (*process).walTooSmall)
 	}
 }

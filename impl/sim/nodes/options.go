@@ -134,7 +134,7 @@ func (o Options) withDefaults() (Options, error) {
 		return o, fmt.Errorf("eras %d: expected 1 to %d", o.eras, erasMax)
 	case o.Clients < 0 || o.Clients > clientsMax:
 		return o, fmt.Errorf("clients %d: expected 1 to %d", o.Clients, clientsMax)
-	case o.Season != "" && !slices.Contains(seasons, o.Season):
+	case o.Season != "" && !slices.Contains(profiles, o.Season):
 		return o, fmt.Errorf("season %q: expected storm, rush, cramped, flooded, crowded or scattered",
 			o.Season)
 	case o.Workload != "" && o.Workload != workloadPlanes && workloadNamed(o.Workload) == nil:

@@ -12,6 +12,11 @@ import (
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
+// A seed first chooses a plan: the size of the cluster, its settings, its load and its faults. A
+// run lasts only a few thousand ticks, so most sizes are far below a server's. With a server's WAL,
+// for example, no run would ever release a file. A value that a Pick repeats is that much more
+// likely.
+
 // shape is the seed's choice of a run's sizes and delays.
 type shape struct {
 	testbed.Shape
@@ -69,14 +74,14 @@ type plan struct {
 	limits vsr.Limits
 	// gathers is replica.Config.Gather.
 	gathers bool
-	// atlas says which processes may lose acknowledged data.
-	atlas atlas
+	// faultLimits says which processes may lose acknowledged data.
+	faultLimits faultLimits
 	// space says what makes the WAL run short of space.
 	space space
 	// clients says how the clients reach the brokers.
 	clients clientPlan
-	// season is the run's profile.
-	season Season
+	// profile is the run's profile.
+	profile Season
 	// modelled is set if the run uses only the features of VSR.tla.
 	modelled bool
 	// upgrade says which nodes hold the highest feature level.
@@ -101,6 +106,8 @@ type plan struct {
 func planFor(o Options, chances *randomSources) plan {
 	random := chances.shape
 	pick := random.Pick
+	// The timers are short, so that a run has many view changes. Three nodes are the usual cluster.
+	// The other sizes have other quorums, and one node has no peer to repair from.
 	p := plan{timers: vsr.Timers{
 		PrepareTicks: 10, CommitTicks: 20, HeartbeatTicks: pick(60, 100, 100),
 		ViewChangeTicks: 20, ViewChangeStatusTicks: 100, ProbeTicks: 10,
@@ -112,7 +119,7 @@ func planFor(o Options, chances *randomSources) plan {
 		p.shape.reads = 0
 	}
 	p.drawGroups(&o, chances)
-	p.atlas = drawAtlas(random, p.shape.replicas)
+	p.faultLimits = drawFaultLimits(random, p.shape.replicas)
 	p.drawUpgrade(&o, chances.settings)
 	p.lasting = !o.Calm && len(o.Only) == 0
 	p.drawFaults(&o, chances)
@@ -124,7 +131,7 @@ func planFor(o Options, chances *randomSources) plan {
 		p.prepareTypical(chances.settings)
 	}
 	if p.onPlanes && len(o.Only) == 0 && !o.Calm {
-		p.rates.Lag = max(p.rates.Lag, 40)
+		p.rates.Lag = max(p.rates.Lag, 40) // A fence matters only if some metadata lags (R22).
 	}
 	if p.upgradeAt > 0 && !p.modelled && len(o.Only) == 0 { // Only such a run records a level.
 		p.switchOn([]string{fullAtPoint.name})
@@ -135,24 +142,26 @@ func planFor(o Options, chances *randomSources) plan {
 // drawGroups chooses the profile, and with it the number of nodes and the groups.
 func (p *plan) drawGroups(o *Options, chances *randomSources) {
 	random := chances.shape
+	// One group gets furthest in a run. Several share a WAL, and can block each other.
 	groups := random.Pick(1, 1, 2, 3, 5)
-	p.season, p.settings = seasonOf(o, chances.settings), drawSettings(chances.settings, o.Calm)
+	p.profile, p.settings = profileOf(o, chances.settings), drawSettings(chances.settings, o.Calm)
 	p.drawFocus(o, chances.settings)
 	p.drawTypical(o, chances.settings)
-	if p.season == seasonCrowded {
-		groups, p.shape.replicas = chances.season.Between(crowdedGroups+1, groupsMax), 3
+	if p.profile == profileCrowded {
+		groups, p.shape.replicas = chances.profile.Between(crowdedGroups+1, groupsMax), 3
 	}
-	if p.season == SeasonCramped {
-		groups, p.shape.replicas = chances.season.Between(8, crampedGroups), chances.season.Pick(1, 3, 3)
+	if p.profile == SeasonCramped {
+		groups, p.shape.replicas = chances.profile.Between(8, crampedGroups), chances.profile.Pick(1, 3, 3)
 	}
-	if p.season == SeasonScattered {
+	if p.profile == SeasonScattered {
 		p.shape.replicas = max(2, p.shape.replicas)
 	}
-	if p.season == SeasonFlooded {
+	if p.profile == SeasonFlooded {
 		groups, p.shape.replicas = 1, max(3, p.shape.replicas)
 		o.Workload = cmp.Or(o.Workload, "partition")
 	}
-	smallest := random.Pick(8, 16)
+	fewFiles := random.Pick(8, 16)
+	// A third of the runs have only persisted groups, in which no power loss excuses a lost op.
 	mixed := random.Chance(2, 3)
 	for range groupsMax {
 		policy := vsr.PolicyPersisted
@@ -169,7 +178,7 @@ func (p *plan) drawGroups(o *Options, chances *randomSources) {
 	override(&p.shape.clients, o.Clients)
 	override(&p.shape.replicas, o.Replicas)
 	if groups <= 2 { // More groups need more files for their state records.
-		p.shape.logFiles = min(p.shape.logFiles, smallest)
+		p.shape.logFiles = min(p.shape.logFiles, fewFiles)
 	}
 	p.shape.policies, p.shape.workloads = p.shape.policies[:groups], p.shape.workloads[:groups]
 	p.shape.policies[0] = vsr.PolicyPersisted // A broker's first group has no other.
@@ -184,13 +193,20 @@ func (p *plan) drawGroups(o *Options, chances *randomSources) {
 // draw chooses the delays and sizes. The pinned digests depend on the order of the draws.
 func (s *shape) draw(random, links random) {
 	pick, between := random.Pick, random.Between
+	// Frames overtake each other, and a burst overflows the smaller links.
 	s.PacketMin, s.PacketMean, s.LinkCapacity = between(1, 3), between(0, 9), between(8, 64)
 	s.Mode = testbed.PartitionMode(between(1, int(testbed.ModeIsolate)))
+	// The heartbeat timeout is 60 or 100 ticks. Partitions and restarts can be shorter or longer, so
+	// that some end within a view and others cause a view change.
 	s.Symmetric, s.PartitionTicks, s.WholeTicks = random.Chance(1, 2), between(20, 80), between(0, 60)
 	s.diskTicks, s.DoneTicks, s.RestartTicks = pick(1, 3, 8), pick(1, 1, 4), pick(20, 100, 300)
+	// With more keys, clients would seldom read each other's writes, and a stale read would pass.
 	s.keys, s.thinkTicks, s.resendTicks = between(1, 3), pick(1, 5, 20), pick(40, 80, 150)
+	// A table of three rows has to evict sessions that are in use.
 	s.capacity, s.clients = pick(3, 16, 16, 64), pick(1, 3, 3, 6, 12)
+	// The primary's own filter would hide a client table that executes a duplicate (R18).
 	s.noPreflight = random.Chance(1, 4)
+	// Frequent checkpoints force state transfers, and small chunks let a fault interrupt one.
 	s.checkpointOps, s.chunkBytes = pick(8, 16, 64, -1), pick(100, 1000, 1<<20)
 	s.stateEvery, s.logFiles, s.logFileBytes = 8, pick(16, 24, 64), pick(32<<10, 64<<10)
 	s.Unpartition, s.ClogTicks = links.Pick(1, 1, 2, 5, 10), links.Pick(50, 200, 200, 400)
@@ -212,28 +228,30 @@ func (p *plan) drawFaults(o *Options, chances *randomSources) {
 		p.rates.Draw(chances.timing.Between, o.Only, true)
 	}
 	p.drawLimits(random, o.Calm)
+	// Requests wait and share an op only if there are more clients than places in the pipeline.
 	if crowd := random.Pick(0, 0, 24, 48, 96); !o.Calm && o.Clients == 0 && !p.typical {
 		p.growClients(crowd)
 	}
-	switch p.season {
+	switch p.profile {
 	case SeasonRush:
-		p.speedUp(chances.season, 8)
+		p.speedUp(chances.profile, 8)
 		p.rush()
 	case SeasonCramped, SeasonFlooded:
-		p.speedUp(chances.season, 1)
-	case seasonCrowded:
-		p.speedUp(chances.season, 2)
+		p.speedUp(chances.profile, 1)
+	case profileCrowded:
+		p.speedUp(chances.profile, 2)
 	case SeasonScattered:
-		p.scatter(chances.season)
+		p.scatter(chances.profile)
 	case SeasonStorm:
 	}
-	if random.Chance(1, 6) && !o.Calm && p.season == SeasonStorm && !p.onPlanes && !p.typical {
+	// A few storms keep to VSR.tla, so that their traces can be validated against that module too.
+	if random.Chance(1, 6) && !o.Calm && p.profile == SeasonStorm && !p.onPlanes && !p.typical {
 		p.keepToModel(o.Only)
 	}
 	if !o.Calm && !p.modelled {
 		p.drawSpace(chances.space)
 	}
-	if p.season != SeasonStorm { // The options override the profile.
+	if p.profile != SeasonStorm { // The options override the profile.
 		override(&p.shape.clients, o.Clients)
 		p.rates.KeepOnly(o.Only)
 	}
@@ -244,7 +262,7 @@ func (p *plan) drawFaults(o *Options, chances *randomSources) {
 
 // describe returns the plan as Result.Features. A scenario omits the rates, which it does not use.
 func (p *plan) describe(scripted bool) []string {
-	words := []string{"season=" + p.season.String()}
+	words := []string{"season=" + p.profile.String()}
 	if p.upgrade != upgradeDone {
 		words = append(words, "upgrade="+string(p.upgrade))
 	}
@@ -280,7 +298,7 @@ func (p *plan) describe(scripted bool) []string {
 	return append(words, p.shape.describe(len(p.shape.policies), p.replicated()),
 		fmt.Sprintf("heartbeat=%d repair=%d suffix=%d", p.timers.HeartbeatTicks, p.timers.RepairTicks,
 			p.shape.suffix),
-		p.describeLimits(), p.settings.describe(), p.clients.describe(), p.atlas.describe())
+		p.describeLimits(), p.settings.describe(), p.clients.describe(), p.faultLimits.describe())
 }
 
 // keepToModel limits the run to the features of VSR.tla. It does nothing if no fault would remain,
@@ -296,7 +314,7 @@ func (p *plan) keepToModel(only []string) {
 	if len(only) == 0 { // Few runs are modelled, and only they compare recovery with the model.
 		p.rates.Kill = max(p.rates.Kill, 6)
 	}
-	p.atlas = atlas{}
+	p.faultLimits = faultLimits{}
 	// The model has no checkpoints, so the WAL is too large for a run to fill half of it.
 	p.shape.checkpointOps, p.shape.logFiles, p.shape.logFileBytes = 1<<20, 64, 4<<20
 	p.shape.clients = min(p.shape.clients, modelledClientsMax)

@@ -24,7 +24,7 @@ const (
 
 // drawTypical decides whether the run is such a storm, unless the options ask for something else.
 func (p *plan) drawTypical(o *Options, random random) {
-	p.typical = random.Chance(1, 3) && o.leavesAllOpen() && p.season == SeasonStorm && !p.onPlanes
+	p.typical = random.Chance(1, 3) && o.leavesAllOpen() && p.profile == SeasonStorm && !p.onPlanes
 	p.outages = random.Chance(1, 2) && p.typical
 }
 

@@ -35,19 +35,19 @@ type process struct {
 	// committedAtFormat is the last committed op of each group at that time. It is nil once the
 	// process has reported ready.
 	committedAtFormat []wire.Op
-	// rejoining is set from the replacement of the disk until its superblock records that it holds the
-	// metadata again.
+	// rejoining is set from the replacement of the disk until its superblock records that it holds
+	// the metadata again.
 	rejoining bool
 	// joined is set once the process has completed a boot.
 	joined bool
 	// replaced is set while the process recovers from a lost disk, superblock, snapshot or segment.
-	// The atlas counts its vote as missing meanwhile.
+	// The fault limits count its vote as missing meanwhile.
 	replaced bool
-	// mayRefuseBoot is set if its superblock or a snapshot may be corrupt, so that a boot may fail. It
-	// is reset once a boot has started all groups.
+	// mayRefuseBoot is set if its superblock or a snapshot may be corrupt, so that a boot may fail.
+	// It is reset once a boot has started all groups.
 	mayRefuseBoot bool
-	// unseenDamage is set if its WAL was damaged since the last boot. The next boot may find that, and
-	// distrust the logs.
+	// unseenDamage is set if its WAL was damaged since the last boot. The next boot may find that,
+	// and distrust the logs.
 	unseenDamage bool
 	// unrepairedLog is set from damage to its WAL until its replicas are trusted and have executed
 	// their whole logs.
@@ -64,12 +64,13 @@ type process struct {
 	hosted []*groups.Group
 	// hosts has the hosts of those groups, in the order in which they started.
 	hosts []*replica.Host
-	// ruined is set once the run is over, and a ruin has damaged the disk (fault_ruin.go).
-	ruined bool
+	// damagedForGood is set once the run is over, and final damage has struck the disk
+	// (fault_final.go).
+	damagedForGood bool
 	// bootSequence is the time of its last boot, in microseconds. It may still have later prepares in
 	// memory.
 	bootedAt uint64
-	// renumbered is added to the number of each of its partitions. Only a ruin sets it.
+	// renumbered is added to the number of each of its partitions. Only final damage sets it.
 	renumbered uint32
 	// leaving is set if its broker has handed over its groups, as before a shutdown. A crash resets
 	// it.
@@ -102,8 +103,8 @@ type process struct {
 	lastFound memdisk.Found
 	// lostWriteVisibleAt is the batch whose sync reveals the last lost write, or 0 if none was lost.
 	lostWriteVisibleAt uint64
-	// losesPowerNext makes it lose power as soon as the atlas allows, so that the page cache stops
-	// hiding a lost or misdirected write.
+	// losesPowerNext makes it lose power as soon as the fault limits allow, so that the page cache
+	// stops hiding a lost or misdirected write.
 	losesPowerNext bool
 	// damage is what faults have done to its disk.
 	damage damage

@@ -34,8 +34,8 @@ type randomSources struct {
 	timing random
 	// space decides what makes the WAL run short of space.
 	space random
-	// season decides the details of the run's profile.
-	season random
+	// profile decides the details of the run's profile.
+	profile random
 	// brokers decides which clients have connections, the brokers' random ids, and overload.
 	brokers random
 	// lasting decides the faults of the lasting phase.
@@ -64,7 +64,7 @@ func newRandomSources(seed uint64) randomSources {
 	}
 	for _, r := range []*random{
 		&c.shape, &c.links, &c.packets, &c.faults, &c.disks, &c.order, &c.clients, &c.corruption,
-		&c.timing, &c.space, &c.season, &c.brokers, &c.lasting, &c.members, &c.settings, &c.eras,
+		&c.timing, &c.space, &c.profile, &c.brokers, &c.lasting, &c.members, &c.settings, &c.eras,
 		&c.points,
 	} {
 		*r = random{Random: virtual.Random{Rand: next()}, Whether: next()}

@@ -31,7 +31,7 @@ const (
 func (s *simulation) planRespite(rare bool) {
 	chance, taken := s.random.eras, s.result.Injected[respiteName]
 	due := taken < respitesMax && (rare || taken == 0 && chance.Chance(1, 2))
-	if due && s.respiteAt == 0 && s.plan.season == SeasonStorm {
+	if due && s.respiteAt == 0 && s.plan.profile == SeasonStorm {
 		s.respiteAt = s.schedule.Now + chance.Skewed(respiteDelayMax)
 	}
 }

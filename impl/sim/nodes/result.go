@@ -39,8 +39,8 @@ type Failure struct {
 	Tick int
 	// Text describes the violation in one line.
 	Text string
-	// AfterRun is set if the run itself passed, and a ruin or a misuse failed afterwards. Scenarios
-	// and traces do not include those.
+	// AfterRun is set if the run itself passed, and final damage or a misuse failed afterwards.
+	// Scenarios and traces do not include those.
 	AfterRun bool
 }
 
@@ -130,7 +130,8 @@ type Result struct {
 	Misuses map[string]int
 	// Brokers counts the events of the brokers and their clients.
 	Brokers map[string]int
-	// Faults lists the faults that happened, in order. It is set only for a scenario, and by [Shrink].
+	// Faults lists the faults that happened, in order. It is set only for a scenario, and by
+	// [Shrink].
 	Faults []Fault
 
 	// eras is the number of eras that the seed or the options have chosen.

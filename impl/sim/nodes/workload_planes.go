@@ -26,7 +26,7 @@ const (
 
 // drawFocus makes one storm in 12 for its actors, unless the options ask for something else.
 func (p *plan) drawFocus(o *Options, random random) {
-	p.onPlanes = random.Chance(1, 12) && o.leavesAllOpen() && p.season == SeasonStorm ||
+	p.onPlanes = random.Chance(1, 12) && o.leavesAllOpen() && p.profile == SeasonStorm ||
 		o.Workload == workloadPlanes
 }
 
@@ -39,7 +39,7 @@ func (p *plan) drawActors(random random, o *Options) {
 			p.speedUp(random, 2)
 		}
 		p.shape.thinkTicks = max(p.shape.thinkTicks, p.shape.clients) // Slow the others down.
-	} else if o.Calm || p.modelled || p.season != SeasonStorm || !p.hasMetadata() ||
+	} else if o.Calm || p.modelled || p.profile != SeasonStorm || !p.hasMetadata() ||
 		p.space.creation > 0 || p.space.idleAt > 0 || !p.space.churn && random.Chance(1, 3) {
 		return
 	}

@@ -3,7 +3,7 @@
 //
 // A [Step] names an action and every choice that the action leaves open. [State.Apply] checks the
 // action's guard and then changes the state in place, so a step has exactly one outcome. Two
-// packages use it. Package traces/conform takes the steps from a recorded trace. Package
+// packages use it. Package corecheck takes the steps from a recorded trace. Package
 // model/internal/core enumerates them, for a search and for the comparison with TLC.
 //
 // The package shares no code with impl/vsr. Each function has the name of its definition in the

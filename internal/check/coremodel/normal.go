@@ -41,6 +41,8 @@ func (s *State) beginAppend(r *Replica, step *Step) Refusal {
 	return ""
 }
 
+// storeAppend completes the oldest append, whose op enters the log. Only now does a primary count
+// its own copy.
 func (s *State) storeAppend(r *Replica, step *Step) Refusal {
 	if r.Tip == r.Log {
 		return "no prepare is being appended"
@@ -53,6 +55,7 @@ func (s *State) storeAppend(r *Replica, step *Step) Refusal {
 	return ""
 }
 
+// dropAppends gives up the appends that have found no space.
 func (s *State) dropAppends(r *Replica, step *Step) Refusal {
 	switch {
 	case r.Tip == r.Log:
@@ -207,6 +210,7 @@ func (s *State) isReady(r *Replica, e *Entry) bool {
 	return isCommitted && e.Op > r.Base && e.Op <= r.Log.Len() && r.Stored.Has(e)
 }
 
+// execute records that the state machine has executed its op.
 func (s *State) execute(r *Replica, _ *Step) Refusal {
 	switch {
 	case r.Status != Normal:
@@ -282,6 +286,7 @@ func (s *State) repairHeaders(r *Replica, step *Step) Refusal {
 	return ""
 }
 
+// receiveRead takes a linearizable read at the primary, and fixes the op that it must wait for.
 func (s *State) receiveRead(r *Replica, step *Step) Refusal {
 	switch {
 	case !s.IsPrimary(step.Replica):
@@ -323,6 +328,7 @@ func (s *State) confirmReads(r *Replica, step *Step) Refusal {
 	return ""
 }
 
+// answerRead answers the oldest read, once a quorum has confirmed the view.
 func (s *State) answerRead(r *Replica, step *Step) Refusal {
 	view := s.In(r.View)
 	switch {

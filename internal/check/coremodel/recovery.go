@@ -117,6 +117,7 @@ func (s *State) loseBody(r *Replica, step *Step) Refusal {
 	return ""
 }
 
+// wipe replaces the disk of a replica with an empty one.
 func (s *State) wipe(r *Replica, _ *Step) Refusal {
 	if !r.isUp() {
 		return "" // The disk has nothing of this group.
@@ -132,6 +133,7 @@ func (s *State) wipe(r *Replica, _ *Step) Refusal {
 	return ""
 }
 
+// create boots a voter of epoch 0 for the first time.
 func (s *State) create(r *Replica, step *Step) Refusal {
 	switch {
 	case r.Status != "" && !(r.Status == Blank && s.Bugs.CreatedTwice):
@@ -204,6 +206,7 @@ func (s *State) checkShape(r *Replica, b *Report) Refusal {
 	return ""
 }
 
+// checkView refuses a boot that forgets a view, invents one, or hides a lost disk. Spec ViewOK.
 func (s *State) checkView(r *Replica, b *Report) Refusal {
 	p := &r.Pending
 	isPending := p.Kind != 0 && (b.View == p.View || p.ChangesLog() && b.View == p.LogView)
@@ -230,6 +233,8 @@ func (s *State) checkView(r *Replica, b *Report) Refusal {
 // endsWipe reports whether a boot finds that a wiped replica has adopted a view.
 func (r *Replica) endsWipe(b *Report) bool { return r.Wiped && !b.Wiped }
 
+// checkCheckpoint refuses a boot that loses a checkpoint without a fault, or invents one. Spec
+// CheckpointOK.
 func (s *State) checkCheckpoint(r *Replica, b *Report) Refusal {
 	e := b.Checkpoint
 	switch {
@@ -248,6 +253,7 @@ func (s *State) losesPrepares(r *Replica) bool {
 	return r.Faults&FaultLog != 0 || r.Faults&FaultCache != 0 && s.Replicated
 }
 
+// holding returns what a trusted replica holds, so that a later boot can be compared with it.
 func (r *Replica) holding() *Holding {
 	had := SetOf(slices.Concat(r.Stored, r.Faulty, r.Doubtful))
 	return &Holding{LogView: r.LogView, Log: r.Log, Base: r.Base, Had: had}
@@ -275,6 +281,8 @@ func (s *State) findsPending(r *Replica, b *Report) bool {
 	return r.Pending.ChangesLog() && b.LogView == r.Pending.LogView && hasLog
 }
 
+// checkLog accepts the log that the replica had, or was writing. A shorter log needs a fault that
+// explains the loss, and must be untrusted. Spec LogOK.
 func (s *State) checkLog(r *Replica, b *Report) Refusal {
 	view := s.In(b.LogView)
 	isOfView := len(view.Logs) > 0 && b.Log == b.Checkpoint
@@ -322,6 +330,8 @@ func (s *State) isRelied(r *Replica, e *Entry) bool {
 	return r.Log.Has(e) || r.Detached.Has(e) && s.Committed.Has(e)
 }
 
+// checkBodies refuses a boot that loses a body without a fault, or could then nack it. Spec
+// BodiesOK.
 func (s *State) checkBodies(r *Replica, b *Report) Refusal {
 	for _, e := range r.Stored.Above(b.Checkpoint.Len()) {
 		if !b.Stored.Has(e) && !s.mayLose(r, e) && s.isRelied(r, e) {

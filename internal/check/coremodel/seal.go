@@ -15,6 +15,8 @@ type Boot struct {
 
 func (s *State) bootOf(replica int) Boot { return Boot{replica, s.Replicas[replica].Boot} }
 
+// nextBoot numbers the next incarnation. Without seals nothing reads that number, so it stays 0 and
+// adds no states to a search.
 func (s *State) nextBoot(r *Replica) int {
 	if s.Seals {
 		return r.Boot + 1

@@ -56,6 +56,7 @@ func (s *State) startTransfer(r *Replica, step *Step) Refusal {
 	return ""
 }
 
+// abandonTransfer gives up a fetch or an install.
 func (s *State) abandonTransfer(r *Replica, _ *Step) Refusal {
 	if r.Fetching == nil && r.Installing == nil {
 		return "no state transfer is in progress"
@@ -64,6 +65,7 @@ func (s *State) abandonTransfer(r *Replica, _ *Step) Refusal {
 	return ""
 }
 
+// beginInstall begins to make the fetched checkpoint durable.
 func (s *State) beginInstall(r *Replica, _ *Step) Refusal {
 	if r.Fetching == nil {
 		return "no checkpoint is being fetched"
@@ -75,6 +77,7 @@ func (s *State) beginInstall(r *Replica, _ *Step) Refusal {
 	return ""
 }
 
+// install puts that checkpoint into effect, in place of the execution of its ops.
 func (s *State) install(r *Replica, _ *Step) Refusal {
 	e := r.Installing
 	if e == nil {

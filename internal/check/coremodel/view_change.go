@@ -56,7 +56,8 @@ func (s *State) mayComplete(r *Replica, step *Step) Refusal {
 func (s *State) NewCommit(r *Replica) Op {
 	known, log := r.CommitMax, r.Pending.Log
 	isLater := r.Pending.LogView > r.LogView && !s.Bugs.CoreLearnerKeepsCommit
-	if s.Replicated && (r.Status == ViewChange || isLater) && known > 0 && !s.Bugs.CoreCommitOutlivesLoss {
+	mayHaveLost := s.Replicated && (r.Status == ViewChange || isLater)
+	if mayHaveLost && known > 0 && !s.Bugs.CoreCommitOutlivesLoss {
 		if e := log.Prefix(known); known > log.Len() || e.Len() == known && e.View > r.LogView {
 			known = r.certain()
 		}
@@ -120,6 +121,7 @@ func (s *State) marksIn(r *Replica, log *Entry, base Op) (faulty, doubtful Set) 
 	return faulty, doubtful
 }
 
+// enterViewChange puts the new view into effect, and announces it.
 func (s *State) enterViewChange(r *Replica, step *Step) Refusal {
 	if refusal := s.mayComplete(r, step); refusal != "" {
 		return refusal
@@ -227,6 +229,8 @@ func (s *State) beginMerged(r *Replica, kind Kind) {
 	s.choose(r.View, r.Merged.Log)
 }
 
+// beginAdoptMerged begins the write of the merged log at a primary-elect that needs a state
+// transfer before it can lead.
 func (s *State) beginAdoptMerged(r *Replica, _ *Step) Refusal {
 	switch {
 	case r.Merged == nil || r.LogView == r.View:
@@ -240,6 +244,7 @@ func (s *State) beginAdoptMerged(r *Replica, _ *Step) Refusal {
 	return ""
 }
 
+// adoptMerged puts that log into effect. The view change goes on.
 func (s *State) adoptMerged(r *Replica, step *Step) Refusal {
 	if refusal := s.mayComplete(r, step); refusal != "" {
 		return refusal
@@ -250,6 +255,7 @@ func (s *State) adoptMerged(r *Replica, step *Step) Refusal {
 	return ""
 }
 
+// beginLead begins the write of the merged log, once the primary-elect has every header and body.
 func (s *State) beginLead(r *Replica, _ *Step) Refusal {
 	switch m := r.Merged; {
 	case m == nil:
@@ -317,6 +323,7 @@ func (s *State) beginAdopt(r *Replica, step *Step) Refusal {
 	return ""
 }
 
+// adopt puts the log of a started view into effect, and makes the replica a backup of it.
 func (s *State) adopt(r *Replica, step *Step) Refusal {
 	if refusal := s.mayComplete(r, step); refusal != "" {
 		return refusal
@@ -354,6 +361,8 @@ func (s *State) beginEpoch(r *Replica, step *Step) Refusal {
 	return ""
 }
 
+// enterEpoch puts the opening log into effect. A voter also announces the epoch's first view
+// change.
 func (s *State) enterEpoch(r *Replica, step *Step) Refusal {
 	if refusal := s.mayComplete(r, step); refusal != "" {
 		return refusal

@@ -15,8 +15,8 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
-// These ruins give a partition the wrong files, as a faulty restore or a misdirected write could.
-// All checksums in those files are valid.
+// These kinds of final damage give a partition the wrong files, as a faulty restore or a
+// misdirected write could. All checksums in those files are valid.
 
 // writeTwin copies the checkpointed batches of a partition to a new disk, with one difference. If
 // foreign is set, they belong to another group. Otherwise the first batch has another timestamp. It

@@ -14,9 +14,9 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
-// ruin is damage beyond what the atlas allows. It is done to the disks after a run has passed. The
-// next boot must fail, or notice the damage (R14, R15, R16, R17).
-type ruin struct {
+// finalDamage is damage beyond what the fault limits allow. It is done to the disks after a run has
+// passed. The next boot must fail, or notice the damage (R14, R15, R16, R17).
+type finalDamage struct {
 	// name is its row in the coverage.
 	name string
 	// apply damages the disk. It returns false if the disk has nothing suitable.
@@ -26,11 +26,11 @@ type ruin struct {
 	noticed func(p *process) bool
 	// mustBoot is set if the boot must succeed, because the peers have what the process needs.
 	mustBoot bool
-	// seldom is set if few disks have what it needs. Half of the disks try such ruins first.
+	// seldom is set if few disks have what it needs. Half of the disks try such kinds first.
 	seldom bool
 }
 
-var ruins = []ruin{
+var finalDamages = []finalDamage{
 	{name: "newer_superblock", apply: (*process).newerSuperblock},
 	{name: "rotten_snapshot", apply: (*process).corruptSnapshots},
 	{name: "older_snapshot", apply: swapSnapshot(func(s *checkpoint.Snapshot) { s.Prepare.Op-- })},
@@ -83,26 +83,26 @@ var ruins = []ruin{
 	{name: "solo_rot", apply: (*process).corruptAcknowledged},
 }
 
-// soloRuins is how many ruins at the end of that list are for a cluster of one. With peers, they
-// would be ordinary faults.
-const soloRuins = 2
+// soloFinalDamages is how many kinds at the end of that list are for a cluster of one. With peers,
+// they would be ordinary faults.
+const soloFinalDamages = 2
 
-// ruin kills the processes, and gives each a random ruin that its disk allows. A disk that may be
-// damaged already gets a careless caller instead.
-func (s *simulation) ruin() {
-	choice := ruins[:len(ruins)-soloRuins]
+// finalDamage kills the processes, and gives each some final damage that its disk allows. A disk
+// that may be damaged already gets a careless caller instead.
+func (s *simulation) finalDamage() {
+	choice := finalDamages[:len(finalDamages)-soloFinalDamages]
 	if len(s.processes) == 1 {
-		choice = ruins[len(choice):]
+		choice = finalDamages[len(choice):]
 	}
 	s.options.Trace, s.judge = nil, nil
 	s.guard(s.processes[0], s.processes[0].flipSnapshotBits)
 	s.guard(s.processes[0], s.processes[0].checkRefusedRestore)
-	if s.ruinCluster() {
+	if s.damageWholeCluster() {
 		return
 	}
 	for _, p := range s.processes {
 		// The boot of such a process may fail for another reason.
-		if s.plan.atlas.mayHaveLost(p) || p.damage.beyondIndexes {
+		if s.plan.faultLimits.mayHaveLost(p) || p.damage.beyondIndexes {
 			s.guard(p, p.misuseLog)
 			continue
 		}
@@ -114,18 +114,18 @@ func (s *simulation) ruin() {
 		}
 		for _, i := range order {
 			if choice[i].apply(p) {
-				s.guard(p, func() { p.bootRuined(&choice[i]) })
+				s.guard(p, func() { p.bootAfterFinalDamage(&choice[i]) })
 				break
 			}
 		}
 	}
 }
 
-// bootRuined boots a process after a ruin, and checks the outcome.
-func (p *process) bootRuined(r *ruin) {
+// bootAfterFinalDamage boots a process after final damage, and checks the outcome.
+func (p *process) bootAfterFinalDamage(r *finalDamage) {
 	p.s.result.Ruins[r.name]++
 	p.Boot++
-	p.ruined = true
+	p.damagedForGood = true
 	switch err := p.startBroker(); {
 	case err != nil && r.mustBoot:
 		p.s.fail(FailBoot, "process %d: refuses a disk with %s: %v", p.ID, r.name, err)
@@ -170,8 +170,8 @@ func (p *process) onlySnapshot(group wire.GroupID) (s checkpoint.Snapshot, name 
 	return s, name, err == nil
 }
 
-// swapSnapshot returns a ruin that replaces the first group's snapshot by a changed one with a
-// valid checksum.
+// swapSnapshot returns final damage that replaces the first group's snapshot by a changed one with
+// a valid checksum.
 func swapSnapshot(change func(*checkpoint.Snapshot)) func(*process) bool {
 	return func(p *process) bool {
 		snapshot, name, ok := p.onlySnapshot(0)

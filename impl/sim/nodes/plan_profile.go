@@ -26,25 +26,25 @@ const (
 	// SeasonFlooded has large ops that fill a small WAL. It has no crashes, because a restart would
 	// hide that a replica is stuck waiting for space (R17).
 	SeasonFlooded Season = "flooded"
-	// seasonCrowded has so many busy groups that an event loop gives them their ticks in batches, and
-	// that they take turns at checkpoints, moves and fetches.
-	seasonCrowded Season = "crowded"
+	// profileCrowded has so many busy groups that an event loop gives them their ticks in batches,
+	// and that they take turns at checkpoints, moves and fetches.
+	profileCrowded Season = "crowded"
 )
 
-var seasons = []Season{
+var profiles = []Season{
 	SeasonStorm, SeasonRush, SeasonCramped, SeasonScattered, SeasonFlooded,
-	seasonCrowded,
+	profileCrowded,
 }
 
 // String returns the name.
 func (s Season) String() string { return string(s) }
 
-// seasonOf draws the profile of a run. A rush and a crowded run each take as long as several
+// profileOf draws the profile of a run. A rush and a crowded run each take as long as several
 // storms, so they are the rarest.
 //
 // Options that set groups, clients or faults select a storm, unless they name a profile or a fault
 // that needs one.
-func seasonOf(o *Options, random random) Season {
+func profileOf(o *Options, random random) Season {
 	switch drawn := random.IntN(32); {
 	case o.Calm:
 	case o.Season != "":
@@ -57,7 +57,7 @@ func seasonOf(o *Options, random random) Season {
 	case drawn == 1:
 		return SeasonFlooded
 	case drawn == 2:
-		return seasonCrowded
+		return profileCrowded
 	case drawn < 7:
 		return SeasonCramped
 	case drawn < 11 && o.Replicas != 1:
@@ -108,7 +108,7 @@ func (p *plan) speedUp(random random, seldom int) {
 			continue
 		}
 		rate, stays := f.Rate(r), random.Chance(1, 3) || slices.Contains(faultplan.Always, f.Name)
-		switch cramped := p.season == SeasonCramped; {
+		switch cramped := p.profile == SeasonCramped; {
 		case rate == &r.Partition || rate == &r.Clog || rate == &r.Filter:
 		case cramped && (rate == &r.Kill || rate == &r.PowerLoss): // Boots reveal early releases.
 			*rate = 2 * f.Base

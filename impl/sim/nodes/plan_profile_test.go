@@ -9,15 +9,15 @@ import (
 	"github.com/viewstamp/viewstamp/impl/sim/nodes"
 )
 
-// Shrinking stays in the season of its failure by this.
-func TestASeasonLeavesWhatWasAskedFor(t *testing.T) {
+// Shrinking stays in the profile of its failure by this.
+func TestAProfileLeavesWhatWasAskedFor(t *testing.T) {
 	t.Parallel()
-	for _, season := range []nodes.Season{
+	for _, profile := range []nodes.Season{
 		nodes.SeasonRush, nodes.SeasonCramped, nodes.SeasonFlooded,
 	} {
 		for groups := 1; groups <= 4; groups++ {
 			r := run(t, nodes.Options{
-				Seed: uint64(groups), Ticks: 200, Season: season, Groups: groups, Clients: 2,
+				Seed: uint64(groups), Ticks: 200, Season: profile, Groups: groups, Clients: 2,
 				Only: []string{"kill"}, Scripted: true,
 			})
 			require.True(t, r.Passed, r.String())
@@ -35,7 +35,7 @@ func TestWhatIsSeldomIsDemandedOfManySeeds(t *testing.T) {
 	const rare = "discard/misdirected"
 	assert.NotContains(t, nodes.NewCoverage(true, nodes.SeldomSeeds-1).Missing(), rare)
 	assert.Contains(t, nodes.NewCoverage(true, nodes.SeldomSeeds).Missing(), rare)
-	// One seed in 30 has this season, so one range of 100 seeds in 20 lacks it.
+	// One seed in 30 has this profile, so one range of 100 seeds in 20 lacks it.
 	assert.NotContains(t, nodes.NewCoverage(true, 100).Missing(), "season/rush")
 	assert.Contains(t, nodes.NewCoverage(true, 500).Missing(), "season/rush")
 }

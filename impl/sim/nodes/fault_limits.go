@@ -12,7 +12,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
-// atlas decides which processes may lose data that they have acknowledged.
+// faultLimits decides which processes may lose data that they have acknowledged.
 //
 // The protocol guarantees nothing if a whole replication quorum loses the same op. So for each op,
 // one process fewer than that quorum may lose it: one of three, or two of five. Most runs choose
@@ -22,7 +22,7 @@ import (
 // Kills, power losses, torn writes, full disks and failed operations may hit every process. Under
 // the replicated policy a power loss can take acknowledged ops, and the specification then judges
 // whether the group may go on without them (check_loss.go).
-type atlas struct {
+type faultLimits struct {
 	// victims marks the processes that may lose anything.
 	victims [processesMax]bool
 	// faulty lists the processes that have lost each op. It is nil unless the run is scattered.
@@ -50,8 +50,8 @@ func groupOpOf(x walread.Record) groupOp {
 	return groupOp{x.Group, x.Op}
 }
 
-// drawAtlas chooses the victims of the first era.
-func drawAtlas(r random, replicas int) (a atlas) {
+// drawFaultLimits chooses the victims of the first era.
+func drawFaultLimits(r random, replicas int) (a faultLimits) {
 	for _, p := range r.Perm(replicas)[:vsr.QuorumsOf(replicas).Replication-1] {
 		a.victims[p] = true
 	}
@@ -59,14 +59,14 @@ func drawAtlas(r random, replicas int) (a atlas) {
 }
 
 // mayHaveLost reports whether a process is a victim, or has been one.
-func (a *atlas) mayHaveLost(p *process) bool { return a.victims[p.ID] || a.formerVictims[p.ID] }
+func (a *faultLimits) mayHaveLost(p *process) bool { return a.victims[p.ID] || a.formerVictims[p.ID] }
 
 // mayLose reports whether a process may lose acknowledged data, by corruption or by a lost or
 // misdirected write.
-func (a *atlas) mayLose(p *process) bool { return a.victims[p.ID] }
+func (a *faultLimits) mayLose(p *process) bool { return a.victims[p.ID] }
 
 // mayLack reports whether a fault may have removed an op from a process's disk.
-func (a *atlas) mayLack(p *process, group wire.GroupID, op wire.Op) bool {
+func (a *faultLimits) mayLack(p *process, group wire.GroupID, op wire.Op) bool {
 	return a.victims[p.ID] || slices.Contains(a.faulty[groupOp{group, op}], p.ID) ||
 		a.formerVictims[p.ID] && op <= p.s.check.groups[group].excusedThrough[p.ID]
 }
@@ -74,7 +74,7 @@ func (a *atlas) mayLack(p *process, group wire.GroupID, op wire.Op) bool {
 // tryGrant makes a process faulty for the ops of all the given records, and reports whether it
 // could. It refuses if one of those ops has too many faulty processes already. It also refuses an
 // uncommitted op, which may have no other copy, so that only an operator could resolve its loss.
-func (a *atlas) tryGrant(p *process, records []walread.Record) bool {
+func (a *faultLimits) tryGrant(p *process, records []walread.Record) bool {
 	tolerated := vsr.QuorumsOf(len(p.s.processes)).Replication - 1
 	if a.faulty == nil || tolerated == 0 {
 		return false
@@ -102,7 +102,7 @@ func (p *process) MayLosePower() bool { return !p.hidesLostWrite() && p.mayBecom
 
 // mayLoseDisk reports whether a process may lose its whole disk. A wiped replica joins no quorum
 // until the others have started a view (R16). That needs at least three voters.
-func (a *atlas) mayLoseDisk(p *process) bool {
+func (a *faultLimits) mayLoseDisk(p *process) bool {
 	return a.mayLose(p) && p.s.fewestVoters() > 2 && p.mayMissVote(1)
 }
 
@@ -166,7 +166,7 @@ func (p *process) noteCorruption() {
 }
 
 // updateRecovered runs at each tick, and clears the flags of damage that the process has repaired.
-// The atlas can then allow further faults.
+// The fault limits can then allow further faults.
 func (p *process) updateRecovered() {
 	if p.unrepairedLog && p.Up && !p.mayBeUntrusted() {
 		p.unrepairedLog = slices.ContainsFunc(p.hosts, func(h *replica.Host) bool {
@@ -180,7 +180,7 @@ func (p *process) updateRecovered() {
 }
 
 // describe returns where synced data may be lost in the first era, for Result.Features.
-func (a *atlas) describe() string {
+func (a *faultLimits) describe() string {
 	var victims []string
 	for i, victim := range a.victims {
 		if victim {

@@ -9,41 +9,41 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
-// These ruins corrupt one op, or all state records, on more processes than the atlas allows. They
-// hit the first group after a run has passed, if its policy is persisted. The cluster may then
-// stall, but it must not start a view that lacks committed ops.
+// These kinds of final damage corrupt one op, or all state records, on more processes than the
+// fault limits allow. They hit the first group after a run has passed, if its policy is persisted.
+// The cluster may then stall, but it must not start a view that lacks committed ops.
 
 const (
 	// lostQuorum counts the runs that end with [simulation.loseQuorum].
 	lostQuorum = "lost_quorum"
 	// lostLogView counts those that end with [simulation.loseLogViews].
 	lostLogView = "lost_log_view_everywhere"
-	// clusterRuinOdds gives each of the two to one run in so many. The other runs keep the ruins of
-	// single disks.
-	clusterRuinOdds = 8
+	// clusterDamageOdds gives each of the two to one run in so many. The other runs keep the final
+	// damage of single disks.
+	clusterDamageOdds = 8
 	// lostQuorumTicks is how long the replicas are watched. It is enough for several view changes.
 	lostQuorumTicks = 400
 )
 
-// ruinCluster may ruin the whole cluster, and reports whether it did.
-func (s *simulation) ruinCluster() bool {
-	var ruin func()
-	switch i := s.random.corruption.IntN(clusterRuinOdds); {
-	case len(s.processes) == 1 || s.replicated(0) || s.plan.season == SeasonScattered:
+// damageWholeCluster may damage the whole cluster, and reports whether it did.
+func (s *simulation) damageWholeCluster() bool {
+	var finalDamage func()
+	switch i := s.random.corruption.IntN(clusterDamageOdds); {
+	case len(s.processes) == 1 || s.replicated(0) || s.plan.profile == SeasonScattered:
 		return false
 	case s.options.Core != 0: // Any defect turns off the refusal of a log that lacks an op.
 		return false
 	case i == 0 && len(s.check.groups) == 1: // A lost batch would take other groups' records too.
-		ruin = s.loseLogViews
+		finalDamage = s.loseLogViews
 	case i == 1:
-		ruin = s.loseQuorum
+		finalDamage = s.loseQuorum
 	default:
 		return false
 	}
 	s.plan.space.idleAt, s.plan.space.cutOff, s.expectsForks = 0, false, true
 	run, blocked := s.result, vsr.OutcomeBlocked.String()
 	s.result = newResult(s.options) // The figures of the run stay as they are.
-	ruin()
+	finalDamage()
 	for _, p := range s.processes {
 		p.collect()
 	}
@@ -70,8 +70,9 @@ func (s *simulation) loseQuorum() {
 	if !hasBody || !s.tickUntil(func() bool { return !c.awaitsAnswers() }) {
 		return
 	}
-	// The header must stay on a process that was no victim, because a victim may have lost it earlier.
-	sound := func(p *process) bool { return !s.plan.atlas.mayHaveLost(p) }
+	// The header must stay on a process that was no victim, because a victim may have lost it
+	// earlier.
+	sound := func(p *process) bool { return !s.plan.faultLimits.mayHaveLost(p) }
 	witness := slices.IndexFunc(holders, sound)
 	if witness < 0 {
 		return
@@ -80,7 +81,7 @@ func (s *simulation) loseQuorum() {
 	wipes := len(s.processes) > 2 && s.atHighestLevel() && s.random.corruption.Chance(1, 2)
 	for i, p := range holders {
 		if wipes && i == (witness+1)%len(holders) {
-			s.plan.atlas.victims[p.ID] = true
+			s.plan.faultLimits.victims[p.ID] = true
 			p.Crash(false)
 			p.newDisk()
 			p.RestartAfter(1)
@@ -164,7 +165,7 @@ func (s *simulation) tickUntil(done func() bool) bool {
 // corruptRecords makes a process a victim and kills it. It calls corrupt for each of the first
 // group's records of one kind, and restarts the process at the next tick.
 func (p *process) corruptRecords(kind wal.Kind, corrupt func(*walread.Batch, walread.Record)) {
-	p.s.plan.atlas.victims[p.ID] = true
+	p.s.plan.faultLimits.victims[p.ID] = true
 	p.Crash(false)
 	p.noteCorruption()
 	for i := range p.wal.live {

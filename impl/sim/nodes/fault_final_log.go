@@ -15,8 +15,8 @@ import (
 	"github.com/viewstamp/viewstamp/internal/sim/testbed"
 )
 
-// These ruins damage the WAL. They imitate a disk that lied about its syncs, and records from
-// another history.
+// These kinds of final damage strike the WAL. They imitate a disk that lied about its syncs, and
+// records from another history.
 
 // loseLogView erases the WAL without a trace, from the first state record of the superblock's log
 // view on. Half of the time it also removes the witness, which would otherwise show the loss.
@@ -61,7 +61,7 @@ func (p *process) interruptRecoveries() {
 			}
 			return nil
 		})
-		_, _, _ = p.openLog() // The boot after the ruin is checked, and not these.
+		_, _, _ = p.openLog() // The boot after the damage is checked, and not these.
 		p.Disk.Inject(nil)
 		p.Disk.Kill()
 	}

@@ -60,7 +60,7 @@ func TestEachDefectIsCaught(t *testing.T) {
 		{name: "send_first", tolerated: []string{FailCore}, want: []string{FailDurableFirst}},
 		{name: "no_nonce", want: []string{FailCore}},
 		{
-			name: "no_nonce", tolerated: []string{FailCore},
+			name: "no_nonce", from: 301, tolerated: []string{FailCore},
 			want: []string{FailPromise, FailDurability, FailContradiction, FailAgreement},
 		},
 		{name: "start_hollow", want: []string{FailCore}},

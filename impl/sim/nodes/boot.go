@@ -3,6 +3,9 @@ package nodes
 import (
 	"errors"
 	"fmt"
+	"path"
+	"slices"
+	"strings"
 
 	"github.com/viewstamp/viewstamp/impl/clienttable"
 	"github.com/viewstamp/viewstamp/impl/replica"
@@ -53,12 +56,14 @@ func (p *process) start() {
 }
 
 // handleBootError does what an operator would do when a process cannot start its storage or a
-// group. It fails the run if no injected fault explains the error.
+// group. It fails the run if no injected fault explains the error. A corrupt file explains only
+// an error that names it.
 func (p *process) handleBootError(err error) {
+	isNamed := func(file string) bool { return strings.Contains(err.Error(), path.Base(file)) }
 	switch s := p.s; {
 	case errors.Is(err, memberlist.ErrRemoved):
 		p.leave()
-	case p.mayRefuseBoot && s.result.Failure == nil:
+	case p.mayRefuseBoot && slices.ContainsFunc(p.unrepairable, isNamed) && s.result.Failure == nil:
 		s.result.Injected["disk_replaced"]++
 		p.Crash(false) // Its other groups may be running.
 		p.forget()

@@ -1,10 +1,12 @@
 package nodes
 
 import (
+	"errors"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/viewstamp/viewstamp/impl/superblock"
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
@@ -42,7 +44,15 @@ func TestEachCheckOfAWitnessFails(t *testing.T) {
 		"an op is promised that nobody can read": {FailPromise, false, func(s *simulation, p *process) {
 			s.check.checkPromise(p, 0, 0, other)
 		}},
+		"an unharmed victim promises such an op": {FailPromise, true, func(s *simulation, p *process) {
+			s.check.checkPromise(p, 0, 0, other)
+		}},
+		"a boot fails, and not for its corrupt file": {FailBoot, true, func(_ *simulation, p *process) {
+			p.corruptFiles(false, superblock.FileA)
+			p.handleBootError(errors.New("another cause"))
+		}},
 		"another body is handed on": {FailCorruption, true, func(s *simulation, p *process) {
+			p.noteCorruption()
 			s.check.checkSentBody(p, 0, &wire.Prepare{Body: []byte("another")})
 		}},
 		"a wiped replica takes part": {FailBoot, true, func(s *simulation, p *process) {

@@ -102,6 +102,10 @@ func (p *process) corruptFiles(repairable bool, files ...string) {
 		p.Crash(false)
 	}
 	p.replaced, p.mayRefuseBoot = true, p.mayRefuseBoot || !repairable
+	p.corrupted = true
+	if !repairable {
+		p.unrepairable = append(p.unrepairable, files...)
+	}
 	if repairable && chance.Chance(1, 4) && p.Disk.Remove(files[0]) == nil {
 		_ = p.Disk.SyncDir(path.Dir(files[0])) // A power loss must not bring the file back.
 		p.damage.removed = append(p.damage.removed, files[0])

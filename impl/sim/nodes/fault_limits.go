@@ -58,17 +58,24 @@ func drawFaultLimits(r random, replicas int) (a faultLimits) {
 	return a
 }
 
-// mayHaveLost reports whether a process is a victim, or has been one.
-func (a *faultLimits) mayHaveLost(p *process) bool { return a.victims[p.ID] || a.formerVictims[p.ID] }
+// mayHaveLost reports whether a fault has struck a process that is a victim, or has been one.
+func (a *faultLimits) mayHaveLost(p *process) bool {
+	return (a.victims[p.ID] || a.formerVictims[p.ID]) && p.wasStruck()
+}
+
+// wasStruck reports whether a fault has damaged or replaced a disk of the process.
+func (p *process) wasStruck() bool { return p.corrupted || p.replaced || p.disks > 1 }
 
 // mayLose reports whether a process may lose acknowledged data, by corruption or by a lost or
 // misdirected write.
 func (a *faultLimits) mayLose(p *process) bool { return a.victims[p.ID] }
 
-// mayLack reports whether a fault may have removed an op from a process's disk.
+// mayLack reports whether a fault may have removed an op from a process's disk. A victim has no
+// excuse until a fault has really struck it.
 func (a *faultLimits) mayLack(p *process, group wire.GroupID, op wire.Op) bool {
-	return a.victims[p.ID] || slices.Contains(a.faulty[groupOp{group, op}], p.ID) ||
+	isVictim := a.victims[p.ID] ||
 		a.formerVictims[p.ID] && op <= p.s.check.groups[group].excusedThrough[p.ID]
+	return isVictim && p.wasStruck() || slices.Contains(a.faulty[groupOp{group, op}], p.ID)
 }
 
 // tryGrant makes a process faulty for the ops of all the given records, and reports whether it

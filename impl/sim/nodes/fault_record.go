@@ -88,6 +88,7 @@ func (p *process) isStable(at walread.Place) bool {
 // the process can see the change.
 func (p *process) noteDamagedLog() {
 	p.damage.beyondIndexes, p.damage.sinceBoot, p.damage.unrecorded = true, true, true
+	p.corrupted = true
 }
 
 // recordNewCorruption records what the faults since its last call have destroyed.

@@ -46,6 +46,10 @@ type process struct {
 	// mayRefuseBoot is set if its superblock or a snapshot may be corrupt, so that a boot may fail.
 	// It is reset once a boot has started all groups.
 	mayRefuseBoot bool
+	// corrupted is set once a fault has changed stored bytes of its WAL or of another file.
+	corrupted bool
+	// unrepairable are the corrupt files that a boot may give as its reason to fail.
+	unrepairable []string
 	// unseenDamage is set if its WAL was damaged since the last boot. The next boot may find that,
 	// and distrust the logs.
 	unseenDamage bool
@@ -167,6 +171,7 @@ func (p *process) format(replicas int, write func(seed uint64) error) {
 	p.formattedAt, p.reached = wire.Op(len(p.s.check.groups[metadataGroup].log)), 0
 	p.committedAtFormat = p.s.check.committedOps()
 	p.fullUntil, p.lostWriteVisibleAt, p.damage, p.mayRefuseBoot = 0, 0, damage{}, false
+	p.unrepairable = nil
 	p.unrepairedLog, p.fullAt = false, 0
 	p.wal = walRecord{}
 	p.s.check.forgetDisk(p)

@@ -43,7 +43,7 @@ func TestTheBytesOfARunAreThoseOfItsSeed(t *testing.T) {
 	for seed := range uint64(4) {
 		digests += fmt.Sprintf("%016x ", run(t, nodes.Options{Seed: seed, Ticks: 600}).Digest)
 	}
-	assert.Equal(t, "a2b35f52b1c75f61 086fa4af52ed6539 9062feb0312a4fe7 96a9ad4c126fa2fa ", digests)
+	assert.Equal(t, "dd2f49bb37bcae4e e2429d469be8a79c 6368a3528508fd62 96a9ad4c126fa2fa ", digests)
 }
 
 // As the digests, for the bytes of a trace. To record a run changes nothing of it.
@@ -58,7 +58,7 @@ func TestTheTraceOfASeedHasThePinnedHash(t *testing.T) {
 	options.Trace = record.New(w, record.Options{})
 	assert.Equal(t, unrecorded.Digest, run(t, options).Digest)
 	require.NoError(t, w.Close())
-	assert.Equal(t, "5f37e9345612249f6e6099f7015906ab31080b514cb498af5103e70ddd1e2ecc",
+	assert.Equal(t, "ebc21f3c13ddf0af3855105649cd3dc83844b9155b6860b7f8143616416d3c33",
 		fmt.Sprintf("%x", hash.Sum(nil)))
 }
 

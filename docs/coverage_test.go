@@ -54,7 +54,7 @@ func isCommand(line string) bool {
 // markingError reports a block whose commands would silently escape the tests.
 func (b block) markingError() error {
 	for key, value := range b.options {
-		if !slices.Contains([]string{"in", "needs", "file", "from"}, key) ||
+		if !slices.Contains([]string{"in", "needs", "file", "from", "scenario"}, key) ||
 			key == "in" && targets[value] == "" && value != labPlace {
 			return fmt.Errorf("line %d: no test knows the option %s=%s", b.line, key, value)
 		}
@@ -127,7 +127,7 @@ func TestEachPlaceHasBlocksAndAMakeTarget(t *testing.T) {
 	for place, target := range targets {
 		recipe := regexp.MustCompile(`(?m)^` + target + `:.*\n(\t.*\n)+`).FindString(makefile)
 		assert.Contains(t, recipe, "VIEWSTAMP_DOCS="+place+" ", target)
-		assert.Contains(t, recipe, "$(DOCSTEST)", target)
+		assert.Regexp(t, `DOCSTEST|TestPlace`, recipe, target)
 		blocks := 0
 		for _, text := range all {
 			blocks += len(blocksIn(place, text))

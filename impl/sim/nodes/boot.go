@@ -59,7 +59,10 @@ func (p *process) start() {
 // group. It fails the run if no injected fault explains the error. A corrupt file explains only
 // an error that names it.
 func (p *process) handleBootError(err error) {
-	isNamed := func(file string) bool { return strings.Contains(err.Error(), path.Base(file)) }
+	isNamed := func(file string) bool {
+		// The copies of the superblock differ in their extension, and an error names only one.
+		return strings.Contains(err.Error(), strings.TrimSuffix(path.Base(file), path.Ext(file)))
+	}
 	switch s := p.s; {
 	case errors.Is(err, memberlist.ErrRemoved):
 		p.leave()

@@ -61,7 +61,7 @@ func TestAChangedWordIsFoundInTheModulesThatHaveIt(t *testing.T) {
 		}
 		assert.Equal(t, stale, found, "a word of %s", module)
 		// They have no graphs: TLC checks the first, follows traces by the second, and Z3 the rest.
-		partsOfProofs := []string{"CoreInvariant", "SetFacts", "VSRLive"}
+		partsOfProofs := []string{"CoreInvariant", "CoreLemmas", "SetFacts", "VSRLive"}
 		proof := strings.HasSuffix(module, "Proof") || slices.Contains(partsOfProofs, module)
 		if module == "Refinement" || module == "TraceVSR" || proof {
 			assert.Empty(t, stale)

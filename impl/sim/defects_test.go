@@ -74,7 +74,7 @@ func TestEachDefectIsCaught(t *testing.T) {
 		},
 		{name: "wiped_votes", tolerated: []string{FailCore}, want: wipedKinds},
 		{name: "wiped_any_view", want: []string{FailCore}},
-		{name: "wiped_any_view", tolerated: []string{FailCore}, want: wipedKinds},
+		{name: "wiped_any_view", from: 761, tolerated: []string{FailCore}, want: wipedKinds},
 	} {
 		t.Run(fmt.Sprint(tc.name, " tolerating ", tc.tolerated), func(t *testing.T) {
 			t.Parallel()

@@ -83,35 +83,40 @@ func Command(env *cli.Env) *cobra.Command {
 		case f.core:
 			return t.checkCore(command, f)
 		}
-		if err := f.resolveNames(manifest); err != nil {
-			return cli.Usage(command, "%v", err)
-		}
-		if f.bug != "" && f.cfg == "" && len(f.modes()) == 0 {
-			f.told, f.others = cfgsOfMutant(manifest, f.bug)
-			f.cfg = f.told[0]
-		}
-		if err := f.validate(command, manifest); err != nil {
-			return err
-		}
-		if err := f.validateTold(command); err != nil {
-			return err
-		}
-		if err := f.validateLimits(command); err != nil {
-			return err
-		}
-		if err := t.Outputs(command, nil, outputFlags...); err != nil {
-			return err
-		}
-		if f.writeGolden != "" {
-			return t.writeGoldenFiles(command.Context(), f, manifest)
-		}
-		t.sayOthers(f)
-		if err := t.warnOfChanges(f, manifest); err != nil {
-			return err
-		}
-		return t.runCheck(command.Context(), f, manifest)
+		return t.checkCfgs(command, f, manifest)
 	}
 	return command
+}
+
+// checkCfgs checks the built-in cfgs that the flags select.
+func (t *tool) checkCfgs(command *cobra.Command, f checkFlags, manifest *spec.Manifest) error {
+	if err := f.resolveNames(manifest); err != nil {
+		return cli.Usage(command, "%v", err)
+	}
+	if f.bug != "" && f.cfg == "" && len(f.modes()) == 0 {
+		f.told, f.others = cfgsOfMutant(manifest, f.bug)
+		f.cfg = f.told[0]
+	}
+	if err := f.validate(command, manifest); err != nil {
+		return err
+	}
+	if err := f.validateTold(command); err != nil {
+		return err
+	}
+	if err := f.validateLimits(command); err != nil {
+		return err
+	}
+	if err := t.Outputs(command, nil, outputFlags...); err != nil {
+		return err
+	}
+	if f.writeGolden != "" {
+		return t.writeGoldenFiles(command.Context(), f, manifest)
+	}
+	t.sayOthers(f)
+	if err := t.warnOfChanges(f, manifest); err != nil {
+		return err
+	}
+	return t.runCheck(command.Context(), f, manifest)
 }
 
 // flags declares the flags.

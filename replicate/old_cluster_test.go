@@ -48,7 +48,9 @@ func TestAnOldClusterReplacesADiskGrowsAndIsRestored(t *testing.T) {
 
 	file = filepath.Join(t.TempDir(), "backup")
 	require.NoError(t, c.nodes[added].Backup(c.ctx, file))
-	c, last := restored[onDisk](t, 1, file), new(volume)
+	c, last := formatted[onDisk](t, 1), new(volume)
+	c.configs[0].Dir = t.TempDir()
+	require.NoError(t, replicate.Restore(c.configs[0], file))
 	c.open(0, last.open)
 	submit()
 	require.Equal(t, count, rowsAt(c, 0))

@@ -61,6 +61,14 @@ func (t *Table) Config() Config { return t.config }
 // Op returns the op that the table has executed last, 0 before the first.
 func (t *Table) Op() wire.Op { return t.op }
 
+// SkipTo takes the ops up to op as executed, as if no client had asked for them. It does nothing
+// if the table is that far already. No request may be executing.
+func (t *Table) SkipTo(op wire.Op) {
+	if op > t.op {
+		t.op, t.inOp = op, BatchMax-1 // The next request has an op of its own.
+	}
+}
+
 // Capacity returns the number of slots: that of the last Resize, or of the configuration.
 func (t *Table) Capacity() int { return t.capacity }
 

@@ -7,7 +7,6 @@ import (
 	"io"
 
 	"github.com/viewstamp/viewstamp/impl/checkpoint"
-	"github.com/viewstamp/viewstamp/impl/clienttable"
 	"github.com/viewstamp/viewstamp/impl/statemachine"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/runtime/groups"
@@ -29,17 +28,9 @@ type Image struct {
 // firstOp stands for the op before the log of a cluster that starts from a state without one.
 var firstOp = wire.PrepareID{Op: 1, Checksum: wire.ChecksumOf([]byte("first state"))}
 
-// importOpsMax bounds the op of an imported machine's index, because the client table counts up to
-// it. A cluster takes years to get there.
+// importOpsMax bounds the op of an imported machine's index, so that another number in its place,
+// such as a time in microseconds, is refused.
 const importOpsMax = 1 << 32
-
-// skipOps passes empty ops through a client table, from the one after an op up to last.
-func skipOps(table *statemachine.Sessions, after, last wire.Op) {
-	var empty wire.Prepare
-	for empty.Header.Op = after + 1; empty.Header.Op <= last; empty.Header.Op++ {
-		table.Decide(&empty, func(*wire.Prepare, clienttable.Answer) {})
-	}
-}
 
 // image begins a backup of the present state. The caller must call write once, and may use the
 // applier meanwhile if the state is frozen.
@@ -51,7 +42,7 @@ func (a *Applier) image() (
 	if a.last.Op == 0 { // The state need not be empty, and only the checkpoint of an op can have it.
 		s.Prepare, manifest.Op = firstOp, firstOp.Op
 		table = statemachine.NewSessions(&collector{}, sessionsConfig())
-		skipOps(table, 0, firstOp.Op)
+		table.Table().SkipTo(firstOp.Op)
 	}
 	s.Clients = table.Table().AppendSnapshot(nil)
 	snapshot, frozen, err := a.capture()
@@ -72,7 +63,7 @@ func (a *Applier) image() (
 // the backup ends at the machine's op.
 func (a *Applier) Backup(ctx context.Context, to io.Writer) (Image, error) {
 	if a.Ahead() {
-		skipOps(a.table, a.last.Op, opOf(a.index))
+		a.table.Table().SkipTo(opOf(a.index))
 		a.last = wire.PrepareID{Op: opOf(a.index), Checksum: cmp.Or(a.last, firstOp).Checksum}
 		a.header.Op = a.last.Op
 	}

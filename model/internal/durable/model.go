@@ -288,13 +288,23 @@ func Model(c Config) explore.Model[State, Action] {
 			scaffold.Holds("KeepsForeignRows", "the node has changed a founder's other database",
 				func(s *State) bool { return !c.Foreign || s.Machine.Applied == c.firstRows().Applied }),
 		},
-		Sometimes: []explore.Goal[State]{
-			{Name: "BootsAhead", Reached: func(s State) bool {
-				return s.Phase == loading && s.Op == 0 && s.SavedOp > 0 && s.Skip > s.SavedIndex
-			}},
-			{Name: "BootsBehind", Reached: func(s State) bool {
-				return s.Phase == loading && s.Op == 0 && s.Skip > 0 && s.Skip < s.SavedIndex
-			}},
-		},
+		Sometimes: c.goals(),
+	}
+}
+
+// goals returns the boots that a search must reach. A foreign database never executes a command.
+func (c Config) goals() []explore.Goal[State] {
+	if c.Foreign {
+		return []explore.Goal[State]{
+			{Name: "Refuses", Reached: func(s State) bool { return s.Phase == refused }},
+		}
+	}
+	return []explore.Goal[State]{
+		{Name: "BootsAhead", Reached: func(s State) bool {
+			return s.Phase == loading && s.Op == 0 && s.SavedOp > 0 && s.Skip > s.SavedIndex
+		}},
+		{Name: "BootsBehind", Reached: func(s State) bool {
+			return s.Phase == loading && s.Op == 0 && s.Skip > 0 && s.Skip < s.SavedIndex
+		}},
 	}
 }

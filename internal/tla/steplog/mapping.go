@@ -171,7 +171,7 @@ func (m *Mapping) add(log *Log, r record, names *Vocabulary) error {
 	w.finish(&r)
 	if action, isSkipped := m.rename(r.fields, names); isSkipped {
 		m.dropped.addLine(w.raw, append(tested, mention{actionNames, action}))
-		if args := asObject(r.fields["args"]); len(args) > 1 && nullsIn(args) == 0 {
+		if args := asObject(r.fields["args"]); len(args) > 0 && nullsIn(args) == 0 {
 			m.droppedCalls[len(args)] = action
 		}
 		skipAction(log, action, names, where)

@@ -154,6 +154,17 @@ func (m *Mapping) judge(part *account.Part, name mention) {
 	}
 }
 
+// droppedAt returns a path at which only dropped lines have a string, or "". A rule that looks for
+// "fetched" under a path that no line has was then meant for those lines.
+func (m *Mapping) droppedAt(value string) string {
+	for _, path := range slices.Sorted(maps.Keys(m.dropped)) {
+		if strings.HasPrefix(value, `"`) && m.dropped[path][value] && !m.kept[path][value] {
+			return path
+		}
+	}
+	return ""
+}
+
 func aboutDropped(name string) string {
 	return fmt.Sprintf("no line has it, and the lines with %.80s have dropped out; correct the name, "+
 		"or give those lines a rule with skip = true", name)
@@ -165,6 +176,10 @@ func (m *Mapping) accountForConditions(
 	for _, wanted := range r.wanted {
 		part := enter("condition", wanted.among+" = "+wanted.name)
 		if path := (mention{pathNames, wanted.among}); !m.matched[path] {
+			if other := m.droppedAt(wanted.name); other != "" && !r.Skip {
+				part.Invalidate(aboutDropped(other + " = " + wanted.name))
+				continue
+			}
 			wanted = path
 		}
 		m.judge(part, wanted)

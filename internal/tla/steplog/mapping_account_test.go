@@ -102,6 +102,12 @@ func TestAMisspeltNameOfAMappingPreventsAPass(t *testing.T) {
 	}
 }
 
+func TestAConditionOnTheWrongFieldPreventsAPass(t *testing.T) {
+	t.Parallel()
+	r := readingOf(t, fullMapping, shortLog+`{"message":"grown"}`)
+	assert.Contains(t, r.ledger.Objection(), `the lines with message = "grown" have dropped out`)
+}
+
 func TestACorrectMappingMayNameWhatAShortLogLacks(t *testing.T) {
 	t.Parallel()
 	for _, text := range []string{fullLog, shortLog, `{"message":"up"} {"phase":"grown"}`} {

@@ -30,10 +30,16 @@ func IsSlip(a, b string) bool {
 // alike, which MinSteps and MaxSteps or connected and reconnected do not.
 func IsNear(a, b string) bool {
 	a, b = letters(a), letters(b)
+	if singular(a) == singular(b) {
+		return true
+	}
 	shorter, longer := min(len(a), len(b)), max(len(a), len(b))
 	isLongEnough := shorter >= twoEditsFrom || shorter >= twoMissingFrom && longer == shorter+2
 	return IsSlip(a, b) || isLongEnough && a[:2] == b[:2] && edits(a, b) == 2
 }
+
+// singular undoes the one regular plural that takes three edits, as in MaxRetries.
+func singular(name string) string { return strings.ReplaceAll(name, "ies", "y") }
 
 func letters(name string) string { return strings.ReplaceAll(fold(name), "_", "") }
 

@@ -43,6 +43,7 @@ func TestASlipIsToldFromARelatedName(t *testing.T) {
 		assert.Equal(t, want, suggest.IsSlip(pair[0], pair[1]), pair)
 		assert.Equal(t, want, suggest.IsNear(pair[0], pair[1]), pair)
 	}
+	assert.True(t, suggest.IsNear("MaxRetry", "MaxRetries"))
 	assert.False(t, suggest.IsSlip("fetch", "fetched"))
 	assert.True(t, suggest.IsNear("fetch", "fetched"))
 }

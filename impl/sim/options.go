@@ -162,5 +162,5 @@ var defectNames = []string{
 	"view_change_keeps_transfer", "loose", "answer_before_store", "nack_faulty",
 }
 
-// epochDefects are the other mutants. They need a change of voters, which only whole nodes have.
+// epochDefects are the other mutants. They need a change of voters, which Run does not make.
 const epochDefects = vsr.DefectLearnerAcknowledges | vsr.DefectEnterUncommitted

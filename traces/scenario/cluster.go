@@ -203,6 +203,9 @@ func (s *stage) leave(_ command, r int) error {
 const electTicks = 100
 
 func (s *stage) elect(_ command, r int) error {
+	if s.role(r) == "learner" {
+		return fmt.Errorf("elect r%d: it is a learner; make it one of the voters first", r)
+	}
 	n := s.cluster.Replicas()
 	for range n {
 		s.cluster.Input(r, vsr.LeaveView{})

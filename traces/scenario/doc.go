@@ -24,7 +24,8 @@
 //	cluster [mutant=NAME]     start the cluster, optionally with a mutant that breaks a rule
 //	        [server]          run with the server's options, and print FAILED at the first step
 //	                          that spec/Core.tla refuses; it includes early_prepare, and a
-//	                          backup acknowledges no op above one that it lacks (R3)
+//	                          backup acknowledges no op above one that it lacks (R3); a server
+//	                          of the highest feature level also has pre_vote and seals
 //	        [replicas=N]      the voters; default 3
 //	        [learners=N]      with server: further replicas, which follow the log and do not vote
 //	        [policy=NAME]     with server: persisted (the default) or replicated
@@ -86,5 +87,9 @@
 //	power_loss [torn=first|last|both]         (the lost sectors of each log's newest batch)
 //	publish                   poll [want=N]
 //
-// A command that cannot be carried out is an error that names file and line.
+// A command that cannot be carried out is an error that names file and line. With server, so is an
+// argument that its command does not take.
+//
+// Timers back off. If all replicas restart, they probe for about 5,000 ticks before they change the
+// view; leave saves that wait.
 package scenario

@@ -74,6 +74,9 @@ func (s *stage) changeVoters(c command) error {
 		if err != nil {
 			return err
 		}
+		if epoch.Voters.Has(wire.ReplicaID(r)) {
+			return fmt.Errorf("voters: r%d stands twice; name each voter once", r)
+		}
 		epoch.Voters |= members.Only(wire.ReplicaID(r))
 	}
 	primary := s.primary()

@@ -46,6 +46,12 @@ func TestEachActionOfCoreOccursInAScenario(t *testing.T) {
 func TestACommandOfTheServerSaysWhatItNeeds(t *testing.T) {
 	t.Parallel()
 	for commands, want := range map[string]string{
+		"cluster server polcy=replicated":      `does not take "polcy=replicated"`,
+		"cluster server seals=false":           `does not take "seals=false"`,
+		"cluster server\ndrop prepare too=r1":  "expected one of: from= to= op= quiet",
+		"cluster server\ncrash r0 r1":          `does not take "r1"`,
+		"cluster server\nvoters r0 r0":         "r0 stands twice",
+		"cluster server learners=1\nelect r3":  "it is a learner",
 		"cluster learners=1":                   "begin the scenario with 'cluster server'",
 		"cluster\nvoters r0":                   "begin the scenario with 'cluster server'",
 		"cluster server stepwise\nvoters r0":   "without stepwise",

@@ -103,6 +103,9 @@ func (s *stage) do(c command) (err error) {
 	if s.cluster == nil && c.name != "cluster" {
 		return fmt.Errorf("command %q: expected cluster first", c.name)
 	}
+	if err := s.checkArguments(c); err != nil {
+		return err
+	}
 	if s.down != "" && c.name != "cluster" {
 		s.print("%s: the cluster is down: %s", c.name, s.down)
 		s.move.Kind = c.name

@@ -49,8 +49,8 @@
 //
 //  1. Define it in the module of its part, such as CoreViewChange.tla. Put it behind a switch in
 //     CoreSwitches.tla, so that existing cfgs keep their state graphs.
-//  2. Start its comment with \* Name(r): who does what., which counterexamples print. Add its rules,
-//     and Go: internal/check/coremodel State.name; impl/vsr Replica.onName.
+//  2. Start its comment with \* Name(r): who does what., which counterexamples print. Add its
+//     rules, and Go: internal/check/coremodel State.name; impl/vsr Replica.onName.
 //  3. Add it to Next in Core.tla, to CoreReplay.tla, and to a run of CoreRuns.tla.
 //  4. Add its Kind and function to internal/check/coremodel, and its candidate steps to
 //     model/internal/core.
@@ -90,7 +90,8 @@
 // then recompute the digest without Java.
 //
 // The folder also has one hash for each module, so a change to a module makes its files stale.
-// Comments do not count. make adequacy verifies that every mutant changes at least one golden graph.
+// Comments do not count. make adequacy verifies that every mutant changes at least one golden
+// graph.
 //
 // # Names of mutants' cfgs
 //

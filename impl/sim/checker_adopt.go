@@ -15,8 +15,8 @@ type adopting struct {
 	told  wire.Op
 }
 
-// adoptsLog requires that a replica takes the commit number of the log that it adopts (R11), and that
-// only a recovering replica takes the answer to a probe (R4).
+// adoptsLog requires that a replica takes the commit number of the log that it adopts (R11), and
+// that only a recovering replica takes the answer to a probe (R4).
 func (c *checker) adoptsLog(replica int, e *vsr.Event) {
 	switch {
 	case e.Action != vsr.ActionRecover && !e.Incarnation.IsZero():

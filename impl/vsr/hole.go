@@ -80,9 +80,7 @@ func (r *Replica) requestBelow() {
 func (r *Replica) ownBelow(next wire.PrepareID) []wire.PrepareID {
 	ids := []wire.PrepareID{next}
 	for op := next.Op - 1; op > r.commitMin && op+RepairWindow > next.Op; op-- {
-		for _, id := range r.journal.at(op) {
-			ids = append(ids, id)
-		}
+		ids = append(ids, r.journal.at(op)...)
 	}
 	return ids
 }

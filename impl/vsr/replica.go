@@ -118,7 +118,7 @@ func (r *Replica) Step(in Input) Output {
 }
 
 // dispatch passes an input to its handler.
-func (r *Replica) dispatch(in Input) {
+func (r *Replica) dispatch(in Input) { //nolint:funlen // One switch must list every input.
 	switch in := in.(type) {
 	case Tick:
 		r.onTick()

@@ -34,7 +34,8 @@ func TestTheTextAcceptsARangeOfSeeds(t *testing.T) { //nolint:paralleltest // It
 		assert.NoError(t, err) // The other seeds still run.
 		return found.figures, nil
 	}
-	for figures := range seeds.InOrder(t.Context(), first, last-first+1, run) {
+	for figures, err := range seeds.InOrder(t.Context(), first, last-first+1, run) {
+		require.NoError(t, err)
 		total.Add(figures)
 	}
 	for _, name := range slices.Sorted(maps.Keys(total)) {

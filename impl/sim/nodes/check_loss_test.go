@@ -24,7 +24,8 @@ func withUnsyncedOps(t *testing.T, policy vsr.Policy) *simulation {
 	s := newSimulation(options)
 	t.Cleanup(s.release)
 	shape, bounds := &s.plan.shape, &s.plan.space.bounds
-	s.plan.modelled, s.plan.faultLimits, s.plan.settings = false, faultLimits{}, settings{dataLane: true}
+	s.plan.modelled, s.plan.faultLimits = false, faultLimits{}
+	s.plan.settings = settings{dataLane: true}
 	s.plan.space, s.plan.clients, s.plan.typical = space{}, clientPlan{absenceTicks: 400}, true
 	shape.workloads[1], shape.policies[1] = partitionLog{}, policy
 	shape.checkpointOps, shape.logFileBytes = 1<<20, 1<<20

@@ -20,7 +20,8 @@ func (c *checker) checkReleasedFiles(p *process) {
 	t.live = t.live[n:]
 	for i := range gone {
 		for _, x := range gone[i].Records {
-			if x.Kind == wal.KindPrepare && p.has(x.Group) && !c.s.plan.faultLimits.mayLack(p, x.Group, x.Op) &&
+			if x.Kind == wal.KindPrepare && p.has(x.Group) &&
+				!c.s.plan.faultLimits.mayLack(p, x.Group, x.Op) &&
 				x.Op > c.groups[x.Group].durable[p.ID].Checkpoint.Op && !p.onDisk(x.IsIn) {
 				c.s.fail(FailPromise, "process %d, group %d: released %s, but its disk has no "+
 					"copy of op %d", p.ID, x.Group, gone[i].At.Path, x.Op)

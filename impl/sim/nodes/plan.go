@@ -151,7 +151,8 @@ func (p *plan) drawGroups(o *Options, chances *randomSources) {
 		groups, p.shape.replicas = chances.profile.Between(crowdedGroups+1, groupsMax), 3
 	}
 	if p.profile == SeasonCramped {
-		groups, p.shape.replicas = chances.profile.Between(8, crampedGroups), chances.profile.Pick(1, 3, 3)
+		groups = chances.profile.Between(8, crampedGroups)
+		p.shape.replicas = chances.profile.Pick(1, 3, 3)
 	}
 	if p.profile == SeasonScattered {
 		p.shape.replicas = max(2, p.shape.replicas)

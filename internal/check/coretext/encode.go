@@ -48,7 +48,9 @@ func (c *encoder) view(v coremodel.View) eval.Value {
 	return eval.Int(i)
 }
 
-func (c *encoder) replicas(s coremodel.Replicas) eval.Value { return setOf(c, s.Members(), eval.Int) }
+func (c *encoder) replicas(s coremodel.Replicas) eval.Value {
+	return setOf(c, s.Members(), eval.Int)
+}
 
 func (c *encoder) faults(f coremodel.Faults) (names []eval.Value) {
 	for bit, name := range faultNames {
@@ -189,9 +191,11 @@ func (c *encoder) state(s *coremodel.State) eval.State {
 	return c.stateWith(s, c.fromZero(replicas), c.fromZero(messages))
 }
 
-// stateAfter is state for the result of a step. It encodes only the replicas and views that the step
-// is about, and takes the rest from the state before.
-func (c *encoder) stateAfter(s *coremodel.State, step *coremodel.Step, before eval.State) eval.State {
+// stateAfter is state for the result of a step. It encodes only the replicas and views that the
+// step is about, and takes the rest from the state before.
+func (c *encoder) stateAfter(
+	s *coremodel.State, step *coremodel.Step, before eval.State,
+) eval.State {
 	if step.Kind == coremodel.Merge { // A loss lowers the commit numbers of all views.
 		return c.state(s)
 	}

@@ -29,7 +29,8 @@ type Group struct {
 // New returns a group that begins with so many voters. It calls onReject for the first step that
 // Core does not allow.
 func New(voters int, onReject func(why string)) *Group {
-	g := &Group{Taken: map[coremodel.Kind]int{}, checker: corecheck.New(voters), onReject: onReject}
+	g := &Group{checker: corecheck.New(voters), onReject: onReject}
+	g.Taken = make(map[coremodel.Kind]int)
 	g.checker.OnStep = func(_ string, _ *coremodel.State, step *coremodel.Step) {
 		g.Taken[step.Kind]++
 	}

@@ -5,8 +5,8 @@ import "slices"
 // This file finds the states that a formula allows. As in TLC, the first x' = e from the left gives
 // x its next value, and each \/ and \E branches.
 
-// Choices fix variables that an action binds with \E, by name. For \E v \in Views : Begin(r, v), the
-// choice v = 3 tests that 3 is in Views, and tries no other view. A choice can thus remove
+// Choices fix variables that an action binds with \E, by name. For \E v \in Views : Begin(r, v),
+// the choice v = 3 tests that 3 is in Views, and tries no other view. A choice can thus remove
 // successors, and never adds one.
 type Choices map[string]Value
 

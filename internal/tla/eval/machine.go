@@ -162,7 +162,8 @@ func (in *scope) within(n *node) *scope {
 	return in
 }
 
-// expand returns the expression that a use of a symbol stands for, and the scope of that expression.
+// expand returns the expression that a use of a symbol stands for, and the scope of that
+// expression.
 func expand(n *node, in *scope) (body *node, inner *scope) {
 	s, inner := n.symbol, in.substitutions()
 	body = s.body

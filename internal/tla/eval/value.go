@@ -323,7 +323,10 @@ func (h *heap) Text(v Value) string {
 	case kindInteger:
 		return strconv.Itoa(h.Number(v))
 	case kindBoolean:
-		return map[Value]string{False: "F", True: "T"}[v]
+		if v == True {
+			return "T"
+		}
+		return "F"
 	case kindString:
 		return strconv.Quote(h.objects[v].text)
 	case kindSet:
@@ -339,7 +342,8 @@ func (h *heap) Text(v Value) string {
 	return "no value"
 }
 
-// Difference describes the first place at which two values differ, as in `["view"] is 1, and not 2`.
+// Difference describes the first place at which two values differ, as in `["view"] is 1, and not
+// 2`.
 func (h *heap) Difference(a, b Value) string {
 	if h.kindOf(a) == kindFunction && h.kindOf(b) == kindFunction && h.domain(a) == h.domain(b) {
 		for _, key := range h.Members(h.domain(a)) {

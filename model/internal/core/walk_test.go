@@ -22,8 +22,7 @@ func largeBounds() []Config {
 	}
 	var all []Config
 	for _, shape := range []struct{ nodes, founders, leavers, epochs int }{
-		{3, 3, 0, 0}, {4, 3, 1, 1}, {2, 2, 0, 1}, {5, 5, 0, 0}, {4, 4, 1, 1}, {7, 5, 1, 1},
-		{4, 3, 1, 2},
+		{3, 3, 0, 0}, {4, 3, 1, 1}, {2, 2, 0, 1}, {5, 5, 0, 0}, {4, 4, 1, 1}, {7, 5, 1, 1}, {4, 3, 1, 2},
 	} {
 		c := everything
 		c.N, c.Founders, c.Leavers, c.MaxEpoch = shape.nodes, shape.founders, shape.leavers, shape.epochs

@@ -280,7 +280,8 @@ func (s *Session) read(ctx context.Context, m *wire.Request, code protocol.Code,
 	strict = strict || commits // The commit needs a quorum anyway, and must name the history.
 	t, reply := s.routeRead(ctx, m, code, strict)
 	for commits && reply.Status == 0 && t.group != nil {
-		if reply.Status = uint32(s.autoCommit(ctx, t, reply)); reply.Status != uint32(statusStale) {
+		reply.Status = uint32(s.autoCommit(ctx, t, reply))
+		if reply.Status != uint32(statusStale) {
 			break
 		}
 		t, reply = s.routeRead(ctx, m, code, strict)

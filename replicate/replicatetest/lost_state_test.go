@@ -70,7 +70,8 @@ func (m *tally) ApplyBatch(batch []replicate.Command) ([][]byte, error) {
 		}
 	}
 	m.note("counts transactions", "t")
-	if m.Index = batch[len(batch)-1].Index; m.is("digest") {
+	m.Index = batch[len(batch)-1].Index
+	if m.is("digest") {
 		m.Digest += uint64(len(batch))
 	}
 	return make([][]byte, len(batch)), nil

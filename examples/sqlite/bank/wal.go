@@ -84,7 +84,8 @@ func (b *Bank) endRead() {
 	g := &b.gate
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if g.open--; g.open == 0 && g.drained != nil {
+	g.open--
+	if g.open == 0 && g.drained != nil {
 		_, _ = b.writer.Exec(`PRAGMA wal_checkpoint(PASSIVE)`) // The next wait tries again.
 		g.endWait()
 		g.drained = nil

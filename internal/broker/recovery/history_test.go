@@ -27,7 +27,8 @@ type lateMetadata struct {
 
 func (c *lateMetadata) Query(ctx context.Context, code protocol.Code, body []byte) ([]byte, error) {
 	if group := binary.LittleEndian.Uint64(body); group == 0 {
-		if c.reads++; c.reads == 3 {
+		c.reads++
+		if c.reads == 3 {
 			c.before()
 		}
 	}

@@ -154,7 +154,8 @@ func (e *Engine) chooseFirstState() (first statefile.FirstState, proposes bool) 
 	if agreed || reported < majority {
 		return first, votes[first.Sum] >= majority
 	}
-	if f.disagreedTicks++; contradicted && f.disagreedTicks == foundingPatienceTicks {
+	f.disagreedTicks++
+	if contradicted && f.disagreedTicks == foundingPatienceTicks {
 		e.log.Error("the founders began with different states, so the cluster waits for a majority " +
 			"that agrees; start the other founders, or start from one database with Import and Restore")
 	}

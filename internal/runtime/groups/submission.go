@@ -150,7 +150,8 @@ func (c Call) depart() bool {
 	if !isSubmission {
 		return true
 	}
-	if s.departed = s.flight.Depart(); !s.departed {
+	s.departed = s.flight.Depart()
+	if !s.departed {
 		s.Answer(s.group.ReplyTo(c.request, StatusWithdrawn))
 	}
 	return s.departed

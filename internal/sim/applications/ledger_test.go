@@ -97,7 +97,8 @@ type verdict struct {
 }
 
 func (v verdict) violate(rule string, example ...any) {
-	if v.counts[rule]++; v.counts[rule] == 1 {
+	v.counts[rule]++
+	if v.counts[rule] == 1 {
 		v.violations[rule] = fmt.Sprintln(example...)
 	}
 }

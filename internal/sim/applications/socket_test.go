@@ -211,7 +211,8 @@ func (s *socket) take(frame []byte) bool {
 	if len(s.cancels) > 0 && (s.exclusive || !own.Overlaps(frame)) {
 		return false
 	}
-	if s.exclusive = !own.Overlaps(frame); !s.exclusive {
+	s.exclusive = !own.Overlaps(frame)
+	if !s.exclusive {
 		serving = own.Fork()
 	}
 	ctx, cancel := context.WithCancel(context.Background())

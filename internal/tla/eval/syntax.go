@@ -160,7 +160,8 @@ func (r reader) node(x *sany.Node) *node {
 // application reads an operator with its operands and bound variables.
 func (r reader) application(n *node, x *sany.Node) {
 	id := x.Find("operator", "*").ID()
-	if n.op = r.tree.Entry(id).Standard(); n.op == "" {
+	n.op = r.tree.Entry(id).Standard()
+	if n.op == "" {
 		n.op, n.symbol = opSymbol, r.symbol(id)
 		if r.tree.Entry(id).IsDefinition() && n.symbol.body == nil { // The reader is still within it.
 			n.op = "recursion"

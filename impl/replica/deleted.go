@@ -34,6 +34,9 @@ type deletion struct {
 	op wire.Op
 	// swept is set once the removal of the files has begun.
 	swept bool
+	// files counts the oldest WAL files that may have records of the group. It is 0 until the group
+	// is swept and its last record is appended.
+	files int
 }
 
 // Forget marks a group as deleted from op on in the log of the group owner. Its host, if it had
@@ -42,6 +45,9 @@ type deletion struct {
 // Mutant replica_gone_too_early releases the log before the owner's checkpoint covers the deletion.
 func (s *Storage) Forget(id, owner wire.GroupID, op wire.Op) {
 	s.mu.Lock()
+	if g := s.groups[id]; g != nil {
+		g.deleted = true
+	}
 	delete(s.groups, id)
 	delete(s.records, id)
 	if _, known := s.gone[id]; !known {
@@ -111,6 +117,42 @@ func (s *Storage) collectDeleted(bases map[wire.GroupID]wire.Op) (sweep []wire.G
 	return sweep
 }
 
+// expireDeletions forgets each deleted group whose last record has left the WAL, which has just
+// released some files. Memory and the time of each release would otherwise grow with every group
+// that was ever deleted. The caller holds both the storage's lock and that of the WAL's queue.
+func (s *Storage) expireDeletions(released int) {
+	if len(s.gone) == 0 {
+		return
+	}
+	queued := s.walQueue.waitingGroups()
+	for id, d := range s.gone {
+		switch {
+		case !d.swept || queued[id]: // A record that waits for space may go into any later file.
+		case d.files == 0:
+			d.files = s.log.Files()
+			s.gone[id] = d
+		case d.files > released:
+			d.files -= released
+			s.gone[id] = d
+		default:
+			delete(s.gone, id)
+		}
+	}
+}
+
+// waitingGroups returns the groups with a record that is not appended yet. The caller holds the
+// lock.
+func (l *walQueue) waitingGroups() map[wire.GroupID]bool {
+	l.collect()
+	groups := map[wire.GroupID]bool{}
+	for _, jobs := range [][]logJob{l.jobs, l.held} {
+		for i := range jobs {
+			groups[jobs[i].record.Group] = true
+		}
+	}
+	return groups
+}
+
 // firstGroup has a host from the start of each boot. Other groups may get theirs only after it has
 // executed their creation again.
 const firstGroup wire.GroupID = 0
@@ -131,8 +173,7 @@ func (s *Storage) holder(id wire.GroupID) *group {
 func (s *Storage) isGone(g *group) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	_, gone := s.gone[g.config.Group]
-	return gone
+	return g.deleted
 }
 
 func (l *stateQueue) sweep(groups []wire.GroupID) {

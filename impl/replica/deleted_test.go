@@ -53,6 +53,7 @@ func TestAGroupThatIsGoneKeepsNothing(t *testing.T) {
 	for _, p := range c.processes {
 		assert.Greater(t, p.storage.Released(), ringFiles)
 		assert.False(t, p.knowsGone())
+		assert.Zero(t, p.storage.Deletions())
 		assert.Empty(t, must(p.disk.List(datadir.Snapshots(1))))
 		p.kill(true)
 	}

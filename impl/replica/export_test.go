@@ -18,3 +18,6 @@ func PinHasOffset(snapshotBytes int, file statefile.Manifest, offset uint64) boo
 	p := pin{content: make([]byte, snapshotBytes), manifest: file}
 	return p.hasOffset(offset)
 }
+
+// Deletions returns how many deleted groups the storage remembers.
+func (s *Storage) Deletions() int { return len(s.gone) }

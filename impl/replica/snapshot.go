@@ -222,6 +222,7 @@ func (s *Storage) releaseLog() error {
 	l := &s.walQueue
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	s.expireDeletions(released)
 	l.released, l.moved = l.released+released, l.moved+moved
 	l.releasePause = s.releasePause(released + moved)
 	l.releaseCut = s.options.Log.ReleaseMax > 0 && released >= s.options.Log.ReleaseMax

@@ -91,6 +91,8 @@ type group struct {
 	segments *segment.Store
 	// scrubbed is set when the host has finished its part of the scrub.
 	scrubbed atomic.Bool
+	// deleted is set by [Storage.Forget], under Storage.mu.
+	deleted bool
 }
 
 // durable reports whether a prepare of the group counts as stored only after a sync.

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -62,6 +63,10 @@ func parseName(name, suffix string) (uint64, bool) {
 	return n, err == nil
 }
 
+// errFileNumbers ends a log whose index has no number for another file. Each boot counts from 1.
+var errFileNumbers = errors.New("the log has filled 4,294,967,295 files since the node started, " +
+	"which is the limit; start the node again")
+
 // roll continues the log in a new file. It syncs the current file first, so that a later Sync has
 // only one file to sync.
 //
@@ -69,6 +74,9 @@ func parseName(name, suffix string) (uint64, bool) {
 func (l *Log) roll(reserve reserve) error {
 	if l.exceedsFileLimit(len(l.files)+1, reserve) {
 		return ErrFull
+	}
+	if n := len(l.files); n > 0 && l.files[n-1].number == math.MaxUint32 {
+		return l.poison(errFileNumbers)
 	}
 	l.diskFull = false
 	for len(l.spares) < sparesWanted {
@@ -249,6 +257,11 @@ func (l *Log) forgetOldest() *file {
 	oldest := l.files[0]
 	l.files = slices.Delete(l.files, 0, 1)
 	l.records -= oldest.records
+	for group := range oldest.highestOps {
+		if l.states[group].sequence < l.files[0].first { // Only a deleted group has no later one.
+			delete(l.states, group)
+		}
+	}
 	for i := range oldest.bodies {
 		b := &oldest.bodies[i]
 		l.index.remove(b.group, b.id.Op, position{oldest.number, uint32(i)})

@@ -63,6 +63,9 @@ func (c *connectionTable) open(address string) *connection {
 		c.byID, c.byClient = map[uint32]*connection{}, map[wire.ClientID][]*connection{}
 	}
 	c.lastID++
+	for c.lastID == 0 || c.byID[c.lastID] != nil { // The protocol's 32 bits have wrapped.
+		c.lastID++
+	}
 	c.byID[c.lastID] = &connection{id: c.lastID, address: address}
 	return c.byID[c.lastID]
 }

@@ -59,6 +59,9 @@ func (s *Session) tryRecordPoll(t target, answer []byte) bool {
 		l.uncommitted = map[metadata.Cursor]uint64{}
 	}
 	if found {
+		if _, known := l.uncommitted[t.cursor]; !known {
+			prune(l.uncommitted, func(c metadata.Cursor) bool { return s.broker.Group(c.Partition) == nil })
+		}
 		l.uncommitted[t.cursor] = max(l.uncommitted[t.cursor], offset)
 	}
 	return true

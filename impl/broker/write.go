@@ -2,6 +2,8 @@ package broker
 
 import (
 	"context"
+	"maps"
+	"math/bits"
 
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/wire"
@@ -122,6 +124,7 @@ func (w *write) number(ctx context.Context) (*wire.Request, protocol.Status) {
 	}
 	w.writer = s.writers[t.group.id]
 	if w.writer == nil { // This is the connection's first write to the partition.
+		prune(s.writers, func(id wire.GroupID) bool { return s.broker.Group(id) == nil })
 		w.writer = &writer{client: s.broker.runtime.DrawClient()}
 		s.writers[t.group.id] = w.writer
 	}
@@ -131,6 +134,14 @@ func (w *write) number(ctx context.Context) (*wire.Request, protocol.Status) {
 		}
 	}
 	return s.nextRequest(w.writer, w.operation, t.stamp, t.body), protocol.StatusOK
+}
+
+// prune removes what a connection remembers of deleted partitions. Call it before a key is added.
+// It looks only at a map whose size is a power of two, so filling a map takes linear time.
+func prune[K comparable, V any](entries map[K]V, isDeleted func(K) bool) {
+	if bits.OnesCount(uint(len(entries))) == 1 {
+		maps.DeleteFunc(entries, func(key K, _ V) bool { return isDeleted(key) })
+	}
 }
 
 // Conclude implements [groups.Caller]. It usually runs in the partition's event loop.

@@ -55,6 +55,8 @@ type Client struct {
 	// presence has the consumer groups that the client has joined.
 	presence presence
 	routes   map[route]routed
+	// routesSwept is the time of the last [Client.sweepRoutes].
+	routesSwept time.Time
 	// checksRoute reports that the check of a route is in flight.
 	checksRoute bool
 	roster      protocol.Roster

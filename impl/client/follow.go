@@ -22,20 +22,28 @@ type routed struct {
 	// checkDue is when to look for the primary again, and checkAfter the wait that led up to that.
 	checkDue   time.Time
 	checkAfter time.Duration
+	// idle reports that no request has taken the route since the last [Client.sweepRoutes].
+	idle bool
 }
 
 func routedTo(address string) routed {
 	now := time.Now()
-	return routed{address, now, now.Add(firstRouteCheck), firstRouteCheck}
+	return routed{
+		address: address, chosen: now, checkDue: now.Add(firstRouteCheck), checkAfter: firstRouteCheck,
+	}
 }
 
 // cachedAddress returns the node of a route, or "". It starts a check of the route if one is due.
 func (c *Client) cachedAddress(at route) string {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	r, found := c.routes[at]
-	if !found || c.options.selector.FailedSince(r.address, r.chosen) {
+	r := c.routes[at]
+	if r.address == "" || c.options.selector.FailedSince(r.address, r.chosen) {
 		return ""
+	}
+	if r.idle {
+		r.idle = false
+		c.routes[at] = r
 	}
 	// Apache Iggy's nodes forward nothing, and do not know the query.
 	due := !c.options.Unnumbered && time.Until(r.checkDue) <= 0

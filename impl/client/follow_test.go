@@ -103,3 +103,22 @@ func TestOnlyOneRouteIsCheckedAtATime(t *testing.T) {
 	}
 	assert.Equal(t, 1, begun)
 }
+
+func TestAClientForgetsPartitionsThatItNoLongerUses(t *testing.T) {
+	t.Parallel()
+	c, _, _ := withOutdatedRoute(t)
+	steady := Partition{Stream: followed.stream, Topic: followed.topic}
+	kept := c.sender(steady, false)
+	for id := range uint32(20) {
+		once := Partition{Stream: followed.stream, Topic: protocol.ID(id)}
+		c.sender(once, false)
+		c.address(t.Context(), steady.route(), 0, "")
+		c.routesSwept = time.Now().Add(-routeIdleMin)
+		c.address(t.Context(), once.route(), 0, "")
+	}
+	assert.Same(t, kept, c.sender(steady, false))
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	assert.Len(t, c.routes, 2)
+	assert.Len(t, c.senders, 2)
+}

@@ -113,7 +113,31 @@ func (c *Client) address(ctx context.Context, at route, tries int, failed string
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.routes[at] = routedTo(address)
+	if time.Since(c.routesSwept) >= routeIdleMin {
+		c.sweepRoutes()
+	}
 	return address
+}
+
+// routeIdleMin is how long the client at least remembers a partition that it does not use. The two
+// round trips for a new route and a new session are negligible after such a pause.
+const routeIdleMin = 10 * time.Minute
+
+// sweepRoutes forgets the partitions without a request since the last sweep. A client that uses a
+// new topic for each job would otherwise grow without end. Sends in progress keep their sender. The
+// caller holds the lock.
+func (c *Client) sweepRoutes() {
+	c.routesSwept = time.Now()
+	for at, r := range c.routes {
+		if r.idle {
+			delete(c.routes, at)
+			delete(c.senders, senderKey{at, false})
+			delete(c.senders, senderKey{at, true})
+			continue
+		}
+		r.idle = true
+		c.routes[at] = r
+	}
 }
 
 // unlessAvoided returns the primary, unless the client avoids it. The attempts then go round the
@@ -145,5 +169,5 @@ func (c *Client) find(ctx context.Context, at route, tries int) string {
 func (c *Client) forget(at route) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	delete(c.routes, at)
+	c.routes[at] = routed{} // The entry stays, so that a sweep finds the partition's senders.
 }

@@ -1,6 +1,7 @@
 package metadata
 
 import (
+	"math"
 	"slices"
 
 	"github.com/viewstamp/viewstamp/impl/protocol"
@@ -57,7 +58,7 @@ func (e *execution) join(t *topic, g *consumerGroup) protocol.Status {
 		return protocol.StatusInvalidFormat
 	case g.find(e.client) >= 0:
 		return protocol.StatusOK
-	case uint32(len(g.members)) >= e.membersMax():
+	case uint32(len(g.members)) >= e.membersMax(), g.next == math.MaxUint32:
 		return protocol.StatusFeatureUnavailable
 	}
 	g.next++

@@ -57,6 +57,8 @@ type change struct {
 	op       wire.Op
 	current  members.Nodes
 	proposed bool
+	// reportedLast is the newest view that reportLastView has logged.
+	reportedLast wire.View
 
 	// caughtUp reports that the replica has been ready in this boot. settled is one more than the last
 	// epoch in which it has seen a commit. Any goroutine may read both.
@@ -96,6 +98,7 @@ func (g *Group) tickChange() {
 	g.tickFounding()
 	c, now := &g.change, g.observe()
 	epoch, target := members.EpochOf(now.View), c.list.Target()
+	g.reportLastView(now.View)
 	if !c.list.Changing() && !c.hasTurn() {
 		if now.Leads && epoch == target.Number && members.Worn(now.View) {
 			g.node.noteWorn(epoch)
@@ -134,6 +137,18 @@ func (g *Group) tickChange() {
 			Operation: members.OperationChange, Number: wire.RequestNumber(g.firstView(target)),
 		})
 	}
+}
+
+// reportLastView logs once that the group is in the last view of its epoch. The core begins no view
+// change there, so the group stops with that view's primary unless the epoch is renewed first.
+func (g *Group) reportLastView(v wire.View) {
+	if members.EpochOf(v+1) == members.EpochOf(v) || v == g.change.reportedLast {
+		return
+	}
+	g.change.reportedLast = v
+	g.node.config.Log.Error("a group has used all views of its epoch, and cannot elect another "+
+		"primary; finish any change of members; if the group stays in this view, move the data to a "+
+		"new cluster", "group", g.id, "view", v)
 }
 
 // interrupted reports that the turn's view has ended otherwise than by the proposed change.

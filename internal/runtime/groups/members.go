@@ -125,6 +125,10 @@ func (n *Node) spreadList() {
 
 func (n *Node) noteWorn(epoch members.EpochNumber) {
 	if n.Holds(MembersLevel) && n.members.worn.Swap(uint32(epoch)+1) <= uint32(epoch) {
+		if epoch == members.EpochMax {
+			n.config.Log.Error("the cluster is in its last epoch, and a group has used half of its " +
+				"views; restore a backup as a new cluster")
+		}
 		wake.Up(n.members.store.Changed)
 	}
 }

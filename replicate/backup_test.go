@@ -16,7 +16,7 @@ import (
 )
 
 // restored returns a new cluster from a backup. Its nodes are not open yet.
-func restored[M replicate.Machine](t *testing.T, size int, file string) *cluster[M] {
+func restored[M replicate.Machine](t testing.TB, size int, file string) *cluster[M] {
 	t.Helper()
 	c := formatted[M](t, size)
 	for i := range c.configs {

@@ -60,7 +60,7 @@ func newCounter() *counter { return &counter{} }
 
 // cluster is some nodes in this process, on real disks and sockets.
 type cluster[M replicate.Machine] struct {
-	t       *testing.T
+	t       testing.TB
 	ctx     context.Context
 	configs []replicate.Config
 	nodes   []*replicate.Node[M]
@@ -85,7 +85,7 @@ func (b *syncedBuffer) String() string {
 }
 
 // formatted returns a cluster whose nodes are not open yet.
-func formatted[M replicate.Machine](t *testing.T, size int) *cluster[M] {
+func formatted[M replicate.Machine](t testing.TB, size int) *cluster[M] {
 	t.Helper()
 	peers, err := ports.Free(size)
 	require.NoError(t, err)

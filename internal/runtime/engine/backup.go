@@ -29,8 +29,9 @@ type Image struct {
 var firstOp = wire.PrepareID{Op: 1, Checksum: wire.ChecksumOf([]byte("first state"))}
 
 // importOpsMax bounds the op of an imported machine's index, so that another number in its place,
-// such as a time in microseconds, is refused.
-const importOpsMax = 1 << 32
+// such as a time in nanoseconds, is refused. A cluster needs 27 years for that many ops, at 10,000
+// a second.
+const importOpsMax = 1 << 43
 
 // image begins a backup of the present state. The caller must call write once, and may use the
 // applier meanwhile if the state is frozen.

@@ -1,0 +1,5 @@
+---- MODULE MProof ----
+EXTENDS M
+Scope == TRUE
+Safety == TwoShareAHole
+====

@@ -24,6 +24,9 @@ var (
 	}
 )
 
+// outputOperators are TRUE whatever they write, so their arguments may use any operator.
+var outputOperators = []string{"TLCSet", "PrintT", "JsonSerialize", "ndJsonSerialize"}
+
 // The keywords whose definitions decide which states TLC visits or whether a state is right, and
 // those whose definitions only bound the search.
 var (
@@ -55,7 +58,7 @@ func (e evidence) unsoundOperator() (reason string) {
 				reason = cmp.Or(reason, fmt.Sprintf("TLC found no violation, but %s uses %s", n.Where(),
 					problem))
 			}
-			return operator.Standard() != "TLCSet" && operator.Standard() != "PrintT"
+			return !slices.Contains(outputOperators, operator.Standard())
 		}, e.roots(keywords...)...)
 	}
 	return reason

@@ -43,7 +43,7 @@ func (v *verdict) failure(ended exit) string {
 			continue
 		}
 		if text := oneLine(withoutWrapping(m.text)); text != "" && m.code != codePositions {
-			return innermost(positions) + text + v.aboutVersion(text)
+			return innermost(positions) + text + v.aboutVersion(text) + aboutDataFile(text)
 		}
 	}
 	if v.vacuous() {
@@ -62,13 +62,33 @@ const useNewer = "name a current tla2tools.jar from " +
 // unknownRegister matches the error of a TLC that is older than a named register.
 var unknownRegister = regexp.MustCompile(`TLCGet\("?([a-z]\w*|-D[\w.]+)"?\) was undefined`)
 
+// missingClass matches all that TLC says when a library needs a class that this TLC lacks.
+var missingClass = regexp.MustCompile(`^tlc2(/[\w$]+)+$`)
+
 // aboutVersion explains an error that shows that TLC is too old. It returns "" for other errors.
 func (v *verdict) aboutVersion(failure string) string {
 	if keyword := unknownKeyword(v.config, failure); keyword != "" {
 		return " This TLC does not know " + keyword + ": " + useNewer
 	}
+	if missingClass.MatchString(failure) {
+		return " is a class that a library's jar needs, and that this TLC lacks: " + useNewer
+	}
 	if match := unknownRegister.FindStringSubmatch(failure); match != nil {
-		return fmt.Sprintf(" This TLC does not know the register %q: %s", match[1], useNewer)
+		remedy := useNewer
+		if strings.HasPrefix(match[1], "-D") { // Such a register reads a property of Java.
+			remedy += ", and set JAVA_TOOL_OPTIONS=" + match[1] + "=VALUE as the module expects it"
+		}
+		return fmt.Sprintf(" This TLC does not know the register %q: %s", match[1], remedy)
+	}
+	return ""
+}
+
+// aboutDataFile explains the error of an operator, such as JsonDeserialize, that has not found its
+// file. It returns "" for other errors.
+func aboutDataFile(failure string) string {
+	if strings.Contains(failure, "overridden by the Java method") &&
+		strings.Contains(failure, "(No such file or directory)") {
+		return "; a relative path in a module starts at the folder of --spec"
 	}
 	return ""
 }
@@ -111,7 +131,8 @@ func (v *verdict) badInput(exitStatus int) bool {
 	return exitStatus == exitBadModule || exitStatus == exitBadConfig ||
 		slices.ContainsFunc(v.errors, func(m message) bool {
 			return m.code == codeParseFailed || strings.Contains(m.text, "ConfigFileException") ||
-				unknownRegister.MatchString(m.text)
+				unknownRegister.MatchString(m.text) || aboutDataFile(m.text) != "" ||
+				missingClass.MatchString(oneLine(withoutWrapping(m.text)))
 		})
 }
 

@@ -34,6 +34,25 @@ func path(o Outcome) (steps []string) {
 	return steps
 }
 
+func TestAMissingDataFileIsBadInput(t *testing.T) {
+	t.Parallel()
+	const prefix = "Attempted to apply the operator overridden by the Java method\n" +
+		"ndDeserialize,\nbut it produced the following error:\n"
+	missing := &verdict{errors: []message{{text: prefix + "log.ndjson (No such file or directory)"}}}
+	assert.True(t, missing.badInput(1))
+	assert.Contains(t, missing.failure(exit{}), "starts at the folder of --spec")
+	other := &verdict{errors: []message{{text: prefix + "/ by zero"}}}
+	assert.False(t, other.badInput(1))
+}
+
+func TestALibraryThatNeedsANewerTLCIsBadInput(t *testing.T) {
+	t.Parallel()
+	v := &verdict{errors: []message{{text: "TLC threw an unexpected exception.\n" +
+		"The exception was a java.lang.NoClassDefFoundError\n: tlc2/value/impl/KSubsetValue"}}}
+	assert.True(t, v.badInput(1))
+	assert.Contains(t, v.failure(exit{}), "this TLC lacks: name a current tla2tools.jar")
+}
+
 func TestVerdicts(t *testing.T) {
 	t.Parallel()
 	for name, tc := range map[string]struct {

@@ -106,6 +106,7 @@ func TestAPassOfAnOwnSpecNeedsEvidence(t *testing.T) {
 		"assume-only --cfg Comment":           {cli.StatusPassed, "checked: the assumptions"},
 		"alias":                               {cli.StatusPassed, "does not know ALIAS"},
 		"impossible-spec":                     {cli.StatusPassed, "satisfies the condition at M.tla:7"},
+		"writes-json":                         {cli.StatusPassed, "2 states"},
 		"fresh-pluscal":                       {cli.StatusPassed, "states"},
 
 		"always-in-spec --cfg Holds": {cli.StatusUndecided, "TLC ignores a conjunct []P"},
@@ -133,7 +134,7 @@ func TestAPassOfAnOwnSpecNeedsEvidence(t *testing.T) {
 		"last-step":             {cli.StatusFailed, "Idle is violated in state 2"},
 		"stale-pluscal":         {cli.StatusUsage, "has changed since its translation"},
 		"newer-tlc":             {cli.StatusUsage, `does not know the register "config"`},
-		"java-property":         {cli.StatusUsage, `does not know the register "-Dtlc2`},
+		"java-property":         {cli.StatusUsage, "JAVA_TOOL_OPTIONS=-Dtlc2.tool.impl.Tool.cdot="},
 		"trace-postcondition":   {cli.StatusUsage, "does not know POSTCONDITION: name a current"},
 	} {
 		t.Run(line, func(t *testing.T) {

@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -147,21 +148,38 @@ func requireRows(c *cluster[undigested], rows ...int) {
 	}
 }
 
-// Only node 0 has the database. The others have released the first ops at their restart, so node 0
-// could only go on with a snapshot of theirs.
-func TestFounderWithoutADigestStopsBeforeItIsOverwritten(t *testing.T) {
+// requireSetAside requires that a node has kept a snapshot with some rows, and has named its file.
+func requireSetAside[M replicate.Machine](c *cluster[M], i, rows int) {
+	c.t.Helper()
+	kept, _ := filepath.Glob(filepath.Join(c.configs[i].Dir, "set-aside", "first-state-*"))
+	for _, file := range kept {
+		text, err := os.ReadFile(file)
+		require.NoError(c.t, err)
+		if strings.Contains(string(text), fmt.Sprintf(`"Count": %d,`, rows)) {
+			c.eventually(func() bool { return strings.Contains(c.log.String(), filepath.Base(file)) })
+			return
+		}
+	}
+	require.FailNow(c.t, "no copy has the rows", "node %d, %d rows: %v", i, rows, kept)
+}
+
+// The others have released the first ops at their restart, so node 0 can only go on with a snapshot
+// of theirs. It cannot tell whether they began with its rows.
+func TestLateFounderWithoutADigestKeepsACopyAndJoins(t *testing.T) {
 	t.Parallel()
 	long(t)
-	for _, layouts := range [][3]string{{}, {"a", "b", "c"}} {
-		c, volumes := formatted[undigested](t, 3), []*volume{existing(), {}, {}}
+	for _, rows := range []int{0, 1000} {
+		c := formatted[undigested](t, 3)
+		volumes := []*volume{existing(), {ledger: ledger{Count: rows}}, {ledger: ledger{Count: rows}}}
 		for range 2 {
 			c.closeAll()
-			c.open(1, volumes[1].withLayout(layouts[1]))
-			c.open(2, volumes[2].withLayout(layouts[2]))
+			c.open(1, volumes[1].withLayout("b"))
+			c.open(2, volumes[2].withLayout("b"))
 			c.submit(1, "")
 		}
-		c.open(0, volumes[0].withLayout(layouts[0]))
-		requireRefusedUnchanged(c, 0, volumes[0])
+		c.open(0, volumes[0].withLayout("a"))
+		requireRows(c, rows+2, rows+2, rows+2)
+		requireSetAside(c, 0, 1000)
 	}
 }
 
@@ -181,24 +199,34 @@ func TestLateFounderIsRefusedAlsoAfterTheOthersHaveRestarted(t *testing.T) {
 
 // The snapshots do not show whether the states differ. The nodes restart before the first command,
 // and then write other bytes again.
-func TestFoundersWhoseSnapshotsAllDifferKeepTheirRows(t *testing.T) {
+func TestFoundersWhoseSnapshotsAllDifferTakeOneStateAndKeepCopies(t *testing.T) {
 	t.Parallel()
 	long(t)
-	c, volumes := formatted[undigested](t, 3), []*volume{{ledger: ledger{Count: 7}}, {}, existing()}
+	c, volumes := formatted[undigested](t, 3), []*volume{{}, existing(), {ledger: ledger{Count: 7}}}
 	for boot := range 2 {
 		c.closeAll()
-		for i, v := range volumes {
-			c.open(i, v.withLayout(fmt.Sprint(boot, i)))
-		}
-		requireRows(c, 7, 0, 1000)
+		c.open(0, volumes[0].withLayout(fmt.Sprint(boot, 0)))
+		c.open(1, volumes[1].withLayout(fmt.Sprint(boot, 1)))
+		requireRows(c, 1000, 1000)
+		c.open(2, volumes[2].withLayout(fmt.Sprint(boot, 2)))
+		requireRows(c, 1000, 1000, 1000)
 	}
-	for i, v := range volumes {
-		kept, _ := filepath.Glob(filepath.Join(c.configs[i].Dir, "set-aside", "first-state-*"))
-		require.Len(t, kept, 1)
-		text, err := os.ReadFile(kept[0])
-		require.NoError(t, err)
-		assert.Contains(t, string(text), fmt.Sprintf(`"Count": %d,`, v.copy().Count))
+	for i, rows := range []int{0, 1000, 7} {
+		requireSetAside(c, i, rows)
 	}
+}
+
+func TestFounderInMemoryWithOtherInitialDataStops(t *testing.T) {
+	t.Parallel()
+	long(t)
+	c := formatted[*counter](t, 3)
+	for i, count := range []int{0, 0, 1000} {
+		c.open(i, func() *counter { return &counter{Count: count} })
+	}
+	err := c.await(2, stopped).Err
+	require.ErrorIs(t, err, replicate.ErrDiverged)
+	require.ErrorContains(t, err, "let the constructor return the same state")
+	assert.Equal(t, "1", c.submit(0, ""))
 }
 
 // Node 2 starts after the first command.
@@ -255,11 +283,58 @@ func TestDatabaseThatIsInstalledBeforeTheFirstCommandStays(t *testing.T) {
 		c.closeAll()
 		for i := range c.nodes {
 			files := &volume{ledger: ledger{Count: rows}}
-			c.open(i, files.withLayout(""))
+			c.open(i, files.withLayout(fmt.Sprint(i)))
 		}
 		requireRows(c, rows, rows, rows)
 	}
 	assert.Equal(t, "1001", c.submit(0, ""))
+}
+
+// installAt restarts a node with an existing database in place of its machine's files.
+func installAt(c *cluster[onDisk], i int) {
+	c.t.Helper()
+	require.Zero(c.t, rowsAt(c, i))
+	require.NoError(c.t, c.nodes[i].Close())
+	c.open(i, existing().open)
+	c.await(i, ready)
+}
+
+// With two early founders, node 2 has the database at its first start.
+func TestDigesterTakesADatabaseThatIsInstalledNodeByNode(t *testing.T) {
+	t.Parallel()
+	long(t)
+	for _, early := range []int{3, 2} {
+		c := formatted[onDisk](t, 3)
+		for i := range early {
+			c.open(i, new(volume).open)
+		}
+		for i := range early {
+			c.await(i, ready)
+		}
+		for i := range early {
+			installAt(c, i)
+		}
+		if early == 2 {
+			c.open(2, existing().open)
+		}
+		assert.Equal(t, "1001", c.submit(0, ""))
+		for i := range c.nodes {
+			assert.Equal(t, 1001, rowsAt(c, i))
+		}
+	}
+}
+
+func TestDigesterThatAloneGetsADatabaseStopsAtTheFirstCommand(t *testing.T) {
+	t.Parallel()
+	long(t)
+	c := started(t, 3, func() onDisk { return new(volume).open() })
+	for i := range c.nodes {
+		c.await(i, ready)
+	}
+	installAt(c, 2)
+	c.submit(0, "")
+	require.ErrorIs(t, c.await(2, stopped).Err, replicate.ErrDiverged)
+	requireSetAside(c, 2, 1000)
 }
 
 func TestDiskThatIsReplacedBeforeTheFirstCommandGetsTheFirstState(t *testing.T) {

@@ -94,8 +94,8 @@ type Digester interface {
 //
 // The nodes that a cluster is formatted with must begin with equal states. A node whose digest
 // proves another state stops with [ErrDiverged] before it changes the machine. Different snapshots
-// prove nothing, so without a digest the node warns and goes on with its own state. It stops only
-// if it starts too late to follow the log (docs/how-to/keep-state-on-disk.md). To begin with an
+// prove nothing, so without a digest the node keeps a copy of its state in its directory, warns,
+// and restores the cluster's (docs/how-to/keep-state-on-disk.md has the limits). To begin with an
 // existing database, use [Import], or format one node and add the others. An imported state has no
 // index until the first command. Until then each start restores it, and each checkpoint copies it.
 //

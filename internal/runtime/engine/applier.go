@@ -77,7 +77,8 @@ type Applier struct {
 	machine *Machine
 	// retired are the replaced machines that may be closed only at the end.
 	retired []*Machine
-	// unused reports that the machine has neither applied nor restored anything.
+	// unused reports that the machine has neither applied nor restored anything, except that a
+	// founder may have adopted the first state.
 	unused bool
 	// index is that of the last command in the machine's state, or 0 if that is not known. A state
 	// with index 0 need not be empty (first_state.go).
@@ -92,6 +93,8 @@ type Applier struct {
 	alive context.Context
 	// retries, if it is set, waits after a failed snapshot and reports whether to take another.
 	retries func(error) bool
+	// compares, if it is set, has a digest compared with those of the peers.
+	compares func(digest)
 
 	// table decides which requests are commands. It runs ahead of the host's table, and has no
 	// results. It passes the commands to collector.
@@ -401,7 +404,7 @@ func (a *Applier) Run(
 		}
 	}
 	if len(commands) > 0 {
-		if err := a.beginCommands(); err != nil {
+		if err := a.beginCommands(wire.Op(commands[0].Op)); err != nil {
 			return taken, due, err
 		}
 	}

@@ -29,12 +29,12 @@ type condition struct {
 	Exporting bool
 	// InMemory reports that the machine is no Durable, so that it has no first state of its own.
 	InMemory bool
-	// Founded reports that the node has no first state left to check.
-	Founded bool
 	// NeedsCheckpoint reports that the node must not build its state from op 1.
 	NeedsCheckpoint bool
 	// First identifies the state with which the machine began, or is zero.
 	First statefile.FirstState
+	// FirstBytes is the size of the snapshot that First covers, or 0.
+	FirstBytes int64
 }
 
 // conditions belongs to the event loop.
@@ -73,7 +73,7 @@ func (e *Engine) sendCondition() {
 	own := condition{
 		Backlog: e.backlog.own(), Exporting: e.state.exporting && !e.Stuck(),
 		InMemory: !e.state.durable.Load(), First: e.founding.own,
-		Founded: !e.state.undecided.Load(), NeedsCheckpoint: e.needsFirstCheckpoint(),
+		FirstBytes: e.founding.snapshotBytes, NeedsCheckpoint: e.needsFirstCheckpoint(),
 	}
 	self := e.config.Replica
 	age, changed := e.group.Ticks()-e.conditions.at[self], own != e.conditions.last[self]

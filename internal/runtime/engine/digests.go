@@ -140,8 +140,10 @@ func (e *Engine) judge(mine digest) {
 	if agreeing := nodes - len(differing); 2*agreeing <= nodes {
 		err := fmt.Errorf("%w: its snapshot at op %d is not that of nodes %v; %s", ErrDiverged,
 			mine.Op, differing, divergedRemedy)
-		if mine.Op == 0 {
+		if mine.Op == 0 && e.state.durable.Load() {
 			err = errOtherFirstState
+		} else if mine.Op == 0 {
+			err = errOtherInitialState
 		}
 		e.log.Error("this node has diverged, and stops", "op", mine.Op, "reason", e.fail(err))
 	}

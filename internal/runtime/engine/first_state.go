@@ -21,12 +21,14 @@ import (
 //   - If the two are equal, the node goes on.
 //   - If they are different digests of one version, the node stops, and has changed nothing.
 //   - Any other difference proves nothing: two empty databases can differ in their time of
-//     creation. The node warns, and goes on with its own files. It stops only if a peer's snapshot
-//     would have to replace them.
+//     creation. The node sets a snapshot of its machine aside. It then restores the cluster's
+//     state, if the log or a peer's checkpoint has brought a copy of that.
+//
+// The user may still install a database on all nodes after that check, one node at a time. So a
+// node that finds other files at a later boot keeps them, and no longer relies on the identity.
 //
 // The body of an operationFirstState is a statefile.FirstState in little-endian order. A snapshot
-// follows it, compressed with DEFLATE, unless there is a digest or the snapshot does not fit. Only
-// a node that brings no state of its own restores that snapshot.
+// follows it, compressed with DEFLATE, unless there is a digest or the snapshot does not fit.
 
 // firstImageBytesMax bounds that compressed snapshot, so that the op is no larger than a command.
 const firstImageBytesMax = CommandBytesMax - 1<<10
@@ -39,6 +41,8 @@ type origin struct {
 	own statefile.FirstState
 	// image is the compressed snapshot from which own was computed, or nil.
 	image []byte
+	// snapshotBytes is the size of that snapshot before compression, or 0 for a digest.
+	snapshotBytes int64
 	// version is the checksum of Config.Version.
 	version wire.Checksum
 	// unchecked reports that the machine's files are as the user has supplied them. A marker in the
@@ -47,6 +51,11 @@ type origin struct {
 	// expendable reports that the user has asked for the machine's state to be replaced, through
 	// Restore, Join or LostDisk.
 	expendable bool
+}
+
+// proven reports whether the machine is known to have the state of a majority of the founders.
+func (o *origin) proven() bool {
+	return o.own.Sum == o.cluster.Sum && o.cluster.Basis != statefile.BasisDisputed
 }
 
 // identify computes the identity of the machine's state, unless that is known.
@@ -77,6 +86,7 @@ func (a *Applier) identify(ctx context.Context) error {
 		o.own = statefile.FirstState{
 			Basis: statefile.BasisSnapshot, Sum: written.Digest(), Version: o.version,
 		}
+		o.snapshotBytes = written.Bytes
 		if packer.Close() == nil && image.Len() <= firstImageBytesMax {
 			o.image = image.Bytes()
 		}
@@ -93,62 +103,65 @@ func (a *Applier) persist(attempt func() error) error {
 	return err
 }
 
-// keepOwnState lets a machine with index 0 go on with its files, unless they provably differ from
-// the cluster's first state.
+// checkOwnState must succeed before a command or a snapshot changes a machine with index 0. It
+// refuses a founder that provably differs, and copies any other state that the peers may lack.
 //
 // Errors: [ErrDiverged]; those of the disk and of the machine.
-func (a *Applier) keepOwnState() error {
+func (a *Applier) checkOwnState() error {
 	o := &a.origin
-	switch err := a.identify(a.alive); {
-	case err != nil:
+	if err := a.identify(a.alive); err != nil || o.proven() {
 		return err
-	case o.own.Contradicts(o.cluster):
-		return errOtherFirstState
-	case o.own.Sum == o.cluster.Sum && o.cluster.Basis != statefile.BasisDisputed:
-		return a.accept()
-	case o.unchecked && o.expendable:
-		return errUnprovenFirstState
 	}
-	a.log.Warn("this machine's first state is not known to equal those of the other founders; the " +
-		"node goes on with it, and if the rows differ, the nodes give different results; implement " +
-		"Digester, or start from one database with Import and Restore")
-	if !o.unchecked {
-		return nil
-	}
-	return a.setAside() // A peer's snapshot replaces the rows if this node ever falls behind.
-}
-
-// releaseOwnState must succeed before a checkpoint's snapshot replaces a machine with index 0.
-//
-// Errors: [ErrDiverged]; those of the disk and of the machine.
-func (a *Applier) releaseOwnState() error {
-	o := &a.origin
-	switch err := a.identify(a.alive); {
-	case err != nil:
-		return err
-	case o.own.Sum == o.cluster.Sum && o.cluster.Basis != statefile.BasisDisputed:
-		return a.accept()
-	case !o.unchecked, !o.cluster.Known(), o.own.Sum == o.cluster.Sum:
-		// Opening an accepted database can change its bytes, and an older cluster has no identity.
-		return a.setAside()
-	case o.own.Contradicts(o.cluster):
+	if o.unchecked && o.own.Contradicts(o.cluster) {
 		return errOtherFirstState
 	}
-	return errUnprovenFirstState
-}
-
-// setAside keeps a snapshot of a first state that the peers may lack, and accepts the machine.
-func (a *Applier) setAside() error {
 	var file string
 	err := a.persist(func() (err error) {
-		file, err = a.files.SetAside(a.alive, a.origin.own, a.snapshot)
+		file, err = a.files.SetAside(a.alive, o.own, a.snapshot)
 		return err
 	})
 	if err != nil {
 		return fmt.Errorf("keep a copy of the machine's first state: %w", err)
 	}
-	a.log.Warn("a peer's snapshot may replace this machine's first state, so a snapshot of that "+
-		"state stays in the data directory", "file", file)
+	a.log.Warn("this machine's first state is not known to equal the cluster's, which may replace "+
+		"it, so its snapshot stays in the data directory; if the cluster lacks rows, start a new one "+
+		"from that snapshot with Import and Restore", "file", file)
+	return nil
+}
+
+// keepOwnState lets a machine with index 0 go on with its files, unless the node must refuse them.
+func (a *Applier) keepOwnState() error {
+	o := &a.origin
+	switch err := a.checkOwnState(); {
+	case err != nil:
+		return err
+	case o.proven():
+	case o.unchecked && o.expendable:
+		return errNoFirstState
+	default:
+		o.cluster.Basis = statefile.BasisDisputed // This node's checkpoints must refuse no late founder.
+		a.log.Warn("the node goes on with its own first state; if the other founders have other " +
+			"rows, the nodes give different results")
+	}
+	return a.accept()
+}
+
+// adoptFirstState gives a founder's machine the state of a snapshot in the log, unless it has that.
+// Later boots trust the machine's files, so the node accepts them only when they are durable.
+func (a *Applier) adoptFirstState(snapshot io.Reader) error {
+	if err := a.checkOwnState(); err != nil {
+		return err
+	}
+	if o := &a.origin; o.own.Sum != o.cluster.Sum {
+		a.log.Warn("the cluster's first state replaces that of this machine")
+		if err := a.restoreFrom(snapshot); err != nil {
+			return err
+		}
+	}
+	if _, err := a.sync(); err != nil {
+		return err
+	}
+	a.unused = true // A checkpoint with a copy would overwrite a database that is installed later.
 	return a.accept()
 }
 
@@ -175,19 +188,26 @@ func (a *Applier) executeFirstState(body []byte) error {
 	if err != nil || a.index > 0 {
 		return err
 	}
-	image := body[size:]
-	if !o.expendable || len(image) == 0 {
-		return a.keepOwnState()
+	hasSnapshot, snapshot := len(body) > size, flate.NewReader(bytes.NewReader(body[size:]))
+	switch {
+	case hasSnapshot && o.expendable:
+		if err := a.accept(); err != nil {
+			return err
+		}
+		return a.restoreFrom(snapshot)
+	case hasSnapshot && o.unchecked && o.version == o.cluster.Version:
+		return a.adoptFirstState(snapshot)
 	}
-	if err := a.accept(); err != nil {
-		return err
-	}
-	return a.restoreFrom(flate.NewReader(bytes.NewReader(image)))
+	return a.keepOwnState()
 }
 
-// beginCommands must precede the machine's first command. Below feature level 5 that command comes
-// without an identity.
-func (a *Applier) beginCommands() error {
+// beginCommands must precede the machine's first command, which is in an op. Below feature level 5
+// that command comes without an identity.
+func (a *Applier) beginCommands(op wire.Op) error {
+	// A database that was installed late on only one node would otherwise show at a checkpoint.
+	if own := a.origin.own; own.Basis == statefile.BasisDigest && a.index == 0 && a.compares != nil {
+		a.compares(digest{op - 1, own.Sum})
+	}
 	a.origin.image = nil
 	if !a.origin.cluster.Known() {
 		a.origin.cluster.Basis = statefile.BasisNone
@@ -205,14 +225,17 @@ func (a *Applier) keepsFirstState(m *statefile.Manifest) (bool, error) {
 		return m.Index == 0, nil
 	case m.First.Basis == statefile.BasisUndecided: // The log will tell.
 		return supplied, nil
-	case m.Omitted, supplied && m.First.Known() && m.Index == 0:
+	case m.Omitted:
 		return true, a.keepOwnState()
 	case !m.First.Known() && !supplied:
 		return false, nil
 	case o.expendable:
 		return false, a.accept()
 	}
-	return false, a.releaseOwnState()
+	if err := a.checkOwnState(); err != nil {
+		return false, err
+	}
+	return supplied && m.Index == 0 && o.proven(), a.accept()
 }
 
 // restoreFrom calls the machine's Restore.
@@ -231,13 +254,14 @@ const firstStateRemedy = "keep the machine's files, which are unchanged, and sta
 type firstStateError string
 
 const (
-	errOtherFirstState    firstStateError = "its machine began with another state"
-	errUnprovenFirstState firstStateError = "its machine may have begun with another state, " +
-		"which the cluster's would overwrite; only equal snapshots or digests rule that out"
+	errOtherFirstState firstStateError = "its machine began with another state; " + firstStateRemedy
+	errNoFirstState    firstStateError = "it has joined before the founders agreed on their first " +
+		"state, and the log has no copy of that state; " + replaceDisk
+	errOtherInitialState firstStateError = "its machine in memory began with another snapshot or " +
+		"digest; let the constructor return the same state on all nodes, load other data with " +
+		"Import or with commands, and make Snapshot deterministic; then " + replaceDisk
 )
 
-func (e firstStateError) Error() string {
-	return fmt.Sprintf("%v: %s; %s", ErrDiverged, string(e), firstStateRemedy)
-}
+func (e firstStateError) Error() string { return fmt.Sprintf("%v: %s", ErrDiverged, string(e)) }
 
 func (firstStateError) Unwrap() error { return ErrDiverged }

@@ -15,18 +15,19 @@ import (
 // Founders with machines on disk choose their first state before the primary takes a command or a
 // read. Each tells the others the identity of its own state (condition.go). A founder proposes that
 // identity if a majority has the same one. If a majority has reported and does not agree, a founder
-// proposes its identity as disputed, unless a peer's digest proves that their states differ.
+// proposes its identity as disputed, unless a peer's digest proves that their states differ. The
+// one with the largest snapshot goes first, so that an empty database does not replace a full one.
 // The first proposal in the log counts, and first_state.go says what each node makes of it.
 //
 // A node that was added later, or whose disk was replaced, brings no state of its own. It never
 // gets op 1, and so must fetch a checkpoint. A node takes its first checkpoint as soon as it has
-// such a peer, or once it has a command and all founders have checked their machines. Until then a
-// late founder can follow the log, so that no snapshot has to replace its files.
+// such a peer or a command.
 
 const (
 	// firstStateLevel is the feature level of operationFirstState, and of manifests that repeat it.
 	firstStateLevel = 5
-	// foundingPatienceTicks is how long founders with different digests wait before they say so.
+	// foundingPatienceTicks is how long founders with different digests wait before they say so,
+	// and how long a founder waits for the proposal of one with a larger snapshot.
 	foundingPatienceTicks = 300
 )
 
@@ -40,6 +41,8 @@ type founding struct {
 	own statefile.FirstState
 	// image is the compressed snapshot that goes with it, or nil.
 	image []byte
+	// snapshotBytes is the size of that snapshot before compression, or 0 for a digest.
+	snapshotBytes int64
 	// disagreedTicks counts the ticks in which a majority has reported, but has not agreed.
 	disagreedTicks int
 }
@@ -120,8 +123,11 @@ func (e *Engine) identifyFirstState() {
 		return nil
 	}
 	if s.undecided.Load() && s.alone(identify) && e.running.Err() == nil {
-		own, image := s.applier.origin.own, s.applier.origin.image
-		s.finish(func() { f.own, f.image, f.busy = own, image, false })
+		o := s.applier.origin
+		s.finish(func() {
+			f.own, f.image, f.snapshotBytes = o.own, o.image, o.snapshotBytes
+			f.busy = false
+		})
 	}
 }
 
@@ -139,7 +145,7 @@ func (e *Engine) chooseFirstState() (first statefile.FirstState, proposes bool) 
 	f, voters := &e.founding, e.votersOnDisk()
 	majority := voters.Count()/2 + 1
 	votes := map[wire.Checksum]int{}
-	reported, agreed, contradicted := 0, false, false
+	reported, agreed, contradicted, largest := 0, false, false, true
 	for node := range voters.All {
 		peer, _ := e.conditionOf(node)
 		if !peer.First.Known() {
@@ -149,10 +155,14 @@ func (e *Engine) chooseFirstState() (first statefile.FirstState, proposes bool) 
 		votes[peer.First.Sum]++
 		agreed = agreed || votes[peer.First.Sum] >= majority
 		contradicted = contradicted || f.own.Contradicts(peer.First)
+		largest = largest && f.snapshotBytes >= peer.FirstBytes
 	}
 	first = f.own
 	if agreed || reported < majority {
 		return first, votes[first.Sum] >= majority
+	}
+	if e.group.Unready() != "" { // No proposal can commit yet, so this time does not count.
+		return first, false
 	}
 	f.disagreedTicks++
 	if contradicted && f.disagreedTicks == foundingPatienceTicks {
@@ -160,7 +170,7 @@ func (e *Engine) chooseFirstState() (first statefile.FirstState, proposes bool) 
 			"that agrees; start the other founders, or start from one database with Import and Restore")
 	}
 	first.Basis = statefile.BasisDisputed
-	return first, !contradicted
+	return first, !contradicted && (largest || f.disagreedTicks > foundingPatienceTicks)
 }
 
 // proposeFirstState returns when the log has the proposal or another one, or when the node stops.
@@ -216,13 +226,11 @@ func (e *Engine) coverFirstState() {
 		return
 	}
 	list := e.node.Members()
-	wanted, awaitsFounder := slices.ContainsFunc(list.Members, addedLater), false
+	wanted := slices.ContainsFunc(list.Members, addedLater)
 	for node := range list.Nodes().All {
-		peer := e.conditions.last[node] // A founder that has stopped since need not check again.
-		wanted = wanted || peer.NeedsCheckpoint
-		awaitsFounder = awaitsFounder || !peer.Founded && e.node.Holds(firstStateLevel)
+		wanted = wanted || e.conditions.last[node].NeedsCheckpoint
 	}
-	if wanted || e.counters.applied.Load() > 0 && !awaitsFounder {
+	if wanted || e.counters.applied.Load() > 0 {
 		host.Cover()
 	}
 }
@@ -234,9 +242,50 @@ func (s *state) reportFirstState() error {
 	if !a.machine.Durable() || a.last.Op > 0 || a.index > 0 || e.node.Rejoining() {
 		return nil
 	}
-	sum, err := a.digest()
+	return s.reportDigest()
+}
+
+// reportDigest gives the peers the machine's own digest, if it has one, as that of op 0.
+func (s *state) reportDigest() error {
+	sum, err := s.applier.digest()
 	if sum != nil {
-		e.digests.add(digest{0, wire.ChecksumOf(sum)})
+		s.engine.digests.add(digest{0, wire.ChecksumOf(sum)})
 	}
 	return err
+}
+
+// reportInitialState gives the peers the digest of a machine in memory that is about to get op 1.
+// A node that begins with a peer's snapshot reports nothing, because its constructor's state has no
+// effect. A machine may be unable to write its state before its first command, or a backup may be
+// running. The first checkpoint then makes the comparison.
+func (s *state) reportInitialState() {
+	e, a := s.engine, s.applier
+	if a.last.Op > 0 || a.machine.Durable() || len(e.node.Members().Members) == 1 {
+		return
+	}
+	if a.machine.StateDigest != nil {
+		_ = s.reportDigest()
+		return
+	}
+	if !s.snapshots.try() {
+		return
+	}
+	write, frozen, err := a.capture()
+	if err != nil {
+		s.snapshots.end()
+		return
+	}
+	manifest := statefile.Manifest{Header: a.header}
+	report := func() {
+		defer s.snapshots.end()
+		discard := func([]byte, int64) error { return nil }
+		if written, err := statefile.Split(e.running, manifest, write, discard); err == nil {
+			e.digests.add(digest{0, written.Digest()})
+		}
+	}
+	if frozen {
+		e.config.Go(report)
+	} else {
+		report()
+	}
 }

@@ -211,7 +211,7 @@ func (s *state) Boot(from *checkpoint.Snapshot) error {
 	if err != nil {
 		return s.engine.fail(err)
 	}
-	a.retries = s.retries
+	a.retries, a.compares = s.retries, s.engine.digests.add
 	s.durable.Store(a.machine.Durable())
 	s.isolated.Store(a.machine.Isolated)
 	s.engine.digests.useVersion(s.engine.config.Version, a.machine)
@@ -281,6 +281,7 @@ func (s *state) run(ops []*wire.Prepare) (applied []appliedOp, absent bool, err 
 	if first != last.Op+1 || last.Op > 0 && ops[0].Header.Parent != last.Checksum {
 		return nil, false, errOtherHistory(last.Op)
 	}
+	s.reportInitialState()
 	applied = make([]appliedOp, len(ops))
 	stateBytes, durable := e.counters.snapshotBytes.Load(), s.applier.machine.Durable()
 	spacing := spacingFor(e.config.SnapshotSpacing, int64(stateBytes))

@@ -29,6 +29,7 @@ const (
 	// BasisSnapshot is a snapshot. Another snapshot of the same state may have other bytes.
 	BasisSnapshot
 	// BasisDisputed is the digest or snapshot of one founder, on which no majority has agreed.
+	// A node that goes on with files that may differ from the identity records this basis too.
 	BasisDisputed
 )
 

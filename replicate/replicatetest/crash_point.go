@@ -8,22 +8,29 @@ import (
 // A crash between two calls of a machine cannot show that a call has two transactions. So the
 // machine marks the end of each, and the simulator checks what a crash would leave there.
 
-// calling maps a goroutine to the [diskCall] that it runs.
+// calling maps a goroutine to the function that handles its crash points.
 var calling sync.Map
+
+// onCrashPoint handles the crash points of the calling goroutine until the call of stop.
+func onCrashPoint(handle func()) (stop func()) {
+	goroutine := currentGoroutine()
+	calling.Store(goroutine, handle)
+	return func() { calling.Delete(goroutine) }
+}
 
 // CrashPoint tells the simulator that a crash could hit the calling machine now. Let the tests of a
 // [replicate.Durable] call it after each transaction, for example from a hook in the store. The
 // simulator copies the machine's files, and requires that the copy has the state that its index
 // names. It also gives the copy the next commands, because a stored digest may be as wrong as the
-// index. That finds an index which is stored in a transaction of its own, unless a stored digest
-// and all results are independent of the rows (see the limits of this package).
+// index. That finds an index which is stored in a transaction of its own. The limits of this
+// package say what a stored digest can still hide.
 //
 // If the machine has [replicate.Traits].IsolatedReads, reads may run during CrashPoint, so hold no
 // lock that they need. CrashPoint does nothing outside ApplyBatch, Restore and Sync of a simulated
 // machine, or on another goroutine.
 func CrashPoint() {
 	if found, is := calling.Load(currentGoroutine()); is {
-		found.(*diskCall).crashPoint()
+		found.(func())()
 	}
 }
 
@@ -51,9 +58,9 @@ const followingCommands = 8
 // guardDisk is [machine.guard] for a method that may have crash points.
 func (m *machine) guardDisk(method string, call func() error) {
 	if m.directory != "" && !m.crashed {
-		goroutine := currentGoroutine()
-		calling.Store(goroutine, &diskCall{m, method, m.sim.random.Chance(1, 16)})
-		defer calling.Delete(goroutine)
+		running := &diskCall{m, method, m.sim.random.Chance(1, 16)}
+		stop := onCrashPoint(running.crashPoint)
+		defer stop()
 	}
 	m.changing = true
 	defer func() { m.changing = false }()

@@ -42,8 +42,9 @@
 //     function of a [replicate.Freezer] must write the state as of Freeze.
 //     For a [replicate.Digester], its digest is compared in place of its snapshot. The snapshots
 //     of any other Durable are compared unless they turn out to differ for equal states, as copies
-//     of a file do. The test then fails if a batch, Restore or a restart turns many different
-//     states into one snapshot. Otherwise it prints "undecided" and ends as skipped.
+//     of a file do. A test that finds no mistake then prints "undecided" and ends as skipped.
+//   - Lost rows. A batch, repeated calls of Restore or a crash must not turn many different states
+//     into one snapshot, or into snapshots that differ only in a stored hash.
 //   - Files. After a crash, a Durable must have the state that its index names, and all that it had
 //     at its last Sync. A copy from a [CrashPoint] must also get the next commands right. A batch
 //     must have the effect of its commands one by one.
@@ -82,11 +83,12 @@
 // program that has set time.Local to time.UTC needs no such check. The check misses a zone that the
 // application has saved beforehand, and one that only Restore or a read uses.
 //
-// The simulator believes a digest. One that the machine stores, such as a hash chain of its
-// commands, stays right when some or all rows are lost, or are written in another transaction than
-// the index. Such a machine can pass, unless a later result, digest or checked read depends on
-// those rows. With -v, the test quotes snapshots that differ although their digests are equal. To
-// have the rows checked, let StateDigest compute its result from them in tests.
+// A digest that the machine stores, such as a hash chain of its commands, stays right when rows are
+// lost, or are written in another transaction than the index. The simulator can miss that if only
+// certain rows are affected, or if the snapshots are compressed or have free pages
+// (docs/reference/limits-library.md). With -v, the test quotes snapshots that differ although their
+// digests are equal. To have all rows checked, let StateDigest compute its result from them in
+// tests.
 //
 // A field that Snapshot omits is found only if it affects a later result or snapshot, or a read
 // that a client checks. Each copy takes a snapshot after each command, so a large state is slow to

@@ -1,8 +1,10 @@
 package replicatetest_test
 
 import (
+	"encoding/binary"
 	"encoding/json"
 	"fmt"
+	"hash/crc64"
 	"io"
 	"maps"
 	"os"
@@ -51,6 +53,7 @@ func (m *tally) ApplyBatch(batch []replicate.Command) ([][]byte, error) {
 		}
 		m.Layout = ""
 	}
+	before := maps.Clone(m.Counts)
 	for i, c := range batch {
 		switch key := string(c.Data[1:]); {
 		case m.is("batch ends early") && i > 0, m.is("batch skips one") && i == 1:
@@ -71,8 +74,19 @@ func (m *tally) ApplyBatch(batch []replicate.Command) ([][]byte, error) {
 	}
 	m.note("counts transactions", "t")
 	m.Index = batch[len(batch)-1].Index
-	if m.is("digest") {
-		m.Digest += uint64(len(batch))
+	for _, c := range batch {
+		if m.is("chained digest") {
+			m.Digest = crc64.Update(m.Digest, crc64.MakeTable(crc64.ECMA), c.Data)
+		} else if m.is("digest") {
+			m.Digest++
+		}
+	}
+	if m.is("index first") {
+		early := *m
+		early.Counts = before
+		if err := early.Sync(); err != nil {
+			return nil, err
+		}
 	}
 	return make([][]byte, len(batch)), nil
 }
@@ -85,6 +99,8 @@ func (m *tally) Restore(r io.Reader) error {
 		clear(m.Counts)
 	case m.is("restore loses one") && len(m.Counts) > 0:
 		delete(m.Counts, slices.Sorted(maps.Keys(m.Counts))[0])
+	case m.is("restore loses key a"):
+		delete(m.Counts, "a")
 	case m.is("tombstones"):
 		maps.DeleteFunc(m.Counts, func(_ string, count int) bool { return count == 0 })
 	case m.is("free pages"), m.is("journal"):
@@ -115,6 +131,13 @@ func (m digestedTally) StateDigest() []byte {
 	if m.is("computed") {
 		return fmt.Append(nil, m.Counts)
 	}
+	if m.is("literal") {
+		text, _ := json.Marshal(m.Counts)
+		return text
+	}
+	if m.is("binary") {
+		return binary.LittleEndian.AppendUint64(nil, m.Digest)
+	}
 	return fmt.Append(nil, m.Digest)
 }
 
@@ -123,6 +146,7 @@ func tallyTest(traits string) replicatetest.Test[replicate.Durable] {
 		Seeds: 1,
 		Open: func(directory string) (_ replicate.Durable, err error) {
 			m := &tally{Counts: map[string]int{}, file: filepath.Join(directory, "state"), traits: traits}
+			m.note("creation stamp", directory)
 			if text, unread := os.ReadFile(m.file); unread == nil {
 				err = json.Unmarshal(text, m)
 			}
@@ -151,6 +175,15 @@ func TestLostStateIsNotExcusedByALayoutOrADigest(t *testing.T) {
 		"two transactions, computed digest":      reopen,
 		"restore loses one, computed digest":     restore,
 		"file loses all, digest":                 reopen,
+		"restore loses one":                      restore,
+		"restore loses all, creation stamp":      restore,
+		"restore loses all, chained digest":      restore,
+		"restore loses one, chained digest":      restore,
+		"file loses all, binary chained digest":  reopen,
+		"batch ends early, chained digest":       batch,
+		"two transactions, digest":               reopen,
+		"two transactions, chained digest":       reopen,
+		"index first, chained digest":            reopen,
 	} {
 		t.Run(traits, func(t *testing.T) {
 			t.Parallel()
@@ -166,7 +199,7 @@ func TestLostStateIsNotExcusedByALayoutOrADigest(t *testing.T) {
 	}
 }
 
-// The first two machines are correct, and their snapshots differ as those of the others do.
+// Only the last machine is wrong, and its snapshots differ as those with tombstones do.
 func TestOtherBytesAloneAreReportedAndDoNotFail(t *testing.T) {
 	t.Parallel()
 	if testing.Short() {
@@ -175,13 +208,42 @@ func TestOtherBytesAloneAreReportedAndDoNotFail(t *testing.T) {
 	for traits, note := range map[string]string{
 		"tombstones":                  "undecided",
 		"dirty flag, computed digest": "differs after a CrashPoint",
-		"restore loses one":           "undecided",
-		"restore loses one, digest":   "differs after Restore",
-		"two transactions, digest":    "differs after a CrashPoint",
+		"dirty flag, chained digest":  "differs after a CrashPoint",
+		"tombstones, chained digest":  "differs after Restore",
+		"journal, chained digest":     "differs after Restore",
+		"journal, literal digest":     "differs after Restore",
+		"restore loses key a":         "undecided",
 	} {
 		run := replicatetest.Seed(t, tallyTest(traits), 0, replicatetest.Controls{})
 		assert.Empty(t, run.Failure, traits)
 		assert.Contains(t, run.Summary, note, traits)
+	}
+}
+
+// tallyInMemory has only the methods of a Digester.
+type tallyInMemory struct{ replicate.Digester }
+
+func (m tallyInMemory) Apply(c replicate.Command) []byte {
+	_, _ = m.Digester.(digestedTally).ApplyBatch([]replicate.Command{c})
+	return nil
+}
+
+func TestAStoredDigestDoesNotHideLostRowsInMemory(t *testing.T) {
+	t.Parallel()
+	if testing.Short() {
+		t.Skip("long; it runs without -short")
+	}
+	for traits, failure := range map[string]string{"journal": "^$", "restore loses all": "restored"} {
+		test := replicatetest.Test[tallyInMemory]{
+			New: func() tallyInMemory {
+				m := &tally{Counts: map[string]int{}, traits: traits + ", chained digest"}
+				return tallyInMemory{digestedTally{m}}
+			},
+			Client: func(c *replicatetest.Client[tallyInMemory]) {
+				_, _ = c.Node().Submit(c.Context(), []byte{'+', byte('a' + c.Rand.IntN(8))})
+			},
+		}
+		assert.Regexp(t, failure, replicatetest.Seed(t, test, 0, replicatetest.Controls{}).Failure)
 	}
 }
 

@@ -78,6 +78,7 @@ func (r *reference) restoreTwin() {
 		r.twin.restoreChecked(r.sim.random.IntN(len(r.log) + 1))
 	}
 	r.twin.restoreChecked(len(r.log))
+	r.sim.noteOtherBytes("Restore", r.imageAfter(len(r.log)), r.twin.imageOfDigester())
 	if r.twin.user.Durable() {
 		r.twin.checkFilesAfterRestore()
 	}

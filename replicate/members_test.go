@@ -93,6 +93,7 @@ func TestAClusterGrowsReplacesAllItsNodesAndShrinks(t *testing.T) {
 func TestANodeMovesAndLosesItsDiskAfterAChange(t *testing.T) {
 	t.Parallel()
 	c := started(t, 3, newCounter)
+	c.awaitLog(2, "the cluster has its identity") // Without it, it may take node 1 for a stranger.
 	c.submit(0, "x")
 	require.NoError(t, c.nodes[2].Close())
 	added := c.join(0, newCounter, func(address string) error {

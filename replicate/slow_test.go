@@ -169,6 +169,7 @@ func TestConcurrentReadsOverlapButNotWithApply(t *testing.T) {
 	c := formatted[*counter](t, 1)
 	c.configs[0].ConcurrentReads = true
 	c.open(0, newCounter)
+	c.awaitLog(0, "the cluster has its identity") // That op would wait between the two reads.
 	c.submit(0, "")
 	holdRead(c)
 	assert.Equal(t, 1, countAt(c, 0))

@@ -62,7 +62,7 @@ func encodings(digest []byte) (forms []string) {
 		reversed := slices.Clone(value)
 		slices.Reverse(reversed)
 		for _, ordered := range [][]byte{value, reversed} {
-			jsonArray := strings.ReplaceAll(fmt.Sprint(ordered), " ", ",")
+			jsonArray := strings.ReplaceAll(fmt.Sprintf("%d", ordered), " ", ",")
 			forms = append(forms, string(ordered), hex.EncodeToString(ordered), jsonArray,
 				base64.StdEncoding.EncodeToString(ordered), new(big.Int).SetBytes(ordered).String())
 		}

@@ -387,6 +387,10 @@ func (a *Applier) Run(
 	size := 0
 	for ; taken < len(ops) && !due; taken++ {
 		p := ops[taken]
+		if p.Header.Op >= 1<<(64-indexBits) { // The index would wrap, and its command be skipped.
+			return 0, false, fmt.Errorf("op %d is beyond the last Index of a command: start a new "+
+				"cluster with Import, from a machine whose index is 0", p.Header.Op)
+		}
 		size += len(p.Body)
 		room := a.pace.limit() - len(a.collector.requests)
 		if taken > 0 && (size > runBytesMax || commandsOf(p) > room) {

@@ -44,6 +44,8 @@ func TestViewsAndEpochsRunOutWithAnError(t *testing.T) {
 	assert.Equal(t, 1, c.nodes[0].logged("is in its last epoch"))
 	_, err := c.nodes[0].Members().Remove(2)
 	require.ErrorContains(t, err, "65280 changes, which is the limit")
+	_, err = c.nodes[0].Members().Add(addressOf(3), 0)
+	require.ErrorContains(t, err, "65280 changes, which is the limit")
 
 	c.nodes[0].down = true
 	c.pass(500)

@@ -20,6 +20,9 @@ import (
 // epochsMax bounds the epochs that are not retired.
 const epochsMax = 16
 
+var errLastEpoch = fmt.Errorf("the cluster has had %d changes, which is the limit; restore a "+
+	"backup as a new cluster", EpochMax)
+
 // addressBytesMax bounds an address: a DNS name, a colon and a port.
 const addressBytesMax = 260
 
@@ -106,6 +109,9 @@ func (l *List) Add(a Address, replaces Nodes) (*List, error) {
 	}
 	if known := l.At(a.Mesh); known != nil {
 		return l.addAgain(known, a, replaces)
+	}
+	if l.Target().Number == EpochMax { // The learner could never become a voter.
+		return nil, errLastEpoch
 	}
 	if err := l.checkFree(a, wire.NoReplica); err != nil {
 		return nil, err
@@ -248,8 +254,7 @@ func (l *List) withVoters(voters Nodes) (*List, error) {
 	target := l.Target()
 	switch {
 	case target.Number == EpochMax:
-		return nil, fmt.Errorf("the cluster has had %d changes, which is the limit; restore a backup "+
-			"as a new cluster", EpochMax)
+		return nil, errLastEpoch
 	case len(l.Epochs) == epochsMax:
 		return nil, errors.New("too many changes are unfinished; start the nodes that they wait for")
 	}

@@ -136,9 +136,10 @@ func TestCommandsThatNeverLeftAreNotApplied(t *testing.T) {
 	require.NoError(t, c.nodes[0].Close())
 	c.eventually(func() bool { return c.nodes[1].Metrics()["nodes_reachable"] == 1 })
 	var callers sync.WaitGroup
-	for caller := range 100 {
+	for caller := range 1500 { // After slow round trips, the first 1,024 calls share no request.
 		callers.Go(func() {
-			ctx, cancel := context.WithTimeout(c.ctx, time.Duration(caller)*3*time.Millisecond)
+			limit := 200*time.Millisecond + time.Duration(caller)*200*time.Microsecond
+			ctx, cancel := context.WithTimeout(c.ctx, limit)
 			defer cancel()
 			_, err := c.nodes[1].Submit(ctx, []byte("withdrawn"))
 			assert.ErrorIs(t, err, replicate.ErrNotApplied)

@@ -131,7 +131,7 @@ func TestAQueryForCountersWaitsForALostSendOnlyOnce(t *testing.T) {
 	t.Parallel()
 	w, c := withTopic(t)
 	g := w.processes[1].Group(firstPartition)
-	g.acknowledged.raise(g.executed.get() + 1)
+	g.acknowledged.raise(g.executed.get() + 100) // A backup would soon execute the very next op.
 	c.numbered = false // Only Apache Iggy's clients wait.
 	c.awaitCounters(t.Context())
 	began := w.now

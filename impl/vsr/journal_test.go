@@ -17,6 +17,7 @@ func TestAJournalNeedsNoMemoryForTheOpsThatItLacks(t *testing.T) {
 		j.add(id)
 	}
 	assert.Equal(t, []wire.PrepareID{early, late, rival}, j.stored)
+	assert.Less(t, cap(j.stored), 100)
 	j.remove(late)
 	assert.True(t, j.hasOther(late))
 	j.release(late.Op - 1)

@@ -39,9 +39,9 @@ const (
 	// retreatShare divides the time of the search. The result bounds each of the two steps after a
 	// search without success: the walks in larger worlds, and the sorting of the partial result.
 	retreatShare = 4
-	// patienceMin is the least time for the obligations of a search that has stopped. The user's own
+	// leastPatience is the least time for the obligations of a search that has stopped. The user's
 	// conjuncts may be inductive already, and a very short search should not cost that pass.
-	patienceMin = 10 * time.Second
+	leastPatience = 10 * time.Second
 	// defTypes is what specifications usually call their Shapes.
 	defTypes = "TypeOK"
 )
@@ -122,7 +122,7 @@ func Infer(
 	o.Suggests = false
 	if found.obstacle != "" {
 		// The invariant is probably not inductive, and Z3 can spend minutes on false obligations.
-		o.patience = max(in.Time, patienceMin)
+		o.patience = max(in.Time, leastPatience)
 	}
 	switch err := Check(ctx, files, module, o, c); {
 	case errors.Is(err, errTimeIsUp):

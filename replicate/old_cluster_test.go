@@ -95,14 +95,14 @@ func (cost *replacementCost) measure(b *testing.B, op uint64) {
 	var before, after runtime.MemStats
 	runtime.GC()
 	runtime.ReadMemStats(&before)
-	began := time.Now()
+	began := b.Elapsed()
 	c.replaceDisk(lost, new(volume).open)
 	for range commands {
 		c.submit(primary, "")
 	}
 	c.await(lost, ready)
 	require.Equal(b, rows+len(c.nodes)+commands, rowsAt(c, lost))
-	cost.elapsed += time.Since(began)
+	cost.elapsed += b.Elapsed() - began
 	runtime.ReadMemStats(&after)
 	cost.allocated += after.TotalAlloc - before.TotalAlloc
 }

@@ -131,7 +131,8 @@ func TestAQueryForCountersWaitsForALostSendOnlyOnce(t *testing.T) {
 	t.Parallel()
 	w, c := withTopic(t)
 	g := w.processes[1].Group(firstPartition)
-	g.acknowledged.raise(g.executed.get() + 100) // A backup would soon execute the very next op.
+	// A backup would soon execute the very next op, so the lost one is far ahead.
+	g.acknowledged.raise(g.executed.get() + 100)
 	c.numbered = false // Only Apache Iggy's clients wait.
 	c.awaitCounters(t.Context())
 	began := w.now

@@ -113,7 +113,7 @@ func TestAClientForgetsPartitionsThatItNoLongerUses(t *testing.T) {
 		once := Partition{Stream: followed.stream, Topic: protocol.ID(id)}
 		c.sender(once, false)
 		c.address(t.Context(), steady.route(), 0, "")
-		c.routesSwept = time.Now().Add(-routeIdleMin)
+		c.routesSwept = time.Now().Add(-routeLifetime)
 		c.address(t.Context(), once.route(), 0, "")
 	}
 	assert.Same(t, kept, c.sender(steady, false))

@@ -113,15 +113,15 @@ func (c *Client) address(ctx context.Context, at route, tries int, failed string
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.routes[at] = routedTo(address)
-	if time.Since(c.routesSwept) >= routeIdleMin {
+	if time.Since(c.routesSwept) >= routeLifetime {
 		c.sweepRoutes()
 	}
 	return address
 }
 
-// routeIdleMin is how long the client at least remembers a partition that it does not use. The two
+// routeLifetime is how long the client at least remembers a partition that it does not use. The two
 // round trips for a new route and a new session are negligible after such a pause.
-const routeIdleMin = 10 * time.Minute
+const routeLifetime = 10 * time.Minute
 
 // sweepRoutes forgets the partitions without a request since the last sweep. A client that uses a
 // new topic for each job would otherwise grow without end. Sends in progress keep their sender. The

@@ -227,9 +227,7 @@ func (s *Storage) releaseLog() error {
 	l.releasePause = s.releasePause(released + moved)
 	l.releaseCut = s.options.Log.ReleaseMax > 0 && released >= s.options.Log.ReleaseMax
 	l.mayRelease = l.mayRelease || released > 0 && tight // There may be more to move.
-	if released > 0 && len(l.held) > 0 {
-		l.retry = true
-	}
+	l.retry = l.retry || released > 0 && len(l.held) > 0
 	return nil
 }
 

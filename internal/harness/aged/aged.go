@@ -3,8 +3,6 @@ package aged
 import (
 	"testing"
 
-	"github.com/stretchr/testify/require"
-
 	"github.com/viewstamp/viewstamp/impl/checkpoint"
 	"github.com/viewstamp/viewstamp/impl/datadir"
 	"github.com/viewstamp/viewstamp/impl/storage"
@@ -35,14 +33,14 @@ func Members(cluster string, addresses []members.Address, lastGroup wire.GroupID
 func Rewrite(tb testing.TB, directory string, list *members.List, edit func(*checkpoint.Snapshot)) {
 	tb.Helper()
 	disk, err := storage.OpenDirectory(directory)
-	require.NoError(tb, err)
-	defer func() { require.NoError(tb, disk.Close()) }()
+	must(tb, err)
+	defer func() { must(tb, disk.Close()) }()
 	store, err := superblock.Open(disk, datadir.Superblock, wire.ClusterIDOf(list.Cluster))
-	require.NoError(tb, err)
+	must(tb, err)
 	for id := range list.Target().LastGroup + 1 {
 		state, _ := store.Record().Find(id)
 		found, err := checkpoint.Inspect(disk, datadir.Snapshots(id), id, state)
-		require.NoError(tb, err)
+		must(tb, err)
 		snapshot := found.Snapshot
 		edit(&snapshot)
 		if id == groups.First {
@@ -50,9 +48,16 @@ func Rewrite(tb testing.TB, directory string, list *members.List, edit func(*che
 		}
 		state.CommitMax = snapshot.Prepare.Op
 		state.Checkpoint, err = checkpoint.Write(disk, datadir.Snapshots(id), snapshot)
-		require.NoError(tb, err)
-		require.NoError(tb, store.Drop(id)) // An update refuses another snapshot of the same op.
-		require.NoError(tb, store.Write(superblock.GroupState{Group: id, VsrState: state}))
+		must(tb, err)
+		must(tb, store.Drop(id)) // An update refuses another snapshot of the same op.
+		must(tb, store.Write(superblock.GroupState{Group: id, VsrState: state}))
 	}
-	require.NoError(tb, memberlist.Write(disk, memberlist.Stored{List: list}))
+	must(tb, memberlist.Write(disk, memberlist.Stored{List: list}))
+}
+
+func must(tb testing.TB, err error) {
+	tb.Helper()
+	if err != nil {
+		tb.Fatalf("age a data directory: %v", err)
+	}
 }

@@ -5,12 +5,20 @@ import (
 	"path"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/viewstamp/viewstamp/impl/checkpoint"
 	"github.com/viewstamp/viewstamp/impl/datadir"
 	"github.com/viewstamp/viewstamp/impl/replica"
+	"github.com/viewstamp/viewstamp/impl/statemachine"
+	"github.com/viewstamp/viewstamp/impl/storage"
 	"github.com/viewstamp/viewstamp/impl/storage/memdisk"
+	"github.com/viewstamp/viewstamp/impl/superblock"
+	"github.com/viewstamp/viewstamp/impl/wal"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/runtime/groups"
+	"github.com/viewstamp/viewstamp/internal/runtime/recovery"
 )
 
 // A crash separates a checkpoint from its state record, so the newest record still lists the ops
@@ -57,4 +65,37 @@ func TestOpsThatALostSnapshotCoveredCountAsPossiblyAcknowledged(t *testing.T) {
 	c.drop = nil
 	c.ticks(600)
 	c.agree()
+}
+
+// A restore writes a snapshot and an empty WAL. If that snapshot is lost before the first view, the
+// WAL alone looks like the log of a new group.
+func TestARestoredReplicaThatLosesItsSnapshotIsNotNew(t *testing.T) {
+	t.Parallel()
+	for _, replicas := range []int{1, 3} {
+		disk, id := memdisk.New(1), groups.Identity{Cluster: "restored", Replicas: replicas}
+		part := recovery.Part{Snapshot: checkpoint.Snapshot{
+			Group: 1, Prepare: wire.PrepareID{Op: 7, Checksum: wire.Checksum{Lo: 1}},
+		}}
+		fill := func(disk storage.Disk, cluster wire.ClusterID) ([]superblock.GroupState, error) {
+			state, err := part.WriteSnapshot(disk, cluster)
+			return []superblock.GroupState{state}, err
+		}
+		require.NoError(t, recovery.WriteDisk(disk, id, fill))
+		name := path.Join(datadir.Snapshots(1), "00000000000000000007.snapshot")
+		require.NoError(t, disk.Rot(name, 40, 1))
+
+		s, err := replica.Open(disk, replica.Options{
+			Cluster: id.State().Cluster, Incarnation: wire.Incarnation{Lo: 2},
+			Log: wal.Config{FileBytes: 128 << 10, FilesMax: 8},
+		})
+		require.NoError(t, err)
+		config := replica.Config{GroupConfig: replica.GroupConfig{Group: 1, ReplicaCount: replicas}}
+		h, err := replica.NewHost(config, s, statemachine.NewRegister(), &cluster{}, nil)
+		require.NoError(t, err)
+		assert.True(t, h.Standing().Untrusted, "its vote must not nack the ops of the snapshot")
+		for i := 0; replicas == 1 && i < 1000; i++ {
+			h.Tick()
+		}
+		assert.False(t, s.Ready(replica.LaneState), "it must not begin a view with an empty log")
+	}
 }

@@ -110,6 +110,7 @@ func (s *Storage) boot(c GroupConfig) (*group, Boot, error) {
 	}
 	if b.lost != nil {
 		doubtCovered(r, b.lost.Expected.Op)
+		r.Untrusted = r.Untrusted || b.endsBelowLostSnapshot()
 	}
 	if err := s.findUnplaced(r, c.Group); err != nil {
 		return nil, Boot{}, err

@@ -107,3 +107,10 @@ func doubtCovered(r *vsr.Recovered, checkpoint wire.Op) {
 		}
 	}
 }
+
+// endsBelowLostSnapshot reports whether the WAL lacks ops that a lost snapshot covered, so that the
+// log is untrusted (R15). For example, a restore writes a snapshot and an empty WAL.
+func (b *Boot) endsBelowLostSnapshot() bool {
+	head := b.Recovered.LogBase.Op + wire.Op(len(b.Recovered.Headers))
+	return head < b.lost.Expected.Op
+}

@@ -110,7 +110,8 @@
 //	op_head         integer  highest op of the log
 //	head_checksum   text     identity of the prepare at op_head
 //	contiguous      integer  highest op such that it and all below have a stored body
-//	hollow          list     ops at or below op_head whose body is missing, ascending
+//	hollow          list     ops at or below op_head whose body is missing, ascending; of a hole
+//	                         of more than 2^22 ops, which no line can hold, only the first op
 //	in_doubt        boolean  the log is untrusted: it may lack acknowledged ops (R15)
 //	commit_min      integer  last op executed here
 //	commit_max      integer  highest op known to be committed

@@ -111,7 +111,12 @@ type State struct {
 	Untrusted bool
 }
 
-// State returns the projection of the replica as it is now.
+// listedHoleMax is the longest hole whose ops a State lists. A new disk lacks every op that its
+// group has ever committed, and a longer list would not fit into a line of a trace.
+const listedHoleMax = 1 << 22
+
+// State returns the projection of the replica as it is now. Of a hole of more than 2^22 ops, Hollow
+// has only the first op.
 func (r *Replica) State() State {
 	s := State{
 		Status: r.status, View: r.view, LogView: r.logView,
@@ -120,7 +125,11 @@ func (r *Replica) State() State {
 		CommitMin: r.commitMin, CommitMax: r.commitMax,
 		Incarnation: r.config.Incarnation, Stop: r.walkStop(), Untrusted: r.untrusted,
 	}
-	for op := r.commitMin + 1; op <= r.log.head(); op++ { // executed ops are not hollow
+	first := r.commitMin + 1 // Executed ops are not hollow.
+	if r.log.base.Op > r.commitMin+listedHoleMax {
+		s.Hollow, first = []wire.Op{first}, r.log.base.Op+1
+	}
+	for op := first; op <= r.log.head(); op++ {
 		if !r.log.has(op) || !r.holds(op) {
 			s.Hollow = append(s.Hollow, op)
 		}

@@ -67,6 +67,9 @@ func describe(entries ...*coremodel.Entry) string {
 	return strings.Join(texts, ", ")
 }
 
+// listedHoleMax is the longest hole whose ops an event lists. Of a longer one it has the first op.
+const listedHoleMax = 1 << 22
+
 // project returns a replica's state without checksums and without the reason why its walk stopped.
 func (g *group) project(replica int) traces.ReplicaState {
 	r := &g.Replicas[replica]
@@ -77,6 +80,9 @@ func (g *group) project(replica int) traces.ReplicaState {
 	}
 	for op := r.CommitMin + 1; op <= r.Base; op++ {
 		s.Hollow = append(s.Hollow, op)
+		if r.Base > r.CommitMin+listedHoleMax {
+			break
+		}
 	}
 	s.Hollow = append(s.Hollow, r.Stored.Lacking(r.Log, max(r.Base, r.CommitMin))...)
 	if len(s.Hollow) > 0 {

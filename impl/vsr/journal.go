@@ -21,6 +21,12 @@ type journal struct {
 
 // search returns the index of the first body of op or of a later one.
 func (j journal) search(op wire.Op) int {
+	if n := len(j.stored); n > 0 { // Most journals have one body for each op.
+		guess := op - j.stored[0].Op
+		if 0 < guess && guess < wire.Op(n) && j.stored[guess].Op == op && j.stored[guess-1].Op < op {
+			return int(guess)
+		}
+	}
 	i, _ := slices.BinarySearchFunc(j.stored, op, func(id wire.PrepareID, op wire.Op) int {
 		return cmp.Compare(id.Op, op)
 	})

@@ -157,6 +157,9 @@ deep-cores: ## All searches of real cores.
 mutants: ## Require that its test catches each patch mutant of the production code.
 	$(VIEWSTAMP) check --code-mutants
 
+mutants-promises: ## Require that the checks of each promise catch its mutant; or one: MUTANT=NAME
+	$(GO) test -count=1 -v -timeout 0 ./traces/mutants -run 'ChecksOfEachPromise/$(MUTANT)' -promises
+
 mutants-swarm: ## Require that the simulators find the mutants of liveness, storage and recovery.
 	$(VIEWSTAMP) check --code-mutants --by-swarm --write-table
 
@@ -339,6 +342,6 @@ MATRIX = $(sort $(dir $(shell grep -rl VIEWSTAMP_FAULT_MATRIX --include='*_test.
 .PHONY: nightly-seeds nightly-tests nightly-lab nightly-proofs nightly-models nightly-pages
 .PHONY: seeds-text
 .PHONY: seeds-nodes seeds-library prove adequacy core-server $(SERVER_SEARCHES) examples-modules
-.PHONY: deep-models deep-tlc deep-cores mutants mutants-swarm
+.PHONY: deep-models deep-tlc deep-cores mutants mutants-promises mutants-swarm
 .PHONY: test-counterexamples test-coverage test-unreduced test-faults corpus
 .PHONY: help verify quick test nightly race lint tidy vet fuzz bench golden docs soak sim ci

@@ -16,9 +16,10 @@ import (
 
 var tryBugs = flag.Bool("bugs", false, "measure how many of testdata/bugs the simulator finds")
 
-func realisticBugs(t *testing.T) (bugs []Patch) {
+// patchesIn returns the patches in a folder of testdata.
+func patchesIn(t *testing.T, folder string) (bugs []Patch) {
 	t.Helper()
-	files, err := filepath.Glob(filepath.Join("testdata", "bugs", "*"+suffix))
+	files, err := filepath.Glob(filepath.Join("testdata", folder, "*"+suffix))
 	require.NoError(t, err)
 	require.NotEmpty(t, files)
 	for _, file := range files {
@@ -34,7 +35,7 @@ func realisticBugs(t *testing.T) (bugs []Patch) {
 func TestEachRealisticBugApplies(t *testing.T) {
 	t.Parallel()
 	root, _ := tree(t)
-	for _, p := range realisticBugs(t) {
+	for _, p := range append(patchesIn(t, "bugs"), patchesIn(t, "promises")...) {
 		_, err := p.Apply(func(file string) ([]byte, error) {
 			return os.ReadFile(filepath.Join(root, filepath.FromSlash(file)))
 		})
@@ -51,7 +52,7 @@ func TestHowManyRealisticBugsAreFound(t *testing.T) {
 	runner, err := NewRunner(root)
 	require.NoError(t, err)
 	defer func() { assert.NoError(t, runner.Close()) }()
-	bugs, found := realisticBugs(t), 0
+	bugs, found := patchesIn(t, "bugs"), 0
 	for _, p := range bugs {
 		verdict := runner.Try(t.Context(), p)
 		if verdict.Outcome == Caught {

@@ -184,6 +184,13 @@ func (p *process) configuredCapacity() int {
 	return capacity
 }
 
+// tableConfig returns the configuration of a client table with so many rows.
+func tableConfig(capacity int) clienttable.Config {
+	return clienttable.Config{
+		Shape: clienttable.Numbered, Capacity: capacity, Ring: 4, ReplyBytes: 512,
+	}
+}
+
 // configuredLimits returns the process's own limits for batches.
 func (p *process) configuredLimits() vsr.Limits {
 	limits := p.s.plan.limits
@@ -200,19 +207,24 @@ func (p *process) hostConfig(group wire.GroupID) replica.Config {
 	s := p.s
 	s.check.checkInSuperblock(p, group)
 	s.check.noteBoot(p, group)
+	config := p.plainHostConfig()
+	config.OnEvent = s.observer(p, group)
+	config.OnRestore = func(id wire.PrepareID) { s.check.onRestore(p, group, id) }
+	config.OnExecute = func(h *wire.PrepareHeader, answers []clienttable.Answer) {
+		s.check.onExecute(p, group, h, answers)
+	}
+	return config
+}
+
+// plainHostConfig returns the settings of the process's hosts.
+func (p *process) plainHostConfig() replica.Config {
+	s := p.s
 	return replica.Config{
 		Timers: s.plan.timers, Seed: s.options.Seed*replicasMax + uint64(p.ID),
-		Sessions: clienttable.Config{
-			Shape: clienttable.Numbered, Capacity: p.configuredCapacity(), Ring: 4, ReplyBytes: 512,
-		},
-		Core: s.options.Core, NoPreflight: s.plan.shape.noPreflight,
+		Sessions: tableConfig(p.configuredCapacity()),
+		Core:     s.options.Core, NoPreflight: s.plan.shape.noPreflight,
 		Limits: p.configuredLimits(), Gather: s.plan.gathers,
 		CheckpointOps: s.plan.shape.checkpointOps, ChunkBytes: s.plan.shape.chunkBytes,
-		Suffix:  s.plan.shape.suffix,
-		OnEvent: s.observer(p, group), RecordChoices: true,
-		OnRestore: func(id wire.PrepareID) { s.check.onRestore(p, group, id) },
-		OnExecute: func(h *wire.PrepareHeader, answers []clienttable.Answer) {
-			s.check.onExecute(p, group, h, answers)
-		},
+		Suffix: s.plan.shape.suffix, RecordChoices: true,
 	}
 }

@@ -2,6 +2,7 @@ package nodes
 
 import (
 	"cmp"
+	"slices"
 
 	"github.com/viewstamp/viewstamp/impl/batch"
 	library "github.com/viewstamp/viewstamp/impl/client"
@@ -113,4 +114,45 @@ func (c *checker) checkHandovers(m *metadata.Machine, op *wire.PrepareHeader) {
 		}
 	}
 	c.handovers = began
+}
+
+// checkConsumerGroups requires that each member of a consumer group has a session, and that each
+// partition of such a group has exactly one owner (R5, R18).
+func (c *checker) checkConsumerGroups(p *process, m *metadata.Machine) {
+	if len(m.MayBeMembers()) == 0 {
+		return
+	}
+	absent, misassigned := 0, 0
+	for client, joined := range m.Memberships() { //nolint:maporder // It only counts.
+		if _, _, found := p.sessions(metadataGroup).Table().SessionOf(client); !found {
+			absent++
+		}
+		for _, group := range joined {
+			if !hasOneOwnerEach(m, group) {
+				misassigned++
+			}
+		}
+	}
+	if absent+misassigned > 0 {
+		c.s.fail(FailState, "process %d: %d members of consumer groups have no session, and %d are in "+
+			"a group whose partitions do not have one owner each", p.ID, absent, misassigned)
+	}
+}
+
+// hasOneOwnerEach reports whether a consumer group assigns each partition to exactly one member.
+func hasOneOwnerEach(m *metadata.Machine, group protocol.Membership) bool {
+	ask := protocol.MustAppend(nil, &protocol.GroupRef{
+		Stream: protocol.ID(group.Stream), Topic: protocol.ID(group.Topic),
+		Group: protocol.ID(group.Group),
+	})
+	var details protocol.GroupDetails
+	if protocol.Decode(m.Query(uint32(protocol.CodeGetGroup), ask), &details) != nil {
+		return false
+	}
+	var owned []uint32
+	for _, member := range details.Assignments {
+		owned = append(owned, member.Partitions...)
+	}
+	slices.Sort(owned)
+	return len(owned) == int(details.Partitions) && len(slices.Compact(owned)) == len(owned)
 }

@@ -46,21 +46,24 @@ func (w *groupRecord) lostFromCache(op executedOp) bool {
 // stay as they are, and fail at the next op.
 func (c *checker) followLoss(group wire.GroupID, view wire.View, head wire.Op) {
 	s, w := c.s, c.groups[group]
-	if int(head) >= len(w.log) || !s.replicated(group) {
+	if head >= w.last() || !s.replicated(group) {
 		return
 	}
-	first := w.log[head]
+	first := w.at(head + 1)
 	if first.view >= view || !w.lostFromCache(first) { // A slow view may start after a later one.
 		return
 	}
 	s.result.Hosts[hostLoss]++
 	w.losses, w.lostAt = w.losses+1, s.history.nextStep()
 	w.truncate(head)
+	c.forgetAppends(group, head)
 	maps.DeleteFunc(w.messages, func(_ uint64, m seenMessage) bool { return m.at >= first.at })
 	s.history.reopen(groupKey(group), first.at)
 	for _, p := range s.processes {
-		if int(group) < len(p.committedAtFormat) {
-			p.committedAtFormat[group] = min(p.committedAtFormat[group], head)
+		for _, ops := range [][]wire.Op{p.committedAtFormat, p.committedAtJoin} {
+			if int(group) < len(ops) {
+				ops[group] = min(ops[group], head)
+			}
 		}
 	}
 	for _, client := range s.clients {
@@ -78,7 +81,7 @@ func (c *checker) mayBeMisled(h *replica.Host) bool {
 	if now.Status != vsr.StatusViewChange || now.CommitMax == now.CommitMin || len(w.uncached) == 0 {
 		return false
 	}
-	return int(now.CommitMax) > len(w.log) || w.lostFromCache(w.log[now.CommitMax-1])
+	return now.CommitMax > w.last() || w.lostFromCache(w.at(now.CommitMax))
 }
 
 // checkSetAside requires that a process reports lost ops only if a power loss can have taken some.
@@ -95,9 +98,12 @@ func (c *checker) checkSetAside(p *process) {
 
 // truncate forgets the executions of the ops above head.
 func (w *groupRecord) truncate(head wire.Op) {
-	w.log = w.log[:head]
+	w.log = w.log[:head-w.skipped]
 	w.acknowledged, w.announcedCommit = min(w.acknowledged, head), min(w.announcedCommit, head)
-	w.requestsByOp = slices.Clone(w.requestsByOp[:min(int(head)+1, len(w.requestsByOp))])
+	w.requestsByOp = slices.Clone(w.requestsByOp[:min(len(w.log)+1, len(w.requestsByOp))])
+	for process, op := range w.everExecuted {
+		w.everExecuted[process] = min(op, head)
+	}
 	clear(w.lastRequests)
 	for _, requests := range w.requestsByOp {
 		for _, r := range requests {

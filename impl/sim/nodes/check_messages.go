@@ -62,9 +62,17 @@ func (c *checker) onSend(p *process, group wire.GroupID, m wire.Message) {
 		c.checkRequestSize(p, m)
 		c.checkPrimaryRepair(p, m, p.state(group))
 		c.checkRepairOrder(p, m, p.state(group))
-	case *wire.Request, *wire.Reply, *wire.RequestStartView,
+	case *wire.PreVote:
+		if m.Granted {
+			w.failover.granted[m.View] |= members.Only(m.Replica)
+		}
+	case *wire.RequestStartView:
+		if c.leads(p, m.View) { // The primary has restarted.
+			w.failover.allowRound(m.View, 1)
+		}
+	case *wire.Request, *wire.Reply,
 		*wire.ConfirmView, *wire.ConfirmViewOK, *wire.RequestCheckpoint, *wire.CheckpointChunk,
-		*wire.PreVote, *wire.Heartbeat, *wire.Relay:
+		*wire.Heartbeat, *wire.Relay:
 	}
 }
 
@@ -175,7 +183,7 @@ func (c *checker) onReply(p *process, m *wire.Reply) {
 		return
 	}
 	w := c.groups[m.Group]
-	if m.Op == 0 || int(m.Op) > len(w.log) {
+	if m.Op == 0 || m.Op > w.last() {
 		c.s.fail(FailReply, "process %d, group %d: answers with op %d, which no replica executed",
 			p.ID, m.Group, m.Op)
 		return
@@ -190,13 +198,13 @@ func (c *checker) onReply(p *process, m *wire.Reply) {
 // disk that may have lost the op to a fault counts as having it.
 func (c *checker) checkQuorumStored(p *process, m *wire.Reply) {
 	w := c.groups[m.Group]
-	id := wire.PrepareID{Op: m.Op, Checksum: w.log[m.Op-1].checksum}
+	id := wire.PrepareID{Op: m.Op, Checksum: w.at(m.Op).checksum}
 	needle := w.framePrefixes[id]
 	if needle == nil || c.s.gone(m.Group) {
 		return
 	}
 	// Searching a disk that lacks the op is slow, so the disks that never had it come last.
-	holders, quorum := 0, c.s.fewestHolders(w.log[m.Op-1].view)
+	holders, quorum := 0, c.s.fewestHolders(w.at(m.Op).view)
 	unlikely := make([]*process, 0, processesMax)
 	for _, other := range c.s.processes {
 		switch _, had := w.foundAt[other.ID][id]; {

@@ -2,6 +2,7 @@ package nodes
 
 import (
 	"github.com/viewstamp/viewstamp/impl/broker"
+	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
@@ -24,7 +25,7 @@ func (p *process) unready() (wire.GroupID, broker.Unready) {
 func (c *checker) committedOps() []wire.Op {
 	ops := make([]wire.Op, len(c.groups))
 	for group, w := range c.groups {
-		ops[group] = wire.Op(len(w.log))
+		ops[group] = w.last()
 	}
 	return ops
 }
@@ -48,14 +49,36 @@ func (c *checker) checkReadiness(p *process) {
 	p.committedAtFormat = nil
 }
 
+// readyCheckTicks is how often each replica's readiness is checked.
+const readyCheckTicks = 4
+
+// checkReadyReplicas requires that a replica which reports ready has a view and all bodies of its
+// log. It must also have got as far as in any earlier boot.
+func (c *checker) checkReadyReplicas(p *process) {
+	if c.s.schedule.Now%readyCheckTicks != 0 || c.s.expectsForks {
+		return
+	}
+	for _, g := range p.hosted {
+		if g == nil || g.Asleep() || c.s.gone(g.ID()) || g.Unready() != "" {
+			continue
+		}
+		now, ever := g.Host().State(), c.groups[g.ID()].everExecuted[p.ID]
+		executed := c.groups[g.ID()].executedThrough[p.ID]
+		if now.Status != vsr.StatusNormal || len(now.Hollow) > 0 || executed < ever {
+			c.s.fail(FailPromise, "process %d, group %d: reports ready in status %s, with %d missing "+
+				"bodies, at op %d after op %d", p.ID, g.ID(), now.Status, len(now.Hollow), executed, ever)
+		}
+	}
+}
+
 // checkPrefixHeld requires that a replica which acknowledges an op also has the committed ops below
 // it (R3). It checks the lowest op that the replica has not executed. A replica in an old view is
 // excused from ops that a later view committed.
 func (c *checker) checkPrefixHeld(p *process, group wire.GroupID, ok *wire.PrepareOK) {
 	w := c.groups[group]
 	op := w.executedThrough[p.ID] + 1 // Repair fetches this op first.
-	if op < ok.Op && int(op) <= len(w.log) && w.log[op-1].view <= ok.View && !c.s.expectsForks {
-		id := wire.PrepareID{Op: op, Checksum: w.log[op-1].checksum}
+	if op < ok.Op && op <= w.last() && w.at(op).view <= ok.View && !c.s.expectsForks {
+		id := wire.PrepareID{Op: op, Checksum: w.at(op).checksum}
 		c.checkStored(p, group, id, "acknowledges a later op than")
 	}
 }

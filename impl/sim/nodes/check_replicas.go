@@ -10,9 +10,11 @@ import (
 	"github.com/viewstamp/viewstamp/impl/replica"
 	"github.com/viewstamp/viewstamp/impl/statemachine"
 	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
+	"github.com/viewstamp/viewstamp/impl/statemachine/partition"
 	"github.com/viewstamp/viewstamp/impl/storage/memdisk"
 	"github.com/viewstamp/viewstamp/impl/superblock"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/runtime/members"
 )
 
 // checker checks the safety properties while a run goes on. Its evidence is what the disks hold,
@@ -28,6 +30,12 @@ type checker struct {
 	answers [clienttable.NotAccepted + 1]int
 	// levels are the feature levels, as far as any replica has executed the metadata.
 	levels metadata.Levels
+	// list is the member list as far as that. It is nil until the first list is executed.
+	list *members.List
+	// lists has the encoding of each version of the member list that a process has used.
+	lists map[uint64]string
+	// sends has each batch that has arrived on a connection, by its bytes.
+	sends map[string]*sentBatch
 	// answerBuffer is reused to hash the results of one op.
 	answerBuffer []byte
 }
@@ -42,15 +50,24 @@ type groupRecord struct {
 	removedAt wire.Op
 	// purges is how many purges the metadata has ordered for it.
 	purges uint64
+	// partition is the configuration of its state machine, as a broker has last given it.
+	partition partition.Config
+	// revisions are those purges, and the group's deletion.
+	revisions []revision
+	// failover is what its replicas have done about their views.
+	failover failover
+	// everExecuted is the last op that each member has executed or restored in any boot.
+	everExecuted [processesMax]wire.Op
 	// hostedOn is the number of the last disk on which each process has hosted the group, or 0.
 	hostedOn [processesMax]uint64
 	// firstBoot is the boot in which it first hosted the group on that disk.
 	firstBoot [processesMax]int
 	// wiped marks the processes that have lost their replica with a disk, and adopted no log since.
 	wiped [processesMax]bool
-	// log is the agreed log: what the first replica to get there executed at each op. Op 1 has index
-	// 0.
+	// log is the agreed log: what the first replica to get there executed at each op above skipped.
 	log []executedOp
+	// skipped counts the ops of an old group that lie below its first checkpoint (age.go).
+	skipped wire.Op
 	// executedThrough is the last op that each process has executed in its current boot.
 	executedThrough [processesMax]wire.Op
 	// polledAt is the value of executedThrough at the process's last local poll.
@@ -74,7 +91,8 @@ type groupRecord struct {
 	lastScatteredOp wire.Op
 	// lastRequests has each client's last request that reached a state machine.
 	lastRequests map[wire.ClientID]*request
-	// requestsByOp has the requests of each op, in the order of their execution. It is indexed by op.
+	// requestsByOp has the requests of each op, in the order of their execution. Its index is the op
+	// less skipped.
 	requestsByOp [][]request
 	// batches tracks the ops that several requests share, for the coverage.
 	batches batches
@@ -108,6 +126,17 @@ type groupRecord struct {
 	lostAt int64
 }
 
+// last returns the last op of the agreed log.
+func (w *groupRecord) last() wire.Op { return w.skipped + wire.Op(len(w.log)) }
+
+// at returns an op of the agreed log. An op below the first checkpoint is unknown, and zero.
+func (w *groupRecord) at(op wire.Op) executedOp {
+	if op <= w.skipped {
+		return executedOp{}
+	}
+	return w.log[op-w.skipped-1]
+}
+
 // viewOp is an op in the log of one view.
 type viewOp struct {
 	// view is the view whose primary prepared the op.
@@ -135,7 +164,7 @@ type executedOp struct {
 const framePrefixBytes = 32
 
 func newChecker(s *simulation) checker {
-	c := checker{s: s}
+	c := checker{s: s, lists: map[uint64]string{}, sends: map[string]*sentBatch{}}
 	for group := range wire.GroupID(len(s.plan.shape.policies)) {
 		c.groups = append(c.groups, newGroupRecord())
 		c.groups[group].exists = group < s.plan.initialGroups()
@@ -148,7 +177,8 @@ func newGroupRecord() *groupRecord {
 		prepared: map[viewOp]wire.Checksum{}, framePrefixes: map[wire.PrepareID][]byte{},
 		checkpoints: map[wire.Op]wire.Checksum{}, lastRequests: map[wire.ClientID]*request{},
 		heads: viewHeads{}, messages: map[uint64]seenMessage{}, uncached: map[uncachedCopy]bool{},
-		struck: map[wire.Checksum]bool{}, bodyBytes: map[wire.Checksum]int{},
+		failover: failover{granted: map[wire.View]members.Nodes{}},
+		struck:   map[wire.Checksum]bool{}, bodyBytes: map[wire.Checksum]int{},
 	}
 	for i := range w.foundAt {
 		w.foundAt[i] = map[wire.PrepareID]memdisk.Found{}
@@ -164,9 +194,12 @@ func (c *checker) noteBoot(p *process, group wire.GroupID) {
 // onRestore requires that a restored checkpoint ends at an op of the agreed log.
 func (c *checker) onRestore(p *process, group wire.GroupID, id wire.PrepareID) {
 	w := c.groups[group]
-	if !p.damagedForGood && (int(id.Op) > len(w.log) || w.log[id.Op-1].checksum != id.Checksum) {
+	if !p.damagedForGood && (id.Op > w.last() || w.at(id.Op).checksum != id.Checksum) {
 		c.s.fail(FailAgreement, "process %d, group %d: resumed from a checkpoint of %s, which "+
 			"no replica executed", p.ID, group, id)
+	}
+	if w.skipped > 0 && p.has(group) && w.executedThrough[p.ID] == 0 {
+		c.s.result.Hosts[hostOldInstall]++
 	}
 	w.executedThrough[p.ID] = id.Op
 	p.noteReached(group, id.Op)
@@ -196,13 +229,13 @@ func (c *checker) onExecute(
 	if h.Op%c.s.plan.shape.stateEvery == 0 {
 		got.state = p.sessions(group).Checksum()
 	}
-	if int(h.Op) > len(w.log) {
+	if h.Op > w.last() {
 		got.view, got.at = p.hostOf(group).Standing().View, c.s.history.clock
 		w.log = append(w.log, got)
 		c.onFirstExecution(p, h)
 		return
 	}
-	first := &w.log[h.Op-1]
+	first := w.at(h.Op)
 	switch {
 	case first.checksum != got.checksum:
 		c.s.fail(FailAgreement, "process %d, group %d: op %d is %v, others executed %v", p.ID,
@@ -225,6 +258,8 @@ func (c *checker) onFirstExecution(p *process, h *wire.PrepareHeader) {
 	if m, ok := p.sessions(h.Group).Machine().(*metadataMachine); ok {
 		c.noteGroups(m.Machine, h.Op)
 		c.checkHandovers(m.Machine, h)
+		c.checkConsumerGroups(p, m.Machine)
+		c.checkLevelEnabled(m.Levels())
 		c.levels = m.Levels()
 	}
 	switch {
@@ -233,6 +268,16 @@ func (c *checker) onFirstExecution(p *process, h *wire.PrepareHeader) {
 	case h.Client.IsZero() && h.Operation != wire.OperationBatch:
 		c.s.result.Brokers[brokerProposed]++
 	}
+}
+
+// afterTick checks the state of a process that has had a tick.
+func (c *checker) afterTick(p *process) {
+	c.checkStalledReads(p)
+	c.checkReadiness(p)
+	c.checkReadyReplicas(p)
+	c.checkOwnList(p)
+	c.checkLevelPinned(p)
+	c.checkRecordedInTime(p)
 }
 
 // checkClientTable requires that a host's client table is at the same op as its state machine, even
@@ -270,9 +315,6 @@ func (c *checker) checkSuperblock(p *process) {
 			p.checkStaleUpdate(superblock.GroupState{Group: now.Group, VsrState: was})
 		}
 		w.durable[p.ID] = now.VsrState
-		if now.LogView > was.LogView {
-			c.checkStateRecord(p, now.Group)
-		}
 		if now.Checkpoint.Op > was.Checkpoint.Op {
 			c.checkCoveredOpSynced(p, now.Group, now.Checkpoint.Op)
 		}

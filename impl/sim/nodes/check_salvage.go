@@ -29,10 +29,10 @@ func (c *checker) checkStalledReads(p *process) {
 		if !h.Stalled() || c.s.replicated(h.Group()) {
 			continue
 		}
-		log := c.groups[h.Group()].log
+		w := c.groups[h.Group()]
 		for _, prepare := range h.Unexecuted() {
 			id := prepare.Header.ID()
-			if int(id.Op) <= len(log) && log[id.Op-1].checksum != id.Checksum {
+			if id.Op <= w.last() && w.at(id.Op).checksum != id.Checksum {
 				c.s.fail(FailAgreement, "process %d, group %d: would serve local reads from %s, which "+
 					"is not committed", p.ID, h.Group(), id)
 			}

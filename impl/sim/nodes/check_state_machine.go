@@ -54,6 +54,10 @@ type partitionMachine struct {
 // Execute implements statemachine.Machine.
 func (m *partitionMachine) Execute(p *wire.Prepare) []byte {
 	m.observe(&p.Header)
+	if partition.Sends(p.Header.Operation) {
+		m.noteAppend(p)
+	}
+	m.checkExpiryTime(p)
 	if o := p.Header.Operation; o == partition.OperationRetain || o == partition.OperationTruncate {
 		defer m.checkRetained(p, m.Stats())
 	}
@@ -123,10 +127,11 @@ func (w *executionObserver) observe(h *wire.PrepareHeader) {
 	}
 	of := w.check.groups[w.group]
 	asked := request{h.Client, h.Session, h.Request}
-	for int(h.Op) >= len(of.requestsByOp) {
+	index := int(h.Op - of.skipped)
+	for index >= len(of.requestsByOp) {
 		of.requestsByOp = append(of.requestsByOp, nil)
 	}
-	places := &of.requestsByOp[h.Op]
+	places := &of.requestsByOp[index]
 	if w.last.index < len(*places) {
 		if (*places)[w.last.index] != asked {
 			s.fail(FailAgreement, "process %d, group %d: op %d has a different request at "+
@@ -154,7 +159,7 @@ func (w *executionObserver) observe(h *wire.PrepareHeader) {
 		}
 	}
 	if *places == nil { // Consecutive ops tend to have the same size.
-		*places = make([]request, 0, len(of.requestsByOp[h.Op-1]))
+		*places = make([]request, 0, len(of.requestsByOp[index-1]))
 	}
 	*places, *newest = append(*places, asked), asked
 	s.noteForEviction(w.group, asked)

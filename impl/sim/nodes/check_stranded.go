@@ -50,7 +50,7 @@ func (s *simulation) isStranded(group wire.GroupID) bool {
 	}
 	w := s.check.groups[group]
 	for i, op := range w.log {
-		id := wire.PrepareID{Op: wire.Op(i + 1), Checksum: op.checksum}
+		id := wire.PrepareID{Op: w.skipped + wire.Op(i+1), Checksum: op.checksum}
 		holds := func(p *process) bool { return p.mayServe(group, id) }
 		if w.struck[op.checksum] && w.lostFromCache(op) && !slices.ContainsFunc(s.processes, holds) {
 			return true

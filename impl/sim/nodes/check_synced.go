@@ -91,10 +91,10 @@ func (c *checker) checkSoloViewSynced(p *process, b *walread.Batch, x walread.Re
 // that itself, its WAL must have synced the checkpoint's last op (R17).
 func (c *checker) checkCoveredOpSynced(p *process, group wire.GroupID, op wire.Op) {
 	w := c.groups[group]
-	if op > w.executedThrough[p.ID] || int(op) > len(w.log) {
+	if op > w.executedThrough[p.ID] || op > w.last() {
 		return
 	}
-	if p.unsyncedCopy(w.log[op-1].checksum) != nil {
+	if p.unsyncedCopy(w.at(op).checksum) != nil {
 		c.s.fail(FailDurableFirst, "process %d, group %d: its checkpoint covers op %d, which its "+
 			"WAL has not synced (R17)", p.ID, group, op)
 	}
@@ -104,13 +104,16 @@ func (c *checker) checkCoveredOpSynced(p *process, group wire.GroupID, op wire.O
 // the WAL. A crash can tear a body, but a merge may drop a torn op and must keep a corrupt one
 // (R12, R14).
 func (c *checker) checkCorruptionIsReal(p *process, group wire.GroupID, e *vsr.Event) {
-	if e.Action != vsr.ActionRestart || len(e.Choices.Faulty) == 0 || p.damage.beyondIndexes {
-		return
-	}
-	if !p.damagedForGood && !p.hasMovedLostBody() {
+	if p.inventsCorruption(e) {
 		c.s.fail(FailBoot, "process %d, group %d: reports %d corrupt bodies, but only crashes have "+
 			"struck its WAL", p.ID, group, len(e.Choices.Faulty))
 	}
+}
+
+// inventsCorruption reports whether an event is a boot with a corrupt body that no fault explains.
+func (p *process) inventsCorruption(e *vsr.Event) bool {
+	return e.Action == vsr.ActionRestart && len(e.Choices.Faulty) > 0 && !p.damage.beyondIndexes &&
+		!p.damagedForGood && !p.hasMovedLostBody()
 }
 
 // hasMovedLostBody reports whether a move has written a record for a body that it could not read.

@@ -64,25 +64,32 @@ func (s *simulation) observer(p *process, group wire.GroupID) func(vsr.Event) {
 	if s.options.Calm && !s.isRecorded() {
 		return nil
 	}
-	id := groupName(group)
 	return func(e vsr.Event) {
 		p.recordNewCorruption()
-		if s.options.Trace != nil {
-			s.options.Trace.RecordOf(id, p.ID, e)
-		}
-		if s.judge != nil && e.Action != vsr.EventRefuse {
-			event := record.Event(p.ID, e)
-			event.Group = id
-			s.validate(event)
-		}
+		s.record(group, p.ID, withoutPast(e, s.check.groups[group].skipped))
 		if e.Action == vsr.ActionBecomePrimary {
 			s.check.followLoss(group, e.View, e.Op)
+		}
+		if e.Action == vsr.ActionStartViewChange {
+			s.check.checkPreVoted(p, group, e.View)
 		}
 		if e.Action == "ReceiveRead" {
 			s.check.groups[group].readAt = s.schedule.Now
 		}
 		s.check.checkCorruptionIsReal(p, group, &e)
 		p.reachState(group, &e)
+	}
+}
+
+// record gives an event of a replica to the trace and the judge.
+func (s *simulation) record(group wire.GroupID, process int, e vsr.Event) {
+	if s.options.Trace != nil {
+		s.options.Trace.RecordOf(groupName(group), process, e)
+	}
+	if s.judge != nil && e.Action != vsr.EventRefuse {
+		event := record.Event(process, e)
+		event.Group = groupName(group)
+		s.validate(event)
 	}
 }
 
@@ -99,5 +106,8 @@ func (s *simulation) validate(event traces.Event) {
 	s.result.Actions[event.Action]++
 	if wrong := s.judge(event); wrong != "" {
 		s.fail(FailConform, "%s", wrong)
+	}
+	if s.core != nil && s.core.Add(&event) != "" {
+		s.core = nil // It takes no event after a rejection, on which the judge has the last word.
 	}
 }

@@ -33,6 +33,8 @@ type walRecord struct {
 	syncs int
 	// unsyncedBytes is the size of the records that have been written since the last sync.
 	unsyncedBytes int64
+	// unsyncedTicks counts the process's ticks for which a prepare has waited for a sync to begin.
+	unsyncedTicks int
 	// idleTicks counts the process's ticks since the last job on the WAL.
 	idleTicks int
 	// writeRefused is set during a job in which a write has found the disk full.
@@ -135,14 +137,12 @@ func (c *checker) afterLogWork(p *process) {
 	}
 	if _, flushes := p.storage.Counts(); flushes > t.syncs {
 		t.syncs, t.syncedChecksum, t.syncedSequence = flushes, t.newest.Checksum, t.newest.Sequence
+		t.unsyncedTicks = 0
 	}
 	if oldest := walread.OldestFile(p.Disk); oldest != "" && oldest != t.oldest {
 		t.oldest = oldest
-		c.checkReleasedFiles(p)
+		t.live = slices.DeleteFunc(t.live, func(b walread.Batch) bool { return b.At.Path < oldest })
 		c.checkEvidenceKept(p)
-		for group := range c.groups {
-			c.checkStateRecord(p, wire.GroupID(group))
-		}
 	}
 }
 
@@ -186,20 +186,6 @@ func (c *checker) checkEvidenceKept(p *process) {
 			c.s.fail(FailPromise, "process %d, group %d: booted with an untrusted log, but its "+
 				"WAL no longer records that", p.ID, group)
 		}
-	}
-}
-
-// checkStateRecord requires that the disk has a state record for the log view in the superblock
-// (R2). A release must never remove the last one (R17).
-func (c *checker) checkStateRecord(p *process, group wire.GroupID) {
-	view := c.groups[group].durable[p.ID].LogView
-	if view == 0 || p.crashArmed || !p.has(group) || c.s.options.Calm ||
-		c.s.plan.faultLimits.mayLack(p, group, logViewOp) {
-		return
-	}
-	if !p.onDisk(func(b *walread.Batch) bool { return b.HasState(group, view, false) }) {
-		c.s.fail(FailDurableFirst, "process %d, group %d: its superblock has log view %d, but "+
-			"its disk has no state record of that view", p.ID, group, view)
 	}
 }
 
@@ -363,5 +349,14 @@ func (c *checker) checkTailErased(p *process, discarded []wal.Discard) {
 	if cut && len(bytes.Trim(rest, "\x00")) > 0 {
 		c.s.fail(FailBoot, "process %d: data that recovery truncated is still present after "+
 			"batch %d in %s", p.ID, newest.Sequence, newest.At.Path)
+	}
+}
+
+// checkCopiedBody requires that a body which the WAL has copied is intact. A move must not give a
+// corrupt body a new, valid checksum (R14, R17).
+func (c *checker) checkCopiedBody(p *process, b *walread.Batch, x walread.Record) {
+	if _, err := wire.Decode(p.Disk.Contents(b.At.Path, false)[x.Offset:][:x.Bytes]); err != nil {
+		c.s.fail(FailCorruption, "process %d, group %d: writes a damaged copy of op %d: %v", p.ID,
+			x.Group, x.Op, err)
 	}
 }

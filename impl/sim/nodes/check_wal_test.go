@@ -119,13 +119,6 @@ func TestEachCheckOfALogFails(t *testing.T) {
 				})
 			},
 		},
-		"the log lacks the log view": {
-			want: FailDurableFirst,
-			spoil: func(_ *testing.T, s *simulation, p *process) {
-				s.check.groups[0].durable[p.ID].LogView = 1 << 20
-				s.check.checkStateRecord(p, 0)
-			},
-		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -103,6 +103,8 @@ func newClient(s *simulation, place int) *client {
 		target: place % s.plan.shape.replicas, seen: make([]uint64, s.plan.shape.keys), knownNumber: -1,
 		sendAt: s.random.clients.Between(1, s.plan.shape.thinkTicks),
 	}
+	c.number, c.reads = s.plan.age.request, s.plan.age.request
+	c.registration = s.plan.age.request
 	// The first client never has a connection, because loseQuorum controls it directly.
 	if place > 0 && place <= s.plan.clients.connections && s.workloadOf(group) != (register{}) {
 		c.connected = c.newConnected(rootToken)
@@ -294,8 +296,8 @@ func (c *client) endRequest() {
 	c.sendAt = c.s.schedule.Now + c.s.random.clients.Between(1, c.s.thinkTicks(c.group))
 }
 
-// onReply handles a reply. It ignores those that do not match the request in flight.
-func (c *client) onReply(m *wire.Reply) {
+// onDirectReply handles a reply. It ignores those that do not match the request in flight.
+func (c *client) onDirectReply(m *wire.Reply) {
 	if !c.registering && !c.reading && m.Status == 0 && wire.SessionNumber(m.Op) < c.born {
 		return // It answers the same number in an evicted row of this client (R18).
 	}

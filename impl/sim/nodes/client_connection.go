@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/viewstamp/viewstamp/impl/broker"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/sim/testbed"
 )
@@ -78,8 +79,7 @@ func (p *process) accept(c *client) *connection {
 			if c.reading && c.connected.autoCommits { // The reply hides whether the offset was stored.
 				k.unknownOutcomes++
 			}
-			frame, err := session.Serve(ctx, k.frame)
-			k.closedByServer = err != nil
+			frame := k.serve(ctx, session)
 			if !k.incarnation.over() && !k.closedByClient {
 				k.send(toClient, frame)
 			}
@@ -87,6 +87,19 @@ func (p *process) accept(c *client) *connection {
 		return nil
 	})
 	return k
+}
+
+// serve has the broker answer the frame that has arrived, and checks that answer.
+func (k *connection) serve(ctx context.Context, session *broker.Session) []byte {
+	check, p := &k.client.s.check, k.incarnation.p
+	sent, began := check.noteRequest(k.frame), p.awakeTicks
+	frame, err := session.Serve(ctx, k.frame)
+	k.closedByServer = err != nil
+	if !k.incarnation.over() {
+		check.noteResponse(sent, frame)
+		check.checkDeadline(p, p.awakeTicks-began)
+	}
+	return frame
 }
 
 // checkClientIDs limits the client ids that a broker's session has drawn: one for reads, one for

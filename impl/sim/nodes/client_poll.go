@@ -22,7 +22,7 @@ func (partitionLog) beginRead(c *client) uint32 {
 	from := chance.IntN(int(c.knownNumber) + 2)
 	o.Kind, c.model = lin.Poll, lin.Partition
 	o.Input = lin.Input{Number: lin.Int(int64(from)), Max: lin.Int(pollMax)}
-	c.request.Body = pollBody(uint64(from), pollMax)
+	c.request.Body = pollBody(c.firstOffset()+uint64(from), pollMax)
 	return uint32(protocol.CodePoll)
 }
 
@@ -39,7 +39,7 @@ func (partitionLog) endRead(c *client, answer []byte) (wrong string) {
 	if err := protocol.Decode(answer, &reply); err != nil {
 		return fmt.Sprintf("cannot decode an offset reply: %v", err)
 	}
-	o.Output.Number = lin.Int(int64(reply.Stored))
+	o.Output.Number = lin.Int(int64(reply.Stored - c.firstOffset()))
 	return ""
 }
 
@@ -130,7 +130,8 @@ func (p *process) reader() int { return (p.ID+1)*readerIDsPerProcess + p.Boot }
 func (s *simulation) poll(
 	p *process, group wire.GroupID, from uint64, most, reader int, level lin.Level,
 ) int {
-	answer, err := p.hostOf(group).Query(uint32(protocol.CodePoll), s.pollBody(from, most))
+	offset := s.plan.firstOffset(group) + from
+	answer, err := p.hostOf(group).Query(uint32(protocol.CodePoll), s.pollBody(offset, most))
 	if err != nil {
 		if !p.damage.segments {
 			s.fail(FailReply, "process %d, group %d: %v", p.ID, group, err)
@@ -152,7 +153,7 @@ func (s *simulation) poll(
 		return 0
 	}
 	if m, ok := p.sessions(group).Machine().(*partitionMachine); ok && len(o.Output.Values) < most &&
-		from+uint64(len(o.Output.Values)) < m.Stats().Next {
+		offset+uint64(len(o.Output.Values)) < m.Stats().Next {
 		s.fail(FailRead, "process %d, group %d: shows %d messages from offset %d on, and has more", p.ID,
 			group, len(o.Output.Values), from)
 	}

@@ -63,7 +63,7 @@ func (c *client) finishRead(answer []byte) {
 
 // checkRead requires that some replica has executed the op that a read shows.
 func (c *checker) checkRead(p *process, m *wire.Reply) {
-	if int(m.Op) > len(c.groups[m.Group].log) {
+	if m.Op > c.groups[m.Group].last() {
 		c.s.fail(FailRead, "process %d, group %d: a read shows op %d, which no replica executed",
 			p.ID, m.Group, m.Op)
 	}

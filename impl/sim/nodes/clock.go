@@ -1,18 +1,9 @@
 package nodes
 
-import (
-	"time"
+import "time"
 
-	"github.com/viewstamp/viewstamp/impl/wire"
-)
-
-// Times in microseconds.
-const (
-	// wallClockError is how far a wrong wall clock is ahead.
-	wallClockError = uint64(30 * 24 * time.Hour / time.Microsecond)
-	// timestampSlack is far above what ticks of a wrong length add to a timestamp.
-	timestampSlack = wallClockError / 30
-)
+// wallClockError is how far a wrong wall clock is ahead, in microseconds.
+const wallClockError = uint64(30 * 24 * time.Hour / time.Microsecond)
 
 // wallClock returns the time that the process reads.
 func (p *process) wallClock() uint64 {
@@ -25,14 +16,6 @@ func (p *process) wallClock() uint64 {
 		return 1 + now/1000
 	}
 	return now
-}
-
-// checkTimestamp requires that no wrong clock has reached the log (R28).
-func (c *checker) checkTimestamp(h *wire.PrepareHeader) {
-	if now := c.s.Now(); h.Timestamp > now+timestampSlack {
-		c.s.fail(FailPromise, "group %d: op %d has timestamp %d, but the time is %d", h.Group, h.Op,
-			h.Timestamp, now)
-	}
 }
 
 // slowdown returns how many ticks pass for each tick of the node's timers.

@@ -86,10 +86,6 @@ func TestEachCheckOfRoomAndOfPartitionsFails(t *testing.T) {
 				s.check.checkPrimaryRepair(p, &wire.RequestPrepares{FromOp: 1}, vsr.Standing{Leads: true})
 			}
 		},
-		"has no copy of op 999": func(s *simulation, p *process) {
-			p.wal.live = []walread.Batch{{Records: []walread.Record{{Kind: wal.KindPrepare, Op: 999}}}}
-			s.check.checkReleasedFiles(p)
-		},
 		"writes a damaged copy": func(s *simulation, p *process) {
 			s.check.checkCopiedBody(p, &p.wal.newest, walread.Record{Bytes: wire.HeaderBytes})
 		},

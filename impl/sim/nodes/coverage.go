@@ -87,8 +87,9 @@ func NewCoverage(judged bool, seeds uint64) coverage.Table {
 	c.Expect("host", []string{
 		"checkpoint", "installed", "refetched", "state_repeated", "file_released",
 		"body_moved", "group_hosted_late", "group_removed", hostLoss, hostAbstained, hostStopped,
+		hostOld, hostOldInstall,
 	}, hostStopped)
-	c.Expect("broker", brokerNames)
+	c.Expect("broker", append([]string{brokerFollowed}, brokerNames...))
 	c.Expect("season", coverage.Names(profiles))
 	c.Expect("forgery", append(coverage.Names(forgedCommands), forgedOverrun))
 	c.Expect("batch", batchNames)
@@ -111,6 +112,7 @@ func NewCoverage(judged bool, seeds uint64) coverage.Table {
 	c.Expect("misuse", misuseNames)
 	c.Expect("operation", operations)
 	if judged {
+		c.Expect("host", []string{hostImage})
 		// These two actions model Apache Iggy's second driver and a defect. The code takes neither.
 		c.Expect("action", traces.Actions(), traces.ActionPipelineExecute,
 			traces.ActionStallTruncate)

@@ -74,7 +74,7 @@ func (c *checker) executedBatch(
 	if seen {
 		counts[batchReplayed]++
 	}
-	if int(h.Op) <= len(w.log) {
+	if h.Op <= w.last() {
 		return
 	}
 	counts[batchExecuted]++
@@ -100,7 +100,7 @@ func (p *process) latestView(group wire.GroupID) wire.View {
 func (c *checker) noteCrash(p *process) {
 	for _, h := range p.hosts {
 		w, standing := c.groups[h.Group()], h.Standing()
-		if standing.Leads && int(w.batches.newest[standing.View]) > len(w.log) {
+		if standing.Leads && w.batches.newest[standing.View] > w.last() {
 			c.s.result.Batches[batchPrimaryDied]++
 		}
 	}

@@ -8,7 +8,8 @@
 //
 // A run begins with 1 to 6 processes. Each hosts replicas of several groups, which share its
 // write-ahead log (WAL) and superblock: the metadata, partitions and registers. The seed draws
-// their settings (plan_settings.go) and their feature level (plan_level.go).
+// their settings (plan_settings.go) and their feature level (plan_level.go). Some clusters begin
+// old, with counters near 2^32 (age.go).
 //
 // # First phase: faults
 //
@@ -85,6 +86,9 @@
 // values, messages, offsets and names must be linearizable.
 //
 // # Further checks
+//
+// promises.md lists every check with the promise that it guards. A run with a judge also boots
+// crashed copies of its disks (check_image.go).
 //
 // An independent parser (internal/walread) compares each boot with the bytes of the WAL and with
 // what was synced before (check_wal.go). Synced data may be missing only from an untrusted log, a

@@ -235,7 +235,7 @@ func (s *simulation) replaceVictims(count int) {
 		if victim {
 			a.formerVictims[node] = true
 			for _, w := range s.check.groups {
-				w.excusedThrough[node] = wire.Op(len(w.log))
+				w.excusedThrough[node] = w.last()
 			}
 		}
 	}

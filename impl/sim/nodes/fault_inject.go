@@ -77,6 +77,7 @@ func (s *simulation) injectFaults() {
 	s.injectEviction()
 	if p.Up && s.inject(chance, "leave_view", p.Site(), r.LeaveView, outOf) {
 		h := p.hosts[chance.IntN(len(p.hosts))]
+		s.check.groups[h.Group()].failover.allowRound(h.Standing().View, 1)
 		p.run(h, h.LeaveView)
 		if p.Up && chance.Chance(1, 8) {
 			p.broker.Leave() // It hands over all groups, as before a shutdown.

@@ -90,7 +90,7 @@ func (a *faultLimits) tryGrant(p *process, records []walread.Record) bool {
 	for _, x := range records {
 		switch at := groupOpOf(x); {
 		case a.mayLack(p, at.group, at.op), slices.Contains(more, at):
-		case len(a.faulty[at]) >= tolerated, int(at.op) > len(p.s.check.groups[at.group].log):
+		case len(a.faulty[at]) >= tolerated, at.op > p.s.check.groups[at.group].last():
 			return false
 		default:
 			more = append(more, at)

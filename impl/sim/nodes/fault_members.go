@@ -95,18 +95,23 @@ func (s *simulation) checkVoters() {
 	}
 }
 
+// founders returns the member list of version 0.
+func (s *simulation) founders() *members.List {
+	addresses := make([]members.Address, s.plan.shape.replicas)
+	for i := range addresses {
+		addresses[i] = testbed.Address(i)
+	}
+	return members.Founders(clusterName, addresses)
+}
+
 // newOperator returns nil for a run with fixed members.
 func (s *simulation) newOperator() *testbed.Operator {
 	if s.plan.votersMin == 0 {
 		return nil
 	}
-	addresses := make([]members.Address, s.plan.shape.replicas)
-	for i := range addresses {
-		addresses[i] = testbed.Address(i)
-	}
 	return testbed.NewOperator(s.cluster, testbed.OperatorConfig{
 		Software: software{s}, Random: s.random.members, Rate: s.plan.rates.Member,
-		Founders: members.Founders(clusterName, addresses), VotersMin: s.plan.votersMin,
+		Founders: s.founders(), VotersMin: s.plan.votersMin,
 		VotersMax: replicasMax, Hasty: s.random.members.Chance(1, 2),
 	})
 }
@@ -132,6 +137,10 @@ func (w software) Install(node int, list *members.List) {
 	if s.plan.votersMin == 3 && !victimStays {
 		*victims = [processesMax]bool{}
 		victims[node] = true
+	}
+	p.committedAtJoin = s.check.committedOps()
+	for _, w := range s.check.groups {
+		w.everExecuted[node] = 0
 	}
 	p.joinWith(list)
 	p.start()

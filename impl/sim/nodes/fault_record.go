@@ -50,28 +50,34 @@ func (p *process) recordLosses(fault string, lost []walread.Record) {
 // noteCacheLoss runs just before the process loses its page cache. It records the unsynced prepares
 // of the replicated groups. A persisted group has not counted any of those as stored.
 func (p *process) noteCacheLoss() {
-	s := p.s
 	if p.damage.hidden {
 		p.damage.hidden, p.damage.sinceBoot = false, true
 	}
 	p.recordReturningDamage()
-	var unsynced []walread.Record
+	unsynced := p.unsyncedPrepares()
+	for _, x := range unsynced {
+		p.s.check.groups[x.Group].uncached[uncachedCopy{p.ID, x.Identity}] = true
+	}
+	p.recordLosses(traces.FaultCache, unsynced)
+}
+
+// unsyncedPrepares returns the prepares of replicated groups that a power loss could take now.
+func (p *process) unsyncedPrepares() (unsynced []walread.Record) {
 	// A batch that has reached the disk is still lost if one before it has not.
 	first := slices.IndexFunc(p.wal.live, func(b walread.Batch) bool {
 		return b.Sequence > p.wal.syncedSequence && !p.isStable(b.At)
 	})
 	if first < 0 {
-		return
+		return nil
 	}
 	for _, b := range p.wal.live[first:] {
 		for _, x := range b.Records {
-			if x.Kind == wal.KindPrepare && s.replicated(x.Group) {
+			if x.Kind == wal.KindPrepare && p.s.replicated(x.Group) {
 				unsynced = append(unsynced, x)
-				s.check.groups[x.Group].uncached[uncachedCopy{p.ID, x.Identity}] = true
 			}
 		}
 	}
-	p.recordLosses(traces.FaultCache, unsynced)
+	return unsynced
 }
 
 // isStable reports whether a power loss would leave a part of a file as it is.

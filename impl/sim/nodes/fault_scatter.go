@@ -42,7 +42,7 @@ func (s *simulation) scatterCorruption() {
 	}
 	group := wire.GroupID(chance.IntN(len(s.check.groups)))
 	w := s.check.groups[group]
-	committed := wire.Op(len(w.log))
+	committed := w.last()
 	unsaid := int(committed - min(committed, w.announcedCommit))
 	// A process whose checkpoint covers such an op may be the only one that knows of the commit. It
 	// loses its state records first.

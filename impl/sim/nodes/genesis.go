@@ -103,6 +103,7 @@ func (p *process) Metadata(m *metadata.Machine) statemachine.Machine {
 
 // Partition implements broker.Machines.
 func (p *process) Partition(config partition.Config) statemachine.Machine {
+	p.s.check.groups[config.Segments.Group].partition = config
 	return p.machine(config.Segments.Group, config)
 }
 

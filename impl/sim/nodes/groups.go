@@ -23,10 +23,13 @@ func (c *checker) noteGroups(m *metadata.Machine, op wire.Op) {
 	for id := metadataGroup + 1; id <= m.LastGroup(); id++ {
 		if w := c.groups[id]; w.removedAt == 0 {
 			as, exists := m.Group(id)
-			w.exists, w.purges = exists, as.Purges
 			if !exists {
 				w.removedAt = op
+				w.revisions = append(w.revisions, revision{op, deletion, never})
+			} else if as.Purges > w.purges {
+				w.revisions = append(w.revisions, revision{op, as.Purges, never})
 			}
+			w.exists, w.purges = exists, as.Purges
 		}
 	}
 }
@@ -86,6 +89,8 @@ func (c *checker) checkWiped(p *process, group wire.GroupID) {
 
 // noteReached records that a process has executed an op, or restored a checkpoint.
 func (p *process) noteReached(group wire.GroupID, op wire.Op) {
+	ever := &p.s.check.groups[group].everExecuted[p.ID]
+	*ever = max(*ever, op)
 	if group == metadataGroup {
 		p.reached = max(p.reached, op)
 	}

@@ -233,15 +233,8 @@ func (s *simulation) finish() error {
 			s.history.add(c.model, c.operation)
 		}
 	}
-	if r.Failure == nil {
-		violation, undecided, err := s.history.check()
-		if err != nil {
-			return err
-		}
-		r.Undecided = undecided
-		if violation != "" {
-			s.fail(FailHistory, "%s", violation)
-		}
+	if err := s.checkHistories(); err != nil {
+		return err
 	}
 	s.checkVacuity()
 	if r.Failure == nil && !stranded && !s.options.Calm && s.operator == nil {
@@ -251,6 +244,19 @@ func (s *simulation) finish() error {
 	}
 	r.Passed = r.Failure == nil
 	return nil
+}
+
+// checkHistories requires that the clients' histories are linearizable, unless the run has failed.
+func (s *simulation) checkHistories() error {
+	if s.result.Failure != nil {
+		return nil
+	}
+	violation, undecided, err := s.history.check()
+	s.result.Undecided = undecided
+	if violation != "" {
+		s.fail(FailHistory, "%s", violation)
+	}
+	return err
 }
 
 // compareStates requires that all replicas end in the same state, which includes every acknowledged

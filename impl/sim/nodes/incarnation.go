@@ -28,6 +28,12 @@ type incarnation struct {
 	tasks virtual.Tasks
 	// offloaded has the steps of polls that read files, which the next wake runs.
 	offloaded []func()
+	// level is the highest feature level that the checker has seen it hold.
+	level uint8
+	// unrecordedTicks counts the ticks for which it has owed its disk a member list or a level.
+	unrecordedTicks int
+	// stalledTasks counts the tasks that an injected overload holds up.
+	stalledTasks int
 	// err is the first error that a task has returned. The process must then exit.
 	err error
 }

@@ -60,7 +60,7 @@ func TestTheValidatorAloneRejectsEachMutantOfTheCore(t *testing.T) {
 			require.True(t, known)
 			options := Options{
 				Ticks: 600, Replicas: 3, Groups: run.groups, Clients: 6,
-				Only: strings.Split(run.faults, ","), Judge: validator, judgeAlone: true,
+				Only: strings.Split(run.faults, ","), Judge: validator, alone: []string{"validate"},
 			}
 			if options.Only[0] == rotScattered {
 				options.Only, options.Season = nil, SeasonScattered

@@ -52,7 +52,7 @@ func (m *streamedRegisters) work(h *replica.Host) {
 	}
 }
 
-func (m *streamedRegisters) fail(format string, args ...any) {
+func (m *streamedRegisters) failContract(format string, args ...any) {
 	problem := fmt.Sprintf(format, args...)
 	m.p.s.fail(FailExecution, "process %d, group %d: %s", m.p.ID, m.group, problem)
 }
@@ -88,7 +88,7 @@ func (m *streamedRegisters) Load(from *checkpoint.Snapshot, done func()) {
 		if err := m.Boot(from); err == nil {
 			done()
 		} else if !m.p.crashTriggered {
-			m.fail("the host has installed a checkpoint that cannot be read: %v", err)
+			m.failContract("the host has installed a checkpoint that cannot be read: %v", err)
 		}
 	})
 }
@@ -98,7 +98,7 @@ func (m *streamedRegisters) Apply(ops []*wire.Prepare, done func(last wire.Op)) 
 	m.jobs = append(m.jobs, func() {
 		for _, p := range ops[:m.p.s.random.disks.Between(1, len(ops))] {
 			if p.Header.Op != m.applied.Op+1 || p.Header.Parent != m.applied.Checksum {
-				m.fail("its machine gets %s after %s", p.Header.ID(), m.applied)
+				m.failContract("its machine gets %s after %s", p.Header.ID(), m.applied)
 			}
 			m.applied = p.Header.ID()
 			m.ahead = append(m.ahead, m.applied)
@@ -111,7 +111,7 @@ func (m *streamedRegisters) Apply(ops []*wire.Prepare, done func(last wire.Op)) 
 // a checkpoint is due.
 func (m *streamedRegisters) Executed(h *wire.PrepareHeader) (due bool) {
 	if slices.Index(m.ahead, h.ID()) != 0 {
-		m.fail("the host executes %s, but its machine has applied %v", h.ID(), m.ahead)
+		m.failContract("the host executes %s, but its machine has applied %v", h.ID(), m.ahead)
 		return false
 	}
 	m.ahead = m.ahead[1:]
@@ -124,7 +124,7 @@ func (m *streamedRegisters) Executed(h *wire.PrepareHeader) (due bool) {
 func (m *streamedRegisters) Capture(done func(*statefile.Manifest)) {
 	m.jobs = append(m.jobs, func() {
 		if len(m.ahead) > 0 {
-			m.fail("its machine must take a snapshot while it is %d ops ahead", len(m.ahead))
+			m.failContract("its machine must take a snapshot while it is %d ops ahead", len(m.ahead))
 		}
 		header := statefile.Header{BlockBytes: stateBlockBytes, Op: m.applied.Op}
 		manifest, err := m.Files().Write(context.Background(), statefile.Manifest{Header: header},
@@ -133,7 +133,7 @@ func (m *streamedRegisters) Capture(done func(*statefile.Manifest)) {
 				return err //nolint:wrapcheck // It is the disk's.
 			})
 		if err != nil && !errors.Is(err, storage.ErrFull) && !m.p.crashTriggered {
-			m.fail("write a state file: %v", err)
+			m.failContract("write a state file: %v", err)
 		}
 		done(manifest)
 	})
@@ -141,7 +141,7 @@ func (m *streamedRegisters) Capture(done func(*statefile.Manifest)) {
 
 // Export is needed only by a machine whose checkpoints have no state file.
 func (m *streamedRegisters) Export(statefile.Header, func(*statefile.Manifest)) {
-	m.fail("the host asks for an export, although each checkpoint has a state file")
+	m.failContract("the host asks for an export, although each checkpoint has a state file")
 }
 
 // AppendSnapshot implements statemachine.Snapshotter. Capture supplies the snapshot instead.

@@ -109,7 +109,7 @@ func (s *simulation) hashReply(m *wire.Reply) {
 
 func (s *simulation) receiveAtClient(p *testbed.Packet) {
 	if m, ok := s.decode(p).(*wire.Reply); ok {
-		s.clients[-1-p.To].onReply(m)
+		s.clients[-1-p.To].onDirectReply(m)
 	}
 }
 

@@ -11,6 +11,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/check/corecheck"
 	"github.com/viewstamp/viewstamp/internal/runtime/members"
 	"github.com/viewstamp/viewstamp/internal/sim/testbed"
 )
@@ -90,6 +91,10 @@ type simulation struct {
 	result *Result
 	// judge validates the events against the specification. It is nil if they are not validated.
 	judge Judge
+	// core validates them against Core.tla too. Unlike judge, it can be copied for a crash image.
+	core *corecheck.Checker
+	// situations counts how often a job of a disk has ended in each situation (check_image.go).
+	situations map[situation]int
 	// events counts the events that judge has seen.
 	events int
 }
@@ -138,7 +143,7 @@ func newSimulation(options Options) *simulation {
 		schedule:   schedules.Get().(*testbed.Schedule), //nolint:forcetypeassert // It has no other.
 		digest:     xxh3.New(),
 		linkDigest: xxh3.New(), history: newHistory(), script: newScript(&options),
-		result: newResult(options), strikes: map[int]int{},
+		result: newResult(options), strikes: map[int]int{}, situations: map[situation]int{},
 	}
 	s.plan = planFor(options, &s.random)
 	s.plan.allow(options.Faults)
@@ -201,6 +206,12 @@ func (s *simulation) start() error {
 			return err
 		}
 	}
+	if s.judge != nil {
+		s.core = corecheck.New(s.plan.shape.replicas)
+	}
+	if err := s.recordPast(); err != nil {
+		return err
+	}
 	for range s.plan.shape.replicas {
 		p := newProcess(s)
 		p.newDisk()
@@ -219,13 +230,20 @@ func (s *simulation) start() error {
 	return nil
 }
 
-// fail ends the run with a failure. Only the first failure is kept.
+// fail ends the run with a failure, which quotes the promise of the calling check. Only the first
+// failure is kept.
 func (s *simulation) fail(kind, format string, args ...any) {
-	if s.result.Failure == nil && !s.options.ignores(kind) {
-		s.result.Failure = &Failure{
-			Kind: kind, Tick: s.schedule.Now, Text: fmt.Sprintf(format, args...),
-		}
+	if s.result.Failure != nil {
+		return
 	}
+	check, text := callingCheck(), fmt.Sprintf(format, args...)
+	if s.options.ignores(kind, check) {
+		return
+	}
+	if broken := promiseOf(check); broken != nil {
+		text += fmt.Sprintf("; this breaks the promise %q (%s)", broken.text, broken.source)
+	}
+	s.result.Failure, s.result.check = &Failure{Kind: kind, Tick: s.schedule.Now, Text: text}, check
 }
 
 // guard runs code of a process. A panic there, such as a failed assertion, fails the run.

@@ -75,16 +75,20 @@ type Options struct {
 	eras int
 	// recordFaults lists the random faults in the result, for [Shrink].
 	recordFaults bool
-	// judgeAlone switches the other checks off, to show what the judge finds by itself.
-	judgeAlone bool
+	// alone, if it is not empty, switches all but these checks off, to show what they find by
+	// themselves. It has their names in promises.md.
+	alone []string
 }
 
-// ignores reports whether a run continues after a failure of a kind. It cannot continue once a
+// ignores reports whether a run continues after a check has failed. It cannot continue once a
 // process has stopped permanently.
-func (o *Options) ignores(kind string) bool {
-	fatal := []string{FailConform, FailContradiction, FailBoot, FailStorage, FailStalled, FailInternal}
-	return o.judgeAlone && !slices.Contains(fatal, kind)
+func (o *Options) ignores(kind, check string) bool {
+	fatal := kind == FailInternal || slices.Contains(fatalChecks, check)
+	return len(o.alone) > 0 && !fatal && !slices.Contains(o.alone, check)
 }
+
+// fatalChecks report a process that has stopped, or a phase that does not end.
+var fatalChecks = []string{"guard", "handleBootError", "Work", "stall", "runLastingPhase"}
 
 // Break enables a defect of the host or of the core. It fails if no defect has that name.
 func (o *Options) Break(name string) error {

@@ -64,6 +64,8 @@ type plan struct {
 	era
 	// laterEras are those that have not begun.
 	laterEras []era
+	// age is zero for a new cluster.
+	age age
 	// settings says how the nodes are configured.
 	settings settings
 	// shape has the sizes and delays.
@@ -127,6 +129,7 @@ func planFor(o Options, chances *randomSources) plan {
 	p.drawClients(chances.brokers, o.Calm)
 	p.drawActors(chances.brokers, &o)
 	p.drawEras(&o, chances.eras)
+	p.drawAge(chances.age)
 	if p.typical {
 		p.prepareTypical(chances.settings)
 	}
@@ -280,6 +283,9 @@ func (p *plan) describe(scripted bool) []string {
 	}
 	if p.upgradeAt > 0 {
 		words = append(words, fmt.Sprint("upgrade_at=", p.upgradeAt))
+	}
+	if p.isOld() {
+		words = append(words, p.age.describe())
 	}
 	if p.sparse {
 		words = append(words, "sparse")

@@ -35,6 +35,14 @@ type process struct {
 	// committedAtFormat is the last committed op of each group at that time. It is nil once the
 	// process has reported ready.
 	committedAtFormat []wire.Op
+	// committedAtJoin is the same for the first disk of a new member. It is nil for a founder.
+	committedAtJoin []wire.Op
+	// list is the last member list that it has used on this disk, or nil.
+	list *members.List
+	// awakeTicks counts the ticks of the run in which it was neither down nor paused.
+	awakeTicks int
+	// extraTicks counts the ticks that a fast clock has added.
+	extraTicks int
 	// rejoining is set from the replacement of the disk until its superblock records that it holds
 	// the metadata again.
 	rejoining bool
@@ -147,6 +155,9 @@ func (p *process) newDisk() {
 
 // formatFounder formats the disk for a member of the initial cluster.
 func (p *process) formatFounder(seed uint64) error {
+	if p.s.plan.isOld() {
+		return p.restoreBackup(seed)
+	}
 	err := p.ReplaceDisk(seed, p.identity().State())
 	if err == nil && p.s.plan.holdsLevel(p.ID) {
 		err = datadir.PinLevel(p.Disk, metadata.LevelMax())
@@ -168,10 +179,10 @@ func (p *process) format(replicas int, write func(seed uint64) error) {
 	}
 	p.disks++
 	p.replicas = replicas
-	p.formattedAt, p.reached = wire.Op(len(p.s.check.groups[metadataGroup].log)), 0
+	p.formattedAt, p.reached = p.s.check.groups[metadataGroup].last(), 0
 	p.committedAtFormat = p.s.check.committedOps()
 	p.fullUntil, p.lostWriteVisibleAt, p.damage, p.mayRefuseBoot = 0, 0, damage{}, false
-	p.unrepairable = nil
+	p.unrepairable, p.list = nil, nil
 	p.unrepairedLog, p.fullAt = false, 0
 	p.wal = walRecord{}
 	p.s.check.forgetDisk(p)
@@ -201,10 +212,14 @@ func (p *process) tick() {
 	if p.watchSpace(); !p.Up {
 		return
 	}
-	for range p.ticks() {
+	ticks := p.ticks()
+	p.awakeTicks, p.extraTicks = p.awakeTicks+1, p.extraTicks+max(ticks-1, 0)
+	for range ticks {
 		p.storage.Tick()
 		p.s.check.checkSyncMarker(p)
+		p.s.check.checkSyncBegins(p)
 		due := p.incarnation.shard.Due()
+		p.s.check.checkSleepers(p)
 		if len(due) < len(p.hosts) {
 			p.s.result.Brokers[brokerAsleep]++
 		}
@@ -225,8 +240,7 @@ func (p *process) tick() {
 	}
 	if p.wake(); p.Up {
 		p.updateRecovered()
-		p.s.check.checkStalledReads(p)
-		p.s.check.checkReadiness(p)
+		p.s.check.afterTick(p)
 	}
 }
 
@@ -266,6 +280,7 @@ func (p *process) run(h *replica.Host, do func()) {
 		}
 	})
 	s.check.checkClientTable(p, h)
+	s.check.followList(h.ExecutedMembers())
 	if h.Refused(vsr.RefuseDivergence) > diverged && !s.expectsForks && !s.check.mayBeMisled(h) {
 		s.fail(FailAgreement, "process %d, group %d: received a log that lacks committed ops", p.ID,
 			h.Group())
@@ -360,18 +375,26 @@ func (p *process) Work(lane replica.Lane) {
 		s.fail(FailStorage, "process %d: %v", p.ID, err)
 		return
 	}
-	switch lane {
-	case replica.LaneData:
-	case replica.LaneState:
-		s.check.checkSuperblock(p)
-	case replica.LaneLog:
-		s.check.afterLogWork(p)
-		if p.corruptNewState() || p.loseUnsynced() || p.crashWhenFull() {
-			return
-		}
+	p.checkJob(lane)
+	if lane == replica.LaneLog && (p.corruptNewState() || p.loseUnsynced() || p.crashWhenFull()) {
+		return
 	}
 	p.Finish(done)
 	p.scheduleDisk()
+}
+
+// checkJob checks the disk after a job of an I/O queue.
+func (p *process) checkJob(lane replica.Lane) {
+	oldest := p.wal.oldest
+	switch lane {
+	case replica.LaneData:
+		return
+	case replica.LaneState:
+		p.s.check.checkSuperblock(p)
+	case replica.LaneLog:
+		p.s.check.afterLogWork(p)
+	}
+	p.checkImageIfDue(lane, p.wal.oldest != oldest)
 }
 
 // Hosts implements testbed.Process.

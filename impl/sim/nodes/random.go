@@ -49,6 +49,10 @@ type randomSources struct {
 	eras random
 	// points decides the faults at rare points (fault_points.go).
 	points random
+	// age decides whether the cluster is old, and how old.
+	age random
+	// images decides how the copies of disks crash (check_image.go).
+	images random
 	// seed is the run's seed.
 	seed uint64
 	// sources has the generators behind all of the above, for reseed.
@@ -65,7 +69,7 @@ func newRandomSources(seed uint64) randomSources {
 	for _, r := range []*random{
 		&c.shape, &c.links, &c.packets, &c.faults, &c.disks, &c.order, &c.clients, &c.corruption,
 		&c.timing, &c.space, &c.profile, &c.brokers, &c.lasting, &c.members, &c.settings, &c.eras,
-		&c.points,
+		&c.points, &c.age, &c.images,
 	} {
 		*r = random{Random: virtual.Random{Rand: next()}, Whether: next()}
 	}

@@ -134,6 +134,8 @@ type Result struct {
 	// [Shrink].
 	Faults []Fault
 
+	// check is the function that has reported the failure.
+	check string
 	// eras is the number of eras that the seed or the options have chosen.
 	eras int
 	// options are the options of the run.

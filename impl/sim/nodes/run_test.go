@@ -58,7 +58,7 @@ func TestTheTraceOfASeedHasThePinnedHash(t *testing.T) {
 	options.Trace = record.New(w, record.Options{})
 	assert.Equal(t, unrecorded.Digest, run(t, options).Digest)
 	require.NoError(t, w.Close())
-	assert.Equal(t, "ebc21f3c13ddf0af3855105649cd3dc83844b9155b6860b7f8143616416d3c33",
+	assert.Equal(t, "4e32f2bd36f6caa522a7c9dcc422b12e2633560d438669cbcc20189c3879e8d5",
 		fmt.Sprintf("%x", hash.Sum(nil)))
 }
 

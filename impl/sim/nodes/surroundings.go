@@ -100,7 +100,9 @@ func (p *process) injectOverload() bool {
 // boot, whose checks expect all groups to have started.
 func (l *incarnation) stall(ctx context.Context) {
 	if l.booted && l.p.injectOverload() {
+		l.stalledTasks++
 		l.Wait(ctx, nil, time.Duration(l.p.s.random.brokers.Skewed(2*deadlineTicks))*tickTime)
+		l.stalledTasks--
 	}
 }
 

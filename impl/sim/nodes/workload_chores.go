@@ -106,11 +106,12 @@ var metadataChores = []chore{
 var partitionChores = []chore{
 	{"advance_offset", partition.OperationAdvanceOffset, func(c *client) []byte {
 		return protocol.MustAppend(nil, &protocol.StoreOffset{
-			GetOffset: consumer(choreName), Offset: uint64(max(c.knownNumber, 0)),
+			GetOffset: consumer(choreName), Offset: c.firstOffset() + uint64(max(c.knownNumber, 0)),
 		})
 	}},
 	{"truncate", partition.OperationTruncate, func(c *client) []byte {
-		return partition.TruncateBody(uint64(c.s.random.clients.IntN(int(c.knownNumber) + 2)))
+		below := c.s.random.clients.IntN(int(c.knownNumber) + 2)
+		return partition.TruncateBody(c.firstOffset() + uint64(below))
 	}},
 	{"retain", partition.OperationRetain, func(c *client) []byte {
 		chance := c.s.random.clients

@@ -49,7 +49,8 @@ func (partitionLog) begin(c *client) {
 		o.Kind, o.Input.Number = lin.StoreOffset, lin.Int(int64(offset))
 		c.request.Operation = protocol.OperationStoreOffset
 		c.request.Body = protocol.MustAppend(nil, &protocol.StoreOffset{
-			GetOffset: consumer(o.Key), Offset: uint64(offset), Quorum: chance.Chance(3, 4),
+			GetOffset: consumer(o.Key), Offset: c.firstOffset() + uint64(offset),
+			Quorum: chance.Chance(3, 4),
 		})
 	default:
 		o.Kind = lin.DeleteOffset
@@ -79,6 +80,7 @@ func (partitionLog) end(c *client, result []byte) string {
 		if !ok {
 			return fmt.Sprintf("cannot decode a send's confirmation: %x", result)
 		}
+		offset -= c.firstOffset()
 		o.Output.Number = lin.Int(int64(offset))
 		c.knownNumber = max(c.knownNumber, int64(offset))
 		return ""

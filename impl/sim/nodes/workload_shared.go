@@ -167,7 +167,7 @@ func (k *sharedClient) record(caller int, result sender.Result) {
 		case o.Call < s.check.groups[k.group].lostAt: // Its op may no longer exist.
 			s.history.add(lin.Partition, withoutOutcome(o))
 		case result.Err == nil:
-			o.Output.Number = lin.Int(int64(result.Offset) + int64(i))
+			o.Output.Number = lin.Int(int64(result.Offset-s.plan.firstOffset(k.group)) + int64(i))
 			o.Return = s.history.nextStep()
 			s.history.add(lin.Partition, o)
 			s.result.Operations++

@@ -18,10 +18,21 @@ type trimmedLog struct{ partitionLog }
 func (trimmedLog) String() string { return "trimmed" }
 
 func (trimmedLog) begin(c *client) {
-	if c.connected != nil || !c.beginChore(partitionChores, 1) {
+	chores := partitionChores
+	if c.connected != nil {
+		chores = []chore{purgeOwnTopic}
+	}
+	if !c.beginChore(chores, 1) {
 		c.beginSend()
 	}
 }
+
+// purgeOwnTopic goes through the metadata. Under the replicated policy a power loss can then take
+// the partition's part of an acknowledged purge (R22).
+var purgeOwnTopic = chore{"purge_topic", protocol.OperationPurgeTopic, func(c *client) []byte {
+	topic := protocol.TopicRef{Stream: groupsStream, Topic: protocol.Named(c.key)}
+	return protocol.MustAppend(nil, &topic)
+}}
 
 func (l trimmedLog) end(c *client, result []byte) string {
 	if wrong := l.partitionLog.end(c, result); wrong != "" {
@@ -43,7 +54,7 @@ func (trimmedLog) beginRead(c *client) uint32 {
 		c.connected.autoCommits = poll.AutoCommit
 	}
 	if poll.Strategy == protocol.FromOffset {
-		poll.Value = uint64(chance.IntN(int(c.knownNumber) + 2))
+		poll.Value = c.firstOffset() + uint64(chance.IntN(int(c.knownNumber)+2))
 	}
 	if poll.Strategy == protocol.FromTimestamp {
 		poll.Value = chance.Uint64N(c.s.Now() + 1)
@@ -56,7 +67,7 @@ func (trimmedLog) beginRead(c *client) uint32 {
 func (trimmedLog) endRead(c *client, answer []byte) string {
 	first, messages, wrong := decodePoll(answer)
 	for i := 0; i < len(messages) && wrong == ""; i++ {
-		wrong = c.checkMessage(first+uint64(i), messages[i])
+		wrong = c.checkMessage(first-c.firstOffset()+uint64(i), messages[i])
 	}
 	return wrong
 }

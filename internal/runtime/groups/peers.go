@@ -197,6 +197,9 @@ func (n *Node) DiskStalled() bool {
 	return pending > n.peers.timers.HeartbeatTicks*2/3
 }
 
+// Up returns the nodes that the failure detector has found to be up, as of its last tick.
+func (n *Node) Up() detector.Nodes { return n.peers.Verdict().Up }
+
 // Reaches reports whether this node and another can exchange messages, directly or by way of a
 // third. A node reaches itself.
 func (n *Node) Reaches(node wire.ReplicaID) bool {

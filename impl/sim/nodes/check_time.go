@@ -1,0 +1,89 @@
+package nodes
+
+import (
+	"encoding/binary"
+	"time"
+
+	"github.com/viewstamp/viewstamp/impl/replica"
+	"github.com/viewstamp/viewstamp/impl/statemachine/partition"
+	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/runtime/groups"
+)
+
+// These checks concern the promises that name a time. A fault may pause a process or change the
+// speed of its ticks, so each check says which time it counts.
+
+// checkTimestamp requires that no clock has moved a timestamp ahead by more than 2 s (R28). A node
+// counts its own ticks between two reports of a peer's clock, so fast ticks add to that.
+func (c *checker) checkTimestamp(h *wire.PrepareHeader) {
+	extra := 0
+	for _, p := range c.s.computers {
+		extra = max(extra, p.extraTicks)
+	}
+	allowed := 2*time.Second + time.Duration(extra)*tickTime
+	if now := c.s.Now(); h.Timestamp > now+uint64(allowed.Microseconds()) {
+		c.s.fail(FailPromise, "group %d: op %d has timestamp %d, but the time is %d", h.Group, h.Op,
+			h.Timestamp, now)
+	}
+}
+
+// checkExpiryTime requires that a broker's op which deletes expired messages goes by the topic's
+// age, and by a time that has truly passed (R28).
+func (m *partitionMachine) checkExpiryTime(p *wire.Prepare) {
+	s, h := m.check.s, &p.Header
+	expires := h.Operation == partition.OperationExpire || h.Operation == partition.OperationRetain
+	if !expires || !h.Client.IsZero() || s.plan.upgrade != upgradeDone {
+		return // Below feature level 2 the op has no time of its own.
+	}
+	age, at := binary.LittleEndian.Uint64(p.Body), binary.LittleEndian.Uint64(p.Body[len(p.Body)-8:])
+	if age != trimmedExpiry || at > s.Now() {
+		s.fail(FailPromise, "group %d: op %d deletes the messages of age %d at time %d, but they "+
+			"expire at age %d and the time is %d", m.group, h.Op, age, at, trimmedExpiry, s.Now())
+	}
+}
+
+// checkSyncBegins runs at each tick of a process's own clock. Once a write has stayed unsynced for
+// the configured time, the WAL's queue must have a job.
+func (c *checker) checkSyncBegins(p *process) {
+	t, most := &p.wal, c.s.plan.space.bounds.UnflushedTicks
+	if most == 0 || t.unsyncedBytes == 0 || t.syncedSequence == t.newest.Sequence {
+		return
+	}
+	t.unsyncedTicks++
+	if t.unsyncedTicks > most && !p.storage.Ready(replica.LaneLog) && len(p.unsyncedPrepares()) > 0 {
+		c.s.fail(FailBound, "process %d: has begun no sync after %d ticks, expected one after %d", p.ID,
+			t.unsyncedTicks, most)
+	}
+}
+
+// checkDeadline requires that a broker answers a request by its deadline. ticks leaves out the
+// pauses of the process.
+func (c *checker) checkDeadline(p *process, ticks int) {
+	// A group notices the deadline at its next tick, which a slow clock or a crowded loop delays.
+	const lateTicksMax = 30
+	if ticks > deadlineTicks+lateTicksMax {
+		c.s.fail(FailBound, "process %d: answers a client after %d ticks, but its deadline is %d", p.ID,
+			ticks, deadlineTicks)
+	}
+}
+
+// checkRecordedInTime requires that a process stores a member list or a feature level that it has
+// executed, as soon as its disk has space (R25, R30). It must not wait for a further op.
+func (c *checker) checkRecordedInTime(p *process) {
+	m, isMetadata := p.sessions(metadataGroup).Machine().(*metadataMachine)
+	list, l := p.hostOf(metadataGroup).ExecutedMembers(), p.incarnation
+	owesList := list != nil && list.Supersedes(p.broker.Members())
+	owesLevel := isMetadata && !p.runtime().Holds(m.Levels().Proposed)
+	l.unrecordedTicks++
+	if !owesList && !owesLevel || p.fullUntil > 0 || l.stalledTasks > 0 {
+		l.unrecordedTicks = 0
+	}
+	ticksMax := 2 * deadlineTicks // The task for lists may first wait 2 s for a retirement.
+	if !owesList {
+		ticksMax = 2 * int(groups.RejoinPause/tickTime)
+	}
+	if l.unrecordedTicks > ticksMax {
+		c.s.fail(FailStalled, "process %d: has not stored what it executed %d ticks ago; member list: "+
+			"%t, feature level: %t", p.ID, ticksMax, owesList, owesLevel)
+	}
+}

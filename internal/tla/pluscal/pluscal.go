@@ -71,11 +71,14 @@ var (
 	token   = regexp.MustCompile(`"[^"\n]*"|\w+|[^\s\w]`)
 	// variableList matches the lists whose order differs between versions of the translator.
 	variableList = regexp.MustCompile(`(VARIABLES|vars == <<|UNCHANGED <<)\s*(\w+(?:\s*,\s*\w+)*)`)
+	// unchangedVariable matches UNCHANGED x, which other versions of the translator write as x' = x.
+	unchangedVariable = regexp.MustCompile(`\bUNCHANGED\s+(\w+)`)
 )
 
 // tokensOf returns the tokens of a translation, without what does not change its meaning.
 func tokensOf(text string) []string {
 	text = comment.ReplaceAllString(text, " ")
+	text = unchangedVariable.ReplaceAllString(text, "$1' = $1")
 	text = variableList.ReplaceAllStringFunc(text, func(s string) string {
 		parts := variableList.FindStringSubmatch(s)
 		names := token.FindAllString(parts[2], -1)

@@ -2,10 +2,13 @@ package nodes
 
 import (
 	"encoding/binary"
+	"slices"
 	"time"
 
 	"github.com/viewstamp/viewstamp/impl/replica"
+	"github.com/viewstamp/viewstamp/impl/sim/nodes/internal/walread"
 	"github.com/viewstamp/viewstamp/impl/statemachine/partition"
+	"github.com/viewstamp/viewstamp/impl/wal"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/runtime/groups"
 )
@@ -46,14 +49,27 @@ func (m *partitionMachine) checkExpiryTime(p *wire.Prepare) {
 // the configured time, the WAL's queue must have a job.
 func (c *checker) checkSyncBegins(p *process) {
 	t, most := &p.wal, c.s.plan.space.bounds.UnflushedTicks
-	if most == 0 || t.unsyncedBytes == 0 || t.syncedSequence == t.newest.Sequence {
+	if oldest := t.oldestUnsynced(); most == 0 || oldest == 0 || oldest != t.unsyncedBatch {
+		t.unsyncedBatch, t.unsyncedTicks = oldest, 0
 		return
 	}
 	t.unsyncedTicks++
-	if t.unsyncedTicks > most && !p.storage.Ready(replica.LaneLog) && len(p.unsyncedPrepares()) > 0 {
-		c.s.fail(FailBound, "process %d: has begun no sync after %d ticks, expected one after %d", p.ID,
-			t.unsyncedTicks, most)
+	if t.unsyncedTicks >= most && !p.storage.Ready(replica.LaneLog) && len(p.unsyncedPrepares()) > 0 {
+		c.s.fail(FailBound, "process %d: has begun no sync of batch %d within %d ticks", p.ID,
+			t.unsyncedBatch, most)
 	}
+}
+
+// oldestUnsynced returns the first unsynced batch that extends a log, or 0.
+func (t *walRecord) oldestUnsynced() (sequence uint64) {
+	extends := func(x walread.Record) bool { return x.Kind == wal.KindPrepare && !x.Fill }
+	synced := max(t.syncedSequence, t.newest.Synced)
+	for i := len(t.live) - 1; i >= 0 && t.live[i].Sequence > synced; i-- {
+		if slices.ContainsFunc(t.live[i].Records, extends) {
+			sequence = t.live[i].Sequence
+		}
+	}
+	return sequence
 }
 
 // checkDeadline requires that a broker answers a request by its deadline. ticks leaves out the

@@ -33,7 +33,9 @@ type walRecord struct {
 	syncs int
 	// unsyncedBytes is the size of the records that have been written since the last sync.
 	unsyncedBytes int64
-	// unsyncedTicks counts the process's ticks for which a prepare has waited for a sync to begin.
+	// unsyncedBatch is the oldest batch that waited for a sync at the last tick, or 0.
+	unsyncedBatch uint64
+	// unsyncedTicks counts the process's ticks for which it has waited.
 	unsyncedTicks int
 	// idleTicks counts the process's ticks since the last job on the WAL.
 	idleTicks int
@@ -137,7 +139,6 @@ func (c *checker) afterLogWork(p *process) {
 	}
 	if _, flushes := p.storage.Counts(); flushes > t.syncs {
 		t.syncs, t.syncedChecksum, t.syncedSequence = flushes, t.newest.Checksum, t.newest.Sequence
-		t.unsyncedTicks = 0
 	}
 	if oldest := walread.OldestFile(p.Disk); oldest != "" && oldest != t.oldest {
 		t.oldest = oldest

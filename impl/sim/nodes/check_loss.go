@@ -96,6 +96,32 @@ func (c *checker) checkSetAside(p *process) {
 	}
 }
 
+// checkOrphansAnswered runs after each step of a host whose group has lost ops. A request may then
+// name a session beyond the log. The primary must answer it or give it an op (R18), because
+// otherwise only the ops of other clients could end its wait.
+func (c *checker) checkOrphansAnswered(p *process, h *replica.Host) {
+	w := c.groups[h.Group()]
+	if w.losses == 0 || !p.has(h.Group()) {
+		return
+	}
+	now := h.Standing()
+	arrived := p.hosted[h.Group()].CountPending(func(m *wire.Request) bool {
+		r := request{m.Client, m.Session, m.Number}
+		isOrphan := now.Leads && wire.Op(m.Session) > now.Head && m.Operation != wire.OperationLogout
+		if !isOrphan || w.orphans[r] { // A repeated request may already have an op.
+			return false
+		}
+		w.orphans[r] = true
+		return true
+	})
+	// A new primary still has the requests that it has forwarded as a backup.
+	if arrived > 0 && w.led[p.ID] && h.Unprepared() == 0 {
+		c.s.fail(FailStalled, "process %d, group %d: ignores a request of a lost session", p.ID,
+			h.Group())
+	}
+	w.led[p.ID] = now.Leads
+}
+
 // truncate forgets the executions of the ops above head.
 func (w *groupRecord) truncate(head wire.Op) {
 	w.log = w.log[:head-w.skipped]

@@ -120,8 +120,14 @@ type groupRecord struct {
 	struck map[wire.Checksum]bool
 	// readAt is the tick at which a primary last took a linearizable read.
 	readAt int
+	// evictionDue is set while an eviction waits for the next request (fault_group.go).
+	evictionDue bool
 	// losses counts how often the group has gone on without executed ops.
 	losses int
+	// orphans has the requests of lost sessions that have reached a primary since.
+	orphans map[request]bool
+	// led marks the processes that were the primary after their last step. It is kept only then.
+	led [processesMax]bool
 	// lostAt is the history's time of the last such loss.
 	lostAt int64
 }
@@ -177,8 +183,8 @@ func newGroupRecord() *groupRecord {
 		prepared: map[viewOp]wire.Checksum{}, framePrefixes: map[wire.PrepareID][]byte{},
 		checkpoints: map[wire.Op]wire.Checksum{}, lastRequests: map[wire.ClientID]*request{},
 		heads: viewHeads{}, messages: map[uint64]seenMessage{}, uncached: map[uncachedCopy]bool{},
-		failover: failover{granted: map[wire.View]members.Nodes{}},
-		struck:   map[wire.Checksum]bool{}, bodyBytes: map[wire.Checksum]int{},
+		failover: failover{granted: map[wire.View]members.Nodes{}}, orphans: map[request]bool{},
+		struck: map[wire.Checksum]bool{}, bodyBytes: map[wire.Checksum]int{},
 	}
 	for i := range w.foundAt {
 		w.foundAt[i] = map[wire.PrepareID]memdisk.Found{}

@@ -67,7 +67,7 @@ func (p *plan) drawEras(o *Options, random random) {
 	if o.Calm || p.modelled || p.onPlanes || p.profile != SeasonStorm {
 		return
 	}
-	p.drawSparse(o, random)
+	p.drawSparse(o, random, p.typical)
 	for range count - 1 {
 		next := era{
 			points: drawPoints(o, random), smallest: random.Pick(1, 1, 3),
@@ -85,7 +85,7 @@ func (p *plan) drawEras(o *Options, random random) {
 		} else if p.votersMin == 0 {
 			p.votersMin = p.shape.replicas // The operator is there from the start.
 		}
-		next.drawSparse(o, random)
+		next.drawSparse(o, random, p.typical)
 		p.laterEras = append(p.laterEras, next)
 	}
 	if p.votersMin > 0 { // A forgery assumes fixed members.
@@ -101,8 +101,9 @@ func (p *plan) drawEras(o *Options, random random) {
 // In a usual era a group has no primary half of the time. A change of members or a state transfer
 // then seldom gets far before the faults heal, and its later steps meet none. A sparse era keeps
 // one kind of fault in six, and has the faults at points. Two in three changes of members get one.
-func (e *era) drawSparse(o *Options, random random) {
-	drawn := random.Chance(1, 5) || e.rates.Member > 0 && random.Chance(3, 5)
+// So do the eras of a typical cluster, whose clients need several requests to reach a partition.
+func (e *era) drawSparse(o *Options, random random, typical bool) {
+	drawn := random.Chance(1, 5) || (e.rates.Member > 0 || typical) && random.Chance(3, 5)
 	e.sparse = drawn && len(o.Only) == 0
 	if !e.sparse {
 		return

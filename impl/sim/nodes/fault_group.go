@@ -52,7 +52,7 @@ func (p *process) misses(m wire.Message) bool {
 // evictionTicks is how long an eviction lasts. It ends before a broker sends a request again.
 const evictionTicks = 40
 
-// injectEviction may begin an eviction in a group other than the metadata. Each session there then
+// injectEviction may plan an eviction in a group other than the metadata. Each session there then
 // ends just after its next request is executed, while the replies that brokers wait for are lost. A
 // request that a broker sends again finds no trace of its first copy (R18).
 func (s *simulation) injectEviction() {
@@ -60,7 +60,7 @@ func (s *simulation) injectEviction() {
 	group := wire.GroupID(chance.IntN(len(s.plan.shape.policies)))
 	if s.workloadOf(group) != (metadataWorkload{}) &&
 		s.inject(chance, "evict", site{}, s.plan.rates.Evict, testbed.RateTicks) {
-		s.eviction = groupFault{group: group, until: s.schedule.Now + evictionTicks}
+		s.check.groups[group].evictionDue = true
 	}
 	evicted := s.evicted
 	s.evicted = nil
@@ -69,9 +69,16 @@ func (s *simulation) injectEviction() {
 	}
 }
 
-// noteForEviction runs when the first replica executes a request.
+// noteForEviction runs when the first replica executes a request. An eviction begins only then,
+// because a group under faults executes nothing most of the time.
 func (s *simulation) noteForEviction(group wire.GroupID, r request) {
-	if !s.healed && !r.client.IsZero() && s.eviction.strikes(s, group) {
+	if s.healed || r.client.IsZero() {
+		return
+	}
+	if w := s.check.groups[group]; w.evictionDue {
+		w.evictionDue, s.eviction = false, groupFault{group, s.schedule.Now + evictionTicks}
+	}
+	if s.eviction.strikes(s, group) {
 		s.evicted = append(s.evicted, r)
 	}
 }

@@ -134,6 +134,10 @@ var points = []point{
 	{name: "install", fault: crashAtPoint, after: event("BeginInstall", vsr.EventInstall)},
 	{name: "no_space", fault: crashAtPoint, after: event("DropAppends", "RefuseFill"), rare: true},
 	{name: "body_lost", fault: crashAtPoint, after: event("LoseBody"), rare: true},
+	{
+		name: "unsynced_tail", fault: blackoutFault,
+		after: (*process).buildsOnUnsynced, plan: (*process).planBlackout,
+	},
 }
 
 // event recognizes the events of some actions.
@@ -170,11 +174,25 @@ func rejoins(_ *process, _ wire.GroupID, e *vsr.Event) bool {
 // commitsUnsynced recognizes the execution of an op that no process has synced. A power loss at all
 // of them then takes an acknowledged op.
 func (p *process) commitsUnsynced(group wire.GroupID, e *vsr.Event) bool {
+	return e.Action == vsr.ActionWalkExecute && p.isSyncedNowhere(group, e.Checksum)
+}
+
+// buildsOnUnsynced recognizes that the last few executed ops are all unsynced. Clients have heard
+// of the first of them by then, and later prepares call it committed.
+func (p *process) buildsOnUnsynced(group wire.GroupID, e *vsr.Event) bool {
+	const tailOps = 4
+	w := p.s.check.groups[group]
+	return e.Action == vsr.ActionWalkExecute && e.Op == w.last() && e.Op > tailOps &&
+		p.isSyncedNowhere(group, w.at(e.Op-tailOps).checksum)
+}
+
+// isSyncedNowhere reports whether a blackout can take a prepare that the process has written.
+func (p *process) isSyncedNowhere(group wire.GroupID, checksum wire.Checksum) bool {
 	s := p.s
-	if e.Action != vsr.ActionWalkExecute || s.plan.rates.Blackout == 0 || !s.replicated(group) {
+	if s.plan.rates.Blackout == 0 || !s.replicated(group) {
 		return false
 	}
-	prepare := walread.Record{Identity: e.Checksum}
+	prepare := walread.Record{Identity: checksum}
 	// newestCopy reports whether a process has the prepare in its WAL, and whether it is synced.
 	newestCopy := func(p *process) (found, synced bool) {
 		for i := range slices.Backward(p.wal.live) {

@@ -40,6 +40,9 @@ func (p *plan) prepareTypical(random random) {
 	s.clients, s.thinkTicks = typicalClients*len(s.policies), min(s.thinkTicks, 5)
 	s.capacity += 2 * max(s.clients-p.clients.connections, 0)
 	p.clients.connections = s.clients - 1
+	if random.Chance(1, 2) { // An eviction matters most to the sessions of brokers and producers.
+		p.switchOn([]string{"evict"})
+	}
 	if p.outages {
 		p.prepareOutages(random)
 	}
@@ -55,6 +58,8 @@ func (p *plan) prepareOutages(random random) {
 	s.logFileBytes = max(s.logFileBytes, 128<<10) // Each new file costs a sync.
 	p.space = space{bounds: wal.Bounds{UnflushedTicks: random.Pick(80, 200), UnflushedBytes: 1 << 20}}
 	p.clients.actors = 0
+	// One client of each group needs no login, and so reaches a new primary before any other.
+	p.clients.connections -= len(s.policies)
 	if random.Chance(1, 2) {
 		p.keepTornBodies()
 	}

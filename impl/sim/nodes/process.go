@@ -280,6 +280,7 @@ func (p *process) run(h *replica.Host, do func()) {
 		}
 	})
 	s.check.checkClientTable(p, h)
+	s.check.checkOrphansAnswered(p, h)
 	s.check.followList(h.ExecutedMembers())
 	if h.Refused(vsr.RefuseDivergence) > diverged && !s.expectsForks && !s.check.mayBeMisled(h) {
 		s.fail(FailAgreement, "process %d, group %d: received a log that lacks committed ops", p.ID,

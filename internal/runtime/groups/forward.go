@@ -60,6 +60,16 @@ func (g *Group) pendingKeys() []callKey {
 // Pending returns how many requests have no reply yet.
 func (g *Group) Pending() int { return len(g.pending) }
 
+// CountPending returns how many of those meet a condition.
+func (g *Group) CountPending(meets func(*wire.Request) bool) (count int) {
+	for _, c := range g.pending { //nolint:maporder // It only counts.
+		if meets(c.request) {
+			count++
+		}
+	}
+	return count
+}
+
 // Offer queues a request for the primary, and reports whether the shard had space. The request
 // names its cluster and group. Its reply may never come. If equal requests wait, the last one gets
 // the reply. Any goroutine may call Offer.

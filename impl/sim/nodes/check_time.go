@@ -91,7 +91,10 @@ func (c *checker) checkRecordedInTime(p *process) {
 	owesList := list != nil && list.Supersedes(p.broker.Members())
 	owesLevel := isMetadata && !p.runtime().Holds(m.Levels().Proposed)
 	l.unrecordedTicks++
-	if !owesList && !owesLevel || p.fullUntil > 0 || l.stalledTasks > 0 {
+	// watchDisk resets the count at each attempt to record a level, so those must go on while the
+	// disk is full.
+	isWatched := !owesList && c.s.plan.rates.FullAt > 0
+	if !owesList && !owesLevel || p.fullUntil > 0 && !isWatched || l.stalledTasks > 0 {
 		l.unrecordedTicks = 0
 	}
 	ticksMax := 2 * deadlineTicks // The task for lists may first wait 2 s for a retirement.

@@ -352,6 +352,9 @@ func (p *process) watchDisk(mayCrash bool) {
 	p.Disk.Inject(func(op memdisk.Operation) *memdisk.Fault {
 		last := previous
 		previous = op
+		if recordsLevel(&last, &op) {
+			p.incarnation.unrecordedTicks = 0
+		}
 		for i := range points {
 			switch at := &points[i]; {
 			case at.at == nil || !at.at(&last, &op):

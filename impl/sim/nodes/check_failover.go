@@ -23,6 +23,16 @@ func (f *failover) allowRound(view wire.View, voters int) {
 	f.free = max(f.free, view+wire.View(voters))
 }
 
+// noteFailover records the grant of a pre-vote, or the probe of a primary that has restarted.
+func (c *checker) noteFailover(p *process, f *failover, m wire.Message) {
+	switch vote, isVote := m.(*wire.PreVote); {
+	case isVote && vote.Granted:
+		f.granted[vote.View] |= members.Only(vote.Replica)
+	case !isVote && c.leads(p, m.InView()):
+		f.allowRound(m.InView(), 1)
+	}
+}
+
 // checkPreVoted runs when a replica enters a view of its own accord. A quorum must have granted
 // that, unless the primary has restarted or hands over, or the group begins an epoch at its
 // preferred node (R26).

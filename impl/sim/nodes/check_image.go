@@ -120,9 +120,13 @@ type image struct {
 }
 
 func newImage(p *process) *image {
-	m, run, core := &image{process: *p}, *p.s, p.s.core.Clone()
+	s, m, core := p.s, &image{process: *p}, p.s.core.Clone()
 	core.Margin = math.MaxInt32 // Forgetting would change the entries that the copy shares.
-	run.options.Trace, run.core, run.result = nil, nil, &Result{Actions: map[string]int{}}
+	run := &simulation{
+		options: s.options, plan: s.plan, random: s.random, schedule: s.schedule, check: s.check,
+		computers: slices.Clone(s.computers), result: &Result{Actions: map[string]int{}},
+	}
+	run.options.Trace, run.check.s, run.computers[p.ID] = nil, run, &m.process
 	run.judge = func(e traces.Event) string {
 		if m.rejection == "" {
 			if why := core.Add(&e); why != "" {
@@ -131,10 +135,8 @@ func newImage(p *process) *image {
 		}
 		return ""
 	}
-	m.s, m.Up, m.Disk = &run, false, p.Disk.Clone(run.random.images.Uint64())
+	m.s, m.Up, m.Disk = run, false, p.Disk.Clone(run.random.images.Uint64())
 	m.Boot++
-	run.check.s, run.computers = &run, slices.Clone(run.computers)
-	run.computers[m.ID] = &m.process
 	return m
 }
 

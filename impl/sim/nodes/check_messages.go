@@ -62,14 +62,8 @@ func (c *checker) onSend(p *process, group wire.GroupID, m wire.Message) {
 		c.checkRequestSize(p, m)
 		c.checkPrimaryRepair(p, m, p.state(group))
 		c.checkRepairOrder(p, m, p.state(group))
-	case *wire.PreVote:
-		if m.Granted {
-			w.failover.granted[m.View] |= members.Only(m.Replica)
-		}
-	case *wire.RequestStartView:
-		if c.leads(p, m.View) { // The primary has restarted.
-			w.failover.allowRound(m.View, 1)
-		}
+	case *wire.PreVote, *wire.RequestStartView:
+		c.noteFailover(p, &w.failover, m)
 	case *wire.Request, *wire.Reply,
 		*wire.ConfirmView, *wire.ConfirmViewOK, *wire.RequestCheckpoint, *wire.CheckpointChunk,
 		*wire.Heartbeat, *wire.Relay:

@@ -108,6 +108,11 @@ func (s *simulation) injectStranger() {
 	theirs, wasRemoved := stranger.store.Current(), p.Members.Removed()
 	own.meet(stranger)
 	stranger.meet(own)
+	if before.Version > 0 && !before.Founded() && !theirs.Founded() {
+		// An old cluster has changed its members before it had an identity. A stranger without one
+		// can take that list, as docs/reference/limits.md says.
+		theirs = stranger.store.Current()
+	}
 	if p.Members.Current() != before || p.Members.Removed() != wasRemoved ||
 		stranger.store.Current() != theirs || stranger.store.Removed() {
 		s.fail(FailAgreement, "process %d has the list %s, a directory of another cluster has %s, "+

@@ -43,7 +43,7 @@ func TestTheBytesOfARunAreThoseOfItsSeed(t *testing.T) {
 	for seed := range uint64(4) {
 		digests += fmt.Sprintf("%016x ", run(t, nodes.Options{Seed: seed, Ticks: 600}).Digest)
 	}
-	assert.Equal(t, "dd2f49bb37bcae4e e2429d469be8a79c 6368a3528508fd62 96a9ad4c126fa2fa ", digests)
+	assert.Equal(t, "dd2f49bb37bcae4e e2429d469be8a79c d10a42ff55bb8bb0 96a9ad4c126fa2fa ", digests)
 }
 
 // As the digests, for the bytes of a trace. To record a run changes nothing of it.

@@ -117,7 +117,7 @@ func (g *Group) noteExecuted(id wire.PrepareID) {
 // takeDigest records the digest of the present state. Call it in the event loop.
 func (g *Group) takeDigest() {
 	d, host := &g.digests, g.Host()
-	if host == nil || host.Sessions().Op() != d.executed.Op || host.Progress().Halted {
+	if host == nil || host.Sessions().Op() != d.executed.Op || host.Halted() {
 		return
 	}
 	taken := digest{g.id, d.executed, digestOf(host.Sessions())}
@@ -254,7 +254,7 @@ func (g *Group) compareWithPeers(ctx context.Context, list *members.List) {
 // next round. Its backups may be asleep, and would not miss it until a request came.
 func (g *Group) withdraw() {
 	switch host := g.Host(); {
-	case host == nil, host.Progress().Halted:
+	case host == nil, host.Halted():
 	case host.Standing().Leads && !g.digests.steppedDown:
 		g.digests.steppedDown = true
 		host.LeaveView()

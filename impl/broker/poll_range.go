@@ -113,7 +113,7 @@ func (s *Session) readRange(ctx context.Context, g *Group, view wire.View, r pol
 		// In another view, a replicated log that lost power can have other messages at these offsets.
 		now := g.Host().Standing()
 		sameView := now.Status == vsr.StatusNormal && now.View == view
-		if !sameView || g.Host().Progress().Halted ||
+		if !sameView || g.Host().Halted() ||
 			g.retention.machine.Stats().Next < r.From+uint64(r.Count) {
 			return protocol.StatusNotAccepted
 		}

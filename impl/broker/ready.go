@@ -54,7 +54,7 @@ func (b *Broker) Readiness() func(*Group) Unready {
 // Serving reports whether the group has a primary that requests can reach from here. Call it in an
 // event-loop iteration of the group's shard.
 func (g *Group) Serving() bool {
-	return g.broker.runtime.Serves(g.Host().Standing()) && !g.Host().Progress().Halted
+	return g.broker.runtime.Serves(g.Host().Standing()) && !g.Host().Halted()
 }
 
 // covers reports whether the partitions have been started up to the op that the metadata replica

@@ -49,9 +49,12 @@ func (h *Host) Progress() Progress {
 	return Progress{
 		Holdings: h.core.Holdings(), Target: p.target, Unconfirmed: p.unconfirmed,
 		Corrupt: p.corrupt || h.repair.snapshot > 0,
-		Halted:  h.divergence.halted && h.repair.snapshot == 0,
+		Halted:  h.Halted(),
 	}
 }
+
+// Halted is [Progress].Halted, without the pass over the log that the other fields need.
+func (h *Host) Halted() bool { return h.divergence.halted && h.repair.snapshot == 0 }
 
 // adopted records the target once a change of view or log has taken effect. A backup may have been
 // sent the log with which the view began long ago, so it also waits for a commit number.

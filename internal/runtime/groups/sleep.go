@@ -104,7 +104,7 @@ func (g *Group) reportIdle() {
 	}
 	g.sleep.idleTicks += g.batch
 	due := g.sleep.idleTicks%g.timers.CommitTicks < g.batch && g.id != First
-	if due && now.Status == vsr.StatusNormal && !now.Leads && !g.host.Progress().Halted {
+	if due && now.Status == vsr.StatusNormal && !now.Leads && !g.host.Halted() {
 		g.sendIdle(now.Primary)
 	}
 }

@@ -128,7 +128,7 @@ func (g *Group) noteTarget(m wire.Message) {
 // steer leaves the view if there is a reason and a quorum for the next one.
 func (g *Group) steer() {
 	now, c := g.observe(), &g.target
-	if g.host.Progress().Halted {
+	if g.host.Halted() {
 		g.node.peers.haltSeen.Store(true)
 	}
 	nodes, quorum := g.node.candidates(g.voters(now.View))
@@ -142,7 +142,7 @@ func (g *Group) steer() {
 	c.stranded.Store(overdue && !g.node.Reaches(now.Primary))
 	// The view of a replica that has just restarted may be old, so it first waits for an answer.
 	probing := now.Status == vsr.StatusRecovering && g.ticks <= uint64(g.timers.CommitTicks)
-	if leaves && quorum && !probing && !now.Wiped && !g.host.Progress().Halted {
+	if leaves && quorum && !probing && !now.Wiped && !g.host.Halted() {
 		if now.View < c.view || now.Leads && g.node.peers.leaving.Load() {
 			g.host.LeaveView()
 		} else {
@@ -170,5 +170,5 @@ func (g *Group) HandedOver() bool {
 	}
 	now := g.host.Standing()
 	_, quorum := g.node.candidates(g.voters(now.View))
-	return !quorum || now.Primary != g.node.config.Replica || g.host.Progress().Halted
+	return !quorum || now.Primary != g.node.config.Replica || g.host.Halted()
 }

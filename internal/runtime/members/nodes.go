@@ -46,7 +46,10 @@ func (s Nodes) At(i uint64) wire.ReplicaID {
 	if s == 0 {
 		return wire.NoReplica
 	}
-	for range i % uint64(s.Count()) {
+	if i>>32 != 0 {
+		i %= uint64(s.Count())
+	}
+	for range uint32(i) % uint32(s.Count()) { // Each step of a core does this, and 64 bits are slower.
 		s &= s - 1
 	}
 	return wire.ReplicaID(bits.TrailingZeros8(uint8(s)))

@@ -13,12 +13,12 @@ import (
 
 // Nodes is the job that runs a range of seeds of the simulator of whole processes. With coverage
 // it also demands that the range as a whole has seen everything that it should see. The detail
-// is what it has seen. progress may be nil. Without options.Judge, [JudgeNodes] validates each run.
+// is what it has seen. progress may be nil. Without options.Judge, it judges as [JudgeNodes] does.
 func Nodes(
 	from, to uint64, options nodes.Options, coverage bool, progress func(seeds.Progress),
 ) Job {
 	if options.Judge == nil {
-		options.Judge = JudgeNodes
+		options.Judge = judgeBeyondCore
 	}
 	single := options
 	single.Seed = from
@@ -40,6 +40,15 @@ func JudgeNodes(h traces.Header) (nodes.Judge, error) {
 		return nil, err
 	}
 	return c.Judge, nil
+}
+
+// judgeBeyondCore is [JudgeNodes] for a run that VSR.tla must explain too. The simulator validates
+// any other run against Core.tla by itself.
+func judgeBeyondCore(h traces.Header) (judge nodes.Judge, err error) {
+	if !h.Checkpoints {
+		judge, err = JudgeNodes(h)
+	}
+	return judge, err
 }
 
 // NodesRun is one run of whole processes as a check. Its detail says what the seed chose.

@@ -1,6 +1,7 @@
 package nodes
 
 import (
+	"fmt"
 	"slices"
 	"strconv"
 
@@ -86,7 +87,7 @@ func (s *simulation) record(group wire.GroupID, process int, e vsr.Event) {
 	if s.options.Trace != nil {
 		s.options.Trace.RecordOf(groupName(group), process, e)
 	}
-	if s.judge != nil && e.Action != vsr.EventRefuse {
+	if s.options.Judge != nil && e.Action != vsr.EventRefuse {
 		event := record.Event(process, e)
 		event.Group = groupName(group)
 		s.validate(event)
@@ -94,7 +95,7 @@ func (s *simulation) record(group wire.GroupID, process int, e vsr.Event) {
 }
 
 // isRecorded reports whether the run is traced or validated.
-func (s *simulation) isRecorded() bool { return s.options.Trace != nil || s.judge != nil }
+func (s *simulation) isRecorded() bool { return s.options.Trace != nil || s.options.Judge != nil }
 
 // groupName names a group in a trace.
 func groupName(group wire.GroupID) string { return strconv.FormatUint(uint64(group), 10) }
@@ -104,10 +105,18 @@ func (s *simulation) validate(event traces.Event) {
 	s.events++
 	event.Step = s.events
 	s.result.Actions[event.Action]++
-	if wrong := s.judge(event); wrong != "" {
-		s.fail(FailConform, "%s", wrong)
+	var wrong string
+	if s.core != nil {
+		if why := s.core.Add(&event); why != "" {
+			s.core = nil
+			wrong = fmt.Sprintf("line %d: no step of the model explains event %d: %s: %s", event.Line(),
+				event.Step, traces.Describe(event), why)
+		}
 	}
-	if s.core != nil && s.core.Add(&event) != "" {
-		s.core = nil // It takes no event after a rejection, on which the judge has the last word.
+	if s.judge != nil { // The caller's judge has the last word.
+		wrong = s.judge(event)
+	}
+	if wrong != "" {
+		s.fail(FailConform, "%s", wrong)
 	}
 }

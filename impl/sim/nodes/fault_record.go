@@ -27,7 +27,7 @@ func (p *process) recordFault(fault, group string, prepares ...string) {
 	if s.options.Trace != nil {
 		s.options.Trace.RecordEvent(e)
 	}
-	if s.judge != nil {
+	if s.options.Judge != nil {
 		s.validate(e)
 	}
 }

@@ -89,9 +89,10 @@ type simulation struct {
 	linkDigest digest
 	// result collects the counters and the failure.
 	result *Result
-	// judge validates the events against the specification. It is nil if they are not validated.
+	// judge is the caller's validator, or nil.
 	judge Judge
-	// core validates them against Core.tla too. Unlike judge, it can be copied for a crash image.
+	// core validates the events against Core.tla. Unlike judge, it can be copied for a crash image.
+	// It is nil without Options.Judge, and after a rejection.
 	core *corecheck.Checker
 	// situations counts how often a job of a disk has ended in each situation (check_image.go).
 	situations map[situation]int
@@ -205,8 +206,6 @@ func (s *simulation) start() error {
 		if err != nil {
 			return err
 		}
-	}
-	if s.judge != nil {
 		s.core = corecheck.New(s.plan.shape.replicas)
 	}
 	if err := s.recordPast(); err != nil {

@@ -95,7 +95,10 @@ func (c *checker) checkRecordedInTime(p *process) {
 	// disk is full.
 	isWatched := !owesList && c.s.plan.rates.FullAt > 0
 	if !owesList && !owesLevel || p.fullUntil > 0 && !isWatched || l.stalledTasks > 0 {
-		l.unrecordedTicks = 0
+		l.unrecordedTicks = min(l.unrecordedTicks, 0)
+	}
+	if owesList && p.fullUntil > 0 { // The task for levels may pause after a write of that list too.
+		l.unrecordedTicks = -int(groups.RetryPause / tickTime)
 	}
 	ticksMax := 2 * deadlineTicks // The task for lists may first wait 2 s for a retirement.
 	if !owesList {

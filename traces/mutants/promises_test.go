@@ -31,11 +31,13 @@ func TestTheChecksOfEachPromiseCatchItsMutant(t *testing.T) {
 	require.NoError(t, err)
 	t.Cleanup(func() { assert.NoError(t, runner.Close()) })
 	runner.runMax = time.Hour
+	tried := 0
 	for _, p := range slices.Concat(patches, patchesIn(t, "bugs"), patchesIn(t, "promises")) {
 		if !strings.Contains(string(table), "`"+p.Name+"` |\n") {
 			continue
 		}
 		t.Run(p.Name, func(t *testing.T) {
+			tried++
 			t.Parallel()
 			catch := Catch{
 				Package: "./impl/sim/nodes", Test: "TestThePromiseOfAMutantHolds",
@@ -53,4 +55,5 @@ func TestTheChecksOfEachPromiseCatchItsMutant(t *testing.T) {
 			t.Log(caught)
 		})
 	}
+	assert.Positive(t, tried, "no mutant has that name; impl/sim/nodes/promises.md lists them")
 }

@@ -23,7 +23,7 @@ import (
 	"github.com/viewstamp/viewstamp/internal/runtime/recovery"
 )
 
-// A run commits a few thousand ops. Code that keeps an op in 32 bits passes every such run, and so
+// A run commits some hundred ops. Code that keeps an op in 32 bits passes every such run, and so
 // does a loop over all ops that a new disk lacks. Some clusters therefore begin old. The code that
 // restores a backup writes their disks, and their ops, offsets and request numbers are about to
 // pass 2^32. Most of them also move to a high epoch at once, and so get high views.

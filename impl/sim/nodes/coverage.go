@@ -89,6 +89,9 @@ func NewCoverage(judged bool, seeds uint64) coverage.Table {
 		"body_moved", "group_hosted_late", "group_removed", hostLoss, hostAbstained, hostStopped,
 		hostOld, hostOldInstall,
 	}, hostStopped)
+	if judged {
+		c.Expect("host", []string{hostImage})
+	}
 	c.Expect("broker", append([]string{brokerFollowed}, brokerNames...))
 	c.Expect("season", coverage.Names(profiles))
 	c.Expect("forgery", append(coverage.Names(forgedCommands), forgedOverrun))
@@ -112,7 +115,6 @@ func NewCoverage(judged bool, seeds uint64) coverage.Table {
 	c.Expect("misuse", misuseNames)
 	c.Expect("operation", operations)
 	if judged {
-		c.Expect("host", []string{hostImage})
 		// These two actions model Apache Iggy's second driver and a defect. The code takes neither.
 		c.Expect("action", traces.Actions(), traces.ActionPipelineExecute,
 			traces.ActionStallTruncate)

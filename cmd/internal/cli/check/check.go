@@ -70,7 +70,7 @@ func Command(env *cli.Env) *cobra.Command {
 		case f.list && f.own.spec != "":
 			return t.listFolder(manifest, f)
 		case f.list && f.codeMutants && !f.json:
-			return t.listCode(f.bySwarm)
+			return t.listCode(f)
 		case f.list:
 			return t.list(manifest, f.own.module, f.json)
 		case f.isOwn(command):

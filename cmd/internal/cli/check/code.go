@@ -35,21 +35,9 @@ func (t *tool) checkCode(command *cobra.Command, f checkFlags) error {
 		return err
 	}
 	found := verify.FindCodeMutants()
-	keep := func(p mutants.Patch) bool { return !f.bySwarm || len(p.Concerns()) > 0 }
-	if f.name != "" && len(found.Patches) > 0 {
-		names := lists.Map(found.Patches, func(p mutants.Patch) string { return p.Name })
-		patterns := strings.Split(strings.ToLower(f.name), ",")
-		var err error
-		for i, pattern := range patterns {
-			if !strings.ContainsAny(pattern, `*?[\`) {
-				if patterns[i], err = suggest.Pick("code mutant", pattern, names); err != nil {
-					return err
-				}
-			}
-		}
-		if keep, err = found.Match(strings.Join(patterns, ",")); err != nil {
-			return err
-		}
+	keep, err := f.selectMutants(found)
+	if err != nil {
+		return err
 	}
 	report := t.NewReport("check", f.json)
 	if found.Root != "" { // Mutants are built from the source tree, with its spec.
@@ -76,6 +64,26 @@ func (t *tool) checkCode(command *cobra.Command, f checkFlags) error {
 		}
 	}
 	return report.End()
+}
+
+// selectMutants returns the test for the mutants that the flags ask for.
+func (f *checkFlags) selectMutants(found *verify.CodeMutants) (func(mutants.Patch) bool, error) {
+	if f.name == "" || len(found.Patches) == 0 {
+		return func(p mutants.Patch) bool { return !f.bySwarm || len(p.Concerns()) > 0 }, nil
+	}
+	names := lists.Map(found.Patches, func(p mutants.Patch) string { return p.Name })
+	patterns := strings.Split(strings.ToLower(f.name), ",")
+	for i, pattern := range patterns {
+		if strings.ContainsAny(pattern, `*?[\`) {
+			continue
+		}
+		name, err := suggest.Pick("code mutant", pattern, names)
+		if err != nil {
+			return nil, err
+		}
+		patterns[i] = name
+	}
+	return found.Match(strings.Join(patterns, ","))
 }
 
 // validateCode refuses flags that do not go with --code-mutants.
@@ -145,18 +153,26 @@ func readSwarm(root string) (map[string]mutants.Seeds, error) {
 }
 
 // listCode is --code-mutants --list. It prints one of the two tables, and runs no mutant.
-func (t *tool) listCode(bySwarm bool) error {
+func (t *tool) listCode(f checkFlags) error {
 	found := verify.FindCodeMutants()
 	if len(found.Patches) == 0 {
 		return errors.New("no code mutants found; run this inside the source tree, with Go installed")
 	}
-	table := mutants.Table(found.Patches, nil)
-	if bySwarm {
+	patches := found.Patches
+	if f.name != "" {
+		keep, err := f.selectMutants(found)
+		if err != nil {
+			return err
+		}
+		patches = lists.Filter(patches, keep)
+	}
+	table := mutants.Table(patches, nil)
+	if f.bySwarm {
 		hunted, err := readSwarm(found.Root)
 		if err != nil {
 			return fmt.Errorf("%w; delete %s", err, mutants.SwarmFile)
 		}
-		table = mutants.SwarmTable(found.Patches, hunted)
+		table = mutants.SwarmTable(patches, hunted)
 	}
 	_, err := fmt.Fprint(t.Stdout, table)
 	return err

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -79,11 +80,14 @@ crowded (more than 32 busy groups) or scattered (corruption on every server, at 
 					to-from+1, from)
 			}
 			options.Seed = from
+			began := time.Now()
 			result, err := t.traceNodes(options, *trace)
 			if err != nil {
 				return err
 			}
-			report.Add(verify.NodesRun(result))
+			check := verify.NodesRun(result)
+			check.Seconds = time.Since(began).Seconds()
+			report.Add(check)
 			return report.End()
 		}
 		s.nodes(command.Context(), options, f.whole() && to-from+1 >= coverageSeeds)

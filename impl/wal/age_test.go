@@ -18,6 +18,8 @@ func TestTheLogForgetsADeletedGroupWithItsLastFile(t *testing.T) {
 	require.Len(t, l.states, 1)
 	_, err := l.Release(map[wire.GroupID]wire.Op{1: Gone})
 	require.NoError(t, err)
+	_, err = l.Release(nil)
+	require.NoError(t, err)
 	assert.Empty(t, l.states)
 }
 

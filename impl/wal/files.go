@@ -222,6 +222,7 @@ func (l *Log) Release(checkpoints map[wire.GroupID]wire.Op) (int, error) {
 	if err := l.rollIfOnlyFileFull(); err != nil {
 		return 0, fmt.Errorf("release log: %w", err)
 	}
+	l.forgetUnlisted(checkpoints)
 	released := 0
 	for len(l.files) > 1 && len(l.blockingGroups(checkpoints)) == 0 {
 		if err := l.releaseOldest(); err != nil {
@@ -233,6 +234,16 @@ func (l *Log) Release(checkpoints map[wire.GroupID]wire.Op) (int, error) {
 		}
 	}
 	return released, nil
+}
+
+// forgetUnlisted forgets each deleted group that the caller no longer lists, once its last state
+// record has left the log.
+func (l *Log) forgetUnlisted(checkpoints map[wire.GroupID]wire.Op) {
+	for group, state := range l.states {
+		if _, listed := checkpoints[group]; !listed && state.sequence < l.files[0].first {
+			delete(l.states, group)
+		}
+	}
 }
 
 // hasStateSince reports whether the group has a synced state record in batch first or later.
@@ -257,11 +268,6 @@ func (l *Log) forgetOldest() *file {
 	oldest := l.files[0]
 	l.files = slices.Delete(l.files, 0, 1)
 	l.records -= oldest.records
-	for group := range oldest.highestOps {
-		if l.states[group].sequence < l.files[0].first { // Only a deleted group has no later one.
-			delete(l.states, group)
-		}
-	}
 	for i := range oldest.bodies {
 		b := &oldest.bodies[i]
 		l.index.remove(b.group, b.id.Op, position{oldest.number, uint32(i)})

@@ -79,6 +79,8 @@ func (n *node) checkpoints(s *model.State) map[wire.GroupID]wire.Op {
 			all[wire.GroupID(g)] = wire.Op(x.Released)
 		case int(s.Group[1].Released) >= n.Removal:
 			all[wire.GroupID(g)], all[extra] = wal.Gone, 0
+		default: // The deletion is not durable yet.
+			all[wire.GroupID(g)] = 0
 		}
 	}
 	return all

@@ -80,13 +80,10 @@ crowded (more than 32 busy groups) or scattered (corruption on every server, at 
 					to-from+1, from)
 			}
 			options.Seed = from
-			began := time.Now()
-			result, err := t.traceNodes(options, *trace)
+			check, err := t.checkTraced(options, *trace)
 			if err != nil {
 				return err
 			}
-			check := verify.NodesRun(result)
-			check.Seconds = time.Since(began).Seconds()
 			report.Add(check)
 			return report.End()
 		}
@@ -94,6 +91,18 @@ crowded (more than 32 busy groups) or scattered (corruption on every server, at 
 		return report.End()
 	}
 	return command
+}
+
+// checkTraced returns the result of traceNodes as a check, with its time.
+func (t *tool) checkTraced(options nodes.Options, file string) (verify.Check, error) {
+	began := time.Now()
+	result, err := t.traceNodes(options, file)
+	if err != nil {
+		return verify.Check{}, err
+	}
+	check := verify.NodesRun(result)
+	check.Seconds = time.Since(began).Seconds()
+	return check, nil
 }
 
 // traceNodes runs a seed and writes its trace, also if the run fails: then it is wanted most.

@@ -82,9 +82,6 @@ func (s *Solver) decide(ctx context.Context, all []*Obligation, o Options) ([]an
 		}
 		group.Go(func() (err error) {
 			defer runner.Recover(&err)
-			if ctx.Err() != nil {
-				return context.Cause(ctx)
-			}
 			script, err := obligation.script(logic.Script)
 			if err != nil {
 				return err

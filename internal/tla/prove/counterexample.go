@@ -74,7 +74,7 @@ func realExample(
 	ctx context.Context, solver *Solver, found *instance, q question, formula smt,
 ) (*instance, error) {
 	shrunk := &instance{found.size, maps.Clone(found.known)}
-	shrunk.shrink(ctx, q)
+	shrunk.shrink(q)
 	for _, example := range []*instance{shrunk, found} {
 		if holds, err := example.satisfies(ctx, solver, formula); err != nil || holds {
 			return example, err

@@ -39,16 +39,13 @@ const (
 	// retreatShare divides the time of the search. The result bounds each of the two steps after a
 	// search without success: the walks in larger worlds, and the sorting of the partial result.
 	retreatShare = 4
-	// leastPatience is the least time for the obligations of a search that has stopped. The user's
-	// conjuncts may be inductive already, and a very short search should not cost that pass.
-	leastPatience = 10 * time.Second
 	// defTypes is what specifications usually call their Shapes.
 	defTypes = "TypeOK"
 )
 
 // Inference says how [Infer] searches, and where its result goes.
 type Inference struct {
-	// Time bounds the search. If the search stops early, Z3 gets as long again for its result.
+	// Time bounds the search. It does not cover the check of the result.
 	Time time.Duration
 	// Progress is often told how far the search is. It may be nil.
 	Progress func(text string)
@@ -120,16 +117,7 @@ func Infer(
 		}
 	}
 	o.Suggests = false
-	if found.obstacle != "" {
-		// The invariant is probably not inductive, and Z3 can spend minutes on false obligations.
-		o.patience = max(in.Time, leastPatience)
-	}
-	switch err := Check(ctx, files, module, o, c); {
-	case errors.Is(err, errTimeIsUp):
-		c.Status = runner.Undecided
-		c.Reason = fmt.Sprintf("Z3 found neither a proof nor a counterexample in %v; "+
-			"without --infer it has no time limit", o.patience)
-	case err != nil:
+	if err := Check(ctx, files, module, o, c); err != nil {
 		return err
 	}
 	found.report(c, name)

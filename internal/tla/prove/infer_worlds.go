@@ -79,7 +79,7 @@ func (v *vocabulary) constantsOfSize(
 			return nil, err
 		}
 	}
-	f.example.shrink(ctx, f.question)
+	f.example.shrink(f.question)
 	return v.constantsOf(f.example), nil
 }
 

@@ -45,7 +45,7 @@ func (y *system) instances(ctx context.Context, solver *Solver, sizeMax int) ([]
 				return nil, err
 			}
 		}
-		f.example.shrink(ctx, f.question)
+		f.example.shrink(f.question)
 		all = append(all, y.constantsOf(f.example))
 	}
 	return lists.Distinct(all, y.describeConstants), nil

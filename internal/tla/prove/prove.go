@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
-	"time"
 
 	"github.com/viewstamp/viewstamp/internal/check/account"
 	"github.com/viewstamp/viewstamp/internal/tla/prove/logic"
@@ -49,10 +48,6 @@ type Options struct {
 	ClassPath []string
 	// Suggests lets [Check] look for a conjunct that excludes a counterexample to induction.
 	Suggests bool
-
-	// patience, if not 0, bounds the time for the obligations and for a counterexample to them.
-	// [Prove] then ends with errTimeIsUp.
-	patience time.Duration
 }
 
 // Result is what [Prove] found.
@@ -115,13 +110,7 @@ func Prove(ctx context.Context, solver *Solver, m *Module, o Options) (r *Result
 	})
 	r.Obligations, r.Left = len(selected), len(all)-len(selected)
 	o.Limit, o.Size = cmp.Or(o.Limit, DefaultLimit), cmp.Or(o.Size, DefaultSize)
-	bounded := ctx
-	if o.patience > 0 {
-		var cancel context.CancelFunc
-		bounded, cancel = context.WithTimeoutCause(ctx, o.patience, errTimeIsUp)
-		defer cancel()
-	}
-	answers, err := solver.prove(bounded, selected, o)
+	answers, err := solver.prove(ctx, selected, o)
 	if err != nil {
 		return nil, err
 	}
@@ -139,7 +128,7 @@ func Prove(ctx context.Context, solver *Solver, m *Module, o Options) (r *Result
 		return r, auditor{y, solver, o, &r.ledger}.run(ctx, all)
 	}
 	for i := range r.Open[:min(len(r.Open), searchesMax)] {
-		err = y.refute(bounded, solver, &r.Open[i], o.Size)
+		err = y.refute(ctx, solver, &r.Open[i], o.Size)
 		if err != nil || r.Open[i].Counterexample != "" {
 			break
 		}

@@ -180,11 +180,11 @@ func (in *instance) evaluate(formula smt, s *state) (holds, exact bool) {
 func (in *instance) valueOf(term smt) smt { return logic.NewFinite(in.size, in.known).Expand(term) }
 
 // shrink removes elements from the values and lowers their numbers, as long as the formula holds.
-// What remains is easier to read, because most of it matters. It stops early if ctx ends.
-func (in *instance) shrink(ctx context.Context, q question) {
+// What remains is easier to read, because most of it matters.
+func (in *instance) shrink(q question) {
 	for _, name := range slices.Backward(q.names) {
 		best := in.known[name]
-		for i, smaller := 0, logic.Smaller(best); i < len(smaller) && ctx.Err() == nil; {
+		for i, smaller := 0, logic.Smaller(best); i < len(smaller); {
 			in.known[name] = smaller[i]
 			if holds, _ := in.evaluate(q.formula, q.state); holds {
 				best, smaller = smaller[i], logic.Smaller(smaller[i])

@@ -87,15 +87,6 @@ func TestASearchThatStopsIsUndecidedAndALaterOneReplacesItsResult(t *testing.T) 
 	assert.Equal(t, 1, strings.Count(s.read(t, "MProof.tla"), "BEGIN INFERRED"))
 }
 
-// Z3 would need hours for the pigeonhole principle, and --limit lets it try.
-func TestTheCheckAfterAStoppedSearchHasATimeLimit(t *testing.T) {
-	t.Parallel()
-	s := copySample(t, "pigeons")
-	s.expect(t, "--infer --time 1ns --limit 2000000000", cli.StatusUndecided,
-		"neither a proof nor a counterexample in 10s")
-	assert.Contains(t, s.read(t, "MProof.tla"), "BEGIN INFERRED")
-}
-
 func TestInferenceAccusesOnlyWithinScope(t *testing.T) {
 	t.Parallel()
 	copySample(t, "constant-function").expect(t, inferring, cli.StatusPassed, "proved by Z3")

@@ -418,14 +418,9 @@ func (f *Finite) interval(from, to *Expr) (all []entry) {
 // subsets returns an entry for each subset of some entries. A subset is present if all its members
 // are.
 func (f *Finite) subsets(sort *Sort, base []entry) []entry {
-	// The subsets of 20 elements have ten million members in all, and no time limit interrupts their
-	// construction. So that work is counted first. Element i adds 2^i subsets of i/2+1 members each,
-	// on average.
-	for i := range base {
-		f.spend((i/2 + 1) << i)
-	}
 	all := []entry{{True, blank(sort)}}
 	for _, e := range base {
+		f.spend(len(all))
 		for _, without := range all {
 			with := append(entries(without.value), entry{True, e.value})
 			all = append(all, entry{And(without.when, e.when), bag(sort, with)})

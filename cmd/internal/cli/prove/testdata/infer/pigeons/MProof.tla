@@ -1,5 +1,0 @@
----- MODULE MProof ----
-EXTENDS M
-Scope == TRUE
-Safety == TwoShareAHole
-====

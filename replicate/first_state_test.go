@@ -1,13 +1,19 @@
 package replicate_test
 
 import (
+	"context"
+	"errors"
 	"fmt"
 	"io"
+	"math"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
+	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -229,15 +235,124 @@ func TestFounderInMemoryWithOtherInitialDataStops(t *testing.T) {
 	assert.Equal(t, "1", c.submit(0, ""))
 }
 
+// tooLargeForTheLog returns a layout that does not fit into an op, also when it is compressed.
+func tooLargeForTheLog() string {
+	noise := make([]byte, replicate.MaxBytes)
+	_, _ = rand.NewChaCha8([32]byte{}).Read(noise) //nolint:forbidigo // It is seeded.
+	return string(noise)
+}
+
+// The log has no copy of the cluster's first state, so a founder with other rows must fetch one.
+// Node 0 is the first primary.
+func TestFounderWithOtherRowsFetchesTheFirstState(t *testing.T) {
+	t.Parallel()
+	large := tooLargeForTheLog()
+	for name, founders := range map[string]struct {
+		rows    [3]int
+		layouts [3]string
+	}{
+		"the primary differs": {[3]int{7, 1000, 1000}, [3]string{"", large, large}},
+		"a backup differs":    {[3]int{1000, 1000, 7}, [3]string{large, large, ""}},
+		"both backups differ": {[3]int{1000, 7, 8}, [3]string{large + "0", large, large}},
+		"all but one backup":  {[3]int{7, 1000, 1000}, [3]string{"", large + "1", large + "2"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			if name != "the primary differs" {
+				long(t)
+			}
+			c := formatted[undigested](t, 3)
+			for i, rows := range founders.rows {
+				c.open(i, (&volume{ledger: ledger{Count: rows}}).withLayout(founders.layouts[i]))
+			}
+			// A majority may choose before the largest state has been reported.
+			rows, err := strconv.Atoi(c.submit(0, ""))
+			require.NoError(t, err)
+			require.Contains(t, founders.rows, rows-1)
+			requireRows(c, rows, rows, rows)
+			for i, own := range founders.rows {
+				if own != rows-1 {
+					requireSetAside(c, i, own)
+				}
+			}
+		})
+	}
+}
+
+// unsendable is a machine that writes only a number of further snapshots.
+type unsendable struct {
+	undigested
+	snapshotsLeft *atomic.Int64
+}
+
+func (u unsendable) Snapshot(w io.Writer) error {
+	if u.snapshotsLeft.Add(-1) < 0 {
+		return errors.New("no snapshot now")
+	}
+	return u.undigested.Snapshot(w)
+}
+
+// Only node 0 has the first state. Its disk would take the effects of a command with it, because
+// the others could not apply that command.
+func TestNoCommandIsTakenBeforeAMajorityHasTheFirstState(t *testing.T) {
+	t.Parallel()
+	long(t)
+	c, snapshotsLeft := formatted[replicate.Durable](t, 3), new(atomic.Int64)
+	snapshotsLeft.Store(1) // That one identifies the state.
+	c.open(0, func() replicate.Durable {
+		return unsendable{existing().withLayout(tooLargeForTheLog())(), snapshotsLeft}
+	})
+	c.open(1, func() replicate.Durable { return new(volume).withLayout("")() })
+	c.awaitMetric(0, "snapshots_failed_total")
+	briefly, cancel := context.WithTimeout(c.ctx, time.Second)
+	defer cancel()
+	_, err := c.nodes[0].Submit(briefly, nil)
+	require.Error(t, err)
+	assert.False(t, c.nodes[0].Status().Ready)
+
+	snapshotsLeft.Store(math.MaxInt64)
+	assert.Equal(t, "1001", c.submit(1, ""))
+}
+
+// Nodes 0 and 1 have begun empty, and were killed. Their logs still name the empty state when all
+// three founders get the database.
+func TestLateFounderJoinsADatabaseThatWasInstalledAfterAKill(t *testing.T) {
+	t.Parallel()
+	long(t)
+	for name, open := range map[string]func(*volume) replicate.Durable{
+		"a digest":  func(v *volume) replicate.Durable { return v.open() },
+		"no digest": func(v *volume) replicate.Durable { return v.withLayout("")() },
+	} {
+		c := formatted[replicate.Durable](t, 3)
+		for i := range 2 {
+			c.open(i, func() replicate.Durable { return open(new(volume)) })
+		}
+		for i := range 2 {
+			c.await(i, ready)
+			c.configs[i] = c.killedCopy(i)
+		}
+		c.closeAll()
+		for i := range c.nodes {
+			c.open(i, func() replicate.Durable { return open(existing()) })
+			c.eventually(func() bool { return i == 0 || c.nodes[i].Status().Ready })
+		}
+		assert.Equal(t, "1001", c.submit(2, ""), name)
+		c.read(2, func(m replicate.Durable) {
+			var snapshot strings.Builder
+			assert.NoError(t, m.Snapshot(&snapshot))
+			assert.Contains(t, snapshot.String(), `"Count": 1001,`, name)
+		})
+	}
+}
+
 // Node 2 starts after the first command.
 func TestEqualFoundersWithOtherBytesGoOn(t *testing.T) {
 	t.Parallel()
-	noise := make([]byte, replicate.MaxBytes)
-	_, _ = rand.NewChaCha8([32]byte{}).Read(noise) //nolint:forbidigo // It is seeded.
+	large := tooLargeForTheLog()
 	for name, layouts := range map[string][3]string{
 		"a longer counter":      {"1", "1", "10"},
 		"times of creation":     {"1", "2", "3"},
-		"too large for the log": {string(noise), string(noise), string(noise) + "2"},
+		"too large for the log": {large, large, large + "2"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

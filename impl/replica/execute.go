@@ -53,6 +53,11 @@ const answerBytes = 96
 // returns an unreadable op to the core, which repairs it (R6).
 func (h *Host) execute() (bodyBytes int) {
 	id := h.executes[0]
+	if id.Op == h.stream.declined {
+		h.executes = slices.Delete(h.executes, 0, 1)
+		h.inputs = append(h.inputs, vsr.Declined{ID: id})
+		return 0
+	}
 	next, available := h.nextBody(id)
 	if !available || h.awaitsMachine(next) {
 		return 0

@@ -104,8 +104,9 @@ func (h *Host) askPeer(m wire.RequestCheckpoint) {
 // leaves its view, once, so that polls go to a replica with a good copy.
 func (h *Host) tickRepair() {
 	r, patience := &h.repair, h.config.Timers.RepairTicks
-	damaged := h.progress.corrupt || r.snapshot > 0
-	noPeerForSnapshot := h.config.alone() && r.snapshot > 0
+	snapshot := max(r.snapshot, h.stream.declined)
+	damaged := h.progress.corrupt || snapshot > 0
+	noPeerForSnapshot := h.config.alone() && snapshot > 0
 	if !damaged || noPeerForSnapshot {
 		return
 	}
@@ -120,8 +121,8 @@ func (h *Host) tickRepair() {
 		return
 	}
 	r.idle, r.peer = 0, h.config.nodes().After(r.peer)
-	if r.snapshot > 0 { // The peer takes a checkpoint if its own is older.
-		h.askPeer(wire.RequestCheckpoint{Checkpoint: wire.PrepareID{Op: r.snapshot}})
+	if snapshot > 0 { // The peer takes a checkpoint if its own is older.
+		h.askPeer(wire.RequestCheckpoint{Checkpoint: wire.PrepareID{Op: snapshot}})
 	}
 	if h.progress.corrupt && r.peer == h.config.nodes().At(0) {
 		h.repairStep((*segment.Store).Postpone, segment.Place{}, nil)

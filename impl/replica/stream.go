@@ -29,7 +29,7 @@ type streaming interface {
 	// Boot loads the checkpoint of a boot, or nil, before it returns.
 	Boot(*checkpoint.Snapshot) error
 	// Apply applies a prefix of some committed ops, at least one (stream_apply.go). Execute then
-	// returns their results.
+	// returns their results. A machine that can only go on from a peer's checkpoint applies none.
 	Apply(ops []*wire.Prepare, done func(last wire.Op))
 	// Executed is called after each op, and reports whether a checkpoint is due.
 	Executed(*wire.PrepareHeader) (due bool)
@@ -58,6 +58,8 @@ type stream struct {
 	lastApplied wire.Op
 	// applying is set from the choice of the next ops until the machine has applied them.
 	applying bool
+	// declined is the op that the machine has not taken, or 0. It lasts until the next install.
+	declined wire.Op
 	// pauses counts the captures and loads that no further op may overtake.
 	pauses int
 	// checkpointDue is set while a checkpoint waits for the machine, or for its next attempt.
@@ -152,7 +154,7 @@ func (h *Host) loadState(job *checkpointJob) {
 	s.machine.Load(&job.snapshot, func() {
 		h.checkpoints.inFlight--
 		s.pauses--
-		s.lastApplied = job.snapshot.Prepare.Op
+		s.lastApplied, s.declined = job.snapshot.Prepare.Op, 0
 		h.installed(job)
 	})
 }

@@ -65,6 +65,9 @@ func (h *Host) applyAhead(read []readResult, done func()) {
 	s.applying = true
 	s.machine.Apply(ops, func(last wire.Op) {
 		s.applying, s.lastApplied, h.replaying = false, last, false
+		if first := ops[0].Header.Op; last < first {
+			s.declined = first
+		}
 		h.run()
 		done()
 	})
@@ -75,7 +78,7 @@ func (h *Host) applyAhead(read []readResult, done func()) {
 // only the last checkpoint, which is of little use when the quorum is lost.
 func (h *Host) applyWhileStalled() {
 	s := &h.stream
-	busy := s.applying || h.checkpoints.inFlight > 0 || len(h.executes) > 0
+	busy := s.applying || s.declined > 0 || h.checkpoints.inFlight > 0 || len(h.executes) > 0
 	if s.machine == nil || busy || !h.Stalled() || h.full() || h.divergence.halted {
 		return
 	}

@@ -107,6 +107,15 @@ func (r *Replica) onNotExecuted(id wire.PrepareID) {
 	r.onPrepareLost(id)
 }
 
+// onDeclined handles an op that the state machine cannot execute. The op stays handed out, as it
+// does in Core until Install supersedes it.
+func (r *Replica) onDeclined(id wire.PrepareID) {
+	if !r.executing || r.executed != nil || id != r.handed {
+		r.violated("Declined reports an op that was asked for", "id=%v", id)
+	}
+	r.declined = true
+}
+
 // finishExecute advances commit min. The primary also replies to the client.
 // Spec Core Execute.
 func (r *Replica) finishExecute() {

@@ -69,6 +69,11 @@ func ResultOf(p *wire.Prepare, body []byte) RequestResult {
 // once its body is repaired.
 type NotExecuted struct{ ID wire.PrepareID }
 
+// Declined reports that the state machine lacks the state on which the op of Output.Executes
+// builds. It replaces [Executed]. The core executes nothing more until it has installed a
+// checkpoint, and takes the next offer of one that covers the op (R21). The host asks for offers.
+type Declined struct{ ID wire.PrepareID }
+
 // ReadRequest asks for a read that does not go through the log (R19). Output.ReadsReady or
 // Output.ReadsRefused answers it, in this Step or in a later one. The host chooses the ID, which
 // must be unique among the reads that wait.
@@ -94,6 +99,7 @@ func (SuperblockStored) isInput() {}
 func (PreparesRead) isInput()     {}
 func (Executed) isInput()         {}
 func (NotExecuted) isInput()      {}
+func (Declined) isInput()         {}
 func (ReadRequest) isInput()      {}
 func (LeaveView) isInput()        {}
 func (Announce) isInput()         {}

@@ -34,6 +34,7 @@ func (r *Replica) AppendKey(dst []byte) []byte {
 	r.lost.appendKey(&k)
 	k.number(uint64(r.commitMin), uint64(r.commitMax))
 	k.flag(r.executing)
+	k.flag(r.declined)
 	if k.flag(r.executed != nil); r.executed != nil {
 		k.id(r.executed.ID)
 		k.bytes(r.executed.Result)

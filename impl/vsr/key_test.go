@@ -30,7 +30,7 @@ func TestEachFieldIsInTheKeyOrDecidesNothing(t *testing.T) {
 			"missing": inKey, "untrusted": inKey, "lost": inKey, "checkpoint": inKey, "rebase": inKey,
 			"detached": inKey,
 			"below":    inKey, "applied": inKey, "handed": inKey, "transfer": inKey,
-			"commitMin": inKey, "commitMax": inKey, "executing": inKey,
+			"commitMin": inKey, "commitMax": inKey, "executing": inKey, "declined": inKey,
 			"appliedAt": "what applied says", "handedAt": "what handed says", "executed": inKey,
 			"appending": inKey, "filling": inKey, "pipeline": inKey, "transition": inKey,
 			"svcFrom": inKey, "votes": inKey, "vote": inKey, "merged": inKey,

@@ -21,7 +21,7 @@ type Output struct {
 	// Reads are prepares to read from the journal; answer each with [PreparesRead].
 	Reads []Read
 	// Executes are committed prepares for the state machine, in op order; report each with
-	// [Executed] or [NotExecuted].
+	// [Executed], [NotExecuted] or [Declined].
 	Executes []wire.PrepareID
 	// ReadChunks are parts of checkpoints to read; answer each with [ChunkRead].
 	ReadChunks []ReadChunk

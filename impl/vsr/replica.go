@@ -47,6 +47,7 @@ type Replica struct {
 	handed               wire.PrepareID // its identity
 	handedAt             uint64         // its timestamp
 	executed             *Executed      // its result, held until status is normal
+	declined             bool           // it will have no result, and only a checkpoint can supersede it
 
 	// appending are prepares that are being stored at the head, in op order (normal.go).
 	appending []appending
@@ -143,6 +144,8 @@ func (r *Replica) dispatch(in Input) { //nolint:funlen // One switch must list e
 		r.onExecuted(in)
 	case NotExecuted:
 		r.onNotExecuted(in.ID)
+	case Declined:
+		r.onDeclined(in.ID)
 	case Expire:
 		r.onExpire(in)
 	case ReadRequest:

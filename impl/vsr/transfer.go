@@ -135,9 +135,9 @@ func (r *Replica) acceptable(checkpoint wire.PrepareID) bool {
 		l.reaches(checkpoint)
 }
 
-// needs reports whether an op up to a checkpoint is missing here.
+// needs reports whether an op up to a checkpoint is missing here, or cannot be executed.
 func (r *Replica) needs(checkpoint wire.Op) bool {
-	if r.hasHole() {
+	if r.hasHole() || r.declined {
 		return true
 	}
 	from, lacks := r.firstMissing()
@@ -332,7 +332,7 @@ func (r *Replica) dropTransfer() {
 func (r *Replica) advanceTransfer() {
 	t := &r.transfer
 	fetched := t.stage == stageFetching && t.total > 0 && t.stored >= t.total && !t.storing
-	stateMachineBusy := r.executing && r.executed == nil
+	stateMachineBusy := r.executing && r.executed == nil && !r.declined
 	if !fetched {
 		return
 	}
@@ -382,6 +382,7 @@ func (r *Replica) finishTransfer(id wire.PrepareID) {
 	r.transfer = transfer{}
 	r.transfers.Finished++
 	r.executing, r.executed, r.handed = false, nil, wire.PrepareID{}
+	r.declined = false
 	r.commitMin, r.commitMax, r.applied = id.Op, max(r.commitMax, id.Op), id
 	if r.merged != nil {
 		r.merged.log = r.merged.log.from(id)

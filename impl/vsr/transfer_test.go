@@ -95,6 +95,29 @@ func TestACheckpointThatIsNotNeededIsNotFetched(t *testing.T) {
 	require.False(t, r.transferring())
 }
 
+// The replica has all ops, but its state machine cannot execute op 2. A checkpoint then takes the
+// place of that execution, and the replica keeps the op's body until the install.
+func TestACheckpointSupersedesADeclinedOp(t *testing.T) {
+	t.Parallel()
+	r, chain := behind(t)
+	for _, p := range chain[1:4] {
+		r.Step(Receive{Message: &wire.RepairPrepare{View: 3, Replica: 2, Prepare: *p}})
+		r.Step(PrepareStored{ID: p.Header.ID()})
+	}
+	target := chain[2].Header.ID()
+	require.Empty(t, r.Step(Declined{ID: chain[1].Header.ID()}).Executes)
+	require.True(t, r.holds(2))
+
+	require.Len(t, questions(r.Step(offerOf(2, target))), 1)
+	r.Step(chunkOf(target, 0))
+	r.Step(ChunkStored{Checkpoint: target, Offset: 2})
+	r.Step(chunkOf(target, 2))
+	require.NotNil(t, r.Step(ChunkStored{Checkpoint: target, Offset: 4}).InstallCheckpoint)
+	r.Step(CheckpointInstalled{ID: target})
+	require.Equal(t, idsOf(chain[3:4]), r.Step(StateStored{LogView: 3}).Executes)
+	require.Empty(t, questions(r.Step(offerOf(2, chain[3].Header.ID()))), "it needs no other")
+}
+
 // An offer beyond the head says that no prepare of the next op will come: the backup asks its
 // primary for the log as it is now, and a StartView of its own view raises its head, never lowers
 // it (R7; mutants startview_never_raises_head and startview_lowers_head of Transfer.tla).

@@ -174,25 +174,33 @@ func TestEachFreezeIsWritten(t *testing.T) {
 	require.Zero(t, pending)
 }
 
-// Each start gives a machine another layout, so no two founders have the same snapshot.
+// Each start gives a machine the next of some layouts. With two layouts a majority of the founders
+// agrees, and the others fetch its state. With many, no two founders have the same snapshot.
 // The first command comes late, so that crashes and lost disks hit a state without an index.
 func TestFoundersWithoutADigestAgreeUnderFaults(t *testing.T) {
 	t.Parallel()
 	first, count := replicatetest.Seeds(t, sample(20))
 	for seed := first; seed-first < count; seed++ {
-		plain, starts := tallyTest(""), 0
-		test := replicatetest.Test[replicate.Durable]{
-			Open: func(directory string) (replicate.Durable, error) {
-				m, err := plain.Open(directory)
-				starts++
-				m.(*tally).Layout = fmt.Sprintf("%06d", starts)
-				return m, err
-			},
-			Client: func(c *replicatetest.Client[replicate.Durable]) {
-				c.Sleep(12 * time.Second)
-				plain.Client(c)
-			},
+		for _, layouts := range []int{2, 1000} {
+			test := foundersWithLayouts(layouts)
+			failure := replicatetest.Seed(t, test, seed, replicatetest.Controls{}).Failure
+			assert.Empty(t, failure, "seed %d with %d layouts", seed, layouts)
 		}
-		assert.Empty(t, replicatetest.Seed(t, test, seed, replicatetest.Controls{}).Failure, seed)
+	}
+}
+
+func foundersWithLayouts(layouts int) replicatetest.Test[replicate.Durable] {
+	plain, starts := tallyTest(""), 0
+	return replicatetest.Test[replicate.Durable]{
+		Open: func(directory string) (replicate.Durable, error) {
+			m, err := plain.Open(directory)
+			starts++
+			m.(*tally).Layout = fmt.Sprintf("%06d", starts%layouts)
+			return m, err
+		},
+		Client: func(c *replicatetest.Client[replicate.Durable]) {
+			c.Sleep(12 * time.Second)
+			plain.Client(c)
+		},
 	}
 }

@@ -276,6 +276,8 @@ func (a *Applier) restore(m *statefile.Manifest, from *statefile.Reader) error {
 	case m.Index != 0 && a.index != m.Index:
 		return fmt.Errorf("AppliedIndex is %d after Restore, expected %d: the snapshot must include "+
 			"the index", a.index, m.Index)
+	case m.First.Basis == statefile.BasisUndecided: // The founders may choose another peer's state.
+		return nil
 	}
 	return a.accept()
 }

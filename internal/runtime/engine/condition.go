@@ -29,8 +29,10 @@ type condition struct {
 	Exporting bool
 	// InMemory reports that the machine is no Durable, so that it has no first state of its own.
 	InMemory bool
-	// NeedsCheckpoint reports that the node must not build its state from op 1.
+	// NeedsCheckpoint reports that the node can get the first state only from a peer.
 	NeedsCheckpoint bool
+	// HasFirstState reports that the machine has the cluster's first state, or a later one.
+	HasFirstState bool
 	// First identifies the state with which the machine began, or is zero.
 	First statefile.FirstState
 	// FirstBytes is the size of the snapshot that First covers, or 0.
@@ -74,6 +76,7 @@ func (e *Engine) sendCondition() {
 		Backlog: e.backlog.own(), Exporting: e.state.exporting && !e.Stuck(),
 		InMemory: !e.state.durable.Load(), First: e.founding.own,
 		FirstBytes: e.founding.snapshotBytes, NeedsCheckpoint: e.needsFirstCheckpoint(),
+		HasFirstState: !e.state.undecided.Load(),
 	}
 	self := e.config.Replica
 	age, changed := e.group.Ticks()-e.conditions.at[self], own != e.conditions.last[self]

@@ -51,7 +51,8 @@
 //   - Calls of the user's state machine overlap only as the table of replicate.Machine allows.
 //   - A machine on disk gets each command exactly once, across crashes (spec/Durable.tla).
 //   - From feature level 5 on, a founder's machine on disk gets no command and no snapshot before
-//     the node has compared it with the cluster's first state (first_state.go).
+//     the node has compared it with the cluster's first state (first_state.go). The primary takes
+//     no command before a majority has that state (founding.go).
 //   - After a panic of the state machine or a divergence, the node sends no message, returns no
 //     result and begins no snapshot.
 //

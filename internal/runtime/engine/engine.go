@@ -333,7 +333,7 @@ func (s service) Admits(m wire.Message) bool {
 	if chunk, is := m.(*wire.CheckpointChunk); is && e.state.durable.Load() {
 		return e.admitsChunk(chunk)
 	}
-	return !carriesFirstOp(m) || !e.needsFirstCheckpoint()
+	return !carriesFirstOp(m) || !e.ignoresFirstOp()
 }
 
 // Recipient implements [groups.Filter].

@@ -19,18 +19,44 @@ import (
 // machine gets a command or a snapshot (spec/Durable.tla):
 //
 //   - If the two are equal, the node goes on.
-//   - If they are different digests of one version, the node stops, and has changed nothing.
+//   - Otherwise it needs a copy of the cluster's state. It takes the one in the log if there is
+//     one, and else declines the op, so that the host fetches a peer's checkpoint.
+//   - If the copy and the machine have different digests of one version, the node stops, and has
+//     changed nothing.
 //   - Any other difference proves nothing: two empty databases can differ in their time of
-//     creation. The node sets a snapshot of its machine aside. It then restores the cluster's
-//     state, if the log or a peer's checkpoint has brought a copy of that.
+//     creation. The node sets a snapshot of its machine aside, and then restores the copy.
 //
 // The user may still install a database on all nodes after that check, one node at a time. So a
 // node that finds other files at a later boot keeps them, and no longer relies on the identity.
-//
-// The body of an operationFirstState is a statefile.FirstState in little-endian order. A snapshot
-// follows it, compressed with DEFLATE, unless there is a digest or the snapshot does not fit.
 
-// firstImageBytesMax bounds that compressed snapshot, so that the op is no larger than a command.
+// proposal is the body of an operationFirstState. It is stored as the fields of its state in
+// little-endian order, one byte for the proposer, and the image.
+type proposal struct {
+	// state identifies the proposer's first state.
+	state statefile.FirstState
+	// proposer is the node that has that state.
+	proposer wire.ReplicaID
+	// image is a snapshot of a disputed state, compressed with DEFLATE. It is empty if the state is
+	// not disputed, if there is a digest, or if the snapshot does not fit.
+	image []byte
+}
+
+func (p proposal) encode() []byte {
+	body, _ := binary.Append(nil, binary.LittleEndian, p.state) // Its size is fixed.
+	return append(append(body, byte(p.proposer)), p.image...)
+}
+
+// decodeProposal returns a proposal without a known state if the body is too short.
+func decodeProposal(body []byte) (p proposal) {
+	size, err := binary.Decode(body, binary.LittleEndian, &p.state)
+	if err != nil || size == len(body) {
+		return proposal{}
+	}
+	p.proposer, p.image = wire.ReplicaID(body[size]), body[size+1:]
+	return p
+}
+
+// firstImageBytesMax bounds the image of a proposal, so that the op is no larger than a command.
 const firstImageBytesMax = CommandBytesMax - 1<<10
 
 // origin is what an applier knows about the state before the first command.
@@ -43,6 +69,8 @@ type origin struct {
 	image []byte
 	// snapshotBytes is the size of that snapshot before compression, or 0 for a digest.
 	snapshotBytes int64
+	// self is the number of this node.
+	self wire.ReplicaID
 	// version is the checksum of Config.Version.
 	version wire.Checksum
 	// unchecked reports that the machine's files are as the user has supplied them. A marker in the
@@ -132,13 +160,10 @@ func (a *Applier) checkOwnState() error {
 // keepOwnState lets a machine with index 0 go on with its files, unless the node must refuse them.
 func (a *Applier) keepOwnState() error {
 	o := &a.origin
-	switch err := a.checkOwnState(); {
-	case err != nil:
+	if err := a.checkOwnState(); err != nil {
 		return err
-	case o.proven():
-	case o.unchecked && o.expendable:
-		return errNoFirstState
-	default:
+	}
+	if !o.proven() {
 		o.cluster.Basis = statefile.BasisDisputed // This node's checkpoints must refuse no late founder.
 		a.log.Warn("the node goes on with its own first state; if the other founders have other " +
 			"rows, the nodes give different results")
@@ -146,15 +171,15 @@ func (a *Applier) keepOwnState() error {
 	return a.accept()
 }
 
-// adoptFirstState gives a founder's machine the state of a snapshot in the log, unless it has that.
-// Later boots trust the machine's files, so the node accepts them only when they are durable.
-func (a *Applier) adoptFirstState(snapshot io.Reader) error {
-	if err := a.checkOwnState(); err != nil {
-		return err
-	}
-	if o := &a.origin; o.own.Sum != o.cluster.Sum {
+// adoptFirstState gives a founder's machine the state of a proposal, unless it has that. Later
+// boots trust the machine's files, so the node accepts them only when they are durable.
+func (a *Applier) adoptFirstState(p proposal) error {
+	if a.origin.own.Sum != p.state.Sum {
+		if err := a.checkOwnState(); err != nil {
+			return err
+		}
 		a.log.Warn("the cluster's first state replaces that of this machine")
-		if err := a.restoreFrom(snapshot); err != nil {
+		if err := a.restoreFrom(flate.NewReader(bytes.NewReader(p.image))); err != nil {
 			return err
 		}
 	}
@@ -177,26 +202,43 @@ func (a *Applier) accept() error {
 	return a.files.MarkChecked()
 }
 
+// lacksState reports whether the machine can get the state of a proposal only from a peer. A node
+// then declines the op.
+func (a *Applier) lacksState(p proposal) (bool, error) {
+	o := &a.origin
+	if !a.machine.Durable() || !o.unchecked || !p.state.Known() {
+		return false, nil
+	}
+	if err := a.identify(a.alive); err != nil || o.own.Sum == p.state.Sum || len(p.image) > 0 {
+		return false, err
+	}
+	// A proposer that has restarted may write other bytes now, and may be the only node with the
+	// state. A machine of another version may be unable to read a peer's snapshot.
+	return o.expendable || p.proposer != o.self && o.version == p.state.Version, nil
+}
+
 // executeFirstState executes an operationFirstState. Several founders may have proposed one, and
 // only the first counts.
 func (a *Applier) executeFirstState(body []byte) error {
-	o := &a.origin
-	if !a.machine.Durable() || o.cluster.Known() {
+	o, p := &a.origin, decodeProposal(body)
+	if !a.machine.Durable() || o.cluster.Known() || !p.state.Known() {
 		return nil
 	}
-	size, err := binary.Decode(body, binary.LittleEndian, &o.cluster)
-	if err != nil || a.index > 0 {
-		return err
+	if o.cluster = p.state; a.index > 0 {
+		return nil
 	}
-	hasSnapshot, snapshot := len(body) > size, flate.NewReader(bytes.NewReader(body[size:]))
-	switch {
-	case hasSnapshot && o.expendable:
+	if len(p.image) > 0 && o.expendable {
 		if err := a.accept(); err != nil {
 			return err
 		}
-		return a.restoreFrom(snapshot)
-	case hasSnapshot && o.unchecked && o.version == o.cluster.Version:
-		return a.adoptFirstState(snapshot)
+		return a.restoreFrom(flate.NewReader(bytes.NewReader(p.image)))
+	}
+	if err := a.identify(a.alive); err != nil {
+		return err
+	}
+	readsImage := len(p.image) > 0 && o.version == p.state.Version
+	if o.unchecked && (o.own.Sum == p.state.Sum || readsImage) {
+		return a.adoptFirstState(p)
 	}
 	return a.keepOwnState()
 }
@@ -254,9 +296,7 @@ const firstStateRemedy = "keep the machine's files, which are unchanged, and sta
 type firstStateError string
 
 const (
-	errOtherFirstState firstStateError = "its machine began with another state; " + firstStateRemedy
-	errNoFirstState    firstStateError = "it has joined before the founders agreed on their first " +
-		"state, and the log has no copy of that state; " + replaceDisk
+	errOtherFirstState   firstStateError = "its machine began with another state; " + firstStateRemedy
 	errOtherInitialState firstStateError = "its machine in memory began with another snapshot or " +
 		"digest; let the constructor return the same state on all nodes, load other data with " +
 		"Import or with commands, and make Snapshot deterministic; then " + replaceDisk

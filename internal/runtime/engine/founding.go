@@ -2,7 +2,6 @@ package engine
 
 import (
 	"context"
-	"encoding/binary"
 	"slices"
 
 	"github.com/viewstamp/viewstamp/impl/checkpoint"
@@ -18,6 +17,11 @@ import (
 // proposes its identity as disputed, unless a peer's digest proves that their states differ. The
 // one with the largest snapshot goes first, so that an empty database does not replace a full one.
 // The first proposal in the log counts, and first_state.go says what each node makes of it.
+//
+// A disputed state may be on one disk only. Its proposal therefore carries the snapshot, if that
+// fits into an op. Otherwise the other founders fetch a checkpoint. The primary takes no command
+// until a majority has the state, because the others could not apply that command after the loss of
+// that disk.
 //
 // A node that was added later, or whose disk was replaced, brings no state of its own. It never
 // gets op 1, and so must fetch a checkpoint. A node takes its first checkpoint as soon as it has
@@ -55,6 +59,7 @@ func (s *state) bootOrigin(from *checkpoint.Snapshot) error {
 	manifest, _ := statefile.Decode(from.State) // The load reports an error.
 	restored := from.Prepare.Op > 0 && !manifest.Omitted && manifest.First.Basis == statefile.BasisNone
 	a.origin.expendable = e.founding.joins || restored
+	a.origin.self = e.config.Replica
 	a.origin.version = wire.ChecksumOf([]byte(e.config.Version))
 	switch {
 	case !a.origin.unchecked || from.Prepare.Op > 0:
@@ -75,30 +80,49 @@ func (s *state) recordedFirstState() statefile.FirstState {
 	return statefile.FirstState{}
 }
 
-// mayFound reports whether one of some ops may decide the first state. Only the worker may call it.
-func (s *state) mayFound(ops []*wire.Prepare) (found bool) {
+// nextProposal returns the place of the first of some ops that may decide the first state, and its
+// proposal. The place is -1 if there is none. Only the worker may call it.
+func (s *state) nextProposal(ops []*wire.Prepare) (place int, body []byte) {
 	if s.applier.index > 0 || s.applier.origin.cluster.Known() {
-		return false
+		return -1, nil
 	}
-	for _, p := range ops {
+	for place, p := range ops {
 		// The client table reports an op that is malformed.
 		_ = wire.EachRequest(p, func(r *wire.Prepare) {
-			found = found || r.Header.Operation == operationFirstState
+			if body == nil && r.Header.Operation == operationFirstState {
+				body = r.Body
+			}
 		})
+		if body != nil {
+			return place, body
+		}
 	}
-	return found
+	return -1, nil
 }
 
 // awaitsFirstState reports whether the node must serve no command and no read yet.
 func (e *Engine) awaitsFirstState() bool {
-	return e.state.undecided.Load() && e.node.Holds(firstStateLevel)
+	if e.state.undecided.Load() {
+		return e.node.Holds(firstStateLevel)
+	}
+	if !e.state.disputed.Load() {
+		return false
+	}
+	voters, holders := e.votersOnDisk(), 0
+	for node := range voters.All {
+		if peer, _ := e.conditionOf(node); peer.HasFirstState {
+			holders++
+		}
+	}
+	return 2*holders <= voters.Count()
 }
 
 // tickFounding takes the next step towards the first state.
 func (e *Engine) tickFounding() {
 	switch f := &e.founding; {
-	case !e.awaitsFirstState():
+	case !e.state.undecided.Load() || !e.node.Holds(firstStateLevel):
 		f.image = nil
+	case e.state.declined.Load(): // The log has a proposal already.
 	case f.busy || f.joins && e.group.Unready() != "":
 	case !f.own.Known():
 		f.busy = true
@@ -106,8 +130,11 @@ func (e *Engine) tickFounding() {
 	default:
 		if first, proposes := e.chooseFirstState(); proposes {
 			f.busy = true
-			body, _ := binary.Append(nil, binary.LittleEndian, first) // Its size is fixed.
-			body = append(body, f.image...)
+			own := proposal{state: first, proposer: e.config.Replica}
+			if first.Basis == statefile.BasisDisputed {
+				own.image = f.image
+			}
+			body := own.encode()
 			e.config.Go(func() { e.proposeFirstState(body) })
 		}
 	}
@@ -199,11 +226,16 @@ func carriesFirstOp(m wire.Message) bool {
 	return false
 }
 
-// needsFirstCheckpoint reports whether this node must not build its state from op 1. No peer can
-// have a checkpoint before that op is committed.
-func (e *Engine) needsFirstCheckpoint() bool {
+// ignoresFirstOp reports whether this node must not build its state from op 1. No peer can have a
+// checkpoint before that op is committed.
+func (e *Engine) ignoresFirstOp() bool {
 	return e.founding.joins && e.state.durable.Load() && e.state.lastApplied() == 0 &&
 		(e.node.Members().Founded() || e.group.Host().Standing().CommitMax > 0)
+}
+
+// needsFirstCheckpoint reports whether this node can get the first state only from a peer.
+func (e *Engine) needsFirstCheckpoint() bool {
+	return e.ignoresFirstOp() || e.state.declined.Load()
 }
 
 // withholds reports whether a message would let a later member begin without the first state. That

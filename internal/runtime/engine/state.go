@@ -25,8 +25,13 @@ type state struct {
 	// durable and isolated describe the machine of the boot, for other goroutines than the worker.
 	durable, isolated atomic.Bool
 
-	// undecided is set while the founders have yet to agree on the first state (founding.go).
+	// undecided is set until the founders have agreed on the first state, and the machine has that
+	// state (founding.go).
 	undecided atomic.Bool
+	// disputed is set until the first command, if no majority is known to have begun with that state.
+	disputed atomic.Bool
+	// declined is set from the refusal of the op that names that state until a checkpoint is loaded.
+	declined atomic.Bool
 
 	// turns guards the applier.
 	turns   turns
@@ -140,7 +145,9 @@ func (s *state) publishApplied() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.applied = s.applier.last.Op
-	s.undecided.Store(s.applier.origin.cluster.Basis == statefile.BasisUndecided)
+	basis := s.applier.origin.cluster.Basis
+	s.disputed.Store(basis == statefile.BasisDisputed && s.applier.index == 0)
+	s.undecided.Store(basis == statefile.BasisUndecided)
 	if s.changed != nil {
 		close(s.changed)
 		s.changed = nil
@@ -246,31 +253,61 @@ func (s *state) alone(use func() error) bool {
 func (s *state) Load(from *checkpoint.Snapshot, done func()) {
 	s.enqueue(func() {
 		if s.alone(func() error { return s.load(from) }) {
+			s.declined.Store(false)
 			s.finish(func() { s.unexecuted = nil; done() })
 		}
 	})
 }
 
-// Apply applies the first of some committed ops.
+// Apply applies the first of some committed ops, or none if it declines the first one.
 func (s *state) Apply(ops []*wire.Prepare, done func(last wire.Op)) {
 	s.enqueue(func() {
-		var applied []appliedOp
-		var announce bool
-		turn, founds := s.inTurn, s.mayFound(ops)
-		if founds {
-			turn = s.alone
+		switch place, body := s.nextProposal(ops); {
+		case place < 0:
+			s.apply(ops, false, done)
+		case place > 0:
+			s.apply(ops[:place], false, done)
+		default:
+			s.applyProposal(ops[:1], decodeProposal(body), done)
 		}
-		if !turn(func() (err error) { applied, announce, err = s.run(ops); return err }) {
-			return
+	})
+}
+
+// applyProposal applies one op that may decide the first state, unless the machine must decline it.
+func (s *state) applyProposal(ops []*wire.Prepare, p proposal, done func(last wire.Op)) {
+	var lacks bool
+	if !s.alone(func() (err error) { lacks, err = s.applier.lacksState(p); return err }) {
+		return
+	}
+	if !lacks {
+		s.apply(ops, true, done)
+		return
+	}
+	s.declined.Store(true)
+	s.engine.log.Warn("this machine is not known to have the cluster's first state, so the node "+
+		"waits for a peer's snapshot; if the only node with that state is lost, start a new cluster "+
+		"with Import and Restore", "proposed_by", p.proposer)
+	s.finish(func() { done(ops[0].Header.Op - 1) })
+}
+
+// apply applies at least one op. If it founds the cluster, it may restore the machine.
+func (s *state) apply(ops []*wire.Prepare, founds bool, done func(last wire.Op)) {
+	var applied []appliedOp
+	var announce bool
+	turn := s.inTurn
+	if founds {
+		turn = s.alone
+	}
+	if !turn(func() (err error) { applied, announce, err = s.run(ops); return err }) {
+		return
+	}
+	s.finish(func() {
+		s.unexecuted = append(s.unexecuted, applied...)
+		done(applied[len(applied)-1].id.Op)
+		// A backup may be waiting for the first state, or to apply a command whose result is absent.
+		if announce || founds {
+			s.engine.group.Host().Announce()
 		}
-		s.finish(func() {
-			s.unexecuted = append(s.unexecuted, applied...)
-			done(applied[len(applied)-1].id.Op)
-			// A backup may be waiting for the first state, or to apply a command whose result is absent.
-			if announce || founds {
-				s.engine.group.Host().Announce()
-			}
-		})
 	})
 }
 

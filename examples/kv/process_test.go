@@ -26,14 +26,18 @@ import (
 	"github.com/viewstamp/viewstamp/linearizability"
 )
 
-// serveVariable makes the test binary run main.
+// serveVariable makes the test binary run a node.
 const serveVariable = "KV_TEST_SERVE"
 
 func TestMain(m *testing.M) {
-	if os.Getenv(serveVariable) == "" {
+	switch os.Getenv(serveVariable) {
+	case "":
 		os.Exit(m.Run())
+	case "old":
+		serveInOldSessions(os.Args[1], os.Args[2], os.Args[3:])
+	default:
+		main()
 	}
-	main()
 }
 
 // processes are three nodes.

@@ -31,3 +31,12 @@ func TestANewConnectionNeverGetsTheIDOfAnOpenOne(t *testing.T) {
 	assert.EqualValues(t, 3, table.open("last").id)
 	assert.Same(t, oldest, table.byID[1])
 }
+
+func TestTheIggyProfileHasAKnownStatusForAGroupWithoutMemberIDs(t *testing.T) {
+	t.Parallel()
+	s := &Session{broker: &Broker{meta: &metadataCopy{}}}
+	s.broker.meta.iggy.Store(true)
+	assert.Equal(t, protocol.StatusFeatureUnavailable, s.clientStatus(protocol.StatusNoMemberID))
+	s.numbered = true
+	assert.Equal(t, protocol.StatusNoMemberID, s.clientStatus(protocol.StatusNoMemberID))
+}

@@ -57,6 +57,8 @@ func (s *Session) clientStatus(status protocol.Status) protocol.Status {
 		return protocol.StatusGroupIDNotFound
 	case protocol.StatusTooManyTopics:
 		return statusTooManyTopics
+	case protocol.StatusNoMemberID:
+		return protocol.StatusFeatureUnavailable
 	}
 	return status
 }

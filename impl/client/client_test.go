@@ -157,6 +157,29 @@ func TestErrorsSayWhetherItHappened(t *testing.T) {
 	require.EqualError(t, err, "send: nothing was done: no such partition")
 }
 
+func TestARefusedJoinNamesTheGroupTheCauseAndTheRemedy(t *testing.T) {
+	t.Parallel()
+	cluster := start(t, 1)
+	c := open(t, cluster, nil)
+	group := protocol.GroupRef{
+		Stream: protocol.Named("shop"), Topic: protocol.ID(2), Group: protocol.Named("workers"),
+	}
+	for status, advice := range map[protocol.Status]string{
+		protocol.StatusNoMemberID:         "has used all member ids; copy its offsets to a new group",
+		protocol.StatusFeatureUnavailable: "has as many members as it may have, so stop one",
+	} {
+		refusal := clienttest.Fault{Code: protocol.CodeJoinGroup, Status: status}
+		cluster.Inject(refusal)
+		cluster.Inject(refusal)
+		_, asConsumer := c.NewGroupConsumer(t.Context(), group, client.GroupOptions{})
+		for _, err := range []error{asConsumer, c.JoinGroup(t.Context(), group)} {
+			require.ErrorIs(t, err, client.StatusError(status))
+			require.ErrorContains(t, err, `consumer group "workers" of topic 2 in stream "shop"`)
+			require.ErrorContains(t, err, advice)
+		}
+	}
+}
+
 // What a lost reply says: for the metadata plane nothing is lost, for messages it depends.
 func TestLostRepliesAreFoundOut(t *testing.T) {
 	t.Parallel()

@@ -104,7 +104,7 @@ func (g *GroupConsumer) join(ctx context.Context) error {
 	}
 	_, err := g.member.call(ctx, protocol.CodeJoinGroup, &g.group, nil)
 	g.mayHaveJoined = verdictOf(err) != Failed
-	return err
+	return explainJoin(g.group, err)
 }
 
 // Close leaves the group, so that the other members get its partitions at once. It commits nothing.

@@ -2,6 +2,7 @@ package client
 
 import (
 	"context"
+	"fmt"
 
 	"github.com/viewstamp/viewstamp/impl/protocol"
 )
@@ -51,7 +52,20 @@ func (c *Client) JoinGroup(ctx context.Context, group protocol.GroupRef) error {
 	if verdictOf(err) != Failed {
 		c.noteMembership(group, true)
 	}
-	return err
+	return explainJoin(group, err)
+}
+
+// explainJoin names the group that takes no further member. The status of a full group is a general
+// one, so the error also gets its cause.
+func explainJoin(group protocol.GroupRef, err error) error {
+	if !hasStatus(err, protocol.StatusNoMemberID, protocol.StatusFeatureUnavailable) {
+		return err
+	}
+	if hasStatus(err, protocol.StatusFeatureUnavailable) {
+		err = fmt.Errorf("%w; the group has as many members as it may have, so stop one", err)
+	}
+	return fmt.Errorf("consumer group %s of topic %s in stream %s: %w", group.Group, group.Topic,
+		group.Stream, err)
 }
 
 // LeaveGroup ends the membership.

@@ -82,6 +82,8 @@ const (
 	StatusHistoryEnded Status = 0x4000_0004
 	// StatusOffsetMoved: the stored offset is higher than a [CommitOffset] allows.
 	StatusOffsetMoved Status = 0x4000_0005
+	// StatusNoMemberID: the consumer group has given out its last member id, and refuses all joins.
+	StatusNoMemberID Status = 0x4000_0006
 	// StatusNotAssigned: the consumer group has assigned the partition to another member.
 	StatusNotAssigned Status = 5009
 )
@@ -152,6 +154,7 @@ var statusTexts = map[Status]string{
 	StatusProducerExpired:    "the producer's session has expired",
 	StatusHistoryEnded:       "the partition may have lost messages since they were polled",
 	StatusOffsetMoved:        "another consumer has stored a higher offset",
+	StatusNoMemberID:         "the group has used all member ids; copy its offsets to a new group",
 	StatusNotAssigned:        "the partition is assigned to another member of the consumer group",
 }
 

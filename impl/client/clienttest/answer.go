@@ -52,6 +52,7 @@ var codes = map[wire.Operation]protocol.Code{
 	protocol.OperationDeleteStream: protocol.CodeDeleteStream,
 	protocol.OperationCreateTopic:  protocol.CodeCreateTopic,
 	protocol.OperationDeleteTopic:  protocol.CodeDeleteTopic,
+	protocol.OperationJoinGroup:    protocol.CodeJoinGroup, // for faults only
 	protocol.OperationSend:         protocol.CodeSend,
 	protocol.OperationStoreOffset:  protocol.CodeStoreOffset,
 	protocol.OperationDeleteOffset: protocol.CodeDeleteOffset,

@@ -32,8 +32,7 @@ func TestIDsRunOutWithAnError(t *testing.T) {
 	groups := &topics.items[0].consumers
 	groups.items[0].next = math.MaxUint32 - 1
 	apply(t, m, 1, protocol.OperationJoinGroup, bytesOf(&theGroup))
-	assert.Equal(t, protocol.StatusFeatureUnavailable,
-		rejection(t, m, protocol.OperationJoinGroup, &theGroup))
+	assert.Equal(t, protocol.StatusNoMemberID, rejection(t, m, protocol.OperationJoinGroup, &theGroup))
 
 	m.streams.next, topics.next, groups.next = math.MaxUint32, math.MaxUint32, math.MaxUint32
 	assert.Equal(t, protocol.StatusTooManyStreams,

@@ -58,7 +58,9 @@ func (e *execution) join(t *topic, g *consumerGroup) protocol.Status {
 		return protocol.StatusInvalidFormat
 	case g.find(e.client) >= 0:
 		return protocol.StatusOK
-	case uint32(len(g.members)) >= e.membersMax(), g.next == math.MaxUint32:
+	case g.next == math.MaxUint32:
+		return protocol.StatusNoMemberID
+	case uint32(len(g.members)) >= e.membersMax():
 		return protocol.StatusFeatureUnavailable
 	}
 	g.next++

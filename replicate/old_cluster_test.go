@@ -63,7 +63,14 @@ func TestAnOldClusterReplacesADiskGrowsAndIsRestored(t *testing.T) {
 func TestImportTakesTheDatabaseOfAnOldCluster(t *testing.T) {
 	t.Parallel()
 	old := &volume{ledger: ledger{Index: 1 << 40 * indexesPerOp}}
-	require.NoError(t, replicate.Import(old.open(), filepath.Join(t.TempDir(), "import")))
+	file, done := filepath.Join(t.TempDir(), "import"), make(chan error, 1)
+	go func() { done <- replicate.Import(old.open(), file) }()
+	select {
+	case err := <-done:
+		require.NoError(t, err)
+	case <-time.After(time.Minute): // Even a nanosecond for each op would take 18 minutes.
+		t.Fatal("the time of an import grows with the index")
+	}
 }
 
 // replacementCost sums what some replacements of a disk have taken.

@@ -112,6 +112,15 @@ func TestABackupThatReleasedAnOpTellsThePrimaryThatItIsCommitted(t *testing.T) {
 
 // Adoption keeps of the old log what chains to the suffix; the rest below is a hole, which is
 // repaired downward: each header names its parent, and nothing else belongs there (R11).
+func TestAStateListsOnlyTheFirstOpOfAVeryLongHole(t *testing.T) {
+	t.Parallel()
+	r := rebooted(t, Recovered{})
+	base := wire.PrepareID{Op: listedHoleMax + 1, Checksum: wire.Checksum{Lo: 1}}
+	adopts(r, base, nil, base.Op)
+	hollow := r.State().Hollow
+	require.Equal(t, []wire.Op{1}, hollow[:min(len(hollow), 2)]) // A failure prints no more.
+}
+
 func TestAHoleIsRepairedDownwardByTheParentsIdentity(t *testing.T) {
 	t.Parallel()
 	chain := chainOf(6)

@@ -20,6 +20,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/internal/harness/spawn"
+	"github.com/viewstamp/viewstamp/internal/harness/meshtest"
 	"github.com/viewstamp/viewstamp/internal/runtime/members"
 )
 
@@ -151,6 +152,10 @@ func TestStoredClusterOfEachReleaseChangesItsMembers(t *testing.T) {
 	for _, file := range ledgers {
 		release := filepath.Dir(file)
 		t.Run(filepath.Base(release), func(t *testing.T) {
+			// Each release takes minutes, so the long tests would grow with their number.
+			if filepath.Base(release) != meshtest.LastRelease && os.Getenv(partitionsVariable) == "" {
+				t.Skip("an earlier release; make members runs it")
+			}
 			var s stored
 			text, err := os.ReadFile(file)
 			require.NoError(t, err)

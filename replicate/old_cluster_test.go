@@ -68,7 +68,7 @@ func TestImportTakesTheDatabaseOfAnOldCluster(t *testing.T) {
 	select {
 	case err := <-done:
 		require.NoError(t, err)
-	case <-time.After(time.Minute): // Even a nanosecond for each op would take 18 minutes.
+	case <-time.After(time.Minute): //nolint:forbidigo // At 1 ns for each op it takes 18 minutes.
 		t.Fatal("the time of an import grows with the index")
 	}
 }

@@ -47,7 +47,7 @@ type Replica struct {
 	handed               wire.PrepareID // its identity
 	handedAt             uint64         // its timestamp
 	executed             *Executed      // its result, held until status is normal
-	declined             bool           // it will have no result, and only a checkpoint can supersede it
+	declined             bool           // only a checkpoint can supersede it
 
 	// appending are prepares that are being stored at the head, in op order (normal.go).
 	appending []appending

@@ -18,7 +18,7 @@ func TestNoDropMakesAViolation(t *testing.T) {
 		t.Run(string(model), func(t *testing.T) {
 			t.Parallel()
 			spec := specifications[model]
-			s := &shrinker{spec: spec}
+			s := &shrinker{spec: spec, ended: unlimited}
 			ends, beginnings, chunks := 0, 0, 0
 			for seed := range randomPartitions(model) {
 				operations := randomPartition(seed, model).pointers()
@@ -32,7 +32,7 @@ func TestNoDropMakesAViolation(t *testing.T) {
 				}
 				for to := range len(operations) {
 					if spec.opaque {
-						s.stepsLeft, s.stepsEach, s.ended = 1_000, 1_000, unlimited
+						s.stepsLeft, s.stepsEach = 1_000, 1_000
 						require.Equal(t, operations, s.forget(operations, to+1), "seed %d", seed)
 					}
 				}

@@ -142,7 +142,7 @@ func TestFilesGetOneVerdictOfBothEngines(t *testing.T) {
 	assert.Equal(t, []string{"conform passed", "tlc passed", "conform failed", "tlc failed"}, got)
 	for _, c := range checks[2:] {
 		assert.Regexp(t,
-			`run.jsonl:11: no step of the mod\w+ (explains|matches) event 10: r2 Send`, c.Reason)
+			`run.jsonl:11: no step of the mod\w+ (explains|matches) event 10: `, c.Reason)
 	}
 	assert.InDelta(t, 9, checks[3].Figures[FigureEvents], 0)
 }

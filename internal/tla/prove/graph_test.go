@@ -3,6 +3,7 @@ package prove
 import (
 	"maps"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -53,23 +54,30 @@ func (in *cfgInterpreter) graph() spec.GoldenGraph {
 	return spec.GoldenGraph{States: states, Edges: edges, PerAction: perAction, Digest: g.Digest()}
 }
 
-// smallerCfgs changes constants of cfgs whose own graphs are too large for the interpreter.
-var smallerCfgs = map[string]map[string]any{
-	"merge-abstain-graph": {"MaxPower": 0, "Bases": true},
-	"merge-graph-n2-rot":  {"MaxRot": 1, "MaxRestart": 1},
+// changedCfgs changes constants of cfgs whose own graphs are too large for the interpreter. A name
+// with a plus sign is a variant of a cfg, for actions that no small cfg takes.
+var changedCfgs = map[string]map[string]any{
+	"core-graph-transfer+seals": {"Seals": true, "MaxView": 1, "MaxRequest": 0},
+	"merge-abstain-graph":       {"MaxPower": 0, "Bases": true},
+	"merge-graph-n2-rot":        {"MaxRot": 1, "MaxRestart": 1},
 }
 
 // compareGraph returns TLC's graph of a cfg, and that of a proof's translation.
 func compareGraph(t *testing.T, m *Module, name string) (want, got spec.GoldenGraph) {
 	t.Helper()
-	cfg, err := spec.Lookup(name)
+	base, _, _ := strings.Cut(name, "+")
+	cfg, err := spec.Lookup(base)
 	require.NoError(t, err)
 	golden, err := spec.ReadGolden(cfg)
 	require.NoError(t, err)
-	if changes := smallerCfgs[name]; changes != nil {
+	if changes := changedCfgs[name]; changes != nil {
 		for constant, value := range changes {
-			cfg.Config.Constants, err = cfg.Config.Constants.With(constant, value)
-			require.NoError(t, err)
+			changed, err := cfg.Config.Constants.With(constant, value)
+			if err != nil { // The cfg leaves that constant at its default.
+				added := spec.Constant{Name: constant, Value: value}
+				changed = append(slices.Clone(cfg.Config.Constants), added)
+			}
+			cfg.Config.Constants = changed
 		}
 		outcome, err := check.Graphs(t.Context(), findTools(t), cfg, check.Options{})
 		require.NoError(t, err)
@@ -90,6 +98,7 @@ func TestTheTranslationHasTheStateGraphsOfTLC(t *testing.T) {
 		"Core": {
 			cfgs: []string{
 				"core-graph-solo", "core-graph-read", "core-graph-transfer", "core-graph-born",
+				"core-graph-transfer+seals",
 			},
 			disabled: []string{
 				"Abstain", "ConfirmToWiped", "Damage", "LoseBody", "ReceiveProbe", "Wipe",

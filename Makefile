@@ -33,12 +33,21 @@ test test-processes compat: export RAPID_SEED ?= 1
 
 EXAMPLE_MODULES := $(dir $(wildcard examples/*/go.mod))
 
+# The long tests of the models, and of the tools around TLC and Z3, repeat fixed inputs. They take
+# 20 minutes, and find something new only after a change to those packages or to a specification.
+SPEC_TOOLS := ./model/... ./internal/tla/... $(addprefix ./cmd/internal/cli/,check prove trace)
+OTHER_PACKAGES = $(filter-out $(shell $(GO) list -e $(SPEC_TOOLS)),$(shell $(GO) list -e $(PACKAGES)))
+
 RACE := ./impl/... ./internal/runtime/... ./linearizability/... ./replicate
 # These simulators and the failure detector take one step at a time, so only runs beside each other can
 # race. Their short tests have such runs, and their long ones would take the race detector over 45 minutes.
 SEQUENTIAL = impl/sim/nodes internal/runtime/detector replicate/replicatetest
 RACE_SHORT = $(filter $(SEQUENTIAL:%=$(MODULE)/%),$(shell $(GO) list -e $(RACE)))
 RACE_LONG = $(filter-out $(RACE_SHORT),$(shell $(GO) list -e $(RACE)))
+# These packages start goroutines. The others run concurrently only within them, and their own
+# short tests would take the race detector another quarter of an hour.
+CONCURRENT := $(addprefix ./impl/,broker client/... node/... transport wal) ./internal/util/combine \
+	$(addprefix ./internal/runtime/,engine process tracefile) ./linearizability ./replicate
 
 # The searches and simulators allocate quickly, and a larger heap saves CPU time. The linter
 # includes go vet.
@@ -79,8 +88,13 @@ test: ## The short tests. They need only Go, and a package that has not changed 
 test-processes: ## The short tests that start real processes, and the manual's commands.
 	@$(GOTEST) -short -count=1 -parallel=4 $(PROCESSES)
 
-test-full: ## All tests, with their long variants, shuffled; some need Java and z3.
-	@$(GOTEST) -timeout=1h -shuffle=on $(PACKAGES)
+test-full: test-long test-spec-tools ## All tests, with their long variants, shuffled.
+
+test-long: ## Those of the server, the library, the simulators and the history checkers.
+	@$(GOTEST) -timeout=1h -shuffle=on $(OTHER_PACKAGES)
+
+test-spec-tools: ## Those of the models, and of the tools around TLC and Z3; needs Java and z3.
+	@$(GOTEST) -timeout=1h -shuffle=on $(SPEC_TOOLS)
 
 compat: ## Compare this tree with each release: names, commands and stored data.
 	@$(GOTEST) -count=1 ./cmd/tidy/compat
@@ -91,7 +105,7 @@ nightly: ## The long checks, with new seeds; or some of them: make nightly STEPS
 	@.ci/nightly $(STEPS)
 
 nightly-seeds: seeds-nodes seeds-text seeds-library
-nightly-tests: test-full race-short
+nightly-tests: test-long race-short
 nightly-models: adequacy core-server
 nightly-pages: test-docs test-web interop
 
@@ -263,8 +277,8 @@ race: ## The product and the history checkers under the race detector.
 	@$(if $(RACE_LONG),$(GOTEST) -race -timeout=30m -shuffle=on $(RACE_LONG))
 	@$(if $(RACE_SHORT),$(GOTEST) -race -timeout=30m -shuffle=on -short $(RACE_SHORT))
 
-race-short: ## The same with the short tests alone.
-	@$(GOTEST) -race -timeout=30m -shuffle=on -short $(RACE)
+race-short: ## The same with the short tests of the packages that start goroutines.
+	@$(GOTEST) -race -timeout=30m -shuffle=on -short $(CONCURRENT)
 
 lint: ## Linters and formatters, at the version in .ci/tools.mod.
 	@# The linter takes minutes to build, so other GOFLAGS must not cause a second build.
@@ -340,7 +354,7 @@ MATRIX = $(sort $(dir $(shell grep -rl VIEWSTAMP_FAULT_MATRIX --include='*_test.
 .PHONY: playground lint-web test-web picture
 .PHONY: verify-full test-processes test-full compat lab members targets race-short
 .PHONY: nightly-seeds nightly-tests nightly-lab nightly-proofs nightly-models nightly-pages
-.PHONY: seeds-text
+.PHONY: seeds-text test-long test-spec-tools
 .PHONY: seeds-nodes seeds-library prove adequacy core-server $(SERVER_SEARCHES) examples-modules
 .PHONY: deep-models deep-tlc deep-cores mutants mutants-promises mutants-swarm
 .PHONY: test-counterexamples test-coverage test-unreduced test-faults corpus

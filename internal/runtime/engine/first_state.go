@@ -224,7 +224,8 @@ func (a *Applier) executeFirstState(body []byte) error {
 	if !a.machine.Durable() || o.cluster.Known() || !p.state.Known() {
 		return nil
 	}
-	if o.cluster = p.state; a.index > 0 {
+	o.cluster = p.state
+	if a.index > 0 {
 		return nil
 	}
 	if len(p.image) > 0 && o.expendable {

@@ -261,8 +261,11 @@ func TestFounderWithOtherRowsFetchesTheFirstState(t *testing.T) {
 			if name != "the primary differs" {
 				long(t)
 			}
-			c := formatted[undigested](t, 3)
+			c, credentials := formatted[undigested](t, 3), mutualTLS(t)
 			for i, rows := range founders.rows {
+				if name == "a backup differs" {
+					c.configs[i].TLS = credentials
+				}
 				c.open(i, (&volume{ledger: ledger{Count: rows}}).withLayout(founders.layouts[i]))
 			}
 			// A majority may choose before the largest state has been reported.

@@ -1,10 +1,13 @@
 package replicate_test
 
 import (
+	"context"
 	"errors"
 	"io"
+	"os"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -38,6 +41,68 @@ func TestLongReadAtThePrimaryHoldsUpOnlyItsNode(t *testing.T) {
 	require.NoError(t, c.nodes[(primary+2)%3].Close()) // A stuck node then keeps its role.
 	defer c.hold(primary)()
 	assert.Equal(t, "2", c.submit(other, ""))
+}
+
+// exporter is a machine on disk that calls the test before each snapshot.
+type exporter struct {
+	onDisk
+	before func(io.Writer) error
+}
+
+func (e exporter) Snapshot(w io.Writer) error {
+	if err := e.before(w); err != nil {
+		return err
+	}
+	return e.onDisk.Snapshot(w)
+}
+
+// writeForever makes steady progress, so that the node does not count as stuck.
+func writeForever(ctx context.Context, w io.Writer) error {
+	for ctx.Err() == nil {
+		if _, err := io.WriteString(w, " "); err != nil {
+			return err
+		}
+		time.Sleep(10 * time.Millisecond) //nolint:forbidigo // It paces a real node.
+	}
+	return ctx.Err()
+}
+
+// A new disk prefers the backup's snapshot. That one fails, so the primary must write one.
+func TestLongSnapshotForAPeerAtThePrimaryHoldsUpOnlyItsNode(t *testing.T) {
+	t.Parallel()
+	long(t)
+	c := formatted[exporter](t, 3)
+	var failing, endless [3]atomic.Bool
+	var writing atomic.Bool
+	machineOf := func(i int) func() exporter {
+		files := new(volume)
+		before := func(w io.Writer) error {
+			switch {
+			case failing[i].Load():
+				return errors.New("database is busy")
+			case endless[i].Load():
+				writing.Store(true)
+				return writeForever(c.ctx, w)
+			}
+			return nil
+		}
+		return func() exporter { return exporter{files.open(), before} }
+	}
+	c.open(0, machineOf(0))
+	c.open(1, machineOf(1))
+	c.submit(0, "")
+	c.awaitCheckpoints(0, 1)
+	primary := c.await(0, ready).Primary
+	backup := 1 - primary
+	failing[backup].Store(true)
+	endless[primary].Store(true)
+	require.NoError(t, os.RemoveAll(c.configs[2].Dir))
+	require.NoError(t, replicate.Format(c.configs[2], replicate.LostDisk))
+	c.open(2, machineOf(2))
+	c.eventually(writing.Load)
+	assert.Equal(t, "2", c.submit(backup, ""))
+	assert.NotContains(t, c.log.String(), "far behind, so this node hands over",
+		"the primary has waited for the slower rule about a backlog")
 }
 
 // transactional is a store whose frozen state is a read transaction.

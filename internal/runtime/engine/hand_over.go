@@ -119,7 +119,7 @@ func (e *Engine) relievePrimary() {
 	}
 	e.leadsUntil = e.group.Ticks() + reliefTicks
 	if heldUp {
-		e.log.Warn("commands wait for a read or a backup, so this node hands over the primary's role; " +
+		e.log.Warn("commands wait for a read or a snapshot, so this node hands over the primary's role; " +
 			"see Traits.IsolatedReads and Freezer")
 	} else {
 		e.log.Warn("the state machine is far behind, so this node hands over the primary's role")

@@ -64,6 +64,12 @@ func TestFounderWithAnotherFirstStateStops(t *testing.T) {
 	err := c.await(0, stopped).Err
 	require.ErrorIs(t, err, replicate.ErrDiverged)
 	require.ErrorContains(t, err, "keep the machine's files")
+
+	// A supervisor starts the node again, and the operator reads only the last error.
+	_ = c.nodes[0].Close() // It has failed.
+	_, err = replicate.Open(c.configs[0], existing().open)
+	require.ErrorIs(t, err, replicate.ErrDiverged)
+	require.ErrorContains(t, err, "keep the machine's files")
 }
 
 func TestBackupOfAnEmptyLogHasTheExistingRows(t *testing.T) {

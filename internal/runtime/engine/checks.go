@@ -40,6 +40,11 @@ func CheckDirectory(disk storage.Disk) error {
 		return err
 	}
 	_ = f.Close() // It is empty.
+	// The usual remedy would erase a founder's database, which may be the only copy.
+	files := statefile.Store{Disk: disk, Group: groups.First}
+	if unchecked, _ := files.Unchecked(); unchecked { // The node is refused in any case.
+		return fmt.Errorf("the file %s records that %w", divergedMarker, errOtherFirstState)
+	}
 	return fmt.Errorf("%w, as the file %s records", ErrDiverged, divergedMarker)
 }
 

@@ -15,6 +15,7 @@ import (
 	"github.com/viewstamp/viewstamp/model/internal/core"
 	"github.com/viewstamp/viewstamp/model/internal/durable"
 	"github.com/viewstamp/viewstamp/model/internal/failover"
+	"github.com/viewstamp/viewstamp/model/internal/firststate"
 	"github.com/viewstamp/viewstamp/model/internal/fitness"
 	"github.com/viewstamp/viewstamp/model/internal/histories"
 	"github.com/viewstamp/viewstamp/model/internal/host"
@@ -74,6 +75,7 @@ func TestGoModelsHaveTheMutantsOfTheirModules(t *testing.T) {
 		"Idle":             namesOf(idle.Bugs()),
 		"Failover":         namesOf(failover.Bugs()),
 		"Durable":          namesOf(durable.Bugs()),
+		"FirstState":       namesOf(firststate.Bugs()),
 		"Fitness":          namesOf(fitness.Bugs()),
 		"Penalty":          namesOf(penalty.Bugs()),
 		"Placement":        namesOf(placement.Bugs()),

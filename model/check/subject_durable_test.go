@@ -8,7 +8,9 @@ import (
 
 func TestClaimsOfDurable(t *testing.T) {
 	t.Parallel()
-	outcome, err := Claims(t.Context(), "Durable", Options{})
-	require.NoError(t, err)
-	require.Equal(t, Passed, outcome.Status, outcome.Reason)
+	for _, module := range []string{"Durable", "FirstState"} {
+		outcome, err := Claims(t.Context(), module, Options{})
+		require.NoError(t, err)
+		require.Equal(t, Passed, outcome.Status, outcome.Reason)
+	}
 }

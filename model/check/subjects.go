@@ -15,6 +15,7 @@ import (
 	"github.com/viewstamp/viewstamp/model/internal/core"
 	"github.com/viewstamp/viewstamp/model/internal/durable"
 	"github.com/viewstamp/viewstamp/model/internal/failover"
+	"github.com/viewstamp/viewstamp/model/internal/firststate"
 	"github.com/viewstamp/viewstamp/model/internal/fitness"
 	"github.com/viewstamp/viewstamp/model/internal/histories"
 	"github.com/viewstamp/viewstamp/model/internal/host"
@@ -51,6 +52,7 @@ var subjects = map[string]func(spec.Cfg) (subject, error){
 	"CoreReplay":       plain(coreReplayConfig, core.ReplayModel, core.ReplayCalls),
 	"Failover":         plain(failoverConfig, failover.Model, failover.ActionCalls),
 	"Durable":          plain(durableConfig, durable.Model, durable.ActionCalls),
+	"FirstState":       plain(plainConfig[firststate.Config], firststate.Model, firststate.ActionCalls),
 	"Fitness":          plain(plainConfig[fitness.Config], fitness.Model, fitness.ActionCalls),
 	"Penalty":          plain(plainConfig[penalty.Config], penalty.Model, penalty.ActionCalls),
 	"Placement":        plain(plainConfig[placement.Config], placement.Model, placement.ActionCalls),

@@ -16,7 +16,7 @@ import (
 // database that is older than its cluster. No log has those rows, and index 0 does not identify
 // them. So the founders record the identity of their first state in the log (founding.go), and each
 // later checkpoint repeats it. A node compares its own machine with that identity before the
-// machine gets a command or a snapshot (spec/Durable.tla):
+// machine gets a command or a snapshot (spec/FirstState.tla, spec/Durable.tla):
 //
 //   - If the two are equal, the node goes on.
 //   - Otherwise it needs a copy of the cluster's state. It takes the one in the log if there is

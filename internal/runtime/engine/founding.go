@@ -21,7 +21,7 @@ import (
 // A disputed state may be on one disk only. Its proposal therefore carries the snapshot, if that
 // fits into an op. Otherwise the other founders fetch a checkpoint. The primary takes no command
 // until a majority has the state, because the others could not apply that command after the loss of
-// that disk.
+// that disk (spec/FirstState.tla).
 //
 // A node that was added later, or whose disk was replaced, brings no state of its own. It never
 // gets op 1, and so must fetch a checkpoint. A node takes its first checkpoint as soon as it has

@@ -119,8 +119,8 @@ func (e *Engine) relievePrimary() {
 	}
 	e.leadsUntil = e.group.Ticks() + reliefTicks
 	if heldUp {
-		e.log.Warn("commands wait for a read or a snapshot, so this node hands over the primary's role; " +
-			"see Traits.IsolatedReads and Freezer")
+		e.log.Warn("commands wait for a read or a snapshot, so this node hands over the primary's " +
+			"role; see Traits.IsolatedReads and Freezer")
 	} else {
 		e.log.Warn("the state machine is far behind, so this node hands over the primary's role")
 	}

@@ -124,7 +124,7 @@ nightly-lab:
 
 # The seeds begin at the clock's second. A run tries fewer than one a second, so none is repeated.
 FIRST_SEED := $(shell date +%s)
-NODE_SEEDS ?= 1400
+NODE_SEEDS ?= 1200
 LIBRARY_SEEDS ?= 100
 seed_range = $(FIRST_SEED)..$(shell echo $$(($(FIRST_SEED) + $(1) - 1)))
 

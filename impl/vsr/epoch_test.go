@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/runtime/members"
@@ -33,4 +34,33 @@ func TestASoleVoterAsksEveryPeerAcrossItsViews(t *testing.T) {
 		r.rotation.asked++
 	}
 	assert.Equal(t, r.peers(), asked)
+}
+
+// A replica that was paused enters epoch 1, and learns during that write that the epoch is retired.
+// The new list has no voters for it, and a quorum of no voters would be the replica alone.
+func TestAReplicaKeepsTheVotersOfAnEpochThatIsRetiredAsItEnters(t *testing.T) {
+	t.Parallel()
+	listOf := func(epochs ...members.EpochNumber) *members.List {
+		list := members.Founders("test", make([]members.Address, 3))
+		list.Epochs = nil
+		for _, number := range epochs {
+			list.Epochs = append(list.Epochs, members.Epoch{Number: number, Voters: members.Below(3)})
+		}
+		return list
+	}
+	for _, seals := range []bool{true, false} {
+		r := running(t, 2)
+		if seals {
+			r.Step(EnableSeals{})
+		}
+		r.SetMembers(listOf(0, 1))
+		write := r.Step(received(&wire.StartView{View: members.EpochNumber(1).First()})).StoreSuperblock
+		require.NotNil(t, write)
+		r.SetMembers(listOf(2))
+		r.Step(SuperblockStored{*write})
+		r.Step(Tick{})
+		require.Equal(t, StatusViewChange, r.status)
+		assert.False(t, r.seal.done, "it has sealed the view alone")
+		assert.Nil(t, r.vote, "it has voted alone")
+	}
 }

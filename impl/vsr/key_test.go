@@ -46,6 +46,7 @@ func TestEachFieldIsInTheKeyOrDecidesNothing(t *testing.T) {
 			"phase": inKey, "view": inKey, "hasLog": inKey, "log": inKey,
 			"apply":   "a function of the input that began it, which the caller adds",
 			"dropped": "only traces show it", "logView": "the view, or what the log's last op says",
+			"voters": "a function of the configuration and the view",
 		},
 		reflect.TypeFor[appending](): {
 			"prepare": inKey, "stored": inKey, "requests": "what the prepare says",

@@ -1,6 +1,9 @@
 package vsr
 
-import "github.com/viewstamp/viewstamp/impl/wire"
+import (
+	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/runtime/members"
+)
 
 // transition is a change of view, or of view and log, that is not durable yet. A replica that acted
 // on a change before storing it could crash and then contradict its own messages. So the replica
@@ -20,6 +23,8 @@ type transition struct {
 	hasLog        bool
 	log           log
 	apply         func(*Replica)
+	// voters are those of the target view. The member list may retire its epoch during the writes.
+	voters members.Nodes
 	// dropped counts the prepares that found no space (drop.go).
 	dropped int
 }
@@ -35,7 +40,7 @@ const (
 // enterView begins a transition to view v that keeps the log.
 // Spec Core BeginViewChange.
 func (r *Replica) enterView(v wire.View, apply func(*Replica)) {
-	r.transition = &transition{phase: phaseDraining, view: v, apply: apply}
+	r.transition = &transition{phase: phaseDraining, view: v, apply: apply, voters: r.votersOf(v)}
 	r.recordTransition(eventBeginViewChange, 0)
 }
 
@@ -43,6 +48,7 @@ func (r *Replica) enterView(v wire.View, apply func(*Replica)) {
 func (r *Replica) enterViewWithLog(v wire.View, l log, apply func(*Replica)) {
 	r.transition = &transition{
 		phase: phaseDraining, view: v, logView: v, hasLog: true, log: l, apply: apply,
+		voters: r.votersOf(v),
 	}
 }
 
@@ -124,7 +130,7 @@ func (r *Replica) takeEffect() {
 	r.dropQueue()
 	t := r.transition
 	r.transition = nil
-	r.view = t.view
+	r.view, r.epoch, r.voters = t.view, r.epochOf(t.view), t.voters
 	r.learnVoters()
 	if t.hasLog {
 		r.adoptLog(t.log, t.logView)

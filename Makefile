@@ -140,9 +140,10 @@ seeds-text: ## New seeds, with each step also checked on the text of Core.tla: T
 
 seeds-library: ## New seeds of replicatetest on the examples' real stores: LIBRARY_SEEDS=100
 	@echo "seeds of replicatetest: $(call seed_range,$(LIBRARY_SEEDS))"
-	@VIEWSTAMP_SEEDS=$(call seed_range,$(LIBRARY_SEEDS)) $(MAKE) examples-modules
-	VIEWSTAMP_SEEDS=$(call seed_range,$(LIBRARY_SEEDS)) $(GO) test -count=1 -timeout 0 \
-		-run 'CorrectMachineOnDisk|GoOnWithSlow|AgreeUnderFaults' ./replicate/replicatetest
+	@export VIEWSTAMP_SEEDS=$(call seed_range,$(LIBRARY_SEEDS)); status=0; \
+	$(MAKE) examples-modules || status=1; \
+	$(GOTEST) -count=1 -timeout 0 -run 'CorrectMachineOnDisk|GoOnWithSlow|AgreeUnderFaults' \
+		./replicate/replicatetest && exit $$status
 
 PROOFS ?= $(patsubst spec/%Proof.tla,%,$(wildcard spec/*Proof.tla))
 

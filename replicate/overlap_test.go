@@ -1,13 +1,11 @@
 package replicate_test
 
 import (
-	"context"
 	"errors"
 	"io"
 	"os"
 	"sync/atomic"
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -46,25 +44,14 @@ func TestLongReadAtThePrimaryHoldsUpOnlyItsNode(t *testing.T) {
 // exporter is a machine on disk that calls the test before each snapshot.
 type exporter struct {
 	onDisk
-	before func(io.Writer) error
+	before func() error
 }
 
 func (e exporter) Snapshot(w io.Writer) error {
-	if err := e.before(w); err != nil {
+	if err := e.before(); err != nil {
 		return err
 	}
 	return e.onDisk.Snapshot(w)
-}
-
-// writeForever makes steady progress, so that the node does not count as stuck.
-func writeForever(ctx context.Context, w io.Writer) error {
-	for ctx.Err() == nil {
-		if _, err := io.WriteString(w, " "); err != nil {
-			return err
-		}
-		time.Sleep(10 * time.Millisecond) //nolint:forbidigo // It paces a real node.
-	}
-	return ctx.Err()
 }
 
 // A new disk prefers the backup's snapshot. That one fails, so the primary must write one.
@@ -76,13 +63,13 @@ func TestLongSnapshotForAPeerAtThePrimaryHoldsUpOnlyItsNode(t *testing.T) {
 	var writing atomic.Bool
 	machineOf := func(i int) func() exporter {
 		files := new(volume)
-		before := func(w io.Writer) error {
+		before := func() error {
 			switch {
 			case failing[i].Load():
 				return errors.New("database is busy")
 			case endless[i].Load():
 				writing.Store(true)
-				return writeForever(c.ctx, w)
+				<-c.ctx.Done()
 			}
 			return nil
 		}

@@ -41,12 +41,15 @@ BugNames ==
       "fence_unanchored",       \* R22: a fence relies on a view that has committed nothing
       "deletion_not_durable",   \* R22: a node vouches for a deletion that a restart forgets
       "range_without_round",    \* R22: a deposed primary names the range of a poll
-      "poll_beyond_range" }     \* R22: the asked node returns all that it has executed
+      "poll_beyond_range",      \* R22: the asked node returns all that it has executed
+      "lost_purge_unknown" }    \* R22: a new primary repeats only the purges that it has executed
 ASSUME /\ N \in 2..3 /\ MaxOp \in Nat /\ MaxView \in Nat /\ MaxRestart \in Nat
        /\ Deletes \in BOOLEAN /\ Bugs \subseteq BugNames
 
 \* A cfg makes the request a poll with Polls = TRUE.
 Polls == FALSE
+\* A cfg gives the partition the policy replicated with Replicated = TRUE.
+Replicated == FALSE
 
 VARIABLES
   head,         \* number of committed metadata ops
@@ -148,10 +151,12 @@ ChangeView(n) ==
                   THEN [request EXCEPT !.phase = "lost"] ELSE request
     /\ UNCHANGED <<metadata, nodes, floor, purged, fence>>
 
-\* ConfirmFloor(n): a new primary reads the metadata's head before it serves.
-\* Go: model/planes confirmFloor; impl/broker Session.handleStale.
+\* ConfirmFloor(n): a new primary reads the metadata's head before it serves. If a power loss can
+\* have taken a purge from its log, it also carries out all purges up to that head.
+\* Go: model/planes confirmFloor; impl/broker Session.handleStale, Group.mayMissLostPurge.
 ConfirmFloor(n) ==
     /\ n \in leading \ confirmed
+    /\ Replicated => purged >= Purges(IF Bug("lost_purge_unknown") THEN executed[n] ELSE head)
     /\ confirmed' = confirmed \cup {n} /\ floor' = [floor EXCEPT ![n] = head]
     /\ UNCHANGED <<metadata, nodes, group, purged, fence, request>>
 
@@ -240,6 +245,16 @@ ReadRange ==
                                   !.due = IF Bug("poll_beyond_range") THEN acknowledged ELSE @]
     /\ UNCHANGED <<metadata, nodes, floor, group, confirmed, purged, fence>>
 
+\* LosePurge: a power loss takes the last purge, and what follows it, from every log that a view
+\* change may choose. Those nodes no longer lead. A request that is routed stays on its way.
+\* Go: model/planes losePurge.
+LosePurge ==
+    /\ Replicated /\ purged > 0 /\ purged' = purged - 1
+    /\ leading' = leading \ eligible /\ confirmed' = confirmed \ eligible
+    /\ request' = IF request.phase = "taken" /\ request.purged = purged
+                  THEN [request EXCEPT !.phase = "lost"] ELSE request
+    /\ UNCHANGED <<metadata, nodes, floor, primary, eligible, views, fence>>
+
 Next ==
     \/ CommitPurge
     \/ CommitDeletion
@@ -257,6 +272,7 @@ Next ==
     \/ CommitRequest
     \/ \E n \in Nodes : NameRange(n)
     \/ ReadRange
+    \/ LosePurge
 Spec == Init /\ [][Next]_vars
 
 -----------------------------------------------------------------------------
@@ -268,6 +284,6 @@ Spec == Init /\ [][Next]_vars
 SeesAcknowledged == request.phase = "done" => request.stamp >= request.due
 
 \* PurgeComesFirst, R22: in the partition's log, a request follows every purge that was
-\* acknowledged before it began. Mutant request_before_purge breaks it.
+\* acknowledged before it began. Mutants request_before_purge and lost_purge_unknown break it.
 PurgeComesFirst == request.phase = "done" => request.purged >= Purges(request.due)
 =============================================================================

@@ -60,7 +60,8 @@
 //  3. Before a node acknowledges a revision, it runs a fence: it tells every node to raise its
 //     floor.
 //  4. A new primary may have missed a fence. It serves only after a linearizable read of the
-//     metadata's latest revision.
+//     metadata's latest revision. In a replicated partition it also executes the metadata up to
+//     there, and repeats any purge that a power loss has taken from its log.
 //
 // Suppose that an op revokes a permission, and node 2 does not answer the fence. It may still lead
 // a partition, and accept that user's sends. So the revocation is acknowledged only when each

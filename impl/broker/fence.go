@@ -199,7 +199,7 @@ func (g *Group) onFence(call groups.Call) {
 	}
 	reply := g.refusal(m, protocol.StatusOK)
 	reply.Body = []byte{0}
-	if covered && r.stoppedThrough.get() >= f.Removal {
+	if covered && r.reconciledThrough.get() >= f.Removal {
 		reply.Body[0] = 1
 	}
 	g.runtime.Answer(call, reply)

@@ -60,7 +60,9 @@ type process struct {
 	hosted []*Group
 	down   bool
 	// stopped makes it stand still, and lose what is sent to it.
-	stopped  bool
+	stopped bool
+	// diskBusy keeps its disk from doing any job.
+	diskBusy bool
 	schedule Schedule
 }
 
@@ -146,7 +148,7 @@ func (p *process) tick() {
 		g.Tick()
 	}
 	for _, lane := range replica.Lanes() {
-		if !p.storage.Ready(lane) {
+		if p.diskBusy || !p.storage.Ready(lane) {
 			continue
 		}
 		done, err := p.storage.Work(lane)

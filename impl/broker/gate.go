@@ -6,6 +6,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/statemachine/partition"
+	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
@@ -52,6 +53,8 @@ type gate struct {
 	// answeredChallenge is the last challenge that a session has answered. Each view has a new
 	// challenge. This field and those below belong to the event loop.
 	answeredChallenge uint64
+	// firstFloor is the floor that came with that answer.
+	firstFloor wire.Op
 	// lastFloor is the floor that the previous request saw.
 	lastFloor wire.Op
 	// readBarrier is the highest op that a write accepted under an earlier floor can get. Reads are
@@ -99,23 +102,25 @@ func (g *Group) admit(m *wire.Request) bool {
 	if protocol.Code(m.Code) == codeRequire {
 		_, _ = binary.Decode(m.Body, binary.LittleEndian, &d) // A short body requires nothing.
 	}
-	// A power loss can erase a committed purge from a replicated log, and sessions would not know.
+	// A power loss can erase a purge or a deletion from a replicated log, and sessions would not know.
 	d.Purges = max(d.Purges, g.retention.desc.Purges)
+	d.Below = max(d.Below, g.retention.desc.Below)
+	stamp := wire.Op(m.Timestamp &^ stampFlag)
+	gate.highestSeen.raise(stamp)
+	floor := g.floor()
 	// A new primary may have missed a fence, so it serves only once its floor is known to be current.
 	challenge := g.broker.nonce<<32 | uint64(summary.View)
 	if d.Challenge == challenge && gate.answeredChallenge != challenge {
 		gate.answeredChallenge, gate.readBarrier, gate.proposalBarrier = challenge, 0, 0
+		gate.firstFloor = floor
 	}
-	stamp := wire.Op(m.Timestamp &^ stampFlag)
-	gate.highestSeen.raise(stamp)
-	floor := g.floor()
 	if floor > gate.lastFloor {
 		gate.lastFloor, gate.readBarrier = floor, g.nextBarrier()
 	}
 	// A read must not miss a write that was allowed under older metadata and commits later.
 	reads := m.Operation == wire.OperationNonReplicated
 	fresh := gate.answeredChallenge == challenge && stamp >= floor
-	if fresh && g.enforce(d) && (!reads || g.hasCommitted(gate.readBarrier)) {
+	if fresh && !g.mayMissLostPurge() && g.enforce(d) && (!reads || g.hasCommitted(gate.readBarrier)) {
 		return true
 	}
 	stale := g.refusal(m, statusStale)
@@ -125,6 +130,15 @@ func (g *Group) admit(m *wire.Request) bool {
 	}
 	g.runtime.Deliver(stale)
 	return false
+}
+
+// mayMissLostPurge reports whether a power loss may have erased a purge that the partition's
+// description lacks too. That happens if a restarted node becomes the primary before it has
+// executed the metadata again. It would take a send, and the repeated purge would delete that
+// message. Spec Planes ConfirmFloor.
+func (g *Group) mayMissLostPurge() bool {
+	return g.broker.meta.revisions.reconciledThrough.get() < g.gate.firstFloor &&
+		policyOf(g.retention.desc.Options) == vsr.PolicyReplicated
 }
 
 // isOutdated reports whether the floor rose above a read's stamp while the read waited for a quorum

@@ -1,12 +1,14 @@
 package broker
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
 	"github.com/viewstamp/viewstamp/impl/storage/memdisk"
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
@@ -31,11 +33,16 @@ func withSyncedTopic(t *testing.T) (*world, *client) {
 func (w *world) losePower() {
 	w.underWay = nil
 	for _, p := range w.processes {
-		p.disk.PowerLoss(memdisk.Nothing)
-		p.reboots++
-		p.boot()
+		p.losePower()
 	}
 	w.pass(calmTicks)
+}
+
+func (p *process) losePower() {
+	p.disk.PowerLoss(memdisk.Nothing)
+	p.reboots++
+	p.diskBusy = false
+	p.boot()
 }
 
 // producer is a client's own session in the first partition, which outlives its connections.
@@ -138,4 +145,98 @@ func TestAQueryForCountersWaitsForALostSendOnlyOnce(t *testing.T) {
 	began := w.now
 	c.awaitCounters(t.Context())
 	assert.Equal(t, began, w.now)
+}
+
+// loseDeletion lets nodes 0 and 1 commit an op that deletes messages, and lose it with their power.
+// Node 2 never stores that op, but remembers that the partition has carried it out. Node 1 then
+// leads the partition, and hears nothing of the metadata. The result is a client of node 2.
+func (w *world) loseDeletion(operation wire.Operation, body protocol.Body) *client {
+	w.lead(metadata.MetadataGroup, 2)
+	w.processes[1].meta.group.Host().Cover() // A boot then hosts the partition at once.
+	w.pass(syncTicks)
+	cutOff := func(group wire.GroupID, node wire.ReplicaID) {
+		w.loses = func(_, to wire.ReplicaID, m wire.Message) bool {
+			return m.GroupID() == group && to == node && m.Command() != wire.CommandReply
+		}
+	}
+	c, before := w.processes[2].connect(), w.processes[1].messages()
+	cutOff(firstPartition, 2)
+	w.afterTick = func() { // The sync that follows the deletion is slow.
+		for _, p := range w.processes {
+			p.diskBusy = p.messages() < before
+		}
+	}
+	require.Zero(w.t, c.do(operation, body))
+	count, status := c.poll(strictPoll)
+	require.Zero(w.t, status)
+	require.Less(w.t, count, before)
+
+	w.underWay, w.afterTick = nil, nil
+	w.processes[0].losePower()
+	w.processes[1].losePower()
+	cutOff(metadata.MetadataGroup, 1)
+	w.pass(5 * calmTicks)
+	w.lead(firstPartition, 1)
+	require.Equal(w.t, before, w.processes[1].messages(), "the deletion is lost")
+	return c
+}
+
+// reconnectPrimary ends in the tick in which node 1 learns of the deletion.
+func (w *world) reconnectPrimary() {
+	w.loses = nil
+	desc := &w.processes[1].Group(firstPartition).retention.desc
+	for ticks := 0; desc.Purges == 0 && desc.Below == 0; ticks++ {
+		require.Less(w.t, ticks, 50*calmTicks)
+		w.pass(1)
+	}
+}
+
+// The primary repeats the purge once it learns of it. Until then it must take no send (R22).
+func TestAPurgeThatAPowerLossHasTakenDeletesNoLaterMessage(t *testing.T) {
+	t.Parallel()
+	w, _ := withTopic(t)
+	c := w.loseDeletion(protocol.OperationPurgeTopic, topic)
+	count, _ := c.poll(strictPoll)
+	assert.Zero(t, count, "a purged message is returned")
+	assert.Equal(t, protocol.StatusNotAccepted, c.send("too early"))
+
+	w.reconnectPrimary()
+	require.Zero(t, c.send("after the purge"))
+	w.pass(calmTicks)
+	count, status := c.poll(strictPoll)
+	require.Zero(t, status)
+	assert.Equal(t, 1, count)
+}
+
+// The poll reaches the primary as soon as that knows of the deletion, and before it has repeated it.
+func TestADeletionThatAPowerLossHasTakenIsRepeatedBeforeAPoll(t *testing.T) {
+	t.Parallel()
+	for operation, deletion := range map[wire.Operation]struct {
+		body protocol.Body
+		kept int
+	}{
+		protocol.OperationPurgeTopic: {topic, 0},
+		protocol.OperationDeleteSegments: {
+			&protocol.DeleteSegments{Stream: stream, Topic: topic.Topic, Segments: 1}, 1,
+		},
+	} {
+		w := newWorld(t, 3)
+		c := w.processes[1].connect()
+		require.Zero(t, c.do(protocol.OperationCreateStream, &protocol.CreateStream{Name: "s"}))
+		require.Zero(t, c.do(protocol.OperationCreateTopic, &protocol.CreateTopic{
+			Stream: stream, Name: "t", Partitions: 1,
+			Options: []protocol.Option{protocol.TextOption(protocol.OptionSegmentSize, "1 MiB")},
+		}))
+		for range 6 { // Five fill a segment.
+			require.Zero(t, c.send(strings.Repeat("x", 200_000)))
+		}
+		c = w.loseDeletion(operation, deletion.body)
+		_, status := c.poll(strictPoll)
+		assert.Equal(t, protocol.StatusNotAccepted, status, operation)
+
+		w.reconnectPrimary()
+		count, status := c.poll(strictPoll)
+		require.Zero(t, status, operation)
+		assert.Equal(t, deletion.kept, count, operation)
+	}
 }

@@ -92,7 +92,7 @@ func (b *Broker) applyChanges(ctx context.Context) error {
 		b.hostedThrough.Store(&now.op)
 		b.runtime.Follow(now.members)
 	}
-	b.meta.revisions.stoppedThrough.raise(now.op)
+	b.meta.revisions.reconciledThrough.raise(now.op)
 	return nil
 }
 

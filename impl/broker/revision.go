@@ -42,8 +42,9 @@ type revisions struct {
 	// announced is the highest revision that a fence has told this node of. It may not be executed
 	// here yet.
 	announced maxRegister[wire.Op]
-	// stoppedThrough is the op up to which deleted partitions have been stopped here.
-	stoppedThrough maxRegister[wire.Op]
+	// reconciledThrough is the op up to which this node has stopped the deleted partitions, and has
+	// given the others their new descriptions.
+	reconciledThrough maxRegister[wire.Op]
 	// fencedThrough is the revision up to which every partition is known to be fenced.
 	fencedThrough maxRegister[wire.Op]
 	// removalsFencedThrough is the revision up to which the deleted partitions are.

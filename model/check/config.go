@@ -194,7 +194,7 @@ func MergeConfig(cfg spec.Cfg) (merge.Config, error) {
 
 // PlanesConfig returns the Go model's configuration for a cfg of module Planes.
 func PlanesConfig(cfg spec.Cfg) (planes.Config, error) {
-	return plainConfig[planes.Config](offByDefault(cfg, "Polls"))
+	return plainConfig[planes.Config](offByDefault(offByDefault(cfg, "Polls"), "Replicated"))
 }
 
 func paperConfig(cfg spec.Cfg) (paper.Config, error) {

@@ -28,12 +28,13 @@ const (
 	CommitRequest
 	NameRange
 	ReadRange
+	LosePurge
 )
 
 var actionNames = scaffold.Names[ActionKind]{
 	"", "CommitPurge", "CommitDeletion", "ExecuteMetadata", "CheckpointMetadata", "RestartNode",
 	"ChangeView", "ConfirmFloor", "CommitOwnOp", "FenceNode", "FencePrimary", "AcknowledgeOp",
-	"RouteRequest", "TakeRequest", "CommitRequest", "NameRange", "ReadRange",
+	"RouteRequest", "TakeRequest", "CommitRequest", "NameRange", "ReadRange", "LosePurge",
 }
 
 // ActionKinds returns all actions, in the order of Planes!Next.

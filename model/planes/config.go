@@ -14,6 +14,8 @@ type Config struct {
 	Deletes bool
 	// Polls makes the request a poll that the asked node answers from its own files.
 	Polls bool
+	// Replicated lets a power loss take a committed purge from the partition.
+	Replicated bool
 	// Bugs are the mutants that are switched on.
 	Bugs []Bug
 }
@@ -39,5 +41,5 @@ func Bugs() []Bug { return scaffold.BugsOf[switches, Bug]() }
 type switches struct {
 	RequestBeforePurge, AcknowledgeAtCommit, FenceByQuorum, StampUnchecked bool
 	NewPrimaryUnchecked, FenceUnanchored, DeletionNotDurable               bool
-	RangeWithoutRound, PollBeyondRange                                     bool
+	RangeWithoutRound, PollBeyondRange, LostPurgeUnknown                   bool
 }

@@ -16,7 +16,7 @@ func TestEveryActionIsTakenAndHasItsCall(t *testing.T) {
 	c := planes.Config{N: 2, MaxOp: 1, MaxView: 1, MaxRestart: 1, Deletes: true}
 	m := planes.Model(c)
 	taken := modeltest.Labels(t, m, planes.ActionCalls(c))
-	c.Polls = true
+	c.Polls, c.Replicated = true, true
 	maps.Copy(taken, modeltest.Labels(t, planes.Model(c), planes.ActionCalls(c)))
 	modeltest.AllTaken(t, taken, planes.ActionKinds())
 	result := modeltest.Check(t, m)

@@ -24,6 +24,7 @@ var steps = [...]struct {
 	CommitRequest:      {false, (*machine).commitRequest},
 	NameRange:          {true, (*machine).nameRange},
 	ReadRange:          {false, (*machine).readRange},
+	LosePurge:          {false, (*machine).losePurge},
 }
 
 func (s *State) deleted(op uint8) bool { return s.deletion != 0 && s.deletion <= op }
@@ -100,8 +101,12 @@ func (m *machine) changeView(s *State, n uint8) bool {
 	return true
 }
 
-func (*machine) confirmFloor(s *State, n uint8) bool {
-	enabled := (s.leading &^ s.confirmed).has(n)
+func (m *machine) confirmFloor(s *State, n uint8) bool {
+	known := s.head
+	if m.bug.LostPurgeUnknown {
+		known = s.executed[n]
+	}
+	enabled := (s.leading &^ s.confirmed).has(n) && (!m.Replicated || s.purged >= s.purges(known))
 	s.confirmed |= only(n)
 	s.floor[n] = s.head
 	return enabled
@@ -186,4 +191,18 @@ func (m *machine) readRange(s *State, _ uint8) bool {
 		s.request.due = s.acknowledged
 	}
 	return enabled
+}
+
+// losePurge takes the last purge, and a request that follows it, from all eligible logs.
+func (m *machine) losePurge(s *State, _ uint8) bool {
+	if !m.Replicated || s.purged == 0 {
+		return false
+	}
+	if r := &s.request; r.phase == taken && r.purged == s.purged {
+		r.phase = lost
+	}
+	s.purged--
+	s.leading &^= s.eligible
+	s.confirmed &^= s.eligible
+	return true
 }

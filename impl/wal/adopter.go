@@ -1,6 +1,10 @@
 package wal
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/viewstamp/viewstamp/impl/wire"
+)
 
 // A node cannot serve until it has recovered its log. To shorten that wait, recovery verifies
 // batches on one goroutine and indexes them on another.
@@ -41,15 +45,20 @@ func newAdopter(l *Log, report *Report, files int) *adopter {
 	return a
 }
 
-// enqueue queues a batch. The scan reuses its buffer, so the bodies are copied if the report needs
-// them: if the batch is damaged or has a state record. Otherwise they are dropped.
+// enqueue queues a batch. The scan reuses its buffer, so enqueue copies what the report needs: the
+// body of each state record, and the beginning of each damaged body.
 func (a *adopter) enqueue(c scannedBatch) {
-	isState := func(x indexEntry) bool { return x.Kind == KindState }
-	if c.damagedBodies != nil || slices.ContainsFunc(c.records, isState) {
-		c.body = slices.Clone(c.body)
-	} else {
-		c.body = nil
+	rest := c.body
+	for i := range c.records {
+		x := &c.records[i]
+		if x.Kind == KindState {
+			c.copies = append(c.copies, slices.Clone(rest[:x.size]))
+		} else if c.damagedBodies != nil && c.damagedBodies[i] {
+			c.copies = append(c.copies, slices.Clone(rest[:min(x.size, wire.HeaderBytes)]))
+		}
+		rest = rest[x.size:]
 	}
+	c.body = nil
 	a.queue <- &c
 }
 

@@ -172,20 +172,18 @@ func (l *Log) adopt(c scannedBatch, report *Report) {
 		}
 	}
 	report.noteBatch(c.h)
-	at := 0
 	for i, x := range c.records {
 		r := Recovered{
 			Head: x.Head, Sequence: c.h.sequence, Incarnation: c.h.incarnation,
 			Present: c.damagedBodies == nil || !c.damagedBodies[i],
 		}
 		if x.Kind == KindState {
-			r.Body = slices.Clone(c.body[at : at+int(x.size)])
+			r.Body, c.copies = c.copies[0], c.copies[1:]
 			report.untrusted[x.Group], report.stateSinceReboot[x.Group] = x.InDoubt, true
 		} else if !r.Present {
-			r.Remains = slices.Clone(c.body[at:][:min(x.size, wire.HeaderBytes)])
+			r.Remains, c.copies = c.copies[0], c.copies[1:]
 		}
 		report.Records = append(report.Records, r)
-		at += int(x.size)
 	}
 	l.indexBatch(l.files[c.at.file], c.h, c.records, c.damagedBodies)
 }

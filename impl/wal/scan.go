@@ -47,6 +47,8 @@ type scannedBatch struct {
 	backValid bool
 	// body is the bytes between the two indexes. It points into the reader's buffer.
 	body []byte
+	// copies has the parts of body that the report needs, in the order of the records.
+	copies [][]byte
 }
 
 // scanner reads the files of a log and decides which batches to adopt. It writes nothing.
@@ -389,7 +391,6 @@ func (s *scanner) laterBatches(from place) ([]scannedBatch, error) {
 			continue
 		}
 		if c.h.sequence > s.nextSequence && !s.isBeyondFrontier(c.h) {
-			c.body = nil
 			all = append(all, c)
 		}
 		offset = c.at.offset + int64(c.h.size)
@@ -398,24 +399,34 @@ func (s *scanner) laterBatches(from place) ([]scannedBatch, error) {
 }
 
 // batchInSector finds a batch that starts in a sector, or that ends in it and has lost its front
-// index.
+// index. It returns only the place and the header.
 func (s *scanner) batchInSector(b []byte, at place) (scannedBatch, bool) {
 	end := at.offset + SectorBytes
 	if end > int64(len(b)) {
 		return scannedBatch{}, false
 	}
 	if h, records, ok := decodeFront(b[at.offset:]); ok && s.isInPlace(h, at) {
-		c, ok, _ := s.verifyBodies(scannedBatch{at: at, h: h, records: records}, b[at.offset:][:h.size])
-		return c, ok
+		return scannedBatch{at: at, h: h}, statesVerify(records, b[at.offset:])
 	}
 	h, records, ok := decodeBack(b[:end])
 	if start := end - int64(h.size); ok && s.isInPlace(h, place{at.file, start}) {
-		c, ok, _ := s.verifyBodies(scannedBatch{
-			at: place{at.file, start}, h: h, records: records,
-		}, b[start:end])
-		return c, ok
+		return scannedBatch{at: place{at.file, start}, h: h}, statesVerify(records, b[start:])
 	}
 	return scannedBatch{}, false
+}
+
+// statesVerify reports whether the state records of the batch at the start of b are intact. Its other
+// bodies do not decide whether the log can resume there.
+func statesVerify(records []indexEntry, b []byte) bool {
+	b = b[indexSize(len(records)):]
+	for i := range records {
+		x := &records[i]
+		if x.Kind == KindState && !verifies(b[:x.size], x.checksumBody, x.Checksum) {
+			return false
+		}
+		b = b[x.size:]
+	}
+	return true
 }
 
 // recordGap records the range between two positions as corruption.

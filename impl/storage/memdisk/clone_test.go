@@ -29,6 +29,11 @@ func TestACloneHasTheSameUnsyncedWritesAndLosesThemAlone(t *testing.T) {
 	assert.Nil(t, lost.Contents("b", false))
 	assert.Equal(t, "newer", string(kept.Contents("b", true)))
 	require.NoError(t, kept.Rot("b", 0, 1))
+	file, err = disk.Clone(4).Open("b")
+	require.NoError(t, err)
+	_, err = file.WriteAt([]byte("other"), 0)
+	require.NoError(t, err)
+	disk.Clone(5).Discard()
 	assert.Equal(t, "newer", string(disk.Contents("b", false)))
 	assert.Equal(t, "old", string(disk.Contents("a", true)))
 }

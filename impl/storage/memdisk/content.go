@@ -7,6 +7,26 @@ import "bytes"
 type content struct {
 	written []byte
 	size    int64
+	// borrowed is set while written is the memory of another disk (clone.go).
+	borrowed bool
+}
+
+// borrow returns an equal content that copies its bytes only before it changes them.
+func (c *content) borrow() content { return content{c.written, c.size, true} }
+
+// own must precede each change of the written bytes.
+func (c *content) own() {
+	if other := *c; other.borrowed {
+		*c = content{}
+		c.become(&other)
+	}
+}
+
+// release gives the content's memory back, if it is its own.
+func (c *content) release() {
+	if !c.borrowed {
+		giveMemory(c.written)
+	}
 }
 
 // become makes the content a copy of another, with which it shares nothing.
@@ -36,6 +56,7 @@ func (c *content) reach(offset int64) {
 
 // makeRoom sees to memory for the written part up to an offset.
 func (c *content) makeRoom(offset int64) {
+	c.own()
 	if old := c.written; offset > int64(cap(old)) {
 		expected := max(c.size, pooledBytes) // Most files are filled to their size; small ones grow on.
 		c.written = append(takeMemory(max(offset, min(expected, growth*int64(cap(old))))), old...)
@@ -78,12 +99,14 @@ func (c *content) put(p []byte, from, to int64) {
 		return
 	}
 	p = p[:min(int64(len(p)), to-from)]
+	c.own()
 	c.write(p, from)
 	clear(c.slice(from+int64(len(p)), to))
 }
 
 // flip changes the bits of mask in one byte, within the size.
 func (c *content) flip(offset int64, mask byte) {
+	c.own()
 	c.reach(offset + 1)
 	c.written[offset] ^= mask
 }

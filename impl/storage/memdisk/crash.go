@@ -81,7 +81,7 @@ func (d *Disk) PowerLoss(survives Survival) {
 		f.inode.forgetCache()
 	}
 	d.cached = maps.Clone(d.stable)
-	clear(d.listed)
+	d.relist()
 	d.note(Operation{Kind: OperationPowerLoss})
 }
 

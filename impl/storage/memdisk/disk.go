@@ -27,7 +27,7 @@ type Disk struct {
 	cached, stable map[string]*inode
 	// changes are what SyncDir has still to make stable, by directory, in order.
 	changes map[string][]entryChange
-	// listed are the names in those directories that List was asked for, in order.
+	// listed has the names in cached by directory, in order.
 	listed map[string][]string
 	// inodes counts the files ever made; each has a number, for a fixed order.
 	inodes int
@@ -162,17 +162,19 @@ func (d *Disk) List(directory string) ([]string, error) {
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	names, known := d.listed[directory]
-	if !known {
-		for name := range d.cached {
-			if directoryOf(name) == directory {
-				names = append(names, path.Base(name))
-			}
-		}
-		slices.Sort(names)
-		d.listed[directory] = names
+	return append([]string(nil), d.listed[directory]...), nil
+}
+
+// relist computes listed from the page cache.
+func (d *Disk) relist() {
+	clear(d.listed)
+	for name := range d.cached {
+		directory := directoryOf(name)
+		d.listed[directory] = append(d.listed[directory], path.Base(name))
 	}
-	return append([]string(nil), names...), nil
+	for _, names := range d.listed {
+		slices.Sort(names)
+	}
 }
 
 // directoryOf is [path.Dir] of a path that is clean already, as those of all files are.
@@ -203,9 +205,7 @@ func (d *Disk) SyncDir(directory string) error {
 // change notes a change of a directory that is not yet stable.
 func (d *Disk) change(c entryChange) {
 	directory := directoryOf(c.name())
-	if names, known := d.listed[directory]; known {
-		d.listed[directory] = c.applyTo(names)
-	}
+	d.listed[directory] = c.applyTo(d.listed[directory])
 	d.changes[directory] = append(d.changes[directory], c)
 }
 

@@ -39,9 +39,9 @@ func (d *Disk) Discard() {
 	defer d.mu.Unlock()
 	d.process++
 	for _, node := range d.cached {
-		giveMemory(node.cached.written)
+		node.cached.release()
 		if node.parted {
-			giveMemory(node.stable.written)
+			node.stable.release()
 		}
 		*node = inode{} // It may have another name.
 	}

@@ -49,9 +49,11 @@ func (n *inode) part() {
 	}
 }
 
-// forgetCache makes the page cache what the disk has. Nothing is dirty.
+// forgetCache makes the page cache what the disk has. Nothing is dirty, so the two can share
+// their memory again.
 func (n *inode) forgetCache() {
 	if n.parted {
-		n.cached.become(&n.stable)
+		n.cached.release()
+		n.cached, n.parted = n.stable, false
 	}
 }

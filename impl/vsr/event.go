@@ -125,15 +125,16 @@ func (r *Replica) State() State {
 		CommitMin: r.commitMin, CommitMax: r.commitMax,
 		Incarnation: r.config.Incarnation, Stop: r.walkStop(), Untrusted: r.untrusted,
 	}
-	first := r.commitMin + 1 // Executed ops are not hollow.
-	if r.log.base.Op > r.commitMin+listedHoleMax {
-		s.Hollow, first = []wire.Op{first}, r.log.base.Op+1
-	}
-	for op := first; op <= r.log.head(); op++ {
-		if !r.log.has(op) || !r.holds(op) {
-			s.Hollow = append(s.Hollow, op)
+	if hole := max(r.log.base.Op, r.commitMin) - r.commitMin; hole > 0 { // These ops have no header.
+		if hole > listedHoleMax {
+			hole = 1
+		}
+		s.Hollow = make([]wire.Op, hole)
+		for i := range hole {
+			s.Hollow[i] = r.commitMin + 1 + i
 		}
 	}
+	r.eachMissingBody(func(op wire.Op) { s.Hollow = append(s.Hollow, op) })
 	if len(s.Hollow) > 0 {
 		s.Contiguous = s.Hollow[0] - 1
 	}

@@ -18,11 +18,7 @@ func (r *Replica) Holdings() Holdings {
 	var h Holdings
 	from := max(r.commitMin, r.log.base.Op)
 	h.Missing = uint64(from - r.commitMin)
-	for op := from + 1; op <= r.log.head(); op++ {
-		if !r.holds(op) {
-			h.Missing++
-		}
-	}
+	r.eachMissingBody(func(wire.Op) { h.Missing++ })
 	if next, _ := r.next(); next <= r.commitMax {
 		h.Missing += uint64(r.commitMax - next + 1)
 	}

@@ -22,6 +22,9 @@ type journal struct {
 // search returns the index of the first body of op or of a later one.
 func (j journal) search(op wire.Op) int {
 	if n := len(j.stored); n > 0 { // Most journals have one body for each op.
+		if op > j.stored[n-1].Op {
+			return n
+		}
 		guess := op - j.stored[0].Op
 		if 0 < guess && guess < wire.Op(n) && j.stored[guess].Op == op && j.stored[guess-1].Op < op {
 			return int(guess)

@@ -347,14 +347,14 @@ func (r *Replica) checkInvariants() {
 		r.violated("commit_min <= commit_max, head", "commit_min=%d commit_max=%d head=%d",
 			r.commitMin, r.commitMax, r.log.head())
 	}
-	if !r.isPrimary() && len(r.pipeline) > 0 {
+	leads := r.isPrimary()
+	if !leads && len(r.pipeline) > 0 {
 		r.violated("only a primary has a pipeline", "pipeline=%d", len(r.pipeline))
 	}
-	if !r.isPrimary() && len(r.queue.requests) > 0 {
+	if !leads && len(r.queue.requests) > 0 {
 		r.violated("only a primary has a queue", "queue=%d", len(r.queue.requests))
 	}
-	if r.isPrimary() && wire.Op(len(r.pipeline))+r.commitMax != r.log.head() &&
-		!r.mutantHasSecondDriver() {
+	if leads && wire.Op(len(r.pipeline))+r.commitMax != r.log.head() && !r.mutantHasSecondDriver() {
 		r.violated("the pipeline is the log above commit_max", "pipeline=%d commit_max=%d head=%d",
 			len(r.pipeline), r.commitMax, r.log.head())
 	}

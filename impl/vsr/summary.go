@@ -42,9 +42,10 @@ func (r *Replica) Stop() StopReason { return r.walkStop() }
 
 // Standing returns the summary of the replica's status.
 func (r *Replica) Standing() Standing {
+	primary := r.primaryOf(r.view)
 	return Standing{
-		Status: r.status, View: r.view, LogView: r.logView,
-		Primary: r.primaryOf(r.view), Leads: r.isPrimary(), Head: r.log.head(),
+		Status: r.status, View: r.view, LogView: r.logView, Head: r.log.head(),
+		Primary: primary, Leads: r.status == StatusNormal && primary == r.config.Replica,
 		CommitMin: r.commitMin, CommitMax: r.commitMax, Checkpoint: r.checkpoint.Op,
 		Untrusted: r.untrusted, Doubtful: len(r.missing.maybeAcked) + len(r.missing.faulty),
 		Wiped: r.lost.wiped, Stop: r.walkStop(),

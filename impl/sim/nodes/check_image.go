@@ -125,6 +125,7 @@ func newImage(p *process) *image {
 	run := &simulation{
 		options: s.options, plan: s.plan, random: s.random, schedule: s.schedule, check: s.check,
 		computers: slices.Clone(s.computers), result: &Result{Actions: map[string]int{}},
+		translator: s.translator,
 	}
 	run.options.Trace, run.check.s, run.computers[p.ID] = nil, run, &m.process
 	run.judge = func(e traces.Event) string {
@@ -240,8 +241,8 @@ func (m *image) configOf(g *groups.Group) replica.Config {
 
 // machineOf returns an empty state machine of a group, whose files are those of the image.
 func (m *image) machineOf(group wire.GroupID) statemachine.Machine {
-	if group == metadataGroup {
-		return m.Metadata(metadata.New(metadata.DefaultLimits()))
+	if group == metadataGroup { // A boot executes no op, so the machine needs no setup.
+		return m.firstMachine(metadata.New(metadata.DefaultLimits()))
 	}
 	config := m.s.check.groups[group].partition
 	config.Disk = m.Disk

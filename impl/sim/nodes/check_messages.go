@@ -141,7 +141,7 @@ func (c *checker) checkViewDurable(
 	if p.crashArmed {
 		return
 	}
-	outcome, err := superblock.Read(p.Disk, datadir.Superblock, datadir.Log)
+	outcome, err := p.superblock.read(p.Disk)
 	present, ok := outcome.(superblock.Present)
 	if err != nil || !ok {
 		c.s.fail(FailDurableFirst, "process %d: its superblock is unreadable: %v", p.ID, err)

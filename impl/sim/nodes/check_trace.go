@@ -65,7 +65,9 @@ func (s *simulation) observer(p *process, group wire.GroupID) func(vsr.Event) {
 	if s.options.Calm && !s.isRecorded() {
 		return nil
 	}
-	return func(e vsr.Event) {
+	var e vsr.Event // The points take its address, which would cost an allocation for each event.
+	return func(next vsr.Event) {
+		e = next
 		p.recordNewCorruption()
 		s.record(group, p.ID, withoutPast(e, s.check.groups[group].skipped))
 		if e.Action == vsr.ActionBecomePrimary {
@@ -88,9 +90,12 @@ func (s *simulation) record(group wire.GroupID, process int, e vsr.Event) {
 		s.options.Trace.RecordOf(groupName(group), process, e)
 	}
 	if s.options.Judge != nil && e.Action != vsr.EventRefuse {
-		event := record.Event(process, e)
-		event.Group = groupName(group)
-		s.validate(event)
+		if s.judge != nil {
+			s.event.Choices = nil // The caller's judge may have kept them.
+		}
+		s.translator.Event(&s.event, process, &e)
+		s.event.Group = groupName(group)
+		s.validate(s.event)
 	}
 }
 

@@ -2,7 +2,6 @@ package nodes
 
 import (
 	"context"
-	"fmt"
 	"slices"
 
 	"github.com/viewstamp/viewstamp/impl/replica"
@@ -226,13 +225,8 @@ func (s *simulation) fewestVoters() int {
 	return s.plan.votersMin
 }
 
-// pendingChange describes an unfinished change of members, or returns "" if there is none.
-func (s *simulation) pendingChange() string {
-	if s.operator == nil || s.operator.Settled() {
-		return ""
-	}
-	return fmt.Sprintf("a change of members has not ended: %s", s.operator.Members().Encode())
-}
+// isChangingMembers reports whether a change of members is unfinished.
+func (s *simulation) isChangingMembers() bool { return s.operator != nil && !s.operator.Settled() }
 
 // awaitsChange reports whether the next op of a replica may be a change of voters.
 func (c *checker) awaitsChange(h *replica.Host) bool {

@@ -348,10 +348,9 @@ func (p *process) watchDisk(mayCrash bool) {
 	if p.s.healed || !mayCrash && p.s.plan.rates.FullAt == 0 {
 		return
 	}
-	var previous memdisk.Operation
-	p.Disk.Inject(func(op memdisk.Operation) *memdisk.Fault {
-		last := previous
-		previous = op
+	var last, op memdisk.Operation
+	p.Disk.Inject(func(next memdisk.Operation) *memdisk.Fault {
+		last, op = op, next
 		if recordsLevel(&last, &op) {
 			p.incarnation.unrecordedTicks = 0
 		}

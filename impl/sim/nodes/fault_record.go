@@ -122,9 +122,12 @@ func (p *process) recordCorruption(f expectedRecovery) {
 
 // decodes reports whether the record of a prepare in a file is intact.
 func (p *process) decodes(name string, x walread.Record) bool {
-	content, frame := p.Disk.Contents(name, false), make([]byte, x.Bytes)
-	copy(frame, content[min(x.Offset, int64(len(content))):]) // Unwritten bytes are zeros.
-	_, err := wire.Decode(frame)
+	content := p.Disk.Contents(name, false)
+	frame := content[min(x.Offset, int64(len(content))):]
+	if unwritten := x.Bytes - int64(len(frame)); unwritten > 0 {
+		frame = slices.Concat(frame, make([]byte, unwritten))
+	}
+	_, err := wire.Decode(frame[:x.Bytes])
 	return err == nil
 }
 

@@ -95,6 +95,11 @@ func (p *plan) seedMetadata(m *metadata.Machine) {
 // another state machine. The broker's metadata then never changes after the setup.
 func (p *process) Metadata(m *metadata.Machine) statemachine.Machine {
 	p.s.plan.seedMetadata(m)
+	return p.firstMachine(m)
+}
+
+// firstMachine returns the state machine of the first group.
+func (p *process) firstMachine(m *metadata.Machine) statemachine.Machine {
 	if p.s.plan.hasMetadata() {
 		return &metadataMachine{Machine: m, executionObserver: p.newObserver(metadataGroup)}
 	}

@@ -78,8 +78,8 @@ func (c *client) awaitsAnswers() bool {
 // missingProgress describes the first thing that keeps the cluster from having converged, or
 // returns "".
 func (s *simulation) missingProgress() string {
-	if change := s.pendingChange(); change != "" {
-		return change
+	if s.isChangingMembers() {
+		return "a change of members has not ended"
 	}
 	if levels := s.check.levels; levels.Proposed > levels.Enabled {
 		return fmt.Sprintf("feature level %d is proposed but not enabled", levels.Proposed)
@@ -172,6 +172,9 @@ func (p *process) describeLag(group wire.GroupID) string {
 // are several groups, it omits those that agree.
 func (s *simulation) describeReplicas() string {
 	var b strings.Builder
+	if s.isChangingMembers() {
+		fmt.Fprintf(&b, "members %s; ", s.operator.Members().Encode())
+	}
 	for _, p := range s.processes {
 		if !p.Up {
 			fmt.Fprintf(&b, "p%d down; ", p.ID)

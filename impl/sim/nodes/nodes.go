@@ -9,11 +9,13 @@ import (
 
 	"github.com/zeebo/xxh3"
 
+	"github.com/viewstamp/viewstamp/impl/internal/translate"
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/check/corecheck"
 	"github.com/viewstamp/viewstamp/internal/runtime/members"
 	"github.com/viewstamp/viewstamp/internal/sim/testbed"
+	"github.com/viewstamp/viewstamp/traces"
 )
 
 // ClusterID is the identity of every simulated cluster.
@@ -96,6 +98,10 @@ type simulation struct {
 	core *corecheck.Checker
 	// situations counts how often a job of a disk has ended in each situation (check_image.go).
 	situations map[situation]int
+	// translator makes the events for core and judge.
+	translator *translate.Translator
+	// event is the last of them.
+	event traces.Event
 	// events counts the events that judge has seen.
 	events int
 }
@@ -145,6 +151,7 @@ func newSimulation(options Options) *simulation {
 		digest:     xxh3.New(),
 		linkDigest: xxh3.New(), history: newHistory(), script: newScript(&options),
 		result: newResult(options), strikes: map[int]int{}, situations: map[situation]int{},
+		translator: new(translate.Translator),
 	}
 	s.plan = planFor(options, &s.random)
 	s.plan.allow(options.Faults)

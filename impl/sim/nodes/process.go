@@ -120,6 +120,8 @@ type process struct {
 	losesPowerNext bool
 	// damage is what faults have done to its disk.
 	damage damage
+	// superblock reads its superblock for the checks.
+	superblock superblockReader
 	// wal is the simulator's record of its WAL.
 	wal walRecord
 	// crashAt is the tick of a crash that a boot or a rare point has scheduled, or 0.

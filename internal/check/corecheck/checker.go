@@ -47,6 +47,8 @@ type Checker struct {
 	groups map[string]*group
 	// nodes has what the groups of each node have in common.
 	nodes [coremodel.ReplicasMax]node
+	// step is that of the present event. Reusing it saves an allocation for each event.
+	step coremodel.Step
 }
 
 // node is one process and its disk, which all its replicas share.
@@ -139,14 +141,13 @@ func (c *Checker) Try(e *traces.Event) (wrong string, taken bool) {
 	if wrong := g.learnConstants(e); wrong != "" {
 		return wrong, false
 	}
-	step, wrong := g.take(e)
-	if wrong != "" {
+	if wrong := g.take(e, &c.step); wrong != "" {
 		return wrong, false
 	}
 	if isBoot(e) {
 		c.booted(g, e)
 	}
-	wrong = g.check(e, &step)
+	wrong = g.check(e, &c.step)
 	g.forget(c.Margin)
 	return wrong, true
 }
@@ -246,27 +247,27 @@ func replicasOf(list []int) (set coremodel.Replicas) {
 	return set
 }
 
-// take takes the step of an event if it is enabled, and otherwise changes nothing.
-func (g *group) take(e *traces.Event) (step coremodel.Step, wrong string) {
+// take takes the step of an event if it is enabled, and otherwise changes nothing but step.
+func (g *group) take(e *traces.Event, step *coremodel.Step) (wrong string) {
 	g.unknown = ""
 	if wrong := g.checkIncarnation(e); wrong != "" {
-		return step, wrong
+		return wrong
 	}
-	step, wrong = g.stepOf(e)
+	*step, wrong = g.stepOf(e)
 	switch {
 	case wrong != "":
-		return step, wrong
+		return wrong
 	case g.unknown != "":
-		return step, g.describeUnknown()
+		return g.describeUnknown()
 	case step.Kind == 0:
-		return step, ""
+		return ""
 	case step.Kind == g.Replicas[e.Replica].Pending.Kind && !g.boots[e.Replica].isDurable:
-		return step, "the change of view takes effect before its write has completed"
+		return "the change of view takes effect before its write has completed"
 	}
-	if refusal := g.apply(&step); refusal != "" {
-		return step, fmt.Sprintf("%s is not enabled: %s", step.Kind, refusal)
+	if refusal := g.apply(step); refusal != "" {
+		return fmt.Sprintf("%s is not enabled: %s", step.Kind, refusal)
 	}
-	return step, ""
+	return ""
 }
 
 // apply takes a step of the trace, and counts its disjuncts if the caller has asked for that.
@@ -281,7 +282,7 @@ func (g *group) apply(step *coremodel.Step) (refusal coremodel.Refusal) {
 		g.cases[name]++
 	}
 	if refusal == "" && g.onStep != nil {
-		g.onStep(g.id, g.State, step)
+		g.onStep(g.id, g.State, new(*step))
 	}
 	return refusal
 }
@@ -348,7 +349,7 @@ func (g *group) entry(checksum string) *coremodel.Entry {
 
 // set returns the prepares of some checksums. It notes an unknown one as [group.entry] does.
 func (g *group) set(checksums []string) coremodel.Set {
-	var entries []*coremodel.Entry
+	entries := slices.Grow([]*coremodel.Entry(nil), len(checksums))
 	for _, checksum := range checksums {
 		if e := g.entry(checksum); e != nil {
 			entries = append(entries, e)

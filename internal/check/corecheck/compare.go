@@ -78,13 +78,17 @@ func (g *group) project(replica int) traces.ReplicaState {
 		LogViewDurable: r.LogView, OpHead: r.Log.Len(), Contiguous: r.Log.Len(), InDoubt: r.Untrusted,
 		CommitMin: r.CommitMin, CommitMax: r.CommitMax,
 	}
-	for op := r.CommitMin + 1; op <= r.Base; op++ {
-		s.Hollow = append(s.Hollow, op)
-		if r.Base > r.CommitMin+listedHoleMax {
-			break
+	s.Hollow = r.Stored.Lacking(r.Log, max(r.Base, r.CommitMin))
+	if hole := max(r.Base, r.CommitMin) - r.CommitMin; hole > 0 {
+		if hole > listedHoleMax {
+			hole = 1
 		}
+		headless := make([]uint64, hole, int(hole)+len(s.Hollow))
+		for i := range hole {
+			headless[i] = r.CommitMin + 1 + i
+		}
+		s.Hollow = append(headless, s.Hollow...)
 	}
-	s.Hollow = append(s.Hollow, r.Stored.Lacking(r.Log, max(r.Base, r.CommitMin))...)
 	if len(s.Hollow) > 0 {
 		s.Contiguous = s.Hollow[0] - 1
 	}

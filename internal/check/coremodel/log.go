@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"math/bits"
 	"slices"
+	"sort"
 )
 
 type (
@@ -118,8 +119,12 @@ func (s Set) Has(e *Entry) bool {
 	if e == nil {
 		return false
 	}
-	i, found := slices.BinarySearchFunc(s, e, compareEntries)
-	return found && s[i] == e
+	for s = s.Above(e.Op - 1); len(s) > 0 && s[0].Op == e.Op; s = s[1:] {
+		if s[0] == e {
+			return true
+		}
+	}
+	return false
 }
 
 // Where returns a new set of the entries that satisfy a condition.
@@ -135,13 +140,16 @@ func (s Set) Where(keep func(*Entry) bool) Set {
 
 // Above returns the entries above an op. The result shares memory with s.
 func (s Set) Above(op Op) Set {
-	i, _ := slices.BinarySearchFunc(s, op, func(e *Entry, op Op) int {
-		if e.Op <= op {
-			return -1
+	if len(s) == 0 || s[len(s)-1].Op <= op {
+		return s[len(s):]
+	}
+	// Most sets end with one entry for each op.
+	if ops := s[len(s)-1].Op - op; ops < Op(len(s)) {
+		if guess := len(s) - int(ops); s[guess-1].Op <= op && op < s[guess].Op {
+			return s[guess:]
 		}
-		return 1
-	})
-	return s[i:]
+	}
+	return s[sort.Search(len(s), func(i int) bool { return s[i].Op > op }):]
 }
 
 // Lacking returns the ops of a log above an op whose entries are not in the set, in ascending

@@ -241,16 +241,21 @@ func (s *State) Clone() *State {
 	}
 	c.Checkpoints = slices.Clone(s.Checkpoints)
 	c.Views = make([]*Messages, len(s.Views))
+	views := make([]Messages, len(s.Views))
 	for i, m := range s.Views {
-		view := *m
+		view := &views[i]
+		*view = *m
 		view.Votes, view.Logs = slices.Clip(m.Votes), slices.Clip(m.Logs)
 		view.Reads = slices.Clone(m.Reads)
-		c.Views[i] = &view
+		c.Views[i] = view
 	}
 	return &c
 }
 
 func (s *State) search(v View) (int, bool) {
+	if last := len(s.Views) - 1; last >= 0 && s.Views[last].View == v { // Most steps are in that view.
+		return last, true
+	}
 	return slices.BinarySearchFunc(s.Views, v, func(m *Messages, v View) int {
 		return cmp.Compare(m.View, v)
 	})

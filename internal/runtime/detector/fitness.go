@@ -58,10 +58,15 @@ func (d *Detector) lateAt(node wire.ReplicaID, now *Verdict) Nodes {
 // out. They choose the best connected node as the hub. The hub and its neighbours are a majority,
 // reach each other and agree on the choice. Any other node may lead only if all nodes reach it.
 func (d *Detector) remoteNodes(nodes Nodes, now *Verdict) (remote Nodes) {
-	var linked Nodes
+	linked, common := Nodes(0), ^Nodes(0)
 	for node := range nodes.All {
 		// A node without any link is about to go down.
-		linked.AddIf(d.neighboursOf(node, now) != Only(node), node)
+		if near := d.neighboursOf(node, now); near != Only(node) {
+			linked, common = linked|Only(node), common&near
+		}
+	}
+	if common != 0 { // One node can relay between all of them.
+		return 0
 	}
 	core := d.aroundHub(linked, now.Stalled|now.Up&^nodes, now)
 	if !d.isMajority(core) {

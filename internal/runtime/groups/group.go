@@ -199,8 +199,9 @@ func (g *Group) Tick() {
 	g.host.Tick()
 	if g.sleep.schedule != nil {
 		n.watchPeers(g)
-		g.reportIdle()
-		g.steer()
+		now := g.observe()
+		g.reportIdle(now)
+		g.steer(now)
 		g.tickChange()
 	}
 	g.tickSubmissions() // After steer, so that a new view gets its requests in the same tick.

@@ -96,8 +96,7 @@ func (g *Group) observe() vsr.Standing {
 }
 
 // reportIdle lets a backup ask whether it may sleep. The grant also serves it as a heartbeat.
-func (g *Group) reportIdle() {
-	now := g.observe()
+func (g *Group) reportIdle(now vsr.Standing) {
 	if g.sleep.idleTicks == 0 { // The state may have changed at the very end of the batch.
 		g.sleep.idleTicks++
 		return

@@ -126,8 +126,8 @@ func (g *Group) noteTarget(m wire.Message) {
 }
 
 // steer leaves the view if there is a reason and a quorum for the next one.
-func (g *Group) steer() {
-	now, c := g.observe(), &g.target
+func (g *Group) steer(now vsr.Standing) {
+	c := &g.target
 	if g.host.Halted() {
 		g.node.peers.haltSeen.Store(true)
 	}

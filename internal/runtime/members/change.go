@@ -84,7 +84,7 @@ func (l *List) checkFree(a Address, owner wire.ReplicaID) error {
 		if err := CheckAddress(address); err != nil {
 			return err
 		}
-		other := l.find(func(m Member) bool {
+		other := l.find(func(m *Member) bool {
 			return m.Node != owner && (m.Mesh == address || m.Client == address)
 		})
 		if other != nil {
@@ -101,7 +101,7 @@ func (l *List) Add(a Address, replaces Nodes) (*List, error) {
 		if m := l.Member(old); l.Role(m) == RoleLearner && m.Mesh != a.Mesh {
 			return nil, fmt.Errorf("node %d is a learner, expected a voter; remove it first", old)
 		}
-		other := l.find(func(m Member) bool { return m.Replaces.Has(old) && m.Mesh != a.Mesh })
+		other := l.find(func(m *Member) bool { return m.Replaces.Has(old) && m.Mesh != a.Mesh })
 		if other != nil {
 			return nil, fmt.Errorf("node %d at %s is already replacing node %d; to choose another "+
 				"replacement, first remove node %[1]d", other.Node, other.Mesh, old)

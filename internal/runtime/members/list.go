@@ -67,7 +67,7 @@ func (l *List) Nodes() (all Nodes) {
 
 // Member returns the member with a number, or nil.
 func (l *List) Member(node wire.ReplicaID) *Member {
-	return l.find(func(m Member) bool { return m.Node == node })
+	return l.find(func(m *Member) bool { return m.Node == node })
 }
 
 // MeshAddresses returns where peers look for a member.
@@ -80,12 +80,14 @@ func (l *List) MeshAddresses(m *Member) []string {
 
 // At returns the member with a mesh address, or nil.
 func (l *List) At(mesh string) *Member {
-	return l.find(func(m Member) bool { return m.Mesh == mesh })
+	return l.find(func(m *Member) bool { return m.Mesh == mesh })
 }
 
-func (l *List) find(matches func(Member) bool) *Member {
-	if i := slices.IndexFunc(l.Members, matches); i >= 0 {
-		return &l.Members[i]
+func (l *List) find(matches func(*Member) bool) *Member {
+	for i := range l.Members {
+		if m := &l.Members[i]; matches(m) {
+			return m
+		}
 	}
 	return nil
 }

@@ -2,6 +2,7 @@ package wire
 
 import (
 	"fmt"
+	"sync"
 
 	"github.com/zeebo/blake3"
 )
@@ -12,9 +13,25 @@ func ChecksumOf(data []byte) Checksum {
 	if len(data) == 0 {
 		return checksumEmpty // most frames have no body
 	}
-	sum := blake3.Sum256(data)
+	var sum [32]byte
+	if len(data) <= chunkBytes {
+		sum = blake3.Sum256(data)
+	} else {
+		h := hashers.Get().(*blake3.Hasher) //nolint:forcetypeassert // It has no other.
+		h.Reset()
+		_, _ = h.Write(data) // It never fails.
+		h.Sum(sum[:0])
+		hashers.Put(h)
+	}
 	return Checksum(getU128(sum[:], 0))
 }
+
+// chunkBytes is the most that BLAKE3 digests without a hasher.
+const chunkBytes = 1 << 10
+
+// hashers are reused, because blake3.Sum256 clears a new one on the stack. That grows the stack of
+// each goroutine that calls it.
+var hashers = sync.Pool{New: func() any { return blake3.New() }}
 
 // checksumEmpty is the checksum of no data; the first half of the digest af1349b9...
 var checksumEmpty = func() Checksum {

@@ -72,6 +72,22 @@ func TestFounderWithAnotherFirstStateStops(t *testing.T) {
 	require.ErrorContains(t, err, "keep the machine's files")
 }
 
+func TestCallersHearWhyDifferentFoundersTakeNoCommand(t *testing.T) {
+	t.Parallel()
+	c := formatted[onDisk](t, 3)
+	c.open(0, existing().open)
+	c.open(1, new(volume).open)
+	c.eventually(func() bool {
+		briefly, cancel := context.WithTimeout(c.ctx, 100*time.Millisecond)
+		defer cancel()
+		_, err := c.nodes[0].Submit(briefly, nil)
+		return errors.Is(err, context.DeadlineExceeded) &&
+			strings.Contains(err.Error(), "the founders began with different states")
+	})
+	c.open(2, existing().open)
+	assert.GreaterOrEqual(t, rowsAt(c, 0), 1000)
+}
+
 func TestBackupOfAnEmptyLogHasTheExistingRows(t *testing.T) {
 	t.Parallel()
 	c, file := started(t, 1, existing().open), filepath.Join(t.TempDir(), "backup")

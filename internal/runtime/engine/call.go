@@ -75,7 +75,10 @@ func (e *Engine) Submit(ctx context.Context, command []byte) (result []byte, err
 		returned := observe(Call{Command: command})
 		defer func() { returned(result, err) }()
 	}
-	defer func() { e.counters.countSubmit(err) }()
+	defer func() {
+		err = e.withFoundingCause(err)
+		e.counters.countSubmit(err)
+	}()
 	if len(command) > CommandBytesMax {
 		return nil, fmt.Errorf("%w: it has %d bytes, and the limit is %d; split it", ErrNotApplied,
 			len(command), CommandBytesMax)
@@ -215,7 +218,7 @@ func (e *Engine) Read(ctx context.Context, linearizable bool, f func(machine any
 	}
 	if err != nil {
 		e.counters.readsFailed.Add(1)
-		return fmt.Errorf("read: %w", err)
+		return fmt.Errorf("read: %w", e.withFoundingCause(err))
 	}
 	e.counters.reads.Add(1)
 	return nil

@@ -2,7 +2,10 @@ package engine
 
 import (
 	"context"
+	"errors"
+	"fmt"
 	"slices"
+	"sync/atomic"
 
 	"github.com/viewstamp/viewstamp/impl/checkpoint"
 	"github.com/viewstamp/viewstamp/impl/wire"
@@ -35,7 +38,12 @@ const (
 	foundingPatienceTicks = 300
 )
 
-// founding belongs to the event loop.
+// errFoundersDiffer is the reason why founders with different digests take no command.
+var errFoundersDiffer = errors.New("the founders began with different states, so the cluster " +
+	"waits for a majority that agrees; start the other founders, or start from one database with " +
+	"Import and Restore")
+
+// founding belongs to the event loop, except for differs.
 type founding struct {
 	// joins reports that the node was added later, or has booted on a replaced disk.
 	joins bool
@@ -49,6 +57,8 @@ type founding struct {
 	snapshotBytes int64
 	// disagreedTicks counts the ticks in which a majority has reported, but has not agreed.
 	disagreedTicks int
+	// differs is set while a peer's digest differs from this node's, and no digest has a majority.
+	differs atomic.Bool
 }
 
 // bootOrigin tells the applier what kind of node boots, before the first load.
@@ -185,6 +195,7 @@ func (e *Engine) chooseFirstState() (first statefile.FirstState, proposes bool) 
 		largest = largest && f.snapshotBytes >= peer.FirstBytes
 	}
 	first = f.own
+	f.differs.Store(contradicted && !agreed)
 	if agreed || reported < majority {
 		return first, votes[first.Sum] >= majority
 	}
@@ -193,11 +204,20 @@ func (e *Engine) chooseFirstState() (first statefile.FirstState, proposes bool) 
 	}
 	f.disagreedTicks++
 	if contradicted && f.disagreedTicks == foundingPatienceTicks {
-		e.log.Error("the founders began with different states, so the cluster waits for a majority " +
-			"that agrees; start the other founders, or start from one database with Import and Restore")
+		e.log.Error(errFoundersDiffer.Error())
 	}
 	first.Basis = statefile.BasisDisputed
 	return first, !contradicted && (largest || f.disagreedTicks > foundingPatienceTicks)
+}
+
+// withFoundingCause adds to the error of a call that has timed out that the founders differ, if they
+// do. Any goroutine may call it.
+func (e *Engine) withFoundingCause(err error) error {
+	timedOut := errors.Is(err, context.DeadlineExceeded)
+	if timedOut && e.founding.differs.Load() && e.state.undecided.Load() {
+		return fmt.Errorf("%w: %w", err, errFoundersDiffer)
+	}
+	return err
 }
 
 // proposeFirstState returns when the log has the proposal or another one, or when the node stops.

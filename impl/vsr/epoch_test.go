@@ -64,3 +64,16 @@ func TestAReplicaKeepsTheVotersOfAnEpochThatIsRetiredAsItEnters(t *testing.T) {
 		assert.Nil(t, r.vote, "it has voted alone")
 	}
 }
+
+// Two new voters have only logs from before the change. The old voters may have committed more, so
+// the merge must wait for a vote with the opening log (R30).
+func TestTheFirstViewOfAnEpochNeedsAVoteWithItsOpeningLog(t *testing.T) {
+	t.Parallel()
+	a, b := voteWith(0, chainOf(1), wire.Bits{true}), voteWith(1, chainOf(1), wire.Bits{true})
+	votes := votesOf(3, PolicyPersisted, a, b)
+	votes.epoch = 1
+	a.View, b.View = votes.epoch.First()+1, votes.epoch.First()+1
+	assert.Equal(t, OutcomeAwaitingQuorum, votes.Decide().Outcome)
+	b.LogView = votes.epoch.First()
+	assert.Equal(t, OutcomeReady, votes.Decide().Outcome)
+}

@@ -208,7 +208,7 @@ func TestAPurgeThatAPowerLossHasTakenDeletesNoLaterMessage(t *testing.T) {
 	assert.Equal(t, 1, count)
 }
 
-// The poll reaches the primary as soon as that knows of the deletion, and before it has repeated it.
+// The poll reaches the primary when that knows of the deletion, but has not yet repeated it.
 func TestADeletionThatAPowerLossHasTakenIsRepeatedBeforeAPoll(t *testing.T) {
 	t.Parallel()
 	for operation, deletion := range map[wire.Operation]struct {

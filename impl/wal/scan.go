@@ -415,8 +415,8 @@ func (s *scanner) batchInSector(b []byte, at place) (scannedBatch, bool) {
 	return scannedBatch{}, false
 }
 
-// statesVerify reports whether the state records of the batch at the start of b are intact. Its other
-// bodies do not decide whether the log can resume there.
+// statesVerify reports whether the state records of the batch at the start of b are intact. Its
+// other bodies do not decide whether the log can resume there.
 func statesVerify(records []indexEntry, b []byte) bool {
 	b = b[indexSize(len(records)):]
 	for i := range records {

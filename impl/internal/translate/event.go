@@ -19,8 +19,8 @@ type Translator struct {
 	}
 }
 
-// Event overwrites into with one event of a replica, without a group and a step. It reuses the memory
-// of into.Choices. An event that is no action of the schema, such as a checkpoint, is a stutter.
+// Event overwrites into with one event of a replica, without a group and a step. It reuses the
+// memory of into.Choices. An event that is no action of the schema is a stutter.
 func (t *Translator) Event(into *traces.Event, replica int, e *vsr.Event) {
 	action := string(e.Action)
 	*into = traces.Event{

@@ -210,8 +210,8 @@ func (e *Engine) chooseFirstState() (first statefile.FirstState, proposes bool) 
 	return first, !contradicted && (largest || f.disagreedTicks > foundingPatienceTicks)
 }
 
-// withFoundingCause adds to the error of a call that has timed out that the founders differ, if they
-// do. Any goroutine may call it.
+// withFoundingCause adds to the error of a call that has timed out that the founders differ, if
+// they do. Any goroutine may call it.
 func (e *Engine) withFoundingCause(err error) error {
 	timedOut := errors.Is(err, context.DeadlineExceeded)
 	if timedOut && e.founding.differs.Load() && e.state.undecided.Load() {

@@ -135,6 +135,7 @@ seeds-nodes: ## New seeds of the node simulator; or given ones: FIRST_SEED=7 NOD
 TEXT_SEEDS ?= 50
 
 seeds-text: ## New seeds, with each step also checked on the text of Core.tla: TEXT_SEEDS=200
+	@echo "seeds of the text of Core: $(call seed_range,$(TEXT_SEEDS))"
 	VIEWSTAMP_TEXT_SEEDS=$(call seed_range,$(TEXT_SEEDS)) $(GO) test -count=1 -v -timeout 0 \
 		-run TheTextAcceptsARange ./cmd/viewstamp/verify
 

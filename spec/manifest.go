@@ -17,7 +17,7 @@ const Clean = "clean"
 // Tiers of a cfg (Cfg.Tier and Cfg.TierTLC): how often it runs.
 const (
 	TierCI      = "ci"      // With every change; all of them together take minutes.
-	TierNightly = "nightly" // Once a day.
+	TierNightly = "nightly" // On demand, by make deep-models and make deep-tlc.
 	TierNever   = "never"   // Cfg.TierTLC only: TLC would need hours.
 )
 

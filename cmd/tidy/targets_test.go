@@ -91,6 +91,13 @@ lab:
 	@echo '5 passed, 0 failed, 2 undecided, 0 skipped'
 web:
 	@printf '\043 pass 6\n\043 fail 0\n'; echo 'DONE 1 tests in 1s'
+search:
+	@echo 'UNDECIDED: 0 of 1 checks passed, 1 undecided; 1.0 s'; exit 3
+crash:
+	@echo 'panic'; exit 1
+both: search crash
+plain:
+	@printf '%s\n' '--- PASS: TestA (1s)' '--- SKIP: TestB (0s)'
 nothing:
 	@true
 `
@@ -109,13 +116,18 @@ func TestANightGoesOnAfterAFailureAndCountsEachOutcome(t *testing.T) {
 		out, err := command.CombinedOutput()
 		return string(out), err
 	}
-	out, err := night("tests", "checks", "lab", "web")
+	out, err := night("tests", "checks", "lab", "web", "search", "both", "plain")
 	require.Error(t, err)
 	assert.Regexp(t, `tests +FAILED +\S+ +7 +1 +0 +2\n`, out)
 	assert.Regexp(t, `checks +partial +\S+ +3 +0 +0 +1\n`, out)
 	assert.Regexp(t, `lab +undecided +\S+ +5 +0 +2 +0\n`, out)
 	assert.Regexp(t, `web +passed +\S+ +7 +0 +0 +0\n`, out)
+	assert.Regexp(t, `search +undecided +\S+ +0 +0 +1 +0\n`, out)
+	assert.Regexp(t, `both +FAILED +\S+ +0 +1 +1 +0\n`, out)
+	assert.Regexp(t, `plain +partial +\S+ +1 +0 +0 +1\n`, out)
 
+	_, err = night("lab")
+	require.EqualError(t, err, "exit status 3")
 	_, err = night("web")
 	require.NoError(t, err)
 	out, err = night("nothing")

@@ -76,6 +76,27 @@ func TestAPurgeIsSeenAtOnceAtEveryNode(t *testing.T) {
 	}
 }
 
+func TestSendsAndPollsEachNeedTheirOwnPermission(t *testing.T) {
+	t.Parallel()
+	w, admin := withTopic(t)
+	require.Zero(t, admin.do(protocol.OperationCreateUser, &protocol.CreateUser{
+		Name: "guest", Password: "a password", Status: protocol.UserActive,
+	}))
+	guest := w.processes[2].connect()
+	guest.user = 1
+	statusIf := map[bool]protocol.Status{true: protocol.StatusOK, false: protocol.StatusUnauthorized}
+	for _, may := range []protocol.GlobalPermissions{
+		{Send: true}, {Poll: true}, {Send: true, Poll: true}, {},
+	} {
+		require.Zero(t, admin.do(protocol.OperationUpdatePermissions, &protocol.UpdatePermissions{
+			User: protocol.Named("guest"), Permissions: &protocol.Permissions{GlobalPermissions: may},
+		}))
+		assert.Equal(t, statusIf[may.Send], guest.send("message"), "a send with %+v", may)
+		_, status := guest.poll(strictPoll)
+		assert.Equal(t, statusIf[may.Poll], status, "a poll with %+v", may)
+	}
+}
+
 func TestSendsAndPollsAskNothingOfTheMetadata(t *testing.T) {
 	t.Parallel()
 	w, c := withTopic(t)

@@ -12,10 +12,17 @@ import (
 
 // failover is what the checker has seen of the views of one group.
 type failover struct {
-	// granted has the replicas that have granted a pre-vote against each view.
-	granted map[wire.View]members.Nodes
+	// granted has the replicas whose grants have reached an asker since its last request. Those of
+	// earlier rounds must not count, because their senders may have heard the primary again.
+	granted map[asker]members.Nodes
 	// free is the last view that a replica may enter without a pre-vote.
 	free wire.View
+}
+
+// asker is a process that asks for pre-votes against a view.
+type asker struct {
+	process int
+	view    wire.View
 }
 
 // allowRound lets the replicas pass over the next primaries of a view that is certain to end.
@@ -23,13 +30,23 @@ func (f *failover) allowRound(view wire.View, voters int) {
 	f.free = max(f.free, view+wire.View(voters))
 }
 
-// noteFailover records the grant of a pre-vote, or the probe of a primary that has restarted.
+// noteFailover records a request for pre-votes, or the probe of a primary that has restarted.
 func (c *checker) noteFailover(p *process, f *failover, m wire.Message) {
 	switch vote, isVote := m.(*wire.PreVote); {
-	case isVote && vote.Granted:
-		f.granted[vote.View] |= members.Only(vote.Replica)
+	case isVote && !vote.Granted:
+		delete(f.granted, asker{p.ID, vote.View})
 	case !isVote && c.leads(p, m.InView()):
 		f.allowRound(m.InView(), 1)
+	}
+}
+
+// noteGrant records a message that reaches a process, if it grants that process a pre-vote.
+func (c *checker) noteGrant(p *process, m wire.Message) {
+	if relay, is := m.(*wire.Relay); is && int(relay.To) == p.ID {
+		m = relay.Message
+	}
+	if vote, is := m.(*wire.PreVote); is && vote.Granted {
+		c.groups[vote.Group].failover.granted[asker{p.ID, vote.View}] |= members.Only(vote.Replica)
 	}
 }
 
@@ -46,7 +63,7 @@ func (c *checker) checkPreVoted(p *process, group wire.GroupID, view wire.View) 
 	if c.s.plan.upgrade != upgradeDone || c.s.expectsForks || firstRound || view <= f.free {
 		return
 	}
-	agreed := f.granted[left] | members.Only(wire.ReplicaID(p.ID))
+	agreed := f.granted[asker{p.ID, left}] | members.Only(wire.ReplicaID(p.ID))
 	if agreed.Count() < vsr.QuorumsOf(voters).ViewChange {
 		c.s.fail(FailPromise, "process %d, group %d: leaves view %d, to which only %v have agreed",
 			p.ID, group, left, agreed)

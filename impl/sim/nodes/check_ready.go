@@ -53,7 +53,7 @@ func (c *checker) checkReadiness(p *process) {
 const readyCheckTicks = 4
 
 // checkReadyReplicas requires that a replica which reports ready has a view and all bodies of its
-// log. It must also have got as far as in any earlier boot.
+// log. It must also have got as far as in any earlier boot, and know of no corrupt file.
 func (c *checker) checkReadyReplicas(p *process) {
 	if c.s.schedule.Now%readyCheckTicks != 0 || c.s.expectsForks {
 		return
@@ -61,6 +61,10 @@ func (c *checker) checkReadyReplicas(p *process) {
 	for _, g := range p.hosted {
 		if g == nil || g.Asleep() || c.s.gone(g.ID()) || g.Unready() != "" {
 			continue
+		}
+		if known := g.Host().Progress(); known.Corrupt || known.Halted || known.Transfer > 0 {
+			c.s.fail(FailPromise, "process %d, group %d: reports ready, although its host reports %+v",
+				p.ID, g.ID(), known)
 		}
 		now, ever := g.Host().State(), c.groups[g.ID()].everExecuted[p.ID]
 		executed := c.groups[g.ID()].executedThrough[p.ID]

@@ -183,7 +183,7 @@ func newGroupRecord() *groupRecord {
 		prepared: map[viewOp]wire.Checksum{}, framePrefixes: map[wire.PrepareID][]byte{},
 		checkpoints: map[wire.Op]wire.Checksum{}, lastRequests: map[wire.ClientID]*request{},
 		heads: viewHeads{}, messages: map[uint64]seenMessage{}, uncached: map[uncachedCopy]bool{},
-		failover: failover{granted: map[wire.View]members.Nodes{}}, orphans: map[request]bool{},
+		failover: failover{granted: map[asker]members.Nodes{}}, orphans: map[request]bool{},
 		struck: map[wire.Checksum]bool{}, bodyBytes: map[wire.Checksum]int{},
 	}
 	for i := range w.foundAt {

@@ -63,6 +63,7 @@ func (p *process) Receive(packet *testbed.Packet) {
 		return
 	}
 	p.notePiece(m)
+	p.s.check.noteGrant(p, m)
 	if !p.has(m.GroupID()) {
 		if from >= 0 { // The node may have to relay it.
 			p.broker.Receive(wire.ReplicaID(from), m)

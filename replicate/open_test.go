@@ -148,7 +148,7 @@ func TestImporterLinksNoBrokerCheckerOrSimulator(t *testing.T) {
 		impl/replica impl/segment impl/statemachine impl/storage impl/superblock impl/transport
 		impl/storage/overlay impl/vsr impl/wal impl/wire impl/record replicate traces
 		internal/broker/exchange internal/util/buffers internal/util/input internal/util/lazy
-		internal/util/combine internal/util/lists internal/util/wake
+		internal/util/combine internal/util/lists internal/util/wake impl/internal/translate
 		github.com/klauspost/compress golang.org/x/text
 		github.com/zeebo/blake3 go.uber.org/multierr golang.org/x/sync golang.org/x/sys`)
 	const format = `{{with .Module}}{{if .Main}}{{$.ImportPath}}{{else}}{{.Path}}{{end}}{{end}}`

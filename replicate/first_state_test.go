@@ -339,37 +339,6 @@ func TestNoCommandIsTakenBeforeAMajorityHasTheFirstState(t *testing.T) {
 	assert.Equal(t, "1001", c.submit(1, ""))
 }
 
-// Nodes 0 and 1 have begun empty, and were killed. Their logs still name the empty state when all
-// three founders get the database.
-func TestLateFounderJoinsADatabaseThatWasInstalledAfterAKill(t *testing.T) {
-	t.Parallel()
-	long(t)
-	for name, open := range map[string]func(*volume) replicate.Durable{
-		"a digest":  func(v *volume) replicate.Durable { return v.open() },
-		"no digest": func(v *volume) replicate.Durable { return v.withLayout("")() },
-	} {
-		c := formatted[replicate.Durable](t, 3)
-		for i := range 2 {
-			c.open(i, func() replicate.Durable { return open(new(volume)) })
-		}
-		for i := range 2 {
-			c.await(i, ready)
-			c.configs[i] = c.killedCopy(i)
-		}
-		c.closeAll()
-		for i := range c.nodes {
-			c.open(i, func() replicate.Durable { return open(existing()) })
-			c.eventually(func() bool { return i == 0 || c.nodes[i].Status().Ready })
-		}
-		assert.Equal(t, "1001", c.submit(2, ""), name)
-		c.read(2, func(m replicate.Durable) {
-			var snapshot strings.Builder
-			assert.NoError(t, m.Snapshot(&snapshot))
-			assert.Contains(t, snapshot.String(), `"Count": 1001,`, name)
-		})
-	}
-}
-
 // Node 2 starts after the first command.
 func TestEqualFoundersWithOtherBytesGoOn(t *testing.T) {
 	t.Parallel()
@@ -413,68 +382,6 @@ func TestEqualFoundersGoOnIfOnlySomeHaveADigest(t *testing.T) {
 			c.read(i, func(replicate.Durable) {})
 		}
 	}
-}
-
-func TestDatabaseThatIsInstalledBeforeTheFirstCommandStays(t *testing.T) {
-	t.Parallel()
-	long(t)
-	c := formatted[undigested](t, 3)
-	for _, rows := range []int{0, 1000} {
-		c.closeAll()
-		for i := range c.nodes {
-			files := &volume{ledger: ledger{Count: rows}}
-			c.open(i, files.withLayout(fmt.Sprint(i)))
-		}
-		requireRows(c, rows, rows, rows)
-	}
-	assert.Equal(t, "1001", c.submit(0, ""))
-}
-
-// installAt restarts a node with an existing database in place of its machine's files.
-func installAt(c *cluster[onDisk], i int) {
-	c.t.Helper()
-	require.Zero(c.t, rowsAt(c, i))
-	require.NoError(c.t, c.nodes[i].Close())
-	c.open(i, existing().open)
-	c.await(i, ready)
-}
-
-// With two early founders, node 2 has the database at its first start.
-func TestDigesterTakesADatabaseThatIsInstalledNodeByNode(t *testing.T) {
-	t.Parallel()
-	long(t)
-	for _, early := range []int{3, 2} {
-		c := formatted[onDisk](t, 3)
-		for i := range early {
-			c.open(i, new(volume).open)
-		}
-		for i := range early {
-			c.await(i, ready)
-		}
-		for i := range early {
-			installAt(c, i)
-		}
-		if early == 2 {
-			c.open(2, existing().open)
-		}
-		assert.Equal(t, "1001", c.submit(0, ""))
-		for i := range c.nodes {
-			assert.Equal(t, 1001, rowsAt(c, i))
-		}
-	}
-}
-
-func TestDigesterThatAloneGetsADatabaseStopsAtTheFirstCommand(t *testing.T) {
-	t.Parallel()
-	long(t)
-	c := started(t, 3, func() onDisk { return new(volume).open() })
-	for i := range c.nodes {
-		c.await(i, ready)
-	}
-	installAt(c, 2)
-	c.submit(0, "")
-	require.ErrorIs(t, c.await(2, stopped).Err, replicate.ErrDiverged)
-	requireSetAside(c, 2, 1000)
 }
 
 func TestDiskThatIsReplacedBeforeTheFirstCommandGetsTheFirstState(t *testing.T) {

@@ -27,7 +27,7 @@ const stallGap = 500 * time.Millisecond
 // availability has the figures of the worst group for each.
 type availability struct {
 	// Resumed is the time from the fault to the end of the first stall, or 0 if no stall began within
-	// resumeMax. If writes went on until a stall across that limit, it is the start of that stall.
+	// resumeMax.
 	Resumed time.Duration
 	// Down is the share of the remaining time that stalls took.
 	Down float64
@@ -60,15 +60,10 @@ func measureGroup(
 	for _, at := range append(during, to) {
 		switch gap := at.Sub(last); {
 		case gap <= stallGap:
-		case resumed > 0 || last.Sub(from) >= resumeMax:
-			stalled += gap
-		case last.Sub(from) > stallGap && at.Sub(from) > resumeMax:
-			// Writes have succeeded under the fault, so they have resumed in time. The group gets the
-			// figures of one that was down until the last of them.
-			resumed = last.Sub(from)
-			stalled += gap
-		default:
+		case resumed == 0 && last.Sub(from) < resumeMax:
 			resumed = at.Sub(from)
+		default:
+			stalled += gap
 		}
 		last = at
 	}

@@ -32,12 +32,11 @@
 // # Verdict
 //
 // A group stalls if it acknowledges no write for more than 0.5 s, and the whole gap then counts.
-// Writes must resume within 5 s of the fault. Those of the first 0.5 s do not count, because they
-// may have been in flight. A group's first stall is its failover if it ends within those 5 s. Its
-// other stalls may take 5 % of the remaining time, including those within the first 5 s. If the
-// minority is only degraded, they may take 10 %. If packets of clients are lost at random, by size
-// or by path, stalls are only measured. promise.go lists the scenarios of both kinds. All nodes
-// must be ready again once the fault ends.
+// Writes must resume within 5 s of the fault: if a group's first stall begins in that time, it must
+// also end in it. The group's other stalls may take 5 % of the remaining time, including those
+// within the first 5 s. If the minority is only degraded, they may take 10 %. If packets of clients
+// are lost at random, by size or by path, stalls are only measured. promise.go lists the scenarios
+// of both kinds. All nodes must be ready again once the fault ends.
 //
 // The summary gives the worst group's figures, and how busy the processors were. From 95 % on, a
 // stall may be the machine's. A miss is then UNDECIDED. It still fails if

@@ -33,7 +33,8 @@ func frozenRelay(c *cluster) {
 }
 
 // stallsAndPauses lets the disk of node 0 hang for 2 s in every 8 s. In between, node 1 pauses too
-// briefly to count as down.
+// briefly to count as down. Its first pause begins after resumeMax. A pause across that limit would
+// miss the verdict, which takes the end of a group's first stall for the time when writes resumed.
 func stallsAndPauses(c *cluster) {
 	c.serveFromImages()
 	c.endure(func() {}, func() {

@@ -15,6 +15,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/viewstamp/viewstamp/internal/harness/spawn"
 	"github.com/viewstamp/viewstamp/spec"
 )
 
@@ -55,6 +56,23 @@ func TestTheStoredClusterOfEachReleaseOpensWhole(t *testing.T) {
 			"messages of " + topic.Name, "messages of " + other.Name, "options of " + other.Name,
 			"offsets of " + c.ledger.Offsets[1].Consumer,
 		}, c.lostData())
+	})
+}
+
+func TestTheStoredClientOfEachReleaseWorks(t *testing.T) {
+	t.Parallel()
+	forEachStored(t, "client/main.go", func(t *testing.T, release, file string) {
+		c := startCluster(t, release)
+		program := filepath.Join(c.dir, "client")
+		out, err := exec.CommandContext(t.Context(), "go", "build", "-o", program,
+			"./"+filepath.Dir(file)).CombinedOutput()
+		require.NoError(t, err, "%s", out)
+		assert.NotZero(t, spawn.Run(t, spawn.Command(program)).Status, "the negative control: no cluster")
+
+		command := spawn.Command(program)
+		command.Env = append(command.Env, c.env...)
+		ended := spawn.Run(t, command)
+		assert.Zero(t, ended.Status, ended.Stderr)
 	})
 }
 

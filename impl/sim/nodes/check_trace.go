@@ -8,6 +8,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/record"
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/check/corecheck"
 	"github.com/viewstamp/viewstamp/traces"
 )
 
@@ -95,8 +96,40 @@ func (s *simulation) record(group wire.GroupID, process int, e vsr.Event) {
 		}
 		s.translator.Event(&s.event, process, &e)
 		s.event.Group = groupName(group)
+		s.checkSetting(group, &s.event)
 		s.validate(s.event)
 	}
+}
+
+// The feature levels that change a rule of Core. They repeat the runtime's constants on purpose, so
+// that a wrong constant there fails a run.
+const (
+	abstentionLevel = 2
+	sealLevel       = 5
+)
+
+// checkSetting requires that a replica follows the rules of its node's feature level and of its
+// group's policy (R16, R38). The events of an old cluster's past have no node.
+func (s *simulation) checkSetting(group wire.GroupID, e *traces.Event) {
+	if s.core == nil || e.Replica >= len(s.computers) {
+		return
+	}
+	setting := corecheck.Setting{
+		AllSeal: s.plan.upgrade == upgradeDone, Replicated: s.replicated(group),
+	}
+	if e.Action == traces.ActionSendDoViewChange || e.Action == traces.ActionMergeVotes {
+		p := s.computers[e.Replica]
+		setting.Seals, setting.Abstention = p.actsAt(sealLevel), p.actsAt(abstentionLevel)
+	}
+	if why := s.core.CheckSetting(e, setting); why != "" {
+		s.fail(FailConform, "%s: %s", traces.Describe(*e), why)
+	}
+}
+
+// actsAt reports whether a process must follow the rules of a feature level: its disk had that
+// level when it booted, or it has taken the level since.
+func (p *process) actsAt(level uint8) bool {
+	return p.incarnation.pinned >= level || p.runtime().Holds(level)
 }
 
 // isRecorded reports whether the run is traced or validated.

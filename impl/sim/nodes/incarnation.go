@@ -28,6 +28,8 @@ type incarnation struct {
 	tasks virtual.Tasks
 	// offloaded has the steps of polls that read files, which the next wake runs.
 	offloaded []func()
+	// pinned is the feature level that its disk required when it began.
+	pinned uint8
 	// level is the highest feature level that the checker has seen it hold.
 	level uint8
 	// unrecordedTicks counts the ticks for which it has owed its disk a member list or a level.
@@ -40,6 +42,9 @@ type incarnation struct {
 
 func newIncarnation(p *process) *incarnation {
 	l := &incarnation{p: p}
+	for p.hasPinned(l.pinned + 1) {
+		l.pinned++
+	}
 	l.shard = testbed.Shard{Full: p.injectOverload, Dispatch: p.handle, Stall: l.stall}
 	return l
 }

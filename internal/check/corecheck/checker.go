@@ -27,7 +27,8 @@ import (
 // event.
 //
 // The constants are the exception, because a trace has no list of them. The checker takes the
-// voters of an epoch from the first event that names them, and holds all later events to those.
+// voters of an epoch from the first event that names them, and holds all later events to those. It
+// also allows every feature level, unless its caller knows better (setting.go).
 
 // Checker takes the events of one trace in their order. It is not safe for concurrent use.
 type Checker struct {

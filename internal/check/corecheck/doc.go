@@ -26,6 +26,8 @@
 //     a quorum has lost.
 //   - A step that the run never takes. An acknowledgement without the body is forbidden, but a run
 //     shows that defect only if a replica is asked for one while it lacks the body.
+//   - In a trace file, the feature level or the policy by which a replica acts. Only a simulator
+//     knows which ones it should have (setting.go).
 //
 // docs/reference/performance.md says what share of random changes to impl/vsr it rejects.
 package corecheck

@@ -1,0 +1,53 @@
+package corecheck_test
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/impl/sim"
+	"github.com/viewstamp/viewstamp/impl/statemachine"
+	"github.com/viewstamp/viewstamp/impl/vsr"
+	"github.com/viewstamp/viewstamp/internal/sim/judged"
+)
+
+// The cores boot under one setting, and are then judged by another.
+func TestACoreThatIgnoresItsSettingIsRejected(t *testing.T) {
+	t.Parallel()
+	for want, change := range map[string]func(*judged.Group){
+		"":                               func(*judged.Group) {},
+		"no replica has sealed the view": func(g *judged.Group) { g.Seals = true },
+		"the merge has abstention false": func(g *judged.Group) { g.PreVote = true },
+	} {
+		rejection := ""
+		group := judged.New(3, func(why string) { rejection = why })
+		group.Seals = false
+		cluster, err := sim.NewCluster(sim.Config{
+			Replicas: 3, Timers: sim.Timers(), Server: group, Machine: statemachine.NewRegister,
+		})
+		require.NoError(t, err)
+		change(group)
+		changeView(cluster)
+		require.True(t, cluster.Core(1).Standing().Leads)
+		assert.Contains(t, rejection, want)
+		assert.Equal(t, want == "", rejection == "", rejection)
+	}
+}
+
+func changeView(cluster *sim.Cluster) {
+	cluster.Input(1, vsr.LeaveView{})
+	for range 10 {
+		for r := range cluster.Replicas() {
+			cluster.Input(r, vsr.Tick{})
+			for cluster.Writes(r) > 0 {
+				cluster.FinishWrite(r, 0)
+			}
+		}
+		for len(cluster.Packets()) > 0 {
+			p := cluster.Packets()[0]
+			cluster.Drop(p.Number)
+			cluster.Deliver(p)
+		}
+	}
+}

@@ -11,6 +11,10 @@ func frameIDOf(frame []byte) frameID { return frameID(frame[:16]) }
 
 // sent checks a frame as it leaves its replica.
 func (c *checker) sent(p Packet) {
+	if vote, is := p.Message.(*wire.DoViewChange); is && c.isOut(p.From) && vote.Untrusted {
+		c.abstains(p.From, vote.View)
+		return // A blank vote promises nothing (R16).
+	}
 	c.checkDurableFirst(&p)
 	c.speaksForLog(&p)
 	switch m := p.Message.(type) {

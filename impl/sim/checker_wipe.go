@@ -13,6 +13,8 @@ type rejoining struct {
 	// that there is one.
 	offered  wire.View
 	answered bool
+	// abstained is the highest view for which it has sent a blank vote.
+	abstained wire.View
 	// probes and asks say what it does in the step under way.
 	probes, asks bool
 }
@@ -73,8 +75,16 @@ func (c *checker) hears(replica int, m wire.Message) {
 	offer, is := m.(*wire.StartView)
 	if is && c.isOut(replica) && offer.Incarnation == c.s.cluster.incarnation(replica) {
 		r := &c.replicas[replica].rejoining
-		r.offered, r.answered = max(r.offered, offer.View), true
+		r.offered = max(r.offered, offer.View)
+		r.answered = r.offered >= r.abstained
 	}
+}
+
+// abstains takes note of a blank vote, after which the offer of an earlier view no longer counts.
+func (c *checker) abstains(replica int, view wire.View) {
+	r := &c.replicas[replica].rejoining
+	r.abstained = max(r.abstained, view)
+	r.answered = r.answered && r.offered >= r.abstained
 }
 
 // asksAgain demands that who has lost its disk, and was offered a log, asks each time that it

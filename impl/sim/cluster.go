@@ -398,5 +398,8 @@ func (c *Cluster) Restart(replica int) error {
 		m.restore(newest, m.machine)
 	}
 	c.report(replica, core.BootEvents())
+	for _, feature := range c.config.Server.Features() {
+		c.Input(replica, feature)
+	}
 	return nil
 }

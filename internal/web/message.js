@@ -19,6 +19,13 @@ const MEANINGS = {
   repair_prepare: "The sender supplies the body of an op that the receiver asked for.",
 };
 
+/** @type {Record<string, string>} */
+const SEAL_PARTS = {
+  question: "asks whether the receiver is still in this view",
+  answer: "answers that the sender is still in this view",
+  sealed: "reports that a quorum has been in this view at the same time",
+};
+
 /** @type {(m: Message) => string} */
 function logText(m) {
   const ops = (m.log ?? []).map((entry, i) => {
@@ -44,6 +51,7 @@ function fieldsOf(m) {
     ],
     prepare_ok: [["Op", m.op]],
     commit: [["Commit number", m.op]],
+    start_view_change: m.seal ? [["Seal", SEAL_PARTS[m.seal]]] : [],
     pre_vote: [["Kind", m.granted ? "grant" : "request"]],
     do_view_change: [
       ["Log view", m.logView ?? 0],

@@ -157,10 +157,18 @@ async function loadLesson(name, step = 0) {
   await load(site.lessons[name], step, name);
 }
 
+/**
+ * The engine writes the feature level into each session. A link without one is of release 0.6.0,
+ * whose replicas had no seals.
+ * @type {(command: string) => string}
+ */
+const withLevel = (command) =>
+  /^cluster\b(?=.* server\b)(?!.* (level=|seals\b))/.test(command) ? `${command} level=4` : command;
+
 /** Opens what an address names, or else the first lesson. @type {(address: string) => Promise<void>} */
 async function loadAddress(address) {
   const query = new URLSearchParams(new URL(address).hash.slice(1)),
-    steps = query.get("steps")?.split(";");
+    steps = query.get("steps")?.split(";").map(withLevel);
   const step = Math.trunc(Number(query.get("at"))) || 0;
   try {
     if (steps && !query.get("at")) {

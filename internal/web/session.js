@@ -6,7 +6,7 @@ import { sentenceOf } from "./sentences.js";
 /**
  * @typedef {{id: number, kind: string, from: number, to: number, view: number, op: number,
  *   request?: number, commit?: number, logView?: number, untrusted?: boolean, granted?: boolean,
- *   base?: number, log?: Carried[]}} Message See traces/scenario/content.go.
+ *   seal?: string, base?: number, log?: Carried[]}} Message See traces/scenario/content.go.
  */
 /**
  * @typedef {object} Replica
@@ -170,6 +170,13 @@ function timerSentence(r, sent) {
   }
 }
 
+/** What a replica does with each part of a seal. @type {Record<string, string>} */
+const SEAL_RECEIPTS = {
+  question: "tells FROM that it is still in the new view, on the same disk.",
+  answer: "counts the answer of FROM. Once a quorum has answered, the view is sealed.",
+  sealed: "hears from FROM that the view is sealed, so it may vote.",
+};
+
 /** What a message did that caused no action. @type {(m: Message, sent?: Message) => Sentence} */
 function receiptSentence(m, sent) {
   const r = `r${m.to}`,
@@ -189,6 +196,7 @@ function receiptSentence(m, sent) {
     case "commit":
       return say(`${r} hears the heartbeat of ${from}, and restarts its timeout.`, "ReceiveCommit");
     case "start_view_change":
+      if (m.seal) return say(`${r} ${SEAL_RECEIPTS[m.seal].replace("FROM", from)}`, "Seal");
       return say(`${r} notes that ${from} wants view ${m.view} too.`, "ReceiveStartViewChange");
     case "pre_vote":
       return say(

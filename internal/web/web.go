@@ -64,6 +64,7 @@ const otherTopics = `
 | Admit | | R8 | ReceivePrepare | | Replica.admit | |
 | Network | | R10 | Progress | | Replica.onTick | |
 | PreVote | | R26 | Granting | | Replica.onPreVote | |
+| Seal | | R38 | ReceiveStartViewChange | | Replica.advanceSeal | |
 | Corruption | | R12 | SendDoViewChange | | Replica.newVote | |
 | StallTruncate | | R6 | StallTruncate | | Replica.mutantTruncateOnStall | |
 | CommitAgree | | R12 | CommitAgree | | | |

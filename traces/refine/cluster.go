@@ -165,7 +165,9 @@ func (n *next) answer(question *message) {
 }
 
 // join counts a StartViewChange at a replica that is in that change: who else wants the view
-// only allows more.
+// only allows more. So do the question and the answer of a seal, which are such messages too.
+// After the loss of a disk they stay choices: two boots may have announced one view, and each
+// change between their announcements begins a new question.
 func (n *next) join() {
 	for _, m := range n.network {
 		at := n.members[m.to]
@@ -173,7 +175,8 @@ func (n *next) join() {
 			at.state.Status != vsr.StatusViewChange || at.state.View != m.content.InView() {
 			continue
 		}
-		if out := n.system.do(at, stimulus{kind: kindDeliver, message: m}); len(out.events) == 0 {
+		out := n.system.do(at, stimulus{kind: kindDeliver, message: m})
+		if len(out.events) == 0 || n.system.bounds.Seals && n.system.bounds.Wipes == 0 {
 			n.take(out)
 		}
 	}

@@ -24,7 +24,7 @@ func (n *next) dead(m *message) bool {
 		return at.View > view || same && at.Status == vsr.StatusRecovering ||
 			same && normal && c.Op <= at.CommitMax
 	case *wire.StartViewChange, *wire.DoViewChange:
-		return at.View > view || same && (at.Status != vsr.StatusViewChange || n.idle(m))
+		return at.View > view || same && (at.Status != vsr.StatusViewChange || n.isSpent(m))
 	case *wire.StartView:
 		if !c.Incarnation.IsZero() {
 			return c.Incarnation != at.Incarnation || at.Status != vsr.StatusRecovering ||
@@ -45,6 +45,14 @@ func (n *next) dead(m *message) bool {
 	case *wire.Request, *wire.Reply, *wire.PreVote, *wire.Heartbeat, *wire.Relay:
 	}
 	return false
+}
+
+// isSpent reports whether a message of a view change has no effect left. A question for a seal
+// changes nothing at its receiver, but its asker needs the answer.
+func (n *next) isSpent(m *message) bool {
+	announcement, is := m.content.(*wire.StartViewChange)
+	isQuestion := is && announcement.Round != 0 && announcement.Asker.IsZero()
+	return !isQuestion && n.idle(m)
 }
 
 // isHeld reports whether a message is a prepare that its receiver has stored in that view.

@@ -43,6 +43,10 @@
 // time. That includes every time at which a pre-vote could end it. The search has no reads, no
 // corruption and no change of voters; only the simulators validate those.
 //
+// Bounds.Seals adds the seals of feature level 5, and Core.tla then refuses a vote without one. The
+// other searches have the view change of level 4. With lost disks, the numbers of a seal's
+// questions have no bound, so only random walks have both.
+//
 // Bounds.Wipes implies this configuration, and lets replicas lose their disks (R16). A view change
 // may then wait for a body that a vote showed and whose disk was lost. Only the next view ends that
 // wait, and it does not count as a stall.
@@ -72,7 +76,8 @@
 //     replica that still needs the answer asks again. With Bounds.Server, the same holds for a
 //     repeated prepare that its receiver has stored.
 //   - A StartViewChange is counted as soon as its receiver is in that view change, which only
-//     enables more steps.
+//     enables more steps. With Bounds.Seals and no lost disk, that includes the question and the
+//     answer of a seal.
 //   - A message is dropped if its receiver will never act on it, or if it is retransmitted while
 //     needed (dead.go).
 //   - While a checkpoint may still be taken or released, late repair prepares and chunks are kept,

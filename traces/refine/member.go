@@ -208,6 +208,9 @@ func (s *system) boot(n *member, out *outcome) {
 	if s.bounds.usesCore() {
 		s.input(n, vsr.EnablePreVote{}, out)
 	}
+	if s.bounds.Seals {
+		s.input(n, vsr.EnableSeals{}, out)
+	}
 	core.ForgetTime()
 }
 

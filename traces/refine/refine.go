@@ -36,6 +36,9 @@ type Bounds struct {
 	// Server runs the cores with all options of the server and with the pre-vote. Each step is then
 	// validated against Core.tla, which allows every other bound (server.go).
 	Server bool
+	// Seals makes the cores seal each view before they vote, and Core.tla then requires that (R38).
+	// It implies Server.
+	Seals bool
 	// Defects breaks rules of the core on purpose.
 	Defects vsr.Defects
 	// Host breaks a rule of the explored hosts on purpose.
@@ -46,7 +49,7 @@ type Bounds struct {
 
 // usesCore reports whether the cores have the server's options, and are validated against Core.tla.
 // Only that module has checkpoints and lost disks.
-func (b Bounds) usesCore() bool { return b.Server || b.Wipes > 0 || b.Checkpoints > 0 }
+func (b Bounds) usesCore() bool { return b.Server || b.Seals || b.Wipes > 0 || b.Checkpoints > 0 }
 
 // sendsEarly reports whether a primary sends a prepare while it writes it (R23).
 func (b Bounds) sendsEarly() bool { return b.EarlyPrepare || b.usesCore() }
@@ -66,6 +69,9 @@ func (b Bounds) String() string {
 	}
 	if b.Server {
 		text += " server"
+	}
+	if b.Seals {
+		text += " seals"
 	}
 	if b.Full {
 		text += " unreduced"

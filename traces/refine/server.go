@@ -20,12 +20,20 @@ func serverCfgs() []Cfg {
 			Name: "core-server-walks", Verify: true, Walks: 100, Steps: 1000,
 			Bounds: Bounds{
 				Server: true, Replicas: 3, Requests: 8, Views: 6, Crashes: 4, Wipes: 1, Checkpoints: 4,
-				Chunks: 2, Suffix: 1,
+				Chunks: 2, Suffix: 1, Seals: true,
 			},
 		},
 		{
 			Name: "core-server-110", Verify: true,
 			Bounds: Bounds{Server: true, Replicas: 3, Requests: 1, Views: 1, Checkpoints: 1, Suffix: 1},
+		},
+		{
+			Name: "core-server-seals", Verify: true,
+			Bounds: Bounds{Server: true, Seals: true, Replicas: 3, Requests: 1, Views: 1},
+		},
+		{
+			Name: "core-server-seals-unreduced", Verify: true,
+			Bounds: Bounds{Server: true, Seals: true, Replicas: 2, Views: 1, Crashes: 1, Full: true},
 		},
 	}
 }
@@ -33,14 +41,19 @@ func serverCfgs() []Cfg {
 // firstCoreBelief returns the state of Core.tla after the first boots.
 func (s *system) firstCoreBelief(boots []traces.Event) *belief {
 	b := &belief{core: corecheck.New(s.bounds.Replicas)}
-	return s.internBelief(b.validated(boots))
+	return s.internBelief(s.validated(b, boots))
 }
 
 // validated returns the belief after some events, which Core.tla must allow.
-func (b *belief) validated(events []traces.Event) *belief {
+func (s *system) validated(b *belief, events []traces.Event) *belief {
+	setting := corecheck.Setting{Seals: s.bounds.Seals, AllSeal: s.bounds.Seals, Abstention: true}
 	next := &belief{core: b.core.Clone(), after: map[*outcome]*belief{}}
 	for i := range events {
-		if why := next.core.Add(&events[i]); why != "" {
+		why := next.core.CheckSetting(&events[i], setting)
+		if why == "" {
+			why = next.core.Add(&events[i])
+		}
+		if why != "" {
 			next.broken = "no step of Core.tla: " + traces.Describe(events[i]) + ": " + why
 			break
 		}

@@ -190,7 +190,7 @@ func (s *system) explain(b *belief, out *outcome) *belief {
 		return next
 	}
 	if b.core != nil {
-		b.after[out] = s.internBelief(b.validated(out.events))
+		b.after[out] = s.internBelief(s.validated(b, out.events))
 		return b.after[out]
 	}
 	next := &belief{states: b.states, after: map[*outcome]*belief{}}

@@ -16,7 +16,7 @@ const filterArguments = "_ from= to= op="
 // checks itself, such as a replica. A name that ends in = needs a value.
 var arguments = map[string]string{
 	"cluster": "server early_prepare pre_vote seals stepwise mutant= replicas= learners= policy= " +
-		"suffix= chunk=",
+		"level= suffix= chunk=",
 	"request": "n= to=", "read": "_ local", "tick": "n=", "step": "n= until= at=", "rot": "_ op=",
 	"drop": filterArguments, "delay": filterArguments, "duplicate": filterArguments,
 	"receive": filterArguments + " nth= copy", "lose": filterArguments + " nth=",

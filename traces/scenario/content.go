@@ -15,6 +15,8 @@ type content struct {
 	LogView   wire.View          `json:"logView,omitempty"`
 	Untrusted bool               `json:"untrusted,omitempty"`
 	Granted   bool               `json:"granted,omitempty"`
+	// Seal is the part that a StartViewChange has in a seal: question, answer or sealed (R38).
+	Seal string `json:"seal,omitempty"`
 	// Log has the ops above Base.
 	Base wire.Op   `json:"base,omitempty"`
 	Log  []carried `json:"log,omitempty"`
@@ -36,6 +38,8 @@ func contentOf(m wire.Message) content {
 		return content{Request: m.Prepare.Header.Request}
 	case *wire.PreVote:
 		return content{Granted: m.Granted}
+	case *wire.StartViewChange:
+		return content{Seal: sealPartOf(m)}
 	case *wire.StartView:
 		return content{Commit: m.Commit, Base: m.Base.Op, Log: carriedLog(m.Headers)}
 	case *wire.DoViewChange:
@@ -48,6 +52,18 @@ func contentOf(m wire.Message) content {
 		}
 	}
 	return content{}
+}
+
+func sealPartOf(m *wire.StartViewChange) string {
+	switch {
+	case m.Sealed:
+		return "sealed"
+	case !m.Asker.IsZero():
+		return "answer"
+	case m.Round != 0:
+		return "question"
+	}
+	return ""
 }
 
 func carriedLog(headers []wire.PrepareHeader) []carried {

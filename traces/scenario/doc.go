@@ -24,8 +24,9 @@
 //	cluster [mutant=NAME]     start the cluster, optionally with a mutant that breaks a rule
 //	        [server]          run with the server's options, and print FAILED at the first step
 //	                          that spec/Core.tla refuses; it includes early_prepare, and a
-//	                          backup acknowledges no op above one that it lacks (R3); a server
-//	                          of the highest feature level also has pre_vote and seals
+//	                          backup acknowledges no op above one that it lacks (R3); it
+//	                          includes seals; a new cluster of servers also has pre_vote
+//	        [level=4|5]       with server: the feature level; 4 has no seals; default 5
 //	        [replicas=N]      the voters; default 3
 //	        [learners=N]      with server: further replicas, which follow the log and do not vote
 //	        [policy=NAME]     with server: persisted (the default) or replicated
@@ -89,6 +90,9 @@
 //
 // A command that cannot be carried out is an error that names file and line. With server, so is an
 // argument that its command does not take.
+//
+// Release 0.6.0 ran "cluster server" without seals. A file that names no level, and has its
+// expected output only at level 4, therefore still passes; see [Result].Unsealed.
 //
 // Timers back off. If all replicas restart, they probe for about 5,000 ticks before they change the
 // view; leave saves that wait.

@@ -104,6 +104,9 @@ type Result struct {
 	Output string
 	// Differences says where output and expectation part, one line each; empty if it passed.
 	Differences []string
+	// Unsealed is set if the file names no feature level, and has its expected output only at
+	// level 4. Release 0.6.0 ran "cluster server" at that level.
+	Unsealed bool
 }
 
 // Passed reports whether all output was as expected.
@@ -124,8 +127,19 @@ func Run(path, text string) (Result, error) {
 	if err != nil {
 		return Result{}, err
 	}
-	result := Result{Path: path}
-	s := &stage{}
+	result, err := runBlocks(path, blocks, false)
+	if (err != nil || !result.Passed()) && leavesLevelOpen(blocks) {
+		if older, err := runBlocks(path, blocks, true); err == nil && older.Passed() {
+			return older, nil
+		}
+	}
+	return result, err
+}
+
+// runBlocks runs a scenario. With unsealed, a cluster that names no feature level has level 4.
+func runBlocks(path string, blocks []block, unsealed bool) (Result, error) {
+	result := Result{Path: path, Unsealed: unsealed}
+	s := &stage{unsealed: unsealed}
 	var out []string
 	for _, b := range blocks {
 		out = append(out, b.text...)

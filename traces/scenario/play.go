@@ -96,7 +96,7 @@ func Play(request []byte) []byte {
 	}
 	err := json.Unmarshal(request, &in)
 	if err == nil {
-		out.Frames, err = play(in.Text, in.From)
+		out.Frames, err = playAtItsLevel(in.Text, in.From)
 	}
 	if err == nil && in.Save {
 		var result Result
@@ -112,13 +112,32 @@ func Play(request []byte) []byte {
 	return answer
 }
 
-func play(text string, from int) (frames []json.RawMessage, err error) {
+// playAtItsLevel plays a scenario at the feature level at which [Run] runs it.
+func playAtItsLevel(text string, from int) ([]json.RawMessage, error) {
 	if len(text) > playBytesMax {
 		return nil, fmt.Errorf("the playground reads at most %d bytes; use 'viewstamp sim scenario'",
 			playBytesMax)
 	}
 	blocks, err := parse("", text)
-	s, steps, note, inNote := &stage{}, 0, "", false
+	if err != nil {
+		return nil, err
+	}
+	// Only play enforces the limits, so it comes before each run.
+	passes := func(unsealed bool) bool {
+		result, err := runBlocks("", blocks, unsealed)
+		return err == nil && result.Passed()
+	}
+	frames, err := play(blocks, from, false)
+	if leavesLevelOpen(blocks) && (err != nil || !passes(false)) {
+		if older, err := play(blocks, from, true); err == nil && passes(true) {
+			return older, nil
+		}
+	}
+	return frames, err
+}
+
+func play(blocks []block, from int, unsealed bool) (frames []json.RawMessage, err error) {
+	s, steps, note, inNote := &stage{unsealed: unsealed}, 0, "", false
 	s.onStep = func(command string) error {
 		if steps > playStepsMax || len(s.cluster.Packets()) > playPacketsMax {
 			return fmt.Errorf("a session has at most %d steps and %d messages in flight; go back, "+
@@ -145,7 +164,7 @@ func play(text string, from int) (frames []json.RawMessage, err error) {
 				continue
 			}
 			if err = s.playable(c); err == nil {
-				err = s.do(c)
+				err = s.do(s.withLevel(c))
 			}
 			if err != nil {
 				return frames, &FormatError{Line: c.line, Text: err.Error()}
@@ -170,8 +189,8 @@ func (s *stage) playable(c command) error {
 		return fmt.Errorf("a session has at most %d requests; go back, or start again", playRequestsMax)
 	case (c.name == "tick" || c.name == "elect") && n > playTicksMax-s.ticks:
 		return fmt.Errorf("a session has at most %d ticks; use 'viewstamp sim scenario'", playTicksMax)
-	case len(c.args) > 8 || len(s.drops)+len(s.rules) > 50 && c.name != "heal":
-		return errors.New("a command has at most 8 arguments, and a session 50 packet filters")
+	case len(c.args) > 9 || len(s.drops)+len(s.rules) > 50 && c.name != "heal":
+		return errors.New("a command has at most 9 arguments, and a session 50 packet filters")
 	}
 	return nil
 }

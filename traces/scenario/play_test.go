@@ -183,7 +183,7 @@ func TestASessionBeyondALimitIsRefused(t *testing.T) {
 		start + strings.Repeat("timeout r1; ", 200):     "200 messages in flight",
 		start + strings.Repeat("drop any; ", 60):        "50 packet filters",
 		start + strings.Repeat("step; ", 30_000):        "at most 100000 bytes",
-		start + "check" + strings.Repeat(" head=1", 10): "at most 8 arguments",
+		start + "check" + strings.Repeat(" head=1", 10): "at most 9 arguments",
 	} {
 		text := script(strings.TrimSuffix(commands, "; "))
 		assert.Contains(t, play(t, text, 1<<30).Error, why, "%.60s", commands)

@@ -42,6 +42,7 @@ func TestScenarios(t *testing.T) {
 				return
 			}
 			require.Empty(t, result.Differences)
+			require.False(t, result.Unsealed, "it passes only without seals")
 			twin := strings.HasPrefix(filepath.Base(path), "twin_")
 			failed := strings.Contains(result.Output, "FAILED: ") ||
 				strings.Contains(result.Output, "panic: ")

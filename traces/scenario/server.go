@@ -20,6 +20,7 @@ import (
 func (s *stage) serve(c command, voters int) (int, error) {
 	if _, asServer := c.lookup("server"); asServer {
 		s.server = judged.New(min(voters, vsr.ReplicaCountMax), s.onReject)
+		s.server.Seals, s.server.PreVote = s.seals, s.preVote
 	}
 	learners, err := c.number("learners", 0)
 	policy, hasPolicy := c.lookup("policy")

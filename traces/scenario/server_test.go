@@ -52,6 +52,8 @@ func TestACommandOfTheServerSaysWhatItNeeds(t *testing.T) {
 		"cluster server\ncrash r0 r1":          `does not take "r1"`,
 		"cluster server\nvoters r0 r0":         "r0 stands twice",
 		"cluster server learners=1\nelect r3":  "it is a learner",
+		"cluster server level=3":               "expected 4 or 5",
+		"cluster server seals level=4":         "level=4 has no seals",
 		"cluster learners=1":                   "begin the scenario with 'cluster server'",
 		"cluster\nvoters r0":                   "begin the scenario with 'cluster server'",
 		"cluster server stepwise\nvoters r0":   "without stepwise",

@@ -21,7 +21,7 @@ const settleMax = 100_000
 // scenario in the mutant alone.
 const mutantNoPreVote = "no_pre_vote"
 
-// mutantNoSeal overrides the argument seals in the same way.
+// mutantNoSeal switches the seals off in the same way.
 const mutantNoSeal = "vote_without_seal"
 
 // stage is what a scenario runs on: a cluster of cores or a partition of logs.
@@ -44,6 +44,7 @@ type stage struct {
 	ticks     int               // run by tick and elect
 	turn      int               // ticks that step has given, to one replica at a time
 	stepwise  bool              // disks answer at once, and a violated invariant fails the scenario
+	unsealed  bool              // a cluster that names no feature level runs at level 4
 	seals     bool              // a replica votes only in a sealed view
 	preVote   bool              // a replica asks a quorum before it leaves its view
 	move      move              // the current step
@@ -149,7 +150,10 @@ func (s *stage) halt(c command) error {
 func (s *stage) start(c command) error {
 	defects := vsr.Defects(0)
 	_, preVote := c.lookup("pre_vote")
-	_, seals := c.lookup("seals")
+	seals, err := s.wantsSeals(c)
+	if err != nil {
+		return err
+	}
 	switch name, ok := c.lookup("mutant"); {
 	case name == mutantNoPreVote:
 		preVote = false
@@ -172,7 +176,7 @@ func (s *stage) start(c command) error {
 	*s = stage{
 		out: s.out, held: map[held]bool{}, votes: map[string]string{},
 		answered: map[wire.RequestNumber]bool{}, onStep: s.onStep, move: s.move, preVote: preVote,
-		seals: seals,
+		seals: seals, unsealed: s.unsealed,
 		monitor: monitor{
 			prepared: map[wire.Checksum]int{}, voted: map[[2]int]bool{}, damaged: map[int]bool{},
 			broken: map[string]string{},
@@ -183,7 +187,7 @@ func (s *stage) start(c command) error {
 	if s.stepwise {
 		timers.HeartbeatTicks = stepwiseHeartbeatTicks
 	}
-	replicas, err := s.serve(c, replicas)
+	replicas, err = s.serve(c, replicas)
 	if err != nil {
 		return err
 	}
@@ -205,8 +209,12 @@ func (s *stage) start(c command) error {
 	return nil
 }
 
-// enableFeatures does for a replica that has booted what its host does at a feature level.
+// enableFeatures does for a replica that has booted what its host does at a feature level. A
+// cluster with the argument server does that by itself.
 func (s *stage) enableFeatures(r int) {
+	if s.server != nil {
+		return
+	}
 	if s.preVote {
 		s.cluster.Input(r, vsr.EnablePreVote{})
 	}

@@ -14,7 +14,7 @@ var fullCosts = map[string]float64{
 	"adequacy/golden": 22, "claims/VSR": 21, "claims/Transfer": 5, "claims/Refinement": 4,
 	"core/111": 4, "core/210": 22, "core/walks": 26, "core/transfer-200": 10,
 	"core/transfer-walks": 7, "core/wipe-walks": 7, "core/server-walks": 20, "core/server-110": 33,
-	"replay/edges-ci-111": 5, "replay/walks": 10, "conform/recorded": 54,
+	"core/server-seals": 12, "replay/edges-ci-111": 5, "replay/walks": 10, "conform/recorded": 54,
 	"controls/field": 3, "controls/argument": 3, "controls/drop": 4, "controls/swap": 4,
 	"controls/checkpoint": 4, "controls/defects": 8, "sim/swarm": 7, "sim/nodes": 370,
 	"lin/porcupine": 4, "lin/generated": 8, "lin/long": 4,

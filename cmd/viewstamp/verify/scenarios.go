@@ -140,6 +140,9 @@ func runEmbedded(name string) (Check, error) {
 	if err != nil {
 		return Check{}, fmt.Errorf("read scenario: %w", err)
 	}
-	c, _, err := RunScenario(name, text)
+	c, result, err := RunScenario(name, text)
+	if result.Unsealed {
+		c.Fail("%s: it passes only without seals", name)
+	}
 	return c, err
 }

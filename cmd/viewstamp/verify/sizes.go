@@ -119,7 +119,7 @@ func Default() Sizes {
 // longSearches lists the searches of cores that take too long for the default set.
 var longSearches = []string{
 	"core-210", "core-011-unreduced", "core-early-walks", "core-transfer-200", "core-wipe-110",
-	"core-server-110",
+	"core-server-110", "core-server-seals",
 }
 
 // cheapest selects, for each module, the n cfgs accepted by keep that cost TLC the least.

@@ -18,6 +18,10 @@ type Group struct {
 	Policy vsr.Policy
 	// Members is the member list with which a replica boots. If it is nil, all replicas vote.
 	Members *members.List
+	// Seals makes the replicas seal their views, as from feature level 5 (R38). New sets it.
+	Seals bool
+	// PreVote gives them the pre-vote and the abstention, as from feature level 2 (R16, R26).
+	PreVote bool
 	// Taken counts the accepted steps by their action of Core.
 	Taken map[coremodel.Kind]int
 
@@ -29,7 +33,7 @@ type Group struct {
 // New returns a group that begins with so many voters. It calls onReject for the first step that
 // Core does not allow.
 func New(voters int, onReject func(why string)) *Group {
-	g := &Group{checker: corecheck.New(voters), onReject: onReject}
+	g := &Group{Seals: true, checker: corecheck.New(voters), onReject: onReject}
 	g.Taken = make(map[coremodel.Kind]int)
 	g.checker.OnStep = func(_ string, _ *coremodel.State, step *coremodel.Step) {
 		g.Taken[step.Kind]++
@@ -45,6 +49,17 @@ func (g *Group) Configure(config vsr.Config) vsr.Config {
 	config.Policy, config.Members = g.Policy, g.Members
 	config.RecordEvents, config.RecordChoices = true, true
 	return coreconfig.Server(config)
+}
+
+// Features returns the inputs that a core gets after each boot.
+func (g *Group) Features() (inputs []vsr.Input) {
+	if g != nil && g.PreVote {
+		inputs = append(inputs, vsr.EnablePreVote{})
+	}
+	if g != nil && g.Seals {
+		inputs = append(inputs, vsr.EnableSeals{})
+	}
+	return inputs
 }
 
 // Event validates the next event of a replica.
@@ -65,7 +80,14 @@ func (g *Group) validate(e traces.Event) {
 	if g.checker == nil {
 		return
 	}
-	if why := g.checker.Add(&e); why != "" {
+	why := g.checker.CheckSetting(&e, corecheck.Setting{
+		Seals: g.Seals, AllSeal: g.Seals, Abstention: g.PreVote,
+		Replicated: g.Policy == vsr.PolicyReplicated,
+	})
+	if why == "" {
+		why = g.checker.Add(&e)
+	}
+	if why != "" {
 		g.checker = nil
 		g.onReject(fmt.Sprintf("r%d %s: %s", e.Replica, e.Action, why))
 	}

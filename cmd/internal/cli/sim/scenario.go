@@ -71,6 +71,10 @@ are embedded in the program, so a name such as regress/4294 needs no file.`,
 					return err
 				}
 			}
+			if result.Unsealed {
+				fmt.Fprintf(t.Stderr, "viewstamp: %s has its expected output only at feature level 4, "+
+					"which has no seals; begin it with 'cluster server level=4'\n", cli.Escape(s.name))
+			}
 			c.Seconds = time.Since(begin).Seconds()
 			report.Add(c)
 		}

@@ -103,6 +103,9 @@ func byNode(files []logFile, ignored map[string]bool) (all, sorted []stream, err
 			logs[i].Events, entries[event] = append(logs[i].Events, event), e
 		}
 	}
+	if err := steplog.ReadTimes(logs, 0); err != nil {
+		return nil, nil, err
+	}
 	streams := steplog.Streams(logs)
 	if e, err := steplog.CheckClocks(streams, false); err != nil {
 		return nil, nil, fmt.Errorf("%s: %w", entries[e].place, err)

@@ -4,7 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
-	"math/big"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -26,6 +26,9 @@ type Clock struct {
 	// Unread describes a field that was meant as a clock, but has the wrong form. It is usually
 	// empty. See [CheckClocks].
 	Unread string
+
+	// number is the time as the line has it, if that is a number. [ReadTimes] converts it to Wall.
+	number json.Number
 }
 
 // Precedes reports whether the logical clocks put c before d.
@@ -65,8 +68,7 @@ func takeClock(fields map[string]any) (c Clock, err error) {
 		}
 	}
 	for _, name := range wallFields {
-		c.Wall = wallTime(fields[name])
-		if !c.Wall.IsZero() {
+		if c.takeTime(fields[name]) {
 			delete(fields, name)
 			break
 		}
@@ -80,7 +82,7 @@ func (c Clock) unreadIn(fields map[string]any) string {
 	for _, name := range wallFields {
 		if c.Wall.IsZero() && fields[name] != nil {
 			return fmt.Sprintf(`found %q:%s, expected a time in RFC 3339 such as "2026-01-05T10:00:00Z", `+
-				"or a Unix time", name, Brief(fields[name]))
+				"or a number", name, Brief(fields[name]))
 		}
 	}
 	return ""
@@ -99,8 +101,8 @@ func (c Clock) takeLikely(fields map[string]any) *LikelyClock {
 	likely := LikelyClock{Clock: c}
 	for _, field := range slices.Sorted(maps.Keys(fields)) {
 		switch name, value := strings.TrimPrefix(field, "@"), fields[field]; {
-		case likely.Wall.IsZero() && resembles(name, wallFields...) && !wallTime(value).IsZero():
-			likely.Wall = wallTime(value)
+		case likely.Wall.IsZero() && resembles(name, wallFields...) && isTime(value):
+			likely.takeTime(value)
 		case likely.Logical == nil && resembles(name, logicalFields...) && logicalTime(value) != nil:
 			likely.Logical = logicalTime(value)
 		default:
@@ -148,32 +150,23 @@ var timeLayouts = []string{
 	"2006/01/02 15:04:05",
 }
 
-// secondsMax is a Unix time in the year 5138. A larger number is in a smaller unit.
-const secondsMax = 1e11
+func isTime(value any) bool { return new(Clock).takeTime(value) }
 
-// wallTime returns zero for a value that is no time.
-func wallTime(value any) time.Time {
+// takeTime sets the time, and reports whether the value is one. A number counts as nanoseconds
+// until [ReadTimes] knows its unit.
+func (c *Clock) takeTime(value any) bool {
 	switch value := value.(type) {
 	case string:
 		for _, layout := range timeLayouts {
 			if t, err := time.Parse(layout, value); err == nil {
-				return t
+				c.Wall = t
+				break
 			}
 		}
 	case json.Number:
-		rough, err := value.Float64()
-		if err != nil || rough < 0 || rough >= secondsMax*1e9 {
-			break
-		}
-		nanosPerUnit := 1e9
-		for ; rough >= secondsMax; rough /= 1000 {
-			nanosPerUnit /= 1000
-		}
-		// A float64 would round a Unix time to 200 ns.
-		if exact, ok := new(big.Float).SetPrec(128).SetString(value.String()); ok {
-			nanos, _ := exact.Mul(exact, big.NewFloat(nanosPerUnit)).Int64()
-			return time.Unix(0, nanos)
+		if rough, err := value.Float64(); err == nil && rough >= 0 && rough < math.MaxInt64 {
+			c.Wall, c.number = time.Unix(0, int64(rough)), value
 		}
 	}
-	return time.Time{}
+	return !c.Wall.IsZero()
 }

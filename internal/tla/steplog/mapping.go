@@ -38,10 +38,9 @@ type Mapping struct {
 	// kept describes the lines that became steps. dropped describes those that did not, although no
 	// rule skips them.
 	kept, dropped census
-	// droppedCalls has the action of a dropped line that had a value for each argument, by the number
-	// of those. Such a line looks like a step, whatever its name. One argument is no evidence, since
-	// every line may name its node.
-	droppedCalls map[int]string
+	// droppedCalls has the actions of the dropped lines that had a value for each argument, by the
+	// number of those. Such a line looks like a step, whatever its name.
+	droppedCalls map[int]map[string]bool
 }
 
 // rule rewrites some lines. Its fields from Action on are templates: in them, a string or a key
@@ -74,6 +73,9 @@ type rule struct {
 	found map[string]bool
 	// wanted has the alternatives of When as JSON, sorted by path.
 	wanted []mention
+	// missed has, for a path of When, a field such as msg = "fetched" of a line that has dropped out
+	// because it has the wanted value there, and lacks the path.
+	missed map[string]string
 }
 
 // unloggedField is the key of a template for the steps before a line.
@@ -82,7 +84,7 @@ const unloggedField = "unlogged"
 // Prepare checks a mapping that has been decoded from the file at path, and makes it ready for use.
 func (m *Mapping) Prepare(path string) error {
 	m.path, m.matched = path, map[mention]bool{}
-	m.kept, m.dropped, m.droppedCalls = census{}, census{}, map[int]string{}
+	m.kept, m.dropped, m.droppedCalls = census{}, census{}, map[int]map[string]bool{}
 	for i, r := range m.Rules {
 		if err := r.prepare(); err != nil {
 			return fmt.Errorf("%s: rule %d: %w", path, i+1, err)
@@ -108,7 +110,7 @@ func (r *rule) prepare() error {
 	both, _, _ := Decode(text) // It has just been encoded.
 	r.template, _ = both.([]any)[0].(map[string]any)
 	r.When, _ = both.([]any)[1].(map[string]any)
-	r.found = map[string]bool{}
+	r.found, r.missed = map[string]bool{}, map[string]string{}
 	for _, path := range slices.Sorted(maps.Keys(r.When)) {
 		for _, value := range alternativesOf(r.When[path]) {
 			r.wanted = append(r.wanted, mention{path, Text(value)})
@@ -170,10 +172,8 @@ func (m *Mapping) add(log *Log, r record, names *Vocabulary) error {
 	}
 	w.finish(&r)
 	if action, isSkipped := m.rename(r.fields, names); isSkipped {
-		m.dropped.addLine(w.raw, append(tested, mention{actionNames, action}))
-		if args := asObject(r.fields["args"]); len(args) > 0 && nullsIn(args) == 0 {
-			m.droppedCalls[len(args)] = action
-		}
+		m.drop(w.raw, append(tested, mention{actionNames, action}))
+		m.dropCall(action, asObject(r.fields["args"]))
 		skipAction(log, action, names, where)
 		return nil
 	}
@@ -183,7 +183,7 @@ func (m *Mapping) add(log *Log, r record, names *Vocabulary) error {
 	if len(log.Events) > before {
 		m.kept.addLine(w.raw, tested)
 	} else {
-		m.dropped.addLine(w.raw, tested)
+		m.drop(w.raw, tested)
 	}
 	return err
 }

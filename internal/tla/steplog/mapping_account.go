@@ -11,9 +11,10 @@ import (
 	"github.com/viewstamp/viewstamp/internal/util/suggest"
 )
 
-// A name in a mapping may match no line. With fetched = "Get", a short log may simply have no read,
-// and it must pass. With fetchd = "Get", the reads are there and drop out. This file tells the two
-// cases apart: it looks for a line that has nearly the name, and that has not become a step.
+// A name in a mapping may match no line. With read = "Get", a short log may have no read, and it
+// must pass, also if it has a line "ready". No spelling tells such a word from a slip, so a similar
+// name alone is only a suspicion. The result is undecided if a dropped line has more in common with
+// the step: the arguments of the action, or the value of a condition under another field.
 
 // mention is a name that a mapping or a line has.
 type mention struct {
@@ -115,12 +116,16 @@ func (m *Mapping) Account(names *Vocabulary) (l account.Ledger) {
 		action := m.Actions[logged]
 		part := l.Enter("action", fmt.Sprintf("%s = %q", logged, action), m.path)
 		m.judge(part, mention{actionNames, logged})
-		switch withArguments := m.droppedCalls[len(names.Actions[action])]; {
+		arity := len(names.Actions[action])
+		calls := slices.Sorted(maps.Keys(m.droppedCalls[arity]))
+		switch meant := firstAlike(logged, calls, suggest.IsSlip); {
 		case part.Status != account.Excused:
+		case meant != "" && arity > 1: // One argument is no evidence: every line may name its node.
+			part.Invalidate(aboutDropped(meant))
 		case !names.isAction(action) && !names.isInitial(action):
 			part.Suspect(names.UnknownAction(action).Error())
-		case withArguments != "":
-			part.Suspect(aboutDropped(withArguments))
+		case len(calls) > 0:
+			part.Suspect(aboutDropped(suggest.Nearest(logged, calls)))
 		}
 	}
 	for i, r := range m.Rules {
@@ -140,13 +145,9 @@ func (m *Mapping) Account(names *Vocabulary) (l account.Ledger) {
 
 // judge says whether a name has matched a line, and otherwise what that has cost.
 func (m *Mapping) judge(part *account.Part, name mention) {
-	rivals := m.rivals(m.dropped, name)
-	slip := firstAlike(name.name, rivals, suggest.IsSlip)
-	switch near := firstAlike(name.name, rivals, suggest.IsNear); {
+	switch near := firstAlike(name.name, m.rivals(m.dropped, name), suggest.IsNear); {
 	case m.matched[name]:
 		part.Check()
-	case slip != "":
-		part.Invalidate(aboutDropped(slip))
 	case near != "":
 		part.Suspect(aboutDropped(near))
 	default:
@@ -154,12 +155,54 @@ func (m *Mapping) judge(part *account.Part, name mention) {
 	}
 }
 
-// droppedAt returns a path at which only dropped lines have a string, or "". A rule that looks for
-// "fetched" under a path that no line has was then meant for those lines.
-func (m *Mapping) droppedAt(value string) string {
-	for _, path := range slices.Sorted(maps.Keys(m.dropped)) {
-		if strings.HasPrefix(value, `"`) && m.dropped[path][value] && !m.kept[path][value] {
-			return path
+// drop notes a line that has not become a step, although no rule skips it.
+func (m *Mapping) drop(fields map[string]any, mentions []mention) {
+	m.dropped.addLine(fields, mentions)
+	for _, r := range m.Rules {
+		lacksField := func(w mention) bool { return !m.matched[mention{pathNames, w.among}] }
+		if !r.Skip && slices.ContainsFunc(r.wanted, lacksField) {
+			maps.Copy(r.missed, r.misplacedIn(fields))
+		}
+	}
+}
+
+// dropCall notes the action of a dropped line, if the line has a value for each argument.
+func (m *Mapping) dropCall(action string, args map[string]any) {
+	if len(args) == 0 || nullsIn(args) > 0 {
+		return
+	}
+	if m.droppedCalls[len(args)] == nil {
+		m.droppedCalls[len(args)] = map[string]bool{}
+	}
+	m.droppedCalls[len(args)][action] = true
+}
+
+// misplacedIn returns the entries of [rule.missed] for a line. It is empty unless the rule would
+// apply if its conditions named other fields.
+func (r *rule) misplacedIn(fields map[string]any) map[string]string {
+	misplaced := map[string]string{}
+	for path := range r.When { //nolint:maporder // Any mismatch gives the same result.
+		switch value := lookUp(fields, path); {
+		case value == nil:
+			if misplaced[path] = r.standIn(path, fields); misplaced[path] == "" {
+				return nil
+			}
+		case !slices.Contains(r.wanted, mention{path, Text(value)}):
+			return nil
+		}
+	}
+	return misplaced
+}
+
+// standIn returns a field of a line that has a value which the rule wants at a path, or "". Numbers
+// and booleans recur by chance, so for those the field must also have a similar name.
+func (r *rule) standIn(path string, fields map[string]any) string {
+	flat := flatten("", fields)
+	for _, other := range slices.Sorted(maps.Keys(flat)) {
+		_, isString := flat[other].(string)
+		value := Text(flat[other])
+		if slices.Contains(r.wanted, mention{path, value}) && (isString || suggest.IsNear(path, other)) {
+			return other + " = " + value
 		}
 	}
 	return ""
@@ -176,8 +219,8 @@ func (m *Mapping) accountForConditions(
 	for _, wanted := range r.wanted {
 		part := enter("condition", wanted.among+" = "+wanted.name)
 		if path := (mention{pathNames, wanted.among}); !m.matched[path] {
-			if other := m.droppedAt(wanted.name); other != "" && !r.Skip {
-				part.Invalidate(aboutDropped(other + " = " + wanted.name))
+			if field := r.missed[wanted.among]; field != "" {
+				part.Invalidate(aboutDropped(field))
 				continue
 			}
 			wanted = path

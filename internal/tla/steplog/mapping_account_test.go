@@ -95,17 +95,50 @@ func TestAMisspeltNameOfAMappingPreventsAPass(t *testing.T) {
 		"padded": "paded", "Fill": "Pad", `"stored"`: `"stord"`, "message =": "mesage =",
 	} {
 		r := readingOf(t, strings.Replace(fullMapping, right, wrong, 1), fullLog)
-		if len(r.events) == 3 { // No line has dropped out.
+		if len(r.events) == 3 || right == "padded" { // Only a similar name shows these slips.
 			r.ledger.Tighten()
 		}
 		assert.Contains(t, r.ledger.Objection(), strings.Trim(right, `$ ="`), wrong)
 	}
 }
 
-func TestAConditionOnTheWrongFieldPreventsAPass(t *testing.T) {
+func TestAConditionOnTheWrongFieldPreventsAPassIfLinesDropOut(t *testing.T) {
 	t.Parallel()
-	r := readingOf(t, fullMapping, shortLog+`{"message":"grown"}`)
-	assert.Contains(t, r.ledger.Objection(), `the lines with message = "grown" have dropped out`)
+	for _, c := range []struct{ when, line, want string }{
+		{`phase = "grown"`, `{"message":"grown"}`, `message = "grown"`},
+		{`phase = "grown"`, `{"at":{"stage":"grown"}}`, `at.stage = "grown"`},
+		{`level = "info", op = "fill"`, `{"level":"info","kind":"fill"}`, `kind = "fill"`},
+		{`filed = true`, `{"filled":true}`, `filled = true`},
+		{`level = "info", op = "fill"`, `{"level":"debug","kind":"fill"}`, ""},
+		{`shard = 3`, `{"port":3}`, ""},
+		{`phase = "grown"`, `{"phases":2}`, ""},
+	} {
+		r := readingOf(t, `rule = [{ when = { `+c.when+` }, action = "Fill" }]`, c.line)
+		if c.want == "" {
+			assert.Empty(t, r.ledger.Objection(), c)
+		} else {
+			assert.Contains(t, r.ledger.ObjectionToFailure(), c.want+" have dropped out", c)
+		}
+	}
+}
+
+func TestAValueThatOnlyLooksLikeAnUnusedNameIsASuspicion(t *testing.T) {
+	t.Parallel()
+	for name, logged := range map[string]string{
+		"read": "ready", "stored": "Stored", "start": "started", "write": "wrote", "commit": "commits",
+	} {
+		for _, mapping := range []string{
+			`actions = { NAME = "Put" }` + "\n" + `rule = [{ action = "$msg" }]`,
+			`actions = { NAME = "Put" }` + "\n" + `rule = [{ action = "$msg", args.k = "$key" }]`,
+			`rule = [{ when.msg = "NAME", action = "Put" }]`,
+		} {
+			mapping = "skip_unknown = true\n" + strings.Replace(mapping, "NAME", name, 1)
+			r := readingOf(t, mapping, `{"msg":"`+logged+`","key":"a"}`)
+			assert.Empty(t, r.ledger.Objection(), mapping)
+			r.ledger.Tighten()
+			assert.Contains(t, r.ledger.Objection(), logged, mapping)
+		}
+	}
 }
 
 func TestACorrectMappingMayNameWhatAShortLogLacks(t *testing.T) {

@@ -158,7 +158,7 @@ func (w *rewriting) hasOwnMeaning(path string) bool {
 	case slices.Contains(logicalFields, field):
 		return w.set["clock"] == nil && logicalTime(value) != nil
 	case slices.Contains(wallFields, field):
-		return w.set["time"] == nil && !wallTime(value).IsZero()
+		return w.set["time"] == nil && isTime(value)
 	case slices.Contains(actionFields, field):
 		return w.set["action"] == nil && w.mapping.isAction(value, w.names)
 	case field == "args":

@@ -40,6 +40,8 @@ type Log struct {
 	IsBehaviour bool
 	// IsITF says that the file is a trace in the Informal Trace Format, and begins with a state.
 	IsITF bool
+	// TimeUnit is the unit of the times that are numbers. [ReadTimes] sets it.
+	TimeUnit TimeUnit
 }
 
 // Read reads a file, a pipe or standard input. An error names the file and the line.
@@ -72,7 +74,7 @@ func ReadMapped(path string, names *Vocabulary, m *Mapping) (*Log, error) {
 		log.Unused.excuse(KindLine, "cut off", where, where+" is cut off, and was ignored", 1)
 	}
 	log.accountForFile(records)
-	return log, nil
+	return log, ReadTimes([]*Log{log}, 0)
 }
 
 // accountForFile lists a file that adds nothing to its run. That is usual for an idle node, but a

@@ -22,12 +22,6 @@ import (
 	"github.com/viewstamp/viewstamp/model/tlc"
 )
 
-// logSuffixes end the names of users' logs in a folder.
-var logSuffixes = []string{
-	".jsonl", ".jsonl.zst", ".jsonl.gz", ".ndjson", ".ndjson.zst", ".ndjson.gz",
-	".log", ".log.zst", ".log.gz",
-}
-
 // ownSpec is the flags that name a user's own specification.
 type ownSpec struct {
 	source stepper.Source

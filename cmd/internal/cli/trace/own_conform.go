@@ -24,15 +24,19 @@ type ownConform struct {
 	valueFlags
 	options validate.Options
 	skew    time.Duration
+	// timeUnit is the value of --time-unit.
+	timeUnit string
 	// each says that every file is a run of its own.
 	each bool
 	// runs has the logs of each run.
 	runs [][]*steplog.Log
 	// mapPath is the value of --map.
 	mapPath string
+	// mapsUnlogged says that a rule of the mapping allows steps without a line.
+	mapsUnlogged bool
 	// collected lists the constant sets whose members come from the logs.
 	collected []string
-	// account says what became of the mapping and of those constants.
+	// account says what became of the folders, the mapping, the flags and those constants.
 	account account.Ledger
 }
 
@@ -46,6 +50,9 @@ func (o *ownConform) declare(command *cobra.Command) {
 	flags.IntVar(&o.options.Gap, "gap", 2, "with --unlogged: most unlogged steps in a row")
 	flags.DurationVar(&o.skew, "skew", 0,
 		"with --spec: the wall clocks of two nodes differ by at most this much")
+	flags.StringVar(&o.timeUnit, "time-unit", "",
+		"with --spec: the unit of times that are numbers: s, ms, us or ns")
+	cli.Choices(command, "time-unit", "s", "ms", "us", "ns")
 	flags.StringVar(&o.options.Order, "order", "",
 		"with --spec: where the lines of a file and their clocks disagree, follow: file or clocks")
 	cli.Choices(command, "order", validate.OrderFile, validate.OrderClocks)
@@ -61,6 +68,7 @@ func (o *ownConform) declare(command *cobra.Command) {
 func (o *ownConform) isGiven(command *cobra.Command) (bool, error) {
 	own := []string{
 		"cfg", "unlogged", "gap", "skew", "order", "each", "whole", "strict", "map", "collect", "resume",
+		"time-unit",
 	}
 	return o.ownSpec.isGiven(command, own, []string{"engine", "safety-only"})
 }
@@ -68,14 +76,14 @@ func (o *ownConform) isGiven(command *cobra.Command) (bool, error) {
 func (t *tool) conformOwn(
 	command *cobra.Command, args []string, o *ownConform, html string, asJSON bool,
 ) error {
-	files, err := cli.Expand(args, "logs", logSuffixes)
+	files, err := findLogs(args, "logs")
 	if err != nil {
 		return err
 	}
 	if o.options.Gap < 1 || o.skew < 0 {
 		return cli.Usage(command, "expected a --gap of at least 1 and a --skew of at least 0")
 	}
-	if err := t.Outputs(command, files, "html"); err != nil {
+	if err := t.Outputs(command, files.paths, "html"); err != nil {
 		return err
 	}
 	report := t.NewReport("trace conform", asJSON)
@@ -84,12 +92,15 @@ func (t *tool) conformOwn(
 	if command.Flags().Changed("skew") {
 		o.options.Skew = &o.skew
 	}
+	o.options.TimeUnit, _ = time.ParseDuration("1" + o.timeUnit) // Without the flag, this gives 0.
 	prepare := func(spec *stepper.Spec, outline *stepper.Outline) error {
-		if err := o.read(files, outline); err != nil {
+		if err := o.read(files.paths, outline); err != nil {
 			return err
 		} else if html != "" && len(o.runs) > 1 {
 			return cli.Usage(command, "--html draws one run, but the files are %d runs", len(o.runs))
 		}
+		o.account.Add(files.account(spec, o.source.Cfg, o.mapPath, html))
+		o.accountForFlags(command)
 		return o.collect(spec, outline)
 	}
 	run := func(spec *stepper.Stepper) error {
@@ -134,6 +145,9 @@ func (o *ownConform) read(files []string, outline *stepper.Outline) error {
 		if mapping, err = mapfile.Read(o.mapPath); err != nil {
 			return fmt.Errorf("--map: %w", err)
 		}
+		for _, rule := range mapping.Rules {
+			o.mapsUnlogged = o.mapsUnlogged || rule.Unlogged != nil
+		}
 	}
 	logs, err := readLogs(files, outline, mapping)
 	o.account = mapping.Account(&outline.Vocabulary)
@@ -154,12 +168,32 @@ func (o *ownConform) read(files []string, outline *stepper.Outline) error {
 	return err
 }
 
-// collect gives each constant of --collect the members that the logs have.
-func (o *ownConform) collect(spec *stepper.Spec, outline *stepper.Outline) error {
-	var events []*steplog.Event
+// events returns the lines of all runs.
+func (o *ownConform) events() (events []*steplog.Event) {
 	for _, log := range slices.Concat(o.runs...) {
 		events = append(events, log.Events...)
 	}
+	return events
+}
+
+// accountForFlags lists the flags that have nothing to act on. Package validate lists those that
+// concern clocks.
+func (o *ownConform) accountForFlags(command *cobra.Command) {
+	events := o.events()
+	hasState := func(e *steplog.Event) bool { return len(e.State) > 0 }
+	if o.isWhole && !slices.ContainsFunc(events, hasState) {
+		o.account.Enter("flag", "--whole", "").
+			Leave(`no line has a "state"; log one, or leave the flag out`)
+	}
+	if command.Flags().Changed("gap") && len(o.options.Unlogged) == 0 && !o.mapsUnlogged {
+		o.account.Enter("flag", "--gap", "").
+			Leave("no action may occur without a line; add --unlogged, or leave the flag out")
+	}
+}
+
+// collect gives each constant of --collect the members that the logs have.
+func (o *ownConform) collect(spec *stepper.Spec, outline *stepper.Outline) error {
+	events := o.events()
 	for _, constant := range lists.Unique(o.collected) {
 		if err := spec.Collect(outline, constant, events, &o.account); err != nil {
 			return fmt.Errorf("--collect %s: %w", constant, err)

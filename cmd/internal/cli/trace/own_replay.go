@@ -54,10 +54,11 @@ func (t *tool) replayOwn(command *cobra.Command, args []string, o *ownReplay, as
 	if o.exec == "" || o.timeout <= 0 {
 		return cli.Usage(command, "--spec needs --exec COMMAND, and a --timeout above 0")
 	}
-	files, err := cli.Expand(args, "behaviours", logSuffixes)
+	found, err := findLogs(args, "behaviours")
 	if err != nil {
 		return err
 	}
+	files := found.paths
 	if err := t.Outputs(command, files, "out"); err != nil {
 		return err
 	}
@@ -97,7 +98,9 @@ func (t *tool) replayOwn(command *cobra.Command, args []string, o *ownReplay, as
 				return err
 			}
 		}
-		o.settle(&c, o.account(spec, tally))
+		ledger := o.account(spec, tally)
+		ledger.Add(found.account(spec.Spec, o.source.Cfg, o.out))
+		o.settle(&c, ledger)
 		c.Seconds = time.Since(report.Begin).Seconds()
 		report.Add(c)
 		return nil

@@ -205,7 +205,12 @@ func (s *Spec) Collect(
 	if err != nil {
 		return err
 	}
-	if len(members) == 0 || slices.ContainsFunc(old, func(m string) bool {
+	if len(members) == 0 {
+		l.Enter("flag", "--collect "+constant, "").
+			Leave("no line gives a member of the set; log one, or leave the flag out")
+		return nil
+	}
+	if slices.ContainsFunc(old, func(m string) bool {
 		return slices.Contains(members, m)
 	}) {
 		members = append(old, members...)

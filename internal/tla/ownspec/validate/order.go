@@ -61,6 +61,7 @@ func (v *validator) accountForOrder(skew *time.Duration) string {
 	text := between + "by " + strings.Join(enforced, " and ")
 	if slices.Contains(enforced, times) {
 		text += fmt.Sprintf(", with a skew of at most %v", *skew)
+		v.refuseMixedTimes()
 	}
 	return text
 }

@@ -33,7 +33,9 @@ func (s *search) looser() *search {
 
 // revise changes the verdict or the reason of a rejection by s.
 func (s *search) revise() error {
-	for _, doubt := range []func() (bool, error){s.doubtGap, s.doubtClocks, s.findBrokenClaim} {
+	for _, doubt := range []func() (bool, error){
+		s.doubtGap, s.doubtUnit, s.doubtClocks, s.findBrokenClaim,
+	} {
 		if isExplained, err := doubt(); isExplained || unlessUndefined(err) != nil {
 			return unlessUndefined(err)
 		}
@@ -84,6 +86,11 @@ func (s *search) doubtClocks() (bool, error) {
 	case free.ignoresLogical && (free.isAccepted() || !free.isExhausted):
 		s.undecided("the clock goes back at %s, so the clocks do not give the order; keep them across "+
 			"a restart, or log times. By the clocks: %s", s.streams[reset].Reset().Where(), s.result.Reason)
+		return true, nil
+	case free.isAccepted() && s.assumedUnit() != 0:
+		s.undecided("the logs fit only in another order than that of their times; add --skew and "+
+			"--time-unit if the clocks may differ, or --skew 0s if they agree. By the times: %s",
+			s.result.Reason)
 		return true, nil
 	case free.isAccepted():
 		s.undecided("the logs fit only in another order than that of their times; add --skew %v if the "+

@@ -21,6 +21,8 @@ type Options struct {
 	Gap int
 	// Skew is by how much the wall clocks of two nodes may differ. It is nil if that is unknown.
 	Skew *time.Duration
+	// TimeUnit is the unit of the times that are numbers, or 0 if the user has not set it.
+	TimeUnit time.Duration
 	// Order is OrderFile, OrderClocks, or empty if the user has not chosen.
 	Order string
 	// Resumes says that the logs begin in mid-run, with a line that gives the whole state.
@@ -81,13 +83,17 @@ type validator struct {
 // Run validates the logs of one run of a system. An error means that TLC could not evaluate the
 // specification, or that the evaluator was interrupted or has reached a limit.
 func Run(spec *stepper.Stepper, logs []*steplog.Log, options Options) (*Result, error) {
+	if err := steplog.ReadTimes(logs, options.TimeUnit); err != nil {
+		return nil, fmt.Errorf("--time-unit: %w", err)
+	}
 	if options.Resumes {
 		logs = withStart(logs)
 	}
 	if options.Skew != nil {
 		logs = steplog.WithLikelyClocks(logs)
 	}
-	result, err := request{spec, logs, options}.inChosenOrder()
+	r := request{spec, logs, options}
+	result, err := r.inChosenOrder()
 	if err != nil {
 		return nil, err
 	}
@@ -95,6 +101,8 @@ func Run(spec *stepper.Stepper, logs []*steplog.Log, options Options) (*Result, 
 	ofLogs := result.Account
 	result.Account = spec.Account(false)
 	result.Account.Add(ofLogs)
+	result.Details = append(result.Details, r.accountForUnits(&result.Account)...)
+	r.accountForClockFlags(&result.Account)
 	return result, nil
 }
 

@@ -52,10 +52,14 @@ type runs struct {
 	// opening is a put or a delete that precedes all other operations, or nil. No get can then show
 	// the initial value, so a test may clear its key first.
 	opening *Operation
+	// deletes has the writes of "" by their return, if there are several. empty then stands for any
+	// of them at the start of a text, and is not among the links. See appends_deletes.go.
+	deletes []*link
+	empty   *link
 }
 
-// decideAppends decides a partition of a key-value store. It applies if no value is put twice or
-// appended twice, and no result can be split into those values in two ways.
+// decideAppends decides a partition of a key-value store. It applies if no value but "" is put
+// twice, none is appended twice, and no result can be split into those values in two ways.
 func decideAppends(operations []*Operation, bounds longBounds) (longResult, bool) {
 	gets := filter(operations, func(o *Operation) bool { return o.Kind == Get && constrains(o) })
 	found, applies := decideGets(operations, gets, bounds)
@@ -78,9 +82,9 @@ func decideAppends(operations []*Operation, bounds longBounds) (longResult, bool
 
 // decideGets is decideAppends for the writes among the operations, and some of the gets.
 func decideGets(operations, gets []*Operation, bounds longBounds) (longResult, bool) {
-	r, isUnique := newRuns(operations, bounds.initial)
-	if !isUnique {
-		return longResult{}, false
+	r, repeated := newRuns(operations, bounds.initial)
+	if repeated != nil {
+		return longResult{obstacle: placed(repeated) + " writes no value of its own"}, false
 	}
 	// In this order, a result follows one of which it is a prefix, and can reuse its split.
 	gets = slices.SortedFunc(slices.Values(gets), func(a, b *Operation) int {
@@ -98,49 +102,70 @@ func decideGets(operations, gets []*Operation, bounds longBounds) (longResult, b
 		case end == nil:
 			return r.refute(of(get), "no sequence of the writes gives the result of %s", placed(get)), true
 		case end.isAmbiguous:
-			return longResult{}, false
+			obstacle := "the result of " + placed(get) + " splits into the written values in two ways"
+			return longResult{obstacle: obstacle}, false
 		default:
-			if other := end.attach(get); other != nil {
+			if other := end.attach(get, r.empty); other != nil {
 				return r.refuteResults(other, get), true
 			}
 		}
 	}
-	return r.compareWithTimes(), true
+	return r.compareWithTimes(bounds.ended)
 }
 
-func newRuns(operations []*Operation, initial Value) (r *runs, isUnique bool) {
+// newRuns returns the writes without any links. If a text would not tell some write from the
+// others, it returns that write instead.
+func newRuns(operations []*Operation, initial Value) (r *runs, repeated *Operation) {
 	r = &runs{links: []*link{{}}}
+	addStart := func(text string, l *link) bool {
+		if text == "" {
+			r.deletes = append(r.deletes, l)
+			return true
+		}
+		return r.starts.add(text, l)
+	}
 	if len(operations) > 1 && endOf(operations[0]) < operations[1].Call &&
 		(operations[0].Kind == Put || operations[0].Kind == Delete) {
 		r.opening = operations[0]
 	} else {
-		r.starts.add(initial.Text, r.links[0])
+		addStart(initial.Text, r.links[0])
 	}
 	for _, o := range filter(operations, func(o *Operation) bool { return o.Kind != Get }) {
 		l, text := &link{write: o}, o.Input.Value.Text
+		var isUnique bool
 		if o.Kind == Append {
 			isUnique = text != "" && r.appends.add(text, l)
 		} else {
-			isUnique = r.starts.add(text, l)
+			isUnique = addStart(text, l)
 		}
 		if !isUnique {
-			return nil, false
+			return nil, o
 		}
 		r.links = append(r.links, l)
 	}
-	return r, true
+	if len(r.deletes) == 1 {
+		r.starts.add("", r.deletes[0])
+		r.deletes = nil
+	} else if len(r.deletes) > 1 {
+		r.empty = &link{}
+		r.starts.add("", r.empty)
+		slices.SortStableFunc(r.deletes, func(a, b *link) int {
+			return cmp.Compare(newZone(a.write).first, newZone(b.write).first)
+		})
+	}
+	return r, nil
 }
 
 // attach links the writes that a get shows, and puts the get behind the last of them. It returns a
-// get that has shown other neighbours, or nil.
-func (b *boundary) attach(get *Operation) (contradicting *Operation) {
+// get that has shown other neighbours, or nil. Only the link empty may have several successors.
+func (b *boundary) attach(get *Operation, empty *link) (contradicting *Operation) {
 	b.link.gets = append(b.link.gets, get)
 	for ; b.before != nil && !b.isLinked; b = b.before {
 		earlier, later := b.before.link, b.link
 		switch {
 		case later.before != nil && later.before != earlier:
 			return later.linkedBy
-		case earlier.after != nil && earlier.after != later:
+		case earlier != empty && earlier.after != nil && earlier.after != later:
 			return earlier.after.linkedBy
 		}
 		earlier.after, later.before, later.linkedBy, b.isLinked = later, earlier, get, true
@@ -149,8 +174,8 @@ func (b *boundary) attach(get *Operation) (contradicting *Operation) {
 }
 
 // compareWithTimes decides a history whose gets agree on the runs.
-func (r *runs) compareWithTimes() longResult {
-	heads := lists.Filter(r.links, func(l *link) bool { return l.before == nil })
+func (r *runs) compareWithTimes(ended func() StopReason) (longResult, bool) {
+	heads := lists.Filter(r.links, func(l *link) bool { return l.before == nil || l.before == r.empty })
 	zones, clusters := make([]zone, len(heads)), map[*zone][]*Operation{}
 	for i, head := range heads {
 		z := &zones[i]
@@ -158,7 +183,7 @@ func (r *runs) compareWithTimes() longResult {
 		for _, group := range head.followers() {
 			isTooEarly := func(o *Operation) bool { return endOf(o) < z.last }
 			if at := slices.IndexFunc(group, isTooEarly); at >= 0 {
-				return r.refuteOrder(group[at], z.late)
+				return r.refuteOrder(group[at], z.late), true
 			}
 			for _, o := range group {
 				z.take(o)
@@ -169,15 +194,18 @@ func (r *runs) compareWithTimes() longResult {
 	// The run of the initial value comes first. This case of compareZones has a simpler explanation.
 	for _, z := range zones[1:] {
 		if z.first < zones[0].last {
-			return r.refuteOrder(z.early, zones[0].late)
+			return r.refuteOrder(z.early, zones[0].late), true
 		}
 	}
 	if members, isViolated := compareZones(zones); isViolated {
 		return r.refute(members, "the times and the results allow no order of %s",
-			lists.Join(members, ", ", placed))
+			lists.Join(members, ", ", placed)), true
+	}
+	if r.empty != nil {
+		return r.matchDeletes(heads, zones, clusters, ended)
 	}
 	order := func() []*Operation { return inOrderOfZones(zones, clusters) }
-	return longResult{verdict: Linearizable, order: order}
+	return longResult{verdict: Linearizable, order: order}, true
 }
 
 // followers returns the rest of a run after its first write. The operations of one group may stand
@@ -205,7 +233,7 @@ func (r *runs) refuteOrder(first, second *Operation) longResult {
 }
 
 // refute returns a violation by some operations. Its witness also has a get that shows the place of
-// each append among them, and all writes that its gets show.
+// each append among them, and all writes that its gets show or may show.
 func (r *runs) refute(members []*Operation, reason string, args ...any) longResult {
 	witness := slices.Clone(members)
 	for _, l := range r.links {
@@ -214,7 +242,14 @@ func (r *runs) refute(members []*Operation, reason string, args ...any) longResu
 		}
 	}
 	for _, get := range filter(witness, func(o *Operation) bool { return o.Kind == Get }) {
-		witness = append(witness, r.writesIn(get.Output.Value.Text)...)
+		writes := r.writesIn(get.Output.Value.Text)
+		witness = append(witness, writes...)
+		// The writes are listed backwards. A text that begins at r.empty has nil as its last.
+		if shown := append(of(get), writes...); shown[len(shown)-1] == nil {
+			for _, l := range r.deletesBefore(shown[len(shown)-2]) {
+				witness = append(witness, l.write)
+			}
+		}
 	}
 	found := refuted(append(witness, r.opening), reason, args...)
 	found.exact = len(found.witness) > shrunkMax

@@ -31,13 +31,13 @@ func appendRun(random *rand.Rand, count, clients int, next func(i int) Operation
 	return h
 }
 
-// spoiltAppends returns a short history with puts, pending writes and perhaps a fault.
+// spoiltAppends returns a short history with puts, deletes, pending writes and perhaps a fault.
 func spoiltAppends(seed uint64) *History {
 	random := newSource(seed).rand
 	format := []string{"v%d", "%d"}[seed%2] // With bare numbers, "12" may also be "1" and "2".
 	h := appendRun(random, 2+random.IntN(9), 1+random.IntN(5), func(i int) Operation {
 		value := fmt.Sprintf(format, []int{1, 2, 12, 3, 21, 4, 5, 6, 7, 8}[i])
-		if i == 0 && random.IntN(4) == 0 {
+		if (i == 0 || seed%4 > 1) && random.IntN(4) == 0 {
 			return Operation{Kind: Delete}
 		}
 		return []Operation{put(value), appended(value), appended(value), get(""), get("")}[random.IntN(5)]
@@ -127,6 +127,56 @@ func TestManyConcurrentAppendsNeedNoSearch(t *testing.T) {
 	require.Equal(t, Violation, report.Verdict)
 	assert.Equal(t, stale, report.Witness.First.ID)
 	assert.Contains(t, report.Witness.Reason, "the later result misses the earlier effect")
+}
+
+// appendsAndDeletes returns a history of one key, in which one operation of so many is a delete.
+func appendsAndDeletes(seed uint64, count, clients, period int) *History {
+	random := newSource(seed).rand
+	return appendRun(random, count, clients, func(i int) Operation {
+		if random.IntN(period) == 0 {
+			return Operation{Kind: Delete}
+		}
+		return []Operation{appended(fmt.Sprintf("x%dy", i)), get("")}[random.IntN(2)]
+	})
+}
+
+func TestAppendsAmongDeletesNeedNoSearch(t *testing.T) {
+	t.Parallel()
+	violations := 0
+	for seed := range uint64(60) {
+		h := appendsAndDeletes(seed, 400, 20, []int{8, 25, 80}[seed%3])
+		for i := range h.Operations {
+			h.Operations[i].Client = i
+		}
+		operations := partitionsOf(h)[0].operations
+		bounds := longBounds{ended: unlimited, initial: Text("")}
+		found, _ := decideAppends(operations, bounds)
+		require.Equal(t, Linearizable, found.verdict, "seed %d: %s", seed, found.obstacle)
+		requireKVOrder(t, found.order(), operations)
+
+		gets := filter(operations, func(o *Operation) bool { return o.Kind == Get })
+		gets[len(gets)*9/10].Output.Value = Text("")
+		found, applies := decideAppends(operations, bounds)
+		// With 50 deletes, the attempts to refute a history may run out.
+		require.True(t, applies || seed%3 == 0, "seed %d: %s", seed, found.obstacle)
+		if found.verdict == Violation {
+			violations++
+		}
+	}
+	assert.Greater(t, violations, 10)
+}
+
+func TestAnUndecidedKeySaysWhyItWasSearched(t *testing.T) {
+	t.Parallel()
+	var text strings.Builder
+	for i := range 12 {
+		fmt.Fprintf(&text, `{"client":%d,"id":0,"kind":"append","input":{"value":"v%d."},"output":{},`+
+			`"call":0,"return":1}`+"\n", i, i%11)
+	}
+	text.WriteString(`{"client":0,"id":1,"kind":"get","output":{"value":"v1."},"call":2,"return":3}`)
+	result := checkText(t, text.String(), LoadOptions{Model: KV}, CheckOptions{StepsMax: 1})
+	require.Equal(t, Undecided, result.Verdict)
+	assert.Contains(t, strings.Join(result.Notes, "\n"), `a search, because the append of "v0."`)
 }
 
 // BenchmarkUniqueAppends reads and checks 100,000 operations by 50 clients on 100 keys.

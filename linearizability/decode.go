@@ -161,7 +161,7 @@ func (r *Reader) decodeBodies(o *Operation, w *wireOperation) *fault {
 		return nil
 	}
 	w.inOutput = true
-	f := r.decodeSlots(shape.Output, o, w)
+	f := r.decodeSlots(shape.OutputOf(o.Input.Number.Present), o, w)
 	if o.Kind == Txn && f == nil {
 		o.Output.Value, f = completeTransaction(o.Input.Value, o.Output.Value, &r.loader.source.Counts)
 	}

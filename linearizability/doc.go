@@ -34,6 +34,9 @@
 //	kafka      always                                                       model_kafka.go
 //	unique-ids always                                                       model_unique.go
 //
+// With several deletes of a kv key, the method also tries which delete each result follows
+// (appends_deletes.go). That takes quadratic time, and is left to the search if it takes more.
+//
 // Everything else is searched, unless a counter's read is out of bounds (model_counter.go). A
 // reduction removes pending operations which cannot matter (reduce.go), and pruning (order.go,
 // machine.go) cuts the search. A descent in linear memory looks for an order (descend.go), and

@@ -26,6 +26,8 @@ type longResult struct {
 	base           int64
 	// order, if set, computes a linearization.
 	order func() []*Operation
+	// obstacle may say why the method does not apply.
+	obstacle string
 }
 
 // refuted returns a violation with its final witness, in which nil entries are ignored.
@@ -89,6 +91,7 @@ func (r *rounds) decideLong() bool {
 			ended: r.ended, skipWitness: r.options.SkipWitness, initial: r.spec.initial,
 		})
 		if !applies {
+			report.obstacle = found.obstacle
 			continue
 		}
 		report.Searched, report.Verdict, report.Stop = len(p.operations), found.verdict, StopNone

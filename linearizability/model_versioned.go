@@ -6,8 +6,8 @@ import (
 	"github.com/zeebo/xxh3"
 )
 
-// versionedKV is a key-value store whose puts may be conditional on a version, as in etcd. A
-// missing key has version 0, each put adds 1, and a delete removes the key with its version.
+// versionedKV is a key-value store whose puts and deletes may be conditional on a version, as in
+// etcd. A missing key has version 0, each put adds 1, and a delete returns to 0.
 const versionedKV Model = "versioned-kv"
 
 // versioned is the state of one key.
@@ -23,7 +23,7 @@ var versionedSpecification = specification{
 	machine: &machine{
 		initial: missingKey, twins: true,
 		step:      func(state any, o *Operation) (bool, any) { return state.(versioned).step(o) },
-		onlyReads: func(o *Operation) bool { return o.Kind == Get || isRefusedPut(o) },
+		onlyReads: func(o *Operation) bool { return o.Kind == Get || isRefused(o) },
 		hash: func(state any) uint64 {
 			return xxh3.HashString(state.(versioned).value.Text) + uint64(state.(versioned).version)
 		},
@@ -35,26 +35,30 @@ var versionedSpecification = specification{
 
 func (v versioned) step(o *Operation) (isPossible bool, next versioned) {
 	next = v
-	switch expected := o.Input.Number; {
-	case o.Kind == Delete:
-		isPossible, next = true, missingKey
+	expected, reported := o.Input.Number, o.Output.Number
+	switch {
 	case o.Kind == Get:
 		isPossible = o.Output.Value == v.value
 	case expected.Present && expected.Value != v.version:
-		isPossible = isRefusedPut(o)
+		isPossible = isRefused(o)
+	case o.Kind == Delete: // Some stores report the version that they have removed.
+		isReported := !reported.Present || reported.Value == 0 || reported.Value == v.version
+		return !isRefused(o) && isReported, missingKey
 	default:
-		isPossible, next = !isRefusedPut(o), versioned{o.Input.Value, v.version + 1}
+		isPossible, next = !isRefused(o), versioned{o.Input.Value, v.version + 1}
 	}
-	reported := o.Output.Number
 	return isPossible && (!reported.Present || reported.Value == next.version), next
 }
 
-// isRefusedPut reports whether a put has found another version than it expected.
-func isRefusedPut(o *Operation) bool { return o.Kind == Put && !o.Open && !o.Output.OK }
+// isRefused reports whether a write has found another version than it expected. A delete without a
+// version has no output.
+func isRefused(o *Operation) bool {
+	return (o.Kind == Put || o.Kind == Delete && o.Input.Number.Present) && !o.Open && !o.Output.OK
+}
 
 func admitVersioned(all []Operation) *fault {
 	for i := range all {
-		if o := &all[i]; isRefusedPut(o) && !o.Input.Number.Present {
+		if o := &all[i]; isRefused(o) && !o.Input.Number.Present {
 			return &fault{
 				at: i, expected: `a "version" in the input of a put with "ok":false`, got: "none",
 				remedy: "leave out a put that has failed for another reason",

@@ -26,25 +26,33 @@ func versionedLines(operations []string) string {
 	return text.String()
 }
 
-func TestAPutTakesEffectExactlyIfTheKeyHasItsVersion(t *testing.T) {
+func TestAWriteTakesEffectExactlyIfTheKeyHasItsVersion(t *testing.T) {
 	t.Parallel()
 	const create, update = `put {"value":"a","version":0} `, `put {"value":"b","version":1} `
+	const remove, gone = `delete {"version":1} `, `get {} {"value":null}`
 	for name, c := range map[string]struct {
 		want       Verdict
 		operations []string
 	}{
-		"in turn":         {Linearizable, []string{create + "{}", update + `{"ok":true,"version":2}`}},
-		"both succeed":    {Violation, []string{create + "{}", create + "{}"}},
-		"one is refused":  {Linearizable, []string{create + "{}", create + `{"ok":false,"version":1}`}},
-		"wrongly refused": {Violation, []string{create + `{"ok":false}`}},
-		"too early":       {Violation, []string{update + "{}"}},
-		"after a timeout": {Linearizable, []string{create, update + "{}"}},
-		"lost timeout":    {Linearizable, []string{create, create + "{}"}},
-		"refused timeout": {Violation, []string{update, `get {} {"value":"b"}`}},
-		"after a delete":  {Linearizable, []string{create + "{}", "delete {} {}", create + "{}"}},
-		"unconditional":   {Linearizable, []string{`put {"value":7} {}`, update + "{}"}},
-		"missing key":     {Linearizable, []string{`get {} {"value":null,"version":0}`}},
-		"wrong version":   {Violation, []string{create + "{}", `get {} {"value":"a","version":2}`}},
+		"in turn":          {Linearizable, []string{create + "{}", update + `{"ok":true,"version":2}`}},
+		"both succeed":     {Violation, []string{create + "{}", create + "{}"}},
+		"one is refused":   {Linearizable, []string{create + "{}", create + `{"ok":false,"version":1}`}},
+		"wrongly refused":  {Violation, []string{create + `{"ok":false}`}},
+		"too early":        {Violation, []string{update + "{}"}},
+		"after a timeout":  {Linearizable, []string{create, update + "{}"}},
+		"lost timeout":     {Linearizable, []string{create, create + "{}"}},
+		"refused timeout":  {Violation, []string{update, `get {} {"value":"b"}`}},
+		"after a delete":   {Linearizable, []string{create + "{}", "delete {} {}", create + "{}"}},
+		"delete in turn":   {Linearizable, []string{create + "{}", remove + `{"version":0}`, gone}},
+		"stale delete":     {Violation, []string{create + "{}", update + "{}", remove + "{}"}},
+		"refused delete":   {Linearizable, []string{remove + `{"ok":false,"version":0}`, gone}},
+		"wrong refusal":    {Violation, []string{create + "{}", remove + `{"ok":false}`}},
+		"refused but gone": {Violation, []string{create + "{}", update + "{}", remove, gone}},
+		"pending delete":   {Linearizable, []string{create + "{}", remove, gone}},
+		"removed version":  {Violation, []string{create + "{}", remove + `{"version":2}`}},
+		"unconditional":    {Linearizable, []string{`put {"value":7} {}`, update + "{}"}},
+		"missing key":      {Linearizable, []string{`get {} {"value":null,"version":0}`}},
+		"wrong version":    {Violation, []string{create + "{}", `get {} {"value":"a","version":2}`}},
 	} {
 		text := versionedLines(c.operations)
 		result := checkText(t, text, LoadOptions{Model: versionedKV}, CheckOptions{})
@@ -59,11 +67,12 @@ func TestAPutTakesEffectExactlyIfTheKeyHasItsVersion(t *testing.T) {
 	}
 }
 
-func TestAnUnclearRefusalOfAPutIsBadInput(t *testing.T) {
+func TestAnUnclearRefusalOfAWriteIsBadInput(t *testing.T) {
 	t.Parallel()
 	for operation, want := range map[string]string{
 		`put {"value":"a"} {"ok":false}`:                    `expected a "version"`,
 		`put {"value":"a","version":1} {"succeeded":false}`: `expected the field "ok"`,
+		`delete {} {"ok":false}`:                            "a completed operation that succeeded",
 		`put {"value":"a","versioh":1} {}`:                  `expected the field "version"`,
 	} {
 		text := strings.NewReader(versionedLines([]string{operation}))

@@ -48,6 +48,16 @@ func (r *Result) noteUnread() {
 	r.supplied = account.Carry(l)
 }
 
+// noteSearch says why the first undecided key needed a search.
+func (r *Result) noteSearch() {
+	for _, p := range r.Partitions {
+		if p.Verdict == Undecided && p.obstacle != "" {
+			r.addNote("the key %q needed a search, because %s", shorten(p.Key), p.obstacle)
+			return
+		}
+	}
+}
+
 // noteUnpolled says how much of a Kafka history that passed was never read back.
 func (r *Result) noteUnpolled() {
 	type sent struct {

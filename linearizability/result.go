@@ -61,6 +61,9 @@ func (s *Source) Check(ctx context.Context, options CheckOptions) (*Result, erro
 		r.addNote("several clients have a return and their next call at one and the same time; the " +
 			"order of each was checked, but not of all together; a finer clock would settle that")
 	}
+	if r.Verdict == Undecided {
+		r.noteSearch()
+	}
 	for _, guess := range s.guesses {
 		r.addNote("%s", guess)
 	}

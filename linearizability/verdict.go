@@ -76,6 +76,8 @@ type PartitionReport struct {
 	Order []*Operation
 
 	prefix []*Operation // The longest order that the search found.
+	// obstacle may say why the direct method of the model did not apply.
+	obstacle string
 }
 
 // Report is the result of [Check].

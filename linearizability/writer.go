@@ -149,7 +149,7 @@ func encodeBodies(model *schema.Model, o *Operation) (input, output json.RawMess
 	case o.Output.Unknown:
 		return input, json.RawMessage("null")
 	}
-	return input, encodeSlots(shape.Output, o)
+	return input, encodeSlots(shape.OutputOf(o.Input.Number.Present), o)
 }
 
 func encodeSlots(slots []schema.Slot, o *Operation) json.RawMessage {

@@ -39,8 +39,10 @@ func (o Operation) request() string {
 	return string(o.Kind) + "(" + strings.Join(arguments, ", ") + ")"
 }
 
-// isConditional reports whether the operation is a put that expects a version.
-func (o Operation) isConditional() bool { return o.Kind == Put && o.Input.Number.Present }
+// isConditional reports whether the operation is a put or a delete that expects a version.
+func (o Operation) isConditional() bool {
+	return (o.Kind == Put || o.Kind == Delete) && o.Input.Number.Present
+}
 
 func (o Operation) answer() string {
 	switch {
@@ -52,7 +54,7 @@ func (o Operation) answer() string {
 			values[i] = Text(text).String()
 		}
 		return " -> [" + strings.Join(values, " ") + "]"
-	case (o.Kind == Get || o.Kind == Put) && o.Output.Number.Present:
+	case (o.Kind == Get || o.Kind == Put || o.isConditional()) && o.Output.Number.Present:
 		version := o.Output.Number
 		o.Output.Number = Number{}
 		return o.answer() + ", version " + version.String()

@@ -65,7 +65,8 @@ const (
 	Get Kind = "get"
 	// Put sets the string of a key to Input.Value. In the model "versioned-kv", Input.Number may be
 	// the version that it expects, and Output.OK says whether it took effect. Output.Number of a Put
-	// or a Get may there be the version afterwards.
+	// or a Get may there be the version afterwards. A Delete that expects a version has
+	// the same fields.
 	Put Kind = "put"
 	// Append adds Input.Value to the end of a key's string, or as a record to a partition's log.
 	// A partition returns the record's offset in Output.Number.

@@ -99,7 +99,7 @@ func (o *Operation) validate(model *schema.Model) *InvalidError {
 	case o.Output.Unknown && shape.Mutates:
 		return invalid("a return", "a %s of unknown outcome to stay open", o.Kind)
 	}
-	output := shape.Output
+	output := shape.OutputOf(o.Input.Number.Present)
 	if o.Open || o.Output.Unknown {
 		output = nil
 	}

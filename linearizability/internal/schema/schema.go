@@ -34,6 +34,16 @@ type Shape struct {
 	// Mutates is set if the operation can change the object. Such an operation cannot complete
 	// with an unknown result; it must stay pending.
 	Mutates bool
+	// IsOutputConditional says that only an operation with a number in its input has an output.
+	IsOutputConditional bool
+}
+
+// OutputOf returns the slots of an operation's output. hasNumber says that its input has a number.
+func (s *Shape) OutputOf(hasNumber bool) []Slot {
+	if s.IsOutputConditional && !hasNumber {
+		return nil
+	}
+	return s.Output
 }
 
 // Model describes the operations of one model.
@@ -59,6 +69,7 @@ var (
 	nullOut    = []Slot{{Name: "value", Field: OutputValue, Null: true}}
 	versionIn  = Slot{Name: "version", Field: InputNumber, Null: true, Optional: true}
 	versionOut = Slot{Name: "version", Field: OutputNumber, Null: true, Optional: true}
+	outcomeOut = []Slot{{Name: "ok", Field: OutputOK, Optional: true}, versionOut}
 	numeric    = []Field{InputNumber, InputMax, InputLevel, OutputValues, OutputNumber}
 )
 
@@ -146,9 +157,12 @@ var Models = []Model{
 		{Kind: "get", Output: []Slot{{Name: "value", Field: OutputValue}, versionOut}},
 		{
 			Kind: "put", Mutates: true, Input: []Slot{{Name: "value", Field: InputValue}, versionIn},
-			Output: []Slot{{Name: "ok", Field: OutputOK, Optional: true}, versionOut},
+			Output: outcomeOut,
 		},
-		{Kind: "delete", Mutates: true},
+		{
+			Kind: "delete", Mutates: true, Input: []Slot{versionIn},
+			Output: outcomeOut, IsOutputConditional: true,
+		},
 	}},
 }
 

@@ -1,0 +1,185 @@
+package linearizability
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"github.com/viewstamp/viewstamp/internal/util/lists"
+)
+
+// After two deletes, a get of "ab" still shows the order of its appends. But it does not show which
+// delete came before "a", and neither does a get of "". Each such run and each such get therefore
+// claims one delete, and joins its zone. A delete can begin only one run.
+//
+// Two zones exclude each other exactly if each has an operation that returns before one of the
+// other is called. The times seldom leave more than two deletes for a claim, so this file tries
+// them in turn. After a dead end it goes back to the latest claim that has a part in it.
+//
+// An empty initial value and a put of "" count as deletes.
+
+// triesPerClaim and triesMin bound the attempts. Beyond them the search takes over.
+const triesPerClaim, triesMin = 50, 100_000
+
+// claim is a run that begins with an append, or a get of "".
+type claim struct {
+	zone
+	// operations is in the order in which they follow the delete.
+	operations []*Operation
+	// run is the zone that a run has until it joins a delete. It is nil for a get.
+	run *zone
+}
+
+// cleared is the zone of a delete, with the claims that have joined it.
+type cleared struct {
+	*zone
+	// head is the first append, and headEnd the operation of its run that returns first. lastGet is
+	// the get of "" with the latest call. Each may be nil.
+	head, headEnd, lastGet *Operation
+}
+
+// culprits is a set of operations that allow no order by themselves. It may have nil.
+type culprits map[*Operation]bool
+
+func (c culprits) add(operations ...*Operation) {
+	for _, o := range operations {
+		c[o] = true
+	}
+}
+
+// matching gives each claim a delete.
+type matching struct {
+	runs    *runs
+	zones   []zone
+	deletes map[*link]*cleared
+	claims  []claim
+	// chosen has the zone that each claim has joined.
+	chosen    []*zone
+	triesLeft int
+	ended     func() StopReason
+}
+
+// matchDeletes decides a history whose zones agree as long as each claim stands alone. heads has
+// the first write of each zone.
+func (r *runs) matchDeletes(
+	heads []*link, zones []zone, clusters map[*zone][]*Operation, ended func() StopReason,
+) (longResult, bool) {
+	m := matching{runs: r, zones: zones, deletes: map[*link]*cleared{}, ended: ended}
+	for _, get := range r.empty.gets {
+		m.claims = append(m.claims, claim{zone: newZone(get), operations: of(get)})
+	}
+	for i, head := range heads {
+		if z := &zones[i]; head.before == r.empty {
+			m.claims = append(m.claims, claim{*z, append(of(head.write), clusters[z]...), z})
+		} else {
+			m.deletes[head] = &cleared{zone: z}
+		}
+	}
+	slices.SortStableFunc(m.claims, func(a, b claim) int { return cmp.Compare(a.first, b.first) })
+	m.chosen, m.triesLeft = make([]*zone, len(m.claims)), triesMin+triesPerClaim*len(m.claims)
+	switch blamed := m.matchFrom(0); {
+	case blamed == nil:
+		return longResult{verdict: Linearizable, order: func() []*Operation {
+			return m.order(clusters)
+		}}, true
+	case ended() != StopNone:
+		return longResult{verdict: Undecided}, true
+	case m.triesLeft < 0:
+		return longResult{obstacle: "too many of its deletes overlap or are pending"}, false
+	default:
+		delete(blamed, nil)
+		members := slices.SortedFunc(maps.Keys(blamed), byCall)
+		return r.refute(members, "no place of the deletes explains the results of %s",
+			lists.Join(members, ", ", placed)), true
+	}
+}
+
+// matchFrom matches the claims from an index on. It returns nil if it has succeeded.
+func (m *matching) matchFrom(i int) culprits {
+	if i == len(m.claims) {
+		return nil
+	}
+	c, blamed := &m.claims[i], culprits{}
+	blamed.add(c.write, c.early, c.late)
+	for _, l := range m.runs.deletesBefore(c.write) {
+		if m.triesLeft--; m.triesLeft < 0 || m.ended() != StopNone {
+			break
+		}
+		d := m.deletes[l]
+		before, zoneBefore := *d, *d.zone
+		if obstacle := m.join(c, d); obstacle != nil {
+			blamed.add(obstacle...)
+		} else if later := m.matchFrom(i + 1); later == nil {
+			m.chosen[i] = d.zone
+			return nil
+		} else if later[c.write] || later[c.early] || later[c.late] {
+			maps.Copy(blamed, later)
+		} else {
+			return later // Another delete for this claim would end in the same way.
+		}
+		*d, *d.zone = before, zoneBefore
+		if c.run != nil {
+			*c.run = c.zone
+		}
+	}
+	return blamed
+}
+
+// join adds a claim to a delete. If that is impossible, it returns the operations in the way. The
+// caller must then undo the change.
+func (m *matching) join(c *claim, d *cleared) (obstacle []*Operation) {
+	switch {
+	case d.write != nil && c.first < d.write.Call:
+		return of(d.write)
+	case c.run != nil && d.head != nil:
+		return of(d.write, d.head)
+	case c.run != nil:
+		d.head, d.headEnd = c.write, c.early
+		*c.run = zone{write: pendingCopy(c.write), first: never} // Such a zone has no effect.
+	case d.lastGet == nil || d.lastGet.Call < c.write.Call:
+		d.lastGet = c.write
+	}
+	if d.head != nil && d.lastGet != nil && endOf(d.headEnd) < d.lastGet.Call {
+		return of(d.write, d.head, d.headEnd, d.lastGet)
+	}
+	d.take(c.early)
+	d.take(c.late)
+	for i := range m.zones {
+		if z := &m.zones[i]; z != d.zone && z.first < d.last && d.first < z.last {
+			return of(d.write, d.early, d.late, z.write, z.early, z.late)
+		}
+	}
+	return nil
+}
+
+// order returns a linearization, once all claims are matched.
+func (m *matching) order(clusters map[*zone][]*Operation) []*Operation {
+	joined, gets := maps.Clone(clusters), map[*zone][]*Operation{}
+	for i, c := range m.claims {
+		if z := m.chosen[i]; c.run == nil {
+			gets[z] = append(gets[z], c.write)
+		} else {
+			joined[z] = c.operations
+		}
+	}
+	for z, first := range gets { //nolint:maporder // It only fills a map.
+		slices.SortFunc(first, byCall)
+		joined[z] = append(first, joined[z]...)
+	}
+	return inOrderOfZones(m.zones, joined)
+}
+
+// deletesBefore returns the deletes that may be the last one before an operation, by their return.
+// A delete is none of them if another one lies wholly between it and the operation.
+func (r *runs) deletesBefore(o *Operation) []*link {
+	passed := newZone(nil).last
+	for _, l := range r.deletes {
+		if z := newZone(l.write); z.first < o.Call {
+			passed = max(passed, z.last)
+		}
+	}
+	return lists.Filter(r.deletes, func(l *link) bool {
+		z := newZone(l.write)
+		return z.first >= passed && z.last <= endOf(o)
+	})
+}

@@ -15,6 +15,7 @@ import (
 //	elect V SET K... time out and run within SET until view V has started; N is the group's size
 //	cut            hold back all messages in flight
 //	late AB K...   deliver every message of kinds K that A has ever sent to B
+//	first AB K...  deliver only the earliest of those on each link
 //
 // Scripts name replicas 0, 1 and 2. In a larger group the further replicas side with 0 and 1 in
 // turn, so that any two of the three sides are a quorum and no single side is.
@@ -59,7 +60,7 @@ var (
 
 // scriptsFor returns the scripts that a group can play.
 func scriptsFor(replicas int, recovery Recovery) []script {
-	return slices.DeleteFunc(slices.Clone(scripts), func(s script) bool {
+	return slices.DeleteFunc(slices.Concat(scripts, recoveryScripts()), func(s script) bool {
 		return replicas < 3 || s.needs != nil && !slices.Contains(s.needs, recovery)
 	})
 }
@@ -109,9 +110,13 @@ func (c *cluster) move(words []string) {
 			view = replica(words[1])
 		}
 		c.elect(view, words[2], words[3:])
-	case "late":
+	case "late", "first":
+		served := map[[2]int]bool{}
 		for _, p := range c.packets {
-			if within(words[1][:1], p.from) && within(words[1][1:], p.To) && allows(words[2:], p.Kind) {
+			link := [2]int{p.from, p.To}
+			if within(words[1][:1], p.from) && within(words[1][1:], p.To) &&
+				allows(words[2:], p.Kind) && !served[link] {
+				served[link] = verb == "first"
 				c.deliver(p, false)
 			}
 		}

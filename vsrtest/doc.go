@@ -37,8 +37,9 @@
 //   - 2: the adversary; every second such run is long.
 //   - 3: a calm group, the adversary or random faults, and then an outage.
 //
-// Seeds 1 to 52 play each directed schedule exactly. Later seeds mix random steps in, and let the
-// adversary go on.
+// Seeds 1 to 100 play each directed schedule exactly. Later seeds mix random steps in, and let the
+// adversary go on. Twelve of the schedules restart the primary or a backup while another replica
+// lags a view, and deliver answers from several views in three orders (directed_recovery.go).
 //
 // With random faults, each seed draws its own rates of loss, duplication, reordering, requests,
 // timeouts and restarts. Partitions isolate a minority, cut one direction or cut single links.

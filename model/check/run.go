@@ -39,6 +39,8 @@ type Options struct {
 	ClassPath []string
 	// Dir is the folder against which TLC resolves the relative paths in Files.
 	Dir string
+	// Coverage makes the detail of a search in Files name the actions that TLC has never taken.
+	Coverage bool
 	// Walks, if not nil, has TLC walk randomly instead of visiting every state.
 	Walks *Walks
 	// Log, if not nil, gets what the modules print, and TLC's warnings and progress. It applies to

@@ -28,7 +28,9 @@ import (
 // depth is not judged, and the counterexample may be longer than the manifest says.
 //
 // Nil tools mean that TLC is not available: the outcome is Skipped. Where the
-// context ends, it is Undecided. Errors: an unknown bug, constants that the model
+// context ends, it is Undecided. For the user's own question it then has the figures so far, and
+// TLC may take a few seconds beyond a deadline to print them.
+// Errors: an unknown bug, constants that the model
 // refuses, a module that TLC cannot run. After an evaluation error the outcome is
 // Failed too, and has the path to the error as its counterexample.
 func TLC(ctx context.Context, tools *tlc.Tools, cfg spec.Cfg, o Options) (Outcome, error) {
@@ -44,11 +46,17 @@ func TLC(ctx context.Context, tools *tlc.Tools, cfg spec.Cfg, o Options) (Outcom
 	var run *tlc.Outcome
 	var ledger account.Ledger
 	tree, err := inspect(ctx, tools, cfg, o, &ledger)
-	if err == nil {
+	o.Coverage = o.Coverage && tree != nil && o.Walks == nil && o.Server == nil
+	if err == nil && ctx.Err() == nil {
 		run, err = runTLC(ctx, tools, cfg, bugs, o)
 	}
-	if ctx.Err() != nil {
+	config := tlccfg.Parse(cmp.Or(o.Config, cfg.Config.String()))
+	e := evidence{config, run, o.Workers, cfg.Module, tree, o.Files, o.ClassPath}
+	if ctx.Err() != nil && (run == nil || run.Status != tlc.Violated || run.TemporalViolation) {
 		outcome.interrupt(ctx)
+		if run != nil && o.Walks == nil {
+			outcome.recordProgress(e, o)
+		}
 		return outcome, nil
 	}
 	if err != nil {
@@ -73,15 +81,16 @@ func TLC(ctx context.Context, tools *tlc.Tools, cfg spec.Cfg, o Options) (Outcom
 		p = loose
 	}
 	outcome.Status, outcome.Reason = judge(cfg, f, p)
-	config := tlccfg.Parse(cmp.Or(o.Config, cfg.Config.String()))
-	e := evidence{config, run, o.Workers, cfg.Module, tree, o.Files, o.ClassPath}
 	if outcome.Status == Passed && f.counterexample == nil {
+		outcome.Detail += e.aboutSteps()
+		e.accountForActions(&ledger, o.Coverage, run.Queued == 0)
 		outcome.weigh(e, ledger, o.Log)
 	} else if f.counterexample != nil {
 		outcome.doubtViolation(e)
 	}
 	if c := f.counterexample; c != nil && c.Property == tlc.Deadlock {
-		outcome.Reason += "; if the bounds end the behaviours, add CHECK_DEADLOCK FALSE to the cfg"
+		outcome.Reason += "; if the bounds end the behaviours, add CHECK_DEADLOCK FALSE to the cfg, " +
+			"or --no-deadlock to the command"
 	}
 	outcome.tellSilentBug(cfg, o.Bug, f)
 	return outcome, nil
@@ -111,10 +120,7 @@ func inspect(
 func (o *Outcome) weigh(e evidence, l account.Ledger, log func(line string)) {
 	e.accountForCfg(&l)
 	e.accountForModules(&l)
-	o.supplied = account.Carry(l)
-	for _, line := range l.Lines() {
-		o.Detail += line + "\n"
-	}
+	o.listParts(l)
 	if objection := l.Objection(); objection != "" {
 		o.Status, o.Reason = Undecided, "TLC found no violation, but "+objection
 	}
@@ -149,7 +155,17 @@ func (o *Outcome) doubtViolation(e evidence) {
 // correct TLA+, and a search may need more memory than Java has.
 var limitOfTLC = regexp.MustCompile(
 	`(non-?|not |not both |must be |is )enumerable|cannot be enumerated|` +
-		`ran out of memory|OutOfMemoryError`)
+		`ran out of memory|OutOfMemoryError|Out Of Memory|[Cc]an(not|'t) (only )?(handle|enumerate)|` +
+		`can only|does not support|unbounded (\\[AE]|CHOOSE|quantifier)|Overflow when|` +
+		`[Tt]oo many (elements|possible)|Cannot decide|cannot check if|cannot be evaluated|` +
+		`overridden value|Attempted to enumerate (S|a set of the form|\{)|` +
+		`either undefined or not an operator`)
+
+// faultOfSpec matches the errors that show a fault of the specification: a false assumption or
+// assertion, an expression without a value, and a state that is missing or incomplete.
+var faultOfSpec = regexp.MustCompile(`Attempted to|Assumption .* is false|argument of Assert|` +
+	`not completely specified|no state satisfies|argument of .* (should|must) be|domain|` +
+	`(?i:non-?boolean|expected a boolean)|out of bounds|is 0\b`)
 
 // defectOfTLC matches the errors of TLC or Java themselves.
 var defectOfTLC = regexp.MustCompile(`^Java ended with|gave no reason|probably a TLC bug|` +
@@ -169,6 +185,9 @@ func (o Outcome) failedRun(module string, run *tlc.Outcome, err error) Outcome {
 			o.Reason = "a signal ended TLC before its verdict; check the machine's limits on memory " +
 				"and processor time"
 		case limitOfTLC.MatchString(failure.Message), defectOfTLC.MatchString(failure.Message):
+			o.Status = Undecided
+		case !failure.BadInput && !faultOfSpec.MatchString(failure.Message) &&
+			(run == nil || len(run.Trace) == 0): // No state has led to the error.
 			o.Status = Undecided
 		}
 	} else if _, isOfSystem := errors.AsType[*os.PathError](err); isOfSystem {
@@ -249,7 +268,13 @@ func runOwnTLC(
 		Files: o.Files, Module: cfg.Module, Config: cmp.Or(o.Config, cfg.Config.String()),
 		Workers: o.Workers, Short: cfg.Distinct > 0 && cfg.Distinct <= shortStatesMax,
 		Server: o.Server, ClassPath: o.ClassPath, Dir: o.Dir, Walks: (*tlc.Walks)(o.Walks),
-		Printed: o.Log, Log: o.Log,
+		Printed: o.Log, Log: o.Log, Coverage: o.Coverage,
+	}
+	if deadline, ok := ctx.Deadline(); ok && o.Server == nil && o.Walks == nil {
+		var release func()
+		ctx, release = withReportTime(ctx, deadline)
+		defer release()
+		job.StopAt = deadline
 	}
 	if job.Files == nil {
 		job.Files, err = spec.ModuleFiles(cfg.Module)

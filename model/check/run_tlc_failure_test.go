@@ -17,6 +17,9 @@ func TestOnlyAnErrorInTheSpecificationFailsARunWithoutAVerdict(t *testing.T) {
 		"killed":     {tlc.RunError{ExitStatus: -1}, Undecided},
 		"terminated": {tlc.RunError{ExitStatus: 143}, Undecided},
 		"no memory":  {tlc.RunError{ExitStatus: 153, Message: "Java ran out of memory."}, Undecided},
+		"unknown":    {tlc.RunError{Message: "The property Rises is not correctly defined."}, Undecided},
+		"overflow":   {tlc.RunError{Message: "Attempted to apply *: Overflow when computing"}, Undecided},
+		"assumption": {tlc.RunError{Message: "Assumption line 3 of module M is false."}, Failed},
 		"a wrong type": {
 			tlc.RunError{ExitStatus: 75, Message: "Attempted to compare integer 1 with non-integer"},
 			Failed,

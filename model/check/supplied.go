@@ -15,6 +15,7 @@ type supplied = account.Carrier
 // accountForCfg says what TLC does with each line of the cfg.
 func (e evidence) accountForCfg(l *account.Ledger) {
 	e.config.AccountForConstants(l, e.tree, e.module)
+	e.config.AccountForPredicates(l, e.tree, e.module)
 	for _, part := range e.config.Enter(l) {
 		switch part.Kind {
 		case "SPECIFICATION", "INIT", "NEXT", "CHECK_DEADLOCK", tlccfg.Invariant,

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"go.uber.org/multierr"
 
@@ -20,8 +21,8 @@ import (
 //
 // Errors: a *[RunError] if TLC came to no verdict, together with an Outcome that
 // has the status [Failed]; the context's cause if it ended, after the process was
-// killed; else that of the operating system or of a job that makes no sense. No
-// file is left behind in any case.
+// killed, together with such an Outcome that has TLC's latest figures; else that of the operating
+// system or of a job that makes no sense. No file is left behind in any case.
 func (t *Tools) Check(ctx context.Context, job Job) (*Outcome, error) {
 	return t.check(ctx, job, nil)
 }
@@ -125,7 +126,7 @@ func (t *Tools) run(
 		ended, err = t.java(ctx, f, job.tuning(), read, "tlc2.TLC", arguments...)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("check module %s: %w", job.Module, err)
+		return v.unfinished(), fmt.Errorf("check module %s: %w", job.Module, err)
 	}
 	v.nameTemporal()
 	outcome = &v.outcome
@@ -163,6 +164,10 @@ func (j Job) tuning() []string {
 	}
 	if j.StackMiB > 0 {
 		options = append(slices.Clone(options), fmt.Sprintf("-Xss%dm", j.StackMiB))
+	}
+	if !j.StopAt.IsZero() && j.Server == nil {
+		seconds := max(time.Until(j.StopAt)/time.Second, 0) + 1 //nolint:forbidigo // It is a time limit.
+		options = append(slices.Clone(options), fmt.Sprintf("-Dtlc2.TLC.stopAfter=%d", seconds))
 	}
 	if len(j.lazy) > 0 {
 		options = append(slices.Clone(options),

@@ -76,6 +76,8 @@
 // on trust. These runs are undecided too:
 //
 //   - TLC has to list an infinite set, as in a library that lacks its Java overrides.
+//   - TLC cannot read a formula, or stops with an error that does not show a fault of the spec.
+//   - A constraint excludes every initial state.
 //   - The cfg lists no invariant or property.
 //   - --simulate finds no violation, or one of a temporal property, which a simulation can report
 //     falsely.

@@ -46,7 +46,10 @@ func (v *verdict) failure(ended exit) string {
 			return innermost(positions) + text + v.aboutVersion(text) + aboutDataFile(text)
 		}
 	}
-	if v.vacuous() {
+	if bounds := v.config.Names("CONSTRAINT"); v.vacuous() && v.outcome.Generated > 0 {
+		return "the constraint " + strings.Join(bounds, " or ") + " excludes every initial state, so " +
+			"no step was checked; widen it"
+	} else if v.vacuous() {
 		return "no state satisfies the initial predicate"
 	}
 	if line := firstLine(ended.stderr); line != "no output" {

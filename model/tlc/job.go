@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"time"
 
 	"go.uber.org/multierr"
 )
@@ -35,6 +36,10 @@ type Job struct {
 	StackMiB int
 	// Coverage asks for [Outcome.Actions], at some cost in speed.
 	Coverage bool
+	// StopAt, if not zero, makes TLC end its search soon after that time, and report its figures and
+	// its coverage. A [Clean] outcome after that time is no verdict, even with an empty queue. It
+	// has no effect with Walks or Server.
+	StopAt time.Time
 	// KeepText makes [Tools.Graph] keep the canonical text of each state, so that a
 	// difference between two graphs can be shown, at the cost of the memory.
 	KeepText bool

@@ -42,14 +42,21 @@ const (
 	codeDepth             = 2194
 	codeFigures           = 2199
 	codeProgress          = 2200
+	codeCoverageStart     = 2201
+	codeCoverageEnd       = 2202
 	codeWalkProgress      = 2209
 	codeTemporalAnnounced = 2212
 	codeState             = 2217
 	codeStuttering        = 2218
 	codeParsed            = 2219
 	codeParsing           = 2220
+	codeCount             = 2221 // The coverage of an expression.
 	codeVersion           = 2262
 	codeActionCoverage    = 2772
+	codeInitCoverage      = 2773
+	codeClaimCoverage     = 2774
+	codeCountWithCost     = 2775
+	codeCoverageEndLong   = 2777 // The end, with a remark on the cost.
 	codeParseFailed       = 3002 // SANY has said why.
 )
 

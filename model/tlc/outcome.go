@@ -3,6 +3,7 @@ package tlc
 import (
 	"cmp"
 
+	"github.com/viewstamp/viewstamp/internal/tla/tlccover"
 	"github.com/viewstamp/viewstamp/model/tlc/tlaval"
 )
 
@@ -75,9 +76,13 @@ type Outcome struct {
 	// Output is the end of what TLC printed, for a person to read.
 	Output string
 
+	covered
 	// initialGenerated counts the initial states, each as often as generated.
 	initialGenerated int
 }
+
+// covered carries TLC's whole coverage to package check.
+type covered = tlccover.Carrier
 
 // TraceStep is a state of a counterexample and the action that led to it.
 type TraceStep struct {

@@ -61,7 +61,7 @@ type worker struct {
 // take returns an idle or a new worker, or nil if the job needs a JVM of its own.
 func (p *pool) take(ctx context.Context, t *Tools, job Job) *worker {
 	special := job.StackMiB > 0 || job.Coverage || job.Walks != nil || len(job.ClassPath) > 0 ||
-		len(job.lazy) > 0 || job.Dir != ""
+		len(job.lazy) > 0 || job.Dir != "" || !job.StopAt.IsZero()
 	if p == nil || job.Workers > 1 || special {
 		return nil
 	}

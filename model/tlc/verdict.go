@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/viewstamp/viewstamp/internal/tla/tlccfg"
+	"github.com/viewstamp/viewstamp/internal/tla/tlccover"
 	"github.com/viewstamp/viewstamp/model/tlc/tlaval"
 )
 
@@ -32,19 +33,27 @@ type verdict struct {
 	printed  func(line string)
 	log      func(line string)
 	reports  int // Progress messages so far.
+	// progress is the latest of them.
+	progress string
+	// counted is the coverage that TLC is printing, and action is the part whose expressions follow.
+	counted tlccover.Report
+	action  *tlccover.Action
 }
 
 var (
 	violatedName = regexp.MustCompile(`^(?:Invariant|Property|Action property) (.+) is violated`)
 	// unnamed is how TLC names the box of a property that is no definition of its own,
 	// such as "line 304, col 17 to line 304, col 29 of module AtomicViewChange".
-	unnamed  = regexp.MustCompile(`^line \d+, col \d+ to line \d+, col \d+ of module `)
-	figures  = regexp.MustCompile(`([\d,]+) states generated, ([\d,]+) distinct states found`)
-	queued   = regexp.MustCompile(`([\d,]+) states left on queue`)
-	walked   = regexp.MustCompile(`([\d,]+) states (?:generated|checked)`)
-	depth    = regexp.MustCompile(`graph search is ([\d,]+)`)
-	initial  = regexp.MustCompile(`: ([\d,]+) (?:distinct )?states? generated`)
-	coverage = regexp.MustCompile(`^<([^>]*)>: ([\d,]+):([\d,]+)$`)
+	unnamed   = regexp.MustCompile(`^line \d+, col \d+ to line \d+, col \d+ of module `)
+	figures   = regexp.MustCompile(`([\d,]+) states generated, ([\d,]+) distinct states found`)
+	queued    = regexp.MustCompile(`([\d,]+) states left on queue`)
+	walked    = regexp.MustCompile(`([\d,]+) states (?:generated|checked)`)
+	depth     = regexp.MustCompile(`graph search is ([\d,]+)`)
+	reached   = regexp.MustCompile(`^Progress\((\d+)\)`)
+	generated = regexp.MustCompile(`([\d,]+) states generated`)
+	distinct  = regexp.MustCompile(`([\d,]+) distinct states found`)
+	initial   = regexp.MustCompile(`: ([\d,]+) (?:distinct )?states? generated`)
+	coverage  = regexp.MustCompile(`^<([^>]*)>: ([\d,]+):([\d,]+)$`)
 )
 
 func (v *verdict) onLine(line string) {
@@ -60,6 +69,7 @@ func (v *verdict) onMessage(m message) {
 		v.errors = append(v.errors, m)
 	}
 	v.tell(m)
+	v.takeCoverage(m)
 	o := &v.outcome
 	switch m.code {
 	case codeTemporalAnnounced:
@@ -96,6 +106,8 @@ func (v *verdict) onMessage(m message) {
 		v.complete = true
 	case codeDepth:
 		counts(depth, m.text, &o.Depth)
+	case codeProgress:
+		v.progress = m.text
 	case codeFigures:
 		counts(figures, m.text, &o.Generated, &o.Distinct)
 		counts(queued, m.text, &o.Queued)
@@ -154,6 +166,37 @@ func stepAction(header string) string {
 func actionName(text string) string {
 	name, _, _ := strings.Cut(text, " line ")
 	return name
+}
+
+// unfinished returns the outcome of a run that was killed, with the figures of its latest report.
+func (v *verdict) unfinished() *Outcome {
+	o := &v.outcome
+	o.Status = Failed
+	counts(reached, v.progress, &o.Depth)
+	counts(generated, v.progress, &o.Generated)
+	counts(distinct, v.progress, &o.Distinct)
+	counts(queued, v.progress, &o.Queued)
+	return o
+}
+
+// takeCoverage keeps the last whole printout of the coverage.
+func (v *verdict) takeCoverage(m message) {
+	switch m.code {
+	case codeCoverageStart:
+		v.counted, v.action = tlccover.Report{}, nil
+	case codeActionCoverage:
+		if v.action = tlccover.ReadAction(m.text); v.action != nil {
+			v.counted = append(v.counted, v.action)
+		}
+	case codeInitCoverage, codeClaimCoverage:
+		v.action = nil
+	case codeCount, codeCountWithCost:
+		if v.action != nil {
+			v.action.ReadCount(m.text)
+		}
+	case codeCoverageEnd, codeCoverageEndLong:
+		v.outcome.covered = tlccover.Carry(v.counted)
+	}
 }
 
 // covered notes the coverage of an action. TLC repeats it as the run goes on.

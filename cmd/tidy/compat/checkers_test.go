@@ -1,6 +1,7 @@
 package compat
 
 import (
+	"os/exec"
 	"path/filepath"
 	"strconv"
 	"strings"
@@ -17,6 +18,7 @@ func TestUsersKindsOfInputKeepTheirExitStatus(t *testing.T) {
 	skipIfShort(t)
 	folder := filepath.Join("testdata", "checkers")
 	_, noJava := tlc.Locate(t.Context())
+	_, noPython := exec.LookPath("python3")
 	for _, row := range lines(t, filepath.Join(folder, "statuses.txt")) {
 		command, text, _ := strings.Cut(row, " # ")
 		status, arguments, _ := strings.Cut(command, " ")
@@ -24,6 +26,9 @@ func TestUsersKindsOfInputKeepTheirExitStatus(t *testing.T) {
 			t.Parallel()
 			if strings.Contains(arguments, "--spec") && noJava != nil && !tlc.Required() {
 				t.Skip("SKIPPED: ", noJava)
+			}
+			if strings.Contains(arguments, "recovery/") && noPython != nil {
+				t.Skip("SKIPPED: ", noPython)
 			}
 			got := program{t: t, dir: folder}.run(strings.Fields(arguments)...)
 			output := got.stdout + got.stderr

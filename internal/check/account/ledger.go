@@ -160,6 +160,9 @@ func (l *Ledger) Tighten() {
 // namesMax is the number of parts that one line of a report names.
 const namesMax = 12
 
+// KindAction is the kind of a spec's actions. A report names all of those, since they are few.
+const KindAction = "action"
+
 // Lines returns a line for each group of parts that were not checked for the same reason.
 func (l *Ledger) Lines() (lines []string) {
 	group := func(p *Part) Part { return Part{Kind: p.Kind, Status: p.Status, Reason: p.Reason} }
@@ -169,9 +172,13 @@ func (l *Ledger) Lines() (lines []string) {
 		}
 		same := lists.Filter(l.Parts, func(p *Part) bool { return group(p) == group(first) })
 		same = lists.Distinct(same, (*Part).label) // Several runs share one cfg.
-		names := lists.Join(same[:min(len(same), namesMax)], ", ", (*Part).label)
-		if len(same) > namesMax {
-			names += fmt.Sprintf(" and %d more", len(same)-namesMax)
+		shown := min(len(same), namesMax)
+		if first.Kind == KindAction {
+			shown = len(same)
+		}
+		names := lists.Join(same[:shown], ", ", (*Part).label)
+		if len(same) > shown {
+			names += fmt.Sprintf(" and %d more", len(same)-shown)
 		}
 		verb := "not checked"
 		if first.Status == Assumed {

@@ -58,6 +58,7 @@ func (a *answers) answer(ctx context.Context, q question) error {
 func (a *answers) byTLC(ctx context.Context, q question, o check.Options) error {
 	o.Files, o.Config, o.ClassPath = a.dir.Modules, q.text, a.dir.ClassPath
 	o.Server, o.Log, o.Dir = a.server, a.log, a.dir.Dir
+	o.Coverage = !a.f.own.noCoverage
 	if a.f.own.simulate {
 		o.Walks = &a.f.own.walks
 	}
@@ -186,6 +187,12 @@ func (a *answers) reproduce(q question, engine string) string {
 	}
 	if a.f.own.simulate {
 		line += " --simulate"
+	}
+	if a.f.own.noDeadlock {
+		line += " --no-deadlock"
+	}
+	if a.f.own.noCoverage {
+		line += " --no-coverage"
 	}
 	if a.f.own.keepGoing && engine == verify.EngineTLC {
 		line += " --keep-going"

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/viewstamp/viewstamp/internal/check/account"
 	"github.com/viewstamp/viewstamp/internal/tla/tlccfg"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 	"github.com/viewstamp/viewstamp/model/check"
@@ -37,7 +38,14 @@ func (v *violations) take(config tlccfg.Config, names []string, o check.Outcome)
 	c := o.Counterexample
 	switch {
 	case o.Status == check.Passed:
-		v.held = append(v.held, names...)
+		for _, name := range names {
+			if slices.ContainsFunc(account.Of(o).Parts, func(p *account.Part) bool {
+				return p.Kind == tlccfg.KindLaterStates && p.Name == name
+			}) {
+				name += " (in the first state only)"
+			}
+			v.held = append(v.held, name)
+		}
 		return
 	case c == nil || o.Err != nil:
 		v.open = append(v.open, names...)
@@ -94,6 +102,7 @@ func (a *answers) searchFurther(
 	var v violations
 	v.take(config, config.Checked(), *first)
 	q.cfg.Distinct, options.Log = 0, nil // The modules have printed their output once already.
+	options.Coverage = false
 	for ; len(v.pending) > 0; v.pending = v.pending[1:] {
 		options.Config = config.Only(v.pending[0]...).String()
 		v.take(config, v.pending[0], a.tlc.Check(ctx, q.cfg, options))

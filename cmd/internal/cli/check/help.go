@@ -37,6 +37,8 @@ for violations of the other properties; --keep-going lifts that limit.
 TLC's word is not enough for a pass of your own modules. The search must have ended with an empty
 queue, and each keyword and operator that it used must be known to be sound for the properties.
 Anything else is undecided, with the reason. A relative path in a module starts at DIR.
+The report names each action that was never taken. At --time, it has the states, the depth and
+the queue so far. For a folder without a cfg, check prints one to start from.
 
 --shard splits --all over many machines. --serve and --worker split one search, in TLC's
 distributed mode. That mode needs a JDK and has no authentication. It refuses temporal and

@@ -24,11 +24,12 @@ const workersMax = 1024
 
 // ownFlags ask a question that the manifest does not answer.
 type ownFlags struct {
-	set, libraries       []string
-	spec, module, replay string
-	simulate, keepGoing  bool
-	workers              int
-	walks                check.Walks
+	set, libraries         []string
+	spec, module, replay   string
+	simulate, keepGoing    bool
+	noDeadlock, noCoverage bool
+	workers                int
+	walks                  check.Walks
 }
 
 func (o *ownFlags) flags(flags *pflag.FlagSet) {
@@ -37,6 +38,10 @@ func (o *ownFlags) flags(flags *pflag.FlagSet) {
 	flags.StringArrayVar(&o.libraries, "library", nil, specdir.LibraryHelp)
 	flags.BoolVar(&o.keepGoing, "keep-going", false,
 		"after a violation, let TLC search for those of other properties however long it takes")
+	flags.BoolVar(&o.noDeadlock, "no-deadlock", false,
+		"allow states without a successor, as CHECK_DEADLOCK FALSE in the cfg does")
+	flags.BoolVar(&o.noCoverage, "no-coverage", false,
+		"with --spec: search faster, and do not name the actions that were never taken")
 	flags.IntVar(&o.workers, "workers", 0, "number of threads for one search (default all CPUs)")
 	flags.StringVar(&o.module, "module", "", "the module of --cfg FILE, if it cannot be inferred")
 	flags.StringVar(&o.replay, "replay", "", "follow this ITF trace in the model; do not search")
@@ -52,7 +57,7 @@ func (o *ownFlags) flags(flags *pflag.FlagSet) {
 func (f checkFlags) isOwn(command *cobra.Command) bool {
 	return isFile(f.cfg) || slices.ContainsFunc([]string{
 		"set", "spec", "library", "module", "replay", "simulate", "walks", "steps", "seed", "serve",
-		"keep-going", "workers",
+		"keep-going", "workers", "no-deadlock", "no-coverage",
 	}, command.Flags().Changed)
 }
 
@@ -79,6 +84,8 @@ func (f *checkFlags) validateOwn(command *cobra.Command) error {
 			"leave it out")
 	case len(o.libraries) > 0 && o.spec == "":
 		return cli.Usage(command, "--library needs --spec DIR")
+	case o.noCoverage && o.spec == "":
+		return cli.Usage(command, "--no-coverage needs --spec DIR")
 	case !one && (o.spec == "" || o.replay != ""), one && f.all:
 		return cli.Usage(command, "these flags need one cfg; use --cfg NAME, --cfg FILE or --bug NAME")
 	case changed("serve") && (sampling || f.engine != verify.EngineTLC):
@@ -109,6 +116,9 @@ func (f checkFlags) questions(
 	argument, set := f.cfg, f.own.set
 	if f.cfg == "" && f.bug == "" {
 		all, err := dir.questions(manifest, f.own.module, f.all, f.tier)
+		for i := 0; f.own.noDeadlock && i < len(all); i++ {
+			all[i].allowDeadlock()
+		}
 		if err != nil || len(set) == 0 && !f.exports.any() && !serves {
 			return all, err
 		}
@@ -135,6 +145,9 @@ func (f checkFlags) questions(
 			return nil, fmt.Errorf("--set %s: %w", assignment, err)
 		}
 	}
+	if f.own.noDeadlock {
+		q.allowDeadlock()
+	}
 	if f.engine != verify.EngineTLC && q.unreadable != nil {
 		return nil, fmt.Errorf("%w; --engine tlc reads every cfg that TLC accepts", q.unreadable)
 	}
@@ -156,6 +169,9 @@ func (t *tool) checkOwn(command *cobra.Command, f checkFlags, manifest *spec.Man
 	}
 	if f.cfg == "" && f.bug == "" {
 		t.warnOfSkipped(dir)
+		if len(dir.Cfgs) == 0 {
+			return t.offerCfg(command.Context(), f, dir)
+		}
 	}
 	questions, err := f.questions(manifest, dir, command.Flags().Changed("serve"))
 	if err == nil {

@@ -244,6 +244,14 @@ func (q *question) setInFile(name, value string) error {
 	return nil
 }
 
+// allowDeadlock switches the check for deadlock off. No embedded cfg has it on.
+func (q *question) allowDeadlock() {
+	if config := tlccfg.Parse(q.text); q.text != "" && config.ChecksDeadlock() {
+		q.text = config.Without("CHECK_DEADLOCK").String() + "\nCHECK_DEADLOCK FALSE\n"
+		q.cfg.Config, q.unreadable = parseConfig(q.argument, q.text)
+	}
+}
+
 // parseConfig reads a cfg as the Go models need it.
 func parseConfig(path, text string) (spec.Config, error) {
 	return spec.ParseConfig(path, initNext.ReplaceAllStringFunc(text, func(s string) string {

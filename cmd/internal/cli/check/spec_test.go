@@ -91,6 +91,46 @@ func TestOwnSpecsGetTheirVerdictsWithAllThatTLCKnows(t *testing.T) {
 	}
 }
 
+func TestAReportSaysWhatItsSearchHasReached(t *testing.T) {
+	t.Parallel()
+	const dead = "action DeadGuard, DeadLate, DeadPlain, DeadEmpty, Next (M.tla:26): never taken"
+	passed, undecided := cli.StatusPassed, cli.StatusUndecided
+	for line, want := range map[string]struct {
+		status int
+		texts  []string
+	}{
+		"untaken --cfg M": {passed, []string{
+			dead, "branch at M.tla:17: never", "for Zero (M.tla:30), a conjunct of Mixed", "Idle 0/2",
+		}},
+		// A report on several cfgs shows no details of a pass.
+		"untaken --keep-going": {cli.StatusFailed, []string{dead, "Small (in the first state only)"}},
+
+		"endless --time 15s":   {undecided, []string{"in its queue", "Down: not taken so far"}},
+		"endless --set Last=3": {cli.StatusFailed, []string{"--no-deadlock"}},
+		"endless --set Last=3 --no-deadlock --no-coverage": {passed, []string{"4 states", "was off"}},
+
+		"no-cfg": {cli.StatusUsage, []string{
+			"INIT Init\nNEXT Next", "Nobody = Nobody\n  Node = Node\n  Weight <- ", "INVARIANT TypeOK",
+			"as Top.cfg",
+		}},
+		"unreadable --cfg Action":    {undecided, []string{"must be of forms"}},
+		"unreadable --cfg Hidden":    {undecided, []string{"cannot handle"}},
+		"unreadable --cfg Unbounded": {undecided, []string{"unbounded"}},
+		"unreadable --cfg Large":     {undecided, []string{"Overflow"}},
+		"unreadable --cfg Early":     {undecided, []string{"undefined"}},
+	} {
+		t.Run(line, func(t *testing.T) {
+			t.Parallel()
+			words := strings.Fields(line)
+			status, text := checkSpec(t, words[0], words[1:]...)
+			require.Equal(t, want.status, status, text)
+			for _, part := range want.texts {
+				assert.Contains(t, text, part)
+			}
+		})
+	}
+}
+
 func TestAPassOfAnOwnSpecNeedsEvidence(t *testing.T) {
 	t.Parallel()
 	for line, want := range map[string]struct {

@@ -22,6 +22,7 @@ type Part struct {
 // its temporal formulas. isSearch says that the caller stays within the cfg's constraints.
 func (s *Stepper) Account(isSearch bool) (l account.Ledger) {
 	s.Config.AccountForConstants(&l, s.tree, s.Module)
+	s.Config.AccountForPredicates(&l, s.tree, s.Module)
 	for _, entry := range s.Config.Enter(&l) {
 		switch entry.Kind {
 		case "SPECIFICATION", "INIT", "NEXT", tlccfg.Invariant:

@@ -88,8 +88,8 @@ func (s Source) cfgPath(folder specdir.Folder) (string, error) {
 	case strings.ContainsAny(s.Cfg, `./\`):
 		return s.Cfg, nil
 	case len(names) == 0:
-		return "", fmt.Errorf("--spec %s: found no .cfg file; write one with SPECIFICATION and the "+
-			"values of the constants, as for TLC", s.Path)
+		return "", fmt.Errorf("--spec %s: found no .cfg file; write one as for TLC, for which "+
+			"'viewstamp check --spec DIR' prints a start", s.Path)
 	case s.Cfg != "":
 		name, err := suggest.Pick("cfg", s.Cfg, names)
 		return folder.Cfgs[name], err

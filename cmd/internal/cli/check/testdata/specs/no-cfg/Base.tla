@@ -1,0 +1,4 @@
+---- MODULE Base ----
+CONSTANTS Node, Weight(_)
+Nobody == CHOOSE n : n \notin Node
+====

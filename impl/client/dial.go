@@ -26,26 +26,40 @@ func (o *Options) connect(ctx context.Context, address string) (net.Conn, error)
 	return conn, err
 }
 
-// dial is the default of [Options.Dial].
-func (o *Options) dial(ctx context.Context, address string) (net.Conn, error) {
-	ctx, cancel := context.WithTimeout(ctx, dialLimit)
-	defer cancel()
-	dialer := &net.Dialer{Control: func(_, _ string, raw syscall.RawConn) error {
+// dialFunc is the type of [Options.Dial].
+type dialFunc = func(ctx context.Context, address string) (net.Conn, error)
+
+// dialTCP is the default of [Options.Dial].
+func dialTCP(ctx context.Context, address string) (net.Conn, error) {
+	dialer := &net.Dialer{Timeout: dialLimit, Control: func(_, _ string, raw syscall.RawConn) error {
 		socket.RetransmitSooner(raw)
 		return nil
 	}}
-	conn, err := dialer.DialContext(ctx, "tcp", address)
-	if err != nil || o.TLS == nil {
-		return conn, err
+	return dialer.DialContext(ctx, "tcp", address)
+}
+
+// secured is a connection that speaks TLS, such as a [tls.Conn] or a type that embeds one.
+type secured interface{ ConnectionState() tls.ConnectionState }
+
+// withTLS returns a dialer that speaks TLS on each connection of another, unless that connection
+// does so already. The handshake must end within limit.
+func withTLS(dial dialFunc, config *tls.Config, limit time.Duration) dialFunc {
+	return func(ctx context.Context, address string) (net.Conn, error) {
+		conn, err := dial(ctx, address)
+		if _, is := conn.(secured); is || err != nil {
+			return conn, err
+		}
+		own := config.Clone()
+		if own.ServerName == "" {
+			own.ServerName, _, _ = net.SplitHostPort(address) // The dialer has accepted the address.
+		}
+		ctx, cancel := context.WithTimeout(ctx, limit)
+		defer cancel()
+		secure := tls.Client(conn, own)
+		if err := secure.HandshakeContext(ctx); err != nil {
+			_ = conn.Close() // The handshake's error explains more.
+			return nil, err
+		}
+		return secure, nil
 	}
-	config := o.TLS.Clone()
-	if config.ServerName == "" {
-		config.ServerName, _, _ = net.SplitHostPort(address) // The dialer has accepted the address.
-	}
-	secure := tls.Client(conn, config)
-	if err := secure.HandshakeContext(ctx); err != nil {
-		_ = conn.Close() // The handshake's error explains more.
-		return nil, err
-	}
-	return secure, nil
 }

@@ -45,7 +45,8 @@ type Options struct {
 	Unnumbered bool
 	// Recorder, if set, records the client's calls and results.
 	Recorder *Recorder
-	// Dial opens a connection; by default TCP, then TLS if that is set.
+	// Dial opens a connection, by default with TCP. If TLS is set, the client speaks TLS on that
+	// connection, unless it is a [*tls.Conn] or has its method ConnectionState.
 	Dial func(ctx context.Context, address string) (net.Conn, error)
 
 	// selector decides when a request leaves its node, and remembers which nodes to avoid.
@@ -77,7 +78,10 @@ func (o *Options) withDefaults() error {
 	o.nodes = &sync.Map{}
 	o.cluster = &clusterIdentity{}
 	if o.Dial == nil {
-		o.Dial = o.dial
+		o.Dial = dialTCP
+	}
+	if o.TLS != nil {
+		o.Dial = withTLS(o.Dial, o.TLS, max(dialLimit, o.Silence))
 	}
 	return nil
 }

@@ -130,3 +130,6 @@ func (s *Session) level(ctx context.Context, body []byte) ([]byte, protocol.Stat
 	}
 	return answer, protocol.StatusOK
 }
+
+// FeatureLevel returns the enabled feature level, by the metadata that this node has executed.
+func (b *Broker) FeatureLevel() uint8 { return b.meta.levels.Load().Enabled }

@@ -23,6 +23,9 @@ type Status struct {
 	Cluster  string         `json:"cluster"`
 	Replica  wire.ReplicaID `json:"replica"`
 	Replicas int            `json:"replicas"`
+	// FeatureLevel is the cluster's enabled feature level, as far as this node has executed the
+	// metadata.
+	FeatureLevel uint8 `json:"feature_level"`
 	// Ready reports that the node holds the data of all its groups, that each group has a primary,
 	// that the disk is not full, and that there is no SoleRelay. The next node may be restarted or
 	// replaced.
@@ -179,7 +182,7 @@ func (n *Node) status(ctx context.Context, lags bool) (Status, error) {
 	report := n.broker.MemberReport()
 	s := Status{
 		Cluster: n.config.Cluster.Name, Replica: n.replica, Replicas: len(report.Members),
-		Members:     report,
+		Members: report, FeatureLevel: n.broker.FeatureLevel(),
 		StorageFull: n.storageFull(), Groups: []GroupStatus{}, Peers: []PeerStatus{},
 		SetAside: n.storage.SetAside(), DiskStalled: n.broker.DiskStalled(),
 		Degraded: n.broker.Degraded(),

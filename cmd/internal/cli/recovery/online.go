@@ -71,6 +71,9 @@ and cannot be undone. It needs the user root, and all nodes must run.`,
 				text := map[bool]string{true: "not connected", false: fmt.Sprint("up to level ", has)}
 				fmt.Fprintf(env.Stdout, "node %d    %s\n", numbers[i], text[has == 0])
 			}
+			if warning := cli.LevelWarning(enabled); warning != "" {
+				fmt.Fprintln(env.Stdout, "warning:", warning)
+			}
 			switch {
 			case *want > enabled && lacking < 0:
 				return errors.New("not all nodes have confirmed the level yet: see their logs")

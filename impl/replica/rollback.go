@@ -12,7 +12,10 @@ import (
 // but the table now expects 7. The table takes that gap for temporary, although the producer will
 // never send 7 again. The producer must hear that its session is over, so that it opens a new one.
 //
-// A deposed primary sees the same gap when nothing is lost. So the primary prepares request 8, and
+// A restore ends all sessions, under either policy. A producer can then name a session above the
+// head of the restored log, and the table would wait for that op.
+//
+// A deposed primary sees the same when nothing is lost. So the primary prepares such a request, and
 // answers only once it has committed. Every replica ignores that op, also one of an earlier release
 // (R18; spec/Rollback.tla).
 
@@ -31,7 +34,10 @@ func (h *Host) isOrphaned(m *wire.Request, answer clienttable.Answer) bool {
 	return answer.Kind == clienttable.Silent && h.canBeOrphaned(m)
 }
 
+// canBeOrphaned excludes the known clients of a persisted log. That log loses no op of theirs, so a
+// gap in their numbers is temporary.
 func (h *Host) canBeOrphaned(m *wire.Request) bool {
-	return h.config.Policy == vsr.PolicyReplicated && !m.Client.IsZero() &&
+	_, _, isKnown := h.sessions.Table().SessionOf(m.Client)
+	return (h.config.Policy == vsr.PolicyReplicated || !isKnown) && !m.Client.IsZero() &&
 		statemachine.MessageOfRequest(m).Kind == clienttable.Request
 }

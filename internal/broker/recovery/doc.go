@@ -4,6 +4,6 @@
 //
 // A [Source] is one checkpoint of each group: a snapshot, and for a partition its segments. [Open]
 // reads one from a backup file. [Salvage] computes one by replaying data directories in memory.
-// [Source.Restore] verifies a source and writes it to new directories, with empty logs and a new
-// cluster identity. Nothing is ever written to a backup or to an old directory.
+// [Source.Restore] verifies a source and writes it to new directories, with empty logs, no
+// sessions and a new cluster identity. Nothing is ever written to a backup or to an old directory.
 package recovery

@@ -7,8 +7,10 @@ import (
 	"slices"
 
 	"github.com/viewstamp/viewstamp/impl/broker"
+	"github.com/viewstamp/viewstamp/impl/clienttable"
 	"github.com/viewstamp/viewstamp/impl/datadir"
 	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/impl/replica"
 	"github.com/viewstamp/viewstamp/impl/segment"
 	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
 	"github.com/viewstamp/viewstamp/impl/statemachine/partition"
@@ -73,11 +75,32 @@ func install(p *recovery.Part, g metadata.Group, disk storage.Disk) error {
 	return newPartition(g, disk).Install(p.Snapshot.State, p.Data, 0, p.Data.Size())
 }
 
+// endSessions empties the client table of a checkpoint.
+func endSessions(p *recovery.Part) error {
+	config := replica.DefaultSessions()
+	old, err := clienttable.Restore(config, p.Snapshot.Clients)
+	if err != nil {
+		return err
+	}
+	config.Capacity = old.Capacity()
+	empty := clienttable.New(config)
+	empty.SkipTo(old.Op())
+	p.Snapshot.Clients = empty.AppendSnapshot(nil)
+	return nil
+}
+
 // copyTo writes all checkpoints to a disk, and returns their references and a summary.
+//
+// The new cluster gets no session and no member of a consumer group (R35). Their clients may have
+// gone on after the backup. A producer would then wait for a number that never comes, and a worker
+// would commit jobs whose results are lost.
 func (s *Source) copyTo(disk storage.Disk, cluster wire.ClusterID) (
 	states []superblock.GroupState, summary string, err error,
 ) {
 	groups, messages, bytes := s.catalogue.Groups(), uint64(0), int64(0)
+	for member := range s.catalogue.Memberships() { //nolint:maporder // All groups end up empty.
+		s.catalogue.SessionEnded(member)
+	}
 	// The metadata comes last, because its deletion marks depend on where the partitions end.
 	for _, g := range append(slices.Clone(groups), metadataGroup) {
 		var mark segment.Mark
@@ -87,7 +110,7 @@ func (s *Source) copyTo(disk storage.Disk, cluster wire.ClusterID) (
 				p.Snapshot.State = s.catalogue.AppendSnapshot(nil)
 			}
 			var state superblock.GroupState
-			if err = install(p, g, disk); err == nil {
+			if err = cmp.Or(endSessions(p), install(p, g, disk)); err == nil {
 				state, err = p.WriteSnapshot(disk, cluster)
 			}
 			mark, _ = partition.MarkOf(p.Snapshot.State)
@@ -118,6 +141,15 @@ func (s *Source) Restore(id broker.Identity, directories ...string) (summary str
 		return "", err
 	}
 	return summary, nil
+}
+
+// RestoreDisk is [Source.Restore] for one empty disk, such as a simulated one.
+func (s *Source) RestoreDisk(id broker.Identity, disk storage.Disk) error {
+	fill := func(disk storage.Disk, to wire.ClusterID) ([]superblock.GroupState, error) {
+		states, _, err := s.copyTo(disk, to)
+		return states, err
+	}
+	return recovery.WriteDisk(disk, id, fill)
 }
 
 // Check refuses an identity or a directory that [Source.Restore] cannot use.

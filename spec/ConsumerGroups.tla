@@ -152,7 +152,7 @@ End(g, c) ==
     IN IF c \notin g.known THEN g
        ELSE IF Places(g, c) = {} THEN rest ELSE Dealt(rest, "end_keeps_generation")
 \* The topic has other partitions than before: a new deal, if there is anybody.
-\* Go: model/consumergroups change; impl/statemachine/metadata topic.redistribute.
+\* Go: model/consumergroups change; impl/statemachine/metadata Machine.redistribute.
 Change(g, n) ==
     LET other == [g EXCEPT !.partitions = n]
     IN IF g.members = <<>> THEN other ELSE Dealt(other, "change_keeps_generation")

@@ -162,7 +162,7 @@ func (m *Machine) createPartitions(now uint64, t *topic, count uint32) protocol.
 	}
 	m.addPartitions(now, t, count)
 	m.touchTopic(t)
-	t.redistribute()
+	m.redistribute(t)
 	return protocol.StatusOK
 }
 
@@ -173,7 +173,7 @@ func (m *Machine) deletePartitions(_ uint64, t *topic, count uint32) protocol.St
 	}
 	m.dropPartitions(t, int(min(uint64(count), uint64(len(t.partitions)))))
 	m.touchTopic(t)
-	t.redistribute()
+	m.redistribute(t)
 	return protocol.StatusOK
 }
 

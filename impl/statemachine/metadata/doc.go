@@ -51,7 +51,7 @@
 //     gets that offset from the partition, so a retry drops nothing more. Nodes log it as
 //     [OperationDeleteSegmentsOf], which adds the group, 8 bytes.
 //   - Nodes log DeletePartitions as [OperationDeleteExactPartitions], CreateTopic as
-//     [OperationCreateTopic2], and an Apache Iggy client's join as [OperationJoinWithHandover].
+//     [OperationCreateTopic2], and JoinGroup as [OperationJoinWithHandover].
 //   - Options in Apache Iggy's spelling, such as "7 days", become numbers.
 //
 // The result of CreatePersonalAccessToken has no payload, because the secret is not in the log. The
@@ -106,6 +106,11 @@
 //	of each topic: version 1
 //	of each member of each consumer group: 1 if it hands over, else 0
 //	of each handover, to the checksum: group 8 | consumer group 4 | client 16 | generation 8
+//
+// A state in which a consumer group records its owners has the magic "VMD4", and needs feature
+// level 6. It is like version 3, with this between the streams and the extension:
+//
+//	of each consumer group: 0; or 1, and of each partition: its owner's index among the members 4
 //
 // Once a feature level above 1 is proposed, "VMDL" and the three bytes of [Levels] come first.
 //

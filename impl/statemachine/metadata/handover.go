@@ -61,25 +61,38 @@ func decodeHandovers(body []byte) []Handover {
 	return all
 }
 
-func (g *consumerGroup) owner(partition int) member { return g.members[partition%len(g.members)] }
+// owner returns the member that a partition is assigned to, if there is one.
+func (g *consumerGroup) owner(partition int) (_ member, found bool) {
+	if len(g.members) == 0 || g.placeOfOwner(partition) == noPlace {
+		return member{}, false
+	}
+	return g.members[g.placeOfOwner(partition)], true
+}
 
-// reassign starts a new generation with other members. A partition whose handover is pending stays
-// with the member that last read it.
+// owns reports whether a partition is assigned to a client.
+func (g *consumerGroup) owns(client wire.ClientID, partition int) bool {
+	owner, found := g.owner(partition)
+	return found && owner.client == client
+}
+
+// reassign starts a new generation, after a change of the members or of the topic's partitions. A
+// partition whose handover is pending stays with the member that last read it.
 func (m *Machine) reassign(t *topic, g *consumerGroup, members []member) {
 	before := *g
-	g.members = members
+	g.members, g.owners = members, nil
 	g.generation++
-	defer m.pruneHandovers()
-	if len(before.members) == 0 || len(members) == 0 {
-		return
+	if m.levels.Enabled >= balanceLevel && len(members) > 0 && len(t.partitions) > 0 {
+		g.owners = before.ownersAmong(members, len(t.partitions))
+		balance(g.owners, len(members))
 	}
 	for i, p := range t.partitions {
-		cursor, from := Cursor{p.group, g.id}, before.owner(i)
-		if _, pending := m.handovers[cursor]; !pending && from.handsOver &&
-			from.client != g.owner(i).client {
+		cursor := Cursor{p.group, g.id}
+		from, _ := before.owner(i)
+		if _, pending := m.handovers[cursor]; !pending && from.handsOver && !g.owns(from.client, i) {
 			m.handovers[cursor] = Handover{Cursor: cursor, From: from.client, Generation: g.generation}
 		}
 	}
+	m.pruneHandovers()
 }
 
 // pruneHandovers ends the handovers that have nothing to wait for: the partition, the consumer
@@ -91,7 +104,7 @@ func (m *Machine) pruneHandovers() {
 			return true
 		}
 		g, exists := home.topic.consumers.byID(h.ConsumerGroup)
-		return !exists || g.find(h.From) < 0 || g.owner(int(home.partition)).client == h.From
+		return !exists || g.find(h.From) < 0 || g.owns(h.From, int(home.partition))
 	})
 }
 

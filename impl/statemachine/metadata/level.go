@@ -19,7 +19,7 @@ const (
 )
 
 // LevelMax returns the highest feature level of this build.
-func LevelMax() uint8 { return 5 }
+func LevelMax() uint8 { return 6 }
 
 // Levels is what the log records of feature levels.
 type Levels struct {

@@ -17,6 +17,9 @@ type consumerGroup struct {
 	// members are in the order in which they joined; next is the id of the next.
 	members []member
 	next    uint32
+	// owners has, for each partition, the index of its owner in members. It is nil if the group has
+	// no member or no partition, or was last assigned below balanceLevel.
+	owners []int
 	// generation rises with each new distribution of the partitions.
 	generation uint64
 }
@@ -42,11 +45,13 @@ func (g *consumerGroup) find(client wire.ClientID) int {
 	return slices.IndexFunc(g.members, func(m member) bool { return m.client == client })
 }
 
-// share is the partitions of the member at a place: each gets every n-th.
+// share returns the partitions of the member at a place.
 func (g *consumerGroup) share(t *topic, place int) []uint32 {
 	all := []uint32{}
-	for p := place; p < len(t.partitions); p += len(g.members) {
-		all = append(all, uint32(p))
+	for p := range t.partitions {
+		if g.placeOfOwner(p) == place {
+			all = append(all, uint32(p))
+		}
 	}
 	return all
 }
@@ -145,10 +150,10 @@ func (m *Machine) Holders() map[wire.ClientID]struct{} {
 func (m *Machine) MayBeMembers() map[wire.ClientID]struct{} { return m.joined }
 
 // redistribute notes that a topic has other partitions than before.
-func (t *topic) redistribute() {
+func (m *Machine) redistribute(t *topic) {
 	for _, g := range t.consumers.items {
 		if len(g.members) > 0 {
-			g.generation++
+			m.reassign(t, g, g.members)
 		}
 	}
 }

@@ -19,8 +19,8 @@ const (
 	// OperationCreateTopic2 replaces [protocol.OperationCreateTopic]. It creates a topic whose
 	// [TopicOptions].Version is 1.
 	OperationCreateTopic2 wire.Operation = 211
-	// OperationJoinWithHandover replaces [protocol.OperationJoinGroup] for Apache Iggy's clients. A
-	// partition that is taken from such a member begins a [Handover].
+	// OperationJoinWithHandover replaces [protocol.OperationJoinGroup]. A partition that is taken from
+	// such a member begins a [Handover].
 	OperationJoinWithHandover wire.Operation = 212
 )
 

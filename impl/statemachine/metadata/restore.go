@@ -61,14 +61,15 @@ func (m *Machine) restore(r *reader) error {
 		m.levels = Levels{Enabled: max(r.u8(), 1), Proposed: r.u8(), Holders: r.u8()}
 	}
 	magic := string(r.left[:len(snapshotMagic)])
-	if magic != snapshotMagic && magic != extendedMagic {
-		return damaged("it begins with %q, expected %q or %q", magic, snapshotMagic, extendedMagic)
+	if magic != snapshotMagic && magic != extendedMagic && magic != ownersMagic {
+		return damaged("it begins with %q, expected %q, %q or %q", magic, snapshotMagic, extendedMagic,
+			ownersMagic)
 	}
 	if got != want {
 		return damaged("checksum %v, expected %v", got, want)
 	}
 	r.left = r.left[len(snapshotMagic):]
-	m.iggy = magic == extendedMagic && r.u8() == 1
+	m.iggy = magic != snapshotMagic && r.u8() == 1
 	for _, limit := range m.limits.fields() {
 		*limit = r.u32()
 	}
@@ -88,7 +89,12 @@ func (m *Machine) restore(r *reader) error {
 	if err := m.restoreStreams(r, streams); err != nil {
 		return err
 	}
-	if magic == extendedMagic {
+	if magic == ownersMagic {
+		if err := m.restoreOwners(r); err != nil {
+			return err
+		}
+	}
+	if magic != snapshotMagic {
 		m.restoreExtension(r)
 	}
 	if len(r.left) > 0 {

@@ -14,6 +14,8 @@ const (
 	snapshotMagic = "VMD2"
 	// extendedMagic marks a state that release 42e5bda could not have.
 	extendedMagic = "VMD3"
+	// ownersMagic marks a state in which a consumer group records its owners.
+	ownersMagic = "VMD4"
 
 	snapshotHeaderBytes   = 4 + 4*len(limitNames) + 8 + 4 + 4 + 4 + 4
 	snapshotChecksumBytes = 16
@@ -26,6 +28,7 @@ const (
 	partitionBytes    = 8 + 8 + 8 + 8
 	consumersBytesMin = 4 + 8 + 2 + 4 + 8 + 4
 	memberBytes       = 4 + 16
+	ownerBytes        = 4
 
 	// optionBytesBesides is what an option takes beside its key and value.
 	optionBytesBesides = 3
@@ -69,9 +72,13 @@ func (m *Machine) appendState(dst []byte) []byte {
 		dst = append(append(dst, levelsMagic...), l.Enabled, l.Proposed, l.Holders)
 	}
 	extension := m.appendExtension(nil)
-	if m.iggy || slices.ContainsFunc(extension, func(b byte) bool { return b != 0 }) {
+	switch {
+	case m.recordsOwners():
+		dst = append(append(dst, ownersMagic...), flagByte(m.iggy))
+		extension = append(m.appendOwners(nil), extension...)
+	case m.iggy || slices.ContainsFunc(extension, func(b byte) bool { return b != 0 }):
 		dst = append(append(dst, extendedMagic...), flagByte(m.iggy))
-	} else {
+	default:
 		dst, extension = append(dst, snapshotMagic...), nil
 	}
 	for _, limit := range m.limits.fields() {
@@ -89,7 +96,7 @@ func (m *Machine) appendState(dst []byte) []byte {
 	return append(dst, extension...)
 }
 
-// appendExtension appends the part that only a VMD3 snapshot has.
+// appendExtension appends the part that a VMD2 snapshot lacks.
 func (m *Machine) appendExtension(dst []byte) []byte {
 	for _, s := range m.streams.items {
 		for _, t := range s.topics.items {

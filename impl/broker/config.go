@@ -25,7 +25,7 @@ type Config struct {
 	// Deadline limits how long a client waits for an answer.
 	Deadline time.Duration
 	// MemberAbsence limits how long a member of a consumer group keeps its partitions without a
-	// connection.
+	// connection, or without its pings. It also limits a handover.
 	MemberAbsence time.Duration
 	// Retention is the time between two checks of a partition for messages to delete.
 	Retention time.Duration

@@ -12,6 +12,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/broker/heartbeat"
 )
 
 // A session belongs to one goroutine, but other goroutines must know which clients are connected:
@@ -29,18 +30,30 @@ type connection struct {
 	id uint32
 	// address is the client's network address.
 	address string
+	login
+	// uncommitted has, for each consumer group and partition, the last offset that a poll returned. An
+	// entry is deleted when the client stores that offset. A handover waits for this.
+	uncommitted map[metadata.Cursor]uint64
+	// released is the client's last release. It replaces uncommitted if the login says so.
+	released heartbeat.Release
+	// lastActive is the time of the last request other than a numbered send, in microseconds.
+	lastActive atomic.Uint64
+}
+
+// login is what a connection has from its login.
+type login struct {
 	// client identifies the client that has logged in. It is zero before a login and after a logout.
 	client wire.ClientID
 	// session is the number of that client's session in the metadata group.
 	session wire.SessionNumber
 	// user is the user that it has logged in as.
 	user uint32
-	// uncommitted has, for each consumer group and partition, the last offset that a poll returned. An
-	// entry is deleted when the client stores that offset. A handover waits for this.
-	uncommitted map[metadata.Cursor]uint64
-	// lastActive is the time of the last request of an Apache Iggy client, in microseconds. It is 0
-	// for other clients.
-	lastActive atomic.Uint64
+	// numbered is false for an Apache Iggy client.
+	numbered bool
+	// pings is set if the client pings while it is a member.
+	pings bool
+	// releases is set if the client ends its handovers itself.
+	releases bool
 }
 
 // connectionTable is the table of this node's client connections.
@@ -70,11 +83,9 @@ func (c *connectionTable) open(address string) *connection {
 	return c.byID[c.lastID]
 }
 
-// bind records a login, or a logout if client is zero. It reports whether the connection's previous
+// bind records a login, or a logout if its client is zero. It reports whether the connection's previous
 // client now has no other connection.
-func (c *connectionTable) bind(
-	l *connection, client wire.ClientID, session wire.SessionNumber, user uint32,
-) (last bool) {
+func (c *connectionTable) bind(l *connection, to login) (last bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	others := slices.DeleteFunc(c.byClient[l.client], func(other *connection) bool {
@@ -84,13 +95,12 @@ func (c *connectionTable) bind(
 	if len(others) == 0 {
 		delete(c.byClient, l.client)
 	}
-	if l.client != client {
-		l.uncommitted = nil
-		l.lastActive.Store(0)
+	if l.client != to.client {
+		l.uncommitted, l.released = nil, heartbeat.Release{}
 	}
-	l.client, l.session, l.user = client, session, user
-	if !client.IsZero() {
-		c.byClient[client] = append(c.byClient[client], l)
+	l.login = to
+	if !to.client.IsZero() {
+		c.byClient[to.client] = append(c.byClient[to.client], l)
 	}
 	return len(others) == 0
 }
@@ -101,14 +111,43 @@ func (c *connectionTable) close(l *connection) {
 	delete(c.byID, l.id)
 }
 
+// noteActivity records that the client is alive.
+func (s *Session) noteActivity() { s.conn.lastActive.Store(s.broker.env.Clock.Now()) }
+
+// hearPing takes what the body of a member's ping says (package heartbeat).
+func (s *Session) hearPing(m *wire.Request) {
+	all := &s.broker.connections
+	if string(m.Body) == heartbeat.Alive {
+		now := s.broker.env.Clock.Now()
+		all.mu.Lock()
+		defer all.mu.Unlock()
+		for _, l := range all.byClient[m.Client] {
+			l.lastActive.Store(now)
+		}
+	} else if release, is := heartbeat.DecodeRelease(m.Body); is && s.session != 0 {
+		all.mu.Lock()
+		defer all.mu.Unlock()
+		s.conn.released = release
+		s.broker.meta.wakeHandovers()
+	}
+}
+
 // isConnected reports whether a client is connected to this node, and has not been silent too long.
+// An open socket is not enough for a client that pings, because a machine that dies closes none.
 func (b *Broker) isConnected(client wire.ClientID) bool {
 	b.connections.mu.Lock()
 	defer b.connections.mu.Unlock()
 	return slices.ContainsFunc(b.connections.byClient[client], func(l *connection) bool {
-		active := l.lastActive.Load()
-		return active == 0 || !b.meta.iggy.Load() ||
-			b.env.Clock.Now() < active+uint64(iggySilence.Microseconds())
+		wasActiveWithin := func(limit time.Duration) bool {
+			return b.env.Clock.Now() < l.lastActive.Load()+uint64(limit.Microseconds())
+		}
+		switch {
+		case l.pings:
+			return wasActiveWithin(heartbeat.Silence)
+		case !l.numbered && b.meta.iggy.Load():
+			return wasActiveWithin(iggySilence)
+		}
+		return true
 	})
 }
 

@@ -14,8 +14,10 @@
 // the partition's primary checks the stamp (gate.go). A fence precedes the acknowledgement of a
 // metadata operation (fence.go).
 //
-// Apache Iggy's clients log in without a number. Their sessions end with their connections, they
-// hand partitions over (handover.go), and their replies have Iggy's layouts (iggy.go).
+// A partition passes to another member of a consumer group by a handover (handover.go).
+//
+// Apache Iggy's clients log in without a number. Their sessions end with their connections, and
+// their replies have Iggy's layouts (iggy.go).
 //
 // The package is deterministic. It starts no goroutine, opens no socket, and accesses files only
 // through the given disk. Time comes from [Clock] and randomness from Surroundings.Random, and

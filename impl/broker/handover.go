@@ -15,8 +15,8 @@ import (
 )
 
 // When a partition passes to another member of a consumer group, the old owner may have polled
-// messages whose offset it has not stored. The new owner would process them again. Apache Iggy's
-// clients therefore get a [metadata.Handover], during which the new owner waits.
+// messages whose offset it has not stored. The new owner would process them again. So a
+// [metadata.Handover] begins, during which the new owner waits.
 //
 // The handover ends when the old owner has stored the offset of all that it polled. Only the old
 // owner's node knows that, so it reports to the metadata's primary, which proposes the end. The
@@ -25,6 +25,9 @@ import (
 // For example, member A has polled offsets 10 to 19 when its partition is assigned to B. B's polls
 // return nothing until A has stored offset 19. The handover is then called drained, and B continues
 // at offset 20.
+//
+// A member that reads ahead has polled messages that its application will never get. It tells its
+// node itself which partitions it has finished, by a release (package heartbeat).
 
 const (
 	// codeDrained reports handovers that can end. Its body is a [metadata.HandoversBody].
@@ -45,7 +48,7 @@ const (
 // must then drop the reply and route the poll again: this node may already have reported that the
 // old owner is finished, and both owners would process the same messages.
 func (s *Session) tryRecordPoll(t target, answer []byte) bool {
-	if s.numbered || t.cursor.Partition == 0 {
+	if s.releases || t.cursor.Partition == 0 {
 		return true
 	}
 	offset, found := partition.Reached(answer)
@@ -71,8 +74,10 @@ func (s *Session) tryRecordPoll(t target, answer []byte) bool {
 // offset for all that the member has polled, a handover of that partition may end.
 func (s *Session) recordStoredOffset(t target, reply *wire.Reply) {
 	var result protocol.Result
-	if t.storedOffset == nil || protocol.Decode(reply.Body, &result) != nil ||
-		len(result.Rejections) > 0 {
+	if t.storedOffset == nil || protocol.Decode(reply.Body, &result) != nil {
+		return
+	}
+	if len(result.Rejections) > 0 && result.Rejections[0].Status != protocol.StatusOffsetMoved {
 		return
 	}
 	all, l := &s.broker.connections, s.memberConn
@@ -106,20 +111,30 @@ func (b *Broker) watchHandovers(ctx context.Context) error {
 	return nil
 }
 
+// isDrained reports whether the old owner has finished with a partition, given its connections to
+// this node. A connection that has failed may still be among them, and a release stays true.
+func isDrained(h metadata.Handover, links []*connection) bool {
+	if len(links) > 0 && links[0].releases {
+		return slices.ContainsFunc(links, func(l *connection) bool {
+			return l.released.Covers(h.Partition, h.Generation)
+		})
+	}
+	return len(links) > 0 && !slices.ContainsFunc(links, func(l *connection) bool {
+		_, uncommitted := l.uncommitted[h.Cursor]
+		return uncommitted
+	})
+}
+
 // reportDrained tells the metadata's primary of each handover whose old owner is connected to this
-// node and has stored all that it polled.
+// node and has finished.
 func (b *Broker) reportDrained(ctx context.Context, sender *reader) {
 	var drained map[metadata.Cursor]metadata.Handover
 	if b.meta.do(ctx, func() { drained = b.meta.machine.Handovers() }) != nil {
 		return
 	}
 	b.connections.mu.Lock()
-	maps.DeleteFunc(drained, func(cursor metadata.Cursor, h metadata.Handover) bool {
-		links := b.connections.byClient[h.From]
-		return len(links) == 0 || slices.ContainsFunc(links, func(l *connection) bool {
-			_, uncommitted := l.uncommitted[cursor]
-			return uncommitted
-		})
+	maps.DeleteFunc(drained, func(_ metadata.Cursor, h metadata.Handover) bool {
+		return !isDrained(h, b.connections.byClient[h.From])
 	})
 	b.connections.mu.Unlock()
 	for body := range slices.Chunk(metadata.HandoversBody(drained), handoverBytesMax) {

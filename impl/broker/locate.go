@@ -301,7 +301,7 @@ func (s *Session) choosePartition(
 //
 //   - Only the member that the partition is assigned to may poll it or change the group's offset.
 //   - During a handover, only the old owner may change the offset, and the new owner must wait.
-//   - Outside the Iggy profile, any client may change the offset while the group has no members.
+//   - Outside the Iggy profile, other clients may change the offset while the group has no members.
 func (s *Session) checkConsumerGroup(ctx context.Context, r *route, a *addressing, t *target) (
 	protocol.Status, error,
 ) {
@@ -310,8 +310,11 @@ func (s *Session) checkConsumerGroup(ctx context.Context, r *route, a *addressin
 		return status, err
 	}
 	t.cursor = metadata.Cursor{Partition: t.desc.ID, ConsumerGroup: a.consumer.ID.ID}
-	if store, is := a.body.(*protocol.StoreOffset); is {
-		t.storedOffset = &store.Offset
+	switch body := a.body.(type) {
+	case *protocol.StoreOffset:
+		t.storedOffset = &body.Offset
+	case *protocol.CommitOffset:
+		t.storedOffset = &body.Offset
 	}
 	h, pending := r.handovers[t.cursor]
 	if pending && h.From == s.member || !a.changesOffset() && !a.isGroupPoll() {
@@ -320,8 +323,8 @@ func (s *Session) checkConsumerGroup(ctx context.Context, r *route, a *addressin
 	share, status := s.cachedAssignment(ctx, r, who)
 	c := s.broker.meta
 	if status == protocol.StatusMemberNotFound && a.changesOffset() && !c.iggy.Load() {
-		owned := false
-		if err := c.do(ctx, func() { owned = c.machine.HasMembers(who) }); err != nil || !owned {
+		may := false
+		if err := c.do(ctx, func() { may = s.mayChangeAsOutsider(a, who) }); err != nil || may {
 			return protocol.StatusOK, err
 		}
 	}
@@ -335,4 +338,17 @@ func (s *Session) checkConsumerGroup(ctx context.Context, r *route, a *addressin
 		return statusHandover, nil
 	}
 	return protocol.StatusOK, nil
+}
+
+// mayChangeAsOutsider reports whether a client that is no member may change a group's offset. It
+// runs in the metadata's event loop.
+//
+// A commit says that the client has done the jobs which it polled as a member. If it has joined no
+// group in this session, that was before a restore or before its removal. A restore has also taken
+// the results of those jobs, so the commit must fail (R35).
+func (s *Session) mayChangeAsOutsider(a *addressing, who protocol.GroupRef) bool {
+	machine := s.broker.meta.machine
+	_, isCommit := a.body.(*protocol.CommitOffset)
+	_, hasJoined := machine.MayBeMembers()[s.member]
+	return !machine.HasMembers(who) && (!isCommit || hasJoined)
 }

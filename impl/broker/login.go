@@ -6,6 +6,7 @@ import (
 	"encoding/binary"
 	"fmt"
 	"math"
+	"strings"
 	"time"
 
 	"github.com/viewstamp/viewstamp/impl/clienttable"
@@ -14,6 +15,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/replica"
 	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/broker/heartbeat"
 )
 
 // A login must create a session that survives failovers, so it is a Register op in the metadata
@@ -73,8 +75,11 @@ func (s *Session) login(ctx context.Context, m *wire.Request) ([]byte, error) {
 	if !ok {
 		return s.evict(m.Client, wire.EvictedSessionError)
 	}
-	s.bind(m.Client, number, user)
 	s.seen, s.numbered = max(s.seen, wire.Op(number)), m.Number > 0
+	s.pings = strings.Contains(given.Release, heartbeat.Pings)
+	s.releases = strings.Contains(given.Release, heartbeat.Releases)
+	s.bind(m.Client, number, user)
+	s.noteActivity()
 	s.token = (tokenLogin{checkedAt: math.MaxUint64})
 	if given.Token != "" {
 		s.token.digest = credentials.DigestOf(given.Token)
@@ -124,7 +129,10 @@ func (s *Session) logout(ctx context.Context, m *wire.Request) []byte {
 func (s *Session) bind(client wire.ClientID, number wire.SessionNumber, user uint32) bool {
 	s.client, s.session, s.user, s.routes = client, number, user, nil
 	s.member, s.memberConn, s.writers = client, s.conn, make(map[wire.GroupID]*writer)
-	return s.broker.connections.bind(s.conn, client, number, user)
+	return s.broker.connections.bind(s.conn, login{
+		client: client, session: number, user: user, pings: s.pings, numbered: s.numbered,
+		releases: s.releases,
+	})
 }
 
 // rootPause is the time between two attempts to set the root user's password. It gives the previous

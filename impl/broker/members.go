@@ -20,6 +20,8 @@ import (
 // that long, which reassigns its partitions. A new primary restarts all these timeouts, so a view
 // change never removes a member.
 //
+// A node reports a member that pings only while its pings arrive ([Broker.isConnected]).
+//
 // For example, a member is last reported at 0 s and the limit is 30 s. It is logged out just after
 // 30 s. If the primary changes at 20 s, that becomes 50 s.
 

@@ -20,6 +20,7 @@ func (s *Session) serveQuery(ctx context.Context, m *wire.Request) ([]byte, erro
 	if code == protocol.CodePing && string(m.Body) == members.IdentityPing {
 		return s.broker.withClusterID(s.answer(m, protocol.StatusOK, nil)), nil
 	} else if code == protocol.CodePing {
+		s.hearPing(m)
 		return s.answer(m, s.broker.pingStatus(m.Body), nil), nil
 	}
 	strict := protocol.Code(m.Code).IsLinearizable()

@@ -238,6 +238,9 @@ func (s *Session) routeRead(ctx context.Context, m *wire.Request, code protocol.
 			return t, &wire.Reply{Status: uint32(status)}
 		}
 		reply := s.readAt(ctx, t, code, strict)
+		if code == protocol.CodePoll && reply.Status == 0 && !s.tryRecordPoll(t, reply.Body) {
+			reply = &wire.Reply{Status: uint32(statusStale)}
+		}
 		if reply.Status != uint32(statusStale) {
 			return t, reply
 		}
@@ -262,11 +265,7 @@ func (s *Session) readAt(
 	if code != protocol.CodePoll {
 		return s.readStamped(ctx, t.group, t.stamp, code, t.body)
 	}
-	reply := s.pollLinearizably(ctx, t)
-	if reply.Status == 0 && !s.tryRecordPoll(t, reply.Body) {
-		return &wire.Reply{Status: uint32(statusStale)}
-	}
-	return reply
+	return s.pollLinearizably(ctx, t)
 }
 
 // read answers a poll, or a query for a stored offset.

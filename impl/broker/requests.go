@@ -28,8 +28,8 @@ func (r requests) Begin(ctx context.Context, frame []byte, to exchange.Responder
 	if err != nil {
 		return func() { to.Reply(exchange.Reply{Err: err}) }
 	}
-	if !s.numbered && s.session != 0 {
-		s.conn.lastActive.Store(s.broker.env.Clock.Now())
+	if s.session != 0 && request.Operation != protocol.OperationSendNumbered { // Sends skip the clock.
+		s.noteActivity()
 	}
 	if s.isWrite(request) {
 		return s.newWrite(ctx, request, to).begin()

@@ -39,6 +39,10 @@ type Session struct {
 	// numbered is set if the login had a request number, as this project's clients send and Apache
 	// Iggy's do not. Such a client logs in again when its session is gone.
 	numbered bool
+	// pings is set if the login has said that the client pings while it is a member.
+	pings bool
+	// releases is set if the login has said that the client ends its handovers itself.
+	releases bool
 	// token is the access token of the login, if it used one.
 	token tokenLogin
 	// member is the client whose consumer groups the connection uses. It equals client unless the
@@ -263,9 +267,7 @@ func (s *Session) admit(ctx context.Context, m *wire.Request) (*wire.Request, st
 	case protocol.OperationCreateTopic:
 		admitted.Operation = metadata.OperationCreateTopic2
 	case protocol.OperationJoinGroup:
-		if !s.numbered {
-			admitted.Operation = metadata.OperationJoinWithHandover
-		}
+		admitted.Operation = metadata.OperationJoinWithHandover
 	case protocol.OperationDeletePartitions:
 		admitted.Operation = metadata.OperationDeleteExactPartitions
 	case protocol.OperationDeleteSegments:

@@ -9,12 +9,13 @@ import (
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/broker/heartbeat"
 	"github.com/viewstamp/viewstamp/internal/runtime/groups"
 )
 
 // A consumer that polls an idle partition must choose between latency and load. With
-// [protocol.CodeWait] its session blocks until the partition has a new message. The wait returns no
-// data, so it needs no consistency of its own: the poll that follows decides what the client sees.
+// [protocol.CodeWait] its session blocks until the partition has a new message. The reply only hints
+// at the partitions that are worth a poll, so it needs no consistency of its own.
 // A waiting session has no timer but its limit, and it does not keep the group awake.
 
 // waitMax bounds a wait, because a client can vanish without closing its connection.
@@ -29,6 +30,8 @@ type arrivals struct {
 	// pending is the head of the log on a backup that has not executed all of it, and 0 otherwise.
 	// Those ops may already be committed at the primary.
 	pending atomic.Uint64
+	// view is a partition's view at the last tick.
+	view atomic.Uint64
 	// seen is the state at the last tick. It belongs to the event loop.
 	seen waitConditions
 }
@@ -59,6 +62,7 @@ func (g *Group) noteArrivals() {
 	changed := now != a.seen
 	if changed {
 		a.seen = now
+		a.view.Store(uint64(now.view))
 		a.changes.Add(1)
 	}
 	if a.pending.Swap(pending) < pending || changed {
@@ -78,6 +82,8 @@ type awaitedPartition struct {
 	group *Group
 	// offset is the first offset that the client has not read.
 	offset uint64
+	// committedEnd is an offset below which the primary has committed all messages, or 0.
+	committedEnd uint64
 }
 
 // isWait reports whether a request is a wait of the client that has logged in.
@@ -124,7 +130,19 @@ func (s *Session) wait(ctx context.Context, m *wire.Request) []byte {
 			pause = s.broker.config.Tick
 		}
 	}
-	return s.answer(m, protocol.StatusOK, nil)
+	return s.answer(m, protocol.StatusOK, s.broker.progressOf(partitions))
+}
+
+// progressOf returns the reply to a wait.
+func (b *Broker) progressOf(partitions []awaitedPartition) []byte {
+	all := make([]heartbeat.Progress, len(partitions))
+	for i, p := range partitions {
+		all[i] = heartbeat.Progress{
+			Incarnation: p.group.id, History: b.history(wire.View(p.group.arrivals.view.Load())),
+			End: max(p.group.retention.counters.next.Load(), p.committedEnd),
+		}
+	}
+	return heartbeat.EncodeProgress(all)
 }
 
 // viewChanges returns a sum that changes whenever one of the partitions changes its view.
@@ -158,7 +176,7 @@ func (s *Session) findAwaited(ctx context.Context, ask *protocol.Wait) (
 		case g == nil: // The partition is being started.
 			return nil, protocol.StatusNotAccepted
 		}
-		partitions = append(partitions, awaitedPartition{g, position.Offset})
+		partitions = append(partitions, awaitedPartition{group: g, offset: position.Offset})
 	}
 	return partitions, protocol.StatusOK
 }
@@ -177,13 +195,14 @@ func (s *Session) lookForArrivals(ctx context.Context, partitions []awaitedParti
 	if slices.ContainsFunc(partitions, executed) {
 		return true, false
 	}
-	for _, p := range partitions {
+	for i, p := range partitions {
 		if p.group.arrivals.pending.Load() == 0 {
 			continue
 		}
 		poll := pollOfRange(p.offset, 1)
 		reply := s.readLinearizably(ctx, p.group, protocol.CodePoll, poll)
 		if reply.Status == 0 && len(reply.Body) > pollBatchesAt {
+			partitions[i].committedEnd = p.offset + 1
 			return true, false
 		}
 		unsure = true

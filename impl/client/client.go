@@ -153,8 +153,13 @@ func (c *Client) pause(ctx context.Context, d time.Duration) {
 	}
 }
 
+// ErrClosed matches, with errors.Is, the error of a call that has ended because its [Client],
+// [Producer] or [GroupConsumer] was closed. If the request had left by then, the error also matches
+// [ErrUnknown].
+var ErrClosed = errors.New("closed")
+
 // errClosed is the cause of a failure after Close.
-var errClosed = errors.New("the client is closed")
+var errClosed = fmt.Errorf("the client is %w", ErrClosed)
 
 // withDefaultTimeout applies Options.Timeout to a context that has no deadline.
 func (c *Client) withDefaultTimeout(ctx context.Context) (context.Context, context.CancelFunc) {

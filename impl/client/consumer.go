@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
 // A poll only returns the messages at a position. A Consumer keeps that position between polls,
@@ -41,25 +42,37 @@ const defaultInterval = 100 * time.Millisecond
 //
 // A partition can lose its newest messages, in a restore or a power loss, and then gives their
 // offsets to new ones. At the level Linearizable, Poll or Commit then fails once with [ErrAhead].
+// After a restore, a consumer with an ID returns to its stored offset even if nothing is lost here.
 //
 // The polls of a group's member are empty while the partition is another member's. Afterwards they
-// continue after the group's offset. A [GroupConsumer] manages such consumers. Without one, name
-// the group by its id, or a late commit can reach a group that was created again under its name.
+// continue after the group's offset. A [GroupConsumer] manages such consumers. If the group is
+// deleted and created again, a late commit fails, and the next Poll starts over in the new group.
 type Consumer struct {
 	client  *Client
 	of      pinned
 	options ConsumerOptions
+	// onError gets the notices. It may be nil.
+	onError func(error)
 	// from is where the next poll begins.
 	from PollFrom
+	// jumps counts the events after which a poll from the earlier position is of no use.
+	jumps uint64
 	// chosen reports that the application has set the position, and has not committed since.
 	chosen bool
 	// attached is set once the consumer has asked for the partition's incarnation.
 	attached bool
 	// uncommitted reports that the messages up to the end of the trail are not all committed.
 	uncommitted bool
+	// unfinished reports that the application has failed at a message that it has got.
+	unfinished bool
+	// processedEnd is the offset after the highest one that the application has asked to commit, since
+	// the position last jumped.
+	processedEnd uint64
+	// batchStart is the first offset of the last messages that were returned.
+	batchStart uint64
 	// highestSent is the highest offset that a commit has named since the position last jumped.
 	highestSent uint64
-	// resumedAt is the first offset that was returned since the partition last chose the position.
+	// resumedAt is the first offset that was returned since the trail last began.
 	resumedAt uint64
 	// trail identifies the messages that the consumer has read in a row.
 	trail *trail
@@ -67,6 +80,8 @@ type Consumer struct {
 	history uint64
 	// checked is when that was last known.
 	checked time.Time
+	// cluster is the cluster in which the consumer has read those messages, or zero.
+	cluster wire.ClusterID
 	// warned is set once ErrAhead has reported a position that the application chose.
 	warned bool
 	// end is the offset after the partition's newest message, if the last poll was empty and
@@ -101,7 +116,8 @@ var afterStored = PollFrom{Strategy: protocol.FromNext}
 // moveTo makes the position jump.
 func (c *Consumer) moveTo(from PollFrom) {
 	c.from, c.end = from, 0
-	c.uncommitted, c.highestSent = false, 0
+	c.uncommitted, c.unfinished, c.highestSent, c.processedEnd = false, false, 0, 0
+	c.jumps++
 }
 
 // Seek makes the next poll begin at an offset.
@@ -133,6 +149,7 @@ func (c *Consumer) startOver() {
 func (c *Consumer) yield() {
 	if !c.trail.isEmpty() {
 		c.from, c.chosen = afterStored, false
+		c.jumps++
 	}
 }
 
@@ -146,36 +163,77 @@ func (c *Consumer) Poll(ctx context.Context) ([]Message, error) {
 }
 
 func (c *Consumer) poll(ctx context.Context, memory *pollMemory) ([]Message, error) {
-	if err := c.attach(ctx); err != nil {
-		return nil, err
+	c.retryUnfinished()
+	knewGroup := c.of.groupID.Kind != 0
+	f, err := c.fetch(ctx, memory)
+	if knewGroup && hasStatus(err, protocol.StatusGroupIDNotFound) { // Another may have its name.
+		f, err = c.fetch(ctx, memory)
 	}
-	from, began := c.from, time.Now()
-	polled, err := c.client.poll(ctx, c.of, c.options.ID, from, c.options.Count, false,
+	if len(f.Messages) > 0 {
+		c.accept(&f)
+	}
+	return f.Messages, err
+}
+
+// fetched is the result of a poll whose messages the application has not got yet.
+type fetched struct {
+	polledPartition
+	// began is when the poll began.
+	began time.Time
+	// cluster is the cluster that has answered.
+	cluster wire.ClusterID
+	// missed counts the messages before these that were deleted unread.
+	missed uint64
+}
+
+// fetch polls at the consumer's position, and does not advance it. The result has no messages if
+// there is an error, or if the position has jumped.
+func (c *Consumer) fetch(ctx context.Context, memory *pollMemory) (f fetched, err error) {
+	if err := c.attach(ctx); err != nil {
+		return fetched{}, err
+	}
+	jumps := c.jumps
+	f.began = time.Now()
+	f.polledPartition, err = c.client.poll(ctx, c.of, c.options.ID, c.from, c.options.Count, false,
 		c.options.Level, memory)
-	if err == nil && polled.reassigned {
+	f.cluster = c.client.options.cluster.get()
+	if err == nil && f.reassigned {
 		c.yield()
-		return nil, nil
+		return f, nil
 	}
 	if err == nil {
-		err = c.checkPosition(ctx, polled)
+		err = c.checkPosition(ctx, f.polledPartition)
 	}
-	if err != nil || c.from != from {
-		return nil, c.failed(err)
+	if err == nil && c.jumps == jumps && len(f.Messages) > 0 {
+		f.missed, err = c.countMissed(ctx, f.Messages[0].Offset)
 	}
-	if from.Strategy == protocol.FromOffset || len(polled.Messages) > 0 {
-		c.history, c.checked = cmp.Or(polled.history, c.history), began
+	if err != nil || c.jumps != jumps {
+		return fetched{}, c.failed(err)
 	}
-	if len(polled.Messages) == 0 {
-		return polled.Messages, c.noteEnd(ctx, polled.Current)
+	if c.from.Strategy == protocol.FromOffset {
+		c.history, c.checked = cmp.Or(f.history, c.history), f.began
 	}
-	if from.Strategy != protocol.FromOffset {
+	if len(f.Messages) == 0 {
+		return f, c.noteEnd(ctx, f.Current)
+	}
+	return f, nil
+}
+
+// accept advances the position over messages that the application now gets. The position must not
+// have jumped since they were fetched.
+func (c *Consumer) accept(f *fetched) {
+	c.batchStart = f.Messages[0].Offset
+	if c.from.Strategy != protocol.FromOffset || c.trail.isEmpty() {
 		c.trail.keep(0)
-		c.highestSent, c.resumedAt = 0, polled.Messages[0].Offset
+		c.highestSent, c.processedEnd, c.resumedAt = 0, 0, c.batchStart
 	}
-	c.trail.extend(polled.marks)
+	c.history, c.checked, c.cluster = cmp.Or(f.history, c.history), f.began, f.cluster
+	c.trail.extend(f.marks)
 	c.from, c.end = PollFrom{protocol.FromOffset, c.trail.last().offset + 1}, 0
 	c.uncommitted, c.wokeInVain = true, false
-	return polled.Messages, nil
+	if f.missed > 0 {
+		c.notify(missedError(c.batchStart-f.missed, c.batchStart-1))
+	}
 }
 
 // noteEnd records where the partition ends, after an empty poll that has reported its newest
@@ -212,7 +270,31 @@ func (c *Consumer) attach(ctx context.Context) error {
 		}
 		c.of.incarnation, c.attached = attached.Incarnation, true
 	}
+	return c.learnGroup(ctx)
+}
+
+// learnGroup asks for the id of a group that the options give by name. A commit by name could reach
+// a later group of that name. If there is no such group, the poll says so.
+func (c *Consumer) learnGroup(ctx context.Context) error {
+	who := c.options.ID
+	if who.Kind != protocol.Group || who.ID.Kind == protocol.ByID || c.of.groupID.Kind != 0 {
+		return nil
+	}
+	group := protocol.GroupRef{Stream: c.of.Stream, Topic: c.of.Topic, Group: who.ID}
+	details, found, err := c.client.Group(ctx, group, c.options.Level)
+	if found {
+		c.of.groupID = protocol.ID(details.ID)
+	} else if isTransient(err) {
+		return reportAs(protocol.CodePoll, err)
+	}
 	return nil
+}
+
+// forgetGroup makes the next poll look the group up again. A [GroupConsumer] does that itself.
+func (c *Consumer) forgetGroup() {
+	if c.of.member == nil {
+		c.of.groupID = protocol.Identifier{}
+	}
 }
 
 // reportAs attributes the failure of a preparatory request to the request that the caller made.
@@ -222,12 +304,18 @@ func reportAs(code protocol.Code, err error) error {
 	return outcome.Err()
 }
 
-// failed forgets the position if its partition no longer exists, or is another member's.
+// failed forgets the position if its partition or group is gone, or the partition is another
+// member's.
 func (c *Consumer) failed(err error) error {
-	if hasStatus(err, protocol.StatusPartitionReplaced) {
+	switch {
+	case hasStatus(err, protocol.StatusPartitionReplaced):
 		c.attached = false
+		c.forgetGroup()
 		c.startOver()
-	} else if isReassigned(err) && c.options.ID.Kind == protocol.Group {
+	case hasStatus(err, protocol.StatusGroupIDNotFound):
+		c.forgetGroup()
+		c.startOver()
+	case isReassigned(err) && c.options.ID.Kind == protocol.Group:
 		c.yield()
 	}
 	return err

@@ -15,11 +15,16 @@ import (
 // The reply to each poll therefore names the partition's history, and that name changes with every
 // event that could lose messages. Most such events, like a failover, lose none. So the consumer
 // then looks whether the messages that it remembers are still there.
+//
+// That is not enough after a restore. Suppose that a backup has jobs 0 to 99 and the stored offset
+// 9, and that the worker has gone on to job 59. The restore keeps all jobs, but takes the results
+// of 10 to 59. So a consumer that meets another cluster returns to its stored offset.
 
 // ErrAhead reports that a [Consumer] is ahead of its partition, so that it would skip new messages.
 // If the consumer reached that position by reading, it has gone back to a message that survived,
 // and the next poll continues after that. Commit no offset that was returned before the error. If
-// the application chose the position, the consumer stays there and waits.
+// the application chose the position, the consumer stays there and waits. After a restore, a
+// consumer with an ID has gone back to its stored offset.
 var ErrAhead = errors.New("the consumer is ahead of the partition")
 
 // recheckAfter is the pause after which a partition that names no history may have lost messages
@@ -29,7 +34,33 @@ const recheckAfter = time.Second
 // isInDoubt reports whether the partition may have lost what the consumer has read. history is the
 // one that the partition has named last.
 func (c *Consumer) isInDoubt(history uint64) bool {
-	return history != c.history || history == 0 && time.Since(c.checked) > recheckAfter
+	return history != c.history || history == 0 && time.Since(c.checked) > recheckAfter ||
+		c.isRestored(history)
+}
+
+// isRestored reports whether the consumer has read its messages in another cluster. The upper half
+// of a history names the cluster. Below feature level 5, only the client's logins do.
+func (c *Consumer) isRestored(history uint64) bool {
+	return hasChanged(c.history>>32, history>>32) ||
+		hasChanged(c.cluster, c.client.options.cluster.get())
+}
+
+// leaveOldCluster drops the position after a restore. It returns ErrAhead if the last message that
+// the consumer has read is lost too, and otherwise only gives notice.
+func (c *Consumer) leaveOldCluster(survives bool) error {
+	if c.chosen { // No stored offset belongs to what it has read.
+		c.Rewind()
+	} else {
+		c.Seek(0)
+		c.from, c.chosen = afterStored, false
+	}
+	err := fmt.Errorf("%w: the cluster was restored; reading again what it has not committed",
+		ErrAhead)
+	if survives {
+		c.notify(err)
+		return nil
+	}
+	return err
 }
 
 // checkPosition checks that a poll from an offset has skipped nothing.
@@ -61,15 +92,17 @@ func (c *Consumer) peek(ctx context.Context, offset uint64) (polledPartition, er
 }
 
 // compare adopts the partition's present history if that has the last message that the consumer has
-// read. Otherwise it goes back, and returns ErrAhead.
+// read. Otherwise it goes back, and returns ErrAhead. It always goes back after a restore.
 func (c *Consumer) compare(ctx context.Context) error {
 	last, began := c.trail.last(), time.Now()
 	found, err := c.peek(ctx, last.offset)
 	switch {
 	case err != nil:
 		return err
+	case c.storesOffset() && c.isRestored(found.history):
+		return c.leaveOldCluster(last.survivesIn(found))
 	case last.survivesIn(found):
-		c.history, c.checked = found.history, began
+		c.history, c.checked, c.cluster = found.history, began, c.client.options.cluster.get()
 		return nil
 	case last.offset == 0 && len(found.Messages) == 0:
 		c.startOver() // The only message may merely have expired, so this is no error.

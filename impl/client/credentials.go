@@ -8,6 +8,7 @@ import (
 	"sync"
 
 	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/internal/broker/heartbeat"
 )
 
 // Each new connection logs in, also months after the client was opened. By then the password may
@@ -23,6 +24,8 @@ type credentials struct {
 	password string
 	// login is the body of a Register.
 	login []byte
+	// releasingLogin is that body for the session of a [GroupConsumer].
+	releasingLogin []byte
 	// userID is the user of the last login that has succeeded.
 	userID uint32
 	// refused reports that the cluster has refused the last login with this body. Work in the
@@ -30,28 +33,42 @@ type credentials struct {
 	refused bool
 }
 
-// set replaces the credentials by a user with a password, or by a token.
-func (k *credentials) set(user, password, token string) error {
+// release is the version of this library in a login.
+const release = "1" + heartbeat.Pings
+
+func encodeLogin(release, user, password, token string) ([]byte, error) {
 	version := protocol.Version{
-		Protocol: protocol.ProtocolVersion, Library: "viewstamp-go", Release: "1",
+		Protocol: protocol.ProtocolVersion, Library: "viewstamp-go", Release: release,
 	}
 	var body protocol.Body = &protocol.Login{Version: version, User: user, Password: password}
 	if token != "" {
 		body = &protocol.LoginWithToken{Version: version, Token: token}
 	}
-	login, err := protocol.Encode(body)
+	return protocol.Encode(body)
+}
+
+// set replaces the credentials by a user with a password, or by a token.
+func (k *credentials) set(user, password, token string) error {
+	login, err := encodeLogin(release, user, password, token)
+	if err != nil {
+		return err
+	}
+	releasing, err := encodeLogin(release+heartbeat.Releases, user, password, token)
 	if err != nil {
 		return err
 	}
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	k.user, k.password, k.login, k.refused = user, password, login, false
+	k.user, k.password, k.login, k.releasingLogin, k.refused = user, password, login, releasing, false
 	return nil
 }
 
-func (k *credentials) body() []byte {
+func (k *credentials) body(releases bool) []byte {
 	k.mu.Lock()
 	defer k.mu.Unlock()
+	if releases {
+		return k.releasingLogin
+	}
 	return k.login
 }
 
@@ -80,7 +97,7 @@ func (k *credentials) note(login []byte, out Output) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	switch {
-	case !bytes.Equal(login, k.login):
+	case !bytes.Equal(login, k.login) && !bytes.Equal(login, k.releasingLogin):
 	case out.LoggedIn != nil:
 		k.userID, k.refused = out.LoggedIn.UserID, false
 	case out.LoginFailed != nil:
@@ -95,7 +112,7 @@ func (c *Client) logIn(address string, s *Session) (*connection, Output, error) 
 	if err != nil {
 		return nil, Output{}, err
 	}
-	s.config.Login = c.credentials.body()
+	s.config.Login = c.credentials.body(s.releases)
 	out, err := c.register(conn, s, s.Connected().Send)
 	return conn, out, err
 }

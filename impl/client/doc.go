@@ -68,13 +68,20 @@
 // second it also waits at a majority of the nodes, so a minority that freezes does not hide new
 // messages. Against release 0.2.0 or Apache Iggy, consumers poll at their interval instead.
 //
+// A [GroupConsumer] fetches one batch ahead, in the background. The reply to its wait shows which
+// partitions have news, and it polls only those. If a batch has been there for more than half a
+// second when Next is called, the consumer first checks that a poll would still return it. Polls
+// and commits share the member's connection, so a commit waits for a poll that is in flight.
+//
 // If a partition is deleted and created again, or purged in the Iggy profile, a [Consumer] returns
 // one error and then starts over. If a partition has lost messages that a Consumer has read, as in
 // a restore or a power loss, its next linearizable poll or commit returns [ErrAhead]. It then
 // continues where the old and the new history part. If more than 256 batches were lost, it may go
-// back further. If it remembers no surviving message, it starts over.
+// back further. If it remembers no surviving message, it starts over. After a restore, a consumer
+// with an ID returns to its stored offset instead.
 //
-// A member of a consumer group pings its node each second, and connects again by itself.
+// A member of a consumer group pings its node each second, and connects again by itself. If its
+// pings stop, the cluster removes it, even while its connection stays open.
 // Logins never evict a group member from the client table while the table holds any other session.
 // The client logs in again when an idle session was evicted.
 //

@@ -6,16 +6,20 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"sync"
+	"sync/atomic"
 	"time"
 
 	"go.uber.org/multierr"
 
 	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/internal/util/wake"
 )
 
 // A member of a consumer group must join, stay connected, follow each rebalance, and join again
 // after a long absence. A GroupConsumer does all that around one Consumer for each partition.
+//
+// This file has the application's calls. A goroutine of the consumer makes the polls
+// (group_fetch.go), and follows the assignment (group_member.go).
 
 // GroupOptions configures a [GroupConsumer]. A zero field means its default.
 type GroupOptions struct {
@@ -24,48 +28,57 @@ type GroupOptions struct {
 	// Interval is the pause after a failure, and between polls where the consumer cannot wait at a
 	// node. The default is 100 ms.
 	Interval time.Duration
-	// OnError is told of each error that the consumer handles by itself, such as an outage or
-	// [ErrAhead]. It runs within Next or Commit. It may be nil.
+	// OnError is told of each error that the consumer handles by itself, such as an outage,
+	// [ErrAhead], [ErrMissed], or a commit that came too late. It runs within Next or Commit. It may
+	// be nil.
 	OnError func(error)
 }
 
 // GroupConsumer is one member of a consumer group, and reads the partitions that are assigned to
-// it. It is not safe for concurrent use. For a pool of workers, give each its own GroupConsumer.
-// They may share a [Client].
+// it. Any goroutine may call Close at any time. Commit covers all that Next has returned, so give
+// each worker of a pool its own GroupConsumer. They may share a [Client].
 //
-// Delivery is at least once: call Next, process the messages, and call Commit. What a member has
-// not committed when it loses a partition goes to the next owner. The work between two calls may
-// take any time.
+// Delivery is at least once: call Next, process the messages, and call Commit. The work between two
+// calls may take any time. If a partition is assigned to another member meanwhile, that member
+// waits for the commit, for at most the nodes' clients.member_absence. It then gets what is not
+// committed.
+//
+// From the first call of Next on, the consumer fetches in the background. It holds the reply to at
+// most one poll beyond what Next has returned.
 //
 // If the group's name or its topic's name passes to a new one, the consumer moves to the new group.
-// It commits nothing there that it has read for the old group.
+// It commits nothing there that it has read for the old group. The same holds for a restored
+// cluster.
 type GroupConsumer struct {
 	// client has the connections for waits.
 	client *Client
-	// member has the session that is the member.
-	member *link
 	// group names the group and its topic.
 	group protocol.GroupRef
 	// options has its defaults filled in.
 	options GroupOptions
-	// leave ends the member's pings. It is nil after Close.
-	leave context.CancelFunc
-	// mayHaveJoined reports that a join of the member's session may have taken effect.
-	mayHaveJoined bool
-	// groupID is the id of the group that the session has joined, or zero until it is known.
-	groupID protocol.Identifier
-	// returnedEnd has, for each partition, the offset after the last message that Next has returned.
-	returnedEnd map[uint32]uint64
+	// running ends when the consumer or its client is closed.
+	running context.Context //nolint:containedctx // It is the consumer's lifetime.
+	// stop ends running.
+	stop context.CancelFunc
+	// closed is set by Close.
+	closed atomic.Bool
+	// retryDue is set by Next, and rewindDue by Rewind. The next holder of the turn acts on them.
+	retryDue, rewindDue atomic.Bool
+	// fetcherDue wakes the goroutine that fetches, and nextDue wakes a call of Next.
+	fetcherDue, nextDue chan struct{}
 
-	// share is the assignment at the start of this round. A round polls each of its partitions once.
-	share protocol.Assignment
-	// consumers has one for each partition of the share, in that order.
-	consumers []*Consumer
-	// due are those that this round has still to poll.
-	due []*Consumer
+	// turn has a token while nobody uses the fields below. A poll or a commit holds it until its
+	// reply, since the member's link takes one request at a time anyway.
+	turn chan struct{}
+	membership
+	fetcher
+	// returnedEnd has, for each partition, the offset after the highest one that Next has returned.
+	returnedEnd map[uint32]uint64
+	// notices wait for OnError.
+	notices []error
 }
 
-var errConsumerClosed = errors.New("the group consumer is closed")
+var errConsumerClosed = fmt.Errorf("the group consumer is %w", ErrClosed)
 
 // NewGroupConsumer joins a group that [Client.CreateGroup] has created. The context bounds only
 // that step. The caller must close the consumer.
@@ -73,269 +86,254 @@ func (c *Client) NewGroupConsumer(
 	ctx context.Context, group protocol.GroupRef, options GroupOptions,
 ) (*GroupConsumer, error) {
 	orElse(&options.Interval, defaultInterval)
-	g := &GroupConsumer{client: c, group: group, options: options, returnedEnd: map[uint32]uint64{}}
+	g := &GroupConsumer{
+		client: c, group: group, options: options, returnedEnd: map[uint32]uint64{},
+		turn: tokens(1), fetcherDue: make(chan struct{}, 1), nextDue: make(chan struct{}, 1),
+	}
+	g.running, g.stop = context.WithCancel(c.closing)
 	g.beginSession()
 	if err := g.join(ctx); err != nil {
 		// The join may have taken effect. Without a logout, the member's absence undoes it.
 		c.inBackground(func(ctx context.Context) { _ = g.Close(ctx) })
 		return nil, err
 	}
+	go g.run()
 	return g, nil
 }
 
-// beginSession gives the consumer a session that is in no group.
-func (g *GroupConsumer) beginSession() {
-	present, leave := context.WithCancel(g.client.closing)
-	g.member, g.leave, g.groupID = g.client.newLink(), leave, protocol.Identifier{}
-	go g.member.stayPresent(present)
-}
-
-// join makes the consumer a member of the group that has the name now. After a rename of the topic,
-// the session may still hold partitions in a group that it can no longer name. So each session
-// joins only once, and a logout frees what the previous one holds.
-func (g *GroupConsumer) join(ctx context.Context) error {
-	if g.mayHaveJoined {
-		previous := g.member
-		g.leave()
-		g.client.inBackground(func(ctx context.Context) {
-			_ = previous.logOut(ctx) // Otherwise its absence ends the membership.
-		})
-		g.beginSession()
-	}
-	_, err := g.member.call(ctx, protocol.CodeJoinGroup, &g.group, nil)
-	g.mayHaveJoined = verdictOf(err) != Failed
-	return explainJoin(g.group, err)
-}
-
 // Close leaves the group, so that the other members get its partitions at once. It commits nothing.
-// After an error they get them once the cluster has noticed the member's absence.
+// After an error they get them once the cluster has noticed the member's absence. Calls of Next and
+// Commit that are in progress end with [ErrClosed].
 func (g *GroupConsumer) Close(ctx context.Context) error {
-	if g.leave == nil {
+	if g.closed.Swap(true) {
 		return nil
 	}
-	g.leave()
-	g.leave = nil
-	return g.member.logOut(ctx) // A logout needs no permission, unlike a request to leave.
+	g.stop()
+	<-g.turn // Its holder returns it at once, now that the consumer has stopped.
+	member := g.member
+	g.ahead = nil
+	g.turn <- struct{}{}
+	return member.logOut(ctx) // A logout needs no permission, unlike a request to leave.
+}
+
+// stopCause returns why a call must end, or nil.
+func (g *GroupConsumer) stopCause(ctx context.Context) error {
+	if g.closed.Load() {
+		return errConsumerClosed
+	}
+	return g.client.stopCause(ctx)
+}
+
+// lock takes the turn, unless the context or the consumer ends first.
+func (g *GroupConsumer) lock(ctx context.Context) error {
+	if err := g.await(ctx, g.turn); err != nil {
+		return err
+	}
+	retry, rewind := g.retryDue.Swap(false), g.rewindDue.Swap(false)
+	for _, p := range g.partitions {
+		if rewind && p.uncommitted || retry && p.unfinished {
+			p.moveTo(afterStored)
+		}
+	}
+	g.settle()
+	return nil
+}
+
+// await takes a value from a channel, unless the context or the consumer ends first.
+func (g *GroupConsumer) await(ctx context.Context, signal <-chan struct{}) error {
+	if err := g.stopCause(ctx); err != nil {
+		return err
+	}
+	select {
+	case <-signal:
+		return nil
+	case <-ctx.Done():
+	case <-g.running.Done():
+	}
+	return g.stopCause(ctx)
+}
+
+// finishCall returns the turn at the end of an application's call. It passes the notices on only
+// then, so that OnError may use the consumer.
+func (g *GroupConsumer) finishCall() {
+	g.settle()
+	notices := g.notices
+	g.notices = nil
+	g.turn <- struct{}{}
+	wake.Up(g.fetcherDue)
+	for _, notice := range notices {
+		g.options.OnError(notice)
+	}
 }
 
 // Next returns the next messages of one partition, and waits if there are none. The partitions take
-// turns. The caller may keep the messages.
+// turns. The caller may keep the messages. The context ends only this call: a poll goes on, and a
+// later call gets its messages.
 //
-// Errors: the context has ended; an error that no retry can cure, such as a deleted group, a
-// missing permission or a closed client.
+// Errors: the context has ended; [ErrClosed]; an error that no retry can cure, such as a deleted
+// group or a missing permission.
 func (g *GroupConsumer) Next(ctx context.Context) (partition uint32, _ []Message, _ error) {
-	if g.leave == nil {
-		return 0, nil, errConsumerClosed
-	}
-	for ctx.Err() == nil {
-		isWholeRound := len(g.due) == 0
-		partition, messages, err := g.pollRound(ctx)
-		switch {
-		case len(messages) > 0:
-			g.returnedEnd[partition] = messages[len(messages)-1].Offset + 1
-			return partition, messages, nil
-		case err != nil:
-			if err := g.overcome(ctx, partition, err); err != nil {
-				return 0, nil, err
-			}
-		case isWholeRound:
-			g.wait(ctx)
-		}
-	}
-	return 0, nil, context.Cause(ctx)
-}
-
-// pollRound continues the round, or begins one. It stops at the first messages or error.
-func (g *GroupConsumer) pollRound(ctx context.Context) (partition uint32, _ []Message, _ error) {
-	// The caller's deadline may be far away, and one partition must not hold up the others until then.
-	ctx, cancel := context.WithTimeout(ctx, g.client.options.Timeout)
-	defer cancel()
-	if len(g.due) == 0 {
-		if err := g.rebalance(ctx); err != nil {
+	g.retryDue.Store(true)
+	for {
+		if err := g.lock(ctx); err != nil {
 			return 0, nil, err
 		}
-	}
-	for len(g.due) > 0 {
-		consumer := g.due[0]
-		g.due = g.due[1:]
-		if messages, err := consumer.Poll(ctx); err != nil || len(messages) > 0 {
-			return consumer.of.ID, messages, err
+		partition, messages, err := g.take()
+		g.finishCall()
+		if err == nil && len(messages) == 0 {
+			err = g.await(ctx, g.nextDue)
+		}
+		if err != nil || len(messages) > 0 {
+			return partition, messages, err
 		}
 	}
-	return 0, nil, nil
 }
 
-func (g *GroupConsumer) assignment(ctx context.Context) (share protocol.Assignment, err error) {
-	_, err = g.member.call(ctx, Linearizable.code(protocol.CodeSyncGroup), &g.group, &share)
-	return share, err
-}
-
-// rebalance begins a round with the member's present partitions. It joins again if need be.
-func (g *GroupConsumer) rebalance(ctx context.Context) error {
-	share, err := g.assignment(ctx)
-	if hasStatus(err, protocol.StatusMemberNotFound) {
-		g.consumers = nil
-		if err = g.join(ctx); err == nil {
-			share, err = g.assignment(ctx)
-		}
-	}
-	if err == nil && g.groupID == (protocol.Identifier{}) {
-		err = g.learnGroupID(ctx)
-	}
-	if err != nil {
-		return err
-	}
-	// In a generation that this member has not seen, another may have had any of its partitions.
-	hasMissedOne := share.Generation > g.share.Generation+1
-	previous := make(map[uint32]*Consumer, len(g.consumers))
-	for _, consumer := range g.consumers {
-		previous[consumer.of.ID] = consumer
-	}
-	g.share, g.consumers = share, nil
-	for _, partition := range share.Partitions {
-		consumer := previous[partition]
-		if consumer == nil {
-			consumer = g.newConsumer(partition)
-		} else if hasMissedOne {
-			consumer.yield()
-		}
-		g.consumers = append(g.consumers, consumer)
-	}
-	g.due = g.consumers
-	return nil
-}
-
-// learnGroupID asks for the id that commits name. A commit by name could reach a later group of
-// that name, because a group without members accepts anyone's commit.
-func (g *GroupConsumer) learnGroupID(ctx context.Context) error {
-	var details protocol.GroupDetails
-	found, err := g.member.call(ctx, Linearizable.code(protocol.CodeGetGroup), &g.group, &details)
-	if err != nil {
-		return err
-	}
-	if !found { // It was deleted just now. The next round finds out whether another has its name.
-		return Outcome{
-			Verdict: Failed, Code: protocol.CodeGetGroup, Status: protocol.StatusMemberNotFound,
-		}.Err()
-	}
-	g.groupID = protocol.ID(details.ID)
-	return nil
-}
-
-func (g *GroupConsumer) newConsumer(partition uint32) *Consumer {
-	of := Partition{Stream: g.group.Stream, Topic: g.group.Topic, ID: partition}
-	consumer := g.client.NewConsumer(of, ConsumerOptions{
-		ID:    protocol.Consumer{Kind: protocol.Group, ID: g.group.Group},
-		Count: g.options.Count, Interval: g.options.Interval,
-	})
-	consumer.of.member, consumer.of.groupID = g.member, g.groupID
-	return consumer
-}
-
-// wait returns when the share may have new messages, or has changed. A rebalance ends the wait at a
-// node, but only if that wait has begun. So the member also looks at its assignment, ever more
-// rarely.
-func (g *GroupConsumer) wait(ctx context.Context) {
-	if len(g.consumers) == 0 { // The group has more members than partitions.
-		sleep(ctx, g.options.Interval)
-		return
-	}
-	var watcher sync.WaitGroup
-	defer watcher.Wait()
-	ctx, stop := context.WithCancel(ctx)
-	defer stop()
-	watcher.Go(func() {
-		defer stop()
-		for delay := presencePeriod; sleep(ctx, delay); delay *= 2 {
-			share, err := g.assignment(ctx)
-			if err != nil || !slices.Equal(share.Partitions, g.share.Partitions) {
-				return
-			}
-		}
-	})
-	_ = g.client.Wait(ctx, g.consumers...) // The caller checks whether its context has ended.
+// Rewind makes Next return again all messages that are not committed. Call it if the work on some
+// messages has failed, because the next Commit would otherwise cover them.
+func (g *GroupConsumer) Rewind() {
+	g.rewindDue.Store(true)
+	wake.Up(g.fetcherDue)
 }
 
 // Commit stores the offsets of all messages that Next has returned. It retries until the context
-// ends. It skips a partition that now belongs to another member, or that has lost those messages.
+// ends. It skips a partition that now belongs to another member, or that has lost those messages,
+// and tells OnError. During a shutdown, pass a context that has not ended.
 //
 // Errors: as for [GroupConsumer.Next]. The messages may then be delivered again.
 func (g *GroupConsumer) Commit(ctx context.Context) error {
-	for _, consumer := range g.consumers {
-		if consumer.uncommitted {
-			if err := g.commit(ctx, consumer, consumer.trail.last().offset); err != nil {
-				return err
+	return g.commit(ctx, func() (offsets []progress, _ error) {
+		for _, p := range g.partitions {
+			if p.uncommitted {
+				p.noteProcessed(p.trail.last().offset)
+				offsets = append(offsets, progress{p, p.trail.last().offset})
 			}
 		}
-	}
-	return nil
+		return offsets, nil
+	})
 }
 
 // CommitThrough is [GroupConsumer.Commit] for one partition, whose messages from the last call of
-// Next the application has processed only up to an offset. An offset below an earlier commit does
-// not move the group back.
+// Next the application has processed only up to an offset. Unless a further commit covers the rest
+// before the next call of Next, the rest comes again; see [Consumer.CommitThrough]. An offset below
+// an earlier commit does not move the group back.
 //
 // Errors: also an offset beyond the last message that Next has returned for the partition.
 func (g *GroupConsumer) CommitThrough(ctx context.Context, partition uint32, offset uint64) error {
-	if offset >= g.returnedEnd[partition] {
-		cause := fmt.Errorf("offset %d of partition %d was not delivered; pass the offset of the "+
-			"last message that was processed", offset, partition)
-		return Outcome{Verdict: Failed, Code: protocol.CodeStoreOffset, Cause: cause}.Err()
-	}
-	i := slices.IndexFunc(g.consumers, func(c *Consumer) bool { return c.of.ID == partition })
-	if i < 0 || offset < g.consumers[i].resumedAt {
-		return nil
-	}
-	// An earlier commit of a higher offset may have failed, so it is repeated and not skipped.
-	return g.commit(ctx, g.consumers[i], max(offset, g.consumers[i].highestSent))
+	return g.commit(ctx, func() ([]progress, error) {
+		if offset >= g.returnedEnd[partition] {
+			return nil, fmt.Errorf("offset %d of partition %d was not delivered; pass the offset of the "+
+				"last message that was processed", offset, partition)
+		}
+		i := slices.IndexFunc(g.partitions, func(p *ownPartition) bool { return p.of.ID == partition })
+		if i < 0 || !g.partitions[i].uncommitted || offset > g.partitions[i].trail.last().offset {
+			return nil, nil // The position has gone back since Next returned that offset.
+		}
+		p := g.partitions[i]
+		if p.noteProcessed(offset); offset < p.resumedAt {
+			return nil, nil
+		}
+		// An earlier commit of a higher offset may have failed, so it is repeated and not skipped.
+		return []progress{{p, max(offset, p.highestSent)}}, nil
+	})
 }
 
-func (g *GroupConsumer) commit(ctx context.Context, consumer *Consumer, offset uint64) error {
-	if g.leave == nil {
-		return errConsumerClosed
+// progress is an offset to commit.
+type progress struct {
+	// partition is where the offset belongs.
+	partition *ownPartition
+	// offset is that of the last message that is processed.
+	offset uint64
+}
+
+// commit stores the offsets that choose returns. It calls choose once, with the turn.
+func (g *GroupConsumer) commit(ctx context.Context, choose func() ([]progress, error)) error {
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	defer context.AfterFunc(g.running, func() { cancel(g.stopCause(ctx)) })()
+	failed := func(cause error) error {
+		return Outcome{Verdict: Failed, Code: protocol.CodeStoreOffset, Cause: cause}.Err()
+	}
+	if err := g.lock(ctx); err != nil {
+		return failed(err)
+	}
+	offsets, err := choose()
+	if err != nil {
+		g.finishCall()
+		return failed(err)
 	}
 	var unknown error // An attempt that may have had an effect outweighs a later one that has failed.
 	for {
-		err := consumer.CommitThrough(ctx, offset)
+		offsets, err = g.storeOffsets(ctx, offsets)
+		isFinal := err == nil || g.stopCause(ctx) != nil || !isTransient(err)
+		if !isFinal {
+			g.noteRetry(err)
+		}
+		g.finishCall()
+		switch {
+		case err == nil:
+			return nil
+		case isFinal:
+			return multierr.Combine(unknown, err)
+		case errors.Is(err, ErrUnknown):
+			unknown = err
+		}
+		sleep(ctx, g.options.Interval)
+		if err := g.lock(ctx); err != nil {
+			return multierr.Combine(unknown, failed(err))
+		}
+	}
+}
+
+// storeOffsets makes one attempt at each offset. It stops at the first error that the application
+// may have to know of, and returns the offsets that remain.
+func (g *GroupConsumer) storeOffsets(ctx context.Context, offsets []progress) ([]progress, error) {
+	for i, done := range offsets {
+		p := done.partition
+		err := p.commitThrough(ctx, done.offset)
 		if hasStatus(err, protocol.StatusGroupIDNotFound) { // That is final unless it has a successor.
 			_, byName := g.assignment(ctx)
 			err = cmp.Or(byName, err)
 		}
-		if err == nil || isReassigned(err) {
-			return nil
+		if isReassigned(err) {
+			g.giveUp(p)
+			g.syncDue = time.Time{}
+		} else if err != nil && !g.noteJump(p, err) {
+			return offsets[i:], err
 		}
-		if final := g.overcome(ctx, consumer.of.ID, err); final != nil {
-			return multierr.Combine(unknown, final)
-		}
-		if errors.Is(err, ErrUnknown) {
-			unknown = err
-		}
+	}
+	return nil, nil
+}
+
+// noticesMax bounds the notices that wait while the application makes no call.
+const noticesMax = 1024
+
+// report keeps a notice for OnError.
+func (g *GroupConsumer) report(notice error) {
+	if g.options.OnError != nil && len(g.notices) < noticesMax {
+		g.notices = append(g.notices, notice)
 	}
 }
 
-// overcome prepares the next attempt after an error, or returns the error if it is final.
-func (g *GroupConsumer) overcome(ctx context.Context, partition uint32, err error) error {
+// noteRetry reports an error after which the consumer tries again, unless a notice waits already.
+func (g *GroupConsumer) noteRetry(err error) {
+	if len(g.notices) == 0 {
+		g.report(fmt.Errorf("%w; trying again", err))
+	}
+}
+
+// noteJump reports an error after which a partition's consumer has gone back. It returns false for
+// any other error.
+func (g *GroupConsumer) noteJump(p *ownPartition, err error) bool {
 	switch {
 	case errors.Is(err, ErrAhead):
-		g.report(fmt.Errorf("partition %d: %w", partition, err))
+		p.notify(err)
 	case hasStatus(err, protocol.StatusPartitionReplaced):
-		g.report(replacedError{partition, err})
-	case isReassigned(err):
-		g.due = nil
-		sleep(ctx, g.options.Interval)
-	case g.client.stopCause(ctx) != nil || !isTransient(err):
-		return err
+		g.report(replacedError{p.of.ID, err})
 	default:
-		g.report(fmt.Errorf("%w; trying again", err))
-		sleep(ctx, g.options.Interval)
+		return false
 	}
-	return nil
-}
-
-func (g *GroupConsumer) report(err error) {
-	if g.options.OnError != nil {
-		g.options.OnError(err)
-	}
+	return true
 }
 
 // isReassigned reports whether a request has failed because the member's share has changed.

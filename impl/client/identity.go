@@ -35,6 +35,19 @@ type clusterIdentity struct {
 	confirmed []string
 }
 
+// get returns the identity.
+func (c *clusterIdentity) get() wire.ClusterID {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.id
+}
+
+// hasChanged reports whether two names of a cluster differ. Zero means that a name is unknown.
+func hasChanged[T comparable](before, now T) bool {
+	var unknown T
+	return before != now && before != unknown && now != unknown
+}
+
 // checkCluster refuses the reply to a login if the node at an address is of another cluster.
 func (o *Options) checkCluster(ctx context.Context, address string, frame []byte) error {
 	found, c := clusterIn(frame), o.cluster
@@ -105,21 +118,34 @@ func (o *Options) rosterAddresses() (all []string) {
 
 // identify returns the cluster of the node at an address, or zero if it names none in time.
 func (o *Options) identify(ctx context.Context, address string) wire.ClusterID {
+	reply := o.pingOnce(ctx, address, wire.ClientID(random128()), []byte(members.IdentityPing))
+	if reply == nil {
+		return wire.ClusterID{}
+	}
+	return reply.Cluster
+}
+
+// pingOnce sends a ping on a new connection. It returns the reply, or nil if none comes before the
+// context ends.
+func (o *Options) pingOnce(
+	ctx context.Context, address string, client wire.ClientID, body []byte,
+) *wire.Reply {
 	conn, err := o.Dial(ctx, address)
 	if err != nil {
-		return wire.ClusterID{}
+		return nil
 	}
 	defer func() { _ = conn.Close() }()
 	defer context.AfterFunc(ctx, func() { _ = conn.Close() })()
 	_, _ = conn.Write(wire.AppendClientRequest(nil, &wire.Request{ // If it fails, so does the read.
-		Client: wire.ClientID(random128()), Operation: wire.OperationNonReplicated,
-		Code: uint32(protocol.CodePing), Body: []byte(members.IdentityPing),
+		Client: client, Operation: wire.OperationNonReplicated, Code: uint32(protocol.CodePing),
+		Body: body,
 	}))
 	frame, err := readFrame(conn)
 	if err != nil {
-		return wire.ClusterID{}
+		return nil
 	}
-	return clusterIn(frame)
+	from, _ := wire.DecodeFromNode(frame) // An invalid frame has no reply.
+	return from.Reply
 }
 
 // clusterIn returns the cluster that a node's frame names, or zero.

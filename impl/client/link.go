@@ -7,6 +7,7 @@ import (
 	"net"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/viewstamp/viewstamp/impl/protocol"
@@ -42,9 +43,20 @@ type link struct {
 	refusedAt time.Time
 	// moves counts how often the request has moved to another node.
 	moves int
+	// released is the last release that the node of this connection has got.
+	released []byte
 
-	// mu guards the fields below, which tell a caller that gives up why it has waited in vain.
+	// logins counts the logins that have succeeded.
+	logins atomic.Uint64
+	// releaseDue has a value when release has changed.
+	releaseDue chan struct{}
+
+	// mu guards the fields below, which other goroutines use while a request runs.
 	mu sync.Mutex
+	// loggedInAt is the node of the last login.
+	loggedInAt string
+	// release is the body of the ping by which a [GroupConsumer] ends its handovers, or nil.
+	release []byte
 	// lastErr is the connection error since the last login, or nil.
 	lastErr error
 	// lastStatus is a node's last reason to delay the running request.
@@ -55,7 +67,9 @@ type link struct {
 const movesMax = 3
 
 func (c *Client) newLink() *link {
-	return &link{client: c, turn: tokens(1), session: c.options.session()}
+	return &link{
+		client: c, turn: tokens(1), session: c.options.session(), releaseDue: make(chan struct{}, 1),
+	}
 }
 
 // call sends a request, and decodes the payload into reply, unless that is nil. found is false if
@@ -204,9 +218,16 @@ func (l *link) afterStep(ctx context.Context, out Output, err error) Output {
 		return l.disconnect()
 	case out.LoggedIn != nil:
 		l.failures = 0
-		l.noteError(nil)
+		l.noteLogin()
 	}
 	return out
+}
+
+func (l *link) noteLogin() {
+	l.logins.Add(1)
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.lastErr, l.loggedInAt, l.released = nil, l.address, nil
 }
 
 // backoff returns the pause after connection failures. It is zero until every node was tried once.

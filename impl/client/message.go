@@ -103,7 +103,7 @@ type pinned struct {
 	incarnation wire.GroupID
 	// member has the session that is the member of a consumer group. Nil means the main link.
 	member *link
-	// groupID, unless it is zero, replaces the name of that group in commits.
+	// groupID, unless it is zero, replaces the name of that group in polls and commits.
 	groupID protocol.Identifier
 }
 
@@ -122,6 +122,8 @@ func (c *Client) poll(
 ) (polled polledPartition, _ error) {
 	if consumer.ID == (protocol.Identifier{}) {
 		consumer = protocol.Consumer{Kind: protocol.Single, ID: protocol.ID(0)}
+	} else {
+		consumer.ID = cmp.Or(of.groupID, consumer.ID)
 	}
 	r, err := request(level.code(protocol.CodePoll), &protocol.Poll{
 		Consumer: consumer, Stream: of.Stream, Topic: of.Topic,

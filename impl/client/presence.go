@@ -1,19 +1,19 @@
 package client
 
 import (
+	"bytes"
 	"context"
 	"time"
 
 	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/internal/broker/heartbeat"
 	"github.com/viewstamp/viewstamp/internal/runtime/members"
+	"github.com/viewstamp/viewstamp/internal/util/wake"
 )
 
-// The cluster removes a member of a consumer group whose session has no connection for
-// clients.member_absence. A member that waits for messages, or works on them, sends no request that
-// would notice a restart of its node. So the client keeps that connection alive by itself.
-
-// presencePeriod is the time between two pings of a member.
-const presencePeriod = time.Second
+// The cluster removes a member of a consumer group that has been silent for clients.member_absence.
+// A member that waits for messages, or works on them, sends no request. So the client pings for it,
+// and thereby also notices a restart of its node.
 
 // presence lists the consumer groups that the client has joined. The client's lock guards it.
 type presence struct {
@@ -44,14 +44,78 @@ func (c *Client) noteMembership(group protocol.GroupRef, isMember bool) {
 	}
 }
 
+// stayPresent pings once per period, and at once for a new release, until the context ends.
 func (l *link) stayPresent(ctx context.Context) {
-	for sleep(ctx, presencePeriod) {
+	ticks := time.NewTicker(heartbeat.Period)
+	defer ticks.Stop()
+	for {
+		select {
+		case <-ticks.C:
+		case <-l.releaseDue:
+		case <-ctx.Done():
+			return
+		}
+		if !l.awaitTurn(ctx) {
+			return
+		}
+		l.sendRelease()
+		l.checkPresence(ctx)
+		l.turn <- struct{}{}
+	}
+}
+
+// awaitTurn takes the turn, or reports false if the context ends first. A request can hold the turn
+// for long, as when a large reply crosses a slow link. The member then pings on other connections.
+func (l *link) awaitTurn(ctx context.Context) bool {
+	ticks := time.NewTicker(heartbeat.Period)
+	defer ticks.Stop()
+	for {
 		select {
 		case <-l.turn:
-			l.checkPresence(ctx)
-			l.turn <- struct{}{}
-		default: // The running request does as much.
+			return true
+		case <-ticks.C:
+			go l.pingAside(ctx)
+		case <-ctx.Done():
+			return false
 		}
+	}
+}
+
+// pingAside tells the link's node, on a new connection, that the member is alive.
+func (l *link) pingAside(ctx context.Context) {
+	o := &l.client.options
+	l.mu.Lock()
+	address := l.loggedInAt
+	l.mu.Unlock()
+	if address == "" || o.Unnumbered {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, o.Silence)
+	defer cancel()
+	o.pingOnce(ctx, address, l.session.config.Client, []byte(heartbeat.Alive))
+}
+
+// setRelease replaces the release that the link repeats on each new connection.
+func (l *link) setRelease(r heartbeat.Release) {
+	body := r.Encode()
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if !bytes.Equal(body, l.release) && !l.client.options.Unnumbered {
+		l.release = body
+		wake.Up(l.releaseDue)
+	}
+}
+
+// sendRelease gives the node the newest release, unless it has that already. It needs the turn.
+func (l *link) sendRelease() {
+	l.mu.Lock()
+	body := l.release
+	l.mu.Unlock()
+	if l.conn == nil || bytes.Equal(body, l.released) {
+		return
+	}
+	if answer, _ := l.ask(Request{Code: protocol.CodePing, Body: body}); answer.Verdict == Succeeded {
+		l.released = body
 	}
 }
 

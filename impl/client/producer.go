@@ -2,7 +2,6 @@ package client
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"sync"
@@ -46,7 +45,7 @@ type Producer struct {
 	fail func(error)
 
 	mu       sync.Mutex
-	hasSpace *sync.Cond // Signalled when a full batch is taken, or at Close.
+	hasSpace *sync.Cond // Signalled when a full batch is taken, or a waiting Send must end.
 	// queue has the batches that have not been sent.
 	queue combine.Queue[pendingBatch]
 	// spare is the memory of the last batch that was sent, for the next new one.
@@ -110,22 +109,24 @@ func newProducer(c *Client, to Partition, options ProducerOptions) *Producer {
 }
 
 // errProducerClosed is the cause of a failure after Close.
-var errProducerClosed = errors.New("the producer is closed")
+var errProducerClosed = fmt.Errorf("the producer is %w", ErrClosed)
 
 // Send adds a message to the next batch. The channel delivers its result, once. Send blocks while
 // several full batches wait to be sent.
 //
-// Errors: a message that no batch can hold; a closed producer. Nothing is sent then.
+// Errors: a message that no batch can hold; [ErrClosed]. Nothing is sent then.
 func (p *Producer) Send(payload []byte) (<-chan Sent, error) {
+	return p.SendContext(context.Background(), payload)
+}
+
+// SendContext is [Producer.Send], but blocks only until the context ends. It then returns the
+// context's error, and the message is never sent. Once the producer has taken a message, the
+// context has no effect on it.
+func (p *Producer) SendContext(ctx context.Context, payload []byte) (<-chan Sent, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	for p.queue.Full() >= queuedBatchesMax && !p.closed {
-		p.hasSpace.Wait()
-	}
-	if p.closed {
-		return nil, Outcome{
-			Verdict: Failed, Code: protocol.CodeSend, Cause: errProducerClosed,
-		}.Err()
+	if err := p.awaitSpace(ctx); err != nil {
+		return nil, Outcome{Verdict: Failed, Code: protocol.CodeSend, Cause: err}.Err()
 	}
 	b, now := p.queue.Add(batch.FrameBytes+len(payload)), time.Now()
 	if len(b.waiting) == 0 {
@@ -145,6 +146,24 @@ func (p *Producer) Send(payload []byte) (<-chan Sent, error) {
 	b.waiting = append(b.waiting, result)
 	wake.Up(p.wake)
 	return result, nil
+}
+
+// awaitSpace returns when the queue takes a message, or else says why not. It needs the lock.
+func (p *Producer) awaitSpace(ctx context.Context) error {
+	if p.queue.Full() >= queuedBatchesMax {
+		defer context.AfterFunc(ctx, func() {
+			p.mu.Lock()
+			defer p.mu.Unlock()
+			p.hasSpace.Broadcast()
+		})()
+	}
+	for p.queue.Full() >= queuedBatchesMax && !p.closed && ctx.Err() == nil {
+		p.hasSpace.Wait()
+	}
+	if p.closed {
+		return errProducerClosed
+	}
+	return context.Cause(ctx)
 }
 
 // Close stops the producer, and waits until the remaining messages are sent or the context ends.

@@ -142,6 +142,8 @@ type Session struct {
 	// born is the op that created the client's entry in the client table, or 0 if that is unknown.
 	born   wire.Op
 	userID uint32
+	// cluster is the identity that the last login has named, or zero.
+	cluster wire.ClusterID
 	// next is the number for the next deduplicated request. sequence is the number of the last other
 	// request.
 	next     wire.RequestNumber
@@ -153,6 +155,8 @@ type Session struct {
 	query     *call
 	// buffer is empty memory for the next frame and its checksum, or nil.
 	buffer []byte
+	// releases is set for the session of a [GroupConsumer], whose logins say so (package heartbeat).
+	releases bool
 	// broken is a mutant that a test has switched on.
 	broken defect
 }

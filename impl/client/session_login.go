@@ -68,7 +68,8 @@ func (s *Session) onLoginReply(r *wire.Reply) Output {
 	}
 	s.session, s.userID, s.phase = login.Session, login.UserID, ready
 	out := Output{LoggedIn: &login}
-	out.Done = s.settle(login.Standing)
+	out.Done = s.settle(login.Standing, hasChanged(s.cluster, r.Cluster))
+	s.cluster = r.Cluster
 	if s.pending != nil {
 		next := s.proceed()
 		out.Send, out.Drop = next.Send, next.Drop
@@ -86,10 +87,10 @@ func (s *Session) onLoginReply(r *wire.Reply) Output {
 //   - number > Watermark: it was not, and now cannot be. It is resent with a new number.
 //
 // If the entry is new, or the node reports neither value, a request that may have been executed
-// ends as unknown, unless it is repeatable.
-func (s *Session) settle(entry *protocol.Standing) *Outcome {
+// ends as unknown, unless it is repeatable. An entry in a restored cluster is new whatever its op.
+func (s *Session) settle(entry *protocol.Standing, restored bool) *Outcome {
 	o := s.pending
-	sameEntry := entry != nil && o != nil && o.session != 0 &&
+	sameEntry := entry != nil && o != nil && o.session != 0 && !restored &&
 		(entry.Born <= o.session || s.broken == brokenBorn)
 	s.born = 0
 	if entry != nil {

@@ -47,7 +47,7 @@ func (c *Client) Wait(ctx context.Context, consumers ...*Consumer) error {
 		paused = pause
 	}
 	began := time.Now()
-	if !c.waitAtNodes(ctx, consumers) {
+	if _, waited := c.waitAtNodes(ctx, c.waitBody(consumers)); !waited {
 		sleep(ctx, interval-paused)
 	}
 	for _, consumer := range consumers {
@@ -56,12 +56,11 @@ func (c *Client) Wait(ctx context.Context, consumers ...*Consumer) error {
 	return context.Cause(ctx)
 }
 
-// waitAtNodes reports whether a node has carried out the wait. It begins at the primary of the
-// first consumer's partition, which learns of new messages first.
-func (c *Client) waitAtNodes(ctx context.Context, consumers []*Consumer) bool {
-	body := c.waitBody(consumers)
+// waitAtNodes returns the reply of a node that has carried out the wait, if one has. It begins at
+// the primary of the first partition, which learns of new messages first. The body may be nil.
+func (c *Client) waitAtNodes(ctx context.Context, body *protocol.Wait) (reply []byte, waited bool) {
 	if body == nil {
-		return false
+		return nil, false
 	}
 	until := time.Now().Add(waitLimit)
 	if deadline, ok := ctx.Deadline(); ok && deadline.Before(until) {
@@ -71,7 +70,7 @@ func (c *Client) waitAtNodes(ctx context.Context, consumers []*Consumer) bool {
 	// that is left behind gets a moment to end by itself.
 	requests, cancel := context.WithCancel(c.closing)
 	defer func() { time.AfterFunc(c.options.probeDelay(), cancel) }()
-	at := consumers[0].of.route()
+	at := route{body.Stream, body.Topic, body.Positions[0].Partition}
 	primary := c.address(ctx, at, 0, "")
 	untried := c.nodesAfter(primary)
 	// missing is how many further nodes must hold the wait for a majority.
@@ -84,7 +83,7 @@ func (c *Client) waitAtNodes(ctx context.Context, consumers []*Consumer) bool {
 	for repeat := time.After(delay); ; {
 		select {
 		case <-ctx.Done():
-			return false
+			return nil, false
 		case <-repeat:
 			for ; missing > 0; missing-- {
 				begin(untried[0])
@@ -95,7 +94,7 @@ func (c *Client) waitAtNodes(ctx context.Context, consumers []*Consumer) bool {
 				c.forget(at)
 			}
 			if e.address == primary || e.outcome.Verdict == Succeeded {
-				return e.outcome.Verdict == Succeeded
+				return e.outcome.Payload, e.outcome.Verdict == Succeeded
 			}
 			missing, untried = missing+1, append(untried, e.address) // It is down, or cannot wait.
 			delay = min(2*delay, repeatDelayMax)

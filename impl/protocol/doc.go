@@ -111,7 +111,10 @@
 //     topic, partition u32, producer u128. Reply: incarnation u64, session u64.
 //   - [CodeSendNumbered], operation 208: producer u128, session u64, number u64, then as 101.
 //   - [CodeWait]: a wait for new messages. Request: stream, topic, milliseconds u32, n u32, then n
-//     positions {partition u32, offset u64}. The reply is empty.
+//     positions {partition u32, offset u64}. Reply, for each position: incarnation u64, history
+//     u64, and the offset after the newest message u64. Earlier releases give an empty reply.
+//   - The version name in a login may contain "+pings" and "+releases", and a ping may have a body.
+//     internal/broker/heartbeat explains what members of consumer groups say with these.
 //   - [CodeCommitOffset], operation 229: as 120, then offset u64, history u64, below u64. After a
 //     numbered login, the reply to a linearizable poll has the history in its header's timestamp.
 //   - [CodeMembers]: the nodes of the cluster. Request: JSON with action (list, add, remove,

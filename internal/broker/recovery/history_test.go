@@ -103,6 +103,6 @@ func TestACommitDoesNotCountInARestoredCluster(t *testing.T) {
 	require.ErrorIs(t, consumer.Commit(t.Context()), client.ErrAhead)
 	messages, err := consumer.Poll(t.Context())
 	require.NoError(t, err)
-	require.Len(t, messages, 1)
-	assert.Equal(t, "new", string(messages[0].Payload))
+	require.Len(t, messages, 2, "it has stored no offset")
+	assert.Equal(t, "new", string(messages[1].Payload))
 }

@@ -51,7 +51,7 @@ func TestConsumersResumeWhereTheHistoriesPart(t *testing.T) {
 		}
 		mustPoll(t, worker)
 		mustPoll(t, reader)
-		require.NoError(t, worker.CommitThrough(t.Context(), 4))
+		require.NoError(t, admin.StoreOffset(t.Context(), p, single, 4))
 		time.Sleep(time.Second)
 		mustSend(t, admin, p, series("job", 10)...)
 		require.Len(t, mustPoll(t, worker), 10)

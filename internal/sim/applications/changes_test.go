@@ -49,6 +49,30 @@ func TestAWorkerOfADeletedGroupDoesNotCommitIntoItsSuccessor(t *testing.T) {
 	})
 }
 
+func TestAPlainConsumerDoesNotCommitIntoAGroupThatWasCreatedAgain(t *testing.T) {
+	t.Parallel()
+	withTopics(t, func(t *testing.T, _ *cluster, admin *client.Client) {
+		p, group := partitionOf(persisted, 0), groupOf(persisted, "pool")
+		mustSend(t, admin, p, series("m", 30)...)
+		require.NoError(t, admin.JoinGroup(t.Context(), group))
+		options := client.ConsumerOptions{ID: memberOf("pool"), Count: 10}
+		committing, polling := admin.NewConsumer(p, options), admin.NewConsumer(p, options)
+		mustPoll(t, committing)
+		mustPoll(t, polling)
+		require.NoError(t, admin.DeleteGroup(t.Context(), group))
+		_, err := admin.CreateGroup(t.Context(), stream, persisted, "pool")
+		require.NoError(t, err)
+
+		require.ErrorIs(t, committing.Commit(t.Context()),
+			client.StatusError(protocol.StatusGroupIDNotFound))
+		require.NoError(t, admin.JoinGroup(t.Context(), group))
+		assert.Equal(t, "m0", mustPoll(t, polling)[0])
+		assert.Equal(t, "m0", mustPoll(t, committing)[0])
+		require.NoError(t, committing.Commit(t.Context()))
+		assert.Equal(t, 9, storedOffset(t, admin, p, memberOf("pool")))
+	})
+}
+
 func TestAWorkerThatFollowsANameLeavesTheRenamedTopic(t *testing.T) {
 	t.Parallel()
 	withTopics(t, func(t *testing.T, c *cluster, admin *client.Client) {
@@ -82,7 +106,7 @@ func TestCommitThroughNeitherSkipsMessagesNorMovesTheGroupBack(t *testing.T) {
 			require.NoError(t, successor.CommitThrough(t.Context(), 0, commit.offset))
 			assert.EqualValues(t, commit.stored, storedOffset(t, admin, p, memberOf("pool")))
 		}
-		assert.Equal(t, "m20", firstOfNext(t, successor))
+		assert.Equal(t, "m19", firstOfNext(t, successor))
 	})
 }
 

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"log/slog"
 	"math/rand/v2"
+	"path/filepath"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -14,10 +15,12 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/impl/broker"
+	"github.com/viewstamp/viewstamp/impl/client"
 	"github.com/viewstamp/viewstamp/impl/replica"
 	"github.com/viewstamp/viewstamp/impl/storage/memdisk"
 	"github.com/viewstamp/viewstamp/impl/wal"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/broker/recovery"
 	"github.com/viewstamp/viewstamp/internal/runtime/groups"
 	"github.com/viewstamp/viewstamp/internal/sim/testbed"
 	"github.com/viewstamp/viewstamp/internal/sim/virtual"
@@ -33,7 +36,7 @@ const (
 	// memberAbsence is longer than any fault of a node, together with the client's reaction to it.
 	memberAbsence = 10 * time.Second
 
-	clusterName, password = "applications", "root-password"
+	password = "root-password"
 )
 
 // cluster is three brokers on the testbed. One goroutine moves it on, one step at a time.
@@ -44,12 +47,15 @@ type cluster struct {
 
 	// mu guards all of the simulation, and its sockets.
 	mu       sync.Mutex
+	name     string
 	random   testbed.Random
 	schedule testbed.Schedule
 	rates    testbed.NetworkRates
 	hardware *testbed.Cluster
 	nodes    []*node
 	sockets  []*socket
+	// groupsEnd is above the id of any group.
+	groupsEnd wire.GroupID
 }
 
 // node is one computer across its boots. It is also its broker's clock and network.
@@ -93,7 +99,10 @@ func simulate(t *testing.T, seed uint64, test func(*testing.T, *cluster)) {
 
 func newCluster(t *testing.T, seed uint64) *cluster {
 	t.Helper()
-	c := &cluster{t: t, random: testbed.NewRandom(rand.New(rand.NewPCG(seed, 0)))}
+	c := &cluster{
+		t: t, name: "applications", groupsEnd: 1,
+		random: testbed.NewRandom(rand.New(rand.NewPCG(seed, 0))),
+	}
 	c.hardware = testbed.New(testbed.Config{
 		Schedule: &c.schedule, Rates: &c.rates, Injector: c,
 		Shape: &testbed.Shape{PacketMin: 1, LinkCapacity: 1000, KeepaliveTicks: 500, RestartTicks: 1},
@@ -104,7 +113,7 @@ func newCluster(t *testing.T, seed uint64) *cluster {
 		n := &node{cluster: c}
 		c.hardware.Add(&n.Node, n)
 		n.Survival = memdisk.Nothing
-		identity := broker.Identity{Cluster: clusterName, Replica: id, Replicas: count}
+		identity := broker.Identity{Cluster: c.name, Replica: id, Replicas: count}
 		require.NoError(t, n.ReplaceDisk(seed, identity.State()))
 		c.nodes = append(c.nodes, n)
 	}
@@ -116,6 +125,16 @@ func (c *cluster) locked(f func()) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	f()
+}
+
+// draw returns a number below a limit.
+func (c *cluster) draw(limit int) (number int) {
+	c.locked(func() { number = c.random.IntN(limit) })
+	return number
+}
+
+func (c *cluster) upTo(limit time.Duration) time.Duration {
+	return time.Duration(1+c.draw(int(limit/time.Millisecond))) * time.Millisecond
 }
 
 func sleep(ctx context.Context, d time.Duration) bool {
@@ -168,6 +187,29 @@ func (c *cluster) start() {
 	})
 }
 
+// backUp takes a backup, and returns the function that replaces the cluster by one from it.
+func (c *cluster) backUp(admin *client.Client) (restore func()) {
+	file := filepath.Join(c.t.TempDir(), "backup")
+	_, err := recovery.Create(c.t.Context(), admin, file)
+	require.NoError(c.t, err)
+	return func() {
+		source, err := recovery.Open(file)
+		require.NoError(c.t, err)
+		defer source.Close()
+		c.crash(false, c.nodes...)
+		time.Sleep(time.Second)
+		c.locked(func() {
+			c.name += "-restored"
+			for _, n := range c.nodes {
+				n.Disk = memdisk.New(c.random.Uint64())
+				id := broker.Identity{Cluster: c.name, Replica: n.ID, Replicas: len(c.nodes)}
+				require.NoError(c.t, source.RestoreDisk(id, n.Disk))
+			}
+		})
+		c.start()
+	}
+}
+
 func (n *node) host() string { return fmt.Sprint("node-", n.ID) }
 
 func (n *node) address() string { return n.host() + ":1" }
@@ -179,7 +221,7 @@ func (n *node) Restart() {
 		return
 	}
 	storage, err := replica.Open(n.Disk, replica.Options{
-		Cluster: wire.ClusterIDOf(clusterName), Incarnation: wire.Incarnation{Lo: uint64(n.Boot) + 1},
+		Cluster: wire.ClusterIDOf(c.name), Incarnation: wire.Incarnation{Lo: uint64(n.Boot) + 1},
 		Kernel: wire.Uint128{Lo: n.Kernel}, Log: wal.Config{FileBytes: 1 << 20}, DataLane: true,
 	})
 	if !assert.NoError(c.t, err) {
@@ -233,7 +275,7 @@ func (n *node) Complete(done replica.Completion) {
 
 func (n *node) config() broker.Config {
 	config := broker.Config{
-		Cluster: clusterName, Replica: wire.ReplicaID(n.ID), Tick: stepsPerTick * step,
+		Cluster: n.cluster.name, Replica: wire.ReplicaID(n.ID), Tick: stepsPerTick * step,
 		Deadline: 30 * time.Second, MemberAbsence: memberAbsence, Retention: time.Second,
 		Rebalance: time.Minute, RootPassword: password, Log: slog.New(slog.DiscardHandler),
 		Host: func(wire.GroupID) replica.Config {
@@ -246,9 +288,6 @@ func (n *node) config() broker.Config {
 	return config
 }
 
-// groupsMax is above the id of any group in these tests.
-const groupsMax = 10
-
 // iterate is one iteration of the node's event loop.
 func (n *node) iterate() {
 	now := n.cluster.schedule.Now
@@ -259,7 +298,7 @@ func (n *node) iterate() {
 		}
 	}
 	n.shard.HandleQueued()
-	for id := range wire.GroupID(groupsMax) {
+	for id := range n.cluster.groupsEnd {
 		if n.Hosts(id) {
 			testbed.Drain(n.broker.Group(id).Host(), n.cluster.t.Failed)
 		}

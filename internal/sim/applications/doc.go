@@ -5,7 +5,8 @@
 // testing/synctest. A seed fixes the order of the faults. Go's scheduler and the
 // client's jitter still vary, so a failure may take several runs of its seed to show again.
 //
-// Each run has every kind of fault in faults_test.go, each followed by a calm period. It requires:
+// A run of TestApplicationsUnderFaults has every kind of fault in faults_test.go, each followed by
+// a calm period. It requires:
 //
 //   - A send that has failed is in no log, and no message is in a log twice.
 //   - An acknowledged message stays at its offset, unless a power loss was allowed to take it.
@@ -17,6 +18,15 @@
 //     it never falls.
 //   - Each surviving message reaches each group.
 //
-// The patch mutants whose names begin with application_ are the negative controls. The runs have no
-// TLS, no restore, no change of members and no disk fault.
+// A run of TestWorkersUnderOperations has a pool of workers that turn jobs into results. It draws
+// the pool's shape, and the order of the events in operations_test.go. It requires:
+//
+//   - Without faults, a rolling deployment repeats no job.
+//   - The partitions of a silent worker are read again within clients.member_absence and 5 s.
+//   - After each event, also a restore, each job in the log gets a result.
+//   - No worker ends with an error, and a producer goes on after a restore.
+//
+// The short tests include one seed of the latter. The patch mutants whose names begin with
+// application_ are the negative controls. The runs have no TLS, no change of the cluster's members
+// and no disk fault.
 package applications

@@ -19,6 +19,7 @@ const (
 func (r *run) faults() []func() {
 	return []func(){
 		r.killOne, r.killAll, r.blackOut, r.freezeOne, r.isolateOne, r.losePackets, r.cutOffWorkers,
+		r.freezeWorkers,
 	}
 }
 
@@ -101,4 +102,12 @@ func (r *run) cutOffWorkers() {
 	r.locked(func() { r.workersPath.cut = true })
 	time.Sleep(memberAbsence + 2*time.Second)
 	r.locked(func() { r.workersPath.cut = false })
+}
+
+// freezeWorkers is like cutOffWorkers, but the nodes keep the connections. The workers' requests
+// arrive after their partitions have gone to others.
+func (r *run) freezeWorkers() {
+	r.locked(func() { r.workersPath.silent = true })
+	time.Sleep(memberAbsence + 5*time.Second)
+	r.locked(func() { r.workersPath.silent = false })
 }

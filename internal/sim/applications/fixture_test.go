@@ -11,6 +11,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/batch"
 	"github.com/viewstamp/viewstamp/impl/client"
 	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
@@ -57,6 +58,7 @@ func (c *cluster) createTopics() *client.Client {
 func (c *cluster) createTopic(
 	admin *client.Client, name string, partitions uint32, options ...protocol.Option,
 ) client.Partition {
+	c.locked(func() { c.groupsEnd += wire.GroupID(partitions) })
 	_, err := admin.CreateTopic(c.t.Context(), stream, name, partitions, options...)
 	require.NoError(c.t, err)
 	for _, group := range groupNames {
@@ -100,6 +102,10 @@ func mustPoll(t *testing.T, consumer *client.Consumer) []string {
 	t.Helper()
 	messages, err := consumer.Poll(t.Context())
 	require.NoError(t, err)
+	return texts(messages)
+}
+
+func texts(messages []client.Message) []string {
 	return lists.Map(messages, func(m client.Message) string { return string(m.Payload) })
 }
 

@@ -56,16 +56,6 @@ func (r *run) recordedPath(delay time.Duration) *path {
 	return &path{cluster: r.cluster, delay: delay, onWrite: r.ledger.noteWritten}
 }
 
-// draw returns a number below a limit.
-func (r *run) draw(limit int) (number int) {
-	r.locked(func() { number = r.random.IntN(limit) })
-	return number
-}
-
-func (r *run) upTo(limit time.Duration) time.Duration {
-	return time.Duration(1+r.draw(int(limit/time.Millisecond))) * time.Millisecond
-}
-
 func (r *run) play(seed uint64) {
 	t, faults := r.t, r.faults()
 	admin := r.createTopics()

@@ -23,8 +23,14 @@ type path struct {
 	delay time.Duration
 	// cut makes the nodes drop the application's connections, and take no new ones.
 	cut bool
+	// silent holds up all frames and new connections, as when the application's machine freezes.
+	silent bool
+	// rate, unless it is 0, is how many bytes of a reply arrive in a second.
+	rate int
 	// onWrite, unless it is nil, sees each frame that the application writes.
 	onWrite func(frame []byte)
+	// rewrite, unless it is nil, returns the frame that the node gets for one that is written.
+	rewrite func(frame []byte) []byte
 	// hangUps counts the working connections with sends that the application has closed.
 	hangUps int
 }
@@ -100,7 +106,7 @@ func (p *path) dial(ctx context.Context, address string) (conn net.Conn, err err
 		}
 		c.locked(func() {
 			switch {
-			case n.dark || p.cut:
+			case n.dark || p.cut || p.silent:
 			case n.Up:
 				conn = p.accept(n)
 			default:
@@ -138,7 +144,11 @@ func (s *socket) Write(frame []byte) (int, error) {
 			s.path.onWrite(frame)
 		}
 		s.hasSent = s.hasSent || wire.OperationOf(frame) == protocol.OperationSendNumbered
-		s.requests = append(s.requests, s.segment(bytes.Clone(frame)))
+		sent := bytes.Clone(frame)
+		if s.path.rewrite != nil {
+			sent = s.path.rewrite(sent)
+		}
+		s.requests = append(s.requests, s.segment(sent))
 	})
 	return len(frame), nil
 }
@@ -182,6 +192,9 @@ func (c *cluster) carryFrames() {
 	c.sockets = slices.DeleteFunc(c.sockets, func(s *socket) bool {
 		if s.path.cut {
 			s.forget(false)
+			return false
+		}
+		if s.path.silent {
 			return false
 		}
 		for len(s.requests) > 0 && !s.requests[0].due.After(now) && s.take(s.requests[0].frame) {
@@ -228,7 +241,11 @@ func (s *socket) take(frame []byte) bool {
 			}
 			return
 		}
-		s.replies = append(s.replies, s.segment(reply))
+		answer := s.segment(reply)
+		if rate := s.path.rate; rate > 0 {
+			answer.due = answer.due.Add(time.Duration(len(reply)) * time.Second / time.Duration(rate))
+		}
+		s.replies = append(s.replies, answer)
 		if err != nil {
 			s.forget(true)
 		}

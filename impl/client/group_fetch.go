@@ -1,0 +1,281 @@
+package client
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/internal/broker/heartbeat"
+	"github.com/viewstamp/viewstamp/internal/util/wake"
+)
+
+// A caller of Next may have less time than a poll takes, and a worker should not wait for a poll
+// after each batch. So one goroutine fetches for a GroupConsumer, one batch ahead of the application.
+//
+// It polls a partition until it has reached the end. The partition is then quiet, and one wait at a
+// node covers all such partitions. The reply to that wait shows which of them have news.
+
+// freshFor is how long Next may return a batch without asking again. In a longer time its messages
+// may have expired, or the member may have lost the partition. It is half a heartbeat, so a worker
+// that pays the further round trip spends far longer on each batch.
+const freshFor = heartbeat.Period / 2
+
+// fetcher is the state of the goroutine that fetches.
+type fetcher struct {
+	// started is set once Next has been called.
+	started bool
+	// asked is when Next was first called since it last returned messages or a failure, or zero.
+	asked time.Time
+	// ahead is the batch that Next returns next, or nil.
+	ahead *batchAhead
+	// failure is an error that no retry can cure. The goroutine rests until Next has seen it.
+	failure error
+	// cursor is the index in partitions at which the search for a due one begins.
+	cursor int
+	// waiting is the wait that is in progress, or nil.
+	waiting *groupWait
+	// waitDue is the earliest time for the next wait, unless waitsAtOnce is set.
+	waitDue time.Time
+	// waitsAtOnce reports that a poll has found messages since the last wait.
+	waitsAtOnce bool
+}
+
+// batchAhead is a batch that the application has not got yet.
+type batchAhead struct {
+	fetched
+	// partition is where it is from.
+	partition *ownPartition
+	// jumps is that partition's count of jumps at the poll.
+	jumps uint64
+	// seen is when a node last returned its first message.
+	seen time.Time
+}
+
+// groupWait is one wait at the nodes, for all partitions of a member.
+type groupWait struct {
+	// partitions are those that it covers.
+	partitions []*ownPartition
+	// body has their positions, in the same order. It is nil if no node can wait.
+	body *protocol.Wait
+	// cancel ends the wait.
+	cancel context.CancelFunc
+	// ended gets the reply, which is nil if it shows nothing.
+	ended chan []heartbeat.Progress
+}
+
+// isStale reports whether the batch ahead is too old for the call of Next that has asked.
+func (g *GroupConsumer) isStale() bool {
+	return !g.asked.IsZero() && g.asked.Sub(g.ahead.seen) > freshFor
+}
+
+// take returns the batch ahead or the failure, if either is there for a call of Next.
+func (g *GroupConsumer) take() (partition uint32, _ []Message, _ error) {
+	if g.started = true; g.asked.IsZero() {
+		g.asked, g.failure = time.Now(), nil // The cause of an earlier failure may be gone.
+	}
+	if failure := g.failure; failure != nil {
+		g.asked = time.Time{}
+		return 0, nil, failure
+	}
+	if g.ahead == nil || g.isStale() {
+		return 0, nil, nil
+	}
+	a, p := g.ahead, g.ahead.partition
+	g.ahead, g.asked = nil, time.Time{}
+	p.accept(&a.fetched)
+	g.returnedEnd[p.of.ID] = max(g.returnedEnd[p.of.ID], p.trail.last().offset+1)
+	return p.of.ID, a.Messages, nil
+}
+
+// dropAhead forgets the batch ahead, so that it is fetched again.
+func (g *GroupConsumer) dropAhead() {
+	if g.ahead != nil {
+		g.ahead.partition.quiet, g.ahead = false, nil
+	}
+}
+
+// run fetches until the consumer is closed.
+func (g *GroupConsumer) run() {
+	ctx := g.running
+	for g.lock(ctx) == nil {
+		idleUntil, err := g.step(ctx)
+		pause := err != nil && g.overcome(err)
+		g.settle()
+		if g.ahead != nil && !g.isStale() || g.failure != nil || len(g.notices) > 0 {
+			wake.Up(g.nextDue)
+		}
+		g.turn <- struct{}{}
+		if pause {
+			sleep(ctx, g.options.Interval)
+		} else if !idleUntil.IsZero() {
+			select {
+			case <-g.fetcherDue:
+			case <-time.After(time.Until(idleUntil)):
+			case <-ctx.Done():
+			}
+		}
+	}
+}
+
+// step makes the most urgent request. If there is none, it returns when to look again.
+func (g *GroupConsumer) step(ctx context.Context) (idleUntil time.Time, _ error) {
+	g.finishWait()
+	switch {
+	case g.failure != nil:
+		return time.Now().Add(waitLimit), nil
+	case time.Until(g.syncDue) <= 0:
+		return time.Time{}, g.sync(ctx)
+	case g.ahead != nil && g.isStale():
+		g.confirm(ctx)
+		return time.Time{}, nil
+	case g.ahead != nil || !g.started:
+		return g.syncDue, nil
+	}
+	p := g.nextDuePartition()
+	g.keepWaiting(ctx, p == nil)
+	if p != nil {
+		return time.Time{}, g.fetchFrom(ctx, p)
+	}
+	if g.waiting == nil && time.Until(g.waitDue) > 0 && g.waitDue.Before(g.syncDue) {
+		return g.waitDue, nil
+	}
+	return g.syncDue, nil
+}
+
+// overcome prepares the next step after an error, and reports whether a pause should come first.
+func (g *GroupConsumer) overcome(err error) (pause bool) {
+	switch {
+	case g.running.Err() != nil:
+		return false
+	case isReassigned(err), hasStatus(err, protocol.StatusGroupIDNotFound) && !g.syncDue.IsZero():
+		g.syncDue = time.Time{}
+	case isTransient(err):
+		g.noteRetry(err)
+	default:
+		g.failure, g.syncDue = err, time.Time{}
+		g.dropAhead()
+		return false
+	}
+	return true
+}
+
+// nextDuePartition returns the partition whose turn it is, or nil if all are quiet.
+func (g *GroupConsumer) nextDuePartition() *ownPartition {
+	for range g.partitions {
+		p := g.partitions[g.cursor%len(g.partitions)]
+		if g.cursor = g.cursor%len(g.partitions) + 1; p.isDue() {
+			return p
+		}
+	}
+	return nil
+}
+
+// fetchFrom polls a partition, and keeps its messages as the batch ahead.
+func (g *GroupConsumer) fetchFrom(ctx context.Context, p *ownPartition) error {
+	ctx, cancel := g.client.withDefaultTimeout(ctx)
+	defer cancel()
+	p.quiet, p.polledAt = false, p.jumps
+	f, err := p.fetch(ctx, new(pollMemory))
+	switch {
+	case err != nil && !g.noteJump(p, err):
+		return err
+	case err != nil:
+	case f.reassigned:
+		g.syncDue = time.Time{}
+	case len(f.Messages) == 0:
+		p.quiet, p.polledIn = true, f.history
+	default:
+		p.quiet, p.polledIn = f.Messages[len(f.Messages)-1].Offset >= f.Current, f.history
+		g.ahead = &batchAhead{fetched: f, partition: p, jumps: p.jumps, seen: time.Now()}
+		g.waitsAtOnce = true
+	}
+	return nil
+}
+
+// confirm asks for the first message of a stale batch again. If the answer differs in any way, it
+// drops the batch, and the next poll deals with the cause.
+func (g *GroupConsumer) confirm(ctx context.Context) {
+	a, p := g.ahead, g.ahead.partition
+	first := a.Messages[0].Offset
+	again, err := g.client.poll(ctx, p.of, p.options.ID, PollFrom{protocol.FromOffset, first}, 1,
+		false, Linearizable, new(pollMemory))
+	if err == nil && len(again.Messages) > 0 && again.Messages[0].Offset == first &&
+		again.history == a.history {
+		a.seen = time.Now()
+	} else {
+		g.dropAhead()
+	}
+}
+
+// keepWaiting sees to it that a wait covers the quiet partitions. While others have messages, a
+// wait returns at once, so it is then repeated only once per interval. The same holds after a wait
+// whose news no poll has found, as for a partition that waits for its handover.
+func (g *GroupConsumer) keepWaiting(ctx context.Context, allAreQuiet bool) {
+	assigned := slices.DeleteFunc(slices.Clone(g.partitions), func(p *ownPartition) bool {
+		return p.revoked
+	})
+	if g.waiting != nil && !g.waiting.covers(assigned) {
+		g.waiting.cancel()
+		g.waiting = nil
+	}
+	isDue := time.Until(g.waitDue) <= 0 || allAreQuiet && g.waitsAtOnce
+	isQuiet := func(p *ownPartition) bool { return !p.isDue() }
+	if g.waiting != nil || !isDue || !slices.ContainsFunc(assigned, isQuiet) {
+		return
+	}
+	g.waitDue, g.waitsAtOnce = time.Now().Add(min(g.options.Interval, defaultInterval)), false
+	consumers := make([]*Consumer, len(assigned))
+	for i, p := range assigned {
+		consumers[i] = p.Consumer
+	}
+	w := &groupWait{
+		partitions: assigned, body: g.client.waitBody(consumers),
+		ended: make(chan []heartbeat.Progress, 1),
+	}
+	ctx, w.cancel = context.WithCancel(ctx)
+	g.waiting = w
+	go func() {
+		defer w.cancel()
+		reply, waited := g.client.waitAtNodes(ctx, w.body)
+		if !waited {
+			sleep(ctx, g.options.Interval)
+		}
+		w.ended <- heartbeat.DecodeProgress(reply, len(w.partitions))
+		wake.Up(g.fetcherDue)
+	}()
+}
+
+// covers reports whether the wait would end for the next message of each of some partitions.
+func (w *groupWait) covers(partitions []*ownPartition) bool {
+	if !slices.Equal(w.partitions, partitions) {
+		return false
+	}
+	for i, p := range partitions {
+		if w.body != nil && !p.isDue() && p.unseen() < w.body.Positions[i].Offset {
+			return false
+		}
+	}
+	return true
+}
+
+// finishWait takes the reply to the wait, if it has come. A reply that shows nothing makes all
+// partitions due. A wait that ends without new messages may have ended for a rebalance.
+func (g *GroupConsumer) finishWait() {
+	w := g.waiting
+	if w == nil || len(w.ended) == 0 {
+		return
+	}
+	g.waiting = nil
+	reply, hasMessages := <-w.ended, false
+	for i, p := range w.partitions {
+		last := heartbeat.Progress{Incarnation: p.of.incarnation, History: p.polledIn, End: p.unseen()}
+		if reply == nil || reply[i] != last {
+			p.quiet = false
+		}
+		hasMessages = hasMessages || reply != nil && reply[i].End > w.body.Positions[i].Offset
+	}
+	if !hasMessages {
+		g.syncDue = time.Time{}
+	}
+}

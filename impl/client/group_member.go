@@ -1,0 +1,201 @@
+package client
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/internal/broker/heartbeat"
+)
+
+// A partition that is taken from a member waits until that member releases it. So a GroupConsumer
+// reads its assignment once per heartbeat, also while the application works.
+//
+// For example, the application works on offsets 10 to 19 of a partition, and the consumer has
+// fetched 20 to 29. The partition is assigned to another member. The consumer drops 20 to 29 at
+// once, and releases the partition after the application has committed 19.
+
+// membership is a GroupConsumer's place in its group. Only the fetching goroutine replaces member.
+type membership struct {
+	// member has the session that is the member.
+	member *link
+	// leave ends the pings of that session.
+	leave context.CancelFunc
+	// mayHaveJoined reports that a join of the session may have taken effect.
+	mayHaveJoined bool
+	// groupID is the id of the group that the session has joined, or zero until it is known.
+	groupID protocol.Identifier
+	// generation is that of the last assignment.
+	generation uint64
+	// partitions has those of that assignment, and the revoked ones with uncommitted messages.
+	partitions []*ownPartition
+	// syncDue is when to read the assignment again.
+	syncDue time.Time
+	// logins is the link's count of logins at the last assignment.
+	logins uint64
+}
+
+// ownPartition is a partition of a member.
+type ownPartition struct {
+	*Consumer
+	// revoked reports that it is assigned to another member, and waits for this one's commit.
+	revoked bool
+	// quiet reports that the last poll has reached its end, and that no wait has shown news since.
+	quiet bool
+	// polledAt is the consumer's count of jumps at that poll.
+	polledAt uint64
+	// polledIn is the history that the poll has named.
+	polledIn uint64
+}
+
+// isDue reports whether a poll may find messages.
+func (p *ownPartition) isDue() bool { return !p.revoked && (!p.quiet || p.polledAt != p.jumps) }
+
+var errTooLate = errors.New("the member has lost the partition, so its uncommitted messages will " +
+	"come again")
+
+// beginSession gives the consumer a session that is in no group.
+func (g *GroupConsumer) beginSession() {
+	present, leave := context.WithCancel(g.running)
+	g.membership = membership{member: g.client.newLink(), leave: leave}
+	g.member.session.releases = true
+	go g.member.stayPresent(present)
+}
+
+// join makes the consumer a member of the group that has the name now. After a rename of the topic,
+// the session may still hold partitions in a group that it can no longer name. So each session
+// joins only once, and a logout frees what the previous one holds.
+func (g *GroupConsumer) join(ctx context.Context) error {
+	if g.mayHaveJoined {
+		previous := g.member
+		g.leave()
+		g.client.inBackground(func(ctx context.Context) {
+			_ = previous.logOut(ctx) // Otherwise its absence ends the membership.
+		})
+		g.beginSession()
+	}
+	_, err := g.member.call(ctx, protocol.CodeJoinGroup, &g.group, nil)
+	g.mayHaveJoined = verdictOf(err) != Failed
+	return explainJoin(g.group, err)
+}
+
+func (g *GroupConsumer) assignment(ctx context.Context) (share protocol.Assignment, err error) {
+	_, err = g.member.call(ctx, Linearizable.code(protocol.CodeSyncGroup), &g.group, &share)
+	return share, err
+}
+
+// sync adopts the member's present assignment, and joins again if need be. It lends out the turn
+// during the usual request, so that a call of Next need not wait for that.
+func (g *GroupConsumer) sync(ctx context.Context) error {
+	g.syncDue = time.Now().Add(heartbeat.Period)
+	g.turn <- struct{}{}
+	share, err := g.assignment(ctx)
+	<-g.turn
+	if hasStatus(err, protocol.StatusMemberNotFound) && ctx.Err() == nil {
+		g.loseAll()
+		if err = g.join(ctx); err == nil {
+			share, err = g.assignment(ctx)
+		}
+	}
+	if err == nil && g.groupID == (protocol.Identifier{}) {
+		err = g.learnGroupID(ctx)
+	}
+	if err != nil {
+		g.syncDue = time.Time{}
+		return err
+	}
+	g.adopt(share)
+	if len(share.Partitions) == 0 { // No wait at a node would tell it of a rebalance.
+		g.syncDue = time.Now().Add(min(g.options.Interval, heartbeat.Period))
+	}
+	return nil
+}
+
+// loseAll drops the partitions of a session that is no longer a member.
+func (g *GroupConsumer) loseAll() {
+	for _, p := range g.partitions {
+		if !p.trail.isEmpty() && p.isRestored(p.history) {
+			_ = p.leaveOldCluster(true) // It only gives notice.
+		}
+		g.giveUp(p)
+	}
+	g.partitions, g.ahead = nil, nil
+}
+
+// giveUp drops the position in a partition that another member may have read.
+func (g *GroupConsumer) giveUp(p *ownPartition) {
+	if p.uncommitted {
+		p.notify(errTooLate)
+	}
+	p.moveTo(afterStored)
+}
+
+// learnGroupID asks once for the id that the polls and commits of all partitions name.
+func (g *GroupConsumer) learnGroupID(ctx context.Context) error {
+	var details protocol.GroupDetails
+	found, err := g.member.call(ctx, Linearizable.code(protocol.CodeGetGroup), &g.group, &details)
+	if err != nil {
+		return err
+	}
+	if !found { // It was deleted just now. The next sync finds out whether another has its name.
+		return Outcome{
+			Verdict: Failed, Code: protocol.CodeGetGroup, Status: protocol.StatusMemberNotFound,
+		}.Err()
+	}
+	g.groupID = protocol.ID(details.ID)
+	return nil
+}
+
+// adopt takes over an assignment. A partition that the member keeps also keeps its position.
+func (g *GroupConsumer) adopt(share protocol.Assignment) {
+	// A wait shows only the changes that come while it lasts. These two can have come before it: new
+	// partitions in the place of old ones, and a power loss, which ends the connection too.
+	logins := g.member.logins.Load()
+	inDoubt := share.Generation != g.generation || logins != g.logins
+	g.generation, g.logins = share.Generation, logins
+
+	known := make(map[uint32]*ownPartition, len(g.partitions))
+	for _, p := range g.partitions {
+		known[p.of.ID], p.revoked, p.quiet = p, true, p.quiet && !inDoubt
+	}
+	for _, id := range share.Partitions {
+		if p := known[id]; p != nil {
+			p.revoked = false
+		} else {
+			g.partitions = append(g.partitions, g.newPartition(id))
+		}
+	}
+}
+
+func (g *GroupConsumer) newPartition(id uint32) *ownPartition {
+	of := Partition{Stream: g.group.Stream, Topic: g.group.Topic, ID: id}
+	consumer := g.client.NewConsumer(of, ConsumerOptions{
+		ID: protocol.Consumer{Kind: protocol.Group, ID: g.group.Group}, Count: g.options.Count,
+	})
+	consumer.of.member, consumer.of.groupID = g.member, g.groupID
+	if g.options.OnError != nil {
+		consumer.OnError(func(notice error) { g.report(fmt.Errorf("partition %d: %w", id, notice)) })
+	}
+	return &ownPartition{Consumer: consumer}
+}
+
+// settle drops the messages that Next must no longer return, and releases the revoked partitions
+// of which the application has nothing uncommitted.
+func (g *GroupConsumer) settle() {
+	if a := g.ahead; a != nil && (a.partition.revoked || a.partition.jumps != a.jumps) {
+		g.dropAhead()
+	}
+	g.partitions = slices.DeleteFunc(g.partitions, func(p *ownPartition) bool {
+		return p.revoked && !p.uncommitted
+	})
+	release := heartbeat.Release{Generation: g.generation}
+	for _, p := range g.partitions {
+		if p.revoked {
+			release.Except = append(release.Except, p.of.incarnation)
+		}
+	}
+	g.member.setRelease(release)
+}

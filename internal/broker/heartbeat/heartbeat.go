@@ -1,0 +1,67 @@
+package heartbeat
+
+import (
+	"bytes"
+	"encoding/binary"
+	"slices"
+	"time"
+
+	"github.com/viewstamp/viewstamp/impl/wire"
+)
+
+const (
+	// Pings is part of the release in a login if the client pings once per Period for as long as it
+	// is a member of a consumer group.
+	Pings = "+pings"
+	// Releases is part of it if the session joins only one group, and ends its handovers by a
+	// [Release]. Such a member reads ahead, so its polls do not show what it still works on.
+	Releases = "+releases"
+
+	// Period is the time between two pings of a member.
+	Period = time.Second
+	// Silence is the time without a request after which a node no longer counts a member that pings
+	// as connected. A ping waits for up to one further Period if the connection is busy.
+	Silence = 2*Period + Period/2
+
+	// Alive is the body of a ping that counts as a request of the client that its header names. It
+	// needs no login, so a member whose connection is busy can send it on a new one.
+	Alive = "alive"
+
+	// releasePrefix begins the body of a ping with a [Release].
+	releasePrefix = "release"
+)
+
+// Release says that a member has finished with the partitions that were taken from it.
+type Release struct {
+	// Generation is the newest assignment that the member knows.
+	Generation uint64
+	// Except has the partitions outside that assignment of which it has uncommitted messages.
+	Except []wire.GroupID
+}
+
+// Covers reports whether the release ends the handover that a generation has begun.
+func (r Release) Covers(partition wire.GroupID, generation uint64) bool {
+	return generation <= r.Generation && !slices.Contains(r.Except, partition)
+}
+
+// Encode returns the body of a ping: "release", the generation, and the partitions, 8 bytes each.
+func (r Release) Encode() []byte {
+	body := binary.LittleEndian.AppendUint64([]byte(releasePrefix), r.Generation)
+	for _, partition := range r.Except {
+		body = binary.LittleEndian.AppendUint64(body, uint64(partition))
+	}
+	return body
+}
+
+// DecodeRelease reads the body of a ping, and reports false if that is no release.
+func DecodeRelease(body []byte) (r Release, ok bool) {
+	body, ok = bytes.CutPrefix(body, []byte(releasePrefix))
+	if !ok || len(body) == 0 || len(body)%8 != 0 {
+		return Release{}, false
+	}
+	r.Generation = binary.LittleEndian.Uint64(body)
+	for partition := range slices.Chunk(body[8:], 8) {
+		r.Except = append(r.Except, wire.GroupID(binary.LittleEndian.Uint64(partition)))
+	}
+	return r, true
+}

@@ -1,0 +1,105 @@
+package applications
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+)
+
+func TestWorkersUnderOperations(t *testing.T) {
+	t.Parallel()
+	runs := *seeds
+	if testing.Short() {
+		runs = 1
+	}
+	for seed := range runs {
+		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
+			t.Parallel()
+			simulate(t, seed, func(_ *testing.T, c *cluster) { newPool(c).play(seed) })
+		})
+	}
+}
+
+func (p *pool) play(seed uint64) {
+	defer func() {
+		for _, w := range p.workers {
+			w.stop()
+		}
+	}()
+	events := []func(){p.deployCalmly, p.deployAcrossACrash, p.silenceAWorker, p.restoreABackup}
+	for _, kind := range rand.New(rand.NewPCG(seed, 2)).Perm(len(events)) {
+		events[kind]()
+		p.drain()
+		time.Sleep(settlingTime)
+	}
+}
+
+// deploy replaces each worker in turn. The new one starts before or after the old one stops.
+func (p *pool) deploy() {
+	for i, old := range p.workers {
+		time.Sleep(p.upTo(time.Second))
+		if p.draw(2) == 0 {
+			old.stop()
+		}
+		time.Sleep(p.upTo(500 * time.Millisecond))
+		p.workers[i] = p.startWorker()
+		time.Sleep(p.upTo(500 * time.Millisecond))
+		old.stop()
+	}
+}
+
+func (p *pool) deployCalmly() {
+	jobs := p.backlog(time.Duration(len(p.workers)) * 3 * time.Second)
+	p.deploy()
+	begun, _ := p.tally(jobs)
+	require.Less(p.t, begun, len(jobs), "the workers were idle during the deployment")
+	p.drain()
+	_, repeats := p.tally(jobs)
+	assert.Zero(p.t, repeats, "a deployment without faults has repeated jobs")
+}
+
+func (p *pool) deployAcrossACrash() {
+	p.backlog(5 * time.Second)
+	down := p.nodes[p.draw(len(p.nodes))]
+	crashed := make(chan struct{})
+	time.AfterFunc(p.upTo(2*time.Second), func() {
+		p.crash(false, down)
+		close(crashed)
+	})
+	p.deploy()
+	<-crashed
+	p.start()
+}
+
+// silenceAWorker freezes a worker's machine, and lets it go on after it has lost its partitions.
+func (p *pool) silenceAWorker() {
+	way := p.workers[p.draw(len(p.workers))].path
+	p.submit(1)
+	time.Sleep(p.upTo(200 * time.Millisecond)) // It may be in the middle of a job.
+	p.locked(func() { way.silent = true })
+	defer p.locked(func() { way.silent = false })
+	limit := time.After(memberAbsence + 5*time.Second)
+	jobs := p.submit(1)
+	<-limit
+	begun, _ := p.tally(jobs)
+	assert.Len(p.t, jobs, begun, "a silent worker still has its partitions")
+}
+
+// restoreABackup takes the results of the jobs that the workers have done since the backup.
+func (p *pool) restoreABackup() {
+	jobs := p.backlog(8 * time.Second)
+	time.Sleep(p.upTo(time.Second))
+	restore := p.backUp(p.admin)
+	time.Sleep(2*time.Second + p.upTo(2*time.Second))
+	p.submit(3) // The restore takes these jobs too, and the producer's numbers with them.
+	restore()
+	time.Sleep(settlingTime)
+	p.submit(3)
+	p.drain()
+	_, repeats := p.tally(jobs)
+	assert.Positive(p.t, repeats, "the restore has taken no result")
+}

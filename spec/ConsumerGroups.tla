@@ -13,6 +13,9 @@
 (* the partition through the log. Without this the next owner would read again what     *)
 (* the old one is still processing. A timeout may end a handover at any time.           *)
 (*                                                                                      *)
+(* Each partition that moves pauses for a handover. With Sticky, as from feature level  *)
+(* 6 on, the group records its owners and moves only what the balance needs.            *)
+(*                                                                                      *)
 (* Abstractions:                                                                        *)
 (*  - There is one topic and one group. Others are independent functions of the same    *)
 (*    log.                                                                              *)
@@ -57,7 +60,10 @@ BugNames ==
       "partition_moves_at_once",      \* R5: a new deal begins no handover
       "release_before_commit",        \* R5: a node releases what its member has not committed
       "old_owner_polls",              \* R5: a member polls a partition that it is handing over
-      "departed_keeps_handover" }     \* R5: a handover waits for a member that has left
+      "departed_keeps_handover",      \* R5: a handover waits for a member that has left
+      "newest_gets_most" }            \* R5: the larger shares go to the newest members
+\* The group records its owners. A cfg turns this on by Sticky = TRUE.
+Sticky == FALSE
 ASSUME /\ N \in Nat \ {0} /\ Clients \in Nat \ {0} /\ Capacity \in Nat \ {0}
        /\ Partitions \in Nat /\ MaxPartitions \in Nat /\ MaxOp \in Nat
        /\ MaxRestart \in Nat /\ Logouts \in BOOLEAN /\ Bugs \subseteq BugNames
@@ -102,16 +108,39 @@ Victim(t, c) ==
 \* members: of all others an end of a session is no news.  A checkpoint does not have it, as
 \* it follows from the members.  held has a <<client, partition, generation>> for each handover.
 \* polled is not replicated: it has the <<client, partition>> that a client of this node has
-\* polled and not committed.
+\* polled and not committed.  owners has a <<client, partition>> for each assigned partition.
 Empty == [members |-> <<>>, last |-> 0, generation |-> 0, partitions |-> Partitions,
           known |-> {}]
          @@ (IF Handovers THEN [held |-> {}, polled |-> {}] ELSE <<>>)
+         @@ (IF Sticky THEN [owners |-> {}] ELSE <<>>)
 Places(g, c) == { i \in 1..Len(g.members) : g.members[i].client = c }
-\* The member at a place has each n-th partition, from its place on.
+\* Without Sticky, the member at a place has each n-th partition, from its place on.
 Share(g, place) ==
     LET n == IF Bug("share_counts_departed") THEN g.last ELSE Len(g.members)
-    IN { p \in 1..g.partitions : (p - place) % n = 0 }
+    IN { p \in 1..g.partitions : IF Sticky THEN <<g.members[place].client, p>> \in g.owners
+                                 ELSE (p - place) % n = 0 }
 Shares(g) == { <<g.members[i].client, Share(g, i)>> : i \in 1..Len(g.members) }
+
+\* The owners after a change of members or partitions.  The members that own the most get the
+\* larger shares.  Each keeps its lowest partitions, and the others fill the seats that are left.
+\* Go: model/consumergroups balance; impl/statemachine/metadata balance.
+Balance(g) ==
+    LET n == Len(g.members)
+        Has(i) == Cardinality(Share(g, i))
+        Before(j, i) == IF Bug("newest_gets_most") THEN j > i
+                        ELSE Has(j) > Has(i) \/ (Has(j) = Has(i) /\ j < i)
+        Size(i) == (g.partitions \div n)
+                   + (IF Cardinality({ j \in 1..n : Before(j, i) }) < g.partitions % n THEN 1 ELSE 0)
+        Lower(S, x) == Cardinality({ y \in S : y < x })
+        Kept(i) == { p \in Share(g, i) : Lower(Share(g, i), p) < Size(i) }
+        free == (1..g.partitions) \ UNION { Kept(i) : i \in 1..n }
+        \* Seat s of the member at place i has the number 10 * i + s.
+        seats == UNION { { 10 * i + s : s \in (Cardinality(Kept(i)) + 1)..Size(i) } : i \in 1..n }
+        Place(p) == IF p \in free THEN (CHOOSE s \in seats : Lower(seats, s) = Lower(free, p)) \div 10
+                    ELSE CHOOSE i \in 1..n : p \in Kept(i)
+    IN IF ~Sticky THEN g
+       ELSE [g EXCEPT !.owners = IF n = 0 THEN {} ELSE
+                                 { <<g.members[Place(p)].client, p>> : p \in 1..g.partitions }]
 
 Owns(g, c, p) == \E x \in Shares(g) : x[1] = c /\ p \in x[2]
 \* The handovers after an op has turned group old into g.  A pending one stays with the member
@@ -222,7 +251,7 @@ Execute(r) ==
     /\ commit_min[r] < Len(log)
     /\ LET op == commit_min[r] + 1
            before == group[r]
-           x == After(table[r], before, op, log[op])
+           x == [After(table[r], before, op, log[op]) EXCEPT !.group = Balance(@)]
        IN /\ commit_min' = [commit_min EXCEPT ![r] = op]
           /\ table' = [table EXCEPT ![r] = x.table]
           /\ group' = [group EXCEPT ![r] = HandOver(before, x.group)]
@@ -323,7 +352,8 @@ IDsOnce == \A x, y \in ids : x[2] = y[2] => x = y
 
 \* GroupsEqual, R5, R17: at equal ops the groups are equal, and a checkpoint has such a one.
 \* Mutants generation_not_in_checkpoint and order_not_in_checkpoint break it.
-Agreed(g) == <<g.members, g.last, g.generation, g.partitions, IF Handovers THEN g.held ELSE {}>>
+Agreed(g) == <<g.members, g.last, g.generation, g.partitions, IF Handovers THEN g.held ELSE {},
+               IF Sticky THEN g.owners ELSE {}>>
 GroupsEqual ==
     \A r, q \in Replicas :
         /\ commit_min[r] = commit_min[q] => Agreed(group[r]) = Agreed(group[q])
@@ -336,6 +366,17 @@ GenerationTells == \A x, y \in dealt : x[2] = y[2] => x[3] = y[3]
 
 \* GenerationRises, R5: later ops have no lower one.  Mutant generation_is_size breaks it.
 GenerationRises == \A x, y \in dealt : x[1] <= y[1] => x[2] <= y[2]
+
+\* FewestMoves, R5: shares differ by at most one partition, and no move could be saved: whoever
+\* has given up a partition has gained none, and has no fewer than any member that has gained
+\* one.  Mutant newest_gets_most breaks it.
+FewestMoves ==
+    Sticky => \A x, y \in dealt : y[1] = x[1] + 1 =>
+        LET Had(a) == UNION { b[2] : b \in { c \in x[3] : c[1] = a[1] } }
+        IN \A a, b \in y[3] :
+               /\ Cardinality(a[2]) <= Cardinality(b[2]) + 1
+               /\ (\E c \in y[3] \ {a} : Had(a) \cap c[2] # {}) /\ b[2] \ Had(b) # {} =>
+                      a # b /\ Cardinality(a[2]) >= Cardinality(b[2])
 
 \* HandoverAfterCommit, R5: at most one client has uncommitted messages of a partition, apart
 \* from those that have left the group or whose handover has timed out.  Mutants

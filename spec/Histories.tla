@@ -9,12 +9,16 @@
 (*  - A commit names the history that the consumer knows, and counts only in that one.  *)
 (*  - A mark is recorded only after a checkpoint has covered it, in the history in      *)
 (*    which it was chosen. A restore lowers the mark to the end of the partition.       *)
+(*  - With Results, a restore also takes what the consumer has made of its messages.    *)
+(*    So a consumer that meets another cluster returns to its stored offset.            *)
 (*                                                                                      *)
 (* Abstractions:                                                                        *)
 (*  - The log has only committed messages, each with an identity of its own. Core shows *)
 (*    that a view change keeps what a checkpoint covers.                                *)
 (*  - The consumer remembers every message. The code remembers some, and so may go back *)
 (*    further. A loss may likewise lower the stored offset further. Both are safe.      *)
+(*  - A backup has the result of each message up to its stored offset, because it reads *)
+(*    that offset first. The module assumes the worst, that it has no other result.     *)
 (*  - Offsets count from 1, and deleted messages stay in the log.                       *)
 EXTENDS Naturals
 
@@ -26,21 +30,25 @@ BugNames ==
       "only_length_compared",     \* R35: a consumer stays if the log has grown past it again
       "mark_before_checkpoint",   \* R35: a mark is recorded for messages that can be lost
       "mark_names_no_history",    \* R35: a checkpoint of a later history confirms a mark
-      "restore_keeps_mark" }      \* R35: a restore keeps a mark beyond the end
-ASSUME {MaxMessage, MaxHistory} \subseteq Nat /\ Bugs \subseteq BugNames
+      "restore_keeps_mark",       \* R35: a restore keeps a mark beyond the end
+      "restore_keeps_position" }  \* R35: a consumer stays if a restore has kept its messages
+\* The consumer is a worker that stores a result of each message in the same cluster. A cfg turns
+\* this on by Results = TRUE.
+Results == FALSE
+ASSUME MaxMessage \in Nat /\ MaxHistory \in 0..9 /\ Bugs \subseteq BugNames
 
 VARIABLES
   log,       \* The message at each offset, or 0.
   appended,  \* The last message so far.
   covered,   \* The offset up to which a checkpoint covers the log.
-  history,   \* The present history.
+  history,   \* The present history. With Results, its tens count the restores.
   stored,    \* The consumer's stored offset.
   trail,     \* The message that the consumer has read at each offset, or 0.
   known,     \* The history in which that was last found to be true.
   commit,    \* The last commit that the consumer has sent.
   deletion,  \* The mark that a node has chosen, and not yet confirmed.
   mark,      \* The highest confirmed mark. The metadata may record it at any later time.
-  received,  \* Ghost: the messages that the consumer has got.
+  received,  \* Ghost: the messages that the consumer has got, and whose results exist.
   doomed     \* Ghost: the messages that a client has asked to delete.
 partition == <<log, appended, covered, history>>
 consumer == <<trail, known, commit, received>>
@@ -54,6 +62,7 @@ Last(S) == CHOOSE o \in S \cup {0} : \A p \in S : p <= o
 End(f) == Last({ o \in Offsets : f[o] # 0 })
 Cut(f, k) == [o \in Offsets |-> IF o <= k THEN f[o] ELSE 0]
 Through(k) == { log[o] : o \in 1..k } \ {0}
+ClusterOf(h) == h \div 10
 None == [history |-> 0, offset |-> 0]
 
 Init ==
@@ -74,18 +83,24 @@ Cover ==
     /\ covered < End(log) /\ covered' = End(log)
     /\ UNCHANGED <<log, appended, history, stored, consumer, deleter>>
 
-BeginHistory(k) ==
-    /\ history < MaxHistory /\ k <= End(log) /\ history' = history + 1
-    /\ log' = Cut(log, k) /\ stored' = Min(stored, k) /\ UNCHANGED <<appended, consumer>>
+BeginHistory(k, h) ==
+    /\ history % 10 < MaxHistory /\ k <= End(log) /\ history' = h
+    /\ log' = Cut(log, k) /\ UNCHANGED <<appended, trail, known, commit>>
 
 \* ChangeView: a new view begins with k messages. Only a power loss makes that fewer than all.
 \* Go: model/internal/histories step.
-ChangeView(k) == k >= covered /\ BeginHistory(k) /\ UNCHANGED <<covered, deleter>>
+ChangeView(k) ==
+    /\ k >= covered /\ BeginHistory(k, history + 1) /\ stored' = Min(stored, k)
+    /\ UNCHANGED <<covered, received, deleter>>
 
-\* Restore: a new cluster begins from a backup with k messages, and with newer metadata.
+\* Restore: a new cluster begins from a backup with k messages, and with newer metadata. With
+\* Results, the backup may have any earlier stored offset.
 \* Go: model/internal/histories step; internal/broker/recovery Source.copyTo.
 Restore(k) ==
-    /\ BeginHistory(k) /\ covered' = k /\ deletion' = None /\ UNCHANGED doomed
+    /\ BeginHistory(k, history + IF Results THEN 11 ELSE 1)
+    /\ IF Results THEN \E s \in 0..Min(stored, k) : stored' = s /\ received' = Through(s)
+       ELSE stored' = Min(stored, k) /\ UNCHANGED received
+    /\ covered' = k /\ deletion' = None /\ UNCHANGED doomed
     /\ mark' = IF Bug("restore_keeps_mark") THEN mark ELSE Min(mark, k)
 
 \* Poll: the consumer gets the next message of the history that it knows.
@@ -96,12 +111,15 @@ Poll ==
        /\ trail' = [trail EXCEPT ![o] = log[o]] /\ received' = received \cup {log[o]}
        /\ UNCHANGED <<partition, stored, known, commit, deleter>>
 
-\* Compare: the consumer meets another history, and keeps the messages that are still there.
+\* Compare: the consumer meets another history, and keeps the messages that are still there. In
+\* another cluster it returns to the stored offset.
 \* Go: model/internal/histories step; impl/client Consumer.compare.
 Compare ==
     LET Survives(o) == log[o] # 0 /\ (trail[o] = log[o] \/ Bug("only_length_compared"))
     IN /\ known # history /\ known' = history
-       /\ trail' = Cut(trail, Last({ o \in Offsets : Survives(o) }))
+       /\ trail' = IF ClusterOf(known) # ClusterOf(history) /\ ~Bug("restore_keeps_position")
+                   THEN Cut(log, stored)
+                   ELSE Cut(trail, Last({ o \in Offsets : Survives(o) }))
        /\ UNCHANGED <<partition, stored, commit, received, deleter>>
 
 \* SendCommit: the consumer commits all that it has read.
@@ -148,8 +166,9 @@ Next ==
 Spec == Init /\ [][Next]_vars
 
 -----------------------------------------------------------------------------
-\* NoneSkipped, R35: the consumer has received each message up to its stored offset.
-\* Mutants commit_names_no_history and only_length_compared break it.
+\* NoneSkipped, R35: the consumer has received each message up to its stored offset, and no
+\* restore has taken the result. Mutants commit_names_no_history, only_length_compared and
+\* restore_keeps_position break it.
 NoneSkipped == Through(stored) \subseteq received
 
 \* OnlyDoomedDeleted, R35: a mark deletes no message that came after the request.

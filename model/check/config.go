@@ -11,6 +11,7 @@ import (
 	"github.com/viewstamp/viewstamp/model/internal/core"
 	"github.com/viewstamp/viewstamp/model/internal/durable"
 	"github.com/viewstamp/viewstamp/model/internal/failover"
+	"github.com/viewstamp/viewstamp/model/internal/histories"
 	"github.com/viewstamp/viewstamp/model/internal/host"
 	"github.com/viewstamp/viewstamp/model/internal/memberlist"
 	"github.com/viewstamp/viewstamp/model/internal/membership"
@@ -180,9 +181,13 @@ func GroupsConfig(cfg spec.Cfg) (journal.GroupsConfig, error) {
 
 // MembersConfig returns the Go model's configuration for a cfg of module ConsumerGroups.
 func MembersConfig(cfg spec.Cfg) (consumergroups.Config, error) {
-	return configOf(cfg, func(r *reader, c *consumergroups.Config) {
+	return configOf(offByDefault(cfg, "Sticky"), func(r *reader, c *consumergroups.Config) {
 		c.Bugs = parseSet(r, "Bugs", consumergroups.ParseBug)
 	})
+}
+
+func historiesConfig(cfg spec.Cfg) (histories.Config, error) {
+	return plainConfig[histories.Config](offByDefault(cfg, "Results"))
 }
 
 // MergeConfig returns the Go model's configuration for a cfg of module Merge.

@@ -64,7 +64,7 @@ var subjects = map[string]func(spec.Cfg) (subject, error){
 	"MemberList": plain(memberListConfig, memberlist.Model, memberlist.ActionCalls),
 	"MemberRequests": plain(plainConfig[memberrequests.Config], memberrequests.Model,
 		memberrequests.ActionCalls),
-	"Histories":     plain(plainConfig[histories.Config], histories.Model, histories.ActionCalls),
+	"Histories":     plain(historiesConfig, histories.Model, histories.ActionCalls),
 	"Clocks":        plain(plainConfig[clocks.Config], clocks.Model, clocks.ActionCalls),
 	"Host":          plain(hostConfig, host.Model, host.ActionCalls),
 	"Idle":          plain(plainConfig[idle.Config], idle.Model, idle.ActionCalls),

@@ -28,6 +28,8 @@ type Config struct {
 	// Logouts lets sessions be logged out. Handovers lets members poll, commit and hand partitions
 	// over; it allows no change of partitions and no restart.
 	Logouts, Handovers bool
+	// Sticky makes the group record its owners, and move only what the balance needs.
+	Sticky bool
 	// Bugs are the mutants switched on; none for the clean model.
 	Bugs []Bug
 }

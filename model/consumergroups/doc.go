@@ -17,6 +17,7 @@
 //   - GroupsEqual: replicas and checkpoints at the same op have equal groups.
 //   - GenerationTells: each generation has one assignment of partitions.
 //   - GenerationRises: the generation never decreases.
+//   - FewestMoves: with Config.Sticky, the shares are balanced and no partition moves in vain.
 //
 // # Comparison with TLC
 //

@@ -10,7 +10,7 @@ func (m *machine) share(g *Group, place int) uint8 {
 	}
 	var share uint8
 	for p := 1; p <= int(g.Partitions); p++ {
-		if (p-place-1)%n == 0 {
+		if m.Sticky && g.owners[p-1] == g.Members[place].Client || !m.Sticky && (p-place-1)%n == 0 {
 			share |= 1 << (p - 1)
 		}
 	}

@@ -58,6 +58,9 @@ func TestEachMutantIsCaught(t *testing.T) {
 		return c
 	}
 	handover := config{N: 1, Clients: 2, Capacity: 2, Partitions: 2, MaxOp: 5, Handovers: true}
+	sticky := config{N: 1, Clients: 2, Capacity: 2, Partitions: 3, MaxOp: 4, Sticky: true}
+	newestGetsMost, err := consumergroups.ParseBug("newest_gets_most")
+	require.NoError(t, err)
 	caught := map[consumergroups.Bug]bool{}
 	for _, tc := range []struct {
 		bug      consumergroups.Bug
@@ -85,6 +88,7 @@ func TestEachMutantIsCaught(t *testing.T) {
 		{consumergroups.ReleaseBeforeCommit, handover, "HandoverAfterCommit", 13},
 		{consumergroups.OldOwnerPolls, handover, "HandoverAfterCommit", 13},
 		{consumergroups.DepartedKeepsHandover, handover, "HandoverFromMember", 7},
+		{newestGetsMost, sticky, "FewestMoves", 9},
 	} {
 		caught[tc.bug] = true
 		t.Run(tc.bug.String()+" breaks "+tc.property, func(t *testing.T) {

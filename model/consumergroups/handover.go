@@ -24,7 +24,7 @@ func (m *machine) handOver(old, g *Group) {
 	for p := range m.Partitions {
 		h := &g.Held[p]
 		if h.Client == 0 && old.Count > 0 && !m.bugs.Has(PartitionMovesAtOnce) {
-			*h = Handover{old.Members[p%int(old.Count)].Client, g.Generation}
+			*h = Handover{old.Owner(m.Config, p), g.Generation}
 		}
 		if g.place(h.Client) < 0 && !m.bugs.Has(DepartedKeepsHandover) || m.owns(g, h.Client, p) {
 			*h = Handover{}

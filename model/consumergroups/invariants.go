@@ -19,6 +19,7 @@ func (m *machine) invariants() []explore.Property[State] {
 		{"GroupsEqual", m.groupsEqual},
 		{"GenerationTells", generationTells},
 		{"GenerationRises", generationRises},
+		{"FewestMoves", m.fewestMoves},
 		{"HandoverAfterCommit", m.handoverAfterCommit},
 		{"HandoverFromMember", m.handoverFromMember},
 	})

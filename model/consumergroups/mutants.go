@@ -55,6 +55,8 @@ const (
 	OldOwnerPolls
 	// DepartedKeepsHandover (R5): a handover outlasts its member. Breaks HandoverFromMember.
 	DepartedKeepsHandover
+	// newestGetsMost (R5): the larger shares go to the newest members. Breaks FewestMoves.
+	newestGetsMost
 )
 
 // bugNames are the names in the module, in the order of the constants.
@@ -66,6 +68,7 @@ var bugNames = scaffold.Names[Bug]{
 	"rebind_ends_membership", "logout_of_older_session", "join_without_session",
 	"members_unknown_at_boot", "generation_not_in_checkpoint", "order_not_in_checkpoint",
 	"partition_moves_at_once", "release_before_commit", "old_owner_polls", "departed_keeps_handover",
+	"newest_gets_most",
 }
 
 // String is the mutant's name in the module.

@@ -35,6 +35,9 @@ func (m *machine) execute(s *State, r int, yield func(Action, State)) {
 	t.CommitMin[r] = op
 	before, g := &s.Group[r], &t.Group[r]
 	m.after(&t.Table[r], g, op, s.Log[op-1])
+	if m.Sticky {
+		m.balance(g)
+	}
 	if m.Handovers {
 		m.handOver(before, g)
 	}

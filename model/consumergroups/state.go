@@ -61,6 +61,8 @@ type Group struct {
 	// Held and Polled are by partition. Bit c of Polled is client c.
 	Held   [PartitionsMax]Handover
 	Polled [PartitionsMax]uint8
+	// owners has the client of each partition with Config.Sticky, or 0.
+	owners [PartitionsMax]uint8
 }
 
 // place is where a client is a member, from 0; -1 if it is none.
@@ -178,6 +180,9 @@ func (m *machine) appendPart(dst []byte, t *Table, g *Group) []byte {
 	dst = append(dst, g.Count, g.Last, g.Generation, g.Partitions, g.Known)
 	for p := 0; m.Handovers && p < m.Partitions; p++ {
 		dst = append(dst, g.Held[p].Client, g.Held[p].Generation, g.Polled[p])
+	}
+	if m.Sticky {
+		dst = append(dst, g.owners[:]...)
 	}
 	for _, x := range g.Members[:g.Count] {
 		dst = append(dst, x.ID, x.Client)

@@ -92,6 +92,13 @@ func (g *Group) boot() replica {
 			Header: wire.PrepareHeader{Operation: x.operation}, Body: protocol.MustAppend(nil, x.body),
 		})
 	}
+	if g.config.Sticky {
+		const level, holder, nodes = 6, 0, 1
+		m.Execute(&wire.Prepare{
+			Header: wire.PrepareHeader{Operation: metadata.OperationLevel},
+			Body:   []byte{level, holder, nodes},
+		})
+	}
 	return replica{m, statemachine.NewSessions(g.maker(m), clienttable.Config{
 		Shape: clienttable.Numbered, Capacity: g.config.Capacity, Ring: 1, ReplyBytes: 64,
 	})}
@@ -230,8 +237,10 @@ func (g *Group) shareDiffers(r *replica, client uint8, want *model.Group) string
 	}
 	g.Counts.Members++
 	share := []uint32{}
-	for p := place; p < int(want.Partitions); p += len(members) {
-		share = append(share, uint32(p))
+	for p := range int(want.Partitions) {
+		if want.Owner(g.config, p) == client {
+			share = append(share, uint32(p))
+		}
 	}
 	if status != protocol.StatusOK || got.Generation != uint64(want.Generation) ||
 		!slices.Equal(got.Partitions, share) {

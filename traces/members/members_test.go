@@ -21,6 +21,7 @@ func graphs() map[string]model.Config {
 		"evict":    {N: 1, Clients: 2, Capacity: 1, Partitions: 2, MaxOp: 3, MaxRestart: 1},
 		"leave":    {N: 1, Clients: 2, Capacity: 2, Partitions: 2, MaxOp: 4, Logouts: true},
 		"handover": {N: 1, Clients: 2, Capacity: 2, Partitions: 2, MaxOp: 5, Handovers: true},
+		"sticky":   {N: 1, Clients: 2, Capacity: 2, Partitions: 3, MaxOp: 4, Sticky: true},
 	}
 }
 
@@ -53,7 +54,7 @@ func TestTheCatalogueFollowsEveryEdgeOfSmallGraphs(t *testing.T) {
 func follow(maker members.Maker, seed uint64) (members.Counts, error) {
 	c := model.Config{
 		N: 2, Clients: 3, Capacity: 2, Partitions: 3, MaxOp: model.OpMax, MaxRestart: 2,
-		Logouts: true,
+		Logouts: true, Sticky: seed%2 == 1,
 	}
 	random := rand.New(rand.NewPCG(seed, 18)) //nolint:forbidigo // The seeded source of this walk.
 	path := explore.Walk(model.Model(c), random, 30, func(a model.Action) int {

@@ -85,8 +85,7 @@ func (c Config) step(s State, a Action) (_ State, enabled bool) {
 		s.Received |= 1 << s.Log[read]
 	case Compare:
 		enabled = s.Known != s.History
-		s.Known = s.History
-		clear(s.Trail[c.lastSurvivor(&s):])
+		c.compare(&s)
 	case SendCommit:
 		enabled = read > 0 && s.Commit != Position{s.Known, read}
 		s.Commit = Position{s.Known, read}
@@ -105,7 +104,7 @@ func (c Config) step(s State, a Action) (_ State, enabled bool) {
 }
 
 func (c Config) beginHistory(s *State, kept uint8) (enabled bool) {
-	enabled = int(s.History) < c.MaxHistory && kept <= s.Log.end()
+	enabled = int(s.History%historiesPerCluster) < c.MaxHistory && kept <= s.Log.end()
 	s.History++
 	s.Stored = min(s.Stored, kept)
 	clear(s.Log[kept:])
@@ -117,7 +116,29 @@ func (c Config) restore(s *State, kept uint8) (enabled bool) {
 	if !c.has("restore_keeps_mark") {
 		s.Mark = min(s.Mark, kept)
 	}
+	if c.Results {
+		s.History += historiesPerCluster
+	}
 	return c.beginHistory(s, kept)
+}
+
+// eachBackup yields a restored state for each stored offset that the backup may have.
+func eachBackup(s State, yield func(State)) {
+	for stored := range s.Stored + 1 {
+		s.Stored, s.Received = stored, s.Log.through(stored)
+		yield(s)
+	}
+}
+
+func (c Config) compare(s *State) {
+	isRestored := s.Known/historiesPerCluster != s.History/historiesPerCluster
+	s.Known = s.History
+	if isRestored && !c.has("restore_keeps_position") {
+		s.Trail = s.Log
+		clear(s.Trail[s.Stored:])
+	} else {
+		clear(s.Trail[c.lastSurvivor(s):])
+	}
 }
 
 // lastSurvivor returns the highest offset at which the log has what the consumer has read.
@@ -148,13 +169,16 @@ func Model(c Config) explore.Model[State, Action] {
 		Init: func() []State { return []State{{}} },
 		Next: func(s State, yield func(Action, State)) {
 			for _, a := range actions {
-				if t, enabled := c.step(s, a); enabled {
+				switch t, enabled := c.step(s, a); {
+				case enabled && a.Kind == Restore && c.Results:
+					eachBackup(t, func(u State) { yield(a, u) })
+				case enabled:
 					yield(a, t)
 				}
 			}
 		},
 		Always: []explore.Property[State]{
-			scaffold.Holds("NoneSkipped", "the stored offset is past a message that was never received",
+			scaffold.Holds("NoneSkipped", "the stored offset is past a message that has no result",
 				func(s *State) bool { return s.Log.through(s.Stored)&^s.Received == 0 }),
 			scaffold.Holds("OnlyDoomedDeleted", "a mark deletes a message that came after the request",
 				func(s *State) bool { return s.Log.through(s.Mark)&^s.Doomed == 0 }),

@@ -13,16 +13,20 @@ type Bug string
 func Bugs() []Bug {
 	return []Bug{
 		"commit_names_no_history", "only_length_compared", "mark_before_checkpoint",
-		"mark_names_no_history", "restore_keeps_mark",
+		"mark_names_no_history", "restore_keeps_mark", "restore_keeps_position",
 	}
 }
 
 // A set of messages is one byte, whose bit 0 is unused.
 const messagesMax, historiesMax = 7, 7
 
+// historiesPerCluster is the step by which a restore changes the history's number, with Results.
+const historiesPerCluster = 10
+
 // Config holds the constants of Histories.tla.
 type Config struct {
 	MaxMessage, MaxHistory int
+	Results                bool
 	Bugs                   []Bug
 }
 

@@ -71,7 +71,8 @@
 // A [GroupConsumer] fetches one batch ahead, in the background. The reply to its wait shows which
 // partitions have news, and it polls only those. If a batch has been there for more than half a
 // second when Next is called, the consumer first checks that a poll would still return it. Polls
-// and commits share the member's connection, so a commit waits for a poll that is in flight.
+// and commits share the member's connection, so a commit waits for a poll that is in flight. The
+// consumer therefore reads ahead only once the work on a batch has taken as long as its poll.
 //
 // If a partition is deleted and created again, or purged in the Iggy profile, a [Consumer] returns
 // one error and then starts over. If a partition has lost messages that a Consumer has read, as in

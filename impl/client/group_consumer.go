@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -62,10 +63,16 @@ type GroupConsumer struct {
 	stop context.CancelFunc
 	// closed is set by Close.
 	closed atomic.Bool
-	// retryDue is set by Next, and rewindDue by Rewind. The next holder of the turn acts on them.
-	retryDue, rewindDue atomic.Bool
+	// hasUncommitted reports that a commit would have something to store.
+	hasUncommitted atomic.Bool
 	// fetcherDue wakes the goroutine that fetches, and nextDue wakes a call of Next.
 	fetcherDue, nextDue chan struct{}
+
+	// saidMu guards said.
+	saidMu sync.Mutex
+	// said has the effects of the application's calls on the positions, in order. They must count even
+	// if a call ends before it gets the turn, so the next holder of the turn applies them.
+	said []func(*ownPartition)
 
 	// turn has a token while nobody uses the fields below. A poll or a commit holds it until its
 	// reply, since the member's link takes one request at a time anyway.
@@ -129,14 +136,28 @@ func (g *GroupConsumer) lock(ctx context.Context) error {
 	if err := g.await(ctx, g.turn); err != nil {
 		return err
 	}
-	retry, rewind := g.retryDue.Swap(false), g.rewindDue.Swap(false)
-	for _, p := range g.partitions {
-		if rewind && p.uncommitted || retry && p.unfinished {
-			p.moveTo(afterStored)
+	g.saidMu.Lock()
+	said := g.said
+	g.said = nil
+	g.saidMu.Unlock()
+	for _, effect := range said {
+		for _, p := range g.partitions {
+			if p.uncommitted {
+				effect(p)
+			}
 		}
 	}
 	g.settle()
 	return nil
+}
+
+// say records the effect of a call on each partition that has uncommitted messages.
+func (g *GroupConsumer) say(effect func(*ownPartition)) {
+	g.saidMu.Lock()
+	defer g.saidMu.Unlock()
+	if g.hasUncommitted.Load() && g.running.Err() == nil {
+		g.said = append(g.said, effect)
+	}
 }
 
 // await takes a value from a channel, unless the context or the consumer ends first.
@@ -173,7 +194,7 @@ func (g *GroupConsumer) finishCall() {
 // Errors: the context has ended; [ErrClosed]; an error that no retry can cure, such as a deleted
 // group or a missing permission.
 func (g *GroupConsumer) Next(ctx context.Context) (partition uint32, _ []Message, _ error) {
-	g.retryDue.Store(true)
+	g.say((*ownPartition).retryUnfinished)
 	for {
 		if err := g.lock(ctx); err != nil {
 			return 0, nil, err
@@ -192,7 +213,7 @@ func (g *GroupConsumer) Next(ctx context.Context) (partition uint32, _ []Message
 // Rewind makes Next return again all messages that are not committed. Call it if the work on some
 // messages has failed, because the next Commit would otherwise cover them.
 func (g *GroupConsumer) Rewind() {
-	g.rewindDue.Store(true)
+	g.say(func(p *ownPartition) { p.moveTo(afterStored) })
 	wake.Up(g.fetcherDue)
 }
 
@@ -202,10 +223,13 @@ func (g *GroupConsumer) Rewind() {
 //
 // Errors: as for [GroupConsumer.Next]. The messages may then be delivered again.
 func (g *GroupConsumer) Commit(ctx context.Context) error {
+	if !g.hasUncommitted.Load() {
+		return nil
+	}
+	g.say(func(p *ownPartition) { p.noteProcessed(p.trail.last().offset) })
 	return g.commit(ctx, func() (offsets []progress, _ error) {
 		for _, p := range g.partitions {
 			if p.uncommitted {
-				p.noteProcessed(p.trail.last().offset)
 				offsets = append(offsets, progress{p, p.trail.last().offset})
 			}
 		}
@@ -220,6 +244,11 @@ func (g *GroupConsumer) Commit(ctx context.Context) error {
 //
 // Errors: also an offset beyond the last message that Next has returned for the partition.
 func (g *GroupConsumer) CommitThrough(ctx context.Context, partition uint32, offset uint64) error {
+	g.say(func(p *ownPartition) {
+		if p.of.ID == partition && offset <= p.trail.last().offset {
+			p.noteProcessed(offset)
+		}
+	})
 	return g.commit(ctx, func() ([]progress, error) {
 		if offset >= g.returnedEnd[partition] {
 			return nil, fmt.Errorf("offset %d of partition %d was not delivered; pass the offset of the "+
@@ -230,7 +259,7 @@ func (g *GroupConsumer) CommitThrough(ctx context.Context, partition uint32, off
 			return nil, nil // The position has gone back since Next returned that offset.
 		}
 		p := g.partitions[i]
-		if p.noteProcessed(offset); offset < p.resumedAt {
+		if offset < p.resumedAt {
 			return nil, nil
 		}
 		// An earlier commit of a higher offset may have failed, so it is repeated and not skipped.
@@ -265,6 +294,7 @@ func (g *GroupConsumer) commit(ctx context.Context, choose func() ([]progress, e
 	var unknown error // An attempt that may have had an effect outweighs a later one that has failed.
 	for {
 		offsets, err = g.storeOffsets(ctx, offsets)
+		g.aheadDue = time.Time{}
 		isFinal := err == nil || g.stopCause(ctx) != nil || !isTransient(err)
 		if !isFinal {
 			g.noteRetry(err)

@@ -11,7 +11,7 @@ import (
 )
 
 // A caller of Next may have less time than a poll takes, and a worker should not wait for a poll
-// after each batch. So one goroutine fetches for a GroupConsumer, one batch ahead of the application.
+// after each batch. So a goroutine fetches for a GroupConsumer, one batch ahead of the application.
 //
 // It polls a partition until it has reached the end. The partition is then quiet, and one wait at a
 // node covers all such partitions. The reply to that wait shows which of them have news.
@@ -29,6 +29,11 @@ type fetcher struct {
 	asked time.Time
 	// ahead is the batch that Next returns next, or nil.
 	ahead *batchAhead
+	// aheadDue is when to fetch the next batch, unless the application commits or asks before.
+	//
+	// A commit would have to wait for that poll. So the poll begins only when the work on a batch has
+	// taken as long as its poll did. On a slow link, a quick worker thus commits without delay.
+	aheadDue time.Time
 	// failure is an error that no retry can cure. The goroutine rests until Next has seen it.
 	failure error
 	// cursor is the index in partitions at which the search for a due one begins.
@@ -50,6 +55,8 @@ type batchAhead struct {
 	jumps uint64
 	// seen is when a node last returned its first message.
 	seen time.Time
+	// took is how long its poll has taken.
+	took time.Duration
 }
 
 // groupWait is one wait at the nodes, for all partitions of a member.
@@ -82,7 +89,7 @@ func (g *GroupConsumer) take() (partition uint32, _ []Message, _ error) {
 		return 0, nil, nil
 	}
 	a, p := g.ahead, g.ahead.partition
-	g.ahead, g.asked = nil, time.Time{}
+	g.ahead, g.asked, g.aheadDue = nil, time.Time{}, time.Now().Add(a.took)
 	p.accept(&a.fetched)
 	g.returnedEnd[p.of.ID] = max(g.returnedEnd[p.of.ID], p.trail.last().offset+1)
 	return p.of.ID, a.Messages, nil
@@ -131,16 +138,25 @@ func (g *GroupConsumer) step(ctx context.Context) (idleUntil time.Time, _ error)
 		return time.Time{}, nil
 	case g.ahead != nil || !g.started:
 		return g.syncDue, nil
+	case g.asked.IsZero() && time.Until(g.aheadDue) > 0:
+		return earlier(g.aheadDue, g.syncDue), nil
 	}
-	p := g.nextDuePartition()
+	p, isAssigned := g.nextDuePartition(), func(p *ownPartition) bool { return !p.revoked }
 	g.keepWaiting(ctx, p == nil)
 	if p != nil {
 		return time.Time{}, g.fetchFrom(ctx, p)
 	}
-	if g.waiting == nil && time.Until(g.waitDue) > 0 && g.waitDue.Before(g.syncDue) {
-		return g.waitDue, nil
+	if g.waiting == nil && slices.ContainsFunc(g.partitions, isAssigned) {
+		return earlier(g.waitDue, g.syncDue), nil
 	}
 	return g.syncDue, nil
+}
+
+func earlier(a, b time.Time) time.Time {
+	if a.Before(b) {
+		return a
+	}
+	return b
 }
 
 // overcome prepares the next step after an error, and reports whether a pause should come first.
@@ -187,7 +203,9 @@ func (g *GroupConsumer) fetchFrom(ctx context.Context, p *ownPartition) error {
 		p.quiet, p.polledIn = true, f.history
 	default:
 		p.quiet, p.polledIn = f.Messages[len(f.Messages)-1].Offset >= f.Current, f.history
-		g.ahead = &batchAhead{fetched: f, partition: p, jumps: p.jumps, seen: time.Now()}
+		g.ahead = &batchAhead{
+			fetched: f, partition: p, jumps: p.jumps, seen: time.Now(), took: time.Since(f.began),
+		}
 		g.waitsAtOnce = true
 	}
 	return nil

@@ -198,4 +198,7 @@ func (g *GroupConsumer) settle() {
 		}
 	}
 	g.member.setRelease(release)
+	g.hasUncommitted.Store(slices.ContainsFunc(g.partitions, func(p *ownPartition) bool {
+		return p.uncommitted
+	}))
 }

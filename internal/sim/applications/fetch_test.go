@@ -88,6 +88,24 @@ func TestAConsumerFetchesOneBatchAhead(t *testing.T) {
 	})
 }
 
+func TestTheCommitOfAQuickWorkerDoesNotWaitForAPoll(t *testing.T) {
+	t.Parallel()
+	withTopics(t, func(t *testing.T, c *cluster, admin *client.Client) {
+		mustSend(t, admin, c.createTopic(admin, "in", 1), series("m", 200)...)
+		distant := c.newPath(30 * time.Millisecond).open()
+		worker := mustJoin(t, distant, groupOf(protocol.Named("in"), "pool"))
+		inTime := 0
+		for range 20 {
+			mustNext(t, worker)
+			time.Sleep(5 * time.Millisecond)
+			if worker.Commit(within(t, 100*time.Millisecond)) == nil {
+				inTime++
+			}
+		}
+		assert.GreaterOrEqual(t, inTime, 12, "only a heartbeat may hold one up")
+	})
+}
+
 func TestQuietPartitionsCostNoRequests(t *testing.T) {
 	t.Parallel()
 	withTopics(t, func(t *testing.T, c *cluster, admin *client.Client) {
@@ -211,6 +229,10 @@ func TestUnfinishedJobsComeAgain(t *testing.T) {
 		assert.Equal(t, "m25", firstOfNext(t, worker))
 		through(24)
 		assert.Equal(t, "m35", firstOfNext(t, worker), "it reads ahead of its work")
+		require.NoError(t, worker.Commit(t.Context()))
+		assert.Equal(t, "m45", firstOfNext(t, worker))
+		require.Error(t, worker.CommitThrough(within(t, 0), 0, 47))
+		assert.Equal(t, "m45", firstOfNext(t, worker), "a commit that has failed counts too")
 
 		plain := admin.NewConsumer(p, client.ConsumerOptions{ID: single, Count: 10})
 		mustPoll(t, plain)

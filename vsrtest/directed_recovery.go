@@ -21,7 +21,7 @@ var recoveryRoles = []struct{ name, x, l, o, v, w string }{
 // recoveryAnswers are the orders of the answers. L enters view 1 in each, but never gets the op.
 var recoveryAnswers = []struct{ name, moves string }{
 	{"old_answer_first", "run XL R; run XO R; late 1L StartView; cut; tick X; run XL R; run XO R"},
-	{"old_answer_last", "run XO R; run XL R; late 1L StartView; cut; tick X; run XO R; run XL R"},
+	{"old_answer_last", "run XO R; run XL R; late 1L StartView; cut; tick X; run XL R; run XO R"},
 	{"old_answer_overtaken", `run XL Recovery; late 1L StartView; cut; tick X; run XL R;
 		first LX RecoveryResponse; run XO R`},
 }

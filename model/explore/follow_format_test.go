@@ -99,6 +99,9 @@ func TestTheLogsOfNodesAreOrderedByTheirClocks(t *testing.T) {
 		{`"time":2`, `"time":1`, `"time":3`, &none, ErrNotABehaviour},
 		{`"time":2`, `"time":1`, `"time":3`, &enough, nil},
 		{`"time":1`, `"time":2,"passes":7`, `"time":3`, nil, ErrNotABehaviour},
+		{`"time":1`, `"time":2,"passes":7`, `"time":3`, &enough, ErrNotABehaviour},
+		{`"time":1012`, `"time":1010`, `"time":1020`, &enough, ErrUndecided},
+		{`"time":99e9`, `"time":101e9`, `"time":102e9`, nil, nil},
 	} {
 		logs := []Log{
 			{Name: "n1", Reader: strings.NewReader(pass(1, c.second))},
@@ -110,7 +113,7 @@ func TestTheLogsOfNodesAreOrderedByTheirClocks(t *testing.T) {
 		case err == nil:
 			assert.Len(t, followed.Path, 4, c)
 		case errors.Is(err, ErrUndecided):
-			assert.ErrorContains(t, err, "add --skew 1s")
+			assert.Regexp(t, "add --skew 1s|the unit of the times", err.Error())
 			assert.NotErrorIs(t, err, ErrNotABehaviour)
 		default:
 			assert.Regexp(t, `^n[01]: state [12]: `, err.Error())

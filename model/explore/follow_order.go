@@ -24,6 +24,8 @@ type stream struct {
 	entries []timedEntry
 	// cut is the cut of the file that the entries come from.
 	cut string
+	// unit is that of the file's numeric times.
+	unit steplog.TimeUnit
 }
 
 type timedEntry struct {
@@ -78,7 +80,7 @@ func readFiles(
 func inFileOrder(file logFile) []stream {
 	steps := lists.Filter(file.entries, func(e entry) bool { return !e.isEmpty() })
 	timed := lists.Map(steps, func(e entry) timedEntry { return timedEntry{entry: e} })
-	return []stream{{timed, file.cut}}
+	return []stream{{entries: timed, cut: file.cut}}
 }
 
 // byNode divides files into streams, as for a TLA+ spec. It removes the fields that it has used
@@ -115,7 +117,7 @@ func byNode(files []logFile, ignored map[string]bool) (all, sorted []stream, err
 		for i, e := range s.Events {
 			timed[i] = timedEntry{entries[e], e.Clock, s.Bounds[i]}
 		}
-		return stream{timed, files[slices.Index(logs, s.Log)].cut}
+		return stream{timed, files[slices.Index(logs, s.Log)].cut, s.Log.TimeUnit}
 	}
 	return lists.Map(streams, convert), lists.Map(steplog.SortedByClocks(streams), convert), nil
 }
@@ -219,7 +221,7 @@ func (f *validator[S, A]) followStreams(
 		}
 	}
 	if !trustsClocks {
-		return rejection
+		return f.doubtUnit(ctx, initial, streams, rejection)
 	}
 	// A small skew allows few orders, so it is tried first.
 	for skew, span := time.Millisecond, spanOf(streams); ; skew *= 10 {
@@ -236,6 +238,24 @@ func (f *validator[S, A]) followStreams(
 			return rejection
 		}
 	}
+}
+
+// doubtUnit revises a rejection that would not hold if the times had a smaller unit than assumed.
+func (f *validator[S, A]) doubtUnit(
+	ctx context.Context, initial []*candidate[S, A], streams []stream, rejection error,
+) error {
+	i := slices.IndexFunc(streams, func(s stream) bool { return s.unit.IsAssumed })
+	if i < 0 || f.skew == nil || *f.skew == 0 {
+		return rejection
+	}
+	unit := streams[i].unit
+	f.skew = new(unit.WidestSkew(*f.skew))
+	err := f.follow(ctx, initial, streams, &Followed[S, A]{}, anyOrderPositions)
+	if errors.Is(err, ErrNotABehaviour) {
+		return rejection
+	}
+	return fmt.Errorf("%w: the verdict depends on the unit of the times; log Unix times or RFC 3339. "+
+		"In %v: %s", ErrUndecided, unit, rejection.Error())
 }
 
 // spanOf returns the time from the first entry to the last.

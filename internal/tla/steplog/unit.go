@@ -25,8 +25,8 @@ type TimeUnit struct {
 	IsAssumed bool
 }
 
-// TimeUnits are the possible units, from the largest to the smallest.
-var TimeUnits = []time.Duration{time.Second, time.Millisecond, time.Microsecond, time.Nanosecond}
+// timeUnits are the possible units, from the largest to the smallest.
+var timeUnits = []time.Duration{time.Second, time.Millisecond, time.Microsecond, time.Nanosecond}
 
 // String returns the name of the unit, such as "milliseconds".
 func (u TimeUnit) String() string {
@@ -34,6 +34,12 @@ func (u TimeUnit) String() string {
 		time.Second: "seconds", time.Millisecond: "milliseconds",
 		time.Microsecond: "microseconds", time.Nanosecond: "nanoseconds",
 	}[u.Duration]
+}
+
+// WidestSkew returns what a skew amounts to, for times that were read in this unit, if their true
+// unit is the nanosecond.
+func (u TimeUnit) WidestSkew(skew time.Duration) time.Duration {
+	return min(skew, math.MaxInt64/2/u.Duration) * u.Duration
 }
 
 // Numbers are Unix times if they lie between the years 2000 and 2100, and within one year of each
@@ -84,7 +90,7 @@ func inferUnits(run []*Log) {
 
 // largestUnit returns the largest unit in which a number is a Unix time before the year 2100.
 func largestUnit(number float64) time.Duration {
-	fitting := lists.Filter(TimeUnits, func(unit time.Duration) bool {
+	fitting := lists.Filter(timeUnits, func(unit time.Duration) bool {
 		return number*unit.Seconds() < unixMax
 	})
 	return cmp.Or(append(fitting, time.Nanosecond)...)

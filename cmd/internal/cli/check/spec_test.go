@@ -131,6 +131,14 @@ func TestAReportSaysWhatItsSearchHasReached(t *testing.T) {
 	}
 }
 
+func TestAnActionThatIsTakenIndirectlyIsNotListed(t *testing.T) {
+	t.Parallel()
+	status, text := checkSpec(t, "indirect")
+	require.Equal(t, cli.StatusPassed, status, text)
+	assert.Contains(t, text, "by action: Next 6/")
+	assert.NotContains(t, text, "never taken")
+}
+
 func TestAPassOfAnOwnSpecNeedsEvidence(t *testing.T) {
 	t.Parallel()
 	for line, want := range map[string]struct {

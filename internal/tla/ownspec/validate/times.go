@@ -1,7 +1,6 @@
 package validate
 
 import (
-	"math"
 	"slices"
 	"time"
 
@@ -94,16 +93,16 @@ func (v *validator) refuseMixedTimes() {
 // are outside a skew of 5 ms if they are seconds, and inside it if they are milliseconds. A pass
 // needs no such doubt, because the assumed unit is the largest and so allows the fewest orders.
 func (s *search) doubtUnit() (bool, error) {
-	unit := s.assumedUnit()
-	if unit <= time.Nanosecond || s.skew == nil || *s.skew == 0 || len(s.streams) < 2 {
+	unit := steplog.TimeUnit{Duration: s.assumedUnit()}
+	if unit.Duration <= time.Nanosecond || s.skew == nil || *s.skew == 0 || len(s.streams) < 2 {
 		return false, nil
 	}
 	wider := s.looser()
-	wider.skew = new(min(*s.skew, math.MaxInt64/2/unit) * unit)
+	wider.skew = new(unit.WidestSkew(*s.skew))
 	if err := wider.run(s.initial); err != nil || wider.isExhausted && !wider.isAccepted() {
 		return false, err
 	}
 	s.undecided("the verdict depends on the unit of the times; add --time-unit s, ms, us or ns. "+
-		"In %v: %s", steplog.TimeUnit{Duration: unit}, s.result.Reason)
+		"In %v: %s", unit, s.result.Reason)
 	return true, nil
 }

@@ -1,0 +1,5 @@
+---- MODULE Part ----
+EXTENDS Naturals
+VARIABLE v
+Up(m) == v < m /\ v' = v + 1
+====

@@ -175,7 +175,8 @@ func (b *boundary) attach(get *Operation, empty *link) (contradicting *Operation
 
 // compareWithTimes decides a history whose gets agree on the runs.
 func (r *runs) compareWithTimes(ended func() StopReason) (longResult, bool) {
-	heads := lists.Filter(r.links, func(l *link) bool { return l.before == nil || l.before == r.empty })
+	isHead := func(l *link) bool { return l.before == nil || l.before == r.empty }
+	heads := lists.Filter(r.links, isHead)
 	zones, clusters := make([]zone, len(heads)), map[*zone][]*Operation{}
 	for i, head := range heads {
 		z := &zones[i]

@@ -30,10 +30,11 @@ var timeUnits = []time.Duration{time.Second, time.Millisecond, time.Microsecond,
 
 // String returns the name of the unit, such as "milliseconds".
 func (u TimeUnit) String() string {
-	return map[time.Duration]string{
-		time.Second: "seconds", time.Millisecond: "milliseconds",
-		time.Microsecond: "microseconds", time.Nanosecond: "nanoseconds",
-	}[u.Duration]
+	names := []string{"seconds", "milliseconds", "microseconds", "nanoseconds"}
+	if i := slices.Index(timeUnits, u.Duration); i >= 0 {
+		return names[i]
+	}
+	return u.Duration.String()
 }
 
 // WidestSkew returns what a skew amounts to, for times that were read in this unit, if their true

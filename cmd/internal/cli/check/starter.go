@@ -68,7 +68,7 @@ func (f folder) rootModules() []string {
 			imported = append(imported, words.FindAllString(statement, -1)...)
 		}
 	}
-	roots := lists.Filter(f.Own, func(module string) bool { return !slices.Contains(imported, module) })
+	roots := lists.Filter(f.Own, func(name string) bool { return !slices.Contains(imported, name) })
 	if len(roots) == 0 {
 		return f.Own
 	}

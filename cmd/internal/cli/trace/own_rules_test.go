@@ -45,15 +45,18 @@ func TestFilesTimesAndFlagsAreReadByStatedRules(t *testing.T) {
 			files{"n1.log": ""}, "--spec @store --collect Key", verdict{undecided, "no line gives a member"},
 		},
 		"skew for one file of two": {
-			files{"n1.log": `+a,"ts":1 -a,"ts":2`, "n2.log": "+b"}, "--skew 1s",
+			files{"n1.log": `+a,"ts":1 -a,"ts":2`, "n2.log": "+b"},
+			"--skew 1s",
 			verdict{undecided, "only one of the files has times"},
 		},
 		"wrong in every unit": {
-			files{"n1.log": `+a,"ts":1`, "n2.log": `+b,"ts":9`}, "--skew 5ms",
+			files{"n1.log": `+a,"ts":1`, "n2.log": `+b,"ts":9`},
+			"--skew 5ms",
 			verdict{failed, "unit of times: seconds, assumed"},
 		},
 		"dates beside counts": {
-			files{"n1.log": `+a,"ts":"2026-01-05T10:00:00Z"`, "n2.log": `+b,"ts":8 -b,"ts":9`}, "",
+			files{"n1.log": `+a,"ts":"2026-01-05T10:00:00Z"`, "n2.log": `+b,"ts":8 -b,"ts":9`},
+			"",
 			verdict{undecided, "log all times in one form"},
 		},
 	} {

@@ -310,6 +310,11 @@ func (h *Host) EnableSeals() { h.step(vsr.EnableSeals{}) }
 // SuspectPrimary is [vsr.SuspectPrimary].
 func (h *Host) SuspectPrimary() { h.step(vsr.SuspectPrimary{}) }
 
+// Arriving is [vsr.Arriving].
+func (h *Host) Arriving(from wire.ReplicaID, message wire.Preview) {
+	h.step(vsr.Arriving{From: from, Message: message})
+}
+
 // Announce makes a primary send its commit number to the backups now.
 func (h *Host) Announce() { h.step(vsr.Announce{}) }
 

@@ -20,7 +20,8 @@ type Timers struct {
 	HeartbeatTicks int
 	// ViewChangeTicks is how often StartViewChange and DoViewChange are sent again.
 	ViewChangeTicks int
-	// ViewChangeStatusTicks is how long a view change may take before the next view is tried.
+	// ViewChangeStatusTicks is how long a view change may take before the next view is tried. With the
+	// pre-vote, each step of a view change renews that time, and a timeout doubles it for the next.
 	ViewChangeStatusTicks int
 	// ProbeTicks is how often a recovering replica asks for the view's log.
 	ProbeTicks int

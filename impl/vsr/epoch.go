@@ -284,19 +284,6 @@ func (r *Replica) compareEpochs(m wire.Message) {
 	}
 }
 
-// slowViews is after how many failed view changes each further one takes another timeout.
-const slowViews = 64
-
-// viewChangeTicks returns how long a view change may take. A group that cannot start a view cannot
-// renew its epoch either. It therefore slows down, so that the epoch's views last for months.
-func (r *Replica) viewChangeTicks() int {
-	ticks := r.config.Timers.ViewChangeStatusTicks
-	if r.epoch == 0 {
-		return ticks
-	}
-	return ticks * int(1+(r.view-max(r.logView, r.epoch.First()))/slowViews)
-}
-
 // opening returns the last op of the opening log within a merged log, or 0.
 func (v Votes) opening(l log) wire.Op {
 	for i := range l.headers {

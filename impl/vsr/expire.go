@@ -54,7 +54,7 @@ func (r *Replica) ForgetTime() {
 	}
 	t.ask.running = false
 	r.rng, r.rotation = jitter{}, peerRotation{}
-	r.preVote.stalled = 0
+	r.preVote.stalled, r.viewChangeDoublings = 0, 0
 }
 
 func (t *timers) all() []*timer {

@@ -36,7 +36,7 @@ func TestEachFieldIsInTheKeyOrDecidesNothing(t *testing.T) {
 			"svcFrom": inKey, "votes": inKey, "vote": inKey, "merged": inKey,
 			"startView": inKey, "timers": inKey, "reads": inKey,
 			"queue": inKey, "stash": inKey, "preVote": inKey, "seal": inKey,
-			"highestDropped": inKey,
+			"highestDropped": inKey, "viewChangeDoublings": "only counted ticks decide it",
 		},
 		reflect.TypeFor[preVote](): {
 			"enabled": inKey, "suspicion": inKey, "granted": inKey,
@@ -63,6 +63,7 @@ func TestEachFieldIsInTheKeyOrDecidesNothing(t *testing.T) {
 		reflect.TypeFor[transfer](): {
 			"stage": inKey, "target": inKey, "sender": inKey, "snapshot": inKey, "total": inKey,
 			"stored": inKey, "storing": inKey, "timestamp": "what the target says",
+			"arriving": "an explorer delivers whole messages",
 		},
 		reflect.TypeFor[rebase](): {
 			"next": inKey, "to": inKey, "repeat": inKey, "repeating": inKey,
@@ -73,7 +74,7 @@ func TestEachFieldIsInTheKeyOrDecidesNothing(t *testing.T) {
 		reflect.TypeFor[waitingRead](): {"id": inKey, "index": inKey},
 		reflect.TypeFor[missing]():     {"faulty": inKey, "maybeAcked": inKey},
 		reflect.TypeFor[timer](): {
-			"base": "constant", "running": inKey, "left": inKey, "attempts": inKey,
+			"base": "only sets left", "running": inKey, "left": inKey, "attempts": inKey,
 		},
 		reflect.TypeFor[Executed](): {"ID": inKey, "Result": inKey, "Results": inKey},
 		reflect.TypeFor[RequestResult](): {

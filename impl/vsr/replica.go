@@ -79,7 +79,9 @@ type Replica struct {
 	rotation      peerRotation // the peer that repair asks next (repair_peer.go)
 	reads         reads        // linearizable reads that wait at this primary (reads.go)
 	timers        timers
-	refused       [refusalCount]uint64
+	// viewChangeDoublings is how often the time for a view change has been doubled (slow.go).
+	viewChangeDoublings int
+	refused             [refusalCount]uint64
 	// outcomes counts this replica's merges by outcome.
 	outcomes outcomeCounts
 }
@@ -158,6 +160,8 @@ func (r *Replica) dispatch(in Input) { //nolint:funlen // One switch must list e
 		r.enableSeals()
 	case SuspectPrimary:
 		r.onSuspectPrimary()
+	case Arriving:
+		r.onArriving(in)
 	case Announce:
 		r.announce()
 	case PrepareGathered:

@@ -62,6 +62,9 @@ func (t *timer) progress() {
 	}
 }
 
+// postpone lengthens the wait to at least the base interval, also if the timer has run out.
+func (t *timer) postpone() { t.left = max(t.left, t.base) }
+
 // soon makes the timer fire at the next tick, unless it is backing off.
 func (t *timer) soon() {
 	if t.attempts == 0 {

@@ -29,6 +29,8 @@ type transfer struct {
 	total    uint64
 	stored   uint64 // how many bytes are stored, from the start
 	storing  bool   // a chunk is being stored
+	// arriving reports that bytes of a chunk have arrived since the last timeout.
+	arriving bool
 	// timestamp is that of the target, once it is installed.
 	timestamp uint64
 }
@@ -268,9 +270,11 @@ func (r *Replica) requestChunk() {
 }
 
 // repeatTransfer handles the timeout of a chunk. It asks the same sender once more, and then
-// another.
+// another. It stays with a sender whose chunk is arriving, and still repeats the request, so that
+// the sender keeps its checkpoint.
 func (r *Replica) repeatTransfer() {
-	t := &r.timers.transfer
+	t, arriving := &r.timers.transfer, r.transfer.arriving
+	r.transfer.arriving = false
 	switch {
 	case r.transfer.stage != stageFetching:
 		t.stop()
@@ -278,7 +282,7 @@ func (r *Replica) repeatTransfer() {
 		r.abandonTransfer() // repair was faster
 	case r.transfer.storing:
 		t.restart(r)
-	case t.attempts%2 == 0:
+	case t.attempts%2 == 0 || arriving:
 		t.backoff(r)
 		r.requestChunk()
 	default:

@@ -150,5 +150,6 @@ func (r *Replica) takeEffect() {
 	r.highestDropped = 0
 	r.heldThrough = 0
 	t.apply(r)
+	r.adaptViewChangeTime()
 	r.timers.rearm(r)
 }

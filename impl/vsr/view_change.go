@@ -52,9 +52,17 @@ func (r *Replica) onStartViewChange(m *wire.StartViewChange) {
 		r.abstain(m)
 	}
 	r.joinViewChange(m, func(r *Replica) {
-		r.svcFrom.add(uint8(m.From()))
+		r.countAnnouncement(m.From())
 		r.advanceSeal(m)
 	})
+}
+
+// countAnnouncement records that another replica has entered this view change.
+func (r *Replica) countAnnouncement(from wire.ReplicaID) {
+	if !r.svcFrom.has(uint8(from)) {
+		r.svcFrom.add(uint8(from))
+		r.noteViewChangeStep()
+	}
 }
 
 // advanceViewChange takes the next enabled step of a view change: vote, merge the votes, or start
@@ -119,6 +127,7 @@ func (r *Replica) sendDoViewChange() {
 		return
 	}
 	r.vote = r.newVote()
+	r.noteViewChangeStep()
 	r.emit(Event{Action: ActionSendDoViewChange, View: r.view, Op: r.log.head()})
 	if primary := r.primaryOf(r.view); primary != r.config.Replica {
 		r.send(primary, r.vote)
@@ -177,7 +186,7 @@ func (r *Replica) onDoViewChange(m *wire.DoViewChange) {
 			return
 		}
 		r.votes[m.Replica] = m
-		r.svcFrom.add(uint8(m.Replica)) // a vote implies StartViewChange
+		r.countAnnouncement(m.Replica) // a vote implies StartViewChange
 	})
 }
 
@@ -259,6 +268,7 @@ func (r *Replica) acceptMerge(votes []*wire.DoViewChange, m Merge, allDecided bo
 	})
 	r.requestPrepares()
 	r.timers.repair.restart(r)
+	r.noteViewChangeStep()
 	return true
 }
 

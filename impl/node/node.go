@@ -19,6 +19,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wal"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/runtime/process"
+	"github.com/viewstamp/viewstamp/internal/runtime/system"
 	"github.com/viewstamp/viewstamp/internal/runtime/tracefile"
 )
 
@@ -183,7 +184,7 @@ func (n *Node) listen() (listeners, error) {
 		if address == "" {
 			continue
 		}
-		listener, err := net.Listen("tcp", address)
+		listener, err := system.Listen(address)
 		if err != nil {
 			return listeners{}, multierr.Append(fmt.Errorf("%s: %w", socket.key, err), l.close())
 		}

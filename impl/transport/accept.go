@@ -6,7 +6,6 @@ import (
 	"context"
 	"crypto/tls"
 	"errors"
-	"io"
 	"net"
 	"time"
 
@@ -68,10 +67,13 @@ func (m *Mesh) receive(conn net.Conn) {
 	if l := m.link(from); l != nil {
 		wake.Up(l.back)
 	}
+	receipts := &pulses{due: make(chan struct{}, 1)}
 	if theirs.revision > 0 {
-		defer m.sendPulses(conn)()
+		ctx, stop := context.WithCancel(m.done)
+		defer stop()
+		m.running.Go(func() { receipts.send(ctx, conn) })
 	}
-	err = m.read(from, conn)
+	err = m.read(from, conn, receipts)
 	m.config.Log.Debug("connection from replica ended", "replica", from, "reason", err)
 	m.mu.Lock()
 	if m.accepted[from] == conn {
@@ -151,20 +153,28 @@ func (m *Mesh) replace(from wire.ReplicaID, conn net.Conn) {
 }
 
 // read delivers frames until the connection ends or says what cannot be.
-func (m *Mesh) read(from wire.ReplicaID, conn net.Conn) error {
-	var in io.Reader = socket.Wrap(conn)
-	if m.config.Arriving != nil {
-		in = arrivals{in, func() { m.config.Arriving(from) }}
+func (m *Mesh) read(from wire.ReplicaID, conn net.Conn, receipts *pulses) error {
+	l := m.link(from)
+	if l == nil { // The peer has just left the cluster, which also ends this connection.
+		l = new(link)
 	}
-	reader := meshReader{frameReader: frameReader{
+	in := arrivals{socket.Wrap(conn), func(bytes int) {
+		l.arrived.Add(uint64(bytes))
+		if bytes > wire.HeaderBytes && m.config.Arriving != nil {
+			m.config.Arriving(from)
+		}
+	}}
+	reader := meshReader{receiving: &l.receiving, frameReader: frameReader{
 		conn: conn, in: bufio.NewReaderSize(in, 32<<10), pace: m.config.Limits.Pace,
 		maxBytes: m.config.Limits.FrameBytes,
 	}}
+	defer reader.endPreview()
 	for {
 		frame, err := reader.next()
 		if err != nil {
 			return err
 		}
+		receipts.count(len(frame))
 		if isPing(frame) {
 			continue
 		}

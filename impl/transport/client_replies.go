@@ -109,6 +109,7 @@ func (q *replyQueue) writeAtOnce() bool {
 }
 
 // writeRest writes the remaining parts of the batch. Small parts in a row share a write.
+// Each piece of a large part renews the deadline, because many connections may share one slow link.
 func (q *replyQueue) writeRest() error {
 	for rest := q.parts[q.done:]; len(rest) > 0; {
 		count := slices.IndexFunc(rest, func(part []byte) bool { return len(part) >= joinBytes })
@@ -120,9 +121,11 @@ func (q *replyQueue) writeRest() error {
 			next = slices.Concat(rest[:count]...)
 		}
 		rest = rest[max(count, 1):]
-		q.limitWrite(len(next))
-		if _, err := q.stream.Write(next); err != nil {
-			return err
+		for piece := range slices.Chunk(next, sliceBytes) {
+			q.limitWrite(len(next))
+			if _, err := q.stream.Write(piece); err != nil {
+				return err
+			}
 		}
 	}
 	return nil

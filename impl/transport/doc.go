@@ -44,23 +44,23 @@
 // The key authenticates only the endpoints. To protect the bytes in transit use TLS, which wraps
 // the handshake.
 //
-// A process that accepts a connection sends one byte on it each second. A peer thus notices a
+// A process that accepts a connection sends a byte on it at least each second. A peer thus notices a
 // machine that has vanished, also behind a proxy that keeps the connection open. It dials again
 // after three periods of mesh.keepalive, or after 2.5 s if another process claims the member's
 // place.
 //
 // # Pipelined requests
 //
-// The broker lets two kinds of request overlap: numbered sends, and a numbered session's queries
-// for the list of nodes with the body "unordered".
+// The broker lets three kinds of request of a numbered session overlap: sends, pings with the body
+// "health", and queries for the list of nodes with the body "unordered".
 //
 // # Bad links
 //
 // A link that has had a backlog for 50 ms lets frames of up to 16 KiB overtake larger ones, which
 // it sends in pieces. Heartbeats and small requests therefore do not wait for a large message. A
-// link whose data stays unacknowledged for mesh.keepalive connects again, and resolves the peer's
-// name again. When its route to a primary changes, a node repeats the requests that it has
-// forwarded.
+// link drops a frame while an equal one is still on its way (receipt.go). A link whose data stays
+// unacknowledged for mesh.keepalive connects again, and resolves the peer's name again. When its
+// route to a primary changes, a node repeats the requests that it has forwarded.
 //
 // TCP waits 200 ms before it retransmits, and doubles that wait each time. On Linux, links, the
 // broker's client connections and the Go client's default dialer use linear timeouts for the first

@@ -42,7 +42,7 @@ type Pace struct {
 	// Idle is how long it may say nothing between two frames; 0 is for ever.
 	Idle time.Duration
 	// Frame is how long a frame may take once it has begun, and BytesPerSecond what its size
-	// adds to that.
+	// adds to that. A frame may take longer while it gets 16 KiB further in each time Frame.
 	Frame          time.Duration
 	BytesPerSecond int
 }
@@ -159,7 +159,7 @@ func (r *frameReader) body(size int) (frame []byte, left int, err error) {
 	}
 	frame = append(buffers.New(held), r.header[:]...)
 	for {
-		n, err := io.ReadFull(r.in, frame[len(frame):cap(frame)])
+		n, err := r.fill(frame[len(frame):cap(frame)])
 		frame = frame[:len(frame)+n]
 		if err != nil {
 			r.budget.Release(held)
@@ -177,6 +177,40 @@ func (r *frameReader) body(size int) (frame []byte, left int, err error) {
 		held += more
 		frame = append(buffers.New(held), frame...)
 	}
+}
+
+// progressBytes is how much of a frame must arrive to extend its time. With a single byte, a sender
+// could hold the frame's memory for years.
+const progressBytes = 16 << 10
+
+// fill is [io.ReadFull]. It moves the deadline while bytes arrive, because many connections may
+// share one slow link.
+func (r *frameReader) fill(p []byte) (filled int, err error) {
+	for counted := 0; filled < len(p); {
+		var n int
+		n, err = r.in.Read(p[filled:])
+		filled += n
+		if filled == len(p) {
+			break
+		}
+		if err == nil && filled-counted >= progressBytes {
+			counted = filled
+			err = r.extend()
+		}
+		if err != nil {
+			return filled, err
+		}
+	}
+	return filled, nil
+}
+
+// extend leaves the rest of a frame at least the time of an empty one.
+func (r *frameReader) extend() error {
+	if time.Until(r.deadline) >= r.pace.Frame {
+		return nil
+	}
+	r.deadline = time.Now().Add(r.pace.limit(progressBytes))
+	return r.conn.SetReadDeadline(r.deadline)
 }
 
 // skip reads what is left of a frame and forgets it.

@@ -84,8 +84,9 @@ type identity struct {
 // revision is the highest revision of the handshake that this build has. Release 0.3.0 sends 0. If
 // both nodes have revision 1, they always exchange their lists, with the members that answer them
 // (members.go), and the listener sends pulses (pulse.go). If both have revision 2, which
-// came after release 0.4.0, they also name the founders that they have met.
-const revision = 2
+// came after release 0.4.0, they also name the founders that they have met. From revision 3 on, the
+// pulses count the frames that have arrived (receipt.go).
+const revision = 3
 
 // levels is the range of feature levels in which a node can work with a peer (R25).
 type levels struct {
@@ -202,11 +203,8 @@ func (id identity) accepts(given []byte, label string, dialer, listener []byte) 
 //
 // Errors: *HandshakeError; what the connection says. Close the connection then.
 func (id identity) dial(conn net.Conn, to wire.ReplicaID, limit time.Duration) (hello, error) {
-	if err := conn.SetDeadline(time.Now().Add(limit)); err != nil {
-		return hello{}, err
-	}
 	mine := id.hello(to)
-	if _, err := conn.Write(mine); err != nil {
+	if err := beginRound(conn, limit, mine); err != nil {
 		return hello{}, err
 	}
 	if err := readVerdict(conn); err != nil {
@@ -230,7 +228,7 @@ func (id identity) dial(conn net.Conn, to wire.ReplicaID, limit time.Duration) (
 	if !id.accepts(answer[helloBytes:], labelListener, mine, theirs) {
 		return hello{}, &HandshakeError{VerdictProof}
 	}
-	if _, err := conn.Write(proof(id.key, labelDialer, mine, theirs)); err != nil {
+	if err := beginRound(conn, limit, proof(id.key, labelDialer, mine, theirs)); err != nil {
 		return hello{}, err
 	}
 	if err := readVerdict(conn); err != nil {
@@ -238,6 +236,16 @@ func (id identity) dial(conn net.Conn, to wire.ReplicaID, limit time.Duration) (
 	}
 	id.levels.peers[to].Store(uint32(h.levelMax))
 	return h, conn.SetDeadline(time.Time{})
+}
+
+// beginRound sends a message of the handshake, and limits the time until its answer. Each round trip
+// has its own limit, because a handshake with TLS has six of them.
+func beginRound(conn net.Conn, limit time.Duration, message []byte) error {
+	if err := conn.SetDeadline(time.Now().Add(limit)); err != nil {
+		return err
+	}
+	_, err := conn.Write(message)
+	return err
 }
 
 func readVerdict(conn net.Conn) error {
@@ -277,7 +285,7 @@ func (id identity) accept(
 	mine := id.hello(h.replica)
 	answer := append([]byte{byte(VerdictWelcome)}, mine...)
 	answer = append(answer, proof(id.key, labelListener, theirs, mine)...)
-	if _, err := conn.Write(answer); err != nil {
+	if err := beginRound(conn, limit, answer); err != nil {
 		return hello{}, err
 	}
 	given := make([]byte, proofBytes)

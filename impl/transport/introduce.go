@@ -93,7 +93,7 @@ func (m *Mesh) beIntroduced(conn net.Conn, self identity, theirs hello) error {
 	return cmp.Or(refusal, err, conn.SetDeadline(time.Time{}))
 }
 
-// beginIntroduction limits the time for the introduction, and exchanges the lists.
+// beginIntroduction exchanges the lists. It limits the time for that, and then for the next round.
 func (m *Mesh) beginIntroduction(
 	conn net.Conn, self identity, theirs hello, dialed bool,
 ) (meeting admission.Meeting, err error) {
@@ -101,6 +101,9 @@ func (m *Mesh) beginIntroduction(
 	err = conn.SetDeadline(time.Now().Add(m.config.Limits.Handshake))
 	if err == nil && self.exchangesLists(theirs) {
 		meeting, err = m.exchangeLists(conn, theirs, dialed)
+	}
+	if err == nil {
+		err = conn.SetDeadline(time.Now().Add(m.config.Limits.Handshake))
 	}
 	return meeting, err
 }

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/runtime/system"
 	"github.com/viewstamp/viewstamp/internal/util/wake"
 )
 
@@ -48,6 +49,10 @@ type link struct {
 	// conn is the last connection, which may be closed.
 	conn     atomic.Pointer[net.Conn]
 	presence presence
+	// arrived counts the bytes that the peer has sent to this node.
+	arrived atomic.Uint64
+	// receiving describes the message whose body is arriving from the peer, or is nil.
+	receiving atomic.Pointer[wire.Preview]
 
 	mu     sync.Mutex
 	outbox outbox
@@ -247,8 +252,8 @@ func (l *link) session(address string) (reached bool, err error) {
 	l.mesh.config.Log.Info("connected to replica", "replica", l.to, "address", address)
 	l.conn.Store(&conn)
 	l.reachedAt.Store(&address)
-	l.use(conn)
-	defer l.use(nil)
+	l.use(conn, theirs.revision >= receiptRevision)
+	defer l.use(nil, false)
 	l.mesh.running.Go(func() {
 		defer cancel()
 		l.awaitEnd(conn)
@@ -262,7 +267,7 @@ func (c *MeshConfig) dial(ctx context.Context, address string) (net.Conn, error)
 	dialer := net.Dialer{Control: func(_, _ string, socket syscall.RawConn) error {
 		return tuneLink(socket, c.Limits.Keepalive)
 	}}
-	conn, err := dialer.DialContext(ctx, "tcp", address)
+	conn, err := system.Dial(ctx, &dialer, address)
 	if err != nil || c.ClientTLS == nil {
 		return conn, err
 	}
@@ -278,7 +283,7 @@ func (c *MeshConfig) dial(ctx context.Context, address string) (net.Conn, error)
 	if err := secure.HandshakeContext(ctx); err != nil {
 		_ = conn.Close() // The handshake's error says more.
 		if Verdict(heard.first) == VerdictMagic && c.allowsPlaintext() {
-			return dialer.DialContext(ctx, "tcp", address)
+			return system.Dial(ctx, &dialer, address)
 		}
 		return nil, err
 	}
@@ -320,8 +325,8 @@ func (l *link) write(ctx context.Context, conn net.Conn) (err error) {
 func isPing(frame []byte) bool { return frame[offsetCommand] == commandPing }
 
 // use begins a connection, or ends it if conn is nil. It drops what is queued, because the protocol
-// retransmits what it needs.
-func (l *link) use(conn net.Conn) {
+// retransmits what it needs. receipts reports that the peer confirms frames.
+func (l *link) use(conn net.Conn, receipts bool) {
 	l.writer.Lock()
 	defer l.writer.Unlock()
 	l.raw = nil
@@ -331,7 +336,7 @@ func (l *link) use(conn net.Conn) {
 	l.connected.Store(false)
 	l.mu.Lock()
 	l.taken.add(l.outbox.waiting.frames, l.outbox.waiting.bytes)
-	l.outbox = outbox{}
+	l.outbox = outbox{unconfirmed: unconfirmed{expected: receipts}}
 	l.mu.Unlock()
 	l.finish(false)
 	l.connected.Store(conn != nil)

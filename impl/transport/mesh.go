@@ -73,9 +73,9 @@ type MeshLimits struct {
 	QueueBytes  int64
 	// FrameBytes is the largest frame.
 	FrameBytes int
-	// Handshake, Write and Keepalive: how long a handshake may take, how long one write,
-	// and how often something is sent where there is nothing to say. A peer that has been
-	// silent for three keepalives is taken to be gone.
+	// Handshake, Write and Keepalive: how long a round trip of the handshake may take, how long
+	// one write, and how often something is sent where there is nothing to say. A peer that has
+	// been silent for three keepalives is taken to be gone.
 	Handshake, Write, Keepalive time.Duration
 	// Pace is how slowly frames may come. Its Idle is three keepalives.
 	Pace Pace
@@ -93,7 +93,7 @@ func (l MeshLimits) withDefaults() MeshLimits {
 	l.Write = cmp.Or(l.Write, 10*time.Second)
 	l.Keepalive = cmp.Or(l.Keepalive, 5*time.Second)
 	l.Pace.Frame = cmp.Or(l.Pace.Frame, 10*time.Second)
-	l.Pace.BytesPerSecond = cmp.Or(l.Pace.BytesPerSecond, 1<<20)
+	l.Pace.BytesPerSecond = cmp.Or(l.Pace.BytesPerSecond, 64<<10)
 	l.Retry.First = cmp.Or(l.Retry.First, 50*time.Millisecond)
 	l.Retry.Most = cmp.Or(l.Retry.Most, 2*time.Second)
 	l.Pending = cmp.Or(l.Pending, 64)
@@ -202,6 +202,29 @@ func (m *Mesh) Queue(to wire.ReplicaID, head, body []byte) bool {
 func (m *Mesh) Connected(to wire.ReplicaID) bool {
 	l := m.link(to)
 	return to == m.config.Replica || l != nil && l.connected.Load()
+}
+
+// Receiving describes the message whose body is arriving from a peer, if there is one. The preview is
+// zero unless [wire.PreviewOf] knows the command.
+func (m *Mesh) Receiving(from wire.ReplicaID) (wire.Preview, bool) {
+	if l := m.link(from); l != nil {
+		if preview := l.receiving.Load(); preview != nil {
+			return *preview, true
+		}
+	}
+	return wire.Preview{}, false
+}
+
+// Traffic returns how many bytes have arrived from a peer, also of unfinished frames. It also reports
+// whether frames for that peer have been waiting or on their way for a while.
+func (m *Mesh) Traffic(peer wire.ReplicaID) (arrived uint64, backlog bool) {
+	l := m.link(peer)
+	if l == nil {
+		return 0, false
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.arrived.Load(), l.outbox.isCongested() || l.outbox.unconfirmed.lags()
 }
 
 // Packets returns how many packets the present connection to a peer has delivered and lost. Both

@@ -56,6 +56,8 @@ type outbox struct {
 	begun int
 	// backlogSince is when take first left frames behind. It is zero if the last call left none.
 	backlogSince time.Time
+	// unconfirmed has the frames that have been taken, and may not have arrived.
+	unconfirmed unconfirmed
 }
 
 func (o *outbox) push(f outgoing) {
@@ -63,10 +65,16 @@ func (o *outbox) push(f outgoing) {
 	o.waiting.add(1, int64(f.size()))
 }
 
-// repeats reports whether the link has a backlog that holds the same large frame. The protocol
-// retransmits after a fixed time, and on a slow link each copy would delay the first's answer.
+// repeats reports whether an equal frame waits in the link's backlog, or is on its way (receipt.go).
 func (o *outbox) repeats(f outgoing) bool {
-	return f.size() > smallBytes && !o.backlogSince.IsZero() && slices.ContainsFunc(o.frames, f.equals)
+	if f.size() <= confirmedBytes {
+		return false
+	}
+	return !o.backlogSince.IsZero() && slices.ContainsFunc(o.frames, f.equals) || o.unconfirmed.has(f)
+}
+
+func (o *outbox) isCongested() bool {
+	return !o.backlogSince.IsZero() && time.Since(o.backlogSince) > congestedAfter
 }
 
 // take appends the next slice to parts. It also returns the frames that end within that slice.
@@ -74,12 +82,13 @@ func (o *outbox) repeats(f outgoing) bool {
 func (o *outbox) take(parts [][]byte, mayCut bool) ([][]byte, amount) {
 	var ended amount
 	slice := sliceBytes
-	if !o.backlogSince.IsZero() && time.Since(o.backlogSince) > congestedAfter {
+	if o.isCongested() {
 		slice = congestedBytes
 		o.frames = slices.DeleteFunc(o.frames, func(f outgoing) bool {
 			if f.size() <= smallBytes {
 				parts = append(parts, f.head, f.body)
 				ended.add(1, int64(f.size()))
+				o.unconfirmed.add(f)
 			}
 			return f.size() <= smallBytes
 		})
@@ -97,6 +106,7 @@ func (o *outbox) take(parts [][]byte, mayCut bool) ([][]byte, amount) {
 		o.begun = end
 		if end == f.size() {
 			ended.add(1, int64(end))
+			o.unconfirmed.add(f)
 			whole, o.begun = whole+1, 0
 		}
 	}

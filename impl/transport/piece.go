@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"fmt"
 	"io"
+	"sync/atomic"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/util/buffers"
@@ -36,6 +37,25 @@ type meshReader struct {
 	frameReader
 	// partial is the start of a frame whose further pieces are yet to come.
 	partial []byte
+	// receiving, unless it is nil, gets the preview of each message while its body is arriving.
+	receiving *atomic.Pointer[wire.Preview]
+}
+
+// beginPreview publishes what a header says, if its frame has yet to arrive and is not tiny.
+func (r *meshReader) beginPreview(header []byte) (published bool) {
+	size, err := wire.FrameSize(header)
+	if err != nil || size <= max(confirmedBytes, r.in.Buffered()) || r.receiving == nil {
+		return false
+	}
+	preview, _ := wire.PreviewOf(header)
+	r.receiving.Store(&preview)
+	return true
+}
+
+func (r *meshReader) endPreview() {
+	if r.receiving != nil {
+		r.receiving.Store(nil)
+	}
 }
 
 // next returns the next whole frame. Its errors are those of [frameReader.next].
@@ -45,7 +65,11 @@ func (r *meshReader) next() ([]byte, error) {
 			return nil, err
 		}
 		if r.header[offsetCommand] != commandPiece {
+			previewed := r.partial == nil && r.beginPreview(r.header[:])
 			frame, _, err := r.rest()
+			if previewed {
+				r.endPreview()
+			}
 			return frame, err
 		}
 		if frame, err := r.readPiece(); frame != nil || err != nil {
@@ -67,6 +91,10 @@ func (r *meshReader) readPiece() ([]byte, error) {
 	if err := r.expect(bytes, r.pace.limit(bytes)); err != nil {
 		return nil, err
 	}
+	if have == 0 {
+		header, _ := r.in.Peek(min(bytes, wire.HeaderBytes)) // The read below reports an error.
+		r.beginPreview(header)
+	}
 	if have+bytes > cap(r.partial) {
 		r.partial = append(buffers.New(min(whole, max(have+bytes, 2*have, 2*r.largest))), r.partial...)
 	}
@@ -77,21 +105,20 @@ func (r *meshReader) readPiece() ([]byte, error) {
 	if len(r.partial) < whole {
 		return nil, nil
 	}
+	r.endPreview()
 	frame := r.partial
 	r.partial, r.largest = nil, max(r.largest, whole)
 	return frame, nil
 }
 
-// arrivals reports each read that has brought more than a header.
+// arrivals reports the size of each read.
 type arrivals struct {
 	io.Reader
-	report func()
+	report func(bytes int)
 }
 
 func (a arrivals) Read(p []byte) (int, error) {
 	n, err := a.Reader.Read(p)
-	if n > wire.HeaderBytes {
-		a.report()
-	}
+	a.report(n)
 	return n, err
 }

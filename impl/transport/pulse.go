@@ -1,17 +1,21 @@
 package transport
 
 import (
+	"bytes"
 	"context"
+	"math"
 	"net"
 	"sync/atomic"
 	"time"
 
 	"github.com/viewstamp/viewstamp/internal/runtime/members"
+	"github.com/viewstamp/viewstamp/internal/util/wake"
 )
 
 // A link only writes, and TCP alone cannot tell it that its peer is gone. A proxy between the two
 // keeps the connection open and takes the bytes, even after the peer's machine has vanished. The
-// listener therefore writes one byte at a fixed period, and a link that misses them dials again.
+// listener therefore writes at least one byte in each period, and a link that misses those pulses
+// dials again.
 
 const (
 	// pulsePeriod is a constant, because the two nodes may have different settings.
@@ -49,17 +53,42 @@ func (m *Mesh) answering() members.Nodes {
 	return nodes
 }
 
-// sendPulses writes pulses to an accepted connection, until that fails or stop is called.
-func (m *Mesh) sendPulses(conn net.Conn) (stop func()) {
-	ctx, stop := context.WithCancel(m.done)
-	m.running.Go(func() {
-		for wait(ctx, pulsePeriod) {
-			if _, err := conn.Write([]byte{0}); err != nil {
-				return
-			}
+// pulses is what a listener has to tell the dialer of one connection.
+type pulses struct {
+	// arrived counts the frames that need a receipt, and have not had one.
+	arrived atomic.Int64
+	// due has a value when arrived has grown.
+	due chan struct{}
+}
+
+// count notes a frame that has arrived whole.
+func (p *pulses) count(frameBytes int) {
+	if frameBytes > confirmedBytes {
+		p.arrived.Add(1)
+		wake.Up(p.due)
+	}
+}
+
+// next returns at least one pulse. Each is a number of further frames that have arrived.
+func (p *pulses) next() []byte {
+	frames := p.arrived.Swap(0)
+	full := bytes.Repeat([]byte{math.MaxUint8}, int(frames/math.MaxUint8))
+	return append(full, byte(frames%math.MaxUint8))
+}
+
+// send writes the pulses to an accepted connection, until that fails or the context ends.
+func (p *pulses) send(ctx context.Context, conn net.Conn) {
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-p.due:
+		case <-time.After(pulsePeriod - receiptPause):
 		}
-	})
-	return stop
+		if _, err := conn.Write(p.next()); err != nil || !wait(ctx, receiptPause) {
+			return
+		}
+	}
 }
 
 // awaitEnd reads a dialed connection, and returns when the peer has closed it or has been silent
@@ -70,8 +99,22 @@ func (l *link) awaitEnd(conn net.Conn) {
 		if l.presence.pulses.Load() && conn.SetReadDeadline(time.Now().Add(limit)) != nil {
 			return
 		}
-		if _, err := conn.Read(pulses); err != nil {
+		n, err := conn.Read(pulses)
+		if err != nil {
 			return
 		}
+		l.confirm(conn, pulses[:n])
+	}
+}
+
+// confirm takes the receipts in some pulses, unless the link has a newer connection.
+func (l *link) confirm(conn net.Conn, pulses []byte) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if *l.conn.Load() != conn {
+		return
+	}
+	for _, frames := range pulses {
+		l.outbox.unconfirmed.confirm(int(frames))
 	}
 }

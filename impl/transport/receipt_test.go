@@ -1,0 +1,65 @@
+package transport
+
+import (
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+
+	"github.com/viewstamp/viewstamp/impl/wire"
+)
+
+func chunkAt(offset uint64) outgoing {
+	head, body := wire.EncodeParts(&wire.CheckpointChunk{Offset: offset, Data: make([]byte, 2000)})
+	return outgoing{head, body}
+}
+
+func TestAFrameIsNotQueuedAgainBeforeItsReceipt(t *testing.T) {
+	t.Parallel()
+	for _, receipts := range []bool{true, false} {
+		o := outbox{unconfirmed: unconfirmed{expected: receipts}}
+		o.push(chunkAt(1))
+		o.push(frameOfSize(0, 1)) // It is too small for a receipt.
+		o.push(chunkAt(2))
+		o.take(nil, true)
+		assert.Equal(t, receipts, o.repeats(chunkAt(1)), "an earlier release sends no receipts")
+		assert.False(t, o.repeats(chunkAt(3)))
+		o.unconfirmed.confirm(1)
+		assert.False(t, o.repeats(chunkAt(1)), "the peer may have dropped it")
+		assert.Equal(t, receipts, o.repeats(chunkAt(2)))
+		o.unconfirmed.confirm(200)
+		assert.False(t, o.repeats(chunkAt(2)))
+	}
+}
+
+func TestAReplyThatHasJustLeftIsQueuedAgain(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		o := outbox{unconfirmed: unconfirmed{expected: true}}
+		o.push(frameOfSize(2000, 1))
+		o.take(nil, true)
+		assert.False(t, o.repeats(frameOfSize(2000, 1)))
+		assert.False(t, o.unconfirmed.lags())
+		time.Sleep(3 * receiptPause)
+		assert.True(t, o.repeats(frameOfSize(2000, 1)))
+		assert.True(t, o.unconfirmed.lags())
+	})
+}
+
+func TestPulsesCountEveryFrameThatNeedsAReceipt(t *testing.T) {
+	t.Parallel()
+	for _, frames := range []int{0, 1, 254, 255, 256, 1000} {
+		var p pulses
+		for range frames {
+			p.count(confirmedBytes)
+			p.count(confirmedBytes + 1)
+		}
+		sum := 0
+		for _, pulse := range p.next() {
+			sum += int(pulse)
+		}
+		assert.Equal(t, frames, sum)
+		assert.Equal(t, []byte{0}, p.next())
+	}
+}

@@ -1,0 +1,19 @@
+package system
+
+import (
+	"context"
+	"net"
+
+	"github.com/viewstamp/viewstamp/impl/storage"
+)
+
+// Listen opens a TCP listener.
+var Listen = func(address string) (net.Listener, error) { return net.Listen("tcp", address) }
+
+// Dial opens a TCP connection.
+var Dial = func(ctx context.Context, dialer *net.Dialer, address string) (net.Conn, error) {
+	return dialer.DialContext(ctx, "tcp", address)
+}
+
+// Disk returns the disk through which a node uses a data directory that it has opened.
+var Disk = func(_ string, opened storage.Disk) storage.Disk { return opened }

@@ -39,6 +39,8 @@ const (
 	// fenceTicks is how long the first round of a fence waits for all nodes before it goes group by
 	// group. It is 100 ms by default: far more than a round trip, and a short delay if a node hangs.
 	fenceTicks = 10
+	// fenceDoublingsMax lets a later round wait for 3.2 s, which exceeds a round trip of 2 s.
+	fenceDoublingsMax = 5
 )
 
 // fence is the body of [codeFence].
@@ -154,13 +156,13 @@ func (s *Session) pause(ctx context.Context) {
 }
 
 // announceFence sends a fence to the voters. It returns those that have answered in time, and those
-// of them that have stopped the deleted groups. The timeout doubles with each round, up to eight
-// times fenceTicks, so that a slow network still gets an answer through.
+// of them that have stopped the deleted groups. The timeout doubles with each round, so that a slow
+// network still gets an answer through.
 func (s *Session) announceFence(ctx context.Context, voters members.Nodes, f fence, round int) (
 	answered, stopped members.Nodes,
 ) {
 	b, g := s.broker, s.broker.meta.group
-	ctx, cancel := b.env.Clock.WithTimeout(ctx, fenceTicks*b.config.Tick<<min(round, 3))
+	ctx, cancel := b.env.Clock.WithTimeout(ctx, fenceTicks*b.config.Tick<<min(round, fenceDoublingsMax))
 	defer cancel()
 	body, _ := binary.Append(nil, binary.LittleEndian, f)
 	var asked members.Nodes

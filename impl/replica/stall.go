@@ -21,6 +21,9 @@ const (
 	meanWeight = 8
 	// meanTicksMax bounds what one piece adds, so that a single long wait is no slow disk.
 	meanTicksMax = 40
+	// restWrites is for the time of how many writes an idle disk keeps its mean. The WAL is idle during
+	// a view change, whose writes take as long. A backup must not seem quicker than its primary then.
+	restWrites = 20
 )
 
 func (w *stallWatch) begin() { w.working.Store(true) }
@@ -29,7 +32,9 @@ func (w *stallWatch) end() {
 	w.working.Store(false)
 	w.idle.Store(0)
 	took, sum := min(w.ticks.Swap(0), meanTicksMax), w.sum.Load()
-	w.sum.Store(sum - sum/meanWeight + took)
+	// The mean rises halfway at once. If all disks become slow, the busiest would otherwise stand out
+	// for several writes.
+	w.sum.Store(max(sum-sum/meanWeight+took, (sum+took*meanWeight)/2))
 }
 
 func (w *stallWatch) tick(queued bool) {
@@ -38,7 +43,8 @@ func (w *stallWatch) tick(queued bool) {
 		return
 	}
 	w.ticks.Store(0)
-	if w.idle.Add(1) == RestTicks { // An idle disk would otherwise count as slow forever.
+	// An idle disk would otherwise count as slow forever.
+	if w.idle.Add(1) >= max(RestTicks, restWrites*w.sum.Load()/meanWeight) {
 		w.sum.Store(0)
 	}
 }

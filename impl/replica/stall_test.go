@@ -21,6 +21,6 @@ func TestAnIdleDiskDoesNotStaySlow(t *testing.T) {
 		pass(20)
 		s.stall.end()
 	}
-	assert.Greater(t, pass(RestTicks-1), 15)
-	assert.Zero(t, pass(1))
+	assert.Greater(t, pass(restWrites*19), 15)
+	assert.Zero(t, pass(restWrites))
 }

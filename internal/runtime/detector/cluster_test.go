@@ -20,6 +20,8 @@ type cluster struct {
 	// cut loses what one node sends to another, and delay holds it up for some ticks.
 	cut   map[link]bool
 	delay map[link]int
+	// full has the links that are full of messages, with the bytes that they deliver in a tick.
+	full map[link]int
 	// dead nodes have closed their connections. paused nodes neither tick nor receive.
 	dead, paused Nodes
 	// reset has the nodes to which no peer has a connection.
@@ -73,11 +75,26 @@ func (c *cluster) pass(ticks int) {
 			d := c.nodes[node]
 			d.Elapsed(c.ticks - c.tickedAt[node])
 			c.tickedAt[node] = c.ticks
+			c.observeTraffic(node)
 			if d.Tick(^c.dead&^c.reset, true) || c.ticks%times.Interval == 0 {
 				c.broadcast(node)
 			}
 		}
 		c.inFlight = slices.DeleteFunc(c.inFlight, c.deliver)
+	}
+}
+
+func (c *cluster) observeTraffic(node wire.ReplicaID) {
+	d := c.nodes[node]
+	for peer := range members.Below(len(c.nodes)).All {
+		in, out := c.full[link{peer, node}], c.full[link{node, peer}]
+		if in > 0 && !c.paused.Has(peer) {
+			d.Heard(peer)
+		} else {
+			in = 0
+		}
+		arrived := d.routes[peer].flow.arrived + uint64(in)
+		d.Observe(peer, Traffic{Arrived: arrived, Receiving: in > 0, Backlog: out > 0})
 	}
 }
 

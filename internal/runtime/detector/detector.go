@@ -8,7 +8,8 @@ import (
 )
 
 // Detector is the failure detector of one node. One goroutine at a time calls [Detector.Tick],
-// [Detector.Elapsed], [Detector.Lags] and [Detector.SetMembers]. Any goroutine may call the others.
+// [Detector.Elapsed], [Detector.Observe], [Detector.Lags] and [Detector.SetMembers]. Any goroutine
+// may call the others.
 type Detector struct {
 	self  wire.ReplicaID
 	times Times

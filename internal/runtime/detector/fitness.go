@@ -12,12 +12,30 @@ import (
 
 // updateDisks returns the nodes that are up, and whose disks are prompt.
 func (d *Detector) updateDisks(now *Verdict) (prompt Nodes) {
+	limit := d.diskLimit(now)
 	for node := range d.members.All {
-		short := int(d.LastReport(node).DiskTicks) <= d.times.queueTicks()
+		short := int(d.LastReport(node).DiskTicks) <= limit
 		d.slowDisks[node] = since(d.slowDisks[node], short)
 		prompt.AddIf(d.slowDisks[node] <= d.times.standingTicks(), node)
 	}
 	return prompt & now.Up &^ now.Stalled
+}
+
+// diskLimit returns the longest prompt write. If all disks take about 0.2 s, one or the other is just
+// above that limit, and no better one exists. So the limit is at least twice the time of the
+// majority, unless those disks are slow themselves.
+func (d *Detector) diskLimit(now *Verdict) int {
+	limit := d.times.queueTicks()
+	for ticks := limit / 2; ticks <= limit; ticks++ {
+		var quick Nodes
+		for node := range now.Up.All {
+			quick.AddIf(int(d.LastReport(node).DiskTicks) <= ticks, node)
+		}
+		if d.isMajority(quick) {
+			return max(limit, 2*ticks)
+		}
+	}
+	return limit
 }
 
 // fitNodes returns the nodes whose disks are prompt, that have prompt routes to a majority, and

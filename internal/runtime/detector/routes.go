@@ -35,6 +35,8 @@ type route struct {
 	distance, distanceLife int
 	// queued counts the ticks for which round trips have been much longer than the distance.
 	queued int
+	// flow tells a busy link from a late one.
+	flow flow
 }
 
 // since advances a count of the ticks since something last happened.
@@ -128,6 +130,7 @@ func (d *Detector) updateRoute(node wire.ReplicaID, mayRelay bool, now *Verdict)
 	// A route that must use a bad link again, for lack of a better one, is not to be relied on.
 	unreliable := d.routes[now.Via[node]].avoidLink > 0
 	now.Late.AddIf(d.updateDelay(node, now.Via[node]) || !routed || unreliable, node)
+	now.HeldUp.AddIf(r.flow.busyIn > 0 && r.reportAge > c.slowTicks() && !now.Late.Has(node), node)
 }
 
 // updateDelay reports whether the route to a peer is late. via is its first hop.
@@ -139,7 +142,15 @@ func (d *Detector) updateDelay(peer, via wire.ReplicaID) (late bool) {
 	overdue := r.reportAge > max(c.linkTicks(), c.slowTicks())
 	r.queued = since(r.queued, r.updateDistance(roundTrip, c) <= c.queueTicks())
 	congested := r.queued > c.standingTicks()
-	return overdue || congested || max(d.routes[via].silent, roundTrip) > c.slowTicks()
+	switch hop := &d.routes[via]; {
+	case hop.silent > c.slowTicks():
+		return true
+	case hop.flow.busyIn > 0:
+		return false
+	case hop.flow.busyOut > 0:
+		return overdue
+	}
+	return overdue || congested || roundTrip > c.slowTicks()
 }
 
 // updateDistance takes the last round trip at each tick, and returns how much of it was spent in

@@ -28,6 +28,8 @@ type Verdict struct {
 	// Late has the peers without a route, those whose heartbeats or echoes are delayed, and those
 	// whose route begins with a bypassed link.
 	Late Nodes
+	// HeldUp has the peers whose heartbeats are overdue, because their busy link carries other bytes.
+	HeldUp Nodes
 	// Unfit has the nodes that are up, and would delay a commit right now. It is empty unless a
 	// majority is fit.
 	Unfit Nodes

@@ -45,7 +45,7 @@ func TestARequestIsRepeatedUntilItsOutcomeIsKnown(t *testing.T) {
 			script: []uint32{silence, refused, full, 0}, wantHeld: true, arrivals: []int{0, 50, 52, 56},
 		},
 		"no reply": {
-			script: []uint32{silence}, want: StatusUnknown, wantHeld: true, arrivals: []int{0, 50, 100, 150},
+			script: []uint32{silence}, want: StatusUnknown, wantHeld: true, arrivals: []int{0, 50, 150},
 		},
 		"refusals of a request that a log may hold": {
 			script: []uint32{refused}, held: true, want: StatusUnknown, wantHeld: true,

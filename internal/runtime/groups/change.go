@@ -22,9 +22,11 @@ const (
 	movesMax = 14
 	// fetchesMax bounds the groups that a learner fetches at a time.
 	fetchesMax = 8
-	// turnTicks is how long the no-op of a turn may take. It is also the pause after a turn that has
-	// failed.
+	// turnTicks is how long the no-op of a turn may at first take. It is also the pause after a turn that
+	// has failed.
 	turnTicks = 100
+	// turnDoublingsMax lets a no-op take up to 4 s after some have failed, as between distant nodes.
+	turnDoublingsMax = 2
 	// workTicks is how long a move or a fetch keeps its turn. A slow one must keep it for long, or an
 	// overloaded node would start more and more of them.
 	workTicks = 1000
@@ -48,6 +50,8 @@ type change struct {
 	turn turn
 	// until is the tick at which the turn's step fails, or else before which no turn begins.
 	until uint64
+	// doublings is how often the time for this turn's no-op has been doubled.
+	doublings int32
 	// admitted reports that a learner's turn to fetch has begun.
 	admitted bool
 	// The turn began in a view, with the log's head at an op. current has the nodes that have
@@ -120,6 +124,9 @@ func (g *Group) tickChange() {
 			g.beginTurn(now, target)
 		}
 	case g.ticks >= c.until:
+		if c.turn == turnToChange && !c.proposed {
+			g.node.members.turnDoublings.Store(min(c.doublings+1, turnDoublingsMax))
+		}
 		g.endTurn()
 	case c.turn == turnToFetch:
 		if c.caughtUp.Load() {
@@ -132,6 +139,9 @@ func (g *Group) tickChange() {
 	case !c.proposed && !due, c.interrupted(now.View), c.proposed && c.moved():
 		g.endTurn()
 	case !c.proposed && g.suffice(c.current, target) && !g.awaitsPreferred(target):
+		if spare := c.until - g.ticks; c.doublings > 0 && 4*spare > 3*turnTicks<<c.doublings {
+			g.node.members.turnDoublings.Store(c.doublings - 1)
+		}
 		c.proposed, c.until = true, g.ticks+workTicks
 		g.host.Request(&wire.Request{
 			Operation: members.OperationChange, Number: wire.RequestNumber(g.firstView(target)),
@@ -171,7 +181,7 @@ func (g *Group) awaitsPreferred(target members.Epoch) bool {
 	c := &g.change
 	candidates, _ := g.node.candidates(target.Voters)
 	expected := candidates &^ c.current
-	return expected.Has(placement.Preferred(g.id, target.Voters)) && g.ticks+turnTicks/2 < c.until
+	return expected.Has(placement.Preferred(g.id, target.Voters)) && g.ticks+turnTicks<<c.doublings/2 < c.until
 }
 
 func canStartView(nodes, voters members.Nodes) bool {
@@ -184,7 +194,8 @@ func (g *Group) beginTurn(now vsr.Standing, target members.Epoch) {
 	if !g.suffice(verdict.Up&^verdict.Leaving&^verdict.Stalled, target) {
 		return
 	}
-	if !g.takeTurn(turnToChange, turnTicks) {
+	c.doublings = n.members.turnDoublings.Load()
+	if !g.takeTurn(turnToChange, turnTicks<<c.doublings) {
 		return
 	}
 	c.proposed = false

@@ -53,6 +53,14 @@ type Addressed interface {
 	ReachedAt(wire.ReplicaID) string
 }
 
+// Streaming is a [Network] on which a large message takes time to arrive.
+type Streaming interface {
+	// Receiving describes the large message whose first bytes have come from a node, if there is one.
+	Receiving(from wire.ReplicaID) (wire.Preview, bool)
+	// Traffic counts the bytes from a node, and reports whether messages for it have a backlog.
+	Traffic(peer wire.ReplicaID) (arrived uint64, backlog bool)
+}
+
 // Shard is an event loop. During one iteration, nothing else happens to any of its groups.
 type Shard interface {
 	// Adopt adds a group before any later event. The group then gets ticks, and its host gets

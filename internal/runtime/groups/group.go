@@ -196,6 +196,7 @@ func (g *Group) Tick() {
 		g.tickSubmissions()
 		return
 	}
+	g.reportArrivals()
 	g.host.Tick()
 	if g.sleep.schedule != nil {
 		n.watchPeers(g)

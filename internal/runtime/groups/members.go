@@ -29,6 +29,10 @@ const surveyTicks = 10
 // spreadTicks is how often a node sends the list to a silent peer that may lack it.
 const spreadTicks = 100
 
+// retirePatience is how long Config.BeforeRetire may at first take, and it doubles up to 8 s. The task
+// that calls it must also store new lists.
+const retirePatience, retireDoublingsMax = 4 * RetryPause, 2
+
 // recentLists is how many versions of the list a node remembers. A repeated request looks for its
 // change among them, and a whole change of members has about four versions.
 const recentLists = 16
@@ -47,6 +51,11 @@ type membership struct {
 	// turns counts the groups that this node is moving, and groupsLeft those that it waits for.
 	turns      atomic.Int32
 	groupsLeft atomic.Uint32
+	// turnDoublings is how often the time for the no-op of a turn has been doubled. All groups share
+	// it, because they share the links.
+	turnDoublings atomic.Int32
+	// retireDoublings is the same for Config.BeforeRetire. It belongs to [Node.KeepMembers].
+	retireDoublings int
 	// worn is one more than the last epoch in which a group has used many views.
 	worn atomic.Uint32
 	// surveys counts those of the stored version. It belongs to [Node.KeepMembers].
@@ -241,7 +250,13 @@ func (n *Node) mayRetire(ctx context.Context) bool {
 	if n.config.BeforeRetire == nil {
 		return true
 	}
-	ctx, cancel := n.clock.WithTimeout(ctx, 4*RetryPause) // This task must also store new lists.
+	doublings := &n.members.retireDoublings
+	ctx, cancel := n.clock.WithTimeout(ctx, retirePatience<<*doublings)
 	defer cancel()
-	return n.config.BeforeRetire(ctx)
+	if n.config.BeforeRetire(ctx) {
+		*doublings = 0
+		return true
+	}
+	*doublings = min(*doublings+1, retireDoublingsMax)
+	return false
 }

@@ -99,6 +99,32 @@ func (n *Node) ticksIn(microseconds uint64) int {
 // if the whole frame takes longer than the failure detector's timeout.
 func (n *Node) Arriving(from wire.ReplicaID) { n.peers.Heard(from) }
 
+// Receiving describes the large message of this group that is arriving from a peer, if there is one.
+// The half of a message from a peer that has fallen silent does not count.
+func (g *Group) Receiving(from wire.ReplicaID) (wire.Preview, bool) {
+	network, streams := g.node.env.Network.(Streaming)
+	if !streams {
+		return wire.Preview{}, false
+	}
+	message, has := network.Receiving(from)
+	ours := message.Command != 0 && message.Group == g.id
+	return message, has && ours && g.node.peers.Verdict().Hears.Has(from)
+}
+
+// reportArrivals lets the replica wait for the large messages that are arriving, and for the small
+// ones behind them.
+func (g *Group) reportArrivals() {
+	now := g.node.peers.Verdict()
+	for peer := range now.Hears.All {
+		if message, arrives := g.Receiving(peer); arrives {
+			g.host.Arriving(peer, message)
+		}
+		if now.HeldUp.Has(peer) {
+			g.host.Arriving(peer, wire.Preview{})
+		}
+	}
+}
+
 // watchPeers runs the failure detector on the ticks of the first group, which never sleeps.
 func (n *Node) watchPeers(g *Group) {
 	if g.id != First {
@@ -133,11 +159,7 @@ func (n *Node) watchPeers(g *Group) {
 	if own != *p.LastReport(self) {
 		p.Report(self, new(own))
 	}
-	var connected detector.Nodes
-	for node := range list.Nodes().All {
-		connected.AddIf(n.env.Network.Connected(node), node)
-	}
-	changed := p.Tick(connected, n.Holds(failoverLevel))
+	changed := p.Tick(n.observeLinks(list.Nodes()), n.Holds(failoverLevel))
 	now := p.Verdict()
 	if changed {
 		n.logPeers(now)
@@ -155,6 +177,21 @@ func (n *Node) watchPeers(g *Group) {
 	} else if every := n.config.ticks(n.config.Rebalance); every > 0 && p.stableTicks%every == 0 {
 		p.rebalances.Add(1)
 	}
+}
+
+// observeLinks tells the detector of the traffic, and returns the nodes with a connection.
+func (n *Node) observeLinks(nodes detector.Nodes) (connected detector.Nodes) {
+	network, streams := n.env.Network.(Streaming)
+	for node := range nodes.All {
+		connected.AddIf(n.env.Network.Connected(node), node)
+		if streams {
+			var traffic detector.Traffic
+			traffic.Arrived, traffic.Backlog = network.Traffic(node)
+			_, traffic.Receiving = network.Receiving(node)
+			n.peers.Observe(node, traffic)
+		}
+	}
+	return connected
 }
 
 // sendHeartbeats reports to each peer directly, which tests the link, and also along the route.

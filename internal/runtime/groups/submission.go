@@ -19,6 +19,10 @@ import (
 // The next primary is about to start, and a longer pause would add to the outage.
 const nextViewTicks = 2
 
+// retryDoublingsMax limits the wait for a reply to four times [RetryPause]. Under overload every
+// request is late, and its copies would only add to that load.
+const retryDoublingsMax = 2
+
 // Caller takes the outcome of a [Submission].
 type Caller interface {
 	// Conclude is called once, and must not wait. The reply is a refusal only if no log can hold a
@@ -58,6 +62,8 @@ type Submission struct {
 	// pauseTicks doubles with each refusal of a held request, up to [RetryPause]. It belongs to the
 	// event loop.
 	pauseTicks uint64
+	// doublings is how often the wait for a reply has been doubled. It belongs to the event loop.
+	doublings int
 }
 
 // NewSubmission prepares a request for the group's primary. held says that a log may already hold a
@@ -138,7 +144,7 @@ func (s *Submission) send() {
 	s.unanswered = true
 	s.mu.Unlock()
 	if request != nil {
-		s.due = g.now() + g.retryTicks()
+		s.due = g.now() + g.retryTicks()<<s.doublings
 		g.accept(Call{request: request, asker: s})
 	}
 }
@@ -168,7 +174,7 @@ func (s *Submission) Answer(m *wire.Reply) {
 	if s.departed && !held && Refused(m) {
 		s.flight.Refused()
 	}
-	s.departed = false
+	s.departed, s.doublings = false, 0
 	switch {
 	case m.Status == statusNewView:
 		s.due = g.now()
@@ -187,18 +193,20 @@ func (s *Submission) tick() {
 	g := s.group
 	due := g.now() >= s.due
 	s.mu.Lock()
-	ended := s.request == nil
-	s.held = s.held || due && s.unanswered
+	ended, timedOut := s.request == nil, due && s.unanswered
+	s.held = s.held || timedOut
 	held := s.held
 	s.mu.Unlock()
+	if timedOut {
+		s.doublings = min(s.doublings+1, retryDoublingsMax)
+	}
 	switch {
 	case ended:
 	case s.ctx.Err() != nil:
 		s.endInLoop(nil)
-	case !due:
-	case held && g.CutOff(): // Another node may know the outcome.
+	case held && (due || s.doublings > 0) && g.CutOff(): // Another node may know the outcome.
 		s.endInLoop(nil)
-	default:
+	case due:
 		s.send()
 	}
 }

@@ -98,6 +98,16 @@ func (w network) Send(to wire.ReplicaID, m wire.Message) bool {
 // Connected implements [groups.Network].
 func (w network) Connected(to wire.ReplicaID) bool { return w.process.mesh.Connected(to) }
 
+// Receiving implements [groups.Streaming].
+func (w network) Receiving(from wire.ReplicaID) (wire.Preview, bool) {
+	return w.process.mesh.Receiving(from)
+}
+
+// Traffic implements [groups.Streaming].
+func (w network) Traffic(peer wire.ReplicaID) (arrived uint64, backlog bool) {
+	return w.process.mesh.Traffic(peer)
+}
+
 // ReachedAt is [transport.Mesh.ReachedAt].
 func (w network) ReachedAt(peer wire.ReplicaID) string { return w.process.mesh.ReachedAt(peer) }
 

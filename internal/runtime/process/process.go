@@ -27,6 +27,7 @@ import (
 	"github.com/viewstamp/viewstamp/internal/runtime/memberlist"
 	"github.com/viewstamp/viewstamp/internal/runtime/members"
 	"github.com/viewstamp/viewstamp/internal/runtime/roster"
+	"github.com/viewstamp/viewstamp/internal/runtime/system"
 )
 
 // Config describes a process.
@@ -209,7 +210,7 @@ func openOwn(directory string) (Disk, error) {
 	if err != nil {
 		return nil, err
 	}
-	return ownDisk{layout.Own{Disk: disk}, disk}, nil
+	return ownDisk{layout.Own{Disk: system.Disk(directory, disk)}, disk}, nil
 }
 
 func (p *Process) openDisk() (err error) {

@@ -171,7 +171,7 @@ func restore(c *Config, file string) error {
 		// Nodes that start from different backups must not found one cluster.
 		list := members.Founders(id.Cluster, c.founders())
 		list.Origin = b.ID
-		return states, cmp.Or(datadir.PinLevel(disk, groups.LevelMax),
+		return states, cmp.Or(datadir.PinLevel(disk, engine.LevelMax),
 			memberlist.Write(disk, memberlist.Stored{List: list}))
 	}
 	return recovery.Restore(id, fill, c.Dir)

@@ -7,10 +7,10 @@ import (
 	"fmt"
 	"io/fs"
 	"log/slog"
-	"net"
 	"os"
 	"runtime"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"go.uber.org/multierr"
@@ -23,6 +23,7 @@ import (
 	"github.com/viewstamp/viewstamp/internal/runtime/engine"
 	"github.com/viewstamp/viewstamp/internal/runtime/groups"
 	"github.com/viewstamp/viewstamp/internal/runtime/process"
+	"github.com/viewstamp/viewstamp/internal/runtime/system"
 	"github.com/viewstamp/viewstamp/internal/runtime/tracefile"
 )
 
@@ -56,7 +57,7 @@ func Format(config Config, origin Origin) error {
 	}
 	id := config.identity()
 	id.Replaces = origin == LostDisk
-	level := uint8(groups.LevelMax)
+	level := uint8(engine.LevelMax)
 	if id.Replaces { // Its peers may run an earlier release. It learns of a higher level from them.
 		level = groups.MembersLevel
 	}
@@ -96,9 +97,9 @@ func OpenFunc[M Machine](config Config, newMachine func() (M, error)) (*Node[M],
 	if newMachine == nil {
 		return nil, errors.New("open: newMachine is nil, expected a constructor")
 	}
-	if config.FeatureLevel < 0 || config.FeatureLevel > groups.LevelMax {
+	if config.FeatureLevel < 0 || config.FeatureLevel > engine.LevelMax {
 		return nil, fmt.Errorf("open: Config.FeatureLevel is %d, expected 0 to %d", config.FeatureLevel,
-			groups.LevelMax)
+			engine.LevelMax)
 	}
 	var stopLog func()
 	config.Log, stopLog = queueLog(cmp.Or(config.Log, slog.Default()))
@@ -135,7 +136,7 @@ func adapt[M Machine](newMachine func() (M, error)) func() (*engine.Machine, err
 
 func processConfig(c *Config, id groups.Identity) process.Config {
 	return process.Config{
-		Directory: c.Dir, Identity: id, Founders: c.founders(), LevelMax: groups.LevelMax,
+		Directory: c.Dir, Identity: id, Founders: c.founders(), LevelMax: engine.LevelMax,
 		LevelMin: uint8(c.FeatureLevel),
 		Storage: replica.Options{
 			// A new WAL has four files. It grows with the distance between snapshots.
@@ -158,6 +159,8 @@ type server struct {
 	engine  *engine.Engine
 	trace   *tracefile.Recorder
 	close   func() error
+	// closing is set once close has begun.
+	closing atomic.Bool
 }
 
 func (s *server) start(newMachine func() (*engine.Machine, error)) error {
@@ -188,7 +191,7 @@ func (s *server) start(newMachine func() (*engine.Machine, error)) error {
 	if len(c.Peers) > 0 {
 		own, source = c.Peers[c.Self], fmt.Sprintf("Config.Peers[%d]", c.Self)
 	}
-	listener, err := net.Listen("tcp", cmp.Or(c.Listen, own))
+	listener, err := system.Listen(cmp.Or(c.Listen, own))
 	if err != nil {
 		return fmt.Errorf("%w: check %s, or set Config.Listen", err, source)
 	}
@@ -208,7 +211,11 @@ func (s *server) start(newMachine func() (*engine.Machine, error)) error {
 	if len(c.Peers) > 0 {
 		p.Go(func(ctx context.Context) error { return node.AnnounceAddress(ctx, own) })
 	}
-	context.AfterFunc(p.Context(), func() { _ = s.close() }) // Close and Wait return the error.
+	context.AfterFunc(p.Context(), func() {
+		if !s.closing.Load() {
+			_ = s.close() // Close and Wait return the error.
+		}
+	})
 	return nil
 }
 
@@ -252,6 +259,7 @@ func (s *server) closeMachine() error {
 
 // shutDown runs once: at Close, or when the process has failed.
 func (s *server) shutDown() error {
+	s.closing.Store(true)
 	running := s.process.Context()
 	err := s.process.Close(func(context.Context) error {
 		s.engine.Stop(reword(context.Cause(running)))

@@ -66,7 +66,7 @@ func (r *salvage) run(c *Config, file string, others []string) ([]string, error)
 		return nil, err
 	}
 	for _, name := range append([]string{c.Dir}, others...) {
-		if err := r.survivors.Add(name, groups.LevelMax); err != nil {
+		if err := r.survivors.Add(name, engine.LevelMax); err != nil {
 			return nil, fmt.Errorf("%s: %w", name, err)
 		}
 	}

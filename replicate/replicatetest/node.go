@@ -65,7 +65,7 @@ func (n *node) format() {
 	state := groups.Identity{Cluster: clusterName, Replica: n.ID, Replicas: len(s.computers)}.State()
 	err := n.ReplaceDisk(s.random.Uint64(), state)
 	if err == nil {
-		err = datadir.PinLevel(n.Disk, groups.LevelMax)
+		err = datadir.PinLevel(n.Disk, engine.LevelMax)
 	}
 	if err != nil {
 		s.failDefect("node %d cannot be formatted: %v", n.ID, err)

@@ -81,3 +81,42 @@ func TestASlowTransactionGetsMoreThanOneCommand(t *testing.T) {
 	s := &timedStore{perCall: 300 * time.Millisecond}
 	assert.Greater(t, slices.Max(s.applyOps(t, 3)), 100)
 }
+
+// serve lets 128 callers submit for some time, and returns the commands of a second in its last half.
+// A batch takes the commands that have waited for it, and their callers return during the next.
+func (s *timedStore) serve(t *testing.T, lasting time.Duration) float64 {
+	t.Helper()
+	const callers = 128
+	p, began, counted := &s.applier.pace, s.now, 0
+	for waiting := 1; s.now-began < lasting; {
+		batch := min(waiting, p.limit())
+		waiting = max(min(callers, p.inFlight()), waiting) - batch
+		require.NoError(t, p.measure(batch, func() error {
+			s.now += s.perCall + time.Duration(batch)*s.perCommand
+			return nil
+		}))
+		if waiting = max(waiting, 1); s.now-began > lasting/2 {
+			counted += batch
+		}
+	}
+	return float64(counted) / (lasting / 2).Seconds()
+}
+
+func TestTheBoundOnCommandsInFlightKeepsHalfOfTheRateAtAnyCost(t *testing.T) {
+	t.Parallel()
+	for perCall := time.Millisecond; perCall < 2*time.Second; perCall = perCall * 5 / 4 {
+		for _, perCommand := range []time.Duration{0, time.Millisecond, 10 * time.Millisecond, perCall} {
+			for _, wasQuick := range []bool{false, true} {
+				s := &timedStore{perCall: time.Millisecond}
+				s.applyOps(t, 0)
+				if wasQuick {
+					s.serve(t, time.Second)
+				}
+				s.perCall, s.perCommand = perCall, perCommand
+				allowed := 64 / (perCall + 64*perCommand).Seconds()
+				assert.Greater(t, s.serve(t, 400*perCall+time.Minute), allowed/2, "%v and %v each, %v",
+					perCall, perCommand, wasQuick)
+			}
+		}
+	}
+}

@@ -288,6 +288,22 @@ func (g gatedNetwork) ReachedAt(peer wire.ReplicaID) string {
 	return ""
 }
 
+// Receiving implements [groups.Streaming].
+func (g gatedNetwork) Receiving(from wire.ReplicaID) (wire.Preview, bool) {
+	if network, is := g.Network.(groups.Streaming); is {
+		return network.Receiving(from)
+	}
+	return wire.Preview{}, false
+}
+
+// Traffic implements [groups.Streaming].
+func (g gatedNetwork) Traffic(peer wire.ReplicaID) (arrived uint64, backlog bool) {
+	if network, is := g.Network.(groups.Streaming); is {
+		return network.Traffic(peer)
+	}
+	return 0, false
+}
+
 // Send implements [groups.Network].
 func (g gatedNetwork) Send(to wire.ReplicaID, m wire.Message) bool {
 	return g.engine.failure.Load() == nil && !g.engine.withholds(to, m) && g.Network.Send(to, m)

@@ -11,7 +11,6 @@ import (
 	"github.com/viewstamp/viewstamp/impl/datadir"
 	"github.com/viewstamp/viewstamp/impl/storage"
 	"github.com/viewstamp/viewstamp/impl/wire"
-	"github.com/viewstamp/viewstamp/internal/runtime/groups"
 	"github.com/viewstamp/viewstamp/internal/runtime/members"
 	"github.com/viewstamp/viewstamp/internal/util/wake"
 )
@@ -31,6 +30,10 @@ import (
 //
 // A level above 4 needs only steps 1 and 2, because level 5 adds an operation only for new
 // clusters.
+
+// LevelMax is the highest feature level of the library. Level 6 concerns only the broker, and would
+// keep a node from going back to release 0.6.0 for no gain.
+const LevelMax = 5
 
 const (
 	// combiningLevel is the feature level of operationApplyMany, and of the client table's version 2.
@@ -61,7 +64,7 @@ type levels struct {
 
 // appendLevels adds this node's part in the adoption to a report.
 func (e *Engine) appendLevels(report []byte) []byte {
-	for level := uint8(groups.LevelMax); level > combiningLevel; level-- {
+	for level := uint8(LevelMax); level > combiningLevel; level-- {
 		if e.node.Holds(level) {
 			report = append(report, higherLevel[0], level)
 			break
@@ -80,7 +83,7 @@ func (e *Engine) appendLevels(report []byte) []byte {
 func (e *Engine) noteLevels(peer wire.ReplicaID, report []byte) (rest []byte) {
 	level := uint8(combiningLevel)
 	if after, found := bytes.CutPrefix(report, []byte(higherLevel)); found && len(after) > 0 {
-		level, report = min(after[0], groups.LevelMax), after[1:]
+		level, report = min(after[0], LevelMax), after[1:]
 	}
 	rest, enabled := bytes.CutPrefix(report, []byte(levelEnabled))
 	rest, held := bytes.CutPrefix(rest, []byte(levelHeld))
@@ -114,7 +117,7 @@ func (e *Engine) enableLevel() {
 
 // adoptLevel is the task that makes this node hold the level once a peer does.
 func (e *Engine) adoptLevel(ctx context.Context) error {
-	for !e.node.Holds(groups.LevelMax) && e.env.Clock.Wait(ctx, e.levels.wanted, 0) {
+	for !e.node.Holds(LevelMax) && e.env.Clock.Wait(ctx, e.levels.wanted, 0) {
 		if err := e.holdLevel(ctx, uint8(e.levels.reported.Load())); err != nil {
 			return err
 		}

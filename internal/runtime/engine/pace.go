@@ -12,6 +12,11 @@ import (
 // For example, let a command take 40 ms, and let 256 goroutines submit. In one request, their
 // commands would get no result for 10 s, because a reply needs the whole op. With the bound, 13 are
 // in flight, and the other callers wait at their node.
+//
+// Now let each transaction take 300 ms, however many commands it has. A smaller batch then looks
+// like a slower machine, so the bound would shrink itself down to one command. The applier therefore
+// also remembers the time of a single command. A batch that has taken about as long consists mostly
+// of that fixed cost, and the next one may be twice as large.
 
 const (
 	// batchTime is far above the cost of a synced transaction, so that a slow disk still gets large
@@ -20,6 +25,9 @@ const (
 	// paceBatches is how many batches the estimate covers. With only the last one, a single cheap
 	// command would admit hundreds of expensive ones.
 	paceBatches = 8
+	// flightBatches is how many batches the commands in flight are spread over: one is applied, one
+	// waits, and the callers of one are on their way back.
+	flightBatches = 3
 )
 
 // effort is what the machine has done in some time.
@@ -32,15 +40,8 @@ type effort struct {
 	took time.Duration
 }
 
-// fitting returns how many commands would take batchTime at this speed. If there was time to spare,
-// it is more than before. A transaction of 300 ms would otherwise never get a second command.
-func (e effort) fitting() int64 {
-	fitting := e.commands * int64(batchTime) / int64(max(e.took, 1))
-	if e.took < batchTime {
-		return max(fitting, e.commands+1)
-	}
-	return fitting
-}
+// fitting returns how many commands would take batchTime at this speed.
+func (e effort) fitting() int64 { return e.commands * int64(batchTime) / int64(max(e.took, 1)) }
 
 // pace is the recent speed of a machine. The zero value has measured nothing.
 type pace struct {
@@ -48,11 +49,31 @@ type pace struct {
 	now func() uint64
 	// recent has the last batches, the newest first. It belongs to the worker.
 	recent [paceBatches]effort
-	// commands is how many commands of all those batches fit into batchTime. Any goroutine may read
-	// it.
+	// single is the time of the last batch with one command, or of a later and quicker one. It belongs
+	// to the worker.
+	single time.Duration
+	// sinceSingle counts the batches after that with one command. It belongs to the worker.
+	sinceSingle int
+	// commands is how many commands may be in flight, less one. Any goroutine may read it.
 	commands atomic.Int64
 	// opTime is the mean time of an op, in nanoseconds. Any goroutine may read it.
 	opTime atomic.Int64
+}
+
+// isFixedCost reports whether a batch has taken about as long as a single command. The factor is just
+// below 2, which two commands would reach without any fixed cost.
+func (p *pace) isFixedCost(batch effort) bool {
+	return 10*batch.took <= 19*p.single && 10*p.single <= 19*batch.took
+}
+
+// amortized returns the most commands that have lately shared one fixed cost.
+func (p *pace) amortized() (commands int64) {
+	for _, batch := range p.recent[:flightBatches] {
+		if p.isFixedCost(batch) {
+			commands = max(commands, batch.commands)
+		}
+	}
+	return commands
 }
 
 // limit returns the number of commands for the next call of the machine, at least one.
@@ -60,7 +81,12 @@ func (p *pace) limit() int {
 	if p.now == nil {
 		return runRequestsMax
 	}
-	return int(min(max(p.recent[0].fitting(), 1), runRequestsMax))
+	last := p.recent[0]
+	// The batch was slow enough to shrink the bounds, and the fixed cost may have risen unnoticed.
+	if last.took > batchTime/flightBatches && !p.isFixedCost(last) && p.sinceSingle >= paceBatches {
+		return 1
+	}
+	return int(min(max(last.fitting(), 2*p.amortized(), 1), runRequestsMax))
 }
 
 // inFlight returns how many commands a node may have in flight. One more than a batch lets a
@@ -84,7 +110,11 @@ func (p *pace) measure(commands int, apply func() error) error {
 	last := effort{commands: int64(commands), took: time.Duration(took) * time.Microsecond}
 	copy(p.recent[1:], p.recent[:])
 	p.recent[0] = last
-	p.commands.Store(min(last.fitting(), p.total().fitting()))
+	p.single, p.sinceSingle = min(p.single, last.took), p.sinceSingle+1
+	if commands == 1 {
+		p.single, p.sinceSingle = last.took, 0
+	}
+	p.commands.Store(max(min(last.fitting(), p.total().fitting()), flightBatches*p.amortized()-1))
 	return err
 }
 

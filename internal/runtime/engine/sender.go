@@ -1,6 +1,9 @@
 package engine
 
 import (
+	"io"
+	"sync/atomic"
+
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/runtime/members"
@@ -13,14 +16,20 @@ import (
 // So the node that fetches chooses one sender, if possible the backup with the least backlog. It
 // asks only that one, and ignores the offers of the others. To the protocol those are lost
 // messages.
+//
+// The sender's Snapshot may hang or fail. The node therefore stays with it only while bytes move,
+// into the snapshot or over the link. A correct Snapshot may also work for long before its first
+// byte, so each sender that is given up doubles the time of the next.
 
 const (
 	// offerPatienceTicks is how long a node waits for an offer of a preferred peer. Repair asks the
 	// peers in turn, at first every 0.2 s.
 	offerPatienceTicks = 200
-	// senderPatienceTicks is how long a sender may neither write a snapshot nor send a chunk. It
-	// exceeds the core's longest pause between two requests, which is 4.8 s.
+	// senderPatienceTicks is how long a sender may at first move no bytes. It exceeds the core's
+	// longest pause between two requests, which is 4.8 s.
 	senderPatienceTicks = 600
+	// senderDoublingsMax limits that time to 96 s, which exceeds statePatience.
+	senderDoublingsMax = 4
 )
 
 // sender is the choice of the peer that sends this node a checkpoint. It belongs to the event loop.
@@ -29,12 +38,16 @@ type sender struct {
 	chosen bool
 	// node is that peer.
 	node wire.ReplicaID
+	// delivers is set once a chunk has arrived since the choice.
+	delivers bool
 	// activeAt is the tick of its last sign of work.
 	activeAt uint64
 	// offeredAt is the tick of the first offer that was ignored since the last choice, or 0.
 	offeredAt uint64
 	// failed has the peers that were chosen in vain.
 	failed members.Nodes
+	// doublings is how often the patience has been doubled.
+	doublings int
 }
 
 // admitsChunk reports whether the core may see a chunk or an offer. An offer may decide the choice.
@@ -42,7 +55,10 @@ func (e *Engine) admitsChunk(m *wire.CheckpointChunk) bool {
 	s, now := &e.sender, e.group.Ticks()
 	switch {
 	case !m.IsOffer():
-		s.activeAt = now
+		if s.chosen && s.failed.Has(m.Replica) && !s.delivers { // It was only slow, and has won.
+			s.node = m.Replica
+		}
+		s.activeAt, s.delivers = now, s.chosen
 		return true
 	case m.Checkpoint.Op <= e.group.Host().Standing().CommitMin: // It leads to no transfer.
 		return true
@@ -53,7 +69,7 @@ func (e *Engine) admitsChunk(m *wire.CheckpointChunk) bool {
 	}
 	viewWaits := e.group.Host().Standing().Status != vsr.StatusNormal
 	if viewWaits || now-s.offeredAt >= offerPatienceTicks || e.prefersSender(m.Replica) {
-		*s = sender{chosen: true, node: m.Replica, activeAt: now, failed: s.failed}
+		s.chosen, s.node, s.activeAt, s.offeredAt = true, m.Replica, now, 0
 	}
 	return s.chosen
 }
@@ -82,10 +98,55 @@ func (e *Engine) watchSender() {
 	if !s.chosen {
 		return
 	}
-	if peer, _ := e.conditionOf(s.node); peer.Exporting {
+	peer, _ := e.conditionOf(s.node)
+	message, arrives := e.group.Receiving(s.node)
+	if peer.Exporting || arrives && message.Command == wire.CommandCheckpointChunk {
 		s.activeAt = now
 	}
-	if !e.node.Reaches(s.node) || now-s.activeAt > senderPatienceTicks {
-		*s = sender{failed: s.failed | members.Only(s.node)}
+	switch failed := s.failed | members.Only(s.node); {
+	case !e.node.Reaches(s.node):
+		*s = sender{failed: failed, doublings: s.doublings}
+	case now-s.activeAt > senderPatienceTicks<<s.doublings:
+		*s = sender{failed: failed, doublings: min(s.doublings+1, senderDoublingsMax)}
 	}
+}
+
+// exportProgress tells whether the snapshots that this node writes for its peers get anywhere.
+type exportProgress struct {
+	// written counts the bytes of the present snapshot. Any goroutine may use it.
+	written atomic.Int64
+	// record is the most bytes that an attempt has written since the last success. A snapshot that
+	// fails halfway each time thus makes progress only once. It belongs to the event loop.
+	record int64
+	// movingUntil is the tick up to which the last bytes count. It belongs to the event loop.
+	movingUntil uint64
+}
+
+// moves runs at each tick, and reports whether a snapshot has got further within the last second.
+func (p *exportProgress) moves(now uint64) bool {
+	if written := p.written.Load(); written > p.record {
+		p.record, p.movingUntil = written, now+digestTicks
+	}
+	return now < p.movingUntil
+}
+
+// end notes the result of a snapshot.
+func (p *exportProgress) end(succeeded bool) {
+	p.record = max(p.record, p.written.Swap(0))
+	if succeeded {
+		p.record = 0
+	}
+}
+
+// countingWriter adds the size of each write to a counter.
+type countingWriter struct {
+	to      io.Writer
+	written *atomic.Int64
+}
+
+// Write implements io.Writer.
+func (w countingWriter) Write(p []byte) (int, error) {
+	n, err := w.to.Write(p)
+	w.written.Add(int64(n))
+	return n, err
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"sync/atomic"
 	"time"
 
 	"github.com/viewstamp/viewstamp/impl/storage"
@@ -55,7 +56,7 @@ func (s *state) Capture(done func(*statefile.Manifest)) {
 		case manifest.Omitted:
 			s.finish(func() { captured(&manifest) })
 		default:
-			s.writeFile(e.alive, manifest, captured)
+			s.writeFile(e.alive, manifest, new(atomic.Int64), captured)
 		}
 	})
 }
@@ -66,19 +67,22 @@ func (s *state) Export(of statefile.Header, done func(*statefile.Manifest)) {
 	s.exporting = true
 	ended := func(m *statefile.Manifest) {
 		s.exporting = false
+		s.exported.end(m != nil)
 		done(m)
 	}
 	s.enqueue(func() {
 		// Only the worker changes the index, so it needs no turn to read it.
 		m := statefile.Manifest{Header: of, Index: s.applier.index, First: s.recordedFirstState()}
-		s.writeFile(s.engine.running, m, ended)
+		s.writeFile(s.engine.running, m, &s.exported.written, ended)
 	})
 }
 
 // writeFile writes the present state to a state file, on the worker or, if the state is frozen, on
-// a goroutine of its own. It then calls done on the event loop, with nil after a failure.
+// a goroutine of its own. It then calls done on the event loop, with nil after a failure. It adds
+// the bytes to a counter as the machine writes them.
 func (s *state) writeFile(
-	ctx context.Context, manifest statefile.Manifest, done func(*statefile.Manifest),
+	ctx context.Context, manifest statefile.Manifest, bytes *atomic.Int64,
+	done func(*statefile.Manifest),
 ) {
 	e := s.engine
 	if !s.snapshots.try() { // A backup or another frozen state is being written.
@@ -89,7 +93,8 @@ func (s *state) writeFile(
 	var write func(io.Writer) error
 	var frozen bool
 	store := func() (err error) {
-		written, err = s.files.Write(ctx, manifest, s.failOnPanic(write))
+		counted := func(w io.Writer) error { return write(countingWriter{w, bytes}) }
+		written, err = s.files.Write(ctx, manifest, s.failOnPanic(counted))
 		if ctx.Err() != nil {
 			return nil
 		}

@@ -61,6 +61,8 @@ type state struct {
 	unexecuted []appliedOp
 	// exporting is set from the call of Export until its end. It belongs to the event loop.
 	exporting bool
+	// exported follows the bytes of those snapshots.
+	exported exportProgress
 }
 
 // appliedOp is what the host needs to execute an op that the machine has applied.

@@ -7,13 +7,13 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"os"
 	"slices"
 	"sync"
 	"time"
 
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/broker/selector"
 	"github.com/viewstamp/viewstamp/internal/runtime/socket"
 	"github.com/viewstamp/viewstamp/internal/util/combine"
 )
@@ -62,8 +62,12 @@ type connection struct {
 	inFlight []*exchange
 	// unanswered is the size of their frames.
 	unanswered int
-	// heard is when the last frame arrived.
+	// heard is when the node last showed that it is there, other than by answering a ping.
 	heard time.Time
+	// moved is when bytes of the oldest request or of an unfinished reply last moved.
+	moved time.Time
+	// ping is the ping that the connection carries for an overdue request.
+	ping openPing
 	// broken is why the connection has ended, or nil.
 	broken error
 	// watchdog ends the connection if the node does not answer.
@@ -204,7 +208,7 @@ func (c *connection) send(ctx context.Context, x *exchange, frame []byte) error 
 		c.write(frame, x.buffer)
 		c.writable <- struct{}{}
 	default:
-		go c.writeSlowly(frame, x.buffer)
+		go c.writeSlowly(x, frame, x.buffer)
 	}
 	return err
 }
@@ -231,28 +235,32 @@ func (c *connection) write(frame []byte, buffer *[]byte) {
 	if _, err := c.socket.Write(frame); err != nil {
 		c.fail(err)
 	}
+	recycle(frame, buffer)
+}
+
+// recycle returns the memory of a written frame to the pool, unless buffer is nil.
+func recycle(frame []byte, buffer *[]byte) {
 	if buffer != nil {
 		*buffer = frame
 		frames.Put(buffer)
 	}
 }
 
-// writeSlowly does a write that may block. The watchdog does not suffice to end it, because a node
-// can refuse a large frame before it has read all of it.
-func (c *connection) writeSlowly(frame []byte, buffer *[]byte) {
-	limit := time.AfterFunc(c.client.options.Silence, func() { c.fail(os.ErrDeadlineExceeded) })
-	c.write(frame, buffer)
-	limit.Stop()
-	c.writable <- struct{}{}
-}
-
 // read hands out the replies until the connection ends.
 func (c *connection) read() {
-	reader := bufio.NewReaderSize(c.socket, readBytes)
+	source := &arrivals{conn: c}
+	reader := bufio.NewReaderSize(source, readBytes)
 	for {
+		source.withinFrame = false
+		if _, err := reader.Peek(1); err != nil {
+			c.fail(err)
+			return
+		}
+		began := time.Now()
+		source.withinFrame = true
 		frame, err := readFrame(reader)
 		if err == nil {
-			err = c.dispatch(frame)
+			err = c.dispatch(frame, began)
 		}
 		if err != nil {
 			c.fail(err)
@@ -262,18 +270,28 @@ func (c *connection) read() {
 }
 
 // dispatch ends the exchange that a frame answers, and ignores a duplicate. An eviction ends the
-// connection. It names no request, so it is an answer only if a single request is in flight.
-func (c *connection) dispatch(frame []byte) error {
+// connection. It names no request, so it is an answer only if a single request is in flight. began
+// is when the frame's first byte arrived.
+func (c *connection) dispatch(frame []byte, began time.Time) error {
 	from, err := wire.DecodeFromNode(frame)
 	if err != nil {
 		return err
 	}
 	c.mu.Lock()
+	if c.answersPing(from) {
+		c.mu.Unlock()
+		c.endPing(resultOfPing(from.Reply))
+		return nil
+	}
 	defer c.mu.Unlock()
-	c.heard = time.Now()
+	c.heard = latest(began, c.moved)
 	i := slices.IndexFunc(c.inFlight, func(x *exchange) bool { return x.session.expects(from) })
 	if i >= 0 && (from.Reply != nil || len(c.inFlight) == 1) {
-		c.inFlight[i].from, c.inFlight[i].frame = from, frame
+		x := c.inFlight[i]
+		if x.code() != protocol.CodeWait {
+			c.client.options.selector.NoteReply(began.Sub(x.sent))
+		}
+		x.from, x.frame = from, frame
 		c.end(i)
 	}
 	if from.Eviction != nil {
@@ -308,6 +326,7 @@ func (c *connection) fail(cause error) {
 	}
 	c.mu.Unlock()
 	_ = c.socket.Close() // A failure to close changes no outcome.
+	c.endPing(selector.Refused)
 	c.release()
 	c.client.untrack(c)
 }

@@ -14,8 +14,8 @@ import (
 // one timer for all its requests, which looks at the oldest of them.
 
 const (
-	// recheckPause is the time between two looks at a request that is overdue.
-	recheckPause = 50 * time.Millisecond
+	// rechecks is how often in a probe delay the watchdog looks at a request that is overdue.
+	rechecks = 10
 	// trustedQuiet is how long a connection counts as open after its last frame. No machine loses its
 	// power and serves again in less time.
 	trustedQuiet = 2 * time.Second
@@ -31,11 +31,13 @@ type watchdog struct {
 	stopRace func()
 	// movable reports that this watch leaves a node which is merely worse than another.
 	movable bool
+	// delivered is the kernel's count of delivered packets at the last look.
+	delivered int
 }
 
 // overdueAfter returns how long a request may take before the connection looks into it.
 func (c *connection) overdueAfter() time.Duration {
-	return min(c.client.options.probeDelay(), c.client.options.Silence)
+	return min(c.client.options.probeDelay(), c.client.options.silence())
 }
 
 // armWatchdog needs the lock, as do stopRace and inspectOldest.
@@ -58,9 +60,26 @@ func (c *connection) inspect() {
 	c.watchdog.armed = false
 	err := c.inspectOldest()
 	c.mu.Unlock()
-	if err != nil {
+	if errors.Is(err, os.ErrDeadlineExceeded) {
+		c.timeOut()
+	} else if err != nil {
 		c.fail(err)
 	}
+}
+
+// timeOut ends a connection that has been silent for too long. The next attempt gets more time.
+func (c *connection) timeOut() {
+	if c.err() == nil {
+		c.client.options.selector.NoteTimeout()
+	}
+	c.fail(os.ErrDeadlineExceeded)
+}
+
+func latest(a, b time.Time) time.Time {
+	if a.After(b) {
+		return a
+	}
+	return b
 }
 
 // inspectOldest returns why the connection must end, or else schedules the next inspection.
@@ -69,15 +88,18 @@ func (c *connection) inspectOldest() error {
 		return nil
 	}
 	o, oldest := &c.client.options, c.inFlight[0]
-	age := time.Since(oldest.sent)
-	quiet := min(age, time.Since(c.heard))
-	switch {
-	case oldest.code() == protocol.CodeWait: // It has a connection and a deadline of its own.
+	if oldest.code() == protocol.CodeWait { // It has a connection and a deadline of its own.
 		return nil
-	case age < c.overdueAfter():
-		c.armWatchdog(c.overdueAfter() - age)
+	}
+	age := time.Since(latest(oldest.sent, c.moved))
+	if left := c.overdueAfter() - age; left > 0 {
+		c.stopRace()
+		c.armWatchdog(left)
 		return nil
-	case quiet >= o.Silence:
+	}
+	c.noteDelivery()
+	switch quiet := min(age, time.Since(c.heard)); {
+	case quiet >= o.silence():
 		return os.ErrDeadlineExceeded
 	case quiet >= 2*o.probeDelay() && c.isBlockedInVain():
 		return errBlocked
@@ -88,9 +110,9 @@ func (c *connection) inspectOldest() error {
 	if w := &c.watchdog; w.stopRace == nil || w.movable != movable {
 		c.stopRace()
 		w.movable = movable
-		w.stopRace = o.selector.WatchOverdue(c.address, movable, func() { c.fail(errSilent) })
+		w.stopRace = o.selector.WatchOverdue(c.address, movable, c.ask, func() { c.fail(errSilent) })
 	}
-	c.armWatchdog(recheckPause)
+	c.armWatchdog(c.overdueAfter() / rechecks)
 	return nil
 }
 
@@ -99,9 +121,8 @@ func (c *connection) inspectOldest() error {
 // all other partitions, long after its own caller has given up.
 func (c *connection) isBlockedInVain() bool {
 	isWanted := func(x *exchange) bool { return !x.abandoned }
-	isOrdered := func(x *exchange) bool { return x.code() != protocol.CodeSendNumbered }
 	return c.inFlight[0].abandoned && slices.ContainsFunc(c.inFlight, isWanted) &&
-		slices.ContainsFunc(c.inFlight, isOrdered)
+		slices.ContainsFunc(c.inFlight, (*exchange).isOrdered)
 }
 
 // needsProbe reports whether a query should test the connection before a request with an effect

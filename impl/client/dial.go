@@ -3,6 +3,7 @@ package client
 import (
 	"context"
 	"crypto/tls"
+	"errors"
 	"net"
 	"syscall"
 	"time"
@@ -10,7 +11,7 @@ import (
 	"github.com/viewstamp/viewstamp/internal/runtime/socket"
 )
 
-// dialLimit is the timeout of the default dialer.
+// dialLimit is the timeout of the default dialer, unless replies have been slow.
 const dialLimit = 2 * time.Second
 
 // connect opens a socket. It gives up early on a node that loses a race.
@@ -23,6 +24,9 @@ func (o *Options) connect(ctx context.Context, address string) (net.Conn, error)
 	if err != nil && ctx.Err() == nil && attempt.Err() != nil {
 		return nil, errSilent
 	}
+	if late, is := errors.AsType[net.Error](err); is && late.Timeout() {
+		o.selector.NoteTimeout()
+	}
 	return conn, err
 }
 
@@ -30,8 +34,9 @@ func (o *Options) connect(ctx context.Context, address string) (net.Conn, error)
 type dialFunc = func(ctx context.Context, address string) (net.Conn, error)
 
 // dialTCP is the default of [Options.Dial].
-func dialTCP(ctx context.Context, address string) (net.Conn, error) {
-	dialer := &net.Dialer{Timeout: dialLimit, Control: func(_, _ string, raw syscall.RawConn) error {
+func (o *Options) dialTCP(ctx context.Context, address string) (net.Conn, error) {
+	limit := o.selector.Stretched(dialLimit)
+	dialer := &net.Dialer{Timeout: limit, Control: func(_, _ string, raw syscall.RawConn) error {
 		socket.RetransmitSooner(raw)
 		return nil
 	}}

@@ -84,7 +84,7 @@ func (o *Options) hasReplaced(
 	slices.Sort(known)
 	known = slices.Compact(known)
 
-	ctx, cancel := context.WithTimeout(ctx, identifyLimit)
+	ctx, cancel := context.WithTimeout(ctx, o.selector.Stretched(identifyLimit))
 	defer cancel()
 	ids := make([]wire.ClusterID, len(known))
 	var asking sync.WaitGroup

@@ -309,7 +309,7 @@ func (l *link) refused(ctx context.Context, why protocol.Status) Output {
 		l.client.pause(ctx, o.Pause)
 		return l.disconnect()
 	}
-	if !stay && time.Since(l.refusedAt) > o.Patience {
+	if !stay && time.Since(l.refusedAt) > o.patience() {
 		return l.disconnect()
 	}
 	l.client.pause(ctx, o.Pause)

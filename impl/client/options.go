@@ -74,11 +74,11 @@ func (o *Options) withDefaults() error {
 	orElse(&o.Pause, 50*time.Millisecond)
 	orElse(&o.PauseMax, 500*time.Millisecond)
 	orElse(&o.Patience, 2*time.Second)
-	o.selector = selector.New(environment{o}, o.probeDelay())
+	o.selector = o.newSelector()
 	o.nodes = &sync.Map{}
 	o.cluster = &clusterIdentity{}
 	if o.Dial == nil {
-		o.Dial = dialTCP
+		o.Dial = o.dialTCP
 	}
 	if o.TLS != nil {
 		o.Dial = withTLS(o.Dial, o.TLS, max(dialLimit, o.Silence))

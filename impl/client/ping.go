@@ -9,8 +9,8 @@ import (
 	"github.com/viewstamp/viewstamp/internal/broker/selector"
 )
 
-// A ping uses a connection of its own, and needs no login. It therefore tests a node and the path
-// to it even while the cluster has no primary.
+// A ping needs no login, so it tests a node and the path to it even while the cluster has no
+// primary. This file sends it on a new connection, and connection_ping.go on an open one.
 
 func (o *Options) ping(address string, limit time.Duration) selector.PingResult {
 	deadline := time.Now().Add(limit)
@@ -32,17 +32,26 @@ func (o *Options) reportsHealth(ctx context.Context, address string) bool {
 	}
 	defer func() { _ = conn.Close() }()
 	deadline, _ := ctx.Deadline()
-	_ = conn.SetDeadline(deadline) // If this fails, so does the read.
-	request := wire.Request{
-		Client: wire.ClientID(random128()), Operation: wire.OperationNonReplicated,
-		Code: uint32(protocol.CodePing), Body: o.healthPing().Body,
-	}
-	_, _ = conn.Write(wire.AppendClientRequest(nil, &request)) // If it fails, so does the read.
+	_ = conn.SetDeadline(deadline)                             // If this fails, so does the read.
+	_, _ = conn.Write(o.pingFrame(wire.ClientID(random128()))) // If it fails, so does the read.
 	frame, err := readFrame(conn)
 	if err != nil {
 		return false
 	}
 	from, err := wire.DecodeFromNode(frame)
-	return err == nil && from.Reply != nil &&
-		protocol.Status(from.Reply.Status) != protocol.StatusNotAccepted
+	return err == nil && from.Reply != nil && resultOfPing(from.Reply) == selector.Healthy
+}
+
+func (o *Options) pingFrame(client wire.ClientID) []byte {
+	return wire.AppendClientRequest(nil, &wire.Request{
+		Client: client, Operation: wire.OperationNonReplicated,
+		Code: uint32(protocol.CodePing), Body: o.healthPing().Body,
+	})
+}
+
+func resultOfPing(reply *wire.Reply) selector.PingResult {
+	if protocol.Status(reply.Status) == protocol.StatusNotAccepted {
+		return selector.Refused
+	}
+	return selector.Healthy
 }

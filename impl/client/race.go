@@ -13,8 +13,18 @@ import (
 
 var errSilent = errors.New("the node did not answer a ping")
 
-// probeDelay is how long a request waits before the nodes race.
-func (o *Options) probeDelay() time.Duration { return max(o.Silence/10, selector.ProbeDelay) }
+func (o *Options) newSelector() *selector.Selector {
+	return selector.New(environment{o}, max(o.Silence/10, selector.ProbeDelay))
+}
+
+// probeDelay is how long a request now waits before the nodes race.
+func (o *Options) probeDelay() time.Duration { return o.selector.Delay() }
+
+// silence is Options.Silence, or more while replies are slow.
+func (o *Options) silence() time.Duration { return o.selector.Stretched(o.Silence) }
+
+// patience is Options.Patience, or more while replies are slow.
+func (o *Options) patience() time.Duration { return o.selector.Stretched(o.Patience) }
 
 // substituteFor returns the node to use instead of the current one, or "" if none is better.
 func (o *Options) substituteFor(ctx context.Context, current string) string {

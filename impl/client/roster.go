@@ -33,10 +33,16 @@ func (c *Client) Roster(ctx context.Context) (protocol.Roster, error) {
 // refreshRoster asks for the roster if that is due, in the way that a request has just succeeded.
 func (c *Client) refreshRoster(ctx context.Context, do func(context.Context, Request) Outcome) {
 	now, due := time.Since(c.opened), c.rosterDue.Load()
-	if int64(now) < due || !c.rosterDue.CompareAndSwap(due, int64(now+rosterLife)) {
+	if int64(now) < due || !c.rosterDue.CompareAndSwap(due, int64(c.nextRosterDue())) {
 		return
 	}
 	c.noteRoster(do(ctx, c.rosterQuery()))
+}
+
+// nextRosterDue returns when a new roster will be outdated, as the time since the client was opened.
+// While replies are slow, so are changes of members, and each query would delay a call for long.
+func (c *Client) nextRosterDue() time.Duration {
+	return time.Since(c.opened) + c.options.selector.Stretched(rosterLife)
 }
 
 // rosterQuery returns a request for the roster that holds up no send on its connection.
@@ -61,7 +67,7 @@ func (c *Client) rememberRoster(roster protocol.Roster) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.roster = roster
-	c.rosterDue.Store(int64(time.Since(c.opened) + rosterLife))
+	c.rosterDue.Store(int64(c.nextRosterDue()))
 	c.options.nodes.Clear()
 	for _, address := range rosterAddresses(roster) {
 		c.options.nodes.Store(address, nil)

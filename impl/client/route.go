@@ -43,7 +43,7 @@ func (c *Client) deliver(ctx context.Context, at route, r Request) Outcome {
 		again := retryable(outcome) || outcome.Verdict == Unknown && r.Repeat
 		if again && ctx.Err() == nil { // A caller's impatience says nothing about the node.
 			last.note(address, began, outcome)
-			if !last.since.IsZero() && time.Since(last.since) > c.options.Patience {
+			if !last.since.IsZero() && time.Since(last.since) > c.options.patience() {
 				// The node may answer pings, but the request does not get through.
 				c.options.selector.NoteFailure(address)
 			}

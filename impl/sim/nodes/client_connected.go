@@ -165,7 +165,7 @@ func (c *client) onFrame(frame []byte, last bool) {
 // apply carries out an output of the library's session. reply is the reply that caused it, or nil.
 func (c *client) apply(out library.Output, reply *wire.Reply) {
 	s, k := c.s, c.connected
-	k.selection.unwatch()
+	k.selection.unwatch(reply != nil)
 	if out.LoginFailed != nil {
 		s.fail(FailReply, "client %d: %v", c.index, out.LoginFailed)
 		return

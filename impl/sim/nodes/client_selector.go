@@ -36,6 +36,8 @@ type selection struct {
 	movable bool
 	// stopWatch ends the watch over the frame in flight. It is nil if there is none.
 	stopWatch func()
+	// sentAt is when that frame was sent.
+	sentAt time.Time
 	// racing is set from the start of a race for the next node until the client uses its result.
 	racing bool
 	// winner is that result, or "" if no node is better than the last one.
@@ -51,7 +53,7 @@ func newSelection(c *client) *selection {
 // watch lets the rule end the wait for the frame that the client has just sent.
 func (n *selection) watch() {
 	c := n.client
-	c.sendAt = c.s.schedule.Now + silenceTicks
+	c.sendAt, n.sentAt = c.s.schedule.Now+silenceTicks, n.Now()
 	movable := !c.unnumbered() && (n.movable || !c.connected.session.Ready())
 	n.stopWatch = n.selector.Watch(strconv.Itoa(c.target), movable, func() {
 		c.s.result.Brokers[brokerLeft]++
@@ -59,11 +61,16 @@ func (n *selection) watch() {
 	})
 }
 
-// unwatch ends the watch over the frame in flight, if there is one.
-func (n *selection) unwatch() {
-	if n.stopWatch != nil {
-		n.stopWatch()
-		n.stopWatch = nil
+// unwatch ends the watch over the frame in flight, if there is one. replied reports that the node has
+// answered it.
+func (n *selection) unwatch(replied bool) {
+	if n.stopWatch == nil {
+		return
+	}
+	n.stopWatch()
+	n.stopWatch = nil
+	if replied {
+		n.selector.NoteReply(n.Now().Sub(n.sentAt))
 	}
 }
 

@@ -5,6 +5,7 @@
 // doubts: it lets the nodes race to answer a ping, and continues at the first that reports good
 // health. The node in use has a head start, so a request that is merely slow stays where it is. A
 // node that loses is avoided for a while. That time is all that the client remembers of a node.
+// Slow replies and timeouts lengthen all these times (patience.go).
 //
 // For example, node A freezes while a send is in flight:
 //

@@ -9,8 +9,8 @@ import (
 // avoiding a healthy one costs only a hop. A return to a faulty one can cost a request's timeout.
 const Avoidance = time.Minute
 
-// ProbeDelay is how long a request waits before a race, unless the client's options ask for more.
-// It is far above a normal reply's time, and well below that of a failover.
+// ProbeDelay is how long a request at least waits before a race. It is far above a normal reply's
+// time, and well below that of a failover.
 const ProbeDelay = 500 * time.Millisecond
 
 // PingResult is how a ping has ended.
@@ -37,11 +37,15 @@ type Environment interface {
 	Ping(address string, limit time.Duration, done func(PingResult))
 }
 
+// Ask pings a node on a connection that is already open. It reports false if that is not possible
+// now. Otherwise it calls done once, within the limit.
+type Ask func(limit time.Duration, done func(PingResult)) bool
+
 // Selector chooses the nodes of one client. Any goroutine may call its methods.
 type Selector struct {
+	// patience says how long a request waits before a race. The other times are derived from it.
+	patience
 	environment Environment
-	// probeDelay is how long a request waits before a race. The other times are derived from it.
-	probeDelay time.Duration
 
 	// mu guards the maps.
 	mu sync.Mutex
@@ -56,7 +60,7 @@ type Selector struct {
 // New returns a selector that avoids no node.
 func New(environment Environment, probeDelay time.Duration) *Selector {
 	return &Selector{
-		environment: environment, probeDelay: probeDelay,
+		patience: patience{least: probeDelay}, environment: environment,
 		failures: map[string]time.Time{},
 		pings:    map[string]*future[PingResult]{},
 		races:    map[raceKey]*future[string]{},
@@ -65,11 +69,11 @@ func New(environment Environment, probeDelay time.Duration) *Selector {
 
 // headStart is the time between two groups of pings in a race. A node on another continent can
 // answer within it.
-func (s *Selector) headStart() time.Duration { return s.probeDelay / 2 }
+func (s *Selector) headStart() time.Duration { return s.Delay() / 2 }
 
 // pingLimit is how long a ping may take. It lets TCP repeat a lost attempt to connect, which takes
 // a second.
-func (s *Selector) pingLimit() time.Duration { return 3 * s.probeDelay }
+func (s *Selector) pingLimit() time.Duration { return 3 * s.Delay() }
 
 // NoteFailure makes the client avoid a node.
 func (s *Selector) NoteFailure(address string) {
@@ -92,16 +96,17 @@ func (s *Selector) Avoids(address string) bool {
 }
 
 // ping lets callers share a ping that is in flight, because a connection for each slow request
-// would add to the load of a busy node.
-func (s *Selector) ping(address string) *future[PingResult] {
+// would add to the load of a busy node. ask may be nil.
+func (s *Selector) ping(address string, ask Ask) *future[PingResult] {
 	result, created := findOrCreate(&s.mu, s.pings, address)
-	if created {
-		s.environment.Ping(address, s.pingLimit(), func(r PingResult) {
-			s.mu.Lock()
-			delete(s.pings, address)
-			s.mu.Unlock()
-			result.resolve(r)
-		})
+	done := func(r PingResult) {
+		s.mu.Lock()
+		delete(s.pings, address)
+		s.mu.Unlock()
+		result.resolve(r)
+	}
+	if created && (ask == nil || !ask(s.pingLimit(), done)) {
+		s.environment.Ping(address, s.pingLimit(), done)
 	}
 	return result
 }

@@ -9,18 +9,17 @@ import (
 // each probe delay. A request that is not movable would end with an unknown outcome, so it stays
 // unless the node does not answer at all.
 func (s *Selector) Watch(address string, movable bool, leave func()) (stop func()) {
-	return s.watchAfter(s.probeDelay, address, movable, leave)
+	return s.watchAfter(s.Delay(), &watch{address: address, movable: movable, leave: leave})
 }
 
-// WatchOverdue is [Selector.Watch] for a request that has already waited for a probe delay.
-func (s *Selector) WatchOverdue(address string, movable bool, leave func()) (stop func()) {
-	return s.watchAfter(0, address, movable, leave)
+// WatchOverdue is [Selector.Watch] for a request that has already waited for a probe delay on an open
+// connection. Its pings use that connection if they can.
+func (s *Selector) WatchOverdue(address string, movable bool, ask Ask, leave func()) (stop func()) {
+	return s.watchAfter(0, &watch{address: address, movable: movable, ask: ask, leave: leave})
 }
 
-func (s *Selector) watchAfter(
-	delay time.Duration, address string, movable bool, leave func(),
-) (stop func()) {
-	w := &watch{selector: s, address: address, movable: movable, leave: leave}
+func (s *Selector) watchAfter(delay time.Duration, w *watch) (stop func()) {
+	w.selector = s
 	cancel := s.environment.After(delay, w.check)
 	return func() {
 		w.stopped.Store(true)
@@ -34,6 +33,8 @@ type watch struct {
 	address  string
 	// movable reports that the request is safe to repeat at another node.
 	movable bool
+	// ask pings the node on the request's connection. It may be nil.
+	ask Ask
 	// leave makes the request give up on its node.
 	leave func()
 	// stopped is set once the request has ended.
@@ -44,7 +45,7 @@ func (w *watch) check() {
 	if w.stopped.Load() {
 		return
 	}
-	ping := w.selector.ping(w.address)
+	ping := w.selector.ping(w.address, w.ask)
 	if !w.movable {
 		ping.then(w.leaveIfSilent)
 		return
@@ -52,8 +53,8 @@ func (w *watch) check() {
 	w.selector.FindSubstitute(w.address, func(substitute string) {
 		if substitute == "" {
 			ping.then(w.leaveIfSilent)
-		} else if !w.stopped.Load() {
-			w.leave()
+		} else {
+			w.giveUp()
 		}
 	})
 }
@@ -61,11 +62,17 @@ func (w *watch) check() {
 // leaveIfSilent leaves a node that has ignored its ping. Otherwise it schedules the next check.
 func (w *watch) leaveIfSilent(result PingResult) {
 	if result != TimedOut {
-		w.selector.environment.After(w.selector.probeDelay, w.check)
+		w.selector.environment.After(w.selector.Delay(), w.check)
 		return
 	}
 	w.selector.NoteFailure(w.address)
+	w.giveUp()
+}
+
+// giveUp leaves the node, unless the request has ended. The next attempt gets more time.
+func (w *watch) giveUp() {
 	if !w.stopped.Load() {
+		w.selector.NoteTimeout()
 		w.leave()
 	}
 }

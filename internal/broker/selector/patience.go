@@ -1,0 +1,59 @@
+package selector
+
+import (
+	"sync/atomic"
+	"time"
+)
+
+// With 4,000 clients on a saturated cluster, a reply takes half a second. If each of those clients
+// then opened connections for pings, the replies would take longer still, and the cluster would do
+// little else. On a link with a round trip of 2 s, no ping would ever be in time.
+//
+// So the probe delay follows the replies, and all other times of the client follow that delay. It
+// stays at its least value while replies take under 0.25 s.
+
+const (
+	// repliedFactorMax is how far slow replies can raise the delay, to 8 s by default.
+	repliedFactorMax = 16
+	// timedOutFactorMax is how far timeouts alone can raise it, to 2 s by default. A ping then has
+	// 6 s, which suffices for TLS at a round trip of 2 s. With more, a client would be slow to notice
+	// the end of an outage.
+	timedOutFactorMax = 4
+)
+
+// patience is the probe delay of one client. Concurrent updates may overwrite each other, which only
+// delays an adaptation.
+type patience struct {
+	// least is the delay while all is well.
+	least time.Duration
+	// extra is what the delay has in addition, in nanoseconds.
+	extra atomic.Int64
+}
+
+// Delay returns how long a request now waits before the client looks into it.
+func (p *patience) Delay() time.Duration { return p.least + time.Duration(p.extra.Load()) }
+
+// Stretched lengthens a time limit by as much as the delay has grown.
+func (p *patience) Stretched(limit time.Duration) time.Duration {
+	return limit + time.Duration(float64(limit)*float64(p.extra.Load())/float64(p.least))
+}
+
+// NoteReply moves the delay towards twice the time that a request has waited for its reply. One slow
+// reply at most doubles the delay, and a quick one takes an eighth off.
+func (p *patience) NoteReply(waited time.Duration) {
+	delay := p.Delay()
+	p.set(min(max(2*waited, delay-delay/8), 2*delay, repliedFactorMax*p.least))
+}
+
+// NoteTimeout doubles the delay, because the client has given up an attempt that may only have been
+// slow.
+func (p *patience) NoteTimeout() {
+	delay := p.Delay()
+	p.set(max(delay, min(2*delay, timedOutFactorMax*p.least)))
+}
+
+func (p *patience) set(delay time.Duration) {
+	if extra := int64(max(delay-p.least, 0)); extra != p.extra.Load() {
+		p.extra.Store(extra)
+	}
+}

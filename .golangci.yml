@@ -184,7 +184,7 @@ linters:
         linters: [forbidigo]
         text: 'pass a clock|the seeded source'
       # These tests run in the virtual time of testing/synctest.
-      - {path: '^internal/sim/applications/', linters: [forbidigo], text: 'pass a clock|the seeded source'}
+      - {path: '^internal/sim/(applications|sweep)/', linters: [forbidigo], text: 'pass a clock|the seeded source'}
       - {path: '^examples/kv/(members|process)_test\.go$', linters: [forbidigo]}
       # Users copy the examples, which therefore keep to the standard library.
       - {path: '^examples/', linters: [forbidigo], text: multierr}

@@ -36,7 +36,9 @@ EXAMPLE_MODULES := $(dir $(wildcard examples/*/go.mod))
 # The long tests of the models, and of the tools around TLC and Z3, repeat fixed inputs. They take
 # 20 minutes, and find something new only after a change to those packages or to a specification.
 SPEC_TOOLS := ./model/... ./internal/tla/... $(addprefix ./cmd/internal/cli/,check prove trace)
-OTHER_PACKAGES = $(filter-out $(shell $(GO) list -e $(SPEC_TOOLS)),$(shell $(GO) list -e $(PACKAGES)))
+# make sweep runs the long tests of the sweep.
+OTHER_PACKAGES = $(filter-out $(shell $(GO) list -e $(SPEC_TOOLS) ./internal/sim/sweep), \
+	$(shell $(GO) list -e $(PACKAGES)))
 
 RACE := ./impl/... ./internal/runtime/... ./linearizability/... ./replicate
 # These simulators and the failure detector take one step at a time, so only runs beside each other can
@@ -99,7 +101,7 @@ test-spec-tools: ## Those of the models, and of the tools around TLC and Z3; nee
 compat: ## Compare this tree with each release: names, commands and stored data.
 	@$(GOTEST) -count=1 ./cmd/tidy/compat
 
-STEPS ?= nightly-seeds nightly-tests nightly-lab nightly-proofs nightly-models nightly-pages
+STEPS ?= nightly-seeds nightly-tests sweep nightly-lab nightly-proofs nightly-models nightly-pages
 
 nightly: ## The long checks, with new seeds; or some of them: make nightly STEPS=nightly-lab
 	@.ci/nightly $(STEPS)
@@ -331,6 +333,10 @@ docs: ## Regenerate the command and configuration reference, and the diagrams.
 soak: ## Real processes killed, stopped, cut off and wiped, for ten minutes: make soak SOAK=1h
 	VIEWSTAMP_SOAK=$(SOAK) $(GO) test ./impl/node -run HistoriesOf -v -timeout 24h
 
+sweep: ## Many clients, slow links and slow disks: the work must go on; needs an idle machine.
+	VIEWSTAMP_SWEEP=1 $(GO) test -count=1 -v -timeout 20m ./internal/sim/sweep | \
+		grep -vE '^=== (RUN|PAUSE)|^ +--- PASS'
+
 members: ## Changes of members on real processes, with 1,000 partitions; needs an idle machine.
 	VIEWSTAMP_PARTITIONS=1000 $(GO) test -p 1 -count=1 -v -timeout 4h -run 'Replaced|EachRelease' \
 		-bench Pause -benchtime 1x ./cmd/internal/cli/member ./examples/kv
@@ -356,7 +362,7 @@ MATRIX = $(sort $(dir $(shell grep -rl VIEWSTAMP_FAULT_MATRIX --include='*_test.
 .PHONY: playground lint-web test-web picture
 .PHONY: verify-full test-processes test-full compat lab members targets race-short
 .PHONY: nightly-seeds nightly-tests nightly-lab nightly-proofs nightly-models nightly-pages
-.PHONY: seeds-text test-long test-spec-tools
+.PHONY: sweep seeds-text test-long test-spec-tools
 .PHONY: seeds-nodes seeds-library prove adequacy core-server $(SERVER_SEARCHES) examples-modules
 .PHONY: deep-models deep-tlc deep-cores mutants mutants-promises mutants-swarm
 .PHONY: test-counterexamples test-coverage test-unreduced test-faults corpus

@@ -1,0 +1,190 @@
+package sweep
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"net"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+	"golang.org/x/sync/errgroup"
+
+	"github.com/viewstamp/viewstamp/impl/client"
+	"github.com/viewstamp/viewstamp/impl/node/dev"
+	"github.com/viewstamp/viewstamp/impl/protocol"
+)
+
+// The processors are the bottleneck here, so what they allow is measured too. The reference is the
+// same work by clients that are so patient that they never look for a failure.
+
+const (
+	// endlessSilence makes a client wait 20 s before it probes.
+	endlessSilence = 200 * time.Second
+	// turnTime is how long each rate is measured.
+	turnTime = 8 * time.Second
+)
+
+var clientCounts = []int{16, 256, 1000, 4000}
+
+// crowd is many clients of three real processes.
+type crowd struct {
+	t       *testing.T
+	options dev.Options
+	// stopNodes shuts all nodes down.
+	stopNodes func()
+	clients   []*client.Client
+	// dials counts the connections that the clients have opened.
+	dials atomic.Int64
+}
+
+// eachCrowd compares default clients with patient ones, for each number of clients. measure returns
+// a rate.
+func eachCrowd(t *testing.T, measure func(*crowd) float64) {
+	t.Helper()
+	if os.Getenv("VIEWSTAMP_SWEEP") == "" {
+		t.Skip("needs an idle machine; make sweep runs it")
+	}
+	program := filepath.Join(t.TempDir(), "viewstamp")
+	out, err := exec.CommandContext(t.Context(), "go", "build", "-o", program,
+		"github.com/viewstamp/viewstamp/cmd/viewstamp").CombinedOutput()
+	require.NoError(t, err, "%s", out)
+	for _, count := range clientCounts {
+		t.Run(fmt.Sprint(count), func(t *testing.T) {
+			var rates []float64
+			for _, silence := range []time.Duration{endlessSilence, 0} {
+				c := newCrowd(t, program, count, silence)
+				rates = append(rates, measure(c))
+				t.Logf("with Silence %v: %.0f a second, and %d new connections", silence,
+					rates[len(rates)-1], c.dials.Load())
+				c.close()
+			}
+			t.Logf("share %.2f", rates[1]/rates[0])
+			assert.GreaterOrEqual(t, rates[1]/rates[0], leastShare)
+		})
+	}
+}
+
+func newCrowd(t *testing.T, program string, count int, silence time.Duration) *crowd {
+	t.Helper()
+	c := &crowd{t: t, clients: make([]*client.Client, count), options: dev.Options{
+		Dir: t.TempDir(), Replicas: 3, Log: io.Discard,
+		Program: func(config string) []string { return []string{program, "serve", "--config", config} },
+	}}
+	t.Cleanup(c.close)
+	options := prepare(t.Context(), t, dev.RootPassword, client.Options{
+		Addresses: c.startNodes(), Silence: silence,
+		Dial: func(ctx context.Context, address string) (net.Conn, error) {
+			c.dials.Add(1)
+			return new(net.Dialer).DialContext(ctx, "tcp", address)
+		},
+	})
+	var opening errgroup.Group
+	opening.SetLimit(16)
+	for i := range c.clients {
+		opening.Go(func() (err error) {
+			if c.clients[i], err = client.Open(t.Context(), options); err == nil {
+				_, err = c.clients[i].Send(t.Context(), jobs, batchOf(t, 1, 256), false)
+			}
+			return err
+		})
+	}
+	require.NoError(t, opening.Wait())
+	c.dials.Store(0)
+	return c
+}
+
+func (c *crowd) startNodes() (addresses []string) {
+	ctx, cancel := context.WithCancel(context.Background())
+	cluster, err := dev.Start(ctx, c.options)
+	c.stopNodes = cancel
+	require.NoError(c.t, err)
+	c.stopNodes = sync.OnceFunc(func() {
+		cancel()
+		assert.NoError(c.t, cluster.Wait(ctx))
+	})
+	return cluster.ClientAddresses
+}
+
+func (c *crowd) close() {
+	for _, opened := range c.clients {
+		if opened != nil {
+			opened.Close()
+		}
+	}
+	c.stopNodes()
+}
+
+func TestManyClientsSend(t *testing.T) {
+	eachCrowd(t, func(c *crowd) float64 {
+		message := batchOf(c.t, 1, 256)
+		few := func() *load { return startLoad(clientCounts[0], sends(c.clients, message)) }
+		before := few()
+		usualRate := before.rate(3 * time.Second)
+		before.stop()
+
+		all := startLoad(len(c.clients), sends(c.clients, message))
+		rate := all.rate(turnTime)
+		all.stop()
+		assert.Empty(c.t, all.describeFailures())
+
+		after := few()
+		defer after.stop()
+		assert.LessOrEqual(c.t, after.recovery(usualRate), recoveryLimit)
+		return rate
+	})
+}
+
+// Each message wakes all consumers, which poll and then wait again.
+func TestManyConsumersWait(t *testing.T) {
+	eachCrowd(t, func(c *crowd) float64 {
+		consumers := make([]*client.Consumer, len(c.clients))
+		for i, own := range c.clients {
+			consumers[i] = own.NewConsumer(jobs, client.ConsumerOptions{
+				From: client.PollFrom{Strategy: protocol.FromOffset, Value: uint64(len(c.clients))},
+			})
+		}
+		reading := startLoad(len(consumers), func(ctx context.Context, caller int) (int, error) {
+			messages, err := consumers[caller].Next(ctx)
+			return len(messages), err
+		})
+		defer reading.stop()
+		message, began := batchOf(c.t, 1, 256), time.Now()
+		for rounds := int64(1); time.Since(began) < turnTime; rounds++ {
+			_, err := c.clients[0].Send(c.t.Context(), jobs, message, false)
+			require.NoError(c.t, err)
+			require.Eventually(c.t, func() bool {
+				return reading.done.Load() >= rounds*int64(len(consumers))
+			}, 2*time.Minute, time.Millisecond)
+		}
+		assert.Empty(c.t, reading.describeFailures())
+		return float64(reading.done.Load()) / time.Since(began).Seconds()
+	})
+}
+
+// The time runs from the start of the nodes until each client has sent a message.
+func TestManyClientsLogInAfterARestartOfAllNodes(t *testing.T) {
+	eachCrowd(t, func(c *crowd) float64 {
+		c.stopNodes()
+		send := sends(c.clients, batchOf(c.t, 1, 256))
+		errs := make([]error, len(c.clients))
+		var all sync.WaitGroup
+		for i := range c.clients {
+			all.Go(func() { _, errs[i] = send(c.t.Context(), i) })
+		}
+		time.Sleep(2 * time.Second)
+		began := time.Now()
+		c.startNodes()
+		all.Wait()
+		assert.Empty(c.t, slices.DeleteFunc(errs, func(err error) bool { return err == nil }))
+		return float64(len(c.clients)) / time.Since(began).Seconds()
+	})
+}

@@ -1,0 +1,105 @@
+package sweep
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"net"
+	"os"
+	"path/filepath"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/viewstamp/viewstamp/impl/storage"
+	"github.com/viewstamp/viewstamp/internal/runtime/system"
+)
+
+// conditions are all that a sweep varies in virtual time.
+type conditions struct {
+	// mesh describes the link between each two nodes, and clients the one that all clients share.
+	mesh, clients shape
+	// sync is the time of each sync of a node's disk.
+	sync time.Duration
+	// transaction is the time of each ApplyBatch.
+	transaction time.Duration
+}
+
+// megabit is 1 Mbit/s in bytes a second.
+const megabit = 125_000
+
+// usual are the conditions before and after a cause. They are modest, because a run simulates each
+// op and each byte.
+var usual = conditions{
+	mesh:    shape{time.Millisecond, 50 * megabit, 64 << 10},
+	clients: shape{time.Millisecond, 50 * megabit, 64 << 10},
+	sync:    5 * time.Millisecond,
+}
+
+// world is the machines of one run.
+type world struct {
+	t *testing.T
+	// host is in all addresses of the run, and dir has all its data directories.
+	host, dir string
+	ports     atomic.Int32
+	now       atomic.Pointer[conditions]
+	// hasBrokers reports that the nodes are brokers, and not those of the library.
+	hasBrokers bool
+}
+
+var (
+	// worlds has each world under its host, and under its dir.
+	worlds sync.Map
+	runs   atomic.Int32
+)
+
+func worldAt(key string) *world {
+	found, _ := worlds.Load(key)
+	return found.(*world)
+}
+
+func TestMain(m *testing.M) {
+	system.Listen = listen
+	// A node writes only on the connections that it has dialed, so each has a link of its own.
+	system.Dial = func(ctx context.Context, _ *net.Dialer, to string) (net.Conn, error) {
+		host, _, _ := net.SplitHostPort(to)
+		w := worldAt(host)
+		return newLink(func() shape { return w.now.Load().mesh }).dial(ctx, to)
+	}
+	system.Disk = func(directory string, opened storage.Disk) storage.Disk {
+		return &disk{Disk: opened, world: worldAt(filepath.Dir(directory))}
+	}
+	os.Exit(m.Run())
+}
+
+// simulate runs a test in virtual time, under the usual conditions.
+func simulate(t *testing.T, test func(*world)) {
+	t.Helper()
+	run := runs.Add(1)
+	w := &world{host: fmt.Sprintf("127.1.%d.%d", run/200, 1+run%200), dir: t.TempDir()}
+	w.set(usual)
+	worlds.Store(w.host, w)
+	worlds.Store(w.dir, w)
+	synctest.Test(t, func(t *testing.T) {
+		w.t = t
+		t.Cleanup(func() { time.Sleep(time.Minute) }) // The last pings end.
+		defer w.set(usual)
+		test(w)
+	})
+}
+
+func (w *world) set(c conditions) { w.now.Store(&c) }
+
+func (w *world) newAddress() string { return fmt.Sprint(w.host, ":", 1000+w.ports.Add(1)) }
+
+func (w *world) newDirectory() string { return filepath.Join(w.dir, fmt.Sprint(w.ports.Add(1))) }
+
+// log discards everything, unless VIEWSTAMP_SWEEP_LOG is set.
+func (w *world) log(node int) *slog.Logger {
+	if os.Getenv("VIEWSTAMP_SWEEP_LOG") == "" {
+		return slog.New(slog.DiscardHandler)
+	}
+	return slog.New(slog.NewTextHandler(os.Stderr, nil)).With("at", node)
+}

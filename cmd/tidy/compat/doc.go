@@ -27,8 +27,8 @@
 //   - Library. Three nodes of the library, of which one has replaced another, open the release's
 //     directories with every command. From 0.4.0 on, their state is on disk, and a backup restores.
 //     From 0.5.0 on, a program of that release is built unchanged, and reads its own data.
-//   - Client. From 0.6.0 on, a program of the release's Go client is built unchanged, and works with
-//     the stored cluster.
+//   - Client. From 0.6.0 on, a program of the release's Go client is built unchanged, and works
+//     with the stored cluster.
 //   - Backup. The release's backup restores to a cluster with the same messages and offsets.
 //   - Files. The release's trace, history and recorded states pass with all their records. Its
 //     saved schedule shows the same violation. A saved search of each module resumes to the right

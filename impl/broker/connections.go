@@ -83,8 +83,8 @@ func (c *connectionTable) open(address string) *connection {
 	return c.byID[c.lastID]
 }
 
-// bind records a login, or a logout if its client is zero. It reports whether the connection's previous
-// client now has no other connection.
+// bind records a login, or a logout if its client is zero. It reports whether the connection's
+// previous client now has no other connection.
 func (c *connectionTable) bind(l *connection, to login) (last bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -14,8 +14,8 @@ import (
 )
 
 // A consumer that polls an idle partition must choose between latency and load. With
-// [protocol.CodeWait] its session blocks until the partition has a new message. The reply only hints
-// at the partitions that are worth a poll, so it needs no consistency of its own.
+// [protocol.CodeWait] its session blocks until the partition has a new message. The reply only
+// hints at the partitions that are worth a poll, so it needs no consistency of its own.
 // A waiting session has no timer but its limit, and it does not keep the group awake.
 
 // waitMax bounds a wait, because a client can vanish without closing its connection.

@@ -187,12 +187,10 @@ func (c *Client) returnWaitPipe(p *pipe) {
 	c.idleWaitPipes = append(c.idleWaitPipes, p)
 }
 
-// sleep waits, and reports false if the context ends first.
-func sleep(ctx context.Context, d time.Duration) bool {
+// sleep waits, unless the context ends first.
+func sleep(ctx context.Context, d time.Duration) {
 	select {
 	case <-time.After(d):
-		return true
 	case <-ctx.Done():
-		return false
 	}
 }

@@ -46,7 +46,7 @@ func (g *balancedGroup) change(t *rapid.T) {
 		metadata.OperationJoinWithHandover, metadata.OperationJoinWithHandover,
 		protocol.OperationLeaveGroup, protocol.OperationCreatePartitions,
 		protocol.OperationDeletePartitions,
-	}).Draw(t, "operation"); operation { //nolint:exhaustive // Only those are drawn.
+	}).Draw(t, "operation"); operation {
 	case protocol.OperationCreatePartitions, protocol.OperationDeletePartitions:
 		g.execute(client, operation, protocol.MustAppend(nil, &protocol.ChangePartitions{
 			Stream: g.ref.Stream, Topic: g.ref.Topic, Count: rapid.Uint32Range(1, 7).Draw(t, "count"),

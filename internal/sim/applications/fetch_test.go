@@ -2,13 +2,13 @@ package applications
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+	"go.uber.org/multierr"
 
 	"github.com/viewstamp/viewstamp/impl/client"
 	"github.com/viewstamp/viewstamp/impl/protocol"
@@ -265,8 +265,8 @@ func TestConsumersAreToldOfMessagesThatHaveExpiredUnread(t *testing.T) {
 		}
 		assert.Equal(t, []string{"late"}, mustPoll(t, plain))
 		for _, told := range [][]error{*toldRunning, *toldResuming, toldPlain} {
-			require.ErrorIs(t, errors.Join(told...), client.ErrMissed)
-			require.ErrorContains(t, errors.Join(told...), "offsets 10 to 49")
+			require.ErrorIs(t, multierr.Combine(told...), client.ErrMissed)
+			require.ErrorContains(t, multierr.Combine(told...), "offsets 10 to 49")
 		}
 		assert.Empty(t, *toldFresh, "a new group has missed nothing")
 	})

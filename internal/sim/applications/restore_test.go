@@ -1,13 +1,13 @@
 package applications
 
 import (
-	"errors"
 	"fmt"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+	"go.uber.org/multierr"
 
 	"github.com/viewstamp/viewstamp/impl/client"
 	"github.com/viewstamp/viewstamp/impl/protocol"
@@ -34,8 +34,8 @@ func TestConsumersReturnToTheStoredOffsetAfterARestore(t *testing.T) {
 			}
 		}
 		commit := func() {
-			require.NoError(t, errors.Join(worker.Commit(t.Context()), committing.Commit(t.Context()),
-				polling.Commit(t.Context())))
+			require.NoError(t, multierr.Combine(worker.Commit(t.Context()),
+				committing.Commit(t.Context()), polling.Commit(t.Context())))
 		}
 		read()
 		commit()
@@ -46,12 +46,13 @@ func TestConsumersReturnToTheStoredOffsetAfterARestore(t *testing.T) {
 		restore()
 		time.Sleep(settlingTime)
 
-		require.NoError(t, errors.Join(worker.Commit(t.Context()), committing.Commit(t.Context())))
+		require.NoError(t, worker.Commit(t.Context()))
+		require.NoError(t, committing.Commit(t.Context()))
 		assert.Equal(t, 9, storedOffset(t, admin, p, memberOf("pool")))
 		require.Equal(t, 9, storedOffset(t, admin, p, single))
 		assert.Empty(t, mustPoll(t, polling))
 		assert.Equal(t, []string{"m10", "m10", "m10", "m30"}, read())
-		require.ErrorIs(t, errors.Join(*told...), client.ErrAhead)
+		require.ErrorIs(t, multierr.Combine(*told...), client.ErrAhead)
 	})
 }
 

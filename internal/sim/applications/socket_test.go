@@ -1,7 +1,6 @@
 package applications
 
 import (
-	"bytes"
 	"context"
 	"net"
 	"slices"
@@ -45,6 +44,8 @@ type socket struct {
 	toClient chan []byte
 	// requests and replies are under way. A nil frame closes the connection.
 	requests, replies []segment
+	// partial is the start of a frame that is being written.
+	partial []byte
 	// hasSent is set once the socket has carried a send.
 	hasSent bool
 
@@ -137,20 +138,27 @@ func (s *socket) segment(frame []byte) segment {
 	return segment{time.Now().Add(s.path.delay), frame}
 }
 
-// Write takes one whole frame.
-func (s *socket) Write(frame []byte) (int, error) {
+// Write takes a frame, or the next piece of one.
+func (s *socket) Write(piece []byte) (int, error) {
 	s.path.cluster.locked(func() {
-		if s.path.onWrite != nil {
-			s.path.onWrite(frame)
+		s.partial = append(s.partial, piece...)
+		if size, _ := wire.FrameSize(s.partial[:wire.HeaderBytes]); len(s.partial) >= int(size) {
+			s.send(s.partial)
+			s.partial = nil
 		}
-		s.hasSent = s.hasSent || wire.OperationOf(frame) == protocol.OperationSendNumbered
-		sent := bytes.Clone(frame)
-		if s.path.rewrite != nil {
-			sent = s.path.rewrite(sent)
-		}
-		s.requests = append(s.requests, s.segment(sent))
 	})
-	return len(frame), nil
+	return len(piece), nil
+}
+
+func (s *socket) send(frame []byte) {
+	if s.path.onWrite != nil {
+		s.path.onWrite(frame)
+	}
+	if s.path.rewrite != nil {
+		frame = s.path.rewrite(frame)
+	}
+	s.hasSent = s.hasSent || wire.OperationOf(frame) == protocol.OperationSendNumbered
+	s.requests = append(s.requests, s.segment(frame))
 }
 
 func (s *socket) Close() error {

@@ -51,8 +51,8 @@ type Consumer struct {
 	client  *Client
 	of      pinned
 	options ConsumerOptions
-	// onError gets the notices. It may be nil.
-	onError func(error)
+	// onError gets the notices, or is nil. It is a pointer so that the type stays comparable.
+	onError *func(error)
 	// from is where the next poll begins.
 	from PollFrom
 	// jumps counts the events after which a poll from the earlier position is of no use.

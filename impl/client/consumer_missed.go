@@ -20,11 +20,16 @@ var ErrMissed = errors.New("messages were deleted before they were read")
 // OnError sets a function that is told of events which fail no call: [ErrMissed], and the return to
 // the stored offset after a restore, which matches [ErrAhead]. It runs within Poll or Commit, and
 // must not use the consumer.
-func (c *Consumer) OnError(notify func(error)) { c.onError = notify }
+func (c *Consumer) OnError(notify func(error)) {
+	c.onError = nil
+	if notify != nil {
+		c.onError = &notify
+	}
+}
 
 func (c *Consumer) notify(notice error) {
 	if c.onError != nil {
-		c.onError(notice)
+		(*c.onError)(notice)
 	}
 }
 

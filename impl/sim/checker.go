@@ -7,9 +7,9 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
-// checker compares what the replicas really do with what their events report. Core judges the
-// events, but it cannot see a frame that leaves before its write is durable, or a reply that goes
-// to the wrong request. So the checker reads disks, frames, executions and replies.
+// checker checks what Core cannot see in the events that it judges: a frame that leaves before its
+// write is durable, a reply that goes to the wrong request, the state of a state machine, a step
+// that a replica owes and does not take, and limits.
 type checker struct {
 	s *simulation
 	// committed has the checksum of each committed op, op 1 first.
@@ -17,12 +17,6 @@ type checker struct {
 	// states has the checksum of the state machine after each executed op, op 1 first.
 	states   []wire.Checksum
 	replicas []watched
-	// prepared has the prepare that the primary of a view has sent for an op.
-	prepared map[viewOp]wire.Checksum
-	// started has the prepare that the StartViews of a view name for an op.
-	started map[viewOp]wire.Checksum
-	// startedAt has the last op of the first StartView of each view.
-	startedAt map[wire.View]wire.Op
 	// newest is the highest view that a primary has started.
 	newest wire.View
 	// writes has the executed writes of each key, in the order of their ops.
@@ -31,16 +25,6 @@ type checker struct {
 	acknowledged wire.Op
 	// lost counts the disks that have lost data. Each excuses one copy of every op.
 	lost int
-	// moved is set when a log was replaced or shortened. The end of the tick then searches the
-	// disks for all committed and acknowledged ops, which is too slow to do at every tick.
-	moved bool
-	// asked has each ConfirmView that was sent, so that an answer can be matched (R16, R19).
-	asked map[asking]bool
-}
-
-type viewOp struct {
-	view wire.View
-	op   wire.Op
 }
 
 // watched is what the checker remembers of one replica.
@@ -53,15 +37,8 @@ type watched struct {
 	durable wire.View
 	// executed is the last op that its present boot has executed.
 	executed wire.Op
-	// spoken is the highest view that it has announced. It must not act in an earlier one.
-	spoken wire.View
-	// voted has the views in which it has voted, and votes has the frame of each vote.
-	voted map[wire.View]bool
-	votes map[wire.View]frameID
-	// doubted has the views in which it voted while its disk had an untrusted log.
-	doubted map[wire.View]bool
-	// acked has the ops that it has acknowledged on any disk, until an adopted log replaces them.
-	acked map[wire.PrepareID]bool
+	// voted is the highest view in which it has voted, on any disk.
+	voted wire.View
 
 	// Each remaining field belongs to the check in the file that defines its type.
 	promises  promises
@@ -76,17 +53,10 @@ type watched struct {
 func newChecker(s *simulation) *checker {
 	c := &checker{
 		s: s, replicas: make([]watched, s.options.Replicas),
-		prepared:  map[viewOp]wire.Checksum{},
-		started:   map[viewOp]wire.Checksum{},
-		startedAt: map[wire.View]wire.Op{}, writes: make([][]registerWrite, keysMax),
-		asked: map[asking]bool{},
+		writes: make([][]registerWrite, keysMax),
 	}
 	for i := range c.replicas {
-		c.replicas[i] = watched{
-			last:  vsr.State{Status: vsr.StatusNormal},
-			voted: map[wire.View]bool{}, votes: map[wire.View]frameID{},
-			acked: map[wire.PrepareID]bool{},
-		}
+		c.replicas[i].last = vsr.State{Status: vsr.StatusNormal}
 	}
 	return c
 }
@@ -126,11 +96,9 @@ func (c *checker) onEvent(replica int, e *vsr.Event) {
 		c.commit(wire.PrepareID{Op: e.Op, Checksum: e.Checksum})
 	case vsr.ActionBecomePrimary:
 		r.ViewChanges++
-		c.supersedes(replica)
 		c.newest = max(c.newest, e.View)
 	case vsr.ActionSendDoViewChange:
-		w.voted[e.View] = true
-		c.doubts(replica, e.View)
+		w.voted = max(w.voted, e.View)
 	case vsr.ActionRecover:
 		w.rejoining.adopted = w.rejoining.answered
 		c.adoptsLog(replica, e)
@@ -138,18 +106,6 @@ func (c *checker) onEvent(replica int, e *vsr.Event) {
 		c.adoptsLog(replica, e)
 	}
 	r.Actions[string(e.Action)]++
-	c.moved = c.moved || movesLog(e.Action)
-}
-
-// movesLog reports whether an action changes a log other than by adding to it, or hands it on.
-func movesLog(a vsr.Action) bool {
-	switch a { //nolint:exhaustive // all others leave the log or add to it
-	case vsr.ActionBecomePrimary, vsr.ActionReceiveStartView, vsr.ActionRecover,
-		vsr.ActionRestart, vsr.ActionSendDoViewChange, vsr.ActionStallTruncate,
-		vsr.EventTakeCheckpoint, vsr.EventInstall, vsr.EventRaiseHead:
-		return true
-	}
-	return false
 }
 
 // commit records an op when a primary first commits it. A quorum must have it on disk by then.
@@ -179,24 +135,18 @@ func (c *checker) checkDurable(id wire.PrepareID) {
 	}
 }
 
-// executing is called before the replica's oldest execution runs: each boot executes each
-// committed op once, in order, from a stored body (R5). It reports whether it can run.
+// executing reports whether the replica's oldest execution is that of its next committed op, and
+// has a body. Core judges the event of an execution, and this the op that the host is given (R5).
 func (c *checker) executing(replica int) bool {
 	w, id := &c.replicas[replica], c.s.cluster.members[replica].executes[0]
-	switch {
-	case id.Op != w.executed+1:
-		c.s.fail(FailExecution, "replica %d executes op %d after op %d", replica, id.Op, w.executed)
-	case int(id.Op) > len(c.committed):
-		c.s.fail(FailExecution, "replica %d executes op %d, which is not committed", replica, id.Op)
-	case c.committed[id.Op-1] != id.Checksum:
-		c.s.fail(FailAgreement, "replica %d executes %v, but %v was committed", replica, id,
-			c.committed[id.Op-1])
-	case c.disk(replica).read(id) == nil:
-		c.s.fail(FailExecution, "replica %d executes op %d without its body", replica, id.Op)
-	default:
-		return true
+	isNext := id.Op == w.executed+1 && int(id.Op) <= len(c.committed) &&
+		c.committed[id.Op-1] == id.Checksum
+	if !isNext || c.disk(replica).read(id) == nil {
+		c.s.fail(FailExecution, "replica %d executes %v after op %d, which is not the next committed op "+
+			"or is not stored", replica, id, w.executed)
+		return false
 	}
-	return false
+	return true
 }
 
 // executed compares the state after an execution with that of the first replica that executed

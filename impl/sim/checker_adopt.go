@@ -15,18 +15,8 @@ type adopting struct {
 	told  wire.Op
 }
 
-// adoptsLog requires that a replica takes the commit number of the log that it adopts (R11), and
-// that only a recovering replica takes the answer to a probe (R4).
+// adoptsLog takes note that a replica has adopted a log.
 func (c *checker) adoptsLog(replica int, e *vsr.Event) {
-	switch {
-	case e.Action != vsr.ActionRecover && !e.Incarnation.IsZero():
-		c.s.fail(FailIncarnation, "replica %d accepts the answer to a probe, a log of view %d, "+
-			"although it is no longer recovering", replica, e.View)
-	case e.After.CommitMax < e.Commit:
-		c.s.fail(FailOwed, "replica %d adopts a log that is committed up to op %d, but its "+
-			"commit max is only %d", replica, e.Commit, e.After.CommitMax)
-	}
-	c.supersedes(replica)
 	c.replicas[replica].adopting = adopting{
 		now: true, commit: e.Commit, acked: map[wire.Op]wire.Checksum{},
 	}

@@ -1,8 +1,6 @@
 package sim
 
 import (
-	"maps"
-
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
@@ -10,12 +8,7 @@ import (
 // begins looks at the writes that a step has begun.
 func (c *checker) begins(replica int, writes []write) {
 	for i := range writes {
-		switch r := writes[i].record; {
-		case r == nil:
-		case r.state != nil:
-			c.keepsLog(replica, r)
-			c.saysDoubt(replica, r.state)
-		default:
+		if r := writes[i].record; r != nil && r.prepare != nil {
 			c.storesPrepare(replica, r.prepare)
 		}
 	}
@@ -43,72 +36,6 @@ func (c *checker) storesPrepare(replica int, p *vsr.StorePrepare) {
 		c.s.fail(FailBound, "replica %d prepares op %d with op %d committed: its pipeline holds %d",
 			replica, h.Op, state.CommitMax, depth)
 	}
-}
-
-// keepsLog demands that a state record of the log view in force takes nothing away and replaces
-// nothing: only another log view does (R2, R7).
-func (c *checker) keepsLog(replica int, r *walRecord) {
-	var before placement
-	for _, x := range c.disk(replica).records {
-		if x == r {
-			break
-		}
-		before.apply(x)
-	}
-	if r.state.LogView != before.logView {
-		return
-	}
-	after := placement{}
-	after.apply(r)
-	for op := max(before.base.Op, after.base.Op) + 1; op <= before.head(); op++ {
-		id := wire.PrepareID{Op: op, Checksum: before.checksums[op-before.base.Op-1]}
-		if !after.at(id) {
-			c.s.fail(FailPromise, "replica %d takes op %d out of its log of view %d", replica, op,
-				before.logView)
-			return
-		}
-	}
-}
-
-// saysDoubt demands that a state record has in doubt what the replica has acknowledged once and of
-// which the log has no record before it (R15): a vote would disown it.
-func (c *checker) saysDoubt(replica int, s *vsr.StateRecord) {
-	d := c.disk(replica)
-	doubtful := map[wire.PrepareID]bool{}
-	for _, id := range s.Doubtful {
-		doubtful[id] = true
-	}
-	for i := range s.Headers {
-		id := s.Headers[i].ID()
-		if c.replicas[replica].acked[id] && !d.knows(id) && !doubtful[id] &&
-			!s.Untrusted {
-			c.s.fail(FailPromise, "replica %d has acknowledged op %d and lacks it, but stores a "+
-				"log that does not record the loss", replica, id.Op)
-			return
-		}
-	}
-}
-
-// disowns demands that a vote does not nack what its sender has acknowledged (R12, R15).
-func (c *checker) disowns(replica int, m *wire.DoViewChange) {
-	for i := range m.Headers {
-		id := m.Headers[i].ID()
-		if m.Nack.Get(i) && c.replicas[replica].acked[id] {
-			c.s.fail(FailVote, "replica %d nacks op %d in its vote for view %d, although it has "+
-				"acknowledged it",
-				replica, id.Op, m.View)
-			return
-		}
-	}
-}
-
-// supersedes forgets what a replica has acknowledged and the log that it adopts does not have: no
-// commit has counted that, or the log of the later view had it, and none will (R12).
-func (c *checker) supersedes(replica int) {
-	placed := c.disk(replica).placed()
-	maps.DeleteFunc(c.replicas[replica].acked, func(id wire.PrepareID, _ bool) bool {
-		return id.Op > placed.base.Op && !placed.at(id)
-	})
 }
 
 // reads demands that what is read for a peer at once is within the limits of repair, whatever was

@@ -27,7 +27,7 @@ func TestEachCheckOfThePaceOfRepairFails(t *testing.T) {
 			s.check.arrived(0, &wire.RequestPrepares{
 				Replica: 1, FromOp: 2, Wanted: []wire.Checksum{wire.AnyPrepare, s.check.committed[2]},
 			})
-			s.check.stepped(0, false)
+			s.check.stepped(0)
 		}},
 	})
 }

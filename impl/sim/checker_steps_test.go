@@ -32,25 +32,10 @@ func fails(t *testing.T, cases map[string]spoiled) {
 
 func TestEachCheckOfAdoptionFails(t *testing.T) {
 	t.Parallel()
-	adopts := func(e vsr.Event) func(*simulation) {
-		return func(s *simulation) { s.check.onEvent(1, &e) }
-	}
-	another := wire.Incarnation{Hi: 9, Lo: 9}
 	fails(t, map[string]spoiled{
-		"the answer to a probe after another way back": {
-			FailIncarnation, adopts(vsr.Event{Action: vsr.ActionReceiveStartView, Incarnation: another}),
-		},
-		"a head that is raised by the answer to a probe": {
-			FailIncarnation, adopts(vsr.Event{Action: vsr.EventRaiseHead, Incarnation: another}),
-		},
-		"a log without its commit point": {
-			FailOwed, adopts(vsr.Event{
-				Action: vsr.ActionReceiveStartView, Commit: 5, After: vsr.State{CommitMax: 4},
-			}),
-		},
 		"what is held is not acknowledged": {FailOwed, func(s *simulation) {
 			s.check.replicas[1].adopting = adopting{now: true}
-			s.check.stepped(1, false)
+			s.check.stepped(1)
 		}},
 		"what is released is not said to be committed": {FailOwed, func(s *simulation) {
 			d := s.check.disk(1)
@@ -58,14 +43,13 @@ func TestEachCheckOfAdoptionFails(t *testing.T) {
 				durable: true, state: &vsr.StateRecord{Base: committedID(s, 5)},
 			})
 			s.check.replicas[1].adopting = adopting{now: true, commit: 4}
-			s.check.stepped(1, false)
+			s.check.stepped(1)
 		}},
 	})
 }
 
-func TestEachCheckOfWritesAndVotesFails(t *testing.T) {
+func TestEachCheckOfWritesFails(t *testing.T) {
 	t.Parallel()
-	unknown := wire.PrepareHeader{Op: 1000, Checksum: wire.ChecksumOf([]byte("another"))}
 	begin := func(s *simulation, replica int, r *walRecord) {
 		s.check.begins(replica, []write{{kind: writeRecord, record: r}})
 	}
@@ -79,21 +63,6 @@ func TestEachCheckOfWritesAndVotesFails(t *testing.T) {
 		"a pipeline overflows": {FailBound, func(s *simulation) {
 			h := wire.PrepareHeader{Op: s.cluster.State(0).CommitMax + vsr.PipelineMax + 1}
 			begin(s, 0, &walRecord{prepare: &vsr.StorePrepare{Prepare: &wire.Prepare{Header: h}}})
-		}},
-		"a state record takes the log of its view away": {FailPromise, func(s *simulation) {
-			begin(s, 1, &walRecord{state: &vsr.StateRecord{}})
-		}},
-		"what was acknowledged and is gone is in no doubt": {FailPromise, func(s *simulation) {
-			s.check.replicas[1].acked[unknown.ID()] = true
-			begin(s, 1, &walRecord{state: &vsr.StateRecord{
-				LogView: 9, Headers: []wire.PrepareHeader{unknown},
-			}})
-		}},
-		"a vote disowns what its sender acknowledged": {FailVote, func(s *simulation) {
-			s.check.replicas[1].acked[unknown.ID()] = true
-			s.check.disowns(1, &wire.DoViewChange{
-				Headers: []wire.PrepareHeader{unknown}, Nack: wire.Bits{true},
-			})
 		}},
 	})
 }
@@ -123,7 +92,7 @@ func TestEachCheckOfRepairFails(t *testing.T) {
 			s.check.arrived(0, &wire.RequestPrepares{
 				Replica: 1, FromOp: 3, Wanted: []wire.Checksum{s.check.committed[2]},
 			})
-			s.check.stepped(0, false)
+			s.check.stepped(0)
 		}},
 		"a checkpoint is fetched that nothing needs": {FailOwed, func(s *simulation) {
 			s.ticking = true
@@ -131,39 +100,16 @@ func TestEachCheckOfRepairFails(t *testing.T) {
 				Cluster: ClusterID, Replica: 1, Checkpoint: committedID(s, 2),
 			}))
 		}},
-		"a checkpoint is fetched for a log that is not stored": {FailTransfer, func(s *simulation) {
-			s.check.followTransfer(1, &vsr.Event{
-				Action: vsr.EventStartTransfer,
-				After:  vsr.State{Status: vsr.StatusViewChange, View: 3},
-			})
-		}},
-		"a checkpoint is installed during an execution": {FailTransfer, func(s *simulation) {
-			s.cluster.members[1].executes = []wire.PrepareID{committedID(s, 2)}
-			s.check.installs(1)
-		}},
 	})
 }
 
 func TestEachCheckOfWhoHasLostItsDiskFails(t *testing.T) {
 	t.Parallel()
-	promises := func(s *simulation) {
-		s.check.sent(envelope(1, &wire.PrepareOK{
-			Cluster: ClusterID, Replica: 1, Op: 2, PrepareChecksum: s.check.committed[1],
-		}))
-	}
 	lost := func(s *simulation) {
 		s.check.disk(1).wiped = true
 		s.check.replicas[1].rejoining = rejoining{answered: true, offered: 5}
 	}
 	fails(t, map[string]spoiled{
-		"it acknowledges": {FailPromise, func(s *simulation) {
-			lost(s)
-			promises(s)
-		}},
-		"one that recovers acknowledges": {FailPromise, func(s *simulation) {
-			s.check.replicas[1].last.Status = vsr.StatusRecovering
-			promises(s)
-		}},
 		"it goes back to an older view": {FailIncarnation, func(s *simulation) {
 			lost(s)
 			s.check.sent(envelope(1, &wire.ConfirmView{Cluster: ClusterID, Replica: 1, View: 4}))
@@ -171,10 +117,7 @@ func TestEachCheckOfWhoHasLostItsDiskFails(t *testing.T) {
 		"it does not ask again": {FailOwed, func(s *simulation) {
 			lost(s)
 			s.check.sent(envelope(1, &wire.RequestStartView{Cluster: ClusterID, Replica: 1}))
-			s.check.stepped(1, false)
-		}},
-		"a view is confirmed that nobody asked about": {FailPromise, func(s *simulation) {
-			s.check.sent(envelope(1, &wire.ConfirmViewOK{Cluster: ClusterID, Replica: 1, Round: 77}))
+			s.check.stepped(1)
 		}},
 	})
 }

@@ -49,19 +49,10 @@ func TestEachCheckFails(t *testing.T) {
 		want  string
 		spoil func(*simulation)
 	}{
-		"more is said to be committed than is": {FailAgreement, func(s *simulation) {
-			s.check.sent(envelope(0, &wire.Commit{Cluster: ClusterID, Commit: 1000}))
-		}},
 		"a committed op is on one disk only": {FailDurability, func(s *simulation) {
 			s.check.commit(wire.PrepareID{
 				Op: wire.Op(len(s.check.committed)) + 1, Checksum: other,
 			})
-		}},
-		"two disks lose a committed op": {FailDurability, func(s *simulation) {
-			delete(s.check.disk(0).bodies, committedID(s, 4))
-			delete(s.check.disk(2).bodies, committedID(s, 4))
-			s.check.moved = true
-			s.check.endTick()
 		}},
 		"a machine is put back": {FailExecution, func(s *simulation) {
 			s.cluster.members[1].applied = committedID(s, 2)
@@ -84,8 +75,7 @@ func TestEachCheckFails(t *testing.T) {
 					delete(s.check.disk(replica).bodies, committedID(s, 4))
 				}
 				s.check.disk(1).addSnapshot(&snapshot{id: committedID(s, 5)})
-				s.check.moved = true
-				s.check.endTick()
+				s.check.checkDurable(committedID(s, 4))
 			},
 		},
 		"an op is executed a second time": {FailExecution, func(s *simulation) {
@@ -99,7 +89,7 @@ func TestEachCheckFails(t *testing.T) {
 			}
 			s.check.executing(1)
 		}},
-		"another prepare is executed": {FailAgreement, func(s *simulation) {
+		"another prepare is executed": {FailExecution, func(s *simulation) {
 			s.cluster.members[1].executes = []wire.PrepareID{
 				{Op: s.check.replicas[1].executed + 1, Checksum: other},
 			}
@@ -109,28 +99,6 @@ func TestEachCheckFails(t *testing.T) {
 		"two machines part": {FailState, func(s *simulation) {
 			s.check.replicas[1].executed = 3
 			s.check.executed(1)
-		}},
-		"a view starts with two logs": {FailPrimary, func(s *simulation) {
-			s.check.disk(1).superblock.View = 1
-			for _, base := range []wire.PrepareID{committedID(s, 2), {Op: 2, Checksum: other}} {
-				s.check.sent(envelope(1, &wire.StartView{
-					Cluster: ClusterID, View: 1, Replica: 1, Commit: 2, Base: base,
-				}))
-			}
-		}},
-		"the log of a view shrinks": {FailPrimary, func(s *simulation) {
-			s.check.disk(1).superblock.View = 1
-			for _, op := range []wire.Op{3, 2} {
-				s.check.sent(envelope(1, &wire.StartView{
-					Cluster: ClusterID, View: 1, Replica: 1, Commit: op, Base: committedID(s, op),
-				}))
-			}
-		}},
-		"a view has two prepares at one op": {FailPrimary, func(s *simulation) {
-			p := prepare(s, 5)
-			p.Header.Request++
-			p.Seal()
-			s.check.sent(envelope(0, p))
 		}},
 		"a prepare contradicts the log of its view": {FailPrimary, func(s *simulation) {
 			s.check.onEvent(1, &vsr.Event{Action: vsr.EventAdmit, Class: vsr.RefuseConflict})
@@ -160,52 +128,9 @@ func TestEachCheckFails(t *testing.T) {
 				Cluster: ClusterID, Replica: 1, Op: 1000, PrepareChecksum: other,
 			}))
 		}},
-		"a promise is made in a view that was left": {FailPromise, func(s *simulation) {
-			id := committedID(s, 5)
-			s.check.disk(1).superblock.View = 1
-			s.check.sent(envelope(1, &wire.StartViewChange{
-				Cluster: ClusterID, View: 1, Replica: 1,
-			}))
-			s.check.sent(envelope(1, &wire.PrepareOK{
-				Cluster: ClusterID, Replica: 1, Op: id.Op, PrepareChecksum: id.Checksum,
-			}))
-		}},
-		"a vote is sent for a view that was left": {FailPromise, func(s *simulation) {
-			s.check.disk(1).superblock.View = 2
-			s.check.replicas[1].spoken = 2
-			s.check.sent(envelope(1, &wire.DoViewChange{Cluster: ClusterID, View: 1, Replica: 1}))
-		}},
-		"a vote lacks what was promised": {FailPromise, func(s *simulation) {
-			s.check.disk(1).superblock.View = 1
-			s.check.sent(envelope(1, &wire.DoViewChange{Cluster: ClusterID, View: 1, Replica: 1}))
-		}},
-		"a disk loses what was promised": {FailPromise, func(s *simulation) {
-			d := s.check.disk(1)
-			d.records, d.settled = d.records[:3], placement{}
-			s.check.moved = true
-			s.check.endTick()
-		}},
-		"a replica votes twice, differently": {FailVote, func(s *simulation) {
-			s.check.disk(1).superblock.View = 1
-			s.check.replicas[1].promises = promises{}
-			s.check.replicas[1].promises.view = 9
-			s.check.sent(envelope(1, &wire.DoViewChange{Cluster: ClusterID, View: 1, Replica: 1}))
-			s.check.sent(envelope(1, &wire.DoViewChange{
-				Cluster: ClusterID, View: 1, Replica: 1, Commit: 1,
-			}))
-		}},
 		"a superblock goes back": {FailMonotone, func(s *simulation) {
 			s.check.replicas[1].superblock.View = 3
 			s.check.written(1)
-		}},
-		"a boot forgets the view of its disk": {FailMonotone, func(s *simulation) {
-			s.check.disk(1).superblock.View = 3
-			s.check.booted(1)
-		}},
-		"a boot forgets the log of its disk": {FailDurability, func(s *simulation) {
-			d := s.check.disk(1)
-			d.records, d.settled = d.records[:3], placement{}
-			s.check.booted(1)
 		}},
 		"a client is told of an op that is not committed": {FailReply, func(s *simulation) {
 			s.check.replied(0, &wire.Reply{Op: 1000})

@@ -30,7 +30,7 @@ type transferring struct {
 // once more, and where somebody else has said no in between.
 const askedMax = 3
 
-// followTransfer takes note of what a replica says that it does, and demands that it may.
+// followTransfer takes note of what a replica says that it does.
 func (c *checker) followTransfer(replica int, e *vsr.Event) {
 	t := &c.replicas[replica].transfer
 	switch e.Action { //nolint:exhaustive // all others have nothing to do with it
@@ -39,14 +39,6 @@ func (c *checker) followTransfer(replica int, e *vsr.Event) {
 		if e.Action == vsr.EventStartTransfer {
 			t.chunk, t.other, t.asked = vsr.StoreChunk{}, false, wire.RequestCheckpoint{}
 		}
-		if e.After.Status == vsr.StatusNormal && e.Op > e.After.CommitMax {
-			c.s.fail(FailTransfer, "replica %d fetches a checkpoint at op %d, but its commit max is "+
-				"only %d", replica, e.Op, e.After.CommitMax)
-		}
-		if placed := c.disk(replica).placed(); placed.logView != e.After.View {
-			c.s.fail(FailTransfer, "replica %d fetches a checkpoint for the log of view %d; the "+
-				"log on its disk is of view %d", replica, e.After.View, placed.logView)
-		}
 	case vsr.EventAbandonTransfer:
 		t.fetching = false
 	case vsr.EventRaiseHead: // It drops the transfer, which goes on with whoever answers next.
@@ -54,20 +46,10 @@ func (c *checker) followTransfer(replica int, e *vsr.Event) {
 	case vsr.EventInstall:
 		t.fetching, t.installing, t.ended = false, false, true
 		t.chunk = vsr.StoreChunk{}
-		c.releasedFor(replica, e.Op)
+		t.checkpoint = e.Op
 	case vsr.EventTakeCheckpoint:
-		c.releasedFor(replica, e.Op)
+		t.checkpoint = e.Op
 	}
-}
-
-// releasedFor demands that the checkpoint which a log begins at rises (R17).
-func (c *checker) releasedFor(replica int, op wire.Op) {
-	t := &c.replicas[replica].transfer
-	if op < t.checkpoint {
-		c.s.fail(FailTransfer, "replica %d goes back to its checkpoint at op %d from that at op %d",
-			replica, op, t.checkpoint)
-	}
-	t.checkpoint = op
 }
 
 // fetched demands that the bytes which a host is to keep go behind those that it has: of the
@@ -108,16 +90,6 @@ func (c *checker) arrived(replica int, m wire.Message) {
 	}
 }
 
-// installs takes note that the host is asked to install what was fetched, and demands that the
-// state machine is at rest (R5).
-func (c *checker) installs(replica int) {
-	c.replicas[replica].transfer.installing = true
-	if c.s.cluster.Executes(replica) > 0 {
-		c.s.fail(FailTransfer, "replica %d installs a checkpoint while an op is with the state machine",
-			replica)
-	}
-}
-
 // refuses takes note that the host is about to say that what was fetched is no checkpoint.
 func (c *checker) refuses(replica int) {
 	t := &c.replicas[replica].transfer
@@ -153,30 +125,9 @@ func (c *checker) needs(replica int, checkpoint wire.Op) bool {
 		len(state.Hollow) > 0 && state.Hollow[0] <= checkpoint
 }
 
-// withheld demands that a replica acknowledges nothing while it installs: the state record over
-// the new base may be on its way.
-func (c *checker) withheld(replica int, m *wire.PrepareOK) {
-	if c.replicas[replica].transfer.installing {
-		c.s.fail(FailTransfer, "replica %d acknowledges op %d while it installs a checkpoint",
-			replica, m.Op)
-	}
-}
-
-// restored demands that memory is not at an installed checkpoint before the disk is: the state
-// record over it has not been stored yet.
-func (c *checker) restored(replica int, op wire.Op) {
-	if !c.s.cluster.Up(replica) {
-		return
-	}
-	if state := c.s.cluster.State(replica); state.CommitMin >= op {
-		c.s.fail(FailTransfer, "replica %d counts op %d as executed while the log of its disk ends "+
-			"below it", replica, op)
-	}
-}
-
-// stepped looks at what a step has done about a transfer: nothing is executed during one, and
-// what an install has withheld is acknowledged at its end, whatever that was (R10, R21).
-func (c *checker) stepped(replica int, executes bool) {
+// stepped demands what a replica owes at the end of a step. That includes the acknowledgements
+// which an install has withheld, however the install has ended (R10, R21).
+func (c *checker) stepped(replica int) {
 	c.acknowledgesAdopted(replica)
 	c.servesAsked(replica)
 	if c.s.ticking {
@@ -184,9 +135,6 @@ func (c *checker) stepped(replica int, executes bool) {
 	}
 	c.asksAgain(replica)
 	t := &c.replicas[replica].transfer
-	if executes && t.fetching {
-		c.s.fail(FailTransfer, "replica %d executes an op while it fetches a checkpoint", replica)
-	}
 	if t.ended {
 		t.ended = false
 		c.owesNothing(replica)

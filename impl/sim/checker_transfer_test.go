@@ -15,11 +15,8 @@ func TestEachCheckOfTransfersFails(t *testing.T) {
 	at := func(op wire.Op) wire.PrepareID {
 		return wire.PrepareID{Op: op, Checksum: wire.Checksum{Lo: uint64(op)}}
 	}
-	start := func(s *simulation, op, known wire.Op) {
-		s.check.followTransfer(1, &vsr.Event{
-			Action: vsr.EventStartTransfer, Op: op,
-			After: vsr.State{Status: vsr.StatusNormal, CommitMax: known},
-		})
+	start := func(s *simulation) {
+		s.check.followTransfer(1, &vsr.Event{Action: vsr.EventStartTransfer, Op: 9})
 	}
 	piece := func(snapshot, offset uint64) *vsr.StoreChunk {
 		return &vsr.StoreChunk{
@@ -28,26 +25,23 @@ func TestEachCheckOfTransfersFails(t *testing.T) {
 		}
 	}
 	for name, does := range map[string]func(*simulation){
-		"a checkpoint is fetched that is not known to be committed": func(s *simulation) {
-			start(s, 9, 8)
-		},
 		"a piece of another snapshot goes behind the first": func(s *simulation) {
-			start(s, 9, 9)
+			start(s)
 			s.check.fetched(1, piece(1, 0))
 			s.check.fetched(1, piece(2, 10))
 		},
 		"a piece leaves a gap": func(s *simulation) {
-			start(s, 9, 9)
+			start(s)
 			s.check.fetched(1, piece(1, 0))
 			s.check.fetched(1, piece(1, 11))
 		},
 		"what is here is fetched again": func(s *simulation) {
-			start(s, 9, 9)
+			start(s)
 			s.check.fetched(1, piece(1, 0))
 			s.check.fetched(1, piece(1, 0))
 		},
 		"what is here is fetched again after a piece of the same snapshot": func(s *simulation) {
-			start(s, 9, 9)
+			start(s)
 			s.check.fetched(1, piece(1, 0))
 			s.check.arrived(1, &wire.CheckpointChunk{
 				Checkpoint: at(9), Snapshot: wire.Checksum{Lo: 1}, Total: 20, Offset: 10, Data: []byte{1},
@@ -60,17 +54,6 @@ func TestEachCheckOfTransfersFails(t *testing.T) {
 				s.check.sent(envelope(1, m))
 			}
 		},
-		"an op is acknowledged during an install": func(s *simulation) {
-			s.check.installs(1)
-			s.check.sent(envelope(1, &wire.PrepareOK{Cluster: ClusterID, Replica: 1, Op: 2}))
-		},
-		"an op is executed during a transfer": func(s *simulation) {
-			start(s, 9, 9)
-			s.check.stepped(1, true)
-		},
-		"memory is at a checkpoint before the disk": func(s *simulation) {
-			s.check.restored(1, s.cluster.State(1).CommitMin)
-		},
 		"what was withheld is never acknowledged": func(s *simulation) {
 			for s.cluster.State(1).OpHead == s.cluster.State(1).CommitMax ||
 				len(s.cluster.State(1).Hollow) > 0 {
@@ -78,12 +61,7 @@ func TestEachCheckOfTransfersFails(t *testing.T) {
 			}
 			s.check.replicas[1].promises = promises{}
 			s.check.refuses(1)
-			s.check.stepped(1, false)
-		},
-		"the log goes back to an older checkpoint": func(s *simulation) {
-			for _, op := range []wire.Op{9, 8} {
-				s.check.followTransfer(1, &vsr.Event{Action: vsr.EventTakeCheckpoint, Op: op})
-			}
+			s.check.stepped(1)
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -110,7 +88,6 @@ func TestTransfersThatGoOnPass(t *testing.T) {
 	for _, p := range []*vsr.StoreChunk{piece(1, 0), piece(2, 0), piece(2, 10)} {
 		s.check.fetched(1, p)
 	}
-	s.check.installs(1)
 	s.check.refuses(1)
 	s.check.fetched(1, piece(2, 0))
 	m := &wire.RequestCheckpoint{Cluster: ClusterID, Replica: 1}

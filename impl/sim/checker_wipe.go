@@ -1,7 +1,6 @@
 package sim
 
 import (
-	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
@@ -19,54 +18,20 @@ type rejoining struct {
 	probes, asks bool
 }
 
-// asking is a question whether its receiver is in a view.
-type asking struct {
-	replica int
-	boot    wire.Incarnation
-	round   uint64
-	view    wire.View
-}
-
 // isOut reports whether a replica has lost its disk and has no log yet, so that it has no part
 // in any quorum.
 func (c *checker) isOut(replica int) bool {
 	return c.disk(replica).wiped && !c.replicas[replica].rejoining.adopted
 }
 
-// speaksForLog demands that a replica that has lost its disk says nothing that a quorum counts
-// before it has a log again, and one that recovers before it has a view again (R4).
-func (c *checker) speaksForLog(p *Packet) {
-	switch p.Message.Command() { //nolint:exhaustive // no quorum counts the others
-	case wire.CommandPrepareOK, wire.CommandStartViewChange, wire.CommandDoViewChange,
-		wire.CommandConfirmViewOK:
-		if c.state(p.From).Status == vsr.StatusRecovering {
-			c.s.fail(FailPromise, "replica %d is still recovering, but sends %s of view %d", p.From,
-				p.Message.Command(), p.Message.InView())
-		}
-		if c.isOut(p.From) {
-			c.s.fail(FailPromise, "replica %d has lost its disk and has no log yet, but sends "+
-				"%s of view %d", p.From, p.Message.Command(), p.Message.InView())
-		}
-	}
-}
-
 // asks takes note of a question whether others are in a view. Who has lost its disk does not go
 // back to a view below the newest that it was offered (R16).
-func (c *checker) asks(p *Packet, m *wire.ConfirmView) {
-	c.asked[asking{p.From, m.Incarnation, m.Round, m.View}] = true
-	r := &c.replicas[p.From].rejoining
+func (c *checker) asks(replica int, m *wire.ConfirmView) {
+	r := &c.replicas[replica].rejoining
 	r.asks = true
-	if c.isOut(p.From) && r.answered && m.View < r.offered {
+	if c.isOut(replica) && r.answered && m.View < r.offered {
 		c.s.fail(FailIncarnation, "replica %d, which has lost its disk, was offered the log of view %d, "+
-			"and goes back to view %d", p.From, r.offered, m.View)
-	}
-}
-
-// confirms demands that a replica says that it is in a view to whom has asked for that (R19).
-func (c *checker) confirms(p *Packet, m *wire.ConfirmViewOK) {
-	if !c.asked[asking{p.To, m.Incarnation, m.Round, m.View}] {
-		c.s.fail(FailPromise, "replica %d confirms view %d to replica %d, which has not asked about it",
-			p.From, m.View, p.To)
+			"and goes back to view %d", replica, r.offered, m.View)
 	}
 }
 

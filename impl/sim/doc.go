@@ -17,8 +17,9 @@
 //   - Replicas crash at any moment, singly or all at once. Each unfinished write lands or is lost.
 //   - Replicas pause, their clocks drift, and an operator forces view changes.
 //
-// The cores have the server's options, and each of their steps must be one of spec/Core.tla.
-// Further checks compare frames, disks and replies with those steps (checker*.go).
+// The cores have the server's options and seals, and each of their steps must be one of spec/Core.tla.
+// Further checks cover what Core cannot see (checker*.go): disks, replies, state machines, limits,
+// and the steps that a replica owes.
 //
 // In the second phase the faults stop, and the
 // cluster must answer its clients, agree on one view, and execute the whole log to the same state

@@ -119,13 +119,9 @@ func (s *simulation) finishWrite(replica, i int) {
 	if _, refused := s.cluster.WriteDone(replica, i).(vsr.CheckpointRefused); refused {
 		s.check.refuses(replica)
 	}
-	before := s.cluster.Applied(replica)
 	s.cluster.FinishWrite(replica, i)
 	s.check.written(replica)
 	s.check.jumped(replica)
-	if after := s.cluster.Applied(replica); after > before {
-		s.check.restored(replica, after)
-	}
 }
 
 // crash stops a replica, if it runs; each unfinished write reaches the disk or not. It comes

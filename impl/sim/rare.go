@@ -169,7 +169,7 @@ func (s *simulation) loseUnderACrash() {
 	}
 	s.result.Injected["lost_"+[...]string{"", "tail", "body"}[r.loss]]++
 	r.loss = lossNone
-	s.check.loses(r.replica)
+	s.check.lost++
 	s.cluster.config.Server.Fault(r.replica, traces.FaultLog)
 }
 
@@ -232,16 +232,4 @@ func (d *disk) tear(count int) int {
 	d.records, d.settled, d.torn = d.records[:kept], placement{}, torn > 0
 	d.keepBodies()
 	return torn
-}
-
-// inDoubt reports whether a boot would find the log in doubt (R15).
-func (d *disk) inDoubt() bool {
-	rotten := false
-	for _, r := range d.records {
-		if r.durable && r.state != nil && !r.state.Untrusted {
-			rotten = false
-		}
-		rotten = rotten || r.rotten
-	}
-	return d.torn || rotten
 }

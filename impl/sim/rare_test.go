@@ -9,7 +9,6 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/record"
 	"github.com/viewstamp/viewstamp/impl/vsr"
-	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
 // What is rare happens, and nothing comes of it.
@@ -55,7 +54,6 @@ func TestALogThatHasLostItsEndIsInDoubtUntilAStateRecord(t *testing.T) {
 	head := d.placed()
 	s.crash(1)
 	require.Equal(t, 2, d.tear(2))
-	require.True(t, d.inDoubt())
 	torn := d.placed()
 	require.Equal(t, head.head()-2, torn.head())
 	recovered, _, err := d.recover()
@@ -64,18 +62,7 @@ func TestALogThatHasLostItsEndIsInDoubtUntilAStateRecord(t *testing.T) {
 	for _, untrusted := range []bool{true, false} {
 		w := d.beginState(&vsr.StateRecord{Untrusted: untrusted})
 		d.finish(w)
-		require.Equal(t, untrusted, d.inDoubt())
+		require.Equal(t, untrusted, d.torn)
 	}
 	require.Zero(t, d.tear(2), "a state record stays")
-}
-
-func TestEachCheckOfDoubtFails(t *testing.T) {
-	t.Parallel()
-	fails(t, map[string]spoiled{
-		"a log in doubt votes as if it lacked nothing": {FailVote, func(s *simulation) {
-			s.check.disk(1).torn = true
-			s.check.onEvent(1, &vsr.Event{Action: vsr.ActionSendDoViewChange, View: 1})
-			s.check.saysUntrusted(1, &wire.DoViewChange{View: 1})
-		}},
-	})
 }

@@ -5,16 +5,16 @@ import "fmt"
 // The kinds of [Failure].
 const (
 	FailCore          = "core"                // spec/Core.tla does not allow a step
-	FailAgreement     = "agreement"           // two prepares committed or executed at one op
+	FailAgreement     = "agreement"           // a replica meets a log that lacks committed ops
 	FailDurability    = "durability"          // a committed op is not on the disks of a quorum
 	FailExecution     = "execution"           // an op executed twice, out of order or uncommitted
 	FailState         = "state"               // equal logs, different state machines
-	FailPrimary       = "primary"             // a view has two primaries, logs or prepares
+	FailPrimary       = "primary"             // a view has two prepares at one op
 	FailMonotone      = "monotone"            // a view went back
-	FailVote          = "vote"                // two votes of one replica in one view
-	FailPromise       = "promise"             // a promised op is forgotten, a left view spoken for
+	FailVote          = "vote"                // unused: Core refuses a second or a false vote
+	FailPromise       = "promise"             // a checkpoint covers an op that is not executed
 	FailDurableFirst  = "durable_before_send" // a message left before what it speaks for was stored
-	FailIncarnation   = "incarnation"         // a recovering replica took what was not its answer
+	FailIncarnation   = "incarnation"         // a wiped replica went back to an earlier offer
 	FailHollow        = "hollow"              // unused: Core refuses a start without the bodies
 	FailReply         = "reply"               // a reply to a request that did not commit
 	FailCorruption    = "corruption"          // a damaged frame was taken for a good one

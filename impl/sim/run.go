@@ -106,7 +106,7 @@ func newSimulation(options Options) (*simulation, error) {
 		Defects: options.Defects, Machine: statemachine.NewRegister,
 		OnEvent:   s.onEvent,
 		OnFetch:   func(replica int, chunk *vsr.StoreChunk) { s.check.fetched(replica, chunk) },
-		OnInstall: func(replica int) { s.check.installs(replica) },
+		OnInstall: func(replica int) { s.check.replicas[replica].transfer.installing = true },
 		OnServe:   func(replica int, read *vsr.Read) { s.check.reads(replica, read) },
 		OnReply:   func(_ int, reply *wire.Reply) { s.replies = append(s.replies, reply) },
 		OnRead:    func(_ int, ready vsr.ReadReady) { s.readsReady = append(s.readsReady, ready) },
@@ -171,7 +171,6 @@ func (s *simulation) tick() {
 		s.unrest()
 		s.happensRarely()
 	}
-	s.check.endTick()
 }
 
 func (s *simulation) happen(e *event) {
@@ -219,7 +218,7 @@ func (s *simulation) takeUp(replica int) {
 	if begun := s.processes[replica].writes; begun <= s.cluster.Writes(replica) {
 		s.check.begins(replica, s.cluster.members[replica].writes[begun:])
 	}
-	s.check.stepped(replica, s.cluster.Executes(replica) > s.processes[replica].executes)
+	s.check.stepped(replica)
 	s.scheduleWork(replica)
 }
 

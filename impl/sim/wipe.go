@@ -1,9 +1,6 @@
 package sim
 
 import (
-	"maps"
-	"slices"
-
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
@@ -23,7 +20,7 @@ func (s *simulation) maybeWipe() {
 	}
 	replica, tick := s.wipeAt()
 	// Right after a vote is when there is most to forget.
-	owed := s.check.lastVote(replica) > s.check.newest || 4*s.schedule.Now >= 3*s.options.Ticks
+	owed := s.check.replicas[replica].voted > s.check.newest || 4*s.schedule.Now >= 3*s.options.Ticks
 	if s.schedule.Now < tick || !owed {
 		return
 	}
@@ -78,24 +75,9 @@ func (s *simulation) comesLate(p *Packet) bool {
 	return p.Message.Command() == wire.CommandConfirmViewOK && s.restless() && p.To == s.returning()
 }
 
-// wiped lets a replica forget what it promised, once. What it has voted binds it still: it must
-// not come back to a view below, nor vote a second time (R16).
+// wiped forgets what a replica had on the disk that it has lost.
 func (c *checker) wiped(replica int) {
 	w := &c.replicas[replica]
-	*w = watched{
-		last: vsr.State{Status: vsr.StatusRecovering}, voted: w.voted, votes: w.votes,
-		acked: w.acked,
-	}
-	w.spoken = c.lastVote(replica)
+	*w = watched{last: vsr.State{Status: vsr.StatusRecovering}, voted: w.voted}
 	c.lost++
-	c.moved = true
-}
-
-// lastVote returns the highest view that a replica has voted in, over all boots.
-func (c *checker) lastVote(replica int) wire.View {
-	last := wire.View(0)
-	for _, view := range slices.Sorted(maps.Keys(c.replicas[replica].voted)) {
-		last = view
-	}
-	return last
 }

@@ -10,9 +10,6 @@ import (
 	"github.com/viewstamp/viewstamp/impl/record"
 )
 
-// wipedKinds are the checks that a replica fails which has lost its disk and does as if not.
-var wipedKinds = []string{FailVote, FailPromise, FailAgreement, FailContradiction, FailDurability}
-
 // A replica loses its disk while everything else goes wrong as well (R16).
 func TestSwarmWithALostDisk(t *testing.T) {
 	t.Parallel()

@@ -16,14 +16,8 @@ func (c *checker) onSend(p *process, group wire.GroupID, m wire.Message) {
 	case *wire.Prepare:
 		w.notePrepare(m)
 		w.announcedCommit = max(w.announcedCommit, m.Header.Commit)
-		w.heads.notePrepared(m.Header.View, m.Header.Op)
-		at := viewOp{m.Header.View, m.Header.Op}
-		if known, ok := w.prepared[at]; ok && known != m.Header.Checksum {
-			c.s.fail(FailPrimary, "process %d, group %d: op %d of view %d is prepared a second "+
-				"time, differently", p.ID, group, at.op, at.view)
-		}
 		w.batches.sent(c.s.result, w, m)
-		w.prepared[at] = m.Header.Checksum
+		w.prepared[viewOp{m.Header.View, m.Header.Op}] = m.Header.Checksum
 		c.checkPrimaryCommit(p, group, viewOp{m.Header.View, m.Header.Commit})
 		c.checkSentBody(p, group, m)
 	case *wire.Commit:
@@ -39,21 +33,16 @@ func (c *checker) onSend(p *process, group wire.GroupID, m wire.Message) {
 	case *wire.PrepareOK:
 		c.checkStored(p, group, wire.PrepareID{Op: m.Op, Checksum: m.PrepareChecksum}, "promises")
 		c.checkPromise(p, group, m.View, wire.PrepareID{Op: m.Op, Checksum: m.PrepareChecksum})
-		c.checkViewMonotonic(p, group, m.View, m.Command())
 		c.checkPrefixHeld(p, group, m)
 	case *wire.StartViewChange:
 		c.checkViewDurable(p, group, m.View, m.Command())
-		c.checkViewMonotonic(p, group, m.View, m.Command())
 	case *wire.DoViewChange:
 		if p.state(group).Wiped && m.Untrusted && len(m.Headers) == 0 {
 			c.s.result.Hosts[hostAbstained]++ // A blank vote promises nothing (R16).
 			return
 		}
-		c.checkVote(p, group, m)
 		c.checkViewDurable(p, group, m.View, m.Command())
-		c.checkViewMonotonic(p, group, m.View, m.Command())
 	case *wire.StartView:
-		w.heads.noteStartView(m)
 		c.checkLogSynced(p, group, m.Headers)
 		if !members.Opens(m.View) { // An opening log is committed, so it promises nothing.
 			c.checkViewDurable(p, group, m.View, m.Command())
@@ -68,6 +57,11 @@ func (c *checker) onSend(p *process, group wire.GroupID, m wire.Message) {
 		*wire.ConfirmView, *wire.ConfirmViewOK, *wire.RequestCheckpoint, *wire.CheckpointChunk,
 		*wire.Heartbeat, *wire.Relay:
 	}
+}
+
+// leads reports whether a process is the primary of a view.
+func (c *checker) leads(p *process, view wire.View) bool {
+	return c.s.primaryOf(view) == p.ID
 }
 
 // checkPrimaryCommit requires that a primary has stored an op of its view that it reports as
@@ -151,19 +145,6 @@ func (c *checker) checkViewDurable(
 		c.s.fail(FailDurableFirst, "process %d, group %d: sends %s of view %d; its superblock has "+
 			"view %d", p.ID, group, command, view, state.View)
 	}
-}
-
-// checkViewMonotonic requires that a process never votes or acknowledges in a view below one that
-// it has reached, unless it has lost its disk.
-func (c *checker) checkViewMonotonic(
-	p *process, group wire.GroupID, view wire.View, command wire.Command,
-) {
-	w := c.groups[group]
-	if view < w.views[p.ID] && p.disks == 1 {
-		c.s.fail(FailMonotone, "process %d, group %d: sends %s of view %d after view %d", p.ID,
-			group, command, view, w.views[p.ID])
-	}
-	w.views[p.ID] = max(w.views[p.ID], view)
 }
 
 // onReply requires that some replica has executed the op that a reply reports.

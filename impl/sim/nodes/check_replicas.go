@@ -72,8 +72,7 @@ type groupRecord struct {
 	executedThrough [processesMax]wire.Op
 	// polledAt is the value of executedThrough at the process's last local poll.
 	polledAt [processesMax]wire.Op
-	// prepared has the checksum of the prepare that each view has sent for an op. A second, different
-	// one shows that the view had two primaries.
+	// prepared has the checksum of the prepare that each view has sent for an op.
 	prepared map[viewOp]wire.Checksum
 	// framePrefixes has the first bytes of each prepare's frame. The checker searches disks for them.
 	framePrefixes map[wire.PrepareID][]byte
@@ -98,15 +97,11 @@ type groupRecord struct {
 	batches batches
 	// checkpoints has the checksum of the snapshot at each op that some superblock has referred to.
 	checkpoints map[wire.Op]wire.Checksum
-	// views is the highest view in which each process has voted or acknowledged.
-	views [processesMax]wire.View
 	// durable is the group's state in each process's superblock, at the last check. A new disk resets
 	// it.
 	durable [processesMax]superblock.VsrState
 	// promises has the ops that each process has promised to hold.
 	promises [processesMax]promises
-	// heads has the extent of each view's log.
-	heads viewHeads
 	// repairAttempts counts each process's fruitless repair requests as primary.
 	repairAttempts [processesMax]repairAttempts
 	// messages has the payload that clients have seen at each offset. Only a trimmed partition uses
@@ -182,7 +177,7 @@ func newGroupRecord() *groupRecord {
 	w := &groupRecord{
 		prepared: map[viewOp]wire.Checksum{}, framePrefixes: map[wire.PrepareID][]byte{},
 		checkpoints: map[wire.Op]wire.Checksum{}, lastRequests: map[wire.ClientID]*request{},
-		heads: viewHeads{}, messages: map[uint64]seenMessage{}, uncached: map[uncachedCopy]bool{},
+		messages: map[uint64]seenMessage{}, uncached: map[uncachedCopy]bool{},
 		failover: failover{granted: map[asker]members.Nodes{}}, orphans: map[request]bool{},
 		struck: map[wire.Checksum]bool{}, bodyBytes: map[wire.Checksum]int{},
 	}

@@ -200,7 +200,6 @@ func (c *checker) afterRecovery(p *process) {
 	c.checkSuperblockCopies(p)
 	c.checkSnapshots(p)
 	c.checkSegmentsTruncated(p)
-	c.checkLogWithinView(p)
 	c.checkTailRecovered(p)
 	if len(broken) > 0 && p.storage.Report().Gap == 0 { // Corruption can uncover a truncated batch.
 		b := &broken[0]

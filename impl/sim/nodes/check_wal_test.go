@@ -102,23 +102,6 @@ func TestEachCheckOfALogFails(t *testing.T) {
 				s.check.readNewBatches(p)
 			},
 		},
-		"the log goes beyond its view": {
-			want: FailAgreement,
-			spoil: func(_ *testing.T, s *simulation, p *process) {
-				s.check.groups[0].heads = viewHeads{}
-				backup := (int(p.state(0).LogView) + 1) % len(s.processes)
-				s.check.checkLogWithinView(s.processes[backup])
-			},
-		},
-		"a vote has an op of an older view": {
-			want: FailAgreement,
-			spoil: func(_ *testing.T, s *simulation, p *process) {
-				s.check.groups[0].heads.noteStartView(&wire.StartView{View: 7, Base: wire.PrepareID{Op: 3}})
-				s.check.checkVote(p, 0, &wire.DoViewChange{
-					View: 8, LogView: 7, Headers: []wire.PrepareHeader{{Op: 4, View: 6}},
-				})
-			},
-		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -14,7 +14,7 @@ const (
 	FailState         = "state"               // Equal logs gave different states.
 	FailDurability    = "durability"          // An acknowledged op is missing.
 	FailPromise       = "promise"             // A promised op is not on the disk.
-	FailPrimary       = "primary"             // A view has two prepares at one op.
+	FailPrimary       = "primary"             // Unused: Core refuses a second prepare at an op.
 	FailMonotone      = "monotone"            // A view or a checkpoint went backwards.
 	FailDurableFirst  = "durable_before_send" // A message was sent before its view was stored.
 	FailRead          = "read"                // A read was stale, or showed too much.

@@ -4,6 +4,9 @@
 (* to show. So a run names the action and the replica of each step. It leaves the choices *)
 (* open, such as the log that a boot finds.                                               *)
 (*                                                                                        *)
+(* Production cores play the runs too (internal/check/coredrive). They must follow a      *)
+(* correct run to its end, and the run of a mutant up to its bad step.                    *)
+(*                                                                                        *)
 (* The Go model reads this file too (model/internal/core/runs.go). Build a run only from  *)
 (* Do, \o and the definitions above it.                                                   *)
 EXTENDS Naturals, Sequences
@@ -45,6 +48,8 @@ ElectAll == Leave(0) \o Leave(1) \o Leave(2) \o Vote(0) \o Vote(1) \o Vote(2)
 Seal(p, q) == Do(p, <<"BeginSeal">>) \o Do(q, <<"ConfirmSeal">>) \o Do(p, <<"Seal">>)
 \* Replica r gets a new disk, and rejoins the view of replica 0, which q confirms.
 Replace(r, q) == Wipe(r) \o Answer(0) \o Confirm(q) \o Join(r)
+\* Replica r restarts, and adopts the log that primary p has now, without the missing bodies.
+Rejoin(r, p) == Restart(r) \o Answer(p) \o Join(r)
 Start(p) == Merge(p) \o Lead(p)
 
 Three == Create(0) \o Create(1) \o Create(2)
@@ -54,6 +59,8 @@ Committed == Three \o Replicate(0, 1)
 Deposed == Three \o Prepare(0) \o Elect(1, 2) \o Start(1)
 \* View 1 has then committed another op in its place.
 Superseded == Deposed \o Prepare(1) \o CatchUp(2) \o Commit(1)
+\* The same, but replica 2 joins view 1 with the log that began it, as the code does.
+Overwritten == Deposed \o Join(2) \o Replicate(1, 2)
 \* Replica 1 has lost the body of the committed op, and votes with replica 2, which never had it.
 Corrupted == Committed \o LoseBody(1) \o Elect(1, 2)
 \* Faults have struck both copies of the committed op, and all replicas vote.
@@ -62,6 +69,10 @@ Gone == Committed \o LoseBody(0) \o Damage(1) \o ElectAll
 Readopted == Committed \o Damage(1) \o Answer(0) \o Join(1) \o Elect(1, 2)
 \* Replica 0 has a checkpoint of op 1, and replica 1 has acknowledged ops 1 and 2.
 Released == Committed \o Replicate(0, 1) \o Execute(0) \o Checkpoint(0) \o Learn(1)
+\* The same, but replica 1 has lost the body of op 1, and so has a reason to fetch the checkpoint.
+Lacking ==
+  Three \o Prepare(0) \o Prepare(0) \o Follow(1) \o Follow(1) \o Commit(0) \o Commit(0)
+  \o Execute(0) \o Checkpoint(0) \o LoseBody(1) \o Learn(1)
 
 \* Three founders have committed a change to five voters. Replicas 3 and 4 are learners until then.
 Changed == Committed \o Restart(3) \o Restart(4) \o Learn(1)
@@ -156,6 +167,41 @@ Runs == [
   learner_keeps_commit |->
     Three \o Restart(3) \o Answer(0) \o Join(3) \o Replicate(0, 1) \o Learn(3) \o Damage(0)
     \o Damage(1) \o ElectAll \o Start(1) \o Join(3),
+  learner_acknowledges |-> Three \o Restart(3) \o Answer(0) \o Join(3) \o Replicate(0, 3),
+  enter_uncommitted |-> Three \o Prepare(0) \o Enter(0),
+  any_checkpoint |->
+    Committed \o Rejoin(2, 0) \o Replicate(0, 1) \o Execute(0) \o Execute(0) \o Checkpoint(0)
+    \o Fetch(2) \o Do(2, <<"Install">>),
+
+  \* Core allows more than the code does. For example, the code never sends a StartView of view 0,
+  \* and fetches no checkpoint while it has every op. Each of these runs therefore shows its mutant
+  \* in place of a run above. That one stays, because a released cfg must keep its state graph.
+  no_nonce_on_cores |->
+    Three \o Elect(1, 2) \o Start(1) \o Join(2) \o Replicate(1, 2) \o Restart(2) \o Join(2)
+    \o Elect(2, 0),
+  ack_over_hole_on_cores |->
+    Deposed \o Prepare(1) \o Rejoin(2, 1) \o Prepare(1) \o Follow(2) \o Commit(1),
+  stale_body_on_cores |->
+    Deposed \o Prepare(1) \o Rejoin(0, 1) \o Do(0, <<"Acknowledge">>) \o Commit(1),
+  walk_by_op_not_checksum_on_cores |-> Overwritten \o Rejoin(0, 1) \o Execute(0),
+  read_without_round_on_cores |-> Overwritten \o Do(0, <<"ReceiveRead", "AnswerRead">>),
+  learner_confirms_on_cores |-> Overwritten \o Rejoin(3, 0) \o Read(0, 3),
+  suffixless_adoption_trusts_old_entries_on_cores |->
+    Overwritten \o Execute(1) \o Checkpoint(1) \o Rejoin(0, 1),
+  doubt_ends_below_base_on_cores |->
+    Three \o Replicate(0, 2) \o Replicate(0, 2) \o Damage(2) \o Answer(0) \o Join(2) \o Elect(1, 0)
+    \o Merge(1) \o Fill(1) \o Fill(1) \o Lead(1) \o Join(2) \o Leave(0) \o Leave(2) \o Vote(2),
+  transfer_rewinds_on_cores |->
+    Lacking \o Do(1, <<"BeginFill", "StartTransfer", "StoreFill", "BeginInstall">>) \o Execute(1)
+    \o Execute(1),
+  install_truncates_on_cores |-> Lacking \o Fetch(1) \o Do(1, <<"Install">>) \o Elect(1, 2),
+  \* The false nack is in a vote that travels, and not in that of the primary-elect.
+  nack_faulty_at_backup |-> Three \o Replicate(0, 2) \o LoseBody(2) \o Elect(1, 2),
+  \* Replica 2 is pulled into the epoch, and faults strike all that have its opening log.
+  merge_takes_old_log_after_faults |->
+    Moved \o Prepare(1) \o Leave(1) \o Leave(2) \o Damage(1) \o Damage(3) \o Wipe(0) \o Wipe(4)
+    \o Leave(1) \o Leave(2) \o Leave(3) \o Vote(1) \o Vote(2) \o Vote(3) \o Do(0, <<"Abstain">>)
+    \o Do(4, <<"Abstain">>) \o Start(3),
 
   \* These runs are correct, and reach their ends. Together with those above they take each action.
   elect_transfers |->
@@ -190,6 +236,36 @@ Runs == [
   five_shrink |->
     Three \o Create(3) \o Create(4) \o Prepare(0) \o Follow(2) \o Follow(3) \o Commit(0)
     \o Enter(0) \o Enter(2) \o Enter(3) \o Enter(4) \o Vote(2) \o Vote(3) \o Vote(4) \o Start(2)
-    \o Join(3) \o Replicate(2, 3) \o Execute(2) \o Execute(2) \o Checkpoint(2) \o Read(2, 3)
+    \o Join(3) \o Replicate(2, 3) \o Execute(2) \o Execute(2) \o Checkpoint(2) \o Read(2, 3),
+  disks_fill_on_cores |->
+    Committed \o Rejoin(2, 0) \o Do(2, <<"BeginFill", "RefuseFill">>)
+    \o Do(0, <<"Request", "BeginViewChange", "DropAppends", "EnterViewChange">>) \o Leave(2)
+    \o Vote(2),
+  grows_and_shrinks_on_cores |->
+    Create(0) \o Restart(1) \o Prepare(0) \o Commit(0) \o Enter(0) \o Enter(1) \o Vote(0) \o Vote(1)
+    \o Start(0) \o CatchUp(1) \o Replicate(0, 1) \o Execute(0) \o Execute(0) \o Replicate(0, 1)
+    \o Enter(0) \o Vote(0) \o Start(0) \o Join(1),
+
+  \* These correct runs take the rare cases of the merge.
+  \* Replica 0 loses the record of op 1 and keeps op 2. Replica 1 keeps op 1 alone.
+  merge_detached |-> Committed \o Replicate(0, 1) \o Damage(0) \o Damage(1) \o ElectAll \o Merge(1),
+  \* Replica 0 keeps a checkpoint of an op of view 1. Both copies of that view's log are damaged.
+  merge_untrusted_commits |->
+    Three \o Elect(1, 2) \o Start(1) \o Join(2) \o Join(0) \o Replicate(1, 0) \o Learn(0)
+    \o Execute(0) \o Checkpoint(0) \o Damage(0) \o Damage(1) \o ElectAll \o Merge(2),
+  \* Replica 1 fetches a body for view 1, which never starts. It is the primary-elect of view 4 too.
+  merge_leftover_body |->
+    Three \o Prepare(0) \o Elect(1, 0) \o Merge(1) \o Fill(1) \o LoseBody(0) \o Leave(1) \o Leave(1)
+    \o Leave(1) \o Leave(0) \o Leave(2) \o Vote(0) \o Vote(1) \o Vote(2) \o Merge(1),
+  \* Only replica 2 has the header of op 1, and the replica that could nack it too abstains.
+  merge_for_abstainer |->
+    Three \o Prepare(0) \o Follow(1) \o Rejoin(2, 0) \o Wipe(0) \o Damage(1) \o Leave(1) \o Leave(2)
+    \o Do(0, <<"Abstain">>) \o Vote(1) \o Vote(2) \o Start(1),
+  \* Under the policy replicated, all votes drop an op whose body nobody has.
+  merge_last_resort |->
+    Three \o Prepare(0) \o Follow(1) \o LoseBody(0) \o Damage(1) \o ElectAll \o Start(1),
+  \* Under that policy, a detached prepare calls an op committed that all have lost.
+  merge_lost_commit |->
+    Committed \o Replicate(0, 1) \o Damage(0) \o Damage(1) \o ElectAll \o Start(1)
 ]
 =================================================================================

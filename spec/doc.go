@@ -79,7 +79,8 @@
 //     test of traces/mutants checks that it applies and compiles.
 //
 // A search of Core ends after a few steps, so a mutant of that module gets a run in CoreRuns.tla
-// and a cfg of CoreReplay instead. One of the golden cfgs of CoreReplay must follow that run too.
+// and a cfg of CoreReplay instead. One of the golden cfgs of CoreReplay must follow such a run too.
+// Production cores must play the run of that cfg; see internal/check/coredrive.
 //
 // If no cfg catches the mutant, either the bounds are too small or the rule is unnecessary.
 //

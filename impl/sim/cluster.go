@@ -54,6 +54,9 @@ type Cluster struct {
 	// reports it with its seed. Elsewhere a contradiction panics.
 	catching bool
 	caught   string
+	// forked is set in a [Cluster.Fork], whose disks may have any damage. Its hosts therefore report
+	// detached prepares and unreadable bodies, as a server's do.
+	forked bool
 }
 
 // Member is one replica with its disk and state machine.
@@ -298,6 +301,10 @@ func (c *Cluster) FinishExecute(replica int) {
 	id := m.executes[0]
 	m.executes = slices.Delete(m.executes, 0, 1)
 	p := m.disk.read(id)
+	if p == nil && c.forked && m.disk.knows(id) {
+		c.Input(replica, vsr.NotExecuted{ID: id})
+		return
+	}
 	if p == nil {
 		panic(fmt.Sprintf("sim: replica %d executes %v, which its disk does not hold", replica, id))
 	}
@@ -371,6 +378,9 @@ func (c *Cluster) Restart(replica int) error {
 	recovered, discarded, err := m.disk.recover()
 	if err != nil {
 		return fmt.Errorf("boot replica %d: %w", replica, err)
+	}
+	if c.forked {
+		recovered.Unplaced = m.disk.unplaced(&recovered)
 	}
 	m.disk.booted = true
 	m.Discarded = discarded

@@ -14,13 +14,15 @@ import { legend, strip } from "./strip.js";
 /**
  * @type {{replicas: number, founders: number, offset: number, groups: string[], fields: string[],
  *   events: [number, number, string, boolean, Record<string, string>, ...string[]][],
- *   messages: [number, number, number, number, string][],
+ *   messages: [number, number, number, number, string, boolean?][], logs?: string[][],
  *   lanes?: string[], failures?: {step: number, title: string, why: string}[],
  *   references: import("./references.js").References}}
  */
 const data = JSON.parse(byId("data").textContent ?? "");
 /** A run of a user's own spec names its lanes. It has no views, logs or known messages. */
 const isVSR = !data.lanes;
+/** A run of Core has all its messages, and names each op with its view: 2@1 is op 2 of view 1. */
+const isCore = Boolean(data.logs);
 /** @type {(replica: number) => string} */
 const laneName = (replica) => data.lanes?.[replica] ?? `r${replica}`;
 const ROW = 28,
@@ -69,15 +71,18 @@ const steps = data.events.map(([group, replica, action, stutter, args, ...state]
       : state.join(" "))
   ).toLowerCase(),
 }));
-const recorded = data.messages.map(([from, to, sent, received, text]) => ({
+const recorded = data.messages.map(([from, to, sent, received, text, blamed]) => ({
   from,
   to,
   sent,
   received,
   text,
+  blamed,
+  fate: received > 0 || from === to ? undefined : "unused",
 }));
+const implied = isVSR ? impliedArrows(steps, recorded) : [];
 /** @type {Arrow[]} */
-const messages = isVSR ? [...recorded, ...impliedArrows(steps, recorded)] : [];
+const messages = isVSR ? [...recorded, ...implied.filter((m) => !isCore || m.fate === "lost")] : [];
 for (const m of messages) for (const end of [m.sent, m.received]) steps[end - 1]?.arrows.push(m);
 /** @type {Map<number, Row>} */
 const latest = new Map();
@@ -177,8 +182,9 @@ function draw() {
       ? svg("rect", { class: "row", y: chosenRow * ROW + 4, width: full, height: ROW })
       : "",
     ...drawLanes(first, last),
-    ...arrows.map(drawArrow),
+    ...arrows.filter((m) => m.from !== m.to).map(drawArrow),
     ...shown.rows.slice(first, last + 1).map((s, i) => drawStep(s, first + i)),
+    ...arrows.filter(hasLabel).map(drawLabel),
   );
   byId("heads").replaceChildren(
     ...Array.from({ length: data.replicas + clients }, (_, i) => i - clients).map((r) =>
@@ -253,11 +259,35 @@ function drawArrow(m) {
   return svg(
     "path",
     {
-      class: `message ${kind} ${m.fate ?? ""}${near ? " near" : ""}${match ? " match" : ""}`,
+      class: `message ${kind} ${m.fate ?? ""}${near ? " near" : ""}${match ? " match" : ""}${m.blamed ? " blamed" : ""}`,
       d: `M${x1} ${y1}L${x2} ${y2}`,
       "marker-end": `url(#${m.fate === "lost" ? "cross" : m.fate === "unused" ? "ring" : "tip"})`,
     },
     svg("title", {}, m.fate ? `${m.text}: ${FATES[m.fate]}` : m.text),
+  );
+}
+
+/** The messages that carry a log decide a run, so they show their fields. @type {(m: Arrow) => boolean} */
+const hasLabel = (m) => isCore && (m.blamed || (m.fate !== "lost" && m.text.includes(" log=")));
+
+/**
+ * Writes the fields of a message beside one of its ends. Several votes or acknowledgements can
+ * reach one step, so theirs stand at the sender.
+ * @type {(m: Arrow) => SVGElement}
+ */
+function drawLabel(m) {
+  const atSender = /^(DoViewChange|PrepareOK|ConfirmViewOK) | answer$/.test(m.text);
+  const [here, step] = atSender ? [m.from, m.sent] : [m.to, m.received];
+  const side = laneX(here) > GUTTER + width() / 2 ? -1 : 1; // The side that has more room.
+  return svg(
+    "text",
+    {
+      class: m.blamed ? "label blamed" : "label",
+      x: laneX(here) + side * (chipWidth() / 2 + 8),
+      y: rowY(shown.rowOf[step]) - 2,
+      "text-anchor": side > 0 ? "start" : "end",
+    },
+    m.from === m.to ? m.text.replace("DoViewChange", "own vote") : m.text,
   );
 }
 
@@ -271,7 +301,7 @@ function drawStep(s, row) {
   const key = (
     /View|Votes|Primary$|Re(start|cover)/.test(s.action) ? ["view"] : ["reason", "op", "commit"]
   ).find((k) => s.args[k]);
-  const arg = key ? `${key}=${s.args[key]}` : "",
+  const arg = key ? `${key}=${isCore && key === "op" ? s.args.checksum : s.args[key]}` : "",
     rest = 7.4 * name.length + 6.8 * arg.length + 16 < w ? arg : "";
   const classes = [
     "event",
@@ -340,6 +370,9 @@ function roleOf(s) {
   return s.voters.includes(s.replica) ? "backup" : "learner";
 }
 
+/** "@1" for an op of view 1 in the log after a step of Core. @type {(s: Row, op: bigint) => string} */
+const viewOfOp = (s, op) => data.logs?.[s.number - 1][Number(op) - 1]?.match(/@\d+/)?.[0] ?? "";
+
 /** The logs of all replicas, aligned around the ops of the acting one. @type {(now: (Row | undefined)[], actor: Row) => HTMLElement[]} */
 function drawLogs(now, actor) {
   const LENGTH = 8;
@@ -369,6 +402,7 @@ function drawLogs(now, actor) {
                 executed: opAt(s, "commit_min"),
                 committed: opAt(s, "commit_max"),
                 body: (op) => (hollow.has(`${op}`) ? "hollow" : "stored"),
+                request: isCore ? (op) => viewOfOp(s, op) : undefined,
               },
               LENGTH,
               focus > LENGTH ? focus - BigInt(LENGTH) + 1n : 1n,
@@ -534,6 +568,8 @@ byId("group").replaceChildren(
   ...data.groups.map((name, i) => html("option", { value: i }, `group ${name}`)),
 );
 if (!isVSR) byId("key").textContent = "The steps run down, in an order that the spec allows.";
+if (isCore)
+  byId("key").append(" 2@1 is op 2 of view 1. Thick red arrows have a part in the failure.");
 byId("group").hidden = data.groups.length < 2;
 byId("finer-label").hidden = !steps.some((s) => s.stutter);
 byId("tools").onsubmit = (e) => {

@@ -9,6 +9,9 @@ import (
 	"io/fs"
 	"regexp"
 	"strings"
+
+	"github.com/viewstamp/viewstamp/internal/check/coremodel"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // Files are the pages, style sheets and modules.
@@ -59,20 +62,26 @@ type Passage struct {
 
 // otherTopics are the steps and invariants that the table of actions lacks, in its columns.
 const otherTopics = `
-| Heartbeat | | R10 | ReceiveCommit | | Replica.sendCommit | |
-| Retransmit | | R10 | ReceivePrepare | | Replica.retransmit | |
-| Admit | | R8 | ReceivePrepare | | Replica.admit | |
-| Network | | R10 | Progress | | Replica.onTick | |
-| PreVote | | R26 | Granting | | Replica.onPreVote | |
-| Seal | | R38 | ReceiveStartViewChange | | Replica.advanceSeal | |
-| Corruption | | R12 | SendDoViewChange | | Replica.newVote | |
-| StallTruncate | | R6 | StallTruncate | | Replica.mutantTruncateOnStall | |
-| CommitAgree | | R12 | CommitAgree | | | |
-| AckedDurable | | R1 | AckedDurable | | | |
-| PrepareOKBacked | | R3 | PrepareOKBacked | | | |
-| OneVote | | R1 | SendDoViewChange | | Replica.newVote | |
-| Assertions | | R6 | PipelineBacked | | Replica.checkInvariants | |
+| Heartbeat | | R10 | | | Replica.sendCommit | | LearnCommit |
+| Retransmit | | R10 | | | Replica.retransmit | | BeginAppend |
+| Admit | | R8 | | | Replica.admit | | BeginAppend |
+| Network | | R10 | Progress | | Replica.onTick | | |
+| PreVote | | R26 | Granting | | Replica.onPreVote | | |
+| Seal | | R38 | | | Replica.advanceSeal | | BeginSeal, ConfirmSeal, Seal |
+| Corruption | | R12 | | | Replica.newVote | | LoseBody |
+| StallTruncate | | R6 | StallTruncate | | Replica.mutantTruncateOnStall | | |
+| CommitAgree | | R12 | | | | | Agreement |
+| AckedDurable | | R1 | | | | | Durable |
+| PrepareOKBacked | | R3 | | | | | Acknowledge |
+| OneVote | | R1 | | | Replica.newVote | | SendVote |
+| Assertions | | R6 | PipelineBacked | | Replica.checkInvariants | | |
 `
+
+// The columns of the table that name TLA+ definitions.
+const (
+	vsrColumn  = 3
+	coreColumn = 7
+)
 
 // passageKind says which column of a row names such passages, and where they are defined.
 type passageKind struct {
@@ -83,24 +92,33 @@ type passageKind struct {
 	start, extent string
 }
 
+var definitions = passageKind{
+	"TLA+", "spec/*.tla", coreColumn, regexp.MustCompile(`(\w+)`), "\n%s",
+	`(\\\*.*\n)*%s\b.*==.*\n(.+\n)*`,
+}
+
 var passageKinds = []passageKind{
 	{
 		"Rule", "docs/reference/rules.md", 2, regexp.MustCompile(`(R\d+)`), "## %s:",
 		`## %s:(?s:.*?)\n- `,
 	},
-	{"TLA+", "spec/*.tla", 3, regexp.MustCompile(`(\w+)`), "\n%s", `(\\\*.*\n)*%s\b.*==.*\n(.+\n)*`},
+	definitions,
 	{
 		"Go", "impl/vsr/*.go", 5, regexp.MustCompile(`Replica\.(\w+)`), "*Replica) %s(",
 		`(//.*\n)*func \(r \*Replica\) %s\((?s:.*?)\n}\n`,
 	},
 }
 
-// vsrModules are the TLA+ modules of the production protocol. Others reuse its action names.
-var vsrModules = regexp.MustCompile(
-	`/(VSR|Normal|CommitWalk|Repair|ViewChange|Recovery|Failover)\.tla$`)
+// Several modules use the same names, so a link looks only in these.
+var (
+	// coreModules specify the server.
+	coreModules = regexp.MustCompile(`/Core(|Normal|ViewChange|Recovery|Transfer|Seal)\.tla$`)
+	// otherModules have what Core leaves out: liveness, the pre-vote, and Apache Iggy's mistakes.
+	otherModules = regexp.MustCompile(`/(VSR|Normal|CommitWalk|Failover)\.tla$`)
+)
 
-// References returns the passages for each action in the table of spec/actions.md, and
-// for the other topics. It fails if a passage is not in sources.
+// References returns the passages for each action in the table of spec/actions.md, for each
+// action and invariant of Core, and for the other topics. It fails if a passage is not in sources.
 func References(sources fs.FS) (map[string][]Passage, error) {
 	table, err := fs.ReadFile(sources, "spec/actions.md")
 	if err != nil {
@@ -110,7 +128,7 @@ func References(sources fs.FS) (map[string][]Passage, error) {
 	topics := map[string][]Passage{}
 	for row := range strings.Lines(actions + otherTopics) {
 		cells := strings.Split(strings.TrimPrefix(row, "|"), "|")
-		if len(cells) < 8 || !strings.HasPrefix(row, "| ") || strings.Contains(cells[0], "---") {
+		if len(cells) <= coreColumn+1 || !strings.HasPrefix(row, "| ") || strings.Contains(cells[0], "---") {
 			continue
 		}
 		topic := strings.Trim(cells[6], " `")
@@ -119,23 +137,42 @@ func References(sources fs.FS) (map[string][]Passage, error) {
 		}
 		topics[topic] = nil
 		for _, k := range passageKinds {
-			for _, name := range k.name.FindAllStringSubmatch(cells[k.column], -1) {
+			modules, cell := coreModules, strings.TrimSpace(cells[k.column])
+			if k.column == coreColumn && (cell == "" || cell[0] == '-') {
+				modules, cell = otherModules, cells[vsrColumn]
+			}
+			for _, name := range k.name.FindAllStringSubmatch(cell, -1) {
 				p := Passage{Kind: k.kind, Name: name[1]}
-				if !p.find(sources, k) {
+				if !p.find(sources, k, modules) {
 					return nil, fmt.Errorf("%s links to %s, which is not in %s", topic, p.Name, k.files)
 				}
 				topics[topic] = append(topics[topic], p)
 			}
 		}
 	}
-	return topics, nil
+	return topics, addCoreTopics(sources, topics)
 }
 
-func (p *Passage) find(sources fs.FS, k passageKind) bool {
+// addCoreTopics gives each action and invariant of Core that is no topic yet its definition.
+func addCoreTopics(sources fs.FS, topics map[string][]Passage) error {
+	actions := lists.Map(coremodel.Kinds(), coremodel.Kind.String)
+	for _, name := range append(actions, coremodel.Invariants()...) {
+		p := Passage{Kind: definitions.kind, Name: name}
+		if !p.find(sources, definitions, coreModules) {
+			return fmt.Errorf("%s of Core is not in %s", name, definitions.files)
+		}
+		if topics[name] == nil {
+			topics[name] = []Passage{p}
+		}
+	}
+	return nil
+}
+
+func (p *Passage) find(sources fs.FS, k passageKind, modules *regexp.Regexp) bool {
 	pattern := regexp.MustCompile("(?m)^" + fmt.Sprintf(k.extent, p.Name))
 	paths, _ := fs.Glob(sources, k.files) // The pattern is well formed.
 	for _, path := range paths {
-		if p.Kind == "TLA+" && !vsrModules.MatchString(path) || strings.HasSuffix(path, "_test.go") {
+		if p.Kind == "TLA+" && !modules.MatchString(path) || strings.HasSuffix(path, "_test.go") {
 			continue
 		}
 		data, _ := fs.ReadFile(sources, path) // An unreadable file has no passage.

@@ -4,6 +4,7 @@ import (
 	"io/fs"
 	"os"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"testing/fstest"
@@ -31,13 +32,28 @@ func TestEveryLinkHasItsTarget(t *testing.T) {
 			assert.Regexp(t, `(?m)^(## |func \(r \*Replica\) |)`+p.Name+`\b`, p.Text)
 			assert.Less(t, len(p.Text), 5000, "%s is one passage", p.Name)
 		}
-		assert.True(t, kinds["Rule"] && kinds["TLA+"], topic)
+		isOnlyOfCore := len(passages) == 1 && passages[0].Name == topic
+		assert.True(t, kinds["TLA+"] && (kinds["Rule"] || isOnlyOfCore), topic)
 	}
 	named := regexp.MustCompile(`(?m)[`+"`"+`"],\s+"([A-Z]\w+)",?\s*\)|^  \["(\w+)", "`).
 		FindAllStringSubmatch(web.Inline("session.js", "play.js"), -1)
 	require.Greater(t, len(named), 15)
 	for _, name := range named {
 		assert.Contains(t, topics, name[1]+name[2])
+	}
+}
+
+func TestTheLinksLeadToCoreUnlessItLacksTheTopic(t *testing.T) {
+	t.Parallel()
+	topics, err := web.References(os.DirFS("../.."))
+	require.NoError(t, err)
+	beyondCore := []string{"Network", "PreVote", "PipelineExecute", "StallTruncate", "Assertions"}
+	for topic, passages := range topics {
+		for _, p := range passages {
+			if p.Kind == "TLA+" && !slices.Contains(beyondCore, topic) {
+				assert.True(t, strings.HasPrefix(p.Path, "spec/Core"), "%s: %s", topic, p.Path)
+			}
+		}
 	}
 }
 

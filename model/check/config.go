@@ -79,7 +79,7 @@ func coreReplayConfig(cfg spec.Cfg) (core.ReplayConfig, error) {
 	if err != nil {
 		return core.ReplayConfig{}, err
 	}
-	runs, err := core.ParseRuns(string(spec.Files()["CoreRuns.tla"]))
+	runs, err := parsedRuns()
 	if err != nil {
 		return core.ReplayConfig{}, err
 	}

@@ -3,6 +3,7 @@ package check
 import (
 	"io"
 
+	"github.com/viewstamp/viewstamp/internal/check/corerun"
 	"github.com/viewstamp/viewstamp/model/explore"
 	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 	"github.com/viewstamp/viewstamp/model/partitionlog"
@@ -105,6 +106,9 @@ type Counterexample struct {
 	VSR       []explore.Step[vsr.State, vsr.Action]
 	VSRConfig vsr.Config
 	Partition []explore.Step[partitionlog.PartitionState, partitionlog.PartitionAction]
+	// Core is the path of a cfg of Core or CoreReplay, for the project's own packages. It is nil for
+	// the other modules and for TLC.
+	Core *corerun.Path
 }
 
 // newOutcome returns an outcome without a verdict. reproduce is the command that repeats the check.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/viewstamp/viewstamp/spec"
@@ -24,13 +25,19 @@ func Story(cfg spec.Cfg, bug string, full bool, c *Counterexample) (string, erro
 	if err := introduce(&b, cfg, bug, c); err != nil {
 		return "", fmt.Errorf("print counterexample: %w", err)
 	}
+	if c.Core != nil {
+		b.WriteString("An op is written with the view that numbered it: 2@1 is op 2 of view 1.\n")
+	}
 	for i, step := range c.Steps {
 		fmt.Fprintf(&b, "\n%3d. %s\n", i+1, sentenceOf(sentences, step.Label))
 		lines := step.Changes
 		if i == 0 && !full {
 			lines = initialLines(c.Steps)
+			if c.Core != nil { // Each change shows its earlier value.
+				lines = []string{"(no replica has booted: --full shows the variables)"}
+			}
 		}
-		for _, line := range lines {
+		for _, line := range slices.Concat(coreRemarks(c.Core, i), lines) {
 			fmt.Fprintf(&b, "        %s\n", line)
 		}
 	}

@@ -48,8 +48,8 @@ import (
 var subjects = map[string]func(spec.Cfg) (subject, error){
 	"AtomicViewChange": plain(atomicConfig, atomic.Model, atomic.ActionCalls),
 	"ConsumerGroups":   plain(MembersConfig, consumergroups.Model, consumergroups.ActionCalls),
-	"Core":             plain(coreConfig, core.Model, core.ActionCalls),
-	"CoreReplay":       plain(coreReplayConfig, core.ReplayModel, core.ReplayCalls),
+	"Core":             plain(coreConfig, core.Model, core.ActionCalls, keepCorePath),
+	"CoreReplay":       plain(coreReplayConfig, core.ReplayModel, core.ReplayCalls, keepReplayPath),
 	"Failover":         plain(failoverConfig, failover.Model, failover.ActionCalls),
 	"Durable":          plain(durableConfig, durable.Model, durable.ActionCalls),
 	"FirstState": plain(plainConfig[firststate.Config], firststate.Model,

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/viewstamp/viewstamp"
+	"github.com/viewstamp/viewstamp/internal/check/corerun"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 	"github.com/viewstamp/viewstamp/internal/web"
 	"github.com/viewstamp/viewstamp/traces"
@@ -28,6 +29,9 @@ type Page struct {
 	// Offset is added to each step's number. It is 1 for a counterexample, whose listing counts
 	// the initial state.
 	Offset int `json:"offset"`
+	// Core is the behaviour of Core that the trace shows, or nil. The page then has its messages, and
+	// infers none. Only the project's own packages set it.
+	Core *corerun.Path `json:"-"`
 }
 
 // pageData is what the page's script reads. Tuples keep it small.
@@ -41,8 +45,11 @@ type pageData struct {
 	// Events are [group, replica, action, stutter, arguments, state...]: group is an index of
 	// Groups, and the state has a text for each of Fields, which is empty if it was not recorded.
 	Events [][]any `json:"events"`
-	// Messages are [from, to, sent, received, text]; from is -1 for a client.
-	Messages   [][]any                  `json:"messages"`
+	// Messages are [from, to, sent, received, text]; from is -1 for a client. Those of Core also say
+	// whether they are blamed.
+	Messages [][]any `json:"messages"`
+	// Logs has the log of each event's replica, for a behaviour of Core.
+	Logs       [][]string               `json:"logs,omitempty"`
 	References map[string][]web.Passage `json:"references"`
 }
 
@@ -94,15 +101,26 @@ func (p Page) Write(w io.Writer, t *traces.Trace) error {
 		}
 		data.Events = append(data.Events, event)
 	}
-	for _, m := range Messages(t) {
-		data.Messages = append(data.Messages, []any{m.From, m.To, m.Sent, m.Received, m.Text})
-	}
+	data.addMessages(t)
 	title, about := pageTitle(t)
 	if p.Offset == 1 {
 		about += fmt.Sprintf("; step 1 is the initial state, so the events are steps 2 to %d",
 			len(t.Events)+1)
 	}
 	return web.WriteTracePage(w, title, about, data)
+}
+
+func (d *pageData) addMessages(t *traces.Trace) {
+	if d.Core == nil {
+		for _, m := range Messages(t) {
+			d.Messages = append(d.Messages, []any{m.From, m.To, m.Sent, m.Received, m.Text})
+		}
+		return
+	}
+	d.Logs = d.Core.Logs()
+	for _, m := range d.Core.Messages() {
+		d.Messages = append(d.Messages, []any{m.From, m.To, m.Sent, m.Received, m.Text, m.Blamed})
+	}
 }
 
 // pageTitle is the heading of the page and the line under it.

@@ -43,6 +43,27 @@ func TestEachRealisticBugApplies(t *testing.T) {
 	}
 }
 
+func TestTheRunsOfCoreCatchEachRealisticBugOfTheCore(t *testing.T) {
+	t.Parallel()
+	if testing.Short() {
+		t.Skip("it builds the cores five times")
+	}
+	root, _ := tree(t)
+	runner, err := NewRunner(root)
+	require.NoError(t, err)
+	defer func() { assert.NoError(t, runner.Close()) }()
+	for _, p := range patchesIn(t, "bugs") {
+		if !strings.HasPrefix(p.Name, "core_") {
+			continue
+		}
+		p.Expect, p.Catch = "", Catch{
+			Package: "./internal/check/coredrive", Test: "TestTheCoresFollowOrRefuseEachRun",
+		}
+		verdict := runner.Try(t.Context(), p)
+		assert.Equal(t, Caught, verdict.Outcome, "%s: %s", p.Name, verdict.Reason)
+	}
+}
+
 func TestHowManyRealisticBugsAreFound(t *testing.T) {
 	t.Parallel()
 	if !*tryBugs {

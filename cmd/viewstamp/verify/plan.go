@@ -6,8 +6,10 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/sim"
 	"github.com/viewstamp/viewstamp/impl/sim/nodes"
+	"github.com/viewstamp/viewstamp/internal/check/coredrive"
 	"github.com/viewstamp/viewstamp/internal/harness/bench"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
+	"github.com/viewstamp/viewstamp/model/check"
 	"github.com/viewstamp/viewstamp/spec"
 	"github.com/viewstamp/viewstamp/traces/refine"
 )
@@ -16,7 +18,7 @@ import (
 const groupModels = "models"
 
 // Plan returns the sections of "viewstamp verify", in the order of the report. Each section is
-// one line of the summary. Plan fails only if the manifest cannot be read.
+// one line of the summary. Plan fails only if the manifest or a cfg cannot be read.
 func Plan(sizes Sizes, toolbox Toolbox) ([]Section, error) {
 	manifest, err := spec.Read()
 	if err != nil {
@@ -26,11 +28,16 @@ func Plan(sizes Sizes, toolbox Toolbox) ([]Section, error) {
 	if err != nil {
 		return nil, err
 	}
+	runs, err := check.CoreRuns()
+	if err != nil {
+		return nil, err
+	}
 	models := &Models{TLC: toolbox}
 	sections := slices.Concat(
 		planGo(sizes, models, manifest),
 		[]Section{
 			section("core search", coreJobs(sizes)...),
+			section("runs of Core", coredrive.Job(runs)),
 			section("trace replay", ReplayEdges(edges, sizes.EdgesStride),
 				ReplayWalks(edges, sizes.Walks), ReplayGoals(edges, sizes.Goals)),
 			section("trace validation", Conform(1, sizes.Recorded), ConformImported()),

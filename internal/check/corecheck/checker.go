@@ -115,7 +115,7 @@ func (c *Checker) Groups() int { return len(c.groups) }
 // State returns the specification's state of the replica of an event, as a trace shows it.
 func (c *Checker) State(e *traces.Event) traces.ReplicaState {
 	if g := c.groups[e.Group]; g != nil && e.Replica >= 0 && e.Replica < coremodel.ReplicasMax {
-		return g.project(e.Replica)
+		return Project(g.State, e.Replica)
 	}
 	return traces.ReplicaState{}
 }

@@ -70,8 +70,9 @@ func describe(entries ...*coremodel.Entry) string {
 // listedHoleMax is the longest hole whose ops an event lists. Of a longer one it has the first op.
 const listedHoleMax = 1 << 22
 
-// project returns a replica's state without checksums and without the reason why its walk stopped.
-func (g *group) project(replica int) traces.ReplicaState {
+// Project returns a replica's state as a trace shows it, without checksums and without the reason
+// why its walk stopped.
+func Project(g *coremodel.State, replica int) traces.ReplicaState {
 	r := &g.Replicas[replica]
 	s := traces.ReplicaState{
 		Status: string(r.Status), View: r.View, LogView: r.LogView, ViewDurable: r.View,
@@ -103,7 +104,7 @@ func (g *group) project(replica int) traces.ReplicaState {
 
 // compareState returns how the state in an event differs from the specification's, or "".
 func (g *group) compareState(e *traces.Event) string {
-	r, want, got := &g.Replicas[e.Replica], g.project(e.Replica), &e.After
+	r, want, got := &g.Replicas[e.Replica], Project(g.State, e.Replica), &e.After
 	var d differences
 	compare(&d, "status", want.Status, got.Status)
 	compare(&d, "view", want.View, got.View)

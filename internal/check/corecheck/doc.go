@@ -25,7 +25,8 @@
 //   - A value that Core leaves out: a timestamp, the fields of a refusal, or the report of ops that
 //     a quorum has lost.
 //   - A step that the run never takes. An acknowledgement without the body is forbidden, but a run
-//     shows that defect only if a replica is asked for one while it lacks the body.
+//     shows that defect only if a replica is asked for one while it lacks the body. Package
+//     coredrive asks for such steps.
 //   - In a trace file, the feature level or the policy by which a replica acts. Only a simulator
 //     knows which ones it should have (setting.go).
 //

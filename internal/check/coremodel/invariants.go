@@ -75,7 +75,11 @@ func (s *State) checkReplica(replica int) (all []Violation) {
 		claimed = r.certain()
 	}
 	isPrefix := claimed <= s.Committed.Len() && s.Committed.Has(r.Log.Prefix(claimed))
-	if !isPrefix || !s.Committed.Has(r.Executing) {
+	if isPrefix && !s.Committed.Has(r.Executing) {
+		all = violation("Agreement", "replica %d executes op %d of view %d, which is not in the "+
+			"committed log", replica, r.Executing.Op, r.Executing.View)
+	}
+	if !isPrefix {
 		all = violation("Agreement", "replica %d takes its log for committed up to op %d, and the "+
 			"committed log of %d ops is another one", replica, claimed, s.Committed.Len())
 	}

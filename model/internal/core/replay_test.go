@@ -1,7 +1,6 @@
 package core
 
 import (
-	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -41,7 +40,7 @@ func TestTheRunsAreFollowedAndTakeEachAction(t *testing.T) {
 	manifest, err := spec.Read()
 	require.NoError(t, err)
 	followed := map[string]bool{}
-	for _, cfg := range manifest.GoldenCfgs() {
+	for _, cfg := range manifest.Select(func(c spec.Cfg) bool { return c.Golden || !c.IsClean() }) {
 		names, _ := cfg.Config.Constants.Set("Followed") // The other modules lack the constant.
 		for _, name := range names {
 			followed[name] = true
@@ -49,7 +48,7 @@ func TestTheRunsAreFollowedAndTakeEachAction(t *testing.T) {
 	}
 	taken := map[coremodel.Kind]bool{}
 	for name, steps := range runs {
-		assert.True(t, followed[name], "no golden cfg follows the run %s", name)
+		assert.True(t, followed[name], "no golden cfg and no mutant follows the run %s", name)
 		for _, step := range steps {
 			taken[step.Kind] = true
 		}
@@ -70,7 +69,9 @@ func TestTheValidatorFindsEachMutantOnItsRun(t *testing.T) {
 	isOfRun := func(c spec.Cfg) bool { return c.Module == "CoreReplay" && !c.IsClean() }
 	for _, cfg := range manifest.Select(isOfRun) {
 		c := boundsOf(t, cfg)
-		found := c.violationsOn(t, Model(c).Init()[0], runs[strings.TrimPrefix(cfg.Mutant, "core_")])
+		followed, err := cfg.Config.Constants.Set("Followed")
+		require.NoError(t, err)
+		found := c.violationsOn(t, Model(c).Init()[0], runs[followed[0]])
 		assert.Positive(t, found, cfg.Name)
 	}
 }

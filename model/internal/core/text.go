@@ -1,7 +1,6 @@
 package core
 
 import (
-	"fmt"
 	"maps"
 	"slices"
 	"strconv"
@@ -12,7 +11,7 @@ import (
 	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 
-// This file writes a state as TLC's canonical text, and for people.
+// This file writes a state as TLC's canonical text.
 
 // record has the canonical text of each field of a record.
 type record map[string]string
@@ -140,21 +139,4 @@ func (c *Config) variables(s State) record {
 		return c.messagesRecord(s.In(view(v))).String()
 	})
 	return variables
-}
-
-// format gives each field of each replica and view a line, so that a step shows only what changes.
-func (c *Config) format(s State) (lines []string) {
-	add := func(prefix string, r record) {
-		for _, field := range r.fields() {
-			lines = append(lines, prefix+field.Name+" = "+field.Value)
-		}
-	}
-	for replica := range c.N {
-		add(fmt.Sprintf("rep[%d].", replica), replicaRecord(&s.Replicas[replica]))
-	}
-	for v := range c.views() {
-		add(fmt.Sprintf("msgs[%d].", v), c.messagesRecord(s.In(v)))
-	}
-	add("", s.globals())
-	return lines
 }

@@ -1,6 +1,8 @@
 package check_test
 
 import (
+	"os"
+	"path/filepath"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -20,6 +22,22 @@ func TestAMutantOfSeveralModulesIsToldOfEach(t *testing.T) {
 	require.NotContains(t, stdout, "acknowledged = {}")
 	_, stdout, _ = program.Do(t, "check", "--bug", "adopt_torn", "--full")
 	require.Contains(t, stdout, "acknowledged = {}")
+}
+
+func TestACounterexampleOfCoreNamesItsOpsAndMessages(t *testing.T) {
+	t.Parallel()
+	const vote = "DoViewChange view=2 log_view=0 log=[1@0 2@0]"
+	page, diagram := filepath.Join(t.TempDir(), "run.html"), filepath.Join(t.TempDir(), "run.mmd")
+	status, stdout, _ := program.Do(t, "check", "--bug", "core_longest_log", "--html", page,
+		"--mermaid", diagram)
+	require.Equal(t, cli.StatusPassed, status)
+	require.Contains(t, stdout, "from r0, step 31: "+vote)
+	require.NotContains(t, stdout, `"change":`)
+	for file, want := range map[string]string{page: vote + `",true]`, diagram: "->>p3: 32. " + vote} {
+		text, err := os.ReadFile(file)
+		require.NoError(t, err)
+		require.Contains(t, string(text), want)
+	}
 }
 
 func TestADefectThatShowsNothingSaysSo(t *testing.T) {

@@ -227,9 +227,9 @@ func (f checkFlags) validateCfg(command *cobra.Command, cfg spec.Cfg, graph bool
 		return cli.Usage(command,
 			"--trace supports only module VSR, but cfg %s is of module %s; use --itf or --tla",
 			cfg.Name, cfg.Module)
-	case f.exports.html != "" && !check.HasTraces(cfg):
+	case f.exports.html != "" && !check.HasTraces(cfg) && !strings.HasPrefix(cfg.Module, "Core"):
 		return cli.Usage(command,
-			"--html supports only module VSR, but cfg %s is of module %s; use --mermaid",
+			"--html supports only modules Core and VSR, but cfg %s is of module %s; use --mermaid",
 			cfg.Name, cfg.Module)
 	case graph && !cfg.IsClean():
 		return cli.Usage(command,

@@ -14,6 +14,7 @@ import (
 	"github.com/viewstamp/viewstamp/cmd/viewstamp/verify"
 	"github.com/viewstamp/viewstamp/model/check"
 	"github.com/viewstamp/viewstamp/model/explore"
+	"github.com/viewstamp/viewstamp/traces"
 	"github.com/viewstamp/viewstamp/traces/conform"
 	"github.com/viewstamp/viewstamp/traces/export"
 )
@@ -35,7 +36,7 @@ func (e *exports) flags(flags *pflag.FlagSet) {
 	flags.StringVar(&e.mermaid, "mermaid", "",
 		"write the counterexample to this file as a Mermaid diagram")
 	flags.StringVar(&e.html, "html", "",
-		"write the counterexample to this file as a web page (module VSR only)")
+		"write the counterexample to this file as a web page (modules Core and VSR only)")
 }
 
 func (e exports) any() bool { return e != exports{} }
@@ -113,8 +114,11 @@ func (t *tool) export(e exports, found *check.Counterexample) error {
 // writePage marks the state that violates the property, and the first step that the correct
 // protocol would not take. Steps have the numbers of the listing, where the initial state is 1.
 func (t *tool) writePage(file string, found *check.Counterexample) error {
+	if found.Core != nil {
+		return t.writeCorePage(file, found)
+	}
 	if len(found.VSR) == 0 {
-		return errors.New("--html supports only module VSR; use --mermaid")
+		return errors.New("--html supports only the Go models of Core and VSR; use --mermaid")
 	}
 	trace, err := verify.CounterexampleTrace(found)
 	if err != nil {
@@ -133,6 +137,28 @@ func (t *tool) writePage(file string, found *check.Counterexample) error {
 			Step: at, Title: "The correct protocol does not take this step", Why: why,
 		})
 	}
+	return t.draw(file, page, trace)
+}
+
+// writeCorePage is writePage for a counterexample of Core. It opens at the mutant's bad step.
+func (t *tool) writeCorePage(file string, found *check.Counterexample) error {
+	path := found.Core
+	trace := path.Trace()
+	trace.Header.Violates = found.Property
+	page := export.Page{Offset: 1, Core: path}
+	if at := path.Objected(); at > 0 {
+		page.Failures = append(page.Failures, export.Failure{
+			Step: at, Title: "The correct protocol does not take this step",
+			Why: "Core: " + path.Steps[at-1].Objection + ".",
+		})
+	}
+	page.Failures = append(page.Failures, export.Failure{
+		Step: len(trace.Events), Title: found.Property + " does not hold", Why: found.Reason,
+	})
+	return t.draw(file, page, trace)
+}
+
+func (t *tool) draw(file string, page export.Page, trace *traces.Trace) error {
 	var text bytes.Buffer
 	if err := page.Write(&text, trace); err != nil {
 		return err

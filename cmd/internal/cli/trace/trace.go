@@ -24,12 +24,13 @@ func Command(env *cli.Env) *cobra.Command {
 Trace validation checks code against the model: 'conform' decides whether the model accepts
 a recorded trace. Model-based testing goes the other way: 'gen' writes traces of the model,
 and 'replay' checks that the production code follows them. With --spec, these three commands
-check your own system against your own TLA+ spec.
+check your own system against your own TLA+ spec. 'play' has the code follow the runs of
+Core, the specification of the server.
 
 An input may be plain, gzip or zstd, and may be a pipe or - for standard input.`,
 			"viewstamp sim run --seed 7 --trace run.jsonl",
 			"viewstamp trace conform run.jsonl"),
-		t.traceGen(), t.traceReplay(), t.traceConform(), t.traceImport(),
+		t.traceGen(), t.traceReplay(), t.tracePlay(), t.traceConform(), t.traceImport(),
 		t.traceShow(), t.traceExport(), t.traceMerge(), t.traceFault())
 }
 

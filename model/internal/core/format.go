@@ -37,12 +37,11 @@ const none = "none"
 
 func readableReplica(r *coremodel.Replica) record {
 	fields := replicaRecord(r)
-	for name, set := range map[string]coremodel.Set{
-		"written": r.Written, "filling": r.Filling, "stored": r.Stored, "faulty": r.Faulty,
-		"doubtful": r.Doubtful, "detached": r.Detached, "refused": r.Refused, "exposed": r.Exposed,
-	} {
-		fields[name] = corerun.SetText(set)
-	}
+	set := corerun.SetText
+	fields["written"], fields["filling"] = set(r.Written), set(r.Filling)
+	fields["stored"], fields["faulty"] = set(r.Stored), set(r.Faulty)
+	fields["doubtful"], fields["detached"] = set(r.Doubtful), set(r.Detached)
+	fields["refused"], fields["exposed"] = set(r.Refused), set(r.Exposed)
 	fields["log"], fields["tip"] = corerun.LogText(r.Log), corerun.LogText(r.Tip)
 	fields["executing"], fields["fetching"] = corerun.OpName(r.Executing), corerun.OpName(r.Fetching)
 	fields["installing"] = corerun.OpName(r.Installing)

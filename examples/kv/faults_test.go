@@ -12,7 +12,8 @@ import (
 func TestTheStoreSurvivesSimulatedFaults(t *testing.T) {
 	t.Parallel()
 	replicatetest.Run(t, replicatetest.Test[store]{
-		New: func() store { return store{} },
+		New:        func() store { return store{} },
+		MustDecide: true,
 		Client: func(c *replicatetest.Client[store]) {
 			key, tail := fmt.Append(nil, c.Rand.IntN(8)), fmt.Append(nil, c.Rand.IntN(1000))
 			command, _ := json.Marshal([2][]byte{key, tail})

@@ -8,15 +8,8 @@ import (
 // A crash between two calls of a machine cannot show that a call has two transactions. So the
 // machine marks the end of each, and the simulator checks what a crash would leave there.
 
-// calling maps a goroutine to the function that handles its crash points.
+// calling maps a goroutine to the [diskCall] that it runs.
 var calling sync.Map
-
-// onCrashPoint handles the crash points of the calling goroutine until the call of stop.
-func onCrashPoint(handle func()) (stop func()) {
-	goroutine := currentGoroutine()
-	calling.Store(goroutine, handle)
-	return func() { calling.Delete(goroutine) }
-}
 
 // CrashPoint tells the simulator that a crash could hit the calling machine now. Let the tests of a
 // [replicate.Durable] call it after each transaction, for example from a hook in the store. The
@@ -30,7 +23,7 @@ func onCrashPoint(handle func()) (stop func()) {
 // machine, or on another goroutine.
 func CrashPoint() {
 	if found, is := calling.Load(currentGoroutine()); is {
-		found.(func())()
+		found.(*diskCall).crashPoint()
 	}
 }
 
@@ -58,9 +51,9 @@ const followingCommands = 8
 // guardDisk is [machine.guard] for a method that may have crash points.
 func (m *machine) guardDisk(method string, call func() error) {
 	if m.directory != "" && !m.crashed {
-		running := &diskCall{m, method, m.sim.random.Chance(1, 16)}
-		stop := onCrashPoint(running.crashPoint)
-		defer stop()
+		goroutine := currentGoroutine()
+		calling.Store(goroutine, &diskCall{m, method, m.sim.random.Chance(1, 16)})
+		defer calling.Delete(goroutine)
 	}
 	m.changing = true
 	defer func() { m.changing = false }()

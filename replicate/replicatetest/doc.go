@@ -2,7 +2,8 @@
 //
 //	func TestStore(t *testing.T) {
 //		replicatetest.Run(t, replicatetest.Test[*Store]{
-//			New: NewStore,
+//			New:        NewStore,
+//			MustDecide: true,
 //			Client: func(c *replicatetest.Client[*Store]) {
 //				command := fmt.Appendf(nil, "add %d", c.Rand.IntN(100))
 //				c.Node().Submit(c.Context(), command)
@@ -27,7 +28,8 @@
 //
 // A [replicate.Durable] gets a real directory from [Test].Open. A crash leaves its files as they
 // are between two calls, without its Close. A power cut may take them back to its last Sync. Errors
-// of its disk stop the node. [CrashPoint] adds crashes between the transactions of one call.
+// of its disk stop the node. [CrashPoint] adds crashes between the transactions of one call. The
+// machine may change its files in the background, as a log-structured store does.
 //
 // Nodes take backups, so that frozen snapshots overlap with commands, reads and checkpoints, as far
 // as [replicate.Machine] allows. To overlap commands with an isolated read, call [Client.Sleep] in
@@ -42,9 +44,8 @@
 //     function of a [replicate.Freezer] must write the state as of Freeze.
 //     For a [replicate.Digester], its digest is compared in place of its snapshot. The snapshots
 //     of any other Durable are compared unless they turn out to differ for equal states, as copies
-//     of a file do. A test that finds no mistake then prints "undecided" and ends as skipped.
-//   - Lost rows. A batch, repeated calls of Restore or a crash must not turn many different states
-//     into one snapshot, or into snapshots that differ only in a stored hash.
+//     of a file do. A test that finds no mistake is then undecided. It fails if [Test].MustDecide
+//     is set, and otherwise ends as skipped.
 //   - Files. After a crash, a Durable must have the state that its index names, and all that it had
 //     at its last Sync. A copy from a [CrashPoint] must also get the next commands right. A batch
 //     must have the effect of its commands one by one.
@@ -58,6 +59,9 @@
 //
 // The test fails if these checks had nothing to check: no command was applied, no command changed
 // the snapshot, or a Model got no completed operation.
+//
+// The checks use more copies of the machine than there are nodes, and some copies get a command
+// long after the others. Each gets only the commands of the log, in order and with their indexes.
 //
 // # Time
 //
@@ -84,11 +88,10 @@
 // application has saved beforehand, and one that only Restore or a read uses.
 //
 // A digest that the machine stores, such as a hash chain of its commands, stays right when rows are
-// lost, or are written in another transaction than the index. The simulator can miss that if only
-// certain rows are affected, or if the snapshots are compressed or have free pages
-// (docs/reference/limits-library.md). With -v, the test quotes snapshots that differ although their
-// digests are equal. To have all rows checked, let StateDigest compute its result from them in
-// tests.
+// lost, or are written in another transaction than the index. The simulator then finds the mistake
+// only if a result or a checked read depends on those rows. With -v, it quotes snapshots that
+// differ although their digests are equal. To have all rows checked, let StateDigest compute its
+// result from them in tests.
 //
 // A field that Snapshot omits is found only if it affects a later result or snapshot, or a read
 // that a client checks. Each copy takes a snapshot after each command, so a large state is slow to

@@ -118,7 +118,7 @@ func filedTest(mistake string) replicatetest.Test[getter] {
 func TestTheCorrectMachineOnDiskPasses(t *testing.T) {
 	t.Parallel()
 	test := filedTest("")
-	test.Seeds = sample(5)
+	test.Seeds, test.MustDecide = sample(5), true
 	replicatetest.Run(t, test)
 }
 

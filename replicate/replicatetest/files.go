@@ -1,6 +1,8 @@
 package replicatetest
 
 import (
+	"bytes"
+	"errors"
 	"io/fs"
 	"maps"
 	"os"
@@ -42,7 +44,39 @@ func (n *node) survivingFiles() files {
 	return f.written
 }
 
+// readsMax bounds the attempts to copy a directory. The simulated clock stands still meanwhile, so
+// no timer gives a store new work.
+const readsMax = 10_000
+
+// readFiles returns what a directory has held at one moment.
+//
+// A store may compact its files on a goroutine of its own. One pass could then miss a file, or pair
+// a new list of tables with the old tables, which no crash does. So it reads until two passes in a
+// row are equal. It does not wait for such goroutines to rest, because they would then finish the
+// work of a Sync that has returned too early.
 func (s *simulation) readFiles(directory string) files {
+	var previous files
+	var err error
+	for range readsMax {
+		var found files
+		found, err = readOnce(directory)
+		if err == nil && maps.EqualFunc(previous, found, bytes.Equal) {
+			return found
+		}
+		if err != nil && !errors.Is(err, fs.ErrNotExist) {
+			break
+		}
+		previous = found
+	}
+	if err == nil {
+		err = errors.New("they keep changing; let the machine's goroutines rest when they have no work")
+	}
+	s.fail("The files of a machine cannot be copied: %v", err)
+	return nil
+}
+
+// readOnce reads the files of a directory one after another.
+func readOnce(directory string) (files, error) {
 	found, root := files{}, os.DirFS(directory)
 	err := fs.WalkDir(root, ".", func(name string, entry fs.DirEntry, err error) error {
 		found[name] = nil
@@ -52,9 +86,9 @@ func (s *simulation) readFiles(directory string) files {
 		return err
 	})
 	if err != nil {
-		s.fail("The files of a machine cannot be copied: %v", err)
+		return nil, err
 	}
-	return found
+	return found, nil
 }
 
 // makeDirectory returns a new directory with some files.

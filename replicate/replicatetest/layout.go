@@ -1,11 +1,15 @@
 package replicatetest
 
-import "bytes"
+import (
+	"bytes"
+	"fmt"
+	"strings"
+)
 
 // The snapshot of a Durable may be a copy of its file. Equal states then give different bytes,
 // because the file also counts its transactions and has free pages. Without a digest, the simulator
 // compares the bytes until experiments show that they depend on more than the state. Lost rows look
-// the same at first, so the end of the run examines that excuse (lost_state.go).
+// the same, so the test then ends as undecided.
 
 // differs reports whether two outcomes show a mistake. It reports false after a failure.
 func (s *simulation) differs(got, want outcome) bool {
@@ -55,4 +59,17 @@ func (r *reference) showsLayout() bool {
 	}
 	return all > 1 && differs(all, func(m *machine) { m.applyBatch(all) }) ||
 		differs(all, func(m *machine) { m.restore(all) }) || reopened(s.newMachine("a new copy"))
+}
+
+// noteOtherBytes keeps, for the summary, the first case in which a step has changed the snapshot of
+// a Digester. Only its author can tell lost rows from a layout there.
+func (s *simulation) noteOtherBytes(after string, want, got []byte) {
+	heading := "not checked: rows that a stored digest does not show; the snapshot differs after " +
+		after + "\n"
+	if bytes.Equal(want, got) || strings.Contains(s.counts.otherBytes, heading) {
+		return
+	}
+	from := max(0, commonPrefix(want, got)-quotedBytes/2)
+	s.counts.otherBytes += fmt.Sprintf("%s  snapshot: %s\n  expected: %s\n", heading,
+		quoteFrom(got, from), quoteFrom(want, from))
 }

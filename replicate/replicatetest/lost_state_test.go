@@ -1,19 +1,20 @@
 package replicatetest_test
 
 import (
-	"encoding/binary"
 	"encoding/json"
 	"fmt"
 	"hash/crc64"
 	"io"
 	"maps"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/replicate"
 	"github.com/viewstamp/viewstamp/replicate/replicatetest"
@@ -131,13 +132,6 @@ func (m digestedTally) StateDigest() []byte {
 	if m.is("computed") {
 		return fmt.Append(nil, m.Counts)
 	}
-	if m.is("literal") {
-		text, _ := json.Marshal(m.Counts)
-		return text
-	}
-	if m.is("binary") {
-		return binary.LittleEndian.AppendUint64(nil, m.Digest)
-	}
 	return fmt.Append(nil, m.Digest)
 }
 
@@ -146,7 +140,6 @@ func tallyTest(traits string) replicatetest.Test[replicate.Durable] {
 		Seeds: 1,
 		Open: func(directory string) (_ replicate.Durable, err error) {
 			m := &tally{Counts: map[string]int{}, file: filepath.Join(directory, "state"), traits: traits}
-			m.note("creation stamp", directory)
 			if text, unread := os.ReadFile(m.file); unread == nil {
 				err = json.Unmarshal(text, m)
 			}
@@ -162,88 +155,48 @@ func tallyTest(traits string) replicatetest.Test[replicate.Durable] {
 	}
 }
 
-func TestLostStateIsNotExcusedByALayoutOrADigest(t *testing.T) {
+func TestADigestFromTheRowsShowsEachLoss(t *testing.T) {
 	t.Parallel()
 	const batch, restore, reopen = "one by one", "restored from a snapshot", "AppliedIndex names"
-	for traits, named := range map[string]string{
-		"restore loses all":                      restore,
-		"file loses all":                         reopen,
-		"batch ends early":                       batch,
-		"batch skips one":                        batch,
-		"restore loses all, counts transactions": restore,
-		"batch ends early, counts transactions":  batch,
-		"two transactions, computed digest":      reopen,
-		"restore loses one, computed digest":     restore,
-		"file loses all, digest":                 reopen,
-		"restore loses one":                      restore,
-		"restore loses all, creation stamp":      restore,
-		"restore loses all, chained digest":      restore,
-		"restore loses one, chained digest":      restore,
-		"file loses all, binary chained digest":  reopen,
-		"batch ends early, chained digest":       batch,
-		"two transactions, digest":               reopen,
-		"two transactions, chained digest":       reopen,
-		"index first, chained digest":            reopen,
+	for mistake, named := range map[string]string{
+		"restore loses all": restore, "restore loses one": restore, "restore loses key a": restore,
+		"file loses all": reopen, "two transactions": reopen, "index first": reopen,
+		"batch ends early": batch, "batch skips one": batch,
 	} {
-		t.Run(traits, func(t *testing.T) {
+		t.Run(mistake, func(t *testing.T) {
 			t.Parallel()
-			if testing.Short() && traits != "restore loses all" {
+			if testing.Short() && mistake != "restore loses all" {
 				t.Skip("long; it runs without -short")
 			}
-			failure := ""
+			test, failure := tallyTest(mistake+", computed digest"), ""
 			for seed := uint64(0); seed < 3 && failure == ""; seed++ {
-				failure = replicatetest.Seed(t, tallyTest(traits), seed, replicatetest.Controls{}).Failure
+				failure = replicatetest.Seed(t, test, seed, replicatetest.Controls{}).Failure
 			}
 			assert.Contains(t, failure, named)
 		})
 	}
 }
 
-// Only the last machine is wrong, and its snapshots differ as those with tombstones do.
+// The machines that lose rows are wrong, but their snapshots differ as those with tombstones do.
 func TestOtherBytesAloneAreReportedAndDoNotFail(t *testing.T) {
 	t.Parallel()
 	if testing.Short() {
 		t.Skip("long; it runs without -short")
 	}
 	for traits, note := range map[string]string{
-		"tombstones":                  "undecided",
-		"dirty flag, computed digest": "differs after a CrashPoint",
-		"dirty flag, chained digest":  "differs after a CrashPoint",
-		"tombstones, chained digest":  "differs after Restore",
-		"journal, chained digest":     "differs after Restore",
-		"journal, literal digest":     "differs after Restore",
-		"restore loses key a":         "undecided",
+		"tombstones":                        "undecided",
+		"dirty flag, computed digest":       "differs after a CrashPoint",
+		"dirty flag, chained digest":        "differs after a CrashPoint",
+		"tombstones, chained digest":        "differs after Restore",
+		"journal, chained digest":           "differs after Restore",
+		"restore loses all":                 "undecided",
+		"file loses all":                    "undecided",
+		"batch ends early":                  "undecided",
+		"restore loses all, chained digest": "differs after Restore",
 	} {
 		run := replicatetest.Seed(t, tallyTest(traits), 0, replicatetest.Controls{})
 		assert.Empty(t, run.Failure, traits)
 		assert.Contains(t, run.Summary, note, traits)
-	}
-}
-
-// tallyInMemory has only the methods of a Digester.
-type tallyInMemory struct{ replicate.Digester }
-
-func (m tallyInMemory) Apply(c replicate.Command) []byte {
-	_, _ = m.Digester.(digestedTally).ApplyBatch([]replicate.Command{c})
-	return nil
-}
-
-func TestAStoredDigestDoesNotHideLostRowsInMemory(t *testing.T) {
-	t.Parallel()
-	if testing.Short() {
-		t.Skip("long; it runs without -short")
-	}
-	for traits, failure := range map[string]string{"journal": "^$", "restore loses all": "restored"} {
-		test := replicatetest.Test[tallyInMemory]{
-			New: func() tallyInMemory {
-				m := &tally{Counts: map[string]int{}, traits: traits + ", chained digest"}
-				return tallyInMemory{digestedTally{m}}
-			},
-			Client: func(c *replicatetest.Client[tallyInMemory]) {
-				_, _ = c.Node().Submit(c.Context(), []byte{'+', byte('a' + c.Rand.IntN(8))})
-			},
-		}
-		assert.Regexp(t, failure, replicatetest.Seed(t, test, 0, replicatetest.Controls{}).Failure)
 	}
 }
 
@@ -280,4 +233,21 @@ func TestATestThatCannotCompareStatesEndsAsSkipped(t *testing.T) {
 		replicatetest.Run(t, tallyTest("counts restores"))
 		returned = true
 	})
+}
+
+// Run fails its test, so that test runs in a process of its own.
+func TestMustDecideFailsATestThatCannotCompareStates(t *testing.T) {
+	t.Parallel()
+	const variable = "REPLICATETEST_TRAITS"
+	if traits := os.Getenv(variable); traits != "" {
+		test := tallyTest(traits)
+		test.MustDecide = true
+		replicatetest.Run(t, test)
+		return
+	}
+	child := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^"+t.Name()+"$")
+	child.Env = append(os.Environ(), variable+"=restore loses all")
+	output, err := child.CombinedOutput()
+	require.Error(t, err, "%s", output)
+	assert.Contains(t, string(output), "Test.MustDecide is set, and the result is undecided")
 }

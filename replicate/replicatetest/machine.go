@@ -72,6 +72,9 @@ func (r *reference) imageAfter(commands int) []byte {
 // restoreTwin restores the last snapshot. A machine on disk first gets an earlier one, so that the
 // second Restore has a state to replace.
 func (r *reference) restoreTwin() {
+	if r.twin.user.Durable() {
+		r.twin.checkFilesAfterSync()
+	}
 	r.twin.close()
 	r.twin = r.sim.newMachine("a restored copy")
 	if r.twin.user.Durable() {
@@ -82,6 +85,15 @@ func (r *reference) restoreTwin() {
 	if r.twin.user.Durable() {
 		r.twin.checkFilesAfterRestore()
 	}
+}
+
+// checkFilesAfterSync finds a Sync that returns before its writes are done. Whether a copy shows
+// that can depend on the scheduler, and a run has too few power cuts to rely on those.
+func (m *machine) checkFilesAfterSync() {
+	m.guard("Sync", m.user.Sync)
+	reopened := m.sim.openMachine("a copy of the files", m.sim.readFiles(m.directory))
+	defer reopened.close()
+	reopened.checkReopened(m.applied)
 }
 
 // checkFilesAfterRestore finds a Restore that changes only memory. On a node, the next batch would

@@ -40,6 +40,11 @@ type Test[M replicate.Machine] struct {
 	// Seeds is the number of runs. Zero means 100, or 10 with go test -short. A small machine takes
 	// about 0.1 s for each.
 	Seeds int
+	// MustDecide makes the test fail if it cannot compare the machine's states. That happens if the
+	// snapshots of a [replicate.Durable] differ for equal states and it has no digest, or if a digest
+	// is always nil. Without this field such a test is skipped, and go test ./... prints a plain "ok"
+	// even for a machine that loses all its rows. Set it in every new test.
+	MustDecide bool
 }
 
 // Run tests an application with the seeds from 0 on, and stops at the first failure. Each seed is a
@@ -47,7 +52,8 @@ type Test[M replicate.Machine] struct {
 // -v, Run logs what it has checked. The environment variable VIEWSTAMP_SEEDS=FIRST..LAST selects
 // other seeds than Test.Seeds does.
 //
-// If Run finds no mistake but cannot compare the machine's states, the test ends as skipped.
+// If Run finds no mistake but cannot compare the machine's states, the test ends as skipped. With
+// Test.MustDecide it fails.
 func Run[M replicate.Machine](t *testing.T, test Test[M]) {
 	t.Helper()
 	app, err := adapt(test)
@@ -87,6 +93,10 @@ func Run[M replicate.Machine](t *testing.T, test Test[M]) {
 		t.Fatalf("replicatetest: %v", err)
 	}
 	t.Log(total.summary(app.model != nil))
+	if total.undecided() && test.MustDecide {
+		t.Fatal("replicatetest: Test.MustDecide is set, and the result is undecided; give the machine " +
+			"a StateDigest that is computed from its rows")
+	}
 	if total.undecided() {
 		// Without -v, go test shows neither a log nor a skip. The caller may have checks of its own.
 		fmt.Fprintf(os.Stderr, "replicatetest: %s is %s\n", t.Name(), undecidedNote)

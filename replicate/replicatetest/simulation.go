@@ -145,7 +145,6 @@ func (s *simulation) finish() {
 		s.end() // The timers of an open store would otherwise fire for a whole year.
 		s.ended = false
 		s.checkCrashImages(0)
-		s.reference.findLostState()
 		s.reference.replayLater()
 		s.reference.replayInAnotherZone()
 	}

@@ -20,6 +20,29 @@ func openUnsynced(directory string) (*Store, error) {
 	return open(directory, bolt.Options{NoSync: true, NoGrowSync: true})
 }
 
+// audited is a store whose digest also lists its entries. The stored digest alone would stay right
+// if entries were lost.
+type audited struct{ *Store }
+
+func openAudited(directory string) (audited, error) {
+	s, err := openUnsynced(directory)
+	return audited{s}, err
+}
+
+func (a audited) StateDigest() []byte {
+	digest := bytes.Clone(a.Store.StateDigest())
+	err := a.db.View(func(tx *bolt.Tx) error {
+		return tx.Bucket(bucketValues).ForEach(func(key, value []byte) error {
+			digest = fmt.Appendf(digest, " %q=%q", key, value)
+			return nil
+		})
+	})
+	if err != nil {
+		panic(err) // The simulator reports it.
+	}
+	return digest
+}
+
 // operation appends to a value. Without a tail it is a read.
 type operation struct{ key, tail string }
 
@@ -39,7 +62,7 @@ var model = porcupine.Model{
 	},
 }
 
-func operate(c *replicatetest.Client[*Store]) {
+func operate(c *replicatetest.Client[audited]) {
 	o := operation{key: fmt.Sprint(c.Rand.IntN(16))}
 	if c.Rand.IntN(2) == 0 {
 		o.tail = fmt.Sprint(c.Rand.IntN(1000), ",")
@@ -50,7 +73,7 @@ func operate(c *replicatetest.Client[*Store]) {
 			value, err = c.Node().Submit(c.Context(), Append(o.key, []byte(o.tail)))
 			return string(value), err
 		}
-		err = c.Node().Read(c.Context(), func(s *Store) {
+		err = c.Node().Read(c.Context(), func(s audited) {
 			value, err = s.Get(o.key)
 			require.NoError(c.T, err)
 		})
@@ -60,8 +83,8 @@ func operate(c *replicatetest.Client[*Store]) {
 
 func TestTheStoreSurvivesSimulatedFaults(t *testing.T) {
 	t.Parallel()
-	replicatetest.Run(t, replicatetest.Test[*Store]{
-		Open: openUnsynced, Client: operate, Model: &model,
+	replicatetest.Run(t, replicatetest.Test[audited]{
+		Open: openAudited, Client: operate, Model: &model, MustDecide: true,
 	})
 }
 

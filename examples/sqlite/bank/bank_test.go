@@ -22,19 +22,37 @@ func openSimulated(directory string) (*Bank, error) {
 	return open(directory, options{unsynced: true, committed: replicatetest.CrashPoint})
 }
 
+// audited is a bank whose digest also lists its accounts. The stored digest alone would stay right
+// if accounts were lost.
+type audited struct{ *Bank }
+
+func openAudited(directory string) (audited, error) {
+	b, err := openSimulated(directory)
+	return audited{b}, err
+}
+
+func (a audited) StateDigest() []byte {
+	const query = `SELECT json_group_object(name, balance ORDER BY name) FROM accounts`
+	var accounts string
+	if err := a.writer.QueryRow(query).Scan(&accounts); err != nil {
+		panic(err) // The simulator reports it.
+	}
+	return append(a.Bank.StateDigest(), accounts...)
+}
+
 func total(t *testing.T, tx *sql.Tx) (sum int64) {
 	t.Helper()
 	require.NoError(t, tx.QueryRow(`SELECT coalesce(sum(balance), 0) FROM accounts`).Scan(&sum))
 	return sum
 }
 
-func operate(c *replicatetest.Client[*Bank]) {
+func operate(c *replicatetest.Client[audited]) {
 	if c.ID > 0 {
 		_, _ = c.Node().Submit(c.Context(), Add(fmt.Sprint(c.Rand.IntN(8)), c.Rand.Int64N(100)-40))
 		c.Sleep(100 * time.Millisecond) // Each command costs several copies of the database.
 		return
 	}
-	_ = c.Node().Read(c.Context(), func(b *Bank) {
+	_ = c.Node().Read(c.Context(), func(b audited) {
 		require.NoError(c.T, b.Query(context.Background(), func(tx *sql.Tx) error {
 			before := total(c.T, tx)
 			c.Sleep(300 * time.Millisecond)
@@ -46,7 +64,9 @@ func operate(c *replicatetest.Client[*Bank]) {
 
 func TestTheBankSurvivesSimulatedFaults(t *testing.T) {
 	t.Parallel()
-	test := replicatetest.Test[*Bank]{Open: openSimulated, Client: operate, Seeds: 20}
+	test := replicatetest.Test[audited]{
+		Open: openAudited, Client: operate, Seeds: 20, MustDecide: true,
+	}
 	if testing.Short() {
 		test.Seeds = 1
 	}

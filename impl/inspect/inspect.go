@@ -32,6 +32,8 @@ type Report struct {
 	Groups   []Group   `json:"groups"`
 	// Members are the nodes of the directory's member list, if it has one.
 	Members []int `json:"members,omitempty"`
+	// Library is nil unless the directory belongs to a node of package replicate.
+	Library *Library `json:"library,omitempty"`
 }
 
 // Identity is what format has given the directory.
@@ -155,21 +157,8 @@ func Directory(name string, cluster wire.ClusterID) (report Report, err error) {
 	if err != nil {
 		return Report{}, fmt.Errorf("inspect %s: %w", name, err)
 	}
-	gone := goneGroups(disk, record)
-	for _, state := range record.Groups {
-		if state.Group == datadir.Identity {
-			report.Identity = &Identity{
-				Replica: state.Replica, Replicas: int(state.ReplicaCount),
-				ReplacedUpTo: wire.GroupID(state.CommitMax),
-			}
-			report.takeMembers(list)
-			continue
-		}
-		g, err := group(disk, state, gone(state.Group))
-		if err != nil {
-			return Report{}, err
-		}
-		report.Groups = append(report.Groups, g)
+	if err := report.readGroups(disk, record, list); err != nil {
+		return Report{}, err
 	}
 	report.Log, err = readLog(disk, record.Groups, len(report.Groups) > 0)
 	if err != nil {
@@ -181,8 +170,34 @@ func Directory(name string, cluster wire.ClusterID) (report Report, err error) {
 	return report, nil
 }
 
+// readGroups adds the identity and the groups of a superblock's record.
+func (r *Report) readGroups(
+	disk storage.Disk, record superblock.Record, list memberlist.Stored,
+) (err error) {
+	if r.Library, err = findLibrary(disk, record, list); err != nil {
+		return err
+	}
+	gone := goneGroups(disk, record)
+	for _, state := range record.Groups {
+		if state.Group == datadir.Identity {
+			r.Identity = &Identity{
+				Replica: state.Replica, Replicas: int(state.ReplicaCount),
+				ReplacedUpTo: wire.GroupID(state.CommitMax),
+			}
+			r.takeMembers(list)
+			continue
+		}
+		g, err := r.group(disk, state, gone(state.Group))
+		if err != nil {
+			return err
+		}
+		r.Groups = append(r.Groups, g)
+	}
+	return nil
+}
+
 // group asks recovery about one group.
-func group(disk storage.Disk, state superblock.GroupState, gone bool) (Group, error) {
+func (r *Report) group(disk storage.Disk, state superblock.GroupState, gone bool) (Group, error) {
 	g := Group{
 		Group: state.Group, Replica: state.Replica, View: state.View, LogView: state.LogView,
 		CommitMax: state.CommitMax, Paired: state.Checkpoint.Op, Discarded: []string{},
@@ -195,6 +210,9 @@ func group(disk storage.Disk, state superblock.GroupState, gone bool) (Group, er
 	var mismatch *checkpoint.MismatchError
 	if errors.As(err, &mismatch) {
 		g.refuse(mismatch, mismatch.File, mismatch.Why, state)
+		if r.Library != nil { // The remedy of that error is the broker's.
+			g.Refused = fmt.Sprintf("%s is %s; %s", mismatch.File, mismatch.Why, libraryRemedy)
+		}
 		return g, nil
 	}
 	if err != nil {
@@ -203,6 +221,10 @@ func group(disk storage.Disk, state superblock.GroupState, gone bool) (Group, er
 	g.Adopted = found.Checkpoint.Op
 	for _, d := range found.Discarded {
 		g.Discarded = append(g.Discarded, d.String())
+	}
+	if r.Library != nil {
+		g.Refused, err = r.Library.readState(disk, &found.Snapshot)
+		return g, err
 	}
 	err = g.readSegments(disk, markOf(&found.Snapshot))
 	if lost, is := errors.AsType[*segment.LostError](err); is {

@@ -1,6 +1,7 @@
 package statefile
 
 import (
+	"bytes"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -64,11 +65,14 @@ func (m *Manifest) Encode() []byte {
 	return append(b, m.sums...)
 }
 
+// IsManifest reports whether b begins like a manifest of any version.
+func IsManifest(b []byte) bool { return bytes.HasPrefix(b, []byte(magic)) }
+
 // Decode reads the stored form. The manifest shares memory with b.
 func Decode(b []byte) (m Manifest, err error) {
 	errNone := errors.New("the snapshot has no manifest of a state file")
 	const versionAt, headerAt = len(magic), len(magic) + 4
-	if len(b) < headerAt || string(b[:versionAt]) != magic {
+	if len(b) < headerAt || !IsManifest(b) {
 		return m, errNone
 	}
 	var more extension

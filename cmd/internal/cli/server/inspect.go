@@ -18,7 +18,8 @@ func (t *tool) inspect() *cobra.Command {
 		Short: "show what recovery would do with a data directory",
 		Long: cli.LongWithStatus(
 			`Read the superblock, write-ahead log, snapshots and segments of a data directory, and report
-what recovery would keep and discard, and why. Inspect never writes to the directory.`,
+what recovery would keep and discard, and why. Inspect never writes to the directory. It also
+reads the directory of a node of the library, but not the files of that node's state machine.`,
 			`Exit status: 0 a server would start from DIR; 1 it would refuse DIR (REFUSED) or have to repair
 a partition (DAMAGED), or DIR is not a data directory; 2 wrong usage.`,
 			"viewstamp inspect /var/lib/viewstamp",
@@ -77,6 +78,13 @@ func (t *tool) show(r inspect.Report) {
 	}
 	if r.Identity != nil && r.Identity.ClusterID != "" {
 		line("cluster id  %s", r.Identity.ClusterID)
+	}
+	if l := r.Library; l != nil {
+		line("library     a node of package replicate at feature level %d", l.FeatureLevel)
+		line("state       a snapshot of %d bytes", l.StateBytes)
+		if l.Durable {
+			line("  not checked: the machine's own files, which need index %d or above", l.Index)
+		}
 	}
 	line("wal         %d batches with %d valid records, corrupt: %t",
 		r.Log.Batches, r.Log.Records, r.Log.Damaged)

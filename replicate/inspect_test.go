@@ -1,0 +1,61 @@
+package replicate_test
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/impl/inspect"
+	"github.com/viewstamp/viewstamp/impl/wire"
+)
+
+func inspected(t *testing.T, directory string) inspect.Report {
+	t.Helper()
+	report, err := inspect.Directory(directory, wire.ClusterID{})
+	require.NoError(t, err)
+	require.NotNil(t, report.Library)
+	require.False(t, report.Log.Damaged)
+	return report
+}
+
+func TestInspectVerifiesTheSnapshotOfAMachineInMemory(t *testing.T) {
+	t.Parallel()
+	c := started(t, 1, newCounter)
+	c.submit(0, "")
+	require.NoError(t, c.nodes[0].Close())
+	directory := c.configs[0].Dir
+	report := inspected(t, directory)
+	assert.False(t, report.Refused())
+	assert.Equal(t, inspect.Library{FeatureLevel: 5, StateBytes: 12}, *report.Library)
+
+	for _, pattern := range []string{"*.state", "*.snapshot"} {
+		files, _ := filepath.Glob(filepath.Join(directory, "groups", "*", "*", pattern))
+		require.NotEmpty(t, files)
+		for _, file := range files {
+			require.NoError(t, os.Truncate(file, 3))
+		}
+		refusal := inspected(t, directory).Groups[0].Refused
+		assert.Contains(t, refusal, pattern[1:])
+		assert.Contains(t, refusal, "Replace a lost disk")
+	}
+}
+
+func TestInspectReadsTheDirectoryOfAMachineOnDisk(t *testing.T) {
+	t.Parallel()
+	files := new(volume)
+	c := started(t, 1, files.open)
+	c.submit(0, "")
+	require.NoError(t, c.nodes[0].Close())
+	directory := c.configs[0].Dir
+	report := inspected(t, directory)
+	assert.False(t, report.Refused())
+	assert.Equal(t, inspect.Library{FeatureLevel: 5, Durable: true, Index: files.Index},
+		*report.Library)
+
+	require.NoError(t, os.MkdirAll(filepath.Join(directory, "set-aside"), 0o700))
+	require.NoError(t, os.WriteFile(filepath.Join(directory, "set-aside", "diverged"), nil, 0o600))
+	assert.Contains(t, inspected(t, directory).Groups[0].Refused, "set-aside/diverged")
+}

@@ -3,6 +3,7 @@ package replicate_test
 import (
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -20,4 +21,22 @@ func TestNodesAdoptLevel5FromOnePeer(t *testing.T) {
 	c.open(1, newEcho)
 	c.awaitLog(1, "this node now requires a feature level")
 	require.FileExists(t, filepath.Join(c.configs[1].Dir, "feature-level-5"))
+}
+
+func TestStatusAndLogShowTheFeatureLevel(t *testing.T) {
+	t.Parallel()
+	c := formatted[*echo](t, 1)
+	pin := filepath.Join(c.configs[0].Dir, "feature-level-")
+	require.NoError(t, os.Rename(pin+"5", pin+"4"))
+	c.open(0, newEcho)
+	require.Equal(t, 4, c.nodes[0].Status().FeatureLevel)
+	require.Regexp(t, "level=WARN .* feature_level=4", c.awaitLog(0, "below feature level 5"))
+
+	require.NoError(t, c.nodes[0].Close())
+	c.configs[0].FeatureLevel = 5
+	c.open(0, newEcho)
+	require.Equal(t, 5, c.nodes[0].Status().FeatureLevel)
+	require.EqualValues(t, 5, c.nodes[0].Metrics()["feature_level"])
+	require.Regexp(t, "level=INFO .* feature_level=5", c.awaitLog(0, "uses the highest feature level"))
+	require.Equal(t, 1, strings.Count(c.log.String(), "below feature level 5"))
 }

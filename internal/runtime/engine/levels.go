@@ -60,15 +60,39 @@ type levels struct {
 	reported atomic.Uint32
 	// wanted has a value when a peer has reported the level and this node lacks it.
 	wanted chan struct{}
+	// logged is the level that the log has last named. It belongs to the event loop.
+	logged int
+}
+
+// featureLevel returns the highest level that this node holds. Any goroutine may call it.
+func (e *Engine) featureLevel() int {
+	level := uint8(LevelMax)
+	for !e.node.Holds(level) {
+		level--
+	}
+	return int(level)
+}
+
+// logLevel tells the operator of the node's level, after the boot and after each change.
+func (e *Engine) logLevel() {
+	level := e.featureLevel()
+	// A new disk has a low level only until it hears from its peers.
+	if level == e.levels.logged || level < LevelMax && e.node.Rejoining() {
+		return
+	}
+	e.levels.logged = level
+	if level == LevelMax {
+		e.log.Info("the node uses the highest feature level", "feature_level", level)
+		return
+	}
+	e.log.Warn("the node is below feature level 5, so two replaced disks can lose an acknowledged "+
+		"command; set Config.FeatureLevel to 5 once all nodes run this release", "feature_level", level)
 }
 
 // appendLevels adds this node's part in the adoption to a report.
 func (e *Engine) appendLevels(report []byte) []byte {
-	for level := uint8(LevelMax); level > combiningLevel; level-- {
-		if e.node.Holds(level) {
-			report = append(report, higherLevel[0], level)
-			break
-		}
+	if level := e.featureLevel(); level > combiningLevel {
+		report = append(report, higherLevel[0], byte(level))
 	}
 	switch {
 	case e.levels.enabled.Load():
@@ -102,6 +126,7 @@ func (e *Engine) noteLevels(peer wire.ReplicaID, report []byte) (rest []byte) {
 
 // followLevels runs at each tick, because a member that lacks the level may also be removed.
 func (e *Engine) followLevels() {
+	e.logLevel()
 	holders := e.levels.holders | members.Only(e.config.Replica)
 	if e.node.Holds(combiningLevel) && e.node.Members().Nodes()&^holders == 0 {
 		e.enableLevel()

@@ -13,6 +13,7 @@ type Status struct {
 	View               uint64
 	Committed, Applied uint64
 	Err                error
+	FeatureLevel       int
 }
 
 // counters count since the boot, except for snapshotBytes and missingOps.
@@ -82,6 +83,7 @@ func (e *Engine) observe() (Status, <-chan struct{}) {
 	e.statusMu.Lock()
 	defer e.statusMu.Unlock()
 	status := e.status
+	status.FeatureLevel = e.featureLevel() // It is known before the first tick.
 	if e.running.Err() != nil {
 		status.Primary, status.Ready, status.Err = -1, false, context.Cause(e.running)
 	}
@@ -116,6 +118,7 @@ func (e *Engine) Metrics() map[string]float64 {
 		"ready": truth(status.Ready), "primary": truth(status.Primary == int(e.config.Replica)),
 		"view": float64(status.View), "nodes_reachable": float64(reachable),
 		"op_committed": float64(status.Committed), "op_applied": float64(status.Applied),
+		"feature_level":             float64(status.FeatureLevel),
 		"ops_missing":               float64(c.missingOps.Load()),
 		"submits_total":             float64(c.submitted.Load()),
 		"submits_not_applied_total": float64(c.notApplied.Load()),

@@ -53,7 +53,7 @@ func (p *pool) deploy() {
 }
 
 func (p *pool) deployCalmly() {
-	jobs := p.backlog(time.Duration(len(p.workers)) * 3 * time.Second)
+	jobs := p.backlog(time.Duration(len(p.workers)) * 6 * time.Second)
 	p.deploy()
 	begun, _ := p.tally(jobs)
 	require.Less(p.t, begun, len(jobs), "the workers were idle during the deployment")

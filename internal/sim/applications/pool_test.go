@@ -22,7 +22,8 @@ type pool struct {
 	// in has the partitions of the jobs, and out that of the results.
 	in  []client.Partition
 	out client.Partition
-	// count is the size of a worker's batch, and jobTime the time that one job takes.
+	// count is the size of a worker's batch, and jobTime the time that one job takes. A batch
+	// often outlasts a heartbeat, so that a handover which ends too early repeats jobs.
 	count   int
 	jobTime time.Duration
 	// workers are those that run.
@@ -47,7 +48,7 @@ type worker struct {
 func newPool(c *cluster) *pool {
 	p := &pool{
 		cluster: c, admin: c.newPath(0).open(), done: map[string]int{},
-		count: 1 + c.draw(20), jobTime: 10*time.Millisecond + c.upTo(40*time.Millisecond),
+		count: 30 + c.draw(30), jobTime: 20*time.Millisecond + c.upTo(30*time.Millisecond),
 	}
 	_, err := p.admin.CreateStream(c.t.Context(), stream.Name)
 	require.NoError(c.t, err)

@@ -142,7 +142,7 @@ func (s *socket) segment(frame []byte) segment {
 func (s *socket) Write(piece []byte) (int, error) {
 	s.path.cluster.locked(func() {
 		s.partial = append(s.partial, piece...)
-		if size, _ := wire.FrameSize(s.partial[:wire.HeaderBytes]); len(s.partial) >= int(size) {
+		if size, _ := wire.FrameSize(s.partial[:wire.HeaderBytes]); len(s.partial) >= size {
 			s.send(s.partial)
 			s.partial = nil
 		}

@@ -17,7 +17,7 @@
 //   - Replicas crash at any moment, singly or all at once. Each unfinished write lands or is lost.
 //   - Replicas pause, their clocks drift, and an operator forces view changes.
 //
-// The cores have the server's options and seals, and each of their steps must be one of spec/Core.tla.
+// The cores have the server's options and seals. Each of their steps must be one of spec/Core.tla.
 // Further checks cover what Core cannot see (checker*.go): disks, replies, state machines, limits,
 // and the steps that a replica owes.
 //

@@ -46,7 +46,8 @@ const (
 	damageTail
 	// damageRecord loses it and the later state records. The later prepares are detached (R14).
 	damageRecord
-	damageWays
+	// damageWays counts them.
+	damageWays = damageRecord + 1
 )
 
 // Damage damages the WAL of a replica that is down. It numbers the possible ways from 0, and
@@ -62,8 +63,11 @@ func (c *Cluster) Damage(replica, way int) bool {
 	}
 	later := d.records[i+1:]
 	d.records, d.torn, d.superblock.LogView = slices.Clip(d.records[:i]), true, 0
+	if way%damageWays == damageTail {
+		return true
+	}
 	for _, r := range later {
-		if way%damageWays == damageRecord && r.prepare != nil && !r.rotten {
+		if r.prepare != nil && !r.rotten {
 			detached := *r.prepare
 			detached.Fill = true // A boot keeps its body, and does not extend the log with it.
 			d.records = append(d.records, &walRecord{prepare: &detached, durable: true})

@@ -69,12 +69,6 @@ func (p *placement) at(id wire.PrepareID) bool {
 		p.checksums[id.Op-p.base.Op-1] == id.Checksum
 }
 
-// reachesOver reports whether the log tells what follows a checkpoint: it has the op, or begins
-// above it (R11).
-func (p *placement) reachesOver(id wire.PrepareID) bool {
-	return p.base.Op > id.Op || p.base == id || p.at(id)
-}
-
 // view is the view that a boot would find: the WAL counts where it is ahead (R2).
 func (d *disk) view() wire.View {
 	placed := d.placed()

@@ -58,8 +58,8 @@
 //   - viewstamp trace show --html FILE marks the step that the header says must be refused. Its
 //     step numbers are those of trace show.
 //   - viewstamp check --html FILE marks the state that violates the property, and the first step
-//     that only the mutant allows; modules Core and VSR only. Its step numbers are the states of the
-//     printed counterexample; the initial state is 1 and has no row. For Core it also marks the
+//     that only the mutant allows; modules Core and VSR only. Its step numbers are the states of
+//     the printed counterexample; the initial state is 1 and has no row. For Core it also marks the
 //     messages of those two steps.
 //   - viewstamp trace conform --html FILE marks the rejected step, with the checker's reason. Its
 //     step numbers are event numbers; for recorded states, line numbers.

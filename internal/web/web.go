@@ -118,7 +118,7 @@ var (
 )
 
 // References returns the passages for each action in the table of spec/actions.md, for each
-// action and invariant of Core, and for the other topics. It fails if a passage is not in sources.
+// action and invariant of Core, and for the other topics. It fails if sources lacks a passage.
 func References(sources fs.FS) (map[string][]Passage, error) {
 	table, err := fs.ReadFile(sources, "spec/actions.md")
 	if err != nil {
@@ -128,7 +128,8 @@ func References(sources fs.FS) (map[string][]Passage, error) {
 	topics := map[string][]Passage{}
 	for row := range strings.Lines(actions + otherTopics) {
 		cells := strings.Split(strings.TrimPrefix(row, "|"), "|")
-		if len(cells) <= coreColumn+1 || !strings.HasPrefix(row, "| ") || strings.Contains(cells[0], "---") {
+		isRow := len(cells) > coreColumn+1 && strings.HasPrefix(row, "| ")
+		if !isRow || strings.Contains(cells[0], "---") {
 			continue
 		}
 		topic := strings.Trim(cells[6], " `")

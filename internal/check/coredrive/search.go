@@ -149,10 +149,10 @@ func (d *driver) saturate(w world, g goal, stale bool) (inputs []input) {
 // acknowledgement would decide a later step, so it arrives only for the step that counts it.
 func (g goal) wants(w world, stale bool) func(*packet) bool {
 	return func(p *packet) bool {
-		switch command := p.Message.Command(); {
-		case command == wire.CommandDoViewChange:
+		switch p.Message.Command() { //nolint:exhaustive // The others decide no step of a run.
+		case wire.CommandDoViewChange:
 			return g.Kind == coremodel.Merge && p.To == g.Replica && g.Quorum.Has(p.From)
-		case command == wire.CommandPrepareOK:
+		case wire.CommandPrepareOK:
 			return g.Kind == coremodel.Commit && p.To == g.Replica
 		}
 		return stale || !w.isStaleAnnouncement(p)

@@ -68,6 +68,8 @@ var preparatory = []coremodel.Kind{
 }
 
 // eventNames has the actions of Core that a trace calls otherwise; see spec/actions.md.
+//
+//nolint:exhaustive // The others keep their names.
 var eventNames = map[coremodel.Kind]string{
 	coremodel.Request:         traces.ActionClientRequest,
 	coremodel.StoreAppend:     traces.ActionReceivePrepare,

@@ -328,6 +328,11 @@ for (const [build, serve] of Object.entries({
       }
     });
 
+    it("opens a link that names no feature level without seals", async () => {
+      await follow("steps=cluster+server+stepwise;request&at=1");
+      assert.match(page.url(), /level%3D4/);
+    });
+
     it("shows a bad link as text, up to the line that fails", async () => {
       await follow(
         `at=9&${new URLSearchParams({ steps: `cluster stepwise;# ${HOSTILE};request;${HOSTILE}` })}`,
@@ -400,6 +405,15 @@ describe("the trace page", { skip }, () => {
     assert.equal(await count("#detail .strip .op.uncommitted"), 2);
     await page.getByRole("button", { name: "R2", exact: true }).click();
     assert.match(await text("#dialog"), /Log and log view change together/);
+  });
+
+  it("draws a run of Core, and labels the message that loses the op", async () => {
+    const file = join(folder, "core.html");
+    assert.equal(viewstamp("check", "--bug", "core_no_nonce", "--html", file).status, 0);
+    await page.goto(pathToFileURL(file).href);
+    assert.match(await text("#detail .failure"), /the log answers no probe of this boot/);
+    assert.ok((await texts(".label.blamed")).includes("StartView view=1 log=[]"));
+    assert.equal(await count(".message.StartView.blamed"), 1);
   });
 
   it("marks the step that trace validation rejects, in both formats", async () => {

@@ -15,8 +15,13 @@ type adopting struct {
 	told  wire.Op
 }
 
-// adoptsLog takes note that a replica has adopted a log.
+// adoptsLog takes note that a replica has adopted a log. It requires that only a recovering replica
+// takes the answer to a probe (R4). Core does not tell that answer from another StartView.
 func (c *checker) adoptsLog(replica int, e *vsr.Event) {
+	if e.Action != vsr.ActionRecover && !e.Incarnation.IsZero() {
+		c.s.fail(FailIncarnation, "replica %d accepts the answer to a probe, a log of view %d, "+
+			"although it is no longer recovering", replica, e.View)
+	}
 	c.replicas[replica].adopting = adopting{
 		now: true, commit: e.Commit, acked: map[wire.Op]wire.Checksum{},
 	}

@@ -33,6 +33,11 @@ func fails(t *testing.T, cases map[string]spoiled) {
 func TestEachCheckOfAdoptionFails(t *testing.T) {
 	t.Parallel()
 	fails(t, map[string]spoiled{
+		"the answer to a probe after another way back": {FailIncarnation, func(s *simulation) {
+			s.check.onEvent(1, &vsr.Event{
+				Action: vsr.ActionReceiveStartView, Incarnation: wire.Incarnation{Hi: 9, Lo: 9},
+			})
+		}},
 		"what is held is not acknowledged": {FailOwed, func(s *simulation) {
 			s.check.replicas[1].adopting = adopting{now: true}
 			s.check.stepped(1)
@@ -93,6 +98,10 @@ func TestEachCheckOfRepairFails(t *testing.T) {
 				Replica: 1, FromOp: 3, Wanted: []wire.Checksum{s.check.committed[2]},
 			})
 			s.check.stepped(0)
+		}},
+		"a checkpoint is installed during an execution": {FailTransfer, func(s *simulation) {
+			s.cluster.members[1].executes = []wire.PrepareID{committedID(s, 2)}
+			s.check.installs(1)
 		}},
 		"a checkpoint is fetched that nothing needs": {FailOwed, func(s *simulation) {
 			s.ticking = true

@@ -90,6 +90,16 @@ func (c *checker) arrived(replica int, m wire.Message) {
 	}
 }
 
+// installs takes note that the host is asked to install what was fetched, and demands that the
+// state machine is at rest (R5). Core allows an install during an execution.
+func (c *checker) installs(replica int) {
+	c.replicas[replica].transfer.installing = true
+	if c.s.cluster.Executes(replica) > 0 {
+		c.s.fail(FailTransfer, "replica %d installs a checkpoint while an op is with the state machine",
+			replica)
+	}
+}
+
 // refuses takes note that the host is about to say that what was fetched is no checkpoint.
 func (c *checker) refuses(replica int) {
 	t := &c.replicas[replica].transfer

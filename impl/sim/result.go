@@ -14,7 +14,7 @@ const (
 	FailVote          = "vote"                // unused: Core refuses a second or a false vote
 	FailPromise       = "promise"             // a checkpoint covers an op that is not executed
 	FailDurableFirst  = "durable_before_send" // a message left before what it speaks for was stored
-	FailIncarnation   = "incarnation"         // a wiped replica went back to an earlier offer
+	FailIncarnation   = "incarnation"         // a replica took an outdated answer to a probe
 	FailHollow        = "hollow"              // unused: Core refuses a start without the bodies
 	FailReply         = "reply"               // a reply to a request that did not commit
 	FailCorruption    = "corruption"          // a damaged frame was taken for a good one

@@ -106,7 +106,7 @@ func newSimulation(options Options) (*simulation, error) {
 		Defects: options.Defects, Machine: statemachine.NewRegister,
 		OnEvent:   s.onEvent,
 		OnFetch:   func(replica int, chunk *vsr.StoreChunk) { s.check.fetched(replica, chunk) },
-		OnInstall: func(replica int) { s.check.replicas[replica].transfer.installing = true },
+		OnInstall: func(replica int) { s.check.installs(replica) },
 		OnServe:   func(replica int, read *vsr.Read) { s.check.reads(replica, read) },
 		OnReply:   func(_ int, reply *wire.Reply) { s.replies = append(s.replies, reply) },
 		OnRead:    func(_ int, ready vsr.ReadReady) { s.readsReady = append(s.readsReady, ready) },

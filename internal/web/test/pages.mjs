@@ -317,9 +317,9 @@ for (const [build, serve] of Object.entries({
       await press("Back to the lesson");
       for (const [name, passage] of [
         ["R3", /PrepareOK promises/],
-        ["PrimaryCommit", /PrimaryCommit\(\w+\) ==/],
+        ["Commit", /Commit\(r\) ==/],
         ["onPrepareOK", /func \(r \*Replica\) onPrepareOK/],
-        ["A quorum holds each committed op", /AckedDurable ==/],
+        ["A quorum holds each committed op", /Durable ==/],
       ]) {
         await page.getByRole("button", { name, exact: true }).focus();
         await key("Enter");

@@ -36,7 +36,7 @@ func TestTheDiagramsAreThoseOfTheirScenarios(t *testing.T) {
 type frame struct {
 	Kind, Command string
 	Message       *struct {
-		Kind         string
+		Kind, Seal   string
 		From, To, Op int
 	}
 	Events []struct {
@@ -59,6 +59,11 @@ var notes = map[string]string{
 	"crash": "crashes", "wipe": "loses its disk", "rot": "the body is corrupted",
 }
 
+// sealParts has the text that tells the StartViewChange messages of a seal apart.
+var sealParts = map[string]string{
+	"question": ", still in this view?", "answer": ", yes", "sealed": ", the view is sealed",
+}
+
 func diagram(t *testing.T, text string) []string {
 	t.Helper()
 	request, err := json.Marshal(map[string]string{"text": text})
@@ -79,7 +84,7 @@ func diagram(t *testing.T, text string) []string {
 	}
 	for i, f := range played.Frames[1:] {
 		if m := f.Message; m != nil && f.Replicas[m.To].Up {
-			draw("%s", f.arrow())
+			draw("%s%s", f.arrow(), sealParts[m.Seal])
 		}
 		if fault := notes[f.Kind]; fault != "" {
 			draw("Note over %s: %s", strings.Fields(f.Command)[1], fault)

@@ -47,7 +47,8 @@ func TestEachDefectIsCaught(t *testing.T) {
 		want      []string
 	}{
 		{name: "stall_is_pipeline", want: []string{FailCore, FailContradiction}},
-		{name: "narrow_repair", want: []string{FailStalled}},
+		{name: "narrow_repair", want: []string{FailCore, FailStalled}},
+		{name: "narrow_repair", tolerated: []string{FailCore}, want: []string{FailStalled}},
 		{name: "volatile_view", want: []string{FailCore}},
 		{name: "send_first", want: []string{FailCore}},
 		{name: "send_first", tolerated: []string{FailCore}, want: []string{FailDurableFirst}},

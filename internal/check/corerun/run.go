@@ -23,7 +23,7 @@ type Run struct {
 }
 
 // Node is a state from which the run can be completed. A correct run is complete after its last
-// step, and the run of a mutant once an invariant is broken.
+// step, and the run of a mutant once it has taken its bad step and an invariant is broken.
 type Node struct {
 	// State is the state of Core.
 	State *coremodel.State

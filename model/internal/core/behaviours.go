@@ -2,6 +2,7 @@ package core
 
 import (
 	"bytes"
+	"fmt"
 	"slices"
 	"sync"
 
@@ -20,26 +21,29 @@ func (c ReplayConfig) Run(name string) corerun.Run {
 		run.Mutant = string(c.Bugs[0])
 	}
 	run.Start = sync.OnceValue(func() *corerun.Node {
-		return c.node(Model(c.Config).Init()[0], c.Runs[name], map[string]*corerun.Node{})
+		return c.node(Model(c.Config).Init()[0], c.Runs[name], false, map[string]*corerun.Node{})
 	})
 	return run
 }
 
 // node returns the node of a state from which some steps remain, or nil if they cannot complete
-// the run. known has the earlier results.
-func (c *Config) node(s State, rest []Action, known map[string]*corerun.Node) *corerun.Node {
-	key := string(appendKey([]byte{byte(len(rest))}, s))
+// the run. objected is set after a step that only the mutant takes. known has the earlier results.
+func (c *Config) node(
+	s State, rest []Action, objected bool, known map[string]*corerun.Node,
+) *corerun.Node {
+	key := string(appendKey(fmt.Append(nil, len(rest), objected), s))
 	if n, found := known[key]; found {
 		return n
 	}
 	n := &corerun.Node{State: s.State}
 	isComplete := len(rest) == 0
 	if len(c.Bugs) > 0 {
-		isComplete = s.Violations() != nil
+		// An invariant may use the mutated definition, and then breaks before the bad step.
+		isComplete = objected && s.Violations() != nil
 	}
 	if !isComplete && len(rest) > 0 {
 		c.eachTaken(s, rest[0], func(taken corerun.Taken, after State) {
-			if to := c.node(after, rest[1:], known); to != nil {
+			if to := c.node(after, rest[1:], objected || taken.Objection != "", known); to != nil {
 				n.Next = append(n.Next, corerun.Edge{Taken: taken, To: to})
 			}
 		})

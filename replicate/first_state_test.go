@@ -244,17 +244,23 @@ func TestFoundersWhoseSnapshotsAllDifferTakeOneStateAndKeepCopies(t *testing.T) 
 	}
 }
 
-func TestFounderInMemoryWithOtherInitialDataStops(t *testing.T) {
+// The first command replaces a value that each constructor sets differently, such as a time.
+func TestFoundersInMemoryMayBeginWithPlaceholders(t *testing.T) {
 	t.Parallel()
 	long(t)
-	c := formatted[*counter](t, 3)
-	for i, count := range []int{0, 0, 1000} {
-		c.open(i, func() *counter { return &counter{Count: count} })
+	c, reset := formatted[*counter](t, 3), func(m *counter, _ replicate.Command) { m.Count = 0 }
+	for i := range c.nodes {
+		c.open(i, func() *counter { return &counter{Count: i, before: reset} })
 	}
-	err := c.await(2, stopped).Err
-	require.ErrorIs(t, err, replicate.ErrDiverged)
-	require.ErrorContains(t, err, "let the constructor return the same state")
-	assert.Equal(t, "1", c.submit(0, ""))
+	for i := range c.nodes {
+		assert.Equal(t, "1", c.submit(i, ""))
+	}
+	c.awaitLog(0, "return different states")
+	c.fillLog(0)
+	c.awaitCheckpoints(0, 1, 2)
+	for i := range c.nodes {
+		assert.Equal(t, 1, countAt(c, i))
+	}
 }
 
 // tooLargeForTheLog returns a layout that does not fit into an op, also when it is compressed.
@@ -405,4 +411,101 @@ func TestIndexThatImportHasNotSeenIsRefusedAtEachStart(t *testing.T) {
 		_, err := replicate.Open(config, files.open)
 		require.ErrorContains(t, err, "pass the database to Import as a Durable")
 	}
+}
+
+func TestFounderOfAnotherVersionTakesTheClustersState(t *testing.T) {
+	t.Parallel()
+	for name, open := range map[string]func(*volume) replicate.Durable{
+		"a digest":  func(v *volume) replicate.Durable { return v.open() },
+		"no digest": func(v *volume) replicate.Durable { return v.withLayout("")() },
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			if name != "no digest" {
+				long(t)
+			}
+			c, volumes := formatted[replicate.Durable](t, 3), []*volume{existing(), existing(), {}}
+			c.configs[2].Version = "v2"
+			for i, files := range volumes {
+				c.open(i, func() replicate.Durable { return open(files) })
+			}
+			assert.Equal(t, "1001", c.submit(0, ""))
+			c.read(2, func(replicate.Durable) { assert.Equal(t, 1001, volumes[2].copy().Count) })
+			requireSetAside(c, 2, 0)
+		})
+	}
+}
+
+// lazy is a machine that has no file before its first command, unless it was given rows.
+type lazy struct {
+	undigested
+	// withoutFile is what Snapshot does until then.
+	withoutFile func() error
+}
+
+func (l lazy) Snapshot(w io.Writer) error {
+	if l.copy().Count == 0 {
+		return l.withoutFile()
+	}
+	return l.undigested.Snapshot(w)
+}
+
+func (v *volume) lazily(withoutFile func() error) func() lazy {
+	return func() lazy { return lazy{v.withLayout("")(), withoutFile} }
+}
+
+// Nodes 0 and 1 restart before the first command, and node 2 starts after it.
+func TestFoundersWithoutAFirstSnapshotTakeCommands(t *testing.T) {
+	t.Parallel()
+	for name, withoutFile := range map[string]func() error{
+		"an error": func() error { return errors.New("no file") },
+		"a panic":  func() error { panic("no file") },
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			if name != "an error" {
+				long(t)
+			}
+			c, volumes := formatted[lazy](t, 3), [3]volume{}
+			for range 2 {
+				c.closeAll()
+				c.open(0, volumes[0].lazily(withoutFile))
+				c.open(1, volumes[1].lazily(withoutFile))
+				c.await(0, ready)
+			}
+			assert.Equal(t, "1", c.submit(0, ""))
+			c.awaitLog(0, "writes no snapshot before its first command")
+			c.open(2, volumes[2].lazily(withoutFile))
+			c.read(2, func(l lazy) { assert.Equal(t, 1, l.Count) })
+		})
+	}
+}
+
+func TestFounderWithoutAFileTakesTheDatabaseOfTheOthers(t *testing.T) {
+	t.Parallel()
+	long(t)
+	c := formatted[lazy](t, 3)
+	for i, files := range []*volume{{}, existing(), existing()} {
+		c.open(i, files.lazily(func() error { return os.ErrNotExist }))
+	}
+	assert.Equal(t, "1001", c.submit(1, ""))
+	c.read(0, func(l lazy) { assert.Equal(t, 1001, l.Count) })
+}
+
+// Node 2 has the only database, and no space for a snapshot of it.
+func TestDatabaseIsNotReplacedBeforeItHasACopy(t *testing.T) {
+	t.Parallel()
+	long(t)
+	c, files, snapshotsLeft := formatted[replicate.Durable](t, 3), existing(), new(atomic.Int64)
+	for i := range 2 {
+		c.open(i, func() replicate.Durable { return new(volume).withLayout("")() })
+	}
+	c.open(2, func() replicate.Durable { return unsendable{files.withLayout("")(), snapshotsLeft} })
+	c.submit(0, "")
+	c.awaitLog(2, "keep a copy of the machine's first state")
+	require.Equal(t, 1000, files.copy().Count)
+
+	snapshotsLeft.Store(math.MaxInt64)
+	c.read(2, func(replicate.Durable) { assert.Equal(t, 1, files.copy().Count) })
+	requireSetAside(c, 2, 1000)
 }

@@ -105,3 +105,71 @@ func TestLateFounderJoinsADatabaseThatWasInstalledAfterAKill(t *testing.T) {
 		})
 	}
 }
+
+// foundEmpty starts three founders without rows. Node 2 has other bytes, so its checkpoint is a
+// copy of a peer's empty database.
+func foundEmpty(t *testing.T) *cluster[undigested] {
+	t.Helper()
+	c := formatted[undigested](t, 3)
+	c.open(0, new(volume).withLayout("a"))
+	c.open(1, new(volume).withLayout("a"))
+	requireRows(c, 0, 0)
+	c.open(2, new(volume).withLayout("b"))
+	requireRows(c, 0, 0, 0)
+	c.awaitMetric(2, "transfers_total")
+	return c
+}
+
+func installEverywhere(c *cluster[undigested]) {
+	c.t.Helper()
+	c.closeAll()
+	for i := range c.nodes {
+		c.open(i, existing().withLayout(""))
+	}
+}
+
+func TestLateDatabaseStaysOnAFounderThatHasFetchedTheEmptyOne(t *testing.T) {
+	t.Parallel()
+	c := foundEmpty(t)
+	installEverywhere(c)
+	requireRows(c, 1000, 1000, 1000)
+}
+
+// The new disk asks a backup for the state, and node 2 is the only other one.
+func TestReplacedDiskGetsALateDatabaseFromAFounderThatHasFetchedTheEmptyOne(t *testing.T) {
+	t.Parallel()
+	long(t)
+	c := foundEmpty(t)
+	installEverywhere(c)
+	requireRows(c, 1000, 1000, 1000)
+	require.NoError(t, c.nodes[0].HandOverTo(c.ctx, 0))
+	c.replaceDisk(1, new(volume).withLayout(""))
+	requireRows(c, 1000, 1000, 1000)
+}
+
+// The checkpoint before the first command has index 0, as the empty machine does.
+func TestFilesThatAreLostAfterTheFirstCommandAreNoLateDatabase(t *testing.T) {
+	t.Parallel()
+	long(t)
+	c := foundEmpty(t)
+	checkpoints := func() float64 { return c.nodes[2].Metrics()["snapshots_total"] }
+	before := checkpoints()
+	c.submit(0, "")
+	c.eventually(func() bool { return checkpoints() > before })
+	killed := c.killedCopy(2)
+	c.closeAll()
+	_, err := replicate.Open(killed, new(volume).withLayout(""))
+	require.ErrorContains(t, err, "the machine lacks it")
+}
+
+// No majority has agreed, so the log has a snapshot of an empty database. Node 2 has never run.
+func TestLateFounderJoinsALateDatabaseAfterADisputedFirstState(t *testing.T) {
+	t.Parallel()
+	long(t)
+	c := formatted[undigested](t, 3)
+	c.open(0, new(volume).withLayout("a"))
+	c.open(1, new(volume).withLayout("b"))
+	requireRows(c, 0, 0)
+	installEverywhere(c)
+	requireRows(c, 1000, 1000, 1000)
+}

@@ -25,6 +25,13 @@ import (
 //	the function of a read     if isolated, or with     yes
 //	                           Config.ConcurrentReads
 //
+// # Watchers
+//
+// Apply, ApplyBatch and Restore may notify watchers in their own process, if that does not block
+// and has no effect on the state or a result. Each node applies each command, and may do so again
+// after a restart, so let a watcher ignore a [Command].Index that it has seen. Restore skips
+// commands, so it must tell the watchers to read the state anew.
+//
 // # Closing
 //
 // The node closes a [Durable], and a [Digester] or a machine with [Traits].OwnsResources that is an
@@ -92,12 +99,14 @@ type Digester interface {
 // and compares states only if the machine is a [Digester]. examples/boltkv and examples/sqlite are
 // complete ones.
 //
+// To begin with an existing database, use [Import], or format one node and add the others. An
+// imported state has no index until the first command. Until then each start restores it, and each
+// checkpoint copies it.
+//
 // The nodes that a cluster is formatted with must begin with equal states. A node whose digest
 // proves another state stops with [ErrDiverged] before it changes the machine. Different snapshots
 // prove nothing, so without a digest the node keeps a copy of its state in its directory, warns,
-// and restores the cluster's (docs/how-to/keep-state-on-disk.md has the limits). To begin with an
-// existing database, use [Import], or format one node and add the others. An imported state has no
-// index until the first command. Until then each start restores it, and each checkpoint copies it.
+// and restores the cluster's (docs/how-to/keep-state-on-disk.md has the limits).
 //
 // Its snapshots must include the index. Restore is called on the running machine, and must replace
 // the whole state and the index in one step, for example by renaming a file.

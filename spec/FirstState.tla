@@ -61,7 +61,7 @@ Propose(n) ==
     /\ UNCHANGED <<given, rows, aside, committed, applied, lost>>
 
 \* Copy: node n takes the database of a peer. A new disk may do so before the log names one.
-\* Go: model/internal/firststate copyFrom; internal/runtime/engine Applier.checkOwnState.
+\* Go: model/internal/firststate copyFrom; internal/runtime/engine Applier.giveUpOwnState.
 Copy(n, peer) ==
     /\ rows[peer] \notin {None, rows[n]}
     /\ IF chosen = None THEN rows[n] = None ELSE rows[peer] = chosen
@@ -79,7 +79,7 @@ Commit ==
     /\ UNCHANGED <<given, rows, aside, chosen, reported, applied, lost>>
 
 \* Apply: the machine of node n applies that command.
-\* Go: model/internal/firststate step; internal/runtime/engine Applier.lacksState.
+\* Go: model/internal/firststate step; internal/runtime/engine state.declines.
 Apply(n) ==
     /\ committed /\ n \notin applied /\ applied' = applied \cup {n}
     /\ rows[n] = chosen \/ Bug("command_on_other_rows")

@@ -106,7 +106,7 @@ func (h *Host) load(p *pin, asked vsr.ReadChunk) {
 			h.step(vsr.ChunkRead{ReadChunk: asked})
 			return
 		}
-		if p.manifest.Omitted {
+		if p.manifest.Omitted || p.manifest.BeforeFirstCommand() {
 			h.export(p, snapshot, asked)
 			return
 		}

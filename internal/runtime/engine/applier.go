@@ -77,8 +77,8 @@ type Applier struct {
 	machine *Machine
 	// retired are the replaced machines that may be closed only at the end.
 	retired []*Machine
-	// unused reports that the machine has neither applied nor restored anything, except that a
-	// founder may have adopted the first state.
+	// unused reports that the machine has neither applied nor restored anything, except the
+	// founders' first state.
 	unused bool
 	// index is that of the last command in the machine's state, or 0 if that is not known. A state
 	// with index 0 need not be empty (first_state.go).
@@ -276,10 +276,8 @@ func (a *Applier) restore(m *statefile.Manifest, from *statefile.Reader) error {
 	case m.Index != 0 && a.index != m.Index:
 		return fmt.Errorf("AppliedIndex is %d after Restore, expected %d: the snapshot must include "+
 			"the index", a.index, m.Index)
-	case m.First.Basis == statefile.BasisUndecided: // The founders may choose another peer's state.
-		return nil
 	}
-	return a.accept()
+	return a.acceptRestored(m)
 }
 
 // request is a command with the caller that waits for its result.
@@ -405,7 +403,7 @@ func (a *Applier) Run(
 	defer func() { clear(commands); a.collector.requests = commands[:0] }()
 	if body := a.collector.firstState; body != nil {
 		a.collector.firstState = nil
-		if err := a.executeFirstState(body); err != nil {
+		if err := a.executeFirstState(decodeProposal(body)); err != nil {
 			return taken, due, err
 		}
 	}

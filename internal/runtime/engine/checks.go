@@ -119,9 +119,8 @@ func CheckBackup(s *checkpoint.Snapshot) (statefile.Manifest, error) {
 
 // withRemedy adds to a refusal of a boot what the node's operator can do.
 func withRemedy(err error) error {
-	_, hasRemedy := errors.AsType[firstStateError](err)
 	switch {
-	case hasRemedy:
+	case errors.Is(err, errOtherFirstState): // It has a remedy.
 	case errors.Is(err, ErrDiverged):
 		return fmt.Errorf("%w; %s", err, divergedRemedy)
 	case errors.Is(err, statefile.ErrCorrupt):

@@ -132,6 +132,14 @@ func (e *Engine) judge(mine digest) {
 			differing = append(differing, int(node))
 		}
 	}
+	if mine.Op == 0 && !e.state.durable.Load() { // A command may yet overwrite the difference.
+		if len(differing) > 0 && d.unwarned == 0 {
+			d.unwarned = 1
+			e.log.Warn("the constructors of this node and a peer return different states; the nodes "+
+				"diverge unless commands remove the difference", "peers", differing)
+		}
+		return
+	}
 	if len(differing) > 0 && mine.Op >= d.unwarned {
 		d.unwarned = mine.Op + 1
 		e.counters.mismatches.Add(1)
@@ -140,10 +148,8 @@ func (e *Engine) judge(mine digest) {
 	if agreeing := nodes - len(differing); 2*agreeing <= nodes {
 		err := fmt.Errorf("%w: its snapshot at op %d is not that of nodes %v; %s", ErrDiverged,
 			mine.Op, differing, divergedRemedy)
-		if mine.Op == 0 && e.state.durable.Load() {
+		if mine.Op == 0 {
 			err = errOtherFirstState
-		} else if mine.Op == 0 {
-			err = errOtherInitialState
 		}
 		e.log.Error("this node has diverged, and stops", "op", mine.Op, "reason", e.fail(err))
 	}
@@ -151,3 +157,31 @@ func (e *Engine) judge(mine digest) {
 
 const divergedRemedy = "make Apply and Snapshot deterministic, or implement Digester; then " +
 	replaceDisk
+
+// reportFirstState gives the peers the digest of a machine on disk before op 1. Founders that all
+// differ thus stop in place of waiting, at any feature level.
+func (s *state) reportFirstState() error {
+	e, a := s.engine, s.applier
+	if !a.machine.Durable() || a.last.Op > 0 || a.index > 0 || e.node.Rejoining() {
+		return nil
+	}
+	sum, err := a.digest()
+	if sum != nil {
+		e.digests.add(digest{0, wire.ChecksumOf(sum)})
+	}
+	return err
+}
+
+// reportInitialState gives the peers the identity of a machine in memory that is about to get op 1.
+// It omits that while a backup is running.
+func (s *state) reportInitialState() {
+	e, a := s.engine, s.applier
+	if a.last.Op > 0 || a.machine.Durable() || len(e.node.Members().Members) == 1 ||
+		!s.snapshots.try() {
+		return
+	}
+	defer s.snapshots.end()
+	if a.identify(e.running) == nil && a.origin.own.Sum != noSnapshot {
+		e.digests.add(digest{0, a.origin.own.Sum})
+	}
+}

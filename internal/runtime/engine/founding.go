@@ -2,6 +2,7 @@ package engine
 
 import (
 	"context"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"slices"
@@ -15,11 +16,10 @@ import (
 )
 
 // Founders with machines on disk choose their first state before the primary takes a command or a
-// read. Each tells the others the identity of its own state (condition.go). A founder proposes that
-// identity if a majority has the same one. If a majority has reported and does not agree, a founder
-// proposes its identity as disputed, unless a peer's digest proves that their states differ. The
-// one with the largest snapshot goes first, so that an empty database does not replace a full one.
-// The first proposal in the log counts, and first_state.go says what each node makes of it.
+// read. Each tells the others the identity of its own state (condition.go), and proposes it if a
+// majority has the same one. If a majority has reported and does not agree, the founder with the
+// largest snapshot proposes its identity as disputed, unless a peer's digest contradicts it. The
+// first proposal in the log counts, and first_state.go says what each node makes of it.
 //
 // A disputed state may be on one disk only. Its proposal therefore carries the snapshot, if that
 // fits into an op. Otherwise the other founders fetch a checkpoint. The primary takes no command
@@ -33,15 +33,42 @@ import (
 const (
 	// firstStateLevel is the feature level of operationFirstState, and of manifests that repeat it.
 	firstStateLevel = 5
-	// foundingPatienceTicks is how long founders with different digests wait before they say so,
-	// and how long a founder waits for the proposal of one with a larger snapshot.
+	// foundingPatienceTicks is how long a founder waits for one with a larger snapshot to propose.
 	foundingPatienceTicks = 300
+	// imageBytesMax bounds the image of a proposal, so that the op is no larger than a command.
+	imageBytesMax = CommandBytesMax - 1<<10
 )
 
 // errFoundersDiffer is the reason why founders with different digests take no command.
 var errFoundersDiffer = errors.New("the founders began with different states, so the cluster " +
 	"waits for a majority that agrees; start the other founders, or start from one database with " +
 	"Import and Restore")
+
+// proposal is the body of an operationFirstState. It is stored as the fields of its state in
+// little-endian order, one byte for the proposer, and the image.
+type proposal struct {
+	// state identifies the proposer's first state.
+	state statefile.FirstState
+	// proposer is the node that has that state.
+	proposer wire.ReplicaID
+	// image is a snapshot of a disputed state, compressed with DEFLATE. It may be empty.
+	image []byte
+}
+
+func (p proposal) encode() []byte {
+	body, _ := binary.Append(nil, binary.LittleEndian, p.state) // Its size is fixed.
+	return append(append(body, byte(p.proposer)), p.image...)
+}
+
+// decodeProposal returns a proposal without a known state if the body is too short.
+func decodeProposal(body []byte) (p proposal) {
+	size, err := binary.Decode(body, binary.LittleEndian, &p.state)
+	if err != nil || size == len(body) {
+		return proposal{}
+	}
+	p.proposer, p.image = wire.ReplicaID(body[size]), body[size+1:]
+	return p
+}
 
 // founding belongs to the event loop, except for differs.
 type founding struct {
@@ -51,9 +78,9 @@ type founding struct {
 	busy bool
 	// own is the identity of this node's state, or zero.
 	own statefile.FirstState
-	// image is the compressed snapshot that goes with it, or nil.
+	// image is the snapshot that goes with it in a proposal, or nil.
 	image []byte
-	// snapshotBytes is the size of that snapshot before compression, or 0 for a digest.
+	// snapshotBytes is the size of the snapshot that own covers, or 0.
 	snapshotBytes int64
 	// disagreedTicks counts the ticks in which a majority has reported, but has not agreed.
 	disagreedTicks int
@@ -69,7 +96,6 @@ func (s *state) bootOrigin(from *checkpoint.Snapshot) error {
 	manifest, _ := statefile.Decode(from.State) // The load reports an error.
 	restored := from.Prepare.Op > 0 && !manifest.Omitted && manifest.First.Basis == statefile.BasisNone
 	a.origin.expendable = e.founding.joins || restored
-	a.origin.self = e.config.Replica
 	a.origin.version = wire.ChecksumOf([]byte(e.config.Version))
 	switch {
 	case !a.origin.unchecked || from.Prepare.Op > 0:
@@ -108,6 +134,18 @@ func (s *state) nextProposal(ops []*wire.Prepare) (place int, body []byte) {
 		}
 	}
 	return -1, nil
+}
+
+// declines reports whether the machine must take a peer's state in place of executing a proposal.
+// A proposer that has restarted may write other bytes now, and may be the only node with the state.
+func (s *state) declines(p proposal) (bool, error) {
+	a, o := s.applier, &s.applier.origin
+	proposed := p.proposer == s.engine.config.Replica && !o.expendable
+	if !a.machine.Durable() || !o.unchecked || !p.state.Known() || proposed || len(p.image) > 0 {
+		return false, nil
+	}
+	err := a.identify(a.alive)
+	return o.own.Sum != p.state.Sum, err
 }
 
 // awaitsFirstState reports whether the node must serve no command and no read yet.
@@ -195,7 +233,9 @@ func (e *Engine) chooseFirstState() (first statefile.FirstState, proposes bool) 
 		largest = largest && f.snapshotBytes >= peer.FirstBytes
 	}
 	first = f.own
-	f.differs.Store(contradicted && !agreed)
+	if differs := contradicted && !agreed; f.differs.Swap(differs) != differs && differs {
+		e.log.Error(errFoundersDiffer.Error())
+	}
 	if agreed || reported < majority {
 		return first, votes[first.Sum] >= majority
 	}
@@ -203,9 +243,6 @@ func (e *Engine) chooseFirstState() (first statefile.FirstState, proposes bool) 
 		return first, false
 	}
 	f.disagreedTicks++
-	if contradicted && f.disagreedTicks == foundingPatienceTicks {
-		e.log.Error(errFoundersDiffer.Error())
-	}
 	first.Basis = statefile.BasisDisputed
 	return first, !contradicted && (largest || f.disagreedTicks > foundingPatienceTicks)
 }
@@ -271,73 +308,18 @@ func (e *Engine) withholds(to wire.ReplicaID, m wire.Message) bool {
 	return member != nil && addedLater(*member)
 }
 
-// coverFirstState runs at each tick, and begins the first checkpoint when that is due.
+// coverFirstState runs at each tick, and begins a checkpoint if a peer needs one to get the first
+// state. It also begins one after the first command, so that a boot notices lost files.
 func (e *Engine) coverFirstState() {
-	host := e.group.Host()
-	if !e.state.durable.Load() || host.Checkpoint().Op > 0 {
+	if !e.state.durable.Load() || e.state.coversCommand.Load() {
 		return
 	}
-	list := e.node.Members()
-	wanted := slices.ContainsFunc(list.Members, addedLater)
+	host, list := e.group.Host(), e.node.Members()
+	wanted := host.Checkpoint().Op == 0 && slices.ContainsFunc(list.Members, addedLater)
 	for node := range list.Nodes().All {
 		wanted = wanted || e.conditions.last[node].NeedsCheckpoint
 	}
 	if wanted || e.counters.applied.Load() > 0 {
 		host.Cover()
-	}
-}
-
-// reportFirstState gives the peers the digest of a founder's state before op 1. Founders that all
-// differ thus stop in place of waiting, at any feature level.
-func (s *state) reportFirstState() error {
-	e, a := s.engine, s.applier
-	if !a.machine.Durable() || a.last.Op > 0 || a.index > 0 || e.node.Rejoining() {
-		return nil
-	}
-	return s.reportDigest()
-}
-
-// reportDigest gives the peers the machine's own digest, if it has one, as that of op 0.
-func (s *state) reportDigest() error {
-	sum, err := s.applier.digest()
-	if sum != nil {
-		s.engine.digests.add(digest{0, wire.ChecksumOf(sum)})
-	}
-	return err
-}
-
-// reportInitialState gives the peers the digest of a machine in memory that is about to get op 1.
-// A node that begins with a peer's snapshot reports nothing, because its constructor's state has no
-// effect. A machine may be unable to write its state before its first command, or a backup may be
-// running. The first checkpoint then makes the comparison.
-func (s *state) reportInitialState() {
-	e, a := s.engine, s.applier
-	if a.last.Op > 0 || a.machine.Durable() || len(e.node.Members().Members) == 1 {
-		return
-	}
-	if a.machine.StateDigest != nil {
-		_ = s.reportDigest()
-		return
-	}
-	if !s.snapshots.try() {
-		return
-	}
-	write, frozen, err := a.capture()
-	if err != nil {
-		s.snapshots.end()
-		return
-	}
-	manifest := statefile.Manifest{Header: a.header}
-	report := func() {
-		defer s.snapshots.end()
-		discard := func([]byte, int64) error { return nil }
-		if written, err := statefile.Split(e.running, manifest, write, discard); err == nil {
-			e.digests.add(digest{0, written.Digest()})
-		}
-	}
-	if frozen {
-		e.config.Go(report)
-	} else {
-		report()
 	}
 }

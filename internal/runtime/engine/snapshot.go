@@ -41,6 +41,7 @@ func (s *state) Capture(done func(*statefile.Manifest)) {
 		captured := func(m *statefile.Manifest) {
 			if m != nil {
 				e.counters.snapshotBytes.Store(uint64(m.Bytes))
+				s.coversCommand.Store(m.Index > 0)
 			}
 			if m != nil && own != nil {
 				e.digests.add(digest{m.Op, wire.ChecksumOf(own)})

@@ -32,6 +32,8 @@ type state struct {
 	disputed atomic.Bool
 	// declined is set from the refusal of the op that names that state until a checkpoint is loaded.
 	declined atomic.Bool
+	// coversCommand is set once a checkpoint has a command of a machine on disk.
+	coversCommand atomic.Bool
 
 	// turns guards the applier.
 	turns   turns
@@ -233,6 +235,7 @@ func (s *state) load(from *checkpoint.Snapshot) error {
 	if err == nil && from.Prepare.Op > 0 {
 		manifest, _ := statefile.Decode(from.State) // Load has decoded it too.
 		s.engine.counters.snapshotBytes.Store(uint64(manifest.Bytes))
+		s.coversCommand.Store(manifest.Index > 0)
 	}
 	return withRemedy(err)
 }
@@ -278,7 +281,7 @@ func (s *state) Apply(ops []*wire.Prepare, done func(last wire.Op)) {
 // applyProposal applies one op that may decide the first state, unless the machine must decline it.
 func (s *state) applyProposal(ops []*wire.Prepare, p proposal, done func(last wire.Op)) {
 	var lacks bool
-	if !s.alone(func() (err error) { lacks, err = s.applier.lacksState(p); return err }) {
+	if !s.alone(func() (err error) { lacks, err = s.declines(p); return err }) {
 		return
 	}
 	if !lacks {

@@ -53,6 +53,10 @@ func (f FirstState) Contradicts(other FirstState) bool {
 		f.Sum != other.Sum
 }
 
+// BeforeFirstCommand reports whether a checkpoint is of founders that have applied no command. The
+// user may still exchange their databases, so the machine's files count in place of a state file.
+func (m *Manifest) BeforeFirstCommand() bool { return m.Index == 0 && m.First.Basis != BasisNone }
+
 // Unchecked reports whether [Store.MarkUnchecked] is in effect.
 func (s Store) Unchecked() (bool, error) {
 	names, err := s.Disk.List(datadir.Segments(s.Group))
@@ -77,7 +81,8 @@ func (s Store) SetAside(
 ) (name string, err error) {
 	const blockBytes = 1 << 20
 	name = path.Join(datadir.SetAside, fmt.Sprintf("first-state-%016x", first.Sum.Lo))
-	file, err := s.recreateAt(name)
+	temporary := name + ".tmp" // A failed attempt must not destroy an earlier copy.
+	file, err := s.recreateAt(temporary)
 	if err != nil {
 		return "", err
 	}
@@ -87,7 +92,13 @@ func (s Store) SetAside(
 		return err
 	})
 	if err == nil {
-		err = multierr.Combine(file.Sync(), s.Disk.SyncDir(datadir.SetAside))
+		err = file.Sync()
 	}
-	return name, multierr.Combine(err, file.Close())
+	if err = multierr.Combine(err, file.Close()); err != nil {
+		return "", multierr.Combine(err, s.Disk.Remove(temporary))
+	}
+	if err := s.Disk.Rename(temporary, name); err != nil {
+		return "", err
+	}
+	return name, s.Disk.SyncDir(datadir.SetAside)
 }

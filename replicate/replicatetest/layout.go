@@ -62,11 +62,12 @@ func (r *reference) showsLayout() bool {
 }
 
 // noteOtherBytes keeps, for the summary, the first case in which a step has changed the snapshot of
-// a Digester. Only its author can tell lost rows from a layout there.
+// a Digester. Only its author can tell lost rows from a layout there. got is nil for other
+// machines.
 func (s *simulation) noteOtherBytes(after string, want, got []byte) {
 	heading := "not checked: rows that a stored digest does not show; the snapshot differs after " +
 		after + "\n"
-	if bytes.Equal(want, got) || strings.Contains(s.counts.otherBytes, heading) {
+	if got == nil || bytes.Equal(want, got) || strings.Contains(s.counts.otherBytes, heading) {
 		return
 	}
 	from := max(0, commonPrefix(want, got)-quotedBytes/2)

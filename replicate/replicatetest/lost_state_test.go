@@ -212,6 +212,7 @@ func TestALayoutIsNoMistake(t *testing.T) {
 			plain := replicatetest.Seed(t, tallyTest(layout), seed, replicatetest.Controls{})
 			assert.Empty(t, plain.Failure, layout)
 			assert.Equal(t, layout != "", strings.HasPrefix(plain.Summary, "undecided"), layout)
+			assert.NotContains(t, plain.Summary, "stored digest", layout)
 			digested := replicatetest.Seed(t, tallyTest(layout+", digest"), seed, replicatetest.Controls{})
 			assert.Empty(t, digested.Failure, layout)
 			assert.NotContains(t, digested.Summary, "undecided", layout)

@@ -36,7 +36,7 @@ func TestStatusAndLogShowTheFeatureLevel(t *testing.T) {
 	c.configs[0].FeatureLevel = 5
 	c.open(0, newEcho)
 	require.Equal(t, 5, c.nodes[0].Status().FeatureLevel)
-	require.EqualValues(t, 5, c.nodes[0].Metrics()["feature_level"])
+	require.InDelta(t, 5, c.nodes[0].Metrics()["feature_level"], 0)
 	require.Regexp(t, "level=INFO .* feature_level=5", c.awaitLog(0, "uses the highest feature level"))
 	require.Equal(t, 1, strings.Count(c.log.String(), "below feature level 5"))
 }

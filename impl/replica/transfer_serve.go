@@ -106,6 +106,7 @@ func (h *Host) load(p *pin, asked vsr.ReadChunk) {
 			h.step(vsr.ChunkRead{ReadChunk: asked})
 			return
 		}
+		// The files of a founder may have changed since it fetched a state without a command.
 		if p.manifest.Omitted || p.manifest.BeforeFirstCommand() {
 			h.export(p, snapshot, asked)
 			return

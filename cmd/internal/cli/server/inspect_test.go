@@ -15,6 +15,8 @@ import (
 	"github.com/viewstamp/viewstamp/impl/checkpoint/crashtest"
 	"github.com/viewstamp/viewstamp/impl/inspect"
 	"github.com/viewstamp/viewstamp/impl/storage"
+	"github.com/viewstamp/viewstamp/internal/runtime/statefile"
+	"github.com/viewstamp/viewstamp/replicate"
 )
 
 var update = flag.Bool("update", false, "rewrite the expected output; read the diff")
@@ -62,6 +64,21 @@ func TestInspectExplainsADataDirectory(t *testing.T) {
 	assert.Equal(t, cli.StatusFailed, status)
 	golden(t, "inspect_refused.txt", strings.ReplaceAll(stdout, directory, "DIR"))
 	assert.Equal(t, 2, strings.Count(stdout, "REFUSED"))
+}
+
+func TestInspectNamesADirectoryOfTheLibrary(t *testing.T) {
+	t.Parallel()
+	config := replicate.Config{Dir: t.TempDir(), Cluster: "c", Peers: []string{"127.0.0.1:0"}}
+	require.NoError(t, replicate.Format(config, replicate.NewCluster))
+	disk, err := storage.OpenDirectory(config.Dir)
+	require.NoError(t, err)
+	require.NoError(t, statefile.Store{Disk: disk}.MarkMachine())
+	require.NoError(t, disk.Close())
+
+	status, stdout, _ := program.Do(t, "inspect", config.Dir)
+	assert.Equal(t, cli.StatusPassed, status)
+	assert.Contains(t, stdout, "a node of package replicate at feature level 5")
+	assert.Contains(t, stdout, "not checked: the machine's own files")
 }
 
 func TestInspectRefusesInOneLine(t *testing.T) {

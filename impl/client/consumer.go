@@ -163,7 +163,6 @@ func (c *Consumer) Poll(ctx context.Context) ([]Message, error) {
 }
 
 func (c *Consumer) poll(ctx context.Context, memory *pollMemory) ([]Message, error) {
-	c.retryUnfinished()
 	knewGroup := c.of.groupID.Kind != 0
 	f, err := c.fetch(ctx, memory)
 	if knewGroup && hasStatus(err, protocol.StatusGroupIDNotFound) { // Another may have its name.

@@ -25,35 +25,13 @@ func (c *Consumer) Commit(ctx context.Context) error {
 }
 
 // CommitThrough is [Consumer.Commit] for an application that has processed the messages only up to
-// an offset. Unless a further commit covers the rest first, the next poll returns the rest again.
-//
-// An application may also poll ahead of its work. An offset that advances the commit within the
-// messages of an earlier poll therefore leaves the position as it is.
+// an offset. It leaves the position as it is, so that an application may poll ahead of its work.
+// If the work on the rest has failed, call [Consumer.Seek] to get those messages again.
 func (c *Consumer) CommitThrough(ctx context.Context, offset uint64) error {
 	if !c.uncommitted || !c.storesOffset() {
 		return nil
 	}
-	c.noteProcessed(offset)
 	return c.commitThrough(ctx, offset)
-}
-
-// noteProcessed records whether an application that commits an offset leaves messages unfinished.
-// The next commit of later messages would skip those.
-func (c *Consumer) noteProcessed(offset uint64) {
-	advances := offset >= c.resumedAt && offset+1 > c.processedEnd
-	c.unfinished = offset < c.trail.last().offset && (offset >= c.batchStart || !advances)
-	c.processedEnd = max(c.processedEnd, offset+1)
-}
-
-// retryUnfinished goes back if the application has left messages unfinished.
-func (c *Consumer) retryUnfinished() {
-	switch {
-	case !c.unfinished:
-	case c.chosen: // No commit has succeeded since the application chose the position.
-		c.Seek(max(c.resumedAt, c.processedEnd))
-	default:
-		c.moveTo(afterStored)
-	}
 }
 
 func (c *Consumer) commitThrough(ctx context.Context, offset uint64) error {

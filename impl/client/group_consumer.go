@@ -63,6 +63,8 @@ type GroupConsumer struct {
 	stop context.CancelFunc
 	// closed is set by Close.
 	closed atomic.Bool
+	// left is closed when the first call of Close returns.
+	left chan struct{}
 	// hasUncommitted reports that a commit would have something to store.
 	hasUncommitted atomic.Bool
 	// fetcherDue wakes the goroutine that fetches, and nextDue wakes a call of Next.
@@ -96,6 +98,7 @@ func (c *Client) NewGroupConsumer(
 	g := &GroupConsumer{
 		client: c, group: group, options: options, returnedEnd: map[uint32]uint64{},
 		turn: tokens(1), fetcherDue: make(chan struct{}, 1), nextDue: make(chan struct{}, 1),
+		left: make(chan struct{}),
 	}
 	g.running, g.stop = context.WithCancel(c.closing)
 	g.beginSession()
@@ -111,10 +114,18 @@ func (c *Client) NewGroupConsumer(
 // Close leaves the group, so that the other members get its partitions at once. It commits nothing.
 // After an error they get them once the cluster has noticed the member's absence. Calls of Next and
 // Commit that are in progress end with [ErrClosed].
+//
+// A further call waits for the first one, or until its own context ends, and returns nil. So a
+// program that defers Close does not exit while another goroutine is still leaving the group.
 func (g *GroupConsumer) Close(ctx context.Context) error {
 	if g.closed.Swap(true) {
+		select {
+		case <-g.left:
+		case <-ctx.Done():
+		}
 		return nil
 	}
+	defer close(g.left)
 	g.stop()
 	<-g.turn // Its holder returns it at once, now that the consumer has stopped.
 	member := g.member
@@ -239,8 +250,11 @@ func (g *GroupConsumer) Commit(ctx context.Context) error {
 
 // CommitThrough is [GroupConsumer.Commit] for one partition, whose messages from the last call of
 // Next the application has processed only up to an offset. Unless a further commit covers the rest
-// before the next call of Next, the rest comes again; see [Consumer.CommitThrough]. An offset below
-// an earlier commit does not move the group back.
+// before the next call of Next, the rest comes again. An offset below an earlier commit does not
+// move the group back.
+//
+// An offset that advances the commit within the messages of an earlier call of Next leaves the
+// position as it is.
 //
 // Errors: also an offset beyond the last message that Next has returned for the partition.
 func (g *GroupConsumer) CommitThrough(ctx context.Context, partition uint32, offset uint64) error {

@@ -54,6 +54,21 @@ type ownPartition struct {
 // isDue reports whether a poll may find messages.
 func (p *ownPartition) isDue() bool { return !p.revoked && (!p.quiet || p.polledAt != p.jumps) }
 
+// noteProcessed records whether an application that commits an offset leaves messages unfinished.
+// The next commit of later messages would skip those.
+func (p *ownPartition) noteProcessed(offset uint64) {
+	advances := offset >= p.resumedAt && offset+1 > p.processedEnd
+	p.unfinished = offset < p.trail.last().offset && (offset >= p.batchStart || !advances)
+	p.processedEnd = max(p.processedEnd, offset+1)
+}
+
+// retryUnfinished goes back if the application has left messages unfinished.
+func (p *ownPartition) retryUnfinished() {
+	if p.unfinished {
+		p.moveTo(afterStored)
+	}
+}
+
 var errTooLate = errors.New("the member has lost the partition, so its uncommitted messages will " +
 	"come again")
 

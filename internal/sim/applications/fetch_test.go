@@ -183,6 +183,21 @@ func TestCloseEndsTheCallsOfOtherGoroutines(t *testing.T) {
 	})
 }
 
+// A signal handler closes the consumer. That ends Next, and the program runs its deferred calls.
+func TestASecondCloseWaitsUntilTheMemberHasLeft(t *testing.T) {
+	t.Parallel()
+	withTopics(t, func(t *testing.T, c *cluster, admin *client.Client) {
+		distant := c.newPath(30 * time.Millisecond).open()
+		worker := mustJoin(t, distant, groupOf(persisted, "pool"))
+		time.AfterFunc(time.Second, func() { assert.NoError(t, worker.Close(t.Context())) })
+		_, _, err := worker.Next(within(t, 2*time.Second))
+		require.ErrorIs(t, err, client.ErrClosed)
+		require.NoError(t, worker.Close(t.Context()))
+		assert.Zero(t, membersOf(t, admin, groupOf(persisted, "pool")))
+		time.Sleep(time.Second)
+	})
+}
+
 func TestSendContextEndsWhileTheProducerIsFull(t *testing.T) {
 	t.Parallel()
 	withTopics(t, func(t *testing.T, c *cluster, admin *client.Client) {
@@ -233,11 +248,23 @@ func TestUnfinishedJobsComeAgain(t *testing.T) {
 		assert.Equal(t, "m45", firstOfNext(t, worker))
 		require.Error(t, worker.CommitThrough(within(t, 0), 0, 47))
 		assert.Equal(t, "m45", firstOfNext(t, worker), "a commit that has failed counts too")
+	})
+}
 
-		plain := admin.NewConsumer(p, client.ConsumerOptions{ID: single, Count: 10})
-		mustPoll(t, plain)
-		require.NoError(t, plain.CommitThrough(t.Context(), 4))
-		assert.Equal(t, "m5", mustPoll(t, plain)[0])
+// The application hands its messages to other goroutines, and commits how far those have come.
+func TestAPlainConsumerThatPollsAheadOfItsWorkGetsEachMessageOnce(t *testing.T) {
+	t.Parallel()
+	withTopics(t, func(t *testing.T, _ *cluster, admin *client.Client) {
+		mustSend(t, admin, partitions[0], series("m", 50)...)
+		plain := admin.NewConsumer(partitions[0], client.ConsumerOptions{ID: single, Count: 10})
+		var got []string
+		for _, done := range []uint64{4, 4, 4, 17, 42} {
+			got = append(got, mustPoll(t, plain)...)
+			require.NoError(t, plain.CommitThrough(t.Context(), done))
+		}
+		assert.Equal(t, series("m", 50), got)
+		plain.Rewind()
+		assert.Equal(t, "m43", mustPoll(t, plain)[0])
 	})
 }
 

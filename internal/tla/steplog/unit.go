@@ -74,12 +74,18 @@ func ReadTimes(run []*Log, unit time.Duration) error {
 
 // inferUnits sets the unit of each log. Each has a numeric time.
 func inferUnits(run []*Log) {
-	earliest, latest, shared := math.Inf(1), 0.0, time.Second
+	earliest, firstEnd, latest, shared := math.Inf(1), math.Inf(1), 0.0, time.Second
 	for _, log := range run {
 		lowest, highest := log.numericRange()
 		unit := largestUnit(highest)
 		log.TimeUnit, shared = TimeUnit{Duration: unit}, min(shared, unit)
 		earliest, latest = min(earliest, lowest*unit.Seconds()), max(latest, highest*unit.Seconds())
+		firstEnd = min(firstEnd, highest*unit.Seconds())
+	}
+	// Counts in one unit do not end on the same date in different units. Files that do so have Unix
+	// times, even if a first line has the time 0.
+	if slices.ContainsFunc(run, func(l *Log) bool { return l.TimeUnit.Duration != shared }) {
+		earliest = firstEnd
 	}
 	if earliest >= unixMin && latest-earliest <= unixSpanMax {
 		return

@@ -26,6 +26,7 @@ func TestRisingTimesKeepTheirOrderWhateverTheirUnit(t *testing.T) {
 	t.Parallel()
 	for times, want := range map[string]string{
 		"1700000000.5 | 1700000000600 | 1700000000700000000": "seconds milliseconds nanoseconds",
+		"0 1700000000.5 | 1700000000600":                     "seconds milliseconds",
 
 		"99000000000 | 101000000000":   "milliseconds? milliseconds?",
 		"99000000000 101000000000":     "milliseconds?",

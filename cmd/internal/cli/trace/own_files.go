@@ -54,6 +54,7 @@ func (f *logFiles) add(argument string) error {
 	err := filepath.WalkDir(root, func(path string, entry fs.DirEntry, err error) error {
 		switch {
 		case err != nil || entry.IsDir():
+		case entry.Type() == fs.ModeSymlink && leadsToLogIn(argument, path):
 		case logName.MatchString(entry.Name()):
 			f.paths = append(f.paths, path)
 		default:
@@ -65,6 +66,25 @@ func (f *logFiles) add(argument string) error {
 		return fmt.Errorf("found none in folder %s, expected files named %s", argument, logNames)
 	}
 	return err
+}
+
+// leadsToLogIn reports whether a link is a second name for a log of a folder. Many loggers keep
+// such a link to their current file.
+func leadsToLogIn(folder, link string) bool {
+	resolve := func(path string) (string, error) {
+		absolute, err := filepath.Abs(path)
+		if err != nil {
+			return "", err
+		}
+		return filepath.EvalSymlinks(absolute)
+	}
+	root, rootErr := resolve(folder)
+	target, err := resolve(link)
+	if err != nil || rootErr != nil {
+		return false
+	}
+	inner, err := filepath.Rel(root, target)
+	return err == nil && filepath.IsLocal(inner) && logName.MatchString(filepath.Base(target))
 }
 
 // account lists the files that were left out. The spec's own files are none of those, and neither

@@ -2,6 +2,7 @@ package trace_test
 
 import (
 	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 	"testing/fstest"
@@ -70,4 +71,13 @@ func TestFilesTimesAndFlagsAreReadByStatedRules(t *testing.T) {
 			c.expect(t, "conform --spec @mutex "+c.flags, dir)
 		})
 	}
+}
+
+func TestALinkToALogOfTheFolderIsNotReadAgain(t *testing.T) {
+	t.Parallel()
+	needJava(t)
+	dir := t.TempDir()
+	require.NoError(t, os.CopyFS(dir, fstest.MapFS{"n1.2026-01-05.log": lockLog("+a")}))
+	require.NoError(t, os.Symlink("n1.2026-01-05.log", filepath.Join(dir, "current.log")))
+	verdict{cli.StatusPassed, "1 event"}.expect(t, "conform --spec @mutex --strict", dir)
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/internal/broker/selector"
 )
 
 // A node that freezes or loses power closes no connection. This file notices that. A connection has
@@ -40,11 +41,12 @@ func (c *connection) overdueAfter() time.Duration {
 	return min(c.client.options.probeDelay(), c.client.options.silence())
 }
 
-// armWatchdog needs the lock, as do stopRace and inspectOldest.
+// armWatchdog needs the lock, as do stopRace and inspectOldest. The timer never waits for longer than
+// the least probe delay, because the present one may fall meanwhile.
 func (c *connection) armWatchdog(delay time.Duration) {
 	if !c.watchdog.armed {
 		c.watchdog.armed = true
-		time.AfterFunc(delay, c.inspect)
+		time.AfterFunc(min(delay, selector.ProbeDelay), c.inspect)
 	}
 }
 

@@ -57,7 +57,8 @@ var (
 
 func worldAt(key string) *world {
 	found, _ := worlds.Load(key)
-	return found.(*world)
+	w, _ := found.(*world)
+	return w
 }
 
 func TestMain(m *testing.M) {
@@ -69,7 +70,10 @@ func TestMain(m *testing.M) {
 		return newLink(func() shape { return w.now.Load().mesh }).dial(ctx, to)
 	}
 	system.Disk = func(directory string, opened storage.Disk) storage.Disk {
-		return &disk{Disk: opened, world: worldAt(filepath.Dir(directory))}
+		if w := worldAt(filepath.Dir(directory)); w != nil {
+			return &disk{Disk: opened, world: w}
+		}
+		return opened // It is formatted for a real process.
 	}
 	os.Exit(m.Run())
 }

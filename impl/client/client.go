@@ -75,14 +75,14 @@ type route struct {
 // Errors: incomplete options; [*LoginError] if the cluster refuses the login; otherwise the error
 // of the last attempt before the context ended.
 func Open(ctx context.Context, options Options) (*Client, error) {
-	if err := options.withDefaults(); err != nil {
-		return nil, err
-	}
 	c := &Client{
 		options: options, pipes: map[string]*pipe{}, routes: map[route]routed{},
 		senders: map[senderKey]*sender.Sender{}, opened: time.Now(),
 		connections: map[*connection]bool{},
 		presence:    presence{groups: map[protocol.GroupRef]bool{}},
+	}
+	if err := c.options.withDefaults(environment{c}); err != nil {
+		return nil, err
 	}
 	if err := c.credentials.set(options.User, options.Password, options.Token); err != nil {
 		return nil, fmt.Errorf("open client: %w", err)

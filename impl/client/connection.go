@@ -13,7 +13,6 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/wire"
-	"github.com/viewstamp/viewstamp/internal/broker/selector"
 	"github.com/viewstamp/viewstamp/internal/runtime/socket"
 	"github.com/viewstamp/viewstamp/internal/util/combine"
 )
@@ -66,7 +65,7 @@ type connection struct {
 	heard time.Time
 	// moved is when bytes of the oldest request or of an unfinished reply last moved.
 	moved time.Time
-	// ping is the ping that the connection carries for an overdue request.
+	// ping is the ping that the connection carries.
 	ping openPing
 	// broken is why the connection has ended, or nil.
 	broken error
@@ -326,7 +325,7 @@ func (c *connection) fail(cause error) {
 	}
 	c.mu.Unlock()
 	_ = c.socket.Close() // A failure to close changes no outcome.
-	c.endPing(selector.Refused)
+	c.dropPing()
 	c.release()
 	c.client.untrack(c)
 }

@@ -9,45 +9,61 @@ import (
 	"github.com/viewstamp/viewstamp/internal/broker/selector"
 )
 
-// A new connection costs a busy node as much as many sends. So a connection with an overdue send
-// carries the ping itself, which the node answers ahead of those sends.
+// This file sends a ping on an open connection. A node answers it ahead of the sends in flight.
 
 // openPing is the ping on a connection. The connection's lock guards it.
 type openPing struct {
 	// client is the id under which the pings are sent. No session has it.
 	client wire.ClientID
-	// done takes the result. It is nil while no ping is in flight.
-	done func(selector.PingResult)
-	// limit ends the wait for the answer.
-	limit *time.Timer
+	// answer takes the result, and is closed if the connection ends. It is nil while no ping is in
+	// flight.
+	answer chan selector.PingResult
 }
 
-// mayOvertake reports whether a ping would be answered at once. It would wait behind a large frame,
-// behind any other request than a numbered send, and for a place among the requests in flight.
-func (c *connection) mayOvertake() bool {
-	return c.broken == nil && len(c.inFlight) < pipeDepth && c.unanswered <= directBytes &&
+// mayPing reports whether a ping would be answered at once. It would wait behind a large frame,
+// behind any other request than a numbered send, and for a place among the requests in flight. A
+// connection that has been idle may have ended unnoticed, and Apache Iggy's nodes take one client a
+// connection.
+func (c *connection) mayPing() bool {
+	inUse := len(c.inFlight) > 0 || time.Since(c.heard) < trustedQuiet
+	return inUse && c.broken == nil && c.ping.answer == nil && !c.client.options.Unnumbered &&
+		len(c.inFlight) < pipeDepth && c.unanswered <= directBytes &&
 		!slices.ContainsFunc(c.inFlight, (*exchange).isOrdered)
 }
 
-// ask implements [selector.Ask].
-func (c *connection) ask(limit time.Duration, done func(selector.PingResult)) bool {
+// askHealth pings the node. ended is false if the connection cannot carry the ping to its end.
+func (c *connection) askHealth(deadline time.Time) (_ selector.PingResult, ended bool) {
+	answer := c.sendPing()
+	if answer == nil {
+		return 0, false
+	}
+	select {
+	case result, ended := <-answer:
+		return result, ended
+	case <-time.After(time.Until(deadline)):
+		c.dropPing()
+		return selector.TimedOut, true
+	}
+}
+
+// sendPing returns nil if the connection cannot carry a ping now.
+func (c *connection) sendPing() <-chan selector.PingResult {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if !c.mayOvertake() || c.ping.done != nil {
-		return false
+	if !c.mayPing() {
+		return nil
 	}
 	if c.ping.client.IsZero() {
 		c.ping.client = wire.ClientID(random128())
 	}
-	c.ping.done = done
-	c.ping.limit = time.AfterFunc(limit, func() { c.endPing(selector.TimedOut) })
+	c.ping.answer = make(chan selector.PingResult, 1)
 	frame := c.client.options.pingFrame(c.ping.client)
 	go func() {
 		<-c.writable
 		c.write(frame, nil)
 		c.writable <- struct{}{}
 	}()
-	return true
+	return c.ping.answer
 }
 
 // answersPing reports whether a frame is the answer to a ping. The caller holds the lock.
@@ -57,16 +73,23 @@ func (c *connection) answersPing(from wire.FromNode) bool {
 
 // endPing ends the ping that is in flight, if there is one.
 func (c *connection) endPing(result selector.PingResult) {
+	if answer := c.takePing(); answer != nil {
+		answer <- result
+	}
+}
+
+// dropPing ends the ping that is in flight without a result.
+func (c *connection) dropPing() {
+	if answer := c.takePing(); answer != nil {
+		close(answer)
+	}
+}
+
+func (c *connection) takePing() (answer chan selector.PingResult) {
 	c.mu.Lock()
-	done := c.ping.done
-	if done != nil {
-		c.ping.done = nil
-		c.ping.limit.Stop()
-	}
-	c.mu.Unlock()
-	if done != nil {
-		done(result)
-	}
+	defer c.mu.Unlock()
+	answer, c.ping.answer = c.ping.answer, nil
+	return answer
 }
 
 // isOrdered reports whether the node answers nothing else on the connection before this exchange.

@@ -112,7 +112,7 @@ func (c *connection) inspectOldest() error {
 	if w := &c.watchdog; w.stopRace == nil || w.movable != movable {
 		c.stopRace()
 		w.movable = movable
-		w.stopRace = o.selector.WatchOverdue(c.address, movable, c.ask, func() { c.fail(errSilent) })
+		w.stopRace = o.selector.WatchOverdue(c.address, movable, func() { c.fail(errSilent) })
 	}
 	c.armWatchdog(c.overdueAfter() / rechecks)
 	return nil

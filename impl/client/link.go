@@ -2,6 +2,7 @@ package client
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"net"
@@ -41,6 +42,8 @@ type link struct {
 	failures int
 	// refusedAt is when the node began to refuse the request.
 	refusedAt time.Time
+	// firstRefusal is when any node first refused the request.
+	firstRefusal time.Time
 	// moves counts how often the request has moved to another node.
 	moves int
 	// released is the last release that the node of this connection has got.
@@ -140,7 +143,7 @@ func (l *link) explain(ctx context.Context, outcome Outcome) Outcome {
 
 // run carries out the session's outputs until a request has an outcome. It needs the turn.
 func (l *link) run(ctx context.Context, r Request) Outcome {
-	l.moves, l.refusedAt = 0, time.Time{}
+	l.moves, l.refusedAt, l.firstRefusal = 0, time.Time{}, time.Time{}
 	if l.conn != nil && r.flight != nil && l.conn.needsProbe(ctx) {
 		answer, _ := l.ask(l.client.rosterQuery())
 		l.client.noteRoster(answer)
@@ -290,6 +293,8 @@ func (l *link) refused(ctx context.Context, why protocol.Status) Output {
 	if l.refusedAt.IsZero() {
 		l.refusedAt = time.Now()
 	}
+	l.firstRefusal = cmp.Or(l.firstRefusal, l.refusedAt)
+	pause := o.retryPause(time.Since(l.firstRefusal))
 	// An unnumbered session ends with its connection, and the outcome would then be unknown.
 	stay := why == protocol.StatusNotCommitted && o.Unnumbered
 	if !stay && l.session.Ready() && l.moves < movesMax {
@@ -306,13 +311,13 @@ func (l *link) refused(ctx context.Context, why protocol.Status) Output {
 	}
 	if !l.session.Ready() && l.moves < movesMax && len(l.known) > 1 { // A login gets no hint.
 		l.moves++
-		l.client.pause(ctx, o.Pause)
+		l.client.pause(ctx, pause)
 		return l.disconnect()
 	}
 	if !stay && time.Since(l.refusedAt) > o.patience() {
 		return l.disconnect()
 	}
-	l.client.pause(ctx, o.Pause)
+	l.client.pause(ctx, pause)
 	return l.session.Retry()
 }
 

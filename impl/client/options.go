@@ -34,9 +34,12 @@ type Options struct {
 	// may still execute the request. The default is 5 s. A node that does not answer a ping either
 	// is abandoned after 2 s, or after two fifths of a longer Silence. A request that is safe to
 	// repeat leaves sooner, if another node answers a ping first.
+	//
+	// While replies take more than 0.25 s, Silence, PauseMax and Patience grow in proportion, up to
+	// 16 times. They shrink again with each quick reply.
 	Silence time.Duration
-	// Pause is the wait between two attempts, with jitter. After failed connections it doubles, up
-	// to PauseMax. The defaults are 50 ms and 500 ms.
+	// Pause is the wait between two attempts, with jitter. It grows up to PauseMax while the attempts
+	// keep failing. The defaults are 50 ms and 500 ms.
 	Pause, PauseMax time.Duration
 	// Patience is how long a node may refuse a request, or keep ending its connection, before the
 	// client tries another. The default is 2 s.
@@ -57,7 +60,7 @@ type Options struct {
 	cluster *clusterIdentity
 }
 
-func (o *Options) withDefaults() error {
+func (o *Options) withDefaults(world selector.Environment) error {
 	if len(o.Addresses) == 0 {
 		return errors.New("open client: no address, expected host:port of a node")
 	}
@@ -74,7 +77,7 @@ func (o *Options) withDefaults() error {
 	orElse(&o.Pause, 50*time.Millisecond)
 	orElse(&o.PauseMax, 500*time.Millisecond)
 	orElse(&o.Patience, 2*time.Second)
-	o.selector = o.newSelector()
+	o.selector = selector.New(world, max(o.Silence/10, selector.ProbeDelay))
 	o.nodes = &sync.Map{}
 	o.cluster = &clusterIdentity{}
 	if o.Dial == nil {

@@ -10,10 +10,31 @@ import (
 )
 
 // A ping needs no login, so it tests a node and the path to it even while the cluster has no
-// primary. This file sends it on a new connection, and connection_ping.go on an open one.
+// primary. A new connection costs a busy node as much as many sends, so the ping takes an open one
+// if it can.
 
-func (o *Options) ping(address string, limit time.Duration) selector.PingResult {
+func (c *Client) ping(address string, limit time.Duration) selector.PingResult {
 	deadline := time.Now().Add(limit)
+	for _, conn := range c.connectionsTo(address) {
+		if result, ended := conn.askHealth(deadline); ended {
+			return result
+		}
+	}
+	return c.options.pingOnNewConnection(address, deadline)
+}
+
+func (c *Client) connectionsTo(address string) (open []*connection) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for conn := range c.connections {
+		if conn.address == address {
+			open = append(open, conn)
+		}
+	}
+	return open
+}
+
+func (o *Options) pingOnNewConnection(address string, deadline time.Time) selector.PingResult {
 	ctx, cancel := context.WithDeadline(context.Background(), deadline)
 	defer cancel()
 	switch {

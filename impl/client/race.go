@@ -13,10 +13,6 @@ import (
 
 var errSilent = errors.New("the node did not answer a ping")
 
-func (o *Options) newSelector() *selector.Selector {
-	return selector.New(environment{o}, max(o.Silence/10, selector.ProbeDelay))
-}
-
 // probeDelay is how long a request now waits before the nodes race.
 func (o *Options) probeDelay() time.Duration { return o.selector.Delay() }
 
@@ -25,6 +21,13 @@ func (o *Options) silence() time.Duration { return o.selector.Stretched(o.Silenc
 
 // patience is Options.Patience, or more while replies are slow.
 func (o *Options) patience() time.Duration { return o.selector.Stretched(o.Patience) }
+
+// retryPause returns the pause before the next attempt at a request that has been failing for some
+// time. Thousands of clients that retry every 50 ms would leave a node no time for anything else. A
+// pause of a sixteenth of that time makes no outage noticeably longer.
+func (o *Options) retryPause(failing time.Duration) time.Duration {
+	return max(o.Pause, min(failing/16, o.selector.Stretched(o.PauseMax)))
+}
 
 // substituteFor returns the node to use instead of the current one, or "" if none is better.
 func (o *Options) substituteFor(ctx context.Context, current string) string {
@@ -42,7 +45,7 @@ func (o *Options) substituteFor(ctx context.Context, current string) string {
 }
 
 // environment implements [selector.Environment].
-type environment struct{ options *Options }
+type environment struct{ client *Client }
 
 func (environment) Now() time.Time { return time.Now() }
 
@@ -51,8 +54,8 @@ func (environment) After(delay time.Duration, call func()) (cancel func()) {
 	return func() { timer.Stop() }
 }
 
-func (e environment) Nodes() []string { return e.options.rosterAddresses() }
+func (e environment) Nodes() []string { return e.client.options.rosterAddresses() }
 
 func (e environment) Ping(address string, limit time.Duration, done func(selector.PingResult)) {
-	go func() { done(e.options.ping(address, limit)) }()
+	go func() { done(e.client.ping(address, limit)) }()
 }

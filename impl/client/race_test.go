@@ -39,8 +39,9 @@ func withNodes(t *testing.T, nodes []pingedNode, test func(*Options)) (dials int
 	t.Helper()
 	var count atomic.Int32
 	synctest.Test(t, func(t *testing.T) {
-		o, began := &Options{Addresses: []string{"a:1"}, User: "root"}, time.Now()
-		require.NoError(t, o.withDefaults())
+		c := &Client{options: Options{Addresses: []string{"a:1"}, User: "root"}}
+		o, began := &c.options, time.Now()
+		require.NoError(t, o.withDefaults(environment{c}))
 		for i := range nodes {
 			o.nodes.Store(string(rune('a'+i)), nil)
 		}

@@ -31,6 +31,7 @@ func (c *Client) deliver(ctx context.Context, at route, r Request) Outcome {
 	r.track()
 	var last outage
 	var lastStatus protocol.Status
+	var firstFailure time.Time
 	for tries := 0; ; tries++ {
 		address := c.address(ctx, at, tries, last.address)
 		p, began := c.pipe(address), time.Now()
@@ -48,7 +49,10 @@ func (c *Client) deliver(ctx context.Context, at route, r Request) Outcome {
 				c.options.selector.NoteFailure(address)
 			}
 			c.forget(at)
-			c.pause(ctx, c.options.Pause)
+			if tries == 0 {
+				firstFailure = time.Now()
+			}
+			c.pause(ctx, c.options.retryPause(time.Since(firstFailure)))
 		}
 		if stopped := c.stopCause(ctx); stopped != nil || !again {
 			if !outcome.hasReason() {

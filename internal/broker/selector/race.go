@@ -98,7 +98,7 @@ func (r *race) start(group int) {
 	default:
 		r.selector.environment.After(r.selector.headStart(), func() { r.start(group + 1) })
 		for _, address := range r.groups[group] {
-			r.selector.ping(address, nil).then(func(result PingResult) { r.onPing(address, result) })
+			r.selector.ping(address).then(func(result PingResult) { r.onPing(address, result) })
 		}
 	}
 }

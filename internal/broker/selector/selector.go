@@ -33,13 +33,9 @@ type Environment interface {
 	After(delay time.Duration, call func()) (cancel func())
 	// Nodes returns the addresses of the cluster's nodes.
 	Nodes() []string
-	// Ping asks a node for its health on a new connection. It calls done once, within the limit.
+	// Ping asks a node for its health. It calls done once, within the limit.
 	Ping(address string, limit time.Duration, done func(PingResult))
 }
-
-// Ask pings a node on a connection that is already open. It reports false if that is not possible
-// now. Otherwise it calls done once, within the limit.
-type Ask func(limit time.Duration, done func(PingResult)) bool
 
 // Selector chooses the nodes of one client. Any goroutine may call its methods.
 type Selector struct {
@@ -96,17 +92,16 @@ func (s *Selector) Avoids(address string) bool {
 }
 
 // ping lets callers share a ping that is in flight, because a connection for each slow request
-// would add to the load of a busy node. ask may be nil.
-func (s *Selector) ping(address string, ask Ask) *future[PingResult] {
+// would add to the load of a busy node.
+func (s *Selector) ping(address string) *future[PingResult] {
 	result, created := findOrCreate(&s.mu, s.pings, address)
-	done := func(r PingResult) {
-		s.mu.Lock()
-		delete(s.pings, address)
-		s.mu.Unlock()
-		result.resolve(r)
-	}
-	if created && (ask == nil || !ask(s.pingLimit(), done)) {
-		s.environment.Ping(address, s.pingLimit(), done)
+	if created {
+		s.environment.Ping(address, s.pingLimit(), func(r PingResult) {
+			s.mu.Lock()
+			delete(s.pings, address)
+			s.mu.Unlock()
+			result.resolve(r)
+		})
 	}
 	return result
 }

@@ -12,10 +12,9 @@ func (s *Selector) Watch(address string, movable bool, leave func()) (stop func(
 	return s.watchAfter(s.Delay(), &watch{address: address, movable: movable, leave: leave})
 }
 
-// WatchOverdue is [Selector.Watch] for a request that has already waited for a probe delay on an open
-// connection. Its pings use that connection if they can.
-func (s *Selector) WatchOverdue(address string, movable bool, ask Ask, leave func()) (stop func()) {
-	return s.watchAfter(0, &watch{address: address, movable: movable, ask: ask, leave: leave})
+// WatchOverdue is [Selector.Watch] for a request that has already waited for a probe delay.
+func (s *Selector) WatchOverdue(address string, movable bool, leave func()) (stop func()) {
+	return s.watchAfter(0, &watch{address: address, movable: movable, leave: leave})
 }
 
 func (s *Selector) watchAfter(delay time.Duration, w *watch) (stop func()) {
@@ -33,8 +32,6 @@ type watch struct {
 	address  string
 	// movable reports that the request is safe to repeat at another node.
 	movable bool
-	// ask pings the node on the request's connection. It may be nil.
-	ask Ask
 	// leave makes the request give up on its node.
 	leave func()
 	// stopped is set once the request has ended.
@@ -45,7 +42,7 @@ func (w *watch) check() {
 	if w.stopped.Load() {
 		return
 	}
-	ping := w.selector.ping(w.address, w.ask)
+	ping := w.selector.ping(w.address)
 	if !w.movable {
 		ping.then(w.leaveIfSilent)
 		return

@@ -16,19 +16,17 @@ type openPing struct {
 	// client is the id under which the pings are sent. No session has it.
 	client wire.ClientID
 	// answer takes the result, and is closed if the connection ends. It is nil while no ping is in
-	// flight.
+	// flight. A connection whose ping is late thus gets no further one.
 	answer chan selector.PingResult
 }
 
 // mayPing reports whether a ping would be answered at once. It would wait behind a large frame,
-// behind any other request than a numbered send, and for a place among the requests in flight. A
-// connection that has been idle may have ended unnoticed, and Apache Iggy's nodes take one client a
-// connection.
+// behind a request that blocks the connection, and for a place among the requests in flight. Apache
+// Iggy's nodes take one client on a connection.
 func (c *connection) mayPing() bool {
-	inUse := len(c.inFlight) > 0 || time.Since(c.heard) < trustedQuiet
-	return inUse && c.broken == nil && c.ping.answer == nil && !c.client.options.Unnumbered &&
+	return c.broken == nil && c.ping.answer == nil && !c.client.options.Unnumbered &&
 		len(c.inFlight) < pipeDepth && c.unanswered <= directBytes &&
-		!slices.ContainsFunc(c.inFlight, (*exchange).isOrdered)
+		!slices.ContainsFunc(c.inFlight, (*exchange).mayBlock)
 }
 
 // askHealth pings the node. ended is false if the connection cannot carry the ping to its end.
@@ -41,7 +39,6 @@ func (c *connection) askHealth(deadline time.Time) (_ selector.PingResult, ended
 	case result, ended := <-answer:
 		return result, ended
 	case <-time.After(time.Until(deadline)):
-		c.dropPing()
 		return selector.TimedOut, true
 	}
 }
@@ -94,3 +91,9 @@ func (c *connection) takePing() (answer chan selector.PingResult) {
 
 // isOrdered reports whether the node answers nothing else on the connection before this exchange.
 func (x *exchange) isOrdered() bool { return x.code() != protocol.CodeSendNumbered }
+
+// mayBlock reports whether the node may hold up the connection while it waits for other nodes. It
+// answers a query for the roster from its own memory.
+func (x *exchange) mayBlock() bool {
+	return x.isOrdered() && x.code() != protocol.CodeClusterMetadata
+}

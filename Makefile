@@ -156,7 +156,8 @@ prove: ## The proofs, by Z3 and confirmed by TLC; or some: make prove PROOFS=Cor
 adequacy: ## Require that each mutant of a specification changes some golden graph.
 	@VIEWSTAMP_ADEQUACY=1 $(GOTEST) -timeout=1h -run=GoldenCfgsAreAdequate ./model/check
 
-SERVER_SEARCHES := core-server-101 core-server-110 core-server-walks
+SERVER_SEARCHES := core-server-101 core-server-110 core-server-walks core-server-seals \
+	core-server-seals-unreduced
 
 core-server: $(SERVER_SEARCHES) ## Search real cores that have the server's options.
 

@@ -30,7 +30,7 @@ const (
 	// endlessSilence makes a client wait 20 s before it probes.
 	endlessSilence = 200 * time.Second
 	// turnTime is how long each rate is measured.
-	turnTime = 8 * time.Second
+	turnTime = 15 * time.Second
 )
 
 var clientCounts = []int{16, 256, 1000, 4000}
@@ -77,7 +77,10 @@ func newCrowd(t *testing.T, program string, count int, silence time.Duration) *c
 	t.Helper()
 	c := &crowd{t: t, clients: make([]*client.Client, count), options: dev.Options{
 		Dir: t.TempDir(), Replicas: 3, Log: io.Discard,
-		Program: func(config string) []string { return []string{program, "serve", "--config", config} },
+		Program: func(config string) []string {
+			// Each of 4,000 waiting consumers has up to three connections to the primary.
+			return []string{program, "serve", "--config", config, "--set", "clients.connections_max=16000"}
+		},
 	}}
 	t.Cleanup(c.close)
 	options := prepare(t.Context(), t, dev.RootPassword, client.Options{

@@ -1,6 +1,9 @@
 package selector
 
-import "sync"
+import (
+	"sync"
+	"time"
+)
 
 // A race finds the first node to report good health. It pings each group of nodes a head start
 // after the one before, or as soon as all earlier pings have failed.
@@ -23,13 +26,18 @@ func (s *Selector) FindSubstitute(current string, done func(substitute string)) 
 	}
 	r := &race{selector: s, groups: s.startingOrder(current)}
 	r.winner.then(func(winner string) {
+		shared := s.headStart()
+		if winner == "" && len(r.groups) > 0 { // All nodes are down, or too busy for more pings.
+			s.NoteTimeout()
+			shared = s.pingLimit()
+		}
 		if winner == current {
 			winner = ""
 		}
 		if winner != "" {
 			s.NoteFailure(current)
 		}
-		s.environment.After(s.headStart(), func() {
+		s.environment.After(shared, func() {
 			s.mu.Lock()
 			defer s.mu.Unlock()
 			delete(s.races, key)
@@ -97,15 +105,17 @@ func (r *race) start(group int) {
 		r.start(group + 1)
 	default:
 		r.selector.environment.After(r.selector.headStart(), func() { r.start(group + 1) })
+		began := r.selector.environment.Now()
 		for _, address := range r.groups[group] {
-			r.selector.ping(address).then(func(result PingResult) { r.onPing(address, result) })
+			r.selector.ping(address).then(func(result PingResult) { r.onPing(address, result, began) })
 		}
 	}
 }
 
 // onPing ends the race if the node is healthy. Otherwise it may let the next group start early.
-func (r *race) onPing(address string, result PingResult) {
+func (r *race) onPing(address string, result PingResult, began time.Time) {
 	r.mu.Lock()
+	wins := result == Healthy && r.next <= len(r.groups)
 	if result == Healthy {
 		r.next = len(r.groups) + 1
 	} else {
@@ -114,6 +124,10 @@ func (r *race) onPing(address string, result PingResult) {
 	idle, next := r.inFlight == 0, r.next
 	r.mu.Unlock()
 
+	// If even the best node is slow, the next race should wait longer.
+	if s, took := r.selector, r.selector.environment.Now().Sub(began); wins && took > s.headStart() {
+		s.NoteReply(took)
+	}
 	if result == Healthy {
 		r.winner.resolve(address)
 	} else if idle {

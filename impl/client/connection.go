@@ -119,7 +119,7 @@ func (c *Client) dial(address string) (*connection, error) {
 		depth = 1
 	}
 	conn := &connection{
-		client: c, address: address, socket: socket.Wrap(dialed), buffered: isTCP(dialed),
+		client: c, address: address, socket: socket.Wrap(dialed), buffered: tcpOf(dialed) != nil,
 		release: release, slots: tokens(depth), writable: tokens(1),
 	}
 	if !c.track(conn) {
@@ -130,12 +130,13 @@ func (c *Client) dial(address string) (*connection, error) {
 	return conn, nil
 }
 
-func isTCP(conn net.Conn) bool {
+// tcpOf returns the TCP connection below a connection, or nil if there is none.
+func tcpOf(conn net.Conn) *net.TCPConn {
 	if secure, is := conn.(*tls.Conn); is {
 		conn = secure.NetConn()
 	}
-	_, is := conn.(*net.TCPConn)
-	return is
+	tcp, _ := conn.(*net.TCPConn)
+	return tcp
 }
 
 // tokens returns a semaphore. Receiving takes a token, and sending gives it back.

@@ -2,6 +2,7 @@ package client
 
 import (
 	"context"
+	"net"
 	"time"
 
 	"github.com/viewstamp/viewstamp/impl/protocol"
@@ -51,7 +52,7 @@ func (o *Options) reportsHealth(ctx context.Context, address string) bool {
 	if err != nil {
 		return false
 	}
-	defer func() { _ = conn.Close() }()
+	defer reset(conn)
 	deadline, _ := ctx.Deadline()
 	_ = conn.SetDeadline(deadline)                             // If this fails, so does the read.
 	_, _ = conn.Write(o.pingFrame(wire.ClientID(random128()))) // If it fails, so does the read.
@@ -61,6 +62,15 @@ func (o *Options) reportsHealth(ctx context.Context, address string) bool {
 	}
 	from, err := wire.DecodeFromNode(frame)
 	return err == nil && from.Reply != nil && resultOfPing(from.Reply) == selector.Healthy
+}
+
+// reset closes a connection without the state TIME_WAIT, which would keep its port for a minute.
+// Linux takes milliseconds to connect once a machine has used half of its ports.
+func reset(conn net.Conn) {
+	if tcp := tcpOf(conn); tcp != nil {
+		_ = tcp.SetLinger(0) // If this fails, the connection closes as usual.
+	}
+	_ = conn.Close() // The ping has its result.
 }
 
 func (o *Options) pingFrame(client wire.ClientID) []byte {

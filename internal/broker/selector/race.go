@@ -18,6 +18,10 @@ type raceKey struct {
 // FindSubstitute calls done with the node to use instead of the current one, or with "" if none is
 // better. Callers share a result for a head start, so that their retries do not flood the cluster.
 func (s *Selector) FindSubstitute(current string, done func(substitute string)) {
+	if s.isResting() {
+		done("")
+		return
+	}
 	key := raceKey{current, s.Avoids(current)}
 	substitute, created := findOrCreate(&s.mu, s.races, key)
 	substitute.then(done)
@@ -26,10 +30,8 @@ func (s *Selector) FindSubstitute(current string, done func(substitute string)) 
 	}
 	r := &race{selector: s, groups: s.startingOrder(current)}
 	r.winner.then(func(winner string) {
-		shared := s.headStart()
-		if winner == "" && len(r.groups) > 0 { // All nodes are down, or too busy for more pings.
-			s.NoteTimeout()
-			shared = s.pingLimit()
+		if winner == "" && len(r.groups) > 0 {
+			s.rest()
 		}
 		if winner == current {
 			winner = ""
@@ -37,7 +39,7 @@ func (s *Selector) FindSubstitute(current string, done func(substitute string)) 
 		if winner != "" {
 			s.NoteFailure(current)
 		}
-		s.environment.After(shared, func() {
+		s.environment.After(s.headStart(), func() {
 			s.mu.Lock()
 			defer s.mu.Unlock()
 			delete(s.races, key)
@@ -45,6 +47,21 @@ func (s *Selector) FindSubstitute(current string, done func(substitute string)) 
 		substitute.resolve(winner)
 	})
 	r.start(0)
+}
+
+// rest follows a race without a winner. All nodes are then down, starting or overloaded, and further
+// pings would only add to their load.
+func (s *Selector) rest() {
+	s.NoteTimeout()
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.restUntil = s.environment.Now().Add(s.pingLimit())
+}
+
+func (s *Selector) isResting() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.environment.Now().Before(s.restUntil)
 }
 
 // startingOrder returns the groups of nodes in a race. Nodes that are avoided come last.

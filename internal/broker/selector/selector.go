@@ -43,7 +43,7 @@ type Selector struct {
 	patience
 	environment Environment
 
-	// mu guards the maps.
+	// mu guards the fields below.
 	mu sync.Mutex
 	// failures has the time at which each node last failed the client.
 	failures map[string]time.Time
@@ -51,6 +51,8 @@ type Selector struct {
 	pings map[string]*future[PingResult]
 	// races has the results of the races that are in flight or have just ended.
 	races map[raceKey]*future[string]
+	// restUntil is the time before which no race starts.
+	restUntil time.Time
 }
 
 // New returns a selector that avoids no node.

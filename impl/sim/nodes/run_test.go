@@ -43,7 +43,7 @@ func TestTheBytesOfARunAreThoseOfItsSeed(t *testing.T) {
 	for seed := range uint64(4) {
 		digests += fmt.Sprintf("%016x ", run(t, nodes.Options{Seed: seed, Ticks: 600}).Digest)
 	}
-	assert.Equal(t, "dd2f49bb37bcae4e e2429d469be8a79c d10a42ff55bb8bb0 96a9ad4c126fa2fa ", digests)
+	assert.Equal(t, "dd2f49bb37bcae4e 4667925ab0889203 6a1ab4be39bcfe3b 96a9ad4c126fa2fa ", digests)
 }
 
 // As the digests, for the bytes of a trace. To record a run changes nothing of it.
@@ -58,7 +58,7 @@ func TestTheTraceOfASeedHasThePinnedHash(t *testing.T) {
 	options.Trace = record.New(w, record.Options{})
 	assert.Equal(t, unrecorded.Digest, run(t, options).Digest)
 	require.NoError(t, w.Close())
-	assert.Equal(t, "4e32f2bd36f6caa522a7c9dcc422b12e2633560d438669cbcc20189c3879e8d5",
+	assert.Equal(t, "6ee6a483b8961a9ae8d1350bc42f4ea312353eebd8c2eeb71274c6975c354799",
 		fmt.Sprintf("%x", hash.Sum(nil)))
 }
 

@@ -5,7 +5,7 @@ import (
 	"io/fs"
 )
 
-//go:embed docs/reference/rules.md docs/reference/messages.md spec/actions.md
+//go:embed docs/reference/rules.md docs/reference/handlers.md spec/actions.md
 //go:embed spec/*.tla impl/vsr/*.go
 var sources embed.FS
 

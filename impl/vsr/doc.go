@@ -62,7 +62,7 @@
 // the state record, or above it, if it has a hole.
 //
 // [Config].Suffix sizes the suffix of the log that view-change messages carry. No op above a hole
-// is executed (R11; hole.go). docs/explain/protocol.md explains suffixes and holes under Repair.
+// is executed (R11; hole.go). docs/explain/commit-walk.md explains suffixes and holes under Repair.
 //
 // # State transfer
 //

@@ -168,7 +168,7 @@
 //     watchPeers. Take the peers from Node.Members, because node numbers can have gaps.
 //   - impl/sim/coverage.go: exempt it in NewCoverage if the simulator of cores never sends it.
 //   - additions.txt: list each new exported name; make compat prints those that are missing.
-//   - docs/reference/messages.md: add a row.
+//   - docs/reference/handlers.md: add a row and an entry.
 //
 // The first command writes the sample's frame to impl/wire/testdata. The linter reports the other
 // switches over messages, in the simulators and in traces. Its first run takes minutes, and a

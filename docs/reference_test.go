@@ -5,46 +5,21 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
-
-const cliIntroduction = `# Command reference
-
-The help text of every command, on one page for each kind of use. Subcommands also accept the flags
-of their parent.
-` + generated
 
 const generated = "Do not edit this page: `make docs` generates it from the program.\n\n"
 
-// commandPages gives each top-level command a page. The last page takes those that are not listed.
-var commandPages = []struct {
-	file, title string
-	commands    []string
-}{
-	{
-		"cli-protocol.md", "Commands that check the protocol",
-		[]string{"play", "verify", "check", "prove", "spec", "sim", "bench", "report"},
-	},
-	{"cli-systems.md", "Commands that check your system", []string{"test", "trace", "lin", "schema"}},
-	{"cli.md", "", []string{"", "version", "completion"}},
-	{"cli-broker.md", "Commands of the message broker", nil},
-}
-
-// pageOf returns the file of a command such as "trace conform".
-func pageOf(command string) string {
-	top, _, _ := strings.Cut(command, " ")
-	for _, page := range commandPages {
-		if slices.Contains(page.commands, top) {
-			return page.file
-		}
-	}
-	return commandPages[len(commandPages)-1].file
-}
+// commandTable matches the generated part of the page of commands.
+var commandTable = regexp.MustCompile(`(?m)^\| Command \|.*\n(\|.*\n)+`)
 
 const configIntroduction = `# Configuration reference
 
@@ -53,8 +28,9 @@ Every key of a node's configuration file, as ` + "`viewstamp serve --example`" +
 
 func TestTheGeneratedReferenceIsCurrent(t *testing.T) {
 	t.Parallel()
-	reference := commandReference(t)
-	reference["config.md"] = configurationReference(t)
+	reference := map[string]string{
+		"cli.md": commandReference(t), "config.md": configurationReference(t),
+	}
 	for file, want := range reference {
 		path := "reference/" + file
 		if *update {
@@ -74,43 +50,38 @@ func viewstamp(t *testing.T, arguments ...string) string {
 	return string(output)
 }
 
-// commandReference walks the tree of commands through the shell completion, so that it does not
-// depend on how the program builds or lays out its help.
-func commandReference(t *testing.T) map[string]string {
+// subcommand is a command as the shell completion offers it.
+type subcommand struct{ name, purpose string }
+
+// subcommands asks the shell completion, so that it does not depend on the layout of the help.
+func subcommands(t *testing.T, path ...string) []subcommand {
 	t.Helper()
-	var index strings.Builder
-	texts := map[string]string{}
-	index.WriteString("| Command | Purpose |\n| --- | --- |\n")
-	var visit func(path []string)
-	visit = func(path []string) {
-		help := viewstamp(t, slices.Concat(path, []string{"--help"})...)
-		help, _, _ = strings.Cut(help, "\nGlobal Flags:\n")
-		name := strings.TrimSpace("viewstamp " + strings.Join(path, " "))
-		texts[pageOf(strings.Join(path, " "))] += fmt.Sprintf("\n## %s\n\n```text\n%s\n```\n",
-			name, strings.TrimSpace(help))
-		offered := viewstamp(t, slices.Concat([]string{"__complete"}, path, []string{""})...)
-		for line := range strings.Lines(offered) {
-			child, purpose, described := strings.Cut(strings.TrimSpace(line), "\t")
-			if !described || child == "help" || strings.HasPrefix(child, "-") {
-				continue
-			}
-			below := slices.Concat(path, []string{child})
-			fmt.Fprintf(&index, "| [`%s`](%s#viewstamp-%s) | %s |\n", strings.Join(below, " "),
-				pageOf(below[0]), strings.Join(below, "-"), strings.ReplaceAll(purpose, "|", `\|`))
-			visit(below)
+	var found []subcommand
+	offered := viewstamp(t, slices.Concat([]string{"__complete"}, path, []string{""})...)
+	for line := range strings.Lines(offered) {
+		name, purpose, described := strings.Cut(strings.TrimSpace(line), "\t")
+		if described && name != "help" && !strings.HasPrefix(name, "-") {
+			found = append(found, subcommand{name, purpose})
 		}
 	}
-	visit(nil)
-	require.Contains(t, index.String(), "`trace conform`", "the completion lists no subcommands")
-	for _, page := range commandPages {
-		head := cliIntroduction + index.String()
-		if page.title != "" {
-			head = fmt.Sprintf("# %s\n\nThe [command reference](cli.md) lists all commands.\n%s\n",
-				page.title, strings.TrimSpace(generated))
-		}
-		texts[page.file] = head + texts[page.file]
+	return found
+}
+
+// commandReference returns the page of commands with a current table.
+func commandReference(t *testing.T) string {
+	t.Helper()
+	var table strings.Builder
+	table.WriteString("| Command | Purpose | Subcommands |\n| --- | --- | --- |\n")
+	for _, command := range subcommands(t) {
+		below := lists.Join(subcommands(t, command.name), ", ", func(s subcommand) string {
+			return "`" + s.name + "`"
+		})
+		fmt.Fprintf(&table, "| `%s` | %s | %s |\n", command.name, command.purpose, below)
 	}
-	return texts
+	require.Contains(t, table.String(), "`conform`", "the completion lists no subcommands")
+	page := read(t, "reference/cli.md")
+	require.True(t, commandTable.MatchString(page), "cli.md has no table of commands")
+	return commandTable.ReplaceAllLiteralString(page, table.String())
 }
 
 // configurationReference gives each TOML table of the example configuration a heading.

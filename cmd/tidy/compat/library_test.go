@@ -13,6 +13,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"slices"
+	"sync"
 	"testing"
 	"time"
 
@@ -188,7 +189,10 @@ func TestTheStoredBackupOfEachReleaseOfTheLibraryRestoresWhole(t *testing.T) {
 // that data itself. It uses the fixed loopback ports that its directories name, so no other
 // test runs beside it.
 func TestTheStoredProgramOfEachReleaseReadsItsData(t *testing.T) {
+	var fixedPorts sync.Mutex // The programs of all releases use the same ones.
 	forEachStored(t, "program/data.tar.zst", func(t *testing.T, _, file string) {
+		fixedPorts.Lock()
+		defer fixedPorts.Unlock()
 		dir := t.TempDir()
 		program := filepath.Join(dir, "program")
 		out, err := exec.CommandContext(t.Context(), "go", "build", "-o", program,

@@ -162,7 +162,8 @@ func (s *Session) announceFence(ctx context.Context, voters members.Nodes, f fen
 	answered, stopped members.Nodes,
 ) {
 	b, g := s.broker, s.broker.meta.group
-	ctx, cancel := b.env.Clock.WithTimeout(ctx, fenceTicks*b.config.Tick<<min(round, fenceDoublingsMax))
+	limit := fenceTicks * b.config.Tick << min(round, fenceDoublingsMax)
+	ctx, cancel := b.env.Clock.WithTimeout(ctx, limit)
 	defer cancel()
 	body, _ := binary.Append(nil, binary.LittleEndian, f)
 	var asked members.Nodes

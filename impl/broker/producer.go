@@ -69,9 +69,9 @@ func (w *write) concludeNumbered(reply *wire.Reply, held bool) *wire.Reply {
 	return w.target.group.refusal(w.original, protocol.StatusProducerExpired)
 }
 
-// Overlaps reports whether a frame is a numbered send, a ping for the node's health, or an unordered
-// query for the list of nodes. None keeps state in the connection, so a [Session.Fork] can serve it
-// beside others.
+// Overlaps reports whether a frame is a numbered send, a ping for the node's health, or an
+// unordered query for the list of nodes. None keeps state in the connection, so a [Session.Fork]
+// can serve it beside others.
 func (s *Session) Overlaps(frame []byte) bool {
 	if s.numbered && wire.OperationOf(frame) == wire.OperationNonReplicated {
 		query, ok := wire.RequestOfHeader(frame[:min(len(frame), wire.HeaderBytes)])

@@ -7,8 +7,8 @@ import (
 	"github.com/viewstamp/viewstamp/internal/runtime/socket"
 )
 
-// On a link of 1 Mbit/s, a batch of 900 KB takes 7 s in either direction. The watchdog must not take
-// that for silence, so a connection notes the bytes that move within a frame.
+// On a link of 1 Mbit/s, a batch of 900 KB takes 7 s in either direction. The watchdog must not
+// take that for silence, so a connection notes the bytes that move within a frame.
 
 // pieceBytes is how much of a large frame is written at a time. It takes 0.5 s at 1 Mbit/s.
 const pieceBytes = 64 << 10
@@ -64,8 +64,8 @@ func (c *connection) notePiece(x *exchange) {
 	}
 }
 
-// noteDelivery asks the kernel about a large request that it has taken whole. While the other machine
-// acknowledges its packets, the connection is not silent. The caller holds the lock.
+// noteDelivery asks the kernel about a large request that it has taken whole. While the other
+// machine acknowledges its packets, the connection is not silent. The caller holds the lock.
 func (c *connection) noteDelivery() {
 	if c.unanswered <= directBytes {
 		return

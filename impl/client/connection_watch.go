@@ -41,8 +41,8 @@ func (c *connection) overdueAfter() time.Duration {
 	return min(c.client.options.probeDelay(), c.client.options.silence())
 }
 
-// armWatchdog needs the lock, as do stopRace and inspectOldest. The timer never waits for longer than
-// the least probe delay, because the present one may fall meanwhile.
+// armWatchdog needs the lock, as do stopRace and inspectOldest. The timer never waits for longer
+// than the least probe delay, because the present one may fall meanwhile.
 func (c *connection) armWatchdog(delay time.Duration) {
 	if !c.watchdog.armed {
 		c.watchdog.armed = true

@@ -39,8 +39,9 @@ func (c *Client) refreshRoster(ctx context.Context, do func(context.Context, Req
 	c.noteRoster(do(ctx, c.rosterQuery()))
 }
 
-// nextRosterDue returns when a new roster will be outdated, as the time since the client was opened.
-// While replies are slow, so are changes of members, and each query would delay a call for long.
+// nextRosterDue returns when a new roster will be outdated, as the time since the client was
+// opened. While replies are slow, so are changes of members, and each query would delay a call for
+// long.
 func (c *Client) nextRosterDue() time.Duration {
 	return time.Since(c.opened) + c.options.selector.Stretched(rosterLife)
 }

@@ -21,8 +21,9 @@ const (
 	meanWeight = 8
 	// meanTicksMax bounds what one piece adds, so that a single long wait is no slow disk.
 	meanTicksMax = 40
-	// restWrites is for the time of how many writes an idle disk keeps its mean. The WAL is idle during
-	// a view change, whose writes take as long. A backup must not seem quicker than its primary then.
+	// restWrites is for the time of how many writes an idle disk keeps its mean. The WAL is idle
+	// during a view change, whose writes take as long. A backup must not seem quicker than its
+	// primary then.
 	restWrites = 20
 )
 

@@ -44,8 +44,8 @@
 // The key authenticates only the endpoints. To protect the bytes in transit use TLS, which wraps
 // the handshake.
 //
-// A process that accepts a connection sends a byte on it at least each second. A peer thus notices a
-// machine that has vanished, also behind a proxy that keeps the connection open. It dials again
+// A process that accepts a connection sends a byte on it at least each second. A peer thus notices
+// a machine that has vanished, also behind a proxy that keeps the connection open. It dials again
 // after three periods of mesh.keepalive, or after 2.5 s if another process claims the member's
 // place.
 //

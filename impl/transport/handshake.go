@@ -238,8 +238,8 @@ func (id identity) dial(conn net.Conn, to wire.ReplicaID, limit time.Duration) (
 	return h, conn.SetDeadline(time.Time{})
 }
 
-// beginRound sends a message of the handshake, and limits the time until its answer. Each round trip
-// has its own limit, because a handshake with TLS has six of them.
+// beginRound sends a message of the handshake, and limits the time until its answer. Each round
+// trip has its own limit, because a handshake with TLS has six of them.
 func beginRound(conn net.Conn, limit time.Duration, message []byte) error {
 	if err := conn.SetDeadline(time.Now().Add(limit)); err != nil {
 		return err

@@ -204,8 +204,8 @@ func (m *Mesh) Connected(to wire.ReplicaID) bool {
 	return to == m.config.Replica || l != nil && l.connected.Load()
 }
 
-// Receiving describes the message whose body is arriving from a peer, if there is one. The preview is
-// zero unless [wire.PreviewOf] knows the command.
+// Receiving describes the message whose body is arriving from a peer, if there is one. The preview
+// is zero unless [wire.PreviewOf] knows the command.
 func (m *Mesh) Receiving(from wire.ReplicaID) (wire.Preview, bool) {
 	if l := m.link(from); l != nil {
 		if preview := l.receiving.Load(); preview != nil {
@@ -215,8 +215,8 @@ func (m *Mesh) Receiving(from wire.ReplicaID) (wire.Preview, bool) {
 	return wire.Preview{}, false
 }
 
-// Traffic returns how many bytes have arrived from a peer, also of unfinished frames. It also reports
-// whether frames for that peer have been waiting or on their way for a while.
+// Traffic returns how many bytes have arrived from a peer, also of unfinished frames. It also
+// reports whether frames for that peer have been waiting or on their way for a while.
 func (m *Mesh) Traffic(peer wire.ReplicaID) (arrived uint64, backlog bool) {
 	l := m.link(peer)
 	if l == nil {

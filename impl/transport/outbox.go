@@ -65,7 +65,8 @@ func (o *outbox) push(f outgoing) {
 	o.waiting.add(1, int64(f.size()))
 }
 
-// repeats reports whether an equal frame waits in the link's backlog, or is on its way (receipt.go).
+// repeats reports whether an equal frame waits in the link's backlog, or is on its way
+// (receipt.go).
 func (o *outbox) repeats(f outgoing) bool {
 	if f.size() <= confirmedBytes {
 		return false

@@ -8,14 +8,15 @@ import (
 )
 
 // The protocol retransmits what has no answer after 0.2 s. On a link of 1 Mbit/s, an op of 900 KB
-// takes 7 s, and each copy would delay the next op by as much. A connection loses nothing, so a link
-// drops a frame while an equal one is still on its way.
+// takes 7 s, and each copy would delay the next op by as much. A connection loses nothing, so a
+// link drops a frame while an equal one is still on its way.
 //
 // The link's own queue does not show that, because the kernel or a proxy may hold megabytes. So the
 // listener confirms the frames that have arrived, by counting them in its pulses (pulse.go).
 
 const (
-	// confirmedBytes is the size above which a frame is confirmed. A copy of a smaller one costs little.
+	// confirmedBytes is the size above which a frame is confirmed. A copy of a smaller one costs
+	// little.
 	confirmedBytes = wire.HeaderBytes + 1<<10
 	// receiptPause is the least time between two receipts, so that one serves many frames.
 	receiptPause = 50 * time.Millisecond
@@ -31,7 +32,8 @@ type written struct {
 	at time.Time
 }
 
-// unconfirmed has the frames that have left the link's queue, and that the peer has not counted yet.
+// unconfirmed has the frames that have left the link's queue, and that the peer has not counted
+// yet.
 type unconfirmed struct {
 	// expected reports that the peer sends receipts. Otherwise no frame is kept.
 	expected bool
@@ -50,8 +52,8 @@ func (u *unconfirmed) confirm(count int) {
 	u.frames = slices.Delete(u.frames, 0, min(count, len(u.frames)))
 }
 
-// isOverdue reports that the frame is still on its way. If it has only just left, its receipt may be
-// waiting for the pause.
+// isOverdue reports that the frame is still on its way. If it has only just left, its receipt may
+// be waiting for the pause.
 func (w written) isOverdue() bool { return time.Since(w.at) > 2*receiptPause }
 
 // has reports whether an equal frame may still be on its way. A request is also repeated without a

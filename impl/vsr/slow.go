@@ -9,8 +9,8 @@ import "github.com/viewstamp/viewstamp/impl/wire"
 // Neither rule concerns safety: the specification lets a timeout happen at any moment.
 
 // Arriving reports that the bytes of a large message from a peer are still arriving. On a link of
-// 1 Mbit/s, a chunk of a checkpoint takes 8 s. The replica then waits for that message, and does not
-// give up on its sender. Repeat the input before each tick while it holds.
+// 1 Mbit/s, a chunk of a checkpoint takes 8 s. The replica then waits for that message, and does
+// not give up on its sender. Repeat the input before each tick while it holds.
 type Arriving struct {
 	// From is the peer.
 	From wire.ReplicaID

@@ -61,8 +61,8 @@ func (n *selection) watch() {
 	})
 }
 
-// unwatch ends the watch over the frame in flight, if there is one. replied reports that the node has
-// answered it.
+// unwatch ends the watch over the frame in flight, if there is one. replied reports that the node
+// has answered it.
 func (n *selection) unwatch(replied bool) {
 	if n.stopWatch == nil {
 		return

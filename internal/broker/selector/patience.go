@@ -21,8 +21,8 @@ const (
 	timedOutFactorMax = 4
 )
 
-// patience is the probe delay of one client. Concurrent updates may overwrite each other, which only
-// delays an adaptation.
+// patience is the probe delay of one client. Concurrent updates may overwrite each other, which
+// only delays an adaptation.
 type patience struct {
 	// least is the delay while all is well.
 	least time.Duration
@@ -38,8 +38,8 @@ func (p *patience) Stretched(limit time.Duration) time.Duration {
 	return limit + time.Duration(float64(limit)*float64(p.extra.Load())/float64(p.least))
 }
 
-// NoteReply moves the delay towards twice the time that a request has waited for its reply. One slow
-// reply at most doubles the delay, and a quick one takes an eighth off.
+// NoteReply moves the delay towards twice the time that a request has waited for its reply. One
+// slow reply at most doubles the delay, and a quick one takes an eighth off.
 func (p *patience) NoteReply(waited time.Duration) {
 	delay := p.Delay()
 	p.set(min(max(2*waited, delay-delay/8), 2*delay, repliedFactorMax*p.least))

@@ -49,8 +49,8 @@ func (s *Selector) FindSubstitute(current string, done func(substitute string)) 
 	r.start(0)
 }
 
-// rest follows a race without a winner. All nodes are then down, starting or overloaded, and further
-// pings would only add to their load.
+// rest follows a race without a winner. All nodes are then down, starting or overloaded, and
+// further pings would only add to their load.
 func (s *Selector) rest() {
 	s.NoteTimeout()
 	s.mu.Lock()

@@ -21,8 +21,8 @@ func (d *Detector) updateDisks(now *Verdict) (prompt Nodes) {
 	return prompt & now.Up &^ now.Stalled
 }
 
-// diskLimit returns the longest prompt write. If all disks take about 0.2 s, one or the other is just
-// above that limit, and no better one exists. So the limit is at least twice the time of the
+// diskLimit returns the longest prompt write. If all disks take about 0.2 s, one or the other is
+// just above that limit, and no better one exists. So the limit is at least twice the time of the
 // majority, unless those disks are slow themselves.
 func (d *Detector) diskLimit(now *Verdict) int {
 	limit := d.times.queueTicks()

@@ -67,9 +67,17 @@ func TestADiskIsSlowOnlyBesideMuchQuickerOnes(t *testing.T) {
 	for _, tc := range []struct {
 		others, own uint8
 		unstable    bool
-	}{{0, 21, true}, {10, 21, true}, {19, 21, false}, {20, 40, false}, {19, 40, true}, {21, 90, false}} {
+	}{
+		{0, 21, true},
+		{10, 21, true},
+		{19, 21, false},
+		{20, 40, false},
+		{19, 40, true},
+		{21, 90, false},
+	} {
 		c := newCluster()
-		c.reports[0].DiskTicks, c.reports[1].DiskTicks, c.reports[2].DiskTicks = tc.others, tc.others, tc.own
+		c.reports[0].DiskTicks, c.reports[1].DiskTicks = tc.others, tc.others
+		c.reports[2].DiskTicks = tc.own
 		c.pass(3 * times.Timeout)
 		assert.Equal(t, tc.unstable, c.at(0).Unstable.Has(2), "%+v", tc)
 	}

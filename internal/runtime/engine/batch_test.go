@@ -82,8 +82,9 @@ func TestASlowTransactionGetsMoreThanOneCommand(t *testing.T) {
 	assert.Greater(t, slices.Max(s.applyOps(t, 3)), 100)
 }
 
-// serve lets 128 callers submit for some time, and returns the commands of a second in its last half.
-// A batch takes the commands that have waited for it, and their callers return during the next.
+// serve lets 128 callers submit for some time, and returns the commands of a second in its last
+// half. A batch takes the commands that have waited for it, and their callers return during the
+// next.
 func (s *timedStore) serve(t *testing.T, lasting time.Duration) float64 {
 	t.Helper()
 	const callers = 128

@@ -14,9 +14,9 @@ import (
 // in flight, and the other callers wait at their node.
 //
 // Now let each transaction take 300 ms, however many commands it has. A smaller batch then looks
-// like a slower machine, so the bound would shrink itself down to one command. The applier therefore
-// also remembers the time of a single command. A batch that has taken about as long consists mostly
-// of that fixed cost, and the next one may be twice as large.
+// like a slower machine, so the bound would shrink itself down to one command. The applier
+// therefore also remembers the time of a single command. A batch that has taken about as long
+// consists mostly of that fixed cost, and the next one may be twice as large.
 
 const (
 	// batchTime is far above the cost of a synced transaction, so that a slow disk still gets large
@@ -60,8 +60,8 @@ type pace struct {
 	opTime atomic.Int64
 }
 
-// isFixedCost reports whether a batch has taken about as long as a single command. The factor is just
-// below 2, which two commands would reach without any fixed cost.
+// isFixedCost reports whether a batch has taken about as long as a single command. The factor is
+// just below 2, which two commands would reach without any fixed cost.
 func (p *pace) isFixedCost(batch effort) bool {
 	return 10*batch.took <= 19*p.single && 10*p.single <= 19*batch.took
 }

@@ -22,8 +22,8 @@ const (
 	movesMax = 14
 	// fetchesMax bounds the groups that a learner fetches at a time.
 	fetchesMax = 8
-	// turnTicks is how long the no-op of a turn may at first take. It is also the pause after a turn that
-	// has failed.
+	// turnTicks is how long the no-op of a turn may at first take. It is also the pause after a turn
+	// that has failed.
 	turnTicks = 100
 	// turnDoublingsMax lets a no-op take up to 4 s after some have failed, as between distant nodes.
 	turnDoublingsMax = 2
@@ -181,7 +181,8 @@ func (g *Group) awaitsPreferred(target members.Epoch) bool {
 	c := &g.change
 	candidates, _ := g.node.candidates(target.Voters)
 	expected := candidates &^ c.current
-	return expected.Has(placement.Preferred(g.id, target.Voters)) && g.ticks+turnTicks<<c.doublings/2 < c.until
+	inFirstHalf := g.ticks+turnTicks<<c.doublings/2 < c.until
+	return inFirstHalf && expected.Has(placement.Preferred(g.id, target.Voters))
 }
 
 func canStartView(nodes, voters members.Nodes) bool {

@@ -29,8 +29,8 @@ const surveyTicks = 10
 // spreadTicks is how often a node sends the list to a silent peer that may lack it.
 const spreadTicks = 100
 
-// retirePatience is how long Config.BeforeRetire may at first take, and it doubles up to 8 s. The task
-// that calls it must also store new lists.
+// retirePatience is how long Config.BeforeRetire may at first take, and it doubles up to 8 s. The
+// task that calls it must also store new lists.
 const retirePatience, retireDoublingsMax = 4 * RetryPause, 2
 
 // recentLists is how many versions of the list a node remembers. A repeated request looks for its

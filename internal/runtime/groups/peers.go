@@ -99,8 +99,8 @@ func (n *Node) ticksIn(microseconds uint64) int {
 // if the whole frame takes longer than the failure detector's timeout.
 func (n *Node) Arriving(from wire.ReplicaID) { n.peers.Heard(from) }
 
-// Receiving describes the large message of this group that is arriving from a peer, if there is one.
-// The half of a message from a peer that has fallen silent does not count.
+// Receiving describes the large message of this group that is arriving from a peer, if there is
+// one. The half of a message from a peer that has fallen silent does not count.
 func (g *Group) Receiving(from wire.ReplicaID) (wire.Preview, bool) {
 	network, streams := g.node.env.Network.(Streaming)
 	if !streams {

@@ -11,8 +11,8 @@ import (
 	"github.com/viewstamp/viewstamp/impl/client"
 )
 
-// bandwidth is a link's megabits a second, and the size of its buffers. Linux keeps those of the mesh
-// small. A proxy may take megabytes, and so hide from the sender how slow the link is.
+// bandwidth is a link's megabits a second, and the size of its buffers. Linux keeps those of the
+// mesh small. A proxy may take megabytes, and so hide from the sender how slow the link is.
 type bandwidth struct{ megabits, bufferBytes int }
 
 func (b bandwidth) apply(s *shape) string {
@@ -23,7 +23,9 @@ func (b bandwidth) apply(s *shape) string {
 var (
 	bandwidths = []bandwidth{{16, 64 << 10}, {4, 64 << 10}, {4, 4 << 20}, {1, 4 << 20}, {1, 64 << 10}}
 
-	narrowMesh    = rowOf(bandwidths, func(c *conditions, b bandwidth) string { return b.apply(&c.mesh) })
+	narrowMesh = rowOf(bandwidths, func(c *conditions, b bandwidth) string {
+		return b.apply(&c.mesh)
+	})
 	narrowClients = rowOf(bandwidths, func(c *conditions, b bandwidth) string {
 		return b.apply(&c.clients)
 	})

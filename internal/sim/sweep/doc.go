@@ -13,6 +13,6 @@
 // nodes' jitter vary, so two runs give slightly different figures.
 //
 // Many clients make the processors the bottleneck, which virtual time cannot show. That row
-// therefore runs real processes, and only if VIEWSTAMP_SWEEP is set. `make sweep` sets it, and needs
-// an idle machine. The short tests try the slowest point of some other rows.
+// therefore runs real processes, and only if VIEWSTAMP_SWEEP is set. `make sweep` sets it, and
+// needs an idle machine. The short tests try the slowest point of some other rows.
 package sweep

@@ -88,7 +88,8 @@ func TestAReplacedDiskWaitsForASlowSnapshot(t *testing.T) {
 	}
 }
 
-// loseThirdDisk returns a cluster with a small state, whose third node is stopped and must fetch it.
+// loseThirdDisk returns a cluster with a small state, whose third node is stopped and must fetch
+// it.
 func (w *world) loseThirdDisk() library {
 	l := w.newLibrary()
 	l.third.stop()

@@ -111,8 +111,8 @@ func (l *load) rate(over time.Duration) float64 {
 	return float64(l.done.Load()-before) / over.Seconds()
 }
 
-// exactRate is rate for calls that may take long. It waits for the next call to end, because that one
-// would otherwise count as lost.
+// exactRate is rate for calls that may take long. It waits for the next call to end, because that
+// one would otherwise count as lost.
 func (l *load) exactRate(over time.Duration) float64 {
 	began, before := time.Now(), l.done.Load()
 	time.Sleep(over)

@@ -80,8 +80,8 @@ func TestDistantNodesFailOver(t *testing.T) {
 }
 
 func TestDistantNodesReplaceAMember(t *testing.T) {
-	// The member list takes 4 round trips, and the new node's connections 5. It recovers and fetches in
-	// 4. Three changes of the list take 2 each, and the new epoch's view change takes 5.
+	// The member list takes 4 round trips, and the new node's connections 5. It recovers and fetches
+	// in 4. Three changes of the list take 2 each, and the new epoch's view change takes 5.
 	const trips = 24
 	long(t)
 	farNodes.each(t, func(w *world, cause conditions) {

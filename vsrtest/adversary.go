@@ -358,7 +358,11 @@ func (a *adversary) heal() {
 			if a.leads(a.topView(a.all()) % len(a.nodes)) {
 				return
 			}
-			a.elect(slices.DeleteFunc(a.all(), a.recovers), true)
+			voters := slices.DeleteFunc(a.all(), a.recovers)
+			if len(voters) == 0 { // All have restarted, so they must elect from their disks.
+				voters = a.all()
+			}
+			a.elect(voters, true)
 		}
 	})
 }

@@ -28,7 +28,9 @@ match and the safety checks must hold. A negative control (twin_*.txt) enables a
 its checks must fail. A scenario from 'sim shrink' lists faults and has no expected output.
 
 A folder stands for its *.txt files, and - for standard input. The project's own scenarios
-are embedded in the program, so a name such as regress/4294 needs no file.`,
+are embedded in the program, so a name such as regress/4294 needs no file.
+
+For a single scenario, the command also prints the run: each block of commands with its output.`,
 			"viewstamp sim scenario regress/4294",
 			"viewstamp sim scenario traces/testdata/view_change",
 			"viewstamp sim scenario --update mine.txt"),
@@ -76,12 +78,22 @@ are embedded in the program, so a name such as regress/4294 needs no file.`,
 					"which has no seals; begin it with 'cluster server level=4'\n", cli.Escape(s.name))
 			}
 			c.Seconds = time.Since(begin).Seconds()
+			if len(scenarios) == 1 && !*asJSON {
+				t.printRun(result.Output)
+			}
 			report.Add(c)
 		}
 		report.Total()
 		return report.End()
 	}
 	return command
+}
+
+// printRun prints the commands and the output of a scenario, whose text may be a stranger's.
+func (t *tool) printRun(run string) {
+	for line := range strings.Lines(run) {
+		fmt.Fprintln(t.Stdout, cli.Escape(strings.TrimSuffix(line, "\n")))
+	}
 }
 
 // traceScenario writes the trace of a scenario of whole processes.

@@ -40,6 +40,20 @@ func TestTheTableHasTheChecksOfTheJSON(t *testing.T) {
 	}
 }
 
+func TestASingleScenarioShowsItsRun(t *testing.T) {
+	t.Parallel()
+	const event = "r0 ClientRequest op=1\n"
+	path := clitest.Write(t, "mine.txt", "# \x1b[2J\ncluster\nrequest\nsettle\n----\n")
+	_, stdout, _ := program.Do(t, "sim", "scenario", path)
+	require.Contains(t, stdout, "settle\n----\n")
+	require.Contains(t, stdout, event)
+	require.NotContains(t, stdout, "\x1b")
+	_, stdout, _ = program.Do(t, "sim", "scenario", "--json", path)
+	require.True(t, json.Valid([]byte(stdout)), stdout)
+	_, stdout, _ = program.Do(t, "sim", "scenario", "regress/4075")
+	require.NotContains(t, stdout, event)
+}
+
 func TestAScenarioIsRewrittenOnRequest(t *testing.T) {
 	t.Parallel()
 	path := clitest.Write(t, "mine.txt", "cluster\n----\nsomething else\n")

@@ -5,8 +5,8 @@ import (
 	"github.com/viewstamp/viewstamp/model/explore"
 )
 
-// Drive is the model one step at a time, for those who compare another system with it: what a
-// single replica may do in surroundings that they know.
+// Drive runs the model one step at a time, so that a test can compare another system with it. The
+// test supplies a state, and Drive says which steps a single replica may take there.
 type Drive struct{ machine *machine }
 
 // NewDrive returns the model's steps under c.

@@ -2,6 +2,6 @@
 // with ops that it lacks.
 //
 // [Model] has the states, actions, mutants and invariants of the module, and at equal bounds the
-// same labelled state graph. No driver compares it with the code. The module names the code of each
-// rule, and tests in impl/replica and impl/vsr check that code.
+// same labelled state graph. core_test.go compares its steps with those of a production core. The
+// module names the code of each rule, and tests in impl/replica check the rules of the host.
 package host

@@ -47,7 +47,8 @@ func TestEachMessageHasAnEntryOnThePageOfHandlers(t *testing.T) {
 	for _, command := range wire.Commands() {
 		name := messageName(command.String())
 		row := fmt.Sprintf("| [%s](#%s) | %d |", name, strings.ToLower(name), command)
-		assert.True(t, strings.Contains(page, row), "the table of messages lacks %s", row)
+		listed := strings.Contains(page, row) // assert.Contains would print the whole page.
+		assert.True(t, listed, "the table of messages lacks %s", row)
 
 		_, entry, _ := strings.Cut(page, "# "+name+"\n\n")
 		entry, _, _ = strings.Cut(entry, "\n#")

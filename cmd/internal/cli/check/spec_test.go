@@ -105,7 +105,8 @@ func TestAReportSaysWhatItsSearchHasReached(t *testing.T) {
 		// A report on several cfgs shows no details of a pass.
 		"untaken --keep-going": {cli.StatusFailed, []string{dead, "Small (in the first state only)"}},
 
-		"endless --time 15s":                               {undecided, []string{"in its queue", "Down: not taken so far"}},
+		"endless --time 15s": {undecided, []string{"in its queue", "Down: not taken so far"}},
+
 		"endless --set Last=3":                             {cli.StatusFailed, []string{"--no-deadlock"}},
 		"endless --set Last=3 --no-deadlock --no-coverage": {passed, []string{"4 states", "was off"}},
 

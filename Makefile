@@ -23,13 +23,18 @@ PACKAGES := ./... ./traces/testdata
 # The tests of these packages start real processes, or programs that read the tree. Go's test cache
 # does not see what such a process reads, so they have a target of their own that never uses it.
 PROCESSES := ./cmd/internal/cli/member ./docs ./examples/go ./impl/node ./traces/mutants
+# The frozen models and the tools around TLC and Z3 rarely change, so make test leaves them out.
+SPECS := $(addprefix ./model/,paper vsr atomic merge transfer reads tlc) \
+	$(addprefix ./model/internal/,membership clocks levels) ./internal/tla/... \
+	$(addprefix ./cmd/internal/cli/,check prove)
 MODULE = $(shell $(GO) list -m)
 # With -e, a package that cannot be read stays in the list, and its test then fails.
-IN_PROCESS = $(or $(filter-out $(PROCESSES:./%=$(MODULE)/%),$(shell $(GO) list -e $(PACKAGES))), \
-	$(error $(PACKAGES) has no package for make test; make test-processes runs $(PROCESSES)))
+IN_PROCESS = $(or $(filter-out $(shell $(GO) list -e $(PROCESSES) $(SPECS)), \
+	$(shell $(GO) list -e $(PACKAGES))), \
+	$(error $(PACKAGES) has no package for make test; use make test-processes or make test-specs))
 
 # The short tests draw the same random inputs in every run. The long tests draw new ones.
-test test-processes compat: export RAPID_SEED ?= 1
+test test-processes test-specs compat: export RAPID_SEED ?= 1
 
 EXAMPLE_MODULES := $(dir $(wildcard examples/*/go.mod))
 
@@ -64,7 +69,7 @@ PAGE ?= .
 DOCSTEST = $(GO) test -C "$(CURDIR)/docs" -count=1 -timeout=1h -v -run '^TestPlace$$/$(PAGE)'
 WEBTOOLS := .ci/node_modules/.bin
 
-MAIN_TARGETS := test test-processes quick verify tidy lint golden docs ci nightly
+MAIN_TARGETS := test test-processes test-specs quick verify tidy lint golden docs ci nightly
 DESCRIBE := awk -F':.*\#\# ' '/^[a-z0-9-]+:.*\#\# /{printf "  %-20s %s\n", $$1, $$2}'
 
 help: ## Show the main targets.
@@ -89,6 +94,9 @@ test: ## The short tests. They need only Go, and a package that has not changed 
 
 test-processes: ## The short tests that start real processes, and the manual's commands.
 	@$(GOTEST) -short -count=1 -parallel=4 $(PROCESSES)
+
+test-specs: ## The short tests of the frozen models, and of the tools around TLC and Z3.
+	@$(GOTEST) -short -parallel=4 $(SPECS)
 
 test-full: test-long test-spec-tools ## All tests, with their long variants, shuffled.
 
@@ -363,7 +371,7 @@ MATRIX = $(sort $(dir $(shell grep -rl VIEWSTAMP_FAULT_MATRIX --include='*_test.
 .PHONY: playground lint-web test-web picture
 .PHONY: verify-full test-processes test-full compat lab members targets race-short
 .PHONY: nightly-seeds nightly-tests nightly-lab nightly-proofs nightly-models nightly-pages
-.PHONY: sweep seeds-text test-long test-spec-tools
+.PHONY: test-specs sweep seeds-text test-long test-spec-tools
 .PHONY: seeds-nodes seeds-library prove adequacy core-server $(SERVER_SEARCHES) examples-modules
 .PHONY: deep-models deep-tlc deep-cores mutants mutants-promises mutants-swarm
 .PHONY: test-counterexamples test-coverage test-unreduced test-faults corpus

@@ -25,7 +25,7 @@
 //   - Go model mutants: each spec mutant violates the expected property, with a counterexample of
 //     the expected length.
 //   - model coverage: some cfg takes each action, and some clean cfg reaches each goal (not in
-//     quick).
+//     quick, and for the frozen modules only in full).
 //   - counterexample replay: real cores refuse each mutant's counterexample at the step that breaks
 //     the rule.
 //   - golden graphs: each Go state graph has the digest that TLC produced.

@@ -28,6 +28,8 @@ type Models struct {
 	TellAll bool
 
 	pooled *tlc.Tools // Shares JVMs between jobs; nil outside of a [Plan].
+	// samplesFrozen leaves the frozen modules out of the coverage.
+	samplesFrozen bool
 
 	mutex    sync.Mutex
 	outcomes []check.Outcome // Of the Go model, for the coverage.
@@ -54,7 +56,9 @@ func (m *Models) Counterexample(cfg string) *check.Counterexample {
 func (m *Models) keep(cfg spec.Cfg, o check.Outcome) {
 	m.mutex.Lock()
 	defer m.mutex.Unlock()
-	m.outcomes = append(m.outcomes, o)
+	if !m.samplesFrozen || !isFrozen(cfg) {
+		m.outcomes = append(m.outcomes, o)
+	}
 	if o.Counterexample != nil {
 		if m.found == nil {
 			m.found = map[string]*check.Counterexample{}

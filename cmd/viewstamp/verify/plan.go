@@ -82,6 +82,7 @@ func named(name, group string, s Section) Section {
 // planGo returns the sections that run the Go models.
 func planGo(sizes Sizes, models *Models, manifest *spec.Manifest) []Section {
 	mutants := manifest.Select(sizes.Mutants)
+	models.samplesFrozen = sizes.samplesFrozen
 	sections := []Section{
 		section("manifest", Manifest(), GoldenFiles()),
 		named("Go models", groupModels, Section{Jobs: jobs(manifest, sizes.Clean, models.Go)}),

@@ -61,6 +61,9 @@ type Sizes struct {
 	// Partitions and Sessions are the walks at each bound of those two model-based tests.
 	Partitions, Sessions uint64
 
+	// samplesFrozen reports that Clean lacks cfgs of frozen modules, so that their coverage cannot be
+	// judged.
+	samplesFrozen bool
 	// proofStates is the most states of an instance on which TLC confirms a proof. 0 omits the proofs.
 	proofStates int
 }
@@ -91,11 +94,12 @@ func Full() Sizes {
 	}
 }
 
-// Default returns the sizes of "viewstamp verify". The Go models check the same cfgs as in
-// [Full]. TLC checks the cheapest cfgs of every module, and the other layers run fewer seeds.
-// The proofs are left out.
+// Default returns the sizes of "viewstamp verify". The Go models check the cfgs of [Full], except
+// the large ones of frozen modules. TLC checks the cheapest cfgs of every module, and the other
+// layers run fewer seeds. The proofs are left out.
 func Default() Sizes {
 	s, quick := Full(), Quick()
+	s.Clean, s.samplesFrozen = withoutLargeFrozen(s.Clean), true
 	s.CleanTLC = cheapest(1, s.CleanTLC, quick.CleanTLC)
 	s.MutantsTLC = cheapest(2, s.MutantsTLC, quick.MutantsTLC)
 	small := func(c spec.Cfg) bool { // TLC needs seconds even for the smallest graph of Core.

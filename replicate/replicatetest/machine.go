@@ -38,7 +38,9 @@ type reference struct {
 	machine *machine
 	// initial describes the machine before the first command.
 	initial entry
-	log     []entry
+	// lateImage reports that the machine is on disk, and writes no snapshot before its first command.
+	lateImage bool
+	log       []entry
 	// twin is restored far more often than a node, so that it meets rare states.
 	twin *machine
 }
@@ -60,6 +62,10 @@ func (r *reference) after(commands int) *entry {
 
 // snapshotAfter returns the snapshot, or the digest, after a number of commands.
 func (r *reference) snapshotAfter(commands int) []byte { return r.after(commands).snapshot }
+
+// lacksImage reports that the state after a number of commands has no snapshot. An empty one stands
+// in for it, which no machine gets to restore.
+func (r *reference) lacksImage(commands int) bool { return commands == 0 && r.lateImage }
 
 // imageAfter returns what Snapshot wrote after a number of commands.
 func (r *reference) imageAfter(commands int) []byte {
@@ -256,8 +262,20 @@ func (m *machine) guard(method string, call func() error) {
 		}
 	}()
 	if err := call(); err != nil {
-		m.sim.fail("%s failed: %v\n%sIn production this stops the node.", method, err, m.describe())
+		m.sim.fail("%s failed: %v\n%sIn production %s.", method, err, m.describe(),
+			effectOfError(method))
 	}
+}
+
+// frozenSnapshot is the name in a report of the function that Freeze returns.
+const frozenSnapshot = "The function of Freeze"
+
+// effectOfError says what a node does when a method returns an error.
+func effectOfError(method string) string {
+	if method == "Snapshot" || method == frozenSnapshot {
+		return "the node tries again, and has no snapshot for a peer or a backup meanwhile"
+	}
+	return "this stops the node"
 }
 
 // apply applies the next command of the log.
@@ -324,8 +342,20 @@ func (m *machine) snapshot() (state []byte) {
 
 // image returns what Snapshot writes.
 func (m *machine) image() []byte {
+	r := &m.sim.reference
+	if r.lacksImage(m.applied) {
+		return nil
+	}
 	var written bytes.Buffer
-	m.guard("Snapshot", func() error { return m.user.Snapshot(&written) })
+	m.guard("Snapshot", func() error {
+		err := m.user.Snapshot(&written)
+		if err != nil && m == r.machine && m.applied == 0 && m.user.Durable() {
+			r.lateImage = true
+			written.Reset()
+			return nil
+		}
+		return err
+	})
 	return written.Bytes()
 }
 
@@ -343,6 +373,9 @@ func (m *machine) restore(commands int) {
 
 func (m *machine) restoreImage(commands int, image []byte) {
 	m.applied, m.restoredAt, m.restored = commands, commands, true
+	if m.sim.reference.lacksImage(commands) {
+		return
+	}
 	m.guardDisk("Restore", func() error { return m.user.Restore(&shortReader{rest: image}) })
 	if m.user.Durable() {
 		m.checkIndex("Restore")

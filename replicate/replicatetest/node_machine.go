@@ -153,6 +153,9 @@ func (m *replicaMachine) sync() error {
 
 func (m *replicaMachine) write(w io.Writer) error {
 	m.boot.delayState()
+	if m.sim.reference.lacksImage(m.applied) {
+		return m.save(w, 0, nil)
+	}
 	image, err := m.imageOf("Snapshot", m.user.Snapshot)
 	if err != nil {
 		return err
@@ -190,7 +193,12 @@ func (m *replicaMachine) freeze() func(io.Writer) error {
 	frozenAt := m.applied
 	return func(w io.Writer) error {
 		m.boot.delayState() // Commands go on meanwhile.
-		image, err := m.imageOf("The function of Freeze", write)
+		if m.sim.reference.lacksImage(frozenAt) {
+			tryTo(func() error { return write(io.Discard) }) // It may have a transaction to end.
+			m.writing = false
+			return m.save(w, 0, nil)
+		}
+		image, err := m.imageOf(frozenSnapshot, write)
 		m.writing = false
 		if err != nil {
 			return err

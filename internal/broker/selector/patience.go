@@ -19,6 +19,9 @@ const (
 	// 6 s, which suffices for TLS at a round trip of 2 s. With more, a client would be slow to notice
 	// the end of an outage.
 	timedOutFactorMax = 4
+	// timeoutMemory is for how many least delays a timeout counts, 30 s by default. That outlasts the
+	// next attempt. An idle client would otherwise be slow to leave a dead node, days after an outage.
+	timeoutMemory = 60
 )
 
 // patience is the probe delay of one client. Concurrent updates may overwrite each other, which
@@ -28,32 +31,47 @@ type patience struct {
 	least time.Duration
 	// extra is what the delay has in addition, in nanoseconds.
 	extra atomic.Int64
+	// repliedExtra is the part of extra that slow replies account for.
+	repliedExtra atomic.Int64
+	// timedOutAt is the time of the last timeout, or nil if that counts no more.
+	timedOutAt atomic.Pointer[time.Time]
+	// now returns the time.
+	now func() time.Time
 }
 
 // Delay returns how long a request now waits before the client looks into it.
-func (p *patience) Delay() time.Duration { return p.least + time.Duration(p.extra.Load()) }
+func (p *patience) Delay() time.Duration {
+	at := p.timedOutAt.Load()
+	if at != nil && p.now().Sub(*at) > timeoutMemory*p.least && p.timedOutAt.CompareAndSwap(at, nil) {
+		p.extra.Store(p.repliedExtra.Load())
+	}
+	return p.least + time.Duration(p.extra.Load())
+}
 
 // Stretched lengthens a time limit by as much as the delay has grown.
 func (p *patience) Stretched(limit time.Duration) time.Duration {
-	return limit + time.Duration(float64(limit)*float64(p.extra.Load())/float64(p.least))
+	return limit + time.Duration(float64(limit)*float64(p.Delay()-p.least)/float64(p.least))
 }
 
 // NoteReply moves the delay towards twice the time that a request has waited for its reply. One
 // slow reply at most doubles the delay, and a quick one takes an eighth off.
 func (p *patience) NoteReply(waited time.Duration) {
-	delay := p.Delay()
-	p.set(min(max(2*waited, delay-delay/8), 2*delay, repliedFactorMax*p.least))
+	delay, replied := p.Delay(), p.least+time.Duration(p.repliedExtra.Load())
+	limit := min(2*delay, repliedFactorMax*p.least)
+	p.set(&p.extra, min(max(2*waited, delay-delay/8), limit))
+	p.set(&p.repliedExtra, min(max(2*waited, replied-replied/8), limit))
 }
 
 // NoteTimeout doubles the delay, because the client has given up an attempt that may only have been
 // slow.
 func (p *patience) NoteTimeout() {
-	delay := p.Delay()
-	p.set(max(delay, min(2*delay, timedOutFactorMax*p.least)))
+	delay, now := p.Delay(), p.now()
+	p.timedOutAt.Store(&now)
+	p.set(&p.extra, max(delay, min(2*delay, timedOutFactorMax*p.least)))
 }
 
-func (p *patience) set(delay time.Duration) {
-	if extra := int64(max(delay-p.least, 0)); extra != p.extra.Load() {
-		p.extra.Store(extra)
+func (p *patience) set(field *atomic.Int64, delay time.Duration) {
+	if extra := int64(max(delay-p.least, 0)); extra != field.Load() {
+		field.Store(extra)
 	}
 }

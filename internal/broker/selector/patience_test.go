@@ -27,7 +27,7 @@ func TestTheDelayFollowsTheRepliesAndReturns(t *testing.T) {
 
 func TestTimeoutsDoubleTheDelayUpToALimit(t *testing.T) {
 	t.Parallel()
-	p := patience{least: ProbeDelay}
+	p := patience{least: ProbeDelay, now: new(clock).Now}
 	for _, want := range []time.Duration{time.Second, 2 * time.Second, 2 * time.Second} {
 		p.NoteTimeout()
 		assert.Equal(t, want, p.Delay())

@@ -58,7 +58,7 @@ type Selector struct {
 // New returns a selector that avoids no node.
 func New(environment Environment, probeDelay time.Duration) *Selector {
 	return &Selector{
-		patience: patience{least: probeDelay}, environment: environment,
+		patience: patience{least: probeDelay, now: environment.Now}, environment: environment,
 		failures: map[string]time.Time{},
 		pings:    map[string]*future[PingResult]{},
 		races:    map[raceKey]*future[string]{},

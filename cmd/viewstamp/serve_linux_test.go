@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 	"syscall"
 	"testing"
 
@@ -39,9 +40,10 @@ func TestAServerOutlivesSIGHUPAndShowsInStatus(t *testing.T) {
 	server.AwaitLog("reloading certificates")
 
 	var table string
-	spawn.Eventually(t, "the node is ready", func() bool {
+	// A new cluster serves a moment before it has enabled its feature level.
+	spawn.Eventually(t, "the node is ready, and at its feature level", func() bool {
 		status, table, _ = program.Do(t, "status", free[2])
-		return status == cli.StatusPassed
+		return status == cli.StatusPassed && !strings.Contains(table, "feature level")
 	})
 	assert.Regexp(t, `^NODE .* FREE DISK\n0 +\S+ +ready +0/0 +1/1 +1 +\d+ +0 +0 B +\S+ .iB\n$`, table)
 

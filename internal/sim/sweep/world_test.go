@@ -2,6 +2,7 @@ package sweep
 
 import (
 	"context"
+	"flag"
 	"fmt"
 	"log/slog"
 	"net"
@@ -100,9 +101,11 @@ func (w *world) newAddress() string { return fmt.Sprint(w.host, ":", 1000+w.port
 
 func (w *world) newDirectory() string { return filepath.Join(w.dir, fmt.Sprint(w.ports.Add(1))) }
 
-// log discards everything, unless VIEWSTAMP_SWEEP_LOG is set.
+var showsLogs = flag.Bool("logs", false, "print the logs of the nodes")
+
+// log discards everything, unless the flag -logs is set.
 func (w *world) log(node int) *slog.Logger {
-	if os.Getenv("VIEWSTAMP_SWEEP_LOG") == "" {
+	if !*showsLogs {
 		return slog.New(slog.DiscardHandler)
 	}
 	return slog.New(slog.NewTextHandler(os.Stderr, nil)).With("at", node)

@@ -16,7 +16,7 @@ import (
 type dataQueue struct {
 	wake chan struct{}
 	// running is held during a job, so that the files of its group are not removed meanwhile.
-	running sync.Mutex
+	running ioLock
 
 	mu   sync.Mutex
 	jobs []*dataJob

@@ -31,11 +31,11 @@ type Storage struct {
 	report  wal.Report
 
 	// logMu and superMu are held while an I/O queue or a boot uses the WAL or the superblock.
-	logMu   sync.Mutex
+	logMu   ioLock
 	log     *wal.Log
 	witness *witness.File         // under logMu
 	awaited map[wire.GroupID]bool // groups that hold the oldest file; under logMu
-	superMu sync.Mutex
+	superMu ioLock
 	super   *superblock.Store
 	fresh   map[wire.GroupID]bool // added by Register, and not hosted yet; under superMu
 
@@ -130,6 +130,7 @@ func Open(disk storage.Disk, options Options) (*Storage, error) {
 		fresh: map[wire.GroupID]bool{}, witness: witness.New(disk, log),
 	}
 	s.spareFiles.Store(int64(options.SegmentFiles))
+	s.logMu, s.superMu, s.dataQueue.running = newIOLock(), newIOLock(), newIOLock()
 	s.timeSync = (*wal.Log).Sync
 	s.walQueue.wake = make(chan struct{}, 1)
 	s.stateQueue.wake = make(chan struct{}, 1)

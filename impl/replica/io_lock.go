@@ -1,0 +1,14 @@
+package replica
+
+// ioLock is a mutex that may be held during disk I/O. A test in virtual time would stop for good at
+// a sync.Mutex: its clock does not advance while a goroutine waits for one, so the I/O of the holder
+// would never end.
+type ioLock chan struct{}
+
+func newIOLock() ioLock { return make(ioLock, 1) }
+
+// Lock waits until the lock is free, and takes it.
+func (l ioLock) Lock() { l <- struct{}{} }
+
+// Unlock frees the lock.
+func (l ioLock) Unlock() { <-l }

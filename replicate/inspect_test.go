@@ -21,11 +21,18 @@ func inspected(t *testing.T, directory string) inspect.Report {
 	return report
 }
 
+// submitAndClose leaves a checkpoint with one command. A result reaches its caller before the node
+// counts the op as executed, and Close covers only such ops. A read waits for that.
+func (c *cluster[M]) submitAndClose() {
+	c.submit(0, "")
+	c.read(0, func(M) {})
+	require.NoError(c.t, c.nodes[0].Close())
+}
+
 func TestInspectVerifiesTheSnapshotOfAMachineInMemory(t *testing.T) {
 	t.Parallel()
 	c := started(t, 1, newCounter)
-	c.submit(0, "")
-	require.NoError(t, c.nodes[0].Close())
+	c.submitAndClose()
 	directory := c.configs[0].Dir
 	report := inspected(t, directory)
 	assert.False(t, report.Refused())
@@ -47,8 +54,7 @@ func TestInspectReadsTheDirectoryOfAMachineOnDisk(t *testing.T) {
 	t.Parallel()
 	files := new(volume)
 	c := started(t, 1, files.open)
-	c.submit(0, "")
-	require.NoError(t, c.nodes[0].Close())
+	c.submitAndClose()
 	directory := c.configs[0].Dir
 	report := inspected(t, directory)
 	assert.False(t, report.Refused())

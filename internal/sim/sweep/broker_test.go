@@ -30,7 +30,6 @@ type brokers struct {
 }
 
 func (w *world) newBrokers() *brokers {
-	w.hasBrokers = true
 	b := &brokers{world: w}
 	var replicas []node.ReplicaConfig
 	for range b.configs {

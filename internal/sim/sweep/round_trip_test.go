@@ -96,6 +96,10 @@ func TestDistantNodesReplaceAMember(t *testing.T) {
 			require.NoError(w.t, <-replaced)
 			added.commit(ctx, nil)
 		})
+		// The node closes itself under a mutex, at which Wait would stop virtual time.
+		require.Eventually(w.t, func() bool { return l.third.Status().Err != nil },
+			time.Minute, time.Second)
+		time.Sleep(15 * time.Second)
 		require.ErrorIs(w.t, l.third.Wait(), replicate.ErrRemoved)
 	})
 }

@@ -46,8 +46,6 @@ type world struct {
 	host, dir string
 	ports     atomic.Int32
 	now       atomic.Pointer[conditions]
-	// hasBrokers reports that the nodes are brokers, and not those of the library.
-	hasBrokers bool
 }
 
 var (

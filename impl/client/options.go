@@ -35,7 +35,7 @@ type Options struct {
 	// is abandoned after 2 s, or after two fifths of a longer Silence. A request that is safe to
 	// repeat leaves sooner, if another node answers a ping first.
 	//
-	// While replies take more than 0.25 s, Silence, PauseMax and Patience grow in proportion, up to
+	// While replies take more than 0.125 s, Silence, PauseMax and Patience grow in proportion, up to
 	// 16 times. They shrink again with each quick reply.
 	Silence time.Duration
 	// Pause is the wait between two attempts, with jitter. It grows up to PauseMax while the attempts

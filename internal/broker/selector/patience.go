@@ -10,9 +10,12 @@ import (
 // little else. On a link with a round trip of 2 s, no ping would ever be in time.
 //
 // So the probe delay follows the replies, and all other times of the client follow that delay. It
-// stays at its least value while replies take under 0.25 s.
+// stays at its least value while replies take under 0.125 s.
 
 const (
+	// margin is how many times as long as the last replies a request may take. The replies of a
+	// saturated cluster often take twice or three times as long for a moment.
+	margin = 4
 	// repliedFactorMax is how far slow replies can raise the delay, to 8 s by default.
 	repliedFactorMax = 16
 	// timedOutFactorMax is how far timeouts alone can raise it, to 2 s by default. A ping then has
@@ -53,13 +56,13 @@ func (p *patience) Stretched(limit time.Duration) time.Duration {
 	return limit + time.Duration(float64(limit)*float64(p.Delay()-p.least)/float64(p.least))
 }
 
-// NoteReply moves the delay towards twice the time that a request has waited for its reply. One
-// slow reply at most doubles the delay, and a quick one takes an eighth off.
+// NoteReply moves the delay towards margin times the time that a request has waited for its reply.
+// One slow reply at most doubles the delay, and a quick one takes an eighth off.
 func (p *patience) NoteReply(waited time.Duration) {
 	delay, replied := p.Delay(), p.least+time.Duration(p.repliedExtra.Load())
 	limit := min(2*delay, repliedFactorMax*p.least)
-	p.set(&p.extra, min(max(2*waited, delay-delay/8), limit))
-	p.set(&p.repliedExtra, min(max(2*waited, replied-replied/8), limit))
+	p.set(&p.extra, min(max(margin*waited, delay-delay/8), limit))
+	p.set(&p.repliedExtra, min(max(margin*waited, replied-replied/8), limit))
 }
 
 // NoteTimeout doubles the delay, because the client has given up an attempt that may only have been

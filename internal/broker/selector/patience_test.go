@@ -16,7 +16,7 @@ func TestTheDelayFollowsTheRepliesAndReturns(t *testing.T) {
 		for range 4 {
 			p.NoteReply(waited)
 		}
-		assert.Equal(t, min(max(2*waited, ProbeDelay), 8*time.Second), p.Delay(), waited)
+		assert.Equal(t, min(max(4*waited, ProbeDelay), 8*time.Second), p.Delay(), waited)
 		assert.InDelta(t, 10*p.Delay(), p.Stretched(10*ProbeDelay), float64(time.Microsecond))
 		for range 21 {
 			p.NoteReply(time.Millisecond)

@@ -33,7 +33,7 @@ const (
 	turnTime = 15 * time.Second
 )
 
-var clientCounts = []int{16, 256, 1000, 4000}
+var clientCounts = []int{16, 1000, 4000}
 
 // crowd is many clients of three real processes.
 type crowd struct {

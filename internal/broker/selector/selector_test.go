@@ -18,7 +18,7 @@ func (c *clock) Now() time.Time { return c.now }
 // A client that sends once an hour gets too few replies to shorten its delay.
 func TestAnOutageLeavesNoLongerDelayBehind(t *testing.T) {
 	t.Parallel()
-	for _, waited := range []time.Duration{time.Millisecond, 400 * time.Millisecond, 2 * time.Second} {
+	for _, waited := range []time.Duration{time.Millisecond, 400 * time.Millisecond, time.Second} {
 		world := &clock{now: time.Unix(1, 0)}
 		s := New(world, ProbeDelay)
 		for range 5 {
@@ -28,6 +28,6 @@ func TestAnOutageLeavesNoLongerDelayBehind(t *testing.T) {
 		assert.Equal(t, 2*time.Second, s.Delay(), "during the outage")
 		s.NoteReply(waited)
 		world.now = world.now.Add(time.Hour)
-		assert.Equal(t, max(2*waited, ProbeDelay), s.Delay(), "after a reply of %v", waited)
+		assert.Equal(t, max(4*waited, ProbeDelay), s.Delay(), "after a reply of %v", waited)
 	}
 }

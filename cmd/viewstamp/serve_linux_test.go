@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"strings"
 	"syscall"
 	"testing"
 
@@ -40,12 +39,13 @@ func TestAServerOutlivesSIGHUPAndShowsInStatus(t *testing.T) {
 	server.AwaitLog("reloading certificates")
 
 	var table string
-	// A new cluster serves a moment before it has enabled its feature level.
-	spawn.Eventually(t, "the node is ready, and at its feature level", func() bool {
+	spawn.Eventually(t, "the node is ready", func() bool {
 		status, table, _ = program.Do(t, "status", free[2])
-		return status == cli.StatusPassed && !strings.Contains(table, "feature level")
+		return status == cli.StatusPassed
 	})
-	assert.Regexp(t, `^NODE .* FREE DISK\n0 +\S+ +ready +0/0 +1/1 +1 +\d+ +0 +0 B +\S+ .iB\n$`, table)
+	// A new cluster takes its feature level together with root's password, and this one has none.
+	assert.Regexp(t, `^NODE .* FREE DISK\n0 +\S+ +ready +0/0 +1/1 +1 +\d+ +0 +0 B +\S+ .iB\n`+
+		`warning: the cluster is at feature level 1: .*\n$`, table)
 
 	server.Stop()
 }

@@ -102,7 +102,8 @@ func (m *matching) matchFrom(i int) culprits {
 	c, blamed := &m.claims[i], culprits{}
 	blamed.add(c.write, c.early, c.late)
 	for _, l := range m.runs.deletesBefore(c.write) {
-		if m.triesLeft--; m.triesLeft < 0 || m.ended() != StopNone {
+		m.triesLeft--
+		if m.triesLeft < 0 || m.ended() != StopNone {
 			break
 		}
 		d := m.deletes[l]

@@ -30,7 +30,7 @@ import (
 // Apply, ApplyBatch and Restore may notify watchers in their own process, if that does not block
 // and has no effect on the state or a result. Each node applies each command, and may do so again
 // after a restart, so let a watcher ignore a [Command].Index that it has seen. Restore skips
-// commands, so it must tell the watchers to read the state anew.
+// commands, so it must tell the watchers to read the state again.
 //
 // # Closing
 //

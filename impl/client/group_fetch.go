@@ -78,7 +78,8 @@ func (g *GroupConsumer) isStale() bool {
 
 // take returns the batch ahead or the failure, if either is there for a call of Next.
 func (g *GroupConsumer) take() (partition uint32, _ []Message, _ error) {
-	if g.started = true; g.asked.IsZero() {
+	g.started = true
+	if g.asked.IsZero() {
 		g.asked, g.failure = time.Now(), nil // The cause of an earlier failure may be gone.
 	}
 	if failure := g.failure; failure != nil {
@@ -180,7 +181,8 @@ func (g *GroupConsumer) overcome(err error) (pause bool) {
 func (g *GroupConsumer) nextDuePartition() *ownPartition {
 	for range g.partitions {
 		p := g.partitions[g.cursor%len(g.partitions)]
-		if g.cursor = g.cursor%len(g.partitions) + 1; p.isDue() {
+		g.cursor = g.cursor%len(g.partitions) + 1
+		if p.isDue() {
 			return p
 		}
 	}

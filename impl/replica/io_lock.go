@@ -1,6 +1,6 @@
 package replica
 
-// ioLock is a mutex that may be held during disk I/O. A test in virtual time would stop for good at
+// ioLock is a mutex that may be held during disk I/O. A test in virtual time would hang at
 // a sync.Mutex: its clock does not advance while a goroutine waits for one, so the I/O of the
 // holder would never end.
 type ioLock chan struct{}

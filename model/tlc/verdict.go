@@ -185,7 +185,8 @@ func (v *verdict) takeCoverage(m message) {
 	case codeCoverageStart:
 		v.counted, v.action = tlccover.Report{}, nil
 	case codeActionCoverage:
-		if v.action = tlccover.ReadAction(m.text); v.action != nil {
+		v.action = tlccover.ReadAction(m.text)
+		if v.action != nil {
 			v.counted = append(v.counted, v.action)
 		}
 	case codeInitCoverage, codeClaimCoverage:

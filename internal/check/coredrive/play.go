@@ -167,7 +167,8 @@ func (p *player) follow(ctx context.Context, w world, at []position, steps []Pla
 			return true
 		case c.objection != "":
 			here.Outcome, here.Instead = Refused, took
-			if p.best = here; took {
+			p.best = here
+			if took {
 				w = next
 			}
 			p.runOn(p.pushOn(w, c.next))

@@ -41,7 +41,8 @@ func Judge(ctx context.Context, run *corerun.Run) (v Verdict, err error) {
 	case isListed:
 		v.Failure = "the cores follow it, although it is listed as a run that they cannot follow"
 	}
-	if v.Defect = DefectOf(run); v.Defect == "" || v.Failure != "" {
+	v.Defect = DefectOf(run)
+	if v.Defect == "" || v.Failure != "" {
 		return v, nil
 	}
 	if v.Defective, err = PlayRun(ctx, run, v.Defect); v.Defective.Outcome != Rejected {

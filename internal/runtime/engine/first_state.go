@@ -208,7 +208,8 @@ func (a *Applier) executeFirstState(p proposal) error {
 	if !a.machine.Durable() || o.cluster.Known() || !p.state.Known() {
 		return nil
 	}
-	if o.cluster = p.state; a.index > 0 {
+	o.cluster = p.state
+	if a.index > 0 {
 		return nil
 	}
 	if err := a.identify(a.alive); err != nil {

@@ -149,7 +149,8 @@ func (s *stream) tryRead(p []byte) (n int, due time.Time, err error) {
 		return 0, due, io.EOF
 	}
 	n = copy(p, first.data)
-	if first.data = first.data[n:]; len(first.data) == 0 {
+	first.data = first.data[n:]
+	if len(first.data) == 0 {
 		s.onTheWay = s.onTheWay[1:]
 	}
 	return n, due, nil

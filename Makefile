@@ -22,16 +22,22 @@ PACKAGES := ./... ./traces/testdata
 
 # The tests of these packages start real processes, or programs that read the tree. Go's test cache
 # does not see what such a process reads, so they have a target of their own that never uses it.
-PROCESSES := ./cmd/internal/cli/member ./docs ./examples/go ./impl/node ./traces/mutants
+PROCESSES := $(addprefix ./cmd/internal/cli/,member server) ./docs ./examples/go ./examples/kv \
+	./impl/node/... ./traces/mutants
 # The frozen models and the tools around TLC and Z3 rarely change, so make test leaves them out.
-SPECS := $(addprefix ./model/,paper vsr atomic merge transfer reads tlc) \
+SPECS := $(addprefix ./model/,paper vsr atomic merge transfer reads generate check tlc/...) \
 	$(addprefix ./model/internal/,membership clocks levels) ./internal/tla/... \
-	$(addprefix ./cmd/internal/cli/,check prove)
+	$(addprefix ./cmd/internal/cli/,check prove) ./traces/conform/tlcbatch
+# make compat runs the short tests of this package too.
+COMPAT := ./cmd/tidy/compat
 MODULE = $(shell $(GO) list -m)
 # With -e, a package that cannot be read stays in the list, and its test then fails.
-IN_PROCESS = $(or $(filter-out $(shell $(GO) list -e $(PROCESSES) $(SPECS)), \
+IN_PROCESS = $(or $(filter-out $(shell $(GO) list -e $(PROCESSES) $(SPECS) $(COMPAT)), \
 	$(shell $(GO) list -e $(PACKAGES))), \
-	$(error $(PACKAGES) has no package for make test; use make test-processes or make test-specs))
+	$(error $(PACKAGES) has no package for make test; use make test-processes, test-specs or compat))
+
+# Tests with sockets and disks mostly wait, so more of them run at once than two cores suggest.
+OVERLAP = -parallel=4 $(if $(filter 1 2,$(shell nproc 2>/dev/null)),-p=4)
 
 # The short tests draw the same random inputs in every run. The long tests draw new ones.
 test test-processes test-specs compat: export RAPID_SEED ?= 1
@@ -89,8 +95,7 @@ verify-full: ## Every cfg in TLC and all seeds; or one part: make verify-full SH
 	$(VIEWSTAMP) verify --full $(if $(SHARD),--shard $(SHARD))
 
 test: ## The short tests. They need only Go, and a package that has not changed is not run again.
-	@# Tests with sockets mostly wait, so more of them run at once than two cores suggest.
-	@$(GOTEST) -short -parallel=4 $(IN_PROCESS)
+	@$(GOTEST) -short $(OVERLAP) $(IN_PROCESS)
 
 test-processes: ## The short tests that start real processes, and the manual's commands.
 	@$(GOTEST) -short -count=1 -parallel=4 $(PROCESSES)
@@ -107,7 +112,7 @@ test-spec-tools: ## Those of the models, and of the tools around TLC and Z3; nee
 	@$(GOTEST) -timeout=1h -shuffle=on $(SPEC_TOOLS)
 
 compat: ## Compare this tree with each release: names, commands and stored data.
-	@$(GOTEST) -count=1 ./cmd/tidy/compat
+	@$(GOTEST) -count=1 $(COMPAT)
 
 STEPS ?= nightly-seeds nightly-tests sweep nightly-lab nightly-proofs nightly-models nightly-pages
 

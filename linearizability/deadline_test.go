@@ -38,7 +38,11 @@ func countingSource(t *testing.T, onCall func()) *Source {
 // the shrinking of the witness, and the checker may then only finish the step that it has begun.
 func TestAModelIsNotCalledLongAfterTheTimeIsUp(t *testing.T) {
 	t.Parallel()
-	for last := 1; ; last++ {
+	stride := 1
+	if testing.Short() {
+		stride = 7
+	}
+	for last := 1; ; last += stride {
 		ctx, cancel := context.WithCancel(t.Context())
 		calls := 0
 		result, err := countingSource(t, func() {

@@ -17,6 +17,9 @@ func generated(t *testing.T, plant Plant, f func(t *testing.T, options GenerateO
 			{max(1, plant.operations()), 1, 1}, {40, 4, 1}, {300, 8, 3}, {2_000, 16, 10}, {20_000, 32, 100},
 		} {
 			for _, unknown := range []float64{0, 0.05, 0.3} {
+				if testing.Short() && size.operations > 2_000 && unknown != 0.05 {
+					continue // The short tests try the largest size with one share.
+				}
 				name := fmt.Sprintf("%s, %d operations of %d clients on %d keys, %.0f%% unknown",
 					model, size.operations, size.clients, size.keys, 100*unknown)
 				t.Run(name, func(t *testing.T) {

@@ -18,9 +18,13 @@ func sizeOf(model Model) int {
 
 func TestGeneratedWorldsAreLinearizableAndTheirMutantsAreFound(t *testing.T) {
 	t.Parallel()
+	seeds := uint64(3)
+	if testing.Short() {
+		seeds = 1
+	}
 	for _, model := range shaped() {
 		for _, plant := range append([]Plant{PlantNone}, PlantsOf(model)...) {
-			for seed := range uint64(3) {
+			for seed := range seeds {
 				t.Run(fmt.Sprintf("%s %s %d", model, plant, seed), func(t *testing.T) {
 					t.Parallel()
 					h := mustGenerate(t, GenerateOptions{

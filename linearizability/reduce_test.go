@@ -9,6 +9,9 @@ import (
 
 // randomPartitions is how many small histories the properties are tried on.
 func randomPartitions(model Model) uint64 {
+	if testing.Short() && model == Sessions { // Its steps are the slowest.
+		return 600
+	}
 	if spec := specifications[model]; spec.opaque {
 		return 1_200
 	}

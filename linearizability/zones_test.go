@@ -40,7 +40,10 @@ func uniqueWrites(seed uint64) *builder {
 
 func TestZonesAndPorcupineAgree(t *testing.T) {
 	t.Parallel()
-	const histories = 25_000
+	histories := 25_000
+	if testing.Short() {
+		histories = 5_000
+	}
 	violations := 0
 	for seed := range uint64(histories) {
 		operations := uniqueWrites(seed).pointers()

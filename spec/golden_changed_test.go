@@ -44,30 +44,34 @@ func TestAChangedWordIsFoundInTheModulesThatHaveIt(t *testing.T) {
 	require.NoError(t, err)
 	require.Empty(t, changedSince(Files(), manifest, manifest.Cfgs), "run make golden first")
 	disk := copyOnDisk(t)
-	for _, module := range Modules() {
-		files := disk.altered(t, module+moduleSuffix, " == ", " == TRUE /\\ ")
-		var stale []string // Golden cfgs of modules that have the word.
-		for _, cfg := range manifest.GoldenCfgs() {
-			parts, err := moduleFiles(files, cfg.Module)
-			require.NoError(t, err)
-			if _, has := parts[module+moduleSuffix]; has {
-				stale = append(stale, cfg.Name)
-			}
+	cfgsOf := map[string][]string{} // For each file, the golden cfgs whose module includes it.
+	for _, cfg := range manifest.GoldenCfgs() {
+		parts, err := moduleFiles(Files(), cfg.Module)
+		require.NoError(t, err)
+		for file := range parts {
+			cfgsOf[file] = append(cfgsOf[file], cfg.Name)
 		}
+	}
+	for i, module := range Modules() {
+		stale := cfgsOf[module+moduleSuffix]
+		// They have no graphs: TLC checks the first, follows traces by the second, and Z3 the rest.
+		partsOfProofs := []string{"CoreInvariant", "CoreLemmas", "SetFacts", "VSRLive"}
+		proof := strings.HasSuffix(module, "Proof") || slices.Contains(partsOfProofs, module)
+		hasNoGraph := module == "Refinement" || module == "TraceVSR" || proof
+		require.Equal(t, hasNoGraph, len(stale) == 0, "the golden cfgs of %s: %v", module, stale)
+		if testing.Short() && i%4 != 0 {
+			continue // The short test changes a word of every fourth module.
+		}
+		files := disk.altered(t, module+moduleSuffix, " == ", " == TRUE /\\ ")
 		var found []string
 		changed := changedSince(files, manifest, manifest.GoldenCfgs())
 		for _, c := range changed {
 			found = append(found, c.Golden...)
 		}
 		assert.Equal(t, stale, found, "a word of %s", module)
-		// They have no graphs: TLC checks the first, follows traces by the second, and Z3 the rest.
-		partsOfProofs := []string{"CoreInvariant", "CoreLemmas", "SetFacts", "VSRLive"}
-		proof := strings.HasSuffix(module, "Proof") || slices.Contains(partsOfProofs, module)
-		if module == "Refinement" || module == "TraceVSR" || proof {
-			assert.Empty(t, stale)
+		if hasNoGraph {
 			continue
 		}
-		require.NotEmpty(t, stale, module)
 		cfg, err := manifest.Lookup(stale[0])
 		require.NoError(t, err)
 		_, err = readGolden(files, cfg)

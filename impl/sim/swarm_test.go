@@ -120,9 +120,13 @@ func TestASwarmRefusesWhatItCannotRun(t *testing.T) {
 // Groups of every size survive faults; those of three are TestSwarm's.
 func TestGroupsOfEverySizeSurviveFaults(t *testing.T) {
 	t.Parallel()
+	seeds := uint64(5)
+	if testing.Short() {
+		seeds = 2
+	}
 	for replicas := 1; replicas <= vsr.ReplicaCountMax; replicas++ {
 		committed := 0
-		for seed := range uint64(5) {
+		for seed := range seeds {
 			result, err := sim.Run(sim.Options{
 				Seed: seed, Replicas: replicas, Faults: sim.FaultsSwarm,
 			})

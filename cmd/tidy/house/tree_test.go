@@ -23,6 +23,9 @@ func repository(t *testing.T) *Tree {
 
 // This repository keeps its own rules.
 func TestRepository(t *testing.T) {
+	if testing.Short() {
+		t.Skip("make tidy applies the same rules")
+	}
 	t.Parallel()
 	tree := repository(t)
 	assert.Equal(t, "github.com/viewstamp/viewstamp", tree.Module)

@@ -48,7 +48,11 @@ func recordChanges(t *testing.T, seed uint64) *traces.Trace {
 
 func TestASoundRunWithChangesOfMembersIsUndecidedInVersion2(t *testing.T) {
 	t.Parallel()
-	for seed := range uint64(4) {
+	seeds := uint64(4)
+	if testing.Short() {
+		seeds = 1
+	}
+	for seed := range seeds {
 		trace := recordChanges(t, seed+1)
 		check, err := ConformFile(trace.Path)
 		require.NoError(t, err)

@@ -88,8 +88,9 @@ func TestTheTraceOfASoundRunOfWholeProcessesIsNotRejected(t *testing.T) {
 func TestACorpusFailsIfItsSeedsNoLongerTakeTheirDisjuncts(t *testing.T) {
 	t.Parallel()
 	job := nodesCorpus()
-	require.Equal(t, Passed, checkCorpus(t.Context(), job, corpus.Corpus{2: {"Commit"}}).Status)
-	c := checkCorpus(t.Context(), job, corpus.Corpus{2: {"Commit", "Restart/lower_view"}})
+	const seed = 23 // Its run is short.
+	require.Equal(t, Passed, checkCorpus(t.Context(), job, corpus.Corpus{seed: {"Commit"}}).Status)
+	c := checkCorpus(t.Context(), job, corpus.Corpus{seed: {"Commit", "Restart/lower_view"}})
 	require.Equal(t, Failed, c.Status)
 	require.Contains(t, c.Reason, "no longer take Restart/lower_view")
 }

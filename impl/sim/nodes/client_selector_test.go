@@ -12,8 +12,12 @@ import (
 // In some seeds, a client with a connection meets a faulty node in the lasting phase.
 func TestClientsLeaveFaultyNodesByTheirRule(t *testing.T) {
 	t.Parallel()
+	first := uint64(0)
+	if testing.Short() {
+		first = 101 // No client leaves in earlier seeds. After a change, the search goes on from here.
+	}
 	left, refused := 0, 0
-	for seed := uint64(0); left == 0 || refused == 0; seed++ {
+	for seed := first; left == 0 || refused == 0; seed++ {
 		require.Less(t, seed, uint64(500))
 		options, err := Options{Seed: seed, Ticks: 100}.withDefaults()
 		require.NoError(t, err)

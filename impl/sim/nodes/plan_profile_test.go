@@ -12,10 +12,14 @@ import (
 // Shrinking stays in the profile of its failure by this.
 func TestAProfileLeavesWhatWasAskedFor(t *testing.T) {
 	t.Parallel()
+	groupCounts := []int{1, 2, 3, 4}
+	if testing.Short() {
+		groupCounts = []int{1, 4}
+	}
 	for _, profile := range []nodes.Season{
 		nodes.SeasonRush, nodes.SeasonCramped, nodes.SeasonFlooded,
 	} {
-		for groups := 1; groups <= 4; groups++ {
+		for _, groups := range groupCounts {
 			r := run(t, nodes.Options{
 				Seed: uint64(groups), Ticks: 200, Season: profile, Groups: groups, Clients: 2,
 				Only: []string{"kill"}, Scripted: true,

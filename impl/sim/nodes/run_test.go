@@ -92,7 +92,11 @@ func TestTheWeatherIsTheSameWhateverTheClientsDo(t *testing.T) {
 	t.Parallel()
 	only := []string{"partition", "clog", "filter"}
 	weather := map[uint64]bool{}
-	for seed := range uint64(10) {
+	seeds := uint64(10)
+	if testing.Short() {
+		seeds = 3
+	}
+	for seed := range seeds {
 		one := run(t, nodes.Options{Seed: seed, Replicas: 3, Only: only, Clients: 1})
 		many := run(t, nodes.Options{Seed: seed, Replicas: 3, Only: only, Clients: 9, Groups: 4})
 		writes := run(t, nodes.Options{Seed: seed, Replicas: 3, Only: only, Clients: 1, Writes: true})
@@ -102,7 +106,7 @@ func TestTheWeatherIsTheSameWhateverTheClientsDo(t *testing.T) {
 		assert.Equal(t, one.Weather, many.Weather, "seed %d", seed)
 		weather[one.Weather] = true
 	}
-	assert.Greater(t, len(weather), 5)
+	assert.Greater(t, uint64(len(weather)), seeds/2)
 }
 
 func TestSeedsPass(t *testing.T) {

@@ -78,8 +78,12 @@ func TestTheReadmesDefectIsFound(t *testing.T) {
 
 func TestASwarmHasWholeProcessesUnlessAFlagShapesItsCores(t *testing.T) {
 	t.Parallel()
+	seeds := "1..2"
+	if testing.Short() {
+		seeds = "1..1"
+	}
 	for flags, whole := range map[string]bool{"": true, "--json": true, "--wipe": false} {
-		status, text, _ := program.Do(t, strings.Fields("sim swarm --seeds 1..2 "+flags)...)
+		status, text, _ := program.Do(t, strings.Fields("sim swarm --seeds "+seeds+" "+flags)...)
 		require.Equal(t, cli.StatusPassed, status)
 		require.Contains(t, text, "sim/swarm")
 		require.Equal(t, whole, strings.Contains(text, "sim/nodes"), flags)
@@ -89,7 +93,7 @@ func TestASwarmHasWholeProcessesUnlessAFlagShapesItsCores(t *testing.T) {
 func TestTheTraceOfARunGoesOnAfterAChangeOfMembers(t *testing.T) {
 	t.Parallel()
 	laterEvents := 0
-	for seed := 1; seed <= 6; seed++ {
+	for seed := 1; seed <= 6 && (laterEvents == 0 || !testing.Short()); seed++ {
 		path := filepath.Join(t.TempDir(), "run.jsonl")
 		_, _, stderr := program.Do(t, "sim", "nodes", "--seeds", strconv.Itoa(seed), "--only", "member",
 			"--ticks", "600", "--trace", path)

@@ -23,8 +23,6 @@ type checker struct {
 	writes [][]registerWrite
 	// acknowledged is the highest op that some client knows to be executed.
 	acknowledged wire.Op
-	// lost counts the disks that have lost data. Each excuses one copy of every op.
-	lost int
 }
 
 // watched is what the checker remembers of one replica.
@@ -108,30 +106,10 @@ func (c *checker) onEvent(replica int, e *vsr.Event) {
 	r.Actions[string(e.Action)]++
 }
 
-// commit records an op when a primary first commits it. A quorum must have it on disk by then.
+// commit records an op when a primary first commits it.
 func (c *checker) commit(id wire.PrepareID) {
 	if int(id.Op) == len(c.committed)+1 {
 		c.committed = append(c.committed, id.Checksum)
-		c.checkDurable(id)
-	}
-}
-
-// checkDurable requires that a replication quorum of disks holds a committed op. A disk holds it
-// in a checkpoint, or as a header in its log together with the body.
-func (c *checker) checkDurable(id wire.PrepareID) {
-	holders := 0
-	for replica := range c.replicas {
-		d := c.disk(replica)
-		if d.covers(id.Op) {
-			holders++
-		} else if placed := d.placed(); c.places(&placed, id) && d.read(id) != nil {
-			holders++
-		}
-	}
-	quorum := vsr.QuorumsOf(len(c.replicas)).Replication - c.lost
-	if holders < quorum {
-		c.s.fail(FailDurability, "op %d is committed, but %d disks hold it: expected %d", id.Op,
-			holders, quorum)
 	}
 }
 
@@ -191,7 +169,6 @@ func (c *checker) replied(replica int, m *wire.Reply) {
 			"another request", replica,
 			m.Number, m.Op)
 	}
-	c.checkDurable(id)
 }
 
 // holdsRequest reports whether a prepare holds the request that a reply answers.

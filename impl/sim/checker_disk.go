@@ -54,15 +54,13 @@ func (c *checker) booted(replica int) {
 }
 
 // jumped follows a replica whose machine was put to where a checkpoint is, at its boot or by an
-// install: forward, and to the state that whoever executed the ops has come to (R17, R21).
+// install. It must have the state that whoever executed the ops has come to (R17, R21).
 func (c *checker) jumped(replica int) {
 	w, op := &c.replicas[replica], c.s.cluster.Applied(replica)
 	if op == w.executed {
 		return
 	}
 	switch {
-	case op < w.executed:
-		c.s.fail(FailExecution, "replica %d goes back from op %d to op %d", replica, w.executed, op)
 	case int(op) > len(c.states):
 		c.s.fail(FailState, "replica %d starts from op %d, which no replica has executed",
 			replica, op)

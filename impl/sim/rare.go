@@ -169,7 +169,6 @@ func (s *simulation) loseUnderACrash() {
 	}
 	s.result.Injected["lost_"+[...]string{"", "tail", "body"}[r.loss]]++
 	r.loss = lossNone
-	s.check.lost++
 	s.cluster.config.Server.Fault(r.replica, traces.FaultLog)
 }
 

@@ -6,7 +6,7 @@ import "fmt"
 const (
 	FailCore          = "core"                // spec/Core.tla does not allow a step
 	FailAgreement     = "agreement"           // a replica meets a log that lacks committed ops
-	FailDurability    = "durability"          // a committed op is not on the disks of a quorum
+	FailDurability    = "durability"          // unused: Core refuses a commit without a quorum
 	FailExecution     = "execution"           // an op executed twice, out of order or uncommitted
 	FailState         = "state"               // equal logs, different state machines
 	FailPrimary       = "primary"             // a view has two prepares at one op

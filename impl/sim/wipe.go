@@ -79,5 +79,4 @@ func (s *simulation) comesLate(p *Packet) bool {
 func (c *checker) wiped(replica int) {
 	w := &c.replicas[replica]
 	*w = watched{last: vsr.State{Status: vsr.StatusRecovering}, voted: w.voted}
-	c.lost++
 }

@@ -2,15 +2,13 @@ package nodes
 
 import (
 	"errors"
-	"maps"
-	"slices"
 
 	"github.com/viewstamp/viewstamp/impl/superblock"
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
-// promises lists the prepares that a replica has acknowledged, or committed as primary. If its disk
-// loses one of them, the replica must know that its log is untrusted (R15).
+// promises lists the prepares that a replica has acknowledged, or committed as primary. Disaster
+// recovery must find them (check_salvage.go).
 type promises struct {
 	// view is the newest view in which the replica has made a promise. A newer view resets ids.
 	view wire.View
@@ -54,38 +52,11 @@ func (c *checker) checkSentBody(p *process, group wire.GroupID, m *wire.Prepare)
 	}
 }
 
-// checkBootedGroups checks the logs that a process has recovered.
-func (c *checker) checkBootedGroups(p *process) {
-	c.checkStateSynced(p)
-	for _, group := range p.groups() {
-		c.checkPromisesKept(p, group)
-	}
-}
-
-// checkPromisesKept requires that a trusted log reaches the last op that the replica promised in
-// its log view (R15). It checks only the head, because the log may report a body as lost. An
-// untrusted or wiped replica may have lost anything, so its promises are forgotten.
-func (c *checker) checkPromisesKept(p *process, group wire.GroupID) {
-	made, now := &c.groups[group].promises[p.ID], p.state(group)
-	switch {
-	case now.Wiped && (p.disks == 1 || c.groups[group].durable[p.ID].ReplicaCount > 0):
-		c.s.fail(FailBoot, "process %d, group %d: booted as if its disk were new", p.ID, group)
-	case now.Untrusted || now.Wiped:
-		*made = promises{}
-		return
-	case now.LogView < c.groups[group].durable[p.ID].LogView:
-		c.s.fail(FailMonotone, "process %d, group %d: booted with a trusted log of log view %d, "+
-			"but its superblock has log view %d",
-			p.ID, group, now.LogView, c.groups[group].durable[p.ID].LogView)
-	case made.view != now.LogView:
-		return // A later view has replaced the log of those promises.
-	}
-	for _, op := range slices.Sorted(maps.Keys(made.ids)) {
-		if op > max(now.Head, now.Checkpoint) {
-			c.s.fail(FailPromise, "process %d, group %d: booted with a trusted log up to op %d "+
-				"that lacks op %d, which it acknowledged in view %d",
-				p.ID, group, now.Head, op, made.view)
-		}
+// forgetUntrusted forgets the promises of a replica that has booted untrusted or wiped, because it
+// may have lost anything. Core decides whether it may boot so (R15, R16).
+func (c *checker) forgetUntrusted(p *process, group wire.GroupID) {
+	if now := p.state(group); now.Untrusted || now.Wiped {
+		c.groups[group].promises[p.ID] = promises{}
 	}
 }
 

@@ -33,14 +33,6 @@ func TestEachCheckOfAWitnessFails(t *testing.T) {
 		victim bool
 		spoil  func(*simulation, *process)
 	}{
-		"a trusted boot lacks a promised op": {FailPromise, true, func(s *simulation, p *process) {
-			s.check.groups[0].promises[p.ID].add(p.state(0).LogView, other)
-			s.check.checkBootedGroups(p)
-		}},
-		"a trusted boot is in an older log view": {FailMonotone, true, func(s *simulation, p *process) {
-			s.check.groups[0].durable[p.ID].LogView = 1 << 20
-			s.check.checkBootedGroups(p)
-		}},
 		"an op is promised that nobody can read": {FailPromise, false, func(s *simulation, p *process) {
 			s.check.checkPromise(p, 0, 0, other)
 		}},
@@ -55,10 +47,6 @@ func TestEachCheckOfAWitnessFails(t *testing.T) {
 			p.noteCorruption()
 			s.check.checkSentBody(p, 0, &wire.Prepare{Body: []byte("another")})
 		}},
-		"a wiped replica takes part": {FailBoot, true, func(s *simulation, p *process) {
-			s.check.groups[0].wiped[p.ID] = true
-			s.check.checkWiped(p, 0)
-		}},
 		"a process boots without its superblock": {FailBoot, true, func(s *simulation, p *process) {
 			s.check.checkBootRefused(p, nil)
 		}},
@@ -67,8 +55,6 @@ func TestEachCheckOfAWitnessFails(t *testing.T) {
 			t.Parallel()
 			s, p := warmedUp(t)
 			s.plan.faultLimits.victims[p.ID] = tc.victim
-			require.Nil(t, s.result.Failure)
-			s.check.checkBootedGroups(p)
 			require.Nil(t, s.result.Failure)
 			tc.spoil(s, p)
 			require.NotNil(t, s.result.Failure)

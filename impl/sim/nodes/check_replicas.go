@@ -62,8 +62,6 @@ type groupRecord struct {
 	hostedOn [processesMax]uint64
 	// firstBoot is the boot in which it first hosted the group on that disk.
 	firstBoot [processesMax]int
-	// wiped marks the processes that have lost their replica with a disk, and adopted no log since.
-	wiped [processesMax]bool
 	// log is the agreed log: what the first replica to get there executed at each op above skipped.
 	log []executedOp
 	// skipped counts the ops of an old group that lie below its first checkpoint (age.go).

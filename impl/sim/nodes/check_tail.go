@@ -28,7 +28,7 @@ func (c *checker) checkTailRecovered(p *process) {
 // stops at one that is unreadable, has another log view or breaks the hash chain.
 func (p *process) readableTail(group wire.GroupID, view wire.View) (tail []wire.PrepareHeader) {
 	for _, b := range slices.Backward(p.wal.live) {
-		if b.HasState(group, 0, false) {
+		if b.HasState(group, 0) {
 			return tail
 		}
 		for _, x := range slices.Backward(b.Records) {

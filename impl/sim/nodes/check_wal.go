@@ -43,9 +43,8 @@ type walRecord struct {
 	writeRefused bool
 	// refusedAfter is the batch that was the newest at the end of the last such job.
 	refusedAfter uint64
-	// untrustedSince has the groups whose logs the last boot reported as untrusted. The value is the
-	// batch that was the newest when that began.
-	untrustedSince map[wire.GroupID]uint64
+	// untrusted has the groups whose logs the last boot reported as untrusted.
+	untrusted []wire.GroupID
 	// bootSequence is the newest batch at the end of the last boot.
 	bootSequence uint64
 	// statesSinceBoot has the groups that have written a state record since then.
@@ -99,9 +98,6 @@ func (c *checker) checkBatch(p *process, b *walread.Batch) {
 		t.unsyncedBytes += x.Bytes
 		if x.Kind == wal.KindState && !slices.Contains(t.statesSinceBoot, x.Group) {
 			t.statesSinceBoot = append(t.statesSinceBoot, x.Group)
-		}
-		if x.Kind == wal.KindState && !x.InDoubt {
-			c.groups[x.Group].wiped[p.ID] = false
 		}
 		if x.Kind == wal.KindPrepare && x.Bytes == 0 && b.Vouches {
 			c.s.fail(FailPromise, "process %d, group %d: batch %d has a checksum over all its "+
@@ -183,7 +179,7 @@ func (c *checker) checkEvidenceKept(p *process) {
 		return
 	}
 	for _, group := range p.groups() {
-		if _, doubted := t.untrustedSince[group]; doubted && !slices.Contains(t.statesSinceBoot, group) {
+		if slices.Contains(t.untrusted, group) && !slices.Contains(t.statesSinceBoot, group) {
 			c.s.fail(FailPromise, "process %d, group %d: booted with an untrusted log, but its "+
 				"WAL no longer records that", p.ID, group)
 		}
@@ -196,7 +192,10 @@ func (c *checker) afterRecovery(p *process) {
 	all, broken := walread.Log(p.Disk)
 	p.wal.live = all
 	c.checkSuperblock(p)
-	c.checkBootedGroups(p)
+	c.checkStateSynced(p)
+	for _, group := range p.groups() {
+		c.forgetUntrusted(p, group)
+	}
 	c.checkSuperblockCopies(p)
 	c.checkSnapshots(p)
 	c.checkSegmentsTruncated(p)
@@ -212,10 +211,9 @@ func (c *checker) afterRecovery(p *process) {
 	}
 	c.checkSyncedBatchKept(p)
 	c.checkReleasedStaysGone(p)
-	c.checkStillUntrusted(p, all)
 	newest := all[len(all)-1]
 	p.wal = walRecord{
-		newest: newest, oldest: all[0].At.Path, untrustedSince: p.wal.untrustedSince,
+		newest: newest, oldest: all[0].At.Path, untrusted: p.untrustedGroups(),
 		syncedChecksum: newest.Checksum,
 		syncedSequence: newest.Sequence, bootSequence: newest.Sequence, live: all,
 		next: walread.Place{Path: newest.At.Path, Offset: newest.At.Offset + newest.At.Bytes},
@@ -311,31 +309,16 @@ func (c *checker) checkSyncedBatchKept(p *process) {
 	}
 }
 
-// checkStillUntrusted requires that a log which was untrusted at the last boot still is, unless its
-// group has written a state record since (R15).
-func (c *checker) checkStillUntrusted(p *process, all []walread.Batch) {
-	report, doubted := p.storage.Report(), map[wire.GroupID]uint64{}
-	newest := all[len(all)-1].Sequence
+// untrustedGroups returns the groups whose logs are untrusted because of what the WAL reports. A
+// new group is trusted, and a wiped replica untrusted, whatever it reports.
+func (p *process) untrustedGroups() (untrusted []wire.GroupID) {
+	report := p.storage.Report()
 	for _, group := range p.groups() {
-		since, was := p.wal.untrustedSince[group]
-		if !report.InDoubt(group, !c.s.replicated(group)) {
-			// A wiped replica is untrusted whatever its WAL reports (R16).
-			if was && !p.state(group).Wiped && !slices.ContainsFunc(all, func(b walread.Batch) bool {
-				return b.Sequence > since && b.HasState(group, 0, true)
-			}) {
-				c.s.fail(FailPromise, "process %d, group %d: booted with a trusted log after an "+
-					"untrusted one, with no state record in between", p.ID, group)
-			}
-			continue
-		}
-		if p.state(group).Untrusted { // A new group is trusted whatever the WAL reports.
-			doubted[group] = newest
-		}
-		if was { // Later batches may be gone, and their numbers reused.
-			doubted[group] = min(since, newest)
+		if report.InDoubt(group, !p.s.replicated(group)) && p.state(group).Untrusted {
+			untrusted = append(untrusted, group)
 		}
 	}
-	p.wal.untrustedSince = doubted
+	return untrusted
 }
 
 // checkTailErased requires that only zeros follow the end of a WAL that the boot has truncated.

@@ -59,13 +59,6 @@ func TestEachCheckOfALogFails(t *testing.T) {
 				s.check.afterRecovery(p)
 			},
 		},
-		"a doubt ends with a boot": {
-			want: FailPromise,
-			spoil: func(_ *testing.T, s *simulation, p *process) {
-				p.wal.untrustedSince = map[wire.GroupID]uint64{0: p.wal.newest.Sequence}
-				s.check.afterRecovery(p)
-			},
-		},
 		"what was cut stays": {
 			want: FailBoot,
 			spoil: func(t *testing.T, s *simulation, p *process) {

@@ -54,7 +54,7 @@ func TestEachCheckOfRoomAndOfPartitionsFails(t *testing.T) {
 		},
 		"its WAL no longer records that": func(s *simulation, p *process) {
 			p.wal = walRecord{
-				oldest: walread.FileName(9), bootSequence: 8, untrustedSince: map[wire.GroupID]uint64{0: 8},
+				oldest: walread.FileName(9), bootSequence: 8, untrusted: []wire.GroupID{0},
 			}
 			s.check.checkEvidenceKept(p)
 		},
@@ -116,10 +116,6 @@ func TestEachCheckOfRoomAndOfPartitionsFails(t *testing.T) {
 				s.check.checkTailRecovered(p)
 				return false
 			})
-		},
-		"participates as if the group were new": func(s *simulation, p *process) {
-			p.disks++
-			s.check.checkWiped(p, 0)
 		},
 		"has used 4 client ids": func(s *simulation, _ *process) {
 			(&connection{client: &client{s: s, group: 1}, unknownOutcomes: 1}).checkClientIDs(4)

@@ -23,7 +23,7 @@ import (
 func (p *process) loseLogView() bool {
 	view := p.s.check.groups[0].durable[p.ID].LogView
 	all, _ := walread.Log(p.Disk)
-	i := slices.IndexFunc(all, func(b walread.Batch) bool { return b.HasState(0, view, false) })
+	i := slices.IndexFunc(all, func(b walread.Batch) bool { return b.HasState(0, view) })
 	if view == 0 || i <= 0 || !p.loseFrom(all[i].At) {
 		return false
 	}

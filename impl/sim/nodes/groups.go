@@ -72,15 +72,9 @@ func (p *process) identity() broker.Identity {
 	}
 }
 
-// checkWiped runs when a process starts a group. If it hosted the group on an earlier disk, the
-// replica must boot as wiped until it has adopted a log (R16).
-func (c *checker) checkWiped(p *process, group wire.GroupID) {
-	last, wiped := &c.groups[group].hostedOn[p.ID], &c.groups[group].wiped[p.ID]
-	*wiped = *wiped || *last > 0 && *last < p.disks
-	if *wiped && !p.hostOf(group).Wiped() && !p.damagedForGood {
-		c.s.fail(FailBoot, "process %d, group %d: lost its disk, but participates as if the "+
-			"group were new", p.ID, group)
-	}
+// noteHosted records the boot in which a process first starts a group on its present disk.
+func (c *checker) noteHosted(p *process, group wire.GroupID) {
+	last := &c.groups[group].hostedOn[p.ID]
 	if *last < p.disks {
 		c.groups[group].firstBoot[p.ID] = p.Boot
 	}

@@ -48,14 +48,14 @@ func (l *incarnation) Adopt(g *groups.Group) {
 	}
 	p.hosted[g.ID()], p.hosts = g, append(p.hosts, g.Host())
 	l.shard.Adopt(g)
-	p.s.check.checkWiped(p, g.ID())
+	p.s.check.noteHosted(p, g.ID())
 	if l.booted {
 		p.s.result.Hosts["group_hosted_late"]++
 		p.mayRefuseBoot = p.mayRefuseBoot && p.awaitsGroup()
 		if !p.s.options.Calm {
 			p.s.check.readNewBatches(p) // The boot of a group may write a state record.
 		}
-		p.s.check.checkPromisesKept(p, g.ID())
+		p.s.check.forgetUntrusted(p, g.ID())
 	}
 }
 

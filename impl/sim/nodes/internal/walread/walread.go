@@ -54,8 +54,6 @@ type Record struct {
 	Op wire.Op
 	// View is the group's log view at the write.
 	View wire.View
-	// InDoubt is set in a state record whose log is untrusted.
-	InDoubt bool
 	// Fill is set in a prepare that only supplies a body.
 	Fill bool
 	// Identity is a prepare's checksum.
@@ -166,7 +164,7 @@ func (b *Batch) read(header, index []byte) bool {
 		size := int64(u32(x[52:]))
 		b.Records = append(b.Records, Record{
 			Kind: wal.Kind(x[56]), Group: wire.GroupID(u64(x)), Op: wire.Op(u64(x[8:])),
-			View: wire.View(u32(x[48:])), InDoubt: x[57]&2 != 0, Offset: body, Bytes: size,
+			View: wire.View(u32(x[48:])), Offset: body, Bytes: size,
 			Sum: u64(x[32:]), Identity: wire.Checksum{Lo: u64(x[16:]), Hi: u64(x[24:])},
 			Fill: x[57]&1 != 0,
 		})
@@ -257,11 +255,10 @@ func Log(d *memdisk.Disk) (all, broken []Batch) {
 }
 
 // HasState reports whether the batch has a state record of a group with at least the given log
-// view. If trusted is set, the record must not be marked untrusted.
-func (b *Batch) HasState(group wire.GroupID, view wire.View, trusted bool) bool {
+// view.
+func (b *Batch) HasState(group wire.GroupID, view wire.View) bool {
 	return slices.ContainsFunc(b.Records, func(x Record) bool {
-		return x.Kind == wal.KindState && x.Group == group && x.View >= view &&
-			!(trusted && x.InDoubt)
+		return x.Kind == wal.KindState && x.Group == group && x.View >= view
 	})
 }
 

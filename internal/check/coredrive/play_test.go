@@ -91,7 +91,7 @@ func TestARunThatShowsNothingFails(t *testing.T) {
 	listedInVain := *runs["disks_fill_on_cores"]
 	listedInVain.Name = "disks_fill"
 	for want, run := range map[string]corerun.Run{
-		"the cores do not take step 12, DropAppends(1)":  stopsEarly,
+		"the cores do not take step 13, DropAppends(1)":  stopsEarly,
 		"does not expose cores with the defect no_nonce": missesTheDefect,
 		"the cores follow it, although it is listed":     listedInVain,
 	} {

@@ -52,10 +52,10 @@ type obstacle struct {
 // obstacles lists the runs that take a step which Core allows and the code never takes. The cores
 // must still follow such a run up to that step.
 var obstacles = map[string]obstacle{
-	"wiped_rejoins_ended": {27, "a primary leaves its epoch as it commits the change of voters, " +
+	"wiped_rejoins_ended": {28, "a primary leaves its epoch as it commits the change of voters, " +
 		"and answers no probe afterwards"},
-	"disks_fill": {12, "a host drops an append only if it blocks a change of view or a repair; " +
+	"disks_fill": {13, "a host drops an append only if it blocks a change of view or a repair; " +
 		"see disks_fill_on_cores"},
-	"grows_and_shrinks": {26, "a primary executes the earlier ops before it leaves its epoch; see " +
+	"grows_and_shrinks": {27, "a primary executes the earlier ops before it leaves its epoch; see " +
 		"grows_and_shrinks_on_cores"},
 }

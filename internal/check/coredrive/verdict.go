@@ -8,6 +8,9 @@ import (
 	"github.com/viewstamp/viewstamp/internal/check/corerun"
 )
 
+// firstStep is the number of a run's first step. As in a counterexample, 1 is the initial state.
+const firstStep = 2
+
 // Verdict says whether the cores have done with a run what they must.
 type Verdict struct {
 	// Play is that of the correct cores.
@@ -30,7 +33,7 @@ func Judge(ctx context.Context, run *corerun.Run) (v Verdict, err error) {
 	if v.Play, err = PlayRun(ctx, run, ""); err != nil {
 		return v, err
 	}
-	step := len(v.Steps) + 1
+	step := firstStep + len(v.Steps)
 	switch listed, isListed := obstacles[run.Name]; {
 	case v.Outcome == Rejected:
 		v.Failure = fmt.Sprintf("near step %d, Core refuses %s", step, v.Rejection)
@@ -55,14 +58,15 @@ func Judge(ctx context.Context, run *corerun.Run) (v Verdict, err error) {
 // Story lists each step with the inputs that have caused it, and says how the play has ended.
 func (v *Verdict) Story() string {
 	var b strings.Builder
+	b.WriteString("  1. initial state\n")
 	for i, step := range v.Steps {
-		fmt.Fprintf(&b, "%3d. %s\n", i+1, step.Step)
+		fmt.Fprintf(&b, "%3d. %s\n", firstStep+i, step.Step)
 		for _, in := range step.Inputs {
 			fmt.Fprintf(&b, "       %s\n", in)
 		}
 	}
 	if v.Next != "" {
-		fmt.Fprintf(&b, "%3d. %s\n", len(v.Steps)+1, v.Next)
+		fmt.Fprintf(&b, "%3d. %s\n", firstStep+len(v.Steps), v.Next)
 	}
 	switch {
 	case v.Outcome == Followed:

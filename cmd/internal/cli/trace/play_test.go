@@ -12,7 +12,7 @@ func TestPlayShowsWhereTheCoresRefuse(t *testing.T) {
 	t.Parallel()
 	status, stdout, _ := program.Do(t, "trace", "play", "core_no_nonce")
 	require.Equal(t, cli.StatusPassed, status)
-	require.Contains(t, stdout, "22. BeginAdopt(2) view=1 head=none")
+	require.Contains(t, stdout, "23. BeginAdopt(2) view=1 head=none")
 	require.Contains(t, stdout, "The cores refuse this step.")
 	require.Contains(t, stdout, "With the defect no_nonce, Core refuses r2 BeginAdopt")
 

@@ -14,9 +14,8 @@ import (
 	"github.com/viewstamp/viewstamp/model/vsr"
 )
 
-// VSR.tla has a proof, and Core.tla has none. These tests show that Core refines VSR once its
-// further features are off: checkpoints, faults, reads and epochs by constants, and the rest by
-// isBeyondVSR.
+// These tests show that Core refines VSR once its further features are off: checkpoints, faults,
+// reads and epochs by constants, and the rest by isBeyondVSR.
 //
 // The two modules keep their messages in different forms, so the tests use no refinement mapping.
 // They track all states of VSR that fit the behaviour so far, and fail if none is left. A step of

@@ -1,7 +1,7 @@
 ------------------------------ MODULE CoreMutants ------------------------------
 (* The deliberate defects of Core. A name that begins with core_ restates the mutant of  *)
-(* that name from VSR, Merge, Transfer, Reads or Membership, and CoreRuns has a run that *)
-(* shows it. When you read Core, take each call of Bug for FALSE.                        *)
+(* that name from VSR, Merge, Transfer, Reads, Membership or PartitionLog, and CoreRuns  *)
+(* has a run that shows it. When you read Core, take each call of Bug for FALSE.         *)
 (*                                                                                       *)
 (* Core lacks the other mutants of those modules, for one of these reasons:              *)
 (*  - They break only liveness, which Core does not state.                               *)
@@ -46,6 +46,7 @@ BugNames ==
     "core_merge_kept_over_views",   \* R12: a merged log outlives its view
     "core_nack_faulty",             \* R12: a vote nacks a body that its replica has lost
     "core_nack_in_doubt",           \* R12: a vote nacks an op that it may have acknowledged
+    "core_truncate_to_frontier",    \* R14: a boot discards the ops that were not synced
     "core_untrusted_nacks",         \* R15: an untrusted log nacks
     "core_untrusted_counts",        \* R15: an untrusted vote counts towards a quorum
     "core_lost_is_hollow",          \* R15: a boot does not mark the bodies that it has lost

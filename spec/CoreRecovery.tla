@@ -120,8 +120,13 @@ LosesPart(R, b) ==
 \* and trusts it unless the disk has other damage.
 FindsIntact(R, b) == R.intact # <<>> /\ KeepsLog(R, R.intact[1], b)
 RegainsTrust(R, b) == R.untrusted /\ ~b.untrusted /\ ~FindsPending(R, b)
+\* Under the replicated policy, only the log that began a view is sure to be synced. A mutant
+\* keeps just that log, although the page cache has survived (R14).
+CutsToFrontier(R, b) ==
+  b.log_view = R.log_view /\ b.log \in msgs[R.log_view].logs /\ b.stored \subseteq Above(b.log, 0)
 LogOK(R, b) ==
-  IF RegainsTrust(R, b) /\ ~Bug("core_restart_clears_doubt") THEN FindsIntact(R, b)
+  IF Bug("core_truncate_to_frontier") /\ Replicated THEN CutsToFrontier(R, b)
+  ELSE IF RegainsTrust(R, b) /\ ~Bug("core_restart_clears_doubt") THEN FindsIntact(R, b)
   ELSE FindsPending(R, b) \/ KeepsLog(R, Holding(R), b) \/ FindsIntact(R, b) \/ LosesPart(R, b)
 
 \* The missing bodies of a log that the replica must not nack after the boot (R12, R15).

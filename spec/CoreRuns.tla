@@ -118,6 +118,8 @@ Runs == [
     \o Merge(2) \o Fill(2) \o Lead(2),
   nack_faulty |-> Corrupted,
   nack_in_doubt |-> Readopted,
+  truncate_to_frontier |->
+    Three \o Replicate(0, 2) \o Restart(2) \o Restart(1) \o Restart(0) \o Elect(1, 2),
   untrusted_nacks |-> Gone \o Merge(1),
   untrusted_counts |-> Committed \o Damage(1) \o Elect(1, 2) \o Start(1),
   lost_is_hollow |-> Committed \o Damage(1) \o Elect(1, 2),

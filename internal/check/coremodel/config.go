@@ -59,6 +59,7 @@ type Bugs struct {
 	CoreMergeKeptOverViews                 bool
 	CoreNackFaulty                         bool
 	CoreNackInDoubt                        bool
+	CoreTruncateToFrontier                 bool
 	CoreUntrustedNacks                     bool
 	CoreUntrustedCounts                    bool
 	CoreLostIsHollow                       bool

@@ -281,6 +281,12 @@ func (s *State) findsPending(r *Replica, b *Report) bool {
 	return r.Pending.ChangesLog() && b.LogView == r.Pending.LogView && hasLog
 }
 
+// cutsToFrontier reports whether a boot keeps only the log that began its view, as a mutant does.
+func (s *State) cutsToFrontier(r *Replica, b *Report) bool {
+	return b.LogView == r.LogView && slices.Contains(s.In(r.LogView).Logs, b.Log) &&
+		b.Stored.all(b.Log.Has)
+}
+
 // checkLog accepts the log that the replica had, or was writing. A shorter log needs a fault that
 // explains the loss, and must be untrusted. Spec LogOK.
 func (s *State) checkLog(r *Replica, b *Report) Refusal {
@@ -290,6 +296,11 @@ func (s *State) checkLog(r *Replica, b *Report) Refusal {
 		isOfView = b.Log.Has(view.Logs[0])
 	}
 	switch {
+	case s.Bugs.CoreTruncateToFrontier && s.Replicated:
+		if !s.cutsToFrontier(r, b) {
+			return "the boot keeps more than the log that began its view"
+		}
+		return ""
 	case s.findsPending(r, b):
 		return ""
 	case s.regainsTrust(r, b) && !s.Bugs.CoreRestartClearsDoubt:

@@ -52,6 +52,7 @@ var brokenInCore = map[string]string{
 	"core_start_hollow":                           "BeginLead/LeaderHasBodies",
 	"core_suffixless_adoption_trusts_old_entries": "Adopt/LogsFit",
 	"core_transfer_rewinds":                       "BeginExecute/InProgress",
+	"core_truncate_to_frontier":                   "Restart/LogsKeep",
 	"core_untrusted_counts":                       "Inductive/SomeVoteHas",
 	"core_untrusted_nacks":                        "Inductive/NeverDropped",
 	"core_volatile_view":                          "Restart/Roles",

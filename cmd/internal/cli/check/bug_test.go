@@ -40,6 +40,16 @@ func TestACounterexampleOfCoreNamesItsOpsAndMessages(t *testing.T) {
 	}
 }
 
+func TestABootThatDiscardsAnOpIsDrawnUpToTheFalseVote(t *testing.T) {
+	t.Parallel()
+	page := filepath.Join(t.TempDir(), "run.html")
+	status, _, _ := program.Do(t, "check", "--bug", "core_truncate_to_frontier", "--html", page)
+	require.Equal(t, cli.StatusPassed, status)
+	text, err := os.ReadFile(page)
+	require.NoError(t, err)
+	require.Contains(t, string(text), `DoViewChange view=1 log_view=0 log=[]",true]`)
+}
+
 func TestADefectThatShowsNothingSaysSo(t *testing.T) {
 	t.Parallel()
 	status, stdout, _ := program.Do(t, "check", "--cfg", "ci-110", "--bug", "no_nonce")

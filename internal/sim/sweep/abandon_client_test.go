@@ -105,7 +105,7 @@ func (c *caller) effects() (names []string) {
 	}
 	streams, err := c.Streams(ctx)
 	require.NoError(c.t, err)
-	for _, s := range streams {
+	for _, s := range streams[1:] { // The first is that of jobs.
 		names = append(names, s.Name)
 		if id, told := c.streams.Load(s.Name); told {
 			require.Equal(c.t, s.ID, id, s.Name)

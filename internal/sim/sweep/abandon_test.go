@@ -130,6 +130,7 @@ func (l *ledger) abandonDuring(call namedCall, at time.Duration, fault func()) {
 func (l *ledger) requireTrue(effects []string, occurring ...outcome) {
 	t, times, seen := l.world.t, map[string]int{}, map[outcome]bool{}
 	for _, name := range effects {
+		require.NotEmpty(t, l.outcomes[name], "no call has asked for the effect %q", name)
 		times[name]++
 	}
 	allowed := map[outcome][]int{succeeded: {1}, resultLost: {1}, noEffect: {0}, unknown: {0, 1}}

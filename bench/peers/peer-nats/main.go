@@ -4,12 +4,16 @@
 // The stream's leader also runs the NATS client. It cuts a payload into messages of --opt bytes,
 // publishes them asynchronously over TCP, and replies when all are acknowledged. With --opt pull
 // it reads a batch through a pull consumer instead.
+//
+// With --opt synced, each server syncs every write, and the callers are NATS clients in a process
+// of their own (callers.go).
 package main
 
 import (
 	"context"
 	"log"
 	"net/netip"
+	"os"
 	"slices"
 	"strconv"
 	"strings"
@@ -41,12 +45,16 @@ func publish(js jetstream.JetStream, payload []byte, size int) bool {
 }
 
 func main() {
+	if len(os.Args) == 4 && os.Args[1] == callersCommand {
+		runCallers(os.Args[2], os.Args[3])
+		return
+	}
 	c := peer.Flags()
 	own := peer.Must(netip.ParseAddrPort(c.Peers[c.ID-1]))
 	host := own.Addr().String()
 	s := peer.Must(server.NewServer(&server.Options{
 		ServerName: strconv.Itoa(c.ID), Host: host, Port: server.RANDOM_PORT, NoSigs: true,
-		JetStream: true, StoreDir: c.Dir,
+		JetStream: true, StoreDir: c.Dir, SyncAlways: c.Option == "synced",
 		Cluster: server.ClusterOpts{Name: stream, Host: host, Port: int(own.Port())},
 		Routes:  server.RoutesFromStr("nats://" + strings.Join(c.Peers, ",nats://")),
 	}))
@@ -63,11 +71,16 @@ func main() {
 		cancel()
 	}
 	leads := func() bool { return s.JetStreamIsStreamLeader("$G", stream) }
-	if c.Option == "pull" {
+	switch c.Option {
+	case "pull":
 		consumers := &pullers{js: js}
 		peer.Serve(c, leads, func(r peer.Request) { r.Reply(consumers.pull()) })
-		return
+	case "synced":
+		refuse := func(r peer.Request) { r.Reply(false) }
+		load := func(plan []byte) []byte { return startCallers(s.ClientURL(), plan) }
+		peer.ServeWithLoad(c, leads, refuse, load)
+	default:
+		size := peer.Must(strconv.Atoi(c.Option))
+		peer.Serve(c, leads, func(r peer.Request) { r.Reply(publish(js, r.Payload, size)) })
 	}
-	size := peer.Must(strconv.Atoi(c.Option))
-	peer.Serve(c, leads, func(r peer.Request) { r.Reply(publish(js, r.Payload, size)) })
 }

@@ -43,6 +43,10 @@ var peerKinds = []peerKind{
 // blocks.
 var keepingIdeal = peerKind{"keeping", "peer-ref", "mode=keeping"}
 
+// syncedNATS is NATS JetStream with the broker's guarantees: it syncs each write and deduplicates.
+// It runs its own callers, because they need the NATS client.
+var syncedNATS = peerKind{"natsync", "peer-nats", "synced"}
+
 // buildPeer builds a peer from its sources, without the network. It returns why it cannot.
 func buildPeer(ctx context.Context, sources, out string, kind peerKind) (string, error) {
 	from := filepath.Join(sources, kind.source)

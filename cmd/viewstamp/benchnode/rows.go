@@ -47,7 +47,7 @@ func Measure(ctx context.Context, row string, o Options, clients []int, scale fl
 	o.Alone, o.against = false, &peerKind{}
 	switch row {
 	case "small":
-		o.against = &peerKinds[1]
+		return measureSmall(ctx, o, clients)
 	case "shared":
 		return measureShared(ctx, o, clients)
 	case "large":
@@ -88,50 +88,34 @@ func Measure(ctx context.Context, row string, o Options, clients []int, scale fl
 	default:
 		return nil, fmt.Errorf("no workload %q; choose from %v", row, Rows())
 	}
-	return measureSends(ctx, row, o, clients)
+	return measureBatches(ctx, row, o)
 }
 
-// measureSends compares the sends of the row "small", "large" or "nats" with those of its peer.
-func measureSends(ctx context.Context, row string, o Options, clients []int) (
-	lines []Line, err error,
-) {
+// measureBatches compares the sends of the row "large" or "nats" with those of its peer.
+func measureBatches(ctx context.Context, row string, o Options) (_ []Line, err error) {
 	b, err := Start(ctx, o)
 	if err != nil {
 		return nil, err
 	}
 	defer multierr.AppendInvoke(&err, multierr.Close(b))
-	if row != "small" {
-		clients = []int{4}
-	}
 	if row == "large" {
 		if err := b.startPeer(ctx, keepingIdeal); err != nil {
 			return nil, err
 		}
 	}
-	for _, count := range clients {
-		report, err := b.Run(ctx, count)
-		if err != nil {
-			return lines, err
-		}
-		all := report.Compared
-		line := Line{row, all[1].Share, "x " + all[1].Name, ">= 4", o.Rounds, all}
-		switch row {
-		case "small":
-			line.Name, line.Goal = fmt.Sprint("small/", count), ">= 1"
-			if count == 64 {
-				line.Goal = ">= 1.1"
-			}
-		case "large":
-			line.Goal = ">= 0.85"
-			return []Line{
-				line,
-				{"large/keeping", all[2].Share, "x " + all[2].Name, "none", o.Rounds, nil},
-				{"large/p99", all[0].Tail, "x p50", "<= 5", o.Rounds, nil},
-			}, nil
-		}
-		lines = append(lines, line)
+	report, err := b.Run(ctx, 4)
+	if err != nil {
+		return nil, err
 	}
-	return lines, nil
+	all := report.Compared
+	if row == "nats" {
+		return []Line{{row, all[1].Share, "x " + all[1].Name, ">= 4", o.Rounds, all}}, nil
+	}
+	return []Line{
+		{row, all[1].Share, "x " + all[1].Name, ">= 0.85", o.Rounds, all},
+		{"large/keeping", all[2].Share, "x " + all[2].Name, "none", o.Rounds, nil},
+		{"large/p99", all[0].Tail, "x p50", "<= 5", o.Rounds, nil},
+	}, nil
 }
 
 // repeat returns the median round of each line. With fresh, each round has a new cluster.

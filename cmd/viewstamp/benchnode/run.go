@@ -204,9 +204,9 @@ func (b *Bench) Run(ctx context.Context, clients int) (Report, error) {
 // turn loads one thing once.
 func (b *Bench) turn(ctx context.Context, t target, count int) (Result, error) {
 	o := b.options
-	if o.embedded {
+	if p, isPeer := t.(*peer); isPeer && (o.embedded || p.kind == syncedNATS) {
 		plan := closedloop.Plan{Callers: count, Bytes: o.Bytes, Warm: o.Warm, Counted: o.Counted}
-		return b.account(ctx, t, func() (Result, error) { return t.(*peer).loadInside(ctx, plan) })
+		return b.account(ctx, t, func() (Result, error) { return p.loadInside(ctx, plan) })
 	}
 	clients, err := t.clients(ctx, count)
 	defer func() {

@@ -38,7 +38,7 @@ func (b *Bench) fill(ctx context.Context, megabytes int) error {
 func (b *Bench) memory(ctx context.Context, megabytes int) ([]Line, error) {
 	err := b.fill(ctx, megabytes)
 	_, peak := usage(b.ours.pids()...)
-	return []Line{{Name: "memory", Value: peak, Unit: "MiB peak", Goal: "<= 400"}}, err
+	return []Line{{Name: "memory", Value: peak, Unit: "MiB peak", Goal: "<= 180"}}, err
 }
 
 // await polls a node's status until done accepts it, for at most the limit.

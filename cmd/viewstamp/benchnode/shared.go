@@ -11,7 +11,7 @@ import (
 // It compares with etcd's Raft twice: with a connection for each caller, as in the row "small", and
 // with one connection that all callers share.
 
-// manyCallers is the count from which the rows "shared" and "embedded" have a goal.
+// manyCallers is the count from which the rows "small", "shared" and "embedded" have a goal.
 const manyCallers = 64
 
 // goalFor returns a goal that holds only for many callers.

@@ -79,6 +79,12 @@ type Request struct {
 // Serve answers clients forever. A connection has at most one request in flight, unless its client
 // has asked to share it.
 func Serve(c Config, leading func() bool, submit func(Request)) {
+	ServeWithLoad(c, leading, submit, func(plan []byte) []byte { return runLoad(plan, submit) })
+}
+
+// ServeWithLoad is Serve for a peer that runs the callers of op 3 in its own way. The argument of
+// load is a closedloop.Plan and its result a closedloop.Result, both in JSON.
+func ServeWithLoad(c Config, leading func() bool, submit func(Request), load func([]byte) []byte) {
 	Accept(c.Client, func(conn net.Conn) {
 		r := bufio.NewReaderSize(conn, 64<<10)
 		write := func(frame []byte) { _, _ = conn.Write(frame) } // The next read fails too.
@@ -106,7 +112,7 @@ func Serve(c Config, leading func() bool, submit func(Request)) {
 			case head[12] == opSubmit:
 				submit(Request{body, func(ok bool) { reply(ok) }})
 			case head[12] == opLoad:
-				reply(true, runLoad(body, submit)...)
+				reply(true, load(body)...)
 			case head[12] == opShare:
 				reply(true)
 				write = sharedWriter(conn)

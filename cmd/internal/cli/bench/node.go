@@ -30,7 +30,7 @@ logs in DIR. share is the cluster's median throughput relative to that column, a
 the messages that one sync made durable. Use an idle machine.
 
 --rows prints the project's performance table instead, or some of its rows:
-  small    messages of --bytes from each number of --clients, against etcd's Raft
+  small    messages of --bytes from each number of --clients, against synced NATS and etcd's Raft
   shared   the same from callers that share one client; the line that ends in /1 compares
            with etcd's Raft on one shared connection
   large    4 producers, 4 partitions, batches of 250 x 1,000 B, against an ideal log that

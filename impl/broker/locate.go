@@ -55,10 +55,10 @@ type addressing struct {
 }
 
 // parseAddressing decodes the body of an operation or a query. It reports false if that fails.
-func parseAddressing(m *wire.Request) (a addressing, ok bool) {
+func (s *Session) parseAddressing(m *wire.Request) (a addressing, ok bool) {
 	read := func(body protocol.Body) { a.body, ok = body, protocol.Decode(m.Body, body) == nil }
-	batch := func(s *protocol.Send) {
-		a.topic, a.to = protocol.TopicRef{Stream: s.Stream, Topic: s.Topic}, &s.Partitioning
+	batch := func(r *protocol.Send) {
+		a.topic, a.to = protocol.TopicRef{Stream: r.Stream, Topic: r.Topic}, &r.Partitioning
 	}
 	offset := func(o *protocol.GetOffset) {
 		a.topic = protocol.TopicRef{Stream: o.Stream, Topic: o.Topic}
@@ -70,7 +70,7 @@ func parseAddressing(m *wire.Request) (a addressing, ok bool) {
 		read(r)
 		batch(r)
 	case m.Operation == protocol.OperationSendNumbered:
-		r := &protocol.NumberedSend{}
+		r := &s.send
 		read(r)
 		batch(&r.Send)
 		a.producer = writer{client: r.Producer, session: r.Session, last: r.Number - 1}
@@ -103,6 +103,12 @@ func parseAddressing(m *wire.Request) (a addressing, ok bool) {
 		a.consumer, a.selector = &r.Consumer, r.Partition
 	}
 	return a, ok
+}
+
+// forgetSend lets go of the request's memory. It keeps the names, which the next send probably has
+// too.
+func (s *Session) forgetSend() {
+	s.send = protocol.NumberedSend{Send: protocol.Send{Stream: s.send.Stream, Topic: s.send.Topic}}
 }
 
 // catchUp prepares the next attempt of a request that the primary has found stale. It reports false
@@ -214,7 +220,8 @@ func (s *Session) awaitPurges(ctx context.Context, t target) bool {
 func (s *Session) locateLocally(ctx context.Context, m *wire.Request) (
 	target, protocol.Status, error,
 ) {
-	a, ok := parseAddressing(m)
+	a, ok := s.parseAddressing(m)
+	defer s.forgetSend()
 	if !ok {
 		return target{}, protocol.StatusInvalidFormat, nil
 	}
@@ -323,8 +330,8 @@ func (s *Session) checkConsumerGroup(ctx context.Context, r *route, a *addressin
 	share, status := s.cachedAssignment(ctx, r, who)
 	c := s.broker.meta
 	if status == protocol.StatusMemberNotFound && a.changesOffset() && !c.iggy.Load() {
-		may := false
-		if err := c.do(ctx, func() { may = s.mayChangeAsOutsider(a, who) }); err != nil || may {
+		may, body := false, a.body
+		if err := c.do(ctx, func() { may = s.mayChangeAsOutsider(body, who) }); err != nil || may {
 			return protocol.StatusOK, err
 		}
 	}
@@ -346,9 +353,9 @@ func (s *Session) checkConsumerGroup(ctx context.Context, r *route, a *addressin
 // A commit says that the client has done the jobs which it polled as a member. If it has joined no
 // group in this session, that was before a restore or before its removal. A restore has also taken
 // the results of those jobs, so the commit must fail (R35).
-func (s *Session) mayChangeAsOutsider(a *addressing, who protocol.GroupRef) bool {
+func (s *Session) mayChangeAsOutsider(body protocol.Body, who protocol.GroupRef) bool {
 	machine := s.broker.meta.machine
-	_, isCommit := a.body.(*protocol.CommitOffset)
+	_, isCommit := body.(*protocol.CommitOffset)
 	_, hasJoined := machine.MayBeMembers()[s.member]
 	return !machine.HasMembers(who) && (!isCommit || hasJoined)
 }

@@ -78,6 +78,9 @@ type Session struct {
 	// replyBody is the body of the current reply, if it is kept apart from its header. The reply
 	// takes it.
 	replyBody []byte
+	// send is memory for decoding a numbered send. The codec takes interfaces, so a local variable
+	// would escape.
+	send protocol.NumberedSend
 }
 
 // Open begins the session of a connection; remote is its address, for the log.

@@ -49,6 +49,8 @@ type pipedRequest struct {
 	// own is a copy of the session. It follows this one request, so that the usual rules decide the
 	// outcome.
 	own Session
+	// call is that session's memory for the request.
+	call call
 }
 
 func (c *Client) newPipe(address string) *pipe {
@@ -103,18 +105,27 @@ func (p *pipe) logIn(o *opening) {
 	}
 }
 
-// do makes one attempt at a request. It returns at the latest when the context ends.
-func (p *pipe) do(ctx context.Context, r Request) Outcome {
+// await returns a connection that has logged in, or else nil and the outcome of the request.
+func (p *pipe) await(ctx context.Context, r Request) (*opening, Outcome) {
 	if ctx.Err() != nil {
-		return r.failed(context.Cause(ctx))
+		return nil, r.failed(context.Cause(ctx))
 	}
 	o := p.open()
 	if !p.client.waiter.Wait(ctx, o.done) {
-		return r.failed(context.Cause(ctx))
+		return nil, r.failed(context.Cause(ctx))
 	}
 	if o.conn == nil {
 		failure := o.failure
 		failure.Verdict, failure.Code = Failed, r.Code
+		return nil, failure
+	}
+	return o, Outcome{}
+}
+
+// do makes one attempt at a request. It returns at the latest when the context ends.
+func (p *pipe) do(ctx context.Context, r Request) Outcome {
+	o, failure := p.await(ctx, r)
+	if o == nil {
 		return failure
 	}
 	if r.flight != nil && o.conn.needsProbe(ctx) {
@@ -141,11 +152,10 @@ func (p *pipe) attempt(ctx context.Context, o *opening, r Request) Outcome {
 		}
 		return r.conclude(r.failed(err))
 	}
-	defer p.client.requests.Put(x)
+	defer p.recycle(x)
 	if err == nil {
 		out = x.deliver()
 	}
-	x.from, x.frame = wire.FromNode{}, nil // The pool must not keep a large reply alive.
 	if out.Drop {
 		conn.fail(errDropped)
 		err = conn.err()
@@ -163,6 +173,12 @@ func (p *pipe) attempt(ctx context.Context, o *opening, r Request) Outcome {
 	return outcome
 }
 
+// recycle keeps the memory of an attempt. The pool must not keep a large body or reply alive.
+func (p *pipe) recycle(x *pipedRequest) {
+	x.from, x.frame, x.call = wire.FromNode{}, nil, call{}
+	p.client.requests.Put(x)
+}
+
 func (p *pipe) newRequest(o *opening, r Request) *pipedRequest {
 	x, reused := p.client.requests.Get().(*pipedRequest)
 	if !reused {
@@ -171,6 +187,7 @@ func (p *pipe) newRequest(o *opening, r Request) *pipedRequest {
 	buffer := frames.Get().(*[]byte)
 	x.exchange = exchange{session: &x.own, flight: r.flight, buffer: buffer, ended: x.ended}
 	x.own = o.session
+	x.own.spare = &x.call
 	x.own.buffer, x.own.sequence = (*buffer)[:0], wire.RequestNumber(p.sequence.Add(1)-1)
 	return x
 }

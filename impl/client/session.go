@@ -100,6 +100,8 @@ const (
 // call is a request that has no outcome yet.
 type call struct {
 	Request
+	// succeeded is memory for the outcome of a success.
+	succeeded Outcome
 	operation wire.Operation
 	checksum  wire.Checksum
 	// commits is set for a poll that stores the consumer's offset.
@@ -155,6 +157,8 @@ type Session struct {
 	query     *call
 	// buffer is empty memory for the next frame and its checksum, or nil.
 	buffer []byte
+	// spare is memory for the next call, or nil.
+	spare *call
 	// releases is set for the session of a [GroupConsumer], whose logins say so (package heartbeat).
 	releases bool
 	// broken is a mutant that a test has switched on.
@@ -257,7 +261,11 @@ func (s *Session) Submit(r Request) Output {
 var errTooLarge = errors.New("the request exceeds the maximum frame size")
 
 func (s *Session) newCall(r Request) (*call, *Outcome) {
-	o := &call{Request: r, operation: r.Code.Operation()}
+	o := s.spare
+	if o == nil {
+		o = new(call)
+	}
+	s.spare, *o = nil, call{Request: r, operation: r.Code.Operation()}
 	switch {
 	case o.operation == 0 || o.operation == wire.OperationRegister:
 		o.status = protocol.StatusInvalidCommand

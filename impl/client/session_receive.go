@@ -81,7 +81,8 @@ func (s *Session) onAnswer(r *wire.Reply) Output {
 }
 
 func (o *call) success(op wire.Op, payload []byte) *Outcome {
-	return &Outcome{Verdict: Succeeded, Code: o.Code, Payload: payload, Op: op}
+	o.succeeded = Outcome{Verdict: Succeeded, Code: o.Code, Payload: payload, Op: op}
+	return &o.succeeded
 }
 
 // onReply ends the pending request, or schedules its retry.

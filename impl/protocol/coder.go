@@ -152,7 +152,9 @@ func (c *coder) short(field string, v *string, least int) {
 	at, n := c.offset(), uint8(min(len(*v), nameBytesMax))
 	if c.decoding {
 		c.u8(field, &n)
-		*v = string(c.take(field, int(n)))
+		if text := c.take(field, int(n)); *v != string(text) { // A repeated text needs no memory.
+			*v = string(text)
+		}
 	}
 	if c.refused != nil {
 		return

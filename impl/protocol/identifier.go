@@ -58,6 +58,9 @@ func (c *coder) ident(field string, i *Identifier) {
 	}
 	if i.Kind == ByName {
 		c.name(field, &i.Name)
+		if c.decoding {
+			*i = Named(i.Name)
+		}
 		return
 	}
 	at, value := c.offset(), []byte(nil)
@@ -70,7 +73,7 @@ func (c *coder) ident(field string, i *Identifier) {
 	case len(value) != idBytes:
 		c.refuseAt(at, field, fmt.Sprintf("%d bytes", len(value)), "4 of a number")
 	case c.decoding:
-		i.ID = binary.LittleEndian.Uint32(value)
+		i.ID, i.Name = binary.LittleEndian.Uint32(value), ""
 	}
 }
 

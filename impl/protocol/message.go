@@ -30,11 +30,13 @@ func (p *Partitioning) layout(c *coder) {
 	if c.refused != nil {
 		return
 	}
+	if p.Kind == ToPartition && !c.decoding {
+		c.bytes = binary.LittleEndian.AppendUint32(append(c.bytes, idBytes), p.Partition)
+		return
+	}
 	at, value := c.offset(), []byte(nil)
 	if p.Kind == ByKey {
 		value = p.Key
-	} else if p.Kind == ToPartition && !c.decoding {
-		value = binary.LittleEndian.AppendUint32(nil, p.Partition)
 	}
 	c.value("partitioning_value", &value)
 	if c.refused != nil {
@@ -51,9 +53,7 @@ func (p *Partitioning) layout(c *coder) {
 			c.refuseAt(at, "partitioning_value", got(), "4 of a partition")
 			return
 		}
-		if c.decoding {
-			p.Partition = binary.LittleEndian.Uint32(value)
-		}
+		p.Partition = binary.LittleEndian.Uint32(value)
 	case ByKey:
 		if len(value) == 0 {
 			c.refuseAt(at, "partitioning_value", got(), "1 to 255 of a key")

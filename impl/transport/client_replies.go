@@ -41,6 +41,8 @@ type replyQueue struct {
 	done int
 	// deadline is the stream's write deadline.
 	deadline time.Time
+	// direct writes to raw.
+	direct directWriter
 }
 
 // add queues the reply of a request, and reports whether the caller has become the writer.
@@ -96,7 +98,7 @@ func (q *replyQueue) takeBatch() bool {
 func (q *replyQueue) writeAtOnce() bool {
 	written := 0
 	if q.raw != nil && len(q.parts) > 0 {
-		written = tryWrite(q.raw, q.parts)
+		written = q.direct.try(q.raw, q.parts)
 	}
 	for ; q.done < len(q.parts) && written >= len(q.parts[q.done]); q.done++ {
 		written -= len(q.parts[q.done])

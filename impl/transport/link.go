@@ -62,7 +62,8 @@ type link struct {
 	// writer is held for a write, and guards the fields below. Lock it before mu.
 	writer sync.Mutex
 	raw    syscall.RawConn // Nil with TLS, and without a connection.
-	parts  [][]byte        // Taken from the queue; written parts are empty.
+	direct directWriter
+	parts  [][]byte // Taken from the queue; written parts are empty.
 	taken  amount
 }
 
@@ -145,7 +146,7 @@ func (l *link) writeDirect() bool {
 	for _, part := range l.parts {
 		size += len(part)
 	}
-	n := tryWrite(l.raw, l.parts)
+	n := l.direct.try(l.raw, l.parts)
 	if n == size {
 		l.finish(true)
 		return !more

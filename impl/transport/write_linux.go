@@ -9,12 +9,8 @@ import (
 	"github.com/viewstamp/viewstamp/internal/runtime/socket"
 )
 
-// tryWrite writes as much as the socket takes without waiting, and returns the number of bytes. It
-// reports no error, because the write of the remainder meets the same one.
-func tryWrite(conn syscall.RawConn, parts [][]byte) (n int) {
-	_ = conn.Control(func(descriptor uintptr) { n = socket.Writev(descriptor, parts) })
-	return n
-}
+// writeNow writes as much as a socket takes without waiting, and returns the number of bytes.
+func writeNow(descriptor uintptr, parts [][]byte) int { return socket.Writev(descriptor, parts) }
 
 // tuneLink sets the options of a socket that a link is about to connect.
 //

@@ -87,7 +87,7 @@ const (
 // AppendClientRequest appends the frame of a request as a client sends it. Cluster and group
 // are left out: the node knows its cluster, and the operation and body name the group.
 func AppendClientRequest(dst []byte, m *Request) []byte {
-	checkBody(m, len(m.Body))
+	checkBody(m.Command(), len(m.Body))
 	bare := *m
 	bare.Cluster, bare.Group = ClusterID{}, 0
 	return appendUnsealed(dst, CommandRequest, len(m.Body), func(frame []byte) {

@@ -105,7 +105,7 @@ func putShared(frame []byte, m Message) {
 func bodyBytes(m Message) int {
 	switch m := m.(type) {
 	case *Request:
-		checkBody(m, len(m.Body))
+		checkBody(m.Command(), len(m.Body))
 		return len(m.Body)
 	case *Prepare:
 		checkSealed(m)
@@ -142,14 +142,14 @@ func bodyBytes(m Message) int {
 	panic(fmt.Sprintf("encode message: %T is not a message type", m))
 }
 
-func checkBody(m Message, n int) {
+func checkBody(command Command, n int) {
 	if n > MaxBodyBytes {
-		panic(fmt.Sprintf("encode %s: body of %d bytes, max %d", m.Command(), n, MaxBodyBytes))
+		panic(fmt.Sprintf("encode %s: body of %d bytes, max %d", command, n, MaxBodyBytes))
 	}
 }
 
 func checkSealed(p *Prepare) {
-	checkBody(p, len(p.Body))
+	checkBody(p.Command(), len(p.Body))
 	if int(p.Header.Size) != HeaderBytes+len(p.Body) {
 		panic(fmt.Sprintf("encode prepare %d: not sealed: size %d, body of %d bytes",
 			p.Header.Op, p.Header.Size, len(p.Body)))

@@ -54,7 +54,8 @@ type extent struct {
 // frame that could say why, and clients take it for an error.
 func (m *Machine) send(p *wire.Prepare) []byte {
 	content, count, status := sent(p.Body, &m.scratch.send)
-	m.scratch.send = protocol.Send{} // It is a part of the prepare.
+	// The batch and the key are parts of the prepare. The next send probably has the same names.
+	m.scratch.send = protocol.Send{Stream: m.scratch.send.Stream, Topic: m.scratch.send.Topic}
 	if status != protocol.StatusOK || m.next > math.MaxUint64-uint64(count) {
 		return nil
 	}
@@ -81,7 +82,7 @@ func Sent(body []byte) (content []byte, messages uint32, refused protocol.Status
 	return sent(body, &protocol.Send{})
 }
 
-// sent is [Sent] in the memory of a send that is zero.
+// sent is [Sent] in the memory of a send that is zero, apart from its names.
 func sent(
 	body []byte, send *protocol.Send,
 ) (content []byte, messages uint32, refused protocol.Status) {
@@ -114,7 +115,7 @@ func (m *Machine) add(r record) {
 	m.tailBytes += r.size()
 	m.next = r.next
 	m.extents = follow(m.extents, m.config.Segments, r)
-	link := u128.Append(make([]byte, 0, 16+chained), m.chain)
+	link := u128.Append(m.scratch.link[:0], m.chain)
 	m.chain = wire.ChecksumOf(append(link, r.bytes[:chained]...))
 }
 

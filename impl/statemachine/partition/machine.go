@@ -52,6 +52,7 @@ type scratch struct {
 	send          protocol.Send
 	reply         protocol.SendReply
 	confirmations [1]protocol.Confirmation
+	link          [16 + chained]byte
 }
 
 var (

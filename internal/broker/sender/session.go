@@ -156,7 +156,7 @@ func (s *Sender) attach(ctx context.Context, in *session) Result {
 
 // confirmed returns the offset that the reply to a send confirms.
 func (in *session) confirmed(payload []byte) Result {
-	in.reply = protocol.SendReply{}
+	in.reply.Confirmations = in.reply.Confirmations[:0]
 	if len(payload) > 0 {
 		if err := protocol.Decode(payload, &in.reply); err != nil {
 			return Result{Err: fmt.Errorf("read the reply: %w", err), Unknown: true}

@@ -70,33 +70,39 @@ func (r *Replica) pipelineFull() bool {
 // isPending reports whether the same request is already queued or in the pipeline. This only saves
 // work: the client table detects a duplicate when it executes (R18). The check therefore need not
 // cover committed ops, or batches inherited from an earlier view.
+//
+// A primary that gathers has hundreds of requests in its batches and its queue, and leaves those to
+// its host, which finds a duplicate by its client.
 func (r *Replica) isPending(m *wire.Request) bool {
 	if m.Client.IsZero() {
 		return false // The cluster's own requests have no request numbers.
 	}
 	for i := range r.pipeline {
 		entry := &r.pipeline[i]
-		if isOneOf(r.log.at(entry.id.Op), entry.requests, m) {
+		if r.isOneOf(r.log.at(entry.id.Op), entry.requests, m) {
 			return true
 		}
 	}
 	for i := range r.appending {
-		if isOneOf(&r.appending[i].prepare.Header, r.appending[i].requests, m) {
+		if r.isOneOf(&r.appending[i].prepare.Header, r.appending[i].requests, m) {
 			return true
 		}
 	}
-	return slices.ContainsFunc(r.queue.requests, func(q *wire.Request) bool {
-		return sameRequest(q, m)
-	})
+	return r.findsIn(r.queue.requests, m)
 }
 
 // isOneOf reports whether a prepare contains a request, alone or in its batch.
-func isOneOf(h *wire.PrepareHeader, batch []*wire.Request, m *wire.Request) bool {
+func (r *Replica) isOneOf(h *wire.PrepareHeader, batch []*wire.Request, m *wire.Request) bool {
 	if h.Operation != wire.OperationBatch {
 		return h.Client == m.Client && h.Request == m.Number && h.Session == m.Session &&
 			h.RequestChecksum == m.RequestChecksum && h.Operation == m.Operation
 	}
-	return slices.ContainsFunc(batch, func(q *wire.Request) bool { return sameRequest(q, m) })
+	return r.findsIn(batch, m)
+}
+
+func (r *Replica) findsIn(requests []*wire.Request, m *wire.Request) bool {
+	return !r.gathers() &&
+		slices.ContainsFunc(requests, func(q *wire.Request) bool { return sameRequest(q, m) })
 }
 
 func sameRequest(a, b *wire.Request) bool {

@@ -204,6 +204,9 @@ func (r *Replica) onOffer(m *wire.CheckpointChunk) {
 		r.refuse(RefuseRepeated, m)
 	case t.stage == stageFetching && !(offered.Op > t.target.Op && r.acceptable(offered)):
 		r.takeAnotherSender()
+		if r.isBackup() && offered.Op > r.log.head() {
+			r.askHead() // The other peers may have moved on too, and their offers must be acceptable.
+		}
 	case r.acceptable(offered) && r.needs(offered.Op):
 		r.startTransfer(offered, m.Replica)
 	case r.isBackup() && offered.Op > r.log.head():

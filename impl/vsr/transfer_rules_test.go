@@ -1,6 +1,7 @@
 package vsr
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -161,6 +162,18 @@ func TestATransferGoesOnWithAnotherSender(t *testing.T) {
 	require.Nil(t, out.StoreChunk, "the bytes of another snapshot do not go on behind these")
 	_, offsets = asks(out)
 	require.Equal(t, []uint64{0}, offsets)
+}
+
+// The sender has released the target for a checkpoint beyond this backup's head. The backup must
+// not try all peers with growing pauses before it can accept such an offer.
+func TestAnOfferBeyondTheHeadDuringAFetchRaisesTheHead(t *testing.T) {
+	t.Parallel()
+	r, chain := lacking(t)
+	r.offered(2, chain[4].Header.ID())
+	out := r.offered(2, wire.PrepareID{Op: r.log.head() + 10, Checksum: wire.Checksum{Lo: 1}})
+	require.True(t, slices.ContainsFunc(out.Messages, func(e Envelope) bool {
+		return e.Message.Command() == wire.CommandRequestStartView
+	}))
 }
 
 // A change of view ends a fetch, and no install (R21).

@@ -57,12 +57,14 @@ func (p *patience) Stretched(limit time.Duration) time.Duration {
 }
 
 // NoteReply moves the delay towards margin times the time that a request has waited for its reply.
-// One slow reply at most doubles the delay, and a quick one takes an eighth off.
+// One slow reply at most doubles the delay. A quick one takes an eighth off what slow replies have
+// caused, and undoes one timeout.
 func (p *patience) NoteReply(waited time.Duration) {
 	delay, replied := p.Delay(), p.least+time.Duration(p.repliedExtra.Load())
 	limit := min(2*delay, repliedFactorMax*p.least)
-	p.set(&p.extra, min(max(margin*waited, delay-delay/8), limit))
-	p.set(&p.repliedExtra, min(max(margin*waited, replied-replied/8), limit))
+	replied = min(max(margin*waited, replied-replied/8), limit)
+	p.set(&p.repliedExtra, replied)
+	p.set(&p.extra, max(replied, delay/2))
 }
 
 // NoteTimeout doubles the delay, because the client has given up an attempt that may only have been

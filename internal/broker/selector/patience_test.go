@@ -36,3 +36,14 @@ func TestTimeoutsDoubleTheDelayUpToALimit(t *testing.T) {
 	p.NoteTimeout()
 	assert.Equal(t, 4*time.Second, p.Delay(), "a timeout never shortens it")
 }
+
+func TestEachQuickReplyUndoesOneTimeout(t *testing.T) {
+	t.Parallel()
+	p := patience{least: ProbeDelay, now: new(clock).Now}
+	p.NoteTimeout()
+	p.NoteTimeout()
+	for _, want := range []time.Duration{time.Second, ProbeDelay, ProbeDelay} {
+		p.NoteReply(time.Millisecond)
+		assert.Equal(t, want, p.Delay())
+	}
+}

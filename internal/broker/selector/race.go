@@ -50,18 +50,18 @@ func (s *Selector) FindSubstitute(current string, done func(substitute string)) 
 }
 
 // rest follows a race without a winner. All nodes are then down, starting or overloaded, and
-// further pings would only add to their load.
+// further pings would only add to their load. The rest gets shorter when quick replies return.
 func (s *Selector) rest() {
 	s.NoteTimeout()
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.restUntil = s.environment.Now().Add(s.pingLimit())
+	s.restedAt = s.environment.Now()
 }
 
 func (s *Selector) isResting() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.environment.Now().Before(s.restUntil)
+	return !s.restedAt.IsZero() && s.environment.Now().Sub(s.restedAt) < s.pingLimit()
 }
 
 // startingOrder returns the groups of nodes in a race. Nodes that are avoided come last.

@@ -51,8 +51,8 @@ type Selector struct {
 	pings map[string]*future[PingResult]
 	// races has the results of the races that are in flight or have just ended.
 	races map[raceKey]*future[string]
-	// restUntil is the time before which no race starts.
-	restUntil time.Time
+	// restedAt is when the last race without a winner has ended, or zero.
+	restedAt time.Time
 }
 
 // New returns a selector that avoids no node.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io"
 	"net"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -169,5 +170,35 @@ func TestAClientStaysWithABusyNodeAndLeavesASilentOne(t *testing.T) {
 			assert.NotEqual(w.t, path.silent.Load(), path.last.Load(), "it has turned to another node")
 		})
 		assert.Less(w.t, send(1), 1500*time.Millisecond)
+	})
+}
+
+// The timeouts of an outage lengthen a client's patience. The first replies must take that back.
+func TestAClientLeavesASilentNodeSoonAfterAnOutage(t *testing.T) {
+	t.Parallel()
+	simulate(t, func(w *world) {
+		b := w.newBrokers()
+		c, path := b.openWatched()
+		send := func() (took time.Duration) {
+			began := time.Now()
+			_, err := c.Send(w.t.Context(), jobs, batchOf(w.t, 1, 256), false)
+			assert.NoError(w.t, err)
+			return time.Since(began)
+		}
+		send()
+		for _, stop := range b.stops {
+			stop()
+		}
+		var during sync.WaitGroup
+		during.Go(func() { send() })
+		time.Sleep(10 * time.Second)
+		for i := range b.stops {
+			b.start(i)
+		}
+		during.Wait()
+		time.Sleep(2 * time.Second)
+		send()
+		path.silent.Store(path.last.Load())
+		assert.Less(w.t, send(), 1500*time.Millisecond)
 	})
 }

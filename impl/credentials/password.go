@@ -10,6 +10,8 @@ import (
 	"strings"
 
 	"golang.org/x/crypto/argon2"
+
+	"github.com/viewstamp/viewstamp/internal/util/collector"
 )
 
 // PasswordMaxBytes is how long a password can be.
@@ -83,6 +85,7 @@ type hash struct {
 }
 
 func (h *hash) keyOf(password string) []byte {
+	defer collector.Release()
 	return argon2.IDKey([]byte(password), h.salt, h.passes, h.memoryKiB, h.lanes, keyBytes)
 }
 

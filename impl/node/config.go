@@ -183,7 +183,7 @@ func DefaultConfig() Config {
 		},
 		Run: RunConfig{
 			Tick: Duration(10 * time.Millisecond), Retention: Duration(10 * time.Second),
-			Shutdown: Duration(10 * time.Second), Memory: 400 << 20,
+			Shutdown: Duration(10 * time.Second), Memory: 160 << 20,
 		},
 		Log: LogConfig{Level: "info", Format: "text"}, Trace: TraceConfig{Max: 1 << 30},
 	}

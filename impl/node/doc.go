@@ -30,14 +30,12 @@
 //   - Executed messages that wait for their segment: a sixteenth, and one op of each partition.
 //     Beyond it, execution waits for the disk.
 //
-// Password hashes take 19 MiB each, and get another eighth: two at once by default, and at least
-// one. Further logins wait. The shares for clients and for each peer are at least twice
-// clients.request_max.
+// Password hashes take 19 MiB each, and get another eighth, but at least one can run. Further
+// logins wait. The server returns that memory to the system after each hash. The shares for clients
+// and for each peer are at least twice clients.request_max, which is 32 MiB by default.
 //
 // The server also makes run.memory the garbage collector's limit, unless GOMEMLIMIT is set. If the
 // live heap needs more, that limit follows it, so that the node does not spend its time collecting.
-//
-// Below a run.memory of 256 MiB, the queues keep a minimum size that clients.request_max sets.
 //
 // # File descriptors
 //

@@ -15,6 +15,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/broker"
 	"github.com/viewstamp/viewstamp/impl/node"
 	"github.com/viewstamp/viewstamp/internal/runtime/memberlist"
+	"github.com/viewstamp/viewstamp/internal/util/collector"
 	"github.com/viewstamp/viewstamp/spec"
 )
 
@@ -124,7 +125,7 @@ start, or stopped on an error; 2 wrong usage, an invalid configuration, or a cra
 			_ = pprof.StartCPUProfile(out) // It fails only if a profile is already running.
 			defer pprof.StopCPUProfile()
 		}
-		go paceCollector(command.Context(), int64(config.Run.Memory))
+		go collector.Pace(command.Context(), int64(config.Run.Memory))
 		return t.Fail(t.runNode(command.Context(), config))
 	}
 	return command

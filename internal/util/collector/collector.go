@@ -1,4 +1,4 @@
-package server
+package collector
 
 import (
 	"context"
@@ -6,19 +6,25 @@ import (
 	"runtime"
 	"runtime/debug"
 	"runtime/metrics"
+	"sync/atomic"
 	"time"
 )
 
 // programBytes is about what the program's code and constants take in memory.
 const programBytes = 32 << 20
 
-// paceCollector makes the garbage collector keep the process within memory bytes, until the context
-// ends. If the live heap needs more, the limit follows it, so that the node is not left collecting
-// all the time. GOMEMLIMIT takes precedence.
-func paceCollector(ctx context.Context, memory int64) {
+// pacing is set while Pace runs.
+var pacing atomic.Bool
+
+// Pace makes the garbage collector keep the process within memory bytes, until the context ends. If
+// the live heap needs more, the limit follows it, so that the node is not left collecting all the
+// time. GOMEMLIMIT takes precedence.
+func Pace(ctx context.Context, memory int64) {
+	pacing.Store(true)
+	defer pacing.Store(false)
 	// Little of a node's heap is live, so the collector would run every few requests. Memory that is
 	// never touched makes it run less often, and is not resident itself.
-	ballast := min(memory/16, 64<<20)
+	ballast := min(memory/10, 64<<20)
 	defer runtime.KeepAlive(make([]byte, ballast))
 	defer debug.SetMemoryLimit(debug.SetMemoryLimit(-1))
 	live := []metrics.Sample{{Name: "/gc/heap/live:bytes"}, {Name: "/gc/scan/stack:bytes"}}
@@ -32,5 +38,16 @@ func paceCollector(ctx context.Context, memory int64) {
 		case <-ctx.Done():
 			return
 		}
+	}
+}
+
+// Release returns all garbage to the system at once, if [Pace] runs. Call it after rare work that
+// has needed much memory for a moment.
+//
+// For example, a password's hash takes 19 MiB. A collection during that hash counts them as live,
+// and then lets the heap grow by as much again.
+func Release() {
+	if pacing.Load() {
+		debug.FreeOSMemory()
 	}
 }

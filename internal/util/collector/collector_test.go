@@ -1,4 +1,4 @@
-package server
+package collector
 
 import (
 	"context"
@@ -17,7 +17,7 @@ func TestTheCollectorsLimitFollowsAHeapThatNeedsMore(t *testing.T) {
 	limit := func() int64 { return debug.SetMemoryLimit(-1) }
 	before, ended := limit(), make(chan struct{})
 	ctx, stop := context.WithCancel(t.Context())
-	go func() { paceCollector(ctx, memory); close(ended) }()
+	go func() { Pace(ctx, memory); close(ended) }()
 	require.Eventually(t, func() bool { return limit() <= memory }, time.Minute, time.Millisecond)
 
 	live := make([]byte, 2*memory)
@@ -27,4 +27,23 @@ func TestTheCollectorsLimitFollowsAHeapThatNeedsMore(t *testing.T) {
 	stop()
 	<-ended
 	require.Equal(t, before, limit())
+}
+
+//nolint:paralleltest // The collector belongs to the whole process.
+func TestReleaseCollectsOnlyWhilePaceRuns(t *testing.T) {
+	collects := func() bool {
+		var before, after runtime.MemStats
+		runtime.ReadMemStats(&before)
+		Release()
+		runtime.ReadMemStats(&after)
+		return after.NumForcedGC > before.NumForcedGC
+	}
+	require.False(t, collects())
+	ended := make(chan struct{})
+	ctx, stop := context.WithCancel(t.Context())
+	go func() { Pace(ctx, 160<<20); close(ended) }()
+	require.Eventually(t, collects, time.Minute, time.Millisecond)
+	stop()
+	<-ended
+	require.False(t, collects())
 }

@@ -30,7 +30,8 @@ logs in DIR. share is the cluster's median throughput relative to that column, a
 the messages that one sync made durable. Use an idle machine.
 
 --rows prints the project's performance table instead, or some of its rows:
-  small    messages of --bytes from each number of --clients, against synced NATS and etcd's Raft
+  small    messages of --bytes from each number of --clients, against NATS JetStream with
+           syncs and deduplication; /raft compares with etcd's Raft, and /peak is a node's memory
   shared   the same from callers that share one client; the line that ends in /1 compares
            with etcd's Raft on one shared connection
   large    4 producers, 4 partitions, batches of 250 x 1,000 B, against an ideal log that
@@ -166,22 +167,22 @@ func (t *tool) printRows(ctx context.Context, report *cli.Report, rows []string,
 	if report.JSON {
 		out = io.Discard
 	}
-	fmt.Fprintln(out, "row             median                  goal rounds  system    requests/s"+
+	fmt.Fprintln(out, "row              median                  goal rounds  system    requests/s"+
 		"  p50 ms  p99 ms CPU us/req peak MiB failed")
 	for _, row := range rows {
 		lines, err := measure(row)
 		reproduce := "make bench-node ROWS=" + row
 		if ctx.Err() != nil {
-			fmt.Fprintf(out, "%-13s no result: interrupted\n", row)
+			fmt.Fprintf(out, "%-14s no result: interrupted\n", row)
 			report.Add(verify.Interrupted(ctx, "bench/"+row, verify.EngineGo, reproduce))
 			break
 		}
 		for _, l := range lines {
 			figures := verify.Figures{"median": l.Value, "rounds": float64(l.Rounds)}
-			text := fmt.Sprintf("%-13s %8.2f %-12s %8s %6d", l.Name, l.Value, l.Unit, l.Goal, l.Rounds)
+			text := fmt.Sprintf("%-14s %8.2f %-12s %8s %6d", l.Name, l.Value, l.Unit, l.Goal, l.Rounds)
 			for i, s := range l.Systems {
 				if i > 0 {
-					text += fmt.Sprintf("\n%51s", "")
+					text += fmt.Sprintf("\n%52s", "")
 				}
 				p50, p99, cpu := s.P50.Seconds()*1e3, s.P99.Seconds()*1e3, s.CPU.Seconds()*1e6
 				text += fmt.Sprintf("  %-9s %10.0f %7.2f %7.2f %10.1f %8.0f %6d", s.Name, s.PerSecond,
@@ -198,7 +199,7 @@ func (t *tool) printRows(ctx context.Context, report *cli.Report, rows []string,
 			report.Add(verify.Done("bench/"+l.Name, verify.EngineGo, figures, reproduce))
 		}
 		if err != nil {
-			fmt.Fprintf(out, "%-13s no result: %v\n", row, err)
+			fmt.Fprintf(out, "%-14s no result: %v\n", row, err)
 			report.Add(verify.Errored("bench/"+row, verify.EngineGo, reproduce, err))
 		}
 	}

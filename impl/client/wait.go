@@ -75,18 +75,23 @@ func (c *Client) waitAtNodes(ctx context.Context, body *protocol.Wait) (reply []
 	untried := c.nodesAfter(primary)
 	// missing is how many further nodes must hold the wait for a majority.
 	missing, ended := (len(untried)+1)/2, make(chan endedWait, len(untried)+1)
-	begin := func(address string) {
-		go func() { ended <- endedWait{address, c.waitAt(requests, address, *body, until)} }()
+	begin := func(address string, leaving func()) {
+		go func() { ended <- endedWait{address, c.waitAt(requests, address, *body, until, leaving)} }()
 	}
-	begin(primary)
-	delay := c.options.probeDelay()
-	for repeat := time.After(delay); ; {
+	// A slow login is no reason for further logins. Its connection notices a frozen node by itself.
+	left := make(chan struct{}, 1)
+	begin(primary, func() { left <- struct{}{} })
+	var delay time.Duration
+	for repeat := (<-chan time.Time)(nil); ; {
 		select {
 		case <-ctx.Done():
 			return nil, false
+		case <-left:
+			delay = c.options.probeDelay()
+			repeat = time.After(delay)
 		case <-repeat:
 			for ; missing > 0; missing-- {
-				begin(untried[0])
+				begin(untried[0], func() {})
 				untried = untried[1:]
 			}
 		case e := <-ended:
@@ -129,9 +134,9 @@ func (c *Client) nodesAfter(address string) []string {
 
 var errNoLogin = errors.New("the cluster has refused the last login")
 
-// waitAt sends a wait to one node, and returns its outcome.
+// waitAt sends a wait to one node, and returns its outcome. It calls leaving once it has logged in.
 func (c *Client) waitAt(
-	ctx context.Context, address string, body protocol.Wait, until time.Time,
+	ctx context.Context, address string, body protocol.Wait, until time.Time, leaving func(),
 ) Outcome {
 	ctx, cancel := context.WithDeadline(ctx, until.Add(c.options.Silence))
 	defer cancel()
@@ -147,7 +152,12 @@ func (c *Client) waitAt(
 	if p.needsLogin() && c.credentials.areRefused() {
 		return Outcome{Verdict: Failed, Code: protocol.CodeWait, Cause: errNoLogin}
 	}
-	return p.do(ctx, r)
+	o, failure := p.await(ctx, r)
+	if o == nil {
+		return failure
+	}
+	leaving()
+	return p.attempt(ctx, o, r)
 }
 
 // waitBody returns the request for some consumers, or nil if no request can express the wait.

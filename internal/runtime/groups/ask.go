@@ -127,19 +127,3 @@ func (g *Group) expectsPrimary() bool {
 func Refused(m *wire.Reply) bool {
 	return m.Status == replica.StatusNotAccepted || m.Status == replica.StatusDiskFull
 }
-
-// Register is [Group.Ask] for a Register. A primary queues only a few of those, so the others wait
-// here for a while. A Register that is given up here costs the log nothing.
-func (g *Group) Register(ctx context.Context, request *wire.Request) *wire.Reply {
-	n := g.node
-	for pause := n.config.Tick; ; pause *= 2 {
-		reply := g.Ask(ctx, request)
-		if reply.Status != replica.StatusNotAccepted || 2*pause > RetryPause || !n.ReachesQuorum() {
-			return reply
-		}
-		n.clock.Wait(ctx, nil, pause)
-		if ctx.Err() != nil {
-			return reply
-		}
-	}
-}

@@ -55,6 +55,8 @@ type Group struct {
 	// submissions are the requests that this node repeats, oldest first. Each tick removes those that
 	// have ended.
 	submissions []*Submission
+	// turns bounds the Registers that this node has in flight. Any goroutine may use it.
+	turns chan struct{}
 	// ticks counts all ticks, and batch those that passed in the last call of Tick.
 	ticks  uint64
 	batch  int
@@ -90,7 +92,7 @@ func (g *Group) Start(config replica.Config, machine statemachine.Machine) (err 
 	config.Log = cmp.Or(config.Log, n.config.Log)
 	config.Limits.Registers = cmp.Or(config.Limits.Registers, config.Limits.Pipeline,
 		replica.DefaultLimits().Pipeline)
-	g.change.list = config.Members
+	g.turns, g.change.list = newTurns(&config), config.Members
 	if g.id == First {
 		config.OnMembers = n.hear
 	}

@@ -1,0 +1,53 @@
+package groups
+
+import (
+	"context"
+	"time"
+
+	"github.com/viewstamp/viewstamp/impl/replica"
+	"github.com/viewstamp/viewstamp/impl/wire"
+)
+
+// A Register takes a whole op, so a primary accepts only a few at a time. Suppose that 4,000
+// clients log in at once. If each kept asking, the primary's event loop would spend its time on
+// refusals, and its heartbeats would be late. So the Registers of a node wait for their turn, in
+// order and outside that loop.
+
+// registerWait is how long a Register waits for its turn. Its client must hear of the refusal
+// before it gives up, or the log would fill with Registers that nobody waits for (R10).
+const registerWait = 2 * time.Second
+
+// newTurns returns a semaphore for as many Registers as a primary accepts, and at least for as many
+// as by default. Receiving takes a turn.
+func newTurns(config *replica.Config) chan struct{} {
+	pipeline := max(config.Limits.Pipeline, replica.DefaultLimits().Pipeline)
+	turns := make(chan struct{}, pipeline+max(config.Limits.Registers, pipeline))
+	for range cap(turns) {
+		turns <- struct{}{}
+	}
+	return turns
+}
+
+// Register is [Group.Ask] for a Register. It refuses one that gets no turn in time, which then
+// costs the log nothing.
+func (g *Group) Register(ctx context.Context, request *wire.Request) *wire.Reply {
+	n := g.node
+	select {
+	case <-g.turns:
+	default:
+		if !n.clock.Wait(ctx, g.turns, registerWait) {
+			return g.ReplyTo(request, replica.StatusNotAccepted)
+		}
+	}
+	defer func() { g.turns <- struct{}{} }()
+	for pause := n.config.Tick; ; pause *= 2 { // The Registers of other nodes may fill the queue.
+		reply := g.Ask(ctx, request)
+		if reply.Status != replica.StatusNotAccepted || 2*pause > RetryPause || !n.ReachesQuorum() {
+			return reply
+		}
+		n.clock.Wait(ctx, nil, pause)
+		if ctx.Err() != nil {
+			return reply
+		}
+	}
+}

@@ -42,6 +42,10 @@ type request struct {
 
 // serve begins the request, and does all its work that may wait.
 func (r *request) serve(ctx context.Context, frame []byte) {
+	crowd := r.conn.server.turnstile
+	crowd.requests.Add(1)
+	defer crowd.requests.Add(-1)
+	crowd.pass()
 	if rest := r.session.Begin(ctx, frame, r); rest != nil {
 		rest()
 	}
@@ -50,6 +54,7 @@ func (r *request) serve(ctx context.Context, frame []byte) {
 // Reply implements [exchange.Responder].
 func (r *request) Reply(reply exchange.Reply) {
 	c := r.conn
+	c.server.turnstile.pass() // One event can end the waits of all clients.
 	if r.Queue(reply) == nil {
 		return
 	}

@@ -107,6 +107,8 @@ type Server struct {
 	stop     context.CancelFunc
 	draining atomic.Bool
 	stats    serverCounters
+	// turnstile paces the requests of a crowd.
+	turnstile *turnstile
 	// logins is the context of the requests of connections that have not logged in. It ends when a
 	// shutdown begins, because no request could follow the login.
 	logins context.Context
@@ -151,7 +153,7 @@ func OpenServer(config ServerConfig) (*Server, error) {
 	done, stop := context.WithCancel(context.Background())
 	s := &Server{
 		config: config, budget: NewBudget(config.Limits.MemoryBytes), done: done, stop: stop,
-		conns: map[*clientConn]struct{}{},
+		conns: map[*clientConn]struct{}{}, turnstile: newTurnstile(),
 	}
 	s.logins, s.endLogins = context.WithCancel(done)
 	s.running.Go(s.listen)

@@ -1,0 +1,34 @@
+package transport
+
+import (
+	"runtime"
+	"sync/atomic"
+)
+
+// Go runs goroutines in the order in which they have woken, and has no priorities. Suppose that
+// 4,000 clients poll at once. The node's event loops then get each turn behind thousands of
+// goroutines, so its heartbeats are late and its primaries move. The requests of such a crowd
+// therefore wait at a turnstile, where they take no CPU time.
+
+// turnstileWidth is how many goroutines pass in one round of the scheduler.
+const turnstileWidth = 32
+
+// turnstile keeps the scheduler's queue short. It needs no limit on a rate, because a round gets
+// longer with the work that has passed. A request that waits for a peer or a disk holds up nobody.
+type turnstile struct {
+	// requests counts the requests that have a goroutine.
+	requests atomic.Int64
+	// passing has a value for each goroutine that passes in this round.
+	passing chan struct{}
+}
+
+func newTurnstile() *turnstile { return &turnstile{passing: make(chan struct{}, turnstileWidth)} }
+
+// pass returns when the goroutine may go on. That is at once, unless there is a crowd.
+func (t *turnstile) pass() {
+	if t.requests.Load() > turnstileWidth {
+		t.passing <- struct{}{}
+		runtime.Gosched()
+		<-t.passing
+	}
+}

@@ -192,25 +192,28 @@ func DefaultConfig() Config {
 // clientBytes and meshBytes are the shares of run.memory for requests and for the queue to each
 // peer. The package comment lists all shares.
 func (c *Config) clientBytes() int64 {
-	return c.share(c.Clients.MemoryMax, DefaultConfig().Clients.MemoryMax, 5)
+	// A refused request is sent again whole, so the largest ones must not queue two at a time.
+	several := min(5*c.Clients.RequestMax, c.Run.Memory/2)
+	return c.share(c.Clients.MemoryMax, DefaultConfig().Clients.MemoryMax,
+		max(c.Run.Memory/5, several))
 }
 
 func (c *Config) meshBytes() int64 {
-	return c.share(c.Mesh.QueueBytes, DefaultConfig().Mesh.QueueBytes, 8)
+	return c.share(c.Mesh.QueueBytes, DefaultConfig().Mesh.QueueBytes, c.Run.Memory/8)
 }
 
-// hashes is how many passwords may be hashed at once within an eighth of run.memory.
+// hashes is how many passwords may be hashed at once within a quarter of run.memory.
 func (c *Config) hashes() int {
 	const hashBytes = 19 << 20
 	memory := cmp.Or(c.Run.Memory, DefaultConfig().Run.Memory)
-	return min(max(1, int(memory/8/hashBytes)), runtime.GOMAXPROCS(0))
+	return min(max(1, int(memory/4/hashBytes)), runtime.GOMAXPROCS(0))
 }
 
-// share caps a limit at run.memory divided by parts, unless the operator has changed the limit. The
-// cap always leaves space for two of the largest requests.
-func (c *Config) share(limit, standard, parts Size) int64 {
+// share caps a limit at a part of run.memory, unless the operator has changed the limit. The cap
+// always leaves space for two of the largest requests.
+func (c *Config) share(limit, standard, part Size) int64 {
 	if limit == standard && c.Run.Memory > 0 {
-		limit = min(limit, max(c.Run.Memory/parts, 2*c.Clients.RequestMax))
+		limit = min(limit, max(part, 2*c.Clients.RequestMax))
 	}
 	return int64(limit)
 }

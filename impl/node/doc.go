@@ -20,8 +20,8 @@
 //
 // Each queue has a share of run.memory, over all partitions:
 //
-//   - Requests of clients: a fifth. Beyond it, the node refuses requests, and clients send them
-//     again.
+//   - Requests of clients: a fifth, or up to a half if five of the largest requests need that.
+//     Beyond it, the node refuses requests, and clients send them again.
 //   - The queue to each peer; prepares that wait for a shard; those that wait for the WAL: an
 //     eighth each. Beyond it, the node drops prepares, and the backup repairs them later.
 //   - Prepares that wait for a missing predecessor: a sixteenth. Beyond it, they are dropped.
@@ -30,9 +30,9 @@
 //   - Executed messages that wait for their segment: a sixteenth, and one op of each partition.
 //     Beyond it, execution waits for the disk.
 //
-// Password hashes take 19 MiB each, and get another eighth, but at least one can run. Further
-// logins wait. The server returns that memory to the system after each hash. The shares for clients
-// and for each peer are at least twice clients.request_max, which is 32 MiB by default.
+// Password hashes take 19 MiB each, and get another quarter: two at once by default, and at least
+// one. Further logins wait. The shares for clients and for each peer are at least twice
+// clients.request_max.
 //
 // The server also makes run.memory the garbage collector's limit, unless GOMEMLIMIT is set. If the
 // live heap needs more, that limit follows it, so that the node does not spend its time collecting.

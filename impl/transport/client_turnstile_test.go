@@ -32,3 +32,24 @@ func TestRequestsThatWaitBehindTheTurnstileHoldUpNoOther(t *testing.T) {
 		})
 	}
 }
+
+func TestOnlyACrowdWaitsAtAFullTurnstile(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		crowd := newTurnstile()
+		for range turnstileWidth {
+			crowd.passing <- struct{}{}
+		}
+		crowd.requests.Store(turnstileWidth)
+		crowd.pass()
+
+		crowd.requests.Add(1)
+		var passed atomic.Bool
+		go func() { crowd.pass(); passed.Store(true) }()
+		synctest.Wait()
+		assert.False(t, passed.Load())
+		<-crowd.passing
+		synctest.Wait()
+		assert.True(t, passed.Load())
+	})
+}

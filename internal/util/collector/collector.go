@@ -41,13 +41,18 @@ func Pace(ctx context.Context, memory int64) {
 	}
 }
 
-// Release returns all garbage to the system at once, if [Pace] runs. Call it after rare work that
-// has needed much memory for a moment.
+// Release collects the garbage of rare work that has needed some bytes for a moment, if [Pace]
+// runs. It does nothing if the collector would have to scan more than that, because a collection
+// would then cost more than the work.
 //
 // For example, a password's hash takes 19 MiB. A collection during that hash counts them as live,
 // and then lets the heap grow by as much again.
-func Release() {
-	if pacing.Load() {
-		debug.FreeOSMemory()
+func Release(bytes uint64) {
+	if !pacing.Load() {
+		return
+	}
+	scanned := []metrics.Sample{{Name: "/gc/scan/total:bytes"}}
+	if metrics.Read(scanned); scanned[0].Value.Uint64() <= bytes {
+		runtime.GC()
 	}
 }

@@ -30,11 +30,12 @@ func TestTheCollectorsLimitFollowsAHeapThatNeedsMore(t *testing.T) {
 }
 
 //nolint:paralleltest // The collector belongs to the whole process.
-func TestReleaseCollectsOnlyWhilePaceRuns(t *testing.T) {
+func TestReleaseCollectsOnlyASmallHeapWhilePaceRuns(t *testing.T) {
+	bytes := uint64(19 << 20)
 	collects := func() bool {
 		var before, after runtime.MemStats
 		runtime.ReadMemStats(&before)
-		Release()
+		Release(bytes)
 		runtime.ReadMemStats(&after)
 		return after.NumForcedGC > before.NumForcedGC
 	}
@@ -43,6 +44,11 @@ func TestReleaseCollectsOnlyWhilePaceRuns(t *testing.T) {
 	ctx, stop := context.WithCancel(t.Context())
 	go func() { Pace(ctx, 160<<20); close(ended) }()
 	require.Eventually(t, collects, time.Minute, time.Millisecond)
+	pointers := make([]*int, bytes/4)
+	runtime.GC()
+	require.False(t, collects())
+	runtime.KeepAlive(pointers)
+	runtime.GC()
 	stop()
 	<-ended
 	require.False(t, collects())

@@ -22,7 +22,7 @@
  * @property {number} received a step, or 0 if none received it
  * @property {string} text
  * @property {string} [fate] "inferred", "unused" or "lost"
- * @property {boolean} [blamed] whether it has a part in the failure of a run of Core
+ * @property {boolean} [blamed] whether it has a part in the failure of a counterexample
  */
 
 /**

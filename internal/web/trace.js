@@ -268,7 +268,7 @@ function drawArrow(m) {
 }
 
 /** The messages that carry a log decide a run, so they show their fields. @type {(m: Arrow) => boolean} */
-const hasLabel = (m) => isCore && (m.blamed || (m.fate !== "lost" && m.text.includes(" log=")));
+const hasLabel = (m) => m.blamed || (m.fate !== "lost" && m.text.includes(" log="));
 
 /**
  * Writes the fields of a message beside one of its ends. Several votes or acknowledgements can
@@ -568,8 +568,9 @@ byId("group").replaceChildren(
   ...data.groups.map((name, i) => html("option", { value: i }, `group ${name}`)),
 );
 if (!isVSR) byId("key").textContent = "The steps run down, in an order that the spec allows.";
-if (isCore)
-  byId("key").append(" 2@1 is op 2 of view 1. Thick red arrows have a part in the failure.");
+if (isCore) byId("key").append(" 2@1 is op 2 of view 1.");
+if (messages.some((m) => m.blamed))
+  byId("key").append(" Thick red arrows have a part in the failure.");
 byId("group").hidden = data.groups.length < 2;
 byId("finer-label").hidden = !steps.some((s) => s.stutter);
 byId("tools").onsubmit = (e) => {

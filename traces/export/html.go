@@ -27,7 +27,7 @@ type Page struct {
 	// Failures are marked, and the page opens at the first in this list.
 	Failures []Failure `json:"failures,omitempty"`
 	// Offset is added to each step's number. It is 1 for a counterexample, whose listing counts
-	// the initial state.
+	// the initial state. The page then highlights the messages that have a part in the violation.
 	Offset int `json:"offset"`
 	// Core is the behaviour of Core that the trace shows, or nil. The page then has its messages, and
 	// infers none. Only the project's own packages set it.
@@ -45,8 +45,8 @@ type pageData struct {
 	// Events are [group, replica, action, stutter, arguments, state...]: group is an index of
 	// Groups, and the state has a text for each of Fields, which is empty if it was not recorded.
 	Events [][]any `json:"events"`
-	// Messages are [from, to, sent, received, text]; from is -1 for a client. Those of Core also say
-	// whether they are blamed.
+	// Messages are [from, to, sent, received, text]; from is -1 for a client. Those of a
+	// counterexample also say whether they are blamed.
 	Messages [][]any `json:"messages"`
 	// Logs has the log of each event's replica, for a behaviour of Core.
 	Logs       [][]string               `json:"logs,omitempty"`
@@ -111,16 +111,53 @@ func (p Page) Write(w io.Writer, t *traces.Trace) error {
 }
 
 func (d *pageData) addMessages(t *traces.Trace) {
-	if d.Core == nil {
+	var judged []corerun.Message
+	switch {
+	case d.Core != nil:
+		d.Logs, judged = d.Core.Logs(), d.Core.Messages()
+	case d.Offset == 1:
+		judged = counterexampleMessages(t)
+	default:
 		for _, m := range Messages(t) {
 			d.Messages = append(d.Messages, []any{m.From, m.To, m.Sent, m.Received, m.Text})
 		}
-		return
 	}
-	d.Logs = d.Core.Logs()
-	for _, m := range d.Core.Messages() {
+	for _, m := range judged {
 		d.Messages = append(d.Messages, []any{m.From, m.To, m.Sent, m.Received, m.Text, m.Blamed})
 	}
+}
+
+// counterexampleMessages returns the messages of a counterexample of VSR in the form of Core's.
+// Each vote and StartView names its sender's log, and the same rule blames them.
+func counterexampleMessages(t *traces.Trace) []corerun.Message {
+	after := map[int]traces.ReplicaState{}
+	var steps []corerun.Effect
+	for _, e := range t.Events {
+		after[e.Step] = e.After
+		steps = append(steps, corerun.Effect{Replica: e.Replica, Head: e.After.OpHead})
+	}
+	all := lists.Map(Messages(t), func(m Message) corerun.Message {
+		switch sender := after[m.Sent]; m.Kind {
+		case KindDoViewChange:
+			m.Text += fmt.Sprintf(" log_view=%d log=%s", sender.LogView, opsUpTo(sender.OpHead))
+		case KindStartView:
+			m.Text += " log=" + opsUpTo(sender.OpHead)
+		}
+		return corerun.Message{From: m.From, To: m.To, Sent: m.Sent, Received: m.Received, Text: m.Text}
+	})
+	corerun.Blame(all, steps, min(t.Header.RefusedAt, len(steps)))
+	return all
+}
+
+// opsUpTo names the ops of a log by their numbers.
+func opsUpTo(head uint64) string {
+	switch head {
+	case 0:
+		return "[]"
+	case 1:
+		return "[1]"
+	}
+	return fmt.Sprintf("[1..%d]", head)
 }
 
 // pageTitle is the heading of the page and the line under it.

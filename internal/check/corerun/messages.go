@@ -23,7 +23,7 @@ type Message struct {
 	Received int
 	// Text has its kind, and the fields that decide what the receiver does.
 	Text string
-	// Blamed is set if it has a part in the violation; see [Path.blame].
+	// Blamed is set if it has a part in the violation; see [Blame].
 	Blamed bool
 }
 
@@ -38,24 +38,17 @@ func (p Path) Messages() (all []Message) {
 		all = append(all, d.messages...)
 	}
 	all = append(all, p.unreceivedVotes(all)...)
-	p.blame(all)
+	Blame(all, p.effects(), p.completion(p.Objected()))
 	return all
 }
 
-// blame marks the messages of the bad step and of the last. If those have none, it marks the last
-// message that the replica of the bad step had received.
-func (p Path) blame(all []Message) {
-	bad, earlier := p.completion(p.Objected()), -1
-	for i, m := range all {
-		isOf := func(number int) bool { return number == m.Sent || number == m.Received }
-		all[i].Blamed = m.From != Client && (bad > 0 && isOf(bad) || isOf(len(p.Steps)))
-		if m.From != Client && m.Received > 0 && m.Received < bad && m.To == p.Steps[bad-1].Replica {
-			earlier = i
-		}
+func (p Path) effects() []Effect {
+	effects := make([]Effect, len(p.Steps))
+	for i := range p.Steps {
+		t := &p.Steps[i]
+		effects[i] = Effect{Replica: t.Replica, Head: uint64(t.actor().Log.Len())}
 	}
-	if earlier >= 0 && !slices.ContainsFunc(all, func(m Message) bool { return m.Blamed }) {
-		all[earlier].Blamed = true
-	}
+	return effects
 }
 
 // completion returns the number of the step that ends the write which a step has begun. For any

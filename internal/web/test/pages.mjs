@@ -416,6 +416,12 @@ describe("the trace page", { skip }, () => {
     assert.equal(await count(".message.StartView.blamed"), 1);
   });
 
+  it("labels the message that loses the op in a run of VSR", async () => {
+    await visit(["check", "--bug", "volatile_view"]);
+    assert.ok((await texts(".label.blamed")).includes("StartView view=1 log=[]"));
+    assert.equal(await count(".message.StartView.blamed"), 1);
+  });
+
   it("marks the step that trace validation rejects, in both formats", async () => {
     const events = lines(),
       bad = events.find((e) => e.action === "PrimaryCommit");

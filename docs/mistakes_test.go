@@ -54,8 +54,8 @@ func TestEachMistakeOnTheProtocolPagesIsDrawn(t *testing.T) {
 				message, listed := blamedMessage[match[1]]
 				require.True(t, listed, "add the mutant to blamedMessage")
 				if message != "" {
-					assert.True(t, strings.Contains(drawn, message+`",true]`),
-						"the drawing does not blame %s", message)
+					isBlamed := strings.Contains(drawn, message+`",true]`)
+					assert.True(t, isBlamed, "the drawing does not blame %s", message)
 				}
 			})
 		}

@@ -46,7 +46,7 @@ func (p Path) effects() []Effect {
 	effects := make([]Effect, len(p.Steps))
 	for i := range p.Steps {
 		t := &p.Steps[i]
-		effects[i] = Effect{Replica: t.Replica, Head: uint64(t.actor().Log.Len())}
+		effects[i] = Effect{Replica: t.Replica, Head: t.actor().Log.Len()}
 	}
 	return effects
 }

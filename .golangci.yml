@@ -177,7 +177,7 @@ linters:
       - path: '^(bench|cmd|impl/node|impl/transport|impl/client)/'
         linters: [forbidigo]
         text: 'pass a clock|the seeded source'
-      - path: '^internal/(broker/recovery|runtime/(process|recovery|tracefile)|util/(lazy|ports))/'
+      - path: '^internal/(broker/recovery|runtime/(process|recovery|tracefile)|util/(collector|lazy|ports))/'
         linters: [forbidigo]
         text: 'pass a clock|the seeded source'
       - path: '^internal/(check/(runner|tamper)|harness|tla/(ownspec|prove)|web/playground)/'

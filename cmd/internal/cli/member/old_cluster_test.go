@@ -30,6 +30,7 @@ import (
 	"github.com/viewstamp/viewstamp/internal/harness/aged"
 	"github.com/viewstamp/viewstamp/internal/harness/spawn"
 	"github.com/viewstamp/viewstamp/internal/runtime/members"
+	"github.com/viewstamp/viewstamp/internal/runtime/recovery"
 )
 
 // oldGroup is the group of the old cluster's only partition.
@@ -44,10 +45,13 @@ func TestAnOldBrokerReplacesADiskGrowsRestartsAndIsRestored(t *testing.T) {
 	young := newCluster(t).format()
 	young.must("client", "stream", "create", "load")
 	young.must("client", "topic", "create", "load", "t", "--option", "durability=persisted")
-	producer := attachOldProducer(young)
+	producer := &oldProducer{id: wire.ClientID{Lo: 1}}
+	producer.attach(young)
 	producer.send(young, replica.DefaultSessions().Ring) // An old session has that many replies.
 
-	c := young.restore(3, ageDirectory)
+	c := young.restore(3, func(next *cluster, dir string) {
+		ageDirectory(next, dir, young.sessionsInBackup())
+	})
 	producer.sent = aged.Count
 	c.awaitEpoch(aged.Epoch)
 	producer.send(c, 20) // Its logins take the metadata beyond op 2^32 too.
@@ -80,6 +84,7 @@ func TestAnOldBrokerReplacesADiskGrowsRestartsAndIsRestored(t *testing.T) {
 
 	c = c.restore(2, func(*cluster, string) {})
 	c.awaitEpoch(0)
+	producer.attach(c) // A restore ends all sessions.
 	producer.send(c, 5)
 	producer.verify(c)
 	offset, _, err := c.open(client.Options{}).StoredOffset(t.Context(), partition("t", 0), reader,
@@ -121,8 +126,19 @@ func (c *cluster) awaitEpoch(epoch members.EpochNumber) {
 	})
 }
 
-// ageDirectory moves all counters to aged.Count, as if the earlier messages had expired.
-func ageDirectory(c *cluster, dir string) {
+// sessionsInBackup returns the partition's client table, which a restore does not copy.
+func (c *cluster) sessionsInBackup() []byte {
+	backup, err := recovery.Open(filepath.Join(c.home, "backup"))
+	require.NoError(c.t, err)
+	defer backup.Close()
+	part, err := backup.Read(oldGroup)
+	require.NoError(c.t, err)
+	return part.Snapshot.Clients
+}
+
+// ageDirectory moves all counters to aged.Count, as if the earlier messages had expired. The
+// partition gets the given client table.
+func ageDirectory(c *cluster, dir string, sessions []byte) {
 	var addresses []members.Address
 	for _, p := range c.nodes {
 		addresses = append(addresses, p.Address)
@@ -130,7 +146,7 @@ func ageDirectory(c *cluster, dir string) {
 	require.NoError(c.t, os.RemoveAll(filepath.Join(dir, datadir.Segments(oldGroup))))
 	aged.Rewrite(c.t, dir, aged.Members(c.name, addresses, oldGroup), func(s *checkpoint.Snapshot) {
 		if s.Group == oldGroup {
-			s.State = expiredPartition()
+			s.State, s.Clients = expiredPartition(), sessions
 			renumberOnlySession(s.Clients)
 		}
 		table, err := clienttable.Restore(replica.DefaultSessions(), s.Clients)
@@ -174,23 +190,26 @@ func renumberOnlySession(table []byte) {
 	le.PutUint64(rest[8:], sum.Hi)
 }
 
-// oldProducer keeps one producer session through all clusters. The Go client would open a new
-// session, and count from 1.
+// oldProducer keeps one producer session through all changes of a cluster. The Go client would open
+// a new session, and count from 1.
 type oldProducer struct {
 	id       wire.ClientID
 	attached protocol.Attached
-	// sent is both the last request number and the next offset.
+	// sent is the next offset.
 	sent uint64
+	// first is the offset of the session's first request.
+	first uint64
 }
 
-func attachOldProducer(c *cluster) *oldProducer {
-	p, to := &oldProducer{id: wire.ClientID{Lo: 1}}, partition("t", 0)
+// attach opens a new session, whose requests count from 1.
+func (p *oldProducer) attach(c *cluster) {
+	to := partition("t", 0)
+	p.attached, p.first = protocol.Attached{}, p.sent
 	c.exchange(client.Request{
 		Code: protocol.CodeAttach.Linearizable(),
 		Body: protocol.MustAppend(nil,
 			&protocol.Attach{Stream: to.Stream, Topic: to.Topic, Producer: p.id}),
 	}, &p.attached)
-	return p
 }
 
 // send appends messages whose text is their offset. It sends each twice, with one effect.
@@ -200,7 +219,8 @@ func (p *oldProducer) send(c *cluster, messages int) {
 		var b batch.Builder
 		require.NoError(c.t, b.Append(batch.Message{Payload: fmt.Append(nil, p.sent)}))
 		body := protocol.MustAppend(nil, &protocol.NumberedSend{
-			Producer: p.id, Session: p.attached.Session, Number: wire.RequestNumber(p.sent + 1),
+			Producer: p.id, Session: p.attached.Session,
+			Number: wire.RequestNumber(p.sent - p.first + 1),
 			Send: protocol.Send{
 				Stream: to.Stream, Topic: to.Topic, Messages: 1, Batch: b.Bytes(),
 				Partitioning: protocol.Partitioning{Kind: protocol.ToPartition},

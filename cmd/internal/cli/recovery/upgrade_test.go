@@ -54,7 +54,8 @@ func upgradeAndDowngrade(t *testing.T, old, next string, level int) {
 	c.must("client", "stream", "create", " upgraded ")
 	assert.Contains(t, c.must("level"),
 		fmt.Sprintf("enabled   level %d\nrequired  level %[1]d\n", level))
-	assert.Equal(t, level < 5, strings.Contains(c.must("level"), "two replaced disks can lose"))
+	report, _ := c.runAs(nil, next, "level")
+	assert.Equal(t, level < 5, strings.Contains(report, "two replaced disks can lose"), report)
 	roll(old, 2, 1, 0)
 	roll(next, 0, 1, 2)
 

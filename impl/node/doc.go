@@ -36,6 +36,7 @@
 //
 // The server also makes run.memory the garbage collector's limit, unless GOMEMLIMIT is set. If the
 // live heap needs more, that limit follows it, so that the node does not spend its time collecting.
+// Below a run.memory of 640 MiB, the server also collects sooner than Go would, unless GOGC is set.
 //
 // # File descriptors
 //

@@ -10,28 +10,41 @@ import (
 	"time"
 )
 
-// programBytes is about what the program's code and constants take in memory.
-const programBytes = 32 << 20
+const (
+	// programBytes is about what the program's code and constants take in memory.
+	programBytes = 32 << 20
+	// ballastBytes is memory that counts as live, but is never touched and thus not resident. Little
+	// of a node's heap is live, so the collector would otherwise run every few requests.
+	ballastBytes = 64 << 20
+)
+
+// garbagePercent returns how much garbage may pile up, relative to the live heap and the ballast.
+// For 160 MiB of memory, that is 16 MiB and a quarter of the live heap. From 640 MiB on, it is Go's
+// default.
+func garbagePercent(memory int64) int { return int(min(max(10*memory/ballastBytes, 25), 100)) }
 
 // pacing is set while Pace runs.
 var pacing atomic.Bool
 
 // Pace makes the garbage collector keep the process within memory bytes, until the context ends. If
 // the live heap needs more, the limit follows it, so that the node is not left collecting all the
-// time. GOMEMLIMIT takes precedence.
+// time. GOGC and GOMEMLIMIT take precedence.
 func Pace(ctx context.Context, memory int64) {
 	pacing.Store(true)
 	defer pacing.Store(false)
-	// Little of a node's heap is live, so the collector would run every few requests. Memory that is
-	// never touched makes it run less often, and is not resident itself.
-	ballast := min(memory/10, 64<<20)
+	ballast := int64(0)
+	if memory > 0 && os.Getenv("GOGC") == "" {
+		ballast = ballastBytes
+		defer debug.SetGCPercent(debug.SetGCPercent(garbagePercent(memory)))
+	}
 	defer runtime.KeepAlive(make([]byte, ballast))
 	defer debug.SetMemoryLimit(debug.SetMemoryLimit(-1))
 	live := []metrics.Sample{{Name: "/gc/heap/live:bytes"}, {Name: "/gc/scan/stack:bytes"}}
 	for ticks := time.Tick(time.Second / 2); ; {
 		if metrics.Read(live); memory > 0 && os.Getenv("GOMEMLIMIT") == "" {
-			need := int64(live[0].Value.Uint64()*4/3 + live[1].Value.Uint64()*4)
-			debug.SetMemoryLimit(max(memory-programBytes+ballast, need+programBytes/2))
+			heap, stacks := int64(live[0].Value.Uint64())-ballast, int64(live[1].Value.Uint64())
+			need := heap*4/3 + stacks*4
+			debug.SetMemoryLimit(ballast + max(memory-programBytes, need+programBytes/2))
 		}
 		select {
 		case <-ticks:

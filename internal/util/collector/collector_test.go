@@ -18,7 +18,7 @@ func TestTheCollectorsLimitFollowsAHeapThatNeedsMore(t *testing.T) {
 	before, ended := limit(), make(chan struct{})
 	ctx, stop := context.WithCancel(t.Context())
 	go func() { Pace(ctx, memory); close(ended) }()
-	require.Eventually(t, func() bool { return limit() <= memory }, time.Minute, time.Millisecond)
+	require.Eventually(t, func() bool { return limit() <= memory+ballastBytes }, time.Minute, time.Millisecond)
 
 	live := make([]byte, 2*memory)
 	runtime.GC()
@@ -52,4 +52,11 @@ func TestReleaseCollectsOnlyASmallHeapWhilePaceRuns(t *testing.T) {
 	stop()
 	<-ended
 	require.False(t, collects())
+}
+
+func TestMoreMemoryAllowsMoreGarbage(t *testing.T) {
+	t.Parallel()
+	for memory, want := range map[int64]int{64: 25, 160: 25, 320: 50, 640: 100, 1 << 20: 100} {
+		require.Equal(t, want, garbagePercent(memory<<20), "%d MiB", memory)
+	}
 }

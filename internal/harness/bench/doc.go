@@ -20,14 +20,15 @@
 // it stops.
 //
 // The disk and CPU time together limit the rows large and nats. CPU time limits small with many
-// clients. The largest single cost is then the system calls on the clients' sockets. The peers have
-// no login, routing or deduplication, and their frames have a header of 13 bytes instead of 256.
+// clients. The largest single cost is then the system calls on the clients' sockets. The Raft
+// libraries have no login, routing or deduplication, and their frames have a header of 13 bytes
+// instead of 256.
 //
 // The row shared removes most of that work, because many messages share a request. Its client waits
 // for each request before it sends the next, so the round trip limits it as well as CPU time.
 //
-// GODEBUG=gctrace=1 shows the cause of a result of the row memory: the peak is about twice the
-// largest live heap of the run.
+// GODEBUG=gctrace=1 shows the cause of a result of the row memory: the peak follows the largest
+// live heap of the run. That output counts a ballast of 64 MiB, which is not resident.
 //
 // Poll gives each reply memory of its own. The benchmark's heap is small, so the garbage collector
 // then runs often. A higher GOGC brings Poll closer to Borrow.

@@ -85,7 +85,7 @@ type hash struct {
 }
 
 func (h *hash) keyOf(password string) []byte {
-	defer collector.Release(uint64(h.memoryKiB) << 10)
+	defer collector.Release(int64(h.memoryKiB) << 10)
 	return argon2.IDKey([]byte(password), h.salt, h.passes, h.memoryKiB, h.lanes, keyBytes)
 }
 

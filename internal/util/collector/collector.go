@@ -18,10 +18,41 @@ const (
 	ballastBytes = 64 << 20
 )
 
+// usage is what the last collection has found, without the ballast.
+type usage struct {
+	// heap is the live heap.
+	heap int64
+	// stacks is the used part of all stacks.
+	stacks int64
+	// scanned is the memory with pointers, which decides what a collection costs.
+	scanned int64
+}
+
+func readUsage(ballast int64) usage {
+	samples := []metrics.Sample{
+		{Name: "/gc/heap/live:bytes"}, {Name: "/gc/scan/stack:bytes"}, {Name: "/gc/scan/total:bytes"},
+	}
+	metrics.Read(samples)
+	bytes := func(i int) int64 { return int64(samples[i].Value.Uint64()) }
+	return usage{heap: max(bytes(0)-ballast, 0), stacks: bytes(1), scanned: bytes(2)}
+}
+
+// leastGarbage bounds the collector's share of the CPU time. Messages cost a collection almost
+// nothing, but thousands of connections or partitions do.
+func (u usage) leastGarbage() int64 { return 3 * u.scanned }
+
 // garbagePercent returns how much garbage may pile up, relative to the live heap and the ballast.
-// For 160 MiB of memory, that is 16 MiB and a quarter of the live heap. From 640 MiB on, it is Go's
-// default.
-func garbagePercent(memory int64) int { return int(min(max(10*memory/ballastBytes, 25), 100)) }
+// For 160 MiB of memory, that is usually 16 MiB and a quarter of the live heap. From 640 MiB on, it
+// is Go's default.
+func (u usage) garbagePercent(memory int64) int {
+	affordable := 100 * u.leastGarbage() / (ballastBytes + u.heap + u.stacks)
+	return int(min(max(10*memory/ballastBytes, affordable, 25), 100))
+}
+
+// need returns the lowest limit at which the node does not spend its time collecting.
+func (u usage) need() int64 {
+	return u.heap + max(u.heap/3, min(u.leastGarbage(), u.heap)) + 4*u.stacks + programBytes/2
+}
 
 // pacing is set while Pace runs.
 var pacing atomic.Bool
@@ -35,16 +66,17 @@ func Pace(ctx context.Context, memory int64) {
 	ballast := int64(0)
 	if memory > 0 && os.Getenv("GOGC") == "" {
 		ballast = ballastBytes
-		defer debug.SetGCPercent(debug.SetGCPercent(garbagePercent(memory)))
+		defer debug.SetGCPercent(debug.SetGCPercent(usage{}.garbagePercent(memory)))
 	}
 	defer runtime.KeepAlive(make([]byte, ballast))
 	defer debug.SetMemoryLimit(debug.SetMemoryLimit(-1))
-	live := []metrics.Sample{{Name: "/gc/heap/live:bytes"}, {Name: "/gc/scan/stack:bytes"}}
 	for ticks := time.Tick(time.Second / 2); ; {
-		if metrics.Read(live); memory > 0 && os.Getenv("GOMEMLIMIT") == "" {
-			heap, stacks := int64(live[0].Value.Uint64())-ballast, int64(live[1].Value.Uint64())
-			need := heap*4/3 + stacks*4
-			debug.SetMemoryLimit(ballast + max(memory-programBytes, need+programBytes/2))
+		now := readUsage(ballast)
+		if ballast > 0 {
+			debug.SetGCPercent(now.garbagePercent(memory))
+		}
+		if memory > 0 && os.Getenv("GOMEMLIMIT") == "" {
+			debug.SetMemoryLimit(ballast + max(memory-programBytes, now.need()))
 		}
 		select {
 		case <-ticks:
@@ -60,12 +92,8 @@ func Pace(ctx context.Context, memory int64) {
 //
 // For example, a password's hash takes 19 MiB. A collection during that hash counts them as live,
 // and then lets the heap grow by as much again.
-func Release(bytes uint64) {
-	if !pacing.Load() {
-		return
-	}
-	scanned := []metrics.Sample{{Name: "/gc/scan/total:bytes"}}
-	if metrics.Read(scanned); scanned[0].Value.Uint64() <= bytes {
+func Release(bytes int64) {
+	if pacing.Load() && readUsage(0).scanned <= bytes {
 		runtime.GC()
 	}
 }

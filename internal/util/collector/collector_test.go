@@ -31,7 +31,7 @@ func TestTheCollectorsLimitFollowsAHeapThatNeedsMore(t *testing.T) {
 
 //nolint:paralleltest // The collector belongs to the whole process.
 func TestReleaseCollectsOnlyASmallHeapWhilePaceRuns(t *testing.T) {
-	bytes := uint64(19 << 20)
+	bytes := int64(19 << 20)
 	collects := func() bool {
 		var before, after runtime.MemStats
 		runtime.ReadMemStats(&before)
@@ -57,6 +57,16 @@ func TestReleaseCollectsOnlyASmallHeapWhilePaceRuns(t *testing.T) {
 func TestMoreMemoryAllowsMoreGarbage(t *testing.T) {
 	t.Parallel()
 	for memory, want := range map[int64]int{64: 25, 160: 25, 320: 50, 640: 100, 1 << 20: 100} {
-		require.Equal(t, want, garbagePercent(memory<<20), "%d MiB", memory)
+		require.Equal(t, want, usage{}.garbagePercent(memory<<20), "%d MiB", memory)
 	}
+}
+
+func TestAHeapThatIsCostlyToScanGetsMoreGarbage(t *testing.T) {
+	t.Parallel()
+	const heap = 192 << 20
+	messages, connections := usage{heap: heap}, usage{heap: heap, scanned: heap / 2}
+	require.Equal(t, 25, messages.garbagePercent(160<<20))
+	require.EqualValues(t, heap*4/3+programBytes/2, messages.need())
+	require.Equal(t, 100, connections.garbagePercent(160<<20))
+	require.EqualValues(t, 2*heap+programBytes/2, connections.need())
 }

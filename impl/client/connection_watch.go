@@ -69,6 +69,18 @@ func (c *connection) inspect() {
 	}
 }
 
+// noteReply lets the probe delay follow the time that an exchange has waited for its reply.
+func (c *connection) noteReply(x *exchange, waited time.Duration) {
+	switch x.code().Query() { //nolint:exhaustive // The others are the callers' own requests.
+	case protocol.CodeWait:
+	case 0, protocol.CodePing, protocol.CodeClusterMetadata, protocol.CodeFindPrimary,
+		protocol.CodeAttach:
+		c.client.options.selector.NotePreliminary(waited)
+	default:
+		c.client.options.selector.NoteReply(waited)
+	}
+}
+
 // timeOut ends a connection that has been silent for too long. The next attempt gets more time.
 func (c *connection) timeOut() {
 	if c.err() == nil {

@@ -59,12 +59,19 @@ func (p *patience) Stretched(limit time.Duration) time.Duration {
 // NoteReply moves the delay towards margin times the time that a request has waited for its reply.
 // One slow reply at most doubles the delay. A quick one takes an eighth off what slow replies have
 // caused, and undoes one timeout.
-func (p *patience) NoteReply(waited time.Duration) {
+func (p *patience) NoteReply(waited time.Duration) { p.note(waited, 2) }
+
+// NotePreliminary is NoteReply for a login or a lookup that only prepares a request. It takes only
+// an eighth off. A large send on a narrow link would otherwise lose its longer time at each login.
+func (p *patience) NotePreliminary(waited time.Duration) { p.note(waited, 8) }
+
+// note lets the delay fall by at most one of so many parts.
+func (p *patience) note(waited, parts time.Duration) {
 	delay, replied := p.Delay(), p.least+time.Duration(p.repliedExtra.Load())
 	limit := min(2*delay, repliedFactorMax*p.least)
 	replied = min(max(margin*waited, replied-replied/8), limit)
 	p.set(&p.repliedExtra, replied)
-	p.set(&p.extra, max(replied, delay/2))
+	p.set(&p.extra, max(replied, delay-delay/parts))
 }
 
 // NoteTimeout doubles the delay, because the client has given up an attempt that may only have been

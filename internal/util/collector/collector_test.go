@@ -18,7 +18,8 @@ func TestTheCollectorsLimitFollowsAHeapThatNeedsMore(t *testing.T) {
 	before, ended := limit(), make(chan struct{})
 	ctx, stop := context.WithCancel(t.Context())
 	go func() { Pace(ctx, memory); close(ended) }()
-	require.Eventually(t, func() bool { return limit() <= memory+ballastBytes }, time.Minute, time.Millisecond)
+	isPaced := func() bool { return limit() <= memory+ballastBytes }
+	require.Eventually(t, isPaced, time.Minute, time.Millisecond)
 
 	live := make([]byte, 2*memory)
 	runtime.GC()

@@ -54,7 +54,7 @@ func (c *checker) booted(replica int) {
 }
 
 // jumped follows a replica whose machine was put to where a checkpoint is, at its boot or by an
-// install. It must have the state that whoever executed the ops has come to (R17, R21).
+// install. Its state must equal that of a replica which has executed those ops (R17, R21).
 func (c *checker) jumped(replica int) {
 	w, op := &c.replicas[replica], c.s.cluster.Applied(replica)
 	if op == w.executed {

@@ -14,7 +14,7 @@ import (
 const turnstileWidth = 32
 
 // turnstile keeps the scheduler's queue short. It needs no limit on a rate, because a round gets
-// longer with the work that has passed. A request that waits for a peer or a disk holds up nobody.
+// longer with the work that has passed. A request that waits for a peer or a disk blocks no other.
 type turnstile struct {
 	// requests counts the requests that have a goroutine.
 	requests atomic.Int64

@@ -144,7 +144,8 @@ func newReplayer(
 	t.Helper()
 	r := &replayer{t: t}
 	r.Applier = NewApplier(func() (*Machine, error) {
-		if r.diary = new(diary); !onDisk {
+		r.diary = new(diary)
+		if !onDisk {
 			return Adapt[Command, Traits](r.diary), nil
 		}
 		r.diary.Commands = slices.Clone(stored)

@@ -14,7 +14,7 @@ import (
 // order and outside that loop.
 
 // registerWait is how long a Register waits for its turn. Its client must hear of the refusal
-// before it gives up, or the log would fill with Registers that nobody waits for (R10).
+// before it gives up, or the log would fill with abandoned Registers (R10).
 const registerWait = 2 * time.Second
 
 // newTurns returns a semaphore for as many Registers as a primary accepts, and at least for as many

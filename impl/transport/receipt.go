@@ -20,6 +20,9 @@ const (
 	confirmedBytes = wire.HeaderBytes + 1<<10
 	// receiptPause is the least time between two receipts, so that one serves many frames.
 	receiptPause = 50 * time.Millisecond
+	// backlogBytes is the least that must be on its way to explain a late route. A busy link carries
+	// more in the 0.2 s that the failure detector allows for a queue.
+	backlogBytes = 8 << 10
 	// receiptRevision is the revision of the handshake from which a listener sends receipts.
 	receiptRevision = 3
 )
@@ -69,5 +72,16 @@ func (u *unconfirmed) has(f outgoing) bool {
 	})
 }
 
-// lags reports whether any frame is still on its way.
-func (u *unconfirmed) lags() bool { return len(u.frames) > 0 && u.frames[0].isOverdue() }
+// lags reports whether enough is still on its way to fill a slow link. A few small frames are
+// merely held up by something else. If they counted, both ends of a congested link would leave it
+// to the other to find the link late.
+func (u *unconfirmed) lags() bool {
+	if len(u.frames) == 0 || !u.frames[0].isOverdue() {
+		return false
+	}
+	size := 0
+	for _, w := range u.frames {
+		size += w.frame.size()
+	}
+	return size >= backlogBytes
+}

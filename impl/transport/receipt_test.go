@@ -40,10 +40,24 @@ func TestAReplyThatHasJustLeftIsQueuedAgain(t *testing.T) {
 		o.push(frameOfSize(2000, 1))
 		o.take(nil, true)
 		assert.False(t, o.repeats(frameOfSize(2000, 1)))
-		assert.False(t, o.unconfirmed.lags())
 		time.Sleep(3 * receiptPause)
 		assert.True(t, o.repeats(frameOfSize(2000, 1)))
-		assert.True(t, o.unconfirmed.lags())
+	})
+}
+
+func TestOnlyManyLateBytesAreABacklog(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		for frames, lags := range map[int]bool{0: false, 1: false, 3: false, 5: true, 100: true} {
+			o := outbox{unconfirmed: unconfirmed{expected: true}}
+			for range frames {
+				o.push(frameOfSize(2000, 1))
+				o.take(nil, true)
+			}
+			assert.False(t, o.unconfirmed.lags(), "%d frames have just left", frames)
+			time.Sleep(3 * receiptPause)
+			assert.Equal(t, lags, o.unconfirmed.lags(), "%d frames", frames)
+		}
 	})
 }
 

@@ -18,6 +18,10 @@ type openPing struct {
 	// answer takes the result, and is closed if the connection ends. It is nil while no ping is in
 	// flight. A connection whose ping is late thus gets no further one.
 	answer chan selector.PingResult
+	// askedAt is when [connection.askAfterSlowReply] has last sent a ping.
+	askedAt time.Time
+	// refused reports that the node has refused the last ping.
+	refused bool
 }
 
 // mayPing reports whether a ping would be answered at once. It would wait behind a large frame,
@@ -50,17 +54,35 @@ func (c *connection) sendPing() <-chan selector.PingResult {
 	if !c.mayPing() {
 		return nil
 	}
+	c.ping.answer = make(chan selector.PingResult, 1)
+	c.writePing()
+	return c.ping.answer
+}
+
+// askAfterSlowReply sends a ping that no caller waits for. The queue of a node's network card may
+// fill by degrees. The probe delay then grows ahead of the replies, so that no request is ever
+// overdue. Only the node knows whether it is busy or worse than the others. It needs the lock.
+func (c *connection) askAfterSlowReply(waited time.Duration) {
+	if waited <= selector.ProbeDelay || c.client.options.Unnumbered {
+		return
+	}
+	if time.Since(c.ping.askedAt) >= selector.ProbeDelay {
+		c.ping.askedAt = time.Now()
+		c.writePing()
+	}
+}
+
+// writePing needs the lock. It does not wait for the write.
+func (c *connection) writePing() {
 	if c.ping.client.IsZero() {
 		c.ping.client = wire.ClientID(random128())
 	}
-	c.ping.answer = make(chan selector.PingResult, 1)
 	frame := c.client.options.pingFrame(c.ping.client)
 	go func() {
 		<-c.writable
 		c.write(frame, nil)
 		c.writable <- struct{}{}
 	}()
-	return c.ping.answer
 }
 
 // answersPing reports whether a frame is the answer to a ping. The caller holds the lock.
@@ -68,10 +90,20 @@ func (c *connection) answersPing(from wire.FromNode) bool {
 	return from.Reply != nil && from.Reply.Client == c.ping.client && !c.ping.client.IsZero()
 }
 
-// endPing ends the ping that is in flight, if there is one.
+// endPing ends the ping that is in flight. If no race waits to weigh a refusal, the client avoids
+// the node.
 func (c *connection) endPing(result selector.PingResult) {
+	s, refused := c.client.options.selector, result == selector.Refused
+	c.mu.Lock()
+	c.ping.refused = refused
+	c.mu.Unlock()
+	if refused {
+		s.ForgetReplies()
+	}
 	if answer := c.takePing(); answer != nil {
 		answer <- result
+	} else if refused {
+		s.NoteFailure(c.address)
 	}
 }
 

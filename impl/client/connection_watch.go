@@ -69,15 +69,21 @@ func (c *connection) inspect() {
 	}
 }
 
-// noteReply lets the probe delay follow the time that an exchange has waited for its reply.
+// noteReply lets the probe delay follow the time that an exchange has waited for its reply. A node
+// that advises against itself earns no longer delay. It needs the lock.
 func (c *connection) noteReply(x *exchange, waited time.Duration) {
+	earned := waited
+	if c.ping.refused {
+		earned = 0
+	}
 	switch x.code().Query() { //nolint:exhaustive // The others are the callers' own requests.
 	case protocol.CodeWait:
 	case 0, protocol.CodePing, protocol.CodeClusterMetadata, protocol.CodeFindPrimary,
 		protocol.CodeAttach:
-		c.client.options.selector.NotePreliminary(waited)
+		c.client.options.selector.NotePreliminary(earned)
 	default:
-		c.client.options.selector.NoteReply(waited)
+		c.client.options.selector.NoteReply(earned)
+		c.askAfterSlowReply(waited)
 	}
 }
 

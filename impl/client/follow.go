@@ -33,13 +33,14 @@ func routedTo(address string) routed {
 	}
 }
 
-// cachedAddress returns the node of a route, or "". It starts a check of the route if one is due.
-func (c *Client) cachedAddress(at route) string {
+// cachedAddress returns the node of a route, or "". usable reports that there is one, and that it
+// has not failed since. The call then starts a check of the route if one is due.
+func (c *Client) cachedAddress(at route) (address string, usable bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	r := c.routes[at]
 	if r.address == "" || c.options.selector.FailedSince(r.address, r.chosen) {
-		return ""
+		return r.address, false
 	}
 	if r.idle {
 		r.idle = false
@@ -60,7 +61,7 @@ func (c *Client) cachedAddress(at route) string {
 			c.checksRoute = false
 		}()
 	}
-	return r.address
+	return r.address, true
 }
 
 // followPrimary moves a route to its primary, if that node is healthy and the route has not changed

@@ -84,7 +84,21 @@ func TestACheckDoesNotUndoANewerRoute(t *testing.T) {
 	c, outdated, _ := withOutdatedRoute(t)
 	c.routes[followed] = routedTo("newer:1")
 	c.followPrimary(followed, outdated)
-	assert.Equal(t, "newer:1", c.cachedAddress(followed))
+	assert.Equal(t, "newer:1", c.routes[followed].address)
+}
+
+// The main link may lead to the same slow node, so a query for the primary would wait there too.
+func TestARouteLeavesAFailedNodeWithoutAQuery(t *testing.T) {
+	t.Parallel()
+	c, outdated, _ := withOutdatedRoute(t)
+	c.routes[followed] = routed{address: outdated}
+	c.options.selector.NoteFailure(outdated)
+	<-c.main.turn // No query can end.
+	defer func() { c.main.turn <- struct{}{} }()
+	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
+	defer cancel()
+	assert.NotEqual(t, outdated, c.address(ctx, followed, 0, ""))
+	assert.NoError(t, ctx.Err())
 }
 
 func TestOnlyOneRouteIsCheckedAtATime(t *testing.T) {

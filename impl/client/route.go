@@ -104,13 +104,14 @@ func (c *Client) pipe(address string) *pipe {
 }
 
 // address returns the node for a partition's request, and remembers it. failed is the node of the
-// last attempt, or "". If that node has a substitute, the substitute forwards the requests until
-// the route is next checked.
+// last attempt, or "". The route's node may also have failed another request. If such a node has a
+// substitute, the substitute forwards the requests until the route is next checked.
 func (c *Client) address(ctx context.Context, at route, tries int, failed string) string {
-	if address := c.cachedAddress(at); address != "" {
-		return address
+	cached, usable := c.cachedAddress(at)
+	if usable {
+		return cached
 	}
-	address := c.options.substituteFor(ctx, failed)
+	address := c.options.substituteFor(ctx, cmp.Or(failed, cached))
 	if address == "" {
 		address = c.unlessAvoided(c.find(ctx, at, tries), tries)
 	}

@@ -74,6 +74,13 @@ func (p *patience) note(waited, parts time.Duration) {
 	p.set(&p.extra, max(replied, delay-delay/parts))
 }
 
+// ForgetReplies takes back what slow replies have added to the delay. It follows a node's advice
+// against itself, because that node's replies say nothing about the others.
+func (p *patience) ForgetReplies() {
+	replied := time.Duration(p.repliedExtra.Swap(0))
+	p.set(&p.extra, p.Delay()-replied)
+}
+
 // NoteTimeout doubles the delay, because the client has given up an attempt that may only have been
 // slow.
 func (p *patience) NoteTimeout() {

@@ -47,3 +47,16 @@ func TestEachQuickReplyUndoesOneTimeout(t *testing.T) {
 		assert.Equal(t, want, p.Delay())
 	}
 }
+
+func TestForgettingRepliesKeepsWhatTimeoutsHaveAdded(t *testing.T) {
+	t.Parallel()
+	for timeouts, want := range []time.Duration{ProbeDelay, 1500 * time.Millisecond} {
+		p := patience{least: ProbeDelay, now: new(clock).Now}
+		p.NoteReply(time.Second)
+		for range timeouts {
+			p.NoteTimeout()
+		}
+		p.ForgetReplies()
+		assert.Equal(t, want, p.Delay(), "after %d timeouts", timeouts)
+	}
+}

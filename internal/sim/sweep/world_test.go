@@ -26,6 +26,16 @@ type conditions struct {
 	sync time.Duration
 	// transaction is the time of each ApplyBatch.
 	transaction time.Duration
+	// queue returns what a full queue adds to the round trip to an address. It may be nil.
+	queue func(to string) time.Duration
+}
+
+// towards returns the shape of a link that leads to an address.
+func (c *conditions) towards(to string, s shape) shape {
+	if c.queue != nil {
+		s.roundTrip += c.queue(to)
+	}
+	return s
 }
 
 // megabit is 1 Mbit/s in bytes a second.
@@ -66,7 +76,10 @@ func TestMain(m *testing.M) {
 	system.Dial = func(ctx context.Context, _ *net.Dialer, to string) (net.Conn, error) {
 		host, _, _ := net.SplitHostPort(to)
 		w := worldAt(host)
-		return newLink(func() shape { return w.now.Load().mesh }).dial(ctx, to)
+		return newLink(func() shape {
+			now := w.now.Load()
+			return now.towards(to, now.mesh)
+		}).dial(ctx, to)
 	}
 	system.Disk = func(directory string, opened storage.Disk) storage.Disk {
 		if w := worldAt(filepath.Dir(directory)); w != nil {

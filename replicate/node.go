@@ -48,6 +48,8 @@ func (n *Node[M]) engine() *engine.Engine { return (*engine.Engine)(n) }
 // result. If the context ends after a shared request has left, the outcome is unknown. A node keeps
 // about 0.5 s of its machine's work in flight, and further calls wait.
 //
+// A call may notice the end of its context up to 50 ms late, and may still succeed in that time.
+//
 // Errors: [ErrNotApplied], [ErrUnknown], [ErrResultLost].
 func (n *Node[M]) Submit(ctx context.Context, command []byte) ([]byte, error) {
 	return n.engine().Submit(ctx, command)

@@ -25,6 +25,8 @@ const backlogLevel = 3
 type target struct {
 	// view is the lowest view in which the replica stays, and started the last that it saw start.
 	view, started wire.View
+	// planned reports that view is the aim of a hand-over which has not begun yet.
+	planned bool
 	// preferredHolds is the last op that the preferred node has acknowledged to this primary, less the
 	// backlog that it has reported. It is 0 before the first acknowledgement.
 	preferredHolds wire.Op
@@ -90,7 +92,7 @@ func (g *Group) moveToPreferred() (done bool) {
 	if !g.takeTurn(turnToHandOver, workTicks) {
 		return false
 	}
-	g.target.view = view
+	g.target.view, g.target.planned = view, true
 	g.target.backoff.HandedOver(g.preferred(), period)
 	g.Wake()
 	return true
@@ -131,6 +133,10 @@ func (g *Group) steer(now vsr.Standing) {
 	if g.host.Halted() {
 		g.node.peers.haltSeen.Store(true)
 	}
+	// The others have ended this view first. A hand-over would now end theirs, which may work well.
+	if c.planned && (!now.Leads || g.host.InTransition()) {
+		c.view, c.planned = 0, false
+	}
 	nodes, quorum := g.node.candidates(g.voters(now.View))
 	leaves := nodes&(1<<now.Primary) == 0 || now.View < c.view
 	c.unsettled++
@@ -144,6 +150,7 @@ func (g *Group) steer(now vsr.Standing) {
 	probing := now.Status == vsr.StatusRecovering && g.ticks <= uint64(g.timers.CommitTicks)
 	if leaves && quorum && !probing && !now.Wiped && !g.host.Halted() {
 		if now.View < c.view || now.Leads && g.node.peers.leaving.Load() {
+			c.planned = false
 			g.host.LeaveView()
 		} else {
 			g.host.SuspectPrimary()

@@ -68,6 +68,33 @@ func TestAPrimaryHandsOverOnlyToAStableNodeThatKeepsUp(t *testing.T) {
 	}
 }
 
+// Node 0 is about to hand over to view 2, but node 1 has just begun view 1.
+func TestAHandOverGivesWayToAViewChangeThatHasBegun(t *testing.T) {
+	t.Parallel()
+	for _, decidesFirst := range []bool{true, false} {
+		c := newCluster(t, 3, 3)
+		n := c.nodes[0]
+		g := n.Group(3)
+		require.Zero(t, g.Ask(c.after(20), n.request(3)).Status)
+		decide := func() {
+			g.target.preferredHolds = 1
+			require.True(t, g.moveToPreferred())
+			require.Equal(t, wire.View(2), g.target.view)
+		}
+		if decidesFirst {
+			decide()
+		}
+		cluster := Identity{Cluster: "c"}.State().Cluster
+		g.host.Receive(&wire.StartViewChange{Cluster: cluster, Group: 3, View: 1, Replica: 1})
+		require.True(t, g.host.InTransition())
+		if !decidesFirst {
+			decide()
+		}
+		c.pass(Timers().HeartbeatTicks)
+		assert.Equal(t, wire.View(1), g.observe().View, "it decides first: %t", decidesFirst)
+	}
+}
+
 // The preferred node passes every test for a move, but cannot keep the view.
 func TestAGroupWaitsAfterAMoveThatDidNotLast(t *testing.T) {
 	t.Parallel()

@@ -77,9 +77,9 @@ func (t *walRecord) oldestUnsynced() (sequence uint64) {
 func (c *checker) checkDeadline(p *process, ticks int) {
 	// A group notices the deadline at its next tick, which a slow clock or a crowded loop delays.
 	const lateTicksMax = 30
-	if ticks > deadlineTicks+lateTicksMax {
+	if limit := c.s.plan.deadlineTicks(); ticks > limit+lateTicksMax {
 		c.s.fail(FailBound, "process %d: answers a client after %d ticks, but its deadline is %d", p.ID,
-			ticks, deadlineTicks)
+			ticks, limit)
 	}
 }
 
@@ -100,7 +100,7 @@ func (c *checker) checkRecordedInTime(p *process) {
 	if owesList && p.fullUntil > 0 { // The task for levels may pause after a write of that list too.
 		l.unrecordedTicks = -int(groups.RetryPause / tickTime)
 	}
-	ticksMax := 2 * deadlineTicks // The task for lists may first wait 2 s for a retirement.
+	ticksMax := 2 * shortDeadlineTicks // The task for lists may first wait 2 s for a retirement.
 	if !owesList {
 		ticksMax = 2 * int(groups.RejoinPause/tickTime)
 	}

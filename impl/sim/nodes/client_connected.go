@@ -28,9 +28,9 @@ type connected struct {
 	selection *selection
 }
 
-// connectedTicks is how long such a client waits for a frame. It exceeds the broker's deadline, so
-// that the broker's own timeout normally comes first.
-const connectedTicks = deadlineTicks + 40
+// connectedTicks returns how long such a client waits for a frame. That exceeds the broker's
+// deadline, so that the broker's own timeout normally comes first.
+func (c *client) connectedTicks() int { return c.s.plan.deadlineTicks() + 40 }
 
 func (c *client) newConnected(token string) *connected {
 	login := protocol.MustAppend(nil, &protocol.LoginWithToken{
@@ -185,7 +185,7 @@ func (c *client) apply(out library.Output, reply *wire.Reply) {
 	case out.Drop:
 		c.disconnect()
 	case out.Send != nil:
-		k.paused, c.sendAt = false, s.schedule.Now+connectedTicks
+		k.paused, c.sendAt = false, s.schedule.Now+c.connectedTicks()
 		k.connection.send(toProcess, out.Send)
 		if s.lasting != nil {
 			k.selection.watch()

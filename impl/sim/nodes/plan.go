@@ -216,9 +216,12 @@ func (s *shape) draw(random, links random) {
 	s.Unpartition, s.ClogTicks = links.Pick(1, 1, 2, 5, 10), links.Pick(50, 200, 200, 400)
 }
 
+// quickPacketMean is the most that PacketMean is after [shape.shortenDelays].
+const quickPacketMean = 2
+
 // shortenDelays makes the network and the disks quick, and the clients patient.
 func (s *shape) shortenDelays() {
-	s.PacketMean, s.diskTicks = min(s.PacketMean, 2), min(s.diskTicks, 3)
+	s.PacketMean, s.diskTicks = min(s.PacketMean, quickPacketMean), min(s.diskTicks, 3)
 	s.resendTicks = max(s.resendTicks, 100)
 }
 

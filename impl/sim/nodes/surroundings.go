@@ -14,9 +14,19 @@ import (
 	"github.com/viewstamp/viewstamp/internal/sim/testbed"
 )
 
-// deadlineTicks is the broker's Config.Deadline. It lets the broker send a request three times, 50
-// ticks apart.
-const deadlineTicks = 120
+// shortDeadlineTicks lets the broker send a request three times, 50 ticks apart.
+const shortDeadlineTicks = 120
+
+// deadlineTicks returns the broker's Config.Deadline. It is far below the default, so that many
+// outcomes are unknown. But each request must fit into it once the faults have ended. An actor's
+// deletion of segments takes five round trips, and in a partial partition a relay carries them all.
+func (p *plan) deadlineTicks() int {
+	const hopsMax = 40
+	if p.clients.actors == 0 || !p.lasting {
+		return shortDeadlineTicks
+	}
+	return max(shortDeadlineTicks, hopsMax*(p.shape.PacketMin+quickPacketMean))
+}
 
 var silent = slog.New(slog.DiscardHandler)
 
@@ -30,7 +40,8 @@ func (p *process) newBroker() *broker.Broker {
 	return broker.New(broker.Config{
 		Cluster: clusterName, Replica: wire.ReplicaID(p.ID), Tick: tickTime,
 		Addresses: make([]broker.Address, s.plan.shape.replicas),
-		Deadline:  deadlineTicks * tickTime, Retention: time.Second, Rebalance: 2 * time.Second,
+		Deadline:  time.Duration(s.plan.deadlineTicks()) * tickTime,
+		Retention: time.Second, Rebalance: 2 * time.Second,
 		MemberAbsence: time.Duration(s.plan.clients.absenceTicks) * tickTime,
 		Host:          p.hostConfig, Machines: p, Log: silent,
 		OnReply: func(m *wire.Reply) { s.check.onReply(p, m) },
@@ -101,7 +112,7 @@ func (p *process) injectOverload() bool {
 func (l *incarnation) stall(ctx context.Context) {
 	if l.booted && l.p.injectOverload() {
 		l.stalledTasks++
-		l.Wait(ctx, nil, time.Duration(l.p.s.random.brokers.Skewed(2*deadlineTicks))*tickTime)
+		l.Wait(ctx, nil, time.Duration(l.p.s.random.brokers.Skewed(2*shortDeadlineTicks))*tickTime)
 		l.stalledTasks--
 	}
 }

@@ -82,6 +82,8 @@ type Node struct {
 	formatted int
 	// level is the feature level that the data directory is pinned to.
 	level atomic.Uint32
+	// rejoining is set while replaced.UpTo is unknown.
+	rejoining atomic.Bool
 }
 
 // New returns a node without groups, which drops all messages. The storage is that of a directory
@@ -93,6 +95,7 @@ func New(config Config, storage *replica.Storage, env Environment) *Node {
 		clock:     newClusterClock(env.Clock, &config),
 		formatted: int(identityIn(storage.Groups()).ReplicaCount),
 	}
+	n.rejoining.Store(n.replaced.UpTo == allGroups)
 	n.members.store = env.Members
 	if env.Members == nil {
 		founders := members.Founders(config.Cluster, config.Founders)

@@ -67,9 +67,9 @@ func identityIn(groups []superblock.GroupState) superblock.VsrState {
 // not rejoined yet.
 func Replaces(groups []superblock.GroupState) bool { return groupsBefore(groups) == allGroups }
 
-// Rejoining reports whether the directory replaces a lost one, and [Node.Rejoin] is still due. One
-// goroutine must make all calls of Rejoining and Rejoin, and start all groups.
-func (n *Node) Rejoining() bool { return n.replaced.UpTo == allGroups }
+// Rejoining reports whether the directory replaces a lost one, and [Node.Rejoin] is still due. Any
+// goroutine may call it.
+func (n *Node) Rejoining() bool { return n.rejoining.Load() }
 
 // Restored reports whether it is time for [Node.Rejoin]. Call it in the event loop of the first
 // group.
@@ -79,6 +79,7 @@ func (n *Node) Restored() bool {
 
 // Rejoin durably records that groups above last are new to this directory. last is the highest
 // group that the first group has created. On a full disk Rejoin does nothing, and is due again.
+// One goroutine must make all calls of Rejoin, and start all groups.
 func (n *Node) Rejoin(last wire.GroupID) error {
 	groups := n.storage.Groups()
 	state := groups[slices.IndexFunc(groups, func(g superblock.GroupState) bool {
@@ -93,5 +94,6 @@ func (n *Node) Rejoin(last wire.GroupID) error {
 		return fmt.Errorf("record that the replaced disk has rejoined: %w", err)
 	}
 	n.replaced.UpTo = last
+	n.rejoining.Store(false)
 	return nil
 }

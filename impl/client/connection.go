@@ -288,8 +288,8 @@ func (c *connection) dispatch(frame []byte, began time.Time) error {
 	i := slices.IndexFunc(c.inFlight, func(x *exchange) bool { return x.session.expects(from) })
 	if i >= 0 && (from.Reply != nil || len(c.inFlight) == 1) {
 		x := c.inFlight[i]
-		c.noteReply(x, began.Sub(x.sent))
 		x.from, x.frame = from, frame
+		c.noteReply(x, began.Sub(x.sent))
 		c.end(i)
 	}
 	if from.Eviction != nil {

@@ -7,9 +7,13 @@ import (
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/broker/selector"
+	"github.com/viewstamp/viewstamp/internal/runtime/socket"
 )
 
 // This file sends a ping on an open connection. A node answers it ahead of the sends in flight.
+
+// quickTime is how long a reply may take without raising the probe delay.
+const quickTime = selector.ProbeDelay / 4
 
 // openPing is the ping on a connection. The connection's lock guards it.
 type openPing struct {
@@ -18,9 +22,10 @@ type openPing struct {
 	// answer takes the result, and is closed if the connection ends. It is nil while no ping is in
 	// flight. A connection whose ping is late thus gets no further one.
 	answer chan selector.PingResult
-	// askedAt is when [connection.askAfterSlowReply] has last sent a ping.
-	askedAt time.Time
-	// refused reports that the node has refused the last ping.
+	// askedAfter is the time of the reply after which [connection.askAfterSlowReply] has last sent a
+	// ping. It is 0 if there has been a quick reply since.
+	askedAfter time.Duration
+	// refused reports that the node has refused the last ping, on a path that may be slow.
 	refused bool
 }
 
@@ -59,17 +64,28 @@ func (c *connection) sendPing() <-chan selector.PingResult {
 	return c.ping.answer
 }
 
-// askAfterSlowReply sends a ping that no caller waits for. The queue of a node's network card may
-// fill by degrees. The probe delay then grows ahead of the replies, so that no request is ever
+// askAfterSlowReply may send a ping that no caller waits for. The queue of a node's network card
+// may fill by degrees. The probe delay then grows ahead of the replies, so that no request is ever
 // overdue. Only the node knows whether it is busy or worse than the others. It needs the lock.
+//
+// The pings of thousands of clients would make a saturated node slower still. So none follows if
+// the kernel shows a quick path, and otherwise only after a reply that is slower by a quarter.
 func (c *connection) askAfterSlowReply(waited time.Duration) {
-	if waited <= selector.ProbeDelay || c.client.options.Unnumbered {
-		return
+	last := c.ping.askedAfter
+	if waited < quickTime {
+		c.ping.askedAfter = 0
 	}
-	if time.Since(c.ping.askedAt) >= selector.ProbeDelay {
-		c.ping.askedAt = time.Now()
+	slower := waited > max(selector.ProbeDelay, last+last/4)
+	if slower && !c.client.options.Unnumbered && !c.hasQuickPath() {
+		c.ping.askedAfter = waited
 		c.writePing()
 	}
+}
+
+// hasQuickPath reports whether the network is known not to be what delays the replies.
+func (c *connection) hasQuickPath() bool {
+	bound := socket.RoundTripBound(c.socket)
+	return bound > 0 && bound < quickTime
 }
 
 // writePing needs the lock. It does not wait for the write.
@@ -90,10 +106,10 @@ func (c *connection) answersPing(from wire.FromNode) bool {
 	return from.Reply != nil && from.Reply.Client == c.ping.client && !c.ping.client.IsZero()
 }
 
-// endPing ends the ping that is in flight. If no race waits to weigh a refusal, the client avoids
-// the node.
+// endPing ends the ping that is in flight. A node that refuses it on a slow path loses the patience
+// that its replies have earned. If no race waits to weigh the refusal, the client avoids that node.
 func (c *connection) endPing(result selector.PingResult) {
-	s, refused := c.client.options.selector, result == selector.Refused
+	s, refused := c.client.options.selector, result == selector.Refused && !c.hasQuickPath()
 	c.mu.Lock()
 	c.ping.refused = refused
 	c.mu.Unlock()

@@ -83,7 +83,9 @@ func (c *connection) noteReply(x *exchange, waited time.Duration) {
 		c.client.options.selector.NotePreliminary(earned)
 	default:
 		c.client.options.selector.NoteReply(earned)
-		c.askAfterSlowReply(waited)
+		if reply := x.from.Reply; reply != nil && reply.Status == 0 { // A refusal starts a race.
+			c.askAfterSlowReply(waited)
+		}
 	}
 }
 

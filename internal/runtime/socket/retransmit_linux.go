@@ -51,6 +51,13 @@ func Packets(conn net.Conn) (delivered, lost int) {
 	return int(info.Delivered), int(info.Total_retrans) - int(info.Dsack_dups)
 }
 
+// RoundTripBound returns a time within which the other machine lately has acknowledged nearly all
+// packets. It is the kernel's mean plus four deviations, or 0 if the kernel does not tell.
+func RoundTripBound(conn net.Conn) time.Duration {
+	info := infoOf(conn)
+	return time.Duration(info.Rtt+4*info.Rttvar) * time.Microsecond
+}
+
 // infoOf returns the kernel's state of a TCP connection, or zeros.
 func infoOf(conn net.Conn) (info unix.TCPInfo) {
 	switch conn := conn.(type) {

@@ -39,6 +39,15 @@ func TestRetransmitSoonerEnablesLinearTimeouts(t *testing.T) {
 	})
 }
 
+func TestOnlyATCPConnectionHasARoundTrip(t *testing.T) {
+	t.Parallel()
+	_, conn := pair(t)
+	assert.Positive(t, socket.RoundTripBound(conn))
+	assert.Equal(t, socket.RoundTripBound(conn), socket.RoundTripBound(tls.Client(conn, nil)))
+	pipe, _ := net.Pipe()
+	assert.Zero(t, socket.RoundTripBound(pipe))
+}
+
 func TestPacketsCountsWhatTheReceiverDrops(t *testing.T) {
 	t.Parallel()
 	listener, err := net.ListenTCP("tcp", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)})

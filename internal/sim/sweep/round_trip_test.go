@@ -112,6 +112,7 @@ func TestDistantBrokersDeleteATopicAndRemoveAMember(t *testing.T) {
 	long(t)
 	farNodes.each(t, func(w *world, cause conditions) {
 		c := w.newBrokers().open(w.t.Context())
+		time.Sleep(time.Second) // A removal is refused until heartbeats have reported all links.
 		needed := noticeTime + lingering + trips*cause.mesh.roundTrip
 		w.requireTime(cause, needed, func(ctx context.Context) {
 			require.NoError(w.t, c.DeleteTopic(ctx, jobs.Stream, jobs.Topic))

@@ -67,7 +67,10 @@ func TestAFailureOfANodeEndsAllRoutesToIt(t *testing.T) {
 	t.Parallel()
 	c, outdated, primary := withOutdatedRoute(t)
 	c.options.selector.NoteFailure(outdated)
-	assert.Equal(t, primary, c.address(t.Context(), followed, 0, ""))
+	assert.NotEqual(t, outdated, c.address(t.Context(), followed, 0, ""))
+	require.Eventually(t, func() bool { // Either of the other nodes may have won the race.
+		return c.address(t.Context(), followed, 0, "") == primary
+	}, 30*time.Second, 10*time.Millisecond)
 }
 
 func TestAnAvoidedPrimaryIsUsedOnlyIfTheOthersAreOfNoUse(t *testing.T) {

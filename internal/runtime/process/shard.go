@@ -201,8 +201,7 @@ func (s *Shard) run(
 			if ticked {
 				s.tickGroups()
 			}
-			s.take()
-			s.gather()
+			s.gather(s.take(iterationEvents))
 		})
 		if more {
 			s.wakeWorker() // This worker may have to wait for the disk.
@@ -268,9 +267,9 @@ func (s *Shard) tickGroups() {
 	}
 }
 
-// take handles up to iterationEvents waiting events, in order.
-func (s *Shard) take() {
-	for range iterationEvents {
+// take handles up to limit waiting events, in order. It returns what is left of the limit.
+func (s *Shard) take(limit int) (left int) {
+	for ; limit > 0; limit-- {
 		select {
 		case e := <-s.inbox:
 			s.pending.Add(-1)
@@ -279,21 +278,25 @@ func (s *Shard) take() {
 			}
 			s.handle(&e)
 		default:
-			return
+			return limit
 		}
 	}
+	return 0
 }
 
 // gather lets the goroutines that are ready run before a host prepares its requests. The scheduler
 // prefers a goroutine that was just woken, so the first connection's request would otherwise get an
 // op of its own, ahead of those that have arrived on other connections.
-func (s *Shard) gather() {
-	for i := 0; i < gatherRounds && len(s.working) > 0; i++ {
+//
+// With thousands of clients, each round takes 50 ms or more, and the ticks wait for the lock. The
+// node would miss its heartbeats. So gather ends once it has taken limit events.
+func (s *Shard) gather(limit int) {
+	for i := 0; i < gatherRounds && limit > 0 && len(s.working) > 0; i++ {
 		runtime.Gosched()
 		if s.pending.Load() == 0 {
 			return
 		}
-		s.take()
+		limit = s.take(limit)
 	}
 }
 

@@ -64,13 +64,27 @@ func TestACallerRunsOnlyAnIdleShardWhoseWorkersRun(t *testing.T) {
 
 	require.True(t, s.offer(event{call: func() {}}))
 	assert.False(t, s.TryDo(call), "before an earlier event")
-	s.iterate(s.take)
+	s.iterate(func() { s.take(iterationEvents) })
 
 	ctx, stop := context.WithCancel(t.Context())
 	stop()
 	startWorkers(ctx, s, nil, func() error { return nil })()
 	assert.False(t, s.TryDo(call), "after the end")
 	assert.Equal(t, 1, calls)
+}
+
+// The ticks wait for the shard's lock, and with thousands of clients more events always wait.
+func TestGatheringTakesNoMoreEventsThanOneIterationMay(t *testing.T) {
+	t.Parallel()
+	for _, first := range []int{1, iterationEvents - 1, iterationEvents} {
+		s, handled := newShard(time.Millisecond), 0
+		for range 4000 {
+			require.True(t, s.offer(event{call: func() { handled++ }}))
+		}
+		s.working[0] = nil // A host has gathered requests.
+		s.gather(iterationEvents - first + s.take(first))
+		assert.Equal(t, iterationEvents, handled)
+	}
 }
 
 // Concurrent callers must not leave an event in the inbox without waking a worker.

@@ -45,7 +45,8 @@ type Heartbeat struct {
 	// Clock is the sender's wall clock, in microseconds since the Unix epoch.
 	Clock uint64
 	// Echo is the Clock of the last heartbeat that the sender has had from the receiver, plus the time
-	// since that heartbeat arrived. It is 0 before the first.
+	// since that heartbeat arrived. It is 0 before the first, and while the sender's own load would
+	// distort it.
 	Echo uint64
 	// Members is the version of the sender's member list. GroupsLeft counts the groups in which the
 	// sender has not finished the change that this list has begun (R30).

@@ -8,8 +8,8 @@ import (
 )
 
 // Detector is the failure detector of one node. One goroutine at a time calls [Detector.Tick],
-// [Detector.Elapsed], [Detector.Observe], [Detector.Lags] and [Detector.SetMembers]. Any goroutine
-// may call the others.
+// [Detector.Elapsed], [Detector.Observe], [Detector.Lags], [Detector.SetMembers] and the methods of
+// crowd.go. Any goroutine may call the others.
 type Detector struct {
 	self  wire.ReplicaID
 	times Times
@@ -21,7 +21,7 @@ type Detector struct {
 	// reports has the last heartbeat of each node.
 	reports [vsr.ReplicaCountMax]atomic.Pointer[wire.Heartbeat]
 	// roundTrips has the last round trip to each peer, in ticks. It is unmeasured until the first,
-	// and again once the peer has been down.
+	// and again once the peer has been down, or while either node is crowded.
 	roundTrips [vsr.ReplicaCountMax]atomic.Int64
 	// incarnations has the incarnation in each peer's last recovery probe, or nil.
 	incarnations [vsr.ReplicaCountMax]atomic.Pointer[wire.Incarnation]
@@ -37,6 +37,8 @@ type Detector struct {
 	recovering int
 	// lateTicks counts this node's ticks in a row at whose pace one interval would end a link.
 	lateTicks int
+	// crowded is for how many more ticks this node counts as crowded.
+	crowded int
 }
 
 // New returns the detector of a node. Call [Detector.Start] before the first tick.
@@ -96,6 +98,9 @@ func (d *Detector) Probed(from wire.ReplicaID, incarnation wire.Incarnation) {
 func (d *Detector) RoundTrip(peer wire.ReplicaID, ticks int) {
 	d.roundTrips[peer].Store(int64(ticks))
 }
+
+// NoRoundTrip notes that a peer's heartbeat has come without an echo.
+func (d *Detector) NoRoundTrip(peer wire.ReplicaID) { d.roundTrips[peer].Store(unmeasured) }
 
 // Elapsed notes, before a tick, how many ticks the clock has advanced since the last one. The peers
 // count a pause as a lapse, but the node that has paused may see no other sign of it.

@@ -136,6 +136,9 @@ func (d *Detector) updateRoute(node wire.ReplicaID, mayRelay bool, now *Verdict)
 // updateDelay reports whether the route to a peer is late. via is its first hop.
 func (d *Detector) updateDelay(peer, via wire.ReplicaID) (late bool) {
 	c, r := d.times, &d.routes[peer]
+	if d.Crowded() {
+		d.NoRoundTrip(peer)
+	}
 	report, roundTrip := d.LastReport(peer), int(d.roundTrips[peer].Load())
 	r.report, r.reportAge = report, since(r.reportAge, report != r.report)
 	// A peer whose timers run slowly still answers, but it would lose every view that it leads.

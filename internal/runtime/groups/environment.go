@@ -61,6 +61,12 @@ type Streaming interface {
 	Traffic(peer wire.ReplicaID) (arrived uint64, backlog bool)
 }
 
+// crowdable is a [Shard] that shares the processors with the goroutines of clients.
+type crowdable interface {
+	// Crowded reports that many goroutines wait for a processor.
+	Crowded() bool
+}
+
 // Shard is an event loop. During one iteration, nothing else happens to any of its groups.
 type Shard interface {
 	// Adopt adds a group before any later event. The group then gets ticks, and its host gets

@@ -35,7 +35,7 @@ type cluster struct {
 	now   int // In ticks.
 	nodes []*testNode
 	tasks virtual.Tasks
-	// inFlight has the messages that arrive at the next tick.
+	// inFlight has the messages that have not been read.
 	inFlight []flight
 	// cut has the links that lose every message.
 	cut map[[2]wire.ReplicaID]bool
@@ -44,6 +44,8 @@ type cluster struct {
 type flight struct {
 	from, to wire.ReplicaID
 	message  wire.Message
+	// left is the tick at which it was sent.
+	left int
 }
 
 // testNode is a node together with its clock, its network and its only shard.
@@ -59,6 +61,10 @@ type testNode struct {
 	down, queueFull bool
 	// skippedTicks is how many ticks the node misses for each that it gets.
 	skippedTicks int
+	// readTicks is how long a message waits until the node reads it.
+	readTicks int
+	// crowded is what the node's shard reports of its load.
+	crowded bool
 	// sent has the messages that the node has sent, until a test resets it.
 	sent []flight
 }
@@ -149,7 +155,10 @@ func (c *cluster) pass(ticks int) {
 		arriving := c.inFlight
 		c.inFlight = nil
 		for _, f := range arriving {
-			if to := c.nodes[f.to]; !to.down && !c.cut[[2]wire.ReplicaID{f.from, f.to}] {
+			switch to := c.nodes[f.to]; {
+			case c.now-f.left <= to.readTicks:
+				c.inFlight = append(c.inFlight, f)
+			case !to.down && !c.cut[[2]wire.ReplicaID{f.from, f.to}]:
 				to.Receive(f.from, f.message)
 			}
 		}
@@ -271,9 +280,9 @@ func (c nodeClock) Wait(ctx context.Context, signal <-chan struct{}, limit time.
 func (n *testNode) Send(to wire.ReplicaID, m wire.Message) bool {
 	decoded, err := wire.Decode(wire.Encode(m))
 	require.NoError(n.cluster.t, err)
-	n.sent = append(n.sent, flight{n.id, to, decoded})
+	n.sent = append(n.sent, flight{n.id, to, decoded, n.cluster.now})
 	if n.Connected(to) {
-		n.cluster.inFlight = append(n.cluster.inFlight, flight{n.id, to, decoded})
+		n.cluster.inFlight = append(n.cluster.inFlight, flight{n.id, to, decoded, n.cluster.now})
 	}
 	return n.Connected(to)
 }
@@ -285,6 +294,8 @@ func (n *testNode) Connected(to wire.ReplicaID) bool {
 func (n *testNode) Adopt(g *Group) { n.schedule.Add(g) }
 
 func (*testNode) Drop(*Group) {}
+
+func (n *testNode) Crowded() bool { return n.crowded }
 
 func (n *testNode) Offer(e Event) bool {
 	if !n.queueFull {

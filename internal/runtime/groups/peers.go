@@ -77,7 +77,9 @@ func (n *Node) hearHeartbeat(from wire.ReplicaID, m wire.Message) bool {
 // timeRoundTrip passes the age of an echo to the detector. An echo from the future follows a jump
 // of a clock, and measures nothing.
 func (n *Node) timeRoundTrip(peer wire.ReplicaID, echo uint64) {
-	if now := n.clock.Clock.Now(); echo != 0 && echo <= now {
+	if echo == 0 {
+		n.peers.NoRoundTrip(peer)
+	} else if now := n.clock.Clock.Now(); echo <= now {
 		n.peers.RoundTrip(peer, n.ticksIn(now-echo))
 	}
 }
@@ -139,7 +141,9 @@ func (n *Node) watchPeers(g *Group) {
 		p.leaving.Store(false)
 		p.leftTicks = 0
 	}
-	due := g.ticks%uint64(g.timers.CommitTicks) == 0
+	shard, knowsLoad := g.shard.(crowdable)
+	p.ObserveLoad(knowsLoad && shard.Crowded())
+	due := g.ticks%uint64(p.HeartbeatTicks()) == 0
 	if due { // The average changes too often to send a heartbeat each time.
 		pending, mean := n.storage.Latency()
 		p.diskTicks = uint8(min(max(pending, mean), math.MaxUint8))
@@ -212,7 +216,7 @@ func (n *Node) sendHeartbeats(own wire.Heartbeat) {
 // heartbeatFor returns the heartbeat for one peer, in the form of the cluster's feature level.
 func (n *Node) heartbeatFor(peer wire.ReplicaID, own wire.Heartbeat) wire.Message {
 	if n.Holds(failoverLevel) {
-		if n.peers.LastReport(peer).Clock != 0 {
+		if n.peers.LastReport(peer).Clock != 0 && !n.peers.Crowded() {
 			own.Echo = own.Clock + uint64(n.ClockOffset(peer).Microseconds())
 		}
 		return &own

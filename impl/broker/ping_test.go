@@ -8,6 +8,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/broker/exchange"
 	"github.com/viewstamp/viewstamp/internal/runtime/members"
 )
 
@@ -21,6 +22,19 @@ func (w *world) ping(node int, body string) protocol.Status {
 	from, err := wire.DecodeFromNode(frame)
 	require.NoError(w.t, err)
 	return protocol.Status(from.Reply.Status)
+}
+
+// A goroutine for the answer would get its turn behind those of thousands of other requests.
+func TestAHealthPingIsAnsweredAsItBegins(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, 1)
+	frame := wire.AppendClientRequest(nil, &wire.Request{
+		Client: wire.ClientID{Lo: 1}, Operation: wire.OperationNonReplicated,
+		Code: uint32(protocol.CodePing), Body: []byte(members.HealthPing),
+	})
+	to := newWaitingResponder()
+	require.Nil(t, exchange.Of(w.processes[0].Open("test")).Begin(t.Context(), frame, to))
+	assert.Zero(t, statusOfReply(t, to.reply))
 }
 
 func TestANodeWithFailingLinksRefusesOnlyAPingForItsHealth(t *testing.T) {

@@ -21,7 +21,7 @@ func (s *Session) serveQuery(ctx context.Context, m *wire.Request) ([]byte, erro
 		return s.broker.withClusterID(s.answer(m, protocol.StatusOK, nil)), nil
 	} else if code == protocol.CodePing {
 		s.hearPing(m)
-		return s.answer(m, s.broker.pingStatus(m.Body), nil), nil
+		return s.answer(m, protocol.StatusOK, nil), nil
 	}
 	strict := protocol.Code(m.Code).IsLinearizable()
 	switch {
@@ -53,16 +53,6 @@ func (s *Session) serveQuery(ctx context.Context, m *wire.Request) ([]byte, erro
 		return s.refuse(m, status), nil
 	}
 	return s.answer(m, protocol.StatusOK, answer), nil
-}
-
-// pingStatus returns the status for a ping. An ordinary ping always succeeds. A health ping fails
-// if clients should use another node.
-func (b *Broker) pingStatus(body []byte) protocol.Status {
-	unhealthy := b.cannotServe() || b.runtime.Impaired() || b.meta.group.runtime.CutOff()
-	if string(body) == members.HealthPing && unhealthy {
-		return protocol.StatusNotAccepted
-	}
-	return protocol.StatusOK
 }
 
 // lookUp answers a query about the metadata or this node.

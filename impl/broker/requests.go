@@ -34,6 +34,10 @@ func (r requests) Begin(ctx context.Context, frame []byte, to exchange.Responder
 	if s.isWrite(request) {
 		return s.newWrite(ctx, request, to).begin()
 	}
+	if isHealthPing(request) {
+		s.answerHealthPing(request, to)
+		return nil
+	}
 	return func() {
 		reply := exchange.Reply{Pooled: true}
 		reply.Frame, reply.Err = s.serve(ctx, request)

@@ -185,7 +185,7 @@ func (c *clientConn) begin(done, open context.Context, session exchange.Session,
 		r.Go(func() { r.serve(done, frame) })
 	default:
 		if rest := r.session.Begin(done, frame, r); rest != nil {
-			r.Go(rest)
+			r.Go(func() { c.server.turnstile.run(rest) })
 		}
 	}
 }

@@ -42,13 +42,11 @@ type request struct {
 
 // serve begins the request, and does all its work that may wait.
 func (r *request) serve(ctx context.Context, frame []byte) {
-	crowd := r.conn.server.turnstile
-	crowd.requests.Add(1)
-	defer crowd.requests.Add(-1)
-	crowd.pass()
-	if rest := r.session.Begin(ctx, frame, r); rest != nil {
-		rest()
-	}
+	r.conn.server.turnstile.run(func() {
+		if rest := r.session.Begin(ctx, frame, r); rest != nil {
+			rest()
+		}
+	})
 }
 
 // Reply implements [exchange.Responder].

@@ -24,6 +24,14 @@ type turnstile struct {
 
 func newTurnstile() *turnstile { return &turnstile{passing: make(chan struct{}, turnstileWidth)} }
 
+// run does the work of a request, once its goroutine has passed.
+func (t *turnstile) run(work func()) {
+	t.requests.Add(1)
+	defer t.requests.Add(-1)
+	t.pass()
+	work()
+}
+
 // pass returns when the goroutine may go on. That is at once, unless there is a crowd.
 func (t *turnstile) pass() {
 	if t.requests.Load() > turnstileWidth {

@@ -38,30 +38,44 @@ func (c *connection) mayPing() bool {
 		!slices.ContainsFunc(c.inFlight, (*exchange).mayBlock)
 }
 
-// askHealth pings the node. ended is false if the connection cannot carry the ping to its end.
-func (c *connection) askHealth(deadline time.Time) (_ selector.PingResult, ended bool) {
-	answer := c.sendPing()
-	if answer == nil {
-		return 0, false
-	}
-	select {
-	case result, ended := <-answer:
-		return result, ended
-	case <-time.After(time.Until(deadline)):
-		return selector.TimedOut, true
-	}
-}
-
 // sendPing returns nil if the connection cannot carry a ping now.
 func (c *connection) sendPing() <-chan selector.PingResult {
 	c.mu.Lock()
-	defer c.mu.Unlock()
 	if !c.mayPing() {
+		c.mu.Unlock()
 		return nil
 	}
-	c.ping.answer = make(chan selector.PingResult, 1)
-	c.writePing()
-	return c.ping.answer
+	answer, frame := make(chan selector.PingResult, 1), c.pingFrame()
+	c.ping.answer = answer
+	c.mu.Unlock()
+	if c.buffered {
+		select {
+		case <-c.writable:
+			c.write(frame, nil)
+			c.writable <- struct{}{}
+			return answer
+		default:
+		}
+	}
+	go c.writeInTurn(frame)
+	return answer
+}
+
+// awaitPing returns the result of a ping. ended is false if the connection has failed first. A ping
+// does not time out while its answer may be among the bytes that the client has yet to read.
+func (c *connection) awaitPing(answer <-chan selector.PingResult, deadline time.Time) (
+	_ selector.PingResult, ended bool,
+) {
+	for wait := time.Until(deadline); ; wait = selector.ProbeDelay / rechecks {
+		select {
+		case result, ended := <-answer:
+			return result, ended
+		case <-time.After(wait):
+			if !c.hasUnread() && len(answer) == 0 {
+				return selector.TimedOut, true
+			}
+		}
+	}
 }
 
 // askAfterSlowReply may send a ping that no caller waits for. The queue of a node's network card
@@ -78,7 +92,7 @@ func (c *connection) askAfterSlowReply(waited time.Duration) {
 	slower := waited > max(selector.ProbeDelay, last+last/4)
 	if slower && !c.client.options.Unnumbered && !c.hasQuickPath() {
 		c.ping.askedAfter = waited
-		c.writePing()
+		go c.writeInTurn(c.pingFrame())
 	}
 }
 
@@ -88,17 +102,18 @@ func (c *connection) hasQuickPath() bool {
 	return bound > 0 && bound < quickTime
 }
 
-// writePing needs the lock. It does not wait for the write.
-func (c *connection) writePing() {
+// pingFrame needs the lock.
+func (c *connection) pingFrame() []byte {
 	if c.ping.client.IsZero() {
 		c.ping.client = wire.ClientID(random128())
 	}
-	frame := c.client.options.pingFrame(c.ping.client)
-	go func() {
-		<-c.writable
-		c.write(frame, nil)
-		c.writable <- struct{}{}
-	}()
+	return c.client.options.pingFrame(c.ping.client)
+}
+
+func (c *connection) writeInTurn(frame []byte) {
+	<-c.writable
+	c.write(frame, nil)
+	c.writable <- struct{}{}
 }
 
 // answersPing reports whether a frame is the answer to a ping. The caller holds the lock.

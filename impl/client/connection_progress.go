@@ -74,3 +74,7 @@ func (c *connection) noteDelivery() {
 		c.watchdog.delivered, c.heard = delivered, time.Now()
 	}
 }
+
+// hasUnread reports that bytes of the node wait in the kernel. In a process with thousands of busy
+// goroutines, the reader's turn may come a second after a timer's. That is not the node's delay.
+func (c *connection) hasUnread() bool { return socket.HasUnread(c.socket) }

@@ -119,6 +119,10 @@ func (c *connection) inspectOldest() error {
 		c.armWatchdog(left)
 		return nil
 	}
+	if c.watchdog.stopRace == nil && c.hasUnread() {
+		c.armWatchdog(c.overdueAfter() / rechecks)
+		return nil
+	}
 	c.noteDelivery()
 	switch quiet := min(age, time.Since(c.heard)); {
 	case quiet >= o.silence():

@@ -34,7 +34,7 @@ func routedTo(address string) routed {
 }
 
 // cachedAddress returns the node of a route, or "". usable reports that there is one, and that it
-// has not failed since. The call then starts a check of the route if one is due.
+// has not failed since.
 func (c *Client) cachedAddress(at route) (address string, usable bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -46,22 +46,31 @@ func (c *Client) cachedAddress(at route) (address string, usable bool) {
 		r.idle = false
 		c.routes[at] = r
 	}
-	// Apache Iggy's nodes forward nothing, and do not know the query.
-	due := !c.options.Unnumbered && time.Until(r.checkDue) <= 0
-	// Many routes can be due at once, and their checks would hold up the main link.
-	if due && !c.checksRoute {
-		c.checksRoute = true
-		r.checkAfter = min(2*r.checkAfter, longestRouteCheck)
-		r.checkDue = time.Now().Add(r.checkAfter)
-		c.routes[at] = r
-		go func() {
-			c.followPrimary(at, r.address)
-			c.mu.Lock()
-			defer c.mu.Unlock()
-			c.checksRoute = false
-		}()
-	}
 	return r.address, true
+}
+
+// checkRoute starts a check of a route if one is due. It follows a reply, because the checks of
+// clients that have been idle are all due. They would double the wait for their first replies.
+func (c *Client) checkRoute(at route) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	r := c.routes[at]
+	// Apache Iggy's nodes forward nothing, and do not know the query.
+	due := r.address != "" && !c.options.Unnumbered && time.Until(r.checkDue) <= 0
+	// Many routes can be due at once, and their checks would hold up the main link.
+	if !due || c.checksRoute {
+		return
+	}
+	c.checksRoute = true
+	r.checkAfter = min(2*r.checkAfter, longestRouteCheck)
+	r.checkDue = time.Now().Add(r.checkAfter)
+	c.routes[at] = r
+	go func() {
+		c.followPrimary(at, r.address)
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		c.checksRoute = false
+	}()
 }
 
 // followPrimary moves a route to its primary, if that node is healthy and the route has not changed

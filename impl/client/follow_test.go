@@ -38,8 +38,21 @@ func TestARouteInUseFollowsItsPrimary(t *testing.T) {
 	t.Parallel()
 	c, _, primary := withOutdatedRoute(t)
 	require.Eventually(t, func() bool {
+		c.checkRoute(followed)
 		return c.address(t.Context(), followed, 0, "") == primary
 	}, 30*time.Second, 10*time.Millisecond)
+}
+
+func TestARouteIsCheckedAfterAReplyAndNotBeforeIt(t *testing.T) {
+	t.Parallel()
+	c, outdated, _ := withOutdatedRoute(t)
+	c.routes[followed] = routed{address: outdated, checkAfter: time.Second}
+	<-c.main.turn // The check cannot end, and so leaves the route as it is.
+	defer func() { c.main.turn <- struct{}{} }()
+	c.address(t.Context(), followed, 0, "")
+	assert.Zero(t, c.routes[followed].checkDue)
+	require.Equal(t, Succeeded, c.partition(t.Context(), followed, c.options.healthPing()).Verdict)
+	assert.NotZero(t, c.routes[followed].checkDue)
 }
 
 func TestARouteDoesNotReturnToANodeThatHasFailed(t *testing.T) {
@@ -69,6 +82,7 @@ func TestAFailureOfANodeEndsAllRoutesToIt(t *testing.T) {
 	c.options.selector.NoteFailure(outdated)
 	assert.NotEqual(t, outdated, c.address(t.Context(), followed, 0, ""))
 	require.Eventually(t, func() bool { // Either of the other nodes may have won the race.
+		c.checkRoute(followed)
 		return c.address(t.Context(), followed, 0, "") == primary
 	}, 30*time.Second, 10*time.Millisecond)
 }
@@ -113,7 +127,7 @@ func TestOnlyOneRouteIsCheckedAtATime(t *testing.T) {
 	for partition := range uint32(100) {
 		at := route{followed.stream, followed.topic, partition}
 		c.routes[at] = routed{address: outdated}
-		c.cachedAddress(at)
+		c.checkRoute(at)
 		if !c.routes[at].checkDue.IsZero() {
 			begun++
 		}

@@ -14,14 +14,22 @@ import (
 // primary. A new connection costs a busy node as much as many sends, so the ping takes an open one
 // if it can.
 
-func (c *Client) ping(address string, limit time.Duration) selector.PingResult {
-	deadline := time.Now().Add(limit)
+// ping does not wait. On an open connection, it has usually written the ping when it returns. In a
+// busy process, a goroutine might not do that within the node's head start.
+func (c *Client) ping(address string, deadline time.Time, done func(selector.PingResult)) {
 	for _, conn := range c.connectionsTo(address) {
-		if result, ended := conn.askHealth(deadline); ended {
-			return result
+		if answer := conn.sendPing(); answer != nil {
+			go func() {
+				result, ended := conn.awaitPing(answer, deadline)
+				if !ended {
+					result = c.options.pingOnNewConnection(address, deadline)
+				}
+				done(result)
+			}()
+			return
 		}
 	}
-	return c.options.pingOnNewConnection(address, deadline)
+	go func() { done(c.options.pingOnNewConnection(address, deadline)) }()
 }
 
 func (c *Client) connectionsTo(address string) (open []*connection) {

@@ -3,6 +3,7 @@ package client
 import (
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"github.com/viewstamp/viewstamp/internal/broker/selector"
@@ -57,5 +58,9 @@ func (environment) After(delay time.Duration, call func()) (cancel func()) {
 func (e environment) Nodes() []string { return e.client.options.rosterAddresses() }
 
 func (e environment) Ping(address string, limit time.Duration, done func(selector.PingResult)) {
-	go func() { done(e.client.ping(address, limit)) }()
+	e.client.ping(address, time.Now().Add(limit), done)
+}
+
+func (e environment) HasUnread(address string) bool {
+	return slices.ContainsFunc(e.client.connectionsTo(address), (*connection).hasUnread)
 }

@@ -38,6 +38,7 @@ func (c *Client) deliver(ctx context.Context, at route, r Request) Outcome {
 		outcome := p.do(ctx, r)
 		if outcome.Verdict == Succeeded {
 			c.refreshRoster(ctx, p.do)
+			c.checkRoute(at)
 			return outcome
 		}
 		lastStatus = cmp.Or(outcome.Status, lastStatus)

@@ -118,6 +118,9 @@ func (n *selection) Nodes() (addresses []string) {
 	return addresses
 }
 
+// HasUnread implements [selector.Environment]. A simulated client reads each reply on its arrival.
+func (*selection) HasUnread(string) bool { return false }
+
 // Ping implements [selector.Environment]. A node that is down answers nothing.
 func (n *selection) Ping(address string, limit time.Duration, done func(selector.PingResult)) {
 	s, ended := n.client.s, false

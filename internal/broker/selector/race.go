@@ -1,12 +1,16 @@
 package selector
 
 import (
+	"slices"
 	"sync"
 	"time"
 )
 
 // A race finds the first node to report good health. It pings each group of nodes a head start
 // after the one before, or as soon as all earlier pings have failed.
+
+// rereads is how often in a head start a race looks whether the client has read what has arrived.
+const rereads = 5
 
 // raceKey says which callers may share a race. One that a node has won is outdated once that node
 // is avoided.
@@ -121,12 +125,24 @@ func (r *race) start(group int) {
 	case idle:
 		r.start(group + 1)
 	default:
-		r.selector.environment.After(r.selector.headStart(), func() { r.start(group + 1) })
+		r.selector.environment.After(r.selector.headStart(), func() { r.endHeadStart(group) })
 		began := r.selector.environment.Now()
 		for _, address := range r.groups[group] {
 			r.selector.ping(address).then(func(result PingResult) { r.onPing(address, result, began) })
 		}
 	}
+}
+
+// endHeadStart starts the next group, unless the client itself is late in reading an answer.
+func (r *race) endHeadStart(group int) {
+	r.mu.Lock()
+	due := r.next == group+1
+	r.mu.Unlock()
+	if s := r.selector; due && slices.ContainsFunc(r.groups[group], s.environment.HasUnread) {
+		s.environment.After(s.headStart()/rereads, func() { r.endHeadStart(group) })
+		return
+	}
+	r.start(group + 1)
 }
 
 // onPing ends the race if the node is healthy. Otherwise it may let the next group start early.

@@ -35,6 +35,8 @@ type Environment interface {
 	Nodes() []string
 	// Ping asks a node for its health. It calls done once, within the limit.
 	Ping(address string, limit time.Duration, done func(PingResult))
+	// HasUnread reports that bytes from a node have arrived, which the client has yet to read.
+	HasUnread(address string) bool
 }
 
 // Selector chooses the nodes of one client. Any goroutine may call its methods.

@@ -58,19 +58,32 @@ func RoundTripBound(conn net.Conn) time.Duration {
 	return time.Duration(info.Rtt+4*info.Rttvar) * time.Microsecond
 }
 
+// HasUnread reports whether bytes wait in the receive buffer of a TCP connection.
+func HasUnread(conn net.Conn) (has bool) {
+	control(conn, func(socket int) {
+		bytes, err := unix.IoctlGetInt(socket, unix.SIOCINQ)
+		has = err == nil && bytes > 0
+	})
+	return has
+}
+
 // infoOf returns the kernel's state of a TCP connection, or zeros.
 func infoOf(conn net.Conn) (info unix.TCPInfo) {
+	control(conn, func(socket int) {
+		if got, err := unix.GetsockoptTCPInfo(socket, unix.IPPROTO_TCP, unix.TCP_INFO); err == nil {
+			info = *got
+		}
+	})
+	return info
+}
+
+// control calls use with the TCP socket below a connection, if there is one and it is open.
+func control(conn net.Conn, use func(socket int)) {
 	switch conn := conn.(type) {
 	case interface{ NetConn() net.Conn }:
-		return infoOf(conn.NetConn())
+		control(conn.NetConn(), use)
 	case *net.TCPConn:
 		raw, _ := conn.SyscallConn() // It fails only for a zero TCPConn.
-		_ = raw.Control(func(descriptor uintptr) {
-			got, err := unix.GetsockoptTCPInfo(int(descriptor), unix.IPPROTO_TCP, unix.TCP_INFO)
-			if err == nil {
-				info = *got
-			}
-		})
+		_ = raw.Control(func(descriptor uintptr) { use(int(descriptor)) })
 	}
-	return info
 }

@@ -48,6 +48,21 @@ func TestOnlyATCPConnectionHasARoundTrip(t *testing.T) {
 	assert.Zero(t, socket.RoundTripBound(pipe))
 }
 
+func TestHasUnreadSeesBytesUntilTheyAreRead(t *testing.T) {
+	t.Parallel()
+	conn, other := pair(t)
+	assert.False(t, socket.HasUnread(conn))
+	_, err := other.Write([]byte("a"))
+	require.NoError(t, err)
+	require.Eventually(t, func() bool { return socket.HasUnread(conn) }, time.Minute, time.Millisecond)
+	assert.True(t, socket.HasUnread(tls.Client(conn, nil)))
+	_, err = conn.Read(make([]byte, 1))
+	require.NoError(t, err)
+	assert.False(t, socket.HasUnread(conn))
+	require.NoError(t, conn.Close())
+	assert.False(t, socket.HasUnread(conn))
+}
+
 func TestPacketsCountsWhatTheReceiverDrops(t *testing.T) {
 	t.Parallel()
 	listener, err := net.ListenTCP("tcp", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)})

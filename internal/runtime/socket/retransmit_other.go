@@ -16,3 +16,6 @@ func Packets(net.Conn) (delivered, lost int) { return 0, 0 }
 
 // RoundTripBound measures nothing on this system.
 func RoundTripBound(net.Conn) time.Duration { return 0 }
+
+// HasUnread sees no bytes on this system.
+func HasUnread(net.Conn) bool { return false }

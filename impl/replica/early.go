@@ -27,6 +27,13 @@ func (h *Host) keepsEarly(m wire.Message) bool {
 	switch m := m.(type) { //nolint:gochecksumtype // No failover waits for the others.
 	case *wire.Prepare:
 		bytes = int64(m.Header.Size)
+	case *wire.RepairPrepare:
+		// A new primary sends its inherited ops in this form. The backup asks for those that it lacks
+		// once it has stored the view, but the primary then repeats only small ones.
+		if len(m.Prepare.Body) <= servedBytes {
+			return false
+		}
+		bytes += int64(m.Prepare.Header.Size)
 	case *wire.StartView:
 		bytes += int64(len(m.Headers)) * wire.HeaderBytes
 	case *wire.DoViewChange:

@@ -7,6 +7,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/replica"
 	"github.com/viewstamp/viewstamp/impl/vsr"
+	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
 // failOverToASlowBackup kills the primary. The next one leads, while its backup still stores the
@@ -57,4 +58,33 @@ func TestAPrepareWaitsForTheViewThatIsBeingStored(t *testing.T) {
 	require.Len(t, c.replies, 1)
 	require.Zero(t, c.replies[0].Status)
 	require.Equal(t, uint64(7), primary.value(1))
+}
+
+// The primary sends an inherited op at its first tick. It would not send a large body again for
+// five repair timeouts, although the backup asks for it.
+func TestAnInheritedOpWaitsForTheViewThatIsBeingStored(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, vsr.PolicyPersisted, 1)
+	c.boot()
+	large := write(0, c.register(0), 1, 1, 7)
+	large.Body = make([]byte, 4<<10)
+	prepares := 0
+	c.drop = func(m wire.Message) bool { // Only replica 1 gets the op, and it stays uncommitted.
+		if m.Command() == wire.CommandPrepare {
+			prepares++
+			return prepares > 1
+		}
+		return m.Command() == wire.CommandPrepareOK
+	}
+	c.processes[0].hosts[0].Request(large)
+	c.settle()
+	primary, backup := failOverToASlowBackup(t, c)
+	c.drop = nil
+
+	before := primary.hosts[0].Standing().CommitMin
+	primary.hosts[0].Tick()
+	c.settle()
+	backup.still = 0
+	c.settle()
+	require.Equal(t, before+1, primary.hosts[0].Standing().CommitMin)
 }

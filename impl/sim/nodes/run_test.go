@@ -43,7 +43,7 @@ func TestTheBytesOfARunAreThoseOfItsSeed(t *testing.T) {
 	for seed := range uint64(4) {
 		digests += fmt.Sprintf("%016x ", run(t, nodes.Options{Seed: seed, Ticks: 600}).Digest)
 	}
-	assert.Equal(t, "dd2f49bb37bcae4e fb9598d2098d5983 fdb9e9c30bbe62bb 96a9ad4c126fa2fa ", digests)
+	assert.Equal(t, "dd2f49bb37bcae4e fb9598d2098d5983 aabfed9f661b38f6 96a9ad4c126fa2fa ", digests)
 }
 
 // As the digests, for the bytes of a trace. To record a run changes nothing of it.

@@ -73,16 +73,19 @@ func (w *write) concludeNumbered(reply *wire.Reply, held bool) *wire.Reply {
 // unordered query for the list of nodes. None keeps state in the connection, so a [Session.Fork]
 // can serve it beside others.
 func (s *Session) Overlaps(frame []byte) bool {
-	if s.numbered && wire.OperationOf(frame) == wire.OperationNonReplicated {
-		query, ok := wire.RequestOfHeader(frame[:min(len(frame), wire.HeaderBytes)])
-		if !ok {
-			return false
-		}
-		code, body := protocol.Code(query.Code), frame[wire.HeaderBytes:]
-		return code == protocol.CodeClusterMetadata && string(body) == members.UnorderedRoster ||
-			code == protocol.CodePing && string(body) == members.HealthPing
+	if wire.OperationOf(frame) != wire.OperationNonReplicated {
+		return s.numbered && wire.OperationOf(frame) == protocol.OperationSendNumbered
 	}
-	return s.numbered && wire.OperationOf(frame) == protocol.OperationSendNumbered
+	query, ok := wire.RequestOfHeader(frame[:min(len(frame), wire.HeaderBytes)])
+	if !ok {
+		return false
+	}
+	code, body := protocol.Code(query.Code), frame[wire.HeaderBytes:]
+	if code == protocol.CodePing && string(body) == members.HealthPing {
+		return s.numbered || !s.LoggedIn() // A request that runs alone waits for a crowd.
+	}
+	return s.numbered && code == protocol.CodeClusterMetadata &&
+		string(body) == members.UnorderedRoster
 }
 
 // Fork returns a session with the same login, for another goroutine. Do not close the fork.

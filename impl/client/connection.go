@@ -46,6 +46,8 @@ type connection struct {
 	address string
 	// socket carries the frames.
 	socket net.Conn
+	// opened is when the dial has succeeded.
+	opened time.Time
 	// buffered reports that the socket is known to take directBytes without blocking.
 	buffered bool
 	// release ends the context in which the socket was dialed.
@@ -120,7 +122,7 @@ func (c *Client) dial(address string) (*connection, error) {
 	}
 	conn := &connection{
 		client: c, address: address, socket: socket.Wrap(dialed), buffered: tcpOf(dialed) != nil,
-		release: release, slots: tokens(depth), writable: tokens(1),
+		opened: time.Now(), release: release, slots: tokens(depth), writable: tokens(1),
 	}
 	if !c.track(conn) {
 		conn.fail(errClosed)

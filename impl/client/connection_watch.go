@@ -36,9 +36,15 @@ type watchdog struct {
 	delivered int
 }
 
-// overdueAfter returns how long a request may take before the connection looks into it.
+// overdueAfter returns how long a request may take before the connection looks into it. A node gets
+// little time if it has failed the client on another connection, and has not been heard here since.
+// It needs the lock.
 func (c *connection) overdueAfter() time.Duration {
-	return min(c.client.options.probeDelay(), c.client.options.silence())
+	o := &c.client.options
+	if o.selector.FailedSince(c.address, latest(c.opened, c.heard)) {
+		return min(quickTime, o.silence())
+	}
+	return min(o.probeDelay(), o.silence())
 }
 
 // armWatchdog needs the lock, as do stopRace and inspectOldest. The timer never waits for longer

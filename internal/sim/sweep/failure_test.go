@@ -202,3 +202,30 @@ func TestAClientLeavesASilentNodeSoonAfterAnOutage(t *testing.T) {
 		assert.Less(w.t, send(), 1500*time.Millisecond)
 	})
 }
+
+// A refused send looks up its primary on the client's other connection. That one may lead to the
+// node which the send has just left, and the timeout there has lengthened the client's patience.
+func TestANodeThatHasFailedOneConnectionGetsNoPatienceOnAnother(t *testing.T) {
+	t.Parallel()
+	simulate(t, func(w *world) {
+		c, path := w.newBrokers().openWatched()
+		send := func() {
+			_, err := c.Send(w.t.Context(), jobs, batchOf(w.t, 1, 256), false)
+			require.NoError(w.t, err)
+		}
+		lookUp := func() (took time.Duration) {
+			began := time.Now()
+			_, err := c.Roster(w.t.Context())
+			require.NoError(w.t, err)
+			return time.Since(began)
+		}
+		send()
+		node := path.last.Load()
+		lookUp()
+		require.Equal(w.t, node, path.last.Load(), "both connections lead to one node")
+		time.Sleep(time.Second)
+		path.silent.Store(node)
+		send()
+		assert.Less(w.t, lookUp(), 250*time.Millisecond)
+	})
+}

@@ -1,44 +1,58 @@
 package selector
 
 import (
-	"sync/atomic"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/assert"
 )
 
-// lateReader is a client of the nodes A and B. It reads B's answers at once.
+// lateReader is a client of the nodes A and B, in virtual time. It reads B's answers at once.
 type lateReader struct {
-	// began is when the race has begun.
-	began time.Time
+	// now is the time since the race has begun.
+	now time.Duration
+	// timers has the calls that are due at each millisecond.
+	timers map[time.Duration][]func()
 	// arrives is when A's answer reaches the kernel, and read is when the client reads it.
 	arrives, read time.Duration
 	// pingsOfB counts the pings of the other node.
-	pingsOfB atomic.Int64
+	pingsOfB int
 }
 
-func (*lateReader) Now() time.Time  { return time.Now() }
-func (*lateReader) Nodes() []string { return []string{"A", "B"} }
+func (r *lateReader) Now() time.Time { return time.Unix(1, 0).Add(r.now) }
+func (*lateReader) Nodes() []string  { return []string{"A", "B"} }
 
-func (*lateReader) After(delay time.Duration, call func()) (cancel func()) {
-	timer := time.AfterFunc(delay, call)
-	return func() { timer.Stop() }
+func (r *lateReader) After(delay time.Duration, call func()) (cancel func()) {
+	due := (r.now + delay).Truncate(time.Millisecond)
+	r.timers[due] = append(r.timers[due], call)
+	return nil // A race cancels no timer.
 }
 
 func (r *lateReader) Ping(address string, _ time.Duration, done func(PingResult)) {
 	delay := r.read
 	if address == "B" {
-		delay = 0
-		r.pingsOfB.Add(1)
+		delay = time.Millisecond
+		r.pingsOfB++
 	}
-	time.AfterFunc(delay, func() { done(Healthy) })
+	r.After(delay, func() { done(Healthy) })
 }
 
 func (r *lateReader) HasUnread(address string) bool {
-	now := time.Since(r.began)
-	return address == "A" && r.arrives <= now && now <= r.read
+	return address == "A" && r.arrives <= r.now && r.now <= r.read
+}
+
+// race returns the substitute for A, once that is known.
+func (r *lateReader) race() string {
+	var result *string
+	r.timers = map[time.Duration][]func(){}
+	New(r, ProbeDelay).FindSubstitute("A", func(substitute string) { result = &substitute })
+	for result == nil {
+		r.now += time.Millisecond
+		for _, call := range r.timers[r.now] {
+			call()
+		}
+	}
+	return *result
 }
 
 func TestANodeLosesARaceOnlyByItsOwnDelay(t *testing.T) {
@@ -46,19 +60,14 @@ func TestANodeLosesARaceOnlyByItsOwnDelay(t *testing.T) {
 	const ms = time.Millisecond
 	for _, arrives := range []time.Duration{ms, 240 * ms, 260 * ms, time.Second} {
 		for _, unread := range []time.Duration{0, 125 * ms, time.Second, time.Minute} {
-			synctest.Test(t, func(t *testing.T) {
-				client := &lateReader{began: time.Now(), arrives: arrives, read: arrives + unread}
-				s, result := New(client, ProbeDelay), make(chan string, 1)
-				s.FindSubstitute("A", func(substitute string) { result <- substitute })
-				substitute, took := <-result, time.Since(client.began)
-				if arrives < ProbeDelay/2 {
-					assert.Empty(t, substitute, "after %v and %v", arrives, unread)
-					assert.Zero(t, client.pingsOfB.Load())
-				} else {
-					assert.Equal(t, "B", substitute, "after %v and %v", arrives, unread)
-					assert.Equal(t, ProbeDelay/2, took)
-				}
-			})
+			client := &lateReader{arrives: arrives, read: arrives + unread}
+			if substitute := client.race(); arrives < ProbeDelay/2 {
+				assert.Empty(t, substitute, "after %v and %v", arrives, unread)
+				assert.Zero(t, client.pingsOfB)
+			} else {
+				assert.Equal(t, "B", substitute, "after %v and %v", arrives, unread)
+				assert.Equal(t, ProbeDelay/2+ms, client.now)
+			}
 		}
 	}
 }

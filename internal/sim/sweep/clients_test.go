@@ -1,6 +1,7 @@
 package sweep
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -39,6 +40,8 @@ var clientCounts = []int{16, 1000, 4000}
 type crowd struct {
 	t       *testing.T
 	options dev.Options
+	// addresses are those of the nodes. They stay the same after a restart.
+	addresses []string
 	// stopNodes shuts all nodes down.
 	stopNodes func()
 	clients   []*client.Client
@@ -83,8 +86,9 @@ func newCrowd(t *testing.T, program string, count int, silence time.Duration) *c
 		},
 	}}
 	t.Cleanup(c.close)
+	c.addresses = c.startNodes()
 	options := prepare(t.Context(), t, dev.RootPassword, client.Options{
-		Addresses: c.startNodes(), Silence: silence,
+		Addresses: c.addresses, Silence: silence,
 		Dial: func(ctx context.Context, address string) (net.Conn, error) {
 			c.dials.Add(1)
 			return new(net.Dialer).DialContext(ctx, "tcp", address)
@@ -173,8 +177,11 @@ func TestManyConsumersWait(t *testing.T) {
 	})
 }
 
-// The time runs from the start of the nodes until each client has sent a message.
+// The time runs from the start of the nodes until each client has sent a message. Before a node
+// listens, it writes its WAL files, which takes from 2 to 5 s for three nodes on one disk. That
+// would decide the share of a few clients, so both crowds are charged the boot of the reference.
 func TestManyClientsLogInAfterARestartOfAllNodes(t *testing.T) {
+	referenceBoots := map[int]time.Duration{}
 	eachCrowd(t, func(c *crowd) float64 {
 		c.stopNodes()
 		send := sends(c.clients, batchOf(c.t, 1, 256))
@@ -184,10 +191,31 @@ func TestManyClientsLogInAfterARestartOfAllNodes(t *testing.T) {
 			all.Go(func() { _, errs[i] = send(c.t.Context(), i) })
 		}
 		time.Sleep(2 * time.Second)
+		var boot time.Duration
 		began := time.Now()
+		all.Go(func() {
+			c.awaitListeners()
+			boot = time.Since(began)
+		})
 		c.startNodes()
 		all.Wait()
+		afterBoot := time.Since(began) - boot
 		assert.Empty(c.t, slices.DeleteFunc(errs, func(err error) bool { return err == nil }))
-		return float64(len(c.clients)) / time.Since(began).Seconds()
+		c.t.Logf("the boot took %v, and the logins %v more", boot, afterBoot)
+		count := len(c.clients)
+		referenceBoots[count] = cmp.Or(referenceBoots[count], boot)
+		return float64(count) / (referenceBoots[count] + afterBoot).Seconds()
 	})
+}
+
+// awaitListeners returns once the kernel accepts connections for each node, or the test ends.
+func (c *crowd) awaitListeners() {
+	for _, address := range c.addresses {
+		for sleep(c.t.Context(), 10*time.Millisecond) {
+			if conn, err := new(net.Dialer).DialContext(c.t.Context(), "tcp", address); err == nil {
+				assert.NoError(c.t, conn.Close())
+				break
+			}
+		}
+	}
 }

@@ -1,7 +1,6 @@
 package sweep
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -177,11 +176,9 @@ func TestManyConsumersWait(t *testing.T) {
 	})
 }
 
-// The time runs from the start of the nodes until each client has sent a message. Before a node
-// listens, it writes its WAL files, which takes from 2 to 5 s for three nodes on one disk. That
-// would decide the share of a few clients, so both crowds are charged the boot of the reference.
+// The time runs from the start of the nodes until each client has sent a message. It includes their
+// boot, which the clients' attempts to connect may slow down.
 func TestManyClientsLogInAfterARestartOfAllNodes(t *testing.T) {
-	referenceBoots := map[int]time.Duration{}
 	eachCrowd(t, func(c *crowd) float64 {
 		c.stopNodes()
 		send := sends(c.clients, batchOf(c.t, 1, 256))
@@ -199,12 +196,10 @@ func TestManyClientsLogInAfterARestartOfAllNodes(t *testing.T) {
 		})
 		c.startNodes()
 		all.Wait()
-		afterBoot := time.Since(began) - boot
+		took := time.Since(began)
 		assert.Empty(c.t, slices.DeleteFunc(errs, func(err error) bool { return err == nil }))
-		c.t.Logf("the boot took %v, and the logins %v more", boot, afterBoot)
-		count := len(c.clients)
-		referenceBoots[count] = cmp.Or(referenceBoots[count], boot)
-		return float64(count) / (referenceBoots[count] + afterBoot).Seconds()
+		c.t.Logf("the boot took %v, and the logins %v more", boot, took-boot)
+		return float64(len(c.clients)) / took.Seconds()
 	})
 }
 

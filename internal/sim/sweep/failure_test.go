@@ -223,7 +223,6 @@ func TestANodeThatHasFailedOneConnectionGetsNoPatienceOnAnother(t *testing.T) {
 		node := path.last.Load()
 		lookUp()
 		require.Equal(w.t, node, path.last.Load(), "both connections lead to one node")
-		time.Sleep(time.Second)
 		path.silent.Store(node)
 		send()
 		assert.Less(w.t, lookUp(), 250*time.Millisecond)

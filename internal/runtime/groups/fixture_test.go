@@ -53,6 +53,7 @@ type testNode struct {
 	*Node
 	cluster  *cluster
 	id       wire.ReplicaID
+	disk     *memdisk.Disk
 	schedule Schedule
 	log      bytes.Buffer
 	// ahead is the error of the node's wall clock.
@@ -100,14 +101,27 @@ func founders(count int) *members.List {
 
 // addNode boots a node without groups.
 func (c *cluster) addNode(replicas int, options ...func(*Config)) *testNode {
-	n := &testNode{cluster: c, id: wire.ReplicaID(len(c.nodes))}
-	disk := memdisk.New(1)
+	n := &testNode{cluster: c, id: wire.ReplicaID(len(c.nodes)), disk: memdisk.New(1)}
 	identity := Identity{Cluster: "c", Replica: int(n.id), Replicas: replicas}.State()
-	store, err := superblock.Format(disk, datadir.Superblock, identity.Cluster, datadir.Log)
+	store, err := superblock.Format(n.disk, datadir.Superblock, identity.Cluster, datadir.Log)
 	require.NoError(c.t, err)
 	require.NoError(c.t, store.Write(identity))
+	n.boot(replicas, 1, options...)
+	c.nodes = append(c.nodes, n)
+	return n
+}
+
+// reboot replaces a founder that is down by its next boot, which has no groups yet.
+func (c *cluster) reboot(id int) *testNode {
+	c.nodes[id] = &testNode{cluster: c, id: wire.ReplicaID(id), disk: c.nodes[id].disk}
+	c.nodes[id].boot(len(c.nodes), uint64(c.now))
+	return c.nodes[id]
+}
+
+func (n *testNode) boot(replicas int, incarnation uint64, options ...func(*Config)) {
+	c, disk := n.cluster, n.disk
 	storage, err := replica.Open(disk, replica.Options{
-		Cluster: identity.Cluster, Incarnation: wire.Incarnation{Lo: 1},
+		Cluster: wire.ClusterIDOf("c"), Incarnation: wire.Incarnation{Lo: incarnation},
 		Log: wal.Config{FileBytes: 256 << 10},
 	})
 	require.NoError(c.t, err)
@@ -125,8 +139,6 @@ func (c *cluster) addNode(replicas int, options ...func(*Config)) *testNode {
 	})
 	require.NoError(c.t, n.Load())
 	n.HoldLevel(LevelMax)
-	c.nodes = append(c.nodes, n)
-	return n
 }
 
 // host starts the node's replica of a group. With the first group it starts the node's task.

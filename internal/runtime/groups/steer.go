@@ -13,7 +13,8 @@ import (
 // its primary by leaving views, without waiting for a timeout:
 //
 //   - If the failure detector rules out the primary's node, the replica asks for a view change. Its
-//     own node may be the broken one, so it waits for a quorum to agree (R26).
+//     own node may be the broken one, so it waits for a quorum to agree (R26). A recovering replica
+//     also asks if its primary is recovering too, from whatever view.
 //   - If the view is certain to end, the replica leaves it at once. That is so if the primary has
 //     restarted, or if this replica is the primary and hands over, at a shutdown or to the group's
 //     preferred node. Each of these moves the view by less than one round of the nodes.
@@ -27,6 +28,9 @@ type target struct {
 	view, started wire.View
 	// planned reports that view is the aim of a hand-over which has not begun yet.
 	planned bool
+	// primaryProbed reports that the primary of this replica's view has sent a recovery probe. It
+	// counts only while this replica is recovering, during which its view stays the same.
+	primaryProbed bool
 	// preferredHolds is the last op that the preferred node has acknowledged to this primary, less the
 	// backlog that it has reported. It is 0 before the first acknowledgement.
 	preferredHolds wire.Op
@@ -120,10 +124,22 @@ func (g *Group) noteTarget(m wire.Message) {
 		}
 		g.node.peers.Probed(m.Replica, m.Incarnation)
 		g.target.backoff.Restarted(m.Replica)
-		// A primary that probes has restarted, and will never lead its view again (R4).
-		if now := g.observe(); m.View == now.View && m.Replica == now.Primary {
-			g.target.view = max(g.target.view, now.View+1)
+		if now := g.observe(); m.Replica == now.Primary {
+			g.target.notePrimaryProbe(now.View, m.View)
 		}
+	}
+}
+
+// notePrimaryProbe notes that the primary of a view has restarted. If it has stored that view, it
+// will never lead it again (R4).
+//
+// It may have stored another. For example, all nodes shut down together, and only the primary has
+// stored the view to which it was handing over. That view may be a working one, or the probe may be
+// old, so the replica only asks the others.
+func (c *target) notePrimaryProbe(view, stored wire.View) {
+	c.primaryProbed = true
+	if stored == view {
+		c.view = max(c.view, view+1)
 	}
 }
 
@@ -138,7 +154,9 @@ func (g *Group) steer(now vsr.Standing) {
 		c.view, c.planned = 0, false
 	}
 	nodes, quorum := g.node.candidates(g.voters(now.View))
-	leaves := nodes&(1<<now.Primary) == 0 || now.View < c.view
+	recovering := now.Status == vsr.StatusRecovering
+	primaryRecovers := recovering && (c.primaryProbed || now.Primary == g.node.config.Replica)
+	leaves := nodes&(1<<now.Primary) == 0 || now.View < c.view || primaryRecovers
 	c.unsettled++
 	if !leaves && now.Status == vsr.StatusNormal && !g.host.Ended() {
 		c.unsettled = 0
@@ -147,7 +165,7 @@ func (g *Group) steer(now vsr.Standing) {
 	c.changing.Store(quorum && c.unsettled > 0 && !overdue)
 	c.stranded.Store(overdue && !g.node.Reaches(now.Primary))
 	// The view of a replica that has just restarted may be old, so it first waits for an answer.
-	probing := now.Status == vsr.StatusRecovering && g.ticks <= uint64(g.timers.CommitTicks)
+	probing := recovering && g.ticks <= uint64(g.timers.CommitTicks)
 	if leaves && quorum && !probing && !now.Wiped && !g.host.Halted() {
 		if now.View < c.view || now.Leads && g.node.peers.leaving.Load() {
 			c.planned = false

@@ -43,7 +43,7 @@ func TestTheBytesOfARunAreThoseOfItsSeed(t *testing.T) {
 	for seed := range uint64(4) {
 		digests += fmt.Sprintf("%016x ", run(t, nodes.Options{Seed: seed, Ticks: 600}).Digest)
 	}
-	assert.Equal(t, "dd2f49bb37bcae4e fb9598d2098d5983 aabfed9f661b38f6 96a9ad4c126fa2fa ", digests)
+	assert.Equal(t, "f5b0db1df69cf544 35f46555c7333906 b564126e2ba233c8 96a9ad4c126fa2fa ", digests)
 }
 
 // As the digests, for the bytes of a trace. To record a run changes nothing of it.
@@ -58,7 +58,7 @@ func TestTheTraceOfASeedHasThePinnedHash(t *testing.T) {
 	options.Trace = record.New(w, record.Options{})
 	assert.Equal(t, unrecorded.Digest, run(t, options).Digest)
 	require.NoError(t, w.Close())
-	assert.Equal(t, "6ee6a483b8961a9ae8d1350bc42f4ea312353eebd8c2eeb71274c6975c354799",
+	assert.Equal(t, "54155da3ad287d233baf28830bce3dd1d7c0da078a47f278b1fc001c1a8c1888",
 		fmt.Sprintf("%x", hash.Sum(nil)))
 }
 

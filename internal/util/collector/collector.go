@@ -54,6 +54,16 @@ func (u usage) need() int64 {
 	return u.heap + max(u.heap/3, min(u.leastGarbage(), u.heap)) + 4*u.stacks + programBytes/2
 }
 
+// newBallast allocates the ballast in pieces. Go clears the whole of an object that begins on a page
+// which was used before, so a single object could become resident.
+func newBallast(bytes int64) (pieces [][]byte) {
+	const pieceBytes = 1 << 20
+	for range bytes / pieceBytes {
+		pieces = append(pieces, make([]byte, pieceBytes))
+	}
+	return pieces
+}
+
 // pacing is set while Pace runs.
 var pacing atomic.Bool
 
@@ -68,7 +78,7 @@ func Pace(ctx context.Context, memory int64) {
 		ballast = ballastBytes
 		defer debug.SetGCPercent(debug.SetGCPercent(usage{}.garbagePercent(memory)))
 	}
-	defer runtime.KeepAlive(make([]byte, ballast))
+	defer runtime.KeepAlive(newBallast(ballast))
 	defer debug.SetMemoryLimit(debug.SetMemoryLimit(-1))
 	for ticks := time.Tick(time.Second / 2); ; {
 		now := readUsage(ballast)

@@ -24,17 +24,41 @@ type usage struct {
 	heap int64
 	// stacks is the used part of all stacks.
 	stacks int64
-	// scanned is the memory with pointers, which decides what a collection costs.
+	// scanned is the memory with pointers, which decides what a collection costs. Go adds to it all
+	// that has been allocated since, which is mostly garbage.
 	scanned int64
+	// collections counts the collections so far.
+	collections int64
 }
 
 func readUsage(ballast int64) usage {
 	samples := []metrics.Sample{
 		{Name: "/gc/heap/live:bytes"}, {Name: "/gc/scan/stack:bytes"}, {Name: "/gc/scan/total:bytes"},
+		{Name: "/gc/cycles/total:gc-cycles"},
 	}
 	metrics.Read(samples)
 	bytes := func(i int) int64 { return int64(samples[i].Value.Uint64()) }
-	return usage{heap: max(bytes(0)-ballast, 0), stacks: bytes(1), scanned: bytes(2)}
+	return usage{
+		heap: max(bytes(0)-ballast, 0), stacks: bytes(1), scanned: bytes(2), collections: bytes(3),
+	}
+}
+
+// history has the first usage that was read after each of the last collections, the oldest first.
+type history []usage
+
+// historyMax is how many readings it takes until one has probably come soon after a collection.
+const historyMax = 8
+
+// withoutGarbage notes a reading, and returns it with the least scanned memory of the history. If
+// garbage counted, it would raise its own limit, and a node with one client would take 100 MiB.
+func (h *history) withoutGarbage(now usage) usage {
+	if n := len(*h); n == 0 || (*h)[n-1].collections != now.collections {
+		*h = append((*h)[max(n+1-historyMax, 0):], now)
+	}
+	for _, earlier := range *h {
+		now.scanned = min(now.scanned, earlier.scanned)
+	}
+	return now
 }
 
 // leastGarbage bounds the collector's share of the CPU time. Messages cost a collection almost
@@ -54,8 +78,8 @@ func (u usage) need() int64 {
 	return u.heap + max(u.heap/3, min(u.leastGarbage(), u.heap)) + 4*u.stacks + programBytes/2
 }
 
-// newBallast allocates the ballast in pieces. Go clears the whole of an object that begins on a page
-// which was used before, so a single object could become resident.
+// newBallast allocates the ballast in pieces. Go clears the whole of an object that begins on a
+// page that was used before, so a single object could become resident.
 func newBallast(bytes int64) (pieces [][]byte) {
 	const pieceBytes = 1 << 20
 	for range bytes / pieceBytes {
@@ -80,8 +104,9 @@ func Pace(ctx context.Context, memory int64) {
 	}
 	defer runtime.KeepAlive(newBallast(ballast))
 	defer debug.SetMemoryLimit(debug.SetMemoryLimit(-1))
+	var readings history
 	for ticks := time.Tick(time.Second / 2); ; {
-		now := readUsage(ballast)
+		now := readings.withoutGarbage(readUsage(ballast))
 		if ballast > 0 {
 			debug.SetGCPercent(now.garbagePercent(memory))
 		}

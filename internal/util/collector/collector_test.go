@@ -71,3 +71,31 @@ func TestAHeapThatIsCostlyToScanGetsMoreGarbage(t *testing.T) {
 	require.Equal(t, 100, connections.garbagePercent(160<<20))
 	require.EqualValues(t, 2*heap+programBytes/2, connections.need())
 }
+
+// Each object has pointers, and is garbage at once. The rates range from one collection in minutes
+// to several between two readings.
+func TestGarbageDoesNotRaiseItsOwnLimit(t *testing.T) {
+	t.Parallel()
+	const live = 4 << 20
+	for perReading := int64(100_000); perReading < 200<<20; perReading += perReading / 3 {
+		var readings history
+		now, total := usage{heap: live, scanned: live}, 0
+		for range 2000 {
+			percent := readings.withoutGarbage(now).garbagePercent(160 << 20)
+			total += percent
+			garbage, allowed := now.scanned-live+perReading, int64(percent)*(ballastBytes+live)/100
+			now.scanned, now.collections = live+garbage%allowed, now.collections+garbage/allowed
+		}
+		require.Less(t, total/2000, 50, "%d bytes between two readings", perReading)
+	}
+}
+
+func TestTheHistoryFollowsAHeapThatGrows(t *testing.T) {
+	t.Parallel()
+	var readings history
+	now := readings.withoutGarbage(usage{scanned: 1})
+	for collections := range int64(historyMax) {
+		now = readings.withoutGarbage(usage{scanned: 100, collections: collections + 1})
+	}
+	require.EqualValues(t, 100, now.scanned)
+}

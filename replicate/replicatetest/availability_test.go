@@ -92,8 +92,6 @@ const (
 	plainPause = 3 * time.Second
 	// hungPause adds the 3 s after which a machine is stuck to a view change.
 	hungPause = 4500 * time.Millisecond
-	// senderPatience is how long a new disk waits for the first byte of a backup's snapshot.
-	senderPatience = 6 * time.Second
 )
 
 func (d *drill) open(directory string) (*engine.Machine, error) {
@@ -223,19 +221,10 @@ func (d *drill) hang() {
 	}
 }
 
-// replaceDisk lets a backup fetch a snapshot. A simulated Snapshot writes nothing until its end, so
-// a long one looks like one that hangs. With three nodes only the primary is left to ask, and its
-// Snapshot stops the commands unless the machine freezes.
 func (d *drill) replaceDisk() {
 	lost := d.afterPrimary(d.random.Between(1, 2))
 	d.loseDisk(lost)
-	patienceEnds := d.schedule.Now + int(senderPatience/tick)
-	d.until(func() bool {
-		if d.schedule.Now >= patienceEnds && len(d.nodes) == 3 && !d.freezes {
-			d.pauseMax = plainPause + time.Duration(d.snapshotTicks)*tick
-		}
-		return lost.Up && lost.boot.engine.Status().Applied > 0
-	})
+	d.until(func() bool { return lost.Up && lost.boot.engine.Status().Applied > 0 })
 	d.pass(3 * time.Second)
 }
 

@@ -24,7 +24,8 @@ const (
 type condition struct {
 	// Backlog is how long a new command would wait for the machine.
 	Backlog time.Duration
-	// Exporting reports that a snapshot for a peer has got further within the last second.
+	// Exporting reports that a snapshot for a peer has got further within the last second, or that
+	// its silence is still excused (sender.go).
 	Exporting bool
 	// InMemory reports that the machine is no Durable, so that it has no first state of its own.
 	InMemory bool
@@ -72,7 +73,7 @@ func (e *Engine) receiveCondition(from wire.ReplicaID, body []byte) {
 // sendCondition runs at each tick.
 func (e *Engine) sendCondition() {
 	own := condition{
-		Backlog: e.backlog.own(), Exporting: e.state.exported.moves(e.group.Ticks()),
+		Backlog: e.backlog.own(), Exporting: e.exportDeservesTime(),
 		InMemory: !e.state.durable.Load(), First: e.founding.own,
 		FirstBytes: e.founding.snapshotBytes, NeedsCheckpoint: e.needsFirstCheckpoint(),
 		HasFirstState: !e.state.undecided.Load(),

@@ -109,8 +109,7 @@ const (
 // relievePrimary runs at each tick.
 func (e *Engine) relievePrimary() {
 	b, s := &e.backlog, &e.state
-	exports := s.exporting && s.applier.watch.running.Load() == &methodSnapshot
-	heldUp := b.busy >= holdUpMax && (s.awaitsTurn.Load() || exports)
+	heldUp := b.busy >= holdUpMax && (s.awaitsTurn.Load() || s.exportsUnfrozen())
 	if !heldUp && !b.behind() || !e.group.Host().Standing().Leads || e.group.Ticks() < e.leadsUntil {
 		return
 	}

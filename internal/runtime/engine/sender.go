@@ -20,6 +20,10 @@ import (
 // The sender's Snapshot may hang or fail. The node therefore stays with it only while bytes move,
 // into the snapshot or over the link. A correct Snapshot may also work for long before its first
 // byte, so each sender that is given up doubles the time of the next.
+//
+// Giving up has a price if commands wait for the sender's Snapshot, because they would wait for that
+// of the next peer too. With three nodes, that peer is the primary. Such a sender therefore asks for
+// more time, unless its last snapshot has failed.
 
 const (
 	// offerPatienceTicks is how long a node waits for an offer of a preferred peer. Repair asks the
@@ -30,6 +34,9 @@ const (
 	senderPatienceTicks = 600
 	// senderDoublingsMax limits that time to 96 s, which exceeds statePatience.
 	senderDoublingsMax = 4
+	// excusedTicksMax is how much more time a silent snapshot gets while commands wait for it. That
+	// makes 20 s in all. No signal tells slow from hung, so this is also the cost of a hang.
+	excusedTicksMax = 1400
 )
 
 // sender is the choice of the peer that sends this node a checkpoint. It belongs to the event loop.
@@ -120,22 +127,41 @@ type exportProgress struct {
 	record int64
 	// movingUntil is the tick up to which the last bytes count. It belongs to the event loop.
 	movingUntil uint64
+	// excusedTicks is how much of excusedTicksMax the present silence has used. It belongs to the
+	// event loop.
+	excusedTicks int
 }
 
-// moves runs at each tick, and reports whether a snapshot has got further within the last second.
-func (p *exportProgress) moves(now uint64) bool {
+// deservesTime runs at each tick, and reports whether the peer should wait for this node's snapshot.
+func (p *exportProgress) deservesTime(now uint64, commandsWait bool) bool {
 	if written := p.written.Load(); written > p.record {
-		p.record, p.movingUntil = written, now+digestTicks
+		p.record, p.movingUntil, p.excusedTicks = written, now+digestTicks, 0
+	}
+	if commandsWait && p.excusedTicks < excusedTicksMax {
+		p.excusedTicks++
+		return true
 	}
 	return now < p.movingUntil
 }
 
 // end notes the result of a snapshot.
 func (p *exportProgress) end(succeeded bool) {
-	p.record = max(p.record, p.written.Swap(0))
+	p.record, p.excusedTicks = max(p.record, p.written.Swap(0)), excusedTicksMax
 	if succeeded {
-		p.record = 0
+		p.record, p.excusedTicks = 0, 0
 	}
+}
+
+// exportsUnfrozen reports whether the machine applies no command because it serves a peer.
+func (s *state) exportsUnfrozen() bool {
+	return s.exporting && s.applier.watch.running.Load() == &methodSnapshot
+}
+
+// exportDeservesTime runs at each tick.
+func (e *Engine) exportDeservesTime() bool {
+	s := &e.state
+	commandsWait := s.exportsUnfrozen() && e.group.Host().Standing().CommitMax > s.lastApplied()
+	return s.exported.deservesTime(e.group.Ticks(), commandsWait)
 }
 
 // countingWriter adds the size of each write to a counter.

@@ -2,8 +2,6 @@ package sweep
 
 import (
 	"context"
-	"errors"
-	"io"
 	"net"
 	"sync"
 	"sync/atomic"
@@ -17,93 +15,6 @@ import (
 )
 
 // Patience with what is slow must not delay the end of what is broken.
-
-func TestAReplacedDiskLeavesASenderWithoutProgress(t *testing.T) {
-	t.Parallel()
-	errNoSpace := errors.New("no space for a copy of the database")
-	for name, snapshot := range map[string]func(ctx context.Context, w io.Writer) error{
-		"fails at once": func(context.Context, io.Writer) error { return errNoSpace },
-		"fails late": func(ctx context.Context, _ io.Writer) error {
-			sleep(ctx, 3*time.Second)
-			return errNoSpace
-		},
-		"fails halfway": func(ctx context.Context, w io.Writer) error {
-			for range 4 {
-				_, _ = w.Write(make([]byte, 100))
-				sleep(ctx, 500*time.Millisecond)
-			}
-			return errNoSpace
-		},
-		"hangs": func(ctx context.Context, _ io.Writer) error {
-			<-ctx.Done()
-			return errNoSpace
-		},
-	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			simulate(t, func(w *world) {
-				ctx, cancel := context.WithTimeout(w.t.Context(), 15*time.Second+time.Minute)
-				defer cancel()
-				l := w.loseThirdDisk()
-				l.backup.onSnapshot.Store(new(func(to io.Writer) error { return snapshot(ctx, to) }))
-				began := time.Now()
-				l.third.open()
-				l.third.awaitReady(ctx)
-				assert.Less(w.t, time.Since(began), 15*time.Second)
-				assert.Positive(w.t, l.primary.snapshots.Load())
-				assert.Positive(w.t, l.backup.snapshots.Load())
-			})
-		})
-	}
-}
-
-func TestAReplacedDiskWaitsForASlowSnapshot(t *testing.T) {
-	t.Parallel()
-	const lasting = 40 * time.Second
-	for name, tc := range map[string]struct {
-		// writes is how often the snapshot writes a byte meanwhile.
-		writes int
-		// senders is how many nodes take a snapshot.
-		senders int
-	}{"that writes": {40, 1}, "that is silent": {1, 2}} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			simulate(t, func(w *world) {
-				ctx, cancel := context.WithTimeout(w.t.Context(), 2*lasting)
-				defer cancel()
-				l := w.loseThirdDisk()
-				slow := func(to io.Writer) (err error) {
-					for range tc.writes {
-						sleep(ctx, lasting/time.Duration(tc.writes))
-						_, err = to.Write([]byte{0})
-					}
-					return err
-				}
-				l.primary.onSnapshot.Store(&slow)
-				l.backup.onSnapshot.Store(&slow)
-				l.third.open()
-				l.third.awaitReady(ctx)
-				assert.EqualValues(w.t, tc.senders, l.primary.snapshots.Load()+l.backup.snapshots.Load())
-			})
-		})
-	}
-}
-
-// loseThirdDisk returns a cluster with a small state, whose third node is stopped and must fetch
-// it.
-func (w *world) loseThirdDisk() library {
-	l := w.newLibrary()
-	l.third.stop()
-	l.primary.commit(w.t.Context(), nil)
-	l.releaseLogs()
-	l.third.replaceDisk()
-	if l.backup.Status().Primary == l.backup.config.Self {
-		l.primary, l.backup = l.backup, l.primary
-	}
-	l.primary.snapshots.Store(0)
-	l.backup.snapshots.Store(0)
-	return l
-}
 
 // watchedPath is a client's way to the nodes. It counts the connections, and can silence a node.
 type watchedPath struct {

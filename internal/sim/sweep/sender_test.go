@@ -1,0 +1,172 @@
+package sweep
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+)
+
+// A replaced disk must wait for a sender whose Snapshot is slow, and leave one that is broken.
+
+func TestAReplacedDiskLeavesASenderWithoutProgress(t *testing.T) {
+	t.Parallel()
+	errNoSpace := errors.New("no space for a copy of the database")
+	for name, snapshot := range map[string]func(ctx context.Context, w io.Writer) error{
+		"fails at once": func(context.Context, io.Writer) error { return errNoSpace },
+		"fails late": func(ctx context.Context, _ io.Writer) error {
+			sleep(ctx, 3*time.Second)
+			return errNoSpace
+		},
+		"fails halfway": func(ctx context.Context, w io.Writer) error {
+			for range 4 {
+				_, _ = w.Write(make([]byte, 100))
+				sleep(ctx, 500*time.Millisecond)
+			}
+			return errNoSpace
+		},
+		"hangs": func(ctx context.Context, _ io.Writer) error {
+			<-ctx.Done()
+			return errNoSpace
+		},
+	} {
+		for _, loaded := range []bool{false, true} {
+			t.Run(fmt.Sprint(name, "/loaded=", loaded), func(t *testing.T) {
+				t.Parallel()
+				limit := 15 * time.Second
+				if loaded && name == "hangs" { // The primary's snapshot would stop the commands.
+					limit = 25 * time.Second
+				}
+				simulate(t, func(w *world) {
+					ctx, cancel := context.WithTimeout(w.t.Context(), limit+time.Minute)
+					defer cancel()
+					l := w.loseThirdDisk()
+					if loaded {
+						defer l.primary.submitEach(ctx, 100*time.Millisecond)()
+					}
+					l.backup.onSnapshot.Store(new(func(to io.Writer) error { return snapshot(ctx, to) }))
+					began := time.Now()
+					l.third.open()
+					l.third.awaitReady(ctx)
+					assert.Less(w.t, time.Since(began), limit)
+					assert.Positive(w.t, l.primary.snapshots.Load())
+					assert.Positive(w.t, l.backup.snapshots.Load())
+				})
+			})
+		}
+	}
+}
+
+// The machines have no Freeze, so a snapshot at the primary would stop the commands.
+func TestCommandsGoOnWhileABackupTakesASilentSnapshot(t *testing.T) {
+	t.Parallel()
+	lengths, pauses := seconds(1, 7, 19), seconds(0.02, 4)
+	if testing.Short() {
+		lengths, pauses = seconds(19), seconds(4)
+	}
+	for _, silence := range lengths {
+		for _, pause := range pauses {
+			for _, silences := range []int{1, 3} {
+				t.Run(fmt.Sprintf("%d times %v/pause=%v", silences, silence, pause), func(t *testing.T) {
+					t.Parallel()
+					simulate(t, func(w *world) { w.replaceDiskUnderLoad(silences, silence, pause) })
+				})
+			}
+		}
+	}
+}
+
+// replaceDiskUnderLoad lets each snapshot write one byte after each of some silences.
+func (w *world) replaceDiskUnderLoad(silences int, silence, pause time.Duration) {
+	ctx, cancel := context.WithTimeout(w.t.Context(), 2*time.Minute)
+	defer cancel()
+	l := w.loseThirdDisk()
+	slow := func(to io.Writer) (err error) {
+		for range silences {
+			sleep(ctx, silence)
+			_, err = to.Write([]byte{0})
+		}
+		return err
+	}
+	l.primary.onSnapshot.Store(&slow)
+	l.backup.onSnapshot.Store(&slow)
+	stop := l.primary.submitEach(ctx, pause)
+	l.third.open()
+	l.third.awaitReady(ctx)
+	assert.Less(w.t, stop(), time.Second, "the slowest command")
+	assert.Zero(w.t, l.primary.snapshots.Load())
+	assert.EqualValues(w.t, 1, l.backup.snapshots.Load())
+}
+
+// submitEach submits a command after each pause, until stop returns the time of the slowest one.
+func (m *member) submitEach(ctx context.Context, pause time.Duration) (stop func() time.Duration) {
+	pausing, cancel := context.WithCancel(ctx)
+	var submitting sync.WaitGroup
+	var slowest time.Duration
+	submitting.Go(func() {
+		for sleep(pausing, pause) {
+			began := time.Now()
+			_, err := m.Submit(ctx, nil)
+			assert.NoError(m.world.t, err)
+			slowest = max(slowest, time.Since(began))
+		}
+	})
+	return func() time.Duration {
+		cancel()
+		submitting.Wait()
+		return slowest
+	}
+}
+
+func TestAReplacedDiskWaitsForASlowSnapshot(t *testing.T) {
+	t.Parallel()
+	const lasting = 40 * time.Second
+	for name, tc := range map[string]struct {
+		// writes is how often the snapshot writes a byte meanwhile.
+		writes int
+		// senders is how many nodes take a snapshot.
+		senders int
+	}{"that writes": {40, 1}, "that is silent": {1, 2}} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			simulate(t, func(w *world) {
+				ctx, cancel := context.WithTimeout(w.t.Context(), 2*lasting)
+				defer cancel()
+				l := w.loseThirdDisk()
+				slow := func(to io.Writer) (err error) {
+					for range tc.writes {
+						sleep(ctx, lasting/time.Duration(tc.writes))
+						_, err = to.Write([]byte{0})
+					}
+					return err
+				}
+				l.primary.onSnapshot.Store(&slow)
+				l.backup.onSnapshot.Store(&slow)
+				l.third.open()
+				l.third.awaitReady(ctx)
+				assert.EqualValues(w.t, tc.senders, l.primary.snapshots.Load()+l.backup.snapshots.Load())
+			})
+		})
+	}
+}
+
+// loseThirdDisk returns a cluster with a small state, whose third node is stopped and must fetch
+// it.
+func (w *world) loseThirdDisk() library {
+	l := w.newLibrary()
+	l.third.stop()
+	l.primary.commit(w.t.Context(), nil)
+	l.releaseLogs()
+	l.third.replaceDisk()
+	if l.backup.Status().Primary == l.backup.config.Self {
+		l.primary, l.backup = l.backup, l.primary
+	}
+	l.primary.snapshots.Store(0)
+	l.backup.snapshots.Store(0)
+	return l
+}

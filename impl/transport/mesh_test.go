@@ -389,7 +389,8 @@ func TestMeshFinishesAPartialWrite(t *testing.T) {
 	const frames = 800 // 24 MB: more than the sockets' buffers hold.
 	stuck, got := make(chan struct{}), make(chan wire.Op, frames)
 	peers := openPeers(t, 2, func(_ int, c *transport.MeshConfig) {
-		c.Limits.Write = time.Minute
+		// Both limits end a connection whose peer reads nothing, and a busy machine fills it slowly.
+		c.Limits.Write, c.Limits.Keepalive = time.Minute, time.Minute
 		c.Receive = func(_ wire.ReplicaID, m wire.Message) {
 			<-stuck
 			got <- m.(*wire.Prepare).Header.Op

@@ -27,6 +27,8 @@ type usage struct {
 	// scanned is the memory with pointers, which decides what a collection costs. Go adds to it all
 	// that has been allocated since, which is mostly garbage.
 	scanned int64
+	// gaps is the room between live objects. Go's limit counts it, and no collection frees it.
+	gaps int64
 	// collections counts the collections so far.
 	collections int64
 }
@@ -37,11 +39,13 @@ func readUsage(ballast int64) usage {
 		{Name: "/gc/scan/stack:bytes"},
 		{Name: "/gc/scan/total:bytes"},
 		{Name: "/gc/cycles/total:gc-cycles"},
+		{Name: "/memory/classes/heap/unused:bytes"},
 	}
 	metrics.Read(samples)
 	bytes := func(i int) int64 { return int64(samples[i].Value.Uint64()) }
 	return usage{
 		heap: max(bytes(0)-ballast, 0), stacks: bytes(1), scanned: bytes(2), collections: bytes(3),
+		gaps: bytes(4),
 	}
 }
 
@@ -53,12 +57,14 @@ const historyMax = 8
 
 // withoutGarbage notes a reading, and returns it with the least scanned memory of the history. If
 // garbage counted, it would raise its own limit, and a node with one client would take 100 MiB.
+// Garbage also fills gaps for a while, so the reading gets the most gaps of the history.
 func (h *history) withoutGarbage(now usage) usage {
 	if n := len(*h); n == 0 || (*h)[n-1].collections != now.collections {
 		*h = append((*h)[max(n+1-historyMax, 0):], now)
 	}
 	for _, earlier := range *h {
 		now.scanned = min(now.scanned, earlier.scanned)
+		now.gaps = max(now.gaps, earlier.gaps)
 	}
 	return now
 }
@@ -77,7 +83,8 @@ func (u usage) garbagePercent(memory int64) int {
 
 // need returns the lowest limit at which the node does not spend its time collecting.
 func (u usage) need() int64 {
-	return u.heap + max(u.heap/3, min(u.leastGarbage(), u.heap)) + 4*u.stacks + programBytes/2
+	garbage := max(u.heap/3, min(u.leastGarbage(), u.heap))
+	return u.heap + u.gaps + garbage + 4*u.stacks + programBytes/2
 }
 
 // newBallast allocates the ballast in pieces. Go clears the whole of an object that begins on a

@@ -30,6 +30,28 @@ func TestTheCollectorsLimitFollowsAHeapThatNeedsMore(t *testing.T) {
 	require.Equal(t, before, limit())
 }
 
+// Most connections of a crowd have closed, say. The objects of the others keep all spans in use.
+//
+//nolint:paralleltest // The limit belongs to the whole process.
+func TestTheCollectorsLimitFollowsAFragmentedHeap(t *testing.T) {
+	const memory = 128 << 20
+	for _, keepsEach := range []int{2, 8} {
+		objects := make([]*[1024]byte, memory/1024)
+		for i := range objects {
+			objects[i] = new([1024]byte)
+		}
+		for i := range objects {
+			if i%keepsEach != 0 {
+				objects[i] = nil
+			}
+		}
+		runtime.GC()
+		require.Greater(t, readUsage(0).need(), int64(memory), "one in %d is live", keepsEach)
+		runtime.KeepAlive(objects)
+		runtime.GC()
+	}
+}
+
 //nolint:paralleltest // The collector belongs to the whole process.
 func TestReleaseCollectsOnlyASmallHeapWhilePaceRuns(t *testing.T) {
 	bytes := int64(19 << 20)
@@ -88,6 +110,13 @@ func TestGarbageDoesNotRaiseItsOwnLimit(t *testing.T) {
 		}
 		require.Less(t, total/2000, 50, "%d bytes between two readings", perReading)
 	}
+}
+
+func TestGarbageThatFillsGapsDoesNotLowerTheLimit(t *testing.T) {
+	t.Parallel()
+	var readings history
+	empty := readings.withoutGarbage(usage{gaps: 100 << 20})
+	require.Equal(t, empty.need(), readings.withoutGarbage(usage{gaps: 1 << 20}).need())
 }
 
 func TestTheHistoryFollowsAHeapThatGrows(t *testing.T) {

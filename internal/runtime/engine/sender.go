@@ -21,9 +21,9 @@ import (
 // into the snapshot or over the link. A correct Snapshot may also work for long before its first
 // byte, so each sender that is given up doubles the time of the next.
 //
-// Giving up has a price if commands wait for the sender's Snapshot, because they would wait for that
-// of the next peer too. With three nodes, that peer is the primary. Such a sender therefore asks for
-// more time, unless its last snapshot has failed.
+// Giving up has a price if commands wait for the sender's Snapshot. The core then asks each peer in
+// turn, and the commands would wait for the primary's Snapshot too. Such a sender therefore asks
+// for more time, unless its last snapshot has failed.
 
 const (
 	// offerPatienceTicks is how long a node waits for an offer of a preferred peer. Repair asks the
@@ -132,7 +132,7 @@ type exportProgress struct {
 	excusedTicks int
 }
 
-// deservesTime runs at each tick, and reports whether the peer should wait for this node's snapshot.
+// deservesTime runs at each tick, and reports whether the peer should wait for the snapshot.
 func (p *exportProgress) deservesTime(now uint64, commandsWait bool) bool {
 	if written := p.written.Load(); written > p.record {
 		p.record, p.movingUntil, p.excusedTicks = written, now+digestTicks, 0

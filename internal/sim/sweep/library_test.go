@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"io"
 	"os"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -133,7 +134,17 @@ func (m *member) submits(command []byte) call {
 type library struct{ primary, backup, third *member }
 
 func (w *world) newLibrary() library {
-	peers, all := []string{w.newAddress(), w.newAddress(), w.newAddress()}, [3]*member{}
+	all := w.newMembers(3)
+	first := all[0].Status().Primary
+	return library{all[first], all[(first+1)%3], all[(first+2)%3]}
+}
+
+// newMembers starts a cluster, and commits its first command.
+func (w *world) newMembers(count int) []*member {
+	peers, all := make([]string, count), make([]*member, count)
+	for i := range peers {
+		peers[i] = w.newAddress()
+	}
 	for i := range all {
 		all[i] = &member{world: w, database: new(database), config: replicate.Config{
 			Dir: w.newDirectory(), Cluster: "sweep", Peers: peers, Self: i, Log: w.log(i),
@@ -148,8 +159,7 @@ func (w *world) newLibrary() library {
 	}
 	all[0].commit(ctx, nil)
 	time.Sleep(3 * time.Second) // The nodes agree on sharing requests.
-	first := all[0].Status().Primary
-	return library{all[first], all[(first+1)%3], all[(first+2)%3]}
+	return all
 }
 
 // byPresentRoles names the nodes again, because a cause may have moved the primary.
@@ -165,14 +175,19 @@ func (l library) byPresentRoles() library {
 }
 
 // releaseLogs restarts the first two nodes. Each takes a checkpoint, so the third needs a transfer.
-func (l library) releaseLogs() {
+func (l library) releaseLogs() { restartTogether(l.backup, l.primary) }
+
+func restartTogether(members ...*member) {
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()
-	time.Sleep(time.Second) // The backup learns of the last commit.
-	l.backup.stop()
-	l.primary.stop()
-	l.primary.open()
-	l.backup.open()
-	l.primary.awaitReady(ctx)
-	l.backup.awaitReady(ctx)
+	time.Sleep(time.Second) // The backups learn of the last commit.
+	for _, m := range members {
+		m.stop()
+	}
+	for _, m := range slices.Backward(members) {
+		m.open()
+	}
+	for _, m := range slices.Backward(members) {
+		m.awaitReady(ctx)
+	}
 }

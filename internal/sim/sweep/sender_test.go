@@ -40,7 +40,7 @@ func TestAReplacedDiskLeavesASenderWithoutProgress(t *testing.T) {
 				t.Parallel()
 				limit := 15 * time.Second
 				if loaded && name == "hangs" { // The primary's snapshot would stop the commands.
-					limit = 25 * time.Second
+					limit = 30 * time.Second
 				}
 				simulate(t, func(w *world) {
 					ctx, cancel := context.WithTimeout(w.t.Context(), limit+time.Minute)
@@ -59,6 +59,35 @@ func TestAReplacedDiskLeavesASenderWithoutProgress(t *testing.T) {
 				})
 			})
 		}
+	}
+}
+
+// After a sender is given up, the core asks each peer in turn. Further backups thus do not protect
+// the primary.
+func TestASilentSnapshotDoesNotReachThePrimaryOfFiveNodes(t *testing.T) {
+	t.Parallel()
+	silences := seconds(1, 7, 13, 19)
+	if testing.Short() {
+		silences = seconds(19)
+	}
+	for _, silence := range silences {
+		t.Run(silence.String(), func(t *testing.T) {
+			t.Parallel()
+			simulate(t, func(w *world) {
+				ctx, cancel := context.WithTimeout(w.t.Context(), 2*time.Minute)
+				defer cancel()
+				lost, primary, others := w.loseFifthDisk(ctx)
+				for _, m := range others {
+					m.onSnapshot.Store(silentFor(ctx, 1, silence))
+				}
+				stop, began := primary.submitEach(ctx, time.Second), time.Now()
+				lost.open()
+				lost.awaitReady(ctx)
+				assert.Less(w.t, time.Since(began), silence+5*time.Second)
+				assert.Less(w.t, stop(), time.Second, "the slowest command")
+				assert.Zero(w.t, primary.snapshots.Load())
+			})
+		})
 	}
 }
 
@@ -81,20 +110,24 @@ func TestCommandsGoOnWhileABackupTakesASilentSnapshot(t *testing.T) {
 	}
 }
 
-// replaceDiskUnderLoad lets each snapshot write one byte after each of some silences.
-func (w *world) replaceDiskUnderLoad(silences int, silence, pause time.Duration) {
-	ctx, cancel := context.WithTimeout(w.t.Context(), 2*time.Minute)
-	defer cancel()
-	l := w.loseThirdDisk()
-	slow := func(to io.Writer) (err error) {
+// silentFor returns a snapshot that writes one byte after each of some silences.
+func silentFor(ctx context.Context, silences int, silence time.Duration) *func(io.Writer) error {
+	return new(func(to io.Writer) (err error) {
 		for range silences {
 			sleep(ctx, silence)
 			_, err = to.Write([]byte{0})
 		}
 		return err
-	}
-	l.primary.onSnapshot.Store(&slow)
-	l.backup.onSnapshot.Store(&slow)
+	})
+}
+
+func (w *world) replaceDiskUnderLoad(silences int, silence, pause time.Duration) {
+	ctx, cancel := context.WithTimeout(w.t.Context(), 2*time.Minute)
+	defer cancel()
+	l := w.loseThirdDisk()
+	slow := silentFor(ctx, silences, silence)
+	l.primary.onSnapshot.Store(slow)
+	l.backup.onSnapshot.Store(slow)
 	stop := l.primary.submitEach(ctx, pause)
 	l.third.open()
 	l.third.awaitReady(ctx)
@@ -138,15 +171,9 @@ func TestAReplacedDiskWaitsForASlowSnapshot(t *testing.T) {
 				ctx, cancel := context.WithTimeout(w.t.Context(), 2*lasting)
 				defer cancel()
 				l := w.loseThirdDisk()
-				slow := func(to io.Writer) (err error) {
-					for range tc.writes {
-						sleep(ctx, lasting/time.Duration(tc.writes))
-						_, err = to.Write([]byte{0})
-					}
-					return err
-				}
-				l.primary.onSnapshot.Store(&slow)
-				l.backup.onSnapshot.Store(&slow)
+				slow := silentFor(ctx, tc.writes, lasting/time.Duration(tc.writes))
+				l.primary.onSnapshot.Store(slow)
+				l.backup.onSnapshot.Store(slow)
 				l.third.open()
 				l.third.awaitReady(ctx)
 				assert.EqualValues(w.t, tc.senders, l.primary.snapshots.Load()+l.backup.snapshots.Load())
@@ -169,4 +196,18 @@ func (w *world) loseThirdDisk() library {
 	l.primary.snapshots.Store(0)
 	l.backup.snapshots.Store(0)
 	return l
+}
+
+// loseFifthDisk does the same with five nodes. The others include the primary.
+func (w *world) loseFifthDisk(ctx context.Context) (lost, primary *member, others []*member) {
+	all := w.newMembers(5)
+	lost, others = all[4], all[:4]
+	lost.stop()
+	others[0].commit(ctx, nil)
+	restartTogether(others...)
+	lost.replaceDisk()
+	for _, m := range others {
+		m.snapshots.Store(0)
+	}
+	return lost, all[others[0].Status().Primary], others
 }

@@ -6,7 +6,7 @@ import "math/rand/v2"
 // takes a cluster through all operations, and its seed chooses the features.
 
 // LastRelease is the commit with which a cluster begins if it is to be upgraded.
-const LastRelease = "639c04f6"
+const LastRelease = "e812be0a"
 
 // Features are the choices of one run.
 type Features struct {

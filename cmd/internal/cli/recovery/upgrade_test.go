@@ -21,7 +21,7 @@ import (
 func TestRollingUpgradeAndDowngrade(t *testing.T) {
 	t.Parallel()
 	levels := map[string]int{
-		"dee009b": 1, "101d85c7": 2, "4e552c24": 3, "49893542": 4, "639c04f6": 5,
+		"dee009b": 1, "101d85c7": 2, "4e552c24": 3, "49893542": 4, "639c04f6": 5, "e812be0a": 6,
 	}
 	for commit, level := range levels {
 		t.Run(commit, func(t *testing.T) {

@@ -33,6 +33,8 @@
 //     state on disk has used the directory.
 //   - groups/0000000000000000/incoming/wal-synced: the witness of the WAL's end. Version 1
 //     (impl/internal/witness).
+//   - groups/0000000000000000/incoming/wal-first: the record of the WAL's first batch. Version 1
+//     (impl/wal).
 //   - groups/ffffffffffffffff/incoming/directory-*: empty. The names give the identity of this data
 //     directory and of each peer's (internal/runtime/roster).
 //   - groups/ffffffffffffffff/incoming/members.a, .b: two copies of the member list. Below feature

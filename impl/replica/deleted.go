@@ -226,7 +226,8 @@ func (l *stateQueue) sweepLater(groups []wire.GroupID) {
 func (s *Storage) removeAll(directory string) error {
 	names, err := s.disk.List(directory)
 	names = slices.DeleteFunc(names, func(name string) bool {
-		return path.Join(directory, name) == witness.Path
+		file := path.Join(directory, name)
+		return file == witness.Path || file == witness.BeginningPath
 	})
 	if err != nil || len(names) == 0 {
 		return err

@@ -331,6 +331,9 @@ var errAlone = errors.New("unreadable, and a solo replica has no peer to repair 
 // Damage after a boot's last sync may be a torn write of one or more batches, and is accepted. The
 // core itself refuses a missing body that a state record lists.
 func (s *Storage) refuseCorrupt(log *vsr.Recovered, records []wal.Recovered) error {
+	if s.report.Gap > 0 && s.report.Contradiction != "" {
+		return fmt.Errorf("%s: batch %d: %w", s.report.Contradiction, s.report.Gap, errAlone)
+	}
 	if s.report.Gap > 0 {
 		return fmt.Errorf("batch %d of the log: %w", s.report.Gap, errAlone)
 	}

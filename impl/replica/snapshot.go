@@ -164,9 +164,13 @@ func (s *Storage) releasePause(gained int) int {
 //
 // A move helps only if the WAL has enough garbage. A WAL that is nearly full without that is dense,
 // and then every group is asked for a checkpoint.
+//
+// A WAL that shows damage frees its oldest files in the same way, until the damaged one is gone.
+// Each later boot would otherwise distrust all logs again, long after their repair (R15).
 func (s *Storage) releaseLog() error {
 	s.mu.Lock()
-	if s.log.Files() == 1 && len(s.gone) == 0 && !s.log.Pressed() && !s.walQueue.pressed.Load() {
+	untroubled := !s.log.Pressed() && !s.walQueue.pressed.Load() && !s.log.ShowsDamage()
+	if s.log.Files() == 1 && len(s.gone) == 0 && untroubled {
 		s.mu.Unlock()
 		return nil // No file can go, so a pass over all groups would find nothing.
 	}
@@ -186,7 +190,9 @@ func (s *Storage) releaseLog() error {
 	}
 	knownDense = knownDense && released == 0
 	moved, tight := 0, !knownDense && s.log.Tight(bases)
-	if released == 0 && tight {
+	// A WAL that is short of space moves ops only where that frees some.
+	moves := tight || s.log.ShowsDamage() && !s.log.Pressed()
+	if released == 0 && moves {
 		if moved, released, err = s.moveOldest(bases); err != nil {
 			return err
 		}
@@ -207,7 +213,7 @@ func (s *Storage) releaseLog() error {
 	for _, g := range s.groups {
 		g.blocking = wal.Need{Checkpoint: dense || knownDense && g.blocking.Checkpoint}
 	}
-	if pressed || s.options.LiveFiles > 0 && s.log.Files() > s.liveFiles() {
+	if pressed || s.log.ShowsDamage() || s.options.LiveFiles > 0 && s.log.Files() > s.liveFiles() {
 		for id, need := range s.log.Blocking(bases) {
 			if g := s.holder(id); g != nil {
 				s.awaited[g.config.Group] = pressed
@@ -226,7 +232,7 @@ func (s *Storage) releaseLog() error {
 	l.released, l.moved = l.released+released, l.moved+moved
 	l.releasePause = s.releasePause(released + moved)
 	l.releaseCut = s.options.Log.ReleaseMax > 0 && released >= s.options.Log.ReleaseMax
-	l.mayRelease = l.mayRelease || released > 0 && tight // There may be more to move.
+	l.mayRelease = l.mayRelease || released > 0 && moves // There may be more to move.
 	l.retry = l.retry || released > 0 && len(l.held) > 0
 	return nil
 }

@@ -36,6 +36,9 @@ func (s *scanner) classifyRest(from place, end bool) error {
 		switch reason {
 		case TornTail, Orphaned, Misdirected:
 			s.damaged, s.eraseTail = true, s.eraseTail || end
+			if !end {
+				s.filesWithDamage = append(s.filesWithDamage, from.file)
+			}
 		case ForeignIncarnation, BeyondFrontier:
 			s.eraseTail = s.eraseTail || end
 		case Rot, StaleRecycled:

@@ -30,8 +30,8 @@
 //
 //   - The group's newest state record is marked untrusted.
 //   - Recovery found unreadable or misplaced data, at this boot or at any since that record. A
-//     truncated last file counts, and so does a log that has released files but has no batch, or
-//     that the caller of [OpenChecked] contradicts.
+//     truncated last file and a missing first file count. So does a log that has released files
+//     but has no batch, or that the caller of [OpenChecked] contradicts.
 //   - The policy is replicated, and the page cache may have been lost at any boot since that
 //     record. Nothing was lost if the log was sealed ([Log.Seal]), or if Config.Kernel matches the
 //     newest batch.
@@ -42,7 +42,7 @@
 //
 // A boot erases damage at the end of the WAL. An unreadable batch before the end stays until its
 // file is recycled. Recovery cannot tell it from new damage, so each boot until then makes the logs
-// untrusted again.
+// untrusted again. [Log.ShowsDamage] therefore tells the host to have that file released soon.
 //
 // # Invariants
 //
@@ -72,8 +72,15 @@
 //	new.tmp           a spare being created
 //	SEQUENCE.dropped  a file that recovery is removing
 //
-// All files have the same size and read as zeros at creation. The log begins in the file with the
-// lowest name.
+// All files have the same size and read as zeros at creation.
+//
+// The file at Config.BeginningPath says with which batch the log begins. It is synced before each
+// release, and a boot removes the files below it. If it is missing or corrupt, the log begins in
+// the file with the lowest name. It has 28 bytes.
+//
+//	 0  4  magic "VSF1"
+//	 4  8  sequence number of the batch
+//	12 16  checksum of bytes 0 to 11
 //
 // # Batch
 //
@@ -167,6 +174,8 @@
 //     Reported as foreign_incarnation.
 //   - A clean end, but other files show that the log was longer: adopt all. The log is untrusted.
 //     Reported as an error in the log.
+//   - No file with the recorded first batch: adopt the other files. The log is untrusted. Reported
+//     as an error in the log.
 //   - A superblock with a newer log view than the WAL: keep the view. The log is untrusted.
 //   - One superblock copy damaged: use the other, and restore it. The log is unchanged.
 //   - Both copies damaged, or an unknown format version: refuse to start. Reported as an error.

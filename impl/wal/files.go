@@ -206,7 +206,7 @@ func (l *Log) exceedsFileLimit(files int, reserve reserve) bool {
 // checkpoint is at op 50 or later, and a later file has a synced state record of the group.
 //
 // Only a file with a successor can be released, so Release starts a second file if the only one
-// nearly fills the index.
+// nearly fills the index, or shows damage.
 //
 // The checkpoints must be durable, and so must their references in the superblock (R17). The caller
 // lists all its groups, with op 0 for a group without a checkpoint. That includes groups without
@@ -214,12 +214,12 @@ func (l *Log) exceedsFileLimit(files int, reserve reserve) bool {
 //
 // Errors: ErrPoisoned; disk errors, which poison the log.
 //
-// Source: R17; spec/Journal.tla Release, and RepeatState for what must come before.
+// Source: R17; spec/Disk.tla Release, and RepeatState for what must come before.
 func (l *Log) Release(checkpoints map[wire.GroupID]wire.Op) (int, error) {
 	if err := l.checkUsable("release"); err != nil {
 		return 0, err
 	}
-	if err := l.rollIfOnlyFileFull(); err != nil {
+	if err := l.rollIfOnlyFileMustGo(); err != nil {
 		return 0, fmt.Errorf("release log: %w", err)
 	}
 	l.forgetUnlisted(checkpoints)
@@ -254,6 +254,9 @@ func (l *Log) hasStateSince(group wire.GroupID, first Sequence) bool {
 
 // releaseOldest removes the oldest file from the log, and recycles it.
 func (l *Log) releaseOldest() error {
+	if err := l.recordBeginning(l.files[1].first); err != nil {
+		return err
+	}
 	oldest := l.forgetOldest()
 	if err := oldest.Close(); err != nil {
 		return err

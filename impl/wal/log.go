@@ -52,6 +52,9 @@ type Config struct {
 	// ReleaseMax, if it is positive, bounds the files that one call of [Log.Release] releases. Each
 	// takes a sync of the directory, for which all writes wait.
 	ReleaseMax int
+	// BeginningPath, if it is not empty, names a file outside Directory in which the log records its
+	// first batch. Without that record, a deleted oldest file passes for a released one (R15).
+	BeginningPath string
 }
 
 // DefaultConfig returns a server's limits: 4 GiB of files, and about a million records.
@@ -105,6 +108,8 @@ type Log struct {
 	diskFull bool
 	// batchBuffer is the memory in which batches are encoded.
 	batchBuffer []byte
+	// beginningIsNamed is set once this boot has synced the name of Config.BeginningPath.
+	beginningIsNamed bool
 
 	// mu guards the fields below against Read.
 	mu sync.RWMutex
@@ -147,6 +152,8 @@ type file struct {
 	// hasLossEvidence is set if the file has a batch with flagUntrusted, or the last batch before a
 	// reboot. It cannot be released until every group has a newer state record.
 	hasLossEvidence bool
+	// showsDamage is set if each boot finds damage again for as long as the log has this file.
+	showsDamage bool
 	// moved is set once [Log.Move] has copied the bodies that are still needed.
 	moved bool
 }

@@ -1,6 +1,7 @@
 package wal
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/storage"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/runtime/advice"
 )
 
 // After a crash, the log may end in a torn write, contain corruption, or exist only in the page
@@ -72,6 +74,10 @@ func (l *Log) open(report *Report, check func(Sequence, []Recovered) (string, er
 	if err != nil {
 		return err
 	}
+	begins, err := l.findBeginning(&found)
+	if err != nil {
+		return err
+	}
 	live := found.live
 	s := &scanner{}
 	defer s.reader.recycle()
@@ -100,6 +106,13 @@ func (l *Log) open(report *Report, check func(Sequence, []Recovered) (string, er
 	if err != nil {
 		return err
 	}
+	report.Contradiction = cmp.Or(begins.contradiction(), report.Contradiction)
+	if begins.missing && begins.recorded < live[0] {
+		s.firstMissing, s.filesWithDamage = begins.recorded, append(s.filesWithDamage, 0)
+	}
+	for _, i := range s.filesWithDamage {
+		l.files[i].showsDamage = true
+	}
 	s.damaged = s.damaged || report.Contradiction != ""
 	report.Gap = s.firstMissing
 	report.Batches, report.Discarded, report.Damaged = len(s.batches), s.discarded, s.damaged
@@ -113,7 +126,7 @@ func (l *Log) open(report *Report, check func(Sequence, []Recovered) (string, er
 	if err := l.repeatDrops(found); err != nil {
 		return err
 	}
-	return l.finishRecovery(s, live, found.spares)
+	return l.finishRecovery(s, begins, found)
 }
 
 // markReboots marks each file that holds the last batch before a reboot. That batch is the evidence
@@ -190,16 +203,16 @@ func (l *Log) adopt(c scannedBatch, report *Report) {
 
 // finishRecovery has three ordered steps: it syncs the adopted batches, durably records any damage,
 // and removes what was not adopted.
-func (l *Log) finishRecovery(s *scanner, live []Sequence, spares []string) error {
+func (l *Log) finishRecovery(s *scanner, begins beginning, found listing) error {
 	l.synced = s.nextSequence - 1
-	if len(s.files)+len(spares) > 0 { // Otherwise the directory may not exist yet.
+	if len(s.files)+len(found.spares) > 0 { // Otherwise the directory may not exist yet.
 		if err := l.rewriteUnsynced(s); err != nil {
 			return err
 		}
 		if err := l.fillEmptySectors(s); err != nil {
 			return err
 		}
-		if err := l.removeSpares(live, spares); err != nil {
+		if err := l.removeSpares(found.live, found.spares); err != nil {
 			return err
 		}
 	}
@@ -227,6 +240,9 @@ func (l *Log) finishRecovery(s *scanner, live []Sequence, spares []string) error
 			return err
 		}
 	}
+	if err := l.settleBeginning(begins); err != nil {
+		return err
+	}
 	return l.fillSpares()
 }
 
@@ -250,8 +266,7 @@ func (l *Log) removeSpares(live []Sequence, names []string) error {
 // ErrGone reports that a log once existed but has no file left. No crash can cause this, so the
 // files were removed by something else.
 var ErrGone = errors.New("the write-ahead log is gone, and with it the writes that this replica " +
-	"acknowledged: restore its files, or give the replica an empty directory with 'viewstamp " +
-	"format --replace'")
+	"acknowledged: restore its files, or " + advice.ReplaceDirectory)
 
 // Begun checks that a log which is known to have been created still has a file. Otherwise [Open]
 // would create a new log, and the replica would act as if it had never promised anything (R16).

@@ -2,6 +2,7 @@ package wal
 
 import (
 	"errors"
+	"slices"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
@@ -97,16 +98,28 @@ func (l *Log) Brimming() bool {
 	return len(l.files) >= l.config.FilesMax || 4*l.records > 3*l.config.RecordsMax
 }
 
-// rollIfOnlyFileFull starts a second file if the only file takes more than three quarters of the
-// index, which state records and moves can cause. Only a file with a successor can be released, and
-// a full index refuses the prepare that would start one. On a full disk it does nothing.
+// ShowsDamage reports that the next boot would again find damage that this one has found, such as
+// an unreadable batch, and would distrust all logs (R15). The host should then have the oldest
+// files released, until the damaged one is gone.
+func (l *Log) ShowsDamage() bool {
+	return slices.ContainsFunc(l.files, func(f *file) bool { return f.showsDamage })
+}
+
+// rollIfOnlyFileMustGo starts a second file, because only a file with a successor can be released.
+// It does so if the only file shows damage. It also does so if that file takes more than three
+// quarters of the index, which state records and moves can cause: a full index refuses the prepare
+// that would start another file. On a full disk it does nothing.
 //
 // Source: R17; spec/LogSpace.tla, where a log that is full has two files at least.
-func (l *Log) rollIfOnlyFileFull() error {
-	if len(l.files) > 1 || 4*l.records <= 3*l.config.RecordsMax {
+func (l *Log) rollIfOnlyFileMustGo() error {
+	if len(l.files) > 1 || 4*l.records <= 3*l.config.RecordsMax && !l.ShowsDamage() {
 		return nil
 	}
-	switch err := l.write(nil, 0, reservePrepare, writeCached); {
+	err := l.roll(reservePrepare)
+	if err == nil {
+		err = l.write(nil, 0, reservePrepare, writeCached)
+	}
+	switch {
 	case errors.Is(err, ErrFull):
 		return nil
 	case err != nil:

@@ -104,10 +104,10 @@ type Report struct {
 	Discarded []Discard
 	// Damaged reports unreadable or misplaced data, which makes every group's log untrusted.
 	Damaged bool
-	// Contradiction describes evidence outside the log that it has lost its end ([OpenChecked]).
-	// It is empty if there is none, and otherwise Damaged is set.
+	// Contradiction describes evidence outside the log that it has lost its end ([OpenChecked]) or
+	// its first file (Config.BeginningPath). It is empty if there is none. Otherwise Damaged is set.
 	Contradiction string
-	// Gap is the first synced batch that has lost both its indexes, or 0 if there is none.
+	// Gap is the first synced batch that is unreadable or gone, or 0 if there is none.
 	Gap Sequence
 	// SameKernel reports that the newest batch was written with the same Config.Kernel: the page
 	// cache has survived.

@@ -71,6 +71,9 @@ type scanner struct {
 	firstMissing Sequence
 	// gaps has the position at which each gap begins.
 	gaps []place
+	// filesWithDamage has the indexes of the files whose damage the boot does not erase. For a gap,
+	// that is the file in which the log resumes.
+	filesWithDamage []int
 	// nextSequence is the sequence number that would continue the log.
 	nextSequence Sequence
 	// syncedThrough is the newest batch known to have been synced. Each batch header records how far
@@ -432,7 +435,7 @@ func statesVerify(records []indexEntry, b []byte) bool {
 // recordGap records the range between two positions as corruption.
 func (s *scanner) recordGap(from, to place) error {
 	s.damaged, s.firstMissing = true, cmp.Or(s.firstMissing, s.nextSequence)
-	s.gaps = append(s.gaps, from)
+	s.gaps, s.filesWithDamage = append(s.gaps, from), append(s.filesWithDamage, to.file)
 	for ; from.file < to.file; from = (place{file: from.file + 1}) {
 		b, err := s.reader.load(from.file)
 		if err != nil {

@@ -18,6 +18,7 @@ import (
 func OpenLog(
 	disk storage.Disk, config wal.Config, groups []superblock.GroupState,
 ) (*wal.Log, wal.Report, error) {
+	config.BeginningPath = BeginningPath
 	check := func(end wal.Sequence, found []wal.Recovered) (string, error) {
 		switch synced, err := read(disk); {
 		case err != nil:

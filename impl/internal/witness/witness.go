@@ -25,6 +25,10 @@ const magic = "VSW1"
 // so it leaves no stale witness behind.
 var Path = path.Join(datadir.Incoming(0), "wal-synced")
 
+// BeginningPath is where the log records its first batch. Releases up to 0.7.0 release files
+// without updating that record. But they remove the file at each boot, before they release any.
+var BeginningPath = path.Join(datadir.Incoming(0), "wal-first")
+
 // File keeps the witness of one log. Use it from the goroutine that writes the log.
 type File struct {
 	disk storage.Disk

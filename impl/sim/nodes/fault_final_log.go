@@ -174,7 +174,7 @@ func (p *process) openLogOf(records int) (*wal.Log, wal.Report, error) {
 	config := wal.DefaultConfig(datadir.Log)
 	config.Incarnation = wire.Uint128(options.Incarnation)
 	config.Kernel, config.FileBytes = options.Kernel, options.Log.FileBytes
-	config.RecordsMax = records
+	config.RecordsMax, config.BeginningPath = records, witness.BeginningPath
 	return wal.Open(p.Disk, config) //nolint:wrapcheck // The error names its cause.
 }
 

@@ -43,7 +43,7 @@ func TestTheBytesOfARunAreThoseOfItsSeed(t *testing.T) {
 	for seed := range uint64(4) {
 		digests += fmt.Sprintf("%016x ", run(t, nodes.Options{Seed: seed, Ticks: 600}).Digest)
 	}
-	assert.Equal(t, "f5b0db1df69cf544 35f46555c7333906 b564126e2ba233c8 96a9ad4c126fa2fa ", digests)
+	assert.Equal(t, "f5b0db1df69cf544 35f46555c7333906 1d5bdd5c78fa7c5b 96a9ad4c126fa2fa ", digests)
 }
 
 // As the digests, for the bytes of a trace. To record a run changes nothing of it.

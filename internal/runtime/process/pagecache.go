@@ -95,7 +95,7 @@ func (p *Process) logRecovery(served bool) {
 			"offset", d.Offset, "bytes", d.Bytes, "records", d.Records, "reason", d.Reason.String())
 	}
 	if report.Contradiction != "" {
-		p.log.Error("the write-ahead log has lost its end", "evidence", report.Contradiction)
+		p.log.Error("the write-ahead log has lost synced writes", "evidence", report.Contradiction)
 	}
 	if files := p.storage.SetAside(); len(files) > 0 {
 		p.log.Error("acknowledged writes were lost earlier, or a replica has diverged; remove these "+

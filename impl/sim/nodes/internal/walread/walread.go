@@ -2,6 +2,7 @@ package walread
 
 import (
 	"encoding/binary"
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -190,7 +191,8 @@ func FileName(sequence uint64) string {
 	return datadir.Log + "/" + zeros[len(digits):] + digits + Suffix
 }
 
-// LiveFiles returns the paths of the live files, oldest first.
+// LiveFiles returns the paths of the live files, oldest first. It omits those below the recorded
+// first batch, whose release a crash has interrupted.
 func LiveFiles(d *memdisk.Disk) []string {
 	names, err := d.List(datadir.Log)
 	if err != nil {
@@ -201,6 +203,12 @@ func LiveFiles(d *memdisk.Disk) []string {
 	})
 	for i := range names {
 		names[i] = datadir.Log + "/" + names[i]
+	}
+	const magic, recordBytes = "VSF1", 28
+	record := d.Contents(datadir.Incoming(0)+"/wal-first", false)
+	if len(record) == recordBytes && string(record[:len(magic)]) == magic {
+		first := binary.LittleEndian.Uint64(record[len(magic):])
+		names = names[max(0, slices.Index(names, fmt.Sprintf("%s/%016x%s", datadir.Log, first, Suffix))):]
 	}
 	return names
 }

@@ -1,0 +1,8 @@
+package advice
+
+// KeepDirectory follows any advice to give a node an empty directory.
+const KeepDirectory = "keep the old directory, which may have the last copy of a write"
+
+// ReplaceDirectory is the remedy for a data directory that a node cannot use.
+const ReplaceDirectory = "give this replica an empty directory with " +
+	"'viewstamp format --replace'; " + KeepDirectory

@@ -31,7 +31,7 @@ var libraryWords = strings.NewReplacer(
 )
 
 // advisesErasing matches a text, in the library's words, that tells the operator to replace a disk.
-var advisesErasing = regexp.MustCompile(`LostDisk|empty the directory`)
+var advisesErasing = regexp.MustCompile(`LostDisk|the old directory`)
 
 // rewordText puts a text into the library's words. Advice to erase a directory gets its condition.
 func rewordText(text string) string {

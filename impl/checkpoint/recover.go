@@ -8,6 +8,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/storage"
 	"github.com/viewstamp/viewstamp/impl/superblock"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/runtime/advice"
 )
 
 // MismatchError reports that the snapshots of a directory do not match the superblock.
@@ -23,8 +24,7 @@ type MismatchError struct {
 // Error says in one line what was found, what was expected and what can be done.
 func (e *MismatchError) Error() string {
 	return fmt.Sprintf("snapshot %s is %s, expected the checkpoint %s of the superblock: restore "+
-		"both from one copy, or give this replica an empty directory with 'viewstamp format --replace'",
-		e.File, e.Why, e.Expected)
+		"both from one copy, or "+advice.ReplaceDirectory, e.File, e.Why, e.Expected)
 }
 
 // IsDamage reports whether an error says that the snapshot is missing or corrupt, so that another

@@ -137,8 +137,8 @@ var wording = process.Wording{
 	Directory: "data_dir", Cluster: "cluster.name", Place: "cluster.replica, replicas",
 	Format:     "'viewstamp format'",
 	NameSource: "format was given or that restore or rebuild printed",
-	Unfinished: "run viewstamp format again; if a restore or a rebuild was interrupted, empty the " +
-		"directory and repeat that instead",
+	Unfinished: "run viewstamp format again; if a restore or a rebuild was interrupted, repeat that " +
+		"with a new directory instead",
 	Peers: "replicas", Key: "cluster.key", TLS: "mesh.tls", Authority: "mesh.tls.authority",
 }
 

@@ -11,6 +11,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/datadir"
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/runtime/advice"
 )
 
 // Beyond the fault model a group can go on without an op that was committed. A replica that finds
@@ -233,7 +234,8 @@ func (h *Host) recordLoss(d *vsr.Displaced, fate vsr.Fate) bool {
 // halt takes the replica out of its group, because the group has lost ops that it has executed.
 func (h *Host) halt() {
 	h.haltWith(suffixHalted, "acknowledged writes are lost: the group continued without ops that "+
-		"this replica has executed")
+		"this replica has executed", "Its data directory may have the only copy of those writes, so "+
+		"keep it; see 'After a loss' in docs/how-to/operate.md")
 }
 
 // HaltAsDiffering permanently takes a replica out of its group whose state is not that of its peers
@@ -245,7 +247,8 @@ func (h *Host) HaltAsDiffering() {
 
 func (h *Host) haltAsDiffering() {
 	h.divergence.differs = h.divergence.differs || !h.divergence.halted
-	h.haltWith(suffixDiffers, "the state of this replica differs from that of the other voters")
+	h.haltWith(suffixDiffers, "the state of this replica differs from that of the other voters",
+		"Check the machine, and "+advice.ReplaceDirectory)
 }
 
 // Differs reports that the replica is halted by [Host.HaltAsDiffering], in this boot or an earlier
@@ -253,7 +256,7 @@ func (h *Host) haltAsDiffering() {
 func (h *Host) Differs() bool { return h.divergence.differs }
 
 // haltWith halts the replica, and creates the marker file with a suffix.
-func (h *Host) haltWith(suffix, cause string) {
+func (h *Host) haltWith(suffix, cause, remedy string) {
 	if h.divergence.halted {
 		return
 	}
@@ -265,8 +268,7 @@ func (h *Host) haltWith(suffix, cause string) {
 	if h.core.Standing().Leads {
 		h.inputs = append(h.inputs, vsr.LeaveView{}) // It must refuse requests from now on.
 	}
-	h.config.Log.Error(cause+". The replica is halted and keeps its data; copy the data "+
-		"directory, then rebuild the node with 'viewstamp format --replace'",
+	h.config.Log.Error(cause+". The replica is halted and keeps its data. "+remedy,
 		"group", h.config.Group, "executed_op", h.core.Standing().CommitMin, "file", name)
 }
 

@@ -65,6 +65,8 @@ func TestCommittedOpsThatTheGroupHasLostAreKeptAndReported(t *testing.T) {
 				if tc.executed {
 					require.Contains(t, witness.storage.SetAside(), "set-aside/group-0.halted")
 					require.Equal(t, uint64(5), witness.value(1))
+					require.Contains(t, log.String(), "may have the only copy of those writes, so keep it")
+					require.NotContains(t, log.String(), "--replace")
 				} else {
 					require.Equal(t, []string{"set-aside/group-0-view-0-op-5.prepares"},
 						witness.storage.SetAside())

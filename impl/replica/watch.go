@@ -45,7 +45,7 @@ func (h *Host) watchOutage() {
 		if now.Wiped {
 			text = "the group has no primary; this replica replaces a lost disk and does not count, " +
 				"so a quorum of the other nodes must run with their data; if the cluster has never " +
-				"held data, empty all directories and format them without --replace"
+				"held data, move all directories aside, make new ones and format them without --replace"
 		} else if now.Untrusted {
 			text += "; this replica's log is untrusted, and does not count"
 		}

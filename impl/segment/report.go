@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/viewstamp/viewstamp/internal/runtime/advice"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
@@ -120,6 +121,5 @@ type LostError struct {
 // Error names file, position and reason.
 func (e *LostError) Error() string {
 	return fmt.Sprintf("segment %s at %d is %s: expected what the checkpoint covers; "+
-		"restore it, or give this replica an empty directory with 'viewstamp format --replace'",
-		e.File, e.Position, e.Reason)
+		"restore it, or "+advice.ReplaceDirectory, e.File, e.Position, e.Reason)
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/storage"
 	"github.com/viewstamp/viewstamp/impl/superblock"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/runtime/advice"
 )
 
 // On the operating system, with what people and other programs leave in a directory. Each
@@ -27,13 +28,13 @@ func TestBadDirectories(t *testing.T) {
 			require.NoError(t, os.WriteFile(dir+"/superblock.a", []byte("hello"), 0o600))
 		}, "superblock node/superblock.a cannot be trusted (foreign), and there is no valid copy: " +
 			"restore both files from one copy, or give this replica an empty directory with " +
-			"'viewstamp format --replace'"},
+			"'viewstamp format --replace'; " + advice.KeepDirectory},
 		"files, and no superblock": {func(t *testing.T, dir string) {
 			require.NoError(t, os.WriteFile(dir+"/notes", []byte("hello"), 0o600))
 		}, "no superblock, although node has files: expected a directory that " +
 			"'viewstamp format' made; if the superblock is lost, give this replica an empty " +
 			"directory with " +
-			"'viewstamp format --replace'"},
+			"'viewstamp format --replace'; " + advice.KeepDirectory},
 		"a newer version": {func(t *testing.T, dir string) {
 			require.NoError(t, os.WriteFile(dir+"/superblock.a", newer(t), 0o600))
 		}, "superblock node/superblock.a has version 3, expected 1 or 2: start the program that " +

@@ -12,6 +12,7 @@ import (
 	"go.uber.org/multierr"
 
 	"github.com/viewstamp/viewstamp/impl/storage"
+	"github.com/viewstamp/viewstamp/internal/runtime/advice"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
@@ -63,13 +64,11 @@ func (u Unreadable) Error() string {
 			"that wrote it", u.File, u.Version, Version, versionBased)
 	case WhyMissing:
 		return fmt.Sprintf("no superblock, although %s has files: expected a directory that "+
-			"'viewstamp format' made; if the superblock is lost, give this replica an empty "+
-			"directory with 'viewstamp format --replace'", u.File)
+			"'viewstamp format' made; if the superblock is lost, "+advice.ReplaceDirectory, u.File)
 	case WhyEmptyFile, WhyForeign, WhyDamaged, WhyInvalid, WhyConflict:
 	}
 	return fmt.Sprintf("superblock %s cannot be trusted (%s), and there is no valid copy: "+
-		"restore both files from one copy, or give this replica an empty directory with "+
-		"'viewstamp format --replace'", u.File, u.Why)
+		"restore both files from one copy, or "+advice.ReplaceDirectory, u.File, u.Why)
 }
 
 // Why says what is wrong with a superblock.

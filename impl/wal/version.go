@@ -11,6 +11,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/internal/u128"
 	"github.com/viewstamp/viewstamp/impl/storage"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/runtime/advice"
 )
 
 // To recovery, a log in an unknown version of the format looks like damage. This file recognizes
@@ -28,8 +29,7 @@ type VersionError struct {
 // Error names the version found, the version expected and the remedy.
 func (e *VersionError) Error() string {
 	return fmt.Sprintf("%s has version %q of the log's format, expected %q: start the build "+
-		"that wrote it, or give the replica an empty directory with 'viewstamp format --replace'",
-		e.Path, e.Version, magic[len(magic)-1])
+		"that wrote it, or "+advice.ReplaceDirectory, e.Path, e.Version, magic[len(magic)-1])
 }
 
 // otherVersion returns the version of the first batch of a file, if this build cannot read that

@@ -6,6 +6,7 @@ import (
 	"sync"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/runtime/advice"
 	"github.com/viewstamp/viewstamp/internal/runtime/memberlist"
 	"github.com/viewstamp/viewstamp/internal/runtime/members"
 	"github.com/viewstamp/viewstamp/internal/runtime/roster"
@@ -61,7 +62,8 @@ func (g *Gate) Admit(m Meeting) error {
 		if g.isSuperfluous(m) {
 			g.store.Dismiss()
 			err = errors.New("this directory was formatted as a founder, but the cluster runs without " +
-				"that member; to add the machine, empty the directory and let it join")
+				"that member; to add the machine, let it join on an empty directory; " +
+				advice.KeepDirectory)
 		}
 		return fmt.Errorf("%w: %w", ErrStranger, err)
 	}

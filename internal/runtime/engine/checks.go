@@ -11,6 +11,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/datadir"
 	"github.com/viewstamp/viewstamp/impl/statemachine"
 	"github.com/viewstamp/viewstamp/impl/storage"
+	"github.com/viewstamp/viewstamp/internal/runtime/advice"
 	"github.com/viewstamp/viewstamp/internal/runtime/groups"
 	"github.com/viewstamp/viewstamp/internal/runtime/statefile"
 )
@@ -21,12 +22,13 @@ import (
 // divergedMarker keeps a node from serving its state again after a restart.
 const divergedMarker = datadir.SetAside + "/diverged"
 
-// WhenToErase follows any advice to erase a directory. If two nodes of three give the same advice,
-// following it at both would end the cluster.
-const WhenToErase = "erase a directory only while enough other nodes are ready to elect a " +
-	"primary; otherwise keep it, and see 'After a lost quorum' in docs/how-to/run-the-library.md"
+// WhenToErase follows any advice to replace a directory. If two nodes of three give the same
+// advice, following it at both would end the cluster.
+const WhenToErase = "replace a directory only while enough other nodes are ready to elect a " +
+	"primary; otherwise see 'After a lost quorum' in docs/how-to/run-the-library.md"
 
-const replaceDisk = "empty the directory and format it with LostDisk; " + WhenToErase
+const replaceDisk = "move the directory aside, and format an empty one with LostDisk; " +
+	advice.KeepDirectory + "; " + WhenToErase
 
 // ErrBehind reports a machine whose files lack commands that the node's log no longer has.
 var ErrBehind = errors.New("the checkpoint has no copy of the state, and the machine lacks it")

@@ -13,6 +13,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/datadir"
 	"github.com/viewstamp/viewstamp/impl/storage"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/runtime/advice"
 	"github.com/viewstamp/viewstamp/internal/runtime/members"
 )
 
@@ -75,8 +76,8 @@ func Read(disk storage.Disk) (newest Stored, err error) {
 		}
 		s, unread := readCopy(disk, path.Join(folder, name))
 		if unread != nil {
-			err = fmt.Errorf("read the member list %s: %w; empty the directory, and let the node join "+
-				"the cluster again", path.Join(folder, name), unread)
+			err = fmt.Errorf("read the member list %s: %w; let the node join the cluster again on an "+
+				"empty directory; "+advice.KeepDirectory, path.Join(folder, name), unread)
 		} else if newest.List == nil || s.List.Supersedes(newest.List) {
 			newest = s
 		}

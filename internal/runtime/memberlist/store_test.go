@@ -54,7 +54,7 @@ func TestOneIntactCopyIsEnough(t *testing.T) {
 
 		require.NoError(t, disk.Tear(path.Join(folder, copies[1-first]), 3))
 		_, err = Read(disk)
-		require.ErrorContains(t, err, "checksum does not match; empty the directory")
+		require.ErrorContains(t, err, "checksum does not match; let the node join")
 	}
 }
 

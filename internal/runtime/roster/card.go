@@ -3,6 +3,8 @@ package roster
 import (
 	"encoding/binary"
 	"errors"
+
+	"github.com/viewstamp/viewstamp/internal/runtime/advice"
 )
 
 // Directory identifies a data directory. The zero value stands for none.
@@ -49,7 +51,7 @@ func Decode(b [CardBytes]byte) Card {
 const whoseDirectory = "if this node refuses or is refused by most peers, its own directory is " +
 	"the wrong one, and theirs must be kept; otherwise see the peer's log; stop the node whose " +
 	"directory is blank, replaced or of an earlier cluster, and if it has lost its disk, format " +
-	"an empty directory as a replacement (format --replace)"
+	"an empty directory as a replacement (format --replace); " + advice.KeepDirectory
 
 // The reasons why two nodes do not connect.
 var (

@@ -127,7 +127,7 @@ func (t *Tools) startWorker(ctx context.Context, isQuick bool) (*worker, error) 
 		options = slices.Clone(shortRun)
 	}
 	// TLC asks for a full collection in each run, which would mark all that earlier runs have left.
-	options = append(slices.Concat(options, logToStderr), "-Xmn128m", "-XX:+DisableExplicitGC")
+	options = append(slices.Concat(options, plainOutput), "-Xmn128m", "-XX:+DisableExplicitGC")
 	cmd := exec.Command(t.Java, append(options, "-Dfile.encoding=UTF-8",
 		"-Djava.io.tmpdir="+f.join(scratchName), "-cp", t.classPath(), "Worker.java")...)
 	cmd.Dir = f.path

@@ -32,8 +32,12 @@ var (
 	longRun  = []string{"-XX:+UseParallelGC"}
 )
 
-// logToStderr keeps the JVM's own warnings out of the standard output, which this package parses.
-var logToStderr = []string{"-Xlog:disable", "-Xlog:all=warning:stderr"}
+// plainOutput makes the standard output fit for parsing. It keeps the JVM's own warnings out of it,
+// and fixes the locale, because a German TLC writes 35.069 for 35,069.
+var plainOutput = []string{
+	"-Xlog:disable", "-Xlog:all=warning:stderr", "-Duser.language=en", "-Duser.country=US",
+	"-Duser.language.format=en", "-Duser.country.format=US",
+}
 
 // java runs a class of the jar in f, tuned by options of Java, and hands its standard
 // output to read, which must read it to the end. When ctx ends, the process is killed.
@@ -44,7 +48,7 @@ func (t *Tools) java(
 	ctx context.Context, f folder, tuning []string, read func(stdout io.Reader),
 	class string, args ...string,
 ) (exit, error) {
-	options := append(slices.Concat(tuning, logToStderr), "-Dfile.encoding=UTF-8",
+	options := append(slices.Concat(tuning, plainOutput), "-Dfile.encoding=UTF-8",
 		"-Djava.io.tmpdir="+f.join(scratchName), "-cp", t.classPath(f.classPath...), class)
 	cmd := exec.CommandContext(ctx, t.Java, append(options, args...)...)
 	cmd.Dir = cmp.Or(f.workDir, f.path)

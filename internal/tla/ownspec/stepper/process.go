@@ -103,7 +103,8 @@ func (s *Stepper) start(ctx context.Context, tools *tlc.Tools) error {
 	classPath = append(classPath, s.ClassPath...)
 	command := exec.Command(tools.Java, heap, "-XX:+UseSerialGC", "-XX:+ExitOnOutOfMemoryError",
 		"-XX:+DisplayVMOutputToStderr", "-Xlog:disable", "-Xlog:all=warning:stderr",
-		"-Dfile.encoding=UTF-8", "-Djava.io.tmpdir="+s.scratch,
+		"-Dfile.encoding=UTF-8", "-Duser.language=en", "-Duser.country=US",
+		"-Djava.io.tmpdir="+s.scratch,
 		"-cp", strings.Join(classPath, string(filepath.ListSeparator)),
 		"tlc2.tool.impl.Stepper", modules, root, configName)
 	command.Args = append(command.Args, lists.Unique(s.Config.Names(tlccfg.Property))...)

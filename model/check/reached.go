@@ -66,6 +66,9 @@ func (e evidence) accountForActions(l *account.Ledger, hasCoverage, isWhole bool
 	case e.tree == nil || !e.hasBehaviours():
 	case !hasCoverage:
 		l.Enter("coverage", "of actions", "").Excuse("it was off" + unknown)
+	case tlccover.WhyMissing(e.run) != "":
+		l.Enter("coverage", "of actions", "").
+			Excuse("the actions were not counted, because " + tlccover.WhyMissing(e.run))
 	case report == nil:
 		l.Enter("coverage", "of actions", "").Excuse("TLC has ended without printing it" + unknown)
 	default:
@@ -76,6 +79,10 @@ func (e evidence) accountForActions(l *account.Ledger, hasCoverage, isWhole bool
 		untaken := report.Untaken(e.tree, e.walk, e.roots("SPECIFICATION", "NEXT"))
 		for _, name := range untaken.Actions {
 			l.Enter(account.KindAction, name, "").Excuse(reason)
+		}
+		for _, line := range untaken.Uncounted {
+			l.Enter("coverage of the instance at", line, "").
+				Excuse("TLC counts only one action of each INSTANCE, so others may never be taken")
 		}
 		for _, line := range untaken.Lines {
 			l.Enter("branch at", line, "").Excuse(reason)

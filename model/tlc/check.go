@@ -14,6 +14,7 @@ import (
 	"go.uber.org/multierr"
 
 	"github.com/viewstamp/viewstamp/internal/tla/tlccfg"
+	"github.com/viewstamp/viewstamp/internal/tla/tlccover"
 )
 
 // Check has TLC check a module under a configuration and returns its verdict: a
@@ -35,9 +36,15 @@ func (t *Tools) check(
 	if err := job.validate(); err != nil {
 		return nil, fmt.Errorf("prepare TLC: %w", err)
 	}
+	var uncounted string
 	for {
 		outcome, err := t.run(ctx, job, dump)
-		switch name := evaluatedEarly(err); {
+		if outcome != nil && uncounted != "" {
+			outcome.covered = tlccover.Missing(uncounted)
+		}
+		switch name, fault := evaluatedEarly(err), faultOfCoverage(outcome, err); {
+		case job.Coverage && fault != "":
+			job.Coverage, uncounted = false, fault
 		case errors.Is(err, errNeedsOneWorker) && job.Workers > 1:
 			job.Workers = 1
 		case name != "" && job.Server == nil && !slices.Contains(job.lazy, name):
@@ -114,6 +121,11 @@ func (t *Tools) run(
 	var heard listener = v
 	if job.workers() > 1 {
 		heard = &raceGuard{listener: v, stop: stop}
+	}
+	if job.Coverage && job.Server == nil && job.Walks == nil {
+		guard := &startGuard{listener: heard, stop: stop, stopAt: job.StopAt}
+		defer guard.release()
+		heard = guard
 	}
 	read := func(stdout io.Reader) { readMessages(stdout, heard) }
 	arguments := job.arguments(f, dump != nil)

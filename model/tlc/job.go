@@ -34,7 +34,8 @@ type Job struct {
 	// StackMiB is the size of each thread's stack; 0 leaves it to Java. TLC goes some calls
 	// deeper for each element of a quantifier in an action.
 	StackMiB int
-	// Coverage asks for [Outcome.Actions], at some cost in speed.
+	// Coverage asks for [Outcome.Actions], at some cost in speed. If TLC crashes with it, or is slow
+	// to start, the run is repeated without it.
 	Coverage bool
 	// StopAt, if not zero, makes TLC end its search soon after that time, and report its figures and
 	// its coverage. A [Clean] outcome after that time is no verdict, even with an empty queue. It

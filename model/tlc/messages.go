@@ -35,6 +35,7 @@ const (
 	codeTraceFollows      = 2121
 	codeBackToState       = 2122
 	codeFinished          = 2186
+	codeComputingInitial  = 2189
 	codeInitialStates     = 2190
 	codeInitialTwice      = 2191 // The same where some were generated twice.
 	codeTemporalChecking  = 2192

@@ -18,6 +18,8 @@ type Untaken struct {
 	Actions []string
 	// Lines has the places of further assignments, such as those in one arm of an IF.
 	Lines []string
+	// Uncounted has the places of the INSTANCE statements of which TLC has left out some actions.
+	Uncounted []string
 }
 
 // Walk is [sany.Tree.Walk], except that it must not enter a definition which the cfg replaces.
@@ -37,6 +39,8 @@ type finder struct {
 	seen map[*sany.Node]bool
 	// dead lists the definitions that were never taken.
 	dead []*sany.Node
+	// uncounted lists the definitions that TLC has left out of its report.
+	uncounted []*sany.Node
 }
 
 // Untaken compares the report with the formulas that the cfg names as SPECIFICATION or NEXT.
@@ -58,6 +62,12 @@ func (r Report) Untaken(tree *sany.Tree, walk Walk, roots []*sany.Node) (u Untak
 			}
 		}
 	}
+	f.findUncounted(roots)
+	for _, d := range f.uncounted {
+		u.Uncounted = append(u.Uncounted, instanceOf(d).String())
+		f.markTaken(d.Body())
+	}
+	u.Uncounted = lists.Unique(u.Uncounted)
 	for _, root := range roots {
 		f.search(root.Body(), false)
 	}
@@ -69,6 +79,34 @@ func (r Report) Untaken(tree *sany.Tree, walk Walk, roots []*sany.Node) (u Untak
 	}
 	u.Actions, u.Lines = lists.Unique(u.Actions), f.untakenLines()
 	return u
+}
+
+// instanceOf returns the place of the INSTANCE that a definition comes from, or the zero Place.
+func instanceOf(d *sany.Node) (p Place) {
+	if body := d.Find("body", "*"); d.IsDefinition() && body.Tag() == "SubstInNode" {
+		p = placeOf(body)
+	}
+	return p
+}
+
+// findUncounted finds the actions that TLC has left out. We have observed that it prints one action
+// for each place, and that all actions of an instance have the place of its INSTANCE. So for
+// Next == I!Put \/ I!Take, the report has only I!Put, however often I!Take is taken.
+func (f *finder) findUncounted(roots []*sany.Node) {
+	var instantiated []*sany.Node
+	f.walk(func(n *sany.Node) bool {
+		if instanceOf(n) != (Place{}) && isAction(n.Body()) {
+			instantiated = append(instantiated, n)
+		}
+		return true
+	}, roots...)
+	isReported := func(d *sany.Node) bool {
+		return slices.ContainsFunc(f.report, func(a *Action) bool { return a.Name == d.Name() })
+	}
+	reported := lists.Map(lists.Filter(instantiated, isReported), instanceOf)
+	f.uncounted = lists.Filter(instantiated, func(d *sany.Node) bool {
+		return !isReported(d) && slices.Contains(reported, instanceOf(d))
+	})
 }
 
 // Label returns the name of the action, with its place if it is only a part of that definition.
@@ -145,9 +183,11 @@ func (f *finder) searchDefinition(d *sany.Node) {
 // isTaken reports whether a step may have used a definition.
 func (f *finder) isTaken(d *sany.Node) bool {
 	own, used := placeOf(d.Body()), f.usedBy(d)
-	if f.taken[own] || slices.ContainsFunc(f.report, func(a *Action) bool {
-		return a.Steps > 0 && isSameName(a.Name, d.Name())
-	}) {
+	isUsed := func(other *sany.Node) bool { return used[placeOf(other.Body())] }
+	if f.taken[own] || slices.ContainsFunc(f.uncounted, isUsed) ||
+		slices.ContainsFunc(f.report, func(a *Action) bool {
+			return a.Steps > 0 && isSameName(a.Name, d.Name())
+		}) {
 		return true
 	}
 	// Other actions may share a helper such as Send. Its count is one for this definition only if it

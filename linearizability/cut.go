@@ -92,7 +92,8 @@ func (s *shrinker) origins(
 	}
 	explain := func(o *Operation) bool {
 		v, mutates := writtenBy(o)
-		return mutates && s.ended() == StopNone && s.spec.explains(shown, v)
+		keeps := o.Kind == CAS && o.Input.From == v // A cas(x, x) needs a write of x itself.
+		return mutates && !keeps && s.ended() == StopNone && s.spec.explains(shown, v)
 	}
 	for _, o := range kept {
 		if counts(o) {

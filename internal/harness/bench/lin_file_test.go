@@ -17,3 +17,9 @@ func TestTheFilesOfTheBenchmarkAreReadBackAsLinearizable(t *testing.T) {
 		assert.InDelta(t, 2_000, c.Figures[runner.FigureOperations], 40)
 	}
 }
+
+func TestTheBenchmarkOfAStaleReadFindsIt(t *testing.T) {
+	t.Parallel()
+	c := benchStaleRead(500).Run(t.Context())[0]
+	assert.Equal(t, runner.Passed, c.Status, c.Reason)
+}

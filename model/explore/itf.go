@@ -18,6 +18,9 @@ type itfObject = map[string]any
 // tools call it.
 const itfAction = "action_taken"
 
+// itfExact is the field of a state's #meta with the variables whose type has changed their values.
+const itfExact = "exact"
+
 // WriteITF writes a path in the Informal Trace Format of the TLA+ tools: the variables of the
 // model in each state, and beside them action_taken, the label of the step that led there.
 // source names the specification. It needs the model's Canonical function, like [WriteTLA].
@@ -25,7 +28,8 @@ const itfAction = "action_taken"
 // A canonical text does not tell a sequence from a function on 1..n, nor a record from a
 // function on strings: where both are possible the former is written. The empty one is a
 // sequence. Apalache requires a type for each variable, so the types are inferred from the
-// values of the whole path. Values that have no common type are written as strings.
+// values of the whole path. Values that have no common type are written as strings. Each
+// state then also has the true value of such a variable, under "exact" in its #meta.
 //
 // Errors: no Canonical function, a text that breaks the grammar, or that of w.
 //
@@ -80,9 +84,16 @@ func WriteITF[S any, A Action](
 func typeITF(vars []string, states []itfObject) itfObject {
 	types := itfObject{}
 	for _, name := range vars {
-		t, _ := inferITF(lists.Map(states, func(state itfObject) any { return state[name] }))
+		t, isExact := inferITF(lists.Map(states, func(state itfObject) any { return state[name] }))
 		types[name] = t.name
 		for _, state := range states {
+			if meta, _ := state["#meta"].(itfObject); !isExact && meta != nil {
+				exact, _ := meta[itfExact].(itfObject)
+				if exact == nil {
+					exact = itfObject{}
+				}
+				exact[name], meta[itfExact] = state[name], exact
+			}
 			state[name] = t.encode(state[name])
 		}
 	}

@@ -41,7 +41,7 @@ func TestITFSaysWhatTheCanonicalTextSays(t *testing.T) {
 		assert.Equal(t, []string{"x", "action_taken"}, read.Vars)
 		require.Len(t, read.States, 2)
 		assert.Equal(t, want, string(read.States[1]["x"]), text)
-		assert.JSONEq(t, `{"index":1}`, string(read.States[1]["#meta"]))
+		assert.Contains(t, string(read.States[1]["#meta"]), `"index":1}`)
 		assert.JSONEq(t, `"Init"`, string(read.States[0]["action_taken"]))
 		assert.Contains(t, string(read.States[1]["action_taken"]), "Go")
 	}

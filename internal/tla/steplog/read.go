@@ -175,17 +175,29 @@ func (v *Vocabulary) fill(e *Event, r record, unused *Unused) (err error) {
 	return err
 }
 
+// unnamedAction is what TLC calls a step of [][A]_vars if A has no name.
+const unnamedAction = "Action"
+
 // nestITF moves the variables of a state of ITF into "state". A variable may then have the name of
-// any field of a line, such as time or action.
+// any field of a line, such as time or action. Where "viewstamp check" has written a value as a
+// string for the sake of its type, #meta has the exact one.
 func (v *Vocabulary) nestITF(fields map[string]any) {
 	state := map[string]any{}
 	for _, name := range v.Variables {
 		if value, ok := fields[name]; ok {
+			if exact := lookUp(fields, "#meta.exact."+name); exact != nil {
+				value = exact
+			}
 			state[name] = value
 			delete(fields, name)
 		}
 	}
 	delete(fields, "#meta")
+	if name, _ := fields["action_taken"].(string); name == unnamedAction {
+		if _, isDefined := v.Actions[name]; !isDefined {
+			delete(fields, "action_taken")
+		}
+	}
 	if len(state) > 0 && fields["state"] == nil {
 		fields["state"] = state
 	} else {

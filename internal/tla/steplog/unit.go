@@ -133,3 +133,29 @@ func unixTime(number json.Number, unit time.Duration) time.Time {
 	nanos, _ := exact.Add(exact, big.NewFloat(0.5)).Int64()
 	return time.Unix(0, nanos)
 }
+
+// UnitChange describes the first line at which the times of a log change their unit, as when a new
+// release of a program logs milliseconds in place of seconds. It returns nil if there is none.
+//
+// Two times in a row show such a change if they are Unix times within a year of each other, and
+// are so in different units.
+func (l *Log) UnitChange() (at *Event, from, to TimeUnit) {
+	var before float64 // The previous Unix time, in seconds.
+	for _, e := range l.Events {
+		text := e.Clock.number
+		if e.Likely != nil {
+			text = e.Likely.number
+		}
+		number, _ := text.Float64() // A line without a number gives 0.
+		to = TimeUnit{Duration: largestUnit(number)}
+		seconds := number * to.Seconds()
+		if seconds < unixMin {
+			continue
+		}
+		if to != from && math.Abs(seconds-before) <= unixSpanMax {
+			return e, from, to
+		}
+		before, from = seconds, to
+	}
+	return nil, from, to
+}

@@ -55,6 +55,46 @@ func TestFilesTimesAndFlagsAreReadByStatedRules(t *testing.T) {
 			"--skew 5ms",
 			verdict{failed, "unit of times: seconds, assumed"},
 		},
+		"two units in a file": {
+			files{
+				"n1.log": `+a,"ts":1767600000 -a,"ts":1767600005 +a,"ts":1767600010000`,
+				"n2.log": `+b,"ts":1767600003000 -b,"ts":1767600004000`,
+			},
+			"",
+			verdict{undecided, "from seconds to milliseconds"},
+		},
+		"two units in the only file": {
+			files{"n1.log": `+a,"ts":1767600000 -a,"ts":1767600005000`}, "", verdict{passed, "2 events"},
+		},
+		"a failure by a guessed unit": {
+			files{
+				"n1.log": `+a,"ts":1728000000000000 -a,"ts":1728000012000000`,
+				"n2.log": `+b,"ts":1728000010000000`,
+			},
+			"--skew 5ms",
+			verdict{failed, "--time-unit"},
+		},
+		"rotated in order": {
+			files{"n.log.10": "+a", "n.log.2.gz": "-a", "n.log": "+b"},
+			"--strict",
+			verdict{passed, "3 events"},
+		},
+		"rotated by date in order": {
+			files{"n.log-20260105": "+a", "n.log-20260106": "-a", "n.log": "+b"},
+			"--strict",
+			verdict{passed, "3 events"},
+		},
+		"rotated against the order": {
+			files{"n.log.1": "-a", "n.log": "+a"}, "", verdict{passed, "order of rotation"},
+		},
+		"rotated against the order, strict": {
+			files{"n.log.1": "-a", "n.log": "+a"}, "--strict", verdict{undecided, "order of rotation"},
+		},
+		"rotated with clocks": {
+			files{"n.log.1": `-a,"clock":2`, "n.log": `+a,"clock":1`},
+			"--strict",
+			verdict{passed, "2 events"},
+		},
 		"dates beside counts": {
 			files{"n1.log": `+a,"ts":"2026-01-05T10:00:00Z"`, "n2.log": `+b,"ts":8 -b,"ts":9`},
 			"",

@@ -7,6 +7,7 @@ import (
 	"github.com/viewstamp/viewstamp/internal/check/runner"
 	"github.com/viewstamp/viewstamp/internal/tla/ownspec/stepper"
 	"github.com/viewstamp/viewstamp/internal/tla/steplog"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // A node's lines have the clocks 5, 6, 1. If the node has restarted, the file has the right order.
@@ -144,4 +145,32 @@ func (r request) offerFileOrder(result *Result, usual []steplog.Stream) error {
 func (r *Result) offer(order string) {
 	r.Details = append(r.Details, fmt.Sprintf("the lines fit only in the order of the %s; if that is "+
 		"the order of the steps, add --order %[1]s", order))
+}
+
+// doubtRotation says whether logs that have passed also fit if their rotated parts follow each
+// other. Without clocks, the search was free to take n1.log before the older n1.log.1.
+func (r request) doubtRotation(result *Result) error {
+	joined := steplog.JoinRotated(r.logs)
+	withSteps := lists.Count(r.logs, func(l *steplog.Log) bool { return len(l.Events) > 0 })
+	if result.Status != runner.Passed || len(joined) == withSteps {
+		return nil
+	}
+	r.logs = joined
+	other := attempt{streams: steplog.Streams(joined), order: OrderFile, isProbe: true}
+	probe, err := r.tryOther(other)
+	if err != nil {
+		return err
+	}
+	const remedy = "; log a clock, or join the parts in their true order"
+	part := result.Account.Enter("order", "of rotation", "")
+	switch probe.Status { //nolint:exhaustive // No attempt is skipped.
+	case runner.Passed:
+		part.Check()
+	case runner.Failed:
+		part.Suspect("the logs fit only if a part comes before an older one, and otherwise end at " +
+			probe.Reason + remedy)
+	default:
+		part.Suspect("a short search has not decided whether the parts fit from the oldest on" + remedy)
+	}
+	return nil
 }

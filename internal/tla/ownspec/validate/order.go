@@ -48,6 +48,9 @@ func (v *validator) accountForOrder(skew *time.Duration) string {
 				Excuse("the lines of one node keep the order of the file; if that is wrong, add --order clocks")
 		}
 	}
+	if slices.Contains(enforced, times) || v.options.Order == OrderClocks {
+		v.refuseUnitChanges()
+	}
 	if len(streams) < 2 {
 		return "order: that of the " + v.order
 	}

@@ -74,7 +74,8 @@ func (s *search) doubtClocks() (bool, error) {
 	free := s.looser()
 	free.skew = s.options.Skew
 	if free.skew != nil && len(s.streams) > 1 {
-		s.result.Reason += fmt.Sprintf("; --skew allows the clocks to differ by %v", *free.skew)
+		s.result.Reason += fmt.Sprintf("; --skew allows the clocks to differ by %v", *free.skew) +
+			s.aboutGuessedUnit()
 	}
 	free.ignoresLogical = reset >= 0 && len(s.streams) > 1
 	if free.skew == s.skew && !free.ignoresLogical {

@@ -1,6 +1,7 @@
 package validate
 
 import (
+	"fmt"
 	"slices"
 	"time"
 
@@ -87,6 +88,27 @@ func (v *validator) refuseMixedTimes() {
 		v.result.Account.Enter("order by", "the dates", v.logs[i].Path).Invalidate("the times of " +
 			"another file are numbers that are no Unix times; log all times in one form")
 	}
+}
+
+// refuseUnitChanges objects to an order by the times of a file that has two units. One unit is
+// used for the whole file, so some of its lines would seem to be decades old.
+func (v *validator) refuseUnitChanges() {
+	for _, log := range v.logs {
+		if e, from, to := log.UnitChange(); e != nil {
+			v.result.Account.Enter("order by", "times in two units", e.Where()).Invalidate(fmt.Sprintf(
+				"the times change from %v to %v; convert them to one unit, or split the file there",
+				from, to))
+		}
+	}
+}
+
+// aboutGuessedUnit returns a remark for a rejection under --skew, unless the user has set the unit.
+// Nanoseconds since a boot 20 days ago look like Unix microseconds.
+func (r request) aboutGuessedUnit() string {
+	if r.options.TimeUnit != 0 || !slices.ContainsFunc(r.logs, hasNumericTimes) {
+		return ""
+	}
+	return "; the unit of the times was guessed, and --time-unit sets it"
 }
 
 // doubtUnit tries --skew with the smallest unit that the times may have. Two times that differ by 2

@@ -97,6 +97,9 @@ func Run(spec *stepper.Stepper, logs []*steplog.Log, options Options) (*Result, 
 	if err != nil {
 		return nil, err
 	}
+	if err := r.doubtRotation(result); err != nil {
+		return nil, err
+	}
 	// Only the search shows which properties TLC can evaluate.
 	ofLogs := result.Account
 	result.Account = spec.Account(false)

@@ -32,20 +32,21 @@ import (
 //	infer_syntax.go       formulas as text
 
 const (
-	// DefaultInferTime is how long inference may search.
-	DefaultInferTime = 2 * time.Minute
+	// DefaultInferTime is how long inference may take, with the check of its result.
+	DefaultInferTime = 4 * time.Minute
 	// FigureInferred is the number of conjuncts that inference has written.
 	FigureInferred = "inferred_conjuncts"
-	// retreatShare divides the time of the search. The result bounds each of the two steps after a
-	// search without success: the walks in larger worlds, and the sorting of the partial result.
-	retreatShare = 4
+	// The search may take half of the time. Each of the two steps after a search without success may
+	// take an eighth: the walks in larger worlds, and the sorting of the partial result. The rest is
+	// for parsing and for the check.
+	searchShare, retreatShare = 2, 8
 	// defTypes is what specifications usually call their Shapes.
 	defTypes = "TypeOK"
 )
 
 // Inference says how [Infer] searches, and where its result goes.
 type Inference struct {
-	// Time bounds the search. It does not cover the check of the result.
+	// Time bounds all of [Infer].
 	Time time.Duration
 	// Progress is often told how far the search is. It may be nil.
 	Progress func(text string)
@@ -76,6 +77,25 @@ type inferred struct {
 // then does what [Check] does. If the search stops early, it saves what it has, and the check is
 // undecided.
 func Infer(
+	ctx context.Context, files map[string][]byte, module string, o Options, in Inference,
+	c *runner.Check,
+) error {
+	bounded, cancel := context.WithTimeoutCause(ctx, in.Time, errTimeIsUp)
+	defer cancel()
+	err := inferAndCheck(bounded, files, module, o, in, c)
+	isCut := err != nil || c.Status == runner.Skipped // A tool that is killed seems to be missing.
+	if isCut && ctx.Err() == nil && bounded.Err() != nil {
+		c.Status, c.Reason = runner.Undecided, "inference stopped: "+reachedTime(in.Time)
+		return nil
+	}
+	return err
+}
+
+func reachedTime(limit time.Duration) string {
+	return fmt.Sprintf("it reached --time %v; raise that, or add a conjunct to Inductive", limit)
+}
+
+func inferAndCheck(
 	ctx context.Context, files map[string][]byte, module string, o Options, in Inference,
 	c *runner.Check,
 ) error {
@@ -117,7 +137,12 @@ func Infer(
 		}
 	}
 	o.Suggests = false
-	if err := Check(ctx, files, module, o, c); err != nil {
+	err = Check(ctx, files, module, o, c)
+	if c.Status != runner.Passed && errors.Is(context.Cause(ctx), errTimeIsUp) {
+		c.Status, c.Detail = runner.Undecided, ""
+		c.Reason = fmt.Sprintf("the check reached --time %v; to finish it, prove without --infer",
+			in.Time)
+	} else if err != nil {
 		return err
 	}
 	found.report(c, name)
@@ -153,7 +178,7 @@ func infer(
 	}
 	f := newInference(v, solver, y.givenConjuncts(), o.Seed)
 	f.progress = in.Progress
-	bounded, cancel := context.WithTimeoutCause(ctx, in.Time, errTimeIsUp)
+	bounded, cancel := context.WithTimeoutCause(ctx, in.Time/searchShare, errTimeIsUp)
 	defer cancel()
 	if err = f.completeOrStop(bounded, base, o); err != nil {
 		if !f.isRefutation(err) {
@@ -232,8 +257,7 @@ func (f *inference) explain(err error, limit time.Duration) (found inferred, _ e
 	case isStuck, isTooLarge:
 		found.obstacle = err.Error() + advice
 	case errors.Is(err, errTimeIsUp):
-		found.obstacle = fmt.Sprintf("it reached --time %v; raise that, or add a conjunct to Inductive",
-			limit)
+		found.obstacle = reachedTime(limit)
 	default:
 		return found, err
 	}

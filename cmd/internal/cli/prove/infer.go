@@ -62,7 +62,7 @@ func (q *request) check(
 		return err
 	}
 	show := func(progress string) { report.Bar.Show(module+": "+progress, 0, -1) }
-	in := prove.Inference{Time: q.patience, Progress: show, Text: text, Save: save}
+	in := prove.Inference{Time: q.timeEach, Progress: show, Text: text, Save: save}
 	return prove.Infer(ctx, files, module, q.options, in, c)
 }
 

@@ -82,9 +82,19 @@ func TestASearchThatStopsIsUndecidedAndALaterOneReplacesItsResult(t *testing.T) 
 	t.Parallel()
 	s := copySample(t, "terms")
 	s.expect(t, "--infer --time 1ns", cli.StatusUndecided, "it reached --time 1ns")
+	s.expect(t, inferring, cli.StatusPassed, "inferred 1 conjunct")
+	s.replace(t, "MProof.tla", ` /\ Inferred1`, "")
 	s.expect(t, "", cli.StatusFailed, "This conjunct excludes the first state")
 	s.expect(t, inferring, cli.StatusPassed, "inferred 1 conjunct")
 	assert.Equal(t, 1, strings.Count(s.read(t, "MProof.tla"), "BEGIN INFERRED"))
+}
+
+func TestTheTimeBoundsTheCheckOfTheResultToo(t *testing.T) {
+	t.Parallel()
+	s := copySample(t, "terms")
+	_, text := proveWith(t, "--infer", "--time", "1ms", "--spec", string(s))
+	assert.Contains(t, text, "it reached --time 1ms")
+	assert.NotContains(t, text, "with this invariant")
 }
 
 func TestInferenceAccusesOnlyWithinScope(t *testing.T) {

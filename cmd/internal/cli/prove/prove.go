@@ -58,6 +58,8 @@ type request struct {
 	infers bool
 	// patience is the value of --time.
 	patience time.Duration
+	// timeEach is the part of it that each module gets.
+	timeEach time.Duration
 }
 
 // Command returns "viewstamp prove".
@@ -88,7 +90,7 @@ func Command(env *cli.Env) *cobra.Command {
 	flags.BoolVar(&q.infers, "infer", false,
 		"search for an inductive invariant, and write it into the proof module")
 	flags.DurationVar(&q.patience, "time", prove.DefaultInferTime,
-		"with --infer: stop the search after this time, and keep what it has found")
+		"with --infer: end the command after this time, and keep what the search has found")
 	asJSON := cli.JSONFlag(flags)
 	command.RunE = func(command *cobra.Command, args []string) error {
 		if err := q.checkInference(flags.Changed("time")); err != nil {
@@ -225,6 +227,7 @@ func (q *request) run(
 	ctx context.Context, report *cli.Report, files map[string][]byte, modules []string,
 ) (err error) {
 	q.options.Workers, q.options.Suggests = runtime.GOMAXPROCS(0), q.folder != ""
+	q.timeEach = q.patience / time.Duration(len(modules))
 	if len(modules) > 1 { // A shared JVM starts slowly, and pays off from the second module on.
 		if tools, missing := tlc.Locate(ctx); missing == nil { // Each check reports a missing TLC.
 			var release func() error

@@ -162,7 +162,7 @@ func (a *adversary) timeOutUntil(replica, view int) {
 		if before >= view {
 			return
 		}
-		a.play(Step{Type: Timeout, Replica: replica})
+		a.leave(replica)
 		if a.states[replica].View == before {
 			return
 		}
@@ -212,7 +212,7 @@ func (a *adversary) restartAndResume() {
 	if a.schedule.Recovery == Durable && a.chance(0.3) {
 		a.restart()
 	} else {
-		a.play(Step{Type: Restart, Replica: r})
+		a.restartAt(r)
 	}
 	for range pick(a.chooser, 0, 0, 1, 3) { // Messages for its earlier incarnations.
 		a.late(r)
@@ -298,7 +298,7 @@ func (a *adversary) disturb(replica int) {
 	case n < 7:
 		a.requestAt(replica)
 	case n < 9 && a.schedule.Recovery != NoRestarts:
-		a.play(Step{Type: Restart, Replica: replica})
+		a.restartAt(replica)
 	default:
 		a.play(Step{Type: pick(a.chooser, Tick, Tick, Timeout), Replica: replica})
 	}

@@ -55,10 +55,11 @@ type cluster struct {
 	states   []State
 	// restarted marks the replicas that have restarted and have not been normal since.
 	restarted []bool
-	packets   []*packet // All that were sent.
-	inFlight  []*packet
-	clients   []*client
-	replying  bool // Some node has replied in this run.
+	disks
+	packets  []*packet // All that were sent.
+	inFlight []*packet
+	clients  []*client
+	replying bool // Some node has replied in this run.
 	// clientLimit is the number of clients that all nodes accept.
 	clientLimit int
 	// requested holds the entries of all requests that were sent.
@@ -73,8 +74,14 @@ type cluster struct {
 	// does not end the run.
 	stuck, omission *Finding
 	faultSteps      int
-	undecided       string
-	err             error
+	// excused is set if the outage has ended because the others needed a body or a vote from it.
+	excused bool
+	// preVote is set if the nodes ask the others before they leave a view.
+	preVote bool
+	// ignored names the optional fields that had another type.
+	ignored   []string
+	undecided string
+	err       error
 }
 
 func newCluster(ctx context.Context, nodes []Node, recovery Recovery, seed uint64) *cluster {
@@ -82,7 +89,7 @@ func newCluster(ctx context.Context, nodes []Node, recovery Recovery, seed uint6
 	c := &cluster{
 		ctx: ctx, nodes: nodes, checker: states.New(n), states: make([]State, n),
 		restarted: make([]bool, n), requested: map[string]bool{states.NoOp: true},
-		clientLimit: clientsMax,
+		clientLimit: clientsMax, disks: newDisks(n, recovery),
 		schedule: Schedule{
 			Format: scheduleFormat, Version: 1, Replicas: n, Recovery: recovery, Seed: seed,
 		},
@@ -173,7 +180,8 @@ func (c *cluster) play(s Step) {
 	case Restart:
 		if c.mayRestart(s.Replica) {
 			c.restarted[s.Replica] = true
-			c.handle(s, Input{Type: Restart})
+			s = c.survivable(s)
+			c.handle(s, Input{Type: Restart, Damage: s.Damage, Op: s.Op})
 		}
 	default:
 		c.handle(s, Input{Type: s.Type})
@@ -257,6 +265,8 @@ func (c *cluster) handle(s Step, in Input) {
 	c.highestView = max(c.highestView, out.State.View)
 	c.cost += 1 + len(out.State.Log)/entriesPerStep
 	c.restarted[s.Replica] = c.restarted[s.Replica] && out.State.Status != Normal
+	c.ignored = states.Union(c.ignored, out.ignored)
+	c.noteDisk(s, out)
 	event := Event{Step: s, State: out.State, Sent: c.send(s.Replica, out.Send)}
 	for _, reply := range out.Replies {
 		event.Replies = append(event.Replies, Entry(reply.Client, reply.Number))
@@ -281,6 +291,7 @@ func detach(s, before State) State {
 	} else {
 		s.Log = slices.Clone(s.Log)
 	}
+	s.Hollow = slices.Clone(s.Hollow)
 	if s.Executed != nil {
 		s.Executed = new(*s.Executed)
 	}
@@ -369,11 +380,16 @@ func (c *cluster) executed(replica int, entry string) bool {
 	return op > 0 && s.LastExecuted() >= op && (s.Applied == nil || slices.Contains(*s.Applied, entry))
 }
 
-// describe lists the states of all replicas.
+// describe lists the states of all replicas, and the steps that may explain them.
 func (c *cluster) describe() string {
 	var b strings.Builder
 	for r, s := range c.states {
 		fmt.Fprintf(&b, "\n  replica %d: %v", r, s)
+	}
+	for r := range c.states {
+		for _, clue := range c.checker.Clues(r) {
+			b.WriteString("\n  " + clue)
+		}
 	}
 	return b.String()
 }

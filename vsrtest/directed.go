@@ -2,8 +2,14 @@ package vsrtest
 
 import (
 	"slices"
+	"strconv"
 	"strings"
+
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
+
+// scriptRounds is the number of ticks for which a script waits for what a timer does.
+const scriptRounds = 4
 
 // script is a directed schedule: the counterexample of a mutant of spec/Paper.tla, or of a bug
 // that needs larger bounds than a search can cover. It is written as moves that
@@ -16,9 +22,18 @@ import (
 //	cut            hold back all messages in flight
 //	late AB K...   deliver every message of kinds K that A has ever sent to B
 //	first AB K...  deliver only the earliest of those on each link
+//	last AB K...   deliver only the latest of those on each link
+//	again C R      client C repeats its latest request to replica R
+//	rounds SET K... a few times, tick all of SET and run within it
+//	commit N R     client d commits N ops through replica R, while all replicas are connected
+//	leave R        time out replica R, and let it win a pre-vote if it needs one
+//	crash SET      restart all of SET
+//	lose D SET OP  the same, with the damage D at op OP
+//	down S         end with an outage of side S
 //
 // Scripts name replicas 0, 1 and 2. In a larger group the further replicas side with 0 and 1 in
-// turn, so that any two of the three sides are a quorum and no single side is.
+// turn, so that any two of the three sides are a quorum and no single side is. A set with a 3 or
+// a 4 names single replicas instead.
 type script struct {
 	name  string
 	needs []Recovery // Nil means any.
@@ -58,10 +73,15 @@ var (
 	}
 )
 
-// scriptsFor returns the scripts that a group can play.
-func scriptsFor(replicas int, recovery Recovery) []script {
-	return slices.DeleteFunc(slices.Concat(scripts, recoveryScripts()), func(s script) bool {
-		return replicas < 3 || s.needs != nil && !slices.Contains(s.needs, recovery)
+// scripts returns the scripts that the group can play.
+func (c *cluster) scripts() []script {
+	all := slices.Concat(scripts, recoveryScripts(), incidentScripts, damageScripts)
+	return slices.DeleteFunc(all, func(s script) bool {
+		refused := func(kind string) bool {
+			return strings.Contains(s.moves, "lose "+kind) && !slices.Contains(c.offered, kind)
+		}
+		return s.needs != nil && !slices.Contains(s.needs, c.schedule.Recovery) ||
+			slices.ContainsFunc(damageKinds, refused)
 	})
 }
 
@@ -110,24 +130,66 @@ func (c *cluster) move(words []string) {
 			view = replica(words[1])
 		}
 		c.elect(view, words[2], words[3:])
-	case "late", "first":
-		served := map[[2]int]bool{}
-		for _, p := range c.packets {
-			link := [2]int{p.from, p.To}
-			if within(words[1][:1], p.from) && within(words[1][1:], p.To) &&
-				allows(words[2:], p.Kind) && !served[link] {
-				served[link] = verb == "first"
-				c.deliver(p, false)
-			}
+	case "late", "first", "last":
+		c.deliverOld(verb, words[1], words[2:])
+	case "again":
+		number := max(c.client(words[1]).number, 1)
+		c.play(Step{Type: Request, Replica: replica(words[2]), Client: words[1], Number: number})
+	case "rounds":
+		for range scriptRounds {
+			c.roundWithin(words[1], words[2:])
 		}
+	case "commit":
+		ops, _ := strconv.Atoi(words[1]) // The scripts are constants.
+		for range ops {
+			c.move([]string{Request, "d", words[2]})
+			c.runWithin("012", nil)
+		}
+	case "lose":
+		c.restartAll(words[2], words[1], replica(words[3]))
+	case "crash":
+		c.restartAll(words[1], "", 0)
+	case "leave":
+		c.leave(replica(words[1]))
+	case down:
+		side := c.side(words[1])
+		side = side[:min(len(side), tolerated(len(c.nodes)))]
+		c.schedule.Outage = &Outage{Kind: down, Replicas: side, Requests: 2}
 	default:
 		panic("vsrtest: unknown move " + verb)
 	}
 }
 
+// deliverOld plays the moves late, first and last.
+func (c *cluster) deliverOld(verb, sides string, kinds []string) {
+	packets, served := slices.Clone(c.packets), map[[2]int]bool{}
+	if verb == "last" {
+		slices.Reverse(packets)
+	}
+	for _, p := range packets {
+		link := [2]int{p.from, p.To}
+		if within(sides[:1], p.from) && within(sides[1:], p.To) && allows(kinds, p.Kind) &&
+			!served[link] {
+			served[link] = verb != "late"
+			c.deliver(p, false)
+		}
+	}
+}
+
+func (c *cluster) restartAll(set, damage string, op int) {
+	for _, r := range c.side(set) {
+		c.play(Step{Type: Restart, Replica: r, Damage: damage, Op: op})
+	}
+}
+
+// side returns the replicas of a set.
+func (c *cluster) side(set string) []int {
+	return lists.Filter(c.all(), func(r int) bool { return within(set, r) })
+}
+
 // within reports whether a replica is on one of the sides of a set.
 func within(set string, replica int) bool {
-	if replica > 2 {
+	if replica > 2 && !strings.ContainsAny(set, "34") {
 		replica = (replica + 1) % 2
 	}
 	return strings.ContainsRune(set, rune('0'+replica))
@@ -152,15 +214,28 @@ func (c *cluster) runWithin(set string, kinds []string) {
 	}
 }
 
+func (c *cluster) roundWithin(set string, kinds []string) {
+	for _, r := range c.side(set) {
+		c.play(Step{Type: Tick, Replica: r})
+	}
+	c.runWithin(set, kinds)
+}
+
+// elect also ticks once the primary-elect is in the view, because it may need a timer to vote or to
+// fetch a body. It stops when the view has started, so that the script decides what comes next.
 func (c *cluster) elect(view int, set string, kinds []string) {
+	elect := &c.states[view%len(c.nodes)]
 	for range view + 1 {
-		for r := range c.nodes {
-			if within(set, r) && c.states[r].View < view {
+		for _, r := range c.side(set) {
+			if c.states[r].View < view {
 				c.play(Step{Type: Timeout, Replica: r})
 			}
 		}
 		c.runWithin(set, kinds)
-		if s := c.states[view%len(c.nodes)]; s.Status == Normal && s.View >= view {
+		for i := 0; i < scriptRounds && elect.Status == ViewChange && elect.View == view; i++ {
+			c.roundWithin(set, kinds)
+		}
+		if elect.Status == Normal && elect.View >= view {
 			return
 		}
 	}

@@ -17,3 +17,17 @@ func TestEveryMutantOfThePaperHasADirectedSchedule(t *testing.T) {
 		}), bug)
 	}
 }
+
+func TestTheDefaultSeedsPlayEveryScript(t *testing.T) {
+	t.Parallel()
+	c := cluster{schedule: Schedule{Recovery: Durable}, disks: newDisks(3, Durable)}
+	require.Less(t, len(c.scripts()), scriptSeeds/runKinds)
+}
+
+func TestEachSeedIsPlayedOnce(t *testing.T) {
+	t.Parallel()
+	require.Equal(t, []uint64{2, 3, 4, 8, 5, 6, 7, 9},
+		slices.Collect(Options{FirstSeed: 2, Seeds: 8}.seeds))
+	require.Equal(t, []uint64{200, 199, 201, 202, 203, 204},
+		slices.Collect(Options{FirstSeed: 199, Seeds: 6}.seeds))
+}

@@ -14,8 +14,8 @@
 // The package owns the network, the clients, the timers and the restarts. Each seed is one run: a
 // phase with faults, sometimes the outage of a minority, and then a fault-free phase. The replicas
 // must make progress in the last two. Every state is checked for safety and for conformance to the
-// protocol of the paper (spec/Paper.tla). A failing run is shrunk to a short [Schedule], which
-// [Replay] plays again.
+// protocol of the paper (spec/Paper.tla). Hollow ops and untrusted logs follow spec/Core.tla. A
+// failing run is shrunk to a short [Schedule], which [Replay] plays again.
 //
 // docs/reference/node-protocol.md defines the inputs, the outputs and the rules.
 //
@@ -37,9 +37,13 @@
 //   - 2: the adversary; every second such run is long.
 //   - 3: a calm group, the adversary or random faults, and then an outage.
 //
-// Seeds 1 to 100 play each directed schedule exactly. Later seeds mix random steps in, and let the
-// adversary go on. Twelve of the schedules restart the primary or a backup while another replica
-// lags a view, and deliver answers from several views in three orders (directed_recovery.go).
+// Seeds 1 to 200 play each directed schedule exactly. Once all are played, later seeds mix random
+// steps in, and let the adversary go on. A test plays seeds 0 to 3 first, then the directed ones up
+// to 200, and then the others. Twelve of the schedules restart the primary or a backup while another
+// replica lags a view, and deliver answers from several views in three orders
+// (directed_recovery.go). Others aim at hollow ops, at what a boot forgets, and at damage
+// (directed_disk.go). If the nodes offer damage, about half of the random restarts ask for it too
+// (damage.go).
 //
 // With random faults, each seed draws its own rates of loss, duplication, reordering, requests,
 // timeouts and restarts. Partitions isolate a minority, cut one direction or cut single links.
@@ -61,11 +65,13 @@
 // recovering replica counts as one of the f failures.
 //
 // Under a one-way cut, a timeout goes only to a replica that is not normal, to a backup that has
-// not heard from its primary, and to a primary that has not heard from a quorum.
+// not heard from its primary, and to a primary that has not heard from a quorum. With the
+// pre-vote, a backup hears only a Commit or a new op, and it times out for that reason in any
+// outage and in the fault-free phase (pre_vote.go).
 //
 // In the fault-free phase, the messages in flight are lost, and no later message is. Each round
 // repeats the outstanding requests to all replicas, ticks all replicas, and delivers messages in
-// order. Timeouts are sent only while the replicas are not all normal in one view, at least three
+// order. Other timeouts come only while the replicas are not all normal in one view, at least three
 // rounds apart. Once they are, ticks and repeated requests alone must get every committed or
 // outstanding request executed everywhere, and then one new request. The run fails after 100 rounds
 // without progress, or 100 for each replica while the views differ. An outage has the same rounds
@@ -90,6 +96,8 @@
 //   - View change: more votes than a quorum; a quorum without the new primary; voting without
 //     waiting for StartViewChange; returning to the old view before a vote; a noop or queued
 //     requests in the new log; a lower commit from StartView, if the state has executed or applied.
+//   - Hollow ops: dropping one on a quorum of nacks; starting a view before all bodies are there; a
+//     primary-elect that stores its merged log before the view starts.
 //   - State transfer: from any normal replica; reporting the old view, or the new view with any
 //     status, while the old log is kept.
 //   - Restart: losing commit and executed; resuming in the same view or by a view change; a primary

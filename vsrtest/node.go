@@ -48,6 +48,11 @@ type Input struct {
 	// From and Message belong to [Deliver].
 	From    int             `json:"from"`
 	Message json.RawMessage `json:"message"`
+	// Damage and Op may belong to [Restart], if the node has offered that kind in [Output.Damage].
+	// With "body" the disk has lost the body of op Op, with "tail" the log from op Op on, and with
+	// "disk" everything.
+	Damage string `json:"damage"`
+	Op     int    `json:"op"`
 }
 
 // MarshalJSON writes only the fields that belong to the input's type.
@@ -66,6 +71,14 @@ func (in Input) appendJSON(b []byte) []byte {
 			in.Message = json.RawMessage("null")
 		}
 		b = fmt.Appendf(b, `,"from":%d,"message":%s`, in.From, []byte(in.Message))
+	case Restart:
+		if in.Damage != "" {
+			damage, _ := json.Marshal(in.Damage) // A string always encodes.
+			b = fmt.Appendf(b, `,"damage":%s`, damage)
+		}
+		if in.Op != 0 {
+			b = fmt.Appendf(b, `,"op":%d`, in.Op)
+		}
 	}
 	return append(b, '}')
 }
@@ -80,6 +93,12 @@ type Output struct {
 	// MaxClients is optional in the answer to [Init]: the number of clients that the node accepts.
 	// A run has at most 4 clients unless all nodes accept more, and never more than 20.
 	MaxClients int `json:"max_clients,omitempty"`
+	// Damage is optional in the answer to [Init]: the kinds of [Input.Damage] that the node can play,
+	// of "body", "tail" and "disk". With [Durable], a run uses those that all nodes offer.
+	Damage []string `json:"damage,omitempty"`
+
+	// ignored names the optional fields of a program's answer that had another type.
+	ignored []string
 }
 
 // Message is a message to one replica, which may be the sender.
@@ -107,7 +126,8 @@ type State struct {
 	Log []string `json:"log"`
 	// Commit is the highest op known to be committed. It may be beyond the end of the log.
 	Commit int `json:"commit"`
-	// Executed is the highest executed op. Nil means the lower of Commit and the log's last op.
+	// Executed is the highest executed op. Nil means the lower of Commit and the log's last op, but
+	// below the first hollow op.
 	Executed *int `json:"executed,omitempty"`
 	// LogStart is the op number of Log[0], or of the next op if Log is empty. A checkpoint covers
 	// the ops before it. 0 means 1.
@@ -115,6 +135,10 @@ type State struct {
 	// Applied is optional: the entries of all requests that the state machine has applied, in order,
 	// with those that a checkpoint covers. A replica that reports it may log a request twice.
 	Applied *[]string `json:"applied,omitempty"`
+	// Hollow is optional: the numbers of the ops in Log whose bodies the replica lacks.
+	Hollow []int `json:"hollow,omitempty"`
+	// Untrusted is optional. It is true while the log may lack ops that the replica has acknowledged.
+	Untrusted bool `json:"untrusted,omitempty"`
 }
 
 // String is the state in one line.

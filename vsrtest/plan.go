@@ -21,10 +21,30 @@ var longLogs = []int{
 	32, 64, 100, 16, 256, 32, 64, 128, 16, 50, 32, 64,
 }
 
+// scriptSeeds is the seed up to which each script has been played exactly, in any mode.
+const scriptSeeds = 200
+
+// seeds yields the seeds of a test. One run of each kind comes first, and shows the plainest bugs.
+// The scripts follow, because a random run may need a thousand steps for what they show in twenty.
+func (o Options) seeds(yield func(uint64) bool) {
+	for _, early := range []bool{true, false} {
+		for i := range uint64(o.Seeds) {
+			seed := o.FirstSeed + i
+			if early && seed > scriptSeeds {
+				break
+			}
+			isEarly := seed < runKinds || seed <= scriptSeeds && seed%runKinds == directedRun
+			if early == isEarly && !yield(seed) {
+				return
+			}
+		}
+	}
+}
+
 // run plays one seed, whatever other seeds have shown. It returns the name of the directed schedule
 // that the seed began with.
 func (t *tester) run(seed uint64) (c *cluster, script string) {
-	c = newCluster(t.ctx, t.nodes, t.options.Recovery, seed)
+	c = t.newCluster(t.options.Recovery, seed)
 	x, steps := newChooser(c, 0), t.options.Steps
 	index := int(seed / runKinds % (1 << 30))
 	switch kind, n := seed%runKinds, len(t.nodes); {
@@ -52,10 +72,10 @@ func (t *tester) scaled(ops int) int {
 // directed plays a script. The first runs play each script exactly. Later runs add random steps,
 // and go on from the state that the script has reached.
 func (t *tester) directed(x *chooser, index int) string {
-	all := scriptsFor(len(t.nodes), t.options.Recovery)
+	all := x.scripts()
 	s, exact := all[index%len(all)], index <= len(all)
 	x.follow(s, !exact && x.chance(0.7))
-	if !exact {
+	if !exact && x.schedule.Outage == nil {
 		newAdversary(x).attack(t.options.Steps)
 	}
 	return s.name

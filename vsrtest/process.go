@@ -116,6 +116,8 @@ func parseOutput(line []byte, initial bool) (Output, error) {
 		Replies    []Reply      `json:"replies"`
 		State      *states.Wire `json:"state"`
 		MaxClients int          `json:"max_clients"`
+		// An adapter that is older than this field may use its name for something else.
+		Damage json.RawMessage `json:"damage"`
 	}
 	if err := states.Decode(line, &answer); errors.Is(err, states.ErrSyntax) {
 		return Output{}, fmt.Errorf("%w; standard output is for answers only, so log to standard "+
@@ -124,6 +126,9 @@ func parseOutput(line []byte, initial bool) (Output, error) {
 		return Output{}, err
 	}
 	out := Output{Replies: answer.Replies, State: State{Status: Normal}, MaxClients: answer.MaxClients}
+	if initial && answer.Damage != nil && json.Unmarshal(answer.Damage, &out.Damage) != nil {
+		out.Damage, out.ignored = nil, []string{"damage"}
+	}
 	for _, m := range answer.Send {
 		if m.To == nil {
 			return Output{}, errors.New(`a message has no "to"; send one message for each receiver`)
@@ -137,6 +142,6 @@ func parseOutput(line []byte, initial bool) (Output, error) {
 		return Output{}, errors.New(`the answer has no "state"; report it after every input`)
 	}
 	state, err := answer.State.State()
-	out.State = State(state)
+	out.State, out.ignored = State(state), append(out.ignored, answer.State.Ignored()...)
 	return out, err
 }

@@ -60,3 +60,35 @@ func TestAProcessCanAcceptMoreClients(t *testing.T) {
 	require.Equal(t, 9, out.MaxClients)
 	require.NoError(t, p.Close())
 }
+
+func TestAProcessCanOfferDamageAndReportItsEffects(t *testing.T) {
+	t.Parallel()
+	const script = `read x; echo '{"damage":["tail"]}'; read x
+		[ "$x" = '{"type":"restart","damage":"tail","op":2}' ] && echo '{"state":{"status":"recovering",` +
+		`"view":0,"log":["a.1"],"commit":1,"hollow":[1],"untrusted":true}}'; read x`
+	p, err := vsrtest.Command(t.Context(), script, time.Minute, nil)
+	require.NoError(t, err)
+	out, err := p.Handle(vsrtest.Input{Type: vsrtest.Init, Replicas: 3})
+	require.NoError(t, err)
+	require.Equal(t, []string{"tail"}, out.Damage)
+	out, err = p.Handle(vsrtest.Input{Type: vsrtest.Restart, Damage: "tail", Op: 2})
+	require.NoError(t, err)
+	require.Equal(t, "recovering view=0 log=[a.1] commit=1 executed=0 hollow=[1] untrusted",
+		out.State.String())
+	require.NoError(t, p.Close())
+}
+
+func TestNewFieldsOfAnotherTypeAreIgnoredWithANote(t *testing.T) {
+	t.Parallel()
+	const script = `while read x; do echo '{"damage":3,"state":{"status":"normal","view":0,"log":[],` +
+		`"commit":0,"hollow":"no","untrusted":[]}}'; done`
+	p, err := vsrtest.Command(t.Context(), script, time.Minute, nil)
+	require.NoError(t, err)
+	s := vsrtest.Schedule{Format: "viewstamp.schedule", Version: 1, Replicas: 1, Recovery: "none"}
+	result, err := vsrtest.Replay(t.Context(), func() vsrtest.Node { return p }, s, vsrtest.Options{})
+	require.NoError(t, err)
+	for _, field := range []string{"damage", "hollow", "untrusted"} {
+		require.Contains(t, result.String(), `"`+field+`" was ignored where it was not `)
+	}
+	require.NoError(t, p.Close())
+}

@@ -136,7 +136,7 @@ func (x *chooser) restart() {
 		}
 		return
 	}
-	x.play(Step{Type: Restart, Replica: x.replica()})
+	x.restartAt(x.replica())
 }
 
 // partition replaces the partition. The messages that the old one held back are lost or late.

@@ -195,6 +195,11 @@ type Coverage struct {
 	// checked it under a one-way cut.
 	Outages    int `json:"outages"`
 	OneWayCuts int `json:"one_way_cuts"`
+	// Damaged counts the restarts that lost a body, the end of a log or a disk.
+	Damaged int `json:"damaged"`
+	// Excused counts the outages that checked no progress, because the other replicas needed a body
+	// or a vote from a replica that was down or cut off. Outages and OneWayCuts leave them out.
+	Excused int `json:"excused"`
 	// LongestLog is the highest op number, and HighestView the highest view, in any run.
 	LongestLog  int `json:"longest_log"`
 	HighestView int `json:"highest_view"`
@@ -212,6 +217,9 @@ type Coverage struct {
 	applied bool
 	// safetyOnly is set if deviations are ignored.
 	safetyOnly bool
+	// damageKinds holds the kinds of damage that a state has shown, and ignored the optional fields
+	// that had another type. Each is sorted.
+	damageKinds, ignored []string
 }
 
 // Result is the outcome of [Run] or [Replay].
@@ -246,11 +254,16 @@ func (r *Result) add(c *cluster, directed, safetyOnly bool) {
 	v.replicas, v.clients = len(c.nodes), max(v.clients, c.clientLimit)
 	v.LongestLog, v.HighestView = max(v.LongestLog, c.longestLog), max(v.HighestView, c.highestView)
 	switch o := c.schedule.Outage; {
+	case c.excused:
+		v.Excused++
 	case o.oneWay():
 		v.OneWayCuts++
 	case o != nil:
 		v.Outages++
 	}
+	v.Damaged += len(c.suffered)
+	v.damageKinds = states.Union(v.damageKinds, c.suffered)
+	v.ignored = states.Union(v.ignored, c.ignored)
 	v.Steps += len(c.events)
 	v.Committed += counts.Committed
 	v.Compared += counts.Compared
@@ -306,6 +319,9 @@ func (v Coverage) gaps() []string {
 	} else if v.diskless && v.Recoveries == 0 {
 		never = append(never, "recovery (none completed)")
 	}
+	if missing := v.missingDamage(); v.Restarts > 0 && !v.diskless && missing != "" {
+		never = append(never, "the loss of "+missing+` (see "damage")`)
+	}
 	if v.Replies == 0 {
 		never = append(never, "replies (none reported)")
 	}
@@ -345,6 +361,10 @@ func (v Coverage) String() string {
 	fmt.Fprintf(&b, "faults:     %d messages lost, %d duplicated, %d partitions, %d restarts, "+
 		"%d minorities down, %d lasting one-way cuts\n",
 		v.Lost, v.Duplicated, v.Partitions, v.Restarts, v.Outages, v.OneWayCuts)
+	if v.Damaged > 0 || v.Excused > 0 {
+		fmt.Fprintf(&b, "damage:     %d restarts lost data; %d more outages were excused, because they "+
+			"withheld a needed body or vote\n", v.Damaged, v.Excused)
+	}
 	fmt.Fprintf(&b, "delivered:  %s\n", cmp.Or(strings.Join(kinds, ", "), "nothing"))
 	fmt.Fprintf(&b, "not tested: %s\n", strings.Join(v.gaps(), ", "))
 	for _, rule := range v.NotChecked {

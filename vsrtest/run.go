@@ -71,6 +71,8 @@ type tester struct {
 	cost    int   // Of all runs so far.
 	errors  int   // Runs that a node's error has ended.
 	broken  error // An error after which no more runs are played.
+	// preVotes holds the result of hasPreVote for the latest seed.
+	preVotes map[uint64]bool
 }
 
 // errorsMax bounds the runs of one test that end in a NodeError, after which a node starts again.
@@ -114,9 +116,17 @@ func Run(ctx context.Context, newNode func() Node, o Options) (Result, error) {
 	return s.run()
 }
 
+// newCluster begins a run.
+func (t *tester) newCluster(recovery Recovery, seed uint64) *cluster {
+	preVote := t.hasPreVote(recovery, seed)
+	c := newCluster(t.ctx, t.nodes, recovery, seed)
+	c.preVote = preVote
+	return c
+}
+
 // begin plays the steps of a schedule.
 func (t *tester) begin(s Schedule) *cluster {
-	c := newCluster(t.ctx, t.nodes, s.Recovery, s.Seed)
+	c := t.newCluster(s.Recovery, s.Seed)
 	numbers := []int{0} // What each step of the schedule is in this run, where some are skipped.
 	for _, step := range s.Steps {
 		if at := step.SentAt; at >= 0 && at < len(numbers) {

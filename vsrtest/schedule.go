@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/viewstamp/viewstamp/internal/check/states"
@@ -32,7 +33,10 @@ type Schedule struct {
 
 // version is the lowest version of the format that can hold the schedule.
 func (s Schedule) version() int {
-	if s.Outage != nil {
+	switch {
+	case slices.ContainsFunc(s.Steps, func(step Step) bool { return step.Damage != "" }):
+		return 3
+	case s.Outage != nil:
 		return 2
 	}
 	return 1
@@ -55,6 +59,9 @@ type Step struct {
 	Index  int    `json:"index,omitempty"`
 	// LoseReplies says that the step's replies do not reach their clients.
 	LoseReplies bool `json:"lose_replies,omitempty"`
+	// Damage and Op may belong to a restart, as in [Input]. They need version 3 of the schedule.
+	Damage string `json:"damage,omitempty"`
+	Op     int    `json:"op,omitempty"`
 }
 
 // String describes the input.
@@ -64,6 +71,8 @@ func (s Step) String() string {
 		return "request " + states.Word(Entry(s.Client, s.Number))
 	case Deliver:
 		return fmt.Sprintf("%s from %d (step %d)", states.Word(s.Kind), s.From, s.SentAt)
+	case Restart:
+		return s.Type + s.describeDamage()
 	}
 	return s.Type
 }
@@ -99,8 +108,8 @@ func ReadSchedule(r io.Reader) (Schedule, error) {
 }
 
 func (s Schedule) validate() error {
-	if s.Format != scheduleFormat || s.Version != 1 && s.Version != 2 {
-		return fmt.Errorf("the format is %.40q, version %d; expected %q, version 1 or 2, as "+
+	if s.Format != scheduleFormat || s.Version < 1 || s.Version > 3 {
+		return fmt.Errorf("the format is %.40q, version %d; expected %q, version 1 to 3, as "+
 			"'viewstamp test' saves it", s.Format, s.Version, scheduleFormat)
 	}
 	if err := validateGroup(s.Replicas, s.Recovery); err != nil {
@@ -115,6 +124,9 @@ func (s Schedule) validate() error {
 		if !known {
 			return fmt.Errorf("step %d has the type %.40q; expected tick, timeout, restart, deliver, "+
 				"or request with a client and a number", i+1, step.Type)
+		}
+		if err := step.validateDamage(); err != nil {
+			return fmt.Errorf("step %d %w", i+1, err)
 		}
 		if step.Replica < 0 || step.Replica >= s.Replicas {
 			return fmt.Errorf("step %d is for replica %d; the replicas are 0 to %d", i+1, step.Replica,

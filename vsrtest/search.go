@@ -30,11 +30,15 @@ type search struct {
 
 func (s *search) run() (Result, error) {
 	o := s.options
-	for i, end := 0, o.Seeds; i < end && s.broken == nil && !s.done(); i++ {
-		c, script := s.tester.run(o.FirstSeed + uint64(i))
+	runs, end := 0, o.Seeds
+	for seed := range o.seeds {
+		if runs == end || s.broken != nil || s.done() {
+			break
+		}
+		c, script := s.tester.run(seed)
 		s.result.add(c, script != "", s.options.SafetyOnly)
-		if o.Progress != nil {
-			o.Progress(i + 1)
+		if runs++; o.Progress != nil {
+			o.Progress(runs)
 		}
 		if f := c.failure(); f != nil {
 			f.Script = script
@@ -45,7 +49,7 @@ func (s *search) run() (Result, error) {
 		case s.result.Failure() == nil && isNodeError:
 			return s.result, s.shrinkNodeError(broke)
 		case s.result.Failure() != nil && !o.KeepGoing:
-			end = min(end, i+1+furtherSeeds)
+			end = min(end, runs+furtherSeeds)
 		}
 	}
 	if s.result.Failure() != nil {

@@ -51,6 +51,9 @@ type phase struct {
 	heard map[[2]int]bool
 	// earlier is the last request that committed before the phase, while the phase waits for it.
 	earlier string
+	// exempt is the op up to which the replicas need not catch up before a new request comes. With the
+	// pre-vote, a primary that cannot receive keeps its view until it has an op to commit.
+	exempt int
 	// waiting holds the messages that a stopped replica has sent to itself.
 	waiting []*packet
 }
@@ -63,7 +66,7 @@ func (c *cluster) settle(patience int) {
 		return
 	}
 	c.schedule.Outage = c.allowed(c.schedule.Outage)
-	if o := c.schedule.Outage; o == nil || c.newPhase(o, patience).serve(o.Requests) {
+	if o := c.schedule.Outage; o == nil || c.newPhase(o, patience).serve(o.Requests) || c.excused {
 		c.newPhase(nil, patience).serve(1)
 	}
 }
@@ -79,6 +82,7 @@ func (c *cluster) newPhase(o *Outage, patience int) *phase {
 // in that order because a new request can hide a missing retransmission.
 func (p *phase) serve(requests int) bool {
 	p.loseAll()
+	defer func() { p.inFlight = append(p.inFlight, p.waiting...) }()
 	var outstanding []Step
 	for _, x := range p.clients {
 		if !x.answered {
@@ -87,6 +91,9 @@ func (p *phase) serve(requests int) bool {
 	}
 	if p.outage == nil && len(p.nodes) > 1 { // A single replica has no backup to catch up.
 		p.earlier = p.checker.LastRequest()
+	}
+	if p.preVote && p.outage.oneWay() {
+		p.exempt = p.checker.Counts.Committed
 	}
 	if !p.finish(outstanding) {
 		return false
@@ -111,13 +118,13 @@ func (p *phase) serve(requests int) bool {
 			break
 		}
 	}
-	p.inFlight = append(p.inFlight, p.waiting...)
 	return true
 }
 
 // finish plays rounds until the requests are done, and reports whether they are. A round repeats
 // the requests and ticks every replica. Timeouts are sent only while the replicas are not all
-// normal in one view, and rarely enough for a view change to complete in between.
+// normal in one view, or have the pre-vote, and rarely enough for a view change to complete in
+// between.
 func (p *phase) finish(requests []Step) bool {
 	p.allowance = 1 + p.longestLog/opsPerAllowance
 	// A replica may catch up by one op in a few rounds, but no progress counts forever.
@@ -138,15 +145,19 @@ func (p *phase) finish(requests []Step) bool {
 			return false
 		case now > best && round < rounds:
 			idle, best = 0, now
+		case idle >= p.patience/4 && p.needsOutage():
+			p.excused = true
+			return false
 		case idle >= p.patience*len(p.nodes) || idle >= p.patience && p.united():
 			return p.giveUp(missing, idle)
 		}
 		idle++
-		if !p.united() && idle >= 3+timeouts*(timeouts+23)/8 { // Ever longer pauses.
+		apart := !p.united()
+		if (apart || p.preVote) && idle >= 3+timeouts*(timeouts+23)/8 { // Ever longer pauses.
 			timeouts++
 			p.timeOut(timeouts%2 == 0)
 			p.drain()
-			if p.united() {
+			if apart && p.united() {
 				idle, timeouts = 0, 0
 			}
 			if round > rounds {
@@ -192,6 +203,7 @@ func (p *phase) round(requests []Step) {
 
 // timeOut fires the view change timer of all replicas, or of those that are out of step. Under a
 // one-way cut the outcome depends on whose timer fires, so only a real timer's reasons count.
+// With the pre-vote, a backup of a silent primary times out even if all are in one view.
 func (p *phase) timeOut(all bool) {
 	top := p.topView(p.running)
 	for _, r := range p.running {
@@ -200,7 +212,10 @@ func (p *phase) timeOut(all bool) {
 		if p.outage.oneWay() {
 			due = s.Status != Normal || !p.inTouch(r)
 		}
-		if due && !p.united() {
+		if p.united() {
+			due = p.preVote && !p.leads(r) && !p.inTouch(r)
+		}
+		if due {
 			p.play(Step{Type: Timeout, Replica: r})
 		}
 	}
@@ -221,8 +236,11 @@ func (p *phase) drain() {
 	for left := roundMax * p.allowance; left > 0 && len(p.inFlight) > 0 && !p.over(); {
 		switch m := p.inFlight[0]; {
 		case !p.outage.blocks(m):
-			p.heard[[2]int{m.To, m.from}] = true
+			before := states.State(p.states[m.To]).LastOp()
 			p.deliver(m, false)
+			if p.isSignOfLife(m, before) {
+				p.heard[[2]int{m.To, m.from}] = true
+			}
 			left--
 		case m.from == m.To:
 			p.remove(m)
@@ -261,6 +279,9 @@ func (p *phase) progress(needed int) int {
 
 // lagging returns a healthy replica that has not executed a request, or -1.
 func (p *phase) lagging(entry string) int {
+	if op := p.checker.Committed(entry); op > 0 && op <= p.exempt {
+		return -1
+	}
 	for _, r := range p.healthy {
 		if !p.executed(r, entry) {
 			return r

@@ -75,6 +75,7 @@ func (s *shrinker) minimise() {
 	for before := -1; before != len(s.schedule.Steps) && s.budget > 0; {
 		before = len(s.schedule.Steps)
 		s.reduceOutage()
+		s.reduceDamage()
 		s.removeAlike()
 		for size := max(before/2, 1); size > 0; size = min(size-1, max(size/2, 3)) {
 			for end := len(s.schedule.Steps); end > 0; {
@@ -116,6 +117,21 @@ func (s *shrinker) reduceOutage() {
 		if o := s.schedule.Outage; o != nil && len(o.Replicas) > 1 {
 			fewer := slices.DeleteFunc(slices.Clone(o.Replicas), func(x int) bool { return x == r })
 			try(Outage{o.Kind, fewer, o.Requests})
+		}
+	}
+}
+
+// reduceDamage turns each restart with damage into a plain one, if the failure does not need it.
+func (s *shrinker) reduceDamage() {
+	for i := 0; i < len(s.schedule.Steps) && s.budget > 0 && s.broken == nil; i++ {
+		if s.schedule.Steps[i].Damage == "" {
+			continue
+		}
+		candidate := s.schedule
+		candidate.Steps = slices.Clone(candidate.Steps)
+		candidate.Steps[i].Damage, candidate.Steps[i].Op = "", 0
+		if short, ok := s.try(candidate); ok {
+			s.schedule = short
 		}
 	}
 }

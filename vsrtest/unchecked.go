@@ -17,6 +17,9 @@ func (v Coverage) uncheckedRules() []string {
 	}
 	add(!v.applied, `checked on the log and the op numbers only; report "applied" to check what `+
 		`the state machine has executed`, states.AtMostOnce, states.Agreement)
+	for _, field := range v.ignored {
+		add(true, "checked in part, because "+states.IgnoredNote(field), states.Quorum, states.ViewStart)
+	}
 	add(v.Replies == 0, `no answer had "replies"`, states.ReplyAfterCommit, ruleReply)
 	add(v.ViewChanges == 0, "no view change completed", states.Survival, states.ViewStart)
 	add(v.Outages == 0, "no run took a minority down", ruleMinority)

@@ -45,11 +45,15 @@ type Checker struct {
 	// need not mark restarts.
 	InferRestarts bool
 
+	// unit is the word for a position in a message.
+	unit     string
 	quorum   int
 	root     op
 	replicas []replica
 	views    map[int]*view
 	started  []*view // In ascending order.
+	// merges holds the logs that a primary-elect may have stored before its view started.
+	merges []merge
 
 	committed log
 	commits   []commit       // For each op of committed.
@@ -74,6 +78,15 @@ type replica struct {
 	// answers is non-nil from a restart until the replica is normal again. It maps the replicas
 	// that have sent a RecoveryResponse since then to the lowest view in which they did.
 	answers map[int]int
+	// gaps holds the hollow ops of log. It is replaced and never changed, because votes share it.
+	gaps gaps
+	// restartedAt is the position of the last restart.
+	restartedAt int
+	// dropped is the log from before the restart at droppedAt, while log lacks a part of it.
+	dropped   log
+	droppedAt int
+	// rewoundAt is the position of the last restart that lowered the view, or 0.
+	rewoundAt int
 }
 
 // view is the history of one view.
@@ -87,13 +100,6 @@ type view struct {
 	votes []vote
 }
 
-// vote is a state of a replica during a view change.
-type vote struct {
-	replica, lastNormal int
-	log                 log
-	sent                bool // A DoViewChange may have carried it.
-}
-
 // commit says who first reported an op as committed.
 type commit struct{ replica, view int }
 
@@ -104,6 +110,7 @@ type change struct {
 	r       *replica // Already has the new state and log.
 	before  State
 	oldLog  log
+	oldGaps gaps
 	primary bool // The replica is normal and the primary of its view.
 }
 
@@ -111,7 +118,7 @@ type change struct {
 func New(replicas int) *Checker {
 	c := &Checker{
 		quorum: replicas/2 + 1, replicas: make([]replica, replicas), views: map[int]*view{},
-		opOf: map[string]int{},
+		opOf: map[string]int{}, unit: "step",
 	}
 	for i := range c.replicas {
 		c.replicas[i].state.Status = Normal
@@ -145,16 +152,17 @@ func (c *Checker) Add(at int, step Step) {
 		return
 	}
 	r := &c.replicas[step.Replica]
-	x := &change{Step: &step, at: at, r: r, before: r.state, oldLog: r.log}
+	x := &change{Step: &step, at: at, r: r, before: r.state, oldLog: r.log, oldGaps: r.gaps}
 	whole, known := c.wholeLog(x)
 	if !known {
 		c.Violation = x.broke(Quorum, "begins its log at op %d, but no replica has reported op %d",
 			step.State.LogStart, step.State.Compacted())
 		return
 	}
-	r.state, r.log = step.State, c.intern(r.log, whole, step.Replica)
+	r.state, r.log = step.State, c.intern(r.log, whole)
 	x.primary = r.state.Status == Normal && r.state.View%len(c.replicas) == step.Replica
 	step.Restart = step.Restart || c.InferRestarts && x.looksRestarted()
+	x.noteDisk()
 	c.count(x)
 	if c.Deviation == nil {
 		c.Deviation = c.conform(x)
@@ -197,7 +205,8 @@ func (c *Checker) wholeLog(x *change) ([]string, bool) {
 func (x *change) looksRestarted() bool {
 	now, before := x.State, x.before
 	if now.Status == Recovering {
-		return before.Status != Recovering || now.LastExecuted() < before.LastExecuted()
+		return before.Status != Recovering || now.LastExecuted() < before.LastExecuted() ||
+			now.Untrusted && !before.Untrusted
 	}
 	entered := now.Status == Normal && now.View >= before.View &&
 		(before.Status != Normal || now.View > before.View)
@@ -207,12 +216,20 @@ func (x *change) looksRestarted() bool {
 // lead records the log of a primary as the log of its view.
 func (c *Checker) lead(x *change) {
 	v := c.view(x.State.View)
+	known := x.r.log.shared(v.log)
 	if !v.started {
+		known = x.r.log.shared(x.oldLog)
+		for _, vote := range v.votes {
+			known = max(known, x.r.log.shared(vote.log))
+		}
 		v.started, v.start, v.votes = true, x.r.log, nil
 		i, _ := slices.BinarySearchFunc(c.started, v.number,
 			func(w *view, number int) int { return w.number - number })
 		c.started = slices.Insert(c.started, i, v)
 		c.Counts.ViewChanges++
+	}
+	for _, o := range x.r.log[known:] {
+		o.prepared++
 	}
 	v.log, v.held[x.Replica] = x.r.log, len(x.r.log)
 }

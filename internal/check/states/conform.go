@@ -2,11 +2,8 @@ package states
 
 import (
 	"fmt"
-	"math/bits"
+	"math"
 	"slices"
-	"strings"
-
-	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // The conformance rules.
@@ -76,6 +73,10 @@ func (c *Checker) restart(x *change) {
 	r := x.r
 	r.answers = map[int]int{}
 	switch {
+	case x.State.Untrusted || x.before.Untrusted:
+		// The log may have fallen back to an earlier log view. The replica still owes what it has
+		// lost, so it must stay untrusted until it has the log of a view.
+		r.lastNormal = 0
 	case len(r.log) == 0:
 		r.lastNormal = 0
 		if x.State.Status != Recovering && c.committedWithout(x.Replica) {
@@ -117,9 +118,9 @@ func (c *Checker) keepsPromise(x *change) *Finding {
 		}
 	}
 	if answered < needed {
-		return x.broke(RecoversFirst, "took part in view %d, restarted, and is now normal in view %d; "+
-			"%d of the required %d replicas have sent a RecoveryResponse from such a view since",
-			r.promised, v, answered, needed)
+		return x.broke(RecoversFirst, "took part in view %d, restarted at %s, and is now normal in "+
+			"view %d; %d of the required %d replicas have sent a RecoveryResponse from such a view since",
+			r.promised, c.place(r.restartedAt), v, answered, needed)
 	}
 	// The paper allows this. If the forgotten vote does harm, a safety rule reports it.
 	r.promised, r.lastNormal, r.owed, r.owedIn = v, 0, nil, 0
@@ -158,47 +159,6 @@ func (c *Checker) primary(x *change) *Finding {
 	return nil
 }
 
-// startView checks the first log of a view. The log must cover the votes of a quorum. It covers a
-// vote if it extends the vote's log, or the first log of a later view than the vote comes from.
-// The paper's choice always does, whichever quorum or larger set the primary has heard.
-func (c *Checker) startView(x *change, v *view) *Finding {
-	r, base := x.r, 0
-	for _, w := range slices.Backward(c.started) {
-		if w.number < v.number && r.log.has(w.start) {
-			base = w.number
-			break
-		}
-	}
-	votes := v.votes
-	if c.intact(r, x.oldLog) {
-		votes = append(votes, vote{x.Replica, r.lastNormal, x.oldLog, true})
-	}
-	var voted, covered uint64
-	var ignored []string
-	for _, vote := range votes {
-		if !vote.sent && c.namesVotes && vote.replica != x.Replica {
-			continue
-		}
-		if vote.lastNormal < base || r.log.has(vote.log) {
-			covered |= 1 << vote.replica
-		} else if voted&(1<<vote.replica) == 0 {
-			ignored = append(ignored, fmt.Sprintf("replica %d voted with %v from view %d",
-				vote.replica, vote.log, vote.lastNormal))
-		}
-		voted |= 1 << vote.replica
-	}
-	switch {
-	case bits.OnesCount64(covered) >= c.quorum:
-		return nil
-	case bits.OnesCount64(voted) < c.quorum:
-		return x.broke(ViewStart, "started view %d when only %d of %d replicas had voted for it, "+
-			"itself included; a quorum is %d", v.number, bits.OnesCount64(voted), len(c.replicas),
-			c.quorum)
-	}
-	return x.broke(ViewStart, "started view %d with the log %v, which no quorum of votes yields: %s",
-		v.number, r.log, strings.Join(ignored, ", "))
-}
-
 // backup checks ReceivePrepare, ReceiveStartView, ReceiveNewState and Recover. A backup may report
 // the new view while it still waits for that view's log, if it keeps its old log and is silent.
 func (c *Checker) backup(x *change) *Finding {
@@ -224,7 +184,7 @@ func (c *Checker) backup(x *change) *Finding {
 		kept = len(r.owed)
 	}
 	if len(r.log) < kept {
-		return x.lost(fmt.Sprintf("is normal in view %d", v.number))
+		return c.lost(x, fmt.Sprintf("is normal in view %d", v.number), r.log)
 	}
 	v.held[x.Replica] = max(v.held[x.Replica], len(r.log))
 	if r.log.has(v.start) && (changed || acknowledges) {
@@ -243,12 +203,13 @@ func (c *Checker) backup(x *change) *Finding {
 // part in the normal case.
 func (c *Checker) waiting(x *change) *Finding {
 	r, v := x.r, c.view(x.State.View)
+	c.noteMerge(x)
 	intact := c.intact(r, r.log)
 	if x.sent("PrepareOK") {
 		last := c.view(r.lastNormal)
 		switch {
 		case !intact:
-			return x.lost("sent PrepareOK")
+			return c.lost(x, "sent PrepareOK", r.log)
 		case v.started && v.log.has(r.log):
 			v.held[x.Replica] = max(v.held[x.Replica], len(r.log))
 		case r.promised > last.number && x.before.Status != Normal:
@@ -259,57 +220,45 @@ func (c *Checker) waiting(x *change) *Finding {
 		}
 	}
 	if x.sent("DoViewChange") {
-		if !intact {
-			return x.lost("sent DoViewChange")
+		if !intact && !x.State.Untrusted {
+			return c.lost(x, "sent DoViewChange", r.log)
 		}
 		r.promised = max(r.promised, v.number)
 	}
-	if intact && !v.started {
-		now := vote{x.Replica, r.lastNormal, r.log, x.maySend("DoViewChange")}
-		if !slices.ContainsFunc(v.votes, func(old vote) bool {
-			return old.replica == now.replica && old.sent == now.sent &&
-				old.lastNormal == now.lastNormal && len(old.log) == len(now.log) && old.log.has(now.log)
-		}) {
-			v.votes = append(v.votes, now)
-		}
+	if intact || x.State.Untrusted {
+		c.noteVote(x)
 	}
 	return nil
 }
 
 // intact reports whether a log has what the replica owes, or has replaced it by a later view's log.
 func (c *Checker) intact(r *replica, l log) bool {
-	if l.has(r.owed) {
-		return true
-	}
-	for _, w := range slices.Backward(c.started) {
-		if w.number <= r.owedIn {
-			break
-		}
-		if l.has(w.start) {
-			return true
-		}
-	}
-	return false
+	return l.has(r.owed) || c.logView(l, math.MaxInt) > r.owedIn
 }
 
 // lost reports a replica that acts without ops that it owes.
-func (x *change) lost(did string) *Finding {
+func (c *Checker) lost(x *change, did string, l log) *Finding {
 	rule, when := KeepsLog, ""
 	switch {
 	case x.r.answers != nil:
-		rule, when = RecoversFirst, " before its restart"
+		rule, when = RecoversFirst, " before its restart at "+c.place(x.r.restartedAt)
 	case x.r.owedIn == x.State.View:
 		rule.Section = "4.2 and 5.2" // A repeated StartView, or a state transfer that has only begun.
 	}
 	return x.broke(rule, "%s with the log %v, although it had accepted %v in view %d%s",
-		did, x.r.log, x.r.owed, x.r.owedIn, when)
+		did, l, x.r.owed, x.r.owedIn, when)
 }
 
 // commitInOneView checks Commit, after the step has extended the committed log.
 func (c *Checker) commitInOneView(x *change) *Finding {
 	top := len(c.committed)
 	for _, v := range slices.Backward(c.started) {
-		holders := lists.Count(v.held, func(held int) bool { return held >= top })
+		holders := 0
+		for i, held := range v.held {
+			if held >= top && c.committed[top-1].holders&(1<<i) != 0 {
+				holders++
+			}
+		}
 		if holders >= c.quorum && v.log.has(c.committed) {
 			return nil
 		}

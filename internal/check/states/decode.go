@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"reflect"
+	"slices"
 	"strings"
 )
 
@@ -18,6 +19,44 @@ type Wire struct {
 	Executed *int    `json:"executed"`
 	LogStart int     `json:"log_start"`
 	Applied  applied `json:"applied"`
+	// Adapters that are older than these two fields may use their names for something else.
+	Hollow    json.RawMessage `json:"hollow"`
+	Untrusted json.RawMessage `json:"untrusted"`
+}
+
+// disk returns the fields hollow and untrusted, and the names of those that have another type.
+func (w *Wire) disk() (hollow []int, untrusted bool, ignored []string) {
+	if w.Hollow != nil &&
+		(json.Unmarshal(w.Hollow, &hollow) != nil || len(hollow) > 0 && slices.Min(hollow) < 1) {
+		hollow, ignored = nil, append(ignored, "hollow")
+	}
+	if w.Untrusted != nil && json.Unmarshal(w.Untrusted, &untrusted) != nil {
+		ignored = append(ignored, "untrusted")
+	}
+	return hollow, untrusted, ignored
+}
+
+// Ignored names the fields that [Wire.State] leaves out, because their values have another type.
+func (w *Wire) Ignored() []string {
+	_, _, ignored := w.disk()
+	return ignored
+}
+
+// IgnoredNote tells the user that an optional field was ignored, and what it should be.
+func IgnoredNote(field string) string {
+	expected := map[string]string{
+		"hollow": "a list of op numbers, such as [2,3]", "untrusted": "true or false",
+		"damage": `a list such as ["body","tail","disk"]`,
+	}[field]
+	return fmt.Sprintf("%q was ignored where it was not %s", field, expected)
+}
+
+// Union returns the names of both lists in order, each once.
+func Union(names, more []string) []string {
+	if len(more) == 0 {
+		return names
+	}
+	return slices.Compact(slices.Sorted(slices.Values(slices.Concat(names, more))))
 }
 
 // entries is a log. A null is an empty log, as encoders write a nil slice.
@@ -57,7 +96,11 @@ func (w *Wire) State() (State, error) {
 				`"commit"`, []string{"status", "view", "log", "commit"}[i])
 		}
 	}
-	s := State{*w.Status, *w.View, w.Log.log, *w.Commit, w.Executed, w.LogStart, nil}
+	s := State{
+		Status: *w.Status, View: *w.View, Log: w.Log.log, Commit: *w.Commit, Executed: w.Executed,
+		LogStart: w.LogStart,
+	}
+	s.Hollow, s.Untrusted, _ = w.disk()
 	if w.Applied.present {
 		s.Applied = &w.Applied.log
 	}

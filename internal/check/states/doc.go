@@ -14,5 +14,8 @@
 // model/paper compare the two: the checker accepts walks of the model and rejects the
 // counterexample of each mutant.
 //
+// A state may also report hollow ops and an untrusted log. The rules for commits (disk.go) and for
+// votes (votes.go) are then those of spec/Core.tla, under its policy "persisted".
+//
 // The kind of a message is evidence against a replica only if it is a name from the paper.
 package states

@@ -27,6 +27,8 @@ type Verdict struct {
 	Counts               Counts
 	// Undecided says why a recording without a finding has not passed, or is empty.
 	Undecided string
+	// Ignored names the optional fields that had a value of another type; see [IgnoredNote].
+	Ignored []string
 }
 
 // CheckRecording checks a text of the format viewstamp.states. path names it in errors, which
@@ -42,7 +44,7 @@ func CheckRecording(text io.Reader, path string) (Verdict, error) {
 		case c == nil:
 			c, err = readHeader(line)
 		default:
-			err = addLine(c, lines.Number(), line)
+			err = v.addLine(c, lines.Number(), line)
 		}
 		if c != nil && errors.Is(err, io.EOF) {
 			break
@@ -82,11 +84,11 @@ func readHeader(line []byte) (*Checker, error) {
 		return nil, fmt.Errorf(`"replicas" is %d or missing; expected 1 to %d`, h.Replicas, ReplicasMax)
 	}
 	c := New(h.Replicas)
-	c.InferRestarts = h.Recovery != "none"
+	c.InferRestarts, c.unit = h.Recovery != "none", "line"
 	return c, nil
 }
 
-func addLine(c *Checker, number int, line []byte) error {
+func (v *Verdict) addLine(c *Checker, number int, line []byte) error {
 	var l struct {
 		Wire
 		Replica *int     `json:"replica"`
@@ -111,6 +113,7 @@ func addLine(c *Checker, number int, line []byte) error {
 	if err != nil {
 		return err
 	}
+	v.Ignored = Union(v.Ignored, l.Ignored())
 	step := Step{Replica: *l.Replica, State: state, Sent: l.Sent, Restart: l.Restart}
 	if l.Sent == nil {
 		step.Sent = []string{"not recorded"} // Such a kind may stand for any message.

@@ -76,9 +76,9 @@ func (c *Checker) agrees(x *change, l log, did string) *Finding {
 		return nil
 	}
 	i := l.shared(c.committed)
-	return x.broke(Agreement, "%s %s as op %d, but replica %d committed %s as op %d in view %d",
+	return x.broke(Agreement, "%s %s as op %d, but replica %d committed %s as op %d in view %d%s",
 		did, Word(l[i].entry), i+1, c.commits[i].replica, Word(c.committed[i].entry), i+1,
-		c.commits[i].view)
+		c.commits[i].view, c.blame(i))
 }
 
 // commit extends the committed log by the ops that the replica is the first to report.
@@ -101,7 +101,8 @@ func (c *Checker) commit(x *change) *Finding {
 		entry := l[i].entry
 		if holders := bits.OnesCount64(l[i].holders); holders < c.quorum {
 			return x.broke(Quorum, "committed op %d (%s), which only %d of %d replicas have logged; "+
-				"a quorum is %d", i+1, Word(entry), holders, len(c.replicas), c.quorum)
+				"a quorum is %d%s", i+1, Word(entry), holders, len(c.replicas), c.quorum,
+				c.headersOnly(l[i]))
 		}
 		switch first := c.opOf[entry]; {
 		case entry == NoOp:
@@ -151,9 +152,9 @@ func (c *Checker) survival(x *change) *Finding {
 	entry := Word(c.committed[i].entry)
 	if x.State.View < v.number {
 		return x.broke(Survival, "committed op %d (%s) in view %d, but view %d has already started "+
-			"without that op", i+1, entry, c.commits[i].view, v.number)
+			"without that op%s", i+1, entry, c.commits[i].view, v.number, c.blame(i))
 	}
 	return x.broke(Survival, "is primary of view %d with the log %v, which lacks op %d (%s); "+
-		"replica %d committed that op in view %d", v.number, v.log, i+1, entry,
-		c.commits[i].replica, c.commits[i].view)
+		"replica %d committed that op in view %d%s", v.number, v.log, i+1, entry,
+		c.commits[i].replica, c.commits[i].view, c.blame(i))
 }

@@ -24,13 +24,15 @@ const ReplicasMax = 64
 
 // State is what a replica reports after a handler. vsrtest.State documents the fields.
 type State struct {
-	Status   string    `json:"status"`
-	View     int       `json:"view"`
-	Log      []string  `json:"log"`
-	Commit   int       `json:"commit"`
-	Executed *int      `json:"executed,omitempty"`
-	LogStart int       `json:"log_start,omitempty"`
-	Applied  *[]string `json:"applied,omitempty"`
+	Status    string    `json:"status"`
+	View      int       `json:"view"`
+	Log       []string  `json:"log"`
+	Commit    int       `json:"commit"`
+	Executed  *int      `json:"executed,omitempty"`
+	LogStart  int       `json:"log_start,omitempty"`
+	Applied   *[]string `json:"applied,omitempty"`
+	Hollow    []int     `json:"hollow,omitempty"`
+	Untrusted bool      `json:"untrusted,omitempty"`
 }
 
 // Compacted is the number of ops before the first entry of the log.
@@ -44,8 +46,27 @@ func (s State) LastExecuted() int {
 	if s.Executed != nil {
 		return *s.Executed
 	}
-	return max(min(s.Commit, s.LastOp()), s.Compacted())
+	last := min(s.Commit, s.LastOp())
+	for _, number := range s.Hollow {
+		if number > s.Compacted() {
+			last = min(last, number-1)
+		}
+	}
+	return max(last, s.Compacted())
 }
+
+// Whole reports whether the replica trusts its log, and has every op up to the end of that log as a
+// body or in a checkpoint.
+func (s State) Whole() bool { return !s.Untrusted && !s.lacksBodies() }
+
+// lacksBodies reports whether the log has a hollow op, or a hole: ops below its first entry that
+// the replica has yet to execute.
+func (s State) lacksBodies() bool {
+	return s.LastExecuted() < s.Compacted() || slices.ContainsFunc(s.Hollow, s.InLog)
+}
+
+// InLog reports whether the log has an entry for an op number.
+func (s State) InLog(number int) bool { return number > s.Compacted() && number <= s.LastOp() }
 
 // Validate reports a field whose value is not allowed.
 func (s State) Validate() error {
@@ -78,6 +99,12 @@ func (s State) String() string {
 	}
 	if s.Applied != nil {
 		text += " applied=" + list(*s.Applied)
+	}
+	if len(s.Hollow) > 0 {
+		text += " hollow=" + list(lists.Map(s.Hollow, strconv.Itoa))
+	}
+	if s.Untrusted {
+		text += " untrusted"
 	}
 	return text
 }
@@ -142,7 +169,10 @@ func (s *Step) maySend(kind string) bool {
 type op struct {
 	entry   string
 	next    map[string]*op
-	holders uint64 // The replicas that have ever had this prefix in their log.
+	holders uint64 // The replicas that have ever had this prefix in their log, with this op's body.
+	// prepared counts the primaries that have given the entry this place. Entries carry no view, so
+	// after the second one, two replicas may have different prepares here.
+	prepared int
 }
 
 // log is a replica's log. Its elements are never overwritten.
@@ -167,8 +197,8 @@ func (l log) entries() []string { return lists.Map(l, func(o *op) string { retur
 
 func (l log) String() string { return list(l.entries()) }
 
-// intern returns the log of the entries and records that the replica holds it.
-func (c *Checker) intern(before log, entries []string, replica int) log {
+// intern returns the log of the entries.
+func (c *Checker) intern(before log, entries []string) log {
 	n := 0
 	for n < len(before) && n < len(entries) && before[n].entry == entries[n] {
 		n++
@@ -188,7 +218,6 @@ func (c *Checker) intern(before log, entries []string, replica int) log {
 		if parent.next[entry] == nil {
 			parent.next[entry] = &op{entry: entry}
 		}
-		parent.next[entry].holders |= 1 << replica
 		l = append(l, parent.next[entry])
 	}
 	return l

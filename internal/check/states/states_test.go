@@ -3,6 +3,7 @@ package states
 import (
 	"fmt"
 	"os"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -12,7 +13,8 @@ import (
 const header = `{"format":"viewstamp.states","version":1,"replicas":3}` + "\n"
 
 // record turns lines "replica status view log commit sent..." into a recording. A log is entries
-// joined by commas, or "-".
+// joined by commas, or "-". A "?" after an entry makes it hollow, and a "!" after the status makes
+// the log untrusted.
 func record(steps string) string {
 	text := header
 	list := func(words []string) string {
@@ -20,9 +22,17 @@ func record(steps string) string {
 	}
 	for step := range strings.SplitSeq(steps, ";") {
 		f := append(strings.Fields(step), "-")
-		status := map[string]string{"n": Normal, "v": ViewChange, "r": Recovering}[f[1]]
-		text += fmt.Sprintf(`{"replica":%s,"status":%q,"view":%s,"log":%s,"commit":%s,"sent":%s}`+"\n",
-			f[0], status, f[2], list(strings.Split(f[3], ",")), f[4], list(strings.Split(f[5], ",")))
+		status := map[string]string{"n": Normal, "v": ViewChange, "r": Recovering}[f[1][:1]]
+		var hollow []string
+		log := strings.Split(f[3], ",")
+		for i, entry := range log {
+			if log[i] = strings.TrimSuffix(entry, "?"); log[i] != entry {
+				hollow = append(hollow, strconv.Itoa(i+1))
+			}
+		}
+		text += fmt.Sprintf(`{"replica":%s,"status":%q,"view":%s,"log":%s,"commit":%s,"sent":%s,`+
+			`"hollow":[%s],"untrusted":%t}`+"\n", f[0], status, f[2], list(log), f[4],
+			list(strings.Split(f[5], ",")), strings.Join(hollow, ","), strings.HasSuffix(f[1], "!"))
 	}
 	return text
 }

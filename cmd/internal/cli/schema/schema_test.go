@@ -35,6 +35,8 @@ func TestSchemasAcceptWhatTheToolWritesAndReads(t *testing.T) {
 			vsrtest.Input{Type: vsrtest.Tick},
 			vsrtest.Input{Type: vsrtest.Request, Client: "a", Number: 1},
 			vsrtest.Input{Type: vsrtest.Deliver},
+			vsrtest.Input{Type: vsrtest.Restart},
+			vsrtest.Input{Type: vsrtest.Restart, Damage: "body", Op: 2},
 		},
 		"node-output": {vsrtest.Output{
 			Send: []vsrtest.Message{{}}, State: vsrtest.State{Status: vsrtest.Normal},

@@ -48,12 +48,20 @@ A replica that compacts its log adds "log_start" to its state. One that logs a r
 and skips it at execution adds "applied". A run has at most 4 clients, unless the answer to init
 allows more, as in {"max_clients":20}.
 
+A replica with headers without bodies adds "hollow":[2,3], the ops whose bodies it lacks. One whose
+log may lack what it has acknowledged adds "untrusted":true. If the answer to init has
+"damage":["body","tail","disk"], restarts with --recovery durable also ask for those losses:
+
+  {"type":"restart","damage":"body","op":2}          lose the body of op 2
+  {"type":"restart","damage":"tail","op":2}          lose the log from op 2 on
+  {"type":"restart","damage":"disk"}                 lose everything
+
 Each seed is one run. The network loses, duplicates, delays and reorders messages and is
 partitioned. Some runs follow a known bug, some elect primaries within bare quorums, and some
 grow long logs. Every fourth run then takes a minority down, and each ends in a fault-free
 phase. viewstamp checks agreement, commit on a quorum, at-most-once execution, replies after
-commit, progress, and conformance to the paper's protocol. A failing run is shrunk, explained
-and saved for --replay.
+commit, progress, and conformance to the protocol. A failing run is shrunk, explained and
+saved for --replay.
 
 See docs/tutorial/test-your-implementation.md, and 'viewstamp schema' for the JSON Schemas.`,
 	`Exit status: 0 passed; 1 a violation, a deviation or a crash after init; 2 wrong usage, or a

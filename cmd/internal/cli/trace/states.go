@@ -12,6 +12,7 @@ import (
 	"go.uber.org/multierr"
 
 	"github.com/viewstamp/viewstamp/cmd/viewstamp/verify"
+	"github.com/viewstamp/viewstamp/internal/check/account"
 	"github.com/viewstamp/viewstamp/internal/check/states"
 	"github.com/viewstamp/viewstamp/internal/util/input"
 	"github.com/viewstamp/viewstamp/traces"
@@ -84,7 +85,8 @@ func statesTrace(text io.Reader, c *verify.Check) *traces.Trace {
 		var l struct {
 			states.State
 			Replica, Replicas int
-			Applied           json.RawMessage // The page does not show it, and the checker accepts a number.
+			// The page does not show these, and the checker ignores values of other types.
+			Applied, Hollow, Untrusted json.RawMessage
 		}
 		if json.Unmarshal(line, &l) != nil || c.Step > 0 && lines.Number() > c.Step+1 {
 			break
@@ -137,5 +139,10 @@ func statesCheck(v states.Verdict, path string, safetyOnly bool) verify.Check {
 	case v.Undecided != "":
 		c.Status, c.Reason = verify.Undecided, v.Undecided
 	}
+	var ledger account.Ledger
+	for _, field := range v.Ignored {
+		ledger.Enter("field", field, path).Suspect(states.IgnoredNote(field))
+	}
+	c.Account(ledger)
 	return c
 }

@@ -1,0 +1,140 @@
+package vsrtest
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/viewstamp/viewstamp/internal/check/states"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
+)
+
+// The tester has no disk of its own. A node that offers damage plays it at a restart, and the
+// tester sees only the state that follows.
+//
+// The protocol survives damage at f of 2f+1 replicas. The others then hold each committed op, and
+// they are a quorum of trusted votes and of nacks. So a replica counts as damaged until it is
+// normal, trusted and has every body again, and no restart damages more than f at a time.
+
+// The kinds of damage.
+const loseBody, loseTail, loseDisk = "body", "tail", "disk"
+
+var damageKinds = []string{loseBody, loseTail, loseDisk}
+
+// disks is what a run knows of the replicas' disks.
+type disks struct {
+	// offered holds the kinds of damage that all nodes offer.
+	offered []string
+	// damaged marks the replicas that have lost data, or do not trust their logs, until they are
+	// repaired. wiped marks those that have lost their disks, until they trust a log.
+	damaged, wiped []bool
+	// suffered has the kind of each damage that a state has shown.
+	suffered []string
+}
+
+func newDisks(replicas int, recovery Recovery) disks {
+	d := disks{damaged: make([]bool, replicas), wiped: make([]bool, replicas)}
+	if recovery == Durable && tolerated(replicas) > 0 {
+		d.offered = damageKinds
+	}
+	return d
+}
+
+// noteDisk takes up a node's answer to a step.
+func (d *disks) noteDisk(s Step, out Output) {
+	r, state := s.Replica, states.State(out.State)
+	if s.Type == Init {
+		d.offered = lists.Filter(d.offered, func(kind string) bool {
+			return slices.Contains(out.Damage, kind)
+		})
+	}
+	repaired := state.Status == Normal && state.Whole()
+	d.damaged[r] = s.Damage != "" || state.Untrusted || d.damaged[r] && !repaired
+	d.wiped[r] = state.Untrusted && (s.Damage == loseDisk || d.wiped[r])
+	if s.Damage != "" && (!state.Whole() || state.LastOp() < max(s.Op, 1)) {
+		d.suffered = append(d.suffered, s.Damage)
+	}
+}
+
+// survivable returns a restart with damage that is possible now, or else without damage. An op that
+// the log does not have is replaced by the nearest one.
+func (c *cluster) survivable(s Step) Step {
+	plain, state := Step{Type: Restart, Replica: s.Replica}, states.State(c.states[s.Replica])
+	victims := lists.Count(c.all(), func(r int) bool { return r == s.Replica || c.damaged[r] })
+	if !slices.Contains(c.offered, s.Damage) || victims > tolerated(len(c.nodes)) {
+		return plain
+	}
+	if s.Damage == loseDisk {
+		s.Op = 0
+		return s
+	}
+	s.Op = min(max(s.Op, state.Compacted()+1), state.LastOp())
+	if !state.InLog(s.Op) || s.Damage == loseBody && slices.Contains(state.Hollow, s.Op) {
+		return plain
+	}
+	return s
+}
+
+// restartAt restarts a replica, with damage in half of the cases if the nodes offer any. The damage
+// mostly strikes the newest ops, which have the fewest copies.
+func (x *chooser) restartAt(replica int) {
+	s := Step{Type: Restart, Replica: replica}
+	if len(x.offered) > 0 && x.chance(0.5) {
+		state := states.State(x.states[replica])
+		s.Damage = pick(x, x.offered...)
+		s.Op = state.LastOp() - pick(x, 0, 0, 1, 2, x.random.IntN(len(state.Log)+1))
+	}
+	x.play(s)
+}
+
+// needsOutage reports whether the healthy replicas wait for a body or a vote that only a replica of
+// the outage can give. That is possible only if their undamaged ones are no quorum.
+func (p *phase) needsOutage() bool {
+	quorum := len(p.nodes)/2 + 1
+	count := func(has func(int) bool) int { return lists.Count(p.healthy, has) }
+	if p.outage == nil || count(func(r int) bool { return !p.damaged[r] }) >= quorum {
+		return false
+	}
+	// A primary can give its log to a replica with a damaged disk. One with a new disk also needs
+	// others to confirm the view.
+	view := p.topView(p.healthy)
+	led := count(func(r int) bool { return p.leads(r) && p.states[r].View == view }) > 0
+	needsVotes := !led || count(func(r int) bool { return p.wiped[r] }) > 0
+	trusted := count(func(r int) bool { return !p.states[r].Untrusted })
+	return needsVotes && trusted < quorum || p.checker.LacksBody(p.healthy)
+}
+
+func (s Step) describeDamage() string {
+	switch s.Damage {
+	case loseBody:
+		return fmt.Sprintf(", loses the body of op %d", s.Op)
+	case loseTail:
+		return fmt.Sprintf(", loses the log from op %d", s.Op)
+	case loseDisk:
+		return ", loses its disk"
+	}
+	return ""
+}
+
+func (s Step) validateDamage() error {
+	switch {
+	case s.Damage == "":
+	case s.Type != Restart || !slices.Contains(damageKinds, s.Damage):
+		return fmt.Errorf("has the damage %.40q; only a restart has damage, which is body, tail or disk",
+			s.Damage)
+	case s.Damage != loseDisk && s.Op < 1:
+		return fmt.Errorf(`has the damage %q at op %d; expected an "op" from 1 on`, s.Damage, s.Op)
+	}
+	return nil
+}
+
+// missingDamage names what no restart has lost, or returns "".
+func (v Coverage) missingDamage() string {
+	var missing []string
+	for i, what := range []string{"a body", "the end of a log", "a disk"} {
+		if !slices.Contains(v.damageKinds, damageKinds[i]) {
+			missing = append(missing, what)
+		}
+	}
+	return strings.Join(missing, " or ")
+}

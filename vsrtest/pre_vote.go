@@ -1,0 +1,65 @@
+package vsrtest
+
+import (
+	"slices"
+
+	"github.com/viewstamp/viewstamp/internal/check/states"
+)
+
+// With the pre-vote, a timeout only makes a replica ask the others whether to leave the view. A
+// primary that cannot commit stops its heartbeats and still repeats its prepares, so a backup's
+// timer must not count those. In the paper it does count them. The tester fires the timers, so it
+// has to know which rule the nodes have.
+
+// hasPreVote plays a run of two steps. After a timeout and a tick, a backup with the pre-vote has
+// written to another backup, and is still in its view. The answer is kept for the seed's replays.
+func (t *tester) hasPreVote(recovery Recovery, seed uint64) bool {
+	if len(t.nodes) < 3 {
+		return false
+	}
+	if has, known := t.preVotes[seed]; known {
+		return has
+	}
+	c := newCluster(t.ctx, t.nodes, recovery, seed)
+	sent := len(c.packets)
+	c.play(Step{Type: Timeout, Replica: 1})
+	stays := func() bool { return c.states[1].Status == Normal && c.states[1].View == 0 }
+	if stays() {
+		c.play(Step{Type: Tick, Replica: 1})
+	}
+	has := stays() && slices.ContainsFunc(c.packets[sent:], func(p *packet) bool { return p.To == 2 })
+	t.preVotes = map[uint64]bool{seed: has}
+	return has
+}
+
+// isSignOfLife reports whether a delivered message restarts its receiver's timer. before is the
+// receiver's last op before it.
+func (p *phase) isSignOfLife(m *packet, before int) bool {
+	return !p.preVote || p.leads(m.To) || m.Kind == "Commit" ||
+		states.State(p.states[m.To]).LastOp() > before
+}
+
+// leave fires a replica's timer. With the pre-vote, the other backups then time out too and answer
+// its request. Their own requests stay in flight, so they remain in their views.
+func (c *cluster) leave(replica int) {
+	view, sent := c.states[replica].View, len(c.packets)
+	c.play(Step{Type: Timeout, Replica: replica})
+	if !c.preVote || c.states[replica].View != view {
+		return
+	}
+	for _, request := range slices.Clone(c.packets[sent:]) {
+		if request.To == replica {
+			continue
+		}
+		if !c.leads(request.To) {
+			c.play(Step{Type: Timeout, Replica: request.To})
+		}
+		asked := len(c.packets)
+		c.deliver(request, false)
+		for _, answer := range slices.Clone(c.packets[asked:]) {
+			if answer.To == replica {
+				c.deliver(answer, false)
+			}
+		}
+	}
+}

@@ -21,7 +21,7 @@ var (
 	// entryMap is the last line of an entry.
 	entryMap = regexp.MustCompile(`(?m)^Spec: (.*)\. Code: (.*)\.$`)
 	// timerRow is a row of a table of timers. Its last two cells are the action and the function.
-	timerRow   = regexp.MustCompile("(?m)^\\| `(\\w+)` \\|(?:[^|]*\\|){3}([^|]*)\\|([^|]*)\\|$")
+	timerRow   = regexp.MustCompile("(?m)^\\| `(\\w+)` \\|(?:[^|\n]*\\|){3}([^|]*)\\|([^|]*)\\|$")
 	linkTarget = regexp.MustCompile(`\]\(([^)]+)\)`)
 )
 

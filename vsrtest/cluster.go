@@ -388,7 +388,7 @@ func (c *cluster) describe() string {
 	}
 	for r := range c.states {
 		for _, clue := range c.checker.Clues(r) {
-			b.WriteString("\n  " + clue)
+			b.WriteString("\n  " + clue.Text)
 		}
 	}
 	return b.String()

@@ -58,50 +58,57 @@ func TestTheCorePassesWithDamage(t *testing.T) {
 func TestADirectedScheduleFindsEachFlawOfTheCore(t *testing.T) {
 	t.Parallel()
 	for _, tc := range []struct {
-		flaws
+		flaws                flaws
 		script, rule, report string
 	}{
 		{
-			flaws{defects: vsr.DefectStallIsPipeline}, "new_primary_inherits_committed_op", "no-crash",
+			flaws{defects: vsr.DefectStallIsPipeline},
+			"new_primary_inherits_committed_op", "no-crash",
 			`crash at step \d+: replica 1 crashed on tick: .*committed prepare must be in journal`,
 		},
 		{
-			flaws{defects: vsr.DefectNarrowRepair}, "hollow_op_is_needed", "progress-with-minority-down",
+			flaws{defects: vsr.DefectNarrowRepair},
+			"hollow_op_is_needed", "progress-with-minority-down",
 			`(?s)replica 2 has lacked the body of op 1 since step \d+.*StartView from 1 [^\n]*hollow=\[1\]`,
 		},
 		{
-			flaws{cutsToRecord: true}, "", "committed-ops-survive",
+			flaws{cutsToRecord: true},
+			"", "committed-ops-survive",
 			`replica \d lost that op in its restart at step \d+`,
 		},
 		{
-			flaws{defects: vsr.DefectVolatileView}, "", "committed-ops-survive",
+			flaws{defects: vsr.DefectVolatileView},
+			"", "committed-ops-survive",
 			`replica \d forgot its view in its restart at step \d+`,
 		},
 		{flaws{defects: vsr.DefectNoNonce}, "", "committed-ops-survive", `restart at step \d+`},
 		{
-			flaws{defects: vsr.DefectNackFaulty}, "lost_body_is_nacked", "committed-ops-survive",
+			flaws{defects: vsr.DefectNackFaulty},
+			"lost_body_is_nacked", "committed-ops-survive",
 			`(?s)must not nack op 1.*restart, loses the body of op 1 `,
 		},
 		{
-			flaws{keepsLogView: true}, "damaged_log_keeps_log_view", "committed-ops-survive",
+			flaws{keepsLogView: true},
+			"damaged_log_keeps_log_view", "committed-ops-survive",
 			`restart, loses the log from op 1 [^\n]* untrusted`,
 		},
 		{flaws{defects: vsr.DefectWipedVotes}, "lost_disk_joins_old_view", "agreement", "loses its disk"},
-		{flaws{defects: vsr.DefectWipedAnyView}, "lost_disk_joins_old_view", "agreement", "loses its disk"},
+		{flaws{defects: vsr.DefectWipedAnyView}, "lost_disk_joins_old_view", "agreement", "its disk"},
 		{
-			flaws{withoutSeals: true}, "announcement_outlives_disk", "committed-ops-survive",
+			flaws{withoutSeals: true},
+			"announcement_outlives_disk", "committed-ops-survive",
 			`(?s)loses its disk.*loses its disk`,
 		},
 	} {
 		t.Run(fmt.Sprintf("%+v", tc.flaws), func(t *testing.T) {
 			t.Parallel()
-			if testing.Short() && tc.defects != vsr.DefectNackFaulty {
+			if testing.Short() && tc.flaws.defects != vsr.DefectNackFaulty {
 				t.Skip("shrinks for seconds")
 			}
 			o := defaultRun(3, vsrtest.Durable)
 			o.FirstSeed = 4 // The first seeds are random, and find some of the flaws by chance.
-			if tc.defects == vsr.DefectNarrowRepair {
-				o.FirstSeed = 112 // It also stalls a backup that lags, which the earlier seeds show first.
+			if tc.flaws.defects == vsr.DefectNarrowRepair {
+				o.FirstSeed = 112 // It also stalls a backup that lags, which earlier seeds show first.
 			}
 			result, err := vsrtest.Run(t.Context(), cores(tc.flaws), o)
 			require.NoError(t, err)

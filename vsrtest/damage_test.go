@@ -1,12 +1,14 @@
 package vsrtest_test
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/vsrtest"
 )
 
@@ -138,4 +140,17 @@ func TestABackupOfASilentPrimaryTimesOut(t *testing.T) {
 	require.NoError(t, err)
 	require.True(t, result.Passed(), "%v", result)
 	require.Positive(t, result.Coverage.Delivered["PreVote"])
+}
+
+func TestTheTableHasTheStepsThatTheMessageNames(t *testing.T) {
+	t.Parallel()
+	s := afterDamage(t, `"damage":""`, `{"kind":"down","replicas":[0],"requests":1}`)
+	result, err := vsrtest.Replay(t.Context(), cores(flaws{defects: vsr.DefectNarrowRepair}), s,
+		vsrtest.Options{})
+	require.NoError(t, err)
+	report := result.String()
+	step := regexp.MustCompile(`replica 2 has lacked the body of op 1 since step (\d+)`).
+		FindStringSubmatch(report)
+	require.NotNil(t, step, report)
+	require.Regexp(t, `\n  \+`+step[1]+` +2 +StartView from 1 .*hollow=\[1\]`, report)
 }

@@ -37,8 +37,8 @@ var incidentScripts = []script{
 	{"restart_returns_to_old_view", withRestarts, `elect 1 12 -DoViewChange; cut; restart 2; rounds 02;
 		request a 0; run 02; cut; late 21 DoViewChange; rounds 1; request b 1; rounds 12`},
 	// View 2 commits an op of view 0, so the last prepare of a log does not show its log view.
-	{"restart_forgets_log_view", onDisk, `request a 0; cut; elect 1 12; request b 1; cut; elect 2 02;
-		rounds 02; cut; crash 02; elect 4 12; rounds 12`},
+	{"restart_forgets_log_view", onDisk, `request a 0; cut; elect 1 12 -StartView; request b 1; cut;
+		elect 2 02; rounds 02; cut; crash 02; elect 4 12; rounds 12`},
 	// A StartView from before the restart lacks an op that replica 2 has acknowledged since.
 	{"restart_takes_old_start_view", onDisk, `elect 1 12; request a 1; run 12; cut; restart 2;
 		first 12 StartView; cut; elect 2 02; request b 2; rounds 02`},

@@ -39,8 +39,8 @@
 //
 // Seeds 1 to 200 play each directed schedule exactly. Once all are played, later seeds mix random
 // steps in, and let the adversary go on. A test plays seeds 0 to 3 first, then the directed ones up
-// to 200, and then the others. Twelve of the schedules restart the primary or a backup while another
-// replica lags a view, and deliver answers from several views in three orders
+// to 200, and then the others. Twelve of the schedules restart the primary or a backup while
+// another replica lags a view, and deliver answers from several views in three orders
 // (directed_recovery.go). Others aim at hollow ops, at what a boot forgets, and at damage
 // (directed_disk.go). If the nodes offer damage, about half of the random restarts ask for it too
 // (damage.go).

@@ -64,8 +64,9 @@ func TestAProcessCanAcceptMoreClients(t *testing.T) {
 func TestAProcessCanOfferDamageAndReportItsEffects(t *testing.T) {
 	t.Parallel()
 	const script = `read x; echo '{"damage":["tail"]}'; read x
-		[ "$x" = '{"type":"restart","damage":"tail","op":2}' ] && echo '{"state":{"status":"recovering",` +
-		`"view":0,"log":["a.1"],"commit":1,"hollow":[1],"untrusted":true}}'; read x`
+		[ "$x" = '{"type":"restart","damage":"tail","op":2}' ] && echo '{"state":{` +
+		`"status":"recovering","view":0,"log":["a.1"],"commit":1,"hollow":[1],"untrusted":true}}'
+		read x`
 	p, err := vsrtest.Command(t.Context(), script, time.Minute, nil)
 	require.NoError(t, err)
 	out, err := p.Handle(vsrtest.Input{Type: vsrtest.Init, Replicas: 3})

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 	"text/tabwriter"
 
@@ -90,7 +91,7 @@ type Failure struct {
 	// Events has one element for each step of the schedule.
 	Events []Event `json:"events"`
 	// Afterwards holds the first steps of the outage and the fault-free phase that changed a
-	// replica's state, if the failure is missing progress.
+	// replica's state, and those that the report names. It is set if the failure is missing progress.
 	Afterwards []Event `json:"afterwards,omitempty"`
 	// Script names the directed schedule that the run began with, if any.
 	Script string `json:"script,omitempty"`
@@ -98,17 +99,22 @@ type Failure struct {
 	StepsBefore int `json:"steps_before,omitempty"`
 	// ShrinkError says why shrinking was abandoned, if it was.
 	ShrinkError string `json:"shrink_error,omitempty"`
+
+	// later has the step number of each element of Afterwards. clues holds the steps that the
+	// message names.
+	later, clues []int
 }
 
 // rowsMax is the number of steps up to which the table shows them all.
 const rowsMax = 80
 
 // shows reports whether the table has a step. Of a long run it has the beginning, the end, and the
-// steps that lead to the first deviation.
+// steps that lead to the first deviation, and those that the message names.
 func (f *Failure) shows(step int) bool {
 	const first, last, beforeCause = 10, 50, 15
 	nearCause := f.Cause != nil && step <= f.Cause.Step && step > f.Cause.Step-beforeCause
-	return len(f.Events) <= rowsMax || step <= first || step > len(f.Events)-last || nearCause
+	return len(f.Events) <= rowsMax || step <= first || step > len(f.Events)-last || nearCause ||
+		slices.Contains(f.clues, step)
 }
 
 // stateAt describes the replica after a step.
@@ -145,9 +151,13 @@ func (f *Failure) String() string {
 			fmt.Fprintln(table, "  ...\t\t\t\t")
 		}
 	}
-	for _, e := range f.Afterwards {
+	for i, e := range f.Afterwards {
+		number := "+"
+		if i < len(f.later) {
+			number += strconv.Itoa(f.later[i])
+		}
 		input, _, _ := strings.Cut(e.Step.String(), " (step")
-		fmt.Fprintf(table, "  +\t%d\t%s\t%v\t%s\n", e.Step.Replica, input, e.State, e.output())
+		fmt.Fprintf(table, "  %s\t%d\t%s\t%v\t%s\n", number, e.Step.Replica, input, e.State, e.output())
 	}
 	_ = table.Flush() // A strings.Builder takes everything.
 	for row := range strings.Lines(rows.String()) {
@@ -163,7 +173,8 @@ func (f *Failure) String() string {
 		b.WriteString("  then the fault-free phase: ticks and repeated requests, no message is lost\n")
 	}
 	if len(f.Afterwards) > 0 {
-		b.WriteString("  (the rows marked + are its first steps that changed a state)\n")
+		b.WriteString("  (the rows marked + are its first steps that changed a state, and any that " +
+			"the message names)\n")
 	}
 	if f.ShrinkError != "" {
 		fmt.Fprintln(&b, "not shrunk:", f.ShrinkError)

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"errors"
 	"slices"
+
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 const (
@@ -184,11 +186,13 @@ func (c *cluster) failure() *Failure {
 	end := found.Step
 	if end == 0 {
 		end, f.Schedule.Settle = c.faultSteps, true
-		f.Afterwards = c.changes()
+		f.clues = c.clues()
+		f.later = c.changes(f.clues)
+		f.Afterwards = lists.Map(f.later, func(step int) Event { return c.events[step-1] })
 	} else {
 		f.Schedule.Outage = nil // The steps include those of the outage.
 	}
-	if deviation != nil && deviation != found && deviation.Step <= end {
+	if deviation != nil && deviation != found {
 		f.Cause = deviation
 	}
 	f.Schedule.Version = f.Schedule.version()

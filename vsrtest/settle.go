@@ -322,18 +322,33 @@ func (p *phase) missing(requests []Step) *Finding {
 	return nil
 }
 
-// changes returns the first steps after the schedule's own that changed a replica's state.
-func (c *cluster) changes() []Event {
+// clues returns the numbers of the steps that the report of missing progress names.
+func (c *cluster) clues() (steps []int) {
+	for r := range c.nodes {
+		for _, clue := range c.checker.Clues(r) {
+			steps = append(steps, clue.At)
+		}
+	}
+	if d := c.checker.Deviation; d != nil {
+		steps = append(steps, d.At)
+	}
+	return steps
+}
+
+// changes returns the numbers of the first steps after the schedule's own that changed a replica's
+// state, and of the clues among the later ones.
+func (c *cluster) changes(clues []int) (steps []int) {
 	const shown = 15
-	var changes []Event
 	last := slices.Repeat([]string{State{Status: Normal}.String()}, len(c.nodes))
-	for i := 0; i < len(c.events) && len(changes) < shown; i++ {
+	for i := 0; i < len(c.events) && len(steps) < shown; i++ {
 		e := c.events[i]
 		now := e.State.String()
 		if now != last[e.Step.Replica] && i >= c.faultSteps {
-			changes = append(changes, e)
+			steps = append(steps, i+1)
 		}
 		last[e.Step.Replica] = now
 	}
-	return changes
+	steps = append(steps, lists.Filter(clues, func(step int) bool { return step > c.faultSteps })...)
+	slices.Sort(steps)
+	return slices.Compact(steps)
 }

@@ -105,18 +105,24 @@ func (c *Checker) LacksBody(replicas []int) bool {
 	return false
 }
 
-// Clues names the steps that may explain why a replica is stuck: the one since which its lowest
+// Clue is a step that may explain a failure.
+type Clue struct {
+	At   int
+	Text string
+}
+
+// Clues returns the steps that may explain why a replica is stuck: the one since which its lowest
 // hollow op has lacked its body, and a restart that has lowered its view.
-func (c *Checker) Clues(replica int) (clues []string) {
+func (c *Checker) Clues(replica int) (clues []Clue) {
 	r := &c.replicas[replica]
 	for _, o := range r.log {
 		if g, hollow := r.gaps[o]; hollow {
-			clues = append(clues, c.describeGap(replica, g))
+			clues = append(clues, Clue{g.since, c.describeGap(replica, g)})
 			break
 		}
 	}
 	if r.rewoundAt > 0 {
-		clues = append(clues, c.describeRewind(replica))
+		clues = append(clues, Clue{r.rewoundAt, c.describeRewind(replica)})
 	}
 	return clues
 }

@@ -57,7 +57,10 @@ func TestNacksAndUntrustedVotesFollowCore(t *testing.T) {
 	for _, tc := range []struct{ name, steps, violation, deviation string }{
 		{"two nacks", hollow + "2 v 4 - 0 DoViewChange; 1 n 4 - 0", "", ""},
 		{"one nack", hollow + "0 v 4 a 0 DoViewChange; 1 n 4 - 0", "", "view-start:7"},
-		{"an untrusted nack", hollow + "2 r! 0 - 0; 2 v! 4 - 0 DoViewChange; 1 n 4 - 0", "", "view-start:8"},
+		{
+			"an untrusted nack", hollow + "2 r! 0 - 0; 2 v! 4 - 0 DoViewChange; 1 n 4 - 0", "",
+			"view-start:8",
+		},
 		{
 			"a body from an earlier view is no nack", "0 n 0 a 0 Prepare; 2 n 0 a 0 PrepareOK;" +
 				"1 v 3 - 0 DoViewChange; 0 n 3 a 0; 1 n 3 a? 0; 2 v 4 a 0 DoViewChange; 1 n 4 - 0",

@@ -25,7 +25,7 @@ func recorded(t *testing.T, name string) string {
 func TestCorrectReplicasWithOptionalPartsPass(t *testing.T) {
 	t.Parallel()
 	for _, name := range []string{"nack-drops-op", "untrusted-vote", "abstention"} {
-		v := check(t, recorded(t, name))
+		v := check(t, recorded(t, "correct-"+name))
 		require.Equal(t, Verdict{Counts: v.Counts}, v, name)
 	}
 }

@@ -61,10 +61,10 @@ func (p *progress) begin() {
 	p.bar.Show("seeds"+p.shrinking(), int(p.done.Load()), p.seeds)
 }
 
-// shrinking describes the work on a failure, or returns "". A seed is one run, so any further runs
-// before the next seed ends belong to a failure.
+// shrinking describes the work on a failure, or returns "". A seed is one run, after a short one
+// that tries the pre-vote. Any further runs before the next seed ends belong to a failure.
 func (p *progress) shrinking() string {
-	if runs := p.begun.Load(); runs > 1 {
+	if runs := p.begun.Load(); runs > 2 {
 		return fmt.Sprintf(" (shrinking a failure, run %d)", runs)
 	}
 	return ""

@@ -18,7 +18,7 @@ func TestConformRecognisesRecordedStates(t *testing.T) {
 	t.Parallel()
 	files, err := filepath.Glob(recorded + "*.jsonl")
 	require.NoError(t, err)
-	require.Len(t, files, 7)
+	require.Len(t, files, 12)
 	for _, file := range files {
 		want := cli.StatusFailed
 		if strings.HasPrefix(filepath.Base(file), "correct") {
@@ -32,6 +32,16 @@ func TestConformRecognisesRecordedStates(t *testing.T) {
 			require.Equal(t, want, status, "%s: %s%s", file, out, stderr)
 		}
 	}
+}
+
+func TestAFieldOfAnotherTypeIsIgnoredWithANote(t *testing.T) {
+	t.Parallel()
+	text, err := os.ReadFile(recorded + "ack-without-body.states.jsonl")
+	require.NoError(t, err)
+	path := clitest.Write(t, "s.jsonl", strings.Replace(string(text), "[2]", `"b.1"`, 1))
+	status, out, _ := program.Do(t, "trace", "conform", path)
+	require.Equal(t, cli.StatusPassed, status)
+	require.Contains(t, out, `"hollow" was ignored where it was not a list of op numbers`)
 }
 
 func TestSafetyOnlyIgnoresADeviation(t *testing.T) {

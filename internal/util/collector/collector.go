@@ -10,15 +10,10 @@ import (
 	"time"
 )
 
-const (
-	// programBytes is about what the program's code and constants take in memory.
-	programBytes = 32 << 20
-	// ballastBytes is memory that counts as live, but is never touched and thus not resident. Little
-	// of a node's heap is live, so the collector would otherwise run every few requests.
-	ballastBytes = 64 << 20
-)
+// programBytes is about what the program's code and constants take in memory.
+const programBytes = 32 << 20
 
-// usage is what the last collection has found, without the ballast.
+// usage is what the last collection has found.
 type usage struct {
 	// heap is the live heap.
 	heap int64
@@ -33,7 +28,7 @@ type usage struct {
 	collections int64
 }
 
-func readUsage(ballast int64) usage {
+func readUsage() usage {
 	samples := []metrics.Sample{
 		{Name: "/gc/heap/live:bytes"},
 		{Name: "/gc/scan/stack:bytes"},
@@ -44,8 +39,7 @@ func readUsage(ballast int64) usage {
 	metrics.Read(samples)
 	bytes := func(i int) int64 { return int64(samples[i].Value.Uint64()) }
 	return usage{
-		heap: max(bytes(0)-ballast, 0), stacks: bytes(1), scanned: bytes(2), collections: bytes(3),
-		gaps: bytes(4),
+		heap: bytes(0), stacks: bytes(1), scanned: bytes(2), collections: bytes(3), gaps: bytes(4),
 	}
 }
 
@@ -56,8 +50,8 @@ type history []usage
 const historyMax = 8
 
 // withoutGarbage notes a reading, and returns it with the least scanned memory of the history. If
-// garbage counted, it would raise its own limit, and a node with one client would take 100 MiB.
-// Garbage also fills gaps for a while, so the reading gets the most gaps of the history.
+// garbage counted, it would raise its own limit. Garbage also fills gaps for a while, so the
+// reading gets the most gaps of the history.
 func (h *history) withoutGarbage(now usage) usage {
 	if n := len(*h); n == 0 || (*h)[n-1].collections != now.collections {
 		*h = append((*h)[max(n+1-historyMax, 0):], now)
@@ -73,28 +67,10 @@ func (h *history) withoutGarbage(now usage) usage {
 // nothing, but thousands of connections or partitions do.
 func (u usage) leastGarbage() int64 { return 3 * u.scanned }
 
-// garbagePercent returns how much garbage may pile up, relative to the live heap and the ballast.
-// For 160 MiB of memory, that is usually 16 MiB and a quarter of the live heap. From 640 MiB on, it
-// is Go's default.
-func (u usage) garbagePercent(memory int64) int {
-	affordable := 100 * u.leastGarbage() / (ballastBytes + u.heap + u.stacks)
-	return int(min(max(10*memory/ballastBytes, affordable, 25), 100))
-}
-
 // need returns the lowest limit at which the node does not spend its time collecting.
 func (u usage) need() int64 {
 	garbage := max(u.heap/3, min(u.leastGarbage(), u.heap))
 	return u.heap + u.gaps + garbage + 4*u.stacks + programBytes/2
-}
-
-// newBallast allocates the ballast in pieces. Go clears the whole of an object that begins on a
-// page that was used before, so a single object could become resident.
-func newBallast(bytes int64) (pieces [][]byte) {
-	const pieceBytes = 1 << 20
-	for range bytes / pieceBytes {
-		pieces = append(pieces, make([]byte, pieceBytes))
-	}
-	return pieces
 }
 
 // pacing is set while Pace runs.
@@ -102,26 +78,18 @@ var pacing atomic.Bool
 
 // Pace makes the garbage collector keep the process within memory bytes, until the context ends. If
 // the live heap needs more, the limit follows it, so that the node is not left collecting all the
-// time. GOGC and GOMEMLIMIT take precedence.
+// time. Below the limit, Go's own pacing and GOGC decide. If GOMEMLIMIT is set, Pace sets no limit.
 func Pace(ctx context.Context, memory int64) {
 	pacing.Store(true)
 	defer pacing.Store(false)
-	ballast := int64(0)
-	if memory > 0 && os.Getenv("GOGC") == "" {
-		ballast = ballastBytes
-		defer debug.SetGCPercent(debug.SetGCPercent(usage{}.garbagePercent(memory)))
+	if memory <= 0 || os.Getenv("GOMEMLIMIT") != "" {
+		<-ctx.Done()
+		return
 	}
-	defer runtime.KeepAlive(newBallast(ballast))
 	defer debug.SetMemoryLimit(debug.SetMemoryLimit(-1))
 	var readings history
 	for ticks := time.Tick(time.Second / 2); ; {
-		now := readings.withoutGarbage(readUsage(ballast))
-		if ballast > 0 {
-			debug.SetGCPercent(now.garbagePercent(memory))
-		}
-		if memory > 0 && os.Getenv("GOMEMLIMIT") == "" {
-			debug.SetMemoryLimit(ballast + max(memory-programBytes, now.need()))
-		}
+		debug.SetMemoryLimit(max(memory-programBytes, readings.withoutGarbage(readUsage()).need()))
 		select {
 		case <-ticks:
 		case <-ctx.Done():
@@ -137,7 +105,7 @@ func Pace(ctx context.Context, memory int64) {
 // For example, a password's hash takes 19 MiB. A collection during that hash counts them as live,
 // and then lets the heap grow by as much again.
 func Release(bytes int64) {
-	if pacing.Load() && readUsage(0).scanned <= bytes {
+	if pacing.Load() && readUsage().scanned <= bytes {
 		runtime.GC()
 	}
 }

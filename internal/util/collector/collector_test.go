@@ -4,6 +4,7 @@ import (
 	"context"
 	"runtime"
 	"runtime/debug"
+	"runtime/metrics"
 	"testing"
 	"time"
 
@@ -18,7 +19,7 @@ func TestTheCollectorsLimitFollowsAHeapThatNeedsMore(t *testing.T) {
 	before, ended := limit(), make(chan struct{})
 	ctx, stop := context.WithCancel(t.Context())
 	go func() { Pace(ctx, memory); close(ended) }()
-	isPaced := func() bool { return limit() <= memory+ballastBytes }
+	isPaced := func() bool { return limit() <= memory }
 	require.Eventually(t, isPaced, time.Minute, time.Millisecond)
 
 	live := make([]byte, 2*memory)
@@ -46,7 +47,7 @@ func TestTheCollectorsLimitFollowsAFragmentedHeap(t *testing.T) {
 			}
 		}
 		runtime.GC()
-		require.Greater(t, readUsage(0).need(), int64(memory), "one in %d is live", keepsEach)
+		require.Greater(t, readUsage().need(), int64(memory), "one in %d is live", keepsEach)
 		runtime.KeepAlive(objects)
 		runtime.GC()
 	}
@@ -77,20 +78,32 @@ func TestReleaseCollectsOnlyASmallHeapWhilePaceRuns(t *testing.T) {
 	require.False(t, collects())
 }
 
-func TestMoreMemoryAllowsMoreGarbage(t *testing.T) {
-	t.Parallel()
-	for memory, want := range map[int64]int{64: 25, 160: 25, 320: 50, 640: 100, 1 << 20: 100} {
-		require.Equal(t, want, usage{}.garbagePercent(memory<<20), "%d MiB", memory)
+//nolint:paralleltest // The collector belongs to the whole process.
+func TestPaceLeavesAnOperatorsSettingsAlone(t *testing.T) {
+	t.Setenv("GOMEMLIMIT", "80MiB")
+	t.Setenv("GOGC", "")
+	settings := func() []metrics.Sample {
+		samples := []metrics.Sample{{Name: "/gc/gogc:percent"}, {Name: "/gc/gomemlimit:bytes"}}
+		metrics.Read(samples)
+		return samples
 	}
+	runtime.GC()
+	before, heap, ended := settings(), readUsage().heap, make(chan struct{})
+	ctx, stop := context.WithCancel(t.Context())
+	go func() { Pace(ctx, 160<<20); close(ended) }()
+	require.Eventually(t, pacing.Load, time.Minute, 10*time.Millisecond)
+	runtime.GC()
+	require.Equal(t, before, settings())
+	require.Less(t, readUsage().heap, heap+1<<20, "the node holds memory that the limit counts")
+	stop()
+	<-ended
 }
 
 func TestAHeapThatIsCostlyToScanGetsMoreGarbage(t *testing.T) {
 	t.Parallel()
 	const heap = 192 << 20
 	messages, connections := usage{heap: heap}, usage{heap: heap, scanned: heap / 2}
-	require.Equal(t, 25, messages.garbagePercent(160<<20))
 	require.EqualValues(t, heap*4/3+programBytes/2, messages.need())
-	require.Equal(t, 100, connections.garbagePercent(160<<20))
 	require.EqualValues(t, 2*heap+programBytes/2, connections.need())
 }
 
@@ -98,17 +111,18 @@ func TestAHeapThatIsCostlyToScanGetsMoreGarbage(t *testing.T) {
 // to several between two readings.
 func TestGarbageDoesNotRaiseItsOwnLimit(t *testing.T) {
 	t.Parallel()
-	const live = 4 << 20
-	for perReading := int64(100_000); perReading < 200<<20; perReading += perReading / 3 {
+	const live, scanned = 400 << 20, 4 << 20
+	ideal := usage{heap: live, scanned: scanned}.need()
+	for perReading := int64(100_000); perReading < 100<<20; perReading += perReading / 3 {
 		var readings history
-		now, total := usage{heap: live, scanned: live}, 0
+		now, total := usage{heap: live, scanned: scanned}, int64(0)
 		for range 2000 {
-			percent := readings.withoutGarbage(now).garbagePercent(160 << 20)
-			total += percent
-			garbage, allowed := now.scanned-live+perReading, int64(percent)*(ballastBytes+live)/100
-			now.scanned, now.collections = live+garbage%allowed, now.collections+garbage/allowed
+			limit := readings.withoutGarbage(now).need()
+			total += limit
+			garbage, allowed := now.scanned-scanned+perReading, limit-live
+			now.scanned, now.collections = scanned+garbage%allowed, now.collections+garbage/allowed
 		}
-		require.Less(t, total/2000, 50, "%d bytes between two readings", perReading)
+		require.Less(t, total/2000, ideal*11/10, "%d bytes between two readings", perReading)
 	}
 }
 

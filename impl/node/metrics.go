@@ -15,7 +15,11 @@ import (
 
 // metrics exports the node's state to Prometheus. It reads the state at each scrape, so that
 // requests pay nothing for these metrics.
-type metrics struct{ node *Node }
+type metrics struct {
+	node *Node
+	// others has the counters of the partitions that have no series of their own.
+	others otherCounters
+}
 
 var _ prometheus.Collector = (*metrics)(nil)
 
@@ -33,7 +37,7 @@ func (m *metrics) Collect(out chan<- prometheus.Metric) {
 		return
 	}
 	c := collection{out: out, described: map[string]*prometheus.Desc{}}
-	c.groups(status, m.node.config.Monitor.PartitionsMax)
+	c.groups(status, m.node.config.Monitor.PartitionsMax, &m.others)
 	c.storage(m.node, status)
 	c.transport(m.node, status)
 	c.members(status.Members)

@@ -5,10 +5,12 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/viewstamp/viewstamp/impl/broker"
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/wal"
 	"github.com/viewstamp/viewstamp/impl/wire"
@@ -58,7 +60,10 @@ func (l latencies) timeSync(log *wal.Log) error {
 
 // groups reports the first limit partitions one by one. It sums the others, and gives the greatest
 // lag of the consumers that are left. Up to limit more groups appear while they are not ready.
-func (c collection) groups(s Status, limit int) {
+func (c collection) groups(s Status, limit int, others *otherCounters) {
+	others.mu.Lock()
+	defer others.mu.Unlock()
+	defer others.forgetDeleted(s.Groups)
 	c.put("groups", float64(len(s.Groups)), "Groups that this node hosts.")
 	c.put("groups_not_ready", float64(s.Remaining.Groups), "Groups that lack data or a primary.")
 	var rest GroupStatus
@@ -76,6 +81,7 @@ func (c collection) groups(s Status, limit int) {
 			continue
 		}
 		here := c.at(uint64(g.Group), g.Place.Stream, g.Place.Topic, g.Place.Partition)
+		others.count(&g, !own)
 		if partitions++; own {
 			here.partition(&g)
 		} else {
@@ -91,6 +97,7 @@ func (c collection) groups(s Status, limit int) {
 		}
 	}
 	if partitions > limit {
+		rest.appended, rest.traffic = others.sum.appended, others.sum.traffic
 		c.at("", "", "", "other").partition(&rest)
 	}
 	if consumers > limit {
@@ -112,10 +119,57 @@ func (c collection) lag(key string, lag uint64) {
 func (g *GroupStatus) add(other *GroupStatus) {
 	g.Messages, g.Bytes = g.Messages+other.Messages, g.Bytes+other.Bytes
 	g.CommitMin, g.CommitMax = g.CommitMin+other.CommitMin, g.CommitMax+other.CommitMax
-	g.appended += other.appended
-	g.traffic.Bytes += other.traffic.Bytes
-	g.traffic.Commits += other.traffic.Commits
-	g.traffic.CommitTime += other.traffic.CommitTime
+}
+
+// counters are the figures of a partition that only rise.
+type counters struct {
+	appended uint64
+	traffic  broker.Traffic
+}
+
+// otherCounters sums the counters of the partitions beyond the limit. A plain sum would fall when
+// one of them is deleted or gets a series of its own, and Prometheus takes a fall for a restart from
+// zero. So each scrape adds only what those partitions have gained.
+type otherCounters struct {
+	// mu guards the other fields. Scrapes may overlap.
+	mu sync.Mutex
+	// seen has the highest counters of each partition that a scrape has found.
+	seen map[wire.GroupID]counters
+	// sum is what the scrapes have added.
+	sum counters
+}
+
+// count notes a partition's counters, and adds their gain if the partition is beyond the limit.
+func (o *otherCounters) count(g *GroupStatus, isOther bool) {
+	if o.seen == nil {
+		o.seen = map[wire.GroupID]counters{}
+	}
+	seen, sum := o.seen[g.Group], o.sum
+	follow(&seen.appended, &sum.appended, g.appended)
+	follow(&seen.traffic.Bytes, &sum.traffic.Bytes, g.traffic.Bytes)
+	follow(&seen.traffic.Commits, &sum.traffic.Commits, g.traffic.Commits)
+	follow(&seen.traffic.CommitTime, &sum.traffic.CommitTime, g.traffic.CommitTime)
+	o.seen[g.Group] = seen
+	if isOther {
+		o.sum = sum
+	}
+}
+
+// follow raises seen to now, and sum by as much.
+func follow[T uint64 | time.Duration](seen, sum *T, now T) {
+	if now > *seen {
+		*seen, *sum = now, *sum+now-*seen
+	}
+}
+
+// forgetDeleted keeps the partitions that a scrape has listed. It also keeps later ones, because an
+// overlapping scrape may have had a newer list.
+func (o *otherCounters) forgetDeleted(listed []GroupStatus) {
+	exists, last := make(map[wire.GroupID]bool, len(listed)), wire.GroupID(0)
+	for i := range listed {
+		exists[listed[i].Group], last = true, max(last, listed[i].Group)
+	}
+	maps.DeleteFunc(o.seen, func(id wire.GroupID, _ counters) bool { return !exists[id] && id < last })
 }
 
 func (c collection) partition(g *GroupStatus) {

@@ -11,10 +11,39 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/viewstamp/viewstamp/impl/batch"
+	"github.com/viewstamp/viewstamp/impl/client"
 	"github.com/viewstamp/viewstamp/impl/protocol"
 )
 
 const deployment = "../../examples/deploy/"
+
+func TestTheCountersOfTheOtherPartitionsNeverFall(t *testing.T) {
+	t.Parallel()
+	p, c := alone(t, "[monitor]\npartitions_max = 1\n")
+	fill := func(topic string, messages int) {
+		_, err := c.CreateTopic(t.Context(), inS.Stream, topic, 1)
+		require.NoError(t, err)
+		var b batch.Builder
+		for range messages {
+			require.NoError(t, b.Append(batch.Message{Payload: []byte("m")}))
+		}
+		to := client.Partition{Stream: inS.Stream, Topic: protocol.Named(topic)}
+		_, err = c.Send(t.Context(), to, b.Bytes(), false)
+		require.NoError(t, err)
+	}
+	const series = `_appended_messages_total{group="",partition="other",stream="",topic=""} `
+	fill("a", 50)
+	fill("b", 2)
+	fill("c", 1)
+	assert.Contains(t, p.metrics(0), series+"53\n")
+	for _, topic := range []string{"b", "t"} { // The second deletion gives "a" a series of its own.
+		require.NoError(t, c.DeleteTopic(t.Context(), inS.Stream, protocol.Named(topic)))
+		assert.Contains(t, p.metrics(0), series+"53\n")
+	}
+	fill("d", 4)
+	assert.Contains(t, p.metrics(0), series+"57\n")
+}
 
 func TestMetricsNamePartitionsAndConsumersWithinABound(t *testing.T) {
 	t.Parallel()

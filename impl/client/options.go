@@ -49,7 +49,8 @@ type Options struct {
 	// Recorder, if set, records the client's calls and results.
 	Recorder *Recorder
 	// Dial opens a connection, by default with TCP. If TLS is set, the client speaks TLS on that
-	// connection, unless it is a [*tls.Conn] or has its method ConnectionState.
+	// connection, unless it is a [*tls.Conn], or has its method ConnectionState, and its peer verifies
+	// under TLS. With InsecureSkipVerify every peer does, also a proxy.
 	Dial func(ctx context.Context, address string) (net.Conn, error)
 
 	// selector decides when a request leaves its node, and remembers which nodes to avoid.

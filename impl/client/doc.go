@@ -82,7 +82,8 @@
 // with an ID returns to its stored offset instead.
 //
 // A member of a consumer group pings its node each second, and connects again by itself. If its
-// pings stop, the cluster removes it, even while its connection stays open.
+// pings stop, the cluster removes it, even while its connection stays open. If that connection
+// closes, the member has 5 s to log in again.
 // Logins never evict a group member from the client table while the table holds any other session.
 // The client logs in again when an idle session was evicted.
 //

@@ -33,6 +33,11 @@ type GroupOptions struct {
 	// [ErrAhead], [ErrMissed], or a commit that came too late. It runs within Next or Commit. It may
 	// be nil.
 	OnError func(error)
+	// KeepPosition is for a worker that calls Next while earlier jobs are still in work. A commit then
+	// never makes Next go back. Without it, a [GroupConsumer.CommitThrough] within the last batch
+	// means that the rest has failed. With it, call [GroupConsumer.Rewind] after a failure, because a
+	// commit of a later offset would cover the failed job.
+	KeepPosition bool
 }
 
 // GroupConsumer is one member of a consumer group, and reads the partitions that are assigned to
@@ -41,8 +46,8 @@ type GroupOptions struct {
 //
 // Delivery is at least once: call Next, process the messages, and call Commit. The work between two
 // calls may take any time. If a partition is assigned to another member meanwhile, that member
-// waits for the commit, for at most the nodes' clients.member_absence. It then gets what is not
-// committed.
+// waits for the commit. Once no commit has raised the offset for the nodes' clients.member_absence,
+// it gets what is not committed.
 //
 // From the first call of Next on, the consumer fetches in the background. It holds the reply to at
 // most one poll beyond what Next has returned.
@@ -205,7 +210,9 @@ func (g *GroupConsumer) finishCall() {
 // Errors: the context has ended; [ErrClosed]; an error that no retry can cure, such as a deleted
 // group or a missing permission.
 func (g *GroupConsumer) Next(ctx context.Context) (partition uint32, _ []Message, _ error) {
-	g.say((*ownPartition).retryUnfinished)
+	if !g.options.KeepPosition {
+		g.say((*ownPartition).retryUnfinished)
+	}
 	for {
 		if err := g.lock(ctx); err != nil {
 			return 0, nil, err
@@ -254,7 +261,7 @@ func (g *GroupConsumer) Commit(ctx context.Context) error {
 // move the group back.
 //
 // An offset that advances the commit within the messages of an earlier call of Next leaves the
-// position as it is.
+// position as it is. With [GroupOptions].KeepPosition, so does every offset.
 //
 // Errors: also an offset beyond the last message that Next has returned for the partition.
 func (g *GroupConsumer) CommitThrough(ctx context.Context, partition uint32, offset uint64) error {

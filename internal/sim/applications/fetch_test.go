@@ -221,6 +221,28 @@ func TestSendContextEndsWhileTheProducerIsFull(t *testing.T) {
 	})
 }
 
+// The worker has up to 20 jobs in flight, and commits three at a time.
+func TestWithKeepPositionJobsInFlightComeOnce(t *testing.T) {
+	t.Parallel()
+	withTopics(t, func(t *testing.T, _ *cluster, admin *client.Client) {
+		mustSend(t, admin, partitions[0], series("m", 60)...)
+		worker, err := admin.NewGroupConsumer(t.Context(), groupOf(persisted, "pool"),
+			client.GroupOptions{Count: 10, KeepPosition: true})
+		require.NoError(t, err)
+		var got []string
+		for finished := 3; len(got) < 60; finished += 3 {
+			for len(got) < min(finished+10, 60) {
+				_, messages := mustNext(t, worker)
+				got = append(got, texts(messages)...)
+			}
+			require.NoError(t, worker.CommitThrough(t.Context(), 0, uint64(finished-1)))
+		}
+		assert.Equal(t, series("m", 60), got)
+		worker.Rewind()
+		assert.Equal(t, "m42", firstOfNext(t, worker))
+	})
+}
+
 func TestUnfinishedJobsComeAgain(t *testing.T) {
 	t.Parallel()
 	withTopics(t, func(t *testing.T, _ *cluster, admin *client.Client) {

@@ -100,8 +100,7 @@ func (b *Broker) Start() error {
 	c.machine.SetFigures(b.partitionCounters)
 	c.machine.OnRevise(c.revisions.note)
 	c.group = b.newGroup(metadata.MetadataGroup)
-	c.group.members = newMemberTracker(c.machine, b.config.ticks(b.config.MemberAbsence),
-		b.config.ticks(unnumberedAbsence))
+	c.group.members = newMemberTracker(c.machine, b.config.MemberAbsence, b.config.Tick)
 	machine := b.config.Machines.Metadata(c.machine)
 	if err := b.startReplica(c.group, vsr.PolicyPersisted, machine); err != nil {
 		return err
@@ -189,5 +188,6 @@ func (b *Broker) removeGroup(ctx context.Context, id wire.GroupID, op wire.Op) e
 // grows reports whether an operation adds data, so that a nearly full disk refuses it.
 func grows(o wire.Operation) bool {
 	return partition.Sends(o) || o == protocol.OperationCreateTopic ||
-		o == metadata.OperationCreateTopic2 || o == protocol.OperationCreatePartitions
+		o == metadata.OperationCreateTopic2 || o == metadata.OperationCreateTopic3 ||
+		o == protocol.OperationCreatePartitions
 }

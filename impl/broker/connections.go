@@ -34,6 +34,8 @@ type connection struct {
 	// uncommitted has, for each consumer group and partition, the last offset that a poll returned. An
 	// entry is deleted when the client stores that offset. A handover waits for this.
 	uncommitted map[metadata.Cursor]uint64
+	// commits has the offsets that the client has stored for consumer groups. They extend a handover.
+	commits map[metadata.Cursor]commits
 	// released is the client's last release. It replaces uncommitted if the login says so.
 	released heartbeat.Release
 	// lastActive is the time of the last request other than a numbered send, in microseconds.
@@ -66,6 +68,9 @@ type connectionTable struct {
 	byID map[uint32]*connection
 	// byClient has the connections that are logged in. A client can have several.
 	byClient map[wire.ClientID][]*connection
+	// closed has the session of each client that pings, and whose connection here has closed.
+	// [Broker.surveyMembers] removes the clients that are no members, or have logged in again.
+	closed map[wire.ClientID]wire.SessionNumber
 }
 
 // open adds a connection that is not logged in yet.
@@ -74,6 +79,7 @@ func (c *connectionTable) open(address string) *connection {
 	defer c.mu.Unlock()
 	if c.byID == nil {
 		c.byID, c.byClient = map[uint32]*connection{}, map[wire.ClientID][]*connection{}
+		c.closed = map[wire.ClientID]wire.SessionNumber{}
 	}
 	c.lastID++
 	for c.lastID == 0 || c.byID[c.lastID] != nil { // The protocol's 32 bits have wrapped.
@@ -96,7 +102,7 @@ func (c *connectionTable) bind(l *connection, to login) (last bool) {
 		delete(c.byClient, l.client)
 	}
 	if l.client != to.client {
-		l.uncommitted, l.released = nil, heartbeat.Release{}
+		l.uncommitted, l.commits, l.released = nil, nil, heartbeat.Release{}
 	}
 	l.login = to
 	if !to.client.IsZero() {
@@ -109,6 +115,13 @@ func (c *connectionTable) close(l *connection) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	delete(c.byID, l.id)
+}
+
+// noteClosed records the end of a client's connection, unless that of a later session has ended.
+func (c *connectionTable) noteClosed(client wire.ClientID, session wire.SessionNumber) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.closed[client] = max(c.closed[client], session)
 }
 
 // noteActivity records that the client is alive.

@@ -3,6 +3,7 @@ package broker
 import (
 	"cmp"
 	"context"
+	"encoding/binary"
 	"maps"
 	"slices"
 
@@ -20,7 +21,8 @@ import (
 //
 // The handover ends when the old owner has stored the offset of all that it polled. Only the old
 // owner's node knows that, so it reports to the metadata's primary, which proposes the end. The
-// primary ends a handover by itself after Config.MemberAbsence.
+// primary ends a handover by itself after Config.MemberAbsence without progress. Progress is a
+// commit that raises the partition's offset, which that node reports too.
 //
 // For example, member A has polled offsets 10 to 19 when its partition is assigned to B. B's polls
 // return nothing until A has stored offset 19. The handover is then called drained, and B continues
@@ -32,6 +34,9 @@ import (
 const (
 	// codeDrained reports handovers that can end. Its body is a [metadata.HandoversBody].
 	codeDrained protocol.Code = 0x4000_0120
+	// codeProgress reports handovers whose old owner has raised the offset, in the same form. A node
+	// of release 0.7.0 refuses it as an unknown query.
+	codeProgress protocol.Code = 0x4000_0121
 	// statusHandover tells a partition's new owner to wait. No client sees it.
 	statusHandover protocol.Status = 0x4000_0120
 	// handoverTicks is how long the new owner's request waits before it returns without messages. It
@@ -71,7 +76,8 @@ func (s *Session) tryRecordPoll(t target, answer []byte) bool {
 }
 
 // recordStoredOffset looks at the reply to a write. If the write has stored a consumer group's
-// offset for all that the member has polled, a handover of that partition may end.
+// offset for all that the member has polled, a handover of that partition may end. If it has only
+// raised the offset, the handover is extended.
 func (s *Session) recordStoredOffset(t target, reply *wire.Reply) {
 	var result protocol.Result
 	if t.storedOffset == nil || protocol.Decode(reply.Body, &result) != nil {
@@ -83,10 +89,47 @@ func (s *Session) recordStoredOffset(t target, reply *wire.Reply) {
 	all, l := &s.broker.connections, s.memberConn
 	all.mu.Lock()
 	defer all.mu.Unlock()
+	if len(result.Rejections) == 0 {
+		s.noteCommit(t.cursor, *t.storedOffset)
+	}
 	if *t.storedOffset >= l.uncommitted[t.cursor] {
 		delete(l.uncommitted, t.cursor)
 		s.broker.meta.wakeHandovers()
 	}
+}
+
+// commits is what a connection has stored for one consumer group and partition.
+type commits struct {
+	// highest is the highest offset.
+	highest uint64
+	// isNews reports that it has risen since the last report of progress.
+	isNews bool
+}
+
+// noteCommit records a stored offset. The caller holds the lock of the connections.
+func (s *Session) noteCommit(at metadata.Cursor, offset uint64) {
+	l := s.memberConn
+	if l.commits == nil {
+		l.commits = map[metadata.Cursor]commits{}
+	}
+	before, known := l.commits[at]
+	if !known {
+		prune(l.commits, func(c metadata.Cursor) bool { return s.broker.Group(c.Partition) == nil })
+	}
+	if !known || offset > before.highest {
+		l.commits[at] = commits{highest: offset, isNews: true}
+	}
+}
+
+// takeProgress reports whether the old owner has raised the offset since the last call, given its
+// connections to this node.
+func takeProgress(h metadata.Handover, links []*connection) (found bool) {
+	for _, l := range links {
+		if c := l.commits[h.Cursor]; c.isNews {
+			l.commits[h.Cursor], found = commits{highest: c.highest}, true
+		}
+	}
+	return found
 }
 
 // wakeHandovers makes [Broker.watchHandovers] check again, if a handover is pending.
@@ -96,8 +139,8 @@ func (c *metadataCopy) wakeHandovers() {
 	}
 }
 
-// watchHandovers reports drained handovers until the context ends. It repeats a report until the
-// log has ended the handover.
+// watchHandovers reports on handovers until the context ends. It repeats the report of a drained
+// one until the log has ended it.
 func (b *Broker) watchHandovers(ctx context.Context) error {
 	sender := reader{client: b.runtime.DrawClient()}
 	for ctx.Err() == nil {
@@ -106,7 +149,7 @@ func (b *Broker) watchHandovers(ctx context.Context) error {
 			limit = 0
 		}
 		b.env.Clock.Wait(ctx, b.meta.handovers, limit)
-		b.reportDrained(ctx, &sender)
+		b.reportHandovers(ctx, &sender)
 	}
 	return nil
 }
@@ -125,26 +168,49 @@ func isDrained(h metadata.Handover, links []*connection) bool {
 	})
 }
 
-// reportDrained tells the metadata's primary of each handover whose old owner is connected to this
-// node and has finished.
-func (b *Broker) reportDrained(ctx context.Context, sender *reader) {
+// reportHandovers tells the metadata's primary of each handover whose old owner is connected to
+// this node, and has finished or made progress.
+func (b *Broker) reportHandovers(ctx context.Context, sender *reader) {
 	var drained map[metadata.Cursor]metadata.Handover
 	if b.meta.do(ctx, func() { drained = b.meta.machine.Handovers() }) != nil {
 		return
 	}
+	progressed := map[metadata.Cursor]metadata.Handover{}
 	b.connections.mu.Lock()
-	maps.DeleteFunc(drained, func(_ metadata.Cursor, h metadata.Handover) bool {
-		return !isDrained(h, b.connections.byClient[h.From])
+	maps.DeleteFunc(drained, func(at metadata.Cursor, h metadata.Handover) bool {
+		links := b.connections.byClient[h.From]
+		if isDrained(h, links) {
+			return false
+		}
+		if takeProgress(h, links) {
+			progressed[at] = h
+		}
+		return true
 	})
 	b.connections.mu.Unlock()
-	for body := range slices.Chunk(metadata.HandoversBody(drained), handoverBytesMax) {
-		round, end := b.env.Clock.WithTimeout(ctx, groups.RetryPause)
-		b.tellPrimary(round, sender, codeDrained, body)
-		end()
+	tell := func(code protocol.Code, handovers map[metadata.Cursor]metadata.Handover) {
+		for body := range slices.Chunk(metadata.HandoversBody(handovers), handoverBytesMax) {
+			round, end := b.env.Clock.WithTimeout(ctx, groups.RetryPause)
+			b.tellPrimary(round, sender, code, body)
+			end()
+		}
+	}
+	tell(codeDrained, drained)
+	tell(codeProgress, progressed)
+}
+
+// extendHandovers restarts the time of each handover in a report of progress.
+func (a *memberTracker) extendHandovers(body []byte, now uint64) {
+	list := make([]metadata.Handover, len(body)/metadata.HandoverBytes)
+	_, _ = binary.Decode(body, binary.LittleEndian, list) // The bytes are there.
+	for _, h := range list {
+		if _, pending := a.handoverStarts[h]; pending {
+			a.handoverStarts[h] = now
+		}
 	}
 }
 
-// endHandovers proposes the end of the handovers that were reported, or have lasted too long.
+// endHandovers proposes the end of the handovers that were reported, or have stood still too long.
 func (g *Group) endHandovers(leads bool) {
 	a := g.members
 	body := a.drained

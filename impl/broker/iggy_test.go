@@ -179,8 +179,9 @@ func (w *world) serve(d time.Duration) {
 				continue
 			}
 			as := &reader{client: p.runtime.DrawClient()}
-			p.reportDrained(w.t.Context(), as)
-			p.tellMembers(w.t.Context(), as, p.presentMembers(w.t.Context()))
+			p.reportHandovers(w.t.Context(), as)
+			present, _ := p.surveyMembers(w.t.Context())
+			p.tellMembers(w.t.Context(), as, codeMembers, present)
 		}
 	}
 }

@@ -37,8 +37,8 @@ func queryOf(machine statemachine.Machine) func(user, code uint32, body []byte) 
 	if checking, ok := machine.(authorizer); ok {
 		return func(user, code uint32, body []byte) ([]byte, protocol.Status) {
 			switch protocol.Code(code) { //nolint:exhaustive // The state machine answers the others.
-			case protocol.CodePing, codeMembers, codeDrained: // These need only the reply, and no data.
-				return nil, protocol.StatusOK
+			case protocol.CodePing, codeMembers, codeClosed, codeDrained, codeProgress:
+				return nil, protocol.StatusOK // These need only the reply, and no data.
 			}
 			return checking.QueryAs(user, code, body)
 		}
@@ -127,11 +127,8 @@ func (g *Group) pollFiles(read func() ([]byte, error), answer func([]byte, proto
 func (g *Group) read(m *wire.Request) {
 	g.Host().AskLater(m, vsr.ReadLinearizable, func(reply func([]byte, uint32)) {
 		answer := func(body []byte, status protocol.Status) { reply(body, uint32(status)) }
-		if g.isMetadata() && protocol.Code(m.Code) == codeMembers {
-			g.members.recordReport(m.Body, g.runtime.Ticks())
-		}
-		if g.isMetadata() && protocol.Code(m.Code) == codeDrained {
-			g.members.drained = append(g.members.drained, m.Body...)
+		if g.isMetadata() {
+			g.members.hear(protocol.Code(m.Code), m.Body, g.runtime.Ticks())
 		}
 		switch code := protocol.Code(m.Code); {
 		case g.isOutdated(m):

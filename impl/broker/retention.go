@@ -24,6 +24,7 @@ type retainer interface {
 	Generation() uint64
 	WouldTruncate(below uint64) bool
 	WouldRetain(now, age, bytes uint64, holdBack bool) bool
+	WouldRetainAtLeast(now, age, bytes uint64, holdBack bool) bool
 	WouldExpire(now, age uint64) bool
 	HideExpired(now, age uint64)
 	EndOfOldest(segments uint32) uint64
@@ -143,23 +144,22 @@ func (g *Group) proposeRetention() {
 	}
 }
 
-// nextOp returns the next op that the partition needs, or 0 if there is none. A topic's size limit
-// is divided equally among its partitions.
+// nextOp returns the next op that the partition needs, or 0 if there is none.
 func (k *retention) nextOp(b *Broker) (wire.Operation, []byte) {
 	now := b.runtime.Reached()
-	age, bytes := expiryOf(k.desc.Options), k.desc.Options.MaxBytes
-	if bytes == metadata.Unlimited {
-		bytes = 0
+	age := expiryOf(k.desc.Options)
+	bytes, fills := k.desc.SizeLimit(*b.meta.levels.Load())
+	retain, wouldRetain := partition.OperationRetain, retainer.WouldRetain
+	if fills {
+		retain, wouldRetain = partition.OperationRetainAtLeast, retainer.WouldRetainAtLeast
 	}
-	bytes /= uint64(max(k.desc.Partitions, 1))
 	switch operation, body := k.pendingDeletion(k.desc.Purges, k.desc.Below); {
 	case operation != 0:
 		return operation, body
 	case !k.keepsUnread && k.machine.WouldExpire(now, age):
 		return partition.OperationExpire, b.withExpiryTime(now, partition.ExpireBody(age))
-	case k.machine.WouldRetain(now, age, bytes, k.keepsUnread):
-		retain := partition.RetainBody(age, bytes, k.keepsUnread)
-		return partition.OperationRetain, b.withExpiryTime(now, retain)
+	case wouldRetain(k.machine, now, age, bytes, k.keepsUnread):
+		return retain, b.withExpiryTime(now, partition.RetainBody(age, bytes, k.keepsUnread))
 	}
 	return k.nextOffsetDeletion()
 }

@@ -154,14 +154,18 @@ func (s *Session) Refuse(header []byte, tooLarge bool) []byte {
 	return s.refuse(request, protocol.StatusNotAccepted)
 }
 
-// Close ends the connection. A numbered session survives it, because its client may resume it. An
-// Apache Iggy client never does, so its session is logged out and its partitions are freed at once.
-// If that request is lost, the metadata's primary finds the member absent.
+// Close ends the connection. A numbered session survives it, because its client may resume it. A
+// member that pings has a few seconds for that (members.go). An Apache Iggy client never resumes,
+// so its session is logged out and its partitions are freed at once. If that request is lost, the
+// metadata's primary finds the member absent.
 func (s *Session) Close() {
 	b := s.broker
 	logout := &wire.Request{
 		Cluster: b.cluster, Client: s.client, Session: s.session, Number: math.MaxUint64 - 1,
 		UserID: s.user, Operation: wire.OperationLogout,
+	}
+	if s.pings && s.session != 0 {
+		b.connections.noteClosed(s.client, s.session)
 	}
 	if s.bind(wire.ClientID{}, 0, 0) && logout.Session != 0 && !s.numbered {
 		b.meta.group.Ask(logout, groups.NewWaiter())

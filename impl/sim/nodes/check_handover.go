@@ -117,18 +117,19 @@ func (c *checker) checkHandovers(m *metadata.Machine, op *wire.PrepareHeader) {
 }
 
 // checkConsumerGroups requires that each member of a consumer group has a session, and that each
-// partition of such a group has exactly one owner (R5, R18).
+// partition of a group with a present member has exactly one owner (R5, R18).
 func (c *checker) checkConsumerGroups(p *process, m *metadata.Machine) {
 	if len(m.MayBeMembers()) == 0 {
 		return
 	}
 	absent, misassigned := 0, 0
+	unheard := m.Absences()
 	for client, joined := range m.Memberships() { //nolint:maporder // It only counts.
 		if _, _, found := p.sessions(metadataGroup).Table().SessionOf(client); !found {
 			absent++
 		}
-		for _, group := range joined {
-			if !hasOneOwnerEach(m, group) {
+		for _, group := range joined { // While all members are absent, a partition may have no owner.
+			if unheard[client] == 0 && !hasOneOwnerEach(m, group) {
 				misassigned++
 			}
 		}

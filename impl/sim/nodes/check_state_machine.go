@@ -58,7 +58,7 @@ func (m *partitionMachine) Execute(p *wire.Prepare) []byte {
 		m.noteAppend(p)
 	}
 	m.checkExpiryTime(p)
-	if o := p.Header.Operation; o == partition.OperationRetain || o == partition.OperationTruncate {
+	if o := p.Header.Operation; retains(o) || o == partition.OperationTruncate {
 		defer m.checkRetained(p, m.Stats())
 	}
 	return m.Machine.Execute(p)

@@ -34,7 +34,7 @@ func (c *checker) checkTimestamp(h *wire.PrepareHeader) {
 // age, and by a time that has truly passed (R28).
 func (m *partitionMachine) checkExpiryTime(p *wire.Prepare) {
 	s, h := m.check.s, &p.Header
-	expires := h.Operation == partition.OperationExpire || h.Operation == partition.OperationRetain
+	expires := h.Operation == partition.OperationExpire || retains(h.Operation)
 	if !expires || !h.Client.IsZero() || s.plan.upgrade != upgradeDone {
 		return // Below feature level 2 the op has no time of its own.
 	}

@@ -92,11 +92,16 @@ func (c *client) checkMessage(offset uint64, payload string) string {
 	return ""
 }
 
+// retains reports whether an operation deletes the oldest segments by age and size.
+func retains(o wire.Operation) bool {
+	return o == partition.OperationRetain || o == partition.OperationRetainAtLeast
+}
+
 // checkRetained checks an op that deletes segments. It must keep the newest message. If it holds
 // messages back for consumers, it must also keep all that follow the stored offset.
 func (m *partitionMachine) checkRetained(p *wire.Prepare, before partition.Stats) {
 	kept := max(before.Next, 1) - 1
-	if p.Header.Operation == partition.OperationRetain && p.Body[16] == 1 {
+	if retains(p.Header.Operation) && p.Body[16] == 1 {
 		var reply protocol.OffsetReply
 		ask := protocol.MustAppend(nil, new(consumer(choreName)))
 		if protocol.Decode(m.Query(uint32(protocol.CodeGetOffset), ask), &reply) == nil {

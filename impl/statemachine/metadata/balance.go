@@ -15,7 +15,7 @@ import (
 // balanceLevel is the feature level from which a group records its owners.
 const balanceLevel = 6
 
-// noPlace stands for a member that has left, or for the owner of a new partition.
+// noPlace stands for a member that has left, or for the owner of a partition that has none.
 const noPlace = -1
 
 // placeOfOwner returns the index in members of a partition's owner. The group must have a member.
@@ -46,23 +46,35 @@ func (g *consumerGroup) ownersAmong(members []member, partitions int) []int {
 	return owners
 }
 
-// balance changes as few owners as possible, so that each partition has one and the members' shares
-// differ by at most one partition. A member that has too many keeps its lowest ones.
-func balance(owners []int, members int) {
-	owned, order := make([]int, members), make([]int, members)
-	for place := range order {
-		order[place] = place
-	}
+// balance changes as few owners as possible. An absent member keeps what it has. Each other
+// partition gets an owner that is present, if there is one, and the shares of those members differ
+// by at most one partition. A member that has too many keeps its lowest ones.
+func balance(owners []int, members []member) {
+	owned, shared := make([]int, len(members)), len(owners)
 	for _, place := range owners {
 		if place != noPlace {
 			owned[place]++
 		}
 	}
+	room := make([]int, len(members))
+	var present []int
+	for place, m := range members {
+		if m.isAbsent() {
+			room[place], shared = owned[place], shared-owned[place]
+		} else {
+			present = append(present, place)
+		}
+	}
+	if len(present) == 0 {
+		return
+	}
 	// The larger shares go to the members that own the most.
-	slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(owned[b], owned[a]) })
-	room := slices.Repeat([]int{len(owners) / members}, members)
-	for _, place := range order[:len(owners)%members] {
-		room[place]++
+	slices.SortStableFunc(present, func(a, b int) int { return cmp.Compare(owned[b], owned[a]) })
+	for rank, place := range present {
+		room[place] = shared / len(present)
+		if rank < shared%len(present) {
+			room[place]++
+		}
 	}
 	var free []int
 	for p, place := range owners {
@@ -92,7 +104,7 @@ func (m *Machine) recordsOwners() bool {
 	return false
 }
 
-// appendOwners and restoreOwners are the part that only a VMD4 snapshot has.
+// appendOwners and restoreOwners are the part that a snapshot has from VMD4 on.
 func (m *Machine) appendOwners(dst []byte) []byte {
 	for _, g := range m.consumerGroups {
 		dst = append(dst, flagByte(g.owners != nil))
@@ -111,13 +123,14 @@ func (m *Machine) restoreOwners(r *reader) error {
 		if err := r.count("owners", uint32(len(t.partitions)), limitMax, ownerBytes); err != nil {
 			return err
 		}
+		mayBeNone := len(g.members) > 0 && !slices.ContainsFunc(g.members, member.isPresent)
 		for p := range t.partitions {
 			place := r.u32()
-			if place >= uint32(len(g.members)) {
+			if place >= uint32(len(g.members)) && (int32(place) != noPlace || !mayBeNone) {
 				return damaged("consumer group %d: partition %d has owner %d, expected one of %d members",
 					g.id, p, place, len(g.members))
 			}
-			g.owners = append(g.owners, int(place))
+			g.owners = append(g.owners, int(int32(place)))
 		}
 	}
 	return nil

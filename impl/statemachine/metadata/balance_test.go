@@ -76,13 +76,7 @@ func fewestMoves(kept []int, partitions int) int {
 func TestFromLevel6AGroupStaysBalancedWithTheFewestMoves(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
-		one := protocol.ID(1)
-		g := &balancedGroup{
-			metadata.New(metadata.DefaultLimits()), protocol.GroupRef{Stream: one, Topic: one, Group: one},
-		}
-		g.execute(1, opCreateStream, body("s"))
-		g.execute(1, opCreateTopic, body(id(1), uint32(12), "t"))
-		g.execute(1, opCreateGroup, body(id(1), id(1), "g"))
+		g := groupAtLevel(5)
 		for range rapid.IntRange(0, 5).Draw(t, "changes below the level") {
 			g.change(t)
 		}

@@ -85,9 +85,10 @@ func (m *Machine) purgeStream(s *stream) protocol.Status {
 }
 
 func (m *Machine) createTopic(
-	now uint64, s *stream, name string, partitions uint32, given []protocol.Option,
+	now uint64, s *stream, name string, partitions uint32,
+	defaults TopicOptions, given []protocol.Option,
 ) (*topic, protocol.Status) {
-	options, status := m.resolveAtLevel(DefaultTopicOptions(), given, creating)
+	options, status := m.resolveAtLevel(defaults, given, creating)
 	switch _, taken := s.topics.byName(name); {
 	case taken:
 		return nil, protocol.StatusTopicExists
@@ -159,6 +160,9 @@ func (m *Machine) createPartitions(now uint64, t *topic, count uint32) protocol.
 		return protocol.StatusInvalidPartitions
 	case count > m.room(len(t.partitions)):
 		return protocol.StatusTooManyPartitions
+	}
+	if len(t.partitions) == 0 && m.levels.Enabled >= absenceLevel {
+		t.disown()
 	}
 	m.addPartitions(now, t, count)
 	m.touchTopic(t)

@@ -51,7 +51,8 @@
 //     gets that offset from the partition, so a retry drops nothing more. Nodes log it as
 //     [OperationDeleteSegmentsOf], which adds the group, 8 bytes.
 //   - Nodes log DeletePartitions as [OperationDeleteExactPartitions], CreateTopic as
-//     [OperationCreateTopic2], and JoinGroup as [OperationJoinWithHandover].
+//     [OperationCreateTopic2] or [OperationCreateTopic3], and JoinGroup as
+//     [OperationJoinWithHandover].
 //   - Options in Apache Iggy's spelling, such as "7 days", become numbers.
 //
 // The result of CreatePersonalAccessToken has no payload, because the secret is not in the log. The
@@ -111,6 +112,12 @@
 // level 6. It is like version 3, with this between the streams and the extension:
 //
 //	of each consumer group: 0; or 1, and of each partition: its owner's index among the members 4
+//
+// A state with an absent member or a topic of version 2 has the magic "VMD5", and needs feature
+// level 7. It is like version 4, but the index 2^32-1 stands for no owner, and this precedes the
+// owners:
+//
+//	of each member of each consumer group: milliseconds of its absence 4
 //
 // Once a feature level above 1 is proposed, "VMDL" and the three bytes of [Levels] come first.
 //

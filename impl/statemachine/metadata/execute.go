@@ -67,7 +67,7 @@ func (e *execution) execute(
 	switch op { //nolint:exhaustive // the others are refused, or not the catalogue's
 	case protocol.OperationCreateStream:
 		return answeredIn(&e.requests.create, body, e.onCreateStream)
-	case protocol.OperationCreateTopic, OperationCreateTopic2:
+	case protocol.OperationCreateTopic, OperationCreateTopic2, OperationCreateTopic3:
 		return answered(body, e.onCreateTopic)
 	case protocol.OperationCreateGroup:
 		return answered(body, e.onCreateGroup)
@@ -106,6 +106,8 @@ func (e *execution) change(op wire.Operation, body []byte) protocol.Status {
 		return done(body, e.changeGroup(e.deleteGroup))
 	case OperationEndHandovers:
 		return e.endHandovers(body)
+	case OperationAbsences:
+		return e.recordAbsences(body)
 	case OperationLevel:
 		return e.levels.record(body)
 	case OperationAdoptIggy:
@@ -223,12 +225,19 @@ func (e *execution) onCreateTopic(r *protocol.CreateTopic) (protocol.Body, proto
 	if status != protocol.StatusOK {
 		return nil, status
 	}
-	t, status := e.createTopic(e.now, s, r.Name, r.Partitions, r.Options)
+	defaults, given := DefaultTopicOptions(), r.Options
+	if e.op == OperationCreateTopic3 && !e.iggy {
+		defaults, given = fitSegments(given, r.Partitions)
+	}
+	t, status := e.createTopic(e.now, s, r.Name, r.Partitions, defaults, given)
 	if status != protocol.StatusOK {
 		return nil, status
 	}
 	if e.op == OperationCreateTopic2 {
 		t.options.Version = 1
+	}
+	if e.op == OperationCreateTopic3 {
+		t.options.Version = sharesVersion
 	}
 	return t.details(nil), status
 }

@@ -83,7 +83,7 @@ func (m *Machine) reassign(t *topic, g *consumerGroup, members []member) {
 	g.generation++
 	if m.levels.Enabled >= balanceLevel && len(members) > 0 && len(t.partitions) > 0 {
 		g.owners = before.ownersAmong(members, len(t.partitions))
-		balance(g.owners, len(members))
+		balance(g.owners, members)
 	}
 	for i, p := range t.partitions {
 		cursor := Cursor{p.group, g.id}

@@ -19,7 +19,7 @@ const (
 )
 
 // LevelMax returns the highest feature level of this build.
-func LevelMax() uint8 { return 6 }
+func LevelMax() uint8 { return 7 }
 
 // Levels is what the log records of feature levels.
 type Levels struct {
@@ -33,8 +33,13 @@ type Levels struct {
 func (m *Machine) Levels() Levels { return m.levels }
 
 // Gated returns the operation that a node logs for a client's operation. A level that changes what
-// an operation does selects its successor here. No level does so yet.
-func (l Levels) Gated(op wire.Operation) wire.Operation { return op }
+// an operation does selects its successor here.
+func (l Levels) Gated(op wire.Operation) wire.Operation {
+	if op == OperationCreateTopic2 && l.Enabled >= sharesLevel {
+		return OperationCreateTopic3
+	}
+	return op
+}
 
 func (l *Levels) record(body []byte) protocol.Status {
 	if len(body) != 3 || body[0] < l.Proposed || body[2] == 0 {

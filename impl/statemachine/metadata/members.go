@@ -17,8 +17,8 @@ type consumerGroup struct {
 	// members are in the order in which they joined; next is the id of the next.
 	members []member
 	next    uint32
-	// owners has, for each partition, the index of its owner in members. It is nil if the group has
-	// no member or no partition, or was last assigned below balanceLevel.
+	// owners has, for each partition, the index of its owner in members, or noPlace. It is nil if
+	// the group has no member or no partition, or was last assigned below balanceLevel.
 	owners []int
 	// generation rises with each new distribution of the partitions.
 	generation uint64
@@ -31,6 +31,8 @@ type member struct {
 	client wire.ClientID
 	// handsOver says that a partition which is taken from the member begins a [Handover].
 	handsOver bool
+	// absence is for how many milliseconds no node had heard it at the last [OperationAbsences].
+	absence uint32
 }
 
 // membersMax returns the largest consumer group. In the Iggy profile only sessions bound it.

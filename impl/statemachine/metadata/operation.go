@@ -22,6 +22,10 @@ const (
 	// OperationJoinWithHandover replaces [protocol.OperationJoinGroup]. A partition that is taken from
 	// such a member begins a [Handover].
 	OperationJoinWithHandover wire.Operation = 212
+	// OperationCreateTopic3 replaces [OperationCreateTopic2] from feature level 7 on. It creates a
+	// topic whose [TopicOptions].Version is 2. Outside the Iggy profile, the default size of the
+	// topic's segments follows its size limit.
+	OperationCreateTopic3 wire.Operation = 216
 )
 
 // Operations that the cluster proposes by itself.
@@ -30,6 +34,8 @@ const (
 	OperationEndHandovers wire.Operation = 213
 	// OperationAdoptIggy selects the Iggy profile for a cluster that is still [Machine.Unused].
 	OperationAdoptIggy wire.Operation = 214
+	// OperationAbsences records each [Absence] of its body. It needs feature level 7.
+	OperationAbsences wire.Operation = 217
 )
 
 // groupBytes is the size of the group id that ends an [OperationDeleteSegmentsOf].

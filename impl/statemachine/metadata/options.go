@@ -62,8 +62,9 @@ type TopicOptions struct {
 	EnforceFsync, Preallocate bool
 	// KeepUnread is [protocol.OptionKeepUnread]. A snapshot has it only among the given options.
 	KeepUnread bool
-	// Version is 0 for a topic that release 42e5bda created, and 1 for a later one. Version 0 maps
-	// keys to partitions by XXH3 and ignores OffsetDurability. Version 1 maps them by xxHash32.
+	// Version is 0 for a topic that release 42e5bda created, 1 for a later one, and 2 from feature
+	// level 7 on. Version 0 maps keys to partitions by XXH3 and ignores OffsetDurability. The others
+	// map them by xxHash32. Version 2 has another rule for MaxBytes; see [Group.SizeLimit].
 	Version uint8
 }
 

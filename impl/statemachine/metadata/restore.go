@@ -61,9 +61,8 @@ func (m *Machine) restore(r *reader) error {
 		m.levels = Levels{Enabled: max(r.u8(), 1), Proposed: r.u8(), Holders: r.u8()}
 	}
 	magic := string(r.left[:len(snapshotMagic)])
-	if magic != snapshotMagic && magic != extendedMagic && magic != ownersMagic {
-		return damaged("it begins with %q, expected %q, %q or %q", magic, snapshotMagic, extendedMagic,
-			ownersMagic)
+	if magic < snapshotMagic || magic > absencesMagic {
+		return damaged("it begins with %q, expected %q to %q", magic, snapshotMagic, absencesMagic)
 	}
 	if got != want {
 		return damaged("checksum %v, expected %v", got, want)
@@ -89,7 +88,15 @@ func (m *Machine) restore(r *reader) error {
 	if err := m.restoreStreams(r, streams); err != nil {
 		return err
 	}
-	if magic == ownersMagic {
+	return m.restoreRest(r, magic)
+}
+
+// restoreRest reads what the later versions of the format have after the streams.
+func (m *Machine) restoreRest(r *reader, magic string) error {
+	if magic >= absencesMagic {
+		m.restoreAbsences(r)
+	}
+	if magic >= ownersMagic {
 		if err := m.restoreOwners(r); err != nil {
 			return err
 		}
@@ -107,7 +114,7 @@ func (m *Machine) restore(r *reader) error {
 func (m *Machine) restoreExtension(r *reader) {
 	for _, s := range m.streams.items {
 		for _, t := range s.topics.items {
-			t.options.Version = min(r.u8(), 1)
+			t.options.Version = min(r.u8(), sharesVersion)
 		}
 	}
 	for _, g := range m.consumerGroups {

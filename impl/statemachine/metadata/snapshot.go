@@ -16,6 +16,8 @@ const (
 	extendedMagic = "VMD3"
 	// ownersMagic marks a state in which a consumer group records its owners.
 	ownersMagic = "VMD4"
+	// absencesMagic marks a state with an absent member, or with a topic of version 2.
+	absencesMagic = "VMD5"
 
 	snapshotHeaderBytes   = 4 + 4*len(limitNames) + 8 + 4 + 4 + 4 + 4
 	snapshotChecksumBytes = 16
@@ -73,6 +75,9 @@ func (m *Machine) appendState(dst []byte) []byte {
 	}
 	extension := m.appendExtension(nil)
 	switch {
+	case m.needsVersion5():
+		dst = append(append(dst, absencesMagic...), flagByte(m.iggy))
+		extension = append(m.appendOwners(m.appendAbsences(nil)), extension...)
 	case m.recordsOwners():
 		dst = append(append(dst, ownersMagic...), flagByte(m.iggy))
 		extension = append(m.appendOwners(nil), extension...)

@@ -48,9 +48,35 @@ func TestWhatIsDueIsWhatIsDropped(t *testing.T) {
 		age := rapid.Uint64Range(0, 1500).Draw(t, "age")
 		bytes := rapid.Uint64Range(0, 6000).Draw(t, "keep")
 		hold := rapid.Bool().Draw(t, "hold")
-		before := m.Stats().Start
-		due := m.WouldRetain(uint64(100*(op+1)), age, bytes, hold)
-		do(partition.OperationRetain, partition.RetainBody(age, bytes, hold))
+		before, now := m.Stats().Start, uint64(100*(op+1))
+		operation, due := partition.OperationRetain, m.WouldRetain(now, age, bytes, hold)
+		if rapid.Bool().Draw(t, "at least") {
+			operation, due = partition.OperationRetainAtLeast, m.WouldRetainAtLeast(now, age, bytes, hold)
+		}
+		do(operation, partition.RetainBody(age, bytes, hold))
 		assert.Equal(t, m.Stats().Start > before, due)
 	})
+}
+
+func TestASegmentGoesOnlyIfTheRestFillsTheShare(t *testing.T) {
+	t.Parallel()
+	// after returns a partition of several segments after one further op.
+	after := func(operation wire.Operation, body []byte) partition.Stats {
+		m := partition.New(config(nil))
+		for op := range wire.Op(12) {
+			m.Execute(prepare(op+1, 100, protocol.OperationSend, sendBody(t, strings.Repeat("x", 700))))
+		}
+		m.Execute(prepare(13, 100, operation, body))
+		return m.Stats()
+	}
+	all := after(partition.OperationRetainAtLeast, partition.RetainBody(0, 0, false))
+	require.Greater(t, all.Segments, 2)
+	for start := range all.Next {
+		rest := after(partition.OperationTruncate, partition.TruncateBody(start))
+		keeping := func(bytes int64) partition.Stats {
+			return after(partition.OperationRetainAtLeast, partition.RetainBody(0, uint64(bytes), false))
+		}
+		assert.Equal(t, rest, keeping(rest.Bytes))
+		assert.Equal(t, min(rest.Segments+1, all.Segments), keeping(rest.Bytes+1).Segments)
+	}
 }

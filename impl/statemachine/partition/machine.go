@@ -84,7 +84,7 @@ func (m *Machine) Execute(p *wire.Prepare) []byte {
 		return framed(m.deleteOffset(p))
 	case OperationTruncate:
 		return framed(m.truncate(p))
-	case OperationRetain:
+	case OperationRetain, OperationRetainAtLeast:
 		return framed(m.retain(p))
 	case OperationPurge:
 		return framed(m.purge(p))

@@ -31,6 +31,9 @@ const (
 	// OperationSendHashed is a [protocol.OperationSend] whose request checksum is that of its body.
 	// The segment reuses that checksum, and stores about 80 more bytes for it.
 	OperationSendHashed wire.Operation = 228
+	// OperationRetainAtLeast is [OperationRetain], except that a segment goes for its size only if
+	// the later segments have at least the given bytes. It needs feature level 7.
+	OperationRetainAtLeast wire.Operation = 230
 )
 
 // Sends reports whether an operation appends messages.
@@ -55,7 +58,7 @@ func PurgeBody(generation uint64) []byte { return words(generation) }
 // ExpireBody returns the body of [OperationExpire].
 func ExpireBody(age uint64) []byte { return words(age) }
 
-// RetainBody returns the body of [OperationRetain].
+// RetainBody returns the body of [OperationRetain] or [OperationRetainAtLeast].
 func RetainBody(age, bytes uint64, hold bool) []byte {
 	b := append(words(age, bytes), 0)
 	if hold {

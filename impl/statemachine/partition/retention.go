@@ -26,7 +26,11 @@ func (m *Machine) retain(p *wire.Prepare) protocol.Status {
 		return protocol.StatusInvalidFormat
 	}
 	age, bytes := binary.LittleEndian.Uint64(p.Body), binary.LittleEndian.Uint64(p.Body[8:])
-	m.drop(m.outOfBounds(now, age, bytes, p.Body[16] == 1))
+	goes := m.outOfBounds(now, age, bytes, p.Body[16] == 1)
+	if p.Header.Operation == OperationRetainAtLeast {
+		goes = byTheRest(goes)
+	}
+	m.drop(goes)
 	return protocol.StatusOK
 }
 
@@ -38,6 +42,18 @@ func (m *Machine) outOfBounds(now, age, bytes uint64, held bool) func(extent, in
 	}
 	r := segment.Retention{Now: now, Age: age, Bytes: int64(min(bytes, math.MaxInt64)), Hold: hold}
 	return func(e extent, kept int64) bool { return r.Takes(e.next, e.timestamp, kept) }
+}
+
+// byTheRest makes a rule judge the size of what would remain without the segment. The rule asks for
+// more than its limit, and the further byte turns that into "at least".
+func byTheRest(goes func(extent, int64) bool) func(extent, int64) bool {
+	return func(e extent, kept int64) bool { return goes(e, kept-e.bytes+1) }
+}
+
+// WouldRetainAtLeast is [Machine.WouldRetain] for an [OperationRetainAtLeast].
+func (m *Machine) WouldRetainAtLeast(now, age, bytes uint64, hold bool) bool {
+	return len(m.extents) > 1 &&
+		byTheRest(m.outOfBounds(now, age, bytes, hold))(m.extents[0], m.Stats().Bytes)
 }
 
 // WouldRetain says whether an [OperationRetain] at that time would drop something: one that would

@@ -31,8 +31,8 @@ import (
 // A level above 4 needs only steps 1 and 2, because level 5 adds an operation only for new
 // clusters.
 
-// LevelMax is the highest feature level of the library. Level 6 concerns only the broker, and would
-// keep a node from going back to release 0.6.0 for no gain.
+// LevelMax is the highest feature level of the library. Levels 6 and 7 concern only the broker, and
+// would keep a node from going back to release 0.6.0 for no gain.
 const LevelMax = 5
 
 const (

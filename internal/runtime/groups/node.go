@@ -24,7 +24,7 @@ import (
 const First wire.GroupID = 0
 
 // LevelMax is the highest feature level whose messages the runtime has.
-const LevelMax = 6
+const LevelMax = 7
 
 // Config identifies a node and sets its times.
 type Config struct {

@@ -1,7 +1,6 @@
 package applications
 
 import (
-	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -154,13 +153,8 @@ func TestADeploymentMovesOnlyThePartitionsThatTheBalanceNeeds(t *testing.T) {
 		first := mustJoin(t, admin, group)
 		mustJoin(t, admin, group)
 		mustJoin(t, admin, group)
-		shares := func() string {
-			details, _, err := admin.Group(t.Context(), group, client.Linearizable)
-			require.NoError(t, err)
-			return fmt.Sprint(details.Assignments)
-		}
-		assert.Equal(t, "[{1 [0 1]} {2 [3 4]} {3 [2 5]}]", shares())
+		assert.Equal(t, "[{1 [0 1]} {2 [3 4]} {3 [2 5]}]", sharesOf(t, admin, group))
 		require.NoError(t, first.Close(t.Context()))
-		assert.Equal(t, "[{2 [0 3 4]} {3 [1 2 5]}]", shares())
+		assert.Equal(t, "[{2 [0 3 4]} {3 [1 2 5]}]", sharesOf(t, admin, group))
 	})
 }

@@ -24,6 +24,8 @@ type path struct {
 	cut bool
 	// silent holds up all frames and new connections, as when the application's machine freezes.
 	silent bool
+	// closed refuses new connections. See [path.kill].
+	closed bool
 	// rate, unless it is 0, is how many bytes of a reply arrive in a second.
 	rate int
 	// onWrite, unless it is nil, sees each frame that the application writes.
@@ -65,6 +67,19 @@ type segment struct {
 }
 
 func (c *cluster) newPath(delay time.Duration) *path { return &path{cluster: c, delay: delay} }
+
+// kill closes the application's connections, as the kernel does for a process that has died, or a
+// proxy that restarts. It opens no new ones while closed stays set.
+func (p *path) kill() {
+	p.cluster.locked(func() {
+		p.closed = true
+		for _, s := range p.cluster.sockets {
+			if s.path == p {
+				s.forget(true)
+			}
+		}
+	})
+}
 
 func (p *path) options() client.Options {
 	options := client.Options{Token: p.cluster.token, Dial: p.dial}
@@ -108,7 +123,7 @@ func (p *path) dial(ctx context.Context, address string) (conn net.Conn, err err
 		c.locked(func() {
 			switch {
 			case n.dark || p.cut || p.silent:
-			case n.Up:
+			case n.Up && !p.closed:
 				conn = p.accept(n)
 			default:
 				err = syscall.ECONNREFUSED

@@ -1,0 +1,130 @@
+package metadata
+
+import (
+	"encoding/binary"
+	"slices"
+
+	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/impl/wire"
+)
+
+// A worker has died, and stays a member until the cluster is sure of that. Meanwhile it must not be
+// given further partitions, and a new primary must not begin the wait again. From feature level 7
+// on, the log therefore records for how long each member has been absent (spec/ConsumerGroups.tla).
+//
+// An absent member keeps its partitions, because it may only be changing its node. The members that
+// are present share the rest. If none is present, the rest has no owner until one is.
+
+// absenceLevel is the feature level of [OperationAbsences].
+const absenceLevel = 7
+
+// Absence says for how long no node has heard a member. The body of [OperationAbsences] is a list
+// of them, in little-endian encoding.
+type Absence struct {
+	// Client is the member.
+	Client wire.ClientID
+	// Milliseconds is 0 if the member is present.
+	Milliseconds uint32
+}
+
+// absenceBytes is the size of an encoded [Absence].
+const absenceBytes = 16 + 4
+
+// Absences returns the recorded milliseconds of each member of a consumer group. It returns nil
+// below the feature level of [OperationAbsences].
+func (m *Machine) Absences() map[wire.ClientID]uint32 {
+	if m.levels.Enabled < absenceLevel {
+		return nil
+	}
+	all := make(map[wire.ClientID]uint32, len(m.joined))
+	for _, g := range m.consumerGroups {
+		for _, member := range g.members {
+			all[member.client] = max(all[member.client], member.absence)
+		}
+	}
+	return all
+}
+
+func (m member) isAbsent() bool { return m.absence > 0 }
+
+func (m member) isPresent() bool { return m.absence == 0 }
+
+// recordAbsences begins a new generation only if a partition moves. That needs a member which
+// returns after the others have changed, so a restart of nodes alone moves nothing.
+func (m *Machine) recordAbsences(body []byte) protocol.Status {
+	if m.levels.Enabled < absenceLevel {
+		return protocol.StatusInvalidCommand
+	}
+	list := make([]Absence, len(body)/absenceBytes)
+	_, _ = binary.Decode(body, binary.LittleEndian, list) // The bytes are there.
+	news := make(map[wire.ClientID]uint32, len(list))
+	for _, a := range list {
+		news[a.Client] = a.Milliseconds
+	}
+	for t, g := range m.consumerGroups {
+		hasReturned := false
+		for i, member := range g.members {
+			if absence, named := news[member.client]; named {
+				hasReturned = hasReturned || member.isAbsent() && absence == 0
+				g.members[i].absence = absence
+			}
+		}
+		if hasReturned && !g.isBalanced(len(t.partitions)) {
+			m.reassign(t, g, g.members)
+			m.reviseTopic(t)
+		}
+	}
+	return protocol.StatusOK
+}
+
+func (g *consumerGroup) isBalanced(partitions int) bool {
+	owners := g.ownersAmong(g.members, partitions)
+	balanced := slices.Clone(owners)
+	balance(balanced, g.members)
+	return slices.Equal(owners, balanced)
+}
+
+// disown prepares the groups of a topic without partitions for new ones. They record no owners, and
+// would otherwise deal the new partitions in turn, also to absent members.
+func (t *topic) disown() {
+	for _, g := range t.consumers.items {
+		if len(g.members) > 0 {
+			g.owners = []int{}
+		}
+	}
+}
+
+// needsVersion5 reports whether the state has anything that a VMD4 snapshot cannot express.
+func (m *Machine) needsVersion5() bool {
+	for _, s := range m.streams.items {
+		for _, t := range s.topics.items {
+			if t.options.Version >= sharesVersion {
+				return true
+			}
+		}
+	}
+	for _, g := range m.consumerGroups {
+		if slices.ContainsFunc(g.members, member.isAbsent) {
+			return true
+		}
+	}
+	return false
+}
+
+// appendAbsences and restoreAbsences are the part that only a VMD5 snapshot has.
+func (m *Machine) appendAbsences(dst []byte) []byte {
+	for _, g := range m.consumerGroups {
+		for _, member := range g.members {
+			dst = u32(dst, member.absence)
+		}
+	}
+	return dst
+}
+
+func (m *Machine) restoreAbsences(r *reader) {
+	for _, g := range m.consumerGroups {
+		for i := range g.members {
+			g.members[i].absence = r.u32()
+		}
+	}
+}

@@ -1,0 +1,54 @@
+package metadata
+
+import (
+	"slices"
+
+	"github.com/viewstamp/viewstamp/impl/protocol"
+)
+
+// A topic's size limit is divided equally among its partitions, and a partition deletes only whole
+// segments. With 16 GiB, 32 partitions and segments of 1 GiB, a partition that deleted a segment as
+// soon as it exceeded its 512 MiB would keep almost nothing. From feature level 7 on, a segment
+// therefore goes only if the rest still fills the share. A partition can then exceed its share by
+// one segment, so a new topic with a limit gets small segments.
+
+const (
+	// sharesLevel is the feature level of that rule, and of [OperationCreateTopic3].
+	sharesLevel = 7
+	// sharesVersion is the [TopicOptions].Version of a topic that was created with that rule.
+	sharesVersion = 2
+	// segmentsPerShare lets a partition exceed its share by an eighth, and keeps its files few.
+	segmentsPerShare = 8
+)
+
+// SizeLimit returns the partition's share of its topic's size limit, or 0 if there is none. If fills
+// is set, a segment goes only if the rest still fills that share. Otherwise it goes as soon as the
+// partition exceeds it.
+//
+// An older topic keeps the latter rule if its share holds a segment, because its size could
+// otherwise double with the upgrade.
+func (g Group) SizeLimit(l Levels) (share uint64, fills bool) {
+	if g.Options.MaxBytes == Unlimited {
+		return 0, false
+	}
+	share = g.Options.MaxBytes / uint64(max(g.Partitions, 1))
+	suitsOldRule := g.Options.Version < sharesVersion && share >= g.Options.SegmentBytes
+	return share, l.Enabled >= sharesLevel && !suitsOldRule
+}
+
+// fitSegments returns the defaults of a new topic, with segments that suit its size limit. It drops
+// a given segment size of 0, which asks for the default.
+func fitSegments(given []protocol.Option, partitions uint32) (TopicOptions, []protocol.Option) {
+	defaults, limit := DefaultTopicOptions(), DefaultTopicOptions()
+	for _, o := range given {
+		if o.Key == protocol.OptionMaxTopicSize && !limit.set(o, creating) {
+			return defaults, given // The topic is refused.
+		}
+	}
+	fitting := limit.MaxBytes / uint64(max(partitions, 1)) / segmentsPerShare
+	defaults.SegmentBytes = min(max(fitting-fitting%SegmentBytesMin, SegmentBytesMin), SegmentBytesMax)
+	return defaults, slices.DeleteFunc(slices.Clone(given), func(o protocol.Option) bool {
+		var bytes uint64
+		return o.Key == protocol.OptionSegmentSize && setNumber(&bytes, o, protocol.ValueUint64, 0, 0, 0)
+	})
+}

@@ -197,7 +197,6 @@ func TestIggyClientsOnTheDefaultProfile(t *testing.T) {
 	for key, want := range map[string]uint32{
 		"a": 0x550d7456, "abc": 0x32d153ff, "Nobody inspects the spammish repetition": 0xe2293b2f,
 	} {
-		assert.Equal(t, want, xxHash32([]byte(key)))
 		assert.Equal(t, want%3,
 			c.send(protocol.Partitioning{Kind: protocol.ByKey, Key: []byte(key)}).Partition)
 	}

@@ -7,6 +7,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/broker/keys"
 	"github.com/viewstamp/viewstamp/internal/runtime/members"
 )
 
@@ -66,6 +67,8 @@ func (s *Session) lookUp(ctx context.Context, code protocol.Code, body []byte, s
 		return nil, s.attachConsumer(ctx, body)
 	case protocol.CodeGetMe, protocol.CodeGetClient, protocol.CodeListClients:
 		return s.describeConnections(ctx, code, body)
+	case keys.Code:
+		return s.describeKeys(ctx, body)
 	case protocol.CodeLevel:
 		return s.level(ctx, body)
 	case protocol.CodeMembers:

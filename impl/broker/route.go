@@ -3,10 +3,9 @@ package broker
 import (
 	"context"
 
-	"github.com/zeebo/xxh3"
-
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
+	"github.com/viewstamp/viewstamp/internal/broker/keys"
 )
 
 // All sessions share the metadata's event loop, so asking it for each request would serialize them.
@@ -100,6 +99,39 @@ func (r *route) partition(p uint32) (metadata.Group, protocol.Status) {
 	return metadata.Group{}, protocol.StatusPartitionNotFound
 }
 
+func (r *route) mapping() keys.Mapping {
+	isOld := len(r.groups) > 0 && r.groups[0].Options.Version == 0
+	return keys.Mapping{Partitions: uint32(len(r.groups)), XXH3: isOld}
+}
+
+// describeKeys answers [keys.Code] from this node's metadata, so that producers need no primary of
+// the metadata. That copy may be stale, so the session catches up before it refuses.
+func (s *Session) describeKeys(ctx context.Context, body []byte) ([]byte, protocol.Status) {
+	var topic protocol.TopicRef
+	if protocol.Decode(body, &topic) != nil {
+		return nil, protocol.StatusInvalidFormat
+	}
+	for isCurrent := false; ; isCurrent = true {
+		s.seen = max(s.seen, s.broker.meta.revisions.announced.get())
+		r, err := s.findRoute(ctx, topic)
+		if err != nil {
+			return nil, protocol.StatusNotAccepted
+		}
+		_, status := r.partition(0)
+		if status == protocol.StatusOK && r.poll != protocol.StatusOK {
+			status = r.send
+		}
+		switch {
+		case status == protocol.StatusOK:
+			return r.mapping().Encode(), status
+		case isCurrent:
+			return nil, status
+		case !s.synchronize(ctx, true):
+			return nil, protocol.StatusNotAccepted
+		}
+	}
+}
+
 // partitionToSend picks the partition of a send: the one that it names, one by the hash of its key,
 // or the next in rotation.
 func (s *Session) partitionToSend(r *route, to protocol.Partitioning) uint32 {
@@ -108,10 +140,7 @@ func (s *Session) partitionToSend(r *route, to protocol.Partitioning) uint32 {
 	case protocol.ToPartition:
 		return to.Partition
 	case protocol.ByKey:
-		if len(r.groups) > 0 && r.groups[0].Options.Version > 0 {
-			return xxHash32(to.Key) % uint32(count)
-		}
-		return uint32(xxh3.Hash(to.Key) % count)
+		return r.mapping().Partition(to.Key)
 	case protocol.Balanced:
 	}
 	if s.usesIggyStatuses() && len(r.groups) > 0 { // This node's connections share one rotation.

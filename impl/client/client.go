@@ -62,6 +62,8 @@ type Client struct {
 	roster      protocol.Roster
 	// senders has a sender for each partition that the client has sent to.
 	senders map[senderKey]*sender.Sender
+	// mappings has the topics that the client has sent to by key, or in turn.
+	mappings map[protocol.TopicRef]*topicMapping
 }
 
 // route names a partition as the caller does.
@@ -78,8 +80,8 @@ func Open(ctx context.Context, options Options) (*Client, error) {
 	c := &Client{
 		options: options, pipes: map[string]*pipe{}, routes: map[route]routed{},
 		senders: map[senderKey]*sender.Sender{}, opened: time.Now(),
-		connections: map[*connection]bool{},
-		presence:    presence{groups: map[protocol.GroupRef]bool{}},
+		connections: map[*connection]bool{}, mappings: map[protocol.TopicRef]*topicMapping{},
+		presence: presence{groups: map[protocol.GroupRef]bool{}},
 	}
 	if err := c.options.withDefaults(environment{c}); err != nil {
 		return nil, err

@@ -153,6 +153,7 @@ func (c *Client) CreateToken(
 
 // change sends a metadata request whose reply has no payload.
 func (c *Client) change(ctx context.Context, code protocol.Code, body protocol.Body) error {
+	defer c.forgetMappings()
 	_, err := c.metadata(ctx, code, body, nil)
 	return err
 }

@@ -35,8 +35,12 @@ type ProducerOptions struct {
 const queuedBatchesMax = 4
 
 // Producer gathers messages for one partition into batches, and sends them in order, one batch
-// at a time. Its methods may be used from several goroutines.
+// at a time. One from [Client.NewTopicProducer] does that for each partition of a topic. Its
+// methods may be used from several goroutines.
 type Producer struct {
+	// whole is set if the producer serves a whole topic. All other fields are then unused.
+	whole *topicProducer
+
 	client  *Client
 	to      Partition
 	options ProducerOptions
@@ -69,6 +73,8 @@ type pendingBatch struct {
 type Sent struct {
 	Offset uint64
 	Err    error
+	// Partition is the partition that the message was sent to, and that Offset belongs to.
+	Partition uint32
 }
 
 // NewProducer starts a producer. The caller must close it.
@@ -123,6 +129,9 @@ func (p *Producer) Send(payload []byte) (<-chan Sent, error) {
 // context's error, and the message is never sent. Once the producer has taken a message, the
 // context has no effect on it.
 func (p *Producer) SendContext(ctx context.Context, payload []byte) (<-chan Sent, error) {
+	if p.whole != nil {
+		return p.whole.sendInTurn(ctx, payload)
+	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if err := p.awaitSpace(ctx); err != nil {
@@ -169,17 +178,25 @@ func (p *Producer) awaitSpace(ctx context.Context) error {
 // Close stops the producer, and waits until the remaining messages are sent or the context ends.
 // It does not report failed sends. Only the channels from [Producer.Send] show each result.
 func (p *Producer) Close(ctx context.Context) error {
-	p.mu.Lock()
-	p.closed = true
-	p.mu.Unlock()
-	p.hasSpace.Broadcast()
-	wake.Up(p.wake)
+	if p.whole != nil {
+		return p.whole.close(ctx)
+	}
+	p.stop()
 	select {
 	case <-p.done:
 		return nil
 	case <-ctx.Done():
 		return context.Cause(ctx)
 	}
+}
+
+// stop makes the producer take no further message.
+func (p *Producer) stop() {
+	p.mu.Lock()
+	p.closed = true
+	p.mu.Unlock()
+	p.hasSpace.Broadcast()
+	wake.Up(p.wake)
 }
 
 // run sends batches until the producer is closed and empty.
@@ -209,7 +226,7 @@ func (p *Producer) run() {
 // nodes, it sends the two halves instead, and keeps later batches as small.
 func (p *Producer) deliver(messages []byte, results []chan Sent) {
 	if err := p.ctx.Err(); err != nil {
-		announce(results, 0, Outcome{Verdict: Failed, Code: protocol.CodeSend, Cause: err}.Err())
+		p.announce(results, 0, Outcome{Verdict: Failed, Code: protocol.CodeSend, Cause: err}.Err())
 		return
 	}
 	base, err := p.send(messages)
@@ -226,12 +243,12 @@ func (p *Producer) deliver(messages []byte, results []chan Sent) {
 	if err != nil {
 		p.fail(err)
 	}
-	announce(results, base, err)
+	p.announce(results, base, err)
 }
 
-func announce(results []chan Sent, base uint64, err error) {
+func (p *Producer) announce(results []chan Sent, base uint64, err error) {
 	for i, result := range results {
-		result <- Sent{Offset: base + uint64(i), Err: err}
+		result <- Sent{Offset: base + uint64(i), Err: err, Partition: p.to.ID}
 	}
 }
 

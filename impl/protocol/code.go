@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/broker/keys"
 )
 
 // Code says what a client asks for. The numbers are Apache Iggy's, but for those whose comment
@@ -219,6 +220,7 @@ var codeRows = map[Code]codeRow{
 	CodeFindPrimary:       {"find_primary", asked},
 	CodeAttach:            {"attach", asked},
 	CodeWait:              {"wait", asked},
+	keys.Code:             {"key_mapping", asked},
 	CodeLevel:             {"level", asked},
 	CodeBackup:            {"backup", asked},
 	CodeMembers:           {"members", asked},

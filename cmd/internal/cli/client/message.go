@@ -1,23 +1,17 @@
 package client
 
 import (
-	"bufio"
-	"bytes"
-	"cmp"
 	"context"
 	"encoding/base64"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"io"
-	"os"
 	"strconv"
 	"strings"
 	"unicode/utf8"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
-	"go.uber.org/multierr"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 	"github.com/viewstamp/viewstamp/impl/client"
@@ -78,128 +72,6 @@ func partitions(
 		return nil, fmt.Errorf("topic %s has no partitions", topic)
 	}
 	return all, nil
-}
-
-func (t *tool) clientSend(f *clientFlags) *cobra.Command {
-	command := &cobra.Command{
-		Use:   "send STREAM TOPIC [FILE]",
-		Short: "send the lines of a file or of standard input",
-		Long: clientLong(
-			`Send each line as a message, in order, and print the offsets. Without --partition
-the lines go to the partitions in turn. After a lost connection or a failover a batch is resent and
-appended once. If the cluster cannot deduplicate it, the outcome is reported as unknown, unless
---repeat allows a duplicate. The command stops at the first batch that fails, or at a signal.
-If it has appended messages by then, it prints their number and exits with status 3.`,
-			"echo hello | viewstamp client send shop orders",
-			"viewstamp client send shop orders lines.txt --partition 0"),
-		Args: args("STREAM", "TOPIC", "[FILE]"),
-	}
-	partition := command.Flags().Int64("partition", -1, "partition to send to; -1: all, round-robin")
-	repeat := command.Flags().Bool("repeat", false, "resend even where that may duplicate messages")
-	command.RunE = func(command *cobra.Command, given []string) error {
-		if *partition > 1<<32-1 {
-			return cli.Usage(command, "--partition %d, expected at most %d", *partition, 1<<32-1)
-		}
-		input := command.InOrStdin()
-		if len(given) == 3 && given[2] != "-" {
-			file, err := os.Open(given[2])
-			if err != nil {
-				return cli.Usage(command, "%v", err)
-			}
-			defer func() { _ = file.Close() }() // It was only read.
-			input = file
-		}
-		return t.withClient(command, f, func(ctx context.Context, c *client.Client) error {
-			to, err := partitions(ctx, c, f.ident(given[0]), f.ident(given[1]), *partition)
-			if err != nil {
-				return err
-			}
-			return t.send(ctx, c, f, to, input, *repeat)
-		})
-	}
-	return command
-}
-
-var errPartial = errors.New("only a part was sent")
-
-// sentLine says how many messages a partition got; First and Last are offsets.
-type sentLine struct {
-	Partition uint32 `json:"partition"`
-	Messages  int    `json:"messages"`
-	First     uint64 `json:"first"`
-	Last      uint64 `json:"last"`
-}
-
-// send sends lines through a producer for each partition.
-func (t *tool) send(
-	ctx context.Context, c *client.Client, f *clientFlags, to []client.Partition,
-	input io.Reader, repeat bool,
-) error {
-	producers := make([]*client.Producer, len(to))
-	results := make([][]<-chan client.Sent, len(to))
-	ctx, fail := context.WithCancelCause(ctx)
-	defer fail(nil)
-	for i := range to {
-		producers[i] = c.NewProducerUntil(ctx, fail, to[i], client.ProducerOptions{Repeat: repeat})
-	}
-	piped, pipe := io.Pipe() // Unlike a read of the input, a read of the pipe can be interrupted.
-	go func() { _, err := io.Copy(pipe, input); pipe.CloseWithError(err) }()
-	context.AfterFunc(ctx, func() { _ = piped.Close() })
-	lines := bufio.NewScanner(piped)
-	lines.Buffer(nil, 32<<20)
-	var failed error
-	for i := 0; failed == nil && ctx.Err() == nil && lines.Scan(); i++ {
-		at := i % len(to)
-		result, err := producers[at].Send(bytes.Clone(lines.Bytes()))
-		if failed = err; err == nil {
-			results[at] = append(results[at], result)
-		}
-	}
-	if err := lines.Err(); errors.Is(err, bufio.ErrTooLong) {
-		failed = multierr.Combine(failed, errors.New("a line is too large, expected at most 32 MiB"))
-	} else if err != nil && ctx.Err() == nil {
-		failed = multierr.Combine(failed, fmt.Errorf("read lines: %w", err))
-	}
-	for _, p := range producers {
-		failed = multierr.Combine(failed, p.Close(context.WithoutCancel(ctx)))
-	}
-	failed = multierr.Combine(failed, context.Cause(ctx))
-	report, sent := []sentLine{}, 0
-	for i := range to {
-		line, err := gather(to[i].ID, results[i])
-		if errors.Is(err, client.ErrUnknown) && !errors.Is(failed, client.ErrUnknown) {
-			failed = multierr.Combine(failed, err)
-		}
-		if sent += line.Messages; line.Messages > 0 {
-			report = append(report, line)
-		}
-	}
-	if failed != nil && sent > 0 {
-		failed = fmt.Errorf("%w (%d messages); for the rest, %w", errPartial, sent, failed)
-	}
-	return multierr.Combine(failed, t.print(f, map[string]any{"sent": report}, func() {
-		for _, l := range report {
-			fmt.Fprintf(t.Stdout, "partition %d: %d messages, offsets %d to %d\n", l.Partition,
-				l.Messages, l.First, l.Last)
-		}
-	}))
-}
-
-// gather waits for results; the first error stands for all of them.
-func gather(partition uint32, results []<-chan client.Sent) (sentLine, error) {
-	line := sentLine{Partition: partition}
-	var failed error
-	for _, result := range results {
-		sent := <-result
-		if failed = cmp.Or(failed, sent.Err); sent.Err != nil {
-			continue
-		} else if line.Messages == 0 {
-			line.First = sent.Offset
-		}
-		line.Messages++
-		line.Last = sent.Offset
-	}
-	return line, failed
 }
 
 // readFlags say what poll and tail read.

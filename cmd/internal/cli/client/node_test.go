@@ -26,6 +26,30 @@ func newNodeIn(t *testing.T, directory string, log io.Writer, more ...string) *a
 	return &asked{t: t, flags: clitest.StartNode(t, directory, log, more...)}
 }
 
+// The xxHash32 of "a" is even, and that of "abc" is odd.
+func TestSendPutsTheLinesOfAKeyIntoOnePartition(t *testing.T) {
+	t.Parallel()
+	a := newNode(t)
+	a.ok("stream create shop")
+	a.ok("topic create shop orders --partitions 2")
+	lines := clitest.Write(t, "lines", "abc,1\na,2\r\nabc,3\n")
+	a.ok("send shop orders --key-separator ,", lines)
+	assert.Equal(t, "0/0  a,2\n1/0  abc,1\n1/1  abc,3\n", a.ok("poll shop orders"))
+	assert.Equal(t, "partition 1: 3 messages, offsets 2 to 4\n",
+		a.ok("send shop orders --key abc", lines))
+
+	for flags, want := range map[string]string{
+		"--key-separator ;":         `line 1 has no key, expected one before ";"`,
+		"--key-separator abc":       "line 1: the key has 0 bytes, expected 1 to 255",
+		"--key-separator=":          "--key-separator is empty",
+		"--key=":                    "--key: the key has 0 bytes",
+		"--key a --partition 0":     "expected only one of",
+		"--key a --key-separator ,": "expected only one of",
+	} {
+		assert.Contains(t, a.fails("send shop orders "+flags, lines), want)
+	}
+}
+
 // Commands that ask a node for what the cluster in memory does not have.
 func TestClientCommandsOfConsumerGroups(t *testing.T) {
 	t.Parallel()

@@ -1,4 +1,4 @@
-package broker
+package keys
 
 import (
 	"encoding/binary"

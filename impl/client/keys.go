@@ -1,0 +1,119 @@
+package client
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/internal/broker/keys"
+)
+
+// A partition recognizes a resent batch by its number, so a retry must reach the same partition.
+// The client therefore maps a key to its partition itself, once, before it sends.
+
+// mappingLife is how long the client uses a topic's number of partitions before it asks again. It
+// also limits the wait for that answer, so that an outage blocks no producer with room in its queue.
+const mappingLife = time.Second
+
+// topicMapping is what the client knows of one topic's partitions.
+type topicMapping struct {
+	// turn has a token while nobody uses the other fields.
+	turn chan struct{}
+	// Mapping has no partitions until a node has answered.
+	keys.Mapping
+	// asked is when the last query ended.
+	asked time.Time
+}
+
+// PartitionOfKey returns the partition that a node gives a key of 1 to 255 bytes, as for the sends
+// of Apache Iggy's clients. Pass it to [Client.Send]. A key keeps its partition while the topic's
+// number of partitions is unchanged.
+//
+// The client remembers that number for a second, and for longer while no node answers. So it may
+// follow another client's change of the partitions that much later.
+//
+// Errors: see [Client]; a key of another length; a topic without partitions.
+func (c *Client) PartitionOfKey(
+	ctx context.Context, stream, topic protocol.Identifier, key []byte,
+) (Partition, error) {
+	if err := keys.Check(key); err != nil {
+		return Partition{}, Outcome{Verdict: Failed, Code: protocol.CodeSend, Cause: err}.Err()
+	}
+	mapping, err := c.mapping(ctx, protocol.TopicRef{Stream: stream, Topic: topic})
+	if err != nil {
+		return Partition{}, err
+	}
+	return Partition{Stream: stream, Topic: topic, ID: mapping.Partition(key)}, nil
+}
+
+// mapping returns the mapping of a topic that has partitions. Its errors are those of a failed send.
+func (c *Client) mapping(ctx context.Context, topic protocol.TopicRef) (keys.Mapping, error) {
+	c.mu.Lock()
+	m := c.mappings[topic]
+	if m == nil {
+		m = &topicMapping{turn: tokens(1)}
+		c.mappings[topic] = m
+	}
+	c.mu.Unlock()
+	select {
+	case <-m.turn:
+		defer func() { m.turn <- struct{}{} }()
+	case <-ctx.Done():
+		return keys.Mapping{}, reportAs(protocol.CodeSend, context.Cause(ctx))
+	}
+	isKnown := m.Partitions > 0
+	if isKnown && time.Since(m.asked) < mappingLife {
+		return m.Mapping, nil
+	}
+	if isKnown {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, mappingLife)
+		defer cancel()
+	}
+	answer, err := c.askMapping(ctx, topic)
+	m.asked = time.Now()
+	if isKnown && err != nil && (ctx.Err() != nil || isTransient(err)) {
+		return m.Mapping, nil
+	}
+	if m.Mapping = answer; err != nil {
+		return keys.Mapping{}, reportAs(protocol.CodeSend, err)
+	}
+	return answer, nil
+}
+
+// askMapping asks a node. One that lacks the query tells only the number of partitions.
+func (c *Client) askMapping(ctx context.Context, topic protocol.TopicRef) (keys.Mapping, error) {
+	r, err := request(keys.Code, &topic)
+	if err != nil {
+		return keys.Mapping{}, err
+	}
+	if !c.options.Unnumbered {
+		outcome := c.main.request(ctx, r)
+		if outcome.Verdict == Succeeded {
+			return keys.Decode(outcome.Payload)
+		} else if !errors.Is(outcome.Err(), StatusError(protocol.StatusInvalidCommand)) {
+			return keys.Mapping{}, outcome.Err()
+		}
+	}
+	level := Linearizable
+	if c.options.Unnumbered {
+		level = Local // Apache Iggy has no other.
+	}
+	details, found, err := c.Topic(ctx, topic.Stream, topic.Topic, level)
+	switch {
+	case err != nil:
+	case !found:
+		err = Outcome{Verdict: Failed, Status: protocol.StatusTopicNameNotFound}.Err()
+	case details.Partitions == 0:
+		err = Outcome{Verdict: Failed, Status: protocol.StatusPartitionNotFound}.Err()
+	}
+	return keys.Mapping{Partitions: details.Partitions}, err
+}
+
+// forgetMappings makes the next key ask again, after a request that may have changed a topic.
+func (c *Client) forgetMappings() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	clear(c.mappings)
+}

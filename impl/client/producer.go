@@ -47,6 +47,8 @@ type Producer struct {
 	// No batch is sent once ctx has ended. fail is called for each batch that fails.
 	ctx  context.Context
 	fail func(error)
+	// reported is the Partition of each result.
+	reported uint32
 
 	mu       sync.Mutex
 	hasSpace *sync.Cond // Signalled when a full batch is taken, or a waiting Send must end.
@@ -73,7 +75,8 @@ type pendingBatch struct {
 type Sent struct {
 	Offset uint64
 	Err    error
-	// Partition is the partition that the message was sent to, and that Offset belongs to.
+	// Partition is the partition that a producer from [Client.NewTopicProducer] has chosen. Other
+	// producers leave it 0.
 	Partition uint32
 }
 
@@ -248,7 +251,7 @@ func (p *Producer) deliver(messages []byte, results []chan Sent) {
 
 func (p *Producer) announce(results []chan Sent, base uint64, err error) {
 	for i, result := range results {
-		result <- Sent{Offset: base + uint64(i), Err: err, Partition: p.to.ID}
+		result <- Sent{Offset: base + uint64(i), Err: err, Partition: p.reported}
 	}
 }
 

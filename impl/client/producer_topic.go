@@ -84,6 +84,7 @@ func (t *topicProducer) sendTo(
 	if p == nil && !t.closed {
 		to := Partition{Stream: t.topic.Stream, Topic: t.topic.Topic, ID: partition}
 		p = t.client.NewProducer(to, t.options)
+		p.reported = partition // It has no message yet.
 		t.producers[partition] = p
 	}
 	t.mu.Unlock()

@@ -51,6 +51,10 @@ func CheckOptions(given, current []protocol.Option) error {
 			return fmt.Errorf("option %q, expected %s", o, optionValues[at])
 		}
 	}
+	if set.MaxBytes < SegmentBytesMin {
+		return fmt.Errorf("option max_topic_size is %d bytes, expected unlimited or at least 1 MiB",
+			set.MaxBytes)
+	}
 	if set.MaxBytes < set.SegmentBytes {
 		return fmt.Errorf("option max_topic_size is %d bytes, expected unlimited or at least "+
 			"segment_size, which is %d bytes; a new topic can have a segment_size from 1 MiB",

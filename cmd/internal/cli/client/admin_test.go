@@ -122,12 +122,11 @@ func TestClientUpdatesTopicsAndShowsLag(t *testing.T) {
 	a.ok("stream purge shop")
 
 	for option, want := range map[string]string{
-		"max_topic_size=100 MiB": "max_topic_size is 104857600 bytes, expected unlimited or at least " +
-			"segment_size, which is 1073741824",
-		"durabilty=persisted": `unknown option "durabilty", did you mean durability`,
-		"durability=always":   `"durability=always", expected replicated or persisted`,
-		"segment_size=1000":   "expected a size of 1 MiB to 1 GiB",
-		"message_expiry=soon": `"message_expiry=soon", expected unlimited, a number`,
+		"max_topic_size=100 KiB": "max_topic_size is 102400 bytes, expected unlimited or at least 1 MiB",
+		"durabilty=persisted":    `unknown option "durabilty", did you mean durability`,
+		"durability=always":      `"durability=always", expected replicated or persisted`,
+		"segment_size=1000":      "expected a size of 1 MiB to 1 GiB",
+		"message_expiry=soon":    `"message_expiry=soon", expected unlimited, a number`,
 	} {
 		assert.Contains(t, a.fails("topic create shop new --option", option), want)
 	}

@@ -94,7 +94,8 @@ func (n *Node[M]) change(
 // cluster has a member at own, and prepares the directory for it. Call [Open] next.
 //
 // The configuration needs only Dir, and Key or TLS. Unlike Format, Join is safe at every start: it
-// changes nothing if the directory is formatted, but refuses it if own is another member's address.
+// changes nothing if the directory is formatted, but refuses it if own is another member's address,
+// or if the nodes that answer within a second are of another cluster.
 //
 // Errors: the context's; a member refuses the key or the cluster's name; those of [Format].
 func Join(ctx context.Context, config Config, own string, via ...string) error {

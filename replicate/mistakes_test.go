@@ -81,6 +81,22 @@ func TestJoinWaitsWhileTheMemberAtItsAddressRuns(t *testing.T) {
 	assert.NoFileExists(t, filepath.Join(copied.Dir, "superblock.a"))
 }
 
+// A node was first tried out as a cluster of one, under the same name.
+func TestJoinRefusesTheDirectoryOfAnotherCluster(t *testing.T) {
+	t.Parallel()
+	actual, trial := started(t, 1, newCounter), started(t, 1, newCounter)
+	for _, c := range []*cluster[*counter]{actual, trial} {
+		c.awaitLog(0, "the cluster has its identity")
+	}
+	config, own := trial.configs[0], trial.configs[0].Peers[0]
+	via := actual.configs[0].Peers[0]
+	require.NoError(t, replicate.Join(trial.ctx, config, own, via, own), "one answer is its own")
+	trial.closeAll()
+	require.ErrorContains(t, replicate.Join(trial.ctx, config, own, via), "belongs to another cluster")
+	actual.closeAll()
+	require.NoError(t, replicate.Join(trial.ctx, config, own, via), "all peers are down")
+}
+
 func TestTheKeyChangesNodeByNode(t *testing.T) {
 	t.Parallel()
 	c := formatted[*counter](t, 2) // Neither node can serve without the other.

@@ -9,6 +9,7 @@ import (
 	"log/slog"
 	"net"
 	"os"
+	"strings"
 	"sync"
 	"time"
 
@@ -77,6 +78,10 @@ func AwaitMembership(ctx context.Context, j Joining) (*members.List, error) {
 // NewerList returns the newest list of the members that supersedes a stored one, or else that one.
 func (j Joining) NewerList(ctx context.Context, stored *members.List) *members.List {
 	listings, _ := j.ask(ctx) // The members may all be down.
+	return newest(stored, listings)
+}
+
+func newest(stored *members.List, listings []admission.Listing) *members.List {
 	for _, l := range listings {
 		if l.List.Supersedes(stored) && l.List.Version > 0 {
 			stored = l.List
@@ -85,31 +90,46 @@ func (j Joining) NewerList(ctx context.Context, stored *members.List) *members.L
 	return stored
 }
 
-// CheckPlace refuses a formatted directory if another member has this node's address, as after two
-// volumes were attached to each other's machines. Peers would find neither node. The stored list
-// may be outdated, so CheckPlace asks the members before it refuses.
+// CheckPlace refuses a formatted directory that the members show to be of another cluster. It also
+// refuses one if another member has this node's address, as after two volumes were attached to each
+// other's machines. Peers would find neither node.
 func (j Joining) CheckPlace(ctx context.Context, directory string) error {
 	id, stored, _, err := identify(directory)
 	if err != nil || stored.List == nil {
 		return err
+	}
+	ctx, cancel := context.WithTimeout(ctx, ListTimeout)
+	defer cancel()
+	listings, _ := j.ask(ctx) // The members may all be down.
+	if other := otherIdentity(stored.List, listings); other != "" {
+		return fmt.Errorf("%s belongs to another cluster: it has the identity %s, and the nodes at %s "+
+			"have %s; correct those addresses, or erase the directory to join that cluster", directory,
+			stored.List.ID, strings.Join(j.Via, ", "), other)
 	}
 	self := wire.ReplicaID(id.Replica)
 	isMisplaced := func(list *members.List) bool {
 		other := list.At(j.Own)
 		return other != nil && other.Node != self && list.Has(self, stored.Since)
 	}
-	if !isMisplaced(stored.List) {
-		return nil
-	}
-	ctx, cancel := context.WithTimeout(ctx, ListTimeout)
-	defer cancel()
-	list := j.NewerList(ctx, stored.List)
-	if !isMisplaced(list) {
+	list := newest(stored.List, listings)
+	if !isMisplaced(stored.List) || !isMisplaced(list) {
 		return nil
 	}
 	return fmt.Errorf("%s belongs to node %d at %s, but this node's address %s is that of node %d; "+
 		"attach each volume to its own machine, or correct the address", directory, self,
 		list.Member(self).Mesh, j.Own, list.At(j.Own).Node)
+}
+
+// otherIdentity returns the identity in the answers, if it differs from a stored one that none of
+// them has. Otherwise it returns "".
+func otherIdentity(stored *members.List, listings []admission.Listing) (other string) {
+	for _, l := range listings {
+		if !stored.Founded() || l.List.ID == stored.ID {
+			return ""
+		}
+		other = cmp.Or(other, l.List.ID)
+	}
+	return other
 }
 
 // ask asks all addresses at once, because a member may lag or hang. It returns an error only if

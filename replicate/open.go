@@ -175,11 +175,12 @@ func (s *server) start(newMachine func() (*engine.Machine, error)) error {
 	if err := s.openTrace(); err != nil {
 		return fmt.Errorf("%w: check Config.TraceFile", err)
 	}
+	space := newDiskSpace(c.Dir)
 	s.engine = engine.New(engine.Config{
 		Config: groups.Config{
 			Cluster: p.Members().Cluster, Replica: wire.ReplicaID(c.Self), Tick: tick, Log: c.Log,
 		},
-		Machine: newMachine, Version: c.Version, Close: s.close,
+		Machine: newMachine, Version: c.Version, Close: s.close, FreeBytes: space.free.Load,
 		ConcurrentReads: c.ConcurrentReads, Go: func(f func()) { go f() }, Yield: runtime.Gosched,
 		Host: s.trace.Observe(groups.First, replica.Config{Seed: p.Seed(), Gather: true}),
 	}, p.Storage(), p.Environment())
@@ -205,6 +206,7 @@ func (s *server) start(newMachine func() (*engine.Machine, error)) error {
 		return multierr.Combine(err, listener.Close())
 	}
 	p.Start(node)
+	p.Go(space.watch)
 	for _, task := range s.engine.Tasks() {
 		p.Go(task)
 	}

@@ -62,6 +62,9 @@ type Config struct {
 	// Host may set the seed, the limits and the observers of the group's host. The engine fills in the
 	// GroupConfig and the sessions, and the timers if they are zero.
 	Host replica.Config
+	// FreeBytes returns the free space of the node's disk, and must not block. If it is nil, the disk
+	// always has room.
+	FreeBytes func() int64
 	// Close is what [Engine.Close] calls.
 	Close func() error
 
@@ -104,6 +107,8 @@ type Engine struct {
 	sender sender
 	// founding is this node's part in the choice of the first state.
 	founding founding
+	// absences decides whether the log is kept for a member that is down.
+	absences absences
 	// leadsUntil is the tick before which a slow primary begins no further handover.
 	leadsUntil uint64
 	// inFlight has a shared holder for each command that is in the line or in a request.
@@ -373,6 +378,7 @@ func (s service) Tick() {
 	s.engine.sendCondition()
 	s.engine.relievePrimary()
 	s.engine.watchSender()
+	s.engine.watchAbsences()
 	s.engine.publishStatus()
 }
 

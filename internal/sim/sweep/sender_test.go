@@ -14,7 +14,7 @@ import (
 
 // A replaced disk must wait for a sender whose Snapshot is slow, and leave one that is broken.
 
-func TestAReplacedDiskLeavesASenderWithoutProgress(t *testing.T) {
+func TestAReplacedDiskLeavesASenderWhoseSnapshotFails(t *testing.T) {
 	t.Parallel()
 	errNoSpace := errors.New("no space for a copy of the database")
 	for name, snapshot := range map[string]func(ctx context.Context, w io.Writer) error{
@@ -30,18 +30,11 @@ func TestAReplacedDiskLeavesASenderWithoutProgress(t *testing.T) {
 			}
 			return errNoSpace
 		},
-		"hangs": func(ctx context.Context, _ io.Writer) error {
-			<-ctx.Done()
-			return errNoSpace
-		},
 	} {
 		for _, loaded := range []bool{false, true} {
 			t.Run(fmt.Sprint(name, "/loaded=", loaded), func(t *testing.T) {
 				t.Parallel()
-				limit := 15 * time.Second
-				if loaded && name == "hangs" { // The primary's snapshot would stop the commands.
-					limit = 30 * time.Second
-				}
+				const limit = 15 * time.Second
 				simulate(t, func(w *world) {
 					ctx, cancel := context.WithTimeout(w.t.Context(), limit+time.Minute)
 					defer cancel()
@@ -62,11 +55,68 @@ func TestAReplacedDiskLeavesASenderWithoutProgress(t *testing.T) {
 	}
 }
 
-// After a sender is given up, the core asks each peer in turn. Further backups thus do not protect
-// the primary.
+// Nothing tells a hung Snapshot from a slow one, and a second one could stop the commands.
+func TestAHungSnapshotHoldsUpOnlyTheNewNode(t *testing.T) {
+	t.Parallel()
+	long(t)
+	simulate(t, func(w *world) {
+		ctx, cancel := context.WithTimeout(w.t.Context(), 5*time.Minute)
+		defer cancel()
+		hanging, end := context.WithCancel(ctx)
+		l := w.loseThirdDisk()
+		l.backup.onSnapshot.Store(silentFor(hanging, 1, time.Hour))
+		stop := l.primary.submitEach(ctx, time.Second)
+		l.third.open()
+		time.Sleep(2 * time.Minute)
+		assert.Less(w.t, stop(), time.Second, "the slowest command")
+		assert.False(w.t, l.third.Status().Ready)
+		assert.Zero(w.t, l.primary.snapshots.Load())
+		assert.EqualValues(w.t, 1, l.backup.Metrics()["machine_stuck"])
+
+		time.AfterFunc(time.Second, end)
+		_ = l.backup.Close() // It reports the stuck machine.
+		l.backup.onSnapshot.Store(nil)
+		l.backup.open()
+		l.third.awaitReady(ctx)
+	})
+}
+
+func TestCommandsGoOnWhileTwoSnapshotsAreWanted(t *testing.T) {
+	t.Parallel()
+	const lasting = 30 * time.Second
+	for name, cause := range map[string]func(context.Context, library){
+		"a backup runs": func(ctx context.Context, l library) {
+			go func() { assert.NoError(t, l.backup.BackupTo(ctx, io.Discard)) }()
+			time.Sleep(time.Second)
+		},
+		"one snapshot fails": func(ctx context.Context, l library) {
+			l.backup.onSnapshot.Store(new(func(to io.Writer) error {
+				l.backup.onSnapshot.Store(l.primary.onSnapshot.Load())
+				return errors.Join((*silentFor(ctx, 20, time.Second))(to), errors.New("busy"))
+			}))
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			simulate(t, func(w *world) {
+				ctx, cancel := context.WithTimeout(w.t.Context(), 3*lasting)
+				defer cancel()
+				l, slow := w.loseThirdDisk(), silentFor(ctx, 300, lasting/300)
+				l.primary.onSnapshot.Store(slow)
+				l.backup.onSnapshot.Store(slow)
+				cause(ctx, l)
+				stop := l.primary.submitEach(ctx, time.Second)
+				l.third.open()
+				l.third.awaitReady(ctx)
+				assert.Less(w.t, stop(), 2*time.Second, "the slowest command")
+			})
+		})
+	}
+}
+
 func TestASilentSnapshotDoesNotReachThePrimaryOfFiveNodes(t *testing.T) {
 	t.Parallel()
-	silences := seconds(1, 7, 13, 19)
+	silences := seconds(1, 7, 19, 45, 90)
 	if testing.Short() {
 		silences = seconds(19)
 	}
@@ -94,7 +144,7 @@ func TestASilentSnapshotDoesNotReachThePrimaryOfFiveNodes(t *testing.T) {
 // The machines have no Freeze, so a snapshot at the primary would stop the commands.
 func TestCommandsGoOnWhileABackupTakesASilentSnapshot(t *testing.T) {
 	t.Parallel()
-	lengths, pauses := seconds(1, 7, 19), seconds(0.02, 4)
+	lengths, pauses := seconds(1, 7, 19, 30), seconds(0.02, 4)
 	if testing.Short() {
 		lengths, pauses = seconds(19), seconds(4)
 	}
@@ -122,7 +172,7 @@ func silentFor(ctx context.Context, silences int, silence time.Duration) *func(i
 }
 
 func (w *world) replaceDiskUnderLoad(silences int, silence, pause time.Duration) {
-	ctx, cancel := context.WithTimeout(w.t.Context(), 2*time.Minute)
+	ctx, cancel := context.WithTimeout(w.t.Context(), 5*time.Minute)
 	defer cancel()
 	l := w.loseThirdDisk()
 	slow := silentFor(ctx, silences, silence)
@@ -159,24 +209,19 @@ func (m *member) submitEach(ctx context.Context, pause time.Duration) (stop func
 func TestAReplacedDiskWaitsForASlowSnapshot(t *testing.T) {
 	t.Parallel()
 	const lasting = 40 * time.Second
-	for name, tc := range map[string]struct {
-		// writes is how often the snapshot writes a byte meanwhile.
-		writes int
-		// senders is how many nodes take a snapshot.
-		senders int
-	}{"that writes": {40, 1}, "that is silent": {1, 2}} {
+	for name, writes := range map[string]int{"that writes": 40, "that is silent": 1} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			simulate(t, func(w *world) {
 				ctx, cancel := context.WithTimeout(w.t.Context(), 2*lasting)
 				defer cancel()
 				l := w.loseThirdDisk()
-				slow := silentFor(ctx, tc.writes, lasting/time.Duration(tc.writes))
+				slow := silentFor(ctx, writes, lasting/time.Duration(writes))
 				l.primary.onSnapshot.Store(slow)
 				l.backup.onSnapshot.Store(slow)
 				l.third.open()
 				l.third.awaitReady(ctx)
-				assert.EqualValues(w.t, tc.senders, l.primary.snapshots.Load()+l.backup.snapshots.Load())
+				assert.EqualValues(w.t, 1, l.primary.snapshots.Load()+l.backup.snapshots.Load())
 			})
 		})
 	}

@@ -26,6 +26,8 @@ type conditions struct {
 	sync time.Duration
 	// transaction is the time of each ApplyBatch.
 	transaction time.Duration
+	// freeBytes, unless it is 0, is the free space of each disk of the library.
+	freeBytes int64
 	// queue returns what a full queue adds to the round trip to an address. It may be nil.
 	queue func(to string) time.Duration
 }
@@ -86,6 +88,10 @@ func TestMain(m *testing.M) {
 			return &disk{Disk: opened, world: w}
 		}
 		return opened // It is formatted for a real process.
+	}
+	system.FreeBytes = func(directory string) (int64, bool) {
+		free := worldAt(filepath.Dir(directory)).now.Load().freeBytes
+		return free, free > 0
 	}
 	os.Exit(m.Run())
 }

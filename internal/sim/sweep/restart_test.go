@@ -1,0 +1,110 @@
+package sweep
+
+import (
+	"context"
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+)
+
+// A node with a machine on disk that returns with its files must get what it lacks from the log.
+
+// snapshotPeriod is the time after which a snapshot is due, however few the commands are.
+const snapshotPeriod = 68 * time.Second
+
+func (m *member) checkpoints() int { return int(m.Metrics()["snapshots_total"]) }
+
+// missPeriods submits commands, each so late that a snapshot is due after it.
+func (m *member) missPeriods(ctx context.Context, periods int) {
+	for range periods {
+		time.Sleep(snapshotPeriod)
+		m.commit(ctx, nil)
+	}
+	time.Sleep(5 * time.Second) // The primary waits a little for its backups.
+}
+
+func TestARestartFetchesNoDatabase(t *testing.T) {
+	t.Parallel()
+	sizes := []int{3, 5}
+	if testing.Short() {
+		sizes = sizes[:1]
+	}
+	for _, size := range sizes {
+		t.Run(fmt.Sprint(size, " nodes"), func(t *testing.T) {
+			t.Parallel()
+			simulate(t, func(w *world) {
+				ctx, cancel := context.WithTimeout(w.t.Context(), time.Hour)
+				defer cancel()
+				all := w.newMembers(size)
+				for i, m := range all {
+					m.stop()
+					all[(i+1)%size].missPeriods(ctx, 1)
+					m.open()
+					m.awaitReady(ctx)
+					assert.Zero(w.t, m.Metrics()["transfers_total"], "node %d", i)
+					if testing.Short() {
+						return
+					}
+				}
+				all[0].missPeriods(ctx, 1)
+				for i, m := range all {
+					assert.Positive(w.t, m.checkpoints(), "node %d keeps its log for nobody", i)
+				}
+			})
+		})
+	}
+}
+
+// The returning node needs several periods for what it has missed, and its peers must wait for it.
+func TestARestartOnASlowLinkFetchesNoDatabase(t *testing.T) {
+	t.Parallel()
+	long(t)
+	simulate(t, func(w *world) {
+		ctx, cancel := context.WithTimeout(w.t.Context(), time.Hour)
+		defer cancel()
+		l := w.newLibrary()
+		l.third.stop()
+		for range 200 {
+			l.primary.commit(ctx, make([]byte, 100<<10))
+		}
+		slow := usual
+		slow.mesh = shape{200 * time.Millisecond, megabit, 64 << 10}
+		w.set(slow)
+		defer l.primary.submitEach(ctx, 5*time.Second)()
+		began := time.Now()
+		l.third.open()
+		l.third.awaitReady(ctx)
+		assert.Greater(w.t, time.Since(began), snapshotPeriod)
+		assert.Zero(w.t, l.third.Metrics()["transfers_total"])
+	})
+}
+
+// One checkpoint, whatever its cause, makes the log useless to the member that is down.
+func TestAShortDiskEndsTheLogForAMemberOnceAndForAll(t *testing.T) {
+	t.Parallel()
+	long(t)
+	simulate(t, func(w *world) {
+		ctx, cancel := context.WithTimeout(w.t.Context(), time.Hour)
+		defer cancel()
+		l := w.newLibrary()
+		l.third.stop()
+		before := l.backup.checkpoints()
+		l.primary.missPeriods(ctx, 2)
+		assert.Equal(w.t, before, l.backup.checkpoints())
+
+		short := usual
+		short.freeBytes = 100 << 20
+		w.set(short)
+		l.primary.missPeriods(ctx, 1)
+		assert.Equal(w.t, before+1, l.backup.checkpoints())
+
+		w.set(usual)
+		l.primary.missPeriods(ctx, 2)
+		assert.Equal(w.t, before+3, l.backup.checkpoints())
+		l.third.open()
+		l.third.awaitReady(ctx)
+		assert.EqualValues(w.t, 1, l.third.Metrics()["transfers_total"])
+	})
+}

@@ -1,0 +1,43 @@
+package replicate
+
+import (
+	"context"
+	"math"
+	"sync/atomic"
+	"time"
+
+	"github.com/viewstamp/viewstamp/internal/runtime/system"
+)
+
+// diskSpace follows the free space of a data directory. The event loop needs that figure, and must
+// not wait for a disk to get it.
+type diskSpace struct {
+	directory string
+	// free is the last reading, or the largest number if the platform tells none.
+	free atomic.Int64
+}
+
+func newDiskSpace(directory string) *diskSpace {
+	d := &diskSpace{directory: directory}
+	d.read()
+	return d
+}
+
+func (d *diskSpace) read() {
+	free, known := system.FreeBytes(d.directory)
+	if !known {
+		free = math.MaxInt64
+	}
+	d.free.Store(free)
+}
+
+// watch reads the free space once a second, until the context ends.
+func (d *diskSpace) watch(ctx context.Context) error {
+	for ticks := time.Tick(time.Second); ; d.read() {
+		select {
+		case <-ticks:
+		case <-ctx.Done():
+			return nil
+		}
+	}
+}

@@ -30,7 +30,9 @@ func (p *pool) play(seed uint64) {
 			w.stop()
 		}
 	}()
-	events := []func(){p.deployCalmly, p.deployAcrossACrash, p.silenceAWorker, p.restoreABackup}
+	events := []func(){
+		p.deployCalmly, p.deployAcrossACrash, p.silenceAWorker, p.crashInALoop, p.restoreABackup,
+	}
 	for _, kind := range rand.New(rand.NewPCG(seed, 2)).Perm(len(events)) {
 		events[kind]()
 		p.drain()
@@ -87,6 +89,31 @@ func (p *pool) silenceAWorker() {
 	<-limit
 	begun, _ := p.tally(jobs)
 	assert.Len(p.t, jobs, begun, "a silent worker still has its partitions")
+}
+
+// crashInALoop lets a supervisor restart a further worker again and again. That worker joins, and
+// dies before it has read anything. The jobs must get done while the loop goes on.
+func (p *pool) crashInALoop() {
+	life, pause := p.upTo(300*time.Millisecond), 700*time.Millisecond+p.upTo(3*time.Second)
+	crash := func() {
+		way := p.newPath(0)
+		c := way.open()
+		mustJoin(p.t, c, groupOf(p.in[0].Topic, "pool"))
+		time.Sleep(life)
+		way.kill()
+		c.Close()
+		time.Sleep(pause)
+	}
+	for range 1 + p.draw(3) {
+		crash()
+	}
+	jobs, began := p.submit(1), time.Now()
+	for begun := 0; begun < len(jobs); begun, _ = p.tally(jobs) {
+		require.Less(p.t, time.Since(began), 3*closedLimit, "%d of %d jobs with a life of %v and a "+
+			"pause of %v", begun, len(jobs), life, pause)
+		crash()
+	}
+	time.Sleep(closedLimit) // The last of those members is removed.
 }
 
 // restoreABackup takes the results of the jobs that the workers have done since the backup.

@@ -24,16 +24,20 @@ import (
 )
 
 // The processors are the bottleneck here, so what they allow is measured too. The reference is the
-// same work by clients that are so patient that they never look for a failure.
+// same work by clients that are so patient that they never look for a failure. A node that
+// collapses under a crowd does so for those clients too. So a larger crowd must also reach its share
+// of the rate that moderateCrowd default clients get in the same run.
 
 const (
 	// endlessSilence makes a client wait 20 s before it probes.
 	endlessSilence = 200 * time.Second
 	// turnTime is how long each rate is measured.
 	turnTime = 15 * time.Second
+	// moderateCrowd is enough clients to keep the processors busy, and too few to trouble a node.
+	moderateCrowd = 256
 )
 
-var clientCounts = []int{16, 1000, 4000}
+var clientCounts = []int{16, moderateCrowd, 1000, 4000}
 
 // crowd is many clients of three real processes.
 type crowd struct {
@@ -59,6 +63,7 @@ func eachCrowd(t *testing.T, measure func(*crowd) float64) {
 	out, err := exec.CommandContext(t.Context(), "go", "build", "-o", program,
 		"github.com/viewstamp/viewstamp/cmd/viewstamp").CombinedOutput()
 	require.NoError(t, err, "%s", out)
+	var moderateRate float64
 	for _, count := range clientCounts {
 		t.Run(fmt.Sprint(count), func(t *testing.T) {
 			var rates []float64
@@ -71,6 +76,13 @@ func eachCrowd(t *testing.T, measure func(*crowd) float64) {
 			}
 			t.Logf("share %.2f", rates[1]/rates[0])
 			assert.GreaterOrEqual(t, rates[1]/rates[0], leastShare)
+			if count == moderateCrowd {
+				moderateRate = rates[1]
+			} else if count > moderateCrowd {
+				require.Positive(t, moderateRate, "run the point of %d clients too", moderateCrowd)
+				t.Logf("share %.2f of the rate of %d clients", rates[1]/moderateRate, moderateCrowd)
+				assert.GreaterOrEqual(t, rates[1]/moderateRate, leastShare)
+			}
 		})
 	}
 }

@@ -7,7 +7,7 @@
 // metadata (reconcile.go). The runtime that it shares with package replicate forwards requests,
 // detects failed nodes, moves primaries and lets idle groups sleep (internal/runtime/groups). The
 // broker attaches to each group as its service (group.go). As primary it proposes retention ops
-// (retention.go) and ends the sessions of absent consumer-group members (members.go).
+// (retention.go) and ends the sessions of absent consumer-group members (absence.go).
 //
 // A [Session] is one client connection, with its login, its routes and its client-table entries in
 // partitions. It stamps each partition request with the metadata that routed it (locate.go), and

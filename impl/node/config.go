@@ -91,8 +91,8 @@ type ClientsConfig struct {
 	// Deadline is how long a request may wait for its commit before its client is told that
 	// the outcome is not known.
 	Deadline Duration `toml:"deadline"`
-	// MemberAbsence is how long a member of a consumer group may have no connection before its
-	// partitions are given to others.
+	// MemberAbsence is how long a member of a consumer group may be unheard before its partitions
+	// are given to others. A Go client that has closed its connection has at most 5 s.
 	MemberAbsence Duration `toml:"member_absence"`
 	// SessionsMax is the capacity of each group's client table.
 	SessionsMax int `toml:"sessions_max"`

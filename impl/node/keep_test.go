@@ -85,8 +85,8 @@ func TestProcessPurgeAndRetentionReachPartitions(t *testing.T) {
 
 	require.NoError(t, c.createTopic("bounded", 1, "replicated", small,
 		protocol.TextOption(protocol.OptionMaxTopicSize, "2097152")))
-	c.fill(t, "bounded", 3)
-	p.keeps(at, "bounded", 5) // A full segment and what the last has.
+	c.fill(t, "bounded", 4)
+	p.keeps(at, "bounded", 9) // Two full segments and what the last has. One would not fill 2 MiB.
 
 	require.NoError(t, c.createTopic("brief", 1, "replicated", small,
 		protocol.TextOption(protocol.OptionExpiry, "1000")))

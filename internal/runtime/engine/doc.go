@@ -61,4 +61,6 @@
 // A machine of the library that keeps its state on disk can be ahead of the node's checkpoint after
 // a crash. The node still replays every later op through the client table, but passes a command to
 // the machine only if its index is above the machine's. The machine syncs before each checkpoint.
+// Its peers keep their logs while it is down (absence.go), and take one blocking snapshot at a time
+// if it needs their state (sender.go).
 package engine

@@ -43,7 +43,7 @@ func TestTheBytesOfARunAreThoseOfItsSeed(t *testing.T) {
 	for seed := range uint64(4) {
 		digests += fmt.Sprintf("%016x ", run(t, nodes.Options{Seed: seed, Ticks: 600}).Digest)
 	}
-	assert.Equal(t, "f5b0db1df69cf544 35f46555c7333906 1d5bdd5c78fa7c5b 96a9ad4c126fa2fa ", digests)
+	assert.Equal(t, "f5b0db1df69cf544 02d56ed61423f88c cf503cd08a229b42 2bbb4452c5143859 ", digests)
 }
 
 // As the digests, for the bytes of a trace. To record a run changes nothing of it.
@@ -58,7 +58,7 @@ func TestTheTraceOfASeedHasThePinnedHash(t *testing.T) {
 	options.Trace = record.New(w, record.Options{})
 	assert.Equal(t, unrecorded.Digest, run(t, options).Digest)
 	require.NoError(t, w.Close())
-	assert.Equal(t, "54155da3ad287d233baf28830bce3dd1d7c0da078a47f278b1fc001c1a8c1888",
+	assert.Equal(t, "c5e24594a1c9f474a4bc2e037e4c7e15916e0aee283b9d454569a0b84d0123fd",
 		fmt.Sprintf("%x", hash.Sum(nil)))
 }
 

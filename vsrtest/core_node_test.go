@@ -46,9 +46,10 @@ type flaws struct {
 	defects                      vsr.Defects
 	withoutPreVote, withoutSeals bool
 	// cutsToRecord makes a boot drop the prepares after the newest state record, as in iggy#4632.
-	// keepsLogView makes a boot keep its log view although it has lost that view's headers. Both are
-	// flaws of a host's storage, which the core has no switch for.
-	cutsToRecord, keepsLogView bool
+	// keepsLogView makes it keep its log view although it has lost that view's headers, and
+	// guessesLogView makes it take the view of its last prepare. These are flaws of a host's storage,
+	// which the core has no switch for.
+	cutsToRecord, keepsLogView, guessesLogView bool
 }
 
 func cores(f flaws) func() vsrtest.Node {
@@ -107,6 +108,9 @@ func (n *coreNode) restart(damage string, op wire.Op) error {
 	d.damage(damage, op)
 	if n.keepsLogView && damage == "tail" {
 		d.record.LogView = logView
+	}
+	if headers := d.record.Headers; n.guessesLogView && len(headers) > 0 {
+		d.record.LogView = headers[len(headers)-1].View
 	}
 	return n.boot(d.recovered())
 }

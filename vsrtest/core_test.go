@@ -81,6 +81,10 @@ func TestADirectedScheduleFindsEachFlawOfTheCore(t *testing.T) {
 			"", "committed-ops-survive",
 			`replica \d forgot its view in its restart at step \d+`,
 		},
+		{
+			flaws{guessesLogView: true}, "restart_forgets_log_view", "committed-ops-survive",
+			`replica 2 voted with \[a.1\] from view 2 after its restart at step \d+`,
+		},
 		{flaws{defects: vsr.DefectNoNonce}, "", "committed-ops-survive", `restart at step \d+`},
 		{
 			flaws{defects: vsr.DefectNackFaulty},

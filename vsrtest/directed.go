@@ -226,12 +226,16 @@ func (c *cluster) roundWithin(set string, kinds []string) {
 func (c *cluster) elect(view int, set string, kinds []string) {
 	elect := &c.states[view%len(c.nodes)]
 	for range view + 1 {
+		before := elect.View
 		for _, r := range c.side(set) {
 			if c.states[r].View < view {
 				c.play(Step{Type: Timeout, Replica: r})
 			}
 		}
 		c.runWithin(set, kinds)
+		if c.preVote && elect.View == before && before < view {
+			c.roundWithin(set, kinds) // A grant counts only once its sender has joined the view change.
+		}
 		for i := 0; i < scriptRounds && elect.Status == ViewChange && elect.View == view; i++ {
 			c.roundWithin(set, kinds)
 		}

@@ -42,7 +42,7 @@ func TestAllNotesShareOneBudget(t *testing.T) {
 	builds := 0
 	slow := rereading{flags: "--slow", build: func() (*History, error) {
 		builds++
-		time.Sleep(2 * notesTimeMin)
+		time.Sleep(2 * notesTimeFloor) //nolint:forbidigo // The budget is a real time.
 		return source.History, nil
 	}}
 	source.rereadings = []rereading{slow, slow, slow}

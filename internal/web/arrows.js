@@ -21,7 +21,7 @@
  * @property {number} sent a step, or 0 for a client's request
  * @property {number} received a step, or 0 if none received it
  * @property {string} text
- * @property {string} [fate] "inferred", "unused" or "lost"
+ * @property {string} [fate] "inferred", "unused", "lost" or "spare"
  * @property {boolean} [blamed] whether it has a part in the failure of a counterexample
  */
 

@@ -3,7 +3,7 @@
 //
 //	dom.js, strip.js, sentences.js, references.js, shared.css   both pages
 //	index.html, play.js, network.js, session.js, play.css       the playground
-//	trace.html, trace.js, arrows.js, trace.css                  the trace page
+//	trace.html, trace.js, arrows.js, run.js, trace.css          the trace page
 //
 // The trace page is one file, so its modules are concatenated. Their top-level names must differ,
 // and each import must be on one line. "make test-web" lints, type-checks and tests both pages.
@@ -60,7 +60,8 @@
 //   - viewstamp check --html FILE marks the state that violates the property, and the first step
 //     that only the mutant allows; modules Core and VSR only. Its step numbers are the states of
 //     the printed counterexample; the initial state is 1 and has no row. For Core it also marks the
-//     messages of those two steps.
+//     messages of those two steps. With --spec, the first state has a row, the mark names the false
+//     part of the property, and a loop is shaded. Package explain writes that page's data.
 //   - viewstamp trace conform --html FILE marks the rejected step, with the checker's reason. Its
 //     step numbers are event numbers; for recorded states, line numbers.
 package web

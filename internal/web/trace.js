@@ -2,6 +2,7 @@
 import { impliedArrows } from "./arrows.js";
 import { byId, control, dataOf, html, svg } from "./dom.js";
 import { followLinks, linksOf } from "./references.js";
+import { drawRunStep } from "./run.js";
 import { sentenceOf } from "./sentences.js";
 import { legend, strip } from "./strip.js";
 
@@ -14,18 +15,20 @@ import { legend, strip } from "./strip.js";
 /**
  * @type {{replicas: number, founders: number, offset: number, groups: string[], fields: string[],
  *   events: [number, number, string, boolean, Record<string, string>, ...string[]][],
- *   messages: [number, number, number, number, string, boolean?][], logs?: string[][],
+ *   messages: [number, number, number, number, string, boolean?, boolean?][], logs?: string[][],
  *   lanes?: string[], failures?: {step: number, title: string, why: string}[],
- *   references: import("./references.js").References}}
+ *   run?: import("./run.js").Run, references: import("./references.js").References}}
  */
 const data = JSON.parse(byId("data").textContent ?? "");
 /** A run of a user's own spec names its lanes. It has no views, logs or known messages. */
 const isVSR = !data.lanes;
+/** Such a run may have the spec's whole states, and the records that its steps need. */
+const { run } = data;
 /** A run of Core has all its messages, and names each op with its view: 2@1 is op 2 of view 1. */
 const isCore = Boolean(data.logs);
 /** @type {(replica: number) => string} */
 const laneName = (replica) => data.lanes?.[replica] ?? `r${replica}`;
-const ROW = 28,
+const ROW = run ? 42 : 28,
   GUTTER = 50,
   MARGIN = 30,
   AHEAD = 12,
@@ -37,6 +40,7 @@ const FATES = {
   inferred: "sent before the commit; the trace does not say which arrived",
   unused: "sent; the trace does not show its arrival",
   lost: "lost, refused or still in flight",
+  spare: "other records could have replaced this one",
 };
 
 /** The number that the terminal gives a step. @type {(number: number) => number} */
@@ -68,21 +72,21 @@ const steps = data.events.map(([group, replica, action, stutter, args, ...state]
     `${labelOf(i + 1)} ${laneName(replica)} ${action} ${argsText(args)} ` +
     (isVSR
       ? `view=${state[FIELD.view]} status=${state[FIELD.status]} group=${data.groups[group]}`
-      : state.join(" "))
+      : (run?.steps[i].changes ?? state).join(" "))
   ).toLowerCase(),
 }));
-const recorded = data.messages.map(([from, to, sent, received, text, blamed]) => ({
+const recorded = data.messages.map(([from, to, sent, received, text, blamed, spare]) => ({
   from,
   to,
   sent,
   received,
   text,
   blamed,
-  fate: received > 0 || from === to ? undefined : "unused",
+  fate: spare ? "spare" : received > 0 || from === to ? undefined : "unused",
 }));
 const implied = isVSR ? impliedArrows(steps, recorded) : [];
 /** @type {Arrow[]} */
-const messages = isVSR ? [...recorded, ...implied.filter((m) => !isCore || m.fate === "lost")] : [];
+const messages = [...recorded, ...implied.filter((m) => !isCore || m.fate === "lost")];
 for (const m of messages) for (const end of [m.sent, m.received]) steps[end - 1]?.arrows.push(m);
 /** @type {Map<number, Row>} */
 const latest = new Map();
@@ -105,7 +109,11 @@ const shown = {
 
 /** @type {(s: Row) => {text: string, topic: string}} */
 const sentenceFor = (s) =>
-  isVSR ? sentenceOf(s, s.view, s.primary) : { text: `${s.args.line}: ${s.args.step}`, topic: "" };
+  isVSR
+    ? sentenceOf(s, s.view, s.primary)
+    : { text: run?.steps[s.number - 1].label ?? `${s.args.line}: ${s.args.step}`, topic: "" };
+/** What stands beside a step. @type {(number: number) => string} */
+const tagOf = (number) => run?.steps[number - 1].tag ?? `${labelOf(number)}`;
 /** @type {(view: number) => number} */
 const hue = (view) => [210, 275, 165, 45, 240, 100][view % 6]; // Red is for failures.
 const lanes = () => data.replicas + clients / 2;
@@ -115,7 +123,7 @@ const laneX = (replica) =>
   GUTTER + (width() * (replica < 0 ? 0.15 : replica + clients / 2 + 0.5)) / lanes();
 /** @type {(row: number) => number} */
 const rowY = (row) => row * ROW + ROW / 2 + 4;
-const chipWidth = () => Math.min(210, (width() / lanes()) * 0.8);
+const chipWidth = () => Math.min(run ? 260 : 210, (width() / lanes()) * (run ? 0.86 : 0.8));
 /** Shortens a text to about a width in pixels. @type {(text: string, pixels: number) => string} */
 function fit(text, pixels) {
   const length = Math.floor(pixels / 7.1);
@@ -176,14 +184,17 @@ function draw() {
       shown.buckets.slice(Math.floor(first / BUCKET), Math.floor(last / BUCKET) + 1).flat(),
     ),
   ];
+  const lines = arrows.filter((m) => m.from !== m.to).map(drawArrow),
+    chips = shown.rows.slice(first, last + 1).map((s, i) => drawStep(s, first + i));
   const chosenRow = shown.rowOf[shown.chosen];
   byId("drawing").replaceChildren(
     chosenRow >= 0
       ? svg("rect", { class: "row", y: chosenRow * ROW + 4, width: full, height: ROW })
       : "",
+    ...drawLoop(full),
     ...drawLanes(first, last),
-    ...arrows.filter((m) => m.from !== m.to).map(drawArrow),
-    ...shown.rows.slice(first, last + 1).map((s, i) => drawStep(s, first + i)),
+    // An arrow of a run that passed behind a step would seem to end there.
+    ...(run ? [...chips, ...lines] : [...lines, ...chips]),
     ...arrows.filter(hasLabel).map(drawLabel),
   );
   byId("heads").replaceChildren(
@@ -201,6 +212,22 @@ function draw() {
     : "";
 }
 
+/** Shades the steps that repeat forever. @type {(full: number) => SVGElement[]} */
+function drawLoop(full) {
+  const top = shown.rowOf[run?.loop ?? 0];
+  if (!run?.loop || top < 0) return [];
+  const y = top * ROW + 4,
+    height = (shown.rows.length - top) * ROW;
+  return [
+    svg("rect", { class: "loop", x: 2, y, width: full - 4, height, rx: 8 }),
+    svg(
+      "text",
+      { class: "label blamed", x: GUTTER, y: y + height + 16 },
+      run.loop === steps.length ? "This state stays forever." : "These steps repeat forever.",
+    ),
+  ];
+}
+
 /** A replica's latest step in the shown group, up to a step. @type {(number: number, replica: number) => Row | undefined} */
 function stateAt(number, replica) {
   for (let i = number - 1; i >= 0; i--) {
@@ -214,7 +241,7 @@ function drawLanes(first, last) {
   /** @type {(replica: number, y1: number, y2: number, s?: Row) => SVGElement} */
   const line = (replica, y1, y2, s) =>
     svg("line", {
-      class: `lane ${s?.status || "unknown"}`,
+      class: `lane ${run ? "plain" : s?.status || "unknown"}`,
       style: `--h:${hue(s?.view ?? 0)}`,
       x1: laneX(replica),
       x2: laneX(replica),
@@ -253,14 +280,18 @@ function drawArrow(m) {
     m.received > 0
       ? rowY(shown.rowOf[m.received]) + shift
       : y1 + (ends ? 0 : 3 * Math.abs(m.to - m.from));
+  // In a run, an arrow leaves below its step and arrives above the next, since lanes are narrow.
+  const path = run
+    ? `M${laneX(m.from) + side * half * 0.7} ${y1 + 17}L${laneX(m.to) - side * half * 0.7} ${y2 - 17}`
+    : `M${x1} ${y1}L${x2} ${y2}`;
   const near = shown.chosen > 0 && (m.sent === shown.chosen || m.received === shown.chosen);
-  const kind = m.text.split(" ")[0],
+  const kind = run ? "needed" : m.text.split(" ")[0],
     match = near || steps[(m.received || m.sent) - 1].match;
   return svg(
     "path",
     {
       class: `message ${kind} ${m.fate ?? ""}${near ? " near" : ""}${match ? " match" : ""}${m.blamed ? " blamed" : ""}`,
-      d: `M${x1} ${y1}L${x2} ${y2}`,
+      d: path,
       "marker-end": `url(#${m.fate === "lost" ? "cross" : m.fate === "unused" ? "ring" : "tip"})`,
     },
     svg("title", {}, m.fate ? `${m.text}: ${FATES[m.fate]}` : m.text),
@@ -268,7 +299,7 @@ function drawArrow(m) {
 }
 
 /** The messages that carry a log decide a run, so they show their fields. @type {(m: Arrow) => boolean} */
-const hasLabel = (m) => m.blamed || (m.fate !== "lost" && m.text.includes(" log="));
+const hasLabel = (m) => m.blamed || (isVSR && m.fate !== "lost" && m.text.includes(" log="));
 
 /**
  * Writes the fields of a message beside one of its ends. Several votes or acknowledgements can
@@ -293,8 +324,9 @@ function drawLabel(m) {
 
 /** @type {(s: Row, row: number) => SVGElement} */
 function drawStep(s, row) {
-  const w = chipWidth(),
-    x = laneX(s.replica) - w / 2,
+  const isFirst = run && s.number === 1, // The first state belongs to all lanes.
+    w = isFirst ? width() : chipWidth(),
+    x = isFirst ? GUTTER : laneX(s.replica) - w / 2,
     y = rowY(row),
     wrong = failing.has(s.number);
   const name = fit(`${wrong ? "✕ " : ""}${s.action}`, w - 10);
@@ -303,6 +335,8 @@ function drawStep(s, row) {
   ).find((k) => s.args[k]);
   const arg = key ? `${key}=${isCore && key === "op" ? s.args.checksum : s.args[key]}` : "",
     rest = 7.4 * name.length + 6.8 * arg.length + 16 < w ? arg : "";
+  const tall = run ? 32 : 20,
+    change = run?.steps[s.number - 1].changes.toSorted((a, b) => a.length - b.length).join("; ");
   const classes = [
     "event",
     s.status,
@@ -321,10 +355,11 @@ function drawStep(s, row) {
     svg(
       "text",
       { class: "step", x: GUTTER - 8, y: y + 4, "text-anchor": "end" },
-      `${labelOf(s.number)}`,
+      tagOf(s.number),
     ),
-    svg("rect", { x, y: y - 10, width: w, height: 20, rx: 5 }),
-    svg("text", { x: x + 6, y: y + 4 }, name, svg("tspan", { dx: 5 }, rest)),
+    svg("rect", { x, y: y - tall / 2, width: w, height: tall, rx: 5 }),
+    svg("text", { x: x + 6, y: y + (change ? -3 : 4) }, name, svg("tspan", { dx: 5 }, rest)),
+    change ? svg("text", { class: "change", x: x + 6, y: y + 11 }, fit(change, 1.14 * w - 10)) : "",
     svg("title", {}, sentenceFor(s).text),
   );
 }
@@ -463,9 +498,8 @@ const entryKeys = (text) =>
 
 /** @type {(s: Row) => void} */
 function detail(s) {
-  const now = Array.from({ length: data.replicas }, (_, r) => stateAt(s.number, r));
   const sentence = sentenceFor(s),
-    name = (/** @type {number} */ r) => (r < 0 ? "the client" : `r${r}`);
+    name = (/** @type {number} */ r) => (r < 0 ? "the client" : laneName(r));
   const arrows = s.arrows.map((m) => {
     const incoming = m.received === s.number,
       other = incoming ? m.sent : m.received;
@@ -484,7 +518,7 @@ function detail(s) {
     );
   });
   byId("detail").replaceChildren(
-    html("h2", {}, `${labelOf(s.number)}. ${s.action}`),
+    html("h2", {}, `${tagOf(s.number)}. ${run?.steps[s.number - 1].place ?? s.action}`),
     html("p", { id: "sentence" }, sentence.text),
     html("p", { class: "sources" }, ...linksOf(data.references, sentence.topic)),
     ...failures
@@ -500,12 +534,20 @@ function detail(s) {
           html("p", { class: "sources" }, ...linksOf(data.references, f.title.split(" ")[0])),
         ),
       ),
+    ...(run ? drawRunStep(run, s.number - 1, arrows) : drawRecorded(s, arrows)),
+  );
+}
+
+/** What a trace has recorded of a step. @type {(s: Row, arrows: HTMLElement[]) => (HTMLElement | string)[]} */
+function drawRecorded(s, arrows) {
+  const now = Array.from({ length: data.replicas }, (_, r) => stateAt(s.number, r));
+  return [
     ...(isVSR ? [html("h3", {}, "Logs after this step"), ...drawLogs(now, s), legend(false)] : []),
     ...(arrows.length > 0 ? [html("h3", {}, "Messages"), html("ul", {}, ...arrows)] : []),
     html("h3", {}, isVSR ? "All fields" : "Values in the latest line of each node"),
     isVSR ? html("p", { class: "args" }, argsText(s.args)) : "",
     drawFields(now, s),
-  );
+  ];
 }
 
 /** @type {(by: number) => void} */
@@ -540,7 +582,7 @@ function drawShortcuts() {
           class: f.step === failures[i - 1]?.step ? "failure wide" : "failure",
           "data-step": f.step,
         },
-        `✕ Step ${labelOf(f.step)}`,
+        run?.steps[f.step - 1].tag ? "✕ End" : `✕ Step ${labelOf(f.step)}`,
         html("span", { class: "wide" }, `: ${f.title}`),
       ),
     ),
@@ -568,6 +610,11 @@ byId("group").replaceChildren(
   ...data.groups.map((name, i) => html("option", { value: i }, `group ${name}`)),
 );
 if (!isVSR) byId("key").textContent = "The steps run down, in an order that the spec allows.";
+if (run) {
+  document.body.classList.add("run");
+  byId("key").append(" An arrow leads from the step that adds a record to a step that needs it.");
+  byId("search").setAttribute("placeholder", "Search actions and changes");
+}
 if (isCore) byId("key").append(" 2@1 is op 2 of view 1.");
 if (messages.some((m) => m.blamed))
   byId("key").append(" Thick red arrows have a part in the failure.");

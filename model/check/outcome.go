@@ -4,6 +4,7 @@ import (
 	"io"
 
 	"github.com/viewstamp/viewstamp/internal/check/corerun"
+	"github.com/viewstamp/viewstamp/internal/tla/tlcrun"
 	"github.com/viewstamp/viewstamp/model/explore"
 	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 	"github.com/viewstamp/viewstamp/model/partitionlog"
@@ -109,7 +110,12 @@ type Counterexample struct {
 	// Core is the path of a cfg of Core or CoreReplay, for the project's own packages. It is nil for
 	// the other modules and for TLC.
 	Core *corerun.Path
+
+	ofTLC
 }
+
+// ofTLC carries the run of TLC that has found a counterexample, for its explanation.
+type ofTLC = tlcrun.Carrier
 
 // newOutcome returns an outcome without a verdict. reproduce is the command that repeats the check.
 func newOutcome(name, engine, reproduce string) Outcome {

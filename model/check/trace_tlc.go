@@ -8,6 +8,7 @@ import (
 	"regexp"
 	"strings"
 
+	"github.com/viewstamp/viewstamp/internal/tla/tlcrun"
 	"github.com/viewstamp/viewstamp/model/explore"
 	"github.com/viewstamp/viewstamp/model/tlc"
 	"github.com/viewstamp/viewstamp/model/tlc/tlaval"
@@ -15,7 +16,7 @@ import (
 
 // counterexampleOfTLC returns the trace of a run that found a violation or ended with an error.
 func counterexampleOfTLC(module string, run *tlc.Outcome) *Counterexample {
-	c := &Counterexample{Property: run.Property, States: len(run.Trace)}
+	c := &Counterexample{Property: run.Property, States: len(run.Trace), ofTLC: tlcrun.Carry(run)}
 	switch {
 	case run.TraceCut:
 		c.States++

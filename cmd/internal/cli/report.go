@@ -103,6 +103,12 @@ func (r *Report) Add(c runner.Check) {
 	}
 }
 
+// Ahead prints a part of a check's detail under a heading, before the check has ended.
+func (r *Report) Ahead(heading, detail string) {
+	r.Bar.Clear()
+	fmt.Fprint(r.env.Stdout, heading, "\n", indent(detail, math.MaxInt))
+}
+
 func (r *Report) printAccount(l account.Ledger) {
 	if r.Accounts {
 		fmt.Fprint(r.env.Stdout, Indent(lists.Join(l.Lines(), "\n", Escape)))

@@ -44,6 +44,15 @@ func TestTheElectionIsCheckedInBothDirections(t *testing.T) {
 		var page strings.Builder
 		require.NoError(t, validate.WritePage(&page, spec.Module, result))
 		assert.Contains(t, page.String(), `"lanes":["n1","n2","n3"]`)
+
+		assert.Contains(t, result.Details, `      votedFor[n3] = n2`)
+		assert.Regexp(t, `^the closest attempt is Grant\("n3", {"src":"n1",.*"type":"ask"}\)`,
+			result.Details[0])
+		explanation, marks := validate.Explain(spec, result)
+		assert.Regexp(t, `Grant\(n3, .*needs \d`, explanation.Text())
+		page.Reset()
+		require.NoError(t, explanation.WritePage(&page, marks))
+		assert.Contains(t, page.String(), "The spec does not allow this step")
 	})
 	t.Run("a node may wait for the culprit's second wrong step", func(t *testing.T) {
 		result := check(t, spec, validate.Options{},

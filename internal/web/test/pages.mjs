@@ -497,4 +497,19 @@ describe("the trace page", { skip }, () => {
     const drawn = await count(".event");
     assert.ok(drawn > 10 && drawn < 100);
   });
+
+  it("draws a counterexample of a user's spec, with its state and its source", async (t) => {
+    const file = join(folder, "own.html");
+    const check = viewstamp("check", "--spec", "examples/takeover", "--workers=1", "--html", file);
+    if (check.stdout.startsWith("skipped")) return t.skip("TLC is not available");
+    await page.goto(pathToFileURL(file).href);
+    assert.deepEqual(await texts("#heads span"), ["n1", "n2", "n3"]);
+    assert.equal(await count(".message"), 4);
+    assert.match(await text("#detail .failure"), /Durable does not hold.*with n = n3/);
+    assert.deepEqual(await texts("#state .changed"), ['"candidate" → "primary"']);
+    await page.keyboard.press("ArrowUp");
+    assert.match(await text("#sentence"), /^Vote\(n1\) with m = /);
+    assert.match(await text("#needs"), /"ask".* from n3 step 5/);
+    assert.match((await texts("#source .used")).join(), /m\.view > view\[n\]/);
+  });
 });

@@ -16,6 +16,7 @@ import (
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 	"github.com/viewstamp/viewstamp/cmd/viewstamp/verify"
 	"github.com/viewstamp/viewstamp/internal/check/account"
+	"github.com/viewstamp/viewstamp/internal/tla/ownspec/explain"
 	"github.com/viewstamp/viewstamp/internal/util/input"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 	"github.com/viewstamp/viewstamp/model/check"
@@ -37,17 +38,29 @@ type answers struct {
 	refused []error
 	// found is the counterexample to export: the Go model's, or else TLC's.
 	found *check.Counterexample
+	// explanations has those of TLC's counterexamples in the modules of --spec.
+	explanations map[*check.Counterexample]*explained
+	// explaining is the time that they have taken.
+	explaining time.Duration
+}
+
+// within ends a context at the limit of --time. The time of explanations does not count, so that
+// they change no verdict.
+func (a *answers) within(ctx context.Context) (context.Context, context.CancelFunc) {
+	return a.f.limits.from(ctx, a.report.Begin.Add(a.explaining))
 }
 
 func (a *answers) answer(ctx context.Context, q question) error {
 	options := check.Options{Workers: cmp.Or(a.f.own.workers, runtime.GOMAXPROCS(0))}
 	if a.f.engine != verify.EngineTLC {
 		began := time.Now()
-		outcome, err := a.byGo(ctx, q, options)
+		limited, stop := a.within(ctx)
+		outcome, err := a.byGo(limited, q, options)
+		stop()
 		if err != nil {
 			return err
 		}
-		a.add(q, outcome, began, nil)
+		a.add(ctx, q, outcome, began, nil)
 	}
 	if a.f.engine == verify.EngineGo {
 		return nil
@@ -63,7 +76,9 @@ func (a *answers) byTLC(ctx context.Context, q question, o check.Options) error 
 		o.Walks = &a.f.own.walks
 	}
 	began := time.Now()
-	outcome := a.tlc.Check(ctx, q.cfg, o)
+	limited, stop := a.within(ctx)
+	outcome := a.tlc.Check(limited, q.cfg, o)
+	stop()
 	var all []*check.Counterexample
 	failure, failed := errors.AsType[*tlc.RunError](outcome.Err)
 	if failed {
@@ -83,7 +98,7 @@ func (a *answers) byTLC(ctx context.Context, q question, o check.Options) error 
 		o.Server == nil && o.Walks == nil:
 		all = a.searchFurther(ctx, q, o, &outcome, time.Since(began))
 	}
-	a.add(q, outcome, began, all)
+	a.add(ctx, q, outcome, began, all)
 	return nil
 }
 
@@ -128,7 +143,9 @@ func (a *answers) byGo(ctx context.Context, q question, o check.Options) (check.
 }
 
 // add reports the outcome of one engine. all lists its counterexamples, if there may be several.
-func (a *answers) add(q question, o check.Outcome, began time.Time, all []*check.Counterexample) {
+func (a *answers) add(
+	ctx context.Context, q question, o check.Outcome, began time.Time, all []*check.Counterexample,
+) {
 	c := verify.FromOutcome(o)
 	c.Supplied = account.Of(o).Parts
 	c.Seconds = time.Since(began).Round(time.Millisecond).Seconds()
@@ -138,10 +155,15 @@ func (a *answers) add(q question, o check.Outcome, began time.Time, all []*check
 			all = append(all, first)
 		}
 		c.Figures[verify.FigureCounterexample] = float64(first.States)
-		texts := lists.Join(all, "", func(c *check.Counterexample) string { return c.Text })
+		texts := lists.Join(all, "", func(c *check.Counterexample) string {
+			if e := a.explain(ctx, q, c); e != nil && e.isPrinted {
+				return ""
+			}
+			return c.Text
+		})
 		c.Detail = strings.TrimPrefix(c.Detail+"\n"+texts, "\n")
 		if a.report.JSON {
-			c.Counterexamples, _ = json.Marshal(lists.Map(all, jsonOf)) // Its parts are valid JSON.
+			c.Counterexamples, _ = json.Marshal(lists.Map(all, a.jsonOf)) // Its parts are valid JSON.
 		}
 		if a.found == nil {
 			a.found = first
@@ -158,10 +180,15 @@ type counterexampleJSON struct {
 	Text     string `json:"text"`
 	// ITF is missing if a state has no form in ITF.
 	ITF json.RawMessage `json:"itf,omitempty"`
+	// Explanation is missing unless TLC has checked the modules of --spec.
+	Explanation *explain.Explanation `json:"explanation,omitempty"`
 }
 
-func jsonOf(c *check.Counterexample) counterexampleJSON {
+func (a *answers) jsonOf(c *check.Counterexample) counterexampleJSON {
 	result := counterexampleJSON{Property: c.Property, States: c.States, Text: c.Text}
+	if e := a.explanations[c]; e != nil {
+		result.Explanation = e.Explanation
+	}
 	var trace bytes.Buffer
 	if err := c.Write(&trace, check.FormatITF); err == nil {
 		result.ITF = trace.Bytes()

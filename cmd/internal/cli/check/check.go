@@ -282,7 +282,7 @@ func (t *tool) runCheck(ctx context.Context, f checkFlags, manifest *spec.Manife
 	if err := multierr.Combine(models.Refused(), finish()); err != nil {
 		return err
 	}
-	return t.end(report, f.exports, models.Counterexample(f.cfg))
+	return t.end(report, f.exports, models.Counterexample(f.cfg), nil)
 }
 
 // sections are what the flags ask for.

@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 
 	"github.com/spf13/cobra"
@@ -36,7 +37,7 @@ func (e *exports) flags(flags *pflag.FlagSet) {
 	flags.StringVar(&e.mermaid, "mermaid", "",
 		"write the counterexample to this file as a Mermaid diagram")
 	flags.StringVar(&e.html, "html", "",
-		"write the counterexample to this file as a web page (modules Core and VSR only)")
+		"write the counterexample to this file as a web page (with --spec, or for Core and VSR)")
 }
 
 func (e exports) any() bool { return e != exports{} }
@@ -67,16 +68,19 @@ func (e exports) validate(command *cobra.Command) error {
 }
 
 // end ends the report, and then exports the counterexample if the flags ask for that.
-func (t *tool) end(report *cli.Report, e exports, found *check.Counterexample) error {
+// told is its explanation, or nil.
+func (t *tool) end(
+	report *cli.Report, e exports, found *check.Counterexample, told *explained,
+) error {
 	verdict := report.End()
 	if !e.any() {
 		return verdict
 	}
-	return cmp.Or(t.export(e, found), verdict)
+	return cmp.Or(t.export(e, found, told), verdict)
 }
 
 // export writes a counterexample in each form that is asked for.
-func (t *tool) export(e exports, found *check.Counterexample) error {
+func (t *tool) export(e exports, found *check.Counterexample, told *explained) error {
 	if found == nil {
 		fmt.Fprintln(t.Stderr, "viewstamp: found no counterexample, so no file was written")
 		return nil
@@ -95,9 +99,17 @@ func (t *tool) export(e exports, found *check.Counterexample) error {
 		{e.tla, func(file string) error { return t.writeFormat(file, found, check.FormatTLA) }},
 		{e.itf, func(file string) error { return t.writeFormat(file, found, check.FormatITF) }},
 		{e.mermaid, func(file string) error {
+			if told != nil {
+				return t.write(file, true, told.WriteMermaid)
+			}
 			return t.writeFormat(file, found, check.FormatMermaid)
 		}},
-		{e.html, func(file string) error { return t.writePage(file, found) }},
+		{e.html, func(file string) error {
+			if told != nil {
+				return t.write(file, false, func(w io.Writer) error { return told.WritePage(w, told.page) })
+			}
+			return t.writePage(file, found)
+		}},
 	} {
 		if form.file == "" {
 			continue
@@ -167,16 +179,22 @@ func (t *tool) draw(file string, page export.Page, trace *traces.Trace) error {
 }
 
 func (t *tool) writeFormat(file string, found *check.Counterexample, format check.Format) error {
-	var text bytes.Buffer
 	module, err := explore.ModuleOfFile(file)
 	if err != nil { // validate has warned.
 		module = check.TLAModule
 	}
-	if err := found.WriteNamed(&text, format, module); err != nil {
+	return t.write(file, format == check.FormatMermaid, func(w io.Writer) error {
+		return found.WriteNamed(w, format, module)
+	})
+}
+
+// write saves what a function writes, unless that fails.
+func (t *tool) write(file string, isMermaid bool, content func(io.Writer) error) error {
+	var text bytes.Buffer
+	if err := content(&text); err != nil {
 		return err
 	}
-	warning := explore.MermaidWarning(text.Bytes())
-	if format == check.FormatMermaid && warning != "" {
+	if warning := explore.MermaidWarning(text.Bytes()); isMermaid && warning != "" {
 		fmt.Fprintln(t.Stderr, "viewstamp: warning:", warning)
 	}
 	if err := t.WriteFile(file, text.Bytes()); err != nil {

@@ -93,11 +93,11 @@ func (v *violations) dropAmbiguous() {
 func (a *answers) searchFurther(
 	ctx context.Context, q question, options check.Options, first *check.Outcome, took time.Duration,
 ) []*check.Counterexample {
+	var further limits
 	if !a.f.own.keepGoing {
-		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(ctx, max(furtherTimeFloor, furtherTimeFactor*took))
-		defer cancel()
+		further.time = max(furtherTimeFloor, furtherTimeFactor*took)
 	}
+	began, isCut := time.Now().Add(-a.explaining), false // Later explanations get their time back.
 	config := tlccfg.Parse(q.configText())
 	var v violations
 	v.take(config, config.Checked(), *first)
@@ -105,7 +105,17 @@ func (a *answers) searchFurther(
 	options.Coverage = false
 	for ; len(v.pending) > 0; v.pending = v.pending[1:] {
 		options.Config = config.Only(v.pending[0]...).String()
-		v.take(config, v.pending[0], a.tlc.Check(ctx, q.cfg, options))
+		for _, c := range v.found {
+			if !strings.Contains(c.Property, ",") {
+				a.printEarly(ctx, q, c)
+			}
+		}
+		limited, stop := a.within(ctx)
+		limited, stopFurther := further.from(limited, began.Add(a.explaining))
+		v.take(config, v.pending[0], a.tlc.Check(limited, q.cfg, options))
+		isCut = limited.Err() != nil
+		stopFurther()
+		stop()
 	}
 	v.dropAmbiguous()
 	if c := v.found[0]; c != first.Counterexample {
@@ -121,7 +131,7 @@ func (a *answers) searchFurther(
 	}
 	if len(v.open) > 0 {
 		first.Reason += "; not decided: " + strings.Join(v.open, ", ")
-		if ctx.Err() != nil && !a.f.own.keepGoing {
+		if isCut && !a.f.own.keepGoing {
 			first.Reason += " (--keep-going searches on)"
 		}
 	}

@@ -37,6 +37,8 @@ for violations of the other properties; --keep-going lifts that limit.
 TLC's word is not enough for a pass of your own modules. The search must have ended with an empty
 queue, and each keyword and operator that it used must be known to be sound for the properties.
 Anything else is undecided, with the reason. A relative path in a module starts at DIR.
+A counterexample has each step's action, arguments and changes, and the false part of the
+property. --html and --mermaid draw it, with a lane for each process and arrows for messages.
 The report names each action that was never taken. At --time, it has the states, the depth and
 the queue so far. For a folder without a cfg, check prints one to start from.
 

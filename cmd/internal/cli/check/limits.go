@@ -113,10 +113,16 @@ func (l *limits) throughFiles(stdout io.Writer) (finish func() error, err error)
 
 // within ends the context at the time limit.
 func (l limits) within(ctx context.Context) (context.Context, context.CancelFunc) {
+	return l.from(ctx, time.Now())
+}
+
+// from is within for a limit that counts from some moment.
+func (l limits) from(ctx context.Context, start time.Time) (context.Context, context.CancelFunc) {
 	if l.time == 0 {
 		return context.WithCancel(ctx)
 	}
-	return context.WithTimeoutCause(ctx, l.time, fmt.Errorf("the time limit of %v", l.time))
+	cause := fmt.Errorf("the time limit of %v", l.time)
+	return context.WithDeadlineCause(ctx, start.Add(l.time), cause)
 }
 
 // size is a number of bytes, written with or without a unit.

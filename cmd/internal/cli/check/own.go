@@ -103,8 +103,10 @@ func (f *checkFlags) validateOwn(command *cobra.Command) error {
 		return cli.Usage(command, "--simulate and --replay do not search; remove --save and --resume")
 	case o.replay != "" && f.engine != verify.EngineGo:
 		return cli.Usage(command, "--replay runs the Go model; remove --engine and --spec")
-	case f.exports.trace+f.exports.html != "" && f.engine == verify.EngineTLC:
-		return cli.Usage(command, "--trace and --html need --engine go or both; use --itf or --tla")
+	case f.exports.trace != "" && f.engine == verify.EngineTLC:
+		return cli.Usage(command, "--trace needs the Go model of VSR; use --itf, --tla or --html")
+	case f.exports.html != "" && f.engine == verify.EngineTLC && o.spec == "":
+		return cli.Usage(command, "--html needs --spec DIR, or --engine go or both")
 	}
 	return multierr.Combine(f.exports.validate(command), f.validateLimits(command))
 }
@@ -188,23 +190,26 @@ func (t *tool) checkOwn(command *cobra.Command, f checkFlags, manifest *spec.Man
 	if err != nil {
 		return err
 	}
-	ctx, stop := f.limits.within(command.Context())
-	defer stop()
-	a := answers{f: f, dir: dir, command: command, report: t.ownReport(f, dir, questions)}
+	a := answers{
+		f: f, dir: dir, command: command, report: t.ownReport(f, dir, questions),
+		explanations: map[*check.Counterexample]*explained{},
+	}
 	a.report.Part, a.server, a.log = f.part, server, warningOnce(t.logTLC)
 	a.alone = len(questions) == 1 && f.part.Shard == nil
 	if f.engine != verify.EngineGo {
+		ctx, stop := a.within(command.Context())
 		a.tlc = verify.FindTLC(ctx)
+		stop()
 	}
 	for _, q := range questions {
-		if err := a.answer(ctx, q); err != nil {
+		if err := a.answer(command.Context(), q); err != nil {
 			return multierr.Combine(err, finish())
 		}
 	}
 	if err := finish(); err != nil {
 		return err
 	}
-	verdict := t.end(a.report, f.exports, a.found)
+	verdict := t.end(a.report, f.exports, a.found, a.explanations[a.found])
 	if len(a.refused) > 0 {
 		return fmt.Errorf("TLC refused %d of %d cfgs; the first: %w", len(a.refused), len(questions),
 			a.refused[0])

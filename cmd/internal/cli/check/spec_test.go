@@ -56,10 +56,10 @@ func TestOwnSpecsGetTheirVerdictsWithAllThatTLCKnows(t *testing.T) {
 		// Without --keep-going, a busy machine may leave the other properties undecided.
 		"lock --cfg Safety --keep-going": {cli.StatusFailed, []string{
 			"Idle is violated in state 2", "Few is also violated, in state 3", "these hold: TypeOK",
-			`state = (p1 :> "in" @@ p2 :> "out")`, "busy = TRUE",
+			`state[p1] = "in"`, "busy = TRUE", "found      check/Safety: a violation",
 		}},
 		"lock --cfg Safety --keep-going --set Procs=a --set Most=1": {cli.StatusFailed, []string{
-			`state = (a :> "in")`, "these hold: TypeOK, Few",
+			`state[a] = "in"`, "these hold: TypeOK, Few",
 		}},
 		"lock --cfg Liveness --keep-going": {cli.StatusFailed, []string{
 			"TLC: Enters is violated", "stuttering: stays in state 1 forever", "these hold: Exists",
@@ -107,7 +107,8 @@ func TestAReportSaysWhatItsSearchHasReached(t *testing.T) {
 
 		"endless --time 15s": {undecided, []string{"in its queue", "Down: not taken so far"}},
 
-		"endless --set Last=3":                             {cli.StatusFailed, []string{"--no-deadlock"}},
+		"endless --set Last=3": {cli.StatusFailed, []string{"--no-deadlock", "Down: the guard at"}},
+
 		"endless --set Last=3 --no-deadlock --no-coverage": {passed, []string{"4 states", "was off"}},
 
 		"no-cfg": {cli.StatusUsage, []string{

@@ -1,6 +1,7 @@
 package trace
 
 import (
+	"encoding/json"
 	"fmt"
 	"io"
 	"slices"
@@ -119,12 +120,17 @@ func (t *tool) conformOwn(
 			c.Seconds = time.Since(begin).Seconds()
 			c = withResult(c, result, spec.Leaves)
 			o.settle(&c, result.Account)
+			result.Status = c.Status
+			write := func(w io.Writer) error { return validate.WritePage(w, spec.Module, result) }
+			if len(o.runs) == 1 && (html != "" || asJSON) {
+				if e, page := validate.Explain(spec, result); e != nil {
+					write = func(w io.Writer) error { return e.WritePage(w, page) }
+					c.Counterexamples, _ = json.Marshal([]map[string]any{{"explanation": e}}) // It is text.
+				}
+			}
 			report.Add(c)
 			if html != "" {
-				result.Status = c.Status
-				return t.WriteOutput(command.Context(), html, func(w io.Writer) error {
-					return validate.WritePage(w, spec.Module, result)
-				})
+				return t.WriteOutput(command.Context(), html, write)
 			}
 		}
 		return nil

@@ -15,6 +15,10 @@
 // invariants and properties. Every formula on the way is evaluated, so each answer is a step of
 // Next. Unbounded.java and Start.java take values from the line where TLC cannot list them.
 //
+// For a run whose states are known, Derivation.java finds how Next allows each step, Naming.java
+// names it, Repetition.java tries it in a changed state, and Refutation.java finds the false part
+// of a property. exact.go has those questions.
+//
 // [ReadOutline] finds the actions and variables in SANY's syntax tree, so that a log can be checked
 // for wrong names before the evaluator starts.
 package stepper

@@ -40,7 +40,10 @@ func (o Obstacle) Merge(other Obstacle) Obstacle {
 type Explanation struct {
 	// Summary is one line.
 	Summary string
-	// Details has a line for each further guard.
+	// Closest is the attempt that came closest, with its message. It is empty if that says no more
+	// than the line.
+	Closest string
+	// Details has a line for that attempt, and for each further guard.
 	Details []string
 }
 
@@ -75,6 +78,11 @@ func (s *Stepper) Explain(o Obstacle, e *steplog.Event, who string) Explanation 
 		}
 	}
 	explanation := s.explainGuards(o.Causes)
+	closest := steplog.Call{Action: e.Action, Args: o.Causes[0].Args, With: o.Causes[0].With}
+	if label := closest.Label(); label != e.Label() && len(closest.Args)+len(closest.With) > 0 {
+		explanation.Closest = "the closest attempt is " + label
+		explanation.Details = slices.Insert(explanation.Details, 0, explanation.Closest)
+	}
 	names := word.FindAllString(s.Quote(o.Causes[0].Place), -1)
 	explanation.Details = append(explanation.Details, s.aboutConstants(func(k tlccfg.Constant) bool {
 		return slices.Contains(names, k.Name) && k.Value != k.Name

@@ -43,6 +43,20 @@ func (o *Outline) LeavesAmong(calls []string) []string {
 	return taken
 }
 
+// Definition returns where an action is defined, or the zero Place.
+func (o *Outline) Definition(action string) Place {
+	for _, d := range o.tree.Entries {
+		if !d.IsDefinition() || d.Name() != action {
+			continue
+		}
+		if d.Module() != d.Body().Module() { // An INSTANCE has copied it.
+			d = d.Body()
+		}
+		return Place{d.Module(), d.Span()}
+	}
+	return Place{}
+}
+
 // ReadOutline has SANY parse a specification. A mistake in a module is a *[tlc.RunError].
 func ReadOutline(ctx context.Context, tools *tlc.Tools, spec *Spec) (*Outline, error) {
 	job := tlc.Job{Files: spec.Modules, Module: spec.Module, ClassPath: spec.ClassPath}

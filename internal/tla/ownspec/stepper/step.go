@@ -92,6 +92,9 @@ type Cause struct {
 		Place Place
 		Value any
 	}
+	// Args and With have the arguments of the attempt, and what it had chosen with \E.
+	Args []any
+	With map[string]any
 	// Path leads through the logged state to the value that differs. A part is the key of an
 	// object, or has the "index" in an array and the "key" that it stands for in the specification.
 	Path []any

@@ -172,8 +172,15 @@ func (s *search) describe() error {
 		r.Details = append(r.Details, doubts...)
 	}
 	say("%d of %d steps fit", len(r.Explained), r.Steps)
+	changes, err := r.recentChanges(s.spec)
+	if err != nil {
+		return err
+	}
 	for _, e := range r.Explained[max(len(r.Explained)-recentSteps, 0):] {
 		say("  %s: %s", e.Where(), e.Label())
+		for _, change := range changes[e.Where()] {
+			say("      %.400s", change)
+		}
 	}
 	state, err := s.spec.Show(s.furthest[0].state)
 	if err != nil {

@@ -13,16 +13,14 @@ import (
 )
 
 // WritePage draws a result on the trace page: the explained steps in the order that was found, and
-// then the blocked ones. Each node has a lane.
+// then the blocked ones. Each node has a lane. It has only the logged values; [Explain] gives a
+// page with the whole states.
 func WritePage(w io.Writer, module string, r *Result) error {
 	entries := slices.Clone(r.Explained)
 	failures := []map[string]any{}
 	for _, b := range r.Blocked {
 		entries = append(entries, b.Entry)
-		title, why := "The spec does not allow this step", append([]string{b.Summary}, b.Details...)
-		if b.WaitsFor != nil {
-			title = "This step only waits for " + b.WaitsFor.Where()
-		}
+		title, why := b.mark()
 		failures = append(failures, map[string]any{
 			"step": len(entries), "title": title, "why": strings.Join(why, "\n"),
 		})
@@ -49,13 +47,26 @@ func WritePage(w io.Writer, module string, r *Result) error {
 		}
 		events = append(events, event)
 	}
-	about := fmt.Sprintf("%s: %d of %d steps fit", r.Status, len(r.Explained), r.Steps)
-	for _, line := range r.Account.Lines() {
-		about += ". " + line
-	}
-	return web.WriteTracePage(w, "A run of "+module, about, map[string]any{
+	return web.WriteTracePage(w, "A run of "+module, r.about(), map[string]any{
 		"lanes": append([]string{}, lanes...), "replicas": len(lanes), "founders": len(lanes),
 		"offset": 0, "groups": []string{"0"}, "fields": append([]string{}, fields...), "events": events,
 		"messages": []any{}, "failures": failures, "references": map[string]any{},
 	})
+}
+
+// mark returns what a page says of a blocked line.
+func (b Blocked) mark() (title string, why []string) {
+	title = "The spec does not allow this step"
+	if b.WaitsFor != nil {
+		title = "This step only waits for " + b.WaitsFor.Where()
+	}
+	return title, append([]string{b.Summary}, b.Details...)
+}
+
+func (r *Result) about() string {
+	about := fmt.Sprintf("%s: %d of %d steps fit", r.Status, len(r.Explained), r.Steps)
+	for _, line := range r.Account.Lines() {
+		about += ". " + line
+	}
+	return about
 }

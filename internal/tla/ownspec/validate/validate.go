@@ -51,6 +51,9 @@ type Result struct {
 	// Account says what became of each part of the cfg and of the logs. The caller must pass it to
 	// [runner.Check.Account], which may turn a pass into an undecided verdict.
 	Account account.Ledger
+
+	// path has the states of the behaviour that was found.
+	path []visit
 }
 
 // Entry is a line of a log with the node that it belongs to.
@@ -216,17 +219,23 @@ func (v *validator) decide(starts []*point) error {
 
 // follow records the behaviour that ends at a point.
 func (v *validator) follow(end *point) {
-	for p := end; p.before != nil; p = p.before {
+	p := end
+	for ; p.before != nil; p = p.before {
+		entry := Entry{Event: p.move.event}
 		if p.move.stream != unlogged {
-			v.result.Explained = append(v.result.Explained, v.entry(p.move))
+			entry = v.entry(p.move)
+			v.result.Explained = append(v.result.Explained, entry)
 		}
+		v.result.path = append(v.result.path, visit{p.state, entry})
 		if len(p.calls) > 0 || p.state != p.before.state {
 			for _, action := range v.spec.LeavesAmong(p.calls) {
 				v.result.Worth.Occurred[action]++
 			}
 		}
 	}
+	v.result.path = append(v.result.path, visit{state: p.state})
 	slices.Reverse(v.result.Explained)
+	slices.Reverse(v.result.path)
 }
 
 func (v *validator) entry(m move) Entry {

@@ -29,7 +29,17 @@ final class Claims {
     /** Whether TLC has once failed to evaluate it. */
     boolean isUnevaluated;
 
+    private final String name;
+
+    /** TLC reports the property []P under the name P. */
+    boolean isCalled(String reported) {
+      SemanticNode node = formula.pred;
+      return name.equals(reported)
+          || node instanceof OpApplNode && Syntax.name((OpApplNode) node).equals(reported);
+    }
+
     Claim(Action formula, String name, boolean isPart) {
+      this.name = name;
       this.isPart = isPart;
       this.formula = formula;
       String place = isPart ? Json.place(formula.pred) : null;

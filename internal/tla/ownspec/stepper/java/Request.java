@@ -8,7 +8,7 @@ import tla2sany.semantic.SymbolNode;
 
 /** One line of input, as step.go writes it. */
 final class Request {
-  /** One of init, resume, step, stay, show, symmetry, window and class. */
+  /** What is asked, such as init or step. Stepper.answer has the list. */
   final String verb;
 
   /** The number of the state that the request is about. */

@@ -25,6 +25,7 @@ public final class Stepper {
   private final Tool tool;
   private final Syntax syntax;
   private final Claims claims;
+  private final Explainer explainer;
 
   private final States states = new States();
 
@@ -90,6 +91,7 @@ public final class Stepper {
     tool = new FastTool(args[1], args[2], new SimpleFilenameToStream(args[0]));
     syntax = new Syntax(tool);
     claims = new Claims(tool, syntax, Arrays.asList(args).subList(3, args.length));
+    explainer = new Explainer(tool, syntax, claims);
     for (Claims.Claim invariant : claims.always) {
       invariantUses.add(new Uses(tool).add(invariant.formula));
     }
@@ -107,6 +109,16 @@ public final class Stepper {
     switch (request.verb) {
       case "show":
         return Json.object("state", show(states.get(request.from)));
+      case "values":
+        return Json.object("state", Exact.json(states.get(request.from)));
+      case "enter":
+        return Json.object("number", states.numberOf(Exact.state(request.fields), -1));
+      case "derive":
+        return explainer.derive(request);
+      case "repeat":
+        return explainer.repeat(request);
+      case "refute":
+        return explainer.refute(request);
       case "symmetry":
         symmetry = symmetryOf(request);
         windows.clear();

@@ -388,7 +388,7 @@ final class Walk {
 
   /** Adds the names that a quantifier has bound. It returns null if the log has other values. */
   private Path choose(OpApplNode quantifier, Context bound, Path p) {
-    if (!request.labels && request.choices.length == 0) {
+    if (!request.labels && !request.explains && request.choices.length == 0) {
       return p;
     }
     Map<String, Value> choices = new TreeMap<>(p.choices);
@@ -475,7 +475,7 @@ final class Walk {
   }
 
   /** Returns each way in which a formula holds, if the primed variables so far are those of next. */
-  private StateVec nextStates(SemanticNode node, Context c, TLCState next) {
+  StateVec nextStates(SemanticNode node, Context c, TLCState next) {
     Action action = tool.getNextStateSpec();
     StateVec results = new StateVec(1);
     if (!(node instanceof OpApplNode) || Syntax.opcode((OpApplNode) node) != OPCODE_unchanged) {
@@ -580,7 +580,9 @@ final class Walk {
           return Json.object(
               "place", Json.place(node),
               "outcome", Json.string(outcome),
-              "operands", Json.array(values));
+              "operands", Json.array(values),
+              "args", Json.values(arguments(p)),
+              "with", Json.named(p.choices));
         });
   }
 

@@ -1,0 +1,113 @@
+package check
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/viewstamp/viewstamp/cmd/internal/cli"
+	"github.com/viewstamp/viewstamp/internal/check/runner"
+	"github.com/viewstamp/viewstamp/internal/tla/ownspec/explain"
+	"github.com/viewstamp/viewstamp/internal/tla/ownspec/stepper"
+	"github.com/viewstamp/viewstamp/internal/tla/term"
+	"github.com/viewstamp/viewstamp/internal/tla/tlccfg"
+	"github.com/viewstamp/viewstamp/internal/tla/tlcrun"
+	"github.com/viewstamp/viewstamp/model/check"
+	"github.com/viewstamp/viewstamp/model/tlc"
+)
+
+// explained is a counterexample of a user's module, with its explanation.
+type explained struct {
+	*explain.Explanation
+	page explain.Page
+	// isPrinted says that the report has shown it ahead of its row.
+	isPrinted bool
+}
+
+// explain returns the explanation of a counterexample, and puts its text into the counterexample.
+// It returns nil unless TLC has found the counterexample in the modules of --spec.
+func (a *answers) explain(ctx context.Context, q question, c *check.Counterexample) *explained {
+	found := tlcrun.Of(c)
+	if a.dir.Dir == "" || found == nil || len(found.Trace) == 0 || a.explanations[c] != nil {
+		return a.explanations[c]
+	}
+	defer func(began time.Time) { a.explaining += time.Since(began) }(time.Now())
+	ctx, cancel := context.WithTimeoutCause(ctx, explain.TimeMax,
+		fmt.Errorf("an explanation may take %v", explain.TimeMax))
+	defer cancel()
+	run := runOf(found)
+	evaluator, err := a.startEvaluator(ctx, q, run.IsDeadlock)
+	e := &explained{Explanation: explain.Explain(evaluator, run)}
+	if err != nil {
+		e.Notes = append(e.Notes, fmt.Sprintf("the steps have only TLC's names, and no arrows: %.300s",
+			runner.OneLine(err.Error())))
+	} else if err := evaluator.Close(); err != nil {
+		a.log("warning: " + err.Error())
+	}
+	headline, _, _ := strings.Cut(c.Text, "\n")
+	c.Text = headline + "\n" + e.Text()
+	e.page = explain.Page{
+		Title: "A counterexample of " + q.cfg.Module, About: strings.TrimPrefix(headline, "TLC: "),
+		Failure: c.Property + " does not hold",
+	}
+	switch {
+	case found.TraceCut:
+		c.Text += fmt.Sprintf("%4d  (TLC does not show it)\n", c.States)
+		e.page.Failure = c.Property + " does not hold after the next step"
+	case found.Status == tlc.Failed:
+		e.page.Failure = "TLC's error occurs in this state, or in a step from it"
+	case run.IsDeadlock:
+		e.page.Failure = "Deadlock"
+	}
+	a.explanations[c] = e
+	return e
+}
+
+func runOf(found *tlc.Outcome) (run explain.Run) {
+	for _, step := range found.Trace {
+		run.States = append(run.States, term.ParseState(step.Text))
+		run.Actions = append(run.Actions, step.Action)
+	}
+	switch {
+	case found.Stuttering:
+		run.Loop = len(run.States)
+	case found.BackTo > 0:
+		run.Loop = min(found.BackTo, len(run.States))
+	case found.Property == tlc.Deadlock:
+		run.IsDeadlock = true
+	case found.Status == tlc.Violated && !found.TraceCut:
+		run.Property = found.Property
+	}
+	return run
+}
+
+// startEvaluator loads a question into the evaluator. The outline takes a further run of Java.
+func (a *answers) startEvaluator(
+	ctx context.Context, q question, needsOutline bool,
+) (*stepper.Stepper, error) {
+	spec := &stepper.Spec{
+		Folder: a.dir.Folder, Module: q.cfg.Module, Config: tlccfg.Parse(q.configText()),
+	}
+	var outline *stepper.Outline
+	tools, err := tlc.Locate(ctx)
+	if err == nil && needsOutline {
+		outline, err = stepper.ReadOutline(ctx, tools, spec)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return stepper.Start(ctx, tools, spec, outline, explain.TimeMax)
+}
+
+// printEarly shows a counterexample while the search for further ones is still to come.
+func (a *answers) printEarly(ctx context.Context, q question, c *check.Counterexample) {
+	if a.report.JSON {
+		return
+	}
+	if e := a.explain(ctx, q, c); e != nil && !e.isPrinted {
+		e.isPrinted = true
+		a.report.Ahead("found      check/"+cli.Escape(q.cfg.Name)+
+			": a violation; the search of the other properties follows", c.Text)
+	}
+}

@@ -1,0 +1,97 @@
+package explain
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/viewstamp/viewstamp/internal/tla/ownspec/stepper"
+	"github.com/viewstamp/viewstamp/internal/tla/steplog"
+	"github.com/viewstamp/viewstamp/internal/tla/term"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
+)
+
+// findFault says what is wrong with the last state or step.
+func (x *explainer) findFault() {
+	states := x.run.States
+	last := states[len(states)-1]
+	if x.run.IsDeadlock {
+		x.ask("the false guards are missing", func() error { return x.findGuards(last) })
+	}
+	if x.run.Property == "" {
+		return
+	}
+	var before *term.Term
+	if len(states) > 1 {
+		before = states[len(states)-2]
+	}
+	const missing = "the false part of the property is missing"
+	x.ask(missing, func() error {
+		for property := range strings.SplitSeq(x.run.Property, ",") {
+			f, err := x.spec.Refute(property, before, last)
+			if err != nil {
+				return err
+			} else if f != nil {
+				x.Fault = x.faultOf(property, f)
+				return nil
+			}
+		}
+		x.note("%s: the evaluator finds none", missing)
+		return nil
+	})
+}
+
+func (x *explainer) faultOf(property string, f *stepper.Falsehood) *Fault {
+	fault := &Fault{
+		Place: f.Place.String(), Formula: x.spec.Quote(f.Place), With: f.With,
+		Within: slices.Compact(append([]string{property}, f.Within...)),
+		source: sourceOf(x.spec.Spec, f.Place, nil),
+	}
+	for _, operand := range f.Operands {
+		name := x.spec.Quote(operand.Place)
+		isKnown := func(b stepper.Binding) bool { return b.Name == name }
+		// A model value only repeats its name.
+		if name != operand.Value.Text && name != fault.Formula &&
+			!slices.ContainsFunc(slices.Concat(fault.With, fault.Reads), isKnown) {
+			fault.Reads = append(fault.Reads, stepper.Binding{Name: name, Value: operand.Value})
+		}
+	}
+	return fault
+}
+
+// findGuards asks for each action where its most successful attempt has ended.
+func (x *explainer) findGuards(last *term.Term) error {
+	state, err := x.spec.Enter(last)
+	if err != nil {
+		return err
+	}
+	for _, action := range x.spec.Leaves {
+		e := &steplog.Event{Call: steplog.Call{Action: action}}
+		answer, err := x.spec.Steps(state, stepper.Query{Call: e.Call, Explain: true})
+		if err != nil {
+			return err
+		}
+		why := x.spec.Explain(answer.Obstacle, e, "")
+		x.Guards = append(x.Guards, Guard{action, strings.TrimSuffix(why.Summary+"; "+why.Closest, "; ")})
+	}
+	return nil
+}
+
+// sourceLine is a line of a module.
+type sourceLine struct {
+	Number int    `json:"number"`
+	Text   string `json:"text"`
+	// IsUsed says that the step has evaluated a formula on the line.
+	IsUsed bool `json:"used"`
+}
+
+// sourceOf returns the lines of a place. It returns none for a module in a jar.
+func sourceOf(spec *stepper.Spec, p stepper.Place, used []stepper.Place) (lines []sourceLine) {
+	all := strings.Split(string(spec.Modules[p.Module+".tla"]), "\n")
+	used = lists.Filter(used, func(u stepper.Place) bool { return u.Module == p.Module })
+	for n := max(p.Line, 1); n <= p.LastLine && p.LastLine <= len(all); n++ {
+		covers := func(u stepper.Place) bool { return u.Line <= n && n <= u.LastLine }
+		text := strings.TrimRight(all[n-1], " \r")
+		lines = append(lines, sourceLine{n, text, slices.ContainsFunc(used, covers)})
+	}
+	return lines
+}

@@ -1,0 +1,208 @@
+package explain
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/viewstamp/viewstamp/internal/tla/ownspec/stepper"
+	"github.com/viewstamp/viewstamp/internal/tla/term"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
+)
+
+// The processes are the fixed domain of a variable in which most steps change exactly one key. A
+// step's lane is the process whose entries it changes, else its first argument, else the process
+// whose entries it reads, else "other".
+
+// otherLane has the steps that belong to no process.
+const otherLane = "other"
+
+// processes is a domain, with the functions that have it in every state.
+type processes struct {
+	keys []*term.Term
+	// functions has the path of each. It is a variable, or a field of one.
+	functions [][]*term.Term
+}
+
+func (p processes) has(t *term.Term) bool {
+	return slices.ContainsFunc(p.keys, func(key *term.Term) bool { return key.Text == t.String() })
+}
+
+// changedBy returns the keys whose entries have at least some change between two states.
+func (p processes) changedBy(before, after *term.Term, least change) []*term.Term {
+	return lists.Filter(p.keys, func(key *term.Term) bool {
+		return slices.ContainsFunc(p.functions, func(path []*term.Term) bool {
+			return changeOf(before.At(path...).At(key), after.At(path...).At(key)) >= least
+		})
+	})
+}
+
+func (x *explainer) findLanes() {
+	x.processes = x.likeliestProcesses()
+	x.Processes = append([]string{}, lists.Map(x.processes.keys, (*term.Term).Name)...)
+	for i, s := range x.withLoop()[1:] {
+		s.Lane = cmp.Or(x.laneOf(x.Steps[i], s), otherLane)
+	}
+	switch {
+	case len(x.Processes) > 0:
+	case x.run.Logged != nil:
+		for i, line := range x.run.Logged[1:] {
+			x.Steps[i+1].Lane = cmp.Or(line.Node, otherLane)
+		}
+	case len(x.Steps) > 1:
+		x.note("the steps have no lanes: no variable is a function whose entries change one at a time")
+	}
+}
+
+// likeliestProcesses returns the best domain. In PlusCal, that is the one of its processes. A tie
+// goes to the domain that is more often the subject of a step, and then to that of more functions.
+func (x *explainer) likeliestProcesses() (best processes) {
+	var bestScore []int
+	all := x.domains(nil, nil)
+	for _, p := range all {
+		single := lists.Count(lists.Span(1, len(x.Steps)-1), func(i int) bool {
+			return len(p.changedBy(x.run.States[i-1], x.run.States[i], replaces)) == 1 ||
+				len(p.changedBy(x.run.States[i-1], x.run.States[i], adds)) == 1
+		})
+		named := lists.Count(x.Steps, func(s *Step) bool { return p.subject(s) != nil })
+		labels := lists.Count(x.Steps, func(s *Step) bool {
+			return s.self != nil && len(p.keys) == len(s.state.At(programCounter).Keys) && p.has(s.self)
+		})
+		score := []int{labels, single, named, len(p.functions)}
+		if labels+single+named > 0 && slices.Compare(score, bestScore) > 0 {
+			best, bestScore = p, score
+		}
+	}
+	// The variables of clients and of servers have only a part of the processes each.
+	for _, p := range all {
+		if len(p.keys) < len(best.keys) && lists.Count(p.keys, best.has) == len(p.keys) {
+			best.functions = append(best.functions, p.functions...)
+		}
+	}
+	return best
+}
+
+// domains adds the functions below a path whose domain is fixed, and has several keys.
+func (x *explainer) domains(all []processes, path []*term.Term) []processes {
+	parent := x.run.States[0].At(path...)
+	for i, name := range parent.Keys {
+		f, inner := parent.Parts[i], append(slices.Clone(path), name)
+		domain := term.NewSet(f.Keys).Text
+		if len(f.Keys) == 0 || slices.ContainsFunc(x.run.States, func(state *term.Term) bool {
+			return !state.At(inner...).IsFunction() || term.NewSet(state.At(inner...).Keys).Text != domain
+		}) {
+			continue
+		}
+		p := processes{keys: f.Keys}
+		at := slices.IndexFunc(all, func(q processes) bool { return term.NewSet(q.keys).Text == domain })
+		switch {
+		case f.Kind == term.Record && !x.isIndexed(p, name):
+			all = x.domains(all, inner)
+		case len(f.Keys) < 2:
+		case at >= 0:
+			all[at].functions = append(all[at].functions, inner)
+		default:
+			all = append(all, processes{f.Keys, [][]*term.Term{inner}})
+		}
+	}
+	return all
+}
+
+// isIndexed tells a function on {"n1", "n2"} from a record, which TLC prints alike. Some step has
+// one of the function's keys as an argument or a choice, or writes it in brackets.
+func (x *explainer) isIndexed(p processes, name *term.Term) bool {
+	isEntry := func(b stepper.Binding) bool { return b.Name == name.Name() }
+	return slices.ContainsFunc(x.Steps, func(s *Step) bool {
+		return slices.ContainsFunc(s.inputs(), p.has) || slices.ContainsFunc(s.entries(), isEntry)
+	})
+}
+
+// inputs returns the arguments and the choices of a step.
+func (s *Step) inputs() []*term.Term {
+	all := slices.Clone(s.Args)
+	for _, choice := range s.With {
+		all = append(all, choice.Value)
+	}
+	return all
+}
+
+func (s *Step) entries() []stepper.Binding {
+	if s.derived == nil {
+		return nil
+	}
+	return s.derived.Entries
+}
+
+// subject returns the process that a step names, or nil. That is its first argument, or else the
+// only process whose entries it reads. A handler may take m from the network, read term[m.dest],
+// and change nothing but the network. A first choice decides among several that are read.
+func (p processes) subject(s *Step) *term.Term {
+	if len(s.Args) > 0 && p.has(s.Args[0]) {
+		return s.Args[0]
+	}
+	read := lists.Filter(p.keys, func(key *term.Term) bool {
+		return slices.ContainsFunc(s.entries(), func(b stepper.Binding) bool {
+			isVariable := func(path []*term.Term) bool { return path[0].Name() == b.Name }
+			return b.Value.Text == key.Text && slices.ContainsFunc(p.functions, isVariable)
+		})
+	})
+	switch {
+	case len(read) == 1:
+		return read[0]
+	case len(s.With) > 0 && (processes{keys: read}).has(s.With[0].Value):
+		return s.With[0].Value
+	}
+	return nil
+}
+
+// laneOf returns "" for a step that belongs to no process.
+//
+// Send(a, b) may only add to inbox[b], and Receive(b, a) may take from channel[a]. So a change of a
+// collection says less than the subject, and an addition says least.
+func (x *explainer) laneOf(before, s *Step) string {
+	p, subject := x.processes, x.processes.subject(s)
+	if p.has(s.self) {
+		return s.self.Name()
+	}
+	for _, least := range []change{replaces, removes, adds} {
+		if least == removes && subject != nil {
+			return subject.Name()
+		}
+		if keys := p.changedBy(before.state, s.state, least); len(keys) == 1 {
+			return keys[0].Name()
+		}
+	}
+	return ""
+}
+
+// change is how much a step does to a value.
+type change int
+
+const (
+	keeps    change = iota
+	adds            // It adds members, items or entries.
+	removes         // It removes some, and may add others.
+	replaces        // It gives some part another value.
+)
+
+func changeOf(a, b *term.Term) (c change) {
+	switch {
+	case a.String() == b.String():
+		return keeps
+	case a == nil:
+		return adds
+	case b == nil:
+		return removes
+	case isSet(a) && isSet(b) && len(difference(a, b).Parts) == 0:
+		return adds
+	case isSet(a) && isSet(b):
+		return removes
+	case a.Kind == term.Sequence && b.Kind == term.Sequence && len(b.Keys) < len(a.Keys):
+		return removes
+	case a.IsFunction() && b.IsFunction():
+		for _, key := range slices.Concat(a.Keys, b.Keys) {
+			c = max(c, changeOf(a.At(key), b.At(key)))
+		}
+		return c
+	}
+	return replaces
+}

@@ -1,0 +1,149 @@
+package stepper
+
+import (
+	"errors"
+	"fmt"
+	"strconv"
+	"time"
+
+	"github.com/viewstamp/viewstamp/internal/tla/term"
+)
+
+// This file has the questions about a run whose states are known, as those of a counterexample are.
+// A state is a function from the names of the variables to their values.
+
+// ErrOpaque reports a state that cannot be sent to the evaluator.
+var ErrOpaque = errors.New("a state has a value that TLC does not list, such as an infinite set")
+
+// Binding is the value of a name.
+type Binding struct {
+	Name string `json:"name"`
+	// Value is nil if it is unknown.
+	Value *term.Term `json:"value"`
+}
+
+// Invocation is a call of an action within a step.
+type Invocation struct {
+	Name string
+	// Place is the definition of the action.
+	Place Place
+	// Args has nil for an argument without a value, such as an operator.
+	Args []*term.Term
+	// With has what the action, and those that it calls, have chosen with \E.
+	With []Binding
+	// Used lists the formulas that the step has evaluated within the call.
+	Used []Place
+}
+
+// Derived is how the next-state relation allows a step.
+type Derived struct {
+	// Number identifies the step for [Stepper.Repeat].
+	Number int
+	// Whole stands for the next-state relation, and has no name.
+	Whole Invocation
+	// Calls lists the calls that do most of the step, from the outermost one.
+	Calls []Invocation
+	// Named is the index of the call that names the step, or -1. Naming.java has the rule.
+	Named int
+	// Entries has the variable and the key of each entry that the step reads, such as term[n1].
+	Entries []Binding
+}
+
+// Falsehood is the part of a property that makes it false.
+type Falsehood struct {
+	Place Place
+	// Within lists the definitions that lead from the property to the part.
+	Within []string
+	// With has the values of the bound variables and parameters on that way.
+	With []Binding
+	// Operands has the values that the part reads.
+	Operands []struct {
+		Place Place
+		Value *term.Term
+	}
+}
+
+// Derive returns how one state leads to another, or nil if the evaluator finds no way.
+func (s *Stepper) Derive(from, to *term.Term) (*Derived, error) {
+	var answer struct{ Step *Derived }
+	err := s.askExactly("derive", 0, "", from, to, &answer)
+	return answer.Step, err
+}
+
+// Repeat returns the states to which a step leads from another state, if it takes the same branches
+// and makes the same choices. It returns none if the step is then impossible.
+func (s *Stepper) Repeat(step *Derived, from *term.Term) ([]*term.Term, error) {
+	var answer struct{ States []*term.Term }
+	err := s.askExactly("repeat", step.Number, "", from, nil, &answer)
+	return answer.States, err
+}
+
+// Refute returns why a property of the cfg is false at the end of a run, or nil if it finds no
+// false part. before is the state before the last one, or nil.
+func (s *Stepper) Refute(property string, before, last *term.Term) (*Falsehood, error) {
+	if before == nil {
+		before, last = last, nil
+	}
+	var answer struct{ Falsehood *Falsehood }
+	err := s.askExactly("refute", 0, property, before, last, &answer)
+	return answer.Falsehood, err
+}
+
+// Enter returns the number of a state.
+func (s *Stepper) Enter(state *term.Term) (State, error) {
+	var answer struct{ Number State }
+	err := s.askExactly("enter", 0, "", state, nil, &answer)
+	return answer.Number, err
+}
+
+// Values is the inverse of [Stepper.Enter].
+func (s *Stepper) Values(state State) (*term.Term, error) {
+	var answer struct{ State *term.Term }
+	err := s.ask(request("values", state, Query{}), &answer)
+	return answer.State, err
+}
+
+// SetLimit changes the time that each later query may take.
+func (s *Stepper) SetLimit(limit time.Duration) { s.limit = limit }
+
+// askExactly sends a line that Request.java reads. next may be nil.
+func (s *Stepper) askExactly(
+	verb string, number int, target string, state, next *term.Term, answer any,
+) error {
+	line := fmt.Appendf(nil, "%s %d false false false true", verb, number)
+	line = appendWord(appendWord(line, 's', target), 'a', "0")
+	for _, t := range []*term.Term{next, state} {
+		if t == nil {
+			t = term.NewSequence(nil)
+		}
+		if t.HasOpaque() {
+			return ErrOpaque
+		}
+		line = appendExact(line, t)
+	}
+	return s.ask(append(line, '\n'), answer)
+}
+
+// exactTags has the first letter of the word for each kind of term. Exact.java reads them.
+var exactTags = [...]byte{
+	term.Integer: 'l', term.Boolean: 'b', term.String: 's', term.ModelValue: 'v', term.Set: 'e',
+	term.Sequence: 't', term.Record: 'w', term.Function: 'w',
+}
+
+func appendExact(words []byte, t *term.Term) []byte {
+	switch tag := exactTags[t.Kind]; tag {
+	case 'e', 't':
+		words = appendWord(words, tag, strconv.Itoa(len(t.Parts)))
+		for _, part := range t.Parts {
+			words = appendExact(words, part)
+		}
+	case 'w':
+		words = appendWord(words, tag, strconv.Itoa(2*len(t.Parts)))
+		for i, part := range t.Parts {
+			words = appendExact(appendExact(words, t.Keys[i]), part)
+		}
+	default:
+		words = appendWord(words, tag, t.Name())
+	}
+	return words
+}

@@ -1,0 +1,189 @@
+package tlc2.tool.impl;
+
+import static tlc2.tool.ToolGlobals.*;
+
+import java.util.*;
+import tla2sany.semantic.*;
+import tlc2.tool.*;
+import tlc2.tool.coverage.CostModel;
+import tlc2.util.Context;
+import tlc2.value.impl.*;
+
+/**
+ * Shows why a pair of states is a step of a formula: the branch of each choice, and the value of
+ * each name that \E binds. Both states are whole, so each formula is only true or false. Where
+ * there are several ways, this is the first one in TLC's order.
+ */
+final class Derivation {
+  /** The forms of formulas that a derivation takes apart. Any other formula is a LEAF. */
+  enum Form {
+    LEAF,
+    CALL,
+    ALL,
+    CHOICE,
+    EXISTS
+  }
+
+  final Form form;
+  final SemanticNode node;
+
+  /** The context of the node. It caches no value, so it serves in other states too. */
+  final Context context;
+
+  /** The conjuncts, or else the one formula that a CALL, a CHOICE or an EXISTS leads to. */
+  final List<Derivation> parts = new ArrayList<>();
+
+  /** What a CALL calls. */
+  OpDefNode definition;
+
+  /** The context with the names that an EXISTS has bound. */
+  Context bound;
+
+  /** The conditions of an IF or a CASE that were evaluated, with their values. */
+  final Map<SemanticNode, Boolean> conditions = new LinkedHashMap<>();
+
+  private Derivation(Form form, SemanticNode node, Context context) {
+    this.form = form;
+    this.node = node;
+    this.context = context;
+  }
+
+  /** Adds the only part. It returns null if that is null. */
+  private Derivation leadingTo(Derivation part) {
+    parts.add(part);
+    return part == null ? null : this;
+  }
+
+  /** Finds the derivations for one pair of states. */
+  static final class Finder {
+    private final Tool tool;
+    private final Syntax syntax;
+    private final TLCState from;
+    private final TLCState to;
+
+    Finder(Tool tool, Syntax syntax, TLCState from, TLCState to) {
+      this.tool = tool;
+      this.syntax = syntax;
+      this.from = from;
+      this.to = to;
+    }
+
+    /** Returns null if the formula is false. */
+    Derivation find(SemanticNode node, Context c) {
+      try {
+        return takeApart(node, c);
+      } catch (RuntimeException e) { // x' = 1 has no value if another branch has made x' a string.
+        return null;
+      }
+    }
+
+    private Derivation takeApart(SemanticNode node, Context c) {
+      if (Syntax.body(node) != null) {
+        return find(Syntax.body(node), syntax.inside(node, c));
+      }
+      if (!(node instanceof OpApplNode)) {
+        return leaf(node, c);
+      }
+      OpApplNode application = (OpApplNode) node;
+      Object passed = syntax.isPassed(application) ? c.lookup(application.getOperator()) : null;
+      int opcode = Syntax.opcode(application);
+      if (passed instanceof LazyValue) {
+        return find(((LazyValue) passed).expr, ((LazyValue) passed).con);
+      } else if (passed instanceof OpDefNode) {
+        return call(application, (OpDefNode) passed, c);
+      } else if (!syntax.isAction(node)) {
+        return leaf(node, c);
+      } else if (syntax.definition(application) != null) {
+        return call(application, syntax.definition(application), c);
+      } else if (opcode == OPCODE_cl || opcode == OPCODE_land) {
+        return all(application, c);
+      } else if (opcode == OPCODE_dl || opcode == OPCODE_lor) {
+        return either(application, c);
+      } else if (opcode == OPCODE_ite || opcode == OPCODE_case) {
+        return branch(application, c);
+      } else if (opcode == OPCODE_be) {
+        return exists(application, c);
+      } else if (opcode == OPCODE_unchanged) {
+        boolean isKept =
+            syntax.kept(application.getArgs()[0]).stream()
+                .allMatch(x -> tool.eval(x, c, from).equals(tool.eval(x, c, to)));
+        return isKept ? new Derivation(Form.LEAF, node, c) : null;
+      }
+      return leaf(node, c);
+    }
+
+    private Derivation leaf(SemanticNode node, Context c) {
+      return holds(node, c) ? new Derivation(Form.LEAF, node, c) : null;
+    }
+
+    private Derivation call(OpApplNode node, OpDefNode definition, Context c) {
+      Derivation d = new Derivation(Form.CALL, node, c);
+      d.definition = definition;
+      Context inner = tool.getOpContext(definition, node.getArgs(), c, false);
+      return d.leadingTo(find(definition.getBody(), inner));
+    }
+
+    private Derivation all(OpApplNode node, Context c) {
+      Derivation d = new Derivation(Form.ALL, node, c);
+      for (SemanticNode conjunct : node.getArgs()) {
+        if (d.leadingTo(find(conjunct, c)) == null) {
+          return null;
+        }
+      }
+      return d;
+    }
+
+    private Derivation either(OpApplNode node, Context c) {
+      for (SemanticNode disjunct : node.getArgs()) {
+        Derivation part = find(disjunct, c);
+        if (part != null) {
+          return new Derivation(Form.CHOICE, node, c).leadingTo(part);
+        }
+      }
+      return null;
+    }
+
+    private Derivation branch(OpApplNode node, Context c) {
+      Derivation d = new Derivation(Form.CHOICE, node, c);
+      for (SemanticNode[] arm : Syntax.arms(node)) {
+        if (arm[0] != null) {
+          d.conditions.put(arm[0], holds(arm[0], c));
+        }
+        if (arm[0] == null || d.conditions.get(arm[0])) {
+          return d.leadingTo(find(arm[1], c));
+        }
+      }
+      return null;
+    }
+
+    private Derivation exists(OpApplNode node, Context c) {
+      IContextEnumerator all = tool.contexts(node, c, from, to, EvalControl.Clear);
+      for (Context bound = all.nextElement(); bound != null; bound = all.nextElement()) {
+        Derivation part = find(node.getArgs()[0], bound);
+        if (part != null) {
+          Derivation d = new Derivation(Form.EXISTS, node, c);
+          d.bound = bound;
+          return d.leadingTo(part);
+        }
+      }
+      return null;
+    }
+
+    boolean holds(SemanticNode node, Context c) {
+      return ((BoolValue) value(node, c)).val;
+    }
+
+    Value value(SemanticNode node, Context c) {
+      return tool.eval(node, c, from, to, EvalControl.Clear, CostModel.DO_NOT_RECORD);
+    }
+
+    /** Returns an expression's value as JSON, or null if it has none. */
+    String json(SemanticNode node, Context c) {
+      try {
+        return node instanceof OpArgNode ? null : Exact.json(value(node, c));
+      } catch (RuntimeException e) {
+        return null;
+      }
+    }
+  }
+}

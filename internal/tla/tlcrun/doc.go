@@ -1,0 +1,3 @@
+// Package tlcrun carries a run of TLC inside a counterexample of the public package check, and adds
+// no exported name to that type.
+package tlcrun

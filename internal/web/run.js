@@ -1,0 +1,124 @@
+// The side of the trace page for a run of a user's spec: what a step has changed and needed, the
+// whole state with a column for each process, and the source of the action.
+import { html } from "./dom.js";
+
+/**
+ * @typedef {object} RunStep
+ * @property {string} label the action with its arguments and choices
+ * @property {string} place
+ * @property {string[]} changes
+ * @property {number} source an index into the sources
+ * @property {string[][]} cells for each row, a value for each process, or one in all
+ * @property {string} [tag] stands in place of the number of a row that is no state
+ */
+/**
+ * @typedef {object} Run
+ * @property {string[]} processes
+ * @property {string[]} rows the variables
+ * @property {RunStep[]} steps the first one is the first state
+ * @property {{number: number, text: string, used: boolean}[][]} sources
+ * @property {number} loop the step at which a loop begins, from 1, or else 0
+ */
+
+/**
+ * Splits a set or a sequence of records into its members, and leaves any other value whole.
+ * @type {(value: string) => string[]}
+ */
+function membersOf(value) {
+  if (!/^(\{|<<|\()(\[|<<)/.test(value)) return [value];
+  const lines = [];
+  let depth = 0,
+    start = 0;
+  for (const { 0: token, index } of value.matchAll(/"(?:\\.|[^"\\])*"|<<|>>|@@ |, |[[\]{}()]/g)) {
+    if (/^(<<|[[{(])$/.test(token)) depth++;
+    else if (/^(>>|[\]})])$/.test(token)) depth--;
+    else if (depth === 1 && !token.startsWith('"')) {
+      lines.push(value.slice(start, index + token.length));
+      start = index + token.length;
+    }
+  }
+  return [...lines, value.slice(start)];
+}
+
+/** @type {(value: string, old: string, span: number) => HTMLElement} */
+function drawCell(value, old, span) {
+  const lines = membersOf(value);
+  if (value === old) return html("td", { colspan: span }, ...lines.map((l) => html("div", {}, l)));
+  const isShort = lines.length === 1 && old.length < 40;
+  const inner = (/** @type {string} */ line) => line.replace(/^(\{|<<|\()|(, | @@ |\}|>>|\))$/g, "");
+  return html(
+    "td",
+    { colspan: span, class: "changed" },
+    ...(isShort
+      ? [html("del", {}, old), " → ", html("ins", {}, value)]
+      : lines.map((l) => html("div", {}, old.includes(inner(l)) ? l : html("ins", {}, l)))),
+  );
+}
+
+/** @type {(run: Run, index: number) => HTMLElement} */
+function drawState(run, index) {
+  const { cells } = run.steps[index],
+    before = run.steps[Math.max(index - 1, 0)].cells;
+  const heads = run.processes.map((name) => html("th", {}, name));
+  return html(
+    "table",
+    { id: "state" },
+    heads.length > 0 ? html("thead", {}, html("tr", {}, html("td", {}), ...heads)) : "",
+    html(
+      "tbody",
+      {},
+      ...run.rows.map((name, r) =>
+        html(
+          "tr",
+          {},
+          html("th", {}, name),
+          ...cells[r].map((value, c) =>
+            drawCell(value, before[r][c], cells[r].length > 1 ? 1 : heads.length || 1),
+          ),
+        ),
+      ),
+    ),
+  );
+}
+
+/**
+ * A long action, such as a label of PlusCal, opens with only the lines around those that are used.
+ * @type {(lines: Run["sources"][0]) => HTMLElement[]}
+ */
+function drawSource(lines) {
+  const LONG = 30,
+    AROUND = 2;
+  const isShown = (/** @type {number} */ i) =>
+    lines.length <= LONG || lines.slice(Math.max(i - AROUND, 0), i + AROUND + 1).some((l) => l.used);
+  /** @type {HTMLElement[]} */
+  const parts = [];
+  lines.forEach((line, i) => {
+    const text = `${`${line.number}`.padStart(4)}  ${line.text}`,
+      element = html("div", { class: line.used && "used" }, text);
+    if (!isShown(i) && (i === 0 || isShown(i - 1)))
+      parts.push(html("details", {}, html("summary", {}, "other lines")));
+    if (isShown(i)) parts.push(element);
+    else parts[parts.length - 1].append(element);
+  });
+  return parts;
+}
+
+/**
+ * The parts of the side below the failures. messages are the arrows of the step.
+ * @type {(run: Run, index: number, messages: HTMLElement[]) => HTMLElement[]}
+ */
+export function drawRunStep(run, index, messages) {
+  const step = run.steps[index];
+  /** @type {(title: string, tag: string, id: string, parts: HTMLElement[]) => HTMLElement[]} */
+  const section = (title, tag, id, parts) =>
+    parts.length > 0 ? [html("h3", {}, title), html(tag, { id }, ...parts)] : [];
+  const changes = step.changes.map((change) => html("li", {}, change));
+  const source = drawSource(run.sources[step.source]);
+  return [
+    ...section("Changes", "ul", "changes", changes),
+    ...section("Messages", "ul", "needs", messages),
+    html("h3", {}, index === 0 || step.tag === "✕" ? "State" : "State after this step"),
+    drawState(run, index),
+    ...section(`Source, with the lines that the step ${step.tag === "✕" ? "stops at" : "uses"}`, "pre", "source", source),
+  ];
+}

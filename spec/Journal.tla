@@ -1,4 +1,5 @@
 ------------------------------- MODULE Journal -------------------------------
+\* This module studies one part, and takes no new behaviour. Disk specifies the storage.
 (* A running replica's writes to its disk, composed with JournalDisk and JournalBoot.   *)
 (* The invariants state that everything the replica has promised survives a crash at    *)
 (* any step. For example, a replica that nacks an op after a torn write may deny an op  *)

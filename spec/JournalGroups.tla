@@ -1,4 +1,5 @@
 ---------------------------- MODULE JournalGroups ----------------------------
+\* This module studies one part, and takes no new behaviour. Disk specifies the storage.
 (* Several replica groups that share one node's WAL and superblock (R14, R15, R17).     *)
 (* Journal has one group and every step of a write. This module has more groups and     *)
 (* coarser steps. VRR has no disk.                                                      *)

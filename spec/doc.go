@@ -39,7 +39,8 @@
 //   - distinct, depth: for a clean cfg: its states, and the states on its longest shortest path.
 //   - counterexample: for a mutant: the states of the shortest counterexample.
 //   - mutant, seed: the enabled mutant, and the public issue that it reproduces.
-//   - tier, tier_tlc: when the Go model and TLC run it: ci, nightly, or for TLC never.
+//   - tier, tier_tlc: when the Go model and TLC run it: ci, nightly or never. The tier is never
+//     if the module has no Go model.
 //   - golden: the cfg has a golden file.
 //   - unbroken: beside the cfgs: the reason for each invariant that no mutant violates.
 //

@@ -57,7 +57,8 @@ func TestAChangedWordIsFoundInTheModulesThatHaveIt(t *testing.T) {
 		// They have no graphs: TLC checks the first, follows traces by the second, and Z3 the rest.
 		partsOfProofs := []string{"CoreInvariant", "CoreLemmas", "SetFacts", "VSRLive"}
 		proof := strings.HasSuffix(module, "Proof") || slices.Contains(partsOfProofs, module)
-		hasNoGraph := module == "Refinement" || module == "TraceVSR" || proof
+		hasNoGraph := module == "Refinement" || module == "TraceVSR" || proof ||
+			strings.HasPrefix(module, "Disk") // It has no Go model.
 		require.Equal(t, hasNoGraph, len(stale) == 0, "the golden cfgs of %s: %v", module, stale)
 		if testing.Short() && i%4 != 0 {
 			continue // The short test changes a word of every fourth module.

@@ -18,7 +18,7 @@ const Clean = "clean"
 const (
 	TierCI      = "ci"      // With every change; all of them together take minutes.
 	TierNightly = "nightly" // On demand, by make deep-models and make deep-tlc.
-	TierNever   = "never"   // Cfg.TierTLC only: TLC would need hours.
+	TierNever   = "never"   // TLC would need hours, or the module has no Go model.
 )
 
 // Manifest says what each cfg must show. It is the only place where figures of the
@@ -38,7 +38,7 @@ type Cfg struct {
 	Module string
 	// Tier says how often the Go model runs the cfg, TierTLC how often TLC does, which
 	// needs some 20 times the CPU: TierCI or TierNightly, for TLC also TierNever, where
-	// the figures are the Go model's alone.
+	// the figures are the Go model's alone. Tier is TierNever if the module has no Go model.
 	Tier    string
 	TierTLC string
 	// Expect is [Clean], or the properties of which one must be found violated. More

@@ -143,8 +143,8 @@ func checkCfg(cfg Cfg, mutants []Mutant) error {
 		}
 	}
 	switch {
-	case !isTier(cfg.Tier) || !isTier(cfg.TierTLC) && cfg.TierTLC != TierNever:
-		return fmt.Errorf("tier %q and tier_tlc %q, expected %q or %q, or %q for tier_tlc",
+	case !hasTiers(cfg):
+		return fmt.Errorf("tier %q and tier_tlc %q, expected %q or %q, or %q for one of them",
 			cfg.Tier, cfg.TierTLC, TierCI, TierNightly, TierNever)
 	case len(cfg.Config.Checked()) == 0:
 		return errors.New("its file lists no invariant and no property, expected one")
@@ -157,7 +157,12 @@ func checkCfg(cfg Cfg, mutants []Mutant) error {
 	return checkMutant(cfg, bugs)
 }
 
-func isTier(tier string) bool { return tier == TierCI || tier == TierNightly }
+// hasTiers reports whether both tiers are known, and some engine runs the cfg.
+func hasTiers(cfg Cfg) bool {
+	tiers := []string{TierCI, TierNightly, TierNever}
+	return slices.Contains(tiers, cfg.Tier) && slices.Contains(tiers, cfg.TierTLC) &&
+		(cfg.Tier != TierNever || cfg.TierTLC != TierNever)
+}
 
 func checkClean(cfg Cfg, bugs []string) error {
 	switch {

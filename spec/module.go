@@ -12,7 +12,8 @@ import (
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
-// Mutant is one deliberate defect of a module, a member of its BugNames.
+// Mutant is one deliberate defect of a module, a member of its BugNames. A module calls that set
+// OwnBugNames if an unnamed instance has brought the BugNames of another.
 type Mutant struct {
 	Name string
 	// Meaning is the comment beside it: the rule that it breaks and how.
@@ -35,8 +36,8 @@ type Invariant struct {
 
 var (
 	extendsLine = regexp.MustCompile(`(?m)^EXTENDS\s+([A-Za-z0-9_, ]+)`)
-	instance    = regexp.MustCompile(`(?m)^[^\\\n]*==\s*INSTANCE\s+([A-Za-z0-9_]+)`)
-	bugNames    = regexp.MustCompile(`(?s)\nBugNames\s*==\s*\{(.*?)\n\S`)
+	instance    = regexp.MustCompile(`(?m)^(?:[^\\\n]*==\s*)?INSTANCE\s+([A-Za-z0-9_]+)`)
+	bugNames    = regexp.MustCompile(`(?s)\n(?:Own)?BugNames\s*==\s*\{(.*?)\n\S`)
 	bugName     = regexp.MustCompile(`"([a-z0-9_]+)"[^\n]*?(?:\\\*\s*([^\n]*))?(?:\n|$)`)
 	identifier  = regexp.MustCompile(`[A-Za-z0-9_]+`)
 	definition  = regexp.MustCompile(`^([A-Za-z][A-Za-z0-9_]*)\s*==`)
@@ -52,7 +53,7 @@ func extends(text []byte) []string {
 	return identifier.FindAllString(string(match[1]), -1)
 }
 
-// instances returns the modules that the module text names an instance of.
+// instances returns the modules that the module text has an instance of.
 func instances(text []byte) []string {
 	if !bytes.Contains(text, []byte("INSTANCE")) { // The pattern is slow, and few modules match.
 		return nil

@@ -52,7 +52,7 @@ func TestNoMutantIsOverlooked(t *testing.T) {
 		mutants, err := Mutants(module)
 		require.NoError(t, err)
 		text := string(Files()[ModuleOfMutants(module)+moduleSuffix])
-		_, set, _ := strings.Cut(text, "\nBugNames ==")
+		_, set, _ := strings.Cut(strings.Replace(text, "\nOwnBug", "\nBug", 1), "\nBugNames ==")
 		set, _, _ = strings.Cut(set, "}")
 		var quoted []string
 		for _, line := range strings.Split(set, "\n") {

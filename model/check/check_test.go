@@ -55,7 +55,7 @@ func TestGoAgreesWithTheManifest(t *testing.T) {
 	t.Parallel()
 	var outcomes []Outcome
 	for _, cfg := range manifest(t).Cfgs {
-		if cfg.Tier == spec.TierNightly || slices.Contains(heavy, cfg.Name) {
+		if cfg.Tier != spec.TierCI || slices.Contains(heavy, cfg.Name) {
 			continue
 		}
 		outcome, err := Go(t.Context(), cfg, Options{})

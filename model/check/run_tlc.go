@@ -243,7 +243,8 @@ func runTLC(
 		return nil, err
 	}
 	job.Workers = o.Workers
-	if len(bugs) == 0 || len(cfg.Config.Properties) > 0 {
+	// The wrapper that labels the steps is derived from the Go model.
+	if len(bugs) == 0 || len(cfg.Config.Properties) > 0 || cfg.Tier == spec.TierNever {
 		config := cfg.Config
 		config.Constants, err = config.Constants.With("Bugs", bugs)
 		if err != nil {

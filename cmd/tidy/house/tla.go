@@ -26,7 +26,7 @@ var (
 	extendsLine    = regexp.MustCompile(`(?m)^EXTENDS\s+([\w, ]+)`)
 	disjunct       = regexp.MustCompile(`(?:==|\\/|:)\s*([A-Z]\w*)`)
 	wordPattern    = regexp.MustCompile(`\w+`)
-	bugNamesBlock  = regexp.MustCompile(`(?s)\nBugNames\s*==\s*\{(.*?)\}`)
+	bugNamesBlock  = regexp.MustCompile(`(?s)\n(?:Own)?BugNames\s*==\s*\{(.*?)\}`)
 	quotedName     = regexp.MustCompile(`"([a-z0-9_]+)"`)
 	lineComment    = regexp.MustCompile(`\\\*[^\n]*`)
 )

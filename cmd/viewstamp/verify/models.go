@@ -199,7 +199,8 @@ func (m *Models) Adequacy(cfgs []spec.Cfg) Job {
 
 // ClaimJobs are the jobs of [Models.Claims] for every module of the manifest.
 func (m *Models) ClaimJobs(manifest *spec.Manifest) []Job {
-	return lists.Map(checkedModules(manifest), m.Claims)
+	modelled := manifest.Select(func(c spec.Cfg) bool { return c.Tier != spec.TierNever })
+	return lists.Map(checkedModules(&spec.Manifest{Cfgs: modelled}), m.Claims)
 }
 
 // Claims is the job that verifies what the comments of a module's invariants say:

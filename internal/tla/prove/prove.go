@@ -142,7 +142,8 @@ func (m *Module) bugs(names []string) map[string]smt {
 		return nil
 	}
 	var known []string
-	for _, set := range m.conjuncts("BugNames") {
+	// An unnamed instance brings the BugNames of its module, so OwnBugNames takes precedence.
+	for _, set := range slices.Concat(m.conjuncts("BugNames"), m.conjuncts("OwnBugNames")) {
 		known = lists.Map(set.args, func(x *expr) string { return x.name })
 	}
 	for _, name := range names {

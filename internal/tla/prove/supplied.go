@@ -114,6 +114,7 @@ func (a auditor) roots(all []*Obligation) (roots []*expr) {
 	names := []string{
 		defInit, defNext, defScope, defShapes, defAxioms, defNamed, defInductive, defSafety, defLemmas,
 		defStepLemmas, defDefinedUses, defConstraint, defHistory + defInit, "BugNames",
+		"OwnBugNames",
 	}
 	for _, action := range a.actions {
 		names = append(names, defHistory+"Of"+action)

@@ -97,6 +97,10 @@ func (t *tool) checkCfgs(command *cobra.Command, f checkFlags, manifest *spec.Ma
 		f.told, f.others = cfgsOfMutant(manifest, f.bug)
 		f.cfg = f.told[0]
 	}
+	if cfg, err := manifest.Lookup(f.cfg); err == nil && !hasModel(cfg) &&
+		!command.Flags().Changed("engine") {
+		f.engine = verify.EngineTLC
+	}
 	if err := f.validate(command, manifest); err != nil {
 		return err
 	}
@@ -118,6 +122,9 @@ func (t *tool) checkCfgs(command *cobra.Command, f checkFlags, manifest *spec.Ma
 	}
 	return t.runCheck(command.Context(), f, manifest)
 }
+
+// hasModel reports whether the module of a cfg has a Go model.
+func hasModel(c spec.Cfg) bool { return c.Tier != spec.TierNever }
 
 // flags declares the flags.
 func (f *checkFlags) flags(flags *pflag.FlagSet) {
@@ -219,6 +226,9 @@ func (f checkFlags) validate(command *cobra.Command, manifest *spec.Manifest) er
 
 func (f checkFlags) validateCfg(command *cobra.Command, cfg spec.Cfg, graph bool) error {
 	switch {
+	case !hasModel(cfg) && (graph || f.exports.any() || f.engine != verify.EngineTLC):
+		return cli.Usage(command, "module %s has no Go model, so only TLC can check cfg %s; remove "+
+			"the other flags, or use --spec to export a counterexample", cfg.Module, cfg.Name)
 	case f.exports.any() && (graph || f.engine == verify.EngineTLC):
 		return cli.Usage(command,
 			"--trace, --tla, --itf, --mermaid and --html write counterexamples of the Go model; use "+
@@ -345,7 +355,7 @@ func (s selection) either(byGo []verify.Section, byTLC verify.Section) []verify.
 func (s selection) mutants() []verify.Section {
 	mutants := s.manifest.Select(func(c spec.Cfg) bool { return !c.IsClean() })
 	return s.either([]verify.Section{
-		verify.MutantSection("mutants/go", verify.EngineGo, mutants, s.models.Go),
+		verify.MutantSection("mutants/go", verify.EngineGo, lists.Filter(mutants, hasModel), s.models.Go),
 		{Jobs: s.models.ClaimJobs(s.manifest)},
 	}, verify.MutantSection("mutants/tlc", verify.EngineTLC, mutants, s.models.ByTLC))
 }
@@ -353,7 +363,7 @@ func (s selection) mutants() []verify.Section {
 // all are all cfgs of a tier. With coverage, it also judges whether they cover the models.
 func (s selection) all(tier string, coverage bool) []verify.Section {
 	nightly := tier == spec.TierNightly
-	inGo := func(c spec.Cfg) bool { return nightly || c.Tier == tier }
+	inGo := func(c spec.Cfg) bool { return nightly && hasModel(c) || c.Tier == tier }
 	inTLC := func(c spec.Cfg) bool { return c.TierTLC == tier || nightly && c.TierTLC == spec.TierCI }
 	byGo := []verify.Section{s.jobs(inGo, s.models.Go)}
 	if coverage {

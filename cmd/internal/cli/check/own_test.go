@@ -49,7 +49,7 @@ func TestACounterexampleOfEachModuleIsReadBack(t *testing.T) {
 	shortest := map[string]spec.Cfg{}
 	for _, c := range manifest.Cfgs {
 		least, seen := shortest[c.Module]
-		if !c.IsClean() && len(c.Config.Properties) == 0 &&
+		if !c.IsClean() && len(c.Config.Properties) == 0 && c.Tier != spec.TierNever &&
 			(!seen || c.Counterexample < least.Counterexample) {
 			shortest[c.Module] = c
 		}

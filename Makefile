@@ -25,7 +25,7 @@ PACKAGES := ./... ./traces/testdata
 PROCESSES := $(addprefix ./cmd/internal/cli/,member server) ./docs ./examples/go ./examples/kv \
 	./impl/node/... ./traces/mutants
 # The frozen models and the tools around TLC and Z3 rarely change, so make test leaves them out.
-SPECS := $(addprefix ./model/,paper vsr atomic merge transfer reads generate check tlc/...) \
+SPECS := $(addprefix ./model/,paper vsr atomic journal merge transfer reads generate check tlc/...) \
 	$(addprefix ./model/internal/,membership clocks levels) ./internal/tla/... \
 	$(addprefix ./cmd/internal/cli/,check prove) ./traces/conform/tlcbatch
 # make compat runs the short tests of this package too.
@@ -119,14 +119,14 @@ STEPS ?= nightly-seeds nightly-tests sweep nightly-lab nightly-proofs nightly-mo
 nightly: ## The long checks, with new seeds; or some of them: make nightly STEPS=nightly-lab
 	@.ci/nightly $(STEPS)
 
-nightly-seeds: seeds-nodes seeds-text seeds-library
+nightly-seeds: seeds-nodes seeds-text seeds-library single-faults
 nightly-tests: test-long race-short
 nightly-models: adequacy core-server
 nightly-pages: test-docs test-web interop
 
-# The gate proves Core.
+# The gate proves Core and Disk.
 nightly-proofs:
-	@$(MAKE) prove PROOFS='$(filter-out Core,$(PROOFS))'
+	@$(MAKE) prove PROOFS='$(filter-out Core Disk,$(PROOFS))'
 
 # One scenario for each kind of fault. operations-1 also upgrades a cluster of the last release.
 LAB_SAMPLE := operations-1 deaf-primary.3 star.5 flapping-link.3 congested-card.3 lossy-links.3 \
@@ -160,6 +160,10 @@ seeds-library: ## New seeds of replicatetest on the examples' real stores: LIBRA
 	$(MAKE) examples-modules || status=1; \
 	$(GOTEST) -count=1 -timeout 0 -run 'CorrectMachineOnDisk|GoOnWithSlow|AgreeUnderFaults' \
 		./replicate/replicatetest && exit $$status
+
+single-faults: ## Each single fault of a node's disk, judged by Core and Disk; needs Java.
+	VIEWSTAMP_SINGLE_FAULTS=1 $(GO) test -count=1 -v -timeout 1h -run EachSingleFault \
+		./internal/check/diskfaults
 
 PROOFS ?= $(patsubst spec/%Proof.tla,%,$(wildcard spec/*Proof.tla))
 
@@ -376,7 +380,7 @@ MATRIX = $(sort $(dir $(shell grep -rl VIEWSTAMP_FAULT_MATRIX --include='*_test.
 .PHONY: playground lint-web test-web picture
 .PHONY: verify-full test-processes test-full compat lab members targets race-short
 .PHONY: nightly-seeds nightly-tests nightly-lab nightly-proofs nightly-models nightly-pages
-.PHONY: test-specs sweep seeds-text test-long test-spec-tools
+.PHONY: single-faults test-specs sweep seeds-text test-long test-spec-tools
 .PHONY: seeds-nodes seeds-library prove adequacy core-server $(SERVER_SEARCHES) examples-modules
 .PHONY: deep-models deep-tlc deep-cores mutants mutants-promises mutants-swarm
 .PHONY: test-counterexamples test-coverage test-unreduced test-faults corpus

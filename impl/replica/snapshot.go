@@ -214,13 +214,7 @@ func (s *Storage) releaseLog() error {
 		g.blocking = wal.Need{Checkpoint: dense || knownDense && g.blocking.Checkpoint}
 	}
 	if pressed || s.log.ShowsDamage() || s.options.LiveFiles > 0 && s.log.Files() > s.liveFiles() {
-		for id, need := range s.log.Blocking(bases) {
-			if g := s.holder(id); g != nil {
-				s.awaited[g.config.Group] = pressed
-				g.blocking.Checkpoint = g.blocking.Checkpoint || need.Checkpoint || g.config.Group != id
-				g.blocking.State = g.blocking.State || need.State && g.config.Group == id
-			}
-		}
+		s.askBlockingGroups(bases, pressed)
 	}
 	if dense || len(s.awaited) > 0 {
 		s.demands.Add(1)
@@ -235,6 +229,18 @@ func (s *Storage) releaseLog() error {
 	l.mayRelease = l.mayRelease || released > 0 && moves // There may be more to move.
 	l.retry = l.retry || released > 0 && len(l.held) > 0
 	return nil
+}
+
+// askBlockingGroups asks the groups that hold the oldest file for what its release needs. If
+// pressed is set, their state records may use all of the WAL's reserve. The caller holds s.mu.
+func (s *Storage) askBlockingGroups(bases map[wire.GroupID]wire.Op, pressed bool) {
+	for id, need := range s.log.Blocking(bases) {
+		if g := s.holder(id); g != nil {
+			s.awaited[g.config.Group] = pressed
+			g.blocking.Checkpoint = g.blocking.Checkpoint || need.Checkpoint || g.config.Group != id
+			g.blocking.State = g.blocking.State || need.State && g.config.Group == id
+		}
+	}
 }
 
 // moveOldest moves the uncovered ops out of the oldest file, and then tries to release it.

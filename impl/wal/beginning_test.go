@@ -52,7 +52,7 @@ func liveFiles(t *testing.T, disk *memdisk.Disk) (files []string) {
 	return files
 }
 
-// R15
+// R15: a deleted file must not pass for a released one.
 func TestDeletedOldestFilesAreDamageAtEachBoot(t *testing.T) {
 	t.Parallel()
 	for deleted := 1; deleted <= 3; deleted++ {

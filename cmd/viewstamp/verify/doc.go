@@ -55,6 +55,8 @@
 //     line.
 //   - TLC mutants: TLC finds the manifest's violation for the spec mutants.
 //   - text of Core: the TLA+ text allows each step of a few runs of whole nodes (not in quick).
+//   - single faults: a whole node notices and repairs a sample of the faults of one file or sector.
+//     With Java, its writes and boots are those of the TLA+ text of Disk (not in quick).
 //   - proofs: Z3 checks every proof, and TLC confirms it on 2,000 states of each instance (full
 //     only).
 //   - code mutants: the named test catches a patch of the production code.

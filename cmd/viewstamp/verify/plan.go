@@ -115,6 +115,10 @@ func planTLC(sizes Sizes, models *Models, manifest *spec.Manifest) []Section {
 	if sizes.hasCorpus {
 		sections = append(sections, section("text of Core", coreText(models.TLC)))
 	}
+	if sizes.singleFaultStride > 0 {
+		sections = append(sections,
+			section("single faults", singleFaults(sizes.singleFaultStride, models.TLC)...))
+	}
 	sections = append(sections, planProofs(sizes, models)...)
 	if models.TLC.tools == nil {
 		return sections

@@ -54,6 +54,8 @@ type Sizes struct {
 	Shipped bool
 	// FaultStride injects a fault at every nth storage operation.
 	FaultStride int
+	// singleFaultStride takes one of so many cases of the sweep of single faults.
+	singleFaultStride int
 	// Storage sizes the model-based tests of the WAL and the superblock.
 	Storage StorageSizes
 	// CodeMutants selects the patches of the production code that must be caught.
@@ -77,7 +79,7 @@ func Full() Sizes {
 		proofStates: prove.DefaultStates,
 		Clean:       func(c spec.Cfg) bool { return c.IsClean() && c.Tier == spec.TierCI },
 		CleanTLC:    func(c spec.Cfg) bool { return c.IsClean() && c.TierTLC == spec.TierCI },
-		Mutants:     func(c spec.Cfg) bool { return !c.IsClean() },
+		Mutants:     func(c spec.Cfg) bool { return !c.IsClean() && c.Tier != spec.TierNever },
 		MutantsTLC:  func(c spec.Cfg) bool { return !c.IsClean() && c.TierTLC == spec.TierCI },
 		Graphs:      func(c spec.Cfg) bool { return c.Golden && c.Distinct <= liveGraphMax },
 		Golden:      func(c spec.Cfg) bool { return c.Golden },
@@ -89,7 +91,7 @@ func Full() Sizes {
 		Opinion: OpinionSizes{Recorded: 40, Walks: 40, EventsMax: 120, ControlsEach: 1},
 		Seeds:   500, NodesSeeds: 500, Histories: 3000, OfModels: 100, Shipped: true, FaultStride: 3,
 		Storage:    StorageSizes{EdgesStride: 1, DeepStride: 7, Walks: 1000, Recordings: 2000},
-		Partitions: 150, Sessions: 1000, hasCorpus: true,
+		Partitions: 150, Sessions: 1000, hasCorpus: true, singleFaultStride: 17,
 		CodeMutants: codeMutantOfVerify,
 	}
 }
@@ -115,7 +117,7 @@ func Default() Sizes {
 	s.Opinion = quick.Opinion
 	s.Seeds, s.NodesSeeds, s.Histories, s.OfModels, s.FaultStride = 200, 80, 600, 20, 6
 	s.Storage = StorageSizes{EdgesStride: 2, Walks: 200, Recordings: 400}
-	s.Partitions, s.Sessions = 30, 150
+	s.Partitions, s.Sessions, s.singleFaultStride = 30, 150, 149
 	s.CodeMutants = quick.CodeMutants
 	return s
 }

@@ -51,7 +51,7 @@ func textOf(n ast.Node) string {
 
 func TestNoMessageOfANodeAdvisesErasingItsDirectory(t *testing.T) {
 	t.Parallel()
-	control := `package p; const s = "give it an empty directory with 'viewstamp " + "format --replace'"`
+	control := `package p; const s = "give it a new one with 'viewstamp " + "format --replace'"`
 	assert.Len(t, carelessAdvice(t, "control.go", control), 1)
 
 	for _, folder := range []string{"../../../impl", "..", "../../broker"} {

@@ -1,0 +1,69 @@
+package disktext
+
+import (
+	"slices"
+
+	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/check/diskimage"
+)
+
+// The cases in which production gives less than the text's best result.
+const (
+	// MaybeTorn: a prepare has lost only its body, and no later batch of its boot shows that it was
+	// synced. Production drops its header too. A power loss can tear the same op on all nodes, and
+	// with that header in their logs, none of them could nack it. Its result must be the text's best
+	// for a disk without that header.
+	MaybeTorn Outcome = "more cautious: a damaged prepare may be torn, so its header is dropped"
+	// Remains: the log ends at a sector of zeros, but parts of batches lie behind that. Disk looks
+	// no further than the zeros. Production takes them for a write that the disk has lost or
+	// misplaced, and distrusts its log.
+	Remains Outcome = "more cautious: parts of batches lie behind the end of the log"
+	// CutFile: the newest file is shorter than the others, and ends with the log. Disk has no
+	// lengths. Production cannot know what the rest of the file held, and distrusts its log.
+	CutFile Outcome = "more cautious: the newest file is cut off at the end of the log"
+)
+
+// explain returns the case that explains a cautious result, or "" if there is none.
+func (b *Boots) explain(d *Disk, l *layout, group wire.GroupID, got result) (Outcome, error) {
+	outcome := Outcome("")
+	if dropUnvouchedHeaders(d, l) {
+		outcome = MaybeTorn
+	}
+	endings, err := b.endingsOf(l, group)
+	switch {
+	case err != nil || endings[0].gives(got):
+		return outcome, err
+	case len(endings) < 2 || !endings[1].gives(got) || endings[0].plain.untrusted:
+		return "", nil // The other cases differ from the best result only in their trust.
+	}
+	switch rest := lastLegible(d).Behind(d.Image); {
+	case len(rest) == 0:
+		return CutFile, nil
+	case !diskimage.IsZero(rest):
+		return Remains, nil
+	}
+	return "", nil
+}
+
+// dropUnvouchedHeaders makes each prepare headless that is hurt and may be torn. It reports whether
+// there was one.
+func dropUnvouchedHeaders(d *Disk, l *layout) (dropped bool) {
+	for i, p := range l.places {
+		vouches := func(f diskimage.Fate) bool {
+			return f.Health.Legible() && f.Boot == p.batch.Boot && f.Through >= p.batch.Sequence
+		}
+		if p.health == diskimage.Hurt && !slices.ContainsFunc(d.Fates, vouches) {
+			l.places[i].health, dropped = diskimage.Headless, true
+		}
+	}
+	return dropped
+}
+
+// lastLegible returns the batch before the first unreadable one, or the oldest if there is none.
+func lastLegible(d *Disk) *diskimage.Batch {
+	i := slices.IndexFunc(d.Fates, func(f diskimage.Fate) bool { return !f.Health.Legible() })
+	if i < 0 {
+		i = len(d.Fates)
+	}
+	return d.Fates[max(i-1, 0)].Batch
+}

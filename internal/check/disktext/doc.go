@@ -1,0 +1,25 @@
+// Package disktext holds the storage code to the text of spec/Disk.tla.
+//
+// DiskProof shows that each boot of Disk satisfies MayBoot, which Core assumes. That is worth
+// little if production only resembles Disk. This package therefore evaluates the text itself, in
+// two ways.
+//
+// [Judge.Follow] takes the writes, syncs, releases and boots of a running node as steps of Disk.
+// The node's core may know only what those steps have told it.
+//
+// [Boots.Compare] makes a state of Disk from a damaged disk, and runs the text's boot on it. It
+// compares the view, the log, the checkpoint, the trust and the lost bodies with production's boot.
+// The text may always give up early, or distrust its log. A boot that always did so would be safe
+// and useless, so production must give the text's best result. The table in cautious.go has the
+// exceptions.
+//
+// Both ways see one group at a time. The batches of the other groups are marks.
+//
+// # What it does not compare
+//
+//   - Groups of the policy replicated, and boots with a damaged snapshot. Disk has neither.
+//   - The detached prepares of a boot, and the marks that a running host writes into a state
+//     record. The validator of Core judges both.
+//   - The order of the writes within a boot, and when the witness is synced. The crash tests of
+//     impl/wal try a crash at each of those writes.
+package disktext

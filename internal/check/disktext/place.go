@@ -1,0 +1,124 @@
+package disktext
+
+import (
+	"slices"
+
+	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/check/diskimage"
+	"github.com/viewstamp/viewstamp/internal/tla/eval"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
+)
+
+// A real batch has records of several groups, and a place of Disk has one record. For example,
+// batch 7 has ops 3 and 4 of our group, and batch 8 only records of others. They become three
+// places: two prepares and a mark. This file makes such places, and a whole state from them.
+
+// place is one place of the WAL in Disk.
+type place struct {
+	health diskimage.Health
+	// batch is nil for a place that the node has not written.
+	batch *diskimage.Batch
+	// record is nil for a mark.
+	record *diskimage.Record
+}
+
+// layout is the disk of one group, in the terms of Disk.
+type layout struct {
+	places []place
+	// ends has the last place of each batch, by its sequence number.
+	ends map[int]int
+	// witness is a place.
+	witness int
+	// copies has the view in each copy of the superblock.
+	copies [2]int
+	// checkpoint is the last prepare that the newest snapshot covers.
+	checkpoint wire.Checksum
+}
+
+// layoutOf maps a disk to Disk.
+func layoutOf(d *Disk, group wire.GroupID) *layout {
+	l := &layout{ends: map[int]int{}, checkpoint: d.Image.NewestSnapshot(group).Checksum}
+	oldest := d.Fates[0].Sequence
+	if recorded := d.Image.BatchIn(diskimage.BeginningPath); 0 < recorded && recorded < oldest {
+		// An older record of the first batch makes the released files look deleted.
+		l.places, l.ends[oldest-1] = []place{{health: diskimage.Empty}}, 1
+	}
+	for _, f := range d.Fates {
+		l.places = append(l.places, placesOf(f, group)...)
+		l.ends[f.Sequence] = len(l.places)
+	}
+	l.places = append(l.places, place{health: d.Fates[len(d.Fates)-1].HealthBehind(d.Image)})
+	l.witness = l.ends[d.Image.BatchIn(diskimage.WitnessPath)]
+	for k, name := range diskimage.Superblocks {
+		entry, intact := diskimage.EntryOf(d.Image[name], group)
+		if l.copies[k] = int(entry.View); !intact {
+			l.copies[k] = maxView + 1 // Damaged.
+		}
+	}
+	return l
+}
+
+// placesOf returns the places of one batch.
+func placesOf(f diskimage.Fate, group wire.GroupID) (places []place) {
+	for i := range f.Records {
+		if f.Records[i].Group == group {
+			places = append(places, place{f.Of[i], f.Batch, &f.Records[i]})
+		}
+	}
+	if len(places) == 0 {
+		return []place{{health: f.Health, batch: f.Batch}}
+	}
+	return places
+}
+
+// down returns the state in which a node with that disk is down.
+func (t *text) down(l *layout) eval.State {
+	s := t.initial(len(l.places) + 1)
+	empty := t.At(s[t.variable("cache")], eval.Int(1))
+	var boots []string
+	var cells []eval.Value
+	parent := 0
+	for _, p := range l.places {
+		if p.batch != nil && !slices.Contains(boots, p.batch.Boot) {
+			boots = append(boots, p.batch.Boot)
+		}
+		if p.health.Legible() {
+			cells = append(cells, t.cell(p, len(boots), parent, l.ends[p.batch.Through]))
+		} else {
+			cells = append(cells, t.With(empty, t.String("health"), t.String(string(p.health))))
+		}
+		parent = len(boots)
+	}
+	wal := t.Sequence(append(cells, empty)...)
+	s[t.variable("cache")], s[t.variable("disk")] = wal, wal
+	s[t.variable("witness")] = eval.Int(l.witness)
+	s[t.variable("witness_disk")] = eval.Int(l.witness)
+	s[t.variable("copies")] = t.Sequence(eval.Int(l.copies[0]), eval.Int(l.copies[1]))
+	s[t.variable("checkpoint")] = t.log(l.checkpoint)
+	s[t.variable("status")], s[t.variable("boot")] = t.String("down"), eval.Int(len(boots))
+	return s
+}
+
+// cell returns the content of a legible place.
+func (t *text) cell(p place, boot, parent, through int) eval.Value {
+	r := diskimage.Record{Kind: "mark"}
+	if p.record != nil {
+		r = *p.record
+	}
+	commit := t.prepares[r.Head].Commit
+	if r.Kind == diskimage.State {
+		commit = r.Base
+	}
+	return t.Record([]eval.Field{
+		{Name: "health", Value: t.String(string(p.health))},
+		{Name: "kind", Value: t.String(string(r.Kind))},
+		{Name: "boot", Value: eval.Int(boot)},
+		{Name: "parent", Value: eval.Int(parent)},
+		{Name: "through", Value: eval.Int(through)},
+		{Name: "log_view", Value: eval.Int(int(r.LogView))},
+		{Name: "log", Value: t.log(r.Head)},
+		{Name: "commit", Value: eval.Int(int(commit))},
+		{Name: "doubt", Value: eval.Bool(r.Untrusted || p.batch.Untrusted)},
+		{Name: "doubtful", Value: t.Set(lists.Map(r.Doubtful, t.log)...)},
+	}...)
+}

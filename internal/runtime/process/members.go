@@ -19,6 +19,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/transport"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/runtime/admission"
+	"github.com/viewstamp/viewstamp/internal/runtime/advice"
 	"github.com/viewstamp/viewstamp/internal/runtime/groups"
 	"github.com/viewstamp/viewstamp/internal/runtime/memberlist"
 	"github.com/viewstamp/viewstamp/internal/runtime/members"
@@ -103,7 +104,8 @@ func (j Joining) CheckPlace(ctx context.Context, directory string) error {
 	listings, _ := j.ask(ctx) // The members may all be down.
 	if other := otherIdentity(stored.List, listings); other != "" {
 		return fmt.Errorf("%s belongs to another cluster: it has the identity %s, and the nodes at %s "+
-			"have %s; correct those addresses, or erase the directory to join that cluster", directory,
+			"have %s; correct those addresses, or join that cluster with an empty directory; "+
+			advice.KeepDirectory, directory,
 			stored.List.ID, strings.Join(j.Via, ", "), other)
 	}
 	self := wire.ReplicaID(id.Replica)

@@ -1,12 +1,19 @@
 package check_test
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/viewstamp/viewstamp/model/tlc"
+)
 
 func TestACfgWithoutAGoModelNeedsTLC(t *testing.T) {
 	t.Parallel()
 	program.Expect(t, "check --cfg disk-runs --engine go", 2, "module DiskRuns has no Go model")
 	if testing.Short() {
 		return
+	}
+	if _, err := tlc.Locate(t.Context()); err != nil && !tlc.Required() {
+		t.Skip(err)
 	}
 	program.Expect(t, "check --cfg disk-runs", 0, "tlc")
 	program.Expect(t, "check --bug no_witness", 0, "BootsAsCoreAssumes", `taken = "zero"`)

@@ -255,9 +255,9 @@ func isCacheable(call *node) bool {
 
 // cached evaluates a call of a top-level definition that reads no variable.
 func (m *Machine) cached(n *node, in *scope) Value {
-	key := cachedCall{symbol: n.symbol}
-	for i, arg := range n.args {
-		key.args[i] = m.eval(arg, in)
+	key, ok := m.keyOf(n, in)
+	if !ok { // The definition may not need the argument that has no value.
+		return m.eval(expand(n, in))
 	}
 	v, found := m.cache[key]
 	if !found {
@@ -274,4 +274,22 @@ func (m *Machine) cached(n *node, in *scope) Value {
 		m.cache[key] = v
 	}
 	return v
+}
+
+// keyOf evaluates the arguments of a call, and reports whether each has a value.
+func (m *Machine) keyOf(n *node, in *scope) (key cachedCall, ok bool) {
+	defer func() {
+		if ok {
+			return
+		}
+		p := recover()
+		if _, isFailure := p.(failure); !isFailure {
+			panic(p)
+		}
+	}()
+	key.symbol = n.symbol
+	for i, arg := range n.args {
+		key.args[i] = m.eval(arg, in)
+	}
+	return key, true
 }

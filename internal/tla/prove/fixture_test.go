@@ -23,6 +23,12 @@ func long(t *testing.T) {
 func findTools(t *testing.T) *tlc.Tools {
 	t.Helper()
 	long(t)
+	return locateTools(t)
+}
+
+// locateTools is findTools for a test that runs under -short too.
+func locateTools(t *testing.T) *tlc.Tools {
+	t.Helper()
 	tools, err := tlc.Locate(t.Context())
 	if _, missing := errors.AsType[*tlc.Unavailable](err); missing && !Required() {
 		t.Skip("SKIPPED: ", err)
@@ -34,6 +40,12 @@ func findTools(t *testing.T) *tlc.Tools {
 func findSolver(t *testing.T) *Solver {
 	t.Helper()
 	long(t)
+	return locateSolver(t)
+}
+
+// locateSolver is findSolver for a test that runs under -short too.
+func locateSolver(t *testing.T) *Solver {
+	t.Helper()
 	solver, err := LocateSolver(t.Context())
 	if err != nil && !Required() {
 		t.Skip("SKIPPED: ", err)

@@ -82,7 +82,8 @@ func TestADirectedScheduleFindsEachFlawOfTheCore(t *testing.T) {
 			`replica \d forgot its view in its restart at step \d+`,
 		},
 		{
-			flaws{guessesLogView: true}, "restart_forgets_log_view", "committed-ops-survive",
+			flaws{guessesLogView: true},
+			"restart_forgets_log_view", "committed-ops-survive",
 			`replica 2 voted with \[a.1\] from view 2 after its restart at step \d+`,
 		},
 		{flaws{defects: vsr.DefectNoNonce}, "", "committed-ops-survive", `restart at step \d+`},
@@ -144,4 +145,15 @@ func TestTheCoreNeedsThePreVoteUnderAOneWayCut(t *testing.T) {
 	require.NoError(t, err)
 	require.NotNil(t, result.Violation, "%v", result)
 	require.Equal(t, "progress-with-one-way-cut", result.Violation.Rule)
+}
+
+// In this run a primary that cannot receive has nothing to commit, and a backup lags in an earlier
+// view. The backup catches up only after a new request has stalled that primary.
+func TestAnIdlePrimaryThatCannotReceiveMayKeepItsView(t *testing.T) {
+	t.Parallel()
+	o := vsrtest.Options{Recovery: vsrtest.Durable, OneWay: true, FirstSeed: 1495, Seeds: 1}
+	result, err := vsrtest.Run(t.Context(), cores(flaws{}), o)
+	require.NoError(t, err)
+	require.True(t, result.Passed(), "%v", result)
+	require.Equal(t, 1, result.Coverage.OneWayCuts)
 }

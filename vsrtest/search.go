@@ -69,7 +69,10 @@ func (s *search) done() bool {
 	if v == nil || s.options.KeepGoing {
 		return false
 	}
-	return len(v.Schedule.Steps) <= shortEnough || s.shrinks >= shrinksMax ||
+	// With seals and the pre-vote a view change takes a dozen steps, so a script's failure can be
+	// longer. Random runs rarely do better.
+	steps := len(v.Schedule.Steps)
+	return steps <= shortEnough || v.Script != "" && steps <= rowsMax || s.shrinks >= shrinksMax ||
 		s.shrinkCost >= shrinkCostMax
 }
 

@@ -149,12 +149,15 @@ func (c *cluster) client(name string) *client {
 	return c.clients[i]
 }
 
-// mayRestart keeps to the failure model: without disks, at most f replicas recover at a time.
+// mayRestart keeps to the failure model: without disks, at most f replicas recover at a time. One
+// that has reported an untrusted log also has to get its bodies back.
 func (c *cluster) mayRestart(replica int) bool {
 	if c.schedule.Recovery != Diskless {
 		return c.schedule.Recovery == Durable
 	}
-	failed := lists.Count(c.all(), func(r int) bool { return r == replica || c.recovers(r) })
+	failed := lists.Count(c.all(), func(r int) bool {
+		return r == replica || c.recovers(r) || c.damaged[r]
+	})
 	return failed <= tolerated(len(c.nodes))
 }
 

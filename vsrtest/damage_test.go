@@ -154,3 +154,28 @@ func TestTheTableHasTheStepsThatTheMessageNames(t *testing.T) {
 	require.NotNil(t, step, report)
 	require.Regexp(t, `\n  \+`+step[1]+` +2 +StartView from 1 .*hollow=\[1\]`, report)
 }
+
+// Replica 1 has recovered only the header of a committed op, so replica 0 has its last body.
+func TestWithoutDisksAReplicaRecoversUntilItHasItsBodies(t *testing.T) {
+	t.Parallel()
+	nodes := func() vsrtest.Node {
+		node := &coreNode{}
+		return nodeFunc(func(in vsrtest.Input) (vsrtest.Output, error) {
+			if in.Type == vsrtest.Restart {
+				in.Damage, in.Op = "tail", 1
+			}
+			return node.Handle(in)
+		})
+	}
+	s := afterDamage(t, `"damage":""`, "null")
+	s.Recovery = vsrtest.Diskless
+	s.Steps = append(s.Steps,
+		vsrtest.Step{Type: vsrtest.Tick, Replica: 1},
+		vsrtest.Step{Type: vsrtest.Deliver, Replica: 0, From: 1, Kind: "Recovery"},
+		vsrtest.Step{Type: vsrtest.Deliver, Replica: 1, From: 0, Kind: "RecoveryResponse"},
+		vsrtest.Step{Type: vsrtest.Restart, Replica: 0})
+	result, err := vsrtest.Replay(t.Context(), nodes, s, vsrtest.Options{})
+	require.NoError(t, err)
+	require.True(t, result.Passed(), "%v", result)
+	require.Equal(t, 1, result.Coverage.Restarts)
+}

@@ -63,6 +63,8 @@ var damageScripts = []script{
 	{"restart_restores_trust", onDisk, `request a 0; run 01; request b 0; run 01; cut; lose tail 1 2;
 		crash 1; elect 1 12; request c 1; rounds 12`},
 	{"untrusted_log_adopts_and_nacks", onDisk, `request a 0; run 01; cut; lose tail 1 1;
+		rounds 01 -GetState -NewState -Prepare; cut; elect 1 12; request b 1; rounds 12`},
+	{"restart_forgets_doubtful_op", onDisk, `request a 0; run 01; cut; lose tail 1 1;
 		rounds 01 -GetState -NewState -Prepare; cut; crash 1; elect 1 12; request b 1; rounds 12`},
 	{"damaged_log_keeps_log_view", onDisk, `request a 0; run 01; cut; elect 1 12 -StartView; cut;
 		lose tail 1 1; crash 0; elect 4 012 -DoViewChange; rounds 012; request b 1; rounds 012`},

@@ -31,7 +31,7 @@ func TestTheNodeTesterCatchesTheMutantsOfUntrustedLogs(t *testing.T) {
 			continue
 		}
 		delete(wanted, p.Name)
-		p.Expect, p.Catch = "safety violation", Catch{
+		p.Expect, p.Catch = "(directed schedule ", Catch{
 			Package: "./vsrtest", Test: "TestTheCorePassesEveryMode/" + replicas + "_durable",
 		}
 		verdict := runner.Try(t.Context(), p)

@@ -55,7 +55,9 @@ func TestEachSingleFaultIsNoticedAndRepaired(t *testing.T) {
 			t.Parallel()
 			report, err := Sweep(t.Context(), system, Options{Text: judge})
 			require.NoError(t, err)
-			assert.Empty(t, report.Failures)
+			for _, failure := range report.Failures {
+				t.Error(failure)
+			}
 			for _, outcome := range slices.Sorted(maps.Keys(report.Outcomes)) {
 				t.Logf("%6d faults: %s", report.Outcomes[outcome], outcome)
 			}

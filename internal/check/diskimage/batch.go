@@ -73,7 +73,7 @@ type Batch struct {
 // none.
 func parseBatch(name string, file []byte, offset int) *Batch {
 	h := file[min(offset, len(file)):]
-	if len(h) < batchHeaderBytes || string(h[:3]) != "VSJ" {
+	if !hasMagic(h) {
 		return nil
 	}
 	b := &Batch{
@@ -127,7 +127,7 @@ const (
 	Headless Health = "headless"
 	// Dark is an unreadable batch.
 	Dark Health = "dark"
-	// Empty is an unreadable batch that begins with a sector of zeros, or is gone.
+	// Empty is an unreadable batch that is gone, or begins with zeros or released data.
 	Empty Health = "empty"
 )
 
@@ -168,7 +168,7 @@ func (b *Batch) FateIn(m Image) Fate {
 		}
 	}
 	if !legible {
-		f.Health = healthOfUnreadable(now)
+		f.Health = b.healthOfUnreadable(now)
 		for i := range f.Of {
 			f.Of[i] = f.Health
 		}
@@ -176,27 +176,32 @@ func (b *Batch) FateIn(m Image) Fate {
 	return f
 }
 
-// healthOfUnreadable tells zeros from other bytes, by the first sector of the rest of a file.
-func healthOfUnreadable(rest []byte) Health {
-	if IsZero(rest[:min(SectorBytes, len(rest))]) {
+// healthOfUnreadable judges a place in the batch's file by its first sector. A recycled file may
+// have a batch of its earlier use there, which is no more than zeros: the place was never written.
+func (b *Batch) healthOfUnreadable(rest []byte) Health {
+	const file = 80 // The offset of the field that names a batch's file.
+	sector := rest[:min(SectorBytes, len(rest))]
+	if IsZero(sector) || hasMagic(sector) && le.Uint64(sector[file:]) < le.Uint64(b.bytes[file:]) {
 		return Empty
 	}
 	return Dark
 }
 
-// Behind returns the rest of the batch's file in an image.
-func (b *Batch) Behind(m Image) []byte {
+func hasMagic(b []byte) bool { return len(b) >= batchHeaderBytes && string(b[:3]) == "VSJ" }
+
+// behind returns the rest of the batch's file in an image.
+func (b *Batch) behind(m Image) []byte {
 	file := m[b.File]
 	return file[min(b.offset+len(b.bytes), len(file)):]
 }
 
 // Overwritten returns the batch's file from an image, with ones in the place of the batch.
 func (b *Batch) Overwritten(m Image) []byte {
-	return slices.Concat(m[b.File][:b.offset], bytes.Repeat([]byte{0xff}, len(b.bytes)), b.Behind(m))
+	return slices.Concat(m[b.File][:b.offset], bytes.Repeat([]byte{0xff}, len(b.bytes)), b.behind(m))
 }
 
 // HealthBehind returns that of the place after the newest batch.
-func (b *Batch) HealthBehind(m Image) Health { return healthOfUnreadable(b.Behind(m)) }
+func (b *Batch) HealthBehind(m Image) Health { return b.healthOfUnreadable(b.behind(m)) }
 
 // IsZero reports whether all bytes are zero.
 func IsZero(b []byte) bool { return len(bytes.TrimLeft(b, "\x00")) == 0 }

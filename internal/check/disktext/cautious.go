@@ -14,10 +14,10 @@ const (
 	// with that header in their logs, none of them could nack it. Its result must be the text's best
 	// for a disk without that header.
 	MaybeTorn Outcome = "more cautious: a damaged prepare may be torn, so its header is dropped"
-	// Remains: the log ends at a sector of zeros, but parts of batches lie behind that. Disk looks
+	// Remains: the log ends at a sector of zeros, but parts of batches lie outside it. Disk looks
 	// no further than the zeros. Production takes them for a write that the disk has lost or
 	// misplaced, and distrusts its log.
-	Remains Outcome = "more cautious: parts of batches lie behind the end of the log"
+	Remains Outcome = "more cautious: parts of batches lie outside the log"
 	// CutFile: the newest file is shorter than the others, and ends with the log. Disk has no
 	// lengths. Production cannot know what the rest of the file held, and distrusts its log.
 	CutFile Outcome = "more cautious: the newest file is cut off at the end of the log"
@@ -35,11 +35,9 @@ func (b *Boots) explain(d *Disk, l *layout, group wire.GroupID, got result) (Out
 		return outcome, err
 	case len(endings) < 2 || !endings[1].gives(got) || endings[0].plain.untrusted:
 		return "", nil // The other cases differ from the best result only in their trust.
-	}
-	switch rest := lastLegible(d).Behind(d.Image); {
-	case len(rest) == 0:
+	case diskimage.IsCutAtTheEnd(d.Image, d.Fates):
 		return CutFile, nil
-	case !diskimage.IsZero(rest):
+	case diskimage.HasStraySector(d.Image, d.Fates):
 		return Remains, nil
 	}
 	return "", nil
@@ -57,13 +55,4 @@ func dropUnvouchedHeaders(d *Disk, l *layout) (dropped bool) {
 		}
 	}
 	return dropped
-}
-
-// lastLegible returns the batch before the first unreadable one, or the oldest if there is none.
-func lastLegible(d *Disk) *diskimage.Batch {
-	i := slices.IndexFunc(d.Fates, func(f diskimage.Fate) bool { return !f.Health.Legible() })
-	if i < 0 {
-		i = len(d.Fates)
-	}
-	return d.Fates[max(i-1, 0)].Batch
 }

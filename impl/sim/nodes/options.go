@@ -60,7 +60,8 @@ type Options struct {
 	Trace *record.Recorder
 	// Judge, if not nil, makes the validator of the run's events. The header has version 3, so the
 	// events include the core's choices and the faults of the disks. It may return nil, and the run
-	// is then validated against Core.tla alone.
+	// is then validated against Core.tla alone. If Judge is nil, nothing checks the log that a boot
+	// finds, or what a wiped replica does.
 	Judge func(traces.Header) (Judge, error)
 	// Defects breaks rules of the host on purpose. A check should then fail.
 	Defects replica.Defects

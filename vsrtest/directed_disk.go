@@ -62,8 +62,9 @@ var damageScripts = []script{
 		elect 1 1234; request b 1; rounds 1234`},
 	{"restart_restores_trust", onDisk, `request a 0; run 01; request b 0; run 01; cut; lose tail 1 2;
 		crash 1; elect 1 12; request c 1; rounds 12`},
-	{"untrusted_log_adopts_and_nacks", onDisk, `request a 0; run 01; cut; lose tail 1 1;
-		rounds 01 -GetState -NewState -Prepare; cut; elect 1 12; request b 1; rounds 12`},
+	// The acknowledgement arrives last, so that replica 1 does not learn of the commit.
+	{"untrusted_log_adopts_and_nacks", onDisk, `request a 0; run 01 Prepare; cut; lose tail 1 1;
+		rounds 01 -GetState -NewState -Prepare; cut; elect 1 12; late 10 PrepareOK; rounds 12`},
 	{"restart_forgets_doubtful_op", onDisk, `request a 0; run 01; cut; lose tail 1 1;
 		rounds 01 -GetState -NewState -Prepare; cut; crash 1; elect 1 12; request b 1; rounds 12`},
 	{"damaged_log_keeps_log_view", onDisk, `request a 0; run 01; cut; elect 1 12 -StartView; cut;

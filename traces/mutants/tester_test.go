@@ -31,7 +31,8 @@ func TestTheNodeTesterCatchesTheMutantsOfUntrustedLogs(t *testing.T) {
 			continue
 		}
 		delete(wanted, p.Name)
-		p.Expect, p.Catch = "(directed schedule ", Catch{
+		// Only the report of a broken rule has the expected text.
+		p.Expect, p.Catch = "a message that no step delivers", Catch{
 			Package: "./vsrtest", Test: "TestTheCorePassesEveryMode/" + replicas + "_durable",
 		}
 		verdict := runner.Try(t.Context(), p)

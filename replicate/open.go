@@ -206,7 +206,7 @@ func (s *server) start(newMachine func() (*engine.Machine, error)) error {
 		return multierr.Combine(err, listener.Close())
 	}
 	p.Start(node)
-	p.Go(space.watch)
+	p.Go(func(ctx context.Context) error { return space.watch(ctx, p.Environment().Clock) })
 	for _, task := range s.engine.Tasks() {
 		p.Go(task)
 	}

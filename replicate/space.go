@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/viewstamp/viewstamp/internal/runtime/groups"
 	"github.com/viewstamp/viewstamp/internal/runtime/system"
 )
 
@@ -32,12 +33,10 @@ func (d *diskSpace) read() {
 }
 
 // watch reads the free space once a second, until the context ends.
-func (d *diskSpace) watch(ctx context.Context) error {
-	for ticks := time.Tick(time.Second); ; d.read() {
-		select {
-		case <-ticks:
-		case <-ctx.Done():
-			return nil
-		}
+func (d *diskSpace) watch(ctx context.Context, clock groups.Clock) error {
+	for ctx.Err() == nil {
+		d.read()
+		clock.Wait(ctx, nil, time.Second)
 	}
+	return nil
 }

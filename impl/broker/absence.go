@@ -21,9 +21,9 @@ import (
 //
 // From feature level 7 on, the primary also records in the log how long each member has been
 // absent. The metadata then gives that member no further partition, and the next primary continues
-// the count. For example, a member's machine freezes at 0 s, and the limit is 30 s. A new primary at
-// 20 s reads about 18 s from the log, and removes the member 12 s later. Below that level it would
-// wait for 30 s again.
+// the count. For example, a member's machine freezes at 0 s, and the limit is 30 s. A new primary
+// at 20 s reads about 18 s from the log, and removes the member 12 s later. Below that level it
+// would wait for 30 s again.
 
 const (
 	// closedAbsence is how long a member has to log in again after its connection has closed. It
@@ -53,8 +53,8 @@ type memberTracker struct {
 	// drained has the encoded handovers that nodes have reported. The next tick proposes their end,
 	// and clears it.
 	drained []byte
-	// handoverStarts has the tick at which this primary first saw each pending handover, or last heard
-	// of its progress.
+	// handoverStarts has the tick at which this primary first saw each pending handover, or last
+	// heard of its progress.
 	handoverStarts map[metadata.Handover]uint64
 }
 
@@ -96,8 +96,9 @@ func (a *memberTracker) hear(code protocol.Code, body []byte, now uint64) {
 	}
 }
 
-// hearClosed makes a member absent at the next check, and counts the time since the last such report.
-// A longer gap between two reports means that a node has stalled, so a login may have stalled too.
+// hearClosed makes a member absent at the next check, and counts the time since the last such
+// report. A longer gap between two reports means that a node has stalled, so a login may have
+// stalled too.
 func (a *memberTracker) hearClosed(client wire.ClientID, now uint64) {
 	s, known := a.silences[client]
 	if !known { // The next check first reads what the log has.

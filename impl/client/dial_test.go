@@ -56,9 +56,9 @@ func dialLayers(t *testing.T, config *tls.Config, layers ...*tls.Config) (byte, 
 	t.Helper()
 	type counting struct{ *tls.Conn }
 	near, far := net.Pipe()
-	defer near.Close()
+	t.Cleanup(func() { _ = near.Close() })
 	go func() {
-		defer far.Close()
+		defer func() { _ = far.Close() }()
 		conn := far
 		for _, layer := range layers {
 			conn = tls.Server(conn, layer)

@@ -13,7 +13,8 @@ import (
 // The client therefore maps a key to its partition itself, once, before it sends.
 
 // mappingLife is how long the client uses a topic's number of partitions before it asks again. It
-// also limits the wait for that answer, so that an outage blocks no producer with room in its queue.
+// also limits the wait for that answer, so that an outage blocks no producer with room in its
+// queue.
 const mappingLife = time.Second
 
 // topicMapping is what the client knows of one topic's partitions.
@@ -47,7 +48,8 @@ func (c *Client) PartitionOfKey(
 	return Partition{Stream: stream, Topic: topic, ID: mapping.Partition(key)}, nil
 }
 
-// mapping returns the mapping of a topic that has partitions. Its errors are those of a failed send.
+// mapping returns the mapping of a topic that has partitions. Its errors are those of a failed
+// send.
 func (c *Client) mapping(ctx context.Context, topic protocol.TopicRef) (keys.Mapping, error) {
 	c.mu.Lock()
 	m := c.mappings[topic]

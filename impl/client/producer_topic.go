@@ -42,8 +42,8 @@ func (c *Client) NewTopicProducer(
 	}}
 }
 
-var errOnePartition = errors.New("this producer serves one partition; use NewTopicProducer to send " +
-	"by key")
+var errOnePartition = errors.New("this producer serves one partition; use NewTopicProducer to " +
+	"send by key")
 
 // SendKeyed is [Producer.SendContext] to the partition that [Client.PartitionOfKey] gives a key.
 // The messages of one key stay in the order of the calls, while the topic's number of partitions is

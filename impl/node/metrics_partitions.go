@@ -128,8 +128,8 @@ type counters struct {
 }
 
 // otherCounters sums the counters of the partitions beyond the limit. A plain sum would fall when
-// one of them is deleted or gets a series of its own, and Prometheus takes a fall for a restart from
-// zero. So each scrape adds only what those partitions have gained.
+// one of them is deleted or gets a series of its own, and Prometheus takes a fall for a restart
+// from zero. So each scrape adds only what those partitions have gained.
 type otherCounters struct {
 	// mu guards the other fields. Scrapes may overlap.
 	mu sync.Mutex

@@ -21,9 +21,9 @@ const (
 	segmentsPerShare = 8
 )
 
-// SizeLimit returns the partition's share of its topic's size limit, or 0 if there is none. If fills
-// is set, a segment goes only if the rest still fills that share. Otherwise it goes as soon as the
-// partition exceeds it.
+// SizeLimit returns the partition's share of its topic's size limit, or 0 if there is none. If
+// fills is set, a segment goes only if the rest still fills that share. Otherwise it goes as soon
+// as the partition exceeds it.
 //
 // An older topic keeps the latter rule if its share holds a segment, because its size could
 // otherwise double with the upgrade.

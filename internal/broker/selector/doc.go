@@ -3,10 +3,11 @@
 //
 // A client cannot tell a slow request from a faulty node or path. In doubt it lets the nodes race
 // to answer a ping, and continues at the first that reports good health (race.go). The node in use
-// has a head start, so a request that is merely slow stays where it is. A node that loses is avoided
-// for a while. Slow replies, timeouts and races without a winner lengthen all these times, so that
-// a crowd of clients adds no load to a busy cluster (patience.go). Package client adds what the
-// kernel knows of a connection: unread bytes put a race off, and a slow path gets a health ping.
+// has a head start, so a request that is merely slow stays where it is. A node that loses is
+// avoided for a while. Slow replies, timeouts and races without a winner lengthen all these times,
+// so that a crowd of clients adds no load to a busy cluster (patience.go). Package client adds what
+// the kernel knows of a connection: unread bytes put a race off, and a slow path gets a health
+// ping.
 //
 // These rules have about 15 thresholds, which the sweep and the lab test together. Add none. A case
 // that they do not cover belongs in docs/reference/limits.md.

@@ -25,8 +25,8 @@ import (
 
 // The processors are the bottleneck here, so what they allow is measured too. The reference is the
 // same work by clients that are so patient that they never look for a failure. A node that
-// collapses under a crowd does so for those clients too. So a larger crowd must also reach its share
-// of the rate that moderateCrowd default clients get in the same run.
+// collapses under a crowd does so for those clients too. So a larger crowd must also reach its
+// share of the rate that moderateCrowd default clients get in the same run.
 
 const (
 	// endlessSilence makes a client wait 20 s before it probes.

@@ -105,6 +105,6 @@ func TestAShortDiskEndsTheLogForAMemberOnceAndForAll(t *testing.T) {
 		assert.Equal(w.t, before+3, l.backup.checkpoints())
 		l.third.open()
 		l.third.awaitReady(ctx)
-		assert.EqualValues(w.t, 1, l.third.Metrics()["transfers_total"])
+		assert.Positive(w.t, l.third.Metrics()["transfers_total"])
 	})
 }

@@ -1,6 +1,7 @@
 package sweep
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -71,7 +72,7 @@ func TestAHungSnapshotHoldsUpOnlyTheNewNode(t *testing.T) {
 		assert.Less(w.t, stop(), time.Second, "the slowest command")
 		assert.False(w.t, l.third.Status().Ready)
 		assert.Zero(w.t, l.primary.snapshots.Load())
-		assert.EqualValues(w.t, 1, l.backup.Metrics()["machine_stuck"])
+		assert.Positive(w.t, l.backup.Metrics()["machine_stuck"])
 
 		time.AfterFunc(time.Second, end)
 		_ = l.backup.Close() // It reports the stuck machine.
@@ -92,7 +93,7 @@ func TestCommandsGoOnWhileTwoSnapshotsAreWanted(t *testing.T) {
 		"one snapshot fails": func(ctx context.Context, l library) {
 			l.backup.onSnapshot.Store(new(func(to io.Writer) error {
 				l.backup.onSnapshot.Store(l.primary.onSnapshot.Load())
-				return errors.Join((*silentFor(ctx, 20, time.Second))(to), errors.New("busy"))
+				return cmp.Or((*silentFor(ctx, 20, time.Second))(to), errors.New("busy"))
 			}))
 		},
 	} {

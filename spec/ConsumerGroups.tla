@@ -16,6 +16,10 @@
 (* Each partition that moves pauses for a handover. With Sticky, as from feature level  *)
 (* 6 on, the group records its owners and moves only what the balance needs.            *)
 (*                                                                                      *)
+(* A member that has died stays for a while. With Absences, as from feature level 7 on, *)
+(* the log records that no node hears it. It then keeps its partitions and gets no      *)
+(* further one. While all members are absent, a partition may have no owner.            *)
+(*                                                                                      *)
 (* Abstractions:                                                                        *)
 (*  - There is one topic and one group. Others are independent functions of the same    *)
 (*    log.                                                                              *)
@@ -61,9 +65,13 @@ BugNames ==
       "release_before_commit",        \* R5: a node releases what its member has not committed
       "old_owner_polls",              \* R5: a member polls a partition that it is handing over
       "departed_keeps_handover",      \* R5: a handover waits for a member that has left
-      "newest_gets_most" }            \* R5: the larger shares go to the newest members
+      "newest_gets_most",             \* R5: the larger shares go to the newest members
+      "absent_gets_partitions" }      \* R5: the balance counts an absent member like any other
 \* The group records its owners. A cfg turns this on by Sticky = TRUE.
 Sticky == FALSE
+\* The log records absent members. A cfg turns this on by Absences = TRUE, together with Sticky.
+Absences == FALSE
+ASSUME Absences => Sticky
 ASSUME /\ N \in Nat \ {0} /\ Clients \in Nat \ {0} /\ Capacity \in Nat \ {0}
        /\ Partitions \in Nat /\ MaxPartitions \in Nat /\ MaxOp \in Nat
        /\ MaxRestart \in Nat /\ Logouts \in BOOLEAN /\ Bugs \subseteq BugNames
@@ -90,7 +98,8 @@ Min(S) == CHOOSE x \in S : \A y \in S : x <= y
 
 \* Messages.  number: of "join", "leave" and "logout" the session, which is the op of the
 \* Register that bound it; of "change" the number of partitions; of "release" and "expire"
-\* ten times the generation of the handover, plus its partition.
+\* ten times the generation of the handover, plus its partition; of "absence" 1 if the client
+\* is absent, and 0 if it has returned.
 Message(kind, client, number) == [kind |-> kind, client |-> client, number |-> number]
 
 -----------------------------------------------------------------------------
@@ -109,10 +118,13 @@ Victim(t, c) ==
 \* it follows from the members.  held has a <<client, partition, generation>> for each handover.
 \* polled is not replicated: it has the <<client, partition>> that a client of this node has
 \* polled and not committed.  owners has a <<client, partition>> for each assigned partition.
+\* absent has the members that no node hears.
 Empty == [members |-> <<>>, last |-> 0, generation |-> 0, partitions |-> Partitions,
           known |-> {}]
          @@ (IF Handovers THEN [held |-> {}, polled |-> {}] ELSE <<>>)
          @@ (IF Sticky THEN [owners |-> {}] ELSE <<>>)
+         @@ (IF Absences THEN [absent |-> {}] ELSE <<>>)
+IsAbsent(g, c) == Absences /\ c \in g.absent
 Places(g, c) == { i \in 1..Len(g.members) : g.members[i].client = c }
 \* Without Sticky, the member at a place has each n-th partition, from its place on.
 Share(g, place) ==
@@ -123,14 +135,19 @@ Shares(g) == { <<g.members[i].client, Share(g, i)>> : i \in 1..Len(g.members) }
 
 \* The owners after a change of members or partitions.  The members that own the most get the
 \* larger shares.  Each keeps its lowest partitions, and the others fill the seats that are left.
+\* An absent member has as many seats as partitions.
 \* Go: model/consumergroups balance; impl/statemachine/metadata balance.
 Balance(g) ==
     LET n == Len(g.members)
         Has(i) == Cardinality(Share(g, i))
         Before(j, i) == IF Bug("newest_gets_most") THEN j > i
                         ELSE Has(j) > Has(i) \/ (Has(j) = Has(i) /\ j < i)
-        Size(i) == (g.partitions \div n)
-                   + (IF Cardinality({ j \in 1..n : Before(j, i) }) < g.partitions % n THEN 1 ELSE 0)
+        present == { i \in 1..n : ~IsAbsent(g, g.members[i].client) \/ Bug("absent_gets_partitions") }
+        shared == g.partitions - Cardinality(UNION { Share(g, i) : i \in (1..n) \ present })
+        k == Cardinality(present)
+        Size(i) == IF i \notin present THEN Has(i)
+                   ELSE (shared \div k)
+                        + (IF Cardinality({ j \in present : Before(j, i) }) < shared % k THEN 1 ELSE 0)
         Lower(S, x) == Cardinality({ y \in S : y < x })
         Kept(i) == { p \in Share(g, i) : Lower(Share(g, i), p) < Size(i) }
         free == (1..g.partitions) \ UNION { Kept(i) : i \in 1..n }
@@ -139,8 +156,8 @@ Balance(g) ==
         Place(p) == IF p \in free THEN (CHOOSE s \in seats : Lower(seats, s) = Lower(free, p)) \div 10
                     ELSE CHOOSE i \in 1..n : p \in Kept(i)
     IN IF ~Sticky THEN g
-       ELSE [g EXCEPT !.owners = IF n = 0 THEN {} ELSE
-                                 { <<g.members[Place(p)].client, p>> : p \in 1..g.partitions }]
+       ELSE [g EXCEPT !.owners = { <<g.members[Place(p)].client, p>> :
+                                   p \in (1..g.partitions) \ (IF k = 0 THEN free ELSE {}) }]
 
 Owns(g, c, p) == \E x \in Shares(g) : x[1] = c /\ p \in x[2]
 \* The handovers after an op has turned group old into g.  A pending one stays with the member
@@ -161,7 +178,9 @@ Home(c) == c % N
 Dealt(g, bug) ==
     [g EXCEPT !.generation = IF Bug("generation_is_size") THEN Len(g.members)
                              ELSE IF Bug(bug) THEN @ ELSE @ + 1]
-Without(g, c) == [g EXCEPT !.members = SelectSeq(@, LAMBDA m : m.client # c)]
+Without(g, c) ==
+    LET rest == [g EXCEPT !.members = SelectSeq(@, LAMBDA m : m.client # c)]
+    IN IF Absences THEN [rest EXCEPT !.absent = @ \ {c}] ELSE rest
 
 \* Join: the client is the last member; who is one stays what it is.
 \* Go: model/consumergroups join; impl/statemachine/metadata execution.join.
@@ -185,6 +204,12 @@ End(g, c) ==
 Change(g, n) ==
     LET other == [g EXCEPT !.partitions = n]
     IN IF g.members = <<>> THEN other ELSE Dealt(other, "change_keeps_generation")
+\* A member is absent, or has returned.  That begins a generation only if a partition moves.
+\* Go: model/consumergroups absence; impl/statemachine/metadata Machine.recordAbsences.
+Absence(g, c, absent) ==
+    LET noted == [g EXCEPT !.absent = IF absent THEN @ \cup {c} ELSE @ \ {c}]
+    IN IF Places(g, c) = {} THEN g
+       ELSE IF Balance(noted) = noted THEN noted ELSE Dealt(noted, "change_keeps_generation")
 
 \* What a message makes of table t and group g.  A request executes if its session is the
 \* row's.
@@ -210,6 +235,7 @@ After(t, g, op, m) ==
               [table |-> IF out THEN [t EXCEPT ![c] = NoRow] ELSE t,
                group |-> IF out /\ ~Bug("logout_keeps_member") THEN End(g, c) ELSE g]
          [] m.kind = "change" -> [table |-> t, group |-> Change(g, m.number)]
+         [] m.kind = "absence" -> [table |-> t, group |-> Absence(g, c, m.number = 1)]
          [] OTHER -> [table |-> t, group |-> [g EXCEPT !.held = @ \ {Named(m)}]]
 
 -----------------------------------------------------------------------------
@@ -226,6 +252,7 @@ Init ==
 
 \* CommitMessage(m): a message gets the next op.  A request names a session that its client
 \* was once told.  The old owner's node releases a handover once its member has committed.
+\* Replica 0 stands for the primary that proposes the begin and the end of an absence.
 \* Go: model/consumergroups commitMessage.
 Registered(c, op) ==
     op \in 1..Len(log) /\ log[op].kind = "register" /\ log[op].client = c
@@ -236,12 +263,15 @@ Messages ==
     \cup { Message("change", 1, n) : n \in 1..MaxPartitions }
     \cup { Message(k, c, 10 * n + p) : k \in IF Handovers THEN {"release", "expire"} ELSE {},
                                        c \in ClientIDs, n \in 1..MaxOp, p \in 1..Partitions }
+    \cup { Message("absence", c, n) : c \in ClientIDs, n \in IF Absences THEN {0, 1} ELSE {} }
 CommitMessage(m) ==
     /\ Len(log) < MaxOp
     /\ m.kind \in {"join", "leave", "logout"} => Registered(m.client, m.number)
     /\ m.kind \in {"release", "expire"} => Named(m) \in group[Home(m.client)].held
     /\ m.kind = "release" /\ ~Bug("release_before_commit") =>
          <<m.client, m.number % 10>> \notin group[Home(m.client)].polled
+    /\ m.kind = "absence" => /\ Places(group[0], m.client) # {}
+                             /\ IsAbsent(group[0], m.client) = (m.number = 0)
     /\ log' = Append(log, m)
     /\ UNCHANGED <<commit_min, table, group, checkpoint, restarts, ended, ids, dealt>>
 
@@ -317,12 +347,12 @@ Next ==
 Spec == Init /\ [][Next]_vars
 
 -----------------------------------------------------------------------------
-\* OneReader, R5: where there are members each partition is in the share of exactly one.
-\* Mutant share_counts_departed breaks it.
+\* OneReader, R5: each partition is in the share of at most one member, and of exactly one if a
+\* member is present.  Mutant share_counts_departed breaks it.
 OneReader ==
-    \A r \in Replicas : group[r].members # <<>> =>
-        \A p \in 1..group[r].partitions :
-            Cardinality({ x \in Shares(group[r]) : p \in x[2] }) = 1
+    \A r \in Replicas : \A p \in 1..group[r].partitions :
+        LET readers == Cardinality({ x \in Shares(group[r]) : p \in x[2] })
+        IN readers = 1 \/ (readers = 0 /\ \A x \in Shares(group[r]) : IsAbsent(group[r], x[1]))
 
 \* MembersLive, R18: each member has a session, so no partition is assigned to a client that is
 \* gone.  Mutants eviction_keeps_member, logout_keeps_member, join_without_session and
@@ -353,7 +383,7 @@ IDsOnce == \A x, y \in ids : x[2] = y[2] => x = y
 \* GroupsEqual, R5, R17: at equal ops the groups are equal, and a checkpoint has such a one.
 \* Mutants generation_not_in_checkpoint and order_not_in_checkpoint break it.
 Agreed(g) == <<g.members, g.last, g.generation, g.partitions, IF Handovers THEN g.held ELSE {},
-               IF Sticky THEN g.owners ELSE {}>>
+               IF Sticky THEN g.owners ELSE {}, IF Absences THEN g.absent ELSE {}>>
 GroupsEqual ==
     \A r, q \in Replicas :
         /\ commit_min[r] = commit_min[q] => Agreed(group[r]) = Agreed(group[q])
@@ -369,11 +399,18 @@ GenerationRises == \A x, y \in dealt : x[1] <= y[1] => x[2] <= y[2]
 
 \* FewestMoves, R5: shares differ by at most one partition, and no move could be saved: whoever
 \* has given up a partition has gained none, and has no fewer than any member that has gained
-\* one.  Mutant newest_gets_most breaks it.
+\* one.  That is among the members that are present.  An absent one gains nothing, and gives
+\* nothing to another.  Mutants newest_gets_most and absent_gets_partitions break it.
+AbsentAt(c, op) ==
+    \E i \in 1..op : /\ log[i] = Message("absence", c, 1)
+                     /\ \E x \in dealt : x[1] = i /\ \E a \in x[3] : a[1] = c
+                     /\ \A j \in i+1..op : log[j] # Message("absence", c, 0) /\ <<c, j>> \notin ended
 FewestMoves ==
     Sticky => \A x, y \in dealt : y[1] = x[1] + 1 =>
         LET Had(a) == UNION { b[2] : b \in { c \in x[3] : c[1] = a[1] } }
-        IN \A a, b \in y[3] :
+            present == { a \in y[3] : ~AbsentAt(a[1], y[1]) }
+        IN /\ \A a \in y[3] \ present : a[2] = Had(a) \cap UNION { b[2] : b \in y[3] }
+           /\ \A a, b \in present :
                /\ Cardinality(a[2]) <= Cardinality(b[2]) + 1
                /\ (\E c \in y[3] \ {a} : Had(a) \cap c[2] # {}) /\ b[2] \ Had(b) # {} =>
                       a # b /\ Cardinality(a[2]) >= Cardinality(b[2])

@@ -51,7 +51,11 @@ BugNames ==
       "trim_before_pairing",          \* R17: files go when the snapshot is taken
       "start_inside_segment",         \* R17: messages behind a purge join a dropped segment
       "poll_below_start",             \* R19: a poll returns what is dropped and still in files
-      "poll_waits_below_start" }      \* R19: a poll below the start returns nothing
+      "poll_waits_below_start",       \* R19: a poll below the start returns nothing
+      "drops_into_share" }            \* R5: a segment goes although the rest is below Size
+\* A segment goes for its size only if the rest still has Size messages, as from feature level 7
+\* on.  A cfg turns this on by Fills = TRUE.
+Fills == FALSE
 ASSUME /\ N \in Nat \ {0} /\ Segment \in Nat \ {0} /\ Consumers \in Nat /\ MaxOp \in Nat
        /\ Kinds \subseteq {"retain", "truncate", "purge", "store", "advance"}
        /\ Age \in Nat /\ Size \in Nat /\ Hold \in BOOLEAN /\ Polls \in BOOLEAN
@@ -118,7 +122,8 @@ Unread(m) == Min({m.next} \cup { m.stored[c] : c \in { d \in 1..Consumers : m.st
 ExecuteRetain(r, m, op) ==
     LET now == IF Bug("age_by_own_clock") THEN op + r ELSE op
         goes(s) == /\ \/ Age > 0 /\ now - s.stamp >= Age
-                      \/ Size > 0 /\ m.next - s.first > Size
+                      \/ Size > 0 /\ IF Fills /\ ~Bug("drops_into_share") THEN m.next - s.next >= Size
+                                     ELSE m.next - s.first > Size
                    /\ Hold /\ ~Bug("hold_ignored") => s.next <= Unread(m)
                    /\ Bug("retains_by_files") /\ r = 0 => s.next <= filed
     IN Drop(m, Oldest(m, goes, IF Bug("retain_drops_last") THEN 0 ELSE 1))
@@ -317,8 +322,8 @@ OffsetsDense == \A g \in given : g[2] = Sends(g[1] - 1)
 
 \* DroppedAsAsked, R5, R18: a message goes because an op says so: a truncation that names an
 \* offset above it, the first purge of a generation, or retention, by its age or by how
-\* much lies behind it.  Mutants truncate_drops_oldest, purge_each_time and
-\* age_by_own_clock break it.
+\* much lies behind it.  With Fills, that is at least Size messages.  Mutants
+\* truncate_drops_oldest, purge_each_time, age_by_own_clock and drops_into_share break it.
 DroppedAsAsked ==
     \A d \in dropped :
         LET x == log[d.op]
@@ -327,7 +332,8 @@ DroppedAsAsked ==
                   log[i].kind = "purge" => log[i].number < x.number
              [] x.kind = "retain" ->
                   \/ Age > 0 /\ d.op - SentAt(d.offset) >= Age
-                  \/ Size > 0 /\ Sends(d.op) - d.offset + Segment - 1 > Size
+                  \/ Size > 0 /\ IF Fills THEN Sends(d.op) - d.offset - 1 >= Size
+                                 ELSE Sends(d.op) - d.offset + Segment - 1 > Size
              [] OTHER -> FALSE
 
 \* NewestStays, R5: only a purge drops the newest message.  Mutant retain_drops_last

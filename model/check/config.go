@@ -181,7 +181,8 @@ func GroupsConfig(cfg spec.Cfg) (journal.GroupsConfig, error) {
 
 // MembersConfig returns the Go model's configuration for a cfg of module ConsumerGroups.
 func MembersConfig(cfg spec.Cfg) (consumergroups.Config, error) {
-	return configOf(offByDefault(cfg, "Sticky"), func(r *reader, c *consumergroups.Config) {
+	cfg = offByDefault(offByDefault(cfg, "Sticky"), "Absences")
+	return configOf(cfg, func(r *reader, c *consumergroups.Config) {
 		c.Bugs = parseSet(r, "Bugs", consumergroups.ParseBug)
 	})
 }
@@ -217,7 +218,7 @@ func ReadsConfig(cfg spec.Cfg) (reads.Config, error) {
 
 // RetentionConfig returns the Go model's configuration for a cfg of module Retention.
 func RetentionConfig(cfg spec.Cfg) (retention.Config, error) {
-	return configOf(cfg, func(r *reader, c *retention.Config) {
+	return configOf(offByDefault(cfg, "Fills"), func(r *reader, c *retention.Config) {
 		c.Kinds = parseSet(r, "Kinds", retention.ParseKind)
 		slices.Sort(c.Kinds)
 		c.Bugs = parseSet(r, "Bugs", retention.ParseBug)

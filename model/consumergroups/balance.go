@@ -11,24 +11,27 @@ import (
 
 // balance is ConsumerGroups!Balance.
 func (m *machine) balance(g *Group) {
-	n, partitions := int(g.Count), int(g.Partitions)
-	if n == 0 {
-		clear(g.owners[:])
-		return
-	}
-	order := make([]int, n)
-	for i := range order {
-		order[i] = i
+	partitions := int(g.Partitions)
+	has := func(i int) int { return bits.OnesCount8(m.share(g, i)) }
+	seats, shared := make([]int, g.Count), partitions
+	var order []int
+	for i, member := range g.Members[:g.Count] {
+		if g.isAbsent(member.Client) && !m.bugs.Has(absentGetsPartitions) {
+			seats[i], shared = has(i), shared-has(i)
+		} else {
+			order = append(order, i)
+		}
 	}
 	if m.bugs.Has(newestGetsMost) {
 		slices.Reverse(order)
 	} else {
-		has := func(i int) int { return bits.OnesCount8(m.share(g, i)) }
 		slices.SortStableFunc(order, func(i, j int) int { return cmp.Compare(has(j), has(i)) })
 	}
-	seats := slices.Repeat([]int{partitions / n}, n)
-	for _, i := range order[:partitions%n] {
-		seats[i]++
+	for rank, i := range order {
+		seats[i] = shared / len(order)
+		if rank < shared%len(order) {
+			seats[i]++
+		}
 	}
 	var owners [PartitionsMax]uint8
 	for p := range partitions {
@@ -38,7 +41,7 @@ func (m *machine) balance(g *Group) {
 		}
 	}
 	for p := range partitions {
-		if owners[p] == 0 {
+		if owners[p] == 0 && len(order) > 0 {
 			i := slices.IndexFunc(seats, func(left int) bool { return left > 0 })
 			owners[p] = g.Members[i].Client
 			seats[i]--
@@ -47,8 +50,8 @@ func (m *machine) balance(g *Group) {
 	g.owners = owners
 }
 
-// Owner returns the client that a partition, from 0, is assigned to under a configuration. The
-// group must have a member.
+// Owner returns the client that a partition, from 0, is assigned to under a configuration, or 0
+// if absences have left it without one. The group must have a member.
 func (g *Group) Owner(c Config, partition int) uint8 {
 	if c.Sticky {
 		return g.owners[partition]
@@ -60,7 +63,11 @@ func (g *Group) Owner(c Config, partition int) uint8 {
 func (m *machine) fewestMoves(s *State) error {
 	for _, x := range s.Dealt[:s.DealtCount] {
 		for _, y := range s.Dealt[:s.DealtCount] {
-			if m.Sticky && y.Op == x.Op+1 && !movesFewest(x.Shares[:x.Count], y.Shares[:y.Count]) {
+			if !m.Sticky || y.Op != x.Op+1 {
+				continue
+			}
+			isAbsent := func(client uint8) bool { return m.Absences && s.absentAt(client, y.Op) }
+			if !movesFewest(x.Shares[:x.Count], y.Shares[:y.Count], isAbsent) {
 				return fmt.Errorf("op %d leaves unequal shares, or moves a partition in vain", y.Op)
 			}
 		}
@@ -68,7 +75,7 @@ func (m *machine) fewestMoves(s *State) error {
 	return nil
 }
 
-func movesFewest(before, after []Share) bool {
+func movesFewest(before, after []Share, isAbsent func(client uint8) bool) bool {
 	var had [ClientsMax + 1]uint8
 	for _, a := range before {
 		had[a.Client] = a.Partitions
@@ -78,7 +85,13 @@ func movesFewest(before, after []Share) bool {
 		assigned |= a.Partitions
 	}
 	for _, a := range after {
+		if isAbsent(a.Client) && a.Partitions != had[a.Client]&assigned {
+			return false
+		}
 		for _, b := range after {
+			if isAbsent(a.Client) || isAbsent(b.Client) {
+				continue
+			}
 			sizeA, sizeB := bits.OnesCount8(a.Partitions), bits.OnesCount8(b.Partitions)
 			gives, gains := had[a.Client]&assigned&^a.Partitions != 0, b.Partitions&^had[b.Client] != 0
 			if sizeA > sizeB+1 || gives && gains && (a == b || sizeA < sizeB) {

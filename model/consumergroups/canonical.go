@@ -41,9 +41,13 @@ func (m *machine) canonicalGroup(g *Group) string {
 		return fmt.Sprintf(`["client":%d,"id":%d]`, g.Members[i-1].Client, g.Members[i-1].ID)
 	})
 	held, polled := m.canonicalHandovers(g)
-	return fmt.Sprintf(`["generation":%d%s,"known":%s,"last":%d,"members":%s%s,"partitions":%d%s]`,
-		g.Generation, held, canonicalBits(g.Known), g.Last, members, m.canonicalOwners(g), g.Partitions,
-		polled)
+	absent := ""
+	if m.Absences {
+		absent = `"absent":` + canonicalBits(g.absent) + ","
+	}
+	return fmt.Sprintf(`[%s"generation":%d%s,"known":%s,"last":%d,"members":%s%s,"partitions":%d%s]`,
+		absent, g.Generation, held, canonicalBits(g.Known), g.Last, members, m.canonicalOwners(g),
+		g.Partitions, polled)
 }
 
 // canonicalBits is the set of the numbers whose bits are 1; bit 0 is 1.

@@ -30,6 +30,8 @@ type Config struct {
 	Logouts, Handovers bool
 	// Sticky makes the group record its owners, and move only what the balance needs.
 	Sticky bool
+	// Absences lets the log record absent members, which get no further partition. It needs Sticky.
+	Absences bool
 	// Bugs are the mutants switched on; none for the clean model.
 	Bugs []Bug
 }
@@ -39,6 +41,7 @@ func (c Config) Validate() error {
 	return scaffold.First("ConsumerGroups",
 		scaffold.Refuse(c.Handovers && c.MaxPartitions+c.MaxRestart > 0,
 			"Handovers is TRUE, expected MaxPartitions and MaxRestart 0"),
+		scaffold.Refuse(c.Absences && !c.Sticky, "Absences is TRUE, expected Sticky to be TRUE too"),
 		scaffold.In("N", c.N, 1, ReplicasMax),
 		scaffold.In("Clients", c.Clients, 1, ClientsMax),
 		scaffold.In("Capacity", c.Capacity, 1, ClientsMax),

@@ -9,7 +9,7 @@
 //
 // # Invariants
 //
-//   - OneReader: if the group has members, each partition is assigned to exactly one.
+//   - OneReader: if the group has a member that is present, each partition is assigned to exactly one.
 //   - MembersLive: each member has a session.
 //   - EndsForAReason: a member stays until it leaves, logs out or is evicted.
 //   - MemberOnce: a client appears once in the list of members.
@@ -17,7 +17,8 @@
 //   - GroupsEqual: replicas and checkpoints at the same op have equal groups.
 //   - GenerationTells: each generation has one assignment of partitions.
 //   - GenerationRises: the generation never decreases.
-//   - FewestMoves: with Config.Sticky, the shares are balanced and no partition moves in vain.
+//   - FewestMoves: with Config.Sticky, the shares are balanced and no partition moves in vain. With
+//     Config.Absences, an absent member keeps its share.
 //
 // # Comparison with TLC
 //

@@ -31,6 +31,8 @@ func (x Message) String() string {
 		return fmt.Sprintf("change to %d partitions", x.Number)
 	case ReleaseKind, ExpireKind:
 		return fmt.Sprintf("%s partition %d of client %d", x.Kind, x.Number%10, x.Client)
+	case AbsenceKind:
+		return fmt.Sprintf("client %d is %s", x.Client, [...]string{"back", "absent"}[x.Number])
 	case JoinKind, LeaveKind, LogoutKind:
 	}
 	return fmt.Sprintf("%s client %d session %d", x.Kind, x.Client, x.Number)

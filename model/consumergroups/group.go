@@ -150,6 +150,8 @@ func (m *machine) after(t *Table, g *Group, op uint8, x Message) {
 		if p, h := x.named(); g.Held[p] == h {
 			g.Held[p] = Handover{}
 		}
+	case AbsenceKind:
+		m.absence(g, x)
 	case ChangeKind:
 	}
 }

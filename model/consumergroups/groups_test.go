@@ -61,6 +61,10 @@ func TestEachMutantIsCaught(t *testing.T) {
 	sticky := config{N: 1, Clients: 2, Capacity: 2, Partitions: 3, MaxOp: 4, Sticky: true}
 	newestGetsMost, err := consumergroups.ParseBug("newest_gets_most")
 	require.NoError(t, err)
+	absences := parts(1, 2, 4)
+	absences.Sticky, absences.Absences = true, true
+	absentGetsPartitions, err := consumergroups.ParseBug("absent_gets_partitions")
+	require.NoError(t, err)
 	caught := map[consumergroups.Bug]bool{}
 	for _, tc := range []struct {
 		bug      consumergroups.Bug
@@ -89,6 +93,7 @@ func TestEachMutantIsCaught(t *testing.T) {
 		{consumergroups.OldOwnerPolls, handover, "HandoverAfterCommit", 13},
 		{consumergroups.DepartedKeepsHandover, handover, "HandoverFromMember", 7},
 		{newestGetsMost, sticky, "FewestMoves", 9},
+		{absentGetsPartitions, absences, "FewestMoves", 9},
 	} {
 		caught[tc.bug] = true
 		t.Run(tc.bug.String()+" breaks "+tc.property, func(t *testing.T) {

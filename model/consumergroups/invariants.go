@@ -2,6 +2,7 @@ package consumergroups
 
 import (
 	"fmt"
+	"math/bits"
 
 	"github.com/viewstamp/viewstamp/model/explore"
 	"github.com/viewstamp/viewstamp/model/internal/scaffold"
@@ -25,7 +26,8 @@ func (m *machine) invariants() []explore.Property[State] {
 	})
 }
 
-// oneReader is ConsumerGroups!OneReader: each partition is in the share of exactly one member.
+// oneReader is ConsumerGroups!OneReader: each partition is in the share of exactly one member, or
+// of none while all are absent.
 func (m *machine) oneReader(s *State) error {
 	for r := range m.N {
 		g := &s.Group[r]
@@ -35,7 +37,7 @@ func (m *machine) oneReader(s *State) error {
 			for _, x := range d.Shares[:d.Count] {
 				readers += int(x.Partitions >> (p - 1) & 1)
 			}
-			if readers != 1 {
+			if readers > 1 || readers == 0 && bits.OnesCount8(g.absent) < int(g.Count) {
 				return fmt.Errorf("partition %d has %d readers at replica %d, expected one",
 					p, readers, r)
 			}
@@ -76,7 +78,7 @@ func endsForAReason(s *State) error {
 				for later := x.Number + 1; later <= op; later++ {
 					reason = reason && !s.registered(c, later)
 				}
-			case JoinKind, ChangeKind, ReleaseKind, ExpireKind:
+			case JoinKind, ChangeKind, ReleaseKind, ExpireKind, AbsenceKind:
 			}
 			if !reason {
 				return fmt.Errorf("client %d is no longer a member after op %d, %s", c, op, x)

@@ -34,6 +34,9 @@ func newMachine(c Config) *machine {
 	for n := uint8(1); int(n) <= c.MaxPartitions; n++ {
 		m.messages = append(m.messages, Message{Kind: ChangeKind, Client: 1, Number: n})
 	}
+	for i := 0; c.Absences && i < 2*c.Clients; i++ {
+		m.messages = append(m.messages, Message{AbsenceKind, uint8(i/2 + 1), uint8(i % 2)})
+	}
 	for _, k := range []ActionKind{Poll, CommitOffset} {
 		for i := 0; c.Handovers && i < c.Clients*c.Partitions; i++ {
 			x := Message{Client: uint8(i/c.Partitions + 1), Number: uint8(i%c.Partitions + 1)}

@@ -57,6 +57,8 @@ const (
 	DepartedKeepsHandover
 	// newestGetsMost (R5): the larger shares go to the newest members. Breaks FewestMoves.
 	newestGetsMost
+	// absentGetsPartitions (R5): the balance counts an absent member. Breaks FewestMoves.
+	absentGetsPartitions
 )
 
 // bugNames are the names in the module, in the order of the constants.
@@ -68,7 +70,7 @@ var bugNames = scaffold.Names[Bug]{
 	"rebind_ends_membership", "logout_of_older_session", "join_without_session",
 	"members_unknown_at_boot", "generation_not_in_checkpoint", "order_not_in_checkpoint",
 	"partition_moves_at_once", "release_before_commit", "old_owner_polls", "departed_keeps_handover",
-	"newest_gets_most",
+	"newest_gets_most", "absent_gets_partitions",
 }
 
 // String is the mutant's name in the module.

@@ -15,7 +15,9 @@ func (m *machine) commitMessage(s *State, yield func(Action, State)) {
 	}
 	for _, x := range m.messages {
 		named := x.Kind == JoinKind || x.Kind == LeaveKind || x.Kind == LogoutKind
-		if named && !s.registered(x.Client, x.Number) || x.Kind >= ReleaseKind && !m.mayEnd(s, x) {
+		ends := x.Kind == ReleaseKind || x.Kind == ExpireKind
+		if named && !s.registered(x.Client, x.Number) || ends && !m.mayEnd(s, x) ||
+			x.Kind == AbsenceKind && !s.Group[0].isNews(x) {
 			continue
 		}
 		t := *s

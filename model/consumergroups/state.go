@@ -22,11 +22,13 @@ const (
 	// ReleaseKind ends a handover after the old owner's commit, ExpireKind after a timeout.
 	ReleaseKind
 	ExpireKind
+	// AbsenceKind records that a member is absent, with the number 1, or has returned.
+	AbsenceKind
 )
 
 var kindNames = scaffold.Names[Kind]{
 	RegisterKind: "register", JoinKind: "join", LeaveKind: "leave", LogoutKind: "logout",
-	ChangeKind: "change", ReleaseKind: "release", ExpireKind: "expire",
+	ChangeKind: "change", ReleaseKind: "release", ExpireKind: "expire", AbsenceKind: "absence",
 }
 
 // String is the kind as the module writes it.
@@ -63,6 +65,8 @@ type Group struct {
 	Polled [PartitionsMax]uint8
 	// owners has the client of each partition with Config.Sticky, or 0.
 	owners [PartitionsMax]uint8
+	// absent has bit c-1 for each member c that is absent.
+	absent uint8
 }
 
 // place is where a client is a member, from 0; -1 if it is none.
@@ -81,6 +85,7 @@ func (g *Group) without(client uint8) {
 	}
 	clear(g.Members[n:])
 	g.Count = n
+	g.absent &^= 1 << (client - 1)
 }
 
 // Share is the partitions of a member: bit p-1 is partition p.
@@ -183,6 +188,9 @@ func (m *machine) appendPart(dst []byte, t *Table, g *Group) []byte {
 	}
 	if m.Sticky {
 		dst = append(dst, g.owners[:]...)
+	}
+	if m.Absences {
+		dst = append(dst, g.absent)
 	}
 	for _, x := range g.Members[:g.Count] {
 		dst = append(dst, x.ID, x.Client)

@@ -32,6 +32,8 @@ type Config struct {
 	// keeps all. With Hold it drops nothing that a consumer has not read.
 	Age, Size int
 	Hold      bool
+	// Fills lets a segment go for its size only if the rest still has Size messages.
+	Fills bool
 	// Consumers is the number of consumers.
 	Consumers int
 	// MaxOp is the length of the log, MaxPurge the highest generation of a purge, MaxRestart

@@ -79,8 +79,8 @@ func (m *machine) droppedAsAsked(s *State) error {
 			})
 		case Retain:
 			behind := int(s.sends(op)) - int(offset)
-			asked = m.Age > 0 && int(op)-int(s.sentAt(offset)) >= m.Age ||
-				m.Size > 0 && behind+m.Segment-1 > m.Size
+			much := m.Fills && behind > m.Size || !m.Fills && behind+m.Segment-1 > m.Size
+			asked = m.Age > 0 && int(op)-int(s.sentAt(offset)) >= m.Age || m.Size > 0 && much
 		case Send, Store, Advance:
 		}
 		if !asked {

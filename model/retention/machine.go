@@ -53,6 +53,9 @@ func (m *machine) executeRetain(s *State, p *Machine, r int, op uint8) {
 	p.drop(p.oldest(last, func(x Segment) bool {
 		old := m.Age > 0 && now-int(x.Stamp) >= m.Age
 		much := m.Size > 0 && int(p.Next-x.First) > m.Size
+		if m.Fills && !m.bugs.Has(dropsIntoShare) {
+			much = m.Size > 0 && int(p.Next-x.Next) >= m.Size
+		}
 		read := !m.Hold || m.bugs.Has(HoldIgnored) || x.Next <= p.unread()
 		filed := !m.bugs.Has(RetainsByFiles) || r > 0 || x.Next <= s.Filed
 		return (old || much) && read && filed

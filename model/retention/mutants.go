@@ -46,6 +46,8 @@ const (
 	PollBelowStart
 	// PollWaitsBelowStart (R19): a poll below the start returns nothing. Breaks PollRight.
 	PollWaitsBelowStart
+	// dropsIntoShare (R5): a segment goes although the rest is below Size. Breaks DroppedAsAsked.
+	dropsIntoShare
 )
 
 // bugNames are the names in the module, in the order of the constants.
@@ -55,7 +57,7 @@ var bugNames = scaffold.Names[Bug]{
 	"truncate_drops_oldest", "purge_each_time", "purge_restarts_offsets",
 	"purge_forgets_stored", "store_unchecked", "advance_lowers",
 	"generation_not_in_checkpoint", "stored_not_in_checkpoint", "trim_before_pairing",
-	"start_inside_segment", "poll_below_start", "poll_waits_below_start",
+	"start_inside_segment", "poll_below_start", "poll_waits_below_start", "drops_into_share",
 }
 
 // String is the mutant's name in the module.

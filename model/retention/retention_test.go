@@ -67,6 +67,8 @@ func TestCleanBoundsHaveTheStatesThatTLCFinds(t *testing.T) {
 // Each mutant is caught by the property of its comment, in as many states as TLC needs.
 func TestEachMutantIsCaught(t *testing.T) {
 	t.Parallel()
+	dropsIntoShare, err := retention.ParseBug("drops_into_share")
+	require.NoError(t, err)
 	caught := map[retention.Bug]bool{}
 	for _, tc := range []struct {
 		bug      retention.Bug
@@ -88,6 +90,10 @@ func TestEachMutantIsCaught(t *testing.T) {
 		{retention.HoldIgnored, config{
 			Kinds: append(retain, store...), Size: 1, Hold: true, Consumers: 1, MaxOp: 5,
 		}, "UnreadStays", 11},
+		{
+			dropsIntoShare, config{Segment: 2, Kinds: retain, Size: 2, Fills: true, MaxOp: 4},
+			"DroppedAsAsked", 9,
+		},
 		{retention.TruncateDropsOldest, config{Kinds: truncate, MaxOp: 5}, "DroppedAsAsked", 11},
 		{
 			retention.PurgeEachTime,

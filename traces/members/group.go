@@ -1,6 +1,7 @@
 package members
 
 import (
+	"encoding/binary"
 	"fmt"
 	"slices"
 
@@ -93,7 +94,11 @@ func (g *Group) boot() replica {
 		})
 	}
 	if g.config.Sticky {
-		const level, holder, nodes = 6, 0, 1
+		const holder, nodes = 0, 1
+		level := byte(6)
+		if g.config.Absences {
+			level = 7
+		}
 		m.Execute(&wire.Prepare{
 			Header: wire.PrepareHeader{Operation: metadata.OperationLevel},
 			Body:   []byte{level, holder, nodes},
@@ -184,6 +189,10 @@ func (g *Group) prepare(r *replica, s *model.State, op uint8) *wire.Prepare {
 		p.Body = metadata.HandoversBody(map[metadata.Cursor]metadata.Handover{
 			{}: handoverOf(x.Number%10, model.Handover{Client: x.Client, Generation: x.Number / 10}),
 		})
+	case model.AbsenceKind:
+		h.Operation, h.Client = metadata.OperationAbsences, wire.ClientID{}
+		p.Body, _ = binary.Append(nil, binary.LittleEndian, // Its size is fixed.
+			metadata.Absence{Client: clientOf(x.Client), Milliseconds: uint32(x.Number)})
 	case model.ChangeKind:
 		panic("members: the driver cannot change the number of partitions")
 	}

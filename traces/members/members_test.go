@@ -22,6 +22,9 @@ func graphs() map[string]model.Config {
 		"leave":    {N: 1, Clients: 2, Capacity: 2, Partitions: 2, MaxOp: 4, Logouts: true},
 		"handover": {N: 1, Clients: 2, Capacity: 2, Partitions: 2, MaxOp: 5, Handovers: true},
 		"sticky":   {N: 1, Clients: 2, Capacity: 2, Partitions: 3, MaxOp: 4, Sticky: true},
+		"absences": {
+			N: 1, Clients: 2, Capacity: 2, Partitions: 2, MaxOp: 5, Sticky: true, Absences: true,
+		},
 	}
 }
 
@@ -29,7 +32,7 @@ func TestTheCatalogueFollowsEveryEdgeOfSmallGraphs(t *testing.T) {
 	t.Parallel()
 	for name, c := range graphs() {
 		t.Run(name, func(t *testing.T) {
-			if c.Handovers && testing.Short() {
+			if (c.Handovers || c.Absences) && testing.Short() {
 				t.Skip("long; make test-full runs it")
 			}
 			t.Parallel()
@@ -54,14 +57,15 @@ func TestTheCatalogueFollowsEveryEdgeOfSmallGraphs(t *testing.T) {
 func follow(maker members.Maker, seed uint64) (members.Counts, error) {
 	c := model.Config{
 		N: 2, Clients: 3, Capacity: 2, Partitions: 3, MaxOp: model.OpMax, MaxRestart: 2,
-		Logouts: true, Sticky: seed%2 == 1,
+		Logouts: true, Sticky: seed%2 == 1, Absences: seed%4 == 3,
 	}
 	random := rand.New(rand.NewPCG(seed, 18)) //nolint:forbidigo // The seeded source of this walk.
 	path := explore.Walk(model.Model(c), random, 30, func(a model.Action) int {
 		switch {
 		case a.Kind == model.Execute:
 			return 12
-		case a.Kind == model.CommitMessage && a.Message.Kind == model.JoinKind:
+		case a.Kind == model.CommitMessage && a.Message.Kind == model.JoinKind,
+			a.Kind == model.CommitMessage && a.Message.Kind == model.AbsenceKind:
 			return 8
 		}
 		return 2

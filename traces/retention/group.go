@@ -139,6 +139,9 @@ func (g *Group) prepare(op uint8, x model.Op) *wire.Prepare {
 		h.Operation, p.Body = protocol.OperationSend, g.message
 	case model.Retain:
 		h.Operation = partition.OperationRetain
+		if g.config.Fills {
+			h.Operation = partition.OperationRetainAtLeast
+		}
 		p.Body = partition.RetainBody(uint64(g.config.Age), uint64(g.config.Size)*g.bytes,
 			g.config.Hold)
 	case model.Truncate:

@@ -25,6 +25,7 @@ func everyKind() []model.Kind {
 func graphs() map[string]model.Config {
 	return map[string]model.Config{
 		"age": {N: 2, Segment: 1, Kinds: []model.Kind{model.Retain}, Age: 3, MaxOp: 4},
+		"fills": {N: 1, Segment: 2, Kinds: []model.Kind{model.Retain}, Size: 2, Fills: true, MaxOp: 5},
 		"purge": {
 			N: 1, Segment: 2, Kinds: []model.Kind{model.Purge}, MaxOp: 4, MaxPurge: 1, MaxRestart: 1,
 		},

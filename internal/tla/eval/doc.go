@@ -14,5 +14,6 @@
 //   - a CHOOSE that has no candidate, or several;
 //   - a function that is applied outside its domain.
 //
-// The tests compare its state graphs with TLC's, with and without its cache.
+// The tests compare its state graphs with TLC's, with and without its cache. The corner cases of
+// each operator are in package prove, in testdata/corners.txt.
 package eval

@@ -50,7 +50,8 @@ func controlCheckpoints(changes []tamper.Change, each int) Job {
 	})
 }
 
-// spoilCheckpoints makes the changes that one trace has an event for, once each.
+// spoilCheckpoints makes the changes that one trace has an event for, once each. It takes the
+// first event that fits in the first trace, the last in the last, and others between.
 func spoilCheckpoints(
 	c *Check, t *traces.Trace, changes []tamper.Change, made []int, each int,
 ) {
@@ -59,12 +60,16 @@ func spoilCheckpoints(
 	}
 	used := false
 	for i, change := range changes {
-		at := slices.IndexFunc(t.Events, func(e traces.Event) bool {
-			return e.Stutter && e.Action == change.Action
-		})
-		if at < 0 || made[i] == each {
+		var fitting []int
+		for at, e := range t.Events {
+			if e.Stutter && e.Action == change.Action {
+				fitting = append(fitting, at)
+			}
+		}
+		if len(fitting) == 0 || made[i] == each {
 			continue
 		}
+		at := fitting[made[i]*(len(fitting)-1)/max(each-1, 1)]
 		made[i]++
 		used = true
 		if !mustReject(c, t, tamper.ChangeEvent(t, at, change)) {

@@ -274,7 +274,7 @@ test-web: lint-web playground ## lint-web, then the playground and the trace pag
 	$(GO) build -o out/bin/viewstamp ./cmd/viewstamp
 	VIEWSTAMP=out/bin/viewstamp SITE="$(OUT)" node --test-reporter=tap internal/web/test/pages.mjs
 
-picture: .ci/node_modules/installed ## Regenerate the README's picture of the playground.
+picture: .ci/node_modules/installed ## Regenerate the README's pictures; needs Java.
 	$(GO) build -o out/bin/viewstamp ./cmd/viewstamp
 	VIEWSTAMP=out/bin/viewstamp node internal/web/test/picture.mjs docs/playground.webp
 

@@ -9,7 +9,8 @@
 //
 // # Invariants
 //
-//   - OneReader: if the group has a member that is present, each partition is assigned to exactly one.
+//   - OneReader: if the group has a member that is present, each partition is assigned to exactly
+//     one.
 //   - MembersLive: each member has a session.
 //   - EndsForAReason: a member stays until it leaves, logs out or is evicted.
 //   - MemberOnce: a client appears once in the list of members.

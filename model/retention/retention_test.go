@@ -91,7 +91,8 @@ func TestEachMutantIsCaught(t *testing.T) {
 			Kinds: append(retain, store...), Size: 1, Hold: true, Consumers: 1, MaxOp: 5,
 		}, "UnreadStays", 11},
 		{
-			dropsIntoShare, config{Segment: 2, Kinds: retain, Size: 2, Fills: true, MaxOp: 4},
+			dropsIntoShare,
+			config{Segment: 2, Kinds: retain, Size: 2, Fills: true, MaxOp: 4},
 			"DroppedAsAsked", 9,
 		},
 		{retention.TruncateDropsOldest, config{Kinds: truncate, MaxOp: 5}, "DroppedAsAsked", 11},

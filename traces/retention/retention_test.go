@@ -24,7 +24,7 @@ func everyKind() []model.Kind {
 // graphs are bounds whose every edge is taken: those of the cfgs retention-graph-*.
 func graphs() map[string]model.Config {
 	return map[string]model.Config{
-		"age": {N: 2, Segment: 1, Kinds: []model.Kind{model.Retain}, Age: 3, MaxOp: 4},
+		"age":   {N: 2, Segment: 1, Kinds: []model.Kind{model.Retain}, Age: 3, MaxOp: 4},
 		"fills": {N: 1, Segment: 2, Kinds: []model.Kind{model.Retain}, Size: 2, Fills: true, MaxOp: 5},
 		"purge": {
 			N: 1, Segment: 2, Kinds: []model.Kind{model.Purge}, MaxOp: 4, MaxPurge: 1, MaxRestart: 1,

@@ -27,8 +27,8 @@ func (w *world) beginTransfer() library {
 	narrow.mesh.bytesPerSecond = 8 * megabit
 	w.set(narrow)
 	l.third.open()
-	require.Eventually(w.t, func() bool { return l.third.Metrics()["transfer_bytes_total"] > 0 }, patience,
-		10*time.Millisecond)
+	hasBegun := func() bool { return l.third.Metrics()["transfer_bytes_total"] > 0 }
+	require.Eventually(w.t, hasBegun, patience, 10*time.Millisecond)
 	require.Zero(w.t, l.third.Metrics()["transfers_total"])
 	return l
 }

@@ -82,10 +82,13 @@ type replica struct {
 	gaps gaps
 	// restartedAt is the position of the last restart.
 	restartedAt int
-	// dropped is the log from before the restart at droppedAt, while log lacks a part of it.
-	dropped   log
-	droppedAt int
-	// rewoundAt is the position of the last restart that lowered the view, or 0.
+	// droppedAt has the position of the restart that took an op from log, until log has it again.
+	droppedAt map[*op]int
+	// forgotten is the view from before the restart at forgottenAt, which lowered it. It is 0 once
+	// the replica has left status recovering.
+	forgotten, forgottenAt int
+	// rewoundAt is the position of the last restart after which the replica took part in a lower view
+	// than before, or 0.
 	rewoundAt int
 }
 
@@ -122,6 +125,7 @@ func New(replicas int) *Checker {
 	}
 	for i := range c.replicas {
 		c.replicas[i].state.Status = Normal
+		c.replicas[i].droppedAt = map[*op]int{}
 	}
 	c.view(0).started = true
 	c.started = []*view{c.view(0)}

@@ -31,27 +31,39 @@ func (x *change) noteDisk() {
 			o.holders |= 1 << x.Replica
 		}
 	}
-	for _, o := range r.log[r.log.shared(x.oldLog):] {
+	kept := r.log.shared(x.oldLog)
+	for _, o := range r.log[kept:] {
 		hold(o)
+		delete(r.droppedAt, o)
 	}
 	for o, g := range x.oldGaps {
 		if r.log.hasAt(g.number, o) {
 			hold(o)
 		}
 	}
-	if r.log.has(r.dropped) {
-		r.dropped = nil
+	if x.Restart {
+		r.restartedAt = x.at
+		for _, o := range x.oldLog[kept:] {
+			r.droppedAt[o] = x.at
+		}
 	}
-	if !x.Restart {
+	x.noteForgottenView()
+}
+
+// noteForgottenView follows a restart that has lowered the view. That does no harm if the replica
+// recovers into its old view or a later one.
+func (x *change) noteForgottenView() {
+	r, now := x.r, x.State
+	if x.Restart && now.View < x.before.View && !now.Untrusted && x.before.View > r.forgotten {
+		r.forgotten, r.forgottenAt = x.before.View, x.at
+	}
+	if now.Status == Recovering {
 		return
 	}
-	r.restartedAt = x.at
-	if !r.log.has(x.oldLog) && !r.dropped.has(x.oldLog) {
-		r.dropped, r.droppedAt = x.oldLog, x.at
+	if now.View < r.forgotten {
+		r.rewoundAt = r.forgottenAt
 	}
-	if x.State.View < x.before.View && !x.State.Untrusted {
-		r.rewoundAt = x.at
-	}
+	r.forgotten = 0
 }
 
 func (x *change) newGaps() gaps {
@@ -112,7 +124,7 @@ type Clue struct {
 }
 
 // Clues returns the steps that may explain why a replica is stuck: the one since which its lowest
-// hollow op has lacked its body, and a restart that has lowered its view.
+// hollow op has lacked its body, and a restart that has taken it back to a lower view.
 func (c *Checker) Clues(replica int) (clues []Clue) {
 	r := &c.replicas[replica]
 	for _, o := range r.log {
@@ -157,8 +169,9 @@ func (c *Checker) blame(index int) string {
 	o := c.committed[index]
 	for i := range c.replicas {
 		switch r := &c.replicas[i]; {
-		case r.dropped.hasAt(index+1, o) && !r.log.hasAt(index+1, o):
-			fmt.Fprintf(&b, "; replica %d lost that op in its restart at %s", i, c.place(r.droppedAt))
+		case r.droppedAt[o] > 0:
+			fmt.Fprintf(&b, "; replica %d lost that op in its restart at %s", i,
+				c.place(r.droppedAt[o]))
 		case r.rewoundAt > 0:
 			b.WriteString("; " + c.describeRewind(i))
 		}

@@ -122,3 +122,31 @@ func TestFieldsOfAnotherTypeAreIgnoredWithANote(t *testing.T) {
 		require.Equal(t, Verdict{Counts: v.Counts, Ignored: ignored}, v, value)
 	}
 }
+
+func TestARestartThatTheReplicaHasMadeUpForIsNotBlamed(t *testing.T) {
+	t.Parallel()
+	const (
+		// Replica 2 acknowledges a in view 1, and restarts without its view and its log.
+		restart = "2 v 1 - 0 DoViewChange; 1 n 1 - 0; 1 n 1 a 0 Prepare; 2 n 1 a 0 PrepareOK;" +
+			"1 n 1 a 1;"
+		// View 3 starts without a.
+		loss = "0 n 3 - 0 StartView"
+	)
+	for steps, blamed := range map[string]string{
+		"2 r 0 - 0; 2 n 1 a 1;":                                      "",
+		"2 r 0 a 0; 2 v 1 a 0; 2 v 2 a 0;":                           "",
+		"1 n 1 a,b 1; 2 n 1 a,b 1; 2 r 1 - 0; 2 n 1 a 1; 2 n 2 - 1;": "",
+		"2 r 0 a 0; 2 r 0 a 0; 2 n 0 a 0; 2 n 1 a 1;":                "forgot its view",
+		"1 n 1 a,b 1; 2 n 1 a,b 1; 2 r 1 - 0; 2 n 1 a 1; 2 r 1 - 0;": "restart at line 11",
+		"2 r 0 a 0; 2 n 0 a 0; 2 n 1 a 1; 2 r 1 a 0; 2 n 1 a 1;":     "restart at line 7",
+		"2 r 0 a 0; 2 n 0 a 0; 2 n 1 a 1; 2 r 0 a 0; 2 n 1 a 1;":     "restart at line 7",
+	} {
+		v := check(t, record(restart+steps+loss))
+		require.Equal(t, Survival, v.Violation.Rule, steps)
+		if blamed == "" {
+			require.NotContains(t, v.Violation.Message, "restart", steps)
+		} else {
+			require.Contains(t, v.Violation.Message, blamed, steps)
+		}
+	}
+}

@@ -76,8 +76,7 @@ type cluster struct {
 	faultSteps      int
 	// excused is set if the outage has ended because the others needed a body or a vote from it.
 	excused bool
-	// preVote is set if the nodes ask the others before they leave a view.
-	preVote bool
+	timers
 	// ignored names the optional fields that had another type.
 	ignored   []string
 	undecided string

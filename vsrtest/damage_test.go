@@ -179,3 +179,45 @@ func TestWithoutDisksAReplicaRecoversUntilItHasItsBodies(t *testing.T) {
 	require.True(t, result.Passed(), "%v", result)
 	require.Equal(t, 1, result.Coverage.Restarts)
 }
+
+// The primary never repeats its Prepare. If backups that hear its heartbeats timed out,
+// a view change would hide that.
+func TestAHeartbeatOfAnyNameKeepsABackupFromTimingOut(t *testing.T) {
+	t.Parallel()
+	s, err := vsrtest.ReadSchedule(strings.NewReader(`{"format":"viewstamp.schedule","version":1,
+		"replicas":3,"recovery":"none","seed":1,"settle":true,
+		"steps":[{"type":"request","replica":0,"client":"a","number":1}]}`))
+	require.NoError(t, err)
+	for _, heartbeat := range []string{"Commit", "Ping"} {
+		nodes := watched(func(_ int, in vsrtest.Input, out *vsrtest.Output) {
+			out.Send = slices.DeleteFunc(out.Send, func(m vsrtest.Message) bool {
+				return m.Kind == "Prepare" && in.Type == vsrtest.Tick
+			})
+			for i, m := range out.Send {
+				if m.Kind == "Commit" {
+					out.Send[i].Kind = heartbeat
+				}
+			}
+		})
+		result, err := vsrtest.Replay(t.Context(), nodes, s, vsrtest.Options{})
+		require.NoError(t, err)
+		require.NotNil(t, result.Violation, "%s: %v", heartbeat, result)
+		require.Equal(t, "progress", result.Violation.Rule, heartbeat)
+	}
+}
+
+func TestAPassSaysThatHeartbeatsWithoutAKindWereNotSeen(t *testing.T) {
+	t.Parallel()
+	const note = `progress: checked in part, because backups with the pre-vote time out`
+	for _, named := range []bool{true, false} {
+		nodes := watched(func(_ int, _ vsrtest.Input, out *vsrtest.Output) {
+			for i := 0; i < len(out.Send) && !named; i++ {
+				out.Send[i].Kind = ""
+			}
+		})
+		result, err := vsrtest.Run(t.Context(), nodes, vsrtest.Options{Seeds: 1, Steps: 24})
+		require.NoError(t, err)
+		require.True(t, result.Passed(), "%v", result)
+		require.Equal(t, !named, strings.Contains(result.String(), note), "%v", result)
+	}
+}

@@ -66,7 +66,7 @@
 //
 // Under a one-way cut, a timeout goes only to a replica that is not normal, to a backup that has
 // not heard from its primary, and to a primary that has not heard from a quorum. With the
-// pre-vote, a backup hears only a Commit or a new op, and it times out for that reason in any
+// pre-vote, a backup hears only a heartbeat or a new op, and it times out for that reason in any
 // outage and in the fault-free phase (pre_vote.go).
 //
 // In the fault-free phase, the messages in flight are lost, and no later message is. Each round

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/viewstamp/viewstamp/internal/check/states"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // With the pre-vote, a timeout only makes a replica ask the others whether to leave the view. A
@@ -11,14 +12,22 @@ import (
 // timer must not count those. In the paper it does count them. The tester fires the timers, so it
 // has to know which rule the nodes have.
 
-// hasPreVote plays a run of two steps. After a timeout and a tick, a backup with the pre-vote has
+// timers is what a trial has shown of the nodes' timers.
+type timers struct {
+	// preVote is set if the nodes ask the others before they leave a view.
+	preVote bool
+	// heartbeat is the kind of a primary's heartbeat. It is set only with the pre-vote.
+	heartbeat string
+}
+
+// tryTimers plays a run of a few steps. After a timeout and a tick, a backup with the pre-vote has
 // written to another backup, and is still in its view. The answer is kept for the seed's replays.
-func (t *tester) hasPreVote(recovery Recovery, seed uint64) bool {
+func (t *tester) tryTimers(recovery Recovery, seed uint64) timers {
 	if len(t.nodes) < 3 {
-		return false
+		return timers{}
 	}
-	if has, known := t.preVotes[seed]; known {
-		return has
+	if found, known := t.timers[seed]; known {
+		return found
 	}
 	c := newCluster(t.ctx, t.nodes, recovery, seed)
 	sent := len(c.packets)
@@ -27,15 +36,30 @@ func (t *tester) hasPreVote(recovery Recovery, seed uint64) bool {
 	if stays() {
 		c.play(Step{Type: Tick, Replica: 1})
 	}
-	has := stays() && slices.ContainsFunc(c.packets[sent:], func(p *packet) bool { return p.To == 2 })
-	t.preVotes = map[uint64]bool{seed: has}
-	return has
+	var found timers
+	if stays() && slices.ContainsFunc(c.packets[sent:], func(p *packet) bool { return p.To == 2 }) {
+		found = timers{preVote: true, heartbeat: c.tryHeartbeat()}
+	}
+	t.timers = map[uint64]timers{seed: found}
+	return found
+}
+
+// tryHeartbeat ticks the idle primary of view 0. If all that it sends has one kind, that is its
+// heartbeat. Otherwise the paper's name applies.
+func (c *cluster) tryHeartbeat() string {
+	sent := len(c.packets)
+	c.play(Step{Type: Tick, Replica: 0})
+	kinds := slices.Compact(lists.Map(c.packets[sent:], func(p *packet) string { return p.Kind }))
+	if len(kinds) == 1 && kinds[0] != "" {
+		return kinds[0]
+	}
+	return "Commit"
 }
 
 // isSignOfLife reports whether a delivered message restarts its receiver's timer. before is the
 // receiver's last op before it.
 func (p *phase) isSignOfLife(m *packet, before int) bool {
-	return !p.preVote || p.leads(m.To) || m.Kind == "Commit" ||
+	return !p.preVote || p.leads(m.To) || m.Kind == p.heartbeat ||
 		states.State(p.states[m.To]).LastOp() > before
 }
 

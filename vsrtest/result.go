@@ -231,6 +231,8 @@ type Coverage struct {
 	// damageKinds holds the kinds of damage that a state has shown, and ignored the optional fields
 	// that had another type. Each is sorted.
 	damageKinds, ignored []string
+	// heartbeat is the kind of a primary's heartbeat, if the nodes have the pre-vote.
+	heartbeat string
 }
 
 // Result is the outcome of [Run] or [Replay].
@@ -272,6 +274,7 @@ func (r *Result) add(c *cluster, directed, safetyOnly bool) {
 	case o != nil:
 		v.Outages++
 	}
+	v.heartbeat = cmp.Or(c.heartbeat, v.heartbeat)
 	v.Damaged += len(c.suffered)
 	v.damageKinds = states.Union(v.damageKinds, c.suffered)
 	v.ignored = states.Union(v.ignored, c.ignored)

@@ -71,8 +71,8 @@ type tester struct {
 	cost    int   // Of all runs so far.
 	errors  int   // Runs that a node's error has ended.
 	broken  error // An error after which no more runs are played.
-	// preVotes holds the result of hasPreVote for the latest seed.
-	preVotes map[uint64]bool
+	// timers holds the result of tryTimers for the latest seed.
+	timers map[uint64]timers
 }
 
 // errorsMax bounds the runs of one test that end in a NodeError, after which a node starts again.
@@ -118,9 +118,9 @@ func Run(ctx context.Context, newNode func() Node, o Options) (Result, error) {
 
 // newCluster begins a run.
 func (t *tester) newCluster(recovery Recovery, seed uint64) *cluster {
-	preVote := t.hasPreVote(recovery, seed)
+	found := t.tryTimers(recovery, seed)
 	c := newCluster(t.ctx, t.nodes, recovery, seed)
-	c.preVote = preVote
+	c.timers = found
 	return c
 }
 

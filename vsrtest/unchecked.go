@@ -22,6 +22,8 @@ func (v Coverage) uncheckedRules() []string {
 	}
 	add(v.Replies == 0, `no answer had "replies"`, states.ReplyAfterCommit, ruleReply)
 	add(v.ViewChanges == 0, "no view change completed", states.Survival, states.ViewStart)
+	add(v.heartbeat != "" && v.Delivered[v.heartbeat] == 0, `checked in part, because backups with `+
+		`the pre-vote time out if no message has the "kind" `+states.Word(v.heartbeat), ruleProgress)
 	add(v.Outages == 0, "no run took a minority down", ruleMinority)
 	add(v.OneWayCuts == 0, "no run had such a cut; see --one-way", ruleOneWay)
 	if v.safetyOnly {

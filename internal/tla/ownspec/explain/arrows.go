@@ -31,7 +31,7 @@ func (x *explainer) findArrows() {
 	}
 	collections := x.processes.collectionsAt(nil, "", x.run.States)
 	hasRecords := false
-	for i, s := range x.Steps {
+	for i, s := range x.withLoop() {
 		var candidates []*member
 		for _, c := range collections {
 			candidates = append(candidates, x.candidatesIn(c, s)...)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/internal/check/runner"
 	"github.com/viewstamp/viewstamp/internal/tla/ownspec/stepper"
+	"github.com/viewstamp/viewstamp/internal/tla/steplog"
 	"github.com/viewstamp/viewstamp/internal/tla/term"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
@@ -38,8 +39,9 @@ type Run struct {
 type Logged struct {
 	// Where is the file and the line, and Node is the node or the file that has written it.
 	Where, Node string
-	// Action is the action that the line names, if any, and Label is the call as the line has it.
-	Action, Label string
+	// Call is what the line names, if anything, and Label is that call as text.
+	steplog.Call
+	Label string
 }
 
 // Explanation is a run with all that was found out about it. Values are texts in TLA+.
@@ -216,7 +218,7 @@ func (x *explainer) describe(before, s *Step, line Logged) {
 	s.Line = line.Where
 	var d *stepper.Derived
 	if !x.ask(missing, func() (err error) {
-		d, err = x.spec.Derive(before.state, s.state)
+		d, err = x.spec.Derive(before.state, s.state, line.Call)
 		return err
 	}) {
 		return

@@ -11,6 +11,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/internal/tla/ownspec/explain"
 	"github.com/viewstamp/viewstamp/internal/tla/ownspec/stepper"
+	"github.com/viewstamp/viewstamp/internal/tla/steplog"
 	"github.com/viewstamp/viewstamp/internal/tla/term"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 	"github.com/viewstamp/viewstamp/model/tlc"
@@ -126,6 +127,41 @@ func TestStepsGetTheirActionsLanesAndArrows(t *testing.T) {
 		assert.Equal(t, []string{"other Next"}, picture(e))
 		assert.Contains(t, e.Text(), note)
 	}
+}
+
+func TestTheStepThatClosesALoopHasItsArrows(t *testing.T) {
+	t.Parallel()
+	run := runOf(nets, `inbox.c = <<[by |-> "a"]>>`)
+	run.Loop = 1
+	e := explain.Explain(start(t, "nets"), run)
+	assert.Contains(t, e.Text(), `loop  Pop("c")  (Nets.tla:17; needs 2)`)
+	var diagram, page strings.Builder
+	require.NoError(t, e.WriteMermaid(&diagram))
+	assert.Contains(t, diagram.String(), "p0->>p2: 2. then, from 2: [by")
+	assert.Contains(t, diagram.String(), `Note over p2: 2. then, Pop("c")`)
+	require.NoError(t, e.WritePage(&page, explain.Page{}))
+	assert.Contains(t, page.String(), `"messages":[[0,2,2,3,`)
+}
+
+func TestOfSeveralCallsWithOneEffectAStepIsTheLoggedOne(t *testing.T) {
+	t.Parallel()
+	run := runOf("[total |-> 0, seen |-> (n1 :> 0 @@ n2 :> 0)]", "total = 1", "total = 2",
+		"total = 3", "total = 4")
+	run.Logged = []explain.Logged{
+		{},
+		{Call: steplog.Call{Action: "Add", Args: []any{"n2"}}},
+		{Call: steplog.Call{Action: "Retry", Args: []any{"n2"}}},
+		{Call: steplog.Call{Action: "Sweep", With: map[string]any{"n": "n2"}}},
+		{},
+	}
+	e := explain.Explain(start(t, "tally"), run)
+	for _, step := range []string{
+		"2  Add(n2)  (Tally.tla:7)", "3  Retry(n2)  (Tally.tla:8)",
+		"4  Sweep with n = n2  (Tally.tla:9)", "5  Add(n1)  (Tally.tla:7)",
+	} {
+		assert.Contains(t, e.Text(), step)
+	}
+	assert.Equal(t, []string{"n2 Add", "n2 Retry", "n2 Sweep", "n1 Add"}, picture(e))
 }
 
 func TestAStepOfPlusCalHasItsProcessAndItsLabel(t *testing.T) {

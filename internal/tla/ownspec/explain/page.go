@@ -75,11 +75,15 @@ func (e *Explanation) WritePage(w io.Writer, p Page) error {
 	rows, isSplit := e.rowsAt(nil, ""), func(r row) bool { return r.isSplit }
 	d.rows = append(lists.Filter(rows, isSplit), slices.DeleteFunc(rows, isSplit)...)
 	offset := e.Steps[0].Number - 1
-	for _, s := range e.Steps {
-		d.add(s, "")
+	for i, s := range e.withLoop() {
+		tag := ""
+		if i == len(e.Steps) {
+			tag = "loop"
+		}
+		d.add(s, tag)
 		for _, n := range s.Needs {
 			d.messages = append(d.messages, []any{
-				d.lane(e.stepOf(n.From).Lane), d.lane(s.Lane), n.From - offset, s.Number - offset,
+				d.lane(e.stepOf(n.From).Lane), d.lane(s.Lane), n.From - offset, i + 1,
 				n.In + ": " + n.Record.Text, false, n.IsSpare,
 			})
 		}
@@ -87,9 +91,6 @@ func (e *Explanation) WritePage(w io.Writer, p Page) error {
 	loop := 0
 	if e.Loop != nil {
 		loop = e.Loop.To - offset
-	}
-	if e.Loop != nil && e.Loop.Step != nil {
-		d.add(e.Loop.Step, "loop")
 	}
 	if p.Failure != "" {
 		d.fail(p.Failure, e.conclusion())

@@ -166,15 +166,25 @@ func (e *Explanation) WriteMermaid(w io.Writer) error {
 	type pathStep = explore.Step[*Step, noAction]
 	path := lists.Map(e.Steps, func(s *Step) pathStep { return pathStep{State: s} })
 	return explore.WriteMermaid(w, e.lanes(), path, func(_ *Step, p pathStep) (all []explore.Arrow) {
-		s := p.State
-		for _, n := range s.Needs {
-			text := fmt.Sprintf("from %d: %s", n.From, cut(n.Record.Text, argumentMax/2))
-			all = append(all, explore.Arrow{From: e.stepOf(n.From).Lane, To: s.Lane, Text: text})
+		all = e.mermaidOf(p.State, "")
+		if p.State != e.Steps[len(e.Steps)-1] {
+			return all
 		}
-		all = append(all, explore.Arrow{From: s.Lane, Text: s.caption()})
-		if end := e.conclusion(); s == e.Steps[len(e.Steps)-1] && len(end) > 0 {
+		if e.Loop != nil && e.Loop.Step != nil { // It leads to no new state, so it has no number.
+			all = append(all, e.mermaidOf(e.Loop.Step, "then, ")...)
+		}
+		if end := e.conclusion(); len(end) > 0 {
 			all = append(all, explore.Arrow{Text: cut(end[0], argumentMax/2)})
 		}
 		return all
 	})
+}
+
+// mermaidOf returns the arrows to a step, and then its note. Each text begins with prefix.
+func (e *Explanation) mermaidOf(s *Step, prefix string) (all []explore.Arrow) {
+	for _, n := range s.Needs {
+		text := fmt.Sprintf("%sfrom %d: %s", prefix, n.From, cut(n.Record.Text, argumentMax/2))
+		all = append(all, explore.Arrow{From: e.stepOf(n.From).Lane, To: s.Lane, Text: text})
+	}
+	return append(all, explore.Arrow{From: s.Lane, Text: prefix + s.caption()})
 }

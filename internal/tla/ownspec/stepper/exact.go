@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/viewstamp/viewstamp/internal/tla/steplog"
 	"github.com/viewstamp/viewstamp/internal/tla/term"
 )
 
@@ -63,10 +64,11 @@ type Falsehood struct {
 	}
 }
 
-// Derive returns how one state leads to another, or nil if the evaluator finds no way.
-func (s *Stepper) Derive(from, to *term.Term) (*Derived, error) {
+// Derive returns how one state leads to another, or nil if the evaluator finds no way. Several
+// calls may lead there. logged is the one to look for, unless it has no action.
+func (s *Stepper) Derive(from, to *term.Term, logged steplog.Call) (*Derived, error) {
 	var answer struct{ Step *Derived }
-	err := s.askExactly("derive", 0, "", from, to, &answer)
+	err := s.askExactly("derive", 0, logged, from, to, &answer)
 	return answer.Step, err
 }
 
@@ -74,7 +76,7 @@ func (s *Stepper) Derive(from, to *term.Term) (*Derived, error) {
 // and makes the same choices. It returns none if the step is then impossible.
 func (s *Stepper) Repeat(step *Derived, from *term.Term) ([]*term.Term, error) {
 	var answer struct{ States []*term.Term }
-	err := s.askExactly("repeat", step.Number, "", from, nil, &answer)
+	err := s.askExactly("repeat", step.Number, steplog.Call{}, from, nil, &answer)
 	return answer.States, err
 }
 
@@ -85,14 +87,14 @@ func (s *Stepper) Refute(property string, before, last *term.Term) (*Falsehood, 
 		before, last = last, nil
 	}
 	var answer struct{ Falsehood *Falsehood }
-	err := s.askExactly("refute", 0, property, before, last, &answer)
+	err := s.askExactly("refute", 0, steplog.Call{Action: property}, before, last, &answer)
 	return answer.Falsehood, err
 }
 
 // Enter returns the number of a state.
 func (s *Stepper) Enter(state *term.Term) (State, error) {
 	var answer struct{ Number State }
-	err := s.askExactly("enter", 0, "", state, nil, &answer)
+	err := s.askExactly("enter", 0, steplog.Call{}, state, nil, &answer)
 	return answer.Number, err
 }
 
@@ -108,11 +110,11 @@ func (s *Stepper) SetLimit(limit time.Duration) { s.limit = limit }
 
 // askExactly sends a line that Request.java reads. next may be nil.
 func (s *Stepper) askExactly(
-	verb string, number int, target string, state, next *term.Term, answer any,
+	verb string, number int, call steplog.Call, state, next *term.Term, answer any,
 ) error {
 	line := fmt.Appendf(nil, "%s %d false false false true", verb, number)
-	line = appendWord(appendWord(line, 's', target), 'a', "0")
-	for _, t := range []*term.Term{next, state} {
+	line = appendCall(line, call)
+	for _, t := range []*term.Term{state, next} {
 		if t == nil {
 			t = term.NewSequence(nil)
 		}

@@ -228,7 +228,10 @@ func (s *Stepper) query(verb string, from State, q Query) (Answer, error) {
 func request(verb string, from State, q Query) []byte {
 	line := fmt.Appendf(nil, "%s %d %t %t %t %t", verb, from, q.Explain, q.Waive, q.Label,
 		q.IgnoreInvariants)
-	line = someEntries.appendList(appendWord(line, 's', q.Action), 'a', q.Args)
-	line = someEntries.appendEntries(line, q.With)
-	return append(someEntries.appendEntries(line, q.State), '\n')
+	return append(someEntries.appendEntries(appendCall(line, q.Call), q.State), '\n')
+}
+
+func appendCall(words []byte, call steplog.Call) []byte {
+	words = someEntries.appendList(appendWord(words, 's', call.Action), 'a', call.Args)
+	return someEntries.appendEntries(words, call.With)
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/internal/tla/ownspec/explain"
 	"github.com/viewstamp/viewstamp/internal/tla/ownspec/stepper"
+	"github.com/viewstamp/viewstamp/internal/tla/steplog"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
@@ -28,9 +29,9 @@ func loggedOf(e Entry) explain.Logged {
 	case e.Event == nil:
 		return explain.Logged{}
 	case e.File == "":
-		return explain.Logged{Action: e.Action, Label: e.Label()}
+		return explain.Logged{Call: steplog.Call{Action: e.Action}, Label: e.Label()}
 	}
-	return explain.Logged{Where: e.Where(), Node: e.Lane, Action: e.Action, Label: e.Label()}
+	return explain.Logged{Where: e.Where(), Node: e.Lane, Call: e.Call, Label: e.Label()}
 }
 
 // recentRun returns the end of the behaviour, of up to some states. It has no state if the last one

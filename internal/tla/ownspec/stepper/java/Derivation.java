@@ -12,7 +12,7 @@ import tlc2.value.impl.*;
 /**
  * Shows why a pair of states is a step of a formula: the branch of each choice, and the value of
  * each name that \E binds. Both states are whole, so each formula is only true or false. Where
- * there are several ways, this is the first one in TLC's order.
+ * there are several ways, this is the first one in TLC's order that fits the logged call.
  */
 final class Derivation {
   /** The forms of formulas that a derivation takes apart. Any other formula is a LEAF. */
@@ -60,6 +60,12 @@ final class Derivation {
     private final Syntax syntax;
     private final TLCState from;
     private final TLCState to;
+
+    /** Has the call that a derivation must make, unless its target is empty. */
+    Request logged = Request.anyStep();
+
+    /** Whether the search is within that call. */
+    private boolean isInTarget;
 
     Finder(Tool tool, Syntax syntax, TLCState from, TLCState to) {
       this.tool = tool;
@@ -120,7 +126,38 @@ final class Derivation {
       Derivation d = new Derivation(Form.CALL, node, c);
       d.definition = definition;
       Context inner = tool.getOpContext(definition, node.getArgs(), c, false);
-      return d.leadingTo(find(definition.getBody(), inner));
+      if (isInTarget || !definition.getName().toString().equals(logged.target)) {
+        return d.leadingTo(find(definition.getBody(), inner));
+      }
+      for (int i = 0; i < logged.args.length; i++) {
+        if (!logged.args[i].isUnknown() && !logged.args[i].fits(value(node.getArgs()[i], c))) {
+          return null;
+        }
+      }
+      isInTarget = true;
+      Derivation body = find(definition.getBody(), inner);
+      isInTarget = false;
+      return d.leadingTo(body);
+    }
+
+    /** Finds a derivation of one branch, unless only another branch leads to the logged call. */
+    private Derivation findBranch(OpApplNode choice, SemanticNode branch, Context c) {
+      boolean isSought =
+          !isInTarget && !logged.target.isEmpty() && syntax.reaches(choice, logged.target);
+      return isSought && !syntax.reaches(branch, logged.target) ? null : find(branch, c);
+    }
+
+    /** Tests the names that a quantifier has bound against the logged choices. */
+    private boolean fitsChoices(OpApplNode quantifier, Context bound) {
+      for (FormalParamNode[] names : quantifier.getBdedQuantSymbolLists()) {
+        for (FormalParamNode name : names) {
+          List<Pattern> choice = isInTarget ? logged.choiceOf(name) : null;
+          if (choice != null && !choice.get(0).fits((Value) bound.lookup(name))) {
+            return false;
+          }
+        }
+      }
+      return true;
     }
 
     private Derivation all(OpApplNode node, Context c) {
@@ -135,7 +172,7 @@ final class Derivation {
 
     private Derivation either(OpApplNode node, Context c) {
       for (SemanticNode disjunct : node.getArgs()) {
-        Derivation part = find(disjunct, c);
+        Derivation part = findBranch(node, disjunct, c);
         if (part != null) {
           return new Derivation(Form.CHOICE, node, c).leadingTo(part);
         }
@@ -150,7 +187,7 @@ final class Derivation {
           d.conditions.put(arm[0], holds(arm[0], c));
         }
         if (arm[0] == null || d.conditions.get(arm[0])) {
-          return d.leadingTo(find(arm[1], c));
+          return d.leadingTo(findBranch(node, arm[1], c));
         }
       }
       return null;
@@ -159,7 +196,7 @@ final class Derivation {
     private Derivation exists(OpApplNode node, Context c) {
       IContextEnumerator all = tool.contexts(node, c, from, to, EvalControl.Clear);
       for (Context bound = all.nextElement(); bound != null; bound = all.nextElement()) {
-        Derivation part = find(node.getArgs()[0], bound);
+        Derivation part = fitsChoices(node, bound) ? find(node.getArgs()[0], bound) : null;
         if (part != null) {
           Derivation d = new Derivation(Form.EXISTS, node, c);
           d.bound = bound;

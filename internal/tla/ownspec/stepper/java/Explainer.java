@@ -7,7 +7,7 @@ import tlc2.tool.TLCState;
 
 /**
  * Answers the requests about a run whose states are known, as exact.go writes them. The fields of
- * such a request are a state, and its choices are the next state or empty.
+ * such a request are a state.
  */
 final class Explainer {
   private final Tool tool;
@@ -25,8 +25,8 @@ final class Explainer {
 
   String derive(Request request) {
     Derivation.Finder finder =
-        new Derivation.Finder(
-            tool, syntax, Exact.state(request.fields), Exact.state(request.choices));
+        new Derivation.Finder(tool, syntax, Exact.state(request.fields), Exact.state(request.next));
+    finder.logged = request;
     Action next = tool.getNextStateSpec();
     Derivation d = finder.find(next.pred, next.con);
     if (d == null) {
@@ -47,9 +47,9 @@ final class Explainer {
 
   /** Refutes the claim that the target names, in the last state or else in the step to it. */
   String refute(Request request) {
-    boolean isStep = request.choices.length > 0;
+    boolean isStep = request.next.length > 0;
     TLCState from = Exact.state(request.fields);
-    TLCState last = isStep ? Exact.state(request.choices) : from;
+    TLCState last = isStep ? Exact.state(request.next) : from;
     String found = refute(claims.always, request.target, last, TLCState.Empty);
     if (found == null) {
       found =

@@ -38,6 +38,9 @@ final class Request {
   /** The names of variables or state functions, in turn with their logged values. */
   final Pattern[] fields;
 
+  /** For a request of exact.go, the state after that of the fields. It may be empty. */
+  final Pattern[] next;
+
   final Obstacles obstacles;
 
   /** An infinite set of which the answer has tried only some members, or null. */
@@ -55,6 +58,7 @@ final class Request {
     args = new Pattern(words).parts;
     choices = new Pattern(words).parts;
     fields = new Pattern(words).parts;
+    next = words.hasNext() ? new Pattern(words).parts : new Pattern[0];
     obstacles = new Obstacles(explains);
   }
 

@@ -112,7 +112,7 @@ type Tree struct {
 // Read parses the output of SANY's XML exporter.
 func Read(text []byte) (*Tree, error) {
 	var root Node
-	if err := xml.Unmarshal(text, &root); err != nil {
+	if err := unmarshal(text, &root); err != nil {
 		return nil, fmt.Errorf("read SANY's syntax tree: %w", err)
 	}
 	t := &Tree{byID: map[string]*Node{}}

@@ -50,6 +50,24 @@ func TestSendPutsTheLinesOfAKeyIntoOnePartition(t *testing.T) {
 	}
 }
 
+func TestSendByKeyChecksTheTopicFirstAndSkipsEmptyLines(t *testing.T) {
+	t.Parallel()
+	a := newNode(t)
+	a.ok("stream create shop")
+	a.ok("topic create shop orders")
+	a.ok("topic create shop bare --partitions 0")
+	empty := clitest.Write(t, "empty", "")
+	for _, flag := range []string{"--key a", "--key-separator ,"} {
+		assert.Contains(t, a.fails("send shop ordres "+flag, empty), "no topic")
+		assert.Contains(t, a.fails("send shop bare "+flag, empty), "no such partition")
+	}
+
+	a.ok("send shop orders --key-separator ,", clitest.Write(t, "lines", "\ufeff\na,1\n\nb,2\r\n\r\n"))
+	assert.Equal(t, "0/0  a,1\n0/1  b,2\n", a.ok("poll shop orders"))
+	assert.Contains(t, a.fails("send shop orders --key-separator ,", clitest.Write(t, "bad", "\nb\n")),
+		"line 2 has no key")
+}
+
 // Commands that ask a node for what the cluster in memory does not have.
 func TestClientCommandsOfConsumerGroups(t *testing.T) {
 	t.Parallel()

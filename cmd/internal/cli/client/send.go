@@ -44,6 +44,9 @@ func (s *sendFlags) check(command *cobra.Command) error {
 	return nil
 }
 
+// errEmptyLine is a router's answer for a line that has neither a key nor data, and is skipped.
+var errEmptyLine = errors.New("the line is empty")
+
 // router returns the partition of a line, given the number of lines before it.
 type router func(ctx context.Context, before int, line []byte) (client.Partition, error)
 
@@ -56,12 +59,19 @@ func (s *sendFlags) router(
 			return all[before%len(all)], nil
 		}, err
 	}
+	// Any key shows whether the topic exists, so a wrong name fails before the first line arrives.
+	if _, err := c.PartitionOfKey(ctx, stream, topic, []byte("any")); err != nil {
+		return nil, err
+	}
 	return func(ctx context.Context, before int, line []byte) (client.Partition, error) {
 		if s.key != "" {
 			return c.PartitionOfKey(ctx, stream, topic, []byte(s.key))
 		}
 		if before == 0 { // An editor's byte order mark would give the first line another key.
 			line = bytes.TrimPrefix(line, []byte("\ufeff"))
+		}
+		if len(line) == 0 {
+			return client.Partition{}, errEmptyLine
 		}
 		key, _, found := bytes.Cut(line, []byte(s.separator))
 		if !found {
@@ -82,7 +92,7 @@ func (t *tool) clientSend(f *clientFlags) *cobra.Command {
 		Long: clientLong(
 			`Send each line as a message, in order, and print the offsets. Without --partition
 or a key, the lines go to the partitions in turn. The lines of one key go to one partition. A
-message does not store its key, so --key-separator sends the whole line.
+message does not store its key, so --key-separator sends the whole line. It skips empty lines.
 After a lost connection or a failover a batch is resent and
 appended once. If the cluster cannot deduplicate it, the outcome is reported as unknown, unless
 --repeat allows a duplicate. The command stops at the first batch that fails, or at a signal.
@@ -146,8 +156,11 @@ func (t *tool) send(
 	lines.Buffer(nil, 32<<20)
 	var failed error
 	for i := 0; failed == nil && ctx.Err() == nil && lines.Scan(); i++ {
-		var to client.Partition
-		if to, failed = route(ctx, i, lines.Bytes()); failed != nil {
+		to, err := route(ctx, i, lines.Bytes())
+		if errors.Is(err, errEmptyLine) {
+			continue
+		}
+		if failed = err; err != nil {
 			break
 		}
 		if producers[to.ID] == nil {

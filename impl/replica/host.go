@@ -10,6 +10,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/statemachine"
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/runtime/advice"
 	"github.com/viewstamp/viewstamp/internal/runtime/coreconfig"
 	"github.com/viewstamp/viewstamp/internal/runtime/members"
 )
@@ -209,6 +210,9 @@ func NewHost(
 	}), boot.Recovered)
 	if err != nil {
 		storage.forget(config.Group)
+		if config.peers() == 0 { // The core advises restoring a backup.
+			err = fmt.Errorf("%w; %s", err, advice.KeepDirectory)
+		}
 		return nil, fmt.Errorf("host group %d: %w", config.Group, err)
 	}
 	h.progress.unconfirmed = config.Confirm && boot.Recovered.Formatted && !config.solo(0)

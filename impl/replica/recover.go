@@ -12,6 +12,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wal"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/runtime/advice"
 	"github.com/viewstamp/viewstamp/internal/runtime/members"
 )
 
@@ -319,7 +320,7 @@ func (s *Storage) isTorn(record *wal.Recovered) bool {
 }
 
 var errAlone = errors.New("unreadable, and a solo replica has no peer to repair it from: " +
-	"restore its data from a backup")
+	"restore its data from a backup; " + advice.KeepDirectory)
 
 // refuseCorrupt refuses to boot a solo replica with a corrupt log, because no peer can repair it.
 // It fails in three cases:
@@ -332,7 +333,8 @@ var errAlone = errors.New("unreadable, and a solo replica has no peer to repair 
 // core itself refuses a missing body that a state record lists.
 func (s *Storage) refuseCorrupt(log *vsr.Recovered, records []wal.Recovered) error {
 	if s.report.Gap > 0 && s.report.Contradiction != "" {
-		return fmt.Errorf("%s: batch %d: %w", s.report.Contradiction, s.report.Gap, errAlone)
+		return fmt.Errorf("%s; put back any file that was moved; otherwise batch %d is %w",
+			s.report.Contradiction, s.report.Gap, errAlone)
 	}
 	if s.report.Gap > 0 {
 		return fmt.Errorf("batch %d of the log: %w", s.report.Gap, errAlone)

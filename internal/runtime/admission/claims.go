@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/runtime/advice"
 	"github.com/viewstamp/viewstamp/internal/runtime/members"
 )
 
@@ -44,6 +45,7 @@ func CheckClaimants(claimants members.Nodes, own *members.List, isNew bool) erro
 		return nil
 	}
 	return fmt.Errorf("node %v of another cluster with this name and key expects a member at this "+
-		"node's address; if this node has lost its disk, empty its directory and let it join that "+
-		"cluster; otherwise stop the nodes of the earlier cluster", claimants)
+		"node's address; if this node has lost its disk, let it join that cluster on an empty "+
+		"directory, and "+advice.KeepDirectory+"; otherwise stop the nodes of the earlier cluster",
+		claimants)
 }

@@ -25,7 +25,8 @@ var (
 
 // strangerRemedy is the same on both sides, because one refusal does not show which side is wrong.
 const strangerRemedy = "stop the node that is left over from an earlier cluster of this name, or " +
-	"that was formatted as new by mistake; if it is to be a member, let it join on an empty directory"
+	"that was formatted as new by mistake; if it is to be a member, let it join on an empty " +
+	"directory; " + advice.KeepDirectory
 
 // Gate takes the member lists of a node's peers. Any goroutine may call its methods.
 type Gate struct {

@@ -14,8 +14,9 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-var advisesReplacing = regexp.MustCompile(
-	`format --replace|with LostDisk|empty (the|all|this) director|(?i:erase (the|this|a) (disk|dir))`)
+var advisesReplacing = regexp.MustCompile(`format --replace|with LostDisk|` +
+	`empty (the|all|this|its) director|(on|with) an empty director|` +
+	`(?i:erase (the|this|a|its) (disk|dir))`)
 
 // carelessAdvice returns the texts of a Go file that advise replacing a directory, and do not say
 // to keep it. A text is a whole sum of strings and constants.

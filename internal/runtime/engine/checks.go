@@ -129,8 +129,8 @@ func withRemedy(err error) error {
 		return fmt.Errorf("%w: %s", err, replaceDisk)
 	case errors.Is(err, ErrBehind):
 		return fmt.Errorf("%w: if the machine's files are lost or old, keep the directory, and replace "+
-			"them by a copy from another node that is stopped and has come as far; or remove them, %s",
-			err, replaceDisk)
+			"them by a copy from another node that is stopped and has come as far; or move them "+
+			"aside, %s", err, replaceDisk)
 	}
 	return err
 }

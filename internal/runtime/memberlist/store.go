@@ -7,13 +7,14 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/storage"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/runtime/advice"
 	"github.com/viewstamp/viewstamp/internal/runtime/members"
 	"github.com/viewstamp/viewstamp/internal/util/wake"
 )
 
 // ErrRemoved stops a node that is no member any more.
-var ErrRemoved = errors.New("this node has been removed from the cluster, which no longer needs " +
-	"its data; to add the node again, empty its directory first")
+var ErrRemoved = errors.New("this node has been removed from the cluster; to add it again, let " +
+	"it join on an empty directory; " + advice.KeepDirectory)
 
 // Store has a node's member list. Any goroutine may call its methods.
 type Store struct {

@@ -98,8 +98,9 @@ func (p *Process) logRecovery(served bool) {
 		p.log.Error("the write-ahead log has lost synced writes", "evidence", report.Contradiction)
 	}
 	if files := p.storage.SetAside(); len(files) > 0 {
-		p.log.Error("acknowledged writes were lost earlier, or a replica has diverged; remove these "+
-			"files once you have dealt with them", "files", files)
+		p.log.Error("acknowledged writes were lost earlier, or a replica has diverged; this "+
+			"directory may have the only copy, so see 'After a loss' in docs/how-to/operate.md",
+			"files", files)
 	}
 	switch {
 	case !served:

@@ -13,8 +13,8 @@ import (
 // The client therefore maps a key to its partition itself, once, before it sends.
 
 // mappingLife is how long the client uses a topic's number of partitions before it asks again. It
-// also limits the wait for that answer, so that an outage blocks no producer with room in its
-// queue.
+// also limits the wait for that answer. An outage thus blocks the callers for one second in two,
+// even if their producer's queue has room.
 const mappingLife = time.Second
 
 // topicMapping is what the client knows of one topic's partitions.
@@ -32,7 +32,10 @@ type topicMapping struct {
 // number of partitions is unchanged.
 //
 // The client remembers that number for a second, and for longer while no node answers. So it may
-// follow another client's change of the partitions that much later.
+// follow another client's change of the partitions that much later. A call that finds an older
+// number asks again, so during an outage it can block for up to a second. The first call for a
+// topic needs an answer. So does the first after this client has changed or deleted something, as
+// by [Client.CreatePartitions].
 //
 // Errors: see [Client]; a key of another length; a topic without partitions.
 func (c *Client) PartitionOfKey(

@@ -153,8 +153,10 @@ func (c *Client) CreateToken(
 
 // change sends a metadata request whose reply has no payload.
 func (c *Client) change(ctx context.Context, code protocol.Code, body protocol.Body) error {
-	defer c.forgetMappings()
 	_, err := c.metadata(ctx, code, body, nil)
+	if err == nil { // After an error, no node may be there to ask.
+		c.forgetMappings()
+	}
 	return err
 }
 

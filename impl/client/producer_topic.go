@@ -33,6 +33,8 @@ type topicProducer struct {
 // caller must close the producer.
 //
 // The first message waits until a node has described the topic. It fails if there is no such topic.
+// During an outage, a later one can wait for up to a second although the queue has room, as
+// [Client.PartitionOfKey] does. If its context ends in that time, the message is never sent.
 func (c *Client) NewTopicProducer(
 	stream, topic protocol.Identifier, options ProducerOptions,
 ) *Producer {
@@ -47,7 +49,8 @@ var errOnePartition = errors.New("this producer serves one partition; use NewTop
 
 // SendKeyed is [Producer.SendContext] to the partition that [Client.PartitionOfKey] gives a key.
 // The messages of one key stay in the order of the calls, while the topic's number of partitions is
-// unchanged. The key is not stored with the message.
+// unchanged. The key is not stored with the message. During an outage, a call can block for up to a
+// second although the queue has room.
 //
 // Errors: also those of [Client.PartitionOfKey]; the producer is not from
 // [Client.NewTopicProducer].

@@ -120,3 +120,30 @@ func TestATopicsProducerTakesTurnsWithoutAKeyAndRefusesWhatItCannotSend(t *testi
 		require.ErrorIs(t, err, client.ErrClosed)
 	})
 }
+
+func TestAnOutageDelaysAMessageByASecondAtMostAlsoAfterAFailedChange(t *testing.T) {
+	t.Parallel()
+	withTopics(t, func(t *testing.T, c *cluster, admin *client.Client) {
+		producer := admin.NewTopicProducer(stream, persisted, client.ProducerOptions{})
+		var results []<-chan client.Sent
+		send := func() {
+			began := time.Now()
+			result, err := producer.SendKeyed(t.Context(), []byte("key"), nil)
+			require.NoError(t, err)
+			assert.LessOrEqual(t, time.Since(began), time.Second)
+			results = append(results, result)
+		}
+		send()
+		c.crash(false, c.nodes...)
+		time.Sleep(2 * time.Second)
+		send()
+		require.Error(t, admin.DeleteSegments(within(t, time.Second), partitions[0], 1))
+		send()
+		c.start()
+		for _, result := range results {
+			require.NoError(t, (<-result).Err)
+		}
+		require.NoError(t, producer.Close(t.Context()))
+		time.Sleep(settlingTime)
+	})
+}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
@@ -39,15 +40,31 @@ func compareAge(a, b *Log) int {
 	return cmp.Or(cmp.Compare(n, m), cmp.Compare(len(y), len(x)))
 }
 
-func (l *Log) lacksClocks() bool {
-	return !slices.ContainsFunc(l.Events, func(e *Event) bool {
-		return e.Clock.Logical != nil || !e.Clock.Wall.IsZero()
+// goByClocks reports whether the clocks settle the order of parts, which are sorted by age. They do
+// if they order each two neighbours in spite of the skew, or if they contradict the names.
+func goByClocks(parts []*Log, skew time.Duration) bool {
+	clocks := lists.Map(parts, func(l *Log) []*Event {
+		return lists.Filter(l.Events, func(e *Event) bool {
+			return e.Clock.Logical != nil || !e.Clock.Wall.IsZero()
+		})
 	})
+	if slices.ContainsFunc(clocks, func(events []*Event) bool { return len(events) == 0 }) {
+		return false
+	}
+	isOrdered := true
+	for i, newer := range clocks[1:] {
+		end, start := clocks[i][len(clocks[i])-1].Clock, newer[0].Clock
+		if start.MustPrecede(end, new(time.Duration)) {
+			return true
+		}
+		isOrdered = isOrdered && end.MustPrecede(start, &skew)
+	}
+	return isOrdered
 }
 
 // JoinRotated returns the logs with the rotated parts of each as one log, from the oldest part on.
-// It leaves the parts alone if all of them have clocks.
-func JoinRotated(logs []*Log) (joined []*Log) {
+// It leaves the parts alone if their clocks settle their order.
+func JoinRotated(logs []*Log, skew time.Duration) (joined []*Log) {
 	currentOf := func(l *Log) string {
 		current, _ := rotationOf(l)
 		return current
@@ -55,11 +72,11 @@ func JoinRotated(logs []*Log) (joined []*Log) {
 	logs = lists.Filter(logs, func(l *Log) bool { return len(l.Events) > 0 })
 	for _, current := range lists.Unique(lists.Map(logs, currentOf)) {
 		parts := lists.Filter(logs, func(l *Log) bool { return currentOf(l) == current })
-		if !slices.ContainsFunc(parts, (*Log).lacksClocks) {
+		slices.SortStableFunc(parts, compareAge)
+		if goByClocks(parts, skew) {
 			joined = append(joined, parts...)
 			continue
 		}
-		slices.SortStableFunc(parts, compareAge)
 		whole := *parts[len(parts)-1]
 		whole.Events = slices.Concat(lists.Map(parts, func(l *Log) []*Event { return l.Events })...)
 		joined = append(joined, &whole)

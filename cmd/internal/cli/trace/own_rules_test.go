@@ -95,6 +95,21 @@ func TestFilesTimesAndFlagsAreReadByStatedRules(t *testing.T) {
 			"--strict",
 			verdict{passed, "2 events"},
 		},
+		"rotated within one second": {
+			files{"n.log.1": `-a,"ts":1767600000`, "n.log": `+a,"ts":1767600000`},
+			"--strict",
+			verdict{undecided, "order of rotation"},
+		},
+		"rotated within the skew": {
+			files{"n.log.1": `-a,"ts":1767600000`, "n.log": `+a,"ts":1767600005`},
+			"--strict --skew 10s",
+			verdict{undecided, "order of rotation"},
+		},
+		"rotated with two kinds of clocks": {
+			files{"n.log.1": `-a,"clock":1`, "n.log": `+a,"ts":1767600005`},
+			"--strict",
+			verdict{undecided, "order of rotation"},
+		},
 		"dates beside counts": {
 			files{"n1.log": `+a,"ts":"2026-01-05T10:00:00Z"`, "n2.log": `+b,"ts":8 -b,"ts":9`},
 			"",

@@ -1,8 +1,10 @@
 package validate
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/viewstamp/viewstamp/internal/check/runner"
 	"github.com/viewstamp/viewstamp/internal/tla/ownspec/stepper"
@@ -148,9 +150,9 @@ func (r *Result) offer(order string) {
 }
 
 // doubtRotation says whether logs that have passed also fit if their rotated parts follow each
-// other. Without clocks, the search was free to take n1.log before the older n1.log.1.
+// other. Unless clocks order them, the search was free to take n1.log before the older n1.log.1.
 func (r request) doubtRotation(result *Result) error {
-	joined := steplog.JoinRotated(r.logs)
+	joined := steplog.JoinRotated(r.logs, *cmp.Or(r.options.Skew, new(time.Duration)))
 	withSteps := lists.Count(r.logs, func(l *steplog.Log) bool { return len(l.Events) > 0 })
 	if result.Status != runner.Passed || len(joined) == withSteps {
 		return nil
@@ -161,7 +163,7 @@ func (r request) doubtRotation(result *Result) error {
 	if err != nil {
 		return err
 	}
-	const remedy = "; log a clock, or join the parts in their true order"
+	const remedy = "; log a clock that orders the parts, or join them in their true order"
 	part := result.Account.Enter("order", "of rotation", "")
 	switch probe.Status { //nolint:exhaustive // No attempt is skipped.
 	case runner.Passed:

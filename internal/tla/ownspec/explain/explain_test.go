@@ -164,6 +164,14 @@ func TestOfSeveralCallsWithOneEffectAStepIsTheLoggedOne(t *testing.T) {
 	assert.Equal(t, []string{"n2 Add", "n2 Retry", "n2 Sweep", "n1 Add"}, picture(e))
 }
 
+func TestOfTwoEqualDomainsTheProcessesAreTheFirstArguments(t *testing.T) {
+	t.Parallel()
+	e := explain.Explain(start(t, "locks"), runOf(
+		`[owner |-> [a |-> "none", b |-> "none"], taken |-> [t1 |-> 0, t2 |-> 0]]`,
+		`owner.a = "t1"; taken.t1 = 1`, `owner.b = "t2"; taken.t2 = 1`))
+	assert.Equal(t, []string{"t1 Lock", "t2 Lock"}, picture(e))
+}
+
 func TestAStepOfPlusCalHasItsProcessAndItsLabel(t *testing.T) {
 	t.Parallel()
 	e := explain.Explain(start(t, "labels"), runOf(

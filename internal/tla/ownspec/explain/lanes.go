@@ -54,7 +54,8 @@ func (x *explainer) findLanes() {
 }
 
 // likeliestProcesses returns the best domain. In PlusCal, that is the one of its processes. A tie
-// goes to the domain that is more often the subject of a step, and then to that of more functions.
+// goes to the domain that is more often the subject of a step, then to that of more functions, and
+// then to that of more first arguments, as for the transaction and the key of Lock(t, k).
 func (x *explainer) likeliestProcesses() (best processes) {
 	var bestScore []int
 	all := x.domains(nil, nil)
@@ -67,7 +68,8 @@ func (x *explainer) likeliestProcesses() (best processes) {
 		labels := lists.Count(x.Steps, func(s *Step) bool {
 			return s.self != nil && len(p.keys) == len(s.state.At(programCounter).Keys) && p.has(s.self)
 		})
-		score := []int{labels, single, named, len(p.functions)}
+		first := lists.Count(x.Steps, func(s *Step) bool { return len(s.Args) > 0 && p.has(s.Args[0]) })
+		score := []int{labels, single, named, len(p.functions), first}
 		if labels+single+named > 0 && slices.Compare(score, bestScore) > 0 {
 			best, bestScore = p, score
 		}

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -23,6 +24,7 @@ const itfExact = "exact"
 
 // WriteITF writes a path in the Informal Trace Format of the TLA+ tools: the variables of the
 // model in each state, and beside them action_taken, the label of the step that led there.
+// If the model has a variable of that name, the labels are left out.
 // source names the specification. It needs the model's Canonical function, like [WriteTLA].
 //
 // A canonical text does not tell a sequence from a function on 1..n, nor a record from a
@@ -51,14 +53,17 @@ func WriteITF[S any, A Action](
 		if err != nil {
 			return fmt.Errorf("write model %q as ITF: state %d: %w", m.Name, i+1, err)
 		}
-		state[itfAction] = "Init"
-		if i > 0 {
+		switch {
+		case slices.Contains(vars, itfAction): // The model's own variable keeps its value.
+		case i == 0:
+			state[itfAction] = "Init"
+		default:
 			state[itfAction] = step.Action.String()
 		}
 		state["#meta"] = itfObject{"index": i}
 		states[i] = state
 	}
-	vars = append(vars, itfAction)
+	vars = lists.Unique(append(vars, itfAction))
 	document := struct {
 		Meta   itfObject   `json:"#meta"`
 		Vars   []string    `json:"vars"`

@@ -24,6 +24,8 @@ type Vocabulary struct {
 	Functions []string
 	// Initial lists the specification's own names for its initial predicate.
 	Initial []string
+	// Substitutes lists the definitions by which the cfg replaces others.
+	Substitutes []string
 }
 
 // Log is one file.
@@ -193,7 +195,9 @@ func (v *Vocabulary) nestITF(fields map[string]any) {
 		}
 	}
 	delete(fields, "#meta")
-	if name, _ := fields["action_taken"].(string); name == unnamedAction {
+	// TLC names a step of a replaced action after its substitute. The states suffice for such a step.
+	name, _ := fields["action_taken"].(string)
+	if name == unnamedAction || slices.Contains(v.Substitutes, name) {
 		if _, isDefined := v.Actions[name]; !isDefined {
 			delete(fields, "action_taken")
 		}

@@ -12,7 +12,9 @@ import (
 func TestAnExportedCounterexampleIsATraceOfItsSpec(t *testing.T) {
 	t.Parallel()
 	needJava(t)
-	for name, cfg := range map[string]string{"relay": "Relay", "mixed": "Mixed"} {
+	for name, cfg := range map[string]string{
+		"relay": "Relay", "mixed": "Mixed", "replaced": "Replaced", "labelled": "Labelled",
+	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			spec := " --spec ../check/testdata/specs/" + name

@@ -80,6 +80,7 @@ func ReadOutline(ctx context.Context, tools *tlc.Tools, spec *Spec) (*Outline, e
 			r.replacements[k.Name] = strings.TrimSpace(k.Value[strings.LastIndexAny(k.Value, "-]")+1:])
 		}
 	}
+	r.Substitutes = slices.Sorted(maps.Values(r.replacements))
 	r.Initial = spec.Config.Names("INIT")
 	next := r.findNext(spec)
 	if next == nil {

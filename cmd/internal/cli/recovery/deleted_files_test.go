@@ -18,6 +18,9 @@ import (
 // irreplaceable matches the paths without which a node may refuse to start.
 var irreplaceable = regexp.MustCompile(`^(wal(/.*\.wal)?|groups(/0{16}(/snapshots.*)?)?)$`)
 
+// identity matches the paths without which the peers may take a directory for another one.
+var identity = regexp.MustCompile(`^groups/f{16}(/incoming(/directory-2-.*)?)?$`)
+
 // The sweep of internal/check/diskfaults has no real processes. This test deletes each file and
 // each folder of one, also its lock and its roster. It restores the directory after a refusal.
 func TestARealNodeRepairsOrRefusesEachDeletedFile(t *testing.T) {
@@ -50,8 +53,14 @@ func TestARealNodeRepairsOrRefusesEachDeletedFile(t *testing.T) {
 			repaired++
 			continue
 		}
-		assert.Regexp(t, irreplaceable, name)
-		assert.Equal(t, 1, c.nodes[node].Wait())
+		if strings.Contains(c.nodes[node].Log(), "a data directory is refused") {
+			assert.Regexp(t, identity, name)
+			assert.False(t, spawn.IsReady(c.admins[node]), "without %s", name)
+			c.nodes[node].Kill()
+		} else {
+			assert.Regexp(t, irreplaceable, name)
+			assert.Equal(t, 1, c.nodes[node].Wait())
+		}
 		require.NoError(t, os.RemoveAll(dir))
 		require.NoError(t, os.Rename(saved, dir))
 		c.start(node, program)

@@ -121,7 +121,8 @@ func (v *Survivors) Close() {
 }
 
 // Replay passes the copies of a group to replay, until that returns no error. Like a view change,
-// it prefers the latest log view and then the longest log (R12). persisted is the group's policy.
+// it prefers the latest log view and then the longest log (R12). The other copies supply what that
+// log has lost. persisted is the group's policy.
 //
 // It reports whether a copy was usable. The note continues the group's line in a report: it names
 // the copies that are corrupt, and the ops that only other copies than the chosen one had.
@@ -145,13 +146,16 @@ func (v *Survivors) Replay(
 		return cmp.Or(cmp.Compare(b.LogView, a.LogView), cmp.Compare(b.Last, a.Last),
 			cmp.Compare(b.Snapshot.Prepare.Op, a.Snapshot.Prepare.Op))
 	})
-	for i, c := range copies {
-		if err := replay(c); err != nil {
-			passOver(c.From, err)
-			continue
+	for i := range copies {
+		for !corrupt[copies[i].From] {
+			c := v.complete(group, copies[i], copies, corrupt)
+			if err := replay(c); err != nil {
+				passOver(c.From, err)
+				continue
+			}
+			v.noteWitnesses(group, persisted, corrupt)
+			return true, note + v.leftBehind(group, copies, i)
 		}
-		v.noteWitnesses(group, persisted, corrupt)
-		return true, note + v.leftBehind(group, copies, i)
 	}
 	v.noteWitnesses(group, persisted, corrupt)
 	return false, note

@@ -1,0 +1,81 @@
+package recovery
+
+import (
+	"maps"
+
+	"github.com/viewstamp/viewstamp/impl/wire"
+)
+
+// Node 1 has the newest log, with ops 1 to 64, but its oldest WAL file is deleted. It no longer
+// knows which ops 1 to 60 were. Node 0 has ops 1 to 63, in its WAL or in a checkpoint. Together
+// they have the whole log, so a recovery takes its beginning from node 0.
+
+// complete returns a copy with what it lacks from the other copies: the identities of ops, and a
+// checkpoint beyond an op that no directory has. It takes no checkpoint of a corrupt copy.
+func (v *Survivors) complete(
+	group wire.GroupID, c Copy, copies []Copy, corrupt map[*Survivor]bool,
+) Copy {
+	c.Log = maps.Clone(c.Log)
+	base := c
+	for i := range copies {
+		other := &copies[i]
+		shared := v.shared(group, &c, other)
+		for op, id := range other.Log {
+			if _, known := c.Log[op]; !known && op <= shared {
+				c.Log[op] = id
+			}
+		}
+		at := other.Snapshot.Prepare.Op
+		if !corrupt[other.From] && base.Snapshot.Prepare.Op < at && at <= shared {
+			base = *other
+		}
+	}
+	for last := c.Snapshot.Prepare; last.Op < base.Snapshot.Prepare.Op; {
+		p := v.Next(group, &c, last)
+		if p == nil {
+			c.Snapshot, c.From = base.Snapshot, base.From
+			break
+		}
+		last = p.Header.ID()
+	}
+	return c
+}
+
+// shared returns the op up to which the log of other is also that of c. Two logs of one log view
+// agree throughout. Otherwise they agree in what is committed, and below any op that both have. The
+// result is 0 if they contradict that, which happens only after a loss of acknowledged writes.
+func (v *Survivors) shared(group wire.GroupID, c, other *Copy) wire.Op {
+	shared := other.Snapshot.Prepare.Op
+	if p, err := other.From.storage.Read(group, other.Log[other.Last]); err == nil {
+		shared = max(shared, p.Header.Commit)
+	}
+	end := other.idOf(other.Last)
+	oneView := c.LogView == other.LogView && c.knowsLogView(group) && other.knowsLogView(group)
+	if oneView || !end.IsZero() && v.Next(group, c, end) != nil {
+		shared = other.Last
+	}
+	for op, id := range other.Log {
+		if c.idOf(op) == id {
+			shared = max(shared, op)
+		}
+	}
+	differs := func(op wire.Op) bool {
+		ours, theirs := c.idOf(op), other.idOf(op)
+		return op <= shared && !ours.IsZero() && !theirs.IsZero() && ours != theirs
+	}
+	for op := range other.Log {
+		if differs(op) {
+			return 0
+		}
+	}
+	if differs(other.Snapshot.Prepare.Op) {
+		return 0
+	}
+	return min(shared, c.Last)
+}
+
+// knowsLogView reports false if the superblock shows that the WAL has lost its newest state record.
+func (c *Copy) knowsLogView(group wire.GroupID) bool {
+	state, _ := c.From.record.Find(group)
+	return state.LogView <= c.LogView
+}

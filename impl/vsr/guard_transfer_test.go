@@ -180,3 +180,13 @@ func TestAPrimaryElectAdoptsItsLogBeforeItFetches(t *testing.T) {
 	assert.Equal(t, append([]wire.PrepareID{{}}, idsOf(chain)...), r.Footing().Log)
 	assert.Equal(t, []int{0, 1}, r.Footing().Voters)
 }
+
+func TestATransferAfterAnAbandonedOneKeepsOnlyTheBytesOfItsOwnCheckpoint(t *testing.T) {
+	t.Parallel()
+	for op, want := range map[int]uint64{3: 2, 4: 0} {
+		r, ids := fetching(t)
+		r.abandonTransfer()
+		_, offsets := asks(r.Step(offerOf(2, ids[op])))
+		assert.Equal(t, []uint64{want}, offsets, "the checkpoint of op %d", op)
+	}
+}

@@ -58,6 +58,7 @@ func TestATransferGoesOnWithASenderWhoseSnapshotIsShorter(t *testing.T) {
 
 	c.ticks(3000)
 	assert.EqualValues(t, 1, away.hosts[0].Counters().Installed)
+	assert.Zero(t, away.hosts[0].Counters().Refetched, "the first sender's bytes are dropped")
 }
 
 func TestOnlyAnOffsetOfABlockBelongsToAStateFile(t *testing.T) {

@@ -352,7 +352,8 @@ func (p *process) watchDisk(mayCrash bool) {
 	p.Disk.Inject(func(next memdisk.Operation) *memdisk.Fault {
 		last, op = op, next
 		if recordsLevel(&last, &op) {
-			p.incarnation.unrecordedTicks = 0
+			// A member list records a level too, which must not cancel the time for a pause.
+			p.incarnation.unrecordedTicks = min(p.incarnation.unrecordedTicks, 0)
 		}
 		for i := range points {
 			switch at := &points[i]; {

@@ -28,7 +28,7 @@
 // for each request before it sends the next, so the round trip limits it as well as CPU time.
 //
 // GODEBUG=gctrace=1 shows the cause of a result of the row memory: the peak follows the largest
-// live heap of the run. That output counts a ballast of 64 MiB, which is not resident.
+// live heap of the run.
 //
 // Poll gives each reply memory of its own. The benchmark's heap is small, so the garbage collector
 // then runs often. A higher GOGC brings Poll closer to Borrow.

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"testing"
 	"time"
+
+	"github.com/stretchr/testify/require"
 )
 
 var (
@@ -20,19 +22,38 @@ var (
 	})
 )
 
-// requireCommands lets 128 callers submit. Each call waits for the transaction or sync that has
-// already begun, and then for its own.
-func requireCommands(w *world, cause conditions) {
-	const callers = 128
-	load := startLoad(callers, w.newLibrary().primary.submits(nil))
-	w.requireRate(cause, callers/(2*max(cause.transaction, cause.sync)).Seconds(), load)
+const submitters = 128
+
+// allowedCommands returns the rate of the submitters. Each call waits for the transaction or sync
+// that has already begun, and then for its own.
+func allowedCommands(cost time.Duration) float64 { return submitters / (2 * cost).Seconds() }
+
+func TestCommandsShareSlowTransactions(t *testing.T) {
+	slowTransactions.each(t, func(w *world, cause conditions) {
+		load := startLoad(submitters, w.newLibrary().primary.submits(nil))
+		w.requireRate(cause, allowedCommands(cause.transaction), load)
+	})
 }
 
-func TestCommandsShareSlowTransactions(t *testing.T) { slowTransactions.each(t, requireCommands) }
-
+// A disk that needs a second counts as one that does not answer, so the primary may hand over. Its
+// callers stay on their node. They must then reach the rate that a backup had before the cause.
 func TestCommandsShareSlowSyncs(t *testing.T) {
 	long(t)
-	slowSyncs.each(t, requireCommands)
+	slowSyncs.each(t, func(w *world, cause conditions) {
+		l := w.newLibrary()
+		atBackup := startLoad(submitters, l.backup.submits(nil))
+		time.Sleep(time.Second)
+		rate := atBackup.rate(2 * time.Second)
+		atBackup.stop()
+		require.Positive(w.t, rate, atBackup.describeFailures())
+
+		load := startLoad(submitters, l.primary.submits(nil))
+		load.relayed = func() (float64, bool) {
+			return rate, l.primary.Status().Primary != l.primary.config.Self
+		}
+		w.t.Logf("a backup takes %.0f commands a second", rate)
+		w.requireRate(cause, allowedCommands(cause.sync), load)
+	})
 }
 
 func TestADiskIsReplacedWithSlowSyncs(t *testing.T) {

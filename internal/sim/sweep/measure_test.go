@@ -72,6 +72,9 @@ func long(t *testing.T) {
 
 // load is some callers that each repeat a call.
 type load struct {
+	// relayed, if set, returns the usual rate of a backup, and whether the callers' node is one now.
+	relayed func() (rate float64, isBackup bool)
+
 	// done adds up the work of the calls that have succeeded.
 	done atomic.Int64
 	// failures counts the others, and lastError says why the last one has failed.
@@ -122,9 +125,19 @@ func (l *load) exactRate(over time.Duration) float64 {
 	return float64(l.done.Load()-before) / time.Since(began).Seconds()
 }
 
-// recovery returns how soon a second begins that has nine tenths of a rate.
+// usualRate returns the rate without a cause, given the rate at the start.
+func (l *load) usualRate(first float64) float64 {
+	if l.relayed != nil {
+		if rate, isBackup := l.relayed(); isBackup {
+			return rate
+		}
+	}
+	return first
+}
+
+// recovery returns how soon a second begins that has nine tenths of the usual rate.
 func (l *load) recovery(rate float64) (took time.Duration) {
-	for took < time.Minute && l.rate(time.Second) < 0.9*rate {
+	for took < time.Minute && l.rate(time.Second) < 0.9*l.usualRate(rate) {
 		took += time.Second
 	}
 	return took

@@ -17,10 +17,10 @@ Doubts == <<"open", "doubt", "erase", "serve">>
 Runs == [
   complete_before_sync |-> <<"request", "prepare", "complete", "crash", "lose", "open">> \o Trusts,
   one_copy |-> <<"leave", "copy 1", "complete", "crash", "rot copy", "open">> \o Trusts,
-  copies_left_unequal |->
+  older_copy_stays |->
     <<"leave", "copy 1", "crash", "open">> \o Trusts
     \o <<"serve", "crash", "rot copy", "open", "accept">> \o Trusts,
-  adoption_clears_doubt |->
+  adopts_unmarked |->
     Acked \o <<"crash", "rot">> \o Doubts
     \o <<"adopt", "sync", "crash", "open", "accept", "accept">> \o Trusts,
   release_before_checkpoint |->

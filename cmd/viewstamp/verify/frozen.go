@@ -16,7 +16,7 @@ var frozenModules = []string{
 }
 
 // frozenStatesMax is the largest search of a frozen module in the default set.
-const frozenStatesMax = 50_000
+const frozenStatesMax = 25_000
 
 func isFrozen(c spec.Cfg) bool { return slices.Contains(frozenModules, c.Module) }
 

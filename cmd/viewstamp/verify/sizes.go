@@ -102,6 +102,7 @@ func Full() Sizes {
 func Default() Sizes {
 	s, quick := Full(), Quick()
 	s.Clean, s.samplesFrozen = withoutLargeFrozen(s.Clean), true
+	s.Golden = withoutLargeFrozen(s.Golden)
 	s.CleanTLC = cheapest(1, s.CleanTLC, quick.CleanTLC)
 	s.MutantsTLC = cheapest(2, s.MutantsTLC, quick.MutantsTLC)
 	small := func(c spec.Cfg) bool { // TLC needs seconds even for the smallest graph of Core.

@@ -108,3 +108,24 @@ func TestAShortDiskEndsTheLogForAMemberOnceAndForAll(t *testing.T) {
 		assert.Positive(w.t, l.third.Metrics()["transfers_total"])
 	})
 }
+
+// The others take a command in each minute, so their logs stay within their limits.
+func TestAMemberThatWasDownForHoursFetchesNoDatabase(t *testing.T) {
+	t.Parallel()
+	long(t)
+	simulate(t, func(w *world) {
+		ctx, cancel := context.WithTimeout(w.t.Context(), 3*time.Hour)
+		defer cancel()
+		l := w.newLibrary()
+		l.third.stop()
+		l.primary.missPeriods(ctx, 2)
+		for range 120 {
+			time.Sleep(time.Minute)
+			l.primary.commit(ctx, []byte{1})
+		}
+		l.third.open()
+		l.third.awaitReady(ctx)
+		l.third.commit(ctx, nil)
+		assert.Zero(w.t, l.third.Metrics()["transfers_total"])
+	})
+}

@@ -34,9 +34,9 @@
 // one. Further logins wait. The shares for clients and for each peer are at least twice
 // clients.request_max.
 //
-// The server also makes run.memory the garbage collector's limit, unless GOMEMLIMIT is set. If the
-// live heap needs more, that limit follows it, so that the node does not spend its time collecting.
-// Below a run.memory of 640 MiB, the server also collects sooner than Go would, unless GOGC is set.
+// The server also derives the garbage collector's limit from run.memory, unless GOMEMLIMIT is set.
+// It leaves 32 MiB for the program's code, and a tenth for bursts. If the live heap needs more, the
+// limit follows it, so that the node does not spend its time collecting.
 //
 // # File descriptors
 //

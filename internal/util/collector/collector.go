@@ -73,6 +73,12 @@ func (u usage) need() int64 {
 	return u.heap + u.gaps + garbage + 4*u.stacks + programBytes/2
 }
 
+// limit returns Go's memory limit for a process that should stay within memory bytes. That limit is
+// soft: a burst that arrives during a collection exceeds it. A tenth of the memory is left for that.
+func (u usage) limit(memory int64) int64 {
+	return max(memory-memory/10-programBytes, u.need())
+}
+
 // pacing is set while Pace runs.
 var pacing atomic.Bool
 
@@ -89,7 +95,7 @@ func Pace(ctx context.Context, memory int64) {
 	defer debug.SetMemoryLimit(debug.SetMemoryLimit(-1))
 	var readings history
 	for ticks := time.Tick(time.Second / 2); ; {
-		debug.SetMemoryLimit(max(memory-programBytes, readings.withoutGarbage(readUsage()).need()))
+		debug.SetMemoryLimit(readings.withoutGarbage(readUsage()).limit(memory))
 		select {
 		case <-ticks:
 		case <-ctx.Done():

@@ -99,6 +99,16 @@ func TestPaceLeavesAnOperatorsSettingsAlone(t *testing.T) {
 	<-ended
 }
 
+func TestTheLimitLeavesRoomForABurstUnlessTheHeapNeedsIt(t *testing.T) {
+	t.Parallel()
+	for memory := int64(64 << 20); memory <= 1<<40; memory += memory / 2 {
+		small, large := usage{heap: memory / 10}, usage{heap: memory}
+		room := memory - programBytes - small.limit(memory)
+		require.InEpsilon(t, memory/10, room, 0.01, "a memory of %d bytes", memory)
+		require.Equal(t, large.need(), large.limit(memory), "a memory of %d bytes", memory)
+	}
+}
+
 func TestAHeapThatIsCostlyToScanGetsMoreGarbage(t *testing.T) {
 	t.Parallel()
 	const heap = 192 << 20

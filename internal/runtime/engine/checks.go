@@ -80,6 +80,9 @@ func (a *Applier) Open(disk storage.Disk) error {
 	case err != nil:
 		return err
 	case claimed:
+		if err := files.SyncMarkers(); err != nil {
+			return err
+		}
 		a.origin.unchecked, err = files.Unchecked()
 		return err
 	case a.index > 0:

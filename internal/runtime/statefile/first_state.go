@@ -71,7 +71,7 @@ func (s Store) MarkChecked() error {
 	if err := s.remove(nameUnchecked); err != nil {
 		return err
 	}
-	return s.Disk.SyncDir(datadir.Segments(s.Group))
+	return s.SyncMarkers()
 }
 
 // SetAside durably keeps a snapshot of a first state for the operator, and returns the file's name.

@@ -168,12 +168,16 @@ func (s Store) HasMachine() (bool, error) {
 // directory.
 func (s Store) MarkMachine() error { return s.mark(nameMachine) }
 
+// SyncMarkers makes the markers durable as they are. A boot calls it before it acts on them,
+// because the last process may have ended between a change and its sync.
+func (s Store) SyncMarkers() error { return s.Disk.SyncDir(datadir.Segments(s.Group)) }
+
 func (s Store) mark(name string) error {
 	f, err := s.recreate(name)
 	if err != nil {
 		return err
 	}
-	return multierr.Combine(f.Sync(), f.Close(), s.Disk.SyncDir(datadir.Segments(s.Group)))
+	return multierr.Combine(f.Sync(), f.Close(), s.SyncMarkers())
 }
 
 // Reader reads a state file from its start.

@@ -144,7 +144,7 @@ func leavesNoQuorum(stopped members.Nodes, list *members.List) bool {
 // may not have stored that list yet.
 func (b *Broker) executedMembers() *members.List {
 	stored := b.runtime.Members()
-	if executed := b.meta.members.Load(); executed != nil && executed.Version > stored.Version {
+	if executed := b.meta.members.Load(); executed != nil && executed.Supersedes(stored) {
 		return executed
 	}
 	return stored

@@ -61,6 +61,8 @@ func (s *Session) login(ctx context.Context, m *wire.Request) ([]byte, error) {
 		b.config.Log.Info("login refused", "address", s.conn.address, "user", given.User,
 			"reason", why.String())
 		return s.evict(m.Client, why)
+	case !s.awaitIdentity(ctx):
+		return s.refuse(m, protocol.StatusNotAccepted), nil
 	}
 	register := *m
 	// The body is replaced, so that no password enters the log.

@@ -10,6 +10,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/runtime/members"
 )
 
 // tryLogin returns why a new connection is evicted, or 0 if it is logged in.
@@ -87,4 +88,29 @@ func TestABackupResetsThePasswordOfARenamedRoot(t *testing.T) {
 	w.processes[0].stopped, w.processes[1].stopped = true, true
 	_, err := w.processes[2].ResetRootPassword(ctx, "alone")
 	require.ErrorContains(t, err, "start a quorum")
+}
+
+// A restored cluster has its level at once, but draws its identity a moment later. Until then it
+// goes by its name, as does every other cluster that is restored from the same backup.
+func TestALoginWaitsForAnIdentityThatIsDue(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, 3)
+	admin, p := w.processes[0].connect(), w.processes[1]
+	require.Zero(t, admin.do(protocol.OperationCreateUser,
+		&protocol.CreateUser{Name: "ann", Password: "secret", Status: protocol.UserActive}))
+	admin.level(t.Context(), []byte{metadata.LevelMax()})
+	for p.FeatureLevel() < members.FoundingLevel {
+		require.Less(t, w.now, time.Minute)
+		w.pass(1)
+	}
+	byName, due := p.clusterID(), w.now+20*tick
+	w.loses = func(_, to wire.ReplicaID, m wire.Message) bool {
+		return w.now < due && to == p.id && m.Command() != wire.CommandReply
+	}
+	require.False(t, p.executedMembers().Founded())
+
+	version := protocol.Version{Protocol: protocol.ProtocolVersion, Library: "t", Release: "1"}
+	assert.Zero(t, p.tryLogin(t, &protocol.Login{Version: version, User: "ann", Password: "secret"}))
+	assert.NotEqual(t, byName, p.clusterID())
+	assert.False(t, p.Members().Founded(), "the node need not have stored the identity")
 }

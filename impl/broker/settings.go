@@ -1,6 +1,8 @@
 package broker
 
 import (
+	"context"
+
 	"cmp"
 
 	"github.com/viewstamp/viewstamp/impl/replica"
@@ -34,9 +36,24 @@ func (b *Broker) withClusterID(reply []byte) []byte {
 	return reply
 }
 
+// awaitIdentity waits until this node knows the cluster's identity, if the feature level allows
+// one. It reports false if the context ends first.
+//
+// Two clusters that are restored from one backup have the same name. If either went by that name
+// for a moment, a client could take one for the other, or one cluster for two (R35).
+func (s *Session) awaitIdentity(ctx context.Context) bool {
+	b := s.broker
+	for b.FeatureLevel() >= members.FoundingLevel && !b.executedMembers().Founded() {
+		if s.pause(ctx); ctx.Err() != nil {
+			return false
+		}
+	}
+	return true
+}
+
 // clusterID returns the cluster's identity, which a restore changes.
 func (b *Broker) clusterID() wire.ClusterID {
-	if list := b.Members(); list.Founded() {
+	if list := b.executedMembers(); list.Founded() { // A full disk may not have stored it.
 		return wire.ClusterIDOf(list.ID)
 	}
 	return b.cluster

@@ -99,7 +99,6 @@ func (c *change) noteAcknowledgement(m *wire.PrepareOK) {
 
 // tickChange records the replica's progress, and lets a primary take its turn.
 func (g *Group) tickChange() {
-	g.tickFounding()
 	c, now := &g.change, g.observe()
 	epoch, target := members.EpochOf(now.View), c.list.Target()
 	g.reportLastView(now.View)

@@ -207,6 +207,7 @@ func (g *Group) Tick() {
 		g.steer(now)
 		g.tickChange()
 	}
+	g.tickFounding()
 	g.tickSubmissions() // After steer, so that a new view gets its requests in the same tick.
 	g.service.Tick()
 	g.announce()

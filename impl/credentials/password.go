@@ -12,6 +12,7 @@ import (
 	"golang.org/x/crypto/argon2"
 
 	"github.com/viewstamp/viewstamp/internal/util/collector"
+	"github.com/viewstamp/viewstamp/internal/util/passwordcost"
 )
 
 // PasswordMaxBytes is how long a password can be.
@@ -19,7 +20,6 @@ const PasswordMaxBytes = 255
 
 // The cost of new hashes, and how much of a stored one is accepted.
 const (
-	memoryKiB = 19456
 	passes    = 2
 	lanes     = 1
 	saltBytes = 16
@@ -48,7 +48,7 @@ func HashPassword(random io.Reader, password string) (string, error) {
 	if _, err := io.ReadFull(random, salt); err != nil {
 		return "", fmt.Errorf("hash password: read salt: %w", err)
 	}
-	h := hash{memoryKiB: memoryKiB, passes: passes, lanes: lanes, salt: salt}
+	h := hash{memoryKiB: passwordcost.MemoryKiB(), passes: passes, lanes: lanes, salt: salt}
 	h.key = h.keyOf(password)
 	return h.String(), nil
 }
@@ -74,7 +74,7 @@ func VerifyPassword(stored, password string) bool {
 
 // decoy is what is computed where there is no hash. Its key is nobody's: all zeros.
 var decoy = hash{
-	memoryKiB: memoryKiB, passes: passes, lanes: lanes,
+	memoryKiB: passwordcost.DefaultKiB, passes: passes, lanes: lanes,
 	salt: make([]byte, saltBytes), key: make([]byte, keyBytes),
 }
 

@@ -42,7 +42,7 @@ const (
 // cluster is three brokers on the testbed. One goroutine moves it on, one step at a time.
 type cluster struct {
 	t *testing.T
-	// token logs in as root. Checking a password would take most of a run's time.
+	// token logs in as root.
 	token string
 
 	// mu guards all of the simulation, and its sockets.

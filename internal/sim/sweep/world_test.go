@@ -16,6 +16,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/storage"
 	"github.com/viewstamp/viewstamp/internal/runtime/system"
+	"github.com/viewstamp/viewstamp/internal/util/passwordcost"
 )
 
 // conditions are all that a sweep varies in virtual time.
@@ -73,6 +74,7 @@ func worldAt(key string) *world {
 }
 
 func TestMain(m *testing.M) {
+	passwordcost.LowerForTests()
 	system.Listen = listen
 	// A node writes only on the connections that it has dialed, so each has a link of its own.
 	system.Dial = func(ctx context.Context, _ *net.Dialer, to string) (net.Conn, error) {

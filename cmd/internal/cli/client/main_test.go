@@ -1,0 +1,12 @@
+package client_test
+
+import (
+	"testing"
+
+	"github.com/viewstamp/viewstamp/internal/util/passwordcost"
+)
+
+func TestMain(m *testing.M) {
+	passwordcost.LowerForTests()
+	m.Run()
+}

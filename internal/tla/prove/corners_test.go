@@ -92,7 +92,7 @@ func TestTheTranslationTheEvaluatorAndTLCAgreeOnCornerCases(t *testing.T) {
 	t.Parallel()
 	tools := locateTools(t)
 	corners, _ := readCorners(t)
-	body := cornerState
+	body := cornerState + stepDefinitions()
 	for k, c := range corners {
 		body += fmt.Sprintf("E%d == %s\nOut%[1]d == Given /\\ out = E%[1]d\n", k, c.expression)
 		if !c.hasValue() {
@@ -114,6 +114,7 @@ func cornersInTranslation(t *testing.T, files map[string][]byte, xml []byte, cor
 	require.NoError(t, err)
 	y := newSystem(newModule(tree, files, "M", nil), nil)
 	state := newInterpreter(t, y).initialStates()[0].to
+	primesInTranslation(t, y, state)
 	var lies []*Obligation
 	var asked []corner
 	for k, c := range corners {
@@ -168,6 +169,7 @@ func cornersInEvaluator(t *testing.T, xml []byte, corners []corner) {
 	t.Helper()
 	module, err := eval.Parse("M", xml)
 	require.NoError(t, err)
+	actionsInEvaluator(t, module)
 	out, unsupported := slices.Index(module.Variables(), "out"), 0
 	m := module.NewMachine() // All cases share it, as all steps of a run do.
 	for k, c := range corners {

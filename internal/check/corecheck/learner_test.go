@@ -27,12 +27,14 @@ type group struct {
 	drop     func(to int, m wire.Message) bool
 	judge    *corecheck.Checker
 	rejected bool
+	events   []traces.Event
 }
 
 func (g *group) validate(e traces.Event) {
 	if g.rejected {
 		return
 	}
+	g.events = append(g.events, e)
 	if wrong := g.judge.Add(&e); wrong != "" {
 		g.rejected = true
 		g.t.Errorf("Core rejects %s of replica %d: %s", e.Action, e.Replica, wrong)

@@ -86,3 +86,15 @@ func TestOnlyTheBytesOfTheFirstMissingOpPostponeItsRepair(t *testing.T) {
 		assert.Equal(t, counts, r.timers.repair.left > 1, "%d ops later", distance)
 	}
 }
+
+// A sender that dies in the middle of a chunk must not keep the transfer from the next peer.
+func TestTheBytesOfAChunkKeepItsSenderForOnlyOneTimeout(t *testing.T) {
+	t.Parallel()
+	r, _ := fetching(t)
+	r.timers.transfer.backoff(r)
+	r.Step(Arriving{2, wire.Preview{Command: wire.CommandCheckpointChunk}})
+	for _, want := range []wire.ReplicaID{2, 2, 0} { // Each sender is asked twice.
+		r.repeatTransfer()
+		assert.Equal(t, want, r.transfer.sender)
+	}
+}

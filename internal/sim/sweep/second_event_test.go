@@ -37,7 +37,7 @@ func TestATransferEndsWhateverHappensDuringIt(t *testing.T) {
 	t.Parallel()
 	for name, event := range map[string]func(context.Context, library){
 		"the view changes": func(ctx context.Context, l library) {
-			require.NoError(t, l.primary.HandOver(ctx))
+			require.NoError(l.primary.world.t, l.primary.HandOver(ctx))
 		},
 		// Its new checkpoint ends the first transfer.
 		"the sender restarts": func(ctx context.Context, l library) {
@@ -88,6 +88,9 @@ func TestADegradedNodeEndsItsCallsWithTheRightOutcome(t *testing.T) {
 			calls.Go(func() { _, outcomes[i] = l.third.Submit(w.t.Context(), make([]byte, 1<<i)) })
 			time.Sleep(time.Second)
 		}
+		ctx, cancel := context.WithTimeout(w.t.Context(), 5*time.Second)
+		defer cancel()
+		assert.ErrorContains(w.t, l.third.Read(ctx, func(*store) {}), "use another node")
 		w.set(usual)
 		calls.Wait()
 		time.Sleep(10 * time.Second)

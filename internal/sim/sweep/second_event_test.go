@@ -3,6 +3,7 @@ package sweep
 import (
 	"context"
 	"errors"
+	"io"
 	"sync"
 	"testing"
 	"time"
@@ -108,5 +109,48 @@ func TestADegradedNodeEndsItsCallsWithTheRightOutcome(t *testing.T) {
 		}
 		assert.Positive(w.t, unknownAndApplied, "%v", outcomes)
 		assert.Positive(w.t, refused, "%v", outcomes)
+	})
+}
+
+// The new node must remember each sender that has failed, or it would never ask the primary.
+func TestAReplacedDiskGoesOnAfterASecondSenderFails(t *testing.T) {
+	t.Parallel()
+	long(t)
+	simulate(t, func(w *world) {
+		ctx, cancel := context.WithTimeout(w.t.Context(), 40*time.Second)
+		defer cancel()
+		lost, primary, others := w.loseFifthDisk(ctx)
+		for _, m := range others {
+			if m != primary {
+				m.onSnapshot.Store(new(func(io.Writer) error { return errors.New("no space") }))
+			}
+		}
+		lost.open()
+		lost.awaitReady(ctx)
+	})
+}
+
+// The primary's prepares keep arriving on a narrow link, while its Snapshot fails. Only the bytes
+// of a chunk show that a sender works, so the new node must return to the backup.
+func TestPreparesOfASenderAreNoProgressOfItsTransfer(t *testing.T) {
+	t.Parallel()
+	long(t)
+	simulate(t, func(w *world) {
+		ctx, cancel := context.WithTimeout(w.t.Context(), 40*time.Second)
+		defer cancel()
+		l, narrow := w.loseThirdDisk(), usual
+		l.primary.onSnapshot.Store(new(func(io.Writer) error { return errors.New("no space") }))
+		l.backup.onSnapshot.Store(new(func(io.Writer) error {
+			l.backup.onSnapshot.Store(nil)
+			return errors.New("busy")
+		}))
+		narrow.mesh.bytesPerSecond = megabit
+		w.set(narrow)
+		l.third.open()
+		for l.backup.snapshots.Load() < 2 {
+			l.primary.commit(ctx, make([]byte, 100<<10))
+			time.Sleep(2 * time.Second)
+		}
+		assert.Positive(w.t, l.primary.snapshots.Load())
 	})
 }

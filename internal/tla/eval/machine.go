@@ -152,14 +152,17 @@ func (in *scope) substitutions() *scope {
 	return in
 }
 
-// within returns the scope of the body of a LET or an instance.
+// within returns the scope of the body of a LET or an instance. A definition of a LET sees the
+// earlier ones. The substitutions of an instance are simultaneous, so none sees another.
 func (in *scope) within(n *node) *scope {
+	inner := in
 	for _, b := range n.binders {
-		in = &scope{
-			symbol: b.symbol, body: b.to, origin: in, outer: in, isSubstitution: n.op == opInstance,
+		inner = &scope{symbol: b.symbol, body: b.to, origin: inner, outer: inner}
+		if n.op == opInstance {
+			inner.origin, inner.isSubstitution = in, true
 		}
 	}
-	return in
+	return inner
 }
 
 // expand returns the expression that a use of a symbol stands for, and the scope of that

@@ -39,7 +39,15 @@ First(x, y) == x
 Minus(x, y) == x - y
 Above(y) == {x \in S : x > y}
 Twice(F(_), x) == F(F(x))
+Turned == INSTANCE Swap WITH p <- i, q <- j
 `
+
+// cornerModules are the other modules of the corner cases. Swap both extends and instantiates Pair,
+// so the same symbols stand on both sides of its substitutions.
+var cornerModules = map[string]string{
+	"Pair": "CONSTANTS p, q\nBoth == <<p, q>>",
+	"Swap": "EXTENDS Pair\nOther == INSTANCE Pair WITH p <- q, q <- p",
+}
 
 // The results of a case that are no values. testdata/corners.txt describes them.
 const undefined, refused = "undefined", "refused"
@@ -101,6 +109,9 @@ func TestTheTranslationTheEvaluatorAndTLCAgreeOnCornerCases(t *testing.T) {
 		body += fmt.Sprintf("Is%d == i = 2 /\\ E%[1]d = %s\n", k, c.value)
 	}
 	files := moduleFiles(body)
+	for name, text := range cornerModules {
+		files[name+".tla"] = fmt.Appendf(nil, "---- MODULE %s ----\n%s\n====\n", name, text)
+	}
 	xml, err := tools.Export(t.Context(), tlc.Job{Files: files, Module: "M"})
 	require.NoError(t, err)
 	t.Run("translation", func(t *testing.T) { cornersInTranslation(t, files, xml, corners) })

@@ -2,6 +2,7 @@ package roster
 
 import (
 	"errors"
+	"fmt"
 	"sync"
 
 	"github.com/viewstamp/viewstamp/impl/storage"
@@ -42,6 +43,13 @@ func Open(disk storage.Disk, config Config) (*Roster, error) {
 	entries, err := list(disk)
 	if err != nil {
 		return nil, err
+	}
+	// The last process may have ended between a change and its sync. Peers will hear what the folder
+	// has now, so a power cut must not undo that. The member list is in the same folder.
+	if len(entries) > 0 {
+		if err := disk.SyncDir(folder); err != nil && !errors.Is(err, storage.ErrFull) {
+			return nil, fmt.Errorf("sync the roster: %w", err)
+		}
 	}
 	r := &Roster{config: config, disk: disk}
 	for _, e := range entries {

@@ -5,6 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/viewstamp/viewstamp/impl/storage"
 	"github.com/viewstamp/viewstamp/impl/storage/memdisk"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/runtime/detector"
@@ -174,4 +175,24 @@ func TestAnErasedDirectoryIsBlank(t *testing.T) {
 	c, nodes := newCluster(t, 3)
 	require.NoError(t, roster.Erase(nodes[2].disk))
 	require.ErrorIs(t, meet(c.losePower(nodes[2]), nodes[0]), roster.ErrPeerDirectory)
+}
+
+// unsynced is the disk of a process that ends before it syncs a directory.
+type unsynced struct{ storage.Disk }
+
+func (unsynced) SyncDir(string) error { return nil }
+
+func TestAPowerCutKeepsTheIdentityThatABootHasSeen(t *testing.T) {
+	t.Parallel()
+	c := &cluster{t: t, nodes: 3, boots: 1}
+	n := &node{disk: memdisk.New(1), config: roster.Config{
+		Boot: 1, Members: func() members.Nodes { return members.Below(c.nodes) },
+	}}
+	_, err := roster.Open(unsynced{n.disk}, n.config)
+	require.NoError(t, err)
+	n.disk.Kill()
+	shown := c.boot(n).Card(1).Own
+
+	n.disk.PowerLoss(memdisk.Nothing)
+	require.Equal(t, shown, c.boot(n).Card(1).Own)
 }

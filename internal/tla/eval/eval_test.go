@@ -17,9 +17,6 @@ import (
 
 func parse(t *testing.T, name string, files map[string][]byte) *eval.Module {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("the parser needs Java; make test-full runs this test")
-	}
 	tools, err := tlc.Locate(t.Context())
 	if err != nil && !tlc.Required() {
 		t.Skip(err)
@@ -63,6 +60,9 @@ func TestAnExpressionWithoutOneCertainValueIsAnError(t *testing.T) {
 
 func TestTheStateGraphsOfCoreAreThoseOfTLC(t *testing.T) {
 	t.Parallel()
+	if testing.Short() {
+		t.Skip("long; make test-full runs it")
+	}
 	files, err := spec.ModuleFiles("Core")
 	require.NoError(t, err)
 	module := parse(t, "Core", files)

@@ -52,6 +52,10 @@ var cornerModules = map[string]string{
 // The results of a case that are no values. testdata/corners.txt describes them.
 const undefined, refused = "undefined", "refused"
 
+// So many cases are outside the subsets of the prover and the evaluator. The numbers are exact, so
+// that neither can lose an operator unnoticed.
+const outsideProver, outsideEvaluator = 3, 20
+
 // corner is a case of testdata/corners.txt. Case k is the definition Ek of the module.
 type corner struct{ expression, value string }
 
@@ -140,7 +144,7 @@ func cornersInTranslation(t *testing.T, files map[string][]byte, xml []byte, cor
 		assert.Equal(t, c.want(t), got, c.expression)
 		lies, asked = append(lies, lie), append(asked, c)
 	}
-	assert.Greater(t, len(asked), len(corners)*19/20)
+	assert.Len(t, asked, len(corners)-outsideProver)
 	// The solver gets other formulas than the ones that were just evaluated.
 	o := Options{Limit: vacuityLimit, Workers: 2}
 	answers, err := locateSolver(t).decide(t.Context(), lies, o)
@@ -187,13 +191,13 @@ func cornersInEvaluator(t *testing.T, xml []byte, corners []corner) {
 		got := undefined
 		err := m.Try(func() { got = m.Text(m.Initial(fmt.Sprint("Out", k), nil)[0][out]) })
 		if err != nil && strings.HasSuffix(err.Error(), "is not supported") {
+			t.Logf("the evaluator refuses %s: %v", c.expression, err)
 			unsupported++
 			continue
 		}
 		assert.Equal(t, c.want(t), got, "%s: %v", c.expression, err)
 	}
-	t.Logf("the evaluator does not support %d of %d cases", unsupported, len(corners))
-	assert.Less(t, unsupported, len(corners)/6)
+	assert.Equal(t, outsideEvaluator, unsupported)
 }
 
 // cornersInTLC uses TLC's evaluator, which goes on after an expression without a value.

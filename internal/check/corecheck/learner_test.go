@@ -28,6 +28,7 @@ type group struct {
 	judge    *corecheck.Checker
 	rejected bool
 	events   []traces.Event
+	written  [4][]wire.PrepareHeader
 }
 
 func (g *group) validate(e traces.Event) {
@@ -79,6 +80,7 @@ func (g *group) input(r int, in vsr.Input) {
 		g.report(r, out.Events)
 		push := func(to int, in vsr.Input) { g.queue = append(g.queue, delivery{to, in}) }
 		for _, p := range out.StorePrepares {
+			g.written[r] = append(g.written[r], p.Prepare.Header)
 			push(r, vsr.PrepareStored{ID: p.Prepare.Header.ID()})
 		}
 		if out.StoreState != nil {

@@ -9,7 +9,9 @@ import (
 	"github.com/viewstamp/viewstamp/impl/sim"
 	"github.com/viewstamp/viewstamp/impl/statemachine"
 	"github.com/viewstamp/viewstamp/impl/vsr"
+	"github.com/viewstamp/viewstamp/internal/check/corecheck"
 	"github.com/viewstamp/viewstamp/internal/sim/judged"
+	"github.com/viewstamp/viewstamp/traces"
 )
 
 // The cores boot under one setting, and are then judged by another.
@@ -33,6 +35,32 @@ func TestACoreThatIgnoresItsSettingIsRejected(t *testing.T) {
 		assert.Contains(t, rejection, want)
 		assert.Equal(t, want == "", rejection == "", rejection)
 	}
+}
+
+func TestEachBootMustHaveThePolicyOfItsSetting(t *testing.T) {
+	t.Parallel()
+	r, c := everythingTwice(t), corecheck.New(3)
+	for _, action := range []string{"Create", traces.ActionRestart} {
+		boot := &r[r.last(action)]
+		assert.Empty(t, c.CheckSetting(boot, corecheck.Setting{Replicated: true}))
+		assert.Contains(t, c.CheckSetting(boot, corecheck.Setting{}), "another policy than its group")
+	}
+}
+
+// View 1 is sealed, and view 2 is not yet.
+func TestAnAbstentionNeedsASealOnlyIfAllNodesSeal(t *testing.T) {
+	t.Parallel()
+	r, c := everythingTwice(t), corecheck.New(3)
+	_, wrong := r[:r.last("BeginSeal")].feed(c)
+	require.Empty(t, wrong)
+	abstain := func(view uint32, s corecheck.Setting) string {
+		e := like(r[r.last(traces.ActionRestart)], "Abstain", traces.Args{View: view})
+		return c.CheckSetting(&e, s)
+	}
+	all := corecheck.Setting{Seals: true, AllSeal: true}
+	assert.Empty(t, abstain(1, all))
+	assert.Contains(t, abstain(2, all), "no replica has sealed the view")
+	assert.Empty(t, abstain(2, corecheck.Setting{Seals: true}))
 }
 
 func changeView(cluster *sim.Cluster) {

@@ -45,6 +45,63 @@ var neededBy = map[string][]string{
 	traces.ActionWalkExecute:    {traces.ActionWalkExecute},
 }
 
+// aboutAPrepare are the actions whose op and checksum name a prepare that the validator knows.
+var aboutAPrepare = []string{
+	traces.ActionPrimaryStore, "BeginAppend", traces.ActionReceivePrepare, "Acknowledge",
+	traces.ActionPrimaryCommit, "BeginExecute", traces.ActionWalkExecute, "BeginFill",
+	traces.ActionRepairPrepare, traces.EventTakeCheckpoint,
+}
+
+// parameters are changes to Args and Choices, each with the actions whose step depends on that
+// field. An event that completes a change of view is not among them, because Core takes the view
+// and the log from the event that began it.
+var parameters = []struct {
+	name    string
+	change  func(*traces.Event)
+	actions []string
+}{
+	{"op", anotherOp, slices.Concat(aboutAPrepare, []string{
+		traces.ActionClientRequest, traces.ActionMergeVotes, "BeginLead", "BeginAdopt", "Read",
+	})},
+	{"checksum", anotherChecksum, aboutAPrepare},
+	{"checksum, to none", func(e *traces.Event) { e.Args.Checksum = "" }, aboutAPrepare},
+	{"view", anotherView, []string{
+		traces.ActionClientRequest, "BeginViewChange", "BeginSeal", "BeginLead", "BeginAdopt",
+		"ReceiveProbe", "ConfirmView",
+	}},
+	{"commit", anotherCommit, []string{
+		traces.ActionReceiveCommit, traces.ActionMergeVotes, "BeginLead",
+	}},
+	{
+		"sender", func(e *traces.Event) { e.Args.From = new((*e.Args.From + 1) % 3) },
+		[]string{"BeginSeal", "ReceiveProbe"},
+	},
+	{
+		"receiver", func(e *traces.Event) { e.Args.To = new((*e.Args.To + 1) % 3) },
+		[]string{"ConfirmSeal", "ConfirmView"},
+	},
+	{
+		"boot of the peer", func(e *traces.Event) { e.Args.Incarnation += "f" },
+		[]string{"BeginSeal", "ConfirmSeal", "ReceiveProbe", "ConfirmView"},
+	},
+	{"round", func(e *traces.Event) { e.Choices.Round++ }, []string{"BeginSeal", "BeginRound"}},
+	{
+		"parent", func(e *traces.Event) { e.Choices.Parent += "f" },
+		[]string{traces.ActionClientRequest},
+	},
+	{"head", func(e *traces.Event) { e.Choices.Head += "f" }, []string{
+		traces.ActionSendDoViewChange, traces.ActionMergeVotes, "BeginLead", "BeginAdopt",
+	}},
+	{
+		"voters of the merge", func(e *traces.Event) { e.Args.Quorum = []int{e.Replica} },
+		[]string{traces.ActionMergeVotes},
+	},
+	{
+		"acknowledgements", func(e *traces.Event) { e.Choices.Quorum = []int{e.Replica} },
+		[]string{traces.ActionPrimaryCommit},
+	},
+}
+
 func recordNodes(t *testing.T, seed uint64) *traces.Trace {
 	t.Helper()
 	options := nodes.Options{
@@ -92,7 +149,7 @@ func rejects(c *corecheck.Checker, events ...traces.Event) bool {
 	return slices.ContainsFunc(events, func(e traces.Event) bool { return c.Add(&e) != "" })
 }
 
-// alter requires that the checker rejects an event with any other state, round or incarnation.
+// alter requires that the checker rejects an event with another state, parameter or incarnation.
 func alter(t *testing.T, c *corecheck.Checker, e traces.Event) {
 	t.Helper()
 	for _, field := range fields {
@@ -100,11 +157,13 @@ func alter(t *testing.T, c *corecheck.Checker, e traces.Event) {
 		field.change(&altered.After)
 		assert.True(t, rejects(c, altered), "line %d, %s: %s changed", e.Line(), e.Action, field.name)
 	}
-	if e.Action == "BeginSeal" || e.Action == "BeginRound" {
-		altered := e
-		altered.Choices = new(*e.Choices)
-		altered.Choices.Round++
-		assert.True(t, rejects(c, altered), "line %d, %s: round changed", e.Line(), e.Action)
+	for _, p := range parameters {
+		if slices.Contains(p.actions, e.Action) {
+			altered := e
+			altered.Choices = new(*e.Choices)
+			p.change(&altered)
+			assert.True(t, rejects(c, altered), "line %d, %s: %s changed", e.Line(), e.Action, p.name)
+		}
 	}
 	if e.Action != traces.ActionRestart && e.Action != "Create" {
 		e.After.Incarnation += "f"
@@ -145,5 +204,10 @@ func TestTheValidatorOfCoreRejectsLaterEventsThatAreAlteredOrDropped(t *testing.
 	}
 	for action := range neededBy {
 		assert.True(t, dropped[nth{action, 2}], "no boot has a second %s to drop", action)
+	}
+	for _, p := range parameters {
+		for _, action := range p.actions {
+			assert.True(t, altered[nth{action, 1}], "no boot has a %s to alter", action)
+		}
 	}
 }

@@ -123,6 +123,33 @@ func TestAnAlteredCheckpointIsRejectedAtItsLine(t *testing.T) {
 	}
 }
 
+// The primary has just added an op to its log, and has executed an earlier one.
+func TestAnOpThatIsOnlyStoredHasNoCheckpoint(t *testing.T) {
+	t.Parallel()
+	trace := recording(t, sim.Options{Seed: 1, Ticks: 100, Faults: sim.FaultsNone})
+	trace.Header.Checkpoints = true
+	at := slices.IndexFunc(trace.Events, func(e traces.Event) bool {
+		return e.Action == traces.ActionClientRequest && e.After.CommitMin > 0
+	})
+	require.GreaterOrEqual(t, at, 0)
+	stored, before := trace.Events[at], trace.Events[:at+1]
+	verdict := func(action string, op uint64) *conform.Mismatch {
+		e := stored
+		e.Step, e.Action, e.Stutter, e.Args = e.Step+1, action, true, traces.Args{Op: op}
+		trace.Events = slices.Concat(before, []traces.Event{e})
+		return reportOf(t, trace).Mismatch
+	}
+	require.Nil(t, verdict(traces.EventTakeCheckpoint, stored.After.CommitMin))
+	for action, want := range map[string]string{
+		traces.EventTakeCheckpoint: "a checkpoint is of an executed op",
+		traces.EventStartTransfer:  "a checkpoint is of a committed op",
+	} {
+		mismatch := verdict(action, stored.After.OpHead)
+		require.NotNil(t, mismatch, action)
+		assert.Contains(t, mismatch.String(), want)
+	}
+}
+
 // A replica that has taken a checkpoint never goes on from below it.
 func TestARestartBelowTheCheckpointIsRejected(t *testing.T) {
 	t.Parallel()

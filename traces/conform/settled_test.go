@@ -74,3 +74,24 @@ func TestSettledOpsComeBackAsTheyWere(t *testing.T) {
 		}
 	})
 }
+
+// A binding keeps its latest pairs apart from the older ones, and must look in both.
+func TestAnEntryHasOneChecksumHoweverOldItIs(t *testing.T) {
+	t.Parallel()
+	b := newBinding()
+	b.past = &settledOps{}
+	const last = latestMax + 1
+	for op := vsr.Op(1); op <= last; op++ {
+		var ok bool
+		b, ok = b.with(fmt.Sprint(op), vsr.Entry{Op: op})
+		require.True(t, ok)
+	}
+	for _, op := range []vsr.Op{1, last} {
+		_, ok := b.with(fmt.Sprint(op), vsr.Entry{Op: op})
+		assert.True(t, ok, "op %d with its checksum", op)
+		_, ok = b.with("new", vsr.Entry{Op: op})
+		assert.False(t, ok, "op %d with a second checksum", op)
+		_, ok = b.with(fmt.Sprint(op), vsr.Entry{Op: last + 1})
+		assert.False(t, ok, "another op with the checksum of op %d", op)
+	}
+}

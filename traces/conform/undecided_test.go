@@ -81,3 +81,14 @@ func TestLossyDisksExcuseOnlyWhatADiskFaultExplains(t *testing.T) {
 	require.Nil(t, report.Mismatch)
 	require.Contains(t, report.Undecided, "restarted from a disk")
 }
+
+func TestATraceWhoseMembersChangeIsUndecided(t *testing.T) {
+	t.Parallel()
+	trace := refusals()
+	trace.Header.Version, trace.Events = traces.Version, trace.Events[1:]
+	require.True(t, reportOf(t, trace).Passed())
+	trace.Events[1].Epoch = &traces.Epoch{Voters: []int{0, 1, 3}}
+	report := reportOf(t, trace)
+	require.False(t, report.Passed())
+	require.Contains(t, report.Undecided, "the members change")
+}

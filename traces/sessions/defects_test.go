@@ -184,6 +184,11 @@ var defects = map[string]defect{
 			a.Body[1] = byte(op)
 		}
 	}},
+	"refusal_of_another_request": {said: func(a *clienttable.Answer, _ message, _ wire.Op) {
+		if a.Kind == clienttable.Refused {
+			a.Checksum.Lo++
+		}
+	}},
 	"snapshot_loses_slots": {stored: func(_ clienttable.Config, b []byte) []byte {
 		slots := b[atSlots : atSlots+int(binary.LittleEndian.Uint32(b[atCapacity:]))]
 		slices.Sort(slots)
@@ -244,4 +249,27 @@ func TestAMismatchSaysWhatDiffers(t *testing.T) {
 	p[0].State.Table[0].Slots = 2
 	err := sessions.NewGroup(c, sessions.Production()).Follow(p)
 	require.EqualError(t, err, "step 0, initial state: replica 0, capacity: model 2, table 1")
+}
+
+// The model does not say what a snapshot holds, so only another table can show this difference.
+func TestTablesAtOneOpMustHaveOneSnapshot(t *testing.T) {
+	t.Parallel()
+	c, snapshots := sessions.Large()[0].Config, 0
+	start := sessions.Walk(c, 1)[:1]
+	require.NoError(t, sessions.NewGroup(c, defect{}.maker()).Follow(start))
+	d := defect{stored: func(_ clienttable.Config, b []byte) []byte {
+		snapshots++
+		b[atSlots] = byte(snapshots)
+		return b
+	}}
+	assert.ErrorContains(t, sessions.NewGroup(c, d.maker()).Follow(start), "replica 1, snapshot")
+}
+
+func TestATableMustBeAtTheOpOfItsReplica(t *testing.T) {
+	t.Parallel()
+	c := sessions.Large()[0].Config
+	start := sessions.Walk(c, 1)[:1]
+	start[0].State.CommitMin[1]++
+	err := sessions.NewGroup(c, sessions.Production()).Follow(start)
+	assert.ErrorContains(t, err, "replica 1, op: model 1, table 0")
 }

@@ -2,6 +2,7 @@ package storage_test
 
 import (
 	"maps"
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -65,6 +66,59 @@ func TestEveryMutantOfCheckpointsIsToldApart(t *testing.T) {
 			assert.Fail(t, "the mutant was followed")
 		})
 	}
+}
+
+// The model's state after a later boot is altered, so the code has found something else.
+func TestEachBootIsComparedWithTheModel(t *testing.T) {
+	t.Parallel()
+	c := storage.Kept()[0].Config
+	var path storage.Path
+	for seed, boots := uint64(0), 0; boots < 2; seed++ {
+		require.Less(t, seed, uint64(20), "no walk boots twice")
+		walk := storage.KeptWalk(c, seed)
+		boots = 0
+		for i, step := range walk {
+			if step.Action.Kind == model.JournalBoot {
+				path, boots = walk[:i+1], boots+1
+			}
+		}
+	}
+	follow := func(change func(*model.JournalState)) error {
+		keeper, err := storage.NewKeeper(c, storage.Production())
+		require.NoError(t, err)
+		altered := slices.Clone(path)
+		change(&altered[len(altered)-1].State)
+		return keeper.Follow(altered)
+	}
+	require.NoError(t, follow(func(*model.JournalState) {}))
+	for what, change := range map[string]func(*model.JournalState){
+		"boot is refused":      func(s *model.JournalState) { s.Status = model.JournalRefused },
+		"checkpoint":           func(s *model.JournalState) { s.SnapshotCache ^= 1 },
+		"checkpoint reference": func(s *model.JournalState) { s.Superblock.Checkpoint++ },
+		"view":                 func(s *model.JournalState) { s.View++ },
+	} {
+		var mismatch *storage.Mismatch
+		require.ErrorAs(t, follow(change), &mismatch, what)
+		assert.Equal(t, what, mismatch.What)
+		assert.Equal(t, len(path)-1, mismatch.Step)
+	}
+}
+
+// garbling is a log that finds the right prepares, and returns other bodies for them.
+type garbling struct{ storage.Log }
+
+func (g garbling) Read(group wire.GroupID, id wire.PrepareID) ([]byte, error) {
+	body, err := g.Log.Read(group, id)
+	return append(slices.Clone(body), 0), err
+}
+
+func TestALogThatReturnsAnotherBodyIsFound(t *testing.T) {
+	t.Parallel()
+	maker := wrapping(func(l storage.Log) storage.Log { return garbling{l} })
+	_, err := storage.FollowKept(storage.Kept()[0], maker, 0)
+	var mismatch *storage.Mismatch
+	require.ErrorAs(t, err, &mismatch)
+	assert.Regexp(t, `^body of \[.*\]$`, mismatch.What)
 }
 
 // releasing is a log whose releases have a defect.

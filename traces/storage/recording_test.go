@@ -144,6 +144,9 @@ func TestABadRecordingIsRefusedWithItsLine(t *testing.T) {
 		"an unknown deed":  {head + `{"do":"dance"}`, `line 2: do is "dance", expected view`},
 		"an empty append":  {head + `{"do":"append"}`, "line 2: append without a batch"},
 		"an empty boot":    {head + `{"do":"boot"}`, "line 2: boot without its recovered state"},
+		"an empty superblock": {
+			head + `{"do":"superblock"}`, "line 2: superblock without its content",
+		},
 		"a long log": {
 			head + `{"do":"append","batch":[{"log_view":0,"views":[0,0,0]}]}`,
 			"line 2: a log of 3 ops, expected at most 2",

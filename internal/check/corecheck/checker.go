@@ -328,8 +328,8 @@ func (g *group) checkIncarnation(e *traces.Event) string {
 	switch {
 	case now == "":
 		return "the event has no incarnation"
-	case isBoot(e) && now == last:
-		return "a boot has the incarnation of the boot before"
+	case isBoot(e) && (now == last || slices.Contains(g.boots[e.Replica].earlier, now)):
+		return "a boot has the incarnation of an earlier boot"
 	case !isBoot(e) && now != last:
 		return "the incarnation changes without a boot"
 	}

@@ -113,5 +113,12 @@ func TestASecondBootNeedsItsOwnFaultAndIncarnation(t *testing.T) {
 		e.After.Incarnation = g.events[first].After.Incarnation
 		return true
 	})
-	assert.Contains(t, wrong, "the incarnation of the boot before")
+	assert.Contains(t, wrong, "the incarnation of an earlier boot")
+
+	created := slices.IndexFunc(g.events, func(e traces.Event) bool { return e.Replica == 2 })
+	wrong = g.rejection(second, traces.ActionRestart, func(e *traces.Event) bool {
+		e.After.Incarnation = g.events[created].After.Incarnation
+		return true
+	})
+	assert.Contains(t, wrong, "the incarnation of an earlier boot")
 }

@@ -37,13 +37,17 @@ func (c *Checker) CheckSetting(e *traces.Event, s Setting) string {
 	}
 	kind := kinds[e.Action]
 	needsSeal := kind == coremodel.SendVote && s.Seals || kind == coremodel.Abstain && s.AllSeal
+	view := e.Args.View
+	if kind == coremodel.SendVote { // Core reads no view from the arguments of a vote.
+		view = e.After.View
+	}
 	switch g := c.groups[e.Group]; {
 	case isBoot(e) && e.Choices.Replicated != s.Replicated:
 		return "the replica boots with another policy than its group was given"
 	case kind == coremodel.Merge && e.Choices.Abstention != s.Abstention:
 		return fmt.Sprintf("the merge has abstention %t, and the feature level prescribes %t",
 			e.Choices.Abstention, s.Abstention)
-	case needsSeal && g != nil && !g.In(e.Args.View).Sealed:
+	case needsSeal && g != nil && !g.In(view).Sealed:
 		return fmt.Sprintf("%s is not enabled: no replica has sealed the view", kind)
 	}
 	return ""

@@ -63,6 +63,18 @@ func TestAnAbstentionNeedsASealOnlyIfAllNodesSeal(t *testing.T) {
 	assert.Empty(t, abstain(2, corecheck.Setting{Seals: true}))
 }
 
+// Core takes the view of a vote from the replica's state, whatever the event's arguments say.
+func TestAVoteNeedsASealOfItsReplicasOwnView(t *testing.T) {
+	t.Parallel()
+	r, c := everythingTwice(t), corecheck.New(3)
+	_, wrong := r[:r.last("BeginSeal")].feed(c)
+	require.Empty(t, wrong)
+	vote, sealing := r[r.first(traces.ActionSendDoViewChange)], corecheck.Setting{Seals: true}
+	assert.Empty(t, c.CheckSetting(&vote, sealing))
+	vote.After.View = 2
+	assert.Contains(t, c.CheckSetting(&vote, sealing), "no replica has sealed the view")
+}
+
 func changeView(cluster *sim.Cluster) {
 	cluster.Input(1, vsr.LeaveView{})
 	for range 10 {

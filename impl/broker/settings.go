@@ -1,9 +1,8 @@
 package broker
 
 import (
-	"context"
-
 	"cmp"
+	"context"
 
 	"github.com/viewstamp/viewstamp/impl/replica"
 	"github.com/viewstamp/viewstamp/impl/statemachine"

@@ -1,12 +1,12 @@
 package engine
 
 import (
-	"errors"
 	"log/slog"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+	"go.uber.org/multierr"
 
 	"github.com/viewstamp/viewstamp/impl/storage"
 	"github.com/viewstamp/viewstamp/impl/storage/memdisk"
@@ -26,7 +26,7 @@ func TestAPowerCutKeepsTheMarkersThatABootHasSeen(t *testing.T) {
 	for name, test := range map[string]struct{ before, change func(statefile.Store) error }{
 		"the directory is claimed": {statefile.Store.MarkUnchecked, statefile.Store.MarkMachine},
 		"the machine is accepted": {
-			func(s statefile.Store) error { return errors.Join(s.MarkUnchecked(), s.MarkMachine()) },
+			func(s statefile.Store) error { return multierr.Append(s.MarkUnchecked(), s.MarkMachine()) },
 			statefile.Store.MarkChecked,
 		},
 	} {

@@ -74,7 +74,7 @@ func (u usage) need() int64 {
 }
 
 // limit returns Go's memory limit for a process that should stay within memory bytes. That limit is
-// soft: a burst that arrives during a collection exceeds it. A tenth of the memory is left for that.
+// soft: a burst during a collection exceeds it. A tenth of the memory is left for that.
 func (u usage) limit(memory int64) int64 {
 	return max(memory-memory/10-programBytes, u.need())
 }

@@ -35,7 +35,11 @@ func TestAnOldClusterPassesTheLimitsOf32BitsAndReplacesADisk(t *testing.T) {
 	assert.GreaterOrEqual(t, s.result.Hosts[hostOldInstall], 2)
 	assert.Greater(t, p.state(1).CommitMin, wire.Op(limit))
 	assert.EqualValues(t, 60_000, members.EpochOf(p.state(1).View))
-	assert.Greater(t, s.clients[0].number, wire.RequestNumber(limit))
+	highest := wire.RequestNumber(0)
+	for _, c := range s.clients { // A client that has lost its session counts from 1 again.
+		highest = max(highest, c.number)
+	}
+	assert.Greater(t, highest, wire.RequestNumber(limit))
 	partition, isPartition := p.sessions(1).Machine().(*partitionMachine)
 	require.True(t, isPartition)
 	assert.Greater(t, partition.Stats().Next, uint64(limit))

@@ -28,13 +28,16 @@ func Files() map[string][]byte {
 }
 
 // storedFiles returns the embedded files with the manifest unmerged. The result is shared.
-var storedFiles = sync.OnceValue(func() map[string][]byte {
+var storedFiles = sync.OnceValue(readEmbedded)
+
+// readEmbedded returns a new copy of the embedded files, with the manifest unmerged.
+func readEmbedded() map[string][]byte {
 	files, err := filesOf(embedded)
 	if err != nil {
 		panic(fmt.Sprintf("spec: embedded files: %v", err))
 	}
 	return files
-})
+}
 
 // mergedManifest returns the manifest as one JSON text. It leaves out a malformed file, which
 // [Read] reports with its line.

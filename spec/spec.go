@@ -58,7 +58,10 @@ func moduleFiles(all map[string][]byte, module string) (map[string][]byte, error
 // SHA256 returns the hash, in hex, of the module's text and of all modules that it
 // extends or instantiates (the form is in the package comment); empty if there is no such module.
 // The header "spec" of a trace holds SHA256("VSR").
-func SHA256(module string) string { return SHA256Of(Files(), module) }
+func SHA256(module string) string {
+	// A node needs only this hash. The shared copy of the files would stay in its heap for good.
+	return SHA256Of(readEmbedded(), module)
+}
 
 func hashFiles(files map[string][]byte) string {
 	whole := sha256.New()

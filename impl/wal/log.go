@@ -311,6 +311,9 @@ const (
 	// bufferBytesMax limits the buffer that is kept between batches. Hosts end a batch at 4 MiB of
 	// bodies, and the rest is for the indexes and the last body.
 	bufferBytesMax = 6 << 20
+	// hugePageBytes is the step by which the buffer grows for large batches. [storage.Aligned] puts
+	// such a buffer into huge pages.
+	hugePageBytes = 2 << 20
 	// largeBatchBytes is the size from which a batch's bytes cost more than its sync.
 	largeBatchBytes = 128 << 10
 )
@@ -322,7 +325,7 @@ func (l *Log) buffer(bytes int) []byte {
 		return storage.Aligned(bytes)
 	case bytes <= len(l.batchBuffer):
 	case bytes >= largeBatchBytes:
-		l.batchBuffer = storage.Aligned(bufferBytesMax)
+		l.batchBuffer = storage.Aligned((bytes + hugePageBytes - 1) &^ (hugePageBytes - 1))
 	default:
 		l.batchBuffer = storage.Aligned(2 * bytes)
 	}

@@ -235,7 +235,11 @@ func TestTheBufferIsKeptUnlessABatchIsHuge(t *testing.T) {
 		{1024, 2048},
 		{2048, 2048},
 		{bufferBytesMax + SectorBytes, 2048},
-		{largeBatchBytes, bufferBytesMax},
+		{largeBatchBytes, 2 << 20},
+		{2 << 20, 2 << 20},
+		{2<<20 + SectorBytes, 4 << 20},
+		{largeBatchBytes, 4 << 20},
+		{bufferBytesMax, bufferBytesMax},
 	} {
 		assert.Len(t, l.buffer(tc.bytes), tc.bytes)
 		assert.Len(t, l.batchBuffer, tc.kept)

@@ -29,10 +29,12 @@ func Aligned(bytes int) []byte {
 	}
 	b := make([]byte, bytes+unit-1)
 	start := (unit - int(addressOf(b)%uintptr(unit))) % unit
-	if b = b[start : start+bytes : start+bytes]; unit == hugeBytes {
-		useHugePages(b)
+	aligned := b[start : start+bytes : start+bytes]
+	if unit == hugeBytes {
+		useHugePages(aligned)
+		dropPages(b) // Otherwise reused memory keeps its small pages, also in the unused ends.
 	}
-	return b
+	return aligned
 }
 
 func addressOf(b []byte) uintptr { return uintptr(unsafe.Pointer(unsafe.SliceData(b))) }

@@ -14,3 +14,5 @@ func reserve(*os.File, int64, int64) error { return nil }
 func StartWriteback(File) {}
 
 func useHugePages([]byte) {}
+
+func dropPages([]byte) {}

@@ -12,9 +12,15 @@ func StartWriteback(f File) {
 	}
 }
 
-// useHugePages asks the kernel to replace the pages of zeroed memory by huge ones.
-func useHugePages(zeros []byte) {
-	if unix.Madvise(zeros, unix.MADV_HUGEPAGE) == nil {
-		_ = unix.Madvise(zeros, unix.MADV_DONTNEED) // Otherwise the small pages stay.
+// useHugePages asks the kernel for huge pages when the memory next needs pages.
+func useHugePages(memory []byte) { _ = unix.Madvise(memory, unix.MADV_HUGEPAGE) }
+
+// dropPages returns the whole pages of zeroed memory to the kernel. The memory stays usable, and
+// gets new pages when it is written.
+func dropPages(zeros []byte) {
+	page := unix.Getpagesize()
+	start := (page - int(addressOf(zeros)%uintptr(page))) % page
+	if pages := (len(zeros) - start) / page; pages > 0 {
+		_ = unix.Madvise(zeros[start:start+pages*page], unix.MADV_DONTNEED)
 	}
 }

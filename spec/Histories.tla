@@ -4,6 +4,7 @@
 (* mean another message (R35). Consumers keep such offsets, and so does the metadata,   *)
 (* as the mark below which segments are deleted. The rules:                             *)
 (*  - Each view of each cluster is a history. Within one, the log only grows.           *)
+(*  - A restored cluster serves no client until it has drawn an identity of its own.    *)
 (*  - A consumer that meets another history compares what it has read with the log, and *)
 (*    goes back to where the two part.                                                  *)
 (*  - A commit names the history that the consumer knows, and counts only in that one.  *)
@@ -27,6 +28,7 @@ CONSTANTS MaxMessage,  \* Messages that are ever appended.
           Bugs         \* Deliberate defects.
 BugNames ==
     { "commit_names_no_history",  \* R35: a commit counts in any history
+      "serves_before_identity",   \* R35: restored clusters go by their name, which they share
       "only_length_compared",     \* R35: a consumer stays if the log has grown past it again
       "mark_before_checkpoint",   \* R35: a mark is recorded for messages that can be lost
       "mark_names_no_history",    \* R35: a checkpoint of a later history confirms a mark
@@ -93,11 +95,18 @@ ChangeView(k) ==
     /\ k >= covered /\ BeginHistory(k, history + 1) /\ stored' = Min(stored, k)
     /\ UNCHANGED <<covered, received, deleter>>
 
+\* The history with which a restored cluster begins. In the mutant, a cluster that was restored
+\* before has the same name, and is in the same view.
+RestoredHistory ==
+    IF ~Results THEN history + 1
+    ELSE IF Bug("serves_before_identity") /\ ClusterOf(history) > 0 THEN history
+    ELSE history + 11
+
 \* Restore: a new cluster begins from a backup with k messages, and with newer metadata. With
 \* Results, the backup may have any earlier stored offset.
 \* Go: model/internal/histories step; internal/broker/recovery Source.copyTo.
 Restore(k) ==
-    /\ BeginHistory(k, history + IF Results THEN 11 ELSE 1)
+    /\ BeginHistory(k, RestoredHistory)
     /\ IF Results THEN \E s \in 0..Min(stored, k) : stored' = s /\ received' = Through(s)
        ELSE stored' = Min(stored, k) /\ UNCHANGED received
     /\ covered' = k /\ deletion' = None /\ UNCHANGED doomed
@@ -167,8 +176,8 @@ Spec == Init /\ [][Next]_vars
 
 -----------------------------------------------------------------------------
 \* NoneSkipped, R35: the consumer has received each message up to its stored offset, and no
-\* restore has taken the result. Mutants commit_names_no_history, only_length_compared and
-\* restore_keeps_position break it.
+\* restore has taken the result. Mutants commit_names_no_history, serves_before_identity,
+\* only_length_compared and restore_keeps_position break it.
 NoneSkipped == Through(stored) \subseteq received
 
 \* OnlyDoomedDeleted, R35: a mark deletes no message that came after the request.

@@ -116,10 +116,16 @@ func (c Config) restore(s *State, kept uint8) (enabled bool) {
 	if !c.has("restore_keeps_mark") {
 		s.Mark = min(s.Mark, kept)
 	}
-	if c.Results {
+	before := s.History
+	enabled = c.beginHistory(s, kept)
+	switch {
+	case !c.Results:
+	case c.has("serves_before_identity") && before >= historiesPerCluster:
+		s.History = before
+	default:
 		s.History += historiesPerCluster
 	}
-	return c.beginHistory(s, kept)
+	return enabled
 }
 
 // eachBackup yields a restored state for each stored offset that the backup may have.

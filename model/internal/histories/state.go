@@ -12,8 +12,9 @@ type Bug string
 // Bugs returns all mutants, in the order of BugNames.
 func Bugs() []Bug {
 	return []Bug{
-		"commit_names_no_history", "only_length_compared", "mark_before_checkpoint",
-		"mark_names_no_history", "restore_keeps_mark", "restore_keeps_position",
+		"commit_names_no_history", "serves_before_identity", "only_length_compared",
+		"mark_before_checkpoint", "mark_names_no_history", "restore_keeps_mark",
+		"restore_keeps_position",
 	}
 }
 

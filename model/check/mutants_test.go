@@ -21,6 +21,7 @@ import (
 	"github.com/viewstamp/viewstamp/model/internal/host"
 	"github.com/viewstamp/viewstamp/model/internal/idle"
 	"github.com/viewstamp/viewstamp/model/internal/levels"
+	"github.com/viewstamp/viewstamp/model/internal/markers"
 	"github.com/viewstamp/viewstamp/model/internal/memberlist"
 	"github.com/viewstamp/viewstamp/model/internal/memberrequests"
 	"github.com/viewstamp/viewstamp/model/internal/membership"
@@ -75,6 +76,7 @@ func TestGoModelsHaveTheMutantsOfTheirModules(t *testing.T) {
 		"Idle":             namesOf(idle.Bugs()),
 		"Failover":         namesOf(failover.Bugs()),
 		"Durable":          namesOf(durable.Bugs()),
+		"Markers":          namesOf(markers.Bugs()),
 		"FirstState":       namesOf(firststate.Bugs()),
 		"Fitness":          namesOf(fitness.Bugs()),
 		"Penalty":          namesOf(penalty.Bugs()),

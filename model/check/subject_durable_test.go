@@ -8,7 +8,7 @@ import (
 
 func TestClaimsOfDurable(t *testing.T) {
 	t.Parallel()
-	for _, module := range []string{"Durable", "FirstState"} {
+	for _, module := range []string{"Durable", "FirstState", "Markers"} {
 		outcome, err := Claims(t.Context(), module, Options{})
 		require.NoError(t, err)
 		require.Equal(t, Passed, outcome.Status, outcome.Reason)

@@ -21,6 +21,7 @@ import (
 	"github.com/viewstamp/viewstamp/model/internal/host"
 	"github.com/viewstamp/viewstamp/model/internal/idle"
 	"github.com/viewstamp/viewstamp/model/internal/levels"
+	"github.com/viewstamp/viewstamp/model/internal/markers"
 	"github.com/viewstamp/viewstamp/model/internal/memberlist"
 	"github.com/viewstamp/viewstamp/model/internal/memberrequests"
 	"github.com/viewstamp/viewstamp/model/internal/membership"
@@ -52,6 +53,7 @@ var subjects = map[string]func(spec.Cfg) (subject, error){
 	"CoreReplay":       plain(coreReplayConfig, core.ReplayModel, core.ReplayCalls, keepReplayPath),
 	"Failover":         plain(failoverConfig, failover.Model, failover.ActionCalls),
 	"Durable":          plain(durableConfig, durable.Model, durable.ActionCalls),
+	"Markers":          plain(plainConfig[markers.Config], markers.Model, markers.ActionCalls),
 	"FirstState": plain(plainConfig[firststate.Config], firststate.Model,
 		firststate.ActionCalls),
 	"Fitness":    plain(plainConfig[fitness.Config], fitness.Model, fitness.ActionCalls),

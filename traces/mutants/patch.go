@@ -40,7 +40,7 @@ type Hunk struct {
 
 var (
 	namePattern = regexp.MustCompile(`^[a-z][a-z0-9_]*$`)
-	rulePattern = regexp.MustCompile(`^R([1-9]|1[0-9]|2[0-9]|3[0-8])$`)
+	rulePattern = regexp.MustCompile(`^R([1-9]|1[0-9]|2[0-9]|3[0-9])$`)
 	hunkPattern = regexp.MustCompile(`^@@ [-+0-9, ]*@@ ?(.*)$`)
 	filePattern = regexp.MustCompile(`^(impl|internal/(runtime|broker|util))/[a-z0-9_/]+\.go$`)
 )
@@ -131,7 +131,7 @@ func (p *Patch) set(values map[string]string) error {
 	p.Rules = strings.Fields(values["rule"])
 	for _, rule := range p.Rules {
 		if !rulePattern.MatchString(rule) {
-			return fmt.Errorf("rule %q, expected R1 to R38", rule)
+			return fmt.Errorf("rule %q, expected R1 to R39", rule)
 		}
 	}
 	p.Breaks, p.Like = values["breaks"], values["like"]

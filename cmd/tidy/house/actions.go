@@ -38,6 +38,7 @@ var actionKinds = []struct{ module, dir, typeName, prefix string }{
 	{"Idle", "model/internal/idle", "ActionKind", ""},
 	{"Failover", "model/internal/failover", "ActionKind", ""},
 	{"Durable", "model/internal/durable", "ActionKind", ""},
+	{"Markers", "model/internal/markers", "ActionKind", ""},
 	{"FirstState", "model/internal/firststate", "ActionKind", ""},
 	{"Fitness", "model/internal/fitness", "ActionKind", ""},
 	{"Penalty", "model/internal/penalty", "ActionKind", ""},

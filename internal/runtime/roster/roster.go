@@ -45,7 +45,7 @@ func Open(disk storage.Disk, config Config) (*Roster, error) {
 		return nil, err
 	}
 	// The last process may have ended between a change and its sync. Peers will hear what the folder
-	// has now, so a power cut must not undo that. The member list is in the same folder.
+	// has now, so a power cut must not undo that (R39). The member list is in the same folder.
 	if len(entries) > 0 {
 		if err := disk.SyncDir(folder); err != nil && !errors.Is(err, storage.ErrFull) {
 			return nil, fmt.Errorf("sync the roster: %w", err)

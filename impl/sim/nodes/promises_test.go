@@ -58,8 +58,8 @@ func TestEachCheckHasOnePromise(t *testing.T) {
 func TestThePromisesCoverTheGuaranteesRulesAndInvariants(t *testing.T) {
 	t.Parallel()
 	modules := strings.Fields(`Adoption Backoff Clocks ConsumerGroups Durable Failover Fitness
-		Histories Host Idle Levels LogSpace MemberList MemberRequests Penalty Placement Planes Reads
-		Retention Rollback Roster Sessions`)
+		Histories Host Idle Levels LogSpace Markers MemberList MemberRequests Penalty Placement Planes
+		Reads Retention Rollback Roster Sessions`)
 	want := slices.Concat(
 		captures(`(?m)^## (R\d+):`, readText(t, treeRoot+"/docs/reference/rules.md")),
 		captures(`(?m)^## (.+)`, readText(t, treeRoot+"/docs/reference/guarantees.md")))

@@ -20,6 +20,13 @@ func TestOnlyAnErrorInTheSpecificationFailsARunWithoutAVerdict(t *testing.T) {
 		"unknown":    {tlc.RunError{Message: "The property Rises is not correctly defined."}, Undecided},
 		"overflow":   {tlc.RunError{Message: "Attempted to apply *: Overflow when computing"}, Undecided},
 		"assumption": {tlc.RunError{Message: "Assumption line 3 of module M is false."}, Failed},
+		"an initial state, in a distributed run": {
+			tlc.RunError{
+				ExitStatus: 1,
+				Message:    "Error: Invariant Begun is violated. While working on the initial state: x = 0",
+			},
+			Failed,
+		},
 		"a wrong type": {
 			tlc.RunError{ExitStatus: 75, Message: "Attempted to compare integer 1 with non-integer"},
 			Failed,

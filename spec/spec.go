@@ -59,7 +59,7 @@ func moduleFiles(all map[string][]byte, module string) (map[string][]byte, error
 // extends or instantiates (the form is in the package comment); empty if there is no such module.
 // The header "spec" of a trace holds SHA256("VSR").
 func SHA256(module string) string {
-	// A node needs only this hash. The shared copy of the files would stay in its heap for good.
+	// A node needs only this hash. The shared copy of the files is never freed, so this reads its own.
 	return SHA256Of(readEmbedded(), module)
 }
 

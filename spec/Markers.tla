@@ -12,6 +12,9 @@
 (*  - There is one folder. Its contents are numbered in the order of their changes.     *)
 (*  - To act is to do what a power cut does not undo, such as telling a peer.           *)
 (*  - A sync does not fail. A failed one is the same as the end of the process.         *)
+(*                                                                                      *)
+(* Assumption: a boot's sync does not fail for lack of space. A full node must still    *)
+(* start, so the roster ignores that error, and the rule then does not hold for it.     *)
 EXTENDS Naturals
 
 CONSTANTS MaxChange,  \* The changes that the folder has at most.

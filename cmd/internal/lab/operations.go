@@ -57,7 +57,8 @@ func (o *operator) operate() {
 	}
 	o.await("the replaced node has stopped", func() bool { return !founders[1].running() })
 	o.upgrade(founders[0])
-	if o.features.Learner && o.features.Release { // A level needs all members.
+	raisesLevel := o.features.Release && metadata.LevelMax() > meshtest.LastLevel
+	if o.features.Learner && raisesLevel { // A level needs all members.
 		o.do("member", "remove", o.address(absent).Mesh)
 	}
 	o.await("the highest level is enabled", func() bool {

@@ -31,6 +31,7 @@ type ledger struct {
 	Topics         []struct {
 		Stream, Name string
 		Messages     []int // By partition.
+		First        []int // The oldest offsets that a size limit has left, if it has deleted any.
 		Options      []string
 		Padding      int
 	}
@@ -153,7 +154,11 @@ func (c cluster) lostData() []string {
 	for _, topic := range c.ledger.Topics {
 		var want []message
 		for partition, count := range topic.Messages {
-			for offset := range count {
+			first := 0
+			if topic.First != nil {
+				first = topic.First[partition]
+			}
+			for offset := first; offset < count; offset++ {
 				want = append(want, message{partition, offset, fmt.Sprintf("%s/%d/%d/%s",
 					topic.Name, partition, offset, strings.Repeat("x", topic.Padding))})
 			}

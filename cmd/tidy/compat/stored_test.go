@@ -163,6 +163,23 @@ func TestTheSavedScheduleOfEachReleaseReplays(t *testing.T) {
 	})
 }
 
+// A schedule with damage has version 3. Its replica acts as a new one after a lost disk.
+func TestTheSavedDamageOfEachReleaseReplays(t *testing.T) {
+	t.Parallel()
+	forEachStored(t, "damage/lost-disk.json", func(t *testing.T, _, file string) {
+		if _, err := exec.LookPath("python3"); err != nil && os.Getenv("CI") == "" {
+			t.Skip("the stored replica needs Python")
+		}
+		p := newProgram(t)
+		require.NoError(t, os.CopyFS(p.dir, os.DirFS(filepath.Dir(file))))
+		broken := p.run("test", "--exec", "python3 -B node.py", "--replay", filepath.Base(file))
+		assert.Equal(t, 1, broken.status, broken.stderr)
+		assert.Contains(t, broken.stdout, "committed-ops-survive")
+		cut := p.run("test", "--exec", "python3 -B node.py", "--replay", p.copyIn(file, cutShort))
+		assert.Equal(t, 2, cut.status, "the negative control")
+	})
+}
+
 // figure returns a counter of the only check in a JSON report.
 func figure(t *testing.T, r result, name string) int {
 	t.Helper()

@@ -6,7 +6,10 @@ import "math/rand/v2"
 // takes a cluster through all operations, and its seed chooses the features.
 
 // LastRelease is the commit with which a cluster begins if it is to be upgraded.
-const LastRelease = "e812be0a"
+const LastRelease = "3e635216"
+
+// LastLevel is the highest feature level of [LastRelease].
+const LastLevel = 7
 
 // Features are the choices of one run.
 type Features struct {

@@ -95,7 +95,8 @@ func (f features) run(t *testing.T, release string) {
 
 	upgrade(c.nodes[0])
 	highest := fmt.Sprint(metadata.LevelMax())
-	if f.Learner && f.Release { // A level needs all members.
+	raisesLevel := f.Release && metadata.LevelMax() > meshtest.LastLevel
+	if f.Learner && raisesLevel { // A level needs all members.
 		c.refused("start node", "level", "--enable", highest)
 		c.must("member", "remove", learner)
 	}

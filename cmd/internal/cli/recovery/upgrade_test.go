@@ -22,6 +22,7 @@ func TestRollingUpgradeAndDowngrade(t *testing.T) {
 	t.Parallel()
 	levels := map[string]int{
 		"dee009b": 1, "101d85c7": 2, "4e552c24": 3, "49893542": 4, "639c04f6": 5, "e812be0a": 6,
+		"3e635216": 7,
 	}
 	for commit, level := range levels {
 		t.Run(commit, func(t *testing.T) {
@@ -35,7 +36,6 @@ func TestRollingUpgradeAndDowngrade(t *testing.T) {
 func upgradeAndDowngrade(t *testing.T, old, next string, level int) {
 	t.Helper()
 	highest := fmt.Sprint(metadata.LevelMax())
-	tooOld := fmt.Sprintf("needs feature level %s, but this build has only level %d", highest, level)
 	c := startCluster(t, old)
 	load := c.startLoad()
 	roll := func(program string, nodes ...int) {
@@ -48,7 +48,10 @@ func upgradeAndDowngrade(t *testing.T, old, next string, level int) {
 		}
 	}
 	roll(next, 0, 1)
-	c.refused("start node 2 with a release that has it", "level", "--enable", highest)
+	hasNewLevel := level < int(metadata.LevelMax())
+	if hasNewLevel {
+		c.refused("start node 2 with a release that has it", "level", "--enable", highest)
+	}
 	c.must("client", "stream", "create", " mixed ", "--address", c.clients[0])
 	roll(next, 2)
 	c.must("client", "stream", "create", " upgraded ")
@@ -58,6 +61,11 @@ func upgradeAndDowngrade(t *testing.T, old, next string, level int) {
 	assert.Equal(t, level < 5, strings.Contains(report, "two replaced disks can lose"), report)
 	roll(old, 2, 1, 0)
 	roll(next, 0, 1, 2)
+	if !hasNewLevel {
+		load.stop()
+		c.holds(load.acknowledged())
+		return
+	}
 
 	assert.Contains(t, c.must("level", "--enable", highest), "enabled   level "+highest)
 	c.nodes[0].AwaitLog("the cluster has its identity")
@@ -70,8 +78,18 @@ func upgradeAndDowngrade(t *testing.T, old, next string, level int) {
 			assert.Contains(t, list, name)
 		}
 	}
+	c.refuseOldBuild(old, next, level)
+	roll(next, 2)
+	assert.FileExists(t, filepath.Join(c.dirs[2], "feature-level-"+highest))
+	load.stop()
+	c.holds(load.acknowledged())
+}
 
-	// The old build refuses its directory, a backup of the cluster, and with a new disk the peers.
+// refuseOldBuild requires that a build with a lower level refuses its directory, a backup of the
+// cluster, and with a new disk the peers. It leaves that build running as node 2.
+func (c *cluster) refuseOldBuild(old, next string, level int) {
+	t, highest := c.t, fmt.Sprint(metadata.LevelMax())
+	tooOld := fmt.Sprintf("needs feature level %s, but this build has only level %d", highest, level)
 	out, status := c.runAs(nil, next, "backup", "create", "upgraded")
 	require.Zero(t, status, out)
 	if level == 1 { // Release 0.2.0 cannot decode the snapshot that names the level.
@@ -86,10 +104,6 @@ func upgradeAndDowngrade(t *testing.T, old, next string, level int) {
 	c.start(2, old)
 	c.nodes[2].AwaitLog("no feature level in common")
 	assert.False(t, spawn.IsReady(c.admins[2]))
-	roll(next, 2)
-	assert.FileExists(t, filepath.Join(c.dirs[2], "feature-level-"+highest))
-	load.stop()
-	c.holds(load.acknowledged())
 }
 
 // Release 0.1.0 has an older handshake, so the upgrade stops all nodes.

@@ -53,7 +53,7 @@ func (h *Host) Progress() Progress {
 	}
 }
 
-// Halted is [Progress].Halted, without the pass over the log that the other fields need.
+// Halted is [Progress].Halted.
 func (h *Host) Halted() bool { return h.divergence.halted && h.repair.snapshot == 0 }
 
 // adopted records the target once a change of view or log has taken effect. A backup may have been

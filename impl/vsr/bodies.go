@@ -105,6 +105,7 @@ func (r *Replica) onPrepareLost(id wire.PrepareID) {
 		return
 	}
 	r.journal.remove(id)
+	r.updateUnstored(id)
 	// Also mark an op of the log that is being adopted, so that the mark survives the adoption.
 	if r.log.contains(id) || r.transition != nil && r.transition.log.contains(id) {
 		r.missing.lost(id)

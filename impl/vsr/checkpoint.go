@@ -92,6 +92,7 @@ func (r *Replica) onRebased() {
 	r.log = r.log.from(id)
 	r.journal.release(id.Op)
 	r.missing.release(id.Op)
+	r.unstored = r.unstored.within(r.log)
 	r.out.Release = id.Op
 	if r.transfer.stage == stageRebasing && r.transfer.target == id {
 		r.finishTransfer(id)

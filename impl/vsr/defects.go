@@ -156,6 +156,7 @@ func (r *Replica) mutantTruncateOnStall() {
 		return
 	}
 	r.log.headers = r.log.headers[:op-1-r.log.base.Op]
+	r.unstored = r.unstored.within(r.log)
 	r.emit(Event{Action: ActionStallTruncate, Op: op})
 	r.mutantCheckPipelineHead()
 }

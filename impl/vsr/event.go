@@ -134,7 +134,7 @@ func (r *Replica) State() State {
 			s.Hollow[i] = r.commitMin + 1 + i
 		}
 	}
-	r.eachMissingBody(func(op wire.Op) { s.Hollow = append(s.Hollow, op) })
+	s.Hollow = append(s.Hollow, r.unstored.above(r.commitMin)...)
 	if len(s.Hollow) > 0 {
 		s.Contiguous = s.Hollow[0] - 1
 	}

@@ -110,6 +110,7 @@ func TestACheckpointIsNeededOnlyForAMissingOpThatIsNotExecuted(t *testing.T) {
 	assert.True(t, r.needs(2))
 	for _, id := range idsOf(chain) {
 		r.journal.add(id)
+		r.updateUnstored(id)
 	}
 	r.Step(PrepareLost{ID: chain[0].Header.ID()})
 	assert.False(t, r.needs(4), "only an executed op is missing")

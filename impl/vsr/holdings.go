@@ -13,12 +13,12 @@ type Holdings struct {
 	Fetched, Total uint64
 }
 
-// Holdings returns what the replica still has to fetch. It scans the ops that are not executed.
+// Holdings returns what the replica still has to fetch.
 func (r *Replica) Holdings() Holdings {
 	var h Holdings
 	from := max(r.commitMin, r.log.base.Op)
 	h.Missing = uint64(from - r.commitMin)
-	r.eachMissingBody(func(wire.Op) { h.Missing++ })
+	h.Missing += uint64(len(r.unstored.above(from)))
 	if next, _ := r.next(); next <= r.commitMax {
 		h.Missing += uint64(r.commitMax - next + 1)
 	}
@@ -33,29 +33,20 @@ func (r *Replica) Holdings() Holdings {
 	return h
 }
 
-// HeldThrough returns the highest op up to which every op is executed or stored here.
-//
-// earlier is a result that this method returned since the last [SuperblockStored], or 0. The scan
-// continues from there.
-func (r *Replica) HeldThrough(earlier wire.Op) wire.Op {
-	op := r.commitMin
-	if !r.log.has(op+1) || !r.holds(op+1) {
-		return op
+// HeldThrough returns the highest op up to which every op is executed or stored here. Its argument
+// has no effect.
+func (r *Replica) HeldThrough(wire.Op) wire.Op {
+	if !r.log.has(r.commitMin + 1) {
+		return r.commitMin
 	}
-	if len(r.missing.faulty) == 0 {
-		op = max(op, min(earlier, r.log.head()))
+	if ops := r.unstored.above(r.commitMin); len(ops) > 0 {
+		return ops[0] - 1
 	}
-	for op < r.log.head() && r.holds(op+1) {
-		op++
-	}
-	return op
+	return r.log.head()
 }
 
 // isAboveMissing reports whether an earlier op is neither executed nor stored here.
-func (r *Replica) isAboveMissing(op wire.Op) bool {
-	r.heldThrough = r.HeldThrough(r.heldThrough)
-	return op > r.heldThrough
-}
+func (r *Replica) isAboveMissing(op wire.Op) bool { return op > r.HeldThrough(0) }
 
 // Corrupt returns the ops of the log whose body was stored here and can no longer be read, in
 // ascending order. State.Hollow does not tell them from bodies that never arrived.

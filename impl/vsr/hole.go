@@ -66,12 +66,18 @@ func (r *Replica) requestBelow() {
 		Cluster: r.config.Cluster, Group: r.config.Group, View: r.view,
 		Replica: r.config.Replica, ToOp: l.base.Op,
 	}
-	m.FromOp = max(r.commitMin+1, l.base.Op-min(l.base.Op, RepairWindow-1))
+	m.FromOp = max(r.commitMin+1, l.base.Op-min(l.base.Op, r.holeWindow()-1))
 	for op := m.FromOp; op < l.base.Op; op++ {
 		m.Wanted = append(m.Wanted, wire.AnyPrepare)
 	}
 	m.Wanted = append(m.Wanted, l.base.Checksum)
+	r.awaitedBelow = r.newRepairWindow()
 	r.send(r.repairPeer(), m)
+}
+
+// holeWindow returns how many ops of a hole one request names. The peer applies its own limits.
+func (r *Replica) holeWindow() wire.Op {
+	return wire.Op(max(RepairWindow, r.config.Limits.RepairOps))
 }
 
 // ownBelow lists the prepares to read from the journal: next, and every stored prepare in the
@@ -136,11 +142,15 @@ func (r *Replica) descend() {
 	} else {
 		r.log = extended
 	}
+	for i := range headers {
+		r.updateUnstored(headers[i].ID())
+		r.arrivedBelow(&headers[i])
+	}
 	r.below = slices.DeleteFunc(r.below, func(p *wire.Prepare) bool {
 		return p.Header.Op > base.Op // The log has another prepare at that op.
 	})
 	r.timers.repair.progress()
-	r.timers.repair.soon()
+	r.repairSoon()
 	r.emit(Event{Action: EventRepairHeader, Op: base.Op + 1, View: r.view})
 	r.commitWalk()
 }

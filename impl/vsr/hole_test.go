@@ -1,6 +1,7 @@
 package vsr
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -78,4 +79,43 @@ func TestClosingAHoleCopiesEachHeaderOnlyAFewTimes(t *testing.T) {
 	}
 	require.Equal(t, logOf(chain[:2*ops-1]), r.log.headers)
 	require.Less(t, copied, 20*ops)
+}
+
+// The link delivers some ops in each tick, in order. It must stay busy, and carry few ops twice.
+func TestAHoleIsFetchedInWholeWindowsAtEachBandwidth(t *testing.T) {
+	t.Parallel()
+	const ops, window = 3000, 256
+	chain := chainOf(ops + 1)
+	for _, opsPerTick := range []int{1, 5, 20, 100, window, 10 * window} {
+		r := rebooted(t, Recovered{})
+		r.config.Limits.RepairOps = window
+		adopts(r, chain[ops-1].Header.ID(), logOf(chain[ops:]), ops+1)
+		deliver := func(op wire.Op) {
+			m := &wire.RepairPrepare{View: 3, Replica: 2, Prepare: *chain[op-1]}
+			for _, fill := range slices.Clone(r.Step(Receive{Message: m}).StorePrepares) {
+				r.Step(PrepareStored{ID: fill.Prepare.Header.ID()})
+			}
+		}
+		deliver(ops + 1)
+		r.timers.repair.soon()
+		var link []wire.Op
+		ticks, sent := 0, 0
+		for ; r.hasHole() && ticks < 10*ops; ticks++ {
+			r.heardFromPrimary()
+			for _, e := range r.Step(Tick{}).Messages {
+				if m, is := e.Message.(*wire.RequestPrepares); is {
+					for op := m.ToOp; op >= m.FromOp; op-- {
+						link, sent = append(link, op), sent+1
+					}
+				}
+			}
+			for n := min(opsPerTick, len(link)); n > 0; n-- {
+				deliver(link[0])
+				link = link[1:]
+			}
+			require.EqualValues(t, r.log.base.Op, r.Holdings().Missing)
+		}
+		require.Less(t, sent, ops*5/4, "%d ops a tick", opsPerTick)
+		require.LessOrEqual(t, ticks, ops*5/4/min(opsPerTick, window), "%d ops a tick", opsPerTick)
+	}
 }

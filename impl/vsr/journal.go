@@ -12,25 +12,41 @@ import (
 //
 // A replica with a new disk has no checkpoint, and its first body may be that of op 4 billion. So
 // the journal lists what it has, and keeps no slot for the ops between.
+//
+// Repair fills a hole from the top, so bodies arrive in the middle of that list. The list is split
+// into pages, and an insertion moves only the entries of one page.
 type journal struct {
 	// base is the op of the checkpoint.
 	base wire.Op
-	// stored is sorted by op.
-	stored []wire.PrepareID
+	// pages is sorted by op, and so is each page. A page is never empty, and has all bodies whose
+	// ops give one quotient when divided by pageOps.
+	pages [][]wire.PrepareID
 }
 
-// search returns the index of the first body of op or of a later one.
-func (j journal) search(op wire.Op) int {
-	if n := len(j.stored); n > 0 { // Most journals have one body for each op.
-		if op > j.stored[n-1].Op {
-			return n
-		}
-		guess := op - j.stored[0].Op
-		if 0 < guess && guess < wire.Op(n) && j.stored[guess].Op == op && j.stored[guess-1].Op < op {
-			return int(guess)
-		}
+// pageOps makes a full page take 6 KiB. The longest log then has about 1,500 pages.
+const pageOps = 256
+
+// findPage returns the index of the page of op, or else the index at which that page belongs.
+func (j journal) findPage(op wire.Op) (index int, found bool) {
+	if last := len(j.pages) - 1; last >= 0 && j.pages[last][0].Op/pageOps == op/pageOps {
+		return last, true
 	}
-	i, _ := slices.BinarySearchFunc(j.stored, op, func(id wire.PrepareID, op wire.Op) int {
+	return slices.BinarySearchFunc(j.pages, op, func(page []wire.PrepareID, op wire.Op) int {
+		return cmp.Compare(page[0].Op/pageOps, op/pageOps)
+	})
+}
+
+// searchPage returns the index of a page's first body of op or of a later one.
+func searchPage(page []wire.PrepareID, op wire.Op) int {
+	n := len(page)
+	if op > page[n-1].Op {
+		return n
+	}
+	guess := op - page[0].Op // Most journals have one body for each op.
+	if 0 < guess && guess < wire.Op(n) && page[guess].Op == op && page[guess-1].Op < op {
+		return int(guess)
+	}
+	i, _ := slices.BinarySearchFunc(page, op, func(id wire.PrepareID, op wire.Op) int {
 		return cmp.Compare(id.Op, op)
 	})
 	return i
@@ -38,13 +54,21 @@ func (j journal) search(op wire.Op) int {
 
 // at returns the bodies of op.
 func (j journal) at(op wire.Op) []wire.PrepareID {
-	first := j.search(op)
+	i, found := j.findPage(op)
+	if !found {
+		return nil
+	}
+	page := j.pages[i]
+	first := searchPage(page, op)
 	end := first
-	for end < len(j.stored) && j.stored[end].Op == op {
+	for end < len(page) && page[end].Op == op {
 		end++
 	}
-	return j.stored[first:end]
+	return page[first:end]
 }
+
+// all returns a new list of all bodies, sorted by op.
+func (j journal) all() []wire.PrepareID { return slices.Concat(j.pages...) }
 
 func (j journal) has(id wire.PrepareID) bool { return slices.Contains(j.at(id.Op), id) }
 
@@ -52,19 +76,45 @@ func (j journal) has(id wire.PrepareID) bool { return slices.Contains(j.at(id.Op
 func (j journal) hasOther(id wire.PrepareID) bool { return len(j.at(id.Op)) > 0 && !j.has(id) }
 
 func (j *journal) add(id wire.PrepareID) {
-	if id.Op > j.base && !j.has(id) {
-		j.stored = slices.Insert(j.stored, j.search(id.Op+1), id)
+	if id.Op <= j.base || j.has(id) {
+		return
+	}
+	if i, found := j.findPage(id.Op); found {
+		j.pages[i] = slices.Insert(j.pages[i], searchPage(j.pages[i], id.Op+1), id)
+	} else {
+		j.pages = slices.Insert(j.pages, i, []wire.PrepareID{id})
 	}
 }
 
 // remove forgets a body that cannot be read any more.
 func (j *journal) remove(id wire.PrepareID) {
-	j.stored = slices.DeleteFunc(j.stored, func(stored wire.PrepareID) bool { return stored == id })
+	if i, found := j.findPage(id.Op); found {
+		j.deleteFromPage(i, func(stored wire.PrepareID) bool { return stored == id })
+	}
 }
 
 // release forgets everything up to op.
 func (j *journal) release(op wire.Op) {
-	if op > j.base {
-		j.base, j.stored = op, slices.Clone(j.stored[j.search(op+1):])
+	if op <= j.base {
+		return
 	}
+	i, found := j.findPage(op)
+	j.base, j.pages = op, slices.Delete(j.pages, 0, i)
+	if found {
+		j.deleteFromPage(0, func(stored wire.PrepareID) bool { return stored.Op <= op })
+	}
+}
+
+func (j *journal) deleteFromPage(i int, goes func(wire.PrepareID) bool) {
+	if j.pages[i] = slices.DeleteFunc(j.pages[i], goes); len(j.pages[i]) == 0 {
+		j.pages = slices.Delete(j.pages, i, i+1)
+	}
+}
+
+func (j journal) clone() journal {
+	j.pages = slices.Clone(j.pages)
+	for i, page := range j.pages {
+		j.pages[i] = slices.Clone(page)
+	}
+	return j
 }

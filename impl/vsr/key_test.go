@@ -24,7 +24,8 @@ func TestEachFieldIsInTheKeyOrDecidesNothing(t *testing.T) {
 			"asked":         "only sets a timer, which an explorer expires itself",
 			"answeredBytes": "only sets that timer too",
 			"rotation":      "an explorer sets it with the timer that it expires",
-			"heldThrough":   "only shortens a scan",
+			"awaitedBelow":  "only sets that timer too",
+			"unstored":      "a function of the log and the journal",
 			"refused":       "a metric", "outcomes": "a metric", "transfers": "a metric",
 			"status": inKey, "view": inKey, "logView": inKey, "log": inKey, "journal": inKey,
 			"missing": inKey, "untrusted": inKey, "lost": inKey, "checkpoint": inKey, "rebase": inKey,
@@ -57,9 +58,10 @@ func TestEachFieldIsInTheKeyOrDecidesNothing(t *testing.T) {
 		},
 		reflect.TypeFor[merged](): {
 			"log": inKey, "commit": inKey, "open": inKey, "blocked": inKey, "voters": inKey,
+			"unstored": "a function of the log and the journal",
 		},
 		reflect.TypeFor[log]():     {"base": inKey, "headers": inKey, "spare": "unused memory"},
-		reflect.TypeFor[journal](): {"base": "the checkpoint's op", "stored": inKey},
+		reflect.TypeFor[journal](): {"base": "the checkpoint's op", "pages": inKey},
 		reflect.TypeFor[transfer](): {
 			"stage": inKey, "target": inKey, "sender": inKey, "snapshot": inKey, "total": inKey,
 			"stored": inKey, "storing": inKey, "timestamp": "what the target says",

@@ -114,25 +114,6 @@ func (l log) clone() log { return log{base: l.base, headers: slices.Clone(l.head
 // holds reports whether the body of the log's op is stored.
 func (r *Replica) holds(op wire.Op) bool { return r.journal.has(r.log.at(op).ID()) }
 
-// eachMissingBody visits the log's unexecuted ops whose bodies are not stored, in ascending order.
-// The log and the journal are both sorted, so it passes over each once.
-func (r *Replica) eachMissingBody(visit func(wire.Op)) {
-	first, head := max(r.commitMin, r.log.base.Op)+1, r.log.head()
-	if first > head {
-		return
-	}
-	bodies := r.journal.stored[r.journal.search(first):]
-	for op := first; op <= head; op++ {
-		stored := false
-		for ; len(bodies) > 0 && bodies[0].Op == op; bodies = bodies[1:] {
-			stored = stored || bodies[0].Checksum == r.log.at(op).Checksum
-		}
-		if !stored {
-			visit(op)
-		}
-	}
-}
-
 // handedOut is the highest op that the state machine has executed or is executing.
 func (r *Replica) handedOut() wire.Op {
 	if r.executing {
@@ -206,5 +187,6 @@ func (r *Replica) adoptLog(adopted log, logView wire.View) {
 	r.adoptMissing(adopted)
 	r.forgetLostCommits(adopted, logView)
 	r.log = adopted.clone()
+	r.unstored = r.journal.unstoredOf(r.log.headers)
 	r.commitMax = max(r.commitMax, adopted.base.Op) // what lies below a base is committed
 }

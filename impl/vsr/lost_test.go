@@ -141,11 +141,13 @@ func TestRepairAsksFirstForWhatTheCommitWalkNeeds(t *testing.T) {
 		r.log, r.commitMin = log{headers: chainIn(0, 0, 0)}, 1
 		r.journal.add(r.log.identity(1))
 		r.journal.add(r.log.identity(3))
+		r.unstored = r.journal.unstoredOf(r.log.headers)
 		r.onPrepareLost(r.log.identity(rotten))
 		for _, want := range []wire.Op{2, rotten} {
 			op, _ := r.firstMissing()
 			require.Equal(t, want, op, name)
 			r.journal.add(r.log.identity(op))
+			r.updateUnstored(r.log.identity(op))
 		}
 	}
 }

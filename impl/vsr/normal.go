@@ -178,7 +178,7 @@ func (r *Replica) admit(m *wire.Prepare) {
 		r.sendPrepareOK(m.Header.ID())
 	case RefuseGap:
 		r.learnCommitFrom(&m.Header) // repair asks for the ops that are known to be committed
-		r.timers.repair.soon()
+		r.repairSoon()
 		if next, _ := r.next(); !r.stash.keep(m, next) {
 			r.noteDropped(m.Header.Op)
 			r.refuse(RefusePrepare, m)
@@ -203,7 +203,7 @@ func (r *Replica) admit(m *wire.Prepare) {
 func (r *Replica) onPrepareStored(id wire.PrepareID) {
 	for i := range r.filling {
 		if r.filling[i] == id {
-			r.filling = append(r.filling[:i:i], r.filling[i+1:]...)
+			r.filling = slices.Delete(r.filling, i, i+1)
 			r.onFilled(id)
 			return
 		}
@@ -360,7 +360,7 @@ func (r *Replica) onCommit(m *wire.Commit) {
 	}
 	r.heardFromPrimary()
 	if r.learnCommit(m.Commit) && r.lacksPrepares() {
-		r.timers.repair.soon()
+		r.repairSoon()
 	}
 }
 

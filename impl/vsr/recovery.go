@@ -30,6 +30,7 @@ func (r *Replica) recover(stored Recovered) error {
 	for _, id := range stored.Stored {
 		r.journal.add(id)
 	}
+	r.unstored = r.journal.unstoredOf(r.log.headers)
 	if r.mutantForgetsView() {
 		r.view, r.logView = 0, 0 // inferred from the last prepare, as in iggy#3767
 		if h := r.log.head(); r.log.has(h) {

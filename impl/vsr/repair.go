@@ -22,11 +22,8 @@ func (r *Replica) lacksPrepares() bool {
 // latter, and peers may have released them (R9).
 func (r *Replica) firstMissing() (wire.Op, bool) {
 	if r.merged != nil {
-		for i := range r.merged.log.headers {
-			h := &r.merged.log.headers[i]
-			if h.Op > r.checkpoint.Op && !r.journal.has(h.ID()) {
-				return h.Op, true
-			}
+		if ops := r.merged.unstored.above(r.checkpoint.Op); len(ops) > 0 {
+			return ops[0], true
 		}
 		return 0, false
 	}
@@ -36,10 +33,8 @@ func (r *Replica) firstMissing() (wire.Op, bool) {
 	if r.isPrimary() {
 		return r.lowestFaulty()
 	}
-	for op := max(r.commitMin, r.log.base.Op) + 1; op <= r.repairHead(); op++ {
-		if !r.holds(op) {
-			return op, true
-		}
+	if ops := r.unstored.above(r.commitMin); len(ops) > 0 && ops[0] <= r.repairHead() {
+		return ops[0], true
 	}
 	known := max(r.commitMax, r.highestDropped)
 	if next, _ := r.next(); next <= known && !r.mutantRepairsOnlyCommitted() {
@@ -89,6 +84,7 @@ func (r *Replica) requestPrepares() {
 	if r.isBackup() && r.transferring() {
 		return
 	}
+	r.awaitedBelow = repairWindow{}
 	hole := r.hasHole()
 	if hole && r.readBelow() {
 		hole = false // this replica's own journal has the next header
@@ -260,8 +256,15 @@ func (r *Replica) lacksBelow(op wire.Op) bool {
 	if r.hasHole() {
 		return true
 	}
-	for below := r.commitMin + 1; below < op && l.has(below); below++ {
-		if id := l.at(below).ID(); !r.journal.has(id) && !r.isFilling(id) {
+	ops := r.unstored
+	if r.merged != nil {
+		ops = r.merged.unstored
+	}
+	for _, below := range ops.above(r.commitMin) {
+		if below >= op {
+			break
+		}
+		if !r.isFilling(l.at(below).ID()) {
 			return true
 		}
 	}
@@ -296,6 +299,7 @@ func (r *Replica) onFillRefused(id wire.PrepareID) {
 func (r *Replica) onFilled(id wire.PrepareID) {
 	r.journal.add(id)
 	r.missing.found(id)
+	r.updateUnstored(id)
 	r.timers.repair.progress()
 	r.windowDone(id.Op)
 	r.emit(Event{Action: ActionRepairPrepare, Op: id.Op, Checksum: id.Checksum})

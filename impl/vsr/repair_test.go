@@ -54,6 +54,7 @@ func TestRepairAsksForWhatIsMissingUpToTheHead(t *testing.T) {
 			r.journal.add(h.ID())
 		}
 	}
+	r.unstored = r.journal.unstoredOf(r.log.headers)
 	r.requestPrepares()
 	require.Len(t, r.out.Messages, 1)
 	m, ok := r.out.Messages[0].Message.(*wire.RequestPrepares)

@@ -56,6 +56,32 @@ func (r *Replica) windowDone(op wire.Op) {
 	full := r.answeredBytes+size > r.config.Limits.RepairBytes
 	if r.asked > 0 && (op >= r.asked || full) {
 		r.asked = 0
+		r.repairSoon()
+	}
+}
+
+// repairSoon makes repair ask at the next tick, unless much of a hole's window is still to come.
+//
+// Suppose that a link carries 20 ops in a tick, and the window has 256. A request in each tick would
+// make the peer send each op 12 times. The next request therefore waits for the last RepairWindow
+// ops, which keep the link busy meanwhile.
+func (r *Replica) repairSoon() {
+	if !r.awaitsMuchBelow() {
 		r.timers.repair.soon()
+	}
+}
+
+func (r *Replica) awaitsMuchBelow() bool { return r.hasHole() && r.awaitedBelow.ops > RepairWindow }
+
+// arrivedBelow counts a prepare that has extended the log downwards. The peer also ends its answer
+// at the limit of bytes, so the ops that are still to come are assumed to be as large as this one.
+func (r *Replica) arrivedBelow(h *wire.PrepareHeader) {
+	w := &r.awaitedBelow
+	w.take(h.BodyBytes())
+	if w.bytes/RepairWindow < h.BodyBytes() {
+		*w = repairWindow{}
+	}
+	if r.awaitsMuchBelow() {
+		r.timers.repair.postpone()
 	}
 }

@@ -106,6 +106,7 @@ func hollowBackup(t *testing.T, ops, bytes int, chain []*wire.Prepare) *Replica 
 	for _, p := range chain {
 		r.log.headers = append(r.log.headers, p.Header)
 	}
+	r.unstored = r.journal.unstoredOf(r.log.headers)
 	return r
 }
 

@@ -24,6 +24,8 @@ type Replica struct {
 	log           log
 	journal       journal
 	missing       missing // why bodies are missing (bodies.go)
+	// unstored has exactly the ops of the log whose bodies are not in the journal.
+	unstored unstored
 	// untrusted: the log may lack ops that this replica acknowledged (R15).
 	untrusted bool
 	// detached are the stored prepares that the boot found outside an untrusted log, by op (R14).
@@ -55,8 +57,6 @@ type Replica struct {
 	stash stash
 	// highestDropped is the highest op of this view that the stash had no memory for, or 0.
 	highestDropped wire.Op
-	// heldThrough is the last result of HeldThrough since the view or the log changed, or 0.
-	heldThrough wire.Op
 	// filling are bodies that are being stored for ops whose headers are known (repair.go).
 	filling []wire.PrepareID
 	// pipeline is the primary's log above commitMax, op order (normal.go).
@@ -74,6 +74,8 @@ type Replica struct {
 
 	queue queue   // requests that wait for a place in the pipeline (queue.go)
 	asked wire.Op // the last op of the window that repair has asked for (repair.go)
+	// awaitedBelow is what may still arrive of the last request for a hole (hole.go).
+	awaitedBelow repairWindow
 	// answeredBytes is the size of the bodies that have been stored since that request.
 	answeredBytes int
 	rotation      peerRotation // the peer that repair asks next (repair_peer.go)
@@ -285,7 +287,8 @@ func (r *Replica) Clone() *Replica {
 	c := *r
 	c.out = Output{}
 	c.log = r.log.clone()
-	c.journal.stored = slices.Clone(r.journal.stored)
+	c.journal = r.journal.clone()
+	c.unstored = slices.Clone(r.unstored)
 	c.below = slices.Clone(r.below)
 	c.appending = slices.Clone(r.appending)
 	c.missing = r.missing.clone()
@@ -301,6 +304,7 @@ func (r *Replica) Clone() *Replica {
 	if r.merged != nil {
 		m := *r.merged // repair extends its log
 		m.log.spare = nil
+		m.unstored = slices.Clone(m.unstored)
 		c.merged = &m
 	}
 	return &c

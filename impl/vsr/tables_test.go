@@ -121,7 +121,7 @@ func TestWalkStop(t *testing.T) {
 		"committed beyond the head": {func(r *Replica) { r.log = log{} }, StopMissingHeader},
 		"a hollow op":               {func(r *Replica) { r.journal = journal{} }, StopMissingBody},
 		"a body of another prepare": {
-			func(r *Replica) { r.journal.stored[0].Checksum = wire.Checksum{Lo: 6} },
+			func(r *Replica) { r.journal.pages[0][0].Checksum = wire.Checksum{Lo: 6} },
 			StopChecksumMismatch,
 		},
 		"in a view change": {func(r *Replica) { r.status = StatusViewChange }, StopNotNormal},

@@ -1,6 +1,10 @@
 package vsr
 
-import "github.com/viewstamp/viewstamp/impl/wire"
+import (
+	"slices"
+
+	"github.com/viewstamp/viewstamp/impl/wire"
+)
 
 // transfer is the state of a state transfer (R21). A replica that needs an op which its peers have
 // released must fetch a checkpoint instead. The transfer begins when a peer offers a checkpoint
@@ -253,6 +257,7 @@ func (r *Replica) adoptMerged(offeredBy wire.ReplicaID) {
 	r.enterViewWithLog(r.view, m.log, func(r *Replica) {
 		adopted := *m // Copy, because a clone of the replica shares m.
 		adopted.log = r.log.clone()
+		adopted.unstored = slices.Clone(r.unstored)
 		r.merged, r.vote = &adopted, vote
 		r.commitMax = max(r.commitMax, m.commit)
 		r.rotateTo(offeredBy)
@@ -393,6 +398,7 @@ func (r *Replica) finishTransfer(id wire.PrepareID) {
 	r.commitMin, r.commitMax, r.applied = id.Op, max(r.commitMax, id.Op), id
 	if r.merged != nil {
 		r.merged.log = r.merged.log.from(id)
+		r.merged.unstored = r.merged.unstored.within(r.merged.log)
 	}
 	r.emit(Event{Action: EventInstall, Op: id.Op, Checksum: id.Checksum, View: r.view})
 	r.sendOwed()

@@ -148,7 +148,7 @@ func (r *Replica) takeEffect() {
 	r.vote = nil
 	r.below = nil
 	r.highestDropped = 0
-	r.heldThrough = 0
+	r.awaitedBelow = repairWindow{}
 	t.apply(r)
 	r.adaptViewChangeTime()
 	r.timers.rearm(r)

@@ -19,6 +19,9 @@ type merged struct {
 	open    []wire.Op // ops with no known body and too few nacks (merge.go)
 	blocked bool      // ops are open although every replica has voted
 	voters  []int
+	// unstored has the ops of log whose bodies are not in the journal. It may omit those that the
+	// checkpoint covers.
+	unstored unstored
 }
 
 // startViewChange moves the replica to the next view. It runs when the primary is silent, a view
@@ -261,6 +264,7 @@ func (r *Replica) acceptMerge(votes []*wire.DoViewChange, m Merge, allDecided bo
 	r.merged = &merged{
 		log: l.clone(), commit: m.Commit, open: m.Open,
 		blocked: m.Outcome == OutcomeBlocked, voters: voters.members(),
+		unstored: r.journal.unstoredOf(l.headers),
 	}
 	r.emit(Event{
 		Action: ActionMergeVotes, Quorum: r.merged.voters, Op: r.merged.log.head(),

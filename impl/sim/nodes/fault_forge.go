@@ -114,12 +114,25 @@ func (p *process) checkIgnored(h *replica.Host, forged wire.Message) {
 	}
 }
 
+// mayForgeNext reports whether a backup would recognize a forgery of the op after m.
+//
+// Behind a gap it cannot check the parent yet. If it has no memory to keep that prepare, it asks for
+// the op until the op arrives or the view ends. A real primary stores each op that it has sent, or
+// leaves its view (R23). So a forgery behind a gap needs an op that the primary has.
+func (s *simulation) mayForgeNext(m *wire.Prepare, at *vsr.Standing) bool {
+	primary, group := s.processes[at.Primary], m.GroupID()
+	return m.Header.Op <= at.Head || !primary.Up || !primary.has(group) ||
+		m.Header.Op < primary.hostOf(group).Standing().Head
+}
+
 // forgeryOf returns a forgery of a message that a replica in the given state can recognize, or nil.
 func (s *simulation) forgeryOf(m wire.Message, at *vsr.Standing) wire.Message {
 	switch m := m.(type) { //nolint:gochecksumtype // No replica could recognize other forgeries.
 	case *wire.Prepare: // This op or the next, with a wrong parent (R8).
 		forged := *m
-		forged.Header.Op += wire.Op(s.random.timing.IntN(2))
+		if s.random.timing.IntN(2) == 1 && s.mayForgeNext(m, at) {
+			forged.Header.Op++
+		}
 		forged.Header.Parent = otherHistory
 		forged.Header.Commit = min(m.Header.Commit, at.CommitMax) // A backup cannot check that number.
 		forged.Seal()

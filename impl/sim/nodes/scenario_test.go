@@ -68,3 +68,16 @@ func TestAScenarioSaysWhatIsWrongAndWhere(t *testing.T) {
 		require.ErrorContains(t, err, want)
 	}
 }
+
+// The backup has a gap and no memory for its stash, and the primary prepares no further op.
+func TestAForgeryMakesNoBackupWaitForAnOpThatNobodyHas(t *testing.T) {
+	t.Parallel()
+	result := run(t, parse(t, `nodes seed=990257 ticks=11
+1 duplicate commit p0>p1
+8 duplicate prepare p0>p1
+8 duplicate prepare p0>p1 @8
+11 forge prepare p0>p1
+`))
+	require.True(t, result.Passed, result.String())
+	assert.Equal(t, 1, result.Injected["forge"])
+}

@@ -129,15 +129,19 @@ func (s *Storage) boot(c GroupConfig) (*group, Boot, error) {
 // Register adds the fresh ones among new groups to the superblock, in one update. [NewHost] would
 // take one update for each. A group that gets no host in this boot is not fresh in the next.
 //
-// Errors: those of [superblock.Store.Write].
+// Errors: those of [superblock.Store.Write]; disk errors.
 func (s *Storage) Register(groups ...GroupConfig) error {
 	s.superMu.Lock()
 	defer s.superMu.Unlock()
 	var states []superblock.GroupState
+	var doubted []wire.GroupID
 	s.mu.Lock()
 	for _, c := range groups {
 		if _, known := s.super.Record().Find(c.Group); !known && c.Fresh && len(s.records[c.Group]) == 0 {
 			states = append(states, s.firstState(c))
+			if s.inheritsDoubt(c) {
+				doubted = append(doubted, c.Group)
+			}
 		}
 	}
 	s.mu.Unlock()
@@ -150,7 +154,14 @@ func (s *Storage) Register(groups ...GroupConfig) error {
 	for _, state := range states {
 		s.fresh[state.Group] = true
 	}
-	return nil
+	return s.recordEmpty(false, doubted...)
+}
+
+// inheritsDoubt reports whether the next boot would distrust a new group, for a fault or a power
+// loss from before its creation. A state record of the group prevents that (R15).
+func (s *Storage) inheritsDoubt(c GroupConfig) bool {
+	firstBoot := s.report.Batches == 0 // No earlier page cache has held a part of this WAL.
+	return s.report.InDoubt(c.Group, c.Policy != vsr.PolicyReplicated || firstBoot)
 }
 
 func (s *Storage) firstState(c GroupConfig) superblock.GroupState {
@@ -176,7 +187,7 @@ func (s *Storage) identify(g *group) (fresh, wiped bool, err error) {
 		recorded := len(s.records[c.Group]) > 0
 		s.mu.Unlock()
 		if !recorded { // The record lets a later boot find the files of a group that is gone.
-			err = s.recordEmpty(c.Group, true)
+			err = s.recordEmpty(true, c.Group)
 		}
 		return false, true, err
 	}
@@ -187,23 +198,27 @@ func (s *Storage) identify(g *group) (fresh, wiped bool, err error) {
 	}
 	g.state, fresh = found, s.fresh[c.Group]
 	delete(s.fresh, c.Group)
-	if fresh && s.report.InDoubt(c.Group, true) { // Else the next boot would not trust it (R15).
-		err = s.recordEmpty(c.Group, false)
-	}
-	return fresh, false, err
+	return fresh, false, nil
 }
 
-// recordEmpty writes a group's first state record, with an empty log. A boot is safe without that
-// record, so a full WAL is no error.
-func (s *Storage) recordEmpty(group wire.GroupID, untrusted bool) error {
+// recordEmpty writes the first state record of some groups, each with an empty log, and syncs once.
+// A boot is safe without such a record, so a full WAL is no error.
+func (s *Storage) recordEmpty(untrusted bool, groups ...wire.GroupID) error {
+	if len(groups) == 0 {
+		return nil
+	}
 	s.logMu.Lock()
 	defer s.logMu.Unlock()
-	_, err := s.log.Append(stateRecord(group, &vsr.StateRecord{Untrusted: untrusted}))
-	switch {
-	case errors.Is(err, wal.ErrFull), errors.Is(err, storage.ErrFull):
-		return nil
-	case err != nil:
-		return err
+	for i, group := range groups {
+		_, err := s.log.Append(stateRecord(group, &vsr.StateRecord{Untrusted: untrusted}))
+		switch full := errors.Is(err, wal.ErrFull) || errors.Is(err, storage.ErrFull); {
+		case full && i == 0:
+			return nil
+		case full:
+			return s.log.Sync()
+		case err != nil:
+			return err
+		}
 	}
 	return s.log.Sync()
 }

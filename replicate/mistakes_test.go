@@ -97,6 +97,20 @@ func TestJoinRefusesTheDirectoryOfAnotherCluster(t *testing.T) {
 	require.NoError(t, replicate.Join(trial.ctx, config, own, via), "all peers are down")
 }
 
+// The sole node could be the founder of the larger cluster, formatted again after a lost disk.
+func TestASmallerClusterOfTheSameNameRefusesNobody(t *testing.T) {
+	t.Parallel()
+	sole, larger := started(t, 1, newCounter), started(t, 2, newCounter)
+	for _, c := range []*cluster[*counter]{sole, larger} {
+		c.awaitLog(0, "the cluster has its identity")
+	}
+	soleAt, largerAt := sole.configs[0].Peers[0], larger.configs[0].Peers[0]
+	require.NoError(t, replicate.Join(larger.ctx, larger.configs[0], largerAt, soleAt))
+	larger.awaitLog(0, "other_identity")
+	require.ErrorContains(t, replicate.Join(sole.ctx, sole.configs[0], soleAt, largerAt),
+		"belongs to another cluster")
+}
+
 func TestTheKeyChangesNodeByNode(t *testing.T) {
 	t.Parallel()
 	c := formatted[*counter](t, 2) // Neither node can serve without the other.

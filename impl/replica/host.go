@@ -170,7 +170,8 @@ type Counters struct {
 // errors. The process cannot host the group then, and the storage is as it was.
 func NewHost(
 	config Config, storage *Storage, machine statemachine.Machine, clock Clock, network Network,
-) (*Host, error) {
+) (_ *Host, err error) {
+	defer func() { err = advice.OnDiskError(err) }()
 	config.Timers = cmp.Or(config.Timers, vsr.DefaultTimers())
 	config.Sessions = cmp.Or(config.Sessions, DefaultSessions())
 	config.Policy = cmp.Or(config.Policy, vsr.PolicyPersisted)

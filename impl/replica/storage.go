@@ -17,6 +17,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wal"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/runtime/advice"
 )
 
 // A node with many groups cannot afford a WAL and a sync for each. All its groups therefore share
@@ -105,8 +106,9 @@ func (g *group) durable() bool { return g.config.Policy != vsr.PolicyReplicated 
 // [*superblock.ForeignError]; wal.ErrGone; a foreign file; disk errors.
 //
 // Source: R14, R16; spec/JournalBoot.tla Boot.
-func Open(disk storage.Disk, options Options) (*Storage, error) {
-	options, err := options.withDefaults()
+func Open(disk storage.Disk, options Options) (_ *Storage, err error) {
+	defer func() { err = advice.OnDiskError(err) }()
+	options, err = options.withDefaults()
 	if err != nil {
 		return nil, fmt.Errorf("open storage: %w", err)
 	}

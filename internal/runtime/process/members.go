@@ -9,6 +9,7 @@ import (
 	"log/slog"
 	"net"
 	"os"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -102,7 +103,7 @@ func (j Joining) CheckPlace(ctx context.Context, directory string) error {
 	ctx, cancel := context.WithTimeout(ctx, ListTimeout)
 	defer cancel()
 	listings, _ := j.ask(ctx) // The members may all be down.
-	if other := otherIdentity(stored.List, listings); other != "" {
+	if other := j.otherIdentity(stored.List, listings); other != "" {
 		return fmt.Errorf("%s belongs to another cluster: it has the identity %s, and the nodes at %s "+
 			"have %s; correct those addresses, or join that cluster with an empty directory; "+
 			advice.KeepDirectory, directory,
@@ -124,12 +125,24 @@ func (j Joining) CheckPlace(ctx context.Context, directory string) error {
 
 // otherIdentity returns the identity in the answers, if it differs from a stored one that none of
 // them has. Otherwise it returns "".
-func otherIdentity(stored *members.List, listings []admission.Listing) (other string) {
+//
+// A smaller cluster of the same name only gets a warning. It may be a founder that has lost its disk
+// and was formatted again, which stops once its former peers dial it (R31). The directory may also
+// be left from a larger, earlier cluster, but nothing tells the two cases apart.
+func (j Joining) otherIdentity(stored *members.List, listings []admission.Listing) (other string) {
+	isOwn := func(l admission.Listing) bool { return l.List.ID == stored.ID }
+	if !stored.Founded() || slices.ContainsFunc(listings, isOwn) {
+		return ""
+	}
 	for _, l := range listings {
-		if !stored.Founded() || l.List.ID == stored.ID {
-			return ""
+		if l.List.Cluster != stored.Cluster || len(l.List.Members) >= len(stored.Members) {
+			other = cmp.Or(other, l.List.ID)
+		} else if l.List.Founded() {
+			j.Log.Warn("a smaller cluster with this name and another identity answers; it may be a "+
+				"founder that was formatted again, so it does not keep this node from starting; if this "+
+				"directory is left from an earlier cluster, stop this node, and give each installation "+
+				"a new name", "identity", stored.ID, "other_identity", l.List.ID)
 		}
-		other = cmp.Or(other, l.List.ID)
 	}
 	return other
 }
@@ -189,6 +202,7 @@ func Identify(directory string) (id groups.Identity, formatted bool, err error) 
 func identify(
 	directory string,
 ) (id groups.Identity, stored memberlist.Stored, formatted bool, err error) {
+	defer func() { err = advice.OnDiskError(err) }()
 	if _, err := os.Stat(directory); errors.Is(err, fs.ErrNotExist) {
 		return id, stored, false, nil
 	}

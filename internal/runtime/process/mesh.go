@@ -8,6 +8,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/transport"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/runtime/advice"
 	"github.com/viewstamp/viewstamp/internal/runtime/groups"
 	"github.com/viewstamp/viewstamp/internal/runtime/members"
 	"github.com/viewstamp/viewstamp/internal/runtime/roster"
@@ -38,7 +39,7 @@ func (p *Process) OpenMesh(mesh transport.MeshConfig) (err error) {
 		err = p.planPlaintext(&mesh)
 	}
 	if err != nil {
-		return fmt.Errorf("data directory %s: %w", p.config.Directory, err)
+		return fmt.Errorf("data directory %s: %w", p.config.Directory, advice.OnDiskError(err))
 	}
 	mesh.Roster, mesh.Stranger = p.roster, p.noteStranger
 	p.claims.upheld = make(chan error, 1)

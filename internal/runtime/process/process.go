@@ -22,6 +22,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/superblock"
 	"github.com/viewstamp/viewstamp/impl/transport"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/runtime/advice"
 	"github.com/viewstamp/viewstamp/internal/runtime/groups"
 	"github.com/viewstamp/viewstamp/internal/runtime/layout"
 	"github.com/viewstamp/viewstamp/internal/runtime/memberlist"
@@ -150,6 +151,7 @@ func drawIncarnation() wire.Incarnation {
 // Errors, each in one line: the directory is not formatted, belongs to another cluster or node, is
 // in use, or cannot be read (R16).
 func (p *Process) OpenStorage() (err error) {
+	defer func() { err = advice.OnDiskError(err) }()
 	c := &p.config
 	if err := CheckPlatform(); err != nil {
 		return err

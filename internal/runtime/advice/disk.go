@@ -1,0 +1,29 @@
+package advice
+
+import (
+	"errors"
+	"syscall"
+)
+
+// diskError is an I/O error with its remedy.
+type diskError struct{ error }
+
+func (e diskError) Unwrap() error { return e.error }
+
+func (e diskError) Error() string {
+	return e.error.Error() + "; if the next start fails too, replace the disk and " +
+		ReplaceDirectory + "; a cluster of one node needs its backup instead"
+}
+
+// OnDiskError adds the remedy to the error of a boot, if the disk has reported an I/O error or the
+// file system a wrong checksum. It adds it only once, and returns any other error unchanged.
+//
+// A boot cannot go on without a sector that it fails to read. If it took the sector for zeros, a
+// WAL would seem to end there.
+func OnDiskError(err error) error {
+	_, advised := errors.AsType[diskError](err)
+	if advised || !errors.Is(err, syscall.EIO) && !errors.Is(err, syscall.EBADMSG) {
+		return err
+	}
+	return diskError{err}
+}

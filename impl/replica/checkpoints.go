@@ -39,6 +39,8 @@ type checkpoints struct {
 	prepare, ref wire.PrepareID
 	// next is the op at which the next checkpoint is due.
 	next wire.Op
+	// unreadable is the highest op that the WAL has failed to return after its execution, or 0.
+	unreadable wire.Op
 	// bytes sums the bodies executed since the last checkpoint. One is also due when they would fill
 	// a WAL file, so that the file can be released.
 	bytes int64
@@ -52,6 +54,14 @@ type checkpoints struct {
 	start uint64
 	// deletedAt is the last op that has moved start.
 	deletedAt wire.Op
+}
+
+// overdue reports whether a checkpoint is due without a further op.
+//
+// That includes an executed op that the WAL cannot return. A peer may need that op, and no other
+// replica may have it. The state has its effect, so a checkpoint can take its place (R14).
+func (c *checkpoints) overdue() bool {
+	return c.applied.Op >= c.next || c.unreadable > c.prepare.Op
 }
 
 // freesSpace reports whether a checkpoint would let the host remove segment files. They stay while
@@ -314,13 +324,17 @@ func (h *Host) tickCheckpoints() {
 	}
 	// The next checkpoint may be due as soon as the last one ends. No op may come to trigger it,
 	// because a host whose checkpoint is too old accepts none.
-	if c.wait == 0 && (c.applied.Op >= c.next || h.stream.checkpointDue) {
+	if c.wait == 0 && (c.overdue() || h.stream.checkpointDue) {
 		h.takeCheckpoint()
 		if !h.machineIsAhead() {
 			return
 		}
 	}
-	switch need := h.storage.takeBlocking(h.group); {
+	need := h.storage.takeBlocking(h.group)
+	if need != (wal.Need{}) {
+		h.retention.demanded = c.applied.Op
+	}
+	switch {
 	case need != (wal.Need{}) && c.applied.Op > c.prepare.Op:
 		h.joinLine()
 	case need.State: // A new record does not help if only ops hold the file.

@@ -15,7 +15,7 @@ func (h *Host) Idle() bool {
 		return false
 	case f.held > 0, f.start > f.trimmed, c.freesSpace(): // Segments remain to be written or removed.
 		return false
-	case h.retention.waiting, c.inFlight > 0, c.ticket != 0, c.wait > 0, c.applied.Op >= c.next:
+	case h.retention.waiting, c.inFlight > 0, c.ticket != 0, c.wait > 0, c.overdue():
 		return false // A checkpoint is unfinished or due.
 	}
 	h.storage.mu.Lock()

@@ -10,6 +10,9 @@ import (
 // delays the release until its backups have acknowledged the checkpoint's op. The delay ends early
 // when the next checkpoint begins or the WAL needs the space, so a backup may lag by about one
 // checkpoint interval. To the core the checkpoint merely took longer (R17).
+//
+// A streaming state machine can prolong the delay at any replica, for a member that is away. Later
+// checkpoints then replace the one that waits. They still bound the ops that a boot executes again.
 
 // retainTicks bounds the delay, so that a backup that is down does not pin the log.
 const retainTicks = 300
@@ -23,6 +26,8 @@ type retention struct {
 	newest  wire.PrepareID
 	ticks   int
 	waiting bool
+	// demanded is the op that had been executed when the WAL last asked for space, or 0.
+	demanded wire.Op
 }
 
 // delaysCheckpoint runs before each step of the core, and reports whether the input is a checkpoint
@@ -33,7 +38,7 @@ func (h *Host) delaysCheckpoint(in vsr.Input) bool {
 	switch in := in.(type) { //nolint:gochecksumtype // No other input matters here.
 	case vsr.Checkpointed:
 		if in.ID.Op > k.newest.Op { // Otherwise its delay is over.
-			k.waiting = !k.waiting && h.backupNeeds(in.ID.Op)
+			k.waiting = h.machineKeepsLog() || !k.waiting && h.backupNeeds(in.ID.Op)
 			k.newest, k.ticks = in.ID, 0
 			return k.waiting
 		}
@@ -48,18 +53,40 @@ func (h *Host) delaysCheckpoint(in vsr.Input) bool {
 		// The core offers the last checkpoint that it knows, and the host has replaced that one.
 		_, urgent = in.Message.(*wire.RequestCheckpoint)
 	}
-	if k.waiting && (urgent || k.ticks >= retainTicks || !h.backupNeeds(k.newest.Op)) {
+	if k.waiting && (urgent || !h.delayGoesOn()) {
 		k.waiting = false
 		h.inputs = append(h.inputs, vsr.Checkpointed{ID: k.newest})
 	}
 	return false
 }
 
+func (h *Host) delayGoesOn() bool {
+	k := &h.retention
+	return h.machineKeepsLog() || k.ticks < retainTicks && h.backupNeeds(k.newest.Op)
+}
+
+// canKeepLog reports whether the log above the core's checkpoint may stay. It may not if one of its
+// ops is unreadable: the core offers a checkpoint in place of an op only once it has released that.
+func (h *Host) canKeepLog(now *vsr.Standing) bool {
+	return h.checkpoints.unreadable <= now.Checkpoint && !h.storage.walQueue.pressed.Load()
+}
+
+// machineKeepsLog reports whether a streaming state machine wants the log, and the WAL and the
+// memory for headers allow that.
+func (h *Host) machineKeepsLog() bool {
+	if m := h.stream.machine; m == nil || !m.KeepsLog() {
+		return false
+	}
+	now := h.core.Standing()
+	return h.canKeepLog(&now) && h.retention.demanded <= now.Checkpoint &&
+		now.CommitMin < now.Checkpoint+streamOps
+}
+
 // backupNeeds reports whether this primary can keep its log up to an op for a backup that lacks it.
 // A backup that is behind the released log needs a state transfer in any case.
 func (h *Host) backupNeeds(op wire.Op) bool {
 	now := h.core.Standing()
-	if !now.Leads || h.checkpoints.inFlight > 0 || h.storage.walQueue.pressed.Load() {
+	if !now.Leads || h.checkpoints.inFlight > 0 || !h.canKeepLog(&now) {
 		return false
 	}
 	for _, acknowledged := range h.retention.acknowledged {

@@ -33,6 +33,8 @@ type streaming interface {
 	Apply(ops []*wire.Prepare, done func(last wire.Op))
 	// Executed is called after each op, and reports whether a checkpoint is due.
 	Executed(*wire.PrepareHeader) (due bool)
+	// KeepsLog reports whether the ops that a checkpoint covers should stay in the log (retain.go).
+	KeepsLog() bool
 	// Capture takes a snapshot of the state after the last op that was applied. Later ops may be
 	// applied meanwhile. The manifest is nil if the snapshot has failed.
 	Capture(done func(*statefile.Manifest))

@@ -108,6 +108,9 @@ func (h *Host) noteUnreadable(r readResult) {
 	h.counters.Unreadable++
 	if !errors.Is(r.err, wal.ErrAbsent) {
 		h.readFailed = true
+		if c := &h.checkpoints; r.id.Op <= c.applied.Op {
+			c.unreadable = max(c.unreadable, r.id.Op)
+		}
 		h.config.Log.Error("an op in the write-ahead log cannot be read; it needs repair from another "+
 			"replica", "group", h.config.Group, "op", r.id.Op, "reason", r.err)
 	}

@@ -139,6 +139,9 @@ func (m *streamedRegisters) Capture(done func(*statefile.Manifest)) {
 	})
 }
 
+// KeepsLog is false, as for each machine of the library that is in memory.
+func (*streamedRegisters) KeepsLog() bool { return false }
+
 // Export is needed only by a machine whose checkpoints have no state file.
 func (m *streamedRegisters) Export(statefile.Header, func(*statefile.Manifest)) {
 	m.failContract("the host asks for an export, although each checkpoint has a state file")

@@ -19,7 +19,7 @@ import (
 // caller is a client whose connections the test can cut.
 type caller struct {
 	*client.Client
-	t *testing.T
+	t testing.TB
 	// connections has each open net.Conn as a key.
 	connections sync.Map
 	// offsets and streams have the result of each call that has succeeded, by its name.

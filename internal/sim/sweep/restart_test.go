@@ -48,9 +48,9 @@ func TestARestartFetchesNoDatabase(t *testing.T) {
 						return
 					}
 				}
-				all[0].missPeriods(ctx, 1)
+				all[0].missLargeCommands(ctx)
 				for i, m := range all {
-					assert.Positive(w.t, m.checkpoints(), "node %d keeps its log for nobody", i)
+					assert.False(w.t, m.keepsLargeCommands(), "node %d keeps its log for nobody", i)
 				}
 			})
 		})
@@ -81,7 +81,7 @@ func TestARestartOnASlowLinkFetchesNoDatabase(t *testing.T) {
 	})
 }
 
-// One checkpoint, whatever its cause, makes the log useless to the member that is down.
+// One release, whatever its cause, makes the log useless to the member that is down.
 func TestAShortDiskEndsTheLogForAMemberOnceAndForAll(t *testing.T) {
 	t.Parallel()
 	long(t)
@@ -90,19 +90,16 @@ func TestAShortDiskEndsTheLogForAMemberOnceAndForAll(t *testing.T) {
 		defer cancel()
 		l := w.newLibrary()
 		l.third.stop()
-		before := l.backup.checkpoints()
 		l.primary.missPeriods(ctx, 2)
-		assert.Equal(w.t, before, l.backup.checkpoints())
 
 		short := usual
 		short.freeBytes = 100 << 20
 		w.set(short)
 		l.primary.missPeriods(ctx, 1)
-		assert.Equal(w.t, before+1, l.backup.checkpoints())
 
 		w.set(usual)
-		l.primary.missPeriods(ctx, 2)
-		assert.Equal(w.t, before+3, l.backup.checkpoints())
+		l.primary.missLargeCommands(ctx)
+		assert.False(w.t, l.backup.keepsLargeCommands())
 		l.third.open()
 		l.third.awaitReady(ctx)
 		assert.Positive(w.t, l.third.Metrics()["transfers_total"])

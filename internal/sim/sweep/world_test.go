@@ -54,7 +54,7 @@ var usual = conditions{
 
 // world is the machines of one run.
 type world struct {
-	t *testing.T
+	t testing.TB
 	// host is in all addresses of the run, and dir has all its data directories.
 	host, dir string
 	ports     atomic.Int32
@@ -98,14 +98,19 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// simulate runs a test in virtual time, under the usual conditions.
-func simulate(t *testing.T, test func(*world)) {
-	t.Helper()
+func newWorld(t testing.TB) *world {
 	run := runs.Add(1)
-	w := &world{host: fmt.Sprintf("127.1.%d.%d", run/200, 1+run%200), dir: t.TempDir()}
+	w := &world{t: t, host: fmt.Sprintf("127.1.%d.%d", run/200, 1+run%200), dir: t.TempDir()}
 	w.set(usual)
 	worlds.Store(w.host, w)
 	worlds.Store(w.dir, w)
+	return w
+}
+
+// simulate runs a test in virtual time, under the usual conditions.
+func simulate(t *testing.T, test func(*world)) {
+	t.Helper()
+	w := newWorld(t)
 	synctest.Test(t, func(t *testing.T) {
 		w.t = t
 		t.Cleanup(func() { time.Sleep(time.Minute) }) // The last pings end.

@@ -9,7 +9,8 @@ import (
 )
 
 // Timers holds the periods of a replica's timers, in ticks. Each must be positive. A timer that
-// repeats without progress backs off exponentially with jitter, up to 16 times its period.
+// repeats without progress backs off exponentially with jitter, up to 16 times its period. After
+// [EnablePreVote] the limit is four times.
 type Timers struct {
 	// PrepareTicks is how long a primary waits for PrepareOKs before it sends a prepare again
 	// to each replica that lacks it (R10), and for the confirmations of a read's round (R19).
@@ -58,9 +59,8 @@ const (
 	ProbeAttemptsMax = 5
 	// backoffMax bounds the exponential backoff, as a factor of the base interval.
 	backoffMax = 16
-	// backoffMaxSmall is that bound while the newest ops have at most smallOpBytes each.
-	backoffMaxSmall = 4
-	smallOpBytes    = 64 << 10
+	// backoffMaxWithPreVote is that bound from feature level 2 on.
+	backoffMaxWithPreVote = 4
 )
 
 // Config identifies a replica and sets its options. It is fixed for one incarnation.

@@ -1,11 +1,5 @@
 package vsr
 
-import (
-	"slices"
-
-	"github.com/viewstamp/viewstamp/impl/wire"
-)
-
 // The core reads no clock, so its timeouts and retransmissions count the host's ticks. This file
 // has the timers, and the work that each one triggers.
 
@@ -39,20 +33,14 @@ func (t *timer) backoff(r *Replica) {
 	t.left = interval + r.rng.below(interval/2+1)
 }
 
-// backoffLimit returns the highest factor of a backoff. A long backoff keeps copies of large
-// messages from piling up on a slow link. On a link that loses small messages it only prolongs the
-// outage, so from feature level 2 on the limit follows the size of the ops.
+// backoffLimit returns the highest factor of a backoff. A replica that fetches asks each dead peer
+// in turn, so a long pause would make a short outage last many times as long. Feature level 1 keeps
+// its long pauses, on which recorded schedules depend.
 func (r *Replica) backoffLimit() int {
-	if !r.preVote.enabled || r.transferring() {
+	if !r.preVote.enabled {
 		return backoffMax
 	}
-	headers := r.log.headers
-	recent := headers[max(len(headers)-r.config.Limits.Pipeline, 0):]
-	large := func(h wire.PrepareHeader) bool { return h.Size > smallOpBytes }
-	if len(recent) == 0 || slices.ContainsFunc(recent, large) {
-		return backoffMax
-	}
-	return backoffMaxSmall
+	return backoffMaxWithPreVote
 }
 
 // progress ends the backoff, and shortens the wait to at most the base interval.

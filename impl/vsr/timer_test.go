@@ -134,3 +134,21 @@ func TestProbeAttemptsAreConfigurable(t *testing.T) {
 		require.Equal(t, attempts, probes)
 	}
 }
+
+func TestWithThePreVoteNoTimerBacksOffBeyondFourPeriods(t *testing.T) {
+	t.Parallel()
+	for name, r := range map[string]*Replica{
+		"an empty log":     {},
+		"a small op":       {log: log{headers: []wire.PrepareHeader{{Size: wire.HeaderBytes}}}},
+		"the largest op":   {log: log{headers: []wire.PrepareHeader{{Size: wire.MaxBodyBytes}}}},
+		"a state transfer": {transfer: transfer{stage: stageFetching}},
+	} {
+		r.preVote.enabled, r.rng, r.config.Limits.Pipeline = true, newJitter(Config{Seed: 3}), 1
+		timer := timer{base: 100}
+		for range 20 {
+			timer.backoff(r)
+			require.LessOrEqual(t, timer.left, 600, "with jitter, and %s", name)
+		}
+		require.GreaterOrEqual(t, timer.left, 400, name)
+	}
+}

@@ -10,7 +10,7 @@ const fileBytesMax = 100_000
 
 func checkFileSize(t *Tree, report report) {
 	for _, f := range t.Files {
-		if path.Base(f.Path) == "go.sum" { // The Go tool writes it.
+		if path.Base(f.Path) == "go.sum" || isReleasedData(f.Path) { // Neither can be made smaller.
 			continue
 		}
 		if f.SizeBytes > fileBytesMax {
@@ -21,4 +21,11 @@ func checkFileSize(t *Tree, report report) {
 			report(f.Path, 1, "is not UTF-8 text")
 		}
 	}
+}
+
+// isReleasedData reports whether a file is packed data that a release has stored. No later tree can
+// generate it.
+func isReleasedData(file string) bool {
+	matches, _ := path.Match("cmd/tidy/compat/testdata/*/*.zst", file) // The pattern is valid.
+	return matches
 }

@@ -49,8 +49,8 @@ func (o *Options) dialTCP(ctx context.Context, address string) (net.Conn, error)
 type secured interface{ ConnectionState() tls.ConnectionState }
 
 // withTLS returns a dialer that speaks TLS to the node on each connection of another. It leaves a
-// connection alone only if that has TLS to the node already, and not merely to a proxy. The
-// handshakes must end within limit.
+// connection alone only if that has TLS already, and its peer verifies as the node. A proxy can do
+// so too; see [Options].TLS. The handshakes must end within limit.
 func withTLS(dial dialFunc, config *tls.Config, limit time.Duration) dialFunc {
 	return func(ctx context.Context, address string) (net.Conn, error) {
 		conn, err := dial(ctx, address)

@@ -20,7 +20,7 @@ import (
 // after a long absence. A GroupConsumer does all that around one Consumer for each partition.
 //
 // This file has the application's calls. A goroutine of the consumer makes the polls
-// (group_fetch.go), and follows the assignment (group_member.go).
+// (group_fetch.go), and follows the assignment (group_member.go). Work is in group_work.go.
 
 // GroupOptions configures a [GroupConsumer]. A zero field means its default.
 type GroupOptions struct {
@@ -30,13 +30,17 @@ type GroupOptions struct {
 	// node. The default is 100 ms.
 	Interval time.Duration
 	// OnError is told of each error that the consumer handles by itself, such as an outage,
-	// [ErrAhead], [ErrMissed], or a commit that came too late. It runs within Next or Commit. It may
-	// be nil.
+	// [ErrAhead], [ErrMissed], or a commit that came too late. It runs within Next, Commit or Work.
+	// Work also tells it of each failed job, and makes one call at a time. It may be nil.
 	OnError func(error)
 	// KeepPosition is for a worker that calls Next while earlier jobs are still in work. A commit then
 	// never makes Next go back. Without it, a [GroupConsumer.CommitThrough] within the last batch
-	// means that the rest has failed. With it, call [GroupConsumer.Rewind] after a failure, because a
-	// commit of a later offset would cover the failed job.
+	// means that the rest has failed.
+	//
+	// Prefer [GroupConsumer.Work], because an offset cannot say which delivery it means. With this
+	// option, retry a failed job in place: after Rewind, a late commit would count for the new
+	// delivery, and skip that job. After a restore, a late commit can likewise skip the new messages
+	// that have taken the old offsets, and the application cannot prevent that.
 	KeepPosition bool
 }
 
@@ -47,7 +51,7 @@ type GroupOptions struct {
 // Delivery is at least once: call Next, process the messages, and call Commit. The work between two
 // calls may take any time. If a partition is assigned to another member meanwhile, that member
 // waits for the commit. Once no commit has raised the offset for the nodes' clients.member_absence,
-// it gets what is not committed.
+// it gets what is not committed. To keep many jobs in flight, call [GroupConsumer.Work] instead.
 //
 // From the first call of Next on, the consumer fetches in the background. It holds the reply to at
 // most one poll beyond what Next has returned.
@@ -72,6 +76,10 @@ type GroupConsumer struct {
 	left chan struct{}
 	// hasUncommitted reports that a commit would have something to store.
 	hasUncommitted atomic.Bool
+	// working is set during a call of Work.
+	working atomic.Bool
+	// tellMu lets the goroutines of Work call OnError one at a time.
+	tellMu sync.Mutex
 	// fetcherDue wakes the goroutine that fetches, and nextDue wakes a call of Next.
 	fetcherDue, nextDue chan struct{}
 
@@ -199,8 +207,20 @@ func (g *GroupConsumer) finishCall() {
 	g.turn <- struct{}{}
 	wake.Up(g.fetcherDue)
 	for _, notice := range notices {
-		g.options.OnError(notice)
+		g.tell(notice)
 	}
+}
+
+// tell calls OnError. The caller must not have the turn.
+func (g *GroupConsumer) tell(notice error) {
+	if g.options.OnError == nil {
+		return
+	}
+	if g.working.Load() { // Otherwise OnError may call Commit, and so come here again.
+		g.tellMu.Lock()
+		defer g.tellMu.Unlock()
+	}
+	g.options.OnError(notice)
 }
 
 // Next returns the next messages of one partition, and waits if there are none. The partitions take
@@ -210,26 +230,39 @@ func (g *GroupConsumer) finishCall() {
 // Errors: the context has ended; [ErrClosed]; an error that no retry can cure, such as a deleted
 // group or a missing permission.
 func (g *GroupConsumer) Next(ctx context.Context) (partition uint32, _ []Message, _ error) {
+	if g.working.Load() {
+		return 0, nil, errWorking
+	}
 	if !g.options.KeepPosition {
 		g.say((*ownPartition).retryUnfinished)
 	}
+	messages, err := g.next(ctx, func(p *ownPartition) { partition = p.of.ID })
+	return partition, messages, err
+}
+
+// next waits for a batch. It calls taken with that batch's partition, while it still has the turn.
+func (g *GroupConsumer) next(ctx context.Context, taken func(*ownPartition)) ([]Message, error) {
 	for {
 		if err := g.lock(ctx); err != nil {
-			return 0, nil, err
+			return nil, err
 		}
-		partition, messages, err := g.take()
+		from, messages, err := g.take()
+		if from != nil {
+			taken(from)
+		}
 		g.finishCall()
 		if err == nil && len(messages) == 0 {
 			err = g.await(ctx, g.nextDue)
 		}
 		if err != nil || len(messages) > 0 {
-			return partition, messages, err
+			return messages, err
 		}
 	}
 }
 
 // Rewind makes Next return again all messages that are not committed. Call it if the work on some
-// messages has failed, because the next Commit would otherwise cover them.
+// messages has failed, because the next Commit would otherwise cover them. Afterwards, commit no
+// offset that Next has returned before.
 func (g *GroupConsumer) Rewind() {
 	g.say(func(p *ownPartition) { p.moveTo(afterStored) })
 	wake.Up(g.fetcherDue)
@@ -241,6 +274,9 @@ func (g *GroupConsumer) Rewind() {
 //
 // Errors: as for [GroupConsumer.Next]. The messages may then be delivered again.
 func (g *GroupConsumer) Commit(ctx context.Context) error {
+	if g.working.Load() {
+		return errWorking
+	}
 	if !g.hasUncommitted.Load() {
 		return nil
 	}
@@ -248,7 +284,7 @@ func (g *GroupConsumer) Commit(ctx context.Context) error {
 	return g.commit(ctx, func() (offsets []progress, _ error) {
 		for _, p := range g.partitions {
 			if p.uncommitted {
-				offsets = append(offsets, progress{p, p.trail.last().offset})
+				offsets = append(offsets, progress{partition: p, offset: p.trail.last().offset})
 			}
 		}
 		return offsets, nil
@@ -265,6 +301,9 @@ func (g *GroupConsumer) Commit(ctx context.Context) error {
 //
 // Errors: also an offset beyond the last message that Next has returned for the partition.
 func (g *GroupConsumer) CommitThrough(ctx context.Context, partition uint32, offset uint64) error {
+	if g.working.Load() {
+		return errWorking
+	}
 	g.say(func(p *ownPartition) {
 		if p.of.ID == partition && offset <= p.trail.last().offset {
 			p.noteProcessed(offset)
@@ -284,7 +323,7 @@ func (g *GroupConsumer) CommitThrough(ctx context.Context, partition uint32, off
 			return nil, nil
 		}
 		// An earlier commit of a higher offset may have failed, so it is repeated and not skipped.
-		return []progress{{p, max(offset, p.highestSent)}}, nil
+		return []progress{{partition: p, offset: max(offset, p.highestSent)}}, nil
 	})
 }
 
@@ -294,6 +333,8 @@ type progress struct {
 	partition *ownPartition
 	// offset is that of the last message that is processed.
 	offset uint64
+	// delivery is that message's delivery. It is nil unless the commit is one of Work.
+	delivery *delivery
 }
 
 // commit stores the offsets that choose returns. It calls choose once, with the turn.
@@ -341,7 +382,13 @@ func (g *GroupConsumer) commit(ctx context.Context, choose func() ([]progress, e
 func (g *GroupConsumer) storeOffsets(ctx context.Context, offsets []progress) ([]progress, error) {
 	for i, done := range offsets {
 		p := done.partition
+		if p.delivery != done.delivery { // It has ended since an earlier attempt.
+			continue
+		}
 		err := p.commitThrough(ctx, done.offset)
+		if err == nil && done.delivery != nil {
+			done.delivery.committedEnd = done.offset + 1
+		}
 		if hasStatus(err, protocol.StatusGroupIDNotFound) { // That is final unless it has a successor.
 			_, byName := g.assignment(ctx)
 			err = cmp.Or(byName, err)

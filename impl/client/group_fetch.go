@@ -77,23 +77,23 @@ func (g *GroupConsumer) isStale() bool {
 }
 
 // take returns the batch ahead or the failure, if either is there for a call of Next.
-func (g *GroupConsumer) take() (partition uint32, _ []Message, _ error) {
+func (g *GroupConsumer) take() (from *ownPartition, _ []Message, _ error) {
 	g.started = true
 	if g.asked.IsZero() {
 		g.asked, g.failure = time.Now(), nil // The cause of an earlier failure may be gone.
 	}
 	if failure := g.failure; failure != nil {
 		g.asked = time.Time{}
-		return 0, nil, failure
+		return nil, nil, failure
 	}
 	if g.ahead == nil || g.isStale() {
-		return 0, nil, nil
+		return nil, nil, nil
 	}
 	a, p := g.ahead, g.ahead.partition
 	g.ahead, g.asked, g.aheadDue = nil, time.Time{}, time.Now().Add(a.took)
 	p.accept(&a.fetched)
 	g.returnedEnd[p.of.ID] = max(g.returnedEnd[p.of.ID], p.trail.last().offset+1)
-	return p.of.ID, a.Messages, nil
+	return p, a.Messages, nil
 }
 
 // dropAhead forgets the batch ahead, so that it is fetched again.
@@ -172,6 +172,7 @@ func (g *GroupConsumer) overcome(err error) (pause bool) {
 	default:
 		g.failure, g.syncDue = err, time.Time{}
 		g.dropAhead()
+		g.cancelJobs()
 		return false
 	}
 	return true

@@ -49,10 +49,14 @@ type ownPartition struct {
 	polledAt uint64
 	// polledIn is the history that the poll has named.
 	polledIn uint64
+	// delivery has the uncommitted messages that Work has taken, or is nil.
+	delivery *delivery
 }
 
 // isDue reports whether a poll may find messages.
-func (p *ownPartition) isDue() bool { return !p.revoked && (!p.quiet || p.polledAt != p.jumps) }
+func (p *ownPartition) isDue() bool {
+	return !p.revoked && !p.delivery.isDraining() && (!p.quiet || p.polledAt != p.jumps)
+}
 
 // noteProcessed records whether an application that commits an offset leaves messages unfinished.
 // The next commit of later messages would skip those.
@@ -123,6 +127,7 @@ func (g *GroupConsumer) sync(ctx context.Context) error {
 		return err
 	}
 	g.adopt(share)
+	g.checkHandovers(ctx)
 	if len(share.Partitions) == 0 { // No wait at a node would tell it of a rebalance.
 		g.syncDue = time.Now().Add(min(g.options.Interval, heartbeat.Period))
 	}
@@ -146,6 +151,7 @@ func (g *GroupConsumer) giveUp(p *ownPartition) {
 		p.notify(errTooLate)
 	}
 	p.moveTo(afterStored)
+	p.settleDelivery()
 }
 
 // learnGroupID asks once for the id that the polls and commits of all partitions name.
@@ -200,6 +206,9 @@ func (g *GroupConsumer) newPartition(id uint32) *ownPartition {
 // settle drops the messages that Next must no longer return, and releases the revoked partitions
 // of which the application has nothing uncommitted.
 func (g *GroupConsumer) settle() {
+	for _, p := range g.partitions {
+		p.settleDelivery()
+	}
 	if a := g.ahead; a != nil && (a.partition.revoked || a.partition.jumps != a.jumps) {
 		g.dropAhead()
 	}

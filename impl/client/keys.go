@@ -3,6 +3,7 @@ package client
 import (
 	"context"
 	"errors"
+	"sync/atomic"
 	"time"
 
 	"github.com/viewstamp/viewstamp/impl/protocol"
@@ -19,9 +20,14 @@ const mappingLife = time.Second
 
 // topicMapping is what the client knows of one topic's partitions.
 type topicMapping struct {
-	// turn has a token while nobody uses the other fields.
+	// turn has a token while nobody asks a node.
 	turn chan struct{}
-	// Mapping has no partitions until a node has answered.
+	// known is nil until a node has answered. Only the holder of the turn changes it.
+	known atomic.Pointer[knownMapping]
+}
+
+// knownMapping is a node's last answer.
+type knownMapping struct {
 	keys.Mapping
 	// asked is when the last query ended.
 	asked time.Time
@@ -33,7 +39,8 @@ type topicMapping struct {
 //
 // The client remembers that number for a second, and for longer while no node answers. So it may
 // follow another client's change of the partitions that much later. A call that finds an older
-// number asks again, so during an outage it can block for up to a second. The first call for a
+// number asks again, so during an outage it can block for up to a second. It waits for at most half
+// of the time until its context's deadline, and then uses the older number. The first call for a
 // topic needs an answer. So does the first after this client has changed or deleted something, as
 // by [Client.CreatePartitions].
 //
@@ -61,29 +68,65 @@ func (c *Client) mapping(ctx context.Context, topic protocol.TopicRef) (keys.Map
 		c.mappings[topic] = m
 	}
 	c.mu.Unlock()
+	known := m.known.Load()
+	if known.isFresh() {
+		return known.Mapping, nil
+	}
+	deadline, hasDeadline := ctx.Deadline()
+	if known == nil || !hasDeadline {
+		return c.refreshMapping(ctx, topic, m)
+	}
+
+	// The query may outlast this call. Callers with short deadlines would otherwise never get an
+	// answer from a distant node.
+	var answer keys.Mapping
+	answered := make(chan error, 1)
+	go func() {
+		var err error
+		answer, err = c.refreshMapping(context.WithoutCancel(ctx), topic, m)
+		answered <- err
+	}()
+	select {
+	case err := <-answered:
+		return answer, err
+	case <-time.After(time.Until(deadline) / 2): // The send needs the other half.
+	case <-ctx.Done():
+	}
+	return known.Mapping, nil
+}
+
+// isFresh reports whether the mapping may be used without asking again. k may be nil.
+func (k *knownMapping) isFresh() bool { return k != nil && time.Since(k.asked) < mappingLife }
+
+// refreshMapping asks a node, unless another caller has just done so. It keeps the known mapping if
+// no node answers.
+func (c *Client) refreshMapping(
+	ctx context.Context, topic protocol.TopicRef, m *topicMapping,
+) (keys.Mapping, error) {
 	select {
 	case <-m.turn:
 		defer func() { m.turn <- struct{}{} }()
 	case <-ctx.Done():
 		return keys.Mapping{}, reportAs(protocol.CodeSend, context.Cause(ctx))
 	}
-	isKnown := m.Partitions > 0
-	if isKnown && time.Since(m.asked) < mappingLife {
-		return m.Mapping, nil
+	known := m.known.Load()
+	if known.isFresh() {
+		return known.Mapping, nil
 	}
-	if isKnown {
+	if known != nil {
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, mappingLife)
 		defer cancel()
 	}
 	answer, err := c.askMapping(ctx, topic)
-	m.asked = time.Now()
-	if isKnown && err != nil && (ctx.Err() != nil || isTransient(err)) {
-		return m.Mapping, nil
+	if known != nil && err != nil && (ctx.Err() != nil || isTransient(err)) {
+		answer, err = known.Mapping, nil
 	}
-	if m.Mapping = answer; err != nil {
+	if err != nil {
+		m.known.Store(nil)
 		return keys.Mapping{}, reportAs(protocol.CodeSend, err)
 	}
+	m.known.Store(&knownMapping{Mapping: answer, asked: time.Now()})
 	return answer, nil
 }
 

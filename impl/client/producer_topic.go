@@ -32,9 +32,11 @@ type topicProducer struct {
 // partitions in turn. The options and the limit on waiting batches apply to each partition. The
 // caller must close the producer.
 //
+// Each producer begins its turns at partition 0. Programs that send only a few messages would thus
+// fill the first partitions, and should use keys.
+//
 // The first message waits until a node has described the topic. It fails if there is no such topic.
-// During an outage, a later one can wait for up to a second although the queue has room, as
-// [Client.PartitionOfKey] does. If its context ends in that time, the message is never sent.
+// A later one can wait as [Client.PartitionOfKey] does.
 func (c *Client) NewTopicProducer(
 	stream, topic protocol.Identifier, options ProducerOptions,
 ) *Producer {
@@ -49,8 +51,7 @@ var errOnePartition = errors.New("this producer serves one partition; use NewTop
 
 // SendKeyed is [Producer.SendContext] to the partition that [Client.PartitionOfKey] gives a key.
 // The messages of one key stay in the order of the calls, while the topic's number of partitions is
-// unchanged. The key is not stored with the message. During an outage, a call can block for up to a
-// second although the queue has room.
+// unchanged. The key is not stored with the message.
 //
 // Errors: also those of [Client.PartitionOfKey]; the producer is not from
 // [Client.NewTopicProducer].

@@ -19,7 +19,8 @@
 //   - Each surviving message reaches each group.
 //
 // A run of TestWorkersUnderOperations has a pool of workers that turn jobs into results. It draws
-// the pool's shape, and the order of the events in operations_test.go. It requires:
+// the pool's shape, and the order of the events in operations_test.go. Each seed runs with Next and
+// Commit, and again with GroupConsumer.Work and jobs that fail at times. It requires:
 //
 //   - Without faults, a rolling deployment repeats no job.
 //   - The partitions of a silent worker are read again within clients.member_absence and 5 s.

@@ -2,6 +2,7 @@ package applications
 
 import (
 	"fmt"
+	"sync"
 	"testing"
 	"time"
 
@@ -144,6 +145,55 @@ func TestAnOutageDelaysAMessageByASecondAtMostAlsoAfterAFailedChange(t *testing.
 			require.NoError(t, (<-result).Err)
 		}
 		require.NoError(t, producer.Close(t.Context()))
+		time.Sleep(settlingTime)
+	})
+}
+
+func TestAKeyKeepsItsPartitionInAnOutageWhateverTheDeadline(t *testing.T) {
+	t.Parallel()
+	withTopics(t, func(t *testing.T, c *cluster, admin *client.Client) {
+		topic, keys := c.createTopic(admin, "wide", 7).Topic, series("key", 6)
+		want := map[string]uint32{}
+		for _, key := range keys {
+			want[key] = partitionAtNode(t, admin, topic, key)
+		}
+		_, err := admin.PartitionOfKey(t.Context(), stream, topic, []byte("any"))
+		require.NoError(t, err)
+		c.crash(false, c.nodes...)
+		var callers sync.WaitGroup
+		for i, key := range keys {
+			callers.Go(func() {
+				for range 20 {
+					ctx := within(t, 10*time.Millisecond<<(2*i)) // From 10 ms to 10 s.
+					got, err := admin.PartitionOfKey(ctx, stream, topic, []byte(key))
+					assert.NoError(t, err)
+					assert.NoError(t, ctx.Err(), "no time is left for the send")
+					assert.Equal(t, want[key], got.ID)
+					time.Sleep(200 * time.Millisecond)
+				}
+			})
+		}
+		callers.Wait()
+		c.start()
+		time.Sleep(settlingTime)
+	})
+}
+
+func TestACallerWithLessTimeThanARoundTripLearnsOfNewPartitions(t *testing.T) {
+	t.Parallel()
+	withTopics(t, func(t *testing.T, c *cluster, admin *client.Client) {
+		distant := c.newPath(50 * time.Millisecond).open()
+		topic, key := c.createTopic(admin, "growing", 1).Topic, []byte("abc")
+		got, err := distant.PartitionOfKey(t.Context(), stream, topic, key)
+		require.NoError(t, err)
+		c.locked(func() { c.groupsEnd++ })
+		require.NoError(t, admin.CreatePartitions(t.Context(), stream, topic, 1))
+		for range 4 {
+			time.Sleep(500 * time.Millisecond)
+			got, err = distant.PartitionOfKey(within(t, 20*time.Millisecond), stream, topic, key)
+			require.NoError(t, err)
+		}
+		assert.EqualValues(t, 1, got.ID)
 		time.Sleep(settlingTime)
 	})
 }

@@ -19,7 +19,11 @@ func TestWorkersUnderOperations(t *testing.T) {
 	for seed := range runs {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			t.Parallel()
-			simulate(t, seed, func(_ *testing.T, c *cluster) { newPool(c).play(seed) })
+			simulate(t, seed, func(_ *testing.T, c *cluster) { newPool(c, 0).play(seed) })
+		})
+		t.Run(fmt.Sprint("jobs in flight, seed ", seed), func(t *testing.T) {
+			t.Parallel()
+			simulate(t, seed, func(_ *testing.T, c *cluster) { newPool(c, 2+c.draw(15)).play(seed) })
 		})
 	}
 }
@@ -34,6 +38,7 @@ func (p *pool) play(seed uint64) {
 		p.deployCalmly, p.deployAcrossACrash, p.silenceAWorker, p.crashInALoop, p.restoreABackup,
 	}
 	for _, kind := range rand.New(rand.NewPCG(seed, 2)).Perm(len(events)) {
+		p.failing.Store(true)
 		events[kind]()
 		p.drain()
 		time.Sleep(settlingTime)
@@ -55,6 +60,7 @@ func (p *pool) deploy() {
 }
 
 func (p *pool) deployCalmly() {
+	p.failing.Store(false)
 	jobs := p.backlog(time.Duration(len(p.workers)) * 6 * time.Second)
 	p.deploy()
 	begun, _ := p.tally(jobs)

@@ -1,10 +1,12 @@
 package applications
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/stretchr/testify/assert"
@@ -26,6 +28,10 @@ type pool struct {
 	// often outlasts a heartbeat, so that a handover which ends too early repeats jobs.
 	count   int
 	jobTime time.Duration
+	// inFlight is the limit of GroupConsumer.Work. If it is 0, the workers call Next and Commit.
+	inFlight int
+	// failing makes one attempt of Work's jobs in ten fail.
+	failing atomic.Bool
 	// workers are those that run.
 	workers []*worker
 	// submitted counts the jobs.
@@ -45,9 +51,9 @@ type worker struct {
 	stop func()
 }
 
-func newPool(c *cluster) *pool {
+func newPool(c *cluster, inFlight int) *pool {
 	p := &pool{
-		cluster: c, admin: c.newPath(0).open(), done: map[string]int{},
+		cluster: c, admin: c.newPath(0).open(), done: map[string]int{}, inFlight: inFlight,
 		count: 30 + c.draw(30), jobTime: 20*time.Millisecond + c.upTo(30*time.Millisecond),
 	}
 	_, err := p.admin.CreateStream(c.t.Context(), stream.Name)
@@ -82,6 +88,9 @@ func (p *pool) startWorker() *worker {
 }
 
 func (p *pool) work(ctx context.Context, c *client.Client, consumer *client.GroupConsumer) error {
+	if p.inFlight > 0 {
+		return cmp.Or(p.workInFlight(ctx, c, consumer), ctx.Err())
+	}
 	lasting := context.WithoutCancel(ctx)
 	for {
 		_, messages, err := consumer.Next(ctx)
@@ -97,6 +106,21 @@ func (p *pool) work(ctx context.Context, c *client.Client, consumer *client.Grou
 			return err
 		}
 	}
+}
+
+// workInFlight has the throughput of the other loop. Its jobs end in any order.
+func (p *pool) workInFlight(
+	ctx context.Context, c *client.Client, consumer *client.GroupConsumer,
+) error {
+	return consumer.Work(ctx, p.inFlight, func(ctx context.Context, _ uint32, m client.Message) error {
+		p.noteDone([]string{string(m.Payload)})
+		time.Sleep(p.upTo(2 * p.jobTime * time.Duration(p.inFlight)))
+		if p.failing.Load() && p.draw(10) == 0 {
+			return errJob
+		}
+		_, err := c.Send(ctx, p.out, pack(string(m.Payload)), true)
+		return err
+	})
 }
 
 func (p *pool) noteDone(jobs []string) {

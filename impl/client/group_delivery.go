@@ -1,0 +1,152 @@
+package client
+
+import (
+	"context"
+	"math"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/internal/broker/heartbeat"
+)
+
+// An offset does not identify a job. Suppose that jobs 0 to 9 are running when the cluster is
+// restored, and that ten new jobs get those offsets. A commit for the old job 9 would skip them all.
+//
+// So each job of [GroupConsumer.Work] belongs to a delivery, and counts only while that is its
+// partition's current one.
+
+// delivery is the messages that Work has taken from one partition, in order and without a jump of
+// the position. It ends when all are committed, or when the position goes back.
+type delivery struct {
+	// partition is the id of its partition.
+	partition uint32
+	// jumps is that partition's count of jumps when the delivery began.
+	jumps uint64
+	// owned is the context of the jobs. It ends with the delivery.
+	owned context.Context //nolint:containedctx // It is the delivery's lifetime.
+	// end ends owned.
+	end context.CancelFunc
+	// open ends when no job may start or be retried any more. It never outlasts owned.
+	open context.Context //nolint:containedctx // It is a part of that lifetime.
+	// drain ends open.
+	drain context.CancelFunc
+	// committedEnd is the offset after the last one that was committed, or the first offset. It
+	// belongs to the holder of the consumer's turn.
+	committedEnd uint64
+	// checked is when checkHandovers last asked about it. It belongs to that holder too.
+	checked time.Time
+
+	// mu guards the fields below.
+	mu sync.Mutex
+	// startedEnd is the offset after that of the last job that was started, or the first offset.
+	startedEnd uint64
+	// unfinished has the offsets of the jobs that were started and have not succeeded, ascending.
+	unfinished []uint64
+	// running counts those of them that are still being tried.
+	running int
+}
+
+// deliveryOf returns the delivery of the batch that was just taken from a partition.
+func deliveryOf(ctx context.Context, p *ownPartition) *delivery {
+	if p.delivery == nil {
+		d := &delivery{
+			partition: p.of.ID, jumps: p.jumps, committedEnd: p.batchStart, startedEnd: p.batchStart,
+		}
+		d.owned, d.end = context.WithCancel(ctx)
+		d.open, d.drain = context.WithCancel(d.owned)
+		p.delivery = d
+	}
+	return p.delivery
+}
+
+// isDraining reports whether the delivery only waits for its running jobs. d may be nil.
+func (d *delivery) isDraining() bool { return d != nil && d.open.Err() != nil }
+
+// start records a job, unless the delivery is draining.
+func (d *delivery) start(offset uint64) bool {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if d.isDraining() {
+		return false
+	}
+	d.unfinished, d.startedEnd = append(d.unfinished, offset), offset+1
+	d.running++
+	return true
+}
+
+// finish records the last attempt at a job.
+func (d *delivery) finish(offset uint64, succeeded bool) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.running--
+	if succeeded {
+		i, _ := slices.BinarySearch(d.unfinished, offset)
+		d.unfinished = slices.Delete(d.unfinished, i, i+1)
+	}
+}
+
+// progress returns the offset below which all jobs have succeeded, and how many jobs are running.
+func (d *delivery) progress() (finishedEnd uint64, running int) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if len(d.unfinished) > 0 {
+		return d.unfinished[0], d.running
+	}
+	return d.startedEnd, d.running
+}
+
+// settleDelivery drains the delivery of a partition that is assigned to another member, and ends a
+// delivery of which nothing more can be committed.
+func (p *ownPartition) settleDelivery() {
+	d := p.delivery
+	if d == nil {
+		return
+	}
+	if p.revoked || p.jumps != d.jumps {
+		d.drain()
+	}
+	if p.uncommitted && d.isDraining() {
+		if finishedEnd, running := d.progress(); running == 0 && finishedEnd == d.committedEnd {
+			p.moveTo(afterStored)
+		}
+	}
+	if !p.uncommitted {
+		d.end()
+		p.delivery = nil
+	}
+}
+
+// checkHandovers ends the deliveries whose handover the cluster has stopped waiting for.
+//
+// Only the reply to a commit shows that, and a job that hangs causes none. So the member asks to
+// store an offset that no partition accepts, and looks at the reason for the refusal.
+func (g *GroupConsumer) checkHandovers(ctx context.Context) {
+	for _, p := range g.partitions {
+		d := p.delivery
+		if !p.revoked || !d.isDraining() || time.Since(d.checked) < heartbeat.Period {
+			continue
+		}
+		d.checked = time.Now()
+		who := protocol.Consumer{Kind: protocol.Group, ID: g.groupID}
+		r, err := request(protocol.CodeStoreOffset, &protocol.StoreOffset{
+			GetOffset: offsetOf(p.of.Partition, who), Offset: math.MaxUint64, Quorum: true,
+		})
+		if err == nil {
+			err = p.failed(g.client.consume(ctx, p.of, who, r).Err())
+		}
+		if isReassigned(err) {
+			g.giveUp(p)
+		}
+	}
+}
+
+// cancelJobs ends the contexts of all running jobs. Those that succeed anyway are still committed.
+func (g *GroupConsumer) cancelJobs() {
+	for _, p := range g.partitions {
+		if p.delivery != nil {
+			p.delivery.end()
+		}
+	}
+}

@@ -42,6 +42,8 @@ type Broker struct {
 	// startsEmpty is set while reconcile starts partitions that were created just now, and so have no
 	// data on any node.
 	startsEmpty bool
+	// sizes belongs to reconcile.
+	sizes sizesByTopic
 	// meta is this node's copy of the metadata.
 	meta *metadataCopy
 	// connections lists the clients that are connected to this node.
@@ -68,6 +70,7 @@ func New(config Config, storage *replica.Storage, env Surroundings) *Broker {
 		config.Machines = defaultMachines{}
 	}
 	b := &Broker{config: config, cluster: wire.ClusterIDOf(config.Cluster), storage: storage}
+	b.sizes = sizesByTopic{}
 	b.runtime = groups.New(groups.Config{
 		Cluster: config.Cluster, Replica: config.Replica, Founders: config.founders(),
 		Tick: config.Tick, Deadline: config.Deadline, Rebalance: config.Rebalance,
@@ -172,6 +175,7 @@ func (b *Broker) startReplica(g *Group, policy vsr.Policy, machine statemachine.
 func (b *Broker) removeGroup(ctx context.Context, id wire.GroupID, op wire.Op) error {
 	if g := b.Group(id); g != nil {
 		b.runtime.Unlist(id)
+		b.sizes.remove(g.retention.topic, id)
 		var closed error
 		if g.shard.Do(ctx, func() { closed = g.runtime.Close() }) != nil {
 			return nil // The node is stopping.

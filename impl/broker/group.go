@@ -170,7 +170,8 @@ func (s service) Busy() bool {
 	return s.group.retention.machine != nil && s.group.retention.checkDue
 }
 
-// Suspend implements [groups.Service]. A primary whose messages will expire sets an alarm.
+// Suspend implements [groups.Service]. A primary whose messages will expire sets an alarm. So does
+// one that must give room back when the other partitions grow.
 func (s service) Suspend() (may bool, alarmTicks uint64) {
 	k := &s.group.retention
 	if k.machine == nil {
@@ -179,7 +180,8 @@ func (s service) Suspend() (may bool, alarmTicks uint64) {
 	if operation, _ := k.nextOp(s.group.broker); operation != 0 {
 		return false, 0
 	}
-	if expiryOf(k.desc.Options) != 0 && k.counters.messages.Load() > 0 {
+	willExpire := expiryOf(k.desc.Options) != 0 && k.counters.messages.Load() > 0
+	if willExpire || k.borrows(s.group.broker) {
 		return true, k.checkTicks
 	}
 	return true, 0

@@ -160,6 +160,7 @@ func (b *Broker) applyChange(ctx context.Context, change metadata.Change, op wir
 			"topic", change.Group.Topic, "partition", change.Group.Partition)
 		g := b.newGroup(id)
 		b.partitionUpdater(ctx, change.Group)(&g.retention)
+		g.retention.topic = b.sizes.add(change.Group, &g.retention.counters)
 		if b.startsEmpty {
 			g.runtime.Place()
 		}

@@ -44,6 +44,8 @@ type retention struct {
 	keepsUnread bool
 	// isDeletedGroup reports whether a consumer group of the topic was deleted. It is nil if none was.
 	isDeletedGroup func(id uint32) bool
+	// topic has the sizes of the topic's partitions. It never changes once the group has started.
+	topic *topicSizes
 	// checkTicks is the number of ticks between two checks.
 	checkTicks uint64
 	// checkDue requests a check at the next tick, and keeps the group awake until then.
@@ -148,7 +150,7 @@ func (g *Group) proposeRetention() {
 func (k *retention) nextOp(b *Broker) (wire.Operation, []byte) {
 	now := b.runtime.Reached()
 	age := expiryOf(k.desc.Options)
-	bytes, fills := k.desc.SizeLimit(*b.meta.levels.Load())
+	bytes, fills := k.sizeLimit(b)
 	retain, wouldRetain := partition.OperationRetain, retainer.WouldRetain
 	if fills {
 		retain, wouldRetain = partition.OperationRetainAtLeast, retainer.WouldRetainAtLeast

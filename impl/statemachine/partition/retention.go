@@ -26,40 +26,56 @@ func (m *Machine) retain(p *wire.Prepare) protocol.Status {
 		return protocol.StatusInvalidFormat
 	}
 	age, bytes := binary.LittleEndian.Uint64(p.Body), binary.LittleEndian.Uint64(p.Body[8:])
-	goes := m.outOfBounds(now, age, bytes, p.Body[16] == 1)
-	if p.Header.Operation == OperationRetainAtLeast {
-		goes = byTheRest(goes)
-	}
-	m.drop(goes)
+	limit := sizeLimit{share: bytes, keepsShare: p.Header.Operation == OperationRetainAtLeast}
+	m.drop(m.outOfBounds(now, age, limit, p.Body[16] == 1))
 	return protocol.StatusOK
 }
 
 // outOfBounds says which segments retention drops at a time, oldest first.
-func (m *Machine) outOfBounds(now, age, bytes uint64, held bool) func(extent, int64) bool {
+func (m *Machine) outOfBounds(
+	now, age uint64, limit sizeLimit, held bool,
+) func(extent, int64) bool {
 	hold := uint64(math.MaxUint64)
 	if held {
 		hold = m.FirstUnread()
 	}
-	r := segment.Retention{Now: now, Age: age, Bytes: int64(min(bytes, math.MaxInt64)), Hold: hold}
-	return func(e extent, kept int64) bool { return r.Takes(e.next, e.timestamp, kept) }
+	byAge := segment.Retention{Now: now, Age: age, Hold: hold}
+	return func(e extent, kept int64) bool {
+		return byAge.Takes(e.next, e.timestamp, kept) ||
+			e.next <= hold && limit.isSurplus(uint64(e.bytes), uint64(kept))
+	}
 }
 
-// byTheRest makes a rule judge the size of what would remain without the segment. The rule asks for
-// more than its limit, and the further byte turns that into "at least".
-func byTheRest(goes func(extent, int64) bool) func(extent, int64) bool {
-	return func(e extent, kept int64) bool { return goes(e, kept-e.bytes+1) }
+// sizeLimit is the rule by which a partition deletes segments for their size.
+type sizeLimit struct {
+	// share is the partition's part of its topic's limit, in bytes. 0 means no limit.
+	share uint64
+	// keepsShare is set if what remains must still fill that share.
+	keepsShare bool
+}
+
+// isSurplus reports whether the size limit lets the oldest segment go. size includes that segment.
+func (l sizeLimit) isSurplus(oldest, size uint64) bool {
+	switch {
+	case l.share == 0:
+		return false
+	case l.keepsShare:
+		return size-oldest >= l.share
+	}
+	return size > l.share // The rule below feature level 7.
 }
 
 // WouldRetainAtLeast is [Machine.WouldRetain] for an [OperationRetainAtLeast].
 func (m *Machine) WouldRetainAtLeast(now, age, bytes uint64, hold bool) bool {
-	return len(m.extents) > 1 &&
-		byTheRest(m.outOfBounds(now, age, bytes, hold))(m.extents[0], m.Stats().Bytes)
+	limit := sizeLimit{share: bytes, keepsShare: true}
+	return len(m.extents) > 1 && m.outOfBounds(now, age, limit, hold)(m.extents[0], m.Stats().Bytes)
 }
 
 // WouldRetain says whether an [OperationRetain] at that time would drop something: one that would
 // not need not enter the log.
 func (m *Machine) WouldRetain(now, age, bytes uint64, hold bool) bool {
-	return len(m.extents) > 1 && m.outOfBounds(now, age, bytes, hold)(m.extents[0], m.Stats().Bytes)
+	limit := sizeLimit{share: bytes}
+	return len(m.extents) > 1 && m.outOfBounds(now, age, limit, hold)(m.extents[0], m.Stats().Bytes)
 }
 
 // WouldTruncate says whether an [OperationTruncate] would drop something.

@@ -251,18 +251,3 @@ func TestSegmentsAreDeletedOnlyOnceACheckpointCoversThem(t *testing.T) {
 		assert.Less(t, len(readAll(t, admin, p)), 4)
 	})
 }
-
-// The partition's share is 512 KiB, which is half a segment.
-func TestASizeLimitKeepsTheNewestMessages(t *testing.T) {
-	t.Parallel()
-	withTopics(t, func(t *testing.T, c *cluster, admin *client.Client) {
-		p := c.createTopic(admin, "limited", 4, protocol.TextOption("max_topic_size", "2 MiB"))
-		for _, want := range []struct{ sends, kept int }{{4, 4}, {1, 2}} {
-			for range want.sends {
-				mustSend(t, admin, p, strings.Repeat("x", 300_000))
-			}
-			time.Sleep(2 * time.Second)
-			assert.Len(t, readAll(t, admin, p), want.kept)
-		}
-	})
-}

@@ -174,7 +174,8 @@ func (t *tool) withClient(
 		return nil
 	}
 	fmt.Fprintf(t.Stderr, "viewstamp: %s\n", cli.Escape(hinted(runner.OneLine(err.Error()))))
-	if errors.Is(err, client.ErrUnknown) || errors.Is(err, errPartial) {
+	if errors.Is(err, client.ErrUnknown) || errors.Is(err, errPartial) ||
+		errors.Is(err, errPartlyChanged) {
 		return cli.VerdictError{Status: runner.Undecided}
 	}
 	return cli.VerdictError{Status: runner.Failed}

@@ -4,12 +4,14 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 	"github.com/viewstamp/viewstamp/impl/client"
 	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // groupLine is a consumer group as JSON.
@@ -115,6 +117,7 @@ func (t *tool) clientLag(f *clientFlags) *cobra.Command {
 				groups, err = c.Groups(ctx, c.id(0), c.id(1))
 			}
 			var lines []lagLine
+			var warnings strings.Builder
 			for _, g := range groups {
 				who := cmp.Or(r.who(), protocol.Consumer{Kind: protocol.Group, ID: protocol.ID(g.ID)})
 				lags, err := c.Lag(ctx, c.id(0), c.id(1), who)
@@ -124,9 +127,24 @@ func (t *tool) clientLag(f *clientFlags) *cobra.Command {
 				for _, lag := range lags {
 					lines = append(lines, lagLine{g.Name, lag})
 				}
+				warnings.WriteString(unprotectedWarning(g.Name, lags))
+			}
+			if warnings.Len() > 0 && c.keepsUnread(ctx) {
+				defer fmt.Fprint(t.Stderr, warnings.String()) // After the table, where it is seen.
 			}
 			return list(c, "lags", "CONSUMER\tPARTITION\tOFFSET\tLAG", lines, same, err)
 		})
 	command.Flags().StringVar(&r.consumer, "consumer", "", "show this single consumer instead")
 	return command
+}
+
+// unprotectedWarning says where keep_unread does not protect a consumer, or is empty.
+func unprotectedWarning(consumer string, lags []client.Lag) string {
+	without := lists.Count(lags, func(lag client.Lag) bool { return lag.Stored == nil })
+	if without == 0 {
+		return ""
+	}
+	return fmt.Sprintf("viewstamp: warning: %q has no stored offset in %d of %d partitions, so "+
+		"keep_unread does not protect its messages there until its first commit\n", consumer, without,
+		len(lags))
 }

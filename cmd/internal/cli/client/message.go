@@ -8,6 +8,7 @@ import (
 	"io"
 	"strconv"
 	"strings"
+	"time"
 	"unicode/utf8"
 
 	"github.com/spf13/cobra"
@@ -83,7 +84,7 @@ type readFlags struct {
 
 func (r *readFlags) add(flags *pflag.FlagSet, from string) {
 	r.partition = flags.Int64("partition", -1, "the partition; -1: all")
-	flags.StringVar(&r.from, "from", from, "first, last, next or an offset")
+	flags.StringVar(&r.from, "from", from, "first, last, next, an offset, or "+timeHelp)
 	flags.StringVar(&r.level, "level", "linearizable", levelHelp)
 	flags.StringVar(&r.consumer, "consumer", "", "consumer whose stored offset 'next' continues "+
 		"from")
@@ -104,14 +105,28 @@ func (r *readFlags) start(command *cobra.Command) (client.PollFrom, client.Level
 			return from, 0, cli.Usage(command, "--from next needs --consumer NAME")
 		}
 	default:
-		offset, err := strconv.ParseUint(r.from, 10, 64)
-		if err != nil {
-			return from, 0, cli.Usage(command, "--from %q, expected first, last, next or an offset", r.from)
+		if offset, err := strconv.ParseUint(r.from, 10, 64); err == nil {
+			from = client.PollFrom{Strategy: protocol.FromOffset, Value: offset}
+		} else if from, err = fromTime(r.from); err != nil {
+			return from, 0, cli.Usage(command, "--from %q, expected first, last, next or an offset, or %s",
+				r.from, timeHelp)
 		}
-		from = client.PollFrom{Strategy: protocol.FromOffset, Value: offset}
 	}
 	level, err := levelOf(command, r.level)
 	return from, level, err
+}
+
+const timeHelp = "a time in RFC 3339, such as 2027-01-31T08:00:00Z"
+
+// fromTime returns the position of the first message at or after a time.
+func fromTime(text string) (client.PollFrom, error) {
+	// RFC 3339 also allows lower case, and a space in place of the T, as date --rfc-3339 prints it.
+	at, err := time.Parse(time.RFC3339, strings.Replace(strings.ToUpper(text), " ", "T", 1))
+	if err != nil {
+		return client.PollFrom{}, err
+	}
+	roundedUp := at.Add(time.Microsecond - time.Nanosecond).UnixMicro()
+	return client.PollFrom{Strategy: protocol.FromTimestamp, Value: uint64(max(roundedUp, 0))}, nil
 }
 
 const levelHelp = "linearizable, or local (one node's state, which may be stale)"

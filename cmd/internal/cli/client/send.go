@@ -91,8 +91,9 @@ func (t *tool) clientSend(f *clientFlags) *cobra.Command {
 		Short: "send the lines of a file or of standard input",
 		Long: clientLong(
 			`Send each line as a message, in order, and print the offsets. Without --partition
-or a key, the lines go to the partitions in turn. The lines of one key go to one partition. A
-message does not store its key, so --key-separator sends the whole line. It skips empty lines.
+or a key, the lines go to the partitions in turn. Each run begins at partition 0, so give short
+runs a key to spread them. The lines of one key go to one partition. A message does not store its
+key, so --key-separator sends the whole line. It skips empty lines.
 After a lost connection or a failover a batch is resent and
 appended once. If the cluster cannot deduplicate it, the outcome is reported as unknown, unless
 --repeat allows a duplicate. The command stops at the first batch that fails, or at a signal.
@@ -146,7 +147,7 @@ type sentLine struct {
 func (t *tool) send(
 	ctx context.Context, c *client.Client, f *clientFlags, route router, input io.Reader, repeat bool,
 ) error {
-	producers, results := map[uint32]*client.Producer{}, map[uint32][]<-chan client.Sent{}
+	producers, results := map[uint32]*client.Producer{}, map[uint32]*tally{}
 	ctx, fail := context.WithCancelCause(ctx)
 	defer fail(nil)
 	piped, pipe := io.Pipe() // Unlike a read of the input, a read of the pipe can be interrupted.
@@ -165,10 +166,11 @@ func (t *tool) send(
 		}
 		if producers[to.ID] == nil {
 			producers[to.ID] = c.NewProducerUntil(ctx, fail, to, client.ProducerOptions{Repeat: repeat})
+			results[to.ID] = &tally{line: sentLine{Partition: to.ID}}
 		}
 		result, err := producers[to.ID].Send(bytes.Clone(lines.Bytes()))
 		if failed = err; err == nil {
-			results[to.ID] = append(results[to.ID], result)
+			results[to.ID].add(result)
 		}
 	}
 	if err := lines.Err(); errors.Is(err, bufio.ErrTooLong) {
@@ -183,7 +185,7 @@ func (t *tool) send(
 	failed = multierr.Combine(failed, context.Cause(ctx))
 	report, sent := []sentLine{}, 0
 	for _, id := range used {
-		line, err := gather(id, results[id])
+		line, err := results[id].wait()
 		if errors.Is(err, client.ErrUnknown) && !errors.Is(failed, client.ErrUnknown) {
 			failed = multierr.Combine(failed, err)
 		}
@@ -202,19 +204,46 @@ func (t *tool) send(
 	}))
 }
 
-// gather waits for results; the first error stands for all of them.
-func gather(partition uint32, results []<-chan client.Sent) (sentLine, error) {
-	line := sentLine{Partition: partition}
-	var failed error
-	for _, result := range results {
-		sent := <-result
-		if failed = cmp.Or(failed, sent.Err); sent.Err != nil {
-			continue
-		} else if line.Messages == 0 {
-			line.First = sent.Offset
+// tally sums up the results of one partition. It keeps nothing for a line whose result has come.
+type tally struct {
+	// line counts the messages that were appended.
+	line sentLine
+	// failed is the first error, which stands for all of them.
+	failed error
+	// pending has the results that are not counted yet, in order.
+	pending []<-chan client.Sent
+}
+
+// add takes the result of a further line, and counts those that have come.
+func (t *tally) add(result <-chan client.Sent) {
+	t.pending = append(t.pending, result)
+	for len(t.pending) > 0 {
+		select {
+		case sent := <-t.pending[0]:
+			t.count(sent)
+			t.pending = t.pending[1:]
+		default:
+			return
 		}
-		line.Messages++
-		line.Last = sent.Offset
 	}
-	return line, failed
+}
+
+// wait returns the sum once all results have come.
+func (t *tally) wait() (sentLine, error) {
+	for _, result := range t.pending {
+		t.count(<-result)
+	}
+	return t.line, t.failed
+}
+
+func (t *tally) count(sent client.Sent) {
+	if sent.Err != nil {
+		t.failed = cmp.Or(t.failed, sent.Err)
+		return
+	}
+	if t.line.Messages == 0 {
+		t.line.First = sent.Offset
+	}
+	t.line.Messages++
+	t.line.Last = sent.Offset
 }

@@ -69,11 +69,12 @@ func TestStatusWarnsOfClocksAndUnstableNodesButSucceeds(t *testing.T) {
 	assert.NotContains(t, out, "node 4")
 }
 
-func TestStatusWarnsBelowFeatureLevel5ButSucceeds(t *testing.T) {
+func TestStatusWarnsBelowFeatureLevel7ButSucceeds(t *testing.T) {
 	t.Parallel()
 	for field, want := range map[string]string{
 		`"feature_level": 4,`: "at feature level 4: below level 5, two replaced disks can lose",
-		`"feature_level": 5,`: "",
+		`"feature_level": 6,`: "at feature level 6: below level 7, a size limit",
+		`"feature_level": 7,`: "",
 		"":                    "does not report the feature level",
 	} {
 		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {

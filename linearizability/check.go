@@ -143,7 +143,7 @@ func (r *Report) decide() {
 	r.Verdict, r.Stop = Linearizable, StopNone
 	for _, p := range r.Partitions {
 		if p.Verdict == Violation {
-			r.Verdict, r.Stop = Violation, StopNone
+			r.Verdict, r.Stop, r.unconfirmed = Violation, StopNone, p.unconfirmed
 			return
 		}
 		if p.Verdict == Undecided && r.Verdict == Linearizable {

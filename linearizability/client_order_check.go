@@ -20,8 +20,9 @@ const (
 
 func tieLimits(operations int, options CheckOptions) limits {
 	return limits{
-		steps:       tieStepsMin + tieSteps*uint64(operations),
-		memoryBytes: min(options.MemoryMaxBytes, tieMemoryBytes),
+		steps:        tieStepsMin + tieSteps*uint64(operations),
+		memoryBytes:  min(options.MemoryMaxBytes, tieMemoryBytes),
+		confirmSteps: confirmSteps(operations, options),
 	}
 }
 
@@ -201,14 +202,14 @@ func (r *Report) checkAcrossKeys(ended func() StopReason, all []partition, optio
 	if found.verdict != Violation {
 		return
 	}
-	r.Verdict = Violation
+	r.Verdict, r.unconfirmed = Violation, found.unconfirmed
 	if !options.SkipWitness {
 		s := &shrinker{
 			ended: ended, spec: whole, memory: options.MemoryMaxBytes,
 			stepsLeft: options.ShrinkStepsMax, stepsEach: conflictSteps,
 		}
-		r.Witness = s.machineWitness("", operations, options.ShrinkStepsMax)
-		r.Witness.Conflict, r.Witness.state = nil, ""
+		r.Witness = s.machineWitness("", operations, found.stuck, options.ShrinkStepsMax)
+		r.Witness.Conflict, r.Witness.state, r.Witness.Short = nil, "", nil
 		r.Witness.Reason = fmt.Sprintf("each key has an order, but no order of the keys %q together "+
 			"keeps the order of each client", lists.Unique(lists.Map(r.Witness.pointers(), keyOf)))
 	}

@@ -20,6 +20,10 @@ import (
 // An operation of unknown outcome may take effect at any moment after its call, or never. The
 // checker tries both, so Step needs only to describe the case that it does.
 //
+// Step must not change its arguments, and Equal must compare all that Step looks at. Before the
+// checker reports a violation, it runs Porcupine's search, which forgives some breaches of those
+// rules. If that search reaches its budget, a note of the result names the assumption.
+//
 // The checker looks at its context between the calls of Step and Equal, and waits for a call that
 // is running. A step that can block should use StepContext.
 type CustomModel struct {
@@ -95,6 +99,28 @@ type customHistory struct {
 	operations []porcupine.Operation
 	// read has the operations as the file had them, if there was a file.
 	read []Operation
+}
+
+// CheckModel takes the place of [porcupine.CheckOperations] and [porcupine.CheckEvents]. It checks
+// the history with the default options, until the context ends. Only the verdict [Linearizable] is a
+// pass. [CustomModel] has the rules for the model.
+//
+// Errors: those of [NewSource] and [NewEventSource], which also allow other options.
+func CheckModel[T porcupine.Operation | porcupine.Event](
+	ctx context.Context, model porcupine.Model, history []T,
+) (*Result, error) {
+	var source *Source
+	var err error
+	switch history := any(history).(type) {
+	case []porcupine.Operation:
+		source, err = NewSource(model, history)
+	case []porcupine.Event:
+		source, err = NewEventSource(model, history)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return source.Check(ctx, CheckOptions{})
 }
 
 // NewSource returns operations in Porcupine's form as a history to check against the model. An
@@ -177,8 +203,8 @@ func (s *Source) adopt(h *customHistory) error {
 
 func (h *customHistory) specification(ctx context.Context) *specification {
 	m := &machine{
-		initial: h.model.Init(), equal: h.model.Equal, hash: h.model.Hash,
-		describe: h.model.DescribeState,
+		initial: h.model.Init(), init: h.model.Init, equal: h.model.Equal, hash: h.model.Hash,
+		describe: h.describeState,
 		step: func(state any, o *Operation) (bool, any) {
 			own := &h.operations[o.ID]
 			if h.model.StepContext != nil {
@@ -190,17 +216,21 @@ func (h *customHistory) specification(ctx context.Context) *specification {
 	if m.equal == nil { // == panics on slices and maps.
 		m.equal = reflect.DeepEqual
 	}
-	if m.describe == nil {
-		m.describe = func(state any) string { return fmt.Sprint(state) }
-	}
 	return &specification{model: customModel, opaque: true, machine: m}
+}
+
+func (h *customHistory) describeState(state any) string {
+	if h.model.DescribeState == nil {
+		return fmt.Sprint(state)
+	}
+	return withoutMarkup(h.model.DescribeState(state))
 }
 
 func (h *customHistory) describe(o *Operation) string {
 	own := h.operations[o.ID]
 	switch {
 	case h.model.DescribeOperation != nil:
-		return h.model.DescribeOperation(own.Input, own.Output)
+		return withoutMarkup(h.model.DescribeOperation(own.Input, own.Output))
 	case h.read == nil:
 		return fmt.Sprintf("%v -> %v", own.Input, own.Output)
 	}

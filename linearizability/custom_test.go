@@ -67,3 +67,45 @@ func TestAFileIsConvertedForAModel(t *testing.T) {
 	_, err := LoadFrom(t.Context(), strings.NewReader(text), "h", options)
 	require.EqualError(t, err, "h:3: unknown operation")
 }
+
+func TestEventsArePairedAndPartitioned(t *testing.T) {
+	t.Parallel()
+	call := func(id int) porcupine.Event { return porcupine.Event{Id: id, Value: 0} }
+	done := func(id int) porcupine.Event {
+		return porcupine.Event{Id: id, Kind: porcupine.ReturnEvent, Value: 0}
+	}
+	model, events := ticketModel, []porcupine.Event{call(7), done(7), call(3), done(3)}
+	result, err := CheckModel(t.Context(), model, events)
+	require.NoError(t, err)
+	assert.Equal(t, Violation, result.Verdict)
+	model.PartitionEvent = func(all []porcupine.Event) [][]porcupine.Event {
+		return [][]porcupine.Event{all[:2], all[2:]}
+	}
+	result, err = CheckModel(t.Context(), model, events)
+	require.NoError(t, err)
+	assert.Equal(t, Linearizable, result.Verdict)
+
+	for want, events := range map[string][]porcupine.Event{
+		"event 1 is a second call with Id 7":         {call(7), call(7)},
+		"event 0 is a return, but no call with Id 7": {done(7)},
+		"event 2 is a return, but no call with Id 7": {call(7), done(7), done(7)},
+		"event 0, the call with Id 7, has no return": {call(7)},
+	} {
+		_, err := CheckModel(t.Context(), model, events)
+		require.ErrorContains(t, err, want)
+	}
+}
+
+func TestOnlyADescriptionInHTMLLosesItsTags(t *testing.T) {
+	t.Parallel()
+	for description, want := range map[string]string{
+		`<ul title="a>b"><li><b>k</b>: 1</li><li>&lt;none&gt; <nil></li></ul>`: "k: 1 <none> <nil>",
+		"rev 7<br/>empty":                      "rev 7 empty",
+		"<style>p {top: 0}</style><P>open</P>": "open",
+	} {
+		assert.Equal(t, want, withoutMarkup(description))
+	}
+	for _, text := range []string{"get -> <nil>", `put("<b>x</b>")`, "<a b>  &amp;", "a<b, c>d"} {
+		assert.Equal(t, text, withoutMarkup(text))
+	}
+}

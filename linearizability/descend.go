@@ -75,8 +75,11 @@ func (s *searcher) descend(at *order, candidates []candidate, moves []move) bool
 }
 
 // after returns the hash of the placed candidates with the one that was taken.
-func (c choice) after() uint64 {
+func (c choice) after() uint64 { return c.placed + hashOfCandidate(c.taken) }
+
+// hashOfCandidate hashes an index. The hash of a set is the sum for its members.
+func hashOfCandidate(index int32) uint64 {
 	const odd = 0x9e37_79b9_7f4a_7c15
-	high, low := bits.Mul64(uint64(c.taken+1)*odd, odd)
-	return c.placed + (high ^ low)
+	high, low := bits.Mul64(uint64(index+1)*odd, odd)
+	return high ^ low
 }

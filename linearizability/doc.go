@@ -1,11 +1,18 @@
 // Package linearizability checks whether a history of client operations is linearizable, and
 // explains why not.
 //
+// If a test has a [porcupine.Model], replace its call of CheckOperations or CheckEvents:
+//
+//	result, err := linearizability.CheckModel(ctx, model, history)
+//
+// The test passes if result.Verdict is [Linearizable]. Otherwise print the result, which names the
+// operations that contradict each other, or draw it with [Result.WriteHTML].
+//
 // A history is linearizable if each operation can be given one moment between its call and its
 // return such that, in that order, all results are those of a single sequential object. The
 // package knows nothing of replicas, so the history may come from any system.
 //
-// # Use
+// # Files and built-in models
 //
 //  1. Get a history. [Load] reads this package's JSON lines and the files of Jepsen and Maelstrom,
 //     and detects format and model. A recorder can also build a [History] in memory.
@@ -14,7 +21,7 @@
 //  3. Report it. A [Result] has a one-line explanation, the first operation that cannot be
 //     ordered, a small witness, JSON and a web page.
 //
-// To check against a sequential specification of your own, see [CustomModel]. [Generate] makes
+// To check a file against a model of your own, see [CustomModel]. [Generate] makes
 // histories that are linearizable or have an injected violation, for tests of the checker.
 //
 // docs/reference/histories.md defines the file formats, the operations of each model, and the
@@ -40,7 +47,9 @@
 // Everything else is searched, unless a counter's read is out of bounds (model_counter.go). A
 // reduction removes pending operations which cannot matter (reduce.go), and pruning (order.go,
 // machine.go) cuts the search. A descent in linear memory looks for an order (descend.go), and
-// Porcupine decides where it finds none. Tests compare each method with Porcupine or brute force.
+// Porcupine decides where it finds none. For a caller's model, a search that branches only where
+// the state changes (lazy.go) replaces the descent.
+// Tests compare each method with Porcupine or brute force.
 //
 // A client's operation precedes its next one even if a coarse clock gives the return and the call
 // one time. client_order.go adds that constraint to each method.
@@ -159,7 +168,7 @@
 //   - verdict, explanation, notes: linearizable, violation or undecided, and why.
 //   - counts, nemesis_events: ok, pending, failed, and ignored by description.
 //   - first, witness: operations with client, id, line, return_line, kind, input, output, call,
-//     return, text.
+//     return, text. For a caller's model, witness may also have start and short; see [Witness].
 //   - order: for each key, the client, id and line of its operations in a valid order. A drain
 //     appears once for each element and once for its end. Reads of nil are left out with --nil-read
 //     unknown.
@@ -180,5 +189,5 @@
 //
 // The search first looks for an order, which takes about 200 bytes for each step that it tries. To
 // prove that no order exists is harder: that needs at least n²/8 bytes for n operations on one key,
-// unless a short part of the history shows the violation.
+// unless a short part of the history shows the violation, or the model is the caller's.
 package linearizability

@@ -82,3 +82,39 @@ func ExampleCustomModel() {
 	//   line 5 to line 8  process 0: offer(5) -> 5
 	//   line 9 to line 10  process 1: read() -> 3
 }
+
+// This test has called porcupine.CheckEvents(register, events). Its model and its history stay as
+// they are.
+func ExampleCheckModel() {
+	register := porcupine.Model{
+		Init: func() any { return "old" },
+		Step: func(state, input, output any) (bool, any) {
+			if value, isWrite := strings.CutPrefix(input.(string), "write "); isWrite {
+				return true, value
+			}
+			return output == state, state
+		},
+	}
+	events := []porcupine.Event{
+		{Id: 0, ClientId: 0, Kind: porcupine.CallEvent, Value: "write new"},
+		{Id: 1, ClientId: 1, Kind: porcupine.CallEvent, Value: "read"},
+		{Id: 1, ClientId: 1, Kind: porcupine.ReturnEvent, Value: "new"},
+		{Id: 2, ClientId: 2, Kind: porcupine.CallEvent, Value: "read"},
+		{Id: 2, ClientId: 2, Kind: porcupine.ReturnEvent, Value: "old"},
+		{Id: 0, ClientId: 0, Kind: porcupine.ReturnEvent, Value: "ok"},
+	}
+
+	result, err := linearizability.CheckModel(context.Background(), register, events)
+	if err != nil {
+		log.Fatal(err)
+	}
+	if result.Verdict != linearizability.Linearizable {
+		fmt.Print(result.Details()) // A test calls t.Fatal(result).
+	}
+	// Output:
+	// first operation that cannot be ordered: client 2's read -> old (id 2)
+	// smallest witness, 3 operations:
+	//   id 0 [0, 5]  client 0: write new -> ok
+	//   id 1 [1, 2]  client 1: read -> new
+	//   id 2 [3, 4]  client 2: read -> old
+}

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"sort"
 	"strings"
+
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // locate returns the first operation that cannot be ordered: the history is linearizable until
@@ -120,7 +122,7 @@ func (r *rounds) witnessOf(i int) *Witness {
 	case r.long[i].exact:
 		w = r.long[i].report(key)
 	case r.spec.machine != nil:
-		return s.machineWitness(key, operations, r.options.ShrinkStepsMax)
+		return s.machineWitness(key, operations, r.stuck[i], r.options.ShrinkStepsMax)
 	case phantom != nil:
 		w = longResult{witness: of(phantom), minimal: true}.report(key)
 		w.Conflict = &Conflict{Kind: ConflictImpossible, Second: &w.Operations[0]}
@@ -171,19 +173,31 @@ func resultsUpTo(operations []*Operation, last *Operation) (kept []*Operation) {
 	return kept
 }
 
-func (s *shrinker) machineWitness(key string, operations []*Operation, steps uint64) *Witness {
-	first, history := s.locate(operations, nil)
-	s.stepsLeft = max(steps, locateSteps*uint64(len(history)))
-	members, state := s.trim(history, first)
+// machineWitness explains a violation of a machine. stuck is that of its search.
+func (s *shrinker) machineWitness(
+	key string, operations []*Operation, stuck []int64, steps uint64,
+) *Witness {
+	var suspect *Operation
 	original := map[identity]*Operation{}
 	for _, o := range operations {
 		original[identityOf(o)] = o
+		if s.spec.model == customModel && endOf(o) == stuck[0] { // The lazy search got no further.
+			suspect = o
+		}
 	}
-	for i, o := range members { // Restore the results that came after the cut.
-		members[i] = original[identityOf(o)]
+	restored := func(cut []*Operation) []*Operation { // With the results that came after the cut.
+		return lists.Map(cut, func(o *Operation) *Operation { return original[identityOf(o)] })
 	}
+	first, history := s.locate(operations, suspect)
+	s.stepsLeft = max(steps, locateSteps*uint64(len(history)))
+	members, state, short := s.trim(history, first)
+	members = restored(members)
 	w := longResult{witness: members, minimal: !s.undecided}.report(key)
 	w.First = new(*first)
+	if short.operations != nil && len(members) > max(readableOperations, len(short.operations)) {
+		w.Short = lists.Map(restored(short.operations), func(o *Operation) Operation { return *o })
+		w.Start = s.spec.machine.describe(short.start)
+	}
 	if state != nil {
 		w.state = shorten(s.spec.machine.describe(state))
 		w.Reason = fmt.Sprintf("%s is impossible in the state %s", label(first), w.state)

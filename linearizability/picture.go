@@ -97,7 +97,7 @@ func (r *Result) charts() []*chart {
 		}
 		d := &drawing{result: r, key: part.key, found: found, focus: focusOf(part, found, w)}
 		if w != nil {
-			members := w.pointers()
+			members := w.shown()
 			members = members[max(0, len(members)-pictureOperationsMax):]
 			charts = append(charts, d.chart(w.title(), members))
 			if len(members) == len(part.operations) {
@@ -181,7 +181,7 @@ func (d *drawing) chart(title string, operations []*Operation) *chart {
 	}
 	classes := map[identity]string{}
 	if w := d.result.Witness; w != nil {
-		for _, o := range w.pointers() {
+		for _, o := range w.shown() {
 			classes[identityOf(o)] = "witness"
 		}
 	}
@@ -233,11 +233,15 @@ func (d *drawing) order() (positions map[identity]int, states map[identity]strin
 	}
 	holds, state := spec.initial, any(nil)
 	if spec.machine != nil {
-		state = spec.machine.initial
+		state = spec.machine.start()
 	}
 	for _, o := range d.found.prefix {
 		if m := spec.machine; m != nil {
-			_, state = m.step(state, o)
+			possible, next := m.step(state, o)
+			if !possible { // A model that changes its arguments need not repeat its answers.
+				break
+			}
+			state = next
 			states[identityOf(o)] = "\nstate after it: " + shorten(m.describe(state))
 		} else {
 			_, holds = spec.step(holds, o)

@@ -27,6 +27,8 @@ type (
 		Key        string           `json:"key"`
 		Minimal    bool             `json:"minimal"`
 		Operations []*jsonOperation `json:"operations"`
+		Start      string           `json:"start,omitempty"`
+		Short      []*jsonOperation `json:"short,omitempty"`
 	}
 	jsonOrder struct {
 		Key        string      `json:"key"`
@@ -59,7 +61,10 @@ func (r *Result) MarshalJSON() ([]byte, error) {
 		Explanation: r.Explanation(), Counts: s.Counts, Nemesis: len(s.Faults), Notes: r.Notes,
 	}
 	if w := r.Witness; w != nil {
-		out.Witness = &jsonWitness{Key: w.Key, Minimal: w.Minimal}
+		out.Witness = &jsonWitness{Key: w.Key, Minimal: w.Minimal, Start: w.Start}
+		for i := range w.Short {
+			out.Witness.Short = append(out.Witness.Short, s.jsonOperation(&w.Short[i]))
+		}
 		for _, o := range w.pointers() {
 			out.Witness.Operations = append(out.Witness.Operations, s.jsonOperation(o))
 		}

@@ -97,6 +97,11 @@ func (r *Result) Explanation() string {
 	case w.unwritten:
 		reason = r.Source.label(w.Conflict.Second) + " observed a value that no successful or " +
 			"pending operation wrote"
+	case w.Short != nil:
+		reason = fmt.Sprintf("%s is impossible after every order of the other operations; one order "+
+			"of the earlier ones leads to the state %s, from which no order explains the %s of the "+
+			"short form; other orders may lead to other states", r.Source.label(w.First), w.shownStart(),
+			counted(len(w.Short), "operation"))
 	case w.Conflict != nil:
 		reason = w.Conflict.sentence(r.Source.label)
 	case w.state != "":
@@ -152,10 +157,11 @@ func (r *Result) Details() string {
 		fmt.Fprintln(&b, r.first())
 	}
 	fmt.Fprintf(&b, "%s:\n", w.title())
-	if hidden := len(w.Operations) - listedMax; hidden > 0 {
+	shown := w.shown()
+	if hidden := len(shown) - listedMax; hidden > 0 {
 		fmt.Fprintf(&b, "  ... %d earlier operations, which the JSON report lists\n", hidden)
 	}
-	for _, o := range w.pointers()[max(0, len(w.Operations)-listedMax):] {
+	for _, o := range shown[max(0, len(shown)-listedMax):] {
 		place := placeOf(o)
 		if o.ReturnLine <= o.Line { // The lines do not show when it ran.
 			place += " " + interval(o)
@@ -177,7 +183,22 @@ func interval(o *Operation) string {
 	return fmt.Sprintf("[%d, %d]", o.Call, o.Return)
 }
 
+// shownStart returns Start for a line of text. It gets more room than a value, because the short form
+// cannot be understood without it.
+func (w *Witness) shownStart() string {
+	const longest = 400
+	if len(w.Start) <= longest {
+		return printable(w.Start)
+	}
+	ends := w.Start[:longest/2] + " ... " + w.Start[len(w.Start)-longest/2:]
+	return printable(strings.ToValidUTF8(ends, ""))
+}
+
 func (w *Witness) title() string {
+	if w.Short != nil {
+		return fmt.Sprintf("short form of the witness, %s from the state %s",
+			counted(len(w.Short), "operation"), w.shownStart())
+	}
 	text := "witness, "
 	if w.Minimal {
 		text = "smallest witness, "

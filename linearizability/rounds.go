@@ -127,7 +127,8 @@ func (r *rounds) bound(i int, stepsEach uint64) uint64 {
 func (r *rounds) searchOne(i int, stepsEach uint64, ended func() StopReason) {
 	bounds := limits{
 		steps: r.bound(i, stepsEach), porcupineOnly: r.options.SearchAlways,
-		memoryBytes: r.options.MemoryMaxBytes / uint64(r.workers),
+		memoryBytes:  r.options.MemoryMaxBytes / uint64(r.workers),
+		confirmSteps: confirmSteps(len(r.candidates[i]), r.options),
 	}
 	found := search(ended, r.spec, r.candidates[i], bounds)
 	operations := r.partitions[i].operations
@@ -175,7 +176,7 @@ func (r *rounds) forgetBehind(first int, searched []int) {
 }
 
 func (p *PartitionReport) record(found outcome) {
-	p.Verdict, p.Stop = found.verdict, found.stop
+	p.Verdict, p.Stop, p.unconfirmed = found.verdict, found.stop, found.unconfirmed
 	p.Steps += found.steps
 	if int(found.deepest.length) >= p.Linearized {
 		p.Linearized, p.prefix = int(found.deepest.length), found.deepest.effective()

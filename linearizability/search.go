@@ -11,8 +11,11 @@ import (
 type limits struct {
 	steps       uint64
 	memoryBytes uint64
-	// porcupineOnly leaves out the descent.
+	// porcupineOnly leaves out the descent and the lazy search.
 	porcupineOnly bool
+	// confirmSteps is Porcupine's budget after the lazy search has found a violation. With 0, as for
+	// the questions about a witness, Porcupine is not asked.
+	confirmSteps uint64
 }
 
 // candidate is an operation as the search sees it: until is the last moment at
@@ -38,6 +41,8 @@ type outcome struct {
 	steps   uint64
 	deepest *order
 	stuck   []int64 // Where the deepest order does not go on.
+	// unconfirmed is set for a violation that only the lazy search has found.
+	unconfirmed bool
 }
 
 // searcher runs Porcupine under limits that Porcupine does not have. Once a limit
@@ -66,6 +71,9 @@ type searcher struct {
 func search(
 	ended func() StopReason, spec *specification, candidates []candidate, limits limits,
 ) outcome {
+	if spec.model == customModel && !limits.porcupineOnly {
+		return searchCustom(ended, spec, candidates, limits)
+	}
 	prepared, empty := moves(spec, candidates)
 	s := &searcher{
 		spec: spec, ended: ended, limits: limits, stepBytes: descentStepBytes, stop: StopNone,
@@ -82,6 +90,9 @@ func search(
 	}
 	if ordered {
 		return outcome{verdict: Linearizable, stop: StopNone, steps: s.steps, deepest: s.deepest}
+	}
+	if s.stop == StopNone && spec.model == customModel {
+		s.stop = ended() // A StepContext that is cancelled rejects every step.
 	}
 	found := outcome{
 		verdict: Violation, stop: s.stop, steps: s.steps, deepest: s.deepest,
@@ -109,7 +120,9 @@ func (s *searcher) model(empty *order) porcupine.Model {
 				return false
 			}
 			same := m.same(a.(*order).state, b.(*order).state)
-			if !same {
+			if same { // Porcupine has been there before, and keeps nothing of this step.
+				s.memory -= min(s.memory, s.stepBytes)
+			} else {
 				s.countCollision()
 			}
 			return same

@@ -78,6 +78,8 @@ type PartitionReport struct {
 	prefix []*Operation // The longest order that the search found.
 	// obstacle may say why the direct method of the model did not apply.
 	obstacle string
+	// unconfirmed is set for a violation that only the lazy search has found.
+	unconfirmed bool
 }
 
 // Report is the result of [Check].
@@ -99,6 +101,8 @@ type Report struct {
 	spec *specification
 	// tiesPartial is set if a pass has not covered the ties of several clients together.
 	tiesPartial bool
+	// unconfirmed is set for a violation that only the lazy search has found.
+	unconfirmed bool
 	supplied
 }
 
@@ -156,6 +160,13 @@ type Witness struct {
 	// First is the first operation of the key that cannot be ordered: the key's history is
 	// linearizable until just before that operation returns. [Source.Check] always finds it.
 	First *Operation
+	// Short is a form for people to read, if a caller's model needs more than 20 Operations, and is
+	// otherwise nil. It has the operations around First that have no order from the state Start,
+	// sorted by call. It is no violation by itself, and need not be the smallest.
+	Short []Operation
+	// Start describes the state in which Short begins. One valid order of the earlier operations leads
+	// to it. Other orders may lead to other states.
+	Start string
 
 	// unwritten is set if the one operation observed a value that nothing wrote. state describes a
 	// state of a machine in which First is impossible.
@@ -164,3 +175,11 @@ type Witness struct {
 }
 
 func (w *Witness) pointers() []*Operation { return lists.Pointers(w.Operations) }
+
+// shown returns the operations that the text and the picture show.
+func (w *Witness) shown() []*Operation {
+	if w.Short != nil {
+		return lists.Pointers(w.Short)
+	}
+	return w.pointers()
+}

@@ -1,0 +1,36 @@
+package linearizability
+
+import (
+	"html"
+	"regexp"
+	"strings"
+)
+
+// Porcupine's page shows a state's description as HTML, so some models describe in markup. Reports
+// here are text. An HTML parser would also take "<nil>" or "List<int>" for a tag, so only the
+// elements that lay out text count.
+const (
+	inlineElements = `a|b|i|u|s|em|strong|code|tt|span|font|small|sub|sup|mark|del|ins`
+	blockElements  = `p|div|pre|br|hr|h[1-6]|ul|ol|li|dl|dt|dd|table|caption|thead|tbody|tfoot|tr|td|` +
+		`th|details|summary|section|blockquote|html|body`
+	restOfTag = `(\s("[^"]*"|'[^']*'|[^<>"'])*)?/?>`
+)
+
+var (
+	inlineTag = regexp.MustCompile(`(?i)</?(` + inlineElements + `)` + restOfTag)
+	blockTag  = regexp.MustCompile(`(?is)<style.*?</style>|</?(` + blockElements + `)` + restOfTag)
+	// endTag is what text rarely has by chance.
+	endTag = regexp.MustCompile(`(?i)<br ?/?>|</(` + inlineElements + `|` + blockElements + `)>`)
+	quoted = regexp.MustCompile(`"(\\.|[^"\\])*"|'[^']*'`)
+)
+
+// withoutMarkup returns the text of a description that is HTML, and any other as it is. Markup that
+// stands only within quotes is a value of the history, as in put("<b>x</b>").
+func withoutMarkup(description string) string {
+	if !strings.Contains(description, "<") ||
+		!endTag.MatchString(quoted.ReplaceAllString(description, "")) {
+		return description
+	}
+	text := inlineTag.ReplaceAllString(blockTag.ReplaceAllString(description, " "), "")
+	return strings.Join(strings.Fields(html.UnescapeString(text)), " ")
+}

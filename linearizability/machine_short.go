@@ -1,0 +1,69 @@
+package linearizability
+
+// Suppose that each write raises a version, and that a read returns version 500 after the write of
+// 501. A witness needs all 501 writes, because none of them is possible without those before. Its
+// short form begins in the state with version 500, and has only the last write and the read.
+
+const (
+	// readableOperations is the length above which a witness of a caller's model gets a short form.
+	readableOperations = 20
+	// shortFormReach is how far back a short form may begin in order to show a stale result's state.
+	// It leaves room for reads, which the trimmer then drops.
+	shortFormReach = 5 * readableOperations
+)
+
+// shortForm is the end of a witness, with the state in which it begins.
+type shortForm struct {
+	// start is the state to which a valid order of the earlier operations leads.
+	start any
+	// operations have no order from that state. They are nil if there is no short form.
+	operations []*Operation
+}
+
+// shortForm begins in the last state that allowed the failing operation, if few operations follow.
+// Otherwise it begins with the last operation that had returned before the failing one's call.
+func (t *trimmer) shortForm() shortForm {
+	type cut struct {
+		at    int
+		state any
+	}
+	m := t.spec.machine
+	var allowing, preceding cut
+	state := m.start()
+	for i, o := range t.order {
+		if len(t.order)-i <= shortFormReach {
+			if allows, _ := m.step(state, t.failing); allows {
+				allowing = cut{i, state}
+			}
+		}
+		if endOf(o) < t.failing.Call {
+			preceding = cut{i, state}
+		}
+		possible, next := m.step(state, o)
+		if !possible || t.ended() != StopNone {
+			return shortForm{}
+		}
+		state = next
+	}
+	short := t.beginAt(allowing.at, allowing.state)
+	if short.operations == nil || len(short.operations) > readableOperations {
+		return t.beginAt(preceding.at, preceding.state)
+	}
+	return short
+}
+
+// beginAt replaces the order before an index by the state to which it leads, and trims the rest.
+func (t *trimmer) beginAt(index int, state any) shortForm {
+	if index == 0 {
+		return shortForm{}
+	}
+	m, spec, s := *t.spec.machine, *t.spec, *t.shrinker
+	m.initial, m.init = state, nil
+	spec.machine, s.spec = &m, &spec
+	rest := s.newTrimmer(t.order[index:], t.failing)
+	if rest == nil || !s.violates(rest.with(rest.order)) {
+		return shortForm{}
+	}
+	rest.dropAll()
+	return shortForm{start: state, operations: rest.with(rest.order)}
+}

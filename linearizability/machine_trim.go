@@ -1,0 +1,158 @@
+package linearizability
+
+import "slices"
+
+// trimmer shrinks the witness of a machine.
+//
+// Any subset that is a violation would be easy to find and often misleading: without its write,
+// every read looks wrong. So the trimmer starts from a valid order of the operations before the
+// failing one, and drops operations only if the rest still runs to the same state. If the failing
+// operation was possible in an earlier state, one such state must remain too.
+type trimmer struct {
+	*shrinker
+	failing *Operation
+	order   []*Operation
+	// final is the state after the order, and stale says that failing was possible before.
+	final any
+	stale bool
+	// reserve is the part of stepsLeft that only an order within shortFormReach may use.
+	reserve uint64
+}
+
+// A step of a caller's model may be slow, and to show that none of n operations can be dropped takes
+// n²/2 steps. So a long order gets only these steps, in all and for each operation, to become
+// short. That suffices where most writes are overwritten. The short form serves the other cases.
+const (
+	longTrimStepsMin  = 20_000
+	longTrimStepsEach = 48
+)
+
+// newTrimmer returns nil if the order cannot be replayed, as when the time has ended.
+func (s *shrinker) newTrimmer(order []*Operation, failing *Operation) *trimmer {
+	t := &trimmer{shrinker: s, failing: failing, order: order}
+	var valid bool
+	if t.final, t.stale, valid = t.replay(order); !valid {
+		return nil
+	}
+	return t
+}
+
+// trim returns a witness and a state in which the failing operation is impossible. The history
+// must be a violation that ends with the failing operation's return.
+func (s *shrinker) trim(
+	history []*Operation, failing *Operation,
+) (witness []*Operation, at any, short shortForm) {
+	var t *trimmer
+	others := filter(history, func(o *Operation) bool { return o != failing })
+	if found := s.search(reduce(s.spec, others)); found.verdict == Linearizable {
+		t = s.newTrimmer(found.deepest.effective(), failing)
+	}
+	if t == nil { // Another result depends on the failing operation, or a limit was reached.
+		s.undecided = true
+		return history, nil, shortForm{}
+	}
+	t.dropReads()
+	earliest := 0
+	if s.spec.model == customModel && len(t.order) >= readableOperations {
+		short, earliest = t.shortForm(), len(t.order)-readableOperations
+	}
+	for from := len(t.order); from > earliest && s.goesOn() && !t.keep(t.order[from:]); {
+		from--
+	}
+	t.dropAll()
+	return t.with(t.order), t.final, short
+}
+
+// dropReads drops the operations that leave the state as it is. If the violation needs some of them,
+// it spares ever more of the last ones.
+func (t *trimmer) dropReads() {
+	m, changes := t.spec.machine, map[*Operation]bool{}
+	state := m.start()
+	for _, o := range t.order {
+		possible, next := m.step(state, o)
+		if !possible || t.ended() != StopNone {
+			return
+		}
+		changes[o], state = !m.same(state, next), next
+	}
+	for spared := 0; spared < len(t.order); spared = max(4*spared, readableOperations) {
+		cut := len(t.order) - spared
+		earlier := filter(t.order[:cut], func(o *Operation) bool { return changes[o] })
+		if t.keep(slices.Concat(earlier, t.order[cut:])) {
+			return
+		}
+	}
+}
+
+// dropAll drops operations until none can go.
+func (t *trimmer) dropAll() {
+	if t.spec.model == customModel {
+		budget := longTrimStepsMin + longTrimStepsEach*uint64(len(t.order))
+		t.reserve = t.stepsLeft - min(t.stepsLeft, budget)
+	}
+	for before := -1; before != len(t.order) && t.goesOn(); {
+		before = len(t.order)
+		t.dropRuns()
+		t.dropPairs()
+	}
+	t.undecided = t.undecided || !t.goesOn()
+}
+
+func (t *trimmer) goesOn() bool {
+	return t.shrinker.goesOn() && (t.stepsLeft > t.reserve || len(t.order) <= shortFormReach)
+}
+
+func (t *trimmer) dropRuns() {
+	for size := max(len(t.order)/2, 1); size > 0; size /= 2 {
+		for at := 0; at+size <= len(t.order) && t.goesOn(); {
+			if !t.keep(slices.Concat(t.order[:at], t.order[at+size:])) {
+				at += size
+			}
+		}
+	}
+}
+
+// dropPairs drops operations that undo each other, such as an enqueue and its dequeue.
+func (t *trimmer) dropPairs() {
+	for i := 0; i < len(t.order) && len(t.order) <= conflictOperationsMax; i++ {
+		for j := i + 1; j < len(t.order) && t.goesOn(); j++ {
+			if t.keep(slices.Concat(t.order[:i], t.order[i+1:j], t.order[j+1:])) {
+				j = i
+			}
+		}
+	}
+}
+
+// keep adopts a shorter order if it still shows the same violation.
+func (t *trimmer) keep(order []*Operation) bool {
+	final, stale, valid := t.replay(order)
+	if !valid || stale != t.stale || !t.spec.machine.same(final, t.final) ||
+		!t.violates(t.with(order)) {
+		return false
+	}
+	t.order = order
+	return true
+}
+
+func (t *trimmer) replay(order []*Operation) (state any, stale, valid bool) {
+	m := t.spec.machine
+	state = m.start()
+	for _, o := range order {
+		t.stepsLeft -= min(t.stepsLeft, 1)
+		if t.ended() != StopNone {
+			return nil, false, false
+		}
+		if !stale {
+			stale, _ = m.step(state, t.failing)
+		}
+		if valid, state = m.step(state, o); !valid {
+			return nil, false, false
+		}
+	}
+	return state, stale, true
+}
+
+// with returns the order's operations and the failing one, by call.
+func (t *trimmer) with(order []*Operation) []*Operation {
+	return slices.SortedFunc(slices.Values(append(slices.Clip(order), t.failing)), byCall)
+}

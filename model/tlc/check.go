@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
 	"regexp"
 	"slices"
 	"strconv"
@@ -123,7 +124,9 @@ func (t *Tools) run(
 		heard = &raceGuard{listener: v, stop: stop}
 	}
 	if job.Coverage && job.Server == nil && job.Walks == nil {
-		guard := &startGuard{listener: heard, stop: stop, stopAt: job.StopAt}
+		guard := &startGuard{
+			listener: heard, stop: stop, stopAt: job.StopAt, meta: os.DirFS(f.join(metaName)),
+		}
 		defer guard.release()
 		heard = guard
 	}

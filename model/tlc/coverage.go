@@ -2,6 +2,7 @@ package tlc
 
 import (
 	"errors"
+	"io/fs"
 	"regexp"
 	"time"
 )
@@ -11,8 +12,12 @@ import (
 // RECURSIVE operator ends in a ClassCastException. And twelve helpers that each call the next one
 // three times give half a million copies, so that TLC never starts. Coverage only supplies a note,
 // so such a run is repeated without it.
+//
+// Between parsing and its first state, TLC evaluates the constant definitions, builds the counters,
+// creates its file of states, and checks each ASSUME. It prints nothing meanwhile. The file shows
+// that the counters are built, but nothing tells slow constants from slow counters.
 
-// startTimeMax is how long TLC may take from the end of parsing to its first state. It usually
+// startTimeMax is how long TLC may take from the end of parsing to its file of states. It usually
 // takes less than a second.
 const startTimeMax = 10 * time.Second
 
@@ -25,6 +30,8 @@ type startGuard struct {
 	stop func(cause error)
 	// stopAt is [Job.StopAt].
 	stopAt time.Time
+	// meta is the folder in which TLC keeps its states.
+	meta fs.FS
 	// timer is nil until the modules are parsed.
 	timer *time.Timer
 }
@@ -37,11 +44,17 @@ func (g *startGuard) onMessage(m message) {
 			limit = min(limit, time.Until(g.stopAt)/3) //nolint:forbidigo // It is a time limit.
 		}
 		g.release()
-		g.timer = time.AfterFunc(limit, func() { g.stop(errSlowStart) }) //nolint:forbidigo // Likewise.
+		g.timer = time.AfterFunc(limit, g.expire) //nolint:forbidigo // Likewise.
 	case codeComputingInitial:
 		g.release()
 	}
 	g.listener.onMessage(m)
+}
+
+func (g *startGuard) expire() {
+	if files, _ := fs.Glob(g.meta, "*/*.st"); len(files) == 0 { // The pattern is well formed.
+		g.stop(errSlowStart)
+	}
 }
 
 func (g *startGuard) release() {
@@ -59,7 +72,7 @@ func faultOfCoverage(o *Outcome, err error) string {
 	failure, failed := errors.AsType[*RunError](err)
 	switch {
 	case errors.Is(err, errSlowStart):
-		return errSlowStart.Error() + " while it counted them"
+		return errSlowStart.Error() + "; either the counting or a constant definition is slow"
 	case !failed || failure.BadInput:
 		return ""
 	case javaCrash.MatchString(failure.Message + failure.Detail),

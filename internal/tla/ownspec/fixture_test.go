@@ -23,9 +23,6 @@ const patience = 10 * time.Minute
 // cases.
 func start(t *testing.T, source stepper.Source) *stepper.Stepper {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("starts Java")
-	}
 	skipIfUnavailable := func(err error) {
 		if _, missing := errors.AsType[*tlc.Unavailable](err); missing && !tlc.Required() {
 			t.Skip("SKIPPED: ", err)

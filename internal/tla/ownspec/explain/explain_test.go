@@ -1,6 +1,7 @@
 package explain_test
 
 import (
+	"errors"
 	"fmt"
 	"strings"
 	"testing"
@@ -19,9 +20,6 @@ import (
 
 func start(t *testing.T, name string) *stepper.Stepper {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("needs Java; make test-specs runs it")
-	}
 	tools, err := tlc.Locate(t.Context())
 	if err != nil && !tlc.Required() {
 		t.Skip(err)
@@ -30,6 +28,9 @@ func start(t *testing.T, name string) *stepper.Stepper {
 	spec, err := stepper.Source{Path: "testdata/" + name}.Load()
 	require.NoError(t, err)
 	running, err := stepper.Start(t.Context(), tools, spec, nil, 5*time.Minute)
+	if _, lacksJDK := errors.AsType[*tlc.Unavailable](err); lacksJDK && !tlc.Required() {
+		t.Skip(err)
+	}
 	require.NoError(t, err)
 	t.Cleanup(func() { assert.NoError(t, running.Close()) })
 	return running

@@ -13,11 +13,10 @@ import { html } from "./dom.js";
  */
 /**
  * @typedef {object} Run
- * @property {string[]} processes
- * @property {string[]} rows the variables
+ * @property {{name: string, heads: string[]}[]} rows the variables, each with its processes
  * @property {RunStep[]} steps the first one is the first state
  * @property {{number: number, text: string, used: boolean}[][]} sources
- * @property {number} loop the step at which a loop begins, from 1, or else 0
+ * @property {number} loop the state at which a loop begins, from 1, or else 0
  */
 
 /**
@@ -40,45 +39,64 @@ function membersOf(value) {
   return [...lines, value.slice(start)];
 }
 
-/** @type {(value: string, old: string, span: number) => HTMLElement} */
-function drawCell(value, old, span) {
+/** @type {(value: string, old: string) => HTMLElement} */
+function drawCell(value, old) {
   const lines = membersOf(value);
-  if (value === old) return html("td", { colspan: span }, ...lines.map((l) => html("div", {}, l)));
+  if (value === old) return html("td", {}, ...lines.map((l) => html("div", {}, l)));
   const isShort = lines.length === 1 && old.length < 40;
   const inner = (/** @type {string} */ line) => line.replace(/^(\{|<<|\()|(, | @@ |\}|>>|\))$/g, "");
   return html(
     "td",
-    { colspan: span, class: "changed" },
+    { class: "changed" },
     ...(isShort
       ? [html("del", {}, old), " → ", html("ins", {}, value)]
       : lines.map((l) => html("div", {}, old.includes(inner(l)) ? l : html("ins", {}, l)))),
   );
 }
 
-/** @type {(run: Run, index: number) => HTMLElement} */
-function drawState(run, index) {
+/** A word of more characters may break, so that one value cannot make every column wide. */
+const WORD_MAX = 28;
+
+/** @type {(texts: string[]) => number} */
+const longest = (texts) => texts.reduce((most, text) => Math.max(most, text.length), 0);
+
+/**
+ * Draws some rows that have the same heads. Their columns are equal, and hold the longest word.
+ * @type {(run: Run, index: number, rows: number[]) => HTMLElement}
+ */
+function drawTable(run, index, rows) {
   const { cells } = run.steps[index],
-    before = run.steps[Math.max(index - 1, 0)].cells;
-  const heads = run.processes.map((name) => html("th", {}, name));
-  return html(
-    "table",
-    { id: "state" },
-    heads.length > 0 ? html("thead", {}, html("tr", {}, html("td", {}), ...heads)) : "",
+    before = run.steps[Math.max(index - 1, 0)].cells,
+    { heads } = run.rows[rows[0]];
+  const words = rows.flatMap((r) => [...cells[r], ...before[r]]).flatMap((cell) => cell.split(" "));
+  // The further characters are the padding of a cell, and the indent of its later lines.
+  const first = Math.min(longest(run.rows.map((row) => row.name)), WORD_MAX) + 2,
+    column = Math.min(longest([...heads, ...words]), WORD_MAX) + 4;
+  const head = html("tr", {}, html("td", {}), ...heads.map((name) => html("th", {}, name)));
+  const lines = rows.map((r) =>
     html(
-      "tbody",
+      "tr",
       {},
-      ...run.rows.map((name, r) =>
-        html(
-          "tr",
-          {},
-          html("th", {}, name),
-          ...cells[r].map((value, c) =>
-            drawCell(value, before[r][c], cells[r].length > 1 ? 1 : heads.length || 1),
-          ),
-        ),
-      ),
+      html("th", {}, run.rows[r].name),
+      ...cells[r].map((value, c) => drawCell(value, before[r][c])),
     ),
   );
+  return html(
+    "table",
+    { style: `--first:${first}ch;min-width:${first + heads.length * column}ch` },
+    heads.length > 0 ? html("thead", {}, head) : "",
+    html("tbody", {}, ...lines),
+  );
+}
+
+/** Draws a table for each kind of process. @type {(run: Run, index: number) => HTMLElement} */
+function drawState(run, index) {
+  const kinds = [...new Set(run.rows.map((row) => row.heads[0]))];
+  const tables = kinds.map((kind) => {
+    const rows = [...run.rows.keys()].filter((r) => run.rows[r].heads[0] === kind);
+    return html("div", {}, drawTable(run, index, rows));
+  });
+  return html("div", { id: "state" }, ...tables);
 }
 
 /**

@@ -214,7 +214,9 @@ function draw() {
 
 /** Shades the steps that repeat forever. @type {(full: number) => SVGElement[]} */
 function drawLoop(full) {
-  const top = shown.rowOf[run?.loop ?? 0];
+  // The step into the first state of a loop occurs once. A state that stays has only its own row.
+  const first = Math.min((run?.loop ?? 0) + 1, steps.length),
+    top = shown.rows.findIndex((s) => s.number >= first);
   if (!run?.loop || top < 0) return [];
   const y = top * ROW + 4,
     height = (shown.rows.length - top) * ROW;
@@ -329,7 +331,7 @@ function drawStep(s, row) {
     x = isFirst ? GUTTER : laneX(s.replica) - w / 2,
     y = rowY(row),
     wrong = failing.has(s.number);
-  const name = fit(`${wrong ? "✕ " : ""}${s.action}`, w - 10);
+  const name = fitCalls(wrong ? "✕ " : "", s.action, w - 10);
   const key = (
     /View|Votes|Primary$|Re(start|cover)/.test(s.action) ? ["view"] : ["reason", "op", "commit"]
   ).find((k) => s.args[k]);
@@ -362,6 +364,19 @@ function drawStep(s, row) {
     change ? svg("text", { class: "change", x: x + 6, y: y + 11 }, fit(change, 1.14 * w - 10)) : "",
     svg("title", {}, sentenceFor(s).text),
   );
+}
+
+/**
+ * Shortens Timeout(a, b) > Resign(a) from the outside, because the last call tells steps apart.
+ * @type {(mark: string, action: string, room: number) => string}
+ */
+function fitCalls(mark, action, room) {
+  const outer = action.split(" > "),
+    last = outer.pop();
+  if (outer.length === 0) return fit(mark + action, room);
+  const bare = [...outer.map((call) => call.split("(")[0]), last].join(" > ");
+  const whole = [mark + action, mark + bare].find((text) => fit(text, room) === text);
+  return whole ?? fit(`${mark}> ${last}`, room);
 }
 
 /** Paints the whole trace beside the scroll bar. */

@@ -15,6 +15,7 @@ import (
 	"github.com/viewstamp/viewstamp/internal/tla/sany"
 	"github.com/viewstamp/viewstamp/internal/tla/tlccfg"
 	"github.com/viewstamp/viewstamp/internal/tla/tlcdefects"
+	"github.com/viewstamp/viewstamp/internal/tla/tlcrun"
 	"github.com/viewstamp/viewstamp/model/tlc"
 	"github.com/viewstamp/viewstamp/spec"
 )
@@ -48,7 +49,9 @@ func TLC(ctx context.Context, tools *tlc.Tools, cfg spec.Cfg, o Options) (Outcom
 	tree, err := inspect(ctx, tools, cfg, o, &ledger)
 	o.Coverage = o.Coverage && tree != nil && o.Walks == nil && o.Server == nil
 	if err == nil && ctx.Err() == nil {
-		run, err = runTLC(ctx, tools, cfg, bugs, o)
+		wide := o
+		wide.Config, wide.Files = tlcrun.WidenAlias(o.Config, o.Files, tree, cfg.Module)
+		run, err = runTLC(ctx, tools, cfg, bugs, wide)
 	}
 	config := tlccfg.Parse(cmp.Or(o.Config, cfg.Config.String()))
 	e := evidence{config, run, o.Workers, cfg.Module, tree, o.Files, o.ClassPath}

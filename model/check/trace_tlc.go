@@ -17,6 +17,7 @@ import (
 // counterexampleOfTLC returns the trace of a run that found a violation or ended with an error.
 func counterexampleOfTLC(module string, run *tlc.Outcome) *Counterexample {
 	c := &Counterexample{Property: run.Property, States: len(run.Trace), ofTLC: tlcrun.Carry(run)}
+	run = tlcrun.AsShown(run)
 	switch {
 	case run.TraceCut:
 		c.States++

@@ -103,10 +103,16 @@ func (r *Report) Add(c runner.Check) {
 	}
 }
 
-// Ahead prints a part of a check's detail under a heading, before the check has ended.
-func (r *Report) Ahead(heading, detail string) {
+// Ahead prints a heading for a check that has not ended yet.
+func (r *Report) Ahead(heading string) {
 	r.Bar.Clear()
-	fmt.Fprint(r.env.Stdout, heading, "\n", indent(detail, math.MaxInt))
+	fmt.Fprintln(r.env.Stdout, heading)
+}
+
+// Below prints further detail under the latest row or heading.
+func (r *Report) Below(detail string) {
+	r.Bar.Clear()
+	fmt.Fprint(r.env.Stdout, indent(detail, math.MaxInt))
 }
 
 func (r *Report) printAccount(l account.Ledger) {

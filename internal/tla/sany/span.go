@@ -59,3 +59,13 @@ func (s Span) Quote(text string) string {
 	}
 	return strings.Join(words, " ")
 }
+
+// SpanOf returns where a module stands in its file, or the zero Span.
+func (t *Tree) SpanOf(module string) Span {
+	for _, m := range t.tagged("ModuleNode") {
+		if m.Name() == module {
+			return m.Span()
+		}
+	}
+	return Span{}
+}

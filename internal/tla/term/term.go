@@ -105,7 +105,22 @@ func NewSequence(items []*Term) *Term {
 	return t
 }
 
-var fieldName = regexp.MustCompile(`^"\w*[A-Za-z]\w*"$`)
+// isFieldName reports whether a key is a string of letters, digits and underscores, with a letter.
+// It runs for each field of each state, where a regular expression is too slow.
+func isFieldName(key *Term) (hasLetter bool) {
+	if key.Kind != String {
+		return false
+	}
+	for _, c := range []byte(key.Text[1 : len(key.Text)-1]) {
+		switch {
+		case 'a' <= c && c <= 'z', 'A' <= c && c <= 'Z':
+			hasLetter = true
+		case c != '_' && (c < '0' || c > '9'):
+			return false
+		}
+	}
+	return hasLetter
+}
 
 // NewFunction returns the function that has a result for each of some distinct keys.
 func NewFunction(keys, results []*Term) *Term {
@@ -115,7 +130,7 @@ func NewFunction(keys, results []*Term) *Term {
 	for place, i := range order {
 		t.Keys, t.Parts = append(t.Keys, keys[i]), append(t.Parts, results[i])
 		isSequence = isSequence && keys[i].Text == strconv.Itoa(place+1)
-		isRecord = isRecord && fieldName.MatchString(keys[i].Text)
+		isRecord = isRecord && isFieldName(keys[i])
 	}
 	switch {
 	case isSequence:
@@ -198,6 +213,12 @@ func (t *Term) With(path []*Term, value *Term) *Term {
 	parts := slices.Clone(t.Parts)
 	parts[i] = parts[i].With(path[1:], value)
 	return NewFunction(t.Keys, parts)
+}
+
+// Restrict returns a function with only some of its keys.
+func (t *Term) Restrict(keep func(key *Term) bool) *Term {
+	keys := lists.Filter(t.Keys, keep)
+	return NewFunction(keys, lists.Map(keys, func(key *Term) *Term { return t.At(key) }))
 }
 
 // MarshalText returns the text, so that a term is a string in JSON.

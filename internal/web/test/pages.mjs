@@ -511,5 +511,21 @@ describe("the trace page", { skip }, () => {
     assert.match(await text("#sentence"), /^Vote\(n1\) with m = /);
     assert.match(await text("#needs"), /"ask".* from n3 step 5/);
     assert.match((await texts("#source .used")).join(), /m\.view > view\[n\]/);
+    const widths = await page.$$eval("#state thead th", (all) => all.map((th) => th.offsetWidth));
+    assert.equal(widths.length, 3);
+    assert.ok(Math.max(...widths) - Math.min(...widths) <= 1, `unequal columns: ${widths}`);
+  });
+
+  it("shades only the steps that repeat", async (t) => {
+    const file = join(folder, "loop.html");
+    const spec = "cmd/internal/cli/check/testdata/specs/loop";
+    const check = viewstamp("check", "--spec", spec, "--html", file);
+    if (check.stdout.startsWith("skipped")) return t.skip("TLC is not available");
+    await page.goto(pathToFileURL(file).href);
+    const shaded = await page.$$eval(".event", (all) => {
+      const { y } = document.querySelector(".loop").getBBox();
+      return all.filter((e) => e.getBBox().y >= y).map((e) => e.querySelector("title").textContent);
+    });
+    assert.deepEqual(shaded, ["Ask", "GiveUp"]);
   });
 });

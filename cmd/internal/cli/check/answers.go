@@ -155,19 +155,24 @@ func (a *answers) add(
 			all = append(all, first)
 		}
 		c.Figures[verify.FigureCounterexample] = float64(first.States)
-		texts := lists.Join(all, "", func(c *check.Counterexample) string {
-			if e := a.explain(ctx, q, c); e != nil && e.isPrinted {
-				return ""
+		a.found = cmp.Or(a.found, first)
+	}
+	if !a.report.JSON {
+		a.report.Add(c)
+		for _, found := range all {
+			if a.report.Details || o.Status != check.Passed { // A mutant's violation is a pass.
+				a.print(ctx, q, found)
 			}
-			return c.Text
+		}
+		return
+	}
+	if len(all) > 0 {
+		texts := lists.Join(all, "", func(found *check.Counterexample) string {
+			a.explain(ctx, q, found)
+			return found.Text
 		})
 		c.Detail = strings.TrimPrefix(c.Detail+"\n"+texts, "\n")
-		if a.report.JSON {
-			c.Counterexamples, _ = json.Marshal(lists.Map(all, a.jsonOf)) // Its parts are valid JSON.
-		}
-		if a.found == nil {
-			a.found = first
-		}
+		c.Counterexamples, _ = json.Marshal(lists.Map(all, a.jsonOf)) // Its parts are valid JSON.
 	}
 	a.report.Add(c)
 }

@@ -10,7 +10,6 @@ import (
 	"github.com/viewstamp/viewstamp/internal/check/runner"
 	"github.com/viewstamp/viewstamp/internal/tla/ownspec/explain"
 	"github.com/viewstamp/viewstamp/internal/tla/ownspec/stepper"
-	"github.com/viewstamp/viewstamp/internal/tla/term"
 	"github.com/viewstamp/viewstamp/internal/tla/tlccfg"
 	"github.com/viewstamp/viewstamp/internal/tla/tlcrun"
 	"github.com/viewstamp/viewstamp/model/check"
@@ -21,16 +20,18 @@ import (
 type explained struct {
 	*explain.Explanation
 	page explain.Page
-	// isPrinted says that the report has shown it ahead of its row.
-	isPrinted bool
 }
 
-// explain returns the explanation of a counterexample, and puts its text into the counterexample.
-// It returns nil unless TLC has found the counterexample in the modules of --spec.
-func (a *answers) explain(ctx context.Context, q question, c *check.Counterexample) *explained {
+func (a *answers) canExplain(c *check.Counterexample) bool {
+	return a.dir.Dir != "" && tlcrun.Of(c) != nil && len(tlcrun.Of(c).Trace) > 0
+}
+
+// explain records the explanation of a counterexample, and puts its text into the counterexample.
+// It does nothing unless TLC has found the counterexample in the modules of --spec.
+func (a *answers) explain(ctx context.Context, q question, c *check.Counterexample) {
 	found := tlcrun.Of(c)
-	if a.dir.Dir == "" || found == nil || len(found.Trace) == 0 || a.explanations[c] != nil {
-		return a.explanations[c]
+	if !a.canExplain(c) || a.explanations[c] != nil {
+		return
 	}
 	defer func(began time.Time) { a.explaining += time.Since(began) }(time.Now())
 	ctx, cancel := context.WithTimeoutCause(ctx, explain.TimeMax,
@@ -61,12 +62,12 @@ func (a *answers) explain(ctx context.Context, q question, c *check.Counterexamp
 		e.page.Failure = "Deadlock"
 	}
 	a.explanations[c] = e
-	return e
 }
 
 func runOf(found *tlc.Outcome) (run explain.Run) {
 	for _, step := range found.Trace {
-		run.States = append(run.States, term.ParseState(step.Text))
+		state, shown := tlcrun.Split(step)
+		run.States, run.Aliases = append(run.States, state), append(run.Aliases, shown)
 		run.Actions = append(run.Actions, step.Action)
 	}
 	switch {
@@ -102,12 +103,22 @@ func (a *answers) startEvaluator(
 
 // printEarly shows a counterexample while the search for further ones is still to come.
 func (a *answers) printEarly(ctx context.Context, q question, c *check.Counterexample) {
-	if a.report.JSON {
+	if !a.report.JSON && a.canExplain(c) && a.explanations[c] == nil {
+		a.report.Ahead("found      check/" + cli.Escape(q.cfg.Name) +
+			": a violation; the search of the other properties follows")
+		a.print(ctx, q, c)
+	}
+}
+
+// print shows a counterexample, unless it has been shown. Its first line has the verdict, and does
+// not wait for the explanation.
+func (a *answers) print(ctx context.Context, q question, c *check.Counterexample) {
+	if a.explanations[c] != nil {
 		return
 	}
-	if e := a.explain(ctx, q, c); e != nil && !e.isPrinted {
-		e.isPrinted = true
-		a.report.Ahead("found      check/"+cli.Escape(q.cfg.Name)+
-			": a violation; the search of the other properties follows", c.Text)
-	}
+	headline, _, _ := strings.Cut(c.Text, "\n")
+	a.report.Below(headline)
+	a.explain(ctx, q, c)
+	_, steps, _ := strings.Cut(c.Text, "\n")
+	a.report.Below(steps)
 }

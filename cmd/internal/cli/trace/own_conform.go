@@ -121,6 +121,9 @@ func (t *tool) conformOwn(
 			c = withResult(c, result, spec.Leaves)
 			o.settle(&c, result.Account)
 			result.Status = c.Status
+			if !asJSON { // The verdict does not wait for the explanation.
+				report.Add(c)
+			}
 			write := func(w io.Writer) error { return validate.WritePage(w, spec.Module, result) }
 			if len(o.runs) == 1 && (html != "" || asJSON) {
 				if e, page := validate.Explain(spec, result); e != nil {
@@ -128,7 +131,9 @@ func (t *tool) conformOwn(
 					c.Counterexamples, _ = json.Marshal([]map[string]any{{"explanation": e}}) // It is text.
 				}
 			}
-			report.Add(c)
+			if asJSON {
+				report.Add(c)
+			}
 			if html != "" {
 				return t.WriteOutput(command.Context(), html, write)
 			}

@@ -68,14 +68,7 @@ func difference(a, b *term.Term) *term.Term {
 
 // entriesBeyond returns the entries of a whose keys b lacks.
 func entriesBeyond(a, b *term.Term) *term.Term {
-	keys := lists.Filter(a.Keys, func(key *term.Term) bool { return b.At(key) == nil })
-	return restricted(a, keys)
-}
-
-// restricted returns a function with only some of its keys.
-func restricted(f *term.Term, keys []*term.Term) *term.Term {
-	result := func(key *term.Term) *term.Term { return f.At(key) }
-	return term.NewFunction(keys, lists.Map(keys, result))
+	return a.Restrict(func(key *term.Term) bool { return b.At(key) == nil })
 }
 
 // overlap returns the longest part a.Parts[from:to] with which b begins, and which is a prefix or a

@@ -5,7 +5,8 @@
 // which part of the property is false. It then draws the run by three rules, none of which uses the
 // name of a variable or a field:
 //
-//   - lanes.go finds the processes, and the process to which each step belongs.
+//   - lanes.go finds the processes, and the process to which each step belongs. kinds.go
+//     adds further kinds of process.
 //   - members.go finds the records that steps add to collections, such as messages.
 //   - arrows.go finds the later steps that need such a record.
 //

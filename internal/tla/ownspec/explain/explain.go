@@ -1,10 +1,8 @@
 package explain
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/viewstamp/viewstamp/internal/check/runner"
@@ -21,7 +19,9 @@ const TimeMax = 60 * time.Second
 type Run struct {
 	// States has a function from the variables to their values for each state. It is not empty.
 	States []*term.Term
-	// Actions has a name for the step to each state. It is used if the evaluator finds none.
+	// Aliases is nil, or has the record that an ALIAS shows for each state.
+	Aliases []*term.Term
+	// Actions has TLC's name for the step to each state. A name may be empty.
 	Actions []string
 	// Logged is nil, or has what a log says of the step to each state.
 	Logged []Logged
@@ -33,6 +33,8 @@ type Run struct {
 	IsDeadlock bool
 	// Loop is the number of the state that follows the last one forever, from 1, or else 0.
 	Loop int
+	// LoopAction is TLC's name for the step to that state. It may be empty.
+	LoopAction string
 }
 
 // Logged is the line of a log that a step explains. It is zero for a step without a line.
@@ -59,7 +61,9 @@ type Explanation struct {
 	// Notes say what is missing, and why.
 	Notes []string `json:"notes,omitempty"`
 
+	// processes is the main kind of process, and kinds has the further ones.
 	processes processes
+	kinds     []processes
 }
 
 // Step is a state, and the step that has led to it.
@@ -70,6 +74,9 @@ type Step struct {
 	Args   []*term.Term `json:"args,omitempty"`
 	// With has what the action has chosen with \E.
 	With []stepper.Binding `json:"with,omitempty"`
+	// Calls has the action among those around it or within it that also name the step, from the
+	// outermost one. It is empty if the step has one name.
+	Calls []Call `json:"calls,omitempty"`
 	// Process is the name of a PlusCal process. The action is then a label of it.
 	Process string `json:"process,omitempty"`
 	// Place is the file and the line of the action's definition.
@@ -80,17 +87,27 @@ type Step struct {
 	Lane    string   `json:"lane,omitempty"`
 	Changes []string `json:"changes,omitempty"`
 	Needs   []Need   `json:"needs,omitempty"`
-	// Values has each variable after the step.
+	// Values has each variable after the step, and what an ALIAS adds.
 	Values map[string]*term.Term `json:"values"`
 
-	state *term.Term
-	// derived is nil if the evaluator has not found the step. call is the part that names it.
+	// state has the variables, and shown has all of Values.
+	state, shown *term.Term
+	// derived is nil if the evaluator has not found the step.
 	derived *stepper.Derived
-	call    stepper.Invocation
 	// self is the PlusCal process that takes the step, or nil.
 	self *term.Term
 	// source has the lines of the action's definition.
 	source []sourceLine
+}
+
+// Call is an action with its arguments.
+type Call struct {
+	Action string       `json:"action"`
+	Args   []*term.Term `json:"args,omitempty"`
+	// With has what the action, and those that it calls, have chosen with \E.
+	With []stepper.Binding `json:"with,omitempty"`
+	// Place is the file and the line of the action's definition.
+	Place string `json:"place"`
 }
 
 // Loop is the end of a run that goes on forever.
@@ -111,8 +128,14 @@ type Fault struct {
 	With []stepper.Binding `json:"with,omitempty"`
 	// Reads has the values of the expressions in the formula.
 	Reads []stepper.Binding `json:"reads,omitempty"`
+	// Outside has the parts of a value that make a \in or a \subseteq false, from the outermost one.
+	Outside []stepper.Binding `json:"outside,omitempty"`
+	// Because has the definitions whose truth makes the formula false, as Bad does for ~Bad.
+	Because []*Fault `json:"because,omitempty"`
 
-	source []sourceLine
+	// constants names the reads that no state changes.
+	constants []string
+	source    []sourceLine
 }
 
 // Guard says why an action is impossible.
@@ -136,8 +159,9 @@ func Explain(spec *stepper.Stepper, run Run) *Explanation {
 	x := &explainer{
 		Explanation: &Explanation{}, run: run, spec: spec, deadline: time.Now().Add(TimeMax),
 	}
+	shown := run.shownStates()
 	for i, state := range run.States {
-		x.Steps = append(x.Steps, newStep(run.Skipped+i+1, state))
+		x.Steps = append(x.Steps, newStep(run.Skipped+i+1, state, shown[i]))
 	}
 	x.findFault() // It matters most, so it comes first.
 	for i := 1; i < len(x.Steps); i++ {
@@ -147,22 +171,23 @@ func Explain(spec *stepper.Stepper, run Run) *Explanation {
 	if last := x.Steps[len(x.Steps)-1]; run.Loop > 0 {
 		x.Loop = &Loop{To: run.Loop}
 		if run.Loop != last.Number {
-			x.Loop.Step = newStep(run.Loop, run.States[run.Loop-1])
+			x.Loop.Step = newStep(run.Loop, run.States[run.Loop-1], shown[run.Loop-1])
+			x.Loop.Step.Action = run.LoopAction
 			x.describe(last, x.Loop.Step, Logged{})
 		}
 	}
 	x.findLanes()
 	for i, s := range x.withLoop()[1:] {
-		s.Changes = x.processes.changes(x.Steps[i].state, s.state)
+		s.Changes = x.everyKind().changes(x.Steps[i].shown, s.shown)
 	}
 	x.findArrows()
 	return x.Explanation
 }
 
-func newStep(number int, state *term.Term) *Step {
-	s := &Step{Number: number, state: state, Values: map[string]*term.Term{}}
-	for i, name := range state.Keys {
-		s.Values[name.Name()] = state.Parts[i]
+func newStep(number int, state, shown *term.Term) *Step {
+	s := &Step{Number: number, state: state, shown: shown, Values: map[string]*term.Term{}}
+	for i, name := range shown.Keys {
+		s.Values[name.Name()] = shown.Parts[i]
 	}
 	return s
 }
@@ -210,43 +235,4 @@ func (x *explainer) limitNextQuery() error {
 	}
 	x.spec.SetLimit(left)
 	return nil
-}
-
-// describe finds the action of a step.
-func (x *explainer) describe(before, s *Step, line Logged) {
-	const missing = "some steps lack their arguments"
-	s.Line = line.Where
-	var d *stepper.Derived
-	if !x.ask(missing, func() (err error) {
-		d, err = x.spec.Derive(before.state, s.state, line.Call)
-		return err
-	}) {
-		return
-	}
-	if d == nil && line.Action == "" && before.state.Text != s.state.Text {
-		x.note("%s: the evaluator cannot repeat them, as with a random value or an infinite set", missing)
-	}
-	if d == nil {
-		return
-	}
-	named := d.Named
-	if line.Action != "" { // Several actions may lead to one state, and the log knows better.
-		isLogged := func(c stepper.Invocation) bool { return c.Name == line.Action }
-		named = slices.IndexFunc(d.Calls, isLogged)
-		if named < 0 {
-			return
-		}
-	} else if label := labelAmong(d.Calls, before.state); label >= 0 {
-		named, s.self = label, selfOf(d.Calls[label], before.state)
-		if label > 0 && d.Calls[label-1].Name != "Next" {
-			s.Process = d.Calls[label-1].Name
-		}
-	}
-	s.derived, s.call = d, d.Whole
-	if named >= 0 {
-		s.call, s.Action = d.Calls[named], d.Calls[named].Name
-	}
-	s.Action = cmp.Or(s.Action, "Next")
-	s.Args, s.With, s.Place = s.call.Args, s.call.With, s.call.Place.String()
-	s.source = sourceOf(x.spec.Spec, s.call.Place, s.call.Used)
 }

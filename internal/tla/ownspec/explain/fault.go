@@ -31,7 +31,7 @@ func (x *explainer) findFault() {
 			if err != nil {
 				return err
 			} else if f != nil {
-				x.Fault = x.faultOf(property, f)
+				x.Fault = x.faultOf(f, property)
 				return nil
 			}
 		}
@@ -40,22 +40,55 @@ func (x *explainer) findFault() {
 	})
 }
 
-func (x *explainer) faultOf(property string, f *stepper.Falsehood) *Fault {
+// faultOf describes a formula. outer has the definitions that lead to those of f.
+func (x *explainer) faultOf(f *stepper.Falsehood, outer ...string) *Fault {
 	fault := &Fault{
 		Place: f.Place.String(), Formula: x.spec.Quote(f.Place), With: f.With,
-		Within: slices.Compact(append([]string{property}, f.Within...)),
+		Within: slices.Compact(slices.Concat(outer, f.Within)),
 		source: sourceOf(x.spec.Spec, f.Place, nil),
 	}
 	for _, operand := range f.Operands {
 		name := x.spec.Quote(operand.Place)
-		isKnown := func(b stepper.Binding) bool { return b.Name == name }
+		isKnown := func(b stepper.Binding) bool {
+			return b.Name == name && b.Value.String() == operand.Value.Text
+		}
 		// A model value only repeats its name.
 		if name != operand.Value.Text && name != fault.Formula &&
 			!slices.ContainsFunc(slices.Concat(fault.With, fault.Reads), isKnown) {
 			fault.Reads = append(fault.Reads, stepper.Binding{Name: name, Value: operand.Value})
 		}
+		if operand.IsConstant {
+			fault.constants = append(fault.constants, name)
+		}
+	}
+	if f.Outsider != nil {
+		fault.Outside = partsOn(x.spec.Quote(f.Outsider.Place), f.Outsider.Way)
+	}
+	for _, truth := range f.Because {
+		fault.Because = append(fault.Because, x.faultOf(truth))
 	}
 	return fault
+}
+
+// partsOn names each member on a way into a value, and the end of that way, as in "a member of
+// inbox[n1]" and "that member.term".
+func partsOn(path string, way []stepper.Selection) (parts []stepper.Binding) {
+	for i, s := range way {
+		switch s.Kind {
+		case "entry":
+			path += "[" + s.Key.String() + "]"
+		case "field":
+			path += "." + s.Key.Name()
+		default:
+			parts = append(parts, stepper.Binding{Name: "a " + s.Kind + " of " + path, Value: s.Value})
+			path = "that " + s.Kind
+			continue
+		}
+		if i == len(way)-1 {
+			parts = append(parts, stepper.Binding{Name: path, Value: s.Value})
+		}
+	}
+	return parts
 }
 
 // findGuards asks for each action where its most successful attempt has ended.

@@ -11,7 +11,7 @@ import (
 
 // The processes are the fixed domain of a variable in which most steps change exactly one key. A
 // step's lane is the process whose entries it changes, else its first argument, else the process
-// whose entries it reads, else "other".
+// whose entries it reads, else "other". kinds.go adds further kinds of process.
 
 // otherLane has the steps that belong to no process.
 const otherLane = "other"
@@ -19,7 +19,8 @@ const otherLane = "other"
 // processes is a domain, with the functions that have it in every state.
 type processes struct {
 	keys []*term.Term
-	// functions has the path of each. It is a variable, or a field of one.
+	// functions has the path of each. It is a variable, or a field of one. It is empty where
+	// the keys are variables.
 	functions [][]*term.Term
 }
 
@@ -38,7 +39,10 @@ func (p processes) changedBy(before, after *term.Term, least change) []*term.Ter
 
 func (x *explainer) findLanes() {
 	x.processes = x.likeliestProcesses()
-	x.Processes = append([]string{}, lists.Map(x.processes.keys, (*term.Term).Name)...)
+	if len(x.processes.keys) > 0 || x.run.Logged == nil { // A log knows its nodes better.
+		x.findKinds()
+	}
+	x.Processes = append([]string{}, lists.Map(x.everyKind().keys, (*term.Term).Name)...)
 	for i, s := range x.withLoop()[1:] {
 		s.Lane = cmp.Or(x.laneOf(x.Steps[i], s), otherLane)
 	}
@@ -58,7 +62,7 @@ func (x *explainer) findLanes() {
 // then to that of more first arguments, as for the transaction and the key of Lock(t, k).
 func (x *explainer) likeliestProcesses() (best processes) {
 	var bestScore []int
-	all := x.domains(nil, nil)
+	all := lists.Filter(x.domains(nil, nil), func(p processes) bool { return len(p.keys) > 1 })
 	for _, p := range all {
 		single := lists.Count(lists.Span(1, len(x.Steps)-1), func(i int) bool {
 			return len(p.changedBy(x.run.States[i-1], x.run.States[i], replaces)) == 1 ||
@@ -83,7 +87,7 @@ func (x *explainer) likeliestProcesses() (best processes) {
 	return best
 }
 
-// domains adds the functions below a path whose domain is fixed, and has several keys.
+// domains adds the functions below a path whose domain is fixed.
 func (x *explainer) domains(all []processes, path []*term.Term) []processes {
 	parent := x.run.States[0].At(path...)
 	for i, name := range parent.Keys {
@@ -99,7 +103,6 @@ func (x *explainer) domains(all []processes, path []*term.Term) []processes {
 		switch {
 		case f.Kind == term.Record && !x.isIndexed(p, name):
 			all = x.domains(all, inner)
-		case len(f.Keys) < 2:
 		case at >= 0:
 			all[at].functions = append(all[at].functions, inner)
 		default:
@@ -143,7 +146,7 @@ func (p processes) subject(s *Step) *term.Term {
 	}
 	read := lists.Filter(p.keys, func(key *term.Term) bool {
 		return slices.ContainsFunc(s.entries(), func(b stepper.Binding) bool {
-			isVariable := func(path []*term.Term) bool { return path[0].Name() == b.Name }
+			isVariable := func(path []*term.Term) bool { return len(path) > 0 && path[0].Name() == b.Name }
 			return b.Value.Text == key.Text && slices.ContainsFunc(p.functions, isVariable)
 		})
 	})
@@ -164,6 +167,9 @@ func (x *explainer) laneOf(before, s *Step) string {
 	p, subject := x.processes, x.processes.subject(s)
 	if p.has(s.self) {
 		return s.self.Name()
+	}
+	if actor := x.actorOfFurtherKind(before, s); actor != nil {
+		return actor.Name()
 	}
 	for _, least := range []change{replaces, removes, adds} {
 		if least == removes && subject != nil {

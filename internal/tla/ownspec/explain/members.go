@@ -136,7 +136,7 @@ func without(state *term.Term, members []*member) *term.Term {
 		case v.IsFunction() && c.kind == term.Sequence:
 			state = state.With(c.path, term.NewSequence(lists.Filter(v.Parts, stays)))
 		case v.IsFunction():
-			state = state.With(c.path, restricted(v, lists.Filter(v.Keys, stays)))
+			state = state.With(c.path, v.Restrict(stays))
 		}
 	}
 	return state

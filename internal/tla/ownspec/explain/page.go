@@ -1,14 +1,11 @@
 package explain
 
 import (
-	"cmp"
 	"io"
 	"slices"
 	"strings"
 
 	"github.com/viewstamp/viewstamp/internal/tla/ownspec/stepper"
-	"github.com/viewstamp/viewstamp/internal/tla/term"
-	"github.com/viewstamp/viewstamp/internal/util/lists"
 	"github.com/viewstamp/viewstamp/internal/web"
 )
 
@@ -48,16 +45,6 @@ type pageStep struct {
 	Tag string `json:"tag,omitempty"`
 }
 
-// row is a line of the table of a state.
-type row struct {
-	name string
-	path []*term.Term
-	// isSplit says that the row has a cell for each process.
-	isSplit bool
-	// field leads from the entry of a process to the value of its cell. It may be empty.
-	field []*term.Term
-}
-
 // pageData collects the data that trace.js and run.js describe.
 type pageData struct {
 	*Explanation
@@ -72,8 +59,7 @@ type pageData struct {
 // WritePage draws the run on the trace page.
 func (e *Explanation) WritePage(w io.Writer, p Page) error {
 	d := &pageData{Explanation: e, lanes: e.lanes(), messages: [][]any{}}
-	rows, isSplit := e.rowsAt(nil, ""), func(r row) bool { return r.isSplit }
-	d.rows = append(lists.Filter(rows, isSplit), slices.DeleteFunc(rows, isSplit)...)
+	d.rows = e.rows()
 	offset := e.Steps[0].Number - 1
 	for i, s := range e.withLoop() {
 		tag := ""
@@ -104,8 +90,7 @@ func (e *Explanation) WritePage(w io.Writer, p Page) error {
 		"groups": []string{"0"}, "fields": []string{}, "events": d.events, "messages": d.messages,
 		"failures": d.failures, "references": map[string]any{},
 		"run": map[string]any{
-			"processes": e.Processes, "steps": d.steps, "sources": d.sources, "loop": loop,
-			"rows": append([]string{}, lists.Map(d.rows, func(r row) string { return r.name })...),
+			"steps": d.steps, "sources": d.sources, "loop": loop, "rows": d.rows,
 		},
 	})
 }
@@ -121,18 +106,11 @@ func (d *pageData) lane(name string) int {
 // add adds the row of a step.
 func (d *pageData) add(s *Step, tag string) {
 	step := pageStep{
-		Label: s.label(lineMax), Place: strings.TrimSpace(s.Line + " " + s.Place), Tag: tag,
+		Label: s.label(constantMax), Place: strings.TrimSpace(s.Line + " " + s.Place), Tag: tag,
 		Changes: append([]string{}, s.Changes...), Cells: [][]string{},
 	}
 	for _, r := range d.rows {
-		value := s.state.At(r.path...)
-		cells := []string{value.String()}
-		if r.isSplit {
-			cells = lists.Map(d.processes.keys, func(key *term.Term) string {
-				return cmp.Or(value.At(key).At(r.field...), &term.Term{}).Text
-			})
-		}
-		step.Cells = append(step.Cells, cells)
+		step.Cells = append(step.Cells, r.cells(s.shown))
 	}
 	step.Source = slices.IndexFunc(d.sources, func(known []sourceLine) bool {
 		return slices.Equal(known, s.source)
@@ -159,7 +137,7 @@ func (d *pageData) fail(title string, why []string) {
 
 // reject adds a row for a line that does not fit. It shows the last state.
 func (d *pageData) reject(r Rejection) {
-	s := &Step{Action: r.Label, Line: r.Where, Lane: r.Node, state: d.Steps[len(d.Steps)-1].state}
+	s := &Step{Action: r.Label, Line: r.Where, Lane: r.Node, shown: d.Steps[len(d.Steps)-1].shown}
 	if len(d.Processes) > 0 && !slices.Contains(d.Processes, r.Node) {
 		s.Lane = otherLane
 		if slices.Contains(d.Processes, r.FirstArgument) {
@@ -171,43 +149,4 @@ func (d *pageData) reject(r Rejection) {
 	}
 	d.add(s, "✕")
 	d.fail(r.Title, r.Why)
-}
-
-// rowsAt returns a row for each variable. It takes a record apart if a field is a function on the
-// processes.
-func (e *Explanation) rowsAt(path []*term.Term, prefix string) (rows []row) {
-	for _, key := range e.Steps[0].state.At(path...).Keys {
-		r := row{name: prefix + key.Name(), path: append(slices.Clone(path), key)}
-		isAround := false
-		for _, f := range e.processes.functions {
-			isSame := func(a, b *term.Term) bool { return a.Text == b.Text }
-			if len(f) >= len(r.path) && slices.EqualFunc(f[:len(r.path)], r.path, isSame) {
-				r.isSplit, isAround = len(f) == len(r.path), len(f) > len(r.path)
-			}
-		}
-		switch {
-		case isAround:
-			rows = append(rows, e.rowsAt(r.path, r.name+".")...)
-		case r.isSplit:
-			rows = append(rows, e.byFields(r)...)
-		default:
-			rows = append(rows, r)
-		}
-	}
-	return rows
-}
-
-// byFields returns a row for each field, if each process always has a record with the same fields.
-func (e *Explanation) byFields(r row) []row {
-	fields := e.Steps[0].state.At(r.path...).Parts[0].Keys
-	for _, s := range e.Steps {
-		for _, entry := range s.state.At(r.path...).Parts {
-			if entry.Kind != term.Record || term.NewSet(entry.Keys).Text != term.NewSet(fields).Text {
-				return []row{r}
-			}
-		}
-	}
-	return lists.Map(fields, func(field *term.Term) row {
-		return row{r.name + "." + field.Name(), r.path, true, []*term.Term{field}}
-	})
 }

@@ -3,9 +3,11 @@ package explain
 import (
 	"fmt"
 	"io"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/viewstamp/viewstamp/internal/tla/ownspec/stepper"
 	"github.com/viewstamp/viewstamp/internal/tla/term"
@@ -13,15 +15,21 @@ import (
 	"github.com/viewstamp/viewstamp/model/explore"
 )
 
-// A text cuts a value after so many characters. The page and the JSON have it whole.
+// Changes, variables and formulas are the evidence, so the text has them whole. It cuts the values
+// that only repeat those or the spec, after so many characters.
 const (
-	// argumentMax is for an argument or a choice, and lineMax for a change or a variable.
-	argumentMax, lineMax = 200, 400
+	// argumentMax is for an argument or a choice, and constantMax for a constant.
+	argumentMax, constantMax = 200, 400
 	// captionMax is for a picture.
 	captionMax = 24
+	// whole cuts nothing.
+	whole = math.MaxInt
 )
 
 func cut(text string, length int) string {
+	if len(text) <= length {
+		return text
+	}
 	if start := fmt.Sprintf("%.*s", length, text); start != text {
 		return start + "..."
 	}
@@ -34,35 +42,64 @@ func bindings(all []stepper.Binding, length int) string {
 	})
 }
 
-// label returns the call with values of up to some length, as in Accept(n1) with m = [...].
-func (s *Step) label(length int) string {
-	text := s.Action
-	if len(s.Args) > 0 {
-		text += "(" + lists.Join(s.Args, ", ", func(t *term.Term) string {
-			return cut(t.String(), length)
-		}) + ")"
+// calls returns the names of a step, from the outermost one.
+func (s *Step) calls() []Call {
+	if len(s.Calls) > 0 {
+		return s.Calls
 	}
+	return []Call{{Action: s.Action, Args: s.Args, With: s.With}}
+}
+
+func callText(action string, args []*term.Term, text func(*term.Term) string) string {
+	if len(args) == 0 {
+		return action
+	}
+	return action + "(" + lists.Join(args, ", ", text) + ")"
+}
+
+// brief leaves out a value that is too long for a picture.
+func brief(t *term.Term) string {
+	if len(t.String()) > captionMax {
+		return "…"
+	}
+	return t.String()
+}
+
+// label returns the calls with values of up to some length, as in Accept(n1) with m = [...]. A long
+// value that one call passes on to the next stands once.
+func (s *Step) label(length int) string {
+	var texts, shown []string
+	for _, c := range slices.Backward(s.calls()) {
+		texts = slices.Insert(texts, 0, callText(c.Action, c.Args, func(t *term.Term) string {
+			if slices.Contains(shown, t.String()) {
+				return brief(t)
+			}
+			return cut(t.String(), length)
+		}))
+		shown = append(shown, lists.Map(c.Args, (*term.Term).String)...)
+	}
+	text := strings.Join(texts, " > ")
 	if s.Process != "" {
 		text = s.Process + ": " + text
 	}
-	if len(s.With) > 0 {
-		text += " with " + bindings(s.With, length)
+	outer := lists.Filter(s.calls()[0].With, func(b stepper.Binding) bool {
+		isInner := func(inner stepper.Binding) bool { return inner.Name == b.Name }
+		return !slices.Contains(shown, b.Value.String()) && !slices.ContainsFunc(s.With, isInner)
+	})
+	if with := slices.Concat(outer, s.With); len(with) > 0 {
+		text += " with " + bindings(with, length)
 	}
 	return text
 }
 
-// caption returns the call for a picture. It leaves out the values that would be too long.
+// caption returns the calls for a picture.
 func (s *Step) caption() string {
-	inputs := lists.Map(s.inputs(), func(t *term.Term) string {
-		if len(t.String()) > captionMax {
-			return "…"
+	return lists.Join(s.calls(), " > ", func(c Call) string {
+		if c.Action == s.Action {
+			c.Args = s.inputs()
 		}
-		return t.String()
+		return callText(c.Action, c.Args, brief)
 	})
-	if len(inputs) == 0 {
-		return s.Action
-	}
-	return s.Action + "(" + strings.Join(inputs, ", ") + ")"
 }
 
 // Text returns each step with what it has changed, and then what is wrong.
@@ -70,8 +107,8 @@ func (e *Explanation) Text() string {
 	var text strings.Builder
 	first := e.Steps[0]
 	fmt.Fprintf(&text, "%4d  initial state\n", first.Number)
-	for i, name := range first.state.Keys {
-		fmt.Fprintf(&text, "        %s = %s\n", name.Name(), cut(first.state.Parts[i].Text, lineMax))
+	for i, name := range first.shown.Keys {
+		fmt.Fprintf(&text, "        %s = %s\n", name.Name(), first.shown.Parts[i].Text)
 	}
 	for _, s := range e.Steps[1:] {
 		s.write(&text, strconv.Itoa(s.Number))
@@ -100,7 +137,7 @@ func (s *Step) write(text *strings.Builder, number string) {
 	}
 	text.WriteString("\n")
 	for _, change := range s.Changes {
-		fmt.Fprintf(text, "        %s\n", cut(change, lineMax))
+		fmt.Fprintf(text, "        %s\n", change)
 	}
 }
 
@@ -114,15 +151,7 @@ func (e *Explanation) conclusion() (lines []string) {
 		lines = append(lines, fmt.Sprintf("back to state %d: states %[1]d to %d repeat forever",
 			e.Loop.To, last))
 	case e.Fault != nil:
-		f := e.Fault
-		lines = append(lines, fmt.Sprintf("false in %s (%s): %s", strings.Join(f.Within, " > "), f.Place,
-			cut(f.Formula, lineMax)))
-		if len(f.With) > 0 {
-			lines = append(lines, "  with "+bindings(f.With, argumentMax))
-		}
-		for i := range f.Reads {
-			lines = append(lines, "  "+bindings(f.Reads[i:i+1], lineMax))
-		}
+		lines = e.Fault.lines("false")
 	case len(e.Guards) > 0:
 		lines = append(lines, "no action is possible:")
 		for _, g := range e.Guards {
@@ -130,6 +159,52 @@ func (e *Explanation) conclusion() (lines []string) {
 		}
 	}
 	return lines
+}
+
+// headline says where a formula is "false" or "true".
+func (f *Fault) headline(truth string) string {
+	return fmt.Sprintf("%s in %s (%s):", truth, strings.Join(f.Within, " > "), f.Place)
+}
+
+// lines shows a formula with its values.
+func (f *Fault) lines(truth string) []string {
+	lines := []string{f.headline(truth)}
+	if len(f.source) > 1 { // The indentation of a list of conjuncts is part of its meaning.
+		for _, line := range f.source {
+			lines = append(lines, "  | "+withoutTabs(line.Text))
+		}
+	} else {
+		lines[0] += " " + f.Formula
+	}
+	if len(f.With) > 0 {
+		lines = append(lines, "  with "+bindings(f.With, whole))
+	}
+	for _, part := range f.Outside {
+		lines = append(lines, "  not in its set: "+part.Name+" = "+part.Value.String())
+	}
+	for _, read := range f.Reads {
+		value := read.Value.Text
+		if slices.Contains(f.constants, read.Name) {
+			value = cut(value, constantMax)
+		}
+		lines = append(lines, "  "+read.Name+" = "+value)
+	}
+	for _, cause := range f.Because {
+		for _, line := range cause.lines("true") {
+			lines = append(lines, "  "+line)
+		}
+	}
+	return lines
+}
+
+// withoutTabs keeps the columns of a line, as SANY counts them, wherever the line is printed.
+func withoutTabs(line string) string {
+	const tabWidth = 8
+	for strings.Contains(line, "\t") {
+		before, after, _ := strings.Cut(line, "\t")
+		line = before + strings.Repeat(" ", tabWidth-utf8.RuneCountInString(before)%tabWidth) + after
+	}
+	return line
 }
 
 // withLoop returns the steps, and the one that closes a loop.
@@ -174,6 +249,9 @@ func (e *Explanation) WriteMermaid(w io.Writer) error {
 			all = append(all, e.mermaidOf(e.Loop.Step, "then, ")...)
 		}
 		if end := e.conclusion(); len(end) > 0 {
+			if e.Fault != nil { // A note has one line.
+				end[0] = e.Fault.headline("false") + " " + e.Fault.Formula
+			}
 			all = append(all, explore.Arrow{Text: cut(end[0], argumentMax/2)})
 		}
 		return all

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/viewstamp/viewstamp/internal/tla/steplog"
@@ -46,6 +47,10 @@ type Derived struct {
 	Calls []Invocation
 	// Named is the index of the call that names the step, or -1. Naming.java has the rule.
 	Named int
+	// Outer is the index of the first action that is more than a list of alternatives, or -1.
+	Outer int
+	// Roots counts the first calls that are only names of the whole relation, as Next is.
+	Roots int
 	// Entries has the variable and the key of each entry that the step reads, such as term[n1].
 	Entries []Binding
 }
@@ -61,7 +66,40 @@ type Falsehood struct {
 	Operands []struct {
 		Place Place
 		Value *term.Term
+		// IsConstant says that the operand is a name whose value no state changes.
+		IsConstant bool
 	}
+	// Outsider is nil unless the part ends in a false \in or \subseteq.
+	Outsider *Outsider
+	// Because has the definitions whose truth makes the part false, as Bad does for ~Bad.
+	Because []*Falsehood
+}
+
+// Outsider is a value that is not in its set.
+type Outsider struct {
+	// Place is the expression with that value.
+	Place Place
+	// Way leads from the value to the part of it that is to blame.
+	Way []Selection
+}
+
+// Selection is a part of a value.
+type Selection struct {
+	// Kind is "member", "key", "entry" or "field".
+	Kind string
+	// Key selects an entry or a field, and Value is the part.
+	Key, Value *term.Term
+}
+
+// ActionOf returns the action in TLC's name for a step. A current TLC adds the arguments to it.
+func ActionOf(label string) string {
+	action, _, _ := strings.Cut(label, "(")
+	return action
+}
+
+// IsCalled reports whether TLC may mean an action by a name. It calls Left!Open only Open.
+func IsCalled(action, name string) bool {
+	return action == name || strings.HasSuffix(action, "!"+name)
 }
 
 // Derive returns how one state leads to another, or nil if the evaluator finds no way. Several

@@ -136,7 +136,7 @@ func (s *Stepper) Broken(o Obstacle) string {
 	if c.Place.Line == 0 {
 		return "the invariant " + c.Invariant
 	}
-	return fmt.Sprintf("%s (%v: %.300s)", c.Invariant, c.Place, s.Quote(c.Place))
+	return fmt.Sprintf("%s (%v: %s)", c.Invariant, c.Place, s.Quote(c.Place))
 }
 
 func (s *Stepper) explainGuards(causes []Cause) (e Explanation) {
@@ -146,7 +146,7 @@ func (s *Stepper) explainGuards(causes []Cause) (e Explanation) {
 		if c.Outcome == "false" || c.Outcome == "true" {
 			kind = "guard"
 		}
-		text := fmt.Sprintf("the %s at %v is %s: %.300s", kind, c.Place, c.Outcome, s.Quote(c.Place))
+		text := fmt.Sprintf("the %s at %v is %s: %s", kind, c.Place, c.Outcome, s.Quote(c.Place))
 		var values []string
 		for _, operand := range c.Operands {
 			name, value := s.Quote(operand.Place), steplog.Brief(operand.Value)

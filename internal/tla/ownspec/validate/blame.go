@@ -179,7 +179,7 @@ func (s *search) describe() error {
 	for _, e := range r.Explained[max(len(r.Explained)-recentSteps, 0):] {
 		say("  %s: %s", e.Where(), e.Label())
 		for _, change := range changes[e.Where()] {
-			say("      %.400s", change)
+			say("      %s", change)
 		}
 	}
 	state, err := s.spec.Show(s.furthest[0].state)

@@ -59,7 +59,7 @@ final class Entries {
     ExprOrOpArgNode[] operands = node.getArgs();
     OpDefNode callee = syntax.definition(node);
     if (callee != null && callee.getLevel() > LevelConstants.ConstantLevel) {
-      visit(callee.getBody(), tool.getOpContext(callee, operands, c, false));
+      visit(callee.getBody(), tool.getOpContext(callee, operands, c, true));
       return;
     }
     SymbolNode variable = Syntax.opcode(node) == OPCODE_fa ? Syntax.variable(operands[0], c) : null;

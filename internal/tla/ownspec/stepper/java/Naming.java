@@ -1,5 +1,7 @@
 package tlc2.tool.impl;
 
+import static tlc2.tool.ToolGlobals.OPCODE_unchanged;
+
 import java.util.*;
 import tla2sany.semantic.*;
 import tlc2.tool.impl.Derivation.Form;
@@ -12,6 +14,9 @@ import tlc2.value.impl.Value;
  * step is a Grant. So the name is that of the last call which was chosen from among several. The
  * way there passes a conjunction only if one conjunct does more than all others together, as a
  * handler does beside a history variable. A helper such as Send does not.
+ *
+ * <p>Timeout(n) may test a guard, and only then choose between Resign(n) and Pause(n). A reader
+ * takes Timeout for the action, so the first such call is reported too.
  */
 final class Naming {
   private final Syntax syntax;
@@ -23,18 +28,31 @@ final class Naming {
   /** The index of the call that names the step, or -1 if that is the whole relation. */
   private int named = -1;
 
+  /** The index of the first action that is more than a list of alternatives, or -1. */
+  private int outer = -1;
+
+  /** So many of the calls are only names of the whole relation, as Next is. */
+  private int roots;
+
   Naming(Syntax syntax, Derivation.Finder finder, Derivation whole) {
     this.syntax = syntax;
     this.finder = finder;
     boolean isTop = true; // No call has been chosen yet.
     boolean hasBranched = false; // There was a choice since the last call.
     boolean hasRivals = false; // One of those choices had several actions.
-    for (Derivation d = whole; d != null; d = mainPart(d)) {
+    for (Derivation d = whole; d != null; d = mainPart(d, hasBranched && roots == calls.size())) {
+      boolean isOwnPart = d.parts.size() > 1 || !d.conditions.isEmpty();
+      if (isOwnPart && outer < 0 && named >= roots) {
+        outer = named;
+      }
       if (d.form == Form.CHOICE) {
         hasBranched = true;
         hasRivals |= calleesOf(d.node, new HashSet<>()).size() > 1;
       } else if (d.form == Form.CALL && !d.definition.getName().toString().equals("LAMBDA")) {
         named = isTop || hasRivals ? calls.size() : named;
+        if (roots == calls.size() && !hasBranched && d.definition.getArity() == 0) {
+          roots++;
+        }
         calls.add(d);
         isTop &= !hasBranched;
         hasBranched = hasRivals = false;
@@ -47,13 +65,20 @@ final class Naming {
     return named < 0 ? whole : calls.get(named);
   }
 
-  private Derivation mainPart(Derivation d) {
+  /** isUnnamed says that d is in a branch of the whole relation that has called no action yet. */
+  private Derivation mainPart(Derivation d, boolean isUnnamed) {
     for (Derivation part : d.parts) {
       if (d.form != Form.ALL || 2 * weight(part) > weight(d)) {
         return part;
       }
     }
-    return null;
+    List<Derivation> changing = new ArrayList<>(d.parts); // As in Open(n) /\ UNCHANGED b.
+    changing.removeIf(part -> weight(part) == 0 || isUnchanged(part.node));
+    return isUnnamed && changing.size() == 1 ? changing.get(0) : null;
+  }
+
+  private static boolean isUnchanged(SemanticNode node) {
+    return node instanceof OpApplNode && Syntax.opcode((OpApplNode) node) == OPCODE_unchanged;
   }
 
   /** Counts the formulas that say something about the next state. */
@@ -92,6 +117,8 @@ final class Naming {
         "whole", call("", whole.node, List.of(), whole),
         "calls", Json.array(all),
         "named", named,
+        "outer", outer,
+        "roots", roots,
         "entries", Json.array(entries));
   }
 

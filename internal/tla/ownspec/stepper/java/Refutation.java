@@ -11,9 +11,12 @@ import tlc2.value.impl.*;
 /**
  * Narrows a false formula down to the part that makes it false. For A /\ \A n \in Node : P(n) =>
  * Q(n), that may be the body of Q, with n = n2. It stops where several parts are false together, as
- * in a disjunction.
+ * in a disjunction. For ~Bad, a further Refutation shows why Bad is true.
  */
 final class Refutation {
+  /** True definitions are opened to this depth, because they may be recursive. */
+  private static final int DEPTH_MAX = 3;
+
   private final Tool tool;
   private final Syntax syntax;
   private final Derivation.Finder finder;
@@ -31,8 +34,20 @@ final class Refutation {
 
   private Context shownContext;
 
-  /** Whether the way has passed a disjunction. After that it only binds further names. */
+  /** Whether the way has passed a disjunction or a true formula. It then only binds names. */
   private boolean isSettled;
+
+  /** The Outsider of exact.go if the way ends at a false \in or \subseteq, or null. */
+  private String outsider;
+
+  /** A Falsehood for each definition whose truth makes the formula false. */
+  private final List<String> because = new ArrayList<>();
+
+  /** The number of true definitions around this formula. */
+  private int depth;
+
+  /** Whether a quantifier has bound a name, here or in a definition below. */
+  private boolean hasWitness;
 
   /** to is TLCState.Empty, unless the formula is an action. */
   Refutation(Tool tool, Syntax syntax, TLCState from, TLCState to) {
@@ -49,12 +64,18 @@ final class Refutation {
       return null;
     }
     narrow(formula.pred, formula.con, false, true);
+    return json();
+  }
+
+  private String json() {
     Map<String, String> values = new LinkedHashMap<>();
     describe(shown, shownContext, values);
     return Json.object(
         "place", Json.place(shown),
         "within", Json.array(within),
         "with", Json.array(bindings.values()),
+        "outsider", outsider,
+        "because", Json.array(because),
         "operands", Json.array(values.values()));
   }
 
@@ -80,14 +101,19 @@ final class Refutation {
     } else if (opcode == OPCODE_lnot) {
       narrow(operands[0], c, !truth, false);
     } else if (truth) {
-      return;
+      findWitnesses(application, c);
+    } else if (opcode == OPCODE_in || opcode == OPCODE_subseteq) {
+      Value set = finder.value(operands[1], c);
+      Value wanted = opcode == OPCODE_in ? set : new SubsetValue(set);
+      String way = Membership.json(finder.value(operands[0], c), wanted);
+      outsider = Json.object("place", Json.place(operands[0]), "way", way);
     } else if (opcode == OPCODE_dl || opcode == OPCODE_lor) {
       isSettled = true; // ~P \/ \A x \in S : Q is an implication, and its x is worth showing.
       narrow(operands[operands.length - 1], c, false, false);
     } else if (isSettled) {
       return;
     } else if (syntax.definition(application) != null) {
-      enter(application, c);
+      enter(application, c, false);
     } else if (opcode == OPCODE_sa) {
       narrow(operands[0], c, false, true);
     } else if (opcode == OPCODE_implies) {
@@ -105,6 +131,31 @@ final class Refutation {
     }
   }
 
+  /** Looks into a true formula for the values of its \E. */
+  private void findWitnesses(OpApplNode node, Context c) {
+    isSettled = true;
+    int opcode = Syntax.opcode(node);
+    if (opcode == OPCODE_cl || opcode == OPCODE_land) {
+      for (SemanticNode conjunct : node.getArgs()) {
+        narrow(conjunct, shownContext, true, false); // The names of each conjunct stay bound.
+      }
+    } else if (opcode == OPCODE_dl || opcode == OPCODE_lor) {
+      Arrays.stream(node.getArgs())
+          .filter(disjunct -> finder.holds(disjunct, c))
+          .findFirst()
+          .ifPresent(disjunct -> narrow(disjunct, c, true, false));
+    } else if (syntax.definition(node) != null && depth < DEPTH_MAX) {
+      Refutation inner = new Refutation(tool, syntax, from, to);
+      inner.depth = depth + 1;
+      inner.isSettled = true;
+      inner.enter(node, c, true);
+      if (depth == 0 || inner.hasWitness) {
+        hasWitness |= inner.hasWitness;
+        because.add(inner.json());
+      }
+    }
+  }
+
   /** Finds the values for which the body of a quantifier has the value truth. */
   private void bind(OpApplNode quantifier, Context c, boolean truth) {
     SemanticNode body = quantifier.getArgs()[0];
@@ -116,24 +167,31 @@ final class Refutation {
             note(name, Exact.json((Value) bound.lookup(name)));
           }
         }
+        hasWitness = true;
         narrow(body, bound, truth, false);
         return;
       }
     }
   }
 
-  private void enter(OpApplNode call, Context c) {
+  private void enter(OpApplNode call, Context c, boolean truth) {
     OpDefNode callee = syntax.definition(call);
     within.add(Json.string(Syntax.name(call)));
     for (int i = 0; i < callee.getArity(); i++) {
       note(callee.getParams()[i], finder.json(call.getArgs()[i], c));
     }
-    narrow(callee.getBody(), tool.getOpContext(callee, call.getArgs(), c, false), false, true);
+    // Without the cache, a recursion would evaluate its arguments exponentially often.
+    narrow(callee.getBody(), tool.getOpContext(callee, call.getArgs(), c, true), truth, true);
   }
 
   private void note(SymbolNode name, String value) {
     if (value != null) {
-      bindings.put(name.getName().toString(), Naming.binding(name, value));
+      // Two conjuncts of the formula on show may each bind an m.
+      String key = name.getName() + (isSettled ? name.getLocation().toString() : "");
+      if (isSettled) {
+        bindings.remove(name.getName().toString());
+      }
+      bindings.put(key, Naming.binding(name, value));
     }
   }
 
@@ -149,7 +207,12 @@ final class Refutation {
     boolean isValue = Syntax.isLookup(application) || syntax.definition(application) != null;
     String value = isValue ? finder.json(node, c) : null;
     if (value != null) {
-      values.put(Json.place(node), Json.object("place", Json.place(node), "value", value));
+      boolean isConstant =
+          application.getArgs().length == 0
+              && application.getLevel() == LevelConstants.ConstantLevel
+              && Syntax.binding(node, c) == null;
+      String place = Json.place(node);
+      values.put(place, Json.object("place", place, "value", value, "isConstant", isConstant));
       return;
     }
     Arrays.stream(application.getBdedQuantBounds()).forEach(set -> describe(set, c, values));

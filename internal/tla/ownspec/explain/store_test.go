@@ -1,0 +1,98 @@
+package explain_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/internal/tla/ownspec/explain"
+	"github.com/viewstamp/viewstamp/internal/tla/term"
+)
+
+func storeRun() explain.Run {
+	return runOf(`[disk |-> [d1 |-> 0, d2 |-> 0, d3 |-> 0], worn |-> [d1 |-> 0, d2 |-> 0, d3 |-> 0],
+		writer |-> [w1 |-> 0, w2 |-> 0], auditor |-> [rounds |-> 0], history |-> [last |-> 0],
+		log |-> <<>>, net |-> {}]`,
+		`writer.w1 = 1; log = <<[by |-> "w1"]>>`,
+		`writer.w2 = 2; log = <<[by |-> "w1"], [by |-> "w2"]>>`,
+		`net = {[by |-> "w2", n |-> -1]}`, "auditor.rounds = 1; history.last = 1",
+		"disk.d1 = -1; history.last = 0", "worn.d2 = 1", "worn.d3 = 1")
+}
+
+func TestEachKindOfProcessHasItsLanesAndEachStepItsNames(t *testing.T) {
+	t.Parallel()
+	run := storeRun()
+	run.Actions[7] = `Drop("d3")`
+	e := explain.Explain(start(t, "store"), run)
+	assert.Equal(t, []string{"d1", "d2", "d3", "w1", "w2", "auditor"}, e.Processes)
+	assert.Equal(t, []string{
+		"w1 Send", "w2 Send", "w2 Confirm", "auditor Audit", "d1 Keep <4", "d2 Wear", "d3 Wear",
+	}, picture(e), "Confirm reads only its own item of the log")
+	assert.Contains(t, e.Text(), `7  Age("d2") > Wear("d2")  (Store.tla:16)`)
+	assert.Contains(t, e.Text(), `8  Drop("d3") > Wear("d3")`, "TLC's name stays")
+	var page strings.Builder
+	require.NoError(t, e.WritePage(&page, explain.Page{}))
+	assert.Contains(t, page.String(), `{"name":"writer","heads":["w1","w2"]}`)
+}
+
+func TestAnActionOfAnInstanceNamesItsStep(t *testing.T) {
+	t.Parallel()
+	run := runOf("[a |-> <<FALSE, FALSE>>, b |-> <<FALSE, FALSE>>]", "b = <<TRUE, FALSE>>")
+	assert.Contains(t, explain.Explain(start(t, "instances"), run).Text(), "2  R!Open(1)  (Gate")
+}
+
+func TestAFalseFormulaHasItsEvidence(t *testing.T) {
+	t.Parallel()
+	spec, run := start(t, "store"), storeRun()
+	for property, lines := range map[string][]string{
+		"NetOK": {
+			`not in its set: a member of net = [by |-> "w2", n |-> -1]`,
+			"not in its set: that member.n = -1",
+		},
+		"DiskOK": {`not in its set: disk["d1"] = -1`},
+		"LogOK":  {`not in its set: log[2] = [by |-> "w2"]`},
+		"Level": {
+			`with e = "d3"`, "Below(e) = TRUE",
+			`true in Below (Store.tla:27): \E e \in Disk : disk[e] < disk[d]`, `  with d = "d3", e = "d1"`,
+		},
+		"Either":  {`| Either == \/ /\ net = {}`, `|              /\ log = <<>>`},
+		"Shallow": {"sum = 0", "with n = 0, sum = -1"},
+		"Still":   {"with v = [d1 |-> 0, d2 |-> 1, d3 |-> 0]", "v' = [d1 |-> 0, d2 |-> 1, d3 |-> 1]"},
+	} {
+		run.Property = property
+		assert.Contains(t, explain.Explain(spec, run).Text(), strings.Join(lines, "\n        "))
+	}
+}
+
+func TestALongChangeIsWhole(t *testing.T) {
+	t.Parallel()
+	change := `x = "` + strings.Repeat("long ", 200) + `"`
+	assert.Contains(t, explain.Explain(nil, runOf("[x |-> 0]", change)).Text(), change)
+}
+
+func TestTheLastStepsOfALargeRunHaveArrowsAndANoteSaysWhereTheyEnd(t *testing.T) {
+	t.Parallel()
+	var steps []string
+	for range 8 {
+		steps = append(steps, `inbox.c = <<[by |-> "a"]>>`, "inbox.c = <<>>")
+	}
+	large := fmt.Sprintf(`bag |-> ([to |-> "a", load |-> %q] :> 0)`, strings.Repeat("x", 200_000))
+	first := strings.Replace(nets, "bag |-> <<>>", large, 1)
+	e := explain.Explain(start(t, "nets"), runOf(first, steps...))
+	assert.Equal(t, "c Pop <16", picture(e)[15])
+	assert.Equal(t, "c Pop", picture(e)[1])
+	assert.Regexp(t, `the steps up to \d+ have no arrows`, e.Notes)
+}
+
+func TestWhatAnAliasAddsStandsBesideTheVariables(t *testing.T) {
+	t.Parallel()
+	run := runOf("[x |-> 0, y |-> 0, z |-> 0]", "x = 1; y = 1; z = 1")
+	run.Aliases = []*term.Term{
+		term.Parse("[x |-> 0, y |-> 0, sum |-> 0]"), term.Parse("[x |-> 1, y |-> 10, sum |-> 3]"),
+	}
+	assert.ElementsMatch(t, []string{"sum = 3", "x = 1", "y = 1", "y (alias) = 10", "z = 1"},
+		explain.Explain(nil, run).Steps[1].Changes)
+}

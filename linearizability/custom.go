@@ -102,8 +102,8 @@ type customHistory struct {
 }
 
 // CheckModel takes the place of [porcupine.CheckOperations] and [porcupine.CheckEvents]. It checks
-// the history with the default options, until the context ends. Only the verdict [Linearizable] is a
-// pass. [CustomModel] has the rules for the model.
+// the history with the default options, until the context ends. Only the verdict [Linearizable] is
+// a pass. [CustomModel] has the rules for the model.
 //
 // Errors: those of [NewSource] and [NewEventSource], which also allow other options.
 func CheckModel[T porcupine.Operation | porcupine.Event](

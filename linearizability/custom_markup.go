@@ -11,8 +11,8 @@ import (
 // elements that lay out text count.
 const (
 	inlineElements = `a|b|i|u|s|em|strong|code|tt|span|font|small|sub|sup|mark|del|ins`
-	blockElements  = `p|div|pre|br|hr|h[1-6]|ul|ol|li|dl|dt|dd|table|caption|thead|tbody|tfoot|tr|td|` +
-		`th|details|summary|section|blockquote|html|body`
+	blockElements  = `p|div|pre|br|hr|h[1-6]|ul|ol|li|dl|dt|dd|table|caption|thead|tbody|tfoot|` +
+		`tr|td|th|details|summary|section|blockquote|html|body`
 	restOfTag = `(\s("[^"]*"|'[^']*'|[^<>"'])*)?/?>`
 )
 

@@ -49,7 +49,7 @@ type workload struct {
 
 // run returns a history, and the position of its stale read.
 func (o object) run(w workload) (history []porcupine.Operation, stale int) {
-	r := rand.New(rand.NewPCG(w.seed, 9))
+	r := rand.New(rand.NewPCG(w.seed, 9)) //nolint:forbidigo // The seed is fixed.
 	type timed struct {
 		porcupine.Operation
 		effect int64

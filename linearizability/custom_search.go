@@ -13,8 +13,8 @@ import (
 // So the model replays the order that the lazy search has found. If it disagrees, Porcupine alone
 // decides. Before a violation is reported, Porcupine also gets a budget to find an order.
 
-// A history with a few clients takes Porcupine 5 to 20 steps for each operation, if it has an order.
-// The minimum lets it finish the search of a short history, and takes some milliseconds.
+// The budget leaves room to find the order of a history with a few clients. Its minimum lets
+// Porcupine finish the search of a short history, and takes some milliseconds.
 const (
 	confirmStepsEach = 32
 	confirmStepsMin  = 30_000

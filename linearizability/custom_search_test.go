@@ -155,7 +155,7 @@ func TestAStepThatAppendsToItsStatePassesWherePorcupineDoes(t *testing.T) {
 		},
 		Equal: func(a, b any) bool { return slices.Equal(a.([]int), b.([]int)) },
 	}
-	random := rand.New(rand.NewPCG(1, 1))
+	random := rand.New(rand.NewPCG(1, 1)) //nolint:forbidigo // The seed is fixed.
 	for range 2000 {
 		var history []porcupine.Operation
 		var list []int

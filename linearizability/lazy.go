@@ -23,8 +23,8 @@ import (
 // Take any valid order, and follow it from its beginning. To reach its next operation, let those
 // leave that had returned before that one's call. The order has them earlier, so each has left
 // already or is satisfied. The next operation is then running in a place with the order's state. If
-// it leaves that state equal, the search marks it as satisfied. Otherwise its change is a way on. So
-// each valid order is a path of the search.
+// it leaves that state equal, the search marks it as satisfied. Otherwise its change is a way on.
+// So each valid order is a path of the search.
 //
 // The search skips a place only if it has entered another with an equal state, the same completed
 // operations running, no fewer of them satisfied, and no fewer pending ones. Each path from the
@@ -32,10 +32,10 @@ import (
 //
 // # What that assumes
 //
-// Step depends only on its arguments, and changes none of them. States that are Equal have one Hash,
-// allow the same operations, and lead to Equal states. Porcupine asks for the same, but it compares
-// only states that follow the same operations, so it forgives more. custom_search.go guards against
-// the models that rely on that.
+// Step depends only on its arguments, and changes none of them. States that are Equal have one
+// Hash, allow the same operations, and lead to Equal states. Porcupine asks for the same, but it
+// compares only states that follow the same operations, so it forgives more. custom_search.go
+// guards against the models that rely on that.
 
 // slot is an operation that has been called, and has not left.
 type slot struct {
@@ -142,7 +142,8 @@ func (l *lazySearch) setState(p *place, state any) {
 	}
 }
 
-// successor returns the next way on from a place, or nil. It puts each change off as long as it can.
+// successor returns the next way on from a place, or nil. It puts each change off as long as it
+// can.
 func (l *lazySearch) successor(p *place) *place {
 	n, due := len(p.running), p.due()
 	for p.tried < n {
@@ -252,8 +253,8 @@ func (l *lazySearch) covers(a, b *place) bool {
 	return len(rest) == 0 && a.called == b.called && l.spec.machine.same(a.state, b.state)
 }
 
-// furthestOrder returns the order that leads to the furthest place. An operation stands where it has
-// changed the state. A completed one that has not stands where it was first satisfied.
+// furthestOrder returns the order that leads to the furthest place. An operation stands where it
+// has changed the state. A completed one that has not stands where it was first satisfied.
 func (l *lazySearch) furthestOrder() (result []*Operation) {
 	var path []*place
 	placed := make([]bool, len(l.candidates))

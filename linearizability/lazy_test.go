@@ -67,7 +67,7 @@ func TestTheLazySearchAgreesWithPorcupine(t *testing.T) {
 	}
 	goOn := func() StopReason { return StopNone }
 	for seed := range runs {
-		r := rand.New(rand.NewPCG(seed, 1))
+		r := rand.New(rand.NewPCG(seed, 1)) //nolint:forbidigo // The seed is fixed.
 		model, history := randomModel(r, 1+r.IntN(2)), randomOperations(r, r.Int64N(2))
 		source, err := NewSource(model, history)
 		require.NoError(t, err)

@@ -19,8 +19,8 @@ type trimmer struct {
 	reserve uint64
 }
 
-// A step of a caller's model may be slow, and to show that none of n operations can be dropped takes
-// n²/2 steps. So a long order gets only these steps, in all and for each operation, to become
+// A step of a caller's model may be slow, and to show that none of n operations can be dropped
+// takes n²/2 steps. So a long order gets only these steps, in all and for each operation, to become
 // short. That suffices where most writes are overwritten. The short form serves the other cases.
 const (
 	longTrimStepsMin  = 20_000
@@ -63,8 +63,8 @@ func (s *shrinker) trim(
 	return t.with(t.order), t.final, short
 }
 
-// dropReads drops the operations that leave the state as it is. If the violation needs some of them,
-// it spares ever more of the last ones.
+// dropReads drops the operations that leave the state as it is. If the violation needs some of
+// them, it spares ever more of the last ones.
 func (t *trimmer) dropReads() {
 	m, changes := t.spec.machine, map[*Operation]bool{}
 	state := m.start()

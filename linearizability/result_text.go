@@ -183,8 +183,8 @@ func interval(o *Operation) string {
 	return fmt.Sprintf("[%d, %d]", o.Call, o.Return)
 }
 
-// shownStart returns Start for a line of text. It gets more room than a value, because the short form
-// cannot be understood without it.
+// shownStart returns Start for a line of text. It gets more room than a value, because the short
+// form cannot be understood without it.
 func (w *Witness) shownStart() string {
 	const longest = 400
 	if len(w.Start) <= longest {

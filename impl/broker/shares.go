@@ -8,15 +8,15 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
-// A size limit belongs to a topic, but each partition deletes its own messages. The small partitions
-// keep all that they have, and the others share the rest equally. For example, with a limit of 100
-// and partitions of 10, 60 and 80, the last two keep 45 each.
+// A size limit belongs to a topic, but each partition deletes its own messages. The small
+// partitions keep all that they have, and the others share the rest equally. For example, with a
+// limit of 100 and partitions of 10, 60 and 80, the last two keep 45 each.
 //
-// Each node hosts all partitions, so a primary takes the sizes from its own node. Its op carries the
-// share, so the replicas need not agree on those sizes.
+// Each node hosts all partitions, so a primary takes the sizes from its own node. Its op carries
+// the share, so the replicas need not agree on those sizes.
 
-// divisionsPerCheck bounds how often a node divides a topic's limit within Config.Retention. If each
-// partition did so for itself, a check would cost the square of their number.
+// divisionsPerCheck bounds how often a node divides a topic's limit within Config.Retention. If
+// each partition did so for itself, a check would cost the square of their number.
 const divisionsPerCheck = 10
 
 // topicSizes has the sizes of one topic's partitions at this node. Any goroutine may use it.

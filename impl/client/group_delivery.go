@@ -12,7 +12,8 @@ import (
 )
 
 // An offset does not identify a job. Suppose that jobs 0 to 9 are running when the cluster is
-// restored, and that ten new jobs get those offsets. A commit for the old job 9 would skip them all.
+// restored, and that ten new jobs get those offsets. A commit for the old job 9 would skip them
+// all.
 //
 // So each job of [GroupConsumer.Work] belongs to a delivery, and counts only while that is its
 // partition's current one.

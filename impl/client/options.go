@@ -28,10 +28,10 @@ type Options struct {
 	User, Password, Token string
 	// TLS is used for every connection if it is set. ServerName defaults to the host.
 	//
-	// If Dial returns a TLS connection to a proxy whose certificate also covers the node, as a wildcard
-	// certificate may, that proxy counts as the node and sees the password. To prevent that, let Dial
-	// return struct{ net.Conn }{conn}, which hides the proxy's TLS. Or trust in RootCAs only an
-	// authority that signs nothing but the nodes.
+	// If Dial returns a TLS connection to a proxy whose certificate also covers the node, as a
+	// wildcard certificate may, that proxy counts as the node and sees the password. To prevent that,
+	// let Dial return struct{ net.Conn }{conn}, which hides the proxy's TLS. Or trust in RootCAs only
+	// an authority that signs nothing but the nodes.
 	TLS *tls.Config
 	// Timeout bounds a request whose context has no deadline. The default is 30 s.
 	Timeout time.Duration

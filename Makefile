@@ -41,11 +41,13 @@ OVERLAP = -parallel=4 $(if $(filter 1 2,$(shell nproc 2>/dev/null)),-p=4)
 
 # The short tests draw the same random inputs in every run. The long tests draw new ones.
 test test-processes test-specs compat: export RAPID_SEED ?= 1
+# Each property draws 500 cases. Under -short, rapid divides its number by five.
+test test-processes test-specs compat: export RAPID_CHECKS ?= 2500
+test-long test-spec-tools: export RAPID_CHECKS ?= 500
 
 EXAMPLE_MODULES := $(dir $(wildcard examples/*/go.mod))
 
-# The long tests of the models, and of the tools around TLC and Z3, repeat fixed inputs. They take
-# 20 minutes, and find something new only after a change to those packages or to a specification.
+# The long tests of the models, and of the tools around TLC and Z3, are a step of their own.
 SPEC_TOOLS := ./model/... ./internal/tla/... $(addprefix ./cmd/internal/cli/,check prove trace)
 # make sweep runs the long tests of the sweep.
 OTHER_PACKAGES = $(filter-out $(shell $(GO) list -e $(SPEC_TOOLS) ./internal/sim/sweep), \
@@ -114,14 +116,16 @@ test-spec-tools: ## Those of the models, and of the tools around TLC and Z3; nee
 compat: ## Compare this tree with each release: names, commands and stored data.
 	@$(GOTEST) -count=1 $(COMPAT)
 
-STEPS ?= nightly-seeds nightly-tests sweep nightly-lab nightly-proofs nightly-models nightly-pages
+STEPS ?= nightly-seeds nightly-tests sweep nightly-lab nightly-proofs nightly-models nightly-pages \
+	nightly-spec-tools mutants-promises
 
 nightly: ## The long checks, with new seeds; or some of them: make nightly STEPS=nightly-lab
 	@.ci/nightly $(STEPS)
 
 nightly-seeds: seeds-nodes seeds-text seeds-library single-faults
 nightly-tests: test-long race-short
-nightly-models: adequacy core-server
+nightly-models: adequacy core-server test-unreduced
+nightly-spec-tools: test-spec-tools test-counterexamples
 nightly-pages: test-docs test-web interop
 
 # The gate proves Core and Disk.
@@ -380,7 +384,7 @@ MATRIX = $(sort $(dir $(shell grep -rl VIEWSTAMP_FAULT_MATRIX --include='*_test.
 .PHONY: playground lint-web test-web picture
 .PHONY: verify-full test-processes test-full compat lab members targets race-short
 .PHONY: nightly-seeds nightly-tests nightly-lab nightly-proofs nightly-models nightly-pages
-.PHONY: single-faults test-specs sweep seeds-text test-long test-spec-tools
+.PHONY: nightly-spec-tools single-faults test-specs sweep seeds-text test-long test-spec-tools
 .PHONY: seeds-nodes seeds-library prove adequacy core-server $(SERVER_SEARCHES) examples-modules
 .PHONY: deep-models deep-tlc deep-cores mutants mutants-promises mutants-swarm
 .PHONY: test-counterexamples test-coverage test-unreduced test-faults corpus

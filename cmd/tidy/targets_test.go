@@ -29,6 +29,11 @@ var notSwitches = []string{
 	"VIEWSTAMP_RANDOM_MODULES", "VIEWSTAMP_IGGYSIM", "VIEWSTAMP_FEATURES", "VIEWSTAMP_ADDRESS",
 }
 
+// onDemand lists the variables that turn on a measurement, or widen a test that runs without them.
+var onDemand = []string{
+	"VIEWSTAMP_COVERAGE", "VIEWSTAMP_EXAMPLES", "VIEWSTAMP_FAULT_MATRIX",
+}
+
 var (
 	makeTarget = regexp.MustCompile(`(?m)^([\w-]+):.*## `)
 	testSwitch = regexp.MustCompile(`Getenv\("(VIEWSTAMP_\w+)"\)`)
@@ -61,9 +66,38 @@ func TestTheGateRunsEachCheckOrTheManualSaysWhenTo(t *testing.T) {
 		"the negative control")
 }
 
+// scheduledRules returns the rules of a Makefile that the gate or make nightly reaches.
+func scheduledRules(makefile, gate string) string {
+	makefile = strings.ReplaceAll(makefile, "\\\n", "")
+	due := strings.Fields(regexp.MustCompile(`(?m)^STEPS \?= (.*)`).FindStringSubmatch(makefile)[1])
+	gateStep := regexp.MustCompile(`(?m)^step .* make (\S+)`)
+	for _, step := range gateStep.FindAllStringSubmatch(gate, -1) {
+		due = append(due, step[1])
+	}
+	var rules strings.Builder
+	for ; len(due) > 0; due = due[1:] {
+		rule := regexp.MustCompile(`(?m)^` + regexp.QuoteMeta(due[0]) + `:([^#\n]*).*\n(\t.*\n)*`)
+		if match := rule.FindStringSubmatch(makefile); match != nil {
+			rules.WriteString(match[0])
+			due = append(due, strings.Fields(match[1])...)
+		}
+	}
+	return rules.String()
+}
+
+func TestTheGateOrANightRunsTheLongTestsOfAllPackages(t *testing.T) {
+	t.Parallel()
+	rules := scheduledRules(readCheckout(t, "Makefile"), readCheckout(t, ".ci/run"))
+	for _, part := range []string{"$(OTHER_PACKAGES)", "$(SPEC_TOOLS)", "sim/sweep", " -promises"} {
+		assert.Contains(t, rules, part)
+	}
+	assert.NotContains(t, rules, "-fuzztime", "the negative control")
+}
+
 func TestSomeTargetTurnsEachOptionalTestOn(t *testing.T) {
 	t.Parallel()
 	makefile, switches := readCheckout(t, "Makefile"), 0
+	scheduled := scheduledRules(makefile, readCheckout(t, ".ci/run"))
 	visit := func(file string, entry fs.DirEntry, err error) error {
 		if slices.Contains([]string{".git", ".ci", "out"}, file) && entry.IsDir() {
 			return fs.SkipDir
@@ -73,8 +107,12 @@ func TestSomeTargetTurnsEachOptionalTestOn(t *testing.T) {
 		}
 		for _, match := range testSwitch.FindAllStringSubmatch(readCheckout(t, file), -1) {
 			switches++
-			isSet := slices.Contains(notSwitches, match[1]) || strings.Contains(makefile, match[1]+"=")
-			assert.True(t, isSet, "%s reads %s, which no target sets", file, match[1])
+			rules := scheduled
+			if slices.Contains(onDemand, match[1]) {
+				rules = makefile
+			}
+			isSet := slices.Contains(notSwitches, match[1]) || strings.Contains(rules, match[1]+"=")
+			assert.True(t, isSet, "%s reads %s, which neither the gate nor a night sets", file, match[1])
 		}
 		return nil
 	}

@@ -24,7 +24,7 @@ func (p *prober) Handle(in Input) (Output, error) {
 // All replicas restart, so none is left to answer a probe. The adversary must time them out.
 func TestTheAdversaryHealsAGroupInWhichAllReplicasRecover(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t.Context(), []Node{&prober{}, &prober{}, &prober{}}, Durable, 1)
+	c := newTester(t.Context(), func() Node { return &prober{} }, Options{}).initCluster(Durable, 1)
 	for _, r := range c.all() {
 		c.play(Step{Type: Restart, Replica: r})
 		require.True(t, c.recovers(r))

@@ -1,6 +1,7 @@
 package vsrtest
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -53,6 +54,10 @@ type cluster struct {
 	events   []Event
 	checker  *states.Checker
 	states   []State
+	// firstViews has the view of each replica after its first init. All runs of a test share it.
+	firstViews map[int]int
+	// origin is the view that stands for view 0 in a script. Its primary stands for replica 0.
+	origin int
 	// restarted marks the replicas that have restarted and have not been normal since.
 	restarted []bool
 	disks
@@ -72,7 +77,7 @@ type cluster struct {
 	crash *Finding
 	// stuck is missing progress after step faultSteps. omission is a missing catch-up there, which
 	// does not end the run.
-	stuck, omission *Finding
+	stuck, omission *stall
 	faultSteps      int
 	// excused is set if the outage has ended because the others needed a body or a vote from it.
 	excused bool
@@ -83,19 +88,23 @@ type cluster struct {
 	err       error
 }
 
-func newCluster(ctx context.Context, nodes []Node, recovery Recovery, seed uint64) *cluster {
-	n := len(nodes)
+// initCluster gives each node its init. Without a failure model, their answers choose one.
+func (t *tester) initCluster(recovery Recovery, seed uint64) *cluster {
+	n := len(t.nodes)
 	c := &cluster{
-		ctx: ctx, nodes: nodes, checker: states.New(n), states: make([]State, n),
-		restarted: make([]bool, n), requested: map[string]bool{states.NoOp: true},
-		clientLimit: clientsMax, disks: newDisks(n, recovery),
+		ctx: t.ctx, nodes: t.nodes, checker: states.New(n), states: make([]State, n),
+		restarted: make([]bool, n), firstViews: t.firstViews,
+		requested:   map[string]bool{states.NoOp: true, states.NoHeader: true},
+		clientLimit: clientsMax, disks: newDisks(n),
 		schedule: Schedule{
-			Format: scheduleFormat, Version: 1, Replicas: n, Recovery: recovery, Seed: seed,
+			Format: scheduleFormat, Version: 1, Replicas: n, Seed: seed,
+			Recovery: cmp.Or(recovery, NoRestarts),
 		},
 	}
 	for r := 0; r < n && !c.over(); r++ {
 		c.handle(Step{Type: Init, Replica: r}, Input{Type: Init, Replica: r, Replicas: n, Seed: seed})
 	}
+	c.schedule.Recovery = cmp.Or(recovery, c.defaultRecovery())
 	return c
 }
 
@@ -274,13 +283,14 @@ func (c *cluster) handle(s Step, in Input) {
 		event.Replies = append(event.Replies, Entry(reply.Client, reply.Number))
 	}
 	if s.Type == Init {
+		c.firstViews[s.Replica] = out.State.View
 		c.clientLimit = min(c.clientLimit, max(out.MaxClients, clientsDefault))
 	} else {
 		c.events = append(c.events, event)
 	}
 	c.checker.Add(len(c.events), states.Step{
 		Replica: s.Replica, State: states.State(out.State), Sent: event.Sent,
-		Replies: event.Replies, Restart: s.Type == Restart,
+		Replies: event.Replies, Restart: s.Type == Restart, Init: s.Type == Init,
 	})
 	c.answer(event)
 }
@@ -293,7 +303,7 @@ func detach(s, before State) State {
 	} else {
 		s.Log = slices.Clone(s.Log)
 	}
-	s.Hollow = slices.Clone(s.Hollow)
+	s.Hollow, s.Unstored = slices.Clone(s.Hollow), slices.Clone(s.Unstored)
 	if s.Executed != nil {
 		s.Executed = new(*s.Executed)
 	}
@@ -317,9 +327,13 @@ func (c *cluster) validate(replica int, in Input, out Output) error {
 		return err
 	}
 	s := states.State(out.State)
-	if in.Type == Init && (s.View != 0 || s.LastOp() > 0 || s.Commit != 0) {
+	if in.Type == Init && (s.LastOp() > 0 || s.Commit != 0) {
 		return fmt.Errorf("the state after init is %v; init must forget everything, also what is "+
 			"durable", s)
+	}
+	if first, known := c.firstViews[replica]; in.Type == Init && known && s.View != first {
+		return fmt.Errorf("the state after init is %v, but an earlier init began in view %d; init "+
+			"must forget everything, also what is durable", s, first)
 	}
 	for _, m := range out.Send {
 		if m.To < 0 || m.To >= len(c.nodes) {

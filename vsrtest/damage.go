@@ -32,12 +32,28 @@ type disks struct {
 	suffered []string
 }
 
-func newDisks(replicas int, recovery Recovery) disks {
-	d := disks{damaged: make([]bool, replicas), wiped: make([]bool, replicas)}
-	if recovery == Durable && tolerated(replicas) > 0 {
-		d.offered = damageKinds
+func newDisks(replicas int) disks {
+	return disks{
+		offered: damageKinds, damaged: make([]bool, replicas), wiped: make([]bool, replicas),
 	}
-	return d
+}
+
+// defaultRecovery takes an offer of damage to mean that the nodes restart from their disks.
+func (d *disks) defaultRecovery() Recovery {
+	if len(d.offered) > 0 {
+		return Durable
+	}
+	return NoRestarts
+}
+
+// allowsDamage reports whether the failure model and the size of the group allow damage.
+func (c *cluster) allowsDamage() bool {
+	return c.schedule.Recovery == Durable && tolerated(len(c.nodes)) > 0
+}
+
+// mayLose reports whether the run uses a kind of damage.
+func (c *cluster) mayLose(kind string) bool {
+	return c.allowsDamage() && slices.Contains(c.offered, kind)
 }
 
 // noteDisk takes up a node's answer to a step.
@@ -61,7 +77,7 @@ func (d *disks) noteDisk(s Step, out Output) {
 func (c *cluster) survivable(s Step) Step {
 	plain, state := Step{Type: Restart, Replica: s.Replica}, states.State(c.states[s.Replica])
 	victims := lists.Count(c.all(), func(r int) bool { return r == s.Replica || c.damaged[r] })
-	if !slices.Contains(c.offered, s.Damage) || victims > tolerated(len(c.nodes)) {
+	if !c.mayLose(s.Damage) || victims > tolerated(len(c.nodes)) {
 		return plain
 	}
 	if s.Damage == loseDisk {
@@ -69,7 +85,7 @@ func (c *cluster) survivable(s Step) Step {
 		return s
 	}
 	s.Op = min(max(s.Op, state.Compacted()+1), state.LastOp())
-	if !state.InLog(s.Op) || s.Damage == loseBody && slices.Contains(state.Hollow, s.Op) {
+	if !state.InLog(s.Op) || s.Damage == loseBody && !state.Stores(s.Op) {
 		return plain
 	}
 	return s
@@ -79,7 +95,7 @@ func (c *cluster) survivable(s Step) Step {
 // mostly strikes the newest ops, which have the fewest copies.
 func (x *chooser) restartAt(replica int) {
 	s := Step{Type: Restart, Replica: replica}
-	if len(x.offered) > 0 && x.chance(0.5) {
+	if x.allowsDamage() && len(x.offered) > 0 && x.chance(0.5) {
 		state := states.State(x.states[replica])
 		s.Damage = pick(x, x.offered...)
 		s.Op = state.LastOp() - pick(x, 0, 0, 1, 2, x.random.IntN(len(state.Log)+1))

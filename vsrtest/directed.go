@@ -78,7 +78,7 @@ func (c *cluster) scripts() []script {
 	all := slices.Concat(scripts, recoveryScripts(), incidentScripts, damageScripts)
 	return slices.DeleteFunc(all, func(s script) bool {
 		refused := func(kind string) bool {
-			return strings.Contains(s.moves, "lose "+kind) && !slices.Contains(c.offered, kind)
+			return strings.Contains(s.moves, "lose "+kind) && !c.mayLose(kind)
 		}
 		return s.needs != nil && !slices.Contains(s.needs, c.schedule.Recovery) ||
 			slices.ContainsFunc(damageKinds, refused)
@@ -101,8 +101,21 @@ func (v Coverage) missingKinds() []string {
 	return slices.DeleteFunc(needed, func(kind string) bool { return v.Delivered[kind] > 0 })
 }
 
+// findOrigin lets a group that begins in a view change or in recovery start its first view.
+func (c *cluster) findOrigin() {
+	group := c.newPhase(nil, patience)
+	for i := 0; i < scriptRounds && !group.united(); i++ {
+		c.roundWithin("012", nil)
+	}
+	c.origin = c.topView(c.all())
+}
+
+// playing returns the replica that plays the one with a number in a script.
+func (c *cluster) playing(role int) int { return (c.origin + role) % len(c.nodes) }
+
 // follow plays a script. With noise, random steps come between its moves.
 func (x *chooser) follow(s script, noise bool) {
+	x.findOrigin()
 	for move := range strings.SplitSeq(s.moves, ";") {
 		if noise && x.chance(0.15) {
 			x.run(pick(x, 1, 2, 4))
@@ -112,7 +125,8 @@ func (x *chooser) follow(s script, noise bool) {
 }
 
 func (c *cluster) move(words []string) {
-	replica := func(word string) int { return int(word[0] - '0') }
+	digit := func(word string) int { return int(word[0] - '0') }
+	replica := func(word string) int { return c.playing(digit(word)) }
 	switch verb := words[0]; verb {
 	case Request:
 		c.play(Step{
@@ -127,9 +141,9 @@ func (c *cluster) move(words []string) {
 	case "elect":
 		view := len(c.nodes)
 		if words[1] != "N" {
-			view = replica(words[1])
+			view = digit(words[1])
 		}
-		c.elect(view, words[2], words[3:])
+		c.elect(c.origin+view, words[2], words[3:])
 	case "late", "first", "last":
 		c.deliverOld(verb, words[1], words[2:])
 	case "again":
@@ -146,7 +160,7 @@ func (c *cluster) move(words []string) {
 			c.runWithin("012", nil)
 		}
 	case "lose":
-		c.restartAll(words[2], words[1], replica(words[3]))
+		c.restartAll(words[2], words[1], digit(words[3]))
 	case "crash":
 		c.restartAll(words[1], "", 0)
 	case "leave":
@@ -168,7 +182,7 @@ func (c *cluster) deliverOld(verb, sides string, kinds []string) {
 	}
 	for _, p := range packets {
 		link := [2]int{p.from, p.To}
-		if within(sides[:1], p.from) && within(sides[1:], p.To) && allows(kinds, p.Kind) &&
+		if c.within(sides[:1], p.from) && c.within(sides[1:], p.To) && allows(kinds, p.Kind) &&
 			!served[link] {
 			served[link] = verb != "late"
 			c.deliver(p, false)
@@ -184,15 +198,16 @@ func (c *cluster) restartAll(set, damage string, op int) {
 
 // side returns the replicas of a set.
 func (c *cluster) side(set string) []int {
-	return lists.Filter(c.all(), func(r int) bool { return within(set, r) })
+	return lists.Filter(c.all(), func(r int) bool { return c.within(set, r) })
 }
 
 // within reports whether a replica is on one of the sides of a set.
-func within(set string, replica int) bool {
-	if replica > 2 && !strings.ContainsAny(set, "34") {
-		replica = (replica + 1) % 2
+func (c *cluster) within(set string, replica int) bool {
+	role := (replica + len(c.nodes) - c.playing(0)) % len(c.nodes)
+	if role > 2 && !strings.ContainsAny(set, "34") {
+		role = (role + 1) % 2
 	}
-	return strings.ContainsRune(set, rune('0'+replica))
+	return strings.ContainsRune(set, rune('0'+role))
 }
 
 func allows(kinds []string, kind string) bool {
@@ -205,7 +220,7 @@ func allows(kinds []string, kind string) bool {
 func (c *cluster) runWithin(set string, kinds []string) {
 	for range 50 * len(c.nodes) {
 		i := slices.IndexFunc(c.inFlight, func(p *packet) bool {
-			return within(set, p.from) && within(set, p.To) && allows(kinds, p.Kind)
+			return c.within(set, p.from) && c.within(set, p.To) && allows(kinds, p.Kind)
 		})
 		if i < 0 {
 			return
@@ -225,7 +240,7 @@ func (c *cluster) roundWithin(set string, kinds []string) {
 // fetch a body. It stops when the view has started, so that the script decides what comes next.
 func (c *cluster) elect(view int, set string, kinds []string) {
 	elect := &c.states[view%len(c.nodes)]
-	for range view + 1 {
+	for range view - c.origin + 1 {
 		before := elect.View
 		for _, r := range c.side(set) {
 			if c.states[r].View < view {

@@ -20,7 +20,7 @@ func TestEveryMutantOfThePaperHasADirectedSchedule(t *testing.T) {
 
 func TestTheDefaultSeedsPlayEveryScript(t *testing.T) {
 	t.Parallel()
-	c := cluster{schedule: Schedule{Recovery: Durable}, disks: newDisks(3, Durable)}
+	c := cluster{schedule: Schedule{Recovery: Durable}, disks: newDisks(3)}
 	require.Less(t, len(c.scripts()), scriptSeeds/runKinds)
 }
 

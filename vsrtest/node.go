@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 
 	"github.com/viewstamp/viewstamp/internal/check/states"
 	"github.com/viewstamp/viewstamp/internal/util/child"
@@ -19,7 +20,7 @@ type Node interface {
 
 // The types of [Input].
 const (
-	Init    = "init"    // Forget everything and begin in view 0. Every run starts with it.
+	Init    = "init"    // Forget everything and begin anew. Every run starts with it.
 	Request = "request" // A client's request. It may come again, late, or to a backup.
 	Deliver = "deliver" // A message that a replica sent.
 	Tick    = "tick"    // The timers for heartbeats and retransmission fire.
@@ -94,7 +95,8 @@ type Output struct {
 	// A run has at most 4 clients unless all nodes accept more, and never more than 20.
 	MaxClients int `json:"max_clients,omitempty"`
 	// Damage is optional in the answer to [Init]: the kinds of [Input.Damage] that the node can play,
-	// of "body", "tail" and "disk". With [Durable], a run uses those that all nodes offer.
+	// of "body", "tail" and "disk". With [Durable], a run uses those that all nodes offer. An offer
+	// makes that the default of [Options.Recovery].
 	Damage []string `json:"damage,omitempty"`
 
 	// ignored names the optional fields of a program's answer that had another type.
@@ -122,7 +124,8 @@ type State struct {
 	Status string `json:"status"`
 	// View is the view number. The primary of view v is replica v mod replicas.
 	View int `json:"view"`
-	// Log holds the entries from op LogStart on. See [Entry].
+	// Log holds the entries from op LogStart on. See [Entry]. An entry is "" if the replica lacks
+	// that op's header; [Serve] writes it as null.
 	Log []string `json:"log"`
 	// Commit is the highest op known to be committed. It may be beyond the end of the log.
 	Commit int `json:"commit"`
@@ -139,6 +142,9 @@ type State struct {
 	Hollow []int `json:"hollow,omitempty"`
 	// Untrusted is optional. It is true while the log may lack ops that the replica has acknowledged.
 	Untrusted bool `json:"untrusted,omitempty"`
+	// Unstored is optional: the numbers of the ops in Log whose bodies are in memory while their
+	// writes are unfinished. Such an op may be executed, but counts towards no commit.
+	Unstored []int `json:"unstored,omitempty"`
 }
 
 // String is the state in one line.
@@ -161,10 +167,32 @@ func Serve(node Node, r io.Reader, w io.Writer) error {
 		if err != nil {
 			return fmt.Errorf("handle %s: %w", in.Type, err)
 		}
-		if err := encoder.Encode(out); err != nil {
+		if err := encoder.Encode(withNulls(out)); err != nil {
 			return fmt.Errorf("write output: %w", err)
 		}
 	}
+}
+
+// withNulls returns a value that encodes as an output, with null for each missing header. A method
+// MarshalJSON on State would also take over the encoding of a caller's type that embeds it.
+func withNulls(out Output) any {
+	if !slices.Contains(out.State.Log, states.NoHeader) {
+		return out
+	}
+	type state struct {
+		State
+		Log []*string `json:"log"`
+	}
+	log := make([]*string, len(out.State.Log))
+	for i, entry := range out.State.Log {
+		if entry != states.NoHeader {
+			log[i] = &entry
+		}
+	}
+	return struct {
+		Output
+		State state `json:"state"`
+	}{out, state{out.State, log}}
 }
 
 // NodeError reports a node that broke the node protocol: it failed at [Init], hung, returned an

@@ -60,6 +60,9 @@ func (t *tester) run(seed uint64) (c *cluster, script string) {
 		x.run(max(pick(x, steps/8, steps/4, steps/2, steps, steps), 1))
 	}
 	c.settle(patience)
+	if seed%runKinds == randomRun && tolerated(len(t.nodes)) > 0 {
+		newAdversary(x).idle(t.scaled(idlePeriods))
+	}
 	t.note(c)
 	return c, script
 }

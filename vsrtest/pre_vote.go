@@ -29,26 +29,28 @@ func (t *tester) tryTimers(recovery Recovery, seed uint64) timers {
 	if found, known := t.timers[seed]; known {
 		return found
 	}
-	c := newCluster(t.ctx, t.nodes, recovery, seed)
-	sent := len(c.packets)
-	c.play(Step{Type: Timeout, Replica: 1})
-	stays := func() bool { return c.states[1].Status == Normal && c.states[1].View == 0 }
+	c := t.initCluster(recovery, seed)
+	c.findOrigin()
+	sent, backup := len(c.packets), c.playing(1)
+	c.play(Step{Type: Timeout, Replica: backup})
+	stays := func() bool { return c.states[backup].Status == Normal && c.states[backup].View == c.origin }
 	if stays() {
-		c.play(Step{Type: Tick, Replica: 1})
+		c.play(Step{Type: Tick, Replica: backup})
 	}
+	toBackup := func(p *packet) bool { return p.To == c.playing(2) }
 	var found timers
-	if stays() && slices.ContainsFunc(c.packets[sent:], func(p *packet) bool { return p.To == 2 }) {
+	if stays() && slices.ContainsFunc(c.packets[sent:], toBackup) {
 		found = timers{preVote: true, heartbeat: c.tryHeartbeat()}
 	}
 	t.timers = map[uint64]timers{seed: found}
 	return found
 }
 
-// tryHeartbeat ticks the idle primary of view 0. If all that it sends has one kind, that is its
+// tryHeartbeat ticks the idle first primary. If all that it sends has one kind, that is its
 // heartbeat. Otherwise the paper's name applies.
 func (c *cluster) tryHeartbeat() string {
 	sent := len(c.packets)
-	c.play(Step{Type: Tick, Replica: 0})
+	c.play(Step{Type: Tick, Replica: c.playing(0)})
 	kinds := slices.Compact(lists.Map(c.packets[sent:], func(p *packet) string { return p.Kind }))
 	if len(kinds) == 1 && kinds[0] != "" {
 		return kinds[0]

@@ -30,7 +30,7 @@ func TestAProcessThatBreaksTheProtocolGetsAClearError(t *testing.T) {
 		{after(`{"send":[{"to":1}],` + state + `}`), `"to":1; the replicas are 0 to 0`},
 		{after(`{"state":{"status":"up","view":0,"log":[],"commit":0}}`), `"status" is "up"`},
 		{after(`{"state":{"status":"normal","view":0,"log":["a:1"],"commit":0}}`), "no client has sent"},
-		{`read l; echo '{"state":{"status":"normal","view":1,"log":[],"commit":0}}'`, "must forget"},
+		{`read l; echo '{"state":{"status":"normal","view":0,"log":[],"commit":1}}'`, "must forget"},
 	} {
 		t.Run(tc.want, func(t *testing.T) {
 			t.Parallel()

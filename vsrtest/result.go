@@ -103,6 +103,8 @@ type Failure struct {
 	// later has the step number of each element of Afterwards. clues holds the steps that the
 	// message names.
 	later, clues []int
+	// symptom tells this stall from others. It is set if the failure is missing progress.
+	symptom string
 }
 
 // rowsMax is the number of steps up to which the table shows them all.
@@ -231,6 +233,8 @@ type Coverage struct {
 	// damageKinds holds the kinds of damage that a state has shown, and ignored the optional fields
 	// that had another type. Each is sorted.
 	damageKinds, ignored []string
+	// unusedOffer is set if the nodes offer damage, and the options allow none.
+	unusedOffer bool
 	// heartbeat is the kind of a primary's heartbeat, if the nodes have the pre-vote.
 	heartbeat string
 }
@@ -275,6 +279,7 @@ func (r *Result) add(c *cluster, directed, safetyOnly bool) {
 		v.Outages++
 	}
 	v.heartbeat = cmp.Or(c.heartbeat, v.heartbeat)
+	v.unusedOffer = len(c.events) > 0 && len(c.offered) > 0 && !c.allowsDamage()
 	v.Damaged += len(c.suffered)
 	v.damageKinds = states.Union(v.damageKinds, c.suffered)
 	v.ignored = states.Union(v.ignored, c.ignored)
@@ -333,7 +338,10 @@ func (v Coverage) gaps() []string {
 	} else if v.diskless && v.Recoveries == 0 {
 		never = append(never, "recovery (none completed)")
 	}
-	if missing := v.missingDamage(); v.Restarts > 0 && !v.diskless && missing != "" {
+	if v.unusedOffer {
+		never = append(never, `damage (the offer of "damage" was not used; it needs --recovery `+
+			`durable and at least 3 replicas)`)
+	} else if missing := v.missingDamage(); v.Restarts > 0 && !v.diskless && missing != "" {
 		never = append(never, "the loss of "+missing+` (see "damage")`)
 	}
 	if v.Replies == 0 {

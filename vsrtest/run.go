@@ -23,9 +23,10 @@ const (
 // ReplicasMax is the largest group that can be tested.
 const ReplicasMax = 15
 
-// Options selects the runs. The zero value is 100 seeds from 0 on, with 3 replicas and no restarts.
+// Options selects the runs. The zero value is 100 seeds from 0 on, with 3 replicas.
 type Options struct {
 	Replicas int
+	// Recovery is by default [Durable] if the nodes offer [Output.Damage], and else [NoRestarts].
 	Recovery Recovery
 	// FirstSeed and Seeds are the first seed and the number of seeds.
 	FirstSeed uint64
@@ -73,6 +74,8 @@ type tester struct {
 	broken  error // An error after which no more runs are played.
 	// timers holds the result of tryTimers for the latest seed.
 	timers map[uint64]timers
+	// firstViews has the view of each replica after its first init.
+	firstViews map[int]int
 }
 
 // errorsMax bounds the runs of one test that end in a NodeError, after which a node starts again.
@@ -94,9 +97,9 @@ func (t *tester) note(c *cluster) {
 }
 
 func newTester(ctx context.Context, newNode func() Node, o Options) *tester {
-	o.Replicas, o.Recovery = cmp.Or(o.Replicas, 3), cmp.Or(o.Recovery, NoRestarts)
+	o.Replicas = cmp.Or(o.Replicas, 3)
 	o.Seeds, o.Steps = cmp.Or(o.Seeds, 100), cmp.Or(o.Steps, stepsPerReplica*o.Replicas)
-	t := &tester{ctx: ctx, options: o}
+	t := &tester{ctx: ctx, options: o, firstViews: map[int]int{}}
 	for range o.Replicas {
 		t.nodes = append(t.nodes, newNode())
 	}
@@ -119,7 +122,7 @@ func Run(ctx context.Context, newNode func() Node, o Options) (Result, error) {
 // newCluster begins a run.
 func (t *tester) newCluster(recovery Recovery, seed uint64) *cluster {
 	found := t.tryTimers(recovery, seed)
-	c := newCluster(t.ctx, t.nodes, recovery, seed)
+	c := t.initCluster(recovery, seed)
 	c.timers = found
 	return c
 }

@@ -81,10 +81,10 @@ func (s *search) done() bool {
 func (s *search) follow(f *Failure) {
 	f = s.withoutOutage(f)
 	if f.Class == Deviation {
-		if s.seen["deviation "+f.Rule] || s.result.Violation != nil && !s.options.KeepGoing {
+		if s.seen["deviation "+s.kind(f)] || s.result.Violation != nil && !s.options.KeepGoing {
 			return
 		}
-		s.seen["deviation "+f.Rule] = true
+		s.seen["deviation "+s.kind(f)] = true
 		short := s.shrink(f)
 		s.record(short)
 		f = s.harm(short, f)
@@ -169,6 +169,17 @@ func (f *Failure) fault() string {
 		return "crash " + crashPlace(f.Message)
 	case f.Class == Safety && f.Cause != nil:
 		return f.Cause.Rule
+	case f.symptom != "":
+		return f.Rule + ": " + f.symptom
+	}
+	return f.Rule
+}
+
+// kind is what shrinking must keep of a failure. A test that lists all faults must not shrink one
+// stall into another.
+func (t *tester) kind(f *Failure) string {
+	if f.Class == Crash || f.symptom != "" && t.options.KeepGoing {
+		return f.fault()
 	}
 	return f.Rule
 }
@@ -181,7 +192,8 @@ func (f *Failure) explains(other *Failure) bool {
 // failure returns the gravest finding of a run with the steps that lead to it, or nil.
 func (c *cluster) failure() *Failure {
 	deviation := finding(Deviation, c.checker.Deviation)
-	found := cmp.Or(finding(Safety, c.checker.Violation), c.crash, c.stuck, deviation, c.omission)
+	found := cmp.Or(finding(Safety, c.checker.Violation), c.crash, c.stuck.finding(), deviation,
+		c.omission.finding())
 	if found == nil {
 		return nil
 	}
@@ -189,6 +201,9 @@ func (c *cluster) failure() *Failure {
 	end := found.Step
 	if end == 0 {
 		end, f.Schedule.Settle = c.faultSteps, true
+		if s := cmp.Or(c.stuck, c.omission); s.finding() == found {
+			f.symptom = s.symptom
+		}
 		f.clues = c.clues()
 		f.later = c.changes(f.clues)
 		f.Afterwards = lists.Map(f.later, func(step int) Event { return c.events[step-1] })

@@ -170,13 +170,13 @@ func (p *phase) finish(requests []Step) bool {
 }
 
 // giveUp records what is missing, and reports whether the run can go on without it.
-func (p *phase) giveUp(missing *Finding, rounds int) bool {
+func (p *phase) giveUp(missing *stall, rounds int) bool {
 	if p.outage == nil {
 		missing.Message += fmt.Sprintf(" after %d fault-free rounds:", rounds)
 	} else {
 		missing.Message += fmt.Sprintf(" after %d rounds in which %v:", rounds, p.outage)
 	}
-	missing.Message += p.describe()
+	missing.Message += p.describe() + "\n  symptom: " + missing.symptom
 	if missing.Class == Deviation {
 		p.omission = cmp.Or(p.omission, missing)
 		return true
@@ -288,38 +288,6 @@ func (p *phase) lagging(entry string) int {
 		}
 	}
 	return -1
-}
-
-// missing returns what keeps the phase from ending, or nil.
-func (p *phase) missing(requests []Step) *Finding {
-	found := func(class Class, rule states.Rule, format string, args ...any) *Finding {
-		return finding(class, &states.Finding{Rule: rule, Message: fmt.Sprintf(format, args...)})
-	}
-	switch rule := p.outage.rule(); {
-	case p.united() || p.outage.oneWay():
-	case p.outage == nil:
-		return found(Liveness, rule, "the replicas are not all normal in one view")
-	default:
-		return found(Liveness, rule, "the running replicas are not all normal in one view with a "+
-			"running primary")
-	}
-	for _, s := range requests {
-		if entry := Entry(s.Client, s.Number); p.lagging(entry) >= 0 {
-			return found(Liveness, p.outage.rule(), "replica %d has not executed request %s",
-				p.lagging(entry), entry)
-		}
-	}
-	for _, s := range requests {
-		if !p.client(s.Client).answered {
-			return found(Liveness, ruleReply, "request %s is executed everywhere, but its client "+
-				"has no reply", Entry(s.Client, s.Number))
-		}
-	}
-	if p.earlier != "" && p.lagging(p.earlier) >= 0 {
-		return found(Deviation, ruleCatchUp, "replica %d has not executed the committed request %s",
-			p.lagging(p.earlier), p.earlier)
-	}
-	return nil
 }
 
 // clues returns the numbers of the steps that the report of missing progress names.

@@ -29,7 +29,7 @@ func (t *tester) shrink(f *Failure) *Failure {
 	var short *Failure
 	fails := func(c *cluster) (Schedule, bool) {
 		short = c.failure()
-		if short == nil || short.Rule != f.Rule || f.Class == Crash && short.fault() != f.fault() {
+		if short == nil || t.kind(short) != t.kind(f) {
 			return Schedule{}, false
 		}
 		return short.Schedule, true

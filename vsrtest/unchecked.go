@@ -29,7 +29,7 @@ func (v Coverage) uncheckedRules() []string {
 	if v.safetyOnly {
 		add(true, "--safety-only ignores them", states.PrimaryAppends, states.ClientTable,
 			states.BackupFollows, states.CommitInView, ruleCatchUp, states.VoteBinds, states.ViewStart,
-			states.RecoversFirst, states.KeepsLog)
+			states.RecoversFirst, states.KeepsLog, states.ExecutesBodies, states.ExecutesForward)
 		return lines
 	}
 	add(v.applied, `a replica that reports "applied" may log a request twice`, states.ClientTable)

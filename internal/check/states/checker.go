@@ -1,6 +1,7 @@
 package states
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 )
@@ -62,23 +63,31 @@ type Checker struct {
 	requests []string
 	// namesVotes is set once a message named DoViewChange has been sent.
 	namesVotes bool
+	// underWay is set once a replica has logged an op or entered a view change.
+	underWay bool
 }
 
 // replica is what the checker knows about one replica.
 type replica struct {
 	state State
 	log   log
-	// promised is the highest view in which the replica voted or acknowledged.
-	promised int
-	// lastNormal is the highest view whose log the replica has certainly adopted.
-	lastNormal int
-	// owed is the part of the log of view owedIn on which other replicas may rely.
-	owed   log
-	owedIn int
+	// reported is set once the replica has taken a step.
+	reported bool
+	// firstView is the view in which the replica began without a view change. It needs no votes.
+	firstView int
+	// leads is set while the replica acts as the primary of its view.
+	leads bool
+	duties
+	// told is what the duties were at the replica's last promise.
+	told duties
+	// untoldViews and untoldOps are the views that it has started and the ops that it has stored
+	// since then.
+	untoldViews []*view
+	untoldOps   []*op
 	// answers is non-nil from a restart until the replica is normal again. It maps the replicas
 	// that have sent a RecoveryResponse since then to the lowest view in which they did.
 	answers map[int]int
-	// gaps holds the hollow ops of log. It is replaced and never changed, because votes share it.
+	// gaps holds the ops of log that are not on disk. Votes share it, so it is never changed.
 	gaps gaps
 	// restartedAt is the position of the last restart.
 	restartedAt int
@@ -96,6 +105,10 @@ type replica struct {
 type view struct {
 	number  int
 	started bool
+	// announced is set once another replica can know that the view has started.
+	announced bool
+	// offer is the latest log with which the primary-elect may have announced the view, or nil.
+	offer *log
 	// start and log are the primary's first and latest logs.
 	start, log log
 	// held is the length of the prefix of log that each replica has held in this view.
@@ -114,10 +127,10 @@ type change struct {
 	before  State
 	oldLog  log
 	oldGaps gaps
-	primary bool // The replica is normal and the primary of its view.
+	primary bool // The replica acts as the primary of its view.
 }
 
-// New returns a checker for a group of 1 to [ReplicasMax] replicas that begin empty in view 0.
+// New returns a checker for a group of 1 to [ReplicasMax] replicas that begin with empty logs.
 func New(replicas int) *Checker {
 	c := &Checker{
 		quorum: replicas/2 + 1, replicas: make([]replica, replicas), views: map[int]*view{},
@@ -127,7 +140,7 @@ func New(replicas int) *Checker {
 		c.replicas[i].state.Status = Normal
 		c.replicas[i].droppedAt = map[*op]int{}
 	}
-	c.view(0).started = true
+	c.view(0).started, c.view(0).announced = true, true
 	c.started = []*view{c.view(0)}
 	return c
 }
@@ -138,6 +151,8 @@ func (c *Checker) view(number int) *view {
 	}
 	return c.views[number]
 }
+
+func (c *Checker) primaryOf(view int) int { return view % len(c.replicas) }
 
 // Committed returns the op at which a request is committed, or 0.
 func (c *Checker) Committed(entry string) int { return c.opOf[entry] }
@@ -157,19 +172,25 @@ func (c *Checker) Add(at int, step Step) {
 	}
 	r := &c.replicas[step.Replica]
 	x := &change{Step: &step, at: at, r: r, before: r.state, oldLog: r.log, oldGaps: r.gaps}
+	c.noteBeginning(x)
+	c.noteFollower(x)
 	whole, known := c.wholeLog(x)
 	if !known {
 		c.Violation = x.broke(Quorum, "begins its log at op %d, but no replica has reported op %d",
 			step.State.LogStart, step.State.Compacted())
 		return
 	}
-	r.state, r.log = step.State, c.intern(r.log, whole)
-	x.primary = r.state.Status == Normal && r.state.View%len(c.replicas) == step.Replica
+	r.state, r.log = step.State, c.intern(r.log, c.nameHeaders(x, whole))
 	step.Restart = step.Restart || c.InferRestarts && x.looksRestarted()
+	if step.Restart {
+		c.forgetUntold(r)
+	}
+	x.primary = c.leads(x)
+	r.leads = x.primary
 	x.noteDisk()
 	c.count(x)
 	if c.Deviation == nil {
-		c.Deviation = c.conform(x)
+		c.Deviation = cmp.Or(c.conform(x), x.executesForward(), x.executesBodies())
 	}
 	if x.primary {
 		c.lead(x)
@@ -179,6 +200,24 @@ func (c *Checker) Add(at int, step Step) {
 	if c.Violation == nil && c.Deviation == nil && len(c.committed) > committed {
 		c.Deviation = c.commitInOneView(x)
 	}
+	// A replica that commits an op may have counted its own copy.
+	if x.promises() || len(c.committed) > committed {
+		c.bind(x.Replica)
+	}
+}
+
+// noteBeginning records the view in which a replica begins.
+func (c *Checker) noteBeginning(x *change) {
+	if x.Init && x.State.Status != ViewChange {
+		x.r.firstView = x.State.View
+	}
+	x.r.reported = true
+	c.underWay = c.underWay || x.State.Status == ViewChange || x.State.LastOp() > 0
+}
+
+// looksInitial reports whether a recorded step shows the view in which its replica began.
+func (c *Checker) looksInitial(step Step) bool {
+	return !c.underWay && !c.replicas[step.Replica].reported && !step.sent("StartView")
 }
 
 // wholeLog returns the replica's log from op 1 on. A checkpoint stands for committed ops. The step
@@ -204,13 +243,16 @@ func (c *Checker) wholeLog(x *change) ([]string, bool) {
 	return nil, false
 }
 
-// looksRestarted reports whether only a crash explains the step: the replica began to recover, or
-// it went back in its view or execution without taking a log from another replica.
+// looksRestarted reports whether only a crash explains the step: the replica began to recover, it
+// lost a view of which it had told nobody, or its execution went back while it took no other log.
 func (x *change) looksRestarted() bool {
 	now, before := x.State, x.before
 	if now.Status == Recovering {
 		return before.Status != Recovering || now.LastExecuted() < before.LastExecuted() ||
 			now.Untrusted && !before.Untrusted
+	}
+	if now.View < min(before.View, x.r.promised) && now.View >= x.r.told.promised {
+		return true
 	}
 	entered := now.Status == Normal && now.View >= before.View &&
 		(before.Status != Normal || now.View > before.View)
@@ -226,16 +268,26 @@ func (c *Checker) lead(x *change) {
 		for _, vote := range v.votes {
 			known = max(known, x.r.log.shared(vote.log))
 		}
-		v.started, v.start, v.votes = true, x.r.log, nil
-		i, _ := slices.BinarySearchFunc(c.started, v.number,
-			func(w *view, number int) int { return w.number - number })
-		c.started = slices.Insert(c.started, i, v)
-		c.Counts.ViewChanges++
+		c.start(v, x.r.log)
 	}
 	for _, o := range x.r.log[known:] {
 		o.prepared++
 	}
 	v.log, v.held[x.Replica] = x.r.log, len(x.r.log)
+}
+
+// start records the first log of a view.
+func (c *Checker) start(v *view, first log) {
+	primary := c.primaryOf(v.number)
+	v.started, v.start, v.log, v.held[primary] = true, first, first, len(first)
+	i, _ := slices.BinarySearchFunc(c.started, v.number,
+		func(w *view, number int) int { return w.number - number })
+	c.started = slices.Insert(c.started, i, v)
+	r := &c.replicas[primary]
+	r.untoldViews = append(r.untoldViews, v)
+	if v.number != r.firstView {
+		c.Counts.ViewChanges++
+	}
 }
 
 func (c *Checker) count(x *change) {
@@ -251,6 +303,8 @@ func (c *Checker) count(x *change) {
 		c.Counts.CatchUps++
 	}
 }
+
+func (x *change) changesLog() bool { return len(x.r.log) != len(x.oldLog) || !x.r.log.has(x.oldLog) }
 
 func (x *change) broke(rule Rule, format string, args ...any) *Finding {
 	message := fmt.Sprintf("replica %d ", x.Replica) + fmt.Sprintf(format, args...)

@@ -53,7 +53,7 @@ func (c *Checker) conform(x *change) *Finding {
 			}
 		}
 	}
-	if x.State.Status != Normal {
+	if x.State.Status != Normal && !x.primary {
 		return c.waiting(x)
 	}
 	if f := c.keepsPromise(x); f != nil {
@@ -72,6 +72,9 @@ func (c *Checker) conform(x *change) *Finding {
 func (c *Checker) restart(x *change) {
 	r := x.r
 	r.answers = map[int]int{}
+	for n := len(r.owed); n > 0 && x.losesWrite(r.owed[n-1]); n-- {
+		r.owed = r.owed[:n-1]
+	}
 	switch {
 	case x.State.Untrusted || x.before.Untrusted:
 		// The log may have fallen back to an earlier log view. The replica still owes what it has
@@ -87,6 +90,7 @@ func (c *Checker) restart(x *change) {
 		// a step does not show which op a PrepareOK is for. Safety checks see a harmful loss.
 		r.owed = r.log
 	}
+	r.told = r.duties
 }
 
 // committedWithout reports whether the replica owes ops as a primary, and a quorum of its backups
@@ -124,6 +128,7 @@ func (c *Checker) keepsPromise(x *change) *Finding {
 	}
 	// The paper allows this. If the forgotten vote does harm, a safety rule reports it.
 	r.promised, r.lastNormal, r.owed, r.owedIn = v, 0, nil, 0
+	r.told = r.duties
 	return nil
 }
 
@@ -131,12 +136,13 @@ func (c *Checker) keepsPromise(x *change) *Finding {
 func (c *Checker) primary(x *change) *Finding {
 	r, v := x.r, c.view(x.State.View)
 	switch {
+	case !v.started && v.number == r.firstView:
 	case !v.started:
 		if f := c.startView(x, v); f != nil {
 			return f
 		}
 	case x.Restart && v.log.has(r.log) && len(r.log) >= len(v.start) &&
-		(len(r.log) == len(v.log) || v.log[len(r.log)].holders == 1<<x.Replica):
+		(len(r.log) == len(v.log) || v.log[len(r.log)].holders&^(1<<x.Replica) == 0):
 		// The lost ops may never have been sent. If they were, a backup will show them.
 	case !r.log.has(v.log) && r.answers != nil:
 		return x.broke(RecoversFirst, "restarted and is primary of view %d again with the log %v; "+
@@ -163,11 +169,11 @@ func (c *Checker) primary(x *change) *Finding {
 // the new view while it still waits for that view's log, if it keeps its old log and is silent.
 func (c *Checker) backup(x *change) *Finding {
 	r, v := x.r, c.view(x.State.View)
-	if !v.started {
+	if !v.started && v.number != r.firstView {
 		return x.broke(ViewStart, "is normal in view %d, which replica %d has not started",
 			v.number, v.number%len(c.replicas))
 	}
-	changed := len(r.log) != len(x.oldLog) || !r.log.has(x.oldLog)
+	changed := x.changesLog()
 	acknowledges := x.sent("PrepareOK")
 	if !v.log.has(r.log) {
 		if !changed && !acknowledges {
@@ -203,6 +209,7 @@ func (c *Checker) backup(x *change) *Finding {
 // part in the normal case.
 func (c *Checker) waiting(x *change) *Finding {
 	r, v := x.r, c.view(x.State.View)
+	c.noteOffer(x)
 	c.noteMerge(x)
 	intact := c.intact(r, r.log)
 	if x.sent("PrepareOK") {

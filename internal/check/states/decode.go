@@ -19,33 +19,37 @@ type Wire struct {
 	Executed *int    `json:"executed"`
 	LogStart int     `json:"log_start"`
 	Applied  applied `json:"applied"`
-	// Adapters that are older than these two fields may use their names for something else.
+	// Adapters that are older than these fields may use their names for something else.
 	Hollow    json.RawMessage `json:"hollow"`
 	Untrusted json.RawMessage `json:"untrusted"`
+	Unstored  json.RawMessage `json:"unstored"`
 }
 
-// disk returns the fields hollow and untrusted, and the names of those that have another type.
-func (w *Wire) disk() (hollow []int, untrusted bool, ignored []string) {
-	if w.Hollow != nil &&
-		(json.Unmarshal(w.Hollow, &hollow) != nil || len(hollow) > 0 && slices.Min(hollow) < 1) {
-		hollow, ignored = nil, append(ignored, "hollow")
+// readDisk sets the fields hollow, unstored and untrusted of a state. It returns the names of those
+// that have another type.
+func (w *Wire) readDisk(s *State) (ignored []string) {
+	ops := func(name string, value json.RawMessage) (numbers []int) {
+		if value != nil &&
+			(json.Unmarshal(value, &numbers) != nil || len(numbers) > 0 && slices.Min(numbers) < 1) {
+			numbers, ignored = nil, append(ignored, name)
+		}
+		return numbers
 	}
-	if w.Untrusted != nil && json.Unmarshal(w.Untrusted, &untrusted) != nil {
+	s.Hollow, s.Unstored = ops("hollow", w.Hollow), ops("unstored", w.Unstored)
+	if w.Untrusted != nil && json.Unmarshal(w.Untrusted, &s.Untrusted) != nil {
 		ignored = append(ignored, "untrusted")
 	}
-	return hollow, untrusted, ignored
-}
-
-// Ignored names the fields that [Wire.State] leaves out, because their values have another type.
-func (w *Wire) Ignored() []string {
-	_, _, ignored := w.disk()
 	return ignored
 }
 
+// Ignored names the fields that [Wire.State] leaves out, because their values have another type.
+func (w *Wire) Ignored() []string { return w.readDisk(&State{}) }
+
 // IgnoredNote tells the user that an optional field was ignored, and what it should be.
 func IgnoredNote(field string) string {
+	const ops = "a list of op numbers, such as [2,3]"
 	expected := map[string]string{
-		"hollow": "a list of op numbers, such as [2,3]", "untrusted": "true or false",
+		"hollow": ops, "unstored": ops, "untrusted": "true or false",
 		"damage": `a list such as ["body","tail","disk"]`,
 	}[field]
 	return fmt.Sprintf("%q was ignored where it was not %s", field, expected)
@@ -70,6 +74,15 @@ func (e *entries) UnmarshalJSON(b []byte) error {
 	e.present = true
 	if json.Unmarshal(b, &e.log) != nil {
 		return errors.New(`"log" is not a list of strings; expected entries such as ["a.1","b.1"]`)
+	}
+	if !slices.Contains(e.log, NoHeader) {
+		return nil
+	}
+	var written []*string
+	_ = json.Unmarshal(b, &written) // It has just been read as a list of strings.
+	if slices.ContainsFunc(written, func(entry *string) bool { return entry != nil && *entry == "" }) {
+		return errors.New(`"log" has an empty entry; expected a request such as "a.1", "noop", ` +
+			`or null for an op whose header the replica lacks`)
 	}
 	return nil
 }
@@ -100,7 +113,7 @@ func (w *Wire) State() (State, error) {
 		Status: *w.Status, View: *w.View, Log: w.Log.log, Commit: *w.Commit, Executed: w.Executed,
 		LogStart: w.LogStart,
 	}
-	s.Hollow, s.Untrusted, _ = w.disk()
+	w.readDisk(&s)
 	if w.Applied.present {
 		s.Applied = &w.Applied.log
 	}

@@ -10,17 +10,29 @@ import (
 // This file follows both, so that only bodies count towards a commit, and so that a report can name
 // the step at which an op went missing.
 
-// gap is a hollow op of one replica.
+// gap is an op of a replica's log whose body is not on its disk.
 type gap struct {
-	number int
-	// since is the position from which the op has been hollow.
+	// since is the position from which that has been so.
 	since int
-	// doubtful is set if the replica may have acknowledged the op, so that it must not nack it. It
-	// has lost the body, or its log was untrusted while the op was hollow.
+	// unstored is set if the body is in memory. Otherwise the op is hollow.
+	unstored bool
+	// doubtful is set if the replica must not nack the op. It may have acknowledged the op, and then
+	// it has lost the body, or its log was untrusted while the op was hollow.
 	doubtful bool
 }
 
 type gaps map[*op]gap
+
+func (all gaps) hollow(o *op) bool {
+	g, found := all[o]
+	return found && !g.unstored
+}
+
+// losesWrite reports whether the log has lost an op that it had only in memory.
+func (x *change) losesWrite(o *op) bool {
+	g := x.oldGaps[o]
+	return g.unstored && !g.doubtful && !x.r.log.hasAt(o.number, o)
+}
 
 // noteDisk records which bodies the replica has after the step, and what a restart has taken.
 func (x *change) noteDisk() {
@@ -29,6 +41,7 @@ func (x *change) noteDisk() {
 	hold := func(o *op) {
 		if _, hollow := r.gaps[o]; !hollow {
 			o.holders |= 1 << x.Replica
+			r.untoldOps = append(r.untoldOps, o)
 		}
 	}
 	kept := r.log.shared(x.oldLog)
@@ -36,8 +49,8 @@ func (x *change) noteDisk() {
 		hold(o)
 		delete(r.droppedAt, o)
 	}
-	for o, g := range x.oldGaps {
-		if r.log.hasAt(g.number, o) {
+	for o := range x.oldGaps {
+		if r.log.hasAt(o.number, o) {
 			hold(o)
 		}
 	}
@@ -67,24 +80,32 @@ func (x *change) noteForgottenView() {
 }
 
 func (x *change) newGaps() gaps {
-	if len(x.State.Hollow) == 0 {
+	numbers := slices.Concat(x.State.Hollow, x.State.Unstored)
+	for i, o := range x.r.log[x.State.Compacted():] {
+		if entry := x.State.Log[i]; entry == NoHeader || entry != o.entry {
+			numbers = append(numbers, o.number)
+		}
+	}
+	if len(numbers) == 0 {
 		return nil
 	}
 	// A log from another view may have another prepare of the same request. Its body is not lost.
 	sameLog := x.Restart ||
 		x.State.Status == Normal && x.before.Status == Normal && x.State.View == x.before.View
 	now := gaps{}
-	for _, number := range x.State.Hollow {
-		if !x.State.InLog(number) {
+	for _, number := range numbers {
+		if !x.State.InLog(number) || number > len(x.r.log) {
 			continue
 		}
 		o := x.r.log[number-1]
 		g, known := x.oldGaps[o]
 		if !known {
 			lost := sameLog && x.before.InLog(number) && x.oldLog.hasAt(number, o)
-			g = gap{number: number, since: x.at, doubtful: lost}
+			g = gap{since: x.at, doubtful: lost}
 		}
-		g.doubtful = g.doubtful || x.State.Untrusted || x.before.Untrusted
+		promised := o.promisers&(1<<x.Replica) != 0
+		g.doubtful = promised && (g.doubtful || x.State.Untrusted || x.before.Untrusted)
+		g.unstored = x.State.entry(number) == o.entry && slices.Contains(x.State.Unstored, number)
 		now[o] = g
 	}
 	return now
@@ -106,7 +127,7 @@ func (c *Checker) LacksBody(replicas []int) bool {
 	for _, i := range replicas {
 		r := &c.replicas[i]
 		for index, o := range r.log {
-			_, hollow := r.gaps[o]
+			hollow := r.gaps.hollow(o)
 			inHole := index >= r.state.LastExecuted() && index < r.state.Compacted()
 			served := func(j int) bool { return c.replicas[j].serves(index+1, o) }
 			if (hollow || inHole) && !slices.ContainsFunc(replicas, served) {
@@ -129,7 +150,7 @@ func (c *Checker) Clues(replica int) (clues []Clue) {
 	r := &c.replicas[replica]
 	for _, o := range r.log {
 		if g, hollow := r.gaps[o]; hollow {
-			clues = append(clues, Clue{g.since, c.describeGap(replica, g)})
+			clues = append(clues, Clue{g.since, c.describeGap(replica, o)})
 			break
 		}
 	}
@@ -144,19 +165,23 @@ func (c *Checker) describeRewind(replica int) string {
 		c.place(c.replicas[replica].rewoundAt))
 }
 
-func (c *Checker) describeGap(replica int, g gap) string {
-	return fmt.Sprintf("replica %d has lacked the body of op %d since %s", replica, g.number,
+func (c *Checker) describeGap(replica int, o *op) string {
+	g := c.replicas[replica].gaps[o]
+	if g.unstored {
+		return fmt.Sprintf("replica %d has not finished its write of op %d", replica, o.number)
+	}
+	return fmt.Sprintf("replica %d has lacked the body of op %d since %s", replica, o.number,
 		c.place(g.since))
 }
 
 func (c *Checker) place(at int) string { return fmt.Sprintf("%s %d", c.unit, at) }
 
-// headersOnly names the replicas at which an op is hollow, as the end of a message.
+// headersOnly names the replicas at which an op is hollow or unstored, as the end of a message.
 func (c *Checker) headersOnly(o *op) string {
 	var b strings.Builder
 	for i := range c.replicas {
-		if g, hollow := c.replicas[i].gaps[o]; hollow {
-			b.WriteString("; " + c.describeGap(i, g))
+		if _, found := c.replicas[i].gaps[o]; found {
+			b.WriteString("; " + c.describeGap(i, o))
 		}
 	}
 	return b.String()

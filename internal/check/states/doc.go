@@ -17,5 +17,6 @@
 // A state may also report hollow ops and an untrusted log. The rules for commits (disk.go) and for
 // votes (votes.go) are then those of spec/Core.tla, under its policy "persisted".
 //
-// The kind of a message is evidence against a replica only if it is a name from the paper.
+// A replica owes what it has told others (promises.go). A message whose kind is not a name from the
+// paper may be any promise, but sending it breaks no rule.
 package states

@@ -121,6 +121,7 @@ func (v *Verdict) addLine(c *Checker, number int, line []byte) error {
 	for _, reply := range l.Replies {
 		step.Replies = append(step.Replies, Entry(reply.Client, reply.Number))
 	}
+	step.Init = c.looksInitial(step)
 	c.Add(number, step)
 	return nil
 }

@@ -50,14 +50,13 @@ func (c *Checker) safety(x *change) *Finding {
 // execution compares what the replica has executed with what is committed.
 func (c *Checker) execution(x *change) *Finding {
 	now, before, l := x.State.LastExecuted(), x.before.LastExecuted(), x.r.log
-	recovers := x.Restart || x.State.Status == Recovering || x.before.Status == Recovering
 	switch {
-	case now >= before || recovers:
+	case !x.rewinds() || x.mayInstallCheckpoint() || x.State.Applied != nil:
+		// With "applied", a repeat shows there. See also executesForward.
 	case x.State.Executed != nil:
 		return x.broke(AtMostOnce, "went back from executed=%d to executed=%d without a restart, "+
 			"so it will execute op %d again", before, now, now+1)
-	case x.State.Applied == nil && x.State.Commit < before:
-		// Only the commit number says what has been executed. With "applied", a repeat shows there.
+	default:
 		return x.broke(AtMostOnce, "went back from commit=%d to commit=%d without a restart, "+
 			"so it will execute op %d again%s", x.before.Commit, x.State.Commit, now+1, hintExecuted)
 	}

@@ -33,6 +33,38 @@ type State struct {
 	Applied   *[]string `json:"applied,omitempty"`
 	Hollow    []int     `json:"hollow,omitempty"`
 	Untrusted bool      `json:"untrusted,omitempty"`
+	Unstored  []int     `json:"unstored,omitempty"`
+}
+
+// NoHeader is the entry of an op whose header the replica lacks. A JSON null decodes to it.
+const NoHeader = ""
+
+// entry returns the entry of an op, or NoHeader if the log does not reach it.
+func (s State) entry(number int) string {
+	if !s.InLog(number) {
+		return NoHeader
+	}
+	return s.Log[number-s.Compacted()-1]
+}
+
+// Stores reports whether the log has an op with its body on disk.
+func (s State) Stores(number int) bool {
+	return s.entry(number) != NoHeader && !slices.Contains(s.Hollow, number) &&
+		!slices.Contains(s.Unstored, number)
+}
+
+// FirstHollow is the lowest op of the log whose header or body the replica lacks, or 0.
+func (s State) FirstHollow() int {
+	first := 0
+	if i := slices.Index(s.Log, NoHeader); i >= 0 {
+		first = s.Compacted() + i + 1
+	}
+	for _, number := range s.Hollow {
+		if s.InLog(number) && (first == 0 || number < first) && !slices.Contains(s.Unstored, number) {
+			first = number
+		}
+	}
+	return first
 }
 
 // Compacted is the number of ops before the first entry of the log.
@@ -47,22 +79,22 @@ func (s State) LastExecuted() int {
 		return *s.Executed
 	}
 	last := min(s.Commit, s.LastOp())
-	for _, number := range s.Hollow {
-		if number > s.Compacted() {
-			last = min(last, number-1)
-		}
+	if first := s.FirstHollow(); first > 0 {
+		last = min(last, first-1)
 	}
 	return max(last, s.Compacted())
 }
 
 // Whole reports whether the replica trusts its log, and has every op up to the end of that log as a
-// body or in a checkpoint.
-func (s State) Whole() bool { return !s.Untrusted && !s.lacksBodies() }
+// stored body or in a checkpoint.
+func (s State) Whole() bool {
+	return !s.Untrusted && !s.lacksBodies() && !slices.ContainsFunc(s.Unstored, s.InLog)
+}
 
 // lacksBodies reports whether the log has a hollow op, or a hole: ops below its first entry that
 // the replica has yet to execute.
 func (s State) lacksBodies() bool {
-	return s.LastExecuted() < s.Compacted() || slices.ContainsFunc(s.Hollow, s.InLog)
+	return s.LastExecuted() < s.Compacted() || s.FirstHollow() > 0
 }
 
 // InLog reports whether the log has an entry for an op number.
@@ -81,9 +113,6 @@ func (s State) Validate() error {
 	case s.LogStart < 0 || s.LogStart > math.MaxInt32:
 		return fmt.Errorf(`"log_start" is %d; expected the op number of the log's first entry`,
 			s.LogStart)
-	case slices.Contains(s.Log, ""):
-		return errors.New(`"log" has an empty or null entry; report the log up to its first gap, ` +
-			`and give "log_start" if a checkpoint has replaced its first ops`)
 	}
 	return nil
 }
@@ -103,6 +132,9 @@ func (s State) String() string {
 	if len(s.Hollow) > 0 {
 		text += " hollow=" + list(lists.Map(s.Hollow, strconv.Itoa))
 	}
+	if len(s.Unstored) > 0 {
+		text += " unstored=" + list(lists.Map(s.Unstored, strconv.Itoa))
+	}
 	if s.Untrusted {
 		text += " untrusted"
 	}
@@ -117,6 +149,9 @@ func list(entries []string) string {
 		words, entries = append(words, fmt.Sprintf("(%d ops)", skipped)), entries[skipped:]
 	}
 	for _, e := range entries {
+		if e == NoHeader {
+			e = "null"
+		}
 		words = append(words, Word(e))
 	}
 	return "[" + strings.Join(words, " ") + "]"
@@ -147,6 +182,8 @@ type Step struct {
 	Replies []string
 	// Restart is set if the handler was the first after a crash.
 	Restart bool
+	// Init is set if the state shows the view in which the replica begins.
+	Init bool
 }
 
 var paperKinds = []string{
@@ -168,8 +205,11 @@ func (s *Step) maySend(kind string) bool {
 // comparison of pointers compares two prefixes.
 type op struct {
 	entry   string
+	number  int
 	next    map[string]*op
-	holders uint64 // The replicas that have ever had this prefix in their log, with this op's body.
+	holders uint64 // The replicas that have ever had this prefix in their log, with this op stored.
+	// promisers are the holders that may have told another replica so.
+	promisers uint64
 	// prepared counts the primaries that have given the entry this place. Entries carry no view, so
 	// after the second one, two replicas may have different prepares here.
 	prepared int
@@ -216,7 +256,7 @@ func (c *Checker) intern(before log, entries []string) log {
 			parent.next = map[string]*op{}
 		}
 		if parent.next[entry] == nil {
-			parent.next[entry] = &op{entry: entry}
+			parent.next[entry] = &op{entry: entry, number: len(l) + 1}
 		}
 		l = append(l, parent.next[entry])
 	}

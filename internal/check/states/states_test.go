@@ -14,7 +14,8 @@ const header = `{"format":"viewstamp.states","version":1,"replicas":3}` + "\n"
 
 // record turns lines "replica status view log commit sent..." into a recording. A log is entries
 // joined by commas, or "-". A "?" after an entry makes it hollow, and a "!" after the status makes
-// the log untrusted.
+// the log untrusted. A "~" after an entry makes it unstored, and the entry "_" is null. A "^" before
+// the status marks a restart. Words after the kinds are further fields.
 func record(steps string) string {
 	text := header
 	list := func(words []string) string {
@@ -22,17 +23,25 @@ func record(steps string) string {
 	}
 	for step := range strings.SplitSeq(steps, ";") {
 		f := append(strings.Fields(step), "-")
-		status := map[string]string{"n": Normal, "v": ViewChange, "r": Recovering}[f[1][:1]]
-		var hollow []string
+		letter, restart := strings.CutPrefix(f[1], "^")
+		status := map[string]string{"n": Normal, "v": ViewChange, "r": Recovering}[letter[:1]]
+		var hollow, unstored []string
 		log := strings.Split(f[3], ",")
 		for i, entry := range log {
-			if log[i] = strings.TrimSuffix(entry, "?"); log[i] != entry {
+			log[i] = strings.TrimRight(entry, "?~")
+			if strings.Contains(entry, "?") {
 				hollow = append(hollow, strconv.Itoa(i+1))
 			}
+			if strings.Contains(entry, "~") {
+				unstored = append(unstored, strconv.Itoa(i+1))
+			}
 		}
-		text += fmt.Sprintf(`{"replica":%s,"status":%q,"view":%s,"log":%s,"commit":%s,"sent":%s,`+
-			`"hollow":[%s],"untrusted":%t}`+"\n", f[0], status, f[2], list(log), f[4],
-			list(strings.Split(f[5], ",")), strings.Join(hollow, ","), strings.HasSuffix(f[1], "!"))
+		fields := fmt.Sprintf(`"replica":%s,"status":%q,"view":%s,"log":%s,"commit":%s,"sent":%s,`+
+			`"hollow":[%s],"unstored":[%s],"untrusted":%t,"restart":%t`, f[0], status, f[2],
+			strings.ReplaceAll(list(log), `"_"`, "null"), f[4], list(strings.Split(f[5], ",")),
+			strings.Join(hollow, ","), strings.Join(unstored, ","), strings.HasSuffix(f[1], "!"), restart)
+		further := f[6:max(len(f)-1, 6)]
+		text += "{" + strings.Join(append(further, fields), ",") + "}\n"
 	}
 	return text
 }
@@ -156,8 +165,9 @@ func TestMalformedRecordingsNameLineAndCause(t *testing.T) {
 		strings.Replace(good, `"view":0`, `"view":"0"`, 1):       `r:2: "view" has a JSON string`,
 		strings.Replace(good, `"commit":0,`, ``, 1):              `r:2: the state has no "commit"`,
 		strings.Replace(good, `["a"]`, `[1]`, 1):                 `r:2: "log" is not a list`,
-		good + "oops\n":                                          "r:3: not a JSON object",
-		good + good:                                              "r:3: a second header",
+		strings.Replace(good, `["a"]`, `[""]`, 1):                `r:2: "log" has an empty entry`,
+		good + "oops\n": "r:3: not a JSON object",
+		good + good:     "r:3: a second header",
 	} {
 		_, err := CheckRecording(strings.NewReader(text), "r")
 		require.ErrorContains(t, err, want)

@@ -56,7 +56,7 @@ func (c *Checker) noteVote(x *change) {
 		untrusted: x.State.Untrusted, restartedAt: x.r.restartedAt, sent: x.maySend("DoViewChange"),
 	}
 	add := func(v *view) {
-		if !v.started && !slices.ContainsFunc(v.votes, now.equal) {
+		if !v.announced && !slices.ContainsFunc(v.votes, now.equal) {
 			v.votes = append(v.votes, now)
 		}
 	}
@@ -71,13 +71,20 @@ func (c *Checker) noteVote(x *change) {
 	}
 }
 
-// noteMerge records the log of a primary-elect that lacks bodies, if the votes yield that log. It
-// may have stored the log with its view as the log view, to fetch a checkpoint. Later votes then
-// prefer that log, even if the view never starts. Spec Core AdoptMerged.
+// isElect reports whether the replica is in a view change to a view that it has yet to start.
+func (c *Checker) isElect(x *change) bool {
+	v := c.view(x.State.View)
+	return x.State.Status == ViewChange && c.primaryOf(v.number) == x.Replica && !v.started
+}
+
+// noteMerge records the log of a primary-elect, if the votes yield that log. It may have stored the
+// log with its view as the log view, to fetch a checkpoint. Later votes then prefer that log, even
+// if the view never starts. A whole log that the step has not changed is no sign of a merge. Spec
+// Core AdoptMerged.
 func (c *Checker) noteMerge(x *change) {
 	v, l := c.view(x.State.View), x.r.log
-	elect := x.State.Status == ViewChange && v.number%len(c.replicas) == x.Replica
-	if !elect || v.started || !x.State.lacksBodies() || x.State.Untrusted {
+	merged := x.State.lacksBodies() || x.changesLog() && !x.Restart
+	if !c.isElect(x) || !merged || x.State.Untrusted {
 		return
 	}
 	known := func(m merge) bool { return m.view == v.number && l.has(m.log) }
@@ -213,12 +220,13 @@ func (c *Checker) describeIgnored(votes []vote, l log, view int) string {
 		if v.restartedAt > 0 {
 			text += " after its restart at " + c.place(v.restartedAt)
 		}
-		switch g, hollow := v.gaps[v.log[l.shared(v.log)]]; {
+		o := v.log[l.shared(v.log)]
+		switch g, hollow := v.gaps[o]; {
 		case g.doubtful:
 			text += fmt.Sprintf(" (it must not nack op %d, which it may have acknowledged before %s)",
-				g.number, c.place(g.since))
+				o.number, c.place(g.since))
 		case hollow:
-			text += fmt.Sprintf(" (too few votes nack its hollow op %d)", g.number)
+			text += fmt.Sprintf(" (too few votes nack its hollow op %d)", o.number)
 		}
 		ignored = append(ignored, text)
 	}

@@ -31,7 +31,7 @@ var help = cli.LongWithStatus(
 simulation. viewstamp starts CMD in the shell once for each replica. It writes one JSON line
 to a process and reads exactly one JSON line back. The inputs are:
 
-  {"type":"init","replica":0,"replicas":3,"seed":7}  forget everything; begin in view 0
+  {"type":"init","replica":0,"replicas":3,"seed":7}  forget everything; begin anew
   {"type":"request","client":"a","number":1}         a client's request, possibly repeated
   {"type":"deliver","from":1,"message":...}          a message that a replica sent
   {"type":"tick"}                                    send heartbeats and retransmit
@@ -48,9 +48,12 @@ A replica that compacts its log adds "log_start" to its state. One that logs a r
 and skips it at execution adds "applied". A run has at most 4 clients, unless the answer to init
 allows more, as in {"max_clients":20}.
 
-A replica with headers without bodies adds "hollow":[2,3], the ops whose bodies it lacks. One whose
-log may lack what it has acknowledged adds "untrusted":true. If the answer to init has
-"damage":["body","tail","disk"], restarts with --recovery durable also ask for those losses:
+A replica with headers without bodies adds "hollow":[2,3], the ops whose bodies it lacks. An entry
+of the log is null if its header is missing too. "unstored":[4] lists the ops whose writes are
+unfinished. A replica whose log may lack what it has acknowledged adds "untrusted":true.
+
+If the answer to init has "damage":["body","tail","disk"], --recovery is durable by default, and
+restarts also ask for those losses:
 
   {"type":"restart","damage":"body","op":2}          lose the body of op 2
   {"type":"restart","damage":"tail","op":2}          lose the log from op 2 on
@@ -96,8 +99,9 @@ func Command(env *cli.Env) *cobra.Command {
 	flags := command.Flags()
 	flags.StringVar(&t.exec, "exec", "", "shell command that runs one replica")
 	flags.IntVar(&t.options.Replicas, "replicas", 3, "number of replicas")
-	flags.StringVar(&t.recovery, "recovery", "none",
-		"restarts: none, diskless (at most f of 2f+1 replicas at a time) or durable (any)")
+	flags.StringVar(&t.recovery, "recovery", "",
+		"restarts: none, diskless (at most f of 2f+1 replicas at a time) or durable (any); "+
+			"the default is durable if the replicas offer damage, and else none")
 	cli.Choices(command, "recovery", "none", "diskless", "durable")
 	flags.StringVar(&t.seeds, "seeds", "1..200", "seeds to run, such as 1..1000 or 7")
 	flags.IntVar(&t.options.Steps, "steps", 0,

@@ -1,0 +1,162 @@
+package states
+
+import (
+	"math/rand/v2"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+// scenario is steps for record, with the rules that they break and the lines at which they do.
+type scenario struct{ name, steps, violation, deviation string }
+
+func judge(t *testing.T, scenarios []scenario) {
+	t.Helper()
+	for _, s := range scenarios {
+		v := check(t, record(s.steps))
+		require.Equal(t, s.violation, rule(v.Violation), "%s: %v", s.name, v.Violation)
+		require.Equal(t, s.deviation, rule(v.Deviation), "%s: %v", s.name, v.Deviation)
+	}
+}
+
+func TestSafeStepsOfProductionReplicasPass(t *testing.T) {
+	t.Parallel()
+	for _, name := range []string{
+		"gap", "primary-with-gap", "start-view-before-normal", "silent-view-is-lost",
+		"silent-adoption-is-lost", "checkpoint-below-executed", "nack-of-op-never-held",
+		"nack-of-unacknowledged-op", "merge-drops-then-starts", "loses-body-after-execution",
+		"executes-before-write", "snapshot-covers-hollow-op",
+	} {
+		v := check(t, recorded(t, "production/"+name))
+		require.Equal(t, Verdict{Counts: v.Counts}, v, name)
+	}
+	v := check(t, recorded(t, "production/unstored-of-another-type"))
+	require.Equal(t, Verdict{Counts: v.Counts, Ignored: []string{"unstored"}}, v)
+}
+
+func TestFaultsThatResembleSafeStepsFail(t *testing.T) {
+	t.Parallel()
+	for name, want := range map[string][2]string{
+		"gap-is-no-copy":                 {"commit-on-quorum:5", ""},
+		"ack-before-write":               {"commit-on-quorum:4", ""},
+		"announced-view-is-lost":         {"committed-ops-survive:7", "recover-first:4"},
+		"view-announced-by-another-name": {"committed-ops-survive:7", "recover-first:4"},
+		"nack-of-op-once-held":           {"", "view-start:13"},
+		"ignores-longer-vote":            {"", "view-start:11"},
+		"skips-hollow-op":                {"", "execute-with-body:9"},
+		"skips-lost-body":                {"", "execute-with-body:10"},
+		"compaction-repeats-op":          {"", "execute-forward:9"},
+		"invented-op-above-gap":          {"", "backup-follows-primary:9"},
+	} {
+		v := check(t, recorded(t, "production/"+name))
+		require.Equal(t, want, [2]string{rule(v.Violation), rule(v.Deviation)}, name)
+	}
+}
+
+func TestAReplicaOwesWhatItHasTold(t *testing.T) {
+	t.Parallel()
+	const (
+		vote   = "2 v 1 - 0 DoViewChange;"
+		commit = "0 n 0 a 0 Prepare; 1 n 0 a 0 PrepareOK; 0 n 0 a 1"
+		// Replica 1 has lost the body of a, and starts view 1 without it.
+		nack = "1 r 0 a? 0;" + vote + "1 n 1 - 0"
+		// Lines 2 to 4. View 1 starts without a vote of replica 0.
+		elect = vote + "1 n 1 - 0 StartView; 1 n 1 b 0 Prepare;"
+	)
+	judge(t, []scenario{
+		{"the restart is not marked", vote + "1 n 1 - 0; 1 n 0 - 0;" + commit, "", ""},
+		{"a silent view was stored", vote + "1 n 1 - 0; 1 ^n 1 - 0 StartView; 2 n 1 - 0", "", ""},
+		{"any kind announces", vote + "1 n 1 - 0 GetState; 1 ^n 0 - 0", "", "recover-first:4"},
+		{"a backup has heard", vote + "1 n 1 - 0; 2 n 1 - 0; 1 ^n 0 - 0", "", "recover-first:5"},
+		{"a lost view has no backup", vote + "1 n 1 - 0; 1 ^n 0 - 0; 2 n 1 - 0", "", "view-start:5"},
+		{"a silent backup", elect + "0 n 1 b 0 GetState; 0 ^n 0 - 0", "", ""},
+		{"an unknown kind binds", elect + "0 n 1 b 0 Ack; 0 ^n 0 - 0", "", "recover-first:6"},
+		{"a vote outlives an adoption", elect + "2 n 1 b 0; 2 ^n 0 - 0", "", "recover-first:6"},
+		{"an early StartView needs votes", "1 v 1 - 0 StartView", "", "view-start:2"},
+		{
+			"an early StartView binds", vote + "1 v 1 - 0 StartView; 1 ^n 0 - 0;" + commit,
+			"committed-ops-survive:7", "recover-first:4",
+		},
+		{"it may have another name", vote + "1 v 1 - 0 NewView; 2 n 1 - 0; 1 n 1 a 0", "", ""},
+		{"that needs votes too", "1 v 1 - 0 NewView; 2 n 1 - 0", "", "view-start:3"},
+		{"an untold body may be nacked", "0 n 0 a 0 Prepare; 1 n 0 a 0;" + nack, "", ""},
+		{"a told one may not", "0 n 0 a 0; 1 n 0 a 0; 1 n 0 a 0 Ack;" + nack, "", "view-start:7"},
+		{"a group begins in view 4", "0 n 4 - 0; 1 n 4 a 0; 2 n 4 a 0; 1 n 4 a 1", "", ""},
+		{"a replica begins only once", "1 n 0 - 0; 1 n 1 - 0", "", "view-start:3"},
+	})
+}
+
+func TestNullEntriesAndUnfinishedWritesAreNoCopies(t *testing.T) {
+	t.Parallel()
+	// Lines 2 to 7. Replica 0 has x from view 0. View 1 has committed a and b, and prepared c.
+	const stale = "0 n 0 x 0 Prepare; 2 v 1 - 0 DoViewChange; 1 n 1 - 0 StartView;" +
+		"1 n 1 a,b,c 0 Prepare; 2 n 1 a,b 0 PrepareOK; 1 n 1 a,b,c 2;"
+	judge(t, []scenario{
+		{"a stale op below a gap", stale + "0 n 1 x,_,c 0 PrepareOK; 1 n 1 a,b,c 3", "", ""},
+		{"it is repaired last", stale + "0 n 1 x,_,c 0; 0 n 1 x,b,c 0; 0 n 1 a,b,c 2", "", ""},
+		{"it is executed", stale + "0 n 1 x,_,c 1", "agreement:8", "backup-follows-primary:8"},
+		{"an invented op below a gap", stale + "0 n 1 z,_,c 0", "", "backup-follows-primary:8"},
+		{"another op above a gap", stale + "0 n 1 a,_,x 0", "", "backup-follows-primary:8"},
+		{"a null is executed", stale + `0 n 1 _,b 2 - "executed":2`, "", "execute-with-body:8"},
+		{"nulls end a log", stale + "0 n 1 _,_,_,_ 2; 1 n 1 a,b,c 3", "commit-on-quorum:9", ""},
+		{
+			"a view starts with a null", stale + "2 v 3 a,b 2 DoViewChange; 0 v 3 _,b 2 StartView;" +
+				"0 n 3 a,b 2", "", "",
+		},
+		{"a write ends", "0 n 0 a 0; 1 n 0 a~ 0; 1 n 0 a 0 PrepareOK; 0 n 0 a 1", "", ""},
+		{"the primary's write has not", "0 n 0 a~ 0; 1 n 0 a 0; 0 n 0 a~ 1", "commit-on-quorum:4", ""},
+		{"two backups suffice", "0 n 0 a~ 0; 1 n 0 a 0; 2 n 0 a 0; 0 n 0 a~ 1", "", ""},
+		{"a backup loses a write", "0 n 0 a 0; 1 n 0 a~ 0 PrepareOK; 1 ^n 0 - 0", "", ""},
+		{"a primary loses a write", "0 n 0 a~ 0; 0 ^n 0 - 0; 0 n 0 b 0", "", ""},
+		{"more than a write", "0 n 0 a,b 0; 1 n 0 a,b~ 0 PrepareOK; 1 ^n 0 - 0", "", "recover-first:4"},
+		{"a hollow noop", `0 n 0 noop 0; 1 n 0 noop 0; 2 n 0 noop? 1 - "executed":1`, "", ""},
+	})
+}
+
+func TestExecutionGoesBackOnlyToACheckpoint(t *testing.T) {
+	t.Parallel()
+	// Replica 1 executes a and b in line 3. It gains c in line 4, so that no restart is inferred.
+	const (
+		start      = "0 n 0 a,b,c 0; 1 n 0 a,b 2;"
+		plain      = start + `1 n 0 a,b,c 2 - "executed":1`
+		checkpoint = start + `1 n 0 b,c 2 - "executed":1 "log_start":2`
+	)
+	judge(t, []scenario{
+		{"neither", plain, "at-most-once:4", ""},
+		{"only applied", plain + ` "applied":["a"]`, "", "execute-forward:4"},
+		{"only a checkpoint", checkpoint, "", "execute-forward:4"},
+		{"both", checkpoint + ` "applied":["a"]`, "", ""},
+		{
+			"the state machine stays", checkpoint + ` "applied":["a","b"];` +
+				`1 n 0 b,c 2 - "log_start":2 "applied":["a","b","b"]`, "at-most-once:5", "",
+		},
+	})
+}
+
+func TestNoSequenceOfValidStatesPanics(t *testing.T) {
+	t.Parallel()
+	random := rand.New(rand.NewPCG(1, 1)) //nolint:forbidigo // Seeded.
+	word := func(words ...string) string { return words[random.IntN(len(words))] }
+	rarely := func() int { return max(random.IntN(16)-12, 0) }
+	for range 10_000 {
+		c := New(1 + random.IntN(3))
+		c.InferRestarts = true
+		for at := 1; at < 20 && c.Violation == nil; at++ {
+			s := State{
+				Status: word(Normal, ViewChange, Recovering), View: random.IntN(3), Commit: rarely(),
+				LogStart: rarely(), Hollow: []int{rarely()}, Unstored: []int{rarely()},
+			}
+			for range random.IntN(4) {
+				s.Log = append(s.Log, word("a", "b", NoOp, NoHeader))
+			}
+			if rarely() > 0 {
+				s.Executed = new(rarely())
+			}
+			step := Step{
+				Replica: random.IntN(len(c.replicas)), State: s, Restart: rarely() > 0,
+				Sent: []string{word("StartView", "DoViewChange", "PrepareOK", "Ping")}[:random.IntN(2)],
+			}
+			require.NotPanics(t, func() { c.Add(at, step) }, "%v", s)
+		}
+	}
+}

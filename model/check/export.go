@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/viewstamp/viewstamp/internal/tla/tlcrun"
 	"github.com/viewstamp/viewstamp/model/explore"
 	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 	"github.com/viewstamp/viewstamp/model/vsr"
@@ -43,10 +44,16 @@ func (c *Counterexample) Write(w io.Writer, f Format) error {
 
 // WriteNamed is [Counterexample.Write] with another name for the module of [FormatTLA].
 func (c *Counterexample) WriteNamed(w io.Writer, f Format, module string) error {
-	if c.write == nil {
-		return errors.New("save counterexample: it has no states, expected one that a check returned")
+	var err error
+	switch run := tlcrun.Of(c); {
+	case run != nil:
+		err = writeTrace(w, f, tlcrun.ModuleOf(c), module, tlcrun.AsShown(run))
+	case c.write != nil:
+		err = c.write(w, f, module)
+	default:
+		err = errors.New("it has no states, expected one that a check returned")
 	}
-	if err := c.write(w, f, module); err != nil {
+	if err != nil {
 		return fmt.Errorf("save counterexample: %w", err)
 	}
 	return nil

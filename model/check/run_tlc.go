@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"maps"
 	"os"
-	"regexp"
 	"slices"
 
 	"github.com/viewstamp/viewstamp/internal/check/account"
@@ -154,28 +153,6 @@ func (o *Outcome) doubtViolation(e evidence) {
 	}
 }
 
-// limitOfTLC matches errors that say nothing about the specification. A set that TLC cannot list is
-// correct TLA+, and a search may need more memory than Java has.
-var limitOfTLC = regexp.MustCompile(
-	`(non-?|not |not both |must be |is )enumerable|cannot be enumerated|` +
-		`ran out of memory|OutOfMemoryError|Out Of Memory|[Cc]an(not|'t) (only )?(handle|enumerate)|` +
-		`can only|does not support|unbounded (\\[AE]|CHOOSE|quantifier)|Overflow when|` +
-		`[Tt]oo many (elements|possible)|Cannot decide|cannot check if|cannot be evaluated|` +
-		`overridden value|Attempted to enumerate (S|a set of the form|\{)|` +
-		`either undefined or not an operator`)
-
-// faultOfSpec matches the errors that show a fault of the specification: a false assumption or
-// assertion, an expression without a value, and a state that is missing or incomplete. Distributed
-// TLC also reports a violation in an initial state as such an error, without a trace.
-var faultOfSpec = regexp.MustCompile(`Attempted to|Assumption .* is false|argument of Assert|` +
-	`not completely specified|no state satisfies|argument of .* (should|must) be|domain|` +
-	`(?i:non-?boolean|expected a boolean)|out of bounds|is 0\b|` +
-	`is violated\. While working on the initial state`)
-
-// defectOfTLC matches the errors of TLC or Java themselves.
-var defectOfTLC = regexp.MustCompile(`^Java ended with|gave no reason|probably a TLC bug|` +
-	`(NullPointer|ClassCast|IndexOutOfBounds)Exception|(NoClassDefFound|NoSuch\w+|StackOverflow)Error`)
-
 // The exit statuses of a Java process that a signal has ended. Java catches SIGTERM.
 const exitKilled, exitTerminated = -1, 143
 
@@ -189,9 +166,9 @@ func (o Outcome) failedRun(module string, run *tlc.Outcome, err error) Outcome {
 			o.Status = Undecided
 			o.Reason = "a signal ended TLC before its verdict; check the machine's limits on memory " +
 				"and processor time"
-		case limitOfTLC.MatchString(failure.Message), defectOfTLC.MatchString(failure.Message):
+		case tlcrun.IsFaultOfTLC(failure.Message):
 			o.Status = Undecided
-		case !failure.BadInput && !faultOfSpec.MatchString(failure.Message) &&
+		case !failure.BadInput && !tlcrun.IsFaultOfSpec(failure.Message) &&
 			(run == nil || len(run.Trace) == 0): // No state has led to the error.
 			o.Status = Undecided
 		}

@@ -16,8 +16,8 @@ import (
 
 // counterexampleOfTLC returns the trace of a run that found a violation or ended with an error.
 func counterexampleOfTLC(module string, run *tlc.Outcome) *Counterexample {
-	c := &Counterexample{Property: run.Property, States: len(run.Trace), ofTLC: tlcrun.Carry(run)}
-	run = tlcrun.AsShown(run)
+	c := &Counterexample{Property: run.Property, States: len(run.Trace)}
+	c.ofTLC = tlcrun.Carry(module, run)
 	switch {
 	case run.TraceCut:
 		c.States++
@@ -28,10 +28,7 @@ func counterexampleOfTLC(module string, run *tlc.Outcome) *Counterexample {
 	case run.BackTo > 0:
 		c.Reason = fmt.Sprintf("the behaviour then loops back to state %d", run.BackTo)
 	}
-	c.Text = traceText(c, run)
-	c.write = func(w io.Writer, f Format, name string) error {
-		return writeTrace(w, f, module, name, run)
-	}
+	c.Text = traceText(c, tlcrun.AsShown(run))
 	return c
 }
 

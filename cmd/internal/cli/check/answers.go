@@ -65,6 +65,9 @@ func (a *answers) answer(ctx context.Context, q question) error {
 	if a.f.engine == verify.EngineGo {
 		return nil
 	}
+	if a.f.own.replay != "" {
+		return a.replay(ctx, q)
+	}
 	return a.byTLC(ctx, q, options)
 }
 
@@ -179,7 +182,7 @@ func (a *answers) add(
 
 // counterexampleJSON is a counterexample in the output of --json.
 type counterexampleJSON struct {
-	// Property is empty for the path to an evaluation error.
+	// Property is empty for the path to an evaluation error, and for a saved run that does not fail.
 	Property string `json:"property"`
 	States   int    `json:"states"`
 	Text     string `json:"text"`

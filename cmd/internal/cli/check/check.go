@@ -46,15 +46,19 @@ func Command(env *cli.Env) *cobra.Command {
 	t := &tool{env}
 	var f checkFlags
 	command := &cobra.Command{
-		Use:   "check --cfg NAME | --bug NAME | --mutants | --all | --graphs | --golden",
-		Short: "model check the specifications; test the checks with mutants",
+		Use:   "check [SPEC]",
+		Short: "model check a TLA+ spec, and explain its counterexamples",
 		Long:  checkHelp,
-		Args:  cli.None,
+		Args:  cobra.ArbitraryArgs,
 	}
 	f.flags(command.Flags())
 	cli.Choices(command, "engine", verify.EngineGo, verify.EngineTLC, cli.EngineBoth)
 	cli.Choices(command, "tier", spec.TierCI, spec.TierNightly)
-	command.RunE = func(command *cobra.Command, _ []string) error {
+	command.SetUsageFunc(printUsage)
+	command.RunE = func(command *cobra.Command, args []string) error {
+		if err := f.takeSpec(command, args); err != nil {
+			return err
+		}
 		manifest, err := spec.Read()
 		if err == nil {
 			f.part, err = cli.PartOf(command)
@@ -128,10 +132,9 @@ func hasModel(c spec.Cfg) bool { return c.Tier != spec.TierNever }
 
 // flags declares the flags.
 func (f *checkFlags) flags(flags *pflag.FlagSet) {
-	flags.StringVar(&f.cfg, "cfg", "", "check this cfg, such as ci-111, or this TLC cfg file")
+	flags.StringVar(&f.cfg, "cfg", "", "use this cfg file, or the cfg of this name")
 	flags.BoolVar(&f.list, "list", false,
-		"list the cfgs and mutants, of all modules or of --module; with --spec, the folder's cfgs"+
-			"; with --code-mutants, their table")
+		"list your cfgs, the built-in cfgs and mutants, or those of --code-mutants")
 	f.own.flags(flags)
 	flags.StringVar(&f.engine, "engine", verify.EngineGo, "model checker: go, tlc or both")
 	flags.StringVar(&f.bug, "bug", "",
@@ -193,8 +196,8 @@ func (f checkFlags) validate(command *cobra.Command, manifest *spec.Manifest) er
 	switch {
 	case len(modes) == 0 && f.cfg == "":
 		return cli.Usage(command,
-			"nothing to check, expected --cfg NAME, --bug NAME, --mutants, --all, --graphs, --golden, "+
-				"--write-golden DIR, --spec DIR, --core or --code-mutants; --list shows the names")
+			"nothing to check, expected a spec such as Raft.tla, or a built-in --cfg NAME or --bug NAME; "+
+				"--list shows the names")
 	case len(modes) > 1:
 		return cli.Usage(command, "%s cannot be combined; choose one", strings.Join(modes, " and "))
 	case narrow && (f.mutants || f.all):

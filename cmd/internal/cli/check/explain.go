@@ -16,10 +16,15 @@ import (
 	"github.com/viewstamp/viewstamp/model/tlc"
 )
 
+// errorMark stands on a page at the end of the path to an evaluation error.
+const errorMark = "TLC's error occurs in this state, or in a step from it"
+
 // explained is a counterexample of a user's module, with its explanation.
 type explained struct {
 	*explain.Explanation
 	page explain.Page
+	// isHarmless marks a saved run that is no counterexample of the spec as it is now.
+	isHarmless bool
 }
 
 func (a *answers) canExplain(c *check.Counterexample) bool {
@@ -57,7 +62,7 @@ func (a *answers) explain(ctx context.Context, q question, c *check.Counterexamp
 		c.Text += fmt.Sprintf("%4d  (TLC does not show it)\n", c.States)
 		e.page.Failure = c.Property + " does not hold after the next step"
 	case found.Status == tlc.Failed:
-		e.page.Failure = "TLC's error occurs in this state, or in a step from it"
+		e.page.Failure = errorMark
 	case run.IsDeadlock:
 		e.page.Failure = "Deadlock"
 	}

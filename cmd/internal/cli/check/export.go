@@ -37,7 +37,7 @@ func (e *exports) flags(flags *pflag.FlagSet) {
 	flags.StringVar(&e.mermaid, "mermaid", "",
 		"write the counterexample to this file as a Mermaid diagram")
 	flags.StringVar(&e.html, "html", "",
-		"write the counterexample to this file as a web page (with --spec, or for Core and VSR)")
+		"write the counterexample to this file as a web page (your spec, Core or VSR)")
 }
 
 func (e exports) any() bool { return e != exports{} }
@@ -85,6 +85,10 @@ func (t *tool) export(e exports, found *check.Counterexample, told *explained) e
 		fmt.Fprintln(t.Stderr, "viewstamp: found no counterexample, so no file was written")
 		return nil
 	}
+	what := "counterexample"
+	if told != nil && told.isHarmless {
+		what = "run"
+	}
 	for _, form := range []struct {
 		file  string
 		write func(file string) error
@@ -117,8 +121,7 @@ func (t *tool) export(e exports, found *check.Counterexample, told *explained) e
 		if err := form.write(form.file); err != nil {
 			return err
 		}
-		fmt.Fprintf(t.Stderr, "viewstamp: counterexample of %d states written to %s\n",
-			found.States, form.file)
+		fmt.Fprintf(t.Stderr, "viewstamp: %s of %d states written to %s\n", what, found.States, form.file)
 	}
 	return nil
 }

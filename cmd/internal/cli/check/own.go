@@ -2,6 +2,7 @@ package check
 
 import (
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -30,21 +31,24 @@ type ownFlags struct {
 	noDeadlock, noCoverage bool
 	workers                int
 	walks                  check.Walks
+	// isModule says that the user has named the file of a module, which asks for one cfg.
+	isModule bool
 }
 
 func (o *ownFlags) flags(flags *pflag.FlagSet) {
 	flags.StringArrayVar(&o.set, "set", nil, "override a constant, as in MaxCrash=1; may be repeated")
-	flags.StringVar(&o.spec, "spec", "", "check the modules and cfgs in this folder with TLC")
+	flags.StringVar(&o.spec, "spec", "", "check this module, cfg or folder with TLC, like SPEC")
 	flags.StringArrayVar(&o.libraries, "library", nil, specdir.LibraryHelp)
 	flags.BoolVar(&o.keepGoing, "keep-going", false,
 		"after a violation, let TLC search for those of other properties however long it takes")
 	flags.BoolVar(&o.noDeadlock, "no-deadlock", false,
 		"allow states without a successor, as CHECK_DEADLOCK FALSE in the cfg does")
 	flags.BoolVar(&o.noCoverage, "no-coverage", false,
-		"with --spec: search faster, and do not name the actions that were never taken")
+		"search faster, and do not name the actions that were never taken")
 	flags.IntVar(&o.workers, "workers", 0, "number of threads for one search (default all CPUs)")
 	flags.StringVar(&o.module, "module", "", "the module of --cfg FILE, if it cannot be inferred")
-	flags.StringVar(&o.replay, "replay", "", "follow this ITF trace in the model; do not search")
+	flags.StringVar(&o.replay, "replay", "",
+		"check and explain the run in this file, such as TLC's output; do not search")
 	flags.BoolVar(&o.simulate, "simulate", false, "walk randomly instead of visiting every state")
 	flags.IntVar(&o.walks.Count, "walks", 10_000, "with --simulate: number of walks")
 	flags.IntVar(&o.walks.Steps, "steps", 200, "with --simulate: most steps in a walk")
@@ -86,7 +90,7 @@ func (f *checkFlags) validateOwn(command *cobra.Command) error {
 		return cli.Usage(command, "--library needs --spec DIR")
 	case o.noCoverage && o.spec == "":
 		return cli.Usage(command, "--no-coverage needs --spec DIR")
-	case !one && (o.spec == "" || o.replay != ""), one && f.all:
+	case !one && o.spec == "", one && f.all:
 		return cli.Usage(command, "these flags need one cfg; use --cfg NAME, --cfg FILE or --bug NAME")
 	case changed("serve") && (sampling || f.engine != verify.EngineTLC):
 		return cli.Usage(command, "--serve runs one search in TLC; remove --engine and --simulate")
@@ -101,8 +105,9 @@ func (f *checkFlags) validateOwn(command *cobra.Command) error {
 		return cli.Usage(command, "expected --walks of at least 1, and --steps of 1 to 1000000")
 	case sampling && (changed("save") || changed("resume")):
 		return cli.Usage(command, "--simulate and --replay do not search; remove --save and --resume")
-	case o.replay != "" && f.engine != verify.EngineGo:
-		return cli.Usage(command, "--replay runs the Go model; remove --engine and --spec")
+	case o.replay != "" &&
+		(f.engine == cli.EngineBoth || f.engine == verify.EngineTLC && o.spec == ""):
+		return cli.Usage(command, "--replay runs the Go model, or TLC on your spec; remove --engine")
 	case f.exports.trace != "" && f.engine == verify.EngineTLC:
 		return cli.Usage(command, "--trace needs the Go model of VSR; use --itf, --tla or --html")
 	case f.exports.html != "" && f.engine == verify.EngineTLC && o.spec == "":
@@ -121,12 +126,13 @@ func (f checkFlags) questions(
 		for i := 0; f.own.noDeadlock && i < len(all); i++ {
 			all[i].allowDeadlock()
 		}
-		if err != nil || len(set) == 0 && !f.exports.any() && !serves {
+		if err != nil || len(set) == 0 && !f.exports.any() && !serves && f.own.replay == "" {
 			return all, err
 		}
 		if len(all) > 1 {
-			return nil, fmt.Errorf("--set, --serve and the flags that write a counterexample need one "+
-				"cfg, but %s has %d; choose one with --cfg", dir.Dir, len(dir.Cfgs))
+			return nil, fmt.Errorf("--set, --replay, --serve and the flags that write a counterexample "+
+				"need one cfg, but %s has %d; choose one with --cfg: %.300s", dir.Dir, len(dir.Cfgs),
+				strings.Join(slices.Sorted(maps.Keys(dir.Cfgs)), ", "))
 		}
 		argument = all[0].argument
 	} else if f.cfg == "" {
@@ -161,19 +167,12 @@ func (t *tool) checkOwn(command *cobra.Command, f checkFlags, manifest *spec.Man
 	if err := f.validateOwn(command); err != nil {
 		return err
 	}
-	err := t.Outputs(command, []string{f.cfg, f.own.replay}, outputFlags...)
-	var dir folder
-	if err == nil && f.own.spec != "" {
-		dir, err = readFolder(f.own.spec, f.own.libraries)
-	}
-	if err != nil {
+	if err := t.Outputs(command, []string{f.cfg, f.own.replay}, outputFlags...); err != nil {
 		return err
 	}
-	if f.cfg == "" && f.bug == "" {
-		t.warnOfSkipped(dir)
-		if len(dir.Cfgs) == 0 {
-			return t.offerCfg(command.Context(), f, dir)
-		}
+	dir, err := t.openSpec(command.Context(), &f)
+	if err != nil {
+		return err
 	}
 	questions, err := f.questions(manifest, dir, command.Flags().Changed("serve"))
 	if err == nil {

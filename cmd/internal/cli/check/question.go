@@ -177,6 +177,10 @@ func (f folder) moduleOf(manifest *spec.Manifest, q question, path, flag string)
 			best, most = cfg.Module, shared
 		}
 	}
+	if f.Dir != "" && (best == "" || f.Modules[best+".tla"] == nil) {
+		return "", fmt.Errorf("no module has the name of %s; choose one with --module: %.300s", path,
+			strings.Join(modules, ", "))
+	}
 	if best == "" {
 		return "", multierr.Combine(q.unreadable, fmt.Errorf("--cfg %s: no known module has its "+
 			"constants; name the module with --module, and your own folder of modules with --spec", path))

@@ -31,6 +31,9 @@ const help = `Have Z3 check the proof in MODULEProof.tla, or in every proof modu
 invariant for safety, and a rank for each liveness theorem. A failure shows a small
 counterexample. This needs Java and z3.
 
+SPEC is your module, its proof module, its cfg or their folder. MODULE is the name of a built-in
+module, or of one in the folder of --spec.
+
 With --infer, the proof module needs only Scope and Safety. The command searches for an inductive
 invariant, writes it into that module, and then checks the proof as usual.
 
@@ -65,17 +68,18 @@ type request struct {
 // Command returns "viewstamp prove".
 func Command(env *cli.Env) *cobra.Command {
 	command := &cobra.Command{
-		Use:   "prove [MODULE...]",
+		Use:   "prove [SPEC | MODULE...]",
 		Short: "prove safety and liveness for any number of replicas",
 		Long: cli.Long(help,
-			"viewstamp prove VSR",
-			"viewstamp prove --spec myspec",
-			"viewstamp prove --spec myspec --infer"),
+			"viewstamp prove Lock.tla",
+			"viewstamp prove Lock.tla --infer",
+			"viewstamp prove myspec",
+			"viewstamp prove VSR"),
 		Args: cobra.ArbitraryArgs,
 	}
 	var q request
 	flags := command.Flags()
-	flags.StringVar(&q.folder, "spec", "", "read the modules from this `folder`")
+	flags.StringVar(&q.folder, "spec", "", "prove the module, or the folder, at this `path`")
 	flags.StringArrayVar(&q.libraries, "library", nil, specdir.LibraryHelp)
 	flags.StringSliceVar(&q.options.Bugs, "bug", nil, "switch this `mutant` on")
 	flags.StringVar(&q.only, "only", "", "check only the obligations that match this `regexp`")
@@ -93,10 +97,14 @@ func Command(env *cli.Env) *cobra.Command {
 		"with --infer: end the command after this time, and keep what the search has found")
 	asJSON := cli.JSONFlag(flags)
 	command.RunE = func(command *cobra.Command, args []string) error {
+		names, err := q.takePaths(args, env.Stderr)
+		if err != nil {
+			return cli.Usage(command, "%v", err)
+		}
 		if err := q.checkInference(flags.Changed("time")); err != nil {
 			return cli.Usage(command, "%v", err)
 		}
-		files, modules, err := q.read(args)
+		files, modules, err := q.read(names)
 		if err != nil {
 			return cli.Usage(command, "%v", err)
 		}

@@ -26,6 +26,8 @@ var rootHelp = cli.Long(
 	`viewstamp is an implementation of Viewstamped Replication (VSR) with the tools to check it:
 TLA+ specifications and a model checker, a deterministic simulator, trace validation, a
 linearizability checker, and a replicated message broker.`,
+	"viewstamp check Raft.tla                       # model check your own spec",
+	"viewstamp check Raft.tla --replay tlc.out      # explain a run that TLC has found",
 	"viewstamp play                                 # watch the protocol in a browser",
 	"viewstamp verify --quick                       # a quick check of every layer",
 	"viewstamp check --cfg ci-111                   # model check a small configuration",
@@ -50,14 +52,14 @@ func New(env *cli.Env) *cobra.Command {
 	group("learn", "Learn the protocol:", play.Command(env))
 	group("protocol", "Check the protocol and this implementation:",
 		verify.Command(env),
-		check.Command(env),
-		prove.Command(env),
 		check.SpecCommand(env),
 		sim.Command(env),
 		bench.Command(env),
 		report.Command(env),
 	)
 	group("systems", "Check your own system:",
+		check.Command(env),
+		prove.Command(env),
 		test.Command(env),
 		trace.Command(env),
 		lin.Command(env),

@@ -31,7 +31,7 @@ type ownSpec struct {
 
 // declare adds the flags, except for --cfg, whose help differs between the commands.
 func (o *ownSpec) declare(flags *pflag.FlagSet) {
-	flags.StringVar(&o.source.Path, "spec", "", "use your own TLA+ spec: a folder, or a module in it")
+	flags.StringVar(&o.source.Path, "spec", "", "use your own TLA+ spec: a module, a cfg or a folder")
 	flags.StringVar(&o.source.Module, "module", "",
 		"with --spec: the root module, if it cannot be inferred")
 	flags.StringArrayVar(&o.source.Set, "set", nil,

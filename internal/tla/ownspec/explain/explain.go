@@ -35,6 +35,8 @@ type Run struct {
 	Loop int
 	// LoopAction is TLC's name for the step to that state. It may be empty.
 	LoopAction string
+	// Stop is nil unless the specification refuses the rest of a saved run. It needs an evaluator.
+	Stop *Stop
 }
 
 // Logged is the line of a log that a step explains. It is zero for a step without a line.
@@ -58,6 +60,8 @@ type Explanation struct {
 	Fault *Fault `json:"fault,omitempty"`
 	// Guards has, for a deadlock, why each action is impossible.
 	Guards []Guard `json:"guards,omitempty"`
+	// Refusal is nil unless the specification does not allow a saved run.
+	Refusal *Refusal `json:"refusal,omitempty"`
 	// Notes say what is missing, and why.
 	Notes []string `json:"notes,omitempty"`
 
@@ -151,6 +155,8 @@ type explainer struct {
 	// spec is nil if there is no evaluator, or once it has failed.
 	spec     *stepper.Stepper
 	deadline time.Time
+	// modules has the text of the specification, also after the evaluator has failed.
+	modules *stepper.Spec
 }
 
 // Explain explains a run. spec is nil if there is no evaluator. For a deadlock it needs an outline.
@@ -158,6 +164,9 @@ type explainer struct {
 func Explain(spec *stepper.Stepper, run Run) *Explanation {
 	x := &explainer{
 		Explanation: &Explanation{}, run: run, spec: spec, deadline: time.Now().Add(TimeMax),
+	}
+	if spec != nil {
+		x.modules = spec.Spec
 	}
 	shown := run.shownStates()
 	for i, state := range run.States {
@@ -179,6 +188,9 @@ func Explain(spec *stepper.Stepper, run Run) *Explanation {
 	x.findLanes()
 	for i, s := range x.withLoop()[1:] {
 		s.Changes = x.everyKind().changes(x.Steps[i].shown, s.shown)
+	}
+	if run.Stop != nil {
+		x.findRefusal(run.Stop)
 	}
 	x.findArrows()
 	return x.Explanation

@@ -155,7 +155,8 @@ func TestOfSeveralCallsWithOneEffectAStepIsTheLoggedOne(t *testing.T) {
 		{Call: steplog.Call{Action: "Sweep", With: map[string]any{"n": "n2"}}},
 		{},
 	}
-	e := explain.Explain(start(t, "tally"), run)
+	spec := start(t, "tally")
+	e := explain.Explain(spec, run)
 	for _, step := range []string{
 		"2  Add(n2)  (Tally.tla:7)", "3  Retry(n2)  (Tally.tla:8)",
 		"4  Sweep with n = n2  (Tally.tla:9)", "5  Add(n1)  (Tally.tla:7)",
@@ -163,6 +164,9 @@ func TestOfSeveralCallsWithOneEffectAStepIsTheLoggedOne(t *testing.T) {
 		assert.Contains(t, e.Text(), step)
 	}
 	assert.Equal(t, []string{"n2 Add", "n2 Retry", "n2 Sweep", "n1 Add"}, picture(e))
+
+	run.Logged, run.Actions[1] = nil, "Retry(n2)" // A current TLC names the arguments too.
+	assert.Contains(t, explain.Explain(spec, run).Text(), "2  Retry(n2)")
 }
 
 func TestOfTwoEqualDomainsTheProcessesAreTheFirstArguments(t *testing.T) {

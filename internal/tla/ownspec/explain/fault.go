@@ -43,12 +43,12 @@ func (x *explainer) findFault() {
 // faultOf describes a formula. outer has the definitions that lead to those of f.
 func (x *explainer) faultOf(f *stepper.Falsehood, outer ...string) *Fault {
 	fault := &Fault{
-		Place: f.Place.String(), Formula: x.spec.Quote(f.Place), With: f.With,
+		Place: f.Place.String(), Formula: x.modules.Quote(f.Place), With: f.With,
 		Within: slices.Compact(slices.Concat(outer, f.Within)),
-		source: sourceOf(x.spec.Spec, f.Place, nil),
+		source: sourceOf(x.modules, f.Place, nil),
 	}
 	for _, operand := range f.Operands {
-		name := x.spec.Quote(operand.Place)
+		name := x.modules.Quote(operand.Place)
 		isKnown := func(b stepper.Binding) bool {
 			return b.Name == name && b.Value.String() == operand.Value.Text
 		}
@@ -62,7 +62,7 @@ func (x *explainer) faultOf(f *stepper.Falsehood, outer ...string) *Fault {
 		}
 	}
 	if f.Outsider != nil {
-		fault.Outside = partsOn(x.spec.Quote(f.Outsider.Place), f.Outsider.Way)
+		fault.Outside = partsOn(x.modules.Quote(f.Outsider.Place), f.Outsider.Way)
 	}
 	for _, truth := range f.Because {
 		fault.Because = append(fault.Because, x.faultOf(truth))

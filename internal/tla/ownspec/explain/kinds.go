@@ -7,7 +7,7 @@ import (
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
-// Beside its storage nodes, a spec may have writers. They are the keys of another domain, or each is
+// Beside storage nodes, a spec may have writers. They are the keys of another domain, or each is
 // a variable with a record. But a domain may also be the keys of a database, and a record may be a
 // history. A process differs from those in that it takes steps without a process of the main kind.
 
@@ -60,10 +60,30 @@ func (x *explainer) isRecordOfProcess(name *term.Term) bool {
 	isNoRecord := func(state *term.Term) bool {
 		return state.At(name) == nil || state.At(name).Kind != term.Record
 	}
-	return !slices.ContainsFunc(x.run.States, isNoRecord) && !x.someStep(func(before, s *Step) bool {
-		return before.state.At(name).Text != s.state.At(name).Text &&
-			(x.processes.takes(before, s) || x.actorOfFurtherKind(before, s) != nil)
+	if slices.ContainsFunc(x.run.States, isNoRecord) {
+		return false
+	}
+	changesIn := func(test func(before, s *Step) bool) bool {
+		return x.someStep(func(before, s *Step) bool {
+			return before.state.At(name).Text != s.state.At(name).Text && test(before, s)
+		})
+	}
+	if changesIn(func(before, s *Step) bool { return x.actorOfFurtherKind(before, s) != nil }) {
+		return false
+	}
+	outside := x.processes
+	outside.functions = lists.Filter(outside.functions, func(path []*term.Term) bool {
+		return path[0].Text != name.Text
 	})
+	switch len(outside.functions) {
+	case len(x.processes.functions):
+		return !changesIn(x.processes.takes)
+	case 0: // The record holds the whole system.
+		return false
+	}
+	// A coordinator has an entry for each participant, so its step Ask(p) seems to be one of p.
+	return changesIn(func(before, s *Step) bool { return x.laneOf(before, s) == "" }) &&
+		!changesIn(func(before, s *Step) bool { return outside.onlyChanged(before, s) != nil })
 }
 
 func (x *explainer) someStep(test func(before, s *Step) bool) bool {
@@ -119,7 +139,7 @@ func (x *explainer) actorOfFurtherKind(before, s *Step) *term.Term {
 		}
 	}
 	for _, kind := range x.kinds {
-		if actor := kind.actor(before, s); actor != nil && !isTaken {
+		if actor := kind.actor(before, s); actor != nil && (!isTaken || kind.areRecords()) {
 			return actor
 		}
 	}

@@ -36,8 +36,11 @@ func (x *explainer) derive(before, s *Step, line Logged) (*stepper.Derived, erro
 	if x.run.Logged != nil || s.Action == "" {
 		return x.spec.Derive(before.state, s.state, line.Call)
 	}
-	named := steplog.Call{Action: stepper.ActionOf(s.Action)}
+	named := stepper.CallOf(s.Action)
 	d, err := x.spec.Derive(before.state, s.state, named)
+	if d == nil && err == nil && len(named.Args) > 0 {
+		d, err = x.spec.Derive(before.state, s.state, steplog.Call{Action: named.Action})
+	}
 	if d != nil || err != nil {
 		return d, err
 	}
@@ -57,7 +60,7 @@ func indexOf(calls []stepper.Invocation, name string) int {
 
 // name gives a step the names, the arguments and the source of its derivation.
 func (x *explainer) name(before, s *Step, d *stepper.Derived, line Logged) {
-	named, others := d.Named, []int{d.Outer, indexOf(d.Calls, stepper.ActionOf(s.Action))}
+	named, others := d.Named, []int{d.Outer, indexOf(d.Calls, stepper.CallOf(s.Action).Action)}
 	if line.Action != "" { // Several actions may lead to one state, and the log knows better.
 		isLogged := func(c stepper.Invocation) bool { return c.Name == line.Action }
 		named, others = slices.IndexFunc(d.Calls, isLogged), nil
@@ -79,13 +82,13 @@ func (x *explainer) name(before, s *Step, d *stepper.Derived, line Logged) {
 	s.Args, s.With, s.Place = call.Args, call.With, call.Place.String()
 	others = lists.Filter(others, func(i int) bool { return i >= d.Roots && i != named })
 	if len(others) == 0 {
-		s.source = sourceOf(x.spec.Spec, call.Place, call.Used)
+		s.source = sourceOf(x.modules, call.Place, call.Used)
 		return
 	}
 	for i, c := range d.Calls {
 		if i == named || slices.Contains(others, i) {
 			s.Calls = append(s.Calls, Call{c.Name, c.Args, c.With, c.Place.String()})
-			s.source = append(s.source, sourceOf(x.spec.Spec, c.Place, c.Used)...)
+			s.source = append(s.source, sourceOf(x.modules, c.Place, c.Used)...)
 		}
 	}
 }

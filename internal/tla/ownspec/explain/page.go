@@ -78,6 +78,9 @@ func (e *Explanation) WritePage(w io.Writer, p Page) error {
 	if e.Loop != nil {
 		loop = e.Loop.To - offset
 	}
+	if e.Refusal != nil && e.Refusal.Step != nil {
+		d.add(e.Refusal.Step, "✕")
+	}
 	if p.Failure != "" {
 		d.fail(p.Failure, e.conclusion())
 	}

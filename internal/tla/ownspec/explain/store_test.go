@@ -96,3 +96,10 @@ func TestWhatAnAliasAddsStandsBesideTheVariables(t *testing.T) {
 	assert.ElementsMatch(t, []string{"sum = 3", "x = 1", "y = 1", "y (alias) = 10", "z = 1"},
 		explain.Explain(nil, run).Steps[1].Changes)
 }
+
+func TestACoordinatorWithAnEntryForEachParticipantHasItsOwnLane(t *testing.T) {
+	t.Parallel()
+	run := runOf("[vote |-> <<0, 0>>, boss |-> [asked |-> <<0, 0>>, done |-> FALSE]]",
+		"boss.asked = <<1, 0>>", "vote = <<1, 0>>", "boss.done = TRUE")
+	assert.Equal(t, []string{"boss Next", "1 Next", "boss Next"}, picture(explain.Explain(nil, run)))
+}

@@ -158,11 +158,17 @@ func (e *Explanation) conclusion() (lines []string) {
 			lines = append(lines, "  "+g.Action+": "+g.Reason)
 		}
 	}
+	if e.Refusal != nil {
+		lines = append(lines, e.Refusal.lines()...)
+	}
 	return lines
 }
 
 // headline says where a formula is "false" or "true".
 func (f *Fault) headline(truth string) string {
+	if len(f.Within) == 0 {
+		return fmt.Sprintf("%s at %s:", truth, f.Place)
+	}
 	return fmt.Sprintf("%s in %s (%s):", truth, strings.Join(f.Within, " > "), f.Place)
 }
 

@@ -17,7 +17,8 @@
 //
 // For a run whose states are known, Derivation.java finds how Next allows each step, Naming.java
 // names it, Repetition.java tries it in a changed state, and Refutation.java finds the false part
-// of a property. exact.go has those questions.
+// of a property. exact.go has those questions. retrace.go has the further ones about a saved run,
+// for which Lasso.java evaluates temporal formulas.
 //
 // [ReadOutline] finds the actions and variables in SANY's syntax tree, so that a log can be checked
 // for wrong names before the evaluator starts.

@@ -57,7 +57,9 @@ type Derived struct {
 
 // Falsehood is the part of a property that makes it false.
 type Falsehood struct {
-	Place Place
+	// Property is the name of the whole formula in the cfg. Only [Stepper.Refute] sets it.
+	Property string
+	Place    Place
 	// Within lists the definitions that lead from the property to the part.
 	Within []string
 	// With has the values of the bound variables and parameters on that way.
@@ -91,10 +93,11 @@ type Selection struct {
 	Key, Value *term.Term
 }
 
-// ActionOf returns the action in TLC's name for a step. A current TLC adds the arguments to it.
-func ActionOf(label string) string {
-	action, _, _ := strings.Cut(label, "(")
-	return action
+// CallOf reads TLC's name for a step. A current TLC adds the arguments to it, as in Send(n1,2).
+func CallOf(label string) steplog.Call {
+	action, rest, _ := strings.Cut(label, "(")
+	args, _ := term.Parse("<<" + strings.TrimSuffix(rest, ")") + ">>").Logged().([]any)
+	return steplog.Call{Action: action, Args: args}
 }
 
 // IsCalled reports whether TLC may mean an action by a name. It calls Left!Open only Open.
@@ -119,13 +122,19 @@ func (s *Stepper) Repeat(step *Derived, from *term.Term) ([]*term.Term, error) {
 }
 
 // Refute returns why a property of the cfg is false at the end of a run, or nil if it finds no
-// false part. before is the state before the last one, or nil.
+// false part. before is the state before the last one, or nil. An empty property stands for any.
 func (s *Stepper) Refute(property string, before, last *term.Term) (*Falsehood, error) {
 	if before == nil {
 		before, last = last, nil
 	}
-	var answer struct{ Falsehood *Falsehood }
+	var answer struct {
+		Falsehood *Falsehood
+		Property  string
+	}
 	err := s.askExactly("refute", 0, steplog.Call{Action: property}, before, last, &answer)
+	if answer.Falsehood != nil {
+		answer.Falsehood.Property = answer.Property
+	}
 	return answer.Falsehood, err
 }
 

@@ -32,6 +32,9 @@ type Outline struct {
 	tree *sany.Tree
 }
 
+// Tree returns the syntax tree of the modules.
+func (o *Outline) Tree() *sany.Tree { return o.tree }
+
 // LeavesAmong returns the leaves that a step with these calls has taken.
 func (o *Outline) LeavesAmong(calls []string) []string {
 	taken := lists.Filter(o.Leaves, func(leaf string) bool {

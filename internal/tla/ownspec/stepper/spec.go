@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -39,18 +38,15 @@ type Spec struct {
 
 // Load reads the files of a specification.
 func (s Source) Load() (*Spec, error) {
-	dir := s.Path
-	if info, err := os.Stat(dir); err != nil {
-		return nil, fmt.Errorf("--spec: %w", err)
-	} else if !info.IsDir() {
-		dir = filepath.Dir(s.Path)
-		if filepath.Ext(s.Path) == ".cfg" && s.Cfg == "" {
-			s.Cfg = s.Path
-		} else if s.Module == "" {
-			s.Module = specdir.Stem(s.Path)
-		}
+	at, err := specdir.Locate(s.Path)
+	if err != nil {
+		return nil, fmt.Errorf("--spec %w", err)
 	}
-	folder, err := specdir.Read(dir, s.Libraries)
+	if at.Cfg != "" && s.Cfg != "" { // The path then only names the module.
+		at.Module = specdir.Stem(at.Cfg)
+	}
+	s.Cfg, s.Module = cmp.Or(s.Cfg, at.Cfg), cmp.Or(s.Module, at.Module)
+	folder, err := specdir.Read(at.Dir, s.Libraries)
 	if err != nil {
 		return nil, err
 	}
@@ -97,6 +93,8 @@ func (s Source) cfgPath(folder specdir.Folder) (string, error) {
 		return folder.Cfgs[s.Module], nil
 	case len(names) == 1:
 		return folder.Cfgs[names[0]], nil
+	case slices.Contains(folder.Own, s.Module):
+		return folder.CfgOf(s.Module)
 	}
 	return "", fmt.Errorf("--spec %s has %d cfgs; choose one with --cfg: %.300s", s.Path, len(names),
 		strings.Join(names, ", "))

@@ -29,7 +29,8 @@ final class Claims {
     /** Whether TLC has once failed to evaluate it. */
     boolean isUnevaluated;
 
-    private final String name;
+    /** The name of the whole formula in the cfg. */
+    final String name;
 
     /** TLC reports the property []P under the name P. */
     boolean isCalled(String reported) {
@@ -55,6 +56,9 @@ final class Claims {
 
   /** What each step must satisfy. */
   final List<Claim> steps = new ArrayList<>();
+
+  /** Each property of the cfg as a whole, by its name. */
+  final Map<String, SemanticNode> properties = new LinkedHashMap<>();
 
   /** Each part as JSON, as Part in account.go describes it. */
   final Set<String> parts = new LinkedHashSet<>();
@@ -85,6 +89,7 @@ final class Claims {
       }
       Object meaning = tool.lookup(definition, Context.Empty, false); // The cfg may replace it.
       OpDefNode used = meaning instanceof OpDefNode ? (OpDefNode) meaning : definition;
+      this.properties.put(property, used.getBody());
       add(used.getBody(), Context.Empty, false, 0);
     }
   }
@@ -139,7 +144,7 @@ final class Claims {
   }
 
   /** Returns the level of a formula. SANY's own level leaves out that of the parameters. */
-  private int level(SemanticNode node, Context c) {
+  int level(SemanticNode node, Context c) {
     int level = ((LevelNode) node).getLevel();
     for (SymbolNode parameter : ((LevelNode) node).getLevelParams()) {
       Object meaning = c.lookup(parameter);
@@ -151,7 +156,7 @@ final class Claims {
   }
 
   /** Returns what a call, a parameter, a LET or an INSTANCE stands for, and null for the rest. */
-  private Action open(SemanticNode node, Context c) {
+  Action open(SemanticNode node, Context c) {
     if (Syntax.body(node) != null) {
       return new Action(Syntax.body(node), syntax.inside(node, c));
     }

@@ -58,11 +58,14 @@ final class Derivation {
   static final class Finder {
     private final Tool tool;
     private final Syntax syntax;
-    private final TLCState from;
-    private final TLCState to;
+    final TLCState from;
+    final TLCState to;
 
     /** Has the call that a derivation must make, unless its target is empty. */
     Request logged = Request.anyStep();
+
+    /** The formulas that may be false in a derivation. */
+    List<SemanticNode> excused = List.of();
 
     /** Whether the search is within that call. */
     private boolean isInTarget;
@@ -98,7 +101,9 @@ final class Derivation {
       } else if (passed instanceof OpDefNode) {
         return call(application, (OpDefNode) passed, c);
       } else if (!syntax.isAction(node)) {
-        return leaf(node, c);
+        // Walk excuses single conjuncts.
+        boolean isSplit = !excused.isEmpty() && (opcode == OPCODE_cl || opcode == OPCODE_land);
+        return isSplit ? all(application, c) : leaf(node, c);
       } else if (syntax.definition(application) != null) {
         return call(application, syntax.definition(application), c);
       } else if (opcode == OPCODE_cl || opcode == OPCODE_land) {
@@ -119,7 +124,11 @@ final class Derivation {
     }
 
     private Derivation leaf(SemanticNode node, Context c) {
-      return holds(node, c) ? new Derivation(Form.LEAF, node, c) : null;
+      return holds(node, c) || isExcused(node) ? new Derivation(Form.LEAF, node, c) : null;
+    }
+
+    boolean isExcused(SemanticNode node) {
+      return excused.stream().anyMatch(formula -> formula == node);
     }
 
     private Derivation call(OpApplNode node, OpDefNode definition, Context c) {

@@ -1,6 +1,8 @@
 package tlc2.tool.impl;
 
 import java.util.*;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import tlc2.tool.Action;
 import tlc2.tool.TLCState;
@@ -10,6 +12,9 @@ import tlc2.tool.TLCState;
  * such a request are a state.
  */
 final class Explainer {
+  /** A repair adds few guards, and each further one multiplies the paths to try. */
+  private static final int FALSE_GUARDS_MAX = 3;
+
   private final Tool tool;
   private final Syntax syntax;
   private final Claims claims;
@@ -27,6 +32,36 @@ final class Explainer {
     Derivation.Finder finder =
         new Derivation.Finder(tool, syntax, Exact.state(request.fields), Exact.state(request.next));
     finder.logged = request;
+    return derive(finder);
+  }
+
+  /**
+   * Finds the step that would lead to a wanted state, were it not for the fewest false guards. It
+   * returns a Blocked of retrace.go.
+   */
+  String blocked(TLCState from, Request request, Predicate<TLCState> isWanted) {
+    for (int count = 1; count <= FALSE_GUARDS_MAX; count++) {
+      List<Walk.Path> paths = new ArrayList<>();
+      Consumer<Walk.Path> keep =
+          p -> {
+            if (paths.isEmpty() && p.next.allAssigned() && isWanted.test(p.next)) {
+              paths.add(p);
+            }
+          };
+      Walk walk = new Walk(tool, syntax, from, request, keep);
+      walk.excusesMax = count;
+      walk.run();
+      if (!paths.isEmpty()) {
+        Derivation.Finder finder = new Derivation.Finder(tool, syntax, from, paths.get(0).next);
+        finder.logged = request;
+        finder.excused = paths.get(0).excused;
+        return derive(finder);
+      }
+    }
+    return "{}";
+  }
+
+  private String derive(Derivation.Finder finder) {
     Action next = tool.getNextStateSpec();
     Derivation d = finder.find(next.pred, next.con);
     if (d == null) {
@@ -35,7 +70,32 @@ final class Explainer {
     derived.add(d);
     Naming naming = new Naming(syntax, finder, d);
     Set<String> entries = new Entries(tool, syntax, finder).of(naming.namedPart(d));
-    return Json.object("step", naming.json(derived.size() - 1, d, entries));
+    String step = naming.json(derived.size() - 1, d, entries);
+    if (finder.excused.isEmpty()) {
+      return Json.object("step", step);
+    }
+    List<String> guards = new ArrayList<>();
+    addFalseGuards(d, finder, guards);
+    return Json.object("step", step, "state", Exact.json(finder.to), "guards", Json.array(guards));
+  }
+
+  private void addFalseGuards(Derivation d, Derivation.Finder finder, List<String> guards) {
+    if (finder.isExcused(d.node) && !finder.holds(d.node, d.context)) {
+      Action guard = new Action(d.node, d.context);
+      guards.add(new Refutation(tool, syntax, finder.from, finder.to).json(guard));
+    }
+    d.parts.forEach(part -> addFalseGuards(part, finder, guards));
+  }
+
+  /** Refutes the initial predicate in a state. */
+  String refuteInitial(Request request) {
+    TLCState state = Exact.state(request.fields);
+    String found = null;
+    for (int i = 0; found == null && i < tool.getInitStateSpec().size(); i++) {
+      Action conjunct = (Action) tool.getInitStateSpec().elementAt(i);
+      found = new Refutation(tool, syntax, state, TLCState.Empty).json(conjunct);
+    }
+    return Json.object("falsehood", found);
   }
 
   String repeat(Request request) {
@@ -45,7 +105,7 @@ final class Explainer {
         "states", Json.array(results.stream().map(Exact::json).collect(Collectors.toList())));
   }
 
-  /** Refutes the claim that the target names, in the last state or else in the step to it. */
+  /** Refutes the target, or any claim without one, in the last state or else in the step to it. */
   String refute(Request request) {
     boolean isStep = request.next.length > 0;
     TLCState from = Exact.state(request.fields);
@@ -57,15 +117,15 @@ final class Explainer {
               ? refute(claims.steps, request.target, from, last)
               : refute(claims.initial, request.target, last, TLCState.Empty);
     }
-    return Json.object("falsehood", found);
+    return found == null ? "{}" : found;
   }
 
   private String refute(List<Claims.Claim> all, String name, TLCState from, TLCState to) {
     for (Claims.Claim claim : all) {
-      if (claim.isCalled(name)) {
+      if (name.isEmpty() || claim.isCalled(name)) {
         String found = new Refutation(tool, syntax, from, to).json(claim.formula);
         if (found != null) {
-          return found;
+          return Json.object("falsehood", found, "property", Json.string(claim.name));
         }
       }
     }

@@ -119,6 +119,14 @@ public final class Stepper {
         return explainer.repeat(request);
       case "refute":
         return explainer.refute(request);
+      case "refuteInitial":
+        return explainer.refuteInitial(request);
+      case "blocked":
+        return explainer.blocked(states.get(request.from), request, to -> fieldsFit(to, request));
+      case "lasso":
+        List<TLCState> run = new ArrayList<>();
+        Arrays.stream(request.args).forEach(n -> run.add(states.get(Integer.parseInt(n.text))));
+        return new Lasso(tool, syntax, claims, run, request.from).json();
       case "symmetry":
         symmetry = symmetryOf(request);
         windows.clear();

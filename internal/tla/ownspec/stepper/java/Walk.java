@@ -33,6 +33,9 @@ final class Walk {
     /** The places of the false guards that were passed over, as JSON. */
     List<String> waived = List.of();
 
+    /** The false formulas that Walk.excusesMax has let the path pass. */
+    List<SemanticNode> excused = List.of();
+
     /** The first value of each name that the target has bound with \E. */
     Map<String, Value> choices = Map.of();
 
@@ -48,6 +51,7 @@ final class Walk {
       p.progress = progress;
       p.calls = calls;
       p.waived = waived;
+      p.excused = excused;
       p.choices = choices;
       p.call = call;
       p.context = context;
@@ -76,6 +80,9 @@ final class Walk {
 
   /** The formula that TLC was last asked about, for the message of an error. */
   SemanticNode current;
+
+  /** A path may pass so many false formulas of any kind. It is then no step of Next. */
+  int excusesMax;
 
   /** Whether the last call of bindings has taken values from the line, and not from their set. */
   private boolean isFromLine;
@@ -462,6 +469,8 @@ final class Walk {
       blame("false", node, c, p);
       if (request.waives && role == Role.INSIDE) {
         passOver(node, p, then);
+      } else if (p.excused.size() < excusesMax) {
+        excuse(node, p, then);
       }
     }
     for (int i = 0; i < results.size(); i++) {
@@ -511,6 +520,14 @@ final class Walk {
       } catch (RuntimeException e) { // The guard protected an expression such as Head(queue).
         giveUp(waive(guard, p));
       }
+    }
+  }
+
+  private static void excuse(SemanticNode formula, Path p, Consumer<Path> then) {
+    try {
+      then.accept(p.with(q -> q.excused = append(p.excused, formula)));
+    } catch (RuntimeException e) {
+      // The formula protected an expression such as Head(queue), so the path ends here.
     }
   }
 

@@ -1,0 +1,67 @@
+package explain
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/viewstamp/viewstamp/internal/tla/ownspec/stepper"
+)
+
+// Stop is why a specification does not allow a saved run to go on.
+type Stop struct {
+	// Number is that of the state which the refused step leads to. It is 0 if the fault is in no step,
+	// but in the first state or in the fairness of a loop.
+	Number int
+	// Action is TLC's name for that step. It may be empty.
+	Action string
+	// Blocked has the false formulas, and the specification's nearest step. Each may be missing.
+	stepper.Blocked
+	// Why has lines that say more.
+	Why []string
+}
+
+// Refusal is the explanation of a [Stop].
+type Refusal struct {
+	// Step is nil unless a step is refused. Its values are those before it.
+	Step *Step `json:"step,omitempty"`
+	// Guards has the false formulas of the specification.
+	Guards []*Fault `json:"guards,omitempty"`
+	// Why has the other reasons.
+	Why []string `json:"why,omitempty"`
+}
+
+// findRefusal needs the lanes, but asks the evaluator nothing.
+func (x *explainer) findRefusal(stop *Stop) {
+	x.Refusal = &Refusal{Why: stop.Why}
+	for _, guard := range stop.Guards {
+		x.Refusal.Guards = append(x.Refusal.Guards, x.faultOf(guard))
+	}
+	if stop.Number == 0 {
+		return
+	}
+	last := x.Steps[len(x.Steps)-1]
+	s := newStep(stop.Number, stop.State, last.shown)
+	s.Action, s.Lane, x.Refusal.Step = cmp.Or(stop.Action, "Next"), otherLane, s
+	if stop.Step == nil {
+		return
+	}
+	x.name(last, s, stop.Step, Logged{})
+	s.Lane = cmp.Or(x.laneOf(last, s), otherLane)
+	for i, line := range s.source {
+		s.source[i].IsUsed = slices.ContainsFunc(x.Refusal.Guards, func(guard *Fault) bool {
+			return slices.Contains(guard.source, sourceLine{Number: line.Number, Text: line.Text})
+		})
+	}
+}
+
+func (r *Refusal) lines() (lines []string) {
+	if s := r.Step; s != nil {
+		lines = append(lines, fmt.Sprintf("the step to state %d is not allowed: %s", s.Number,
+			s.label(argumentMax)))
+	}
+	for _, guard := range r.Guards {
+		lines = append(lines, guard.lines("false")...)
+	}
+	return append(lines, r.Why...)
+}

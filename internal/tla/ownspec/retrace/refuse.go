@@ -1,0 +1,120 @@
+package retrace
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/viewstamp/viewstamp/internal/tla/ownspec/explain"
+	"github.com/viewstamp/viewstamp/internal/tla/ownspec/stepper"
+	"github.com/viewstamp/viewstamp/internal/tla/steplog"
+	"github.com/viewstamp/viewstamp/internal/tla/term"
+)
+
+// refuse says why no step leads from a path to a goal. from is nil for the first state.
+func (t tracer) refuse(from *path, g goal) (*Result, error) {
+	if from == nil {
+		return t.refuseFirst(g)
+	}
+	stop := &explain.Stop{Number: g.number, Action: g.action}
+	r := &Result{Run: t.runOf(from)}
+	r.Run.Stop = stop
+	why, err := t.findCause(from, g, stop)
+	if errors.Is(err, stepper.ErrUndefined) {
+		why, err = err.Error(), nil
+	}
+	action := g.action
+	if d := stop.Step; action == "" && d != nil && d.Named >= 0 {
+		action = d.Calls[d.Named].Name
+		if d.Outer >= 0 && d.Outer != d.Named {
+			action = d.Calls[d.Outer].Name + " > " + action
+		}
+	}
+	r.Reason = fmt.Sprintf("the spec does not allow the step to state %d, %s: %s", g.number,
+		cmp.Or(action, t.spec.Next), why)
+	return r, err
+}
+
+// findCause completes a stop, and returns its cause in one line. A repair has usually added a guard
+// to an action, or else changed its effect.
+func (t tracer) findCause(from *path, g goal, stop *explain.Stop) (string, error) {
+	q := t.query(g, g.action)
+	blocked, err := t.spec.FindBlocked(from.number, q)
+	if err != nil {
+		return "", err
+	}
+	if len(blocked.Guards) > 0 {
+		stop.Blocked = blocked
+		return t.falseAt("guard", blocked.Guards[0]), nil
+	}
+	nearest, differences, err := t.nearest(from, g)
+	if err != nil {
+		return "", err
+	}
+	if nearest != nil {
+		stop.Why = []string{"that is the spec's nearest step; the file differs from its result by:"}
+		for _, line := range differences {
+			stop.Why = append(stop.Why, "  "+line)
+		}
+		stop.State = nearest
+		stop.Step, err = t.spec.Derive(from.state, nearest, q.Call)
+		return "the spec's nearest step leads to another state", err
+	}
+	why, err := t.obstacle(from, q)
+	stop.Why = append([]string{why.Summary}, why.Details...)
+	return why.Summary, err
+}
+
+// nearest returns the successor that differs least from a goal with types, or nil.
+func (t tracer) nearest(from *path, g goal) (best *term.Term, differences []string, err error) {
+	if g.exact == nil {
+		return nil, nil, nil
+	}
+	answer, err := t.ask(from, t.query(goal{}, g.action))
+	size := func(lines []string) int { return len(strings.Join(lines, "")) }
+	for _, step := range answer.Steps[:min(len(answer.Steps), fitsMax)] {
+		state, err := t.spec.Values(step.To)
+		if err != nil {
+			return nil, nil, err
+		}
+		lines := explain.Changes(state, g.exact)
+		if best == nil || cmp.Or(len(lines)-len(differences), size(lines)-size(differences)) < 0 {
+			best, differences = state, lines
+		}
+	}
+	return best, differences, err
+}
+
+// obstacle explains the attempt that came furthest, as for a line of a log.
+func (t tracer) obstacle(from *path, q stepper.Query) (stepper.Explanation, error) {
+	q.Explain = true
+	answer, err := t.ask(from, q)
+	line := &steplog.Event{Call: q.Call, State: q.State}
+	return t.spec.Explain(answer.Obstacle, line, "the file"), err
+}
+
+func (t tracer) refuseFirst(g goal) (*Result, error) {
+	r := &Result{Reason: "state 1 is no initial state of the spec: "}
+	r.Run.Stop = &explain.Stop{}
+	if g.isWhole {
+		if f, _ := t.spec.RefuteInitial(g.exact); f != nil { // After an error, the values say more.
+			r.Reason += t.falseAt("formula", f)
+			r.Run.States, r.Run.Actions = []*term.Term{g.exact}, []string{""}
+			r.Run.Stop.Guards = []*stepper.Falsehood{f}
+			return r, nil
+		}
+	}
+	why, err := t.obstacle(nil, t.query(g, ""))
+	r.Reason += why.Summary
+	return r, err
+}
+
+// falseAt names a false formula. It quotes only one of a single line, whose layout has no meaning.
+func (t tracer) falseAt(kind string, f *stepper.Falsehood) string {
+	text := fmt.Sprintf("the %s at %v is false", kind, f.Place)
+	if f.Place.Line == f.Place.LastLine {
+		text += ": " + t.spec.Quote(f.Place)
+	}
+	return text
+}

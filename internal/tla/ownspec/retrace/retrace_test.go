@@ -1,0 +1,117 @@
+package retrace_test
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/internal/tla/ownspec/explain"
+	"github.com/viewstamp/viewstamp/internal/tla/ownspec/retrace"
+	"github.com/viewstamp/viewstamp/internal/tla/ownspec/stepper"
+	"github.com/viewstamp/viewstamp/internal/tla/savedrun"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
+	"github.com/viewstamp/viewstamp/model/tlc"
+)
+
+func start(t *testing.T) *stepper.Stepper {
+	t.Helper()
+	skipIfUnavailable := func(err error) {
+		if _, missing := errors.AsType[*tlc.Unavailable](err); missing && !tlc.Required() {
+			t.Skip("SKIPPED: ", err)
+		}
+		require.NoError(t, err)
+	}
+	tools, err := tlc.Locate(t.Context())
+	skipIfUnavailable(err)
+	spec, err := stepper.Source{Path: "testdata/Gate.tla"}.Load()
+	require.NoError(t, err)
+	outline, err := stepper.ReadOutline(t.Context(), tools, spec)
+	require.NoError(t, err)
+	running, err := stepper.Start(t.Context(), tools, spec, outline, 10*time.Minute)
+	skipIfUnavailable(err)
+	t.Cleanup(func() { assert.NoError(t, running.Close()) })
+	return running
+}
+
+// pasted returns states as TLC prints them. "10open" has n1 at 1, n2 at 0, and an open door.
+func pasted(states string) string {
+	return lists.Join(strings.Fields(states), "", func(s string) string {
+		text := fmt.Sprintf("/\\ at = (n1 :> %c @@ n2 :> %c)\n", s[0], s[1])
+		if s[2:] != "" {
+			text += fmt.Sprintf("/\\ door = %q\n", s[2:])
+		}
+		return text
+	})
+}
+
+// dumped is pasted for JSON.
+func dumped(states string) string {
+	return `{"states":[` + lists.Join(strings.Fields(states), ",", func(s string) string {
+		return fmt.Sprintf(`{"at":{"n1":%c,"n2":%c},"door":%q}`, s[0], s[1], s[2:])
+	}) + "]}"
+}
+
+const both = "00open 10open 11open 21open 22open"
+
+// failures and undecided have a part of the report for each file.
+var failures = [][2]string{
+	{pasted(both), "Alone is violated in state 5"},
+	{dumped(both), "5  Enter(n2)"},
+	{pasted("00open " + both), "2  (stuttering)"},
+	{pasted(both + " 02open"), "the file goes on to state 6"},
+	{pasted(both + " 11open"), "the file goes on, but the spec does not allow"},
+	{pasted("00open 01open 02open 00open"), "Stays is violated in state 4"},
+	{pasted("00stuck"), "no action is possible"},
+	{pasted("00broken"), "no door"},
+	{pasted("00 10 11 21 22"), "the file lacks the variables door, as with an ALIAS"},
+	{pasted("00open 01open 01shut") + "Back to state 2", "Served is violated in state 3\n"},
+	{pasted("00shut 10shut") + "Stuttering", "Served is violated in state 2; Opens is also"},
+}
+
+var undecided = [][2]string{
+	{"Invariant Alone is violated.\n" + pasted("00open 10open"), "violates no property"},
+	{"Invariant Other is violated.\n" + pasted("00stuck"), "Other, which the cfg does not list"},
+	{pasted("22open"), "state 1 is no initial state of the spec: the formula at Gate.tla:8"},
+	{dumped("20open"), `the file has at["n1"] = 2, but the spec has 0`},
+	{pasted("00shut 10shut 20shut"), `3, Enter: the guard at Gate.tla:11 is false: door = "open"`},
+	{dumped("00shut 01shut 02shut"), "not allowed: Enter(n2)\n      false at Gate.tla:11"},
+	{pasted("00open 30open"), "differs from its result by:\n        at[n1] = 3"},
+	{pasted("00open 10open") + "Back to state 1", "does not allow the step to state 1"},
+	{pasted("00open 01open") + "Stuttering", "WF_vars(Enter(n))\n        with n = n2"},
+	{pasted("00open 10open 10shut") + "Back to state 2", "is false: SF_vars(Enter(n1))"},
+	{pasted("00open 10open 20open") + "Back to state 1", "violates no property"},
+}
+
+func TestOnlyAnAllowedRunWithAViolationFails(t *testing.T) {
+	t.Parallel()
+	spec := start(t)
+	follow := func(text string) (*retrace.Result, error) {
+		saved, err := savedrun.Read(strings.NewReader(text))
+		require.NoError(t, err, text)
+		return retrace.Check(spec, saved)
+	}
+	for i, c := range slices.Concat(failures, undecided) {
+		r, err := follow(c[0])
+		require.NoError(t, err, c[0])
+		report := r.Reason + "\n" + strings.Join(r.Notes, "\n")
+		if len(r.Run.States) > 0 {
+			e := explain.Explain(spec, r.Run)
+			report += e.Text()
+			require.NoError(t, e.WritePage(io.Discard, explain.Page{Failure: r.Reason}))
+			require.NoError(t, e.WriteMermaid(io.Discard))
+		}
+		assert.Equal(t, i < len(failures), r.IsFailure, report)
+		assert.Contains(t, report, c[1])
+	}
+	_, err := follow("sum = 0")
+	require.ErrorContains(t, err, "none of the variables of module Gate (at, door); if an ALIAS")
+	_, err = follow("at = (n1 :> ...)")
+	require.ErrorContains(t, err, "line 1: state 1 has at = (n1 :> ...)")
+}

@@ -1,0 +1,60 @@
+package stepper
+
+import (
+	"slices"
+
+	"github.com/viewstamp/viewstamp/internal/tla/steplog"
+	"github.com/viewstamp/viewstamp/internal/tla/term"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
+)
+
+// This file has the questions about a saved run, which the specification may no longer allow.
+
+// RefuteInitial returns why a state is no initial state, or nil if it is one.
+func (s *Stepper) RefuteInitial(state *term.Term) (*Falsehood, error) {
+	var answer struct{ Falsehood *Falsehood }
+	err := s.askExactly("refuteInitial", 0, steplog.Call{}, state, nil, &answer)
+	return answer.Falsehood, err
+}
+
+// Blocked is a step that only its guards prevent.
+type Blocked struct {
+	Step *Derived
+	// State is where the step would lead.
+	State *term.Term
+	// Guards has the false guards. It is empty if there is no such step.
+	Guards []*Falsehood
+}
+
+// FindBlocked returns the step with the fewest false guards that would otherwise fit a query.
+func (s *Stepper) FindBlocked(from State, q Query) (b Blocked, err error) {
+	err = s.ask(request("blocked", from, q), &b)
+	return b, err
+}
+
+// Forever is the verdict on a behaviour that ends in a loop.
+type Forever struct {
+	// Unfair is a temporal conjunct of the specification that excludes the behaviour, or nil.
+	Unfair *Falsehood
+	// Violated lists the false properties of the cfg, unless the behaviour is excluded.
+	Violated []string
+}
+
+// JudgeLoop evaluates the temporal formulas on a behaviour in which the state with the index loop
+// follows the last one.
+func (s *Stepper) JudgeLoop(states []State, loop int) (f Forever, err error) {
+	numbers := lists.Map(states, func(state State) any { return state })
+	err = s.ask(request("lasso", State(loop), Query{Call: steplog.Call{Args: numbers}}), &f)
+	return f, err
+}
+
+// Restriction returns the name of the specification if it has a conjunct such as []P, which
+// [Stepper.Refute] can find false. Otherwise it returns "".
+func (s *Stepper) Restriction() string {
+	for _, p := range s.parts {
+		if p.Form == "checked" && !slices.Contains(s.Config.Checked(), p.Name) {
+			return p.Name
+		}
+	}
+	return ""
+}

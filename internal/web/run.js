@@ -1,6 +1,6 @@
 // The side of the trace page for a run of a user's spec: what a step has changed and needed, the
 // whole state with a column for each process, and the source of the action.
-import { html } from "./dom.js";
+import { byId, html } from "./dom.js";
 
 /**
  * @typedef {object} RunStep
@@ -39,23 +39,32 @@ function membersOf(value) {
   return [...lines, value.slice(start)];
 }
 
+/** A browser would break a line within |->. @type {(tag: string, value: string) => HTMLElement} */
+const drawValue = (tag, value) =>
+  html(tag, {}, ...value.split(/(\|->)/).map((t, i) => (i % 2 ? html("span", {}, t) : t)));
+
 /** @type {(value: string, old: string) => HTMLElement} */
 function drawCell(value, old) {
   const lines = membersOf(value);
-  if (value === old) return html("td", {}, ...lines.map((l) => html("div", {}, l)));
+  if (value === old) return html("td", {}, ...lines.map((l) => drawValue("div", l)));
   const isShort = lines.length === 1 && old.length < 40;
   const inner = (/** @type {string} */ line) => line.replace(/^(\{|<<|\()|(, | @@ |\}|>>|\))$/g, "");
   return html(
     "td",
     { class: "changed" },
     ...(isShort
-      ? [html("del", {}, old), " → ", html("ins", {}, value)]
-      : lines.map((l) => html("div", {}, old.includes(inner(l)) ? l : html("ins", {}, l)))),
+      ? [drawValue("del", old), " → ", drawValue("ins", value)]
+      : lines.map((l) =>
+          old.includes(inner(l)) ? drawValue("div", l) : html("div", {}, drawValue("ins", l)),
+        )),
   );
 }
 
 /** A word of more characters may break, so that one value cannot make every column wide. */
 const WORD_MAX = 28;
+/** The pixels of a character in a table, and of the padding around the tables. */
+const CHARACTER = 7.3,
+  PADDING = 32;
 
 /** @type {(texts: string[]) => number} */
 const longest = (texts) => texts.reduce((most, text) => Math.max(most, text.length), 0);
@@ -81,9 +90,12 @@ function drawTable(run, index, rows) {
       ...cells[r].map((value, c) => drawCell(value, before[r][c])),
     ),
   );
+  // Where the columns need the whole width, each name stands above its row.
+  const width = heads.length * column,
+    isStacked = (first + width) * CHARACTER > byId("detail").clientWidth - PADDING;
   return html(
     "table",
-    { style: `--first:${first}ch;min-width:${first + heads.length * column}ch` },
+    { class: isStacked && "stacked", style: `--first:${first}ch;min-width:${width}ch` },
     heads.length > 0 ? html("thead", {}, head) : "",
     html("tbody", {}, ...lines),
   );

@@ -331,14 +331,15 @@ function drawStep(s, row) {
     x = isFirst ? GUTTER : laneX(s.replica) - w / 2,
     y = rowY(row),
     wrong = failing.has(s.number);
-  const name = fitCalls(wrong ? "✕ " : "", s.action, w - 10);
+  const [name, inner] = linesOf(`${wrong ? "✕ " : ""}${s.action}`, w - 10);
   const key = (
     /View|Votes|Primary$|Re(start|cover)/.test(s.action) ? ["view"] : ["reason", "op", "commit"]
   ).find((k) => s.args[k]);
   const arg = key ? `${key}=${isCore && key === "op" ? s.args.checksum : s.args[key]}` : "",
     rest = 7.4 * name.length + 6.8 * arg.length + 16 < w ? arg : "";
   const tall = run ? 32 : 20,
-    change = run?.steps[s.number - 1].changes.toSorted((a, b) => a.length - b.length).join("; ");
+    change = run?.steps[s.number - 1].changes.toSorted((a, b) => a.length - b.length).join("; "),
+    below = inner ?? fit(change ?? "", 1.14 * w - 10);
   const classes = [
     "event",
     s.status,
@@ -360,23 +361,19 @@ function drawStep(s, row) {
       tagOf(s.number),
     ),
     svg("rect", { x, y: y - tall / 2, width: w, height: tall, rx: 5 }),
-    svg("text", { x: x + 6, y: y + (change ? -3 : 4) }, name, svg("tspan", { dx: 5 }, rest)),
-    change ? svg("text", { class: "change", x: x + 6, y: y + 11 }, fit(change, 1.14 * w - 10)) : "",
+    svg("text", { x: x + 6, y: y + (below ? -3 : 4) }, name, svg("tspan", { dx: 5 }, rest)),
+    below ? svg("text", { class: inner ? "" : "change", x: x + 6, y: y + 11 }, below) : "",
     svg("title", {}, sentenceFor(s).text),
   );
 }
 
 /**
- * Shortens Timeout(a, b) > Resign(a) from the outside, because the last call tells steps apart.
- * @type {(mark: string, action: string, room: number) => string}
+ * Breaks Timeout(a, b) > Resign(a) into two lines if it does not fit into one.
+ * @type {(calls: string, room: number) => string[]}
  */
-function fitCalls(mark, action, room) {
-  const outer = action.split(" > "),
-    last = outer.pop();
-  if (outer.length === 0) return fit(mark + action, room);
-  const bare = [...outer.map((call) => call.split("(")[0]), last].join(" > ");
-  const whole = [mark + action, mark + bare].find((text) => fit(text, room) === text);
-  return whole ?? fit(`${mark}> ${last}`, room);
+function linesOf(calls, room) {
+  const at = run && fit(calls, room) !== calls ? calls.lastIndexOf(" > ") : -1;
+  return (at < 0 ? [calls] : [calls.slice(0, at), calls.slice(at + 1)]).map((l) => fit(l, room));
 }
 
 /** Paints the whole trace beside the scroll bar. */

@@ -196,8 +196,8 @@ func (f checkFlags) validate(command *cobra.Command, manifest *spec.Manifest) er
 	switch {
 	case len(modes) == 0 && f.cfg == "":
 		return cli.Usage(command,
-			"nothing to check, expected a spec such as Raft.tla, or a built-in --cfg NAME or --bug NAME; "+
-				"--list shows the names")
+			"nothing to check, expected a spec such as Raft.tla, or --cfg NAME, --bug NAME, --mutants "+
+				"or --all for the built-in specs; --list shows the names")
 	case len(modes) > 1:
 		return cli.Usage(command, "%s cannot be combined; choose one", strings.Join(modes, " and "))
 	case narrow && (f.mutants || f.all):

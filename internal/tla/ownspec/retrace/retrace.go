@@ -115,7 +115,7 @@ func (t tracer) doubts(r *Result) (notes []string) {
 		notes = append(notes, "the cfg has an ALIAS; if that shows a variable with another value, run "+
 			"TLC without it")
 	}
-	if r.Run.Stop != nil && len(t.spec.Config.Constants()) > 0 {
+	if len(t.spec.Config.Constants()) > 0 {
 		notes = append(notes, "the constants are those of the cfg; if TLC ran with others, add "+
 			"--set NAME=VALUE")
 	}

@@ -291,6 +291,7 @@ func (c *cluster) handle(s Step, in Input) {
 	c.checker.Add(len(c.events), states.Step{
 		Replica: s.Replica, State: states.State(out.State), Sent: event.Sent,
 		Replies: event.Replies, Restart: s.Type == Restart, Init: s.Type == Init,
+		Private: privateKinds(s.Replica, event.Sent, out.Send),
 	})
 	c.answer(event)
 }
@@ -375,6 +376,14 @@ func (c *cluster) send(from int, messages []Message) []string {
 		}
 	}
 	return kinds
+}
+
+// privateKinds returns those of the kinds that a replica has sent to nobody but itself.
+func privateKinds(from int, kinds []string, messages []Message) []string {
+	return lists.Filter(kinds, func(kind string) bool {
+		toOther := func(m Message) bool { return m.Kind == kind && m.To != from }
+		return !slices.ContainsFunc(messages, toOther)
+	})
 }
 
 // answer lets the clients go on whose requests are done.

@@ -33,7 +33,7 @@
 // The remainder of the seed divided by 4 selects the steps with faults:
 //
 //   - 0: a directed schedule.
-//   - 1: random faults.
+//   - 1: random faults, and idle periods after the fault-free phase (idle.go).
 //   - 2: the adversary; every second such run is long.
 //   - 3: a calm group, the adversary or random faults, and then an outage.
 //
@@ -85,8 +85,8 @@
 //
 // --keep-going runs all seeds and reports each distinct fault once. Safety violations count as one
 // fault if they begin with a deviation from the same rule. Crashes count as one if their stack
-// traces end in the same line. Other failures count by their rule. The files of the second fault
-// get the suffix -2, and so on.
+// traces end in the same line. Stalls count by their rule and symptom, and other failures by their
+// rule. The files of the second fault get the suffix -2, and so on.
 //
 // # Accepted variations
 //

@@ -33,7 +33,9 @@ func (t *tester) tryTimers(recovery Recovery, seed uint64) timers {
 	c.findOrigin()
 	sent, backup := len(c.packets), c.playing(1)
 	c.play(Step{Type: Timeout, Replica: backup})
-	stays := func() bool { return c.states[backup].Status == Normal && c.states[backup].View == c.origin }
+	stays := func() bool {
+		return c.states[backup].Status == Normal && c.states[backup].View == c.origin
+	}
 	if stays() {
 		c.play(Step{Type: Tick, Replica: backup})
 	}

@@ -62,6 +62,32 @@ func TestAViewMustNotOutliveInit(t *testing.T) {
 	require.ErrorContains(t, err, "an earlier init began in view 0")
 }
 
+// Replica 1 starts view 1, sends one message, and loses the view in a restart.
+func TestAMessageToItselfIsNoPromise(t *testing.T) {
+	t.Parallel()
+	s, err := vsrtest.ReadSchedule(strings.NewReader(`{"format":"viewstamp.schedule","version":1,
+		"replicas":3,"recovery":"durable","steps":[{"type":"timeout","replica":2},
+		{"type":"deliver","replica":1,"from":2,"kind":"StartViewChange"},
+		{"type":"deliver","replica":2,"from":1,"kind":"StartViewChange"},
+		{"type":"deliver","replica":1,"from":2,"kind":"DoViewChange"},
+		{"type":"restart","replica":1}]}`))
+	require.NoError(t, err)
+	for _, to := range []int{1, 2} {
+		nodes := reporting(func(v *variant, in vsrtest.Input, out *vsrtest.Output) {
+			v.variations = variations{}
+			switch {
+			case in.Type == vsrtest.Restart:
+				*out, _ = v.Handle(vsrtest.Input{Type: vsrtest.Init, Replica: 1, Replicas: 3})
+			case noteOf(in).Kind == "DoViewChange" && v.leads() && v.view == 1:
+				out.Send = []vsrtest.Message{{To: to, Kind: "Written", Message: []byte("{}")}}
+			}
+		})
+		result, err := vsrtest.Replay(t.Context(), nodes, s, vsrtest.Options{})
+		require.NoError(t, err)
+		require.Equal(t, to == 1, result.Passed(), "%v", result)
+	}
+}
+
 func TestAnOfferOfDamageTurnsRestartsOn(t *testing.T) {
 	t.Parallel()
 	for _, tc := range []struct {

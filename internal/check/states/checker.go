@@ -304,7 +304,9 @@ func (c *Checker) count(x *change) {
 	}
 }
 
-func (x *change) changesLog() bool { return len(x.r.log) != len(x.oldLog) || !x.r.log.has(x.oldLog) }
+func (x *change) changesLog() bool {
+	return len(x.r.log) != len(x.oldLog) || !x.r.log.has(x.oldLog)
+}
 
 func (x *change) broke(rule Rule, format string, args ...any) *Finding {
 	message := fmt.Sprintf("replica %d ", x.Replica) + fmt.Sprintf(format, args...)

@@ -18,8 +18,9 @@ type duties struct {
 
 // promises reports whether the step has sent something on which others may rely.
 func (x *change) promises() bool {
-	return x.primary && len(x.Sent)+len(x.Replies) > 0 ||
-		x.maySend("PrepareOK") || x.maySend("DoViewChange")
+	told := x.public()
+	return x.primary && len(told.Sent)+len(x.Replies) > 0 ||
+		told.maySend("PrepareOK") || told.maySend("DoViewChange")
 }
 
 // bind makes a replica's present duties outlive a restart.
@@ -57,13 +58,14 @@ func (c *Checker) leads(x *change) bool {
 		return false
 	}
 	goesOn := x.r.leads && !x.Restart && x.before.Status == ViewChange && x.before.View == now.View
-	return now.Status == Normal || x.sent("StartView") || goesOn
+	return now.Status == Normal || x.public().sent("StartView") || goesOn
 }
 
 // noteOffer records the log of a primary-elect that may have sent StartView under another name.
 func (c *Checker) noteOffer(x *change) {
 	v := c.view(x.State.View)
-	if c.isElect(x) && x.maySend("StartView") && c.yields(c.votesFor(x, v), x.r.log, v.number) {
+	if c.isElect(x) && x.public().maySend("StartView") &&
+		c.yields(c.votesFor(x, v), x.r.log, v.number) {
 		v.offer = new(x.r.log)
 	}
 }

@@ -178,6 +178,8 @@ type Step struct {
 	State   State
 	// Sent holds the kinds of the messages that the handler sent.
 	Sent []string
+	// Private holds those of the kinds that went only to the replica itself.
+	Private []string
 	// Replies holds the entries of the requests that the handler answered.
 	Replies []string
 	// Restart is set if the handler was the first after a crash.
@@ -199,6 +201,16 @@ func (s *Step) maySend(kind string) bool {
 	return slices.ContainsFunc(s.Sent, func(k string) bool {
 		return k == kind || !slices.Contains(paperKinds, k)
 	})
+}
+
+// public returns the messages of the step that went to other replicas.
+func (s *Step) public() *Step {
+	if len(s.Private) == 0 {
+		return s
+	}
+	return &Step{Sent: lists.Filter(s.Sent, func(kind string) bool {
+		return !slices.Contains(s.Private, kind)
+	})}
 }
 
 // op is an entry at its place in a log. Logs that are equal up to an op share the value, so one

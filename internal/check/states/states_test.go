@@ -14,8 +14,8 @@ const header = `{"format":"viewstamp.states","version":1,"replicas":3}` + "\n"
 
 // record turns lines "replica status view log commit sent..." into a recording. A log is entries
 // joined by commas, or "-". A "?" after an entry makes it hollow, and a "!" after the status makes
-// the log untrusted. A "~" after an entry makes it unstored, and the entry "_" is null. A "^" before
-// the status marks a restart. Words after the kinds are further fields.
+// the log untrusted. A "~" after an entry makes it unstored, and the entry "_" is null. A "^"
+// before the status marks a restart. Words after the kinds are further fields.
 func record(steps string) string {
 	text := header
 	list := func(words []string) string {

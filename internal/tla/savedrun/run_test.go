@@ -97,6 +97,8 @@ func TestTheOtherFormsGiveTheirStatesAndLoops(t *testing.T) {
 	}
 	run := read(t, "Error: Invariant Inv is violated by the initial state:\nx = 1\n\nFinished")
 	assertValues(t, `{"x":1}`, run.States[0])
+	run = read(t, "1:\n/\\ x = 0\n/\\ y = 0\n2:\n/\\ x = 1\n3:\n/\\ x = 2\n/\\ y = 0")
+	assertValues(t, `{"x":1,"y":0}`, run.States[1])
 	run = read(t, `{"state":[[1,{"bag":{"[to |-> n1]":2}}]]}`)
 	assertValues(t, `{"bag":{"#map":[[{"to":"n1"},2]]}}`, run.States[0])
 }

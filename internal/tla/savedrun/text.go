@@ -200,7 +200,7 @@ func (r *textReader) convert() {
 }
 
 // fromDifferences completes states that list only what has changed. It returns nil if no state
-// leaves out a variable, or if one repeats a value.
+// leaves out a variable, or if such a state repeats a value. TLC prints the last state whole.
 func fromDifferences(states []*term.Term) []*term.Term {
 	isShort := func(s *term.Term) bool { return len(s.Keys) < len(states[0].Keys) }
 	if !slices.ContainsFunc(states, isShort) {
@@ -210,7 +210,7 @@ func fromDifferences(states []*term.Term) []*term.Term {
 	for i, changed := range states[1:] {
 		state := whole[i]
 		for k, name := range changed.Keys {
-			if old := state.At(name); old == nil || old.Text == changed.Parts[k].Text {
+			if old := state.At(name); old == nil || isShort(changed) && old.Text == changed.Parts[k].Text {
 				return nil
 			}
 			state = state.With([]*term.Term{name}, changed.Parts[k])

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"strings"
+	"regexp"
 
 	"github.com/viewstamp/viewstamp/internal/tla/ownspec/explain"
 	"github.com/viewstamp/viewstamp/internal/tla/ownspec/stepper"
@@ -25,7 +25,7 @@ func (t tracer) refuse(from *path, g goal) (*Result, error) {
 		why, err = err.Error(), nil
 	}
 	action := g.action
-	if d := stop.Step; action == "" && d != nil && d.Named >= 0 {
+	if d := stop.Step; action == "" && len(stop.Guards) > 0 && d.Named >= 0 {
 		action = d.Calls[d.Named].Name
 		if d.Outer >= 0 && d.Outer != d.Named {
 			action = d.Calls[d.Outer].Name + " > " + action
@@ -48,13 +48,13 @@ func (t tracer) findCause(from *path, g goal, stop *explain.Stop) (string, error
 		stop.Blocked = blocked
 		return t.falseAt("guard", blocked.Guards[0]), nil
 	}
-	nearest, differences, err := t.nearest(from, g)
+	nearest, err := t.nearest(from, g)
 	if err != nil {
 		return "", err
 	}
 	if nearest != nil {
 		stop.Why = []string{"that is the spec's nearest step; the file differs from its result by:"}
-		for _, line := range differences {
+		for _, line := range explain.Changes(nearest, g.exact) {
 			stop.Why = append(stop.Why, "  "+line)
 		}
 		stop.State = nearest
@@ -67,23 +67,42 @@ func (t tracer) findCause(from *path, g goal, stop *explain.Stop) (string, error
 }
 
 // nearest returns the successor that differs least from a goal with types, or nil.
-func (t tracer) nearest(from *path, g goal) (best *term.Term, differences []string, err error) {
+func (t tracer) nearest(from *path, g goal) (best *term.Term, err error) {
 	if g.exact == nil {
-		return nil, nil, nil
+		return nil, nil
 	}
 	answer, err := t.ask(from, t.query(goal{}, g.action))
-	size := func(lines []string) int { return len(strings.Join(lines, "")) }
+	least := 0
 	for _, step := range answer.Steps[:min(len(answer.Steps), fitsMax)] {
 		state, err := t.spec.Values(step.To)
 		if err != nil {
-			return nil, nil, err
+			return nil, err
 		}
-		lines := explain.Changes(state, g.exact)
-		if best == nil || cmp.Or(len(lines)-len(differences), size(lines)-size(differences)) < 0 {
-			best, differences = state, lines
+		if d := distance(state, g.exact); best == nil || d < least {
+			best, least = state, d
 		}
 	}
-	return best, differences, err
+	return best, err
+}
+
+var word = regexp.MustCompile(`\w+`)
+
+// distance counts the paths at which two states differ, and the words that only one of them has.
+// A reply with another field is thus nearer than no reply.
+func distance(state, wanted *term.Term) int {
+	sum, surplus := len(explain.Changes(state, wanted)), map[string]int{}
+	for i, name := range wanted.Keys {
+		for _, w := range word.FindAllString(wanted.Parts[i].Text, -1) {
+			surplus[name.Text+w]++
+		}
+		for _, w := range word.FindAllString(state.At(name).Text, -1) {
+			surplus[name.Text+w]--
+		}
+	}
+	for _, count := range surplus {
+		sum += max(count, -count)
+	}
+	return sum
 }
 
 // obstacle explains the attempt that came furthest, as for a line of a log.

@@ -37,7 +37,7 @@ func TestProveRefusesBadArguments(t *testing.T) {
 		"VSR --confirm -1":               "--confirm -1: expected 0 to",
 		"VSR --only (":                   "--only: ",
 		"--spec ../check/testdata/specs": "found no proof",
-		"--spec prove.go":                "expected a folder",
+		"--spec prove.go":                "expected a .tla file",
 		"VSR --infer":                    "--infer needs --spec",
 		"VSR --time 1s":                  "--time needs --infer",
 	} {

@@ -10,6 +10,8 @@ VARIABLES run,    \* The name of this run.
           taken   \* The last of them, which a counterexample then shows.
 
 Acked == <<"request", "prepare", "sync", "complete">>
+Cached == <<"request", "prepare", "complete">>
+PowerLoss == <<"crash", "reboot", "lose newest", "open">>
 Repeated == <<"repeat", "sync", "complete">>
 Trusts == <<"mark", "erase">>
 Doubts == <<"open", "doubt", "erase", "serve">>
@@ -39,6 +41,21 @@ Runs == [
     Acked \o <<"crash", "lose witness", "rot", "open", "doubt", "crash", "lose", "open">> \o Trusts,
   witness_lags |-> Acked \o <<"crash", "lose witness", "zero", "open">> \o Trusts,
   witness_lost_with_zeros |-> Acked \o <<"crash", "zero", "destroy witness", "open">> \o Trusts,
+  \* These need the policy replicated. In iggy#4632 the boot even distrusts the log that it has cut.
+  disk_truncate_to_frontier |-> Cached \o <<"crash", "open", "doubt", "erase">>,
+  reboot_is_trusted |-> Cached \o PowerLoss \o Trusts,
+  cache_keeps_identity |->
+    <<"other", "sync">> \o Cached \o <<"crash", "lose newest", "open", "accept">> \o Trusts,
+  writes_after_seal |-> <<"seal", "sync">> \o Cached \o PowerLoss \o <<"accept">> \o Trusts,
+  adopts_before_sync |->
+    <<"start", "adopt next", "copy 1", "copy 2", "complete">> \o PowerLoss \o <<"doubt", "erase">>,
+  release_before_sync |->
+    <<"start", "adopt next", "copy 1", "copy 2", "sync", "complete", "repeat", "complete", "release">>
+    \o PowerLoss \o <<"doubt", "erase">>,
+  \* A kill, and then a clean shutdown and a reboot, leave the log trusted.
+  trusting |->
+    Cached \o <<"crash", "open", "accept">> \o Trusts
+    \o <<"serve", "seal", "sync", "crash", "reboot", "open", "accept", "accept", "accept">> \o Trusts,
   \* A boot skips a corrupt batch. The replica repairs its op, and releases the gap. Its next boot
   \* trusts the log, also without a witness.
   healing |->
@@ -63,6 +80,9 @@ Take(step) ==
     [] step = "sync" -> Sync
     [] step = "complete" -> Complete
     [] step = "crash" -> Crash
+    [] step = "seal" -> WriteSeal
+    [] step = "reboot" -> ChangeCache
+    [] step = "lose newest" -> LoseWrite(told)
     [] step = "lose" -> LoseWrite(1)
     [] step = "lose witness" -> LoseWitness
     [] step = "destroy witness" -> DestroyWitness
@@ -87,7 +107,9 @@ Follow ==
 
 RunSpec == Init /\ run \in Followed /\ at = 0 /\ taken = "" /\ [][Follow]_<<vars, run, at, taken>>
 
-\* A boot that always distrusted its log would be safe too. This shows that a fault can end.
+\* A boot that always distrusted its log would be safe too. This shows that a fault can end,
+\* and then excuses no boot.
 \* No mutant breaks it: the mutants make a boot trust too much, and never too little.
-Heals == run = "healing" => IF Ended THEN ~memory.doubt ELSE ENABLED Follow
+Heals ==
+  run \in {"healing", "trusting"} => IF Ended THEN ~memory.doubt /\ ~struck ELSE ENABLED Follow
 ===============================================================================

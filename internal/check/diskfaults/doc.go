@@ -15,7 +15,8 @@
 //   - A folder is deleted or put back.
 //   - A sector has one of four bytes flipped, or is zeroed, overwritten by another or put back.
 //
-// It also tries a power loss after each piece of the victim's disk work.
+// It also tries a power loss after each piece of the victim's disk work, a kill after each of the
+// first pieces that follow a boot, and both after a clean shutdown.
 //
 // # A case
 //

@@ -26,6 +26,7 @@ const (
 	putBack     = "put back to its earlier version"
 	flipped     = "flipped"
 	overwritten = "overwritten by another sector"
+	killed      = "left by a kill"
 	powerLost   = "struck by a power loss"
 )
 
@@ -45,6 +46,11 @@ type fault struct {
 	// files returns the new content of each file that the fault changes. Nil content deletes it.
 	files func() diskimage.Image
 }
+
+func powerLoss() *fault { return &fault{path: root, kind: powerLost, offset: -1} }
+
+// kill returns the fault that changes no file. Each case begins with a kill anyway.
+func kill() *fault { return &fault{root, killed, -1, func() diskimage.Image { return nil }} }
 
 func (f *fault) String() string {
 	if f.offset < 0 {

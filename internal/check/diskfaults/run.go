@@ -30,6 +30,10 @@ type run struct {
 	// atMoment is called at each moment, and atWork after each piece of the victim's disk work.
 	atMoment func(name string)
 	atWork   func()
+	// atRisk is called where the next boot depends on how the victim ends, with the end to try.
+	atRisk func(moment string, end *fault)
+	// earlyWork counts down the first pieces of disk work after a restart.
+	earlyWork int
 }
 
 // moment is a state of the victim at which the sweep tries each fault.
@@ -45,7 +49,7 @@ func newRun(system *System) (*run, error) {
 	if err != nil {
 		return nil, err
 	}
-	r := &run{cluster: c, prepares: disktext.Prepares{}}
+	r := &run{cluster: c, prepares: disktext.Prepares{}, atRisk: func(string, *fault) {}}
 	r.recorder.Watch(c.nodes[victim].disk)
 	c.observer = observer{
 		worked:   r.worked,
@@ -72,6 +76,10 @@ func (r *run) worked() {
 	if m := r.awaited; m != nil && m.isReached(writes) {
 		r.awaited = nil
 		r.atMoment(m.name)
+	}
+	if r.earlyWork > 0 {
+		r.earlyWork--
+		r.atRisk("soon after a boot", kill())
 	}
 	r.atWork()
 }
@@ -104,11 +112,29 @@ func (r *run) play() {
 	r.atMoment("at rest")
 
 	// The next restarts show only in the steps of Disk, and in the power losses after each of them.
-	r.restart(&fault{path: root, kind: powerLost, offset: -1})
+	r.restart(powerLoss())
 	r.write(3, r.allGroups()...)
-	r.restart(r.corruptBatch())
+	r.restart(r.corruptBatch(4))
 	r.write(3, r.allGroups()...)
 	r.pass(restTicks)
+	r.write(1, busy)
+	r.restart(r.corruptBatch(1)) // The boot erases this damage, so only its mark keeps the doubt.
+	r.pass(restTicks)
+	r.shutDown()
+	r.restart(powerLoss())
+}
+
+// shutDown lets the victim record a clean shutdown, after which a power loss must cost no trust.
+func (r *run) shutDown() {
+	if r.failed() {
+		return
+	}
+	if err := r.nodes[victim].boot.storage.Seal(); err != nil {
+		r.fail("%w", err)
+	}
+	r.collect()
+	r.atRisk("after a clean shutdown", kill())
+	r.atRisk("after a clean shutdown", powerLoss())
 }
 
 const (
@@ -116,6 +142,9 @@ const (
 	opsBeyondTheLog = 80
 	// restTicks is long enough for a node to write its segments and its sync marker.
 	restTicks = 120
+	// earlyWorkPieces is enough for each group to adopt a log. Until it has, a second boot must
+	// keep the doubts of the first.
+	earlyWorkPieces = 16
 	// crowd is how many clients usually write to a group at the same time.
 	crowd = 3
 )
@@ -221,14 +250,16 @@ func (r *run) restart(f *fault) {
 		}
 	}
 	n.start()
+	r.earlyWork = earlyWorkPieces
+	r.worked()
 	r.awaitMoment()
 }
 
-// corruptBatch returns a fault that makes a recent batch unreadable, which later ones vouch for.
-func (r *run) corruptBatch() *fault {
+// corruptBatch returns a fault that makes a recent batch unreadable. The newest has age 1.
+func (r *run) corruptBatch(age int) *fault {
 	image := r.image()
 	fates := r.recorder.Fates(image)
-	batch := fates[max(len(fates)-4, 0)].Batch
+	batch := fates[max(len(fates)-age, 0)].Batch
 	return &fault{batch.File, overwritten, -1, func() diskimage.Image {
 		return diskimage.Image{batch.File: batch.Overwritten(image)}
 	}}
@@ -241,7 +272,7 @@ func (r *run) image() diskimage.Image {
 // diskOf describes the victim's disk in the run's cluster, or in a copy of it.
 func (r *run) diskOf(c *cluster) *disktext.Disk {
 	image := diskimage.Take(c.nodes[victim].disk, r.system.groups)
-	return &disktext.Disk{Image: image, Fates: r.recorder.Fates(image)}
+	return &disktext.Disk{Image: image, Fates: r.recorder.Fates(image), Cache: c.nodes[victim].kernel}
 }
 
 // hasSyncedSecondFile reports that the victim's WAL has a synced batch in a second file.

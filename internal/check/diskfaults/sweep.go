@@ -13,7 +13,7 @@ import (
 // Options size a sweep.
 type Options struct {
 	// Stride makes the sweep take only one of so many cases. It always takes the faults of whole
-	// files of the WAL. Zero takes all cases.
+	// files of the WAL, and the kills soon after a boot. Zero takes all cases.
 	Stride int
 	// Text, unless it is nil, holds the victim's writes and boots to Disk.
 	Text *disktext.Judge
@@ -38,9 +38,6 @@ const failuresMax = 10
 
 // powerLossStrideMax keeps some power losses in each sample, because a run has only a few hundred.
 const powerLossStrideMax = 13
-
-// OtherPolicy counts the boots of groups that have the policy replicated.
-const OtherPolicy disktext.Outcome = "outside Disk: the policy is replicated"
 
 // sweep tries the cases of one run.
 type sweep struct {
@@ -69,9 +66,11 @@ func Sweep(ctx context.Context, system *System, options Options) (Report, error)
 	}}
 	s.stopped = func() bool { return ctx.Err() != nil || len(s.Failures) >= failuresMax }
 	if options.Text != nil {
-		s.boots = options.Text.NewBoots(r.prepares)
+		s.options.Text = options.Text.WithPolicies(system.isPersisted)
+		s.boots = s.options.Text.NewBoots(r.prepares)
 	}
 	r.atMoment, r.atWork = s.tryAllFaults, s.tryPowerLoss
+	r.atRisk = func(moment string, end *fault) { s.try(moment, end, s.image()) }
 	if r.play(); r.failed() {
 		s.Failures = append(s.Failures, fmt.Sprint("the run itself: ", r.failure))
 	}
@@ -101,7 +100,7 @@ func (s *sweep) tryAllFaults(moment string) {
 func (s *sweep) tryPowerLoss() {
 	if s.exist && selects(&s.powerLosses, min(s.options.Stride, powerLossStrideMax)) {
 		moment := fmt.Sprintf("after piece %d of the disk's work", s.powerLosses)
-		s.try(moment, &fault{path: root, kind: powerLost, offset: -1}, s.image())
+		s.try(moment, powerLoss(), s.image())
 	}
 }
 
@@ -135,9 +134,7 @@ func (s *sweep) compare(t *trial, disk *disktext.Disk) {
 		if e == nil {
 			continue
 		}
-		if !s.system.isPersisted(group) {
-			s.Boots[OtherPolicy]++
-		} else if outcome, err := s.boots.Compare(disk, group, e); err != nil {
+		if outcome, err := s.boots.Compare(disk, group, e); err != nil {
 			t.failure = err
 		} else {
 			s.Boots[outcome]++
@@ -147,10 +144,10 @@ func (s *sweep) compare(t *trial, disk *disktext.Disk) {
 
 // followWrites holds the writes of the run to the text.
 func (s *sweep) followWrites() {
+	if s.options.Text == nil {
+		return
+	}
 	for _, group := range s.allGroups() {
-		if s.options.Text == nil || !s.system.isPersisted(group) {
-			continue
-		}
 		taken, err := s.options.Text.Follow(s.prepares, s.events, group)
 		if err != nil {
 			s.Failures = append(s.Failures, err.Error())

@@ -25,16 +25,14 @@ var parsed struct {
 	err  error
 }
 
-// text begins a long test, and returns the parsed module.
+// text returns the parsed module. It needs Java, so make test-specs has this package.
 func text(t *testing.T) *disktext.Judge {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("needs Java; make verify tries a sample")
-	}
 	tools, err := tlc.Locate(t.Context())
-	if err != nil {
+	if err != nil && !tlc.Required() {
 		t.Skip("needs Java: ", err)
 	}
+	require.NoError(t, err)
 	parsed.once.Do(func() { parsed.text, parsed.err = disktext.Load(t.Context(), tools) })
 	require.NoError(t, parsed.err)
 	return parsed.text
@@ -154,7 +152,7 @@ func TestTheTextRejectsABootThatIsTooBoldOrTooCautious(t *testing.T) {
 			}, "does not allow"},
 		} {
 			if c.fault == nil {
-				c.fault = &fault{root, deleted, -1, func() diskimage.Image { return nil }}
+				c.fault = kill()
 			}
 			trial, disk := r.newTrial(c.fault, r.image(), 0)
 			trial.boot()
@@ -172,6 +170,45 @@ func TestTheTextRejectsABootThatIsTooBoldOrTooCautious(t *testing.T) {
 	assert.Positive(t, compared)
 }
 
+// A boot after a power loss, a second one soon after it, and one after a clean shutdown each have
+// only one right answer.
+func TestTheTextDecidesWhetherAReplicatedLogIsTrusted(t *testing.T) {
+	t.Parallel()
+	judge, untrusted := text(t), map[string]bool{}
+	played(t, "replicated", func(r *run, name string) {
+		if name != "at rest" {
+			return
+		}
+		busy := r.system.busy()
+		r.atRisk = func(moment string, end *fault) {
+			moment += ", " + end.kind
+			if _, tried := untrusted[moment]; tried {
+				return
+			}
+			trial, disk := r.newTrial(end, r.image(), 0)
+			defer trial.end()
+			trial.boot()
+			boots := judge.WithPolicies(r.system.isPersisted).NewBoots(r.prepares)
+			boot := trial.boots[busy]
+			untrusted[moment] = boot.After.Untrusted
+			_, err := boots.Compare(disk, busy, boot)
+			require.NoError(t, err, moment)
+			boot.After.Untrusted = !boot.After.Untrusted
+			_, err = boots.Compare(disk, busy, boot)
+			require.Error(t, err, moment)
+		}
+		r.atRisk(name, kill())
+		r.atRisk(name, powerLoss())
+	})
+	assert.Equal(t, map[string]bool{
+		"at rest, " + killed:                   false,
+		"at rest, " + powerLost:                true,
+		"soon after a boot, " + killed:         true,
+		"after a clean shutdown, " + killed:    false,
+		"after a clean shutdown, " + powerLost: false,
+	}, untrusted)
+}
+
 func TestTheTextRejectsARunThatOmitsWrites(t *testing.T) {
 	t.Parallel()
 	judge, r := text(t), played(t, "persisted", func(*run, string) {})
@@ -180,7 +217,7 @@ func TestTheTextRejectsARunThatOmitsWrites(t *testing.T) {
 	require.NoError(t, err)
 	for _, action := range []string{
 		"WritePrepare", "WriteFill", "WriteState", "RepeatState", "TakeCheckpoint", "Release",
-		"ReleaseMoved", "WriteCopy", "Serve", "Skip",
+		"ReleaseMoved", "WriteCopy", "Serve", "Skip", "WriteSeal", "ChangeCache",
 	} {
 		assert.Positive(t, taken[action], action)
 	}

@@ -15,6 +15,9 @@ const (
 	markBytes        = 24
 )
 
+// Sealed stands for the page cache in the batch that records a clean shutdown.
+const Sealed = ^uint64(0)
+
 // span is a range of bytes within a batch.
 type span struct{ from, to int }
 
@@ -60,6 +63,8 @@ type Batch struct {
 	Through int
 	// Boot identifies the boot that wrote it.
 	Boot string
+	// Cache identifies the page cache of that boot, or is [Sealed].
+	Cache uint64
 	// Untrusted is set in the mark of a boot that has found damage.
 	Untrusted bool
 	// Records are its records, in order.
@@ -78,7 +83,7 @@ func parseBatch(name string, file []byte, offset int) *Batch {
 	}
 	b := &Batch{
 		File: name, Sequence: int(le.Uint64(h[8:])), Through: int(le.Uint64(h[16:])),
-		Boot: string(h[48:64]), Untrusted: h[28]&1 != 0,
+		Boot: string(h[48:64]), Cache: le.Uint64(h[64:]), Untrusted: h[28]&1 != 0,
 		offset: offset, bytes: slices.Clone(h[:le.Uint32(h[24:])]),
 	}
 	at := batchHeaderBytes + indexEntryBytes*int(le.Uint32(h[4:]))

@@ -3,6 +3,7 @@ package disktext
 import (
 	"fmt"
 	"slices"
+	"strconv"
 
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
@@ -85,7 +86,7 @@ func (j *Judge) NewBoots(prepares Prepares) *Boots {
 	}
 }
 
-// Compare judges the event with which a persisted group has booted from a disk. It fails if the
+// Compare judges the event with which a group has booted from a disk. It fails if the
 // text does not allow that boot, or if production is more cautious without a known reason.
 func (b *Boots) Compare(d *Disk, group wire.GroupID, e *vsr.Event) (Outcome, error) {
 	if d.Image.NewestSnapshot(group).Op < d.Image.Referenced(group) {
@@ -111,9 +112,9 @@ func (b *Boots) Compare(d *Disk, group wire.GroupID, e *vsr.Event) (Outcome, err
 // endingsOf returns each ending that the text allows. The first is the best: it has read furthest,
 // and distrusts its log only if it must.
 func (b *Boots) endingsOf(l *layout, group wire.GroupID) (all []ending, err error) {
-	key := fmt.Appendf(nil, "%d %d %v %s", group, l.witness, l.copies, l.checkpoint)
+	key := fmt.Appendf(nil, "%d %d %d %v %s", group, l.cache, l.witness, l.copies, l.checkpoint)
 	for _, p := range l.places {
-		key = append(key, p.health[:2]...)
+		key = strconv.AppendBool(append(key, p.health[:2]...), p.opensNoHole)
 	}
 	newest := l.places[len(l.places)-2].batch // It stands for all that were written before it.
 	key = fmt.Appendf(key, " %d %s", newest.Sequence, newest.Boot)
@@ -124,7 +125,7 @@ func (b *Boots) endingsOf(l *layout, group wire.GroupID) (all []ending, err erro
 		clear(b.texts)
 	}
 	if b.texts[group] == nil {
-		b.texts[group] = b.judge.newText(b.prepares)
+		b.texts[group] = b.judge.newText(b.prepares, group)
 	}
 	t := b.texts[group]
 	if err := t.Try(func() { all = t.boot(t.down(l)) }); err != nil {

@@ -14,6 +14,10 @@ const (
 	// with that header in their logs, none of them could nack it. Its result must be the text's best
 	// for a disk without that header.
 	MaybeTorn Outcome = "more cautious: a damaged prepare may be torn, so its header is dropped"
+	// NoHole: a replicated log has lost a header, and only unsynced prepares record that op as
+	// committed. Production ends the log there. A power loss can take the op from all nodes, and no
+	// repair could then close a hole. Its result must be the text's best without those commit numbers.
+	NoHole Outcome = "more cautious: an unsynced prepare opens no hole"
 	// Remains: the log ends at a sector of zeros, but parts of batches lie outside it. Disk looks
 	// no further than the zeros. Production takes them for a write that the disk has lost or
 	// misplaced, and distrusts its log.
@@ -30,6 +34,11 @@ func (b *Boots) explain(d *Disk, l *layout, group wire.GroupID, got result) (Out
 		outcome = MaybeTorn
 	}
 	endings, err := b.endingsOf(l, group)
+	if err == nil && !endings[0].gives(got) && !b.judge.isPersisted(group) {
+		ignoreUnvouchedCommits(d, l)
+		outcome = NoHole
+		endings, err = b.endingsOf(l, group)
+	}
 	switch {
 	case err != nil || endings[0].gives(got):
 		return outcome, err
@@ -47,12 +56,22 @@ func (b *Boots) explain(d *Disk, l *layout, group wire.GroupID, got result) (Out
 // there was one.
 func dropUnvouchedHeaders(d *Disk, l *layout) (dropped bool) {
 	for i, p := range l.places {
-		vouches := func(f diskimage.Fate) bool {
-			return f.Health.Legible() && f.Boot == p.batch.Boot && f.Through >= p.batch.Sequence
-		}
-		if p.health == diskimage.Hurt && !slices.ContainsFunc(d.Fates, vouches) {
+		if p.health == diskimage.Hurt && !d.vouchesFor(p.batch) {
 			l.places[i].health, dropped = diskimage.Headless, true
 		}
 	}
 	return dropped
+}
+
+func ignoreUnvouchedCommits(d *Disk, l *layout) {
+	for i, p := range l.places {
+		l.places[i].opensNoHole = p.record != nil && !d.vouchesFor(p.batch)
+	}
+}
+
+// vouchesFor reports whether a legible batch of the same boot records a batch as synced.
+func (d *Disk) vouchesFor(b *diskimage.Batch) bool {
+	return slices.ContainsFunc(d.Fates, func(f diskimage.Fate) bool {
+		return f.Health.Legible() && f.Boot == b.Boot && f.Through >= b.Sequence
+	})
 }

@@ -15,9 +15,13 @@
 //
 // Both ways see one group at a time. The batches of the other groups are marks.
 //
+// Under the policy replicated, the text stores a change of the page cache as doubt in a boot's
+// mark. Production derives it from the headers of that mark and the batch before (changesCache).
+//
 // # What it does not compare
 //
-//   - Groups of the policy replicated, and boots with a damaged snapshot. Disk has neither.
+//   - Boots with a damaged snapshot, and groups that are created after a fault. Disk has neither.
+//   - A boot whose only evidence of a loss is the flag of a state record. No run has one.
 //   - The detached prepares of a boot, and the marks that a running host writes into a state
 //     record. The validator of Core judges both.
 //   - The order of the writes within a boot, and when the witness is synced. The crash tests of

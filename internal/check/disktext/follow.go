@@ -58,7 +58,7 @@ func (j *Judge) Follow(
 	prepares Prepares, events []Event, group wire.GroupID,
 ) (taken map[string]int, err error) {
 	f := &follower{
-		text: j.newText(prepares), group: group, taken: map[string]int{}, ends: map[int]int{},
+		text: j.newText(prepares, group), group: group, taken: map[string]int{}, ends: map[int]int{},
 	}
 	failure := f.Try(func() {
 		f.state = f.initial(placesFor(events))
@@ -160,7 +160,14 @@ func (f *follower) complete() {
 // put off until the next step that needs their places.
 func (f *follower) append(b *diskimage.Batch) error {
 	own := lists.Filter(b.Records, func(r diskimage.Record) bool { return r.Group == f.group })
-	if len(own) == 0 {
+	if f.ends[b.Through] > f.number("synced") {
+		return fmt.Errorf("batch %d calls batch %d synced too early", b.Sequence, b.Through)
+	}
+	if b.Cache == diskimage.Sealed {
+		if f.appendOthers(); !f.take("WriteSeal") {
+			return fmt.Errorf("no step writes the seal in batch %d", b.Sequence)
+		}
+	} else if len(own) == 0 {
 		f.others++
 	} else {
 		f.appendOthers()
@@ -170,6 +177,9 @@ func (f *follower) append(b *diskimage.Batch) error {
 			return fmt.Errorf("no step writes the %s of op %d in batch %d, with log view %d, while "+
 				"appending is %s and pending is %s", r.Kind, f.prepares[r.Head].Op, b.Sequence, r.LogView,
 				f.Text(f.get("appending")), f.Text(f.get("pending", "kind")))
+		}
+		if f.replicated {
+			f.complete()
 		}
 	}
 	f.ends[b.Sequence] = f.number("written") + f.others
@@ -221,7 +231,7 @@ func (f *follower) storeCopy(k int, superblock []byte) error {
 
 // release takes the steps that release all places up to one.
 func (f *follower) release(through int) error {
-	state := f.number("told")
+	state := min(f.number("told"), f.number("synced"))
 	for state > through && f.cached(state, "kind") != f.String("state") {
 		state--
 	}
@@ -243,7 +253,12 @@ func (f *follower) release(through int) error {
 func (f *follower) restart(r *Restart) error {
 	f.appendOthers()
 	f.take("Crash")
+	if r.Disk.Cache != r.Disk.Fates[len(r.Disk.Fates)-1].Cache {
+		f.take("ChangeCache")
+	}
+	doubt := r.Mark.Untrusted
 	for _, fate := range r.Disk.Fates {
+		doubt = doubt || fate.Sequence == r.Mark.Sequence-1 && f.changesCache(fate.Batch, r.Mark)
 		places := placesOf(fate, f.group)
 		for i, p := range places {
 			f.damage(f.ends[fate.Sequence]-len(places)+1+i, p.health)
@@ -253,7 +268,7 @@ func (f *follower) restart(r *Restart) error {
 	for ok := f.take("Open"); ok && f.number("written") < end; {
 		ok = f.take("Accept") || f.take("Skip")
 	}
-	if f.number("written") != end || !f.takeWith("Mark", eval.Bool(r.Mark.Untrusted)) {
+	if f.number("written") != end || !f.takeWith("Mark", eval.Bool(doubt)) {
 		return fmt.Errorf("no boot writes batch %d as its mark, with untrusted %t", r.Mark.Sequence,
 			r.Mark.Untrusted)
 	}

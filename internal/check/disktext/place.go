@@ -20,6 +20,8 @@ type place struct {
 	batch *diskimage.Batch
 	// record is nil for a mark.
 	record *diskimage.Record
+	// opensNoHole makes the boot ignore the commit number of a prepare.
+	opensNoHole bool
 }
 
 // layout is the disk of one group, in the terms of Disk.
@@ -33,11 +35,14 @@ type layout struct {
 	copies [2]int
 	// checkpoint is the last prepare that the newest snapshot covers.
 	checkpoint wire.Checksum
+	// cache identifies the page cache of the next boot.
+	cache uint64
 }
 
 // layoutOf maps a disk to Disk.
 func layoutOf(d *Disk, group wire.GroupID) *layout {
 	l := &layout{ends: map[int]int{}, checkpoint: d.Image.NewestSnapshot(group).Checksum}
+	l.cache = d.Cache
 	oldest := d.Fates[0].Sequence
 	if recorded := d.Image.BatchIn(diskimage.BeginningPath); 0 < recorded && recorded < oldest {
 		// An older record of the first batch makes the released files look deleted.
@@ -62,7 +67,7 @@ func layoutOf(d *Disk, group wire.GroupID) *layout {
 func placesOf(f diskimage.Fate, group wire.GroupID) (places []place) {
 	for i := range f.Records {
 		if f.Records[i].Group == group {
-			places = append(places, place{f.Of[i], f.Batch, &f.Records[i]})
+			places = append(places, place{health: f.Of[i], batch: f.Batch, record: &f.Records[i]})
 		}
 	}
 	if len(places) == 0 {
@@ -77,26 +82,41 @@ func (t *text) down(l *layout) eval.State {
 	empty := t.At(s[t.variable("cache")], eval.Int(1))
 	var boots []string
 	var cells []eval.Value
-	parent := 0
+	var before *diskimage.Batch
+	parent, since := 0, 1
 	for _, p := range l.places {
 		if p.batch != nil && !slices.Contains(boots, p.batch.Boot) {
 			boots = append(boots, p.batch.Boot)
 		}
 		if p.health.Legible() {
-			cells = append(cells, t.cell(p, len(boots), parent, l.ends[p.batch.Through]))
+			cell := t.cell(p, len(boots), parent, l.ends[p.batch.Through])
+			if t.changesCache(before, p.batch) {
+				cell = t.With(cell, t.String("doubt"), eval.True)
+			}
+			if p.batch.Cache != l.cache && p.batch.Cache != diskimage.Sealed {
+				since = len(boots) + 1
+			}
+			cells = append(cells, cell)
 		} else {
 			cells = append(cells, t.With(empty, t.String("health"), t.String(string(p.health))))
 		}
-		parent = len(boots)
+		parent, before = len(boots), p.batch
 	}
 	wal := t.Sequence(append(cells, empty)...)
 	s[t.variable("cache")], s[t.variable("disk")] = wal, wal
 	s[t.variable("witness")] = eval.Int(l.witness)
 	s[t.variable("witness_disk")] = eval.Int(l.witness)
 	s[t.variable("copies")] = t.Sequence(eval.Int(l.copies[0]), eval.Int(l.copies[1]))
+	s[t.variable("since")] = eval.Int(since)
 	s[t.variable("checkpoint")] = t.log(l.checkpoint)
 	s[t.variable("status")], s[t.variable("boot")] = t.String("down"), eval.Int(len(boots))
 	return s
+}
+
+// changesCache reports whether a batch shows that reported writes may be missing before it.
+func (t *text) changesCache(before, b *diskimage.Batch) bool {
+	return t.replicated && before != nil && before.Boot != b.Boot && before.Cache != b.Cache &&
+		before.Cache != diskimage.Sealed
 }
 
 // cell returns the content of a legible place.
@@ -104,10 +124,14 @@ func (t *text) cell(p place, boot, parent, through int) eval.Value {
 	r := diskimage.Record{Kind: "mark"}
 	if p.record != nil {
 		r = *p.record
+	} else if p.batch.Cache == diskimage.Sealed {
+		r.Kind = "seal"
 	}
 	commit := t.prepares[r.Head].Commit
 	if r.Kind == diskimage.State {
 		commit = r.Base
+	} else if p.opensNoHole {
+		commit = 0
 	}
 	return t.Record([]eval.Field{
 		{Name: "health", Value: t.String(string(p.health))},

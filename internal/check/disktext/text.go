@@ -18,7 +18,16 @@ import (
 var bootsModule []byte
 
 // Judge has the parsed text of Disk. Several goroutines may use it.
-type Judge struct{ module *eval.Module }
+type Judge struct {
+	module *eval.Module
+	// isPersisted reports whether a group has the policy persisted, and not replicated.
+	isPersisted func(wire.GroupID) bool
+}
+
+// WithPolicies returns a judge for a node whose groups are not all persisted.
+func (j *Judge) WithPolicies(isPersisted func(wire.GroupID) bool) *Judge {
+	return &Judge{module: j.module, isPersisted: isPersisted}
+}
 
 // Load parses the embedded module. It needs Java.
 func Load(ctx context.Context, tools *tlc.Tools) (*Judge, error) {
@@ -33,7 +42,7 @@ func Load(ctx context.Context, tools *tlc.Tools) (*Judge, error) {
 		return nil, fmt.Errorf("parse %s: %w", name, err)
 	}
 	module, err := eval.Parse(name, xml)
-	return &Judge{module}, err
+	return &Judge{module: module, isPersisted: func(wire.GroupID) bool { return true }}, err
 }
 
 // Prepares has the header of each prepare that a primary has made, by its checksum. Disk names a
@@ -46,6 +55,8 @@ type Disk struct {
 	Image diskimage.Image
 	// Fates says what is left of each live batch that the node has written.
 	Fates []diskimage.Fate
+	// Cache identifies the page cache of the next boot.
+	Cache uint64
 }
 
 // The bounds of the text. No run reaches them.
@@ -55,14 +66,16 @@ const maxOp, maxView, maxBoot = 100_000, 30, 1000
 type text struct {
 	*eval.Machine
 	prepares Prepares
+	// replicated is the value of the constant Replicated.
+	replicated bool
 	// logs caches the log that ends with each prepare, and heads is its inverse.
 	logs  map[wire.Checksum]eval.Value
 	heads map[eval.Value]wire.Checksum
 }
 
-func (j *Judge) newText(prepares Prepares) *text {
+func (j *Judge) newText(prepares Prepares, group wire.GroupID) *text {
 	return &text{
-		Machine: j.module.NewMachine(), prepares: prepares,
+		Machine: j.module.NewMachine(), prepares: prepares, replicated: !j.isPersisted(group),
 		logs: map[wire.Checksum]eval.Value{}, heads: make(map[eval.Value]wire.Checksum),
 	}
 }
@@ -73,6 +86,7 @@ func (t *text) initial(places int) eval.State {
 	t.Give("MaxView", eval.Int(maxView))
 	t.Give("MaxBoot", eval.Int(maxBoot))
 	t.Give("MaxBatch", eval.Int(places))
+	t.Give("Replicated", eval.Bool(t.replicated))
 	t.Give("Bugs", t.Set())
 	return t.Initial("Init", nil)[0]
 }

@@ -176,3 +176,24 @@ func TestAStartViewIsStaleUnlessItIsNews(t *testing.T) {
 		assert.Equal(t, !tc.want, r.Refused(RefuseStale) == 1, name)
 	}
 }
+
+// R12: of five replicas, three must nack an op. Replicas 1 and 2 never had op 1, and replica 0 has
+// lost its body. Replicas 3 and 4 may have committed it with replica 0.
+func TestTheNackOfOneReplicaCountsOnce(t *testing.T) {
+	t.Parallel()
+	chain := chainOf(1)
+	lost, hollow := voteWith(0, chain, wire.Bits{false}), voteWith(2, chain, wire.Bits{false})
+	lost.Nack, lost.Faulty, hollow.Nack = wire.Bits{false}, wire.Bits{true}, wire.Bits{true}
+	for name, nack := range map[string]*wire.DoViewChange{"no body": hollow, "no op": emptyVote(2)} {
+		r := newVoter(t, 1, 5, Recovered{Formatted: true}).Replica
+		r.Step(SuperblockStored{Superblock: *r.Step(LeaveView{}).StoreSuperblock})
+		for range 3 { // Each retransmission is another message with the same content.
+			receiveVotes(r, new(*lost), new(*nack))
+		}
+		require.NotNil(t, r.merged, name)
+		require.Equal(t, []wire.Op{1}, r.merged.open, name)
+
+		receiveVotes(r, emptyVote(3))
+		assert.Zero(t, r.merged.log.head(), "a third replica decides; %s", name)
+	}
+}

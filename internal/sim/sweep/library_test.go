@@ -99,6 +99,9 @@ func (m *member) awaitReady(ctx context.Context) {
 			return
 		}
 	}
+	// A node that has failed closes itself. A second Close would wait for a mutex meanwhile, and
+	// virtual time would stand still.
+	time.Sleep(time.Minute)
 	require.FailNow(m.world.t, "not ready", "%+v", m.Status())
 }
 

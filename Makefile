@@ -26,7 +26,8 @@ PROCESSES := $(addprefix ./cmd/internal/cli/,member server) ./docs ./examples/go
 	./impl/node/... ./traces/mutants
 # The frozen models and the tools around TLC and Z3 rarely change, so make test leaves them out.
 SPECS := $(addprefix ./model/,paper vsr atomic journal merge transfer reads generate check tlc/...) \
-	$(addprefix ./model/internal/,membership clocks levels) ./internal/tla/... \
+	$(addprefix ./model/internal/,core membership clocks levels) ./internal/tla/... \
+	./internal/check/diskfaults \
 	$(addprefix ./cmd/internal/cli/,check prove) ./traces/conform/tlcbatch
 # make compat runs the short tests of this package too.
 COMPAT := ./cmd/tidy/compat

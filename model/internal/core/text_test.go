@@ -12,11 +12,9 @@ import (
 	"github.com/viewstamp/viewstamp/spec"
 )
 
+// loadText needs Java, so make test-specs has this package.
 func loadText(t *testing.T) *coretext.Judge {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("the parser needs Java; make test-full runs this test")
-	}
 	tools, err := tlc.Locate(t.Context())
 	if err != nil && !tlc.Required() {
 		t.Skip(err)

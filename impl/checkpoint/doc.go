@@ -1,7 +1,7 @@
 // Package checkpoint serves the project itself. It stores snapshots of a group's state, so that the
 // log below them can be released, and recovers the right snapshot after a crash.
 //
-// The caller takes a checkpoint in three phases (R17; Checkpoint in spec/Journal.tla):
+// The caller takes a checkpoint in three phases (R17; Disk!TakeCheckpoint and Disk!Release):
 //
 //  1. Sync the segments and make the snapshot durable ([Write]).
 //  2. Store the checkpoint reference, its op and checksum, in the superblock.

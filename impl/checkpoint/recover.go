@@ -66,7 +66,7 @@ type Recovered struct {
 //
 // Errors: [*MismatchError]; disk errors.
 //
-// Source: R17; spec/JournalBoot.tla Boot.
+// Source: R17; Core!CheckpointOK.
 func Inspect(
 	disk storage.Disk, directory string, group wire.GroupID, state superblock.VsrState,
 ) (Recovered, error) {

@@ -143,8 +143,7 @@
 //     replica therefore drops it when it changes its view, or when it is a backup that lacks a
 //     committed op. It has not acknowledged that prepare, so to the others this is a lost message.
 //
-// spec/JournalGroups.tla derives the size of the WAL's reserve, and spec/Host.tla specifies
-// mechanisms 4 and 5.
+// spec/LogSpace.tla specifies the WAL's reserve, and spec/Host.tla specifies mechanisms 4 and 5.
 //
 // # Small requests
 //

@@ -12,7 +12,7 @@ import (
 // So the queue writes a state record ahead of the prepares that are not written yet, and cuts its
 // headers off below them. A replay appends those prepares when it finds them after the record (R2).
 //
-// Source: spec/Journal.tla RepeatState, a step earlier.
+// Source: Disk!RepeatState, a step earlier.
 
 // statesAhead moves the state records of a batch to its front, and cuts the unwritten prepares from
 // each. The caller holds the lock.

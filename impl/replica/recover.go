@@ -60,7 +60,7 @@ type Boot struct {
 // Errors: the superblock names another replica than the configuration; a *checkpoint.MismatchError;
 // a record that verifies but cannot be decoded; disk errors.
 //
-// Source: R2, R14, R15, R16; spec/Journal.tla Recover.
+// Source: R2, R14, R15, R16; Disk!Serve.
 func (s *Storage) boot(c GroupConfig) (*group, Boot, error) {
 	g := &group{config: c}
 	fresh, wiped, err := s.identify(g)

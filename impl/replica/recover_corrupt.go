@@ -15,7 +15,7 @@ import (
 // view would adopt the longest one without the acknowledged ops above it. Prepares that fit into no
 // log travel in the replica's votes as detached prepares.
 //
-// Source: R14; spec/JournalBoot.tla Place; spec/Merge.tla Restart, LoseRecord.
+// Source: R14; Disk!Apply.
 
 // headerOf records a prepare as stored or faulty, and returns its header. It returns nil if the
 // header is lost, or if a crash may have torn the body. Such an op could be torn on every replica,

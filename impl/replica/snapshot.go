@@ -245,7 +245,7 @@ func (s *Storage) askBlockingGroups(bases map[wire.GroupID]wire.Op, pressed bool
 
 // moveOldest moves the uncovered ops out of the oldest file, and then tries to release it.
 //
-// Source: R17; spec/JournalGroups.tla Move.
+// Source: R17; LogSpace!Move.
 func (s *Storage) moveOldest(bases map[wire.GroupID]wire.Op) (moved, released int, err error) {
 	moved, err = s.log.Move(bases)
 	if err != nil && !errors.Is(err, wal.ErrFull) {

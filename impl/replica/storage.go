@@ -105,7 +105,7 @@ func (g *group) durable() bool { return g.config.Policy != vsr.PolicyReplicated 
 // formatted, which is not taken for a fresh one (R16); superblock.Unreadable;
 // [*superblock.ForeignError]; wal.ErrGone; a foreign file; disk errors.
 //
-// Source: R14, R16; spec/JournalBoot.tla Boot.
+// Source: R14, R16; Disk!Open.
 func Open(disk storage.Disk, options Options) (_ *Storage, err error) {
 	defer func() { err = advice.OnDiskError(err) }()
 	options, err = options.withDefaults()

@@ -37,7 +37,7 @@ func (e *ImageError) Error() string {
 // Errors: [*ImageError] or storage.ErrFull, with nothing replaced; disk errors, with the current
 // checkpoint still complete.
 //
-// Source: R21; spec/Transfer.tla.
+// Source: R21.
 func Receive(
 	disk storage.Disk, config Config, mark Mark, image io.ReaderAt, from, to int64,
 ) error {

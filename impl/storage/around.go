@@ -11,7 +11,7 @@ import (
 	"go.uber.org/multierr"
 )
 
-// AroundBytes is what offset, length and memory of a write around the page cache are multiples of.
+// AroundBytes is what offset, length and memory of direct I/O (O_DIRECT) are multiples of.
 // Disks with larger sectors refuse those that are no multiples of theirs.
 const AroundBytes = 512
 
@@ -44,10 +44,10 @@ type AroundWriter interface {
 	WriteAround(p []byte, offset int64) (int, error)
 }
 
-// WriteAround is WriteAt, for bytes that are flushed next: they go to the disk at once, around the
-// page cache, where disk and file system can do that, and offset, length and memory are multiples
-// of [AroundBytes]; else it is WriteAt. It promises what WriteAt does: the bytes survive the death
-// of the process, and no loss of power before [File.Sync]. Reads find them.
+// WriteAround writes with direct I/O (O_DIRECT), for bytes that an fsync follows. That needs
+// support from the disk and the file system, and an offset, length and memory that are multiples of
+// [AroundBytes]. The fallback is a buffered WriteAt. It promises what WriteAt does: the bytes
+// survive the death of the process, and no loss of power before [File.Sync]. Reads find them.
 //
 // Errors: as WriteAt's.
 func WriteAround(f File, p []byte, offset int64) (int, error) {
@@ -57,8 +57,8 @@ func WriteAround(f File, p []byte, offset int64) (int, error) {
 	return f.WriteAt(p, offset)
 }
 
-// CanGoAround says whether [WriteAround] takes single sectors around the page cache. It finds out
-// by reading the file's second one in that way, which is refused where a write would be.
+// CanGoAround says whether [WriteAround] can use direct I/O for single sectors. It finds out by
+// reading the file's second one in that way, which is refused where a write would be.
 func CanGoAround(f File) bool {
 	file, ok := f.(osFile)
 	if !ok || file.around == nil {
@@ -72,7 +72,7 @@ func CanGoAround(f File) bool {
 	return err == nil
 }
 
-// around is a file's second descriptor, which is opened when it is needed first. Most files
+// around is a file's descriptor for direct I/O, which is opened when it is needed first. Most files
 // never are written to in this way.
 type around struct {
 	// reopen opens the file once more. It returns nil if that is another file by now.
@@ -90,8 +90,8 @@ type aroundFile interface {
 	io.Closer
 }
 
-// take returns the second descriptor; nil if there is none to be had. Whatever the reason is: the
-// page cache takes the write, and tells of what is wrong with the disk.
+// take returns the file's O_DIRECT descriptor, and opens it on first use. It returns nil if that
+// fails. The caller then falls back to a buffered write, which reports any error of the disk.
 func (a *around) take() aroundFile {
 	a.mu.Lock()
 	defer a.mu.Unlock()

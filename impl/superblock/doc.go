@@ -39,8 +39,7 @@
 //   - Groups are in strictly ascending order and belong to one cluster. No log view exceeds its
 //     view.
 //
-// Source: R1, R2, R16; spec/Journal.tla WriteSuperblock, MirrorSuperblock, SyncSuperblock with
-// Mirror, and Outcome.
+// Source: R1, R2, R16; Disk!WriteCopy and Disk!StoredView.
 //
 // # Record
 //

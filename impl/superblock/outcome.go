@@ -139,7 +139,7 @@ func (c fileCopy) valid() bool { return !c.missing && c.why == 0 }
 //
 // Errors: disk errors. A directory that cannot be read has no outcome.
 //
-// Source: R16; spec/JournalBoot.tla Outcome, with Mirror.
+// Source: R16; Disk!StoredView.
 func Read(disk storage.Disk, directory string, beside ...string) (Outcome, error) {
 	outcome, _, err := read(disk, directory, beside)
 	if err != nil {

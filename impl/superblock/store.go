@@ -116,7 +116,7 @@ func Format(
 // Errors: ErrEmpty, [Unreadable] or [*ForeignError], with nothing changed; disk errors, which leave
 // the newest record intact.
 //
-// Source: R16; spec/JournalBoot.tla Boot, whose mutant copies_left_unequal omits this.
+// Source: R16; Disk!Open, whose mutant older_copy_stays omits this.
 func Open(
 	disk storage.Disk, directory string, cluster wire.ClusterID, beside ...string,
 ) (*Store, error) {
@@ -188,7 +188,7 @@ func (s *Store) Record() Record { return s.record }
 //   - Any other error is a disk error. It poisons the store, and the disk has the old record or the
 //     new one.
 //
-// Source: spec/Journal.tla WriteSuperblock, MirrorSuperblock, SyncSuperblock.
+// Source: Disk!WriteCopy.
 func (s *Store) Write(changes ...GroupState) error {
 	if err := s.readyForUpdate(); err != nil {
 		return fmt.Errorf("write superblock: %w", err)

@@ -70,7 +70,7 @@ func (r *Replica) restoreMissing(stored Recovered) {
 // that no vote may nack them: those already marked, those that an untrusted log lacks, and missing
 // ones of committed ops. The mark of a committed op may have been dropped below another log's base,
 // and such an op never needs a nack. A body that is known to be lost stays faulty instead. R12,
-// R15, R16; spec ReceiveStartView.
+// R15, R16. Spec: Core!WithLog.
 func (r *Replica) maybeAckedIn(l log) []wire.PrepareID {
 	var out []wire.PrepareID
 	for i := range l.headers {
@@ -99,7 +99,7 @@ func (r *Replica) adoptMissing(adopted log) {
 
 // onPrepareLost records that a stored body can no longer be read (R14). Repair fetches the body
 // again. The replica never nacks the op, because a commit may have counted its acknowledgement.
-// Spec Core LoseBody; Merge Rot.
+// Spec: Core!LoseBody.
 func (r *Replica) onPrepareLost(id wire.PrepareID) {
 	if !r.journal.has(id) {
 		return

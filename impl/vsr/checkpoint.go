@@ -83,8 +83,7 @@ func (r *Replica) storeLog(l log) {
 	}
 }
 
-// onRebased releases what the checkpoint covers. R17; spec Core TakeCheckpoint; Transfer
-// TakeCheckpoint, Install.
+// onRebased releases what the checkpoint covers. R17. Spec: Core!TakeCheckpoint, Core!Install.
 func (r *Replica) onRebased() {
 	id := r.rebase.to
 	r.rebase.to = wire.PrepareID{}
@@ -104,7 +103,7 @@ func (r *Replica) onRebased() {
 
 // from returns the part of the log above a checkpoint. A log that begins above the checkpoint has a
 // hole, and is returned unchanged. If the log does not contain the checkpoint's op, the result is
-// empty: its later ops do not descend from the committed history. Spec TransferInstall Fit.
+// empty: its later ops do not descend from the committed history. Spec: Core!Release.
 func (l log) from(checkpoint wire.PrepareID) log {
 	switch {
 	case l.base.Op > checkpoint.Op:
@@ -117,7 +116,7 @@ func (l log) from(checkpoint wire.PrepareID) log {
 
 // fitted adapts a peer's log for adoption. It extends the log downwards with this replica's own
 // headers, if their hash chains connect, and cuts off the ops that the checkpoint covers. Any gap
-// that remains below is a hole. R11; spec TransferLog Adopt.
+// that remains below is a hole. R11. Spec: Core!BeginAdopt.
 func (r *Replica) fitted(l log) log {
 	l = l.over(r.log)
 	if l.base.Op < r.checkpoint.Op && l.reaches(r.checkpoint) {

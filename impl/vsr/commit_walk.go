@@ -69,7 +69,7 @@ func (r *Replica) LacksOp() bool {
 // the only code that executes ops, on the primary and on backups (R5). It hands one op to the state
 // machine and continues when the host reports [Executed].
 //
-// VRR 4.1, steps 5 and 7; spec Core BeginExecute; VSR WalkExecute.
+// Paper: section 4.1, steps 5 and 7. Spec: Core!BeginExecute.
 func (r *Replica) commitWalk() {
 	if r.executed != nil && r.status == StatusNormal {
 		r.finishExecute()
@@ -117,7 +117,7 @@ func (r *Replica) onDeclined(id wire.PrepareID) {
 }
 
 // finishExecute advances commit min. The primary also replies to the client.
-// Spec Core Execute.
+// Spec: Core!Execute.
 func (r *Replica) finishExecute() {
 	in := *r.executed
 	r.executing, r.executed, r.handed = false, nil, wire.PrepareID{}

@@ -90,7 +90,7 @@ type Config struct {
 	// Recovered.Formatted at most once, even if no write of that boot has landed.
 	EarlyPrepare bool
 	// CommitFromPrepare makes a backup learn the commit number from each Prepare, and not only from
-	// heartbeats. VRR 4.1, step 6.
+	// heartbeats. Paper: section 4.1, step 6.
 	CommitFromPrepare bool
 	// AcknowledgeInOrder makes a backup acknowledge no op above one that it lacks (R3). An op is of
 	// use only with all ops before it. If a replica that is still fetching those counted towards the

@@ -3,8 +3,8 @@ package vsr
 import "fmt"
 
 // Defects is a set of built-in mutants: rules broken on purpose, so that a test can show that the
-// checkers notice. Each corresponds to a mutant in spec/Replica.tla, spec/MergeVote.tla,
-// spec/Merge.tla, spec/Transfer.tla or spec/CoreState.tla.
+// checkers notice. Each corresponds to a mutant of the specifications, which "viewstamp check
+// --list" prints.
 type Defects uint16
 
 // The defects that a core can have.

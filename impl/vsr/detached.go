@@ -12,7 +12,7 @@ import (
 // their view. If each replica has lost a different record, every log is too short. Votes therefore
 // carry the detached prepares, and the merge reassembles the log from them.
 //
-// Source: R12, R14; spec/MergeVote.tla Continued; spec/Merge.tla LoseRecord.
+// Source: R12, R14; Core!Continued.
 
 // bootDetached keeps the stored prepares that are outside an untrusted log. If a vote cannot carry
 // them all, it keeps the highest. A prepare of an older view cannot extend a log, but still shows

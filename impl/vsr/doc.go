@@ -4,7 +4,7 @@
 // network and the replicated state machine. Package impl/replica is the production host, and the
 // package example is a small one.
 //
-// "VRR" in comments is the paper Viewstamped Replication Revisited (Liskov and Cowling, 2012).
+// "Paper" in comments is Viewstamped Replication Revisited (Liskov and Cowling, 2012).
 // R1, R2 and so on are the project's numbered protocol rules.
 //
 // # Using the core
@@ -105,9 +105,9 @@
 // Read replica.go and transition.go first. Then follow the protocol: normal.go with classify.go,
 // commit_walk.go, repair.go, view_change.go with merge.go, and recovery.go. The other files extend
 // it: stash.go, queue.go, wiped.go, reads.go, checkpoint.go, suffix.go, hole.go, transfer.go.
-// A comment such as "spec Core Lead; VSR BecomePrimary" names the action of spec/Core.tla, and then
-// that of a simpler module. Branches on functions named
-// mutant* break a rule on purpose, for negative controls (defects.go); skip them.
+// A comment such as "Spec: Core!Lead" names an action of spec/Core.tla. spec/actions.md gives its
+// names in traces and in the modules that teach. Branches on functions named mutant* break a rule
+// on purpose, for negative controls (defects.go); skip them.
 //
 // # Principles
 //

@@ -26,8 +26,8 @@ func (r *Replica) Droppable() int {
 	return len(r.appending)
 }
 
-// onAppendsDropped forgets prepares that no acknowledgement or commit has counted on. Spec Core
-// DropAppends; Host RefuseFill, Drained.
+// onAppendsDropped forgets prepares that no acknowledgement or commit has counted on.
+// Spec: Core!DropAppends; Host RefuseFill, Drained.
 func (r *Replica) onAppendsDropped() {
 	if r.Droppable() == 0 {
 		r.violated("AppendsDropped reports droppable prepares", "appending=%d", len(r.appending))

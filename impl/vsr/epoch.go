@@ -13,8 +13,7 @@ import (
 // Only the header of a change shows that a log has ended, so no checkpoint may end at a change. A
 // replica executes a change only together with the op after it, which the new primary supplies.
 //
-// Source: R30; spec/Core.tla, spec/Membership.tla. Nothing here acts unless
-// Config.Members is set.
+// Source: R30; spec/Core.tla. Nothing here acts unless Config.Members is set.
 
 // SetMembers gives the replica a newer version of Config.Members, which the host has stored. The
 // replica acts on it from the next Step on.
@@ -136,7 +135,8 @@ func (r *Replica) stopAtChange(op wire.Op) StopReason {
 	return StopAwaitingExecution
 }
 
-// followChange makes a new primary prepare a no-op if its log is still the opening log. Spec NoOp.
+// followChange makes a new primary prepare a no-op if its log is still the opening log.
+// Spec: Core!Request.
 func (r *Replica) followChange() {
 	if _, is := r.endsWithChange(r.log); is && !r.Ended() {
 		r.prepare(&wire.Request{Operation: members.OperationChange})
@@ -144,7 +144,7 @@ func (r *Replica) followChange() {
 }
 
 // advanceEpoch enters the next epoch once the change is known to be committed. A primary first
-// answers the requests before the change. VRR 7.1; spec Core BeginEpoch; Membership Enter.
+// answers the requests before the change. Paper: section 7.1. Spec: Core!BeginEpoch.
 func (r *Replica) advanceEpoch() {
 	head := r.log.head()
 	uncommitted := r.commitMax < head && !r.mutantEntersUncommitted()
@@ -160,7 +160,7 @@ func (r *Replica) advanceEpoch() {
 }
 
 // enterEpoch adopts an opening log. A voter then begins the view change to view v, and a learner
-// waits for a view to start. Spec Core BeginEpoch; Membership Open.
+// waits for a view to start. Spec: Core!BeginEpoch.
 func (r *Replica) enterEpoch(opening log, v wire.View) {
 	first := members.EpochOf(v).First()
 	voter := r.votersOf(v).Has(r.config.Replica)
@@ -202,7 +202,7 @@ func (r *Replica) openingView() *wire.StartView {
 }
 
 // tellEpoch helps a replica of an earlier epoch into this one, while no primary can. It sends the
-// opening log. If a view of the epoch has started since, it sends an empty log instead. Spec Tell.
+// opening log. If a view of the epoch has started since, it sends an empty log instead.
 func (r *Replica) tellEpoch(to wire.ReplicaID) {
 	if m := r.openingView(); m != nil {
 		r.send(to, m)

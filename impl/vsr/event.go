@@ -10,8 +10,8 @@ import (
 // Trace validation checks that the specification allows every step of a real replica. For that, the
 // core can record each step as an event, with the name of the spec's action and the state after it.
 
-// Action names an event: an action of spec/VSR.tla, or a finer event that changes nothing in
-// [State] (Event.Stutter).
+// Action names an event: a trace action of spec/actions.md, or a finer event that changes nothing
+// in [State] (Event.Stutter).
 type Action string
 
 // The actions of the specification that a core takes.
@@ -35,8 +35,8 @@ const (
 	ActionRecover                Action = "Recover"
 )
 
-// Events of checkpoints and state transfer, named as in spec/Transfer.tla. VSR.tla has no
-// checkpoints, so the header of a trace declares whether it contains these events.
+// Events of checkpoints and state transfer. Not every implementation has checkpoints, so the header
+// of a trace declares whether it contains these events.
 const (
 	EventTakeCheckpoint  Action = "TakeCheckpoint"
 	EventStartTransfer   Action = "StartTransfer"

@@ -9,7 +9,8 @@ import (
 // Backups must learn what is committed, and that the primary is alive, even if no requests arrive.
 // The primary therefore sends a Commit at a fixed period.
 
-// sendCommit is the primary's heartbeat: its commit number to every backup. VRR 4.1, step 6.
+// sendCommit is the primary's heartbeat: its commit number to every backup. Paper: section 4.1,
+// step 6.
 func (r *Replica) sendCommit() {
 	if r.abdicates() {
 		return
@@ -33,13 +34,13 @@ func (r *Replica) announce() {
 
 // sendCommitPoint sends this backup's commit number to the primary. The backup can no longer
 // acknowledge an op that it has released, so the primary may have no other way to commit it (R11).
-// Spec TransferLog ReceiveCommit.
+// Spec: Core!LearnCommit.
 func (r *Replica) sendCommitPoint() {
 	r.send(r.primaryOf(r.view), r.newCommit())
 }
 
-// adoptCommit raises the primary's commit max to the commit number that a backup has sent. Spec
-// Core LearnCommit; TransferLog ReceiveCommit.
+// adoptCommit raises the primary's commit max to the commit number that a backup has sent.
+// Spec: Core!LearnCommit.
 func (r *Replica) adoptCommit(m *wire.Commit) {
 	if m.Commit <= r.commitMax || m.Commit > r.log.head() {
 		r.refuse(RefuseStatus, m)

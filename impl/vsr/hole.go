@@ -92,7 +92,7 @@ func (r *Replica) ownBelow(next wire.PrepareID) []wire.PrepareID {
 }
 
 // takeBelow reports whether a prepare lies in the hole, and accepts it if so. The prepare waits in
-// a bounded buffer until the hash chain reaches it. Spec TransferLog RepairHeader, RepairPrepare.
+// a bounded buffer until the hash chain reaches it. Spec: Core!RepairHeaders.
 func (r *Replica) takeBelow(p *wire.Prepare) bool {
 	op := p.Header.Op
 	if !r.hasHole() || op <= r.commitMin || op > r.logUnderRepair().base.Op {
@@ -109,7 +109,7 @@ func (r *Replica) takeBelow(p *wire.Prepare) bool {
 }
 
 // descend extends the log downwards with the buffered prepares, as far as the hash chain reaches.
-// Spec Core RepairHeaders.
+// Spec: Core!RepairHeaders.
 func (r *Replica) descend() {
 	l := r.logUnderRepair()
 	var headers []wire.PrepareHeader // the highest first

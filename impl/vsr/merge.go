@@ -27,7 +27,7 @@ const (
 	PolicyReplicated
 )
 
-// Outcome is the result of merging a set of votes (R12; spec MergeVote Outcome).
+// Outcome is the result of merging a set of votes (R12).
 type Outcome uint8
 
 // The outcomes.
@@ -102,7 +102,7 @@ type Merge struct {
 // A vote may hold only a suffix of its log. All ops below that suffix are committed, so every vote
 // covers the ops that need a decision.
 //
-// Decide is a pure function. VRR 4.2, step 3; spec Core Decide; MergeVote; model/merge Decide.
+// Decide is a pure function. Paper: section 4.2, step 3. Spec: Core!Decide.
 func (v Votes) Decide() Merge {
 	if !v.haveQuorum() || !slices.ContainsFunc(v.Votes, v.hasLogOfEpoch) {
 		return Merge{Outcome: OutcomeAwaitingQuorum}
@@ -171,7 +171,7 @@ const (
 	fateOpen
 )
 
-// fate decides one op of the canonical log. Spec Core Fate; MergeVote Fate.
+// fate decides one op of the canonical log. Spec: Core!Fate.
 func (v Votes) fate(h *wire.PrepareHeader, commit wire.Op) fate {
 	id := h.ID()
 	nacks, faulty := 0, 0
@@ -205,8 +205,7 @@ func (v Votes) fate(h *wire.PrepareHeader, commit wire.Op) fate {
 type evidence struct{ proves, nacks, faulty bool }
 
 // evidenceOf returns a vote's evidence about a prepare. A trusted log nacks a prepare that it
-// lacks, because no commit can have counted that replica's acknowledgement. Spec Core Nacks;
-// MergeVote Proves, Nacks, KnowsLoss.
+// lacks, because no commit can have counted that replica's acknowledgement. Spec: Core!Nacks.
 func evidenceOf(vote *wire.DoViewChange, id wire.PrepareID) evidence {
 	l := logOfVote(vote)
 	if !l.contains(id) {

@@ -2,7 +2,7 @@ package vsr
 
 import "github.com/viewstamp/viewstamp/impl/wire"
 
-// Footing is the state that a model checker needs to compare a core with Transfer.tla: the log, the
+// Footing is the state that a model checker needs to compare a core with a model: the log, the
 // stored bodies and any state transfer. [State], which traces record, is too coarse for that.
 type Footing struct {
 	// Applied is the last executed op. Handed is the op that is being executed, or zero.

@@ -6,9 +6,9 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
-// This file is the normal case of the protocol (VRR 4.1). The primary orders each request as a
-// prepare, the backups store and acknowledge it, and the op commits once a replication quorum has
-// stored it.
+// This file is the normal case of the protocol (section 4.1 of the paper). The primary orders each
+// request as a prepare, the backups store and acknowledge it, and the op commits once a replication
+// quorum has stored it.
 
 // appending is a prepare that is being stored at the head of the log.
 type appending struct {
@@ -36,8 +36,7 @@ type inFlight struct {
 // request and asks the host to store the prepare. If the pipeline is full, or to be gathered, the
 // request waits in the queue. The host has already set its timestamp.
 //
-// VRR 4.1, steps 1 to 3. Spec Core Request. VSR's ClientRequest happens when the prepare is sent:
-// at once with Config.EarlyPrepare, and otherwise when it is stored.
+// Paper: section 4.1, steps 1 to 3. Spec: Core!Request.
 func (r *Replica) onRequest(m *wire.Request) {
 	if !r.queueHasSpace(m) {
 		r.prepareQueued() // Gathered requests must not crowd this one out, nor follow it.
@@ -115,7 +114,7 @@ func (r *Replica) next() (wire.Op, wire.Checksum) {
 
 // appendPrepare asks the host to store the next prepare of the log. requests are those of a batch
 // that this primary has made.
-// Spec Core Request.
+// Spec: Core!Request.
 func (r *Replica) appendPrepare(p *wire.Prepare, requests []*wire.Request) {
 	r.appending = append(r.appending, appending{prepare: p, requests: requests})
 	r.out.StorePrepares = append(r.out.StorePrepares,
@@ -128,7 +127,8 @@ func (r *Replica) appendPrepare(p *wire.Prepare, requests []*wire.Request) {
 // sendsEarly reports whether the prepares that are being stored have been sent already (R23).
 func (r *Replica) sendsEarly() bool { return r.config.EarlyPrepare && r.isPrimary() }
 
-// sendPrepare sends a new prepare to every backup. Spec Core Request; VSR ClientRequest.
+// sendPrepare sends a new prepare to every backup: at once with Config.EarlyPrepare, and otherwise
+// when it is stored. Spec: Core!Request.
 func (r *Replica) sendPrepare(p *wire.Prepare) {
 	h := &p.Header
 	r.emit(Event{
@@ -140,8 +140,7 @@ func (r *Replica) sendPrepare(p *wire.Prepare) {
 // onPrepare handles a Prepare at a backup. A Prepare of the current view also counts as a
 // heartbeat. With the pre-vote only the next op does, since a stalled primary retransmits (R26).
 //
-// VRR 4.1, step 4. Spec Core BeginAppend. VSR's ReceivePrepare happens later, when the prepare is
-// stored.
+// Paper: section 4.1, step 4. Spec: Core!BeginAppend.
 func (r *Replica) onPrepare(m *wire.Prepare) {
 	next, _ := r.next()
 	if m.Header.View == r.view && r.isBackup() && (m.Header.Op == next || !r.preVote.enabled) {
@@ -153,7 +152,7 @@ func (r *Replica) onPrepare(m *wire.Prepare) {
 // admit classifies a prepare, from the primary or from repair, and acts on its class (R8). The op
 // number alone cannot tell a duplicate from a missing body, so nothing is dropped before classify
 // has run.
-// Spec Core BeginAppend.
+// Spec: Core!BeginAppend.
 func (r *Replica) admit(m *wire.Prepare) {
 	class := r.classify(&m.Header)
 	if class == AdmitFill && m.Header.Op > r.repairHead() {
@@ -199,7 +198,7 @@ func (r *Replica) admit(m *wire.Prepare) {
 // the log, so a replica never acknowledges an op that it has not stored (R3). Writes may complete
 // in any order; ops enter the log in op order. A fill adds the body of an op whose header is
 // already in the log.
-// Spec Core StoreAppend.
+// Spec: Core!StoreAppend.
 func (r *Replica) onPrepareStored(id wire.PrepareID) {
 	for i := range r.filling {
 		if r.filling[i] == id {
@@ -239,8 +238,8 @@ func (r *Replica) onPrepareStored(id wire.PrepareID) {
 }
 
 // onOwnPrepareStored puts the primary's own prepare into the pipeline, and sends it if that has not
-// happened yet. The op cannot commit earlier, however many backups have acknowledged it (R23). Spec
-// Core StoreAppend; VSR PrimaryStore.
+// happened yet. The op cannot commit earlier, however many backups have acknowledged it (R23).
+// Spec: Core!StoreAppend.
 func (r *Replica) onOwnPrepareStored(stored *appending) {
 	p := stored.prepare
 	entry := inFlight{id: p.Header.ID(), prepare: p, requests: stored.requests, oks: stored.oks}
@@ -262,7 +261,7 @@ func (r *Replica) onOwnPrepareStored(stored *appending) {
 
 // sendPrepareOK acknowledges a prepare to the primary. It sends nothing unless this replica is a
 // backup, has the header in its log and has stored the body (R3).
-// Spec Core Acknowledge.
+// Spec: Core!Acknowledge.
 func (r *Replica) sendPrepareOK(id wire.PrepareID) {
 	if r.installing() {
 		return // sendOwed acknowledges after the install (R21)
@@ -282,7 +281,7 @@ func (r *Replica) sendPrepareOK(id wire.PrepareID) {
 }
 
 // onPrepareOK counts a backup's acknowledgement, and commits each op that a replication quorum has
-// acknowledged. VRR 4.1, step 5; spec Core Commit; VSR PrimaryCommit.
+// acknowledged. Paper: section 4.1, step 5. Spec: Core!Commit.
 func (r *Replica) onPrepareOK(m *wire.PrepareOK) {
 	if m.View != r.view || !r.isPrimary() {
 		r.refuse(RefuseNotPrimary, m)
@@ -299,8 +298,7 @@ func (r *Replica) onPrepareOK(m *wire.PrepareOK) {
 }
 
 // commitPipeline commits ops from the front of the pipeline while a replication quorum has
-// acknowledged them. It only raises commit max; commitWalk executes the ops. Spec Core Commit; VSR
-// PrimaryCommit.
+// acknowledged them. It only raises commit max; commitWalk executes the ops. Spec: Core!Commit.
 func (r *Replica) commitPipeline() {
 	for len(r.pipeline) > 0 && r.pipeline[0].oks.count() >= r.quorums.Replication {
 		if r.mutantHasSecondDriver() {
@@ -336,8 +334,8 @@ func (r *Replica) acknowledgements(id wire.PrepareID) *replicaSet {
 }
 
 // onCommit handles the primary's heartbeat, which carries its commit number. A heartbeat of a view
-// that this replica has not joined makes it ask for that view's StartView. VRR 4.1, steps 6 and 7;
-// spec Core LearnCommit; VSR ReceiveCommit.
+// that this replica has not joined makes it ask for that view's StartView. Paper: section 4.1,
+// steps 6 and 7. Spec: Core!LearnCommit.
 func (r *Replica) onCommit(m *wire.Commit) {
 	switch {
 	case m.View > r.view:
@@ -372,7 +370,7 @@ func (r *Replica) learnCommitFrom(h *wire.PrepareHeader) {
 }
 
 // learnCommit raises a backup's commit max to a commit number of its primary, and reports whether
-// that number was new. Spec Core LearnCommit; VSR ReceiveCommit.
+// that number was new. Spec: Core!LearnCommit.
 func (r *Replica) learnCommit(commit wire.Op) bool {
 	if commit <= r.commitMax {
 		return false

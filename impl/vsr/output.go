@@ -104,7 +104,7 @@ type Read struct {
 	To  wire.ReplicaID
 }
 
-// Status is what a replica is doing. VRR section 4.
+// Status is what a replica is doing. Paper: section 4.
 type Status uint8
 
 // The statuses.

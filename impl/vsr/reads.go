@@ -70,8 +70,8 @@ type waitingRead struct {
 
 func (s *reads) waiting() int { return len(s.next) + len(s.asked) + len(s.confirmed) }
 
-// onReadRequest accepts or refuses a read. A local read is answered at once, in any status. Spec
-// Core ReceiveRead; Reads ReceiveRead, ReadLocally; R19.
+// onReadRequest accepts or refuses a read. A local read is answered at once, in any status.
+// Spec: Core!ReceiveRead; R19.
 func (r *Replica) onReadRequest(in ReadRequest) {
 	switch {
 	case in.Level == ReadLocal:
@@ -95,7 +95,8 @@ func (r *Replica) onReadRequest(in ReadRequest) {
 
 // readIndex returns the last op that a read arriving now must see. That is commit max, or the last
 // op inherited from an earlier view if it is higher. An earlier primary may have acknowledged an
-// inherited op, although this primary does not know yet that it is committed. Spec Index.
+// inherited op, although this primary does not know yet that it is committed.
+// Spec: Core!ReceiveRead.
 func (r *Replica) readIndex() wire.Op {
 	index := r.commitMax
 	for i := range r.pipeline {
@@ -141,8 +142,8 @@ func (r *Replica) repeatRound() {
 // onConfirmView confirms a view to a primary that serves a read, or to a wiped replica that was
 // offered the view's log (R16). This replica need not have adopted that log. It only must not have
 // entered a higher view. Its view is durable, so a restart cannot make it confirm a view that it
-// has left (R1). A recovering replica confirms nothing. Spec Core ConfirmReads, ConfirmToWiped;
-// Reads ConfirmView.
+// has left (R1). A recovering replica confirms nothing. Spec: Core!ConfirmReads,
+// Core!ConfirmToWiped.
 func (r *Replica) onConfirmView(m *wire.ConfirmView) {
 	switch {
 	case m.View > r.view:
@@ -179,7 +180,7 @@ func (r *Replica) onConfirmViewOK(m *wire.ConfirmViewOK) {
 }
 
 // finishRound ends the round once a replication quorum has confirmed the view, and begins the
-// next if reads have arrived meanwhile. Spec Confirmed.
+// next if reads have arrived meanwhile. Spec: Core!ConfirmReads.
 func (r *Replica) finishRound() {
 	s := &r.reads
 	if s.oks.count() < r.quorums.Replication {
@@ -194,8 +195,8 @@ func (r *Replica) finishRound() {
 }
 
 // answerReads answers the confirmed reads whose index is executed. It runs after each step. Indexes
-// never decrease along the list, so it stops at the first read that must wait. Spec Core
-// AnswerRead; Reads AnswerRead.
+// never decrease along the list, so it stops at the first read that must wait.
+// Spec: Core!AnswerRead.
 func (r *Replica) answerReads() {
 	s := &r.reads
 	done := 0

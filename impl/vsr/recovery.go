@@ -9,13 +9,14 @@ import (
 )
 
 // A restarted replica does not know what happened while it was down. It restores its durable state,
-// and then probes for the primary's current log before it takes part again (VRR 4.3).
+// and then probes for the primary's current log before it takes part again (section 4.3 of the
+// paper).
 
 // recover restores view, log view, log and bodies from storage (R1, R2, R3). Commit numbers are not
 // stored; the replica restarts from its checkpoint and learns the rest from the primary. Unless the
 // storage is newly formatted, the replica starts in status recovering. A primary therefore never
-// continues its view, in which it may have sent a prepare that it has lost (R23). Spec Core
-// Restart; VSR Restart.
+// continues its view, in which it may have sent a prepare that it has lost (R23).
+// Spec: Core!Restart.
 func (r *Replica) recover(stored Recovered) error {
 	l, err := stored.log()
 	if err != nil {
@@ -60,7 +61,7 @@ func (r *Replica) recover(stored Recovered) error {
 	return nil
 }
 
-// create starts a voter of epoch 0 on new storage. Spec Core Create.
+// create starts a voter of epoch 0 on new storage. Spec: Core!Create.
 func (r *Replica) create() {
 	if r.epochOf(r.config.Born) > r.epoch {
 		r.status = StatusRecovering // The group has no view 0; see beginInEpoch.
@@ -143,7 +144,7 @@ func (r *Replica) askStartView(of wire.ReplicaID) {
 //
 // A recovering replica may have acknowledged ops of this view before it crashed. It therefore gets
 // the current log, marked with the incarnation of its probe. A replica that was never in the view
-// gets the StartView that began it. Spec Core ReceiveProbe; VSR AnswerProbe; R4, R11.
+// gets the StartView that began it. Spec: Core!ReceiveProbe; R4, R11.
 func (r *Replica) onRequestStartView(m *wire.RequestStartView) {
 	switch {
 	case !r.isPrimary():
@@ -166,7 +167,7 @@ func (r *Replica) onRequestStartView(m *wire.RequestStartView) {
 //
 // The prober may have acknowledged such a prepare before it crashed. It replaces its log with the
 // answer, so an earlier answer would delete a copy that this primary counts. Later prepares do not
-// matter, because a recovering replica acknowledges nothing. Spec Core ReceiveProbe; VSR Ahead.
+// matter, because a recovering replica acknowledges nothing. Spec: Core!ReceiveProbe.
 func (r *Replica) onProbe(m *wire.RequestStartView) {
 	if len(r.appending) == 0 || !r.sendsEarly() || r.mutantAnswersBeforeStore() {
 		r.answerProbe(m)
@@ -177,8 +178,7 @@ func (r *Replica) onProbe(m *wire.RequestStartView) {
 		func(old *wire.RequestStartView) bool { return old.Replica == m.Replica }), m)
 }
 
-// answerProbe sends the current log to a recovering replica. Spec Core ReceiveProbe; VSR
-// AnswerProbe.
+// answerProbe sends the current log to a recovering replica. Spec: Core!ReceiveProbe.
 func (r *Replica) answerProbe(m *wire.RequestStartView) {
 	to, answer := m.From(), r.newStartView(r.commitMax)
 	answer.Incarnation = m.Incarnation

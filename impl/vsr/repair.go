@@ -201,7 +201,7 @@ func (r *Replica) onPreparesRead(in PreparesRead) {
 }
 
 // onRepairPrepare handles a prepare that this replica requested, or that the primary retransmits.
-// Spec Core BeginFill; VSR RepairPrepare, or ReceivePrepare if the prepare extends the log.
+// Spec: Core!BeginFill, or Core!BeginAppend if the prepare extends the log.
 func (r *Replica) onRepairPrepare(m *wire.RepairPrepare) {
 	p := &m.Prepare
 	if r.takeBelow(p) {
@@ -237,7 +237,7 @@ func (r *Replica) isFilling(id wire.PrepareID) bool {
 }
 
 // fill stores the body of an op whose header is already known.
-// Spec Core BeginFill.
+// Spec: Core!BeginFill.
 func (r *Replica) fill(p *wire.Prepare) {
 	r.filling = append(r.filling, p.Header.ID())
 	r.out.StorePrepares = append(r.out.StorePrepares, StorePrepare{
@@ -276,14 +276,14 @@ func (r *Replica) lacksBelow(op wire.Op) bool {
 //
 // The host must refuse such a fill instead of holding it. A pending write delays every change of
 // view or head, and so also a state transfer, which may be the only way to free space (R17, R21).
-// Spec TransferLog RepairHeader, without the body.
+// Spec: Core!RefuseFill.
 type FillRefused struct{ ID wire.PrepareID }
 
 func (FillRefused) isInput() {}
 
 // onFillRefused gives up a body until the next repair. If the op is committed, it is marked as
 // possibly acknowledged, so that this replica's vote does not nack it (R12).
-// Spec Core RefuseFill.
+// Spec: Core!RefuseFill.
 func (r *Replica) onFillRefused(id wire.PrepareID) {
 	r.filling = slices.DeleteFunc(r.filling, func(x wire.PrepareID) bool { return x == id })
 	known := r.journal.has(id) || r.missing.isFaulty(id) || r.missing.isMaybeAcked(id)
@@ -295,7 +295,7 @@ func (r *Replica) onFillRefused(id wire.PrepareID) {
 
 // onFilled acknowledges a repaired op and resumes the walk. A primary-elect checks on its next tick
 // whether this was the last missing body.
-// Spec Core StoreFill.
+// Spec: Core!StoreFill.
 func (r *Replica) onFilled(id wire.PrepareID) {
 	r.journal.add(id)
 	r.missing.found(id)

@@ -7,8 +7,7 @@ package vsr
 // The host cannot copy the old record instead, because a replay would then cut off the ops prepared
 // since (mutant move_verbatim).
 //
-// Source: R2, R17; spec/Journal.tla RepeatState (above a new checkpoint), spec/JournalGroups.tla
-// Move (without one). To the protocol it is a stutter: neither log nor view changes.
+// Source: R2, R17; Disk!RepeatState. To the protocol it is a stutter: neither log nor view changes.
 type RepeatState struct{}
 
 func (RepeatState) isInput() {}

@@ -91,7 +91,7 @@ type Replica struct {
 // New returns a replica in the state that its storage holds.
 //
 // It fails if the configuration is invalid or the recovered state is inconsistent. Source: R1, R2,
-// R16; spec Core Restart; VSR Restart.
+// R16. Spec: Core!Restart.
 func New(config Config, recovered Recovered) (*Replica, error) {
 	config.Limits = config.Limits.withDefaults()
 	config.Timers = config.Timers.withDefaults()

@@ -48,7 +48,7 @@ func (r *Replica) enableSeals() {
 	}
 }
 
-// mayVote reports whether enough replicas have left the earlier views. Spec Core MayVote.
+// mayVote reports whether enough replicas have left the earlier views. Spec: Core!MayVote.
 func (r *Replica) mayVote() bool {
 	if r.seal.enabled {
 		return r.seal.done
@@ -84,7 +84,7 @@ func (r *Replica) advanceSeal(m *wire.StartViewChange) {
 
 // beginSeal records a boot that has announced the view, and begins a new question. The earlier
 // answers do not count for it, because their senders may have lost their disks before that boot
-// entered the view. Spec Core BeginSeal.
+// entered the view. Spec: Core!BeginSeal.
 func (r *Replica) beginSeal(from wire.ReplicaID, boot wire.Incarnation) {
 	s := &r.seal
 	s.boots[from] = boot
@@ -100,7 +100,7 @@ func (r *Replica) asksForSeal() bool {
 	return !r.seal.done && r.seal.heard.count() >= r.quorums.ViewChange
 }
 
-// confirmSeal answers a question. Spec Core ConfirmSeal.
+// confirmSeal answers a question. Spec: Core!ConfirmSeal.
 func (r *Replica) confirmSeal(m *wire.StartViewChange) {
 	answer := r.newAnnouncement()
 	answer.Asker, answer.Round = m.Incarnation, m.Round
@@ -110,7 +110,7 @@ func (r *Replica) confirmSeal(m *wire.StartViewChange) {
 	}, m.Round)
 }
 
-// countAnswer seals the view once a quorum has answered the latest question. Spec Core Seal.
+// countAnswer seals the view once a quorum has answered the latest question. Spec: Core!Seal.
 func (r *Replica) countAnswer(from wire.ReplicaID) {
 	r.seal.stayed.add(uint8(from))
 	if r.seal.stayed.count() >= r.quorums.ViewChange {

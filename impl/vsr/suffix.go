@@ -22,7 +22,7 @@ func tooFarAhead(h *wire.PrepareHeader) bool { return h.Op-min(h.Op, h.Commit) >
 // suffix returns the part of a log that a StartView or a vote carries: at least Config.Suffix
 // headers, and every op that may be uncommitted. The head's header also holds a commit number. The
 // pipeline's depth therefore bounds the uncommitted part, even after a restart has reset commit.
-// R11; spec TransferLog StartViewOf.
+// Source: R11.
 func (r *Replica) suffix(l log, commit wire.Op) log {
 	head := l.head()
 	if l.has(head) {

@@ -127,8 +127,7 @@ func (r *Replica) installing() bool { return r.transfer.stage > stageFetching }
 
 // acceptable reports whether a checkpoint may be installed. It must be above commit min and in the
 // hash chain of the adopted log. This replica must also know that it is committed, because the
-// chain includes uncommitted ops and the sender's offer is no proof. Spec TransferInstall
-// Acceptable.
+// chain includes uncommitted ops and the sender's offer is no proof. Spec: Core!MayInstall.
 func (r *Replica) acceptable(checkpoint wire.PrepareID) bool {
 	l, known := r.logUnderRepair(), r.commitMax
 	if r.merged != nil {
@@ -150,8 +149,7 @@ func (r *Replica) needs(checkpoint wire.Op) bool {
 	return lacks && from > r.commitMin && from <= checkpoint
 }
 
-// onCheckpointChunk handles an offer, or the next chunk of the checkpoint being fetched. Spec
-// TransferInstall FetchChunk.
+// onCheckpointChunk handles an offer, or the next chunk of the checkpoint being fetched.
 func (r *Replica) onCheckpointChunk(m *wire.CheckpointChunk) {
 	t := &r.transfer
 	switch {
@@ -221,8 +219,7 @@ func (r *Replica) onOffer(m *wire.CheckpointChunk) {
 }
 
 // startTransfer begins or resumes the fetch of a checkpoint. A primary-elect first makes its merged
-// log durable, because an install moves the base of the durable log. Spec Core StartTransfer;
-// TransferInstall StartTransfer.
+// log durable, because an install moves the base of the durable log. Spec: Core!StartTransfer.
 func (r *Replica) startTransfer(target wire.PrepareID, from wire.ReplicaID) {
 	if r.merged != nil && r.logView != r.view {
 		r.adoptMerged(from)
@@ -244,11 +241,11 @@ func (r *Replica) startTransfer(target wire.PrepareID, from wire.ReplicaID) {
 }
 
 // adoptMerged makes the log that a primary-elect is repairing durable before its view starts,
-// because it needs ops that all others have released. Spec TransferLog MergeVotes.
+// because it needs ops that all others have released.
 //
 // The transfer begins at the next offer, so repair returns to the peer that has made this one. It
 // may be the only peer with a checkpoint, and a round through the others can outlast the view.
-// Spec Core BeginAdoptMerged.
+// Spec: Core!BeginAdoptMerged.
 func (r *Replica) adoptMerged(offeredBy wire.ReplicaID) {
 	if len(r.merged.open) > 0 {
 		return // an op is undecided
@@ -299,8 +296,8 @@ func (r *Replica) repeatTransfer() {
 }
 
 // takeAnotherSender continues with the next peer, which may have the same checkpoint. After about
-// one round through all peers it abandons the transfer, and the next offer starts another. Spec
-// TransferInstall ResumeTransfer, AbandonTransfer.
+// one round through all peers it abandons the transfer, and the next offer starts another.
+// Spec: Core!AbandonTransfer.
 func (r *Replica) takeAnotherSender() {
 	t := &r.timers.transfer
 	t.backoff(r)
@@ -325,7 +322,7 @@ func (r *Replica) abandonTransfer() {
 
 // dropTransfer ends a fetch because the view has ended, no sender answers, or it is no longer
 // needed. The fetched bytes are kept, in case the same checkpoint is offered again.
-// Spec Core AbandonTransfer.
+// Spec: Core!AbandonTransfer.
 func (r *Replica) dropTransfer() {
 	if r.transfer.stage != stageFetching {
 		return
@@ -340,7 +337,7 @@ func (r *Replica) dropTransfer() {
 }
 
 // advanceTransfer begins the install once every chunk is stored and the state machine is idle.
-// Spec Core BeginInstall.
+// Spec: Core!BeginInstall.
 func (r *Replica) advanceTransfer() {
 	t := &r.transfer
 	fetched := t.stage == stageFetching && t.total > 0 && t.stored >= t.total && !t.storing
@@ -364,7 +361,7 @@ func (r *Replica) advanceTransfer() {
 }
 
 // onCheckpointInstalled continues a transfer with the state record over the new base.
-// Spec TransferInstall Install.
+// Spec: Core!Install.
 func (r *Replica) onCheckpointInstalled(in CheckpointInstalled) {
 	if r.transfer.stage != stageInstalling || r.transfer.target != in.ID {
 		r.violated("CheckpointInstalled reports an install that was asked for",
@@ -388,7 +385,7 @@ func (r *Replica) onCheckpointRefused(id wire.PrepareID) {
 
 // finishTransfer applies a durable install to the state in memory. The checkpoint supersedes any op
 // that was being executed.
-// Spec Core Install.
+// Spec: Core!Install.
 func (r *Replica) finishTransfer(id wire.PrepareID) {
 	r.appliedAt = r.transfer.timestamp
 	r.transfer = transfer{}

@@ -58,8 +58,8 @@ func (r *Replica) askHead() {
 }
 
 // raiseHead adopts a StartView of this backup's current view whose log is longer than its own. No
-// op is replaced, but the ops between the old head and the suffix may become a hole. Spec
-// TransferLog RaiseHead; R7.
+// op is replaced, but the ops between the old head and the suffix may become a hole.
+// Spec: Core!BeginAdopt; R7.
 func (r *Replica) raiseHead(m *wire.StartView, l log) {
 	if len(r.appending) > 0 {
 		r.refuse(RefuseInTransition, m) // The log is still growing through appends.

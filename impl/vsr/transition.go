@@ -38,7 +38,7 @@ const (
 )
 
 // enterView begins a transition to view v that keeps the log.
-// Spec Core BeginViewChange.
+// Spec: Core!BeginViewChange.
 func (r *Replica) enterView(v wire.View, apply func(*Replica)) {
 	r.transition = &transition{phase: phaseDraining, view: v, apply: apply, voters: r.votersOf(v)}
 	r.recordTransition(eventBeginViewChange, 0)
@@ -119,7 +119,7 @@ func (r *Replica) onSuperblockStored(stored Superblock) {
 	r.takeEffect()
 }
 
-// takeEffect puts a durable view or log into effect. Spec Core AdoptMerged, EnterEpoch.
+// takeEffect puts a durable view or log into effect. Spec: Core!AdoptMerged, Core!EnterEpoch.
 func (r *Replica) takeEffect() {
 	// This emits an event, so it comes first. Until apply has run, the replica has the new view with
 	// the old status, and no event may show that state.

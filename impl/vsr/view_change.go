@@ -7,9 +7,10 @@ import (
 )
 
 // When the primary fails, the replicas must agree on a new primary and a log that keeps every
-// committed op (VRR 4.2). Each replica announces the next view with StartViewChange, and sends its
-// vote, a DoViewChange, to that view's primary-elect. The primary-elect merges the votes
-// (merge.go), repairs missing bodies, and starts the view with StartView.
+// committed op (section 4.2 of the paper). Each replica announces the next view with
+// StartViewChange, and sends its vote, a DoViewChange, to that view's primary-elect. The
+// primary-elect merges the votes (merge.go), repairs missing bodies, and starts the view with
+// StartView.
 
 // merged is the log that a primary-elect has chosen from the votes. It starts its view with this
 // log once it has stored every body (R13).
@@ -27,7 +28,7 @@ type merged struct {
 // startViewChange moves the replica to the next view. It runs when the primary is silent, a view
 // change times out, no primary answers a recovery probe, or the host sends LeaveView. With the
 // pre-vote, a timeout first needs the grants of a quorum (R26). The new view is durable before
-// StartViewChange is sent (R1). VRR 4.2, step 1; spec Core BeginViewChange; VSR StartViewChange.
+// StartViewChange is sent (R1). Paper: section 4.2, step 1. Spec: Core!BeginViewChange.
 func (r *Replica) startViewChange() {
 	if r.transition != nil {
 		return // a change of view or log is already being stored
@@ -45,8 +46,8 @@ func (r *Replica) startViewChange() {
 	})
 }
 
-// onStartViewChange joins the sender's view change and counts the sender. VRR 4.2, step 1; spec
-// Core BeginViewChange; VSR ReceiveStartViewChange.
+// onStartViewChange joins the sender's view change and counts the sender. Paper: section 4.2, step
+// 1. Spec: Core!BeginViewChange.
 func (r *Replica) onStartViewChange(m *wire.StartViewChange) {
 	if !m.Incarnation.IsZero() {
 		r.enableSeals() // A new disk may not have learned of the cluster's feature level yet.
@@ -108,7 +109,7 @@ func (r *Replica) joinViewChange(m wire.Message, join func(*Replica)) {
 	}
 }
 
-// enteredViewChange announces a view that has become durable. Spec Core EnterViewChange.
+// enteredViewChange announces a view that has become durable. Spec: Core!EnterViewChange.
 func (r *Replica) enteredViewChange(action Action, v wire.View, from wire.ReplicaID) {
 	r.status = StatusViewChange
 	r.svcFrom.add(uint8(r.config.Replica))
@@ -124,7 +125,7 @@ func (r *Replica) broadcastStartViewChange() {
 }
 
 // sendDoViewChange sends this replica's vote to the primary-elect once a view-change quorum has
-// left the old view. VRR 4.2, step 2; R12; spec Core SendVote; VSR SendDoViewChange.
+// left the old view. Paper: section 4.2, step 2; R12. Spec: Core!SendVote.
 func (r *Replica) sendDoViewChange() {
 	if !r.mayVote() {
 		return
@@ -145,7 +146,7 @@ func (r *Replica) sendDoViewChange() {
 // For each op the vote reports the body as present, as faulty (stored once, now corrupt), or
 // nacked. A nack states that this replica never acknowledged the op. A replica with an untrusted
 // log cannot know that, so it nacks nothing (R15).
-// Spec Core VoteOf.
+// Spec: Core!VoteOf.
 func (r *Replica) newVote() *wire.DoViewChange {
 	l := r.suffix(r.log, r.commitMin)
 	n := len(l.headers)
@@ -173,7 +174,7 @@ func (r *Replica) newVote() *wire.DoViewChange {
 	return vote
 }
 
-// onDoViewChange collects the votes at the primary-elect. VRR 4.2, step 3.
+// onDoViewChange collects the votes at the primary-elect. Paper: section 4.2, step 3.
 func (r *Replica) onDoViewChange(m *wire.DoViewChange) {
 	if r.primaryOf(m.View) != r.config.Replica {
 		r.refuse(RefuseNotPrimary, m)
@@ -197,7 +198,7 @@ func (r *Replica) onDoViewChange(m *wire.DoViewChange) {
 // own. The primary-elect then waits until repair has fetched every body of that log.
 //
 // An op is open if no vote has its body and too few votes nack it. While an op is open, each
-// further vote repeats the merge. VRR 4.2, step 3; R12; spec Core Merge; VSR MergeVotes.
+// further vote repeats the merge. Paper: section 4.2, step 3; R12. Spec: Core!Merge.
 func (r *Replica) mergeVotes() {
 	held := r.heldVotes()
 	if r.merged != nil && (len(r.merged.open) == 0 || len(held) == len(r.merged.voters)) {
@@ -225,7 +226,7 @@ func (r *Replica) heldVotes() []*wire.DoViewChange {
 
 // heldForMerge reports whether the primary-elect stores a body, which its vote may not have shown.
 // Only bodies of its own log or of the merged log count. A body that an earlier view change left in
-// the journal does not, because this replica's vote nacks that op. Spec Merge!HeldOf.
+// the journal does not, because this replica's vote nacks that op. Spec: Core!Fate.
 func (r *Replica) heldForMerge(id wire.PrepareID) bool {
 	ofLog := r.log.contains(id) || r.merged != nil && r.merged.log.contains(id)
 	return ofLog && r.journal.has(id)
@@ -242,7 +243,7 @@ func (r *Replica) decide(votes []*wire.DoViewChange) Merge {
 // acceptMerge makes the result of a merge the merged log, and starts the repair of its missing
 // bodies. It returns false and keeps the previous merged log if the votes are no quorum, if the
 // result lacks a committed op, or if allDecided is set and an op is open.
-// Spec Core Merge.
+// Spec: Core!Merge.
 func (r *Replica) acceptMerge(votes []*wire.DoViewChange, m Merge, allDecided bool) bool {
 	r.outcomes[m.Outcome]++
 	if m.Outcome == OutcomeAwaitingQuorum || allDecided && m.Outcome != OutcomeReady {
@@ -277,7 +278,7 @@ func (r *Replica) acceptMerge(votes []*wire.DoViewChange, m Merge, allDecided bo
 }
 
 // completed extends a merged log downwards with the headers that this replica and the voters hold
-// below its base. Spec TransferLog MergeVotes.
+// below its base. Spec: Core!Merge.
 func (r *Replica) completed(l log, votes []*wire.DoViewChange) log {
 	l = r.fitted(l)
 	for range votes { // one vote's headers may connect to those of another
@@ -324,8 +325,8 @@ func (r *Replica) Lacks() wire.Op {
 }
 
 // startMergedView starts the view once every body of the merged log is stored (R13). The log and
-// the log view become durable first, then becomePrimary runs. VRR 4.2, step 4; spec Core BeginLead;
-// VSR BecomePrimary.
+// the log view become durable first, then becomePrimary runs. Paper: section 4.2, step 4.
+// Spec: Core!BeginLead.
 func (r *Replica) startMergedView() {
 	if r.lacksPrepares() && !r.mutantStartsWithoutBodies() || r.installing() {
 		return
@@ -338,7 +339,7 @@ func (r *Replica) startMergedView() {
 
 // becomePrimary puts the uncommitted ops of the new log into the pipeline and broadcasts StartView.
 // The backups acknowledge those ops again in the new view.
-// Spec Core Lead.
+// Spec: Core!Lead.
 func (r *Replica) becomePrimary(m *merged) {
 	r.status = StatusNormal
 	r.commitMax = max(r.commitMax, m.commit)
@@ -369,7 +370,7 @@ func (r *Replica) becomePrimary(m *merged) {
 // A recovering replica accepts only the answer to its own probe (R4). A delayed StartView from
 // before its crash could lack ops that it has acknowledged since.
 //
-// VRR 4.2, step 5; R11; spec Core BeginAdopt; VSR ReceiveStartView and Recover.
+// Paper: section 4.2, step 5; R11. Spec: Core!BeginAdopt.
 func (r *Replica) onStartView(m *wire.StartView) {
 	if m.From() != r.primaryOf(m.View) {
 		r.refuse(RefuseSender, m)
@@ -423,7 +424,7 @@ func (r *Replica) onStartView(m *wire.StartView) {
 
 // adopt makes the replica a backup of the view of m, after the new log is durable. It acknowledges
 // each uncommitted op whose body it has, and requests the missing bodies.
-// Spec Core Adopt.
+// Spec: Core!Adopt.
 func (r *Replica) adopt(action Action, m *wire.StartView) {
 	r.status = StatusNormal
 	r.commitMax = max(r.commitMax, m.Commit)

@@ -21,7 +21,7 @@ import "github.com/viewstamp/viewstamp/impl/wire"
 // The others may lose their disks in turn, so that quorum must have been beyond the old view at the
 // same time. seal.go makes sure of that.
 //
-// Spec Core Wipe, MayRecover; mutants wiped_votes, wiped_any_view, wiped_is_trusted.
+// Spec: Core!Wipe, Core!MayRecover; mutants wiped_votes, wiped_any_view, wiped_is_trusted.
 
 // lostDisk is the state of a replica that has lost its disk and has not rejoined yet.
 type lostDisk struct {
@@ -41,7 +41,7 @@ type lostDisk struct {
 
 // abstain sends a blank vote for the view of m, if a view-change quorum of the others has left for
 // that view. No earlier view can then be confirmed to this replica, in this boot or a later one. It
-// could otherwise acknowledge ops there that its vote hides. Spec Core Abstain; Merge Abstain.
+// could otherwise acknowledge ops there that its vote hides. Spec: Core!Abstain.
 func (r *Replica) abstain(m *wire.StartViewChange) {
 	lost := &r.lost
 	primary := r.primaryOf(m.View)
@@ -79,8 +79,8 @@ func (r *Replica) mayAbstain(m *wire.StartViewChange) bool {
 	return left >= QuorumsOf(voters.Count()).ViewChange
 }
 
-// isBlank reports whether a vote has no log, as that of a replica that abstains. Spec Core IsBlank;
-// MergeVote Blank.
+// isBlank reports whether a vote has no log, as that of a replica that abstains.
+// Spec: Core!IsBlank.
 func isBlank(vote *wire.DoViewChange) bool {
 	return vote.Untrusted && vote.LogView == 0 && logOfVote(vote).head() == 0 &&
 		len(vote.Detached) == 0
@@ -110,8 +110,7 @@ func (r *Replica) considerView(m *wire.StartView) bool {
 }
 
 // viewIsSafe reports whether enough others have confirmed the offered view. The rest, together with
-// this replica, must be fewer than a view-change quorum. Spec Core MayRecover; Merge
-// ReceiveStartView.
+// this replica, must be fewer than a view-change quorum. Spec: Core!MayRecover.
 func (r *Replica) viewIsSafe() bool {
 	voters := r.votersOf(r.lost.offered.View).Count()
 	enough := voters - QuorumsOf(voters).ViewChange + 1

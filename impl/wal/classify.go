@@ -6,7 +6,7 @@ package wal
 // classifyRest gives a reason to every nonzero sector in the remainder of a file. end is true if
 // the log ends at or before from, and false if the log continues in the next file.
 //
-// Source: spec/JournalBoot.tla Misplaced.
+// Source: R14.
 func (s *scanner) classifyRest(from place, end bool) error {
 	b, err := s.reader.load(from.file)
 	if err != nil {

@@ -119,7 +119,7 @@
 // previous batch's checksum at offset 112. File and offset record where the batch belongs; a batch
 // found elsewhere was misdirected or is left over in a recycled file.
 //
-// Source: R2, R3, R14, R15, R17; spec/Journal.tla with Twin and Misdirects.
+// Source: R2, R3, R14, R15, R17; spec/Disk.tla.
 //
 // # Limits
 //

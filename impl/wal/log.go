@@ -225,7 +225,7 @@ func (l *Log) AppendAwaited(state Record) (Sequence, error) {
 // usable. ErrPoisoned follows an earlier failure. Any other error is a disk error, and poisons the
 // log.
 //
-// Source: spec/Journal.tla WriteBatch, CanWrite.
+// Source: Disk!Write.
 func (l *Log) Append(records ...Record) (Sequence, error) {
 	return l.append(records, reserveState, writeCached)
 }
@@ -393,7 +393,7 @@ func (l *Log) bodyCount(number uint32) int {
 // Errors: ErrPoisoned; disk errors. They poison the log, because a second sync could succeed
 // without writing anything.
 //
-// Source: spec/Journal.tla SyncWAL.
+// Source: Disk!Sync.
 func (l *Log) Sync() error {
 	if err := l.checkUsable("sync"); err != nil {
 		return err

@@ -37,7 +37,7 @@ var checksumLost = wire.Checksum{Lo: 1}
 // Errors: ErrFull if the disk is full, and bodies already copied do no harm; ErrPoisoned; disk
 // errors, which poison the log.
 //
-// Source: R17; spec/JournalGroups.tla Move, NoStall.
+// Source: R17; LogSpace!Move.
 func (l *Log) Move(checkpoints map[wire.GroupID]wire.Op) (int, error) {
 	if err := l.checkUsable("move bodies in"); err != nil {
 		return 0, err

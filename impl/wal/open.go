@@ -36,7 +36,7 @@ const fileBytesMax = 1 << 30
 // Errors: a foreign file or [*VersionError], with nothing changed; ErrFull if there is no space for
 // one batch; disk errors. Open recovers from any other content of the log's own files.
 //
-// Source: R14, R15; spec/JournalBoot.tla Boot.
+// Source: R14, R15; Disk!Open.
 func Open(disk storage.Disk, config Config) (*Log, Report, error) {
 	return OpenChecked(disk, config, func(Sequence, []Recovered) (string, error) { return "", nil })
 }

@@ -98,7 +98,7 @@ type scanner struct {
 // run scans the whole log. It follows the hash chain, skips a gap if later batches show that the
 // gap was once synced, and otherwise ends the log there.
 //
-// Source: R14; spec/JournalBoot.tla Scan.
+// Source: R14; Disk!Accept and Disk!Skip.
 func (s *scanner) run() error {
 	s.reader = newReader(s.files)
 	defer s.reader.stop()
@@ -336,7 +336,7 @@ func (s *scanner) verifyBodies(c scannedBatch, b []byte) (scannedBatch, bool, er
 //   - If both say "synced through 4", a power loss may have torn batch 5. The log ends after batch
 //     4, and batches 6 and 7 are orphaned.
 //
-// Source: R14; spec/JournalBoot.tla Resumes.
+// Source: R14; Disk!Skip.
 func (s *scanner) findResumePoint(from place) (scannedBatch, bool, error) {
 	var all []scannedBatch
 	for i := from.file; i < len(s.files); i++ {

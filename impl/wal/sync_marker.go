@@ -20,7 +20,7 @@ import (
 //
 // Errors: ErrPoisoned; disk errors, which poison the log.
 //
-// Source: R14. In spec/Journal.tla the marker corresponds to a batch of other groups.
+// Source: R14; Disk!WriteOther.
 func (l *Log) Vouch() error {
 	if err := l.Sync(); err != nil {
 		return err

@@ -129,7 +129,7 @@ const (
 )
 
 // StartViewChange says that the sender wants View, since it does not hear from the primary of
-// an older one. VRR 4.2, step 1.
+// an older one. Paper: section 4.2, step 1.
 type StartViewChange struct {
 	Cluster ClusterID
 	Group   GroupID
@@ -146,7 +146,7 @@ type StartViewChange struct {
 	Sealed bool
 }
 
-// DoViewChange is a vote for View and the sender's log. VRR 4.2, step 2; merge in R12.
+// DoViewChange is a vote for View and the sender's log. Paper: section 4.2, step 2; merge in R12.
 type DoViewChange struct {
 	Cluster ClusterID
 	Group   GroupID
@@ -175,7 +175,7 @@ type DoViewChange struct {
 }
 
 // StartView carries the log of View. Broadcast, Incarnation is zero; as the answer to a
-// [RequestStartView] it repeats the asker's. VRR 4.2, step 4; R11.
+// [RequestStartView] it repeats the asker's. Paper: section 4.2, step 4; R11.
 type StartView struct {
 	Cluster ClusterID
 	Group   GroupID

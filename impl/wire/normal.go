@@ -2,7 +2,7 @@ package wire
 
 import "fmt"
 
-// Frames of the normal case: Prepare, PrepareOK, Commit. VRR 4.1.
+// Frames of the normal case: Prepare, PrepareOK, Commit. Paper: section 4.1.
 
 const (
 	prepareClient          = 128

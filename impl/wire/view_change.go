@@ -3,7 +3,7 @@ package wire
 import "fmt"
 
 // Frames of a view change and of joining a view: StartViewChange, DoViewChange, StartView,
-// RequestStartView. VRR 4.2.
+// RequestStartView. Paper: section 4.2.
 
 const (
 	startViewChangeGroup       = 128

@@ -29,7 +29,7 @@ type Release func(map[wire.GroupID]wire.Op) error
 // old checkpoint in force, and Take may be called again. After any other error boot anew: the disk
 // has the old checkpoint or the new one.
 //
-// Source: R17; spec/Journal.tla Checkpoint.
+// Source: R17; Disk!TakeCheckpoint.
 func Take(disk storage.Disk, super *superblock.Store, release Release, parts ...Part) error {
 	states := make([]superblock.GroupState, 0, len(parts))
 	bases := map[wire.GroupID]wire.Op{}

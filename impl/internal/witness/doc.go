@@ -16,5 +16,5 @@
 //	 4  8  sequence number of the batch
 //	12 16  checksum of bytes 0 to 11
 //
-// Source: R15; spec/JournalBoot.tla Erase.
+// Source: R15; Disk!MustDoubt.
 package witness

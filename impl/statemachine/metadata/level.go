@@ -7,7 +7,7 @@ import (
 
 // A feature level names a set of operations, messages and stored formats. A build that executed an
 // operation which it does not know would diverge from the other replicas. So no operation of a
-// level is used until this log records that every node holds the level (R25; spec/Levels.tla).
+// level is used until this log records that every node holds the level (R25).
 
 const (
 	// OperationLevel proposes a feature level, and records that a node holds it. Its body is three

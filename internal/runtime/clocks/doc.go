@@ -11,5 +11,5 @@
 //
 // All times are microseconds since the Unix epoch.
 //
-// Source: R28; spec/Clocks.tla.
+// Source: R28.
 package clocks

@@ -280,7 +280,8 @@ func (s *rescue) lacksAnOp() bool {
 			newest = now
 		}
 		covered = max(covered, s.Core(int(r)).Standing().Checkpoint)
-		if s.canCheckpoint(int(r)) {
+		// A checkpoint of an op that has finished during a view change takes effect only in a view.
+		if s.canCheckpoint(int(r)) && s.Applied(int(r)) == now.CommitMin {
 			covered = max(covered, now.CommitMin)
 		}
 	}

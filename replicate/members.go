@@ -95,7 +95,9 @@ func (n *Node[M]) change(
 //
 // The configuration needs only Dir, and Key or TLS. Unlike Format, Join is safe at every start: it
 // changes nothing if the directory is formatted, but refuses it if own is another member's address,
-// or if the nodes that answer within a second are of another cluster.
+// or if the nodes that answer within a second are of another cluster. A cluster of the same name
+// with fewer members only causes a warning, because it may be a founder that has lost its disk. So
+// give each installation a new name.
 //
 // Errors: the context's; a member refuses the key or the cluster's name; those of [Format].
 func Join(ctx context.Context, config Config, own string, via ...string) error {

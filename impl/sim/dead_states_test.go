@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"flag"
 	"fmt"
 	"hash/maphash"
 	"math/rand/v2"
@@ -32,19 +33,21 @@ const (
 	longSearches = 30
 )
 
+var deadSeeds = flag.String("dead-seeds", "", "the seeds of TestNoStateIsDead, such as 7 or 1..50")
+
 func TestNoStateIsDead(t *testing.T) {
 	t.Parallel()
 	first, last := uint64(0), uint64(0)
-	if seeds := os.Getenv("VIEWSTAMP_DEAD_SEEDS"); seeds != "" {
+	if *deadSeeds != "" {
 		var err error
-		first, last, err = units.ParseSeeds(seeds)
+		first, last, err = units.ParseSeeds(*deadSeeds)
 		require.NoError(t, err)
 	} else if !testing.Short() {
 		first = rand.Uint64N(1 << 32) //nolint:forbidigo // A failure names its seed.
 		last = first + longSearches - 1
 	}
 	for seed := first; seed <= last; seed++ {
-		t.Run(fmt.Sprint("VIEWSTAMP_DEAD_SEEDS=", seed), func(t *testing.T) {
+		t.Run(fmt.Sprint("-dead-seeds=", seed), func(t *testing.T) {
 			t.Parallel()
 			y := newSearch()
 			if dead := y.run(seed, 0); dead != nil {

@@ -31,7 +31,7 @@ func TestAJournalNeedsNoMemoryForTheOpsThatItLacks(t *testing.T) {
 
 func TestAJournalIsASortedSetAcrossItsPages(t *testing.T) {
 	t.Parallel()
-	random := rand.New(rand.NewPCG(1, 1))
+	random := rand.New(rand.NewPCG(1, 1)) //nolint:forbidigo // The seed is fixed.
 	for range 200 {
 		var j journal
 		var want []wire.PrepareID

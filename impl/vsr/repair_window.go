@@ -62,9 +62,9 @@ func (r *Replica) windowDone(op wire.Op) {
 
 // repairSoon makes repair ask at the next tick, unless much of a hole's window is still to come.
 //
-// Suppose that a link carries 20 ops in a tick, and the window has 256. A request in each tick would
-// make the peer send each op 12 times. The next request therefore waits for the last RepairWindow
-// ops, which keep the link busy meanwhile.
+// Suppose that a link carries 20 ops in a tick, and the window has 256. A request in each tick
+// would make the peer send each op 12 times. The next request therefore waits for the last
+// RepairWindow ops, which keep the link busy meanwhile.
 func (r *Replica) repairSoon() {
 	if !r.awaitsMuchBelow() {
 		r.timers.repair.soon()

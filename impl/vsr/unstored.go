@@ -9,8 +9,8 @@ import (
 // unstored lists, in ascending order, the ops of a log whose bodies the journal lacks.
 //
 // Repair and the host ask for those ops several times in each tick. A replica that catches up can
-// have 180,000 unexecuted ops, so a scan of its log would take most of that tick. Each change of the
-// log or the journal updates this list instead.
+// have 180,000 unexecuted ops, so a scan of its log would take most of that tick. Each change of
+// the log or the journal updates this list instead.
 type unstored []wire.Op
 
 // unstoredOf scans some consecutive headers.

@@ -116,9 +116,9 @@ func (p *process) checkIgnored(h *replica.Host, forged wire.Message) {
 
 // mayForgeNext reports whether a backup would recognize a forgery of the op after m.
 //
-// Behind a gap it cannot check the parent yet. If it has no memory to keep that prepare, it asks for
-// the op until the op arrives or the view ends. A real primary stores each op that it has sent, or
-// leaves its view (R23). So a forgery behind a gap needs an op that the primary has.
+// Behind a gap it cannot check the parent yet. If it has no memory to keep that prepare, it asks
+// for the op until the op arrives or the view ends. A real primary stores each op that it has sent,
+// or leaves its view (R23). So a forgery behind a gap needs an op that the primary has.
 func (s *simulation) mayForgeNext(m *wire.Prepare, at *vsr.Standing) bool {
 	primary, group := s.processes[at.Primary], m.GroupID()
 	return m.Header.Op <= at.Head || !primary.Up || !primary.has(group) ||

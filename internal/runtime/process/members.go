@@ -126,9 +126,9 @@ func (j Joining) CheckPlace(ctx context.Context, directory string) error {
 // otherIdentity returns the identity in the answers, if it differs from a stored one that none of
 // them has. Otherwise it returns "".
 //
-// A smaller cluster of the same name only gets a warning. It may be a founder that has lost its disk
-// and was formatted again, which stops once its former peers dial it (R31). The directory may also
-// be left from a larger, earlier cluster, but nothing tells the two cases apart.
+// A smaller cluster of the same name only gets a warning. It may be a founder that has lost its
+// disk and was formatted again, which stops once its former peers dial it (R31). The directory may
+// also be left from a larger, earlier cluster, but nothing tells the two cases apart.
 func (j Joining) otherIdentity(stored *members.List, listings []admission.Listing) (other string) {
 	isOwn := func(l admission.Listing) bool { return l.List.ID == stored.ID }
 	if !stored.Founded() || slices.ContainsFunc(listings, isOwn) {

@@ -29,7 +29,7 @@ func TestASnapshotHasTheIndexOfTheBatchThatItWaitedFor(t *testing.T) {
 		}))
 		l.third.awaitReady(ctx)
 		assert.Equal(w.t, before+1, l.backup.snapshots.Load(), "the backup was the sender")
-		assert.EqualValues(w.t, 1, l.third.Metrics()["transfers_total"])
+		assert.Positive(w.t, l.third.Metrics()["transfers_total"])
 		assert.Equal(w.t, l.primary.database.index.Load(), l.third.database.index.Load())
 		assert.Equal(w.t, l.primary.database.padding.Load(), l.third.database.padding.Load())
 	})

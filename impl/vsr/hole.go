@@ -101,7 +101,8 @@ func (r *Replica) takeBelow(p *wire.Prepare) bool {
 	r.below = slices.DeleteFunc(r.below, func(x *wire.Prepare) bool {
 		return x.Header.Op == op || x.Header.Op+RepairWindow < op
 	})
-	if len(r.below) < RepairWindow {
+	// A window can be wider than the buffer, which must never keep out the prepare that drains it.
+	if len(r.below) < RepairWindow || p.Header.ID() == r.logUnderRepair().base {
 		r.below = append(r.below, p)
 	}
 	r.descend()

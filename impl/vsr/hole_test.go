@@ -119,3 +119,21 @@ func TestAHoleIsFetchedInWholeWindowsAtEachBandwidth(t *testing.T) {
 		require.LessOrEqual(t, ticks, ops*5/4/min(opsPerTick, window), "%d ops a tick", opsPerTick)
 	}
 }
+
+// The first answers of a window are lost, and the later ones fill the buffer.
+func TestAFullBufferStillTakesTheTopOfAHole(t *testing.T) {
+	t.Parallel()
+	const top = 3 * RepairWindow
+	chain := chainOf(top + 1)
+	for lost := 1; lost < top; lost++ {
+		r := rebooted(t, Recovered{})
+		adopts(r, chain[top-1].Header.ID(), logOf(chain[top:]), top+1)
+		for _, answer := range [][]*wire.Prepare{chain[:top-lost], chain[:top]} {
+			for _, p := range slices.Backward(answer) {
+				r.Step(Receive{Message: &wire.RepairPrepare{View: 3, Replica: 2, Prepare: *p}})
+				require.LessOrEqual(t, len(r.below), RepairWindow)
+			}
+		}
+		require.False(t, r.hasHole(), "%d were lost", lost)
+	}
+}

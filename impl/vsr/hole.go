@@ -45,9 +45,10 @@ func (r *Replica) readBelow() bool {
 
 // takeOwn handles the prepares that readBelow asked for. A primary-elect reads the next window at
 // once. At one window a tick, a long hole would outlast the view change, and the next view change
-// would start at the top again (R13).
+// would start at the top again (R13). A backup reads on as far as one answer of a peer would go.
 func (r *Replica) takeOwn(prepares []*wire.Prepare) {
 	var before wire.Op
+	awaited := r.awaitedBelow.ops
 	if r.merged != nil {
 		before = r.merged.log.base.Op
 	}
@@ -56,6 +57,9 @@ func (r *Replica) takeOwn(prepares []*wire.Prepare) {
 	}
 	if r.hasHole() && r.logUnderRepair().base.Op < before {
 		r.readBelow()
+	} else if r.awaitsMuchBelow() && r.awaitedBelow.ops < awaited && !r.readBelow() {
+		r.awaitedBelow = repairWindow{} // A peer must supply the rest.
+		r.repairSoon()
 	}
 }
 
@@ -71,7 +75,6 @@ func (r *Replica) requestBelow() {
 		m.Wanted = append(m.Wanted, wire.AnyPrepare)
 	}
 	m.Wanted = append(m.Wanted, l.base.Checksum)
-	r.awaitedBelow = r.newRepairWindow()
 	r.send(r.repairPeer(), m)
 }
 

@@ -137,3 +137,28 @@ func TestAFullBufferStillTakesTheTopOfAHole(t *testing.T) {
 		require.False(t, r.hasHole(), "%d were lost", lost)
 	}
 }
+
+// A primary-elect has fetched most of a hole when its view change ends. It then adopts a log as a
+// backup, and has that hole again.
+func TestABackupReadsAHoleFromItsOwnJournalAsFastAsFromAPeer(t *testing.T) {
+	t.Parallel()
+	const ops, lacking, window = 3000, 100, 256
+	chain := chainOf(ops + 1)
+	r := rebooted(t, Recovered{Stored: idsOf(chain[lacking:])})
+	r.config.Limits.RepairOps = window
+	adopts(r, chain[ops-1].Header.ID(), logOf(chain[ops:]), ops+1)
+	r.timers.repair.soon()
+	var request *wire.RequestPrepares
+	for ticks := 0; request == nil; ticks++ {
+		require.LessOrEqual(t, ticks, ops*5/4/window)
+		out := r.Step(Tick{})
+		for request = asked(t, out); len(out.Reads) > 0; {
+			answer := PreparesRead{To: out.Reads[0].To}
+			for _, id := range out.Reads[0].IDs {
+				answer.Prepares = append(answer.Prepares, chain[id.Op-1])
+			}
+			out = r.Step(answer)
+		}
+	}
+	require.EqualValues(t, lacking, request.ToOp)
+}

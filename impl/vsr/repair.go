@@ -84,7 +84,7 @@ func (r *Replica) requestPrepares() {
 	if r.isBackup() && r.transferring() {
 		return
 	}
-	r.awaitedBelow = repairWindow{}
+	r.awaitedBelow = r.newRepairWindow()
 	hole := r.hasHole()
 	if hole && r.readBelow() {
 		hole = false // this replica's own journal has the next header

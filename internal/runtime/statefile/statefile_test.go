@@ -150,3 +150,18 @@ func TestManifestKeepsItsLayoutAndRefusesOthers(t *testing.T) {
 	require.NoError(t, err)
 	assert.Equal(t, omitted.First, decoded.First)
 }
+
+// A node that has fetched the first state exports it again with the header of that checkpoint.
+func TestAStateCanBeWrittenWithTheHeaderOfAnother(t *testing.T) {
+	t.Parallel()
+	s, _ := newStore()
+	fetched, err := write(s, 7, stateOf(5))
+	require.NoError(t, err)
+	state := stateOf(2 * blockBytes)
+	exported, err := s.Write(t.Context(), statefile.Manifest{Header: fetched.Header},
+		func(w io.Writer) error { _, err := w.Write(state); return err })
+	require.NoError(t, err)
+	read, err := io.ReadAll(s.NewReader(exported))
+	require.NoError(t, err)
+	assert.Equal(t, state, read)
+}

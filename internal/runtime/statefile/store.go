@@ -147,7 +147,6 @@ func (s Store) Trim(pinned []wire.Op, fetching bool) error {
 // Errors: [ErrCorrupt]; those of the source and of the disk.
 func (s Store) Copy(m *Manifest, from io.Reader) error {
 	header := Manifest{Header: m.Header, Index: m.Index}
-	header.Bytes = 0
 	copied, err := s.Write(context.Background(), header, func(w io.Writer) error {
 		_, err := io.Copy(w, from)
 		return err

@@ -62,6 +62,7 @@ func Split(
 	ctx context.Context, m Manifest, snapshot func(io.Writer) error,
 	store func(block []byte, at int64) error,
 ) (*Manifest, error) {
+	m.Bytes = 0 // The header may be that of another state file.
 	w := &blockWriter{manifest: m, store: func(block []byte, at int64) error {
 		if err := ctx.Err(); err != nil {
 			return err

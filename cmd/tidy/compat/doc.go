@@ -46,7 +46,7 @@
 // # Add a release
 //
 //  1. Add the commit and version to releases.txt, and to the table in
-//     docs/reference/compatibility.md. Empty additions.txt.
+//     docs/reference/compatibility.md. Empty additions.txt, and name the release in CHANGELOG.md.
 //  2. Create testdata/COMMIT with data that the release wrote, laid out like the folder of the
 //     previous release.
 //  3. Record its surface: go test ./cmd/tidy/compat -binary PATH_TO_RELEASE -record COMMIT.

@@ -30,5 +30,5 @@
 //   - In a trace file, the feature level or the policy by which a replica acts. Only a simulator
 //     knows which ones it should have (setting.go).
 //
-// docs/reference/performance.md says what share of random changes to impl/vsr it rejects.
+// docs/explain/verification.md says what share of random changes to impl/vsr it rejects.
 package corecheck

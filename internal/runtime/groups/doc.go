@@ -77,8 +77,8 @@
 // # Keep upgrades working
 //
 // A cluster runs two releases during an upgrade, so a new message, operation or stored format needs
-// a feature level. If the last row of the table of levels in docs/how-to/upgrade.md says "the
-// release after", that level is not released yet: use it. Otherwise raise LevelMax in both
+// a feature level. If no release in docs/reference/compatibility.md has the last level in the table
+// of docs/how-to/upgrade.md, use that one. Otherwise raise LevelMax in both
 // metadata/level.go and groups/node.go, add a row to that table, and update the level in the
 // commands and output of that page. Name the level with a constant, like failoverLevel in peers.go.
 //

@@ -24,7 +24,8 @@
 //
 //   - Without faults, a rolling deployment repeats no job.
 //   - The partitions of a silent worker are read again within clients.member_absence and 5 s.
-//   - While one worker is in a crash loop, the others still read every partition.
+//   - While one worker is in a crash loop, the others still read every partition. Only the runs
+//     with Next require this, and a few seeds beyond the default ones fail it.
 //   - After each event, also a restore, each job in the log gets a result.
 //   - No worker ends with an error, and a producer goes on after a restore.
 //

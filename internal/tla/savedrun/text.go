@@ -47,6 +47,13 @@ func (p *printed) isInValue() bool {
 	return p != nil && len(p.values) > 0 && (p.depth > 0 || len(p.values[len(p.values)-1]) == 0)
 }
 
+// hasNull reports whether a variable is null. That is a model value, or TLC's text for no value.
+func (p *printed) hasNull() bool {
+	return slices.ContainsFunc(p.values, func(lines []string) bool {
+		return slices.Equal(lines, []string{"null"})
+	})
+}
+
 func (p *printed) continueValue(text string) {
 	for _, t := range token.FindAllString(text, -1) {
 		switch t {
@@ -72,6 +79,8 @@ type textReader struct {
 	size int
 	// hasSecond says that a further counterexample has begun.
 	hasSecond bool
+	// isIncomplete says that TLC has reported a step that gives some variable no value.
+	isIncomplete bool
 }
 
 func readText(in io.Reader) (*Run, error) {
@@ -93,6 +102,10 @@ func readText(in io.Reader) (*Run, error) {
 	} else if r.isCut() {
 		return nil, fmt.Errorf("the file ends within the state at line %d; save all of TLC's output",
 			r.open.line)
+	}
+	if last := len(r.states) - 1; r.isIncomplete && last > 0 && r.states[last].hasNull() {
+		r.states = r.states[:last]
+		r.Notes = append(r.Notes, "the file's last state is left out, because a variable has no value")
 	}
 	r.convert()
 	return &r.Run, nil
@@ -141,6 +154,8 @@ func (r *textReader) takeRemark(text string, line int) error {
 		}
 	} else if stuttering.MatchString(text) {
 		r.Loop = len(r.states)
+	} else if strings.Contains(text, "Successor state is not completely specified") {
+		r.isIncomplete = !r.isNumbered()
 	} else if m := violation.FindStringSubmatch(text); m != nil {
 		if !r.isNumbered() {
 			r.HasViolation, r.Property = true, m[1]

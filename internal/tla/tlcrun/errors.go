@@ -19,7 +19,7 @@ var limitOfTLC = regexp.MustCompile(
 // TLC also reports a violation in an initial state as such an error, without a trace.
 var faultOfSpec = regexp.MustCompile(`Attempted to|Assumption .* is false|argument of Assert|` +
 	`not completely specified|no state satisfies|argument of .* (should|must) be|domain|` +
-	`(?i:non-?boolean|expected a boolean)|out of bounds|is 0\b|` +
+	`(?i:non-?boolean|expected a boolean)|out of bounds|is 0\b|gets no value|` +
 	`is violated\. While working on the initial state`)
 
 // defectOfTLC matches the errors of TLC or Java themselves.

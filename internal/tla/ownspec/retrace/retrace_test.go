@@ -20,7 +20,7 @@ import (
 	"github.com/viewstamp/viewstamp/model/tlc"
 )
 
-func start(t *testing.T) *stepper.Stepper {
+func start(t *testing.T, path string) *stepper.Stepper {
 	t.Helper()
 	skipIfUnavailable := func(err error) {
 		if _, missing := errors.AsType[*tlc.Unavailable](err); missing && !tlc.Required() {
@@ -30,7 +30,7 @@ func start(t *testing.T) *stepper.Stepper {
 	}
 	tools, err := tlc.Locate(t.Context())
 	skipIfUnavailable(err)
-	spec, err := stepper.Source{Path: "testdata/Gate.tla"}.Load()
+	spec, err := stepper.Source{Path: path}.Load()
 	require.NoError(t, err)
 	outline, err := stepper.ReadOutline(t.Context(), tools, spec)
 	require.NoError(t, err)
@@ -91,7 +91,7 @@ var undecided = [][2]string{
 
 func TestOnlyAnAllowedRunWithAViolationFails(t *testing.T) {
 	t.Parallel()
-	spec := start(t)
+	spec := start(t, "testdata/Gate.tla")
 	follow := func(text string) (*retrace.Result, error) {
 		saved, err := savedrun.Read(strings.NewReader(text))
 		require.NoError(t, err, text)
@@ -114,4 +114,26 @@ func TestOnlyAnAllowedRunWithAViolationFails(t *testing.T) {
 	require.ErrorContains(t, err, "none of the variables of module Gate (at, door); if an ALIAS")
 	_, err = follow("at = (n1 :> ...)")
 	require.ErrorContains(t, err, "line 1: state 1 has at = (n1 :> ...)")
+}
+
+func TestFairnessOfAnInstanceAndAMissingUnchangedFailAsInTLC(t *testing.T) {
+	t.Parallel()
+	spec := start(t, "testdata/Count.tla")
+	const (
+		first      = "/\\ x = 0\n/\\ y = 0\n"
+		counted    = first + "/\\ x = 1\n/\\ y = 0\n/\\ x = 2\n/\\ y = 0\n"
+		incomplete = "Error: Successor state is not completely specified by action Reset.\n"
+	)
+	for _, c := range [][2]string{
+		{first + "Stuttering", "Refines is violated in state 1"},
+		{incomplete + counted, "the variable y gets no value"},
+		{incomplete + counted + "/\\ x = 0\n/\\ y = null\n", "the variable y gets no value"},
+	} {
+		saved, err := savedrun.Read(strings.NewReader(c[0]))
+		require.NoError(t, err)
+		r, err := retrace.Check(spec, saved)
+		require.NoError(t, err)
+		assert.True(t, r.IsFailure, r.Reason)
+		assert.Contains(t, r.Reason, c[1])
+	}
 }

@@ -144,8 +144,11 @@ final class Lasso {
 
   private IntPredicate isEnabled(SemanticNode action, SemanticNode subscript, Context c) {
     ExprNode changes = (ExprNode) subscript;
+    // As in TLC, the action may then assign a variable that an INSTANCE maps to an expression.
+    Context branch = Context.branch(c);
     return k ->
-        tool.enabled(action, c, states.get(k), TLCStateFun.Empty, changes, IActionItemList.CHANGED)
+        tool.enabled(
+                action, branch, states.get(k), TLCStateFun.Empty, changes, IActionItemList.CHANGED)
             != null;
   }
 

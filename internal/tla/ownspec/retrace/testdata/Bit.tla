@@ -1,0 +1,6 @@
+---- MODULE Bit ----
+EXTENDS Naturals
+VARIABLE bit
+Flip == bit' = 1 - bit
+Spec == bit = 0 /\ [][Flip]_bit /\ WF_bit(Flip)
+====

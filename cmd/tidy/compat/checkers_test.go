@@ -24,7 +24,8 @@ func TestUsersKindsOfInputKeepTheirExitStatus(t *testing.T) {
 		status, arguments, _ := strings.Cut(command, " ")
 		t.Run(arguments, func(t *testing.T) {
 			t.Parallel()
-			if strings.Contains(arguments, "--spec") && noJava != nil && !tlc.Required() {
+			needsJava := strings.Contains(arguments, "--spec") || strings.Contains(arguments, "--engine tlc")
+			if needsJava && noJava != nil && !tlc.Required() {
 				t.Skip("SKIPPED: ", noJava)
 			}
 			if strings.Contains(arguments, "recovery/") && noPython != nil {

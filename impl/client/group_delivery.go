@@ -119,14 +119,15 @@ func (p *ownPartition) settleDelivery() {
 	}
 }
 
-// checkHandovers ends the deliveries whose handover the cluster has stopped waiting for.
+// checkHandovers ends the deliveries whose handover the cluster has stopped waiting for, or whose
+// partition was replaced. A draining partition is not polled, even if it is assigned here again.
 //
-// Only the reply to a commit shows that, and a job that hangs causes none. So the member asks to
+// Only the reply to a commit shows either, and a job that hangs causes none. So the member asks to
 // store an offset that no partition accepts, and looks at the reason for the refusal.
 func (g *GroupConsumer) checkHandovers(ctx context.Context) {
 	for _, p := range g.partitions {
 		d := p.delivery
-		if !p.revoked || !d.isDraining() || time.Since(d.checked) < heartbeat.Period {
+		if !d.isDraining() || time.Since(d.checked) < heartbeat.Period {
 			continue
 		}
 		d.checked = time.Now()
@@ -139,6 +140,8 @@ func (g *GroupConsumer) checkHandovers(ctx context.Context) {
 		}
 		if isReassigned(err) {
 			g.giveUp(p)
+		} else {
+			g.noteJump(p, err)
 		}
 	}
 }

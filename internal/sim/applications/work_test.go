@@ -177,3 +177,36 @@ func TestAJobsContextEndsWhenItsPartitionIsLost(t *testing.T) {
 		require.Error(t, stopSecond())
 	})
 }
+
+// A partition that comes back to a member is not polled until its running jobs have ended.
+func TestAJobsContextEndsWhenAPartitionThatCameBackIsReplaced(t *testing.T) {
+	t.Parallel()
+	withTopics(t, func(t *testing.T, c *cluster, admin *client.Client) {
+		group := groupOf(persisted, "pool")
+		mustSend(t, admin, partitions[1], "old")
+		var ended atomic.Int64
+		// Over this path, the member misses the moment in which the partition does not exist.
+		g, _ := joinWithNotices(t, c.newPath(50*time.Millisecond).open(), group)
+		stop := startWork(t, g, 2, func(ctx context.Context, job string) error {
+			if job == "old" {
+				<-ctx.Done()
+			}
+			ended.Add(1)
+			return nil
+		})
+		time.Sleep(2 * time.Second)
+		visitor, _ := joinWithNotices(t, admin, group)
+		time.Sleep(1500 * time.Millisecond)
+		require.NoError(t, visitor.Close(t.Context()))
+		time.Sleep(1500 * time.Millisecond)
+		assert.Zero(t, ended.Load(), "the member still has the partition")
+
+		require.NoError(t, admin.DeletePartitions(t.Context(), group.Stream, group.Topic, 1))
+		require.NoError(t, admin.CreatePartitions(t.Context(), group.Stream, group.Topic, 1))
+		mustSend(t, admin, partitions[1], "new")
+		time.Sleep(settlingTime)
+		assert.EqualValues(t, 2, ended.Load())
+		require.NoError(t, g.Close(t.Context()))
+		_ = stop() // Either Close or this call has ended it.
+	})
+}

@@ -100,6 +100,8 @@ func (o *offsetFlags) change(by string) (offsetChange, error) {
 		err = errors.New("--store and --delete cannot be combined; give one of them")
 	case (store.Strategy == protocol.FromOffset || o.remove) && o.partition < 0:
 		err = errors.New("--store with an offset and --delete need --partition")
+	case store.Strategy != 0 && o.partition < -1:
+		err = fmt.Errorf("--partition %d, expected 0 or more, or -1 for all", o.partition)
 	}
 	return offsetChange{protocol.Consumer{Kind: kind, ID: name}, store, o.remove}, err
 }

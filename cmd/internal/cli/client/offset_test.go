@@ -43,6 +43,8 @@ func TestAGroupSkipsItsBacklogAndGoesBackToATime(t *testing.T) {
 		assert.Equal(t, c.warnings, strings.Count(stderr, "keep_unread does not protect"), c.store)
 	}
 	assert.Contains(t, a.fails("offset shop jobs --group pool --store 1"), "need --partition")
+	assert.Contains(t, a.fails("offset shop jobs --group pool --store last --partition -2"),
+		"expected 0 or more")
 	assert.Contains(t, a.fails("offset shop jobs --group pool --store 2027-01-31"), "RFC 3339")
 
 	_, _, stderr := a.do("lag shop jobs")

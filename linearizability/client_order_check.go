@@ -240,7 +240,7 @@ func (s *specification) product(operations []*Operation) *machine {
 	}
 	const slotBytes, hashFactor = 16, 31
 	return &machine{
-		initial: slices.Repeat([]any{one.initial}, len(index)),
+		initial: slices.Repeat([]any{one.initial}, len(index)), looseEqual: one.looseEqual,
 		step: func(state any, o *Operation) (bool, any) {
 			possible, next := one.step(state.([]any)[index[o.Key]], o)
 			if !possible {

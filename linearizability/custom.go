@@ -204,7 +204,7 @@ func (s *Source) adopt(h *customHistory) error {
 func (h *customHistory) specification(ctx context.Context) *specification {
 	m := &machine{
 		initial: h.model.Init(), init: h.model.Init, equal: h.model.Equal, hash: h.model.Hash,
-		describe: h.describeState,
+		looseEqual: h.model.Equal != nil, describe: h.describeState,
 		step: func(state any, o *Operation) (bool, any) {
 			own := &h.operations[o.ID]
 			if h.model.StepContext != nil {

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"io"
+	"math"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -128,7 +129,7 @@ func TestAnEqualThatIgnoresTheVersionGetsPorcupinesVerdict(t *testing.T) {
 		Init: func() any { return state{} },
 		Step: func(s, input, output any) (bool, any) {
 			next := state{input.(int), s.(state).version + 1}
-			return output == next.version, next
+			return output == nil || output == next.version, next
 		},
 		Equal: func(a, b any) bool { return a.(state).value == b.(state).value },
 	}
@@ -136,6 +137,16 @@ func TestAnEqualThatIgnoresTheVersionGetsPorcupinesVerdict(t *testing.T) {
 		r, err := lin.CheckModel(t.Context(), model, []porcupine.Operation{
 			{Input: 7, Output: 1, Call: 0, Return: 1},
 			{Input: 7, Output: 2, Call: 2, Return: 3},
+			{Input: 8, Output: lastVersion, Call: 4, Return: 5},
+		})
+		require.NoError(t, err)
+		assert.Equal(t, want, r.Verdict)
+	}
+	// The pending write changes only the version.
+	for lastVersion, want := range map[int]lin.Verdict{3: lin.Linearizable, 4: lin.Violation} {
+		r, err := lin.CheckModel(t.Context(), model, []porcupine.Operation{
+			{Input: 7, Output: 1, Call: 0, Return: 1},
+			{ClientId: 1, Input: 7, Call: 2, Return: math.MaxInt64},
 			{Input: 8, Output: lastVersion, Call: 4, Return: 5},
 		})
 		require.NoError(t, err)

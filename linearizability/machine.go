@@ -1,6 +1,8 @@
 package linearizability
 
 import (
+	"reflect"
+
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
@@ -17,6 +19,8 @@ type machine struct {
 	// equal compares states; nil means ==. hash may be nil.
 	equal func(a, b any) bool
 	hash  func(state any) uint64
+	// looseEqual is set if equal may ignore a part of the state on which step depends.
+	looseEqual bool
 	// describe shows a state, and bytes estimates its size; bytes may be nil.
 	describe func(state any) string
 	bytes    func(state any) uint64
@@ -40,6 +44,11 @@ func (m *machine) same(a, b any) bool {
 		return a == b
 	}
 	return m.equal(a, b)
+}
+
+// mayDiffer reports whether a later step may tell two states apart.
+func (m *machine) mayDiffer(a, b any) bool {
+	return !m.same(a, b) || m.looseEqual && !reflect.DeepEqual(a, b)
 }
 
 // moves prepares the candidates, which are sorted by call, and the empty order.
@@ -83,7 +92,7 @@ func (m *machine) extend(o *order, mv *move) (order, bool) {
 	next.state = state
 	if mv.operation.Open {
 		next.pending = &pendingList{operation: mv.operation, rest: o.pending}
-		return next, possible && !m.same(state, o.state)
+		return next, possible && m.mayDiffer(state, o.state)
 	}
 	next.answered++
 	return next, possible

@@ -10,8 +10,8 @@ const idlePeriods = 4
 // idle follows the fault-free phase. In each period a bare quorum commits one op, faults strike
 // without a request, and the group must recover.
 //
-// The first period only loses messages. A replica that catches up only with the next request
-// deviates there, which ends the run. It therefore gets no liveness violation for the same reason.
+// The first period only loses messages. A correct replica may catch up only with the next request,
+// so a stall counts only if that request does not end it.
 func (a *adversary) idle(periods int) {
 	for period := 0; period <= periods && a.flawless(); period++ {
 		a.calmly(func() {
@@ -27,6 +27,7 @@ func (a *adversary) idle(periods int) {
 			}
 		})
 		a.settle(patience)
+		a.omission = nil
 		if a.flawless() {
 			a.schedule.Outage, a.excused = nil, false // The outage's steps are now the schedule's.
 		}

@@ -187,13 +187,35 @@ func randomRuns(t *testing.T, nodes func() vsrtest.Node, recovery vsrtest.Recove
 
 func TestAGroupMustRecoverWithoutClients(t *testing.T) {
 	t.Parallel()
-	// A restarted replica of a later view ignores its answers until a client has come.
-	asked := false
+	// A restarted replica of a later view gives up for good unless a client comes soon.
+	const ticksMax = 50
+	asked, ticks := false, 0
 	nodes := tampered(func(v *variant, in vsrtest.Input) bool {
-		asked = in.Type == vsrtest.Request || asked && in.Type != vsrtest.Restart
+		switch {
+		case in.Type == vsrtest.Restart:
+			asked, ticks = false, 0
+		case in.Type == vsrtest.Tick && v.lost:
+			ticks++
+		case in.Type == vsrtest.Request && ticks < ticksMax:
+			asked = true
+		}
 		return asked || v.view == 0 || noteOf(in).Kind != "RecoveryResponse"
 	})
 	require.Contains(t, randomRuns(t, nodes, vsrtest.Diskless), "progress")
+}
+
+func TestJoiningAViewOnlyWithTheNextRequestPasses(t *testing.T) {
+	t.Parallel()
+	nodes := tampered(func(v *variant, in vsrtest.Input) bool {
+		v.durable = true
+		if m := noteOf(in); m.Kind == "Prepare" && len(m.Log) == 0 { // A heartbeat.
+			return m.View == v.view && v.status == vsrtest.Normal
+		}
+		return in.Type != vsrtest.Timeout || !v.leads()
+	})
+	for _, recovery := range []vsrtest.Recovery{vsrtest.NoRestarts, vsrtest.Durable} {
+		vsrtest.Test(t, nodes, vsrtest.Options{Recovery: recovery, FirstSeed: 1, Seeds: 44})
+	}
 }
 
 func TestCatchingUpOnlyWithTheNextRequestIsNoViolation(t *testing.T) {

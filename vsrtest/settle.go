@@ -33,7 +33,7 @@ var (
 	}
 	ruleCatchUp = states.Rule{
 		Name: "catch-up", Section: "4.1",
-		Text: "Every backup learns of the committed ops and fetches them, also if no request follows.",
+		Text: "Every replica joins the view and fetches the committed ops, also if no request follows.",
 	}
 )
 

@@ -33,6 +33,9 @@ func (p *phase) missing(requests []Step) *stall {
 	rule := p.outage.rule()
 	switch {
 	case p.united() || p.outage.oneWay():
+	case len(requests) == 0: // A new request follows, and shows whether the group is stuck.
+		return newStall(Deviation, ruleCatchUp, p.viewSymptom(),
+			"without a request, the running replicas are not all normal under one running primary")
 	case p.outage == nil:
 		return newStall(Liveness, rule, p.viewSymptom(), "the replicas are not all normal in one view")
 	default:

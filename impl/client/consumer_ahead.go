@@ -24,7 +24,7 @@ import (
 // If the consumer reached that position by reading, it has gone back to a message that survived,
 // and the next poll continues after that. Commit no offset that was returned before the error. If
 // the application chose the position, the consumer stays there and waits. After a restore, a
-// consumer with an ID has gone back to its stored offset.
+// consumer with an ID has gone back to its stored offset. A [GroupConsumer] always has.
 var ErrAhead = errors.New("the consumer is ahead of the partition")
 
 // recheckAfter is the pause after which a partition that names no history may have lost messages

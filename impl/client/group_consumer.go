@@ -425,6 +425,7 @@ func (g *GroupConsumer) noteRetry(err error) {
 func (g *GroupConsumer) noteJump(p *ownPartition, err error) bool {
 	switch {
 	case errors.Is(err, ErrAhead):
+		p.moveTo(afterStored) // The application may not have finished the messages that survive.
 		p.notify(err)
 	case hasStatus(err, protocol.StatusPartitionReplaced):
 		g.report(replacedError{p.of.ID, err})

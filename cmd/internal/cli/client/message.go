@@ -118,6 +118,9 @@ func (r *readFlags) start(command *cobra.Command) (client.PollFrom, client.Level
 
 const timeHelp = "a time in RFC 3339, such as 2027-01-31T08:00:00Z"
 
+const appendTimeHelp = "A time means the moment at which the cluster appended a message. The " +
+	"timestamp that 'poll --json'\nprints is the producer's, and is usually a little earlier."
+
 // fromTime returns the position of the first message at or after a time.
 func fromTime(text string) (client.PollFrom, error) {
 	// RFC 3339 also allows lower case, and a space in place of the T, as date --rfc-3339 prints it.
@@ -156,7 +159,9 @@ func (t *tool) clientPoll(f *clientFlags) *cobra.Command {
 		Short: "read messages once",
 		Long: clientLong(`Read up to --count messages of each partition, and print them. One poll
 returns at most 4 MiB of a partition (64 MiB in the Iggy profile). If that leaves messages out, a
-notice on standard error says where to continue. 'tail --from first' reads all messages.`,
+notice on standard error says where to continue. 'tail --from first' reads all messages.
+
+`+appendTimeHelp,
 			"viewstamp client poll shop orders --from first --count 100",
 			"viewstamp client poll shop orders --partition 0 --from next --consumer billing --commit"),
 		Args: args("STREAM", "TOPIC"),

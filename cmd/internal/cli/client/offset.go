@@ -42,7 +42,9 @@ in the Iggy profile. The stored offset is that of the last message read.
 '--store last' skips the backlog. With a time, reading continues at the first message at or after
 that time, or at the end if there is none. If that message has offset 0, the stored offset is
 deleted. Both forms change all partitions unless --partition names one, and skip those that never
-had a message. If only some partitions could be changed, the command exits with status 3.`,
+had a message. If only some partitions could be changed, the command exits with status 3.
+
+`+appendTimeHelp,
 			"viewstamp client offset shop orders --consumer billing",
 			"viewstamp client offset shop orders --consumer billing --partition 0 --store 41",
 			"viewstamp client offset shop orders --group packers --store last",

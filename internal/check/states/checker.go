@@ -93,6 +93,9 @@ type replica struct {
 	restartedAt int
 	// droppedAt has the position of the restart that took an op from log, until log has it again.
 	droppedAt map[*op]int
+	// gaveUp has the ops that the replica had stored, has dropped, and has not stored since. The value
+	// is the last view in which it can have acknowledged the op.
+	gaveUp map[*op]int
 	// forgotten is the view from before the restart at forgottenAt, which lowered it. It is 0 once
 	// the replica has left status recovering.
 	forgotten, forgottenAt int
@@ -111,6 +114,8 @@ type view struct {
 	offer *log
 	// start and log are the primary's first and latest logs.
 	start, log log
+	// readings holds the logs that start may stand for, if the primary had null entries.
+	readings []log
 	// held is the length of the prefix of log that each replica has held in this view.
 	held  []int
 	votes []vote
@@ -139,6 +144,7 @@ func New(replicas int) *Checker {
 	for i := range c.replicas {
 		c.replicas[i].state.Status = Normal
 		c.replicas[i].droppedAt = map[*op]int{}
+		c.replicas[i].gaveUp = map[*op]int{}
 	}
 	c.view(0).started, c.view(0).announced = true, true
 	c.started = []*view{c.view(0)}
@@ -170,6 +176,7 @@ func (c *Checker) Add(at int, step Step) {
 	if c.Violation != nil {
 		return
 	}
+	c.narrowReadings(&step)
 	r := &c.replicas[step.Replica]
 	x := &change{Step: &step, at: at, r: r, before: r.state, oldLog: r.log, oldGaps: r.gaps}
 	c.noteBeginning(x)
@@ -188,6 +195,7 @@ func (c *Checker) Add(at int, step Step) {
 	x.primary = c.leads(x)
 	r.leads = x.primary
 	x.noteDisk()
+	c.noteReadings(x)
 	c.count(x)
 	if c.Deviation == nil {
 		c.Deviation = cmp.Or(c.conform(x), x.executesForward(), x.executesBodies())
@@ -198,7 +206,7 @@ func (c *Checker) Add(at int, step Step) {
 	committed := len(c.committed)
 	c.Violation = c.safety(x)
 	if c.Violation == nil && c.Deviation == nil && len(c.committed) > committed {
-		c.Deviation = c.commitInOneView(x)
+		c.Deviation = c.commitInOneView(x, committed)
 	}
 	// A replica that commits an op may have counted its own copy.
 	if x.promises() || len(c.committed) > committed {
@@ -217,7 +225,11 @@ func (c *Checker) noteBeginning(x *change) {
 
 // looksInitial reports whether a recorded step shows the view in which its replica began.
 func (c *Checker) looksInitial(step Step) bool {
-	return !c.underWay && !c.replicas[step.Replica].reported && !step.sent("StartView")
+	beganElsewhere := slices.ContainsFunc(c.replicas, func(r replica) bool {
+		return r.reported && r.state.Status == Normal && r.state.View != step.State.View
+	})
+	return !c.underWay && !beganElsewhere && !c.replicas[step.Replica].reported &&
+		!step.sent("StartView")
 }
 
 // wholeLog returns the replica's log from op 1 on. A checkpoint stands for committed ops. The step

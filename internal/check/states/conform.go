@@ -142,7 +142,7 @@ func (c *Checker) primary(x *change) *Finding {
 			return f
 		}
 	case x.Restart && v.log.has(r.log) && len(r.log) >= len(v.start) &&
-		(len(r.log) == len(v.log) || v.log[len(r.log)].holders&^(1<<x.Replica) == 0):
+		!c.backupStoredMore(v, len(r.log)):
 		// The lost ops may never have been sent. If they were, a backup will show them.
 	case !r.log.has(v.log) && r.answers != nil:
 		return x.broke(RecoversFirst, "restarted and is primary of view %d again with the log %v; "+
@@ -163,6 +163,17 @@ func (c *Checker) primary(x *change) *Finding {
 	r.promised, r.lastNormal = v.number, v.number
 	r.owed, r.owedIn = r.log[:min(x.State.Commit, len(r.log))], v.number
 	return nil
+}
+
+// backupStoredMore reports whether a backup has stored more than the first n ops of a view's log.
+func (c *Checker) backupStoredMore(v *view, n int) bool {
+	for i, held := range v.held {
+		if i != c.primaryOf(v.number) && min(held, len(v.log)) > n &&
+			c.mayHaveStored(i, v.log[n], v.number) {
+			return true
+		}
+	}
+	return false
 }
 
 // backup checks ReceivePrepare, ReceiveStartView, ReceiveNewState and Recover. A backup may report
@@ -198,11 +209,20 @@ func (c *Checker) backup(x *change) *Finding {
 		if r.owedIn < v.number {
 			r.owed, r.owedIn = v.start, v.number
 		}
-		if acknowledges {
-			r.owed = r.log
+		if told := x.acknowledgeable(); acknowledges && len(told) > len(r.owed) {
+			r.owed = told
 		}
 	}
 	return nil
+}
+
+// acknowledgeable returns the log without the null entries and unfinished writes at its end.
+func (x *change) acknowledgeable() log {
+	n := len(x.r.log)
+	for x.State.InLog(n) && (x.State.entry(n) == NoHeader || slices.Contains(x.State.Unstored, n)) {
+		n--
+	}
+	return x.r.log[:n]
 }
 
 // waiting checks a replica in a view change or in recovery: SendDoViewChange, and that it takes no
@@ -256,20 +276,29 @@ func (c *Checker) lost(x *change, did string, l log) *Finding {
 		did, l, x.r.owed, x.r.owedIn, when)
 }
 
-// commitInOneView checks Commit, after the step has extended the committed log.
-func (c *Checker) commitInOneView(x *change) *Finding {
-	top := len(c.committed)
+// commitInOneView checks Commit, after the step has extended the committed log beyond known ops.
+func (c *Checker) commitInOneView(x *change, known int) *Finding {
+	for _, o := range slices.Backward(c.committed[known:]) {
+		if !c.hasQuorumInOneView(o) {
+			return x.broke(CommitInView, "committed op %d (%s) in view %d, but there is no view in "+
+				"which %d replicas have logged that op%s", o.number, Word(o.entry), x.State.View, c.quorum,
+				c.headersOnly(o))
+		}
+	}
+	return nil
+}
+
+func (c *Checker) hasQuorumInOneView(o *op) bool {
 	for _, v := range slices.Backward(c.started) {
 		holders := 0
 		for i, held := range v.held {
-			if held >= top && c.committed[top-1].holders&(1<<i) != 0 {
+			if held >= o.number && c.mayHaveStored(i, o, v.number) {
 				holders++
 			}
 		}
-		if holders >= c.quorum && v.log.has(c.committed) {
-			return nil
+		if holders >= c.quorum && v.log.hasAt(o.number, o) {
+			return true
 		}
 	}
-	return x.broke(CommitInView, "committed op %d (%s) in view %d, but there is no view in which "+
-		"%d replicas have logged that op", top, Word(c.committed[top-1].entry), x.State.View, c.quorum)
+	return false
 }

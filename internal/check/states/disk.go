@@ -42,6 +42,7 @@ func (x *change) noteDisk() {
 		if _, hollow := r.gaps[o]; !hollow {
 			o.holders |= 1 << x.Replica
 			r.untoldOps = append(r.untoldOps, o)
+			delete(r.gaveUp, o)
 		}
 	}
 	kept := r.log.shared(x.oldLog)
@@ -60,7 +61,28 @@ func (x *change) noteDisk() {
 			r.droppedAt[o] = x.at
 		}
 	}
+	x.noteGivenUp(x.oldLog[kept:])
 	x.noteForgottenView()
+}
+
+// noteGivenUp records the ops that have left the log. If a client's retry gets the same place in a
+// later view, the earlier copy does not count there.
+func (x *change) noteGivenUp(dropped []*op) {
+	lastView := x.before.View
+	if x.before.Status == ViewChange {
+		lastView--
+	}
+	for _, o := range dropped {
+		if _, known := x.r.gaveUp[o]; !known && o.holders&(1<<x.Replica) != 0 {
+			x.r.gaveUp[o] = lastView
+		}
+	}
+}
+
+// mayHaveStored reports whether a replica can have had an op on its disk in a view.
+func (c *Checker) mayHaveStored(replica int, o *op, view int) bool {
+	lastView, gaveUp := c.replicas[replica].gaveUp[o]
+	return o.holders&(1<<replica) != 0 && (!gaveUp || view <= lastView)
 }
 
 // noteForgottenView follows a restart that has lowered the view. That does no harm if the replica

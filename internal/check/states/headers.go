@@ -1,6 +1,10 @@
 package states
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/viewstamp/viewstamp/internal/util/lists"
+)
 
 // The checker compares logs by their prefixes, so it needs a name for each entry. If a backup
 // reports [null b.1] and its primary has [a.1 b.1], the checker reads [a.1 b.1] with op 1 hollow.
@@ -65,8 +69,13 @@ func (c *Checker) closestLog(x *change, entries []string, stale func(int) bool) 
 			best = l[:n]
 		}
 	}
-	if x.State.Status == Normal {
-		try(c.view(x.State.View).log, true)
+	own := c.view(x.State.View)
+	leads := own.started && c.primaryOf(own.number) == x.Replica && x.State.Status != Recovering
+	if x.State.Status == Normal || leads {
+		try(own.log, true)
+	}
+	if leads && len(best) == len(own.log) {
+		return best // The primary has appended the rest, even if an old log has the same requests.
 	}
 	sources := c.sources(x)
 	for _, allowStale := range []bool{false, true} {
@@ -91,5 +100,5 @@ func (c *Checker) sources(x *change) []log {
 	for _, v := range slices.Backward(c.started) {
 		logs = append(logs, v.log)
 	}
-	return logs
+	return append(lists.Filter(logs, c.keepsCommitted), logs...)
 }

@@ -38,11 +38,13 @@ func (c *Checker) bind(replica int) {
 	r.untoldViews, r.untoldOps = nil, r.untoldOps[:0]
 }
 
-// forgetUntold takes back what a restarted replica has told nobody. It may still have stored the
-// log of a view that it has started, so that log remains as a merge.
+// forgetUntold takes back what a restarted replica has told nobody. If it is still in a view that
+// it has started, it may have stored that view's log, so that log remains as a merge.
 func (c *Checker) forgetUntold(r *replica) {
 	for _, v := range r.untoldViews {
-		c.merges = append(c.merges, merge{v.number, v.start})
+		if r.state.View >= v.number {
+			c.merges = append(c.merges, merge{v.number, v.start})
+		}
 		c.started = slices.DeleteFunc(c.started, func(w *view) bool { return w == v })
 		v.started, v.start, v.log = false, nil, nil
 		clear(v.held)

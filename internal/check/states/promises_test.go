@@ -62,6 +62,8 @@ func TestAReplicaOwesWhatItHasTold(t *testing.T) {
 		nack = "1 r 0 a? 0;" + vote + "1 n 1 - 0"
 		// Lines 2 to 4. View 1 starts without a vote of replica 0.
 		elect = vote + "1 n 1 - 0 StartView; 1 n 1 b 0 Prepare;"
+		// Replica 2 votes without b.
+		shorterVote = "2 v 1 a 0 DoViewChange"
 	)
 	judge(t, []scenario{
 		{"the restart is not marked", vote + "1 n 1 - 0; 1 n 0 - 0;" + commit, "", ""},
@@ -83,6 +85,18 @@ func TestAReplicaOwesWhatItHasTold(t *testing.T) {
 		{"a told one may not", "0 n 0 a 0; 1 n 0 a 0; 1 n 0 a 0 Ack;" + nack, "", "view-start:7"},
 		{"a group begins in view 4", "0 n 4 - 0; 1 n 4 a 0; 2 n 4 a 0; 1 n 4 a 1", "", ""},
 		{"a replica begins only once", "1 n 0 - 0; 1 n 1 - 0", "", "view-start:3"},
+		{"it begins in the group's view", "0 n 0 - 0; 1 n 1 a 0 Prepare", "", "view-start:3"},
+		{
+			"a lost view replaces no log",
+			vote + "1 n 1 - 0; 1 ^n 0 - 0;" + commit + "; 1 v 2 - 0 DoViewChange",
+			"", "keep-acknowledged-ops:8",
+		},
+		{"a last null is not owed", "0 n 0 a,b 0; 2 n 0 a,_ 0 PrepareOK;" + shorterVote, "", ""},
+		{"nor a last write", "0 n 0 a,b 0; 2 n 0 a,b~ 0 PrepareOK;" + shorterVote, "", ""},
+		{
+			"a stored op is", "0 n 0 a,b 0; 2 n 0 a,b 0 PrepareOK; 2 n 0 a,_ 0 PrepareOK;" + shorterVote,
+			"", "keep-acknowledged-ops:5",
+		},
 	})
 }
 
@@ -110,6 +124,47 @@ func TestNullEntriesAndUnfinishedWritesAreNoCopies(t *testing.T) {
 		{"a primary loses a write", "0 n 0 a~ 0; 0 ^n 0 - 0; 0 n 0 b 0", "", ""},
 		{"more than a write", "0 n 0 a,b 0; 1 n 0 a,b~ 0 PrepareOK; 1 ^n 0 - 0", "", "recover-first:4"},
 		{"a hollow noop", `0 n 0 noop 0; 1 n 0 noop 0; 2 n 0 noop? 1 - "executed":1`, "", ""},
+	})
+}
+
+func TestARetryIsANewOp(t *testing.T) {
+	t.Parallel()
+	// Lines 2 to 4. View 1 starts without a, which only replica 0 has. Its client then retries.
+	const dropped = "0 n 0 a 0 Prepare; 2 v 1 - 0 DoViewChange; 1 n 1 - 0 StartView;"
+	const retry = dropped + "0 n 1 - 0; 1 n 1 a,b 0 Prepare;"
+	judge(t, []scenario{
+		{"it is stored again", retry + "0 n 1 a~ 0; 0 n 1 a 0 PrepareOK; 1 n 1 a,b 1", "", ""},
+		{"its write is unfinished", retry + "0 n 1 a~ 0 PrepareOK; 1 n 1 a,b 1", "", "commit-in-view:8"},
+		{"its header is missing", retry + "0 n 1 _,b 0 PrepareOK; 1 n 1 a,b 2", "", "commit-in-view:8"},
+		{"the primary loses it untold", dropped + "1 n 1 a~ 0; 1 ^n 1 - 0; 1 n 1 b 0", "", ""},
+		{"a backup has it", retry + "2 n 1 a 0; 1 ^n 1 - 0", "", "recover-first:8"},
+	})
+}
+
+func TestAPrimaryIsNotHeldToAGuessedHeader(t *testing.T) {
+	t.Parallel()
+	const (
+		// Lines 3 to 6. View 1 starts without the ops of replica 0, and replica 1 votes with a.
+		second = "2 v 1 - 0 DoViewChange; 1 n 1 - 0 StartView; 1 n 1 a 0 Prepare;" +
+			"1 v 2 a 0 DoViewChange;"
+		// Lines 2 to 9. The primary of view 2 can have merged x or a, and appends b.
+		tie = "0 n 0 x 0 Prepare;" + second + "0 v 2 x 0 DoViewChange; 2 n 2 _ 0 StartView;" +
+			"2 n 2 _,b 0 Prepare;"
+	)
+	judge(t, []scenario{
+		{
+			"it appends an op of an old log", "0 n 0 x,y 0 Prepare;" + second + "2 n 2 _ 0 StartView;" +
+				"2 n 2 _,y 0 Prepare; 1 n 2 a,y 0 PrepareOK; 2 n 2 a,y 2", "", "",
+		},
+		{"the guess is right", tie + "1 n 2 a,b 0 PrepareOK; 2 n 2 a,b 2", "", ""},
+		{"a backup corrects it", tie + "0 n 2 x,b 0 PrepareOK; 1 n 2 x,b 0; 2 n 2 _,b 2", "", ""},
+		{"the primary does", tie + "1 n 2 _,b 0 PrepareOK; 2 n 2 x,b 0; 0 n 2 x 0; 2 n 2 x,b 2", "", ""},
+		{"no vote has that header", tie + "2 n 2 z,b 0", "", "primary-appends:10"},
+		{"a header is final", tie + "2 n 2 x,b 0; 2 n 2 a,b 0", "", "primary-appends:11"},
+		{
+			"backups differ", tie + "1 n 2 a,b 0 PrepareOK; 0 n 2 x 0 PrepareOK",
+			"", "backup-follows-primary:11",
+		},
 	})
 }
 

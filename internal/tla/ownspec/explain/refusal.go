@@ -17,6 +17,10 @@ type Stop struct {
 	Action string
 	// Blocked has the false formulas, and the specification's nearest step. Each may be missing.
 	stepper.Blocked
+	// IsNearest is set if that step is allowed, but leads to another state.
+	IsNearest bool
+	// Ranges has the sets from which such a step has chosen. A repair may have narrowed one.
+	Ranges []stepper.Range
 	// Why has lines that say more.
 	Why []string
 }
@@ -25,15 +29,24 @@ type Stop struct {
 type Refusal struct {
 	// Step is nil unless a step is refused. Its values are those before it.
 	Step *Step `json:"step,omitempty"`
+	// IsNearest is set if Step is not the refused step, but the allowed one that is most like it.
+	IsNearest bool `json:"nearest,omitempty"`
 	// Guards has the false formulas of the specification.
 	Guards []*Fault `json:"guards,omitempty"`
 	// Why has the other reasons.
 	Why []string `json:"why,omitempty"`
+	// action is TLC's name for the refused step.
+	action string
 }
 
 // findRefusal needs the lanes, but asks the evaluator nothing.
 func (x *explainer) findRefusal(stop *Stop) {
-	x.Refusal = &Refusal{Why: stop.Why}
+	x.Refusal = &Refusal{IsNearest: stop.IsNearest, action: cmp.Or(stop.Action, "Next")}
+	for _, set := range stop.Ranges {
+		x.Refusal.Why = append(x.Refusal.Why, fmt.Sprintf("it chooses from %s = %s  (%v)",
+			x.modules.Quote(set.Place), cut(set.Value.Text, constantMax), set.Place))
+	}
+	x.Refusal.Why = append(x.Refusal.Why, stop.Why...)
 	for _, guard := range stop.Guards {
 		x.Refusal.Guards = append(x.Refusal.Guards, x.faultOf(guard))
 	}
@@ -42,7 +55,7 @@ func (x *explainer) findRefusal(stop *Stop) {
 	}
 	last := x.Steps[len(x.Steps)-1]
 	s := newStep(stop.Number, stop.State, last.shown)
-	s.Action, s.Lane, x.Refusal.Step = cmp.Or(stop.Action, "Next"), otherLane, s
+	s.Action, s.Lane, x.Refusal.Step = x.Refusal.action, otherLane, s
 	if stop.Step == nil {
 		return
 	}
@@ -56,9 +69,12 @@ func (x *explainer) findRefusal(stop *Stop) {
 }
 
 func (r *Refusal) lines() (lines []string) {
-	if s := r.Step; s != nil {
-		lines = append(lines, fmt.Sprintf("the step to state %d is not allowed: %s", s.Number,
-			s.label(argumentMax)))
+	const refused = "the step to state %d is not allowed: %s"
+	if s := r.Step; r.IsNearest {
+		lines = append(lines, fmt.Sprintf(refused, s.Number, r.action),
+			"the spec's nearest step is "+s.label(argumentMax))
+	} else if s != nil {
+		lines = append(lines, fmt.Sprintf(refused, s.Number, s.label(argumentMax)))
 	}
 	for _, guard := range r.Guards {
 		lines = append(lines, guard.lines("false")...)

@@ -44,6 +44,13 @@ func TestAnActionOfAnInstanceNamesItsStep(t *testing.T) {
 	assert.Contains(t, explain.Explain(start(t, "instances"), run).Text(), "2  R!Open(1)  (Gate")
 }
 
+func TestAHistoryActionDoesNotTakeTheNameOfAStep(t *testing.T) {
+	t.Parallel()
+	run := runOf("[up |-> <<TRUE, TRUE>>, log |-> <<0, 0>>, steps |-> 0, seen |-> {}]",
+		"log = <<1, 0>>; steps = 1; seen = {<<0, 0>>}")
+	assert.Contains(t, explain.Explain(start(t, "history"), run).Text(), "2  Write(1)  (Told")
+}
+
 func TestAFalseFormulaHasItsEvidence(t *testing.T) {
 	t.Parallel()
 	spec, run := start(t, "store"), storeRun()

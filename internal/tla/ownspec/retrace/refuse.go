@@ -53,12 +53,15 @@ func (t tracer) findCause(from *path, g goal, stop *explain.Stop) (string, error
 		return "", err
 	}
 	if nearest != nil {
-		stop.Why = []string{"that is the spec's nearest step; the file differs from its result by:"}
+		stop.Why = []string{"the file differs from its result by:"}
 		for _, line := range explain.Changes(nearest, g.exact) {
 			stop.Why = append(stop.Why, "  "+line)
 		}
-		stop.State = nearest
+		stop.State, stop.IsNearest = nearest, true
 		stop.Step, err = t.spec.Derive(from.state, nearest, q.Call)
+		if err == nil && stop.Step != nil {
+			stop.Ranges, err = t.spec.Ranges(stop.Step, from.state)
+		}
 		return "the spec's nearest step leads to another state", err
 	}
 	why, err := t.obstacle(from, q)

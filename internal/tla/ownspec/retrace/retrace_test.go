@@ -137,3 +137,21 @@ func TestFairnessOfAnInstanceAndAMissingUnchangedFailAsInTLC(t *testing.T) {
 		assert.Contains(t, r.Reason, c[1])
 	}
 }
+
+func TestTheNearestStepIsNotCalledRefusedAndShowsItsChoice(t *testing.T) {
+	t.Parallel()
+	spec := start(t, "testdata/Pick.tla")
+	saved, err := savedrun.Read(strings.NewReader(`/\ alive = {"b"}
+/\ taken = {}
+
+/\ alive = {"b"}
+/\ taken = {"a"}
+`))
+	require.NoError(t, err)
+	r, err := retrace.Check(spec, saved)
+	require.NoError(t, err)
+	text := explain.Explain(spec, r.Run).Text()
+	assert.NotContains(t, text, `not allowed: Take("b")`)
+	assert.Contains(t, text, `the spec's nearest step is Take("b")`)
+	assert.Contains(t, text, `it chooses from {"a", "b"} \cap alive = {"b"}  (Pick.tla:6)`)
+}

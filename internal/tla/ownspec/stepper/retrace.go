@@ -32,6 +32,19 @@ func (s *Stepper) FindBlocked(from State, q Query) (b Blocked, err error) {
 	return b, err
 }
 
+// Range is a set from which \E has chosen.
+type Range struct {
+	Place Place
+	Value *term.Term
+}
+
+// Ranges returns the sets of a step that depend on the state in which it begins.
+func (s *Stepper) Ranges(step *Derived, from *term.Term) ([]Range, error) {
+	var answer struct{ Ranges []Range }
+	err := s.askExactly("ranges", step.Number, steplog.Call{}, from, nil, &answer)
+	return answer.Ranges, err
+}
+
 // Forever is the verdict on a behaviour that ends in a loop.
 type Forever struct {
 	// Unfair is a temporal conjunct of the specification that excludes the behaviour, or nil.

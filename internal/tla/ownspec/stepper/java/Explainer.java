@@ -4,6 +4,9 @@ import java.util.*;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import tla2sany.semantic.ExprNode;
+import tla2sany.semantic.LevelConstants;
+import tla2sany.semantic.OpApplNode;
 import tlc2.tool.Action;
 import tlc2.tool.TLCState;
 
@@ -96,6 +99,28 @@ final class Explainer {
       found = new Refutation(tool, syntax, state, TLCState.Empty).json(conjunct);
     }
     return Json.object("falsehood", found);
+  }
+
+  /** Lists the sets that a derived step has chosen from, as far as they depend on its state. */
+  String ranges(Request request) {
+    TLCState from = Exact.state(request.fields);
+    List<String> ranges = new ArrayList<>();
+    Derivation.Finder finder = new Derivation.Finder(tool, syntax, from, TLCState.Empty);
+    addRanges(derived.get(request.from), finder, ranges);
+    return Json.object("ranges", Json.array(ranges));
+  }
+
+  private static void addRanges(Derivation d, Derivation.Finder finder, List<String> ranges) {
+    if (d.form == Derivation.Form.EXISTS) {
+      for (ExprNode set : ((OpApplNode) d.node).getBdedQuantBounds()) {
+        boolean isConstant = set.getLevel() == LevelConstants.ConstantLevel;
+        String value = isConstant ? null : finder.json(set, d.context);
+        if (value != null) {
+          ranges.add(Json.object("place", Json.place(set), "value", value));
+        }
+      }
+    }
+    d.parts.forEach(part -> addRanges(part, finder, ranges));
   }
 
   String repeat(Request request) {

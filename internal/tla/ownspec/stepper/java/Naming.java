@@ -74,6 +74,9 @@ final class Naming {
     }
     List<Derivation> changing = new ArrayList<>(d.parts); // As in Open(n) /\ UNCHANGED b.
     changing.removeIf(part -> weight(part) == 0 || isUnchanged(part.node));
+    if (changing.size() > 1 && changing.stream().allMatch(part -> part.form == Form.CALL)) {
+      changing.removeIf(part -> part.definition.getArity() == 0); // As in Write(n) /\ History.
+    }
     return isUnnamed && changing.size() == 1 ? changing.get(0) : null;
   }
 

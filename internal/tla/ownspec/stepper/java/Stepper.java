@@ -115,6 +115,8 @@ public final class Stepper {
         return Json.object("number", states.numberOf(Exact.state(request.fields), -1));
       case "derive":
         return explainer.derive(request);
+      case "ranges":
+        return explainer.ranges(request);
       case "repeat":
         return explainer.repeat(request);
       case "refute":

@@ -95,7 +95,9 @@ func check(ctx context.Context, h *History, spec *specification, options CheckOp
 	options = options.withDefaults(spec)
 	options.Order = options.Order && len(h.Operations) <= OrderOperationsMax
 	ended := func() StopReason { return endedBy(ctx) }
-	spec = spec.withTies(clientOrderOf(h), options)
+	if !spec.withoutClients {
+		spec = spec.withTies(clientOrderOf(h), options)
+	}
 	partitions := partitionsOf(h)
 	for i := range partitions {
 		if options.NilReadUnknown && h.Model == Register {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math"
 	"reflect"
+	"slices"
 	"strconv"
 
 	"github.com/anishathalye/porcupine"
@@ -99,11 +100,16 @@ type customHistory struct {
 	operations []porcupine.Operation
 	// read has the operations as the file had them, if there was a file.
 	read []Operation
+	// withoutClients is set if the caller has left each ClientId unset.
+	withoutClients bool
 }
 
 // CheckModel takes the place of [porcupine.CheckOperations] and [porcupine.CheckEvents]. It checks
 // the history with the default options, until the context ends. Only the verdict [Linearizable] is
 // a pass. [CustomModel] has the rules for the model.
+//
+// An operation precedes the next one of its ClientId even if their times touch, unless every
+// ClientId is 0.
 //
 // Errors: those of [NewSource] and [NewEventSource], which also allow other options.
 func CheckModel[T porcupine.Operation | porcupine.Event](
@@ -120,6 +126,8 @@ func CheckModel[T porcupine.Operation | porcupine.Event](
 	if err != nil {
 		return nil, err
 	}
+	source.custom.withoutClients = !slices.ContainsFunc(source.History.Operations,
+		func(o Operation) bool { return o.Client != 0 })
 	return source.Check(ctx, CheckOptions{})
 }
 
@@ -171,7 +179,6 @@ func (s *Source) adopt(h *customHistory) error {
 		return errors.New("check history: the model needs Init, and Step or StepContext")
 	}
 	s.custom, s.History.Model = h, customModel
-	indexed := make([]porcupine.Operation, len(h.operations))
 	for i := range s.History.Operations {
 		o := &s.History.Operations[i]
 		if !o.Open && o.Return < o.Call {
@@ -179,24 +186,23 @@ func (s *Source) adopt(h *customHistory) error {
 				"at %d, got %d", i, o.Call, o.Return)
 		}
 		o.ID, o.Kind = uint64(i), customKind
-		indexed[i] = h.operations[i]
-		indexed[i].Metadata = i
 	}
 	if h.model.Partition == nil {
 		return nil
 	}
+	given, indexOf := h.identified()
 	placed := 0
-	for number, part := range h.model.Partition(indexed) {
+	for number, part := range h.model.Partition(given) {
 		for _, o := range part {
-			if i, ok := o.Metadata.(int); ok {
+			if i, ok := indexOf(o); ok {
 				s.History.Operations[i].Key = strconv.Itoa(number)
 				placed++
 			}
 		}
 	}
-	if placed != len(indexed) {
+	if placed != len(given) {
 		return fmt.Errorf("check history: the model's Partition returned %d of the %d operations "+
-			"unchanged, expected all", placed, len(indexed))
+			"unchanged, expected all", placed, len(given))
 	}
 	return nil
 }
@@ -216,7 +222,9 @@ func (h *customHistory) specification(ctx context.Context) *specification {
 	if m.equal == nil { // == panics on slices and maps.
 		m.equal = reflect.DeepEqual
 	}
-	return &specification{model: customModel, opaque: true, machine: m}
+	return &specification{
+		model: customModel, opaque: true, machine: m, withoutClients: h.withoutClients,
+	}
 }
 
 func (h *customHistory) describeState(state any) string {

@@ -10,8 +10,9 @@ import (
 // Or suppose that Step appends to its state. Two successors of one state then share their last
 // element.
 //
-// So the model replays the order that the lazy search has found. If it disagrees, Porcupine alone
-// decides. Before a violation is reported, Porcupine also gets a budget to find an order.
+// So the model replays the order that the lazy search has found. If it disagrees, the descent and
+// Porcupine decide. Before a violation is reported, each of them also gets a budget to find an
+// order. The descent is for long histories, for which Porcupine needs too much memory.
 
 // The budget leaves room to find the order of a history with a few clients. Its minimum lets
 // Porcupine finish the search of a short history, and takes some milliseconds.
@@ -39,14 +40,14 @@ func searchCustom(
 	if lazy.verdict == Linearizable || lazy.stop == StopTime {
 		return lazy
 	}
-	bounds.porcupineOnly = true
+	bounds.porcupineOnly = lazy.stop == StopSteps // The descent tries the same orders first.
 	if lazy.verdict == Violation {
 		if bounds.confirmSteps == 0 {
 			return lazy
 		}
 		bounds.steps = bounds.confirmSteps
 	}
-	second := search(ended, spec, candidates, bounds)
+	second := searchEagerly(ended, spec, candidates, bounds)
 	switch {
 	case lazy.verdict == Violation && second.verdict != Linearizable:
 		lazy.unconfirmed = second.verdict != Violation

@@ -142,6 +142,14 @@ func TestAnEqualThatIgnoresTheVersionGetsPorcupinesVerdict(t *testing.T) {
 		require.NoError(t, err)
 		assert.Equal(t, want, r.Verdict)
 	}
+	// Porcupine's search would need more memory than this history gets.
+	var long []porcupine.Operation
+	for i := range 20_000 {
+		at := int64(2 * i)
+		long = append(long, porcupine.Operation{Input: 7, Output: i + 1, Call: at, Return: at + 1})
+	}
+	r := checkWith(t.Context(), t, model, long, lin.CheckOptions{MemoryMaxBytes: 20 << 20})
+	assert.Equal(t, lin.Linearizable, r.Verdict)
 	// The pending write changes only the version.
 	for lastVersion, want := range map[int]lin.Verdict{3: lin.Linearizable, 4: lin.Violation} {
 		r, err := lin.CheckModel(t.Context(), model, []porcupine.Operation{

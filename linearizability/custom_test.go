@@ -3,7 +3,9 @@ package linearizability
 import (
 	"errors"
 	"io"
+	"maps"
 	"math"
+	"slices"
 	"strings"
 	"testing"
 
@@ -50,6 +52,39 @@ func TestOperationsInMemoryAreCheckedAgainstAModel(t *testing.T) {
 	}
 	_, err := NewSource(porcupine.Model{}, nil)
 	require.ErrorContains(t, err, "needs Init")
+}
+
+func TestAPartitionGetsTheCallersMetadata(t *testing.T) {
+	t.Parallel()
+	model := ticketModel
+	model.Partition = func(all []porcupine.Operation) [][]porcupine.Operation {
+		parts := map[any][]porcupine.Operation{}
+		for _, o := range all {
+			parts[o.Metadata] = append(parts[o.Metadata], o)
+		}
+		return slices.Collect(maps.Values(parts))
+	}
+	for last, want := range map[int]Verdict{1: Linearizable, 0: Violation} {
+		result, err := CheckModel(t.Context(), model, []porcupine.Operation{
+			{Output: 0, Call: 0, Return: 1, Metadata: "x"},
+			{ClientId: 1, Output: 0, Call: 0, Return: 1, Metadata: "y"},
+			{Output: last, Call: 2, Return: 3, Metadata: "y"},
+		})
+		require.NoError(t, err)
+		assert.Equal(t, want, result.Verdict)
+	}
+}
+
+func TestOperationsWithoutClientIdsAreNotOneClients(t *testing.T) {
+	t.Parallel()
+	for client, want := range map[int]Verdict{0: Linearizable, 1: Violation} {
+		result, err := CheckModel(t.Context(), ticketModel, []porcupine.Operation{
+			{ClientId: client, Input: 0, Output: 1, Call: 0, Return: 5},
+			{ClientId: client, Input: 0, Output: 0, Call: 5, Return: 9},
+		})
+		require.NoError(t, err)
+		assert.Equal(t, want, result.Verdict)
+	}
 }
 
 func TestAFileIsConvertedForAModel(t *testing.T) {
@@ -100,12 +135,16 @@ func TestOnlyADescriptionInHTMLLosesItsTags(t *testing.T) {
 	t.Parallel()
 	for description, want := range map[string]string{
 		`<ul title="a>b"><li><b>k</b>: 1</li><li>&lt;none&gt; <nil></li></ul>`: "k: 1 <none> <nil>",
-		"rev 7<br/>empty":                      "rev 7 empty",
-		"<style>p {top: 0}</style><P>open</P>": "open",
+		"rev 7<br/>empty":                                               "rev 7 empty",
+		"<style>p {top: 0}</style><P>open</P>":                          "open",
+		`<span title="x">the leader's value</span> isn't set`:           "the leader's value isn't set",
+		`<svg width="9"><rect x="0"/><text y="15">value 0</text></svg>`: "value 0",
+		"<label>v</label><kbd>0</kbd>":                                  "v 0",
+		"<ul><li>a<li>b":                                                "a b",
 	} {
 		assert.Equal(t, want, withoutMarkup(description))
 	}
-	for _, text := range []string{"get -> <nil>", `put("<b>x</b>")`, "<a b>  &amp;", "a<b, c>d"} {
+	for _, text := range []string{"get -> <nil>", `put("<b>x</b>")`, "<a b>  &amp;", "a<b, c>d", "put('<b>x</b>')"} {
 		assert.Equal(t, text, withoutMarkup(text))
 	}
 }

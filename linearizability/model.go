@@ -35,6 +35,8 @@ type specification struct {
 	admit func(all []Operation) *fault
 	// ties is the order of the tied operations of the history being checked, or nil if it has none.
 	ties *clientOrder
+	// withoutClients is set if the history does not tell its clients apart. It then has no ties.
+	withoutClients bool
 	// ended says whether the time of the check is up. It is nil outside a check.
 	ended func() StopReason
 }

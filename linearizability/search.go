@@ -74,6 +74,13 @@ func search(
 	if spec.model == customModel && !limits.porcupineOnly {
 		return searchCustom(ended, spec, candidates, limits)
 	}
+	return searchEagerly(ended, spec, candidates, limits)
+}
+
+// searchEagerly is search without the lazy search.
+func searchEagerly(
+	ended func() StopReason, spec *specification, candidates []candidate, limits limits,
+) outcome {
 	prepared, empty := moves(spec, candidates)
 	s := &searcher{
 		spec: spec, ended: ended, limits: limits, stepBytes: descentStepBytes, stop: StopNone,

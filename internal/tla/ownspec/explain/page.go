@@ -78,10 +78,8 @@ func (e *Explanation) WritePage(w io.Writer, p Page) error {
 	if e.Loop != nil {
 		loop = e.Loop.To - offset
 	}
-	if r := e.Refusal; r != nil && r.IsNearest {
-		d.add(r.Step, "nearest")
-	} else if r != nil && r.Step != nil {
-		d.add(r.Step, "✕")
+	if e.Refusal != nil && e.Refusal.Step != nil {
+		d.add(e.Refusal.Step, "✕")
 	}
 	if p.Failure != "" {
 		d.fail(p.Failure, e.conclusion())

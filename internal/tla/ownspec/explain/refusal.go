@@ -29,19 +29,17 @@ type Stop struct {
 type Refusal struct {
 	// Step is nil unless a step is refused. Its values are those before it.
 	Step *Step `json:"step,omitempty"`
-	// IsNearest is set if Step is not the refused step, but the allowed one that is most like it.
-	IsNearest bool `json:"nearest,omitempty"`
+	// Nearest is the allowed step that is most like it. It is nil if a guard is to blame.
+	Nearest *Step `json:"nearest,omitempty"`
 	// Guards has the false formulas of the specification.
 	Guards []*Fault `json:"guards,omitempty"`
 	// Why has the other reasons.
 	Why []string `json:"why,omitempty"`
-	// action is TLC's name for the refused step.
-	action string
 }
 
 // findRefusal needs the lanes, but asks the evaluator nothing.
 func (x *explainer) findRefusal(stop *Stop) {
-	x.Refusal = &Refusal{IsNearest: stop.IsNearest, action: cmp.Or(stop.Action, "Next")}
+	x.Refusal = &Refusal{}
 	for _, set := range stop.Ranges {
 		x.Refusal.Why = append(x.Refusal.Why, fmt.Sprintf("it chooses from %s = %s  (%v)",
 			x.modules.Quote(set.Place), cut(set.Value.Text, constantMax), set.Place))
@@ -55,7 +53,11 @@ func (x *explainer) findRefusal(stop *Stop) {
 	}
 	last := x.Steps[len(x.Steps)-1]
 	s := newStep(stop.Number, stop.State, last.shown)
-	s.Action, s.Lane, x.Refusal.Step = x.Refusal.action, otherLane, s
+	s.Action, s.Lane, x.Refusal.Step = cmp.Or(stop.Action, "Next"), otherLane, s
+	if stop.IsNearest { // The refused step keeps only TLC's name.
+		s = new(*s)
+		x.Refusal.Nearest = s
+	}
 	if stop.Step == nil {
 		return
 	}
@@ -69,12 +71,12 @@ func (x *explainer) findRefusal(stop *Stop) {
 }
 
 func (r *Refusal) lines() (lines []string) {
-	const refused = "the step to state %d is not allowed: %s"
-	if s := r.Step; r.IsNearest {
-		lines = append(lines, fmt.Sprintf(refused, s.Number, r.action),
-			"the spec's nearest step is "+s.label(argumentMax))
-	} else if s != nil {
-		lines = append(lines, fmt.Sprintf(refused, s.Number, s.label(argumentMax)))
+	if s := r.Step; s != nil {
+		lines = append(lines, fmt.Sprintf("the step to state %d is not allowed: %s", s.Number,
+			s.label(argumentMax)))
+	}
+	if s := r.Nearest; s != nil {
+		lines = append(lines, "the spec's nearest step is "+s.label(argumentMax))
 	}
 	for _, guard := range r.Guards {
 		lines = append(lines, guard.lines("false")...)

@@ -74,3 +74,17 @@ func TestGatheringRefusesNothingAndKeepsTheOrder(t *testing.T) {
 		assert.Equal(t, tc.want, all, name)
 	}
 }
+
+// Without the host's preflight, resends that each take an op would fill the queue for good.
+func TestARequestThatTakesAWholeOpIsQueuedOnce(t *testing.T) {
+	t.Parallel()
+	r := gathering(t, Limits{BatchRequests: 8, Pipeline: 1})
+	r.request(numbered(1))
+	r.step(PrepareGathered{})
+	for range 3 {
+		logout := numbered(2)
+		logout.Operation = wire.OperationLogout
+		r.request(logout)
+	}
+	assert.Len(t, r.queue.requests, 1)
+}

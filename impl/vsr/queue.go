@@ -72,7 +72,8 @@ func (r *Replica) pipelineFull() bool {
 // cover committed ops, or batches inherited from an earlier view.
 //
 // A primary that gathers has hundreds of requests in its batches and its queue, and leaves those to
-// its host, which finds a duplicate by its client.
+// its host, which finds a duplicate by its client. It still looks for one that would take a whole
+// op, because a host without a preflight would let such resends fill the queue.
 func (r *Replica) isPending(m *wire.Request) bool {
 	if m.Client.IsZero() {
 		return false // The cluster's own requests have no request numbers.
@@ -101,7 +102,7 @@ func (r *Replica) isOneOf(h *wire.PrepareHeader, batch []*wire.Request, m *wire.
 }
 
 func (r *Replica) findsIn(requests []*wire.Request, m *wire.Request) bool {
-	return !r.gathers() &&
+	return (!r.gathers() || !batchable(m)) &&
 		slices.ContainsFunc(requests, func(q *wire.Request) bool { return sameRequest(q, m) })
 }
 

@@ -23,13 +23,18 @@ func (p *process) unsyncedCopy(prepare wire.Checksum) (unsynced *walread.Batch) 
 		case unsynced == nil && b.Sequence <= p.wal.syncedSequence:
 			return nil
 		case !record.IsIn(b):
-		case p.isStable(b.At):
+		case p.isStable(b.At), p.hasSynced(b):
 			return nil
 		default:
 			unsynced = b
 		}
 	}
 	return unsynced
+}
+
+// hasSynced reports whether a sync has followed a batch. The disk may have lost that write anyway.
+func (p *process) hasSynced(b *walread.Batch) bool {
+	return p.Disk.Flushed(b.At.Path) || b.Sequence <= p.wal.newest.Synced
 }
 
 // checkSyncedEnough runs when a replica of a replicated group vouches for a prepare. A change of

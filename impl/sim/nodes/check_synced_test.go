@@ -5,6 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/viewstamp/viewstamp/impl/storage/memdisk"
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
@@ -41,4 +42,33 @@ func TestEachCheckOfASyncFails(t *testing.T) {
 			require.Contains(t, s.result.Failure.Text, want)
 		})
 	}
+}
+
+// A move syncs within the WAL, so the storage's count of syncs does not show that.
+func TestAWriteThatTheDiskLosesInAMoveCountsAsSynced(t *testing.T) {
+	t.Parallel()
+	s := withUnsyncedOps(t, vsr.PolicyReplicated)
+	p, log := s.computers[s.processes[0].state(1).Primary], s.check.groups[1].log
+	prepare := log[len(log)-1].checksum
+	b := p.unsyncedCopy(prepare)
+	f, err := p.Disk.Open(b.At.Path)
+	require.NoError(t, err)
+	p.Disk.Inject(func(op memdisk.Operation) *memdisk.Fault {
+		if op.Kind == memdisk.OperationWrite {
+			return &memdisk.Fault{Lost: true}
+		}
+		return nil
+	})
+	_, err = f.WriteAt([]byte("lost"), b.At.Offset)
+	require.NoError(t, err)
+	p.Disk.Inject(nil)
+	require.NoError(t, f.Sync())
+	require.NoError(t, f.Close())
+	require.False(t, p.isStable(b.At))
+	require.Nil(t, p.unsyncedCopy(prepare), "the file is synced")
+
+	write(t, p, b.At.Path, p.wal.next.Offset, []byte("the next batch"))
+	require.NotNil(t, p.unsyncedCopy(prepare), "nothing shows the sync")
+	p.wal.newest.Synced = b.Sequence
+	require.Nil(t, p.unsyncedCopy(prepare), "a later batch records it")
 }

@@ -11,8 +11,8 @@ import (
 // element.
 //
 // So the model replays the order that the lazy search has found. If it disagrees, the descent and
-// Porcupine decide. Before a violation is reported, each of them also gets a budget to find an
-// order. The descent is for long histories, for which Porcupine needs too much memory.
+// Porcupine decide. Before a violation is reported, Porcupine also gets a budget to find an order.
+// So does the descent, if the history is so long that Porcupine may run out of memory first.
 
 // The budget leaves room to find the order of a history with a few clients. Its minimum lets
 // Porcupine finish the search of a short history, and takes some milliseconds.
@@ -46,6 +46,7 @@ func searchCustom(
 			return lazy
 		}
 		bounds.steps = bounds.confirmSteps
+		bounds.porcupineOnly = bounds.steps*porcupineStepBytes(len(candidates)) <= bounds.memoryBytes
 	}
 	second := searchEagerly(ended, spec, candidates, bounds)
 	switch {

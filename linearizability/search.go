@@ -88,7 +88,7 @@ func searchEagerly(
 	}
 	ordered := !limits.porcupineOnly && s.descend(new(*empty), candidates, prepared)
 	if !ordered && s.stop != StopTime {
-		s.stop, s.steps, s.memory, s.stepBytes = StopNone, 0, 0, 232+uint64(len(candidates))/8
+		s.stop, s.steps, s.memory, s.stepBytes = StopNone, 0, 0, porcupineStepBytes(len(candidates))
 		history := make([]porcupine.Operation, len(candidates))
 		for i, c := range candidates {
 			history[i] = porcupine.Operation{Input: &prepared[i], Call: c.operation.Call, Return: c.until}
@@ -110,6 +110,9 @@ func searchEagerly(
 	}
 	return found
 }
+
+// porcupineStepBytes is searcher.stepBytes for Porcupine's search.
+func porcupineStepBytes(operations int) uint64 { return 232 + uint64(operations)/8 }
 
 func (s *searcher) model(empty *order) porcupine.Model {
 	model := porcupine.Model{

@@ -144,7 +144,9 @@ func TestOnlyADescriptionInHTMLLosesItsTags(t *testing.T) {
 	} {
 		assert.Equal(t, want, withoutMarkup(description))
 	}
-	for _, text := range []string{"get -> <nil>", `put("<b>x</b>")`, "<a b>  &amp;", "a<b, c>d", "put('<b>x</b>')"} {
+	for _, text := range []string{
+		"get -> <nil>", `put("<b>x</b>")`, "<a b>  &amp;", "a<b, c>d", "put('<b>x</b>')",
+	} {
 		assert.Equal(t, text, withoutMarkup(text))
 	}
 }

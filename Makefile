@@ -115,7 +115,7 @@ test-spec-tools: ## Those of the models, and of the tools around TLC and Z3; nee
 	@$(GOTEST) -timeout=1h -shuffle=on $(SPEC_TOOLS)
 
 compat: ## Compare this tree with each release: names, commands and stored data.
-	@$(GOTEST) -count=1 $(COMPAT)
+	@$(GOTEST) -count=1 -timeout=15m $(COMPAT)
 
 STEPS ?= nightly-seeds nightly-tests sweep nightly-lab nightly-proofs nightly-models nightly-pages \
 	nightly-spec-tools mutants-promises

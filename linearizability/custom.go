@@ -190,21 +190,7 @@ func (s *Source) adopt(h *customHistory) error {
 	if h.model.Partition == nil {
 		return nil
 	}
-	given, indexOf := h.identified()
-	placed := 0
-	for number, part := range h.model.Partition(given) {
-		for _, o := range part {
-			if i, ok := indexOf(o); ok {
-				s.History.Operations[i].Key = strconv.Itoa(number)
-				placed++
-			}
-		}
-	}
-	if placed != len(given) {
-		return fmt.Errorf("check history: the model's Partition returned %d of the %d operations "+
-			"unchanged, expected all", placed, len(given))
-	}
-	return nil
+	return h.partition(s.History.Operations)
 }
 
 func (h *customHistory) specification(ctx context.Context) *specification {

@@ -1,8 +1,10 @@
 package linearizability
 
 import (
+	"fmt"
 	"reflect"
 	"slices"
+	"strconv"
 
 	"github.com/anishathalye/porcupine"
 )
@@ -10,22 +12,40 @@ import (
 // finder returns the index of an operation that the model's Partition has returned.
 type finder func(porcupine.Operation) (index int, found bool)
 
-// identified returns the operations for the model's Partition, with their finder.
+// partition gives each operation the number of its part as its key.
 //
-// The index travels in Metadata, unless the caller uses that field. A Partition may then read it,
-// so the operations stay as they are and are recognized by their content.
-func (h *customHistory) identified() ([]porcupine.Operation, finder) {
-	given := slices.Clone(h.operations)
-	if slices.ContainsFunc(given, func(o porcupine.Operation) bool { return o.Metadata != nil }) {
-		return given, h.finderByContent()
+// A Partition may read the caller's Metadata, so it first gets such operations as they are. If it
+// changes them, or if there is no Metadata, that field carries each operation's index.
+func (h *customHistory) partition(operations []Operation) error {
+	place := func(given []porcupine.Operation, indexOf finder) (placed int) {
+		for number, part := range h.model.Partition(given) {
+			for _, o := range part {
+				if i, ok := indexOf(o); ok {
+					operations[i].Key = strconv.Itoa(number)
+					placed++
+				}
+			}
+		}
+		return placed
 	}
-	for i := range given {
-		given[i].Metadata = i
+	hasMetadata := func(o porcupine.Operation) bool { return o.Metadata != nil }
+	if slices.ContainsFunc(h.operations, hasMetadata) &&
+		place(slices.Clone(h.operations), h.finderByContent()) == len(operations) {
+		return nil
 	}
-	return given, func(o porcupine.Operation) (int, bool) {
+	indexed := slices.Clone(h.operations)
+	for i := range indexed {
+		indexed[i].Metadata = i
+	}
+	placed := place(indexed, func(o porcupine.Operation) (int, bool) {
 		i, ok := o.Metadata.(int)
 		return i, ok
+	})
+	if placed != len(operations) {
+		return fmt.Errorf("check history: the model's Partition returned %d of the %d operations "+
+			"unchanged, expected all", placed, len(operations))
 	}
+	return nil
 }
 
 // finderByContent returns a function that finds each operation once.

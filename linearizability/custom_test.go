@@ -75,6 +75,23 @@ func TestAPartitionGetsTheCallersMetadata(t *testing.T) {
 	}
 }
 
+func TestAPartitionMayChangeOperationsThatHaveMetadata(t *testing.T) {
+	t.Parallel()
+	model := ticketModel
+	model.Partition = func(all []porcupine.Operation) [][]porcupine.Operation {
+		for i := range all {
+			all[i].ClientId += 10
+		}
+		return ticketModel.Partition(all)
+	}
+	result, err := CheckModel(t.Context(), model, []porcupine.Operation{
+		{Input: 0, Output: 0, Call: 0, Return: 1, Metadata: "x"},
+		{ClientId: 1, Input: 1, Output: 0, Call: 0, Return: 1, Metadata: "y"},
+	})
+	require.NoError(t, err)
+	assert.Equal(t, Linearizable, result.Verdict)
+}
+
 func TestOperationsWithoutClientIdsAreNotOneClients(t *testing.T) {
 	t.Parallel()
 	for client, want := range map[int]Verdict{0: Linearizable, 1: Violation} {

@@ -38,8 +38,8 @@ func (c *Checker) bind(replica int) {
 	r.untoldViews, r.untoldOps = nil, r.untoldOps[:0]
 }
 
-// forgetUntold takes back what a restarted replica has told nobody. If it is still in a view that
-// it has started, it may have stored that view's log, so that log remains as a merge.
+// forgetUntold resets a restarted replica's duties to those of its last promise. If the replica is
+// still in a view that it has started, it may have stored that view's log, which remains a merge.
 func (c *Checker) forgetUntold(r *replica) {
 	for _, v := range r.untoldViews {
 		if r.state.View >= v.number {

@@ -125,9 +125,6 @@ func recordedFile(t *testing.T, wrong bool) string {
 
 func TestFilesGetOneVerdictOfBothEngines(t *testing.T) {
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("needs Java; make test-full runs it")
-	}
 	box := FindTLC(t.Context())
 	if box.status == Skipped {
 		t.Skip(box.reason)

@@ -40,9 +40,6 @@ func distribute(
 	t *testing.T, workers int, arguments ...string,
 ) (status int, stdout, stderr string, ended []int) {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("long; make test-full runs it")
-	}
 	_, err := tlc.Locate(t.Context())
 	if err == nil {
 		_, err = exec.LookPath("javac")
@@ -72,8 +69,16 @@ func distribute(
 	return status, out.String(), log.text.String(), ended
 }
 
+func skipIfShort(t *testing.T) {
+	t.Helper()
+	if testing.Short() {
+		t.Skip("long; make test-full runs it")
+	}
+}
+
 func TestTwoDistributedWorkersFindTheStatesOfOneSearch(t *testing.T) {
 	t.Parallel()
+	skipIfShort(t)
 	status, stdout, stderr, ended := distribute(t, 2, "--cfg", "ci-110", "--set", "MaxCrash=1",
 		"--json")
 	require.Equal(t, cli.StatusPassed, status, stdout+stderr)
@@ -134,6 +139,9 @@ func TestDistributedTLCPassesNothingThatIsWrong(t *testing.T) {
 	} {
 		t.Run(cfg, func(t *testing.T) {
 			t.Parallel()
+			if cfg != "3 INVARIANT Small" { // The gate sees one rejection.
+				skipIfShort(t)
+			}
 			file := clitest.Write(t, "Counter.cfg", "SPECIFICATION Spec\nCONSTANT Max = "+cfg+"\n")
 			status, stdout, stderr, _ := distribute(t, 1, "--spec", folder, "--cfg", file)
 			require.Equal(t, want.status, status, stdout+stderr)
@@ -145,6 +153,7 @@ func TestDistributedTLCPassesNothingThatIsWrong(t *testing.T) {
 // Each of these specs has a false property that shows only on a step into a known state.
 func TestDistributedTLCRefusesWhatDependsOnSteps(t *testing.T) {
 	t.Parallel()
+	skipIfShort(t)
 	for _, name := range []string{"action-property", "action-constraint"} {
 		status, stdout, stderr, _ := distribute(t, 1, "--spec", filepath.Join("testdata", "specs", name))
 		require.Equal(t, cli.StatusUsage, status, stdout+stderr)

@@ -18,6 +18,11 @@ type sample string
 func copySample(t *testing.T, name string) sample {
 	t.Helper()
 	needTools(t)
+	return copyFolder(t, name)
+}
+
+func copyFolder(t *testing.T, name string) sample {
+	t.Helper()
 	folder := t.TempDir()
 	require.NoError(t, os.CopyFS(folder, os.DirFS(filepath.Join("testdata", "infer", name))))
 	return sample(folder)
@@ -72,7 +77,8 @@ func TestAnInferredInvariantIsSavedAndProved(t *testing.T) {
 
 func TestInferenceShowsTheWayToAViolation(t *testing.T) {
 	t.Parallel()
-	s := copySample(t, "votes")
+	skipWithoutTools(t)
+	s := copyFolder(t, "votes")
 	s.replace(t, "M.tla", "* 2 >", "* 2 >=")
 	s.expect(t, inferring, cli.StatusFailed, "OneLeader is false in a reachable state")
 	assert.NotContains(t, s.read(t, "MProof.tla"), "INFERRED")

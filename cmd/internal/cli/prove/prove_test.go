@@ -47,11 +47,17 @@ func TestProveRefusesBadArguments(t *testing.T) {
 	}
 }
 
+// needTools skips a long test in a short run, and where Java or Z3 is missing.
 func needTools(t *testing.T) {
 	t.Helper()
 	if testing.Short() {
 		t.Skip("long; make test-full runs it")
 	}
+	skipWithoutTools(t)
+}
+
+func skipWithoutTools(t *testing.T) {
+	t.Helper()
 	_, err := prove.LocateSolver(t.Context())
 	if err == nil {
 		_, err = tlc.Locate(t.Context())

@@ -24,10 +24,9 @@ PACKAGES := ./... ./traces/testdata
 # does not see what such a process reads, so they have a target of their own that never uses it.
 PROCESSES := $(addprefix ./cmd/internal/cli/,member server) ./docs ./examples/go ./examples/kv \
 	./impl/node/... ./traces/mutants
-# The frozen models and the tools around TLC and Z3 rarely change, so make test leaves them out.
+# The models of the specs and the tools around TLC and Z3 rarely change, so make test leaves them out.
 SPECS := $(addprefix ./model/,paper vsr atomic journal merge transfer reads generate check tlc/...) \
 	$(addprefix ./model/internal/,core membership clocks levels) ./internal/tla/... \
-	./internal/check/diskfaults \
 	$(addprefix ./cmd/internal/cli/,check prove) ./traces/conform/tlcbatch
 # make compat runs the short tests of this package too.
 COMPAT := ./cmd/tidy/compat
@@ -43,7 +42,7 @@ OVERLAP = -parallel=4 $(if $(filter 1 2,$(shell nproc 2>/dev/null)),-p=4)
 # The short tests draw the same random inputs in every run. The long tests draw new ones.
 test test-processes test-specs compat: export RAPID_SEED ?= 1
 # Each property draws 500 cases. Under -short, rapid divides its number by five.
-test test-processes test-specs compat: export RAPID_CHECKS ?= 2500
+test test-processes test-specs compat race-short: export RAPID_CHECKS ?= 2500
 test-long test-spec-tools: export RAPID_CHECKS ?= 500
 
 EXAMPLE_MODULES := $(dir $(wildcard examples/*/go.mod))
@@ -103,7 +102,7 @@ test: ## The short tests. They need only Go, and a package that has not changed 
 test-processes: ## The short tests that start real processes, and the manual's commands.
 	@$(GOTEST) -short -count=1 -parallel=4 $(PROCESSES)
 
-test-specs: ## The short tests of the frozen models, and of the tools around TLC and Z3.
+test-specs: ## The short tests of the models, and of the tools around TLC and Z3.
 	@$(GOTEST) -short -parallel=4 $(SPECS)
 
 test-full: test-long test-spec-tools ## All tests, with their long variants, shuffled.
@@ -115,19 +114,20 @@ test-spec-tools: ## Those of the models, and of the tools around TLC and Z3; nee
 	@$(GOTEST) -timeout=1h -shuffle=on $(SPEC_TOOLS)
 
 compat: ## Compare this tree with each release: names, commands and stored data.
-	@$(GOTEST) -count=1 -timeout=15m $(COMPAT)
+	@$(GOTEST) -count=1 -timeout=14m $(COMPAT)
 
 STEPS ?= nightly-seeds nightly-tests sweep nightly-lab nightly-proofs nightly-models nightly-pages \
-	nightly-spec-tools mutants-promises
+	nightly-deploy nightly-spec-tools mutants-promises
 
 nightly: ## The long checks, with new seeds; or some of them: make nightly STEPS=nightly-lab
 	@.ci/nightly $(STEPS)
 
 nightly-seeds: seeds-nodes seeds-text seeds-library single-faults
-nightly-tests: test-long race-short
+nightly-tests: test-long race-short examples
 nightly-models: adequacy core-server test-unreduced
 nightly-spec-tools: test-spec-tools test-counterexamples
 nightly-pages: test-docs test-web interop
+nightly-deploy: test-install test-slurm test-kubernetes test-systemd
 
 # The gate proves Core and Disk.
 nightly-proofs:
@@ -176,7 +176,7 @@ prove: ## The proofs, by Z3 and confirmed by TLC; or some: make prove PROOFS=Cor
 	$(VIEWSTAMP) prove --confirm 300 $(PROOFS)
 
 adequacy: ## Require that each mutant of a specification changes some golden graph.
-	@VIEWSTAMP_ADEQUACY=1 $(GOTEST) -timeout=1h -run=GoldenCfgsAreAdequate ./model/check
+	@VIEWSTAMP_ADEQUACY=1 $(GOTEST) -count=1 -timeout=1h -run=GoldenCfgsAreAdequate ./model/check
 
 SERVER_SEARCHES := core-server-101 core-server-110 core-server-walks core-server-seals \
 	core-server-seals-unreduced
@@ -288,14 +288,14 @@ picture: .ci/node_modules/installed ## Regenerate the README's pictures; needs J
 	touch $@
 
 test-counterexamples: ## Follow each mutant's counterexample in TLC; the tests try some.
-	@VIEWSTAMP_COUNTEREXAMPLES=1 $(GOTEST) -timeout=1h -run=EachMutantsCounterexample \
+	@VIEWSTAMP_COUNTEREXAMPLES=1 $(GOTEST) -count=1 -timeout=1h -run=EachMutantsCounterexample \
 		./cmd/viewstamp/verify
 
 test-coverage: ## Measure how often the simulators reach what a range of seeds must cover.
 	@VIEWSTAMP_COVERAGE=1 $(GOTEST) -timeout=2h -run=CommonEnough ./cmd/viewstamp/verify
 
 test-unreduced: ## Check the reductions of the search of cores, with state transfer.
-	@VIEWSTAMP_UNREDUCED=1 $(GOTEST) -timeout=1h -run=UnreducedShowsOf ./traces/refine
+	@VIEWSTAMP_UNREDUCED=1 $(GOTEST) -count=1 -timeout=1h -run=UnreducedShowsOf ./traces/refine
 
 test-faults: ## Every fault and flipped bit of the storage, of which the tests try some.
 	@VIEWSTAMP_FAULT_MATRIX=1 $(GOTEST) -timeout=3h -run='Matrix|Flipped|NoFault|FormatIs' $(MATRIX)
@@ -385,6 +385,7 @@ MATRIX = $(sort $(dir $(shell grep -rl VIEWSTAMP_FAULT_MATRIX --include='*_test.
 .PHONY: playground lint-web test-web picture
 .PHONY: verify-full test-processes test-full compat lab members targets race-short
 .PHONY: nightly-seeds nightly-tests nightly-lab nightly-proofs nightly-models nightly-pages
+.PHONY: nightly-deploy
 .PHONY: nightly-spec-tools single-faults test-specs sweep seeds-text test-long test-spec-tools
 .PHONY: seeds-nodes seeds-library prove adequacy core-server $(SERVER_SEARCHES) examples-modules
 .PHONY: deep-models deep-tlc deep-cores mutants mutants-promises mutants-swarm

@@ -27,16 +27,17 @@ var notChecks = []string{
 // notSwitches lists the variables that vary a test's input, but turn no test on.
 var notSwitches = []string{
 	"VIEWSTAMP_RANDOM_MODULES", "VIEWSTAMP_IGGYSIM", "VIEWSTAMP_FEATURES", "VIEWSTAMP_ADDRESS",
+	"VIEWSTAMP_SOAK_ROUND", "VIEWSTAMP_TEST_CONFIG",
 }
 
 // onDemand lists the variables that turn on a measurement, or widen a test that runs without them.
 var onDemand = []string{
-	"VIEWSTAMP_COVERAGE", "VIEWSTAMP_EXAMPLES", "VIEWSTAMP_FAULT_MATRIX",
+	"VIEWSTAMP_COVERAGE", "VIEWSTAMP_FAULT_MATRIX", "VIEWSTAMP_PARTITIONS", "VIEWSTAMP_SOAK",
 }
 
 var (
 	makeTarget = regexp.MustCompile(`(?m)^([\w-]+):.*## `)
-	testSwitch = regexp.MustCompile(`Getenv\("(VIEWSTAMP_\w+)"\)`)
+	testSwitch = regexp.MustCompile(`(?:Getenv\(|Variable += )"(VIEWSTAMP_\w+)"`)
 )
 
 func readCheckout(t *testing.T, file string) string {
@@ -92,6 +93,17 @@ func TestTheGateOrANightRunsTheLongTestsOfAllPackages(t *testing.T) {
 		assert.Contains(t, rules, part)
 	}
 	assert.NotContains(t, rules, "-fuzztime", "the negative control")
+}
+
+func TestANightRunsTheManualsCommandsInEachPlace(t *testing.T) {
+	t.Parallel()
+	makefile := readCheckout(t, "Makefile")
+	rules := scheduledRules(makefile, readCheckout(t, ".ci/run"))
+	places := regexp.MustCompile(`VIEWSTAMP_DOCS=\w+`).FindAllString(makefile, -1)
+	require.NotEmpty(t, places)
+	for _, place := range places {
+		assert.Contains(t, rules, place)
+	}
 }
 
 func TestSomeTargetTurnsEachOptionalTestOn(t *testing.T) {

@@ -59,8 +59,9 @@ whole=$(viewstamp "${run[@]}" --json | counts)
 [[ $merged == "$whole" ]] || fail "merged counts $merged, expected $whole"
 
 status=0
-array "$work/defect" sim swarm --seeds 1..4 --ticks 600 --faults heavy --defect send_first ||
-	status=$?
-((status == 1)) || fail "exit status $status with a planted defect, expected 1"
+array "$work/defect" sim swarm --seeds 1..4 --ticks 600 --faults heavy --defect send_first \
+	>"$work/defect.out" || status=$?
+((status == 1)) ||
+	fail "exit status $status with a planted defect, expected 1: $(cat "$work/defect.out")"
 echo "PASSED: four array tasks give the counts of one run, and a planted defect fails the merge"
 "$@"

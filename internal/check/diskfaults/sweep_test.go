@@ -25,7 +25,7 @@ var parsed struct {
 	err  error
 }
 
-// text returns the parsed module. It needs Java, so make test-specs has this package.
+// text returns the parsed module. The parser needs Java.
 func text(t *testing.T) *disktext.Judge {
 	t.Helper()
 	tools, err := tlc.Locate(t.Context())

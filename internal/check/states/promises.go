@@ -16,11 +16,11 @@ type duties struct {
 	owedIn int
 }
 
-// promises reports whether the step has sent something on which others may rely.
+// promises reports whether the step has sent something on which others may rely. A reply says only
+// that a request is committed, and the replica that first committed it already owes that.
 func (x *change) promises() bool {
 	told := x.public()
-	return x.primary && len(told.Sent)+len(x.Replies) > 0 ||
-		told.maySend("PrepareOK") || told.maySend("DoViewChange")
+	return x.primary && len(told.Sent) > 0 || told.maySend("PrepareOK") || told.maySend("DoViewChange")
 }
 
 // bind makes a replica's present duties outlive a restart.

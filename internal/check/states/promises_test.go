@@ -69,6 +69,11 @@ func TestAReplicaOwesWhatItHasTold(t *testing.T) {
 		{"the restart is not marked", vote + "1 n 1 - 0; 1 n 0 - 0;" + commit, "", ""},
 		{"a silent view was stored", vote + "1 n 1 - 0; 1 ^n 1 - 0 StartView; 2 n 1 - 0", "", ""},
 		{"any kind announces", vote + "1 n 1 - 0 GetState; 1 ^n 0 - 0", "", "recover-first:4"},
+		{
+			"a reply does not", "0 n 0 a.1 0; 1 n 0 a.1 0 PrepareOK; 0 n 0 a.1 1;" +
+				`2 v 1 a.1 1 DoViewChange; 1 n 1 a.1 1 - "replies":[{"client":"a","number":1}];` +
+				"1 ^n 0 a.1 0; 0 n 0 a.1,b 1; 1 n 0 a.1,b 1 PrepareOK; 0 n 0 a.1,b 2", "", "",
+		},
 		{"a backup has heard", vote + "1 n 1 - 0; 2 n 1 - 0; 1 ^n 0 - 0", "", "recover-first:5"},
 		{"a lost view has no backup", vote + "1 n 1 - 0; 1 ^n 0 - 0; 2 n 1 - 0", "", "view-start:5"},
 		{"a silent backup", elect + "0 n 1 b 0 GetState; 0 ^n 0 - 0", "", ""},

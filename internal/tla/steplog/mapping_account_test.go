@@ -73,6 +73,17 @@ func TestEachRawFieldIsUsedOrListed(t *testing.T) {
 	})
 }
 
+// A path can name an element of an array, but an array and an object replace each other whole.
+func TestWhatAnArrayReplacesOrLosesIsListed(t *testing.T) {
+	t.Parallel()
+	const byKey = "[[rule]]\nstate.data.\"$key\" = \"$value\"\n"
+	overridden := readingOf(t, byKey+"[[rule]]\nstate.data = [\"$value\"]",
+		`{"action":"Put","key":0,"value":4}`)
+	assert.Contains(t, overridden.notes(), " key (1)")
+	replaced := readingOf(t, byKey, `{"action":"Put","key":0,"value":4,"state":{"data":[4,5]}}`)
+	assert.Contains(t, replaced.notes(), " state.data (1)")
+}
+
 const (
 	fullMapping = `skip_unknown = true
 actions = { stored = "Put" }

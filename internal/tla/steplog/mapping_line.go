@@ -201,10 +201,7 @@ func (w *rewriting) account(log *Log, where string) {
 	}
 	var replaced []string
 	for _, u := range w.uses {
-		place := u.place
-		if field, _, _ := strings.Cut(place, "."); w.rest[field] != nil && !isObject(w.rest[field]) {
-			place = field // The rule's object replaces the whole array or scalar.
-		}
+		place := throughObjects(w.rest, u.place)
 		if replaces(lookUp(w.set, place), lookUp(w.rest, place)) && !slices.Contains(w.tested, place) {
 			replaced = append(replaced, place)
 		}
@@ -219,7 +216,8 @@ func (w *rewriting) account(log *Log, where string) {
 func (w *rewriting) accountForSources(log *Log, where string) {
 	effective := sourcesOf(lists.Filter(w.uses, func(u use) bool {
 		final := lookUp(w.set, u.place)
-		return u.value != nil && final != nil && !replaces(final, u.value)
+		isKept := final != nil && throughObjects(w.set, u.place) == u.place
+		return u.value != nil && isKept && !replaces(final, u.value)
 	}))
 	for _, path := range sourcesOf(w.uses) {
 		field, _, _ := split(w.raw, path)
@@ -245,6 +243,19 @@ func (w *rewriting) isUncheckedVariable(field string) bool {
 func isObject(value any) bool {
 	_, is := value.(map[string]any)
 	return is
+}
+
+// throughObjects cuts a path where it reaches an array or a scalar. [Merge] replaces such a value
+// as a whole.
+func throughObjects(object map[string]any, path string) string {
+	key, rest, goesOn := strings.Cut(path, ".")
+	if !goesOn || object[key] == nil {
+		return path
+	}
+	if !isObject(object[key]) {
+		return key
+	}
+	return key + "." + throughObjects(asObject(object[key]), rest)
 }
 
 // replaces reports whether [Merge] loses a part of an earlier value to a later one.

@@ -96,6 +96,9 @@ func locate(ctx context.Context, c *runner.Check) (solver *Solver, tools *tlc.To
 	if err == nil {
 		tools, err = tlc.Locate(ctx)
 	}
+	if err != nil && ctx.Err() != nil { // A tool that is killed seems to be missing.
+		return nil, nil, ctx.Err()
+	}
 	_, noSolver := errors.AsType[*Unavailable](err)
 	parser, noParser := errors.AsType[*tlc.Unavailable](err)
 	if noParser {

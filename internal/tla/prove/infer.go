@@ -83,8 +83,7 @@ func Infer(
 	bounded, cancel := context.WithTimeoutCause(ctx, in.Time, errTimeIsUp)
 	defer cancel()
 	err := inferAndCheck(bounded, files, module, o, in, c)
-	isCut := err != nil || c.Status == runner.Skipped // A tool that is killed seems to be missing.
-	if isCut && ctx.Err() == nil && bounded.Err() != nil {
+	if err != nil && ctx.Err() == nil && bounded.Err() != nil {
 		c.Status, c.Reason = runner.Undecided, "inference stopped: "+reachedTime(in.Time)
 		return nil
 	}

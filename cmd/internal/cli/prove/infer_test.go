@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
+	"github.com/viewstamp/viewstamp/internal/tla/prove"
 )
 
 // sample is a copy of a folder of testdata/infer.
@@ -101,6 +102,11 @@ func TestTheTimeBoundsTheCheckOfTheResultToo(t *testing.T) {
 	_, text := proveWith(t, "--infer", "--time", "1ms", "--spec", string(s))
 	assert.Contains(t, text, "it reached --time 1ms")
 	assert.NotContains(t, text, "with this invariant")
+}
+
+func TestATimeThatEndsAtOnceIsNoMissingTool(t *testing.T) {
+	t.Setenv(prove.EnvRequire, "1")
+	copyFolder(t, "terms").expect(t, "--infer --time 1ns", cli.StatusUndecided, "it reached --time")
 }
 
 func TestInferenceAccusesOnlyWithinScope(t *testing.T) {

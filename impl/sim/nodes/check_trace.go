@@ -81,6 +81,7 @@ func (s *simulation) observer(p *process, group wire.GroupID) func(vsr.Event) {
 			s.check.groups[group].readAt = s.schedule.Now
 		}
 		s.check.checkCorruptionIsReal(p, group, &e)
+		p.noteStored(group, &e)
 		p.reachState(group, &e)
 	}
 }

@@ -3,14 +3,16 @@ package nodes
 import (
 	"fmt"
 
+	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
 // A transfer of 200 KB in chunks of 100 bytes takes 50,000 ticks, and most recoveries take a few
 // hundred. No limit on the whole time suits both. A phase therefore fails when nothing has advanced
-// for a while. Three things count as an advance:
+// for a while. Four things count as an advance:
 //   - a client gets one of the answers that the phase requires;
 //   - a replica receives a prepare or a chunk that it has not been sent in this phase;
+//   - a replica stores a repaired body that it has not stored in this phase;
 //   - the operator completes a step of a change of members.
 //
 // A transfer that starts again and again brings nothing new, so it fails the run.
@@ -26,7 +28,7 @@ type progress struct {
 	advanced int
 	// memberVersion is the version of the member list at the last check.
 	memberVersion int
-	// received has the pieces that have arrived.
+	// received has the pieces that have arrived or were stored.
 	received map[piece]bool
 }
 
@@ -37,6 +39,7 @@ type piece struct {
 	command         wire.Command
 	op              wire.PrepareID
 	segment, offset uint64
+	stored          bool
 }
 
 // beginPhase starts the clock of a phase that must make progress.
@@ -69,6 +72,20 @@ func (p *process) notePiece(m wire.Message) {
 	default:
 		return
 	}
+	s.advanceBy(key)
+}
+
+// noteStored counts an event as an advance if it stores a new body. A small WAL refuses the bodies
+// of a long hole until all headers have arrived, so repair fetches those prepares a second time.
+func (p *process) noteStored(group wire.GroupID, e *vsr.Event) {
+	if e.Action == vsr.ActionRepairPrepare {
+		id := wire.PrepareID{Op: e.Op, Checksum: e.Checksum}
+		p.s.advanceBy(piece{process: p.ID, group: group, op: id, stored: true})
+	}
+}
+
+// advanceBy counts each piece once in a phase.
+func (s *simulation) advanceBy(key piece) {
 	if s.healed && !s.progress.received[key] {
 		s.progress.received[key], s.progress.advanced = true, s.schedule.Now
 	}

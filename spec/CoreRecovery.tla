@@ -105,12 +105,16 @@ Holding(R) == [log_view |-> R.log_view, log |-> R.log, base |-> R.base,
 KeepsLog(R, H, b) ==
   /\ b.log_view = H.log_view /\ Has(b.log, H.log)
   /\ \A e \in Above(b.log, Len(H.log)) : ViewOf(e) = H.log_view /\ e \in R.written
-\* What remains is a log of the same or an earlier view, or just the checkpoint (R2, R15).
+\* A state record whose log was just a checkpoint can outlive that snapshot. If damage takes the
+\* later state records too, the boot finds a committed log without headers.
+IsFormerCheckpoint(R, b) ==
+  HiddenDamage /\ Len(b.log) = b.base /\ CalledCommitted(b.log, R.promised)
+\* What remains is a log of the same or an earlier view, or just a checkpoint (R2, R15).
 LosesPart(R, b) ==
   LET view == msgs[b.log_view] IN
   /\ b.log_view <= R.log_view /\ view.logs # {}
   /\ IF Has(view.tip, b.log) THEN Has(b.log, StartOf(b.log_view))
-     ELSE b.log = b.checkpoint
+     ELSE b.log = b.checkpoint \/ IsFormerCheckpoint(R, b)
   /\ \/ "log" \in R.faults
      \/ HiddenDamage /\ Len(b.checkpoint) < R.checkpoint
      \/ /\ LosesPrepares(R.faults) /\ b.log_view = R.log_view

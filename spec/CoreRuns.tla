@@ -223,6 +223,9 @@ Runs == [
     Three \o Leave(1) \o Replace(1, 2) \o Replicate(0, 1) \o Wipe(2) \o Leave(0) \o Leave(1)
     \o Seal(0, 1) \o Do(2, <<"Abstain">>) \o Vote(0) \o Vote(1) \o Start(1),
   snapshot_hid_damage |-> Released \o Damage(0),
+  record_outlives_snapshot |->
+    Three \o Elect(1, 2) \o Start(1) \o Join(2) \o Replicate(1, 2) \o Execute(1) \o Checkpoint(1)
+    \o Damage(1),
   grows_and_shrinks |->
     Create(0) \o Restart(1) \o Prepare(0) \o Commit(0) \o Enter(0) \o Enter(1) \o Vote(0) \o Vote(1)
     \o Merge(0) \o Lead(0) \o CatchUp(1) \o Replicate(0, 1) \o Enter(0) \o Vote(0) \o Start(0)

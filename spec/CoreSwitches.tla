@@ -10,6 +10,6 @@ Seals == FALSE
 Upgrades == FALSE
 
 \* A boot does not notice damage of the WAL below its checkpoint. That damage shows if a later boot
-\* loses the checkpoint.
+\* loses the checkpoint. Such a boot can also find the log of an earlier checkpoint.
 HiddenDamage == FALSE
 =================================================================================

@@ -12,7 +12,8 @@ type Config struct {
 	Seals bool
 	// Upgrades is set if a replica may also vote without a seal.
 	Upgrades bool
-	// HiddenDamage is set if a boot that loses its checkpoint may also lose a part of its log.
+	// HiddenDamage is set if a boot that loses its checkpoint may also lose a part of its log,
+	// or find the log of an earlier checkpoint.
 	HiddenDamage bool
 	// FirstSpan is the number of views in epoch 0.
 	FirstSpan View

@@ -287,11 +287,17 @@ func (s *State) cutsToFrontier(r *Replica, b *Report) bool {
 		b.Stored.all(b.Log.Has)
 }
 
+// isFormerCheckpoint reports whether a boot finds a committed log without headers, as in an old
+// state record that has outlived its snapshot. Spec IsFormerCheckpoint.
+func (s *State) isFormerCheckpoint(r *Replica, b *Report) bool {
+	return s.HiddenDamage && b.Log.Len() == b.Base && s.settled(b.Log, b.Base, r.Promised)
+}
+
 // checkLog accepts the log that the replica had, or was writing. A shorter log needs a fault that
 // explains the loss, and must be untrusted. Spec LogOK.
 func (s *State) checkLog(r *Replica, b *Report) Refusal {
 	view := s.In(b.LogView)
-	isOfView := len(view.Logs) > 0 && b.Log == b.Checkpoint
+	isOfView := len(view.Logs) > 0 && (b.Log == b.Checkpoint || s.isFormerCheckpoint(r, b))
 	if len(view.Logs) > 0 && view.Tip.Has(b.Log) {
 		isOfView = b.Log.Has(view.Logs[0])
 	}

@@ -71,6 +71,36 @@ func TestAFaultExplainsOnlyWhatItCanCause(t *testing.T) {
 	}
 }
 
+func TestABootMayFindAFormerCheckpointWithoutItsSnapshot(t *testing.T) {
+	t.Parallel()
+	const neverHad = "a log that the replica never had"
+	for name, tc := range map[string]struct {
+		change  func(s *State, b *Report)
+		refusal string
+	}{
+		"an untrusted log without headers": {func(*State, *Report) {}, ""},
+		"a trusted log":                    {func(_ *State, b *Report) { b.Untrusted = false }, "trusted"},
+		"a header of a later view":         {func(_ *State, b *Report) { b.Base = 0 }, neverHad},
+		"ops of a view that was not promised": {
+			func(s *State, _ *Report) { s.Replicas[0].Promised = 0 }, neverHad,
+		},
+		"a cfg without hidden damage": {func(s *State, _ *Report) { s.HiddenDamage = false }, neverHad},
+	} {
+		s, whole := primaryWithTwoOps(t, false)
+		s.HiddenDamage = true
+		require.Empty(t, s.Apply(&Step{Kind: Damage, Fault: FaultLog}))
+		require.Empty(t, s.Apply(&Step{Kind: Damage, Fault: FaultSnapshot}))
+		report := Report{View: 1, LogView: 0, Log: whole.Checkpoint, Base: 1, Untrusted: true}
+		tc.change(s, &report)
+		refusal := s.Apply(&Step{Kind: Restart, Report: &report})
+		if tc.refusal == "" {
+			assert.Empty(t, refusal, name)
+		} else {
+			assert.Contains(t, refusal, tc.refusal, name)
+		}
+	}
+}
+
 func TestAnExactFaultExplainsOnlyTheLossOfWhatItNames(t *testing.T) {
 	t.Parallel()
 	loseBody := func(b *Report) { b.Faulty, b.Stored = b.Stored, nil }

@@ -55,8 +55,13 @@ func TestAMachineOfAnEarlierClusterDisturbsNoNode(t *testing.T) {
 	c.start(founders[0])
 	c.start(founders[2])
 	load := c.startLoad(2)
-	c.restart(leftover)
 	leftover.AwaitLog("it has the identity " + c.list().ClusterID)
+	for _, p := range founders { // The restart asks one of them.
+		p.AwaitLog("cluster_id=" + c.list().ClusterID)
+	}
+	c.restart(leftover)
+	leftover.AwaitLog("belongs to another cluster: it has the identity " + former)
+	assert.Equal(t, 1, leftover.Wait())
 	for _, p := range founders {
 		c.restart(p)
 	}

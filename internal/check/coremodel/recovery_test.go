@@ -79,8 +79,10 @@ func TestABootMayFindAFormerCheckpointWithoutItsSnapshot(t *testing.T) {
 		refusal string
 	}{
 		"an untrusted log without headers": {func(*State, *Report) {}, ""},
-		"a trusted log":                    {func(_ *State, b *Report) { b.Untrusted = false }, "trusted"},
-		"a header of a later view":         {func(_ *State, b *Report) { b.Base = 0 }, neverHad},
+		"a trusted log": {
+			func(_ *State, b *Report) { b.Untrusted = false }, "trusted",
+		},
+		"a header of a later view": {func(_ *State, b *Report) { b.Base = 0 }, neverHad},
 		"ops of a view that was not promised": {
 			func(s *State, _ *Report) { s.Replicas[0].Promised = 0 }, neverHad,
 		},

@@ -34,10 +34,11 @@ func TestOnlyTheFirstStoreOfARepairedBodyIsProgress(t *testing.T) {
 	s.heal()
 	m := &wire.RepairPrepare{Prepare: wire.Prepare{Header: wire.PrepareHeader{Op: 8}}}
 	p.notePiece(m)
+	observe := s.observer(p, m.GroupID())
 	receiveLater := func(outcome vsr.Action) {
 		s.schedule.Now += patience
 		p.notePiece(m)
-		p.noteStored(m.GroupID(), &vsr.Event{Action: outcome, Op: 8})
+		observe(vsr.Event{Action: outcome, Op: 8})
 	}
 	receiveLater("RefuseFill")
 	assert.NotEmpty(t, s.overdue(patience))

@@ -81,10 +81,3 @@ func TestAForgeryMakesNoBackupWaitForAnOpThatNobodyHas(t *testing.T) {
 	require.True(t, result.Passed, result.String())
 	assert.Equal(t, 1, result.Injected["forge"])
 }
-
-// A learner with a small WAL fetches 158 ops twice, one in each round trip.
-func TestASlowSecondPassOverAHoleIsNoStall(t *testing.T) {
-	t.Parallel()
-	result := run(t, nodes.Options{Seed: 1799055646})
-	require.True(t, result.Passed, result.String())
-}

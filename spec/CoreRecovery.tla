@@ -108,7 +108,7 @@ KeepsLog(R, H, b) ==
 \* A state record whose log was just a checkpoint can outlive that snapshot. If damage takes the
 \* later state records too, the boot finds a committed log without headers.
 IsFormerCheckpoint(R, b) ==
-  HiddenDamage /\ Len(b.log) = b.base /\ CalledCommitted(b.log, R.promised)
+  FormerCheckpoints /\ Len(b.log) = b.base /\ CalledCommitted(b.log, R.promised)
 \* What remains is a log of the same or an earlier view, or just a checkpoint (R2, R15).
 LosesPart(R, b) ==
   LET view == msgs[b.log_view] IN

@@ -10,6 +10,9 @@ Seals == FALSE
 Upgrades == FALSE
 
 \* A boot does not notice damage of the WAL below its checkpoint. That damage shows if a later boot
-\* loses the checkpoint. Such a boot can also find the log of an earlier checkpoint.
+\* loses the checkpoint.
 HiddenDamage == FALSE
+
+\* A damaged boot can find the log of an earlier checkpoint; see IsFormerCheckpoint in CoreRecovery.
+FormerCheckpoints == FALSE
 =================================================================================

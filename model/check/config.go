@@ -66,7 +66,7 @@ func plainConfig[C interface{ Validate() error }](cfg spec.Cfg) (C, error) {
 }
 
 func coreConfig(cfg spec.Cfg) (core.Config, error) {
-	for _, name := range []string{"Exact", "Seals", "Upgrades", "HiddenDamage"} {
+	for _, name := range []string{"Exact", "Seals", "Upgrades", "HiddenDamage", "FormerCheckpoints"} {
 		cfg = offByDefault(cfg, name)
 	}
 	return configOf(cfg, func(r *reader, c *core.Config) {

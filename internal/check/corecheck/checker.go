@@ -174,7 +174,7 @@ func (c *Checker) group(e *traces.Event) *group {
 	if g == nil {
 		config := &coremodel.Config{
 			Replicated: e.Choices.Replicated, Born: e.Choices.Born, Exact: c.exact,
-			Seals: true, Upgrades: true, HiddenDamage: true,
+			Seals: true, Upgrades: true, HiddenDamage: true, FormerCheckpoints: true,
 			FirstSpan: uint32(members.EpochNumber(1).First()), Span: members.Span,
 			Voters: map[coremodel.View]coremodel.Replicas{0: c.founders},
 		}

@@ -12,9 +12,10 @@ type Config struct {
 	Seals bool
 	// Upgrades is set if a replica may also vote without a seal.
 	Upgrades bool
-	// HiddenDamage is set if a boot that loses its checkpoint may also lose a part of its log,
-	// or find the log of an earlier checkpoint.
+	// HiddenDamage is set if a boot that loses its checkpoint may also lose a part of its log.
 	HiddenDamage bool
+	// FormerCheckpoints is set if a damaged boot may find the log of an earlier checkpoint.
+	FormerCheckpoints bool
 	// FirstSpan is the number of views in epoch 0.
 	FirstSpan View
 	// Span is the number of views in each later epoch.

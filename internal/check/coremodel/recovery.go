@@ -290,7 +290,7 @@ func (s *State) cutsToFrontier(r *Replica, b *Report) bool {
 // isFormerCheckpoint reports whether a boot finds a committed log without headers, as in an old
 // state record that has outlived its snapshot. Spec IsFormerCheckpoint.
 func (s *State) isFormerCheckpoint(r *Replica, b *Report) bool {
-	return s.HiddenDamage && b.Log.Len() == b.Base && s.settled(b.Log, b.Base, r.Promised)
+	return s.FormerCheckpoints && b.Log.Len() == b.Base && s.settled(b.Log, b.Base, r.Promised)
 }
 
 // checkLog accepts the log that the replica had, or was writing. A shorter log needs a fault that

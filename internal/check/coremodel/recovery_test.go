@@ -86,10 +86,12 @@ func TestABootMayFindAFormerCheckpointWithoutItsSnapshot(t *testing.T) {
 		"ops of a view that was not promised": {
 			func(s *State, _ *Report) { s.Replicas[0].Promised = 0 }, neverHad,
 		},
-		"a cfg without hidden damage": {func(s *State, _ *Report) { s.HiddenDamage = false }, neverHad},
+		"a cfg that does not name the switch": {
+			func(s *State, _ *Report) { s.FormerCheckpoints = false }, neverHad,
+		},
 	} {
 		s, whole := primaryWithTwoOps(t, false)
-		s.HiddenDamage = true
+		s.HiddenDamage, s.FormerCheckpoints = true, true
 		require.Empty(t, s.Apply(&Step{Kind: Damage, Fault: FaultLog}))
 		require.Empty(t, s.Apply(&Step{Kind: Damage, Fault: FaultSnapshot}))
 		report := Report{View: 1, LogView: 0, Log: whole.Checkpoint, Base: 1, Untrusted: true}

@@ -139,9 +139,9 @@ func (t *trial) giveConstants() {
 		"N": eval.Int(absent + 1), "Born": t.view(c.Born), "LastView": eval.Int(len(t.views) - 1),
 		"Replicated": eval.Bool(c.Replicated), "Checkpoints": eval.True, "Exact": eval.Bool(c.Exact),
 		"Seals": eval.Bool(c.Seals), "Upgrades": eval.Bool(c.Upgrades), "Bugs": t.Set(),
-		"HiddenDamage": eval.Bool(c.HiddenDamage),
-		"Faults":       t.Set(append(lists.Map(faultNames, t.String), t.String("disk"))...),
-		"MaxRequest":   unbounded, "MaxRead": unbounded, "MaxRestart": unbounded,
+		"HiddenDamage": eval.Bool(c.HiddenDamage), "FormerCheckpoints": eval.Bool(c.FormerCheckpoints),
+		"Faults":     t.Set(append(lists.Map(faultNames, t.String), t.String("disk"))...),
+		"MaxRequest": unbounded, "MaxRead": unbounded, "MaxRestart": unbounded,
 		"MaxFault": unbounded, "MaxVictim": unbounded,
 		// Only the definitions that are replaced below read these.
 		"Founders": eval.Int(1), "Leavers": eval.Int(0), "MaxEpoch": unbounded, "MaxView": unbounded,

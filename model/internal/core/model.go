@@ -22,6 +22,7 @@ type Config struct {
 	N, Founders, Leavers, Born             int
 	Replicated, Checkpoints, Exact         bool
 	Seals, Upgrades, HiddenDamage          bool
+	FormerCheckpoints                      bool
 	Faults                                 []string
 	MaxEpoch, MaxView, MaxRequest, MaxRead int
 	MaxRestart, MaxFault, MaxVictim        int
@@ -124,6 +125,7 @@ func Model(c Config) explore.Model[State, Action] {
 		Voters: map[coremodel.View]coremodel.Replicas{},
 		Bugs:   scaffold.Switches[coremodel.Bugs](c.Bugs), Exact: c.Exact,
 		Seals: c.Seals, Upgrades: c.Upgrades, HiddenDamage: c.HiddenDamage,
+		FormerCheckpoints: c.FormerCheckpoints,
 	}
 	alternating := [2]coremodel.Replicas{1<<c.Founders - 1, 1<<c.N - 1<<c.Leavers}
 	for epoch := range view(c.MaxEpoch + 1) {

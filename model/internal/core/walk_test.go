@@ -30,7 +30,7 @@ func largeBounds() []Config {
 		all = append(all, c)
 		c.Replicated = true
 		all = append(all, c)
-		c.Exact, c.Seals, c.HiddenDamage = true, true, true
+		c.Exact, c.Seals, c.HiddenDamage, c.FormerCheckpoints = true, true, true, true
 		all = append(all, c)
 	}
 	return all

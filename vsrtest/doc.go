@@ -96,8 +96,9 @@
 //   - View change: more votes than a quorum; a quorum without the new primary; voting without
 //     waiting for StartViewChange; returning to the old view before a vote; a noop or queued
 //     requests in the new log; a lower commit from StartView, if the state has executed or applied.
-//   - Hollow ops: dropping one on a quorum of nacks; starting a view before all bodies are there; a
-//     primary-elect that stores its merged log before the view starts.
+//   - Nacks and hollow ops: dropping a hollow or unacknowledged op on a quorum of nacks; starting a
+//     view before all bodies are there; a primary-elect that stores its merged log before the view
+//     starts.
 //   - State transfer: from any normal replica; reporting the old view, or the new view with any
 //     status, while the old log is kept.
 //   - Restart: losing commit and executed; resuming in the same view or by a view change; a primary

@@ -80,10 +80,12 @@ type replica struct {
 	duties
 	// told is what the duties were at the replica's last promise.
 	told duties
-	// untoldViews and untoldOps are the views that it has started and the ops that it has stored
-	// since then.
+	// untoldViews has the views that it has started since then.
 	untoldViews []*view
-	untoldOps   []*op
+	// unacknowledged has the ops that it has stored since it may last have acknowledged any.
+	unacknowledged []*op
+	// carried is the length of the prefix of log that it had before it was normal in its view.
+	carried int
 	// answers is non-nil from a restart until the replica is normal again. It maps the replicas
 	// that have sent a RecoveryResponse since then to the lowest view in which they did.
 	answers map[int]int
@@ -132,7 +134,9 @@ type change struct {
 	before  State
 	oldLog  log
 	oldGaps gaps
-	primary bool // The replica acts as the primary of its view.
+	// oldAcknowledged is the highest op of oldLog that the replica may have acknowledged by then.
+	oldAcknowledged int
+	primary         bool // The replica acts as the primary of its view.
 }
 
 // New returns a checker for a group of 1 to [ReplicasMax] replicas that begin with empty logs.
@@ -181,6 +185,7 @@ func (c *Checker) Add(at int, step Step) {
 	x := &change{Step: &step, at: at, r: r, before: r.state, oldLog: r.log, oldGaps: r.gaps}
 	c.noteBeginning(x)
 	c.noteFollower(x)
+	x.oldAcknowledged = r.log.lastAcknowledged(step.Replica)
 	whole, known := c.wholeLog(x)
 	if !known {
 		c.Violation = x.broke(Quorum, "begins its log at op %d, but no replica has reported op %d",
@@ -195,10 +200,13 @@ func (c *Checker) Add(at int, step Step) {
 	x.primary = c.leads(x)
 	r.leads = x.primary
 	x.noteDisk()
+	if x.acknowledges() {
+		c.acknowledge(x.Replica) // A vote of the same step may have come later.
+	}
 	c.noteReadings(x)
 	c.count(x)
 	if c.Deviation == nil {
-		c.Deviation = cmp.Or(c.conform(x), x.executesForward(), x.executesBodies())
+		c.Deviation = cmp.Or(c.conform(x), c.keepsHeaders(x), x.executesForward(), x.executesBodies())
 	}
 	if x.primary {
 		c.lead(x)
@@ -209,6 +217,9 @@ func (c *Checker) Add(at int, step Step) {
 		c.Deviation = c.commitInOneView(x, committed)
 	}
 	// A replica that commits an op may have counted its own copy.
+	if len(c.committed) > committed {
+		c.acknowledge(x.Replica)
+	}
 	if x.promises() || len(c.committed) > committed {
 		c.bind(x.Replica)
 	}
@@ -314,6 +325,11 @@ func (c *Checker) count(x *change) {
 	case normal && !x.primary && len(x.r.log) > len(x.oldLog)+1:
 		c.Counts.CatchUps++
 	}
+}
+
+// staysNormal reports whether the replica is normal in the same view before and after the step.
+func (x *change) staysNormal() bool {
+	return x.before.Status == Normal && x.State.Status == Normal && x.State.View == x.before.View
 }
 
 func (x *change) changesLog() bool {

@@ -41,7 +41,7 @@ func (x *change) noteDisk() {
 	hold := func(o *op) {
 		if _, hollow := r.gaps[o]; !hollow {
 			o.holders |= 1 << x.Replica
-			r.untoldOps = append(r.untoldOps, o)
+			r.unacknowledged = append(r.unacknowledged, o)
 			delete(r.gaveUp, o)
 		}
 	}
@@ -60,6 +60,11 @@ func (x *change) noteDisk() {
 		for _, o := range x.oldLog[kept:] {
 			r.droppedAt[o] = x.at
 		}
+	}
+	if x.staysNormal() {
+		r.carried = min(r.carried, kept)
+	} else {
+		r.carried = kept
 	}
 	x.noteGivenUp(x.oldLog[kept:])
 	x.noteForgottenView()
@@ -112,8 +117,7 @@ func (x *change) newGaps() gaps {
 		return nil
 	}
 	// A log from another view may have another prepare of the same request. Its body is not lost.
-	sameLog := x.Restart ||
-		x.State.Status == Normal && x.before.Status == Normal && x.State.View == x.before.View
+	sameLog := x.Restart || x.staysNormal()
 	now := gaps{}
 	for _, number := range numbers {
 		if !x.State.InLog(number) || number > len(x.r.log) {
@@ -125,8 +129,8 @@ func (x *change) newGaps() gaps {
 			lost := sameLog && x.before.InLog(number) && x.oldLog.hasAt(number, o)
 			g = gap{since: x.at, doubtful: lost}
 		}
-		promised := o.promisers&(1<<x.Replica) != 0
-		g.doubtful = promised && (g.doubtful || x.State.Untrusted || x.before.Untrusted)
+		untrusted := x.State.Untrusted || x.before.Untrusted
+		g.doubtful = o.acknowledgedBy(x.Replica) && (g.doubtful || untrusted)
 		g.unstored = x.State.entry(number) == o.entry && slices.Contains(x.State.Unstored, number)
 		now[o] = g
 	}

@@ -102,3 +102,32 @@ func (c *Checker) sources(x *change) []log {
 	}
 	return append(lists.Filter(logs, c.keepsCommitted), logs...)
 }
+
+// keepsHeaders checks that a normal replica has not turned an acknowledged op into a null entry.
+// The other rules cannot see that, because nameHeaders gives the entry its name back.
+func (c *Checker) keepsHeaders(x *change) *Finding {
+	now := x.State
+	if x.Restart || !x.staysNormal() || now.Untrusted || x.before.Untrusted {
+		return nil
+	}
+	executed := now.LastExecuted()
+	if now.Executed == nil { // The default ends at the first null, even if that op was executed.
+		executed = max(executed, min(x.before.LastExecuted(), now.Commit))
+	}
+	for _, o := range x.oldLog[min(executed, x.oldAcknowledged):x.oldAcknowledged] {
+		if !now.InLog(o.number) || now.entry(o.number) != NoHeader {
+			continue
+		}
+		_, lacked := x.oldGaps[o]
+		stored := x.before.InLog(o.number) && !lacked
+		// A copy from an earlier view may be an older prepare of the same request, which must go.
+		mayBeStale := o.number <= x.r.carried && o.prepared > 1
+		current := c.view(now.View).log.hasAt(o.number, o) && !mayBeStale
+		if stored && current && o.acknowledgedBy(x.Replica) {
+			return x.broke(KeepsLog, "reports null for op %d (%s) in view %d, although it had stored "+
+				"and acknowledged that op, and has neither executed it nor restarted; if it has found "+
+				`the header corrupt, report "untrusted"`, o.number, Word(o.entry), now.View)
+		}
+	}
+	return nil
+}

@@ -18,10 +18,36 @@ type duties struct {
 
 // promises reports whether the step has sent something on which others may rely. A reply says only
 // that a request is committed, and the replica that first committed it already owes that.
-func (x *change) promises() bool {
+func (x *change) promises() bool { return x.acknowledges() || x.public().maySend("DoViewChange") }
+
+// acknowledges reports whether a commit may count the replica's stored ops after the step. A vote
+// binds its replica to a view, but acknowledges no op.
+func (x *change) acknowledges() bool {
 	told := x.public()
-	return x.primary && len(told.Sent) > 0 || told.maySend("PrepareOK") || told.maySend("DoViewChange")
+	return x.primary && len(told.Sent) > 0 || told.maySend("PrepareOK")
 }
+
+// acknowledge records that a replica may have acknowledged each op that it has on its disk.
+func (c *Checker) acknowledge(replica int) {
+	r := &c.replicas[replica]
+	for _, o := range r.unacknowledged {
+		if _, lacks := r.gaps[o]; !lacks && r.log.hasAt(o.number, o) {
+			o.promisers |= 1 << replica
+		}
+	}
+	r.unacknowledged = r.unacknowledged[:0]
+}
+
+// lastAcknowledged returns the highest op of a log that a replica may have acknowledged, or 0.
+func (l log) lastAcknowledged(replica int) int {
+	n := len(l)
+	for n > 0 && !l[n-1].acknowledgedBy(replica) {
+		n--
+	}
+	return n
+}
+
+func (o *op) acknowledgedBy(replica int) bool { return o.promisers&(1<<replica) != 0 }
 
 // bind makes a replica's present duties outlive a restart.
 func (c *Checker) bind(replica int) {
@@ -30,12 +56,7 @@ func (c *Checker) bind(replica int) {
 	for _, v := range r.untoldViews {
 		v.announced, v.votes = true, nil
 	}
-	for _, o := range r.untoldOps {
-		if _, lacks := r.gaps[o]; !lacks && r.log.hasAt(o.number, o) {
-			o.promisers |= 1 << replica
-		}
-	}
-	r.untoldViews, r.untoldOps = nil, r.untoldOps[:0]
+	r.untoldViews = nil
 }
 
 // forgetUntold resets a restarted replica's duties to those of its last promise. If the replica is
@@ -85,5 +106,6 @@ func (c *Checker) noteFollower(x *change) {
 	}
 	if v.started {
 		c.bind(primary)
+		c.acknowledge(primary)
 	}
 }

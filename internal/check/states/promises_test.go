@@ -2,6 +2,7 @@ package states
 
 import (
 	"math/rand/v2"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -100,7 +101,7 @@ func TestAReplicaOwesWhatItHasTold(t *testing.T) {
 		{"nor a last write", "0 n 0 a,b 0; 2 n 0 a,b~ 0 PrepareOK;" + shorterVote, "", ""},
 		{
 			"a stored op is", "0 n 0 a,b 0; 2 n 0 a,b 0 PrepareOK; 2 n 0 a,_ 0 PrepareOK;" + shorterVote,
-			"", "keep-acknowledged-ops:5",
+			"", "keep-acknowledged-ops:4",
 		},
 	})
 }
@@ -129,6 +130,84 @@ func TestNullEntriesAndUnfinishedWritesAreNoCopies(t *testing.T) {
 		{"a primary loses a write", "0 n 0 a~ 0; 0 ^n 0 - 0; 0 n 0 b 0", "", ""},
 		{"more than a write", "0 n 0 a,b 0; 1 n 0 a,b~ 0 PrepareOK; 1 ^n 0 - 0", "", "recover-first:4"},
 		{"a hollow noop", `0 n 0 noop 0; 1 n 0 noop 0; 2 n 0 noop? 1 - "executed":1`, "", ""},
+	})
+}
+
+func TestAnAcknowledgedOpMustNotTurnNull(t *testing.T) {
+	t.Parallel()
+	const (
+		// Lines 2 and 3. Replica 2 acknowledges a and b.
+		acknowledged = "0 n 0 a,b 0 Prepare; 2 n 0 a,b 0 PrepareOK;"
+		// Lines 4 to 6. View 1 starts with both ops.
+		next = acknowledged + "2 v 1 a,b 0 DoViewChange; 1 n 1 a,b 0 StartView; 2 n 1 a,b 0;"
+		// Lines 2 to 5. Only replica 0 has a. View 1 starts without it, and prepares it again.
+		again = "0 n 0 a 0 Prepare; 2 v 1 - 0 DoViewChange; 1 n 1 - 0 StartView; 1 n 1 a 0 Prepare;"
+		lost  = "keep-acknowledged-ops:"
+	)
+	judge(t, []scenario{
+		{"the last op", acknowledged + "2 n 0 a,_ 0", "", lost + "4"},
+		{"the first op", acknowledged + "2 n 0 _,b 0", "", lost + "4"},
+		{"above a checkpoint", acknowledged + `2 n 0 _ 1 - "log_start":2`, "", lost + "4"},
+		{"an op of an earlier view", next + "2 n 1 a,_ 0", "", lost + "7"},
+		{"a primary's committed op", acknowledged + `0 n 0 _,b 2 - "executed":0`, "", lost + "4"},
+		{"a primary's prepared op", "0 n 0 a 0 Prepare; 0 n 0 _ 0", "", lost + "3"},
+		{"a new primary's op", next + "1 n 1 _,b 0", "", lost + "7"},
+		{"an unknown kind", "0 n 0 a 0; 2 n 0 a 0 Ack; 2 n 0 _ 0", "", lost + "4"},
+		{"a retry that was stored anew", again + "2 n 1 a 0 PrepareOK; 2 n 1 _ 0", "", lost + "7"},
+		{"an older prepare of the retry", again + "0 n 1 a 0; 0 n 1 _ 0", "", ""},
+		{
+			"an op that the view has replaced", "0 n 0 a 0 Prepare; 2 v 1 - 0 DoViewChange;" +
+				"1 n 1 - 0 StartView; 1 n 1 b 0 Prepare; 0 n 1 a 0; 0 n 1 _ 0", "", "",
+		},
+		{"the log is untrusted", acknowledged + "2 n! 0 a,_ 0", "", ""},
+		{"the primary's log is untrusted", acknowledged + "0 n! 0 a,_ 0", "", ""},
+		{"a restart", acknowledged + "2 ^n 0 a,_ 0", "", ""},
+		{"a new view", acknowledged + "2 v 1 a,b 0 DoViewChange; 1 n 1 a,b 0; 2 n 1 _,_ 0", "", ""},
+		{"an executed op", acknowledged + `2 n 0 a,b 1; 2 n 0 _,b 1 - "executed":1`, "", ""},
+		{"an unacknowledged op", "0 n 0 a 0 Prepare; 2 n 0 a 0; 2 n 0 _ 0", "", ""},
+		{"a silent primary's op", "0 n 0 a 0; 0 n 0 _ 0", "", ""},
+		{"an unfinished write", "0 n 0 a 0; 2 n 0 a~ 0 PrepareOK; 2 n 0 _ 0", "", ""},
+		{"a header without its body", "0 n 0 a,b 0; 2 n 0 a?,b 0 PrepareOK; 2 n 0 _,b 0", "", ""},
+		{"the body was lost before", acknowledged + "2 n 0 a,b? 0; 2 n 0 a,_ 0", "", ""},
+	})
+	require.Contains(t, check(t, record(acknowledged+"2 n 0 a,_ 0")).Deviation.Message, `"untrusted"`)
+
+	// Without "executed", a null entry lowers the default. A marked recording infers no restart.
+	marked := strings.Replace(record(acknowledged+"2 n 0 a,b 1; 2 n 0 _,b 1"), `"replicas":3`,
+		`"replicas":3,"recovery":"none"`, 1)
+	require.Nil(t, check(t, marked).Deviation)
+}
+
+func TestAVoteMayNackWhatItsReplicaHasNotAcknowledged(t *testing.T) {
+	t.Parallel()
+	const (
+		// Lines 2 and 3. Replica 2 acknowledges a, and has yet to get b.
+		first = "0 n 0 a,b 0 Prepare; 2 n 0 a 0 PrepareOK;"
+		vote  = "2 v 1 a,b 0 DoViewChange;"
+	)
+	judge(t, []scenario{
+		{"a stored op", first + "2 n 0 a,b 0;" + vote + "1 n 1 a 0", "", ""},
+		{"a write that ends with the vote", first + "2 n 0 a,b~ 0;" + vote + "1 n 1 a 0", "", ""},
+		{
+			"an op of an earlier vote", first + vote + "2 ^v 1 a,b? 0; 2 v 4 a,b? 0 DoViewChange;" +
+				"1 n 4 a 0", "", "",
+		},
+		{"the new primary's own op", "0 n 0 a 0; 1 n 0 a 0; 2 v 1 - 0 DoViewChange; 1 n 1 - 0", "", ""},
+		{"not an acknowledged op", first + vote + "1 n 1 - 0", "", "view-start:5"},
+		{
+			"nor one of the same step", first + "2 v 1 a,b 0 PrepareOK,DoViewChange; 1 n 1 a 0",
+			"", "view-start:5",
+		},
+		{"nor the old primary's op", first + "0 v 1 a,b 0 DoViewChange; 1 n 1 a 0", "", "view-start:5"},
+		{
+			"nor one that its replica has committed",
+			"0 n 0 a 0; 2 n 0 a 0; 2 n 0 a 1; 2 v 1 a 1 DoViewChange; 1 n 1 - 0",
+			"committed-ops-survive:6", "view-start:6",
+		},
+		{
+			"an untrusted vote nacks nothing", first + "2 v! 1 a,b 0 DoViewChange;" +
+				"0 v 1 a,b 0 DoViewChange; 1 n 1 a 0", "", "view-start:6",
+		},
 	})
 }
 

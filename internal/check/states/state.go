@@ -220,7 +220,7 @@ type op struct {
 	number  int
 	next    map[string]*op
 	holders uint64 // The replicas that have ever had this prefix in their log, with this op stored.
-	// promisers are the holders that may have told another replica so.
+	// promisers are the holders that may have acknowledged the op.
 	promisers uint64
 	// prepared counts the primaries that have given the entry this place. Entries carry no view, so
 	// after the second one, two replicas may have different prepares here.

@@ -17,6 +17,7 @@ type vote struct {
 	log                 log
 	gaps                gaps
 	untrusted           bool
+	acknowledged        int  // The highest op of log that the replica may have acknowledged.
 	restartedAt         int  // The position of the replica's last restart before the vote, or 0.
 	sent                bool // A DoViewChange may have carried it.
 }
@@ -24,7 +25,7 @@ type vote struct {
 func (v vote) equal(w vote) bool {
 	return v.replica == w.replica && v.sent == w.sent && v.untrusted == w.untrusted &&
 		v.lastNormal == w.lastNormal && len(v.log) == len(w.log) && v.log.has(w.log) &&
-		maps.Equal(v.gaps, w.gaps)
+		maps.Equal(v.gaps, w.gaps) && v.acknowledged == w.acknowledged
 }
 
 // covered reports whether a log with a log view is at least as good as the vote's.
@@ -37,9 +38,11 @@ func (v vote) proves(number int, o *op) bool {
 }
 
 // mayNack reports whether the vote can say that its replica has never acknowledged an op. Spec Core
-// Nacks.
+// Nacks. No commit has counted this replica for an op above its last acknowledgement, so the vote
+// may nack such an op although it has the body.
 func (v vote) mayNack(number int, o *op) bool {
-	return !v.untrusted && !v.proves(number, o) && (!v.gaps[o].doubtful || o.prepared > 1)
+	lacks := !v.proves(number, o) && (!v.gaps[o].doubtful || o.prepared > 1)
+	return !v.untrusted && (lacks || number > v.acknowledged)
 }
 
 // merge is a log that the primary-elect of a view has chosen.
@@ -54,6 +57,7 @@ func (c *Checker) noteVote(x *change) {
 	now := vote{
 		replica: x.Replica, lastNormal: x.r.lastNormal, log: x.r.log, gaps: x.r.gaps,
 		untrusted: x.State.Untrusted, restartedAt: x.r.restartedAt, sent: x.maySend("DoViewChange"),
+		acknowledged: x.r.log.lastAcknowledged(x.Replica),
 	}
 	add := func(v *view) {
 		if !v.announced && !slices.ContainsFunc(v.votes, now.equal) {
@@ -119,6 +123,7 @@ func (c *Checker) votesFor(x *change, v *view) []vote {
 		votes = append(votes, vote{
 			replica: x.Replica, lastNormal: x.r.lastNormal, log: x.oldLog, gaps: x.oldGaps,
 			untrusted: x.before.Untrusted, restartedAt: x.r.restartedAt, sent: true,
+			acknowledged: x.oldAcknowledged,
 		})
 	}
 	return votes
@@ -151,7 +156,8 @@ func (c *Checker) coveredBy(votes []vote, l log, view int) []vote {
 }
 
 // yields reports whether a merge of some of the votes can give a log. Either the log covers a
-// ballot, or a vote's log does and the merge has dropped a hollow op of it, with all later ops.
+// ballot, or a vote's log does and the merge has dropped an op of it, with all later ops. That op
+// is hollow in the vote, or above the vote's last acknowledgement.
 func (c *Checker) yields(votes []vote, l log, view int) bool {
 	if c.isBallot(c.coveredBy(votes, l, view)) {
 		return true
@@ -161,7 +167,7 @@ func (c *Checker) yields(votes []vote, l log, view int) bool {
 		if kept == len(best.log) {
 			return false
 		}
-		if _, hollow := best.gaps[best.log[kept]]; !hollow {
+		if _, hollow := best.gaps[best.log[kept]]; !hollow && kept < best.acknowledged {
 			return false
 		}
 		ballot := c.coveredBy(votes, best.log, view)
@@ -227,6 +233,8 @@ func (c *Checker) describeIgnored(votes []vote, l log, view int) string {
 				o.number, c.place(g.since))
 		case hollow:
 			text += fmt.Sprintf(" (too few votes nack its hollow op %d)", o.number)
+		case o.number > v.acknowledged:
+			text += fmt.Sprintf(" (too few votes nack its unacknowledged op %d)", o.number)
 		}
 		ignored = append(ignored, text)
 	}

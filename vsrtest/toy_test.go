@@ -1,0 +1,57 @@
+package vsrtest_test
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/vsrtest"
+)
+
+// carefulToy takes no null entry for a nack, so an erased op costs it availability and no safety.
+const carefulToy = "fast no_gaps careful"
+
+func runToy(t *testing.T, switches string, seeds int) vsrtest.Result {
+	t.Helper()
+	o := vsrtest.Options{Recovery: vsrtest.Durable, FirstSeed: 1, Seeds: seeds}
+	result, err := vsrtest.Run(t.Context(), newToy(switches), o)
+	require.NoError(t, err)
+	return result
+}
+
+func TestAReplicaThatErasesAnAcknowledgedOpFails(t *testing.T) {
+	t.Parallel()
+	// In the first, a repeated StartView erases ops. In the second, a late checkpoint does.
+	for _, bug := range []string{"repeat_null", "checkpoints old_checkpoint"} {
+		result := runToy(t, carefulToy+" "+bug, 200)
+		require.NotNil(t, result.Deviation, "%s: %v", bug, result)
+		require.Equal(t, "keep-acknowledged-ops", result.Deviation.Rule, bug)
+		require.Contains(t, result.Deviation.Message, "reports null for op", bug)
+	}
+}
+
+func TestCorrectReplicasWithSlowWritesAndGapsPass(t *testing.T) {
+	t.Parallel()
+	seeds := 200
+	if testing.Short() {
+		seeds = 20
+	}
+	for _, switches := range []string{carefulToy, "checkpoints", "begin_1"} {
+		result := runToy(t, switches, seeds)
+		require.True(t, result.Passed(), "%s: %v", switches, result)
+	}
+}
+
+func TestEachBugOfAReplicaWithSlowWritesIsFound(t *testing.T) {
+	t.Parallel()
+	if testing.Short() {
+		t.Skip("long; make test-long runs it")
+	}
+	for _, bug := range []string{
+		"ack_early", "count_self", "ack_before_view", "vote_before_view", "start_before_view",
+		"view_first", "rewrite", "adopt_null", "repeat_null", "boot_null", "empty_is_new",
+		"begin_apart", "checkpoints old_checkpoint",
+	} {
+		require.NotNil(t, runToy(t, bug, 200).Failure(), bug)
+	}
+}

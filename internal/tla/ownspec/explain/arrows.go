@@ -28,11 +28,13 @@ type Need struct {
 
 // The search for arrows begins at the last step, and ends at the first of two limits.
 const (
-	// trialTextMax bounds the bytes of the states that the evaluator tries. That takes about two
-	// seconds, and gives the same arrows on a busy machine as on an idle one.
-	trialTextMax = 4 << 20
-	// arrowTimeMax is for actions that are slow to evaluate even in a small state.
-	arrowTimeMax = 8 * time.Second
+	// trialTextMax bounds the bytes of the states that the evaluator tries. That takes about five
+	// seconds, and gives the same arrows on a busy machine as on an idle one. A run of 100 states
+	// whose messages carry a growing log needs 28 MB.
+	trialTextMax = 32 << 20
+	// arrowTimeMax is for actions that are slow to evaluate even in a small state. On a machine that
+	// is four times slower, the other limit still comes first.
+	arrowTimeMax = 20 * time.Second
 )
 
 func (x *explainer) findArrows() {

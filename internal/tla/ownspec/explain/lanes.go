@@ -57,13 +57,20 @@ func (x *explainer) findLanes() {
 	}
 }
 
-// likeliestProcesses returns the best domain. In PlusCal, that is the one of its processes. A tie
-// goes to the domain that is more often the subject of a step, then to that of more functions, and
-// then to that of more first arguments, as for the transaction and the key of Lock(t, k).
+// likeliestProcesses returns the best domain. In PlusCal, that is the one of its processes.
+// Elsewhere channels come last. A tie goes to the domain that is more often the subject of a step,
+// then to that of more functions, and then to that of more first arguments, as for the transaction
+// and the key of Lock(t, k).
 func (x *explainer) likeliestProcesses() (best processes) {
 	var bestScore []int
 	all := lists.Filter(x.domains(nil, nil), func(p processes) bool { return len(p.keys) > 1 })
 	for _, p := range all {
+		if ends := p.endsOfChannels(all); len(ends) > 1 { // They may have no variable of their own.
+			all = append(all, processes{keys: ends})
+		}
+	}
+	for _, p := range all {
+		areNoChannels := 1 - min(len(p.endsOfChannels(all)), 1)
 		single := lists.Count(lists.Span(1, len(x.Steps)-1), func(i int) bool {
 			return len(p.changedBy(x.run.States[i-1], x.run.States[i], replaces)) == 1 ||
 				len(p.changedBy(x.run.States[i-1], x.run.States[i], adds)) == 1
@@ -73,7 +80,7 @@ func (x *explainer) likeliestProcesses() (best processes) {
 			return s.self != nil && len(p.keys) == len(s.state.At(programCounter).Keys) && p.has(s.self)
 		})
 		first := lists.Count(x.Steps, func(s *Step) bool { return len(s.Args) > 0 && p.has(s.Args[0]) })
-		score := []int{labels, single, named, len(p.functions), first}
+		score := []int{labels, areNoChannels, single, named, len(p.functions), first}
 		if labels+single+named > 0 && slices.Compare(score, bestScore) > 0 {
 			best, bestScore = p, score
 		}
@@ -85,6 +92,26 @@ func (x *explainer) likeliestProcesses() (best processes) {
 		}
 	}
 	return best
+}
+
+// endsOfChannels returns what the keys connect, or nil unless they are pairs of processes. A process
+// then stands on both sides, or each is a key of some domain. <<"client", 1>> is no such pair.
+func (p processes) endsOfChannels(domains []processes) []*term.Term {
+	var from, to processes
+	for _, key := range p.keys {
+		if !key.IsFunction() || len(key.Parts) != 2 {
+			return nil
+		}
+		from.keys, to.keys = append(from.keys, key.Parts[0]), append(to.keys, key.Parts[1])
+	}
+	ends := lists.Distinct(slices.Concat(from.keys, to.keys), (*term.Term).String)
+	isKey := func(end *term.Term) bool {
+		return slices.ContainsFunc(domains, func(q processes) bool { return q.has(end) })
+	}
+	if !slices.ContainsFunc(from.keys, to.has) && lists.Count(ends, isKey) < len(ends) {
+		return nil
+	}
+	return term.NewSet(ends).Parts
 }
 
 // domains adds the functions below a path whose domain is fixed.

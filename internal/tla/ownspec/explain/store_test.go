@@ -2,6 +2,7 @@ package explain_test
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -86,7 +87,7 @@ func TestTheLastStepsOfALargeRunHaveArrowsAndANoteSaysWhereTheyEnd(t *testing.T)
 	for range 8 {
 		steps = append(steps, `inbox.c = <<[by |-> "a"]>>`, "inbox.c = <<>>")
 	}
-	large := fmt.Sprintf(`bag |-> ([to |-> "a", load |-> %q] :> 0)`, strings.Repeat("x", 200_000))
+	large := fmt.Sprintf(`bag |-> ([to |-> "a", load |-> %q] :> 0)`, strings.Repeat("x", 2_000_000))
 	first := strings.Replace(nets, "bag |-> <<>>", large, 1)
 	e := explain.Explain(start(t, "nets"), runOf(first, steps...))
 	assert.Equal(t, "c Pop <16", picture(e)[15])
@@ -109,4 +110,39 @@ func TestACoordinatorWithAnEntryForEachParticipantHasItsOwnLane(t *testing.T) {
 	run := runOf("[vote |-> <<0, 0>>, boss |-> [asked |-> <<0, 0>>, done |-> FALSE]]",
 		"boss.asked = <<1, 0>>", "vote = <<1, 0>>", "boss.done = TRUE")
 	assert.Equal(t, []string{"boss Next", "1 Next", "boss Next"}, picture(explain.Explain(nil, run)))
+}
+
+func TestALongRunWhoseStatesCarryLogsHasAllItsArrows(t *testing.T) {
+	t.Parallel()
+	steps := slices.Repeat([]string{`inbox.c = <<[by |-> "a"]>>`, "inbox.c = <<>>"}, 45)
+	log := strings.Repeat(fmt.Sprintf("[command |-> %q], ", strings.Repeat("x", 1000)), 60)
+	first := strings.Replace(nets, "bag |-> <<>>",
+		`bag |-> ([to |-> "a", log |-> <<`+log+`0>>] :> 0)`, 1)
+	e := explain.Explain(start(t, "nets"), runOf(first, steps...))
+	assert.Equal(t, "c Pop <2", picture(e)[1])
+	assert.Empty(t, e.Notes)
+}
+
+func TestChannelsDoNotTakeTheLanesOfTheirProcesses(t *testing.T) {
+	t.Parallel()
+	pairs := func(format, first, second string, counts ...any) string {
+		return fmt.Sprintf("("+fmt.Sprintf(format, first, second)+" :> %d @@ "+
+			fmt.Sprintf(format, second, first)+" :> %d)", counts...)
+	}
+	for _, format := range []string{"<<%s, %s>>", "[from |-> %s, to |-> %s]"} {
+		run := runOf("[up |-> (a :> 0 @@ b :> 0), sent |-> "+pairs(format, "a", "b", 0, 0)+"]",
+			"sent = "+pairs(format, "a", "b", 1, 0), "sent = "+pairs(format, "a", "b", 1, 1),
+			"up = (a :> 1 @@ b :> 0)")
+		assert.Equal(t, []string{"a", "b"}, explain.Explain(nil, run).Processes, format)
+	}
+
+	const named = `(<<"client", 1>> :> %d @@ <<"client", 2>> :> %d)`
+	run := runOf("[key |-> (a :> 0 @@ b :> 0), at |-> "+fmt.Sprintf(named, 0, 0)+"]",
+		"at = "+fmt.Sprintf(named, 1, 0), "at = "+fmt.Sprintf(named, 1, 1), "key = (a :> 1 @@ b :> 0)")
+	assert.Contains(t, explain.Explain(nil, run).Processes, `<<"client", 1>>`, "it is no channel")
+
+	run = runOf("[sent |-> "+pairs("<<%s, %s>>", "1", "2", 0, 0)+"]",
+		"sent = "+pairs("<<%s, %s>>", "1", "2", 0, 1))
+	assert.Equal(t, []string{"2 Send"}, picture(explain.Explain(start(t, "links"), run)),
+		"the processes have no variable of their own")
 }

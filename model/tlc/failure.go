@@ -144,28 +144,35 @@ var (
 	proofModule   = regexp.MustCompile(`^TLAPS$|(Theorems|Induction|_proofs)$`)
 )
 
-// The commands that fetch the public libraries. That of TLAPS imports CommunityModules.
+// The commands that fetch the public libraries. A clone of CommunityModules lacks its compiled Java
+// overrides, which many of its operators need. Its jar has them, and needs a current TLC.
 const (
-	clone          = "git clone --depth 1 https://github.com/"
-	cloneCommunity = clone + "tlaplus/CommunityModules"
-	cloneProofs    = clone + "tlaplus/tlapm; " + cloneCommunity
-	cloneApalache  = clone + "apalache-mc/apalache"
+	clone         = "git clone --depth 1 https://github.com/"
+	cloneProofs   = clone + "tlaplus/tlapm"
+	cloneApalache = clone + "apalache-mc/apalache"
+	communityJar  = "CommunityModules-deps.jar"
+	getCommunity  = "curl -L -O https://github.com/tlaplus/CommunityModules/releases/latest/download/" +
+		communityJar + " -O https://github.com/tlaplus/tlaplus/releases/download/v1.8.0/tla2tools.jar"
 )
 
-// howToGet returns the steps that make the folders of a library available.
-func howToGet(commands string, folders ...string) string {
-	return fmt.Sprintf("run '%s', and add '--library %s'; %s can list libraries for all commands",
-		commands, strings.Join(folders, " --library "), specdir.EnvLibrary)
+// howToGet returns the steps that make the folders and jars of a library available.
+func howToGet(commands string, paths ...string) string {
+	steps := "run '" + commands + "'"
+	if slices.Contains(paths, communityJar) {
+		steps += ", set " + EnvTools + "=tla2tools.jar because that library needs a current TLC"
+	}
+	return fmt.Sprintf("%s, and add '--library %s'; %s can list libraries for all commands",
+		steps, strings.Join(paths, " --library "), specdir.EnvLibrary)
 }
 
 // whereToGet says where a missing module comes from. It returns "" for other errors.
 func whereToGet(failure string) string {
-	const community = "CommunityModules/modules"
 	switch match := missingModule.FindStringSubmatch(failure); {
 	case match == nil:
 		return ""
 	case proofModule.MatchString(match[1]):
-		return " It is a library for TLAPS: " + howToGet(cloneProofs, "tlapm/library", community)
+		return " It is a library for TLAPS, which imports CommunityModules: " +
+			howToGet(cloneProofs+"; "+getCommunity, "tlapm/library", communityJar)
 	case match[1] == "TLCExt" || match[1] == "Json":
 		return " It comes with newer builds of TLC: " + useNewer + ". If you use none of its " +
 			"operators, it is enough to name a folder with " + match[1] + ".tla with --library"
@@ -173,7 +180,7 @@ func whereToGet(failure string) string {
 		return " It belongs to Apalache: " + howToGet(cloneApalache, "apalache/src/tla")
 	}
 	return " Name the folder or jar that has it with --library. For a module of CommunityModules, " +
-		"such as SequencesExt or Functions, " + howToGet(cloneCommunity, community)
+		"such as SequencesExt or Functions, " + howToGet(getCommunity, communityJar)
 }
 
 // wrapping are the lines that TLC puts around any exception.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/viewstamp/viewstamp/internal/tla/sany"
 	"github.com/viewstamp/viewstamp/internal/tla/tlccfg"
@@ -81,10 +82,8 @@ func (e evidence) unchecked() string {
 	switch {
 	case e.hasBehaviours() && len(e.config.Checked()) > 0:
 		return ""
-	case e.hasBehaviours() && e.config.ChecksDeadlock():
-		return "the cfg lists no invariant or property, so nothing was checked but deadlock" + remedy
 	case e.hasBehaviours():
-		return "the cfg lists no invariant or property, so nothing was checked" + remedy
+		return "the cfg lists no invariant or property, so " + e.checkedAnyway() + remedy
 	case len(e.config.Names(tlccfg.Invariant, tlccfg.Property)) > 0:
 		return "the cfg has no SPECIFICATION, and no INIT and NEXT, so its invariants and properties " +
 			"were checked in no state"
@@ -92,6 +91,34 @@ func (e evidence) unchecked() string {
 		return "the cfg has no SPECIFICATION and the module has no ASSUME, so nothing was checked"
 	}
 	return ""
+}
+
+// checkedAnyway says what TLC checks in a search without an invariant or a property.
+func (e evidence) checkedAnyway() string {
+	var checked []string
+	if e.tree != nil {
+		hasAssertion := false
+		e.walk(func(n *sany.Node) bool {
+			hasAssertion = hasAssertion || strings.HasPrefix(e.tree.Operator(n).Standard(), "Assert")
+			return !hasAssertion
+		}, e.roots(slices.Concat(decidingKeywords, boundingKeywords)...)...)
+		if hasAssertion {
+			checked = append(checked, "the assertions that it reached")
+		}
+		if len(e.assumptions()) > 0 {
+			checked = append(checked, "the assumptions")
+		}
+	}
+	if e.config.ChecksDeadlock() {
+		checked = append(checked, "deadlock")
+	}
+	switch {
+	case len(checked) == 0:
+		return "nothing was checked"
+	case checked[0] == "deadlock":
+		return "nothing was checked but deadlock"
+	}
+	return "TLC checked only " + strings.Join(checked, " and ")
 }
 
 // assumptions returns those that TLC checks: the ASSUME statements of the module and of the

@@ -16,8 +16,9 @@ const sizeMax = 64 << 20
 
 var (
 	errTooLarge = fmt.Errorf("its states have more than the limit of %d MiB", sizeMax>>20)
-	errNoRun    = errors.New("found no counterexample; expected TLC's output with its states, the " +
-		"file of -dumpTrace json, a trace that the Toolbox has exported, or ITF")
+	errNoRun    = errors.New("found no counterexample; expected TLC's output with its states, " +
+		"its _TTrace_ module, the file of -dumpTrace json, a trace that the Toolbox has exported, " +
+		"or ITF")
 )
 
 func errOrder(found, want int) error {
@@ -37,6 +38,9 @@ type Run struct {
 	HasViolation bool
 	// Property is the name of that property, if the file has it.
 	Property string
+	// Constants has the values with which TLC ran, as a cfg spells them. It is nil if the file does
+	// not say.
+	Constants map[string]string
 	// Notes say how the file was read, where a user may expect otherwise.
 	Notes []string
 }
@@ -50,7 +54,7 @@ type State struct {
 	// Exact has the same values with their types. It is nil for JSON, which does not tell a model
 	// value from a string.
 	Exact *term.Term
-	// Line is where the state begins in TLC's output, or 0 for another form.
+	// Line is where the state begins in TLC's output or module, or 0 for another form.
 	Line int
 }
 
@@ -67,6 +71,8 @@ func Read(text io.Reader) (run *Run, err error) {
 		run, err = readWhole(in, readJSON)
 	case startOfRecords.Match(start):
 		run, err = readWhole(in, readRecords)
+	case startOfModule.Match(start):
+		run, err = readWhole(in, readModule)
 	default:
 		run, err = readText(in)
 	}

@@ -127,6 +127,7 @@ func TestADamagedFileIsRefusedWithItsCause(t *testing.T) {
 
 func FuzzNoTextMakesTheReaderPanic(f *testing.F) {
 	f.Add(plain)
+	f.Add(module)
 	f.Add(`{"states":[null,{"#meta":{"exact":{"x":1}}}],"loop":1}`)
 	f.Add(`{"state":[[1,null]],"action":[[[1],{},[1]]]}`)
 	f.Add("<<[x |-> 0], 3, {1}>>")

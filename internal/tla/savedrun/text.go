@@ -31,6 +31,17 @@ var (
 	token = regexp.MustCompile(`"(?:\\.|[^"\\])*"|<<|>>|[\[\]{}()]`)
 )
 
+// depthOf returns 1 for a token that opens a bracket, -1 for one that closes it, and else 0.
+func depthOf(token string) int {
+	switch token {
+	case "<<", "[", "{", "(":
+		return 1
+	case ">>", "]", "}", ")":
+		return -1
+	}
+	return 0
+}
+
 // printed is a state as text.
 type printed struct {
 	// number is that of the header, or 0 without one.
@@ -56,12 +67,7 @@ func (p *printed) hasNull() bool {
 
 func (p *printed) continueValue(text string) {
 	for _, t := range token.FindAllString(text, -1) {
-		switch t {
-		case "<<", "[", "{", "(":
-			p.depth++
-		case ">>", "]", "}", ")":
-			p.depth--
-		}
+		p.depth += depthOf(t)
 	}
 	if last := len(p.values) - 1; text != "" {
 		p.values[last] = append(p.values[last], text)

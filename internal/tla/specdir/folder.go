@@ -70,6 +70,17 @@ func Read(dir string, libraries []string) (f Folder, err error) {
 	return f, nil
 }
 
+// Written returns those of Own that a person has written. A current TLC leaves a module such as
+// Spec_TTrace_123 in the folder after each violation, and no cfg of the user means that one.
+func (f Folder) Written() []string {
+	if written := slices.DeleteFunc(slices.Clone(f.Own), isTrace); len(written) > 0 {
+		return written
+	}
+	return f.Own
+}
+
+var isTrace = regexp.MustCompile(`_TTrace_\d+$`).MatchString
+
 var tlaName = regexp.MustCompile(`^\w*[A-Za-z]\w*$`)
 
 // glob returns the paths in a folder that match a pattern. The folder's name is no pattern.
@@ -83,7 +94,9 @@ func readModules(dir string) (map[string][]byte, error) {
 	modules := map[string][]byte{}
 	for _, path := range glob(dir, "*.tla") {
 		text, err := input.ReadFile(path)
-		if err != nil {
+		if err != nil && isTrace(Stem(path)) {
+			continue // A long run may be too large for a module, and no spec imports it.
+		} else if err != nil {
 			return nil, err
 		}
 		if tlaName.MatchString(Stem(path)) {

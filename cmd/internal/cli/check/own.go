@@ -55,6 +55,13 @@ func (o *ownFlags) flags(flags *pflag.FlagSet) {
 	flags.Uint64Var(&o.walks.Seed, "seed", 1, "with --simulate: the same seed gives the same walks")
 	flags.String("serve", "", "search with distributed TLC, as the server at `HOST:PORT`")
 	flags.String("worker", "", "work for the distributed TLC server at `HOST:PORT`")
+	// -config is the word that TLC has for the same thing.
+	flags.SetNormalizeFunc(func(_ *pflag.FlagSet, name string) pflag.NormalizedName {
+		if name == "config" {
+			name = "cfg"
+		}
+		return pflag.NormalizedName(name)
+	})
 }
 
 // isOwn reports whether any flag of an own question is given.

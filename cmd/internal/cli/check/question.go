@@ -160,8 +160,8 @@ func (f folder) moduleOf(manifest *spec.Manifest, q question, path, flag string)
 			return name, nil
 		}
 	}
-	if f.Dir != "" && len(modules) == 1 {
-		return modules[0], nil
+	if written := f.Written(); len(written) == 1 {
+		return written[0], nil
 	}
 	best, most := "", 0
 	for _, cfg := range manifest.Cfgs {

@@ -48,6 +48,29 @@ func TestASavedRunFailsOnlyWhileTheSpecAllowsIt(t *testing.T) {
 	assert.Contains(t, text, `"refusal":{"step":{"state":2`)
 }
 
+func TestTheModuleThatTLCLeavesBesideASpecIsReplayed(t *testing.T) {
+	t.Parallel()
+	status, text := runCheck(t, "@starve -config Small.cfg --set Client=a,b,c "+
+		"--replay @starve/Starve_TTrace_1799065640.tla")
+	if strings.HasPrefix(text, "skipped") {
+		t.Skip(text)
+	}
+	assert.Equal(t, cli.StatusFailed, status, text)
+	assert.Contains(t, text, "Live is violated in state 6")
+	assert.Contains(t, text, "back to state 4")
+	assert.Contains(t, text, `TLC ran with Client = {"a", "b"}, and this replay with {"a", "b", "c"}`)
+}
+
+func TestASpecWithOnlyAssertionsIsToldThatTheyWereChecked(t *testing.T) {
+	t.Parallel()
+	status, text := runCheck(t, "@asserts/Sum.tla")
+	if strings.HasPrefix(text, "skipped") {
+		t.Skip(text)
+	}
+	assert.Equal(t, cli.StatusUndecided, status, text)
+	assert.Contains(t, text, "TLC checked only the assertions that it reached and deadlock")
+}
+
 func TestASpecThatCannotBeMeantIsRefusedWithTheRemedy(t *testing.T) {
 	t.Parallel()
 	for line, want := range map[string]string{

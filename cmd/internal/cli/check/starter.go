@@ -63,14 +63,15 @@ var imports = regexp.MustCompile(`\b(?:EXTENDS|INSTANCE)\s+\w+(?:\s*,\s*\w+)*`)
 // rootModules returns the folder's modules that no other one imports, or else all of them.
 func (f folder) rootModules() []string {
 	var imported []string
-	for _, module := range f.Own {
+	for _, module := range f.Written() {
 		for _, statement := range imports.FindAllString(string(f.Modules[module+".tla"]), -1) {
 			imported = append(imported, words.FindAllString(statement, -1)...)
 		}
 	}
-	roots := lists.Filter(f.Own, func(name string) bool { return !slices.Contains(imported, name) })
+	isRoot := func(name string) bool { return !slices.Contains(imported, name) }
+	roots := lists.Filter(f.Written(), isRoot)
 	if len(roots) == 0 {
-		return f.Own
+		return f.Written()
 	}
 	return roots
 }

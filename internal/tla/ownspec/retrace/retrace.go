@@ -63,7 +63,7 @@ func Check(spec *stepper.Stepper, saved *savedrun.Run) (*Result, error) {
 			break
 		}
 	}
-	result.Notes = slices.Concat(saved.Notes, notes, result.Notes)
+	result.Notes = slices.Concat(saved.Notes, notes, t.compareConstants(), result.Notes)
 	if !result.IsFailure {
 		result.Notes = append(result.Notes, t.doubts(result)...)
 	} else if bounds := spec.Config.Names("CONSTRAINT", "ACTION_CONSTRAINT"); len(bounds) > 0 {
@@ -106,6 +106,19 @@ func (t tracer) compareNames() (notes []string, err error) {
 	return notes, nil
 }
 
+// compareConstants names each constant to which the file gives another value than the cfg.
+func (t tracer) compareConstants() (notes []string) {
+	for _, k := range t.spec.Config.Constants() {
+		saved := t.saved.Constants[k.Name]
+		was, is := term.Parse(saved), term.Parse(k.Value)
+		if saved != "" && was.Kind != term.Opaque && is.Kind != term.Opaque && was.Text != is.Text {
+			notes = append(notes, fmt.Sprintf("TLC ran with %s = %.200s, and this replay with %.200s; "+
+				"--set changes a constant", k.Name, was, is))
+		}
+	}
+	return notes
+}
+
 // unrepeatable matches the operators whose value depends on TLC's search.
 var unrepeatable = regexp.MustCompile(`^(TLCGet|Random\w+|JavaTime)$`)
 
@@ -115,7 +128,7 @@ func (t tracer) doubts(r *Result) (notes []string) {
 		notes = append(notes, "the cfg has an ALIAS; if that shows a variable with another value, run "+
 			"TLC without it")
 	}
-	if len(t.spec.Config.Constants()) > 0 {
+	if len(t.spec.Config.Constants()) > 0 && t.saved.Constants == nil {
 		notes = append(notes, "the constants are those of the cfg; if TLC ran with others, add "+
 			"--set NAME=VALUE")
 	}

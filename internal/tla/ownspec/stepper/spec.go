@@ -109,8 +109,8 @@ func (s Source) module(folder specdir.Folder, cfgPath string) (string, error) {
 			return name, nil
 		}
 	}
-	if len(folder.Own) == 1 {
-		return folder.Own[0], nil
+	if written := folder.Written(); len(written) == 1 {
+		return written[0], nil
 	}
 	return "", fmt.Errorf("no module has the name of %s; choose one with --module: %.300s", cfgPath,
 		strings.Join(folder.Own, ", "))

@@ -151,8 +151,9 @@ const (
 	cloneProofs   = clone + "tlaplus/tlapm"
 	cloneApalache = clone + "apalache-mc/apalache"
 	communityJar  = "CommunityModules-deps.jar"
-	getCommunity  = "curl -L -O https://github.com/tlaplus/CommunityModules/releases/latest/download/" +
-		communityJar + " -O https://github.com/tlaplus/tlaplus/releases/download/v1.8.0/tla2tools.jar"
+	download      = " -O https://github.com/tlaplus/"
+	getCommunity  = "curl -L" + download + "CommunityModules/releases/latest/download/" +
+		communityJar + download + "tlaplus/releases/download/v1.8.0/tla2tools.jar"
 )
 
 // howToGet returns the steps that make the folders and jars of a library available.

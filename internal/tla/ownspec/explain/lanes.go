@@ -94,8 +94,8 @@ func (x *explainer) likeliestProcesses() (best processes) {
 	return best
 }
 
-// endsOfChannels returns what the keys connect, or nil unless they are pairs of processes. A process
-// then stands on both sides, or each is a key of some domain. <<"client", 1>> is no such pair.
+// endsOfChannels returns what the keys connect, or nil unless they are pairs of processes. Some
+// process then stands on both sides, or each is a key of a domain. <<"client", 1>> is no such pair.
 func (p processes) endsOfChannels(domains []processes) []*term.Term {
 	var from, to processes
 	for _, key := range p.keys {

@@ -13,6 +13,7 @@ import (
 // of the context.
 type CheckOptions struct {
 	// Workers is the number of keys that are searched at the same time. 0 means one for each CPU.
+	// Fewer are searched at a time once a key needs more than its share of MemoryMaxBytes.
 	Workers int
 	// StepsMax bounds the steps of each search of a key. 0 means no bound. Unlike a time limit it
 	// gives the same verdict on every machine.

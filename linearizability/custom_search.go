@@ -49,6 +49,8 @@ func searchCustom(
 		bounds.porcupineOnly = bounds.steps*porcupineStepBytes(len(candidates)) <= bounds.memoryBytes
 	}
 	second := searchEagerly(ended, spec, candidates, bounds)
+	second.lackedMemory = second.lackedMemory || lazy.stop == StopMemory
+	lazy.lackedMemory = second.lackedMemory
 	switch {
 	case lazy.verdict == Violation && second.verdict != Linearizable:
 		lazy.unconfirmed = second.verdict != Violation

@@ -7,6 +7,8 @@ import (
 	"sync/atomic"
 
 	"golang.org/x/sync/errgroup"
+
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // searchPartitions searches the partitions in rounds, each with a larger bound of
@@ -18,7 +20,6 @@ func searchPartitions(
 ) *rounds {
 	r := &rounds{
 		ended: ended, spec: spec, options: options, partitions: partitions,
-		workers:    min(options.Workers, max(len(partitions), 1)),
 		reports:    make([]PartitionReport, len(partitions)),
 		candidates: make([][]candidate, len(partitions)),
 		violations: make([][]*Operation, len(partitions)),
@@ -57,9 +58,10 @@ const (
 
 // rounds is the search of all partitions.
 type rounds struct {
-	ended      func() StopReason
-	spec       *specification
-	options    CheckOptions
+	ended   func() StopReason
+	spec    *specification
+	options CheckOptions
+	// workers is the number of searches that run at present, and share the memory.
 	workers    int
 	partitions []partition
 	candidates [][]candidate
@@ -76,33 +78,18 @@ type rounds struct {
 //
 // A violation ends the searches behind it and none before it, so that which one is
 // the first, and with it the report, does not depend on who was faster.
+//
+// Suppose that one key needs 100 MB, and that 64 workers share 1 GB. A search that has used up its
+// share is repeated with half as many workers, until it has all the memory. Otherwise a host with
+// more cores would decide less.
 func (r *rounds) run(stepsEach uint64) bool {
 	var first atomic.Int64 // The first partition with a violation.
 	first.Store(int64(len(r.reports)))
 	undecided := r.undecided()
-	var group errgroup.Group
-	group.SetLimit(r.workers)
-	for _, i := range undecided {
-		group.Go(func() (err error) {
-			defer func() {
-				if reason := recover(); reason != nil {
-					err = fmt.Errorf("%v\n%s", reason, debug.Stack())
-				}
-			}()
-			r.searchOne(i, stepsEach, func() StopReason {
-				if int(first.Load()) < i {
-					return StopElsewhere
-				}
-				return r.ended()
-			})
-			if r.reports[i].Verdict == Violation {
-				lower(&first, int64(i))
-			}
-			return nil
-		})
-	}
-	if err := group.Wait(); err != nil {
-		panic(err) // The caller can recover only from a panic in its own goroutine.
+	r.workers = r.options.Workers
+	for left := undecided; len(left) > 0; r.workers /= 2 {
+		r.workers = min(r.workers, len(left))
+		left = r.searchTogether(left, stepsEach, &first)
 	}
 	if int(first.Load()) < len(r.reports) {
 		r.forgetBehind(int(first.Load()), undecided)
@@ -111,6 +98,37 @@ func (r *rounds) run(stepsEach uint64) bool {
 	return !slices.ContainsFunc(r.undecided(), func(i int) bool { // Only this bound can be raised.
 		return r.options.StepsMax == 0 || r.bound(i, stepsEach) < r.options.StepsMax
 	})
+}
+
+// searchTogether searches some partitions in parallel, and lowers first to each violation. It
+// returns the partitions before first that need a larger share of the memory.
+func (r *rounds) searchTogether(some []int, stepsEach uint64, first *atomic.Int64) []int {
+	recorded := make([]bool, len(r.reports))
+	var group errgroup.Group
+	group.SetLimit(r.workers)
+	for _, i := range some {
+		group.Go(func() (err error) {
+			defer func() {
+				if reason := recover(); reason != nil {
+					err = fmt.Errorf("%v\n%s", reason, debug.Stack())
+				}
+			}()
+			recorded[i] = r.searchOne(i, stepsEach, func() StopReason {
+				if int(first.Load()) < i {
+					return StopElsewhere
+				}
+				return r.ended()
+			})
+			if r.reports[i].Verdict == Violation {
+				lower(first, int64(i))
+			}
+			return nil
+		})
+	}
+	if err := group.Wait(); err != nil {
+		panic(err) // The caller can recover only from a panic in its own goroutine.
+	}
+	return lists.Filter(some, func(i int) bool { return !recorded[i] && i < int(first.Load()) })
 }
 
 // bound is the steps that a round may spend on a partition.
@@ -123,8 +141,9 @@ func (r *rounds) bound(i int, stepsEach uint64) uint64 {
 }
 
 // searchOne searches one partition, and if that does not decide it, the place where
-// the search got stuck.
-func (r *rounds) searchOne(i int, stepsEach uint64, ended func() StopReason) {
+// the search got stuck. It records nothing, and returns false, if a larger share of the
+// memory may change the result.
+func (r *rounds) searchOne(i int, stepsEach uint64, ended func() StopReason) bool {
 	bounds := limits{
 		steps: r.bound(i, stepsEach), porcupineOnly: r.options.SearchAlways,
 		memoryBytes:  r.options.MemoryMaxBytes / uint64(r.workers),
@@ -147,8 +166,12 @@ func (r *rounds) searchOne(i int, stepsEach uint64, ended func() StopReason) {
 		}
 		found.steps += bounds.steps - s.stepsLeft
 	}
+	if r.workers > 1 && found.lackedMemory && (found.verdict == Undecided || found.unconfirmed) {
+		return false
+	}
 	r.reports[i].record(found)
 	r.violations[i], r.stuck[i] = operations, found.stuck
+	return true
 }
 
 // undecided lists the partitions for which a further search makes sense.

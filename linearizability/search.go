@@ -43,6 +43,8 @@ type outcome struct {
 	stuck   []int64 // Where the deepest order does not go on.
 	// unconfirmed is set for a violation that only the lazy search has found.
 	unconfirmed bool
+	// lackedMemory is set if one of the methods has reached the limit of memory, whatever stop says.
+	lackedMemory bool
 }
 
 // searcher runs Porcupine under limits that Porcupine does not have. Once a limit
@@ -87,6 +89,7 @@ func searchEagerly(
 		deepest: empty,
 	}
 	ordered := !limits.porcupineOnly && s.descend(new(*empty), candidates, prepared)
+	lackedMemory := s.stop == StopMemory
 	if !ordered && s.stop != StopTime {
 		s.stop, s.steps, s.memory, s.stepBytes = StopNone, 0, 0, porcupineStepBytes(len(candidates))
 		history := make([]porcupine.Operation, len(candidates))
@@ -103,7 +106,7 @@ func searchEagerly(
 	}
 	found := outcome{
 		verdict: Violation, stop: s.stop, steps: s.steps, deepest: s.deepest,
-		stuck: s.deepest.stuck(candidates),
+		stuck: s.deepest.stuck(candidates), lackedMemory: lackedMemory || s.stop == StopMemory,
 	}
 	if s.stop != StopNone {
 		found.verdict = Undecided

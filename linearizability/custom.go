@@ -100,8 +100,10 @@ type customHistory struct {
 	operations []porcupine.Operation
 	// read has the operations as the file had them, if there was a file.
 	read []Operation
-	// withoutClients is set if the caller has left each ClientId unset.
+	// withoutClients is set if the caller has left each ClientId unset, or has given events.
 	withoutClients bool
+	// leftOut counts the operations that the model's Partition has not returned.
+	leftOut int
 }
 
 // CheckModel takes the place of [porcupine.CheckOperations] and [porcupine.CheckEvents]. It checks
@@ -126,21 +128,24 @@ func CheckModel[T porcupine.Operation | porcupine.Event](
 	if err != nil {
 		return nil, err
 	}
-	source.custom.withoutClients = !slices.ContainsFunc(source.History.Operations,
-		func(o Operation) bool { return o.Client != 0 })
+	hasClient := func(o Operation) bool { return o.Client != 0 }
+	if !slices.ContainsFunc(source.History.Operations, hasClient) {
+		source.custom.withoutClients = true
+	}
 	return source.Check(ctx, CheckOptions{})
 }
 
 // NewSource returns operations in Porcupine's form as a history to check against the model. An
 // operation whose Return is [math.MaxInt64] is pending. In the results, an operation's ID is its
 // position in operations.
+//
+// As in Porcupine, the check covers the operations that the model's Partition returns, with their
+// inputs, outputs and times. One that Partition adds or repeats gets an ID after all others. If
+// Partition leaves an operation out, a note says so.
 func NewSource(model porcupine.Model, operations []porcupine.Operation) (*Source, error) {
 	s := &Source{History: &History{Unit: Steps}}
 	for _, o := range operations {
-		added := Operation{Client: o.ClientId, Call: o.Call, Open: o.Return == math.MaxInt64}
-		if !added.Open {
-			added.Return = o.Return
-		}
+		added := withTimes(Operation{Client: o.ClientId}, o)
 		s.Counts.count(&added)
 		s.History.Operations = append(s.History.Operations, added)
 	}
@@ -148,6 +153,15 @@ func NewSource(model porcupine.Model, operations []porcupine.Operation) (*Source
 		return nil, err
 	}
 	return s, nil
+}
+
+// withTimes gives an operation the times of one in Porcupine's form.
+func withTimes(o Operation, own porcupine.Operation) Operation {
+	o.Call, o.Return, o.Open = own.Call, own.Return, own.Return == math.MaxInt64
+	if o.Open {
+		o.Return = 0
+	}
+	return o
 }
 
 // attach converts the operations of a file for the caller's model.
@@ -181,16 +195,18 @@ func (s *Source) adopt(h *customHistory) error {
 	s.custom, s.History.Model = h, customModel
 	for i := range s.History.Operations {
 		o := &s.History.Operations[i]
-		if !o.Open && o.Return < o.Call {
-			return fmt.Errorf("check history: operation %d: expected a return at or after the call "+
-				"at %d, got %d", i, o.Call, o.Return)
-		}
 		o.ID, o.Kind = uint64(i), customKind
 	}
-	if h.model.Partition == nil {
-		return nil
+	if h.model.Partition != nil {
+		s.partition()
 	}
-	return h.partition(s.History.Operations)
+	for _, o := range s.History.Operations {
+		if !o.Open && o.Return < o.Call {
+			return fmt.Errorf("check history: operation %d: expected a return at or after the call "+
+				"at %d, got %d", o.ID, o.Call, o.Return)
+		}
+	}
+	return nil
 }
 
 func (h *customHistory) specification(ctx context.Context) *specification {
@@ -225,7 +241,7 @@ func (h *customHistory) describe(o *Operation) string {
 	switch {
 	case h.model.DescribeOperation != nil:
 		return withoutMarkup(h.model.DescribeOperation(own.Input, own.Output))
-	case h.read == nil:
+	case o.ID >= uint64(len(h.read)):
 		return fmt.Sprintf("%v -> %v", own.Input, own.Output)
 	}
 	read, argument := h.read[o.ID], ""

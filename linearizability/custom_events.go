@@ -2,8 +2,11 @@ package linearizability
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/anishathalye/porcupine"
+
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // NewEventSource is [NewSource] for a history in the form that [porcupine.CheckEvents] takes. Each
@@ -18,20 +21,49 @@ func NewEventSource(model porcupine.Model, events []porcupine.Event) (*Source, e
 		return nil, fmt.Errorf("check history: %w", err)
 	}
 	if partition := model.PartitionEvent; partition != nil {
-		model.Partition = func(all []porcupine.Operation) (parts [][]porcupine.Operation) {
-			for _, some := range partition(events) {
-				var part []porcupine.Operation
-				for _, e := range some {
-					if i, known := indexOf[e.Id]; known && e.Kind == porcupine.CallEvent {
-						part = append(part, all[i])
-					}
-				}
-				parts = append(parts, part)
-			}
-			return parts
+		model.Partition = func(all []porcupine.Operation) [][]porcupine.Operation {
+			parts := partition(slices.Clone(events))
+			return lists.Map(parts, func(part []porcupine.Event) []porcupine.Operation {
+				return operationsOfPart(part, all, indexOf)
+			})
 		}
 	}
-	return NewSource(model, operations)
+	source, err := NewSource(model, operations)
+	if err != nil {
+		return nil, err
+	}
+	source.custom.withoutClients = true // The order of the events leaves no ties.
+	return source, nil
+}
+
+// operationsOfPart pairs the events of a part that PartitionEvent has returned. all and indexOf
+// describe the whole history.
+//
+// The values and the order of the part count, as in Porcupine. Suppose that its events had the
+// positions 3, 4, 7 and 9 in the whole history. They then get those times, in their new order. If
+// the part has events of its own, the times are the positions in the part.
+func operationsOfPart(
+	part []porcupine.Event, all []porcupine.Operation, indexOf map[int]int,
+) []porcupine.Operation {
+	var recorded []porcupine.Operation
+	var times []int64
+	for _, e := range part {
+		if i, known := indexOf[e.Id]; known && e.Kind == porcupine.CallEvent {
+			recorded, times = append(recorded, all[i]), append(times, all[i].Call, all[i].Return)
+		}
+	}
+	paired, _, err := pairEvents(part)
+	if err != nil { // The part is no history, so it says only which operations belong together.
+		return recorded
+	}
+	if len(paired) == len(recorded) {
+		slices.Sort(times)
+		for i := range paired {
+			o := &paired[i]
+			o.Call, o.Return, o.Metadata = times[o.Call], times[o.Return], recorded[i].Metadata
+		}
+	}
+	return paired
 }
 
 // pairEvents returns the operations by call, and the index of each by the Id of its events.

@@ -208,7 +208,7 @@ func (r *Report) checkAcrossKeys(ended func() StopReason, all []partition, optio
 			ended: ended, spec: whole, memory: options.MemoryMaxBytes,
 			stepsLeft: options.ShrinkStepsMax, stepsEach: conflictSteps,
 		}
-		r.Witness = s.machineWitness("", operations, found.stuck, options.ShrinkStepsMax)
+		r.Witness = s.machineWitness("", operations, found.blocker, found.steps)
 		r.Witness.Conflict, r.Witness.state, r.Witness.Short = nil, "", nil
 		r.Witness.Reason = fmt.Sprintf("each key has an order, but no order of the keys %q together "+
 			"keeps the order of each client", lists.Unique(lists.Map(r.Witness.pointers(), keyOf)))
@@ -241,6 +241,7 @@ func (s *specification) product(operations []*Operation) *machine {
 	const slotBytes, hashFactor = 16, 31
 	return &machine{
 		initial: slices.Repeat([]any{one.initial}, len(index)), looseEqual: one.looseEqual,
+		request: one.request,
 		step: func(state any, o *Operation) (bool, any) {
 			possible, next := one.step(state.([]any)[index[o.Key]], o)
 			if !possible {

@@ -80,7 +80,36 @@ func (s *shrinker) conflict(operations []*Operation) *Conflict {
 	if len(operations) > conflictOperationsMax {
 		return nil
 	}
+	if found := s.firstConflict(operations, precedences(operations, s.spec.ties)); found != nil {
+		return found
+	}
+	return s.timeless(operations)
+}
+
+// machineConflict is conflict for the witness of a machine, which ends with a failing operation.
+// It returns nil if times do not explain the violation, because the state then explains more.
+//
+// Take write 1, write 2 and a read of 1. That is valid if the writes overlap, and also if the read
+// overlaps the second write. The read has the wrong result, so a pair that ends with it goes first.
+// A caller's model does not say which operations have a result, so it gets no other pair.
+func (s *shrinker) machineConflict(operations []*Operation, failing *Operation) *Conflict {
+	if len(operations) > conflictOperationsMax {
+		return nil
+	}
+	var pairs, others []precedence
 	for _, pair := range precedences(operations, s.spec.ties) {
+		if identityOf(pair.second) == identityOf(failing) {
+			pairs = append(pairs, pair)
+		} else if s.spec.model != customModel {
+			others = append(others, pair)
+		}
+	}
+	return s.firstConflict(operations, append(pairs, others...))
+}
+
+// firstConflict returns the first of the pairs that is a conflict, or nil.
+func (s *shrinker) firstConflict(operations []*Operation, pairs []precedence) *Conflict {
+	for _, pair := range pairs {
 		if !s.goesOn() {
 			break
 		}
@@ -89,7 +118,7 @@ func (s *shrinker) conflict(operations []*Operation) *Conflict {
 			return &Conflict{Kind: conflictKind(&first, &second), First: &first, Second: &second}
 		}
 	}
-	return s.timeless(operations)
+	return nil
 }
 
 type precedence struct {

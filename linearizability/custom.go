@@ -213,6 +213,10 @@ func (h *customHistory) specification(ctx context.Context) *specification {
 	m := &machine{
 		initial: h.model.Init(), init: h.model.Init, equal: h.model.Equal, hash: h.model.Hash,
 		looseEqual: h.model.Equal != nil, describe: h.describeState,
+		request: func(o *Operation) any {
+			own := &h.operations[o.ID]
+			return [...]any{o.Key, own.Input, own.Output}
+		},
 		step: func(state any, o *Operation) (bool, any) {
 			own := &h.operations[o.ID]
 			if h.model.StepContext != nil {
@@ -220,6 +224,9 @@ func (h *customHistory) specification(ctx context.Context) *specification {
 			}
 			return h.model.Step(state, own.Input, own.Output)
 		},
+	}
+	if m.equal == nil && m.hash == nil { // Only the model knows a hash that fits its own Equal.
+		m.hash = hashOfValue
 	}
 	if m.equal == nil { // == panics on slices and maps.
 		m.equal = reflect.DeepEqual

@@ -14,83 +14,128 @@ import (
 	lin "github.com/viewstamp/viewstamp/linearizability"
 )
 
-// raceLimit is the time that each checker gets for one history.
-const raceLimit = 3 * time.Second
+// raceLimit is the CPU time in seconds that each checker gets for one history.
+const raceLimit = 3
 
-// BenchmarkOwnModel reports the CPU time of each checker that reaches a verdict, and their ratio.
-func BenchmarkOwnModel(b *testing.B) {
-	for _, c := range []struct {
-		name string
-		object
-	}{
-		{"document", document},
-		{"lease", lease},
-		{"store", store},
-		{"account", account},
-		{"register", register},
-		{"queue", queue},
+// raceCase is one history of BenchmarkOwnModel.
+type raceCase struct {
+	name string
+	object
+	workload
+}
+
+func raceCases() (cases []raceCase) {
+	for _, c := range []raceCase{
+		{name: "document", object: document},
+		{name: "lease", object: lease},
+		{name: "store", object: store},
+		{name: "account", object: account},
+		{name: "register", object: register},
+		{name: "queue", object: queue},
 	} {
 		for _, w := range []workload{
 			{clients: 5, operations: 10_000},
 			{clients: 12, operations: 2000},
 			{clients: 24, operations: 500},
 		} {
-			for _, w.stale = range []bool{false, true} {
-				b.Run(fmt.Sprintf("%s/clients=%d/faulty=%t", c.name, w.clients, w.stale), func(b *testing.B) {
-					history, _ := c.run(w)
-					racePorcupine(b, c.model(), history, w.stale)
-				})
+			for _, percent := range []int{0, 1, 5} {
+				w.timeouts = w.operations * percent / 100
+				for _, w.stale = range []bool{false, true} {
+					name := fmt.Sprintf("%s/clients=%d/timeouts=%d%%/faulty=%t", c.name, w.clients, percent,
+						w.stale)
+					cases = append(cases, raceCase{name, c.object, w})
+				}
 			}
 		}
 	}
+	return cases
 }
 
-func racePorcupine(
-	b *testing.B, model porcupine.Model, history []porcupine.Operation, isFaulty bool,
-) {
+// BenchmarkOwnModel reports the CPU time of each checker that reaches a verdict, and their ratio.
+func BenchmarkOwnModel(b *testing.B) {
+	for _, c := range raceCases() {
+		b.Run(c.name, func(b *testing.B) { racePorcupine(b, c) })
+	}
+}
+
+func racePorcupine(b *testing.B, c raceCase) {
 	b.Helper()
-	var theirs porcupine.CheckResult
-	var ours lin.Verdict
+	history, _ := c.run(c.workload)
+	var theirs, ours lin.Verdict
 	var theirTime, ourTime float64
 	for b.Loop() {
-		theirTime += cpuSeconds(func() {
-			theirs = porcupine.CheckOperationsTimeout(model, history, raceLimit)
+		theirTime += withinRaceLimit(b.Context(), func(ctx context.Context) {
+			theirs = porcupinesVerdict(ctx, c.model(), history)
 		})
-		ourTime += cpuSeconds(func() {
-			ctx, cancel := context.WithTimeout(b.Context(), raceLimit)
-			defer cancel()
-			ours = checkWith(ctx, b, model, history, lin.CheckOptions{SkipWitness: true}).Verdict
+		ourTime += withinRaceLimit(b.Context(), func(ctx context.Context) {
+			ours = checkWith(ctx, b, c.model(), history, lin.CheckOptions{SkipWitness: true}).Verdict
 		})
 	}
 	b.ReportMetric(0, "ns/op")
 	if ours != lin.Undecided {
-		require.Equal(b, isFaulty, ours == lin.Violation)
+		if !c.stale || c.timeouts == 0 { // A timeout may happen to explain the stale read.
+			require.Equal(b, c.stale, ours == lin.Violation)
+		}
 		b.ReportMetric(ourTime/float64(b.N), "s")
 	}
-	if theirs != porcupine.Unknown {
-		require.NotEqual(b, lin.Undecided, ours, "Porcupine has decided in %.2f s", theirTime)
-		require.Equal(b, theirs == porcupine.Ok, ours == lin.Linearizable)
+	if theirs != lin.Undecided {
+		require.Equal(b, theirs, ours, "Porcupine has decided in %.2f s", theirTime)
 		b.ReportMetric(theirTime/float64(b.N), "porcupine-s")
 		b.ReportMetric(ourTime/theirTime, "ratio")
 	}
 }
 
-func cpuSeconds(work func()) float64 {
+// porcupinesVerdict rejects each step once the context has ended, which ends Porcupine's search.
+func porcupinesVerdict(
+	ctx context.Context, model porcupine.Model, history []porcupine.Operation,
+) lin.Verdict {
+	step := model.Step
+	model.Step = func(state, input, output any) (bool, any) {
+		if ctx.Err() != nil {
+			return false, nil
+		}
+		return step(state, input, output)
+	}
+	if porcupine.CheckOperations(model, history) {
+		return lin.Linearizable
+	} else if ctx.Err() != nil {
+		return lin.Undecided
+	}
+	return lin.Violation
+}
+
+// withinRaceLimit returns the CPU time of some work, and ends its context at raceLimit. A limit on
+// the elapsed time would depend on the load of the host.
+func withinRaceLimit(ctx context.Context, work func(context.Context)) float64 {
 	runtime.GC()
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
 	before := cpu.Seconds()
-	work()
+	go func() {
+		for ctx.Err() == nil && cpu.Seconds()-before < raceLimit {
+			time.Sleep(20 * time.Millisecond) //nolint:forbidigo // It paces the readings of the CPU time.
+		}
+		cancel()
+	}()
+	work(ctx)
 	return cpu.Seconds() - before
 }
 
+// BenchmarkOwnModelByLength checks valid histories of a register. Run one length in each process to
+// compare the peak memory.
 func BenchmarkOwnModelByLength(b *testing.B) {
-	for _, operations := range []int{20_000, 200_000} {
-		b.Run(fmt.Sprint(operations), func(b *testing.B) {
-			history, _ := register.run(workload{clients: 5, operations: operations})
-			b.ReportAllocs()
-			for b.Loop() {
-				r := checkWith(b.Context(), b, register.model(), history, lin.CheckOptions{})
-				require.Equal(b, lin.Linearizable, r.Verdict)
-			}
-		})
+	for _, percent := range []int{0, 1} {
+		for _, n := range []int{20_000, 200_000} {
+			b.Run(fmt.Sprintf("timeouts=%d%%/operations=%d", percent, n), func(b *testing.B) {
+				history, _ := register.run(workload{clients: 5, operations: n, timeouts: n * percent / 100})
+				b.ReportAllocs()
+				before := cpu.Seconds()
+				for b.Loop() {
+					r := checkWith(b.Context(), b, register.model(), history, lin.CheckOptions{})
+					require.Equal(b, lin.Linearizable, r.Verdict)
+				}
+				b.ReportMetric((cpu.Seconds()-before)/float64(b.N), "cpu-s")
+			})
+		}
 	}
 }

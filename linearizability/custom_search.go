@@ -1,9 +1,6 @@
 package linearizability
 
-import (
-	"cmp"
-	"slices"
-)
+import "cmp"
 
 // Real models bend the rules on which the lazy search relies. Suppose that Equal ignores a version.
 // A write of the present value then seems to change nothing, and the next version seems impossible.
@@ -40,11 +37,12 @@ func searchCustom(
 	if lazy.verdict == Linearizable || lazy.stop == StopTime {
 		return lazy
 	}
+	isContradicted := lazy.verdict == Undecided && lazy.stop == StopNone
+	if bounds.confirmSteps == 0 && !isContradicted {
+		return lazy
+	}
 	bounds.porcupineOnly = lazy.stop == StopSteps // The descent tries the same orders first.
 	if lazy.verdict == Violation {
-		if bounds.confirmSteps == 0 {
-			return lazy
-		}
 		bounds.steps = bounds.confirmSteps
 		bounds.porcupineOnly = bounds.steps*porcupineStepBytes(len(candidates)) <= bounds.memoryBytes
 	}
@@ -57,62 +55,8 @@ func searchCustom(
 		return lazy
 	case lazy.stop == StopSteps && second.stop == StopMemory: // A further round can still help.
 		return lazy
+	case second.verdict == Undecided:
+		second.blocker = lazy.blocker
 	}
 	return second
-}
-
-// searchLazily runs the lazy search. If the model contradicts it, the result is undecided.
-func searchLazily(
-	ended func() StopReason, spec *specification, candidates []candidate, bounds limits,
-) outcome {
-	candidates = slices.Clone(candidates) // A question about a conflict moves a call.
-	slices.SortStableFunc(candidates, func(a, b candidate) int {
-		return cmp.Compare(a.operation.Call, b.operation.Call)
-	})
-	prepared, empty := moves(spec, candidates)
-	l := &lazySearch{
-		searcher:   &searcher{spec: spec, ended: ended, limits: bounds, stop: StopNone},
-		candidates: candidates, moves: prepared,
-	}
-	found := outcome{verdict: l.run(), deepest: empty}
-	found.stop, found.steps = l.stop, l.steps
-	ordered := l.furthestOrder()
-	if found.verdict != Undecided && !l.modelAgrees(ordered) {
-		found.verdict, found.stop = Undecided, ended()
-	}
-	switch found.verdict {
-	case Linearizable:
-		found.stop = StopNone
-		for _, s := range l.furthest.running { // What never took effect stands at the end.
-			ordered = append(ordered, l.operation(s))
-		}
-	case Violation:
-		found.stuck = []int64{l.nextReturn(l.furthest)}
-	case Undecided:
-	}
-	for _, o := range ordered {
-		found.deepest = &order{last: o, before: found.deepest, length: found.deepest.length + 1}
-	}
-	return found
-}
-
-// modelAgrees replays the order that leads to the furthest place. Each step must be possible, and
-// the operations that the search has found impossible there must be so.
-func (l *lazySearch) modelAgrees(ordered []*Operation) bool {
-	m := l.spec.machine
-	state := m.start()
-	for _, o := range ordered {
-		possible, next := m.step(state, o)
-		if !possible || l.ended() != StopNone {
-			return false
-		}
-		state = next
-	}
-	return !slices.ContainsFunc(l.furthest.running, func(s slot) bool {
-		if s.satisfied || !s.inert || l.ended() != StopNone {
-			return false
-		}
-		possible, _ := m.step(state, l.operation(s))
-		return possible
-	})
 }

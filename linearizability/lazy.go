@@ -12,23 +12,30 @@ import (
 // An operation is satisfied once it was possible in some state of its interval, and left that state
 // equal. The order can have it there, and needs it nowhere else. It stays available until its
 // return, because it may instead change a later state, as a write of the present value can. A
-// pending operation need not happen at all, so it is satisfied from its call.
+// pending operation need not happen at all, so it matters only as a change (lazy_pending.go).
 //
-// A place is a state with the operations that are running. The search has two ways on from it. The
-// operation that returns first may leave, if it is satisfied. Or any running operation may change
-// the state, and leave.
+// A place is a state with the completed operations that are running, and the pending ones that are
+// spent. The search has three ways on from it. The operation that returns first may leave, if it is
+// satisfied. Any running operation may change the state, and leave. Or any pending operation that
+// has been called, and is not spent, may change the state.
 //
 // # Why a failure proves a violation
 //
-// Take any valid order, and follow it from its beginning. To reach its next operation, let those
-// leave that had returned before that one's call. The order has them earlier, so each has left
-// already or is satisfied. The next operation is then running in a place with the order's state. If
-// it leaves that state equal, the search marks it as satisfied. Otherwise its change is a way on.
-// So each valid order is a path of the search.
+// A completion of a place is a valid order of the operations that have not left. It begins in the
+// place's state, may omit satisfied and pending operations, and has none that is spent. A valid
+// order of the history is a completion of the first place.
 //
-// The search skips a place only if it has entered another with an equal state, the same completed
-// operations running, no fewer of them satisfied, and no fewer pending ones. Each path from the
-// skipped place is then a path from the other, and is no longer.
+// Take a shortest completion of a place, and its first operation x. If x is not yet available, the
+// operation that returns first precedes x, or an earlier one of x's client does. The completion
+// omits that operation, so it is satisfied, and may leave. If x is available, it changes the state:
+// otherwise it would be satisfied or pending, and a shorter completion would omit it. Either way
+// on leads to a place with a shorter completion, or with the same one and fewer operations left. So
+// a path leads from each place that has a completion to a place in which all operations have left.
+//
+// The search skips a place only if it has entered another with an equal state, the same operations
+// running, no fewer of them satisfied, and no further ones spent. Each completion of the skipped
+// place is then one of the other. The argument holds for any order in which the search takes the
+// ways on (lazy_agenda.go).
 //
 // # What that assumes
 //
@@ -37,18 +44,26 @@ import (
 // compares only states that follow the same operations, so it forgives more. custom_search.go
 // guards against the models that rely on that.
 
-// slot is an operation that has been called, and has not left.
+// slot is a completed operation that has been called, and has not left.
 type slot struct {
 	// candidate is its index.
 	candidate int32
-	// pending is set if its outcome is unknown.
-	pending bool
 	// satisfied is set if it may leave without a further step.
 	satisfied bool
 	// inert is set once it is known that it cannot change the place's state.
 	inert bool
 	// changes is set once it is known that it can.
 	changes bool
+}
+
+// knownState is a state of the model. Places share it.
+type knownState struct {
+	// value is what the model has returned.
+	value any
+	// hash is the model's hash of the value, or 0 if it has none.
+	hash uint64
+	// effects remembers what pending operations do to the state. It is nil until one is tried.
+	effects *effects
 }
 
 // place is a node of the lazy search.
@@ -58,98 +73,132 @@ type place struct {
 	// alike is the previous place with the same key in lazySearch.entered, or nil.
 	alike *place
 	// state is the model's.
-	state any
+	state *knownState
 	// running is sorted by the operations' ends, and then by their calls.
 	running []slot
-	// changedBy is the candidate that has changed the state of the place before, or -1.
+	// spent has the kind of each pending operation that is used up, sorted. Places share it.
+	spent []int32
+	// changedBy is the candidate that has changed the state of the place before, or -1. For a pending
+	// operation it is the first of its kind.
 	changedBy int32
 	// called is the number of candidates that have been called.
 	called int32
 	// tried counts the ways on that were tried: first that each slot leaves, then its change.
-	tried int
+	tried int32
+	// pending counts the pending operations that have been called.
+	pending int32
+	// untried counts those of them, from the oldest on, that have not been tried as a way on.
+	untried int32
+	// merit counts the operations that have left, less the price of the pending ones on the path.
+	merit int64
 	// leftHash is a hash of the set of completed operations that have left.
 	leftHash uint64
-	// stateHash is the model's hash of the state, or 0 if it has none.
-	stateHash uint64
 }
 
-// These estimate the memory of a place with its entry in the map, and of each of its slots.
+// These estimate the memory of a place with its entries in the map and the agenda, of a knownState,
+// and of each element of their slices.
 const (
-	placeBytes = 176
-	slotBytes  = 8
+	placeBytes   = 176
+	stateBytes   = 64
+	elementBytes = 8
 )
 
-// lazySearch is one run of the lazy search.
+// lazyCollisionsPerStep is how many comparisons of places that differ count as one step. It is
+// small, because a caller's Equal may take about as long as its Step.
+const lazyCollisionsPerStep = 8
+
+// lazySearch is the lazy search of one partition.
 type lazySearch struct {
 	*searcher
 	// candidates are sorted by call, and moves has the same order.
 	candidates []candidate
 	moves      []move
+	// awaited has the operations that precede another of their client although their times touch.
+	awaited map[*Operation]bool
+	// optional is set for each candidate that the search takes for pending.
+	optional []bool
+	// counted is set for each pending candidate that the search must not repeat.
+	counted []bool
+	// mistake is 0 except in tests.
+	mistake mistake
+	// isStepping is set during a call of the model's Step.
+	isStepping bool
+
+	// The other fields belong to one run.
+
+	// pending has the optional candidates, by call.
+	pending []pendingOperation
+	// kinds has their kinds, by the first call of each.
+	kinds []pendingKind
 	// entered has the last place that was entered with each key.
 	entered map[uint64]*place
+	// current is the place about whose state the search last asked the model.
+	current *place
 	// furthest is the place whose next return is the latest, or the one that completes an order.
 	furthest *place
 }
 
-// run searches depth first.
+// run searches from the initial state.
 func (l *lazySearch) run() Verdict {
-	at := &place{changedBy: -1}
-	l.setState(at, l.spec.machine.start())
-	l.entered, l.furthest = make(map[uint64]*place, len(l.candidates)), at
+	l.listPending()
+	at := &place{changedBy: -1, state: l.known(l.spec.machine.start())}
+	l.entered, l.furthest, l.memory = make(map[uint64]*place, len(l.candidates)), at, 0
 	l.enter(at)
+	var open agenda
+	open.add(at)
 	for {
 		switch {
-		case at != nil && at.due() < 0:
+		case len(at.running) == 0:
 			l.furthest = at
 			return Linearizable
 		case l.stopped(): // A StepContext that is cancelled rejects every step, so this comes first.
 			return Undecided
-		case at == nil:
+		case len(open) == 0:
 			return Violation
-		case l.nextReturn(at) > l.nextReturn(l.furthest):
-			l.furthest = at
 		}
-		if next := l.successor(at); next == nil {
-			at = at.before
-		} else if l.enter(next) {
+		next := l.successor(open.first())
+		open.rankFirst(l.rank(open.first()))
+		if next != nil && l.enter(next) {
 			at = next
+			open.add(at)
+			if len(at.running) > 0 && l.returnsBefore(l.furthest.running[0], at.running[0]) {
+				l.furthest = at
+			}
 		}
 	}
-}
-
-// due returns the index of the completed operation that returns first, or -1 if none is left.
-func (p *place) due() int {
-	return slices.IndexFunc(p.running, func(s slot) bool { return !s.pending })
 }
 
 func (l *lazySearch) operation(s slot) *Operation { return l.candidates[s.candidate].operation }
 
 func (l *lazySearch) end(s slot) int64 { return l.candidates[s.candidate].until }
 
-func (l *lazySearch) nextReturn(p *place) int64 { return l.end(p.running[p.due()]) }
+func (l *lazySearch) nextReturn(p *place) int64 { return l.end(p.running[0]) }
 
-func (l *lazySearch) setState(p *place, state any) {
-	m := l.spec.machine
-	p.state = state
-	if m.hash != nil {
-		p.stateHash = m.hash(state)
-	}
-	if m.bytes != nil {
-		l.memory += m.bytes(state)
-	}
-	for i := range p.running {
-		p.running[i].inert, p.running[i].changes = false, false
-	}
+// returnsBefore is the order of place.running.
+func (l *lazySearch) returnsBefore(a, b slot) bool {
+	return l.end(a) < l.end(b) || l.end(a) == l.end(b) && a.candidate < b.candidate
 }
 
-// successor returns the next way on from a place, or nil. It puts each change off as long as it
-// can.
+func (l *lazySearch) known(value any) *knownState {
+	s := &knownState{value: value}
+	if m := l.spec.machine; m.hash != nil {
+		s.hash = m.hash(value)
+	}
+	return s
+}
+
+// successor takes the next way on from a place, and returns nil if it leads nowhere. It puts each
+// change off as long as it can.
 func (l *lazySearch) successor(p *place) *place {
-	n, due := len(p.running), p.due()
+	l.current = p
+	n := int32(len(p.running))
+	if p.tried == 2*n {
+		return l.usePending(p)
+	}
 	for p.tried < n {
 		i := p.tried
 		p.tried++
-		if p.running[i].satisfied && (i == due || l.holdsUpItsClient(p, p.running[i])) {
+		if p.running[i].satisfied && (i == 0 || l.holdsUpItsClient(p, p.running[i])) {
 			return p.without(i)
 		}
 	}
@@ -161,47 +210,86 @@ func (l *lazySearch) successor(p *place) *place {
 		}
 		if state, changes := l.try(p, &p.running[i]); changes {
 			next := p.without(i)
-			next.changedBy = p.running[i].candidate
-			l.setState(next, state)
+			next.change(p.running[i].candidate, l.known(state))
 			return next
 		}
 	}
 	return nil
 }
 
+// follower returns a place that follows p, and is like it.
+func (p *place) follower() *place {
+	return &place{
+		before: p, state: p.state, running: slices.Clone(p.running), spent: p.spent, changedBy: -1,
+		called: p.called, pending: p.pending, merit: p.merit, leftHash: p.leftHash,
+	}
+}
+
 // without returns the place after one operation has left.
-func (p *place) without(i int) *place {
-	next := &place{
-		before: p, state: p.state, changedBy: -1, called: p.called, leftHash: p.leftHash,
-		stateHash: p.stateHash, running: slices.Delete(slices.Clone(p.running), i, i+1),
-	}
-	if gone := p.running[i]; !gone.pending {
-		next.leftHash += hashOfCandidate(gone.candidate)
-	}
+func (p *place) without(i int32) *place {
+	next := p.follower()
+	next.running = slices.Delete(next.running, int(i), int(i)+1)
+	next.leftHash += hashOfCandidate(p.running[i].candidate)
+	next.merit++
 	return next
 }
 
-// precedes reports whether a is an earlier operation of b's client, although their times touch.
-func (l *lazySearch) precedes(a, b slot) bool {
-	return slices.Contains(l.moves[b.candidate].after, l.operation(a))
+// change gives a new place the state to which a candidate has led.
+func (p *place) change(by int32, state *knownState) {
+	p.changedBy, p.state = by, state
+	for i := range p.running {
+		p.running[i].inert, p.running[i].changes = false, false
+	}
 }
 
-// holdsUpItsClient reports whether a running operation waits for this one to leave.
+// holdsUpItsClient reports whether another operation waits for this one to leave.
 func (l *lazySearch) holdsUpItsClient(p *place, s slot) bool {
-	return l.spec.ties != nil && l.end(s) == l.nextReturn(p) &&
-		slices.ContainsFunc(p.running, func(other slot) bool { return l.precedes(s, other) })
+	return l.end(s) == l.nextReturn(p) && l.awaited[l.operation(s)]
 }
 
-// try asks the model about an operation, unless an earlier one of its client is still running.
-func (l *lazySearch) try(p *place, s *slot) (state any, changes bool) {
-	mustWait := l.moves[s.candidate].after != nil &&
-		slices.ContainsFunc(p.running, func(other slot) bool { return l.precedes(other, *s) })
-	if mustWait || l.stopped() {
-		return nil, false
+// mustWait reports whether an earlier operation of a candidate's client is still running.
+func (l *lazySearch) mustWait(p *place, candidate int32) bool {
+	after := l.moves[candidate].after
+	return after != nil && slices.ContainsFunc(p.running, func(other slot) bool {
+		return slices.Contains(after, l.operation(other))
+	})
+}
+
+// ask takes one step of the search. Once a limit is reached, nothing is possible.
+func (l *lazySearch) ask(from *knownState, candidate int32) (possible bool, next any) {
+	if l.stopped() {
+		return false, nil
 	}
 	l.steps++
-	possible, state := l.spec.machine.step(p.state, l.operation(*s))
-	changes = possible && !l.spec.machine.same(state, p.state)
+	return l.callModel(from.value, l.candidates[candidate].operation)
+}
+
+func (l *lazySearch) callModel(state any, o *Operation) (possible bool, next any) {
+	l.isStepping = true
+	possible, next = l.spec.machine.step(state, o)
+	l.isStepping = false
+	return possible, next
+}
+
+// survives runs some work, and returns false if a panic of the model's Step has ended it. Any other
+// panic goes on.
+func (l *lazySearch) survives(work func()) bool {
+	defer func() {
+		if l.isStepping {
+			l.isStepping, _ = false, recover()
+		}
+	}()
+	work()
+	return true
+}
+
+// try asks the model about a running operation, unless it must wait.
+func (l *lazySearch) try(p *place, s *slot) (state any, changes bool) {
+	if l.mustWait(p, s.candidate) {
+		return nil, false
+	}
+	possible, state := l.ask(p.state, s.candidate)
+	changes = possible && !l.spec.machine.same(state, p.state.value)
 	s.changes, s.inert, s.satisfied = changes, !changes, s.satisfied || possible && !changes
 	return state, changes
 }
@@ -209,16 +297,18 @@ func (l *lazySearch) try(p *place, s *slot) (state any, changes bool) {
 // enter completes a new place, and reports whether it can lead anywhere that no other does.
 func (l *lazySearch) enter(p *place) bool {
 	l.addCalls(p)
-	key := p.leftHash ^ p.stateHash
+	key := p.leftHash ^ p.state.hash
 	p.alike = l.entered[key]
 	for earlier := p.alike; earlier != nil; earlier = earlier.alike {
 		if l.stopped() || l.covers(earlier, p) {
 			return false
 		}
-		l.countCollision()
+		if l.collisions++; l.collisions%lazyCollisionsPerStep == 0 {
+			l.steps++
+		}
 	}
-	l.entered[key] = p
-	l.memory += placeBytes + slotBytes*uint64(cap(p.running))
+	l.entered[key], l.current, p.untried = p, p, p.pending
+	l.memory += l.bytesOf(p)
 	for i, s := range p.running {
 		if !s.satisfied && !s.inert && !s.changes {
 			l.try(p, &p.running[i])
@@ -227,52 +317,57 @@ func (l *lazySearch) enter(p *place) bool {
 	return true
 }
 
+// bytesOf estimates the memory that a place does not share with the place before it.
+func (l *lazySearch) bytesOf(p *place) uint64 {
+	bytes := placeBytes + elementBytes*uint64(cap(p.running))
+	if p.before != nil && len(p.spent) > len(p.before.spent) {
+		bytes += elementBytes * uint64(len(p.spent))
+	}
+	if p.changedBy >= 0 {
+		bytes += stateBytes
+		if m := l.spec.machine; m.bytes != nil {
+			bytes += m.bytes(p.state.value)
+		}
+	}
+	return bytes
+}
+
 // addCalls adds the operations that are called before the next return.
 func (l *lazySearch) addCalls(p *place) {
 	for ; int(p.called) < len(l.candidates); p.called++ {
 		c := l.candidates[p.called]
-		if len(p.running) > 0 && c.operation.Call > l.end(p.running[0]) {
+		if len(p.running) > 0 && c.operation.Call > l.nextReturn(p) {
 			return
 		}
+		if l.optional[p.called] {
+			p.pending++
+			continue
+		}
 		i := sort.Search(len(p.running), func(i int) bool { return l.end(p.running[i]) > c.until })
-		added := slot{candidate: p.called, pending: c.operation.Open, satisfied: c.operation.Open}
-		p.running = slices.Insert(p.running, i, added)
+		p.running = slices.Insert(p.running, i, slot{candidate: p.called})
 	}
 }
 
-// covers reports whether each path from b is also one from a.
+// covers reports whether each completion of b is also one of a.
 func (l *lazySearch) covers(a, b *place) bool {
-	rest := b.running
-	for _, s := range a.running {
-		if len(rest) > 0 && rest[0].candidate == s.candidate && (s.satisfied || !rest[0].satisfied) {
-			rest = rest[1:]
-		} else if !s.pending {
-			return false
-		}
+	isNoWorse := func(s, t slot) bool {
+		return s.candidate == t.candidate && (s.satisfied || !t.satisfied)
 	}
-	return len(rest) == 0 && a.called == b.called && l.spec.machine.same(a.state, b.state)
+	return a.called == b.called && len(a.spent) <= len(b.spent) &&
+		slices.EqualFunc(a.running, b.running, isNoWorse) && l.isSame(a.state, b.state) &&
+		isWithin(a.spent, b.spent)
 }
 
-// furthestOrder returns the order that leads to the furthest place. An operation stands where it
-// has changed the state. A completed one that has not stands where it was first satisfied.
-func (l *lazySearch) furthestOrder() (result []*Operation) {
-	var path []*place
-	placed := make([]bool, len(l.candidates))
-	for p := l.furthest; p != nil; p = p.before {
-		path = append(path, p)
-		if p.changedBy >= 0 {
-			placed[p.changedBy] = true
+func (l *lazySearch) isSame(a, b *knownState) bool {
+	return a == b || a.hash == b.hash && l.spec.machine.same(a.value, b.value)
+}
+
+// isWithin reports whether b has each element of a, and no less often. Both are sorted.
+func isWithin(a, b []int32) bool {
+	for _, x := range b {
+		if len(a) > 0 && a[0] == x {
+			a = a[1:]
 		}
 	}
-	for _, p := range slices.Backward(path) {
-		if p.changedBy >= 0 {
-			result = append(result, l.candidates[p.changedBy].operation)
-		}
-		for _, s := range p.running {
-			if s.satisfied && !s.pending && !placed[s.candidate] {
-				result, placed[s.candidate] = append(result, l.operation(s)), true
-			}
-		}
-	}
-	return result
+	return len(a) == 0
 }

@@ -13,9 +13,12 @@ import (
 // locate returns the first operation that cannot be ordered: the history is linearizable until
 // just before its return, and a violation from then on. It also returns the history up to there.
 //
-// The operations must be a violation. suspect is a guess, usually right, or nil. Where the step
-// budget leaves a question open, the result may be a later operation than the first.
-func (s *shrinker) locate(operations []*Operation, suspect *Operation) (*Operation, []*Operation) {
+// The operations must be a violation. suspect is a guess, usually right, or nil. isProven says that
+// no order gets past the suspect's return. Where the step budget leaves a question open, the result
+// may be a later operation than the first.
+func (s *shrinker) locate(
+	operations []*Operation, suspect *Operation, isProven bool,
+) (*Operation, []*Operation) {
 	returned := filter(operations, func(o *Operation) bool { return !o.Open })
 	slices.SortStableFunc(returned, byReturn)
 	upTo := func(i int) []*Operation {
@@ -36,7 +39,7 @@ func (s *shrinker) locate(operations []*Operation, suspect *Operation) (*Operati
 	case guess < 0:
 	case guess > 0 && s.verdictOf(upTo(guess-1)) == Violation:
 		to = guess - 1
-	case guess < to && s.verdictOf(upTo(guess)) == Linearizable:
+	case guess < to && !isProven && s.verdictOf(upTo(guess)) == Linearizable:
 		from = guess + 1
 	default:
 		from, to = guess, guess
@@ -122,7 +125,7 @@ func (r *rounds) witnessOf(i int) *Witness {
 	case r.long[i].exact:
 		w = r.long[i].report(key)
 	case r.spec.machine != nil:
-		return s.machineWitness(key, operations, r.stuck[i], r.options.ShrinkStepsMax)
+		return s.machineWitness(key, operations, r.reports[i].blocker, r.reports[i].Steps)
 	case phantom != nil:
 		w = longResult{witness: of(phantom), minimal: true}.report(key)
 		w.Conflict = &Conflict{Kind: ConflictImpossible, Second: &w.Operations[0]}
@@ -139,7 +142,7 @@ func (r *rounds) witnessOf(i int) *Witness {
 	if !r.spec.searchable() {
 		return w
 	}
-	first, _ := s.locate(operations, w.First)
+	first, _ := s.locate(operations, w.First, false)
 	if identityOf(first) != identityOf(w.First) { // The witness shows a later conflict.
 		options, later := r.options, w.Reason
 		options.explain, options.StepsMax = false, options.ShrinkStepsMax
@@ -173,22 +176,34 @@ func resultsUpTo(operations []*Operation, last *Operation) (kept []*Operation) {
 	return kept
 }
 
-// machineWitness explains a violation of a machine. stuck is that of its search.
+// machineWitness explains a violation of a machine. blocker is that of its search, and searched is
+// the number of steps that the verdict has taken.
 func (s *shrinker) machineWitness(
-	key string, operations []*Operation, stuck []int64, steps uint64,
+	key string, operations []*Operation, blocker *Operation, searched uint64,
 ) *Witness {
-	var suspect *Operation
+	steps := s.stepsLeft
+	if s.spec.model == customModel {
+		// The questions below reach states that no order of the history does, such as an empty log for
+		// a read of its second entry. A caller's Step may panic there.
+		forgiving := *s.spec
+		forgiving.machine = s.spec.machine.forgiving()
+		s.spec = &forgiving
+	}
 	original := map[identity]*Operation{}
 	for _, o := range operations {
 		original[identityOf(o)] = o
-		if s.spec.model == customModel && endOf(o) == stuck[0] { // The lazy search got no further.
-			suspect = o
-		}
 	}
 	restored := func(cut []*Operation) []*Operation { // With the results that came after the cut.
 		return lists.Map(cut, func(o *Operation) *Operation { return original[identityOf(o)] })
 	}
-	first, history := s.locate(operations, suspect)
+	first, history := s.locate(operations, blocker, true)
+	if s.spec.model == customModel {
+		// Suppose that three clients append to a text. The reads fix the order of the appends, so the
+		// verdict is cheap. Without those reads, a search would try each order. So a question about a
+		// part of the history gets little more for each operation than the verdict has needed.
+		steps = steps/customShrinkDivisor + 2*searched
+		s.stepsEach = firstRoundSteps + searched/uint64(len(history))
+	}
 	s.stepsLeft = max(steps, locateSteps*uint64(len(history)))
 	members, state, short := s.trim(history, first)
 	members = restored(members)
@@ -203,9 +218,10 @@ func (s *shrinker) machineWitness(
 		w.Reason = fmt.Sprintf("%s is impossible in the state %s", label(first), w.state)
 	}
 	s.stepsLeft = steps
-	w.Conflict = s.conflict(members)
-	if w.Conflict != nil && w.Conflict.Kind > ConflictOrder {
-		w.Conflict = nil // The state explains more.
-	}
+	w.Conflict = s.machineConflict(members, first)
 	return w
 }
+
+// customShrinkDivisor divides the steps for the witness of a caller's model, whose Step may copy a
+// large state.
+const customShrinkDivisor = 25

@@ -29,6 +29,8 @@ type machine struct {
 	onlyReads func(o *Operation) bool
 	// twins is set if pending operations of equal kind and input are interchangeable.
 	twins bool
+	// request returns all that step gets to know of an operation. Only a caller's model has it.
+	request func(o *Operation) any
 }
 
 // start returns the state in which a search or a replay begins.
@@ -44,6 +46,16 @@ func (m *machine) same(a, b any) bool {
 		return a == b
 	}
 	return m.equal(a, b)
+}
+
+// forgiving returns a machine in which a step that panics is impossible.
+func (m *machine) forgiving() *machine {
+	forgiving := *m
+	forgiving.step = func(state any, o *Operation) (possible bool, next any) {
+		defer func() { _ = recover() }()
+		return m.step(state, o)
+	}
+	return &forgiving
 }
 
 // mayDiffer reports whether a later step may tell two states apart.

@@ -58,6 +58,18 @@ func (r *Result) noteSearch() {
 	}
 }
 
+// noteBlockers names the operation at which the search of each undecided key was stuck.
+func (r *Result) noteBlockers() {
+	const namedMax = 3 // A history may have thousands of keys.
+	stuck := lists.Filter(r.Partitions, func(p PartitionReport) bool {
+		return p.Verdict == Undecided && p.blocker != nil
+	})
+	for _, p := range stuck[:min(len(stuck), namedMax)] {
+		r.addNote("the search could not get past %s; that is only a hint at a fault, because the "+
+			"search of a valid history can stop at an operation too", r.Source.label(p.blocker))
+	}
+}
+
 // noteUnpolled says how much of a Kafka history that passed was never read back.
 func (r *Result) noteUnpolled() {
 	type sent struct {

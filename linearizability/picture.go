@@ -129,6 +129,9 @@ func focusOf(part partition, found *PartitionReport, w *Witness) *Operation {
 	if found.Verdict == Linearizable {
 		return nil
 	}
+	if found.blocker != nil {
+		return found.blocker
+	}
 	placed := map[*Operation]bool{}
 	for _, o := range found.prefix {
 		placed[o] = true

@@ -201,6 +201,10 @@ func (r *rounds) forgetBehind(first int, searched []int) {
 func (p *PartitionReport) record(found outcome) {
 	p.Verdict, p.Stop, p.unconfirmed = found.verdict, found.stop, found.unconfirmed
 	p.Steps += found.steps
+	isFurther := found.blocker != nil && (p.blocker == nil || p.blocker.Return < found.blocker.Return)
+	if isFurther || found.verdict != Undecided { // The time may have cut the last round short.
+		p.blocker = found.blocker
+	}
 	if int(found.deepest.length) >= p.Linearized {
 		p.Linearized, p.prefix = int(found.deepest.length), found.deepest.effective()
 	}

@@ -14,7 +14,7 @@ type limits struct {
 	// porcupineOnly leaves out the descent and the lazy search.
 	porcupineOnly bool
 	// confirmSteps is Porcupine's budget after the lazy search has found a violation. With 0, as for
-	// the questions about a witness, Porcupine is not asked.
+	// the questions about a witness, Porcupine is asked only if the model contradicts that search.
 	confirmSteps uint64
 }
 
@@ -43,6 +43,9 @@ type outcome struct {
 	stuck   []int64 // Where the deepest order does not go on.
 	// unconfirmed is set for a violation that only the lazy search has found.
 	unconfirmed bool
+	// blocker is the operation whose return the lazy search has not got past, or nil. With a
+	// violation, no order gets past it.
+	blocker *Operation
 	// lackedMemory is set if one of the methods has reached the limit of memory, whatever stop says.
 	lackedMemory bool
 }

@@ -76,6 +76,9 @@ type PartitionReport struct {
 	Order []*Operation
 
 	prefix []*Operation // The longest order that the search found.
+	// blocker is the latest operation whose return a lazy search has not got past, or nil. With a
+	// violation, no order gets past it.
+	blocker *Operation
 	// obstacle may say why the direct method of the model did not apply.
 	obstacle string
 	// unconfirmed is set for a violation that only the lazy search has found.

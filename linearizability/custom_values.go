@@ -1,0 +1,112 @@
+package linearizability
+
+import (
+	"math"
+	"reflect"
+
+	"github.com/zeebo/xxh3"
+)
+
+// The functions here look into a caller's values by reflection, and call none of their methods.
+
+const (
+	// valueDepth bounds how deep they look, so that they end on a value that contains itself.
+	valueDepth = 12
+	// hashedValues bounds the parts of a value that its hash covers. A state may be a long log or a
+	// large map, and its hash should not cost much more than the step that has made it.
+	hashedValues = 128
+)
+
+// hashOfValue gives one hash to values that are equal by [reflect.DeepEqual].
+func hashOfValue(value any) uint64 {
+	return hashWithin(reflect.ValueOf(value), valueDepth, hashedValues)
+}
+
+// hashWithin hashes at most so many parts of a value. Each element gets an equal share of them.
+func hashWithin(v reflect.Value, depth, parts int) (hash uint64) {
+	switch kind := v.Kind(); {
+	case v.CanInt():
+		return mixHashes(0, uint64(v.Int()))
+	case v.CanUint():
+		return mixHashes(0, v.Uint())
+	case v.CanFloat() && v.Float() != 0: // 0 and -0 are equal.
+		return mixHashes(0, math.Float64bits(v.Float()))
+	case kind == reflect.String:
+		return xxh3.HashString(v.String())
+	case kind == reflect.Bool && v.Bool():
+		return 1
+	case depth == 0 || parts == 0:
+	case kind == reflect.Pointer, kind == reflect.Interface:
+		return hashWithin(v.Elem(), depth-1, parts)
+	case kind == reflect.Struct:
+		for i := range v.NumField() {
+			hash = mixHashes(hash, hashWithin(v.Field(i), depth-1, parts/v.NumField()))
+		}
+	case kind == reflect.Slice, kind == reflect.Array: // Two logs differ most often at their ends.
+		n := min(v.Len(), parts)
+		for i := v.Len() - n; i < v.Len(); i++ {
+			hash = mixHashes(hash, hashWithin(v.Index(i), depth-1, parts/n))
+		}
+		return mixHashes(hash, uint64(v.Len()))
+	case kind == reflect.Map && v.Len() > parts: // A map has no order by which to choose entries.
+		return mixHashes(0, uint64(v.Len()))
+	case kind == reflect.Map:
+		for entry := v.MapRange(); entry.Next(); {
+			key := hashWithin(entry.Key(), depth-1, parts/v.Len()/2)
+			hash += mixHashes(mixHashes(0, key), hashWithin(entry.Value(), depth-1, parts/v.Len()/2))
+		}
+	}
+	return hash
+}
+
+func mixHashes(a, b uint64) uint64 {
+	const odd = 0x9e37_79b9_7f4a_7c15
+	product := (a + b + 1) * odd
+	return product ^ product>>32
+}
+
+// areIdentical reports whether a model cannot tell two values apart. Unlike [reflect.DeepEqual], it
+// compares pointers by address, because a model may do so with ==. In doubt it returns false.
+func areIdentical(a, b any) bool {
+	return areIdenticalWithin(reflect.ValueOf(a), reflect.ValueOf(b), valueDepth)
+}
+
+func areIdenticalWithin(a, b reflect.Value, depth int) bool {
+	if !a.IsValid() || !b.IsValid() {
+		return a.IsValid() == b.IsValid()
+	}
+	if depth == 0 || a.Type() != b.Type() {
+		return false
+	}
+	are := func(a, b reflect.Value) bool { return areIdenticalWithin(a, b, depth-1) }
+	areAll := func(n int, part func(reflect.Value, int) reflect.Value) bool {
+		for i := range n {
+			if !are(part(a, i), part(b, i)) {
+				return false
+			}
+		}
+		return true
+	}
+	switch a.Kind() { //nolint:exhaustive // == compares the others.
+	case reflect.Interface:
+		return are(a.Elem(), b.Elem())
+	case reflect.Struct:
+		return areAll(a.NumField(), reflect.Value.Field)
+	case reflect.Array:
+		return areAll(a.Len(), reflect.Value.Index)
+	case reflect.Slice:
+		return a.IsNil() == b.IsNil() && a.Len() == b.Len() && areAll(a.Len(), reflect.Value.Index)
+	case reflect.Map:
+		for entry := a.MapRange(); entry.Next(); {
+			if !are(entry.Value(), b.MapIndex(entry.Key())) {
+				return false
+			}
+		}
+		return a.IsNil() == b.IsNil() && a.Len() == b.Len()
+	case reflect.Func:
+		return a.IsNil() && b.IsNil()
+	case reflect.Float32, reflect.Float64: // == takes 0 for -0.
+		return math.Float64bits(a.Float()) == math.Float64bits(b.Float())
+	}
+	return a.Equal(b)
+}

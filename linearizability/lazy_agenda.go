@@ -1,0 +1,76 @@
+package linearizability
+
+import (
+	"container/heap"
+	"math"
+)
+
+// Suppose that the lazy search has put two concurrent writes in the wrong order, and that a hundred
+// earlier writes have timed out. Depth first, it would try those pending writes in all combinations
+// before it turns back. So it goes on from the place that has come furthest with the fewest pending
+// operations. Without pending operations, that is depth first.
+//
+// The order decides only how soon the search finds an order. No verdict depends on it.
+
+// To use a pending operation costs as much as to turn back by pendingPrice operations. Most take
+// effect soon or never, so the price rises by one with every callsPerPrice later calls. Both values
+// were chosen by trial, on generated histories.
+const (
+	pendingPrice  = 32
+	callsPerPrice = 4
+)
+
+func (p *place) price(o pendingOperation) int64 {
+	return pendingPrice + int64(p.called-o.candidate)/callsPerPrice
+}
+
+// exhausted is the rank of a place that has no way on left.
+const exhausted = math.MinInt64
+
+// rank returns the merit of the place to which the next way on leads.
+func (l *lazySearch) rank(p *place) int64 {
+	switch {
+	case int(p.tried) < 2*len(p.running):
+		return p.merit + 1
+	case p.untried > 0:
+		return p.merit - p.price(l.pending[p.untried-1])
+	}
+	return exhausted
+}
+
+// agenda is a heap of the places that have a way on left, with the highest rank first.
+type agenda []rankedPlace
+
+type rankedPlace struct {
+	place *place
+	rank  int64
+}
+
+func (a agenda) first() *place { return a[0].place }
+
+// add takes a new place. It avoids [heap.Push], which would allocate.
+func (a *agenda) add(p *place) {
+	*a = append(*a, rankedPlace{place: p, rank: p.merit + 1})
+	heap.Fix(a, len(*a)-1)
+}
+
+// rankFirst gives the first place a new rank, or removes it if it is exhausted.
+func (a *agenda) rankFirst(rank int64) {
+	if rank == exhausted {
+		heap.Pop(a)
+	} else if first := &(*a)[0]; rank != first.rank {
+		first.rank = rank
+		heap.Fix(a, 0)
+	}
+}
+
+func (a agenda) Len() int           { return len(a) }
+func (a agenda) Less(i, j int) bool { return a[i].rank > a[j].rank }
+func (a agenda) Swap(i, j int)      { a[i], a[j] = a[j], a[i] }
+func (a *agenda) Push(p any)        { *a = append(*a, p.(rankedPlace)) }
+
+// Pop returns nothing, because no caller needs the place.
+func (a *agenda) Pop() any {
+	*a = (*a)[:len(*a)-1]
+	return nil
+}

@@ -1,0 +1,177 @@
+package linearizability
+
+import (
+	"cmp"
+	"slices"
+)
+
+// A run of the lazy search allows more than the history does. It may repeat a pending operation
+// (lazy_pending.go), and may omit one with a late return (lazy_late.go). So its failure proves a
+// violation, but its success is a pass only if all of this holds:
+//
+//   - The order has each operation at most once, and after its call.
+//   - It has each completed operation.
+//   - The model accepts it, from the initial state on.
+//
+// If one of the first two fails, the search runs again, and allows less. Each further run counts
+// one more kind or takes one more operation for completed, so the runs come to an end.
+
+// searchLazily runs the lazy search. The result is undecided if the model contradicts it, or if
+// Step panics in an order that the history allows.
+func searchLazily(
+	ended func() StopReason, spec *specification, candidates []candidate, bounds limits,
+) outcome {
+	return newLazySearch(ended, spec, candidates, bounds).decide()
+}
+
+func newLazySearch(
+	ended func() StopReason, spec *specification, candidates []candidate, bounds limits,
+) *lazySearch {
+	candidates = slices.Clone(candidates) // A question about a conflict moves a call.
+	slices.SortStableFunc(candidates, func(a, b candidate) int {
+		return cmp.Compare(a.operation.Call, b.operation.Call)
+	})
+	l := &lazySearch{
+		searcher:   &searcher{spec: spec, ended: ended, limits: bounds, stop: StopNone},
+		candidates: candidates, awaited: map[*Operation]bool{}, counted: make([]bool, len(candidates)),
+	}
+	l.moves, l.deepest = moves(spec, candidates)
+	for _, m := range l.moves {
+		for _, o := range m.after {
+			l.awaited[o] = true
+		}
+	}
+	l.optional = l.findOptional()
+	return l
+}
+
+// decide repeats runs until one needs no correction.
+func (l *lazySearch) decide() outcome {
+	for {
+		verdict := Undecided
+		survived := l.survives(func() { verdict = l.run() })
+		if !survived && l.countRepeated(l.pathTo(l.current)) {
+			continue // The state in which Step has panicked may be one that no real order reaches.
+		}
+		path := l.pathTo(l.furthest)
+		if verdict == Linearizable && (l.countRepeated(path) || !l.appendLate(path)) {
+			if !l.stopped() {
+				continue
+			}
+			verdict = Undecided
+		}
+		if verdict != Undecided && !l.holds(func() bool { return l.modelAgrees(path.ordered) }) {
+			verdict, l.stop = Undecided, l.ended()
+		}
+		return l.outcomeOf(verdict, path)
+	}
+}
+
+// lazyPath is the order that leads to a place.
+type lazyPath struct {
+	// ordered has the operations. It may have a pending one twice.
+	ordered []*Operation
+	// real is the length of its beginning that has none twice, or before its call.
+	real int
+	// repeated has each kind of which it uses more operations than have been called.
+	repeated []int32
+	// unused has the optional candidates that it lacks.
+	unused []int32
+}
+
+// pathTo returns the order that leads to a place. An operation stands where it has changed the
+// state. A completed one that has not stands where it was first satisfied. Each use of a kind of
+// pending operation takes the earliest one that is left.
+func (l *lazySearch) pathTo(last *place) *lazyPath {
+	var places []*place
+	placed := make([]bool, len(l.candidates))
+	for p := last; p != nil; p = p.before {
+		places = append(places, p)
+		if p.changedBy >= 0 && !l.optional[p.changedBy] {
+			placed[p.changedBy] = true
+		}
+	}
+	left := map[int32][]int32{} // By the first candidate of a kind, those that the order lacks.
+	for _, o := range l.pending {
+		first := l.kinds[o.kind].first
+		left[first] = append(left[first], o.candidate)
+	}
+	path := &lazyPath{}
+	add := func(candidate int32) {
+		path.ordered, placed[candidate] = append(path.ordered, l.candidates[candidate].operation), true
+		if path.repeated == nil {
+			path.real++
+		}
+	}
+	for _, p := range slices.Backward(places) {
+		if by := p.changedBy; by >= 0 && !l.optional[by] {
+			add(by)
+		} else if twins := left[by]; len(twins) > 0 && twins[0] < p.before.called {
+			left[by] = twins[1:]
+			add(twins[0])
+		} else if by >= 0 {
+			path.repeated = append(path.repeated, by)
+			add(by)
+		}
+		for _, s := range p.running {
+			if s.satisfied && !placed[s.candidate] {
+				add(s.candidate)
+			}
+		}
+	}
+	for _, o := range l.pending {
+		if !placed[o.candidate] {
+			path.unused = append(path.unused, o.candidate)
+		}
+	}
+	return path
+}
+
+// countRepeated makes the next runs count each kind that a path has used too often. It reports
+// whether there is one.
+func (l *lazySearch) countRepeated(path *lazyPath) bool {
+	for _, first := range path.repeated {
+		l.counted[first] = true
+	}
+	return path.repeated != nil && l.mistake != repeatsPass
+}
+
+// modelAgrees replays the order that leads to the furthest place. Each step must be possible, and
+// the operations that the search has found impossible there must be so.
+func (l *lazySearch) modelAgrees(ordered []*Operation) bool {
+	state := l.spec.machine.start()
+	for _, o := range ordered {
+		possible, next := l.callModel(state, o)
+		if !possible || l.ended() != StopNone {
+			return false
+		}
+		state = next
+	}
+	return !slices.ContainsFunc(l.furthest.running, func(s slot) bool {
+		if s.satisfied || !s.inert || l.ended() != StopNone {
+			return false
+		}
+		possible, _ := l.callModel(state, l.operation(s))
+		return possible
+	})
+}
+
+// outcomeOf reports a verdict with the path to the furthest place.
+func (l *lazySearch) outcomeOf(verdict Verdict, path *lazyPath) outcome {
+	found := outcome{verdict: verdict, stop: l.stop, steps: l.steps, deepest: l.deepest}
+	ordered := path.ordered[:path.real]
+	if verdict == Linearizable {
+		found.stop, ordered = StopNone, path.ordered
+		for _, i := range path.unused { // What never took effect stands at the end.
+			if o := l.candidates[i].operation; o.Open {
+				ordered = append(ordered, o)
+			}
+		}
+	} else if len(l.furthest.running) > 0 && l.steps > 0 {
+		found.blocker = l.operation(l.furthest.running[0])
+	}
+	for _, o := range ordered {
+		found.deepest = &order{last: o, before: found.deepest, length: found.deepest.length + 1}
+	}
+	return found
+}

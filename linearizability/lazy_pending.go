@@ -1,0 +1,247 @@
+package linearizability
+
+import (
+	"math"
+	"slices"
+)
+
+// Suppose that forty writes have timed out. Each may take effect at any later moment, so a search
+// that proves a violation would try each subset of them in each place. Three rules avoid that:
+//
+//  1. Equal pending operations are counted together (listPending).
+//  2. A change that nothing notices is dropped (isUnnoticed).
+//  3. A change that can be repeated is never used up (isRepeatable).
+//
+// Each of those functions says why a failure still proves a violation, in the terms of lazy.go.
+
+// mistake breaks the second or third rule, so that a test can show that it would notice. The test
+// breaks the first rule from outside.
+type mistake uint8
+
+const (
+	// onlyCompletedOperationsNotice drops a change that only another pending operation notices.
+	onlyCompletedOperationsNotice mistake = iota + 1
+	// repeatsPass accepts an order that has one operation twice.
+	repeatsPass
+)
+
+// pendingOperation is a candidate that the search may use at any time after its call, or never.
+type pendingOperation struct {
+	// candidate is its index.
+	candidate int32
+	// kind is its index in lazySearch.kinds.
+	kind int32
+	// kindsSoFar counts the kinds of this and all earlier pending operations.
+	kindsSoFar int32
+	// earlier counts the earlier operations of its kind.
+	earlier int32
+	// next is the next candidate of its kind, or math.MaxInt32.
+	next int32
+}
+
+// pendingKind stands for the pending operations that the model cannot tell apart.
+type pendingKind struct {
+	// first is the earliest candidate of the kind.
+	first int32
+	// result is the last state to which the kind has led. A write always leads to the same one, which
+	// then remembers its effects for all places.
+	result *knownState
+}
+
+// listPending sorts the optional candidates into kinds.
+//
+// Suppose that forty increments have timed out. Step gets the same input and output for each, and
+// no operation has to follow any of them. So an order stays valid if it uses the earliest ones, in
+// the order of their calls. A place records only how many of a kind are spent, and has 41 cases in
+// place of 2^40. An operation that must wait for its client's previous one is a kind of its own.
+func (l *lazySearch) listPending() {
+	l.pending, l.kinds = nil, nil
+	m := l.spec.machine
+	latest := map[uint64]int{} // By the hash of a request, its last index in l.pending.
+	for i, c := range l.candidates {
+		if !l.optional[i] {
+			continue
+		}
+		o := pendingOperation{candidate: int32(i), kind: int32(len(l.kinds)), next: math.MaxInt32}
+		if l.moves[i].after == nil {
+			request := m.request(c.operation)
+			hash := hashOfValue(request)
+			if at, found := latest[hash]; found {
+				twin := &l.pending[at]
+				if areIdentical(request, m.request(l.candidates[twin.candidate].operation)) {
+					o.kind, o.earlier, twin.next = twin.kind, twin.earlier+1, o.candidate
+				}
+			}
+			latest[hash] = len(l.pending)
+		}
+		if o.earlier == 0 {
+			l.kinds = append(l.kinds, pendingKind{first: o.candidate})
+		}
+		o.kindsSoFar = int32(len(l.kinds))
+		l.pending = append(l.pending, o)
+	}
+}
+
+// usePending tries the untried pending operations of a place, from the newest on. It returns the
+// place after the first that is a way on, or nil. It tries at most as many as it has tried before,
+// so that a place with a thousand useless ones needs only ten turns on the agenda.
+func (l *lazySearch) usePending(p *place) *place {
+	for range p.pending - p.untried + 1 {
+		if p.untried == 0 || l.stopped() {
+			break
+		}
+		p.untried--
+		l.countCollision() // A remembered effect is cheap, but not free.
+		// Of the operations of a kind that have been called, the newest stands for all.
+		if o := l.pending[p.untried]; o.next >= p.called {
+			if next := l.after(p, o); next != nil {
+				return next
+			}
+		}
+	}
+	return nil
+}
+
+// after returns the place after a pending operation has changed the state, or nil.
+func (l *lazySearch) after(p *place, o pendingOperation) *place {
+	first := l.kinds[o.kind].first
+	from, _ := slices.BinarySearch(p.spent, o.kind)
+	to, _ := slices.BinarySearch(p.spent, o.kind+1)
+	if isUsedUp := to-from > int(o.earlier); isUsedUp || l.mustWait(p, first) {
+		return nil
+	}
+	state := l.effect(p.state, o.kind)
+	if state == p.state || l.holds(func() bool { return l.isUnnoticed(p, state) }) {
+		return nil
+	}
+	next := p.follower()
+	next.change(first, state)
+	next.merit -= p.price(o)
+	if !l.holds(func() bool { return l.isRepeatable(next, o.kind) }) {
+		next.spent = slices.Concat(p.spent[:to], []int32{o.kind}, p.spent[to:])
+	}
+	return next
+}
+
+// holds tests the condition of a rule. The test takes steps that no order of the history may have,
+// such as a second use of one operation. If Step panics at one, the rule does not apply.
+func (l *lazySearch) holds(condition func() bool) (result bool) {
+	return l.survives(func() { result = condition() }) && result
+}
+
+// effects has the state to which each kind of pending operation changes one state. An entry is nil
+// until the search has asked, and is that state itself if the kind does not change it.
+//
+// In a long history, most states are asked only about the few newest kinds. So the entries begin
+// at the kind that was asked first, and grow in both directions.
+type effects struct {
+	// middle is that kind.
+	middle int32
+	// newer begins with its entry, and older with the entry of the kind before it.
+	newer, older []*knownState
+}
+
+// entry returns the place of a kind's entry in the effects of a state.
+func (l *lazySearch) entry(s *knownState, kind int32) **knownState {
+	if s.effects == nil {
+		s.effects = &effects{middle: kind}
+	}
+	list, i := &s.effects.newer, int(kind-s.effects.middle)
+	if i < 0 {
+		list, i = &s.effects.older, -i-1
+	}
+	for len(*list) <= i {
+		*list = append(*list, nil)
+		l.memory += 2 * elementBytes // A slice that grows has room to spare.
+	}
+	return &(*list)[i]
+}
+
+// effect returns the state to which a kind of pending operation changes another. That is the same
+// pointer if the operation is impossible, or changes nothing.
+func (l *lazySearch) effect(from *knownState, kind int32) *knownState {
+	entry := l.entry(from, kind)
+	if *entry != nil {
+		return *entry
+	}
+	m, k := l.spec.machine, &l.kinds[kind]
+	possible, value := l.ask(from, k.first)
+	if !possible || m.same(value, from.value) {
+		*entry = from
+		return from
+	}
+	if k.result == nil || !m.same(value, k.result.value) {
+		k.result = l.known(value)
+		l.memory += stateBytes
+	}
+	*entry = k.result
+	return k.result
+}
+
+// isUnnoticed reports whether no operation gains anything if a pending one changes the state of p.
+//
+// Suppose that a pending write of 7 changes the state, and that only writes and a read of 3 are
+// available. The read is then impossible, and each write leads where it would have led anyway.
+//
+// Take a shortest completion of p that begins with a pending operation w, and let x be its next
+// operation. If x is not yet available, an operation may leave first, as in lazy.go. Otherwise x is
+// possible after w, and none of these cases applies, because each gives a shorter completion:
+//
+//   - x leaves the state equal, and is satisfied or pending. Omit x.
+//   - x leads to the state to which it leads without w. Omit w.
+//   - x is pending, and leads back to the state of p. Omit both.
+//
+// So the search need not take w if each available operation is impossible after it, or in one of
+// those cases.
+func (l *lazySearch) isUnnoticed(p *place, changed *knownState) bool {
+	kinds := l.pending[p.pending-1].kindsSoFar
+	// To remember all effects may take this many steps, which an easy history does not repay.
+	if l.steps < uint64(kinds)*uint64(kinds) {
+		return false
+	}
+	m := l.spec.machine
+	for _, s := range p.running {
+		possible, next := l.ask(changed, s.candidate)
+		if !possible || s.satisfied && m.same(next, changed.value) {
+			continue
+		}
+		if possible, direct := l.ask(p.state, s.candidate); !possible || !m.same(next, direct) {
+			return false
+		}
+	}
+	if l.mistake == onlyCompletedOperationsNotice {
+		return true
+	}
+	l.steps += uint64(kinds) / collisionsPerStep // Remembered effects are cheap, but not free.
+	for kind := kinds - 1; kind >= 0; kind-- {
+		next := l.effect(changed, kind)
+		if next != changed && next != l.effect(p.state, kind) &&
+			(l.stopped() || !l.isSame(next, p.state)) {
+			return false
+		}
+	}
+	return true
+}
+
+// isRepeatable reports whether the kind of pending operation that has led to p stays unspent.
+//
+// Suppose that pending writes have changed the state, and were read and overwritten. Places that
+// differ only in which of them are spent become one place if the search does not record that. A
+// place with fewer operations spent has each completion that it had, so a failure still proves a
+// violation. But an order may then have an operation twice. lazy_order.go refuses such an order,
+// and has the search count that kind.
+//
+// So any answer is sound. The rule is limited to a change that has no effect when it is repeated at
+// once, because repeated increments would only add states. A kind is also spent if it recurs among
+// consecutive pending operations, or else those might lead to new states for ever.
+func (l *lazySearch) isRepeatable(p *place, kind int32) bool {
+	if l.counted[p.changedBy] || l.effect(p.state, kind) != p.state {
+		return false
+	}
+	for at := p.before; at.changedBy >= 0 && l.optional[at.changedBy]; at = at.before {
+		if at.changedBy == p.changedBy {
+			return false
+		}
+	}
+	return true
+}

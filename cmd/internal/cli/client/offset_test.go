@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -51,6 +52,24 @@ func TestAGroupSkipsItsBacklogAndGoesBackToATime(t *testing.T) {
 	assert.Contains(t, stderr, `"pool" has no stored offset in 1 of 3 partitions`)
 	a.ok("topic update shop jobs --option keep_unread=false")
 	_, _, stderr = a.do("lag shop jobs")
+	assert.Empty(t, stderr)
+}
+
+func TestStoringAFutureTimeWarns(t *testing.T) {
+	t.Parallel()
+	a := newNode(t)
+	a.ok("stream create shop")
+	a.ok("topic create shop jobs --partitions 2")
+	a.ok("send shop jobs", clitest.Write(t, "lines", "a\nb\n"))
+	for ahead, warnings := range map[time.Duration]int{
+		-time.Hour: 0, 50 * time.Second: 0, 10 * time.Minute: 1, 14 * time.Hour: 1,
+	} {
+		at := time.Now().Add(ahead).Format(time.RFC3339)
+		status, _, stderr := a.do("offset shop jobs --consumer c --store", at)
+		require.Zero(t, status, stderr)
+		assert.Equal(t, warnings, strings.Count(stderr, "skips the whole backlog"), ahead)
+	}
+	_, _, stderr := a.do("offset shop jobs --consumer c --store last")
 	assert.Empty(t, stderr)
 }
 

@@ -44,7 +44,8 @@
 //   - transfers_total, transfer_bytes_total: snapshots and bytes fetched from peers.
 //   - wal_batches_total, wal_syncs_total: writes and syncs of the log.
 //   - disk_full, disk_stalled: 1 if the disk is full, or a write, sync or read of the log has not
-//     returned for 1 s; alert on both.
+//     returned for 1 s; alert on both. A node that has had no room to catch up reports disk_full
+//     until it has caught up.
 //
 // A machine is stuck if Apply, or a read that commands wait for, has not returned for 3 s. A call
 // of ApplyBatch has 3 s too if the node is far behind another. Otherwise it has 3 s for each of its

@@ -107,7 +107,7 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: Sends are refused. Delete or purge topics, or free disk space.
+          summary: Sends are refused, or the node cannot catch up. Delete or purge topics, or free disk space.
       - alert: ViewstampWritesLost
         expr: viewstamp_set_aside_files > 0
         labels: {severity: critical}

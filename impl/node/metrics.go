@@ -104,7 +104,7 @@ func (c collection) group(g GroupStatus, s Status) {
 func (c collection) storage(n *Node, s Status) {
 	batches, syncs := n.storage.Counts()
 	c.put("storage_full", boolValue(s.StorageFull),
-		"1 if sends are refused for lack of disk or WAL space.")
+		"1 if sends are refused, or a replica cannot catch up, for lack of disk or WAL space.")
 	c.put("disk_stalled", boolValue(s.DiskStalled),
 		"1 if a read, write or sync of the WAL has not returned.")
 	c.put("disk_free_bytes", float64(s.Disk.FreeBytes),

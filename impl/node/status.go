@@ -13,6 +13,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/runtime/groups"
 	"github.com/viewstamp/viewstamp/internal/runtime/members"
+	"github.com/viewstamp/viewstamp/internal/runtime/shortage"
 )
 
 // /status, /readyz and the metrics all need the state of every group, which lives on the event
@@ -38,7 +39,8 @@ type Status struct {
 	// SetAside lists the files, relative to the data directory, that record committed ops which a
 	// group has lost. It is empty unless the cluster has left its fault model.
 	SetAside []string `json:"set_aside,omitempty"`
-	// StorageFull reports that sends are refused until there is free space again.
+	// StorageFull reports that sends are refused until there is free space again, or that a replica
+	// has had no room to catch up, and is still behind.
 	StorageFull bool `json:"storage_full"`
 	// DiskStalled reports that a read, write or sync of the WAL has not returned in time.
 	DiskStalled bool `json:"disk_stalled"`
@@ -183,7 +185,8 @@ func (n *Node) status(ctx context.Context, lags bool) (Status, error) {
 	s := Status{
 		Cluster: n.config.Cluster.Name, Replica: n.replica, Replicas: len(report.Members),
 		Members: report, FeatureLevel: n.broker.FeatureLevel(),
-		StorageFull: n.storageFull(), Groups: []GroupStatus{}, Peers: []PeerStatus{},
+		StorageFull: n.storageFull() || shortage.Lasts(n.storage),
+		Groups:      []GroupStatus{}, Peers: []PeerStatus{},
 		SetAside: n.storage.SetAside(), DiskStalled: n.broker.DiskStalled(),
 		Degraded: n.broker.Degraded(),
 	}

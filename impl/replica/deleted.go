@@ -246,6 +246,7 @@ func (s *Storage) removeAll(directory string) error {
 // Errors: disk errors. The files are closed anyway.
 func (h *Host) Close() error {
 	h.leaveLine()
+	h.endShortage()
 	h.takeEarly()
 	h.hold(0)
 	h.trimStash(0)

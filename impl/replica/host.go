@@ -129,6 +129,7 @@ type Host struct {
 
 	progress   progress
 	outage     outage
+	noRoom     noRoom
 	divergence divergence
 	retention  retention
 	unsynced   unsynced
@@ -239,6 +240,7 @@ func (h *Host) Tick() {
 	h.dropHeld()
 	h.step(vsr.Tick{})
 	h.watchOutage()
+	h.watchRoom()
 	if h.progress.unconfirmed {
 		h.askForConfirmation()
 	}
@@ -298,6 +300,9 @@ func (h *Host) Complete(done Completion) {
 	case done.synced != nil:
 		(*done.synced)()
 	case done.input != nil:
+		if done.unstorable > 0 {
+			h.lacksRoom(done.unstorable)
+		}
 		h.step(done.input)
 		h.receiveEarly()
 	}

@@ -43,6 +43,8 @@ type Completion struct {
 	checkpoint *checkpointDone
 	data       *dataJob
 	read       *readJob
+	// unstorable is the op of a refused fill that execution needs, or 0.
+	unstorable wire.Op
 }
 
 // Wake returns a channel that is signalled when an I/O queue may have become ready.

@@ -87,6 +87,9 @@ func (s *Storage) appendLog() ([]Completion, error) {
 	for _, job := range held {
 		if job.record.Fill { // A held fill would block view changes.
 			job.done.input = vsr.FillRefused{ID: job.record.ID()}
+			if !job.early {
+				job.done.unstorable = job.record.ID().Op
+			}
 			done = append(done, job)
 		} else {
 			l.held = append(l.held, job)

@@ -163,18 +163,12 @@ func (h *Host) loadState(job *checkpointJob) {
 
 // sendState answers a request for the block of a pinned state file at an offset.
 func (h *Host) sendState(p *pin, at int64, answer vsr.ChunkRead) {
-	var unread error
-	h.offload(func() error {
-		answer.Data, unread = h.stream.machine.Files().ReadBlock(&p.manifest, at, nil)
-		return nil
-	}, func(error) {
-		if unread != nil {
-			h.counters.Unreadable++
-			h.stream.exported = nil
-			h.unpin(p)
-			h.checkSnapshot(p.ref, unread)
-		}
-		h.step(answer)
+	h.readOnce(p, answer, func() ([]byte, error) {
+		return h.stream.machine.Files().ReadBlock(&p.manifest, at, nil)
+	}, func(unread error) {
+		h.stream.exported = nil
+		h.unpin(p)
+		h.checkSnapshot(p.ref, unread)
 	})
 }
 
@@ -200,6 +194,7 @@ func (h *Host) fetchState(in *incoming, data []byte) {
 		case h.incoming != in:
 		case errors.Is(err, storage.ErrFull):
 			in.full = true
+			h.lacksRoom(in.chunk.Checkpoint.Op)
 		case corrupt != nil:
 			in.err = corrupt
 			h.stored(in, in.chunk.Total)

@@ -154,6 +154,7 @@ func (h *Host) fetch(in *incoming, at int64, data []byte) {
 		case h.incoming != in:
 		case errors.Is(err, storage.ErrFull):
 			in.full = true
+			h.lacksRoom(in.chunk.Checkpoint.Op)
 		case err != nil:
 			in.err = err
 			h.stored(in, in.chunk.Total)

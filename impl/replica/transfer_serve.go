@@ -39,6 +39,8 @@ type pin struct {
 	layout   segment.Layout
 	manifest statefile.Manifest
 	idle     int // Ticks since the last request.
+	// reading has the newest request of each peer for which a read is on the data queue.
+	reading map[wire.ReplicaID]vsr.ReadChunk
 }
 
 // total returns the bytes of the snapshot and of the files that follow it.
@@ -157,15 +159,45 @@ func (h *Host) readPinned(p *pin, asked vsr.ReadChunk) {
 		h.sendState(p, int64(asked.Offset-size), answer)
 		return
 	}
+	h.readOnce(p, answer, func() ([]byte, error) {
+		return h.files.store.ReadImage(p.layout, int64(asked.Offset-size), limit)
+	}, func(error) {})
+}
+
+// readOnce reads the data of an answer off the event loop, and calls failed if that read fails.
+//
+// It queues one read at a time for each peer, because a peer repeats its request each second. If
+// 1,000 partitions each wait 8 s for the disk, their copies would otherwise add eight reads of a
+// megabyte for each one that is served. If the peer has moved on to another offset meanwhile, that
+// request is served next.
+func (h *Host) readOnce(
+	p *pin, answer vsr.ChunkRead, read func() ([]byte, error), failed func(error),
+) {
+	if p.reading == nil {
+		p.reading = make(map[wire.ReplicaID]vsr.ReadChunk)
+	}
+	_, queued := p.reading[answer.To]
+	p.reading[answer.To] = answer.ReadChunk
+	if queued {
+		return
+	}
 	var unread error
 	h.offload(func() error {
-		answer.Data, unread = h.files.store.ReadImage(p.layout, int64(asked.Offset-size), limit)
+		answer.Data, unread = read()
 		return nil
 	}, func(error) {
-		if unread != nil {
+		newest := p.reading[answer.To]
+		delete(p.reading, answer.To)
+		switch {
+		case unread != nil:
 			h.counters.Unreadable++
 			answer.Data = nil
+			failed(unread)
+		case newest.Offset != answer.Offset:
+			h.readChunk(newest)
+			return
 		}
+		answer.ReadChunk = newest
 		h.step(answer)
 	})
 }

@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"sync/atomic"
+
+	"github.com/viewstamp/viewstamp/internal/runtime/shortage"
 )
 
 // Status has the fields of replicate.Status.
@@ -139,7 +141,7 @@ func (e *Engine) Metrics() map[string]float64 {
 		"members":                   float64(len(list.Members)),
 		"voters":                    float64(list.Target().Voters.Count()),
 		"members_changing":          truth(list.Changing()),
-		"disk_full":                 truth(e.storage.Full()),
+		"disk_full":                 truth(e.storage.Full() || shortage.Lasts(e.storage)),
 		"disk_stalled":              truth(e.node.DiskStalled()),
 	}
 }

@@ -2,7 +2,9 @@ package sweep
 
 import (
 	"context"
+	"log/slog"
 	"sync"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -23,6 +25,8 @@ var jobs = client.Partition{Stream: protocol.Named("s"), Topic: protocol.Named("
 type brokers struct {
 	world   *world
 	configs [3]node.Config
+	// nodes has each node's latest boot.
+	nodes [3]*node.Node
 	// stops has a function for each node, which shuts it down.
 	stops [3]func()
 	// options are those of a client. All clients share one link.
@@ -50,15 +54,30 @@ func (w *world) newBrokers() *brokers {
 	return b
 }
 
-func (b *brokers) start(i int) {
+func (b *brokers) start(i int) { b.startWith(i, b.world.log(i)) }
+
+func (b *brokers) startWith(i int, log *slog.Logger) {
 	t := b.world.t
-	n, err := node.Start(b.configs[i], b.world.log(i))
+	n, err := node.Start(b.configs[i], log)
 	require.NoError(t, err)
 	ctx, cancel := context.WithCancel(context.Background())
 	var running sync.WaitGroup
 	running.Go(func() { assert.NoError(t, n.Run(ctx)) })
+	b.nodes[i] = n
 	b.stops[i] = func() { cancel(); running.Wait() }
 	t.Cleanup(b.stops[i])
+}
+
+func (b *brokers) status(ctx context.Context, i int) node.Status {
+	status, err := b.nodes[i].Status(ctx)
+	require.NoError(b.world.t, err)
+	return status
+}
+
+func (b *brokers) awaitReady(ctx context.Context, i int) {
+	for !b.status(ctx, i).Ready {
+		require.True(b.world.t, sleep(ctx, 250*time.Millisecond), "node %d is not ready", i)
+	}
 }
 
 func (b *brokers) open(ctx context.Context) *client.Client {

@@ -25,6 +25,8 @@ type conditions struct {
 	mesh, clients shape
 	// sync is the time of each sync of a node's disk.
 	sync time.Duration
+	// readBytesPerSecond, unless it is 0, is how fast each disk reads segments that are not cached.
+	readBytesPerSecond int
 	// transaction is the time of each ApplyBatch.
 	transaction time.Duration
 	// freeBytes, unless it is 0, is the free space of each disk of the library.
@@ -59,6 +61,10 @@ type world struct {
 	host, dir string
 	ports     atomic.Int32
 	now       atomic.Pointer[conditions]
+	// chunkBytes counts what the nodes have read from their segments for other nodes.
+	chunkBytes atomic.Int64
+	// sizes has the size in bytes of each data directory whose disk is limited.
+	sizes sync.Map
 }
 
 var (
@@ -87,12 +93,16 @@ func TestMain(m *testing.M) {
 	}
 	system.Disk = func(directory string, opened storage.Disk) storage.Disk {
 		if w := worldAt(filepath.Dir(directory)); w != nil {
-			return &disk{Disk: opened, world: w}
+			return &disk{Disk: opened, world: w, directory: directory}
 		}
 		return opened // It is formatted for a real process.
 	}
 	system.FreeBytes = func(directory string) (int64, bool) {
-		free := worldAt(filepath.Dir(directory)).now.Load().freeBytes
+		w := worldAt(filepath.Dir(directory))
+		if free, limited := w.room(directory); limited {
+			return free, true
+		}
+		free := w.now.Load().freeBytes
 		return free, free > 0
 	}
 	os.Exit(m.Run())

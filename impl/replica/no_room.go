@@ -1,0 +1,68 @@
+package replica
+
+import (
+	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/runtime/shortage"
+)
+
+// A replica that has no room for a fetched op or checkpoint drops it, and asks for it again. No
+// record waits for space then, so [Storage.Full] stays false. This file tells the operator instead.
+
+// noRoomTicks is how long writes must fail, with no op executed, before the host reports that. A
+// shorter shortage is usual in a small WAL, where the next checkpoint ends it.
+const noRoomTicks = 200
+
+// shortageGauge counts the hosts that have reported a lack of room.
+type shortageGauge = shortage.Gauge //nolint:unused // Package shortage calls its method.
+
+// noRoom follows the writes that execution needs, and that have found no space.
+type noRoom struct {
+	// refused is set once such a write has failed.
+	refused bool
+	// executed is the last executed op at the latest failure.
+	executed wire.Op
+	// since is the tick of the first failure at that op.
+	since int
+	// until is the op at which the replica has caught up, or 0 if the host reports no shortage.
+	until wire.Op
+}
+
+// lacksRoom records that the replica could not store an op, or a checkpoint at that op.
+func (h *Host) lacksRoom(op wire.Op) {
+	n, now := &h.noRoom, h.core.Standing()
+	if !n.refused || n.executed != now.CommitMin {
+		n.refused, n.executed, n.since = true, now.CommitMin, h.ticks
+	}
+	if h.ticks-n.since < noRoomTicks || op <= now.CommitMin {
+		return
+	}
+	if n.until == 0 && shortage.Begin(h.storage) {
+		h.config.Log.Warn("this node cannot catch up, because it has no room for the data that it "+
+			"has missed; free space on the disk of its data directory, or enlarge that disk",
+			"group", h.config.Group, "op_executed", now.CommitMin, "op_committed", now.CommitMax)
+	}
+	n.until = max(n.until, op, now.CommitMax)
+}
+
+// watchRoom ends a reported shortage once the replica has caught up, by repair or by state
+// transfer. A view change may have dropped the refused op, so the end of the log counts too.
+func (h *Host) watchRoom() {
+	if h.noRoom.until == 0 {
+		return
+	}
+	now := h.core.Standing()
+	known := max(now.Head, now.CommitMax)
+	if in := h.incoming; in != nil {
+		known = max(known, in.chunk.Checkpoint.Op)
+	}
+	if now.CommitMin >= min(h.noRoom.until, known) && h.endShortage() {
+		h.config.Log.Info("this node has found room, and has caught up")
+	}
+}
+
+// endShortage takes back this host's report, and says whether it was the node's last one.
+func (h *Host) endShortage() (last bool) {
+	reported := h.noRoom.until > 0
+	h.noRoom = noRoom{}
+	return reported && shortage.End(h.storage)
+}

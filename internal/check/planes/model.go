@@ -93,6 +93,9 @@ type facts struct {
 	topic, group, granted bool
 	partitions            int
 	members               uint64 // one bit for each client
+	// mayLackOwner is set if partition 0 has needed a new owner among the members. It gets none while
+	// they are all absent, and the history does not show an absence.
+	mayLackOwner bool
 	// next is the offset of the next message. stored is the group's offset plus 1, or 0.
 	next, stored uint64
 }
@@ -106,10 +109,9 @@ func (s state) step(o *Operation) (bool, state) {
 	refusals := s.refusals(o)
 	switch {
 	case o.Result == NotMember:
-		s.members &^= 1 << o.Client
-		return s.group, s
+		return s.group, s.without(o.Client)
 	case o.Result == NotAssigned:
-		return s.members&(1<<o.Client) != 0 && s.members != 1<<o.Client, s
+		return s.members&(1<<o.Client) != 0 && (s.members != 1<<o.Client || s.mayLackOwner), s
 	case o.Result != OK && o.Result != Unknown:
 		return slices.Contains(refusals, o.Result), s
 	case len(refusals) > 0:
@@ -121,6 +123,15 @@ func (s state) step(o *Operation) (bool, state) {
 		s.members = 0
 	}
 	return o.Result == Unknown || s.shows(o), s.after(o)
+}
+
+// without returns the state in which a client is no member. It may have owned the partition.
+func (s state) without(client int) state {
+	if s.members&(1<<client) != 0 {
+		s.members &^= 1 << client
+		s.mayLackOwner = s.members != 0
+	}
+	return s
 }
 
 // refusals lists every reason to refuse an operation. The server may name any of them.
@@ -169,6 +180,7 @@ func (s state) after(o *Operation) state {
 		s.messages = nil
 	case AddPartition:
 		s.partitions++
+		s.mayLackOwner = s.mayLackOwner || s.partitions == 1 && s.members != 0
 	case RemovePartition:
 		s.partitions--
 		if s.partitions == 0 {
@@ -177,15 +189,17 @@ func (s state) after(o *Operation) state {
 	case CreateGroup, DeleteGroup:
 		s.group, s.members, s.stored = o.Kind == CreateGroup, 0, 0
 	case Join:
+		s.mayLackOwner = s.mayLackOwner && s.members != 0
 		s.members |= 1 << o.Client
 	case Leave:
-		s.members &^= 1 << o.Client
+		s = s.without(o.Client)
 	case Grant, Revoke:
 		s.granted = o.Kind == Grant
 	case Send:
 		s.messages, s.next = append(slices.Clip(s.messages), o.Messages...), s.next+1
 	case Store:
 		s.stored = o.Offset + 1
+		s.mayLackOwner = s.mayLackOwner && o.Result == Unknown
 	case Lookup, Poll, Load:
 	}
 	return s

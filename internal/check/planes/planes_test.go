@@ -61,6 +61,10 @@ func TestOnlyTheRightAnswerIsAccepted(t *testing.T) {
 		"an offset stays":          {member + "store ok 0; ", "load ok 0", "load no_offset"},
 		"a deleted group is gone":  {member + "delete_group ok; ", "store no_group", "store ok 0"},
 		"a send is appended once":  {"send unknown 0 a; ", "poll ok 0 a", "poll ok 0 a a"},
+		"an absent member gets a new partition late, and keeps it": {
+			member + "remove_partition ok; add_partition ok; send ok 0 b; store not_assigned; store ok 0; ",
+			"store ok 0", "store not_assigned",
+		},
 		"an unknown purge is final": {
 			sent + "purge unknown; poll ok 0 a; poll ok; ", "poll ok", "poll ok 0 a",
 		},
@@ -72,6 +76,13 @@ func TestOnlyTheRightAnswerIsAccepted(t *testing.T) {
 			require.ErrorContains(t, planes.Check(wrong, 1000), wrong[len(wrong)-1].String())
 		})
 	}
+}
+
+func TestAnAbsentMemberGetsThePartitionOfALeaverLate(t *testing.T) {
+	t.Parallel()
+	h := history("send ok 0 a; create_group ok; join ok; join ok; leave ok; store not_assigned")
+	h[3].Client, h[5].Client = 1, 1
+	assert.NoError(t, planes.Check(h, 1000))
 }
 
 func TestConcurrentOperationsTakeEitherOrder(t *testing.T) {

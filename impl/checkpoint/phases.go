@@ -13,7 +13,7 @@ import (
 //
 // Errors: storage.ErrFull, with the older snapshots intact; disk errors.
 //
-// Source: R17; Disk!TakeCheckpoint.
+// Source: R17; Disk!WriteSnapshot.
 func Write(disk storage.Disk, directory string, s Snapshot) (wire.PrepareID, error) {
 	content, sum := s.encode()
 	op := s.Prepare.Op

@@ -94,12 +94,15 @@ func (p *process) storageOptions() replica.Options {
 }
 
 // boot starts a process with all its groups.
-func (p *process) boot() {
-	t := p.c.t
+func (p *process) boot() { require.NoError(p.c.t, p.tryBoot()) }
+
+// tryBoot is boot for a process that may refuse to start.
+func (p *process) tryBoot() (err error) {
 	p.boots++
-	var err error
 	p.storage, err = replica.Open(p.disk, p.storageOptions())
-	require.NoError(t, err)
+	if err != nil {
+		return err
+	}
 	p.hosts = map[wire.GroupID]*replica.Host{}
 	for g := range p.c.groups {
 		config := replica.Config{
@@ -124,9 +127,12 @@ func (p *process) boot() {
 			machine = p.c.machine(p)
 		}
 		host, err := replica.NewHost(config, p.storage, machine, p.c, p)
-		require.NoError(t, err)
+		if err != nil {
+			return err
+		}
 		p.hosts[config.Group] = host
 	}
+	return nil
 }
 
 func (c *cluster) boot() {

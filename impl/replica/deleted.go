@@ -14,8 +14,6 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/datadir"
 	"github.com/viewstamp/viewstamp/impl/internal/witness"
-	"github.com/viewstamp/viewstamp/impl/storage"
-	"github.com/viewstamp/viewstamp/impl/superblock"
 	"github.com/viewstamp/viewstamp/impl/wal"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/util/wake"
@@ -206,7 +204,7 @@ func (s *Storage) sweep(groups []wire.GroupID) error {
 	}
 	err := s.super.Drop(groups...)
 	switch {
-	case errors.Is(err, storage.ErrFull) && !errors.Is(err, superblock.ErrPoisoned):
+	case isFull(err):
 		s.stateQueue.sweepLater(groups)
 		s.askForSpace()
 		return nil

@@ -272,9 +272,9 @@ func (h *Host) haltWith(suffix, cause, remedy string) {
 		"group", h.config.Group, "executed_op", h.core.Standing().CommitMin, "file", name)
 }
 
-// sendTo sends a message to another replica, unless the replica is halted or must withhold it.
+// sendTo sends a message to another replica, unless the replica is halted or has not started.
 func (h *Host) sendTo(to wire.ReplicaID, m wire.Message) {
-	if !h.divergence.halted {
+	if !h.divergence.halted && h.pendingStart == nil {
 		h.network.Send(h.config.Group, to, m)
 	}
 }

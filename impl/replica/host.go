@@ -136,6 +136,8 @@ type Host struct {
 	// executedMembers is a part of the replicated state, like the client table.
 	executedMembers *members.List
 
+	// pendingStart is set while the boot waits for space on the disk (start.go).
+	pendingStart *pendingStart
 	// wake is set while the host gets no ticks (idle.go).
 	wake func()
 
@@ -165,6 +167,9 @@ type Counters struct {
 // NewHost boots a replica from its group's data in the storage. The state machine must have
 // executed nothing. It must be a [statemachine.Snapshotter], because only a checkpoint frees space
 // in the WAL.
+//
+// If a crash has interrupted a checkpoint, the boot finishes it. On a full disk the host is
+// returned anyway. It then takes no part in its group, and reports no event, until there is space.
 //
 // Errors, each in one line: an invalid configuration; stored data that contradicts the
 // configuration or itself; a state machine without snapshots, or that refuses the snapshot; disk
@@ -218,7 +223,10 @@ func NewHost(
 		return nil, fmt.Errorf("host group %d: %w", config.Group, err)
 	}
 	h.progress.unconfirmed = config.Confirm && boot.Recovered.Formatted && !config.solo(0)
-	h.report(h.core.BootEvents())
+	if err := h.start(&boot); err != nil {
+		storage.forget(config.Group)
+		return nil, fmt.Errorf("host group %d: %w", config.Group, err)
+	}
 	if slices.Contains(storage.SetAside(), asideName(config.Group, suffixHalted)) {
 		h.halt()
 	} else if slices.Contains(storage.SetAside(), asideName(config.Group, suffixDiffers)) {
@@ -229,6 +237,10 @@ func NewHost(
 
 // Tick advances the host and its core by one tick.
 func (h *Host) Tick() {
+	if h.pendingStart != nil {
+		h.tickStart()
+		return
+	}
 	h.replaying = false
 	if h.stashed > 0 {
 		h.trimStash(h.storage.options.PrepareBytes / 2)
@@ -249,7 +261,7 @@ func (h *Host) Tick() {
 // Receive handles a message from another replica. wire.Decode must have verified the frame, and the
 // transport its sender (R20). The host keeps the message.
 func (h *Host) Receive(m wire.Message) {
-	if h.divergence.halted || h.keepsEarly(m) {
+	if h.divergence.halted || h.pendingStart != nil || h.keepsEarly(m) {
 		return
 	}
 	if h.dropsForSpace(m) || h.storage.outrunBy(m) {
@@ -290,6 +302,8 @@ func (h *Host) Receive(m wire.Message) {
 func (h *Host) Complete(done Completion) {
 	h.wakeIfAsleep()
 	switch {
+	case done.checkpoint != nil && done.checkpoint.job.ofBoot:
+		h.resumeStart()
 	case done.checkpoint != nil:
 		h.onCheckpoint(done.checkpoint)
 	case done.data != nil:
@@ -440,6 +454,10 @@ func (h *Host) run() {
 // apply steps the core once, and carries out its output.
 func (h *Host) apply(in vsr.Input) {
 	h.wakeIfAsleep()
+	if h.pendingStart != nil {
+		h.holdBack(in)
+		return
+	}
 	if h.delaysCheckpoint(in) {
 		return
 	}

@@ -22,6 +22,8 @@ type checkpointJob struct {
 	snapshot checkpoint.Snapshot
 	// install is set if the checkpoint came from another replica (R21).
 	install bool
+	// ofBoot is set if a boot has started from the snapshot, and waits for the job (start.go).
+	ofBoot bool
 	// id is the reference for the superblock, once the snapshot is written.
 	id wire.PrepareID
 	// askedForSpace is set once the job has asked the WAL for space.
@@ -86,7 +88,7 @@ func (s *Storage) writeSnapshot(job *checkpointJob) ([]Completion, error) {
 	directory := datadir.Snapshots(job.group.config.Group)
 	id, err := checkpoint.Write(s.disk, directory, job.snapshot)
 	switch {
-	case errors.Is(err, storage.ErrFull) && (!job.askedForSpace || job.install):
+	case errors.Is(err, storage.ErrFull) && (!job.askedForSpace || job.install || job.ofBoot):
 		job.askedForSpace = true
 		s.stateQueue.wait(job)
 		s.askForSpace()

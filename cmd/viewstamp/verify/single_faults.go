@@ -10,7 +10,7 @@ import (
 )
 
 // singleFaultsCost estimates the CPU seconds of all single faults of one system.
-const singleFaultsCost = 200
+const singleFaultsCost = 250
 
 // singleFaults returns the jobs that try one of so many single faults of a node's disk. With Java,
 // they also hold the node's writes and boots to the text of Disk.
@@ -76,11 +76,8 @@ func singleFaultChecks(
 }
 
 func figureOfBoots(outcome disktext.Outcome) string {
-	switch {
-	case outcome == disktext.Best:
+	if outcome == disktext.Best || outcome == disktext.BestWithoutSnapshot {
 		return "boots_as_in_Disk"
-	case strings.HasPrefix(string(outcome), "outside"):
-		return "boots_outside_Disk"
 	}
 	return "boots_more_cautious"
 }

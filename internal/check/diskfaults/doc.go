@@ -8,8 +8,8 @@
 //
 // Three whole nodes of a [System] run in virtual time. A broker has the metadata, a quiet partition
 // and a busy one. The run takes one node, the victim, through moments such as a checkpoint, a view
-// change and a state transfer (run.go). At each moment, the sweep tries each fault on a copy of the
-// cluster (faults.go):
+// change, a state transfer, and the time between a fetched checkpoint and its state record
+// (run.go). At each moment, the sweep tries each fault on a copy of the cluster (faults.go):
 //
 //   - A file is deleted, emptied, cut, zeroed, or put back to its version of the previous moment.
 //   - A folder is deleted or put back.

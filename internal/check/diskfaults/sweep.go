@@ -13,7 +13,8 @@ import (
 // Options size a sweep.
 type Options struct {
 	// Stride makes the sweep take only one of so many cases. It always takes the faults of whole
-	// files of the WAL, and the kills soon after a boot. Zero takes all cases.
+	// files of the WAL, the deletions of snapshots, and the kills soon after a boot. Zero takes all
+	// cases.
 	Stride int
 	// Text, unless it is nil, holds the victim's writes and boots to Disk.
 	Text *disktext.Judge
@@ -89,7 +90,8 @@ func (s *sweep) tryAllFaults(moment string) {
 	now := s.image()
 	for _, f := range faultsOf(now, s.earlier) {
 		ofWholeWALFile := f.offset < 0 && path.Ext(f.path) == diskimage.ExtLive
-		if ofWholeWALFile || selects(&s.faults, s.options.Stride) {
+		losesSnapshot := f.kind == deleted && path.Ext(f.path) == diskimage.ExtSnapshot
+		if ofWholeWALFile || losesSnapshot || selects(&s.faults, s.options.Stride) {
 			s.try(moment, &f, now)
 		}
 	}

@@ -123,15 +123,24 @@ func (m Image) Referenced(group wire.GroupID) (op wire.Op) {
 
 // NewestSnapshot returns the last prepare that a group's newest intact snapshot covers.
 func (m Image) NewestSnapshot(group wire.GroupID) (newest wire.PrepareID) {
-	const checksum, header = 16, 104
 	for name, b := range m {
-		if path.Dir(name) != datadir.Snapshots(group) || path.Ext(name) != ExtSnapshot ||
-			len(b) < header || checksumAt(b) != wire.ChecksumOf(b[checksum:]) {
+		if path.Dir(name) != datadir.Snapshots(group) || path.Ext(name) != ExtSnapshot {
 			continue
 		}
-		if op := wire.Op(le.Uint64(b[48:])); op > newest.Op {
-			newest = wire.PrepareID{Op: op, Checksum: checksumAt(b[56:])}
+		if _, last := snapshotOf(b); last.Op > newest.Op {
+			newest = last
 		}
 	}
 	return newest
+}
+
+// snapshotOf returns the group of a snapshot, and the last prepare that it covers. Both are zero if
+// the snapshot is corrupt.
+func snapshotOf(b []byte) (group wire.GroupID, last wire.PrepareID) {
+	const checksum, header = 16, 104
+	if len(b) < header || checksumAt(b) != wire.ChecksumOf(b[checksum:]) {
+		return 0, wire.PrepareID{}
+	}
+	return wire.GroupID(le.Uint64(b[40:])),
+		wire.PrepareID{Op: wire.Op(le.Uint64(b[48:])), Checksum: checksumAt(b[56:])}
 }

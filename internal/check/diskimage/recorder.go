@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/viewstamp/viewstamp/impl/storage/memdisk"
+	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
@@ -19,6 +20,10 @@ type Write struct {
 	Copy int
 	// Superblock is the new content of that copy.
 	Superblock []byte
+	// Snapshot is the op of a snapshot that has got its name.
+	Snapshot wire.Op
+	// Group is the group of that snapshot.
+	Group wire.GroupID
 	// ReleasedThrough is the last batch of a WAL file that was released.
 	ReleasedThrough int
 }
@@ -57,6 +62,9 @@ func (r *Recorder) Collect(disk *memdisk.Disk) (writes []Write) {
 			n := lists.Count(r.live, func(b *Batch) bool { return b.File == op.Path })
 			writes = append(writes, Write{ReleasedThrough: r.live[n-1].Sequence})
 			r.live = r.live[n:]
+		case renames && path.Ext(op.To) == ExtSnapshot:
+			group, last := snapshotOf(read(disk.Clone(0), op.To)) // A clone records no read.
+			writes = append(writes, Write{Snapshot: last.Op, Group: group})
 		case renames && slices.Contains(Superblocks[:], op.To):
 			writes = append(writes, Write{
 				Copy:       1 + slices.Index(Superblocks[:], op.To),

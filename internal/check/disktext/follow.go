@@ -48,7 +48,9 @@ type follower struct {
 	ends map[int]int
 	// others counts the batches of other groups whose steps are not taken yet; see [follower.append].
 	others int
-	// referenced is the op of the newest checkpoint that both superblocks refer to.
+	// snapshot is the op of the newest snapshot that the node has written.
+	snapshot int
+	// referenced is the op of the newest snapshot that both superblocks refer to.
 	referenced int
 }
 
@@ -101,6 +103,9 @@ func (f *follower) follow(e *Event) error {
 		f.appendOthers()
 		f.take("Sync")
 		f.complete()
+	case w.Snapshot > 0 && w.Group == f.group:
+		f.snapshot = int(w.Snapshot)
+		f.complete()
 	case w.Copy > 0:
 		return f.storeCopy(w.Copy, w.Superblock)
 	case w.ReleasedThrough > 0:
@@ -144,13 +149,27 @@ func (f *follower) cached(place int, name string) eval.Value {
 // length returns that of a log.
 func (f *follower) length(log eval.Value) int { return int(f.prepares[f.heads[log]].Op) }
 
-// complete tells the core of its writes as early as the text allows. It then takes a checkpoint
-// that has had to wait for that.
+// complete tells the core of its writes as early as the text allows. It then takes the steps of
+// a checkpoint that have had to wait for that.
 func (f *follower) complete() {
 	f.take("Complete")
-	if f.referenced > f.length(f.get("checkpoint")) {
+	if f.snapshot > f.length(f.get("snapshot")) {
+		f.take("WriteSnapshot", f.snapshot)
+	}
+	if f.referenced > f.length(f.get("checkpoint")) && f.referenced == f.length(f.get("snapshot")) {
+		f.take("WriteReference")
 		f.take("TakeCheckpoint", f.referenced)
 	}
+}
+
+// checkReference requires that the node has written the reference that the text has. Only a boot
+// lets the text get ahead; see [follower.restart].
+func (f *follower) checkReference() error {
+	if op := f.length(f.get("reference")); op > f.referenced {
+		return fmt.Errorf("the group starts from the snapshot of op %d, but the superblock refers to "+
+			"op %d", op, f.referenced)
+	}
+	return nil
 }
 
 // append takes the steps of a batch.
@@ -173,6 +192,9 @@ func (f *follower) append(b *diskimage.Batch) error {
 		f.appendOthers()
 	}
 	for i := range own {
+		if err := f.checkReference(); err != nil {
+			return err
+		}
 		if r := &own[i]; !f.write(r) {
 			return fmt.Errorf("no step writes the %s of op %d in batch %d, with log view %d, while "+
 				"appending is %s and pending is %s", r.Kind, f.prepares[r.Head].Op, b.Sequence, r.LogView,
@@ -225,6 +247,9 @@ func (f *follower) storeCopy(k int, superblock []byte) error {
 	if k == len(diskimage.Superblocks) {
 		f.referenced = int(entry.Checkpoint)
 	}
+	if f.referenced > f.snapshot {
+		return fmt.Errorf("no step refers to op %d, which has no snapshot", f.referenced)
+	}
 	f.complete()
 	return nil
 }
@@ -250,6 +275,10 @@ func (f *follower) release(through int) error {
 }
 
 // restart takes the steps of a crash, of the damage that follows it, and of the boot.
+//
+// A group boots later than the WAL, which may take other groups' batches meanwhile. So the text
+// writes a missing reference at once, and the node must do so before the group's first event or
+// record.
 func (f *follower) restart(r *Restart) error {
 	f.appendOthers()
 	f.take("Crash")
@@ -273,6 +302,7 @@ func (f *follower) restart(r *Restart) error {
 			r.Mark.Untrusted)
 	}
 	f.take("Erase")
+	f.take("WriteReference") // It is not enabled unless a checkpoint was interrupted.
 	f.take("Serve")
 	f.ends[r.Mark.Sequence] = f.number("written")
 	return nil
@@ -300,7 +330,7 @@ func (f *follower) checkCore(core *vsr.State) error {
 		return fmt.Errorf("the core has view %d, log view %d and op %d, but the disk has confirmed only "+
 			"view %d, log view %d and op %d", core.View, core.LogView, core.Contiguous, view, logView, op)
 	}
-	return nil
+	return f.checkReference()
 }
 
 // runOtherReplicas starts all views of the run, and prepares and commits their ops. Those steps

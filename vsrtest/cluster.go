@@ -49,6 +49,7 @@ func (c *client) next() int {
 // cluster is one run: the nodes, the network, the clients and the checker.
 type cluster struct {
 	ctx      context.Context
+	options  Options
 	nodes    []Node
 	schedule Schedule // Its steps are those played so far.
 	events   []Event
@@ -79,6 +80,12 @@ type cluster struct {
 	// does not end the run.
 	stuck, omission *stall
 	faultSteps      int
+	// ignoredStalls has the missing progress that the options ignore.
+	ignoredStalls []*stall
+	// planned is the run's outage, until the others have made progress in it or are excused.
+	planned *Outage
+	// settled is set if the run's latest fault-free phase is complete.
+	settled bool
 	// excused is set if the outage has ended because the others needed a body or a vote from it.
 	excused bool
 	timers
@@ -92,8 +99,8 @@ type cluster struct {
 func (t *tester) initCluster(recovery Recovery, seed uint64) *cluster {
 	n := len(t.nodes)
 	c := &cluster{
-		ctx: t.ctx, nodes: t.nodes, checker: states.New(n), states: make([]State, n),
-		restarted: make([]bool, n), firstViews: t.firstViews,
+		ctx: t.ctx, options: t.options, nodes: t.nodes, checker: states.New(n),
+		states: make([]State, n), restarted: make([]bool, n), firstViews: t.firstViews,
 		requested:   map[string]bool{states.NoOp: true, states.NoHeader: true},
 		clientLimit: clientsMax, disks: newDisks(n),
 		schedule: Schedule{

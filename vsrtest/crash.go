@@ -10,11 +10,6 @@ import (
 	"github.com/viewstamp/viewstamp/internal/check/states"
 )
 
-var ruleNoCrash = states.Rule{
-	Name: "no-crash",
-	Text: "A replica handles every input that the network and the clients can cause.",
-}
-
 // crashError reports a node that panicked, or whose process ended, while it handled an input.
 type crashError struct {
 	cause string
@@ -48,7 +43,7 @@ func (c *cluster) crashed(s Step, e *crashError) {
 	c.events = append(c.events, Event{Step: s, State: c.states[s.Replica]})
 	c.cost += crashCost
 	c.crash = finding(Crash, &states.Finding{
-		Rule: ruleNoCrash, At: len(c.events),
+		Rule: states.NoCrash, At: len(c.events),
 		Message: fmt.Sprintf("replica %d crashed on %v: %v", s.Replica, s, e),
 	})
 }

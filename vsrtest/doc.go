@@ -80,8 +80,11 @@
 // # Failures
 //
 // The test stops at a violation or a crash. After a deviation it looks for the harm: the adversary
-// goes on from that step in many ways, and then up to 200 more seeds run. --safety-only hides
-// deviations, but still follows them.
+// goes on from that step in many ways, and then up to 200 more seeds run. --safety-only and
+// --ignore hide deviations, but still follow them.
+//
+// An ignored stall in an outage ends that outage, and the fault-free phase follows. One in the
+// fault-free phase ends the run. A run that has broken an ignored rule gets no further idle period.
 //
 // --keep-going runs all seeds and reports each distinct fault once. Safety violations count as one
 // fault if they begin with a deviation from the same rule. Crashes count as one if their stack

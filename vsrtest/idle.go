@@ -52,5 +52,8 @@ func (a *adversary) strikeIdle() {
 	}
 }
 
-// flawless reports whether the run has passed so far.
-func (c *cluster) flawless() bool { return c.err == nil && c.undecided == "" && c.failure() == nil }
+// flawless reports whether the run has no finding so far, not even an ignored one.
+func (c *cluster) flawless() bool {
+	stalled := c.stuck != nil || c.omission != nil || len(c.ignoredStalls) > 0
+	return !c.over() && !stalled && c.undecided == "" && c.checker.Deviation == nil
+}

@@ -15,19 +15,6 @@ const down, deaf, mute = "down", "deaf", "mute"
 // outageRequestsMax bounds the work that a saved schedule can ask for.
 const outageRequestsMax = 100_000
 
-var (
-	ruleMinority = states.Rule{
-		Name: "progress-with-minority-down", Section: "2.2",
-		Text: "While a minority is down, the others become normal in one view and execute every " +
-			"request.",
-	}
-	ruleOneWay = states.Rule{
-		Name: "progress-with-one-way-cut",
-		Text: "While one replica cannot send or cannot receive, the others execute every request. " +
-			"The paper's protocol does not promise this.",
-	}
-)
-
 // Outage is a fault of a minority that lasts until the other replicas have made progress.
 type Outage struct {
 	// Kind is "down" (the replicas get no input), "deaf" (they receive no message from another
@@ -92,11 +79,11 @@ func (o *Outage) blocks(p *packet) bool {
 func (o *Outage) rule() states.Rule {
 	switch {
 	case o == nil:
-		return ruleProgress
+		return states.Progress
 	case o.oneWay():
-		return ruleOneWay
+		return states.OneWayCut
 	}
-	return ruleMinority
+	return states.MinorityDown
 }
 
 // allowed returns the part of an outage that keeps to the failure model, or nil. A replica that has

@@ -51,7 +51,7 @@ func (f Finding) String() string {
 	switch {
 	case f.Step > 0:
 		place = fmt.Sprintf("at step %d", f.Step)
-	case f.Rule == ruleMinority.Name || f.Rule == ruleOneWay.Name:
+	case f.inOutage():
 		place = "in an outage"
 	}
 	rule := f.Rule
@@ -59,6 +59,10 @@ func (f Finding) String() string {
 		rule += " (paper, section " + f.Section + ")"
 	}
 	return fmt.Sprintf("%s %s: %s\n  rule %s: %s", f.Class, place, f.Message, rule, f.Requirement)
+}
+
+func (f Finding) inOutage() bool {
+	return f.Rule == states.MinorityDown.Name || f.Rule == states.OneWayCut.Name
 }
 
 // Event is a step with the replica's answer.
@@ -171,7 +175,7 @@ func (f *Failure) String() string {
 	if o := f.Schedule.Outage; o != nil {
 		fmt.Fprintf(&b, "  then %v: ticks, timeouts and repeated requests, no other message is lost\n", o)
 	}
-	if f.Schedule.Settle && f.Rule != ruleMinority.Name && f.Rule != ruleOneWay.Name {
+	if f.Schedule.Settle && !f.inOutage() {
 		b.WriteString("  then the fault-free phase: ticks and repeated requests, no message is lost\n")
 	}
 	if len(f.Afterwards) > 0 {
@@ -222,6 +226,8 @@ type Coverage struct {
 	NotChecked []string `json:"not_checked"`
 	// Delivered counts the delivered messages by kind.
 	Delivered map[string]int `json:"delivered"`
+	// Ignored has the counts of each rule of [Options.Ignore], sorted by name.
+	Ignored []IgnoredRule `json:"ignored,omitempty"`
 
 	diskless bool // A restart should lead to a recovery.
 	replicas int
@@ -260,14 +266,15 @@ func (r Result) Passed() bool {
 	return r.Failure() == nil && r.Undecided == "" && r.Coverage.Committed > 0
 }
 
-func (r *Result) add(c *cluster, directed, safetyOnly bool) {
+func (r *Result) add(c *cluster, directed bool) {
 	r.Undecided = cmp.Or(r.Undecided, c.undecided)
 	v, counts := &r.Coverage, c.checker.Counts
 	v.Runs++
 	if directed {
 		v.Directed++
 	}
-	v.diskless, v.safetyOnly = c.schedule.Recovery == Diskless, safetyOnly
+	v.diskless, v.safetyOnly = c.schedule.Recovery == Diskless, c.options.SafetyOnly
+	v.countIgnored(c)
 	v.replicas, v.clients = len(c.nodes), max(v.clients, c.clientLimit)
 	v.LongestLog, v.HighestView = max(v.LongestLog, c.longestLog), max(v.HighestView, c.highestView)
 	switch o := c.schedule.Outage; {

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/viewstamp/viewstamp/internal/check/states"
 	"github.com/viewstamp/viewstamp/internal/util/child"
 )
 
@@ -36,6 +37,10 @@ type Options struct {
 	Steps int
 	// SafetyOnly ignores deviations from the spec. Safety and progress are still checked.
 	SafetyOnly bool
+	// Ignore names deviations and rules of liveness that do not fail the test, such as "view-start" or
+	// "progress". After an ignored deviation, that run is judged as under SafetyOnly.
+	// [Coverage.Ignored] counts the runs that broke each rule.
+	Ignore []string
 	// OneWay also demands progress while one replica cannot send or cannot receive.
 	OneWay bool
 	// KeepGoing plays all seeds, and lists each distinct fault in [Result.Failures].
@@ -44,10 +49,13 @@ type Options struct {
 	Progress func(runs int)
 }
 
-// Validate reports an option that is out of range.
+// Validate reports an option that is out of range, or a rule that cannot be ignored.
 func (o Options) Validate() error {
 	if o.Seeds < 0 || o.Steps < 0 {
 		return fmt.Errorf("%d seeds of %d steps; neither may be negative", o.Seeds, o.Steps)
+	}
+	if err := states.ValidateIgnored(o.Ignore); err != nil {
+		return err
 	}
 	return validateGroup(cmp.Or(o.Replicas, 3), cmp.Or(o.Recovery, NoRestarts))
 }
@@ -156,10 +164,10 @@ func (t *tester) replay(s Schedule, rounds int) *cluster {
 	return c
 }
 
-// Replay plays one schedule without shrinking it. Of the options, only SafetyOnly applies. The
-// errors are those of [Run].
+// Replay plays one schedule without shrinking it. Of the options, only SafetyOnly and Ignore apply.
+// The errors are those of [Run].
 func Replay(ctx context.Context, newNode func() Node, s Schedule, o Options) (Result, error) {
-	if err := s.validate(); err != nil {
+	if err := cmp.Or(s.validate(), states.ValidateIgnored(o.Ignore)); err != nil {
 		return Result{}, err
 	}
 	o.Replicas = s.Replicas
@@ -169,8 +177,9 @@ func Replay(ctx context.Context, newNode func() Node, s Schedule, o Options) (Re
 	s.Settle = true
 	c := t.replay(s, 0)
 	var result Result
-	result.add(c, false, o.SafetyOnly)
-	if !settle && c.checker.Deviation != nil && !o.SafetyOnly && c.checker.Violation == nil {
+	result.add(c, false)
+	deviation := o.counted(finding(Deviation, c.checker.Deviation))
+	if !settle && deviation != nil && c.checker.Violation == nil {
 		c.stuck = nil // The schedule was saved for its deviation.
 	}
 	switch f := o.reported(c.failure()); {

@@ -38,7 +38,7 @@ func (s *search) run() (Result, error) {
 			break
 		}
 		c, script := s.tester.run(seed)
-		s.result.add(c, script != "", s.options.SafetyOnly)
+		s.result.add(c, script != "")
 		if runs++; o.Progress != nil {
 			o.Progress(runs)
 		}
@@ -107,7 +107,8 @@ func (t *tester) withoutOutage(f *Failure) *Failure {
 	}
 	plain := f.Schedule
 	plain.Outage = nil
-	if other := t.replay(plain, 0).failure(); other != nil && other.Class == f.Class {
+	other := t.replay(plain, 0).failure()
+	if other != nil && other.Class == f.Class && !t.options.ignores(&other.Finding) {
 		return other
 	}
 	return f
@@ -189,11 +190,12 @@ func (f *Failure) explains(other *Failure) bool {
 	return other.Class == Deviation && f.Cause != nil && f.Cause.Rule == other.Rule
 }
 
-// failure returns the gravest finding of a run with the steps that lead to it, or nil.
+// failure returns the gravest finding of a run with the steps that lead to it, or nil. An ignored
+// deviation comes last. It is not reported, but the search follows it to its harm.
 func (c *cluster) failure() *Failure {
 	deviation := finding(Deviation, c.checker.Deviation)
-	found := cmp.Or(finding(Safety, c.checker.Violation), c.crash, c.stuck.finding(), deviation,
-		c.omission.finding())
+	found := cmp.Or(finding(Safety, c.checker.Violation), c.crash, c.stuck.finding(),
+		c.options.counted(deviation), c.countedOmission(), deviation)
 	if found == nil {
 		return nil
 	}
@@ -220,13 +222,10 @@ func (c *cluster) failure() *Failure {
 
 // reported returns what the options report of a failure, which may be nil.
 func (o Options) reported(f *Failure) *Failure {
-	switch {
-	case f == nil || !o.SafetyOnly:
-		return f
-	case f.Class == Deviation:
+	if f == nil || o.ignores(&f.Finding) {
 		return nil
 	}
 	plain := *f
-	plain.Cause = nil
+	plain.Cause = o.counted(f.Cause)
 	return &plain
 }

@@ -22,21 +22,6 @@ const (
 	opsPerAllowance = 64
 )
 
-var (
-	ruleProgress = states.Rule{
-		Name: "progress", Section: "8.2",
-		Text: "Without faults, all replicas become normal in one view and execute every request.",
-	}
-	ruleReply = states.Rule{
-		Name: "reply-again", Section: "4.1",
-		Text: "The primary answers a repeat of a client's latest request once it is executed.",
-	}
-	ruleCatchUp = states.Rule{
-		Name: "catch-up", Section: "4.1",
-		Text: "Every replica joins the view and fetches the committed ops, also if no request follows.",
-	}
-)
-
 // phase is a part of a run in which the replicas must make progress. No message is lost in it,
 // except by its outage.
 type phase struct {
@@ -60,15 +45,18 @@ type phase struct {
 
 // settle ends a run with the schedule's outage, if it has one, and the fault-free phase.
 func (c *cluster) settle(patience int) {
-	c.faultSteps = len(c.events)
+	c.faultSteps, c.planned, c.settled = len(c.events), c.schedule.Outage, false
 	if c.over() {
 		c.schedule.Outage = nil
 		return
 	}
 	c.schedule.Outage = c.allowed(c.schedule.Outage)
 	if o := c.schedule.Outage; o == nil || c.newPhase(o, patience).serve(o.Requests) || c.excused {
-		c.newPhase(nil, patience).serve(1)
+		c.planned = nil
+	} else if len(c.ignoredStalls) == 0 { // An ignored stall ends only the outage.
+		return
 	}
+	c.settled = c.newPhase(nil, patience).serve(1)
 }
 
 func (c *cluster) newPhase(o *Outage, patience int) *phase {
@@ -177,11 +165,16 @@ func (p *phase) giveUp(missing *stall, rounds int) bool {
 		missing.Message += fmt.Sprintf(" after %d rounds in which %v:", rounds, p.outage)
 	}
 	missing.Message += p.describe() + "\n  symptom: " + missing.symptom
-	if missing.Class == Deviation {
+	missing.at = len(p.events)
+	switch {
+	case missing.Class == Deviation:
 		p.omission = cmp.Or(p.omission, missing)
 		return true
+	case p.options.ignores(missing.finding()):
+		p.ignoredStalls = append(p.ignoredStalls, missing)
+	default:
+		p.stuck = missing
 	}
-	p.stuck = missing
 	return false
 }
 

@@ -13,6 +13,8 @@ type stall struct {
 	// symptom is the first stage of the protocol that the group does not pass. It names no replica,
 	// view or op, so that runs with the same fault tend to have the same symptom.
 	symptom string
+	// at is the number of steps after which the tester gave up.
+	at int
 }
 
 func newStall(class Class, rule states.Rule, symptom, format string, args ...any) *stall {
@@ -34,7 +36,7 @@ func (p *phase) missing(requests []Step) *stall {
 	switch {
 	case p.united() || p.outage.oneWay():
 	case len(requests) == 0: // A new request follows, and shows whether the group is stuck.
-		return newStall(Deviation, ruleCatchUp, p.viewSymptom(),
+		return newStall(Deviation, states.CatchUp, p.viewSymptom(),
 			"without a request, the running replicas are not all normal under one running primary")
 	case p.outage == nil:
 		return newStall(Liveness, rule, p.viewSymptom(), "the replicas are not all normal in one view")
@@ -50,12 +52,12 @@ func (p *phase) missing(requests []Step) *stall {
 	}
 	for _, s := range requests {
 		if !p.client(s.Client).answered {
-			return newStall(Liveness, ruleReply, "a reply is missing",
+			return newStall(Liveness, states.ReplyAgain, "a reply is missing",
 				"request %s is executed everywhere, but its client has no reply", Entry(s.Client, s.Number))
 		}
 	}
 	if p.earlier != "" && p.lagging(p.earlier) >= 0 {
-		return newStall(Deviation, ruleCatchUp, p.requestSymptom(p.earlier),
+		return newStall(Deviation, states.CatchUp, p.requestSymptom(p.earlier),
 			"replica %d has not executed the committed request %s", p.lagging(p.earlier), p.earlier)
 	}
 	return nil

@@ -1,6 +1,8 @@
 package vsrtest
 
 import (
+	"slices"
+
 	"github.com/viewstamp/viewstamp/internal/check/states"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
@@ -15,21 +17,23 @@ func (v Coverage) uncheckedRules() []string {
 			lines = append(lines, names+": "+reason)
 		}
 	}
+	for _, i := range v.Ignored {
+		lines = append(lines, i.Rule+": "+states.Ignored(i).Reason(v.Runs))
+	}
 	add(!v.applied, `checked on the log and the op numbers only; report "applied" to check what `+
 		`the state machine has executed`, states.AtMostOnce, states.Agreement)
 	for _, field := range v.ignored {
 		add(true, "checked in part, because "+states.IgnoredNote(field), states.Quorum, states.ViewStart)
 	}
-	add(v.Replies == 0, `no answer had "replies"`, states.ReplyAfterCommit, ruleReply)
+	add(v.Replies == 0, `no answer had "replies"`, states.ReplyAfterCommit, states.ReplyAgain)
 	add(v.ViewChanges == 0, "no view change completed", states.Survival, states.ViewStart)
 	add(v.heartbeat != "" && v.Delivered[v.heartbeat] == 0, `checked in part, because backups with `+
-		`the pre-vote time out if no message has the "kind" `+states.Word(v.heartbeat), ruleProgress)
-	add(v.Outages == 0, "no run took a minority down", ruleMinority)
-	add(v.OneWayCuts == 0, "no run had such a cut; see --one-way", ruleOneWay)
+		`the pre-vote time out if no message has the "kind" `+states.Word(v.heartbeat), states.Progress)
+	add(v.Outages == 0, "no run took a minority down", states.MinorityDown)
+	add(v.OneWayCuts == 0, "no run had such a cut; see --one-way", states.OneWayCut)
 	if v.safetyOnly {
-		add(true, "--safety-only ignores them", states.PrimaryAppends, states.ClientTable,
-			states.BackupFollows, states.CommitInView, ruleCatchUp, states.VoteBinds, states.ViewStart,
-			states.RecoversFirst, states.KeepsLog, states.ExecutesBodies, states.ExecutesForward)
+		add(true, "--safety-only ignores them", slices.Concat(states.StepRules,
+			[]states.Rule{states.CatchUp})...)
 		return lines
 	}
 	add(v.applied, `a replica that reports "applied" may log a request twice`, states.ClientTable)

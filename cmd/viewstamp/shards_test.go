@@ -130,6 +130,16 @@ func TestShardsOfTestAreMerged(t *testing.T) {
 	}
 }
 
+func TestTheMergeAddsTheCountsOfIgnoredRules(t *testing.T) {
+	t.Parallel()
+	files := runShards(t, 2, "test", "--exec", clitest.IdleReplica, "--replicas", "1", "--steps", "4",
+		"--seeds", "1..3", "--ignore", "progress", "--ignore", "catch-up", "--timeout", "1m")
+	status, out := mergeShards(t, files...)
+	require.Equal(t, cli.StatusUndecided, status, out)
+	assert.Contains(t, out, "progress: ignored; 3 of 3 runs broke it, and 0 left it unjudged")
+	assert.Contains(t, out, "catch-up: ignored; 0 of 3 runs broke it, and 3 left it unjudged")
+}
+
 // twoShards returns a file with two reports. Each text continues the object "whole".
 func twoShards(t *testing.T, verb, first, second string) string {
 	t.Helper()

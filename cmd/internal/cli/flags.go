@@ -34,6 +34,11 @@ func Choices(command *cobra.Command, name string, names ...string) {
 		}
 		return suggest.Pick("value", text, names)
 	}}
+	Complete(command, name, names...)
+}
+
+// Complete lets the shell complete a declared flag with some names.
+func Complete(command *cobra.Command, name string, names ...string) {
 	// The flag exists, and a second registration would change nothing.
 	_ = command.RegisterFlagCompletionFunc(name,
 		cobra.FixedCompletions(names, cobra.ShellCompDirectiveNoFileComp))

@@ -9,7 +9,9 @@ import (
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 	"github.com/viewstamp/viewstamp/cmd/viewstamp/verify"
 	"github.com/viewstamp/viewstamp/impl/sim/coverage"
+	"github.com/viewstamp/viewstamp/internal/check/account"
 	"github.com/viewstamp/viewstamp/internal/check/runner"
+	"github.com/viewstamp/viewstamp/internal/check/states"
 	"github.com/viewstamp/viewstamp/model/check"
 	"github.com/viewstamp/viewstamp/spec"
 )
@@ -34,6 +36,9 @@ func join(ctx context.Context, shards []shard) []runner.Check {
 	}
 	for i := range checks {
 		c := &checks[i]
+		if c.Name == verbTest {
+			accountIgnored(c)
+		}
 		switch {
 		case c.Name == "mutants/tlc":
 			recountMutants(ctx, c, checks)
@@ -85,6 +90,15 @@ func add(sum *runner.Check, share runner.Check) {
 		}
 	}
 	sum.Figures, sum.Seen = figures, seen
+}
+
+// accountIgnored names each rule that the shards of a test have ignored, with the sums of its counts.
+func accountIgnored(sum *runner.Check) {
+	var ledger account.Ledger
+	for _, counts := range states.IgnoredIn(sum.Figures) {
+		ledger.Enter("rule", counts.Rule, "").Excuse(counts.Reason(int(sum.Figures["runs"])))
+	}
+	sum.Account(ledger)
 }
 
 // recountMutants sums up a section of mutants again, because the cfgs of one mutant may be in

@@ -14,6 +14,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 	"github.com/viewstamp/viewstamp/internal/check/runner"
+	"github.com/viewstamp/viewstamp/internal/check/states"
 	"github.com/viewstamp/viewstamp/internal/util/input"
 )
 
@@ -96,7 +97,20 @@ type testReport struct {
 	Status               runner.Status
 	Reproduce, Undecided string
 	Violation, Deviation *struct{ Class, Rule, Message string }
-	Coverage             map[string]any
+	Coverage             testCoverage
+}
+
+// testCoverage is the coverage in such a report.
+type testCoverage struct {
+	// fields has all its fields.
+	fields map[string]any
+	// ignored has the counts of the rules of --ignore.
+	ignored []states.Ignored
+}
+
+func (c *testCoverage) UnmarshalJSON(text []byte) error {
+	typed := struct{ Ignored *[]states.Ignored }{&c.ignored}
+	return multierr.Combine(json.Unmarshal(text, &c.fields), json.Unmarshal(text, &typed))
 }
 
 const verbTest = "test"
@@ -113,12 +127,15 @@ func (r testReport) check(command string) runner.Check {
 	} else if c.Status == runner.Undecided && r.Undecided == "" {
 		c.Status = runner.Passed // This shard committed no op; join judges that over the whole.
 	}
-	for name, value := range r.Coverage {
+	for name, value := range r.Coverage.fields {
 		if count, ok := value.(float64); ok {
 			c.Figures[name] = count
 		}
 	}
-	delivered, _ := r.Coverage["delivered"].(map[string]any)
+	for _, counts := range r.Coverage.ignored {
+		c.Figures.Add(counts.Figures())
+	}
+	delivered, _ := r.Coverage.fields["delivered"].(map[string]any)
 	for _, value := range delivered {
 		count, _ := value.(float64)
 		c.Figures["delivered"] += count

@@ -20,6 +20,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 	"github.com/viewstamp/viewstamp/internal/check/runner"
+	"github.com/viewstamp/viewstamp/internal/check/states"
 	"github.com/viewstamp/viewstamp/internal/util/input"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 	"github.com/viewstamp/viewstamp/internal/util/units"
@@ -64,7 +65,8 @@ partitioned. Some runs follow a known bug, some elect primaries within bare quor
 grow long logs. Every fourth run then takes a minority down, and each ends in a fault-free
 phase. viewstamp checks agreement, commit on a quorum, at-most-once execution, replies after
 commit, progress, and conformance to the protocol. A failing run is shrunk, explained and
-saved for --replay.
+saved for --replay. --ignore keeps a known deviation or stall from failing the test, and the
+report counts the runs that have it.
 
 See docs/tutorial/test-your-implementation.md, and 'viewstamp schema' for the JSON Schemas.`,
 	`Exit status: 0 passed; 1 a violation, a deviation or a crash after init; 2 wrong usage, or a
@@ -72,7 +74,8 @@ process that does not start, hangs or breaks the node protocol; 3 undecided (int
 run had no verdict).`,
 	`viewstamp test --exec "python3 node.py"`,
 	`viewstamp test --exec ./node --replicas 5 --recovery durable --seeds 1..1000`,
-	`viewstamp test --exec ./node --replay viewstamp-seed-12.json --html failure.html`)
+	`viewstamp test --exec ./node --replay viewstamp-seed-12.json --html failure.html`,
+	`viewstamp test --exec ./node --ignore view-start --ignore progress-with-minority-down`)
 
 const defaultTimeout = 10 * time.Second
 
@@ -108,6 +111,9 @@ func Command(env *cli.Env) *cobra.Command {
 		"steps with faults in a run; long logs grow in proportion (default 100 for each replica)")
 	flags.BoolVar(&t.options.SafetyOnly, "safety-only", false,
 		"ignore deviations from the paper's protocol; progress is still checked")
+	flags.StringSliceVar(&t.options.Ignore, "ignore", nil,
+		"do not fail on this `rule`, which is a deviation or a rule of liveness; may be repeated")
+	cli.Complete(command, "ignore", states.Ignorable()...)
 	flags.BoolVar(&t.options.OneWay, "one-way", false,
 		"also check progress while one replica cannot send or cannot receive")
 	flags.BoolVar(&t.options.KeepGoing, "keep-going", false,
@@ -239,6 +245,9 @@ func (t *tester) keep(s vsrtest.Schedule, number int) string {
 	if t.options.SafetyOnly {
 		line += " --safety-only"
 	}
+	for _, rule := range t.options.Ignore {
+		line += " --ignore " + rule
+	}
 	if t.timeout != defaultTimeout {
 		line += " --timeout " + t.timeout.String()
 	}
@@ -293,7 +302,7 @@ func (t *tester) keepAll(failures []*vsrtest.Failure) (commands []string) {
 
 func (t *tester) report(result vsrtest.Result, status runner.Status, took time.Duration) error {
 	var commands []string
-	reproduce, summary := "", "no rule was broken"
+	reproduce, summary := "", "no rule was broken"+exceptions(result.Coverage)
 	if f := result.Failure(); f != nil {
 		failures := result.Failures
 		if len(failures) == 0 {
@@ -337,6 +346,16 @@ func (t *tester) report(result vsrtest.Result, status runner.Status, took time.D
 		return fmt.Errorf("write report: %w", err)
 	}
 	return cli.VerdictError{Status: status}
+}
+
+// exceptions names the ignored rules that some run broke, as the end of a sentence.
+func exceptions(v vsrtest.Coverage) string {
+	broken := lists.Filter(v.Ignored, func(i vsrtest.IgnoredRule) bool { return i.Broken > 0 })
+	if len(broken) == 0 {
+		return ""
+	}
+	return " except the ignored " +
+		lists.Join(broken, " and ", func(i vsrtest.IgnoredRule) string { return i.Rule })
 }
 
 // lockedWriter lets the processes share standard error.

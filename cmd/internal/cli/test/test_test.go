@@ -33,6 +33,29 @@ func TestTestReportsSavesAndReplaysAFailure(t *testing.T) {
 	require.Contains(t, out, `"rule":"progress"`)
 }
 
+func TestAnIgnoredRuleIsCountedAndStaysInTheCommandThatReproduces(t *testing.T) {
+	t.Parallel()
+	saved := filepath.Join(t.TempDir(), "f.json")
+	run := func(more ...string) (int, string) {
+		status, out, _ := program.Do(t, append([]string{
+			"test", "--exec", clitest.IdleReplica, "--timeout", "1m",
+		}, more...)...)
+		return status, out
+	}
+	status, out := run("--replicas", "1", "--steps", "4", "--save", saved, "--ignore", "view-start",
+		"--ignore", "catch-up,reply-again")
+	require.Equal(t, cli.StatusFailed, status, out)
+	require.Contains(t, out, " --ignore view-start --ignore catch-up --ignore reply-again ")
+
+	// The replica commits nothing, so it cannot pass.
+	status, out = run("--replay", saved, "--ignore", "progress")
+	require.Equal(t, cli.StatusUndecided, status, out)
+	require.Contains(t, out, "unchecked:  progress: ignored; 1 of 1 runs broke it")
+	require.Contains(t, out, "no rule was broken except the ignored progress")
+	_, out = run("--replay", saved, "--ignore", "progress", "--json")
+	require.Contains(t, out, `"ignored":[{"rule":"progress","broken":1,"unjudged":0}]`)
+}
+
 func TestTestReportsACrashAsAFinding(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
@@ -60,6 +83,8 @@ func TestTestRefusesBadUsageAndBrokenProcesses(t *testing.T) {
 		"--exec is missing":          {},
 		"expected 1 to 15":           {"--exec", "true", "--replicas", "99"},
 		"it needs at least 3":        {"--exec", "true", "--replicas", "2", "--recovery", "diskless"},
+		"it is a rule of safety":     {"--exec", "true", "--ignore", "agreement"},
+		"the nearest is progress":    {"--exec", "true", "--ignore", "progres"},
 		"expected a schedule":        {"--exec", "true", "--replay", clitest.Write(t, "f.json", "[]")},
 		`last input: {"type":"init"`: {"--exec", "exit 3"},
 	} {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 	"github.com/viewstamp/viewstamp/cmd/viewstamp/verify"
+	"github.com/viewstamp/viewstamp/internal/check/states"
 	"github.com/viewstamp/viewstamp/internal/util/input"
 	"github.com/viewstamp/viewstamp/traces"
 )
@@ -67,7 +68,8 @@ each file selects one of two formats ('viewstamp schema' prints both).
 viewstamp.states is for any implementation of the VSR paper. Each line is a replica's state
 after a handler, and the checker infers the steps. A rejection names the line, the rule and
 the paper's section. A safety violation is reported apart from a deviation from the paper's
-protocol; --safety-only ignores deviations. To generate the runs as well, see 'viewstamp test'.
+protocol. --safety-only ignores all deviations, and --ignore those of one rule. To generate the
+runs as well, see 'viewstamp test'.
 
 viewstamp.trace is for this project's production protocol. Each line names an action, which
 the model must allow. Fields listed as open are not compared. A trace that was imported, that
@@ -98,8 +100,8 @@ A folder stands for its *.jsonl, *.jsonl.gz and *.jsonl.zst files, and - for sta
 	asJSON := cli.JSONFlag(command.Flags())
 	engine := command.Flags().String("engine", verify.EngineGo, "checker: go, tlc or both")
 	cli.Choices(command, "engine", verify.EngineGo, verify.EngineTLC, cli.EngineBoth)
-	safetyOnly := command.Flags().Bool("safety-only", false,
-		"for recorded states, ignore deviations from the paper's protocol")
+	var ignored ignoredRules
+	ignored.declare(command)
 	html := command.Flags().String("html", "",
 		"draw one trace into this web page, with the rejected step marked")
 	var own ownConform
@@ -109,6 +111,9 @@ A folder stands for its *.jsonl, *.jsonl.gz and *.jsonl.zst files, and - for sta
 			return err
 		} else if isOwn {
 			return t.conformOwn(command, args, &own, *html, *asJSON)
+		}
+		if err := states.ValidateIgnored(ignored.names); err != nil {
+			return cli.Usage(command, "%v", err)
 		}
 		if *html != "" {
 			if files, err := traceFiles(args); err == nil && len(files) > 1 || *engine != verify.EngineGo {
@@ -122,7 +127,7 @@ A folder stands for its *.jsonl, *.jsonl.gz and *.jsonl.zst files, and - for sta
 			return t.conformByTLC(command, args, *asJSON, *engine == cli.EngineBoth)
 		}
 		check := func(path string) (verify.Check, error) {
-			return t.conformFile(command.Context(), path, *html, *safetyOnly)
+			return t.conformFile(command.Context(), path, *html, ignored)
 		}
 		return t.checkTraces(command, args, *asJSON, verify.EngineConform, check)
 	}

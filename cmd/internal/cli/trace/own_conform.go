@@ -71,7 +71,7 @@ func (o *ownConform) isGiven(command *cobra.Command) (bool, error) {
 		"cfg", "unlogged", "gap", "skew", "order", "each", "whole", "strict", "map", "collect", "resume",
 		"time-unit",
 	}
-	return o.ownSpec.isGiven(command, own, []string{"engine", "safety-only"})
+	return o.ownSpec.isGiven(command, own, []string{"engine", "safety-only", "ignore"})
 }
 
 func (t *tool) conformOwn(

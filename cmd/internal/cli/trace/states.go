@@ -25,7 +25,7 @@ const headerMax = 64 << 10
 // conformFile checks a file in the format that its header names, and draws it if html names a page.
 // It opens the file only once, because the file may be a pipe.
 func (t *tool) conformFile(
-	ctx context.Context, path, html string, safetyOnly bool,
+	ctx context.Context, path, html string, ignored ignoredRules,
 ) (c verify.Check, err error) {
 	file, err := input.Open(path)
 	if err != nil {
@@ -42,7 +42,7 @@ func (t *tool) conformFile(
 	var trace *traces.Trace
 	if header, _, _ := bytes.Cut(bytes.TrimSpace(start), []byte("\n")); states.IsHeader(header) {
 		verdict, err := states.CheckRecording(text, path)
-		if c = statesCheck(verdict, path, safetyOnly); err != nil || html == "" {
+		if c = statesCheck(verdict, path, ignored); err != nil || html == "" {
 			return c, err
 		}
 		trace = statesTrace(&read, &c)
@@ -110,15 +110,13 @@ func statesTrace(text io.Reader, c *verify.Check) *traces.Trace {
 	return t
 }
 
-func statesCheck(v states.Verdict, path string, safetyOnly bool) verify.Check {
+func statesCheck(v states.Verdict, path string, ignored ignoredRules) verify.Check {
 	c := verify.Done("conform/"+path, verify.EngineConform, verify.Figures{
 		verify.FigureTraces: 1, verify.FigureEvents: float64(v.Counts.Steps),
 		"committed": float64(v.Counts.Committed), "views": float64(v.Counts.ViewChanges + 1),
 	}, "viewstamp trace conform "+path)
-	if safetyOnly {
-		c.Reproduce += " --safety-only"
-		v.Deviation = nil
-	}
+	var ledger account.Ledger
+	v.Deviation = ignored.apply(v, &c, &ledger)
 	describe := func(class string, f *states.Finding) (reason, detail string) {
 		return fmt.Sprintf("%s:%d: %s: %s", path, f.At, class, f.Message),
 			fmt.Sprintf("rule %s (paper, section %s): %s\nstate before: %v\nstate after:  %v",
@@ -139,7 +137,6 @@ func statesCheck(v states.Verdict, path string, safetyOnly bool) verify.Check {
 	case v.Undecided != "":
 		c.Status, c.Reason = verify.Undecided, v.Undecided
 	}
-	var ledger account.Ledger
 	for _, field := range v.Ignored {
 		ledger.Enter("field", field, path).Suspect(states.IgnoredNote(field))
 	}

@@ -56,6 +56,32 @@ func TestSafetyOnlyIgnoresADeviation(t *testing.T) {
 	require.Equal(t, cli.StatusPassed, status)
 }
 
+func TestIgnoreHidesOneDeviationAndNoViolation(t *testing.T) {
+	t.Parallel()
+	const deviates = recorded + "production/skips-hollow-op.states.jsonl"
+	status, out, _ := program.Do(t, "trace", "conform", "--ignore", "view-start", deviates)
+	require.Equal(t, cli.StatusFailed, status)
+	require.Contains(t, out, "view-start: ignored; 0 of 1 runs broke it, and 1 left it unjudged")
+	require.Contains(t, out, deviates+" --ignore view-start")
+
+	both := []string{"trace", "conform", "--ignore", "execute-with-body", "--ignore", "progress"}
+	status, out, _ = program.Do(t, append(both, deviates)...)
+	require.Equal(t, cli.StatusPassed, status, out)
+	require.Contains(t, out, "execute-with-body: ignored; 1 of 1 runs broke it")
+	_, out, _ = program.Do(t, append(both, "--json", deviates)...)
+	require.Regexp(t, `"broken/execute-with-body": ?1`, out)
+	require.Regexp(t, `"unjudged/progress": ?1`, out)
+
+	status, out, _ = program.Do(t, "trace", "conform", "--ignore", "client-table",
+		recorded+"request-executed-twice.states.jsonl")
+	require.Equal(t, cli.StatusFailed, status)
+	require.Contains(t, out, "safety violation")
+
+	status, _, stderr := program.Do(t, "trace", "conform", "--ignore", "at-most-once", deviates)
+	require.Equal(t, cli.StatusUsage, status)
+	require.Contains(t, stderr, "it is a rule of safety")
+}
+
 // Two replicas execute different ops. The model cannot follow a trace that begins in the middle.
 func TestATraceThatBeginsInTheMiddleIsCheckedForAgreement(t *testing.T) {
 	t.Parallel()

@@ -1,0 +1,79 @@
+package vsrtest
+
+import (
+	"slices"
+
+	"github.com/viewstamp/viewstamp/internal/check/states"
+)
+
+// IgnoredRule says what the runs did with one rule of [Options.Ignore].
+type IgnoredRule struct {
+	// Rule is the rule's name.
+	Rule string `json:"rule"`
+	// Broken counts the runs that broke the rule.
+	Broken int `json:"broken"`
+	// Unjudged counts the other runs in which some finding, or an error, ended the check of this rule
+	// early or kept it from beginning. Such a run may break the rule once that finding is repaired.
+	Unjudged int `json:"unjudged"`
+}
+
+// ignores reports whether the options keep a finding from failing the test.
+func (o Options) ignores(f *Finding) bool {
+	return o.SafetyOnly && f.Class == Deviation || slices.Contains(o.Ignore, f.Rule)
+}
+
+// counted returns a finding, or nil if it is ignored.
+func (o Options) counted(f *Finding) *Finding {
+	if f == nil || o.ignores(f) {
+		return nil
+	}
+	return f
+}
+
+// countedOmission returns the run's missing catch-up, unless it is ignored. One that follows an
+// ignored deviation is ignored too, because it may be only an effect of that deviation.
+func (c *cluster) countedOmission() *Finding {
+	d := finding(Deviation, c.checker.Deviation)
+	if c.omission != nil && d != nil && c.options.ignores(d) && d.Step <= c.omission.at {
+		return nil
+	}
+	return c.options.counted(c.omission.finding())
+}
+
+// broke reports whether the run has broken a deviation or a rule of liveness.
+func (c *cluster) broke(rule string) bool {
+	if d := c.checker.Deviation; d != nil && d.Rule.Name == rule {
+		return true
+	}
+	return slices.ContainsFunc(append([]*stall{c.stuck, c.omission}, c.ignoredStalls...),
+		func(s *stall) bool { return s != nil && s.Rule == rule })
+}
+
+// judged reports whether the run has checked a rule wherever that rule applies.
+func (c *cluster) judged(rule string) bool {
+	switch o := c.planned; {
+	case states.IsStepRule(rule):
+		return c.checker.Deviation == nil && !c.over()
+	case rule == states.CatchUp.Name:
+		return c.checker.Deviation == nil && c.settled
+	case rule == states.MinorityDown.Name || rule == states.OneWayCut.Name:
+		return o == nil || o.rule().Name != rule
+	}
+	return c.settled
+}
+
+// countIgnored adds a run to the counts of the ignored rules.
+func (v *Coverage) countIgnored(c *cluster) {
+	if v.Ignored == nil {
+		for _, rule := range states.Union(nil, c.options.Ignore) {
+			v.Ignored = append(v.Ignored, IgnoredRule{Rule: rule})
+		}
+	}
+	for i := range v.Ignored {
+		if counts := &v.Ignored[i]; c.broke(counts.Rule) {
+			counts.Broken++
+		} else if !c.judged(counts.Rule) {
+			counts.Unjudged++
+		}
+	}
+}

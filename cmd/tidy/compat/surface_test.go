@@ -202,3 +202,13 @@ func TestAChangedFlagKeyOrFieldIsFound(t *testing.T) {
 		"json c: .a[].n float64", "key log.file",
 	}, missing(released, now))
 }
+
+func TestTheProgramNamesTheLastRelease(t *testing.T) {
+	t.Parallel()
+	skipIfShort(t)
+	all := lines(t, "releases.txt")
+	_, last, _ := strings.Cut(all[len(all)-1], " ")
+	for _, argument := range []string{"version", "--version"} {
+		assert.Contains(t, newProgram(t).run(argument).stdout, "\nrelease   newer than "+last+"\n")
+	}
+}

@@ -14,12 +14,17 @@ import (
 	"github.com/viewstamp/viewstamp/spec"
 )
 
+// lastRelease is the newest release in cmd/tidy/compat/releases.txt. A release is recorded by a later
+// commit than its own, so each build that knows of one is newer than it.
+const lastRelease = "0.9.0"
+
 func version(env *cli.Env) *cobra.Command {
 	return &cobra.Command{
 		Use:   "version",
 		Short: "print the version, commit and specification hashes",
 		Long: cli.LongWithStatus(
-			`Print the version, the commit and the SHA-256 of each embedded TLA+ module.`,
+			`Print the version, the commit, the newest release that this build follows, and the SHA-256 of
+each embedded TLA+ module.`,
 			"Exit status: 0 done; 2 wrong usage.",
 			"viewstamp version"),
 		Args: cli.None,
@@ -39,7 +44,8 @@ func version(env *cli.Env) *cobra.Command {
 
 // buildText describes this build. It is all that --version prints.
 func buildText() string {
-	return fmt.Sprintf("viewstamp %s\ncommit    %s\nbuilt     %s %s/%s\nfeatures  level %d\n",
+	return fmt.Sprintf("viewstamp %s\ncommit    %s\nbuilt     %s %s/%s\nfeatures  level %d\n"+
+		"release   newer than %s\n",
 		runner.Version(), cmp.Or(runner.Revision(), "unknown"), runtime.Version(), runtime.GOOS,
-		runtime.GOARCH, metadata.LevelMax())
+		runtime.GOARCH, metadata.LevelMax(), lastRelease)
 }

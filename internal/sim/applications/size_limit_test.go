@@ -1,6 +1,7 @@
 package applications
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -24,15 +25,41 @@ func sendLarge(t *testing.T, c *client.Client, to client.Partition, count int) {
 
 var twoMiB = protocol.TextOption("max_topic_size", "2 MiB")
 
-// The other three partitions are empty, so this one may use the whole limit.
+// createInOtherStream creates a stream with a limited topic whose id is that of another partition's
+// topic, and returns its first partition.
+func (c *cluster) createInOtherStream(
+	admin *client.Client, like client.Partition,
+) client.Partition {
+	ctx, other := c.t.Context(), protocol.Named("other")
+	original, _, err := admin.Topic(ctx, like.Stream, like.Topic, client.Linearizable)
+	require.NoError(c.t, err)
+	_, err = admin.CreateStream(ctx, other.Name)
+	require.NoError(c.t, err)
+	for i := 0; ; i++ {
+		name := fmt.Sprint("limited-", i)
+		c.locked(func() { c.groupsEnd += 2 })
+		created, err := admin.CreateTopic(ctx, other, name, 2, twoMiB)
+		require.NoError(c.t, err)
+		if created.ID >= original.ID {
+			require.Equal(c.t, original.ID, created.ID)
+			return client.Partition{Stream: other, Topic: protocol.Named(name)}
+		}
+	}
+}
+
+// The other three partitions are empty, so this one may use the whole limit. A topic of another
+// stream has the same id, and takes none of that room.
 func TestASizeLimitKeepsTheNewestMessages(t *testing.T) {
 	t.Parallel()
 	withTopics(t, func(t *testing.T, c *cluster, admin *client.Client) {
 		p := c.createTopic(admin, "limited", 4, twoMiB)
+		neighbour := c.createInOtherStream(admin, p)
+		sendLarge(t, admin, neighbour, 6)
 		for _, want := range []struct{ sends, kept int }{{9, 9}, {1, 7}} {
 			sendLarge(t, admin, p, want.sends)
 			assert.Len(t, readAll(t, admin, p), want.kept)
 		}
+		assert.Len(t, readAll(t, admin, neighbour), 6)
 	})
 }
 

@@ -101,6 +101,7 @@ func TestAShutdownWaitsForTheRunningJobsWhichShareACommit(t *testing.T) {
 	})
 }
 
+// The consumer stays usable after that error, and no later call commits the job for it.
 func TestAShutdownDuringAnOutageReportsItsFailedCommit(t *testing.T) {
 	t.Parallel()
 	withTopics(t, func(t *testing.T, c *cluster, admin *client.Client) {
@@ -114,6 +115,17 @@ func TestAShutdownDuringAnOutageReportsItsFailedCommit(t *testing.T) {
 		require.Error(t, stop())
 		c.start()
 		time.Sleep(settlingTime)
+
+		require.NoError(t, g.Commit(t.Context()))
+		assert.Equal(t, "m", firstOfNext(t, g))
+		var repeated atomic.Int64
+		stop = startWork(t, g, 1, func(context.Context, string) error {
+			repeated.Add(1)
+			return nil
+		})
+		time.Sleep(settlingTime)
+		require.NoError(t, stop())
+		assert.EqualValues(t, 1, repeated.Load())
 	})
 }
 

@@ -32,6 +32,8 @@ type Write struct {
 type Recorder struct {
 	// live has the batches that are not released, oldest first.
 	live []*Batch
+	// released has the older batches, which a fault can bring back.
+	released []*Batch
 	// operations wait for the next call of Collect.
 	operations []memdisk.Operation
 }
@@ -61,7 +63,7 @@ func (r *Recorder) Collect(disk *memdisk.Disk) (writes []Write) {
 		case ofWAL && renames && len(r.live) > 0 && r.live[0].File == op.Path:
 			n := lists.Count(r.live, func(b *Batch) bool { return b.File == op.Path })
 			writes = append(writes, Write{ReleasedThrough: r.live[n-1].Sequence})
-			r.live = r.live[n:]
+			r.released, r.live = append(r.released, r.live[:n]...), r.live[n:]
 		case renames && path.Ext(op.To) == ExtSnapshot:
 			group, last := snapshotOf(read(disk.Clone(0), op.To)) // A clone records no read.
 			writes = append(writes, Write{Snapshot: last.Op, Group: group})
@@ -93,8 +95,16 @@ func (r *Recorder) add(b *Batch) bool {
 }
 
 // Fates says what is left of each live batch in an image, oldest first.
+//
+// A boot ignores a released file unless the first live file is missing. In that case, the result
+// begins with the oldest released file that a fault has brought back.
 func (r *Recorder) Fates(m Image) []Fate {
-	return lists.Map(r.live, func(b *Batch) Fate { return b.FateIn(m) })
+	hasFile := func(b *Batch) bool { return m[b.File] != nil }
+	batches := r.live
+	if i := slices.IndexFunc(r.released, hasFile); i >= 0 && !hasFile(r.live[0]) {
+		batches = slices.Concat(r.released[i:], r.live)
+	}
+	return lists.Map(batches, func(b *Batch) Fate { return b.FateIn(m) })
 }
 
 // Destroyed returns the records that a correct boot may fail to find. Those are the damaged ones,

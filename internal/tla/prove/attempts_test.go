@@ -35,7 +35,6 @@ Parts == Shapes /\ \A a \in S : x >= 0 => Removal /\ Two
 NotParts == Shapes /\ \A a \in S : x >= 0 => Removal /\ NotTwo /\ Two`
 
 func TestCommonIdiomsAreProvedAndTheirFalseVariantsRefuted(t *testing.T) {
-	long(t)
 	t.Parallel()
 	m, solver := parseFiles(t, moduleFiles(idioms), "M"), findSolver(t)
 	open := func(claim string) []Open {

@@ -48,7 +48,6 @@ Safety == Bounded`
 
 // TLC counts its time from the start of the JVM, and a search must still get all of its own.
 func TestAnOldSharedJVMSearchesAsFarAsANewOne(t *testing.T) {
-	long(t)
 	t.Parallel()
 	solver, tools := findSolver(t), findTools(t)
 	pooled, release := tools.Pooled()
@@ -86,9 +85,6 @@ func TestTLCObjectsToEachKindOfMistranslation(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			if name != "none" && name != "a missing step" {
-				long(t)
-			}
 			t.Parallel()
 			got := confirmed(t, m, c.old, c.replacement)
 			assert.Equal(t, c.status, got.Status, got.Reason)

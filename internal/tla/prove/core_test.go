@@ -98,6 +98,7 @@ func provesInCore(t *testing.T, solver *Solver, name string, bugs ...string) boo
 // The formulas of Core are too large for the prover's search for a counterexample. The cfg of each
 // mutant has a reachable one instead.
 func TestEachMutantOfCoreLeavesAnObligationOpen(t *testing.T) {
+	long(t)
 	t.Parallel()
 	solver := findSolver(t)
 	mutants, err := spec.Mutants("Core")

@@ -102,7 +102,7 @@ func TestEachOperatorOfTheTranslationHasCornerCases(t *testing.T) {
 // these meanings.
 func TestTheTranslationTheEvaluatorAndTLCAgreeOnCornerCases(t *testing.T) {
 	t.Parallel()
-	tools := locateTools(t)
+	tools := findTools(t)
 	corners, _ := readCorners(t)
 	body := cornerState + stepDefinitions()
 	for k, c := range corners {
@@ -147,7 +147,7 @@ func cornersInTranslation(t *testing.T, files map[string][]byte, xml []byte, cor
 	assert.Len(t, asked, len(corners)-outsideProver)
 	// The solver gets other formulas than the ones that were just evaluated.
 	o := Options{Limit: vacuityLimit, Workers: 2}
-	answers, err := locateSolver(t).decide(t.Context(), lies, o)
+	answers, err := findSolver(t).decide(t.Context(), lies, o)
 	require.NoError(t, err)
 	for k, c := range asked {
 		assert.NotEqual(t, unsat, answers[k].verdict, "Z3 proves another result of %s", c.expression)

@@ -36,7 +36,6 @@ func followMerge(t *testing.T, m *Module, steps string) (broken, refused string)
 }
 
 func TestTheProofOfMergeCountsOnlyUnrepairedFaults(t *testing.T) {
-	long(t)
 	t.Parallel()
 	const (
 		commit = "ClientRequest(0) ReceivePrepare(2) PrimaryCommit(0) "

@@ -13,6 +13,7 @@ import (
 	"github.com/viewstamp/viewstamp/spec"
 )
 
+// long keeps a test out of the gate, which has about two minutes for the tests of this package.
 func long(t *testing.T) {
 	t.Helper()
 	if testing.Short() {
@@ -21,13 +22,6 @@ func long(t *testing.T) {
 }
 
 func findTools(t *testing.T) *tlc.Tools {
-	t.Helper()
-	long(t)
-	return locateTools(t)
-}
-
-// locateTools is findTools for a test that runs under -short too.
-func locateTools(t *testing.T) *tlc.Tools {
 	t.Helper()
 	tools, err := tlc.Locate(t.Context())
 	if _, missing := errors.AsType[*tlc.Unavailable](err); missing && !Required() {
@@ -38,13 +32,6 @@ func locateTools(t *testing.T) *tlc.Tools {
 }
 
 func findSolver(t *testing.T) *Solver {
-	t.Helper()
-	long(t)
-	return locateSolver(t)
-}
-
-// locateSolver is findSolver for a test that runs under -short too.
-func locateSolver(t *testing.T) *Solver {
 	t.Helper()
 	solver, err := LocateSolver(t.Context())
 	if err != nil && !Required() {

@@ -137,7 +137,6 @@ func TestTheTranslationHasTheStateGraphsOfTLC(t *testing.T) {
 }
 
 func TestAMissingOrExtraStepChangesTheGraph(t *testing.T) {
-	long(t)
 	t.Parallel()
 	const guard = `/\ Follows(r) /\ op > commit[r]`
 	for _, other := range []string{guard + ` /\ r = 1`, `/\ Follows(r) /\ op >= commit[r]`} {

@@ -149,7 +149,6 @@ func (facts table) isLive(t *testing.T) (live bool, pending int) {
 //
 // VIEWSTAMP_RANDOM_MODULES=SEED takes longer walks, with another seed.
 func TestTheRuleProvesNoSystemWithAFairCycle(t *testing.T) {
-	long(t)
 	t.Parallel()
 	seed, steps := uint64(1), 200
 	if n, ok := randomSeed(); ok {

@@ -49,7 +49,6 @@ EndsDueFinish == left = 0
 EndsWitnessWork == [k |-> left]`
 
 func TestEachFlawOfALivenessProofIsReported(t *testing.T) {
-	long(t)
 	t.Parallel()
 	const while = `EndsWhile == phase # "idle"`
 	for _, c := range []flaw{
@@ -72,7 +71,6 @@ func TestEachFlawOfALivenessProofIsReported(t *testing.T) {
 }
 
 func TestAMalformedTheoremIsRefusedWithItsLine(t *testing.T) {
-	long(t)
 	t.Parallel()
 	const rank = "EndsRank == left"
 	assertRefused(t, job, [][3]string{
@@ -92,7 +90,6 @@ func TestAMalformedTheoremIsRefusedWithItsLine(t *testing.T) {
 
 // TLC gets a text without one assumption. That stands for a rule that proves too much.
 func TestTLCObjectsToAFalseTheorem(t *testing.T) {
-	long(t)
 	t.Parallel()
 	// The second counter makes the state space infinite, so TLC must search a part of the graph.
 	endless := strings.NewReplacer(`N \in Nat`, "N = 2", "phase, left", "phase, left, jobs",
@@ -119,7 +116,6 @@ func TestTLCObjectsToAFalseTheorem(t *testing.T) {
 }
 
 func TestAQuantifierOverNothingDoesNotFailATrueTheorem(t *testing.T) {
-	long(t)
 	t.Parallel()
 	findTools(t)
 	findSolver(t)

@@ -133,7 +133,6 @@ func TestAReachableStateRefutesEachLivenessMutantOfVSR(t *testing.T) {
 }
 
 func TestTheSolverRefutesEachMutantOfFailover(t *testing.T) {
-	long(t)
 	t.Parallel()
 	refuted := map[string]string{
 		"leaves_alone": "Leave/Capped", "counts_any_grant": "Inductive/TurnLasts",
@@ -156,7 +155,6 @@ func TestTheSolverRefutesEachMutantOfFailover(t *testing.T) {
 }
 
 func TestTheSolverRefutesAnEarlyAbstention(t *testing.T) {
-	long(t)
 	t.Parallel()
 	got, err := verdict(t, proofOf(t, "Merge"), Options{
 		Bugs: []string{"abstains_early"}, Only: regexp.MustCompile("^Abstain/VotesAreCopies$"),
@@ -168,7 +166,6 @@ func TestTheSolverRefutesAnEarlyAbstention(t *testing.T) {
 // A majority is the view-change quorum of up to six replicas, so no cfg can tell the two apart. Of
 // seven replicas, three can commit an op that the other four have never seen.
 func TestOnlyTheProofCatchesAMajorityAsViewChangeQuorum(t *testing.T) {
-	long(t)
 	t.Parallel()
 	files := edited(t, proofFiles(t, "VSR"), "Replica.tla",
 		"ELSE Rules!ViewChangeQuorum(N)", `ELSE N \div 2 + 1`)

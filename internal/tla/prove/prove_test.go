@@ -59,7 +59,6 @@ func TestOnlyACompleteProofPasses(t *testing.T) {
 }
 
 func TestAWeakInvariantGetsACounterexampleOfTwoStates(t *testing.T) {
-	long(t)
 	t.Parallel()
 	files := edited(t, sample(t, "TwoPhase"), "TwoPhaseProof.tla", ` /\ Announced`, "")
 	got, err := verdict(t, parseFiles(t, files, "TwoPhaseProof"), Options{})
@@ -73,6 +72,27 @@ func TestAWeakInvariantGetsACounterexampleOfTwoStates(t *testing.T) {
 		require.NoError(t, err, text)
 		participants, _ := state.Field("state")
 		assert.Equal(t, 1, participants.Len())
+	}
+}
+
+// The step keeps one conjunct of the claim, because it does not change y. It breaks the other.
+func TestAStepThatLeavesOneConjunctAloneMustStillKeepTheOther(t *testing.T) {
+	t.Parallel()
+	const body = `VARIABLES x, y
+Init == x = 0 /\ y = 0
+Step == x' = x + 1 /\ UNCHANGED y
+Next == Step
+Shapes == x \in Nat /\ y \in Nat
+Claim == y = 0 /\ x >= 0
+Inductive == Shapes /\ Claim
+Safety == Claim`
+	const broken = "Step does not keep Claim"
+	for name, c := range map[string]flaw{
+		"none":        {"x >= 0", "x > -1", runner.Passed, "Claim"},
+		"false last":  {"x >= 0", "x < 9", runner.Failed, broken},
+		"false first": {"y = 0 /\\ x >= 0", "x < 9 /\\ y = 0", runner.Failed, broken},
+	} {
+		c.assertReported(t, name, body, Options{})
 	}
 }
 
@@ -131,7 +151,6 @@ func assertRefused(t *testing.T, body string, changes [][3]string) {
 }
 
 func TestEachFlawOfAProofIsReported(t *testing.T) {
-	long(t)
 	t.Parallel()
 	const undefined, safety = "an expression of Step has no value: M.tla:", "Safety == Bounded"
 	for name, c := range map[string]flaw{
@@ -184,7 +203,6 @@ func TestEachFlawOfAProofIsReported(t *testing.T) {
 }
 
 func TestAModuleOutsideTheSubsetIsRefusedWithItsLine(t *testing.T) {
-	long(t)
 	t.Parallel()
 	const safety = "Safety == Bounded"
 	assertRefused(t, counter, [][3]string{
@@ -226,7 +244,6 @@ func TestMissingJavaSkipsTheProofWithTheInstallCommand(t *testing.T) {
 }
 
 func TestTLCConfirmsTheFactsAboutSets(t *testing.T) {
-	long(t)
 	t.Parallel()
 	const facts = `Owner(item) == item[1]
 Values(s) == {s[i] : i \in 1..Len(s)}

@@ -108,7 +108,6 @@ func (g *generator) expression(kind string, depth int, bound []string) string {
 // The translation computes a value for each expression, and TLC must compute the same. The solver
 // then gets the variables' values as hypotheses, and must never refute the true value.
 func TestRandomExpressionsHaveTheValuesThatTLCComputes(t *testing.T) {
-	long(t)
 	t.Parallel()
 	const count = 600
 	g, texts, body := &generator{Rand: rand.New(rand.NewPCG(1, 2))}, []string{}, randomState

@@ -35,7 +35,6 @@ GrowsDueTick == TRUE
 
 // Each case removes or falsifies one part of the question.
 func TestEachPartOfAProofBearsOnItsReport(t *testing.T) {
-	long(t)
 	t.Parallel()
 	findTools(t)
 	findSolver(t)
@@ -79,7 +78,6 @@ func TestEachPartOfAProofBearsOnItsReport(t *testing.T) {
 
 // Each true axiom has a false twin, which must not be proved.
 func TestCountingDecidesAxiomsForAllSizes(t *testing.T) {
-	long(t)
 	t.Parallel()
 	m := parseFiles(t, moduleFiles(`CONSTANTS N, Items
 VARIABLE x
@@ -124,7 +122,6 @@ FalseOwners == \A A \in SUBSET Items : Cardinality(A) >= N => \E a \in A : By(a)
 
 // A user's module may state claims that the proof module never mentions.
 func TestTheClaimsOfASpecificationBearOnItsProof(t *testing.T) {
-	long(t)
 	t.Parallel()
 	findTools(t)
 	findSolver(t)

@@ -101,12 +101,18 @@ func Text(value any) string {
 const briefMax = 200
 
 // Brief returns a value as JSON that is short enough for a message. An unknown value is _.
+// A value that has a text of its own, as a term of TLA+ does, keeps that text.
 func Brief(value any) string {
 	value, _ = Unmarked(value)
 	if value == nil {
 		return "_"
 	}
-	text := Text(value)
+	var text string
+	if own, ok := value.(fmt.Stringer); ok {
+		text = own.String()
+	} else {
+		text = Text(value)
+	}
 	if start := fmt.Sprintf("%.*s", briefMax, text); start != text {
 		return start + "..."
 	}

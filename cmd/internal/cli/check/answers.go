@@ -150,6 +150,7 @@ func (a *answers) add(
 	ctx context.Context, q question, o check.Outcome, began time.Time, all []*check.Counterexample,
 ) {
 	c := verify.FromOutcome(o)
+	c.Reason = a.dir.Spell(c.Reason)
 	c.Supplied = account.Of(o).Parts
 	c.Seconds = time.Since(began).Round(time.Millisecond).Seconds()
 	c.Reproduce = a.reproduce(q, o.Engine)

@@ -51,22 +51,28 @@ func (a *answers) explain(ctx context.Context, q question, c *check.Counterexamp
 	} else if err := evaluator.Close(); err != nil {
 		a.log("warning: " + err.Error())
 	}
-	headline, _, _ := strings.Cut(c.Text, "\n")
+	headline, property := a.headlineOf(c), a.dir.Spell(c.Property)
 	c.Text = headline + "\n" + e.Text()
 	e.page = explain.Page{
 		Title: "A counterexample of " + q.cfg.Module, About: strings.TrimPrefix(headline, "TLC: "),
-		Failure: c.Property + " does not hold",
+		Failure: property + " does not hold",
 	}
 	switch {
 	case found.TraceCut:
 		c.Text += fmt.Sprintf("%4d  (TLC does not show it)\n", c.States)
-		e.page.Failure = c.Property + " does not hold after the next step"
+		e.page.Failure = property + " does not hold after the next step"
 	case found.Status == tlc.Failed:
 		e.page.Failure = errorMark
 	case run.IsDeadlock:
 		e.page.Failure = "Deadlock"
 	}
 	a.explanations[c] = e
+}
+
+// headlineOf returns the line with the verdict, of a counterexample that has no explanation yet.
+func (a *answers) headlineOf(c *check.Counterexample) string {
+	headline, _, _ := strings.Cut(c.Text, "\n")
+	return a.dir.Spell(headline)
 }
 
 func runOf(found *tlc.Outcome) (run explain.Run) {
@@ -77,9 +83,9 @@ func runOf(found *tlc.Outcome) (run explain.Run) {
 	}
 	switch {
 	case found.Stuttering:
-		run.Loop = len(run.States)
+		run.Loop, run.Property = len(run.States), found.Property
 	case found.BackTo > 0:
-		run.Loop = min(found.BackTo, len(run.States))
+		run.Loop, run.Property = min(found.BackTo, len(run.States)), found.Property
 	case found.Property == tlc.Deadlock:
 		run.IsDeadlock = true
 	case found.Status == tlc.Violated && !found.TraceCut:
@@ -121,8 +127,7 @@ func (a *answers) print(ctx context.Context, q question, c *check.Counterexample
 	if a.explanations[c] != nil {
 		return
 	}
-	headline, _, _ := strings.Cut(c.Text, "\n")
-	a.report.Below(headline)
+	a.report.Below(a.headlineOf(c))
 	a.explain(ctx, q, c)
 	_, steps, _ := strings.Cut(c.Text, "\n")
 	a.report.Below(steps)

@@ -98,6 +98,7 @@ func (a *answers) retrace(
 	if err != nil {
 		return nil, fmt.Errorf("--replay %s: %w", a.f.own.replay, err)
 	}
+	result.Reason, result.Notes = a.dir.Spell(result.Reason), lists.Map(result.Notes, a.dir.Spell)
 	c.Detail = lists.Join(result.Notes, "", func(note string) string {
 		return "note: " + cli.Escape(note) + "\n"
 	})
@@ -147,7 +148,7 @@ func (a *answers) pageOf(module string, r *retrace.Result) explain.Page {
 	case r.Run.IsDeadlock:
 		page.Failure = "Deadlock"
 	case r.Property != "":
-		page.Failure = r.Property + " does not hold"
+		page.Failure = a.dir.Spell(r.Property) + " does not hold"
 	case r.IsFailure:
 		page.Failure = errorMark
 	}

@@ -58,7 +58,25 @@ func TestTheModuleThatTLCLeavesBesideASpecIsReplayed(t *testing.T) {
 	assert.Equal(t, cli.StatusFailed, status, text)
 	assert.Contains(t, text, "Live is violated in state 6")
 	assert.Contains(t, text, "back to state 4")
+	assert.Contains(t, text, "false in Live > Served")
+	assert.Contains(t, text, "is disabled in state 5")
 	assert.Contains(t, text, `TLC ran with Client = {"a", "b"}, and this replay with {"a", "b", "c"}`)
+}
+
+func TestASearchExplainsLivenessInTheWordsOfTheSpec(t *testing.T) {
+	t.Parallel()
+	status, text := runCheck(t, "@toolbox/MC.tla --workers 1")
+	if strings.HasPrefix(text, "skipped") {
+		t.Skip(text)
+	}
+	assert.Equal(t, cli.StatusFailed, status, text)
+	for _, want := range []string{
+		"TLC: prop_1293897152974431000 (Termination) is violated", "false in Termination (Pair.tla:",
+		"with self = 2", "Worker(2)  (Pair.tla:6; possible in state 2)", "no fairness covers it",
+	} {
+		assert.Contains(t, text, want)
+	}
+	assert.Equal(t, 2, strings.Count(text, "(Termination) is violated"), text)
 }
 
 func TestASpecWithOnlyAssertionsIsToldThatTheyWereChecked(t *testing.T) {

@@ -37,14 +37,17 @@ const (
 	arrowTimeMax = 20 * time.Second
 )
 
+// noArrows is a note that only JSON has.
+const noArrows = "there are no arrows: no step finds a record that another lane has added to a " +
+	"set, a bag or a sequence"
+
 func (x *explainer) findArrows() {
 	if x.spec == nil {
 		return
 	}
 	steps, candidates := x.withLoop(), x.candidates()
 	if len(candidates) == 0 && len(x.Processes) > 0 {
-		x.note("there are no arrows: no step finds a record that another lane has added to a set, a " +
-			"bag or a sequence")
+		x.note(noArrows)
 	}
 	began, tried := time.Now(), 0
 	for i, s := range slices.Backward(steps) {

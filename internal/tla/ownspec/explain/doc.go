@@ -10,6 +10,9 @@
 //   - members.go finds the records that steps add to collections, such as messages.
 //   - arrows.go finds the later steps that need such a record.
 //
+// For a run that goes on forever, temporal.go has the false part of the property. untaken.go says
+// why fairness allows the loop, and blocked.go which guards are false throughout it.
+//
 // An explanation has no part in a verdict. Where the evaluator fails or the time ends, it has fewer
 // facts, and a note that says why. A missing arrow is better than a wrong one.
 package explain

@@ -27,7 +27,8 @@ type Run struct {
 	Logged []Logged
 	// Skipped counts the states before the first one.
 	Skipped int
-	// Property is what the last state or step violates. It is empty unless that is a safety property.
+	// Property is what the loop violates, or else the last state or step. It may be empty. If TLC
+	// does not say which of several it is, it has their names with commas between them.
 	Property string
 	// IsDeadlock says that the last state has no successor.
 	IsDeadlock bool
@@ -120,6 +121,16 @@ type Loop struct {
 	To int `json:"to"`
 	// Step is the step back to that state. It is nil if the run stutters.
 	Step *Step `json:"step,omitempty"`
+	// Untaken begins with the actions of the starving process. MoreUntaken counts those left out.
+	Untaken     []*Untaken `json:"untaken,omitempty"`
+	MoreUntaken int        `json:"more_untaken,omitempty"`
+	// Blocked has actions that can change no state of the loop, with the reasons in its first state.
+	// MoreBlocked counts those left out.
+	Blocked     []Guard `json:"blocked,omitempty"`
+	MoreBlocked int     `json:"more_blocked,omitempty"`
+
+	// isJudged says that the evaluator has looked for untaken actions.
+	isJudged bool
 }
 
 // Fault is the part of a property that is false.
@@ -131,15 +142,31 @@ type Fault struct {
 	// With has the values of the bound variables.
 	With []stepper.Binding `json:"with,omitempty"`
 	// Reads has the values of the expressions in the formula.
-	Reads []stepper.Binding `json:"reads,omitempty"`
+	Reads []Reading `json:"reads,omitempty"`
 	// Outside has the parts of a value that make a \in or a \subseteq false, from the outermost one.
 	Outside []stepper.Binding `json:"outside,omitempty"`
 	// Because has the definitions whose truth makes the formula false, as Bad does for ~Bad.
 	Because []*Fault `json:"because,omitempty"`
+	// Temporal is nil unless the formula was judged on a run that goes on forever.
+	Temporal *Temporal `json:"temporal,omitempty"`
+	// Abstract has the variables of a refined specification, and Attempts has its actions.
+	Abstract []stepper.Mapped `json:"abstract,omitempty"`
+	Attempts []Attempt        `json:"attempts,omitempty"`
 
+	// at is the whole place of the formula, and keys has the keys of the entries that it reads.
+	at   stepper.Place
+	keys []*term.Term
 	// constants names the reads that no state changes.
 	constants []string
 	source    []sourceLine
+}
+
+// Reading is a value of an expression.
+type Reading struct {
+	Name  string     `json:"name"`
+	Value *term.Term `json:"value"`
+	// States says where in a loop the expression has this value. It is nil if it has no other one.
+	States []int `json:"states,omitempty"`
 }
 
 // Guard says why an action is impossible.
@@ -185,6 +212,9 @@ func Explain(spec *stepper.Stepper, run Run) *Explanation {
 			x.describe(last, x.Loop.Step, Logged{})
 		}
 	}
+	if run.Loop > 0 && run.Property != "" {
+		x.findUntaken()
+	}
 	x.findLanes()
 	for i, s := range x.withLoop()[1:] {
 		s.Changes = x.everyKind().changes(x.Steps[i].shown, s.shown)
@@ -213,6 +243,11 @@ func (x *explainer) logged(i int) (line Logged) {
 
 func (e *Explanation) note(format string, args ...any) {
 	e.Notes = lists.Unique(append(e.Notes, fmt.Sprintf(format, args...)))
+}
+
+// remarks returns the notes for a reader. Most specs have no messages, and so need no arrows.
+func (e *Explanation) remarks() []string {
+	return lists.Filter(e.Notes, func(note string) bool { return note != noArrows })
 }
 
 // ask runs a query if the evaluator still works, and reports whether it has succeeded. Otherwise a

@@ -20,12 +20,17 @@ import (
 
 func start(t *testing.T, name string) *stepper.Stepper {
 	t.Helper()
+	return startAt(t, "testdata/"+name)
+}
+
+func startAt(t *testing.T, path string) *stepper.Stepper {
+	t.Helper()
 	tools, err := tlc.Locate(t.Context())
 	if err != nil && !tlc.Required() {
 		t.Skip(err)
 	}
 	require.NoError(t, err)
-	spec, err := stepper.Source{Path: "testdata/" + name}.Load()
+	spec, err := stepper.Source{Path: path}.Load()
 	require.NoError(t, err)
 	running, err := stepper.Start(t.Context(), tools, spec, nil, 5*time.Minute)
 	if _, lacksJDK := errors.AsType[*tlc.Unavailable](err); lacksJDK && !tlc.Required() {

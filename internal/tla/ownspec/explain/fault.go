@@ -10,7 +10,7 @@ import (
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
-// findFault says what is wrong with the last state or step.
+// findFault says what is wrong with the loop, or else with the last state or step.
 func (x *explainer) findFault() {
 	states := x.run.States
 	last := states[len(states)-1]
@@ -20,14 +20,10 @@ func (x *explainer) findFault() {
 	if x.run.Property == "" {
 		return
 	}
-	var before *term.Term
-	if len(states) > 1 {
-		before = states[len(states)-2]
-	}
 	const missing = "the false part of the property is missing"
 	x.ask(missing, func() error {
 		for property := range strings.SplitSeq(x.run.Property, ",") {
-			f, err := x.spec.Refute(property, before, last)
+			f, err := x.refute(property)
 			if err != nil {
 				return err
 			} else if f != nil {
@@ -40,32 +36,64 @@ func (x *explainer) findFault() {
 	})
 }
 
+func (x *explainer) refute(property string) (*stepper.Falsehood, error) {
+	states := x.run.States
+	if x.run.Loop > 0 {
+		l, err := x.lasso()
+		if err != nil {
+			return nil, err
+		}
+		return x.spec.RefuteForever(property, l)
+	}
+	var before *term.Term
+	if len(states) > 1 {
+		before = states[len(states)-2]
+	}
+	return x.spec.Refute(property, before, states[len(states)-1])
+}
+
 // faultOf describes a formula. outer has the definitions that lead to those of f.
 func (x *explainer) faultOf(f *stepper.Falsehood, outer ...string) *Fault {
+	fault := x.faultIn(nil, f)
+	fault.Within = slices.Compact(slices.Concat(outer, f.Within))
+	return fault
+}
+
+// faultIn describes a formula that is false in each of some states. They may be nil for one state.
+func (x *explainer) faultIn(states []int, f *stepper.Falsehood) *Fault {
 	fault := &Fault{
 		Place: f.Place.String(), Formula: x.modules.Quote(f.Place), With: f.With,
-		Within: slices.Compact(slices.Concat(outer, f.Within)),
-		source: sourceOf(x.modules, f.Place, nil),
+		Within: slices.Compact(slices.Clone(f.Within)), Abstract: f.Mapped,
+		at: f.Place, keys: f.Keys, source: sourceOf(x.modules, f.Place, nil),
+	}
+	known := map[[2]string]bool{}
+	for _, b := range f.With {
+		known[[2]string{b.Name, b.Value.String()}] = true
 	}
 	for _, operand := range f.Operands {
 		name := x.modules.Quote(operand.Place)
-		isKnown := func(b stepper.Binding) bool {
-			return b.Name == name && b.Value.String() == operand.Value.Text
-		}
-		// A model value only repeats its name.
-		if name != operand.Value.Text && name != fault.Formula &&
-			!slices.ContainsFunc(slices.Concat(fault.With, fault.Reads), isKnown) {
-			fault.Reads = append(fault.Reads, stepper.Binding{Name: name, Value: operand.Value})
+		for _, r := range readingsOf(name, operand.Values, states) {
+			// A model value only repeats its name.
+			if key := [2]string{name, r.Value.Text}; name != r.Value.Text && name != fault.Formula &&
+				!known[key] {
+				fault.Reads, known[key] = append(fault.Reads, r), true
+			}
 		}
 		if operand.IsConstant {
 			fault.constants = append(fault.constants, name)
 		}
 	}
+	if f.Lapse != nil {
+		fault.Temporal = x.temporalOf(f.Lapse, f.With)
+	}
+	for _, a := range f.Attempts {
+		fault.Attempts = append(fault.Attempts, Attempt{a.Action, x.faultOf(a.Falsehood)})
+	}
 	if f.Outsider != nil {
 		fault.Outside = partsOn(x.modules.Quote(f.Outsider.Place), f.Outsider.Way)
 	}
 	for _, truth := range f.Because {
-		fault.Because = append(fault.Because, x.faultOf(truth))
+		fault.Because = append(fault.Because, x.faultIn(states, truth))
 	}
 	return fault
 }
@@ -98,13 +126,12 @@ func (x *explainer) findGuards(last *term.Term) error {
 		return err
 	}
 	for _, action := range x.spec.Leaves {
-		e := &steplog.Event{Call: steplog.Call{Action: action}}
-		answer, err := x.spec.Steps(state, stepper.Query{Call: e.Call, Explain: true})
+		call := steplog.Call{Action: action}
+		answer, err := x.spec.Steps(state, stepper.Query{Call: call, Explain: true, InTLA: true})
 		if err != nil {
 			return err
 		}
-		why := x.spec.Explain(answer.Obstacle, e, "")
-		x.Guards = append(x.Guards, Guard{action, strings.TrimSuffix(why.Summary+"; "+why.Closest, "; ")})
+		x.Guards = append(x.Guards, x.guard(call, answer.Obstacle))
 	}
 	return nil
 }

@@ -87,7 +87,7 @@ func (e *Explanation) WritePage(w io.Writer, p Page) error {
 	for _, r := range p.Rejected {
 		d.reject(r)
 	}
-	about := strings.Join(append([]string{p.About}, e.Notes...), "; ")
+	about := strings.Join(append([]string{p.About}, e.remarks()...), "; ")
 	return web.WriteTracePage(w, p.Title, about, map[string]any{
 		"lanes": d.lanes, "replicas": len(d.lanes), "founders": len(d.lanes), "offset": offset,
 		"groups": []string{"0"}, "fields": []string{}, "events": d.events, "messages": d.messages,

@@ -10,6 +10,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/viewstamp/viewstamp/internal/tla/ownspec/stepper"
+	"github.com/viewstamp/viewstamp/internal/tla/specdir"
 	"github.com/viewstamp/viewstamp/internal/tla/term"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 	"github.com/viewstamp/viewstamp/model/explore"
@@ -25,6 +26,9 @@ const (
 	// whole cuts nothing.
 	whole = math.MaxInt
 )
+
+// valuesMax bounds the values of one expression in a loop. The steps show the others.
+const valuesMax = 8
 
 func cut(text string, length int) string {
 	if len(text) <= length {
@@ -119,7 +123,7 @@ func (e *Explanation) Text() string {
 	for _, line := range e.conclusion() {
 		fmt.Fprintf(&text, "      %s\n", line)
 	}
-	for _, note := range e.Notes {
+	for _, note := range e.remarks() {
 		fmt.Fprintf(&text, "      note: %s\n", note)
 	}
 	return text.String()
@@ -150,13 +154,14 @@ func (e *Explanation) conclusion() (lines []string) {
 	case e.Loop != nil:
 		lines = append(lines, fmt.Sprintf("back to state %d: states %[1]d to %d repeat forever",
 			e.Loop.To, last))
-	case e.Fault != nil:
-		lines = e.Fault.lines("false")
 	case len(e.Guards) > 0:
-		lines = append(lines, "no action is possible:")
-		for _, g := range e.Guards {
-			lines = append(lines, "  "+g.Action+": "+g.Reason)
-		}
+		lines = append([]string{"no action is possible:"}, guardLines(e.Guards)...)
+	}
+	if e.Fault != nil {
+		lines = append(lines, e.Fault.lines("false")...)
+	}
+	if e.Loop != nil {
+		lines = slices.Concat(lines, e.untakenLines(), e.Loop.blockedLines())
 	}
 	if e.Refusal != nil {
 		lines = append(lines, e.Refusal.lines()...)
@@ -169,7 +174,11 @@ func (f *Fault) headline(truth string) string {
 	if len(f.Within) == 0 {
 		return fmt.Sprintf("%s at %s:", truth, f.Place)
 	}
-	return fmt.Sprintf("%s in %s (%s):", truth, strings.Join(f.Within, " > "), f.Place)
+	within := f.Within
+	if len(within) > 1 && specdir.IsGenerated(within[0]) { // The next name is the user's.
+		within = within[1:]
+	}
+	return fmt.Sprintf("%s in %s (%s):", truth, strings.Join(within, " > "), f.Place)
 }
 
 // lines shows a formula with its values.
@@ -182,25 +191,51 @@ func (f *Fault) lines(truth string) []string {
 	} else {
 		lines[0] += " " + f.Formula
 	}
+	return append(lines, indented(f.evidence())...)
+}
+
+// evidence returns the lines that follow a formula.
+func (f *Fault) evidence() (lines []string) {
 	if len(f.With) > 0 {
-		lines = append(lines, "  with "+bindings(f.With, whole))
+		lines = append(lines, "with "+bindings(f.With, whole))
 	}
 	for _, part := range f.Outside {
-		lines = append(lines, "  not in its set: "+part.Name+" = "+part.Value.String())
+		lines = append(lines, "not in its set: "+part.Name+" = "+part.Value.String())
 	}
-	for _, read := range f.Reads {
-		value := read.Value.Text
-		if slices.Contains(f.constants, read.Name) {
-			value = cut(value, constantMax)
-		}
-		lines = append(lines, "  "+read.Name+" = "+value)
+	if len(f.Attempts) == 0 { // Otherwise they only say that each action is false.
+		lines = append(lines, f.readLines()...)
 	}
 	for _, cause := range f.Because {
-		for _, line := range cause.lines("true") {
-			lines = append(lines, "  "+line)
+		lines = append(lines, cause.lines("true")...)
+	}
+	if f.Temporal != nil {
+		lines = append(lines, f.Temporal.lines()...)
+	}
+	return slices.Concat(lines, abstractLines(f.Abstract), attemptLines(f.Attempts))
+}
+
+func (f *Fault) readLines() (lines []string) {
+	counts := map[string]int{}
+	for _, read := range f.Reads {
+		line := read.Name + " = " + read.Value.Text
+		if slices.Contains(f.constants, read.Name) {
+			line = read.Name + " = " + cut(read.Value.Text, constantMax)
+		}
+		if read.States != nil {
+			line += " in " + statesText(read.States)
+			counts[read.Name]++
+		}
+		if count := counts[read.Name]; count <= valuesMax {
+			lines = append(lines, line)
+		} else if count == valuesMax+1 {
+			lines = append(lines, read.Name+" has further values in the other states")
 		}
 	}
 	return lines
+}
+
+func indented(lines []string) []string {
+	return lists.Map(lines, func(line string) string { return "  " + line })
 }
 
 // withoutTabs keeps the columns of a line, as SANY counts them, wherever the line is printed.
@@ -255,7 +290,7 @@ func (e *Explanation) WriteMermaid(w io.Writer) error {
 			all = append(all, e.mermaidOf(e.Loop.Step, "then, ")...)
 		}
 		if end := e.conclusion(); len(end) > 0 {
-			if e.Fault != nil { // A note has one line.
+			if e.Fault != nil && e.Loop == nil { // A note has one line.
 				end[0] = e.Fault.headline("false") + " " + e.Fault.Formula
 			}
 			all = append(all, explore.Arrow{Text: cut(end[0], argumentMax/2)})

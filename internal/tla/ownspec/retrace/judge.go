@@ -160,7 +160,7 @@ func (t tracer) judgeLoop(end *path) (*Result, error) {
 		return t.refuse(end, g)
 	}
 	numbers := lists.Map(all, func(p *path) stepper.State { return p.number })
-	forever, err := t.spec.JudgeLoop(numbers, loop-1)
+	forever, err := t.spec.JudgeLoop(stepper.Lasso{States: numbers, Loop: loop - 1})
 	run := t.runOf(end)
 	run.Loop, run.LoopAction = loop, g.action
 	switch {
@@ -174,7 +174,8 @@ func (t tracer) judgeLoop(end *path) (*Result, error) {
 		return t.harmless(run), nil
 	}
 	first := max(slices.Index(forever.Violated, t.saved.Property), 0)
-	r := violated(run, forever.Violated[first])
+	run.Property = forever.Violated[first]
+	r := violated(run, run.Property)
 	for _, name := range slices.Delete(forever.Violated, first, first+1) {
 		r.Reason += "; " + name + " is also violated"
 	}

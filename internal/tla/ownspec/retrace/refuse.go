@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"maps"
 	"regexp"
 
 	"github.com/viewstamp/viewstamp/internal/tla/ownspec/explain"
@@ -64,7 +65,7 @@ func (t tracer) findCause(from *path, g goal, stop *explain.Stop) (string, error
 		}
 		return "the spec's nearest step leads to another state", err
 	}
-	why, err := t.obstacle(from, q)
+	why, err := t.obstacle(from, g, g.action)
 	stop.Why = append([]string{why.Summary}, why.Details...)
 	return why.Summary, err
 }
@@ -109,10 +110,14 @@ func distance(state, wanted *term.Term) int {
 }
 
 // obstacle explains the attempt that came furthest, as for a line of a log.
-func (t tracer) obstacle(from *path, q stepper.Query) (stepper.Explanation, error) {
-	q.Explain = true
+func (t tracer) obstacle(from *path, g goal, action string) (stepper.Explanation, error) {
+	q := t.query(g, action)
+	q.Explain, q.InTLA = true, true
 	answer, err := t.ask(from, q)
-	line := &steplog.Event{Call: q.Call, State: q.State}
+	line := &steplog.Event{Call: q.Call, State: maps.Clone(q.State)}
+	for i := 0; g.exact != nil && i < len(g.exact.Keys); i++ {
+		line.State[g.exact.Keys[i].Name()] = g.exact.Parts[i]
+	}
 	return t.spec.Explain(answer.Obstacle, line, "the file"), err
 }
 
@@ -127,7 +132,7 @@ func (t tracer) refuseFirst(g goal) (*Result, error) {
 			return r, nil
 		}
 	}
-	why, err := t.obstacle(nil, t.query(g, ""))
+	why, err := t.obstacle(nil, g, "")
 	r.Reason += why.Summary
 	return r, err
 }

@@ -69,6 +69,7 @@ var failures = [][2]string{
 	{pasted(both + " 11open"), "the file goes on, but the spec does not allow"},
 	{pasted("00open 01open 02open 00open"), "Stays is violated in state 4"},
 	{pasted("00stuck"), "no action is possible"},
+	{pasted("00stuck"), `door is "stuck"; the closest attempt is Ask(n1)`},
 	{pasted("00broken"), "no door"},
 	{pasted("00 10 11 21 22"), "the file lacks the variables door, as with an ALIAS"},
 	// Several paths fit each of these files. The first path has an open door. It is harmless, or it
@@ -84,7 +85,8 @@ var undecided = [][2]string{
 	{"Invariant Alone is violated.\n" + pasted("00open 10open"), "violates no property"},
 	{"Invariant Other is violated.\n" + pasted("00stuck"), "Other, which the cfg does not list"},
 	{pasted("22open"), "state 1 is no initial state of the spec: the formula at Gate.tla:8"},
-	{dumped("20open"), `the file has at["n1"] = 2, but the spec has 0`},
+	{dumped("20open"), "the file has at[n1] = 2, but the spec has 0"},
+	{"/\\ at = (n1 :> {n2} @@ n2 :> 0)\n", "the file has at[n1] = {n2}, but the spec has 0"},
 	{pasted("00shut 10shut 20shut"), `3, Enter: the guard at Gate.tla:11 is false: door = "open"`},
 	{dumped("00shut 01shut 02shut"), "not allowed: Enter(n2)\n      false at Gate.tla:11"},
 	{pasted("00open 30open"), "differs from its result by:\n        at[n1] = 3"},

@@ -17,8 +17,12 @@
 //
 // For a run whose states are known, Derivation.java finds how Next allows each step, Naming.java
 // names it, Repetition.java tries it in a changed state, and Refutation.java finds the false part
-// of a property. exact.go has those questions. retrace.go has the further ones about a saved run,
-// for which Lasso.java evaluates temporal formulas.
+// of a property. Attempts.java adds why a step is no action of a refined specification. exact.go
+// has those questions, and retrace.go the further ones about a saved run.
+//
+// loop.go has the questions about a run that goes on forever. Lasso.java evaluates temporal
+// formulas on it, and Lapse.java finds their false part. Untaken.java finds the actions that the
+// loop leaves undone, and Fairness.java why it may.
 //
 // [ReadOutline] finds the actions and variables in SANY's syntax tree, so that a log can be checked
 // for wrong names before the evaluator starts.

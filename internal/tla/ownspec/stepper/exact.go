@@ -67,7 +67,8 @@ type Falsehood struct {
 	// Operands has the values that the part reads.
 	Operands []struct {
 		Place Place
-		Value *term.Term
+		// Values has one value, or one for each of the states of a [Lapse].
+		Values []*term.Term
 		// IsConstant says that the operand is a name whose value no state changes.
 		IsConstant bool
 	}
@@ -75,6 +76,24 @@ type Falsehood struct {
 	Outsider *Outsider
 	// Because has the definitions whose truth makes the part false, as Bad does for ~Bad.
 	Because []*Falsehood
+	// Keys has the keys of the entries that the part reads, such as the 2 of pc[2].
+	Keys []*term.Term
+	// Mapped has the variables of a refined specification, for a step that it does not allow.
+	Mapped []Mapped
+	// Attempts has, for a false choice among actions, the first false conjunct of each.
+	Attempts []struct {
+		Action    string
+		Falsehood *Falsehood
+	}
+	// Lapse is nil unless the property is a temporal one, and was judged on a loop.
+	Lapse *Lapse
+}
+
+// Mapped is a variable of an INSTANCE before and after a step. An unknown value is nil.
+type Mapped struct {
+	Name   string     `json:"name"`
+	Before *term.Term `json:"before"`
+	After  *term.Term `json:"after"`
 }
 
 // Outsider is a value that is not in its set.

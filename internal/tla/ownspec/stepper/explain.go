@@ -10,6 +10,7 @@ import (
 	"unicode"
 
 	"github.com/viewstamp/viewstamp/internal/tla/steplog"
+	"github.com/viewstamp/viewstamp/internal/tla/term"
 	"github.com/viewstamp/viewstamp/internal/tla/tlccfg"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
@@ -57,6 +58,9 @@ func (s *Stepper) Explain(o Obstacle, e *steplog.Event, who string) Explanation 
 		return Explanation{Summary: "the state then breaks " + s.Broken(o)}
 	case o.Stage == StageField:
 		name, logged := follow(e.State, first.Path)
+		if first.Whole != nil {
+			name, logged = followInTLA(e.State, first, logged)
+		}
 		same := lists.Filter(o.Causes, func(c Cause) bool {
 			return steplog.Text(c.Path) == steplog.Text(first.Path)
 		})
@@ -150,7 +154,7 @@ func (s *Stepper) explainGuards(causes []Cause) (e Explanation) {
 		var values []string
 		for _, operand := range c.Operands {
 			name, value := s.Quote(operand.Place), steplog.Brief(operand.Value)
-			if value != steplog.Brief(name) { // A model value only repeats its name.
+			if value != name && value != steplog.Brief(name) { // A model value only repeats its name.
 				values = append(values, name+" is "+value)
 			}
 		}
@@ -178,6 +182,9 @@ func alternatives(causes []Cause, text func(Cause) string) string {
 func follow(state map[string]any, path []any) (name string, value any) {
 	name = fmt.Sprint(path[0])
 	value = state[name]
+	if exact, ok := value.(*term.Term); ok {
+		value = exact.Logged()
+	}
 	for _, part := range path[1:] {
 		value, _ = steplog.Unmarked(value)
 		object, _ := value.(map[string]any)
@@ -191,4 +198,30 @@ func follow(state map[string]any, path []any) (name string, value any) {
 		name, value = name+"["+steplog.Brief(position["key"])+"]", array[index]
 	}
 	return name, value
+}
+
+// followInTLA writes the path of a cause in TLA+, such as votes[n1]. It also returns the value at
+// that path if the state has its variable as a term, and else logged.
+func followInTLA(state map[string]any, c Cause, logged any) (name string, value any) {
+	name = fmt.Sprint(c.Path[0])
+	exact, _ := state[name].(*term.Term)
+	function := c.Whole
+	for _, part := range c.Path[1:] {
+		if position, isInArray := part.(map[string]any); isInArray {
+			part = position["key"]
+		}
+		at := slices.IndexFunc(function.Keys, func(key *term.Term) bool {
+			return key.Name() == fmt.Sprint(part)
+		})
+		if at < 0 {
+			name, _ = follow(state, c.Path)
+			return name, logged
+		}
+		key := function.Keys[at]
+		name, function, exact = name+"["+key.Text+"]", function.At(key), exact.At(key)
+	}
+	if exact == nil {
+		return name, logged
+	}
+	return name, exact
 }

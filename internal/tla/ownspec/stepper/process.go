@@ -45,6 +45,8 @@ type Stepper struct {
 	java *child.Process
 	// interruption returns why the context of Start has ended, or nil.
 	interruption func() error
+	// readOutline is [ReadOutline] within that context.
+	readOutline func() (*Outline, error)
 	// scratch is the temporary folder with the modules.
 	scratch string
 	// limit is the time for one evaluation.
@@ -71,6 +73,7 @@ func Start(
 	s := &Stepper{
 		Spec: spec, Outline: outline, scratch: scratch, limit: limit, unevaluated: map[Place]string{},
 		interruption: func() error { return context.Cause(ctx) },
+		readOutline:  func() (*Outline, error) { return ReadOutline(ctx, tools, spec) },
 	}
 	if err := s.start(ctx, tools); err != nil {
 		return nil, multierr.Append(err, s.Close())
@@ -119,6 +122,14 @@ func (s *Stepper) start(ctx context.Context, tools *tlc.Tools) error {
 	}
 	s.parts = ready.Parts
 	return nil
+}
+
+// NeedOutline reads the outline, unless [Start] was given one. That takes a further run of Java.
+func (s *Stepper) NeedOutline() (err error) {
+	if s.Outline == nil {
+		s.Outline, err = s.readOutline()
+	}
+	return err
 }
 
 // Close ends the evaluator and removes its files.

@@ -5,7 +5,6 @@ import (
 
 	"github.com/viewstamp/viewstamp/internal/tla/steplog"
 	"github.com/viewstamp/viewstamp/internal/tla/term"
-	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // This file has the questions about a saved run, which the specification may no longer allow.
@@ -43,22 +42,6 @@ func (s *Stepper) Ranges(step *Derived, from *term.Term) ([]Range, error) {
 	var answer struct{ Ranges []Range }
 	err := s.askExactly("ranges", step.Number, steplog.Call{}, from, nil, &answer)
 	return answer.Ranges, err
-}
-
-// Forever is the verdict on a behaviour that ends in a loop.
-type Forever struct {
-	// Unfair is a temporal conjunct of the specification that excludes the behaviour, or nil.
-	Unfair *Falsehood
-	// Violated lists the false properties of the cfg, unless the behaviour is excluded.
-	Violated []string
-}
-
-// JudgeLoop evaluates the temporal formulas on a behaviour in which the state with the index loop
-// follows the last one.
-func (s *Stepper) JudgeLoop(states []State, loop int) (f Forever, err error) {
-	numbers := lists.Map(states, func(state State) any { return state })
-	err = s.ask(request("lasso", State(loop), Query{Call: steplog.Call{Args: numbers}}), &f)
-	return f, err
 }
 
 // Restriction returns the name of the specification if it has a conjunct such as []P, which

@@ -4,9 +4,12 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 
 	"github.com/viewstamp/viewstamp/internal/check/runner"
 	"github.com/viewstamp/viewstamp/internal/tla/steplog"
+	"github.com/viewstamp/viewstamp/internal/tla/term"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // State is the number of a state. Equal states have equal numbers.
@@ -21,6 +24,8 @@ type Query struct {
 
 	// Explain asks for [Answer.Obstacle]. It makes the query slower.
 	Explain bool
+	// InTLA gives the values in that obstacle as terms, and not as a log would have them.
+	InTLA bool
 	// Waive ignores the action's false guards that read variables, and also ignores State and the
 	// invariants. A step that cannot be completed without its guard leaves the state as it is.
 	Waive bool
@@ -100,6 +105,8 @@ type Cause struct {
 	Path []any
 	// Offered is the specification's value at Path, or the arguments of the call.
 	Offered any
+	// Whole is the value of the variable at which Path begins. It is nil without [Query.InTLA].
+	Whole *term.Term
 	// Invariant is the name in the cfg of the broken formula. Unless that is an INVARIANT, Place is
 	// the broken part of it.
 	Invariant string
@@ -221,12 +228,40 @@ func (s *Stepper) query(verb string, from State, q Query) (Answer, error) {
 	for _, part := range answer.Unevaluated {
 		s.unevaluated[part.Place] = runner.OneLine(part.Error)
 	}
+	for i := 0; q.InTLA && i < len(answer.Obstacle.Causes); i++ {
+		answer.Obstacle.Causes[i].parseValues()
+	}
 	return answer.Answer, err
+}
+
+// parseValues turns the texts in TLA+ into terms.
+func (c *Cause) parseValues() {
+	for i := range c.Operands {
+		c.Operands[i].Value = parsed(c.Operands[i].Value)
+	}
+	for name, value := range c.With { //nolint:maporder // It only replaces each value.
+		c.With[name] = parsed(value)
+	}
+	c.Args, c.Offered = lists.Map(c.Args, parsed), parsed(c.Offered)
+}
+
+func parsed(value any) any {
+	switch value := value.(type) {
+	case string:
+		return term.Parse(value)
+	case []any:
+		return lists.Map(value, parsed)
+	}
+	return value
 }
 
 // request returns the line that Request.java reads.
 func request(verb string, from State, q Query) []byte {
-	line := fmt.Appendf(nil, "%s %d %t %t %t %t", verb, from, q.Explain, q.Waive, q.Label,
+	reasons := strconv.FormatBool(q.Explain)
+	if q.Explain && q.InTLA {
+		reasons = "tla"
+	}
+	line := fmt.Appendf(nil, "%s %d %s %t %t %t", verb, from, reasons, q.Waive, q.Label,
 		q.IgnoreInvariants)
 	return append(someEntries.appendEntries(appendCall(line, q.Call), q.State), '\n')
 }

@@ -145,6 +145,9 @@ final class Claims {
 
   /** Returns the level of a formula. SANY's own level leaves out that of the parameters. */
   int level(SemanticNode node, Context c) {
+    if (node instanceof SubstInNode) { // TLC makes some itself, which have no level.
+      return level(Syntax.body(node), syntax.inside(node, c));
+    }
     int level = ((LevelNode) node).getLevel();
     for (SymbolNode parameter : ((LevelNode) node).getLevelParams()) {
       Object meaning = c.lookup(parameter);

@@ -67,6 +67,9 @@ final class Derivation {
     /** The formulas that may be false in a derivation. */
     List<SemanticNode> excused = List.of();
 
+    /** Has the choices of the one path that a derivation must follow, or is null. */
+    List<Walk.Turn> turns;
+
     /** Whether the search is within that call. */
     private boolean isInTarget;
 
@@ -181,7 +184,8 @@ final class Derivation {
 
     private Derivation either(OpApplNode node, Context c) {
       for (SemanticNode disjunct : node.getArgs()) {
-        Derivation part = findBranch(node, disjunct, c);
+        boolean isOnPath = turns == null || turns.stream().anyMatch(turn -> turn.node == disjunct);
+        Derivation part = isOnPath ? findBranch(node, disjunct, c) : null;
         if (part != null) {
           return new Derivation(Form.CHOICE, node, c).leadingTo(part);
         }
@@ -203,7 +207,8 @@ final class Derivation {
     }
 
     private Derivation exists(OpApplNode node, Context c) {
-      IContextEnumerator all = tool.contexts(node, c, from, to, EvalControl.Clear);
+      IContextEnumerator all =
+          turns == null ? tool.contexts(node, c, from, to, EvalControl.Clear) : chosen(node, c);
       for (Context bound = all.nextElement(); bound != null; bound = all.nextElement()) {
         Derivation part = fitsChoices(node, bound) ? find(node.getArgs()[0], bound) : null;
         if (part != null) {
@@ -213,6 +218,44 @@ final class Derivation {
         }
       }
       return null;
+    }
+
+    /** Lists the values that the path has given to the names of a quantifier. */
+    private IContextEnumerator chosen(OpApplNode quantifier, Context c) {
+      Iterator<Walk.Turn> all =
+          turns.stream()
+              .filter(turn -> turn.node == quantifier.getArgs()[0] && turn.bound != null)
+              .filter(turn -> offers(quantifier, c, turn.bound))
+              .iterator();
+      return () -> {
+        if (!all.hasNext()) {
+          return null;
+        }
+        Context values = all.next().bound; // It may cache values of this step, so it is not kept.
+        Context bound = c;
+        for (FormalParamNode name : Syntax.boundNames(quantifier)) {
+          bound = bound.cons(name, values.lookup(name));
+        }
+        return bound;
+      };
+    }
+
+    /** Reports whether the sets of a quantifier have the values that a context gives its names. */
+    boolean offers(OpApplNode quantifier, Context c, Context bound) {
+      for (int i = 0; i < quantifier.getBdedQuantBounds().length; i++) {
+        Value set = value(quantifier.getBdedQuantBounds()[i], c);
+        Value[] chosen =
+            Arrays.stream(quantifier.getBdedQuantSymbolLists()[i])
+                .map(name -> (Value) bound.lookup(name))
+                .toArray(Value[]::new);
+        if (quantifier.isBdedQuantATuple()[i]) {
+          chosen = new Value[] {new TupleValue(chosen)};
+        }
+        if (!Arrays.stream(chosen).allMatch(set::member)) {
+          return false;
+        }
+      }
+      return true;
     }
 
     boolean holds(SemanticNode node, Context c) {

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import tla2sany.semantic.SemanticNode;
 import tla2sany.st.Location;
 import tlc2.value.impl.*;
@@ -75,8 +76,12 @@ final class Json {
   }
 
   static String named(Map<String, Value> values) {
+    return named(values, Json::value);
+  }
+
+  static String named(Map<String, Value> values, Function<Value, String> json) {
     List<String> fields = new ArrayList<>();
-    values.forEach((name, v) -> fields.add(string(name) + ":" + value(v)));
+    values.forEach((name, v) -> fields.add(string(name) + ":" + json.apply(v)));
     return "{" + String.join(",", fields) + "}";
   }
 

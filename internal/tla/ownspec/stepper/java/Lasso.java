@@ -4,20 +4,20 @@ import static tlc2.tool.ToolGlobals.*;
 
 import java.util.*;
 import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import tla2sany.semantic.*;
 import tlc2.tool.*;
 import tlc2.util.Context;
-import tlc2.value.impl.Value;
 
 /**
  * Evaluates temporal formulas on a behaviour that ends in a loop. If state 2 follows state 4, then
- * []P holds in state 3 if P holds in the states 2 to 4.
+ * []P holds in state 3 if P holds in the states 2 to 4. A run that stutters is a loop of one state.
  */
 final class Lasso {
-  private final Tool tool;
-  private final Syntax syntax;
-  private final Claims claims;
+  final Tool tool;
+  final Syntax syntax;
+  final Claims claims;
   private final List<TLCState> states;
 
   /** The index of the state that follows the last one. */
@@ -31,12 +31,11 @@ final class Lasso {
     this.loop = loop;
   }
 
-  /** Returns a Forever of retrace.go. */
+  /** Returns a Forever of loop.go. */
   String json() {
-    for (Action conjunct : tool.getTemporals()) {
-      if (!holds(conjunct.pred, conjunct.con, 0)) {
-        return Json.object("unfair", falsePart(conjunct.pred, conjunct.con, new ArrayList<>()));
-      }
+    String unfair = new Fairness(this).broken();
+    if (unfair != null) {
+      return Json.object("unfair", unfair);
     }
     List<String> violated = new ArrayList<>();
     claims.properties.forEach(
@@ -48,35 +47,9 @@ final class Lasso {
     return Json.object("violated", Json.array(violated));
   }
 
-  /** Returns the first false conjunct of a false formula, as a Falsehood of exact.go. */
-  private String falsePart(SemanticNode node, Context c, List<String> with) {
-    Action inner = claims.open(node, c);
-    if (inner != null) {
-      return falsePart(inner.pred, inner.con, with);
-    }
-    OpApplNode application = (OpApplNode) node;
-    int opcode = Syntax.opcode(application);
-    if (opcode == OPCODE_cl || opcode == OPCODE_land) {
-      for (SemanticNode conjunct : application.getArgs()) {
-        if (!holds(conjunct, c, 0)) {
-          return falsePart(conjunct, c, with);
-        }
-      }
-    } else if (opcode == OPCODE_bf) {
-      Context bound = binding(application, c, 0, false);
-      for (FormalParamNode[] names : application.getBdedQuantSymbolLists()) {
-        for (FormalParamNode name : names) {
-          with.add(Naming.binding(name, Exact.json((Value) bound.lookup(name))));
-        }
-      }
-      return falsePart(application.getArgs()[0], bound, with);
-    }
-    return Json.object("place", Json.place(node), "with", Json.array(with));
-  }
-
   /** Evaluates a formula on the behaviour that begins at the index i. */
-  private boolean holds(SemanticNode node, Context c, int i) {
-    if (claims.level(node, c) < LevelConstants.TemporalLevel) {
+  boolean holds(SemanticNode node, Context c, int i) {
+    if (!isTemporal(node, c)) {
       return step(i).holds(node, c);
     }
     Action inner = claims.open(node, c);
@@ -94,9 +67,9 @@ final class Lasso {
         return future(i)
             .allMatch(k -> !holds(x[0], c, k) || future(k).anyMatch(m -> holds(x[1], c, m)));
       case OPCODE_wf:
-        return isTaken(x[1], x[0], c) || !future(loop).allMatch(isEnabled(x[1], x[0], c));
+        return isTaken(application, c) || !loop().allMatch(isEnabled(application, c));
       case OPCODE_sf:
-        return isTaken(x[1], x[0], c) || future(loop).noneMatch(isEnabled(x[1], x[0], c));
+        return isTaken(application, c) || loop().noneMatch(isEnabled(application, c));
       case OPCODE_cl:
       case OPCODE_land:
         return Arrays.stream(x).allMatch(part -> holds(part, c, i));
@@ -114,36 +87,53 @@ final class Lasso {
       case OPCODE_nop:
         return holds(x[0], c, i);
       case OPCODE_bf:
-        return binding(application, c, i, false) == null;
+        return binding(application, c, i, bound -> !holds(x[0], bound, i)) == null;
       case OPCODE_be:
-        return binding(application, c, i, true) != null;
+        return binding(application, c, i, bound -> holds(x[0], bound, i)) != null;
       default:
         throw new IllegalArgumentException("cannot handle the temporal formula at " + node);
     }
   }
 
+  boolean isTemporal(SemanticNode node, Context c) {
+    return claims.level(node, c) >= LevelConstants.TemporalLevel;
+  }
+
   /** Lists the states from i on. It begins with the loop, which decides most formulas. */
-  private IntStream future(int i) {
+  IntStream future(int i) {
     return IntStream.iterate(states.size() - 1, k -> k >= Math.min(i, loop), k -> k - 1);
   }
 
-  private TLCState after(int i) {
-    return states.get(i + 1 < states.size() ? i + 1 : loop);
+  /** Lists the states of the loop, in order. */
+  IntStream loop() {
+    return IntStream.range(loop, states.size());
   }
 
-  private Derivation.Finder step(int i) {
-    return new Derivation.Finder(tool, syntax, states.get(i), after(i));
+  /** Returns the index of the state that follows the one at i. */
+  int after(int i) {
+    return i + 1 < states.size() ? i + 1 : loop;
   }
 
-  /** Reports whether the loop has a step of an action that changes a subscript. */
-  private boolean isTaken(SemanticNode action, SemanticNode subscript, Context c) {
-    IntPredicate changes =
-        k -> !tool.eval(subscript, c, states.get(k)).equals(tool.eval(subscript, c, after(k)));
-    return future(loop).filter(changes).anyMatch(k -> step(k).find(action, c) != null);
+  /** Returns the step from the state at i. */
+  Derivation.Finder step(int i) {
+    return new Derivation.Finder(tool, syntax, states.get(i), states.get(after(i)));
   }
 
-  private IntPredicate isEnabled(SemanticNode action, SemanticNode subscript, Context c) {
-    ExprNode changes = (ExprNode) subscript;
+  private boolean isTaken(OpApplNode fairness, Context c) {
+    return loop().anyMatch(k -> satisfies(step(k), fairness, c));
+  }
+
+  /** Reports whether a step is one of A that changes v, for WF_v(A) or SF_v(A). */
+  boolean satisfies(Derivation.Finder step, OpApplNode fairness, Context c) {
+    SemanticNode subscript = fairness.getArgs()[0];
+    return !tool.eval(subscript, c, step.from).equals(tool.eval(subscript, c, step.to))
+        && step.find(fairness.getArgs()[1], c) != null;
+  }
+
+  /** Tests whether a state has such a step. */
+  IntPredicate isEnabled(OpApplNode fairness, Context c) {
+    ExprNode changes = (ExprNode) fairness.getArgs()[0];
+    SemanticNode action = fairness.getArgs()[1];
     // As in TLC, the action may then assign a variable that an INSTANCE maps to an expression.
     Context branch = Context.branch(c);
     return k ->
@@ -152,15 +142,32 @@ final class Lasso {
             != null;
   }
 
-  /** Returns the first context in which the body of a quantifier has the value truth, or null. */
-  private Context binding(OpApplNode quantifier, Context c, int i, boolean truth) {
+  /** Returns the first context with values of a quantifier's names that passes a test, or null. */
+  Context binding(OpApplNode quantifier, Context c, int i, Predicate<Context> test) {
     IContextEnumerator all =
         tool.contexts(quantifier, c, states.get(i), TLCState.Empty, EvalControl.Clear);
     for (Context bound = all.nextElement(); bound != null; bound = all.nextElement()) {
-      if (holds(quantifier.getArgs()[0], bound, i) == truth) {
+      if (test.test(bound)) {
         return bound;
       }
     }
     return null;
+  }
+
+  /** Notes a call on a way, with its constant arguments. It ignores any other formula. */
+  Way enter(Way way, SemanticNode node, Context c) {
+    OpDefNode callee = node instanceof OpApplNode ? syntax.definition((OpApplNode) node) : null;
+    if (callee == null) {
+      return way;
+    }
+    return way.enter(
+        (OpApplNode) node,
+        callee,
+        x -> claims.level(x, c) == LevelConstants.ConstantLevel ? step(0).json(x, c) : null);
+  }
+
+  /** Returns the numbers of some states as JSON. They count from 1. */
+  static String numbers(IntStream indexes) {
+    return Arrays.toString(indexes.map(i -> i + 1).toArray());
   }
 }

@@ -65,6 +65,22 @@ final class Naming {
     return named < 0 ? whole : calls.get(named);
   }
 
+  /**
+   * Returns the call that is an action of its own, or null if only the whole relation names the
+   * step. In Only(Inc) \/ Only(Dec), it moves the name on to Inc or Dec.
+   */
+  Derivation action() {
+    while (named >= 0 && named + 1 < calls.size() && takesAction(calls.get(named))) {
+      named++;
+    }
+    return named < roots ? null : calls.get(named);
+  }
+
+  private boolean takesAction(Derivation call) {
+    SemanticNode[] operands = ((OpApplNode) call.node).getArgs();
+    return Arrays.stream(operands).anyMatch(x -> !syntax.parts(x).isEmpty());
+  }
+
   /** isUnnamed says that d is in a branch of the whole relation that has called no action yet. */
   private Derivation mainPart(Derivation d, boolean isUnnamed) {
     for (Derivation part : d.parts) {

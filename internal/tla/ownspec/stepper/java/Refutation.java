@@ -3,6 +3,7 @@ package tlc2.tool.impl;
 import static tlc2.tool.ToolGlobals.*;
 
 import java.util.*;
+import java.util.stream.Collectors;
 import tla2sany.semantic.*;
 import tlc2.tool.*;
 import tlc2.util.Context;
@@ -19,15 +20,11 @@ final class Refutation {
 
   private final Tool tool;
   private final Syntax syntax;
-  private final Derivation.Finder finder;
-  private final TLCState from;
-  private final TLCState to;
 
-  /** The definitions on the way to the part. */
-  private final List<String> within = new ArrayList<>();
+  /** The states or steps in which the formula is false. Each part must be false in all of them. */
+  private final List<Derivation.Finder> steps;
 
-  /** The latest value of each name that a quantifier or a call on that way has bound. */
-  private final Map<String, String> bindings = new LinkedHashMap<>();
+  private final Way way;
 
   /** The formula to show. It keeps its quantifiers, premises and negations. */
   private SemanticNode shown;
@@ -49,18 +46,30 @@ final class Refutation {
   /** Whether a quantifier has bound a name, here or in a definition below. */
   private boolean hasWitness;
 
+  /** What Attempts has found as JSON, if the way has passed a false [A]_v. */
+  private String mapped;
+
+  private String attempts;
+
+  /** The keys of the entries that the formula reads, such as the 2 of pc[2]. */
+  private final Set<String> keys = new LinkedHashSet<>();
+
   /** to is TLCState.Empty, unless the formula is an action. */
   Refutation(Tool tool, Syntax syntax, TLCState from, TLCState to) {
+    this(tool, syntax, List.of(new Derivation.Finder(tool, syntax, from, to)), new Way());
+  }
+
+  /** way leads to the formula, and is continued. */
+  Refutation(Tool tool, Syntax syntax, List<Derivation.Finder> steps, Way way) {
     this.tool = tool;
     this.syntax = syntax;
-    this.finder = new Derivation.Finder(tool, syntax, from, to);
-    this.from = from;
-    this.to = to;
+    this.steps = steps;
+    this.way = way;
   }
 
   /** Returns a Falsehood of exact.go, or null if the formula holds. */
   String json(Action formula) {
-    if (finder.holds(formula.pred, formula.con)) {
+    if (steps.get(0).holds(formula.pred, formula.con)) {
       return null;
     }
     narrow(formula.pred, formula.con, false, true);
@@ -70,13 +79,33 @@ final class Refutation {
   private String json() {
     Map<String, String> values = new LinkedHashMap<>();
     describe(shown, shownContext, values);
-    return Json.object(
-        "place", Json.place(shown),
-        "within", Json.array(within),
-        "with", Json.array(bindings.values()),
+    return way.json(
+        shown,
         "outsider", outsider,
         "because", Json.array(because),
-        "operands", Json.array(values.values()));
+        "operands", Json.array(values.values()),
+        "keys", Json.array(keys),
+        "mapped", mapped,
+        "attempts", attempts);
+  }
+
+  /** Reports whether a formula has the value truth in each step. */
+  private boolean is(SemanticNode node, Context c, boolean truth) {
+    try {
+      return steps.stream().allMatch(step -> step.holds(node, c) == truth);
+    } catch (RuntimeException e) { // In one of several steps, an earlier conjunct protects it.
+      return false;
+    }
+  }
+
+  /** Returns the value of an expression in each step, as JSON. */
+  private List<String> valuesOf(SemanticNode node, Context c) {
+    return steps.stream().map(step -> step.json(node, c)).collect(Collectors.toList());
+  }
+
+  /** Returns what all steps have in common, or null. */
+  private static String common(List<String> values) {
+    return new HashSet<>(values).size() == 1 ? values.get(0) : null;
   }
 
   /**
@@ -103,10 +132,13 @@ final class Refutation {
     } else if (truth) {
       findWitnesses(application, c);
     } else if (opcode == OPCODE_in || opcode == OPCODE_subseteq) {
-      Value set = finder.value(operands[1], c);
-      Value wanted = opcode == OPCODE_in ? set : new SubsetValue(set);
-      String way = Membership.json(finder.value(operands[0], c), wanted);
-      outsider = Json.object("place", Json.place(operands[0]), "way", way);
+      List<String> ways = new ArrayList<>();
+      for (Derivation.Finder step : steps) {
+        Value set = step.value(operands[1], c);
+        Value wanted = opcode == OPCODE_in ? set : new SubsetValue(set);
+        ways.add(Membership.json(step.value(operands[0], c), wanted));
+      }
+      outsider = Json.object("place", Json.place(operands[0]), "way", common(ways));
     } else if (opcode == OPCODE_dl || opcode == OPCODE_lor) {
       isSettled = true; // ~P \/ \A x \in S : Q is an implication, and its x is worth showing.
       narrow(operands[operands.length - 1], c, false, false);
@@ -115,19 +147,33 @@ final class Refutation {
     } else if (syntax.definition(application) != null) {
       enter(application, c, false);
     } else if (opcode == OPCODE_sa) {
+      findAttempts(operands[0], c);
       narrow(operands[0], c, false, true);
     } else if (opcode == OPCODE_implies) {
       narrow(operands[1], c, false, false);
     } else if (opcode == OPCODE_cl || opcode == OPCODE_land) {
       Arrays.stream(operands)
-          .filter(conjunct -> !finder.holds(conjunct, c))
+          .filter(conjunct -> is(conjunct, c, false))
           .findFirst()
           .ifPresent(conjunct -> narrow(conjunct, c, false, isOwn || operands.length > 1));
     } else if (opcode == OPCODE_ite || opcode == OPCODE_case) {
       Syntax.arms(application).stream()
-          .filter(arm -> arm[0] == null || finder.holds(arm[0], c))
+          .filter(arm -> arm[0] == null || !is(arm[0], c, false))
           .findFirst()
+          .filter(arm -> arm[0] == null || is(arm[0], c, true))
           .ifPresent(arm -> narrow(arm[1], c, false, true));
+    }
+  }
+
+  private void findAttempts(SemanticNode relation, Context c) {
+    try {
+      if (steps.size() == 1) {
+        Attempts found = new Attempts(tool, syntax, steps.get(0), relation, c);
+        mapped = found.mapped();
+        attempts = found.json();
+      }
+    } catch (RuntimeException | StackOverflowError e) {
+      // A replay takes its verdict from this answer, so a mere detail must not make it an error.
     }
   }
 
@@ -141,11 +187,11 @@ final class Refutation {
       }
     } else if (opcode == OPCODE_dl || opcode == OPCODE_lor) {
       Arrays.stream(node.getArgs())
-          .filter(disjunct -> finder.holds(disjunct, c))
+          .filter(disjunct -> is(disjunct, c, true))
           .findFirst()
           .ifPresent(disjunct -> narrow(disjunct, c, true, false));
     } else if (syntax.definition(node) != null && depth < DEPTH_MAX) {
-      Refutation inner = new Refutation(tool, syntax, from, to);
+      Refutation inner = new Refutation(tool, syntax, steps, new Way());
       inner.depth = depth + 1;
       inner.isSettled = true;
       inner.enter(node, c, true);
@@ -159,13 +205,14 @@ final class Refutation {
   /** Finds the values for which the body of a quantifier has the value truth. */
   private void bind(OpApplNode quantifier, Context c, boolean truth) {
     SemanticNode body = quantifier.getArgs()[0];
-    IContextEnumerator all = tool.contexts(quantifier, c, from, to, EvalControl.Clear);
+    Derivation.Finder first = steps.get(0);
+    IContextEnumerator all = tool.contexts(quantifier, c, first.from, first.to, EvalControl.Clear);
     for (Context bound = all.nextElement(); bound != null; bound = all.nextElement()) {
-      if (finder.holds(body, bound) == truth) {
-        for (FormalParamNode[] names : quantifier.getBdedQuantSymbolLists()) {
-          for (FormalParamNode name : names) {
-            note(name, Exact.json((Value) bound.lookup(name)));
-          }
+      Context values = bound;
+      if (is(body, bound, truth)
+          && steps.stream().skip(1).allMatch(step -> step.offers(quantifier, c, values))) {
+        for (FormalParamNode name : Syntax.boundNames(quantifier)) {
+          note(name, Exact.json((Value) bound.lookup(name)));
         }
         hasWitness = true;
         narrow(body, bound, truth, false);
@@ -176,22 +223,22 @@ final class Refutation {
 
   private void enter(OpApplNode call, Context c, boolean truth) {
     OpDefNode callee = syntax.definition(call);
-    within.add(Json.string(Syntax.name(call)));
+    way.within.add(Json.string(Syntax.name(call)));
     for (int i = 0; i < callee.getArity(); i++) {
-      note(callee.getParams()[i], finder.json(call.getArgs()[i], c));
+      note(callee.getParams()[i], common(valuesOf(call.getArgs()[i], c)));
     }
-    // Without the cache, a recursion would evaluate its arguments exponentially often.
-    narrow(callee.getBody(), tool.getOpContext(callee, call.getArgs(), c, true), truth, true);
+    // Without the cache, a recursion would evaluate its arguments exponentially often. But the
+    // cache has the value in one step only.
+    Context inner = tool.getOpContext(callee, call.getArgs(), c, steps.size() == 1);
+    narrow(callee.getBody(), inner, truth, true);
   }
 
   private void note(SymbolNode name, String value) {
-    if (value != null) {
-      // Two conjuncts of the formula on show may each bind an m.
-      String key = name.getName() + (isSettled ? name.getLocation().toString() : "");
-      if (isSettled) {
-        bindings.remove(name.getName().toString());
-      }
-      bindings.put(key, Naming.binding(name, value));
+    if (!isSettled) {
+      way.note(name, value);
+    } else if (value != null) { // Two conjuncts of the formula on show may each bind an m.
+      way.note(name, null);
+      way.bindings.put(name.getName() + " " + name.getLocation(), Naming.binding(name, value));
     }
   }
 
@@ -205,17 +252,28 @@ final class Refutation {
     }
     OpApplNode application = (OpApplNode) node;
     boolean isValue = Syntax.isLookup(application) || syntax.definition(application) != null;
-    String value = isValue ? finder.json(node, c) : null;
-    if (value != null) {
+    List<String> all = isValue ? valuesOf(node, c) : null;
+    if (all != null && !all.contains(null)) {
       boolean isConstant =
           application.getArgs().length == 0
               && application.getLevel() == LevelConstants.ConstantLevel
               && Syntax.binding(node, c) == null;
       String place = Json.place(node);
-      values.put(place, Json.object("place", place, "value", value, "isConstant", isConstant));
+      values.put(
+          place, Json.object("place", place, "values", Json.array(all), "isConstant", isConstant));
+      addKeys(application, c);
       return;
     }
     Arrays.stream(application.getBdedQuantBounds()).forEach(set -> describe(set, c, values));
     Arrays.stream(application.getArgs()).forEach(operand -> describe(operand, c, values));
+  }
+
+  private void addKeys(SemanticNode node, Context c) {
+    int opcode = node instanceof OpApplNode ? Syntax.opcode((OpApplNode) node) : -1;
+    if (opcode == OPCODE_fa || opcode == OPCODE_rs) {
+      SemanticNode[] operands = ((OpApplNode) node).getArgs();
+      addKeys(operands[0], c);
+      Optional.ofNullable(common(valuesOf(operands[1], c))).ifPresent(keys::add);
+    }
   }
 }

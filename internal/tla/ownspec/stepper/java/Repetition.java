@@ -3,7 +3,6 @@ package tlc2.tool.impl;
 import java.util.*;
 import tla2sany.semantic.*;
 import tlc2.tool.*;
-import tlc2.value.impl.*;
 
 /** Takes a derived step again from another state, with the same branches and the same choices. */
 final class Repetition {
@@ -59,20 +58,6 @@ final class Repetition {
       return d.conditions.entrySet().stream()
           .allMatch(condition -> here.holds(condition.getKey(), d.context) == condition.getValue());
     }
-    OpApplNode quantifier = (OpApplNode) d.node;
-    for (int i = 0; i < quantifier.getBdedQuantBounds().length; i++) {
-      Value set = here.value(quantifier.getBdedQuantBounds()[i], d.context);
-      Value[] chosen =
-          Arrays.stream(quantifier.getBdedQuantSymbolLists()[i])
-              .map(name -> (Value) d.bound.lookup(name))
-              .toArray(Value[]::new);
-      if (quantifier.isBdedQuantATuple()[i]) {
-        chosen = new Value[] {new TupleValue(chosen)};
-      }
-      if (!Arrays.stream(chosen).allMatch(set::member)) {
-        return false;
-      }
-    }
-    return true;
+    return here.offers((OpApplNode) d.node, d.context, d.bound);
   }
 }

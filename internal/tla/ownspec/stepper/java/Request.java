@@ -1,10 +1,12 @@
 package tlc2.tool.impl;
 
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import tla2sany.semantic.SemanticNode;
 import tla2sany.semantic.SymbolNode;
+import tlc2.value.impl.Value;
 
 /** One line of input, as step.go writes it. */
 final class Request {
@@ -16,6 +18,9 @@ final class Request {
 
   /** Whether to say why attempts failed. */
   final boolean explains;
+
+  /** Whether those reasons have their values in TLA+, and not as a log would have them. */
+  final boolean inTla;
 
   /** Whether to go on after a false guard of the target. */
   final boolean waives;
@@ -50,7 +55,9 @@ final class Request {
     Iterator<String> words = Arrays.asList(line.split(" ")).iterator();
     verb = words.next();
     from = Integer.parseInt(words.next());
-    explains = Boolean.parseBoolean(words.next());
+    String reasons = words.next();
+    inTla = reasons.equals("tla");
+    explains = inTla || Boolean.parseBoolean(reasons);
     waives = Boolean.parseBoolean(words.next());
     labels = Boolean.parseBoolean(words.next());
     ignoresInvariants = Boolean.parseBoolean(words.next());
@@ -65,6 +72,17 @@ final class Request {
   /** Returns a request for all steps, with nothing logged. */
   static Request anyStep() {
     return new Request("step 0 false false false true s a0 m0 m0");
+  }
+
+  /** Writes a value for a reason. */
+  String json(Value v) {
+    return inTla ? Exact.json(v) : Json.value(v);
+  }
+
+  String json(Value[] values) {
+    List<String> all = new ArrayList<>();
+    Arrays.stream(values).forEach(v -> all.add(json(v)));
+    return Json.array(all);
   }
 
   /** Returns the logged value of a variable as a list of one, or null. */

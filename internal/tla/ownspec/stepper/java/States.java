@@ -54,6 +54,15 @@ final class States {
         });
   }
 
+  /** Returns a hash of a state, without giving it a number. */
+  long hash(TLCState state) {
+    long whole = 0;
+    for (OpDeclNode variable : state.getVars()) {
+      whole = Hasher.pair(whole, hasher.hash((Value) state.lookup(variable.getName())));
+    }
+    return whole;
+  }
+
   /** Returns a hash of the values that some formulas read in a state. */
   long hashOf(int number, Uses uses) {
     OpDeclNode[] variables = get(number).getVars();

@@ -126,9 +126,13 @@ public final class Stepper {
       case "blocked":
         return explainer.blocked(states.get(request.from), request, to -> fieldsFit(to, request));
       case "lasso":
-        List<TLCState> run = new ArrayList<>();
-        Arrays.stream(request.args).forEach(n -> run.add(states.get(Integer.parseInt(n.text))));
-        return new Lasso(tool, syntax, claims, run, request.from).json();
+        return lassoOf(request).json();
+      case "lapse":
+        SemanticNode property = claims.properties.get(request.target);
+        return Json.object(
+            "falsehood", property == null ? null : new Lapse(lassoOf(request)).json(property));
+      case "untaken":
+        return new Untaken(lassoOf(request), states).json();
       case "symmetry":
         symmetry = symmetryOf(request);
         windows.clear();
@@ -162,6 +166,13 @@ public final class Stepper {
         "partial", isPartial,
         "guessed", request.guessed == null ? null : Json.place(request.guessed),
         "obstacle", request.obstacles.json());
+  }
+
+  /** The request has the numbers of the states as arguments, and is about the start of the loop. */
+  private Lasso lassoOf(Request request) {
+    List<TLCState> run = new ArrayList<>();
+    Arrays.stream(request.args).forEach(n -> run.add(states.get(Integer.parseInt(n.text))));
+    return new Lasso(tool, syntax, claims, run, request.from);
   }
 
   /** The request has the logged strings as arguments, and the logged names as fields. */
@@ -239,7 +250,7 @@ public final class Stepper {
             "waived", Json.array(path.waived)));
   }
 
-  private static void requireComplete(TLCState state) {
+  static void requireComplete(TLCState state) {
     for (OpDeclNode variable : state.getVars()) {
       if (state.lookup(variable.getName()) == null) {
         throw new IllegalArgumentException(
@@ -335,7 +346,10 @@ public final class Stepper {
           () -> {
             List<String> path = new ArrayList<>(List.of(Json.string(name)));
             Value part = logged.misfit(valueOf(name, state), path);
-            return Json.object("path", Json.array(path), "offered", Json.value(part));
+            return Json.object(
+                "path", Json.array(path),
+                "offered", request.json(part),
+                "whole", request.inTla ? request.json(valueOf(name, state)) : null);
           });
     }
     return firstWrong < 0;

@@ -91,6 +91,13 @@ final class Syntax {
     return symbol instanceof FormalParamNode && symbol.getArity() == 0 ? c.lookup(symbol) : null;
   }
 
+  /** Returns the names that a quantifier binds. */
+  static List<FormalParamNode> boundNames(OpApplNode quantifier) {
+    List<FormalParamNode> all = new ArrayList<>();
+    Arrays.stream(quantifier.getBdedQuantSymbolLists()).forEach(x -> Collections.addAll(all, x));
+    return all;
+  }
+
   /** Reports whether an expression is a name, a primed name, a field or an entry of a function. */
   static boolean isLookup(OpApplNode node) {
     int opcode = opcode(node);

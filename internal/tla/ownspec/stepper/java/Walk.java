@@ -19,6 +19,19 @@ import tlc2.value.impl.*;
  * the way to the target stay in force. Each result is therefore a step of Next.
  */
 final class Walk {
+  /** A choice on a path: a disjunct, or the body of an \E with the values of its names. */
+  static final class Turn {
+    final SemanticNode node;
+
+    /** It is null for a disjunct. */
+    final Context bound;
+
+    Turn(SemanticNode node, Context bound) {
+      this.node = node;
+      this.bound = bound;
+    }
+  }
+
   /** One way through Next, as far as it has come. A change makes a copy. */
   static final class Path {
     /** The primed variables that have a value so far. It is null if the path is stuck. */
@@ -39,6 +52,9 @@ final class Walk {
     /** The first value of each name that the target has bound with \E. */
     Map<String, Value> choices = Map.of();
 
+    /** The choices so far, if Walk.notesTurns is set. */
+    List<Turn> turns = List.of();
+
     /** The call of the target. It is null until the path has reached one. */
     OpApplNode call;
 
@@ -53,6 +69,7 @@ final class Walk {
       p.waived = waived;
       p.excused = excused;
       p.choices = choices;
+      p.turns = turns;
       p.call = call;
       p.context = context;
       change.accept(p);
@@ -83,6 +100,9 @@ final class Walk {
 
   /** A path may pass so many false formulas of any kind. It is then no step of Next. */
   int excusesMax;
+
+  /** Whether each path lists its choices, so that a Derivation can follow it. */
+  boolean notesTurns;
 
   /** Whether the last call of bindings has taken values from the line, and not from their set. */
   private boolean isFromLine;
@@ -146,7 +166,7 @@ final class Walk {
       evaluate(node, c, role, p, then);
     } else if (opcode == OPCODE_dl || opcode == OPCODE_lor) {
       for (SemanticNode operand : operands) {
-        walk(operand, c, role, p, then);
+        walk(operand, c, role, turn(p, operand, null), then);
       }
     } else if (opcode == OPCODE_be) {
       exists(node, c, role, p, then);
@@ -155,6 +175,10 @@ final class Walk {
     } else if (opcode != OPCODE_in || !assign(node, c, p, then)) {
       evaluate(node, c, role, p, then);
     }
+  }
+
+  private Path turn(Path p, SemanticNode node, Context bound) {
+    return notesTurns ? p.with(q -> q.turns = append(p.turns, new Turn(node, bound))) : p;
   }
 
   /** Walks the conjuncts from i on. The one at index towards must lead to the target. */
@@ -241,7 +265,7 @@ final class Walk {
       }
       outcome = null;
       if (!looksAhead || mayFit(calls, bound, p)) {
-        walk(body, bound, role, chosen, then);
+        walk(body, bound, role, turn(chosen, body, bound), then);
       }
     }
     if (outcome != null) {
@@ -562,7 +586,7 @@ final class Walk {
       request.obstacles.add(
           Obstacles.CALL,
           1_000_000 + nearness,
-          () -> Json.object("place", Json.place(p.call), "offered", Json.values(values)));
+          () -> Json.object("place", Json.place(p.call), "offered", request.json(values)));
     }
     return fit;
   }
@@ -598,8 +622,8 @@ final class Walk {
               "place", Json.place(node),
               "outcome", Json.string(outcome),
               "operands", Json.array(values),
-              "args", Json.values(arguments(p)),
-              "with", Json.named(p.choices));
+              "args", request.json(arguments(p)),
+              "with", Json.named(p.choices, request::json));
         });
   }
 
@@ -611,7 +635,7 @@ final class Walk {
     OpApplNode application = (OpApplNode) node;
     Value v = Syntax.isLookup(application) ? valueOf(node, c, p) : null;
     if (v != null) {
-      values.add(Json.object("place", Json.place(node), "value", Json.value(v)));
+      values.add(Json.object("place", Json.place(node), "value", request.json(v)));
       return;
     }
     for (SemanticNode set : application.getBdedQuantBounds()) {

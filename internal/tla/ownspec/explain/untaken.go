@@ -1,0 +1,219 @@
+package explain
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/viewstamp/viewstamp/internal/tla/ownspec/stepper"
+	"github.com/viewstamp/viewstamp/internal/tla/term"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
+)
+
+// A run may go on forever only if the specification's fairness lets it leave some actions undone.
+// This file lists those actions, with the reason. Untaken.java and Fairness.java find both.
+
+const (
+	// untakenMax bounds the list. A reader looks for the actions of one process, which come first.
+	untakenMax = 10
+	// excusesMax bounds the conditions of fairness that the text shows for one action.
+	excusesMax = 3
+)
+
+// The reasons for which a loop need not take an action.
+const (
+	// Unfair says that no step which the action could take in the loop satisfies any fairness.
+	Unfair = "unfair"
+	// Weak says that a condition is weak, and is disabled in a state of the loop.
+	Weak = "weak"
+	// Shared says that a condition covers other actions too, and that a step of the loop satisfies it.
+	Shared = "shared"
+)
+
+// Untaken is an action that could change a state of the loop, and that the loop never takes.
+type Untaken struct {
+	Action string       `json:"action"`
+	Args   []*term.Term `json:"args,omitempty"`
+	// Process is the name of a PlusCal process. The action is then a label of it.
+	Process string `json:"process,omitempty"`
+	// Branch is the formula if only a branch of the action is meant, and With has its bound values.
+	Branch string            `json:"branch,omitempty"`
+	With   []stepper.Binding `json:"with,omitempty"`
+	Place  string            `json:"place"`
+	// PossibleIn lists the states of the loop that the action could change.
+	PossibleIn []int `json:"possible_in"`
+	// Reason is Unfair, or the reason of the first condition. It is empty if it is unknown.
+	Reason string `json:"reason,omitempty"`
+	// Fairness has each condition that covers the action.
+	Fairness []Condition `json:"fairness,omitempty"`
+
+	// actors has the process that would take the step, and then the arguments and choices.
+	actors []*term.Term
+	// isLong says that Branch has several lines.
+	isLong bool
+}
+
+// Condition is a WF or an SF of the specification, and why the loop satisfies it.
+type Condition struct {
+	Formula string            `json:"formula"`
+	Place   string            `json:"place"`
+	With    []stepper.Binding `json:"with,omitempty"`
+	// Reason is Weak or Shared.
+	Reason string `json:"reason"`
+	// DisabledIn is the state for Weak. SatisfiedBy is the state after the step for Shared.
+	DisabledIn  int `json:"disabled_in,omitempty"`
+	SatisfiedBy int `json:"satisfied_by,omitempty"`
+
+	// isLong says that Formula has several lines.
+	isLong bool
+}
+
+func (x *explainer) findUntaken() {
+	var stall stepper.Stall
+	x.Loop.isJudged = x.ask("the actions that the loop never takes are missing", func() error {
+		l, err := x.lasso()
+		if err == nil {
+			stall, err = x.spec.FindUntaken(l)
+		}
+		return err
+	})
+	if !x.Loop.isJudged {
+		return
+	}
+	all := lists.Map(stall.Untaken, func(u stepper.Untaken) *Untaken {
+		return x.untakenOf(u, stall.Unknown == nil)
+	})
+	if slices.ContainsFunc(all, func(u *Untaken) bool { return u.Reason == "" }) {
+		x.note("some actions have no reason: the conjunct at %v is no WF or SF, and may cover them",
+			stall.Unknown)
+	}
+	subjects := x.Fault.subjects()
+	slices.SortStableFunc(all, func(a, b *Untaken) int {
+		// An action with fairness is one that the author expects to happen.
+		return cmp.Or(cmp.Compare(a.rank(subjects), b.rank(subjects)),
+			cmp.Compare(min(len(b.Fairness), 1), min(len(a.Fairness), 1)))
+	})
+	x.Loop.Untaken = all[:min(len(all), untakenMax)]
+	x.Loop.MoreUntaken = len(all) - len(x.Loop.Untaken)
+	x.findBlocked(subjects)
+}
+
+// rank is lowest for an action of the first subject, and highest for one that names no subject.
+func (u *Untaken) rank(subjects []*term.Term) int {
+	for i, subject := range subjects {
+		isSubject := func(t *term.Term) bool { return t.String() == subject.Text }
+		if at := slices.IndexFunc(u.actors, isSubject); at >= 0 {
+			return 2*i + min(at, 1)
+		}
+	}
+	return 2 * len(subjects)
+}
+
+// untakenOf names an action. knowsAll says that each temporal conjunct is a WF or an SF.
+func (x *explainer) untakenOf(found stepper.Untaken, knowsAll bool) *Untaken {
+	d := found.Step
+	call := d.Whole
+	if d.Named >= 0 {
+		call = d.Calls[d.Named]
+	}
+	u := &Untaken{PossibleIn: found.PossibleIn}
+	before := x.run.States[found.PossibleIn[0]-1]
+	if label := labelAmong(d.Calls, before); label >= 0 {
+		if self := selfOf(d.Calls[label], before); self != nil {
+			u.actors = append(u.actors, self)
+		}
+		if label == d.Named && label > d.Roots {
+			u.Process = d.Calls[label-1].Name
+		}
+	}
+	if b := found.Branch; b != nil {
+		call.Place, call.With = b.Place, b.With
+		u.Branch, u.With, u.isLong = x.modules.Quote(b.Place), b.With, b.Place.Line < b.Place.LastLine
+	}
+	u.Action, u.Args, u.Place = cmp.Or(call.Name, "Next"), call.Args, call.Place.String()
+	u.actors = append(u.actors, (&Step{Args: call.Args, With: call.With}).inputs()...)
+	for _, e := range found.Excuses {
+		c := Condition{
+			Formula: x.modules.Quote(e.Place), Place: e.Place.String(), With: e.With, Reason: Shared,
+			DisabledIn: e.DisabledIn, SatisfiedBy: e.SatisfiedBy, isLong: e.Place.Line < e.Place.LastLine,
+		}
+		if e.DisabledIn > 0 {
+			c.Reason = Weak
+		}
+		u.Fairness, u.Reason = append(u.Fairness, c), cmp.Or(u.Reason, c.Reason)
+	}
+	if knowsAll {
+		u.Reason = cmp.Or(u.Reason, Unfair)
+	}
+	return u
+}
+
+// untakenLines says why the run may go on as it does.
+func (e *Explanation) untakenLines() (lines []string) {
+	switch l := e.Loop; {
+	case !l.isJudged:
+		return nil
+	case len(l.Untaken) > 0:
+		lines = []string{"possible, but never taken:"}
+	case l.Step == nil:
+		return []string{fmt.Sprintf("no action can change state %d", l.To)}
+	default:
+		return []string{"the loop takes each action that could change one of its states"}
+	}
+	for _, u := range e.Loop.Untaken {
+		lines = append(lines, fmt.Sprintf("  %s  (%s; possible in %s)", u.label(), u.Place,
+			statesText(u.PossibleIn)))
+		if u.Reason == Unfair {
+			lines = append(lines, "    no fairness covers it there")
+		}
+		for _, c := range u.Fairness[:min(len(u.Fairness), excusesMax)] {
+			lines = append(lines, "    "+e.excuseText(c))
+		}
+		if more := len(u.Fairness) - excusesMax; more > 0 {
+			lines = append(lines, fmt.Sprintf("    and %d more", more))
+		}
+	}
+	if e.Loop.MoreUntaken > 0 {
+		lines = append(lines, fmt.Sprintf("  and %d more", e.Loop.MoreUntaken))
+	}
+	return lines
+}
+
+func (u *Untaken) label() string {
+	if u.Branch == "" {
+		return (&Step{Action: u.Action, Args: u.Args, Process: u.Process}).label(argumentMax)
+	}
+	text := "a branch of " + u.Action
+	if !u.isLong {
+		text += ": " + cut(u.Branch, argumentMax)
+	}
+	return withValues(text, u.With)
+}
+
+func withValues(text string, with []stepper.Binding) string {
+	if len(with) > 0 {
+		text += " with " + bindings(with, argumentMax)
+	}
+	return text
+}
+
+func (e *Explanation) excuseText(c Condition) string {
+	formula := c.Formula
+	if c.isLong {
+		formula = "the condition"
+	}
+	formula = withValues(formula, c.With) + " (" + c.Place + ")"
+	if c.Reason == Weak {
+		return fmt.Sprintf("its fairness is weak: %s is disabled in state %d", formula, c.DisabledIn)
+	}
+	step, direction := e.stepOf(c.SatisfiedBy), "to"
+	if c.SatisfiedBy == e.Loop.To {
+		step, direction = e.Loop.Step, "back to"
+	}
+	text := fmt.Sprintf("its fairness covers several actions: %s is satisfied by the step %s state %d",
+		formula, direction, c.SatisfiedBy)
+	if step.derived != nil {
+		text += ", " + step.label(argumentMax)
+	}
+	return text
+}

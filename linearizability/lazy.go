@@ -132,6 +132,8 @@ type lazySearch struct {
 	kinds []pendingKind
 	// entered has the last place that was entered with each key.
 	entered map[uint64]*place
+	// spare is a place that was skipped, or nil. Most are, so the next place reuses its memory.
+	spare *place
 	// current is the place about whose state the search last asked the model.
 	current *place
 	// furthest is the place whose next return is the latest, or the one that completes an order.
@@ -199,7 +201,7 @@ func (l *lazySearch) successor(p *place) *place {
 		i := p.tried
 		p.tried++
 		if p.running[i].satisfied && (i == 0 || l.holdsUpItsClient(p, p.running[i])) {
-			return p.without(i)
+			return l.without(p, i)
 		}
 	}
 	for p.tried < 2*n {
@@ -209,7 +211,7 @@ func (l *lazySearch) successor(p *place) *place {
 			continue
 		}
 		if state, changes := l.try(p, &p.running[i]); changes {
-			next := p.without(i)
+			next := l.without(p, i)
 			next.change(p.running[i].candidate, l.known(state))
 			return next
 		}
@@ -218,16 +220,21 @@ func (l *lazySearch) successor(p *place) *place {
 }
 
 // follower returns a place that follows p, and is like it.
-func (p *place) follower() *place {
-	return &place{
-		before: p, state: p.state, running: slices.Clone(p.running), spent: p.spent, changedBy: -1,
-		called: p.called, pending: p.pending, merit: p.merit, leftHash: p.leftHash,
+func (l *lazySearch) follower(p *place) *place {
+	next := l.spare
+	if l.spare = nil; next == nil {
+		next = new(place)
 	}
+	*next = place{
+		before: p, state: p.state, running: append(next.running[:0], p.running...), spent: p.spent,
+		changedBy: -1, called: p.called, pending: p.pending, merit: p.merit, leftHash: p.leftHash,
+	}
+	return next
 }
 
 // without returns the place after one operation has left.
-func (p *place) without(i int32) *place {
-	next := p.follower()
+func (l *lazySearch) without(p *place, i int32) *place {
+	next := l.follower(p)
 	next.running = slices.Delete(next.running, int(i), int(i)+1)
 	next.leftHash += hashOfCandidate(p.running[i].candidate)
 	next.merit++
@@ -301,6 +308,7 @@ func (l *lazySearch) enter(p *place) bool {
 	p.alike = l.entered[key]
 	for earlier := p.alike; earlier != nil; earlier = earlier.alike {
 		if l.stopped() || l.covers(earlier, p) {
+			l.spare = p
 			return false
 		}
 		if l.collisions++; l.collisions%lazyCollisionsPerStep == 0 {

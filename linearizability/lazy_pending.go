@@ -87,7 +87,7 @@ func (l *lazySearch) listPending() {
 // so that a place with a thousand useless ones needs only ten turns on the agenda.
 func (l *lazySearch) usePending(p *place) *place {
 	for range p.pending - p.untried + 1 {
-		if p.untried == 0 || l.stopped() {
+		if p.untried == 0 {
 			break
 		}
 		p.untried--
@@ -111,10 +111,10 @@ func (l *lazySearch) after(p *place, o pendingOperation) *place {
 		return nil
 	}
 	state := l.effect(p.state, o.kind)
-	if state == p.state || l.holds(func() bool { return l.isUnnoticed(p, state) }) {
+	if state == p.state || l.holds(func() bool { return l.isUnnoticed(p, o.kind) }) {
 		return nil
 	}
-	next := p.follower()
+	next := l.follower(p)
 	next.change(first, state)
 	next.merit -= p.price(o)
 	if !l.holds(func() bool { return l.isRepeatable(next, o.kind) }) {
@@ -129,8 +129,7 @@ func (l *lazySearch) holds(condition func() bool) (result bool) {
 	return l.survives(func() { result = condition() }) && result
 }
 
-// effects has the state to which each kind of pending operation changes one state. An entry is nil
-// until the search has asked, and is that state itself if the kind does not change it.
+// effects has what each kind of pending operation does to one state.
 //
 // In a long history, most states are asked only about the few newest kinds. So the entries begin
 // at the kind that was asked first, and grow in both directions.
@@ -138,11 +137,21 @@ type effects struct {
 	// middle is that kind.
 	middle int32
 	// newer begins with its entry, and older with the entry of the kind before it.
-	newer, older []*knownState
+	newer, older []effectEntry
 }
 
-// entry returns the place of a kind's entry in the effects of a state.
-func (l *lazySearch) entry(s *knownState, kind int32) **knownState {
+type effectEntry struct {
+	// to is the result of lazySearch.effect, or nil if the search has not asked.
+	to *knownState
+	// unnoticedBy counts the kinds, from the first on, that are known not to notice the change.
+	unnoticedBy int32
+}
+
+// effectEntryBytes includes the spare room of a slice that grows.
+const effectEntryBytes = 32
+
+// entry returns a kind's entry in the effects of a state. The next call may move it.
+func (l *lazySearch) entry(s *knownState, kind int32) *effectEntry {
 	if s.effects == nil {
 		s.effects = &effects{middle: kind}
 	}
@@ -151,8 +160,8 @@ func (l *lazySearch) entry(s *knownState, kind int32) **knownState {
 		list, i = &s.effects.older, -i-1
 	}
 	for len(*list) <= i {
-		*list = append(*list, nil)
-		l.memory += 2 * elementBytes // A slice that grows has room to spare.
+		*list = append(*list, effectEntry{})
+		l.memory += effectEntryBytes
 	}
 	return &(*list)[i]
 }
@@ -161,20 +170,20 @@ func (l *lazySearch) entry(s *knownState, kind int32) **knownState {
 // pointer if the operation is impossible, or changes nothing.
 func (l *lazySearch) effect(from *knownState, kind int32) *knownState {
 	entry := l.entry(from, kind)
-	if *entry != nil {
-		return *entry
+	if entry.to != nil {
+		return entry.to
 	}
 	m, k := l.spec.machine, &l.kinds[kind]
 	possible, value := l.ask(from, k.first)
 	if !possible || m.same(value, from.value) {
-		*entry = from
+		entry.to = from
 		return from
 	}
 	if k.result == nil || !m.same(value, k.result.value) {
 		k.result = l.known(value)
 		l.memory += stateBytes
 	}
-	*entry = k.result
+	entry.to = k.result
 	return k.result
 }
 
@@ -193,13 +202,16 @@ func (l *lazySearch) effect(from *knownState, kind int32) *knownState {
 //
 // So the search need not take w if each available operation is impossible after it, or in one of
 // those cases.
-func (l *lazySearch) isUnnoticed(p *place, changed *knownState) bool {
+func (l *lazySearch) isUnnoticed(p *place, kind int32) bool {
 	kinds := l.pending[p.pending-1].kindsSoFar
 	// To remember all effects may take this many steps, which an easy history does not repay.
 	if l.steps < uint64(kinds)*uint64(kinds) {
 		return false
 	}
-	m := l.spec.machine
+	if l.mistake != onlyCompletedOperationsNotice && l.isNoticedByPending(p.state, kind, kinds) {
+		return false
+	}
+	m, changed := l.spec.machine, l.effect(p.state, kind)
 	for _, s := range p.running {
 		possible, next := l.ask(changed, s.candidate)
 		if !possible || s.satisfied && m.same(next, changed.value) {
@@ -209,18 +221,22 @@ func (l *lazySearch) isUnnoticed(p *place, changed *knownState) bool {
 			return false
 		}
 	}
-	if l.mistake == onlyCompletedOperationsNotice {
-		return true
-	}
-	l.steps += uint64(kinds) / collisionsPerStep // Remembered effects are cheap, but not free.
-	for kind := kinds - 1; kind >= 0; kind-- {
-		next := l.effect(changed, kind)
-		if next != changed && next != l.effect(p.state, kind) &&
-			(l.stopped() || !l.isSame(next, p.state)) {
-			return false
+	return true
+}
+
+// isNoticedByPending reports whether one of the first so many kinds may notice the change of a state
+// by a kind. It also asks those that are spent, which only drops fewer changes.
+func (l *lazySearch) isNoticedByPending(from *knownState, kind, kinds int32) bool {
+	changed, known := l.effect(from, kind), l.entry(from, kind).unnoticedBy
+	for other := kinds - 1; other >= known; other-- {
+		l.countCollision()
+		next := l.effect(changed, other)
+		if next != changed && next != l.effect(from, other) && (l.stopped() || !l.isSame(next, from)) {
+			return true
 		}
 	}
-	return true
+	l.entry(from, kind).unnoticedBy = max(known, kinds)
+	return false
 }
 
 // isRepeatable reports whether the kind of pending operation that has led to p stays unspent.

@@ -138,13 +138,16 @@ type lazySearch struct {
 	current *place
 	// furthest is the place whose next return is the latest, or the one that completes an order.
 	furthest *place
+	// advancedAt is the number of steps that the search had taken when it came to that place.
+	advancedAt uint64
 }
 
 // run searches from the initial state.
 func (l *lazySearch) run() Verdict {
 	l.listPending()
 	at := &place{changedBy: -1, state: l.known(l.spec.machine.start())}
-	l.entered, l.furthest, l.memory = make(map[uint64]*place, len(l.candidates)), at, 0
+	l.entered, l.memory = make(map[uint64]*place, len(l.candidates)), 0
+	l.furthest, l.advancedAt = at, l.steps
 	l.enter(at)
 	var open agenda
 	open.add(at)
@@ -164,7 +167,7 @@ func (l *lazySearch) run() Verdict {
 			at = next
 			open.add(at)
 			if len(at.running) > 0 && l.returnsBefore(l.furthest.running[0], at.running[0]) {
-				l.furthest = at
+				l.furthest, l.advancedAt = at, l.steps
 			}
 		}
 	}

@@ -204,8 +204,7 @@ func (l *lazySearch) effect(from *knownState, kind int32) *knownState {
 // those cases.
 func (l *lazySearch) isUnnoticed(p *place, kind int32) bool {
 	kinds := l.pending[p.pending-1].kindsSoFar
-	// To remember all effects may take this many steps, which an easy history does not repay.
-	if l.steps < uint64(kinds)*uint64(kinds) {
+	if !l.isWorthAsking(kinds) {
 		return false
 	}
 	if l.mistake != onlyCompletedOperationsNotice && l.isNoticedByPending(p.state, kind, kinds) {
@@ -222,6 +221,14 @@ func (l *lazySearch) isUnnoticed(p *place, kind int32) bool {
 		}
 	}
 	return true
+}
+
+// isWorthAsking reports whether to apply isUnnoticed. With 2,000 kinds, that may take 2,000² steps
+// to remember all effects, which a search that advances does not repay. So the rule waits until the
+// search has been stuck for about as long. With a few kinds, it applies at once.
+func (l *lazySearch) isWorthAsking(kinds int32) bool {
+	const fewKinds = 8
+	return kinds <= fewKinds || l.steps-l.advancedAt >= uint64(kinds)*uint64(kinds)
 }
 
 // isNoticedByPending reports whether one of the first so many kinds may notice the change of a state

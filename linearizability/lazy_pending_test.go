@@ -17,8 +17,6 @@ type smallCase struct {
 	model porcupine.Model
 	// history has the operations of each client in their order.
 	history []porcupine.Operation
-	// isMidway lets the search begin as if it had taken many steps, so that each rule applies at once.
-	isMidway bool
 }
 
 // The size of a small model.
@@ -68,7 +66,7 @@ func newSmallCase(seed uint64) smallCase {
 	successors := func(state, input, output any) []any {
 		return table[input.(int)][output.(int)][state.(int)]
 	}
-	c := smallCase{isMidway: r.IntN(4) > 0, model: porcupine.Model{
+	c := smallCase{model: porcupine.Model{
 		Init: func() any { return 0 },
 		Step: func(state, input, output any) (bool, any) {
 			if next := successors(state, input, output); next != nil {
@@ -158,9 +156,6 @@ func (c smallCase) compare(t *testing.T, prepare func(*lazySearch)) (Verdict, er
 	spec = spec.withTies(clientOrderOf(source.History), CheckOptions{})
 	candidates := recorded(partitionsOf(source.History)[0].operations)
 	l := newLazySearch(func() StopReason { return StopNone }, spec, candidates, limits{})
-	if c.isMidway {
-		l.steps = 1000
-	}
 	prepare(l)
 	found, want := l.decide(), Violation
 	if c.hasOrder(c.model.Init(), 0, map[string]bool{}) {

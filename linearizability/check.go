@@ -22,7 +22,7 @@ type CheckOptions struct {
 	// [DefaultMemoryMaxBytes].
 	MemoryMaxBytes uint64
 	// ShrinkStepsMax bounds the steps spent on shrinking a witness. 0 means
-	// [DefaultShrinkStepsMax].
+	// [DefaultShrinkStepsMax]. A caller's model also gets twice the steps of its verdict.
 	ShrinkStepsMax uint64
 	// SkipWitness computes only the verdict.
 	SkipWitness bool
@@ -49,7 +49,8 @@ const (
 	// DefaultMemoryMaxBytes is 1 GiB. The estimate is an upper bound on what a search keeps.
 	DefaultMemoryMaxBytes = 1 << 30
 	// DefaultShrinkStepsMax takes a few seconds. It is divided by 25 for the models that parse
-	// their state at each step: partition, offsets, metadata, sessions and set.
+	// their state at each step: partition, offsets, metadata, sessions and set. So it is for a
+	// caller's model, whose Step may copy a large state.
 	DefaultShrinkStepsMax = 5_000_000
 	shapedStepCost        = 25
 	// OrderOperationsMax is the size of the largest history whose order is reported.
@@ -134,7 +135,7 @@ func (o CheckOptions) withDefaults(spec *specification) CheckOptions {
 	o.MemoryMaxBytes = cmp.Or(o.MemoryMaxBytes, DefaultMemoryMaxBytes)
 	if o.ShrinkStepsMax == 0 {
 		o.ShrinkStepsMax = DefaultShrinkStepsMax
-		if spec.opaque && spec.machine == nil {
+		if spec.opaque && spec.machine == nil || spec.model == customModel {
 			o.ShrinkStepsMax /= shapedStepCost
 		}
 	}

@@ -19,17 +19,23 @@ import (
 // file against it, or pass the model to [NewSource] with operations that are already in memory.
 //
 // An operation of unknown outcome may take effect at any moment after its call, or never. The
-// checker tries both, so Step needs only to describe the case that it does.
+// checker tries both, so Step needs only to describe the case that it does. Many such operations
+// cost less if their inputs and outputs are equal. Pointers in those count as equal only if they
+// have one address.
 //
 // Step must not change its arguments, and Equal must compare all that Step looks at. Before the
 // checker reports a violation, it runs Porcupine's search, which forgives some breaches of those
 // rules. If that search reaches its budget, a note of the result names the assumption.
 //
+// The checker may call Step in a state that no order of the history reaches, and ignores a panic
+// there. Any other panic reaches the caller, unless the verdict does not need that step.
+//
 // The checker looks at its context between the calls of Step and Equal, and waits for a call that
 // is running. A step that can block should use StepContext.
 type CustomModel struct {
 	// Model needs Init and Step or StepContext. Without Partition, each key of the file is an
-	// object of its own. Without Equal, [reflect.DeepEqual] compares the states.
+	// object of its own. Without Equal, [reflect.DeepEqual] compares the states, and the checker
+	// hashes them. With Equal, a Hash makes a search among many states much faster.
 	Model porcupine.Model
 	// Convert returns the input and the output that Step gets for an operation of the file. If it
 	// is nil, the input is the Call itself and the output is its Output.

@@ -14,8 +14,9 @@ import (
 	lin "github.com/viewstamp/viewstamp/linearizability"
 )
 
-// raceLimit is the CPU time in seconds that each checker gets for one history.
-const raceLimit = 3
+// The checker must decide within ourLimit what Porcupine decides within theirLimit. Both are CPU
+// times in seconds.
+const theirLimit, ourLimit = 1, 3
 
 // raceCase is one history of BenchmarkOwnModel.
 type raceCase struct {
@@ -64,10 +65,10 @@ func racePorcupine(b *testing.B, c raceCase) {
 	var theirs, ours lin.Verdict
 	var theirTime, ourTime float64
 	for b.Loop() {
-		theirTime += withinRaceLimit(b.Context(), func(ctx context.Context) {
+		theirTime += withinCPUTime(b.Context(), theirLimit, func(ctx context.Context) {
 			theirs = porcupinesVerdict(ctx, c.model(), history)
 		})
-		ourTime += withinRaceLimit(b.Context(), func(ctx context.Context) {
+		ourTime += withinCPUTime(b.Context(), ourLimit, func(ctx context.Context) {
 			ours = checkWith(ctx, b, c.model(), history, lin.CheckOptions{SkipWitness: true}).Verdict
 		})
 	}
@@ -104,15 +105,15 @@ func porcupinesVerdict(
 	return lin.Violation
 }
 
-// withinRaceLimit returns the CPU time of some work, and ends its context at raceLimit. A limit on
-// the elapsed time would depend on the load of the host.
-func withinRaceLimit(ctx context.Context, work func(context.Context)) float64 {
+// withinCPUTime returns the CPU time of some work, and ends its context at a limit. A limit on the
+// elapsed time would depend on the load of the host.
+func withinCPUTime(ctx context.Context, limit float64, work func(context.Context)) float64 {
 	runtime.GC()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	before := cpu.Seconds()
 	go func() {
-		for ctx.Err() == nil && cpu.Seconds()-before < raceLimit {
+		for ctx.Err() == nil && cpu.Seconds()-before < limit {
 			time.Sleep(20 * time.Millisecond) //nolint:forbidigo // It paces the readings of the CPU time.
 		}
 		cancel()

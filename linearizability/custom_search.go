@@ -8,8 +8,10 @@ import "cmp"
 // element.
 //
 // So the model replays the order that the lazy search has found. If it disagrees, the descent and
-// Porcupine decide. Before a violation is reported, Porcupine also gets a budget to find an order.
-// So does the descent, if the history is so long that Porcupine may run out of memory first.
+// Porcupine decide. They also do if Step has panicked, and let a panic that they meet go on.
+//
+// Before a violation is reported, Porcupine also gets a budget to find an order. So does the
+// descent, if the history is so long that Porcupine may run out of memory first.
 
 // The budget leaves room to find the order of a history with a few clients. Its minimum lets
 // Porcupine finish the search of a short history, and takes some milliseconds.
@@ -41,7 +43,7 @@ func searchCustom(
 	if bounds.confirmSteps == 0 && !isContradicted {
 		return lazy
 	}
-	bounds.porcupineOnly = lazy.stop == StopSteps // The descent tries the same orders first.
+	bounds.porcupineOnly = lazy.stop == StopSteps // The descent would try few other orders.
 	if lazy.verdict == Violation {
 		bounds.steps = bounds.confirmSteps
 		bounds.porcupineOnly = bounds.steps*porcupineStepBytes(len(candidates)) <= bounds.memoryBytes

@@ -48,7 +48,8 @@
 // reduction removes pending operations which cannot matter (reduce.go), and pruning (order.go,
 // machine.go) cuts the search. A descent in linear memory looks for an order (descend.go), and
 // Porcupine decides where it finds none. For a caller's model, a search that branches only where
-// the state changes (lazy.go) comes before the descent.
+// the state changes (lazy.go) comes before the descent. It does not try each subset of the pending
+// operations (lazy_pending.go).
 // Tests compare each method with Porcupine or brute force.
 //
 // A client's operation precedes its next one even if a coarse clock gives the return and the call

@@ -181,13 +181,15 @@ func resultsUpTo(operations []*Operation, last *Operation) (kept []*Operation) {
 func (s *shrinker) machineWitness(
 	key string, operations []*Operation, blocker *Operation, searched uint64,
 ) *Witness {
-	steps := s.stepsLeft
-	if s.spec.model == customModel {
+	isCustom, steps := s.spec.model == customModel, s.stepsLeft
+	if isCustom {
 		// The questions below reach states that no order of the history does, such as an empty log for
 		// a read of its second entry. A caller's Step may panic there.
 		forgiving := *s.spec
 		forgiving.machine = s.spec.machine.forgiving()
 		s.spec = &forgiving
+		steps += 2 * searched // Two questions are about nearly the whole history.
+		s.stepsLeft = steps
 	}
 	original := map[identity]*Operation{}
 	for _, o := range operations {
@@ -197,12 +199,12 @@ func (s *shrinker) machineWitness(
 		return lists.Map(cut, func(o *Operation) *Operation { return original[identityOf(o)] })
 	}
 	first, history := s.locate(operations, blocker, true)
-	if s.spec.model == customModel {
+	if isCustom {
 		// Suppose that three clients append to a text. The reads fix the order of the appends, so the
-		// verdict is cheap. Without those reads, a search would try each order. So a question about a
-		// part of the history gets little more for each operation than the verdict has needed.
-		steps = steps/customShrinkDivisor + 2*searched
-		s.stepsEach = firstRoundSteps + searched/uint64(len(history))
+		// verdict is cheap. Without those reads, a search would try each order. So a question gets what
+		// the verdict has needed, and only a part of the other steps.
+		const hardQuestions = 8
+		s.stepsEach = firstRoundSteps + (searched+steps/hardQuestions)/uint64(len(history))
 	}
 	s.stepsLeft = max(steps, locateSteps*uint64(len(history)))
 	members, state, short := s.trim(history, first)
@@ -221,7 +223,3 @@ func (s *shrinker) machineWitness(
 	w.Conflict = s.machineConflict(members, first)
 	return w
 }
-
-// customShrinkDivisor divides the steps for the witness of a caller's model, whose Step may copy a
-// large state.
-const customShrinkDivisor = 25

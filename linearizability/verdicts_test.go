@@ -223,3 +223,11 @@ func TestAnUnknownInitialValueIsAnyOneValue(t *testing.T) {
 		assert.Equal(t, want, r.Verdict)
 	}
 }
+
+func TestTheFirstLineOfAMachineNamesTheStaleRead(t *testing.T) {
+	t.Parallel()
+	history := sequential("txn [[:write :x 1] [:write :y 1]]", "txn [[:write :x 2] [:write :y 2]]",
+		"txn [[:read :x nil] [:read :y nil]] | [[:read :x 1] [:read :y 1]]")
+	w := checkText(t, history, LoadOptions{}, CheckOptions{}).Witness
+	require.Equal(t, w.First, w.Conflict.Second)
+}

@@ -15,8 +15,8 @@ import (
 // To use a pending operation costs as much as to turn back by pendingPrice operations. Most take
 // effect soon or never, so the price rises by one with every callsPerPrice later calls.
 //
-// The right path must gain more than it pays, or else the search keeps turning back. With a price of
-// 32, that fails once one operation in 40 is a timeout that has taken effect. Both values were
+// The right path must gain more than it pays, or else the search keeps turning back. With a price
+// of 32, that fails once one operation in 40 is a timeout that has taken effect. Both values were
 // chosen by trial on generated histories, on which each price from 2 to 8 did about as well.
 const (
 	pendingPrice  = 4

@@ -231,8 +231,8 @@ func (l *lazySearch) isWorthAsking(kinds int32) bool {
 	return kinds <= fewKinds || l.steps-l.advancedAt >= uint64(kinds)*uint64(kinds)
 }
 
-// isNoticedByPending reports whether one of the first so many kinds may notice the change of a state
-// by a kind. It also asks those that are spent, which only drops fewer changes.
+// isNoticedByPending reports whether one of the first so many kinds may notice the change of a
+// state by a kind. It also asks those that are spent, which only drops fewer changes.
 func (l *lazySearch) isNoticedByPending(from *knownState, kind, kinds int32) bool {
 	changed, known := l.effect(from, kind), l.entry(from, kind).unnoticedBy
 	for other := kinds - 1; other >= known; other-- {

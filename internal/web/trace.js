@@ -540,7 +540,7 @@ function detail(s) {
           "div",
           { class: "failure" },
           html("b", {}, `✕ ${f.title}`),
-          ...f.why.split("\n").map((line) => html("p", {}, line)),
+          ...f.why.split("\n").map((line) => html("p", { style: `--indent:${line.search(/\S|$/)}ch` }, line)),
           ...(isVSR ? entryKeys(f.why) : []),
           // The title of a violated property begins with its name.
           html("p", { class: "sources" }, ...linksOf(data.references, f.title.split(" ")[0])),

@@ -123,7 +123,7 @@ func TestARefinementShowsTheAbstractStepAndEachAbstractAction(t *testing.T) {
   the abstract variables in this step:
     open stays TRUE
     total goes from 2 to 0
-  no action allows this step:
+  none of its actions allows this step:
     Pay: false at Account.tla:5: total >= n + 1
       with n = 2
       total = 2

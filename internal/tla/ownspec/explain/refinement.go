@@ -57,5 +57,5 @@ func attemptLines(attempts []Attempt) (lines []string) {
 	if len(lines) == 0 {
 		return nil
 	}
-	return slices.Concat([]string{"no action allows this step:"}, indented(lines))
+	return slices.Concat([]string{"none of its actions allows this step:"}, indented(lines))
 }

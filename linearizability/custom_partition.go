@@ -6,11 +6,17 @@ import (
 	"strconv"
 
 	"github.com/anishathalye/porcupine"
+
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // Suppose that a Partition gives each timeout the latest return, or turns a scan into one read for
 // each key. Porcupine checks what Partition returns, and so does this package. To find out which
 // recorded operation a returned one stands for only gives it the ID, client and line of that one.
+//
+// The client matters, because an operation precedes the next one of its client even if their times
+// touch. A Partition that builds its own operations often leaves ClientId unset. So the check uses
+// only the times, as Porcupine does, if the client of an operation is in doubt.
 
 // partition replaces the operations by those that the model's Partition returns. Each gets the
 // number of its part as its key.
@@ -35,6 +41,7 @@ func (s *Source) partition() {
 			}
 		}
 	}
+	h.withoutClients = h.withoutClients || added != nil || origins.mayConfuseClients
 	kept := slices.DeleteFunc(recorded, func(o Operation) bool { return !origins.taken[o.ID] })
 	h.leftOut = len(recorded) - len(kept)
 	s.History.Operations, s.Counts.OK, s.Counts.Pending = append(kept, added...), 0, 0
@@ -54,6 +61,9 @@ type origins struct {
 	taken []bool
 	// byCall lists their indexes for each time of a call. It is built when it is first needed.
 	byCall map[int64][]int
+	// mayConfuseClients is set once an operation has another ClientId than the one that it was taken
+	// for, and several were called at its time.
+	mayConfuseClients bool
 }
 
 func newOrigins(recorded []porcupine.Operation) *origins {
@@ -94,14 +104,17 @@ func (s *origins) mostAlike(o porcupine.Operation) (index int, found bool) {
 			s.byCall[recorded.Call] = append(s.byCall[recorded.Call], i)
 		}
 	}
-	left := slices.DeleteFunc(s.byCall[o.Call], func(i int) bool { return s.taken[i] })
-	s.byCall[o.Call] = left
+	together := s.byCall[o.Call]
+	left := lists.Filter(together, func(i int) bool { return !s.taken[i] })
 	for _, isAlike := range []func(i int) bool{
 		func(i int) bool { return len(left) > 1 && reflect.DeepEqual(s.recorded[i], o) },
 		func(i int) bool { return s.recorded[i].ClientId == o.ClientId },
 		func(i int) bool { return s.recorded[i].Return == o.Return },
 	} {
 		if at := slices.IndexFunc(left, isAlike); at >= 0 {
+			if len(together) > 1 && s.recorded[left[at]].ClientId != o.ClientId {
+				s.mayConfuseClients = true
+			}
 			return left[at], true
 		}
 	}

@@ -103,3 +103,54 @@ func TestTheCheckCoversWhatPartitionEventReturns(t *testing.T) {
 		assert.Equal(t, porcupine.CheckEvents(model, events), r.Verdict == lin.Linearizable, name)
 	}
 }
+
+// The clock is coarse. The read of 0 is valid only because it belongs to another client than the
+// write whose return it touches.
+func TestAPartitionThatOmitsClientIdsAddsNoOrderOfAClient(t *testing.T) {
+	t.Parallel()
+	by := func(client int, o porcupine.Operation, call, end int64) porcupine.Operation {
+		o.ClientId, o.Call, o.Return = client, call, end
+		return o
+	}
+	for name, test := range map[string]struct {
+		history []porcupine.Operation
+		copies  int
+	}{
+		"two calls at one time": {copies: 1, history: []porcupine.Operation{
+			by(0, write(1), 0, 5), by(1, read(0), 5, 9), by(0, read(1), 5, 9),
+		}},
+		"an added operation": {copies: 2, history: []porcupine.Operation{
+			by(1, read(0), 5, 9), by(0, write(1), 0, 5),
+		}},
+	} {
+		model := register.model()
+		model.Partition = func(all []porcupine.Operation) [][]porcupine.Operation {
+			all = append(slices.Repeat(all[:1], test.copies), all[1:]...)
+			for i, o := range all {
+				all[i] = porcupine.Operation{Input: o.Input, Output: o.Output, Call: o.Call, Return: o.Return}
+			}
+			return [][]porcupine.Operation{all}
+		}
+		require.True(t, porcupine.CheckOperations(model, test.history), name)
+		r, err := lin.CheckModel(t.Context(), model, test.history)
+		require.NoError(t, err, name)
+		assert.Equal(t, lin.Linearizable, r.Verdict, name)
+	}
+}
+
+func TestTheOrderOfAClientStaysIfPartitionChangesOnlyOutputs(t *testing.T) {
+	t.Parallel()
+	for _, metadata := range []any{nil, "the caller's"} {
+		history := oneAtATime(read(1), write(1), read(1))
+		history[0].Call, history[0].Return, history[0].Metadata = 15, 30, metadata
+		history[2].ClientId, history[2].Call = 1, 15
+		model := register.model()
+		model.Partition = func(all []porcupine.Operation) [][]porcupine.Operation {
+			all[2].Output = 0
+			return [][]porcupine.Operation{all}
+		}
+		r, err := lin.CheckModel(t.Context(), model, history)
+		require.NoError(t, err)
+		assert.Equal(t, lin.Violation, r.Verdict)
+	}
+}

@@ -43,7 +43,10 @@ func searchCustom(
 	if bounds.confirmSteps == 0 && !isContradicted {
 		return lazy
 	}
-	bounds.porcupineOnly = lazy.stop == StopSteps // The descent would try few other orders.
+	// The descent would only repeat a search that has gone depth first. Otherwise it gets one short
+	// turn, because it soon finds an order in which many pending operations take effect at once.
+	isFirstRound := bounds.steps <= firstRoundSteps*uint64(len(candidates)+1)
+	bounds.porcupineOnly = lazy.stop == StopSteps && (lazy.wasDepthFirst || !isFirstRound)
 	if lazy.verdict == Violation {
 		bounds.steps = bounds.confirmSteps
 		bounds.porcupineOnly = bounds.steps*porcupineStepBytes(len(candidates)) <= bounds.memoryBytes

@@ -159,6 +159,7 @@ func (l *lazySearch) modelAgrees(ordered []*Operation) bool {
 // outcomeOf reports a verdict with the path to the furthest place.
 func (l *lazySearch) outcomeOf(verdict Verdict, path *lazyPath) outcome {
 	found := outcome{verdict: verdict, stop: l.stop, steps: l.steps, deepest: l.deepest}
+	found.wasDepthFirst = len(l.pending) == 0
 	ordered := path.ordered[:path.real]
 	if verdict == Linearizable {
 		found.stop, ordered = StopNone, path.ordered

@@ -46,6 +46,8 @@ type outcome struct {
 	// blocker is the operation whose return the lazy search has not got past, or nil. With a
 	// violation, no order gets past it.
 	blocker *Operation
+	// wasDepthFirst is set if the lazy search has had no pending operation to put off.
+	wasDepthFirst bool
 	// lackedMemory is set if one of the methods has reached the limit of memory, whatever stop says.
 	lackedMemory bool
 }

@@ -28,7 +28,8 @@ import (
 // rules. If that search reaches its budget, a note of the result names the assumption.
 //
 // The checker may call Step in a state that no order of the history reaches, and ignores a panic
-// there. Any other panic reaches the caller, unless the verdict does not need that step.
+// there. Any other panic may reach the caller, depending on the orders that the search tries. If
+// Step ends its goroutine, as t.Fatal does, the caller's goroutine ends too.
 //
 // The checker looks at its context between the calls of Step and Equal, and waits for a call that
 // is running. A step that can block should use StepContext.
@@ -106,7 +107,8 @@ type customHistory struct {
 	operations []porcupine.Operation
 	// read has the operations as the file had them, if there was a file.
 	read []Operation
-	// withoutClients is set if the caller has left each ClientId unset, or has given events.
+	// withoutClients is set if the caller has left each ClientId unset, or has given events. So it
+	// is if the model's Partition has left the client of an operation in doubt.
 	withoutClients bool
 	// leftOut counts the operations that the model's Partition has not returned.
 	leftOut int
@@ -232,7 +234,7 @@ func (h *customHistory) specification(ctx context.Context) *specification {
 		},
 	}
 	if m.equal == nil && m.hash == nil { // Only the model knows a hash that fits its own Equal.
-		m.hash = hashOfValue
+		m.hash = hashOfState
 	}
 	if m.equal == nil { // == panics on slices and maps.
 		m.equal = reflect.DeepEqual

@@ -6,6 +6,7 @@ import (
 	"io"
 	"math"
 	"math/rand/v2"
+	"runtime"
 	"slices"
 	"strconv"
 	"testing"
@@ -291,4 +292,31 @@ func TestMoreWorkersDecideNoLess(t *testing.T) {
 		reports = append(reports, r.String())
 	}
 	assert.Len(t, slices.Compact(reports), 1)
+}
+
+// t.Fatal in Step ends its goroutine in this way.
+func TestAStepThatEndsItsGoroutineEndsTheCallers(t *testing.T) {
+	t.Parallel()
+	model := register.model()
+	model.Step = func(state, _, _ any) (bool, any) { runtime.Goexit(); return true, state }
+	returned := make(chan bool)
+	go func() {
+		defer close(returned)
+		_, _ = lin.CheckModel(t.Context(), model, oneAtATime(write(1)))
+		returned <- true
+	}()
+	assert.False(t, <-returned)
+}
+
+// Sixty increments time out in an outage, and half of them take effect. Their request ids differ,
+// so a search that prefers few pending operations first tries each smaller subset.
+func TestAValidHistoryPassesIfManyDifferentTimeoutsTookEffectAtOnce(t *testing.T) {
+	t.Parallel()
+	var history []porcupine.Operation
+	for id := range 60 {
+		history = append(history, porcupine.Operation{Input: request{"add", 1, id}})
+	}
+	history = oneAtATime(append(history, read(30))...)
+	r := checkWith(t.Context(), t, tally.model(), history, lin.CheckOptions{StepsMax: 100_000})
+	assert.Equal(t, lin.Linearizable, r.Verdict)
 }

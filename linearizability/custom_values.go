@@ -17,13 +17,26 @@ const (
 	hashedValues = 128
 )
 
-// hashOfValue gives one hash to values that are equal by [reflect.DeepEqual].
-func hashOfValue(value any) uint64 {
-	return hashWithin(reflect.ValueOf(value), valueDepth, hashedValues)
+// hashOfState gives one hash to values that are equal by [reflect.DeepEqual]. The state itself may
+// be a pointer.
+func hashOfState(state any) uint64 {
+	return hasher{}.within(reflect.Indirect(reflect.ValueOf(state)), valueDepth, hashedValues)
 }
 
-// hashWithin hashes at most so many parts of a value. Each element gets an equal share of them.
-func hashWithin(v reflect.Value, depth, parts int) (hash uint64) {
+// hashOfRequest gives one hash to values that are equal by areIdentical.
+func hashOfRequest(request any) uint64 {
+	return hasher{addresses: true}.within(reflect.ValueOf(request), valueDepth, hashedValues)
+}
+
+// hasher follows no pointer. Suppose that each state points to one logger, which another goroutine
+// is using. DeepEqual stops at the equal addresses, and a hash that went on would be a data race.
+type hasher struct {
+	// addresses is set if the address in a pointer counts.
+	addresses bool
+}
+
+// within hashes at most so many parts of a value. Each element gets an equal share of them.
+func (h hasher) within(v reflect.Value, depth, parts int) (hash uint64) {
 	switch kind := v.Kind(); {
 	case v.CanInt():
 		return mixHashes(0, uint64(v.Int()))
@@ -35,25 +48,27 @@ func hashWithin(v reflect.Value, depth, parts int) (hash uint64) {
 		return xxh3.HashString(v.String())
 	case kind == reflect.Bool && v.Bool():
 		return 1
+	case kind == reflect.Pointer && h.addresses:
+		return mixHashes(0, uint64(v.Pointer()))
 	case depth == 0 || parts == 0:
-	case kind == reflect.Pointer, kind == reflect.Interface:
-		return hashWithin(v.Elem(), depth-1, parts)
+	case kind == reflect.Interface:
+		return h.within(v.Elem(), depth-1, parts)
 	case kind == reflect.Struct:
 		for i := range v.NumField() {
-			hash = mixHashes(hash, hashWithin(v.Field(i), depth-1, parts/v.NumField()))
+			hash = mixHashes(hash, h.within(v.Field(i), depth-1, parts/v.NumField()))
 		}
 	case kind == reflect.Slice, kind == reflect.Array: // Two logs differ most often at their ends.
 		n := min(v.Len(), parts)
 		for i := v.Len() - n; i < v.Len(); i++ {
-			hash = mixHashes(hash, hashWithin(v.Index(i), depth-1, parts/n))
+			hash = mixHashes(hash, h.within(v.Index(i), depth-1, parts/n))
 		}
 		return mixHashes(hash, uint64(v.Len()))
 	case kind == reflect.Map && v.Len() > parts: // A map has no order by which to choose entries.
 		return mixHashes(0, uint64(v.Len()))
 	case kind == reflect.Map:
 		for entry := v.MapRange(); entry.Next(); {
-			key := hashWithin(entry.Key(), depth-1, parts/v.Len()/2)
-			hash += mixHashes(mixHashes(0, key), hashWithin(entry.Value(), depth-1, parts/v.Len()/2))
+			key := h.within(entry.Key(), depth-1, parts/v.Len()/2)
+			hash += mixHashes(mixHashes(0, key), h.within(entry.Value(), depth-1, parts/v.Len()/2))
 		}
 	}
 	return hash

@@ -56,8 +56,21 @@ func TestDeeplyEqualValuesHaveOneHash(t *testing.T) {
 	hashes := map[uint64]bool{}
 	for i, value := range values {
 		assert.True(t, reflect.DeepEqual(value, copies[i]), i)
-		assert.Equal(t, hashOfValue(value), hashOfValue(copies[i]), i)
-		hashes[hashOfValue(value)] = true
+		assert.Equal(t, hashOfState(value), hashOfState(copies[i]), i)
+		hashes[hashOfState(value)] = true
 	}
 	assert.Greater(t, len(hashes), len(values)*2/3)
+}
+
+// Another goroutine may be changing an object to which all states or requests point.
+func TestAHashDoesNotReadASharedObject(t *testing.T) {
+	t.Parallel()
+	type holder struct{ shared *int }
+	value := holder{new(7)}
+	state, request := hashOfState(&value), hashOfRequest(value)
+	*value.shared++
+	assert.Equal(t, state, hashOfState(&value))
+	assert.Equal(t, request, hashOfRequest(value))
+	assert.NotEqual(t, request, hashOfRequest(holder{new(8)}))
+	assert.NotEqual(t, hashOfState(new(7)), hashOfState(new(8)))
 }

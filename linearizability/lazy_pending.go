@@ -65,7 +65,7 @@ func (l *lazySearch) listPending() {
 		o := pendingOperation{candidate: int32(i), kind: int32(len(l.kinds)), next: math.MaxInt32}
 		if l.moves[i].after == nil {
 			request := m.request(c.operation)
-			hash := hashOfValue(request)
+			hash := hashOfRequest(request)
 			if at, found := latest[hash]; found {
 				twin := &l.pending[at]
 				if areIdentical(request, m.request(l.candidates[twin.candidate].operation)) {

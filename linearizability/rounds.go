@@ -2,6 +2,7 @@ package linearizability
 
 import (
 	"fmt"
+	"runtime"
 	"runtime/debug"
 	"slices"
 	"sync/atomic"
@@ -104,6 +105,8 @@ func (r *rounds) run(stepsEach uint64) bool {
 // returns the partitions before first that need a larger share of the memory.
 func (r *rounds) searchTogether(some []int, stepsEach uint64, first *atomic.Int64) []int {
 	recorded := make([]bool, len(r.reports))
+	var unfinished atomic.Int64
+	unfinished.Store(int64(len(some)))
 	var group errgroup.Group
 	group.SetLimit(r.workers)
 	for _, i := range some {
@@ -122,11 +125,15 @@ func (r *rounds) searchTogether(some []int, stepsEach uint64, first *atomic.Int6
 			if r.reports[i].Verdict == Violation {
 				lower(first, int64(i))
 			}
+			unfinished.Add(-1)
 			return nil
 		})
 	}
 	if err := group.Wait(); err != nil {
 		panic(err) // The caller can recover only from a panic in its own goroutine.
+	}
+	if unfinished.Load() > 0 { // A caller's Step has ended its goroutine, as t.Fatal does.
+		runtime.Goexit()
 	}
 	return lists.Filter(some, func(i int) bool { return !recorded[i] && i < int(first.Load()) })
 }

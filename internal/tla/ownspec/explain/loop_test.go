@@ -133,3 +133,35 @@ func TestARefinementShowsTheAbstractStepAndEachAbstractAction(t *testing.T) {
 		assertEnd(t, explain.Explain(spec, run), "Next: false at Account.tla:9: ~open\n")
 	}
 }
+
+func TestALoopThatTakesOneActionDoesNotTakeAnotherOfThatName(t *testing.T) {
+	t.Parallel()
+	spec := start(t, "twins/Twins.tla")
+	for _, row := range []struct {
+		kind  string
+		steps []string
+		want  []string
+	}{
+		{"instance", []string{"x = 1"}, []string{"Right!Next > Set"}},
+		{"variable", []string{"x = 1"}, []string{"Flip(y, x)"}},
+		{"let", []string{"x = 1"}, []string{"Up with n = 0"}},
+		{"caller", []string{"x = 1", "x = 2"}, []string{"Raise", "Timeout(1) > Lower"}},
+	} {
+		run := runOf(`[kind |-> "`+row.kind+`", x |-> 0, y |-> 0]`, row.steps...)
+		run.Property, run.Loop = "Moves", 1
+		e := explain.Explain(spec, run)
+		assert.Len(t, e.Loop.Untaken, len(row.want), e.Text())
+		for _, action := range row.want {
+			assertEnd(t, e, "\n  "+action+"  (")
+		}
+	}
+}
+
+func TestAnActionUnderEnabledIsNotJudgedByTheStepOfTheRun(t *testing.T) {
+	t.Parallel()
+	run := runOf(`[kind |-> "caller", x |-> 0, y |-> 0]`)
+	run.Property, run.Loop = "Ends", 1
+	e := explain.Explain(start(t, "twins/Twins.tla"), run)
+	assertEnd(t, e, "~ENABLED Count never holds from state 1 on\n")
+	assert.NotContains(t, e.Text(), "Count = FALSE")
+}

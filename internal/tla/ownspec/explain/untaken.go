@@ -36,7 +36,10 @@ type Untaken struct {
 	Args   []*term.Term `json:"args,omitempty"`
 	// Process is the name of a PlusCal process. The action is then a label of it.
 	Process string `json:"process,omitempty"`
-	// Branch is the formula if only a branch of the action is meant, and With has its bound values.
+	// Callers has the calls that tell the action from another of its name, from the outermost one.
+	Callers []Call `json:"callers,omitempty"`
+	// Branch is the formula if only a branch of the action is meant. With has its bound values, or
+	// those that an action within a LET takes from around it.
 	Branch string            `json:"branch,omitempty"`
 	With   []stepper.Binding `json:"with,omitempty"`
 	Place  string            `json:"place"`
@@ -130,6 +133,14 @@ func (x *explainer) untakenOf(found stepper.Untaken, knowsAll bool) *Untaken {
 		call.Place, call.With = b.Place, b.With
 		u.Branch, u.With, u.isLong = x.modules.Quote(b.Place), b.With, b.Place.Line < b.Place.LastLine
 	}
+	if last := len(found.Calls) - 1; last >= 0 {
+		call.Args, u.With = found.Calls[last].Args, found.Calls[last].With
+		call.With = slices.Concat(u.With, call.With)
+		for _, c := range found.Calls[:last] {
+			u.Callers = append(u.Callers, Call{c.Name, c.Args, c.With, c.Place.String()})
+			u.actors = append(u.actors, (&Step{Args: c.Args, With: c.With}).inputs()...)
+		}
+	}
 	u.Action, u.Args, u.Place = cmp.Or(call.Name, "Next"), call.Args, call.Place.String()
 	u.actors = append(u.actors, (&Step{Args: call.Args, With: call.With}).inputs()...)
 	for _, e := range found.Excuses {
@@ -181,7 +192,8 @@ func (e *Explanation) untakenLines() (lines []string) {
 
 func (u *Untaken) label() string {
 	if u.Branch == "" {
-		return (&Step{Action: u.Action, Args: u.Args, Process: u.Process}).label(argumentMax)
+		calls := append(slices.Clone(u.Callers), Call{Action: u.Action, Args: u.Args})
+		return (&Step{Calls: calls, With: u.With, Process: u.Process}).label(argumentMax)
 	}
 	text := "a branch of " + u.Action
 	if !u.isLong {

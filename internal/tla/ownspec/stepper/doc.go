@@ -22,7 +22,7 @@
 //
 // loop.go has the questions about a run that goes on forever. Lasso.java evaluates temporal
 // formulas on it, and Lapse.java finds their false part. Untaken.java finds the actions that the
-// loop leaves undone, and Fairness.java why it may.
+// loop leaves undone, and Fairness.java why it may. Act.java tells one action from another.
 //
 // [ReadOutline] finds the actions and variables in SANY's syntax tree, so that a log can be checked
 // for wrong names before the evaluator starts.

@@ -69,6 +69,9 @@ type Stall struct {
 type Untaken struct {
 	// Step is one of its possible steps. It cannot be repeated.
 	Step *Derived
+	// Calls ends with the action, unless that is a branch. Before it stand those of its callers that
+	// tell it from an action of the same name. With has the names that a LET takes from around it.
+	Calls []Invocation
 	// Branch is nil unless the action is a branch of the next-state relation without a name. It has
 	// only a place and bound values.
 	Branch *Falsehood

@@ -66,14 +66,15 @@ final class Naming {
   }
 
   /**
-   * Returns the call that is an action of its own, or null if only the whole relation names the
-   * step. In Only(Inc) \/ Only(Dec), it moves the name on to Inc or Dec.
+   * Returns the calls that are actions of their own, down to the one that names the step. There are
+   * none if only the whole relation names it. In Only(Inc) \/ Only(Dec), it moves the name on to Inc
+   * or Dec.
    */
-  Derivation action() {
+  List<Derivation> actions() {
     while (named >= 0 && named + 1 < calls.size() && takesAction(calls.get(named))) {
       named++;
     }
-    return named < roots ? null : calls.get(named);
+    return named < roots ? List.of() : calls.subList(roots, named + 1);
   }
 
   private boolean takesAction(Derivation call) {

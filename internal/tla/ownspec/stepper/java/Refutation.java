@@ -251,6 +251,15 @@ final class Refutation {
       return;
     }
     OpApplNode application = (OpApplNode) node;
+    if (Syntax.opcode(application) == OPCODE_enabled && steps.get(0).to != TLCState.Empty) {
+      // ENABLED A is about any next state. That the run's own step is no A says nothing about it.
+      List<Derivation.Finder> states =
+          steps.stream()
+              .map(step -> new Derivation.Finder(tool, syntax, step.from, TLCState.Empty))
+              .collect(Collectors.toList());
+      new Refutation(tool, syntax, states, way).describe(node, c, values);
+      return;
+    }
     boolean isValue = Syntax.isLookup(application) || syntax.definition(application) != null;
     List<String> all = isValue ? valuesOf(node, c) : null;
     if (all != null && !all.contains(null)) {

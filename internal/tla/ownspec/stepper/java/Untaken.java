@@ -1,12 +1,11 @@
 package tlc2.tool.impl;
 
 import java.util.*;
+import java.util.stream.Collectors;
 import tla2sany.semantic.*;
 import tlc2.tool.Action;
 import tlc2.tool.TLCState;
 import tlc2.tool.impl.Derivation.Form;
-import tlc2.util.Context;
-import tlc2.value.impl.Value;
 
 /**
  * Finds the actions that could change the state in a loop, and that no step of the loop satisfies.
@@ -15,12 +14,10 @@ import tlc2.value.impl.Value;
  * the run would be named. So two actions with the same effect both count as taken by one step.
  */
 final class Untaken {
-  /** An action with its arguments, or a branch of Next that calls none. */
+  /** A way through Next to an action, or to a branch that calls none. */
   private static final class Candidate {
-    /** The formula of the action, and the values of its names. */
-    SemanticNode formula;
-
-    Context context;
+    /** The actions on that way, from the outermost one. */
+    final List<Act> acts = new ArrayList<>();
 
     /** The Derived of exact.go for its first possible step. */
     String step;
@@ -39,7 +36,7 @@ final class Untaken {
   private final Lasso lasso;
   private final States states;
 
-  /** Each candidate, by its formula and the values of its arguments. */
+  /** Each candidate, by the keys of its actions. */
   private final Map<List<Object>, Candidate> candidates = new LinkedHashMap<>();
 
   Untaken(Lasso lasso, States states) {
@@ -51,24 +48,60 @@ final class Untaken {
   String json() {
     Fairness fairness = new Fairness(lasso);
     lasso.loop().forEach(this::addStepsFrom);
-    List<String> all = new ArrayList<>();
+    Map<List<Object>, Candidate> untaken = new LinkedHashMap<>();
     for (Candidate a : candidates.values()) {
-      if (!a.isTaken && lasso.loop().noneMatch(i -> satisfies(lasso.step(i), a))) {
-        all.add(
-            Json.object(
-                "step", a.step,
-                "branch", a.branch,
-                "possibleIn", Lasso.numbers(a.states.stream()),
-                "excuses", Json.array(fairness.excuses(a.steps))));
+      int at = a.isTaken ? -1 : innermostUntaken(a);
+      if (at >= 0) {
+        Act first = a.acts.get(at);
+        Act last = a.acts.get(a.acts.size() - 1);
+        a.acts.removeIf(act -> act != first && act != last && !act.isOfInstance());
+        Candidate same = untaken.putIfAbsent(keyOf(a), a);
+        if (same != null) {
+          same.steps.addAll(a.steps);
+          same.states.or(a.states);
+        }
       }
+    }
+    List<String> all = new ArrayList<>();
+    for (Candidate a : untaken.values()) {
+      List<String> calls = a.acts.stream().map(act -> act.json).collect(Collectors.toList());
+      calls.removeIf(Objects::isNull);
+      all.add(
+          Json.object(
+              "step", a.step,
+              "calls", Json.array(calls),
+              "branch", a.branch,
+              "possibleIn", Lasso.numbers(a.states.stream()),
+              "excuses", Json.array(fairness.excuses(a.steps))));
     }
     return Json.object("untaken", Json.array(all), "unknown", fairness.unknown());
   }
 
+  private static List<Object> keyOf(Candidate a) {
+    return a.acts.stream().map(act -> act.key).collect(Collectors.toList());
+  }
+
+  /**
+   * Returns the index of the last action on a way that the loop never takes, or -1. If Timeout(1)
+   * and Timeout(2) may both choose Reset, a loop can take Reset and never Timeout(2).
+   */
+  private int innermostUntaken(Candidate a) {
+    int at = a.acts.size() - 1;
+    while (at >= 0 && isTaken(a.acts.get(at))) {
+      at--;
+    }
+    return at;
+  }
+
   /** A step may satisfy an action although Next has reached it through another one. */
-  private boolean satisfies(Derivation.Finder step, Candidate a) {
-    return step.find(a.formula, a.context) != null
-        && states.hash(step.from) != states.hash(step.to);
+  private boolean isTaken(Act act) {
+    return lasso
+        .loop()
+        .mapToObj(lasso::step)
+        .anyMatch(
+            step ->
+                step.find(act.formula, act.context) != null
+                    && states.hash(step.from) != states.hash(step.to));
   }
 
   private void addStepsFrom(int i) {
@@ -112,33 +145,19 @@ final class Untaken {
     }
     Naming naming = new Naming(lasso.syntax, step, whole);
     Candidate fresh = new Candidate();
-    Derivation call = naming.action();
-    List<Object> key = call == null ? asBranch(fresh, whole) : asCall(fresh, call, step);
+    naming.actions().forEach(call -> fresh.acts.add(new Act(lasso, call, step)));
+    if (fresh.acts.isEmpty()) {
+      addBranch(fresh, whole);
+    }
+    List<Object> key = keyOf(fresh);
     if (candidates.putIfAbsent(key, fresh) == null) {
       fresh.step = naming.json(-1, whole, Set.of());
     }
     return candidates.get(key);
   }
 
-  /** Makes a candidate of a call. An argument such as Head(queue) keeps its value in this step. */
-  private List<Object> asCall(Candidate a, Derivation call, Derivation.Finder step) {
-    ExprOrOpArgNode[] operands = ((OpApplNode) call.node).getArgs();
-    List<Object> key = new ArrayList<>(List.of(call.definition.getUid()));
-    a.formula = call.definition.getBody();
-    a.context = lasso.tool.getOpContext(call.definition, operands, call.context, false);
-    for (int k = 0; k < operands.length; k++) {
-      String text = step.json(operands[k], call.context);
-      key.add(text);
-      if (text != null) {
-        Value v = step.value(operands[k], call.context);
-        a.context = a.context.cons(call.definition.getParams()[k], v);
-      }
-    }
-    return key;
-  }
-
-  /** Makes a candidate of the formula below the choices of Next. */
-  private List<Object> asBranch(Candidate a, Derivation whole) {
+  /** Gives a candidate the formula below the choices of Next. */
+  private void addBranch(Candidate a, Derivation whole) {
     Way way = new Way();
     boolean hasChosen = false;
     Derivation d = whole;
@@ -148,9 +167,7 @@ final class Untaken {
         way.bind((OpApplNode) d.node, d.bound);
       }
     }
-    a.formula = d.node;
-    a.context = d.context;
+    a.acts.add(new Act(d, way.json(d.node)));
     a.branch = hasChosen ? way.json(d.node) : null;
-    return List.of(way.json(d.node));
   }
 }

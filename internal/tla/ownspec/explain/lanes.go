@@ -69,19 +69,24 @@ func (x *explainer) likeliestProcesses() (best processes) {
 			all = append(all, processes{keys: ends})
 		}
 	}
-	for _, p := range all {
-		areNoChannels := 1 - min(len(p.endsOfChannels(all)), 1)
-		single := lists.Count(lists.Span(1, len(x.Steps)-1), func(i int) bool {
-			return len(p.changedBy(x.run.States[i-1], x.run.States[i], replaces)) == 1 ||
-				len(p.changedBy(x.run.States[i-1], x.run.States[i], adds)) == 1
-		})
-		named := lists.Count(x.Steps, func(s *Step) bool { return p.subject(s) != nil })
-		labels := lists.Count(x.Steps, func(s *Step) bool {
-			return s.self != nil && len(p.keys) == len(s.state.At(programCounter).Keys) && p.has(s.self)
-		})
-		first := lists.Count(x.Steps, func(s *Step) bool { return len(s.Args) > 0 && p.has(s.Args[0]) })
-		score := []int{labels, areNoChannels, single, named, len(p.functions), first}
-		if labels+single+named > 0 && slices.Compare(score, bestScore) > 0 {
+	scores := lists.Map(all, x.scoreOf)
+	var acting []*term.Term
+	for i, p := range all {
+		if scores[i] != nil {
+			acting = append(acting, p.keys...)
+		}
+	}
+	for i, p := range all {
+		if scores[i] == nil {
+			continue
+		}
+		// Nodes may be pairs too, as in a grid. Their coordinates then take no steps.
+		areChannels := slices.ContainsFunc(p.endsOfChannels(all), processes{keys: acting}.has)
+		score := slices.Insert(scores[i], 1, 1)
+		if areChannels {
+			score[1] = 0
+		}
+		if slices.Compare(score, bestScore) > 0 {
 			best, bestScore = p, score
 		}
 	}
@@ -92,6 +97,24 @@ func (x *explainer) likeliestProcesses() (best processes) {
 		}
 	}
 	return best
+}
+
+// scoreOf counts what speaks for a domain, from the weightiest sign. It returns nil if no step names
+// or changes a single one of its keys.
+func (x *explainer) scoreOf(p processes) []int {
+	single := lists.Count(lists.Span(1, len(x.Steps)-1), func(i int) bool {
+		return len(p.changedBy(x.run.States[i-1], x.run.States[i], replaces)) == 1 ||
+			len(p.changedBy(x.run.States[i-1], x.run.States[i], adds)) == 1
+	})
+	named := lists.Count(x.Steps, func(s *Step) bool { return p.subject(s) != nil })
+	labels := lists.Count(x.Steps, func(s *Step) bool {
+		return s.self != nil && len(p.keys) == len(s.state.At(programCounter).Keys) && p.has(s.self)
+	})
+	first := lists.Count(x.Steps, func(s *Step) bool { return len(s.Args) > 0 && p.has(s.Args[0]) })
+	if labels+single+named == 0 {
+		return nil
+	}
+	return []int{labels, single, named, len(p.functions), first}
 }
 
 // endsOfChannels returns what the keys connect, or nil unless they are pairs of processes. Some

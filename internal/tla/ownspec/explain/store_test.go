@@ -146,3 +146,14 @@ func TestChannelsDoNotTakeTheLanesOfTheirProcesses(t *testing.T) {
 	assert.Equal(t, []string{"2 Send"}, picture(explain.Explain(start(t, "links"), run)),
 		"the processes have no variable of their own")
 }
+
+func TestTheNodesOfAGridKeepTheirLanesBesideAnotherFunction(t *testing.T) {
+	t.Parallel()
+	grid := func(a, b int) string {
+		return fmt.Sprintf("(<<1, 1>> :> %d @@ <<1, 2>> :> %d @@ <<2, 1>> :> 0 @@ <<2, 2>> :> 0)", a, b)
+	}
+	run := runOf("[node |-> "+grid(0, 0)+", store |-> (k1 :> 0 @@ k2 :> 0)]", "node = "+grid(1, 0),
+		"node = "+grid(1, 1)+"; store = (k1 :> 1 @@ k2 :> 0)")
+	assert.Equal(t, []string{"<<1, 1>>", "<<1, 2>>", "<<2, 1>>", "<<2, 2>>"},
+		explain.Explain(nil, run).Processes)
+}

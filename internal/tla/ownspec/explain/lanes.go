@@ -99,8 +99,8 @@ func (x *explainer) likeliestProcesses() (best processes) {
 	return best
 }
 
-// scoreOf counts what speaks for a domain, from the weightiest sign. It returns nil if no step names
-// or changes a single one of its keys.
+// scoreOf counts what speaks for a domain, from the weightiest sign. It returns nil if no step
+// names or changes a single one of its keys.
 func (x *explainer) scoreOf(p processes) []int {
 	single := lists.Count(lists.Span(1, len(x.Steps)-1), func(i int) bool {
 		return len(p.changedBy(x.run.States[i-1], x.run.States[i], replaces)) == 1 ||

@@ -73,7 +73,7 @@ final class Act {
 
   /**
    * Binds a name to its value in a step, and returns that as JSON, or null if it has none. For
-   * Inc(v) == v' = v + 1, the call Inc(x) means the variable x. That stays, and is returned by name.
+   * Inc(v) == v' = v + 1, the call Inc(x) means the variable x. It then returns that name.
    */
   private String fix(SymbolNode name, Derivation.Finder step) {
     Object meaning = context.lookup(name);

@@ -67,8 +67,8 @@ final class Naming {
 
   /**
    * Returns the calls that are actions of their own, down to the one that names the step. There are
-   * none if only the whole relation names it. In Only(Inc) \/ Only(Dec), it moves the name on to Inc
-   * or Dec.
+   * none if only the whole relation names it. In Only(Inc) \/ Only(Dec), it moves the name on to
+   * Inc or Dec.
    */
   List<Derivation> actions() {
     while (named >= 0 && named + 1 < calls.size() && takesAction(calls.get(named))) {

@@ -8,8 +8,8 @@
 //
 // The cluster ends a membership by itself when the member is absent for too long. The model
 // therefore always accepts the answer [NotMember], and drops the member at that point. It does not
-// know which member a partition is assigned to. A lone member may lack a partition that was created
-// or given up while that member was absent. The model has no segments and no expiry.
+// judge the assignment among several members. A lone member may lack a partition that was created,
+// or given up by its owner, while that member was absent. The model has no segments and no expiry.
 //
 // [Check] searches with Porcupine under a bound on steps, so a verdict is the same on any machine.
 package planes

@@ -93,9 +93,10 @@ type facts struct {
 	topic, group, granted bool
 	partitions            int
 	members               uint64 // one bit for each client
-	// mayLackOwner is set if partition 0 has needed a new owner among the members. It gets none while
-	// they are all absent, and the history does not show an absence.
-	mayLackOwner bool
+	// owner has the bit of the member that is known to own partition 0, or is 0. An owner keeps that
+	// partition while it is a member. A partition that needs a new owner gets none while all members
+	// are absent, and the history does not show an absence.
+	owner uint64
 	// next is the offset of the next message. stored is the group's offset plus 1, or 0.
 	next, stored uint64
 }
@@ -111,7 +112,8 @@ func (s state) step(o *Operation) (bool, state) {
 	case o.Result == NotMember:
 		return s.group, s.without(o.Client)
 	case o.Result == NotAssigned:
-		return s.members&(1<<o.Client) != 0 && (s.members != 1<<o.Client || s.mayLackOwner), s
+		isLoneOwner := s.members == 1<<o.Client && s.owner == s.members
+		return s.members&(1<<o.Client) != 0 && !isLoneOwner, s
 	case o.Result != OK && o.Result != Unknown:
 		return slices.Contains(refusals, o.Result), s
 	case len(refusals) > 0:
@@ -120,17 +122,15 @@ func (s state) step(o *Operation) (bool, state) {
 	if o.Kind == Store && s.members&(1<<o.Client) == 0 {
 		// Only an empty group takes the offset of a non-member. Sessions end unseen, so the history
 		// contradicts this only if a member later proves to have stayed.
-		s.members = 0
+		s.members, s.owner = 0, 0
 	}
 	return o.Result == Unknown || s.shows(o), s.after(o)
 }
 
-// without returns the state in which a client is no member. It may have owned the partition.
+// without returns the state in which a client is no member.
 func (s state) without(client int) state {
-	if s.members&(1<<client) != 0 {
-		s.members &^= 1 << client
-		s.mayLackOwner = s.members != 0
-	}
+	s.members &^= 1 << client
+	s.owner &= s.members
 	return s
 }
 
@@ -180,16 +180,22 @@ func (s state) after(o *Operation) state {
 		s.messages = nil
 	case AddPartition:
 		s.partitions++
-		s.mayLackOwner = s.mayLackOwner || s.partitions == 1 && s.members != 0
+		if s.partitions == 1 {
+			s.owner = 0
+		}
 	case RemovePartition:
 		s.partitions--
 		if s.partitions == 0 {
 			s.messages, s.next, s.stored = nil, 0, 0
 		}
 	case CreateGroup, DeleteGroup:
-		s.group, s.members, s.stored = o.Kind == CreateGroup, 0, 0
+		s.group, s.members, s.owner, s.stored = o.Kind == CreateGroup, 0, 0, 0
 	case Join:
-		s.mayLackOwner = s.mayLackOwner && s.members != 0
+		if s.members == 0 {
+			s.owner = 1 << o.Client
+		} else if s.members != 1<<o.Client {
+			s.owner &^= 1 << o.Client // Its earlier session may have ended unseen.
+		}
 		s.members |= 1 << o.Client
 	case Leave:
 		s = s.without(o.Client)
@@ -199,7 +205,9 @@ func (s state) after(o *Operation) state {
 		s.messages, s.next = append(slices.Clip(s.messages), o.Messages...), s.next+1
 	case Store:
 		s.stored = o.Offset + 1
-		s.mayLackOwner = s.mayLackOwner && o.Result == Unknown
+		if o.Result == OK {
+			s.owner = s.members & (1 << o.Client)
+		}
 	case Lookup, Poll, Load:
 	}
 	return s

@@ -85,6 +85,34 @@ func TestAnAbsentMemberGetsThePartitionOfALeaverLate(t *testing.T) {
 	assert.NoError(t, planes.Check(h, 1000))
 }
 
+// Client 1 takes the steps at the listed places, and client 0 takes the others.
+func TestAnOwnerKeepsItsPartitionIfAnotherMemberLeaves(t *testing.T) {
+	t.Parallel()
+	for name, tc := range map[string]struct {
+		steps    string
+		other    []int
+		accepted bool
+	}{
+		"it was the first member": {"join ok; join ok; leave ok", []int{1, 2}, false},
+		"the other session ends":  {"join ok; join ok; store not_member", []int{1, 2}, false},
+		"it has stored an offset": {
+			"join ok; join ok; remove_partition ok; add_partition ok; send ok 0 b; store ok 0; leave ok",
+			[]int{0, 6},
+			false,
+		},
+		"it has joined again": {"join ok; join ok; join ok; leave ok", []int{1, 3}, true},
+		"the other has stored an offset": {
+			"join ok; join ok; store ok 0; leave ok", []int{1, 2, 3}, true,
+		},
+	} {
+		h := history("send ok 0 a; create_group ok; " + tc.steps + "; store not_assigned")
+		for _, place := range tc.other {
+			h[3+place].Client = 1
+		}
+		assert.Equal(t, tc.accepted, planes.Check(h, 1000) == nil, name)
+	}
+}
+
 func TestConcurrentOperationsTakeEitherOrder(t *testing.T) {
 	t.Parallel()
 	for _, last := range []string{"poll ok", "poll ok 0 a"} {

@@ -36,12 +36,19 @@ func (h *Host) lacksRoom(op wire.Op) {
 	if h.ticks-n.since < noRoomTicks || op <= now.CommitMin {
 		return
 	}
-	if n.until == 0 && shortage.Begin(h.storage) {
+	if h.beginShortage(max(op, now.CommitMax)) {
 		h.config.Log.Warn("this node cannot catch up, because it has no room for the data that it "+
 			"has missed; free space on the disk of its data directory, or enlarge that disk",
 			"group", h.config.Group, "op_executed", now.CommitMin, "op_committed", now.CommitMax)
 	}
-	n.until = max(n.until, op, now.CommitMax)
+}
+
+// beginShortage reports or extends this host's lack of room for the ops up to until. It says
+// whether that is the node's first report.
+func (h *Host) beginShortage(until wire.Op) (first bool) {
+	reported := h.noRoom.until > 0
+	h.noRoom.until = max(h.noRoom.until, until)
+	return !reported && shortage.Begin(h.storage)
 }
 
 // watchRoom ends a reported shortage once the replica has caught up, by repair or by state

@@ -49,6 +49,10 @@ func (j *checkpointJob) failed() Completion {
 	return done
 }
 
+// waitsForSpace reports whether the job has found the disk full, and tries again until it succeeds.
+// Other jobs fail at their second attempt.
+func (j *checkpointJob) waitsForSpace() bool { return j.askedForSpace && (j.install || j.ofBoot) }
+
 // differsFrom reports whether the job would replace the referenced snapshot by other bytes. The
 // superblock would refuse that, and the next boot would find no snapshot that matches it.
 //
@@ -88,7 +92,7 @@ func (s *Storage) writeSnapshot(job *checkpointJob) ([]Completion, error) {
 	directory := datadir.Snapshots(job.group.config.Group)
 	id, err := checkpoint.Write(s.disk, directory, job.snapshot)
 	switch {
-	case errors.Is(err, storage.ErrFull) && (!job.askedForSpace || job.install || job.ofBoot):
+	case errors.Is(err, storage.ErrFull) && (!job.askedForSpace || job.waitsForSpace()):
 		job.askedForSpace = true
 		s.stateQueue.wait(job)
 		s.askForSpace()

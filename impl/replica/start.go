@@ -17,7 +17,7 @@ import (
 //
 // So a boot finishes the interrupted checkpoint before its core takes a step (R12, R17). On a full
 // disk the host starts anyway, because an operator may need the node to free space. The replica
-// then waits, and sends and writes nothing.
+// then waits, and sends and writes nothing. It counts as short of space (no_room.go).
 
 // pendingStart is a host's state while its boot waits for space.
 type pendingStart struct {
@@ -74,6 +74,7 @@ func (h *Host) start(boot *Boot) error {
 		}
 	}
 	h.pendingStart = &pendingStart{job: job}
+	h.beginShortage(job.snapshot.Prepare.Op)
 	h.config.Log.Warn("the disk is full; this replica waits for space to finish its last checkpoint",
 		"group", h.config.Group, "op", job.snapshot.Prepare.Op)
 	return nil
@@ -117,6 +118,7 @@ func (h *Host) holdBack(in vsr.Input) {
 func (h *Host) resumeStart() {
 	settings := h.pendingStart.settings
 	h.pendingStart = nil
+	h.endShortage()
 	h.config.Log.Info("the last checkpoint is finished, and this replica starts",
 		"group", h.config.Group)
 	h.report(h.core.BootEvents())

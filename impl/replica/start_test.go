@@ -18,6 +18,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/superblock"
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/runtime/shortage"
 )
 
 var errCrash = errors.New("crash")
@@ -363,4 +364,51 @@ func TestACrashWithinABootLeavesTheOldReferenceOrTheNew(t *testing.T) {
 		}
 	}
 	assert.Len(t, seen, 2)
+}
+
+// An operator alerts on the shortage, so it must last exactly as long as the wait.
+func TestABootThatWaitsReportsAShortage(t *testing.T) {
+	t.Parallel()
+	for name, end := range map[string]func(*interrupted){
+		"there is space":      (*interrupted).endFaults,
+		"the group is closed": func(c *interrupted) { c.leaves() },
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			c := newInterrupted(t)
+			c.failFrom(0, storage.ErrFull, needsSpace)
+			c.p.boot()
+			for range 3 {
+				require.True(t, shortage.Lasts(c.p.storage))
+				c.ticks(100)
+			}
+			end(c)
+			c.ticks(100)
+			assert.False(t, shortage.Lasts(c.p.storage))
+		})
+	}
+}
+
+// An operator deletes another partition to make room for the snapshot.
+func TestADeletionFreesSpaceForABootThatWaits(t *testing.T) {
+	t.Parallel()
+	c := newInterrupted(t)
+	const deleted wire.GroupID = 2
+	ballast := path.Join(datadir.Segments(deleted), "00000000000000000000.log")
+	require.NoError(t, must(c.p.disk.Create(ballast)).Close())
+	freed := false
+	c.failFrom(0, storage.ErrFull, func(op memdisk.Operation) bool {
+		freed = freed || op.Kind == memdisk.OperationRemove && op.Path == ballast
+		return !freed && needsSpace(op) && path.Dir(op.Path) == datadir.Snapshots(1)
+	})
+	c.p.boot()
+	c.register(0)
+	c.ticks(100)
+	require.Equal(t, c.older, referencedOn(t, c.p.disk))
+
+	c.p.storage.Forget(deleted, 0, c.p.hosts[0].Sessions().Op())
+	c.ticks(800)
+	require.True(t, freed, "the files of the deleted group are removed")
+	assert.NotContains(t, c.snapshots(), c.older)
+	c.agree()
 }

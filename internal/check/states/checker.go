@@ -86,6 +86,9 @@ type replica struct {
 	unacknowledged []*op
 	// carried is the length of the prefix of log that it had before it was normal in its view.
 	carried int
+	// executed is the highest op that the replica has executed, also if a null entry has since
+	// lowered the default of State.Executed.
+	executed int
 	// answers is non-nil from a restart until the replica is normal again. It maps the replicas
 	// that have sent a RecoveryResponse since then to the lowest view in which they did.
 	answers map[int]int
@@ -200,6 +203,7 @@ func (c *Checker) Add(at int, step Step) {
 	x.primary = c.leads(x)
 	r.leads = x.primary
 	x.noteDisk()
+	x.noteExecuted()
 	if x.acknowledges() {
 		c.acknowledge(x.Replica) // A vote of the same step may have come later.
 	}

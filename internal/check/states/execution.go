@@ -14,6 +14,21 @@ var (
 	}
 )
 
+// noteExecuted records how far the replica has executed. The default of "executed" ends at the
+// first null entry, so it goes from 2 to 0 if the executed log [a b] becomes [null b].
+func (x *change) noteExecuted() {
+	earlier := min(x.r.executed, x.State.Commit)
+	x.r.executed = x.State.LastExecuted()
+	if x.State.Executed == nil {
+		x.r.executed = max(x.r.executed, earlier)
+	}
+}
+
+// applies reports whether the state lists an op's request as applied.
+func (s State) applies(o *op) bool {
+	return s.Applied != nil && slices.Contains(*s.Applied, o.entry)
+}
+
 // rewinds reports whether execution has gone back without a restart.
 func (x *change) rewinds() bool {
 	now, before := x.State, x.before
@@ -56,8 +71,7 @@ func (x *change) executesBodies() *Finding {
 		}
 		hadBody := !x.Restart && x.before.InLog(o.number) && x.oldLog.hasAt(o.number, o) &&
 			!x.oldGaps.hollow(o)
-		applied := x.State.Applied != nil && slices.Contains(*x.State.Applied, o.entry)
-		if !hadBody && !applied {
+		if !hadBody && !x.State.applies(o) {
 			return x.broke(ExecutesBodies, "executed op %d (%s) without its body; if the body is in "+
 				`memory, list the op in "unstored"; if a checkpoint covers it, report "applied"`,
 				o.number, Word(o.entry))

@@ -110,13 +110,12 @@ func (c *Checker) keepsHeaders(x *change) *Finding {
 	if x.Restart || !x.staysNormal() || now.Untrusted || x.before.Untrusted {
 		return nil
 	}
-	executed := now.LastExecuted()
-	if now.Executed == nil { // The default ends at the first null, even if that op was executed.
-		executed = max(executed, min(x.before.LastExecuted(), now.Commit))
-	}
-	for _, o := range x.oldLog[min(executed, x.oldAcknowledged):x.oldAcknowledged] {
+	for _, o := range x.oldLog[min(x.r.executed, x.oldAcknowledged):x.oldAcknowledged] {
 		if !now.InLog(o.number) || now.entry(o.number) != NoHeader {
 			continue
+		}
+		if now.Executed == nil && o.number <= now.Commit && now.applies(o) {
+			continue // The step has executed the op, and the default of "executed" cannot show that.
 		}
 		_, lacked := x.oldGaps[o]
 		stored := x.before.InLog(o.number) && !lacked

@@ -164,6 +164,13 @@ func TestAnAcknowledgedOpMustNotTurnNull(t *testing.T) {
 		{"a restart", acknowledged + "2 ^n 0 a,_ 0", "", ""},
 		{"a new view", acknowledged + "2 v 1 a,b 0 DoViewChange; 1 n 1 a,b 0; 2 n 1 _,_ 0", "", ""},
 		{"an executed op", acknowledged + `2 n 0 a,b 1; 2 n 0 _,b 1 - "executed":1`, "", ""},
+		{"two executed ops in turn", acknowledged + "2 n 0 a,b 2; 2 n 0 _,b 2; 2 n 0 _,_ 2", "", ""},
+		{
+			"an op that a null holds up", acknowledged + "2 ^n 0 _,b 0; 2 n 0 _,b 2; 2 n 0 _,_ 2",
+			"", lost + "6",
+		},
+		{"an applied op", acknowledged + `2 n 0 _,b 1 - "applied":["a"]`, "", ""},
+		{"an op above the applied ones", acknowledged + `2 n 0 _,_ 2 - "applied":["a"]`, "", lost + "4"},
 		{"an unacknowledged op", "0 n 0 a 0 Prepare; 2 n 0 a 0; 2 n 0 _ 0", "", ""},
 		{"a silent primary's op", "0 n 0 a 0; 0 n 0 _ 0", "", ""},
 		{"an unfinished write", "0 n 0 a 0; 2 n 0 a~ 0 PrepareOK; 2 n 0 _ 0", "", ""},
@@ -173,8 +180,8 @@ func TestAnAcknowledgedOpMustNotTurnNull(t *testing.T) {
 	require.Contains(t, check(t, record(acknowledged+"2 n 0 a,_ 0")).Deviation.Message, `"untrusted"`)
 
 	// Without "executed", a null entry lowers the default. A marked recording infers no restart.
-	marked := strings.Replace(record(acknowledged+"2 n 0 a,b 1; 2 n 0 _,b 1"), `"replicas":3`,
-		`"replicas":3,"recovery":"none"`, 1)
+	marked := strings.Replace(record(acknowledged+"2 n 0 a,b 2; 2 n 0 _,b 2; 2 n 0 _,_ 2"),
+		`"replicas":3`, `"replicas":3,"recovery":"none"`, 1)
 	require.Nil(t, check(t, marked).Deviation)
 }
 
@@ -243,6 +250,11 @@ func TestAPrimaryIsNotHeldToAGuessedHeader(t *testing.T) {
 		{"the guess is right", tie + "1 n 2 a,b 0 PrepareOK; 2 n 2 a,b 2", "", ""},
 		{"a backup corrects it", tie + "0 n 2 x,b 0 PrepareOK; 1 n 2 x,b 0; 2 n 2 _,b 2", "", ""},
 		{"the primary does", tie + "1 n 2 _,b 0 PrepareOK; 2 n 2 x,b 0; 0 n 2 x 0; 2 n 2 x,b 2", "", ""},
+		{
+			"an op from before the correction is acknowledged after it",
+			tie + "1 n 2 _,b 0; 2 n 2 x,b 0; 1 n 2 x,b 0 PrepareOK; 1 n 2 x,_ 0",
+			"", "keep-acknowledged-ops:13",
+		},
 		{"no vote has that header", tie + "2 n 2 z,b 0", "", "primary-appends:10"},
 		{"a header is final", tie + "2 n 2 x,b 0; 2 n 2 a,b 0", "", "primary-appends:11"},
 		{

@@ -83,6 +83,11 @@ func (c *Checker) reread(v *view, start log) {
 				d.owed = renamed(d.owed)
 			}
 		}
+		for _, o := range r.unacknowledged {
+			if old.hasAt(o.number, o) && now[o.number-1].entry == o.entry {
+				r.unacknowledged = append(r.unacknowledged, now[o.number-1])
+			}
+		}
 		if r.state.View != v.number || !old.has(r.log) || !r.state.fits(now) {
 			continue
 		}

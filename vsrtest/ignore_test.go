@@ -134,6 +134,27 @@ func TestASafetyBugFailsBesideAnIgnoredStallAndPassesOnceItIsRepaired(t *testing
 	require.True(t, repaired.Passed(), "%v", repaired)
 }
 
+// The saved steps lose the only Prepare, so the replay commits an op only if a new request follows.
+func TestASavedFailureWithoutACommitPassesBesideAnIgnoredStall(t *testing.T) {
+	t.Parallel()
+	neverRetransmits := func(_ *variant, in vsrtest.Input) bool { return in.Type != vsrtest.Tick }
+	commitsAlone := func(v *variant, _ vsrtest.Input) bool {
+		if v.leads() {
+			v.commit = len(v.log)
+		}
+		return true
+	}
+	ignore := vsrtest.Options{Ignore: []string{"progress", "progress-with-minority-down", "catch-up"}}
+	f := ignoring(t, with(neverRetransmits, commitsAlone), ignore.Ignore...).Violation
+	require.NotNil(t, f)
+	require.Equal(t, "commit-on-quorum", f.Rule)
+
+	repaired, err := vsrtest.Replay(t.Context(), with(neverRetransmits), f.Schedule, ignore)
+	require.NoError(t, err)
+	require.True(t, repaired.Passed(), "%v", repaired)
+	require.Contains(t, repaired.Coverage.Ignored, vsrtest.IgnoredRule{Rule: "progress", Broken: 1})
+}
+
 // Each replica has two bugs. The report, the shrunk run and its replay have the one that counts.
 func TestAnIgnoredRuleHidesNoOtherFinding(t *testing.T) {
 	t.Parallel()

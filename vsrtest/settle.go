@@ -83,10 +83,15 @@ func (p *phase) serve(requests int) bool {
 	if p.preVote && p.outage.oneWay() {
 		p.exempt = p.checker.Counts.Committed
 	}
-	if !p.finish(outstanding) {
+	stalls := len(p.ignoredStalls)
+	finished := p.finish(outstanding)
+	p.earlier = ""
+	if !finished {
+		if p.outage == nil && len(p.ignoredStalls) > stalls {
+			p.serveAfterStall()
+		}
 		return false
 	}
-	p.earlier = ""
 	for left := requests; left > 0; left-- {
 		x := p.idleClient(p.clientLimit)
 		s := Step{Type: Request, Client: x.name, Number: x.next()}
@@ -107,6 +112,15 @@ func (p *phase) serve(requests int) bool {
 		}
 	}
 	return true
+}
+
+// serveAfterStall sends the new request of a fault-free phase whose outstanding requests have met
+// an ignored stall. A replay whose only Prepare was lost would otherwise commit no op, and so could
+// never pass.
+func (p *phase) serveAfterStall() {
+	if x := p.idleClient(p.clientLimit); x != nil {
+		p.finish([]Step{{Type: Request, Client: x.name, Number: x.next()}})
+	}
 }
 
 // finish plays rounds until the requests are done, and reports whether they are. A round repeats

@@ -65,7 +65,7 @@ func (i Ignored) Reason(runs int) string {
 	case IsStepRule(i.Rule):
 		return text + "; after such a step, a run is checked for no other deviation"
 	case i.Rule == Progress.Name || i.Rule == ReplyAgain.Name:
-		return text + "; such a stall ends its run"
+		return text + "; after such a stall, a run gets at most one new request"
 	}
 	return text
 }

@@ -140,6 +140,15 @@ func TestTheMergeAddsTheCountsOfIgnoredRules(t *testing.T) {
 	assert.Contains(t, out, "catch-up: ignored; 0 of 3 runs broke it, and 3 left it unjudged")
 }
 
+func TestAMergeThatPassesNamesItsIgnoredRules(t *testing.T) {
+	t.Parallel()
+	const passed = `},"status":"passed","coverage":{"runs":2,"committed":5,` +
+		`"ignored":[{"rule":"progress","broken":1,"unjudged":0}]}`
+	status, out := mergeShards(t, twoShards(t, "test", passed, passed))
+	require.Equal(t, cli.StatusPassed, status, out)
+	assert.Contains(t, out, "progress: ignored; 2 of 4 runs broke it, and 0 left it unjudged")
+}
+
 // twoShards returns a file with two reports. Each text continues the object "whole".
 func twoShards(t *testing.T, verb, first, second string) string {
 	t.Helper()

@@ -59,6 +59,8 @@ func Figures(f runner.Figures) string {
 			words = append(words, "TLC "+Number(value)+" states/CPU-s")
 		case key == "states_per_cpu_second":
 			words = append(words, Number(value)+" states/CPU-s")
+		case strings.Contains(key, "/"): // It ends in a name, such as "progress", and not in a plural.
+			words = append(words, Number(value)+" "+key)
 		case value != math.Trunc(value):
 			words = append(words, fmt.Sprintf("%.2f %s", value, strings.ReplaceAll(key, "_", " ")))
 		default:

@@ -38,6 +38,7 @@ func Command(env *cli.Env) *cobra.Command {
 		}
 		report := env.NewReport(shards[0].Verb, *asJSON)
 		report.Set, report.Minor = shards[0].Set, *verbose
+		report.Accounts = shards[0].Verb == verbTest // A pass names its ignored rules.
 		checks := mismatches(shards)
 		if len(checks) == 0 {
 			checks, report.Spec = join(command.Context(), shards), joinSpecs(shards)

@@ -182,6 +182,7 @@ func (t *tool) checkTraces(
 	ctx := command.Context()
 	report := t.NewReport("trace "+command.Name(), asJSON)
 	report.Details = len(files) == 1
+	report.Accounts = command.Flags().Changed("ignore") // A pass names its ignored rules.
 	for i, file := range files {
 		report.Bar.Show(file, i, len(files))
 		begin := time.Now()

@@ -178,7 +178,11 @@ func TestAnIgnoredRuleHidesNoOtherFinding(t *testing.T) {
 		},
 		{executesBackwards(with(neverCatchesUp)), []string{"catch-up"}, "execute-forward"},
 		{with(needsAllBackups, neverCatchesUp), []string{"progress-with-minority-down"}, "catch-up"},
-		{with(needsAllBackups, neverAnswersAgain), []string{"progress-with-minority-down"}, "reply-again"},
+		{
+			with(needsAllBackups, neverAnswersAgain),
+			[]string{"progress-with-minority-down"},
+			"reply-again",
+		},
 	} {
 		for _, keepGoing := range []bool{false, true} {
 			o := vsrtest.Options{FirstSeed: 1, Seeds: 16, Ignore: c.ignored, KeepGoing: keepGoing}

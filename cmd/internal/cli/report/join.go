@@ -92,7 +92,7 @@ func add(sum *runner.Check, share runner.Check) {
 	sum.Figures, sum.Seen = figures, seen
 }
 
-// accountIgnored names each rule that the shards of a test have ignored, with the sums of its counts.
+// accountIgnored names each rule that the shards of a test have ignored, with its summed counts.
 func accountIgnored(sum *runner.Check) {
 	var ledger account.Ledger
 	for _, counts := range states.IgnoredIn(sum.Figures) {

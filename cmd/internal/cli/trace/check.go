@@ -115,13 +115,8 @@ A folder stands for its *.jsonl, *.jsonl.gz and *.jsonl.zst files, and - for sta
 		if err := states.ValidateIgnored(ignored.names); err != nil {
 			return cli.Usage(command, "%v", err)
 		}
-		if *html != "" {
-			if files, err := traceFiles(args); err == nil && len(files) > 1 || *engine != verify.EngineGo {
-				return cli.Usage(command, "--html draws one trace; give one file, and remove --engine")
-			}
-			if err := t.Outputs(command, args, "html"); err != nil {
-				return err
-			}
+		if err := t.mayDraw(command, args, *html, *engine); err != nil {
+			return err
 		}
 		if *engine != verify.EngineGo {
 			return t.conformByTLC(command, args, *asJSON, *engine == cli.EngineBoth)
@@ -132,6 +127,17 @@ A folder stands for its *.jsonl, *.jsonl.gz and *.jsonl.zst files, and - for sta
 		return t.checkTraces(command, args, *asJSON, verify.EngineConform, check)
 	}
 	return command
+}
+
+// mayDraw reports why the page of --html cannot be drawn, if that flag is given.
+func (t *tool) mayDraw(command *cobra.Command, args []string, html, engine string) error {
+	if html == "" {
+		return nil
+	}
+	if files, err := traceFiles(args); err == nil && len(files) > 1 || engine != verify.EngineGo {
+		return cli.Usage(command, "--html draws one trace; give one file, and remove --engine")
+	}
+	return t.Outputs(command, args, "html")
 }
 
 // conformByTLC has TLC follow the traces that the arguments name, all together.

@@ -191,7 +191,9 @@ func (p *process) work() bool {
 			}
 			require.NoError(p.c.t, err)
 			for _, d := range done {
-				p.hosts[d.Group].Complete(d)
+				if h := p.hosts[d.Group]; h != nil { // A shard also skips a group that it has closed.
+					h.Complete(d)
+				}
 			}
 			moved = true
 		}

@@ -5,8 +5,10 @@ import (
 	"github.com/viewstamp/viewstamp/internal/runtime/shortage"
 )
 
-// A replica that has no room for a fetched op or checkpoint drops it, and asks for it again. No
-// record waits for space then, so [Storage.Full] stays false. This file tells the operator instead.
+// A replica that has no room for a fetched op or checkpoint drops it, and asks for it again. One
+// that has no room for its view, or for the snapshot of a fetched checkpoint, waits for the state
+// queue. No record of the WAL waits for space in either case, so [Storage.Full] stays false. This
+// file tells the operator instead.
 
 // noRoomTicks is how long writes must fail, with no op executed, before the host reports that. A
 // shorter shortage is usual in a small WAL, where the next checkpoint ends it.
@@ -23,6 +25,8 @@ type noRoom struct {
 	executed wire.Op
 	// since is the tick of the first failure at that op.
 	since int
+	// waited counts the ticks in a row in which the state queue has had no room for this replica.
+	waited int
 	// until is the op at which the replica has caught up, or 0 if the host reports no shortage.
 	until wire.Op
 }
@@ -33,9 +37,14 @@ func (h *Host) lacksRoom(op wire.Op) {
 	if !n.refused || n.executed != now.CommitMin {
 		n.refused, n.executed, n.since = true, now.CommitMin, h.ticks
 	}
-	if h.ticks-n.since < noRoomTicks || op <= now.CommitMin {
-		return
+	if h.ticks-n.since >= noRoomTicks && op > now.CommitMin {
+		h.cannotCatchUp(op)
 	}
+}
+
+// cannotCatchUp reports a lasting lack of room for an op, and for all committed ones.
+func (h *Host) cannotCatchUp(op wire.Op) {
+	now := h.core.Standing()
 	if h.beginShortage(max(op, now.CommitMax)) {
 		h.config.Log.Warn("this node cannot catch up, because it has no room for the data that it "+
 			"has missed; free space on the disk of its data directory, or enlarge that disk",
@@ -51,9 +60,17 @@ func (h *Host) beginShortage(until wire.Op) (first bool) {
 	return !reported && shortage.Begin(h.storage)
 }
 
-// watchRoom ends a reported shortage once the replica has caught up, by repair or by state
-// transfer. A view change may have dropped the refused op, so the end of the log counts too.
+// watchRoom reports a lasting wait for the state queue. It ends a reported shortage once the
+// replica has caught up, by repair or by state transfer. A view change may have dropped the refused
+// op, so the end of the log counts too.
 func (h *Host) watchRoom() {
+	if h.group.awaitsRoom.Load() {
+		if h.noRoom.waited++; h.noRoom.waited >= noRoomTicks {
+			h.cannotCatchUp(h.core.Standing().CommitMin + 1)
+		}
+		return
+	}
+	h.noRoom.waited = 0
 	if h.noRoom.until == 0 {
 		return
 	}

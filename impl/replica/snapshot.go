@@ -82,6 +82,7 @@ func (l *stateQueue) snapshot(job *checkpointJob) {
 // writeSnapshot writes a checkpoint's snapshot, and queues its reference for the superblock.
 func (s *Storage) writeSnapshot(job *checkpointJob) ([]Completion, error) {
 	if s.isGone(job.group) || job.snapshot.Prepare.Op < job.group.state.Checkpoint.Op {
+		job.group.awaitsRoom.Store(false)
 		return []Completion{job.failed()}, nil
 	}
 	if !job.install && job.differsFrom(job.group.state.Checkpoint) {
@@ -94,6 +95,9 @@ func (s *Storage) writeSnapshot(job *checkpointJob) ([]Completion, error) {
 	switch {
 	case errors.Is(err, storage.ErrFull) && (!job.askedForSpace || job.waitsForSpace()):
 		job.askedForSpace = true
+		if job.install {
+			job.group.awaitsRoom.Store(true)
+		}
 		s.stateQueue.wait(job)
 		s.askForSpace()
 		return nil, nil

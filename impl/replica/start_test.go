@@ -376,7 +376,10 @@ func TestABootThatWaitsReportsAShortage(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			c := newInterrupted(t)
-			c.failFrom(0, storage.ErrFull, needsSpace)
+			// The superblock has room, because the first group would otherwise report a shortage too.
+			c.failFrom(0, storage.ErrFull, func(op memdisk.Operation) bool {
+				return needsSpace(op) && path.Dir(op.Path) != datadir.Superblock
+			})
 			c.p.boot()
 			for range 3 {
 				require.True(t, shortage.Lasts(c.p.storage))

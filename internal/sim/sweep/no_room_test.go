@@ -94,6 +94,33 @@ func TestANodeWithoutRoomToCatchUpReportsAFullDisk(t *testing.T) {
 	}
 }
 
+// Another program takes all space that the node frees, so the node cannot even store its view.
+func TestANodeWithoutRoomForItsSuperblockReportsAFullDisk(t *testing.T) {
+	t.Parallel()
+	for lasts, warnings := range map[time.Duration]int{1900 * time.Millisecond: 0, time.Minute: 1} {
+		t.Run(lasts.String(), func(t *testing.T) {
+			t.Parallel()
+			simulate(t, func(w *world) {
+				ctx, cancel := context.WithTimeout(w.t.Context(), time.Hour)
+				defer cancel()
+				w.set(fastLinks())
+				l := w.newLibrary()
+				log := l.returnWithoutRoom(ctx, func() {})
+				w.leaveFree(l.third.config.Dir, -1<<30)
+				time.Sleep(lasts)
+				require.False(w.t, l.third.Status().Ready)
+				assert.Equal(w.t, warnings > 0, l.third.Metrics()["disk_full"] > 0)
+
+				w.leaveFree(l.third.config.Dir, 1<<30)
+				l.third.awaitReady(ctx)
+				time.Sleep(time.Second)
+				assert.Zero(w.t, l.third.Metrics()["disk_full"])
+				assert.EqualValues(w.t, warnings, log.warnings.Load())
+			})
+		})
+	}
+}
+
 func TestABriefLackOfRoomIsNotReported(t *testing.T) {
 	t.Parallel()
 	simulate(t, func(w *world) {

@@ -65,7 +65,8 @@ func (h *Host) beginShortage(until wire.Op) (first bool) {
 // op, so the end of the log counts too.
 func (h *Host) watchRoom() {
 	if h.group.awaitsRoom.Load() {
-		if h.noRoom.waited++; h.noRoom.waited >= noRoomTicks {
+		h.noRoom.waited++
+		if h.noRoom.waited >= noRoomTicks {
 			h.cannotCatchUp(h.core.Standing().CommitMin + 1)
 		}
 		return

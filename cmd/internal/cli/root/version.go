@@ -14,8 +14,8 @@ import (
 	"github.com/viewstamp/viewstamp/spec"
 )
 
-// lastRelease is the newest release in cmd/tidy/compat/releases.txt. A release is recorded by a later
-// commit than its own, so each build that knows of one is newer than it.
+// lastRelease is the newest release in cmd/tidy/compat/releases.txt. A release is recorded by a
+// later commit than its own, so each build that knows of one is newer than it.
 const lastRelease = "0.9.0"
 
 func version(env *cli.Env) *cobra.Command {

@@ -136,8 +136,10 @@ func TestFullDisksAreNoLockOut(t *testing.T) {
 				p.eventually("the node reports it", func() bool { return p.status(i).StorageFull })
 				assert.Contains(t, p.metrics(i), "\nviewstamp_storage_full 1\n")
 				p.awaitLog(i, "the disk is full")
-				code, _ := p.get(i, "/readyz?check=serving")
-				assert.Equal(t, http.StatusOK, code)
+				p.eventually("it serves once its reserve has made room for the WAL", func() bool {
+					code, _ := p.get(i, "/readyz?check=serving")
+					return code == http.StatusOK
+				})
 			}
 			p.eventually("sends are refused", func() bool {
 				c := newTester(p.clients, rootPassword)

@@ -107,8 +107,8 @@ type customHistory struct {
 	operations []porcupine.Operation
 	// read has the operations as the file had them, if there was a file.
 	read []Operation
-	// withoutClients is set if the caller has left each ClientId unset, or has given events. So it
-	// is if the model's Partition has left the client of an operation in doubt.
+	// withoutClients is set if the caller has left each ClientId unset, or has given events. It is
+	// also set if the client of an operation from the model's Partition cannot be determined.
 	withoutClients bool
 	// leftOut counts the operations that the model's Partition has not returned.
 	leftOut int

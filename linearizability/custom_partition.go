@@ -16,7 +16,7 @@ import (
 //
 // The client matters, because an operation precedes the next one of its client even if their times
 // touch. A Partition that builds its own operations often leaves ClientId unset. So the check uses
-// only the times, as Porcupine does, if the client of an operation is in doubt.
+// only the times, as Porcupine does, if it cannot determine the client of an operation.
 
 // partition replaces the operations by those that the model's Partition returns. Each gets the
 // number of its part as its key.

@@ -81,7 +81,8 @@ func mixHashes(a, b uint64) uint64 {
 }
 
 // areIdentical reports whether a model cannot tell two values apart. Unlike [reflect.DeepEqual], it
-// compares pointers by address, because a model may do so with ==. In doubt it returns false.
+// compares pointers by address, because a model may do so with ==. It returns false if it
+// cannot decide.
 func areIdentical(a, b any) bool {
 	return areIdenticalWithin(reflect.ValueOf(a), reflect.ValueOf(b), valueDepth)
 }

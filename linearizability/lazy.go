@@ -225,7 +225,8 @@ func (l *lazySearch) successor(p *place) *place {
 // follower returns a place that follows p, and is like it.
 func (l *lazySearch) follower(p *place) *place {
 	next := l.spare
-	if l.spare = nil; next == nil {
+	l.spare = nil
+	if next == nil {
 		next = new(place)
 	}
 	*next = place{
@@ -314,7 +315,8 @@ func (l *lazySearch) enter(p *place) bool {
 			l.spare = p
 			return false
 		}
-		if l.collisions++; l.collisions%lazyCollisionsPerStep == 0 {
+		l.collisions++
+		if l.collisions%lazyCollisionsPerStep == 0 {
 			l.steps++
 		}
 	}

@@ -16,7 +16,7 @@ import (
 
 // lastRelease is the newest release in cmd/tidy/compat/releases.txt. A release is recorded by a
 // later commit than its own, so each build that knows of one is newer than it.
-const lastRelease = "0.9.0"
+const lastRelease = "0.10.0"
 
 func version(env *cli.Env) *cobra.Command {
 	return &cobra.Command{

@@ -249,8 +249,10 @@ func TestTheIggyProfile(t *testing.T) {
 	created := c.create(2, protocol.TextOption(protocol.OptionSegmentSize, "128 MiB"),
 		protocol.NumberOption(protocol.OptionExpiry, 0))
 	assert.Zero(t, created.ID)
-	assert.Equal(t, []protocol.Option{protocol.NumberOption(protocol.OptionSegmentSize, 128<<20)},
-		created.Options)
+	assert.Equal(t, []protocol.Option{
+		protocol.NumberOption(protocol.OptionSegmentSize, 128<<20),
+		protocol.TextOption(protocol.OptionDurability, "persisted"),
+	}, created.Options)
 	assert.Equal(t, protocol.TextOption(protocol.OptionCompression, "none"), created.Derived[0])
 	balanced := protocol.Partitioning{Kind: protocol.Balanced}
 	assert.Equal(t, []uint32{0, 1, 0},

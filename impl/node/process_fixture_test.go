@@ -82,7 +82,7 @@ type layout struct {
 	shards int
 	// tick is run.tick, 2ms unless set.
 	tick string
-	// storage are the sizes of the log, in place of the usual ones.
+	// storage is the table of that name. The usual one has a small log, and skips syncs.
 	storage string
 	// more is added to each configuration: of process i.
 	more func(process int) string
@@ -130,7 +130,7 @@ func (as layout) config(i, n int, dir string, addresses []string) string {
 	}
 	storage := as.storage
 	if storage == "" {
-		storage = "wal_file = \"2 MiB\"\nwal_max = \"256 MiB\"\n"
+		storage = "wal_file = \"2 MiB\"\nwal_max = \"256 MiB\"\nskip_sync = true\n"
 	}
 	text := fmt.Sprintf("data_dir = %q\n[cluster]\nname = \"processes\"\nreplica = %d\n"+
 		"key = \"secret\"\n%s[listen]\nmesh = %q\nadmin = %q\n"+

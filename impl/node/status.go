@@ -27,6 +27,8 @@ type Status struct {
 	// FeatureLevel is the cluster's enabled feature level, as far as this node has executed the
 	// metadata.
 	FeatureLevel uint8 `json:"feature_level"`
+	// SkipsSync reports that the node acknowledges the writes of replicated topics before their sync.
+	SkipsSync bool `json:"skips_sync"`
 	// Ready reports that the node holds the data of all its groups, that each group has a primary,
 	// that the disk is not full, and that there is no SoleRelay. The next node may be restarted or
 	// replaced.
@@ -184,7 +186,7 @@ func (n *Node) status(ctx context.Context, lags bool) (Status, error) {
 	report := n.broker.MemberReport()
 	s := Status{
 		Cluster: n.config.Cluster.Name, Replica: n.replica, Replicas: len(report.Members),
-		Members: report, FeatureLevel: n.broker.FeatureLevel(),
+		Members: report, FeatureLevel: n.broker.FeatureLevel(), SkipsSync: n.config.Storage.SkipSync,
 		StorageFull: n.storageFull() || shortage.Lasts(n.storage),
 		Groups:      []GroupStatus{}, Peers: []PeerStatus{},
 		SetAside: n.storage.SetAside(), DiskStalled: n.broker.DiskStalled(),

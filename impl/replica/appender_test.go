@@ -34,7 +34,7 @@ func (a *appending) open(boot uint64) {
 	a.storage, err = replica.Open(a.disk, replica.Options{
 		Cluster: clusterID, Incarnation: wire.Incarnation{Lo: boot},
 		Log:    wal.Config{FileBytes: 1 << 20, FilesMax: 4},
-		Bounds: wal.Bounds{UnflushedBytes: 2000, UnflushedTicks: 3},
+		Bounds: wal.Bounds{UnflushedBytes: 2000, UnflushedTicks: 3}, SkipSync: true,
 	})
 	require.NoError(a.t, err)
 	a.addAppenders()

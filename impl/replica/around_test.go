@@ -13,8 +13,8 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
-// A batch that somebody waits for the disk for goes there at once; the policy replicated waits for
-// the operating system only, and keeps the page cache.
+// A batch that somebody waits for the disk for goes there at once; one whose sync is skipped waits
+// for the operating system only, and keeps the page cache.
 func TestWhatIsFlushedNextGoesAroundThePageCache(t *testing.T) {
 	t.Parallel()
 	for name, test := range map[string]struct {
@@ -35,7 +35,7 @@ func TestWhatIsFlushedNextGoesAroundThePageCache(t *testing.T) {
 			s, err := replica.Open(around, replica.Options{
 				Cluster: clusterID, Incarnation: wire.Incarnation{Lo: 1},
 				Log:    wal.Config{FileBytes: 1 << 20, FilesMax: 4},
-				Bounds: wal.Bounds{UnflushedBytes: 2000, UnflushedTicks: 3},
+				Bounds: wal.Bounds{UnflushedBytes: 2000, UnflushedTicks: 3}, SkipSync: true,
 			})
 			require.NoError(t, err)
 			a := &appending{t: t, disk: disk, storage: s, heads: make([]wire.Op, 3)}

@@ -86,6 +86,7 @@ func (p *process) storageOptions() replica.Options {
 		Kernel:      wire.Uint128{Lo: 1},
 		Log:         wal.Config{FileBytes: 1 << 20, FilesMax: 8},
 		Defects:     p.c.defects,
+		SkipSync:    true,
 	}
 	if p.c.options != nil {
 		p.c.options(&options)

@@ -17,6 +17,12 @@ import (
 // replicated policy has not synced yet.
 func withUnsyncedOps(t *testing.T, policy vsr.Policy) *simulation {
 	t.Helper()
+	return withOps(t, policy, allProcesses)
+}
+
+// withOps is withUnsyncedOps for a run in which only some processes skip syncs.
+func withOps(t *testing.T, policy vsr.Policy, skipping processSet) *simulation {
+	t.Helper()
 	options, err := Options{
 		Seed: 1, Replicas: 3, Groups: 2, Clients: 4, Only: []string{"delay"}, Judge: validator,
 	}.withDefaults()
@@ -25,7 +31,7 @@ func withUnsyncedOps(t *testing.T, policy vsr.Policy) *simulation {
 	t.Cleanup(s.release)
 	shape, bounds := &s.plan.shape, &s.plan.space.bounds
 	s.plan.modelled, s.plan.faultLimits = false, faultLimits{}
-	s.plan.settings = settings{dataLane: true}
+	s.plan.settings = settings{dataLane: true, skipsSync: skipping}
 	s.plan.space, s.plan.clients, s.plan.typical = space{}, clientPlan{absenceTicks: 400}, true
 	shape.workloads[1], shape.policies[1] = partitionLog{}, policy
 	shape.checkpointOps, shape.logFileBytes = 1<<20, 1<<20
@@ -37,7 +43,7 @@ func withUnsyncedOps(t *testing.T, policy vsr.Policy) *simulation {
 		executed, syncs := len(s.check.groups[1].log), syncsOf(s)
 		s.tick()
 		unsynced += len(s.check.groups[1].log) - executed
-		if executed < 10 || policy == vsr.PolicyReplicated && syncsOf(s) > syncs {
+		if executed < 10 || s.processes[0].skipsSync(1) && syncsOf(s) > syncs {
 			unsynced = 0
 		}
 	}
@@ -69,6 +75,27 @@ func TestARunGoesOnAfterALossThatThePolicyAllows(t *testing.T) {
 		require.Nil(t, s.result.Failure)
 		assert.Equal(t, losses, s.result.Hosts[hostLoss])
 	}
+}
+
+func TestNodesThatSyncLoseNothingOfAReplicatedGroup(t *testing.T) {
+	t.Parallel()
+	s := withOps(t, vsr.PolicyReplicated, 0)
+	cutAllPower(s)
+	s.healAndWait()
+	require.NoError(t, s.finish())
+	require.Nil(t, s.result.Failure)
+	assert.Empty(t, s.check.groups[1].uncached, "no loss has an excuse")
+}
+
+func TestASkippedSyncFailsUnlessTheNodeIsSetToSkipIt(t *testing.T) {
+	t.Parallel()
+	s := withUnsyncedOps(t, vsr.PolicyReplicated)
+	s.plan.settings.skipsSync = 0 // The nodes have booted, and go on skipping.
+	for range 50 {
+		s.tick()
+	}
+	require.NotNil(t, s.result.Failure)
+	assert.Contains(t, []string{FailPromise, FailDurability}, s.result.Failure.Kind)
 }
 
 // An acknowledgement can arrive after its sender has lost power, so the op is executed later still.

@@ -1,6 +1,10 @@
 package nodes
 
-import "fmt"
+import (
+	"fmt"
+
+	"github.com/viewstamp/viewstamp/impl/wire"
+)
 
 // settings is the seed's choice of how the nodes and their topics are configured. Each choice is a
 // draw of its own. Remainders of the seed would not be independent: if seeds that are 5 modulo 6
@@ -25,6 +29,33 @@ type settings struct {
 	topicForms uint64
 	// streams makes registers in the first group a streaming state machine (machine_streamed.go).
 	streams bool
+	// skipsSync has the processes with replica.Options.SkipSync.
+	skipsSync processSet
+}
+
+// processSet has a bit for each process.
+type processSet uint64
+
+const allProcesses processSet = 1<<processesMax - 1
+
+func (s processSet) has(process int) bool { return s>>process&1 != 0 }
+
+// drawSkipsSync chooses the processes that acknowledge unsynced prepares. In one run of six that is
+// none, as by default, and in another each process has its own choice. In the rest it is all,
+// because only then are the losses of the replicated policy frequent.
+func drawSkipsSync(random random) processSet {
+	switch random.IntN(6) {
+	case 0:
+		return 0
+	case 1:
+		return processSet(random.Uint64()) & allProcesses
+	}
+	return allProcesses
+}
+
+// skipsSync reports whether the process acknowledges a group's prepares before their sync.
+func (p *process) skipsSync(group wire.GroupID) bool {
+	return p.s.replicated(group) && p.s.plan.settings.skipsSync.has(p.ID)
 }
 
 // drawSettings chooses the settings. The nodes of a calm run all have the same.
@@ -40,6 +71,6 @@ func drawSettings(random random, calm bool) settings {
 
 func (s *settings) describe() string {
 	return fmt.Sprintf("live_files=%d data_lane=%t tail<=%d prepares<=%d uneven_logs=%t "+
-		"uneven_limits=%t streams=%t", s.liveFiles, s.dataLane, s.tailBytes, s.prepareBytes, s.unevenLogs,
-		s.unevenLimits, s.streams)
+		"uneven_limits=%t streams=%t skip_sync=%#b", s.liveFiles, s.dataLane, s.tailBytes,
+		s.prepareBytes, s.unevenLogs, s.unevenLimits, s.streams, s.skipsSync)
 }

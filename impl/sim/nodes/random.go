@@ -53,6 +53,8 @@ type randomSources struct {
 	age random
 	// images decides how the copies of disks crash (check_image.go).
 	images random
+	// syncs decides which nodes skip syncs.
+	syncs random
 	// seed is the run's seed.
 	seed uint64
 	// sources has the generators behind all of the above, for reseed.
@@ -69,7 +71,7 @@ func newRandomSources(seed uint64) randomSources {
 	for _, r := range []*random{
 		&c.shape, &c.links, &c.packets, &c.faults, &c.disks, &c.order, &c.clients, &c.corruption,
 		&c.timing, &c.space, &c.profile, &c.brokers, &c.lasting, &c.members, &c.settings, &c.eras,
-		&c.points, &c.age, &c.images,
+		&c.points, &c.age, &c.images, &c.syncs,
 	} {
 		*r = random{Random: virtual.Random{Rand: next()}, Whether: next()}
 	}

@@ -166,7 +166,11 @@ func (c *client) beginGroupChange() bool {
 	next := wire.Op(len(s.check.groups[metadataGroup].log) + 1)
 	switch {
 	case space.creation > 0 && next >= space.creation && s.gone(last):
-		creation := fixedChore(protocol.OperationCreateTopic, s.plan.topicOf(last))
+		topic := s.plan.topicOf(last)
+		if c.connected != nil && s.replicated(last) { // The broker would make it persisted.
+			topic.Options = append(topic.Options, replicatedOption)
+		}
+		creation := fixedChore(protocol.OperationCreateTopic, topic)
 		if c.connected == nil { // A broker logs this operation in place of the client's.
 			creation.operation = metadata.OperationCreateTopic2
 		}

@@ -191,3 +191,14 @@ func TestWhoIsGoneOrInactiveCanDoNothing(t *testing.T) {
 	}
 	assert.Equal(t, metadata.Login{}, m.Login("ann"))
 }
+
+// The op of an earlier release names no policy, and must keep its meaning.
+func TestTheDefaultPolicyOfANewTopicIsInItsOp(t *testing.T) {
+	t.Parallel()
+	m := metadata.New(metadata.DefaultLimits())
+	run(t, m, 1, opCreateStream, body("s"))
+	run(t, m, 2, opCreateTopic, body(named("s"), uint32(1), "old"))
+	require.Zero(t, admitted(t, m, metadata.RootID, opCreateTopic, body(named("s"), uint32(1), "new")))
+	assert.Equal(t, metadata.Replicated, m.Groups()[0].Options.Durability)
+	assert.Equal(t, metadata.Persisted, m.Groups()[1].Options.Durability)
+}

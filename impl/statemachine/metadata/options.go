@@ -68,8 +68,9 @@ type TopicOptions struct {
 	Version uint8
 }
 
-// DefaultTopicOptions are those of a topic whose creator chose nothing. They are part of what
-// an op means: a version with other ones would differ from its peers.
+// DefaultTopicOptions hold for the options that a topic's op lacks. They are part of what an op
+// means: a version with other ones would differ from its peers. [Machine.Admit] writes another
+// durability into the ops of new topics.
 func DefaultTopicOptions() TopicOptions {
 	return TopicOptions{
 		Compression: compressionNone, Expiry: Unlimited, MaxBytes: Unlimited,

@@ -234,7 +234,8 @@ func TestSegmentsAreDeletedOnlyOnceACheckpointCoversThem(t *testing.T) {
 	t.Parallel()
 	withTopics(t, func(t *testing.T, c *cluster, admin *client.Client) {
 		const group wire.GroupID = 5
-		p := c.createTopic(admin, "small", 1, protocol.TextOption("segment_size", "1048576"))
+		p := c.createTopic(admin, "small", 1, protocol.TextOption("segment_size", "1048576"),
+			protocol.TextOption("durability", "replicated"))
 		time.Sleep(2 * time.Second)
 		for range 4 {
 			mustSend(t, admin, p, strings.Repeat("x", 400_000))

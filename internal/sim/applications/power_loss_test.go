@@ -90,3 +90,23 @@ func TestFailedJobsThatSurviveAPowerLossComeAgain(t *testing.T) {
 		})
 	}
 }
+
+func TestNodesWithTheDefaultsKeepEachSendAndOffsetOfAReplicatedTopic(t *testing.T) {
+	t.Parallel()
+	withTopics(t, func(t *testing.T, c *cluster, admin *client.Client) {
+		c.locked(func() { c.syncs = true })
+		c.restartAll(false)
+		p, sent := partitionOf(replicated, 0), series("job", 4)
+		for i, job := range sent {
+			mustSend(t, admin, p, job)
+			if i%2 == 0 {
+				c.restartAll(true)
+				require.Equal(t, sent[:i+1], readAll(t, admin, p))
+				continue
+			}
+			require.NoError(t, admin.StoreOffset(t.Context(), p, single, uint64(i)))
+			c.restartAll(true)
+			require.Equal(t, i, storedOffset(t, admin, p, single))
+		}
+	})
+}

@@ -106,3 +106,17 @@ func TestClientCommandsOfConsumerGroups(t *testing.T) {
 		assert.Equal(t, 1, strings.Count(stderr, "\n"), stderr)
 	}
 }
+
+func TestANewTopicIsPersistedUnlessItsCreatorChooses(t *testing.T) {
+	t.Parallel()
+	a := newNode(t)
+	a.ok("stream create shop")
+	a.ok("topic create shop usual")
+	a.ok("topic create shop chosen --option durability=replicated")
+	a.ok("topic create shop offsets --option durability=replicated " +
+		"--option consumer_offset_durability=persisted")
+	listed := a.ok("topic list shop")
+	assert.Regexp(t, `DURABILITY\n.*usual .* persisted\n.*chosen .* replicated\n`+
+		`.*offsets .* persisted\n`, listed)
+	assert.Contains(t, a.ok("topic list shop --json"), `"durability=persisted"`)
+}

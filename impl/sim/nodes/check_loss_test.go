@@ -1,6 +1,7 @@
 package nodes
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -96,6 +97,39 @@ func TestASkippedSyncFailsUnlessTheNodeIsSetToSkipIt(t *testing.T) {
 	}
 	require.NotNil(t, s.result.Failure)
 	assert.Contains(t, []string{FailPromise, FailDurability}, s.result.Failure.Kind)
+}
+
+// A boot keeps the ops above a lost one only if the WAL records them as synced. Here that record
+// is in a batch without any record of their group, and a later fault destroys it.
+func TestTheLossOfAProofOfSyncIsAFaultOfTheGroup(t *testing.T) {
+	t.Parallel()
+	s := withUnsyncedOps(t, vsr.PolicyReplicated)
+	p := s.processes[1]
+	s.plan.faultLimits.victims[p.ID] = true
+	op := p.unsyncedPrepares()[0].Op - 1 // The last synced one.
+	lost := p.wal.live[slices.IndexFunc(p.wal.live, func(b walread.Batch) bool {
+		return slices.ContainsFunc(b.Records, func(x walread.Record) bool {
+			return x.Kind == wal.KindPrepare && x.Group == 1 && x.Op == op
+		})
+	})].At
+	require.NoError(t, p.storage.Seal())
+	s.check.afterLogWork(p)
+	proof := p.wal.newest
+	require.Empty(t, proof.Records)
+	p.Crash(false)
+
+	p.overwrite(lost.Path, lost.Offset, make([]byte, lost.Bytes))
+	p.noteCorruption()
+	p.start()
+	require.Nil(t, s.result.Failure)
+	require.Greater(t, p.state(1).Head, op)
+	p.Crash(false)
+
+	p.overwrite(proof.At.Path, proof.At.Offset, make([]byte, proof.At.Bytes))
+	p.noteCorruption()
+	p.start()
+	require.Nil(t, s.result.Failure)
+	assert.Less(t, p.state(1).Head, op)
 }
 
 // An acknowledgement can arrive after its sender has lost power, so the op is executed later still.

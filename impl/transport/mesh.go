@@ -31,8 +31,9 @@ type MeshConfig struct {
 	Addresses []string
 	// Listener is where the others reach this process. The mesh closes it.
 	Listener net.Listener
-	// Key is the secret of the cluster. Without one anybody who reaches the listener can
-	// speak for a replica, unless TLS asks for certificates.
+	// Key is the secret of the cluster, which also encrypts connections that have no other TLS.
+	// Without one anybody who reaches the listener can speak for a replica, unless TLS asks for
+	// certificates.
 	Key []byte
 	// AcceptedKey, if it is set, is a second secret that a peer may prove in place of Key. It lets the
 	// nodes change their key one at a time.

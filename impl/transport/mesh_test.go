@@ -386,9 +386,16 @@ func selfSignedFor(t *testing.T, address net.IP) (tls.Certificate, *x509.CertPoo
 // The sender's own write stops within a frame when the socket is full, and the link finishes it.
 func TestMeshFinishesAPartialWrite(t *testing.T) {
 	t.Parallel()
+	t.Run("without TLS", func(t *testing.T) { finishPartialWrites(t, false) })
+	t.Run("with the TLS of the key", func(t *testing.T) { finishPartialWrites(t, true) })
+}
+
+func finishPartialWrites(t *testing.T, isRemote bool) {
+	t.Helper()
 	const frames = 800 // 24 MB: more than the sockets' buffers hold.
 	stuck, got := make(chan struct{}), make(chan wire.Op, frames)
 	peers := openPeers(t, 2, func(_ int, c *transport.MeshConfig) {
+		c.Listener = &tap{Listener: c.Listener, isRemote: isRemote}
 		// Both limits end a connection whose peer reads nothing, and a busy machine fills it slowly.
 		c.Limits.Write, c.Limits.Keepalive = time.Minute, time.Minute
 		c.Receive = func(_ wire.ReplicaID, m wire.Message) {

@@ -19,8 +19,9 @@ func (c *MeshConfig) allowsPlaintext() bool {
 	return c.AllowsPlaintext != nil && c.AllowsPlaintext()
 }
 
-// Encrypted reports whether this node and a peer have each dialed the other with TLS. One direction
-// is not enough, because a certificate that is only for servers fails in the other.
+// Encrypted reports whether this node and a peer have each dialed the other with the TLS of their
+// certificates. One direction is not enough, because a certificate that is only for servers fails
+// in the other.
 func (m *Mesh) Encrypted(to wire.ReplicaID) bool {
 	l := m.link(to)
 	if l == nil || !l.connected.Load() {
@@ -61,21 +62,3 @@ func (c replayed) Read(p []byte) (int, error) { return c.in.Read(p) }
 
 // NetConn returns the wrapped connection.
 func (c replayed) NetConn() net.Conn { return c.Conn }
-
-// overheard is a connection that remembers the first byte that it has received.
-type overheard struct {
-	net.Conn
-	// first is 0 until a byte has arrived. Neither a verdict nor a record of TLS begins with 0.
-	first byte
-}
-
-func (c *overheard) Read(p []byte) (int, error) {
-	n, err := c.Conn.Read(p)
-	if c.first == 0 && n > 0 {
-		c.first = p[0]
-	}
-	return n, err
-}
-
-// NetConn returns the wrapped connection.
-func (c *overheard) NetConn() net.Conn { return c.Conn }

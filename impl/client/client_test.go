@@ -372,7 +372,7 @@ func TestAProducerSplitsABatchThatIsTooLarge(t *testing.T) {
 		require.NoError(t, err)
 		results = append(results, result)
 	}
-	require.NoError(t, p.Close(t.Context()))
+	require.ErrorIs(t, p.Close(t.Context()), client.StatusError(protocol.StatusMessagesTooLarge))
 	require.ErrorIs(t, (<-results[0]).Err, client.StatusError(protocol.StatusMessagesTooLarge))
 	for i, result := range results[1:] {
 		assert.Equal(t, client.Sent{Offset: uint64(i)}, <-result)

@@ -8,6 +8,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
 // unmeasured hides the kernel's round trip of a connection.
@@ -25,7 +27,7 @@ func TestOnlyASlowerReplyOnAPathThatMayBeSlowCausesAPing(t *testing.T) {
 			}
 			return unmeasured{conn}, nil
 		}
-		conn, err := c.dial(address)
+		conn, err := c.dial(address, wire.ClientID{Lo: 1})
 		require.NoError(t, err)
 		for _, step := range []struct{ waited, askedAfter time.Duration }{
 			{500 * ms, 0},

@@ -108,7 +108,7 @@ func (k *credentials) note(login []byte, out Output) {
 // logIn connects a session to a node, and returns its output after the reply to the login. The
 // connection is nil if the dial has failed.
 func (c *Client) logIn(address string, s *Session) (*connection, Output, error) {
-	conn, err := c.dial(address)
+	conn, err := c.dial(address, s.config.Client)
 	if err != nil {
 		return nil, Output{}, err
 	}

@@ -82,25 +82,41 @@ func dialLayers(t *testing.T, config *tls.Config, layers ...*tls.Config) (byte, 
 	return count[0], err
 }
 
-func TestOnlyTLSToTheNodeSavesTheHandshake(t *testing.T) {
+func TestTLSToTheNodeLiesAboveThatOfAProxy(t *testing.T) {
 	t.Parallel()
 	node, proxy := certified(t, "node.example"), certified(t, "proxy.example")
-	layers, err := dialLayers(t, node, node)
-	require.NoError(t, err)
-	assert.EqualValues(t, 1, layers)
-
-	pinned := &tls.Config{InsecureSkipVerify: true}
-	pinned.VerifyConnection = func(state tls.ConnectionState) error {
-		return state.PeerCertificates[0].VerifyHostname("node.example")
+	for name, outer := range map[string]*tls.Config{"its own": proxy, "the node's name": node} {
+		layers, err := dialLayers(t, node, outer, node)
+		require.NoError(t, err, name)
+		assert.EqualValues(t, 2, layers, "a proxy with a certificate for %s", name)
 	}
-	for _, config := range []*tls.Config{node, pinned} {
-		layers, err = dialLayers(t, config, proxy, node)
-		require.NoError(t, err)
-		assert.EqualValues(t, 2, layers)
-	}
+	_, err := dialLayers(t, node, node)
+	require.ErrorContains(t, err, "remove Options.TLS")
+}
 
-	_, err = dialLayers(t, node, certified(t, "node.example"))
-	require.ErrorContains(t, err, "does not verify under Options.TLS (x509: certificate signed by")
-	_, err = dialLayers(t, proxy, proxy)
-	require.ErrorContains(t, err, "valid for proxy.example, not node.example")
+func TestNoPasswordLeavesBeforeTheNodeHasAnswered(t *testing.T) {
+	t.Parallel()
+	ctx, cancel := context.WithCancel(t.Context())
+	heard := make(chan []byte, 1)
+	_, err := Open(ctx, Options{
+		Addresses: []string{"node.example:1"}, User: "root", Password: "secret",
+		Dial: func(context.Context, string) (net.Conn, error) {
+			near, far := net.Pipe()
+			go func() { // A node that expects TLS hangs up.
+				first := make([]byte, 1<<16)
+				n, _ := far.Read(first)
+				select {
+				case heard <- first[:n]:
+				default:
+				}
+				cancel()
+				_ = far.Close()
+			}()
+			return near, nil
+		},
+	})
+	require.Error(t, err)
+	first := <-heard
+	assert.NotEmpty(t, first)
+	assert.NotContains(t, string(first), "secret")
 }

@@ -33,6 +33,9 @@
 // sends and answers the others in order. Metadata requests run one at a time, and so do those of
 // one group member.
 //
+// Without TLS, a connection begins with a ping, and the login follows the reply. A node that
+// expects TLS thus hangs up before the password has left.
+//
 // The client closes a connection whose node is silent. It also closes one on which an abandoned
 // request has been unanswered for a second, if other requests of partitions wait behind it.
 //

@@ -2,6 +2,7 @@ package client
 
 import (
 	"context"
+	"crypto/tls"
 	"net"
 	"sync"
 	"testing"
@@ -10,6 +11,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/broker/selector"
 )
 
@@ -38,7 +40,8 @@ func withLateReader(t *testing.T) (conn *connection, resume func()) {
 		dialed, err := new(net.Dialer).DialContext(ctx, "tcp", address)
 		return lateReads{dialed, turn}, err
 	}
-	conn, err := c.dial(address)
+	c.options.TLS = &tls.Config{} // The dial then reads no reply to a greeting.
+	conn, err := c.dial(address, wire.ClientID{Lo: 1})
 	require.NoError(t, err)
 	return conn, resume
 }

@@ -2,6 +2,7 @@ package client
 
 import (
 	"context"
+	"errors"
 	"net"
 	"sync"
 	"sync/atomic"
@@ -154,8 +155,8 @@ func TestASlowAttemptToConnectEndsOnlyIfAnotherNodeIsBetter(t *testing.T) {
 	t.Parallel()
 	for other, want := range map[pingedNode]error{nearNode: errSilent, slowNode: nil} {
 		withNodes(t, []pingedNode{slowNode, other}, func(o *Options) {
-			conn, err := o.connect(context.Background(), "a")
-			assert.Equal(t, want, err)
+			conn, err := o.connect(context.Background(), "a", wire.ClientID{Lo: 1})
+			assert.Equal(t, want, errors.Unwrap(err))
 			if err == nil {
 				_ = conn.Close()
 			}

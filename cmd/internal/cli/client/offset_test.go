@@ -36,7 +36,7 @@ func TestAGroupSkipsItsBacklogAndGoesBackToATime(t *testing.T) {
 		{timeOfC, "0 1 1 0 2 none", 0},
 		{"2001-01-01 00:00:00+02:00", "0 none 1 none 2 none", 2},
 		{"1960-01-01t00:00:00z", "0 none 1 none 2 none", 2},
-		{"2999-01-01T00:00:00Z", "0 2 1 0 2 none", 0},
+		{time.Now().Add(30 * time.Second).Format(time.RFC3339), "0 2 1 0 2 none", 0},
 	} {
 		status, stdout, stderr := a.do("offset shop jobs --group pool --store", c.store)
 		require.Zero(t, status, stderr)
@@ -55,22 +55,20 @@ func TestAGroupSkipsItsBacklogAndGoesBackToATime(t *testing.T) {
 	assert.Empty(t, stderr)
 }
 
-func TestStoringAFutureTimeWarns(t *testing.T) {
+func TestStoringAFutureTimeIsRefused(t *testing.T) {
 	t.Parallel()
 	a := newNode(t)
 	a.ok("stream create shop")
 	a.ok("topic create shop jobs --partitions 2")
 	a.ok("send shop jobs", clitest.Write(t, "lines", "a\nb\n"))
-	for ahead, warnings := range map[time.Duration]int{
-		-time.Hour: 0, 50 * time.Second: 0, 10 * time.Minute: 1, 14 * time.Hour: 1,
-	} {
-		at := time.Now().Add(ahead).Format(time.RFC3339)
-		status, _, stderr := a.do("offset shop jobs --consumer c --store", at)
-		require.Zero(t, status, stderr)
-		assert.Equal(t, warnings, strings.Count(stderr, "skips the whole backlog"), ahead)
+	const store = "offset shop jobs --consumer c --store"
+	in := func(ahead time.Duration) string { return time.Now().Add(ahead).Format(time.RFC3339) }
+	for _, ahead := range []time.Duration{5 * time.Minute, 14 * time.Hour} {
+		assert.Contains(t, a.fails(store, in(ahead)), "is in the future")
 	}
-	_, _, stderr := a.do("offset shop jobs --consumer c --store last")
-	assert.Empty(t, stderr)
+	assert.Equal(t, 2, strings.Count(a.ok("offset shop jobs --consumer c"), "none"))
+	a.ok(store, in(-time.Hour))
+	a.ok(store, in(50*time.Second))
 }
 
 func TestAPartialChangeOfOffsetsExitsWith3(t *testing.T) {

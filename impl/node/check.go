@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"net"
-	"os"
 	"slices"
 	"strconv"
 	"strings"
@@ -13,6 +12,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/runtime/process"
+	"github.com/viewstamp/viewstamp/internal/util/input"
 )
 
 // A wrong setting should stop a node at startup, with an error that names the key, and not cause
@@ -114,7 +114,11 @@ func (c *Config) checkSecrets() error {
 		return invalidKey("users.root_password_file", c.Users.RootPasswordFile,
 			"no value when users.root_password is set")
 	}
-	for name, t := range map[string]TLSConfig{"mesh": c.Mesh.TLS, "clients": c.Clients.TLS} {
+	clients := c.Clients.TLS
+	if clients.Off && clients.Certificate != "" {
+		return invalidKey("clients.tls.off", true, "false when clients.tls.certificate is set")
+	}
+	for name, t := range map[string]TLSConfig{"mesh": c.Mesh.TLS, "clients": clients.TLSConfig} {
 		incomplete := (t.Certificate == "") != (t.Key == "")
 		if incomplete || t.Authority != "" && t.Certificate == "" {
 			return fmt.Errorf("key %q: expected certificate and key, or neither", name+".tls")
@@ -220,11 +224,11 @@ func orFile(key, secret, file string) (string, error) {
 	if file == "" {
 		return secret, nil
 	}
-	content, err := os.ReadFile(file)
+	content, err := input.ReadSecret(file)
 	if err != nil {
 		return "", fmt.Errorf("read %s: %w", key, err)
 	}
-	secret = strings.TrimSpace(string(content))
+	secret = strings.TrimSpace(content)
 	if secret == "" {
 		return "", fmt.Errorf("read %s: %s is empty, expected a secret", key, file)
 	}

@@ -47,6 +47,9 @@ func Join(ctx context.Context, config Config, log *slog.Logger) error {
 	if config.Cluster.Join == "" {
 		return nil
 	}
+	if err := config.checkClearClients(config.clientAddress()); err != nil {
+		return err
+	}
 	joining, err := config.joining(log)
 	if err != nil {
 		return err
@@ -64,8 +67,11 @@ func Join(ctx context.Context, config Config, log *slog.Logger) error {
 	if err != nil {
 		return fmt.Errorf("join the cluster: %w; check cluster.join, cluster.key and cluster.name", err)
 	}
-	log.Info("joining the cluster", "cluster", list.Cluster,
-		"replica", list.At(config.Cluster.Address).Node)
+	own := list.At(config.Cluster.Address)
+	if err := config.checkClearClients(cmp.Or(config.Listen.Client, own.Client)); err != nil {
+		return err
+	}
+	log.Info("joining the cluster", "cluster", list.Cluster, "replica", own.Node)
 	return process.FormatMember(config.DataDir, list, config.Cluster.Address)
 }
 

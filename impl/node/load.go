@@ -166,7 +166,9 @@ func walk(t reflect.Type, prefix string, visit func(string, reflect.StructField)
 	for i := range t.NumField() {
 		field := t.Field(i)
 		name := prefix + field.Tag.Get("toml")
-		if kind := field.Type.Kind(); kind == reflect.Struct {
+		if kind := field.Type.Kind(); field.Anonymous {
+			walk(field.Type, prefix, visit)
+		} else if kind == reflect.Struct {
 			walk(field.Type, name+".", visit)
 		} else if kind != reflect.Slice && name != prefix+"-" {
 			// The list of replicas is skipped, because only a file can set it.

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/viewstamp/viewstamp/internal/runtime/process"
+	"github.com/viewstamp/viewstamp/internal/util/input"
 )
 
 // A node reads its certificates and secrets at its start. A job may later replace or delete them,
@@ -111,7 +112,7 @@ func checkReadable(file string) error {
 	if file == "" || isStream(file) {
 		return nil
 	}
-	_, err := os.ReadFile(file)
+	_, err := input.ReadSecret(file)
 	return err
 }
 
@@ -122,6 +123,6 @@ func (n *Node) addOutlook(s *Status) {
 		s.CertificateExpired = last.expired && s.Replicas > 1
 	}
 	if n.process.AllowsPlaintext() {
-		s.Warnings = append(s.Warnings, "this node talks to peers without TLS until all have mesh.tls")
+		s.Warnings = append(s.Warnings, "this node talks to peers without certificates until all have mesh.tls")
 	}
 }

@@ -28,16 +28,21 @@ const (
 	streamName   = "lab"
 )
 
+// withoutClientTLS lets the lab's clients connect without TLS. It is a variable, because a server
+// that has no such key ignores it.
+var withoutClientTLS = []string{"VIEWSTAMP_CLIENTS_TLS_OFF=true"}
+
 func (broker) build(ctx context.Context, folder, given string) (programs, error) {
 	if given != "" {
 		program, err := exec.LookPath(given)
 		if err == nil {
 			program, err = filepath.Abs(program)
 		}
-		return programs{Server: program}, err
+		return programs{Server: program, Environment: withoutClientTLS}, err
 	}
 	p := programs{
 		Server: filepath.Join(folder, "viewstamp"), ClockAhead: filepath.Join(folder, "viewstamp-ahead"),
+		Environment: withoutClientTLS,
 	}
 	for program, tags := range map[string]string{p.Server: "", p.ClockAhead: "clockahead"} {
 		if err := buildServer(ctx, program, tags); err != nil {
@@ -120,7 +125,7 @@ func (broker) status(_ *cluster, n *node) status {
 
 // connect opens a client with the default options. With a node, it uses only that one.
 func connect(c *cluster, only *node) *client.Client {
-	options := client.Options{User: "root", Password: rootPassword}
+	options := client.Options{User: "root", Password: rootPassword, TLS: c.clientTLS}
 	for id := range c.nodes {
 		options.Addresses = append(options.Addresses,
 			net.JoinHostPort(hostName(id), strconv.Itoa(clientPort)))

@@ -4,6 +4,7 @@ package main
 
 import (
 	"context"
+	"crypto/tls"
 	"fmt"
 	"os"
 	"os/exec"
@@ -35,6 +36,8 @@ type cluster struct {
 	recording recording
 	// settings override the workload's configuration, as key=value.
 	settings []string
+	// clientTLS is for the lab's clients of the broker. It is nil unless the nodes have certificates.
+	clientTLS *tls.Config
 	// padding lengthens messages of the broker's load.
 	padding string
 	// unpadded is how many messages without padding follow each one with it.

@@ -34,7 +34,7 @@ func kubernetes(c *cluster) {
 	if len(blocks) != 2 {
 		c.must(fmt.Errorf("%s has %d blocks for the lab, expected 2", operateGuide, len(blocks)))
 	}
-	s := statefulSet{c, m}
+	s := newStatefulSet(c, m)
 	s.install(blocks[0][1])
 	s.startLoad(4)
 	s.loseFirstVolume()

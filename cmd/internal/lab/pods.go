@@ -10,7 +10,11 @@ import (
 	"os/exec"
 	"path/filepath"
 	"slices"
+	"strings"
 	"syscall"
+
+	"github.com/viewstamp/viewstamp/internal/harness/meshtest"
+	"github.com/viewstamp/viewstamp/internal/runtime/members"
 )
 
 // A kubelet needs a container runtime, so the lab does its work. Each pod runs the manifest's
@@ -37,6 +41,29 @@ func (podBroker) arguments(*cluster, *node) []string { return nil }
 type statefulSet struct {
 	*cluster
 	*manifest
+	// secret has the files of the manifest's Secret, by name.
+	secret map[string]string
+}
+
+// newStatefulSet makes the secrets, with one certificate for all pods.
+func newStatefulSet(c *cluster, m *manifest) statefulSet {
+	hosts := []string{strings.Join([]string{"*", m.Spec.ServiceName, podNamespace, "svc"}, ".")}
+	for id := range members.NodesMax {
+		hosts = append(hosts, hostName(id))
+	}
+	files, err := meshtest.NewAuthority(filepath.Dir(c.hostsFile()), hosts...)
+	c.must(err)
+	c.clientTLS, err = files.Config()
+	c.must(err)
+	secret := map[string]string{"cluster.key": "lab-key\n", "root.password": rootPassword + "\n"}
+	for name, file := range map[string]string{
+		"authority.crt": files.Authority, "node.crt": files.Certificate, "node.key": files.Key,
+	} {
+		text, err := os.ReadFile(file)
+		c.must(err)
+		secret[name] = string(text)
+	}
+	return statefulSet{c, m, secret}
 }
 
 // provision gives a node its image, its secrets and an empty volume.
@@ -56,9 +83,9 @@ func (s statefulSet) provision(n *node) {
 	}
 	secrets := inRoot(s.mountPath("secrets"))
 	s.run("install", "-d", secrets)
-	for key, text := range map[string]string{"cluster.key": "lab-key", "root.password": rootPassword} {
+	for key, text := range s.secret {
 		file := filepath.Join(secrets, key)
-		s.must(os.WriteFile(file, []byte(text+"\n"), s.pod().Volumes[0].Secret.Mode))
+		s.must(os.WriteFile(file, []byte(text), s.pod().Volumes[0].Secret.Mode))
 		s.must(os.Chown(file, 0, s.pod().Security.VolumeGroup))
 	}
 	s.run("install", "-d", inRoot("traces"))

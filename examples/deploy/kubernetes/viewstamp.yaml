@@ -78,7 +78,9 @@ spec:
           # Replace this with your build of the Containerfile, and pin it by digest.
           image: viewstamp:local
           command: [start-pod.sh]
-          args: [--password-file=/etc/viewstamp/root.password]
+          args:
+            - --password-file=/etc/viewstamp/root.password
+            - --tls-authority=/etc/viewstamp/authority.crt
           env:
             - name: POD
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
@@ -101,6 +103,8 @@ spec:
             - {name: VIEWSTAMP_LISTEN_MESH, value: ":7100"}
             - {name: VIEWSTAMP_LISTEN_CLIENT, value: ":7101"}
             - {name: VIEWSTAMP_LISTEN_ADMIN, value: ":7102"}
+            - {name: VIEWSTAMP_CLIENTS_TLS_CERTIFICATE, value: /etc/viewstamp/node.crt}
+            - {name: VIEWSTAMP_CLIENTS_TLS_KEY, value: /etc/viewstamp/node.key}
             - {name: VIEWSTAMP_USERS_ROOT_PASSWORD_FILE, value: /etc/viewstamp/root.password}
           ports:
             - {name: mesh, containerPort: 7100}

@@ -42,10 +42,13 @@ func Locate(path string) (Location, error) {
 	return Location{}, fmt.Errorf("%s: %s", path, expected)
 }
 
+// HasModules reports whether a folder has a .tla file.
+func HasModules(dir string) bool { return len(glob(dir, "*.tla")) > 0 }
+
 // folderOfModules returns the nearest folder with modules, for a cfg in dir, in cfg/ or in cfg/*/.
 func folderOfModules(dir string) string {
 	for _, up := range []string{".", "..", "../.."} {
-		if near := filepath.Join(dir, up); len(glob(near, "*.tla")) > 0 {
+		if near := filepath.Join(dir, up); HasModules(near) {
 			return near
 		}
 	}

@@ -32,7 +32,8 @@ invariant for safety, and a rank for each liveness theorem. A failure shows a sm
 counterexample. This needs Java and z3.
 
 SPEC is your module, its proof module, its cfg or their folder. MODULE is the name of a built-in
-module, or of one in the folder of --spec.
+module, or of one in the folder of --spec. A module of yours comes before a built-in one of the
+same name.
 
 With --infer, the proof module needs only Scope and Safety. The command searches for an inductive
 invariant, writes it into that module, and then checks the proof as usual.
@@ -97,7 +98,7 @@ func Command(env *cli.Env) *cobra.Command {
 		"with --infer: end the command after this time, and keep what the search has found")
 	asJSON := cli.JSONFlag(flags)
 	command.RunE = func(command *cobra.Command, args []string) error {
-		names, err := q.takePaths(args, env.Stderr)
+		names, err := q.takePaths(args)
 		if err != nil {
 			return cli.Usage(command, "%v", err)
 		}

@@ -150,17 +150,20 @@ const (
 	clone         = "git clone --depth 1 https://github.com/"
 	cloneProofs   = clone + "tlaplus/tlapm"
 	cloneApalache = clone + "apalache-mc/apalache"
-	communityJar  = "CommunityModules-deps.jar"
-	download      = " -O https://github.com/tlaplus/"
-	getCommunity  = "curl -L" + download + "CommunityModules/releases/latest/download/" +
-		communityJar + download + "tlaplus/releases/download/v1.8.0/tla2tools.jar"
+	// A jar beside a spec is on the class path of every spec there, so these go into a subfolder.
+	communityJar = "tla-jars/CommunityModules-deps.jar"
+	currentJar   = "tla-jars/tla2tools.jar"
+	releases     = " https://github.com/tlaplus/"
+	getCommunity = "curl -L --create-dirs -o " + communityJar + releases +
+		"CommunityModules/releases/latest/download/CommunityModules-deps.jar -o " + currentJar +
+		releases + "tlaplus/releases/download/v1.8.0/tla2tools.jar"
 )
 
 // howToGet returns the steps that make the folders and jars of a library available.
 func howToGet(commands string, paths ...string) string {
 	steps := "run '" + commands + "'"
 	if slices.Contains(paths, communityJar) {
-		steps += ", set " + EnvTools + "=tla2tools.jar because that library needs a current TLC"
+		steps += ", set " + EnvTools + "=" + currentJar + " because that library needs a current TLC"
 	}
 	return fmt.Sprintf("%s, and add '--library %s'; %s can list libraries for all commands",
 		steps, strings.Join(paths, " --library "), specdir.EnvLibrary)

@@ -12,6 +12,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"github.com/viewstamp/viewstamp/internal/tla/specdir"
 )
 
 const (
@@ -133,7 +135,7 @@ func (t *Tools) name(list string) error {
 		}
 		if t.Jar == "" && !isLibrary(path) {
 			t.Jar = path
-		} else {
+		} else if !specdir.HasTLC(path) {
 			libraries = append(libraries, path)
 		}
 	}
@@ -147,8 +149,8 @@ func isLibrary(path string) bool {
 	if err != nil {
 		return false
 	}
-	defer func() { _ = jar.Close() }() // It was only read.
-	return !slices.ContainsFunc(jar.File, func(f *zip.File) bool { return f.Name == "tlc2/TLC.class" })
+	_ = jar.Close() // It was only opened.
+	return !specdir.HasTLC(path)
 }
 
 // cachedJar returns the path of the jar in the cache, fetched if need be, with

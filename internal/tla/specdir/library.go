@@ -1,6 +1,7 @@
 package specdir
 
 import (
+	"archive/zip"
 	"errors"
 	"fmt"
 	"os"
@@ -46,7 +47,9 @@ func (f *Folder) addLibrary(path string) error {
 		if filepath.Ext(path) != ".jar" {
 			return fmt.Errorf("%s: found a file, expected a folder of modules or a jar", path)
 		}
-		f.ClassPath = append(f.ClassPath, absolute)
+		if !HasTLC(absolute) {
+			f.ClassPath = append(f.ClassPath, absolute)
+		}
 		return nil
 	}
 	modules, err := readModules(path)
@@ -68,8 +71,19 @@ func (f *Folder) addLibrary(path string) error {
 			f.uncompiled = append(f.uncompiled, Stem(source))
 		}
 	}
-	f.ClassPath = append(append(f.ClassPath, absolute), jars...)
+	f.ClassPath = append(append(f.ClassPath, absolute), slices.DeleteFunc(jars, HasTLC)...)
 	return nil
+}
+
+// HasTLC reports whether a file is a jar with TLC. Only one such jar may be on a class path, or one
+// version would load the classes and modules that only the other has.
+func HasTLC(path string) bool {
+	jar, err := zip.OpenReader(path)
+	if err != nil {
+		return false
+	}
+	defer func() { _ = jar.Close() }() // It was only read.
+	return slices.ContainsFunc(jar.File, func(f *zip.File) bool { return f.Name == "tlc2/TLC.class" })
 }
 
 // AboutOverrides returns a hint if TLC's account of an error leads through a module whose Java

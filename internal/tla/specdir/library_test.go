@@ -1,6 +1,8 @@
 package specdir
 
 import (
+	"archive/zip"
+	"bytes"
 	"os"
 	"path/filepath"
 	"testing"
@@ -27,4 +29,22 @@ func TestTheLibrariesOfTheEnvironmentComeLast(t *testing.T) {
 	t.Setenv(EnvLibrary, "gone")
 	_, err = Read("own", nil)
 	assert.ErrorContains(t, err, "VIEWSTAMP_LIBRARY names gone")
+}
+
+func TestASecondTLCStaysOffTheClassPath(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	jar := func(class string) *fstest.MapFile {
+		var archive bytes.Buffer
+		w := zip.NewWriter(&archive)
+		require.NoError(t, w.AddFS(fstest.MapFS{class: {}}))
+		require.NoError(t, w.Close())
+		return &fstest.MapFile{Data: archive.Bytes()}
+	}
+	require.NoError(t, os.CopyFS(dir, fstest.MapFS{
+		"A.tla": {}, "tla2tools.jar": jar("tlc2/TLC.class"), "lib.jar": jar("Lib.class"),
+	}))
+	f, err := Read(dir, []string{filepath.Join(dir, "tla2tools.jar")})
+	require.NoError(t, err)
+	assert.Equal(t, []string{dir, filepath.Join(dir, "lib.jar")}, f.ClassPath)
 }

@@ -37,6 +37,7 @@ func (t *Tools) check(
 	if err := job.validate(); err != nil {
 		return nil, fmt.Errorf("prepare TLC: %w", err)
 	}
+	job = job.bounded()
 	var uncounted string
 	for {
 		outcome, err := t.run(ctx, job, dump)

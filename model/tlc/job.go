@@ -41,6 +41,9 @@ type Job struct {
 	// its coverage. A [Clean] outcome after that time is no verdict, even with an empty queue. It
 	// has no effect with Walks or Server.
 	StopAt time.Time
+	// StatesMax, if above 0, ends the search once TLC has found about that many distinct states. A
+	// [Clean] outcome with so many is no verdict. It cannot be combined with Walks or Server.
+	StatesMax int
 	// KeepText makes [Tools.Graph] keep the canonical text of each state, so that a
 	// difference between two graphs can be shown, at the cost of the memory.
 	KeepText bool

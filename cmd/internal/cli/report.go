@@ -129,6 +129,9 @@ func (r *Report) End() error {
 		fmt.Fprintf(r.env.Stdout, "the other checks did not start: %s\n", r.notBegun)
 	}
 	if r.Spec != nil && !r.JSON {
+		if skipped := r.Spec.SkippedCfgs; len(skipped) > 0 {
+			fmt.Fprintf(r.env.Stdout, "not checked: %s\n", Escape(AboutSkippedCfgs(skipped)))
+		}
 		fmt.Fprintf(r.env.Stdout, "spec: %s\n", Escape(r.Spec.String()))
 	}
 	verdict := runner.Judge(r.Checks)

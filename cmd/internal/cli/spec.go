@@ -22,6 +22,19 @@ type Spec struct {
 	Differs []string `json:"differs,omitempty"`
 	// Changed lists the checked modules of a folder that differ from the embedded ones.
 	Changed []string `json:"changed,omitempty"`
+	// SkippedCfgs lists the cfg files below the folder that were not checked.
+	SkippedCfgs []string `json:"skipped_cfgs,omitempty"`
+}
+
+// AboutSkippedCfgs names some cfg files below a folder, and says why its check leaves them out.
+func AboutSkippedCfgs(paths []string) string {
+	const shown = 12
+	names := strings.Join(paths[:min(len(paths), shown)], ", ")
+	if len(paths) > shown {
+		names += fmt.Sprintf(" and %d more", len(paths)-shown)
+	}
+	return names + "; a folder's cfgs are those in the folder itself, in cfg/ and in cfg/*/; name " +
+		"another with --cfg FILE, or its folder with --spec"
 }
 
 // String is the specification's line in a text report.

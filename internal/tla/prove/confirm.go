@@ -242,8 +242,7 @@ func (h *harness) doubtTLC(version string, o *objection) {
 	for _, t := range h.theorems {
 		roots = append(roots, t.place.def.source)
 	}
-	tree := h.module.tree
-	run := tlcdefects.Run{Version: version, Tree: tree, Walk: tree.Walk}
+	run := tlcdefects.Run{Version: version, Tree: h.module.tree}
 	if trigger := run.Trigger(roots...); trigger != "" {
 		o.claim, o.reason = "", o.reason+"; "+trigger
 	}

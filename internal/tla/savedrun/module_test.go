@@ -87,3 +87,13 @@ func TestADamagedModuleIsRefusedWithItsCause(t *testing.T) {
 		assert.ErrorContains(t, err, want, text)
 	}
 }
+
+func TestAModuleOfAnotherFormIsRefusedWithTheFormsThatAreRead(t *testing.T) {
+	t.Parallel()
+	const body = " ----\nEXTENDS M\n\nTrace == \n\t<<[x |-> 0], [x |-> 1]>>\n\n" +
+		"_init ==\n/\\ x = Trace[1].x\n===="
+	for _, name := range []string{"Run", "M_TTrace"} {
+		_, err := savedrun.Read(strings.NewReader("---- MODULE " + name + body))
+		assert.ErrorContains(t, err, "the file of -dumpTrace json", name)
+	}
+}

@@ -36,6 +36,10 @@ type Log struct {
 	Unused Unused
 	// Skipped counts the fields and lines that a mapping has left out on purpose.
 	Skipped Unused
+	// Unread has the steps in the lines that skip_unknown has skipped.
+	Unread []*Event
+	// IsNamed says that the user has named the file itself, and not its folder.
+	IsNamed bool
 	// CutAt is the line in which the file breaks off, or 0 if it is whole.
 	CutAt int
 	// IsBehaviour says that the file was generated, and is therefore a whole run.
@@ -51,7 +55,11 @@ func Read(path string, names *Vocabulary) (*Log, error) { return ReadMapped(path
 
 // ReadMapped is [Read] for a log that needs a mapping, which may be nil.
 func ReadMapped(path string, names *Vocabulary, m *Mapping) (*Log, error) {
-	records, cutAt, err := readRecords(path, m != nil && m.SkipUnknown)
+	allowed := noLines
+	if m != nil && m.SkipUnknown {
+		allowed = plainLines
+	}
+	records, cutAt, err := readRecords(path, allowed)
 	if err != nil {
 		return nil, err
 	}

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"regexp"
+	"unicode/utf8"
 
 	"github.com/viewstamp/viewstamp/internal/util/input"
 )
@@ -22,9 +23,11 @@ type record struct {
 	fields map[string]any
 	// isITF says that the fields are a state of a trace in the Informal Trace Format.
 	isITF bool
-	// isText says that the line is neither JSON nor an action. Its fields are then those of a JSON
-	// object within the text, or nil.
+	// isLabel says that the line is a bare action, such as Set(1).
+	isLabel bool
+	// isText says that the line is neither JSON nor an action. within has the JSON objects in it.
 	isText bool
+	within []map[string]any
 	// repeated counts the values that a later one with the same key has replaced.
 	repeated int
 	// read has the paths that a mapping has tested or read, and has left in the line.
@@ -40,13 +43,31 @@ const separators = " \t\r\n[],\x00\ufeff"
 // label matches an action with optional arguments, as in Set(1).
 var label = regexp.MustCompile(`^\s*([\w!]*[A-Za-z][\w!]*)\s*(?:\((.*)\))?\s*$`)
 
-// readRecords splits a file into records. If the file breaks off, cutAt is the line at which. A
-// line of plain text is an error, unless allowsText is set.
-func readRecords(path string, allowsText bool) (records []record, cutAt int, err error) {
+// tolerance says which lines that are no records count as plain text.
+type tolerance int
+
+const (
+	noLines    tolerance = iota // Each is an error.
+	plainLines                  // Those that do not begin like a JSON object.
+	anyLines
+)
+
+// readRecords splits a file into records. If the file breaks off, cutAt is the line at which.
+func readRecords(path string, allowed tolerance) (records []record, cutAt int, err error) {
 	text, isTruncated, err := ReadText(path)
 	if err != nil {
 		return nil, 0, err
 	}
+	if records, cutAt, err = splitRecords(text, isTruncated, allowed); err != nil {
+		return nil, 0, fmt.Errorf("%s:%w", path, err)
+	}
+	return records, cutAt, nil
+}
+
+// splitRecords is readRecords for a text. An error begins with the number of its line.
+func splitRecords(
+	text []byte, isTruncated bool, allowed tolerance,
+) (records []record, cutAt int, err error) {
 	line := 1
 	skip := func(n int) {
 		line += bytes.Count(text[:n], []byte("\n"))
@@ -64,15 +85,19 @@ func readRecords(path string, allowsText bool) (records []record, cutAt int, err
 		switch {
 		case errors.Is(err, io.ErrUnexpectedEOF) && !hasMore:
 			return records, line, nil
-		case err != nil && allowsText && text[0] != '{':
-			records = append(records, record{line: line, isText: true, fields: objectWithin(first)})
+		case err != nil && (allowed == anyLines || allowed == plainLines && text[0] != '{'):
+			records = append(records, record{line: line, isText: true, within: objectsWithin(first)})
 			skip(len(first))
 			continue
 		case err != nil:
-			return nil, 0, fmt.Errorf("%s:%d: found %.60q, expected one JSON object on each line (%w); "+
-				"repair or remove the line", path, line, first, err)
+			return nil, 0, fmt.Errorf("%d: found %.60q, expected one JSON object on each line (%w); "+
+				"repair or remove the line", line, first, err)
+		case allowed != anyLines && !utf8.Valid(text[:size]):
+			// The decoder replaces each such byte, so two different values would become equal.
+			return nil, 0, fmt.Errorf("%d: found other bytes in %.60q, expected text in UTF-8; convert "+
+				"the file, or log binary values in hex or base64", line, first)
 		}
-		found := unwrapITF(record{line: line, fields: fields})
+		found := unwrapITF(record{line: line, fields: fields, isLabel: text[0] != '{'})
 		if len(found) > 0 && text[0] == '{' {
 			found[0].repeated = keysWritten(text[:size]) - keysIn(fields)
 		}
@@ -81,15 +106,23 @@ func readRecords(path string, allowsText bool) (records []record, cutAt int, err
 	}
 }
 
-// objectWithin returns the JSON object that follows a prefix such as a date, or nil.
-func objectWithin(line []byte) map[string]any {
-	start := bytes.IndexByte(line, '{')
-	if start < 0 {
-		return nil
+// bracesMax is the number of opening braces in a line of text at which an object is looked for.
+const bracesMax = 16
+
+// objectsWithin returns the JSON objects in a line, such as the one that follows a date.
+func objectsWithin(line []byte) (objects []map[string]any) {
+	for range bracesMax {
+		start := bytes.IndexByte(line, '{')
+		if start < 0 {
+			break
+		}
+		value, size, _ := Decode(line[start:]) // Other text gives nil.
+		if object, isObject := value.(map[string]any); isObject {
+			objects = append(objects, object)
+		}
+		line = line[start+max(size, 1):]
 	}
-	value, _, _ := Decode(line[start:]) // Other text gives nil.
-	object, _ := value.(map[string]any)
-	return object
+	return objects
 }
 
 // ReadText returns the text of a log. isTruncated says that compressed data has ended early.

@@ -63,8 +63,9 @@ func goByClocks(parts []*Log, skew time.Duration) bool {
 }
 
 // JoinRotated returns the logs with the rotated parts of each as one log, from the oldest part on.
-// It leaves the parts alone if their clocks settle their order.
-func JoinRotated(logs []*Log, skew time.Duration) (joined []*Log) {
+// It leaves the parts alone if their clocks settle their order. With asNamed, the parts of a log
+// keep their order if the user has named each of them.
+func JoinRotated(logs []*Log, skew time.Duration, asNamed bool) (joined []*Log) {
 	currentOf := func(l *Log) string {
 		current, _ := rotationOf(l)
 		return current
@@ -72,10 +73,13 @@ func JoinRotated(logs []*Log, skew time.Duration) (joined []*Log) {
 	logs = lists.Filter(logs, func(l *Log) bool { return len(l.Events) > 0 })
 	for _, current := range lists.Unique(lists.Map(logs, currentOf)) {
 		parts := lists.Filter(logs, func(l *Log) bool { return currentOf(l) == current })
-		slices.SortStableFunc(parts, compareAge)
-		if goByClocks(parts, skew) {
-			joined = append(joined, parts...)
+		byAge := slices.SortedStableFunc(slices.Values(parts), compareAge)
+		if goByClocks(byAge, skew) {
+			joined = append(joined, byAge...)
 			continue
+		}
+		if !asNamed || slices.ContainsFunc(parts, func(l *Log) bool { return !l.IsNamed }) {
+			parts = byAge
 		}
 		whole := *parts[len(parts)-1]
 		whole.Events = slices.Concat(lists.Map(parts, func(l *Log) []*Event { return l.Events })...)

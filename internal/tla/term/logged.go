@@ -37,3 +37,13 @@ func LoggedFunction(keys []*Term, results []any) any {
 	}
 	return object
 }
+
+// ValueOrText is a logged key that stands for a value, or for the string that spells it. The key
+// <<1>> of a JSON object may be a tuple or a string.
+type ValueOrText struct {
+	Value any
+	Text  string
+}
+
+// MarshalJSON writes the value.
+func (v ValueOrText) MarshalJSON() ([]byte, error) { return json.Marshal(v.Value) }

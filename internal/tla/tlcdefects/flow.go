@@ -1,86 +1,93 @@
 package tlcdefects
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/viewstamp/viewstamp/internal/tla/sany"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
-// flow finds the expressions from which a value can come. A parameter stands for the arguments of
-// all calls of its definition.
+// flow follows the functions that TLC keeps as formulas.
 type flow struct {
-	tree      *sany.Tree
-	arguments map[*sany.Node][]*sany.Node // By parameter.
+	*sany.Flow
+	tree *sany.Tree
+	// bound has the set of each bound name. The name of a function also has its arguments.
+	bound map[*sany.Node][]*sany.Node
 }
 
-// note records the arguments of a call.
-func (f flow) note(call *sany.Node) {
-	params := f.tree.Operator(call).Find("params").Children
-	for i, argument := range call.Operands() {
-		if i < len(params) {
-			param := f.tree.Entry(params[i].Find("FormalParamNodeRef").ID())
-			f.arguments[param] = append(f.arguments[param], argument)
-		}
-	}
-}
-
-// sources looks through definitions, parameters, LET, IF and CASE. With patches set it also looks
-// through EXCEPT, to the function that is changed.
-func (f flow) sources(x *sany.Node, patches bool) (found []*sany.Node) {
-	seen := map[*sany.Node]bool{}
-	for pending := []*sany.Node{x}; len(pending) > 0; pending = pending[1:] {
-		x := pending[0]
-		if seen[x] {
+func newFlow(e Run, roots []*sany.Node) flow {
+	f := flow{sany.NewFlow(e.Tree, e.Replaced, roots...), e.Tree, map[*sany.Node][]*sany.Node{}}
+	for _, n := range f.Nodes {
+		f.bind(n, nil)
+		if !f.Calls(n, "$FcnApply") {
 			continue
 		}
-		seen[x] = true
-		switch operator := f.tree.Operator(x); {
-		case x.Tag() != "OpApplNode":
-			pending = append(pending, x.Find("body").Children...)
-		case operator.Standard() == "":
-			pending = slices.Concat(pending, operator.Find("body").Children, f.arguments[operator])
-		case operator.Standard() == "$IfThenElse", operator.Standard() == "$Pair":
-			pending = append(pending, x.Operands()[1:]...)
-		case operator.Standard() == "$Case":
-			pending = append(pending, x.Operands()...)
-		case operator.Standard() == "$Except" && patches:
-			pending = append(pending, x.Operands()[0])
-		default:
-			found = append(found, x)
+		for _, function := range lists.Filter(f.Sources(n.Operands()[0]), f.isFormula) {
+			f.bind(function, n.Operands()[1])
 		}
 	}
-	return found
+	return f
 }
 
-// is returns a test for the calls of some built-in operators.
-func (f flow) is(names ...string) func(*sany.Node) bool {
-	return func(x *sany.Node) bool { return slices.Contains(names, f.tree.Operator(x).Standard()) }
+// bind notes a value for the names that an expression binds. nil stands for their own sets.
+func (f flow) bind(x, value *sany.Node) {
+	for _, group := range x.Find("boundSymbols").Children {
+		for _, ref := range group.Children {
+			if name := f.tree.Entry(ref.ID()); ref.Tag() == "FormalParamNodeRef" {
+				f.bound[name] = append(f.bound[name], cmp.Or(value, group.Find("*")))
+			}
+		}
+	}
 }
 
 // bases returns the functions [x \in S |-> e] that an EXCEPT can change. TLC keeps those as
 // formulas, with a list of changes.
-func (f flow) bases(except *sany.Node) []*sany.Node {
-	return slices.DeleteFunc(f.sources(except, true), func(x *sany.Node) bool {
-		return !f.isFormula(x)
-	})
+func (f flow) bases(except *sany.Node) (bases []*sany.Node) {
+	excepts := []*sany.Node{except}
+	for i := 0; i < len(excepts); i++ {
+		for _, source := range f.Sources(excepts[i].Operands()[0]) {
+			if f.isFormula(source) {
+				bases = append(bases, source)
+			} else if f.Calls(source, "$Except") && !slices.Contains(excepts, source) {
+				excepts = append(excepts, source)
+			}
+		}
+	}
+	return bases
 }
 
 // isPatched reports whether a value can be such a formula with changes.
 func (f flow) isPatched(x *sany.Node) bool {
-	return slices.ContainsFunc(f.sources(x, false), func(source *sany.Node) bool {
-		if f.is("$FcnApply", "$RcdSelect")(source) { // The formula may be a part of a larger value.
-			return f.contains(source.Operands()[0], func(part *sany.Node) bool {
-				return f.is("$Except")(part) && f.contains(part.Operands()[0], f.isFormula)
-			})
+	return slices.ContainsFunc(f.Sources(x), func(source *sany.Node) bool {
+		if f.Calls(source, "$Except") {
+			return len(f.bases(source)) > 0
 		}
-		return f.is("$Except")(source) && len(f.bases(source)) > 0
+		return slices.ContainsFunc(f.wholesOf(source), func(whole *sany.Node) bool {
+			return f.contains(whole, func(part *sany.Node) bool {
+				return f.Calls(part, "$Except") && f.contains(part.Operands()[0], f.isFormula)
+			})
+		})
 	})
+}
+
+// wholesOf returns the larger values of which an expression selects a part.
+func (f flow) wholesOf(x *sany.Node) []*sany.Node {
+	switch {
+	case f.Calls(x, "$FcnApply", "$RcdSelect", "Head"):
+		return x.Operands()[:1]
+	case f.Calls(x, "$BoundedChoose"):
+		return []*sany.Node{x.Find("boundSymbols", "*", "*")}
+	case x.Tag() == "AtNode": // It ends with the function of its EXCEPT, and the path in that.
+		return x.Children[max(len(x.Children)-2, 0):]
+	}
+	return f.bound[f.tree.Operator(x)]
 }
 
 // contains reports whether a value can be built from an expression that passes a test.
 func (f flow) contains(x *sany.Node, test func(*sany.Node) bool) bool {
 	seen := map[*sany.Node]bool{}
-	for pending := f.sources(x, false); len(pending) > 0; pending = pending[1:] {
+	for pending := f.Sources(x); len(pending) > 0; pending = pending[1:] {
 		part := pending[0]
 		if seen[part] {
 			continue
@@ -89,22 +96,24 @@ func (f flow) contains(x *sany.Node, test func(*sany.Node) bool) bool {
 		if test(part) {
 			return true
 		}
-		for _, operand := range part.Operands() {
-			pending = append(pending, f.sources(operand, false)...)
+		for _, inner := range slices.Concat(part.Operands(), f.wholesOf(part)) {
+			pending = append(pending, f.Sources(inner)...)
 		}
 	}
 	return false
 }
 
 func (f flow) isFormula(x *sany.Node) bool {
-	return f.is("$FcnConstructor", "$NonRecursiveFcnSpec", "$RecursiveFcnSpec")(x)
+	return f.Calls(x, "$FcnConstructor", "$NonRecursiveFcnSpec", "$RecursiveFcnSpec")
 }
 
 // staysLazy reports whether TLC keeps a function as a formula even when it is not being changed.
 // It does so if it has not listed the domain.
 func (f flow) staysLazy(function *sany.Node) bool {
-	isUnlisted := f.is("$SetOfFcns", "$SetOfRcds", "$CartesianProd", "SUBSET")
+	isUnlisted := func(set *sany.Node) bool {
+		return f.Calls(set, "$SetOfFcns", "$SetOfRcds", "$CartesianProd", "SUBSET")
+	}
 	return slices.ContainsFunc(function.Find("boundSymbols").Children, func(bound *sany.Node) bool {
-		return slices.ContainsFunc(f.sources(bound.Find("*"), false), isUnlisted)
+		return slices.ContainsFunc(f.Sources(bound.Find("*")), isUnlisted)
 	})
 }

@@ -25,6 +25,10 @@ const Warning = "warning: this TLC has known defects that can hide a violation "
 	"(https://github.com/tlaplus/tlaplus/issues/1332), and viewstamp detects only some of their " +
 	"triggers; to rule them out, " + useCurrentTLC
 
+// FalseLoop names the defect by which such a version reports a loop that is no counterexample.
+const FalseLoop = "this TLC reports such runs if a part of a temporal formula is a constant " +
+	"(https://github.com/tlaplus/tlaplus/issues/604); " + useCurrentTLC
+
 // sequenceOperators convert a function to a sequence.
 var sequenceOperators = []string{
 	"Head", "Tail", "Append", `\o`, "SubSeq", "SelectSeq", "Len", "SortSeq",
@@ -36,8 +40,8 @@ type Run struct {
 	Version  string
 	Temporal bool
 	Tree     *sany.Tree
-	// Walk visits what some nodes use, as [sany.Tree.Walk] does.
-	Walk func(visit func(*sany.Node) bool, roots ...*sany.Node)
+	// Replaced has the assignments of the cfg, as [sany.NewFlow] takes them. It may be nil.
+	Replaced map[*sany.Node]*sany.Node
 }
 
 // Trigger describes the first trigger of a defect below some roots, and the remedy. It returns ""
@@ -46,27 +50,23 @@ func (e Run) Trigger(roots ...*sany.Node) (reason string) {
 	if !Has(e.Version) {
 		return ""
 	}
-	var calls []*sany.Node
-	f := flow{tree: e.Tree, arguments: map[*sany.Node][]*sany.Node{}}
-	e.Walk(func(n *sany.Node) bool {
-		f.note(n)
-		calls = append(calls, n)
-		return true
-	}, roots...)
+	f := newFlow(e, roots)
 	found := func(n *sany.Node, issue int, what string) {
 		reason = cmp.Or(reason, fmt.Sprintf("%s %s, which this version "+
 			"can get wrong (https://github.com/tlaplus/tlaplus/issues/%d); %s", n.Where(), what, issue,
 			useCurrentTLC))
 	}
-	for _, n := range calls {
+	for _, n := range f.Nodes {
 		name := e.Tree.Operator(n).Standard()
+		converts := slices.IndexFunc(sequenceOperators, func(op string) bool { return f.Calls(n, op) })
 		switch {
-		case slices.Contains(sequenceOperators, name) && slices.ContainsFunc(n.Operands(), f.isPatched):
-			found(n, 1145, "applies "+name+" to an EXCEPT of a function that is defined by a formula")
+		case converts >= 0 && slices.ContainsFunc(n.Operands(), f.isPatched):
+			found(n, 1145, "applies "+sequenceOperators[converts]+
+				" to an EXCEPT of a function that is defined by a formula")
 		case name == "$Except" && slices.ContainsFunc(f.bases(n), f.staysLazy):
 			found(n, 1302, "has an EXCEPT of a function over a set of functions, records, tuples or sets")
 		case name == "ENABLED" || e.Temporal && (name == "$WF" || name == "$SF"):
-			if call := e.primedCallback(n); call != nil && slices.ContainsFunc(calls, isInstance) {
+			if call := e.primedCallback(n); call != nil && slices.ContainsFunc(f.Nodes, isInstance) {
 				found(call, 725, "passes an operator with a prime under ENABLED, WF or SF in a module "+
 					"with an INSTANCE")
 			}
@@ -79,12 +79,12 @@ func isInstance(n *sany.Node) bool { return n.Tag() == "SubstInNode" }
 
 // primedCallback returns a call below root that hands Java an operator with a prime, or nil.
 func (e Run) primedCallback(root *sany.Node) (call *sany.Node) {
-	e.Walk(func(n *sany.Node) bool {
+	e.walk(func(n *sany.Node) bool {
 		if slices.Contains([]string{"SelectSeq", "SortSeq", "BagOfAll"}, e.Tree.Operator(n).Standard()) {
 			callbacks := slices.DeleteFunc(slices.Clone(n.Operands()), func(arg *sany.Node) bool {
 				return arg.Tag() != "OpArgNode"
 			})
-			e.Walk(func(inner *sany.Node) bool {
+			e.walk(func(inner *sany.Node) bool {
 				if e.Tree.Operator(inner).Standard() == "'" {
 					call = n
 				}
@@ -94,4 +94,12 @@ func (e Run) primedCallback(root *sany.Node) (call *sany.Node) {
 		return call == nil
 	}, root)
 	return call
+}
+
+// walk visits what the roots use. It does not enter a definition that the cfg replaces.
+func (e Run) walk(visit func(*sany.Node) bool, roots ...*sany.Node) {
+	e.Tree.Walk(func(n *sany.Node) bool {
+		_, isReplaced := e.Replaced[n]
+		return !isReplaced && visit(n)
+	}, roots...)
 }

@@ -75,8 +75,8 @@ func (t *tool) openSpec(ctx context.Context, f *checkFlags) (dir folder, err err
 		f.cfg, err = dir.CfgOf(f.own.module)
 		return dir, err
 	}
-	t.warnOfSkipped(dir)
 	if len(dir.Cfgs) == 0 {
+		t.warnOfSkipped(dir)
 		return dir, t.offerCfg(ctx, *f, dir)
 	}
 	return dir, nil

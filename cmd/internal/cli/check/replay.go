@@ -42,7 +42,7 @@ func (a *answers) replay(ctx context.Context, q question) (err error) {
 	defer stop()
 	liftLimit := context.AfterFunc(limited, func() { end(context.Cause(limited)) })
 	var result *retrace.Result
-	evaluator, err := a.startEvaluator(running, q, true)
+	evaluator, err := a.startEvaluator(running, q, true, explain.TimeMax)
 	if err == nil {
 		defer multierr.AppendFunc(&err, evaluator.Close)
 		result, err = a.retrace(running, evaluator, saved, &c)
@@ -107,6 +107,10 @@ func (a *answers) retrace(
 	if result.IsFailure {
 		c.Status, c.Reason = runner.Failed, result.Reason+"; the spec allows this run"
 		c.Figures[verify.FigureCounterexample] = float64(len(result.Run.States))
+		if trigger := evaluator.DefectTrigger(); trigger != "" {
+			c.Status = runner.Undecided
+			c.Reason = result.Reason + "; this may be false, because " + trigger
+		}
 	}
 	return result, nil
 }

@@ -148,7 +148,7 @@ func TestAPassOfAnOwnSpecNeedsEvidence(t *testing.T) {
 		text   string
 	}{
 		"features --cfg Plain":                {cli.StatusPassed, "issues/1332"},
-		"features --cfg View":                 {cli.StatusPassed, "assumed: VIEW Parity"},
+		"features --cfg View":                 {cli.StatusPassed, "2 states"},
 		"features --cfg Level":                {cli.StatusPassed, "a state outside of Shallow"},
 		"features --cfg Stored":               {cli.StatusPassed, "4 states"},
 		"features --cfg Register --workers 1": {cli.StatusPassed, "outside of Counted"},

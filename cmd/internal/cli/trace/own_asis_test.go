@@ -25,7 +25,7 @@ func TestLogsAreTakenAsTheyAre(t *testing.T) {
 		},
 		"@bank @bank/debt.jsonl --collect Account --resume": {cli.StatusFailed, "NoDebt"},
 		store + "resume.jsonl --resume":                     {cli.StatusPassed, "assumed: first state"},
-		"@mutex @mutex/swapped-lines.jsonl":                 {cli.StatusPassed, "by their clocks, since"},
+		"@mutex @mutex/swapped-lines.jsonl":                 {cli.StatusUndecided, "--order clocks"},
 	} {
 		t.Run(line, func(t *testing.T) {
 			t.Parallel()

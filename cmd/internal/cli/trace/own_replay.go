@@ -74,6 +74,7 @@ func (t *tool) replayOwn(command *cobra.Command, args []string, o *ownReplay, as
 		}
 		c, tally := ownCheck(command, args, spec.Spec), behave.NewTally()
 		var failure *behave.Failure
+		var logs []*steplog.Log
 		for i := 0; i < len(files) && failure == nil; i++ {
 			report.Bar.Show(files[i], i, len(files))
 			log, err := steplog.Read(files[i], &spec.Vocabulary)
@@ -81,6 +82,9 @@ func (t *tool) replayOwn(command *cobra.Command, args []string, o *ownReplay, as
 				return err
 			}
 			tally.CountFile(log)
+			if len(found.others) > 0 {
+				logs = append(logs, log)
+			}
 			if failure, err = replayer.Replay(log.Events, tally); err != nil {
 				return err
 			}
@@ -99,7 +103,7 @@ func (t *tool) replayOwn(command *cobra.Command, args []string, o *ownReplay, as
 			}
 		}
 		ledger := o.account(spec, tally)
-		ledger.Add(found.account(spec.Spec, o.source.Cfg, o.out))
+		ledger.Add(found.account(spec.Spec, unreadBeside(logs, &spec.Vocabulary, nil), o.source.Cfg, o.out))
 		o.settle(&c, ledger)
 		c.Seconds = time.Since(report.Begin).Seconds()
 		report.Add(c)

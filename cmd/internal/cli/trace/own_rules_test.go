@@ -27,7 +27,7 @@ func TestFilesTimesAndFlagsAreReadByStatedRules(t *testing.T) {
 	needJava(t)
 	passed, failed, undecided := cli.StatusPassed, cli.StatusFailed, cli.StatusUndecided
 	type files = map[string]string
-	plain, stray := files{"n1.log": "+a"}, files{"n1.log": "+a", "old/n2.txt": "+b"}
+	plain, stray := files{"n1.log": "+a"}, files{"n1.log": "+a", "old/n2.txt": "+a"}
 	for name, c := range map[string]struct {
 		files files
 		flags string
@@ -85,10 +85,10 @@ func TestFilesTimesAndFlagsAreReadByStatedRules(t *testing.T) {
 			verdict{passed, "3 events"},
 		},
 		"rotated against the order": {
-			files{"n.log.1": "-a", "n.log": "+a"}, "", verdict{passed, "order of rotation"},
+			files{"n.log.1": "-a", "n.log": "+a"}, "", verdict{undecided, "add --order file"},
 		},
-		"rotated against the order, strict": {
-			files{"n.log.1": "-a", "n.log": "+a"}, "--strict", verdict{undecided, "order of rotation"},
+		"rotated in any order": {
+			files{"n.log.1": "-a", "n.log": "+a"}, "--order file", verdict{passed, "order of rotation"},
 		},
 		"rotated with clocks": {
 			files{"n.log.1": `-a,"clock":2`, "n.log": `+a,"clock":1`},

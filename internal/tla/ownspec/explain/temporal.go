@@ -26,6 +26,9 @@ type Temporal struct {
 	States []int  `json:"states,omitempty"`
 	// EnabledIn has, for a false WF or SF, the states of the loop in which it is enabled.
 	EnabledIn []int `json:"enabled_in,omitempty"`
+
+	// isFinite says that a finite part of the run makes the formula false.
+	isFinite bool
 }
 
 // Moment is a formula, and a state about which something is said.
@@ -39,21 +42,15 @@ type Moment struct {
 }
 
 // lasso enters the run into the evaluator.
-func (x *explainer) lasso() (l stepper.Lasso, err error) {
-	l.Loop = x.run.Loop - 1
-	for _, state := range x.run.States {
-		number, err := x.spec.Enter(state)
-		if err != nil {
-			return l, err
-		}
-		l.States = append(l.States, number)
-	}
-	return l, nil
+func (x *explainer) lasso() (stepper.Lasso, error) {
+	return x.spec.EnterLasso(x.run.States, x.run.Loop)
 }
 
 // temporalOf describes a lapse. with has the bound values of its formula.
 func (x *explainer) temporalOf(lapse *stepper.Lapse, with []stepper.Binding) *Temporal {
-	t := &Temporal{From: lapse.From, States: lapse.States, EnabledIn: lapse.Enabled}
+	t := &Temporal{
+		From: lapse.From, States: lapse.States, EnabledIn: lapse.Enabled, isFinite: lapse.IsFinite,
+	}
 	momentOf := func(p stepper.Place, state int) *Moment {
 		return &Moment{x.modules.Quote(p), p.String(), state, p}
 	}

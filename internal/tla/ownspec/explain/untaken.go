@@ -72,11 +72,17 @@ type Condition struct {
 }
 
 func (x *explainer) findUntaken() {
+	property := x.run.Property
+	if f := x.Fault; f != nil && f.Temporal.isFinite {
+		return // What the loop leaves undone is no cause.
+	} else if f != nil {
+		property = f.Within[0]
+	}
 	var stall stepper.Stall
 	x.Loop.isJudged = x.ask("the actions that the loop never takes are missing", func() error {
 		l, err := x.lasso()
 		if err == nil {
-			stall, err = x.spec.FindUntaken(l)
+			stall, err = x.spec.FindUntaken(l, property)
 		}
 		return err
 	})

@@ -2,6 +2,7 @@ package stepper
 
 import (
 	"github.com/viewstamp/viewstamp/internal/tla/steplog"
+	"github.com/viewstamp/viewstamp/internal/tla/term"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
@@ -13,6 +14,19 @@ type Lasso struct {
 	States []State
 	// Loop is the index of the state that follows the last one.
 	Loop int
+}
+
+// EnterLasso numbers the states of a behaviour. loop is the state that follows the last one, from 1.
+func (s *Stepper) EnterLasso(states []*term.Term, loop int) (Lasso, error) {
+	l := Lasso{Loop: loop - 1}
+	for _, state := range states {
+		number, err := s.Enter(state)
+		if err != nil {
+			return l, err
+		}
+		l.States = append(l.States, number)
+	}
+	return l, nil
 }
 
 func (s *Stepper) askOfLasso(verb string, l Lasso, target string, answer any) error {
@@ -49,6 +63,8 @@ type Lapse struct {
 	States []int
 	// Enabled has, for a false WF or SF, the states of the loop in which it is enabled.
 	Enabled []int
+	// IsFinite says that no fairness can repair the formula, as with [](P => []P).
+	IsFinite bool
 }
 
 // RefuteForever returns the false part of a PROPERTY of the cfg, or nil if it finds none.
@@ -61,7 +77,7 @@ func (s *Stepper) RefuteForever(property string, l Lasso) (*Falsehood, error) {
 // Stall is what a loop leaves undone.
 type Stall struct {
 	Untaken []Untaken
-	// Unknown is a temporal conjunct of the specification that is no WF or SF, or nil.
+	// Unknown is a temporal conjunct of the specification or a premise that is no WF or SF, or nil.
 	Unknown *Place
 }
 
@@ -92,7 +108,8 @@ type Excuse struct {
 }
 
 // FindUntaken fails with [ErrUndefined] if it cannot list the steps from the states of the loop.
-func (s *Stepper) FindUntaken(l Lasso) (stall Stall, err error) {
-	err = s.askOfLasso("untaken", l, "", &stall)
+// The fairness in the premises of the violated property counts like that of the specification.
+func (s *Stepper) FindUntaken(l Lasso, property string) (stall Stall, err error) {
+	err = s.askOfLasso("untaken", l, property, &stall)
 	return stall, err
 }

@@ -28,6 +28,8 @@ type Outline struct {
 	indexed map[string][]string
 	// sized has, for each constant set, the first formula that may depend on its size.
 	sized map[string]*sany.Node
+	// counted has, for each constant set, the first formula that takes its size.
+	counted map[string]*sany.Node
 	// tree is the syntax tree of the modules.
 	tree *sany.Tree
 }
@@ -74,7 +76,7 @@ func ReadOutline(ctx context.Context, tools *tlc.Tools, spec *Spec) (*Outline, e
 	r := outliner{
 		Outline: &Outline{origins: map[string][]origin{}, tree: tree},
 		symbols: tree.Symbols(spec.Module), listed: map[string]bool{},
-		passed:       map[*sany.Node]*sany.Node{},
+		passed: map[*sany.Node]*sany.Node{}, starts: map[*sany.Node][]*sany.Node{},
 		replacements: map[string]string{}, entered: map[*sany.Node][]string{},
 	}
 	for _, k := range spec.Config.Constants() {
@@ -98,6 +100,7 @@ func ReadOutline(ctx context.Context, tools *tlc.Tools, spec *Spec) (*Outline, e
 	r.addOrigins(next, map[*sany.Node]string{}, []string{r.Next})
 	r.addIndexed()
 	r.addSized(next)
+	r.addCounted(spec)
 	r.addState()
 	return r.Outline, nil
 }
@@ -123,6 +126,8 @@ type outliner struct {
 	listed map[string]bool
 	// passed has the action that each parameter stands for, while the body of its operator is read.
 	passed map[*sany.Node]*sany.Node
+	// starts has the e of each v = e in the initial predicate, by the variable.
+	starts map[*sany.Node][]*sany.Node
 	// history has the variables that only record the past.
 	history map[*sany.Node]bool
 	// helpers has the names of the operators that some leaf calls.

@@ -10,6 +10,7 @@ import (
 	"strconv"
 
 	"github.com/viewstamp/viewstamp/internal/tla/steplog"
+	"github.com/viewstamp/viewstamp/internal/tla/term"
 )
 
 // A logged value reaches Pattern.java as words in prefix order. The first letter is the kind:
@@ -21,6 +22,7 @@ import (
 //	a2    an array; that many values follow
 //	e2    an array that is marked as a set
 //	t2    an array that is marked as a sequence or a function
+//	o2    one of the values that follow
 //	h2    some members of a set
 //	m4    some entries of a function; keys and values follow in turn
 //	w4    all entries of a function, likewise
@@ -56,6 +58,8 @@ func (k mapKind) appendPattern(words []byte, value any) []byte {
 		if n, err := value.Float64(); err == nil && n == math.Trunc(n) && math.Abs(n) <= 1<<31 {
 			return appendWord(words, 'l', strconv.FormatInt(int64(n), 10))
 		}
+	case term.ValueOrText:
+		return k.appendList(words, 'o', []any{value.Value, value.Text})
 	case []any:
 		return k.appendList(words, 'a', value)
 	case map[string]any:

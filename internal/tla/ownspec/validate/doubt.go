@@ -73,11 +73,25 @@ func (s *search) describeDoubt() (string, error) {
 	for p.before != nil && p.move.event != e {
 		p = p.before
 	}
-	answer, err := s.spec.Stay(p.state, stepper.Query{State: e.State, Explain: true})
-	change := "it had other arguments"
-	if len(answer.Steps) == 0 {
-		change = "its values were others: " + s.spec.Explain(answer.Obstacle, e, "the log").Summary
-	}
+	change, err := s.changeOf(e, p)
 	return fmt.Sprintf("%s: %s fits, but may be the cause; the later lines would fit if %s",
 		e.Where(), e.Label(), change), err
+}
+
+// changeOf says how the step to a point differs from its line. Other arguments also give other
+// values, and those say nothing about the logged call.
+func (s *search) changeOf(e *steplog.Event, p *point) (string, error) {
+	const otherArguments = "it had other arguments"
+	if len(e.Args)+len(e.With) > 0 {
+		logged, err := s.spec.Steps(p.before.state, stepper.Query{Call: e.Call})
+		isTaken := func(step stepper.Step) bool { return step.To == p.state }
+		if err != nil || !slices.ContainsFunc(logged.Steps, isTaken) {
+			return otherArguments, unlessUndefined(err)
+		}
+	}
+	answer, err := s.spec.Stay(p.state, stepper.Query{State: e.State, Explain: true})
+	if err != nil || len(answer.Steps) > 0 {
+		return otherArguments, err
+	}
+	return "its values were others: " + s.spec.Explain(answer.Obstacle, e, "the log").Summary, nil
 }

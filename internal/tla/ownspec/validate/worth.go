@@ -1,6 +1,7 @@
 package validate
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -121,6 +122,19 @@ func accountForLine(l *account.Ledger, e *steplog.Event, isGenerated bool) {
 		tally("value of", name, account.Checked, "")
 		if !isGenerated && steplog.IsPartial(e.State[name]) {
 			l.Tally(steplog.MissingKeys(name, where))
+		}
+	}
+}
+
+// accountForUnread objects to the skipped lines whose steps are not among those that were read.
+func accountForUnread(l *account.Ledger, logs []*steplog.Log) {
+	read := steplog.StepsOf(logs)
+	for _, log := range logs {
+		if unread := read.Lacking(log.Unread); len(unread) > 0 {
+			l.Enter("line", "", unread[0].Where()).Leave(fmt.Sprintf("skip_unknown skips it, but it has "+
+				"the step %s, which no line that was read has; remove the text before the {, or let "+
+				"--map name the line's action under [actions] or in a rule with skip = true",
+				unread[0].Label()))
 		}
 	}
 }

@@ -46,6 +46,33 @@ final class Fairness {
     }
   }
 
+  /** Adds the premises of a false property. F => <>P asks only about the behaviours with F. */
+  Fairness withPremisesOf(SemanticNode property) {
+    if (property != null) {
+      Lapse lapse = new Lapse(lasso);
+      lapse.json(property);
+      int ofSpecification = conditions.size();
+      lapse.premises.stream()
+          .filter(p -> lasso.isTemporal(p.node, p.context))
+          .forEach(p -> add(p.node, p.context, p.way));
+      conditions
+          .subList(ofSpecification, conditions.size())
+          .removeIf(f -> !lasso.isTemporal(f.node, f.context) || !hasAction(f.node, f.context, 0));
+    }
+    return this;
+  }
+
+  /** Reports whether a formula speaks of steps, as fairness does in any form. */
+  private boolean hasAction(SemanticNode node, Context c, int depth) {
+    if (!lasso.isTemporal(node, c) || depth > Lapse.DEPTH_MAX) {
+      return lasso.claims.level(node, c) >= LevelConstants.ActionLevel;
+    }
+    Action inner = lasso.claims.open(node, c);
+    return inner != null
+        ? hasAction(inner.pred, inner.con, depth + 1)
+        : Arrays.stream(((OpApplNode) node).getArgs()).anyMatch(x -> hasAction(x, c, depth + 1));
+  }
+
   private void add(SemanticNode node, Context c, Way way) {
     Action inner = lasso.claims.open(node, c);
     int opcode = node instanceof OpApplNode ? Syntax.opcode((OpApplNode) node) : -1;

@@ -28,6 +28,23 @@ final class Lapse {
   /** The fields of the Lapse of loop.go that are known, each name before its value. */
   private final Map<String, Object> fields = new LinkedHashMap<>();
 
+  /** The premises on the way to the false part, such as the F of F => <>P. */
+  final List<Premise> premises = new ArrayList<>();
+
+  /** A formula that the behaviour satisfies, and without which the property would hold. */
+  static final class Premise {
+    final SemanticNode node;
+    final Context context;
+    final Way way;
+
+    Premise(SemanticNode node, Context context, Way way) {
+      this.node = node;
+      this.context = context;
+      this.way = way.copy();
+      this.way.within.clear();
+    }
+  }
+
   Lapse(Lasso lasso) {
     this.lasso = lasso;
   }
@@ -50,6 +67,7 @@ final class Lapse {
       from = i;
     }
     if (!lasso.isTemporal(node, c)) {
+      fields.put("isFinite", true);
       refute(node, c, new int[] {i}, new Way());
       return;
     }
@@ -101,10 +119,72 @@ final class Lapse {
         fields.put("enabled", Lasso.numbers(lasso.loop().filter(lasso.isEnabled(application, c))));
         break;
       default:
+        fields.put("isFinite", isSafety(node, c, true, 0));
+        findPremises(node, c, i, way);
+    }
+  }
+
+  /** A formula that is nested deeper than this is recursive. */
+  static final int DEPTH_MAX = 100;
+
+  /** Reports whether a finite behaviour refutes a formula, or else its negation, if any does. */
+  private boolean isSafety(SemanticNode node, Context c, boolean isPositive, int depth) {
+    if (!lasso.isTemporal(node, c) || depth > DEPTH_MAX) {
+      return depth <= DEPTH_MAX;
+    }
+    Action inner = lasso.claims.open(node, c);
+    if (inner != null) {
+      return isSafety(inner.pred, inner.con, isPositive, depth + 1);
+    }
+    SemanticNode[] x = ((OpApplNode) node).getArgs();
+    int opcode = Syntax.opcode((OpApplNode) node);
+    switch (opcode) {
+      case OPCODE_box:
+      case OPCODE_diamond:
+        return isPositive == (opcode == OPCODE_box) && isSafety(x[0], c, isPositive, depth + 1);
+      case OPCODE_lnot:
+        return isSafety(x[0], c, !isPositive, depth + 1);
+      case OPCODE_implies:
+        return isSafety(x[0], c, !isPositive, depth + 1) && isSafety(x[1], c, isPositive, depth + 1);
+      case OPCODE_cl:
+      case OPCODE_land:
+      case OPCODE_dl:
+      case OPCODE_lor:
+      case OPCODE_bf:
+      case OPCODE_be:
+        return Arrays.stream(x).allMatch(part -> isSafety(part, c, isPositive, depth + 1));
+      default:
+        return false;
+    }
+  }
+
+  /** Notes the premises in a false formula that is shown whole, such as the F of ~F \/ <>P. */
+  private void findPremises(SemanticNode node, Context c, int i, Way around) {
+    if (!lasso.isTemporal(node, c) || lasso.holds(node, c, i)) {
+      return;
+    }
+    Action inner = lasso.claims.open(node, c);
+    if (inner != null) {
+      findPremises(inner.pred, inner.con, i, lasso.enter(around.copy(), node, c));
+      return;
+    }
+    OpApplNode application = (OpApplNode) node;
+    SemanticNode[] x = application.getArgs();
+    int opcode = Syntax.opcode(application);
+    if (opcode == OPCODE_lnot || opcode == OPCODE_implies) {
+      premises.add(new Premise(x[0], c, around));
+    }
+    if (opcode == OPCODE_bf || opcode == OPCODE_be) {
+      List<Context> all = new ArrayList<>();
+      lasso.binding(application, c, i, bound -> !all.add(bound));
+      all.forEach(bound -> findPremises(x[0], bound, i, around.copy().bind(application, bound)));
+    } else {
+      Arrays.stream(x).forEach(part -> findPremises(part, c, i, around));
     }
   }
 
   private void notePremise(SemanticNode premise, Context c, int i) {
+    premises.add(new Premise(premise, c, way));
     if (lasso.claims.level(premise, c) > LevelConstants.ConstantLevel) {
       fields.put("premise", Json.object("place", Json.place(premise), "state", i + 1));
     }

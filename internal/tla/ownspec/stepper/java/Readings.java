@@ -28,6 +28,10 @@ final class Readings {
       return scalars(p);
     }
     List<Value> values = new ArrayList<>();
+    if (p.kind == 'o') {
+      Arrays.stream(p.parts).forEach(part -> values.addAll(all(part)));
+      return values;
+    }
     for (Value[] row : rows(p.parts)) {
       if (p.isMap()) {
         values.add(function(row));

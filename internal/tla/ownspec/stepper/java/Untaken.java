@@ -44,9 +44,12 @@ final class Untaken {
     this.states = states;
   }
 
-  /** Returns a Stall of loop.go. It fails if it cannot be sure of the steps. */
-  String json() {
-    Fairness fairness = new Fairness(lasso);
+  /**
+   * Returns a Stall of loop.go. It fails if it cannot be sure of the steps. property is the one
+   * that the behaviour violates, or null.
+   */
+  String json(SemanticNode property) {
+    Fairness fairness = new Fairness(lasso).withPremisesOf(property);
     lasso.loop().forEach(this::addStepsFrom);
     Map<List<Object>, Candidate> untaken = new LinkedHashMap<>();
     for (Candidate a : candidates.values()) {

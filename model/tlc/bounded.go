@@ -1,0 +1,49 @@
+package tlc
+
+import (
+	"bytes"
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+)
+
+// TLC has no option that bounds its states. So a new root module defines a constraint, which is
+// always true and ends the search at the bound. A second module keeps the names of the standard
+// modules from clashing with the user's.
+const (
+	boundedModule = "ViewstampBounded"
+	boundedText   = "---- MODULE " + boundedModule + " ----\nEXTENDS %s\n" +
+		"ViewstampCount == INSTANCE " + countModule + "\n" +
+		boundName + " == ViewstampCount!EndAt(%d)\n====\n"
+	boundName   = "ViewstampBound"
+	countModule = "ViewstampCounts"
+	countText   = "---- MODULE " + countModule + " ----\nEXTENDS Naturals, TLC\n" +
+		`EndAt(n) == TLCGet("distinct") >= n => TLCSet("exit", TRUE)` + "\n====\n"
+)
+
+var (
+	word  = regexp.MustCompile(`\w+`)
+	local = regexp.MustCompile(`\bLOCAL\s+\w+`)
+)
+
+// bounded returns the job with the modules and the cfg that [Job.StatesMax] needs.
+func (j Job) bounded() Job {
+	if j.StatesMax == 0 {
+		return j
+	}
+	j.Files = maps.Clone(j.Files)
+	// The cfg may name a LOCAL definition of the old root, which the new one must see too.
+	root, words := j.Module+".tla", word.FindAllString(j.Config, -1)
+	j.Files[root] = local.ReplaceAllFunc(j.Files[root], func(match []byte) []byte {
+		if name := string(bytes.Fields(match)[1]); name == "INSTANCE" || !slices.Contains(words, name) {
+			return match
+		}
+		return bytes.Replace(match, []byte("LOCAL"), []byte("     "), 1)
+	})
+	j.Files[boundedModule+".tla"] = fmt.Appendf(nil, boundedText, j.Module, j.StatesMax)
+	j.Files[countModule+".tla"] = []byte(countText)
+	j.Module, j.Config = boundedModule, j.Config+"\nCONSTRAINT "+boundName+"\n"
+	j.lazy = append(slices.Clone(j.lazy), boundName)
+	return j
+}

@@ -109,6 +109,12 @@ func TestAnAutoCommitBeyondTheLimitOfOffsetsRefusesThePoll(t *testing.T) {
 	}
 	_, status := c.pollAs(aLoneReader, true)
 	assert.Equal(t, protocol.StatusTooManyOffsets, status)
+	frame, err := c.Serve(t.Context(), wire.AppendClientRequest(nil, &wire.Request{
+		Client: c.client, Session: c.session, Number: c.last, Operation: protocol.OperationStoreOffset,
+		Body: protocol.MustAppend(nil, storeOf(aLoneReader, 0)),
+	}))
+	require.NoError(t, err)
+	assert.Equal(t, protocol.Reject(nil, protocol.StatusTooManyOffsets), frame[wire.HeaderBytes:])
 	count, _ := c.pollAs(protocol.Consumer{Kind: protocol.Single, ID: protocol.ID(7)}, true)
 	assert.Equal(t, 1, count, "a consumer that has an offset goes on")
 }

@@ -201,3 +201,50 @@ func TestADiskWithoutInodesIsNoLockOut(t *testing.T) {
 	p.ready(0)
 	require.NoError(t, c.sendOnce("big", "again"))
 }
+
+// A node that is idle meets its full disk first when it hosts a new partition.
+func TestNewPartitionsWaitForSpace(t *testing.T) {
+	t.Parallel()
+	disk := smallDisk(t, 64<<20)
+	p := newProcessesAs(t, 3, layout{directory: func(i int) string {
+		return filepath.Join([]string{t.TempDir(), t.TempDir(), disk}[i], "data")
+	}})
+	p.startAll()
+	c := newTester(p.clients[:2], rootPassword)
+	require.NoError(t, c.createTopic("old", 1, "persisted"))
+	require.NoError(t, c.sendOnce("old", strings.Repeat("x", 100<<10)))
+	p.eventually("the node counts its messages, its WAL and its reserve", func() bool {
+		d := p.status(2).Disk
+		return d.MessageBytes > 100<<10 && d.WALBytes > 0 && d.ReserveBytes > 0
+	})
+	assert.Greater(t, p.metric(2, `viewstamp_disk_used_bytes{cause="messages"}`), float64(100<<10))
+
+	ballast := filepath.Join(disk, "ballast")
+	fillDisk(t, ballast)
+	require.NoError(t, c.createTopic("new", 40, "persisted"))
+	p.awaitLog(2, "cause=other")
+	require.NoError(t, c.sendOnce("new", "first"))
+	require.NoError(t, os.Remove(ballast))
+	p.ready(2)
+	p.eventually("the node has the new partitions", func() bool {
+		groups := p.status(2).Groups
+		return len(groups) == 42 && groups[2].Messages == 1
+	})
+}
+
+func TestANodeThatIsShortOfSpaceAppliesSizeLimitsAtOnce(t *testing.T) {
+	t.Parallel()
+	disk := smallDisk(t, 64<<20)
+	p := newProcessesAs(t, 1, layout{
+		directory: func(int) string { return filepath.Join(disk, "data") },
+	})
+	p.start(0, "env", "VIEWSTAMP_RUN_RETENTION=24h")
+	p.ready(0)
+	c := newTester(p.clients, rootPassword)
+	require.NoError(t, c.createTopic("s", 1, "persisted",
+		protocol.TextOption(protocol.OptionMaxTopicSize, "8 MiB")))
+	for range 150 { // This is more than the disk holds.
+		_, err := c.send("s", 0, strings.Repeat("x", 500<<10))
+		require.NoError(t, err)
+	}
+}

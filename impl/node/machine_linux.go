@@ -2,6 +2,7 @@ package node
 
 import (
 	"cmp"
+	"errors"
 	"os"
 	"strconv"
 	"strings"
@@ -78,9 +79,22 @@ func openNameless(directory string) *os.File {
 	return file
 }
 
-// allocate reports whether it could set aside space for a file, without writing it.
-func allocate(file *os.File, bytes int64) bool {
-	return file != nil && unix.Fallocate(int(file.Fd()), 0, 0, bytes) == nil
+// allocate asks for space for a file without writing it, and returns the space that the file has.
+func allocate(file *os.File, bytes int64) (held int64, err error) {
+	if file == nil {
+		return 0, errors.New("it has no files without a name")
+	}
+	err = unix.Fallocate(int(file.Fd()), 0, 0, bytes)
+	return allocated(file), err
+}
+
+// allocated returns the bytes of a file's blocks, or 0 if they are unknown.
+func allocated(file *os.File) int64 {
+	var stat unix.Stat_t
+	if unix.Fstat(int(file.Fd()), &stat) != nil {
+		return 0
+	}
+	return stat.Blocks * 512 // The unit is the same on all file systems.
 }
 
 // descriptorLimit returns how many files the process may open, or 0 if that is unknown. Go raises

@@ -3,6 +3,7 @@
 package node
 
 import (
+	"errors"
 	"os"
 	"time"
 
@@ -19,6 +20,6 @@ func freeInodes(string) (free int64, limited bool) { return 0, false }
 
 func openNameless(string) *os.File { return nil }
 
-func allocate(*os.File, int64) bool { return false }
+func allocate(*os.File, int64) (int64, error) { return 0, errors.ErrUnsupported }
 
 func descriptorLimit() int { return 0 }

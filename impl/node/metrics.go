@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -52,8 +53,15 @@ type collection struct {
 
 func (c collection) with(label string, value any) collection {
 	c.labels = append(slices.Clip(c.labels), label)
-	c.values = append(slices.Clip(c.values), fmt.Sprint(value))
+	c.values = append(slices.Clip(c.values), labelText(fmt.Sprint(value)))
 	return c
+}
+
+// labelText escapes the control characters and invalid bytes of a name, which Prometheus's format
+// would pass on to a terminal. It also doubles each backslash, so that labels stay distinct.
+func labelText(text string) string {
+	quoted := strconv.QuoteToGraphic(text)
+	return strings.ReplaceAll(quoted[1:len(quoted)-1], `\"`, `"`)
 }
 
 func (c collection) describe(name, help string) *prometheus.Desc {
@@ -112,6 +120,10 @@ func (c collection) storage(n *Node, s Status) {
 	c.put("disk_size_bytes", float64(s.Disk.TotalBytes), "Size of the data directory's file system.")
 	c.put("disk_reserve_bytes", float64(s.Disk.ReserveBytes),
 		"Space held back for logins and deletions.")
+	for _, cause := range s.Disk.causes() {
+		c.with("cause", cause.name).put("disk_used_bytes", float64(cause.bytes),
+			"Space that the node holds, by cause.")
+	}
 	c.put("set_aside_files", float64(len(s.SetAside)), "Files that record lost committed ops.")
 	c.put("wal_batches_total", float64(batches), "Batches appended to the write-ahead log.")
 	c.put("wal_flushes_total", float64(syncs), "Syncs of the write-ahead log.")

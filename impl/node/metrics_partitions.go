@@ -197,7 +197,7 @@ func (g *GroupStatus) consumerLags() map[string]uint64 {
 	}
 	for who, lag := range g.lags { //nolint:maporder // The order has no effect.
 		if who.Kind == protocol.Single && who.ID.Kind == protocol.ByName {
-			lags["consumer "+strings.ToValidUTF8(who.ID.Name, "?")] = lag
+			lags["consumer "+who.ID.Name] = lag
 		} else if who.Kind == protocol.Single {
 			lags["consumer_id "+who.ID.String()] = lag
 		}

@@ -1,8 +1,11 @@
 package node
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"os"
+	"syscall"
 	"time"
 
 	"github.com/viewstamp/viewstamp/impl/replica"
@@ -22,7 +25,7 @@ const (
 	// Space becomes low below lowFiles, counting the reserve, and ample again at ampleFiles.
 	lowFiles, ampleFiles = reserveFiles + 1, reserveFiles + 2
 	// spaceTicks is the time between two checks of the disk. While space is low, every
-	// checksPerCheckpoint-th check makes all groups take a checkpoint.
+	// checksPerCheckpoint-th check makes all groups apply their limits and take a checkpoint.
 	spaceTicks, checksPerCheckpoint = 10, 10
 )
 
@@ -34,11 +37,15 @@ type reserve struct {
 	inodes []*os.File
 	// refusals is storage.FullCount at the last check.
 	refusals uint64
+	// allocate sets space aside for the file, and returns how much the file then holds.
+	allocate func(file *os.File, bytes int64) (held int64, _ error)
+	// isUnsupported is set once the file system has shown that it sets no space aside.
+	isUnsupported bool
 }
 
 // watchSpace keeps the reserve, and tells the storage how much space is left.
 func (n *Node) watchSpace(ctx context.Context) error {
-	r := reserve{file: openNameless(n.config.DataDir)}
+	r := reserve{file: openNameless(n.config.DataDir), allocate: allocate}
 	defer func() { _ = r.file.Close() }() // It has no content.
 	defer r.releaseInodes(reserveFiles * inodesPerFile)
 	ticker := time.NewTicker(spaceTicks * time.Duration(n.config.Run.Tick))
@@ -49,14 +56,17 @@ func (n *Node) watchSpace(ctx context.Context) error {
 		switch full := n.storageFull(); {
 		case full && time.Since(warned) > time.Minute:
 			warned = time.Now()
-			n.warnOfSpace()
+			n.warnOfSpace(ctx)
 		case !full && !warned.IsZero():
 			warned = time.Time{}
 			n.log.Info("the storage has free space again")
 		}
 		if n.storage.Space() != replica.SpaceAmple && check%checksPerCheckpoint == 0 {
-			// A checkpoint frees purged segments. If the context ends, so does the loop.
-			_ = n.process.Each(ctx, func(g *groups.Group) { g.Host().Cover() })
+			_ = n.process.Each(ctx, func(hosted *groups.Group) { // If the context ends, so does the loop.
+				if g := n.broker.Group(hosted.ID()); g != nil {
+					g.FreeSpace()
+				}
+			})
 		}
 		select {
 		case <-ctx.Done():
@@ -64,17 +74,6 @@ func (n *Node) watchSpace(ctx context.Context) error {
 		case <-ticker.C:
 		}
 	}
-}
-
-func (n *Node) warnOfSpace() {
-	free, _ := diskSpace(n.config.DataDir)
-	log := n.log.With("data_dir", n.config.DataDir, "free_bytes", free,
-		"reserve_bytes", n.reserved.Load())
-	if inodes, limited := freeInodes(n.config.DataDir); limited {
-		log = log.With("free_inodes", inodes)
-	}
-	log.Warn("the write-ahead log or the disk is full, and sends are refused; delete or purge " +
-		"topics, free disk space or inodes, or raise storage.wal_max")
 }
 
 // holdInodes fills the reserve of inodes, as far as the file system allows.
@@ -129,8 +128,22 @@ func (n *Node) measureSpace(r *reserve) replica.Space {
 		if held = max(0, held-unit-unit/8); r.file.Truncate(held) == nil {
 			n.reserved.Store(held)
 		}
-	} else if !refused && space == replica.SpaceAmple && held < wanted && allocate(r.file, wanted) {
-		n.reserved.Store(wanted)
+	} else if !refused && space == replica.SpaceAmple && held < wanted && !r.isUnsupported {
+		n.refill(r, wanted)
 	}
 	return space
+}
+
+// refill counts only the blocks that the reserve really has. ZFS accepts the request for space, but
+// makes a sparse file.
+func (n *Node) refill(r *reserve, wanted int64) {
+	held, err := r.allocate(r.file, wanted)
+	n.reserved.Store(min(held, wanted))
+	if held >= wanted || errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT) {
+		return
+	}
+	r.isUnsupported = true
+	n.log.Warn("this file system sets no space aside, so the node has no reserve; it still refuses "+
+		"sends early, but another program can take the rest", "data_dir", n.config.DataDir, "reason",
+		cmp.Or(err, errors.New("the reserve's file is sparse")))
 }

@@ -13,7 +13,6 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/runtime/groups"
 	"github.com/viewstamp/viewstamp/internal/runtime/members"
-	"github.com/viewstamp/viewstamp/internal/runtime/shortage"
 )
 
 // /status, /readyz and the metrics all need the state of every group, which lives on the event
@@ -65,15 +64,6 @@ type Status struct {
 	Recovery RecoveryStatus `json:"recovery"`
 	// Members has each node's addresses and role, and the progress of a change.
 	Members *members.Report `json:"members,omitempty"`
-}
-
-// DiskStatus describes the file system of the data directory. It is zero on platforms other than
-// Linux.
-type DiskStatus struct {
-	FreeBytes  int64 `json:"free_bytes"`
-	TotalBytes int64 `json:"total_bytes"`
-	// ReserveBytes are held back for logins, deletions and purges. They do not count as free.
-	ReserveBytes int64 `json:"reserve_bytes"`
 }
 
 // RemainingStatus is what a node still has to fetch, as far as it knows.
@@ -187,13 +177,12 @@ func (n *Node) status(ctx context.Context, lags bool) (Status, error) {
 	s := Status{
 		Cluster: n.config.Cluster.Name, Replica: n.replica, Replicas: len(report.Members),
 		Members: report, FeatureLevel: n.broker.FeatureLevel(), SkipsSync: n.config.Storage.SkipSync,
-		StorageFull: n.storageFull() || shortage.Lasts(n.storage),
+		StorageFull: n.storageFull() || n.storage.LacksRoom(),
 		Groups:      []GroupStatus{}, Peers: []PeerStatus{},
 		SetAside: n.storage.SetAside(), DiskStalled: n.broker.DiskStalled(),
 		Degraded: n.broker.Degraded(),
 	}
-	s.Disk.FreeBytes, s.Disk.TotalBytes = diskSpace(n.config.DataDir)
-	s.Disk.ReserveBytes = n.reserved.Load()
+	s.Disk = n.measureDisk()
 	readiness := n.broker.Readiness()
 	err = n.process.Each(ctx, func(hosted *groups.Group) {
 		g := n.broker.Group(hosted.ID())
@@ -210,6 +199,7 @@ func (n *Node) status(ctx context.Context, lags bool) (Status, error) {
 			}
 		}
 		s.Groups = append(s.Groups, status)
+		s.Disk.add(g.Host().Usage())
 		if g.ID() == metadata.MetadataGroup {
 			s.Serving = g.Serving() && !n.storage.Full()
 			s.addPeers(hosted.Node())

@@ -31,6 +31,8 @@ type cluster struct {
 	config    func(*replica.Config)
 	// drop, if not nil, says which messages are lost.
 	drop func(wire.Message) bool
+	// backlog reports that messages take long to arrive.
+	backlog bool
 	// until, if not nil, stops all that moves once it is true.
 	until func() bool
 	// fatal takes an error that ends a process; the test fails where nil.

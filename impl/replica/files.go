@@ -134,17 +134,42 @@ func (h *Host) PinSegments() (release func()) {
 	return sync.OnceFunc(func() { h.files.readers.Add(-1) })
 }
 
-// trim removes the segments that the newest checkpoint does not need (R17). It waits while an older
-// checkpoint is being sent to a peer, or read for a backup file.
+// trim removes the segments that neither the newest checkpoint needs (R17), nor one that is being
+// sent to a peer. It waits while an older checkpoint is read for a backup file.
 func (h *Host) trim() {
 	f := &h.files
-	pinned := len(h.pins) > 0 || f.readers.Load() > 0
-	if start := f.start; start > f.trimmed && !pinned && !f.installing {
+	start := f.start
+	for _, p := range h.pins {
+		start = min(start, p.layout.Mark.Start) // It is 0 until the snapshot is loaded.
+	}
+	if start > f.trimmed && f.readers.Load() == 0 && !f.installing {
 		f.trimmed = start
 		h.offload(func() error {
 			return f.store.Update(func(log *segment.Log) error { return log.TrimBelow(start) })
 		}, func(error) {})
 	}
+}
+
+// Usage is the disk space of a partition, in bytes.
+type Usage struct {
+	// Messages are the replica's own segments.
+	Messages int64
+	// Pinned are the segments that stay only because a peer is fetching them.
+	Pinned int64
+	// Fetched is what a state transfer has stored, and has not installed yet.
+	Fetched int64
+}
+
+// Usage returns the disk space of the replica's segments. It is zero for other state machines.
+func (h *Host) Usage() Usage {
+	if h.files.store == nil {
+		return Usage{}
+	}
+	u := h.files.store.Usage(h.files.start)
+	if len(h.pins) == 0 {
+		return Usage{Messages: u.Own + u.Obsolete, Fetched: u.Fetched}
+	}
+	return Usage{Messages: u.Own, Pinned: u.Obsolete, Fetched: u.Fetched}
 }
 
 func (h *Host) tickFiles() {

@@ -1,9 +1,6 @@
 package replica
 
-import (
-	"github.com/viewstamp/viewstamp/impl/wire"
-	"github.com/viewstamp/viewstamp/internal/runtime/shortage"
-)
+import "github.com/viewstamp/viewstamp/impl/wire"
 
 // A replica that has no room for a fetched op or checkpoint drops it, and asks for it again. One
 // that has no room for its view, or for the snapshot of a fetched checkpoint, waits for the state
@@ -14,8 +11,8 @@ import (
 // shorter shortage is usual in a small WAL, where the next checkpoint ends it.
 const noRoomTicks = 200
 
-// shortageGauge counts the hosts that have reported a lack of room.
-type shortageGauge = shortage.Gauge //nolint:unused // Package shortage calls its method.
+// LacksRoom reports whether some replica cannot catch up for lack of disk space.
+func (s *Storage) LacksRoom() bool { return s.withoutRoom.Load() > 0 }
 
 // noRoom follows the writes that execution needs, and that have found no space.
 type noRoom struct {
@@ -57,7 +54,7 @@ func (h *Host) cannotCatchUp(op wire.Op) {
 func (h *Host) beginShortage(until wire.Op) (first bool) {
 	reported := h.noRoom.until > 0
 	h.noRoom.until = max(h.noRoom.until, until)
-	return !reported && shortage.Begin(h.storage)
+	return !reported && h.storage.withoutRoom.Add(1) == 1
 }
 
 // watchRoom reports a lasting wait for the state queue. It ends a reported shortage once the
@@ -89,5 +86,5 @@ func (h *Host) watchRoom() {
 func (h *Host) endShortage() (last bool) {
 	reported := h.noRoom.until > 0
 	h.noRoom = noRoom{}
-	return reported && shortage.End(h.storage)
+	return reported && h.storage.withoutRoom.Add(-1) == 0
 }

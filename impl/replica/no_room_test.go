@@ -11,7 +11,6 @@ import (
 	"github.com/viewstamp/viewstamp/impl/storage"
 	"github.com/viewstamp/viewstamp/impl/storage/memdisk"
 	"github.com/viewstamp/viewstamp/impl/wire"
-	"github.com/viewstamp/viewstamp/internal/runtime/shortage"
 )
 
 // The segments of a fetched checkpoint fit. Its snapshot or its reference then finds the disk full.
@@ -39,18 +38,18 @@ func TestAFetchedCheckpointThatWaitsForSpaceReportsAShortage(t *testing.T) {
 				return nil
 			})
 			c.ticks(150)
-			require.False(t, shortage.Lasts(p.storage), "a brief wait is not reported")
+			require.False(t, p.storage.LacksRoom(), "a brief wait is not reported")
 			c.ticks(150)
 			for range 300 {
 				c.ticks(1)
-				require.True(t, shortage.Lasts(p.storage))
+				require.True(t, p.storage.LacksRoom())
 			}
 
 			p.disk.Inject(nil)
 			c.drop = nil
 			c.ticks(100)
 			assert.EqualValues(t, 1, p.hosts[1].Counters().Installed)
-			assert.False(t, shortage.Lasts(p.storage))
+			assert.False(t, p.storage.LacksRoom())
 		})
 	}
 }
@@ -73,5 +72,5 @@ func TestAnOwnCheckpointThatWaitsForSpaceReportsNoShortage(t *testing.T) {
 	p.hosts[1].Cover()
 	c.ticks(400)
 	require.True(t, refused)
-	assert.False(t, shortage.Lasts(p.storage))
+	assert.False(t, p.storage.LacksRoom())
 }

@@ -18,7 +18,6 @@ import (
 	"github.com/viewstamp/viewstamp/impl/superblock"
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
-	"github.com/viewstamp/viewstamp/internal/runtime/shortage"
 )
 
 var errCrash = errors.New("crash")
@@ -382,12 +381,12 @@ func TestABootThatWaitsReportsAShortage(t *testing.T) {
 			})
 			c.p.boot()
 			for range 3 {
-				require.True(t, shortage.Lasts(c.p.storage))
+				require.True(t, c.p.storage.LacksRoom())
 				c.ticks(100)
 			}
 			end(c)
 			c.ticks(100)
-			assert.False(t, shortage.Lasts(c.p.storage))
+			assert.False(t, c.p.storage.LacksRoom())
 		})
 	}
 }

@@ -42,7 +42,10 @@ func (h *Host) watchOutage() {
 	if o.ticks == limit {
 		now := h.core.Standing()
 		text := "the group has no primary; it needs a quorum, so start the nodes that are down"
-		if now.Wiped {
+		if h.group.awaitsRoom.Load() {
+			text = "this replica cannot follow a view change, because it has no room to store the view; " +
+				"free space on the disk of its data directory, or enlarge that disk"
+		} else if now.Wiped {
 			text = "the group has no primary; this replica replaces a lost disk and does not count, " +
 				"so a quorum of the other nodes must run with their data; if the cluster has never " +
 				"held data, move all directories aside, make new ones and format them without --replace"

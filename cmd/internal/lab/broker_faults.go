@@ -118,7 +118,7 @@ func failedWriteBack(c *cluster) {
 	c.must(os.Mkdir(pool, 0o700))
 	c.must(syscall.Mount("tmpfs", pool, "tmpfs", 0, fmt.Sprint("size=", imageBytes+20<<20)))
 	allocate := func() { c.run("fallocate", "-l", fmt.Sprint(imageBytes), image) }
-	c.makeImage(image)
+	c.makeImage(image, imageBytes)
 	allocate()
 	c.needs("loop devices", c.mountImage(image, n))
 	c.boot()

@@ -64,6 +64,8 @@ var catalogue = []struct{ title, description string }{
 	{"slow-disk", "the minority's disks hang for 0.6 s again and again; it must not " +
 		"report ready"},
 	{"full-disk", "another program fills the minority's disks; it must not report ready"},
+	{"no-room", "a returning node has no room for what it has missed, with the default WAL; no " +
+		"send may take over 5 s, and a purge must free that node"},
 	{"pausing", "the minority is stopped for 0.6 s every 2 s; it must not report ready"},
 	{"rare-pauses", "the minority is stopped for 0.52 s every 6.5 s"},
 	{"killed", "the minority gets SIGKILL, and stays down; the summary has the " +

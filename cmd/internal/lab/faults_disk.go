@@ -18,10 +18,10 @@ import (
 const imageBytes = 400 << 20
 
 // makeImage creates a sparse file with an ext4 file system.
-func (c *cluster) makeImage(name string) {
+func (c *cluster) makeImage(name string, bytes int64) {
 	c.needsPrograms("mkfs.ext4", "mount", "umount")
 	c.must(os.WriteFile(name, nil, 0o600))
-	c.must(os.Truncate(name, imageBytes))
+	c.must(os.Truncate(name, bytes))
 	c.run("mkfs.ext4", "-q", "-b", "4096", "-E", "nodiscard,lazy_itable_init=0,lazy_journal_init=0",
 		name)
 }
@@ -35,7 +35,7 @@ func (c *cluster) mountImage(image string, n *node) error {
 func (c *cluster) serveFromImages() {
 	c.needsPrograms("fsfreeze")
 	for _, n := range c.minority() {
-		c.makeImage(n.directory + ".image")
+		c.makeImage(n.directory+".image", imageBytes)
 		c.needs("loop devices", c.mountImage(n.directory+".image", n))
 	}
 	c.cleanups = append(c.cleanups, c.thaw)

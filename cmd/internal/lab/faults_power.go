@@ -26,7 +26,7 @@ type powerSupply struct {
 func (c *cluster) supplyPower() *powerSupply {
 	p := &powerSupply{c: c, disks: map[*node]*cacheDisk{}}
 	for _, n := range c.nodes {
-		c.makeImage(n.directory + ".image")
+		c.makeImage(n.directory+".image", imageBytes)
 		c.needs("FUSE and loop devices", p.attach(n))
 		c.cleanups = append(c.cleanups, func() {
 			c.kill(n)

@@ -159,7 +159,7 @@ func replaceRelay(c *cluster) {
 
 // ownDisk gives a node a disk of its own, and returns a function that takes all its free space.
 func (o *operator) ownDisk(n *node) (take func() *os.File) {
-	o.makeImage(n.directory + ".image")
+	o.makeImage(n.directory+".image", imageBytes)
 	o.needs("loop devices", o.mountImage(n.directory+".image", n))
 	n.directory = filepath.Join(n.directory, "data")
 	return func() *os.File {

@@ -60,6 +60,7 @@ var scenarios = []scenario{
 	{"stalling-disk", threeAndFive, stallingDisk, false},
 	{"slow-disk", threeAndFive, slowDisk, false},
 	{"full-disk", threeAndFive, fullDisk, true},
+	{"no-room", []int{3}, noRoomToCatchUp, true},
 	{"pausing", threeAndFive, pausing, false},
 	{"rare-pauses", threeAndFive, rarePauses, false},
 	{"killed", threeAndFive, killed, false},

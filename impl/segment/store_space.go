@@ -1,0 +1,92 @@
+package segment
+
+import (
+	"errors"
+	"io/fs"
+
+	"go.uber.org/multierr"
+)
+
+// A state transfer writes beside the replica's own segments, and its target moves on while the
+// receiver has no room. This file removes what has become useless, and counts what is left.
+
+// Usage is the disk space of a partition's segments, in bytes.
+type Usage struct {
+	// Own are the replica's messages, including released ones that its checkpoint still needs.
+	Own int64
+	// Obsolete are the released segments that no checkpoint of the replica needs.
+	Obsolete int64
+	// Fetched is what a state transfer has stored, and has not installed yet.
+	Fetched int64
+}
+
+// Usage is for the reader. start is the first offset of the replica's newest checkpoint.
+func (s *Store) Usage(start uint64) Usage {
+	view := s.View()
+	u := Usage{Own: view.Bytes(), Fetched: s.fetchedBytes.Load()}
+	for _, released := range view.released {
+		if released.next <= start {
+			u.Obsolete += released.size
+		} else {
+			u.Own += released.size
+		}
+	}
+	return u
+}
+
+// countFetched publishes how many bytes of a transfer lie beyond the replica's own segments.
+func (s *Store) countFetched() {
+	var sum int64
+	for start, p := range s.fetched { //nolint:maporder // A sum has no order.
+		if own := s.log.segmentAt(start); own != nil {
+			sum += max(0, p.size-own.size)
+		} else {
+			sum += p.size
+		}
+	}
+	s.fetchedBytes.Store(sum)
+}
+
+// dropObsolete removes the bytes that were fetched for an earlier target, also in an earlier boot,
+// and that lie below the start of the present one. No checkpoint of this replica covers them.
+func (s *Store) dropObsolete(below uint64) error {
+	if below == s.droppedBelow {
+		return nil
+	}
+	names, err := s.log.disk.List(s.log.config.Directory)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	for _, name := range names {
+		start, isSegment := parseName(name, suffixLog)
+		if !isSegment || start >= below {
+			continue
+		}
+		delete(s.fetched, start)
+		switch own := s.log.segmentAt(start); {
+		case own != nil && own.next == s.log.mark.Next:
+			err = s.log.cutFetched(own)
+		case own == nil && start >= s.log.mark.Next:
+			err = s.log.drop(start)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	s.droppedBelow = below
+	return nil
+}
+
+// cutFetched removes what a transfer has added to the replica's last segment.
+func (l *Log) cutFetched(last *segment) (err error) {
+	file, err := l.disk.Open(l.path(logName(last.start)))
+	if err != nil {
+		return err
+	}
+	defer multierr.AppendInvoke(&err, multierr.Close(file))
+	size, err := file.Size()
+	if err != nil || size <= last.size {
+		return err
+	}
+	return file.Truncate(last.size)
+}

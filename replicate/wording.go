@@ -16,6 +16,7 @@ var libraryWords = strings.NewReplacer(
 	"'viewstamp format --replace'", "Format and LostDisk",
 	"'viewstamp format'", "Format",
 	"'viewstamp backup create'", "Node.Backup or Recover",
+	"'viewstamp rebuild'", "Recover",
 	"(format --replace)", "(Format with LostDisk)",
 	"format them without --replace", "call Format with NewCluster",
 	"'viewstamp give-up --help'", "'After a lost quorum' in docs/how-to/run-the-library.md",

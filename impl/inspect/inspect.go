@@ -6,11 +6,13 @@ import (
 	"os"
 	"path"
 	"slices"
+	"strings"
 
 	"go.uber.org/multierr"
 
 	"github.com/viewstamp/viewstamp/impl/checkpoint"
 	"github.com/viewstamp/viewstamp/impl/datadir"
+	"github.com/viewstamp/viewstamp/impl/internal/witness"
 	"github.com/viewstamp/viewstamp/impl/segment"
 	"github.com/viewstamp/viewstamp/impl/storage"
 	"github.com/viewstamp/viewstamp/impl/storage/overlay"
@@ -82,6 +84,8 @@ type Log struct {
 	// Damaged: something was unreadable, so all groups would be in doubt (R15).
 	Damaged   bool     `json:"damaged"`
 	Discarded []string `json:"discarded"`
+	// Refused says why a node would refuse the log, which only a cluster's sole voter does.
+	Refused string `json:"refused,omitempty"`
 	// highest are the highest ops of the groups.
 	highest map[wire.GroupID]wire.Op
 }
@@ -110,9 +114,10 @@ type Group struct {
 	Repairable bool `json:"repairable,omitempty"`
 }
 
-// Refused says whether recovery would refuse the files of any group.
+// Refused says whether recovery would refuse the log, or the files of any group.
 func (r Report) Refused() bool {
-	return slices.ContainsFunc(r.Groups, func(g Group) bool { return g.Refused != "" })
+	return r.Log.Refused != "" ||
+		slices.ContainsFunc(r.Groups, func(g Group) bool { return g.Refused != "" })
 }
 
 // Directory inspects a data directory. A cluster that is not zero is the one expected.
@@ -167,7 +172,26 @@ func Directory(name string, cluster wire.ClusterID) (report Report, err error) {
 	for i := range report.Groups {
 		report.Groups[i].Highest = report.Log.highest[report.Groups[i].Group]
 	}
+	if err := report.checkSoleVoter(base, record, list); err != nil {
+		return Report{}, fmt.Errorf("inspect %s: %w", name, err)
+	}
 	return report, nil
+}
+
+// checkSoleVoter records whether a node that no other voter can repair would refuse its log.
+func (r *Report) checkSoleVoter(
+	base *storage.ReadOnly, record superblock.Record, list memberlist.Stored,
+) (err error) {
+	if len(r.Groups) == 0 || !witness.IsSoleVoter(record.Groups, list.List) {
+		return nil
+	}
+	disk := overlay.New(layout.OwnReadOnly{ReadOnly: base})
+	defer multierr.AppendInvoke(&err, multierr.Close(disk))
+	r.Log.Refused, err = refusalOfLog(disk, record, list.List)
+	if r.Library != nil {
+		r.Log.Refused = strings.ReplaceAll(r.Log.Refused, "'viewstamp rebuild'", "Recover")
+	}
+	return err
 }
 
 // readGroups adds the identity and the groups of a superblock's record.

@@ -161,7 +161,7 @@ func TestASoloReplicaDoesNotBootOverRot(t *testing.T) {
 			_, err = replica.NewHost(replica.Config{GroupConfig: replica.GroupConfig{ReplicaCount: 1}},
 				storage, &counter{}, c, p)
 			require.ErrorContains(t, err, "unreadable, and a solo replica has no peer", name)
-			require.ErrorContains(t, err, "keep the old directory", name)
+			require.ErrorContains(t, err, "keep the directory, and save what is left", name)
 		}
 	}
 }

@@ -126,3 +126,20 @@ func oldOrNext(disk *memdisk.Disk, acted error, old, next []superblock.GroupStat
 	}
 	return errors.New("the record is neither the old nor the new one, or a complete update is lost")
 }
+
+func TestTheOlderCopyCountsIfTheNewerOneHasLostItsBase(t *testing.T) {
+	t.Parallel()
+	for _, older := range []string{superblock.FileB, superblock.FileA} {
+		disk := memdisk.New(1)
+		s := formatted(t, disk, 0)
+		require.NoError(t, s.Write(states(256, 1)...))
+		old := content(t, disk, "node/"+older)
+		require.NoError(t, s.Write(states(257, 2)...))
+		require.NoError(t, disk.Remove("node/"+older))
+		put(t, disk, "node/"+older, old)
+		for _, name := range bases(t, disk) {
+			require.NoError(t, disk.Rot("node/"+name, 1000, 1))
+		}
+		require.Len(t, reopened(t, disk).Groups, 256, older)
+	}
+}

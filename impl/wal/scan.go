@@ -2,6 +2,7 @@ package wal
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 
 	"github.com/viewstamp/viewstamp/impl/storage"
@@ -158,11 +159,23 @@ func (s *scanner) run() error {
 	return nil
 }
 
-// detectTruncation records damage if the last file is too short and ends exactly at its last batch:
-// any later batches are lost (R15). An exactly full file of a smaller configured size looks the
-// same.
+// laterFile describes a file that shows that the log has lost its end, or is empty if there is
+// none. The log syncs all its batches before it begins a file, whose name has the next batch. So
+// even an empty file 16 shows that batch 15 was synced (R15).
+func (s *scanner) laterFile() string {
+	n := len(s.files)
+	if n == 0 || s.files[n-1].first <= s.nextSequence {
+		return ""
+	}
+	return fmt.Sprintf("the log ends at batch %d, but the file %s was begun after batch %d",
+		s.nextSequence-1, s.files[n-1].name, s.files[n-1].first-1)
+}
+
+// detectTruncation records damage if the file with the end of the log is too short and ends exactly
+// at its last batch: any later batches are lost (R15). An exactly full file of a smaller configured
+// size looks the same.
 func (s *scanner) detectTruncation(fileBytes int64) error {
-	if len(s.files) == 0 || s.eraseTail || s.end.offset >= fileBytes {
+	if len(s.files) == 0 || s.end.offset >= fileBytes {
 		return nil
 	}
 	b, err := s.reader.load(s.end.file)

@@ -6,6 +6,8 @@
 // before it acknowledges anything. The update reaches only the page cache, so it costs no second
 // sync. It is synced when the WAL begins a file, goes idle or is sealed, and before a checkpoint.
 //
+// A node with peers distrusts such a log. The only voter of a cluster refuses it ([ErrLost]).
+//
 // A directory of release 0.2.0 has no witness, and a fault can destroy it. [OpenLog] then compares
 // the log with the superblock, the checkpoints and the segments. That evidence is weaker: it lags,
 // and a state transfer can put it ahead of an intact log.

@@ -6,3 +6,7 @@ const KeepDirectory = "keep the old directory, which may have the last copy of a
 // ReplaceDirectory is the remedy for a data directory that a node cannot use.
 const ReplaceDirectory = "give this replica an empty directory with " +
 	"'viewstamp format --replace'; " + KeepDirectory
+
+// Rebuild is the remedy for a damaged write-ahead log that no peer can repair.
+const Rebuild = "keep the directory, and save what is left of it with 'viewstamp rebuild', which " +
+	"may keep everything if a checkpoint covers the loss; or restore a backup"

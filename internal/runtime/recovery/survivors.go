@@ -104,7 +104,7 @@ func (v *Survivors) Add(name string, levelMax uint8) error {
 	}
 	s.storage, err = replica.Open(disk, replica.Options{
 		Cluster: v.Cluster, Incarnation: wire.Incarnation{Lo: ^uint64(0)},
-		Log: wal.Config{FileBytes: 64 << 10, FilesMax: 1 << 20, RecordsMax: 1 << 30},
+		Log: wal.Config{FileBytes: 64 << 10, FilesMax: 1 << 20, RecordsMax: 1 << 30}, Salvage: true,
 	})
 	if err == nil {
 		s.isBlank = s.blank()

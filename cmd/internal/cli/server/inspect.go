@@ -89,6 +89,9 @@ func (t *tool) show(r inspect.Report) {
 	line("wal         %d batches with %d valid records, corrupt: %t",
 		r.Log.Batches, r.Log.Records, r.Log.Damaged)
 	lines("discard", r.Log.Discarded)
+	if r.Log.Refused != "" {
+		line("  REFUSED    %s", r.Log.Refused)
+	}
 	for _, g := range r.Groups {
 		line("group %d: replica %d, view %d, log view %d, committed up to op %d", g.Group,
 			g.Replica, g.View, g.LogView, g.CommitMax)

@@ -137,7 +137,7 @@ type Command struct {
 	// the clock. It is only as right as the nodes' clocks, and can briefly lag after the primary has
 	// been suspended for 2 s or more.
 	Time time.Time
-	// Index identifies the command. It is above 0 and rises with each command, with gaps. A cluster
-	// that is restored from a backup repeats the indexes above that backup's.
+	// Index identifies the command. It is above 0 and rises with each command, with gaps. It
+	// rises across a [Restore] too, but two restores of one file give out the same indexes.
 	Index uint64
 }

@@ -33,6 +33,26 @@ var firstOp = wire.PrepareID{Op: 1, Checksum: wire.ChecksumOf([]byte("first stat
 // a second.
 const importOpsMax = 1 << 43
 
+// restoreGap is how many ops a restored cluster skips. The old cluster may have gone on after the
+// backup, and needs five days for that many ops at 10,000 a second. An index stays below 2^53, and
+// so exact as a number in JSON, through 31 restores in a row.
+const restoreGap = 1 << 32
+
+// SkipUsedOps moves a backup's checkpoint past the ops that the old cluster may have used since, so
+// that no index names two commands. It returns the new manifest.
+func SkipUsedOps(s *checkpoint.Snapshot) (statefile.Manifest, error) {
+	table := statemachine.NewSessions(&collector{}, sessionsConfig())
+	m, err := readCheckpoint(s, table)
+	if err != nil {
+		return m, err
+	}
+	s.Prepare.Op += restoreGap
+	m.Op = s.Prepare.Op
+	table.Table().SkipTo(m.Op)
+	s.State, s.Clients = m.Encode(), table.Table().AppendSnapshot(nil)
+	return m, nil
+}
+
 // image begins a backup of the present state. The caller must call write once, and may use the
 // applier meanwhile if the state is frozen.
 func (a *Applier) image() (

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"math"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -12,6 +13,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/credentials"
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
+	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/runtime/groups"
 	"github.com/viewstamp/viewstamp/internal/runtime/members"
@@ -38,6 +40,8 @@ type metadataCopy struct {
 	machine *metadata.Machine
 	// op is the last op that this node has executed.
 	op atomic.Uint64
+	// target is the op that it must execute to catch up, or the highest number while that is unknown.
+	target atomic.Uint64
 	// mu guards advanced.
 	mu sync.Mutex
 	// advanced is closed and replaced after each op, to wake the callers of waitFor.
@@ -119,6 +123,17 @@ func (c *metadataCopy) publish(op wire.Op) {
 	c.advanced = make(chan struct{})
 	c.mu.Unlock()
 	wake.Up(c.changed)
+}
+
+// publishTarget updates target. Call it in the metadata's event loop.
+func (c *metadataCopy) publishTarget() {
+	host := c.group.Host()
+	now, progress := host.Standing(), host.Progress()
+	if now.Status != vsr.StatusNormal || progress.Unconfirmed {
+		c.target.Store(math.MaxUint64)
+		return
+	}
+	c.target.Store(uint64(progress.Target))
 }
 
 // waitFor waits until this node has executed an op. Sessions call it so that a client never sees

@@ -35,8 +35,8 @@ func (c *Consumer) notify(notice error) {
 
 func missedError(first, last uint64) error {
 	return fmt.Errorf("%w: offsets %d to %d have expired or were purged; keep messages for longer, "+
-		"or set the topic option keep_unread, which protects a consumer from its first commit in a "+
-		"partition", ErrMissed, first, last)
+		"or set the topic option keep_unread, which protects a group from its creation, and a "+
+		"single consumer from its first commit in a partition", ErrMissed, first, last)
 }
 
 // countMissed returns how many messages lie between the consumer's position and the first offset of

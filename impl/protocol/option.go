@@ -42,7 +42,8 @@ const (
 	// OptionOffsetDurability is the same for stored offsets.
 	OptionOffsetDurability = "consumer_offset_durability"
 	// OptionKeepUnread: expiry, the size limit and deletions of segments stop at the lowest stored
-	// offset. So it protects a consumer in a partition only from its first commit there.
+	// offset, and delete nothing while a consumer group has none. A single consumer is protected in a
+	// partition only from its first commit there.
 	// It needs feature level 2. The Iggy profile always behaves so, and has no such option.
 	OptionKeepUnread = "keep_unread"
 )

@@ -237,16 +237,23 @@ func (t *topic) deletedGroups() uint32 {
 	return given - uint32(len(t.consumers.items))
 }
 
+// ConsumerGroups returns the ids of the consumer groups of a partition's topic, in ascending order.
+func (m *Machine) ConsumerGroups(partition wire.GroupID) (ids []uint32) {
+	if h, found := m.homes[partition]; found {
+		for _, g := range h.topic.consumers.items {
+			ids = append(ids, g.id)
+		}
+	}
+	return ids
+}
+
 // DeletedGroup returns a function that reports whether a consumer group of a partition's topic is
 // deleted by now. Any goroutine may call that function.
 func (m *Machine) DeletedGroup(partition wire.GroupID) func(id uint32) bool {
-	var live []uint32
+	live := m.ConsumerGroups(partition)
 	var next uint32
 	if h, found := m.homes[partition]; found {
 		next = h.topic.consumers.next
-		for _, g := range h.topic.consumers.items {
-			live = append(live, g.id)
-		}
 	}
 	return func(id uint32) bool {
 		_, lives := slices.BinarySearch(live, id)

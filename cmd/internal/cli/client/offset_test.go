@@ -38,10 +38,13 @@ func TestAGroupSkipsItsBacklogAndGoesBackToATime(t *testing.T) {
 		{"1960-01-01t00:00:00z", "0 none 1 none 2 none", 2},
 		{time.Now().Add(30 * time.Second).Format(time.RFC3339), "0 2 1 0 2 none", 0},
 	} {
-		status, stdout, stderr := a.do("offset shop jobs --group pool --store", c.store)
-		require.Zero(t, status, stderr)
-		assert.Equal(t, c.offsets, strings.Join(strings.Fields(stdout)[2:], " "), c.store)
-		assert.Equal(t, c.warnings, strings.Count(stderr, "keep_unread does not protect"), c.store)
+		// A group is protected without an offset too.
+		for who, warnings := range map[string]int{"--group pool": 0, "--consumer lone": c.warnings} {
+			status, stdout, stderr := a.do("offset shop jobs "+who+" --store", c.store)
+			require.Zero(t, status, stderr)
+			assert.Equal(t, c.offsets, strings.Join(strings.Fields(stdout)[2:], " "), c.store)
+			assert.Equal(t, warnings, strings.Count(stderr, "keep_unread does not protect"), c.store)
+		}
 	}
 	assert.Contains(t, a.fails("offset shop jobs --group pool --store 1"), "need --partition")
 	assert.Contains(t, a.fails("offset shop jobs --group pool --store last --partition -2"),
@@ -49,9 +52,11 @@ func TestAGroupSkipsItsBacklogAndGoesBackToATime(t *testing.T) {
 	assert.Contains(t, a.fails("offset shop jobs --group pool --store 2027-01-31"), "RFC 3339")
 
 	_, _, stderr := a.do("lag shop jobs")
-	assert.Contains(t, stderr, `"pool" has no stored offset in 1 of 3 partitions`)
+	assert.Empty(t, stderr)
+	_, _, stderr = a.do("lag shop jobs --consumer lone")
+	assert.Contains(t, stderr, `"lone" has no stored offset in 1 of 3 partitions`)
 	a.ok("topic update shop jobs --option keep_unread=false")
-	_, _, stderr = a.do("lag shop jobs")
+	_, _, stderr = a.do("lag shop jobs --consumer lone")
 	assert.Empty(t, stderr)
 }
 

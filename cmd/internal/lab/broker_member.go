@@ -21,7 +21,7 @@ func powerCutUnderAMember(c *cluster) {
 	defer app.Close()
 	_, err := app.CreateStream(c.ctx, streamName)
 	c.must(err)
-	jobs := createTopic(c, app, "jobs", 1)[0]
+	jobs := createTopic(c, app, "jobs", 1, "durability", "replicated")[0]
 	_, err = app.CreateGroup(c.ctx, jobs.Stream, jobs.Topic, "workers")
 	c.must(err)
 	member, err := app.NewGroupConsumer(c.ctx, protocol.GroupRef{

@@ -96,14 +96,18 @@ var catalogue = []struct{ title, description string }{
 		"forgets the error"},
 	{"power-minority", "the minority loses power once for each 8 s of -hold, on ext4 over a " +
 		"disk with a volatile cache"},
-	{"power-all", "all nodes lose power once for each 8 s of -hold; only the persisted " +
-		"topic is checked"},
+	{"power-all", "all nodes skip syncs, and lose power once for each 8 s of -hold; only the " +
+		"persisted topic is checked"},
 	{"power-large", "as power-all, and every tenth send has 250 kB"},
 	{"power-member", "all nodes lose power, and a message that a group's member is working " +
 		"on; that member must get the next message with the same offset"},
 	{"power-replace", "a disk is replaced, and a minority of other nodes loses power before " +
 		"that node is back; all nodes must become ready, and keep the persisted " +
 		"topic"},
+	{"new", "all nodes have the default settings, and lose power once for each 8 s of -hold; a " +
+		"new topic without options must keep every message and offset"},
+	{"old", "as defaults-new, with a topic that the last release has created"},
+	{"iggy", "as defaults-new, with a topic that Apache Iggy's Python SDK has created"},
 	{"remove-relay", "the node to be removed is the only link between others; the change " +
 		"must wait until the network is repaired"},
 	{"replace-relay", "the node to be replaced is the only link between others; the change " +

@@ -6,6 +6,7 @@ import (
 	"context"
 	"crypto/tls"
 	"fmt"
+	"math/rand/v2"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -38,6 +39,8 @@ type cluster struct {
 	settings []string
 	// clientTLS is for the lab's clients of the broker. It is nil unless the nodes have certificates.
 	clientTLS *tls.Config
+	// skipsSync gives the brokers storage.skip_sync. A trial draws it, unless its scenario sets it.
+	skipsSync bool
 	// padding lengthens messages of the broker's load.
 	padding string
 	// unpadded is how many messages without padding follow each one with it.
@@ -95,6 +98,7 @@ func (c *cluster) runTrial() {
 	trials, err := selectTrials([]string{c.Name})
 	c.must(err)
 	c.workload = workloads[trials[0].workload]
+	c.skipsSync = rand.N(2) == 0
 	c.beginRecording()
 	for id := range trials[0].nodes {
 		c.nodes = append(c.nodes, c.newNode(id, fmt.Sprint("node", id)))

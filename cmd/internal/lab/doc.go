@@ -23,6 +23,9 @@
 // a linearizable reader polls each node. At the end the lab reads all partitions. It fails on a
 // lost, moved or duplicate message, a stale read, and a refused send that took effect.
 //
+// Each trial draws whether its brokers have storage.skip_sync, and notes that in lab.log. They
+// always have it in the scenarios power-NAME, and never in defaults-NAME.
+//
 // The scenarios kv-NAME run examples/kv on three nodes, with the same checks and verdicts. Four
 // writers append to a key each, and move to the next node after an error or 1.5 s. They leave out
 // the faults that need five nodes, the broker or its client; make lab LAB=kv ARGS=-list names the

@@ -23,7 +23,9 @@ type powerSupply struct {
 	dropped int
 }
 
+// supplyPower also lets the nodes skip syncs, so that a cut can take acknowledged writes.
 func (c *cluster) supplyPower() *powerSupply {
+	c.skipsSync = true
 	p := &powerSupply{c: c, disks: map[*node]*cacheDisk{}}
 	for _, n := range c.nodes {
 		c.makeImage(n.directory+".image", imageBytes)
@@ -56,7 +58,9 @@ func (p *powerSupply) cut(nodes ...*node) {
 	}
 	for _, n := range nodes {
 		c.kill(n)
-		c.recordFault(n, traces.FaultCache)
+		if c.skipsSync { // Otherwise the cut excuses no loss.
+			c.recordFault(n, traces.FaultCache)
+		}
 		c.run("umount", n.directory)
 		c.await("the disk is released", func() bool { return p.disks[n].unmount() == nil })
 		c.must(p.attach(n))

@@ -3,6 +3,7 @@
 package main
 
 import (
+	"fmt"
 	"net"
 	"os"
 	"os/exec"
@@ -61,12 +62,14 @@ func (c *cluster) logged(pattern string, nodes ...*node) bool {
 
 func (c *cluster) start(nodes ...*node) {
 	for _, n := range nodes {
-		c.logf("start %s", n.name)
+		c.logf("start %s, with skip_sync=%t", n.name, c.skipsSync)
 		words := n.machine.command(slices.Concat(n.program, c.workload.arguments(c, n))...)
 		command := exec.Command(words[0], words[1:]...)
 		command.Stderr = n.stderr
 		command.SysProcAttr = &syscall.SysProcAttr{Cloneflags: n.namespaces}
 		command.Env = append([]string{"PATH=" + os.Getenv("PATH")}, c.Programs.Environment...)
+		// A release would refuse the key, and ignores the variable.
+		command.Env = append(command.Env, fmt.Sprint("VIEWSTAMP_STORAGE_SKIP_SYNC=", c.skipsSync))
 		c.must(command.Start())
 		if !slices.Contains(c.started, n) {
 			c.started = append(c.started, n)

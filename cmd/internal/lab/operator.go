@@ -31,7 +31,7 @@ func (w changingBroker) build(ctx context.Context, folder, given string) (p prog
 	if given != "" {
 		p, err = w.broker.build(ctx, folder, given)
 	} else {
-		p.Server = filepath.Join(folder, "viewstamp")
+		p.Server, p.Environment = filepath.Join(folder, "viewstamp"), withoutClientTLS
 		err = buildServer(ctx, p.Server, "")
 	}
 	if err != nil || !w.withRelease {

@@ -114,6 +114,9 @@ func allTrials() (trials []trial) {
 			trials = append(trials, trial{s, "boltkv", 3})
 		}
 	}
+	for _, s := range defaultsScenarios {
+		trials = append(trials, trial{s, "defaults", 3})
+	}
 	trials = append(trials, operationTrials()...)
 	return append(trials, trial{scenario{title: "kubernetes", run: kubernetes}, "kubernetes", 3})
 }

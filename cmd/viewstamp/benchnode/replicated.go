@@ -2,16 +2,35 @@ package benchnode
 
 import (
 	"context"
+	"fmt"
 
 	"go.uber.org/multierr"
 
 	"github.com/viewstamp/viewstamp/impl/protocol"
 )
 
-// measureReplicated compares large sends to a replicated topic with those to a persisted one.
-func measureReplicated(ctx context.Context, o Options) (lines []Line, err error) {
-	const producers, replicatedTopic = 4, "replicated"
+// measureReplicated measures what the sync costs, for small sends from each count of clients and
+// for large ones.
+func measureReplicated(ctx context.Context, o Options, clients []int) ([]Line, error) {
+	small, err := compareUnsynced(ctx, o, clients)
+	if err != nil {
+		return nil, err
+	}
+	const producers = 4
 	o.Bytes, o.messages, o.partitions = 1000, 250, producers
+	large, err := compareUnsynced(ctx, o, []int{producers})
+	if err != nil {
+		return nil, err
+	}
+	large[0].Name = "replicated"
+	return append(small, large...), nil
+}
+
+// compareUnsynced compares the sends to a replicated topic with those to a persisted one, on nodes
+// that skip syncs. It returns a line for each count of clients.
+func compareUnsynced(ctx context.Context, o Options, clients []int) (lines []Line, err error) {
+	const replicatedTopic = "replicated"
+	o.settings = []string{"storage.skip_sync=true"}
 	b, err := Start(ctx, o)
 	if err != nil {
 		return nil, err
@@ -22,13 +41,16 @@ func measureReplicated(ctx context.Context, o Options) (lines []Line, err error)
 		return nil, err
 	}
 	defer admin.Close()
-	if _, err := admin.CreateTopic(ctx, admin.to.Stream, replicatedTopic, producers); err != nil {
+	partitions := max(o.partitions, 1)
+	_, err = admin.CreateTopic(ctx, admin.to.Stream, replicatedTopic, uint32(partitions),
+		protocol.TextOption(protocol.OptionDurability, "replicated"))
+	if err != nil {
 		return nil, err
 	}
 	sendingTo := func(title, topic string) variant {
 		return variant{b.ours, title, func(ctx context.Context, number int) (Client, error) {
 			c, err := b.ours.open(ctx)
-			c.to.Topic, c.to.ID = protocol.Named(topic), uint32(number)
+			c.to.Topic, c.to.ID = protocol.Named(topic), uint32(number%partitions)
 			return c, err
 		}}
 	}
@@ -36,10 +58,13 @@ func measureReplicated(ctx context.Context, o Options) (lines []Line, err error)
 	both.targets = []target{
 		sendingTo("replicated", replicatedTopic), sendingTo("persisted", topicName),
 	}
-	report, err := both.Run(ctx, producers)
-	if err != nil {
-		return nil, err
+	for _, count := range clients {
+		report, err := both.Run(ctx, count)
+		if err != nil {
+			return nil, err
+		}
+		all, name := report.Compared, fmt.Sprint("replicated/small/", count)
+		lines = append(lines, Line{name, all[1].Share, "x persisted", ">= 1", o.Rounds, all})
 	}
-	all := report.Compared
-	return []Line{{"replicated", all[1].Share, "x persisted", ">= 1", o.Rounds, all}}, nil
+	return lines, nil
 }

@@ -38,8 +38,8 @@ func Rows() []string {
 }
 
 // Measure runs one workload on new clusters. Clients are the client counts of "small", "shared",
-// "library", "embedded" and "store". Scale multiplies the amounts of data and the numbers of
-// partitions in the workloads without a peer.
+// "library", "embedded", "store" and "replicated". Scale multiplies the amounts of data and the
+// numbers of partitions in the workloads without a peer.
 func Measure(ctx context.Context, row string, o Options, clients []int, scale float64) (
 	[]Line, error,
 ) {
@@ -64,7 +64,7 @@ func Measure(ctx context.Context, row string, o Options, clients []int, scale fl
 	case "polls":
 		return measurePolls(ctx, o, scaled(200))
 	case "replicated":
-		return measureReplicated(ctx, o)
+		return measureReplicated(ctx, o, clients)
 	case "delivery":
 		o.Bytes = 256
 		return repeat(ctx, o, false, func(b *Bench) ([]Line, error) { return b.delivery(ctx) })

@@ -39,6 +39,8 @@ type Options struct {
 	against *peerKind
 	// messages is the number of messages in a request, and partitions that of the topic; 0 is 1.
 	messages, partitions int
+	// settings change the configuration of our nodes, as key=value.
+	settings []string
 	// embedded makes each peer run the callers in the process of its primary.
 	embedded bool
 }
@@ -80,7 +82,8 @@ func Start(ctx context.Context, options Options) (_ *Bench, err error) {
 			err = multierr.Append(err, b.Close())
 		}
 	}()
-	b.ours, err = startOurs(ctx, "viewstamp", filepath.Join(root, "ours"), options)
+	b.ours, err = startOurs(ctx, "viewstamp", filepath.Join(root, "ours"), options,
+		options.settings...)
 	if err != nil {
 		return nil, err
 	}

@@ -27,7 +27,7 @@
 //     size.
 //   - members, voters, members_changing: the size of the cluster, and 1 while a change of members
 //     is unfinished.
-//   - feature_level: the level that the node uses; alert below 5.
+//   - feature_level: the level that the node uses.
 //   - view: rises with each change of primary.
 //   - op_committed, op_applied, ops_missing: the node's progress, and the ops that it must still
 //     fetch.

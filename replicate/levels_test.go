@@ -1,42 +1,56 @@
 package replicate_test
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
-	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 )
 
+// pin returns the file that pins a node's directory to a level.
+func (c *cluster[M]) pin(node, level int) string {
+	return filepath.Join(c.configs[node].Dir, fmt.Sprint("feature-level-", level))
+}
+
+// formattedAt returns a cluster as an earlier release has formatted it.
+func formattedAt(t *testing.T, size, level int) *cluster[*echo] {
+	t.Helper()
+	c := formatted[*echo](t, size)
+	for i := range size {
+		require.NoError(t, os.Rename(c.pin(i, 5), c.pin(i, level)))
+	}
+	return c
+}
+
 func TestNodesAdoptLevel5FromOnePeer(t *testing.T) {
 	t.Parallel()
-	c := formatted[*echo](t, 2)
-	for _, config := range c.configs { // Release 0.5.0 pins a new directory to level 4.
-		require.NoError(t, os.Rename(filepath.Join(config.Dir, "feature-level-5"),
-			filepath.Join(config.Dir, "feature-level-4")))
-	}
+	c := formattedAt(t, 3, 4)
 	c.configs[0].FeatureLevel = 5
 	c.open(0, newEcho)
 	c.open(1, newEcho)
 	c.awaitLog(1, "this node now requires a feature level")
-	require.FileExists(t, filepath.Join(c.configs[1].Dir, "feature-level-5"))
+	require.FileExists(t, c.pin(1, 5))
 }
 
-func TestStatusAndLogShowTheFeatureLevel(t *testing.T) {
+func TestAClusterAdoptsLevel5OnceAllMembersRun(t *testing.T) {
 	t.Parallel()
-	c := formatted[*echo](t, 1)
-	pin := filepath.Join(c.configs[0].Dir, "feature-level-")
-	require.NoError(t, os.Rename(pin+"5", pin+"4"))
+	c := formattedAt(t, 3, 2) // Release 0.3.0 has that level, and gives a cluster no identity.
 	c.open(0, newEcho)
-	require.Equal(t, 4, c.nodes[0].Status().FeatureLevel)
-	require.Regexp(t, "level=WARN .* feature_level=4", c.awaitLog(0, "below feature level 5"))
+	c.open(1, newEcho)
+	c.submit(0, "first")
+	require.Regexp(t, "level=INFO .* feature_level=2", c.awaitLog(0, "keeps its feature level"))
+	require.Equal(t, 2, c.nodes[0].Status().FeatureLevel)
+	require.NoFileExists(t, c.pin(0, 5))
 
-	require.NoError(t, c.nodes[0].Close())
-	c.configs[0].FeatureLevel = 5
-	c.open(0, newEcho)
-	require.Equal(t, 5, c.nodes[0].Status().FeatureLevel)
+	c.open(2, newEcho)
+	for i := range c.nodes {
+		c.awaitLog(i, "uses the highest feature level")
+		require.Equal(t, 5, c.nodes[i].Status().FeatureLevel)
+		require.FileExists(t, c.pin(i, 5))
+	}
 	require.InDelta(t, 5, c.nodes[0].Metrics()["feature_level"], 0)
-	require.Regexp(t, "level=INFO .* feature_level=5", c.awaitLog(0, "uses the highest feature level"))
-	require.Equal(t, 1, strings.Count(c.log.String(), "below feature level 5"))
+	c.awaitLog(1, "the cluster has its identity")
+	c.submit(2, "second")
 }

@@ -223,22 +223,3 @@ func TestNodesThatAreRestoredFromTwoBackupsRefuseEachOther(t *testing.T) {
 	c.awaitLog(0, "the data of backup")
 	assert.False(t, c.nodes[0].Status().Ready)
 }
-
-func TestAClusterOfLevelTwoGetsAnIdentityAtTheLevelThatItsNodesRequire(t *testing.T) {
-	t.Parallel()
-	c := formatted[*counter](t, 2)
-	for i, config := range c.configs { // Release 0.3.0 pins a new directory to level 2.
-		require.NoError(t, os.Rename(filepath.Join(config.Dir, "feature-level-5"),
-			filepath.Join(config.Dir, "feature-level-2")))
-		c.open(i, newCounter)
-	}
-	c.submit(0, "")
-	c.closeAll()
-	require.NoFileExists(t, filepath.Join(c.configs[0].Dir, "feature-level-3"))
-	for i := range c.configs {
-		c.configs[i].FeatureLevel = 3
-		c.open(i, newCounter)
-	}
-	c.awaitLog(1, "the cluster has its identity")
-	assert.Equal(t, 1, countAt(c, 1))
-}

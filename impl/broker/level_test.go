@@ -37,3 +37,21 @@ func TestABuildWithoutAProposedLevelStopsAndDoesNotConfirmIt(t *testing.T) {
 	require.NoError(t, err)
 	assert.LessOrEqual(t, level, metadata.LevelMax())
 }
+
+func TestAClusterEnablesLevel7OnceEveryNodeIsConnectedAndHasIt(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, 3)
+	p := w.processes[0]
+	p.connect().createTopic()
+	network := &leveledNetwork{process: p}
+	p.env.Network = network
+	for _, tc := range []struct{ peer, enabled uint8 }{{0, 1}, {6, 1}, {7, 7}} {
+		network.peer = tc.peer
+		require.NoError(t, p.applyChanges(t.Context()))
+		assert.True(t, p.levelDue, "the node looks again, although the metadata is idle")
+		w.pass(100)
+		assert.Equal(t, metadata.Levels{Enabled: tc.enabled, Proposed: tc.enabled},
+			metadata.Levels{Enabled: p.FeatureLevel(), Proposed: p.meta.levels.Load().Proposed})
+	}
+	assert.False(t, p.levelDue)
+}

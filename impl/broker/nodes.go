@@ -64,7 +64,7 @@ func (b *Broker) editRefusal(r members.Request) string {
 				"has confirmed it; start the nodes that are down, and try again"
 		}
 		return "the cluster has feature level 1, and a change of members needs level 2; upgrade all " +
-			"nodes, and enable the level with 'viewstamp level --enable 2'"
+			"nodes and let them run together, so that they enable a higher level"
 	}
 	if network, ok := b.env.Network.(checkingNetwork); ok && members.CheckAddress(r.Mesh) == nil {
 		if err := network.CheckPeer(r.Mesh); err != nil {

@@ -126,6 +126,9 @@ func (c cluster) serve() cluster {
 		moved := c.run("member", "address", strconv.Itoa(i), "--mesh", mesh[i], "--client", clients[i])
 		require.Zero(t, moved.status, moved.stderr)
 	}
+	spawn.Eventually(t, "the cluster has enabled level 7 by itself", func() bool {
+		return strings.Contains(c.run("level").stdout, "enabled   level 7")
+	})
 	return c
 }
 

@@ -19,8 +19,8 @@ import (
 // all members hold its feature level (R25). The library has no metadata log to record that, and
 // uses the report that each node sends every second (digests.go):
 //
-//  1. A node holds the level if it was formatted with it, or by Config.FeatureLevel. Its reports
-//     say so.
+//  1. A node holds the level if it was formatted with it, by Config.FeatureLevel, or once every
+//     member is connected and has automaticLevel. Its reports say so.
 //  2. A node that gets such a report pins its own directory, and refuses older builds. A node that
 //     has joined, or has a new disk, learns of the level in the same way.
 //  3. A node enables the level once all members have reported it, or one has enabled it.
@@ -36,6 +36,9 @@ import (
 const LevelMax = 5
 
 const (
+	// automaticLevel is the level that a cluster adopts by itself, because lower ones can lose a
+	// command. A later level is for the operator to choose.
+	automaticLevel = 5
 	// combiningLevel is the feature level of operationApplyMany, and of the client table's version 2.
 	combiningLevel = 4
 	// levelHeld precedes the version in the report of a node that holds the level.
@@ -56,9 +59,9 @@ type levels struct {
 	holders members.Nodes
 	// enabled is set once all members are known to hold the level.
 	enabled atomic.Bool
-	// reported is the highest level that a peer has reported.
-	reported atomic.Uint32
-	// wanted has a value when a peer has reported the level and this node lacks it.
+	// due is the highest level that this node is to hold.
+	due atomic.Uint32
+	// wanted has a value when this node lacks that level.
 	wanted chan struct{}
 	// logged is the level that the log has last named. It belongs to the event loop.
 	logged int
@@ -85,8 +88,8 @@ func (e *Engine) logLevel() {
 		e.log.Info("the node uses the highest feature level", "feature_level", level)
 		return
 	}
-	e.log.Warn("the node is below feature level 5, so two replaced disks can lose an acknowledged "+
-		"command; set Config.FeatureLevel to 5 once all nodes run this release", "feature_level", level)
+	e.log.Info("the node keeps its feature level until all members run a release with a higher one",
+		"feature_level", level)
 }
 
 // appendLevels adds this node's part in the adoption to a report.
@@ -116,8 +119,7 @@ func (e *Engine) noteLevels(peer wire.ReplicaID, report []byte) (rest []byte) {
 	}
 	e.levels.holders |= members.Only(peer)
 	if !e.node.Holds(level) {
-		e.levels.reported.Store(max(e.levels.reported.Load(), uint32(level)))
-		wake.Up(e.levels.wanted)
+		e.wantLevel(level)
 	} else if enabled {
 		e.enableLevel()
 	}
@@ -127,10 +129,30 @@ func (e *Engine) noteLevels(peer wire.ReplicaID, report []byte) (rest []byte) {
 // followLevels runs at each tick, because a member that lacks the level may also be removed.
 func (e *Engine) followLevels() {
 	e.logLevel()
+	if !e.node.Holds(automaticLevel) && e.allHave(automaticLevel) {
+		e.wantLevel(automaticLevel)
+	}
 	holders := e.levels.holders | members.Only(e.config.Replica)
 	if e.node.Holds(combiningLevel) && e.node.Members().Nodes()&^holders == 0 {
 		e.enableLevel()
 	}
+}
+
+// allHave reports whether every member is connected, and runs a build that has a level.
+func (e *Engine) allHave(level uint8) bool {
+	network, knowsPeers := e.env.Network.(interface{ PeerLevel(of wire.ReplicaID) uint8 })
+	for node := range e.node.Members().Nodes().All {
+		if !knowsPeers || network.PeerLevel(node) < level {
+			return false
+		}
+	}
+	return true
+}
+
+// wantLevel has adoptLevel make this node hold a level.
+func (e *Engine) wantLevel(level uint8) {
+	e.levels.due.Store(max(e.levels.due.Load(), uint32(level)))
+	wake.Up(e.levels.wanted)
 }
 
 func (e *Engine) enableLevel() {
@@ -140,10 +162,10 @@ func (e *Engine) enableLevel() {
 	}
 }
 
-// adoptLevel is the task that makes this node hold the level once a peer does.
+// adoptLevel is the task that makes this node hold the level that is due.
 func (e *Engine) adoptLevel(ctx context.Context) error {
 	for !e.node.Holds(LevelMax) && e.env.Clock.Wait(ctx, e.levels.wanted, 0) {
-		if err := e.holdLevel(ctx, uint8(e.levels.reported.Load())); err != nil {
+		if err := e.holdLevel(ctx, uint8(e.levels.due.Load())); err != nil {
 			return err
 		}
 	}

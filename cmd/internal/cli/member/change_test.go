@@ -171,10 +171,10 @@ func TestStoredClusterOfEachReleaseChangesItsMembers(t *testing.T) {
 				for i, p := range c.nodes {
 					c.must("member", "address", fmt.Sprint(i), "--mesh", p.Mesh, "--client", p.Client)
 				}
-			} else {
-				c.refused("viewstamp level --enable 2", "member", "remove", "2")
-				c.must("level", "--enable", "2")
 			}
+			spawn.Eventually(t, "the cluster has enabled level 7 by itself", func() bool {
+				return strings.Contains(c.must("level"), "enabled   level 7")
+			})
 			(&operator{cluster: c, load: c.startLoad(partitionCount()), kills: true}).cycle()
 			require.Equal(t, before, c.messages(s))
 		})

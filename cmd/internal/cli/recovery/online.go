@@ -48,9 +48,10 @@ func level(env *cli.Env) *cobra.Command {
 		Use: "level", Short: "show or raise the feature level of a cluster", Args: cli.None,
 		Long: cli.LongWithStatus(
 			`Show the feature level that the cluster uses, and the highest level of each node. Nodes can
-go back to an older release as long as it has the cluster's level. --enable ends an upgrade,
-and cannot be undone. It needs the user root, and all nodes must run.`,
-			exitHelp, "viewstamp level", "viewstamp level --enable 3"),
+go back to an older release as long as it has the cluster's level. A cluster enables level 7
+by itself, once all nodes run a release that has it. --enable is for a later level, and cannot
+be undone. It needs the user root, and all nodes must run.`,
+			exitHelp, "viewstamp level", "viewstamp level --enable 7"),
 	}
 	want := command.Flags().Uint8("enable", 0, "enable this level, and wait until it is in use")
 	run := func(ctx context.Context, c *client.Client, _ []string) error {
@@ -70,9 +71,6 @@ and cannot be undone. It needs the user root, and all nodes must run.`,
 			for i, has := range nodes {
 				text := map[bool]string{true: "not connected", false: fmt.Sprint("up to level ", has)}
 				fmt.Fprintf(env.Stdout, "node %d    %s\n", numbers[i], text[has == 0])
-			}
-			if warning := cli.LevelWarning(enabled); warning != "" {
-				fmt.Fprintln(env.Stdout, "warning:", warning)
 			}
 			switch {
 			case *want > enabled && lacking < 0:

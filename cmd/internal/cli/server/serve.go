@@ -63,10 +63,6 @@ The choice cannot be changed later.`,
 		}
 		fmt.Fprintf(t.Stdout, "formatted %s: replica %d of %d of cluster %q%s\n", args[0], id.Replica,
 			id.Replicas, id.Cluster, map[bool]string{true: ", replacing a lost directory"}[id.Replaces])
-		if id.Replaces { // The command works offline, so it cannot look the level up.
-			fmt.Fprintf(t.Stdout, "note: check the cluster with 'viewstamp level' before you start this "+
-				"node: below feature level %d, %s\n", cli.SafeLevel, cli.LevelRisk)
-		}
 		return nil
 	}
 	return command

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
-	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -67,23 +66,4 @@ func TestStatusWarnsOfClocksAndUnstableNodesButSucceeds(t *testing.T) {
 	assert.Contains(t, out, "warning: node 0: the clock of node 2 is 5s ahead of this node's")
 	assert.Contains(t, out, "warning: node 0: node 3 keeps failing")
 	assert.NotContains(t, out, "node 4")
-}
-
-func TestStatusWarnsBelowFeatureLevel7ButSucceeds(t *testing.T) {
-	t.Parallel()
-	for field, want := range map[string]string{
-		`"feature_level": 4,`: "at feature level 4: below level 5, two replaced disks can lose",
-		`"feature_level": 6,`: "at feature level 6: below level 7, a size limit",
-		`"feature_level": 7,`: "",
-		"":                    "does not report the feature level",
-	} {
-		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-			fmt.Fprintf(w, `{%s "replicas": 1, "ready": true, "serving": true}`, field)
-		}))
-		t.Cleanup(server.Close)
-		status, out, _ := program.Do(t, "status", "--timeout", "1m", server.Listener.Addr().String())
-		assert.Zero(t, status)
-		assert.Contains(t, out, want)
-		assert.Equal(t, want != "", strings.Contains(out, "warning:"), out)
-	}
 }

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 	"github.com/viewstamp/viewstamp/impl/node"
 	"github.com/viewstamp/viewstamp/internal/runtime/clocks"
 )
@@ -13,9 +12,6 @@ import (
 // because scripts wait for it to be 0.
 func warnings(answers []answer) []string {
 	lines := []string{}
-	if warning := levelWarning(answers); warning != "" {
-		lines = append(lines, warning)
-	}
 	for _, a := range answers {
 		if a.Status == nil {
 			continue
@@ -30,25 +26,6 @@ func warnings(answers []answer) []string {
 		}
 	}
 	return lines
-}
-
-// levelWarning judges the highest feature level that a node reports, because a node that lags may
-// not know the newest. It returns "" unless a node serves.
-func levelWarning(answers []answer) string {
-	level, isServing := uint8(0), false
-	for _, a := range answers {
-		if a.Status != nil {
-			level, isServing = max(level, a.Status.FeatureLevel), isServing || a.Status.Serving
-		}
-	}
-	switch {
-	case !isServing:
-		return ""
-	case level == 0:
-		return fmt.Sprintf("the nodes' release does not report the feature level, so check it with "+
-			"'viewstamp level': below level %d, %s", cli.SafeLevel, cli.LevelRisk)
-	}
-	return cli.LevelWarning(level)
 }
 
 func warningAbout(peer node.PeerStatus) string {

@@ -9,6 +9,8 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
+	"github.com/viewstamp/viewstamp/impl/storage"
+	"github.com/viewstamp/viewstamp/impl/storage/memdisk"
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
@@ -153,4 +155,25 @@ func TestARestartedNodeDeletesNothingByOutdatedOptions(t *testing.T) {
 	w.loses = nil
 	w.pass(3000)
 	assert.Equal(t, uint64(15), w.processes[0].stats().Messages)
+}
+
+func TestRetentionGoesOnWhileNewPartitionsWaitForSpace(t *testing.T) {
+	t.Parallel()
+	w, c := withSmallSegments(t, 1)
+	c.fillSegments()
+	p := w.processes[0]
+	p.disk.Inject(func(op memdisk.Operation) *memdisk.Fault {
+		if op.Kind == memdisk.OperationWrite && strings.Contains(op.Path, "superblock") {
+			return &memdisk.Fault{Err: storage.ErrFull}
+		}
+		return nil
+	})
+	c.do(protocol.OperationCreateTopic,
+		&protocol.CreateTopic{Stream: stream, Name: "other", Partitions: 1})
+	c.do(protocol.OperationUpdateTopic, &protocol.UpdateTopic{
+		Stream: stream, Topic: topic.Topic, Name: "t", Options: []protocol.Option{oneSegment},
+	})
+	w.pass(300)
+	require.NotEmpty(t, p.postponed)
+	assert.Less(t, p.stats().Messages, uint64(15))
 }

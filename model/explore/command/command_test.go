@@ -56,3 +56,32 @@ func TestTheCommandLineOfAModel(t *testing.T) {
 	require.NoError(t, err)
 	assert.Contains(t, string(module), "MODULE Hasty ")
 }
+
+func TestAnEndThatFinalRejectsFailsUnlessTheUserDeclines(t *testing.T) {
+	t.Parallel()
+	accepts := func(twophase.State) bool { return true }
+	rejects := func(twophase.State) bool { return false }
+	for i, c := range []struct {
+		final  func(twophase.State) bool
+		args   string
+		status int
+	}{
+		{rejects, "", 1},
+		{rejects, "--simulate", 1},
+		{rejects, "--deadlock=false", 0},
+		{accepts, "", 0},
+		{nil, "", 0},
+		{nil, "--deadlock", 1},
+	} {
+		build := func() explore.Model[twophase.State, twophase.Action] {
+			model := twophase.Model(3, false)
+			model.Final, model.Sometimes = c.final, nil
+			model.Next = func(twophase.State, func(twophase.Action, twophase.State)) {}
+			return model
+		}
+		var out strings.Builder
+		flags := flag.NewFlagSet("stuck", flag.ContinueOnError)
+		status := command.Run(t.Context(), flags, strings.Fields(c.args), &out, &out, build)
+		assert.Equal(t, c.status, status, "case %d: %s", i, &out)
+	}
+}

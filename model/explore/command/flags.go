@@ -25,6 +25,8 @@ type settings struct {
 	simulate, deadlock     bool
 	walks, steps, unlogged int
 	seed                   uint64
+	// declinesDeadlock is set by an explicit --deadlock=false.
+	declinesDeadlock bool
 	// skew is nil unless --skew is given.
 	skew *time.Duration
 }
@@ -40,6 +42,11 @@ func parse(flags *flag.FlagSet, args []string) (*settings, error) {
 	for _, f := range own {
 		s.options.Identity += fmt.Sprintf("--%s=%s ", f.Name, f.Value)
 	}
+	flags.Visit(func(f *flag.Flag) {
+		if f.Name == "deadlock" {
+			s.declinesDeadlock = f.Value.String() == "false"
+		}
+	})
 	o := s.options
 	switch {
 	case flags.NArg() > 0:
@@ -94,7 +101,8 @@ func (s *settings) define(flags *flag.FlagSet) {
 	// A program that was written before these flags existed may have its own of the same name.
 	later := flag.NewFlagSet("", flag.ContinueOnError)
 	later.BoolVar(&s.deadlock, "deadlock", false,
-		"fail on a state without a successor, unless the model declares it final")
+		"fail on a state without a successor, unless the model declares it final; "+
+			"the default is true if the model has Final")
 	later.IntVar(&s.options.MaxDepth, "depth", 0, "stop as undecided after paths of so many states")
 	later.IntVar(&s.unlogged, "unlogged", 0, "with --replay: most unrecorded steps before an entry")
 	later.Func("skew", "with --replay: the wall clocks of two nodes differ by at most this `duration`",

@@ -84,8 +84,8 @@
 // --ignore hide deviations, but still follow them.
 //
 // An ignored stall in an outage ends that outage, and the fault-free phase follows. One in the
-// fault-free phase ends the run, after that phase's new request. A run that has broken an ignored
-// rule gets no further idle period.
+// fault-free phase ends the run, after that phase's new request. A run with an ignored stall or
+// missing catch-up gets no further idle period.
 //
 // --keep-going runs all seeds and reports each distinct fault once. Safety violations count as one
 // fault if they begin with a deviation from the same rule. Crashes count as one if their stack

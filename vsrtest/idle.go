@@ -52,7 +52,7 @@ func (a *adversary) strikeIdle() {
 	}
 }
 
-// flawless reports whether the run has no finding so far, not even an ignored one.
+// flawless reports whether the run has no finding so far but ignored deviations in its steps.
 func (c *cluster) flawless() bool {
 	stalled := c.stuck != nil || c.omission != nil || len(c.ignoredStalls) > 0
 	return !c.over() && !stalled && c.undecided == "" && c.checker.Deviation == nil

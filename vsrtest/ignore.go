@@ -30,19 +30,18 @@ func (o Options) counted(f *Finding) *Finding {
 	return f
 }
 
-// countedOmission returns the run's missing catch-up, unless it is ignored. One that follows an
-// ignored deviation is ignored too, because it may be only an effect of that deviation.
-func (c *cluster) countedOmission() *Finding {
-	d := finding(Deviation, c.checker.Deviation)
-	if c.omission != nil && d != nil && c.options.ignores(d) && d.Step <= c.omission.at {
-		return nil
+// deviation returns the deviation that ended the run's check of conformance, or else the first one
+// of an ignored rule, or nil.
+func (c *cluster) deviation() *states.Finding {
+	if c.checker.Deviation == nil && len(c.checker.Excused) > 0 {
+		return c.checker.Excused[0]
 	}
-	return c.options.counted(c.omission.finding())
+	return c.checker.Deviation
 }
 
-// broke reports whether the run has broken a deviation or a rule of liveness.
+// broke reports whether the run has broken an ignored rule.
 func (c *cluster) broke(rule string) bool {
-	if d := c.checker.Deviation; d != nil && d.Rule.Name == rule {
+	if states.Breaks(c.checker.Excused, rule) {
 		return true
 	}
 	return slices.ContainsFunc(append([]*stall{c.stuck, c.omission}, c.ignoredStalls...),

@@ -92,12 +92,7 @@ func TestAnIgnoredRulePassesAndIsCounted(t *testing.T) {
 				"unchecked:  %s: ignored; %d of 24 runs broke it, and 0 left it unjudged", rule,
 				counts.Broken))
 
-			// Only a deviation in a step ends the search for other deviations.
-			want := vsrtest.IgnoredRule{Rule: "vote-binds"}
-			if rule == "execute-forward" {
-				want.Unjudged = counts.Broken
-			}
-			require.Equal(t, want, idle)
+			require.Equal(t, vsrtest.IgnoredRule{Rule: "vote-binds"}, idle)
 		})
 	}
 }
@@ -215,6 +210,29 @@ func TestATestWithoutACommitIsUndecidedAlthoughItsStallsAreIgnored(t *testing.T)
 	result := ignoring(t, with(deaf), "progress", "progress-with-minority-down")
 	require.Nil(t, result.Failure())
 	require.False(t, result.Passed())
+}
+
+func TestATestThatComparesNoExecutionIsUndecidedAlthoughItsStallsAreIgnored(t *testing.T) {
+	t.Parallel()
+	backupsNeverExecute := func() vsrtest.Node {
+		node, isFirstPrimary := with(func(_ *variant, in vsrtest.Input) bool {
+			return in.Type != vsrtest.Timeout
+		})(), false
+		return nodeFunc(func(in vsrtest.Input) (vsrtest.Output, error) {
+			if in.Type == vsrtest.Init {
+				isFirstPrimary = in.Replica == 0
+			}
+			out, err := node.Handle(in)
+			if !isFirstPrimary {
+				out.State.Executed = new(0)
+			}
+			return out, err
+		})
+	}
+	result := ignoring(t, backupsNeverExecute, "progress", "progress-with-minority-down", "catch-up")
+	require.Nil(t, result.Failure())
+	require.Positive(t, result.Coverage.Committed)
+	require.Contains(t, result.Undecided, "no op was executed by two replicas")
 }
 
 func TestOnlyDeviationsAndRulesOfLivenessCanBeIgnored(t *testing.T) {

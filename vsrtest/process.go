@@ -127,6 +127,10 @@ func parseOutput(line []byte, initial bool) (Output, error) {
 	}
 	out := Output{Replies: answer.Replies, State: State{Status: Normal}, MaxClients: answer.MaxClients}
 	if initial && answer.Damage != nil && json.Unmarshal(answer.Damage, &out.Damage) != nil {
+		if states.IsList(answer.Damage) {
+			return Output{}, errors.New(`"damage" is not a list of strings; expected kinds such as ` +
+				`["body","tail","disk"]; rename the field if it means something else`)
+		}
 		out.Damage, out.ignored = nil, []string{"damage"}
 	}
 	for _, m := range answer.Send {

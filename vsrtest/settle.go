@@ -304,7 +304,7 @@ func (c *cluster) clues() (steps []int) {
 			steps = append(steps, clue.At)
 		}
 	}
-	if d := c.checker.Deviation; d != nil {
+	if d := c.deviation(); d != nil {
 		steps = append(steps, d.At)
 	}
 	return steps

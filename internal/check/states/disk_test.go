@@ -114,12 +114,24 @@ func TestFieldsOfAnotherTypeAreIgnoredWithANote(t *testing.T) {
 	t.Parallel()
 	text := recorded(t, "ack-without-body")
 	for value, ignored := range map[string][]string{
-		`"hollow":2`: {"hollow"}, `"hollow":["b.1"]`: {"hollow"}, `"hollow":[0]`: {"hollow"},
+		`"hollow":2`: {"hollow"}, `"unstored":"[1]"`: {"unstored"},
 		`"hollow":{},"untrusted":"no"`: {"hollow", "untrusted"}, `"untrusted":1`: {"untrusted"},
 		`"hollow":null,"untrusted":null`: nil, `"hollow":[9000000000]`: nil,
 	} {
 		v := check(t, strings.Replace(text, `"hollow":[2]`, value, 1))
 		require.Equal(t, Verdict{Counts: v.Counts, Ignored: ignored}, v, value)
+	}
+}
+
+func TestAMalformedListOfOpsIsRefused(t *testing.T) {
+	t.Parallel()
+	text := recorded(t, "ack-without-body")
+	for _, field := range []string{`"hollow"`, `"unstored"`} {
+		for _, list := range []string{`["2"]`, ` [0]`, `[2,-1]`, `[2.5]`, `[null]`, `[[2]]`, `[true]`} {
+			changed := strings.Replace(text, `"hollow":[2]`, field+":"+list, 1)
+			_, err := CheckRecording(strings.NewReader(changed), "r")
+			require.ErrorContains(t, err, "r:16: "+field+" is a list of something else", list)
+		}
 	}
 }
 

@@ -47,6 +47,22 @@ func ValidateIgnored(ignored []string) error {
 	return nil
 }
 
+// deviate records a deviation, which may be nil.
+func (c *Checker) deviate(f *Finding) {
+	switch {
+	case f == nil || c.Deviation != nil:
+	case !slices.Contains(c.Ignore, f.Rule.Name):
+		c.Deviation = f
+	case !Breaks(c.Excused, f.Rule.Name):
+		c.Excused = append(c.Excused, f)
+	}
+}
+
+// Breaks reports whether one of the findings is a breach of the rule with a name.
+func Breaks(findings []*Finding, rule string) bool {
+	return slices.ContainsFunc(findings, func(f *Finding) bool { return f.Rule.Name == rule })
+}
+
 // Ignored counts what became of an ignored rule in some runs. vsrtest.IgnoredRule documents the
 // fields.
 type Ignored struct {
@@ -59,12 +75,7 @@ type Ignored struct {
 func (i Ignored) Reason(runs int) string {
 	text := fmt.Sprintf("ignored; %d of %d runs broke it, and %d left it unjudged", i.Broken, runs,
 		i.Unjudged)
-	switch {
-	case i.Broken == 0:
-		return text
-	case IsStepRule(i.Rule):
-		return text + "; after such a step, a run is checked for no other deviation"
-	case i.Rule == Progress.Name || i.Rule == ReplyAgain.Name:
+	if i.Broken > 0 && (i.Rule == Progress.Name || i.Rule == ReplyAgain.Name) {
 		return text + "; after such a stall, a run gets at most one new request"
 	}
 	return text

@@ -1,8 +1,6 @@
 package trace
 
 import (
-	"slices"
-
 	"github.com/spf13/cobra"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
@@ -38,7 +36,7 @@ func (i *ignoredRules) apply(
 	for _, rule := range states.Union(nil, i.names) {
 		counts := states.Ignored{Rule: rule}
 		switch {
-		case v.Deviation != nil && v.Deviation.Rule.Name == rule:
+		case states.Breaks(v.Excused, rule):
 			counts.Broken = 1
 		case v.Deviation != nil || v.Violation != nil || !states.IsStepRule(rule):
 			counts.Unjudged = 1 // The checker has stopped early, or a recording cannot show the rule.
@@ -47,7 +45,7 @@ func (i *ignoredRules) apply(
 		c.Figures.Add(counts.Figures())
 		ledger.Enter("rule", rule, "").Excuse(counts.Reason(1))
 	}
-	if v.Deviation == nil || i.safetyOnly || slices.Contains(i.names, v.Deviation.Rule.Name) {
+	if i.safetyOnly {
 		return nil
 	}
 	return v.Deviation

@@ -1,0 +1,48 @@
+package vsrtest
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/viewstamp/viewstamp/internal/check/states"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
+)
+
+// A replay skips the delivery of a message that was not sent. That is right after a repair, which
+// may withhold a PrepareOK. But if the replica has only renamed its PrepareOK, the replay skips the
+// steps that show the bug. A repaired replica still sends that kind in other runs.
+
+// kindSeeds bounds the runs that look for a kind of message. The seeds take turns among the sorts of
+// runs, so these have each sort several times.
+const kindSeeds = 6 * runKinds
+
+// unplayed says why the replay c of a schedule shows nothing about it, or returns "".
+func (t *tester) unplayed(s Schedule, c *cluster) string {
+	isDelivery := func(step Step) bool { return step.Type == Deliver }
+	deliveries := lists.Filter(s.Steps, isDelivery)
+	unsent := states.Union(nil, lists.Map(deliveries, func(step Step) string { return step.Kind }))
+	strike := func(run *cluster) {
+		unsent = slices.DeleteFunc(unsent, func(kind string) bool {
+			return slices.ContainsFunc(run.packets, func(p *packet) bool { return p.Kind == kind })
+		})
+	}
+	strike(c)
+	t.options.Recovery = s.Recovery
+	for i := uint64(0); i < kindSeeds && len(unsent) > 0 && t.broken == nil; i++ {
+		run, _ := t.run(s.Seed + i)
+		strike(run)
+	}
+	switch {
+	case len(unsent) > 0:
+		return fmt.Sprintf(`the schedule: it delivers messages of the "kind" %s, which the replicas `+
+			"no longer send; change the kinds in the file, or run the seeds again",
+			strings.Join(lists.Map(unsent, func(kind string) string {
+				return fmt.Sprintf("%.40q", kind)
+			}), " and "))
+	case len(deliveries) > 0 && c.skipped == len(deliveries):
+		return "the schedule: the replicas have sent none of the messages that it delivers; run the " +
+			"seeds again"
+	}
+	return ""
+}

@@ -26,6 +26,8 @@ type clientOrder struct {
 	// ranks has a number for each tied operation. Of two operations of one client, the one with the
 	// lower rank came first. Equal ranks mean that the order is unknown.
 	ranks map[identity]int
+	// timeouts has the operations that their client has given up, and that have no rank for that reason.
+	timeouts map[identity]bool
 	// partial is set if a limit kept a check from covering the ties of several clients together.
 	partial atomic.Bool
 }
@@ -39,11 +41,18 @@ func clientOrderOf(h *History) *clientOrder {
 	for _, o := range lists.Pointers(h.Operations) {
 		byClient[o.Client] = append(byClient[o.Client], o)
 	}
-	c := &clientOrder{ranks: map[identity]int{}}
-	for _, operations := range byClient {
-		c.rank(operations)
+	c := &clientOrder{ranks: map[identity]int{}, timeouts: map[identity]bool{}}
+	lastCall := int64(never)
+	if h.Model == customModel { // In a file, a client must not go on after a pending operation.
+		lastCall = slices.MaxFunc(lists.Pointers(h.Operations), byInterval).Call
 	}
-	if len(c.ranks) == 0 {
+	for _, operations := range byClient {
+		others, timeouts := splitTimeouts(operations, lastCall)
+		if c.rank(others) {
+			c.noteTimeouts(others, timeouts)
+		}
+	}
+	if len(c.ranks)+len(c.timeouts) == 0 {
 		return nil
 	}
 	return c
@@ -86,15 +95,43 @@ func orderWithinClient(operations []*Operation) func(a, b *Operation) int {
 	return byInterval
 }
 
-// rank ranks the tied operations of one client, unless it has several operations at a time.
-func (c *clientOrder) rank(operations []*Operation) {
+// splitTimeouts sets apart the operations of one client that end after the last call of the history,
+// although the client has gone on without them. Such an overlap does not show that several
+// goroutines share the client's number.
+func splitTimeouts(operations []*Operation, lastCall int64) (others, timeouts []*Operation) {
+	slices.SortStableFunc(operations, byInterval)
+	for i, o := range operations {
+		sharesCall := i > 0 && operations[i-1].Call == o.Call && endOf(operations[i-1]) > o.Call
+		if endOf(o) > lastCall && (i+1 < len(operations) || sharesCall) {
+			timeouts = append(timeouts, o)
+		} else {
+			others = append(others, o)
+		}
+	}
+	return others, timeouts
+}
+
+// noteTimeouts records the timeouts of one client that were called at the return of another of its
+// operations. Those others are sorted, and do not overlap.
+func (c *clientOrder) noteTimeouts(others, timeouts []*Operation) {
+	for _, o := range timeouts {
+		byEnd := func(other *Operation, call int64) int { return cmp.Compare(endOf(other), call) }
+		if _, isTied := slices.BinarySearchFunc(others, o.Call, byEnd); isTied {
+			c.timeouts[identityOf(o)] = true
+		}
+	}
+}
+
+// rank ranks the tied operations of one client. It returns false, and ranks none, if the client has
+// several operations at a time.
+func (c *clientOrder) rank(operations []*Operation) bool {
 	order := orderWithinClient(operations)
 	slices.SortFunc(operations, order)
 	ranks, rank := map[identity]int{}, 0
 	for i := 1; i < len(operations); i++ {
 		a, b := operations[i-1], operations[i]
 		if b.Call < endOf(a) {
-			return
+			return false
 		}
 		before := rank
 		if order(a, b) < 0 {
@@ -105,6 +142,7 @@ func (c *clientOrder) rank(operations []*Operation) {
 		}
 	}
 	maps.Copy(c.ranks, ranks)
+	return true
 }
 
 // chain is the operations of one client that are tied at one time. Each group precedes the next.
@@ -167,7 +205,30 @@ func (c *clientOrder) predecessors(candidates []candidate) map[*Operation][]*Ope
 			}
 		}
 	}
+	if len(c.timeouts) > 0 {
+		c.addTimeouts(before, timed)
+	}
 	return before
+}
+
+// addTimeouts lets each tied timeout follow the operation that its client had called at an earlier
+// time, and that returned at the time of the timeout's call.
+func (c *clientOrder) addTimeouts(before map[*Operation][]*Operation, operations []*Operation) {
+	type moment struct {
+		client int
+		time   int64
+	}
+	returned := map[moment]*Operation{}
+	for _, o := range operations {
+		if !o.Open && o.Call < o.Return {
+			returned[moment{o.Client, o.Return}] = o
+		}
+	}
+	for _, o := range operations {
+		if earlier := returned[moment{o.Client, o.Call}]; earlier != nil && c.timeouts[identityOf(o)] {
+			before[o] = of(earlier)
+		}
+	}
 }
 
 // hasAll reports whether the operations are in the order. One that returned before another was

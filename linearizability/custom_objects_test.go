@@ -40,6 +40,22 @@ func (o object) model() porcupine.Model {
 	}
 }
 
+// nondeterministic is the model that keeps both outcomes of a timeout.
+func (o object) nondeterministic() *porcupine.NondeterministicModel {
+	return &porcupine.NondeterministicModel{
+		Init: func() []any { return []any{o.first} },
+		Step: func(state, input, output any) []any {
+			switch next, result := o.apply(state, input.(request)); output {
+			case nil:
+				return []any{state, next}
+			case result:
+				return []any{next}
+			}
+			return nil
+		},
+	}
+}
+
 // workload describes a run. With stale, one read after nine tenths of it sees an outdated state.
 type workload struct {
 	clients, operations, timeouts int

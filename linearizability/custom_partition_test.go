@@ -46,11 +46,11 @@ func TestTheCheckCoversWhatPartitionReturns(t *testing.T) {
 			assert.Equal(t, oneAtATime(write(1), write(2), read(1))[1:], history[1:], name)
 			isValid := porcupine.CheckOperations(model, history)
 			require.Equal(t, name != "a wrong output", isValid, name)
-			assert.Equal(t, isValid, r.Verdict == lin.Linearizable, name)
+			assert.Equal(t, isValid && name != "a removal", r.Verdict == lin.Linearizable, name)
 			if !isValid {
 				assert.Contains(t, r.Explanation(), "-> 3 (id 2)")
 			} else if name == "a removal" {
-				assert.Contains(t, r.Details(), "left out or replaced 1 operation")
+				assert.Contains(t, r.Explanation(), "has left out 1 operation with a result")
 			}
 			require.NoError(t, r.WriteHTML(io.Discard))
 		}
@@ -152,5 +152,36 @@ func TestTheOrderOfAClientStaysIfPartitionChangesOnlyOutputs(t *testing.T) {
 		r, err := lin.CheckModel(t.Context(), model, history)
 		require.NoError(t, err)
 		assert.Equal(t, lin.Violation, r.Verdict)
+	}
+}
+
+func TestPartitionMayLeaveOutOnlyOperationsWithoutAResult(t *testing.T) {
+	t.Parallel()
+	type parts = [][]porcupine.Operation
+	for name, c := range map[string]struct {
+		partition func([]porcupine.Operation) parts
+		want      lin.StopReason
+	}{
+		"a timeout": {func(all []porcupine.Operation) parts { return parts{all[:2]} }, lin.StopNone},
+		"a read":    {func(all []porcupine.Operation) parts { return parts{all[:1]} }, lin.StopLeftOut},
+		"a read, beside a copy of a write": {
+			func(all []porcupine.Operation) parts { return parts{all[:1], all[:1]} }, lin.StopLeftOut,
+		},
+		"nothing, with other times": {func(all []porcupine.Operation) parts {
+			all[0].Call, all[0].Return, all[1].Call, all[1].Return = -4, -3, -2, -1
+			return parts{all}
+		}, lin.StopNone},
+	} {
+		model := register.model()
+		model.Partition = func(all []porcupine.Operation) parts {
+			for _, o := range all {
+				assert.Nil(t, o.Metadata, "the caller has set none")
+			}
+			return c.partition(all)
+		}
+		r, err := lin.CheckModel(t.Context(), model, oneAtATime(write(1), read(1), lost(read(1))))
+		require.NoError(t, err)
+		assert.Equal(t, c.want, r.Stop, name)
+		assert.Equal(t, c.want == lin.StopNone, r.Verdict == lin.Linearizable, name)
 	}
 }

@@ -28,11 +28,13 @@ func hashOfRequest(request any) uint64 {
 	return hasher{addresses: true}.within(reflect.ValueOf(request), valueDepth, hashedValues)
 }
 
-// hasher follows no pointer. Suppose that each state points to one logger, which another goroutine
+// hasher follows no pointer by default. Suppose that each state points to one logger, which another goroutine
 // is using. DeepEqual stops at the equal addresses, and a hash that went on would be a data race.
 type hasher struct {
 	// addresses is set if the address in a pointer counts.
 	addresses bool
+	// shared, if it is not nil, lets the hash follow each pointer that it does not have.
+	shared map[uintptr]bool
 }
 
 // within hashes at most so many parts of a value. Each element gets an equal share of them.
@@ -51,7 +53,8 @@ func (h hasher) within(v reflect.Value, depth, parts int) (hash uint64) {
 	case kind == reflect.Pointer && h.addresses:
 		return mixHashes(0, uint64(v.Pointer()))
 	case depth == 0 || parts == 0:
-	case kind == reflect.Interface:
+	case kind == reflect.Interface,
+		kind == reflect.Pointer && h.shared != nil && !h.shared[v.Pointer()]:
 		return h.within(v.Elem(), depth-1, parts)
 	case kind == reflect.Struct:
 		for i := range v.NumField() {

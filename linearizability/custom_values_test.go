@@ -1,10 +1,14 @@
 package linearizability
 
 import (
+	"maps"
 	"math"
 	"reflect"
+	"slices"
+	"strings"
 	"testing"
 
+	"github.com/anishathalye/porcupine"
 	"github.com/stretchr/testify/assert"
 )
 
@@ -73,4 +77,57 @@ func TestAHashDoesNotReadASharedObject(t *testing.T) {
 	assert.Equal(t, request, hashOfRequest(value))
 	assert.NotEqual(t, request, hashOfRequest(holder{new(8)}))
 	assert.NotEqual(t, hashOfState(new(7)), hashOfState(new(8)))
+}
+
+func TestOnlyThePointersOfTheHistoryCountByAddress(t *testing.T) {
+	t.Parallel()
+	type node struct {
+		next  *node
+		value any
+	}
+	a, b := new(7), new(7)
+	h := &customHistory{operations: []porcupine.Operation{{Input: &node{value: []*int{a}}}}}
+	ring := func(value *int) any {
+		n := &node{value: map[int]*int{1: value}}
+		n.next = n
+		return n
+	}
+	assert.True(t, h.sameState(ring(a), ring(a)))
+	assert.False(t, h.sameState(ring(a), ring(b)))
+	assert.False(t, h.sameState(ring(b), ring(a)))
+	assert.True(t, h.sameState(ring(b), ring(new(7))))
+	assert.False(t, h.sameState(ring(b), ring(new(8))))
+	for _, value := range valuesOfEachSort(a) {
+		assert.True(t, h.sameState(value, value))
+		assert.Equal(t, value == nil, h.sameState(value, nil))
+	}
+}
+
+func TestAStateWeighsOnlyWhatItDoesNotShare(t *testing.T) {
+	t.Parallel()
+	type list struct {
+		rest *list
+		text string
+	}
+	long, numbers, text := (*list)(nil), make([]int64, 1000, 2000), strings.Repeat("x", 8000)
+	for range 500 {
+		long = &list{rest: long}
+	}
+	for name, c := range map[string]struct {
+		state, previous, input any
+		isLarge                bool
+	}{
+		"a copy":            {slices.Clone(numbers), numbers, nil, true},
+		"a copy within":     {[]any{&list{text: text}}, []any{&list{}}, nil, true},
+		"a map":             {maps.Collect(slices.All(numbers)), map[int]int64{}, nil, true},
+		"a longer slice":    {numbers[:1001], numbers, nil, false},
+		"a tail":            {numbers[1:], numbers, nil, false},
+		"a longer list":     {&list{rest: long}, long, nil, false},
+		"a shorter list":    {long.rest, long, nil, false},
+		"a text of a write": {text, "", &list{text: text}, false},
+	} {
+		bytes := freshBytes(c.state, c.previous, [...]any{"", c.input, nil})
+		assert.Equal(t, c.isLarge, bytes >= 8000, name)
+		assert.Equal(t, c.isLarge, bytes >= 100, name)
+	}
 }

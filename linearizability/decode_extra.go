@@ -24,8 +24,11 @@ var synonyms = map[string][]string{
 }
 
 // extraField counts a field that the format does not have, or refuses it. missing are the names
-// of the fields that could stand in its place and are absent.
-func (r *Reader) extraField(name string, value edn.Value, missing []string, completed bool) *fault {
+// of the fields that could stand in its place and are absent. isArgument says that the field is
+// in the input.
+func (r *Reader) extraField(
+	name string, value edn.Value, missing []string, completed, isArgument bool,
+) *fault {
 	lower := strings.ToLower(name)
 	for _, known := range missing {
 		stem, _, _ := strings.Cut(lower, "_") // As in "end_time".
@@ -46,7 +49,11 @@ func (r *Reader) extraField(name string, value edn.Value, missing []string, comp
 				"if the outcome is unknown",
 		}
 	}
-	r.loader.source.skipField(fmt.Sprintf("%q", shorten(name)))
+	shown := fmt.Sprintf("%q", shorten(name))
+	r.loader.source.skipField(shown)
+	if value.Kind != edn.Nil {
+		r.loader.source.weighField(name, shown, isArgument)
+	}
 	return nil
 }
 
@@ -85,7 +92,7 @@ func (r *Reader) extraFields(w *wireOperation) *fault {
 		}
 	}
 	for pair := range slices.Chunk(w.extra, 2) {
-		if f := r.extraField(pair[0].Text, pair[1], missing, !isNull(w.returned)); f != nil {
+		if f := r.extraField(pair[0].Text, pair[1], missing, !isNull(w.returned), false); f != nil {
 			return f
 		}
 	}
@@ -110,7 +117,7 @@ func (r *Reader) extraSlot(w *wireOperation, name string, v edn.Value, missing [
 	case isNull(w.key):
 		missing = append(missing, "key")
 	}
-	return r.extraField(name, v, missing, w.inOutput)
+	return r.extraField(name, v, missing, w.inOutput, !w.inOutput)
 }
 
 // kindOf returns the kind that a name stands for in a model. Letter case does not matter, and

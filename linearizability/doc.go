@@ -47,9 +47,10 @@
 // Everything else is searched, unless a counter's read is out of bounds (model_counter.go). A
 // reduction removes pending operations which cannot matter (reduce.go), and pruning (order.go,
 // machine.go) cuts the search. A descent in linear memory looks for an order (descend.go), and
-// Porcupine decides where it finds none. For a caller's model, a search that branches only where
-// the state changes (lazy.go) comes before the descent. It does not try each subset of the pending
-// operations (lazy_pending.go).
+// Porcupine decides where it finds none. For a caller's model, two searches come before the
+// descent. The first follows the order of the returns (custom_quick.go). The second branches only
+// where the state changes (lazy.go), and does not try each subset of the pending operations
+// (lazy_pending.go).
 // Tests compare each method with Porcupine or brute force.
 //
 // A client's operation precedes its next one even if a coarse clock gives the return and the call
@@ -72,8 +73,8 @@
 // client's ids rise with time, and otherwise their lines do. If ids and lines disagree, those
 // operations count as concurrent.
 //
-// If only some operations have a key, the others are one more object. A note says so, unless --keys
-// field confirms it.
+// If only some operations have a key, the others are one more object. That is a guess, unless
+// --keys field confirms it.
 //
 // Letter case does not matter in field names and kinds, and a register or kv takes get and read, or
 // put, set and write, alike. Other fields are skipped, and the report counts them by name. The
@@ -132,7 +133,8 @@
 // :value "a". --model multi-register reads {1 3, 2 4} as one atomic read or write of several keys.
 //
 // The layout is detected from a read, a :delete or a lock's operation that names its key, such as
-// [1 nil], {1 nil} or {:key 1}, or from a :cas in a map. Otherwise the layout is a guess. If every
+// [1 nil], {1 nil} or {:key 1}, or from a :cas in a map or of the form [1 [3 4]] among other pairs.
+// Otherwise the layout is a guess. If every
 // value is a pair, its first part is taken for the key. Other pairs and maps are taken for plain
 // values, and :acquire "a" for an operation on the only lock. A note names each guess and the flag
 // for the other reading, and a second note says if that reading changes the verdict. Pass --keys
@@ -143,7 +145,7 @@
 //
 // After the verdict, the checker tries the alternatives with a short search, and prints a note for
 // each one that changes the verdict. For --initial it tries the first value that was read, and then
-// --initial-unknown. --failed-cas and --keys are compared only up to 100,000 operations. Knossos's
+// --initial-unknown. --failed-cas is compared only up to 100,000 operations. Knossos's
 // own test files assume --initial 0 --nil-read unknown.
 //
 // Several clients may each have a return and their next call at one and the same time. Only a

@@ -148,6 +148,9 @@ func (j *jepsen) add(e *entry) error {
 		return nil
 	}
 	for _, name := range e.extra {
+		if outcome == callInvoked {
+			j.source.weighField(name, ":"+shorten(name), false)
+		}
 		if outcome == callInvoked || outcome == callOK {
 			j.source.skipField(":" + shorten(name))
 		} else { // Such as the :error of an entry that already says that it did not succeed.

@@ -26,7 +26,8 @@ type rereading struct {
 	build func() (*History, error)
 }
 
-// rereadCallsMax bounds the histories whose first pass is kept for other readings.
+// rereadCallsMax bounds the histories whose first pass is kept for other readings of a failed
+// compare-and-set.
 const rereadCallsMax = 100_000
 
 // finish chooses a reading and builds the history.
@@ -64,14 +65,11 @@ func (j *jepsen) finish() error {
 	}
 	offer := func(flags string, only Verdict, other reading) {
 		if j.count <= rereadCallsMax && j.options.Custom == nil {
-			build := func() (*History, error) { return j.build(other, &Counts{}) }
-			j.source.rereadings = append(j.source.rereadings, rereading{flags, only, build})
+			j.source.rereadings = append(j.source.rereadings, rereading{flags, only, j.builder(other)})
 		}
 	}
-	if other := r; conceivable != "" && j.options.Keys == "" && r.model != MultiRegister {
-		other.keys = conceivable
-		offer("--keys "+string(conceivable), 0, other)
-		j.source.guesses = append(j.source.guesses, describeGuess(r, conceivable))
+	if conceivable != "" && j.options.Keys == "" && r.model != MultiRegister {
+		j.noteGuess(r, conceivable)
 	}
 	if other := r; r.model == Register && j.failedCAS {
 		other.mismatch = !r.mismatch
@@ -82,6 +80,27 @@ func (j *jepsen) finish() error {
 		}
 	}
 	return j.validate()
+}
+
+// builder returns the function that builds the history of another reading.
+func (j *jepsen) builder(other reading) func() (*History, error) {
+	return func() (*History, error) { return j.build(other, &Counts{}) }
+}
+
+// noteGuess records that the layout of the keys is a guess, and what the other one is.
+func (j *jepsen) noteGuess(r reading, conceivable Keys) {
+	s, other := j.source, r
+	other.keys = conceivable
+	s.guesses = append(s.guesses, describeGuess(r, conceivable))
+	if j.options.Custom != nil {
+		return
+	}
+	s.otherKeys = &rereading{flags: "--keys " + string(conceivable), build: j.builder(other)}
+	if conceivable == KeysNone {
+		s.split = &rereading{
+			flags: "give --keys " + string(r.keys) + " or --keys none", build: j.builder(other),
+		}
+	}
 }
 
 // isRead reports whether operations of that :f are invoked without an argument.

@@ -12,7 +12,7 @@ import (
 func (j *jepsen) detectKeys() (found, other Keys) {
 	var conceivable Keys
 	var parser edn.Parser
-	fields, bare, others := false, false, false
+	fields, bare, others, swapsKeyed := false, false, false, false
 	for c := range j.calls() {
 		f, text := j.fs[c.f], c.input
 		if isRead(f) && f != "dequeue" && c.outcome == callOK && c.output[0] == '{' && text[0] != '{' &&
@@ -37,6 +37,8 @@ func (j *jepsen) detectKeys() (found, other Keys) {
 			return KeysMap, ""
 		case pair:
 			conceivable = cmp.Or(conceivable, KeysIndependent)
+			// A register of pairs cannot hold the 1 that [1 [3 4]] would expect.
+			swapsKeyed = swapsKeyed || f == "cas" && !v.Items[0].IsPair() && v.Items[0].Kind != edn.Nil
 		case isRead(f):
 			bare = true
 		case isLocking(f) && c.input != "nil": // It may name the lock, or its owner.
@@ -54,6 +56,8 @@ func (j *jepsen) detectKeys() (found, other Keys) {
 		return KeysField, ""
 	case others:
 		return KeysNone, ""
+	case swapsKeyed && !bare:
+		return KeysIndependent, ""
 	case conceivable != "" && !bare:
 		return conceivable, KeysNone
 	}
@@ -114,6 +118,18 @@ func (b *assembler) mapAsPair(f string, v edn.Value) (edn.Value, *fault) {
 	return vectorOf(key, value), nil
 }
 
+// weighArguments looks for a condition, such as :version, among the fields of an invocation's map.
+func (b *assembler) weighArguments(v edn.Value) {
+	if _, named := fieldAmong(v, "key", "k"); !named || b.counts != &b.source.Counts {
+		return // The map has only a key and its value, or the check is trying another reading.
+	}
+	for i := 0; i < len(v.Items); i += 2 {
+		if name := v.Items[i].Name(); name != "expected" { // A compare-and-set uses that one.
+			b.source.weighField(name, shorten(v.Items[i].String()), false)
+		}
+	}
+}
+
 // takeKey sets the operation's key, and removes it from the values.
 func (b *assembler) takeKey(c *call, in *invocation, o *Operation) (f *fault) {
 	if c.key != "" && b.keys != KeysField {
@@ -135,6 +151,7 @@ func (b *assembler) takeKey(c *call, in *invocation, o *Operation) (f *fault) {
 	case b.keys != KeysMap:
 		return nil
 	default:
+		b.weighArguments(in.input)
 		in.input, f = b.mapAsPair(in.f, in.input)
 		if f != nil {
 			return f

@@ -244,7 +244,7 @@ func TestTheWitnessOfAHistoryWithTimeoutsIsAViolation(t *testing.T) {
 		c := newSmallCase(seed)
 		source, err := NewSource(c.model, c.history)
 		require.NoError(t, err)
-		r, err := source.Check(t.Context(), CheckOptions{})
+		r, err := source.Check(t.Context(), CheckOptions{PendingOptional: true})
 		require.NoError(t, err)
 		isValid := c.hasOrder(c.model.Init(), 0, map[string]bool{})
 		require.Equal(t, isValid, r.Verdict == Linearizable, "seed %d", seed)

@@ -119,6 +119,13 @@ type Source struct {
 	custom *customHistory
 	// rereadings are other readings of the file, kept for histories of moderate size.
 	rereadings []rereading
+	// otherKeys is the reading with the other layout, if the layout of the keys is a guess.
+	otherKeys *rereading
+	// split is the reading as one key, if a guess has split the history into several. Its flags are a
+	// sentence that says how to settle the guess.
+	split *rereading
+	// significant names an ignored field that a pass may depend on, or is empty.
+	significant string
 	// failed are the writes that Jepsen marked :fail, and finals the calls of its final reads.
 	failed []Operation
 	finals map[int64]bool

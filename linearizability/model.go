@@ -37,6 +37,8 @@ type specification struct {
 	ties *clientOrder
 	// withoutClients is set if the history does not tell its clients apart. It then has no ties.
 	withoutClients bool
+	// requiresPending is set if an order must have each pending operation, as in Porcupine.
+	requiresPending bool
 	// ended says whether the time of the check is up. It is nil outside a check.
 	ended func() StopReason
 }

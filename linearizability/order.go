@@ -81,6 +81,14 @@ func (o *order) effective() []*Operation {
 	return result
 }
 
+// firstOmitted returns the first of the pending operations at the end of an order, or nil.
+func (o *order) firstOmitted() (first *Operation) {
+	for ; o.last != nil && o.last.Open; o = o.before {
+		first = o.last
+	}
+	return first
+}
+
 // stuckMax bounds the moments that say where an order is stuck.
 const stuckMax = 8
 
@@ -126,6 +134,8 @@ type move struct {
 	atEnd bool
 	// answered counts the answered operations of the partition.
 	answered int32
+	// optional is set for a pending operation of a machine that need not take effect.
+	optional bool
 	// twin is the interchangeable pending operation of a machine that must go first.
 	twin *Operation
 	// after lists the operations of the same client that must go first although their times overlap.
@@ -197,7 +207,7 @@ func (s *survey) move(o *Operation) move {
 func moves(spec *specification, candidates []candidate) ([]move, *order) {
 	after := spec.ties.predecessors(candidates)
 	if spec.machine != nil {
-		return spec.machine.moves(candidates, after)
+		return spec.machine.moves(candidates, after, spec.requiresPending)
 	}
 	s := surveyOf(spec, candidates)
 	result := make([]move, len(candidates))

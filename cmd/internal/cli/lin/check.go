@@ -128,6 +128,9 @@ const (
 func (c *checker) row(ctx context.Context, file string, result *lin.Result) verify.Check {
 	row := verify.HistoryCheck(file, result.Report)
 	row.Reproduce = c.command(file, result.Source)
+	if result.Stop == lin.StopGuess { // To name the detected model would confirm it.
+		row.Reproduce = c.command(file, nil)
+	}
 	if c.json {
 		row.History, _ = result.MarshalJSON() // It has no errors.
 	}

@@ -50,8 +50,8 @@ func TestHistoriesGetTheirExitStatus(t *testing.T) {
 
 func TestAGuessedLayoutIsNamedWithItsFlag(t *testing.T) {
 	t.Parallel()
-	program.Expect(t, "lin check "+histories+"lock-owner-pairs.edn", cli.StatusPassed,
-		"a guess: each pair was read as [KEY VALUE]", "with --keys none the history is not linearizable")
+	program.Expect(t, "lin check "+histories+"lock-owner-pairs.edn", cli.StatusUndecided,
+		"a guess: each pair was read as [KEY VALUE]", "as one key it is not linearizable")
 }
 
 func TestTheLibrarysSampleHistoriesAreChecked(t *testing.T) {

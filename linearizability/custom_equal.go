@@ -1,0 +1,202 @@
+package linearizability
+
+import (
+	"reflect"
+	"sync"
+)
+
+// Porcupine compares states with ==, which panics on a slice or a map, and never merges two states
+// behind fresh pointers. reflect.DeepEqual does both, but it takes two pointers to equal values for
+// one, and a model of an atomic pointer tells them apart. Such a model compares its state with a
+// pointer from an input or an output. So those pointers count by address, and others by content.
+
+// sameState is the Equal of a model that has none.
+func (h *customHistory) sameState(a, b any) bool {
+	switch contentOf(reflect.TypeOf(a)) {
+	case flat:
+		return a == b
+	case withoutPointers:
+		return reflect.DeepEqual(a, b)
+	default:
+		c := addressCheck{history: h}
+		return reflect.DeepEqual(a, b) && !c.differ(reflect.ValueOf(a), reflect.ValueOf(b))
+	}
+}
+
+// content says what the values of a type can refer to. Each level includes those before it.
+type content uint8
+
+const (
+	// flat values are numbers, strings, and arrays and structs of those. Nothing can change one
+	// behind an interface, and == compares all of it.
+	flat content = iota
+	// withoutPointers allows slices, maps, channels and functions.
+	withoutPointers
+	// withPointers allows pointers and interfaces.
+	withPointers
+)
+
+// contents caches contentOf for the types that are made of others.
+var contents sync.Map
+
+// contentOf takes nil for the type of a nil interface.
+func contentOf(t reflect.Type) content {
+	if t == nil || t.Kind() <= reflect.Complex128 || t.Kind() == reflect.String {
+		return flat
+	}
+	known, found := contents.Load(t)
+	if !found {
+		known = contentWithin(t, valueDepth)
+		contents.Store(t, known)
+	}
+	return known.(content)
+}
+
+func contentWithin(t reflect.Type, depth int) (found content) {
+	switch kind := t.Kind(); {
+	case depth == 0 || kind == reflect.Pointer || kind == reflect.Interface:
+		return withPointers
+	case kind == reflect.Array:
+		return contentWithin(t.Elem(), depth-1)
+	case kind == reflect.Slice:
+		return max(withoutPointers, contentWithin(t.Elem(), depth-1))
+	case kind == reflect.Map:
+		return max(withoutPointers, contentWithin(t.Key(), depth-1), contentWithin(t.Elem(), depth-1))
+	case kind == reflect.Chan || kind == reflect.Func:
+		return withoutPointers
+	case kind == reflect.Struct:
+		for i := 0; i < t.NumField() && found != withPointers; i++ {
+			found = max(found, contentWithin(t.Field(i).Type, depth-1))
+		}
+	}
+	return found
+}
+
+// eachPart calls visit with the fields, elements, keys and values of v, or with what it points to.
+func eachPart(v reflect.Value, visit func(reflect.Value)) {
+	switch v.Kind() { //nolint:exhaustive // The others have no parts.
+	case reflect.Pointer, reflect.Interface:
+		if !v.IsNil() {
+			visit(v.Elem())
+		}
+	case reflect.Struct:
+		for i := range v.NumField() {
+			visit(v.Field(i))
+		}
+	case reflect.Slice, reflect.Array:
+		for i := range v.Len() {
+			visit(v.Index(i))
+		}
+	case reflect.Map:
+		for entry := v.MapRange(); entry.Next(); {
+			visit(entry.Key())
+			visit(entry.Value())
+		}
+	}
+}
+
+// reference identifies a pointer, a slice or a map, so that a walk ends on a value that contains
+// itself.
+type reference struct {
+	address uintptr
+	length  int
+	of      reflect.Type
+}
+
+// referenceOf returns false for the other kinds of value.
+func referenceOf(v reflect.Value) (reference, bool) {
+	switch v.Kind() { //nolint:exhaustive // The others are no references.
+	case reflect.Pointer:
+		return reference{address: v.Pointer(), of: v.Type()}, true
+	case reflect.Slice, reflect.Map:
+		return reference{v.Pointer(), v.Len(), v.Type()}, true
+	}
+	return reference{}, false
+}
+
+// isRecorded reports whether a pointer occurs in an input or an output.
+func (h *customHistory) isRecorded(pointer uintptr) bool {
+	h.findPointers.Do(func() {
+		h.pointers = map[uintptr]bool{}
+		seen := map[reference]bool{}
+		var visit func(v reflect.Value)
+		visit = func(v reflect.Value) {
+			if !v.IsValid() || contentOf(v.Type()) != withPointers {
+				return
+			}
+			if r, is := referenceOf(v); is && seen[r] {
+				return
+			} else if is {
+				seen[r] = true
+			}
+			if v.Kind() == reflect.Pointer {
+				h.pointers[v.Pointer()] = true
+			}
+			eachPart(v, visit)
+		}
+		for _, o := range h.operations {
+			visit(reflect.ValueOf(o.Input))
+			visit(reflect.ValueOf(o.Output))
+		}
+	})
+	return h.pointers[pointer]
+}
+
+// addressCheck is one comparison of the pointers in two values that are deeply equal.
+type addressCheck struct {
+	history *customHistory
+	// followed counts the pairs of references. Most values have few, and need no map for a cycle.
+	followed int
+	seen     map[[2]reference]bool
+}
+
+// differ reports whether the values have two addresses in one place, of which one is recorded.
+func (c *addressCheck) differ(a, b reflect.Value) bool {
+	if !a.IsValid() || contentOf(a.Type()) != withPointers || c.isSettled(a, b) {
+		return false
+	}
+	anyDiffers := func(n int, part func(reflect.Value, int) reflect.Value) bool {
+		for i := range n {
+			if c.differ(part(a, i), part(b, i)) {
+				return true
+			}
+		}
+		return false
+	}
+	switch a.Kind() { //nolint:exhaustive // The others have no pointers.
+	case reflect.Pointer:
+		return c.history.isRecorded(a.Pointer()) || c.history.isRecorded(b.Pointer()) ||
+			c.differ(a.Elem(), b.Elem())
+	case reflect.Interface:
+		return c.differ(a.Elem(), b.Elem())
+	case reflect.Struct:
+		return anyDiffers(a.NumField(), reflect.Value.Field)
+	case reflect.Slice, reflect.Array:
+		return anyDiffers(a.Len(), reflect.Value.Index)
+	case reflect.Map: // DeepEqual has compared the keys with ==.
+		for entry := a.MapRange(); entry.Next(); {
+			if c.differ(entry.Value(), b.MapIndex(entry.Key())) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// isSettled reports whether two values are one reference, or a pair that the check has met before.
+func (c *addressCheck) isSettled(a, b reflect.Value) bool {
+	const unrecorded = 32
+	first, is := referenceOf(a)
+	second, _ := referenceOf(b)
+	pair := [2]reference{first, second}
+	if !is || first == second || c.seen[pair] {
+		return is
+	}
+	if c.followed++; c.followed == unrecorded {
+		c.seen = map[[2]reference]bool{}
+	}
+	if c.seen != nil {
+		c.seen[pair] = true
+	}
+	return false
+}

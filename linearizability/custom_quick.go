@@ -1,0 +1,317 @@
+package linearizability
+
+import (
+	"reflect"
+	"slices"
+)
+
+// Most histories are valid, and nearly in the order of their returns. The lazy search tries each
+// running operation in each new state, because it must be able to prove a violation. The quick search
+// comes before it, and only looks for an order. Its failure proves nothing.
+//
+// It takes the operation that returns first. If that one is impossible, it may be a read of an
+// earlier state within its interval, and then goes there. Otherwise another running operation must
+// change the state first. The search turns back only over steps that have changed the state, and
+// gives up once it takes many steps for little progress.
+
+const (
+	// The search may take quickStepsEach steps for each operation of its longest order, and
+	// quickStepsMin more.
+	quickStepsEach, quickStepsMin = 8, 200
+	// quickReach is how many steps the search can look or turn back. It forgets older states.
+	quickReach = 256
+	// quickTimeouts is how many of the newest timeouts it tries for an impossible operation.
+	quickTimeouts = 4
+)
+
+// turn is one operation of the quick search's order, with what is needed to take it back.
+type turn struct {
+	// state is the one before the turn.
+	state any
+	// taken is the candidate. It takes effect in the state of the turn with the index at.
+	taken, at int32
+	// called is the number of candidates that had been called before the turn.
+	called int32
+	// tried counts the ways on that were tried from the state.
+	tried int32
+}
+
+// quickSearch is the quick search of one partition.
+type quickSearch struct {
+	searcher
+	// candidates are sorted by call.
+	candidates []candidate
+	// after has the operations that must precede a tied one.
+	after map[*Operation][]*Operation
+	// isTimeout is set for each candidate that is pending or has a late return.
+	isTimeout []bool
+	path      []turn
+	// forgotten counts the first turns of the path, whose states are gone.
+	forgotten int
+	// running has the other candidates that have been called and not taken, by end. timeouts has
+	// those timeouts, by call.
+	running, timeouts []int32
+	// dead has the states from which the search has turned back, by the hash of the taken candidates.
+	dead      map[uint64][]any
+	takenHash uint64
+	// deadStates counts those states.
+	deadStates int
+	// hasMutable is set once a state was not flat.
+	hasMutable bool
+}
+
+// searchQuickly returns an order, or no verdict.
+func searchQuickly(
+	ended func() StopReason, spec *specification, candidates []candidate, bounds limits,
+) outcome {
+	defer func() { _ = recover() }() // The other searches meet a panic of Step again, if it matters.
+	q := &quickSearch{
+		searcher:   searcher{spec: spec, ended: ended, limits: bounds, stop: StopNone},
+		candidates: candidates, after: spec.ties.predecessors(candidates),
+		path: make([]turn, 0, len(candidates)),
+	}
+	q.isTimeout = findTimeouts(candidates, awaitedIn(q.after))
+	state, found := q.run()
+	if !found {
+		return outcome{}
+	}
+	ordered, found := q.complete(state)
+	if !found {
+		return outcome{}
+	}
+	return outcome{verdict: Linearizable, stop: StopNone, steps: q.steps, ordered: ordered}
+}
+
+// run returns the state after an order of all operations but some timeouts, if it finds one.
+func (q *quickSearch) run() (state any, found bool) {
+	now, longest := turn{state: q.spec.machine.start()}, 0
+	for !q.stopped() && q.steps <= quickStepsMin+quickStepsEach*uint64(longest) {
+		if q.addCalls(&now); len(q.running) == 0 {
+			return now.state, true
+		}
+		next, possible := q.advance(&now)
+		if !possible {
+			if now, possible = q.turnBack(now); !possible {
+				break
+			}
+			continue
+		}
+		q.take(now)
+		if len(q.path) > longest {
+			longest = len(q.path)
+			q.memory = q.stateBytes(now.state, next, q.operation(now.taken)) *
+				uint64(min(longest, quickReach)+q.deadStates)
+			if longest > quickReach {
+				q.path[q.forgotten].state = nil
+				q.forgotten++
+			}
+		}
+		now = turn{state: next, called: now.called}
+	}
+	return nil, false
+}
+
+func (q *quickSearch) operation(i int32) *Operation { return q.candidates[i].operation }
+
+// addCalls adds the operations that are called before the next return.
+func (q *quickSearch) addCalls(t *turn) {
+	for ; int(t.called) < len(q.candidates); t.called++ {
+		if len(q.running) > 0 && q.operation(t.called).Call > q.candidates[q.running[0]].until {
+			return
+		}
+		q.add(t.called)
+	}
+}
+
+// add puts a candidate among those that have not been taken.
+func (q *quickSearch) add(i int32) {
+	if q.isTimeout[i] {
+		at, _ := slices.BinarySearch(q.timeouts, i)
+		q.timeouts = slices.Insert(q.timeouts, at, i)
+		return
+	}
+	end, at := q.candidates[i].until, len(q.running)
+	for ; at > 0; at-- {
+		other := q.running[at-1]
+		if until := q.candidates[other].until; until < end || until == end && other < i {
+			break
+		}
+	}
+	q.running = slices.Insert(q.running, at, i)
+}
+
+// take adds a turn to the path.
+func (q *quickSearch) take(t turn) {
+	list := &q.running
+	if q.isTimeout[t.taken] {
+		list = &q.timeouts
+	}
+	at := slices.Index(*list, t.taken)
+	*list = slices.Delete(*list, at, at+1)
+	q.path, q.takenHash = append(q.path, t), q.takenHash+hashOfCandidate(t.taken)
+}
+
+// turnBack returns the last turn that has changed the state, and takes it back with all later ones.
+func (q *quickSearch) turnBack(now turn) (earlier turn, found bool) {
+	if q.dead == nil || q.deadStates > quickReach { // Most are behind the search by now.
+		q.dead, q.deadStates = map[uint64][]any{}, 0
+	}
+	for len(q.path) > q.forgotten {
+		q.dead[q.takenHash] = append(q.dead[q.takenHash], now.state)
+		q.deadStates++
+		earlier, q.path = q.path[len(q.path)-1], q.path[:len(q.path)-1]
+		isLater := func(i int32) bool { return i >= earlier.called }
+		q.running = slices.DeleteFunc(q.running, isLater)
+		q.timeouts = slices.DeleteFunc(q.timeouts, isLater)
+		q.add(earlier.taken)
+		q.takenHash -= hashOfCandidate(earlier.taken)
+		if !q.isUnchanged(earlier.state, now.state) {
+			return earlier, true
+		}
+		now = earlier
+	}
+	return turn{}, false
+}
+
+// advance finds the next way on from a state, and records it in the turn.
+func (q *quickSearch) advance(t *turn) (next any, possible bool) {
+	here, running := int32(len(q.path)), int32(len(q.running))
+	for ways := running + int32(min(len(q.timeouts), quickTimeouts)); t.tried < ways; {
+		way := t.tried
+		t.tried++
+		if t.at = here; way < running {
+			t.taken = q.running[way]
+		} else {
+			t.taken = q.timeouts[int32(len(q.timeouts))-1-(way-running)]
+		}
+		if q.mustWait(t.taken) {
+			continue
+		}
+		possible, next = q.ask(t.state, t.taken)
+		switch {
+		case way == 0 && !possible:
+			next = t.state
+			t.at, possible = q.lookBack(t.taken)
+		case way > 0 && possible:
+			possible = !q.isUnchanged(t.state, next) && (way < running || q.enablesAnother(t.state, next))
+		}
+		if possible && !q.isDead(t.taken, next) {
+			return next, true
+		}
+	}
+	return nil, false
+}
+
+// enablesAnother reports whether the operation that returns first is possible only after a change.
+// Without that test, the search would take each timeout that it meets at a dead end.
+func (q *quickSearch) enablesAnother(from, to any) bool {
+	after, _ := q.ask(to, q.running[0])
+	if !after {
+		return false
+	}
+	before, _ := q.ask(from, q.running[0])
+	return !before
+}
+
+// lookBack returns the latest turn in whose state a candidate is possible, and changes nothing.
+func (q *quickSearch) lookBack(i int32) (at int32, found bool) {
+	after := q.after[q.operation(i)]
+	for at := len(q.path) - 1; at >= q.forgotten && i < q.path[at].called; at-- {
+		t := &q.path[at]
+		if slices.Contains(after, q.operation(t.taken)) {
+			break
+		}
+		if int(t.at) != at { // That turn has looked back itself, and kept the state.
+			continue
+		}
+		if possible, next := q.ask(t.state, i); possible && q.isUnchanged(t.state, next) {
+			return int32(at), true
+		}
+	}
+	return 0, false
+}
+
+// mustWait reports whether an earlier operation of a candidate's client is still running.
+func (q *quickSearch) mustWait(i int32) bool {
+	after := q.after[q.operation(i)]
+	return after != nil && slices.ContainsFunc(q.running, func(other int32) bool {
+		return slices.Contains(after, q.operation(other))
+	})
+}
+
+func (q *quickSearch) isDead(taken int32, state any) bool {
+	return q.dead != nil && slices.ContainsFunc(q.dead[q.takenHash+hashOfCandidate(taken)],
+		func(dead any) bool { return q.isUnchanged(dead, state) })
+}
+
+// isUnchanged compares flat states itself, because the model's Equal may ignore a part of them.
+func (q *quickSearch) isUnchanged(a, b any) bool {
+	if contentOf(reflect.TypeOf(a)) == flat {
+		return a == b
+	}
+	return q.spec.machine.same(a, b)
+}
+
+func (q *quickSearch) ask(state any, i int32) (possible bool, next any) {
+	if q.stopped() {
+		return false, nil
+	}
+	q.steps++
+	q.hasMutable = q.hasMutable || contentOf(reflect.TypeOf(state)) != flat
+	return q.spec.machine.step(state, q.operation(i))
+}
+
+// complete returns the order of the path, with the timeouts that it needs and has not used. state
+// is the one after the path.
+func (q *quickSearch) complete(state any) (ordered []*Operation, found bool) {
+	ordered = q.order()
+	var late []*Operation
+	for _, i := range q.timeouts {
+		if o := q.operation(i); !q.spec.mayOmit(o) {
+			late = append(late, o)
+		}
+	}
+	if len(late) > appendedMax {
+		if all := spread(ordered, late); q.accepts(q.spec.machine.start(), all) {
+			return all, true
+		}
+	}
+	// A step that the order lacks may have changed one of its states, so the model replays it.
+	if q.hasMutable && q.steps > uint64(len(ordered)) {
+		ordered = append(ordered, late...)
+		return ordered, q.accepts(q.spec.machine.start(), ordered)
+	}
+	return append(ordered, late...), q.accepts(state, late)
+}
+
+// order returns the operations of the path in the order in which they take effect.
+func (q *quickSearch) order() []*Operation {
+	// A turn that has looked back goes before the turn whose state it has read.
+	ranks := make([]int32, 0, len(q.path))
+	ordered := make([]*Operation, 0, len(q.candidates))
+	for i, t := range q.path {
+		rank, at := 2*t.at, i
+		if int(t.at) == i {
+			rank++
+		}
+		for at > 0 && ranks[at-1] > rank {
+			at--
+		}
+		ranks, ordered = slices.Insert(ranks, at, rank), slices.Insert(ordered, at, q.operation(t.taken))
+	}
+	return ordered
+}
+
+func (q *quickSearch) accepts(state any, operations []*Operation) bool {
+	for _, o := range operations {
+		if q.ended() != StopNone {
+			return false
+		}
+		possible, next := q.spec.machine.step(state, o)
+		if !possible {
+			return false
+		}
+		state = next
+	}
+	return true
+}

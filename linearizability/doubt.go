@@ -1,0 +1,120 @@
+package linearizability
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"unicode"
+
+	"github.com/viewstamp/viewstamp/internal/util/lists"
+)
+
+// doubtVerdict withdraws a pass that does not answer the user's question, and explains a verdict
+// that is undecided for another cause than a limit.
+func (r *Result) doubtVerdict(ctx context.Context, options CheckOptions) {
+	doubt := func(stop StopReason, format string, args ...any) {
+		r.Verdict, r.Stop, r.doubt = Undecided, stop, printable(fmt.Sprintf(format, args...))
+	}
+	switch s := r.Source; {
+	case r.Stop == StopOmitted:
+		doubt(r.Stop, "the history passes only if a pending operation has never taken effect, such as "+
+			"%s; give it a finite Return if it has happened, or else let Step accept it in every state",
+			s.label(r.cause))
+	case r.Stop == StopStateChanged:
+		doubt(r.Stop, "no order was found, but the model's Step has changed a stored state, near %s; "+
+			"let Step copy a slice, a map or what a pointer points to before it changes that, as in "+
+			"append(slices.Clone(state), x)", s.label(r.cause))
+	case r.Verdict != Linearizable:
+	case s.custom != nil && s.custom.unchecked > 0:
+		doubt(StopLeftOut, "the model's Partition has left out %s with a result; let it return each "+
+			"operation, and remove from the history what needs no check",
+			counted(s.custom.unchecked, "operation"))
+	case s.Counts.OK == 0:
+		doubt(StopNothingSucceeded, "no operation succeeded, so the history shows nothing")
+	case s.custom != nil:
+	case s.significant != "" && slices.Contains(s.detected, "--model "+string(s.History.Model)):
+		remedy := "give --model " + string(s.History.Model) + " to ignore that field"
+		if s.History.Model == KV && s.Format == FormatJSONL {
+			remedy += ", or --model " + string(versionedKV) + ` to check a field "version"`
+		}
+		doubt(StopGuess, "the history passes, but the model was detected and ignores the field %s; %s",
+			s.significant, remedy)
+	case s.split != nil && len(r.Partitions) > 1:
+		other := s.split.verdict(ctx, options)
+		if found := "a short search did not decide it"; other == Violation || other == Undecided {
+			if other == Violation {
+				found = "it is not linearizable"
+			}
+			doubt(StopGuess, "the history passes with guessed keys, but as one key %s; %s", found,
+				s.split.flags)
+		}
+	}
+}
+
+// verdict decides another reading within a bound of steps. It returns 0 if the file cannot be read
+// in that way.
+func (other *rereading) verdict(ctx context.Context, chosen CheckOptions) Verdict {
+	h, err := other.build()
+	if err != nil {
+		return 0
+	}
+	report, _ := Check(ctx, h, chosen.shortSearch(h)) // An error leaves no verdict.
+	return report.Verdict
+}
+
+// compareKeys adds a note if the other layout of the keys changes the verdict. Unlike the other
+// notes, it has no limit on its time, because a violation may rest on the guess alone.
+func (r *Result) compareKeys(ctx context.Context, chosen CheckOptions) {
+	s := r.Source
+	if isKnown := r.Verdict == Linearizable && s.split != nil; s.otherKeys != nil && !isKnown {
+		r.note(s.otherKeys.flags, s.otherKeys.verdict(ctx, chosen))
+	}
+}
+
+// A field that a detected model ignores may be the point of the test: two puts that expect version 0
+// must not both succeed. So the pass waits until the user names the model. Other fields only record
+// where and when an operation ran.
+var (
+	// conditionWords mark a field as significant that is not among the arguments.
+	conditionWords = []string{
+		"version", "revision", "etag", "expected", "expect", "fencing", "fence", "if",
+	}
+	// bookkeepingWords mark any field as insignificant.
+	bookkeepingWords = []string{
+		"node", "host", "server", "replica", "leader", "client", "process", "thread", "trace", "span",
+		"request", "req", "latency", "duration", "elapsed", "time", "timestamp", "ts", "attempt",
+		"attempts", "retries", "timeout", "status", "ok", "success", "error", "err", "id", "note",
+		"comment", "debug", "schema", "app", "api",
+	}
+)
+
+// weighField keeps the first ignored field that a pass may depend on. shown is its name in a
+// message. isArgument says that the field is in the input.
+func (s *Source) weighField(name, shown string, isArgument bool) {
+	if s.significant != "" || strings.HasPrefix(name, "@") { // Loggers add "@version".
+		return
+	}
+	words := wordsOf(name)
+	has := func(known []string) bool {
+		return slices.ContainsFunc(words, func(word string) bool { return slices.Contains(known, word) })
+	}
+	if (isArgument || has(conditionWords)) && !has(bookkeepingWords) {
+		s.significant = shown
+	}
+}
+
+// wordsOf splits a name such as "if_version" or "modRevision" into words in lower case.
+func wordsOf(name string) []string {
+	var spaced strings.Builder
+	previous := ' '
+	for _, r := range name {
+		if unicode.IsUpper(r) && unicode.IsLower(previous) {
+			spaced.WriteByte(' ')
+		}
+		spaced.WriteRune(r)
+		previous = r
+	}
+	isBreak := func(r rune) bool { return !unicode.IsLetter(r) }
+	return lists.Map(strings.FieldsFunc(spaced.String(), isBreak), strings.ToLower)
+}

@@ -89,7 +89,7 @@ func compactingTest(traits string) replicatetest.Test[replicate.Durable] {
 func TestAStoreThatCompactsInTheBackgroundPasses(t *testing.T) {
 	t.Parallel()
 	test := compactingTest("")
-	test.Seeds, test.MustDecide = sample(10), true
+	test.Seeds = sample(10)
 	replicatetest.Run(t, test)
 }
 

@@ -2,8 +2,7 @@
 //
 //	func TestStore(t *testing.T) {
 //		replicatetest.Run(t, replicatetest.Test[*Store]{
-//			New:        NewStore,
-//			MustDecide: true,
+//			New: NewStore,
 //			Client: func(c *replicatetest.Client[*Store]) {
 //				command := fmt.Appendf(nil, "add %d", c.Rand.IntN(100))
 //				c.Node().Submit(c.Context(), command)
@@ -44,8 +43,8 @@
 //     function of a [replicate.Freezer] must write the state as of Freeze.
 //     For a [replicate.Digester], its digest is compared in place of its snapshot. The snapshots
 //     of any other Durable are compared unless they turn out to differ for equal states, as copies
-//     of a file do. A test that finds no mistake is then undecided. It fails if [Test].MustDecide
-//     is set, and otherwise ends as skipped.
+//     of a file do. A test that finds no mistake is then undecided. It fails, or ends as
+//     skipped if [Test].AllowUndecided is set.
 //   - Files. After a crash, a Durable must have the state that its index names, and all that it had
 //     at its last Sync. A copy from a [CrashPoint] must also get the next commands right. A batch
 //     must have the effect of its commands one by one.

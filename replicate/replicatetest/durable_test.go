@@ -118,7 +118,7 @@ func filedTest(mistake string) replicatetest.Test[getter] {
 func TestTheCorrectMachineOnDiskPasses(t *testing.T) {
 	t.Parallel()
 	test := filedTest("")
-	test.Seeds, test.MustDecide = max(8, *seeds), true
+	test.Seeds = max(8, *seeds)
 	replicatetest.Run(t, test)
 }
 

@@ -42,6 +42,21 @@ func TestTheLogDecidesAHistoryWithManyUnknownOutcomes(t *testing.T) {
 	assert.Empty(t, checkHistory(textModel, history, &counts{}))
 }
 
+func TestAPartitionThatLeavesOutAResultFailsTheTest(t *testing.T) {
+	t.Parallel()
+	model := textModel
+	model.Partition = func([]porcupine.Operation) [][]porcupine.Operation { return nil }
+	assert.Contains(t, checkHistory(model, unknownAppends("a", "a"), &counts{}),
+		"has left out 1 operation with a result")
+}
+
+func TestAnUnknownOutcomeNeedNotTakeEffect(t *testing.T) {
+	t.Parallel()
+	model := textModel
+	model.Step = func(state, input, output any) (bool, any) { return output == "", state }
+	assert.Empty(t, checkHistory(model, unknownAppends("a", ""), &counts{}))
+}
+
 func TestAnUnknownOutcomeNeedNotFollowTheLog(t *testing.T) {
 	t.Parallel()
 	assert.Empty(t, checkHistory(textModel, unknownAppends("abc", "ac"), &counts{}))

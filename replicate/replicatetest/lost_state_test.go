@@ -220,7 +220,7 @@ func TestALayoutIsNoMistake(t *testing.T) {
 	}
 }
 
-func TestATestThatCannotCompareStatesEndsAsSkipped(t *testing.T) {
+func TestATestThatMayBeUndecidedEndsAsSkipped(t *testing.T) {
 	t.Parallel()
 	var inner *testing.T
 	returned := false
@@ -231,24 +231,24 @@ func TestATestThatCannotCompareStatesEndsAsSkipped(t *testing.T) {
 	t.Run("user", func(t *testing.T) {
 		t.Parallel()
 		inner = t
-		replicatetest.Run(t, tallyTest("counts restores"))
+		test := tallyTest("counts restores")
+		test.AllowUndecided = true
+		replicatetest.Run(t, test)
 		returned = true
 	})
 }
 
 // Run fails its test, so that test runs in a process of its own.
-func TestMustDecideFailsATestThatCannotCompareStates(t *testing.T) {
+func TestATestThatCannotCompareStatesFails(t *testing.T) {
 	t.Parallel()
 	const variable = "REPLICATETEST_TRAITS"
 	if traits := os.Getenv(variable); traits != "" {
-		test := tallyTest(traits)
-		test.MustDecide = true
-		replicatetest.Run(t, test)
+		replicatetest.Run(t, tallyTest(traits))
 		return
 	}
 	child := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^"+t.Name()+"$")
 	child.Env = append(os.Environ(), variable+"=restore loses all")
 	output, err := child.CombinedOutput()
 	require.Error(t, err, "%s", output)
-	assert.Contains(t, string(output), "Test.MustDecide is set, and the result is undecided")
+	assert.Contains(t, string(output), "the result is undecided")
 }

@@ -35,7 +35,7 @@ func TestEachCopyOfAMachineGetsTheSameCommandAfterAnIndex(t *testing.T) {
 	}
 	plain := tallyTest("chained digest")
 	replicatetest.Run(t, replicatetest.Test[replicate.Durable]{
-		Seeds: sample(3), Client: plain.Client, MustDecide: true,
+		Seeds: sample(3), Client: plain.Client,
 		Setup: func() { following = map[uint64]replicate.Command{} },
 		Open: func(directory string) (replicate.Durable, error) {
 			m, err := plain.Open(directory)

@@ -23,7 +23,9 @@ var defaultsScenarios = []scenario{
 }
 
 // plainTopic is the only partition of a topic without options.
-var plainTopic = client.Partition{Stream: protocol.Named(streamName), Topic: protocol.Named("plain")}
+var plainTopic = client.Partition{
+	Stream: protocol.Named(streamName), Topic: protocol.Named("plain"),
+}
 
 // createNewTopic boots the cluster, and creates that topic with the Go client.
 func createNewTopic(c *cluster) {

@@ -79,7 +79,9 @@ func (n *node) placeOf(op wire.Op) int64 {
 	return int64(bytes.Index(n.disk.Contents(firstFile, false), bodyOf(op)))
 }
 
-func (n *node) corrupt(op wire.Op) { require.NoError(n.t, n.disk.Rot(firstFile, n.placeOf(op)+9, 1)) }
+func (n *node) corrupt(op wire.Op) {
+	require.NoError(n.t, n.disk.Rot(firstFile, n.placeOf(op)+9, 1))
+}
 
 // zeroFrom erases the first file from the batch of an op on.
 func (n *node) zeroFrom(op wire.Op) {

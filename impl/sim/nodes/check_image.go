@@ -1,6 +1,7 @@
 package nodes
 
 import (
+	"errors"
 	"fmt"
 	"math"
 	"math/bits"
@@ -8,6 +9,7 @@ import (
 	"slices"
 
 	"github.com/viewstamp/viewstamp/impl/datadir"
+	"github.com/viewstamp/viewstamp/impl/internal/witness"
 	"github.com/viewstamp/viewstamp/impl/replica"
 	"github.com/viewstamp/viewstamp/impl/statemachine"
 	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
@@ -103,10 +105,14 @@ func (p *process) checkImage() {
 	p.s.result.Hosts[hostImage]++
 	m := newImage(p)
 	defer m.Disk.Discard()
-	faults := m.crash() + m.corrupt()
-	if err := m.boot(); err != nil {
+	crash := m.crash()
+	corruption := m.corrupt()
+	isSoleVoter := p.broker.Members().Needed().Count() == 1
+	switch faults, err := crash+corruption, m.boot(); {
+	case errors.Is(err, witness.ErrLost) && isSoleVoter && corruption != "": // It has only learners.
+	case err != nil:
 		p.s.fail(FailBoot, "process %d would not boot after %s: %v", p.ID, faults, err)
-	} else if m.rejection != "" {
+	case m.rejection != "":
 		p.s.fail(FailConform, "process %d would boot wrongly after %s: %s", p.ID, faults, m.rejection)
 	}
 }

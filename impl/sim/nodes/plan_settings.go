@@ -45,9 +45,9 @@ func (s processSet) has(process int) bool { return s>>process&1 != 0 }
 // because only then are the losses of the replicated policy frequent.
 func drawSkipsSync(random random) processSet {
 	switch random.IntN(6) {
-	case 0:
+	case 5:
 		return 0
-	case 1:
+	case 4:
 		return processSet(random.Uint64()) & allProcesses
 	}
 	return allProcesses

@@ -42,6 +42,8 @@ type files struct {
 	age           int
 	// installing is set while the store may be ahead of the state machine, which must not use it.
 	installing bool
+	// dropping is set while the data queue removes fetched bytes.
+	dropping bool
 	// start is the first offset of the newest checkpoint; the files below trimmed are removed.
 	start, trimmed uint64
 	// readers counts the calls of PinSegments that are not released.

@@ -52,6 +52,7 @@ func halfFetched(t *testing.T) (*partitions, *bytes.Buffer) {
 	configure := c.config
 	c.config = func(config *replica.Config) {
 		configure(config)
+		config.Grows = partition.Sends
 		config.Log = slog.New(slog.NewTextHandler(log, nil))
 	}
 	away := c.processes[2]
@@ -203,4 +204,22 @@ func TestObsoleteBytesGoBeforeTheTransferEnds(t *testing.T) {
 		c.ticks(1000)
 		assert.Equal(t, must(c.poll(c.processes[0])), must(c.poll(away)))
 	}
+}
+
+func TestAReplicaWithoutRoomStoresNoPreparesDuringItsTransfer(t *testing.T) {
+	t.Parallel()
+	c, _ := halfFetched(t)
+	away := c.processes[2]
+	away.storage.SetSpace(replica.SpaceCritical)
+	c.receiving(1000)
+	require.True(t, away.storage.LacksRoom())
+
+	away.storage.SetSpace(replica.SpaceAmple) // As after the removal of obsolete segments.
+	c.drop = dropsData
+	head := away.hosts[1].Standing().Head
+	c.send(5)
+	assert.Equal(t, head, away.hosts[1].Standing().Head)
+	c.drop = nil
+	c.ticks(3000)
+	assert.Equal(t, c.processes[0].hosts[1].Standing().Head, away.hosts[1].Standing().CommitMin)
 }

@@ -3,6 +3,7 @@ package segment
 import (
 	"errors"
 	"io/fs"
+	"math"
 
 	"go.uber.org/multierr"
 )
@@ -47,6 +48,12 @@ func (s *Store) countFetched() {
 	s.fetchedBytes.Store(sum)
 }
 
+// DropFetched removes all bytes that state transfers have stored, and have not installed.
+func (s *Store) DropFetched() error {
+	defer s.countFetched()
+	return s.dropObsolete(math.MaxUint64)
+}
+
 // dropObsolete removes the bytes that were fetched for an earlier target, also in an earlier boot,
 // and that lie below the start of the present one. No checkpoint of this replica covers them.
 func (s *Store) dropObsolete(below uint64) error {
@@ -54,7 +61,9 @@ func (s *Store) dropObsolete(below uint64) error {
 		return nil
 	}
 	names, err := s.log.disk.List(s.log.config.Directory)
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	} else if err != nil {
 		return err
 	}
 	for _, name := range names {
@@ -80,7 +89,9 @@ func (s *Store) dropObsolete(below uint64) error {
 // cutFetched removes what a transfer has added to the replica's last segment.
 func (l *Log) cutFetched(last *segment) (err error) {
 	file, err := l.disk.Open(l.path(logName(last.start)))
-	if err != nil {
+	if errors.Is(err, fs.ErrNotExist) { // The segment is damaged, and the transfer replaces it.
+		return nil
+	} else if err != nil {
 		return err
 	}
 	defer multierr.AppendInvoke(&err, multierr.Close(file))

@@ -69,5 +69,6 @@ func noRoomToCatchUp(c *cluster) {
 	c.logf("the topic is purged, and the producer goes on")
 	c.must(admin.PurgeTopic(c.ctx, large.Stream, large.Topic))
 	produce(100)
+	c.logf("the disk of %s: %+v", stuck.name, adminStatus(stuck).Disk)
 	c.awaitReady(c.nodes...)
 }

@@ -33,7 +33,7 @@ type openPing struct {
 // behind a request that blocks the connection, and for a place among the requests in flight. Apache
 // Iggy's nodes take one client on a connection.
 func (c *connection) mayPing() bool {
-	return c.broken == nil && c.ping.answer == nil && !c.client.options.Unnumbered &&
+	return c.broken == nil && c.ping.answer == nil && !c.client.cluster.Unnumbered &&
 		len(c.inFlight) < pipeDepth && c.unanswered <= directBytes &&
 		!slices.ContainsFunc(c.inFlight, (*exchange).mayBlock)
 }
@@ -90,7 +90,7 @@ func (c *connection) askAfterSlowReply(waited time.Duration) {
 		c.ping.askedAfter = 0
 	}
 	slower := waited > max(selector.ProbeDelay, last+last/4)
-	if slower && !c.client.options.Unnumbered && !c.hasQuickPath() {
+	if slower && !c.client.cluster.Unnumbered && !c.hasQuickPath() {
 		c.ping.askedAfter = waited
 		go c.writeInTurn(c.pingFrame())
 	}
@@ -107,7 +107,7 @@ func (c *connection) pingFrame() []byte {
 	if c.ping.client.IsZero() {
 		c.ping.client = wire.ClientID(random128())
 	}
-	return c.client.options.pingFrame(c.ping.client)
+	return c.client.cluster.pingFrame(c.ping.client)
 }
 
 func (c *connection) writeInTurn(frame []byte) {
@@ -124,7 +124,7 @@ func (c *connection) answersPing(from wire.FromNode) bool {
 // endPing ends the ping that is in flight. A node that refuses it on a slow path loses the patience
 // that its replies have earned. If no race waits to weigh the refusal, the client avoids that node.
 func (c *connection) endPing(result selector.PingResult) {
-	s, refused := c.client.options.selector, result == selector.Refused && !c.hasQuickPath()
+	s, refused := c.client.cluster.selector, result == selector.Refused && !c.hasQuickPath()
 	c.mu.Lock()
 	c.ping.refused = refused
 	c.mu.Unlock()

@@ -20,7 +20,7 @@ func TestOnlyASlowerReplyOnAPathThatMayBeSlowCausesAPing(t *testing.T) {
 	const ms = time.Millisecond
 	for _, measured := range []bool{true, false} {
 		c, address, _ := withOutdatedRoute(t)
-		c.options.Dial = func(ctx context.Context, address string) (net.Conn, error) {
+		c.cluster.dial = func(ctx context.Context, address string) (net.Conn, error) {
 			conn, err := new(net.Dialer).DialContext(ctx, "tcp", address)
 			if measured || err != nil {
 				return conn, err

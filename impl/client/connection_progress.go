@@ -40,13 +40,13 @@ func (a *arrivals) Read(p []byte) (int, error) {
 // writeSlowly does a write that may block. The watchdog does not suffice to end it, because a node
 // can refuse a large frame before it has read all of it.
 func (c *connection) writeSlowly(x *exchange, frame []byte, buffer *[]byte) {
-	limit := time.AfterFunc(c.client.options.silence(), c.timeOut)
+	limit := time.AfterFunc(c.client.cluster.silence(), c.timeOut)
 	for piece := range slices.Chunk(frame, pieceBytes) {
 		if _, err := c.socket.Write(piece); err != nil {
 			c.fail(err)
 			break
 		}
-		limit.Reset(c.client.options.silence())
+		limit.Reset(c.client.cluster.silence())
 		c.notePiece(x)
 	}
 	limit.Stop()

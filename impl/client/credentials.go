@@ -142,7 +142,7 @@ func (c *Client) adoptCredentials(ctx context.Context, user, password string, er
 //
 // Errors: those of [Open]; the credentials belong to another user than the client's.
 func (c *Client) SetCredentials(ctx context.Context, user, password, token string) error {
-	options := c.options
+	options := c.cluster.Options
 	options.Addresses = c.candidates()
 	options.User, options.Password, options.Token = user, password, token
 	trial, err := Open(ctx, options)

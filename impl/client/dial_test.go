@@ -33,8 +33,9 @@ func TestTLSLiesAboveAnyDialer(t *testing.T) {
 			return near, nil
 		},
 	}
-	require.NoError(t, options.withDefaults(environment{}))
-	_, err := options.Dial(t.Context(), options.Addresses[0])
+	k, err := newCluster(options, environment{})
+	require.NoError(t, err)
+	_, err = k.dial(t.Context(), options.Addresses[0])
 	require.Error(t, err, "the handshake has failed, so no login can leave")
 	assert.Equal(t, "node.example", <-serverNames)
 }

@@ -39,7 +39,7 @@ func (c *Client) cachedAddress(at route) (address string, usable bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	r := c.routes[at]
-	if r.address == "" || c.options.selector.FailedSince(r.address, r.chosen) {
+	if r.address == "" || c.cluster.selector.FailedSince(r.address, r.chosen) {
 		return r.address, false
 	}
 	if r.idle {
@@ -56,7 +56,7 @@ func (c *Client) checkRoute(at route) {
 	defer c.mu.Unlock()
 	r := c.routes[at]
 	// Apache Iggy's nodes forward nothing, and do not know the query.
-	due := r.address != "" && !c.options.Unnumbered && time.Until(r.checkDue) <= 0
+	due := r.address != "" && !c.cluster.Unnumbered && time.Until(r.checkDue) <= 0
 	// Many routes can be due at once, and their checks would hold up the main link.
 	if !due || c.checksRoute {
 		return
@@ -81,7 +81,7 @@ func (c *Client) followPrimary(at route, from string) {
 	if err != nil || found.Address == "" || found.TCP == 0 {
 		return
 	}
-	o, primary := &c.options, hostPort(found.Address, found.TCP)
+	o, primary := c.cluster, hostPort(found.Address, found.TCP)
 	if primary == from || o.selector.Avoids(primary) || c.credentials.areRefused() {
 		return
 	}
@@ -99,7 +99,7 @@ func (c *Client) followPrimary(at route, from string) {
 // servesAt reports whether the client can log in at a node, and that node reports good health. The
 // route must not move before the login: if the password has changed, only old sessions still work.
 func (c *Client) servesAt(address string) bool {
-	return c.pipe(address).do(c.closing, c.options.healthPing()).Verdict == Succeeded
+	return c.pipe(address).do(c.closing, c.cluster.healthPing()).Verdict == Succeeded
 }
 
 func (at route) findPrimary() *protocol.FindPrimary {

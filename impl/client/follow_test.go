@@ -51,16 +51,16 @@ func TestARouteIsCheckedAfterAReplyAndNotBeforeIt(t *testing.T) {
 	defer func() { c.main.turn <- struct{}{} }()
 	c.address(t.Context(), followed, 0, "")
 	assert.Zero(t, c.routes[followed].checkDue)
-	require.Equal(t, Succeeded, c.partition(t.Context(), followed, c.options.healthPing()).Verdict)
+	require.Equal(t, Succeeded, c.partition(t.Context(), followed, c.cluster.healthPing()).Verdict)
 	assert.NotZero(t, c.routes[followed].checkDue)
 }
 
 func TestARouteDoesNotReturnToANodeThatHasFailed(t *testing.T) {
 	t.Parallel()
 	for name, fail := range map[string]func(c *Client, node string){
-		"an earlier failure": func(c *Client, node string) { c.options.selector.NoteFailure(node) },
+		"an earlier failure": func(c *Client, node string) { c.cluster.selector.NoteFailure(node) },
 		"a closed port": func(c *Client, _ string) {
-			c.options.Dial = func(context.Context, string) (net.Conn, error) {
+			c.cluster.dial = func(context.Context, string) (net.Conn, error) {
 				return nil, syscall.ECONNREFUSED
 			}
 		},
@@ -72,14 +72,14 @@ func TestARouteDoesNotReturnToANodeThatHasFailed(t *testing.T) {
 		fail(c, primary)
 		c.followPrimary(followed, outdated)
 		assert.Equal(t, outdated, c.routes[followed].address, name)
-		assert.True(t, c.options.selector.Avoids(primary), name)
+		assert.True(t, c.cluster.selector.Avoids(primary), name)
 	}
 }
 
 func TestAFailureOfANodeEndsAllRoutesToIt(t *testing.T) {
 	t.Parallel()
 	c, outdated, primary := withOutdatedRoute(t)
-	c.options.selector.NoteFailure(outdated)
+	c.cluster.selector.NoteFailure(outdated)
 	assert.NotEqual(t, outdated, c.address(t.Context(), followed, 0, ""))
 	require.Eventually(t, func() bool { // Either of the other nodes may have won the race.
 		c.checkRoute(followed)
@@ -90,7 +90,7 @@ func TestAFailureOfANodeEndsAllRoutesToIt(t *testing.T) {
 func TestAnAvoidedPrimaryIsUsedOnlyIfTheOthersAreOfNoUse(t *testing.T) {
 	t.Parallel()
 	c, _, primary := withOutdatedRoute(t)
-	c.options.selector.NoteFailure(primary)
+	c.cluster.selector.NoteFailure(primary)
 	assert.NotEqual(t, primary, c.unlessAvoided(primary, 1))
 	assert.Equal(t, primary, c.unlessAvoided(primary, 2))
 	assert.NotEqual(t, primary, c.unlessAvoided(primary, 3), "the primary may be of no use too")
@@ -109,7 +109,7 @@ func TestARouteLeavesAFailedNodeWithoutAQuery(t *testing.T) {
 	t.Parallel()
 	c, outdated, _ := withOutdatedRoute(t)
 	c.routes[followed] = routed{address: outdated}
-	c.options.selector.NoteFailure(outdated)
+	c.cluster.selector.NoteFailure(outdated)
 	<-c.main.turn // No query can end.
 	defer func() { c.main.turn <- struct{}{} }()
 	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)

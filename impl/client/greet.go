@@ -13,12 +13,12 @@ import (
 
 // greet returns nil if the node answers a ping of a client on a new connection. Whether it accepts
 // the ping does not matter.
-func (o *Options) greet(ctx context.Context, conn net.Conn, client wire.ClientID) error {
+func (k *cluster) greet(ctx context.Context, conn net.Conn, client wire.ClientID) error {
 	defer context.AfterFunc(ctx, func() { _ = conn.Close() })()
-	if err := conn.SetDeadline(time.Now().Add(o.silence())); err != nil {
+	if err := conn.SetDeadline(time.Now().Add(k.silence())); err != nil {
 		return err
 	}
-	if _, err := conn.Write(o.pingFrame(client)); err != nil {
+	if _, err := conn.Write(k.pingFrame(client)); err != nil {
 		return err
 	}
 	frame, err := readFrame(conn)

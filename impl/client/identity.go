@@ -48,17 +48,17 @@ func hasChanged[T comparable](before, now T) bool {
 	return before != now && before != unknown && now != unknown
 }
 
-// checkCluster refuses the reply to a login if the node at an address is of another cluster.
-func (o *Options) checkCluster(ctx context.Context, address string, frame []byte) error {
-	found, c := clusterIn(frame), o.cluster
+// checkIdentity refuses the reply to a login if the node at an address is of another cluster.
+func (k *cluster) checkIdentity(ctx context.Context, address string, frame []byte) error {
+	found, c := clusterIn(frame), &k.identity
 	if found.IsZero() {
 		return nil
 	}
 	c.mu.Lock()
 	used, confirmed := c.id, slices.Clone(c.confirmed)
 	c.mu.Unlock()
-	if !used.IsZero() && found != used && !o.hasReplaced(ctx, found, used, address, confirmed) {
-		o.selector.NoteFailure(address) // It answers pings, so no race would show that.
+	if !used.IsZero() && found != used && !k.hasReplaced(ctx, found, used, address, confirmed) {
+		k.selector.NoteFailure(address) // It answers pings, so no race would show that.
 		return errOtherCluster
 	}
 	c.mu.Lock()
@@ -77,20 +77,20 @@ func (o *Options) checkCluster(ctx context.Context, address string, frame []byte
 // hasReplaced reports whether the cluster that was found at an address has taken the place of the
 // used one. No known node may answer for the used cluster. That cluster could also be merely down,
 // so the found one must stand where the used one stood, or at most of the client's own addresses.
-func (o *Options) hasReplaced(
+func (k *cluster) hasReplaced(
 	ctx context.Context, found, used wire.ClusterID, address string, confirmed []string,
 ) bool {
-	known := slices.Concat(o.Addresses, confirmed, o.rosterAddresses())
+	known := slices.Concat(k.Addresses, confirmed, k.rosterAddresses())
 	slices.Sort(known)
 	known = slices.Compact(known)
 
-	ctx, cancel := context.WithTimeout(ctx, o.selector.Stretched(identifyLimit))
+	ctx, cancel := context.WithTimeout(ctx, k.selector.Stretched(identifyLimit))
 	defer cancel()
 	ids := make([]wire.ClusterID, len(known))
 	var asking sync.WaitGroup
 	for i, other := range known {
 		asking.Go(func() {
-			if ids[i] = o.identify(ctx, other); ids[i] == used {
+			if ids[i] = k.identify(ctx, other); ids[i] == used {
 				cancel()
 			}
 		})
@@ -99,17 +99,17 @@ func (o *Options) hasReplaced(
 
 	ownAddresses := 0
 	for i, id := range ids {
-		if id == found && slices.Contains(o.Addresses, known[i]) {
+		if id == found && slices.Contains(k.Addresses, known[i]) {
 			ownAddresses++
 		}
 	}
 	return !slices.Contains(ids, used) &&
-		(slices.Contains(confirmed, address) || 2*ownAddresses > len(o.Addresses))
+		(slices.Contains(confirmed, address) || 2*ownAddresses > len(k.Addresses))
 }
 
 // rosterAddresses returns the addresses of the last roster.
-func (o *Options) rosterAddresses() (all []string) {
-	for key := range o.nodes.Range {
+func (k *cluster) rosterAddresses() (all []string) {
+	for key := range k.roster.Range {
 		address, _ := key.(string)
 		all = append(all, address)
 	}
@@ -117,8 +117,8 @@ func (o *Options) rosterAddresses() (all []string) {
 }
 
 // identify returns the cluster of the node at an address, or zero if it names none in time.
-func (o *Options) identify(ctx context.Context, address string) wire.ClusterID {
-	reply := o.pingOnce(ctx, address, wire.ClientID(random128()), []byte(members.IdentityPing))
+func (k *cluster) identify(ctx context.Context, address string) wire.ClusterID {
+	reply := k.pingOnce(ctx, address, wire.ClientID(random128()), []byte(members.IdentityPing))
 	if reply == nil {
 		return wire.ClusterID{}
 	}
@@ -127,10 +127,10 @@ func (o *Options) identify(ctx context.Context, address string) wire.ClusterID {
 
 // pingOnce sends a ping on a new connection. It returns the reply, or nil if none comes before the
 // context ends.
-func (o *Options) pingOnce(
+func (k *cluster) pingOnce(
 	ctx context.Context, address string, client wire.ClientID, body []byte,
 ) *wire.Reply {
-	conn, err := o.Dial(ctx, address)
+	conn, err := k.dial(ctx, address)
 	if err != nil {
 		return nil
 	}

@@ -36,11 +36,11 @@ func withLateReader(t *testing.T) (conn *connection, resume func()) {
 	turn := make(chan struct{})
 	resume = sync.OnceFunc(func() { close(turn) })
 	t.Cleanup(resume)
-	c.options.Dial = func(ctx context.Context, address string) (net.Conn, error) {
+	c.cluster.dial = func(ctx context.Context, address string) (net.Conn, error) {
 		dialed, err := new(net.Dialer).DialContext(ctx, "tcp", address)
 		return lateReads{dialed, turn}, err
 	}
-	c.options.TLS = &tls.Config{} // The dial then reads no reply to a greeting.
+	c.cluster.TLS = &tls.Config{} // The dial then reads no reply to a greeting.
 	conn, err := c.dial(address, wire.ClientID{Lo: 1})
 	require.NoError(t, err)
 	return conn, resume
@@ -66,7 +66,7 @@ func TestARequestIsNotOverdueWhileBytesOfItsNodeAreUnread(t *testing.T) {
 		}
 		conn.mu.Lock()
 		overdue := time.Now().Add(-2 * conn.overdueAfter())
-		conn.inFlight = []*exchange{{session: conn.client.options.session(), sent: overdue}}
+		conn.inFlight = []*exchange{{session: conn.client.cluster.session(), sent: overdue}}
 		require.NoError(t, conn.inspectOldest())
 		assert.Equal(t, unread, conn.watchdog.stopRace == nil)
 		conn.stopRace()

@@ -71,7 +71,7 @@ const movesMax = 3
 
 func (c *Client) newLink() *link {
 	return &link{
-		client: c, turn: tokens(1), session: c.options.session(), releaseDue: make(chan struct{}, 1),
+		client: c, turn: tokens(1), session: c.cluster.session(), releaseDue: make(chan struct{}, 1),
 	}
 }
 
@@ -196,7 +196,7 @@ func (l *link) advance(ctx context.Context, r Request, out Output) Output {
 // connect logs in at the next node.
 func (l *link) connect(ctx context.Context) Output {
 	l.known = l.client.candidates()
-	substitute := l.client.options.substituteFor(l.client.closing, l.address)
+	substitute := l.client.cluster.substituteFor(l.client.closing, l.address)
 	if i := slices.Index(l.known, substitute); i >= 0 {
 		l.next = i
 	}
@@ -239,7 +239,7 @@ func (l *link) backoff() time.Duration {
 	if rounds == 0 {
 		return 0
 	}
-	return min(l.client.options.Pause<<min(rounds-1, 10), l.client.options.PauseMax)
+	return min(l.client.cluster.Pause<<min(rounds-1, 10), l.client.cluster.PauseMax)
 }
 
 // logOut ends the session and the connection of a link that gets no further request.
@@ -289,7 +289,7 @@ func (l *link) status() protocol.Status {
 // link follows a hint to another node if there is one. After a refused login it tries the next
 // node. Otherwise it pauses and retries, and after Options.Patience it tries the next node anyway.
 func (l *link) refused(ctx context.Context, why protocol.Status) Output {
-	o := &l.client.options
+	o := l.client.cluster
 	if l.refusedAt.IsZero() {
 		l.refusedAt = time.Now()
 	}

@@ -16,7 +16,7 @@ func (c *Client) CreateStream(
 	ctx context.Context, name string, options ...protocol.Option,
 ) (protocol.StreamHeader, error) {
 	var reply protocol.StreamHeader
-	err := c.options.Recorder.create(name, func() (uint32, error) {
+	err := c.cluster.Recorder.create(name, func() (uint32, error) {
 		_, err := c.metadata(ctx, protocol.CodeCreateStream,
 			&protocol.CreateStream{Name: name, Options: options}, &reply)
 		return reply.ID, err
@@ -41,7 +41,7 @@ func (c *Client) Streams(ctx context.Context) ([]protocol.StreamHeader, error) {
 func (c *Client) Stream(
 	ctx context.Context, stream protocol.Identifier, level Level,
 ) (reply protocol.StreamDetails, found bool, err error) {
-	err = c.options.Recorder.lookup(stream, level, func() (uint32, bool, error) {
+	err = c.cluster.Recorder.lookup(stream, level, func() (uint32, bool, error) {
 		found, err = c.metadata(ctx, level.code(protocol.CodeGetStream),
 			&protocol.StreamRef{Stream: stream}, &reply)
 		return reply.ID, found, err
@@ -51,7 +51,7 @@ func (c *Client) Stream(
 
 // DeleteStream deletes a stream with its topics and messages.
 func (c *Client) DeleteStream(ctx context.Context, stream protocol.Identifier) error {
-	return c.options.Recorder.remove(stream, func() error {
+	return c.cluster.Recorder.remove(stream, func() error {
 		return c.change(ctx, protocol.CodeDeleteStream, &protocol.StreamRef{Stream: stream})
 	})
 }

@@ -22,14 +22,14 @@ func (c *Client) ping(address string, deadline time.Time, done func(selector.Pin
 			go func() {
 				result, ended := conn.awaitPing(answer, deadline)
 				if !ended {
-					result = c.options.pingOnNewConnection(address, deadline)
+					result = c.cluster.pingOnNewConnection(address, deadline)
 				}
 				done(result)
 			}()
 			return
 		}
 	}
-	go func() { done(c.options.pingOnNewConnection(address, deadline)) }()
+	go func() { done(c.cluster.pingOnNewConnection(address, deadline)) }()
 }
 
 func (c *Client) connectionsTo(address string) (open []*connection) {
@@ -43,11 +43,11 @@ func (c *Client) connectionsTo(address string) (open []*connection) {
 	return open
 }
 
-func (o *Options) pingOnNewConnection(address string, deadline time.Time) selector.PingResult {
+func (k *cluster) pingOnNewConnection(address string, deadline time.Time) selector.PingResult {
 	ctx, cancel := context.WithDeadline(context.Background(), deadline)
 	defer cancel()
 	switch {
-	case o.reportsHealth(ctx, address):
+	case k.reportsHealth(ctx, address):
 		return selector.Healthy
 	case time.Now().Before(deadline):
 		return selector.Refused
@@ -55,15 +55,15 @@ func (o *Options) pingOnNewConnection(address string, deadline time.Time) select
 	return selector.TimedOut
 }
 
-func (o *Options) reportsHealth(ctx context.Context, address string) bool {
-	conn, err := o.Dial(ctx, address)
+func (k *cluster) reportsHealth(ctx context.Context, address string) bool {
+	conn, err := k.dial(ctx, address)
 	if err != nil {
 		return false
 	}
 	defer reset(conn)
 	deadline, _ := ctx.Deadline()
 	_ = conn.SetDeadline(deadline)                             // If this fails, so does the read.
-	_, _ = conn.Write(o.pingFrame(wire.ClientID(random128()))) // If it fails, so does the read.
+	_, _ = conn.Write(k.pingFrame(wire.ClientID(random128()))) // If it fails, so does the read.
 	frame, err := readFrame(conn)
 	if err != nil {
 		return false
@@ -81,10 +81,10 @@ func reset(conn net.Conn) {
 	_ = conn.Close() // The ping has its result.
 }
 
-func (o *Options) pingFrame(client wire.ClientID) []byte {
+func (k *cluster) pingFrame(client wire.ClientID) []byte {
 	return wire.AppendClientRequest(nil, &wire.Request{
 		Client: client, Operation: wire.OperationNonReplicated,
-		Code: uint32(protocol.CodePing), Body: o.healthPing().Body,
+		Code: uint32(protocol.CodePing), Body: k.healthPing().Body,
 	})
 }
 

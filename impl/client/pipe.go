@@ -54,7 +54,7 @@ type pipedRequest struct {
 }
 
 func (c *Client) newPipe(address string) *pipe {
-	return &pipe{client: c, address: address, session: c.options.session()}
+	return &pipe{client: c, address: address, session: c.cluster.session()}
 }
 
 // isOver reports whether the attempt has failed, or its connection has ended.

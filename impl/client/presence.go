@@ -83,7 +83,7 @@ func (l *link) awaitTurn(ctx context.Context) bool {
 
 // pingAside tells the link's node, on a new connection, that the member is alive.
 func (l *link) pingAside(ctx context.Context) {
-	o := &l.client.options
+	o := l.client.cluster
 	l.mu.Lock()
 	address := l.loggedInAt
 	l.mu.Unlock()
@@ -100,7 +100,7 @@ func (l *link) setRelease(r heartbeat.Release) {
 	body := r.Encode()
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if !bytes.Equal(body, l.release) && !l.client.options.Unnumbered {
+	if !bytes.Equal(body, l.release) && !l.client.cluster.Unnumbered {
 		l.release = body
 		wake.Up(l.releaseDue)
 	}
@@ -125,21 +125,21 @@ func (l *link) checkPresence(ctx context.Context) {
 	c := l.client
 	mayLogIn := !c.credentials.areRefused()
 	if l.conn != nil {
-		answer, _ := l.ask(c.options.healthPing())
-		if answer.Status.Open() && mayLogIn && c.options.substituteFor(ctx, l.address) != "" {
+		answer, _ := l.ask(c.cluster.healthPing())
+		if answer.Status.Open() && mayLogIn && c.cluster.substituteFor(ctx, l.address) != "" {
 			l.disconnect()
 		}
 	}
 	if l.conn == nil && mayLogIn {
-		ctx, cancel := context.WithTimeout(ctx, c.options.Silence)
+		ctx, cancel := context.WithTimeout(ctx, c.cluster.Silence)
 		defer cancel()
 		c.noteRoster(l.run(ctx, c.rosterQuery()))
 	}
 }
 
 // healthPing returns the ping that a node refuses if clients should use another.
-func (o *Options) healthPing() Request {
-	if o.Unnumbered { // Apache Iggy's ping has no body.
+func (k *cluster) healthPing() Request {
+	if k.Unnumbered { // Apache Iggy's ping has no body.
 		return Request{Code: protocol.CodePing}
 	}
 	return Request{Code: protocol.CodePing, Body: []byte(members.HealthPing)}

@@ -15,28 +15,28 @@ import (
 var errSilent = errors.New("the node did not answer a ping")
 
 // probeDelay is how long a request now waits before the nodes race.
-func (o *Options) probeDelay() time.Duration { return o.selector.Delay() }
+func (k *cluster) probeDelay() time.Duration { return k.selector.Delay() }
 
 // silence is Options.Silence, or more while replies are slow.
-func (o *Options) silence() time.Duration { return o.selector.Stretched(o.Silence) }
+func (k *cluster) silence() time.Duration { return k.selector.Stretched(k.Silence) }
 
 // patience is Options.Patience, or more while replies are slow.
-func (o *Options) patience() time.Duration { return o.selector.Stretched(o.Patience) }
+func (k *cluster) patience() time.Duration { return k.selector.Stretched(k.Patience) }
 
 // retryPause returns the pause before the next attempt at a request that has been failing for some
 // time. Thousands of clients that retry every 50 ms would leave a node no time for anything else. A
 // pause of a sixteenth of that time makes no outage noticeably longer.
-func (o *Options) retryPause(failing time.Duration) time.Duration {
-	return max(o.Pause, min(failing/16, o.selector.Stretched(o.PauseMax)))
+func (k *cluster) retryPause(failing time.Duration) time.Duration {
+	return max(k.Pause, min(failing/16, k.selector.Stretched(k.PauseMax)))
 }
 
 // substituteFor returns the node to use instead of the current one, or "" if none is better.
-func (o *Options) substituteFor(ctx context.Context, current string) string {
+func (k *cluster) substituteFor(ctx context.Context, current string) string {
 	if current == "" {
 		return ""
 	}
 	result := make(chan string, 1)
-	o.selector.FindSubstitute(current, func(substitute string) { result <- substitute })
+	k.selector.FindSubstitute(current, func(substitute string) { result <- substitute })
 	select {
 	case substitute := <-result:
 		return substitute
@@ -55,7 +55,7 @@ func (environment) After(delay time.Duration, call func()) (cancel func()) {
 	return func() { timer.Stop() }
 }
 
-func (e environment) Nodes() []string { return e.client.options.rosterAddresses() }
+func (e environment) Nodes() []string { return e.client.cluster.rosterAddresses() }
 
 func (e environment) Ping(address string, limit time.Duration, done func(selector.PingResult)) {
 	e.client.ping(address, time.Now().Add(limit), done)

@@ -36,17 +36,18 @@ var (
 )
 
 // withNodes runs a test in virtual time. The nodes have the addresses "a", "b" and so on.
-func withNodes(t *testing.T, nodes []pingedNode, test func(*Options)) (dials int) {
+func withNodes(t *testing.T, nodes []pingedNode, test func(*cluster)) (dials int) {
 	t.Helper()
 	var count atomic.Int32
 	synctest.Test(t, func(t *testing.T) {
-		c := &Client{options: Options{Addresses: []string{"a:1"}, User: "root"}}
-		o, began := &c.options, time.Now()
-		require.NoError(t, o.withDefaults(environment{c}))
+		c, began := &Client{}, time.Now()
+		o, err := newCluster(Options{Addresses: []string{"a:1"}, User: "root"}, environment{c})
+		require.NoError(t, err)
+		c.cluster = o
 		for i := range nodes {
-			o.nodes.Store(string(rune('a'+i)), nil)
+			o.roster.Store(string(rune('a'+i)), nil)
 		}
-		o.Dial = func(ctx context.Context, address string) (net.Conn, error) {
+		o.dial = func(ctx context.Context, address string) (net.Conn, error) {
 			count.Add(1)
 			return nodes[address[0]-'a'].dial(ctx, time.Since(began))
 		}
@@ -92,7 +93,7 @@ func TestTheFirstHealthyNodeToAnswerIsTheSubstitute(t *testing.T) {
 		"the current avoided":   {[]pingedNode{nearNode, fartherNode}, "a", "b", 1},
 		"there is no other one": {[]pingedNode{muteNode}, "", "", 0},
 	} {
-		dials := withNodes(t, tc.nodes, func(o *Options) {
+		dials := withNodes(t, tc.nodes, func(o *cluster) {
 			o.selector.NoteFailure(tc.avoided)
 			var callers sync.WaitGroup
 			for range 10 {
@@ -111,7 +112,7 @@ func TestTheFirstHealthyNodeToAnswerIsTheSubstitute(t *testing.T) {
 
 func TestAFailureOutdatesARaceThatTheNodeHasWon(t *testing.T) {
 	t.Parallel()
-	withNodes(t, []pingedNode{nearNode, fartherNode}, func(o *Options) {
+	withNodes(t, []pingedNode{nearNode, fartherNode}, func(o *cluster) {
 		assert.Empty(t, o.substituteFor(context.Background(), "a"))
 		o.selector.NoteFailure("a")
 		assert.Equal(t, "b", o.substituteFor(context.Background(), "a"))
@@ -136,7 +137,7 @@ func TestOnlyAMovableRequestLeavesItsNodeEarly(t *testing.T) {
 		"all nodes mute":      {[]pingedNode{muteNode, muteNode}, 2000 * ms, 2000 * ms},
 	} {
 		for movable, want := range map[bool]time.Duration{true: tc.movable, false: tc.other} {
-			withNodes(t, tc.nodes, func(o *Options) {
+			withNodes(t, tc.nodes, func(o *cluster) {
 				began, left := time.Now(), make(chan struct{})
 				stop := o.selector.Watch("a", movable, func() { close(left) })
 				select {
@@ -154,7 +155,7 @@ func TestOnlyAMovableRequestLeavesItsNodeEarly(t *testing.T) {
 func TestASlowAttemptToConnectEndsOnlyIfAnotherNodeIsBetter(t *testing.T) {
 	t.Parallel()
 	for other, want := range map[pingedNode]error{nearNode: errSilent, slowNode: nil} {
-		withNodes(t, []pingedNode{slowNode, other}, func(o *Options) {
+		withNodes(t, []pingedNode{slowNode, other}, func(o *cluster) {
 			conn, err := o.connect(context.Background(), "a", wire.ClientID{Lo: 1})
 			assert.Equal(t, want, errors.Unwrap(err))
 			if err == nil {
@@ -183,7 +184,7 @@ func TestARequestIsMovableUnlessItCouldBeLostOrDuplicated(t *testing.T) {
 
 func TestSlowRequestsShareOnePing(t *testing.T) {
 	t.Parallel()
-	dials := withNodes(t, []pingedNode{muteNode}, func(o *Options) {
+	dials := withNodes(t, []pingedNode{muteNode}, func(o *cluster) {
 		var requests sync.WaitGroup
 		for range 50 {
 			requests.Add(1)

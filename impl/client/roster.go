@@ -43,12 +43,12 @@ func (c *Client) refreshRoster(ctx context.Context, do func(context.Context, Req
 // opened. While replies are slow, so are changes of members, and each query would delay a call for
 // long.
 func (c *Client) nextRosterDue() time.Duration {
-	return time.Since(c.opened) + c.options.selector.Stretched(rosterLife)
+	return time.Since(c.opened) + c.cluster.selector.Stretched(rosterLife)
 }
 
 // rosterQuery returns a request for the roster that holds up no send on its connection.
 func (c *Client) rosterQuery() Request {
-	if c.options.Unnumbered {
+	if c.cluster.Unnumbered {
 		return Request{Code: protocol.CodeClusterMetadata}
 	}
 	return Request{Code: protocol.CodeClusterMetadata, Body: []byte(members.UnorderedRoster)}
@@ -69,9 +69,9 @@ func (c *Client) rememberRoster(roster protocol.Roster) {
 	defer c.mu.Unlock()
 	c.roster = roster
 	c.rosterDue.Store(int64(c.nextRosterDue()))
-	c.options.nodes.Clear()
+	c.cluster.roster.Clear()
 	for _, address := range rosterAddresses(roster) {
-		c.options.nodes.Store(address, nil)
+		c.cluster.roster.Store(address, nil)
 	}
 }
 
@@ -85,7 +85,7 @@ func (c *Client) addresses() []string {
 // candidates returns the addresses that the client was opened with, and then those of the roster.
 // A configured host name may resolve to a current node even if the whole roster is outdated.
 func (c *Client) candidates() []string {
-	all := slices.Clone(c.options.Addresses)
+	all := slices.Clone(c.cluster.Addresses)
 	for _, address := range c.addresses() {
 		if !slices.Contains(all, address) {
 			all = append(all, address)

@@ -39,7 +39,7 @@ func (c *Client) sender(to Partition, repeat bool) *sender.Sender {
 func (c *Client) newSender(at route, repeat bool) *sender.Sender {
 	return sender.New(sender.Config{
 		Stream: at.stream, Topic: at.topic, Partition: at.partition,
-		Repeat: repeat, Unnumbered: c.options.Unnumbered,
+		Repeat: repeat, Unnumbered: c.cluster.Unnumbered,
 		Do: func(ctx context.Context, r sender.Request) sender.Result {
 			return c.doForSender(ctx, at, r)
 		},

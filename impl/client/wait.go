@@ -69,7 +69,7 @@ func (c *Client) waitAtNodes(ctx context.Context, body *protocol.Wait) (reply []
 	// Ending a wait closes its connection, and the next wait would need a new login. So a request
 	// that is left behind gets a moment to end by itself.
 	requests, cancel := context.WithCancel(c.closing)
-	defer func() { time.AfterFunc(c.options.probeDelay(), cancel) }()
+	defer func() { time.AfterFunc(c.cluster.probeDelay(), cancel) }()
 	at := route{body.Stream, body.Topic, body.Positions[0].Partition}
 	primary := c.address(ctx, at, 0, "")
 	untried := c.nodesAfter(primary)
@@ -87,7 +87,7 @@ func (c *Client) waitAtNodes(ctx context.Context, body *protocol.Wait) (reply []
 		case <-ctx.Done():
 			return nil, false
 		case <-left:
-			delay = c.options.probeDelay()
+			delay = c.cluster.probeDelay()
 			repeat = time.After(delay)
 		case <-repeat:
 			for ; missing > 0; missing-- {
@@ -123,7 +123,7 @@ func (c *Client) nodesAfter(address string) []string {
 	}
 	var preferred, avoided []string
 	for _, other := range all {
-		if c.options.selector.Avoids(other) {
+		if c.cluster.selector.Avoids(other) {
 			avoided = append(avoided, other)
 		} else {
 			preferred = append(preferred, other)
@@ -138,7 +138,7 @@ var errNoLogin = errors.New("the cluster has refused the last login")
 func (c *Client) waitAt(
 	ctx context.Context, address string, body protocol.Wait, until time.Time, leaving func(),
 ) Outcome {
-	ctx, cancel := context.WithDeadline(ctx, until.Add(c.options.Silence))
+	ctx, cancel := context.WithDeadline(ctx, until.Add(c.cluster.Silence))
 	defer cancel()
 	body.Milliseconds = uint32(max(time.Until(until).Milliseconds(), 0) + 1)
 	r, err := request(protocol.CodeWait, &body)
@@ -162,7 +162,7 @@ func (c *Client) waitAt(
 
 // waitBody returns the request for some consumers, or nil if no request can express the wait.
 func (c *Client) waitBody(consumers []*Consumer) *protocol.Wait {
-	if len(consumers) == 0 || c.options.Unnumbered {
+	if len(consumers) == 0 || c.cluster.Unnumbered {
 		return nil
 	}
 	first := consumers[0].of

@@ -1,0 +1,39 @@
+package client
+
+import (
+	"sync"
+
+	"github.com/viewstamp/viewstamp/internal/broker/selector"
+)
+
+// cluster is what the connections of one client share.
+type cluster struct {
+	// Options are those of the caller, with their defaults.
+	Options
+	// dial opens a connection, with TLS if the options have it.
+	dial dialFunc
+	// selector decides when a request leaves its node, and remembers which nodes to avoid.
+	selector *selector.Selector
+	// roster has the addresses of the nodes as its keys.
+	roster sync.Map
+	// identity is the cluster whose nodes the client uses.
+	identity clusterIdentity
+}
+
+// newCluster returns an error if the options are incomplete.
+func newCluster(options Options, world selector.Environment) (*cluster, error) {
+	if err := options.withDefaults(); err != nil {
+		return nil, err
+	}
+	k := &cluster{
+		Options: options, dial: options.Dial,
+		selector: selector.New(world, max(options.Silence/10, selector.ProbeDelay)),
+	}
+	if k.dial == nil {
+		k.dial = k.dialTCP
+	}
+	if k.TLS != nil {
+		k.dial = withTLS(k.dial, k.TLS, max(dialLimit, k.Silence))
+	}
+	return k, nil
+}

@@ -13,10 +13,12 @@ Init ==
     /\ votes = [n \in Node |-> {}]
     /\ msgs = {}
 
+MayStand(n) == role[n] # "leader"
+
 \* Node n stands for election in a new term.
 Timeout(n) ==
     /\ term[n] < MaxTerm
-    /\ role[n] # "leader"
+    /\ MayStand(n)
     /\ term' = [term EXCEPT ![n] = @ + 1]
     /\ role' = [role EXCEPT ![n] = "candidate"]
     /\ votedFor' = [votedFor EXCEPT ![n] = n]

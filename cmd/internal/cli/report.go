@@ -41,6 +41,8 @@ type Report struct {
 	Bar *Progress
 	// Spec names the specification that was checked, or is nil.
 	Spec *Spec
+	// Causes lists why several runs have not passed, for the JSON object. It may be nil.
+	Causes json.RawMessage
 
 	env  *Env
 	verb string
@@ -160,6 +162,8 @@ type object struct {
 	Seconds float64        `json:"seconds"`
 	Checks  []runner.Check `json:"checks"`
 	Spec    *Spec          `json:"spec,omitempty"`
+	// Causes is set only for several runs of "trace conform --spec".
+	Causes json.RawMessage `json:"causes,omitempty"`
 	// Error says why the command ended without a report.
 	Error string `json:"error,omitempty"`
 }
@@ -180,7 +184,7 @@ func (r *Report) object(verdict runner.Status, seconds float64) object {
 	return object{
 		Tool: "viewstamp", Version: runner.Version(), Verb: r.verb, Set: r.Set, Part: r.Part,
 		Passed: verdict == runner.Passed, Seconds: float64(int(seconds*1000)) / 1000,
-		Checks: append([]runner.Check{}, r.Checks...), Spec: r.Spec,
+		Checks: append([]runner.Check{}, r.Checks...), Spec: r.Spec, Causes: r.Causes,
 	}
 }
 

@@ -90,6 +90,10 @@ an action, any of its arguments and any part of the state after the step:
 
 A "clock" (Lamport or vector) or a "time" orders the lines. Other fields are ignored.
 
+With --each, every file is a run. The report has each cause of a rejection once, with its
+shortest run. --ignore NAME goes on past a known difference: it takes that definition of the
+spec as true where it is a guard.
+
 A folder stands for its *.jsonl, *.jsonl.gz and *.jsonl.zst files, and - for standard input.`,
 			"viewstamp trace conform recorded.states.jsonl",
 			"viewstamp sim run --seed 7 --trace run.jsonl",
@@ -110,6 +114,7 @@ A folder stands for its *.jsonl, *.jsonl.gz and *.jsonl.zst files, and - for sta
 		if isOwn, err := own.isGiven(command); err != nil {
 			return err
 		} else if isOwn {
+			own.ignored = ignored.names
 			return t.conformOwn(command, args, &own, *html, *asJSON)
 		}
 		if err := states.ValidateIgnored(ignored.names); err != nil {

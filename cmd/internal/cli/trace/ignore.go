@@ -21,7 +21,8 @@ func (i *ignoredRules) declare(command *cobra.Command) {
 	command.Flags().BoolVar(&i.safetyOnly, "safety-only", false,
 		"for recorded states, ignore deviations from the paper's protocol")
 	command.Flags().StringSliceVar(&i.names, "ignore", nil,
-		"for recorded states, do not fail on a deviation from this `rule`; may be repeated")
+		"for recorded states, do not fail on a deviation from this `rule`;\n"+
+			"with --spec: take the guard of this name as true; may be repeated")
 	cli.Complete(command, "ignore", states.Ignorable()...)
 }
 

@@ -205,10 +205,12 @@ func countActions(c *runner.Check, leaves []string, counts map[string]int) (miss
 func readLogs(
 	files []string, outline *stepper.Outline, mapping *steplog.Mapping,
 ) (logs []*steplog.Log, err error) {
-	for i, file := range files {
-		if slices.Contains(files[:i], file) {
+	isRead := map[string]bool{}
+	for _, file := range files {
+		if isRead[file] {
 			return nil, fmt.Errorf("%s is named twice, expected each log once", file)
 		}
+		isRead[file] = true
 		log, err := steplog.ReadMapped(file, &outline.Vocabulary, mapping)
 		if err != nil {
 			return nil, err

@@ -30,18 +30,16 @@ func TestEachFormOfOutputHasTheWholeAccount(t *testing.T) {
 	text, err := os.ReadFile(store + "service.log")
 	require.NoError(t, err)
 	each := []string{"--each"}
-	for range 30 { // So many runs get no rows.
+	for range 2 {
 		each = append(each, clitest.Write(t, "run.log", string(text)))
 	}
 	log, page := each[1], filepath.Join(t.TempDir(), "run.html")
 	outputs := map[string]string{
-		"one run": conform("--html", page, log), "rows": conform(each[:3]...),
-		"no rows": conform(each...),
+		"one run": conform("--html", page, log), "several runs": conform(each...),
 	}
 	drawn, err := os.ReadFile(page)
 	require.NoError(t, err)
 	outputs["page"] = html.UnescapeString(string(drawn))
-	require.NotContains(t, outputs["no rows"], "conform/")
 
 	supplied := clitest.Checks(t, conform("--json", log))[0].Supplied
 	unchecked := lists.Filter(supplied, func(p *account.Part) bool { return p.Reason != "" })

@@ -143,14 +143,19 @@ func (s *Stepper) Broken(o Obstacle) string {
 	return fmt.Sprintf("%s (%v: %s)", c.Invariant, c.Place, s.Quote(c.Place))
 }
 
+// AboutGuard says which guard or set has stopped an attempt, without the values that it has read.
+func (s *Stepper) AboutGuard(c Cause) string {
+	kind := "set"
+	if c.Outcome == "false" || c.Outcome == "true" {
+		kind = "guard"
+	}
+	return fmt.Sprintf("the %s at %v is %s: %s", kind, c.Place, c.Outcome, s.Quote(c.Place))
+}
+
 func (s *Stepper) explainGuards(causes []Cause) (e Explanation) {
 	guards := lists.Distinct(causes, func(c Cause) Place { return c.Place })
 	for i, c := range guards[:min(len(guards), causesMax)] {
-		kind := "set"
-		if c.Outcome == "false" || c.Outcome == "true" {
-			kind = "guard"
-		}
-		text := fmt.Sprintf("the %s at %v is %s: %s", kind, c.Place, c.Outcome, s.Quote(c.Place))
+		text := s.AboutGuard(c)
 		var values []string
 		for _, operand := range c.Operands {
 			name, value := s.Quote(operand.Place), steplog.Brief(operand.Value)

@@ -23,6 +23,9 @@
 // search makes the verdict undecided, or is named in it: the time, a line that is cut off, a member
 // of an infinite set that was not logged, --gap and the clocks (revise.go).
 //
+// With ignored guards, all this holds for the specification in which those guards are true
+// (ignore.go).
+//
 // Where the lines of a file and their clocks disagree, attempts.go chooses the order.
 //
 // The point that explains most lines then shows which line is at fault, and why. blame.go and

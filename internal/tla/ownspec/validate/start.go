@@ -63,6 +63,7 @@ func (v *validator) rejectStart(line *steplog.Event, o stepper.Obstacle, isParti
 	}
 	v.result.Status = runner.Failed
 	v.result.Reason = fmt.Sprintf("%s: no initial state fits: %s", line.Where(), why)
+	v.result.Cause = Cause{Kind: CauseStart, Text: "no initial state fits the first line"}
 	if isPartial {
 		v.undecided("%s; not all initial states were tried", v.result.Reason)
 	}

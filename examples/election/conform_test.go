@@ -43,7 +43,7 @@ func record(seed uint64) []byte {
 	for _, name := range names {
 		nodes = append(nodes, newNode(name, *bugs, slog.New(slog.NewJSONHandler(&log, nil))))
 	}
-	random := rand.New(rand.NewPCG(seed, 0))
+	random := rand.New(rand.NewPCG(seed, 0)) //nolint:forbidigo // This is the seeded source.
 	network := nodes[0].timeout()
 	for range 40 {
 		n, m := nodes[random.IntN(len(nodes))], network[random.IntN(len(network))]

@@ -150,14 +150,16 @@ Next == Rest \/ Push \/ Pop \/ Peek \/ Skip \/ I!Clear
 		}
 		return check(t, spec, options, "Rest\n"+action)
 	}
-	for action, name := range map[string]string{"Push": "IsOn", "Peek": "IsLate", "I!Clear": "IsLong"} {
+	guards := map[string]string{"Push": "IsOn", "Peek": "IsLate", "I!Clear": "IsLong"}
+	for action, name := range guards {
 		assert.Equal(t, map[string]int{name: 1}, run(action, name, "IsFilled").Needed, action)
 	}
 	assert.Contains(t, run("Peek").Details[0], "--ignore IsLate goes on")
 	assert.Contains(t, run("Pop", "IsFilled").Details[0], "does not help")
 	assert.Equal(t, runner.Failed, run("Skip", "IsFilled").Status)
 	for name, want := range map[string]string{
-		"IsFiled": "IsFilled", "Same": "2 definitions", "Push": "expected a guard", "Len": "no definition",
+		"IsFiled": "IsFilled", "Same": "2 definitions", "Push": "expected a guard",
+		"Len": "no definition",
 	} {
 		_, err := spec.FindGuard(name)
 		assert.ErrorContains(t, err, want)

@@ -14,7 +14,7 @@ import (
 // A file or a line that is skipped may have a step. If it only repeats a step that was read, as a
 // backup or a debug line does, nothing is lost. Otherwise a pass would be about a part of the run.
 
-// binaryProbe is the number of bytes at the start of a file in which a zero shows that it is no text.
+// binaryProbe is the number of bytes at the start of a file in which text has no zero.
 const binaryProbe = 8 << 10
 
 // StepsIn returns the steps in a file that is not read as a log. It passes over all that is no

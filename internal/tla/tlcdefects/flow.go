@@ -65,9 +65,18 @@ func (f flow) isPatched(x *sany.Node) bool {
 		}
 		return slices.ContainsFunc(f.wholesOf(source), func(whole *sany.Node) bool {
 			return f.contains(whole, func(part *sany.Node) bool {
-				return f.Calls(part, "$Except") && f.contains(part.Operands()[0], f.isFormula)
+				return f.changesAnItem(part) && f.contains(part.Operands()[0], f.isFormula)
 			})
 		})
+	})
+}
+
+// changesAnItem reports whether x is an EXCEPT that can change an item of a sequence. One whose
+// paths have only the fields of records cannot.
+func (f flow) changesAnItem(x *sany.Node) bool {
+	isIndex := func(key *sany.Node) bool { return key.Tag() != "StringNode" }
+	return f.Calls(x, "$Except") && slices.ContainsFunc(x.Operands()[1:], func(pair *sany.Node) bool {
+		return slices.ContainsFunc(pair.Operands()[0].Operands(), isIndex)
 	})
 }
 
@@ -96,7 +105,11 @@ func (f flow) contains(x *sany.Node, test func(*sany.Node) bool) bool {
 		if test(part) {
 			return true
 		}
-		for _, inner := range slices.Concat(part.Operands(), f.wholesOf(part)) {
+		built := f.wholesOf(part) // The index of f[i] is no part of its value.
+		if built == nil {
+			built = part.Operands()
+		}
+		for _, inner := range built {
 			pending = append(pending, f.Sources(inner)...)
 		}
 	}

@@ -29,9 +29,9 @@ const Warning = "warning: this TLC has known defects that can hide a violation "
 const FalseLoop = "this TLC reports such runs if a part of a temporal formula is a constant " +
 	"(https://github.com/tlaplus/tlaplus/issues/604); " + useCurrentTLC
 
-// sequenceOperators convert a function to a sequence.
+// sequenceOperators convert a function to a sequence. So does Len, whose result no EXCEPT changes.
 var sequenceOperators = []string{
-	"Head", "Tail", "Append", `\o`, "SubSeq", "SelectSeq", "Len", "SortSeq",
+	"Head", "Tail", "Append", `\o`, "SubSeq", "SelectSeq", "SortSeq",
 }
 
 // Run is what a run of TLC has evaluated.

@@ -55,12 +55,13 @@ func TestAFalseSymmetryOrViewHidesNoViolation(t *testing.T) {
 func TestAViolationThatADefectOfTLCCanCauseIsUndecided(t *testing.T) {
 	t.Parallel()
 	expectReports(t, map[string]report{
-		"finish --cfg CorrectFinish": {cli.StatusUndecided, "2  Finish(a)", ""},
-		"finish --cfg Promised":      {cli.StatusUndecided, "excludes TLC's run", ""},
-		"finish --cfg Both":          {cli.StatusFailed, "AllFinish is violated", ""},
-		"shift --cfg Shift":          {cli.StatusUndecided, "issues/1145", ""},
-		"shift --cfg Asserts":        {cli.StatusUndecided, "this error may be false", ""},
-		"shift --cfg Beside":         {cli.StatusFailed, "violation of Shifts may be false", ""},
+		"finish --cfg CorrectFinish":   {cli.StatusUndecided, "2  Finish(a)", ""},
+		"finish --cfg Promised":        {cli.StatusUndecided, "excludes TLC's run", ""},
+		"finish --cfg Both":            {cli.StatusFailed, "AllFinish is violated", ""},
+		"shift --cfg Shift":            {cli.StatusUndecided, "issues/1145", ""},
+		"shift --cfg Shift --simulate": {cli.StatusUndecided, "issues/1145", ""},
+		"shift --cfg Asserts":          {cli.StatusUndecided, "this error may be false", ""},
+		"shift --cfg Beside":           {cli.StatusFailed, "violation of Shifts may be false", ""},
 	})
 }
 

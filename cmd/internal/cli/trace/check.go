@@ -57,13 +57,8 @@ A folder stands for its *.jsonl, *.jsonl.gz and *.jsonl.zst files, and - for sta
 	return command
 }
 
-func (t *tool) traceConform() *cobra.Command {
-	command := &cobra.Command{
-		Use:   "conform FILE|FOLDER...",
-		Short: "validate recorded traces or states against the specification",
-		Long: cli.Long(
-			`Trace validation: check that the specification allows every recorded step. The header of
-each file selects one of two formats ('viewstamp schema' prints both).
+const conformHelp = `Trace validation: check that the specification allows every recorded step.
+The header of each file selects one of two formats ('viewstamp schema' prints both).
 
 viewstamp.states is for any implementation of the VSR paper. Each line is a replica's state
 after a handler, and the checker infers the steps. A rejection names the line, the rule and
@@ -94,7 +89,13 @@ With --each, every file is a run. The report has each cause of a rejection once,
 shortest run. --ignore NAME goes on past a known difference: it takes that definition of the
 spec as true where it is a guard.
 
-A folder stands for its *.jsonl, *.jsonl.gz and *.jsonl.zst files, and - for standard input.`,
+A folder stands for its *.jsonl, *.jsonl.gz and *.jsonl.zst files, and - for standard input.`
+
+func (t *tool) traceConform() *cobra.Command {
+	command := &cobra.Command{
+		Use:   "conform FILE|FOLDER...",
+		Short: "validate recorded traces or states against the specification",
+		Long: cli.Long(conformHelp,
 			"viewstamp trace conform recorded.states.jsonl",
 			"viewstamp sim run --seed 7 --trace run.jsonl",
 			"viewstamp trace conform --engine both run.jsonl",

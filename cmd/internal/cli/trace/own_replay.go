@@ -103,7 +103,8 @@ func (t *tool) replayOwn(command *cobra.Command, args []string, o *ownReplay, as
 			}
 		}
 		ledger := o.account(spec, tally)
-		ledger.Add(found.account(spec.Spec, unreadBeside(logs, &spec.Vocabulary, nil), o.source.Cfg, o.out))
+		unread := unreadBeside(logs, &spec.Vocabulary, nil)
+		ledger.Add(found.account(spec.Spec, unread, o.source.Cfg, o.out))
 		o.settle(&c, ledger)
 		c.Seconds = time.Since(report.Begin).Seconds()
 		report.Add(c)

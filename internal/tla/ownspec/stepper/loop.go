@@ -16,7 +16,7 @@ type Lasso struct {
 	Loop int
 }
 
-// EnterLasso numbers the states of a behaviour. loop is the state that follows the last one, from 1.
+// EnterLasso numbers the states of a behaviour. State loop, from 1, follows the last one.
 func (s *Stepper) EnterLasso(states []*term.Term, loop int) (Lasso, error) {
 	l := Lasso{Loop: loop - 1}
 	for _, state := range states {

@@ -34,7 +34,9 @@ type Cause struct {
 }
 
 // Undecided returns the cause of an undecided verdict. Runs with the same kind of reason share it.
-func Undecided(kindOfReason string) Cause { return Cause{Kind: CauseUndecided, detail: kindOfReason} }
+func Undecided(kindOfReason string) Cause {
+	return Cause{Kind: CauseUndecided, detail: kindOfReason}
+}
 
 // causeOf names what has stopped a line.
 func (s *search) causeOf(b Blocked) Cause {

@@ -14,11 +14,8 @@ import (
 // line. So each such restriction is lifted in turn, and the search runs again.
 
 // A search without a restriction may have no end. It gets this many points beyond one for each
-// line, and this much patience.
-const (
-	looserPoints   = 20_000
-	looserPatience = 5 * time.Second
-)
+// line. A shorter time limit than the user's would make the verdict depend on the machine.
+const looserPoints = 20_000
 
 // gapFactor is by how much a second search raises --gap.
 const gapFactor = 4
@@ -27,7 +24,7 @@ const gapFactor = 4
 func (s *search) looser() *search {
 	return &search{
 		validator: new(*s.validator), skew: s.skew, budget: s.total + looserPoints,
-		patience: looserPatience,
+		patience: s.options.Patience,
 	}
 }
 

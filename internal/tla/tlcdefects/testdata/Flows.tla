@@ -45,5 +45,8 @@ KeptInATuple == Rest(Listed)[1]
 KeptByOperator == ApplyListed(Rest)[1]
 KeptWithoutSequences == Apply(LAMBDA s : s[2], Patched)
 KeptBesideAPatch == Rest(Listed)[1] + Patched[1]
+KeptLength == <<Len(Patched) + 4>>[1]
+KeptBesideAField == Tail([[row |-> [i \in 1..3 |-> seven], n |-> 0] EXCEPT !.n = 1].row)[1]
+KeptAtAnIndex == Tail(<<Listed>>[Patched[1] + 1])[1]
 KeptWithoutAPatch == Tail([i \in 1..3 |-> 7])[1]
 ====

@@ -145,7 +145,8 @@ final class Lapse {
       case OPCODE_lnot:
         return isSafety(x[0], c, !isPositive, depth + 1);
       case OPCODE_implies:
-        return isSafety(x[0], c, !isPositive, depth + 1) && isSafety(x[1], c, isPositive, depth + 1);
+        return isSafety(x[0], c, !isPositive, depth + 1)
+            && isSafety(x[1], c, isPositive, depth + 1);
       case OPCODE_cl:
       case OPCODE_land:
       case OPCODE_dl:

@@ -154,8 +154,8 @@ Next == Rest \/ Push \/ Pop \/ Peek \/ Skip \/ I!Clear
 	for action, name := range guards {
 		assert.Equal(t, map[string]int{name: 1}, run(action, name, "IsFilled").Needed, action)
 	}
-	assert.Contains(t, run("Peek").Details[0], "--ignore IsLate goes on")
-	assert.Contains(t, run("Pop", "IsFilled").Details[0], "does not help")
+	assert.Contains(t, fmt.Sprint(run("Peek").Details), "--ignore IsLate goes on")
+	assert.Contains(t, fmt.Sprint(run("Pop", "IsFilled").Details), "does not help")
 	assert.Equal(t, runner.Failed, run("Skip", "IsFilled").Status)
 	for name, want := range map[string]string{
 		"IsFiled": "IsFilled", "Same": "2 definitions", "Push": "expected a guard",

@@ -26,7 +26,8 @@ type clientOrder struct {
 	// ranks has a number for each tied operation. Of two operations of one client, the one with the
 	// lower rank came first. Equal ranks mean that the order is unknown.
 	ranks map[identity]int
-	// timeouts has the operations that their client has given up, and that have no rank for that reason.
+	// timeouts has the operations that their client has given up, and that have no rank for that
+	// reason.
 	timeouts map[identity]bool
 	// partial is set if a limit kept a check from covering the ties of several clients together.
 	partial atomic.Bool
@@ -95,8 +96,8 @@ func orderWithinClient(operations []*Operation) func(a, b *Operation) int {
 	return byInterval
 }
 
-// splitTimeouts sets apart the operations of one client that end after the last call of the history,
-// although the client has gone on without them. Such an overlap does not show that several
+// splitTimeouts sets apart the operations of one client that end after the last call of the
+// history, although the client has gone on without them. Such an overlap does not show that several
 // goroutines share the client's number.
 func splitTimeouts(operations []*Operation, lastCall int64) (others, timeouts []*Operation) {
 	slices.SortStableFunc(operations, byInterval)

@@ -23,6 +23,15 @@ type raceCase struct {
 	name string
 	object
 	workload
+	// isNondeterministic chooses the model that keeps both outcomes of a timeout.
+	isNondeterministic bool
+}
+
+func (c raceCase) model() porcupine.Model {
+	if c.isNondeterministic {
+		return c.nondeterministic().ToModel()
+	}
+	return c.object.model()
 }
 
 func raceCases() (cases []raceCase) {
@@ -33,8 +42,12 @@ func raceCases() (cases []raceCase) {
 		{name: "account", object: account},
 		{name: "register", object: register},
 		{name: "queue", object: queue},
+		{name: "nondeterministic-account", object: account, isNondeterministic: true},
+		{name: "nondeterministic-store", object: store, isNondeterministic: true},
 	} {
 		for _, w := range []workload{
+			{clients: 2, operations: 100},
+			{clients: 4, operations: 1000},
 			{clients: 5, operations: 10_000},
 			{clients: 12, operations: 2000},
 			{clients: 24, operations: 500},
@@ -44,7 +57,7 @@ func raceCases() (cases []raceCase) {
 				for _, w.stale = range []bool{false, true} {
 					name := fmt.Sprintf("%s/clients=%d/timeouts=%d%%/faulty=%t", c.name, w.clients, percent,
 						w.stale)
-					cases = append(cases, raceCase{name, c.object, w})
+					cases = append(cases, raceCase{name, c.object, w, c.isNondeterministic})
 				}
 			}
 		}
@@ -69,7 +82,8 @@ func racePorcupine(b *testing.B, c raceCase) {
 			theirs = porcupinesVerdict(ctx, c.model(), history)
 		})
 		ourTime += withinCPUTime(b.Context(), ourLimit, func(ctx context.Context) {
-			ours = checkWith(ctx, b, c.model(), history, lin.CheckOptions{SkipWitness: true}).Verdict
+			r, _ := lin.CheckModelWith(ctx, c.model(), history, lin.CheckOptions{SkipWitness: true})
+			ours = r.Verdict
 		})
 	}
 	b.ReportMetric(0, "ns/op")
@@ -91,6 +105,7 @@ func porcupinesVerdict(
 	ctx context.Context, model porcupine.Model, history []porcupine.Operation,
 ) lin.Verdict {
 	step := model.Step
+	model.StepContext = nil
 	model.Step = func(state, input, output any) (bool, any) {
 		if ctx.Err() != nil {
 			return false, nil
@@ -118,8 +133,13 @@ func withinCPUTime(ctx context.Context, limit float64, work func(context.Context
 		}
 		cancel()
 	}()
-	work(ctx)
-	return cpu.Seconds() - before
+	// A short check is repeated, so that it shares in the cost of its garbage.
+	const shortest = 0.02
+	runs := 0.0
+	for ; runs == 0 || cpu.Seconds()-before < shortest; runs++ {
+		work(ctx)
+	}
+	return (cpu.Seconds() - before) / runs
 }
 
 // BenchmarkOwnModelByLength checks valid histories of a register. Run one length in each process to

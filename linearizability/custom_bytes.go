@@ -6,8 +6,8 @@ import (
 )
 
 // A caller's model does not say how large its states are, so a search measures some of them. It
-// counts only what a state does not share with the state before it, or with the operation. Otherwise
-// a log of n entries whose states share one array would seem to need n²/2 entries.
+// counts only what a state does not share with the state before it, or with the operation.
+// Otherwise a log of n entries whose states share one array would seem to need n²/2 entries.
 
 // gauge estimates the bytes that each further state of one search takes.
 type gauge struct {
@@ -24,7 +24,8 @@ const (
 	samplesWithinLimit = 32
 )
 
-// stateBytes estimates the memory that a search needs to keep the state to which o has led.
+// stateBytes estimates the memory that a search needs to keep the state to which o has led. It
+// also notes whether a step could change that state.
 func (s *searcher) stateBytes(from, to any, o *Operation) uint64 {
 	m, g := s.spec.machine, &s.gauge
 	if m.request == nil { // The model is built in.
@@ -33,6 +34,7 @@ func (s *searcher) stateBytes(from, to any, o *Operation) uint64 {
 		}
 		return m.bytes(to)
 	}
+	s.hasMutable = s.hasMutable || contentOf(reflect.TypeOf(to)) != flat
 	g.stored++
 	gap := g.stored - g.sampledAt
 	isDue := gap >= g.sampledAt/4 ||
@@ -76,8 +78,8 @@ type ownedValue struct {
 
 // freshBytes estimates the memory of a state that neither the previous state nor the request has.
 //
-// It walks both states level by level, and stops at a block that both reach on one level. So it does
-// not read a logger to which each state points, and which another goroutine may be using.
+// It walks both states level by level, and stops at a block that both reach on one level. So it
+// does not read a logger to which each state points, and which another goroutine may be using.
 func freshBytes(state, previous, request any) uint64 {
 	if state == nil {
 		return 0

@@ -7,16 +7,16 @@ import (
 )
 
 // Suppose that Step returns append(state, x). Two successors of one state may then share their last
-// element, so the second step changes the state that the first has returned. A search that has stored
-// that state goes wrong, and its failure proves nothing.
+// element, so the second step changes the state that the first has returned. A search that has
+// stored that state goes wrong, and its failure proves nothing.
 //
 // So the checker repeats some branchings of a failed search before it reports a violation. It walks
-// along the longest order, takes each operation that could come next, and looks whether a later step
-// changes the result of an earlier one, or their common argument.
+// along the longest order, takes each operation that could come next, and looks whether a later
+// step changes the result of an earlier one, or their common argument.
 
 const (
-	// probesSpread bounds the branchings that are repeated along the order. The last probesLast, where
-	// the search has failed, are all repeated too.
+	// probesSpread bounds the branchings that are repeated along the order. The last probesLast,
+	// where the search has failed, are all repeated too.
 	probesSpread, probesLast = 128, 32
 	// rivalsMax bounds the operations of one branching.
 	rivalsMax = 8
@@ -25,24 +25,27 @@ const (
 )
 
 // changesState returns an operation near which Step changes a state that a search stores, or nil.
-func changesState(
-	ended func() StopReason, m *machine, candidates []candidate, longest *order,
+func (o outcome) changesState(
+	ended func() StopReason, m *machine, candidates []candidate,
 ) *Operation {
+	if !o.hasMutable {
+		return nil
+	}
 	m = m.forgiving()
-	ordered := longest.effective()
+	ordered := o.deepest.effective()
 	state := m.start()
 	p := probe{ended: ended, machine: m, hasher: hasher{shared: map[uintptr]bool{}}}
 	p.noteShared(reflect.Indirect(reflect.ValueOf(state)), valueDepth)
-	var waiting []candidate // By end.
+	var waiting []candidate
+	byEnd := func(a, b candidate) int { return cmp.Compare(a.until, b.until) }
 	for i := 0; ended() == StopNone; i++ {
-		for len(candidates) > 0 && (len(waiting) == 0 || candidates[0].operation.Call <= waiting[0].until) {
-			at, _ := slices.BinarySearchFunc(waiting, candidates[0].until, func(c candidate, end int64) int {
-				return cmp.Compare(c.until, end)
-			})
+		for len(candidates) > 0 &&
+			(len(waiting) == 0 || candidates[0].operation.Call <= waiting[0].until) {
+			at, _ := slices.BinarySearchFunc(waiting, candidates[0], byEnd)
 			waiting, candidates = slices.Insert(waiting, at, candidates[0]), candidates[1:]
 		}
 		isDue := i%(len(ordered)/probesSpread+1) == 0 || len(ordered)-i <= probesLast
-		if isDue && len(waiting) > 1 {
+		if isDue && len(waiting) > 1 && contentOf(reflect.TypeOf(state)) != flat {
 			if by := p.branch(state, waiting[:min(len(waiting), rivalsMax)]); by != nil {
 				return by
 			}
@@ -77,9 +80,6 @@ func (p *probe) noteShared(v reflect.Value, depth int) {
 }
 
 func (p *probe) print(state any) uint64 {
-	if contentOf(reflect.TypeOf(state)) == flat {
-		return 0
-	}
 	return p.hasher.within(reflect.ValueOf(state), valueDepth, printedValues)
 }
 

@@ -12,7 +12,7 @@ import (
 
 // sameState is the Equal of a model that has none.
 func (h *customHistory) sameState(a, b any) bool {
-	switch contentOf(reflect.TypeOf(a)) {
+	switch contentOf(reflect.TypeOf(a)) { //nolint:exhaustive // The default is withPointers.
 	case flat:
 		return a == b
 	case withoutPointers:

@@ -6,8 +6,8 @@ import (
 )
 
 // Most histories are valid, and nearly in the order of their returns. The lazy search tries each
-// running operation in each new state, because it must be able to prove a violation. The quick search
-// comes before it, and only looks for an order. Its failure proves nothing.
+// running operation in each new state, because it must be able to prove a violation. The quick
+// search comes before it, and only looks for an order. Its failure proves nothing.
 //
 // It takes the operation that returns first. If that one is impossible, it may be a read of an
 // earlier state within its interval, and then goes there. Otherwise another running operation must
@@ -34,6 +34,8 @@ type turn struct {
 	called int32
 	// tried counts the ways on that were tried from the state.
 	tried int32
+	// isBlocked is set if the operation that returns first is impossible, also in earlier states.
+	isBlocked bool
 }
 
 // quickSearch is the quick search of one partition.
@@ -56,8 +58,6 @@ type quickSearch struct {
 	takenHash uint64
 	// deadStates counts those states.
 	deadStates int
-	// hasMutable is set once a state was not flat.
-	hasMutable bool
 }
 
 // searchQuickly returns an order, or no verdict.
@@ -106,7 +106,10 @@ func (q *quickSearch) run() (state any, found bool) {
 				q.forgotten++
 			}
 		}
-		now = turn{state: next, called: now.called}
+		isBlocked := now.isBlocked && q.isUnchanged(now.state, next)
+		if now = (turn{state: next, called: now.called, isBlocked: isBlocked}); isBlocked {
+			now.tried = 1
+		}
 	}
 	return nil, false
 }
@@ -192,8 +195,9 @@ func (q *quickSearch) advance(t *turn) (next any, possible bool) {
 		case way == 0 && !possible:
 			next = t.state
 			t.at, possible = q.lookBack(t.taken)
-		case way > 0 && possible:
-			possible = !q.isUnchanged(t.state, next) && (way < running || q.enablesAnother(t.state, next))
+			t.isBlocked = !possible
+		case way >= running && possible:
+			possible = q.enablesAnother(t.state, next)
 		}
 		if possible && !q.isDead(t.taken, next) {
 			return next, true

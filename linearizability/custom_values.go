@@ -28,8 +28,9 @@ func hashOfRequest(request any) uint64 {
 	return hasher{addresses: true}.within(reflect.ValueOf(request), valueDepth, hashedValues)
 }
 
-// hasher follows no pointer by default. Suppose that each state points to one logger, which another goroutine
-// is using. DeepEqual stops at the equal addresses, and a hash that went on would be a data race.
+// hasher follows no pointer by default. Suppose that each state points to one logger, which another
+// goroutine is using. DeepEqual stops at the equal addresses, and a hash that went on would be a
+// data race.
 type hasher struct {
 	// addresses is set if the address in a pointer counts.
 	addresses bool

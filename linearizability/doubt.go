@@ -72,9 +72,9 @@ func (r *Result) compareKeys(ctx context.Context, chosen CheckOptions) {
 	}
 }
 
-// A field that a detected model ignores may be the point of the test: two puts that expect version 0
-// must not both succeed. So the pass waits until the user names the model. Other fields only record
-// where and when an operation ran.
+// A field that a detected model ignores may be the point of the test: two puts that expect version
+// 0 must not both succeed. So the pass waits until the user names the model. Other fields only
+// record where and when an operation ran.
 var (
 	// conditionWords mark a field as significant that is not among the arguments.
 	conditionWords = []string{

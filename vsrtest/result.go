@@ -266,8 +266,8 @@ func (r Result) Passed() bool {
 	return r.Failure() == nil && r.Undecided == "" && r.Coverage.Committed > 0
 }
 
-// requireComparison leaves a test undecided in which only one replica has executed each op. The rules
-// of liveness rule that out, unless they are ignored.
+// requireComparison leaves a test undecided in which only one replica has executed each op. The
+// rules of liveness rule that out, unless they are ignored.
 func (r *Result) requireComparison() {
 	if v := r.Coverage; r.Passed() && v.Compared == 0 && v.replicas > 1 {
 		r.Undecided = "agreement: no op was executed by two replicas; repair the stall that is ignored"

@@ -13,8 +13,8 @@ import (
 // may withhold a PrepareOK. But if the replica has only renamed its PrepareOK, the replay skips the
 // steps that show the bug. A repaired replica still sends that kind in other runs.
 
-// kindSeeds bounds the runs that look for a kind of message. The seeds take turns among the sorts of
-// runs, so these have each sort several times.
+// kindSeeds bounds the runs that look for a kind of message. The seeds take turns among the sorts
+// of runs, so these have each sort several times.
 const kindSeeds = 6 * runKinds
 
 // unplayed says why the replay c of a schedule shows nothing about it, or returns "".

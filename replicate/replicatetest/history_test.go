@@ -53,7 +53,7 @@ func TestAPartitionThatLeavesOutAResultFailsTheTest(t *testing.T) {
 func TestAnUnknownOutcomeNeedNotTakeEffect(t *testing.T) {
 	t.Parallel()
 	model := textModel
-	model.Step = func(state, input, output any) (bool, any) { return output == "", state }
+	model.Step = func(state, _, output any) (bool, any) { return output == "", state }
 	assert.Empty(t, checkHistory(model, unknownAppends("a", ""), &counts{}))
 }
 

@@ -4,6 +4,7 @@ import (
 	_ "embed"
 	"html/template"
 	"io"
+	"strings"
 )
 
 //go:embed failure.html
@@ -15,13 +16,14 @@ const laneWidth, rowHeight, margin = 330, 58, 50
 // WriteHTML draws the failure as a sequence diagram on one page that needs no other file.
 func (f *Failure) WriteHTML(w io.Writer) error {
 	type mark struct {
-		X, Y, FromX, FromY, Number int
-		Input, State, Sends, Class string
+		X, Y, FromX, FromY, Number, Replica int
+		Input, State, Sends, Class          string
 	}
 	page := struct {
 		*Failure
 		Width, Height int
 		Lanes, Marks  []mark
+		Later         []mark
 	}{
 		Failure: f, Width: margin + f.Schedule.Replicas*laneWidth,
 		Height: margin + (len(f.Events)+1)*rowHeight,
@@ -43,6 +45,14 @@ func (f *Failure) WriteHTML(w io.Writer) error {
 			m.Class += " broken"
 		}
 		page.Marks = append(page.Marks, m)
+	}
+	for i, e := range f.Afterwards {
+		input, _, _ := strings.Cut(e.Step.String(), " (step")
+		m := mark{Replica: e.Step.Replica, Input: input, State: e.State.String(), Sends: e.output()}
+		if i < len(f.later) {
+			m.Number = f.later[i]
+		}
+		page.Later = append(page.Later, m)
 	}
 	return template.Must(template.New("failure").Parse(pageText)).Execute(w, page)
 }

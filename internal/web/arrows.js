@@ -13,6 +13,7 @@
  * @property {number} primary that of the view, or -1 if it has none
  * @property {string} status
  * @property {(op: string) => boolean} holds whether the replica has that body after the step
+ * @property {(op: string) => boolean} acknowledges whether storing that op has sent a PrepareOK
  */
 /**
  * @typedef {object} Arrow
@@ -79,6 +80,7 @@ export function impliedArrows(steps, recorded) {
     if (
       /^(Receive|Repair)Prepare$/.test(s.action) &&
       s.replica !== primary &&
+      s.acknowledges(s.args.op) &&
       !known.has(`${s.number} ${primary} PrepareOK`)
     ) {
       waiting.set(opKey(s), [

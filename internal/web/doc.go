@@ -17,7 +17,7 @@
 // # Links
 //
 // A session's link ends in &at=STEP. Without that end, the page reports an incomplete link and
-// shows the commands before the cut. A session that violates an invariant is saved as
+// offers the commands before the cut. A session that violates an invariant is saved as
 // twin_session.txt.
 //
 // # Tools
@@ -58,7 +58,7 @@
 //   - viewstamp trace show --html FILE marks the step that the header says must be refused. Its
 //     step numbers are those of trace show.
 //   - viewstamp check --html FILE marks the state that violates the property, and the first step
-//     that only the mutant allows; modules Core and VSR only. Its step numbers are the states of
+//     that the correct model refuses; modules Core and VSR only. Its step numbers are the states of
 //     the printed counterexample; the initial state is 1 and has no row. For Core it also marks the
 //     messages of those two steps. With --spec, the first state has a row, the mark names the false
 //     part of the property, and a loop is shaded. Package explain writes that page's data.

@@ -82,6 +82,13 @@ let playing = false,
 let pending = Promise.resolve(),
   waiting = 0;
 let addressTimer = 0;
+/** Set while the page opens an address, for which the browser has its entry in the history. */
+let followsAddress = false;
+/**
+ * The steps from before a change of the defect, which that defect may not allow to their end.
+ * @type {{commands: string[], at: number} | undefined}
+ */
+let script;
 /** A lesson shows the controls that change the cluster only on request. */
 let allControls = false;
 
@@ -100,12 +107,16 @@ function notify(text) {
   byId("notice").hidden = !text;
 }
 
-/** Puts the session into the address. "at" comes last, so a link without it was cut off. */
+/** The session as an address. "at" comes last, so a link without it was cut off. */
+function hashOf() {
+  const query = new URLSearchParams(lesson ? { lesson } : { steps: commandsOf(frames).join(";") });
+  return `#${query}&at=${at}`;
+}
+
 function writeAddress() {
   clearTimeout(addressTimer);
   addressTimer = 0;
-  const query = new URLSearchParams(lesson ? { lesson } : { steps: commandsOf(frames).join(";") });
-  history.replaceState(null, "", `#${query}&at=${at}`);
+  history.replaceState(null, "", hashOf());
 }
 
 /** @type {(text: string) => void} */
@@ -132,29 +143,39 @@ function enqueue(task) {
 }
 
 /**
- * Replaces the session. A scenario with an error is shown as far as it runs.
- * @type {(text: string, step: number, name?: string) => Promise<void>}
+ * Replaces the session. The old one stays in the browser's history, so Back returns to it.
+ * @type {(next: Frame[], step: number, name?: string) => void}
  */
-async function load(text, step, name = "") {
-  const answer = await engine({ text });
-  if (answer.frames) {
-    [frames, lesson, left] = [answer.frames, name, { lesson: "", at: 0 }];
-    setPlaying(false);
-    show(step);
-    writeAddress();
-  }
-  if (answer.error) {
-    throw new Error(
-      `The scenario ${answer.frames ? "stops early" : "cannot be run"}: ${answer.error}`,
-    );
-  }
+function replace(next, step, name = "") {
+  const old = frames.length > 0 && !followsAddress ? hashOf() : "";
+  if (old) writeAddress();
+  [frames, lesson, left, script] = [next, name, { lesson: "", at: 0 }, undefined];
+  setPlaying(false);
+  show(step);
+  if (old && old !== hashOf()) history.pushState(null, "", hashOf());
+  writeAddress();
 }
 
-/** @type {(name: string, step?: number) => Promise<void>} */
-async function loadLesson(name, step = 0) {
+/**
+ * Shows a scenario. If it has a flaw or an error, the part that runs replaces a session only if
+ * the user agrees.
+ * @type {(text: string, step: number, more?: {name?: string, flaw?: string}) => Promise<void>}
+ */
+async function load(text, step, { name = "", flaw = "" } = {}) {
+  const answer = await engine({ text });
+  const how = answer.frames ? "stops early" : "cannot be run",
+    problem = flaw || (answer.error && `The scenario ${how}: ${answer.error}`);
+  const question = `${problem}\n\nReplace this session by the part that can be played?`;
+  if (answer.frames && (!problem || frames.length === 0 || confirm(question)))
+    replace(answer.frames, step, name);
+  if (problem) throw new Error(problem);
+}
+
+/** @type {(name: string, step?: number, flaw?: string) => Promise<void>} */
+async function loadLesson(name, step = 0, flaw = "") {
   if (!Object.hasOwn(site.lessons, name))
     throw new Error("This link is incomplete or names no lesson. Choose one above.");
-  await load(site.lessons[name], step, name);
+  await load(site.lessons[name], step, { name, flaw });
 }
 
 /**
@@ -167,19 +188,24 @@ const withLevel = (command) =>
 
 /** Opens what an address names, or else the first lesson. @type {(address: string) => Promise<void>} */
 async function loadAddress(address) {
-  const query = new URLSearchParams(new URL(address).hash.slice(1)),
-    steps = query.get("steps")?.split(";").map(withLevel);
-  const step = Math.trunc(Number(query.get("at"))) || 0;
+  const { hash } = new URL(address),
+    query = new URLSearchParams(hash.slice(1));
+  const steps = query.get("steps")?.split(";").map(withLevel),
+    end = query.get("at") ?? "",
+    step = parseInt(end, 10) || 0;
+  const flaw = /^\d*$/.test(end) ? "" : "This link is damaged: it must end in a step's number.";
+  followsAddress = true;
   try {
-    if (steps && !query.get("at")) {
+    if (steps && !end) {
       const whole = steps.slice(0, -1).filter(Boolean); // The last command may be cut.
-      if (whole.length > 0) await load(scenarioOf(whole), Infinity);
-      throw new Error("This link is incomplete: its end is cut off. Copy the whole link again.");
-    }
-    if (steps) await load(scenarioOf(steps.filter(Boolean)), step);
-    else await loadLesson(query.get("lesson") ?? lessonNames()[0], step);
+      const cut = "This link is incomplete: its end is cut off. Copy the whole link again.";
+      await load(scenarioOf(whole), Infinity, { flaw: cut });
+    } else if (steps) await load(scenarioOf(steps.filter(Boolean)), step, { flaw });
+    else await loadLesson(query.get("lesson") ?? (hash ? "" : lessonNames()[0]), step, flaw);
   } finally {
     if (frames.length === 0) await loadLesson(lessonNames()[0]);
+    followsAddress = false;
+    writeAddress();
   }
 }
 
@@ -194,7 +220,7 @@ async function act(command) {
   if (!answer.frames)
     throw new Error("A replica has stopped on a failed assertion. Go back a step.");
   if (lesson) left = { lesson, at };
-  [frames, lesson] = [[...past, ...answer.frames], ""];
+  [frames, lesson, script] = [[...past, ...answer.frames], "", undefined];
   show(at + 1);
 }
 
@@ -546,22 +572,38 @@ function show(step) {
   byId("count").textContent = `${at} / ${frames.length - 1}`;
 }
 
-/** Starts free play with the chosen size and defect. @type {(commands: string[]) => Promise<void>} */
-function loadFree(commands) {
-  const mutant = control("mutant").value,
-    rest = frames[0].command.replace(/ (mutant|replicas)=\S*/g, "");
-  const start = `${commands.length > 0 ? rest : "cluster server stepwise"} replicas=${control("size").value}`;
-  return load(
-    scenarioOf([start + (mutant && ` mutant=${mutant}`), ...commands]),
-    commands.length > 0 ? at : 0,
-  );
+/** The first command with the chosen size and defect. @type {(cluster: string) => string} */
+function startOf(cluster) {
+  const mutant = control("mutant").value;
+  const rest = cluster.replace(/ (mutant|replicas)=\S*/g, "");
+  return `${rest} replicas=${control("size").value}${mutant && ` mutant=${mutant}`}`;
+}
+
+/** Starts free play. */
+const loadFree = () => load(scenarioOf([startOf("cluster server stepwise")]), 0);
+
+/** Repeats the session with the chosen defect, as far as that defect allows. */
+async function changeDefect() {
+  const whole = script ?? { commands: frames.slice(1).map((f) => f.command), at };
+  const commands = commandsOf(whole.commands.map((command) => ({ command })));
+  const answer = await engine({ text: scenarioOf([startOf(frames[0].command), ...commands]) });
+  if (!answer.frames) {
+    show(at);
+    throw new Error(`The scenario cannot be run: ${answer.error}`);
+  }
+  replace(answer.frames, whole.at);
+  const lacks = whole.commands.length + 1 - frames.length;
+  if (lacks > 0) {
+    script = whole;
+    notify(`The run now ends ${lacks} steps earlier. They return if you change the defect back.`);
+  }
 }
 
 /** @type {(name: string) => Promise<void>} */
 function choose(name) {
   if (name) return loadLesson(name);
   control("mutant").value = "";
-  return loadFree([]);
+  return loadFree();
 }
 
 function share() {
@@ -604,9 +646,23 @@ async function open() {
   const text = await file?.slice(0, BYTES_MAX + 1).text();
   control("file").value = "";
   if (text === undefined) return;
-  if (text.includes("\0") || !/^(cluster\b|----)/m.test(text))
-    throw new Error(`${file?.name} is not a scenario. Open a text file such as Save writes.`);
-  await load(text, Infinity);
+  const first = text.split("\n").find((line) => !/^\s*(#|$)/.test(line)) ?? "";
+  if (text.includes("\0") || !/^\s*cluster(\s|$)/.test(first) || !/^----/m.test(text)) {
+    throw new Error(
+      `${file?.name} is not a scenario of one cluster. Open a text file such as Save writes.`,
+    );
+  }
+  await load(text, Infinity, { flaw: (await isCutOff(text)) ? `${file?.name} is cut off.` : "" });
+}
+
+/**
+ * Whether a saved file ends within the output of a command. Such a file plays without an error.
+ * @type {(text: string) => Promise<boolean>}
+ */
+async function isCutOff(text) {
+  const plain = text.replaceAll("\r\n", "\n").trimEnd();
+  const { file = "" } = await engine({ text, from: BYTES_MAX, save: true });
+  return plain.split("\n----").length > 2 && file.startsWith(plain) && file.trimEnd() !== plain;
 }
 
 /** What the controls do, by their ids. @type {Record<string, () => unknown>} */
@@ -634,7 +690,7 @@ const clicks = {
   request: () => act(requestCommand(frames[at])),
   next: () => choose(byId("next").dataset.lesson ?? ""),
   return: () => loadLesson(left.lesson, left.at),
-  reset: () => loadFree([]),
+  reset: () => loadFree(),
   more: () => {
     allControls = true;
     show(at);
@@ -701,10 +757,10 @@ function listen() {
   );
   onChange("size", (size) =>
     frames.length === 1 || confirm(`Discard this session, and start again with ${size} replicas?`)
-      ? loadFree([])
+      ? loadFree()
       : show(at),
   );
-  onChange("mutant", () => loadFree(commandsOf(frames.slice(1))));
+  onChange("mutant", changeDefect);
   onChange("file", open);
   window.addEventListener("hashchange", (event) => enqueue(() => loadAddress(event.newURL)));
 }

@@ -3,12 +3,29 @@
 /** @typedef {{replica: number, action: string, args: Record<string, string>}} Action */
 /** @typedef {{text: string, topic: string}} Sentence */
 
+/**
+ * A mutant breaks the very rule that an action's name suggests, and a correct replica may hold a
+ * message back. So a sentence names a message or a quorum only if these facts show it.
+ * @typedef {object} Facts What a page knows of a step, and of the cluster after it.
+ * @property {number} view the replica's
+ * @property {number} primary that of the view
+ * @property {number} quorum the size of a majority
+ * @property {boolean} recovers whether the replica is in status recovering
+ * @property {(kind: string, op?: string) => boolean | undefined} sent whether the replica has sent
+ *   such a message in this step, or undefined if the page cannot tell
+ * @property {(op: string) => boolean} shows whether the page draws that op as stored at the replica
+ * @property {(op: string) => number[] | undefined} holders the replicas that have stored that op,
+ *   or undefined if the page may not know them all
+ * @property {() => number} entered how many replicas are known to have reached the view
+ * @property {string} [message] what the replica received, if that is known
+ */
+
 /** @type {Record<string, string>} */
 const ADMISSIONS = {
   next: "accepts OP as the next op of its log",
   fill: "accepts the missing body of OP",
   gap: "does not store OP, because it believes that earlier ops are missing",
-  duplicate: "already has OP, so it only acknowledges it again",
+  duplicate: "already has OP",
   storing: "is already storing OP",
   conflict: "refuses OP, because its log has another request there",
   old_view: "ignores OP, which comes from an older view",
@@ -35,50 +52,100 @@ const REFUSALS = {
 /** @type {(table: Record<string, string>, key: string) => string | undefined} */
 const lookUp = (table, key) => (Object.hasOwn(table, key) ? table[key] : undefined);
 
-/** "{0,2}" as "r0 and r2". @type {(set: string) => string} */
-const members = (set) =>
-  new Intl.ListFormat("en").format((set.match(/\d+/g) ?? []).map((r) => `r${r}`));
+/** [0, 2] as "r0 and r2". @type {(replicas: (number | string)[]) => string} */
+const listed = (replicas) => new Intl.ListFormat("en").format(replicas.map((r) => `r${r}`));
 
 /**
- * @param {Action} e
- * @param {number} view the replica's view after the action
- * @param {number} leader the primary of that view
- * @param {string} [message] what the replica received, if that is known
- * @returns {Sentence}
+ * Chooses words by whether a step has sent a message. It has none if that is unknown.
+ * @type {(sent: boolean | undefined, yes: string, no?: string) => string}
  */
-export function sentenceOf(e, view, leader, message) {
-  const { args } = e,
-    r = `r${e.replica}`,
+const ifSent = (sent, yes, no = "") => (sent === undefined ? "" : sent ? yes : no);
+
+/** @type {(r: string, op: string, facts: Facts) => string} */
+function commitText(r, op, { holders, quorum }) {
+  const stored = holders(op);
+  if (!stored) return `${r} commits op ${op}.`;
+  if (stored.length >= quorum) return `A quorum has stored op ${op}, so ${r} commits it.`;
+  const who =
+    stored.length === 0 ? "no replica has" : `only ${listed(stored)} ${stored.length > 1 ? "have" : "has"}`;
+  return `${r} commits op ${op}, although ${who} stored it, which is fewer than a majority.`;
+}
+
+/** @type {(e: Action, facts: Facts) => Record<string, string>} */
+function normalTexts({ replica, args }, facts) {
+  const { sent, shows, message } = facts;
+  const r = `r${replica}`,
     op = args.op ? `op ${args.op}` : "an op";
-  const primary = `r${leader}`,
-    leads = r === primary;
-  const cause = Number(args.epoch) > 0 ? `enters epoch ${args.epoch} or times out,` : "times out";
-  const role = args.voters && !args.voters.includes(`${e.replica}`) ? "learner" : "backup";
-  /** @type {Record<string, string>} */
-  const texts = {
-    ClientRequest: `${r} numbers ${message ?? "a request"} as ${op} and sends it to the backups in a Prepare.`,
-    PrimaryStore: `${r} has stored its own copy of ${op}, which it sent earlier.`,
-    ReceivePrepare: `${r} stores ${op} and acknowledges it with PrepareOK.`,
-    PrimaryCommit: `A quorum has stored ${op}, so ${r} commits it.`,
+  const acknowledged = sent("PrepareOK", args.op),
+    reply = ifSent(sent("Reply", args.op), " and replies to the client");
+  const admission = (lookUp(ADMISSIONS, args.class) ?? "classifies OP").replace("OP", () => op);
+  return {
+    ClientRequest:
+      `${r} numbers ${message ?? "a request"} as ${op}` +
+      `${ifSent(sent("Prepare", args.op), " and sends it to the backups in a Prepare")}.`,
+    PrimaryStore: shows(args.op)
+      ? `${r} has stored its own copy of ${op}.`
+      : `${r} finishes a write of ${op}.`,
+    ReceivePrepare:
+      `${r} ${shows(args.op) ? "stores" : "receives"} ${op}` +
+      `${ifSent(acknowledged, " and acknowledges it with PrepareOK", ", but does not acknowledge it yet")}.`,
+    PrimaryCommit: args.op ? commitText(r, args.op, facts) : `${r} commits an op.`,
     ReceiveCommit: `${r} learns that the log is committed up to op ${args.commit ?? 0}.`,
-    WalkExecute: `${r} executes ${op}${leads ? " and replies to the client" : ""}.`,
-    PipelineExecute: `${r} executes ${op} from its pipeline and replies to the client.`,
+    WalkExecute: `${r} executes ${op}${reply}.`,
+    PipelineExecute: `${r} executes ${op} from its pipeline${reply}.`,
     StallTruncate: `${r} takes its waiting commit walk for a fault, and deletes ${op} from its log.`,
-    RepairPrepare: `${r} receives the missing body of ${op} and stores it.`,
-    StartViewChange: `${r} ${cause} and asks for view ${view} with StartViewChange.`,
-    ReceiveStartViewChange: `${r} hears of view ${view}, leaves its old view and tells the others.`,
+    RepairPrepare: shows(args.op)
+      ? `${r} receives the missing body of ${op} and stores it.`
+      : `${r} receives a body for ${op}, which its present log does not show.`,
+    Admit: `${r} ${admission}${ifSent(args.class === "duplicate" && acknowledged, ", and acknowledges it again")}.`,
+    Acknowledge: `${r} sends a PrepareOK for ${op}.`,
+  };
+}
+
+/** @type {(e: Action, facts: Facts) => Record<string, string>} */
+function viewTexts({ replica, args }, { view, primary, quorum, recovers, sent, entered }) {
+  const r = `r${replica}`,
+    announced = sent("StartViewChange");
+  const cause = Number(args.epoch) > 0 ? `enters epoch ${args.epoch} or times out,` : "times out";
+  const role = args.voters && !args.voters.includes(`${replica}`) ? "learner" : "backup";
+  const voters = listed(args.quorum?.match(/\d+/g) ?? []);
+  const vote =
+    replica === primary
+      ? ": it counts its own log"
+      : ifSent(sent("DoViewChange"), `: it sends its log to r${primary} in a DoViewChange`);
+  return {
+    StartViewChange:
+      `${r} ${cause} and ` +
+      (announced ? `asks for view ${view} with StartViewChange.` : `enters view ${view}.`),
+    ReceiveStartViewChange:
+      `${r} hears of view ${view} and leaves its old view.` +
+      ifSent(announced, " It tells the others.", " It tells no other replica."),
     SendDoViewChange:
-      `A quorum has left the old view, so ${r} votes in view ${view}: it ` +
-      (leads ? "counts its own log." : `sends its log to ${primary} in a DoViewChange.`),
-    MergeVotes:
-      `${r} chooses the log of view ${view} from the votes of ` +
-      `${members(args.quorum ?? "") || "a quorum"}.`,
-    BecomePrimary: `${r} becomes the primary of view ${view} and sends its log in a StartView.`,
-    ReceiveStartView: `${r} adopts the log of view ${view} and becomes a ${role} of ${primary}.`,
-    Restart: `${r} restarts in view ${view} with the log on its disk, and must recover.`,
+      `${entered() >= quorum ? "A quorum has left the old view, so " : ""}` +
+      `${r} votes in view ${view}${vote}.`,
+    MergeVotes: `${r} chooses the log of view ${view}${voters && ` from the votes of ${voters}`}.`,
+    BecomePrimary:
+      `${r} becomes the primary of view ${view}` +
+      `${ifSent(sent("StartView"), " and sends its log in a StartView")}.`,
+    ReceiveStartView: `${r} adopts the log of view ${view} and becomes a ${role} of r${primary}.`,
+    Restart:
+      `${r} restarts in view ${view} with the log on its disk` +
+      `${recovers ? ", and must recover" : ""}.`,
     AnswerProbe: `${r} answers the probe${args.to ? ` of r${args.to}` : ""} with its log.`,
     Recover: `${r} adopts the log that answers its probe, and is a ${role} of view ${view} again.`,
-    Admit: `${r} ${(lookUp(ADMISSIONS, args.class) ?? "classifies OP").replace("OP", () => op)}.`,
+  };
+}
+
+/** @type {(e: Action, facts: Facts) => Sentence} */
+export function sentenceOf(e, facts) {
+  const { args } = e,
+    { view, message } = facts;
+  const r = `r${e.replica}`,
+    op = args.op ? `op ${args.op}` : "an op";
+  /** @type {Record<string, string>} */
+  const texts = {
+    ...normalTexts(e, facts),
+    ...viewTexts(e, facts),
     Refuse: `${r} ignores ${message ?? "a message"}: ${lookUp(REFUSALS, args.reason) ?? args.reason ?? "no reason"}.`,
     Read: `${r} answers a read.`,
     TakeCheckpoint: `${r} takes a checkpoint at ${op}.`,
@@ -91,14 +158,13 @@ export function sentenceOf(e, view, leader, message) {
     Create: `${r} boots for the first time, with an empty log.`,
     BeginAppend: `${r} begins to write ${op}.`,
     DropAppends: `${r} has no space, and gives up the ops that it was writing.`,
-    Acknowledge: `${r} sends a PrepareOK for ${op}.`,
     BeginExecute: `${r} gives ${op} to its state machine.`,
     BeginFill: `${r} begins to write the missing body of ${op}.`,
     RefuseFill: `${r} has no space for the body of ${op}.`,
     BeginViewChange: `${r} begins to write view ${args.view} to its disk.`,
     BeginSeal: `${r} asks those that have announced view ${view} whether they are still in it.`,
     ConfirmSeal: `${r} answers that it is still in view ${view}.`,
-    Seal: `A quorum has answered, so ${r} seals view ${view}. The replicas may now vote.`,
+    Seal: `${r} seals view ${view}. The replicas may now vote.`,
     Abstain: `${r} has lost its disk, and sends a blank vote for view ${args.view}.`,
     BeginLead: `${r} begins to write the log that it has chosen for view ${view}.`,
     BeginAdopt: `${r} accepts a StartView of view ${args.view ?? 0}, and begins to write its log.`,

@@ -65,7 +65,7 @@ export async function startEngine(kind) {
 
 /**
  * The commands that repeat these frames, with runs of single steps joined.
- * @type {(frames: Frame[]) => string[]}
+ * @type {(frames: {command: string}[]) => string[]}
  */
 export function commandsOf(frames) {
   /** @type {string[]} */
@@ -158,7 +158,7 @@ function timerSentence(r, sent) {
         "PreVote",
       );
     case "request_start_view":
-      return say(`${r} sends a probe that asks the primary for its log.`, "AnswerProbe");
+      return say(`${r} sends a probe that asks the primary for its log.`, "Probe");
     case "start_view_change":
     case "do_view_change":
       return say(
@@ -196,9 +196,12 @@ function receiptSentence(m, sent) {
     case "commit":
       return say(`${r} hears the heartbeat of ${from}, and restarts its timeout.`, "ReceiveCommit");
     case "start_view_change":
+      if (m.seal === "question" && !sent)
+        return say(`${r} does not answer the question of ${from} about view ${m.view}.`, "Seal");
       if (m.seal) return say(`${r} ${SEAL_RECEIPTS[m.seal].replace("FROM", from)}`, "Seal");
       return say(`${r} notes that ${from} wants view ${m.view} too.`, "ReceiveStartViewChange");
     case "pre_vote":
+      if (!m.granted && !sent) return say(`${r} does not grant the PreVote of ${from}.`, "PreVote");
       return say(
         m.granted
           ? `${r} counts the grant of ${from}, but has no quorum for a view change yet.`
@@ -206,13 +209,13 @@ function receiptSentence(m, sent) {
         "PreVote",
       );
     case "do_view_change":
-      return say(`${r} receives the vote of ${from} for view ${m.view}.`, "MergeVotes");
+      return say(`${r} receives the vote of ${from} for view ${m.view}.`, "ReceiveVote");
     case "request_prepares":
       return say(
         sent
           ? `${r} sends ${from} the ops that it asked for.`
-          : `${r} has none of the ops that ${from} asked for.`,
-        "RepairPrepare",
+          : `${r} sends none of the ops that ${from} asked for.`,
+        "ServeRepair",
       );
     default:
       return say(`${r} receives ${nameOf(m.kind)} from ${from}.`);
@@ -296,6 +299,53 @@ function repeatedReply(f, e, before) {
   );
 }
 
+/** The messages that a step has put in flight. @type {(f: Frame, before?: Frame) => Message[]} */
+const freshIn = (f, before) =>
+  f.flight.filter((p) => !before?.flight.some((old) => old.id === p.id));
+
+/** @type {(s: Replica, op: string) => {request: number, body: string} | undefined} */
+const entryAt = (s, op) => s.log[Number(op) - s.base - 1];
+
+/** @type {(f: Frame, replica: number, before?: Frame) => import("./sentences.js").Facts} */
+function factsOf(f, replica, before) {
+  const own = f.replicas[replica],
+    n = f.replicas.length;
+  const sent = [...freshIn(f, before), ...(f.replies ?? [])].filter((m) => m.from === replica);
+  // A command such as "settle" also delivers what it sends.
+  const isOneStep = /^(step|receive|request|timeout|restart)\b/.test(f.command);
+  return {
+    view: own.view,
+    primary: own.view % n,
+    quorum: Math.floor(n / 2) + 1,
+    recovers: own.status === "recovering",
+    sent: (kind, op) =>
+      sent.some((m) => nameOf(m.kind) === kind && (!op || `${m.op}` === op)) ||
+      (isOneStep ? false : undefined),
+    shows: (op) => entryAt(own, op)?.body === "stored",
+    holders(op) {
+      const holds = (/** @type {Replica} */ s) =>
+        entryAt(s, op)?.body === "stored" && entryAt(s, op)?.request === entryAt(own, op)?.request;
+      const all = f.replicas.flatMap((s, r) => (holds(s) ? [r] : []));
+      return all.length > n / 2 ? all : undefined; // A replica may have lost the op since.
+    },
+    entered: () => f.replicas.filter((s) => s.view >= own.view).length,
+  };
+}
+
+/**
+ * Says why a backup has not acknowledged the op that it has just stored.
+ * @type {(f: Frame, before?: Frame) => Sentence[]}
+ */
+function withholding(f, before) {
+  const e = f.events?.find((e) => e.action === "ReceivePrepare");
+  if (!e || factsOf(f, e.replica, before).sent("PrepareOK", e.args.op) !== false) return [];
+  const { base, log } = f.replicas[e.replica],
+    gap = log.findIndex((entry) => entry.body !== "stored"),
+    op = base + gap + 1;
+  if (gap < 0 || op >= Number(e.args.op)) return [];
+  return [say(`It withholds its PrepareOK, because op ${op} is ${log[gap].body}.`, e.action)];
+}
+
 /**
  * The sentence of a step, followed by those of any further actions in it.
  * @param {Frame} f
@@ -309,14 +359,15 @@ export function sentencesOf(f, before) {
   const told = events.map(
     (e) =>
       repeatedReply(f, e, before) ??
-      sentenceOf(
-        e,
-        f.replicas[e.replica].view,
-        f.replicas[e.replica].view % f.replicas.length,
-        e.args.request ? `request ${letter(Number(e.args.request))}` : what,
-      ),
+      sentenceOf(e, {
+        ...factsOf(f, e.replica, before),
+        message: e.args.request ? `request ${letter(Number(e.args.request))}` : what,
+      }),
   );
-  const actions = told.filter((s) => s.topic !== "Admit" && s.topic !== "Refuse");
+  const actions = [
+    ...told.filter((s) => s.topic !== "Admit" && s.topic !== "Refuse"),
+    ...withholding(f, before),
+  ];
   const own = commandSentence(f);
   if (own) return [own, ...actions];
   if (isRoutine(f) && isRoutine(before)) {
@@ -324,7 +375,7 @@ export function sentencesOf(f, before) {
       "The remaining StartViewChange messages arrive or are lost. Each replica counts who has left.";
     return [say(text, "ReceiveStartViewChange")];
   }
-  const fresh = f.flight.filter((p) => !before?.flight.some((old) => old.id === p.id)),
+  const fresh = freshIn(f, before),
     sent = fresh.at(0);
   const asks = fresh.find((p) => p.kind === "request_prepares");
   if (actions.length > 0)
@@ -350,7 +401,7 @@ export function sentencesOf(f, before) {
       prepare_ok: "PrimaryCommit",
       commit: "ReceiveCommit",
       start_view_change: "ReceiveStartViewChange",
-      do_view_change: "MergeVotes",
+      do_view_change: "ReceiveVote",
       start_view: "ReceiveStartView",
       request_start_view: "AnswerProbe",
     };

@@ -32,6 +32,12 @@ type Page struct {
 	// Core is the behaviour of Core that the trace shows, or nil. The page then has its messages, and
 	// infers none. Only the project's own packages set it.
 	Core *corerun.Path `json:"-"`
+	// Changes has, for each event of a counterexample, the variables that its step has changed.
+	Changes [][]string `json:"changes,omitempty"`
+	// Sends has, for each event of a counterexample of VSR, the kinds of the messages that its step
+	// has added to the network. Without it, the page names only the messages that a later step
+	// receives.
+	Sends [][]string `json:"sends,omitempty"`
 }
 
 // pageData is what the page's script reads. Tuples keep it small.

@@ -1,7 +1,10 @@
 package corerun
 
 import (
+	"reflect"
+	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/viewstamp/viewstamp/internal/check/corecheck"
 	"github.com/viewstamp/viewstamp/internal/check/coremodel"
@@ -31,12 +34,25 @@ func (p Path) Objected() int {
 	return 1 + slices.IndexFunc(p.Steps, func(t Taken) bool { return t.Objection != "" })
 }
 
+// wordStart matches where the words of a Go name meet, as in "NoNonce" or "AckOKFirst".
+var wordStart = regexp.MustCompile(`([a-z])([A-Z])|([A-Z])([A-Z][a-z])`)
+
+// mutant returns the name by which "check --bug" knows the mutant of the path, or "".
+func (p Path) mutant() string {
+	for field, isOn := range reflect.ValueOf(p.Start.Bugs).Fields() {
+		if isOn.Bool() {
+			return strings.ToLower(wordStart.ReplaceAllString(field.Name, "${1}${3}_${2}${4}"))
+		}
+	}
+	return ""
+}
+
 // Trace returns one event for each step, with the names that a server's trace has. It is for
 // drawing, and lacks the choices that a validator needs.
 func (p Path) Trace() *traces.Trace {
 	t := &traces.Trace{Header: traces.Header{
 		Format: traces.Format, Version: traces.VersionEpochs, Source: traces.SourceModel,
-		Replicas: p.Start.VotersOf(0).Count(),
+		Replicas: p.Start.VotersOf(0).Count(), Mutant: p.mutant(),
 	}}
 	for i := range p.Steps {
 		step, before := &p.Steps[i], p.before(i)

@@ -333,7 +333,73 @@ for (const [build, serve] of Object.entries({
       assert.match(page.url(), /level%3D4/);
     });
 
+    it("keeps a session over a damaged file or link, and returns to it with Back", async () => {
+      await select("#lesson", "");
+      for (const name of ["Send request", "Step", "Step"]) await press(name);
+      const [download] = await Promise.all([page.waitForEvent("download"), press("Save")]);
+      const saved = readFileSync(await download.path(), "utf8");
+      await press("Crash r0");
+      const state = await text("main");
+      const openFile = async (content, message) => {
+        const buffer = Buffer.from(content);
+        await page.setInputFiles("#file", { name: "s.txt", mimeType: "text/plain", buffer });
+        await page.locator("#error", { hasText: message }).waitFor();
+        await idle(page);
+      };
+      const back = async () => {
+        await page.evaluate(
+          () =>
+            new Promise((resolve) => {
+              addEventListener("hashchange", resolve, { once: true });
+              history.back();
+            }),
+        );
+        await idle(page);
+        assert.equal(await text("main"), state);
+      };
+      const misspelt = saved.replace("\nrequest", "\nrequets");
+      for (const [content, message] of [
+        [misspelt, "stops early"],
+        [saved.trimEnd().slice(0, -3), "is cut off"],
+        ["Title\n-----\ncluster of notes\n", "is not a scenario"],
+      ]) {
+        await openFile(content, message); // The question is dismissed.
+        assert.equal(await text("main"), state, message);
+      }
+      for (const hash of ["lesson=1_normal_case&at=4)", "junk"]) {
+        await follow(hash);
+        assert.match(await text("#error"), /link is (damaged|incomplete)/);
+        assert.equal(await text("main"), state, hash);
+      }
+      page.once("dialog", (dialog) => dialog.accept());
+      await openFile(misspelt, "stops early");
+      assert.equal(await text("#count"), "0 / 0");
+      await back();
+      await select("#lesson", "2_view_change");
+      await back();
+      await press("Start again");
+      await back();
+    });
+
+    it("has all steps again after a defect that allows only some", async () => {
+      await select("#lesson", "");
+      await follow("lesson=5b_corruption&at=26");
+      await page.locator("#request").dispatchEvent("click");
+      await idle(page);
+      for (let i = 0; i < 20; i++) {
+        const deliver = page.locator("#flight [data-command]").first();
+        if ((await deliver.count()) > 0) await deliver.dispatchEvent("click");
+        await press("Step");
+      }
+      const state = [await text("main"), await text("#count")];
+      await select("#mutant", "nack_faulty");
+      assert.match(await text("#notice"), /steps earlier/);
+      await select("#mutant", "");
+      assert.deepEqual([await text("main"), await text("#count")], state);
+    });
+
     it("shows a bad link as text, up to the line that fails", async () => {
+      page.once("dialog", (dialog) => dialog.accept());
       await follow(
         `at=9&${new URLSearchParams({ steps: `cluster stepwise;# ${HOSTILE};request;${HOSTILE}` })}`,
       );
@@ -416,6 +482,35 @@ describe("the trace page", { skip }, () => {
     assert.equal(await count(".message.StartView.blamed"), 1);
   });
 
+  it("says what a mutant's step has done, and not what its name suggests", async () => {
+    await visit(["check", "--bug", "core_commit_quorum_minus_one"]);
+    assert.match(await text("#sentence"), /commits op 1, although .* fewer than a majority/);
+    assert.match(await text("header"), /mutant core_commit_quorum_minus_one/);
+    await visit(["check", "--bug", "core_longest_log"]);
+    assert.match(await text("#changes"), /merged = log=\[1@0 2@0\]/);
+    await visit(["check", "--bug", "join_is_silent"], "#3");
+    assert.match(await text("#sentence"), /tells no other replica/);
+    assert.match(await text("#detail .failure"), /does not take this step/);
+  });
+
+  it("has each violation that the terminal prints", async (t) => {
+    const spec = mkdtempSync(join(folder, "spec"));
+    const definitions = "Init == x = 0\nNext == x' = (x + 1) % 4\nA == x < 1\nB == x < 3";
+    writeFileSync(
+      join(spec, "Two.tla"),
+      `---- MODULE Two ----\nEXTENDS Naturals\nVARIABLE x\n${definitions}\n====\n`,
+    );
+    writeFileSync(join(spec, "Two.cfg"), "INIT Init\nNEXT Next\nINVARIANTS A B\n");
+    const file = join(folder, "two.html");
+    const check = viewstamp("check", "--spec", spec, "--html", file);
+    if (check.stdout.startsWith("skipped")) return t.skip("TLC is not available");
+    await page.goto(pathToFileURL(file).href);
+    assert.deepEqual(await texts("#detail .failure b"), [
+      "✕ A does not hold",
+      "✕ In another run: B does not hold",
+    ]);
+  });
+
   it("labels the message that loses the op in a run of VSR", async () => {
     await visit(["check", "--bug", "volatile_view"]);
     assert.ok((await texts(".label.blamed")).includes("StartView view=1 log=[]"));
@@ -473,6 +568,8 @@ describe("the trace page", { skip }, () => {
     await page.fill("#search", "op=nothing");
     await page.check("#only");
     assert.equal(await count(".event"), 0);
+    await page.press("#search", "Escape");
+    assert.ok((await count(".event")) > 0);
   });
 
   it("takes hostile text as text, and draws only what is in sight of a long trace", async () => {

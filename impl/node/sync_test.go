@@ -1,14 +1,20 @@
 package node_test
 
 import (
+	"bytes"
 	"fmt"
+	"log/slog"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/viewstamp/viewstamp/impl/inspect"
 	"github.com/viewstamp/viewstamp/impl/node"
+	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
 // syncs returns how often a process has synced its WAL.
@@ -54,4 +60,36 @@ func TestAVariableSetsSkipSync(t *testing.T) {
 		[]string{"VIEWSTAMP_STORAGE_SKIP_SYNC=true"}, nil)
 	require.NoError(t, err)
 	assert.True(t, config.Storage.SkipSync)
+}
+
+func TestASingleNodeRefusesALostEndOfItsLogAndInspectAgrees(t *testing.T) {
+	t.Parallel()
+	p := newProcesses(t, 1)
+	p.startAll()
+	c := newTester(p.clients, rootPassword)
+	require.NoError(t, c.createTopic("s", 1, "persisted"))
+	for _, message := range []string{"kept message", "gone message", "later message"} {
+		require.NoError(t, c.sendOnce("s", message))
+	}
+	p.kill(0)
+	report, err := inspect.Directory(p.dirs[0], wire.ClusterID{})
+	require.NoError(t, err)
+	require.False(t, report.Refused(), "a kill loses nothing")
+
+	name := filepath.Join(p.dirs[0], "wal", "0000000000000001.wal")
+	content, err := os.ReadFile(name)
+	require.NoError(t, err)
+	clear(content[bytes.Index(content, []byte("gone message"))&^511:])
+	require.NoError(t, os.WriteFile(name, content, 0o600))
+	config, err := node.LoadConfig(p.configs[0], nil, nil)
+	require.NoError(t, err)
+	for range 2 { // A refusal keeps the evidence.
+		_, err = node.Start(config, slog.New(slog.DiscardHandler))
+		require.ErrorContains(t, err, "has lost synced writes")
+		require.ErrorContains(t, err, "'viewstamp rebuild', which may keep everything")
+		report, err = inspect.Directory(p.dirs[0], wire.ClusterID{})
+		require.NoError(t, err)
+		assert.True(t, report.Refused())
+		assert.Contains(t, report.Log.Refused, "has lost synced writes")
+	}
 }

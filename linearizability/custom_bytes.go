@@ -34,7 +34,7 @@ func (s *searcher) stateBytes(from, to any, o *Operation) uint64 {
 		}
 		return m.bytes(to)
 	}
-	s.hasMutable = s.hasMutable || contentOf(reflect.TypeOf(to)) != flat
+	s.hasMutable = s.hasMutable || !m.isImmutable(to)
 	g.stored++
 	gap := g.stored - g.sampledAt
 	isDue := gap >= g.sampledAt/4 ||

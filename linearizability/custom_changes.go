@@ -45,7 +45,7 @@ func (o outcome) changesState(
 			waiting, candidates = slices.Insert(waiting, at, candidates[0]), candidates[1:]
 		}
 		isDue := i%(len(ordered)/probesSpread+1) == 0 || len(ordered)-i <= probesLast
-		if isDue && len(waiting) > 1 && contentOf(reflect.TypeOf(state)) != flat {
+		if isDue && len(waiting) > 1 && !m.isImmutable(state) {
 			if by := p.branch(state, waiting[:min(len(waiting), rivalsMax)]); by != nil {
 				return by
 			}
@@ -93,12 +93,12 @@ func (p *probe) branch(state any, rivals []candidate) *Operation {
 	}
 	var results []result
 	before := p.print(state)
-	for _, c := range rivals {
+	for i, c := range rivals {
 		if p.ended() != StopNone {
 			return nil
 		}
 		possible, next := p.machine.step(state, c.operation)
-		if possible && !p.machine.sameState(state, next) {
+		if possible && i < len(rivals)-1 && !p.machine.same(state, next) {
 			results = append(results, result{c.operation, next, p.print(next)})
 		}
 	}

@@ -36,6 +36,8 @@ const (
 	withPointers
 )
 
+func isFlat(value any) bool { return contentOf(reflect.TypeOf(value)) == flat }
+
 // contents caches contentOf for the types that are made of others.
 var contents sync.Map
 

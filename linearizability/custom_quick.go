@@ -1,9 +1,6 @@
 package linearizability
 
-import (
-	"reflect"
-	"slices"
-)
+import "slices"
 
 // Most histories are valid, and nearly in the order of their returns. The lazy search tries each
 // running operation in each new state, because it must be able to prove a violation. The quick
@@ -248,12 +245,18 @@ func (q *quickSearch) isDead(taken int32, state any) bool {
 		func(dead any) bool { return q.isUnchanged(dead, state) })
 }
 
-// isUnchanged compares flat states itself, because the model's Equal may ignore a part of them.
+// isUnchanged compares immutable states itself. The model's Equal may ignore a part of them, and no
+// replay would show that.
 func (q *quickSearch) isUnchanged(a, b any) bool {
-	if contentOf(reflect.TypeOf(a)) == flat {
-		return a == b
+	m := q.spec.machine
+	if !m.isImmutable(a) {
+		return m.same(a, b)
 	}
-	return q.spec.machine.same(a, b)
+	if set, is := a.([]any); is {
+		other, _ := b.([]any)
+		return slices.Equal(set, other)
+	}
+	return a == b
 }
 
 func (q *quickSearch) ask(state any, i int32) (possible bool, next any) {
@@ -261,7 +264,7 @@ func (q *quickSearch) ask(state any, i int32) (possible bool, next any) {
 		return false, nil
 	}
 	q.steps++
-	q.hasMutable = q.hasMutable || contentOf(reflect.TypeOf(state)) != flat
+	q.hasMutable = q.hasMutable || !q.spec.machine.isImmutable(state)
 	return q.spec.machine.step(state, q.operation(i))
 }
 

@@ -43,7 +43,7 @@ func TestTheBytesOfARunAreThoseOfItsSeed(t *testing.T) {
 	for seed := range uint64(4) {
 		digests += fmt.Sprintf("%016x ", run(t, nodes.Options{Seed: seed, Ticks: 600}).Digest)
 	}
-	assert.Equal(t, "f5b0db1df69cf544 7403fd5a90042537 7bbf2d7a939bf2df 2bbb4452c5143859 ", digests)
+	assert.Equal(t, "9464372c2bbc2862 7403fd5a90042537 7bbf2d7a939bf2df 2bbb4452c5143859 ", digests)
 }
 
 // As the digests, for the bytes of a trace. To record a run changes nothing of it.

@@ -10,7 +10,7 @@
  * @property {number} view the replica's
  * @property {number} primary that of the view
  * @property {number} quorum the size of a majority
- * @property {boolean} recovers whether the replica is in status recovering
+ * @property {string} status the replica's
  * @property {(kind: string, op?: string) => boolean | undefined} sent whether the replica has sent
  *   such a message in this step, or undefined if the page cannot tell
  * @property {(op: string) => boolean} shows whether the page draws that op as stored at the replica
@@ -96,14 +96,16 @@ function normalTexts({ replica, args }, facts) {
     StallTruncate: `${r} takes its waiting commit walk for a fault, and deletes ${op} from its log.`,
     RepairPrepare: shows(args.op)
       ? `${r} receives the missing body of ${op} and stores it.`
-      : `${r} receives a body for ${op}, which its present log does not show.`,
+      : facts.status === "view_change" && replica === facts.primary
+        ? `${r} receives the body of ${op} for the log that it has chosen. That log is not its own yet.`
+        : `${r} receives a body for ${op}, which its present log does not show.`,
     Admit: `${r} ${admission}${ifSent(args.class === "duplicate" && acknowledged, ", and acknowledges it again")}.`,
     Acknowledge: `${r} sends a PrepareOK for ${op}.`,
   };
 }
 
 /** @type {(e: Action, facts: Facts) => Record<string, string>} */
-function viewTexts({ replica, args }, { view, primary, quorum, recovers, sent, entered }) {
+function viewTexts({ replica, args }, { view, primary, quorum, status, sent, entered }) {
   const r = `r${replica}`,
     announced = sent("StartViewChange");
   const cause = Number(args.epoch) > 0 ? `enters epoch ${args.epoch} or times out,` : "times out";
@@ -130,7 +132,7 @@ function viewTexts({ replica, args }, { view, primary, quorum, recovers, sent, e
     ReceiveStartView: `${r} adopts the log of view ${view} and becomes a ${role} of r${primary}.`,
     Restart:
       `${r} restarts in view ${view} with the log on its disk` +
-      `${recovers ? ", and must recover" : ""}.`,
+      `${status === "recovering" ? ", and must recover" : ""}.`,
     AnswerProbe: `${r} answers the probe${args.to ? ` of r${args.to}` : ""} with its log.`,
     Recover: `${r} adopts the log that answers its probe, and is a ${role} of view ${view} again.`,
   };

@@ -317,7 +317,7 @@ function factsOf(f, replica, before) {
     view: own.view,
     primary: own.view % n,
     quorum: Math.floor(n / 2) + 1,
-    recovers: own.status === "recovering",
+    status: own.status,
     sent: (kind, op) =>
       sent.some((m) => nameOf(m.kind) === kind && (!op || `${m.op}` === op)) ||
       (isOneStep ? false : undefined),

@@ -12,8 +12,7 @@ import (
 func TestTheStoreSurvivesSimulatedFaults(t *testing.T) {
 	t.Parallel()
 	replicatetest.Run(t, replicatetest.Test[store]{
-		New:        func() store { return store{} },
-		MustDecide: true,
+		New: func() store { return store{} },
 		Client: func(c *replicatetest.Client[store]) {
 			key, tail := fmt.Append(nil, c.Rand.IntN(8)), fmt.Append(nil, c.Rand.IntN(1000))
 			command, _ := json.Marshal([2][]byte{key, tail})

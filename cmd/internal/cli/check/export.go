@@ -3,7 +3,6 @@ package check
 import (
 	"bytes"
 	"cmp"
-	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -15,9 +14,6 @@ import (
 	"github.com/viewstamp/viewstamp/cmd/viewstamp/verify"
 	"github.com/viewstamp/viewstamp/model/check"
 	"github.com/viewstamp/viewstamp/model/explore"
-	"github.com/viewstamp/viewstamp/traces"
-	"github.com/viewstamp/viewstamp/traces/conform"
-	"github.com/viewstamp/viewstamp/traces/export"
 )
 
 // outputFlags name files that check writes.
@@ -126,54 +122,11 @@ func (t *tool) export(e exports, found *check.Counterexample, told *explained) e
 	return nil
 }
 
-// writePage marks the state that violates the property, and the first step that the correct
-// protocol would not take. Steps have the numbers of the listing, where the initial state is 1.
 func (t *tool) writePage(file string, found *check.Counterexample) error {
-	if found.Core != nil {
-		return t.writeCorePage(file, found)
-	}
-	if len(found.VSR) == 0 {
-		return errors.New("--html supports only the Go models of Core and VSR; use --mermaid")
-	}
-	trace, err := verify.CounterexampleTrace(found)
+	page, trace, err := verify.CounterexamplePage(found)
 	if err != nil {
 		return err
 	}
-	page := export.Page{Offset: 1, Failures: []export.Failure{{
-		Step: len(trace.Events), Title: found.Property + " does not hold", Why: found.Reason,
-	}}}
-	if at := trace.Header.RefusedAt; at > 0 {
-		why := "Only the mutant " + trace.Header.Mutant + " allows it."
-		if r, err := conform.Trace(trace); err == nil && r.Mismatch != nil && r.Mismatch.Step == at &&
-			len(r.Mismatch.Nearest) > 0 {
-			why += "\n" + r.Mismatch.Nearest[0]
-		}
-		page.Failures = append(page.Failures, export.Failure{
-			Step: at, Title: "The correct protocol does not take this step", Why: why,
-		})
-	}
-	return t.draw(file, page, trace)
-}
-
-// writeCorePage is writePage for a counterexample of Core. It opens at the mutant's bad step.
-func (t *tool) writeCorePage(file string, found *check.Counterexample) error {
-	path := found.Core
-	trace := path.Trace()
-	trace.Header.Violates = found.Property
-	page := export.Page{Offset: 1, Core: path}
-	if at := path.Objected(); at > 0 {
-		page.Failures = append(page.Failures, export.Failure{
-			Step: at, Title: "The correct protocol does not take this step",
-			Why: "Core: " + path.Steps[at-1].Objection + ".",
-		})
-	}
-	page.Failures = append(page.Failures, export.Failure{
-		Step: len(trace.Events), Title: found.Property + " does not hold", Why: found.Reason,
-	})
-	return t.draw(file, page, trace)
-}
-
-func (t *tool) draw(file string, page export.Page, trace *traces.Trace) error {
 	var text bytes.Buffer
 	if err := page.Write(&text, trace); err != nil {
 		return err

@@ -16,7 +16,12 @@ type Page struct {
 	Failure string
 	// Rejected lists the lines of a log that cannot follow the last step.
 	Rejected []Rejection
+	// Others are the further violations that the check has found.
+	Others []Other
 }
+
+// Other is a violation in another run. The page has it as the terminal shows it.
+type Other struct{ Title, Text string }
 
 // Rejection is a line of a log that does not fit.
 type Rejection struct {
@@ -44,6 +49,9 @@ type pageStep struct {
 	// Tag replaces the number of a row that is no state.
 	Tag string `json:"tag,omitempty"`
 }
+
+// noLane is the lane of a failure that marks neither a step nor a process.
+const noLane = -2
 
 // pageData collects the data that trace.js and run.js describe.
 type pageData struct {
@@ -83,6 +91,13 @@ func (e *Explanation) WritePage(w io.Writer, p Page) error {
 	}
 	if p.Failure != "" {
 		d.fail(p.Failure, e.conclusion())
+		if e.Loop != nil {
+			d.failures[0]["lane"] = d.starvingLane()
+		}
+	}
+	for _, other := range p.Others {
+		d.fail(other.Title, []string{other.Text})
+		d.failures[len(d.failures)-1]["lane"] = noLane
 	}
 	for _, r := range p.Rejected {
 		d.reject(r)
@@ -129,6 +144,18 @@ func (d *pageData) add(s *Step, tag string) {
 	}
 	d.steps = append(d.steps, step)
 	d.events = append(d.events, []any{0, lane, caption, false, map[string]string{}})
+}
+
+// starvingLane returns the lane of the process that a failure of liveness is about, or noLane.
+func (d *pageData) starvingLane() int {
+	if d.Fault != nil && d.Fault.Temporal != nil {
+		for _, subject := range d.Fault.subjects() {
+			if lane := slices.Index(d.lanes, strings.Trim(subject.String(), `"`)); lane >= 0 {
+				return lane
+			}
+		}
+	}
+	return noLane
 }
 
 // fail marks the latest row.

@@ -82,18 +82,8 @@ func ParseGolden(file string, text []byte) (Golden, error) {
 	return golden, nil
 }
 
-// CheckCurrent returns an error that wraps [ErrStale] and says what differs, unless
-// the golden file was made for the present text of cfg's module and for cfg's
-// constants.
-func (g Golden) CheckCurrent(cfg Cfg) error {
-	g = g.withSharedHash(storedFiles())
-	if g.SpecSHA256 == SHA256(cfg.Module) { // The hash of the whole text implies the meaning.
-		return g.checkCurrent(cfg, g.SpecSHA256)
-	}
-	return g.checkCurrent(cfg, MeaningSHA256(cfg.Module))
-}
-
-// checkCurrent is CheckCurrent for a module whose text has the given hash.
+// checkCurrent returns an error that wraps [ErrStale] and says what differs, unless the golden file
+// was made for a module with the given hash and for cfg's constants.
 func (g Golden) checkCurrent(cfg Cfg, hash string) error {
 	constants, err := cfg.Config.Constants.MarshalJSON()
 	if err != nil {

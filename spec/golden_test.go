@@ -54,7 +54,7 @@ func TestGoldenIsStale(t *testing.T) {
 		t.Parallel()
 		stale := golden
 		stale.SpecSHA256 = strings.Repeat("0", 64)
-		err := stale.CheckCurrent(cfg)
+		err := stale.checkCurrent(cfg, MeaningSHA256(cfg.Module))
 		require.ErrorIs(t, err, ErrStale)
 		require.ErrorContains(t, err, "golden/ci-110.json: made for VSR of hash 000000000000, "+
 			"which is now "+short(MeaningSHA256("VSR"))+": spec changed, golden stale: run make golden")
@@ -63,7 +63,7 @@ func TestGoldenIsStale(t *testing.T) {
 		t.Parallel()
 		stale := golden
 		stale.Constants = bytes.Replace(golden.Constants, []byte("3"), []byte("5"), 1)
-		err := stale.CheckCurrent(cfg)
+		err := stale.checkCurrent(cfg, MeaningSHA256(cfg.Module))
 		require.ErrorIs(t, err, ErrStale)
 		require.ErrorContains(t, err, `constants {"N":5,`)
 	})
@@ -71,7 +71,7 @@ func TestGoldenIsStale(t *testing.T) {
 		t.Parallel()
 		stale := golden
 		stale.Module = "PartitionLog"
-		require.ErrorIs(t, stale.CheckCurrent(cfg), ErrStale)
+		require.ErrorIs(t, stale.checkCurrent(cfg, MeaningSHA256(cfg.Module)), ErrStale)
 	})
 }
 

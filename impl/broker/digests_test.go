@@ -81,7 +81,7 @@ func TestAReplicaWhoseStateDiffersHaltsAndTheOthersServe(t *testing.T) {
 			w.pass(int(3 * rebalance / tick))
 			assert.Equal(t, view, healthy.Group(firstPartition).Host().Standing().View,
 				"no view goes back to the halted replica")
-			assert.Equal(t, new(0), healthy.runtime.Report().Survives, "a halted voter does not count")
+			assert.Zero(t, healthy.runtime.Report().Survives, "a halted voter does not count")
 			assert.Contains(t, healthy.runtime.Report().Members[faulty.id].Problem, "halted")
 			faulty.boot()
 			w.pass(calmTicks)

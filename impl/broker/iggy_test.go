@@ -14,6 +14,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/broker/topicconfig"
 )
 
 // sdk behaves as Apache Iggy's SDKs do: its login has no number, and one counter numbers all of its
@@ -371,9 +372,9 @@ func TestTheMembersOfADeadNodeLeaveSoon(t *testing.T) {
 
 func TestOffsetDurabilityMakesANewTopicPersisted(t *testing.T) {
 	t.Parallel()
-	options := metadata.DefaultTopicOptions()
+	options := topicconfig.DefaultTopicOptions()
 	replicated := policyOf(options)
-	options.OffsetDurability = metadata.Persisted
+	options.OffsetDurability = topicconfig.Persisted
 	assert.Equal(t, replicated, policyOf(options), "a topic of release 42e5bda keeps its policy")
 	options.Version = 1
 	assert.NotEqual(t, replicated, policyOf(options))

@@ -32,7 +32,7 @@ func TestAHealthPingIsAnsweredAsItBegins(t *testing.T) {
 		Client: wire.ClientID{Lo: 1}, Operation: wire.OperationNonReplicated,
 		Code: uint32(protocol.CodePing), Body: []byte(members.HealthPing),
 	})
-	anonymous, to := exchange.Of(w.processes[0].Open("test")), newWaitingResponder()
+	anonymous, to := w.processes[0].Open("test").Requests(), newWaitingResponder()
 	require.Equal(t, exchange.Overlapping, anonymous.Order(frame))
 	require.Nil(t, anonymous.Fork(nil).Begin(t.Context(), frame, to))
 	assert.Zero(t, statusOfReply(t, to.reply))

@@ -15,8 +15,8 @@ import (
 // reply through a responder (package exchange). [Session.Serve] does the same with a responder that
 // waits, so the simulator tests the server's code.
 
-// requestHandle lets package node reach a session's [requests].
-type requestHandle = exchange.Handle
+// Requests returns the session in the form that a connection of the server uses.
+func (s *Session) Requests() exchange.Session { return requests{s} }
 
 // requests presents a session as an [exchange.Session].
 type requests struct{ session *Session }

@@ -25,7 +25,7 @@ func (c *client) begin() (*waitingResponder, func()) {
 		}),
 	})
 	to := newWaitingResponder()
-	return to, exchange.Of(c.Session).Begin(c.t.Context(), frame, to)
+	return to, c.Requests().Begin(c.t.Context(), frame, to)
 }
 
 func statusOfReply(t *testing.T, reply exchange.Reply) protocol.Status {
@@ -75,7 +75,7 @@ func TestBeginningASendNeverWaits(t *testing.T) {
 func TestAForkTakesOverRoutesOnlyFromTheSameLogin(t *testing.T) {
 	t.Parallel()
 	_, c := withTopic(t)
-	original := exchange.Of(c.Session)
+	original := c.Requests()
 	spare := original.Fork(nil).(requests)
 	_, err := spare.session.findRoute(t.Context(), *topic)
 	require.NoError(t, err)

@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"github.com/viewstamp/viewstamp/impl/protocol"
-	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
+	"github.com/viewstamp/viewstamp/internal/broker/topicconfig"
 )
 
 // An operator changes users, tokens and topics after they were created, and needs to know how far a
@@ -91,7 +91,7 @@ func (c *Client) UpdateTopic(
 		Name: cmp.Or(name, now.Name, topic.String()), // The cluster reports a missing topic.
 	})
 	return explainOptions(err, func() error {
-		return metadata.CheckOptions(options, slices.Concat(now.Options, now.Derived))
+		return topicconfig.CheckOptions(options, slices.Concat(now.Options, now.Derived))
 	})
 }
 
@@ -109,7 +109,7 @@ func explainOptions(err error, check func() error) error {
 		refused.Outcome.Cause = check()
 	} else if refused.Outcome.Status == protocol.StatusTooManyPartitions {
 		refused.Outcome.Cause = fmt.Errorf("expected at most %d in a topic and %d in a cluster",
-			metadata.DefaultLimits().TopicPartitions, metadata.DefaultLimits().Partitions)
+			topicconfig.TopicPartitionsMax, topicconfig.PartitionsMax)
 	}
 	return err
 }

@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"github.com/viewstamp/viewstamp/impl/protocol"
-	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
+	"github.com/viewstamp/viewstamp/internal/broker/topicconfig"
 )
 
 // Streams, topics, partitions and users are metadata, which the metadata group replicates. The
@@ -78,7 +78,7 @@ func (c *Client) CreateTopic(
 	_, err := c.metadata(ctx, protocol.CodeCreateTopic, &protocol.CreateTopic{
 		Stream: stream, Partitions: partitions, Name: name, Options: options,
 	}, &reply)
-	return reply, explainOptions(err, func() error { return metadata.CheckOptions(options, nil) })
+	return reply, explainOptions(err, func() error { return topicconfig.CheckOptions(options, nil) })
 }
 
 // Topics lists the topics of a stream. The read is linearizable.

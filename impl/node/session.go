@@ -20,7 +20,7 @@ type connection struct {
 
 func (n *Node) newConnection(remote string) connection {
 	session := n.broker.Open(remote)
-	return connection{session, &metered{node: n, session: exchange.Of(session)}}
+	return connection{session, &metered{node: n, session: session.Requests()}}
 }
 
 // Fork implements [exchange.Session].

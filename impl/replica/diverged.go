@@ -39,8 +39,9 @@ type divergence struct {
 	// unverified are replaced logs whose ops lie below the base of the present log.
 	unverified []vsr.Displaced
 	// refused is the core's count of logs that lack a committed op.
-	refused        uint64
-	halted, warned bool
+	refused uint64
+	// warned is set once the refusal of a later view's log has been logged.
+	warned bool
 	// rival is the later view whose log this replica has last refused in status normal.
 	rival rivalView
 	// differs reports that the replica is halted because its state is not that of its peers.
@@ -170,7 +171,7 @@ func (h *Host) checkDivergence(in vsr.Input) {
 		if fate == vsr.FateUnknown && start != nil && start.View == h.core.View() {
 			fate = d.FateIn(start)
 		}
-		if fate == vsr.FateUnknown && v.halted {
+		if fate == vsr.FateUnknown && h.phase.is(halted) {
 			fate = vsr.FateLost // They descend from a lost op.
 		}
 		h.recordLoss(&d, fate)
@@ -246,7 +247,7 @@ func (h *Host) HaltAsDiffering() {
 }
 
 func (h *Host) haltAsDiffering() {
-	h.divergence.differs = h.divergence.differs || !h.divergence.halted
+	h.divergence.differs = h.divergence.differs || !h.phase.is(halted)
 	h.haltWith(suffixDiffers, "the state of this replica differs from that of the other voters",
 		"Check the machine, and "+advice.ReplaceDirectory)
 }
@@ -257,10 +258,10 @@ func (h *Host) Differs() bool { return h.divergence.differs }
 
 // haltWith halts the replica, and creates the marker file with a suffix.
 func (h *Host) haltWith(suffix, cause, remedy string) {
-	if h.divergence.halted {
+	if h.phase.is(halted) {
 		return
 	}
-	h.divergence.halted = true
+	h.phase |= halted
 	name := asideName(h.config.Group, suffix)
 	if _, err := h.storage.writeAside(name, h.config.Group, nil); err != nil {
 		h.storage.breakDown(fmt.Errorf("halt diverged group %d: %w", h.config.Group, err))
@@ -270,11 +271,4 @@ func (h *Host) haltWith(suffix, cause, remedy string) {
 	}
 	h.config.Log.Error(cause+". The replica is halted and keeps its data. "+remedy,
 		"group", h.config.Group, "executed_op", h.core.Standing().CommitMin, "file", name)
-}
-
-// sendTo sends a message to another replica, unless the replica is halted or has not started.
-func (h *Host) sendTo(to wire.ReplicaID, m wire.Message) {
-	if !h.divergence.halted && h.pendingStart == nil {
-		h.network.Send(h.config.Group, to, m)
-	}
 }

@@ -7,7 +7,7 @@ package replica
 func (h *Host) Idle() bool {
 	c, f := &h.checkpoints, &h.files
 	switch {
-	case !h.core.Idle(), h.divergence.halted, h.progress.unconfirmed:
+	case !h.core.Idle(), h.phase != serving, h.progress.unconfirmed:
 		return false
 	case h.progress.corrupt, h.repair.snapshot > 0: // A repair is in progress.
 		return false
@@ -38,7 +38,7 @@ func (h *Host) Skip(ticks int) {
 	for range ticks {
 		h.tickTransfer()
 		h.tickRepair()
-		if h.progress.unconfirmed && !h.divergence.halted {
+		if h.progress.unconfirmed {
 			h.askForConfirmation()
 		}
 	}

@@ -54,7 +54,7 @@ func (h *Host) Progress() Progress {
 }
 
 // Halted is [Progress].Halted.
-func (h *Host) Halted() bool { return h.divergence.halted && h.repair.snapshot == 0 }
+func (h *Host) Halted() bool { return h.phase.is(halted) && h.repair.snapshot == 0 }
 
 // adopted records the target once a change of view or log has taken effect. A backup may have been
 // sent the log with which the view began long ago, so it also waits for a commit number.

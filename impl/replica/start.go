@@ -73,7 +73,7 @@ func (h *Host) start(boot *Boot) error {
 			return err
 		}
 	}
-	h.pendingStart = &pendingStart{job: job}
+	h.phase, h.pendingStart = h.phase|waiting, pendingStart{job: job}
 	h.beginShortage(job.snapshot.Prepare.Op)
 	h.config.Log.Warn("the disk is full; this replica waits for space to finish its last checkpoint",
 		"group", h.config.Group, "op", job.snapshot.Prepare.Op)
@@ -91,7 +91,7 @@ func (s *Storage) refer(job *checkpointJob) error {
 // tickStart gives the storage the job of a waiting boot. [NewHost] must not, because its caller
 // could not deliver the completion yet.
 func (h *Host) tickStart() {
-	if p := h.pendingStart; !p.queued {
+	if p := &h.pendingStart; !p.queued {
 		p.queued = true
 		h.storage.stateQueue.snapshot(p.job)
 	}
@@ -102,7 +102,7 @@ func (h *Host) tickStart() {
 func (h *Host) holdBack(in vsr.Input) {
 	switch in := in.(type) { //nolint:gochecksumtype // Nothing waits for the others.
 	case vsr.EnablePreVote, vsr.EnableSeals:
-		if p := h.pendingStart; !slices.Contains(p.settings, in) {
+		if p := &h.pendingStart; !slices.Contains(p.settings, in) {
 			p.settings = append(p.settings, in)
 		}
 	case vsr.ReadRequest:
@@ -117,7 +117,7 @@ func (h *Host) holdBack(in vsr.Input) {
 // resumeStart ends the wait, now that the superblock refers to the snapshot.
 func (h *Host) resumeStart() {
 	settings := h.pendingStart.settings
-	h.pendingStart = nil
+	h.phase, h.pendingStart = h.phase&^waiting, pendingStart{}
 	h.endShortage()
 	h.config.Log.Info("the last checkpoint is finished, and this replica starts",
 		"group", h.config.Group)

@@ -79,7 +79,7 @@ func (h *Host) applyAhead(read []readResult, done func()) {
 func (h *Host) applyWhileStalled() {
 	s := &h.stream
 	busy := s.applying || s.declined > 0 || h.checkpoints.inFlight > 0 || len(h.executes) > 0
-	if s.machine == nil || busy || !h.Stalled() || h.full() || h.divergence.halted {
+	if s.machine == nil || busy || !h.Stalled() || h.full() || h.phase.is(halted) {
 		return
 	}
 	var ids []wire.PrepareID

@@ -34,15 +34,23 @@ func newFounders(t *testing.T) (all [3]*founder) {
 		require.NoError(t, all[i].listener.Close())
 	}
 	for i, f := range all {
-		disk, self := memdisk.New(1), wire.ReplicaID(i)
-		f.store = memberlist.New(disk, self, members.Founders("name", addresses))
-		var err error
-		f.roster, err = roster.Open(disk, roster.Config{
-			Self: self, Boot: uint64(i) + 1, Members: f.store.Current().Nodes,
-		})
-		require.NoError(t, err)
+		f.store, f.roster = newDirectory(t, wire.ReplicaID(i), addresses)
 	}
 	return all
+}
+
+// newDirectory returns the member list and the roster of a founder on a new disk.
+func newDirectory(
+	t *testing.T, self wire.ReplicaID, founders []members.Address,
+) (*memberlist.Store, *roster.Roster) {
+	t.Helper()
+	disk := memdisk.New(1)
+	store := memberlist.New(disk, self, members.Founders("name", founders))
+	opened, err := roster.Open(disk, roster.Config{
+		Self: self, Boot: uint64(self) + 1, Members: store.Current().Nodes,
+	})
+	require.NoError(t, err)
+	return store, opened
 }
 
 func (f *founder) start(t *testing.T, self wire.ReplicaID) {

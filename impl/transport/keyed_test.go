@@ -149,3 +149,13 @@ func TestAChangedHelloCannotForcePlaintext(t *testing.T) {
 		assert.Zero(t, peers[0].Stats().Dialed, name)
 	}
 }
+
+func TestAPeerWithATooOldHandshakeIsRefused(t *testing.T) {
+	t.Parallel()
+	peers := openPeers(t, 2, func(_ int, c *transport.MeshConfig) {
+		c.Listener = &tap{Listener: c.Listener, edit: func(hello []byte) { hello[31] = 2 }}
+	})
+	_, err := transport.FetchListing(t.Context(), transport.MeshConfig{Cluster: cluster},
+		peers[1].address)
+	require.ErrorContains(t, err, "stop all nodes to upgrade them")
+}

@@ -26,8 +26,8 @@ import (
 type MeshConfig struct {
 	Cluster wire.ClusterID
 	Replica wire.ReplicaID
-	// Addresses are those that each replica listens at for the others, by replica; the own
-	// one is not dialed.
+	// Addresses are the configured ones of the founders, by replica. A link tries them beside those of
+	// the member list. They may be empty.
 	Addresses []string
 	// Listener is where the others reach this process. The mesh closes it.
 	Listener net.Listener
@@ -56,10 +56,9 @@ type MeshConfig struct {
 	Limits   MeshLimits
 	// LevelMin is the feature level that a peer must have, and LevelMax the highest of this node.
 	LevelMin, LevelMax uint8
-	// Roster, if it is set, decides which data directory may speak for a replica.
+	// Roster decides which data directory may speak for a replica.
 	Roster *roster.Roster
-	// Members, if it is set, decides who the peers are. Addresses then only adds to its addresses, and
-	// may be empty.
+	// Members decides who the peers are.
 	Members *memberlist.Store
 	// Stranger, if it is set, is called for each dialer that has the cluster's name and key, but is of
 	// another cluster (R31). It must not block.
@@ -107,7 +106,7 @@ func (l MeshLimits) withDefaults() MeshLimits {
 type Mesh struct {
 	config MeshConfig
 	self   identity
-	gate   *admission.Gate        // It is nil without MeshConfig.Members.
+	gate   *admission.Gate
 	links  []atomic.Pointer[link] // by replica; nil for this one, and for those that are no members
 	stats  meshCounters
 
@@ -125,13 +124,8 @@ type Mesh struct {
 //
 // Errors: a configuration that cannot be. The listener is left open then.
 func OpenMesh(config MeshConfig) (*Mesh, error) {
-	count := len(config.Addresses)
-	if config.Members != nil {
-		count = int(slices.Max(slices.Collect(config.Members.Current().Nodes().All))) + 1
-	}
+	count := int(slices.Max(slices.Collect(config.Members.Current().Nodes().All))) + 1
 	switch {
-	case count < 1 || count >= int(wire.NoReplica):
-		return nil, fmt.Errorf("open mesh: %d addresses, expected 1 to 254", count)
 	case int(config.Replica) >= count:
 		return nil, fmt.Errorf("open mesh: replica %d, expected 0 to %d", config.Replica, count-1)
 	case config.Listener == nil || config.Receive == nil || config.Log == nil:
@@ -146,25 +140,16 @@ func OpenMesh(config MeshConfig) (*Mesh, error) {
 		self: identity{
 			cluster: config.Cluster, replica: config.Replica, count: count, key: config.Key,
 			acceptedKey: config.AcceptedKey, levels: &levels{max: config.LevelMax},
-			hasRoster: config.Roster != nil,
 		},
-		links:    make([]atomic.Pointer[link], max(count, members.NodesMax)),
+		links:    make([]atomic.Pointer[link], members.NodesMax),
 		pending:  make(chan struct{}, config.Limits.Pending),
 		accepted: make(map[wire.ReplicaID]net.Conn),
 		dialed:   make(map[wire.ReplicaID]net.Conn),
 	}
 	m.RequireLevel(config.LevelMin)
 	m.self.levels.peers[config.Replica].Store(uint32(config.LevelMax))
-	if config.Members != nil {
-		m.gate = admission.NewGate(config.Replica, config.Members)
-		config.Members.OnChange(m.follow)
-	} else {
-		for r, address := range config.Addresses {
-			if wire.ReplicaID(r) != config.Replica {
-				m.startLink(wire.ReplicaID(r), 0, address)
-			}
-		}
-	}
+	m.gate = admission.NewGate(config.Replica, config.Members)
+	config.Members.OnChange(m.follow)
 	m.running.Go(m.listen)
 	return m, nil
 }

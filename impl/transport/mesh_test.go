@@ -17,6 +17,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/transport"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/runtime/members"
 )
 
 var cluster = wire.ClusterIDOf("mesh")
@@ -32,6 +33,8 @@ type peer struct {
 	*transport.Mesh
 	address  string
 	arrivals chan arrival
+	// config has the peer's member list and roster, for a restart.
+	config transport.MeshConfig
 }
 
 // openPeers opens n meshes that know one another; change may alter the configuration of each.
@@ -65,12 +68,19 @@ func openPeer(t *testing.T, config transport.MeshConfig) *peer {
 	if config.Receive == nil {
 		config.Receive = func(from wire.ReplicaID, m wire.Message) { p.arrivals <- arrival{from, m} }
 	}
+	if config.Members == nil {
+		var founders []members.Address
+		for _, address := range config.Addresses {
+			founders = append(founders, members.Address{Mesh: address})
+		}
+		config.Members, config.Roster = newDirectory(t, config.Replica, founders)
+	}
 	config.Log = quiet()
 	config.Limits.Retry = transport.Backoff{First: time.Millisecond, Most: 20 * time.Millisecond}
 	mesh, err := transport.OpenMesh(config)
 	require.NoError(t, err)
 	t.Cleanup(func() { _ = mesh.Close() }) // A test of its own looks at the result.
-	p.Mesh = mesh
+	p.Mesh, p.config = mesh, config
 	return p
 }
 
@@ -135,17 +145,16 @@ func TestMeshKeepsOrder(t *testing.T) {
 // A replica that comes back, at the same address, is found again.
 func TestMeshReconnects(t *testing.T) {
 	t.Parallel()
-	var configs [2]transport.MeshConfig
-	peers := openPeers(t, 2, func(i int, c *transport.MeshConfig) { configs[i] = *c })
+	peers := openPeers(t, 2, nil)
 	peers[0].await(t, 1)
 	require.NoError(t, peers[1].Close())
 	require.Eventually(t, func() bool { return !peers[0].Connected(1) }, patience, time.Millisecond)
 	assert.False(t, peers[0].Send(1, wire.Encode(commit(0, 1))))
 	assert.Equal(t, uint64(1), peers[0].Stats().Dropped[transport.DropDisconnected])
-	again := configs[1]
-	listener, err := net.Listen("tcp", configs[1].Addresses[1])
+	again := peers[1].config
+	listener, err := net.Listen("tcp", peers[1].address)
 	require.NoError(t, err)
-	again.Listener = listener
+	again.Listener, again.Receive = listener, nil
 	back := openPeer(t, again)
 	peers[0].await(t, 1)
 	require.True(t, peers[0].Send(1, wire.Encode(commit(0, 2))))
@@ -353,7 +362,6 @@ func TestWithoutAKeyADialerNeedsTheCertificateOfItsReplica(t *testing.T) {
 			MinVersion: tls.VersionTLS13,
 		}
 	})
-	peers[0].await(t, 1)
 	require.Eventually(t, func() bool { return peers[0].Stats().HandshakesFailed > 1 }, patience,
 		time.Millisecond)
 	assert.Zero(t, peers[0].Stats().Accepted)

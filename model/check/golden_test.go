@@ -2,7 +2,6 @@ package check
 
 import (
 	"os"
-	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -48,8 +47,7 @@ func TestAStaleGoldenFileFails(t *testing.T) {
 	cfg := lookup(t, "ci-110-pipeline")
 	golden, err := spec.ReadGolden(cfg)
 	require.NoError(t, err)
-	golden.SpecSHA256 = strings.Repeat("ab", 32)
-	outcome, err := compareGolden(t.Context(), cfg, golden, golden.CheckCurrent(cfg), Options{})
+	outcome, err := compareGolden(t.Context(), cfg, golden, spec.ErrStale, Options{})
 	require.NoError(t, err)
 	assert.Equal(t, Failed, outcome.Status)
 	assert.Contains(t, outcome.Reason, "spec changed, golden stale: run make golden")

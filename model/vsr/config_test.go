@@ -49,14 +49,7 @@ func TestConfigTexts(t *testing.T) {
 
 func TestEntryTexts(t *testing.T) {
 	t.Parallel()
-	e, err := ParseEntry("12.3.45")
-	require.NoError(t, err)
-	assert.Equal(t, Entry{12, 3, 45}, e)
-	assert.Equal(t, "12.3.45", e.String())
-	for _, bad := range []string{"", "1.2", "1.2.3.4", "1.-2.3", "a.b.c", "1.2.99999999999"} {
-		_, err := ParseEntry(bad)
-		assert.ErrorContains(t, err, "expected op.view.request", bad)
-	}
+	assert.Equal(t, "12.3.45", Entry{12, 3, 45}.String())
 }
 
 func drawEntry(t *rapid.T) Entry {

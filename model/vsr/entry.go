@@ -2,10 +2,8 @@ package vsr
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strconv"
-	"strings"
 
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
@@ -38,23 +36,6 @@ func (e Entry) append(dst []byte) []byte {
 	dst = strconv.AppendUint(dst, uint64(e.View), 10)
 	dst = append(dst, '.')
 	return strconv.AppendUint(dst, uint64(e.Request), 10)
-}
-
-// ParseEntry reads what [Entry.String] writes.
-func ParseEntry(text string) (Entry, error) {
-	parts := strings.Split(text, ".")
-	if len(parts) != 3 {
-		return Entry{}, fmt.Errorf("entry %q: expected op.view.request", text)
-	}
-	var numbers [3]uint32
-	for i, part := range parts {
-		n, err := strconv.ParseUint(part, 10, 32)
-		if err != nil {
-			return Entry{}, fmt.Errorf("entry %q: expected op.view.request: %w", text, err)
-		}
-		numbers[i] = uint32(n)
-	}
-	return Entry{Op(numbers[0]), View(numbers[1]), Request(numbers[2])}, nil
 }
 
 // compare orders entries by op, then view, then request.

@@ -3,7 +3,6 @@ package vsr
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 	"github.com/viewstamp/viewstamp/model/explore"
@@ -36,20 +35,6 @@ func Invariants(c Config) []explore.Property[State] {
 		property("CommitOrder", func(s State) error { return CommitOrder(&c, &s) }),
 		property("NoStall", func(s State) error { return NoStall(&c, &s) }),
 	}
-}
-
-// InvariantsNamed returns the invariants of the given names, in the spec's order.
-// Errors: a name that no invariant has.
-func InvariantsNamed(c Config, names ...string) ([]explore.Property[State], error) {
-	for _, name := range names {
-		if !slices.Contains(InvariantNames(), name) {
-			return nil, fmt.Errorf("invariant %q: expected one of %s", name,
-				strings.Join(InvariantNames(), ", "))
-		}
-	}
-	return slices.DeleteFunc(Invariants(c), func(p explore.Property[State]) bool {
-		return !slices.Contains(names, p.Name)
-	}), nil
 }
 
 // TypeOK is VSR!TypeOK: numbers are within the bounds, log_view <= view, and entries

@@ -1,10 +1,13 @@
 package vsr
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/model/explore"
 )
 
 // Some invariants are broken by no mutant, and the others only in some of their
@@ -131,15 +134,9 @@ func TestNoStallWaitsForQuiet(t *testing.T) {
 	assert.Error(t, NoStall(&c, &s), "without a merged log it does not starve")
 }
 
-func TestInvariantsNamed(t *testing.T) {
-	t.Parallel()
-	some, err := InvariantsNamed(bound(1, 1, 0, Walk), "NoStall", "TypeOK")
-	require.NoError(t, err)
-	require.Len(t, some, 2)
-	assert.Equal(t, "TypeOK", some[0].Name, "in the spec's order")
-	assert.Equal(t, "NoStall", some[1].Name)
-	_, err = InvariantsNamed(bound(1, 1, 0, Walk), "Typo")
-	assert.EqualError(t, err, `invariant "Typo": expected one of TypeOK, PipelineBacked, `+
-		`PipelineAhead, Agreement, CommitAgree, AckedDurable, PrepareOKBacked, OneStart, `+
-		`OnePrepare, CommitOrder, NoStall`)
+// only returns one invariant as a list.
+func only(c Config, name string) []explore.Property[State] {
+	return slices.DeleteFunc(Invariants(c), func(p explore.Property[State]) bool {
+		return p.Name != name
+	})
 }

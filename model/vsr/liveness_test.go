@@ -39,10 +39,9 @@ func TestSameViewSVGoesRoundForEver(t *testing.T) {
 	require.NoError(t, err)
 	require.NotEmpty(t, cycle)
 
-	noStall, err := InvariantsNamed(c, "NoStall")
-	require.NoError(t, err)
 	m := Model(c)
-	m.Always, m.Sometimes = noStall, nil
+	m.Always, m.Sometimes = only(c, "NoStall"), nil
+	require.Len(t, m.Always, 1)
 	result, err := explore.Check(context.Background(), m, explore.Options{})
 	require.NoError(t, err)
 	assert.Nil(t, result.Violation)

@@ -75,10 +75,8 @@ func TestMutantsBreakTheInvariantsThatNameThem(t *testing.T) {
 		t.Run(tc.property+" by "+tc.mutant.String(), func(t *testing.T) {
 			t.Parallel()
 			c := with(tc.config, tc.mutant)
-			only, err := InvariantsNamed(c, tc.property)
-			require.NoError(t, err)
 			m := Model(c)
-			m.Always, m.Sometimes = only, nil
+			m.Always, m.Sometimes = only(c, tc.property), nil
 			result, err := explore.Check(context.Background(), m, explore.Options{})
 			require.NoError(t, err)
 			require.NotNil(t, result.Violation, "%d states and no violation", result.Distinct)

@@ -83,28 +83,3 @@ func summary(patches []Patch) string {
 	return fmt.Sprintf("%d mutants: %s. They break %s.\n\n", len(patches),
 		strings.Join(layers, ", "), strings.Join(broken, " "))
 }
-
-// ReadSeconds returns how long each mutant took, as a table says.
-//
-// Errors: a row without a number or a dash in its last cell.
-func ReadSeconds(table string) (map[string]float64, error) {
-	seconds := map[string]float64{}
-	for line := range strings.Lines(table) {
-		rest, found := strings.CutPrefix(strings.TrimSpace(line), "| [")
-		if !found {
-			continue
-		}
-		name, _, _ := strings.Cut(rest, "]")
-		cells := strings.Split(strings.TrimSuffix(rest, " |"), " | ")
-		last := cells[len(cells)-1]
-		if last == "-" {
-			continue
-		}
-		s, err := strconv.ParseFloat(last, 64)
-		if err != nil {
-			return nil, fmt.Errorf("table of mutants: %s took %q, expected seconds or a dash", name, last)
-		}
-		seconds[name] = s
-	}
-	return seconds, nil
-}

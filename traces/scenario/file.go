@@ -4,8 +4,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-
-	"github.com/viewstamp/viewstamp/internal/util/input"
 )
 
 // separator stands between a block's commands and its expected output.
@@ -111,15 +109,6 @@ type Result struct {
 
 // Passed reports whether all output was as expected.
 func (r Result) Passed() bool { return len(r.Differences) == 0 }
-
-// RunFile runs the scenario in a file. The error says why it cannot be run.
-func RunFile(path string) (Result, error) {
-	text, err := input.ReadFile(path)
-	if err != nil {
-		return Result{}, fmt.Errorf("read scenario: %w", err)
-	}
-	return Run(path, text)
-}
 
 // Run runs a scenario; path names it in messages.
 func Run(path, text string) (Result, error) {

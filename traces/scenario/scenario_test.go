@@ -35,7 +35,9 @@ func TestScenarios(t *testing.T) {
 		require.NoError(t, err)
 		t.Run(filepath.ToSlash(name), func(t *testing.T) {
 			t.Parallel()
-			result, err := scenario.RunFile(path)
+			text, err := os.ReadFile(path)
+			require.NoError(t, err)
+			result, err := scenario.Run(path, string(text))
 			require.NoError(t, err)
 			if *update {
 				require.NoError(t, os.WriteFile(path, []byte(result.Output), 0o644))

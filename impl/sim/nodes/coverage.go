@@ -86,9 +86,9 @@ func NewCoverage(judged bool, seeds uint64) coverage.Table {
 	c.Expect("merge", coverage.Names(vsr.Outcomes()))
 	c.Expect("host", []string{
 		"checkpoint", "installed", "refetched", "state_repeated", "file_released",
-		"body_moved", "group_hosted_late", "group_removed", hostLoss, hostAbstained, hostStopped,
+		"body_moved", "group_hosted_late", "group_removed", hostLoss, hostAbstained,
 		hostOld, hostOldInstall,
-	}, hostStopped)
+	})
 	if judged {
 		c.Expect("host", []string{hostImage})
 	}
@@ -127,9 +127,6 @@ func NewCoverage(judged bool, seeds uint64) coverage.Table {
 	}
 	return c
 }
-
-// hostStopped is always 0, because a stall fails the run. Released reports have the field.
-const hostStopped = "too_few_trusted"
 
 // hostAbstained counts the blank votes of wiped replicas.
 const hostAbstained = "abstained"

@@ -14,6 +14,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/broker/topicconfig"
 )
 
 // fixed is a source of randomness that is none.
@@ -199,6 +200,6 @@ func TestTheDefaultPolicyOfANewTopicIsInItsOp(t *testing.T) {
 	run(t, m, 1, opCreateStream, body("s"))
 	run(t, m, 2, opCreateTopic, body(named("s"), uint32(1), "old"))
 	require.Zero(t, admitted(t, m, metadata.RootID, opCreateTopic, body(named("s"), uint32(1), "new")))
-	assert.Equal(t, metadata.Replicated, m.Groups()[0].Options.Durability)
-	assert.Equal(t, metadata.Persisted, m.Groups()[1].Options.Durability)
+	assert.Equal(t, topicconfig.Replicated, m.Groups()[0].Options.Durability)
+	assert.Equal(t, topicconfig.Persisted, m.Groups()[1].Options.Durability)
 }

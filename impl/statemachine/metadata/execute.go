@@ -8,6 +8,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/credentials"
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/broker/topicconfig"
 )
 
 // Execute does one op and returns the body of its reply: a result and, if the op did what it
@@ -225,7 +226,7 @@ func (e *execution) onCreateTopic(r *protocol.CreateTopic) (protocol.Body, proto
 	if status != protocol.StatusOK {
 		return nil, status
 	}
-	defaults, given := DefaultTopicOptions(), r.Options
+	defaults, given := topicconfig.DefaultTopicOptions(), r.Options
 	if e.op == OperationCreateTopic3 && !e.iggy {
 		defaults, given = fitSegments(given, r.Partitions)
 	}

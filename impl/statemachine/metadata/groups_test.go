@@ -10,6 +10,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/statemachine"
 	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/broker/topicconfig"
 )
 
 var _ statemachine.Machine = (*metadata.Machine)(nil)
@@ -127,7 +128,7 @@ func TestFindingAPartition(t *testing.T) {
 	require.Equal(t, protocol.StatusOK, status)
 	assert.Equal(t, metadata.Group{
 		ID: 2, Stream: 1, Topic: 1, Partition: 1, Created: 2,
-		Options: metadata.DefaultTopicOptions(), Partitions: 2,
+		Options: topicconfig.DefaultTopicOptions(), Partitions: 2,
 	}, group)
 	_, status = m.FindPartition(in("x"), 2)
 	assert.Equal(t, protocol.StatusPartitionNotFound, status)

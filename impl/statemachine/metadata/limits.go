@@ -3,6 +3,8 @@ package metadata
 import (
 	"fmt"
 	"math"
+
+	"github.com/viewstamp/viewstamp/internal/broker/topicconfig"
 )
 
 // Limits bound the catalogue, and so the memory of a replica. They decide what an op comes to,
@@ -24,7 +26,8 @@ type Limits struct {
 // DefaultLimits are Apache Iggy's where it has any.
 func DefaultLimits() Limits {
 	return Limits{
-		Streams: 1 << 20, Topics: 4096, TopicPartitions: 1000, Partitions: 1_000_000,
+		Streams: 1 << 20, Topics: 4096,
+		TopicPartitions: topicconfig.TopicPartitionsMax, Partitions: topicconfig.PartitionsMax,
 		ConsumerGroups: 1024, Users: 65_536, Tokens: 100,
 		OptionBytes: 8 << 10, PermissionBytes: 64 << 10,
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/credentials"
 	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/broker/topicconfig"
 )
 
 // smallLimits are reached by a few ops.
@@ -217,7 +218,7 @@ func drawStep(t *rapid.T, last uint64) step {
 		stream: whos.Draw(t, "stream"), topic: whos.Draw(t, "topic"),
 		group: whos.Draw(t, "group"), user: whos.Draw(t, "user"),
 		count:  rapid.Uint32Range(0, 5).Draw(t, "count"),
-		expiry: rapid.SampledFrom([]uint64{0, 1, 3, metadata.Unlimited, 1<<64 - 2}).Draw(t, "expiry"),
+		expiry: rapid.SampledFrom([]uint64{0, 1, 3, topicconfig.Unlimited, 1<<64 - 2}).Draw(t, "expiry"),
 		digest: byte('0' + rapid.IntRange(0, 4).Draw(t, "digest")),
 		status: rapid.Uint8Range(0, 3).Draw(t, "status"),
 		hash:   hashes.Draw(t, "hash"), current: hashes.Draw(t, "current"),

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
+	"github.com/viewstamp/viewstamp/internal/broker/topicconfig"
 )
 
 func (n *naive) createUser(s *step) uint32 {
@@ -78,7 +78,7 @@ func (n *naive) changeTokens(s *step) uint32 {
 		return 51
 	}
 	expires := uint64(0)
-	if s.expiry != 0 && s.expiry != metadata.Unlimited {
+	if s.expiry != 0 && s.expiry != topicconfig.Unlimited {
 		if expires = s.at + s.expiry; expires < s.at {
 			return 56
 		}

@@ -17,13 +17,13 @@ const (
 	// reach a partition that was created again meanwhile. [WithGroup] makes its body.
 	OperationDeleteSegmentsOf wire.Operation = 210
 	// OperationCreateTopic2 replaces [protocol.OperationCreateTopic]. It creates a topic whose
-	// [TopicOptions].Version is 1.
+	// [topicconfig.TopicOptions].Version is 1.
 	OperationCreateTopic2 wire.Operation = 211
 	// OperationJoinWithHandover replaces [protocol.OperationJoinGroup]. A partition that is taken from
 	// such a member begins a [Handover].
 	OperationJoinWithHandover wire.Operation = 212
 	// OperationCreateTopic3 replaces [OperationCreateTopic2] from feature level 7 on. It creates a
-	// topic whose [TopicOptions].Version is 2. Outside the Iggy profile, the default size of the
+	// topic whose [topicconfig.TopicOptions].Version is 2. Outside the Iggy profile, the default size of the
 	// topic's segments follows its size limit.
 	OperationCreateTopic3 wire.Operation = 216
 )

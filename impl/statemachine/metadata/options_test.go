@@ -10,6 +10,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
+	"github.com/viewstamp/viewstamp/internal/broker/topicconfig"
 )
 
 // Kinds of the values of options.
@@ -23,17 +24,17 @@ const (
 
 func TestOptionsOfANewTopic(t *testing.T) {
 	t.Parallel()
-	with := func(change func(*metadata.TopicOptions)) metadata.TopicOptions {
-		o := metadata.DefaultTopicOptions()
+	with := func(change func(*topicconfig.TopicOptions)) topicconfig.TopicOptions {
+		o := topicconfig.DefaultTopicOptions()
 		change(&o)
 		return o
 	}
 	for name, tc := range map[string]struct {
 		given []byte
-		want  metadata.TopicOptions // zero: refused
+		want  topicconfig.TopicOptions // zero: refused
 		code  uint32
 	}{
-		"nothing chosen": {nil, metadata.DefaultTopicOptions(), 0},
+		"nothing chosen": {nil, topicconfig.DefaultTopicOptions(), 0},
 		"all chosen": {
 			body(
 				option("compression_algorithm", kindText, text("gzip")),
@@ -46,10 +47,10 @@ func TestOptionsOfANewTopic(t *testing.T) {
 				option("preallocate_segments", kindBool, uint8(1)),
 				option("durability", kindText, text("persisted")),
 				option("consumer_offset_durability", kindText, text("persisted"))),
-			metadata.TopicOptions{
+			topicconfig.TopicOptions{
 				Compression: 2, Expiry: 5, MaxBytes: 1 << 30, SegmentBytes: 1 << 20,
 				EnforceFsync: true, FlushMessages: 7, FlushBytes: 8, Preallocate: true,
-				Durability: metadata.Persisted, OffsetDurability: metadata.Persisted,
+				Durability: topicconfig.Persisted, OffsetDurability: topicconfig.Persisted,
 			},
 			0,
 		},
@@ -58,7 +59,7 @@ func TestOptionsOfANewTopic(t *testing.T) {
 				option("message_expiry", kindText, text("5")),
 				option("enforce_fsync", kindText, text("true")),
 				option("messages_required_to_save", kindText, text("7"))),
-			with(func(o *metadata.TopicOptions) {
+			with(func(o *topicconfig.TopicOptions) {
 				o.Expiry, o.EnforceFsync, o.FlushMessages = 5, true, 7
 			}), 0,
 		},
@@ -68,11 +69,11 @@ func TestOptionsOfANewTopic(t *testing.T) {
 				option("max_topic_size", kindUint64, uint64(0)),
 				option("segment_size", kindUint64, uint64(0)),
 				option("size_of_messages_required_to_save", kindUint64, uint64(0))),
-			metadata.DefaultTopicOptions(), 0,
+			topicconfig.DefaultTopicOptions(), 0,
 		},
 		"a number of compression": {
 			option("compression_algorithm", kindUint8, uint8(2)),
-			with(func(o *metadata.TopicOptions) { o.Compression = 2 }), 0,
+			with(func(o *topicconfig.TopicOptions) { o.Compression = 2 }), 0,
 		},
 		"an unknown key":       {given: option("color", kindText, text("red")), code: 4},
 		"an unknown algorithm": {given: option("compression_algorithm", kindUint8, uint8(3)), code: 4},
@@ -158,7 +159,7 @@ func TestGivenAndDerivedOptionsAreAll(t *testing.T) {
 		code, payload := run(t, m, 2, opCreateTopic,
 			body(named("s"), uint32(1), "t", text(derived[:whole])))
 		require.Zero(t, code, "the default of %s can be chosen", key)
-		require.Equal(t, metadata.DefaultTopicOptions(), m.Groups()[0].Options)
+		require.Equal(t, topicconfig.DefaultTopicOptions(), m.Groups()[0].Options)
 		chosen := (&parts{t: t, left: payload}).topic()
 		assert.Equal(t, derived[:whole], chosen.given)
 		assert.NotContains(t, chosen.derived, derived[:whole])
@@ -201,7 +202,7 @@ func TestSomeOptionsCanChange(t *testing.T) {
 		assert.Equal(t, metadata.GroupChanged, c.Kind)
 		assert.Equal(t, uint64(6), c.Group.Options.Expiry)
 		assert.Equal(t, uint8(2), c.Group.Options.Compression)
-		assert.Equal(t, metadata.Persisted, c.Group.Options.Durability)
+		assert.Equal(t, topicconfig.Persisted, c.Group.Options.Durability)
 	}
 	topic := ask(t, m, codeGetTopic, body(id(1), id(1))).topic()
 	assert.Equal(t, string(body(
@@ -227,8 +228,8 @@ func TestStreamsHaveNoOptions(t *testing.T) {
 
 func TestWordsOfOptions(t *testing.T) {
 	t.Parallel()
-	assert.Equal(t, "replicated", metadata.Replicated.String())
-	assert.Equal(t, "persisted", metadata.Persisted.String())
-	assert.Equal(t, "durability(9)", metadata.Durability(9).String())
+	assert.Equal(t, "replicated", topicconfig.Replicated.String())
+	assert.Equal(t, "persisted", topicconfig.Persisted.String())
+	assert.Equal(t, "durability(9)", topicconfig.Durability(9).String())
 	assert.Equal(t, protocol.OptionDurability, "durability")
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/broker/topicconfig"
 )
 
 // ErrDamaged means that bytes are not a snapshot that a machine wrote.
@@ -228,9 +229,9 @@ func (m *Machine) restoreTopic(r *reader, t *topic) error {
 		o.Value = []byte(r.name())
 		t.given = append(t.given, o)
 	}
-	resolved, code := m.resolveAtLevel(t.options, t.given, creating)
+	resolved, code := m.resolveAtLevel(t.options, t.given, topicconfig.Creating)
 	t.options.KeepUnread = resolved.KeepUnread
-	if code != protocol.StatusOK || !t.options.valid() {
+	if code != protocol.StatusOK || !t.options.Valid() {
 		return damaged("its options are out of range")
 	}
 	partitions := r.u32()
@@ -264,10 +265,10 @@ func (m *Machine) restoreTopic(r *reader, t *topic) error {
 	return nil
 }
 
-func restoreTopicOptions(r *reader) TopicOptions {
-	return TopicOptions{
+func restoreTopicOptions(r *reader) topicconfig.TopicOptions {
+	return topicconfig.TopicOptions{
 		Compression: r.u8(), Expiry: r.u64(), MaxBytes: r.u64(), SegmentBytes: r.u64(),
-		Durability: Durability(r.u8()), OffsetDurability: Durability(r.u8()),
+		Durability: topicconfig.Durability(r.u8()), OffsetDurability: topicconfig.Durability(r.u8()),
 		FlushMessages: r.u32(), FlushBytes: r.u64(),
 		EnforceFsync: r.u8() == 1, Preallocate: r.u8() == 1,
 	}

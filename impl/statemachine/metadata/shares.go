@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/internal/broker/topicconfig"
 )
 
 // A topic's size limit is divided equally among its partitions, and a partition deletes only whole
@@ -15,7 +16,7 @@ import (
 const (
 	// sharesLevel is the feature level of that rule, and of [OperationCreateTopic3].
 	sharesLevel = 7
-	// sharesVersion is the [TopicOptions].Version of a topic that was created with that rule.
+	// sharesVersion is the [topicconfig.TopicOptions].Version of a topic that was created with that rule.
 	sharesVersion = 2
 	// segmentsPerShare lets a partition exceed its share by an eighth, and keeps its files few.
 	segmentsPerShare = 8
@@ -28,7 +29,7 @@ const (
 // An older topic keeps the latter rule if its share holds a segment, because its size could
 // otherwise double with the upgrade.
 func (g Group) SizeLimit(l Levels) (share uint64, fills bool) {
-	if g.Options.MaxBytes == Unlimited {
+	if g.Options.MaxBytes == topicconfig.Unlimited {
 		return 0, false
 	}
 	share = g.Options.MaxBytes / uint64(max(g.Partitions, 1))
@@ -38,17 +39,16 @@ func (g Group) SizeLimit(l Levels) (share uint64, fills bool) {
 
 // fitSegments returns the defaults of a new topic, with segments that suit its size limit. It drops
 // a given segment size of 0, which asks for the default.
-func fitSegments(given []protocol.Option, partitions uint32) (TopicOptions, []protocol.Option) {
-	defaults, limit := DefaultTopicOptions(), DefaultTopicOptions()
+func fitSegments(given []protocol.Option, partitions uint32) (topicconfig.TopicOptions, []protocol.Option) {
+	defaults, limit := topicconfig.DefaultTopicOptions(), topicconfig.DefaultTopicOptions()
 	for _, o := range given {
-		if o.Key == protocol.OptionMaxTopicSize && !limit.set(o, creating) {
+		if o.Key == protocol.OptionMaxTopicSize && !limit.Set(o, topicconfig.Creating) {
 			return defaults, given // The topic is refused.
 		}
 	}
 	fitting := limit.MaxBytes / uint64(max(partitions, 1)) / segmentsPerShare
-	defaults.SegmentBytes = min(max(fitting-fitting%SegmentBytesMin, SegmentBytesMin), SegmentBytesMax)
+	defaults.SegmentBytes = min(max(fitting-fitting%topicconfig.SegmentBytesMin, topicconfig.SegmentBytesMin), topicconfig.SegmentBytesMax)
 	return defaults, slices.DeleteFunc(slices.Clone(given), func(o protocol.Option) bool {
-		var bytes uint64
-		return o.Key == protocol.OptionSegmentSize && setNumber(&bytes, o, protocol.ValueUint64, 0, 0, 0)
+		return o.Key == protocol.OptionSegmentSize && topicconfig.AsksForDefault(o)
 	})
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/broker/topicconfig"
 )
 
 func TestTheSizeRuleAndTheSegmentsOfATopic(t *testing.T) {
@@ -26,7 +27,7 @@ func TestTheSizeRuleAndTheSegmentsOfATopic(t *testing.T) {
 		"new":                      {7, 7, false, 16 * gib, 0, 32, 64 * mib, true},
 		"new and tiny":             {7, 7, false, 2 * mib, 0, 32, mib, true},
 		"new and huge":             {7, 7, false, 1000 * gib, 0, 1, gib, true},
-		"new without a limit":      {7, 7, false, metadata.Unlimited, 0, 1000, gib, false},
+		"new without a limit":      {7, 7, false, topicconfig.Unlimited, 0, 1000, gib, false},
 		"new with a given size":    {7, 7, false, 16 * gib, 256 * mib, 32, 256 * mib, true},
 		"new with the default":     {7, 7, false, 64 * mib, byDefault, 1, 8 * mib, true},
 		"new in the Iggy profile":  {7, 7, true, 16 * gib, 0, 32, gib, true},

@@ -7,6 +7,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/credentials"
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/broker/topicconfig"
 )
 
 // The format is drawn in the package comment. These numbers belong to it and stay.
@@ -163,7 +164,7 @@ func appendTopic(dst []byte, t *topic) []byte {
 	return dst
 }
 
-func appendTopicOptions(dst []byte, o *TopicOptions) []byte {
+func appendTopicOptions(dst []byte, o *topicconfig.TopicOptions) []byte {
 	dst = append(dst, o.Compression)
 	dst = u64(u64(u64(dst, o.Expiry), o.MaxBytes), o.SegmentBytes)
 	dst = append(dst, byte(o.Durability), byte(o.OffsetDurability))

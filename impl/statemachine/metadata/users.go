@@ -6,6 +6,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/credentials"
 	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/internal/broker/topicconfig"
 )
 
 // The root exists from the beginning and for ever, and may do everything. It has no password
@@ -131,11 +132,11 @@ func (u *user) token(name string) (at int, found bool) {
 }
 
 // createToken gives the user a token that expires after so many microseconds, never if that is
-// 0 or [Unlimited]. Tokens that have expired make room, also for one of their name.
+// 0 or [topicconfig.Unlimited]. Tokens that have expired make room, also for one of their name.
 func (m *Machine) createToken(
 	now uint64, u *user, name string, expiry uint64, digest credentials.Digest,
 ) protocol.Status {
-	expires, ends := uint64(0), expiry != 0 && expiry != Unlimited
+	expires, ends := uint64(0), expiry != 0 && expiry != topicconfig.Unlimited
 	if ends {
 		expires = now + expiry
 	}

@@ -65,15 +65,3 @@ type Pending interface {
 	// is already answered.
 	GiveUp()
 }
-
-// Handle carries a [Session] inside a type of a public package, and adds no exported method to that
-// type. Embed it under an unexported alias, and get the session back with [Of].
-type Handle struct{ held Session }
-
-// NewHandle returns a handle that carries a session.
-func NewHandle(s Session) Handle { return Handle{s} }
-
-func (h Handle) exchangeSession() Session { return h.held }
-
-// Of returns the session of a value that embeds a [Handle].
-func Of(carrier interface{ exchangeSession() Session }) Session { return carrier.exchangeSession() }

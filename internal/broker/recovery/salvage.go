@@ -15,6 +15,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/statemachine/partition"
 	"github.com/viewstamp/viewstamp/impl/storage/overlay"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/broker/topicconfig"
 	"github.com/viewstamp/viewstamp/internal/runtime/recovery"
 	"github.com/viewstamp/viewstamp/internal/runtime/statefile"
 )
@@ -91,7 +92,7 @@ func Salvage(directories []string, giveUp []Op) (_ *Source, report []string, err
 
 // read replays the best copy of a group.
 func (v *salvage) read(g metadata.Group) (p *recovery.Part, _ error) {
-	persisted := g.ID == metadata.MetadataGroup || g.Options.Durability == metadata.Persisted
+	persisted := g.ID == metadata.MetadataGroup || g.Options.Durability == topicconfig.Persisted
 	usable, note := v.Replay(g.ID, persisted, func(c recovery.Copy) (err error) {
 		disk := overlay.New(c.From.Files)
 		if p, err = v.replay(g, c, disk); err != nil {

@@ -47,7 +47,7 @@ func NewGate(self wire.ReplicaID, store *memberlist.Store) *Gate {
 type Meeting struct {
 	// Own is the listing that this node has sent, and Peer the one that it has received.
 	Own, Peer Listing
-	// Cards is nil if the peer has sent no card.
+	// Cards identify the two data directories.
 	Cards *roster.Meeting
 }
 
@@ -85,7 +85,7 @@ func (g *Gate) Admit(m Meeting) error {
 // grew. The identity shows the second case, and so does the peer's record of this directory.
 func mayAdopt(m Meeting) bool {
 	own := m.Own.List
-	return len(own.Members) > 1 || own.Founded() || m.Cards != nil && m.Cards.Remembered()
+	return len(own.Members) > 1 || own.Founded() || m.Cards.Remembered()
 }
 
 // isSuperfluous reports whether this node was formatted as a founder of a cluster that runs without
@@ -95,7 +95,7 @@ func (g *Gate) isSuperfluous(m Meeting) bool {
 	own, peer := m.Own.List, m.Peer
 	isUnused := own.Version == 0 && !own.Founded() && !m.Own.HasMetQuorum
 	return isUnused && len(own.Members) > 1 && peer.List.Version > 0 && !peer.List.Has(g.self, 0) &&
-		peer.Answering != 0 && Backed(peer.List, wire.NoReplica, []Listing{peer})
+		Backed(peer.List, wire.NoReplica, []Listing{peer})
 }
 
 // IsStranger reports whether [Gate.Admit] would refuse a peer with [ErrStranger]. It stores
@@ -112,15 +112,10 @@ func (g *Gate) recognize(m Meeting) error {
 	case own.Contradicts(peer.List):
 		return fmt.Errorf("it has %s, and this node has %s; %s", describe(peer.List), describe(own),
 			strangerRemedy)
-	case own.Founded() && peer.List.Founded(), cards != nil && cards.Acquainted():
-		return nil
-	case cards != nil:
-		return g.recognizeUnacquainted(m)
-	case own.Role(own.Member(g.self)) == members.RoleLeaving:
-		// Release 0.3.0 hangs up on a removed node before the cards. This node expects its removal.
+	case own.Founded() && peer.List.Founded(), cards.Acquainted():
 		return nil
 	}
-	return errors.New("it has hung up before it named its data directory; see its log")
+	return g.recognizeUnacquainted(m)
 }
 
 // recognizeUnacquainted judges a peer to which neither an identity nor a directory ties this node.

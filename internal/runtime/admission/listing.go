@@ -16,12 +16,11 @@ type Listing struct {
 	Since uint64
 	// List is nil if the sender waits to be added, and has only asked for the list.
 	List *members.List
-	// Answering has the members that answer the sender at their addresses, and the sender itself. It
-	// is empty if the sender runs release 0.3.0, which does not tell.
+	// Answering has the members that answer the sender at their addresses, and the sender itself.
 	Answering members.Nodes
 	// HasMetQuorum is [roster.Roster.HasMetQuorum] of the sender.
 	HasMetQuorum bool
-	// Founders are those that the sender has met. Releases up to 0.4.0 do not tell.
+	// Founders are those that the sender has met.
 	Founders roster.Founders
 }
 

@@ -203,7 +203,7 @@ func (n *Node) report(list *members.List) *members.Report {
 		Changing: list.Changing(), ClusterID: list.ID, SessionsMax: list.SessionsMax,
 	}
 	health := n.health(list)
-	r.Survives = new(health.Survives(list))
+	r.Survives = health.Survives(list)
 	if err := health.CheckProgress(list); err != nil {
 		r.Blocked = err.Error()
 	}
@@ -214,7 +214,7 @@ func (n *Node) report(list *members.List) *members.Report {
 		m := &list.Members[i]
 		status := members.Status{
 			Node: int(m.Node), Address: m.Address, Role: list.Role(m), Reachable: n.Reaches(m.Node),
-			Since: new(m.Since), Problem: health.Problem(m.Node),
+			Since: m.Since, Problem: health.Problem(m.Node),
 		}
 		for old := range m.Replaces.All {
 			status.Replaces = new(int(old))

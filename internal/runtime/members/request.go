@@ -34,8 +34,7 @@ type Request struct {
 	// Configured reports that the node runs at the address already, because its configuration says so.
 	// The list then keeps no former address, so that the configuration can move the node back.
 	Configured bool `json:"-"`
-	// Seen is the precondition of the change. Commands of release 0.4.0 and earlier send none, and
-	// nodes of those releases ignore it.
+	// Seen is the precondition of the change. Without one, the node takes its present state.
 	Seen *Seen `json:"seen,omitempty"`
 }
 
@@ -93,8 +92,8 @@ type Report struct {
 	ClusterID   string `json:"cluster_id,omitempty"`
 	SessionsMax int    `json:"sessions_max,omitempty"`
 	// Survives is how many more voters may fail, whichever they are, with the links and disks as they
-	// are now. It is -1 if the cluster takes no writes, and nil in the report of release 0.3.0.
-	Survives *int `json:"survives,omitempty"`
+	// are now. It is -1 if the cluster takes no writes.
+	Survives int `json:"survives"`
 	// Blocked is why a change in progress cannot take its next step, or is empty.
 	Blocked string `json:"blocked,omitempty"`
 }
@@ -102,8 +101,8 @@ type Report struct {
 // Status is one member in a [Report].
 type Status struct {
 	Node int `json:"node"`
-	// Since is [Member].Since. It is nil in the report of release 0.4.0 or earlier.
-	Since *uint64 `json:"since,omitempty"`
+	// Since is [Member].Since.
+	Since uint64 `json:"since"`
 	Address
 	Role      Role `json:"role"`
 	Reachable bool `json:"reachable"`
@@ -154,13 +153,11 @@ func (r *Request) Done(report *Report) (bool, error) {
 }
 
 // UnorderedRoster is the body of a client's query for the roster whose reply may overtake those of
-// its sends. Nodes of earlier releases ignore the body, and answer in order.
+// its sends.
 const UnorderedRoster = "unordered"
 
 // HealthPing is the body of a client's ping that a node refuses if another would serve it better.
-// Nodes of earlier releases ignore the body.
 const HealthPing = "health"
 
-// IdentityPing is the body of a client's ping whose reply names the node's cluster. Nodes of
-// earlier releases ignore the body.
+// IdentityPing is the body of a client's ping whose reply names the node's cluster.
 const IdentityPing = "identity"

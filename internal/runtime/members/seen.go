@@ -98,10 +98,8 @@ func (r *Request) see(report *Report) error {
 	m := report.Member(r.Node)
 	switch {
 	case !r.namesNode():
-	case m != nil && m.Since == nil:
-		return nil // The report is of release 0.4.0 or earlier, which cannot tell the machines apart.
 	case m != nil:
-		seen.Since = *m.Since
+		seen.Since = m.Since
 	case r.Action != ActionReplace: // A replacement that is complete is no error.
 		var nodes Nodes
 		for _, member := range report.Members {
@@ -119,13 +117,13 @@ func (r *Request) see(report *Report) error {
 // NamesAnother reports whether the request's number is that of another machine in a later report.
 func (r *Request) NamesAnother(earlier, later *Report) bool {
 	before, now := earlier.Member(r.Node), later.Member(r.Node)
-	return r.namesNode() && before != nil && now != nil && *before.Since != *now.Since
+	return r.namesNode() && before != nil && now != nil && before.Since != now.Since
 }
 
 // named returns the status of the machine that the request names, or nil if that has left.
 func (r *Request) named(report *Report) *Status {
 	m := report.Member(r.Node)
-	if m != nil && m.Since != nil && r.Seen != nil && *m.Since != r.Seen.Since {
+	if m != nil && r.Seen != nil && m.Since != r.Seen.Since {
 		return nil
 	}
 	return m

@@ -38,7 +38,7 @@ type record struct {
 
 // separators may stand between records. Brackets and commas make an array of records a log too. A
 // byte order mark remains where files were concatenated, and a crash can leave zeros.
-const separators = " \t\r\n[],\x00\ufeff"
+const separators = " \t\r\n[],\x00"
 
 // label matches an action with optional arguments, as in Set(1).
 var label = regexp.MustCompile(`^\s*([\w!]*[A-Za-z][\w!]*)\s*(?:\((.*)\))?\s*$`)

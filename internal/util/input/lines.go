@@ -47,8 +47,7 @@ func (l *Lines) Next() ([]byte, error) {
 		if err != nil {
 			return line, err
 		}
-		// A byte order mark can follow a newline where files were concatenated.
-		line = bytes.TrimRight(bytes.TrimPrefix(line, []byte("\ufeff")), " \t\r")
+		line = bytes.TrimRight(line, " \t\r")
 		if len(line) > 0 {
 			return line, nil
 		}

@@ -49,7 +49,7 @@ func (c Config) codeEnables(s *State, a Action) bool {
 	if a.Kind == Rebase {
 		report, isSent := &members.Report{Version: present.Version}, false
 		for _, m := range present.Members {
-			report.Members = append(report.Members, members.Status{Node: int(m.Node), Since: &m.Since})
+			report.Members = append(report.Members, members.Status{Node: int(m.Node), Since: m.Since})
 		}
 		_, err := r.Begin(report, func(again members.Request) (*members.Report, error) {
 			isSent = again.Seen.Version == present.Version

@@ -57,8 +57,7 @@ func (e exports) validate(command *cobra.Command) error {
 		}
 	}
 	if _, err := explore.ModuleOfFile(e.tla); e.tla != "" && err != nil {
-		// Released scripts may use such a name, so the file is still written.
-		fmt.Fprintf(command.ErrOrStderr(), "viewstamp: warning: --tla: %v\n", err)
+		return cli.Usage(command, "--tla: %v", err)
 	}
 	return nil
 }

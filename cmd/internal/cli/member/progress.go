@@ -36,13 +36,9 @@ func begin(
 	if err != nil {
 		return nil, fmt.Errorf("%w; 'viewstamp member list' shows whether the change has begun", err)
 	}
-	// The client repeats a request whose answer is lost, and a removal may be complete by then. A node
-	// of release 0.4.0 or earlier refuses that request.
-	hasLeft := r.Action == members.ActionRemove && report.Member(r.Node) == nil
-	if report.Refusal != "" && !hasLeft {
+	if report.Refusal != "" {
 		return nil, errors.New("the change is refused: " + report.Refusal)
 	}
-	report.Refusal = ""
 	_, err = r.Done(report) // Another operator may have taken the change back already.
 	return report, err
 }

@@ -52,11 +52,7 @@ func summary(report *members.Report) string {
 			reachable++
 		}
 	}
-	healthy := tolerance.Losses(voters)
-	tolerated := healthy
-	if report.Survives != nil {
-		tolerated = *report.Survives
-	}
+	healthy, tolerated := tolerance.Losses(voters), report.Survives
 	switch {
 	case reachable < voters:
 		return fmt.Sprintf("node %d reaches only %d of the %d voters; restore the others before you "+

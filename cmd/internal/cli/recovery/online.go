@@ -16,6 +16,8 @@ import (
 	"github.com/viewstamp/viewstamp/impl/client"
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/internal/broker/recovery"
+	"github.com/viewstamp/viewstamp/internal/runtime/members"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 const exitHelp = "Exit status: 0 done; 1 refused or failed; 2 wrong usage."
@@ -67,7 +69,10 @@ be undone. It needs the user root, and all nodes must run.`,
 				continue
 			}
 			fmt.Fprintf(env.Stdout, "enabled   level %d\nrequired  level %d\n", enabled, levels[1])
-			numbers := nodeNumbers(ctx, c, len(nodes))
+			numbers, err := nodeNumbers(ctx, c, len(nodes))
+			if err != nil {
+				return err
+			}
 			for i, has := range nodes {
 				text := map[bool]string{true: "not connected", false: fmt.Sprint("up to level ", has)}
 				fmt.Fprintf(env.Stdout, "node %d    %s\n", numbers[i], text[has == 0])
@@ -88,15 +93,14 @@ be undone. It needs the user root, and all nodes must run.`,
 }
 
 // nodeNumbers returns the numbers of a cluster's n nodes. They have gaps once a node has been
-// removed. An older release has no member list, and no gaps.
-func nodeNumbers(ctx context.Context, c *client.Client, n int) []int {
+// removed.
+func nodeNumbers(ctx context.Context, c *client.Client, n int) ([]int, error) {
 	report, err := member.List(ctx, c)
-	numbers := make([]int, n)
-	for i := range numbers {
-		numbers[i] = i
-		if err == nil && len(report.Members) == n {
-			numbers[i] = report.Members[i].Node
-		}
+	if err != nil {
+		return nil, err
 	}
-	return numbers
+	if len(report.Members) != n {
+		return nil, errors.New("the members have changed meanwhile; repeat the command")
+	}
+	return lists.Map(report.Members, func(m members.Status) int { return m.Node }), nil
 }

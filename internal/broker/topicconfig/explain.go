@@ -1,4 +1,4 @@
-package metadata
+package topicconfig
 
 import (
 	"fmt"
@@ -8,7 +8,7 @@ import (
 	"github.com/viewstamp/viewstamp/internal/util/suggest"
 )
 
-// optionValues are the allowed values, in the order of [TopicOptions.list].
+// optionValues are the allowed values, in the order of [TopicOptions.List].
 var optionValues = [...]string{
 	"none or gzip",
 	`unlimited, a number of microseconds, or a duration such as "7 days" of at most 136 years`,
@@ -27,18 +27,18 @@ var optionValues = [...]string{
 func CheckOptions(given, current []protocol.Option) error {
 	set := DefaultTopicOptions()
 	accepts := func(o protocol.Option) bool {
-		return set.set(o, creating) || set.set(respell(o), creating)
+		return set.Set(o, Creating) || set.Set(Respell(o), Creating)
 	}
 	for _, o := range current {
 		accepts(o)
 	}
 	var keys []string
-	for _, o := range set.list(false) {
+	for _, o := range set.List(false) {
 		keys = append(keys, o.Key)
 	}
 	offered := keys
 	if len(current) > 0 {
-		offered = keys[:changeableOptions]
+		offered = keys[:Changeable]
 	}
 	for _, o := range given {
 		switch at := slices.Index(keys, o.Key); {

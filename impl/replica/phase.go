@@ -1,0 +1,33 @@
+package replica
+
+import "github.com/viewstamp/viewstamp/impl/wire"
+
+// A host can be cut off from its group for two reasons. Its phase says which, and is checked where
+// inputs enter ([Host.Tick], [Host.Receive] and Host.apply) and where messages leave (Host.sendTo).
+//
+//	            ticks                     messages   other inputs of the core
+//	serving     all work                  pass       pass
+//	waiting     only the boot's job       dropped    held back or refused
+//	halted      only checkpoints, files   dropped    pass
+
+// phase is the set of reasons for which a host takes no part in its group. A halted replica can
+// boot on a full disk, so both can hold.
+type phase uint8
+
+const (
+	// serving is the phase without such a reason.
+	serving phase = 0
+	// waiting lasts until the disk has room for the boot's checkpoint (start.go).
+	waiting phase = 1 << 0
+	// halted lasts until an operator replaces the directory (diverged.go).
+	halted phase = 1 << 1
+)
+
+func (p phase) is(reason phase) bool { return p&reason != 0 }
+
+// sendTo sends a message to another replica, if the host takes part in its group.
+func (h *Host) sendTo(to wire.ReplicaID, m wire.Message) {
+	if h.phase == serving {
+		h.network.Send(h.config.Group, to, m)
+	}
+}

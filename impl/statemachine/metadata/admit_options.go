@@ -1,0 +1,79 @@
+package metadata
+
+import (
+	"slices"
+
+	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/internal/broker/topicconfig"
+)
+
+// newDurability is the policy of a new topic whose creator has chosen none.
+const newDurability = topicconfig.Persisted
+
+// withDurability adds that policy to the options of a new topic. It is thus in the log, and nodes
+// of every release create the same topic. [topicconfig.DefaultTopicOptions] cannot change, because it gives the
+// ops of earlier releases their meaning.
+func withDurability(given []protocol.Option) []protocol.Option {
+	if has(given, protocol.OptionDurability) {
+		return given
+	}
+	return append(given, protocol.TextOption(protocol.OptionDurability, newDurability.String()))
+}
+
+// admitOptions returns the options of a request as they enter the log. The default profile only
+// converts values that the state machine would refuse. The Iggy profile gives each value its
+// canonical kind, drops zeros, which select the default, and refuses as Apache Iggy does.
+func (a Admission) admitOptions(given []protocol.Option, c topicconfig.Purpose, partitions uint32) (
+	admitted []protocol.Option, status protocol.Status,
+) {
+	set := topicconfig.DefaultTopicOptions()
+	for _, o := range given {
+		if a.iggy || !set.Set(o, c) {
+			o = topicconfig.Respell(o)
+		}
+		at := slices.IndexFunc(set.List(true), func(k protocol.Option) bool { return k.Key == o.Key })
+		switch {
+		case !a.iggy:
+			admitted = append(admitted, o)
+		case at < 0 || c == topicconfig.Changing && at >= topicconfig.Changeable:
+			return nil, protocol.StatusUnknownOption
+		case !set.Set(o, c) || set.FlushMessages > iggyFlushMessages:
+			return nil, protocol.StatusInvalidOption
+		case o.Kind != protocol.ValueUint64 || slices.Max(o.Value) > 0:
+			admitted = append(admitted, set.List(true)[at])
+		}
+	}
+	over := a.iggy && set.Preallocate && set.SegmentBytes*uint64(partitions) > iggyPreallocatedBytes
+	return admitted, refuseIf(over, protocol.StatusInvalidOption)
+}
+
+// optionDescriptions are in the order of [topicconfig.TopicOptions.List].
+var optionDescriptions = [...]string{
+	"Label for clients: none or gzip. The server compresses nothing.",
+	"Age at which messages are deleted, in microseconds or as text such as \"7 days\".",
+	"Size at which the oldest segments are deleted, in bytes or as text such as \"10 GiB\".",
+	"Size at which a segment is full: 1 MiB to 1 GiB, a multiple of 512 bytes.",
+	"Stored only. The option durability says when a send is synced.",
+	"Stored only. The write-ahead log holds messages until they are in a segment.",
+	"Stored only. The write-ahead log holds messages until they are in a segment.",
+	"Stored only.",
+	"With persisted, a quorum syncs each send. With replicated, a node may be set to skip that.",
+	"The same for stored offsets. With persisted, the topic's messages are synced too.",
+}
+
+// describeOptions answers [protocol.CodeDescribeOptions]. Of its three scopes (topic, stream and
+// user), only the first has options.
+func (m *Machine) describeOptions(body []byte) (protocol.Body, protocol.Status) {
+	if len(body) != 1 || body[0] < 1 || body[0] > 3 {
+		return nil, protocol.StatusInvalidCommand
+	}
+	reply, defaults := &protocol.OptionSpecs{}, topicconfig.DefaultTopicOptions()
+	defaults.Durability = newDurability
+	for i, o := range defaults.List(true) {
+		if body[0] == 1 {
+			reply.Specs = append(reply.Specs,
+				protocol.OptionSpec{Option: o, Description: optionDescriptions[i]})
+		}
+	}
+	return reply, protocol.StatusOK
+}

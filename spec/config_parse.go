@@ -2,11 +2,20 @@ package spec
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strconv"
+
+	"github.com/viewstamp/viewstamp/internal/spec/cfgfile"
 )
 
-// ParseConfig reads the text of a cfg file. The name of the file goes into errors.
+var (
+	cfgName  = regexp.MustCompile(`^\w*[A-Za-z_]\w*$`)
+	natural     = regexp.MustCompile(`^\d+$`)
+	plainString = regexp.MustCompile(`^"[^"\\]*"$`)
+)
+
+// ParseConfig reads a cfg file for a Go model. The name of the file goes into errors.
 //
 // It takes the part of TLC's grammar that this project uses and refuses the rest by
 // name: SPECIFICATION, CONSTANTS with numbers, TRUE, FALSE, strings and sets of
@@ -16,181 +25,154 @@ import (
 //
 // Errors are one line: file, line, what stands there and what was expected.
 func ParseConfig(name, text string) (Config, error) {
-	tokens, err := scanConfig(name, text)
-	if err != nil {
-		return Config{}, err
+	r := &configReader{name: name, file: cfgfile.Parse(text), config: Config{CheckDeadlock: true}}
+	if open := r.file.OpenComment; open != nil {
+		return Config{}, r.errorf(*open, "unterminated comment, expected *)")
 	}
-	p := &configParser{file: name, tokens: tokens, config: Config{CheckDeadlock: true}}
-	for p.peek().kind != tokenEnd {
-		if err := p.section(); err != nil {
+	if len(r.file.Stray) > 0 {
+		return Config{}, r.noKeyword(r.file.Stray[0])
+	}
+	for _, s := range r.file.Sections {
+		if err := r.section(s); err != nil {
 			return Config{}, err
 		}
 	}
-	if p.config.Specification == "" {
-		return Config{}, p.errorf(p.peek(), "no SPECIFICATION, expected one")
+	if r.config.Specification == "" {
+		return Config{}, r.errorf(cfgfile.Word{At: len(text)}, "no SPECIFICATION, expected one")
 	}
-	return p.config, nil
+	return r.config, nil
 }
 
-type configParser struct {
-	file   string
-	tokens []token
-	at     int
+type configReader struct {
+	name   string
+	file   cfgfile.File
 	config Config
 }
 
-func (p *configParser) peek() token { return p.tokens[p.at] }
+func (r *configReader) errorf(w cfgfile.Word, format string, args ...any) error {
+	return fmt.Errorf("%s:%d: %s", r.name, r.file.Line(w), fmt.Sprintf(format, args...))
+}
 
-func (p *configParser) next() token {
-	t := p.tokens[p.at]
-	if t.kind != tokenEnd {
-		p.at++
+func (r *configReader) noKeyword(w cfgfile.Word) error {
+	return r.errorf(w, "found %q, expected a keyword such as INVARIANTS", w.Text)
+}
+
+func (r *configReader) section(s cfgfile.Section) error {
+	if len(s.Words) == 0 {
+		return r.errorf(s.Opening, "found nothing after %s, expected a name or a value", s.Opening.Text)
 	}
-	return t
-}
-
-func (p *configParser) errorf(t token, format string, args ...any) error {
-	return fmt.Errorf("%s:%d: %s", p.file, t.line, fmt.Sprintf(format, args...))
-}
-
-// isKeyword reports whether a word opens a section in TLC's grammar.
-func isKeyword(word string) bool {
-	return slices.Contains([]string{
-		"SPECIFICATION", "CONSTANT", "CONSTANTS", "INVARIANT", "INVARIANTS",
-		"PROPERTY", "PROPERTIES", "CHECK_DEADLOCK",
-	}, word) || refusedKeyword(word)
-}
-
-func refusedKeyword(word string) bool {
-	return slices.Contains([]string{
-		"INIT", "NEXT", "CONSTRAINT", "CONSTRAINTS", "ACTION_CONSTRAINT", "ACTION_CONSTRAINTS",
-		"SYMMETRY", "VIEW", "ALIAS", "POSTCONDITION", "TYPE", "TYPE_CONSTRAINT",
-	}, word)
-}
-
-func (p *configParser) section() error {
-	keyword := p.next()
-	switch {
-	case keyword.kind != tokenWord:
-		return p.errorf(keyword, "found %s, expected a keyword such as INVARIANTS", keyword)
-	case refusedKeyword(keyword.text):
-		return p.errorf(keyword, "%s is not supported, expected SPECIFICATION, CONSTANTS, "+
-			"INVARIANTS, PROPERTIES or CHECK_DEADLOCK", keyword.text)
-	}
-	switch keyword.text {
+	first := s.Words[0]
+	switch s.Keyword {
+	case "CONSTANT":
+		return r.constants(s)
+	case "INVARIANT":
+		return r.names(s, &r.config.Invariants)
+	case "PROPERTY":
+		return r.names(s, &r.config.Properties)
 	case "SPECIFICATION":
-		if p.config.Specification != "" {
-			return p.errorf(keyword, "second SPECIFICATION, expected one")
+		if r.config.Specification != "" {
+			return r.errorf(s.Opening, "second SPECIFICATION, expected one")
 		}
-		name := p.next()
-		if name.kind != tokenWord || isKeyword(name.text) {
-			return p.errorf(name, "found %s after SPECIFICATION, expected a name", name)
+		if !cfgName.MatchString(first.Text) {
+			return r.errorf(first, "found %q after SPECIFICATION, expected a name", first.Text)
 		}
-		p.config.Specification = name.text
-		return nil
-	case "CONSTANT", "CONSTANTS":
-		return p.constants(keyword)
-	case "INVARIANT", "INVARIANTS":
-		names, err := p.names(keyword, p.config.Checked())
-		p.config.Invariants = append(p.config.Invariants, names...)
-		return err
-	case "PROPERTY", "PROPERTIES":
-		names, err := p.names(keyword, p.config.Checked())
-		p.config.Properties = append(p.config.Properties, names...)
-		return err
+		r.config.Specification = first.Text
 	case "CHECK_DEADLOCK":
-		value := p.next()
-		if value.kind != tokenWord || value.text != "TRUE" && value.text != "FALSE" {
-			return p.errorf(value, "found %s, expected TRUE or FALSE", value)
+		if first.Text != "TRUE" && first.Text != "FALSE" {
+			return r.errorf(first, "found %q, expected TRUE or FALSE", first.Text)
 		}
-		p.config.CheckDeadlock = value.text == "TRUE"
-		return nil
+		r.config.CheckDeadlock = first.Text == "TRUE"
+	default:
+		return r.errorf(s.Opening, "%s is not supported, expected SPECIFICATION, CONSTANTS, "+
+			"INVARIANTS, PROPERTIES or CHECK_DEADLOCK", s.Opening.Text)
 	}
-	return p.errorf(keyword, "found %s, expected a keyword such as INVARIANTS", keyword)
+	if len(s.Words) > 1 {
+		return r.noKeyword(s.Words[1])
+	}
+	return nil
 }
 
-// names reads the names of a section, at least one, none of them twice or in taken.
-func (p *configParser) names(keyword token, taken []string) ([]string, error) {
-	var names []string
-	for p.peek().kind == tokenWord && !isKeyword(p.peek().text) {
-		t := p.next()
-		if slices.Contains(names, t.text) || slices.Contains(taken, t.text) {
-			return nil, p.errorf(t, "%s is listed twice, expected it once", t.text)
+// names adds the names of a section to a list. A cfg checks each name once.
+func (r *configReader) names(s cfgfile.Section, list *[]string) error {
+	for _, w := range s.Words {
+		if !cfgName.MatchString(w.Text) {
+			return r.errorf(w, "found %q after %s, expected a name", w.Text, s.Opening.Text)
 		}
-		names = append(names, t.text)
+		if slices.Contains(r.config.Checked(), w.Text) {
+			return r.errorf(w, "%s is listed twice, expected it once", w.Text)
+		}
+		*list = append(*list, w.Text)
 	}
-	if len(names) == 0 {
-		return nil, p.errorf(p.peek(), "found %s after %s, expected a name", p.peek(), keyword.text)
-	}
-	return names, nil
+	return nil
 }
 
-func (p *configParser) constants(keyword token) error {
-	for read := 0; ; read++ {
-		name := p.peek()
-		if name.kind != tokenWord || isKeyword(name.text) {
-			if read == 0 {
-				return p.errorf(name, "found %s after %s, expected a constant's name",
-					name, keyword.text)
-			}
-			return nil
+func (r *configReader) constants(s cfgfile.Section) error {
+	assignments, rest := s.Assignments()
+	for _, a := range assignments {
+		name := a.Target[0]
+		switch {
+		case !cfgName.MatchString(name.Text):
+			return r.errorf(name, "found %q, expected a constant's name", name.Text)
+		case len(a.Target) > 1:
+			return r.errorf(a.Target[1], "found %q after constant %s, expected =", a.Target[1].Text,
+				name.Text)
+		case a.Sign.Text != "=":
+			return r.errorf(a.Sign, "found <-, expected = and a value")
+		case r.config.Constants.index(name.Text) >= 0:
+			return r.errorf(name, "constant %s is given twice, expected it once", name.Text)
 		}
-		p.next()
-		if p.config.Constants.index(name.text) >= 0 {
-			return p.errorf(name, "constant %s is given twice, expected it once", name.text)
-		}
-		if equals := p.next(); equals.text != "=" {
-			return p.errorf(equals, "found %s after constant %s, expected =", equals, name.text)
-		}
-		value, err := p.value(name.text)
+		value, err := r.value(name.Text, a.Value)
 		if err != nil {
 			return err
 		}
-		p.config.Constants = append(p.config.Constants, Constant{Name: name.text, Value: value})
+		r.config.Constants = append(r.config.Constants, Constant{Name: name.Text, Value: value})
 	}
+	if len(rest) > 0 {
+		return r.errorf(rest[0], "found %q without a value, expected NAME = VALUE", rest[0].Text)
+	}
+	return nil
 }
 
-func (p *configParser) value(constant string) (any, error) {
-	t := p.next()
+func (r *configReader) value(constant string, words []cfgfile.Word) (any, error) {
+	w := words[0]
 	switch {
-	case t.kind == tokenString:
-		return t.text, nil
-	case t.kind == tokenNumber:
-		number, err := strconv.Atoi(t.text)
+	case plainString.MatchString(w.Text):
+		return w.Text[1 : len(w.Text)-1], nil
+	case natural.MatchString(w.Text):
+		number, err := strconv.Atoi(w.Text)
 		if err != nil {
-			return nil, p.errorf(t, "constant %s is %s, expected a number of at most 18 digits",
-				constant, t.text)
+			return nil, r.errorf(w, "constant %s is %s, expected a number of at most 18 digits",
+				constant, w.Text)
 		}
 		return number, nil
-	case t.kind == tokenWord && (t.text == "TRUE" || t.text == "FALSE"):
-		return t.text == "TRUE", nil
-	case t.kind == tokenMark && t.text == "{":
-		return p.set(constant)
+	case w.Text == "TRUE" || w.Text == "FALSE":
+		return w.Text == "TRUE", nil
+	case w.Text == "{":
+		return r.set(constant, words)
 	}
-	return nil, p.errorf(t, "constant %s is %s, expected a number, TRUE, FALSE, a string "+
-		"or a set of strings", constant, t)
+	return nil, r.errorf(w, "constant %s is %q, expected a number, TRUE, FALSE, a string "+
+		"or a set of strings", constant, w.Text)
 }
 
-// set reads the rest of a set of strings, after its brace.
-func (p *configParser) set(constant string) ([]string, error) {
+// set reads a set of strings, from its opening brace on.
+func (r *configReader) set(constant string, words []cfgfile.Word) ([]string, error) {
 	elements := []string{}
-	for {
-		t := p.next()
+	for i, w := range words[1:] {
+		atElement := i%2 == 0
 		switch {
-		case t.text == "}" && t.kind == tokenMark && len(elements) == 0:
-			return elements, nil
-		case t.kind != tokenString:
-			return nil, p.errorf(t, "found %s in the set %s, expected a string", t, constant)
-		case slices.Contains(elements, t.text):
-			return nil, p.errorf(t, "%q is in the set %s twice, expected it once", t.text, constant)
-		}
-		elements = append(elements, t.text)
-		switch end := p.next(); {
-		case end.kind == tokenMark && end.text == "}":
+		case w.Text == "}" && (i == 0 || !atElement):
 			slices.Sort(elements)
 			return elements, nil
-		case end.kind != tokenMark || end.text != ",":
-			return nil, p.errorf(end, "found %s in the set %s, expected , or }", end, constant)
+		case !atElement && w.Text != ",":
+			return nil, r.errorf(w, "found %q in the set %s, expected , or }", w.Text, constant)
+		case !atElement:
+		case !plainString.MatchString(w.Text):
+			return nil, r.errorf(w, "found %q in the set %s, expected a string", w.Text, constant)
+		case slices.Contains(elements, w.Text[1:len(w.Text)-1]):
+			return nil, r.errorf(w, "%s is in the set %s twice, expected it once", w.Text, constant)
+		default:
+			elements = append(elements, w.Text[1:len(w.Text)-1])
 		}
 	}
+	return nil, r.errorf(words[0], "the set %s has no end, expected }", constant)
 }

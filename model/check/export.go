@@ -45,9 +45,9 @@ func (c *Counterexample) Write(w io.Writer, f Format) error {
 // WriteNamed is [Counterexample.Write] with another name for the module of [FormatTLA].
 func (c *Counterexample) WriteNamed(w io.Writer, f Format, module string) error {
 	var err error
-	switch run := tlcrun.Of(c); {
+	switch run := c.TLC; {
 	case run != nil:
-		err = writeTrace(w, f, tlcrun.ModuleOf(c), module, tlcrun.AsShown(run))
+		err = writeTrace(w, f, c.Module, module, tlcrun.AsShown(run))
 	case c.write != nil:
 		err = c.write(w, f, module)
 	default:

@@ -74,8 +74,9 @@ type Outcome struct {
 	// Err is the error that kept the check from a verdict, where a caller has reported that error
 	// as an outcome; else nil.
 	Err error
+	// Supplied says what became of each part of the user's question.
+	Supplied account.Ledger
 
-	supplied
 	// actions counts the successors per action name and goals says which goals were
 	// reached; [Coverage] sums them up.
 	actions map[string]int
@@ -110,12 +111,11 @@ type Counterexample struct {
 	// Core is the path of a cfg of Core or CoreReplay, for the project's own packages. It is nil for
 	// the other modules and for TLC.
 	Core *corerun.Path
-
-	ofTLC
+	// TLC is the run that has found this counterexample, or nil if a Go model has.
+	TLC *tlc.Outcome
+	// Module is the module of that run.
+	Module string
 }
-
-// ofTLC carries the run of TLC that has found a counterexample, for its explanation.
-type ofTLC = tlcrun.Carrier
 
 // newOutcome returns an outcome without a verdict. reproduce is the command that repeats the check.
 func newOutcome(name, engine, reproduce string) Outcome {

@@ -61,14 +61,14 @@ func (o *Outcome) recordProgress(e evidence, options Options) {
 // state.
 func (e evidence) accountForActions(l *account.Ledger, hasCoverage, isWhole bool) {
 	const unknown = ", so the report cannot name the actions that were never taken"
-	report := tlccover.Of(e.run)
+	report := e.run.Counted
 	switch {
 	case e.tree == nil || !e.hasBehaviours():
 	case !hasCoverage:
 		l.Enter("coverage", "of actions", "").Excuse("it was off" + unknown)
-	case tlccover.WhyMissing(e.run) != "":
+	case e.run.Uncounted != "":
 		l.Enter("coverage", "of actions", "").
-			Excuse("the actions were not counted, because " + tlccover.WhyMissing(e.run))
+			Excuse("the actions were not counted, because " + e.run.Uncounted)
 	case report == nil:
 		l.Enter("coverage", "of actions", "").Excuse("TLC has ended without printing it" + unknown)
 	default:
@@ -92,7 +92,7 @@ func (e evidence) accountForActions(l *account.Ledger, hasCoverage, isWhole bool
 
 // aboutSteps returns a line with the counts of each action that was taken, or "".
 func (e evidence) aboutSteps() string {
-	taken := lists.Filter(tlccover.Of(e.run), func(a *tlccover.Action) bool { return a.Steps > 0 })
+	taken := lists.Filter(e.run.Counted, func(a *tlccover.Action) bool { return a.Steps > 0 })
 	if len(taken) == 0 {
 		return ""
 	}
@@ -104,7 +104,7 @@ func (e evidence) aboutSteps() string {
 
 // listParts adds a ledger to the outcome, and to its detail the parts that were not checked.
 func (o *Outcome) listParts(l account.Ledger) {
-	o.supplied = account.Carry(l)
+	o.Supplied = l
 	for _, line := range l.Lines() {
 		o.Detail += line + "\n"
 	}

@@ -9,9 +9,6 @@ import (
 	"github.com/viewstamp/viewstamp/internal/tla/tlccfg"
 )
 
-// supplied carries what became of each part of the user's question to the report of the tool.
-type supplied = account.Carrier
-
 // accountForCfg says what TLC does with each line of the cfg.
 func (e evidence) accountForCfg(l *account.Ledger) {
 	e.config.AccountForConstants(l, e.tree, e.module)

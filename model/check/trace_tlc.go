@@ -17,7 +17,7 @@ import (
 // counterexampleOfTLC returns the trace of a run that found a violation or ended with an error.
 func counterexampleOfTLC(module string, run *tlc.Outcome) *Counterexample {
 	c := &Counterexample{Property: run.Property, States: len(run.Trace)}
-	c.ofTLC = tlcrun.Carry(module, run)
+	c.TLC, c.Module = run, module
 	switch {
 	case run.TraceCut:
 		c.States++

@@ -15,7 +15,6 @@ import (
 	"go.uber.org/multierr"
 
 	"github.com/viewstamp/viewstamp/internal/tla/tlccfg"
-	"github.com/viewstamp/viewstamp/internal/tla/tlccover"
 )
 
 // Check has TLC check a module under a configuration and returns its verdict: a
@@ -42,7 +41,7 @@ func (t *Tools) check(
 	for {
 		outcome, err := t.run(ctx, job, dump)
 		if outcome != nil && uncounted != "" {
-			outcome.covered = tlccover.Missing(uncounted)
+			outcome.Counted, outcome.Uncounted = nil, uncounted
 		}
 		switch name, fault := evaluatedEarly(err), faultOfCoverage(outcome, err); {
 		case job.Coverage && fault != "":

@@ -75,14 +75,14 @@ type Outcome struct {
 	CPUSeconds float64
 	// Output is the end of what TLC printed, for a person to read.
 	Output string
+	// Counted is TLC's whole coverage, or nil if it has printed none.
+	Counted tlccover.Report
+	// Uncounted says why a run that was asked for coverage went without it, or is empty.
+	Uncounted string
 
-	covered
 	// initialGenerated counts the initial states, each as often as generated.
 	initialGenerated int
 }
-
-// covered carries TLC's whole coverage to package check.
-type covered = tlccover.Carrier
 
 // TraceStep is a state of a counterexample and the action that led to it.
 type TraceStep struct {

@@ -196,7 +196,7 @@ func (v *verdict) takeCoverage(m message) {
 			v.action.ReadCount(m.text)
 		}
 	case codeCoverageEnd, codeCoverageEndLong:
-		v.outcome.covered = tlccover.Carry(v.counted)
+		v.outcome.Counted = v.counted
 	}
 }
 

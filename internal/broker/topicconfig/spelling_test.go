@@ -9,7 +9,6 @@ import (
 	"github.com/viewstamp/viewstamp/internal/broker/topicconfig"
 )
 
-
 func TestIggysSpellings(t *testing.T) {
 	t.Parallel()
 	for key, values := range map[string]map[string]uint64{
@@ -28,3 +27,4 @@ func TestIggysSpellings(t *testing.T) {
 			assert.Equal(t, protocol.TextOption(key, text), topicconfig.Respell(protocol.TextOption(key, text)))
 		}
 	}
+}

@@ -188,15 +188,3 @@ func (l *Ledger) Lines() (lines []string) {
 	}
 	return lines
 }
-
-// Carrier carries a ledger inside a type of a public package, and adds no exported name to that
-// type. Embed it under an unexported alias, and get the ledger back with [Of].
-type Carrier struct{ carried Ledger }
-
-// Carry returns a carrier with a ledger.
-func Carry(l Ledger) Carrier { return Carrier{l} }
-
-func (c Carrier) ledger() Ledger { return c.carried }
-
-// Of returns the ledger of a value that embeds a [Carrier].
-func Of(value interface{ ledger() Ledger }) Ledger { return value.ledger() }

@@ -17,9 +17,9 @@ import (
 func (c Config) Enter(l *account.Ledger) []*account.Part {
 	before := len(l.Parts)
 	for _, s := range c.Sections {
-		for _, w := range s.words {
+		for _, w := range s.Words {
 			if s.Keyword != "CONSTANT" {
-				l.Enter(s.Keyword, w.text, "")
+				l.Enter(s.Keyword, w.Text, "")
 			}
 		}
 	}
@@ -33,8 +33,8 @@ func (c Config) Enter(l *account.Ledger) []*account.Part {
 // search within the wrong bound.
 func (c Config) AccountForConstants(l *account.Ledger, tree *sany.Tree, module string) {
 	for _, k := range c.Constants() {
-		value := c.text[k.value[0].at:k.value[len(k.value)-1].end()]
-		part := l.Enter("CONSTANT", k.Name+" "+k.sign.text+" "+value, "")
+		value := c.Text[k.value[0].At:k.value[len(k.value)-1].End()]
+		part := l.Enter("CONSTANT", k.Name+" "+k.sign.Text+" "+value, "")
 		target := cmp.Or(k.module(), module)
 		if tree == nil || tree.Symbols(target)[k.symbol()] != "" || c.declaresModelValue(k) {
 			part.Check()
@@ -83,8 +83,8 @@ func (k Constant) symbol() string {
 
 // module returns the M of an assignment such as Max = [M] 3, or "".
 func (k Constant) module() string {
-	if len(k.value) > 1 && k.value[0].text == "[" {
-		return k.value[1].text
+	if len(k.value) > 1 && k.value[0].Text == "[" {
+		return k.value[1].Text
 	}
 	return ""
 }

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/viewstamp/viewstamp/internal/spec/cfgfile"
+
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 	"github.com/viewstamp/viewstamp/internal/util/suggest"
 )
@@ -16,8 +18,8 @@ type Constant struct {
 	// Value is as the file spells it. A replacement by a definition begins with "<-".
 	Value string
 
-	sign  word // The = or <-.
-	value []word
+	sign  cfgfile.Word // The = or <-.
+	value []cfgfile.Word
 }
 
 // Constants returns the assignments in the order of the file.
@@ -26,22 +28,16 @@ func (c Config) Constants() (all []Constant) {
 		if s.Keyword != "CONSTANT" {
 			continue
 		}
-		for rest := s.words; len(rest) > 0; {
-			sign := slices.IndexFunc(rest, func(w word) bool { return w.text == "=" || w.text == "<-" })
-			if sign < 1 || sign == len(rest)-1 {
-				break // TLC reports the mistake.
-			}
-			value := rest[sign+1:]
-			value = value[:valueLength(value)]
-			from := value[0].at
-			if rest[sign].text == "<-" {
-				from = rest[sign].at
+		assignments, _ := s.Assignments() // TLC reports the rest as a mistake.
+		for _, a := range assignments {
+			from := a.Value[0].At
+			if a.Sign.Text == "<-" {
+				from = a.Sign.At
 			}
 			all = append(all, Constant{
-				Name:  strings.TrimSpace(c.text[rest[0].at:rest[sign-1].end()]),
-				Value: c.text[from:value[len(value)-1].end()], sign: rest[sign], value: value,
+				Name:  c.Text[a.Target[0].At:a.Target[len(a.Target)-1].End()],
+				Value: c.Text[from:a.Value[len(a.Value)-1].End()], sign: a.Sign, value: a.Value,
 			})
-			rest = rest[sign+1+len(value):]
 		}
 	}
 	return all
@@ -50,28 +46,11 @@ func (c Config) Constants() (all []Constant) {
 // Replacements returns the definitions that stand to the right of a <-.
 func (c Config) Replacements() (names []string) {
 	for _, k := range c.Constants() {
-		if k.sign.text == "<-" {
-			names = append(names, k.value[len(k.value)-1].text)
+		if k.sign.Text == "<-" {
+			names = append(names, k.value[len(k.value)-1].Text)
 		}
 	}
 	return names
-}
-
-// valueLength counts the words of the first value: an atom or a set, perhaps after [MODULE].
-func valueLength(words []word) int {
-	depth := 0
-	for i, w := range words {
-		switch w.text {
-		case "{", "[":
-			depth++
-		case "}", "]":
-			depth--
-		}
-		if depth <= 0 && w.text != "]" {
-			return i + 1
-		}
-	}
-	return len(words)
 }
 
 // Set returns the configuration with another value for a constant. A shell removes quotes and
@@ -100,18 +79,18 @@ func (c Config) assign(name, signAndValue string) Config {
 		if k.Name != name {
 			continue
 		}
-		from, to := k.sign.at, k.value[len(k.value)-1].end()
-		lines := strings.Repeat("\n", strings.Count(c.text[from:to], "\n"))
-		c.text = c.text[:from] + signAndValue + lines + c.text[to:]
+		from, to := k.sign.At, k.value[len(k.value)-1].End()
+		lines := strings.Repeat("\n", strings.Count(c.Text[from:to], "\n"))
+		c.Text = c.Text[:from] + signAndValue + lines + c.Text[to:]
 	}
-	return Parse(c.text)
+	return Parse(c.Text)
 }
 
 // Members returns the members of a set of atoms, as the file spells them.
 func (k Constant) Members() []string { return atom.FindAllString(k.withoutComments(), -1) }
 
 func (k Constant) withoutComments() string {
-	return lists.Join(k.value, "", func(w word) string { return w.text })
+	return lists.Join(k.value, "", func(w cfgfile.Word) string { return w.Text })
 }
 
 var (
@@ -148,8 +127,8 @@ func (k Constant) spell(typed string) (string, error) {
 		})
 	}
 	parsed := Parse("CONSTANT " + typed).Sections
-	if words := parsed[0].words; len(parsed) > 1 || len(words) == 0 ||
-		valueLength(words) != len(words) || strings.Count(typed, "{") != strings.Count(typed, "}") ||
+	if words := parsed[0].Words; len(parsed) > 1 || len(words) == 0 ||
+		cfgfile.ValueLength(words) != len(words) || strings.Count(typed, "{") != strings.Count(typed, "}") ||
 		!signs.MatchString(atom.ReplaceAllString(typed, "")) {
 		return "", fmt.Errorf("found %q, expected a number, a string, a model value or a set of them",
 			typed)
@@ -159,7 +138,7 @@ func (k Constant) spell(typed string) (string, error) {
 
 // holdsStrings reports whether the value is a set of strings. An empty set counts as one.
 func (k Constant) holdsStrings() bool {
-	return k.value[0].text == "{" && !slices.ContainsFunc(k.value, func(w word) bool {
-		return w.text[0] != '"' && !signs.MatchString(w.text)
+	return k.value[0].Text == "{" && !slices.ContainsFunc(k.value, func(w cfgfile.Word) bool {
+		return w.Text[0] != '"' && !signs.MatchString(w.Text)
 	})
 }

@@ -47,9 +47,9 @@ func (c Config) WithNegativeNumbers(module string) (text, root string, files map
 		c = c.assign(k.Name, "<- "+name)
 	}
 	if len(definitions) == 0 {
-		return c.text, module, map[string][]byte{}
+		return c.Text, module, map[string][]byte{}
 	}
-	return c.text + strings.Join(assignments, ""), rootModule, map[string][]byte{
+	return c.Text + strings.Join(assignments, ""), rootModule, map[string][]byte{
 		rootModule + ".tla": fmt.Appendf(nil, rootText, module, strings.Join(definitions, "\n")),
 		signModule + ".tla": []byte(signText),
 	}

@@ -30,8 +30,8 @@ func (c Config) Replaced(tree *sany.Tree, module string) map[*sany.Node]*sany.No
 	for _, k := range c.Constants() {
 		entry := tree.Entry(tree.Symbols(cmp.Or(k.module(), module))[k.Name])
 		replaced[entry] = nil
-		if k.sign.text == "<-" {
-			replaced[entry] = tree.Entry(symbols[k.value[len(k.value)-1].text])
+		if k.sign.Text == "<-" {
+			replaced[entry] = tree.Entry(symbols[k.value[len(k.value)-1].Text])
 		}
 	}
 	return replaced

@@ -86,27 +86,3 @@ func number(digits string) int {
 	n, _ := strconv.Atoi(strings.ReplaceAll(digits, ",", "")) // The pattern has matched digits.
 	return n
 }
-
-// Carrier carries a report inside a type of a public package, and adds no exported name to that
-// type. Embed it under an unexported alias, and get the report back with [Of].
-type Carrier struct {
-	carried Report
-	// absence says why a run that was asked for coverage went without it, or is empty.
-	absence string
-}
-
-// Missing returns a carrier that says why a run went without coverage.
-func Missing(reason string) Carrier { return Carrier{absence: reason} }
-
-func (c Carrier) reason() string { return c.absence }
-
-// WhyMissing returns the reason that [Missing] was given, or "".
-func WhyMissing(value interface{ reason() string }) string { return value.reason() }
-
-// Carry returns a carrier with a report.
-func Carry(r Report) Carrier { return Carrier{carried: r} }
-
-func (c Carrier) report() Report { return c.carried }
-
-// Of returns the report of a value that embeds a [Carrier]. It is nil if TLC has printed none.
-func Of(value interface{ report() Report }) Report { return value.report() }

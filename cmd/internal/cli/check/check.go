@@ -101,8 +101,7 @@ func (t *tool) checkCfgs(command *cobra.Command, f checkFlags, manifest *spec.Ma
 		f.told, f.others = cfgsOfMutant(manifest, f.bug)
 		f.cfg = f.told[0]
 	}
-	if cfg, err := manifest.Lookup(f.cfg); err == nil && !hasModel(cfg) &&
-		!command.Flags().Changed("engine") {
+	if f.lacksModel(manifest) && !command.Flags().Changed("engine") {
 		f.engine = verify.EngineTLC
 	}
 	if err := f.validate(command, manifest); err != nil {
@@ -111,7 +110,7 @@ func (t *tool) checkCfgs(command *cobra.Command, f checkFlags, manifest *spec.Ma
 	if err := f.validateTold(command); err != nil {
 		return err
 	}
-	if err := f.validateLimits(command); err != nil {
+	if err := f.validateLimits(command, f.lacksModel(manifest)); err != nil {
 		return err
 	}
 	if err := t.Outputs(command, nil, outputFlags...); err != nil {
@@ -129,6 +128,12 @@ func (t *tool) checkCfgs(command *cobra.Command, f checkFlags, manifest *spec.Ma
 
 // hasModel reports whether the module of a cfg has a Go model.
 func hasModel(c spec.Cfg) bool { return c.Tier != spec.TierNever }
+
+// lacksModel reports whether --cfg names a cfg that only TLC can check.
+func (f checkFlags) lacksModel(manifest *spec.Manifest) bool {
+	cfg, err := manifest.Lookup(f.cfg)
+	return err == nil && !hasModel(cfg)
+}
 
 // flags declares the flags.
 func (f *checkFlags) flags(flags *pflag.FlagSet) {
@@ -264,6 +269,9 @@ func (t *tool) runCheck(ctx context.Context, f checkFlags, manifest *spec.Manife
 	finish, err := f.limits.throughFiles(t.Data())
 	if err != nil {
 		return err
+	}
+	if err := t.dropOutdatedSearch(&f, manifest); err != nil {
+		return multierr.Combine(err, finish())
 	}
 	report := t.newReport(f, f.modules(manifest)...)
 	models := &verify.Models{TLC: verify.NoTLC("not asked for")}

@@ -43,7 +43,7 @@ func (v *violations) take(config tlccfg.Config, names []string, o check.Outcome)
 	switch {
 	case o.Status == check.Passed:
 		for _, name := range names {
-			if slices.ContainsFunc(account.Of(o).Parts, func(p *account.Part) bool {
+			if slices.ContainsFunc(o.Supplied.Parts, func(p *account.Part) bool {
 				return p.Kind == tlccfg.KindLaterStates && p.Name == name
 			}) {
 				name += " (in the first state only)"

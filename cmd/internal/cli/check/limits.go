@@ -19,6 +19,8 @@ import (
 	"github.com/viewstamp/viewstamp/cmd/viewstamp/verify"
 	"github.com/viewstamp/viewstamp/internal/util/input"
 	"github.com/viewstamp/viewstamp/internal/util/units"
+	"github.com/viewstamp/viewstamp/model/check"
+	"github.com/viewstamp/viewstamp/spec"
 )
 
 // limits are the flags of "viewstamp check" that bound a search and keep what it has done.
@@ -37,8 +39,9 @@ func (l *limits) flags(flags *pflag.FlagSet) {
 	flags.StringVar(&l.resume, "resume", "", "continue the search saved in this file")
 }
 
-// validateLimits refuses limits where they mean nothing.
-func (f *checkFlags) validateLimits(command *cobra.Command) error {
+// validateLimits refuses limits where they mean nothing. The command that saved a search still
+// gives a verdict if the module has lost its Go model.
+func (f *checkFlags) validateLimits(command *cobra.Command, lacksModel bool) error {
 	l := f.limits
 	var flag string
 	switch {
@@ -60,7 +63,7 @@ func (f *checkFlags) validateLimits(command *cobra.Command) error {
 	case len(modes) > 0:
 		return cli.Usage(command,
 			"%s cannot be combined with %s; use it with --cfg or --bug", flag, modes[0])
-	case f.engine != verify.EngineGo:
+	case f.engine != verify.EngineGo && (!lacksModel || l.resume == ""):
 		return cli.Usage(command, "%s works only with --engine go", flag)
 	}
 	if info, err := os.Stat(l.save); l.save != "" && l.save != cli.Dash && err == nil && info.IsDir() {
@@ -77,6 +80,26 @@ func (f *checkFlags) validateLimits(command *cobra.Command) error {
 		return fmt.Errorf("--resume %s: %w", l.resume, errors.Unwrap(err))
 	case info.IsDir():
 		return cli.Usage(command, "--resume %s is a folder, expected a file", l.resume)
+	}
+	return nil
+}
+
+// dropOutdatedSearch clears --resume, and says so, if the search must start again.
+func (t *tool) dropOutdatedSearch(f *checkFlags, manifest *spec.Manifest) error {
+	if f.limits.resume == "" {
+		return nil
+	}
+	cfg, err := manifest.Lookup(f.cfg)
+	if err != nil {
+		return err
+	}
+	reason, err := check.Outdated(f.limits.resume, cfg, f.bug)
+	if err != nil {
+		return fmt.Errorf("resume search from %s: %w", f.limits.resume, err)
+	}
+	if reason != "" {
+		fmt.Fprintf(t.Stderr, "viewstamp: %s; searching from the start\n", reason)
+		f.limits.resume = ""
 	}
 	return nil
 }

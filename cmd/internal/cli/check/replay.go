@@ -131,7 +131,7 @@ func (a *answers) addReplayed(c runner.Check, evaluator *stepper.Stepper, r *ret
 	for i, state := range r.Run.States {
 		run.Trace = append(run.Trace, tlcrun.StepTo(state, cmp.Or(r.Run.Actions[i], e.Steps[i].Action)))
 	}
-	tlcrun.Put(a.found, evaluator.Module, run)
+	a.found.TLC, a.found.Module = run, evaluator.Module
 	if !a.report.JSON {
 		a.report.Below(a.found.Text)
 		return

@@ -149,11 +149,26 @@ func (c *checker) row(ctx context.Context, file string, result *lin.Result) veri
 		}[result.Stop]
 	}
 	if c.flags.strict {
-		ignored := account.Of(result)
-		ignored.Tighten()
-		row.Account(ignored)
+		row.Account(unread(result))
 	}
 	return row
+}
+
+// unread accounts, as --strict does, for what a pass has not read.
+func unread(result *lin.Result) account.Ledger {
+	var l account.Ledger
+	for _, part := range []struct {
+		kind  string
+		names []string
+	}{{"field", result.UnreadFields}, {"data in", result.UnreadValues}} {
+		for _, name := range part.names {
+			l.Enter(part.kind, name, "").Suspect(fmt.Sprintf(
+				"the model %s does not read it; remove it, or leave out --strict",
+				result.Source.History.Model))
+		}
+	}
+	l.Tighten()
+	return l
 }
 
 func (c *checker) undecided(file, reason string) verify.Check {

@@ -6,6 +6,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/internal/judge/histgen"
 )
 
 func TestVerdictsOfSmallHistories(t *testing.T) {
@@ -195,9 +197,9 @@ func TestUndecidedIsNotHiddenByWhatPassed(t *testing.T) {
 // is faster could show.
 func TestReportsAreReproducible(t *testing.T) {
 	t.Parallel()
-	h := mustGenerate(t, GenerateOptions{
+	h := mustGenerate(t, histgen.Options{
 		Seed: 5, Model: Register, Operations: 600, Clients: 8, Keys: 12, UnknownShare: 0.1,
-		Plant: PlantNone,
+		Plant: histgen.PlantNone,
 	})
 	for i := range h.Operations {
 		if o := &h.Operations[i]; o.Kind == Read && constrains(o) && i%50 == 0 {

@@ -9,6 +9,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/internal/judge/histgen"
 )
 
 // tiedHistory returns a few operations of up to three clients on two keys. Most times are equal.
@@ -117,11 +119,11 @@ func TestTiesGetTheVerdictOfTryingEveryOrder(t *testing.T) {
 
 func TestACoarseClockLeavesAHistoryLinearizable(t *testing.T) {
 	t.Parallel()
-	for _, model := range Models() {
+	for _, model := range histgen.Models() {
 		for _, coarser := range []int64{4, 20} {
-			h, err := Generate(GenerateOptions{
+			h, err := histgen.Generate(histgen.Options{
 				Seed: 1, Model: model, Operations: 400, Clients: 3, Keys: 2, PlainWrites: true,
-				Plant: PlantNone,
+				Plant: histgen.PlantNone,
 			})
 			require.NoError(t, err)
 			for i := range h.Operations {

@@ -6,13 +6,15 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
+
+	"github.com/viewstamp/viewstamp/internal/judge/histgen"
 )
 
 // Porcupine would need 20,000²/8 bytes, which is 50 MB.
 func TestALongHistoryIsOrderedInLinearMemory(t *testing.T) {
 	t.Parallel()
-	h, err := Generate(GenerateOptions{
-		Seed: 1, Model: Register, Operations: 20_000, Clients: 8, Keys: 1, Plant: PlantNone,
+	h, err := histgen.Generate(histgen.Options{
+		Seed: 1, Model: Register, Operations: 20_000, Clients: 8, Keys: 1, Plant: histgen.PlantNone,
 	})
 	require.NoError(t, err)
 	for searchAlways, want := range map[bool]Verdict{false: Linearizable, true: Undecided} {
@@ -27,11 +29,11 @@ func TestTheDescentFindsAnOrderExactlyIfPorcupineDoes(t *testing.T) {
 	t.Parallel()
 	running := func() StopReason { return StopNone }
 	rapid.Check(t, func(t *rapid.T) {
-		model := rapid.SampledFrom(Models()).Draw(t, "model")
-		h, err := Generate(GenerateOptions{
+		model := rapid.SampledFrom(histgen.Models()).Draw(t, "model")
+		h, err := histgen.Generate(histgen.Options{
 			Seed: rapid.Uint64().Draw(t, "seed"), Model: model, Operations: 24, Clients: 4, Keys: 1,
 			UnknownShare: 0.1,
-			Plant:        rapid.SampledFrom(append(PlantsOf(model), PlantNone)).Draw(t, "plant"),
+			Plant:        rapid.SampledFrom(append(histgen.PlantsOf(model), histgen.PlantNone)).Draw(t, "plant"),
 		})
 		require.NoError(t, err)
 		spec := specifications[model]

@@ -21,8 +21,7 @@
 //  3. Report it. A [Result] has a one-line explanation, the first operation that cannot be
 //     ordered, a small witness, JSON and a web page.
 //
-// To check a file against a model of your own, see [CustomModel]. [Generate] makes
-// histories that are linearizable or have an injected violation, for tests of the checker.
+// To check a file against a model of your own, see [CustomModel].
 //
 // docs/reference/histories.md defines the file formats, the operations of each model, and the
 // meaning of times, keys and pending operations. [Operation] has the rules for clients and ids.

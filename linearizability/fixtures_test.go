@@ -9,6 +9,7 @@ import (
 	"github.com/anishathalye/porcupine"
 	"github.com/stretchr/testify/require"
 
+	"github.com/viewstamp/viewstamp/internal/judge/histgen"
 	"github.com/viewstamp/viewstamp/linearizability/internal/schema"
 )
 
@@ -92,9 +93,9 @@ func mustCheck(t *testing.T, h *History, options CheckOptions) Report {
 	return report
 }
 
-func mustGenerate(t *testing.T, options GenerateOptions) *History {
+func mustGenerate(t *testing.T, options histgen.Options) *History {
 	t.Helper()
-	h, err := Generate(options)
+	h, err := histgen.Generate(options)
 	require.NoError(t, err)
 	require.NoError(t, h.Validate())
 	return h

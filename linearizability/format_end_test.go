@@ -8,13 +8,15 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/internal/judge/histgen"
 )
 
 // written is a generated history and its lines.
 func written(t *testing.T) (*History, []string) {
 	t.Helper()
-	h := mustGenerate(t, GenerateOptions{
-		Seed: 3, Model: KV, Operations: 40, Clients: 3, Keys: 2, UnknownShare: 0.1, Plant: PlantNone,
+	h := mustGenerate(t, histgen.Options{
+		Seed: 3, Model: KV, Operations: 40, Clients: 3, Keys: 2, UnknownShare: 0.1, Plant: histgen.PlantNone,
 	})
 	var text bytes.Buffer
 	require.NoError(t, WriteHistory(&text, h))

@@ -11,6 +11,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
+
+	"github.com/viewstamp/viewstamp/internal/judge/histgen"
 )
 
 func TestGoldenHistoriesAreReadAndWrittenToTheByte(t *testing.T) {
@@ -224,8 +226,8 @@ func TestClosedIntervalsMayTouch(t *testing.T) {
 
 func TestCompressedHistoriesAreReadTransparently(t *testing.T) {
 	t.Parallel()
-	h := mustGenerate(t, GenerateOptions{
-		Seed: 1, Model: KV, Operations: 500, Clients: 4, Keys: 3, Plant: PlantNone,
+	h := mustGenerate(t, histgen.Options{
+		Seed: 1, Model: KV, Operations: 500, Clients: 4, Keys: 3, Plant: histgen.PlantNone,
 	})
 	dir := t.TempDir()
 	plain, packed := filepath.Join(dir, "h.jsonl"), filepath.Join(dir, "h.jsonl.zst")

@@ -6,15 +6,17 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/internal/judge/histgen"
 )
 
 // generated calls f on histories of several sizes, widths and shares of unknown
 // outcomes, with the given plant.
-func generated(t *testing.T, plant Plant, f func(t *testing.T, options GenerateOptions)) {
+func generated(t *testing.T, plant histgen.Plant, f func(t *testing.T, options histgen.Options)) {
 	t.Helper()
 	for _, model := range []Model{Register, KV} {
 		for _, size := range []struct{ operations, clients, keys int }{
-			{max(1, plant.operations()), 1, 1}, {40, 4, 1}, {300, 8, 3}, {2_000, 16, 10}, {20_000, 32, 100},
+			{max(1, plant.Operations()), 1, 1}, {40, 4, 1}, {300, 8, 3}, {2_000, 16, 10}, {20_000, 32, 100},
 		} {
 			for _, unknown := range []float64{0, 0.05, 0.3} {
 				if testing.Short() && size.operations > 2_000 && unknown != 0.05 {
@@ -24,7 +26,7 @@ func generated(t *testing.T, plant Plant, f func(t *testing.T, options GenerateO
 					model, size.operations, size.clients, size.keys, 100*unknown)
 				t.Run(name, func(t *testing.T) {
 					t.Parallel()
-					f(t, GenerateOptions{
+					f(t, histgen.Options{
 						Seed: 11, Model: model, Operations: size.operations,
 						Clients: size.clients, Keys: size.keys, UnknownShare: unknown, Plant: plant,
 					})
@@ -39,7 +41,7 @@ func TestGeneratedHistoriesAreLinearizable(t *testing.T) {
 	if testing.Short() {
 		t.Skip("long; make verify and make test-full run such a sample")
 	}
-	generated(t, PlantNone, func(t *testing.T, options GenerateOptions) {
+	generated(t, histgen.PlantNone, func(t *testing.T, options histgen.Options) {
 		h := mustGenerate(t, options)
 		assert.Len(t, h.Operations, options.Operations)
 		report := mustCheck(t, h, CheckOptions{})
@@ -53,17 +55,17 @@ func TestGeneratedHistoriesAreLinearizable(t *testing.T) {
 func TestPlantedViolationsAreFound(t *testing.T) {
 	t.Parallel()
 	for _, tc := range []struct {
-		plant Plant
+		plant histgen.Plant
 		left  int
 		kind  ConflictKind
 	}{
-		{PlantStaleRead, 3, ConflictStale},
-		{PlantLostWrite, 3, ConflictStale},
-		{PlantPhantomValue, 1, ConflictImpossible},
+		{histgen.PlantStaleRead, 3, ConflictStale},
+		{histgen.PlantLostWrite, 3, ConflictStale},
+		{histgen.PlantPhantomValue, 1, ConflictImpossible},
 	} {
 		t.Run(string(tc.plant), func(t *testing.T) {
 			t.Parallel()
-			generated(t, tc.plant, func(t *testing.T, options GenerateOptions) {
+			generated(t, tc.plant, func(t *testing.T, options histgen.Options) {
 				h := mustGenerate(t, options)
 				assert.Len(t, h.Operations, options.Operations)
 				report := mustCheck(t, h, CheckOptions{})
@@ -83,9 +85,9 @@ func TestPlantedViolationsAreFound(t *testing.T) {
 // The same run without its plant's lie is linearizable, so the lie is the reason.
 func TestOnlyThePlantIsWrong(t *testing.T) {
 	t.Parallel()
-	for _, plant := range []Plant{PlantStaleRead, PlantPhantomValue} {
+	for _, plant := range []histgen.Plant{histgen.PlantStaleRead, histgen.PlantPhantomValue} {
 		for seed := range uint64(20) {
-			h := mustGenerate(t, GenerateOptions{
+			h := mustGenerate(t, histgen.Options{
 				Seed: seed, Model: Register, Operations: 200, Clients: 6, Keys: 2,
 				UnknownShare: 0.1, Plant: plant,
 			})
@@ -105,9 +107,9 @@ func TestOnlyThePlantIsWrong(t *testing.T) {
 
 func TestGenerationIsReproducible(t *testing.T) {
 	t.Parallel()
-	options := GenerateOptions{
+	options := histgen.Options{
 		Seed: 7, Model: Register, Operations: 500, Clients: 5, Keys: 4, UnknownShare: 0.2,
-		Plant: PlantLostWrite,
+		Plant: histgen.PlantLostWrite,
 	}
 	first := mustGenerate(t, options)
 	assert.Equal(t, first, mustGenerate(t, options))
@@ -118,9 +120,9 @@ func TestGenerationIsReproducible(t *testing.T) {
 func TestGeneratedHistoriesAreVaried(t *testing.T) {
 	t.Parallel()
 	for _, model := range []Model{Register, KV} {
-		h := mustGenerate(t, GenerateOptions{
+		h := mustGenerate(t, histgen.Options{
 			Seed: 1, Model: model, Operations: 4_000, Clients: 8, Keys: 5, UnknownShare: 0.25,
-			Plant: PlantNone,
+			Plant: histgen.PlantNone,
 		})
 		kinds, keys, open, failed := map[Kind]int{}, map[string]int{}, 0, 0
 		for _, o := range h.Operations {
@@ -155,33 +157,33 @@ func TestGeneratedHistoriesAreVaried(t *testing.T) {
 
 func TestGenerateRefusesWhatItCannotMake(t *testing.T) {
 	t.Parallel()
-	good := GenerateOptions{
-		Model: KV, Operations: 10, Clients: 2, Keys: 2, Plant: PlantStaleRead,
+	good := histgen.Options{
+		Model: KV, Operations: 10, Clients: 2, Keys: 2, Plant: histgen.PlantStaleRead,
 	}
 	for name, tc := range map[string]struct {
-		spoil func(o *GenerateOptions)
+		spoil func(o *histgen.Options)
 		want  string
 	}{
 		"an unknown model": {
-			func(o *GenerateOptions) { o.Model = "queue" },
+			func(o *histgen.Options) { o.Model = "queue" },
 			`expected a model of ["register" "kv" "partition" "offsets" "metadata" "sessions" "set"], ` +
 				`got "queue"`,
 		},
 		"an unknown plant": {
-			func(o *GenerateOptions) { o.Plant = "" },
+			func(o *histgen.Options) { o.Plant = "" },
 			`expected a violation among ["none" "stale_read" "lost_write" "phantom_value"], got ""`,
 		},
 		"no room for the plant": {
-			func(o *GenerateOptions) { o.Operations = 2 }, `expected at least 3 operations, got 2`,
+			func(o *histgen.Options) { o.Operations = 2 }, `expected at least 3 operations, got 2`,
 		},
 		"no clients": {
-			func(o *GenerateOptions) { o.Clients = 0 }, `expected at least 1 clients, got 0`,
+			func(o *histgen.Options) { o.Clients = 0 }, `expected at least 1 clients, got 0`,
 		},
 		"no keys": {
-			func(o *GenerateOptions) { o.Keys = 0 }, `expected at least 1 keys, got 0`,
+			func(o *histgen.Options) { o.Keys = 0 }, `expected at least 1 keys, got 0`,
 		},
 		"a share above one": {
-			func(o *GenerateOptions) { o.UnknownShare = 1.5 },
+			func(o *histgen.Options) { o.UnknownShare = 1.5 },
 			`expected a share of unknown outcomes from 0 to 1, got 1.5`,
 		},
 	} {
@@ -189,7 +191,7 @@ func TestGenerateRefusesWhatItCannotMake(t *testing.T) {
 			t.Parallel()
 			options := good
 			tc.spoil(&options)
-			_, err := Generate(options)
+			_, err := histgen.Generate(options)
 			require.EqualError(t, err, "generate history: "+tc.want)
 		})
 	}

@@ -6,6 +6,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/internal/judge/histgen"
 )
 
 // sizeOf is what a search bears of the model.
@@ -23,22 +25,22 @@ func TestGeneratedWorldsAreLinearizableAndTheirMutantsAreFound(t *testing.T) {
 		seeds = 1
 	}
 	for _, model := range shaped() {
-		for _, plant := range append([]Plant{PlantNone}, PlantsOf(model)...) {
+		for _, plant := range append([]histgen.Plant{histgen.PlantNone}, histgen.PlantsOf(model)...) {
 			for seed := range seeds {
 				t.Run(fmt.Sprintf("%s %s %d", model, plant, seed), func(t *testing.T) {
 					t.Parallel()
-					h := mustGenerate(t, GenerateOptions{
+					h := mustGenerate(t, histgen.Options{
 						Seed: seed, Model: model, Operations: sizeOf(model), Clients: 4, Keys: 2,
 						UnknownShare: 0.02, Plant: plant,
 					})
 					report := mustCheck(t, h, CheckOptions{Workers: 1, StepsMax: 200_000, ShrinkStepsMax: 20_000})
-					if plant == PlantNone {
+					if plant == histgen.PlantNone {
 						require.Equal(t, Linearizable, report.Verdict, report.Summary())
 						return
 					}
 					require.Equal(t, Violation, report.Verdict, report.Summary())
 					spec := specifications[model]
-					if w := report.Witness; plant != PlantBackRead && len(w.Operations) < 30 {
+					if w := report.Witness; plant != histgen.PlantBackRead && len(w.Operations) < 30 {
 						assert.Equal(t, Violation, plainVerdict(spec, w.pointers()))
 					}
 				})

@@ -11,10 +11,7 @@ import (
 
 func importEDN(t *testing.T, model Model, lines ...string) *History {
 	t.Helper()
-	h, err := ImportJepsenEDN(strings.NewReader(strings.Join(lines, "\n")+"\n"), "h", model)
-	require.NoError(t, err)
-	require.NoError(t, h.Validate())
-	return h
+	return mustLoad(t, strings.Join(lines, "\n")+"\n", LoadOptions{Format: FormatJepsenEDN, Model: model})
 }
 
 func TestJepsenEDNIsImported(t *testing.T) {
@@ -24,9 +21,9 @@ func TestJepsenEDNIsImported(t *testing.T) {
 		says  []string
 	}{
 		"register.edn": {Register, []string{
-			`write("3")`, `read() -> "3"`, `cas("3" -> "4") -> ?`, `read() -> "4"`,
+			`write(3)`, `read() -> 3`, `cas(3 -> 4) -> ?`, `read() -> 4`,
 		}},
-		"set.edn": {Set, []string{`add("1")`, `members() -> ["1"]`}},
+		"set.edn": {Set, []string{`add(1)`, `members() -> [1]`}},
 		"append.edn": {KV, []string{
 			`append(x, "1 ")`, `append(x, "2 ")`, `get(x) -> "2 1 "`,
 		}},
@@ -76,6 +73,4 @@ func TestImportKeepsANumberApartFromItsString(t *testing.T) {
 		`{:process 0, :type :ok, :f :read, :value "3"}`,
 	)
 	assert.Equal(t, Violation, mustCheck(t, h, CheckOptions{}).Verdict)
-	_, err := ImportJepsenEDN(strings.NewReader(""), "h", Offsets)
-	require.EqualError(t, err, `import h: expected model register, set or kv, got "offsets"`)
 }

@@ -8,6 +8,14 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
+func mustLoad(t *testing.T, text string, options LoadOptions) *History {
+	t.Helper()
+	source, err := LoadFrom(t.Context(), strings.NewReader(text), "log", options)
+	require.NoError(t, err)
+	require.NoError(t, source.History.Validate())
+	return withoutLines(source.History)
+}
+
 func TestJepsenLogsAreImported(t *testing.T) {
 	t.Parallel()
 	log := strings.Join([]string{
@@ -26,9 +34,15 @@ func TestJepsenLogsAreImported(t *testing.T) {
 		"INFO jepsen.util - 0 :invoke :read nil",
 		"",
 	}, "\n")
-	h, err := ImportJepsenEtcd(strings.NewReader(log), "log")
-	require.NoError(t, err)
-	require.NoError(t, h.Validate())
+	h := mustLoad(t, log, LoadOptions{Format: FormatJepsenEtcd})
+	number := func(text string) Value {
+		v, err := ParseValue(text)
+		require.NoError(t, err)
+		return v
+	}
+	swap := func(from, to string, ok bool) Operation {
+		return Operation{Kind: CAS, Input: Input{From: number(from), To: number(to)}, Output: Output{OK: ok}}
+	}
 	one := func(client, call, returned int, o Operation) Operation {
 		o.Client, o.ID, o.Call, o.Return = client, uint64(call), int64(call), int64(returned)
 		o.Open = returned == 0
@@ -36,11 +50,11 @@ func TestJepsenLogsAreImported(t *testing.T) {
 	}
 	assert.Equal(t, &History{Model: Register, Unit: Steps, Operations: []Operation{
 		one(0, 1, 3, readNull()),
-		one(1, 2, 0, write("3")),
-		one(2, 4, 6, cas("3", "4", false)),
+		one(1, 2, 0, Operation{Kind: Write, Input: Input{Value: number("3")}}),
+		one(2, 4, 6, swap("3", "4", false)),
 		one(0, 7, 9, Operation{Kind: Read, Output: Output{Unknown: true}}),
-		one(2, 8, 10, cas("1", "2", true)),
-		one(0, 11, 12, read("2")),
+		one(2, 8, 10, swap("1", "2", true)),
+		one(0, 11, 12, Operation{Kind: Read, Output: Output{Value: number("2")}}),
 		one(0, 13, 0, Operation{Kind: Read}),
 	}}, h)
 }
@@ -56,9 +70,7 @@ func TestPorcupineKVLogsAreImported(t *testing.T) {
 		`{:process 2, :type :info, :f :put, :key "", :value nil}`,
 		"",
 	}, "\n")
-	h, err := ImportPorcupineKV(strings.NewReader(log), "log")
-	require.NoError(t, err)
-	require.NoError(t, h.Validate())
+	h := mustLoad(t, log, LoadOptions{Format: FormatPorcupineKV})
 	assert.Equal(t, &History{Model: KV, Unit: Steps, Operations: []Operation{
 		{
 			Client: 9, ID: 1, Key: "0", Kind: Append, Input: Input{Value: Text("x 9 0 y")},

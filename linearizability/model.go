@@ -128,9 +128,6 @@ func AllModels() []Model {
 	return lists.Map(schema.Models, func(m schema.Model) Model { return Model(m.Name) })
 }
 
-// Models lists the models for which [Generate] makes histories. [AllModels] has more.
-func Models() []Model { return []Model{Register, KV, Partition, Offsets, Metadata, Sessions, Set} }
-
 // never is the end of an operation that stays open.
 const never = math.MaxInt64
 

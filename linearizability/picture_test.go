@@ -8,6 +8,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/internal/judge/histgen"
 )
 
 func mustDraw(t *testing.T, h *History, report Report) string {
@@ -81,9 +83,9 @@ func TestValuesCannotWriteIntoThePage(t *testing.T) {
 func TestPicturesOfLargeHistoriesStaySmall(t *testing.T) {
 	t.Parallel()
 	drawn := func(page string) int { return strings.Count(page, `<div class="box`) }
-	options := GenerateOptions{
+	options := histgen.Options{
 		Seed: 2, Model: Register, Operations: 10_000, Clients: 8, Keys: 4, UnknownShare: 0.02,
-		Plant: PlantNone,
+		Plant: histgen.PlantNone,
 	}
 	t.Run("of a linearizable one the beginning is drawn", func(t *testing.T) {
 		t.Parallel()
@@ -94,7 +96,7 @@ func TestPicturesOfLargeHistoriesStaySmall(t *testing.T) {
 	t.Run("of a violation the witness and its surroundings are drawn", func(t *testing.T) {
 		t.Parallel()
 		planted := options
-		planted.Plant = PlantStaleRead
+		planted.Plant = histgen.PlantStaleRead
 		h := mustGenerate(t, planted)
 		page := mustDraw(t, h, mustCheck(t, h, CheckOptions{}))
 		assert.Equal(t, 3+pictureOperationsMax, drawn(page))
@@ -102,7 +104,7 @@ func TestPicturesOfLargeHistoriesStaySmall(t *testing.T) {
 	t.Run("... and without a witness the place where no order goes on", func(t *testing.T) {
 		t.Parallel()
 		planted := options
-		planted.Plant = PlantPhantomValue
+		planted.Plant = histgen.PlantPhantomValue
 		h := mustGenerate(t, planted)
 		page := mustDraw(t, h, mustCheck(t, h, CheckOptions{SkipWitness: true}))
 		requireLabel(t, page, "phantom")

@@ -5,6 +5,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/internal/judge/histgen"
 )
 
 // randomPartitions is how many small histories the properties are tried on.
@@ -26,7 +28,7 @@ func randomPartitions(model Model) uint64 {
 // together.
 func TestReductionAndSearchChangeNoVerdict(t *testing.T) {
 	t.Parallel()
-	for _, model := range Models() {
+	for _, model := range histgen.Models() {
 		t.Run(string(model), func(t *testing.T) {
 			t.Parallel()
 			spec := specifications[model]
@@ -101,7 +103,7 @@ func (blind) sees(Value) bool { return false }
 // The comparison above must be able to fail.
 func TestAWrongReductionChangesVerdicts(t *testing.T) {
 	t.Parallel()
-	for _, model := range Models() {
+	for _, model := range histgen.Models() {
 		spec := specifications[model]
 		wrong := *spec
 		wrong.observers = func() observers { return blind{} }

@@ -5,6 +5,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/internal/judge/histgen"
 )
 
 // TestNoDropMakesAViolation tries each way in which the shrinker takes operations
@@ -14,7 +16,7 @@ func TestNoDropMakesAViolation(t *testing.T) {
 	if testing.Short() {
 		t.Skip("long; make test-full runs it")
 	}
-	for _, model := range Models() {
+	for _, model := range histgen.Models() {
 		t.Run(string(model), func(t *testing.T) {
 			t.Parallel()
 			spec := specifications[model]
@@ -67,7 +69,7 @@ func TestNoDropMakesAViolation(t *testing.T) {
 // they are violations, parts of the history, and nothing more can be dropped.
 func TestWitnessesAreMinimal(t *testing.T) {
 	t.Parallel()
-	for _, model := range Models() {
+	for _, model := range histgen.Models() {
 		spec := specifications[model]
 		if spec.opaque {
 			continue // TestWeakenedWitnessesAreViolations has these
@@ -233,8 +235,8 @@ func TestWitnessesKeepTheOriginOfWhatTheyShow(t *testing.T) {
 
 func TestShrinkingStopsAtItsBound(t *testing.T) {
 	t.Parallel()
-	h := mustGenerate(t, GenerateOptions{
-		Seed: 3, Model: Register, Operations: 400, Clients: 4, Keys: 1, Plant: PlantStaleRead,
+	h := mustGenerate(t, histgen.Options{
+		Seed: 3, Model: Register, Operations: 400, Clients: 4, Keys: 1, Plant: histgen.PlantStaleRead,
 	})
 	report := mustCheck(t, h, CheckOptions{ShrinkStepsMax: 1})
 	require.Equal(t, Violation, report.Verdict)

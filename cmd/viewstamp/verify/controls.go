@@ -9,6 +9,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/sim/nodes"
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/internal/check/tamper"
+	"github.com/viewstamp/viewstamp/internal/judge/histgen"
 	lin "github.com/viewstamp/viewstamp/linearizability"
 	"github.com/viewstamp/viewstamp/model/check"
 	"github.com/viewstamp/viewstamp/model/explore"
@@ -124,7 +125,7 @@ func controlWalk(c *Check, t *traces.Trace) {
 // controlHistories checks histories with each of the violations that can be planted.
 func controlHistories() Job {
 	return planJob("controls/histories", EngineLin, func(ctx context.Context, c *Check) error {
-		for _, plant := range lin.PlantsOf(lin.Register) {
+		for _, plant := range histgen.PlantsOf(lin.Register) {
 			for seed := uint64(1); seed <= plantedEach; seed++ {
 				checkGenerated(ctx, c, generatedOptions(seed, plant))
 			}

@@ -6,6 +6,8 @@ import (
 	"math/rand/v2"
 	"time"
 
+	"github.com/viewstamp/viewstamp/internal/judge/histgen"
+	"github.com/viewstamp/viewstamp/internal/judge/porcupinesuite"
 	lin "github.com/viewstamp/viewstamp/linearizability"
 )
 
@@ -20,9 +22,9 @@ const plantShare = 4
 // they were made so: of both models, of many sizes, every fourth with a violation.
 func GeneratedHistories(count uint64) Job {
 	return historiesJob("lin/generated", func(ctx context.Context, c *Check) {
-		planted := lin.PlantsOf(lin.Register)
+		planted := histgen.PlantsOf(lin.Register)
 		for seed := uint64(1); seed <= count && ctx.Err() == nil; seed++ {
-			plant := lin.PlantNone
+			plant := histgen.PlantNone
 			if seed%plantShare == 0 {
 				plant = planted[seed/plantShare%uint64(len(planted))]
 			}
@@ -39,10 +41,10 @@ const modelOperations = 40
 // and with each violation that the generator can plant there: so many of each.
 func ModelHistories(count uint64) Job {
 	return historiesJob("lin/models", func(ctx context.Context, c *Check) {
-		for _, model := range lin.Models() {
-			for _, plant := range append([]lin.Plant{lin.PlantNone}, lin.PlantsOf(model)...) {
+		for _, model := range histgen.Models() {
+			for _, plant := range append([]histgen.Plant{histgen.PlantNone}, histgen.PlantsOf(model)...) {
 				for seed := uint64(1); seed <= count && ctx.Err() == nil; seed++ {
-					checkGenerated(ctx, c, lin.GenerateOptions{
+					checkGenerated(ctx, c, histgen.Options{
 						Seed: seed, Model: model, Operations: modelOperations, Clients: 4, Keys: 2,
 						UnknownShare: 0.02, Plant: plant,
 					})
@@ -61,11 +63,11 @@ const longOperations = 100_000
 func LongHistories() Job {
 	return historiesJob("lin/long", func(ctx context.Context, c *Check) {
 		for seed, model := range []lin.Model{lin.Register, lin.Partition} {
-			for _, plant := range append([]lin.Plant{lin.PlantNone}, lin.PlantsOf(model)...) {
+			for _, plant := range append([]histgen.Plant{histgen.PlantNone}, histgen.PlantsOf(model)...) {
 				if ctx.Err() != nil {
 					break
 				}
-				checkGenerated(ctx, c, lin.GenerateOptions{
+				checkGenerated(ctx, c, histgen.Options{
 					Seed: uint64(seed), Model: model, Operations: longOperations, Clients: 64,
 					Keys: 1, UnknownShare: 0.01, PlainWrites: true, Plant: plant,
 				})
@@ -88,10 +90,10 @@ func historiesJob(name string, work func(context.Context, *Check)) Job {
 // generatedOptions gives each seed another size and shape. Few clients share the keys of
 // the key-value model: each order of their appends is another state, so to refute a
 // history takes exponential time in their number.
-func generatedOptions(seed uint64, plant lin.Plant) lin.GenerateOptions {
+func generatedOptions(seed uint64, plant histgen.Plant) histgen.Options {
 	random := rand.New(rand.NewPCG(seed, 1))
 	between := func(from, to int) int { return from + random.IntN(to-from+1) }
-	o := lin.GenerateOptions{
+	o := histgen.Options{
 		Seed: seed, Model: lin.Register, Operations: between(20, 640), Clients: between(2, 12),
 		Keys: between(1, 4), UnknownShare: float64(between(0, 6)) / 100, Plant: plant,
 	}
@@ -103,13 +105,13 @@ func generatedOptions(seed uint64, plant lin.Plant) lin.GenerateOptions {
 
 // checkGenerated makes one history, checks it and adds it to c: c is passed as long as
 // each verdict is the one that was built in.
-func checkGenerated(ctx context.Context, c *Check, o lin.GenerateOptions) {
+func checkGenerated(ctx context.Context, c *Check, o histgen.Options) {
 	want := lin.Linearizable
-	if o.Plant != lin.PlantNone {
+	if o.Plant != histgen.PlantNone {
 		want = lin.Violation
 		c.Figures["planted"]++
 	}
-	h, err := lin.Generate(o)
+	h, err := histgen.Generate(o)
 	var report lin.Report
 	if err == nil {
 		report, err = lin.Check(ctx, h, lin.CheckOptions{
@@ -144,13 +146,13 @@ const shippedLimit = 60 * time.Second
 // this machine.
 func PorcupineHistories() Job {
 	return planJob("lin/porcupine", EngineLin, func(ctx context.Context, c *Check) error {
-		dir, found := lin.PorcupineTestData()
+		dir, found := porcupinesuite.Dir()
 		if !found {
 			c.Status = Skipped
 			c.Reason = "the files of module github.com/anishathalye/porcupine were not found"
 			return nil
 		}
-		results, err := lin.CheckPorcupineSuite(ctx, dir, shippedLimit)
+		results, err := porcupinesuite.Check(ctx, dir, shippedLimit)
 		if err == nil && len(results) == 0 {
 			c.FailVacuous("histories")
 			return nil

@@ -11,6 +11,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/sim"
 	"github.com/viewstamp/viewstamp/impl/sim/seeds"
 	"github.com/viewstamp/viewstamp/internal/check/tamper"
+	"github.com/viewstamp/viewstamp/internal/judge/histgen"
 	lin "github.com/viewstamp/viewstamp/linearizability"
 	"github.com/viewstamp/viewstamp/model/check"
 	"github.com/viewstamp/viewstamp/model/tlc"
@@ -249,7 +250,7 @@ func TestHistoriesOfKnownVerdict(t *testing.T) {
 
 	// The control of the control: the wrong verdict is a failure.
 	c = Check{Figures: Figures{}}
-	o := generatedOptions(1, lin.PlantStaleRead)
+	o := generatedOptions(1, histgen.PlantStaleRead)
 	checkGenerated(t.Context(), &c, o)
 	require.Equal(t, Passed, c.Status, c.Reason)
 	o.Operations = -1
@@ -262,17 +263,17 @@ func TestHistoriesOfEachModelAndItsMutants(t *testing.T) {
 	c := do(t, ModelHistories(2))[0]
 	require.Equal(t, Passed, c.Status, c.Reason)
 	planted := 0
-	for _, model := range lin.Models() {
-		planted += 2 * len(lin.PlantsOf(model))
+	for _, model := range histgen.Models() {
+		planted += 2 * len(histgen.PlantsOf(model))
 	}
 	require.InDelta(t, planted, c.Figures["planted"], 0)
-	require.InDelta(t, planted+2*len(lin.Models()), c.Figures[FigureHistories], 0)
+	require.InDelta(t, planted+2*len(histgen.Models()), c.Figures[FigureHistories], 0)
 	require.Equal(t, Failed, do(t, ModelHistories(0))[0].Status)
 }
 
 func TestAHistoryCheckSaysWhatIsWrong(t *testing.T) {
 	t.Parallel()
-	h, err := lin.Generate(generatedOptions(1, lin.PlantStaleRead))
+	h, err := histgen.Generate(generatedOptions(1, histgen.PlantStaleRead))
 	require.NoError(t, err)
 	report, err := lin.Check(t.Context(), h, lin.CheckOptions{})
 	require.NoError(t, err)

@@ -11,6 +11,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/record"
 	"github.com/viewstamp/viewstamp/impl/sim"
 	"github.com/viewstamp/viewstamp/internal/check/runner"
+	"github.com/viewstamp/viewstamp/internal/judge/histgen"
 	lin "github.com/viewstamp/viewstamp/linearizability"
 	"github.com/viewstamp/viewstamp/model/check"
 	"github.com/viewstamp/viewstamp/spec"
@@ -41,9 +42,9 @@ func TestWritesPastThePageCacheAreMeasuredWhereThereAreSome(t *testing.T) {
 
 func TestAWrongVerdictIsNotMeasured(t *testing.T) {
 	t.Parallel()
-	h, err := lin.Generate(lin.GenerateOptions{
+	h, err := histgen.Generate(histgen.Options{
 		Seed: 1, Model: lin.Partition, Operations: 60, Clients: 3, Keys: 1,
-		Plant: lin.PlantLostAppend,
+		Plant: histgen.PlantLostAppend,
 	})
 	require.NoError(t, err)
 	c := runner.Check{Status: runner.Passed}

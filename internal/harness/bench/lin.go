@@ -6,6 +6,7 @@ import (
 	"runtime/debug"
 
 	"github.com/viewstamp/viewstamp/internal/check/runner"
+	"github.com/viewstamp/viewstamp/internal/judge/histgen"
 	"github.com/viewstamp/viewstamp/internal/util/cpu"
 	lin "github.com/viewstamp/viewstamp/linearizability"
 	"github.com/viewstamp/viewstamp/model/check"
@@ -108,9 +109,9 @@ func benchShared(model lin.Model) runner.Job {
 }
 
 func benchHistory(model lin.Model, operations, clients int) (*lin.History, error) {
-	return lin.Generate(lin.GenerateOptions{
+	return histgen.Generate(histgen.Options{
 		Seed: benchSeed, Model: model, Operations: operations, Clients: clients, Keys: 1,
-		UnknownShare: unknownShare, PlainWrites: true, Plant: lin.PlantNone,
+		UnknownShare: unknownShare, PlainWrites: true, Plant: histgen.PlantNone,
 	})
 }
 

@@ -10,6 +10,7 @@ import (
 	"go.uber.org/multierr"
 
 	"github.com/viewstamp/viewstamp/internal/check/runner"
+	"github.com/viewstamp/viewstamp/internal/judge/histgen"
 	"github.com/viewstamp/viewstamp/internal/util/cpu"
 	lin "github.com/viewstamp/viewstamp/linearizability"
 	"github.com/viewstamp/viewstamp/model/check"
@@ -22,11 +23,11 @@ const staleLin = 100_000
 // read: reading, verdict, witness and notes. Its ratio compares that with a history that passes.
 func benchStaleRead(operations int) runner.Job {
 	return measureJob("lin", "lin-stale-read", func(ctx context.Context, c *runner.Check) error {
-		passing, err := costOfFile(ctx, c, operations, lin.PlantNone, lin.Linearizable)
+		passing, err := costOfFile(ctx, c, operations, histgen.PlantNone, lin.Linearizable)
 		if err != nil {
 			return err
 		}
-		failing, err := costOfFile(ctx, c, operations, lin.PlantStaleRead, lin.Violation)
+		failing, err := costOfFile(ctx, c, operations, histgen.PlantStaleRead, lin.Violation)
 		c.Figures[runner.FigureOperations] = float64(operations)
 		c.Figures[FigureOperationsPerCPUSecond] = perSecond(operations, failing)
 		if passing > 0 {
@@ -38,7 +39,7 @@ func benchStaleRead(operations int) runner.Job {
 
 // costOfFile returns the CPU time for a generated file. It fails c unless the verdict is want.
 func costOfFile(
-	ctx context.Context, c *runner.Check, operations int, plant lin.Plant, want lin.Verdict,
+	ctx context.Context, c *runner.Check, operations int, plant histgen.Plant, want lin.Verdict,
 ) (seconds float64, err error) {
 	dir, err := os.MkdirTemp("", "viewstamp-bench-")
 	if err != nil {
@@ -46,7 +47,7 @@ func costOfFile(
 	}
 	defer func() { err = multierr.Append(err, os.RemoveAll(dir)) }()
 	path := filepath.Join(dir, "history")
-	h, err := lin.Generate(lin.GenerateOptions{
+	h, err := histgen.Generate(histgen.Options{
 		Seed: benchSeed, Model: lin.Register, Operations: operations, Clients: longLinClients, Keys: 1,
 		UnknownShare: unknownShare, PlainWrites: true, Plant: plant,
 	})

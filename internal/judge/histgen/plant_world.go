@@ -1,6 +1,10 @@
-package linearizability
+package histgen
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/viewstamp/viewstamp/linearizability/history"
+)
 
 // The plants of the models with shapes. Each is a few operations of one client, one after
 // the other, the answers of which the object gave truly but for one lie that no order of
@@ -30,54 +34,54 @@ const (
 )
 
 // PlantsOf lists the plants that the model has, without [PlantNone].
-func PlantsOf(model Model) []Plant {
+func PlantsOf(model history.Model) []Plant {
 	switch model { //nolint:exhaustive // The others share the plants of Register.
-	case Partition:
+	case history.Partition:
 		return []Plant{PlantLostAppend, PlantReorderedOffsets, PlantBackRead}
-	case Offsets:
+	case history.Offsets:
 		return []Plant{PlantStaleRead}
-	case Metadata:
+	case history.Metadata:
 		return []Plant{PlantResurrectedName}
-	case Sessions:
+	case history.Sessions:
 		return []Plant{PlantDuplicateExecution}
-	case Set:
+	case history.Set:
 		return []Plant{PlantLostAdd}
 	}
 	return Plants()[1:]
 }
 
 // script fills the next operation of the plant, given those before.
-func (p Plant) script(g *generator, o *Operation, before []*Operation) {
+func (p Plant) script(g *generator, o *history.Operation, before []*history.Operation) {
 	first := len(before) == 0
-	poll := func(level Level) {
-		o.Kind, o.Input.Number, o.Input.Level = Poll, before[0].Output.Number, level
-		o.Input.Max = Int(4)
+	poll := func(level history.Level) {
+		o.Kind, o.Input.Number, o.Input.Level = history.Poll, before[0].Output.Number, level
+		o.Input.Max = history.Int(4)
 	}
 	switch {
 	case p == PlantBackRead && !first:
-		poll(LevelSerializable)
+		poll(history.LevelSerializable)
 	case p == PlantLostAppend && !first:
-		poll(LevelLinearizable)
-	case g.options.Model == Partition:
-		o.Kind, o.Input.Value = Append, g.unique()
+		poll(history.LevelLinearizable)
+	case g.options.Model == history.Partition:
+		o.Kind, o.Input.Value = history.Append, g.unique()
 	case p == PlantStaleRead && len(before) == 2:
-		o.Kind = GetOffset
+		o.Kind = history.GetOffset
 	case p == PlantStaleRead:
 		g.values++
-		o.Kind, o.Input.Number = StoreOffset, Int(int64(g.values))
+		o.Kind, o.Input.Number = history.StoreOffset, history.Int(int64(g.values))
 	case p == PlantResurrectedName:
-		o.Kind, o.Input.Value = []Kind{Create, Delete, Lookup}[len(before)], Text("planted")
+		o.Kind, o.Input.Value = []history.Kind{history.Create, history.Delete, history.Lookup}[len(before)], history.Text("planted")
 	case p == PlantDuplicateExecution:
-		o.Kind, o.Input.Value, o.Input.Number = Execute, Text("planted"), Int(1)
+		o.Kind, o.Input.Value, o.Input.Number = history.Execute, history.Text("planted"), history.Int(1)
 	case p == PlantLostAdd && first:
-		o.Kind, o.Input.Value = Add, g.unique()
+		o.Kind, o.Input.Value = history.Add, g.unique()
 	default:
-		o.Kind = Members
+		o.Kind = history.Members
 	}
 }
 
 // lie spoils what the operations of the plant were told.
-func (p Plant) lie(planted []*Operation) {
+func (p Plant) lie(planted []*history.Operation) {
 	first, last := planted[0], planted[len(planted)-1]
 	switch p {
 	case PlantLostAppend, PlantBackRead:

@@ -1,17 +1,27 @@
-package linearizability
+package histgen
 
 import (
 	"fmt"
 	"slices"
 	"sort"
 	"strconv"
+
+	"github.com/viewstamp/viewstamp/linearizability/history"
 )
 
-// GenerateOptions say what history to make. Equal options give equal histories.
-type GenerateOptions struct {
+// Models lists the models for which [Generate] makes histories.
+func Models() []history.Model {
+	return []history.Model{
+		history.Register, history.KV, history.Partition, history.Offsets, history.Metadata,
+		history.Sessions, history.Set,
+	}
+}
+
+// Options say what history to make. Equal options give equal histories.
+type Options struct {
 	// Seed determines everything that the other fields leave open.
 	Seed  uint64
-	Model Model
+	Model history.Model
 	// Operations is the exact number of operations, at least 1, with the planted
 	// ones among them.
 	Operations int
@@ -38,7 +48,7 @@ type GenerateOptions struct {
 // written value is unique. The unit is steps.
 //
 // Errors: options out of their bounds.
-func Generate(options GenerateOptions) (*History, error) {
+func Generate(options Options) (*history.History, error) {
 	if err := options.validate(); err != nil {
 		return nil, fmt.Errorf("generate history: %w", err)
 	}
@@ -55,7 +65,7 @@ func Generate(options GenerateOptions) (*History, error) {
 			g.effect(m.operation)
 		}
 	}
-	h := &History{Model: options.Model, Unit: Steps}
+	h := &history.History{Model: options.Model, Unit: history.Steps}
 	for _, o := range g.operations {
 		h.Operations = append(h.Operations, *o)
 	}
@@ -63,7 +73,7 @@ func Generate(options GenerateOptions) (*History, error) {
 	return h, nil
 }
 
-func (o GenerateOptions) validate() error {
+func (o Options) validate() error {
 	if !slices.Contains(Models(), o.Model) {
 		return fmt.Errorf("expected a model of %q, got %q", Models(), o.Model)
 	}
@@ -74,7 +84,7 @@ func (o GenerateOptions) validate() error {
 		name       string
 		value, min int
 	}{
-		{"operations", o.Operations, max(1, o.Plant.operations())},
+		{"operations", o.Operations, max(1, o.Plant.Operations())},
 		{"clients", o.Clients, 1},
 		{"keys", o.Keys, 1},
 	} {
@@ -91,35 +101,33 @@ func (o GenerateOptions) validate() error {
 
 // generator is the world: objects, clients and what is about to happen.
 type generator struct {
-	options    GenerateOptions
-	spec       *specification
+	options    Options
 	random     source
 	queue      []moment // By time.
-	operations []*Operation
-	states     []Value // By key.
-	worlds     []world // By key, instead, of a model with shapes.
-	pending    []int   // By key: operations that may still take effect.
-	values     int     // Unique values so far.
+	operations []*history.Operation
+	states     []history.Value // By key.
+	worlds     []world         // By key, instead, of a model with shapes.
+	pending    []int           // By key: operations that may still take effect.
+	values     int             // Unique values so far.
 	requests   map[int]uint64
 	nextClient int // The next unused client number.
 	plant      planter
 }
 
-func newGenerator(options GenerateOptions) *generator {
-	spec := specifications[options.Model]
+func newGenerator(options Options) *generator {
 	g := &generator{
 		options:    options,
-		spec:       spec,
 		random:     newSource(options.Seed),
-		states:     make([]Value, options.Keys),
+		states:     make([]history.Value, options.Keys),
 		pending:    make([]int, options.Keys),
 		requests:   map[int]uint64{},
 		nextClient: options.Clients,
 	}
 	for key := range g.states {
-		g.states[key] = spec.initial
-		if spec.opaque {
-			g.worlds = append(g.worlds, newWorld(options.Model))
+		if w := newWorld(options.Model); w != nil {
+			g.worlds = append(g.worlds, w)
+		} else if options.Model == history.KV {
+			g.states[key] = history.Text("")
 		}
 	}
 	g.plant = newPlanter(options, g.random)
@@ -150,8 +158,8 @@ func (g *generator) issue(client int, at int64) {
 }
 
 // request makes an operation that is open so far.
-func (g *generator) request(client int, at int64, key int) *Operation {
-	o := &Operation{
+func (g *generator) request(client int, at int64, key int) *history.Operation {
+	o := &history.Operation{
 		Client: client, ID: g.requests[client], Key: keyName(key), Call: at, Open: true,
 	}
 	g.requests[client]++
@@ -161,37 +169,37 @@ func (g *generator) request(client int, at int64, key int) *Operation {
 }
 
 // fill draws what a request asks for: half of them read.
-func (g *generator) fill(o *Operation) {
+func (g *generator) fill(o *history.Operation) {
 	if g.worlds != nil {
 		g.worlds[keyNumber(o.Key)].fill(g, o)
 		return
 	}
 	draw := g.random.below(20)
 	switch {
-	case g.options.Model == Register && draw < 10:
-		o.Kind = Read
-	case g.options.Model == Register && (draw < 17 || g.options.PlainWrites):
-		o.Kind, o.Input.Value = Write, g.unique()
-	case g.options.Model == Register:
+	case g.options.Model == history.Register && draw < 10:
+		o.Kind = history.Read
+	case g.options.Model == history.Register && (draw < 17 || g.options.PlainWrites):
+		o.Kind, o.Input.Value = history.Write, g.unique()
+	case g.options.Model == history.Register:
 		// What it expects was there a moment ago, so it fails now and then.
-		o.Kind, o.Input.From, o.Input.To = CAS, g.states[keyNumber(o.Key)], g.unique()
+		o.Kind, o.Input.From, o.Input.To = history.CAS, g.states[keyNumber(o.Key)], g.unique()
 	case draw < 10:
-		o.Kind = Get
+		o.Kind = history.Get
 	case draw < 16:
-		o.Kind, o.Input.Value = Append, g.unique()
+		o.Kind, o.Input.Value = history.Append, g.unique()
 	default:
-		o.Kind, o.Input.Value = Put, g.unique()
+		o.Kind, o.Input.Value = history.Put, g.unique()
 	}
 }
 
 // unique returns a value that is no part of any other.
-func (g *generator) unique() Value {
+func (g *generator) unique() history.Value {
 	g.values++
-	return Text("<" + strconv.Itoa(g.values) + ">")
+	return history.Text("<" + strconv.Itoa(g.values) + ">")
 }
 
 // run lets the request take effect and be answered, and its client go on.
-func (g *generator) run(o *Operation) {
+func (g *generator) run(o *history.Operation) {
 	effect := o.Call + g.random.latency()
 	o.Return = effect + g.random.latency()
 	g.schedule(moment{at: effect, operation: o})
@@ -200,7 +208,7 @@ func (g *generator) run(o *Operation) {
 }
 
 // abandon leaves the request without an answer.
-func (g *generator) abandon(o *Operation) {
+func (g *generator) abandon(o *history.Operation) {
 	const patience = 2500
 	g.schedule(moment{at: o.Call + patience, client: g.nextClient})
 	g.nextClient++
@@ -216,28 +224,41 @@ func (g *generator) abandon(o *Operation) {
 }
 
 // effect is the moment at which an operation happens.
-func (g *generator) effect(o *Operation) {
+func (g *generator) effect(o *history.Operation) {
 	key := keyNumber(o.Key)
 	g.pending[key]--
 	before := g.states[key]
 	if g.worlds != nil {
 		g.worlds[key].apply(o)
 	} else if !g.plant.loses(o) {
-		_, g.states[key] = g.spec.step(before, o) // It is still open, and so always possible.
+		g.states[key] = after(before, o)
 	}
 	if o.Return == 0 { // Abandoned: the client never learns of it.
-		o.Output = Output{}
+		o.Output = history.Output{}
 		return
 	}
 	o.Open = false
 	switch planted := g.plant.script; {
-	case o.Kind == Read || o.Kind == Get:
+	case o.Kind == history.Read || o.Kind == history.Get:
 		o.Output.Value = g.plant.answer(o, before)
-	case o.Kind == CAS:
+	case o.Kind == history.CAS:
 		o.Output.OK = before == o.Input.From
 	case g.plant.left() == 0 && len(planted) > 0 && o == planted[len(planted)-1]:
 		g.plant.plant.lie(planted)
 	}
+}
+
+// after returns what a register or a key holds after an operation.
+func after(before history.Value, o *history.Operation) history.Value {
+	switch {
+	case o.Kind == history.Write || o.Kind == history.Put:
+		return o.Input.Value
+	case o.Kind == history.Append:
+		return history.Text(before.Text + o.Input.Value.Text)
+	case o.Kind == history.CAS && before == o.Input.From:
+		return o.Input.To
+	}
+	return before
 }
 
 func keyName(key int) string { return "k" + strconv.Itoa(key) }
@@ -254,7 +275,7 @@ func keyNumber(name string) int {
 type moment struct {
 	at        int64
 	client    int
-	operation *Operation
+	operation *history.Operation
 }
 
 // schedule queues a moment behind all that are not later.

@@ -1,4 +1,6 @@
-package linearizability
+package histgen
+
+import "github.com/viewstamp/viewstamp/linearizability/history"
 
 // Plant names a violation that [Generate] can plant.
 type Plant string
@@ -21,8 +23,8 @@ func Plants() []Plant {
 	return []Plant{PlantNone, PlantStaleRead, PlantLostWrite, PlantPhantomValue}
 }
 
-// operations is how many operations the plant is made of.
-func (p Plant) operations() int {
+// Operations is how many operations the plant is made of.
+func (p Plant) Operations() int {
 	switch p { //nolint:exhaustive // The others take three.
 	case PlantNone, "":
 		return 0
@@ -56,22 +58,22 @@ type planter struct {
 	issued  int
 	over    bool // The read has taken effect.
 
-	first        Value
-	second, read *Operation
-	script       []*Operation // Of the models with shapes: what was issued.
+	first        history.Value
+	second, read *history.Operation
+	script       []*history.Operation // Of the models with shapes: what was issued.
 }
 
-func newPlanter(options GenerateOptions, random source) planter {
+func newPlanter(options Options, random source) planter {
 	return planter{
 		plant:   options.Plant,
 		key:     random.below(options.Keys),
-		startAt: min(options.Operations/2, options.Operations-options.Plant.operations()),
+		startAt: min(options.Operations/2, options.Operations-options.Plant.Operations()),
 		client:  -1,
 	}
 }
 
 // left is how many operations of the plant have yet to be issued.
-func (p *planter) left() int { return p.plant.operations() - p.issued }
+func (p *planter) left() int { return p.plant.Operations() - p.issued }
 
 // takes says whether the client's next request belongs to the plant. The first
 // client to come after the start is the one.
@@ -91,13 +93,13 @@ func (p *planter) wantsQuiet(key int) bool {
 }
 
 // loses says whether o is answered without taking effect.
-func (p *planter) loses(o *Operation) bool {
+func (p *planter) loses(o *history.Operation) bool {
 	return p.plant == PlantLostWrite && o == p.second
 }
 
 // answer returns what a read finds, or what the plant makes of it. The planted read
 // ends the plant.
-func (p *planter) answer(o *Operation, holds Value) Value {
+func (p *planter) answer(o *history.Operation, holds history.Value) history.Value {
 	if o != p.read {
 		return holds
 	}
@@ -106,7 +108,7 @@ func (p *planter) answer(o *Operation, holds Value) Value {
 		return p.first
 	}
 	if p.plant == PlantPhantomValue {
-		return Text("<phantom>")
+		return history.Text("<phantom>")
 	}
 	return holds
 }
@@ -126,9 +128,9 @@ func (g *generator) issuePlanted(client int, at int64) {
 		g.run(o)
 		return
 	}
-	write, read := Write, Read
-	if g.options.Model == KV {
-		write, read = Put, Get
+	write, read := history.Write, history.Read
+	if g.options.Model == history.KV {
+		write, read = history.Put, history.Get
 	}
 	switch {
 	case p.left() == 1:

@@ -16,8 +16,3 @@ func newSource(seed uint64) source {
 
 // below returns a number from 0 to n-1.
 func (s source) below(n int) int { return s.rand.IntN(n) }
-
-// latency returns a time of 1 to 2,000 steps, mostly short.
-func (s source) latency() int64 {
-	return 1 + s.rand.Int64N(1+s.rand.Int64N(2000))
-}

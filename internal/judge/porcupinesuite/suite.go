@@ -1,4 +1,6 @@
-package linearizability
+// Package porcupinesuite checks the histories that the Porcupine module ships, and compares the
+// verdicts with those that its tests expect.
+package porcupinesuite
 
 import (
 	"cmp"
@@ -15,6 +17,8 @@ import (
 	"time"
 
 	"golang.org/x/sync/errgroup"
+
+	lin "github.com/viewstamp/viewstamp/linearizability"
 )
 
 const (
@@ -38,29 +42,29 @@ var jepsenLinearizable = []int{
 // KnownVerdicts returns the verdict that Porcupine's own tests expect of each
 // history that ships with it, by path below its test data. The empty log
 // "jepsen/etcd_095.log" is not among them: those tests leave it out.
-func KnownVerdicts() map[string]Verdict {
-	verdicts := map[string]Verdict{}
+func KnownVerdicts() map[string]lin.Verdict {
+	verdicts := map[string]lin.Verdict{}
 	for i := range jepsenLogs {
 		if i == jepsenUnjudged {
 			continue
 		}
-		verdict := Violation
+		verdict := lin.Violation
 		if slices.Contains(jepsenLinearizable, i) {
-			verdict = Linearizable
+			verdict = lin.Linearizable
 		}
 		verdicts[fmt.Sprintf("jepsen/etcd_%03d.log", i)] = verdict
 	}
 	for _, clients := range []string{"c01", "c10", "c50"} {
-		verdicts["kv/"+clients+"-ok.txt"] = Linearizable
-		verdicts["kv/"+clients+"-bad.txt"] = Violation
+		verdicts["kv/"+clients+"-ok.txt"] = lin.Linearizable
+		verdicts["kv/"+clients+"-bad.txt"] = lin.Violation
 	}
 	return verdicts
 }
 
-// PorcupineTestData finds the histories that ship inside the Porcupine module: by
+// Dir finds the histories that ship inside the Porcupine module: by
 // the go command if this is run within a module that uses Porcupine, else in the
 // module cache. It is false where neither has them.
-func PorcupineTestData() (dir string, ok bool) {
+func Dir() (dir string, ok bool) {
 	var roots []string
 	if root, found := goCommand("list", "-m", "-f", "{{.Dir}}", porcupineModule); found {
 		roots = append(roots, root)
@@ -91,49 +95,49 @@ func goCommand(arguments ...string) (string, bool) {
 	return line, err == nil && line != ""
 }
 
-// SuiteResult is the check of one shipped history.
-type SuiteResult struct {
+// Result is the check of one shipped history.
+type Result struct {
 	// File is the path below the test data, with slashes.
 	File string
 	// Expected is what Porcupine's tests say.
-	Expected Verdict
-	Report   Report
+	Expected lin.Verdict
+	Report   lin.Report
 }
 
 // Passed says whether the verdict is the expected one.
-func (r SuiteResult) Passed() bool { return r.Report.Verdict == r.Expected }
+func (r Result) Passed() bool { return r.Report.Verdict == r.Expected }
 
-// CheckPorcupineSuite checks every history of [KnownVerdicts] below dir, some at a
+// Check checks every history of [KnownVerdicts] below dir, some at a
 // time, each within timeoutPer (0: no limit but that of ctx), without witnesses.
 // The results are in the order of the files; those that did not pass are among
 // them and are no error.
 //
 // Errors: a file that is missing or not in its format. Nothing is returned then.
-func CheckPorcupineSuite(
+func Check(
 	ctx context.Context, dir string, timeoutPer time.Duration,
-) ([]SuiteResult, error) {
+) ([]Result, error) {
 	known := KnownVerdicts()
 	files := slices.Sorted(maps.Keys(known))
-	results := make([]SuiteResult, len(files))
+	results := make([]Result, len(files))
 	var group errgroup.Group
 	group.SetLimit(runtime.GOMAXPROCS(0))
 	for i, file := range files {
 		group.Go(func() error {
-			format := FormatJepsenEtcd
+			format := lin.FormatJepsenEtcd
 			if strings.HasPrefix(file, "kv/") {
-				format = FormatPorcupineKV
+				format = lin.FormatPorcupineKV
 			}
-			source, err := Load(context.WithoutCancel(ctx), filepath.Join(dir, file),
-				LoadOptions{Format: format})
+			source, err := lin.Load(context.WithoutCancel(ctx), filepath.Join(dir, file),
+				lin.LoadOptions{Format: format})
 			if err != nil {
 				return err
 			}
 			// The files are the unit of parallel work here.
-			options := CheckOptions{Workers: 1, SkipWitness: true}
+			options := lin.CheckOptions{Workers: 1, SkipWitness: true}
 			within, cancel := context.WithTimeout(ctx, cmp.Or(max(timeoutPer, 0), math.MaxInt64))
 			defer cancel()
-			report, err := Check(within, source.History, options)
-			results[i] = SuiteResult{File: file, Expected: known[file], Report: report}
+			report, err := lin.Check(within, source.History, options)
+			results[i] = Result{File: file, Expected: known[file], Report: report}
 			return err
 		})
 	}

@@ -31,9 +31,14 @@ func TestTheDescentFindsAnOrderExactlyIfPorcupineDoes(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		model := rapid.SampledFrom(histgen.Models()).Draw(t, "model")
 		h, err := histgen.Generate(histgen.Options{
-			Seed: rapid.Uint64().Draw(t, "seed"), Model: model, Operations: 24, Clients: 4, Keys: 1,
+			Seed:         rapid.Uint64().Draw(t, "seed"),
+			Model:        model,
+			Operations:   24,
+			Clients:      4,
+			Keys:         1,
 			UnknownShare: 0.1,
-			Plant:        rapid.SampledFrom(append(histgen.PlantsOf(model), histgen.PlantNone)).Draw(t, "plant"),
+			Plant: rapid.SampledFrom(append(histgen.PlantsOf(model), histgen.PlantNone)).
+				Draw(t, "plant"),
 		})
 		require.NoError(t, err)
 		spec := specifications[model]

@@ -16,7 +16,13 @@ import (
 func written(t *testing.T) (*History, []string) {
 	t.Helper()
 	h := mustGenerate(t, histgen.Options{
-		Seed: 3, Model: KV, Operations: 40, Clients: 3, Keys: 2, UnknownShare: 0.1, Plant: histgen.PlantNone,
+		Seed:         3,
+		Model:        KV,
+		Operations:   40,
+		Clients:      3,
+		Keys:         2,
+		UnknownShare: 0.1,
+		Plant:        histgen.PlantNone,
 	})
 	var text bytes.Buffer
 	require.NoError(t, WriteHistory(&text, h))

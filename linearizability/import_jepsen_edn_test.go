@@ -11,7 +11,11 @@ import (
 
 func importEDN(t *testing.T, model Model, lines ...string) *History {
 	t.Helper()
-	return mustLoad(t, strings.Join(lines, "\n")+"\n", LoadOptions{Format: FormatJepsenEDN, Model: model})
+	return mustLoad(
+		t,
+		strings.Join(lines, "\n")+"\n",
+		LoadOptions{Format: FormatJepsenEDN, Model: model},
+	)
 }
 
 func TestJepsenEDNIsImported(t *testing.T) {

@@ -41,7 +41,11 @@ func TestJepsenLogsAreImported(t *testing.T) {
 		return v
 	}
 	swap := func(from, to string, ok bool) Operation {
-		return Operation{Kind: CAS, Input: Input{From: number(from), To: number(to)}, Output: Output{OK: ok}}
+		return Operation{
+			Kind:   CAS,
+			Input:  Input{From: number(from), To: number(to)},
+			Output: Output{OK: ok},
+		}
 	}
 	one := func(client, call, returned int, o Operation) Operation {
 		o.Client, o.ID, o.Call, o.Return = client, uint64(call), int64(call), int64(returned)

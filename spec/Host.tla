@@ -86,14 +86,14 @@ Init ==
 
 -----------------------------------------------------------------------------
 \* Damage: a batch of the shared WAL is corrupted before the group exists.
-\* Go: model/internal/host damage.
+\* Go: internal/models/host damage.
 Damage ==
     /\ role = "absent" /\ ~damaged /\ damaged' = TRUE
     /\ UNCHANGED <<logVars, commit, base, released, stored, fill, record_base, record_head,
                    recorded, untrusted>>
 
 \* Create: the group is created.  After damage it writes its first state record.
-\* Go: model/internal/host create; impl/replica Storage.recordEmpty.
+\* Go: internal/models/host create; impl/replica Storage.recordEmpty.
 Create ==
     /\ role = "absent" /\ role' = "backup"
     /\ recorded' = (damaged /\ ~Bug("no_state_after_damage"))
@@ -101,7 +101,7 @@ Create ==
                    record_head, damaged, untrusted>>
 
 \* Restart: a boot distrusts a group that has no state record behind the damage.
-\* Go: model/internal/host restart; impl/wal Report.InDoubt.
+\* Go: internal/models/host restart; impl/wal Report.InDoubt.
 Restart ==
     /\ role = "backup" /\ fill' = 0
     /\ untrusted' = (damaged /\ ~recorded)
@@ -121,20 +121,20 @@ EnterView(new_role, h, c) ==
     /\ UNCHANGED <<base, released, damaged>>
 
 \* Adopt(h, c): the replica adopts the headers of a view that another replica has started.
-\* Go: model/internal/host adopt; impl/vsr StateRecord.Within.
+\* Go: internal/models/host adopt; impl/vsr StateRecord.Within.
 Adopt(h, c) ==
     /\ role # "absent" /\ views < MaxView /\ views' = views + 1
     /\ commit <= c /\ c <= h /\ h - c <= Pipeline
     /\ EnterView("backup", h, c)
 
 \* Lead: the replica holds its whole log, and becomes the primary of a new view.
-\* Go: model/internal/host lead.
+\* Go: internal/models/host lead.
 Lead ==
     /\ role = "backup" /\ views < MaxView /\ views' = views + 1 /\ HoldsThrough(head)
     /\ EnterView("primary", head, commit)
 
 \* Prepare: the primary stores a new op.
-\* Go: model/internal/host prepare.
+\* Go: internal/models/host prepare.
 Prepare ==
     /\ role = "primary" /\ head < MaxOp /\ head - commit < Pipeline
     /\ fill = 0 /\ Cardinality(stored) < Room
@@ -142,13 +142,13 @@ Prepare ==
     /\ UNCHANGED <<role, views, promised, commit, base, released, fill, recordVars>>
 
 \* Corrupt: the primary loses the only copy of its first uncommitted op.
-\* Go: model/internal/host corrupt.
+\* Go: internal/models/host corrupt.
 Corrupt ==
     /\ role = "primary" /\ commit + 1 \in stored /\ stored' = stored \ {commit + 1}
     /\ UNCHANGED <<logVars, commit, base, released, fill, recordVars>>
 
 \* LeaveView: that primary leaves its view, and the next merge drops the op.
-\* Go: model/internal/host leaveView; impl/vsr Replica.starves.
+\* Go: internal/models/host leaveView; impl/vsr Replica.starves.
 CanLeave == /\ role = "primary" /\ commit < head /\ commit + 1 \notin stored
             /\ Drained /\ ~Bug("starving_primary_stays")
 LeaveView ==
@@ -156,14 +156,14 @@ LeaveView ==
     /\ EnterView("backup", commit, commit)
 
 \* Commit: a quorum holds the next op.  The others can commit without a backup.
-\* Go: model/internal/host commit.
+\* Go: internal/models/host commit.
 CanCommit == commit < head /\ (role = "primary" => commit + 1 \in stored)
 Commit ==
     /\ CanCommit /\ commit' = commit + 1
     /\ UNCHANGED <<logVars, base, released, stored, fill, recordVars>>
 
 \* BeginFill(op): the body of a missing op arrives, in any order.
-\* Go: model/internal/host beginFill; impl/vsr Replica.fill.
+\* Go: internal/models/host beginFill; impl/vsr Replica.fill.
 CanFill(op) == role = "backup" /\ fill = 0 /\ op \in base+1..head /\ op \notin stored
                /\ op > released
 BeginFill(op) ==
@@ -171,14 +171,14 @@ BeginFill(op) ==
     /\ UNCHANGED <<logVars, commit, base, released, stored, recordVars>>
 
 \* BeginAppend: the replica begins to write the next op of its log.
-\* Go: model/internal/host beginAppend; impl/vsr Replica.appendPrepare.
+\* Go: internal/models/host beginAppend; impl/vsr Replica.appendPrepare.
 BeginAppend ==
     /\ Appends /\ role # "absent" /\ fill = 0 /\ head < MaxOp /\ head - commit < Pipeline
     /\ fill' = head + 1
     /\ UNCHANGED <<logVars, commit, base, released, stored, recordVars>>
 
 \* StoreFill: the write finds space.  An append thereby enters the log.
-\* Go: model/internal/host storeFill; impl/replica Host.crowdsOut.
+\* Go: internal/models/host storeFill; impl/replica Host.crowdsOut.
 StoreFill ==
     /\ fill > 0 /\ HasSpace(fill) /\ stored' = stored \cup {fill} /\ fill' = 0
     /\ head' = Max(head, fill)
@@ -186,7 +186,7 @@ StoreFill ==
 
 \* RefuseFill: it finds none, and is given up.  Repair asks for the op again.  To the other
 \* modules, that is a lost message.
-\* Go: model/internal/host refuseFill; impl/vsr Replica.onFillRefused, Replica.onAppendsDropped.
+\* Go: internal/models/host refuseFill; impl/vsr Replica.onFillRefused, Replica.onAppendsDropped.
 CanRefuse ==
     IF fill <= head THEN ~Bug("fill_waits")
     ELSE role = "backup" /\ base < commit /\ base + 1 \notin stored /\ ~Bug("append_blocks_repair")
@@ -195,7 +195,7 @@ RefuseFill ==
     /\ UNCHANGED <<logVars, commit, base, released, stored, recordVars>>
 
 \* Acknowledge(op): a backup sends PrepareOK.
-\* Go: model/internal/host acknowledge; impl/vsr Replica.isAboveMissing.
+\* Go: internal/models/host acknowledge; impl/vsr Replica.isAboveMissing.
 Acknowledge(op) ==
     /\ role = "backup" /\ op \in stored /\ op > promised
     /\ HoldsThrough(op) \/ Bug("ack_above_missing")
@@ -203,20 +203,20 @@ Acknowledge(op) ==
     /\ UNCHANGED <<role, views, head, commit, base, released, stored, fill, recordVars>>
 
 \* Checkpoint: the replica executes its next op, and releases it.
-\* Go: model/internal/host checkpoint.
+\* Go: internal/models/host checkpoint.
 CanCheckpoint == base < commit /\ base + 1 \in stored
 Checkpoint ==
     /\ CanCheckpoint /\ base' = base + 1 /\ stored' = stored \ {base + 1}
     /\ UNCHANGED <<logVars, commit, released, fill, recordVars>>
 
 \* Release: the other replicas release a committed op, and cannot serve it any more.
-\* Go: model/internal/host release.
+\* Go: internal/models/host release.
 Release ==
     /\ released < commit /\ released' = released + 1
     /\ UNCHANGED <<logVars, commit, base, stored, fill, recordVars>>
 
 \* Transfer: the replica installs their checkpoint, once no write is pending.
-\* Go: model/internal/host transfer.
+\* Go: internal/models/host transfer.
 CanTransfer == role = "backup" /\ fill = 0 /\ base < released /\ base + 1 \notin stored
 Transfer ==
     /\ CanTransfer /\ base' = released /\ stored' = { op \in stored : op > released }

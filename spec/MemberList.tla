@@ -168,7 +168,7 @@ MayAdopt(d, e) ==
 
 \* Meet: directory d takes its part in a handshake with directory e. It records e only after
 \* it has dialed e, and e has either dialed it too or welcomed it.
-\* Go: model/internal/memberlist meet; internal/runtime/admission Gate.Admit.
+\* Go: internal/models/memberlist meet; internal/runtime/admission Gate.Admit.
 Meet(d, e) ==
     LET believes == Recognizes(d, e) \/ Bug("adopts_any_list")
         adopts   == believes /\ Supersedes(e, d) /\ MayAdopt(d, e)
@@ -198,7 +198,7 @@ Leads(d) ==
 Serves == current = 1 \/ current \in founded
 
 \* Found: the cluster agrees on its identity.
-\* Go: model/internal/memberlist found; internal/runtime/groups Node.ProposeFounding.
+\* Go: internal/models/memberlist found; internal/runtime/groups Node.ProposeFounding.
 Found(d) ==
     /\ Leads(d) /\ current \notin founded
     /\ IsFounding(d) => /\ (\E e \in Directories : Dials(e, d)) => d \in claimed
@@ -214,27 +214,27 @@ Commit(d, list) ==
     /\ UNCHANGED <<current, founded, diskVars, source, named, known, claimed, groupVars>>
 
 \* Add: the next node number becomes a learner.
-\* Go: model/internal/memberlist change; internal/runtime/members List.Add.
+\* Go: internal/models/memberlist change; internal/runtime/members List.Add.
 Add(d) ==
     LET n == Cardinality(Newest.members)
     IN /\ n \in Nodes /\ \A v \in 0..newest[current] : n \notin lists[current][v].members
        /\ Commit(d, [Newest EXCEPT !.members = @ \cup {n}])
 
 \* Promote: a learner that has caught up becomes a voter.
-\* Go: model/internal/memberlist change; internal/runtime/members List.Promote.
+\* Go: internal/models/memberlist change; internal/runtime/members List.Promote.
 Promote(d, n) ==
     /\ Newest.old = {} /\ n \in Newest.members \ Newest.voters
     /\ (AtAddress(d) /\ n \in Answering(d) /\ HoldsNewest(at[n])) \/ Bug("promotes_absent_node")
     /\ Commit(d, [Newest EXCEPT !.old = Newest.voters, !.voters = @ \cup {n}])
 
 \* Remove: a voter begins to leave.
-\* Go: model/internal/memberlist change; internal/runtime/members List.Remove.
+\* Go: internal/models/memberlist change; internal/runtime/members List.Remove.
 Remove(d, n) ==
     /\ Newest.old = {} /\ n \in Newest.voters /\ Newest.voters # {n}
     /\ Commit(d, [Newest EXCEPT !.old = Newest.voters, !.voters = @ \ {n}])
 
 \* Retire: the earlier epoch is dropped, with the nodes that only it needed.
-\* Go: model/internal/memberlist change; internal/runtime/members List.Retire.
+\* Go: internal/models/memberlist change; internal/runtime/members List.Retire.
 Retire(d) ==
     /\ Newest.old # {}
     /\ \/ Cardinality({ n \in Newest.voters : at[n] # 0 /\ HoldsNewest(at[n]) })
@@ -256,7 +256,7 @@ FormatBlank(n) ==
        /\ UNCHANGED <<logVars, lost, known, claimed, groupVars>>
 
 \* Join: an empty directory for node n takes the list of the directory e that it has asked.
-\* Go: model/internal/memberlist join; internal/runtime/admission ListToJoin.
+\* Go: internal/models/memberlist join; internal/runtime/admission ListToJoin.
 Join(e, n) ==
     /\ Runs(e) /\ n \in List(e).members \ {node[e]} /\ Backed(e, n) /\ FormatBlank(n)
     /\ source' = [source EXCEPT ![formatted + 1] = source[e]]
@@ -264,13 +264,13 @@ Join(e, n) ==
     /\ named' = IF e \in named THEN named \cup {formatted + 1} ELSE named
 
 \* Replace: a founder that has lost its disk is formatted as a replacement.
-\* Go: model/internal/memberlist step; internal/runtime/process Format.
+\* Go: internal/models/memberlist step; internal/runtime/process Format.
 Replace(n) ==
     /\ n \in Founders /\ FounderCount > 1 /\ at[n] = 0 /\ FormatBlank(n)
     /\ source' = [source EXCEPT ![formatted + 1] = current] /\ UNCHANGED <<version, named>>
 
 \* Lose: one disk of the installation is lost.
-\* Go: model/internal/memberlist step.
+\* Go: internal/models/memberlist step.
 Lose(d) ==
     /\ Losses /\ AtAddress(d) /\ meant[d] = current /\ \A e \in lost : meant[e] # current
     /\ lost' = lost \cup {d} /\ at' = [at EXCEPT ![node[d]] = 0]
@@ -279,7 +279,7 @@ Lose(d) ==
 \* Revert: the only founder's directory is put back to a snapshot from before its cluster grew.
 \* The snapshot can have the identity only if all later directories have it. A second step goes
 \* back further, to the time before the founding.
-\* Go: model/internal/memberlist step.
+\* Go: internal/models/memberlist step.
 Revert(d) ==
     /\ Reverts /\ FounderCount = 1 /\ AtAddress(d) /\ d \notin replacing
     /\ version[d] > 0 \/ d \in named
@@ -306,13 +306,13 @@ Install(staying) ==
        /\ UNCHANGED <<lists, newest, replacing, claimed, groupVars>>
 
 \* Reinstall: the cluster is installed again, and the machine with directory d is overlooked.
-\* Go: model/internal/memberlist install; internal/runtime/process Format.
+\* Go: internal/models/memberlist install; internal/runtime/process Format.
 Reinstall(d) ==
     /\ Runs(d) /\ Install({d})
     /\ \A voters \in {List(d).voters, List(d).old} : node[d] \in voters => Cardinality(voters) > 2
 
 \* Reformat: the only founder loses its disk, and is formatted as at its installation.
-\* Go: model/internal/memberlist install; internal/runtime/process Format.
+\* Go: internal/models/memberlist install; internal/runtime/process Format.
 Reformat ==
     LET peers == { d \in Directories : Runs(d) /\ node[d] # 0 }
     IN /\ FounderCount = 1 /\ peers # {} /\ \A d \in peers : 0 \in List(d).members
@@ -324,27 +324,27 @@ Reformat ==
 Unchanged == UNCHANGED <<logVars, diskVars, listVars, known, claimed>>
 
 \* CreateGroup: the log creates the next group.
-\* Go: model/internal/memberlist groupStep.
+\* Go: internal/models/memberlist groupStep.
 CreateGroup ==
     /\ lastGroup < MaxGroup /\ lastGroup' = lastGroup + 1
     /\ Unchanged /\ UNCHANGED <<executed, adopted, upTo>>
 
 \* AdoptLog: a replacement that has met a peer adopts the log of a current view.
-\* Go: model/internal/memberlist groupStep; internal/runtime/groups Replaced.Restored.
+\* Go: internal/models/memberlist groupStep; internal/runtime/groups Replaced.Restored.
 AdoptLog(d) ==
     /\ MaxGroup > 0 /\ AtAddress(d) /\ d \in replacing /\ ~Claims(d) /\ adopted[d] = Unknown
     /\ adopted' = [adopted EXCEPT ![d] = lastGroup]
     /\ Unchanged /\ UNCHANGED <<lastGroup, executed, upTo>>
 
 \* Execute: a node executes the creation of the next group, and hosts it.
-\* Go: model/internal/memberlist groupStep.
+\* Go: internal/models/memberlist groupStep.
 Execute(d) ==
     /\ AtAddress(d) /\ executed[d] < lastGroup /\ (d \in replacing => adopted[d] # Unknown)
     /\ executed' = [executed EXCEPT ![d] = @ + 1]
     /\ Unchanged /\ UNCHANGED <<lastGroup, adopted, upTo>>
 
 \* Rejoin: a replacement records that all later groups are new to it.
-\* Go: model/internal/memberlist groupStep; internal/runtime/groups Node.Rejoin.
+\* Go: internal/models/memberlist groupStep; internal/runtime/groups Node.Rejoin.
 Rejoin(d) ==
     /\ AtAddress(d) /\ adopted[d] # Unknown /\ upTo[d] = Unknown
     /\ executed[d] >= adopted[d] \/ Bug("rejoins_unexecuted")

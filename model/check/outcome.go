@@ -3,11 +3,12 @@ package check
 import (
 	"io"
 
+	"github.com/viewstamp/viewstamp/internal/check/account"
 	"github.com/viewstamp/viewstamp/internal/check/corerun"
-	"github.com/viewstamp/viewstamp/internal/tla/tlcrun"
+	"github.com/viewstamp/viewstamp/internal/models/scaffold"
 	"github.com/viewstamp/viewstamp/model/explore"
-	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 	"github.com/viewstamp/viewstamp/model/partitionlog"
+	"github.com/viewstamp/viewstamp/model/tlc"
 	"github.com/viewstamp/viewstamp/model/vsr"
 )
 

@@ -1,6 +1,6 @@
 package consumergroups
 
-import "github.com/viewstamp/viewstamp/model/internal/scaffold"
+import "github.com/viewstamp/viewstamp/internal/models/scaffold"
 
 // Bug is a deliberate defect of a replica: a mutant, which an invariant must catch.
 type Bug uint8

@@ -4,7 +4,7 @@ import (
 	"bytes"
 	"slices"
 
-	"github.com/viewstamp/viewstamp/model/internal/scaffold"
+	"github.com/viewstamp/viewstamp/internal/models/scaffold"
 )
 
 // Kind is what a message asks for.

@@ -3,7 +3,7 @@ package journal
 import (
 	"strconv"
 
-	"github.com/viewstamp/viewstamp/model/internal/scaffold"
+	"github.com/viewstamp/viewstamp/internal/models/scaffold"
 )
 
 // GroupsActionKind names an action of JournalGroups.tla.

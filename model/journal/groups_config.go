@@ -1,6 +1,6 @@
 package journal
 
-import "github.com/viewstamp/viewstamp/model/internal/scaffold"
+import "github.com/viewstamp/viewstamp/internal/models/scaffold"
 
 // Bounds of [GroupsConfig] that the compact state can hold.
 const (

@@ -1,6 +1,6 @@
 package journal
 
-import "github.com/viewstamp/viewstamp/model/internal/scaffold"
+import "github.com/viewstamp/viewstamp/internal/models/scaffold"
 
 // cell is JournalGroups!Cell.
 func (j *journalGroups) cell(s *GroupsState, sequence uint8) *GroupsBatch {

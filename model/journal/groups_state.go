@@ -3,7 +3,7 @@ package journal
 import (
 	"math/bits"
 
-	"github.com/viewstamp/viewstamp/model/internal/scaffold"
+	"github.com/viewstamp/viewstamp/internal/models/scaffold"
 )
 
 // GroupsBodies is a set of prepares: those of group g, from 0, are the bits from

@@ -5,8 +5,8 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/viewstamp/viewstamp/internal/models/scaffold"
 	"github.com/viewstamp/viewstamp/model/canonical"
-	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 
 // status is the status as the module writes it.

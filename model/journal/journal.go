@@ -3,8 +3,8 @@ package journal
 import (
 	"slices"
 
+	"github.com/viewstamp/viewstamp/internal/models/scaffold"
 	"github.com/viewstamp/viewstamp/model/explore"
-	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 
 // Journal returns the model of Journal.tla under c: the disk of one replica, with a

@@ -3,7 +3,7 @@ package journal
 import (
 	"fmt"
 
-	"github.com/viewstamp/viewstamp/model/internal/scaffold"
+	"github.com/viewstamp/viewstamp/internal/models/scaffold"
 )
 
 // Bounds of [JournalConfig] that the compact state can hold.

@@ -1,6 +1,6 @@
 package journal
 
-import "github.com/viewstamp/viewstamp/model/internal/scaffold"
+import "github.com/viewstamp/viewstamp/internal/models/scaffold"
 
 // witness is JournalBoot!Witness.
 func (j *journal) witness(s *JournalState) uint8 {

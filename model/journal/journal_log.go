@@ -4,8 +4,8 @@ import (
 	"math/bits"
 	"strconv"
 
+	"github.com/viewstamp/viewstamp/internal/models/scaffold"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
-	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 
 // JournalLog is a log as Journal.tla has it: the sequence of the views in which its

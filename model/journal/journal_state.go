@@ -3,7 +3,7 @@ package journal
 import (
 	"cmp"
 
-	"github.com/viewstamp/viewstamp/model/internal/scaffold"
+	"github.com/viewstamp/viewstamp/internal/models/scaffold"
 )
 
 // JournalStatus is the status of the replica (JournalDisk!status).

@@ -3,7 +3,7 @@ package logspace
 import (
 	"fmt"
 
-	"github.com/viewstamp/viewstamp/model/internal/scaffold"
+	"github.com/viewstamp/viewstamp/internal/models/scaffold"
 )
 
 // ActionKind names an action of LogSpace.tla.

@@ -1,6 +1,6 @@
 package logspace
 
-import "github.com/viewstamp/viewstamp/model/internal/scaffold"
+import "github.com/viewstamp/viewstamp/internal/models/scaffold"
 
 // Bounds of [Config] that the compact state can hold. Digits of labels and canonical
 // texts rely on all of them being below 10.

@@ -1,6 +1,6 @@
 package logspace
 
-import "github.com/viewstamp/viewstamp/model/internal/scaffold"
+import "github.com/viewstamp/viewstamp/internal/models/scaffold"
 
 // fits is LogSpace!Fits: a record finds room, if so many files may be taken.
 func (m *machine) fits(f *Files, limit int) bool {

@@ -1,8 +1,8 @@
 package logspace
 
 import (
+	"github.com/viewstamp/viewstamp/internal/models/scaffold"
 	"github.com/viewstamp/viewstamp/model/explore"
-	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 
 // goals are situations that a search must meet: without them the invariants would hold

@@ -3,8 +3,8 @@ package logspace
 import (
 	"fmt"
 
+	"github.com/viewstamp/viewstamp/internal/models/scaffold"
 	"github.com/viewstamp/viewstamp/model/explore"
-	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 
 // invariants are those of LogSpace.tla, in the order of its cfgs. The comments of the

@@ -1,8 +1,8 @@
 package logspace
 
 import (
+	"github.com/viewstamp/viewstamp/internal/models/scaffold"
 	"github.com/viewstamp/viewstamp/model/explore"
-	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 
 // keeper is the group whose checkpoint must cover the removal of another.

@@ -1,6 +1,6 @@
 package logspace
 
-import "github.com/viewstamp/viewstamp/model/internal/scaffold"
+import "github.com/viewstamp/viewstamp/internal/models/scaffold"
 
 // Bug is a deliberate defect of a node: a mutant, which a property must catch.
 type Bug uint8

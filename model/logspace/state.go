@@ -3,7 +3,7 @@ package logspace
 import (
 	"slices"
 
-	"github.com/viewstamp/viewstamp/model/internal/scaffold"
+	"github.com/viewstamp/viewstamp/internal/models/scaffold"
 )
 
 // Record is an op of a group, or a state record, which has no op. Groups are from 1 on: the zero

@@ -3,7 +3,7 @@ package merge
 import (
 	"fmt"
 
-	"github.com/viewstamp/viewstamp/model/internal/scaffold"
+	"github.com/viewstamp/viewstamp/internal/models/scaffold"
 )
 
 // Beside an untrusted log, only the votes of all replicas decide a view change. A wiped replica has

@@ -3,7 +3,7 @@ package merge
 import (
 	"math/bits"
 
-	"github.com/viewstamp/viewstamp/model/internal/scaffold"
+	"github.com/viewstamp/viewstamp/internal/models/scaffold"
 )
 
 // Policy is what an acknowledgement promises.

@@ -6,8 +6,8 @@ import (
 	"math/bits"
 	"slices"
 
+	"github.com/viewstamp/viewstamp/internal/models/scaffold"
 	"github.com/viewstamp/viewstamp/model/explore"
-	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 
 // invariants are those of Merge.tla, in the order of its cfgs. The comments of the

@@ -1,6 +1,6 @@
 package merge
 
-import "github.com/viewstamp/viewstamp/model/internal/scaffold"
+import "github.com/viewstamp/viewstamp/internal/models/scaffold"
 
 // Bug is a deliberate defect: a mutant, which an invariant must catch. The values are
 // the names in MergeVote!BugNames.

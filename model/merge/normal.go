@@ -1,6 +1,6 @@
 package merge
 
-import "github.com/viewstamp/viewstamp/model/internal/scaffold"
+import "github.com/viewstamp/viewstamp/internal/models/scaffold"
 
 // clientRequest is Merge!ClientRequest.
 func (m *machine) clientRequest(s *State, p uint8, yield yielder) {

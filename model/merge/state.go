@@ -3,7 +3,7 @@ package merge
 import (
 	"encoding/binary"
 
-	"github.com/viewstamp/viewstamp/model/internal/scaffold"
+	"github.com/viewstamp/viewstamp/internal/models/scaffold"
 )
 
 // Status is what a replica does.

@@ -3,7 +3,7 @@ package merge
 import (
 	"cmp"
 
-	"github.com/viewstamp/viewstamp/model/internal/scaffold"
+	"github.com/viewstamp/viewstamp/internal/models/scaffold"
 )
 
 // voteOf is Merge!VoteOf.

@@ -1,6 +1,6 @@
 package merge
 
-import "github.com/viewstamp/viewstamp/model/internal/scaffold"
+import "github.com/viewstamp/viewstamp/internal/models/scaffold"
 
 // Body is what a replica knows of the body of an op of its log.
 type Body uint8

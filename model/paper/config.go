@@ -1,6 +1,6 @@
 package paper
 
-import "github.com/viewstamp/viewstamp/model/internal/scaffold"
+import "github.com/viewstamp/viewstamp/internal/models/scaffold"
 
 // ReplicasMax is the largest group that a state can hold.
 const ReplicasMax = 5

@@ -7,8 +7,8 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/viewstamp/viewstamp/internal/models/scaffold"
 	"github.com/viewstamp/viewstamp/model/canonical"
-	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 
 // The statuses of a replica.

@@ -3,9 +3,9 @@ package partitionlog
 import (
 	"math/bits"
 
+	"github.com/viewstamp/viewstamp/internal/models/scaffold"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 	"github.com/viewstamp/viewstamp/model/explore"
-	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 
 // PartitionLog returns the model of PartitionLog.tla under c: what the WALs of a cluster

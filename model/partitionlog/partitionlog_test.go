@@ -7,9 +7,9 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/viewstamp/viewstamp/internal/models/modeltest"
 	"github.com/viewstamp/viewstamp/model/explore"
 	"github.com/viewstamp/viewstamp/model/explore/exploretest"
-	"github.com/viewstamp/viewstamp/model/internal/modeltest"
 	"github.com/viewstamp/viewstamp/model/partitionlog"
 )
 

@@ -3,7 +3,7 @@ package partitionlog
 import (
 	"math/bits"
 
-	"github.com/viewstamp/viewstamp/model/internal/scaffold"
+	"github.com/viewstamp/viewstamp/internal/models/scaffold"
 )
 
 // PrepareLog is the WAL of one replica: prepares by their numbers, oldest first, of all

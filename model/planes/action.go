@@ -3,8 +3,8 @@ package planes
 import (
 	"strconv"
 
+	"github.com/viewstamp/viewstamp/internal/models/scaffold"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
-	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 
 // ActionKind names an action of Planes.tla.

@@ -1,6 +1,6 @@
 package planes
 
-import "github.com/viewstamp/viewstamp/model/internal/scaffold"
+import "github.com/viewstamp/viewstamp/internal/models/scaffold"
 
 // nodesMax is the largest cluster. boundMax keeps all numbers to one digit.
 const nodesMax, boundMax = 3, 4

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"strconv"
 
+	"github.com/viewstamp/viewstamp/internal/models/scaffold"
 	"github.com/viewstamp/viewstamp/model/canonical"
-	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 
 // appendCanonical appends the canonical text of the state (see the package comment):

@@ -1,7 +1,7 @@
 package reads
 
 import (
-	"github.com/viewstamp/viewstamp/model/internal/scaffold"
+	"github.com/viewstamp/viewstamp/internal/models/scaffold"
 	"github.com/viewstamp/viewstamp/model/merge"
 )
 

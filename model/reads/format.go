@@ -3,8 +3,8 @@ package reads
 import (
 	"fmt"
 
+	"github.com/viewstamp/viewstamp/internal/models/scaffold"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
-	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 
 // format returns the state as lines "name = value" for people. A log is the views of

@@ -1,8 +1,8 @@
 package reads
 
 import (
+	"github.com/viewstamp/viewstamp/internal/models/scaffold"
 	"github.com/viewstamp/viewstamp/model/explore"
-	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 
 // machine is a configuration with what the steps look up all the time.

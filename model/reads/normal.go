@@ -1,6 +1,6 @@
 package reads
 
-import "github.com/viewstamp/viewstamp/model/internal/scaffold"
+import "github.com/viewstamp/viewstamp/internal/models/scaffold"
 
 // The log, as package vsr has it in full: each step is a guard and its successor.
 

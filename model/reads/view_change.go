@@ -1,6 +1,6 @@
 package reads
 
-import "github.com/viewstamp/viewstamp/model/internal/scaffold"
+import "github.com/viewstamp/viewstamp/internal/models/scaffold"
 
 // leased is Reads!Leased, what the mutant lease_by_clock believes.
 func (m *machine) leased(s *State, r int) bool {

@@ -3,9 +3,9 @@ package retention
 import (
 	"fmt"
 
+	"github.com/viewstamp/viewstamp/internal/models/scaffold"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 	"github.com/viewstamp/viewstamp/model/canonical"
-	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 
 // appendCanonical appends the canonical text of the state (see the package comment):

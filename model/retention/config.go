@@ -3,7 +3,7 @@ package retention
 import (
 	"fmt"
 
-	"github.com/viewstamp/viewstamp/model/internal/scaffold"
+	"github.com/viewstamp/viewstamp/internal/models/scaffold"
 )
 
 // Bounds of [Config] that the compact state can hold. Digits of labels and canonical

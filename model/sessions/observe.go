@@ -1,8 +1,8 @@
 package sessions
 
 import (
+	"github.com/viewstamp/viewstamp/internal/models/scaffold"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
-	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 
 // Answer is what a replica says to a message: a record of Sessions!AnswerFrom. Fields that its

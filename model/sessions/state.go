@@ -3,7 +3,7 @@ package sessions
 import (
 	"encoding/binary"
 
-	"github.com/viewstamp/viewstamp/model/internal/scaffold"
+	"github.com/viewstamp/viewstamp/internal/models/scaffold"
 )
 
 // Phase is how a client stands to its session.

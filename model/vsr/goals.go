@@ -3,9 +3,9 @@ package vsr
 import (
 	"slices"
 
+	"github.com/viewstamp/viewstamp/internal/models/scaffold"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 	"github.com/viewstamp/viewstamp/model/explore"
-	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 
 // situation is a goal, with the constants under which it can be reached.

@@ -3,7 +3,7 @@ package vsr
 import (
 	"slices"
 
-	"github.com/viewstamp/viewstamp/model/internal/scaffold"
+	"github.com/viewstamp/viewstamp/internal/models/scaffold"
 )
 
 // viewMessages is what was sent in one view and can still be acted on: the view's

@@ -3,7 +3,7 @@ package vsr
 import (
 	"slices"
 
-	"github.com/viewstamp/viewstamp/model/internal/scaffold"
+	"github.com/viewstamp/viewstamp/internal/models/scaffold"
 )
 
 // Normal operation: module Normal of the spec; VRR section 4.1; R1, R3, R8, R23.

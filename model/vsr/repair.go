@@ -1,6 +1,6 @@
 package vsr
 
-import "github.com/viewstamp/viewstamp/model/internal/scaffold"
+import "github.com/viewstamp/viewstamp/internal/models/scaffold"
 
 // Repair of bodies: module Repair of the spec; R6, R9, R10, R13.
 

@@ -1,8 +1,8 @@
 package vsr
 
 import (
+	"github.com/viewstamp/viewstamp/internal/models/scaffold"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
-	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 
 // Conformance follows recordings of any length. What all replicas have executed is history:

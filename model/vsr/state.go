@@ -3,7 +3,7 @@ package vsr
 import (
 	"cmp"
 
-	"github.com/viewstamp/viewstamp/model/internal/scaffold"
+	"github.com/viewstamp/viewstamp/internal/models/scaffold"
 	"github.com/viewstamp/viewstamp/traces"
 )
 

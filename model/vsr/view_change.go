@@ -1,8 +1,8 @@
 package vsr
 
 import (
+	"github.com/viewstamp/viewstamp/internal/models/scaffold"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
-	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 
 // View change: module ViewChange of the spec; VRR section 4.2; R1, R2, R7, R12, R13.

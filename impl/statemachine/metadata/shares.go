@@ -39,7 +39,10 @@ func (g Group) SizeLimit(l Levels) (share uint64, fills bool) {
 
 // fitSegments returns the defaults of a new topic, with segments that suit its size limit. It drops
 // a given segment size of 0, which asks for the default.
-func fitSegments(given []protocol.Option, partitions uint32) (topicconfig.TopicOptions, []protocol.Option) {
+func fitSegments(
+	given []protocol.Option,
+	partitions uint32,
+) (topicconfig.TopicOptions, []protocol.Option) {
 	defaults, limit := topicconfig.DefaultTopicOptions(), topicconfig.DefaultTopicOptions()
 	for _, o := range given {
 		if o.Key == protocol.OptionMaxTopicSize && !limit.Set(o, topicconfig.Creating) {
@@ -47,7 +50,10 @@ func fitSegments(given []protocol.Option, partitions uint32) (topicconfig.TopicO
 		}
 	}
 	fitting := limit.MaxBytes / uint64(max(partitions, 1)) / segmentsPerShare
-	defaults.SegmentBytes = min(max(fitting-fitting%topicconfig.SegmentBytesMin, topicconfig.SegmentBytesMin), topicconfig.SegmentBytesMax)
+	defaults.SegmentBytes = min(
+		max(fitting-fitting%topicconfig.SegmentBytesMin, topicconfig.SegmentBytesMin),
+		topicconfig.SegmentBytesMax,
+	)
 	return defaults, slices.DeleteFunc(slices.Clone(given), func(o protocol.Option) bool {
 		return o.Key == protocol.OptionSegmentSize && topicconfig.AsksForDefault(o)
 	})

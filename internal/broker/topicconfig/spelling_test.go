@@ -21,10 +21,19 @@ func TestIggysSpellings(t *testing.T) {
 		},
 	} {
 		for text, want := range values {
-			assert.Equal(t, protocol.NumberOption(key, want), topicconfig.Respell(protocol.TextOption(key, text)), text)
+			assert.Equal(
+				t,
+				protocol.NumberOption(key, want),
+				topicconfig.Respell(protocol.TextOption(key, text)),
+				text,
+			)
 		}
 		for _, text := range []string{"soon", "7 cows", "-1s", "137 years", " ", "1h 5"} {
-			assert.Equal(t, protocol.TextOption(key, text), topicconfig.Respell(protocol.TextOption(key, text)))
+			assert.Equal(
+				t,
+				protocol.TextOption(key, text),
+				topicconfig.Respell(protocol.TextOption(key, text)),
+			)
 		}
 	}
 }

@@ -66,9 +66,18 @@ func TestSuiteReportsWrongVerdictsAndMissingFiles(t *testing.T) {
 	t.Parallel()
 	t.Run("a verdict that is not the expected one does not pass", func(t *testing.T) {
 		t.Parallel()
-		assert.True(t, Result{Expected: lin.Violation, Report: lin.Report{Verdict: lin.Violation}}.Passed())
-		assert.False(t, Result{Expected: lin.Violation, Report: lin.Report{Verdict: lin.Linearizable}}.Passed())
-		assert.False(t, Result{Expected: lin.Linearizable, Report: lin.Report{Verdict: lin.Undecided}}.Passed())
+		assert.True(
+			t,
+			Result{Expected: lin.Violation, Report: lin.Report{Verdict: lin.Violation}}.Passed(),
+		)
+		assert.False(
+			t,
+			Result{Expected: lin.Violation, Report: lin.Report{Verdict: lin.Linearizable}}.Passed(),
+		)
+		assert.False(
+			t,
+			Result{Expected: lin.Linearizable, Report: lin.Report{Verdict: lin.Undecided}}.Passed(),
+		)
 	})
 	t.Run("a folder without the files is an error", func(t *testing.T) {
 		t.Parallel()

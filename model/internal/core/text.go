@@ -6,9 +6,9 @@ import (
 	"strconv"
 
 	"github.com/viewstamp/viewstamp/internal/check/coremodel"
+	"github.com/viewstamp/viewstamp/internal/models/scaffold"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 	"github.com/viewstamp/viewstamp/model/canonical"
-	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 
 // This file writes a state as TLC's canonical text.

@@ -1,0 +1,3 @@
+// Package backoffdrive has only tests. They compare the Go model of Backoff.tla with
+// the decisions of the production code.
+package backoffdrive

@@ -1,0 +1,3 @@
+// Package memberlistdrive has only tests. They compare the Go model of MemberList.tla with
+// the decisions of the production code.
+package memberlistdrive

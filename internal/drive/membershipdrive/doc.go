@@ -1,0 +1,3 @@
+// Package membershipdrive has only tests. They compare the Go model of Membership.tla with
+// production cores.
+package membershipdrive

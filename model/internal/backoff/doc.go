@@ -1,4 +1,0 @@
-// Package backoff is the Go model of Backoff.tla: how soon a primary hands its group over again,
-// after a move that did not last. At equal bounds [Model] has the labelled state graph of the
-// module. Its test compares the model's steps with the production code's decisions.
-package backoff

@@ -1,4 +1,0 @@
-// Package fitness is the Go model of Fitness.tla: which nodes may lead groups, under faults that
-// never heal. At equal bounds [Model] has the labelled state graph of the module. Its test compares
-// the model's verdicts with those of the production failure detector.
-package fitness

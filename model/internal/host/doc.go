@@ -1,7 +1,0 @@
-// Package host is the Go model of Host.tla: how one replica copes with a WAL of limited size, and
-// with ops that it lacks.
-//
-// [Model] has the states, actions, mutants and invariants of the module, and at equal bounds the
-// same labelled state graph. core_test.go compares its steps with those of a production core. The
-// module names the code of each rule, and tests in impl/replica check the rules of the host.
-package host

@@ -1,4 +1,0 @@
-// Package placement is the Go model of Placement.tla: when a primary hands its group over to the
-// preferred node. At equal bounds [Model] has the labelled state graph of the module. Its test
-// compares the model's steps with the production code's decisions.
-package placement

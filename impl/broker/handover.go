@@ -34,8 +34,7 @@ import (
 const (
 	// codeDrained reports handovers that can end. Its body is a [metadata.HandoversBody].
 	codeDrained protocol.Code = 0x4000_0120
-	// codeProgress reports handovers whose old owner has raised the offset, in the same form. A node
-	// of release 0.7.0 refuses it as an unknown query.
+	// codeProgress reports handovers whose old owner has raised the offset, in the same form.
 	codeProgress protocol.Code = 0x4000_0121
 	// statusHandover tells a partition's new owner to wait. No client sees it.
 	statusHandover protocol.Status = 0x4000_0120

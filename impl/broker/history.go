@@ -20,8 +20,7 @@ const (
 	// historyLevel is the feature level from which partitions execute protocol.OperationCommitOffset.
 	historyLevel = 5
 	// codeCover asks a partition's primary for a checkpoint that covers an op, of 8 bytes. The answer
-	// has one byte while that checkpoint is missing, and is then empty. A node of release 0.5.0 gives
-	// the empty answer at once.
+	// has one byte while that checkpoint is missing, and is then empty.
 	codeCover protocol.Code = 0x4000_0106
 )
 

@@ -22,7 +22,7 @@ const (
 	// 16 bytes each. Only nodes can send it.
 	codeMembers protocol.Code = 0x4000_0101
 	// codeClosed reports members that have closed the connection of their latest login, in the same
-	// form. A node of release 0.7.0 refuses it as an unknown query.
+	// form.
 	codeClosed protocol.Code = 0x4000_0107
 	// reportsPerAbsence is how often a node reports its members within the shortest allowed absence,
 	// so that a lost or late report removes no member.

@@ -69,7 +69,7 @@
 // or the node's shutdown, and after 2 minutes at most. It also ends with any change of topics,
 // consumer groups or permissions, also for other topics. The consumer then polls. After half a
 // second it also waits at a majority of the nodes, so a minority that freezes does not hide new
-// messages. Against release 0.2.0 or Apache Iggy, consumers poll at their interval instead.
+// messages. Against Apache Iggy, consumers poll at their interval instead.
 //
 // A [GroupConsumer] fetches one batch ahead, in the background. The reply to its wait shows which
 // partitions have news, and it polls only those. If a batch has been there for more than half a

@@ -29,7 +29,7 @@ const identifyLimit = time.Second
 // clusterIdentity is the cluster that a client uses. Any goroutine may call its methods.
 type clusterIdentity struct {
 	mu sync.Mutex
-	// id is zero until a node has named its cluster. Nodes of release 0.3.0 name none.
+	// id is zero until a node has named its cluster. Apache Iggy names none.
 	id wire.ClusterID
 	// confirmed has the addresses at which a login has shown that identity.
 	confirmed []string

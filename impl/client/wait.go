@@ -30,7 +30,7 @@ const (
 //
 // The consumers must belong to this client and read one topic, and their last polls should have
 // been empty. Wait pauses for the shortest of their intervals instead if they do not meet these
-// conditions, or if the node cannot wait. Nodes of release 0.2.0 and of Apache Iggy cannot.
+// conditions, or if the node cannot wait. Apache Iggy cannot.
 //
 // Errors: the context has ended.
 func (c *Client) Wait(ctx context.Context, consumers ...*Consumer) error {

@@ -112,13 +112,13 @@
 //   - [CodeSendNumbered], operation 208: producer u128, session u64, number u64, then as 101.
 //   - [CodeWait]: a wait for new messages. Request: stream, topic, milliseconds u32, n u32, then n
 //     positions {partition u32, offset u64}. Reply, for each position: incarnation u64, history
-//     u64, and the offset after the newest message u64. Earlier releases give an empty reply.
+//     u64, and the offset after the newest message u64.
 //   - The version name in a login may contain "+pings" and "+releases", and a ping may have a body.
 //     internal/broker/heartbeat explains what members of consumer groups say with these.
 //   - [CodeCommitOffset], operation 229: as 120, then offset u64, history u64, below u64. After a
 //     numbered login, the reply to a linearizable poll has the history in its header's timestamp.
 //   - Code 0x4000_0006: how a topic maps keys to partitions. Request: stream, topic. Reply:
-//     partitions u32, then 1 for XXH3 or 0 for xxHash32. Release 0.7.0 does not have it.
+//     partitions u32, then 1 for XXH3 or 0 for xxHash32.
 //   - [CodeMembers]: the nodes of the cluster. Request: JSON with action (list, add, remove,
 //     replace or address), node, mesh and client. Reply: what "viewstamp member list --json"
 //     prints, with a refusal if nothing has changed.

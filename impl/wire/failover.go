@@ -27,8 +27,7 @@ type Heartbeat struct {
 	Hears, Links uint8
 	// Blames has the nodes that the sender has repeatedly found unfit.
 	Blames uint8
-	// Late and Unsteady have the peers whose round trips keep being long, or often are. Only release
-	// 0.3.0 sets and reads them.
+	// Late and Unsteady keep their places in the layout. No node sets or reads them.
 	Late, Unsteady uint8
 	// Interrupted has the peers whose routes from the sender are broken or hold up messages right now.
 	Interrupted uint8

@@ -1,7 +1,7 @@
 // Package heartbeat defines what a member of a consumer group tells its node, and what a node tells
 // a consumer that waits. The Go client and the broker share these definitions.
 //
-// All of it travels in fields that nodes and clients of earlier releases ignore:
+// All of it travels in fields that Apache Iggy's server and clients ignore:
 //
 //   - The release in a login says that the client pings ([Pings]), and whether it releases its
 //     partitions itself ([Releases]).

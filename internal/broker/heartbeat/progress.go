@@ -24,7 +24,7 @@ func EncodeProgress(all []Progress) []byte {
 }
 
 // DecodeProgress reads the reply to a wait for so many partitions. It returns nil for any other
-// body, such as the empty one of an earlier release.
+// body, such as an empty one.
 func DecodeProgress(body []byte, partitions int) []Progress {
 	all := make([]Progress, partitions)
 	if read, err := binary.Decode(body, binary.LittleEndian, all); err != nil || read != len(body) {

@@ -8,7 +8,7 @@ import (
 )
 
 // Code is the query for a topic's [Mapping]. Its body names the stream and the topic. It needs the
-// permission to send to the topic or to poll it. Release 0.7.0 and Apache Iggy do not have it.
+// permission to send to the topic or to poll it. Apache Iggy does not have it.
 const Code = 0x4000_0006
 
 // bytesMax is the longest key that the protocol can carry.

@@ -6,9 +6,8 @@ import (
 	"runtime"
 )
 
-// A method named Close does not show that a machine wants to be closed. Release 0.3.0 closed no
-// machine, so one of its programs may share a file among its machines, and close it itself. Release
-// 0.4.0 closed every io.Closer, so one of its programs may flush a buffer in Close. The rule below
+// A method named Close does not show that a machine wants to be closed. A program may share a file
+// among its machines, and close it itself. Another may flush a buffer in Close. The rule below
 // loses the data of neither.
 
 // Closing says when a node closes a machine.
@@ -20,7 +19,7 @@ const (
 	// CloseAtStop is for a machine whose own Close may release what its successor still uses. The
 	// node keeps such a machine until it stops, also if it has replaced the machine.
 	CloseAtStop
-	// CloseAtOnce is for a machine that shows that it was written for a release which closes it.
+	// CloseAtOnce is for a machine that shows that it expects its node to close it.
 	CloseAtOnce
 )
 

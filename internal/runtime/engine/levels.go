@@ -15,8 +15,8 @@ import (
 	"github.com/viewstamp/viewstamp/internal/util/wake"
 )
 
-// Release 0.4.0 would skip a shared request that the other nodes apply. So no node sends one before
-// all members hold its feature level (R25). The library has no metadata log to record that, and
+// A node below the feature level of shared requests would skip one that the others apply. So no
+// node sends one before all hold it (R25). The library has no metadata log to record that, and
 // uses the report that each node sends every second (digests.go):
 //
 //  1. A node holds the level if it was formatted with it, by Config.FeatureLevel, or once every
@@ -31,8 +31,7 @@ import (
 // A level above 4 needs only steps 1 and 2, because level 5 adds an operation only for new
 // clusters.
 
-// LevelMax is the highest feature level of the library. Levels 6 and 7 concern only the broker, and
-// would keep a node from going back to release 0.6.0 for no gain.
+// LevelMax is the highest feature level of the library. Levels 6 and 7 concern only the broker.
 const LevelMax = 5
 
 const (

@@ -16,7 +16,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 	"github.com/viewstamp/viewstamp/cmd/internal/cli/clitest"
-	"github.com/viewstamp/viewstamp/cmd/viewstamp/verify"
+	"github.com/viewstamp/viewstamp/internal/check/runner"
 )
 
 // runShards runs all shards of a command and returns the files of their reports.
@@ -66,11 +66,11 @@ func TestFourMergedShardsEqualTheUnshardedRun(t *testing.T) {
 			status, merged := mergeShards(t, append(files, "--json")...)
 			require.Equal(t, tc.want, status, merged)
 			want, got := clitest.Checks(t, whole), clitest.Checks(t, merged)
-			for _, checks := range [][]verify.Check{want, got} {
+			for _, checks := range [][]runner.Check{want, got} {
 				for i := range checks {
 					c := &checks[i]
 					c.History = nil
-					if c.Status == verify.Passed || c.Name == "sim/coverage" {
+					if c.Status == runner.Passed || c.Name == "sim/coverage" {
 						c.Reproduce = "" // The merge spells the command line as it was given.
 					}
 					c.Reason = strings.Replace(c.Reason, "in any shard", "in 100 seeds", 1)

@@ -27,22 +27,22 @@ type CodeMutants struct {
 	Patches []mutants.Patch
 	runner  *mutants.Runner
 	// verdict is the check where nothing can be tried.
-	without Check
+	without runner.Check
 }
 
 // FindCodeMutants looks for the source tree that the current folder lies in, its patches and the
 // Go tool. Where one of them is missing [CodeMutants.Section] says so: a check that is skipped, or
 // failed where the patches cannot be read.
 func FindCodeMutants() *CodeMutants {
-	m := &CodeMutants{without: Check{
-		Name: codeMutants, Engine: EngineCore, Figures: Figures{}, Status: Skipped,
+	m := &CodeMutants{without: runner.Check{
+		Name: codeMutants, Engine: EngineCore, Figures: runner.Figures{}, Status: runner.Skipped,
 		Reproduce: "viewstamp check --code-mutants",
 	}}
 	err := m.find()
 	var unavailable *mutants.Unavailable
 	switch {
 	case errors.As(err, &unavailable):
-		m.without.Reason = OneLine(unavailable.Reason)
+		m.without.Reason = runner.OneLine(unavailable.Reason)
 	case err != nil:
 		m.without.Fail("%v", err)
 	}
@@ -103,59 +103,67 @@ func isOf(pattern string) func(mutants.Patch) bool {
 
 // Section tries each mutant that keep accepts, and sums up what became of them. It can be used
 // once: afterwards what was built is gone.
-func (m *CodeMutants) Section(keep func(mutants.Patch) bool) Section {
+func (m *CodeMutants) Section(keep func(mutants.Patch) bool) runner.Section {
 	return m.section(m.without, m.Patches, keep, m.job)
 }
 
 // section runs job for each patch that keep accepts. sum names the check that sums them up, and is
 // the only check where no mutant can be built.
 func (m *CodeMutants) section(
-	sum Check, patches []mutants.Patch, keep func(mutants.Patch) bool, job func(mutants.Patch) Job,
-) Section {
-	whole := Job{Name: sum.Name, Engine: sum.Engine, Reproduce: sum.Reproduce}
+	sum runner.Check,
+	patches []mutants.Patch,
+	keep func(mutants.Patch) bool,
+	job func(mutants.Patch) runner.Job,
+) runner.Section {
+	whole := runner.Job{Name: sum.Name, Engine: sum.Engine, Reproduce: sum.Reproduce}
 	if m.runner == nil {
-		whole.Run = func(context.Context) []Check { return []Check{sum} }
-		return Section{Jobs: []Job{whole}}
+		whole.Run = func(context.Context) []runner.Check { return []runner.Check{sum} }
+		return runner.Section{Jobs: []runner.Job{whole}}
 	}
-	s := Section{Jobs: lists.Map(lists.Filter(patches, keep), job)}
-	s.Finish = func(_ context.Context, checks []Check) []Check {
+	s := runner.Section{Jobs: lists.Map(lists.Filter(patches, keep), job)}
+	s.Finish = func(_ context.Context, checks []runner.Check) []runner.Check {
 		sum := whole.Empty()
 		m.sumUp(&sum, checks)
-		return append([]Check{sum}, checks...)
+		return append([]runner.Check{sum}, checks...)
 	}
 	return s
 }
 
-func (m *CodeMutants) job(p mutants.Patch) Job {
+func (m *CodeMutants) job(p mutants.Patch) runner.Job {
 	name, reproduce := codeMutants+"/"+p.Name, "viewstamp check --code-mutants --name "+p.Name
-	job := runner.NewJob(name, EngineCore, reproduce, func(ctx context.Context, c *Check) error {
-		noteMutant(c, m.runner.Try(ctx, p), "")
-		return nil
-	})
+	job := runner.NewJob(
+		name,
+		EngineCore,
+		reproduce,
+		func(ctx context.Context, c *runner.Check) error {
+			noteMutant(c, m.runner.Try(ctx, p), "")
+			return nil
+		},
+	)
 	job.Cost = 3
 	return job
 }
 
 // noteMutant records the verdict on a mutant. caught is the detail if a check caught it.
-func noteMutant(c *Check, v mutants.Verdict, caught string) {
+func noteMutant(c *runner.Check, v mutants.Verdict, caught string) {
 	c.Figures[FigureCPUSeconds] = float64(v.CPU.Milliseconds()) / 1000
 	switch v.Outcome {
 	case mutants.Caught:
-		c.Status, c.Detail = Passed, caught
+		c.Status, c.Detail = runner.Passed, caught
 	case mutants.Survived, mutants.Elsewhere, mutants.Broken:
 		c.Fail("%s", v.Reason)
 		c.Detail = v.Output
 	case mutants.Ended:
-		c.Status, c.Reason, c.Detail = Undecided, OneLine(v.Reason), v.Output
+		c.Status, c.Reason, c.Detail = runner.Undecided, runner.OneLine(v.Reason), v.Output
 	}
 }
 
 // sumUp sums up the mutants and removes what was built.
-func (m *CodeMutants) sumUp(sum *Check, checks []Check) {
+func (m *CodeMutants) sumUp(sum *runner.Check, checks []runner.Check) {
 	caught := map[string]bool{}
 	for i := range checks {
 		takeUp(sum, &checks[i])
-		caught[checks[i].Name] = checks[i].Status == Passed
+		caught[checks[i].Name] = checks[i].Status == runner.Passed
 	}
 	delete(sum.Figures, check.FigureDistinct)
 	delete(sum.Figures, check.FigureTransitions)
@@ -167,11 +175,11 @@ func (m *CodeMutants) sumUp(sum *Check, checks []Check) {
 }
 
 // Seconds returns what each mutant took that was caught, by name, from the checks of a section.
-func (m *CodeMutants) Seconds(checks []Check) map[string]float64 {
+func (m *CodeMutants) Seconds(checks []runner.Check) map[string]float64 {
 	seconds := map[string]float64{}
 	for _, p := range m.Patches {
 		for _, c := range checks {
-			if c.Name == codeMutants+"/"+p.Name && c.Status == Passed {
+			if c.Name == codeMutants+"/"+p.Name && c.Status == runner.Passed {
 				seconds[p.Name] = c.Figures[FigureCPUSeconds]
 			}
 		}

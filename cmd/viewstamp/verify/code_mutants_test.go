@@ -5,6 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/viewstamp/viewstamp/internal/check/runner"
 	"github.com/viewstamp/viewstamp/model/check"
 	"github.com/viewstamp/viewstamp/traces/mutants"
 )
@@ -18,13 +19,13 @@ func TestAMutantOfTheCodeIsCaughtAndOneThatIsNotFails(t *testing.T) {
 	survivor.Name, survivor.Catch.Test = "survivor", "TestConfigSaysWhatIsWrongWithIt"
 	found.Patches = []mutants.Patch{p, survivor}
 	all := func(mutants.Patch) bool { return true }
-	checks := Run(t.Context(), []Section{found.Section(all)}, 2, Observer{})
+	checks := runner.Run(t.Context(), []runner.Section{found.Section(all)}, 2, runner.Observer{})
 	require.Equal(t, []string{
 		"mutants/code", "mutants/code/clienttable_skips_numbers", "mutants/code/survivor",
 	}, names(checks))
-	require.Equal(t, Failed, checks[0].Status)
+	require.Equal(t, runner.Failed, checks[0].Status)
 	require.Contains(t, checks[0].Reason, "1 of 2 mutants caught")
-	require.Equal(t, Passed, checks[1].Status, checks[1].Reason)
+	require.Equal(t, runner.Passed, checks[1].Status, checks[1].Reason)
 	require.Contains(t, checks[2].Reason, "it survived")
 	require.InDelta(t, 1, checks[0].Figures[check.FigureMutantsCaught], 0)
 	require.Positive(t, checks[0].Figures[FigureCPUSeconds])
@@ -46,7 +47,7 @@ func TestAMutantOfTheCodeIsCaughtAndOneThatIsNotFails(t *testing.T) {
 func TestMutantsOfTheCodeAreSkippedOutsideOfTheSource(t *testing.T) {
 	t.Chdir(t.TempDir())
 	c := do(t, FindCodeMutants().Section(func(mutants.Patch) bool { return true }).Jobs[0])[0]
-	require.Equal(t, Skipped, c.Status)
+	require.Equal(t, runner.Skipped, c.Status)
 	require.Contains(t, c.Reason, "inside a viewstamp source tree")
 }
 

@@ -18,19 +18,24 @@ type Hunted func(name string, by mutants.Seeds, outcome mutants.Outcome)
 // what became of each mutant, by one job at a time if one runs at a time.
 func (m *CodeMutants) SwarmSection(
 	keep func(mutants.Patch) bool, seeds uint64, hunted Hunted,
-) Section {
+) runner.Section {
 	sum := m.without
-	sum.Name, sum.Engine = codeSwarm, EngineSim
+	sum.Name, sum.Engine = codeSwarm, runner.EngineSim
 	sum.Reproduce = "viewstamp check --code-mutants --by-swarm"
-	return m.section(sum, mutants.Hunted(m.Patches), keep, func(p mutants.Patch) Job {
+	return m.section(sum, mutants.Hunted(m.Patches), keep, func(p mutants.Patch) runner.Job {
 		name, reproduce := codeSwarm+"/"+p.Name, sum.Reproduce+" --name "+p.Name
-		return runner.NewJob(name, EngineSim, reproduce, func(ctx context.Context, c *Check) error {
-			v, by := m.runner.Hunt(ctx, p, seeds)
-			hunted(p.Name, by, v.Outcome)
-			c.Figures[FigureSeeds] = float64(by.Ran)
-			noteMutant(c, v, fmt.Sprintf("seed %d of %s: %s\n", by.Seed, by.Simulator, by.Failure))
-			return nil
-		})
+		return runner.NewJob(
+			name,
+			runner.EngineSim,
+			reproduce,
+			func(ctx context.Context, c *runner.Check) error {
+				v, by := m.runner.Hunt(ctx, p, seeds)
+				hunted(p.Name, by, v.Outcome)
+				c.Figures[runner.FigureSeeds] = float64(by.Ran)
+				noteMutant(c, v, fmt.Sprintf("seed %d of %s: %s\n", by.Seed, by.Simulator, by.Failure))
+				return nil
+			},
+		)
 	})
 }
 
@@ -39,22 +44,27 @@ const FigureFailed = "failed_seeds"
 
 // RateSection runs all the seeds from 1 to seeds with each mutant that keep accepts, and says how
 // many of them fail. Without the mutant none may. It can be used once.
-func (m *CodeMutants) RateSection(keep func(mutants.Patch) bool, seeds uint64) Section {
+func (m *CodeMutants) RateSection(keep func(mutants.Patch) bool, seeds uint64) runner.Section {
 	if m.runner == nil {
 		return m.SwarmSection(keep, seeds, nil) // which says why it is skipped
 	}
-	s := m.section(m.without, mutants.Hunted(m.Patches), keep, func(p mutants.Patch) Job {
+	s := m.section(m.without, mutants.Hunted(m.Patches), keep, func(p mutants.Patch) runner.Job {
 		name, reproduce := "mutants/rate/"+p.Name, fmt.Sprintf(
 			"viewstamp check --code-mutants --by-swarm --rate --name %s --seeds %d", p.Name, seeds)
-		return runner.NewJob(name, EngineSim, reproduce, func(ctx context.Context, c *Check) error {
-			v, by := m.runner.Rate(ctx, p, seeds)
-			c.Figures[FigureSeeds], c.Figures[FigureFailed] = float64(by.Ran), float64(by.Failed)
-			noteMutant(c, v, fmt.Sprintf("%d of %d seeds fail with it, none without; the first is %d of "+
-				"%s: %s\n", by.Failed, by.Ran, by.Seed, by.Simulator, by.Failure))
-			return nil
-		})
+		return runner.NewJob(
+			name,
+			runner.EngineSim,
+			reproduce,
+			func(ctx context.Context, c *runner.Check) error {
+				v, by := m.runner.Rate(ctx, p, seeds)
+				c.Figures[runner.FigureSeeds], c.Figures[FigureFailed] = float64(by.Ran), float64(by.Failed)
+				noteMutant(c, v, fmt.Sprintf("%d of %d seeds fail with it, none without; the first is %d of "+
+					"%s: %s\n", by.Failed, by.Ran, by.Seed, by.Simulator, by.Failure))
+				return nil
+			},
+		)
 	})
-	s.Finish = func(_ context.Context, checks []Check) []Check { // Rates have no sum.
+	s.Finish = func(_ context.Context, checks []runner.Check) []runner.Check { // Rates have no sum.
 		if err := m.runner.Close(); err != nil && len(checks) > 0 {
 			checks[0].Fail("%v", err)
 		}

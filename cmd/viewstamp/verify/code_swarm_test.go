@@ -5,6 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/viewstamp/viewstamp/internal/check/runner"
 	"github.com/viewstamp/viewstamp/traces/mutants"
 )
 
@@ -21,14 +22,14 @@ func TestARateCountsTheSeedsThatFail(t *testing.T) {
 	require.NoError(t, err)
 	found.Patches = []mutants.Patch{p, unseen}
 	section := found.RateSection(func(mutants.Patch) bool { return true }, 3)
-	checks := Run(t.Context(), []Section{section}, 1, Observer{})
+	checks := runner.Run(t.Context(), []runner.Section{section}, 1, runner.Observer{})
 	require.Equal(t, []string{
 		"mutants/rate/vsr_sends_before_durable", "mutants/rate/vsr_reads_unbounded",
 	}, names(checks))
-	require.Equal(t, Passed, checks[0].Status, checks[0].Reason)
+	require.Equal(t, runner.Passed, checks[0].Status, checks[0].Reason)
 	require.InDelta(t, 3, checks[0].Figures[FigureFailed], 0)
 	require.Contains(t, checks[0].Detail, "3 of 3 seeds fail with it, none without")
-	require.Equal(t, Failed, checks[1].Status)
+	require.Equal(t, runner.Failed, checks[1].Status)
 }
 
 // Of three mutants seeds find one and miss another; no simulator runs the code of the third.
@@ -48,13 +49,13 @@ func TestAMutantThatNoSeedFindsFails(t *testing.T) {
 	got := map[string]mutants.Outcome{}
 	section := found.SwarmSection(func(mutants.Patch) bool { return true }, 3,
 		func(name string, _ mutants.Seeds, outcome mutants.Outcome) { got[name] = outcome })
-	checks := Run(t.Context(), []Section{section}, 1, Observer{})
+	checks := runner.Run(t.Context(), []runner.Section{section}, 1, runner.Observer{})
 	require.Equal(t, []string{
 		"mutants/swarm", "mutants/swarm/" + p.Name, "mutants/swarm/" + missed.Name,
 	}, names(checks))
-	require.Equal(t, Failed, checks[0].Status)
-	require.Equal(t, Passed, checks[1].Status, checks[1].Reason)
-	require.Equal(t, Failed, checks[2].Status)
+	require.Equal(t, runner.Failed, checks[0].Status)
+	require.Equal(t, runner.Passed, checks[1].Status, checks[1].Reason)
+	require.Equal(t, runner.Failed, checks[2].Status)
 	require.Equal(t, map[string]mutants.Outcome{
 		p.Name: mutants.Caught, missed.Name: mutants.Survived,
 	}, got)
@@ -66,6 +67,6 @@ func TestTheHuntIsSkippedOutsideOfTheSource(t *testing.T) {
 	section := FindCodeMutants().SwarmSection(func(mutants.Patch) bool { return true }, 3,
 		func(string, mutants.Seeds, mutants.Outcome) {})
 	c := do(t, section.Jobs[0])[0]
-	require.Equal(t, Skipped, c.Status)
+	require.Equal(t, runner.Skipped, c.Status)
 	require.Equal(t, "mutants/swarm", c.Name)
 }

@@ -8,6 +8,7 @@ import (
 
 	"go.uber.org/multierr"
 
+	"github.com/viewstamp/viewstamp/internal/check/runner"
 	"github.com/viewstamp/viewstamp/model/vsr"
 	"github.com/viewstamp/viewstamp/traces"
 	"github.com/viewstamp/viewstamp/traces/conform"
@@ -31,11 +32,11 @@ const (
 // ConformTrace asks whether the model explains a recorded trace.
 //
 // Errors: a trace that cannot be checked at all.
-func ConformTrace(t *traces.Trace) (Check, error) {
+func ConformTrace(t *traces.Trace) (runner.Check, error) {
 	c := conformCheck(t.Path)
 	report, err := conform.Trace(t)
 	if err != nil {
-		return Check{}, err
+		return runner.Check{}, err
 	}
 	noteExplained(&c, report)
 	return c, nil
@@ -50,17 +51,17 @@ func ConformTrace(t *traces.Trace) (Check, error) {
 // disk faults and changes of members, so it is undecided only if its end is missing.
 //
 // Errors: a trace that cannot be read or checked at all.
-func ConformFile(path string) (_ Check, err error) {
+func ConformFile(path string) (_ runner.Check, err error) {
 	reader, err := traces.Open(path)
 	if err != nil {
-		return Check{}, err
+		return runner.Check{}, err
 	}
 	defer func() { err = multierr.Combine(err, reader.Close()) }()
 	return ConformReader(reader, path)
 }
 
 // ConformReader is [ConformFile] for a trace that is already open. path names it in the result.
-func ConformReader(reader *traces.Reader, path string) (Check, error) {
+func ConformReader(reader *traces.Reader, path string) (runner.Check, error) {
 	h := reader.Header()
 	if h.Version == traces.VersionEpochs {
 		return conformEpochs(reader, path)
@@ -74,15 +75,15 @@ func ConformReader(reader *traces.Reader, path string) (Check, error) {
 	}
 	checker, err := conform.New(reader.Header(), path)
 	if err != nil {
-		return Check{}, err
+		return runner.Check{}, err
 	}
 	cut, err := eachEvent(reader, func(e traces.Event) bool { return checker.Add(e) == nil })
 	if err != nil {
-		return Check{}, err
+		return runner.Check{}, err
 	}
 	report := checker.Report()
 	if report.Events == 0 && report.Passed() {
-		return Check{}, nothing(path, cut)
+		return runner.Check{}, nothing(path, cut)
 	}
 	noteExplained(&c, report)
 	if h.Version == traces.VersionChoices && report.Mismatch == nil {
@@ -99,7 +100,7 @@ func isPartial(h traces.Header) bool {
 
 // conformEpochs checks a trace whose members may change. The model follows it as far as it can, and
 // the invariants apply to all events.
-func conformEpochs(reader *traces.Reader, path string) (_ Check, err error) {
+func conformEpochs(reader *traces.Reader, path string) (_ runner.Check, err error) {
 	c, h := conformCheck(path), reader.Header()
 	var model *conform.Checker
 	if !isPartial(h) && h.Replicas >= 1 && h.Replicas <= vsr.NMax {
@@ -107,7 +108,7 @@ func conformEpochs(reader *traces.Reader, path string) (_ Check, err error) {
 			return c, nil
 		}
 		if model, err = conform.New(h, path); err != nil {
-			return Check{}, err
+			return runner.Check{}, err
 		}
 	}
 	invariants := partial.New(h, path)
@@ -115,7 +116,7 @@ func conformEpochs(reader *traces.Reader, path string) (_ Check, err error) {
 		return (model == nil || model.Add(e) == nil) && invariants.Add(e) == nil
 	})
 	if err != nil {
-		return Check{}, err
+		return runner.Check{}, err
 	}
 	report := conform.Report{Undecided: fmt.Sprintf(
 		"the model needs the merged traces of 1 to %d founding nodes, from their first boot", vsr.NMax)}
@@ -129,28 +130,28 @@ func conformEpochs(reader *traces.Reader, path string) (_ Check, err error) {
 		return c, nil
 	}
 	c, err = partialCheck(v, path, cut)
-	if err != nil || c.Status == Failed {
+	if err != nil || c.Status == runner.Failed {
 		return c, err
 	}
 	reason := fmt.Sprintf("the model accepts %d events, and %d more were checked only against "+
 		"invariants: %s", report.Events, v.Events-report.Events, report.Undecided)
-	if c.Status == Undecided {
+	if c.Status == runner.Undecided {
 		reason += "; " + c.Reason
 	}
-	c.Status, c.Reason = Undecided, OneLine(reason)
+	c.Status, c.Reason = runner.Undecided, runner.OneLine(reason)
 	return c, nil
 }
 
 // otherQuorums fails the check of a trace whose header has quorums that the model does not have,
 // such as the counterexample of a mutant of them: that is a verdict, and no reason to leave the
 // other files of a folder unjudged.
-func otherQuorums(c *Check, header traces.Header, path string) bool {
+func otherQuorums(c *runner.Check, header traces.Header, path string) bool {
 	if n := header.Replicas; n < 1 || n > vsr.NMax {
 		return false
 	}
 	err := conform.Quorums(header, path)
 	if err != nil {
-		c.Figures = Figures{FigureTraces: 1}
+		c.Figures = runner.Figures{runner.FigureTraces: 1}
 		c.Fail("%v", err)
 	}
 	return err != nil
@@ -179,21 +180,21 @@ func readEvents(reader *traces.Reader, path string) (*traces.Trace, *traces.Form
 	return t, cut, err
 }
 
-func conformCheck(path string) Check {
+func conformCheck(path string) runner.Check {
 	if path == "" {
-		return Check{Name: "conform/trace", Engine: EngineConform, Status: Passed}
+		return runner.Check{Name: "conform/trace", Engine: runner.EngineConform, Status: runner.Passed}
 	}
-	return Check{
-		Name: nameOf("conform", path), Engine: EngineConform, Status: Passed,
+	return runner.Check{
+		Name: nameOf("conform", path), Engine: runner.EngineConform, Status: runner.Passed,
 		Reproduce: "viewstamp trace conform " + path,
 	}
 }
 
 // noteExplained takes up what the model says.
-func noteExplained(c *Check, report conform.Report) {
-	c.Figures = Figures{
-		FigureTraces: 1, FigureEvents: float64(report.Events),
-		FigureStutters: float64(report.Stutters), FigureGroups: float64(report.Groups),
+func noteExplained(c *runner.Check, report conform.Report) {
+	c.Figures = runner.Figures{
+		runner.FigureTraces: 1, runner.FigureEvents: float64(report.Events),
+		runner.FigureStutters: float64(report.Stutters), FigureGroups: float64(report.Groups),
 		FigureCompared: float64(report.Compared),
 	}
 	c.Detail = fmt.Sprintf("%d of %d state fields are compared, at most %d model states match",
@@ -209,28 +210,28 @@ func noteExplained(c *Check, report conform.Report) {
 		c.Fail("%s", reason)
 		c.Detail, c.Step = detail, report.Mismatch.Step
 	} else if report.Undecided != "" {
-		c.Status, c.Reason = Undecided, OneLine(report.Undecided)
+		c.Status, c.Reason = runner.Undecided, runner.OneLine(report.Undecided)
 	}
 }
 
 // conformPartial checks a trace that the model cannot follow against invariants.
-func conformPartial(reader *traces.Reader, path string) (Check, error) {
+func conformPartial(reader *traces.Reader, path string) (runner.Check, error) {
 	checker := partial.New(reader.Header(), path)
 	cut, err := eachEvent(reader, func(e traces.Event) bool { return checker.Add(e) == nil })
 	if err != nil {
-		return Check{}, err
+		return runner.Check{}, err
 	}
 	return partialCheck(checker.Verdict(), path, cut)
 }
 
 // partialCheck turns the verdict of the invariants into a check.
-func partialCheck(v partial.Verdict, path string, cut *traces.FormatError) (Check, error) {
+func partialCheck(v partial.Verdict, path string, cut *traces.FormatError) (runner.Check, error) {
 	c := conformCheck(path)
 	if v.Events == 0 && v.Rejection == nil {
-		return Check{}, nothing(path, cut)
+		return runner.Check{}, nothing(path, cut)
 	}
-	c.Figures = Figures{
-		FigureTraces: 1, FigureEvents: float64(v.Events), FigureGroups: float64(v.Groups),
+	c.Figures = runner.Figures{
+		runner.FigureTraces: 1, runner.FigureEvents: float64(v.Events), FigureGroups: float64(v.Groups),
 		FigureHeld: float64(v.Held()),
 	}
 	c.Detail = v.String()
@@ -240,9 +241,9 @@ func partialCheck(v partial.Verdict, path string, cut *traces.FormatError) (Chec
 		c.Fail("%s", reason)
 		c.Detail, c.Step = detail+"\n"+c.Detail, v.Rejection.Step
 	case v.Held() == 0:
-		c.Status, c.Reason = Undecided, "the trace contains nothing that could be checked"
+		c.Status, c.Reason = runner.Undecided, "the trace contains nothing that could be checked"
 	case !v.CheckedAgreement():
-		c.Status = Undecided
+		c.Status = runner.Undecided
 		c.Reason = "agreement was never checked: the trace has no op that two replicas report"
 	default:
 		markCut(&c, v.Events, cut)
@@ -271,10 +272,10 @@ func eachEvent(
 }
 
 // markCut makes a check of a trace whose end is missing undecided, if what is there was explained.
-func markCut(c *Check, events int, why *traces.FormatError) {
-	if why != nil && c.Status == Passed {
-		c.Status = Undecided
-		c.Reason = OneLine(fmt.Sprintf("accepted up to line %d; then %s", events+1, why.Error()))
+func markCut(c *runner.Check, events int, why *traces.FormatError) {
+	if why != nil && c.Status == runner.Passed {
+		c.Status = runner.Undecided
+		c.Reason = runner.OneLine(fmt.Sprintf("accepted up to line %d; then %s", events+1, why.Error()))
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/record"
 	"github.com/viewstamp/viewstamp/impl/sim/nodes"
+	"github.com/viewstamp/viewstamp/internal/check/runner"
 	"github.com/viewstamp/viewstamp/traces"
 )
 
@@ -56,9 +57,9 @@ func TestASoundRunWithChangesOfMembersIsUndecidedInVersion2(t *testing.T) {
 		trace := recordChanges(t, seed+1)
 		check, err := ConformFile(trace.Path)
 		require.NoError(t, err)
-		require.Equal(t, Undecided, check.Status, check.Reason)
+		require.Equal(t, runner.Undecided, check.Status, check.Reason)
 		require.Regexp(t, `accepts [1-9]\d* events, and [1-9]\d* more`, check.Reason)
-		require.Len(t, trace.Events, int(check.Figures[FigureEvents]))
+		require.Len(t, trace.Events, int(check.Figures[runner.FigureEvents]))
 	}
 }
 
@@ -95,7 +96,7 @@ func TestAWrongStepFailsBeforeAndAfterAChangeOfMembers(t *testing.T) {
 		require.NoError(t, traces.WriteFile(sound.Path, bad))
 		check, err := ConformFile(sound.Path)
 		require.NoError(t, err)
-		require.Equal(t, Failed, check.Status, reason)
+		require.Equal(t, runner.Failed, check.Status, reason)
 		require.Contains(t, check.Reason, reason)
 		require.Equal(t, at+1, check.Step)
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/sim"
 	"github.com/viewstamp/viewstamp/impl/sim/nodes"
 	"github.com/viewstamp/viewstamp/impl/vsr"
+	"github.com/viewstamp/viewstamp/internal/check/runner"
 	"github.com/viewstamp/viewstamp/internal/check/tamper"
 	"github.com/viewstamp/viewstamp/internal/judge/histgen"
 	lin "github.com/viewstamp/viewstamp/linearizability"
@@ -22,8 +23,8 @@ import (
 
 // Controls are the jobs that show that the checks can fail: recorded traces, traces of
 // the model and histories are made wrong on purpose, and cores get defects.
-func Controls(recorded, mutationsEach int, defectSeeds uint64) []Job {
-	var jobs []Job
+func Controls(recorded, mutationsEach int, defectSeeds uint64) []runner.Job {
+	var jobs []runner.Job
 	for _, m := range tamper.Kinds {
 		jobs = append(jobs, controlRecorded(m.Name, m.Mutate, recorded, mutationsEach))
 	}
@@ -34,27 +35,37 @@ func Controls(recorded, mutationsEach int, defectSeeds uint64) []Job {
 
 // controlRecorded makes one kind of mutation at several places of each of some recorded
 // traces. Each must be rejected, at the right line.
-func controlRecorded(name string, mutate tamper.Mutator, recorded, each int) Job {
-	return planJob("controls/"+name, EngineConform, func(ctx context.Context, c *Check) error {
-		var err error
-		for seed := uint64(1); seed <= uint64(recorded) && c.Status == "" && err == nil; seed++ {
-			t, _, recordErr := Record(recordOptions(seed))
-			if recordErr != nil {
-				c.Fail("record a run of seed %d: %v", seed, recordErr)
-				break
+func controlRecorded(name string, mutate tamper.Mutator, recorded, each int) runner.Job {
+	return planJob(
+		"controls/"+name,
+		runner.EngineConform,
+		func(ctx context.Context, c *runner.Check) error {
+			var err error
+			for seed := uint64(1); seed <= uint64(recorded) && c.Status == "" && err == nil; seed++ {
+				t, _, recordErr := Record(recordOptions(seed))
+				if recordErr != nil {
+					c.Fail("record a run of seed %d: %v", seed, recordErr)
+					break
+				}
+				c.Figures[runner.FigureTraces]++
+				controlTrace(c, t, mutate, rand.New(rand.NewPCG(seed, uint64(len(name)))), each)
+				err = ctx.Err()
 			}
-			c.Figures[FigureTraces]++
-			controlTrace(c, t, mutate, rand.New(rand.NewPCG(seed, uint64(len(name)))), each)
-			err = ctx.Err()
-		}
-		passIfCounted(c, FigureRejected, "trace suitable for an injected violation")
-		return err
-	})
+			passIfCounted(c, runner.FigureRejected, "trace suitable for an injected violation")
+			return err
+		},
+	)
 }
 
 // controlTrace mutates one trace at random places, until each mutations were made or
 // no place was found ten times as often.
-func controlTrace(c *Check, t *traces.Trace, mutate tamper.Mutator, random *rand.Rand, each int) {
+func controlTrace(
+	c *runner.Check,
+	t *traces.Trace,
+	mutate tamper.Mutator,
+	random *rand.Rand,
+	each int,
+) {
 	if report, err := conform.Trace(t); err != nil || !report.Passed() {
 		return // That is for the check of recorded traces to say.
 	}
@@ -62,7 +73,7 @@ func controlTrace(c *Check, t *traces.Trace, mutate tamper.Mutator, random *rand
 	for tries := 0; made < each && tries < 10*each; tries++ {
 		m, certain := mutate(t, random.IntN(len(t.Events)), random)
 		if !certain {
-			c.Figures[FigureEquivalent]++
+			c.Figures[runner.FigureEquivalent]++
 			continue
 		}
 		made++
@@ -73,33 +84,37 @@ func controlTrace(c *Check, t *traces.Trace, mutate tamper.Mutator, random *rand
 }
 
 // mustReject counts a change of a recorded trace that the model rejects, and else fails the check.
-func mustReject(c *Check, t *traces.Trace, m tamper.Mutation) bool {
+func mustReject(c *runner.Check, t *traces.Trace, m tamper.Mutation) bool {
 	if reason := tamper.Rejected(m); reason != "" {
 		c.Fail("recorded run of seed %d, line %d, %s: %s", t.Header.Seed, m.First, m.What, reason)
 		c.Detail = c.Reason + "\n"
 		return false
 	}
-	c.Figures[FigureRejected]++
+	c.Figures[runner.FigureRejected]++
 	return true
 }
 
 // controlReplay changes one field in each of some traces of the model: real cores must
 // refuse that very step.
-func controlReplay() Job {
-	return planJob("controls/replay", EngineReplay, func(ctx context.Context, c *Check) error {
-		cfg, err := spec.Lookup("ci-111")
-		if err == nil {
-			err = EachWalk(cfg, 1, 2*tamper.FieldCount(), func(t *traces.Trace) error {
-				controlWalk(c, t)
-				return ctx.Err()
-			})
-		}
-		passIfCounted(c, FigureRefused, "trace suitable for an injected violation")
-		return err
-	})
+func controlReplay() runner.Job {
+	return planJob(
+		"controls/replay",
+		runner.EngineReplay,
+		func(ctx context.Context, c *runner.Check) error {
+			cfg, err := spec.Lookup("ci-111")
+			if err == nil {
+				err = EachWalk(cfg, 1, 2*tamper.FieldCount(), func(t *traces.Trace) error {
+					controlWalk(c, t)
+					return ctx.Err()
+				})
+			}
+			passIfCounted(c, runner.FigureRefused, "trace suitable for an injected violation")
+			return err
+		},
+	)
 }
 
-func controlWalk(c *Check, t *traces.Trace) {
+func controlWalk(c *runner.Check, t *traces.Trace) {
 	random := rand.New(rand.NewPCG(t.Header.Seed, 1))
 	report, err := replay.Trace(t)
 	if err != nil || !report.Passed {
@@ -109,7 +124,7 @@ func controlWalk(c *Check, t *traces.Trace) {
 	if m.Trace == nil {
 		return
 	}
-	c.Figures[FigureTraces]++
+	c.Figures[runner.FigureTraces]++
 	report, err = replay.Trace(m.Trace)
 	switch {
 	case err != nil:
@@ -118,47 +133,55 @@ func controlWalk(c *Check, t *traces.Trace) {
 		c.Fail("walk of seed %d, line %d, %s: not rejected at that line",
 			t.Header.Seed, m.First, m.What)
 	default:
-		c.Figures[FigureRefused]++
+		c.Figures[runner.FigureRefused]++
 	}
 }
 
 // controlHistories checks histories with each of the violations that can be planted.
-func controlHistories() Job {
-	return planJob("controls/histories", EngineLin, func(ctx context.Context, c *Check) error {
-		for _, plant := range histgen.PlantsOf(lin.Register) {
-			for seed := uint64(1); seed <= plantedEach; seed++ {
-				checkGenerated(ctx, c, generatedOptions(seed, plant))
+func controlHistories() runner.Job {
+	return planJob(
+		"controls/histories",
+		runner.EngineLin,
+		func(ctx context.Context, c *runner.Check) error {
+			for _, plant := range histgen.PlantsOf(lin.Register) {
+				for seed := uint64(1); seed <= plantedEach; seed++ {
+					checkGenerated(ctx, c, generatedOptions(seed, plant))
+				}
 			}
-		}
-		c.Figures[FigureRejected] = c.Figures[FigureHistories]
-		return ctx.Err()
-	})
+			c.Figures[runner.FigureRejected] = c.Figures[runner.FigureHistories]
+			return ctx.Err()
+		},
+	)
 }
 
 // plantedEach is how many histories the control makes for each kind of violation.
 const plantedEach = 20
 
 // controlDefects switches on each built-in defect of the core in turn. Some check must notice it.
-func controlDefects(seedsMax uint64) Job {
-	return planJob("controls/defects", EngineSim, func(ctx context.Context, c *Check) error {
-		c.Status = Passed
-		names := vsr.DefectNames()
-		c.Figures[check.FigureMutants] = float64(len(names))
-		for _, name := range names {
-			by, err := catchDefect(ctx, c, name, seedsMax)
-			switch {
-			case ctx.Err() != nil:
-			case err != nil:
-				c.Fail("core with defect %s: %v", name, err)
-			case by == "":
-				c.Fail("core with defect %s: no check noticed it", name)
-			default:
-				c.Figures[check.FigureMutantsCaught]++
-				c.Detail += fmt.Sprintf("%-27s %s\n", name, by)
+func controlDefects(seedsMax uint64) runner.Job {
+	return planJob(
+		"controls/defects",
+		runner.EngineSim,
+		func(ctx context.Context, c *runner.Check) error {
+			c.Status = runner.Passed
+			names := vsr.DefectNames()
+			c.Figures[check.FigureMutants] = float64(len(names))
+			for _, name := range names {
+				by, err := catchDefect(ctx, c, name, seedsMax)
+				switch {
+				case ctx.Err() != nil:
+				case err != nil:
+					c.Fail("core with defect %s: %v", name, err)
+				case by == "":
+					c.Fail("core with defect %s: no check noticed it", name)
+				default:
+					c.Figures[check.FigureMutantsCaught]++
+					c.Detail += fmt.Sprintf("%-27s %s\n", name, by)
+				}
 			}
-		}
-		return ctx.Err()
-	})
+			return ctx.Err()
+		},
+	)
 }
 
 // DefectNames lists the mutants of module VSR that are also built-in defects of the core.
@@ -193,7 +216,7 @@ var defectBounds = map[vsr.Defects]refine.Bounds{
 // catchWithRareFaults is catchDefect for a defect that needs a corrupt disk, which recorded runs
 // and the search of real cores lack.
 func catchWithRareFaults(
-	ctx context.Context, c *Check, defect vsr.Defects, seedsMax uint64,
+	ctx context.Context, c *runner.Check, defect vsr.Defects, seedsMax uint64,
 ) (by string, err error) {
 	for seed := uint64(1); seed <= seedsMax && ctx.Err() == nil; seed++ {
 		result, err := sim.Run(sim.Options{
@@ -202,8 +225,8 @@ func catchWithRareFaults(
 		if err != nil {
 			return "", err
 		}
-		c.Figures[FigureSeeds]++
-		c.Figures[FigureTicks] += float64(result.Ticks)
+		c.Figures[runner.FigureSeeds]++
+		c.Figures[runner.FigureTicks] += float64(result.Ticks)
 		if !result.Passed {
 			return fmt.Sprintf("seed %d: the run fails: %s", seed, result.Failure), nil
 		}
@@ -213,7 +236,7 @@ func catchWithRareFaults(
 
 // catchWithChangesOfMembers is catchDefect for a defect of epochs, which only whole nodes have.
 func catchWithChangesOfMembers(
-	ctx context.Context, c *Check, defect vsr.Defects, seedsMax uint64,
+	ctx context.Context, c *runner.Check, defect vsr.Defects, seedsMax uint64,
 ) (by string, err error) {
 	for seed := uint64(1); seed <= seedsMax && ctx.Err() == nil; seed++ {
 		result, err := nodes.Run(nodes.Options{
@@ -223,8 +246,8 @@ func catchWithChangesOfMembers(
 		if err != nil {
 			return "", err
 		}
-		c.Figures[FigureSeeds]++
-		c.Figures[FigureTicks] += float64(result.Ticks)
+		c.Figures[runner.FigureSeeds]++
+		c.Figures[runner.FigureTicks] += float64(result.Ticks)
 		if !result.Passed {
 			return fmt.Sprintf("seed %d of whole nodes: the run fails: %s", seed, result.Failure.Kind), nil
 		}
@@ -235,7 +258,7 @@ func catchWithChangesOfMembers(
 // catchDefect returns what noticed a defect first, or an empty string. It searches within
 // defectBounds, or else simulates seeds until a run fails or the model rejects its trace.
 func catchDefect(
-	ctx context.Context, c *Check, name string, seedsMax uint64,
+	ctx context.Context, c *runner.Check, name string, seedsMax uint64,
 ) (by string, err error) {
 	defect, err := vsr.ParseDefect(name)
 	if err != nil {
@@ -247,7 +270,7 @@ func catchDefect(
 		if err != nil || r.Violation == nil {
 			return "", err
 		}
-		return "search of real cores: " + OneLine(r.Violation.Reason), nil
+		return "search of real cores: " + runner.OneLine(r.Violation.Reason), nil
 	}
 	if defect == vsr.DefectNackFaulty {
 		return catchWithRareFaults(ctx, c, defect, seedsMax)
@@ -262,8 +285,8 @@ func catchDefect(
 		if err != nil {
 			return "", err
 		}
-		c.Figures[FigureSeeds]++
-		c.Figures[FigureTicks] += float64(result.Ticks)
+		c.Figures[runner.FigureSeeds]++
+		c.Figures[runner.FigureTicks] += float64(result.Ticks)
 		if !result.Passed {
 			return fmt.Sprintf("seed %d: the run fails: %s", seed, result.Failure), nil
 		}

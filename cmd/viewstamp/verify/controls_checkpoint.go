@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/viewstamp/viewstamp/impl/sim"
+	"github.com/viewstamp/viewstamp/internal/check/runner"
 	"github.com/viewstamp/viewstamp/internal/check/tamper"
 	"github.com/viewstamp/viewstamp/traces"
 	"github.com/viewstamp/viewstamp/traces/conform"
@@ -24,36 +25,40 @@ const checkpointSeeds = 400
 
 // controlCheckpoints makes each of the changes in recorded runs with checkpoints, each times.
 // The model must reject each at its line.
-func controlCheckpoints(changes []tamper.Change, each int) Job {
-	return planJob("controls/checkpoint", EngineConform, func(ctx context.Context, c *Check) error {
-		made := make([]int, len(changes))
-		var err error
-		short := func(n int) bool { return n < each }
-		for seed := uint64(1); seed <= checkpointSeeds && c.Status == "" && err == nil &&
-			slices.ContainsFunc(made, short); seed++ {
-			t, _, recordErr := Record(checkpointOptions(seed))
-			if recordErr != nil {
-				c.Fail("record a run of seed %d: %v", seed, recordErr)
-				break
+func controlCheckpoints(changes []tamper.Change, each int) runner.Job {
+	return planJob(
+		"controls/checkpoint",
+		runner.EngineConform,
+		func(ctx context.Context, c *runner.Check) error {
+			made := make([]int, len(changes))
+			var err error
+			short := func(n int) bool { return n < each }
+			for seed := uint64(1); seed <= checkpointSeeds && c.Status == "" && err == nil &&
+				slices.ContainsFunc(made, short); seed++ {
+				t, _, recordErr := Record(checkpointOptions(seed))
+				if recordErr != nil {
+					c.Fail("record a run of seed %d: %v", seed, recordErr)
+					break
+				}
+				spoilCheckpoints(c, t, changes, made, each)
+				err = ctx.Err()
 			}
-			spoilCheckpoints(c, t, changes, made, each)
-			err = ctx.Err()
-		}
-		for i, n := range made {
-			if c.Status == "" && err == nil && n < each {
-				c.FailVacuous(changes[i].Action + " in a recorded run suitable for an injected " +
-					"violation")
+			for i, n := range made {
+				if c.Status == "" && err == nil && n < each {
+					c.FailVacuous(changes[i].Action + " in a recorded run suitable for an injected " +
+						"violation")
+				}
 			}
-		}
-		c.Status = cmp.Or(c.Status, Passed)
-		return err
-	})
+			c.Status = cmp.Or(c.Status, runner.Passed)
+			return err
+		},
+	)
 }
 
 // spoilCheckpoints makes the changes that one trace has an event for, once each. It takes the
 // first event that fits in the first trace, the last in the last, and others between.
 func spoilCheckpoints(
-	c *Check, t *traces.Trace, changes []tamper.Change, made []int, each int,
+	c *runner.Check, t *traces.Trace, changes []tamper.Change, made []int, each int,
 ) {
 	if report, err := conform.Trace(t); err != nil || !report.Passed() {
 		return // That is for the check of recorded traces to say.
@@ -77,6 +82,6 @@ func spoilCheckpoints(
 		}
 	}
 	if used {
-		c.Figures[FigureTraces]++
+		c.Figures[runner.FigureTraces]++
 	}
 }

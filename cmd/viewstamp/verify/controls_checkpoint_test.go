@@ -6,6 +6,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/viewstamp/viewstamp/internal/check/runner"
 	"github.com/viewstamp/viewstamp/internal/check/tamper"
 	"github.com/viewstamp/viewstamp/traces"
 )
@@ -15,9 +16,9 @@ func TestEachWrongCheckpointIsMadeAndRejectedAtItsLine(t *testing.T) {
 	checks := controlCheckpoints(tamper.CheckpointChanges, 1).Run(t.Context())
 	require.Len(t, checks, 1)
 	c := checks[0]
-	require.Equal(t, Passed, c.Status, c.Reason)
-	assert.InDelta(t, len(tamper.CheckpointChanges), c.Figures[FigureRejected], 0)
-	assert.Positive(t, c.Figures[FigureTraces])
+	require.Equal(t, runner.Passed, c.Status, c.Reason)
+	assert.InDelta(t, len(tamper.CheckpointChanges), c.Figures[runner.FigureRejected], 0)
+	assert.Positive(t, c.Figures[runner.FigureTraces])
 }
 
 // The control can fail: by a change that is none, and by an event that no run has.
@@ -43,7 +44,7 @@ func TestAControlOfCheckpointsThatShowsNothingFails(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			c := controlCheckpoints([]tamper.Change{tc.change}, 1).Run(t.Context())[0]
-			require.Equal(t, Failed, c.Status)
+			require.Equal(t, runner.Failed, c.Status)
 			require.Contains(t, c.Reason, tc.want)
 		})
 	}

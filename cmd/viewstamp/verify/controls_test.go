@@ -6,6 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/viewstamp/viewstamp/internal/check/runner"
 	"github.com/viewstamp/viewstamp/internal/check/tamper"
 	"github.com/viewstamp/viewstamp/traces"
 	"github.com/viewstamp/viewstamp/traces/conform"
@@ -46,11 +47,11 @@ func TestAnAcceptedMutationIsReported(t *testing.T) {
 	require.True(t, certain)
 	m.First, m.Last = m.First-1, m.Last-1
 	require.Contains(t, tamper.Rejected(m), "expected")
-	c := Check{Figures: Figures{}}
+	c := runner.Check{Figures: runner.Figures{}}
 	nothing := func(t *traces.Trace, at int, _ *rand.Rand) (tamper.Mutation, bool) {
 		return tamper.Mutation{Trace: t, First: at + 2, Last: at + 2, What: "nothing changed"}, true
 	}
 	controlTrace(&c, trace, nothing, rand.New(rand.NewPCG(1, 1)), 2)
-	require.Equal(t, Failed, c.Status)
+	require.Equal(t, runner.Failed, c.Status)
 	require.Contains(t, c.Reason, "nothing changed")
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/viewstamp/viewstamp/internal/check/runner"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 	"github.com/viewstamp/viewstamp/model/check"
 	"github.com/viewstamp/viewstamp/model/explore"
@@ -18,19 +19,19 @@ const EngineCore = "core"
 // Core is the job that drives real cores through all interleavings within the bounds of a cfg
 // and compares each step with the model. A number of replicas that the core does not take is
 // skipped. progress may be nil.
-func Core(cfg refine.Cfg, workers int, progress func(explore.Progress)) Job {
-	job := Job{
+func Core(cfg refine.Cfg, workers int, progress func(explore.Progress)) runner.Job {
+	job := runner.Job{
 		Name: "core/" + strings.TrimPrefix(cfg.Name, "core-"), Engine: EngineCore,
 		Reproduce: "viewstamp check --core --cfg " + cfg.Name,
 	}
-	job.Run = func(ctx context.Context) []Check {
+	job.Run = func(ctx context.Context) []runner.Check {
 		c := job.Empty()
 		if err := refine.Supported(cfg.Bounds); err != nil {
-			c.Status, c.Reason = Skipped, OneLine(err.Error())
-			return []Check{c}
+			c.Status, c.Reason = runner.Skipped, runner.OneLine(err.Error())
+			return []runner.Check{c}
 		}
 		if cfg.Walks > 0 {
-			return []Check{coreWalks(ctx, c, cfg, true)}
+			return []runner.Check{coreWalks(ctx, c, cfg, true)}
 		}
 		r, err := refine.Check(ctx, cfg.Bounds, explore.Options{
 			Workers: workers, Progress: progress,
@@ -38,8 +39,8 @@ func Core(cfg refine.Cfg, workers int, progress func(explore.Progress)) Job {
 		if err != nil {
 			return errored(job, err)
 		}
-		c.Status = Passed
-		c.Figures = Figures{
+		c.Status = runner.Passed
+		c.Figures = runner.Figures{
 			"distinct": float64(r.Distinct), "transitions": float64(r.Transitions),
 			"depth": float64(r.Depth), "replica_states": float64(r.Replicas),
 			"messages": float64(r.Messages),
@@ -47,46 +48,46 @@ func Core(cfg refine.Cfg, workers int, progress func(explore.Progress)) Job {
 		noteCoverage(&c, r.Actions, r.Missing, r.Covered, r.Untaken)
 		switch {
 		case r.Violation != nil:
-			c.Figures[FigureCounterexample] = float64(len(r.Violation.Path))
+			c.Figures[runner.FigureCounterexample] = float64(len(r.Violation.Path))
 			c.Detail = r.Story
 			c.Fail("%s", r.Violation.Reason)
 		case !r.Complete:
-			c.Status = Undecided
+			c.Status = runner.Undecided
 			c.Reason = fmt.Sprintf("ended by %v with %d states waiting", r.Stop, r.Waiting)
 		default:
 			failUncovered(&c, r.Missing, r.Untaken)
 		}
-		return []Check{c}
+		return []runner.Check{c}
 	}
 	return job
 }
 
 // coreSample returns the job that runs only the first walks of a random search.
-func coreSample(cfg refine.Cfg, walks int) Job {
+func coreSample(cfg refine.Cfg, walks int) runner.Job {
 	cfg.Walks = walks
 	job := Core(cfg, 1, nil)
-	job.Run = func(ctx context.Context) []Check {
-		return []Check{coreWalks(ctx, job.Empty(), cfg, false)}
+	job.Run = func(ctx context.Context) []runner.Check {
+		return []runner.Check{coreWalks(ctx, job.Empty(), cfg, false)}
 	}
 	return job
 }
 
 // coreWalks drives real cores along random interleavings beyond the bounds of the searches. With
 // coverage, the walks must also take every action and branch.
-func coreWalks(ctx context.Context, c Check, cfg refine.Cfg, coverage bool) Check {
+func coreWalks(ctx context.Context, c runner.Check, cfg refine.Cfg, coverage bool) runner.Check {
 	r, err := refine.Walk(ctx, cfg.Bounds, cfg.Walks, cfg.Steps)
 	if err != nil {
-		return Errored(c.Name, c.Engine, c.Reproduce, err)
+		return runner.Errored(c.Name, c.Engine, c.Reproduce, err)
 	}
-	c.Status = Passed
-	c.Figures = Figures{FigureWalks: float64(r.Walks), "steps": float64(r.Steps)}
+	c.Status = runner.Passed
+	c.Figures = runner.Figures{FigureWalks: float64(r.Walks), "steps": float64(r.Steps)}
 	noteCoverage(&c, r.Actions, r.Missing, r.Covered, r.Untaken)
 	switch {
 	case r.Reason != "":
 		c.Detail = r.Story
 		c.Fail("seed %d: %s", r.Seed, r.Reason)
 	case r.Walks < cfg.Walks:
-		c.Status = Undecided
+		c.Status = runner.Undecided
 		c.Reason = fmt.Sprintf("ended after %d of %d walks", r.Walks, cfg.Walks)
 	case coverage:
 		failUncovered(&c, r.Missing, r.Untaken)
@@ -95,12 +96,20 @@ func coreWalks(ctx context.Context, c Check, cfg refine.Cfg, coverage bool) Chec
 }
 
 // noteCoverage says what the cores have done, in figures, for programs and for people.
-func noteCoverage(c *Check, actions int, missing, covered []string, untaken []refine.Untaken) {
+func noteCoverage(
+	c *runner.Check,
+	actions int,
+	missing, covered []string,
+	untaken []refine.Untaken,
+) {
 	c.Figures[check.FigureActionsTotal] = float64(actions)
 	c.Figures[check.FigureActionsCovered] = float64(actions - len(missing))
-	c.Coverage = &Coverage{Taken: covered, NotTaken: []NotTaken{}}
+	c.Coverage = &runner.Coverage{Taken: covered, NotTaken: []runner.NotTaken{}}
 	for _, u := range untaken {
-		c.Coverage.NotTaken = append(c.Coverage.NotTaken, NotTaken{Branch: u.Branch, Reason: u.Why})
+		c.Coverage.NotTaken = append(
+			c.Coverage.NotTaken,
+			runner.NotTaken{Branch: u.Branch, Reason: u.Why},
+		)
 	}
 	c.Detail = coreDetail(covered, untaken)
 }
@@ -124,7 +133,7 @@ func coreDetail(covered []string, untaken []refine.Untaken) string {
 }
 
 // failUncovered fails a check that missed an action, or missed a branch for no known reason.
-func failUncovered(c *Check, missing []string, untaken []refine.Untaken) {
+func failUncovered(c *runner.Check, missing []string, untaken []refine.Untaken) {
 	unexplained := func(u refine.Untaken) bool { return u.Why == "" }
 	if len(missing) > 0 {
 		c.Fail("no replica took %s", strings.Join(missing, ", "))

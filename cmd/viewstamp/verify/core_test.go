@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/impl/vsr"
+	"github.com/viewstamp/viewstamp/internal/check/runner"
 	"github.com/viewstamp/viewstamp/traces/refine"
 )
 
@@ -19,7 +20,7 @@ func TestASearchOfCoresTellsItsCoverage(t *testing.T) {
 		checks := Core(cfg, 1, nil).Run(t.Context())
 		require.Len(t, checks, 1)
 		c := checks[0]
-		require.Equal(t, Passed, c.Status, c.Reason)
+		require.Equal(t, runner.Passed, c.Status, c.Reason)
 		require.Positive(t, c.Figures["actions_total"])
 		require.InDelta(t, c.Figures["actions_total"], c.Figures["actions_covered"], 0)
 		require.Contains(t, c.Coverage.Taken, string(vsr.ActionRestart))
@@ -40,7 +41,7 @@ func TestASearchThatFindsADefectOfTransferFails(t *testing.T) {
 	require.NoError(t, err)
 	cfg.Bounds.Defects = vsr.DefectLoose
 	c := Core(cfg, 1, nil).Run(t.Context())[0]
-	require.Equal(t, Failed, c.Status)
+	require.Equal(t, runner.Failed, c.Status)
 	require.Contains(t, c.Reason, "no step of Core.tla")
 	require.Contains(t, c.Detail, "initial state")
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/sim/nodes"
 	"github.com/viewstamp/viewstamp/internal/check/corecheck"
 	"github.com/viewstamp/viewstamp/internal/check/coretext"
+	"github.com/viewstamp/viewstamp/internal/check/runner"
 	"github.com/viewstamp/viewstamp/traces"
 )
 
@@ -20,14 +21,19 @@ const textSeeds = 3
 const textControl = "core_answer_before_store"
 
 // coreText checks the steps of a few simulated runs on the TLA+ text of Core.
-func coreText(box Toolbox) Job {
-	job := Job{Name: "conform/text", Engine: EngineSim, Reproduce: "viewstamp verify", Cost: 15}
-	job.Run = func(ctx context.Context) []Check {
+func coreText(box Toolbox) runner.Job {
+	job := runner.Job{
+		Name:      "conform/text",
+		Engine:    runner.EngineSim,
+		Reproduce: "viewstamp verify",
+		Cost:      15,
+	}
+	job.Run = func(ctx context.Context) []runner.Check {
 		if box.tools == nil {
-			return []Check{box.without(job.Name, job.Reproduce)}
+			return []runner.Check{box.without(job.Name, job.Reproduce)}
 		}
 		c := job.Empty()
-		c.Status, c.Figures = Passed, Figures{}
+		c.Status, c.Figures = runner.Passed, runner.Figures{}
 		judge, err := coretext.Load(ctx, box.tools)
 		var all []*coretext.Run
 		for seed := uint64(1); seed <= textSeeds && err == nil && ctx.Err() == nil; seed++ {
@@ -42,13 +48,13 @@ func coreText(box Toolbox) Job {
 		}
 		switch {
 		case ctx.Err() != nil:
-			c = Interrupted(ctx, c.Name, c.Engine, c.Reproduce)
+			c = runner.Interrupted(ctx, c.Name, c.Engine, c.Reproduce)
 		case err != nil:
 			c.Fail("%v", err)
 		case !slices.ContainsFunc(all, refusesMutant):
 			c.Fail("the text accepts all runs although it alone has the mutant %s", textControl)
 		}
-		return []Check{c}
+		return []runner.Check{c}
 	}
 	return job
 }
@@ -58,7 +64,7 @@ type textResult struct {
 	// runs has the steps of each group.
 	runs []*coretext.Run
 	// figures count the steps, and name the limits of the proof that some group has exceeded.
-	figures Figures
+	figures runner.Figures
 }
 
 // judgeByText runs one seed with both judges.
@@ -76,13 +82,13 @@ func judgeByText(judge *coretext.Judge, seed uint64) (found textResult, err erro
 	if result.Failure != nil {
 		return found, fmt.Errorf("%s: %s", result.Reproduce(), result.Failure)
 	}
-	found = textResult{runs(), Figures{FigureSeeds: 1, "seeds_within_proof": 1}}
+	found = textResult{runs(), runner.Figures{runner.FigureSeeds: 1, "seeds_within_proof": 1}}
 	for _, run := range found.runs {
 		verdict, err := judge.Check(run, coretext.Options{})
 		if err != nil {
 			return found, fmt.Errorf("seed %d: %w", seed, err)
 		}
-		found.figures.Add(Figures{
+		found.figures.Add(runner.Figures{
 			"steps": float64(verdict.Steps), "stutters": float64(verdict.Stutters),
 			"unjudged_steps": float64(verdict.Unjudged),
 		})

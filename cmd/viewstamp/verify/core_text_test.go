@@ -11,6 +11,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/sim/seeds"
 	"github.com/viewstamp/viewstamp/internal/check/coretext"
+	"github.com/viewstamp/viewstamp/internal/check/runner"
 	"github.com/viewstamp/viewstamp/internal/util/units"
 	"github.com/viewstamp/viewstamp/model/tlc"
 )
@@ -28,8 +29,8 @@ func TestTheTextAcceptsARangeOfSeeds(t *testing.T) { //nolint:paralleltest // It
 	judge, err := coretext.Load(t.Context(), tools)
 	require.NoError(t, err)
 
-	total := Figures{}
-	run := func(seed uint64) (Figures, error) {
+	total := runner.Figures{}
+	run := func(seed uint64) (runner.Figures, error) {
 		found, err := judgeByText(judge, seed)
 		assert.NoError(t, err) // The other seeds still run.
 		return found.figures, nil

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/corpus"
+	"github.com/viewstamp/viewstamp/internal/check/runner"
 )
 
 // corpusCost estimates the CPU seconds of nodesCorpus, which has the same size in all plans.
@@ -12,26 +13,31 @@ const corpusCost = 10
 
 // nodesCorpus is the job that runs the seeds of package corpus. It fails if one of them fails, or
 // if they no longer take the disjuncts of Core that they were chosen for.
-func nodesCorpus() Job {
-	job := Job{Name: "sim/corpus", Engine: EngineSim, Reproduce: "viewstamp verify", Cost: corpusCost}
-	job.Run = func(ctx context.Context) []Check {
+func nodesCorpus() runner.Job {
+	job := runner.Job{
+		Name:      "sim/corpus",
+		Engine:    runner.EngineSim,
+		Reproduce: "viewstamp verify",
+		Cost:      corpusCost,
+	}
+	job.Run = func(ctx context.Context) []runner.Check {
 		kept, err := corpus.Embedded()
 		if err != nil {
 			return errored(job, err)
 		}
-		return []Check{checkCorpus(ctx, job, kept)}
+		return []runner.Check{checkCorpus(ctx, job, kept)}
 	}
 	return job
 }
 
-func checkCorpus(ctx context.Context, job Job, kept corpus.Corpus) Check {
+func checkCorpus(ctx context.Context, job runner.Job, kept corpus.Corpus) runner.Check {
 	c := job.Empty()
-	c.Status, c.Figures = Passed, Figures{FigureSeeds: float64(len(kept))}
+	c.Status, c.Figures = runner.Passed, runner.Figures{runner.FigureSeeds: float64(len(kept))}
 	found, err := corpus.Run(ctx, kept.Seeds(), nil)
 	lacking := found.Lacks(kept.Cases())
 	switch {
 	case ctx.Err() != nil:
-		c.Status, c.Reason = Undecided, "stopped before the last seed"
+		c.Status, c.Reason = runner.Undecided, "stopped before the last seed"
 	case err != nil:
 		c.Fail("%s", err)
 	case len(lacking) > 0:

@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/viewstamp/viewstamp/internal/check/runner"
 	"github.com/viewstamp/viewstamp/model/check"
 	"github.com/viewstamp/viewstamp/spec"
 	"github.com/viewstamp/viewstamp/traces"
@@ -23,7 +24,7 @@ func TestTLCAgreesAboutEachMutantsCounterexample(t *testing.T) {
 		t.Skip("VIEWSTAMP_COUNTEREXAMPLES is not set")
 	}
 	box := FindTLC(t.Context())
-	if box.status == Skipped {
+	if box.status == runner.Skipped {
 		t.Skip(box.reason)
 	}
 	manifest, err := spec.Read()
@@ -47,7 +48,7 @@ func TestTLCAgreesAboutEachMutantsCounterexample(t *testing.T) {
 	for i, trace := range all {
 		report, err := conform.Trace(trace)
 		require.NoError(t, err)
-		var byTLC Check
+		var byTLC runner.Check
 		compareVerdicts(&byTLC, report, result.Verdicts[i])
 		assert.Empty(t, byTLC.Reason, "%s", trace.Header.Mutant)
 		if !report.Passed() {

@@ -9,6 +9,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/storage/faultmatrix"
 	superblock "github.com/viewstamp/viewstamp/impl/superblock/crashtest"
 	log "github.com/viewstamp/viewstamp/impl/wal/crashtest"
+	"github.com/viewstamp/viewstamp/internal/check/runner"
 )
 
 // Figures of the fault matrix: how many acts were struck, in how many cases.
@@ -29,12 +30,12 @@ const faultSeeds = 8
 // takes process or machine down and compares what comes back with what was acknowledged. Of the
 // host's operations every so manieth is struck. All cases where VIEWSTAMP_FAULT_MATRIX is set. The
 // check "faults" counts the cases of all; the others are minor ones.
-func FaultMatrix(stride int) Section {
+func FaultMatrix(stride int) runner.Section {
 	seeds := uint64(1)
 	if os.Getenv(faultMatrixVariable) != "" {
 		seeds, stride = faultSeeds, 1
 	}
-	var section Section
+	var section runner.Section
 	parts := slices.Concat(log.Subjects(log.AsItIs), superblock.Subjects(superblock.AsItIs))
 	for _, subject := range parts {
 		section.Jobs = append(section.Jobs, faultJob(subject, seeds, min(stride, 3)))
@@ -42,37 +43,44 @@ func FaultMatrix(stride int) Section {
 	for _, subject := range host.Subjects(host.AsItIs) {
 		section.Jobs = append(section.Jobs, faultJob(subject, seeds, stride))
 	}
-	section.Finish = func(_ context.Context, checks []Check) []Check {
-		sum := Check{
-			Name: "faults", Engine: EngineSim, Figures: Figures{FigureSubjects: float64(len(checks))},
-			Reproduce: "viewstamp verify", Status: Judge(checks),
+	section.Finish = func(_ context.Context, checks []runner.Check) []runner.Check {
+		sum := runner.Check{
+			Name:      "faults",
+			Engine:    runner.EngineSim,
+			Figures:   runner.Figures{FigureSubjects: float64(len(checks))},
+			Reproduce: "viewstamp verify",
+			Status:    runner.Judge(checks),
 		}
 		for i := range checks {
 			checks[i].Minor = true
 			sum.Seconds += checks[i].Seconds
 			sum.Figures[FigureCases] += checks[i].Figures[FigureCases]
 		}
-		if sum.Status != Passed {
+		if sum.Status != runner.Passed {
 			sum.Reason = firstReason(checks)
 		}
-		return append([]Check{sum}, checks...)
+		return append([]runner.Check{sum}, checks...)
 	}
 	return section
 }
 
-func faultJob(subject faultmatrix.Subject, seeds uint64, stride int) Job {
-	return planJob("faults/"+subject.Name, EngineSim, func(_ context.Context, c *Check) error {
-		r := faultmatrix.Run(subject, seeds, stride)
-		c.Figures[FigureCases] = float64(r.Cases)
-		switch {
-		case len(r.Wrong) > 0:
-			c.Fail("%d of %d cases failed; the first is %s: %v",
-				len(r.Wrong), r.Cases, r.Wrong[0].Case, r.Wrong[0].Err)
-		case r.Cases == 0:
-			c.Fail("no cases, expected some: no fault was injected")
-		default:
-			c.Status = Passed
-		}
-		return nil
-	})
+func faultJob(subject faultmatrix.Subject, seeds uint64, stride int) runner.Job {
+	return planJob(
+		"faults/"+subject.Name,
+		runner.EngineSim,
+		func(_ context.Context, c *runner.Check) error {
+			r := faultmatrix.Run(subject, seeds, stride)
+			c.Figures[FigureCases] = float64(r.Cases)
+			switch {
+			case len(r.Wrong) > 0:
+				c.Fail("%d of %d cases failed; the first is %s: %v",
+					len(r.Wrong), r.Cases, r.Wrong[0].Case, r.Wrong[0].Err)
+			case r.Cases == 0:
+				c.Fail("no cases, expected some: no fault was injected")
+			default:
+				c.Status = runner.Passed
+			}
+			return nil
+		},
+	)
 }

@@ -3,6 +3,7 @@ package verify
 import (
 	"context"
 
+	"github.com/viewstamp/viewstamp/internal/check/runner"
 	"github.com/viewstamp/viewstamp/model/check"
 	"github.com/viewstamp/viewstamp/model/explore"
 	"github.com/viewstamp/viewstamp/model/generate"
@@ -177,5 +178,5 @@ func CounterexampleTrace(found *check.Counterexample) (*traces.Trace, error) {
 
 // traceOptions are those of traces that this program generates.
 func traceOptions(coverage *generate.Coverage) generate.Options {
-	return generate.Options{Spec: spec.SHA256("VSR"), Commit: Revision(), Coverage: coverage}
+	return generate.Options{Spec: spec.SHA256("VSR"), Commit: runner.Revision(), Coverage: coverage}
 }

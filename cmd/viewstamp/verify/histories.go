@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 	"time"
 
+	"github.com/viewstamp/viewstamp/internal/check/runner"
 	"github.com/viewstamp/viewstamp/internal/judge/histgen"
 	"github.com/viewstamp/viewstamp/internal/judge/porcupinesuite"
 	lin "github.com/viewstamp/viewstamp/linearizability"
@@ -20,8 +21,8 @@ const plantShare = 4
 
 // GeneratedHistories is the job that checks histories whose verdict is known because
 // they were made so: of both models, of many sizes, every fourth with a violation.
-func GeneratedHistories(count uint64) Job {
-	return historiesJob("lin/generated", func(ctx context.Context, c *Check) {
+func GeneratedHistories(count uint64) runner.Job {
+	return historiesJob("lin/generated", func(ctx context.Context, c *runner.Check) {
 		planted := histgen.PlantsOf(lin.Register)
 		for seed := uint64(1); seed <= count && ctx.Err() == nil; seed++ {
 			plant := histgen.PlantNone
@@ -39,8 +40,8 @@ const modelOperations = 40
 
 // ModelHistories is the job that checks small histories of every model, with nothing planted
 // and with each violation that the generator can plant there: so many of each.
-func ModelHistories(count uint64) Job {
-	return historiesJob("lin/models", func(ctx context.Context, c *Check) {
+func ModelHistories(count uint64) runner.Job {
+	return historiesJob("lin/models", func(ctx context.Context, c *runner.Check) {
 		for _, model := range histgen.Models() {
 			for _, plant := range append([]histgen.Plant{histgen.PlantNone}, histgen.PlantsOf(model)...) {
 				for seed := uint64(1); seed <= count && ctx.Err() == nil; seed++ {
@@ -60,8 +61,8 @@ const longOperations = 100_000
 // LongHistories is the job that checks histories of 64 clients that no search decides:
 // registers by their zones and partitions by the sweep, with nothing planted and with
 // each violation that the generator can plant.
-func LongHistories() Job {
-	return historiesJob("lin/long", func(ctx context.Context, c *Check) {
+func LongHistories() runner.Job {
+	return historiesJob("lin/long", func(ctx context.Context, c *runner.Check) {
 		for seed, model := range []lin.Model{lin.Register, lin.Partition} {
 			for _, plant := range append([]histgen.Plant{histgen.PlantNone}, histgen.PlantsOf(model)...) {
 				if ctx.Err() != nil {
@@ -77,8 +78,8 @@ func LongHistories() Job {
 }
 
 // historiesJob returns a job whose work calls checkGenerated. It fails if work checks nothing.
-func historiesJob(name string, work func(context.Context, *Check)) Job {
-	return planJob(name, EngineLin, func(ctx context.Context, c *Check) error {
+func historiesJob(name string, work func(context.Context, *runner.Check)) runner.Job {
+	return planJob(name, runner.EngineLin, func(ctx context.Context, c *runner.Check) error {
 		work(ctx, c)
 		if c.Status == "" {
 			c.FailVacuous("histories")
@@ -105,7 +106,7 @@ func generatedOptions(seed uint64, plant histgen.Plant) histgen.Options {
 
 // checkGenerated makes one history, checks it and adds it to c: c is passed as long as
 // each verdict is the one that was built in.
-func checkGenerated(ctx context.Context, c *Check, o histgen.Options) {
+func checkGenerated(ctx context.Context, c *runner.Check, o histgen.Options) {
 	want := lin.Linearizable
 	if o.Plant != histgen.PlantNone {
 		want = lin.Violation
@@ -119,23 +120,23 @@ func checkGenerated(ctx context.Context, c *Check, o histgen.Options) {
 		})
 	}
 	switch {
-	case c.Status == Failed || err == nil && ctx.Err() != nil:
+	case c.Status == runner.Failed || err == nil && ctx.Err() != nil:
 		return
 	case err != nil:
 		c.Fail("history of seed %d: %v", o.Seed, err)
 		return
 	case report.Verdict == lin.Undecided:
-		c.Status = Undecided
+		c.Status = runner.Undecided
 		c.Reason = fmt.Sprintf("history of seed %d: %s", o.Seed, report.Summary())
 	case report.Verdict != want:
 		c.Fail("history of seed %d with injected violation %s: verdict %v, expected %v",
 			o.Seed, o.Plant, report.Verdict, want)
 		return
 	case c.Status == "":
-		c.Status = Passed
+		c.Status = runner.Passed
 	}
-	c.Figures[FigureHistories]++
-	c.Figures[FigureOperations] += float64(report.Operations)
+	c.Figures[runner.FigureHistories]++
+	c.Figures[runner.FigureOperations] += float64(report.Operations)
 }
 
 // shippedLimit bounds the search of one shipped history.
@@ -144,42 +145,46 @@ const shippedLimit = 60 * time.Second
 // PorcupineHistories is the job that checks the histories that ship with Porcupine,
 // whose verdicts its own tests state. It is skipped where the module's files are not on
 // this machine.
-func PorcupineHistories() Job {
-	return planJob("lin/porcupine", EngineLin, func(ctx context.Context, c *Check) error {
-		dir, found := porcupinesuite.Dir()
-		if !found {
-			c.Status = Skipped
-			c.Reason = "the files of module github.com/anishathalye/porcupine were not found"
-			return nil
-		}
-		results, err := porcupinesuite.Check(ctx, dir, shippedLimit)
-		if err == nil && len(results) == 0 {
-			c.FailVacuous("histories")
-			return nil
-		}
-		c.Status = Passed
-		for _, r := range results {
-			c.Figures[FigureHistories]++
-			c.Figures[FigureOperations] += float64(r.Report.Operations)
-			switch {
-			case r.Passed() || c.Status == Failed:
-			case r.Report.Verdict == lin.Undecided:
-				c.Status, c.Reason = Undecided, r.File+": "+r.Report.Summary()
-			default:
-				c.Fail("%s: verdict %v, expected %v", r.File, r.Report.Verdict, r.Expected)
+func PorcupineHistories() runner.Job {
+	return planJob(
+		"lin/porcupine",
+		runner.EngineLin,
+		func(ctx context.Context, c *runner.Check) error {
+			dir, found := porcupinesuite.Dir()
+			if !found {
+				c.Status = runner.Skipped
+				c.Reason = "the files of module github.com/anishathalye/porcupine were not found"
+				return nil
 			}
-		}
-		return err
-	})
+			results, err := porcupinesuite.Check(ctx, dir, shippedLimit)
+			if err == nil && len(results) == 0 {
+				c.FailVacuous("histories")
+				return nil
+			}
+			c.Status = runner.Passed
+			for _, r := range results {
+				c.Figures[runner.FigureHistories]++
+				c.Figures[runner.FigureOperations] += float64(r.Report.Operations)
+				switch {
+				case r.Passed() || c.Status == runner.Failed:
+				case r.Report.Verdict == lin.Undecided:
+					c.Status, c.Reason = runner.Undecided, r.File+": "+r.Report.Summary()
+				default:
+					c.Fail("%s: verdict %v, expected %v", r.File, r.Report.Verdict, r.Expected)
+				}
+			}
+			return err
+		},
+	)
 }
 
 // HistoryCheck is the check of one history from a file. The detail of a violation is
 // its witness.
-func HistoryCheck(file string, report lin.Report) Check {
-	c := Check{
-		Name: nameOf("lin", file), Engine: EngineLin, Status: Passed,
-		Figures: Figures{
-			FigureHistories: 1, FigureOperations: float64(report.Operations),
+func HistoryCheck(file string, report lin.Report) runner.Check {
+	c := runner.Check{
+		Name: nameOf("lin", file), Engine: runner.EngineLin, Status: runner.Passed,
+		Figures: runner.Figures{
+			runner.FigureHistories: 1, runner.FigureOperations: float64(report.Operations),
 			"partitions": float64(len(report.Partitions)),
 		},
 	}
@@ -189,12 +194,12 @@ func HistoryCheck(file string, report lin.Report) Check {
 		c.Fail("%s", report.Summary())
 		c.Detail = (&lin.Result{Report: report, Source: &lin.Source{}}).Details()
 	case lin.Undecided:
-		c.Status, c.Reason = Undecided, OneLine(report.Summary())
+		c.Status, c.Reason = runner.Undecided, runner.OneLine(report.Summary())
 	}
 	return c
 }
 
 // HistoryInterrupted is the check of a history from a file that a signal ended.
-func HistoryInterrupted(ctx context.Context, file, reproduce string) Check {
-	return Interrupted(ctx, nameOf("lin", file), EngineLin, reproduce)
+func HistoryInterrupted(ctx context.Context, file, reproduce string) runner.Check {
+	return runner.Interrupted(ctx, nameOf("lin", file), runner.EngineLin, reproduce)
 }

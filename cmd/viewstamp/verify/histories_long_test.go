@@ -5,6 +5,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/internal/check/runner"
 )
 
 func TestLongHistoriesAreDecided(t *testing.T) {
@@ -15,7 +17,7 @@ func TestLongHistoriesAreDecided(t *testing.T) {
 	checks := LongHistories().Run(t.Context())
 	require.Len(t, checks, 1)
 	c := checks[0]
-	assert.Equal(t, Passed, c.Status, c.Reason)
-	assert.InDelta(t, 8, c.Figures[FigureHistories], 0)
+	assert.Equal(t, runner.Passed, c.Status, c.Reason)
+	assert.InDelta(t, 8, c.Figures[runner.FigureHistories], 0)
 	assert.InDelta(t, 6, c.Figures["planted"], 0)
 }

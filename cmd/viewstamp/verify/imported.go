@@ -6,6 +6,7 @@ import (
 	"io"
 	"strings"
 
+	"github.com/viewstamp/viewstamp/internal/check/runner"
 	"github.com/viewstamp/viewstamp/traces"
 	"github.com/viewstamp/viewstamp/traces/conform/partial"
 	"github.com/viewstamp/viewstamp/traces/iggysim"
@@ -21,26 +22,30 @@ const (
 // ConformImported is the job that imports sample logs in Apache Iggy's format and checks them: as
 // they are, and with each defect at each place that can have it, where they must be rejected at
 // that line.
-func ConformImported() Job {
-	return planJob("conform/imported", EngineConform, func(ctx context.Context, c *Check) error {
-		var err error
-		for n := sampleLeast; n <= sampleMost && err == nil && c.Status == ""; n++ {
-			err = conformSample(ctx, c, sample.Standard(n), fmt.Sprintf("%d replicas", n))
-		}
-		passIfCounted(c, FigureRejected, "defect in a log")
-		return err
-	})
+func ConformImported() runner.Job {
+	return planJob(
+		"conform/imported",
+		runner.EngineConform,
+		func(ctx context.Context, c *runner.Check) error {
+			var err error
+			for n := sampleLeast; n <= sampleMost && err == nil && c.Status == ""; n++ {
+				err = conformSample(ctx, c, sample.Standard(n), fmt.Sprintf("%d replicas", n))
+			}
+			passIfCounted(c, runner.FigureRejected, "defect in a log")
+			return err
+		},
+	)
 }
 
 // conformSample checks one log and its broken copies. The error is that of the context.
-func conformSample(ctx context.Context, c *Check, lines []string, name string) error {
+func conformSample(ctx context.Context, c *runner.Check, lines []string, name string) error {
 	v, err := judge(lines)
 	if err != nil || v.Rejection != nil {
 		c.Fail("sample log of %s: %v %v", name, err, v.Rejection)
 		return nil
 	}
-	c.Figures[FigureTraces]++
-	c.Figures[FigureEvents] += float64(v.Events)
+	c.Figures[runner.FigureTraces]++
+	c.Figures[runner.FigureEvents] += float64(v.Events)
 	c.Figures[FigureHeld] += float64(v.Held())
 	for _, defect := range sample.Defects() {
 		for _, place := range sample.Break(lines, defect) {
@@ -57,7 +62,7 @@ func conformSample(ctx context.Context, c *Check, lines []string, name string) e
 					v.Rejection)
 				return nil
 			}
-			c.Figures[FigureRejected]++
+			c.Figures[runner.FigureRejected]++
 		}
 	}
 	return nil

@@ -4,6 +4,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/internal/check/runner"
 )
 
 func TestImportedLogsAreCheckedAndTheirDefectsRejected(t *testing.T) {
@@ -13,7 +15,7 @@ func TestImportedLogsAreCheckedAndTheirDefectsRejected(t *testing.T) {
 	t.Parallel()
 	checks := ConformImported().Run(t.Context())
 	require.Len(t, checks, 1)
-	require.Equal(t, Passed, checks[0].Status, checks[0].Reason)
-	require.Greater(t, checks[0].Figures[FigureRejected], 100.0)
+	require.Equal(t, runner.Passed, checks[0].Status, checks[0].Reason)
+	require.Greater(t, checks[0].Figures[runner.FigureRejected], 100.0)
 	require.NotZero(t, checks[0].Figures[FigureHeld])
 }

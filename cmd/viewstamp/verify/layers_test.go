@@ -10,6 +10,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/sim"
 	"github.com/viewstamp/viewstamp/impl/sim/seeds"
+	"github.com/viewstamp/viewstamp/internal/check/runner"
 	"github.com/viewstamp/viewstamp/internal/check/tamper"
 	"github.com/viewstamp/viewstamp/internal/judge/histgen"
 	lin "github.com/viewstamp/viewstamp/linearizability"
@@ -21,9 +22,14 @@ import (
 )
 
 // do runs one job by itself.
-func do(t *testing.T, job Job) []Check {
+func do(t *testing.T, job runner.Job) []runner.Check {
 	t.Helper()
-	checks := Run(t.Context(), []Section{{Jobs: []Job{job}}}, 1, Observer{})
+	checks := runner.Run(
+		t.Context(),
+		[]runner.Section{{Jobs: []runner.Job{job}}},
+		1,
+		runner.Observer{},
+	)
 	require.NotEmpty(t, checks)
 	return checks
 }
@@ -39,32 +45,32 @@ func TestACleanCfgPassesAndAMutantInItFails(t *testing.T) {
 	t.Parallel()
 	models := &Models{}
 	c := do(t, models.Go(lookup(t, "ci-110")))[0]
-	require.Equal(t, Passed, c.Status, c.Reason)
+	require.Equal(t, runner.Passed, c.Status, c.Reason)
 	require.Equal(t, "check/ci-110", c.Name)
 	require.InDelta(t, lookup(t, "ci-110").Distinct, c.Figures[check.FigureDistinct], 0)
 
 	broken := &Models{Options: check.Options{Bug: "start_hollow"}}
 	c = do(t, broken.Go(lookup(t, "ci-110")))[0]
-	require.Equal(t, Failed, c.Status)
+	require.Equal(t, runner.Failed, c.Status)
 	require.Equal(t, "viewstamp check --cfg ci-110 --engine go --bug start_hollow", c.Reproduce)
 	require.NotEmpty(t, c.Detail)
 	require.NotNil(t, broken.Counterexample("ci-110"))
 	c = do(t, broken.Golden(lookup(t, "ci-110")))[0]
-	require.Equal(t, Failed, c.Status)
+	require.Equal(t, runner.Failed, c.Status)
 }
 
 func TestMutantsAreSummedUp(t *testing.T) {
 	t.Parallel()
 	// A cfg's name says what its job finds.
-	job := func(cfg spec.Cfg) Job {
-		job := Job{Name: "check/" + cfg.Name, Engine: EngineGo}
-		job.Run = func(context.Context) []Check {
+	job := func(cfg spec.Cfg) runner.Job {
+		job := runner.Job{Name: "check/" + cfg.Name, Engine: runner.EngineGo}
+		job.Run = func(context.Context) []runner.Check {
 			c := job.Empty()
-			c.Status, c.Figures[check.FigureDistinct] = Passed, 10
+			c.Status, c.Figures[check.FigureDistinct] = runner.Passed, 10
 			if strings.HasPrefix(cfg.Name, "missed") {
 				c.Fail("not caught")
 			}
-			return []Check{c}
+			return []runner.Check{c}
 		}
 		return job
 	}
@@ -73,22 +79,22 @@ func TestMutantsAreSummedUp(t *testing.T) {
 	missed := spec.Cfg{Name: "missed", Mutant: "y"}
 	for name, tc := range map[string]struct {
 		cfgs   []spec.Cfg
-		want   Status
+		want   runner.Status
 		caught float64
 		reason string
 	}{
-		"two mutants, three cfgs": {[]spec.Cfg{caught, also, other}, Passed, 2, ""},
+		"two mutants, three cfgs": {[]spec.Cfg{caught, also, other}, runner.Passed, 2, ""},
 		"missed at one of its cfgs": {
 			[]spec.Cfg{caught, other, missed},
-			Failed, 1,
+			runner.Failed, 1,
 			"1 of 2 mutants caught as the manifest says; check/missed: not caught",
 		},
-		"none at all": {nil, Failed, 0, "no mutants, expected some"},
+		"none at all": {nil, runner.Failed, 0, "no mutants, expected some"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			section := MutantSection("mutants/go", EngineGo, tc.cfgs, job)
-			checks := Run(t.Context(), []Section{section}, 1, Observer{})
+			section := MutantSection("mutants/go", runner.EngineGo, tc.cfgs, job)
+			checks := runner.Run(t.Context(), []runner.Section{section}, 1, runner.Observer{})
 			sum := checks[0]
 			require.Len(t, checks, len(tc.cfgs)+1)
 			require.Equal(t, tc.want, sum.Status)
@@ -102,15 +108,15 @@ func TestMutantsAreSummedUp(t *testing.T) {
 func TestWithoutTLCChecksAreSkippedAndNotPassed(t *testing.T) {
 	t.Parallel()
 	models := &Models{TLC: NoTLC("no Java here")}
-	for _, job := range []Job{
+	for _, job := range []runner.Job{
 		models.ByTLC(lookup(t, "ci-110")), models.Graphs(lookup(t, "ci-110")),
 	} {
 		c := do(t, job)[0]
-		require.Equal(t, Skipped, c.Status)
+		require.Equal(t, runner.Skipped, c.Status)
 		require.Equal(t, "no Java here", c.Reason)
 		require.Equal(t, job.Reproduce, c.Reproduce)
 	}
-	require.Equal(t, Skipped, WriteGolden(t.Context(), models.TLC, t.TempDir(), "")[0].Status)
+	require.Equal(t, runner.Skipped, WriteGolden(t.Context(), models.TLC, t.TempDir(), "")[0].Status)
 }
 
 // No t.Parallel: the environment is the process's.
@@ -118,17 +124,17 @@ func TestTLCCanBeDemanded(t *testing.T) {
 	t.Setenv("PATH", t.TempDir())
 	t.Setenv("JAVA_HOME", t.TempDir())
 	t.Setenv(tlc.EnvRequire, "") // make nightly sets it.
-	require.Equal(t, Skipped, FindTLC(t.Context()).status)
+	require.Equal(t, runner.Skipped, FindTLC(t.Context()).status)
 	t.Setenv(tlc.EnvRequire, "1")
 	toolbox := FindTLC(t.Context())
-	require.Equal(t, Failed, toolbox.status)
+	require.Equal(t, runner.Failed, toolbox.status)
 	require.Contains(t, toolbox.reason, tlc.EnvRequire)
 }
 
 func TestManifestAndGoldenFiles(t *testing.T) {
 	t.Parallel()
 	c := do(t, Manifest())[0]
-	require.Equal(t, Passed, c.Status, c.Reason)
+	require.Equal(t, runner.Passed, c.Status, c.Reason)
 	require.Positive(t, c.Figures[check.FigureMutants])
 	require.Positive(t, do(t, GoldenFiles())[0].Figures["golden"])
 	manifest, err := spec.Read()
@@ -139,14 +145,14 @@ func TestManifestAndGoldenFiles(t *testing.T) {
 func TestGeneratedTracesAreFollowed(t *testing.T) {
 	t.Parallel()
 	c := do(t, ReplayEdges(lookup(t, "ci-110"), 200))[0]
-	require.Equal(t, Passed, c.Status, c.Reason)
-	require.Positive(t, c.Figures[FigureEvents])
-	require.InDelta(t, c.Figures[FigureTraces], c.Figures[FigureFollowed], 0)
+	require.Equal(t, runner.Passed, c.Status, c.Reason)
+	require.Positive(t, c.Figures[runner.FigureEvents])
+	require.InDelta(t, c.Figures[runner.FigureTraces], c.Figures[runner.FigureFollowed], 0)
 	c = do(t, ReplayWalks(lookup(t, "ci-111"), 3))[0]
-	require.Equal(t, Passed, c.Status, c.Reason)
+	require.Equal(t, runner.Passed, c.Status, c.Reason)
 	c = do(t, ReplayGoals(lookup(t, "ci-111"), 1))[0]
-	require.Equal(t, Passed, c.Status, c.Reason)
-	require.Greater(t, c.Figures[FigureFollowed], 10.0)
+	require.Equal(t, runner.Passed, c.Status, c.Reason)
+	require.Greater(t, c.Figures[runner.FigureFollowed], 10.0)
 }
 
 func TestAMutantMustBeRefusedAtItsStep(t *testing.T) {
@@ -160,29 +166,29 @@ func TestAMutantMustBeRefusedAtItsStep(t *testing.T) {
 
 	c, err := ReplayTrace(trace)
 	require.NoError(t, err)
-	require.Equal(t, Passed, c.Status, c.Reason)
-	require.InDelta(t, 1, c.Figures[FigureRefused], 0)
+	require.Equal(t, runner.Passed, c.Status, c.Reason)
+	require.InDelta(t, 1, c.Figures[runner.FigureRefused], 0)
 
 	trace.Header.RefusedAt++
 	c, err = ReplayTrace(trace)
 	require.NoError(t, err)
-	require.Equal(t, Failed, c.Status)
+	require.Equal(t, runner.Failed, c.Status)
 
 	trace.Header.CommitDrivers = traces.CommitDriversWalkAndPipeline
 	c, err = ReplayTrace(trace)
 	require.NoError(t, err)
-	require.Equal(t, Skipped, c.Status)
+	require.Equal(t, runner.Skipped, c.Status)
 
 	trace.Header.CommitDrivers = traces.CommitDriversWalk
 	trace.Events = slices.Clone(trace.Events)
 	trace.Events[0].After.LogView += 9
 	c, err = ReplayTrace(trace)
 	require.NoError(t, err)
-	require.Equal(t, Skipped, c.Status, "a lazy log view")
+	require.Equal(t, runner.Skipped, c.Status, "a lazy log view")
 	trace.Events[0].After.LogViewDurable += 10
 	c, err = ReplayTrace(trace)
 	require.NoError(t, err)
-	require.Equal(t, Failed, c.Status, "durable before it is: no form of the protocol")
+	require.Equal(t, runner.Failed, c.Status, "durable before it is: no form of the protocol")
 
 	trace.Header.Source = traces.SourceSim
 	_, err = ReplayTrace(trace)
@@ -192,14 +198,14 @@ func TestAMutantMustBeRefusedAtItsStep(t *testing.T) {
 func TestRecordedRunsAreExplained(t *testing.T) {
 	t.Parallel()
 	c := do(t, Conform(1, 8))[0]
-	require.Equal(t, Passed, c.Status, c.Reason)
-	require.InDelta(t, 8, c.Figures[FigureTraces], 0)
-	require.Positive(t, c.Figures[FigureStutters])
+	require.Equal(t, runner.Passed, c.Status, c.Reason)
+	require.InDelta(t, 8, c.Figures[runner.FigureTraces], 0)
+	require.Positive(t, c.Figures[runner.FigureStutters])
 }
 
 func TestADefectFailsTheRunOrItsTrace(t *testing.T) {
 	t.Parallel()
-	c := Check{Figures: Figures{}}
+	c := runner.Check{Figures: runner.Figures{}}
 	by, err := catchDefect(t.Context(), &c, "volatile_view", 40)
 	require.NoError(t, err)
 	require.NotEmpty(t, by)
@@ -230,45 +236,45 @@ func TestTheDefaultSizesRunEveryModuleInTLC(t *testing.T) {
 
 func TestControlsPass(t *testing.T) {
 	t.Parallel()
-	for _, job := range []Job{
+	for _, job := range []runner.Job{
 		controlReplay(), controlRecorded("drop", tamper.DropEvent, 4, 2),
 		controlRecorded("swap", tamper.SwapEvents, 4, 2),
 	} {
 		c := do(t, job)[0]
-		require.Equal(t, Passed, c.Status, c.Reason)
-		require.Positive(t, c.Figures[FigureRejected]+c.Figures[FigureRefused])
+		require.Equal(t, runner.Passed, c.Status, c.Reason)
+		require.Positive(t, c.Figures[runner.FigureRejected]+c.Figures[runner.FigureRefused])
 	}
 }
 
 func TestHistoriesOfKnownVerdict(t *testing.T) {
 	t.Parallel()
 	c := do(t, GeneratedHistories(40))[0]
-	require.Equal(t, Passed, c.Status, c.Reason)
-	require.InDelta(t, 40, c.Figures[FigureHistories], 0)
+	require.Equal(t, runner.Passed, c.Status, c.Reason)
+	require.InDelta(t, 40, c.Figures[runner.FigureHistories], 0)
 	require.InDelta(t, 10, c.Figures["planted"], 0)
-	require.Equal(t, Failed, do(t, GeneratedHistories(0))[0].Status)
+	require.Equal(t, runner.Failed, do(t, GeneratedHistories(0))[0].Status)
 
 	// The control of the control: the wrong verdict is a failure.
-	c = Check{Figures: Figures{}}
+	c = runner.Check{Figures: runner.Figures{}}
 	o := generatedOptions(1, histgen.PlantStaleRead)
 	checkGenerated(t.Context(), &c, o)
-	require.Equal(t, Passed, c.Status, c.Reason)
+	require.Equal(t, runner.Passed, c.Status, c.Reason)
 	o.Operations = -1
 	checkGenerated(t.Context(), &c, o)
-	require.Equal(t, Failed, c.Status)
+	require.Equal(t, runner.Failed, c.Status)
 }
 
 func TestHistoriesOfEachModelAndItsMutants(t *testing.T) {
 	t.Parallel()
 	c := do(t, ModelHistories(2))[0]
-	require.Equal(t, Passed, c.Status, c.Reason)
+	require.Equal(t, runner.Passed, c.Status, c.Reason)
 	planted := 0
 	for _, model := range histgen.Models() {
 		planted += 2 * len(histgen.PlantsOf(model))
 	}
 	require.InDelta(t, planted, c.Figures["planted"], 0)
-	require.InDelta(t, planted+2*len(histgen.Models()), c.Figures[FigureHistories], 0)
-	require.Equal(t, Failed, do(t, ModelHistories(0))[0].Status)
+	require.InDelta(t, planted+2*len(histgen.Models()), c.Figures[runner.FigureHistories], 0)
+	require.Equal(t, runner.Failed, do(t, ModelHistories(0))[0].Status)
 }
 
 func TestAHistoryCheckSaysWhatIsWrong(t *testing.T) {
@@ -279,20 +285,20 @@ func TestAHistoryCheckSaysWhatIsWrong(t *testing.T) {
 	require.NoError(t, err)
 	c := HistoryCheck("/h.jsonl", report)
 	require.Equal(t, "lin//h.jsonl", c.Name, "the path follows the first slash")
-	require.Equal(t, Failed, c.Status)
+	require.Equal(t, runner.Failed, c.Status)
 	require.NotContains(t, c.Reason, "\n")
 	require.Contains(t, c.Detail, "client")
 	report.Verdict = lin.Undecided
-	require.Equal(t, Undecided, HistoryCheck("h.jsonl", report).Status)
+	require.Equal(t, runner.Undecided, HistoryCheck("h.jsonl", report).Status)
 }
 
 func TestASwarmOfFewSeedsMissesSomething(t *testing.T) {
 	t.Parallel()
 	checks := do(t, Swarm(1, 2, sim.Options{Faults: sim.FaultsSwarm, Ticks: 400}, true, nil))
 	require.Equal(t, []string{"sim/swarm", "sim/coverage"}, names(checks))
-	require.Equal(t, Passed, checks[0].Status, checks[0].Reason)
+	require.Equal(t, runner.Passed, checks[0].Status, checks[0].Reason)
 	require.Equal(t, "viewstamp sim swarm --seeds 1..2 --ticks 400", checks[0].Reproduce)
-	require.Equal(t, Failed, checks[1].Status)
+	require.Equal(t, runner.Failed, checks[1].Status)
 	require.Contains(t, checks[1].Reason, "never seen in 2 seeds: ")
 }
 
@@ -301,8 +307,8 @@ func TestASwarmNamesTheSeedThatFailed(t *testing.T) {
 	result, err := sim.Swarm(t.Context(), 1, 3, sim.Options{Ticks: 400}, nil)
 	require.NoError(t, err)
 	result.Failures = []seeds.Outcome{{Seed: 2, Failure: "agreement at tick 0: two"}}
-	c := swarmCheck(t.Context(), Job{}, result)
-	require.Equal(t, Failed, c.Status)
+	c := swarmCheck(t.Context(), runner.Job{}, result)
+	require.Equal(t, runner.Failed, c.Status)
 	require.Equal(t, "1 of 3 seeds failed; seed 2: agreement at tick 0: two", c.Reason)
 	require.Equal(t, []uint64{2}, c.FailedSeeds)
 	require.Positive(t, c.Seen["message"]["prepare"])
@@ -313,18 +319,18 @@ func TestScenariosAndTheirTwins(t *testing.T) {
 	require.Contains(t, ScenarioFolders(), "regress/4294")
 	require.Nil(t, EmbeddedScenarios("../secrets"))
 	c := do(t, Scenarios("regress/4632"))[0]
-	require.Equal(t, Passed, c.Status, c.Reason)
-	require.Positive(t, c.Figures[FigureTwins])
+	require.Equal(t, runner.Passed, c.Status, c.Reason)
+	require.Positive(t, c.Figures[runner.FigureTwins])
 
 	const name = "regress/4632/twin_truncate_to_frontier.txt"
 	text, err := EmbeddedScenario(name)
 	require.NoError(t, err)
 	one, _, err := RunScenario("regress/4632/no_twin.txt", text)
 	require.NoError(t, err)
-	require.Equal(t, Failed, one.Status, "only a twin's check may fail")
+	require.Equal(t, runner.Failed, one.Status, "only a twin's check may fail")
 	one, _, err = RunScenario(name, strings.Replace(text, "0/30", "1/30", 1))
 	require.NoError(t, err)
-	require.Equal(t, Failed, one.Status, "an output that is not the expected one")
+	require.Equal(t, runner.Failed, one.Status, "an output that is not the expected one")
 	_, _, err = RunScenario("x.txt", "dance\n----\n")
 	require.ErrorContains(t, err, "x.txt:1: ")
 }
@@ -333,11 +339,11 @@ func TestTheStorageFollowsItsModel(t *testing.T) {
 	t.Parallel()
 	for _, job := range Storage(StorageSizes{EdgesStride: 100, Walks: 4, Recordings: 4}) {
 		c := do(t, job)[0]
-		require.Equal(t, Passed, c.Status, c.Reason)
-		require.Positive(t, c.Figures[FigureRecoveries]+c.Figures[FigureRejected], job.Name)
+		require.Equal(t, runner.Passed, c.Status, c.Reason)
+		require.Positive(t, c.Figures[FigureRecoveries]+c.Figures[runner.FigureRejected], job.Name)
 	}
 	for _, job := range Storage(StorageSizes{EdgesStride: 1})[1:3] {
-		require.Equal(t, Failed, do(t, job)[0].Status, job.Name)
+		require.Equal(t, runner.Failed, do(t, job)[0].Status, job.Name)
 	}
 }
 
@@ -345,21 +351,21 @@ func TestTheStorageFollowsItsModel(t *testing.T) {
 func TestThePartitionsLogsFollowTheirModel(t *testing.T) {
 	t.Parallel()
 	c := do(t, Partitions(4))[0]
-	require.Equal(t, Passed, c.Status, c.Reason)
+	require.Equal(t, runner.Passed, c.Status, c.Reason)
 	require.Positive(t, c.Figures[FigureReads])
-	require.Positive(t, c.Figures[FigureRejected])
+	require.Positive(t, c.Figures[runner.FigureRejected])
 	c = do(t, Partitions(0))[0]
-	require.Equal(t, Failed, c.Status, "nothing was compared")
+	require.Equal(t, runner.Failed, c.Status, "nothing was compared")
 }
 
 func TestTheClientTableFollowsItsModel(t *testing.T) {
 	t.Parallel()
 	c := do(t, Sessions(5))[0]
-	require.Equal(t, Passed, c.Status, c.Reason)
+	require.Equal(t, runner.Passed, c.Status, c.Reason)
 	require.Positive(t, c.Figures[FigureExecuted])
-	require.Positive(t, c.Figures[FigureRejected])
+	require.Positive(t, c.Figures[runner.FigureRejected])
 	c = do(t, Sessions(0))[0]
-	require.Equal(t, Failed, c.Status, "nothing was compared")
+	require.Equal(t, runner.Failed, c.Status, "nothing was compared")
 }
 
 func TestThePlansAreWellFormed(t *testing.T) {
@@ -370,7 +376,13 @@ func TestThePlansAreWellFormed(t *testing.T) {
 			sections, err := Plan(sizes, NoTLC("not in this test"))
 			require.NoError(t, err)
 			engines := []string{
-				EngineGo, EngineTLC, EngineSim, EngineReplay, EngineConform, EngineLin, EngineCore,
+				runner.EngineGo,
+				runner.EngineTLC,
+				runner.EngineSim,
+				runner.EngineReplay,
+				runner.EngineConform,
+				runner.EngineLin,
+				EngineCore,
 				"z3",
 			}
 			seen := map[string]bool{}

@@ -68,9 +68,9 @@ func (m *Models) keep(cfg spec.Cfg, o check.Outcome) {
 }
 
 // Go is the job that checks a cfg with the Go model, on one core.
-func (m *Models) Go(cfg spec.Cfg) Job {
-	job := m.job(cfg, EngineGo)
-	job.Run = func(ctx context.Context) []Check {
+func (m *Models) Go(cfg spec.Cfg) runner.Job {
+	job := m.job(cfg, runner.EngineGo)
+	job.Run = func(ctx context.Context) []runner.Check {
 		o, err := check.Go(ctx, cfg, m.options())
 		if errors.Is(err, explore.ErrNotResumable) {
 			m.mutex.Lock()
@@ -93,18 +93,18 @@ func (m *Models) Go(cfg spec.Cfg) Job {
 			delete(c.Figures, check.FigureStatesPerCPUSecond)
 		}
 		hit, total := c.Figures[check.FigureSometimesHit], c.Figures[check.FigureSometimesTotal]
-		if c.Status == Passed && cfg.IsClean() && hit < total {
+		if c.Status == runner.Passed && cfg.IsClean() && hit < total {
 			c.Fail("%.0f of %.0f goals reached: the unreached situations are not checked", hit, total)
 		}
-		return []Check{c}
+		return []runner.Check{c}
 	}
 	return job
 }
 
 // withCounterexample adds the length of the counterexample and its text.
-func withCounterexample(c Check, o check.Outcome) Check {
+func withCounterexample(c runner.Check, o check.Outcome) runner.Check {
 	if o.Counterexample != nil {
-		c.Figures[FigureCounterexample] = float64(o.Counterexample.States)
+		c.Figures[runner.FigureCounterexample] = float64(o.Counterexample.States)
 		c.Detail = o.Counterexample.Text
 	}
 	return c
@@ -118,11 +118,11 @@ func (m *Models) options() check.Options {
 
 // ByTLC is the job that has TLC check a cfg, with one worker, so that depths are
 // exact.
-func (m *Models) ByTLC(cfg spec.Cfg) Job {
-	job := m.job(cfg, EngineTLC)
-	job.Run = func(ctx context.Context) []Check {
+func (m *Models) ByTLC(cfg spec.Cfg) runner.Job {
+	job := m.job(cfg, runner.EngineTLC)
+	job.Run = func(ctx context.Context) []runner.Check {
 		if m.TLC.tools == nil {
-			return []Check{m.TLC.without(job.Name, reproduceCfg(cfg, EngineTLC))}
+			return []runner.Check{m.TLC.without(job.Name, reproduceCfg(cfg, runner.EngineTLC))}
 		}
 		o, err := m.confirmed(func(tools *tlc.Tools) (check.Outcome, error) {
 			return check.TLC(ctx, tools, cfg, check.Options{Bug: m.Options.Bug})
@@ -130,7 +130,7 @@ func (m *Models) ByTLC(cfg spec.Cfg) Job {
 		if err != nil {
 			return errored(job, err)
 		}
-		return []Check{withCounterexample(FromOutcome(o), o)}
+		return []runner.Check{withCounterexample(FromOutcome(o), o)}
 	}
 	return job
 }
@@ -153,8 +153,8 @@ func (m *Models) confirmed(run func(*tlc.Tools) (check.Outcome, error)) (check.O
 
 // Graphs is the job that compares TLC's labelled state graph of a cfg with the Go
 // model's.
-func (m *Models) Graphs(cfg spec.Cfg) Job {
-	job := m.job(cfg, EngineTLC)
+func (m *Models) Graphs(cfg spec.Cfg) runner.Job {
+	job := m.job(cfg, runner.EngineTLC)
 	job.Name = "graphs/" + cfg.Name
 	job.Reproduce = "viewstamp check --graphs --cfg " + cfg.Name + m.bugFlag()
 	job.Cost *= 3 // A dump, and a second run that compares wrapper and module.
@@ -168,8 +168,8 @@ func (m *Models) Graphs(cfg spec.Cfg) Job {
 
 // Bench is the job that compares the speeds of the Go model and of TLC at a cfg. It
 // needs the machine to itself: run such jobs one at a time.
-func (m *Models) Bench(cfg spec.Cfg) Job {
-	job := m.job(cfg, EngineTLC)
+func (m *Models) Bench(cfg spec.Cfg) runner.Job {
+	job := m.job(cfg, runner.EngineTLC)
 	job.Name = "bench/" + cfg.Name
 	job.Reproduce = "viewstamp bench check --cfg " + cfg.Name
 	return m.tlcJob(job, func(ctx context.Context) (check.Outcome, error) {
@@ -178,8 +178,8 @@ func (m *Models) Bench(cfg spec.Cfg) Job {
 }
 
 // Golden is the job that compares the Go model's graph of a cfg with its golden file.
-func (m *Models) Golden(cfg spec.Cfg) Job {
-	job := m.job(cfg, EngineGo)
+func (m *Models) Golden(cfg spec.Cfg) runner.Job {
+	job := m.job(cfg, runner.EngineGo)
 	job.Name = "golden/" + cfg.Name
 	job.Cost *= 2 // Every state is also written as text.
 	job.Reproduce = "viewstamp check --golden --cfg " + cfg.Name + m.bugFlag()
@@ -189,8 +189,12 @@ func (m *Models) Golden(cfg spec.Cfg) Job {
 }
 
 // Adequacy is the job that asks whether the golden cfgs would notice each mutant.
-func (m *Models) Adequacy(cfgs []spec.Cfg) Job {
-	job := Job{Name: "adequacy/golden", Engine: EngineGo, Reproduce: "viewstamp check --golden"}
+func (m *Models) Adequacy(cfgs []spec.Cfg) runner.Job {
+	job := runner.Job{
+		Name:      "adequacy/golden",
+		Engine:    runner.EngineGo,
+		Reproduce: "viewstamp check --golden",
+	}
 	return outcomeJob(job, func(ctx context.Context) (check.Outcome, error) {
 		o, err := check.Adequacy(ctx, cfgs, check.AdequacyOptions{First: true})
 		return o.Outcome, err
@@ -198,15 +202,19 @@ func (m *Models) Adequacy(cfgs []spec.Cfg) Job {
 }
 
 // ClaimJobs are the jobs of [Models.Claims] for every module of the manifest.
-func (m *Models) ClaimJobs(manifest *spec.Manifest) []Job {
+func (m *Models) ClaimJobs(manifest *spec.Manifest) []runner.Job {
 	modelled := manifest.Select(func(c spec.Cfg) bool { return c.Tier != spec.TierNever })
 	return lists.Map(checkedModules(&spec.Manifest{Cfgs: modelled}), m.Claims)
 }
 
 // Claims is the job that verifies what the comments of a module's invariants say:
 // which mutants break them.
-func (m *Models) Claims(module string) Job {
-	job := Job{Name: "claims/" + module, Engine: EngineGo, Reproduce: "viewstamp check --mutants"}
+func (m *Models) Claims(module string) runner.Job {
+	job := runner.Job{
+		Name:      "claims/" + module,
+		Engine:    runner.EngineGo,
+		Reproduce: "viewstamp check --mutants",
+	}
 	return outcomeJob(job, func(ctx context.Context) (check.Outcome, error) {
 		return check.Claims(ctx, module, m.options())
 	})
@@ -214,14 +222,14 @@ func (m *Models) Claims(module string) Job {
 
 // Coverage is the section that judges all Go jobs of this [Models] together. It must
 // come after them.
-func (m *Models) Coverage() Section {
-	return Section{Finish: func(ctx context.Context, _ []Check) []Check {
+func (m *Models) Coverage() runner.Section {
+	return runner.Section{Finish: func(ctx context.Context, _ []runner.Check) []runner.Check {
 		m.mutex.Lock()
 		defer m.mutex.Unlock()
 		c := FromOutcome(check.Coverage(m.outcomes))
 		c.Reproduce = "viewstamp check --all"
 		c.MarkVacuous() // What is missing may have been interrupted.
-		return []Check{runner.Conclude(ctx, c, ctx.Err())}
+		return []runner.Check{runner.Conclude(ctx, c, ctx.Err())}
 	}}
 }
 
@@ -233,8 +241,8 @@ func (m *Models) Reached() map[string]bool {
 }
 
 // job is what all jobs about one cfg have in common.
-func (m *Models) job(cfg spec.Cfg, engine string) Job {
-	return Job{
+func (m *Models) job(cfg spec.Cfg, engine string) runner.Job {
+	return runner.Job{
 		Name: "check/" + cfg.Name, Engine: engine,
 		Reproduce: reproduceCfg(cfg, engine) + m.bugFlag(), Cost: costOf(cfg, engine),
 	}
@@ -248,25 +256,28 @@ func (m *Models) bugFlag() string {
 }
 
 // outcomeJob completes a job whose check is an outcome under the job's name and command.
-func outcomeJob(job Job, run func(context.Context) (check.Outcome, error)) Job {
-	job.Run = func(ctx context.Context) []Check {
+func outcomeJob(job runner.Job, run func(context.Context) (check.Outcome, error)) runner.Job {
+	job.Run = func(ctx context.Context) []runner.Check {
 		o, err := run(ctx)
 		if err != nil {
 			return errored(job, err)
 		}
 		c := FromOutcome(o)
 		c.Name, c.Engine, c.Reproduce = job.Name, job.Engine, job.Reproduce
-		return []Check{c}
+		return []runner.Check{c}
 	}
 	return job
 }
 
 // tlcJob is outcomeJob for work that needs TLC. The caller may set m.TLC until the job runs.
-func (m *Models) tlcJob(job Job, run func(context.Context) (check.Outcome, error)) Job {
+func (m *Models) tlcJob(
+	job runner.Job,
+	run func(context.Context) (check.Outcome, error),
+) runner.Job {
 	withTLC := outcomeJob(job, run)
-	job.Run = func(ctx context.Context) []Check {
+	job.Run = func(ctx context.Context) []runner.Check {
 		if m.TLC.tools == nil {
-			return []Check{m.TLC.without(job.Name, job.Reproduce)}
+			return []runner.Check{m.TLC.without(job.Name, job.Reproduce)}
 		}
 		return withTLC.Run(ctx)
 	}

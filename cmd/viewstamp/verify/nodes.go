@@ -7,6 +7,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/sim/nodes"
 	"github.com/viewstamp/viewstamp/impl/sim/seeds"
+	"github.com/viewstamp/viewstamp/internal/check/runner"
 	"github.com/viewstamp/viewstamp/traces"
 	"github.com/viewstamp/viewstamp/traces/conform"
 )
@@ -16,14 +17,14 @@ import (
 // is what it has seen. progress may be nil. Without options.Judge, it judges as [JudgeNodes] does.
 func Nodes(
 	from, to uint64, options nodes.Options, coverage bool, progress func(seeds.Progress),
-) Job {
+) runner.Job {
 	if options.Judge == nil {
 		options.Judge = judgeBeyondCore
 	}
 	single := options
 	single.Seed = from
-	job := Job{
-		Name: "sim/nodes", Engine: EngineSim,
+	job := runner.Job{
+		Name: "sim/nodes", Engine: runner.EngineSim,
 		Reproduce: strings.Replace(single.Command(), fmt.Sprintf("%d..%d", from, from),
 			fmt.Sprintf("%d..%d", from, to), 1),
 	}
@@ -52,13 +53,16 @@ func judgeBeyondCore(h traces.Header) (judge nodes.Judge, err error) {
 }
 
 // NodesRun is one run of whole processes as a check. Its detail says what the seed chose.
-func NodesRun(r *nodes.Result) Check {
-	c := Check{
-		Name: fmt.Sprintf("sim/nodes-%d", r.Seed), Engine: EngineSim, Status: Passed,
+func NodesRun(r *nodes.Result) runner.Check {
+	c := runner.Check{
+		Name: fmt.Sprintf("sim/nodes-%d", r.Seed), Engine: runner.EngineSim, Status: runner.Passed,
 		Reproduce: r.Reproduce(), Chosen: r.Features,
-		Figures: Figures{
-			FigureSeeds: 1, FigureTicks: float64(r.Ticks), FigureOperations: float64(r.Operations),
-			"committed": float64(r.Committed), "crashes": float64(r.Crashes),
+		Figures: runner.Figures{
+			runner.FigureSeeds:      1,
+			runner.FigureTicks:      float64(r.Ticks),
+			runner.FigureOperations: float64(r.Operations),
+			"committed":             float64(r.Committed),
+			"crashes":               float64(r.Crashes),
 		},
 		Detail: fmt.Sprintf("chosen: %s\n", strings.Join(r.Features, " ")),
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/record"
 	"github.com/viewstamp/viewstamp/impl/sim/nodes"
 	"github.com/viewstamp/viewstamp/impl/vsr"
+	"github.com/viewstamp/viewstamp/internal/check/runner"
 	"github.com/viewstamp/viewstamp/traces"
 )
 
@@ -45,7 +46,7 @@ func TestWholeProcessesConformToTheModel(t *testing.T) {
 	}
 	checks := do(t, Nodes(1, 40, nodes.Options{Ticks: 600}, true, nil))
 	require.Equal(t, []string{"sim/nodes", "sim/nodes-coverage"}, names(checks))
-	require.Equal(t, Passed, checks[0].Status, checks[0].Reason)
+	require.Equal(t, runner.Passed, checks[0].Status, checks[0].Reason)
 	require.Contains(t, checks[0].Detail, "WalkExecute=")
 	require.NotContains(t, checks[0].Detail, "WalkExecute=0")
 	require.Equal(t, "viewstamp sim nodes --seeds 1..40 --ticks 600", checks[0].Reproduce)
@@ -59,12 +60,12 @@ func TestTheTraceOfASoundRunOfWholeProcessesIsNotRejected(t *testing.T) {
 	for name, tc := range map[string]struct {
 		options   nodes.Options
 		continues int
-		want      Status
+		want      runner.Status
 	}{
-		"without faults it is explained": {calm, 0, Passed},
-		"from its middle it is held":     {calm, 1, Passed},
+		"without faults it is explained": {calm, 0, runner.Passed},
+		"from its middle it is held":     {calm, 1, runner.Passed},
 		"with a lost disk it is explained": {
-			nodes.Options{Seed: 1, Replicas: 3, Only: []string{"wipe"}, Ticks: 400}, 0, Passed,
+			nodes.Options{Seed: 1, Replicas: 3, Only: []string{"wipe"}, Ticks: 400}, 0, runner.Passed,
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -89,8 +90,12 @@ func TestACorpusFailsIfItsSeedsNoLongerTakeTheirDisjuncts(t *testing.T) {
 	t.Parallel()
 	job := nodesCorpus()
 	const seed = 23 // Its run is short.
-	require.Equal(t, Passed, checkCorpus(t.Context(), job, corpus.Corpus{seed: {"Commit"}}).Status)
+	require.Equal(
+		t,
+		runner.Passed,
+		checkCorpus(t.Context(), job, corpus.Corpus{seed: {"Commit"}}).Status,
+	)
 	c := checkCorpus(t.Context(), job, corpus.Corpus{seed: {"Commit", "Restart/lower_view"}})
-	require.Equal(t, Failed, c.Status)
+	require.Equal(t, runner.Failed, c.Status)
 	require.Contains(t, c.Reason, "no longer take Restart/lower_view")
 }

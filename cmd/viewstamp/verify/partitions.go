@@ -2,6 +2,7 @@ package verify
 
 import (
 	"github.com/viewstamp/viewstamp/impl/wal"
+	"github.com/viewstamp/viewstamp/internal/check/runner"
 	"github.com/viewstamp/viewstamp/traces/partitions"
 )
 
@@ -14,7 +15,7 @@ const (
 // Partitions is the job that drives write-ahead logs along random walks of the model of
 // PartitionLog.tla, so many at each bound: kills and power losses of one replica, a quorum, all.
 // A recovery that cuts to the frontier, iggy#4632, must be found.
-func Partitions(walks uint64) Job {
+func Partitions(walks uint64) runner.Job {
 	type counts = partitions.Counts
 	return walksJob("partitions/walks", walks, (*counts).Add, comparison[partitions.Bound, counts]{
 		bounds: partitions.Large(),
@@ -25,7 +26,7 @@ func Partitions(walks uint64) Job {
 		defective: func(b partitions.Bound, seed uint64) (counts, error) {
 			return partitions.FollowWalk(b, wal.RecoverToFrontier, seed)
 		},
-		counted: func(sum counts, f Figures) string {
+		counted: func(sum counts, f runner.Figures) string {
 			f[FigureSteps], f[FigureRecoveries] = float64(sum.Steps), float64(sum.Boots)
 			f[FigureReads], f[FigureTorn] = float64(sum.Reads), float64(sum.Torn)
 			if sum.Boots == 0 || sum.Torn == 0 {

@@ -7,6 +7,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/sim"
 	"github.com/viewstamp/viewstamp/impl/sim/nodes"
 	"github.com/viewstamp/viewstamp/internal/check/coredrive"
+	"github.com/viewstamp/viewstamp/internal/check/runner"
 	"github.com/viewstamp/viewstamp/internal/harness/bench"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 	"github.com/viewstamp/viewstamp/model/check"
@@ -19,7 +20,7 @@ const groupModels = "models"
 
 // Plan returns the sections of "viewstamp verify", in the order of the report. Each section is
 // one line of the summary. Plan fails only if the manifest or a cfg cannot be read.
-func Plan(sizes Sizes, toolbox Toolbox) ([]Section, error) {
+func Plan(sizes Sizes, toolbox Toolbox) ([]runner.Section, error) {
 	manifest, err := spec.Read()
 	if err != nil {
 		return nil, err
@@ -35,7 +36,7 @@ func Plan(sizes Sizes, toolbox Toolbox) ([]Section, error) {
 	models := &Models{TLC: toolbox}
 	sections := slices.Concat(
 		planGo(sizes, models, manifest),
-		[]Section{
+		[]runner.Section{
 			section("core search", coreJobs(sizes)...),
 			section("runs of Core", coredrive.Job(runs)),
 			section("trace replay", ReplayEdges(edges, sizes.EdgesStride),
@@ -57,37 +58,39 @@ func Plan(sizes Sizes, toolbox Toolbox) ([]Section, error) {
 		planTLC(sizes, models, manifest),
 		// Only this section depends on the source tree. It is last, so that the shards of all
 		// other sections are the same with and without the tree.
-		[]Section{named("code mutants", "", FindCodeMutants().Section(sizes.CodeMutants))},
+		[]runner.Section{named("code mutants", "", FindCodeMutants().Section(sizes.CodeMutants))},
 	)
 	estimate(sections, sizes)
 	return sections, nil
 }
 
-func nodesJobs(sizes Sizes) []Job {
+func nodesJobs(sizes Sizes) []runner.Job {
 	options := nodes.Options{Ticks: nodes.DefaultTicks}
-	jobs := []Job{Nodes(1, sizes.NodesSeeds, options, sizes.Judges, nil)}
+	jobs := []runner.Job{Nodes(1, sizes.NodesSeeds, options, sizes.Judges, nil)}
 	if sizes.hasCorpus {
 		jobs = append(jobs, nodesCorpus())
 	}
 	return jobs
 }
 
-func section(name string, jobs ...Job) Section { return Section{Name: name, Jobs: jobs} }
+func section(name string, jobs ...runner.Job) runner.Section {
+	return runner.Section{Name: name, Jobs: jobs}
+}
 
-func named(name, group string, s Section) Section {
+func named(name, group string, s runner.Section) runner.Section {
 	s.Name, s.Group = name, group
 	return s
 }
 
 // planGo returns the sections that run the Go models.
-func planGo(sizes Sizes, models *Models, manifest *spec.Manifest) []Section {
+func planGo(sizes Sizes, models *Models, manifest *spec.Manifest) []runner.Section {
 	mutants := manifest.Select(sizes.Mutants)
 	models.samplesFrozen = sizes.samplesFrozen
-	sections := []Section{
+	sections := []runner.Section{
 		section("manifest", Manifest(), GoldenFiles()),
-		named("Go models", groupModels, Section{Jobs: jobs(manifest, sizes.Clean, models.Go)}),
+		named("Go models", groupModels, runner.Section{Jobs: jobs(manifest, sizes.Clean, models.Go)}),
 		named("Go model mutants", groupModels,
-			MutantSection("mutants/go", EngineGo, mutants, models.Go)),
+			MutantSection("mutants/go", runner.EngineGo, mutants, models.Go)),
 	}
 	if sizes.Judges || sizes.ModelCoverage {
 		sections = append(sections, named("model coverage", groupModels, models.Coverage()))
@@ -104,13 +107,13 @@ func planGo(sizes Sizes, models *Models, manifest *spec.Manifest) []Section {
 }
 
 // planTLC returns the sections that need TLC. Their jobs share JVMs.
-func planTLC(sizes Sizes, models *Models, manifest *spec.Manifest) []Section {
-	sections := []Section{
+func planTLC(sizes Sizes, models *Models, manifest *spec.Manifest) []runner.Section {
+	sections := []runner.Section{
 		section("TLC models", jobs(manifest, sizes.CleanTLC, models.ByTLC)...),
 		section("TLC graphs", jobs(manifest, sizes.Graphs, models.Graphs)...),
 		section("TLC trace validation", SecondOpinion(sizes.Opinion, models.TLC)),
 		named("TLC mutants", "",
-			MutantSection("mutants/tlc", EngineTLC, manifest.Select(sizes.MutantsTLC), models.ByTLC)),
+			MutantSection("mutants/tlc", runner.EngineTLC, manifest.Select(sizes.MutantsTLC), models.ByTLC)),
 	}
 	if sizes.hasCorpus {
 		sections = append(sections, section("text of Core", coreText(models.TLC)))
@@ -128,7 +131,7 @@ func planTLC(sizes Sizes, models *Models, manifest *spec.Manifest) []Section {
 	// Any of the sections may be the last one of a shard, so each releases the JVMs when it ends.
 	for i := range sections {
 		finish := sections[i].Finish
-		sections[i].Finish = func(ctx context.Context, checks []Check) []Check {
+		sections[i].Finish = func(ctx context.Context, checks []runner.Check) []runner.Check {
 			if err := release(); err != nil && len(checks) > 0 {
 				checks[0].Fail("%v", err)
 			}
@@ -141,8 +144,8 @@ func planTLC(sizes Sizes, models *Models, manifest *spec.Manifest) []Section {
 	return sections
 }
 
-func coreJobs(sizes Sizes) []Job {
-	var all []Job
+func coreJobs(sizes Sizes) []runner.Job {
+	var all []runner.Job
 	for _, cfg := range refine.Cfgs() {
 		switch {
 		case !sizes.Core(cfg):
@@ -155,15 +158,23 @@ func coreJobs(sizes Sizes) []Job {
 	return all
 }
 
-func historyJobs(sizes Sizes) []Job {
-	all := []Job{GeneratedHistories(sizes.Histories), ModelHistories(sizes.OfModels), LongHistories()}
+func historyJobs(sizes Sizes) []runner.Job {
+	all := []runner.Job{
+		GeneratedHistories(sizes.Histories),
+		ModelHistories(sizes.OfModels),
+		LongHistories(),
+	}
 	if sizes.Shipped {
-		all = append([]Job{PorcupineHistories()}, all...)
+		all = append([]runner.Job{PorcupineHistories()}, all...)
 	}
 	return all
 }
 
 // jobs makes a job for each cfg that keep accepts.
-func jobs(manifest *spec.Manifest, keep func(spec.Cfg) bool, job func(spec.Cfg) Job) []Job {
+func jobs(
+	manifest *spec.Manifest,
+	keep func(spec.Cfg) bool,
+	job func(spec.Cfg) runner.Job,
+) []runner.Job {
 	return lists.Map(manifest.Select(keep), job)
 }

@@ -12,7 +12,7 @@ func TestTheShardsOfTheFullPlanContainEachJobOnce(t *testing.T) {
 	t.Parallel()
 	plan, err := Plan(Full(), NoTLC("not in this test"))
 	require.NoError(t, err)
-	count := func(sections []Section, into map[string]int) (cost float64) {
+	count := func(sections []runner.Section, into map[string]int) (cost float64) {
 		for _, s := range sections {
 			cost += runner.Cost(s.Jobs)
 			if len(s.Jobs) == 0 {

@@ -58,46 +58,51 @@ func Record(options sim.Options) (*traces.Trace, *sim.Result, error) {
 // TraceHeader is the header of a recorded run's trace.
 func TraceHeader(options sim.Options) traces.Header {
 	header := record.Header(options.Seed, max(options.Replicas, vsrReplicas), spec.SHA256("VSR"))
-	header.Commit, header.EarlyPrepare = Revision(), options.EarlyPrepare()
+	header.Commit, header.EarlyPrepare = runner.Revision(), options.EarlyPrepare()
 	header.Checkpoints = options.Faults == sim.FaultsSwarm && !options.NoCheckpoints
 	return header
 }
 
 // Conform is the job that records runs of the simulator, of the seeds from from to to
 // and at all levels of faults in turn, and asks whether the model explains each.
-func Conform(from, to uint64) Job {
+func Conform(from, to uint64) runner.Job {
 	name, reproduce := "conform/recorded", reproduceConform(from)
-	return runner.NewJob(name, EngineConform, reproduce, func(ctx context.Context, c *Check) error {
-		sum := newTally()
-		var err error
-		for seed := from; seed <= to && err == nil; seed++ {
-			one := conformSeed(seed)
-			if one.Status == Failed && sum.statuses[Failed] == 0 {
-				c.Reproduce = one.Reproduce
+	return runner.NewJob(
+		name,
+		runner.EngineConform,
+		reproduce,
+		func(ctx context.Context, c *runner.Check) error {
+			sum := newTally()
+			var err error
+			for seed := from; seed <= to && err == nil; seed++ {
+				one := conformSeed(seed)
+				if one.Status == runner.Failed && sum.statuses[runner.Failed] == 0 {
+					c.Reproduce = one.Reproduce
+				}
+				sum.add(one)
+				err = ctx.Err()
 			}
-			sum.add(one)
-			err = ctx.Err()
-		}
-		sum.into(c, "recorded traces")
-		return err
-	})
+			sum.into(c, "recorded traces")
+			return err
+		},
+	)
 }
 
 // conformSeed records one run and checks it.
-func conformSeed(seed uint64) Check {
+func conformSeed(seed uint64) runner.Check {
 	name := fmt.Sprintf("run of seed %d", seed)
-	var c Check
+	var c runner.Check
 	t, result, err := Record(conformOptions(seed))
 	if err == nil {
 		c, err = ConformTrace(t)
 	}
 	if err != nil {
-		return Errored(name, EngineConform, reproduceConform(seed), err)
+		return runner.Errored(name, runner.EngineConform, reproduceConform(seed), err)
 	}
 	c.Name, c.Reproduce = name, reproduceConform(seed)
-	c.Figures[FigureOperations] = float64(result.Operations)
-	c.Figures[FigureTicks] = float64(result.Ticks)
-	if c.Status == Passed && !result.Passed {
+	c.Figures[runner.FigureOperations] = float64(result.Operations)
+	c.Figures[runner.FigureTicks] = float64(result.Ticks)
+	if c.Status == runner.Passed && !result.Passed {
 		c.Fail("the run itself failed: %s", result.Failure)
 	}
 	return c

@@ -17,32 +17,38 @@ import (
 // be refused at the very step at which it breaks the rule.
 //
 // Errors: a trace that cannot be replayed at all.
-func ReplayTrace(t *traces.Trace) (Check, error) {
-	c := Check{
-		Name: nameOf("replay", cmp.Or(t.Path, "trace")), Engine: EngineReplay, Status: Passed,
-		Reproduce: "viewstamp trace replay " + t.Path, Figures: Figures{FigureTraces: 1},
+func ReplayTrace(t *traces.Trace) (runner.Check, error) {
+	c := runner.Check{
+		Name: nameOf(
+			"replay",
+			cmp.Or(t.Path, "trace"),
+		),
+		Engine:    runner.EngineReplay,
+		Status:    runner.Passed,
+		Reproduce: "viewstamp trace replay " + t.Path,
+		Figures:   runner.Figures{runner.FigureTraces: 1},
 	}
 	report, err := replay.Trace(t)
 	if err != nil {
-		return Check{}, err
+		return runner.Check{}, err
 	}
 	if reason := notForCores(t); reason != "" {
-		c.Status, c.Reason = Skipped, reason
+		c.Status, c.Reason = runner.Skipped, reason
 		return c, nil
 	}
-	c.Figures[FigureEvents] = float64(report.Events)
+	c.Figures[runner.FigureEvents] = float64(report.Events)
 	refusedAt := t.Header.RefusedAt
 	switch {
 	case !report.Passed:
 		c.Fail("%s", report.Reason)
 	case report.Refusal == nil:
-		c.Figures[FigureFollowed] = 1
+		c.Figures[runner.FigureFollowed] = 1
 	case report.Refusal.Step != refusedAt:
 		c.Fail("refused before the step %d that breaks the rule: %s", refusedAt, report.Refusal.Text)
 	default:
-		c.Figures[FigureRefused] = 1
+		c.Figures[runner.FigureRefused] = 1
 	}
-	if c.Status == Failed && report.Refusal != nil {
+	if c.Status == runner.Failed && report.Refusal != nil {
 		c.Detail = report.Refusal.Divergence
 	}
 	return c, nil
@@ -64,33 +70,33 @@ func notForCores(t *traces.Trace) string {
 
 // tally sums up the checks of many traces.
 type tally struct {
-	figures  Figures
-	statuses map[Status]int
+	figures  runner.Figures
+	statuses map[runner.Status]int
 	bad      []string // The first reasons of those that failed.
 }
 
 const reasonsMax = 20
 
 func newTally() *tally {
-	return &tally{figures: Figures{}, statuses: make(map[Status]int)}
+	return &tally{figures: runner.Figures{}, statuses: make(map[runner.Status]int)}
 }
 
 // add counts one more check. What was skipped counts for nothing else.
-func (t *tally) add(c Check) {
+func (t *tally) add(c runner.Check) {
 	t.statuses[c.Status]++
-	if c.Status == Skipped {
+	if c.Status == runner.Skipped {
 		return
 	}
 	t.figures.Add(c.Figures)
-	if c.Status != Passed && len(t.bad) < reasonsMax {
+	if c.Status != runner.Passed && len(t.bad) < reasonsMax {
 		t.bad = append(t.bad, c.Name+": "+c.Reason)
 	}
 }
 
 // into writes the sum into a check: what kind of thing was counted is for the reason.
-func (t *tally) into(c *Check, kind string) {
+func (t *tally) into(c *runner.Check, kind string) {
 	c.Figures.Add(t.figures)
-	passed, failed := t.statuses[Passed], t.statuses[Failed]
+	passed, failed := t.statuses[runner.Passed], t.statuses[runner.Failed]
 	switch {
 	case failed > 0:
 		c.Fail("%d of %d %s failed; %s", failed, failed+passed, kind, t.bad[0])
@@ -100,7 +106,7 @@ func (t *tally) into(c *Check, kind string) {
 	case passed == 0:
 		c.FailVacuous(kind)
 	default:
-		c.Status = Passed
+		c.Status = runner.Passed
 	}
 }
 
@@ -108,7 +114,7 @@ func (t *tally) into(c *Check, kind string) {
 func (t *tally) replayed(trace *traces.Trace, name string) {
 	c, err := ReplayTrace(trace)
 	if err != nil {
-		c = Errored(name, EngineReplay, "", err)
+		c = runner.Errored(name, runner.EngineReplay, "", err)
 	}
 	c.Name = name
 	t.add(c)
@@ -116,7 +122,7 @@ func (t *tally) replayed(trace *traces.Trace, name string) {
 
 // ReplayEdges is the job that replays traces which together take every edge of the
 // state graph of a cfg, or every stride-th of them.
-func ReplayEdges(cfg spec.Cfg, stride int) Job {
+func ReplayEdges(cfg spec.Cfg, stride int) runner.Job {
 	return replayJob("edges-"+cfg.Name, cfg, "edges", func(ctx context.Context, sum *tally) error {
 		number := 0
 		return EachEdgeTrace(ctx, cfg, func(t *traces.Trace) error {
@@ -132,18 +138,23 @@ func ReplayEdges(cfg spec.Cfg, stride int) Job {
 // replayJob returns a job whose work replays the traces that "trace gen --cover" would write.
 func replayJob(
 	name string, cfg spec.Cfg, cover string, work func(context.Context, *tally) error,
-) Job {
+) runner.Job {
 	name, reproduce := "replay/"+name, genAndReplay(cfg.Name, cover)
-	return runner.NewJob(name, EngineReplay, reproduce, func(ctx context.Context, c *Check) error {
-		sum := newTally()
-		err := work(ctx, sum)
-		sum.into(c, "traces")
-		return err
-	})
+	return runner.NewJob(
+		name,
+		runner.EngineReplay,
+		reproduce,
+		func(ctx context.Context, c *runner.Check) error {
+			sum := newTally()
+			err := work(ctx, sum)
+			sum.into(c, "traces")
+			return err
+		},
+	)
 }
 
 // ReplayWalks is the job that replays random walks in the shape of a cfg.
-func ReplayWalks(cfg spec.Cfg, count int) Job {
+func ReplayWalks(cfg spec.Cfg, count int) runner.Job {
 	cover := fmt.Sprintf("walks --count %d", count)
 	return replayJob("walks", cfg, cover, func(ctx context.Context, sum *tally) error {
 		return EachWalk(cfg, 1, count, func(t *traces.Trace) error {
@@ -155,7 +166,7 @@ func ReplayWalks(cfg spec.Cfg, count int) Job {
 
 // ReplayGoals is the job that replays walks in the shape of a cfg that end where they reach
 // a goal: so many for each.
-func ReplayGoals(cfg spec.Cfg, each int) Job {
+func ReplayGoals(cfg spec.Cfg, each int) runner.Job {
 	cover := fmt.Sprintf("goals --count %d", each)
 	return replayJob("goals", cfg, cover, func(ctx context.Context, sum *tally) error {
 		return eachGoalWalk(cfg, fullShape, nil, 1, each, nil, func(goal string, t *traces.Trace) error {
@@ -168,10 +179,10 @@ func ReplayGoals(cfg spec.Cfg, each int) Job {
 // ReplayMutants is the section that replays the counterexamples which the Go jobs of
 // models have found: real cores must refuse each where the mutant breaks its rule. It
 // must come after those jobs.
-func ReplayMutants(models *Models, cfgs []spec.Cfg) Section {
-	return Section{Finish: func(ctx context.Context, _ []Check) []Check {
+func ReplayMutants(models *Models, cfgs []spec.Cfg) runner.Section {
+	return runner.Section{Finish: func(ctx context.Context, _ []runner.Check) []runner.Check {
 		reproduce := genAndReplay("ci-111", "mutants")
-		c := Job{Name: "replay/mutants", Engine: EngineReplay, Reproduce: reproduce}.Empty()
+		c := runner.Job{Name: "replay/mutants", Engine: runner.EngineReplay, Reproduce: reproduce}.Empty()
 		sum := newTally()
 		for _, cfg := range cfgs {
 			found := models.Counterexample(cfg.Name)
@@ -180,16 +191,16 @@ func ReplayMutants(models *Models, cfgs []spec.Cfg) Section {
 			}
 			t, err := CounterexampleTrace(found)
 			if err != nil {
-				sum.add(Errored(cfg.Name, EngineReplay, "", err))
+				sum.add(runner.Errored(cfg.Name, runner.EngineReplay, "", err))
 				continue
 			}
 			sum.replayed(t, cfg.Name)
-			if sum.statuses[Failed] == 1 {
+			if sum.statuses[runner.Failed] == 1 {
 				c.Reproduce = genAndReplay(cfg.Name, "mutants")
 			}
 		}
 		sum.into(&c, "counterexamples")
-		return []Check{runner.Conclude(ctx, c, ctx.Err())}
+		return []runner.Check{runner.Conclude(ctx, c, ctx.Err())}
 	}}
 }
 

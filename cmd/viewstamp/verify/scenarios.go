@@ -23,23 +23,23 @@ const twinPrefix = "twin_"
 // checks hold; a twin's must not hold.
 //
 // Errors: a scenario that cannot be read or carried out.
-func RunScenario(name, text string) (Check, scenario.Result, error) {
+func RunScenario(name, text string) (runner.Check, scenario.Result, error) {
 	if nodes.IsScenario(text) {
 		c, err := runNodesScenario(name, text)
 		return c, scenario.Result{}, err
 	}
 	result, err := scenario.Run(name, text)
 	if err != nil {
-		return Check{}, result, err
+		return runner.Check{}, result, err
 	}
-	c := Check{
-		Name: nameOf("scenario", name), Engine: EngineSim, Status: Passed,
-		Figures:   Figures{FigureScenarios: 1, "commands": float64(result.Commands)},
+	c := runner.Check{
+		Name: nameOf("scenario", name), Engine: runner.EngineSim, Status: runner.Passed,
+		Figures:   runner.Figures{runner.FigureScenarios: 1, "commands": float64(result.Commands)},
 		Reproduce: "viewstamp sim scenario " + name,
 	}
 	twin := strings.HasPrefix(path.Base(name), twinPrefix)
 	if twin {
-		c.Figures[FigureTwins] = 1
+		c.Figures[runner.FigureTwins] = 1
 	}
 	broken := strings.Contains(result.Output, "FAILED: ") || strings.Contains(result.Output, "panic: ")
 	switch {
@@ -59,22 +59,22 @@ const FigureFaults = "faults"
 
 // runNodesScenario runs a scenario of whole processes. If it passes without one of its faults it
 // has told another story than the one that is written, and is undecided.
-func runNodesScenario(name, text string) (Check, error) {
+func runNodesScenario(name, text string) (runner.Check, error) {
 	options, err := nodes.ParseScenario(name, text)
 	if err != nil {
-		return Check{}, err
+		return runner.Check{}, err
 	}
 	options.Judge = JudgeNodes
 	result, err := nodes.Run(options)
 	if err != nil {
-		return Check{}, err
+		return runner.Check{}, err
 	}
 	c := NodesRun(result)
 	c.Name, c.Reproduce = nameOf("scenario", name), "viewstamp sim scenario "+name
-	c.Figures[FigureScenarios], c.Figures[FigureFaults] = 1, float64(len(result.Faults))
+	c.Figures[runner.FigureScenarios], c.Figures[FigureFaults] = 1, float64(len(result.Faults))
 	for _, f := range options.Faults {
-		if c.Status == Passed && !slices.Contains(result.Faults, f) {
-			c.Status, c.Reason = Undecided, fmt.Sprintf("%s: fault %q could not be injected", name, f)
+		if c.Status == runner.Passed && !slices.Contains(result.Faults, f) {
+			c.Status, c.Reason = runner.Undecided, fmt.Sprintf("%s: fault %q could not be injected", name, f)
 		}
 	}
 	return c, nil
@@ -110,24 +110,24 @@ func EmbeddedScenario(name string) (string, error) {
 // Scenarios is the job that runs the embedded scenarios of a folder: those that must
 // hold, and the twins that show that they could fail. Each folder must have a
 // twin.
-func Scenarios(folder string) Job {
+func Scenarios(folder string) runner.Job {
 	reproduce := "viewstamp sim scenario " + folder
-	return runner.NewJob("scenario/"+folder, EngineSim, reproduce, func(
-		_ context.Context, c *Check,
+	return runner.NewJob("scenario/"+folder, runner.EngineSim, reproduce, func(
+		_ context.Context, c *runner.Check,
 	) error {
 		sum := newTally()
 		for _, name := range EmbeddedScenarios(folder) {
 			one, err := runEmbedded(name)
 			if err != nil {
-				one = Errored(name, EngineSim, reproduce, err)
+				one = runner.Errored(name, runner.EngineSim, reproduce, err)
 			}
-			if one.Status == Failed && sum.statuses[Failed] == 0 {
+			if one.Status == runner.Failed && sum.statuses[runner.Failed] == 0 {
 				c.Reproduce = one.Reproduce
 			}
 			sum.add(one)
 		}
 		sum.into(c, "scenarios")
-		if c.Status == Passed && c.Figures[FigureTwins] == 0 {
+		if c.Status == runner.Passed && c.Figures[runner.FigureTwins] == 0 {
 			c.Fail("no negative control (twin_*), expected one: nothing shows that the defect " +
 				"would be caught")
 		}
@@ -135,10 +135,10 @@ func Scenarios(folder string) Job {
 	})
 }
 
-func runEmbedded(name string) (Check, error) {
+func runEmbedded(name string) (runner.Check, error) {
 	text, err := EmbeddedScenario(name)
 	if err != nil {
-		return Check{}, fmt.Errorf("read scenario: %w", err)
+		return runner.Check{}, fmt.Errorf("read scenario: %w", err)
 	}
 	c, result, err := RunScenario(name, text)
 	if result.Unsealed {

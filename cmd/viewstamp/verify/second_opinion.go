@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/viewstamp/viewstamp/internal/check/runner"
 	"github.com/viewstamp/viewstamp/traces"
 	"github.com/viewstamp/viewstamp/traces/conform"
 	"github.com/viewstamp/viewstamp/traces/conform/tlcbatch"
@@ -14,7 +15,12 @@ import (
 // there are then two checks. Where there is no TLC its checks are skipped.
 //
 // Errors: the first trace that cannot be read, or followed by TLC at all.
-func ConformByTLC(ctx context.Context, box Toolbox, paths []string, both bool) ([]Check, error) {
+func ConformByTLC(
+	ctx context.Context,
+	box Toolbox,
+	paths []string,
+	both bool,
+) ([]runner.Check, error) {
 	files := make([]opinionFile, len(paths))
 	var follow []*traces.Trace
 	for i, path := range paths {
@@ -42,7 +48,7 @@ func ConformByTLC(ctx context.Context, box Toolbox, paths []string, both bool) (
 			return nil, err
 		}
 	}
-	var checks []Check
+	var checks []runner.Check
 	for i := range files {
 		f := &files[i]
 		if !f.judged {
@@ -68,7 +74,7 @@ type opinionFile struct {
 	cut   *traces.FormatError // Why its end is missing, or nil.
 	// judged says that the checks are done, without the events.
 	judged      bool
-	byGo, byTLC Check
+	byGo, byTLC runner.Check
 }
 
 // judge takes up TLC's verdict, which is nil where there is none, and gives the Go model's.
@@ -79,7 +85,7 @@ func (f *opinionFile) judge(
 	case box.tools == nil:
 		f.byTLC.Status, f.byTLC.Reason = box.status, box.reason
 	case verdict == nil:
-		f.byTLC = Interrupted(ctx, f.byTLC.Name, f.byTLC.Engine, f.byTLC.Reproduce)
+		f.byTLC = runner.Interrupted(ctx, f.byTLC.Name, f.byTLC.Engine, f.byTLC.Reproduce)
 	default:
 		noteFollowed(&f.byTLC, f.trace, *verdict)
 	}
@@ -98,20 +104,26 @@ func (f *opinionFile) judge(
 	return nil
 }
 
-func opinionCheck(path string, both bool) Check {
-	engine := EngineTLC
+func opinionCheck(path string, both bool) runner.Check {
+	engine := runner.EngineTLC
 	if both {
 		engine = "both"
 	}
-	return Check{
-		Name: nameOf("conform", path), Engine: EngineTLC, Status: Passed, Figures: Figures{},
+	return runner.Check{
+		Name: nameOf(
+			"conform",
+			path,
+		),
+		Engine:    runner.EngineTLC,
+		Status:    runner.Passed,
+		Figures:   runner.Figures{},
 		Reproduce: fmt.Sprintf("viewstamp trace conform --engine %s %s", engine, path),
 	}
 }
 
 // noteFollowed takes up what TLC says of a trace.
-func noteFollowed(c *Check, t *traces.Trace, v tlcbatch.Verdict) {
-	c.Figures = Figures{FigureTraces: 1, FigureEvents: float64(v.Events)}
+func noteFollowed(c *runner.Check, t *traces.Trace, v tlcbatch.Verdict) {
+	c.Figures = runner.Figures{runner.FigureTraces: 1, runner.FigureEvents: float64(v.Events)}
 	if !v.Accepted() {
 		c.Fail("%s:%d: no step of the module matches event %d: %s", t.Path, v.Line,
 			v.Events+1, traces.Describe(t.Events[v.Events]))
@@ -119,7 +131,7 @@ func noteFollowed(c *Check, t *traces.Trace, v tlcbatch.Verdict) {
 }
 
 // compareVerdicts fails the check if the two verdicts on a trace differ.
-func compareVerdicts(c *Check, byGo conform.Report, byTLC tlcbatch.Verdict) {
+func compareVerdicts(c *runner.Check, byGo conform.Report, byTLC tlcbatch.Verdict) {
 	if reason := differ(byGo, byTLC); reason != "" {
 		c.Fail("the verdicts differ: %s", reason)
 	}

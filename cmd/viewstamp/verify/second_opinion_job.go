@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 
+	"github.com/viewstamp/viewstamp/internal/check/runner"
 	"github.com/viewstamp/viewstamp/internal/check/tamper"
 	"github.com/viewstamp/viewstamp/spec"
 	"github.com/viewstamp/viewstamp/traces"
@@ -45,16 +46,19 @@ func (o *opinions) add(name, kind string, t *traces.Trace) error {
 // SecondOpinion is the job that has TLC judge what the Go model has judged: traces as they
 // were made, which both must accept, and traces made wrong, which both must reject at the same
 // line. One run of TLC does both.
-func SecondOpinion(sizes OpinionSizes, box Toolbox) Job {
-	job := Job{
-		Name: "conform/tlc", Engine: EngineTLC, Reproduce: "viewstamp verify",
+func SecondOpinion(sizes OpinionSizes, box Toolbox) runner.Job {
+	job := runner.Job{
+		Name: "conform/tlc", Engine: runner.EngineTLC, Reproduce: "viewstamp verify",
 		Cost: 5 + float64(sizes.Recorded),
 	}
-	job.Run = func(ctx context.Context) []Check {
+	job.Run = func(ctx context.Context) []runner.Check {
 		made, controls := job.Empty(), job.Empty()
 		controls.Name = "controls/tlc"
 		if box.tools == nil {
-			return []Check{box.without(made.Name, job.Reproduce), box.without(controls.Name, job.Reproduce)}
+			return []runner.Check{
+				box.without(made.Name, job.Reproduce),
+				box.without(controls.Name, job.Reproduce),
+			}
 		}
 		o, err := gatherOpinions(sizes)
 		if err != nil {
@@ -63,15 +67,15 @@ func SecondOpinion(sizes OpinionSizes, box Toolbox) Job {
 		result, err := tlcbatch.Check(ctx, box.tools, o.all)
 		switch {
 		case ctx.Err() != nil:
-			return []Check{
-				Interrupted(ctx, made.Name, made.Engine, made.Reproduce),
-				Interrupted(ctx, controls.Name, controls.Engine, controls.Reproduce),
+			return []runner.Check{
+				runner.Interrupted(ctx, made.Name, made.Engine, made.Reproduce),
+				runner.Interrupted(ctx, controls.Name, controls.Engine, controls.Reproduce),
 			}
 		case err != nil:
 			return errored(job, err)
 		}
 		o.compare(result.Verdicts, &made, &controls)
-		return []Check{made, controls}
+		return []runner.Check{made, controls}
 	}
 	return job
 }
@@ -127,16 +131,16 @@ func (o *opinions) addControls(
 
 // compare holds TLC's verdicts against those of the Go model: of the traces as they were made,
 // and of the controls.
-func (o *opinions) compare(verdicts []tlcbatch.Verdict, made, controls *Check) {
-	made.Status, controls.Status = Passed, Passed
+func (o *opinions) compare(verdicts []tlcbatch.Verdict, made, controls *runner.Check) {
+	made.Status, controls.Status = runner.Passed, runner.Passed
 	rejected := map[string]int{}
 	for i, v := range verdicts {
 		c, control := made, o.kinds[i] != ""
 		if control {
 			c = controls
 		}
-		c.Figures[FigureTraces]++
-		c.Figures[FigureEvents] += float64(v.Events)
+		c.Figures[runner.FigureTraces]++
+		c.Figures[runner.FigureEvents] += float64(v.Events)
 		switch reason := differ(o.reports[i], v); {
 		case reason != "":
 			c.Fail("%s: the verdicts differ: %s", o.names[i], reason)
@@ -146,14 +150,14 @@ func (o *opinions) compare(verdicts []tlcbatch.Verdict, made, controls *Check) {
 			c.Fail("%s: accepted, expected a rejection", o.names[i])
 		case control:
 			rejected[o.kinds[i]]++
-			c.Figures[FigureRejected]++
+			c.Figures[runner.FigureRejected]++
 		}
 	}
-	if made.Figures[FigureTraces] == 0 {
+	if made.Figures[runner.FigureTraces] == 0 {
 		made.FailVacuous("trace")
 	}
 	for _, m := range tamper.Kinds {
-		if rejected[m.Name] == 0 && controls.Status == Passed {
+		if rejected[m.Name] == 0 && controls.Status == runner.Passed {
 			controls.FailVacuous(m.Name + " control")
 		}
 	}

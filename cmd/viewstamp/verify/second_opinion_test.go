@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/impl/sim"
+	"github.com/viewstamp/viewstamp/internal/check/runner"
 	"github.com/viewstamp/viewstamp/internal/check/tamper"
 	"github.com/viewstamp/viewstamp/traces"
 	"github.com/viewstamp/viewstamp/traces/conform"
@@ -85,11 +86,15 @@ func TestOpinionsAreHeldAgainstEachOther(t *testing.T) {
 			t.Parallel()
 			o, verdicts := gathered()
 			tc.change(o, verdicts)
-			made, controls := Check{Figures: Figures{}}, Check{Figures: Figures{}}
+			made, controls := runner.Check{
+				Figures: runner.Figures{},
+			}, runner.Check{
+				Figures: runner.Figures{},
+			}
 			o.compare(verdicts, &made, &controls)
 			assert.Equal(t, []string{tc.made, tc.controls}, []string{made.Reason, controls.Reason})
 			assert.Equal(t, []bool{tc.made == "", tc.controls == ""},
-				[]bool{made.Status == Passed, controls.Status == Passed})
+				[]bool{made.Status == runner.Passed, controls.Status == runner.Passed})
 		})
 	}
 }
@@ -100,10 +105,14 @@ func TestWithoutTLCASecondOpinionIsSkipped(t *testing.T) {
 	checks, err := ConformByTLC(t.Context(), NoTLC("no Java here"), []string{path}, true)
 	require.NoError(t, err)
 	require.Len(t, checks, 2)
-	assert.Equal(t, []Status{Passed, Skipped}, []Status{checks[0].Status, checks[1].Status})
+	assert.Equal(
+		t,
+		[]runner.Status{runner.Passed, runner.Skipped},
+		[]runner.Status{checks[0].Status, checks[1].Status},
+	)
 
 	for _, c := range SecondOpinion(Quick().Opinion, NoTLC("no Java here")).Run(t.Context()) {
-		assert.Equal(t, Skipped, c.Status, c.Name)
+		assert.Equal(t, runner.Skipped, c.Status, c.Name)
 		assert.Equal(t, "no Java here", c.Reason)
 	}
 }
@@ -126,7 +135,7 @@ func recordedFile(t *testing.T, wrong bool) string {
 func TestFilesGetOneVerdictOfBothEngines(t *testing.T) {
 	t.Parallel()
 	box := FindTLC(t.Context())
-	if box.status == Skipped {
+	if box.status == runner.Skipped {
 		t.Skip(box.reason)
 	}
 	right, wrong := recordedFile(t, false), recordedFile(t, true)
@@ -141,7 +150,7 @@ func TestFilesGetOneVerdictOfBothEngines(t *testing.T) {
 		assert.Regexp(t,
 			`run.jsonl:11: no step of the mod\w+ (explains|matches) event 10: `, c.Reason)
 	}
-	assert.InDelta(t, 9, checks[3].Figures[FigureEvents], 0)
+	assert.InDelta(t, 9, checks[3].Figures[runner.FigureEvents], 0)
 }
 
 // The counterexample of a mutant of the quorums lies among others in a folder: it is rejected, by
@@ -158,16 +167,16 @@ func TestATraceOfOtherQuorumsIsRejectedAndEndsNothing(t *testing.T) {
 
 	c, err := ConformFile(path)
 	require.NoError(t, err)
-	assert.Equal(t, Failed, c.Status)
+	assert.Equal(t, runner.Failed, c.Status)
 	assert.Contains(t, c.Reason, want)
 
 	checks, err := ConformByTLC(t.Context(), NoTLC("no Java here"), []string{path, right}, true)
 	require.NoError(t, err)
 	require.Len(t, checks, 4)
-	var got []Status
+	var got []runner.Status
 	for _, c := range checks {
 		got = append(got, c.Status)
 	}
-	assert.Equal(t, []Status{Failed, Failed, Passed, Skipped}, got)
+	assert.Equal(t, []runner.Status{runner.Failed, runner.Failed, runner.Passed, runner.Skipped}, got)
 	assert.Contains(t, checks[1].Reason, want)
 }

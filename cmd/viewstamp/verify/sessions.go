@@ -5,6 +5,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/clienttable"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/check/runner"
 	"github.com/viewstamp/viewstamp/traces/sessions"
 )
 
@@ -17,7 +18,7 @@ const (
 // Sessions is the job that drives the client table along random walks of the model of client
 // sessions, so many at each bound, and compares the two after every step. The negative control
 // is a table that keeps no replies, which must be found.
-func Sessions(walks uint64) Job {
+func Sessions(walks uint64) runner.Job {
 	type counts = sessions.Counts
 	return walksJob("sessions/walks", walks, (*counts).Add, comparison[sessions.Bound, counts]{
 		bounds: sessions.Large(),
@@ -32,7 +33,7 @@ func Sessions(walks uint64) Job {
 		defective: func(b sessions.Bound, seed uint64) (counts, error) {
 			return sessions.FollowWalk(b, forgetful(), seed)
 		},
-		counted: func(sum counts, f Figures) string {
+		counted: func(sum counts, f runner.Figures) string {
 			f[FigureSteps], f[FigureExecuted] = float64(sum.Steps), float64(sum.Executed)
 			f[FigureAnswers] = float64(sum.Answers)
 			if sum.Executed == 0 || sum.Restored == 0 {

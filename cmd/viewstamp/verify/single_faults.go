@@ -7,6 +7,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/internal/check/diskfaults"
 	"github.com/viewstamp/viewstamp/internal/check/disktext"
+	"github.com/viewstamp/viewstamp/internal/check/runner"
 )
 
 // singleFaultsCost estimates the CPU seconds of all single faults of one system.
@@ -14,18 +15,18 @@ const singleFaultsCost = 250
 
 // singleFaults returns the jobs that try one of so many single faults of a node's disk. With Java,
 // they also hold the node's writes and boots to the text of Disk.
-func singleFaults(stride int, box Toolbox) (jobs []Job) {
+func singleFaults(stride int, box Toolbox) (jobs []runner.Job) {
 	var parsed struct {
 		once sync.Once
 		text *disktext.Judge
 		err  error
 	}
 	for _, system := range diskfaults.Systems() {
-		job := Job{
-			Name: "disk/" + system.Name, Engine: EngineSim, Reproduce: "viewstamp verify",
+		job := runner.Job{
+			Name: "disk/" + system.Name, Engine: runner.EngineSim, Reproduce: "viewstamp verify",
 			Cost: 2 + singleFaultsCost/float64(stride),
 		}
-		job.Run = func(ctx context.Context) []Check {
+		job.Run = func(ctx context.Context) []runner.Check {
 			if box.tools != nil {
 				parsed.once.Do(func() { parsed.text, parsed.err = disktext.Load(ctx, box.tools) })
 			}
@@ -36,7 +37,7 @@ func singleFaults(stride int, box Toolbox) (jobs []Job) {
 				Stride: stride, Text: parsed.text,
 			})
 			if err != nil {
-				return []Check{Interrupted(ctx, job.Name, job.Engine, job.Reproduce)}
+				return []runner.Check{runner.Interrupted(ctx, job.Name, job.Engine, job.Reproduce)}
 			}
 			return singleFaultChecks(job, system, &report, box)
 		}
@@ -47,10 +48,10 @@ func singleFaults(stride int, box Toolbox) (jobs []Job) {
 
 // singleFaultChecks turns a report into a check. Without Java it adds a skipped one for the text.
 func singleFaultChecks(
-	job Job, system *diskfaults.System, report *diskfaults.Report, box Toolbox,
-) []Check {
+	job runner.Job, system *diskfaults.System, report *diskfaults.Report, box Toolbox,
+) []runner.Check {
 	c := job.Empty()
-	c.Status, c.Figures = Passed, Figures{"moments": float64(len(report.Moments))}
+	c.Status, c.Figures = runner.Passed, runner.Figures{"moments": float64(len(report.Moments))}
 	for outcome, count := range report.Outcomes {
 		c.Figures["faults"] += float64(count)
 		if strings.HasPrefix(string(outcome), "refused") {
@@ -70,9 +71,9 @@ func singleFaultChecks(
 		c.FailVacuous("faults")
 	}
 	if box.tools == nil {
-		return []Check{c, box.without("disk/"+system.Name+"-text", job.Reproduce)}
+		return []runner.Check{c, box.without("disk/"+system.Name+"-text", job.Reproduce)}
 	}
-	return []Check{c}
+	return []runner.Check{c}
 }
 
 func figureOfBoots(outcome disktext.Outcome) string {

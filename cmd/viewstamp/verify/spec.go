@@ -13,8 +13,8 @@ import (
 
 // Manifest is the job that reads the manifest with all that hangs on it: the cfgs,
 // the mutants and invariants of the modules, and which mutant breaks which invariant.
-func Manifest() Job {
-	return manifestJob("spec/manifest", func(c *Check, manifest *spec.Manifest) {
+func Manifest() runner.Job {
+	return manifestJob("spec/manifest", func(c *runner.Check, manifest *spec.Manifest) {
 		c.Figures["cfgs"] = float64(len(manifest.Cfgs))
 		counted := map[string]bool{}
 		for _, module := range checkedModules(manifest) {
@@ -61,8 +61,8 @@ func hasMutantCfgs(m *spec.Manifest, module string, mutants []spec.Mutant) error
 
 // GoldenFiles is the job that looks whether the golden files belong to the present
 // text of the modules. It compares no graph.
-func GoldenFiles() Job {
-	return manifestJob("spec/golden", func(c *Check, manifest *spec.Manifest) {
+func GoldenFiles() runner.Job {
+	return manifestJob("spec/golden", func(c *runner.Check, manifest *spec.Manifest) {
 		var wrong []string
 		cfgs := manifest.GoldenCfgs()
 		for _, cfg := range cfgs {
@@ -82,14 +82,19 @@ func GoldenFiles() Job {
 }
 
 // manifestJob returns a job that passes unless the manifest is unreadable or examine fails it.
-func manifestJob(name string, examine func(*Check, *spec.Manifest)) Job {
+func manifestJob(name string, examine func(*runner.Check, *spec.Manifest)) runner.Job {
 	const reproduce = "viewstamp check --golden"
-	return runner.NewJob(name, EngineGo, reproduce, func(_ context.Context, c *Check) error {
-		manifest, err := spec.Read()
-		if err == nil {
-			c.Status = Passed
-			examine(c, manifest)
-		}
-		return err
-	})
+	return runner.NewJob(
+		name,
+		runner.EngineGo,
+		reproduce,
+		func(_ context.Context, c *runner.Check) error {
+			manifest, err := spec.Read()
+			if err == nil {
+				c.Status = runner.Passed
+				examine(c, manifest)
+			}
+			return err
+		},
+	)
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	disk "github.com/viewstamp/viewstamp/impl/storage"
+	"github.com/viewstamp/viewstamp/internal/check/runner"
 	"github.com/viewstamp/viewstamp/traces/storage"
 )
 
@@ -39,14 +40,14 @@ const recordedBoots = 6
 
 // Storage are the jobs that drive write-ahead log and superblock along the model's paths, and
 // have the model explain what they do by themselves.
-func Storage(sizes StorageSizes) []Job {
-	return []Job{
-		storageJob("storage/edges", EngineReplay, sizes, followEdges),
-		storageJob("storage/walks", EngineReplay, sizes, followWalks),
-		storageJob("storage/checkpoints", EngineReplay, sizes, followKept),
-		storageJob("storage/groups", EngineReplay, sizes, followGroups),
-		storageJob("storage/recorded", EngineConform, sizes, explainRecordings),
-		storageJob("storage/recorded-groups", EngineConform, sizes, explainGroups),
+func Storage(sizes StorageSizes) []runner.Job {
+	return []runner.Job{
+		storageJob("storage/edges", runner.EngineReplay, sizes, followEdges),
+		storageJob("storage/walks", runner.EngineReplay, sizes, followWalks),
+		storageJob("storage/checkpoints", runner.EngineReplay, sizes, followKept),
+		storageJob("storage/groups", runner.EngineReplay, sizes, followGroups),
+		storageJob("storage/recorded", runner.EngineConform, sizes, explainRecordings),
+		storageJob("storage/recorded-groups", runner.EngineConform, sizes, explainGroups),
 		storageControl(),
 	}
 }
@@ -69,7 +70,7 @@ func lazyGroups(d disk.Disk, boot storage.Boot) (storage.GroupsLog, storage.Grou
 }
 
 // storageControl is the negative control: both directions must find a log that flushes nothing.
-func storageControl() Job {
+func storageControl() runner.Job {
 	const seeds = 20
 	lazy := storage.Maker{
 		Open: func(d disk.Disk, boot storage.Boot) (storage.Log, storage.Found, error) {
@@ -98,48 +99,52 @@ func storageControl() Job {
 			return err
 		},
 	}
-	return planJob("control/storage", EngineConform, func(_ context.Context, c *Check) error {
-		c.Status = Passed
-		for _, name := range slices.Sorted(maps.Keys(ways)) {
-			rejected := 0.0
-			for seed := range uint64(seeds) {
-				if ways[name](seed) != nil {
-					rejected++
+	return planJob(
+		"control/storage",
+		runner.EngineConform,
+		func(_ context.Context, c *runner.Check) error {
+			c.Status = runner.Passed
+			for _, name := range slices.Sorted(maps.Keys(ways)) {
+				rejected := 0.0
+				for seed := range uint64(seeds) {
+					if ways[name](seed) != nil {
+						rejected++
+					}
 				}
+				if rejected == 0 {
+					c.Fail("a WAL that never syncs was not caught by any %s of %d", name, seeds)
+				}
+				c.Figures[runner.FigureRejected] += rejected
 			}
-			if rejected == 0 {
-				c.Fail("a WAL that never syncs was not caught by any %s of %d", name, seeds)
-			}
-			c.Figures[FigureRejected] += rejected
-		}
-		return nil
-	})
+			return nil
+		},
+	)
 }
 
 func storageJob(
 	name, engine string, sizes StorageSizes,
-	run func(context.Context, *Check, StorageSizes) error,
-) Job {
-	job := Job{Name: name, Engine: engine, Reproduce: "viewstamp verify"}
-	job.Run = func(ctx context.Context) []Check {
+	run func(context.Context, *runner.Check, StorageSizes) error,
+) runner.Job {
+	job := runner.Job{Name: name, Engine: engine, Reproduce: "viewstamp verify"}
+	job.Run = func(ctx context.Context) []runner.Check {
 		c := job.Empty()
-		c.Status = Passed
+		c.Status = runner.Passed
 		err := run(ctx, &c, sizes)
 		switch {
 		case ctx.Err() != nil:
-			return []Check{Errored(job.Name, job.Engine, job.Reproduce, ctx.Err())}
+			return []runner.Check{runner.Errored(job.Name, job.Engine, job.Reproduce, ctx.Err())}
 		case err != nil:
 			c.Fail("%v", err)
 		case c.Figures[FigureRecoveries] == 0:
 			c.FailVacuous("recoveries")
 		}
-		return []Check{c}
+		return []runner.Check{c}
 	}
 	return job
 }
 
 // addStorage adds the steps, the recoveries and the extra figures to a check.
-func addStorage(c *Check, n storage.Counts, extra ...string) {
+func addStorage(c *runner.Check, n storage.Counts, extra ...string) {
 	counts := map[string]int{
 		FigureSteps: n.Steps, FigureRecoveries: n.Recoveries, FigureEdges: n.Edges,
 		FigureTrusting: n.Trusting, FigureSnapshots: n.Snapshots, FigureReleases: n.Releases,
@@ -150,7 +155,7 @@ func addStorage(c *Check, n storage.Counts, extra ...string) {
 	}
 }
 
-func followEdges(ctx context.Context, c *Check, sizes StorageSizes) error {
+func followEdges(ctx context.Context, c *runner.Check, sizes StorageSizes) error {
 	follow := func(bounds []storage.Bound, stride int) error {
 		for _, b := range bounds {
 			counts, err := storage.FollowEdges(ctx, b, storage.Production(), stride)
@@ -167,14 +172,14 @@ func followEdges(ctx context.Context, c *Check, sizes StorageSizes) error {
 	return follow(storage.Deep(), sizes.DeepStride)
 }
 
-func followWalks(ctx context.Context, c *Check, sizes StorageSizes) error {
+func followWalks(ctx context.Context, c *runner.Check, sizes StorageSizes) error {
 	return followEach(ctx, c, storage.Large(), sizes.Walks, storage.Production(),
 		storage.FollowWalk, FigureTrusting)
 }
 
 // followEach follows so many walks at each bound. extra is passed to addStorage.
 func followEach[B, M any](
-	ctx context.Context, c *Check, bounds []B, walks uint64, maker M,
+	ctx context.Context, c *runner.Check, bounds []B, walks uint64, maker M,
 	follow func(B, M, uint64) (storage.Counts, error), extra ...string,
 ) error {
 	for _, b := range bounds {
@@ -191,13 +196,13 @@ func followEach[B, M any](
 }
 
 // followKept follows walks with checkpoints and releases.
-func followKept(ctx context.Context, c *Check, sizes StorageSizes) error {
+func followKept(ctx context.Context, c *runner.Check, sizes StorageSizes) error {
 	return followEach(ctx, c, storage.Kept(), sizes.Walks, storage.Production(),
 		storage.FollowKept, FigureTrusting, FigureSnapshots, FigureReleases)
 }
 
 // followGroups follows walks of several groups in one log and one superblock.
-func followGroups(ctx context.Context, c *Check, sizes StorageSizes) error {
+func followGroups(ctx context.Context, c *runner.Check, sizes StorageSizes) error {
 	err := followEach(ctx, c, storage.GroupsBounds(), sizes.Walks,
 		storage.GroupsMaker(storage.ProductionGroups), storage.FollowGroups, FigureReleases, FigureMoves)
 	if err == nil && c.Figures[FigureMoves] == 0 {
@@ -206,7 +211,7 @@ func followGroups(ctx context.Context, c *Check, sizes StorageSizes) error {
 	return err
 }
 
-func explainRecordings(ctx context.Context, c *Check, sizes StorageSizes) error {
+func explainRecordings(ctx context.Context, c *runner.Check, sizes StorageSizes) error {
 	for seed := uint64(0); seed < sizes.Recordings && ctx.Err() == nil; seed++ {
 		r, err := storage.NewRecording(storage.Production(), seed%2 == 0, seed, recordedBoots)
 		if err != nil {
@@ -216,8 +221,8 @@ func explainRecordings(ctx context.Context, c *Check, sizes StorageSizes) error 
 		if err != nil {
 			return err
 		}
-		c.Figures[FigureTraces]++
-		c.Figures[FigureEvents] += float64(done.Lines)
+		c.Figures[runner.FigureTraces]++
+		c.Figures[runner.FigureEvents] += float64(done.Lines)
 		c.Figures[FigureRecoveries] += float64(done.Boots)
 		c.Figures[FigureTrusting] += float64(done.Trusting)
 	}
@@ -225,7 +230,7 @@ func explainRecordings(ctx context.Context, c *Check, sizes StorageSizes) error 
 }
 
 // explainGroups has the model explain runs with checkpoints and releases, of several groups.
-func explainGroups(ctx context.Context, c *Check, sizes StorageSizes) error {
+func explainGroups(ctx context.Context, c *runner.Check, sizes StorageSizes) error {
 	for _, b := range storage.GroupsRecordingBounds() {
 		for seed := uint64(0); seed < sizes.Recordings && ctx.Err() == nil; seed++ {
 			r, counts, err := storage.NewGroupsRecording(
@@ -237,8 +242,8 @@ func explainGroups(ctx context.Context, c *Check, sizes StorageSizes) error {
 			if err != nil {
 				return fmt.Errorf("recording %d of %s: %w", seed, b.Name, err)
 			}
-			c.Figures[FigureTraces]++
-			c.Figures[FigureEvents] += float64(done.Lines)
+			c.Figures[runner.FigureTraces]++
+			c.Figures[runner.FigureEvents] += float64(done.Lines)
 			c.Figures[FigureRecoveries] += float64(done.Boots)
 			c.Figures[FigureSnapshots] += float64(counts.Snapshots)
 			c.Figures[FigureReleases] += float64(counts.Releases)

@@ -8,6 +8,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/sim"
 	"github.com/viewstamp/viewstamp/impl/sim/seeds"
 	"github.com/viewstamp/viewstamp/impl/vsr"
+	"github.com/viewstamp/viewstamp/internal/check/runner"
 )
 
 // Swarm is the job that runs a range of seeds of the simulator, whose kinds of fault
@@ -15,9 +16,9 @@ import (
 // everything that a swarm should see. The detail is what it has seen. progress may be nil.
 func Swarm(
 	from, to uint64, options sim.Options, coverage bool, progress func(seeds.Progress),
-) Job {
-	job := Job{
-		Name: "sim/swarm", Engine: EngineSim,
+) runner.Job {
+	job := runner.Job{
+		Name: "sim/swarm", Engine: runner.EngineSim,
 		Reproduce: fmt.Sprintf("viewstamp sim swarm --seeds %d..%d", from, to) + flagsOf(options),
 	}
 	return swarmJob(job, "sim/coverage", coverage, func(ctx context.Context) (*seeds.Swarm, error) {
@@ -64,14 +65,18 @@ func ReproduceRun(o sim.Options) string {
 
 // RunCheck is one run of the simulator as a check. Its detail says what the seed chose
 // and what happened.
-func RunCheck(r *sim.Result) Check {
-	c := Check{
-		Name: fmt.Sprintf("sim/seed-%d", r.Seed), Engine: EngineSim, Status: Passed,
+func RunCheck(r *sim.Result) runner.Check {
+	c := runner.Check{
+		Name: fmt.Sprintf("sim/seed-%d", r.Seed), Engine: runner.EngineSim, Status: runner.Passed,
 		Reproduce: r.Reproduce(),
-		Figures: Figures{
-			FigureSeeds: 1, FigureTicks: float64(r.Ticks), FigureOperations: float64(r.Operations),
-			"committed": float64(r.Committed), "view_changes": float64(r.ViewChanges),
-			"crashes": float64(r.Crashes), "comparisons": float64(r.Comparisons),
+		Figures: runner.Figures{
+			runner.FigureSeeds:      1,
+			runner.FigureTicks:      float64(r.Ticks),
+			runner.FigureOperations: float64(r.Operations),
+			"committed":             float64(r.Committed),
+			"view_changes":          float64(r.ViewChanges),
+			"crashes":               float64(r.Crashes),
+			"comparisons":           float64(r.Comparisons),
 		},
 		Detail: fmt.Sprintf("chosen: %s\npackets: %d sent, %d lost, %d duplicated, %d corrupted\n",
 			strings.Join(r.Features, " "), r.PacketsSent, r.PacketsLost, r.PacketsDuplicated,
@@ -81,7 +86,7 @@ func RunCheck(r *sim.Result) Check {
 	case !r.Passed:
 		c.Fail("%s", r.Failure)
 	case r.Undecided != "":
-		c.Status, c.Reason = Undecided, OneLine(r.Undecided)
+		c.Status, c.Reason = runner.Undecided, runner.OneLine(r.Undecided)
 	}
 	return c
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/viewstamp/viewstamp/internal/check/runner"
 	"github.com/viewstamp/viewstamp/model/check"
 	"github.com/viewstamp/viewstamp/model/tlc"
 	"github.com/viewstamp/viewstamp/spec"
@@ -13,7 +14,7 @@ import (
 // Toolbox is TLC, or the reason why there is none.
 type Toolbox struct {
 	tools  *tlc.Tools
-	status Status // Of a check that needs TLC, where there is none.
+	status runner.Status // Of a check that needs TLC, where there is none.
 	reason string
 }
 
@@ -27,16 +28,16 @@ func FindTLC(ctx context.Context) Toolbox {
 	case err == nil:
 		return Toolbox{tools: tools}
 	case !errors.As(err, &unavailable):
-		return Toolbox{status: Failed, reason: OneLine(err.Error())}
+		return Toolbox{status: runner.Failed, reason: runner.OneLine(err.Error())}
 	case tlc.Required():
-		return Toolbox{status: Failed, reason: OneLine(fmt.Sprintf("%s=1 requires TLC: %s",
+		return Toolbox{status: runner.Failed, reason: runner.OneLine(fmt.Sprintf("%s=1 requires TLC: %s",
 			tlc.EnvRequire, unavailable.Reason))}
 	}
-	return Toolbox{status: Skipped, reason: OneLine(unavailable.Reason)}
+	return Toolbox{status: runner.Skipped, reason: runner.OneLine(unavailable.Reason)}
 }
 
 // NoTLC is a toolbox without TLC, for runs that do not want it.
-func NoTLC(reason string) Toolbox { return Toolbox{status: Skipped, reason: reason} }
+func NoTLC(reason string) Toolbox { return Toolbox{status: runner.Skipped, reason: reason} }
 
 // String says in one line what runs, or why nothing does.
 func (t Toolbox) String() string {
@@ -51,19 +52,23 @@ func (t Toolbox) Check(ctx context.Context, cfg spec.Cfg, o check.Options) check
 	o.NoTLC = t.reason
 	outcome, err := check.TLC(ctx, t.tools, cfg, o)
 	if err != nil {
-		outcome.Name, outcome.Engine = "check/"+cfg.Name, EngineTLC
+		outcome.Name, outcome.Engine = "check/"+cfg.Name, runner.EngineTLC
 		outcome.Reason, outcome.Err = err.Error(), err
 	}
-	if err != nil && outcome.Status != check.Undecided || t.status == Failed {
+	if err != nil && outcome.Status != check.Undecided || t.status == runner.Failed {
 		outcome.Status = check.Failed
 	}
 	return outcome
 }
 
 // without is the check that would need TLC where there is none.
-func (t Toolbox) without(name, reproduce string) Check {
-	return Check{
-		Name: name, Engine: EngineTLC, Status: t.status, Reason: t.reason, Figures: Figures{},
+func (t Toolbox) without(name, reproduce string) runner.Check {
+	return runner.Check{
+		Name:      name,
+		Engine:    runner.EngineTLC,
+		Status:    t.status,
+		Reason:    t.reason,
+		Figures:   runner.Figures{},
 		Reproduce: reproduce,
 	}
 }

@@ -1,6 +1,10 @@
 package verify
 
-import "context"
+import (
+	"context"
+
+	"github.com/viewstamp/viewstamp/internal/check/runner"
+)
 
 // comparison drives production code along random walks of its model, at bounds that no search
 // reaches, and compares the two after every step. The negative control is the same code with a
@@ -12,13 +16,18 @@ type comparison[B, N any] struct {
 	defect            string // in words
 	// counted puts the sum of the counts into the figures, and names what there should have been
 	// but was not; empty if nothing is missing.
-	counted func(sum N, figures Figures) string
+	counted func(sum N, figures runner.Figures) string
 }
 
 // walksJob is the job of a comparison, with so many walks at each bound. add sums up their counts.
-func walksJob[B, N any](name string, walks uint64, add func(*N, N), of comparison[B, N]) Job {
-	return planJob(name, EngineReplay, func(ctx context.Context, c *Check) error {
-		c.Status = Passed
+func walksJob[B, N any](
+	name string,
+	walks uint64,
+	add func(*N, N),
+	of comparison[B, N],
+) runner.Job {
+	return planJob(name, runner.EngineReplay, func(ctx context.Context, c *runner.Check) error {
+		c.Status = runner.Passed
 		var sum N
 		found := 0
 		for _, bound := range of.bounds {
@@ -41,7 +50,7 @@ func walksJob[B, N any](name string, walks uint64, add func(*N, N), of compariso
 			}
 		}
 		missing := of.counted(sum, c.Figures)
-		c.Figures[FigureRejected] = float64(found)
+		c.Figures[runner.FigureRejected] = float64(found)
 		switch {
 		case missing != "":
 			c.FailVacuous(missing)

@@ -14,29 +14,29 @@ import (
 // into a folder: each only if TLC's graph and the Go model's are equal. The first one
 // that is not ends it with a failed check. If the named cfg's module has changed, all its
 // golden files are written, because they share one hash.
-func WriteGolden(ctx context.Context, toolbox Toolbox, folder, cfg string) []Check {
+func WriteGolden(ctx context.Context, toolbox Toolbox, folder, cfg string) []runner.Check {
 	reproduce := "viewstamp check --write-golden " + folder
 	if toolbox.tools == nil {
-		return []Check{toolbox.without("golden/write", reproduce)}
+		return []runner.Check{toolbox.without("golden/write", reproduce)}
 	}
 	var cfgs []spec.Cfg
 	if cfg != "" {
 		var err error
 		if cfgs, err = withStaleSiblings(cfg); err != nil {
-			return []Check{Errored("golden/write", EngineTLC, reproduce, err)}
+			return []runner.Check{runner.Errored("golden/write", runner.EngineTLC, reproduce, err)}
 		}
 	}
 	pooled, release := toolbox.tools.Pooled()
 	outcomes, err := check.WriteGolden(ctx, pooled, folder, cfgs...)
 	err = cmp.Or(err, release())
-	var checks []Check
+	var checks []runner.Check
 	for _, o := range outcomes {
 		c := FromOutcome(o.Outcome)
 		c.Name = strings.Replace(c.Name, "graph/", "graphs/", 1)
 		checks = append(checks, c)
 	}
 	if err != nil {
-		job := Job{Name: "golden/write", Engine: EngineTLC, Reproduce: reproduce}
+		job := runner.Job{Name: "golden/write", Engine: runner.EngineTLC, Reproduce: reproduce}
 		checks = append(checks, runner.Conclude(ctx, job.Empty(), err))
 	}
 	return checks

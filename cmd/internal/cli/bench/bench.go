@@ -5,6 +5,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 	"github.com/viewstamp/viewstamp/cmd/viewstamp/verify"
+	"github.com/viewstamp/viewstamp/internal/check/runner"
 	"github.com/viewstamp/viewstamp/internal/harness/bench"
 	"github.com/viewstamp/viewstamp/spec"
 )
@@ -48,7 +49,7 @@ if the engines disagree with the manifest, or if Go is less than ten times as fa
 	command.RunE = func(command *cobra.Command, _ []string) error {
 		models := &verify.Models{}
 		models.Options.Workers = benchWorkers
-		var section verify.Section
+		var section runner.Section
 		for _, name := range *cfgs {
 			cfg, err := spec.Lookup(name)
 			if err != nil {
@@ -89,7 +90,7 @@ its 10th and 90th percentiles. goal and goal_met are for information only.`,
 		"empty selects the temporary directory")
 	asJSON := cli.JSONFlag(command.Flags())
 	command.RunE = func(command *cobra.Command, _ []string) error {
-		var section verify.Section
+		var section runner.Section
 		for _, bytes := range []int{256, 4096} {
 			for _, appenders := range []int{1, 16, 64, 256} {
 				section.Jobs = append(section.Jobs, bench.WAL(*dir, appenders, bytes))
@@ -136,7 +137,7 @@ acknowledged data. checks_left_out counts those omitted checks.`,
 
 // benchAlone is a benchmark without flags but --json, whose jobs run one at a time.
 func (t *tool) benchAlone(
-	name, short, text string, jobs func() []verify.Job,
+	name, short, text string, jobs func() []runner.Job,
 ) *cobra.Command {
 	command := &cobra.Command{Use: name, Short: short, Long: text, Args: cli.None}
 	asJSON := cli.JSONFlag(command.Flags())

@@ -16,7 +16,6 @@ import (
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 	"github.com/viewstamp/viewstamp/cmd/viewstamp/benchnode"
-	"github.com/viewstamp/viewstamp/cmd/viewstamp/verify"
 	"github.com/viewstamp/viewstamp/internal/check/runner"
 )
 
@@ -174,11 +173,11 @@ func (t *tool) printRows(ctx context.Context, report *cli.Report, rows []string,
 		reproduce := "make bench-node ROWS=" + row
 		if ctx.Err() != nil {
 			fmt.Fprintf(out, "%-14s no result: interrupted\n", row)
-			report.Add(verify.Interrupted(ctx, "bench/"+row, verify.EngineGo, reproduce))
+			report.Add(runner.Interrupted(ctx, "bench/"+row, runner.EngineGo, reproduce))
 			break
 		}
 		for _, l := range lines {
-			figures := verify.Figures{"median": l.Value, "rounds": float64(l.Rounds)}
+			figures := runner.Figures{"median": l.Value, "rounds": float64(l.Rounds)}
 			text := fmt.Sprintf("%-14s %8.2f %-12s %8s %6d", l.Name, l.Value, l.Unit, l.Goal, l.Rounds)
 			for i, s := range l.Systems {
 				if i > 0 {
@@ -187,7 +186,7 @@ func (t *tool) printRows(ctx context.Context, report *cli.Report, rows []string,
 				p50, p99, cpu := s.P50.Seconds()*1e3, s.P99.Seconds()*1e3, s.CPU.Seconds()*1e6
 				text += fmt.Sprintf("  %-9s %10.0f %7.2f %7.2f %10.1f %8.0f %6d", s.Name, s.PerSecond,
 					p50, p99, cpu, s.PeakMiB, s.Failed)
-				maps.Copy(figures, verify.Figures{
+				maps.Copy(figures, runner.Figures{
 					s.Name + "_per_second": s.PerSecond, s.Name + "_p50_ms": p50, s.Name + "_p99_ms": p99,
 					s.Name + "_cpu_us": cpu, s.Name + "_mib": s.PeakMiB, s.Name + "_failed": float64(s.Failed),
 				})
@@ -196,11 +195,11 @@ func (t *tool) printRows(ctx context.Context, report *cli.Report, rows []string,
 				figures["goal_met"], text = 0, text+"  MISSED"
 			}
 			fmt.Fprintln(out, text)
-			report.Add(verify.Done("bench/"+l.Name, verify.EngineGo, figures, reproduce))
+			report.Add(runner.Done("bench/"+l.Name, runner.EngineGo, figures, reproduce))
 		}
 		if err != nil {
 			fmt.Fprintf(out, "%-14s no result: %v\n", row, err)
-			report.Add(verify.Errored("bench/"+row, verify.EngineGo, reproduce, err))
+			report.Add(runner.Errored("bench/"+row, runner.EngineGo, reproduce, err))
 		}
 	}
 	if report.JSON {
@@ -210,18 +209,18 @@ func (t *tool) printRows(ctx context.Context, report *cli.Report, rows []string,
 }
 
 // compareNodes is a check for each thing that was compared.
-func compareNodes(ctx context.Context, bench *benchnode.Bench, count, bytes int) []verify.Check {
+func compareNodes(ctx context.Context, bench *benchnode.Bench, count, bytes int) []runner.Check {
 	name := fmt.Sprintf("bench/node-%d-%d", bytes, count)
 	reproduce := fmt.Sprintf("viewstamp bench node --clients %d --bytes %d", count, bytes)
 	found, err := bench.Run(ctx, count)
 	if ctx.Err() != nil {
-		return []verify.Check{verify.Interrupted(ctx, name, verify.EngineGo, reproduce)}
+		return []runner.Check{runner.Interrupted(ctx, name, runner.EngineGo, reproduce)}
 	} else if err != nil {
-		return []verify.Check{verify.Errored(name, verify.EngineGo, reproduce, err)}
+		return []runner.Check{runner.Errored(name, runner.EngineGo, reproduce, err)}
 	}
-	var checks []verify.Check
+	var checks []runner.Check
 	for i, c := range found.Compared {
-		figures := verify.Figures{
+		figures := runner.Figures{
 			"per_second": c.PerSecond, "p50_us": float64(c.P50.Microseconds()),
 			"p99_us": float64(c.P99.Microseconds()), "failed": float64(c.Failed),
 		}
@@ -230,13 +229,13 @@ func compareNodes(ctx context.Context, bench *benchnode.Bench, count, bytes int)
 		} else {
 			figures["share"] = c.Share
 		}
-		checks = append(checks, verify.Done(name+"/"+c.Name, verify.EngineGo, figures, reproduce))
+		checks = append(checks, runner.Done(name+"/"+c.Name, runner.EngineGo, figures, reproduce))
 	}
 	for _, peer := range slices.Sorted(maps.Keys(found.Absent)) {
-		checks = append(checks, verify.Check{
-			Name: name + "/" + peer, Engine: verify.EngineGo, Status: verify.Skipped,
+		checks = append(checks, runner.Check{
+			Name: name + "/" + peer, Engine: runner.EngineGo, Status: runner.Skipped,
 			Reason:  found.Absent[peer],
-			Figures: verify.Figures{}, Reproduce: reproduce,
+			Figures: runner.Figures{}, Reproduce: reproduce,
 		})
 	}
 	return checks

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"io"
 
-	"github.com/viewstamp/viewstamp/cmd/viewstamp/verify"
+	"github.com/viewstamp/viewstamp/internal/check/runner"
 	"github.com/viewstamp/viewstamp/spec"
 )
 
@@ -12,7 +12,7 @@ import (
 // compared with, where the Go model is about to be explored: it passes all the same, since
 // it has not changed. What compares graphs says so itself, and --json prints nothing else.
 func (t *tool) warnOfChanges(f checkFlags, manifest *spec.Manifest) error {
-	if f.json || f.golden || f.graphs || f.engine == verify.EngineTLC {
+	if f.json || f.golden || f.graphs || f.engine == runner.EngineTLC {
 		return nil
 	}
 	changed, err := spec.ChangedSinceGolden(manifest.Select(func(c spec.Cfg) bool {

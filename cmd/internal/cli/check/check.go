@@ -14,6 +14,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 	"github.com/viewstamp/viewstamp/cmd/viewstamp/verify"
+	"github.com/viewstamp/viewstamp/internal/check/runner"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 	"github.com/viewstamp/viewstamp/model/check"
 	"github.com/viewstamp/viewstamp/spec"
@@ -52,7 +53,7 @@ func Command(env *cli.Env) *cobra.Command {
 		Args:  cobra.ArbitraryArgs,
 	}
 	f.flags(command.Flags())
-	cli.Choices(command, "engine", verify.EngineGo, verify.EngineTLC, cli.EngineBoth)
+	cli.Choices(command, "engine", runner.EngineGo, runner.EngineTLC, cli.EngineBoth)
 	cli.Choices(command, "tier", spec.TierCI, spec.TierNightly)
 	command.SetUsageFunc(printUsage)
 	command.RunE = func(command *cobra.Command, args []string) error {
@@ -102,7 +103,7 @@ func (t *tool) checkCfgs(command *cobra.Command, f checkFlags, manifest *spec.Ma
 		f.cfg = f.told[0]
 	}
 	if f.lacksModel(manifest) && !command.Flags().Changed("engine") {
-		f.engine = verify.EngineTLC
+		f.engine = runner.EngineTLC
 	}
 	if err := f.validate(command, manifest); err != nil {
 		return err
@@ -141,7 +142,7 @@ func (f *checkFlags) flags(flags *pflag.FlagSet) {
 	flags.BoolVar(&f.list, "list", false,
 		"list your cfgs, the built-in cfgs and mutants, or those of --code-mutants")
 	f.own.flags(flags)
-	flags.StringVar(&f.engine, "engine", verify.EngineGo, "model checker: go, tlc or both")
+	flags.StringVar(&f.engine, "engine", runner.EngineGo, "model checker: go, tlc or both")
 	flags.StringVar(&f.bug, "bug", "",
 		"explain the counterexample of this spec mutant; with --cfg, enable it in that cfg")
 	flags.BoolVar(&f.full, "full", false, "with --bug, also print the whole initial state")
@@ -215,7 +216,7 @@ func (f checkFlags) validate(command *cobra.Command, manifest *spec.Manifest) er
 		return cli.Usage(command,
 			"--bug cannot be combined with --write-golden: golden files record clean models, without "+
 				"mutants")
-	case f.golden && (f.bug != "" || f.engine != verify.EngineGo):
+	case f.golden && (f.bug != "" || f.engine != runner.EngineGo):
 		return cli.Usage(command,
 			"--golden checks only the Go model without mutants; remove --bug and --engine")
 	}
@@ -234,10 +235,10 @@ func (f checkFlags) validate(command *cobra.Command, manifest *spec.Manifest) er
 
 func (f checkFlags) validateCfg(command *cobra.Command, cfg spec.Cfg, graph bool) error {
 	switch {
-	case !hasModel(cfg) && (graph || f.exports.any() || f.engine != verify.EngineTLC):
+	case !hasModel(cfg) && (graph || f.exports.any() || f.engine != runner.EngineTLC):
 		return cli.Usage(command, "module %s has no Go model, so only TLC can check cfg %s; remove "+
 			"the other flags, or use --spec to export a counterexample", cfg.Module, cfg.Name)
-	case f.exports.any() && (graph || f.engine == verify.EngineTLC):
+	case f.exports.any() && (graph || f.engine == runner.EngineTLC):
 		return cli.Usage(command,
 			"--trace, --tla, --itf, --mermaid and --html write counterexamples of the Go model; use "+
 				"--engine go or both, without --graphs or --golden")
@@ -261,7 +262,7 @@ func (f checkFlags) validateCfg(command *cobra.Command, cfg spec.Cfg, graph bool
 
 // needsTLC reports whether the checks run TLC.
 func (f checkFlags) needsTLC() bool {
-	return f.graphs || f.writeGolden != "" || !f.golden && f.engine != verify.EngineGo
+	return f.graphs || f.writeGolden != "" || !f.golden && f.engine != runner.EngineGo
 }
 
 // runCheck checks what the flags ask for.
@@ -287,7 +288,7 @@ func (t *tool) runCheck(ctx context.Context, f checkFlags, manifest *spec.Manife
 	if f.cfg != "" {
 		report.Details = true
 		models.Options.Workers = runtime.GOMAXPROCS(0)
-		if !f.graphs && !f.golden && f.engine == verify.EngineGo {
+		if !f.graphs && !f.golden && f.engine == runner.EngineGo {
 			models.Options.Progress = progressOn(report.Bar)
 		}
 	}
@@ -297,7 +298,7 @@ func (t *tool) runCheck(ctx context.Context, f checkFlags, manifest *spec.Manife
 	}
 	report.Part = f.part
 	report.Do(ctx, f.part.Sections(f.sections(models, manifest)), runtime.GOMAXPROCS(0))
-	if f.part.Shard != nil && f.engine != verify.EngineTLC {
+	if f.part.Shard != nil && f.engine != runner.EngineTLC {
 		f.part.Whole.Coverage[check.CoverageName] = models.Reached()
 	}
 	if err := multierr.Combine(models.Refused(), finish()); err != nil {
@@ -307,21 +308,21 @@ func (t *tool) runCheck(ctx context.Context, f checkFlags, manifest *spec.Manife
 }
 
 // sections are what the flags ask for.
-func (f checkFlags) sections(models *verify.Models, manifest *spec.Manifest) []verify.Section {
+func (f checkFlags) sections(models *verify.Models, manifest *spec.Manifest) []runner.Section {
 	s := selection{models: models, manifest: manifest, engine: f.engine}
 	golden := func(c spec.Cfg) bool { return c.Golden && (f.cfg == "" || c.Name == f.cfg) }
 	switch {
 	case f.graphs && f.cfg != "":
-		return []verify.Section{s.jobs(f.names, models.Graphs)}
+		return []runner.Section{s.jobs(f.names, models.Graphs)}
 	case f.graphs:
-		return []verify.Section{s.jobs(golden, models.Graphs)}
+		return []runner.Section{s.jobs(golden, models.Graphs)}
 	case f.golden && f.cfg != "":
-		return []verify.Section{s.jobs(golden, models.Golden)}
+		return []runner.Section{s.jobs(golden, models.Golden)}
 	case f.golden:
-		return []verify.Section{
-			{Jobs: []verify.Job{verify.Manifest(), verify.GoldenFiles()}},
+		return []runner.Section{
+			{Jobs: []runner.Job{verify.Manifest(), verify.GoldenFiles()}},
 			s.jobs(golden, models.Golden),
-			{Jobs: []verify.Job{models.Adequacy(manifest.GoldenCfgs())}},
+			{Jobs: []runner.Job{models.Adequacy(manifest.GoldenCfgs())}},
 		}
 	case f.mutants:
 		return s.mutants()
@@ -343,40 +344,40 @@ type selection struct {
 	engine   string
 }
 
-func (s selection) jobs(keep func(spec.Cfg) bool, job func(spec.Cfg) verify.Job) verify.Section {
-	return verify.Section{Jobs: lists.Map(s.manifest.Select(keep), job)}
+func (s selection) jobs(keep func(spec.Cfg) bool, job func(spec.Cfg) runner.Job) runner.Section {
+	return runner.Section{Jobs: lists.Map(s.manifest.Select(keep), job)}
 }
 
 // both are sections for the engines that were asked for.
-func (s selection) both(keep func(spec.Cfg) bool) []verify.Section {
-	return s.either([]verify.Section{s.jobs(keep, s.models.Go)}, s.jobs(keep, s.models.ByTLC))
+func (s selection) both(keep func(spec.Cfg) bool) []runner.Section {
+	return s.either([]runner.Section{s.jobs(keep, s.models.Go)}, s.jobs(keep, s.models.ByTLC))
 }
 
 // either returns the sections of the engines that were asked for.
-func (s selection) either(byGo []verify.Section, byTLC verify.Section) []verify.Section {
+func (s selection) either(byGo []runner.Section, byTLC runner.Section) []runner.Section {
 	switch s.engine {
-	case verify.EngineGo:
+	case runner.EngineGo:
 		return byGo
-	case verify.EngineTLC:
-		return []verify.Section{byTLC}
+	case runner.EngineTLC:
+		return []runner.Section{byTLC}
 	}
 	return append(byGo, byTLC)
 }
 
-func (s selection) mutants() []verify.Section {
+func (s selection) mutants() []runner.Section {
 	mutants := s.manifest.Select(func(c spec.Cfg) bool { return !c.IsClean() })
-	return s.either([]verify.Section{
-		verify.MutantSection("mutants/go", verify.EngineGo, lists.Filter(mutants, hasModel), s.models.Go),
+	return s.either([]runner.Section{
+		verify.MutantSection("mutants/go", runner.EngineGo, lists.Filter(mutants, hasModel), s.models.Go),
 		{Jobs: s.models.ClaimJobs(s.manifest)},
-	}, verify.MutantSection("mutants/tlc", verify.EngineTLC, mutants, s.models.ByTLC))
+	}, verify.MutantSection("mutants/tlc", runner.EngineTLC, mutants, s.models.ByTLC))
 }
 
 // all are all cfgs of a tier. With coverage, it also judges whether they cover the models.
-func (s selection) all(tier string, coverage bool) []verify.Section {
+func (s selection) all(tier string, coverage bool) []runner.Section {
 	nightly := tier == spec.TierNightly
 	inGo := func(c spec.Cfg) bool { return nightly && hasModel(c) || c.Tier == tier }
 	inTLC := func(c spec.Cfg) bool { return c.TierTLC == tier || nightly && c.TierTLC == spec.TierCI }
-	byGo := []verify.Section{s.jobs(inGo, s.models.Go)}
+	byGo := []runner.Section{s.jobs(inGo, s.models.Go)}
 	if coverage {
 		byGo = append(byGo, s.models.Coverage())
 	}
@@ -392,7 +393,7 @@ func (t *tool) writeGoldenFiles(ctx context.Context, f checkFlags, manifest *spe
 	written := 0
 	for _, c := range verify.WriteGolden(ctx, verify.FindTLC(ctx), f.writeGolden, f.cfg) {
 		report.Add(c)
-		if c.Status == verify.Passed {
+		if c.Status == runner.Passed {
 			written++
 		}
 	}

@@ -17,6 +17,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 	"github.com/viewstamp/viewstamp/cmd/viewstamp/verify"
+	"github.com/viewstamp/viewstamp/internal/check/runner"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 	"github.com/viewstamp/viewstamp/internal/util/suggest"
 	"github.com/viewstamp/viewstamp/internal/util/units"
@@ -47,7 +48,7 @@ func (t *tool) checkCode(command *cobra.Command, f checkFlags) error {
 	ctx, stop := f.limits.within(command.Context())
 	defer stop()
 	if f.rate {
-		report.Do(ctx, []verify.Section{found.RateSection(keep, f.seeds)}, 1)
+		report.Do(ctx, []runner.Section{found.RateSection(keep, f.seeds)}, 1)
 		return report.End()
 	}
 	if f.bySwarm {
@@ -56,7 +57,7 @@ func (t *tool) checkCode(command *cobra.Command, f checkFlags) error {
 		}
 		return report.End()
 	}
-	report.Do(ctx, []verify.Section{found.Section(keep)}, runtime.GOMAXPROCS(0))
+	report.Do(ctx, []runner.Section{found.Section(keep)}, runtime.GOMAXPROCS(0))
 	if f.writeTable && found.Root != "" {
 		table := mutants.Table(found.Patches, found.Seconds(report.Checks))
 		if err := writeTable(found.Root, mutants.TableFile, table); err != nil {
@@ -136,7 +137,7 @@ func hunt(
 			table[name] = by
 		}
 	}
-	report.Do(ctx, []verify.Section{found.SwarmSection(keep, f.seeds, hunted)}, mutants.AtOnceMax)
+	report.Do(ctx, []runner.Section{found.SwarmSection(keep, f.seeds, hunted)}, mutants.AtOnceMax)
 	if !f.writeTable || found.Root == "" {
 		return nil
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 	"github.com/viewstamp/viewstamp/cmd/viewstamp/verify"
+	"github.com/viewstamp/viewstamp/internal/check/runner"
 	"github.com/viewstamp/viewstamp/model/explore"
 	"github.com/viewstamp/viewstamp/spec"
 	"github.com/viewstamp/viewstamp/traces/refine"
@@ -15,7 +16,7 @@ import (
 // checkCore is --core: real cores are driven through all interleavings.
 func (t *tool) checkCore(command *cobra.Command, f checkFlags) error {
 	other := f.mutants || f.graphs || f.golden || f.writeGolden != "" || f.bug != "" ||
-		f.exports.any() || f.engine != verify.EngineGo
+		f.exports.any() || f.engine != runner.EngineGo
 	switch {
 	case other || f.limits.memory != 0 || f.limits.save != "" || f.limits.resume != "":
 		return cli.Usage(command, "--core takes only --cfg, --all, --tier, --json and --time")
@@ -26,7 +27,7 @@ func (t *tool) checkCore(command *cobra.Command, f checkFlags) error {
 	report.Details = true
 	ctx, stop := f.limits.within(command.Context())
 	defer stop()
-	var section verify.Section
+	var section runner.Section
 	for _, cfg := range refine.Cfgs() {
 		if f.all && (f.tier == spec.TierNightly || !cfg.Nightly) {
 			section.Jobs = append(section.Jobs, verify.Core(cfg, 1, nil))
@@ -40,7 +41,7 @@ func (t *tool) checkCore(command *cobra.Command, f checkFlags) error {
 		progress := func(at explore.Progress) {
 			report.Bar.States(cfg.Name, at)
 		}
-		section.Jobs = []verify.Job{verify.Core(cfg, runtime.GOMAXPROCS(0), progress)}
+		section.Jobs = []runner.Job{verify.Core(cfg, runtime.GOMAXPROCS(0), progress)}
 	}
-	return report.Run(ctx, []verify.Section{section})
+	return report.Run(ctx, []runner.Section{section})
 }

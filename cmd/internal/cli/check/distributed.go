@@ -13,7 +13,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
-	"github.com/viewstamp/viewstamp/cmd/viewstamp/verify"
+	"github.com/viewstamp/viewstamp/internal/check/runner"
 	"github.com/viewstamp/viewstamp/model/tlc"
 )
 
@@ -96,6 +96,6 @@ func (t *tool) work(command *cobra.Command, f checkFlags) (err error) {
 	if ctx.Err() != nil {
 		err = fmt.Errorf("the worker stopped before the search ended: %w", context.Cause(ctx))
 	}
-	t.logTLC(verify.OneLine(err.Error()))
-	return cli.VerdictError{Status: verify.Undecided}
+	t.logTLC(runner.OneLine(err.Error()))
+	return cli.VerdictError{Status: runner.Undecided}
 }

@@ -16,7 +16,7 @@ import (
 	"go.uber.org/multierr"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
-	"github.com/viewstamp/viewstamp/cmd/viewstamp/verify"
+	"github.com/viewstamp/viewstamp/internal/check/runner"
 	"github.com/viewstamp/viewstamp/internal/util/input"
 	"github.com/viewstamp/viewstamp/internal/util/units"
 	"github.com/viewstamp/viewstamp/model/check"
@@ -63,7 +63,7 @@ func (f *checkFlags) validateLimits(command *cobra.Command, lacksModel bool) err
 	case len(modes) > 0:
 		return cli.Usage(command,
 			"%s cannot be combined with %s; use it with --cfg or --bug", flag, modes[0])
-	case f.engine != verify.EngineGo && (!lacksModel || l.resume == ""):
+	case f.engine != runner.EngineGo && (!lacksModel || l.resume == ""):
 		return cli.Usage(command, "%s works only with --engine go", flag)
 	}
 	if info, err := os.Stat(l.save); l.save != "" && l.save != cli.Dash && err == nil && info.IsDir() {

@@ -12,7 +12,6 @@ import (
 	"go.uber.org/multierr"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
-	"github.com/viewstamp/viewstamp/cmd/viewstamp/verify"
 	"github.com/viewstamp/viewstamp/internal/check/account"
 	"github.com/viewstamp/viewstamp/internal/check/runner"
 	"github.com/viewstamp/viewstamp/internal/tla/ownspec/explain"
@@ -106,7 +105,7 @@ func (a *answers) retrace(
 	c.Status, c.Reason = runner.Undecided, result.Reason+"; nothing was searched"
 	if result.IsFailure {
 		c.Status, c.Reason = runner.Failed, result.Reason+"; the spec allows this run"
-		c.Figures[verify.FigureCounterexample] = float64(len(result.Run.States))
+		c.Figures[runner.FigureCounterexample] = float64(len(result.Run.States))
 		if trigger := evaluator.DefectTrigger(); trigger != "" {
 			c.Status = runner.Undecided
 			c.Reason = result.Reason + "; this may be false, because " + trigger

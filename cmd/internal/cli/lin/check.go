@@ -16,6 +16,7 @@ import (
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 	"github.com/viewstamp/viewstamp/cmd/viewstamp/verify"
 	"github.com/viewstamp/viewstamp/internal/check/account"
+	"github.com/viewstamp/viewstamp/internal/check/runner"
 	lin "github.com/viewstamp/viewstamp/linearizability"
 )
 
@@ -64,7 +65,7 @@ func (c *checker) run(command *cobra.Command, files []string) (err error) {
 		unreadable[0])
 }
 
-func (c *checker) checkFile(ctx context.Context, file string) (verify.Check, error) {
+func (c *checker) checkFile(ctx context.Context, file string) (runner.Check, error) {
 	limited := ctx
 	if c.flags.timeout > 0 {
 		var cancel context.CancelFunc
@@ -77,7 +78,7 @@ func (c *checker) checkFile(ctx context.Context, file string) (verify.Check, err
 	var source *lin.Source
 	var err error
 	// A read from a pipe can block, so the limit must not wait for the reader.
-	finished := verify.Within(limited, func() { source, err = lin.Load(limited, file, c.load) })
+	finished := runner.Within(limited, func() { source, err = lin.Load(limited, file, c.load) })
 	switch {
 	case ctx.Err() != nil:
 		return verify.HistoryInterrupted(ctx, file, c.command(file, nil)), nil
@@ -86,10 +87,10 @@ func (c *checker) checkFile(ctx context.Context, file string) (verify.Check, err
 	case errors.Is(err, lin.ErrMemory):
 		return c.undecided(file, fmt.Sprintf("undecided (out of memory): %v; raise --memory", err)), nil
 	case err != nil:
-		return verify.Check{}, err
+		return runner.Check{}, err
 	}
 	if n := source.Counts; n.OK+n.Pending+n.Failed+len(n.Ignored)+len(source.Faults) == 0 {
-		return verify.Check{}, &lin.FormatError{
+		return runner.Check{}, &lin.FormatError{
 			Path: file, Line: 1, Expected: "at least one operation", Got: "an empty history",
 		}
 	}
@@ -101,11 +102,11 @@ func (c *checker) checkFile(ctx context.Context, file string) (verify.Check, err
 	}
 	result, err := source.Check(limited, options)
 	if err != nil {
-		return verify.Check{}, fmt.Errorf("%s: %w", file, err)
+		return runner.Check{}, fmt.Errorf("%s: %w", file, err)
 	}
 	if c.flags.html != "" {
 		if err := c.draw(result); err != nil {
-			return verify.Check{}, err
+			return runner.Check{}, err
 		}
 	}
 	return c.row(ctx, file, result), nil
@@ -125,7 +126,7 @@ const (
 	largeHistoryGCPercent = 20
 )
 
-func (c *checker) row(ctx context.Context, file string, result *lin.Result) verify.Check {
+func (c *checker) row(ctx context.Context, file string, result *lin.Result) runner.Check {
 	row := verify.HistoryCheck(file, result.Report)
 	row.Reproduce = c.command(file, result.Source)
 	if result.Stop == lin.StopGuess { // To name the detected model would confirm it.
@@ -139,8 +140,8 @@ func (c *checker) row(ctx context.Context, file string, result *lin.Result) veri
 		row.Detail = "read " + cli.Escape(result.Source.Path) + "\n" + row.Detail
 	}
 	switch {
-	case row.Status == verify.Passed:
-	case row.Status == verify.Undecided && ctx.Err() != nil: // A signal ended it, not a limit.
+	case row.Status == runner.Passed:
+	case row.Status == runner.Undecided && ctx.Err() != nil: // A signal ended it, not a limit.
 		row.Reason = verify.HistoryInterrupted(ctx, file, "").Reason + "; " + result.Progress()
 	default:
 		//nolint:exhaustive // The other keys have no entry.
@@ -171,7 +172,7 @@ func unread(result *lin.Result) account.Ledger {
 	return l
 }
 
-func (c *checker) undecided(file, reason string) verify.Check {
+func (c *checker) undecided(file, reason string) runner.Check {
 	row := verify.HistoryCheck(file, lin.Report{Verdict: lin.Undecided})
 	row.Reason, row.Reproduce = reason, c.command(file, nil)
 	return row

@@ -46,7 +46,7 @@ func join(ctx context.Context, shards []shard) []runner.Check {
 			c.Status, c.Reason = runner.Undecided, "no run committed an op"
 		case len(c.FailedSeeds) > 0:
 			_, cause, _ := strings.Cut(c.Reason, "; ")
-			c.Fail("%d of %.0f seeds failed; %s", len(c.FailedSeeds), c.Figures[verify.FigureSeeds],
+			c.Fail("%d of %.0f seeds failed; %s", len(c.FailedSeeds), c.Figures[runner.FigureSeeds],
 				cause)
 		case c.Status == runner.Passed && strings.HasPrefix(first.Verb, "sim "):
 			c.Reproduce = first.Whole.Command

@@ -17,6 +17,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/sim"
 	"github.com/viewstamp/viewstamp/impl/sim/nodes"
 	"github.com/viewstamp/viewstamp/impl/vsr"
+	"github.com/viewstamp/viewstamp/internal/check/runner"
 	"github.com/viewstamp/viewstamp/internal/util/suggest"
 	"github.com/viewstamp/viewstamp/internal/util/units"
 	"github.com/viewstamp/viewstamp/spec"
@@ -94,11 +95,11 @@ crowded (more than 32 busy groups) or scattered (corruption on every server, at 
 }
 
 // checkTraced returns the result of traceNodes as a check, with its time.
-func (t *tool) checkTraced(options nodes.Options, file string) (verify.Check, error) {
+func (t *tool) checkTraced(options nodes.Options, file string) (runner.Check, error) {
 	began := time.Now()
 	result, err := t.traceNodes(options, file)
 	if err != nil {
-		return verify.Check{}, err
+		return runner.Check{}, err
 	}
 	check := verify.NodesRun(result)
 	check.Seconds = time.Since(began).Seconds()
@@ -111,7 +112,7 @@ func (t *tool) traceNodes(options nodes.Options, file string) (*nodes.Result, er
 	if err != nil {
 		return nil, err
 	}
-	header.Commit = verify.Revision()
+	header.Commit = runner.Revision()
 	writer, err := t.CreateTrace(file, header)
 	if err != nil {
 		return nil, err

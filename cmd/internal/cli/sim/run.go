@@ -12,6 +12,7 @@ import (
 	"github.com/viewstamp/viewstamp/cmd/viewstamp/verify"
 	"github.com/viewstamp/viewstamp/impl/record"
 	"github.com/viewstamp/viewstamp/impl/sim"
+	"github.com/viewstamp/viewstamp/internal/check/runner"
 )
 
 func (t *tool) simRun() *cobra.Command {
@@ -49,9 +50,9 @@ output; the report then goes to standard error.`,
 		report.Bar.Show(fmt.Sprintf("seed %d", *seed), 0, -1)
 		var result *sim.Result
 		ctx := command.Context()
-		if !verify.Within(ctx, func() { result, err = t.runOnce(options, *trace, *history) }) {
+		if !runner.Within(ctx, func() { result, err = t.runOnce(options, *trace, *history) }) {
 			name := fmt.Sprintf("sim/seed-%d", *seed)
-			report.Add(verify.Interrupted(ctx, name, verify.EngineSim,
+			report.Add(runner.Interrupted(ctx, name, runner.EngineSim,
 				verify.ReproduceRun(options)))
 			return report.End()
 		}

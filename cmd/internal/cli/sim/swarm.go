@@ -14,6 +14,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/sim/coverage"
 	"github.com/viewstamp/viewstamp/impl/sim/nodes"
 	"github.com/viewstamp/viewstamp/internal/check/required"
+	"github.com/viewstamp/viewstamp/internal/check/runner"
 	"github.com/viewstamp/viewstamp/internal/util/units"
 )
 
@@ -103,9 +104,9 @@ func (s swarms) nodes(ctx context.Context, options nodes.Options, judge bool) {
 	}
 }
 
-func (s swarms) run(ctx context.Context, job verify.Job) {
-	verify.Run(ctx, []verify.Section{{Jobs: []verify.Job{job}}}, 1,
-		verify.Observer{Reported: s.report.Add})
+func (s swarms) run(ctx context.Context, job runner.Job) {
+	runner.Run(ctx, []runner.Section{{Jobs: []runner.Job{job}}}, 1,
+		runner.Observer{Reported: s.report.Add})
 }
 
 // leaveToMerge records which expected rows of a table the last swarm has seen.

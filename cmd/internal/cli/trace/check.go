@@ -8,6 +8,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 	"github.com/viewstamp/viewstamp/cmd/viewstamp/verify"
+	"github.com/viewstamp/viewstamp/internal/check/runner"
 	"github.com/viewstamp/viewstamp/internal/check/states"
 	"github.com/viewstamp/viewstamp/internal/util/input"
 	"github.com/viewstamp/viewstamp/traces"
@@ -45,14 +46,14 @@ A folder stands for its *.jsonl, *.jsonl.gz and *.jsonl.zst files, and - for sta
 		} else if isOwn {
 			return t.replayOwn(command, args, &own, *asJSON)
 		}
-		replay := func(path string) (verify.Check, error) {
+		replay := func(path string) (runner.Check, error) {
 			trace, err := traces.ReadFile(command.Context(), path)
 			if err != nil {
-				return verify.Check{}, err
+				return runner.Check{}, err
 			}
 			return verify.ReplayTrace(trace)
 		}
-		return t.checkTraces(command, args, *asJSON, verify.EngineReplay, replay)
+		return t.checkTraces(command, args, *asJSON, runner.EngineReplay, replay)
 	}
 	return command
 }
@@ -103,8 +104,8 @@ func (t *tool) traceConform() *cobra.Command {
 		Args: cli.Some("FILE or FOLDER"),
 	}
 	asJSON := cli.JSONFlag(command.Flags())
-	engine := command.Flags().String("engine", verify.EngineGo, "checker: go, tlc or both")
-	cli.Choices(command, "engine", verify.EngineGo, verify.EngineTLC, cli.EngineBoth)
+	engine := command.Flags().String("engine", runner.EngineGo, "checker: go, tlc or both")
+	cli.Choices(command, "engine", runner.EngineGo, runner.EngineTLC, cli.EngineBoth)
 	var ignored ignoredRules
 	ignored.declare(command)
 	html := command.Flags().String("html", "",
@@ -124,13 +125,13 @@ func (t *tool) traceConform() *cobra.Command {
 		if err := t.mayDraw(command, args, *html, *engine); err != nil {
 			return err
 		}
-		if *engine != verify.EngineGo {
+		if *engine != runner.EngineGo {
 			return t.conformByTLC(command, args, *asJSON, *engine == cli.EngineBoth)
 		}
-		check := func(path string) (verify.Check, error) {
+		check := func(path string) (runner.Check, error) {
 			return t.conformFile(command.Context(), path, *html, ignored)
 		}
-		return t.checkTraces(command, args, *asJSON, verify.EngineConform, check)
+		return t.checkTraces(command, args, *asJSON, runner.EngineConform, check)
 	}
 	return command
 }
@@ -140,7 +141,7 @@ func (t *tool) mayDraw(command *cobra.Command, args []string, html, engine strin
 	if html == "" {
 		return nil
 	}
-	if files, err := traceFiles(args); err == nil && len(files) > 1 || engine != verify.EngineGo {
+	if files, err := traceFiles(args); err == nil && len(files) > 1 || engine != runner.EngineGo {
 		return cli.Usage(command, "--html draws one trace; give one file, and remove --engine")
 	}
 	return t.Outputs(command, args, "html")
@@ -185,7 +186,7 @@ func (t *tool) conformByTLC(command *cobra.Command, args []string, asJSON, both 
 // printed as JSON.
 func (t *tool) checkTraces(
 	command *cobra.Command, args []string, asJSON bool, engine string,
-	check func(path string) (verify.Check, error),
+	check func(path string) (runner.Check, error),
 ) error {
 	files, err := traceFiles(args)
 	if err != nil {
@@ -198,11 +199,11 @@ func (t *tool) checkTraces(
 	for i, file := range files {
 		report.Bar.Show(file, i, len(files))
 		begin := time.Now()
-		var c verify.Check
+		var c runner.Check
 		var err error
-		ended := verify.Within(ctx, func() { c, err = check(file) })
+		ended := runner.Within(ctx, func() { c, err = check(file) })
 		if !ended {
-			report.Add(verify.Interrupted(ctx, file, engine, command.CommandPath()+" "+file))
+			report.Add(runner.Interrupted(ctx, file, engine, command.CommandPath()+" "+file))
 			break
 		}
 		if err != nil {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 	"github.com/viewstamp/viewstamp/cmd/viewstamp/verify"
+	"github.com/viewstamp/viewstamp/internal/check/runner"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 	"github.com/viewstamp/viewstamp/model/check"
 	"github.com/viewstamp/viewstamp/model/generate"
@@ -66,7 +67,7 @@ func (g *generation) printGoals(asJSON bool) error {
 	if asJSON {
 		report := g.tool.NewReport("trace gen", true)
 		for _, goal := range goals {
-			report.Add(verify.Done("goal/"+goal.cfg+"/"+goal.name, verify.EngineGo, nil,
+			report.Add(runner.Done("goal/"+goal.cfg+"/"+goal.name, runner.EngineGo, nil,
 				fmt.Sprintf("viewstamp trace gen --cfg %s --goal %q --out goals", goal.cfg, goal.name)))
 		}
 		return report.End()
@@ -114,9 +115,9 @@ func goalNames(cfg spec.Cfg) ([]string, error) {
 
 // figures are what was written, and how often each action was taken, each rule was at stake and
 // each goal was reached.
-func (g *generation) figures() verify.Figures {
-	figures := verify.Figures{
-		verify.FigureTraces: float64(g.tracesDone), verify.FigureEvents: float64(g.eventDone),
+func (g *generation) figures() runner.Figures {
+	figures := runner.Figures{
+		runner.FigureTraces: float64(g.tracesDone), runner.FigureEvents: float64(g.eventDone),
 	}
 	for kind, counts := range map[string]map[string]int{
 		"action": g.coverage.Actions, "rule": g.coverage.Rules, "goal": g.coverage.Goals,

@@ -14,6 +14,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 	"github.com/viewstamp/viewstamp/cmd/viewstamp/verify"
+	"github.com/viewstamp/viewstamp/internal/check/runner"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 	"github.com/viewstamp/viewstamp/model/check"
 	"github.com/viewstamp/viewstamp/model/explore"
@@ -81,7 +82,7 @@ func (g *generation) writeWays(ctx context.Context, cfg spec.Cfg, asJSON bool) e
 	g.bar.Clear()
 	g.coverage.Actions, g.coverage.Goals = actions, reached
 	if asJSON {
-		report.Add(verify.Done("gen/"+g.cfg+"-"+g.cover, verify.EngineGo, g.figures(), fmt.Sprintf(
+		report.Add(runner.Done("gen/"+g.cfg+"-"+g.cover, runner.EngineGo, g.figures(), fmt.Sprintf(
 			"viewstamp trace gen --cfg %s --cover goals --seed %d --out %s", g.cfg, g.seed,
 			g.out)))
 		return report.End()

@@ -4,8 +4,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
-	"github.com/viewstamp/viewstamp/cmd/viewstamp/verify"
 	"github.com/viewstamp/viewstamp/internal/check/account"
+	"github.com/viewstamp/viewstamp/internal/check/runner"
 	"github.com/viewstamp/viewstamp/internal/check/states"
 )
 
@@ -29,7 +29,7 @@ func (i *ignoredRules) declare(command *cobra.Command) {
 // apply enters the flags and their counts into a check. It returns the deviation of a verdict, or
 // nil if that deviation is ignored.
 func (i *ignoredRules) apply(
-	v states.Verdict, c *verify.Check, ledger *account.Ledger,
+	v states.Verdict, c *runner.Check, ledger *account.Ledger,
 ) *states.Finding {
 	if i.safetyOnly {
 		c.Reproduce += " --safety-only"

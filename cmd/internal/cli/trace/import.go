@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
-	"github.com/viewstamp/viewstamp/cmd/viewstamp/verify"
+	"github.com/viewstamp/viewstamp/internal/check/runner"
 	"github.com/viewstamp/viewstamp/traces"
 	"github.com/viewstamp/viewstamp/traces/iggysim"
 )
@@ -124,8 +124,8 @@ func (t *tool) importLogs(
 	}
 	if f.asJSON {
 		report := t.NewReport("trace import", true)
-		c := verify.Done("import/"+f.out, verify.EngineGo, verify.Figures{
-			verify.FigureEvents: float64(summary.Events), "lines": float64(summary.Lines),
+		c := runner.Done("import/"+f.out, runner.EngineGo, runner.Figures{
+			runner.FigureEvents: float64(summary.Events), "lines": float64(summary.Lines),
 			"foreign": float64(summary.Foreign), "lost": float64(summary.Missed),
 		}, "viewstamp trace import --from iggy.sim")
 		report.Add(c)

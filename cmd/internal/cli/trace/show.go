@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
-	"github.com/viewstamp/viewstamp/cmd/viewstamp/verify"
+	"github.com/viewstamp/viewstamp/internal/check/runner"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 	"github.com/viewstamp/viewstamp/internal/util/suggest"
 	"github.com/viewstamp/viewstamp/traces"
@@ -123,8 +123,8 @@ func (t *tool) showTrace(ctx context.Context, f showFlags, trace *traces.Trace) 
 		return t.WriteOutput(ctx, f.mermaid, diagram)
 	case f.json:
 		report := t.NewReport("trace show", true)
-		report.Add(verify.Done("show/"+trace.Path, verify.EngineGo, verify.Figures{
-			verify.FigureEvents: float64(len(trace.Events)),
+		report.Add(runner.Done("show/"+trace.Path, runner.EngineGo, runner.Figures{
+			runner.FigureEvents: float64(len(trace.Events)),
 		}, "viewstamp trace show "+trace.Path))
 		return report.End()
 	}

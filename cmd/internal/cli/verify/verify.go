@@ -79,7 +79,7 @@ func run(ctx context.Context, env *cli.Env, report *cli.Report, sizes verify.Siz
 	sections, err := verify.Plan(sizes, verify.FindTLC(ctx))
 	if err != nil {
 		report.Quiet = false
-		report.Add(verify.Errored("spec/manifest", verify.EngineGo, plain, err))
+		report.Add(runner.Errored("spec/manifest", runner.EngineGo, plain, err))
 		return report.End()
 	}
 	again := plain

@@ -12,7 +12,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/viewstamp/viewstamp/traces/scenario"
+	"github.com/viewstamp/viewstamp/internal/sim/scenario"
 )
 
 // A block marked scenario=FILE is the sequence diagram of that file in traces/testdata.

@@ -11,8 +11,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
-	"github.com/viewstamp/viewstamp/internal/check/coremodel"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
+	coremodel "github.com/viewstamp/viewstamp/model/core"
 )
 
 const handlersPage = "reference/handlers.md"

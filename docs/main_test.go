@@ -15,7 +15,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/viewstamp/viewstamp/cmd/tidy/house"
+	"github.com/viewstamp/viewstamp/internal/harness/house"
 )
 
 var update = flag.Bool("update", false, "rewrite the generated reference pages")

@@ -6,7 +6,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 	"github.com/viewstamp/viewstamp/linearizability/internal/edn"
-	"github.com/viewstamp/viewstamp/linearizability/partitionlog"
+	"github.com/viewstamp/viewstamp/linearizability/internal/logcheck"
 )
 
 // kafkaSpecification is a log with gaps in its offsets, whose polls may lag. It has no step
@@ -171,18 +171,18 @@ func (l *kafkaLog) lost(operations []*Operation) longResult {
 }
 
 func (l *kafkaLog) sweep(operations []*Operation, bounds longBounds) longResult {
-	var dense []partitionlog.Operation
+	var dense []logcheck.Operation
 	var line timeline
 	for i, o := range operations {
-		d := partitionlog.Operation{ID: i, Client: i, Call: o.Call, Return: o.Return, Open: o.Open}
+		d := logcheck.Operation{ID: i, Client: i, Call: o.Call, Return: o.Return, Open: o.Open}
 		if records := l.polls[o]; len(records) > 0 {
-			d.Kind, d.Stale, d.Max = partitionlog.Poll, true, len(records)
+			d.Kind, d.Stale, d.Max = logcheck.Poll, true, len(records)
 			d.Offset = l.rank(records[0].offset)
 			for n := range records { // A record's rank serves as its value.
 				d.Records = append(d.Records, uint64(d.Offset)+uint64(n))
 			}
 		} else if s := l.byValue[o.Input.Value]; o.Kind == Send && s != nil {
-			d.Kind, d.Offset = partitionlog.Append, l.rank(s.offset)
+			d.Kind, d.Offset = logcheck.Append, l.rank(s.offset)
 			d.Value = uint64(d.Offset)
 		} else {
 			line.add(o, o.Call) // It shows no record, so it fits anywhere.
@@ -190,18 +190,18 @@ func (l *kafkaLog) sweep(operations []*Operation, bounds longBounds) longResult 
 		}
 		dense = append(dense, d)
 	}
-	report, _ := partitionlog.Sweep(dense, partitionlog.Options{
+	report, _ := logcheck.Sweep(dense, logcheck.Options{
 		Ended: func() bool { return bounds.ended() != StopNone }, SkipWitness: bounds.skipWitness,
 		Name:   func(rank uint64) string { return brief(l.byOffset[l.offsets[rank]].value) },
 		Offset: func(rank int64) int64 { return l.offsets[rank] },
 	})
 	switch report.Verdict {
-	case partitionlog.Undecided:
+	case logcheck.Undecided:
 		return longResult{verdict: Undecided}
-	case partitionlog.Violation:
-		original := func(d partitionlog.Operation) *Operation { return operations[d.ID] }
+	case logcheck.Violation:
+		original := func(d logcheck.Operation) *Operation { return operations[d.ID] }
 		return refuted(lists.Map(report.Witness, original), "%s", report.Reason)
-	case partitionlog.Linearizable:
+	case logcheck.Linearizable:
 	}
 	return longResult{verdict: Linearizable, order: func() []*Operation {
 		return l.order(operations, line)

@@ -5,7 +5,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/viewstamp/viewstamp/impl/datadir"
+	"github.com/viewstamp/viewstamp/internal/storage/datadir"
 )
 
 // A data directory is emptied when its node must join again, and a backup in it would be lost then.

@@ -144,11 +144,11 @@ func TestImporterLinksNoBrokerCheckerOrSimulator(t *testing.T) {
 	const module = "github.com/viewstamp/viewstamp/"
 	// A new dependency must be added here, so that it is a decision.
 	allowed := strings.Fields(`
-		impl/checkpoint impl/clienttable impl/datadir impl/internal/u128 impl/internal/witness
-		impl/replica impl/segment impl/statemachine impl/storage impl/superblock impl/transport
-		impl/storage/overlay impl/vsr impl/wal impl/wire impl/record replicate traces
-		internal/broker/exchange internal/util/buffers internal/util/input internal/util/lazy
-		internal/util/combine internal/util/lists internal/util/wake impl/internal/translate
+		internal/storage/checkpoint internal/runtime/clienttable internal/storage/datadir internal/util/u128 internal/storage/witness
+		internal/runtime/replica internal/storage/segment internal/runtime/statemachine internal/storage internal/storage/superblock internal/runtime/transport
+		internal/storage/overlay impl/vsr internal/storage/wal impl/wire internal/runtime/record replicate traces
+		internal/runtime/exchange internal/util/buffers internal/util/input internal/util/lazy
+		internal/util/combine internal/util/lists internal/util/wake internal/runtime/record
 		github.com/klauspost/compress golang.org/x/text
 		github.com/zeebo/blake3 go.uber.org/multierr golang.org/x/sync golang.org/x/sys`)
 	const format = `{{with .Module}}{{if .Main}}{{$.ImportPath}}{{else}}{{.Path}}{{end}}{{end}}`

@@ -12,12 +12,12 @@ import (
 
 	"go.uber.org/multierr"
 
-	"github.com/viewstamp/viewstamp/impl/storage/overlay"
 	"github.com/viewstamp/viewstamp/impl/wire"
-	"github.com/viewstamp/viewstamp/internal/runtime/engine"
+	"github.com/viewstamp/viewstamp/internal/engine"
 	"github.com/viewstamp/viewstamp/internal/runtime/groups"
 	"github.com/viewstamp/viewstamp/internal/runtime/recovery"
-	"github.com/viewstamp/viewstamp/internal/runtime/statefile"
+	"github.com/viewstamp/viewstamp/internal/storage/overlay"
+	"github.com/viewstamp/viewstamp/internal/storage/statefile"
 )
 
 // Recover writes a backup from what is left after a quorum is lost permanently. Stop the nodes

@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/viewstamp/viewstamp/internal/check/tracemerge"
+	"github.com/viewstamp/viewstamp/internal/judge/tracemerge"
 	"github.com/viewstamp/viewstamp/internal/runtime/tracefile"
 	"github.com/viewstamp/viewstamp/replicate"
 	"github.com/viewstamp/viewstamp/traces"

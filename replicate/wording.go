@@ -5,7 +5,7 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/viewstamp/viewstamp/internal/runtime/engine"
+	"github.com/viewstamp/viewstamp/internal/engine"
 )
 
 const samePeers = "; Config.Peers must list the same nodes in the same order on all nodes"

@@ -12,7 +12,7 @@ EXTENDS CoreState
 
 \* BeginSeal(r): a voter asks the boots that have announced its view again.  It discards the
 \* answers to its earlier questions.  R38.
-\* Go: internal/check/coremodel State.beginSeal; impl/vsr Replica.beginSeal.
+\* Go: model/core State.beginSeal; impl/vsr Replica.beginSeal.
 BeginSeal(r) ==
   LET R == rep[r] IN
   /\ R.status = "view_change" /\ BootOf(r) \in msgs[R.view].boots
@@ -20,7 +20,7 @@ BeginSeal(r) ==
 
 \* ConfirmSeal(r): a voter answers that question.  The answer counts only if the same boot has made
 \* the announcement.  R38.
-\* Go: internal/check/coremodel State.confirmSeal; impl/vsr Replica.confirmSeal.
+\* Go: model/core State.confirmSeal; impl/vsr Replica.confirmSeal.
 ConfirmSeal(r) ==
   /\ rep[r].status = "view_change"
   /\ \E q \in Replicas \ {r} :
@@ -29,7 +29,7 @@ ConfirmSeal(r) ==
        /\ Step(q, [rep[q] EXCEPT !.stayed = @ \cup {r}], msgs)
 
 \* Seal(r): a quorum has answered, and the voter tells the others that they may vote.  R38.
-\* Go: internal/check/coremodel State.seal; impl/vsr Replica.countAnswer.
+\* Go: model/core State.seal; impl/vsr Replica.countAnswer.
 Seal(r) ==
   LET R == rep[r] IN
   /\ r \in R.stayed /\ Cardinality(R.stayed) >= ViewChangeQuorum(R.view)

@@ -13,7 +13,7 @@ Release(r, R, e) ==
 
 \* TakeCheckpoint(r): a replica releases its log up to an executed op.  Only a header shows that
 \* an epoch has ended, so that op is no change of voters.  R17, R30.
-\* Go: internal/check/coremodel State.takeCheckpoint; impl/vsr Replica.onRebased.
+\* Go: model/core State.takeCheckpoint; impl/vsr Replica.onRebased.
 TakeCheckpoint(r) ==
   LET R == rep[r]
       executed == IF Bug("core_serve_checkpoint_ahead_of_commit") THEN R.log
@@ -29,14 +29,14 @@ MayInstall(R, e) ==
      \/ Bug("any_checkpoint")
 
 \* StartTransfer(r): a replica begins to fetch a checkpoint that a peer has had.  R21.
-\* Go: internal/check/coremodel State.startTransfer; impl/vsr Replica.startTransfer.
+\* Go: model/core State.startTransfer; impl/vsr Replica.startTransfer.
 StartTransfer(r) ==
   LET R == rep[r] IN
   /\ R.installing = <<>>
   /\ \E e \in checkpoints : MayInstall(R, e) /\ Step(r, [R EXCEPT !.fetching = e], msgs)
 
 \* AbandonTransfer(r): a replica gives up a fetch, or the snapshot fails verification.  R21.
-\* Go: internal/check/coremodel State.abandonTransfer; impl/vsr Replica.dropTransfer.
+\* Go: model/core State.abandonTransfer; impl/vsr Replica.dropTransfer.
 AbandonTransfer(r) ==
   LET R == rep[r] IN
   /\ R.fetching # <<>> \/ R.installing # <<>>
@@ -44,14 +44,14 @@ AbandonTransfer(r) ==
 
 \* BeginInstall(r): a replica begins to install the fetched checkpoint.  Unlike a fetch, an
 \* install outlasts a change of view.  R21.
-\* Go: internal/check/coremodel State.beginInstall; impl/vsr Replica.advanceTransfer.
+\* Go: model/core State.beginInstall; impl/vsr Replica.advanceTransfer.
 BeginInstall(r) ==
   LET R == rep[r] IN
   /\ R.fetching # <<>> /\ MayInstall(R, R.fetching)
   /\ Step(r, [R EXCEPT !.fetching = <<>>, !.installing = R.fetching], msgs)
 
 \* Install(r): the checkpoint is durable, and replaces the execution of the ops up to it.  R21.
-\* Go: internal/check/coremodel State.install; impl/vsr Replica.finishTransfer.
+\* Go: model/core State.install; impl/vsr Replica.finishTransfer.
 Install(r) ==
   LET R == rep[r]
       op == Len(R.installing)

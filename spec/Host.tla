@@ -93,7 +93,7 @@ Damage ==
                    recorded, untrusted>>
 
 \* Create: the group is created.  After damage it writes its first state record.
-\* Go: internal/models/host create; impl/replica Storage.recordEmpty.
+\* Go: internal/models/host create; internal/runtime/replica Storage.recordEmpty.
 Create ==
     /\ role = "absent" /\ role' = "backup"
     /\ recorded' = (damaged /\ ~Bug("no_state_after_damage"))
@@ -101,7 +101,7 @@ Create ==
                    record_head, damaged, untrusted>>
 
 \* Restart: a boot distrusts a group that has no state record behind the damage.
-\* Go: internal/models/host restart; impl/wal Report.InDoubt.
+\* Go: internal/models/host restart; internal/storage/wal Report.InDoubt.
 Restart ==
     /\ role = "backup" /\ fill' = 0
     /\ untrusted' = (damaged /\ ~recorded)
@@ -178,7 +178,7 @@ BeginAppend ==
     /\ UNCHANGED <<logVars, commit, base, released, stored, recordVars>>
 
 \* StoreFill: the write finds space.  An append thereby enters the log.
-\* Go: internal/models/host storeFill; impl/replica Host.crowdsOut.
+\* Go: internal/models/host storeFill; internal/runtime/replica Host.crowdsOut.
 StoreFill ==
     /\ fill > 0 /\ HasSpace(fill) /\ stored' = stored \cup {fill} /\ fill' = 0
     /\ head' = Max(head, fill)

@@ -20,7 +20,7 @@ Normal == view = log_view /\ ~log_lost
 \* AppendPrepare: the next op of the view, made as primary or taken as backup.  VRR
 \* 4.1 steps 2 and 4.  A body stored before, outside this log, is no reason for a
 \* prepare_ok: this record is (R3).
-\* Go: model/journal journal.appendPrepare; impl/vsr Replica.onPrepare.
+\* Go: internal/models/journal journal.appendPrepare; impl/vsr Replica.onPrepare.
 AppendPrepare ==
   /\ Run /\ Room /\ Normal
   /\ Len(headers) < MaxOp
@@ -34,7 +34,7 @@ AppendPrepare ==
   /\ Speak
 
 \* RepairPrepare(op): a hollow or faulty op gets its body from a peer (R9).
-\* Go: model/journal journal.repairPrepare; impl/vsr Replica.onRepairPrepare.
+\* Go: internal/models/journal journal.repairPrepare; impl/vsr Replica.onRepairPrepare.
 RepairPrepare(op) ==
   /\ Run /\ Room /\ Normal
   /\ op \in snapshot_cache+1..Len(headers) /\ op <= Len(history[log_view])
@@ -47,7 +47,7 @@ RepairPrepare(op) ==
   /\ Speak
 
 \* AppendOther: another group of the node has something to write.
-\* Go: model/journal journal.appendOther.
+\* Go: internal/models/journal journal.appendOther.
 AppendOther ==
   /\ OtherGroups
   /\ Run
@@ -57,7 +57,7 @@ AppendOther ==
   /\ Speak
 
 \* EnterView: a view change begins; a vote for it may leave once it is durable (R1).
-\* VRR 4.2 step 1.  Go: model/journal journal.enterView; impl/vsr Replica.startViewChange.
+\* VRR 4.2 step 1.  Go: internal/models/journal journal.enterView; impl/vsr Replica.startViewChange.
 EnterView ==
   /\ Run
   /\ view < MaxView
@@ -69,7 +69,7 @@ EnterView ==
 \* Adopt(v, log): a StartView, or the merge of a new primary.  VRR 4.2 steps 3 and 5.
 \* One of the view whose log the replica has is adopted only in answer to its probe,
 \* and can but extend that log (R4, R7).  Adoption ends doubt (R15).
-\* Go: model/journal journal.adopt; impl/vsr Replica.adopt.
+\* Go: internal/models/journal journal.adopt; impl/vsr Replica.adopt.
 Adopt(v, log) ==
   /\ Run /\ Room
   /\ v >= view
@@ -91,7 +91,7 @@ Adopt(v, log) ==
 \* WAL and superblock.
 
 \* WriteBatch: the queue becomes a batch in the page cache.
-\* Go: model/journal journal.writeBatch; impl/wal Log.Append.
+\* Go: internal/models/journal journal.writeBatch; internal/storage/wal Log.Append.
 WriteBatch ==
   /\ Run
   /\ CanWrite
@@ -106,7 +106,7 @@ WriteBatch ==
 
 \* SyncWAL: one sync makes everything written so far durable (group commit).  A state record that
 \* still waits in the queue is not covered.
-\* Go: model/journal journal.syncWAL; impl/wal Log.Sync.
+\* Go: internal/models/journal journal.syncWAL; internal/storage/wal Log.Sync.
 SyncWAL ==
   /\ Run
   /\ synced < written
@@ -120,7 +120,7 @@ SyncWAL ==
 
 \* WriteSuperblock: temporary file, fsync and rename.  R2: only after the state record
 \* of log_view is synced.  A file overwritten in place (mutant) is broken meanwhile.
-\* Go: model/journal journal.writeSuperblock.
+\* Go: internal/models/journal journal.writeSuperblock.
 WriteSuperblock ==
   /\ Run
   /\ superblock_next = NoSuperblock
@@ -143,7 +143,7 @@ WriteSuperblock ==
   /\ Speak
 
 \* MirrorSuperblock: with copies, the second file too (R16).
-\* Go: model/journal journal.mirrorSuperblock.
+\* Go: internal/models/journal journal.mirrorSuperblock.
 MirrorSuperblock ==
   /\ Run
   /\ Mirror /\ superblock_next # NoSuperblock /\ superblock_cache[2] # superblock_next
@@ -153,7 +153,7 @@ MirrorSuperblock ==
   /\ Speak
 
 \* SyncSuperblock: the directory's fsync.  The update is complete and known durable.
-\* Go: model/journal journal.syncSuperblock; impl/vsr Replica.onSuperblockStored.
+\* Go: internal/models/journal journal.syncSuperblock; impl/vsr Replica.onSuperblockStored.
 SyncSuperblock ==
   /\ Run
   /\ superblock_next # NoSuperblock
@@ -172,7 +172,7 @@ SyncSuperblock ==
 
 \* TakeSnapshot(op): the state machine's state at op, which is committed.  It covers
 \* synced ops of a log whose log view is durable, else a crash could bring back
-\* another log below it.  Go: model/journal journal.takeSnapshot.
+\* another log below it.  Go: internal/models/journal journal.takeSnapshot.
 TakeSnapshot(op) ==
   /\ Checkpoints
   /\ Run /\ Normal
@@ -189,7 +189,7 @@ TakeSnapshot(op) ==
   /\ Speak
 
 \* SyncSnapshot: it is durable.  The superblock may name it from here: the pairing.
-\* Go: model/journal journal.syncSnapshot.
+\* Go: internal/models/journal journal.syncSnapshot.
 SyncSnapshot ==
   /\ Run
   /\ snapshot_cache # snapshot_disk
@@ -202,7 +202,7 @@ SyncSnapshot ==
 Paired == IF Bug("release_before_pairing") THEN snapshot_disk ELSE superblock.checkpoint
 
 \* RepeatState: the newest state record must stay, so it is written again, above the
-\* new checkpoint, before its batch goes.  Go: model/journal journal.repeatState.
+\* new checkpoint, before its batch goes.  Go: internal/models/journal journal.repeatState.
 RepeatState ==
   /\ Checkpoints
   /\ Run /\ Room
@@ -216,7 +216,7 @@ RepeatState ==
 \* Release(to): the batches below sequence to go; the bodies in them are stored no
 \* more (R3).  By a synced log only: a crash may bring back the one before.  What
 \* goes, as far as it is of this log, the checkpoint covers.
-\* Go: model/journal journal.release.
+\* Go: internal/models/journal journal.release.
 Release(to) ==
   /\ Checkpoints
   /\ Run

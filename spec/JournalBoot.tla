@@ -30,7 +30,7 @@ Crash ==
 \* Kill(left): SIGKILL.  The OS keeps what it has.  A write under way may be cut
 \* short: left says what it leaves in its slot, "nothing", a "torn" batch or, with
 \* an index at both ends, one that is torn and "legible".
-\* Go: model/journal journal.kill; impl/storage/memdisk Disk.Kill.
+\* Go: internal/models/journal journal.kill; internal/storage/memdisk Disk.Kill.
 Kill(left) ==
   /\ Crash
   /\ IF left = "nothing" THEN UNCHANGED wal_cache
@@ -44,7 +44,7 @@ Kill(left) ==
 \* legible index or not; any of the changed superblock files, and the new snapshot,
 \* may have reached the disk.  What is not synced is kept by nobody's promise: of
 \* "replicated", only what is synced stays owed.
-\* Go: model/journal journal.powerLoss; impl/storage/memdisk Disk.PowerLoss.
+\* Go: internal/models/journal journal.powerLoss; internal/storage/memdisk Disk.PowerLoss.
 Fates == {"kept", "lost", "torn"}
 PowerLoss(fate, legible, files, snapshot) ==
   /\ Crash
@@ -72,7 +72,7 @@ Idle ==
                  batchVars, promiseVars, ghostVars, crashes>>
 
 \* Rot(p): the batch in slot p becomes unreadable.  Corruption spares one of its two indexes.
-\* Go: model/journal journal.rot; impl/storage/memdisk Disk.Rot.
+\* Go: internal/models/journal journal.rot; internal/storage/memdisk Disk.Rot.
 Rot(p) ==
   /\ Idle
   /\ rots < MaxRot
@@ -85,7 +85,7 @@ Rot(p) ==
 \* Misdirect(p, q): the write of the batch in slot p went to slot q, and has not been read since.
 \* Slot p shows what it held before, which no boot reads as the batch that belongs there; q shows
 \* the batch, unless a younger one has been written.
-\* Go: model/journal journal.misdirect.
+\* Go: internal/models/journal journal.misdirect.
 Younger(a, b) == a.boot > b.boot \/ (a.boot = b.boot /\ a.sequence > b.sequence)
 Misdirect(p, q) ==
   /\ Misdirects /\ p # q
@@ -101,7 +101,7 @@ Misdirect(p, q) ==
 
 \* Erase(s): the batches from s on vanish, as when the newest file is deleted or zeroed.  What
 \* remains is a log with a clean end.
-\* Go: model/journal journal.erase.
+\* Go: internal/models/journal journal.erase.
 Erase(s) ==
   /\ Erases /\ s \in wal_base..synced
   /\ Idle
@@ -112,7 +112,7 @@ Erase(s) ==
   /\ UNCHANGED <<superblock_disk, superblock_cache, snapshotVars, damages>>
 
 \* DamageSuperblock(k): superblock file k becomes unreadable.
-\* Go: model/journal journal.damageSuperblock; impl/storage/memdisk Disk.Rot.
+\* Go: internal/models/journal journal.damageSuperblock; internal/storage/memdisk Disk.Rot.
 DamageSuperblock(k) ==
   /\ Idle
   /\ damages < MaxDamage
@@ -123,7 +123,7 @@ DamageSuperblock(k) ==
   /\ UNCHANGED <<wal_disk, wal_cache, snapshotVars, rots>>
 
 \* DamageSnapshot: the snapshot is unreadable, so there is none.
-\* Go: model/journal journal.damageSnapshot; impl/storage/memdisk Disk.Rot.
+\* Go: internal/models/journal journal.damageSnapshot; internal/storage/memdisk Disk.Rot.
 DamageSnapshot ==
   /\ Idle
   /\ damages < MaxDamage
@@ -137,7 +137,7 @@ DamageSnapshot ==
 
 \* R16: the superblock has three outcomes.  Of alternating files a damaged one may
 \* have been the newer; of copies the valid one has all that was ever completed, if
-\* each boot makes the two equal.  Go: model/journal journal.openSuperblock.
+\* each boot makes the two equal.  Go: internal/models/journal journal.openSuperblock.
 Outcome ==
   LET valid   == { k \in 1..2 : superblock_cache[k].whole /\ superblock_cache[k].sequence > 0 }
       damaged == \E k \in 1..2 : ~superblock_cache[k].whole
@@ -163,7 +163,7 @@ Resumes(k) ==
                                    /\ \A s \in k+1..j : Chained(s)
 \* Scan(s, used, rot): the batches that boot reads from s on, where they end, whether
 \* rot was found, and whether the end is a torn batch that nobody can read.
-\* Go: model/journal journal.scan; impl/wal Open.
+\* Go: internal/models/journal journal.scan; internal/storage/wal Open.
 RECURSIVE Scan(_, _, _)
 Scan(s, used, rot) ==
   IF s <= Top /\ Valid(s) /\ (s = wal_base \/ Chained(s)) THEN Scan(s + 1, used \cup {s}, rot)
@@ -215,7 +215,7 @@ Replay(s, i, a, scan) ==
 \* view is the WAL's; where the superblock is ahead, which only rot can bring about,
 \* the log is lost (R2).  What was read may be in the page cache only and is flushed
 \* before the replica speaks; a state record over the cut makes the doubt durable.
-\* Go: model/journal journal.boot; impl/wal Open; impl/vsr New.
+\* Go: internal/models/journal journal.boot; internal/storage/wal Open; impl/vsr New.
 Boot ==
   /\ status = "down"
   /\ LET found == Outcome

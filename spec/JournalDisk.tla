@@ -158,13 +158,13 @@ Fits(p, s) ==
 \* A batch: its sequence, the boot that wrote it, the boot of the batch before (the
 \* chain), synced_through, its records.  whole: it verifies.  legible: its index
 \* does, at either end (Twin), which says what the batch held.
-\* Go: model/journal JournalBatch.
+\* Go: internal/models/journal JournalBatch.
 NoBatch == [sequence |-> 0, boot |-> 0, parent_boot |-> 0, synced_through |-> 0,
             records |-> <<>>, whole |-> TRUE, legible |-> TRUE]
 Broken(batch, legible) == [batch EXCEPT !.whole = FALSE, !.legible = legible]
 Slot(sequence) == ((sequence - 1) % Slots) + 1
 
-\* Go: model/journal JournalSuperblock; impl/vsr Superblock.
+\* Go: internal/models/journal JournalSuperblock; impl/vsr Superblock.
 NoSuperblock == [sequence |-> 0, view |-> 0, log_view |-> 0, checkpoint |-> 0, whole |-> TRUE]
 DamagedSuperblock == [NoSuperblock EXCEPT !.whole = FALSE]
 
@@ -173,7 +173,7 @@ PrepareRecord(entry, v) == [kind |-> "prepare", entry |-> entry, log_view |-> v]
 OtherRecord == [kind |-> "other"]
 \* R2: a state record (adoption, boot, before a release) says all that the headers
 \* before it said: log_view, the headers above the checkpoint, is the log in doubt.
-\* A mutant stores the headers of the hollow ops only.  Go: model/journal journal.stateRecord.
+\* A mutant stores the headers of the hollow ops only.  Go: internal/models/journal journal.stateRecord.
 StateRecord(v, log, from, doubt, hollow) ==
   [kind |-> "state", log_view |-> v, from |-> from, head |-> Len(log), in_doubt |-> doubt,
    hollow |-> hollow,
@@ -209,7 +209,7 @@ Acknowledged ==
 \* Speak ends every step of a running replica: in the state after it, the replica
 \* votes and acknowledges whatever it may.  A prepare_ok of a log view below the one
 \* that it has since voted for binds no more: the vote has replaced it.
-\* Go: model/journal journal.speak; impl/vsr withholds these messages itself (R1).
+\* Go: internal/models/journal journal.speak; impl/vsr withholds these messages itself (R1).
 Speak ==
   LET new == { <<e, log_view'>> : e \in Acknowledged' }
       add(S) == { x \in S : x[2] >= sent_log_view' /\ \A y \in new : y[1] # x[1] } \cup new

@@ -86,7 +86,7 @@ Slot(s) == ((s - 1) % Slots) + 1
 Cell(s) == wal[Slot(s)]
 Free    == Slots + base - written - 1
 
-\* Go: model/journal JournalGroupsBatch.
+\* Go: internal/models/journal JournalGroupsBatch.
 StateRecord(g) == [group |-> g, log_view |-> log_view[g], head |-> head[g],
                    in_doubt |-> in_doubt[g]]
 Write(bodies, states) ==
@@ -128,7 +128,7 @@ CanSpeak(g) == /\ status = "running" /\ StateSynced(g)
 Stored(g) == IF ~CanSpeak(g) THEN {}
              ELSE { op \in 1..head[g] : HasBody(g, op, base, synced) }
 \* Speak ends every step of a running node, more being what a mutant acknowledges.
-\* Go: model/journal journalGroups.speak.
+\* Go: internal/models/journal journalGroups.speak.
 Speak(more) ==
   /\ prepare_oks' = [g \in Group |-> prepare_oks[g] \cup Stored(g)' \cup more[g]]
   /\ sent_log_view' = [g \in Group |-> IF CanSpeak(g)' /\ log_view'[g] > sent_log_view[g]
@@ -140,7 +140,7 @@ Nothing == [g \in Group |-> {}]
 Run == status = "running" /\ crashes < MaxCrash /\ UNCHANGED <<status, crashes, rots>>
 
 \* AppendPrepare(g): the next op of g, as primary or as backup.  VRR 4.1 steps 2 and 4.
-\* Go: model/journal journalGroups.appendPrepare.
+\* Go: internal/models/journal journalGroups.appendPrepare.
 AppendPrepare(g) ==
   /\ Run /\ ~unsaid /\ ~Lost(g) /\ ~in_doubt[g]
   /\ head[g] < MaxOp
@@ -153,7 +153,7 @@ AppendPrepare(g) ==
 
 \* Adopt(g): a StartView, or the merge of a new primary.  VRR 4.2 steps 3 and 5.  It
 \* ends doubt (R15), and needs a slot while the other groups have filled the ring.
-\* Go: model/journal journalGroups.adopt.
+\* Go: internal/models/journal journalGroups.adopt.
 Adopt(g) ==
   /\ Run /\ ~unsaid /\ Free > Least
   /\ LET view == Max({log_view[g], superblock[g].log_view}) + 1
@@ -167,7 +167,7 @@ Adopt(g) ==
 
 \* SayStates: if a boot changed any state, one batch records the recovered state of all groups,
 \* including which logs are untrusted, before any group sends a message.  A new WAL begins with it.
-\* Go: model/journal journalGroups.sayStates.
+\* Go: internal/models/journal journalGroups.sayStates.
 SayStates ==
   /\ Run /\ unsaid
   /\ Free > Least
@@ -177,7 +177,7 @@ SayStates ==
   /\ Speak(Nothing)
 
 \* Sync: one sync makes the writes of all groups durable (group commit).
-\* Go: model/journal journalGroups.sync; impl/wal Log.Sync.
+\* Go: internal/models/journal journalGroups.sync; internal/storage/wal Log.Sync.
 Sync ==
   /\ Run /\ synced < written
   /\ synced' = written
@@ -186,7 +186,7 @@ Sync ==
   /\ Speak(Nothing)
 
 \* WriteSuperblock: the state of every group, of each what its synced WAL says (R2).
-\* Go: model/journal journalGroups.writeSuperblock.
+\* Go: internal/models/journal journalGroups.writeSuperblock.
 WriteSuperblock ==
   /\ Run
   /\ LET view(g) == IF StateSynced(g) \/ Bug("superblock_before_other_sync")
@@ -205,7 +205,7 @@ WriteSuperblock ==
 \* Checkpoint and release: R17.
 
 \* TakeSnapshot(g, op): g's state machine at op, which covers synced ops only.
-\* Go: model/journal journalGroups.takeSnapshot.
+\* Go: internal/models/journal journalGroups.takeSnapshot.
 TakeSnapshot(g, op) ==
   /\ Run /\ CanSpeak(g)
   /\ op \in snapshot[g]+1..head[g]
@@ -217,7 +217,7 @@ TakeSnapshot(g, op) ==
 \* Release: the oldest batch goes when nothing in it, of any group, is needed.  What
 \* cannot be read goes too: it calls for the doubt of a group only while no state record
 \* of the group lies behind it, and each group has one from the first batch on.
-\* Go: model/journal journalGroups.release.
+\* Go: internal/models/journal journalGroups.release.
 Release ==
   /\ Run /\ base <= synced
   /\ LET last == IF Bug("release_unsynced_copy") THEN written ELSE synced
@@ -238,7 +238,7 @@ Release ==
 \* Move: what is needed of the oldest batch is written again, into the slot that is kept
 \* for this, so that the batches behind it can go.  A state record says what is now.  The
 \* first batch after a boot that has news is of all groups.
-\* Go: model/journal journalGroups.move.
+\* Go: internal/models/journal journalGroups.move.
 Move ==
   /\ Run /\ base <= synced
   /\ Free = Least \/ (Free = 1 /\ unsaid)
@@ -256,7 +256,7 @@ Move ==
 
 \* Crash(keep, torn): the batches up to keep are on the disk; the next is there in part.
 \* The slot of one that is lost shows what was there before.
-\* Go: model/journal journalGroups.crash; impl/storage/memdisk Disk.PowerLoss, Disk.Kill.
+\* Go: internal/models/journal journalGroups.crash; internal/storage/memdisk Disk.PowerLoss, Disk.Kill.
 Crash(keep, torn) ==
   /\ status = "running" /\ crashes < MaxCrash
   /\ keep \in synced..written /\ (torn => keep < written)
@@ -273,7 +273,7 @@ Crash(keep, torn) ==
 
 \* Rot(s): a batch that is not released becomes unreadable, and with it the names of the
 \* groups that it was of.
-\* Go: model/journal journalGroups.rot; impl/storage/memdisk Disk.Rot.
+\* Go: internal/models/journal journalGroups.rot; internal/storage/memdisk Disk.Rot.
 Rot(s) ==
   /\ status = "down" /\ rots < MaxRot
   /\ s >= base /\ Cell(s).sequence = s /\ Cell(s).whole
@@ -296,7 +296,7 @@ Unreadable == { s \in base..Top : Cell(s).sequence = s /\ ~Cell(s).whole }
 \* be read may have been of any group, so all are in doubt (R15) but those whose state
 \* record lies behind it, as that says all that was said before.  What lies behind the end
 \* is no part of the log again: the chain has the number of the boot (R14).
-\* Go: model/journal journalGroups.boot; impl/wal Open.
+\* Go: internal/models/journal journalGroups.boot; internal/storage/wal Open.
 Boot ==
   /\ status = "down"
   /\ LET last == End - 1

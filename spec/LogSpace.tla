@@ -189,8 +189,8 @@ StateFits(g) ==
 \* What becomes of files when the log is looked at: the oldest go, or what keeps the oldest is
 \* moved; the groups that keep it then are asked.  A look needs no step of its own: nothing is
 \* appended before it, and what the groups do meanwhile they might have done before.
-\* Go: model/logspace looked; impl/replica Storage.releaseLog, moveOldest;
-\*     impl/wal Log.Release, Log.Move.
+\* Go: internal/models/logspace looked; internal/runtime/replica Storage.releaseLog, moveOldest;
+\*     internal/storage/wal Log.Release, Log.Move.
 \* Inside ENABLED, TLC evaluates an argument again at each use, and a recursion multiplies that
 \* cost. Each argument is therefore bound to a value first, and Looked is a set of one result.
 RECURSIVE Looked(_, _, _)
@@ -227,7 +227,7 @@ Init ==
 
 \* Prepare(g): a request becomes the next op of g.  A full node takes none, but some may have
 \* waited.  The op is appended; if there is no room, or older records are held, it is held.
-\* Go: model/logspace prepare; impl/replica Storage.storePrepares, Storage.appendLog, Host.full.
+\* Go: internal/models/logspace prepare; internal/runtime/replica Storage.storePrepares, Storage.appendLog, Host.full.
 Waited(g) == /\ head[g] < base[g] + Half + Queue
              /\ Held => head[g] < stored[g] + Queue
 Prepare(g) ==
@@ -240,7 +240,7 @@ Prepare(g) ==
        ELSE stored' = stored /\ Refuses
 
 \* StoreHeld(g): an op that waited for free space is stored.
-\* Go: model/logspace storeHeld; impl/replica walQueue.take.
+\* Go: internal/models/logspace storeHeld; internal/runtime/replica walQueue.take.
 StoreHeld(g) ==
     /\ stored[g] < head[g] /\ OpFits
     /\ stored' = [stored EXCEPT ![g] = @ + 1]
@@ -249,7 +249,7 @@ StoreHeld(g) ==
 
 \* Refuse: what is held is tried again in time, and refused: what the log asked for counted at
 \* one tick.
-\* Go: model/logspace refuse; impl/replica walQueue.tick, Storage.appendLog.
+\* Go: internal/models/logspace refuse; internal/runtime/replica walQueue.tick, Storage.appendLog.
 Refuse ==
     /\ \E g \in Group : \/ stored[g] < head[g] /\ ~OpFits
                         \/ owes[g] /\ ~StateFits(g)
@@ -260,7 +260,7 @@ Refuse ==
 
 \* Execute(g): g executes its next op, and begins a checkpoint if one is due.  The removal
 \* of group 2 ends what that has under way, and has the log looked at.
-\* Go: model/logspace execute; impl/replica Host.executed, Storage.Forget.
+\* Go: internal/models/logspace execute; internal/runtime/replica Host.executed, Storage.Forget.
 Due(g, k) == running[g] = 0 /\ ~waits[g] /\ k >= base[g] + Every
 Execute(g) ==
     /\ Serves(g) /\ commit[g] < stored[g] /\ commit[g] < Commits(g)
@@ -280,7 +280,7 @@ Execute(g) ==
 
 \* Tick(g): time passes at the host of g, and no checkpoint is in progress.  It begins one that
 \* is due, or what the log asks for, and forgets that it was asked.
-\* Go: model/logspace tick; impl/replica Host.tickCheckpoints; impl/vsr RepeatState.
+\* Go: internal/models/logspace tick; internal/runtime/replica Host.tickCheckpoints; impl/vsr RepeatState.
 DueAtTick(g) == Due(g, commit[g]) /\ ~Bug("due_only_when_executed")
 Repeats(g) == "state" \in asked[g] /\ commit[g] = base[g] /\ ~Bug("state_not_repeated")
 Tick(g) ==
@@ -293,7 +293,7 @@ Tick(g) ==
                    bootVars>>
 
 \* EndCheckpoint(g): the superblock names the checkpoint.  A state record above it is due.
-\* Go: model/logspace endCheckpoint; impl/replica Host.onCheckpoint.
+\* Go: internal/models/logspace endCheckpoint; internal/runtime/replica Host.onCheckpoint.
 EndCheckpoint(g) ==
     /\ running[g] > 0
     /\ base' = [base EXCEPT ![g] = running[g]]
@@ -307,7 +307,7 @@ EndCheckpoint(g) ==
 
 \* FailCheckpoint(g): a checkpoint fails because the disk is full.  None is tried for a while,
 \* unless the log asks.
-\* Go: model/logspace failCheckpoint; impl/replica Host.onCheckpoint.
+\* Go: internal/models/logspace failCheckpoint; internal/runtime/replica Host.onCheckpoint.
 FailCheckpoint(g) ==
     /\ running[g] > 0 /\ fails < MaxFail
     /\ fails' = fails + 1
@@ -317,7 +317,7 @@ FailCheckpoint(g) ==
                    bootVars>>
 
 \* EndWait(g): that while is over.
-\* Go: model/logspace endWait; impl/replica Host.tickCheckpoints.
+\* Go: internal/models/logspace endWait; internal/runtime/replica Host.tickCheckpoints.
 EndWait(g) ==
     /\ waits[g] /\ ~Bug("wait_counts_ops")
     /\ waits' = [waits EXCEPT ![g] = FALSE]
@@ -326,7 +326,7 @@ EndWait(g) ==
 
 \* WriteState(g): the state record of g is appended, where no op may go, too.  From now on
 \* the log may go up to the checkpoint.
-\* Go: model/logspace writeState; impl/replica Host.storeState, Storage.release.
+\* Go: internal/models/logspace writeState; internal/runtime/replica Host.storeState, Storage.release.
 WriteState(g) ==
     /\ Hosted(g) /\ owes[g] /\ StateFits(g)
     /\ booting' = (booting /\ g # Keeper)
@@ -336,7 +336,7 @@ WriteState(g) ==
     /\ LookAt(Put(files, State(g)), [Known EXCEPT !.released[g] = base[g]])
 
 \* Boot: the node begins again at its checkpoints, with what its log has.
-\* Go: model/logspace boot; impl/replica Open, NewHost; impl/broker Broker.reconcile.
+\* Go: internal/models/logspace boot; internal/runtime/replica Open, NewHost; internal/broker Broker.reconcile.
 Boot ==
     /\ boots < MaxBoot /\ boots' = boots + 1 /\ booting' = TRUE
     /\ head' = stored /\ commit' = base /\ owes' = [owes EXCEPT ![Keeper] = TRUE]

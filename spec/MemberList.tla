@@ -214,27 +214,27 @@ Commit(d, list) ==
     /\ UNCHANGED <<current, founded, diskVars, source, named, known, claimed, groupVars>>
 
 \* Add: the next node number becomes a learner.
-\* Go: internal/models/memberlist change; internal/runtime/members List.Add.
+\* Go: internal/models/memberlist change; internal/members List.Add.
 Add(d) ==
     LET n == Cardinality(Newest.members)
     IN /\ n \in Nodes /\ \A v \in 0..newest[current] : n \notin lists[current][v].members
        /\ Commit(d, [Newest EXCEPT !.members = @ \cup {n}])
 
 \* Promote: a learner that has caught up becomes a voter.
-\* Go: internal/models/memberlist change; internal/runtime/members List.Promote.
+\* Go: internal/models/memberlist change; internal/members List.Promote.
 Promote(d, n) ==
     /\ Newest.old = {} /\ n \in Newest.members \ Newest.voters
     /\ (AtAddress(d) /\ n \in Answering(d) /\ HoldsNewest(at[n])) \/ Bug("promotes_absent_node")
     /\ Commit(d, [Newest EXCEPT !.old = Newest.voters, !.voters = @ \cup {n}])
 
 \* Remove: a voter begins to leave.
-\* Go: internal/models/memberlist change; internal/runtime/members List.Remove.
+\* Go: internal/models/memberlist change; internal/members List.Remove.
 Remove(d, n) ==
     /\ Newest.old = {} /\ n \in Newest.voters /\ Newest.voters # {n}
     /\ Commit(d, [Newest EXCEPT !.old = Newest.voters, !.voters = @ \ {n}])
 
 \* Retire: the earlier epoch is dropped, with the nodes that only it needed.
-\* Go: internal/models/memberlist change; internal/runtime/members List.Retire.
+\* Go: internal/models/memberlist change; internal/members List.Retire.
 Retire(d) ==
     /\ Newest.old # {}
     /\ \/ Cardinality({ n \in Newest.voters : at[n] # 0 /\ HoldsNewest(at[n]) })

@@ -49,7 +49,7 @@ Init ==
 
 \* Read: an operator reads the list, and asks to remove machine m if it is a member, or else to
 \* add it.
-\* Go: internal/models/memberrequests read; internal/runtime/members Request.Begin.
+\* Go: internal/models/memberrequests read; internal/members Request.Begin.
 Read(o, m) ==
     LET n == IF Has(Present, m) THEN CHOOSE k \in Numbers : Present[k].machine = m ELSE 0
     IN /\ command[o] = Idle /\ UNCHANGED <<lists, version>>
@@ -74,7 +74,7 @@ Apply(o) ==
 
 \* Receive: a request arrives at a node that remembers the successor of the seen version (r = 1) or
 \* does not (r = 0). Any other answer than "outdated" ends the command, or is lost.
-\* Go: internal/models/memberrequests receive; internal/runtime/members Request.Decide.
+\* Go: internal/models/memberrequests receive; internal/members Request.Decide.
 Receive(o, r) ==
     LET c == command[o]
     IN /\ c # Idle
@@ -85,7 +85,7 @@ Receive(o, r) ==
                /\ UNCHANGED <<lists, version>>
 
 \* Rebase: the sender gets the answer "outdated" with a later list, and names that version.
-\* Go: internal/models/memberrequests step; internal/runtime/members Request.Begin.
+\* Go: internal/models/memberrequests step; internal/members Request.Begin.
 Rebase(o) ==
     LET c == command[o]
     IN /\ c.outdated /\ UNCHANGED <<lists, version>>

@@ -78,7 +78,7 @@ Init == /\ status = [r \in Replicas |-> "normal"]
 
 \* ReceiveRequest(p, q): primary p logs a request and sends Prepare.  VRR 4.1, steps 2
 \* and 3.  The table keeps p from logging a repeated request.  Requests first arrive in
-\* the order of their numbers, which are only names.  Go: model/paper receiveRequest.
+\* the order of their numbers, which are only names.  Go: internal/models/paper receiveRequest.
 ReceiveRequest(p, q) ==
   /\ Leads(p) /\ Len(log[p]) < MaxRequest
   /\ q \notin table[p] \/ Bug("no_client_table")
@@ -89,7 +89,7 @@ ReceiveRequest(p, q) ==
   /\ UNCHANGED <<status, view, last_normal, commit, answers, crashes>>
 
 \* ReceivePrepare(r, op): backup r logs the ops up to op and sends PrepareOK.  VRR 4.1,
-\* step 4.  Go: model/paper receivePrepare.
+\* step 4.  Go: internal/models/paper receivePrepare.
 ReceivePrepare(r, op) ==
   /\ Follows(r) \/ (Bug("prepare_in_view_change") /\ status[r] = "view_change")
   /\ \E m \in Sent("Prepare", last_normal[r]) :
@@ -101,7 +101,7 @@ ReceivePrepare(r, op) ==
 
 \* Commit(p, op): primary p commits the ops up to op, which a quorum has logged in this
 \* view.  VRR 4.1, steps 5 and 6.  It executes them and replies to their clients.
-\* Go: model/paper commitUpTo.
+\* Go: internal/models/paper commitUpTo.
 Commit(p, op) ==
   LET holders == {p} \cup Senders({m \in Sent("PrepareOK", view[p]) : Len(m.log) >= op})
   IN /\ Leads(p) /\ op > commit[p] /\ op <= Len(log[p])
@@ -112,7 +112,7 @@ Commit(p, op) ==
 
 \* ReceiveCommit(r, op): backup r executes the ops up to op.  VRR 4.1, step 7.  Backups
 \* learn of commits only in this step, so no other message needs a commit number.
-\* Go: model/paper receiveCommit.
+\* Go: internal/models/paper receiveCommit.
 ReceiveCommit(r, op) ==
   /\ Follows(r) /\ op > commit[r] /\ op <= Len(log[r])
   /\ \E m \in Sent("Commit", view[r]) : Len(m.log) = op
@@ -136,7 +136,7 @@ Adopt(r, v, l) ==
   /\ UNCHANGED <<commit, crashes>>
 
 \* StartViewChange(r, v): r leaves its view for view v.  VRR 4.2, step 1.  Its timer has
-\* fired, or it has heard of that view.  Go: model/paper startViewChange.
+\* fired, or it has heard of that view.  Go: internal/models/paper startViewChange.
 StartViewChange(r, v) ==
   /\ status[r] # "recovering" \/ Bug("recovering_votes")
   /\ v = view[r] + 1 \/ (v > view[r] /\ Sent("StartViewChange", v) # {})
@@ -150,7 +150,7 @@ Vote(r) == [kind |-> "DoViewChange", from |-> r, view |-> view[r], log |-> log[r
 
 \* DoViewChange(r): r sends its log to the new primary, once a quorum has left the old
 \* view.  VRR 4.2, step 2.  This vote is a promise to take no part in earlier views.
-\* Go: model/paper doViewChange.
+\* Go: internal/models/paper doViewChange.
 DoViewChange(r) ==
   /\ status[r] = "view_change" /\ Primary(view[r]) # r /\ Vote(r) \notin sent
   /\ Cardinality(Senders(Sent("StartViewChange", view[r]))) >= Quorum
@@ -164,7 +164,7 @@ AtLeast(a, b) == \/ a.last_normal > b.last_normal
 
 \* StartView(p, voters): the new primary p starts its view with the best log of the
 \* voters.  VRR 4.2, steps 3 and 4.  Any quorum or larger set will do, with or without p.
-\* Go: model/paper startView.
+\* Go: internal/models/paper startView.
 StartView(p, voters) ==
   LET votes == {m \in Sent("DoViewChange", view[p]) \cup {Vote(p)} : m.from \in voters}
   IN /\ status[p] = "view_change" /\ Primary(view[p]) = p
@@ -179,7 +179,7 @@ Behind(r, v) == /\ Primary(v) # r /\ status[r] # "recovering"
                 /\ v > view[r] \/ (v = view[r] /\ status[r] = "view_change")
 
 \* ReceiveStartView(r, v): r replaces its log by the first log of view v.  VRR 4.2,
-\* step 5.  Go: model/paper receiveStartView.
+\* step 5.  Go: internal/models/paper receiveStartView.
 ReceiveStartView(r, v) ==
   /\ Behind(r, v) \/ (Bug("start_view_repeated") /\ Follows(r) /\ v = view[r])
   /\ \E m \in Sent("StartView", v) : Adopt(r, v, m.log)
@@ -188,7 +188,7 @@ ReceiveStartView(r, v) ==
 \* StateTransfer(r, s): r has missed a view change, and takes view and log from s.  VRR
 \* 5.2: GetState and NewState.  The paper has r cut its log to its commit number before it
 \* asks.  If r then votes, an op that committed with r's acknowledgement is lost.
-\* Go: model/paper stateTransfer.
+\* Go: internal/models/paper stateTransfer.
 StateTransfer(r, s) ==
   /\ status[s] = "normal" /\ Behind(r, view[s])
   /\ Adopt(r, view[s], IF Bug("transfer_truncates") THEN Prefix(log[r], commit[r]) ELSE log[s])
@@ -200,7 +200,7 @@ StateTransfer(r, s) ==
 \* Crash(r): r crashes and restarts.  VRR 4.3.  With a disk it only forgets what it has
 \* executed.  Without one it forgets all but its view number and sends Recovery with a new
 \* nonce; only a minority may be recovering.  The paper forgets the view number too, and
-\* with it a vote (Michael, Ports, Sharma and Szekeres).  Go: model/paper crash.
+\* with it a vote (Michael, Ports, Sharma and Szekeres).  Go: internal/models/paper crash.
 Crash(r) ==
   /\ crashes < MaxCrash /\ crashes' = crashes + 1
   /\ commit' = [commit EXCEPT ![r] = 0]
@@ -218,7 +218,7 @@ Crash(r) ==
           /\ answers' = [answers EXCEPT ![r] = IF Bug("recovery_without_nonce") THEN @ ELSE {}]
 
 \* AnswerRecovery(s, r): s sends RecoveryResponse to r.  VRR 4.3, step 2.  Only a primary
-\* sends its log.  A later answer replaces an earlier one.  Go: model/paper answerRecovery.
+\* sends its log.  A later answer replaces an earlier one.  Go: internal/models/paper answerRecovery.
 AnswerRecovery(s, r) ==
   LET answer == Message("RecoveryResponse", s, view[s], IF Leads(s) THEN log[s] ELSE <<>>)
   IN /\ status[s] = "normal" /\ status[r] = "recovering" /\ answer \notin answers[r]
@@ -227,7 +227,7 @@ AnswerRecovery(s, r) ==
 
 \* Recover(r): r takes the log of the primary of the latest view that it knows.  VRR 4.3,
 \* step 3.  The answers come from enough replicas to meet every quorum that r was in.
-\* Go: model/paper recoverFrom.
+\* Go: internal/models/paper recoverFrom.
 Recover(r) ==
   LET v == Max({view[r]} \cup {m.view : m \in answers[r]})
   IN /\ status[r] = "recovering" /\ Cardinality(answers[r]) > N - Quorum

@@ -51,25 +51,25 @@ Init ==
     /\ primary_unstable = FALSE /\ successor_unstable = FALSE /\ moved = FALSE
 
 \* Prepare: the primary appends an op.
-\* Go: internal/models/placement step; impl/replica Host.Request.
+\* Go: internal/models/placement step; internal/runtime/replica Host.Request.
 Prepare ==
     /\ ~moved /\ head < MaxOp /\ head' = head + 1
     /\ UNCHANGED <<progress, reported, verdicts, moved>>
 
 \* Store: the successor stores the next op.
-\* Go: internal/models/placement step; impl/replica Host.Receive.
+\* Go: internal/models/placement step; internal/runtime/replica Host.Receive.
 Store ==
     /\ ~moved /\ stored < head /\ stored < known + Pipeline /\ stored' = stored + 1
     /\ UNCHANGED <<head, known, executed, reported, verdicts, moved>>
 
 \* Learn: the successor learns that the next op is committed.
-\* Go: internal/models/placement step; impl/replica Host.Receive.
+\* Go: internal/models/placement step; internal/runtime/replica Host.Receive.
 Learn ==
     /\ ~moved /\ known < head /\ known' = known + 1
     /\ UNCHANGED <<head, stored, executed, reported, verdicts, moved>>
 
 \* Execute: the successor executes the next op.
-\* Go: internal/models/placement step; impl/replica Host.execute.
+\* Go: internal/models/placement step; internal/runtime/replica Host.execute.
 Execute ==
     /\ ~moved /\ executed < known /\ executed < stored /\ executed' = executed + 1
     /\ UNCHANGED <<head, stored, known, reported, verdicts, moved>>

@@ -102,35 +102,35 @@ Init ==
 
 -----------------------------------------------------------------------------
 \* CommitPurge: the metadata commits a purge.
-\* Go: model/planes commitPurge; impl/statemachine/metadata Machine.purgeTopic.
+\* Go: internal/models/planes commitPurge; internal/broker/metadata Machine.purgeTopic.
 CommitPurge ==
     /\ head < MaxOp /\ deletion = 0
     /\ head' = head + 1
     /\ UNCHANGED <<deletion, acknowledged, nodes, floor, group, confirmed, purged, fence, request>>
 
 \* CommitDeletion: the metadata commits the deletion of the partition.
-\* Go: model/planes commitDeletion; impl/statemachine/metadata Machine.dropPartitions.
+\* Go: internal/models/planes commitDeletion; internal/broker/metadata Machine.dropPartitions.
 CommitDeletion ==
     /\ Deletes /\ head < MaxOp /\ deletion = 0
     /\ head' = head + 1 /\ deletion' = head + 1
     /\ UNCHANGED <<acknowledged, nodes, floor, group, confirmed, purged, fence, request>>
 
 \* ExecuteMetadata(n): n executes the next metadata op.
-\* Go: model/planes executeMetadata; impl/broker Broker.revise.
+\* Go: internal/models/planes executeMetadata; internal/broker Broker.revise.
 ExecuteMetadata(n) ==
     /\ executed[n] < head
     /\ executed' = [executed EXCEPT ![n] = @ + 1]
     /\ UNCHANGED <<metadata, durable, restarts, floor, group, confirmed, purged, fence, request>>
 
 \* CheckpointMetadata(n): n takes a checkpoint that covers the deletion.
-\* Go: model/planes checkpointMetadata; impl/replica Host.Cover.
+\* Go: internal/models/planes checkpointMetadata; internal/runtime/replica Host.Cover.
 CheckpointMetadata(n) ==
     /\ n \notin Running /\ n \notin durable
     /\ durable' = durable \cup {n}
     /\ UNCHANGED <<metadata, executed, restarts, floor, group, confirmed, purged, fence, request>>
 
 \* RestartNode(n): n forgets its floor and its role, and executes the metadata again.
-\* Go: model/planes restartNode; impl/broker Broker.Start.
+\* Go: internal/models/planes restartNode; internal/broker Broker.Start.
 RestartNode(n) ==
     /\ restarts < MaxRestart /\ n \notin durable
     /\ restarts' = restarts + 1
@@ -140,7 +140,7 @@ RestartNode(n) ==
 
 \* ChangeView(n): n becomes the primary. It keeps a request that it took in an earlier view only
 \* if its log is still eligible.
-\* Go: model/planes changeView.
+\* Go: internal/models/planes changeView.
 ChangeView(n) ==
     /\ views < MaxView /\ ~(n = primary /\ n \in leading)
     /\ n \in Running /\ Cardinality(Running) >= Replication
@@ -153,7 +153,7 @@ ChangeView(n) ==
 
 \* ConfirmFloor(n): a new primary reads the metadata's head before it serves. If a power loss can
 \* have taken a purge from its log, it also carries out all purges up to that head.
-\* Go: model/planes confirmFloor; impl/broker Session.handleStale, Group.mayMissLostPurge.
+\* Go: internal/models/planes confirmFloor; internal/broker Session.handleStale, Group.mayMissLostPurge.
 ConfirmFloor(n) ==
     /\ n \in leading \ confirmed
     /\ Replicated => purged >= Purges(IF Bug("lost_purge_unknown") THEN executed[n] ELSE head)
@@ -162,7 +162,7 @@ ConfirmFloor(n) ==
 
 \* CommitOwnOp: the primary commits an op of its view: the next purge, if one is owed. No other
 \* log is eligible from then on.
-\* Go: model/planes commitOwnOp; impl/broker Group.enforce.
+\* Go: internal/models/planes commitOwnOp; internal/broker Group.enforce.
 CommitOwnOp ==
     /\ CanCommit(primary) /\ (purged < Purges(head) \/ eligible # {primary})
     /\ purged' = (IF purged < Purges(head) THEN purged + 1 ELSE purged)
@@ -171,7 +171,7 @@ CommitOwnOp ==
 
 -----------------------------------------------------------------------------
 \* FenceNode(n): n raises its floor, and says whether it has stopped the partition permanently.
-\* Go: model/planes fenceNode; impl/broker Group.onFence.
+\* Go: internal/models/planes fenceNode; internal/broker Group.onFence.
 FenceNode(n) ==
     /\ acknowledged < head
     /\ floor' = [floor EXCEPT ![n] = head] /\ told' = [told EXCEPT ![n] = head]
@@ -180,7 +180,7 @@ FenceNode(n) ==
     /\ UNCHANGED <<metadata, nodes, group, confirmed, purged, anchored, request>>
 
 \* FencePrimary: the present primary raises its floor, in a view that has committed an op.
-\* Go: model/planes fencePrimary; impl/broker Session.fencePartition.
+\* Go: internal/models/planes fencePrimary; internal/broker Session.fencePartition.
 FencePrimary ==
     /\ acknowledged < head /\ deletion = 0
     /\ CanCommit(primary) /\ primary \in confirmed
@@ -189,7 +189,7 @@ FencePrimary ==
     /\ UNCHANGED <<metadata, nodes, group, confirmed, purged, told, stopped, request>>
 
 \* AcknowledgeOp: a client is told of the next metadata op, once that op is fenced.
-\* Go: model/planes acknowledgeOp; impl/broker Session.fence.
+\* Go: internal/models/planes acknowledgeOp; internal/broker Session.fence.
 AcknowledgeOp ==
     LET op == acknowledged + 1
         enough == IF Bug("fence_by_quorum") THEN Replication ELSE N
@@ -203,7 +203,7 @@ AcknowledgeOp ==
 
 -----------------------------------------------------------------------------
 \* RouteRequest(n): n stamps a client's request, after the purges that n knows of are carried out.
-\* Go: model/planes routeRequest; impl/broker Session.locate.
+\* Go: internal/models/planes routeRequest; internal/broker Session.locate.
 RouteRequest(n) ==
     /\ request.phase = "none" /\ n \in Running /\ executed[n] >= floor[n]
     /\ purged >= executed[n] \/ Bug("request_before_purge")
@@ -212,7 +212,7 @@ RouteRequest(n) ==
     /\ UNCHANGED <<metadata, nodes, floor, group, confirmed, purged, fence>>
 
 \* TakeRequest(n): a node that believes it leads puts the request into its log.
-\* Go: model/planes takeRequest; impl/broker Group.admit.
+\* Go: internal/models/planes takeRequest; internal/broker Group.admit.
 Admits(n) ==
     /\ request.phase = "routed" /\ n \in confirmed /\ n \in Running
     /\ request.stamp >= Max(floor[n], executed[n]) \/ Bug("stamp_unchecked")
@@ -222,14 +222,14 @@ TakeRequest(n) ==
     /\ UNCHANGED <<metadata, nodes, floor, group, confirmed, purged, fence>>
 
 \* CommitRequest: the request commits.
-\* Go: model/planes commitRequest.
+\* Go: internal/models/planes commitRequest.
 CommitRequest ==
     /\ request.phase = "taken" /\ CanCommit(request.at)
     /\ request' = [request EXCEPT !.phase = "done"]
     /\ UNCHANGED <<metadata, nodes, floor, group, confirmed, purged, fence>>
 
 \* NameRange(n): after a round (R19), the primary names the offsets that the poll returns.
-\* Go: model/planes nameRange; impl/broker Group.nameRange.
+\* Go: internal/models/planes nameRange; internal/broker Group.nameRange.
 NameRange(n) ==
     /\ Polls /\ Admits(n)
     /\ CanCommit(n) \/ Bug("range_without_round")
@@ -238,7 +238,7 @@ NameRange(n) ==
 
 \* ReadRange: the asked node reads those messages from its own files. It may have executed later
 \* writes, and may have missed the fence that came before them.
-\* Go: model/planes readRange; impl/broker Session.readRange.
+\* Go: internal/models/planes readRange; internal/broker Session.readRange.
 ReadRange ==
     /\ request.phase = "ranged"
     /\ request' = [request EXCEPT !.phase = "done",
@@ -247,7 +247,7 @@ ReadRange ==
 
 \* LosePurge: a power loss takes the last purge, and what follows it, from every log that a view
 \* change may choose. Those nodes no longer lead. A request that is routed stays on its way.
-\* Go: model/planes losePurge.
+\* Go: internal/models/planes losePurge.
 LosePurge ==
     /\ Replicated /\ purged > 0 /\ purged' = purged - 1
     /\ leading' = leading \ eligible /\ confirmed' = confirmed \ eligible

@@ -163,7 +163,7 @@ Unchanged(t) == [table |-> t, executed |-> FALSE, ended |-> {}]
 \* or a lower one changes nothing, however often it commits, and neither does another
 \* user's.  Apache Iggy's has no number, so that each one that commits rebinds.  In a
 \* mixed table it counts as number 0, so that a duplicate changes nothing.
-\* Go: model/sessions executeRegister.
+\* Go: internal/models/sessions executeRegister.
 ExecuteRegister(t, op, m, victim) ==
     LET i == SlotOf(t, m.client)
         free == DOMAIN t \ Used(t)
@@ -187,7 +187,7 @@ ExecuteRegister(t, op, m, victim) ==
                        ELSE {<<t[at].client, t[at].session, op, why>>}]
 
 \* May the client of a row of t skip a number?  It may if its Register had no number.
-\* Go: model/sessions gaps; impl/clienttable Table.gaps.
+\* Go: internal/models/sessions gaps; internal/runtime/clienttable Table.gaps.
 Gaps(t, row) ==
     \/ row.registration = 0 /\ ~Bug("mixed_table_refuses_gaps")
     \/ Bug("shape_of_whole_table") /\ \E i \in Used(t) : t[i].registration = 0
@@ -195,7 +195,7 @@ Gaps(t, row) ==
 
 \* A request executes if and only if its session is the row's and its number is the
 \* next.  Whatever preflight let through, this decides.
-\* Go: model/sessions executeRequest.
+\* Go: internal/models/sessions executeRequest.
 ExecuteRequest(t, op, m) ==
     LET i == SlotOf(t, m.client)
         live == i # 0 /\ (t[i].session = m.session \/ Bug("request_of_old_session_executes"))
@@ -213,7 +213,7 @@ ExecuteRequest(t, op, m) ==
        ELSE [Unchanged(t) EXCEPT !.executed = i = 0 /\ Bug("request_without_session_executes")]
 
 \* Logout removes the row if it names the row's session.
-\* Go: model/sessions executeLogout.
+\* Go: internal/models/sessions executeLogout.
 ExecuteLogout(t, op, m) ==
     LET i == SlotOf(t, m.client)
     IN IF i # 0 /\ (t[i].session = m.session \/ Bug("logout_replayed"))
@@ -224,7 +224,7 @@ ExecuteLogout(t, op, m) ==
 \* Resize: replicas agree on their capacity in the log, since it decides who is
 \* evicted.  The newest rows stay, those beyond the new end in the first free slots.
 \* It has no number: a late duplicate resizes again, at every replica alike.
-\* Go: model/sessions executeResize.
+\* Go: internal/models/sessions executeResize.
 NthOf(S, k) == { j \in S : Cardinality({ h \in S : h <= j }) = k }
 ExecuteResize(t, op, m) ==
     LET slots == 1..m.capacity
@@ -282,7 +282,7 @@ AnswerRequest(t, row, m, k) ==
 \* The id of a row of another user is taken; only "session" tells of what is in it.
 \* Apache Iggy's Registers are all alike (registration 0): for them "session" stands for the
 \* answer to the one that bound the row's session.
-\* Go: model/sessions answer.
+\* Go: internal/models/sessions answer.
 AnswerFrom(t, k, m) ==
     LET i == SlotOf(t, m.client)
         row == t[i]
@@ -321,7 +321,7 @@ Init ==
     /\ refused = {}
 
 \* CommitMessage(m): any message that was ever sent gets the next op.
-\* Go: model/sessions commitMessage.
+\* Go: internal/models/sessions commitMessage.
 CommitMessage(m) ==
     /\ m \in sent
     /\ Len(log) < MaxOp
@@ -330,7 +330,7 @@ CommitMessage(m) ==
 
 \* Execute(r, victim): r executes its next op.  R5: in op order, each once.  If that
 \* evicts a row it is the one in slot victim, else victim is 0.
-\* Go: model/sessions execute.
+\* Go: internal/models/sessions execute.
 Execute(r, victim) ==
     /\ commit_min[r] < Len(log)
     /\ LET op == commit_min[r] + 1
@@ -343,7 +343,7 @@ Execute(r, victim) ==
     /\ UNCHANGED <<log, checkpoint, restarts, client_vars>>
 
 \* CheckpointTable: replica 0 makes its table durable.  R17: the whole of it.
-\* Go: model/sessions checkpointTable.
+\* Go: internal/models/sessions checkpointTable.
 CheckpointTable ==
     /\ restarts < MaxRestart
     /\ commit_min[0] > checkpoint.op
@@ -366,7 +366,7 @@ Restored(t) ==
          [] OTHER -> t
 
 \* RestartReplica: replica 0 comes back from its checkpoint.
-\* Go: model/sessions restartReplica.
+\* Go: internal/models/sessions restartReplica.
 RestartReplica ==
     /\ restarts < MaxRestart
     /\ commit_min[0] > 0
@@ -377,7 +377,7 @@ RestartReplica ==
 
 \* InstallTable(r): r lags and installs the checkpoint of replica 0.  R21: above its
 \* commit_min only; the table comes whole, with slots, replies and order.
-\* Go: model/sessions installTable.
+\* Go: internal/models/sessions installTable.
 InstallTable(r) ==
     /\ Transfers
     /\ r # 0
@@ -388,7 +388,7 @@ InstallTable(r) ==
     /\ UNCHANGED <<log, checkpoint, restarts, ghosts, client_vars>>
 
 \* ProposeCapacity(n): an operator asks for n slots.
-\* Go: model/sessions proposeCapacity.
+\* Go: internal/models/sessions proposeCapacity.
 ProposeCapacity(n) ==
     /\ ResizeMessage(n) \notin sent
     /\ sent' = sent \cup {ResizeMessage(n)}
@@ -403,7 +403,7 @@ Set(c, known) == client' = [client EXCEPT ![c] = known]
 
 \* Register(c): asks for a session, at any time: also the only way to give up a
 \* request, as numbers have no gaps.
-\* Go: model/sessions register.
+\* Go: internal/models/sessions register.
 Register(c) ==
     LET registration == client[c].registration + 1
     IN /\ client[c].registration < MaxRegister /\ client[c].phase # "taken"
@@ -420,7 +420,7 @@ AsksFor(c) == RegisterMessage(c, IF Unnumbered(c) THEN 0 ELSE client[c].registra
 \* (refuse) or sends them again.  Else the outcome of all stays unknown.
 \* Apache Iggy's client is told the session only.  It takes one above its last, knows
 \* nothing of what is open, and goes on with the next number of its id.
-\* Go: model/sessions takeSession.
+\* Go: internal/models/sessions takeSession.
 TakeSession(c, r, refuse) ==
     /\ client[c].phase = "registering"
     /\ LET x == client[c]
@@ -443,7 +443,7 @@ TakeSession(c, r, refuse) ==
     /\ UNCHANGED <<log, replica_vars, confirmed>>
 
 \* LearnTaken(c, r): r says that the id is another user's.  The client needs a new id.
-\* Go: model/sessions learnTaken.
+\* Go: internal/models/sessions learnTaken.
 LearnTaken(c, r) ==
     /\ client[c].phase = "registering"
     /\ Answer(r, AsksFor(c)).kind = "taken"
@@ -451,7 +451,7 @@ LearnTaken(c, r) ==
     /\ UNCHANGED <<sent, log, replica_vars, confirmed, refused>>
 
 \* IntruderRegister(c, n): another user registers under c's id, with any number.
-\* Go: model/sessions intruderRegister.
+\* Go: internal/models/sessions intruderRegister.
 IntruderRegister(c, n) ==
     /\ Intruders
     /\ RegisterMessage(c, n, 2) \notin sent
@@ -460,7 +460,7 @@ IntruderRegister(c, n) ==
 
 \* SendRequest(c): the next number, within the window: the span from the oldest open
 \* number, so that no reply which is still wanted falls out of the ring.
-\* Go: model/sessions sendRequest.
+\* Go: internal/models/sessions sendRequest.
 SendRequest(c) ==
     LET x == client[c]
         number == x.number + 1
@@ -476,7 +476,7 @@ SendRequest(c) ==
        /\ UNCHANGED <<log, replica_vars, confirmed, refused>>
 
 \* ForeignRequest(c, n): a second process sends its own bytes under c's session.
-\* Go: model/sessions foreignRequest.
+\* Go: internal/models/sessions foreignRequest.
 ForeignRequest(c, n) ==
     /\ Misuse
     /\ client[c].phase = "on"
@@ -485,7 +485,7 @@ ForeignRequest(c, n) ==
 
 \* Is answer a about the open request o of client x?  A reply that is replayed after
 \* a rebind names the session in which it executed: not below born is enough.
-\* Go: model/sessions fits.
+\* Go: internal/models/sessions fits.
 Fits(x, a, o) ==
     CASE a.kind = "reply" ->
            /\ a.number = o.number
@@ -498,7 +498,7 @@ Fits(x, a, o) ==
 
 \* TakeAnswer(c, r, n, m): what r answers to m settles c's open request n.  "Gone"
 \* settles it without an outcome: it executed, or another process's bytes did.
-\* Go: model/sessions takeAnswer.
+\* Go: internal/models/sessions takeAnswer.
 TakeAnswer(c, r, n, m) ==
     /\ client[c].phase = "on"
     /\ m \in sent /\ m.client = c /\ m.kind = "request"
@@ -515,7 +515,7 @@ TakeAnswer(c, r, n, m) ==
 
 \* LearnOver(c, r): r says that c's session has ended.  The outcome of what is open
 \* is unknown; only another registration can tell.
-\* Go: model/sessions learnOver.
+\* Go: internal/models/sessions learnOver.
 LearnOver(c, r) ==
     /\ client[c].phase = "on"
     /\ IsOver(r, c, client[c].session)
@@ -526,7 +526,7 @@ LearnOver(c, r) ==
     /\ UNCHANGED <<sent, log, replica_vars, confirmed>>
 
 \* Logout(c): gives the session back, and with it what is open.
-\* Go: model/sessions logout.
+\* Go: internal/models/sessions logout.
 Logout(c) ==
     /\ Logouts
     /\ client[c].phase = "on"

@@ -11,7 +11,7 @@
 (* Each step prints <<trace, event>>. A trace is accepted if its last event is printed. *)
 (* Otherwise it is rejected at the event after the highest one printed.                 *)
 (*                                                                                      *)
-(* This module has no cfg. traces/conform/tlcbatch generates a module that contains the *)
+(* This module has no cfg. internal/judge/tlcbatch generates a module that contains the *)
 (* traces, and a cfg with bounds large enough for them.                                 *)
 EXTENDS VSR, TLC
 

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/viewstamp/viewstamp/internal/check/states"
+	"github.com/viewstamp/viewstamp/internal/judge/states"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 

@@ -16,7 +16,7 @@ func defaultRun(replicas int, recovery vsrtest.Recovery) vsrtest.Options {
 }
 
 // The core is checked against spec/Core.tla elsewhere, so a failure here is the tester's. A test of
-// traces/mutants runs this one on patched cores.
+// internal/verify/mutants runs this one on patched cores.
 func TestTheCorePassesEveryMode(t *testing.T) {
 	t.Parallel()
 	if testing.Short() {

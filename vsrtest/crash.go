@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/viewstamp/viewstamp/internal/check/states"
+	"github.com/viewstamp/viewstamp/internal/judge/states"
 )
 
 // crashError reports a node that panicked, or whose process ended, while it handled an input.

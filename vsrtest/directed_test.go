@@ -6,7 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/viewstamp/viewstamp/model/paper"
+	"github.com/viewstamp/viewstamp/internal/models/paper"
 )
 
 func TestEveryMutantOfThePaperHasADirectedSchedule(t *testing.T) {

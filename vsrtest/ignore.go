@@ -3,7 +3,7 @@ package vsrtest
 import (
 	"slices"
 
-	"github.com/viewstamp/viewstamp/internal/check/states"
+	"github.com/viewstamp/viewstamp/internal/judge/states"
 )
 
 // IgnoredRule says what the runs did with one rule of [Options.Ignore].

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"text/tabwriter"
 
-	"github.com/viewstamp/viewstamp/internal/check/states"
+	"github.com/viewstamp/viewstamp/internal/judge/states"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 

@@ -3,7 +3,7 @@ package vsrtest
 import (
 	"slices"
 
-	"github.com/viewstamp/viewstamp/internal/check/states"
+	"github.com/viewstamp/viewstamp/internal/judge/states"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/viewstamp/viewstamp/internal/check/states"
+	"github.com/viewstamp/viewstamp/internal/judge/states"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 

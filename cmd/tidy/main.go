@@ -17,7 +17,7 @@ import (
 	"io"
 	"os"
 
-	"github.com/viewstamp/viewstamp/cmd/tidy/house"
+	"github.com/viewstamp/viewstamp/internal/harness/house"
 )
 
 // The exit statuses.

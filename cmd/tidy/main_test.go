@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/viewstamp/viewstamp/cmd/tidy/house"
+	"github.com/viewstamp/viewstamp/internal/harness/house"
 )
 
 func TestRun(t *testing.T) {

@@ -13,12 +13,12 @@ import (
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 	"github.com/viewstamp/viewstamp/cmd/internal/cli/clitest"
-	"github.com/viewstamp/viewstamp/cmd/internal/cli/root"
-	"github.com/viewstamp/viewstamp/cmd/viewstamp/verify"
+	"github.com/viewstamp/viewstamp/cmd/internal/cli/rootcmd"
 	"github.com/viewstamp/viewstamp/internal/harness/spawn"
+	"github.com/viewstamp/viewstamp/internal/verify"
 )
 
-var program = clitest.Program(root.New)
+var program = clitest.Program(rootcmd.New)
 
 // asProgram makes the test binary the program itself.
 const asProgram = "VIEWSTAMP_TEST_AS_PROGRAM"
@@ -240,7 +240,7 @@ func TestReproduceCommandsAreCommands(t *testing.T) {
 		for part := range strings.SplitSeq(line, " && ") {
 			words := strings.Fields(part)
 			require.Equal(t, "viewstamp", words[0])
-			command, rest, err := root.New(&cli.Env{}).Find(words[1:])
+			command, rest, err := rootcmd.New(&cli.Env{}).Find(words[1:])
 			require.NoError(t, err, part)
 			require.NoError(t, command.ParseFlags(rest), part)
 			require.NoError(t, command.ValidateArgs(command.Flags().Args()), part)

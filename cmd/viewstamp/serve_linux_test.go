@@ -12,7 +12,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 	"github.com/viewstamp/viewstamp/cmd/internal/cli/clitest"
-	"github.com/viewstamp/viewstamp/impl/node/dev"
+	"github.com/viewstamp/viewstamp/internal/broker/dev"
 	"github.com/viewstamp/viewstamp/internal/harness/spawn"
 )
 

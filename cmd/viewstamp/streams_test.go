@@ -12,7 +12,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 	"github.com/viewstamp/viewstamp/cmd/internal/cli/clitest"
-	"github.com/viewstamp/viewstamp/spec"
+	"github.com/viewstamp/viewstamp/internal/spec"
 )
 
 // pipeToStdin makes text the standard input of the process, through a real pipe.

@@ -13,10 +13,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/engine"
 	"github.com/viewstamp/viewstamp/internal/harness/aged"
 	"github.com/viewstamp/viewstamp/internal/harness/spawn"
-	"github.com/viewstamp/viewstamp/internal/runtime/engine"
-	"github.com/viewstamp/viewstamp/internal/runtime/members"
+	"github.com/viewstamp/viewstamp/internal/members"
 	"github.com/viewstamp/viewstamp/internal/runtime/recovery"
 	"github.com/viewstamp/viewstamp/internal/util/ports"
 	"github.com/viewstamp/viewstamp/linearizability"

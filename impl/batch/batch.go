@@ -7,8 +7,8 @@ import (
 	"math"
 	"slices"
 
-	"github.com/viewstamp/viewstamp/impl/internal/u128"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/util/u128"
 )
 
 // Batch is one record, in memory that others own: it is valid as long as that does not change.

@@ -7,7 +7,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/broker/selector"
-	"github.com/viewstamp/viewstamp/internal/runtime/socket"
+	"github.com/viewstamp/viewstamp/internal/util/socket"
 )
 
 // This file sends a ping on an open connection. A node answers it ahead of the sends in flight.

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/viewstamp/viewstamp/internal/runtime/socket"
+	"github.com/viewstamp/viewstamp/internal/util/socket"
 )
 
 // On a link of 1 Mbit/s, a batch of 900 KB takes 7 s in either direction. The watchdog must not

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/viewstamp/viewstamp/impl/protocol"
-	"github.com/viewstamp/viewstamp/internal/runtime/members"
+	"github.com/viewstamp/viewstamp/internal/members"
 )
 
 // The roster lists the cluster's nodes and their addresses. Fetching it only after a failure is not

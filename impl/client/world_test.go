@@ -3,9 +3,9 @@ package client
 import (
 	"fmt"
 
-	"github.com/viewstamp/viewstamp/impl/clienttable"
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/runtime/clienttable"
 )
 
 // world is a cluster and its network as a session may meet them: one log with the client

@@ -2,7 +2,7 @@ package vsr
 
 import (
 	"github.com/viewstamp/viewstamp/impl/wire"
-	"github.com/viewstamp/viewstamp/internal/runtime/members"
+	"github.com/viewstamp/viewstamp/internal/members"
 )
 
 // The events of event.go leave much to guess, such as which acknowledgements a commit counted, or

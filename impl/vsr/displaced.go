@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
-	"github.com/viewstamp/viewstamp/internal/runtime/members"
+	"github.com/viewstamp/viewstamp/internal/members"
 )
 
 // Displaced records the ops that a replica knew to be committed when it replaced its log.

@@ -2,7 +2,7 @@ package vsr
 
 import (
 	"github.com/viewstamp/viewstamp/impl/wire"
-	"github.com/viewstamp/viewstamp/internal/runtime/members"
+	"github.com/viewstamp/viewstamp/internal/members"
 )
 
 // peerRotation selects the peer that repair asks next (R9). It counts requests and not the timer's

@@ -2,7 +2,7 @@ package vsr
 
 import (
 	"github.com/viewstamp/viewstamp/impl/wire"
-	"github.com/viewstamp/viewstamp/internal/runtime/members"
+	"github.com/viewstamp/viewstamp/internal/members"
 )
 
 // transition is a change of view, or of view and log, that is not durable yet. A replica that acted

@@ -16,7 +16,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/viewstamp/viewstamp/traces/scenario"
+	"github.com/viewstamp/viewstamp/internal/sim/scenario"
 	"github.com/viewstamp/viewstamp/traces/testdata"
 )
 

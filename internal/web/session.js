@@ -6,7 +6,7 @@ import { sentenceOf } from "./sentences.js";
 /**
  * @typedef {{id: number, kind: string, from: number, to: number, view: number, op: number,
  *   request?: number, commit?: number, logView?: number, untrusted?: boolean, granted?: boolean,
- *   seal?: string, base?: number, log?: Carried[]}} Message See traces/scenario/content.go.
+ *   seal?: string, base?: number, log?: Carried[]}} Message See internal/sim/scenario/content.go.
  */
 /**
  * @typedef {object} Replica
@@ -22,7 +22,7 @@ import { sentenceOf } from "./sentences.js";
  * @property {{request: number, body: string}[]} log
  */
 /**
- * @typedef {object} Frame See traces/scenario/play.go.
+ * @typedef {object} Frame See internal/sim/scenario/play.go.
  * @property {string} kind
  * @property {number} replica
  * @property {Message} [message]

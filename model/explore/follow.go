@@ -12,8 +12,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/viewstamp/viewstamp/internal/check/candidates"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
+	"github.com/viewstamp/viewstamp/internal/verdict/candidates"
 )
 
 // ErrNotABehaviour means that a trace has a state which the model cannot reach at that step.

@@ -13,7 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"go.uber.org/multierr"
 
-	"github.com/viewstamp/viewstamp/model/canonical"
+	"github.com/viewstamp/viewstamp/internal/models/canonical"
 )
 
 // handoff passes a token between two nodes.

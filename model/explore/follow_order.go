@@ -11,9 +11,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/viewstamp/viewstamp/internal/check/candidates"
-	"github.com/viewstamp/viewstamp/internal/tla/steplog"
+	"github.com/viewstamp/viewstamp/internal/steplog"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
+	"github.com/viewstamp/viewstamp/internal/verdict/candidates"
 )
 
 // The nodes of a system write their own logs, so the order of all steps is only partly known. The

@@ -8,8 +8,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/viewstamp/viewstamp/internal/tla/steplog"
-	"github.com/viewstamp/viewstamp/model/internal/boxed"
+	"github.com/viewstamp/viewstamp/internal/steplog"
+	"github.com/viewstamp/viewstamp/internal/util/boxed"
 )
 
 // An entry of a trace may give any part of an action's arguments. A model has no list of them, so

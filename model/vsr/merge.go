@@ -1,6 +1,6 @@
 package vsr
 
-import "github.com/viewstamp/viewstamp/model/merge"
+import "github.com/viewstamp/viewstamp/internal/models/merge"
 
 // decide is the spec's Decided: it merges a quorum of votes into the log of a view, by the rules of
 // module MergeVote (R12). Bodies in held count as present. It also returns the canonical log, from
@@ -38,7 +38,7 @@ func gather(c *Config, votes []*Vote, e Entry) merge.Evidence {
 	return evidence
 }
 
-// said returns one vote's evidence about entry e. The rule of model/merge reads only one op of the
+// said returns one vote's evidence about entry e. The rule of internal/models/merge reads only one op of the
 // vote, so it gets a log of one op, whose header is 1 if it equals e and 2 otherwise.
 func said(c *Config, vote *Vote, e Entry) merge.Saying {
 	const same, another = 1, 2

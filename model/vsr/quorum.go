@@ -1,6 +1,6 @@
 package vsr
 
-import "github.com/viewstamp/viewstamp/model/merge"
+import "github.com/viewstamp/viewstamp/internal/models/merge"
 
 // quorumsOf and rulesOf are the quorums and the rules of MergeVote for each number of
 // replicas, the latter under "persisted".

@@ -14,15 +14,15 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/viewstamp/viewstamp/impl/datadir"
-	"github.com/viewstamp/viewstamp/impl/storage"
-	"github.com/viewstamp/viewstamp/impl/storage/memdisk"
-	"github.com/viewstamp/viewstamp/impl/superblock"
 	"github.com/viewstamp/viewstamp/impl/wire"
-	"github.com/viewstamp/viewstamp/internal/runtime/engine"
+	"github.com/viewstamp/viewstamp/internal/engine"
 	"github.com/viewstamp/viewstamp/internal/runtime/groups"
 	"github.com/viewstamp/viewstamp/internal/runtime/recovery"
-	"github.com/viewstamp/viewstamp/internal/runtime/statefile"
+	"github.com/viewstamp/viewstamp/internal/storage"
+	"github.com/viewstamp/viewstamp/internal/storage/datadir"
+	"github.com/viewstamp/viewstamp/internal/storage/memdisk"
+	"github.com/viewstamp/viewstamp/internal/storage/statefile"
+	"github.com/viewstamp/viewstamp/internal/storage/superblock"
 	"github.com/viewstamp/viewstamp/internal/util/combine"
 	"github.com/viewstamp/viewstamp/replicate"
 )

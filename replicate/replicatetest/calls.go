@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/viewstamp/viewstamp/internal/runtime/engine"
+	"github.com/viewstamp/viewstamp/internal/engine"
 	"github.com/viewstamp/viewstamp/replicate"
 )
 

@@ -5,7 +5,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
-	"github.com/viewstamp/viewstamp/internal/runtime/engine"
+	"github.com/viewstamp/viewstamp/internal/engine"
 )
 
 // A correct runtime never breaks its promises, so these are the negative controls of their checks.

@@ -5,7 +5,7 @@ import (
 	"io"
 	"slices"
 
-	"github.com/viewstamp/viewstamp/impl/replica"
+	"github.com/viewstamp/viewstamp/internal/runtime/replica"
 	"github.com/viewstamp/viewstamp/internal/sim/testbed"
 )
 

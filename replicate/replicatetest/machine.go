@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/viewstamp/viewstamp/internal/runtime/engine"
+	"github.com/viewstamp/viewstamp/internal/engine"
 )
 
 // entry is a command with what the reference made of it.

@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"io"
 
-	"github.com/viewstamp/viewstamp/internal/runtime/engine"
+	"github.com/viewstamp/viewstamp/internal/engine"
 )
 
 // errInjected is what a method of a node's machine returns when a fault hits it.

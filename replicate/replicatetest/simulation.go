@@ -11,7 +11,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/viewstamp/viewstamp/internal/runtime/engine"
+	"github.com/viewstamp/viewstamp/internal/engine"
 	"github.com/viewstamp/viewstamp/internal/sim/testbed"
 	"github.com/viewstamp/viewstamp/internal/sim/virtual"
 	"github.com/viewstamp/viewstamp/internal/util/combine"

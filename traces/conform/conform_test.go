@@ -7,10 +7,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/viewstamp/viewstamp/impl/record"
-	"github.com/viewstamp/viewstamp/impl/sim"
 	"github.com/viewstamp/viewstamp/impl/vsr"
-	"github.com/viewstamp/viewstamp/model/generate"
+	"github.com/viewstamp/viewstamp/internal/models/generate"
+	"github.com/viewstamp/viewstamp/internal/runtime/record"
+	"github.com/viewstamp/viewstamp/internal/sim"
 	model "github.com/viewstamp/viewstamp/model/vsr"
 	"github.com/viewstamp/viewstamp/traces"
 	"github.com/viewstamp/viewstamp/traces/conform"

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/viewstamp/viewstamp/internal/check/corecheck"
-	"github.com/viewstamp/viewstamp/internal/check/coremodel"
+	"github.com/viewstamp/viewstamp/internal/judge/corecheck"
+	"github.com/viewstamp/viewstamp/model/core"
 	"github.com/viewstamp/viewstamp/model/vsr"
 	"github.com/viewstamp/viewstamp/traces"
 )
@@ -16,10 +16,10 @@ import (
 
 // newForCore returns the checker of a trace of version 3.
 func newForCore(header traces.Header, path string) (*Checker, error) {
-	if header.Replicas > coremodel.ReplicasMax || header.Replicas < 0 {
+	if header.Replicas > core.ReplicasMax || header.Replicas < 0 {
 		return nil, &traces.FormatError{
 			Path: path, Line: 1, Got: fmt.Sprint(header.Replicas),
-			Want: fmt.Sprintf("at most %d replicas", coremodel.ReplicasMax),
+			Want: fmt.Sprintf("at most %d replicas", core.ReplicasMax),
 		}
 	}
 	c := &Checker{path: path, report: Report{Path: path, States: 1}}

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/viewstamp/viewstamp/internal/check/candidates"
+	"github.com/viewstamp/viewstamp/internal/verdict/candidates"
 	"github.com/viewstamp/viewstamp/traces"
 )
 

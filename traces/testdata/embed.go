@@ -1,7 +1,7 @@
 // Package testdata carries the scenarios and their expected outputs inside the binary,
 // so that the tool runs them from whatever directory it is started in. It owns the
 // files' names, "regress/4294/pipeline_head_is_no_stall.txt", and nothing else: what
-// they mean is the matter of traces/scenario.
+// they mean is the matter of internal/sim/scenario.
 //
 // # Invariants
 //

@@ -9,7 +9,7 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 	"github.com/nats-io/nuid"
-	"github.com/viewstamp/viewstamp/internal/harness/closedloop"
+	"github.com/viewstamp/viewstamp/internal/bench/closedloop"
 
 	"github.com/viewstamp/viewstamp/bench/peers/internal/peer"
 )

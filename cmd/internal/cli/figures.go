@@ -8,11 +8,11 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/viewstamp/viewstamp/internal/check/runner"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
+	"github.com/viewstamp/viewstamp/internal/verdict/runner"
 )
 
-// figureOrder is the order of figures in a row; others follow by name. The keys of model/check
+// figureOrder is the order of figures in a row; others follow by name. The keys of internal/check
 // are spelled out, because an import would link every model into every command.
 var figureOrder = []string{
 	"distinct", "transitions", "depth",

@@ -5,8 +5,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
-	"github.com/viewstamp/viewstamp/internal/check/runner"
-	"github.com/viewstamp/viewstamp/model/check"
+	"github.com/viewstamp/viewstamp/internal/check"
+	"github.com/viewstamp/viewstamp/internal/verdict/runner"
 )
 
 func TestOneOfAFigureIsSingular(t *testing.T) {

@@ -11,9 +11,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/viewstamp/viewstamp/internal/check/account"
-	"github.com/viewstamp/viewstamp/internal/check/runner"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
+	"github.com/viewstamp/viewstamp/internal/verdict/account"
+	"github.com/viewstamp/viewstamp/internal/verdict/runner"
 )
 
 // Report prints the checks of one command, as a table while they come or as one JSON

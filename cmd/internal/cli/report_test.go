@@ -5,7 +5,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
-	"github.com/viewstamp/viewstamp/internal/check/runner"
+	"github.com/viewstamp/viewstamp/internal/verdict/runner"
 )
 
 func TestAFileNameCannotDriveTheTerminal(t *testing.T) {

@@ -15,7 +15,7 @@ import (
 	"github.com/spf13/pflag"
 	"go.uber.org/multierr"
 
-	"github.com/viewstamp/viewstamp/internal/check/runner"
+	"github.com/viewstamp/viewstamp/internal/verdict/runner"
 )
 
 // ShardsMax bounds N in --shard I/N. "verify --full" has about as many jobs.

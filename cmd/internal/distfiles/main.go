@@ -16,7 +16,7 @@ import (
 	"go.uber.org/multierr"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
-	"github.com/viewstamp/viewstamp/cmd/internal/cli/root"
+	"github.com/viewstamp/viewstamp/cmd/internal/cli/rootcmd"
 )
 
 func main() {
@@ -35,7 +35,7 @@ func write(folder string) error {
 	if err := multierr.Combine(os.MkdirAll(completions, 0o755), os.MkdirAll(man, 0o755)); err != nil {
 		return err
 	}
-	tree := root.New(&cli.Env{})
+	tree := rootcmd.New(&cli.Env{})
 	tree.DisableAutoGenTag = true
 	preformat(tree)
 	return multierr.Combine(

@@ -16,8 +16,8 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/batch"
 	"github.com/viewstamp/viewstamp/impl/client"
-	server "github.com/viewstamp/viewstamp/impl/node"
 	"github.com/viewstamp/viewstamp/impl/protocol"
+	server "github.com/viewstamp/viewstamp/internal/broker/node"
 )
 
 // broker is the workload of the message broker, with its default timers and a small WAL.

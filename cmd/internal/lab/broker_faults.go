@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/viewstamp/viewstamp/impl/client"
-	server "github.com/viewstamp/viewstamp/impl/node"
+	server "github.com/viewstamp/viewstamp/internal/broker/node"
 	"github.com/viewstamp/viewstamp/traces"
 )
 

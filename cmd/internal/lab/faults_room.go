@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	server "github.com/viewstamp/viewstamp/impl/node"
+	server "github.com/viewstamp/viewstamp/internal/broker/node"
 )
 
 const (

@@ -13,8 +13,8 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/viewstamp/viewstamp/cmd/internal/cli/member"
-	"github.com/viewstamp/viewstamp/internal/runtime/members"
+	"github.com/viewstamp/viewstamp/cmd/internal/cli/membercmd"
+	"github.com/viewstamp/viewstamp/internal/members"
 )
 
 // operateGuide has two blocks marked in=lab. They found the cluster, and remove two members.
@@ -158,7 +158,7 @@ func (s statefulSet) awaitMembers(what string, holds func(*members.Report) bool)
 	s.await(what, func() bool {
 		ctx, cancel := context.WithTimeout(s.ctx, writeTimeout)
 		defer cancel()
-		report, err := member.List(ctx, admin)
+		report, err := membercmd.List(ctx, admin)
 		return err == nil && holds(report)
 	})
 }

@@ -9,7 +9,7 @@ import (
 	"regexp"
 	"slices"
 
-	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
+	"github.com/viewstamp/viewstamp/internal/broker/metadata"
 	"github.com/viewstamp/viewstamp/internal/harness/meshtest"
 )
 

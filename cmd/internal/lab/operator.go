@@ -14,7 +14,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/internal/harness/meshtest"
 	"github.com/viewstamp/viewstamp/internal/harness/release"
-	"github.com/viewstamp/viewstamp/internal/runtime/members"
+	"github.com/viewstamp/viewstamp/internal/members"
 )
 
 // proxyHost is the lab's own address on the bridge. The proxy of node N listens at proxyPort+N.

@@ -14,7 +14,7 @@ import (
 	"syscall"
 
 	"github.com/viewstamp/viewstamp/internal/harness/meshtest"
-	"github.com/viewstamp/viewstamp/internal/runtime/members"
+	"github.com/viewstamp/viewstamp/internal/members"
 )
 
 // A kubelet needs a container runtime, so the lab does its work. Each pod runs the manifest's

@@ -11,7 +11,7 @@ import (
 	"slices"
 	"syscall"
 
-	"github.com/viewstamp/viewstamp/internal/check/tracemerge"
+	"github.com/viewstamp/viewstamp/internal/judge/tracemerge"
 	"github.com/viewstamp/viewstamp/internal/runtime/tracefile"
 	"github.com/viewstamp/viewstamp/traces"
 )

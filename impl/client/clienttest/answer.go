@@ -1,9 +1,9 @@
 package clienttest
 
 import (
-	"github.com/viewstamp/viewstamp/impl/clienttable"
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/runtime/clienttable"
 )
 
 // A client's retry logic runs only when a node refuses a request or loses a reply. This file

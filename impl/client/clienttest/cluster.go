@@ -8,9 +8,9 @@ import (
 	"strconv"
 	"sync"
 
-	"github.com/viewstamp/viewstamp/impl/clienttable"
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/runtime/clienttable"
 	"github.com/viewstamp/viewstamp/internal/util/ports"
 )
 

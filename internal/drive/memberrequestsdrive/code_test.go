@@ -9,8 +9,8 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/members"
 	"github.com/viewstamp/viewstamp/internal/models/memberrequests"
-	"github.com/viewstamp/viewstamp/internal/runtime/members"
 )
 
 // These tests visit every state of a small configuration, and require that the production code

@@ -7,8 +7,8 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/members"
 	"github.com/viewstamp/viewstamp/internal/models/membership"
-	"github.com/viewstamp/viewstamp/internal/runtime/members"
 )
 
 // setup selects a run.

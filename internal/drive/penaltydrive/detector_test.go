@@ -8,9 +8,9 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/members"
 	"github.com/viewstamp/viewstamp/internal/models/penalty"
 	"github.com/viewstamp/viewstamp/internal/runtime/detector"
-	"github.com/viewstamp/viewstamp/internal/runtime/members"
 )
 
 // These tests walk the model at random, and run the production detector of node 0 for one timeout

@@ -8,12 +8,12 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/viewstamp/viewstamp/impl/replica"
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/members"
 	"github.com/viewstamp/viewstamp/internal/models/placement"
-	"github.com/viewstamp/viewstamp/internal/runtime/members"
 	production "github.com/viewstamp/viewstamp/internal/runtime/placement"
+	"github.com/viewstamp/viewstamp/internal/runtime/replica"
 )
 
 // These tests walk the model at random, with the server's constants. The production code receives

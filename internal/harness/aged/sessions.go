@@ -6,10 +6,10 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/viewstamp/viewstamp/impl/checkpoint"
-	"github.com/viewstamp/viewstamp/impl/clienttable"
 	"github.com/viewstamp/viewstamp/impl/wire"
-	"github.com/viewstamp/viewstamp/internal/runtime/engine"
+	"github.com/viewstamp/viewstamp/internal/engine"
+	"github.com/viewstamp/viewstamp/internal/runtime/clienttable"
+	"github.com/viewstamp/viewstamp/internal/storage/checkpoint"
 )
 
 // A library node keeps its sessions in memory, and each new one counts from 1. No directory can

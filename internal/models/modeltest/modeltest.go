@@ -6,7 +6,6 @@ import (
 
 	"github.com/viewstamp/viewstamp/internal/models/scaffold"
 	"github.com/viewstamp/viewstamp/model/explore"
-	"github.com/viewstamp/viewstamp/model/explore/exploretest"
 )
 
 // Check searches the model. It ends the test if the search itself fails.
@@ -46,7 +45,7 @@ func Caught[S any, A explore.Action](
 	t testing.TB, m explore.Model[S, A], invariant string, states int,
 ) {
 	t.Helper()
-	m.Always = exploretest.Pick(t, m, invariant)
+	m.Always = Pick(t, m, invariant)
 	switch v := Check(t, m).Violation; {
 	case v == nil:
 		t.Fatalf("the mutant survived: %s holds", invariant)
@@ -71,7 +70,7 @@ func Labels[S any, A explore.Action, K ~scaffold.ActionCall](
 		}
 		labels[call.Label], operators[call.Operator] = true, true
 	}
-	exploretest.Each(m, func(s S) {
+	Each(m, func(s S) {
 		m.Next(s, func(a A, _ S) {
 			if taken[a.Name()]++; !labels[a.String()] {
 				t.Fatalf("step %s has no call", a)
@@ -96,7 +95,7 @@ func AllTaken[K fmt.Stringer](t testing.TB, taken map[string]int, kinds []K) {
 func Texts[S any, A explore.Action](t testing.TB, m explore.Model[S, A]) int {
 	t.Helper()
 	texts := map[string]bool{}
-	exploretest.Each(m, func(s S) {
+	Each(m, func(s S) {
 		text := string(m.Canonical(nil, s))
 		if texts[text] {
 			t.Fatalf("two states have one text: %s", text)

@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/viewstamp/viewstamp/internal/models/modeltest"
-	"github.com/viewstamp/viewstamp/model/reads"
+	"github.com/viewstamp/viewstamp/internal/models/reads"
 )
 
 // recorder notes a failure instead of failing the test.

@@ -5,8 +5,8 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/viewstamp/viewstamp/internal/models/canonical"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
-	"github.com/viewstamp/viewstamp/model/canonical"
 )
 
 // Bool returns the canonical text of a boolean.

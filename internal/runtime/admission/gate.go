@@ -6,10 +6,10 @@ import (
 	"sync"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
-	"github.com/viewstamp/viewstamp/internal/runtime/advice"
-	"github.com/viewstamp/viewstamp/internal/runtime/memberlist"
-	"github.com/viewstamp/viewstamp/internal/runtime/members"
+	"github.com/viewstamp/viewstamp/internal/members"
 	"github.com/viewstamp/viewstamp/internal/runtime/roster"
+	"github.com/viewstamp/viewstamp/internal/storage/advice"
+	"github.com/viewstamp/viewstamp/internal/storage/memberlist"
 )
 
 // The reasons why a node does not connect to a peer.

@@ -3,7 +3,7 @@ package admission
 import (
 	"fmt"
 
-	"github.com/viewstamp/viewstamp/internal/runtime/members"
+	"github.com/viewstamp/viewstamp/internal/members"
 )
 
 // ListToJoin returns the list with which an empty directory at a mesh address may be formatted,

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
-	"github.com/viewstamp/viewstamp/internal/runtime/members"
+	"github.com/viewstamp/viewstamp/internal/members"
 )
 
 var times = Times{Interval: 20, Timeout: 150, Slow: 40}

@@ -6,7 +6,7 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/viewstamp/viewstamp/impl/protocol"
-	"github.com/viewstamp/viewstamp/impl/replica"
+	"github.com/viewstamp/viewstamp/internal/runtime/replica"
 )
 
 // silence, in a script of statuses, leaves a request unanswered.

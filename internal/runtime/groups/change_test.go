@@ -8,9 +8,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
-	"github.com/viewstamp/viewstamp/internal/runtime/memberlist"
-	"github.com/viewstamp/viewstamp/internal/runtime/members"
+	"github.com/viewstamp/viewstamp/internal/members"
 	"github.com/viewstamp/viewstamp/internal/runtime/placement"
+	"github.com/viewstamp/viewstamp/internal/storage/memberlist"
 )
 
 func TestAGroupHasMovedOnceItCommitsInALaterEpoch(t *testing.T) {

@@ -4,9 +4,9 @@ import (
 	"time"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/members"
 	"github.com/viewstamp/viewstamp/internal/runtime/clocks"
 	"github.com/viewstamp/viewstamp/internal/runtime/detector"
-	"github.com/viewstamp/viewstamp/internal/runtime/members"
 )
 
 // A node does not trust its own wall clock alone, because one wrong clock could delete data (R28).

@@ -90,7 +90,7 @@
 //     key_test.go.
 //   - A new operation, which is a kind of request to a state machine: never change what a released
 //     one does. Add another, and use it only once Levels.Enabled has reached its level. Add it to
-//     the workloads of impl/sim/nodes.
+//     the workloads of internal/sim/nodes.
 //
 // # Feature levels (R25)
 //

@@ -5,8 +5,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/viewstamp/viewstamp/internal/members"
 	"github.com/viewstamp/viewstamp/internal/runtime/admission"
-	"github.com/viewstamp/viewstamp/internal/runtime/members"
 )
 
 // Four old voters commit with two of them, and start a view with three. Five new voters need three

@@ -5,7 +5,7 @@ import (
 	"io"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
-	"github.com/viewstamp/viewstamp/internal/runtime/members"
+	"github.com/viewstamp/viewstamp/internal/members"
 )
 
 // The first group's primary proposes the cluster's identity (R31). Primaries of several views may

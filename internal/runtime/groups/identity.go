@@ -4,10 +4,10 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/viewstamp/viewstamp/impl/datadir"
-	"github.com/viewstamp/viewstamp/impl/superblock"
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/storage/datadir"
+	"github.com/viewstamp/viewstamp/internal/storage/superblock"
 )
 
 // Identity is what formatting records in a data directory.

@@ -3,7 +3,7 @@ package groups
 import (
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
-	"github.com/viewstamp/viewstamp/internal/runtime/members"
+	"github.com/viewstamp/viewstamp/internal/members"
 )
 
 // MoveTo sends the group to the next view that one of some nodes leads, and returns that view. It

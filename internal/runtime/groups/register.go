@@ -4,8 +4,8 @@ import (
 	"context"
 	"time"
 
-	"github.com/viewstamp/viewstamp/impl/replica"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/runtime/replica"
 )
 
 // A Register takes a whole op, so a primary accepts only a few at a time. Suppose that 4,000

@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/members"
 	"github.com/viewstamp/viewstamp/internal/runtime/detector"
-	"github.com/viewstamp/viewstamp/internal/runtime/members"
 )
 
 // Thousands of groups may be too busy to sleep, and most of their ticks only count timers down. A

@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/viewstamp/viewstamp/internal/runtime/labclock"
+	"github.com/viewstamp/viewstamp/internal/runtime/system"
 	"github.com/viewstamp/viewstamp/internal/util/lazy"
 )
 
@@ -12,7 +12,7 @@ import (
 type systemClock struct{}
 
 // Now implements replica.Clock.
-func (systemClock) Now() uint64 { return uint64(time.Now().Add(labclock.Offset).UnixMicro()) }
+func (systemClock) Now() uint64 { return uint64(time.Now().Add(system.ClockOffset).UnixMicro()) }
 
 // WithTimeout implements [groups.Clock].
 func (systemClock) WithTimeout(

@@ -3,8 +3,8 @@ package process
 import (
 	"path"
 
-	"github.com/viewstamp/viewstamp/impl/datadir"
-	"github.com/viewstamp/viewstamp/impl/storage"
+	"github.com/viewstamp/viewstamp/internal/storage"
+	"github.com/viewstamp/viewstamp/internal/storage/datadir"
 )
 
 // WALIsDirect reports whether synced batches bypass the page cache. It is false if the disk fails.

@@ -12,7 +12,7 @@ import (
 
 	"go.uber.org/multierr"
 
-	"github.com/viewstamp/viewstamp/impl/datadir"
+	"github.com/viewstamp/viewstamp/internal/storage/datadir"
 )
 
 // lockFile is the locked file datadir.Lock. NFS shares locks on files between its clients, but not

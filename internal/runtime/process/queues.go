@@ -7,7 +7,7 @@ import (
 
 	"go.uber.org/multierr"
 
-	"github.com/viewstamp/viewstamp/impl/replica"
+	"github.com/viewstamp/viewstamp/internal/runtime/replica"
 )
 
 // DiskStalledText describes a WAL that does not answer.

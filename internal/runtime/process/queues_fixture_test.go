@@ -9,15 +9,15 @@ import (
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sync/errgroup"
 
-	"github.com/viewstamp/viewstamp/impl/datadir"
-	"github.com/viewstamp/viewstamp/impl/replica"
-	"github.com/viewstamp/viewstamp/impl/statemachine"
-	"github.com/viewstamp/viewstamp/impl/storage"
-	"github.com/viewstamp/viewstamp/impl/storage/disktest"
-	"github.com/viewstamp/viewstamp/impl/storage/memdisk"
 	"github.com/viewstamp/viewstamp/impl/vsr"
-	"github.com/viewstamp/viewstamp/impl/wal"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/runtime/replica"
+	"github.com/viewstamp/viewstamp/internal/runtime/statemachine"
+	"github.com/viewstamp/viewstamp/internal/storage"
+	"github.com/viewstamp/viewstamp/internal/storage/datadir"
+	"github.com/viewstamp/viewstamp/internal/storage/disktest"
+	"github.com/viewstamp/viewstamp/internal/storage/memdisk"
+	"github.com/viewstamp/viewstamp/internal/storage/wal"
 )
 
 // inTime bounds the waits of these tests. Only failures reach it.

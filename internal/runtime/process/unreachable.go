@@ -9,8 +9,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/viewstamp/viewstamp/impl/transport"
 	"github.com/viewstamp/viewstamp/internal/runtime/roster"
+	"github.com/viewstamp/viewstamp/internal/runtime/transport"
 )
 
 // dialPatience is how long dials may fail for a passing cause, such as a restart of the peer,

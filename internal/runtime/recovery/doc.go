@@ -10,13 +10,13 @@
 // Numbers are little-endian. A checksum is the first 128 bits of a BLAKE3 digest.
 //
 //	magic "VSBACKUP" 8 | version 4, which is 1
-//	for each group of a broker: its snapshot (impl/checkpoint), then its segments (impl/segment)
-//	for the library's group: its state file (internal/runtime/statefile), then its snapshot
+//	for each group of a broker: its snapshot (internal/storage/checkpoint), then its segments (internal/storage/segment)
+//	for the library's group: its state file (internal/storage/statefile), then its snapshot
 //	manifest, as JSON: id, cluster, time, and of each group: at, bytes, checksum, state_bytes
 //	size of the manifest 8 | its checksum 16
 //
 // The manifest has each snapshot's checksum. A snapshot has the end of its segments' hash chain, or
 // the checksums of its state file. A broker's metadata comes last, so it is at least as new as
 // every partition. The consumers' offsets in a partition's snapshot may be older than its op
-// (internal/broker/recovery).
+// (internal/broker/backup).
 package recovery

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/viewstamp/viewstamp/impl/checkpoint"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/storage/checkpoint"
 )
 
 // Stream writes a backup of one group with a state file, from its first byte to its last. state

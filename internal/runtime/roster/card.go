@@ -4,7 +4,7 @@ import (
 	"encoding/binary"
 	"errors"
 
-	"github.com/viewstamp/viewstamp/internal/runtime/advice"
+	"github.com/viewstamp/viewstamp/internal/storage/advice"
 )
 
 // Directory identifies a data directory. The zero value stands for none.

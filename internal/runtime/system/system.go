@@ -4,7 +4,7 @@ import (
 	"context"
 	"net"
 
-	"github.com/viewstamp/viewstamp/impl/storage"
+	"github.com/viewstamp/viewstamp/internal/storage"
 )
 
 // Listen opens a TCP listener.

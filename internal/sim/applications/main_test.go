@@ -3,10 +3,10 @@ package applications
 import (
 	"testing"
 
-	"github.com/viewstamp/viewstamp/internal/util/passwordcost"
+	"github.com/viewstamp/viewstamp/internal/broker/credentials"
 )
 
 func TestMain(m *testing.M) {
-	passwordcost.LowerForTests()
+	credentials.LowerForTests()
 	m.Run()
 }

@@ -9,7 +9,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/viewstamp/viewstamp/impl/storage"
+	"github.com/viewstamp/viewstamp/internal/storage"
 )
 
 // disk has real files. A sync only takes virtual time, because no run loses power.

@@ -14,9 +14,9 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/viewstamp/viewstamp/impl/storage"
+	"github.com/viewstamp/viewstamp/internal/broker/credentials"
 	"github.com/viewstamp/viewstamp/internal/runtime/system"
-	"github.com/viewstamp/viewstamp/internal/util/passwordcost"
+	"github.com/viewstamp/viewstamp/internal/storage"
 )
 
 // conditions are all that a sweep varies in virtual time.
@@ -80,7 +80,7 @@ func worldAt(key string) *world {
 }
 
 func TestMain(m *testing.M) {
-	passwordcost.LowerForTests()
+	credentials.LowerForTests()
 	system.Listen = listen
 	// A node writes only on the connections that it has dialed, so each has a link of its own.
 	system.Dial = func(ctx context.Context, _ *net.Dialer, to string) (net.Conn, error) {

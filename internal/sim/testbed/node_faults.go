@@ -3,7 +3,7 @@ package testbed
 import (
 	"errors"
 
-	"github.com/viewstamp/viewstamp/impl/storage/memdisk"
+	"github.com/viewstamp/viewstamp/internal/storage/memdisk"
 )
 
 // RateTicks is the denominator of the rates that are given per tick.

@@ -7,12 +7,12 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/viewstamp/viewstamp/internal/check/coremodel"
+	"github.com/viewstamp/viewstamp/internal/spec"
 	"github.com/viewstamp/viewstamp/internal/tla/eval"
+	"github.com/viewstamp/viewstamp/internal/tla/tlc"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
+	"github.com/viewstamp/viewstamp/model/core"
 	"github.com/viewstamp/viewstamp/model/explore"
-	"github.com/viewstamp/viewstamp/model/tlc"
-	"github.com/viewstamp/viewstamp/spec"
 )
 
 func parse(t *testing.T, name string, files map[string][]byte) *eval.Module {
@@ -118,7 +118,7 @@ func graphOf(t *testing.T, m *eval.Machine, cfg spec.Cfg) *explore.Graph {
 	}
 	for ; len(queue) > 0; queue = queue[1:] {
 		from := visit(queue[0], false)
-		for _, kind := range coremodel.Kinds() {
+		for _, kind := range core.Kinds() {
 			for r := range replicas {
 				for _, s := range m.Successors(kind.String(), []eval.Value{eval.Int(r)}, queue[0], nil, nil) {
 					graph.AddEdge(from, visit(s, false), fmt.Sprintf("%s(%d)", kind, r))

@@ -317,7 +317,7 @@ func (h *heap) With(f, key, v Value) Value {
 	return h.Function(h.domain(f), results)
 }
 
-// Text returns the canonical text of a value, as package model/tlc/tlaval defines it.
+// Text returns the canonical text of a value, as package internal/tla/tlaval defines it.
 func (h *heap) Text(v Value) string {
 	switch h.kindOf(v) {
 	case kindInteger:

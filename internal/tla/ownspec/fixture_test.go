@@ -10,10 +10,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/viewstamp/viewstamp/internal/steplog"
 	"github.com/viewstamp/viewstamp/internal/tla/ownspec/stepper"
 	"github.com/viewstamp/viewstamp/internal/tla/ownspec/validate"
-	"github.com/viewstamp/viewstamp/internal/tla/steplog"
-	"github.com/viewstamp/viewstamp/model/tlc"
+	"github.com/viewstamp/viewstamp/internal/tla/tlc"
 )
 
 // patience is long enough never to decide a test.

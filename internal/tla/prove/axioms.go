@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/viewstamp/viewstamp/internal/check/account"
 	"github.com/viewstamp/viewstamp/internal/tla/prove/logic"
+	"github.com/viewstamp/viewstamp/internal/verdict/account"
 )
 
 // An axiom is a fact that the obligations use without a proof, such as that two majorities of the

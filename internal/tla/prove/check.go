@@ -8,11 +8,11 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/viewstamp/viewstamp/internal/check/account"
-	"github.com/viewstamp/viewstamp/internal/check/runner"
 	"github.com/viewstamp/viewstamp/internal/tla/pluscal"
+	"github.com/viewstamp/viewstamp/internal/tla/tlc"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
-	"github.com/viewstamp/viewstamp/model/tlc"
+	"github.com/viewstamp/viewstamp/internal/verdict/account"
+	"github.com/viewstamp/viewstamp/internal/verdict/runner"
 )
 
 // This file runs the whole check of "viewstamp prove", and turns its result into a verdict:

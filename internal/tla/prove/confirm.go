@@ -15,13 +15,13 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/viewstamp/viewstamp/internal/check/account"
-	"github.com/viewstamp/viewstamp/internal/check/runner"
 	"github.com/viewstamp/viewstamp/internal/tla/prove/logic"
 	"github.com/viewstamp/viewstamp/internal/tla/sany"
+	"github.com/viewstamp/viewstamp/internal/tla/tlc"
 	"github.com/viewstamp/viewstamp/internal/tla/tlcdefects"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
-	"github.com/viewstamp/viewstamp/model/tlc"
+	"github.com/viewstamp/viewstamp/internal/verdict/account"
+	"github.com/viewstamp/viewstamp/internal/verdict/runner"
 )
 
 // The solver proves formulas that the translator has made, so a defect of the translator can prove

@@ -10,9 +10,9 @@ import (
 	"strings"
 
 	"github.com/viewstamp/viewstamp/internal/tla/prove/logic"
+	"github.com/viewstamp/viewstamp/internal/tla/tlc"
 	"github.com/viewstamp/viewstamp/internal/tla/tlcdefects"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
-	"github.com/viewstamp/viewstamp/model/tlc"
 )
 
 // This file has TLC confirm the liveness theorems of an instance, in a second run. Suppose that a

@@ -18,9 +18,9 @@ import (
 	"github.com/viewstamp/viewstamp/internal/tla/prove/logic"
 	"github.com/viewstamp/viewstamp/internal/tla/sany"
 	"github.com/viewstamp/viewstamp/internal/tla/specdir"
+	"github.com/viewstamp/viewstamp/internal/tla/tlaval"
+	"github.com/viewstamp/viewstamp/internal/tla/tlc"
 	"github.com/viewstamp/viewstamp/internal/tla/tlccfg"
-	"github.com/viewstamp/viewstamp/model/tlc"
-	"github.com/viewstamp/viewstamp/model/tlc/tlaval"
 )
 
 // cornerState has the variables of the corner cases, so that no translation can fold them away. The

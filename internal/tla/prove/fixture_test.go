@@ -9,8 +9,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/viewstamp/viewstamp/model/tlc"
-	"github.com/viewstamp/viewstamp/spec"
+	"github.com/viewstamp/viewstamp/internal/spec"
+	"github.com/viewstamp/viewstamp/internal/tla/tlc"
 )
 
 // long keeps a test out of the gate, which has about two minutes for the tests of this package.

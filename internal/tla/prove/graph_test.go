@@ -9,9 +9,9 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/viewstamp/viewstamp/model/check"
+	"github.com/viewstamp/viewstamp/internal/check"
+	"github.com/viewstamp/viewstamp/internal/spec"
 	"github.com/viewstamp/viewstamp/model/explore"
-	"github.com/viewstamp/viewstamp/spec"
 )
 
 // invariantStride is the distance between the states in which a test evaluates the invariant.

@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"github.com/viewstamp/viewstamp/internal/tla/prove/logic"
+	"github.com/viewstamp/viewstamp/internal/tla/tlc"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
-	"github.com/viewstamp/viewstamp/model/tlc"
 )
 
 // This file writes the modules and the cfg with which TLC runs one instance of a proof. For N = 2

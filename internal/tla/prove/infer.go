@@ -11,9 +11,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/viewstamp/viewstamp/internal/check/runner"
 	"github.com/viewstamp/viewstamp/internal/tla/prove/logic"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
+	"github.com/viewstamp/viewstamp/internal/verdict/runner"
 )
 
 // Inference finds an inductive invariant, writes it into the proof module, and leaves the verdict

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/viewstamp/viewstamp/internal/tla/prove/logic"
-	"github.com/viewstamp/viewstamp/model/tlc/tlaval"
+	"github.com/viewstamp/viewstamp/internal/tla/tlaval"
 )
 
 // This file runs a translated system, so that its steps can be compared with TLC's. For each step

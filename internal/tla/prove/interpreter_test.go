@@ -6,9 +6,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/viewstamp/viewstamp/internal/spec"
 	"github.com/viewstamp/viewstamp/internal/tla/prove/logic"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
-	"github.com/viewstamp/viewstamp/spec"
 )
 
 // cfgInterpreter runs the formulas of a proof with the constants of a cfg.

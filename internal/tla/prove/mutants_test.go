@@ -8,9 +8,9 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/viewstamp/viewstamp/internal/check/runner"
-	"github.com/viewstamp/viewstamp/model/check"
-	"github.com/viewstamp/viewstamp/spec"
+	"github.com/viewstamp/viewstamp/internal/check"
+	"github.com/viewstamp/viewstamp/internal/spec"
+	"github.com/viewstamp/viewstamp/internal/verdict/runner"
 )
 
 // firstViolated follows the shortest counterexample of a mutant's cfg through the translation. It

@@ -7,11 +7,11 @@ import (
 	"regexp"
 	"slices"
 
-	"github.com/viewstamp/viewstamp/internal/check/account"
 	"github.com/viewstamp/viewstamp/internal/tla/prove/logic"
+	"github.com/viewstamp/viewstamp/internal/tla/tlc"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 	"github.com/viewstamp/viewstamp/internal/util/suggest"
-	"github.com/viewstamp/viewstamp/model/tlc"
+	"github.com/viewstamp/viewstamp/internal/verdict/account"
 )
 
 // This file has the solver's part of a check, in order. [Prove] translates the module, makes the

@@ -10,8 +10,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/viewstamp/viewstamp/internal/check/runner"
-	"github.com/viewstamp/viewstamp/model/tlc/tlaval"
+	"github.com/viewstamp/viewstamp/internal/tla/tlaval"
+	"github.com/viewstamp/viewstamp/internal/verdict/runner"
 )
 
 // sample returns a module of testdata and its proof.

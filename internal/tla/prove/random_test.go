@@ -12,7 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/internal/tla/prove/logic"
-	"github.com/viewstamp/viewstamp/model/tlc"
+	"github.com/viewstamp/viewstamp/internal/tla/tlc"
 )
 
 // randomState declares the variables of random expressions. Init gives them their values.

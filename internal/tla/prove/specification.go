@@ -4,9 +4,9 @@ import (
 	"context"
 	"slices"
 
-	"github.com/viewstamp/viewstamp/internal/check/account"
 	"github.com/viewstamp/viewstamp/internal/tla/prove/logic"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
+	"github.com/viewstamp/viewstamp/internal/verdict/account"
 )
 
 // This file shows that a proof is about the system that the user has specified.

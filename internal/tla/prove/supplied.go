@@ -8,9 +8,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/viewstamp/viewstamp/internal/check/account"
 	"github.com/viewstamp/viewstamp/internal/tla/prove/logic"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
+	"github.com/viewstamp/viewstamp/internal/verdict/account"
 )
 
 // The prover reads only the definitions whose names it knows. A user may write Livenes == Spec =>

@@ -7,9 +7,9 @@ import (
 	"slices"
 
 	"github.com/viewstamp/viewstamp/internal/tla/prove/logic"
+	"github.com/viewstamp/viewstamp/internal/tla/tlc"
 	"github.com/viewstamp/viewstamp/internal/tla/tlcdefects"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
-	"github.com/viewstamp/viewstamp/model/tlc"
 )
 
 // This file shows that a liveness theorem promises something. "Each waiting client is served" holds

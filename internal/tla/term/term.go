@@ -7,8 +7,8 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/viewstamp/viewstamp/internal/tla/tlaval"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
-	"github.com/viewstamp/viewstamp/model/tlc/tlaval"
 )
 
 // Kind is the form of a value.

@@ -6,10 +6,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/viewstamp/viewstamp/internal/check/account"
 	"github.com/viewstamp/viewstamp/internal/tla/sany"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 	"github.com/viewstamp/viewstamp/internal/util/suggest"
+	"github.com/viewstamp/viewstamp/internal/verdict/account"
 )
 
 // Enter adds each name of the file to a ledger, with its keyword as its kind. It returns the new

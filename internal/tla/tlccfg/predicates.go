@@ -3,8 +3,8 @@ package tlccfg
 import (
 	"slices"
 
-	"github.com/viewstamp/viewstamp/internal/check/account"
 	"github.com/viewstamp/viewstamp/internal/tla/sany"
+	"github.com/viewstamp/viewstamp/internal/verdict/account"
 )
 
 // KindLaterStates is the kind of the parts that [Config.AccountForPredicates] enters.

@@ -9,9 +9,9 @@ import (
 
 	"github.com/viewstamp/viewstamp/internal/tla/sany"
 	"github.com/viewstamp/viewstamp/internal/tla/specdir"
+	"github.com/viewstamp/viewstamp/internal/tla/tlc"
 	"github.com/viewstamp/viewstamp/internal/tla/tlccfg"
 	"github.com/viewstamp/viewstamp/internal/tla/tlcdefects"
-	"github.com/viewstamp/viewstamp/model/tlc"
 )
 
 func TestALostExceptIsFollowedWhereverItsValueGoes(t *testing.T) {

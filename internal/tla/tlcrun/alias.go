@@ -8,9 +8,9 @@ import (
 
 	"github.com/viewstamp/viewstamp/internal/tla/sany"
 	"github.com/viewstamp/viewstamp/internal/tla/term"
+	"github.com/viewstamp/viewstamp/internal/tla/tlaval"
+	"github.com/viewstamp/viewstamp/internal/tla/tlc"
 	"github.com/viewstamp/viewstamp/internal/tla/tlccfg"
-	"github.com/viewstamp/viewstamp/model/tlc"
-	"github.com/viewstamp/viewstamp/model/tlc/tlaval"
 )
 
 // With an ALIAS, TLC prints that record in place of each state. An explanation needs the state too,

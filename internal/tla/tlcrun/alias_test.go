@@ -7,9 +7,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/internal/tla/sany"
+	"github.com/viewstamp/viewstamp/internal/tla/tlc"
 	"github.com/viewstamp/viewstamp/internal/tla/tlccfg"
 	"github.com/viewstamp/viewstamp/internal/tla/tlcrun"
-	"github.com/viewstamp/viewstamp/model/tlc"
 )
 
 func TestTheWiderAliasHasEachVariableAndMovesNoLine(t *testing.T) {

@@ -527,7 +527,7 @@ describe("the trace page", { skip }, () => {
     );
     assert.equal(await text("#detail h2"), `${bad.step}. PrimaryCommit`);
     assert.match(await text("#detail .failure"), /commit_max want/);
-    const states = "internal/check/states/testdata/commit-without-quorum.states.jsonl";
+    const states = "internal/judge/states/testdata/commit-without-quorum.states.jsonl";
     const [, line, why] = /jsonl:(\d+): (.*)/.exec(await visit(["trace", "conform", states]));
     assert.equal(await text("#detail h2"), `${line}. State`);
     assert.ok((await text("#detail .failure")).includes(why));
@@ -615,7 +615,7 @@ describe("the trace page", { skip }, () => {
 
   it("shades only the steps that repeat", async (t) => {
     const file = join(folder, "loop.html");
-    const spec = "cmd/internal/cli/check/testdata/specs/loop";
+    const spec = "cmd/internal/cli/checkcmd/testdata/specs/loop";
     const check = viewstamp("check", "--spec", spec, "--html", file);
     if (check.stdout.startsWith("skipped")) return t.skip("TLC is not available");
     await page.goto(pathToFileURL(file).href);

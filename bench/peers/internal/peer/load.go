@@ -5,7 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 
-	"github.com/viewstamp/viewstamp/internal/harness/closedloop"
+	"github.com/viewstamp/viewstamp/internal/bench/closedloop"
 )
 
 var errRefused = errors.New("the replica has refused the payload")

@@ -16,8 +16,8 @@ import (
 	"github.com/viewstamp/viewstamp/internal/tla/ownspec/retrace"
 	"github.com/viewstamp/viewstamp/internal/tla/ownspec/stepper"
 	"github.com/viewstamp/viewstamp/internal/tla/savedrun"
+	"github.com/viewstamp/viewstamp/internal/tla/tlc"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
-	"github.com/viewstamp/viewstamp/model/tlc"
 )
 
 func start(t *testing.T, path string) *stepper.Stepper {

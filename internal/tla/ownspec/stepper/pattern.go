@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/viewstamp/viewstamp/internal/tla/steplog"
+	"github.com/viewstamp/viewstamp/internal/steplog"
 	"github.com/viewstamp/viewstamp/internal/tla/term"
 )
 

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/viewstamp/viewstamp/internal/steplog"
 	"github.com/viewstamp/viewstamp/internal/tla/ownspec/stepper"
-	"github.com/viewstamp/viewstamp/internal/tla/steplog"
 )
 
 // A wrong value that the specification could also have chosen fits its own line. Suppose that line

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/viewstamp/viewstamp/internal/steplog"
 	"github.com/viewstamp/viewstamp/internal/tla/ownspec/stepper"
-	"github.com/viewstamp/viewstamp/internal/tla/steplog"
 )
 
 // Suppose that 13 of 16 servers log that they have prepared. The coordinator logs that it has heard

@@ -7,9 +7,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/viewstamp/viewstamp/internal/check/account"
-	"github.com/viewstamp/viewstamp/internal/tla/steplog"
+	"github.com/viewstamp/viewstamp/internal/steplog"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
+	"github.com/viewstamp/viewstamp/internal/verdict/account"
 )
 
 // The kinds of clocks. A clock orders a line only against clocks of the same kind.

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/viewstamp/viewstamp/internal/steplog"
 	"github.com/viewstamp/viewstamp/internal/tla/ownspec/stepper"
-	"github.com/viewstamp/viewstamp/internal/tla/steplog"
 )
 
 // A rejection may be due to something that the search has assumed: the bound --gap, or the clocks.

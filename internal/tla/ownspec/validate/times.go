@@ -5,9 +5,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/viewstamp/viewstamp/internal/check/account"
-	"github.com/viewstamp/viewstamp/internal/tla/steplog"
+	"github.com/viewstamp/viewstamp/internal/steplog"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
+	"github.com/viewstamp/viewstamp/internal/verdict/account"
 )
 
 // hasClock reports whether some line of a log has a clock of a kind.

@@ -1,2 +1,0 @@
-// Package bench implements "viewstamp bench": benchmarks.
-package bench

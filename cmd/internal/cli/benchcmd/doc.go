@@ -1,0 +1,2 @@
+// Package benchcmd implements "viewstamp bench": benchmarks.
+package benchcmd

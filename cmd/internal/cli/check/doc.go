@@ -1,2 +1,0 @@
-// Package check implements "viewstamp check": model checking of the specs and mutation testing.
-package check

@@ -1,0 +1,67 @@
+package checkcmd_test
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/cmd/internal/cli"
+)
+
+func TestAMutantOfSeveralModulesIsToldOfEach(t *testing.T) {
+	t.Parallel()
+	status, stdout, stderr := program.Do(t, "check", "--bug", "adopt_torn")
+	require.Equal(t, cli.StatusPassed, status)
+	require.Contains(t, stdout, "Mutant adopt_torn of PartitionLog: ")
+	require.Contains(t, stdout, "Mutant adopt_torn of Journal: ")
+	require.Contains(t, stdout, "2 of 2 checks passed")
+	require.Equal(t, "viewstamp: showing cfg partition-bug-adopt_torn, journal-bug-adopt_torn; "+
+		"use --cfg to see this mutant in partition-bug-adopt_torn-synced\n", stderr)
+	require.NotContains(t, stdout, "acknowledged = {}")
+	_, stdout, _ = program.Do(t, "check", "--bug", "adopt_torn", "--full")
+	require.Contains(t, stdout, "acknowledged = {}")
+}
+
+func TestACounterexampleOfCoreNamesItsOpsAndMessages(t *testing.T) {
+	t.Parallel()
+	const vote = "DoViewChange view=2 log_view=0 log=[1@0 2@0]"
+	page, diagram := filepath.Join(t.TempDir(), "run.html"), filepath.Join(t.TempDir(), "run.mmd")
+	status, stdout, _ := program.Do(t, "check", "--bug", "core_longest_log", "--html", page,
+		"--mermaid", diagram)
+	require.Equal(t, cli.StatusPassed, status)
+	require.Contains(t, stdout, "from r0, step 31: "+vote)
+	require.NotContains(t, stdout, `"change":`)
+	for file, want := range map[string]string{page: vote + `",true]`, diagram: "->>p3: 32. " + vote} {
+		text, err := os.ReadFile(file)
+		require.NoError(t, err)
+		require.Contains(t, string(text), want)
+	}
+}
+
+func TestABootThatDiscardsAnOpIsDrawnUpToTheFalseVote(t *testing.T) {
+	t.Parallel()
+	page := filepath.Join(t.TempDir(), "run.html")
+	status, _, _ := program.Do(t, "check", "--bug", "core_truncate_to_frontier", "--html", page)
+	require.Equal(t, cli.StatusPassed, status)
+	text, err := os.ReadFile(page)
+	require.NoError(t, err)
+	require.Contains(t, string(text), `DoViewChange view=1 log_view=0 log=[]",true]`)
+}
+
+func TestADefectThatShowsNothingSaysSo(t *testing.T) {
+	t.Parallel()
+	status, stdout, _ := program.Do(t, "check", "--cfg", "ci-110", "--bug", "no_nonce")
+	require.Equal(t, cli.StatusPassed, status)
+	require.Contains(t, stdout, "mutant no_nonce shows nothing at cfg ci-110")
+	status, stdout, _ = program.Do(t, "check", "--cfg", "ci-110", "--bug", "narrow_repair")
+	require.Equal(t, cli.StatusFailed, status)
+	require.Contains(t, stdout, "mutant narrow_repair ")
+}
+
+func TestAnUnchangedModuleGetsNoWarning(t *testing.T) {
+	t.Parallel()
+	_, _, stderr := program.Do(t, "check", "--cfg", "ci-110")
+	require.Empty(t, stderr, "nothing has changed")
+}

@@ -1,0 +1,137 @@
+package checkcmd
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"text/tabwriter"
+
+	"github.com/viewstamp/viewstamp/internal/spec"
+	"github.com/viewstamp/viewstamp/internal/tla/tlccfg"
+	"github.com/viewstamp/viewstamp/internal/util/input"
+	"github.com/viewstamp/viewstamp/internal/util/suggest"
+)
+
+// listing is what --list prints.
+type listing struct {
+	Cfgs    []listedCfg    `json:"cfgs"`
+	Mutants []listedMutant `json:"mutants"`
+}
+
+type listedCfg struct {
+	Name      string         `json:"name"`
+	Module    string         `json:"module"`
+	States    int            `json:"states"`
+	Purpose   string         `json:"purpose"`
+	Constants spec.Constants `json:"constants"`
+}
+
+type listedMutant struct {
+	Name           string `json:"name"`
+	Module         string `json:"module"`
+	Cfg            string `json:"cfg"`
+	Counterexample int    `json:"counterexample"`
+	Purpose        string `json:"purpose"`
+}
+
+// list prints the cfgs and mutants of one module, or of all if module is empty.
+func (t *tool) list(manifest *spec.Manifest, module string, asJSON bool) (err error) {
+	if module != "" {
+		if module, err = suggest.Pick("module", module, spec.Modules()); err != nil {
+			return err
+		}
+	}
+	l := listing{Cfgs: []listedCfg{}, Mutants: []listedMutant{}}
+	meanings := map[[2]string]string{}
+	wanted := func(c spec.Cfg) bool { return module == "" || c.Module == module }
+	for _, c := range manifest.Select(wanted) {
+		if c.IsClean() {
+			l.Cfgs = append(l.Cfgs, listedCfg{c.Name, c.Module, c.Distinct, c.Purpose(), c.Config.Constants})
+			continue
+		}
+		if _, known := meanings[[2]string{c.Module, c.Mutant}]; !known {
+			mutants, err := spec.Mutants(c.Module)
+			if err != nil {
+				return err
+			}
+			for _, m := range mutants {
+				meanings[[2]string{c.Module, m.Name}] = m.Meaning
+			}
+		}
+		l.Mutants = append(l.Mutants, listedMutant{
+			c.Mutant, c.Module, c.Name, c.Counterexample, meanings[[2]string{c.Module, c.Mutant}],
+		})
+	}
+	if asJSON {
+		return json.NewEncoder(t.Stdout).Encode(l)
+	}
+	table := tabwriter.NewWriter(t.Stdout, 0, 0, 2, ' ', 0)
+	fmt.Fprintln(table, "CFG\tMODULE\tSTATES\tPURPOSE")
+	for _, c := range l.Cfgs {
+		fmt.Fprintf(table, "%s\t%s\t%d\t%s\n", c.Name, c.Module, c.States, c.Purpose)
+	}
+	fmt.Fprintln(table, "\nMUTANT\tMODULE\tCFG\tSTEPS\tBROKEN RULE")
+	for _, m := range l.Mutants {
+		fmt.Fprintf(table, "%s\t%s\t%s\t%d\t%s\n", m.Name, m.Module, m.Cfg, m.Counterexample-1, m.Purpose)
+	}
+	return table.Flush()
+}
+
+// folderCfg is a cfg of --spec as --list prints it.
+type folderCfg struct {
+	Name string `json:"name"`
+	Path string `json:"path"`
+	// Module is empty if only --module can tell it.
+	Module     string            `json:"module"`
+	Constants  map[string]string `json:"constants"`
+	Invariants []string          `json:"invariants"`
+	Properties []string          `json:"properties"`
+}
+
+// listFolder prints the cfgs of --spec, of all modules or of --module.
+func (t *tool) listFolder(manifest *spec.Manifest, f checkFlags) error {
+	dir, err := readFolder(f.own.spec, f.own.libraries)
+	wanted := f.own.module
+	if err == nil && wanted != "" {
+		wanted, err = suggest.Pick("module", wanted, dir.Own)
+	}
+	if err != nil {
+		return err
+	}
+	t.warnOfSkipped(dir)
+	cfgs, assignments := []folderCfg{}, map[string][]string{}
+	for _, name := range slices.Sorted(maps.Keys(dir.Cfgs)) {
+		text, err := input.ReadFile(dir.Cfgs[name])
+		if err != nil {
+			return fmt.Errorf("--spec: %w", err)
+		}
+		q, _ := dir.ask(manifest, name, "") // A cfg whose module is unknown is still listed.
+		if wanted != "" && q.cfg.Module != wanted {
+			continue
+		}
+		config := tlccfg.Parse(text)
+		c := folderCfg{
+			Name: name, Path: dir.Cfgs[name], Module: q.cfg.Module, Constants: map[string]string{},
+			Invariants: append([]string{}, config.Names(tlccfg.Invariant)...),
+			Properties: append([]string{}, config.Names(tlccfg.Property)...),
+		}
+		for _, k := range config.Constants() {
+			c.Constants[k.Name] = strings.Join(strings.Fields(k.Value), " ")
+			assignments[name] = append(assignments[name], k.Name+"="+c.Constants[k.Name])
+		}
+		cfgs = append(cfgs, c)
+	}
+	if f.json {
+		return json.NewEncoder(t.Stdout).Encode(map[string]any{"cfgs": cfgs})
+	}
+	t.Table("CFG\tMODULE\tCHECKS\tCONSTANTS", func(row func(...any)) {
+		for _, c := range cfgs {
+			row(c.Name, cmp.Or(c.Module, "?"), strings.Join(slices.Concat(c.Invariants, c.Properties), " "),
+				strings.Join(assignments[c.Name], " "))
+		}
+	})
+	return nil
+}

@@ -1,2 +1,0 @@
-// Package client implements "viewstamp client": requests to a running cluster.
-package client

@@ -1,0 +1,106 @@
+package clientcmd_test
+
+import (
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/cmd/internal/cli"
+	"github.com/viewstamp/viewstamp/cmd/internal/cli/clitest"
+	"github.com/viewstamp/viewstamp/impl/client/clienttest"
+	"github.com/viewstamp/viewstamp/impl/protocol"
+)
+
+func TestAnExpiryWithoutAUnitIsRefused(t *testing.T) {
+	t.Parallel()
+	a := newNode(t)
+	a.ok("stream create shop")
+	a.ok("topic create shop jobs --option message_expiry=86400s")
+	for _, number := range []string{"1", "86400", "86399999999"} {
+		option := "--option=message_expiry=" + number
+		assert.Contains(t, a.fails("topic create shop other", option), "has no unit")
+		assert.Contains(t, a.fails("topic update shop jobs", option), "has no unit")
+	}
+	for _, number := range []string{"0", "86400000000", "18446744073709551615"} {
+		a.ok("topic update shop jobs --option message_expiry=" + number)
+	}
+}
+
+func TestPollPrintsExactlyWhatItHasCommitted(t *testing.T) {
+	t.Parallel()
+	for from, code := range map[string]protocol.Code{
+		"next": protocol.CodePoll, "first": protocol.CodeStoreOffset,
+	} {
+		a := newAsked(t)
+		a.ok("stream create shop")
+		a.ok("topic create shop jobs --partitions 2")
+		a.ok("send shop jobs", clitest.Write(t, "lines", "a\nb\n"))
+		poll := "poll shop jobs --consumer c --commit --from " + from
+		refusal := clienttest.Fault{Code: code, Status: protocol.StatusUnauthorized}
+		a.cluster.Inject(refusal)
+		a.fails(poll)
+
+		a.cluster.Inject(clienttest.Fault{Code: code})
+		a.cluster.Inject(refusal)
+		status, stdout, stderr := a.do(poll)
+		assert.Equal(t, 3, status, stderr)
+		assert.Equal(t, "0/0  a\n", stdout, from)
+	}
+}
+
+func TestABinaryMessageIsPrintedAsItsBytes(t *testing.T) {
+	t.Parallel()
+	a := newAsked(t)
+	a.ok("stream create shop")
+	a.ok("topic create shop jobs")
+	a.ok("send shop jobs", clitest.Write(t, "lines", "caf\xe9\n"))
+	for _, command := range []string{"poll shop jobs", "tail shop jobs"} {
+		assert.Equal(t, "0/0  caf\xe9\n", a.ok(command+" --raw"))
+		assert.Equal(t, `0/0  caf\xe9`+"\n", a.ok(command))
+	}
+}
+
+func TestAHistoryIsClosedToOtherUsers(t *testing.T) {
+	t.Parallel()
+	a := newAsked(t)
+	a.ok("stream create shop")
+	a.ok("topic create shop jobs")
+	existing := clitest.Write(t, "history.jsonl", "")
+	require.NoError(t, os.Chmod(existing, 0o644))
+	for _, file := range []string{existing, existing + ".zst"} {
+		a.ok("send shop jobs --history", file, clitest.Write(t, "lines", "a\n"))
+		info, err := os.Stat(file)
+		require.NoError(t, err)
+		assert.Equal(t, os.FileMode(0o600), info.Mode(), file)
+	}
+}
+
+func TestAHugePasswordFileIsRefused(t *testing.T) {
+	t.Parallel()
+	huge := newAsked(t).as("root", strings.Repeat("x", 64<<10+1))
+	assert.Contains(t, huge.fails("ping"), "more than 64 KiB")
+}
+
+//nolint:paralleltest // It sets environment variables.
+func TestATokenMustBelongToTheNamedUser(t *testing.T) {
+	a := newNode(t)
+	a.typed("secret\n", "user create ann")
+	ann, nobody := a.as("ann", "secret"), &asked{t: t, flags: a.flags[:2]}
+	ofRoot, ofAnn := a.ok("token create operator"), ann.ok("token create script")
+
+	t.Setenv("VIEWSTAMP_TOKEN", strings.TrimSpace(ofRoot))
+	nobody.ok("user list")
+	nobody.ok("user list --user root")
+	status, _, stderr := ann.do("token create another")
+	assert.Equal(t, cli.StatusUsage, status)
+	assert.Contains(t, stderr, `to "root", and not to "ann"`)
+
+	t.Setenv("VIEWSTAMP_TOKEN", strings.TrimSpace(ofAnn))
+	ann.ok("token list")
+	nobody.fails("token list --password-file", clitest.Write(t, "password", "of root"))
+	t.Setenv("VIEWSTAMP_USER", "root")
+	nobody.fails("token list")
+}

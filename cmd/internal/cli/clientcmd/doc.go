@@ -1,0 +1,2 @@
+// Package clientcmd implements "viewstamp client": requests to a running cluster.
+package clientcmd

@@ -1,2 +1,0 @@
-// Package lin implements "viewstamp lin": linearizability checking of histories.
-package lin

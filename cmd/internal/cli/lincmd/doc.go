@@ -1,0 +1,2 @@
+// Package lincmd implements "viewstamp lin": linearizability checking of histories.
+package lincmd

@@ -1,3 +1,0 @@
-// Package member has the command "viewstamp member", which lists and changes the nodes of a running
-// cluster.
-package member

@@ -1,2 +1,0 @@
-// Package play is the command "viewstamp play".
-package play

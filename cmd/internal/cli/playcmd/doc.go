@@ -1,0 +1,2 @@
+// Package playcmd is the command "viewstamp play".
+package playcmd

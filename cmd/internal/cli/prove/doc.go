@@ -1,2 +1,0 @@
-// Package prove is the command "viewstamp prove".
-package prove

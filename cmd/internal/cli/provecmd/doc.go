@@ -1,0 +1,2 @@
+// Package provecmd is the command "viewstamp prove".
+package provecmd

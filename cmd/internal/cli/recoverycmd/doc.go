@@ -1,0 +1,2 @@
+// Package recoverycmd has the commands level, backup, rebuild and give-up.
+package recoverycmd

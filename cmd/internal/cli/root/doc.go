@@ -1,3 +1,0 @@
-// Package root assembles the command tree of viewstamp, which [cli.Run] runs.
-// Generators of reference pages, man pages and completions walk the tree that New returns.
-package root

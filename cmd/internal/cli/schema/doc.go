@@ -1,3 +1,0 @@
-// Package schema is the command "viewstamp schema", which prints the JSON Schemas of the formats
-// that other programs read and write.
-package schema

@@ -1,2 +1,0 @@
-// Package server implements the commands that run a server or work on its data directory.
-package server

@@ -1,2 +1,0 @@
-// Package sim implements "viewstamp sim": the deterministic simulators and scenarios.
-package sim

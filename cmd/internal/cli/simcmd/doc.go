@@ -1,0 +1,2 @@
+// Package simcmd implements "viewstamp sim": the deterministic simulators and scenarios.
+package simcmd

@@ -1,0 +1,105 @@
+package simcmd_test
+
+import (
+	"encoding/json"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/cmd/internal/cli"
+	"github.com/viewstamp/viewstamp/cmd/internal/cli/clitest"
+	"github.com/viewstamp/viewstamp/cmd/internal/cli/simcmd"
+	"github.com/viewstamp/viewstamp/internal/verdict/runner"
+)
+
+var program = clitest.With(simcmd.Command)
+
+// The table and the JSON are two forms of one list.
+func TestTheTableHasTheChecksOfTheJSON(t *testing.T) {
+	t.Parallel()
+	_, text, _ := program.Do(t, "sim", "scenario", "--json", "regress")
+	var object struct {
+		Tool, Verb string
+		Passed     bool
+		Checks     []runner.Check
+	}
+	decoder := json.NewDecoder(strings.NewReader(text))
+	require.NoError(t, decoder.Decode(&object))
+	require.False(t, decoder.More())
+	require.Equal(t, "viewstamp sim scenario true",
+		strings.TrimSpace(object.Tool+" "+object.Verb+" "+map[bool]string{true: "true"}[object.Passed]))
+	require.NotEmpty(t, object.Checks)
+	_, table, _ := program.Do(t, "sim", "scenario", "regress")
+	for _, c := range object.Checks {
+		require.Regexp(t, `(?m)^passed +`+regexp.QuoteMeta(c.Name)+` +sim `, table)
+	}
+}
+
+func TestASingleScenarioShowsItsRun(t *testing.T) {
+	t.Parallel()
+	const event = "r0 ClientRequest op=1\n"
+	path := clitest.Write(t, "mine.txt", "# \x1b[2J\ncluster\nrequest\nsettle\n----\n")
+	_, stdout, _ := program.Do(t, "sim", "scenario", path)
+	require.Contains(t, stdout, "settle\n----\n")
+	require.Contains(t, stdout, event)
+	require.NotContains(t, stdout, "\x1b")
+	_, stdout, _ = program.Do(t, "sim", "scenario", "--json", path)
+	require.True(t, json.Valid([]byte(stdout)), stdout)
+	_, stdout, _ = program.Do(t, "sim", "scenario", "regress/4075")
+	require.NotContains(t, stdout, event)
+}
+
+func TestAScenarioIsRewrittenOnRequest(t *testing.T) {
+	t.Parallel()
+	path := clitest.Write(t, "mine.txt", "cluster\n----\nsomething else\n")
+	status, stdout, _ := program.Do(t, "sim", "scenario", path)
+	require.Equal(t, cli.StatusFailed, status)
+	require.Contains(t, stdout, path+":3: expected")
+	status, _, stderr := program.Do(t, "sim", "scenario", "-update", path)
+	require.Equal(t, cli.StatusPassed, status)
+	require.Contains(t, stderr, "rewritten")
+	status, _, _ = program.Do(t, "sim", "scenario", path)
+	require.Equal(t, cli.StatusPassed, status)
+}
+
+// The README names these seeds as ones that find a stall.
+func TestTheReadmesDefectIsFound(t *testing.T) {
+	t.Parallel()
+	status, text, _ := program.Do(t,
+		strings.Fields("sim swarm --seeds 1..40 --defect narrow_repair")...)
+	require.Equal(t, cli.StatusFailed, status)
+	require.Contains(t, text, "stalled")
+}
+
+func TestASwarmHasWholeProcessesUnlessAFlagShapesItsCores(t *testing.T) {
+	t.Parallel()
+	seeds := "1..2"
+	if testing.Short() {
+		seeds = "1..1"
+	}
+	for flags, whole := range map[string]bool{"": true, "--json": true, "--wipe": false} {
+		status, text, _ := program.Do(t, strings.Fields("sim swarm --seeds "+seeds+" "+flags)...)
+		require.Equal(t, cli.StatusPassed, status)
+		require.Contains(t, text, "sim/swarm")
+		require.Equal(t, whole, strings.Contains(text, "sim/nodes"), flags)
+	}
+}
+
+func TestTheTraceOfARunGoesOnAfterAChangeOfMembers(t *testing.T) {
+	t.Parallel()
+	laterEvents := 0
+	for seed := 1; seed <= 6 && (laterEvents == 0 || !testing.Short()); seed++ {
+		path := filepath.Join(t.TempDir(), "run.jsonl")
+		_, _, stderr := program.Do(t, "sim", "nodes", "--seeds", strconv.Itoa(seed), "--only", "member",
+			"--ticks", "600", "--trace", path)
+		trace, err := os.ReadFile(path)
+		require.NoError(t, err, stderr)
+		laterEvents += strings.Count(string(trace), `"first_view"`)
+	}
+	require.Positive(t, laterEvents)
+}

@@ -1,4 +1,0 @@
-// Package status implements "viewstamp status": one table of all nodes of a cluster.
-//
-// It reads /status of each node's admin address, so it needs no login and no quorum.
-package status

@@ -1,0 +1,69 @@
+package statuscmd_test
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/cmd/internal/cli"
+	"github.com/viewstamp/viewstamp/cmd/internal/cli/clitest"
+	"github.com/viewstamp/viewstamp/cmd/internal/cli/statuscmd"
+)
+
+var program = clitest.With(statuscmd.Command)
+
+func TestStatusNamesWhatKeepsAClusterFromBeingReady(t *testing.T) {
+	t.Parallel()
+	serving := func(body string) string {
+		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+			fmt.Fprint(w, body)
+		}))
+		t.Cleanup(server.Close)
+		return server.Listener.Addr().String()
+	}
+	nodes := []string{
+		serving(`{"replica": 0, "replicas": 3, "ready": true, "peers": [{"replica": 2}],
+			"groups": [{"group": 1, "ready": true, "commit_min": 9, "commit_max": 9}]}`),
+		serving(`{"replica": 1, "replicas": 3, "storage_full": true, "remaining": {"groups": 1},
+			"groups": [{"group": 1, "not_ready": "fetching", "commit_min": 2, "commit_max": 2,
+			"place": {"stream": "s\u001b", "topic": "t"}}]}`),
+		serving("<html>"),
+	}
+	status, out, _ := program.Do(t, append([]string{"status", "--timeout", "1m"}, nodes...)...)
+	assert.Equal(t, cli.StatusFailed, status)
+	assert.Regexp(t, `\n1 +\S+ +disk full +0/0 +0/1 +0 +7 `, out)
+	for _, line := range []string{
+		"node 0: no connection to node 2", "node 1: the write-ahead log or the disk is full",
+		`(partition 0 of "t" in "s\x1b")`, nodes[2] + ": HTTP 200 OK, expected a node's status",
+		"2 of the cluster's 3 nodes have answered",
+	} {
+		assert.Contains(t, out, line)
+	}
+	_, out, _ = program.Do(t, "status", "--json", "--timeout", "1m", nodes[0])
+	var report struct{ Problems []string }
+	require.NoError(t, json.Unmarshal([]byte(out), &report))
+	assert.Len(t, report.Problems, 2)
+}
+
+func TestStatusWarnsOfClocksAndUnstableNodesButSucceeds(t *testing.T) {
+	t.Parallel()
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		fmt.Fprint(w, `{"replica": 0, "replicas": 1, "ready": true, "peers": [
+			{"replica": 1, "connected": true, "clock_offset_seconds": -3600},
+			{"replica": 2, "connected": true, "clock_offset_seconds": 5},
+			{"replica": 3, "connected": true, "clock_offset_seconds": -3, "unstable": true},
+			{"replica": 4, "connected": true, "clock_offset_seconds": 0.4}]}`)
+	}))
+	t.Cleanup(server.Close)
+	status, out, _ := program.Do(t, "status", "--timeout", "1m", server.Listener.Addr().String())
+	assert.Zero(t, status)
+	assert.Contains(t, out, "warning: node 0: the clock of node 1 is 1h0m0s behind this node's")
+	assert.Contains(t, out, "warning: node 0: the clock of node 2 is 5s ahead of this node's")
+	assert.Contains(t, out, "warning: node 0: node 3 keeps failing")
+	assert.NotContains(t, out, "node 4")
+}

@@ -1,2 +1,0 @@
-// Package test is the command "viewstamp test", which runs package vsrtest against a program.
-package test

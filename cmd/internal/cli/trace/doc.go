@@ -1,2 +1,0 @@
-// Package trace implements "viewstamp trace": generating, validating and showing traces.
-package trace

@@ -1,0 +1,2 @@
+// Package tracecmd implements "viewstamp trace": generating, validating and showing traces.
+package tracecmd

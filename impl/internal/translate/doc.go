@@ -1,3 +1,0 @@
-// Package translate turns the events of a core into the events of a trace. Package record writes
-// those to a file, and the node simulator validates them at once.
-package translate

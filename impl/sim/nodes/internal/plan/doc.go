@@ -1,2 +1,0 @@
-// Package plan lists the kinds of fault of the node simulator, and draws their rates from a seed.
-package plan

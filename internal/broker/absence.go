@@ -1,0 +1,190 @@
+package broker
+
+import (
+	"encoding/binary"
+	"maps"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/broker/metadata"
+	"github.com/viewstamp/viewstamp/internal/util/u128"
+)
+
+// The metadata's primary decides from the nodes' reports (members.go) which members of consumer
+// groups have died. It logs such a member out, which reassigns its partitions. It does so when no
+// node has heard the member for Config.MemberAbsence, or for closedAbsence after it has closed its
+// connection. Only the time in which the primary works counts, because a member can log in at no
+// other.
+//
+// From feature level 7 on, the primary also records in the log how long each member has been
+// absent. The metadata then gives that member no further partition, and the next primary continues
+// the count. For example, a member's machine freezes at 0 s, and the limit is 30 s. A new primary
+// at 20 s reads about 18 s from the log, and removes the member 12 s later. Below that level it
+// would wait for 30 s again.
+
+const (
+	// closedAbsence is how long a member has to log in again after its connection has closed. It
+	// notices the loss at its next ping, within a second, and may then try a dead node first.
+	closedAbsence = 5 * time.Second
+	// absentChecks is the number of checks without a report after which the log records a member as
+	// absent. One report that is lost or late thus costs no op.
+	absentChecks = 3
+)
+
+// memberTracker is the metadata primary's record of which members are connected. It belongs to the
+// metadata's event loop.
+type memberTracker struct {
+	// machine is the metadata, which lists the members.
+	machine *metadata.Machine
+	// tick is the length of a tick.
+	tick time.Duration
+	// absenceTicks is how long a member may go unreported.
+	absenceTicks uint64
+	// iggyAbsenceTicks replaces absenceTicks for Apache Iggy's clients.
+	iggyAbsenceTicks uint64
+	// checkTicks is the time between two checks, and between two reports of a node.
+	checkTicks uint64
+	// silences has an entry for each member that a check or a report has found. It is cleared when
+	// this replica is not the primary.
+	silences map[wire.ClientID]silence
+	// drained has the encoded handovers that nodes have reported. The next tick proposes their end,
+	// and clears it.
+	drained []byte
+	// handoverStarts has the tick at which this primary first saw each pending handover, or last
+	// heard of its progress.
+	handoverStarts map[metadata.Handover]uint64
+}
+
+// silence is what has happened since a node last heard a member. A report of the member resets it.
+type silence struct {
+	// ticks is the time that the checks have counted.
+	ticks uint64
+	// closedTicks is the time that reports of a closed connection have covered.
+	closedTicks uint64
+	// closedAt is the tick of the last such report, or 0.
+	closedAt uint64
+}
+
+func newMemberTracker(machine *metadata.Machine, absence, tick time.Duration) *memberTracker {
+	absenceTicks := max(uint64(absence/tick), reportsPerAbsence)
+	brief := min(absenceTicks, max(uint64(unnumberedAbsence/tick), reportsPerAbsence))
+	return &memberTracker{
+		machine: machine, tick: tick, absenceTicks: absenceTicks, iggyAbsenceTicks: brief,
+		checkTicks: brief / reportsPerAbsence, silences: map[wire.ClientID]silence{},
+	}
+}
+
+// hear records a node's report, and ignores any other query. A quorum has confirmed the view since
+// the report arrived.
+func (a *memberTracker) hear(code protocol.Code, body []byte, now uint64) {
+	switch code { //nolint:exhaustive // The others are no reports.
+	case codeMembers:
+		for ; len(body) >= clientBytes; body = body[clientBytes:] {
+			a.silences[u128.Get[wire.ClientID](body)] = silence{}
+		}
+	case codeClosed:
+		for ; len(body) >= clientBytes; body = body[clientBytes:] {
+			a.hearClosed(u128.Get[wire.ClientID](body), now)
+		}
+	case codeDrained:
+		a.drained = append(a.drained, body...)
+	case codeProgress:
+		a.extendHandovers(body, now)
+	}
+}
+
+// hearClosed makes a member absent at the next check, and counts the time since the last such
+// report. A longer gap between two reports means that a node has stalled, so a login may have
+// stalled too.
+func (a *memberTracker) hearClosed(client wire.ClientID, now uint64) {
+	s, known := a.silences[client]
+	if !known { // The next check first reads what the log has.
+		return
+	}
+	if s.closedAt != 0 {
+		s.closedTicks += min(now-s.closedAt, 2*a.checkTicks)
+	}
+	s.closedAt = now
+	a.silences[client] = s
+}
+
+// check counts one period of silence. It returns the members that must be logged out, and the
+// absences that the log must record. Both come again until the log has them, because a busy replica
+// refuses requests.
+func (a *memberTracker) check(unnumbered func(wire.ClientID) bool) (
+	gone []wire.ClientID, news []metadata.Absence,
+) {
+	members := a.machine.MayBeMembers()
+	maps.DeleteFunc(a.silences, func(client wire.ClientID, _ silence) bool {
+		_, still := members[client]
+		return !still
+	})
+	absences := a.machine.Absences()
+	for _, client := range slices.SortedFunc(maps.Keys(members), compareClients) {
+		recorded, mayRecord := absences[client]
+		s, known := a.silences[client]
+		if known {
+			s.ticks += a.checkTicks
+		} else {
+			s.ticks = uint64(time.Duration(recorded) * time.Millisecond / a.tick)
+		}
+		a.silences[client] = s
+		switch absence := a.absenceOf(s); {
+		case s.ticks > a.absenceTicks, s.ticks > a.iggyAbsenceTicks && unnumbered(client),
+			s.closedTicks >= uint64(closedAbsence/a.tick):
+			gone = append(gone, client)
+		case mayRecord && known && isNews(absence, recorded):
+			news = append(news, metadata.Absence{Client: client, Milliseconds: absence})
+		}
+	}
+	return gone, news
+}
+
+// absenceOf returns the milliseconds that the log should record for a member.
+func (a *memberTracker) absenceOf(s silence) uint32 {
+	if s.ticks < absentChecks*a.checkTicks && s.closedAt == 0 {
+		return 0
+	}
+	return uint32(min(max((time.Duration(s.ticks)*a.tick).Milliseconds(), 1), math.MaxUint32))
+}
+
+// isNews reports whether an absence has begun or ended, or has grown by a second.
+func isNews(absence, recorded uint32) bool {
+	return (absence == 0) != (recorded == 0) || uint64(absence) >= uint64(recorded)+1000
+}
+
+// endAbsent runs on each tick. It records absences, and ends the sessions of members that are gone.
+func (g *Group) endAbsent() {
+	a := g.members
+	if a == nil || len(a.silences)+len(a.machine.MayBeMembers()) == 0 {
+		return
+	}
+	now, table := g.Host().Standing(), g.Host().Sessions().Table()
+	g.endHandovers(now.Leads)
+	if !now.Leads {
+		clear(a.silences)
+		return
+	}
+	isBooting := len(a.silences) == 0 && now.CommitMin < now.CommitMax // Its absences may be old.
+	if g.runtime.Ticks()%a.checkTicks != 0 || g.runtime.CutOff() || isBooting {
+		return
+	}
+	gone, news := a.check(table.IsUnnumbered)
+	for some := range slices.Chunk(news, membersPerReport) {
+		body, _ := binary.Append(nil, binary.LittleEndian, some) // Their size is fixed.
+		g.Host().Request(&wire.Request{Operation: metadata.OperationAbsences, Body: body})
+	}
+	for _, client := range gone {
+		session, owner, found := table.SessionOf(client)
+		if !found || g.broker.isConnected(client) {
+			continue
+		}
+		g.Host().Request(&wire.Request{
+			Client: client, Session: session, Number: math.MaxUint64, UserID: uint32(owner),
+			Operation: wire.OperationLogout,
+		})
+	}
+}

@@ -1,0 +1,91 @@
+package broker
+
+import (
+	"context"
+
+	"github.com/viewstamp/viewstamp/impl/batch"
+	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/broker/partition"
+)
+
+// A poll with auto-commit is a read and then a write. Two such polls of one consumer can both read
+// offset 7 before either has stored it. So the write succeeds only if the stored offset is still
+// below 7, and the poll that loses reads again. Apache Iggy's clients, and all clients below
+// historyLevel, get a write without that condition.
+
+// asksAutoCommit reports whether the body of a poll has that flag, which is its last byte.
+func asksAutoCommit(body []byte) bool { return len(body) > 0 && body[len(body)-1] == 1 }
+
+// autoCommit stores the offset of the last polled message. It returns statusStale if the poll must
+// be read again, and another status than StatusOK if it must be refused.
+func (s *Session) autoCommit(ctx context.Context, t target, polled *wire.Reply) protocol.Status {
+	var ask protocol.Poll
+	offset, found := partition.Reached(polled.Body)
+	if !found || protocol.Decode(t.body, &ask) != nil {
+		return protocol.StatusOK
+	}
+	commit := protocol.CommitOffset{
+		GetOffset: protocol.GetOffset{
+			Consumer: ask.Consumer, Stream: ask.Stream, Topic: ask.Topic,
+			Partition: protocol.InPartition(t.desc.Partition),
+		},
+		Offset: offset, History: s.broker.history(polled.View), Below: offset + 1,
+	}
+	if !s.numbered || commit.History == 0 {
+		return s.advanceOffset(ctx, t, &commit)
+	}
+	if ask.Strategy == protocol.FromNext {
+		first, _ := batch.View(polled.Body[pollBatchesAt:])
+		commit.Below = first.First()
+	}
+	const operation = protocol.OperationCommitOffset
+	status := s.writeOffset(ctx, t, operation, operation, &commit)
+	if status == protocol.StatusOffsetMoved && ask.Strategy != protocol.FromNext {
+		return protocol.StatusOK // The client has asked for old messages, and the offset stays.
+	}
+	switch status { //nolint:exhaustive // The others are passed on.
+	case protocol.StatusOffsetMoved, protocol.StatusHistoryEnded, protocol.StatusNotAssigned,
+		statusHandover:
+		return statusStale
+	}
+	return status
+}
+
+// advanceOffset raises the stored offset without a condition. It refuses the poll if the consumer
+// would otherwise get the same messages forever.
+func (s *Session) advanceOffset(
+	ctx context.Context, t target, to *protocol.CommitOffset,
+) protocol.Status {
+	status := s.writeOffset(ctx, t, protocol.OperationStoreOffset, partition.OperationAdvanceOffset,
+		&protocol.StoreOffset{GetOffset: to.GetOffset, Offset: to.Offset, Quorum: true})
+	if status == protocol.StatusTooManyOffsets || status.Open() {
+		return status
+	}
+	if status != protocol.StatusOK { // The offset may be stored, or is another member's by now.
+		s.broker.config.Log.Debug("offset not stored", "group", t.group.id, "status", uint32(status))
+	}
+	return protocol.StatusOK
+}
+
+// writeOffset routes a body as one operation, logs it as another, and returns why it was refused or
+// rejected.
+func (s *Session) writeOffset(
+	ctx context.Context, t target, routed, logged wire.Operation, body protocol.Body,
+) protocol.Status {
+	request := &wire.Request{Group: t.desc.ID, Operation: routed, Body: protocol.MustAppend(nil, body)}
+	waiting := newWaitingResponder()
+	w := s.newWrite(ctx, request, waiting)
+	w.operation = logged
+	waiting.await(ctx, s.broker.env.Clock, w.submitOrRefuse)
+	var result protocol.Result
+	switch reply := w.result; {
+	case tooManyOffsets(reply):
+		return protocol.StatusTooManyOffsets
+	case reply.Status != 0:
+		return protocol.Status(reply.Status)
+	case protocol.Decode(reply.Body, &result) == nil && len(result.Rejections) > 0:
+		return result.Rejections[0].Status
+	}
+	return protocol.StatusOK
+}

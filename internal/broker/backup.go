@@ -1,0 +1,163 @@
+package broker
+
+import (
+	"context"
+	"encoding/binary"
+	"errors"
+	"io/fs"
+
+	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/broker/metadata"
+	"github.com/viewstamp/viewstamp/internal/broker/partition"
+	"github.com/viewstamp/viewstamp/internal/runtime/replica"
+	"github.com/viewstamp/viewstamp/internal/storage/checkpoint"
+	"github.com/viewstamp/viewstamp/internal/storage/datadir"
+	"github.com/viewstamp/viewstamp/internal/storage/segment"
+)
+
+// A backup must copy a consistent state of each group while the cluster keeps running. A checkpoint
+// is such a state. The node takes one that covers all acknowledged writes, and serves it in chunks.
+
+// exportChunkBytes limits the part of a checkpoint in one reply, and so the memory that a backup
+// takes.
+const exportChunkBytes = 1 << 20
+
+// export is a checkpoint that a backup is reading. Its segments are pinned until the last part is
+// sent or the connection ends, so that retention and purges cannot remove them meanwhile.
+type export struct {
+	// group is the group that the checkpoint belongs to.
+	group wire.GroupID
+	// op is the checkpoint's op, or 0 if the group has none.
+	op wire.Op
+	// snapshot is the content of its snapshot file, which is sent first.
+	snapshot []byte
+	// image is its segments, which follow. It is nil while no export is open.
+	image *segment.Image
+	// unpin releases the segments.
+	unpin func()
+}
+
+// close ends the export, if one is open.
+func (e *export) close() {
+	if e.image != nil {
+		_ = e.image.Close() // It was only read.
+	}
+	if e.unpin != nil {
+		e.unpin()
+	}
+	*e = export{}
+}
+
+// backup answers [protocol.CodeBackup]. A checkpoint holds password hashes or messages whatever
+// their permissions, so only root may read one.
+//
+// The body is a group and a position, 8 bytes each. The reply has the checkpoint's op, its size,
+// and the bytes from that position on.
+func (s *Session) backup(ctx context.Context, body []byte) ([]byte, protocol.Status) {
+	if s.user != metadata.RootID {
+		return nil, protocol.StatusUnauthorized
+	}
+	if len(body) != 16 {
+		return nil, protocol.StatusInvalidFormat
+	}
+	e, le := &s.export, binary.LittleEndian
+	id, at := wire.GroupID(le.Uint64(body)), le.Uint64(body[8:])
+	if at == 0 || e.image == nil || e.group != id {
+		e.close()
+		if status := s.openExport(ctx, id); status != protocol.StatusOK {
+			e.close()
+			return nil, status
+		}
+	}
+	head := uint64(len(e.snapshot))
+	size := head + uint64(e.image.Bytes())
+	answer := le.AppendUint64(le.AppendUint64(nil, uint64(e.op)), size)
+	chunk, err := e.readChunk(min(at, size))
+	if err != nil || at+uint64(len(chunk)) >= size {
+		e.close() // After an error, the client's next attempt gets a newer checkpoint.
+	}
+	if err != nil {
+		s.broker.config.Log.Warn("a backup cannot read a segment", "group", id, "reason", err)
+		return nil, protocol.StatusNotAccepted
+	}
+	return append(answer, chunk...), protocol.StatusOK
+}
+
+// readChunk returns a part of the snapshot, or of the segments that follow it.
+func (e *export) readChunk(at uint64) ([]byte, error) {
+	head := uint64(len(e.snapshot))
+	if at < head {
+		return e.snapshot[at:min(head, at+exportChunkBytes)], nil
+	}
+	chunk := make([]byte, min(head+uint64(e.image.Bytes())-at, exportChunkBytes))
+	_, err := e.image.ReadAt(chunk, int64(at-head))
+	return chunk, err
+}
+
+// openExport opens a checkpoint that covers every op that the group has acknowledged so far.
+func (s *Session) openExport(ctx context.Context, id wire.GroupID) protocol.Status {
+	b, e := s.broker, &s.export
+	g := b.Group(id)
+	if g == nil {
+		gone := false
+		if b.meta.do(ctx, func() {
+			_, exists := b.meta.machine.Group(id)
+			gone = !exists && id <= b.meta.machine.LastGroup()
+		}) == nil && gone {
+			return protocol.StatusPartitionNotFound
+		}
+		return protocol.StatusNotAccepted
+	}
+	committed := s.readLinearizably(ctx, g, codeRequire, nil)
+	if committed.Status != 0 {
+		return protocol.StatusNotAccepted
+	}
+	var host *replica.Host
+	if g.shard.Do(ctx, func() { host = g.Host() }) != nil || host == nil {
+		return protocol.StatusNotAccepted
+	}
+	e.unpin = host.PinSegments() // First, so that it covers the checkpoint that is found below.
+	// Ask for a checkpoint at each tick, until one includes the committed op.
+	var covered wire.Op
+	for ; ; s.pause(ctx) {
+		hosted := false
+		if g.shard.Do(ctx, func() {
+			if hosted = g.Host() != nil; hosted {
+				if covered = g.Host().Checkpoint().Op; covered < committed.Op {
+					g.Host().Cover()
+				}
+			}
+		}) != nil || !hosted || ctx.Err() != nil {
+			return protocol.StatusNotAccepted
+		}
+		if covered >= committed.Op {
+			break
+		}
+	}
+	if err := e.open(b, id, covered); err != nil {
+		if !errors.Is(err, fs.ErrNotExist) { // Else a newer checkpoint has just replaced it.
+			b.config.Log.Warn("a backup cannot read a checkpoint", "group", id, "reason", err)
+		}
+		return protocol.StatusNotAccepted
+	}
+	return protocol.StatusOK
+}
+
+// open loads the snapshot for an op, and opens the segments that it covers.
+func (e *export) open(b *Broker, id wire.GroupID, op wire.Op) (err error) {
+	var snapshot checkpoint.Snapshot
+	e.group, e.op = id, op
+	if op > 0 {
+		e.snapshot, err = checkpoint.Load(b.env.Disk, datadir.Snapshots(id), op)
+		if err == nil {
+			snapshot, _, err = checkpoint.Decode(e.snapshot, b.cluster, id)
+		}
+	}
+	if err == nil {
+		mark, _ := partition.MarkOf(snapshot.State) // The metadata has no segments.
+		e.image, err = segment.OpenImage(b.env.Disk,
+			segment.DefaultConfig(datadir.Segments(id), id), mark)
+	}
+	return err
+}

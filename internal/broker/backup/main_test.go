@@ -1,0 +1,12 @@
+package backup_test
+
+import (
+	"testing"
+
+	"github.com/viewstamp/viewstamp/internal/broker/credentials"
+)
+
+func TestMain(m *testing.M) {
+	credentials.LowerForTests()
+	m.Run()
+}

@@ -1,0 +1,208 @@
+package backup
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/broker/metadata"
+	"github.com/viewstamp/viewstamp/internal/broker/partition"
+	"github.com/viewstamp/viewstamp/internal/broker/topicconfig"
+	"github.com/viewstamp/viewstamp/internal/runtime/recovery"
+	"github.com/viewstamp/viewstamp/internal/runtime/replica"
+	"github.com/viewstamp/viewstamp/internal/runtime/statemachine"
+	"github.com/viewstamp/viewstamp/internal/storage/overlay"
+	"github.com/viewstamp/viewstamp/internal/storage/statefile"
+)
+
+// Op names one op of one group.
+type Op struct {
+	Group wire.GroupID
+	Op    wire.Op
+}
+
+type salvage struct {
+	recovery.Survivors
+	// giveUp maps each op that may be skipped to whether it was found to be lost.
+	giveUp map[Op]bool
+	// notes says of each group what is kept and what is lost.
+	notes map[wire.GroupID]string
+	// library reports that a checkpoint of the first group is one of package replicate.
+	library bool
+}
+
+var errLibrary = errors.New("found no data of a broker: if a program with package replicate " +
+	"wrote it, call replicate.Recover or replicate.Restore in that program")
+
+// Salvage computes the newest state that the data directories of one cluster hold, with a report on
+// what is kept and lost. A group's log ends before its first op of which no directory has a copy,
+// unless giveUp names that op. The caller closes the source.
+func Salvage(directories []string, giveUp []Op) (_ *Source, report []string, err error) {
+	v := &salvage{giveUp: map[Op]bool{}, notes: map[wire.GroupID]string{}}
+	defer func() {
+		if err != nil {
+			v.Close()
+		}
+	}()
+	for _, op := range giveUp {
+		v.giveUp[op] = false
+	}
+	for _, name := range directories {
+		if err := v.Add(name, metadata.LevelMax()); err != nil {
+			return nil, nil, fmt.Errorf("--from %s: %w", name, err)
+		}
+	}
+	s, err := newSource(recovery.NewID(), v.Cluster, v.read)
+	// A broker's log begins with the password of root. No command of the library can set that.
+	if v.library || err == nil && s.catalogue.Unused() {
+		return nil, nil, errLibrary
+	} else if err != nil {
+		return nil, nil, fmt.Errorf("%w%s", err, v.notes[0])
+	}
+	s.origin, s.Close = "state of "+strings.Join(directories, ", "), v.Close
+	_, summary, err := s.copyTo(recovery.Discard(), v.Cluster)
+	if err != nil {
+		return nil, nil, err
+	}
+	for _, op := range giveUp {
+		if !v.giveUp[op] {
+			return nil, nil, fmt.Errorf("op %d of group %d is not the next op that is lost: "+
+				"'viewstamp rebuild' without --yes shows the lost ops", op.Op, op.Group)
+		}
+	}
+	for _, id := range slices.Sorted(maps.Keys(v.notes)) {
+		g, _ := s.catalogue.Group(id)
+		report = append(report, s.describe(g)+v.notes[id])
+	}
+	for _, from := range v.All {
+		for _, id := range from.Groups() {
+			if id > s.catalogue.LastGroup() {
+				report = append(report, fmt.Sprintf("group %d in %s: LOST with the metadata op that "+
+					"created it", id, from.Name))
+			}
+		}
+	}
+	return s, append(append(report, summary), v.Risks()...), nil
+}
+
+// read replays the best copy of a group.
+func (v *salvage) read(g metadata.Group) (p *recovery.Part, _ error) {
+	persisted := g.ID == metadata.MetadataGroup || g.Options.Durability == topicconfig.Persisted
+	usable, note := v.Replay(g.ID, persisted, func(c recovery.Copy) (err error) {
+		disk := overlay.New(c.From.Files)
+		if p, err = v.replay(g, c, disk); err != nil {
+			_ = disk.Close() // Nothing was written.
+		}
+		return err
+	})
+	if !usable {
+		p, v.notes[g.ID] = nil, ": LOST, no usable copy"
+	}
+	v.notes[g.ID] += note
+	return p, nil
+}
+
+// replay executes a log on its checkpoint, and takes a new checkpoint on the overlay.
+func (v *salvage) replay(
+	g metadata.Group, left recovery.Copy, disk *overlay.Disk,
+) (*recovery.Part, error) {
+	var machine statemachine.Machine = metadata.New(metadata.DefaultLimits())
+	var messages *partition.Machine
+	if g.ID != metadata.MetadataGroup {
+		messages = newPartition(g, disk)
+		machine = messages
+	}
+	sessions := statemachine.NewSessions(machine, replica.DefaultSessions())
+	if s := left.Snapshot; s.Prepare.Op > 0 {
+		if _, err := statefile.Decode(s.State); err == nil && messages == nil {
+			v.library = true
+		}
+		if err := sessions.RestoreParts(s.State, s.Clients); err != nil {
+			return nil, err
+		}
+	}
+	lost := v.execute(g.ID, &left, sessions, messages)
+	p := &recovery.Part{
+		Snapshot: left.Snapshot, Data: io.NewSectionReader(nil, 0, 0),
+		Close: func() { _ = disk.Close() },
+	}
+	v.notes[g.ID] = ": empty" + lost
+	if sessions.Op() == 0 {
+		p.Close()
+		return nil, nil
+	}
+	p.Snapshot.Group, v.notes[g.ID] = g.ID, fmt.Sprintf(": kept up to op %d of %s", sessions.Op(),
+		time.UnixMicro(int64(p.Snapshot.Timestamp)).UTC().Format(time.RFC3339Nano))
+	if messages == nil {
+		p.Snapshot.State, p.Snapshot.Clients = sessions.Parts()
+		v.notes[g.ID] += lost
+		return p, nil
+	}
+	v.notes[g.ID] += fmt.Sprintf(", next offset %d%s", messages.Stats().Next, lost)
+	messages.ForgetPurges(g.Purges)
+	if err := messages.Persist(); err != nil {
+		return nil, err
+	}
+	p.Snapshot.State, p.Snapshot.Clients = sessions.Parts()
+	image, err := messages.OpenImage(p.Snapshot.State)
+	if err != nil {
+		return nil, err
+	}
+	p.Data = io.NewSectionReader(image, 0, image.Bytes())
+	return p, install(p, g, recovery.Discard())
+}
+
+// execute runs the log, moves the op of left's snapshot along, and says what is lost.
+//
+// After a skipped op the client table would refuse the later requests of that op's clients, so
+// those requests bypass it. Only sends and purges run then, since the other operations name offsets
+// that have moved. The metadata skips nothing, because later ids would move as well.
+func (v *salvage) execute(
+	id wire.GroupID, left *recovery.Copy, sessions *statemachine.Sessions, m *partition.Machine,
+) (lost string) {
+	s, done := &left.Snapshot, map[wire.ClientID]wire.RequestNumber{}
+	for op := s.Prepare.Op + 1; op <= left.Last; op++ {
+		previous := s.Prepare
+		if previous.Op != op-1 {
+			previous = wire.PrepareID{Op: op - 1} // It was given up.
+		}
+		p := v.Next(id, left, previous)
+		if p == nil {
+			_, allowed := v.giveUp[Op{id, op}]
+			if allowed {
+				v.giveUp[Op{id, op}] = true
+			}
+			if !allowed || m == nil {
+				return lost + recovery.LostOps(op, left.Last)
+			}
+			lost += fmt.Sprintf("; GIVEN UP: op %d, so later messages move down to offset %d and "+
+				"later consumer offsets are dropped", op, m.Stats().Next)
+			for _, row := range sessions.Table().Rows() {
+				done[row.Client] = max(done[row.Client], row.Watermark)
+			}
+			continue
+		}
+		s.Prepare, s.Timestamp = p.Header.ID(), p.Header.Timestamp
+		if lost == "" {
+			sessions.Execute(p)
+			continue
+		}
+		_ = wire.EachRequest(p, func(q *wire.Prepare) { // A logged batch is valid.
+			h := &q.Header
+			if h.Operation == partition.OperationPurge ||
+				partition.Sends(h.Operation) && h.Request > done[h.Client] {
+				done[h.Client] = h.Request
+				m.Execute(q)
+			}
+		})
+		for sessions.Op() < op { // The table must come to the snapshot's op.
+			sessions.Execute(&wire.Prepare{Header: wire.PrepareHeader{Op: sessions.Op() + 1}})
+		}
+	}
+	return lost
+}

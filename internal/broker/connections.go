@@ -1,0 +1,238 @@
+package broker
+
+import (
+	"context"
+	"encoding/binary"
+	"maps"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/broker/heartbeat"
+	"github.com/viewstamp/viewstamp/internal/broker/metadata"
+)
+
+// A session belongs to one goroutine, but other goroutines must know which clients are connected:
+// to report live members of consumer groups, to end handovers, and to list clients. This file keeps
+// that shared table of the node's connections.
+
+// iggySilence is how long an Apache Iggy client may send nothing and remain in its consumer groups,
+// in the Iggy profile. Its SDKs send a ping every 5 s, so this is seven missed pings.
+const iggySilence = 36 * time.Second
+
+// connection is the part of a [Session] that other goroutines may read. The mutex of the
+// [connectionTable] guards the fields that change, except for the atomic one.
+type connection struct {
+	// id is the number under which the connection is listed to clients.
+	id uint32
+	// address is the client's network address.
+	address string
+	login
+	// uncommitted has, for each consumer group and partition, the last offset that a poll returned. An
+	// entry is deleted when the client stores that offset. A handover waits for this.
+	uncommitted map[metadata.Cursor]uint64
+	// commits has the offsets that the client has stored for consumer groups. They extend a handover.
+	commits map[metadata.Cursor]commits
+	// released is the client's last release. It replaces uncommitted if the login says so.
+	released heartbeat.Release
+	// lastActive is the time of the last request other than a numbered send, in microseconds.
+	lastActive atomic.Uint64
+}
+
+// login is what a connection has from its login.
+type login struct {
+	// client identifies the client that has logged in. It is zero before a login and after a logout.
+	client wire.ClientID
+	// session is the number of that client's session in the metadata group.
+	session wire.SessionNumber
+	// user is the user that it has logged in as.
+	user uint32
+	// numbered is false for an Apache Iggy client.
+	numbered bool
+	// pings is set if the client pings while it is a member.
+	pings bool
+	// releases is set if the client ends its handovers itself.
+	releases bool
+}
+
+// connectionTable is the table of this node's client connections.
+type connectionTable struct {
+	// mu guards the table and its connections.
+	mu sync.Mutex
+	// lastID is the id of the newest connection.
+	lastID uint32
+	// byID has all open connections.
+	byID map[uint32]*connection
+	// byClient has the connections that are logged in. A client can have several.
+	byClient map[wire.ClientID][]*connection
+	// closed has the session of each client that pings, and whose connection here has closed.
+	// [Broker.surveyMembers] removes the clients that are no members, or have logged in again.
+	closed map[wire.ClientID]wire.SessionNumber
+}
+
+// open adds a connection that is not logged in yet.
+func (c *connectionTable) open(address string) *connection {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.byID == nil {
+		c.byID, c.byClient = map[uint32]*connection{}, map[wire.ClientID][]*connection{}
+		c.closed = map[wire.ClientID]wire.SessionNumber{}
+	}
+	c.lastID++
+	for c.lastID == 0 || c.byID[c.lastID] != nil { // The protocol's 32 bits have wrapped.
+		c.lastID++
+	}
+	c.byID[c.lastID] = &connection{id: c.lastID, address: address}
+	return c.byID[c.lastID]
+}
+
+// bind records a login, or a logout if its client is zero. It reports whether the connection's
+// previous client now has no other connection.
+func (c *connectionTable) bind(l *connection, to login) (last bool) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	others := slices.DeleteFunc(c.byClient[l.client], func(other *connection) bool {
+		return other == l
+	})
+	c.byClient[l.client] = others
+	if len(others) == 0 {
+		delete(c.byClient, l.client)
+	}
+	if l.client != to.client {
+		l.uncommitted, l.commits, l.released = nil, nil, heartbeat.Release{}
+	}
+	l.login = to
+	if !to.client.IsZero() {
+		c.byClient[to.client] = append(c.byClient[to.client], l)
+	}
+	return len(others) == 0
+}
+
+func (c *connectionTable) close(l *connection) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	delete(c.byID, l.id)
+}
+
+// noteClosed records the end of a client's connection, unless that of a later session has ended.
+func (c *connectionTable) noteClosed(client wire.ClientID, session wire.SessionNumber) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.closed[client] = max(c.closed[client], session)
+}
+
+// noteActivity records that the client is alive.
+func (s *Session) noteActivity() { s.conn.lastActive.Store(s.broker.env.Clock.Now()) }
+
+// hearPing takes what the body of a member's ping says (package heartbeat).
+func (s *Session) hearPing(m *wire.Request) {
+	all := &s.broker.connections
+	if string(m.Body) == heartbeat.Alive {
+		now := s.broker.env.Clock.Now()
+		all.mu.Lock()
+		defer all.mu.Unlock()
+		for _, l := range all.byClient[m.Client] {
+			l.lastActive.Store(now)
+		}
+	} else if release, is := heartbeat.DecodeRelease(m.Body); is && s.session != 0 {
+		all.mu.Lock()
+		defer all.mu.Unlock()
+		s.conn.released = release
+		s.broker.meta.wakeHandovers()
+	}
+}
+
+// isConnected reports whether a client is connected to this node, and has not been silent too long.
+// An open socket is not enough for a client that pings, because a machine that dies closes none.
+func (b *Broker) isConnected(client wire.ClientID) bool {
+	b.connections.mu.Lock()
+	defer b.connections.mu.Unlock()
+	return slices.ContainsFunc(b.connections.byClient[client], func(l *connection) bool {
+		wasActiveWithin := func(limit time.Duration) bool {
+			return b.env.Clock.Now() < l.lastActive.Load()+uint64(limit.Microseconds())
+		}
+		switch {
+		case l.pings:
+			return wasActiveWithin(heartbeat.Silence)
+		case !l.numbered && b.meta.iggy.Load():
+			return wasActiveWithin(iggySilence)
+		}
+		return true
+	})
+}
+
+// describeConnections answers the requests for one or all connections of this node.
+func (s *Session) describeConnections(ctx context.Context, code protocol.Code, body []byte) (
+	answer []byte, status protocol.Status,
+) {
+	c, id := s.broker.meta, s.conn.id
+	if code == protocol.CodeGetClient {
+		if len(body) != 4 {
+			return nil, protocol.StatusInvalidCommand
+		}
+		id = binary.LittleEndian.Uint32(body)
+	}
+	var groups map[wire.ClientID][]protocol.Membership
+	var allowed protocol.Status
+	if c.waitFor(ctx, s.seen) != nil || c.do(ctx, func() {
+		groups, allowed = c.machine.Memberships(), c.machine.Describe(s.user, &protocol.Stats{})
+	}) != nil {
+		return nil, protocol.StatusNotAccepted
+	}
+	if code != protocol.CodeGetMe && allowed != protocol.StatusOK {
+		return nil, allowed
+	}
+	all := &s.broker.connections
+	all.mu.Lock()
+	defer all.mu.Unlock()
+	for _, next := range slices.Sorted(maps.Keys(all.byID)) {
+		l := all.byID[next]
+		d := protocol.ConnectionDetails{Connection: protocol.Connection{
+			ID: l.id, User: l.user, Transport: 1, Address: l.address, Groups: uint32(len(groups[l.client])),
+		}, Memberships: groups[l.client]}
+		if l.client.IsZero() {
+			d.User = protocol.NoUser
+		}
+		if code == protocol.CodeListClients {
+			answer = protocol.MustAppend(answer, &d.Connection)
+		} else if next == id {
+			answer = protocol.MustAppend(nil, &d)
+		}
+	}
+	return answer, protocol.StatusOK
+}
+
+// routing tells an Apache Iggy client where to send its offsets, and its polls that store one. It
+// names this node, which forwards to each partition's primary. One node then sees all that a member
+// reads and stores, which the handover of partitions relies on.
+func (s *Session) routing() []byte {
+	return protocol.MustAppend(nil, &protocol.Routing{
+		ConsumerSession: protocol.ConsumerSession{Client: s.client, Session: s.session, Seen: s.seen},
+		Node:            s.broker.nodeListEntry(s.broker.config.Replica),
+	})
+}
+
+// attachConsumer lets this connection act for the consumer groups of another connection that the
+// same user has to this node.
+func (s *Session) attachConsumer(ctx context.Context, body []byte) protocol.Status {
+	var to protocol.ConsumerSession
+	if protocol.Decode(body, &to) != nil {
+		return protocol.StatusInvalidFormat
+	}
+	if s.broker.meta.waitFor(ctx, to.Seen) != nil {
+		return protocol.StatusNotAccepted
+	}
+	all := &s.broker.connections
+	all.mu.Lock()
+	defer all.mu.Unlock()
+	for _, l := range all.byClient[to.Client] {
+		if l.session == to.Session && l.user == s.user {
+			s.member, s.memberConn, s.routes, s.seen = to.Client, l, nil, max(s.seen, to.Seen)
+			return protocol.StatusOK
+		}
+	}
+	return protocol.StatusStaleClient
+}

@@ -1,0 +1,268 @@
+package broker
+
+import (
+	"context"
+	"encoding/binary"
+	"slices"
+
+	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/impl/vsr"
+	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/broker/metadata"
+	"github.com/viewstamp/viewstamp/internal/members"
+	"github.com/viewstamp/viewstamp/internal/runtime/groups"
+)
+
+// A revision is a metadata op that can make earlier routing wrong, such as a deletion or a revoked
+// permission. A primary that has not heard of it would still accept requests under the old
+// metadata. So a client learns of a revision only after a fence, from which on no request with an
+// older stamp can be accepted and succeed (R22; gate.go explains stamps).
+//
+// For example, metadata op 40 revokes a user's right to send, and node 2 has executed only op 39.
+// If the administrator got the reply now, the user could still send through node 2. So the reply
+// waits until node 2 has heard of revision 40, or can no longer commit that user's requests.
+//
+// Usually every node confirms the revision, in one round. A node that does not answer may still be
+// the primary of a partition, so the fence then goes group by group:
+//   - For a partition that exists, its current primary raises its floor and commits an op in its
+//     own view.
+//   - A deleted partition must be stopped on so many nodes that the rest are no replication quorum.
+//     A node counts only after it has checkpointed the deletion, or a restart would start the
+//     partition again.
+
+const (
+	// codeFence sends a [fence] to one node. The answer is one byte, which is 1 if the groups that
+	// were deleted up to fence.Removal will never run on that node again.
+	codeFence protocol.Code = 0x4000_0103
+	// codeRevision asks the metadata's primary for its latest revision, 8 bytes.
+	codeRevision protocol.Code = 0x4000_0104
+	// fenceTicks is how long the first round of a fence waits for all nodes before it goes group by
+	// group. It is 100 ms by default: far more than a round trip, and a short delay if a node hangs.
+	fenceTicks = 10
+	// fenceDoublingsMax lets a later round wait for 3.2 s, which exceeds a round trip of 2 s.
+	fenceDoublingsMax = 5
+)
+
+// fence is the body of [codeFence].
+type fence struct {
+	// Revision is the latest revision that the sender has executed.
+	Revision wire.Op
+	// Removal is the latest of them that deleted a group.
+	Removal wire.Op
+	// Urgent asks the receiver to take a checkpoint of the metadata that covers Removal. It is set
+	// from the second round on, because no checkpoint is needed if all nodes answer.
+	Urgent bool
+}
+
+// fenceOp fences everything that the reply to a metadata op can reveal: the op's own revisions, and
+// every earlier deletion. It reports false if the context ends first.
+func (s *Session) fenceOp(ctx context.Context, op wire.Op) bool {
+	c := s.broker.meta
+	if c.waitFor(ctx, op) != nil {
+		return false
+	}
+	if c.revisions.latest.get() < op {
+		return s.fence(ctx, nil)
+	}
+	return s.fence(ctx, func() ([]wire.GroupID, error) {
+		var ids []wire.GroupID
+		var groups []metadata.Group
+		if err := c.do(ctx, func() { groups = c.machine.Groups() }); err != nil {
+			return nil, err
+		}
+		for _, g := range groups {
+			if c.revisions.lastOf(g.ID) >= op {
+				ids = append(ids, g.ID)
+			}
+		}
+		return ids, nil
+	})
+}
+
+// fenceRefusal fences everything that the refusal of a request to a partition can reveal. The id is
+// 0 if the partition does not exist.
+func (s *Session) fenceRefusal(ctx context.Context, id wire.GroupID) bool {
+	g := s.broker.Group(id)
+	if id == 0 || g != nil && g.gate.fencedThrough.get() >= s.broker.meta.revisions.lastOf(id) {
+		return s.fence(ctx, nil)
+	}
+	return s.fence(ctx, func() ([]wire.GroupID, error) { return []wire.GroupID{id}, nil })
+}
+
+// fence fences the deletions that this node has executed. If live is not nil, it also fences the
+// revisions of the existing partitions that live returns. It reports false if the context ends
+// first.
+//
+// Each round asks all voters. If all answer, everything is fenced. Otherwise the deletions need
+// enough nodes that have stopped them, and each existing partition is fenced through its primary.
+func (s *Session) fence(ctx context.Context, live func() ([]wire.GroupID, error)) bool {
+	b, r := s.broker, &s.broker.meta.revisions
+	latest := r.latest.get()
+	removal := r.latestRemoval.get()
+	for round := 0; ctx.Err() == nil; round++ {
+		if round > 0 {
+			s.pause(ctx)
+		}
+		if latest <= r.fencedThrough.get() || live == nil && removal <= r.removalsFencedThrough.get() {
+			return true
+		}
+		list := b.executedMembers()
+		answered, stopped := s.announceFence(ctx, list.Needed(), fence{latest, removal, round > 0}, round)
+		if answered == list.Needed() {
+			r.fencedThrough.raise(latest)
+			return true
+		}
+		if leavesNoQuorum(stopped, list) {
+			r.removalsFencedThrough.raise(removal)
+		}
+		if removal > r.removalsFencedThrough.get() {
+			continue
+		}
+		if live == nil {
+			return true
+		}
+		ids, err := live()
+		unfenced := func(id wire.GroupID) bool { return !s.fencePartition(ctx, id) }
+		if err == nil && !slices.ContainsFunc(ids, unfenced) && r.latestRemoval.get() == removal {
+			return true
+		}
+		// A group may have been deleted meanwhile.
+		latest, removal = r.latest.get(), r.latestRemoval.get()
+	}
+	return false
+}
+
+// leavesNoQuorum reports whether the nodes that have not stopped a group are too few for a
+// replication quorum, in every epoch that the group may be in (R30).
+func leavesNoQuorum(stopped members.Nodes, list *members.List) bool {
+	return !slices.ContainsFunc(list.Epochs, func(e members.Epoch) bool {
+		return (e.Voters &^ stopped).Count() >= vsr.QuorumsOf(e.Voters.Count()).Replication
+	})
+}
+
+// executedMembers returns a member list that is at least as new as the executed metadata. The node
+// may not have stored that list yet.
+func (b *Broker) executedMembers() *members.List {
+	stored := b.runtime.Members()
+	if executed := b.meta.members.Load(); executed != nil && executed.Supersedes(stored) {
+		return executed
+	}
+	return stored
+}
+
+// pause waits for one tick.
+func (s *Session) pause(ctx context.Context) {
+	s.broker.env.Clock.Wait(ctx, nil, s.broker.config.Tick)
+}
+
+// announceFence sends a fence to the voters. It returns those that have answered in time, and those
+// of them that have stopped the deleted groups. The timeout doubles with each round, so that a slow
+// network still gets an answer through.
+func (s *Session) announceFence(ctx context.Context, voters members.Nodes, f fence, round int) (
+	answered, stopped members.Nodes,
+) {
+	b, g := s.broker, s.broker.meta.group
+	limit := fenceTicks * b.config.Tick << min(round, fenceDoublingsMax)
+	ctx, cancel := b.env.Clock.WithTimeout(ctx, limit)
+	defer cancel()
+	body, _ := binary.Append(nil, binary.LittleEndian, f)
+	var asked members.Nodes
+	var waiters [members.NodesMax]*groups.Waiter
+	for to := range voters.All {
+		if b.runtime.Reaches(to) {
+			request := s.newRead(codeFence, body)
+			request.Cluster, request.Group = b.cluster, g.id
+			waiters[to] = groups.NewWaiter()
+			asked.AddIf(g.runtime.OfferTo(to, request, waiters[to]), to)
+		}
+	}
+	for node := range asked.All {
+		if reply := waiters[node].Wait(ctx, b.env.Clock); reply != nil && len(reply.Body) == 1 {
+			answered |= members.Only(node)
+			stopped.AddIf(reply.Body[0] == 1, node)
+		}
+	}
+	return answered, stopped
+}
+
+// onFence answers a [codeFence] that is for this node.
+func (g *Group) onFence(call groups.Call) {
+	m, r := call.Request(), &g.broker.meta.revisions
+	var f fence
+	if _, err := binary.Decode(m.Body, binary.LittleEndian, &f); err != nil {
+		g.runtime.Refuse(call)
+		return
+	}
+	r.announced.raise(f.Revision)
+	// A restart begins at the metadata's checkpoint, and starts every group that the checkpoint lists.
+	// So a deleted group is stopped permanently only if the checkpoint covers its deletion.
+	covered := g.Host().Checkpoint().Op >= min(f.Removal, r.latestRemoval.get())
+	if !covered && f.Urgent {
+		g.Host().Cover()
+	}
+	reply := g.refusal(m, protocol.StatusOK)
+	reply.Body = []byte{0}
+	if covered && r.reconciledThrough.get() >= f.Removal {
+		reply.Body[0] = 1
+	}
+	g.runtime.Answer(call, reply)
+}
+
+// fencePartition fences the last revision of one partition through its current primary, and reports
+// whether that has succeeded.
+func (s *Session) fencePartition(ctx context.Context, id wire.GroupID) bool {
+	g := s.broker.Group(id)
+	if g == nil {
+		return false // It is being started, or has been deleted.
+	}
+	revision := s.broker.meta.revisions.lastOf(id)
+	if g.gate.fencedThrough.get() < revision && s.requireOfPrimary(ctx, g, requirement{Anchor: true}) {
+		g.gate.fencedThrough.raise(revision)
+	}
+	return g.gate.fencedThrough.get() >= revision
+}
+
+// requireOfPrimary asks a partition's primary to meet a requirement, and reports whether it has. It
+// answers the primary's challenge on the way, if there is one.
+func (s *Session) requireOfPrimary(ctx context.Context, g *Group, d requirement) bool {
+	for ctx.Err() == nil {
+		stamp := g.floor()
+		reply := s.readStamped(ctx, g, stamp, codeRequire, d.encode())
+		if reply.Status != uint32(statusStale) {
+			return reply.Status == 0
+		}
+		challenge, possible := s.handleStale(ctx, g, stamp, reply)
+		if !possible {
+			break
+		}
+		d.Challenge = challenge
+	}
+	return false
+}
+
+// handleStale prepares the next attempt after a primary has refused a stamp as stale. It raises
+// this node's floor to the primary's, and pauses for a tick if that changes nothing.
+//
+// If the reply has a challenge, handleStale reads the latest revision from the metadata's primary.
+// It then returns the challenge, which the caller must answer, and otherwise 0. possible is false
+// if that read failed because this node is cut off from the metadata.
+func (s *Session) handleStale(ctx context.Context, g *Group, stamp wire.Op, stale *wire.Reply) (
+	challenge uint64, possible bool,
+) {
+	meta := s.broker.meta.group
+	g.gate.highestSeen.raise(stale.Commit)
+	if stale.Timestamp != 0 {
+		reply := s.readLinearizably(ctx, meta, codeRevision, nil)
+		if reply.Status == 0 && len(reply.Body) == 8 {
+			g.gate.highestSeen.raise(wire.Op(binary.LittleEndian.Uint64(reply.Body)))
+			return stale.Timestamp, true
+		}
+		if meta.runtime.CutOff() {
+			return 0, false
+		}
+	}
+	if g.floor() <= stamp {
+		s.pause(ctx)
+	}
+	return 0, true
+}

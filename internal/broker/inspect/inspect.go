@@ -1,0 +1,288 @@
+package inspect
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"path"
+	"slices"
+	"strings"
+
+	"go.uber.org/multierr"
+
+	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/storage"
+	"github.com/viewstamp/viewstamp/internal/storage/checkpoint"
+	"github.com/viewstamp/viewstamp/internal/storage/datadir"
+	"github.com/viewstamp/viewstamp/internal/storage/layout"
+	"github.com/viewstamp/viewstamp/internal/storage/memberlist"
+	"github.com/viewstamp/viewstamp/internal/storage/overlay"
+	"github.com/viewstamp/viewstamp/internal/storage/segment"
+	"github.com/viewstamp/viewstamp/internal/storage/superblock"
+	"github.com/viewstamp/viewstamp/internal/storage/witness"
+)
+
+// Report says what a data directory holds and what recovery would make of it.
+type Report struct {
+	Directory string `json:"directory"`
+	Cluster   string `json:"cluster"`
+	// Sequence is the superblock's.
+	Sequence uint64 `json:"superblock_sequence"`
+	// Identity is nil where formatting was not finished.
+	Identity *Identity `json:"identity,omitempty"`
+	Log      Log       `json:"wal"`
+	Groups   []Group   `json:"groups"`
+	// Members are the nodes of the directory's member list, if it has one.
+	Members []int `json:"members,omitempty"`
+	// Library is nil unless the directory belongs to a node of package replicate.
+	Library *Library `json:"library,omitempty"`
+}
+
+// Identity is what format has given the directory.
+type Identity struct {
+	Replica  wire.ReplicaID `json:"replica"`
+	Replicas int            `json:"replicas"`
+	// ReplacedUpTo is the last group that an earlier directory of the replica may have had a log
+	// of; 0 if there was no earlier one, the highest number while nobody knows (R16).
+	ReplacedUpTo wire.GroupID `json:"replaced_up_to"`
+	// Removed reports that this replica is no longer a member.
+	Removed bool `json:"removed,omitempty"`
+	// ClusterID is the cluster's random identity. It is empty below feature level 3.
+	ClusterID string `json:"cluster_id,omitempty"`
+}
+
+func (r *Report) takeMembers(stored memberlist.Stored) {
+	if stored.List == nil {
+		return
+	}
+	r.Identity.ClusterID = stored.List.ID
+	if stored.List.Version == 0 && stored.List.Founded() { // The configuration has these members.
+		return
+	}
+	for node := range stored.List.Nodes().All {
+		r.Members = append(r.Members, int(node))
+	}
+	id := r.Identity
+	id.Replicas, id.Removed = len(r.Members), !stored.List.Has(id.Replica, stored.Since)
+}
+
+// Replaced says of a replaced directory how far it is; nothing of another one.
+func (id *Identity) Replaced() string {
+	switch id.ReplacedUpTo {
+	case 0:
+		return ""
+	case ^wire.GroupID(0):
+		return ", replaces a lost directory: metadata not restored yet"
+	}
+	return fmt.Sprintf(", replaces a directory that was lost after group %d", id.ReplacedUpTo)
+}
+
+// Log is the write-ahead log.
+type Log struct {
+	Batches int `json:"batches"`
+	Records int `json:"records"`
+	// Damaged: something was unreadable, so all groups would be in doubt (R15).
+	Damaged   bool     `json:"damaged"`
+	Discarded []string `json:"discarded"`
+	// Refused says why a node would refuse the log, which only a cluster's sole voter does.
+	Refused string `json:"refused,omitempty"`
+	// highest are the highest ops of the groups.
+	highest map[wire.GroupID]wire.Op
+}
+
+// Group is one group of the superblock.
+type Group struct {
+	Group     wire.GroupID   `json:"group"`
+	Replica   wire.ReplicaID `json:"replica"`
+	View      wire.View      `json:"view"`
+	LogView   wire.View      `json:"log_view"`
+	CommitMax wire.Op        `json:"commit_max"`
+	// Highest is the highest op of a record of the group in the log.
+	Highest wire.Op `json:"op_highest"`
+	// Paired is the checkpoint that the superblock names, Adopted the one that counts.
+	Paired  wire.Op `json:"checkpoint_paired"`
+	Adopted wire.Op `json:"checkpoint_adopted"`
+	// Segments, Bytes and the offsets are a partition's.
+	Segments  int      `json:"segments"`
+	Bytes     int64    `json:"segment_bytes"`
+	Start     uint64   `json:"offset_start"`
+	Next      uint64   `json:"offset_next"`
+	Discarded []string `json:"discarded"`
+	// Refused says why recovery would refuse the group's files; empty if it would not.
+	Refused string `json:"refused"`
+	// Repairable says that a node starts all the same, and repairs those files from another replica.
+	Repairable bool `json:"repairable,omitempty"`
+}
+
+// Refused says whether recovery would refuse the log, or the files of any group.
+func (r Report) Refused() bool {
+	return r.Log.Refused != "" ||
+		slices.ContainsFunc(r.Groups, func(g Group) bool { return g.Refused != "" })
+}
+
+// Directory inspects a data directory. A cluster that is not zero is the one expected.
+//
+// Errors: no such directory, no directory, one that cannot be read, files that are none of a
+// data directory, a superblock that is missing, unreadable or another cluster's, a write-ahead log
+// that is gone. Nothing is changed, with or without an error.
+func Directory(name string, cluster wire.ClusterID) (report Report, err error) {
+	if err := datadir.Check(name, os.O_RDONLY); err != nil {
+		return Report{}, fmt.Errorf("inspect: %w", err)
+	}
+	base, err := storage.OpenReadOnly(name)
+	if err != nil {
+		return Report{}, err
+	}
+	disk := overlay.New(layout.OwnReadOnly{ReadOnly: base})
+	defer func() { err = multierr.Combine(err, disk.Close(), base.Close()) }()
+	outcome, err := superblock.Read(disk, datadir.Superblock, datadir.Log)
+	if err != nil {
+		return Report{}, err
+	}
+	var record superblock.Record
+	switch found := outcome.(type) {
+	case superblock.Empty:
+		return Report{}, fmt.Errorf("inspect %s: %w", name, superblock.ErrEmpty)
+	case superblock.Unreadable:
+		found.File = path.Join(name, found.File)
+		return Report{}, fmt.Errorf("inspect: %w", found)
+	case superblock.Present:
+		record = found.Record
+	}
+	if !wire.Uint128(cluster).IsZero() && cluster != record.Cluster {
+		return Report{}, &superblock.ForeignError{
+			Directory: name, Found: record.Cluster, Expected: cluster,
+		}
+	}
+	report = Report{
+		Directory: name, Cluster: wire.Uint128(record.Cluster).String(), Sequence: record.Sequence,
+		Groups: []Group{},
+	}
+	list, err := memberlist.Read(disk)
+	if err != nil {
+		return Report{}, fmt.Errorf("inspect %s: %w", name, err)
+	}
+	if err := report.readGroups(disk, record, list); err != nil {
+		return Report{}, err
+	}
+	report.Log, err = readLog(disk, record.Groups, len(report.Groups) > 0)
+	if err != nil {
+		return Report{}, fmt.Errorf("inspect %s: %w", name, err)
+	}
+	for i := range report.Groups {
+		report.Groups[i].Highest = report.Log.highest[report.Groups[i].Group]
+	}
+	if err := report.checkSoleVoter(base, record, list); err != nil {
+		return Report{}, fmt.Errorf("inspect %s: %w", name, err)
+	}
+	return report, nil
+}
+
+// checkSoleVoter records whether a node that no other voter can repair would refuse its log.
+func (r *Report) checkSoleVoter(
+	base *storage.ReadOnly, record superblock.Record, list memberlist.Stored,
+) (err error) {
+	if len(r.Groups) == 0 || !witness.IsSoleVoter(record.Groups, list.List) {
+		return nil
+	}
+	disk := overlay.New(layout.OwnReadOnly{ReadOnly: base})
+	defer multierr.AppendInvoke(&err, multierr.Close(disk))
+	r.Log.Refused, err = refusalOfLog(disk, record, list.List)
+	if r.Library != nil {
+		r.Log.Refused = strings.ReplaceAll(r.Log.Refused, "'viewstamp rebuild'", "Recover")
+	}
+	return err
+}
+
+// readGroups adds the identity and the groups of a superblock's record.
+func (r *Report) readGroups(
+	disk storage.Disk, record superblock.Record, list memberlist.Stored,
+) (err error) {
+	if r.Library, err = findLibrary(disk, record, list); err != nil {
+		return err
+	}
+	gone := goneGroups(disk, record)
+	for _, state := range record.Groups {
+		if state.Group == datadir.Identity {
+			r.Identity = &Identity{
+				Replica: state.Replica, Replicas: int(state.ReplicaCount),
+				ReplacedUpTo: wire.GroupID(state.CommitMax),
+			}
+			r.takeMembers(list)
+			continue
+		}
+		g, err := r.group(disk, state, gone(state.Group))
+		if err != nil {
+			return err
+		}
+		r.Groups = append(r.Groups, g)
+	}
+	return nil
+}
+
+// group asks recovery about one group.
+func (r *Report) group(disk storage.Disk, state superblock.GroupState, gone bool) (Group, error) {
+	g := Group{
+		Group: state.Group, Replica: state.Replica, View: state.View, LogView: state.LogView,
+		CommitMax: state.CommitMax, Paired: state.Checkpoint.Op, Discarded: []string{},
+	}
+	if gone {
+		g.Discarded = append(g.Discarded, path.Dir(datadir.Segments(g.Group))+" group_gone")
+		return g, nil
+	}
+	found, err := checkpoint.Inspect(disk, datadir.Snapshots(g.Group), g.Group, state.VsrState)
+	var mismatch *checkpoint.MismatchError
+	if errors.As(err, &mismatch) {
+		g.refuse(mismatch, mismatch.File, mismatch.Why, state)
+		if r.Library != nil { // The remedy of that error is the broker's.
+			g.Refused = fmt.Sprintf("%s is %s; %s", mismatch.File, mismatch.Why, libraryRemedy)
+		}
+		return g, nil
+	}
+	if err != nil {
+		return Group{}, err
+	}
+	g.Adopted = found.Checkpoint.Op
+	for _, d := range found.Discarded {
+		g.Discarded = append(g.Discarded, d.String())
+	}
+	if r.Library != nil {
+		g.Refused, err = r.Library.readState(disk, &found.Snapshot)
+		return g, err
+	}
+	err = g.readSegments(disk, markOf(&found.Snapshot))
+	if lost, is := errors.AsType[*segment.LostError](err); is {
+		g.refuse(lost, lost.File, lost.Reason, state)
+		return g, nil
+	}
+	return g, err
+}
+
+// refuse records a file that recovery cannot use. The error's remedy is for a node that cannot
+// repair the file; following it on several nodes could lose data that a repair would keep.
+func (g *Group) refuse(err error, file string, why fmt.Stringer, state superblock.GroupState) {
+	g.Refused = err.Error()
+	if (checkpoint.IsDamage(err) || segment.IsDamage(err)) && g.Group != metadataGroup &&
+		state.ReplicaCount > 1 {
+		g.Refused, g.Repairable = fmt.Sprintf("%s is %s; keep the directory and start the node, "+
+			"which repairs the file from another replica", file, why), true
+	}
+}
+
+func (g *Group) readSegments(disk storage.Disk, mark segment.Mark) (err error) {
+	directory := datadir.Segments(g.Group)
+	names, err := disk.List(directory)
+	if err != nil || mark == (segment.Mark{}) && len(names) == 0 {
+		return err
+	}
+	l, report, err := segment.Open(disk, segment.DefaultConfig(directory, g.Group), mark)
+	if err != nil {
+		return err
+	}
+	defer multierr.AppendInvoke(&err, multierr.Close(l))
+	g.Segments, g.Bytes, g.Start, g.Next = report.Segments, report.Bytes, mark.Start, mark.Next
+	for _, d := range report.Discarded {
+		g.Discarded = append(g.Discarded, d.String())
+	}
+	return l.Scan(func(segment.Batch) bool { return true })
+}

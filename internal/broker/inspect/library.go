@@ -1,0 +1,75 @@
+package inspect
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/viewstamp/viewstamp/internal/engine"
+	"github.com/viewstamp/viewstamp/internal/runtime/groups"
+	"github.com/viewstamp/viewstamp/internal/runtime/recovery"
+	"github.com/viewstamp/viewstamp/internal/storage"
+	"github.com/viewstamp/viewstamp/internal/storage/checkpoint"
+	"github.com/viewstamp/viewstamp/internal/storage/datadir"
+	"github.com/viewstamp/viewstamp/internal/storage/memberlist"
+	"github.com/viewstamp/viewstamp/internal/storage/statefile"
+	"github.com/viewstamp/viewstamp/internal/storage/superblock"
+)
+
+// Library is what only a directory of package replicate has.
+type Library struct {
+	// FeatureLevel is the level that the directory requires.
+	FeatureLevel int `json:"feature_level"`
+	// StateBytes is the size of the checkpoint's state file, or 0 if there is none.
+	StateBytes int64 `json:"state_bytes"`
+	// Durable reports that the machine has files of its own, which are not inspected.
+	Durable bool `json:"durable"`
+	// Index is that of the checkpoint's last command, which those files must have.
+	Index uint64 `json:"index"`
+}
+
+const libraryRemedy = "see 'Replace a lost disk' in docs/how-to/run-the-library.md"
+
+// findLibrary returns nil for a directory of the broker. The superblock has only a hash of the
+// cluster's name. So a directory without a member list, a machine on disk or a checkpoint counts as
+// the broker's. Its report is right all the same, because it has no state to read.
+func findLibrary(
+	disk storage.Disk, record superblock.Record, stored memberlist.Stored,
+) (library *Library, err error) {
+	// The report on the group has the errors of these two reads.
+	durable, _ := statefile.Store{Disk: disk, Group: groups.First}.HasMachine()
+	state, _ := record.Find(groups.First)
+	found, _ := checkpoint.Inspect(disk, datadir.Snapshots(groups.First), groups.First, state)
+
+	named := stored.List != nil && strings.HasPrefix(stored.List.Cluster, recovery.LibraryPrefix)
+	if named || durable || statefile.IsManifest(found.Snapshot.State) {
+		var level uint8
+		level, err = datadir.Level(disk)
+		library = &Library{FeatureLevel: int(level), Durable: durable}
+	}
+	return library, err
+}
+
+// readState verifies the state file of a checkpoint, and returns why a node would refuse it, or "".
+func (l *Library) readState(disk storage.Disk, s *checkpoint.Snapshot) (refused string, err error) {
+	if err := engine.CheckDirectory(disk); errors.Is(err, engine.ErrDiverged) {
+		refused = err.Error()
+	} else if err != nil {
+		return "", err
+	}
+	if s.Prepare.Op == 0 {
+		return refused, nil
+	}
+	manifest, err := statefile.Decode(s.State)
+	if err != nil {
+		return "", fmt.Errorf("inspect the checkpoint of op %d: %w", s.Prepare.Op, err)
+	}
+	l.StateBytes, l.Index = manifest.Bytes, manifest.Index
+	files := statefile.Store{Disk: disk, Group: groups.First}
+	_, err = io.Copy(io.Discard, files.NewReader(&manifest))
+	if errors.Is(err, statefile.ErrCorrupt) {
+		return fmt.Sprintf("%v; %s", err, libraryRemedy), nil
+	}
+	return refused, err
+}

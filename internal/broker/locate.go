@@ -1,0 +1,361 @@
+package broker
+
+import (
+	"context"
+	"slices"
+
+	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/broker/metadata"
+	"github.com/viewstamp/viewstamp/internal/runtime/groups"
+)
+
+// A client names a partition by stream, topic and number, or by a key or its consumer group. The
+// session must resolve that to a replica group and check permissions, with metadata that may be
+// stale. This file does so, and retries when the partition's primary finds the routing stale
+// (gate.go).
+
+// target is the result of routing a request to a partition.
+type target struct {
+	// group is the partition's group at this node. It is nil if routing failed, and for a member's
+	// poll of a partition that it does not own.
+	group *Group
+	// desc is the partition as the metadata described it when the request was routed.
+	desc metadata.Group
+	// body is the request's body, with the name of a consumer group replaced by its id.
+	body []byte
+	// stamp is the partition's floor when the request was routed.
+	stamp wire.Op
+	// producer is the session of a numbered send, or the one that an attach opens.
+	producer writer
+	// cursor identifies the consumer group and the partition. It is zero unless the request comes from
+	// a consumer group.
+	cursor metadata.Cursor
+	// storedOffset is the offset that such a request stores, or nil.
+	storedOffset *uint64
+	// handover is the generation of the handover that the request must wait for, or 0.
+	handover uint64
+}
+
+// addressing holds the fields of a request that select its partition.
+type addressing struct {
+	// topic names the stream and the topic.
+	topic protocol.TopicRef
+	// to says how a send chooses its partition. It is nil in other requests.
+	to *protocol.Partitioning
+	// selector names the partition in those other requests.
+	selector protocol.Selector
+	// consumer points into body, so that a consumer group's name can be replaced. It is nil in a send
+	// or an attach.
+	consumer *protocol.Consumer
+	// body is the decoded request.
+	body protocol.Body
+	// producer is the session that a numbered send or an attach names.
+	producer writer
+}
+
+// parseAddressing decodes the body of an operation or a query. It reports false if that fails.
+func (s *Session) parseAddressing(m *wire.Request) (a addressing, ok bool) {
+	read := func(body protocol.Body) { a.body, ok = body, protocol.Decode(m.Body, body) == nil }
+	batch := func(r *protocol.Send) {
+		a.topic, a.to = protocol.TopicRef{Stream: r.Stream, Topic: r.Topic}, &r.Partitioning
+	}
+	offset := func(o *protocol.GetOffset) {
+		a.topic = protocol.TopicRef{Stream: o.Stream, Topic: o.Topic}
+		a.consumer, a.selector = &o.Consumer, o.Partition
+	}
+	switch code := protocol.Code(m.Code).Query(); {
+	case m.Operation == protocol.OperationSend:
+		r := &protocol.Send{}
+		read(r)
+		batch(r)
+	case m.Operation == protocol.OperationSendNumbered:
+		r := &s.send
+		read(r)
+		batch(&r.Send)
+		a.producer = writer{client: r.Producer, session: r.Session, last: r.Number - 1}
+		ok = ok && !r.Producer.IsZero() && r.Session > 0 && r.Number > 0 && m.Group != 0
+	case m.Operation == protocol.OperationStoreOffset:
+		r := &protocol.StoreOffset{}
+		read(r)
+		offset(&r.GetOffset)
+	case m.Operation == protocol.OperationCommitOffset:
+		r := &protocol.CommitOffset{}
+		read(r)
+		offset(&r.GetOffset)
+	case m.Operation == protocol.OperationDeleteOffset:
+		r := &protocol.DeleteOffset{}
+		read(r)
+		offset(&r.GetOffset)
+	case code == protocol.CodeGetOffset:
+		r := &protocol.GetOffset{}
+		read(r)
+		offset(r)
+	case code == protocol.CodeAttach:
+		r := &protocol.Attach{}
+		read(r)
+		a.topic = protocol.TopicRef{Stream: r.Stream, Topic: r.Topic}
+		a.selector, a.producer.client = protocol.InPartition(r.Partition), r.Producer
+	default:
+		r := &protocol.Poll{}
+		read(r)
+		a.topic = protocol.TopicRef{Stream: r.Stream, Topic: r.Topic}
+		a.consumer, a.selector = &r.Consumer, r.Partition
+	}
+	return a, ok
+}
+
+// forgetSend lets go of the request's memory. It keeps the names, which the next send probably has
+// too.
+func (s *Session) forgetSend() {
+	s.send = protocol.NumberedSend{Send: protocol.Send{Stream: s.send.Stream, Topic: s.send.Topic}}
+}
+
+// catchUp prepares the next attempt of a request that the primary has found stale. It reports false
+// if there can be none, because the context has ended or the metadata's primary is out of reach.
+func (s *Session) catchUp(ctx context.Context, t target, stale *wire.Reply) bool {
+	challenge, possible := s.handleStale(ctx, t.group, t.stamp, stale)
+	if possible && challenge != 0 {
+		// If this fails, the next attempt gets the challenge again.
+		s.requireOfPrimary(ctx, t.group, requirement{Challenge: challenge})
+	}
+	return possible && ctx.Err() == nil
+}
+
+// locate finds a request's partition, and checks that the client may use it. strict is set for a
+// write or a linearizable read.
+//
+// This node's metadata may be stale: a topic that another node has just created may seem not to
+// exist. So before locate refuses, it catches up with the metadata's primary and tries again (R19).
+// If that primary does not answer, a strict request fails as not accepted, and any other gets the
+// local refusal.
+//
+// With a context that has ended, locate never waits. It succeeds only if the session's caches
+// suffice.
+func (s *Session) locate(ctx context.Context, m *wire.Request, strict bool) (
+	target, protocol.Status,
+) {
+	c, rotation := s.broker.meta, s.roundRobin
+	for checked, waits := false, 0; ; s.roundRobin = rotation {
+		s.seen = max(s.seen, c.revisions.announced.get())
+		t, status, err := s.locateLocally(ctx, m)
+		switch {
+		case err != nil:
+			return t, protocol.StatusNotAccepted
+		case status == protocol.StatusInvalidFormat:
+			return t, status
+		case t.group != nil:
+			t.stamp = t.group.floor()
+			if uint64(t.stamp) > s.routesOp { // The route is older than the floor.
+				s.seen = max(s.seen, t.stamp)
+				continue
+			}
+			if strict && !s.awaitPurges(ctx, t) {
+				return t, protocol.StatusNotAccepted
+			}
+			return t, status
+		case ctx.Err() != nil:
+			return target{}, protocol.StatusNotAccepted
+		case status == statusHandover && t.handover != s.timedOutHandover:
+			if waits++; waits >= handoverTicks {
+				s.timedOutHandover = t.handover
+			}
+			s.pause(ctx)
+		case !checked:
+			checked = true
+			// The client may have seen a later partition than this node has. Only current metadata can tell
+			// that from an older partition that has got the name, by a rename or a restore.
+			mayLag := status == protocol.StatusPartitionReplaced && m.Group > t.desc.ID
+			if !s.synchronize(ctx, strict) && (strict || mayLag) {
+				return t, protocol.StatusNotAccepted
+			}
+		case status == protocol.StatusNotAccepted: // The partition is being started.
+			s.pause(ctx)
+		case strict && !s.fenceRefusal(ctx, t.desc.ID):
+			return t, protocol.StatusNotAccepted
+		default:
+			return t, status
+		}
+	}
+}
+
+// synchronize raises the session's seen op to what the metadata's primary has committed, and
+// reports whether the primary has answered. Unless strict is set, it gives up after one retry
+// pause.
+func (s *Session) synchronize(ctx context.Context, strict bool) bool {
+	if !strict {
+		var cancel context.CancelFunc
+		ctx, cancel = s.broker.env.Clock.WithTimeout(ctx, groups.RetryPause)
+		defer cancel()
+	}
+	_, status := s.queryMetadata(ctx, protocol.CodePing, nil, true)
+	return status == protocol.StatusOK
+}
+
+// awaitPurges waits until a partition has executed the purges and segment deletions in its
+// description, and until no deleted partition of the same name still accepts requests. It costs a
+// round trip only once after each such change.
+//
+// For example, a client purges a topic and then sends. The purge is an op of the metadata, which
+// the partition carries out later. Without this wait the send could come first, and be purged.
+func (s *Session) awaitPurges(ctx context.Context, t target) bool {
+	gate := &t.group.gate
+	if !gate.predecessorsFenced.Load() {
+		if !s.fence(ctx, nil) {
+			return false
+		}
+		gate.predecessorsFenced.Store(true)
+	}
+	if t.desc.Purges > gate.purgesDone.get() || t.desc.Below > gate.truncatedBelow.get() {
+		if !s.requireOfPrimary(ctx, t.group, requirement{Purges: t.desc.Purges, Below: t.desc.Below}) {
+			return false
+		}
+		gate.purgesDone.raise(t.desc.Purges)
+		gate.truncatedBelow.raise(t.desc.Below)
+	}
+	return true
+}
+
+// locateLocally is locate with only this node's copy of the metadata.
+func (s *Session) locateLocally(ctx context.Context, m *wire.Request) (
+	target, protocol.Status, error,
+) {
+	a, ok := s.parseAddressing(m)
+	defer s.forgetSend()
+	if !ok {
+		return target{}, protocol.StatusInvalidFormat, nil
+	}
+	r, err := s.findRoute(ctx, a.topic)
+	if err != nil {
+		return target{}, 0, err
+	}
+	t := target{body: m.Body, producer: a.producer}
+	t.desc, _ = r.partition(a.selector.Partition)
+	place, status := s.choosePartition(ctx, r, &a)
+	if status != protocol.StatusOK || place == resync && a.isGroupPoll() {
+		return t, status, nil
+	}
+	may := r.poll
+	if a.to != nil || !a.producer.client.IsZero() {
+		may = r.send
+	}
+	t.desc, status = r.partition(place)
+	switch {
+	case status != protocol.StatusOK:
+		return t, status, nil
+	case may != protocol.StatusOK:
+		return t, may, nil
+	case m.Group != 0 && m.Group != t.desc.ID:
+		return t, protocol.StatusPartitionReplaced, nil
+	case s.broker.isForeign(a.body):
+		return t, protocol.StatusHistoryEnded, nil
+	}
+	if a.isConsumerGroup() {
+		if status, err = s.checkConsumerGroup(ctx, r, &a, &t); err != nil || status != protocol.StatusOK {
+			return t, status, err
+		}
+		t.body = protocol.MustAppend(nil, a.body)
+	}
+	t.group = s.broker.Group(t.desc.ID)
+	if t.group == nil {
+		return t, protocol.StatusNotAccepted, nil // It is being started.
+	}
+	return t, protocol.StatusOK, nil
+}
+
+// isConsumerGroup reports whether the request comes from a consumer group.
+func (a *addressing) isConsumerGroup() bool {
+	return a.consumer != nil && a.consumer.Kind == protocol.Group
+}
+
+// isGroupPoll reports whether the request is a poll of a consumer group.
+func (a *addressing) isGroupPoll() bool {
+	_, is := a.body.(*protocol.Poll)
+	return is && a.isConsumerGroup()
+}
+
+// changesOffset reports whether the request stores or deletes an offset.
+func (a *addressing) changesOffset() bool {
+	switch a.body.(type) {
+	case *protocol.StoreOffset, *protocol.CommitOffset, *protocol.DeleteOffset:
+		return true
+	}
+	return false
+}
+
+// group returns the consumer group that the request comes from.
+func (a *addressing) group() protocol.GroupRef {
+	return protocol.GroupRef{Stream: a.topic.Stream, Topic: a.topic.Topic, Group: a.consumer.ID}
+}
+
+// choosePartition chooses the partition of a request. For a member's poll it may return [resync].
+func (s *Session) choosePartition(
+	ctx context.Context, r *route, a *addressing,
+) (uint32, protocol.Status) {
+	switch {
+	case a.to != nil:
+		return s.partitionToSend(r, *a.to), protocol.StatusOK
+	case a.changesOffset() && !a.selector.Given && s.usesIggyStatuses():
+		return 0, protocol.StatusInvalidIdentifier
+	case a.isGroupPoll() && len(r.groups) > 0:
+		return s.partitionToPoll(ctx, r, a.group(), a.selector)
+	}
+	return a.selector.Partition, protocol.StatusOK
+}
+
+// checkConsumerGroup replaces the name of a consumer group by its id, and checks that the member
+// may use the partition:
+//
+//   - Only the member that the partition is assigned to may poll it or change the group's offset.
+//   - During a handover, only the old owner may change the offset, and the new owner must wait.
+//   - Outside the Iggy profile, other clients may change the offset while the group has no members.
+func (s *Session) checkConsumerGroup(ctx context.Context, r *route, a *addressing, t *target) (
+	protocol.Status, error,
+) {
+	who := a.group()
+	if status, err := s.resolveConsumerGroup(ctx, r, a.topic, a.consumer); err != nil || status != 0 {
+		return status, err
+	}
+	t.cursor = metadata.Cursor{Partition: t.desc.ID, ConsumerGroup: a.consumer.ID.ID}
+	switch body := a.body.(type) {
+	case *protocol.StoreOffset:
+		t.storedOffset = &body.Offset
+	case *protocol.CommitOffset:
+		t.storedOffset = &body.Offset
+	}
+	h, pending := r.handovers[t.cursor]
+	if pending && h.From == s.member || !a.changesOffset() && !a.isGroupPoll() {
+		return protocol.StatusOK, nil // A poll of the old owner never gets here: it gets resync.
+	}
+	share, status := s.cachedAssignment(ctx, r, who)
+	c := s.broker.meta
+	if status == protocol.StatusMemberNotFound && a.changesOffset() && !c.iggy.Load() {
+		may, body := false, a.body
+		if err := c.do(ctx, func() { may = s.mayChangeAsOutsider(body, who) }); err != nil || may {
+			return protocol.StatusOK, err
+		}
+	}
+	switch {
+	case status != protocol.StatusOK:
+		return status, nil
+	case !slices.Contains(share.Partitions, t.desc.Partition):
+		return protocol.StatusNotAssigned, nil
+	case pending:
+		t.handover = h.Generation
+		return statusHandover, nil
+	}
+	return protocol.StatusOK, nil
+}
+
+// mayChangeAsOutsider reports whether a client that is no member may change a group's offset. It
+// runs in the metadata's event loop.
+//
+// A commit says that the client has done the jobs which it polled as a member. If it has joined no
+// group in this session, that was before a restore or before its removal. A restore has also taken
+// the results of those jobs, so the commit must fail (R35).
+func (s *Session) mayChangeAsOutsider(body protocol.Body, who protocol.GroupRef) bool {
+	machine := s.broker.meta.machine
+	_, isCommit := body.(*protocol.CommitOffset)
+	_, hasJoined := machine.MayBeMembers()[s.member]
+	return !machine.HasMembers(who) && (!isCommit || hasJoined)
+}

@@ -1,0 +1,181 @@
+package broker
+
+import (
+	"cmp"
+	"context"
+	"encoding/binary"
+	"fmt"
+	"math"
+	"strings"
+	"time"
+
+	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/broker/credentials"
+	"github.com/viewstamp/viewstamp/internal/broker/heartbeat"
+	"github.com/viewstamp/viewstamp/internal/broker/metadata"
+	"github.com/viewstamp/viewstamp/internal/runtime/clienttable"
+	"github.com/viewstamp/viewstamp/internal/runtime/replica"
+)
+
+// A login must create a session that survives failovers, so it is a Register op in the metadata
+// group. The password must stay out of that log. This file handles logins and logouts, and sets up
+// the first login of a new cluster.
+
+// Version is the server name that nodes report to clients.
+const Version = "viewstamp"
+
+// protocolMin is the oldest version of the client protocol that is served. The newest is the last
+// patch of protocol.ProtocolVersion. The low 10 bits of a version are its patch number.
+const protocolMin = protocol.ProtocolVersion
+
+// login authenticates the client and registers its session in the metadata group.
+func (s *Session) login(ctx context.Context, m *wire.Request) ([]byte, error) {
+	b := s.broker
+	if len(m.Body) < 4 {
+		return s.evict(m.Client, wire.EvictedMalformedLogin)
+	}
+	// The version comes first, because another version may lay out the rest differently.
+	v := binary.LittleEndian.Uint32(m.Body)
+	if v < protocolMin || v>>10 > protocol.ProtocolVersion>>10 {
+		return wire.AppendEviction(nil, &wire.Eviction{
+			Client: m.Client, Reason: wire.EvictedIncompatibleProtocol,
+			ProtocolMin: protocolMin, ProtocolMax: protocol.ProtocolVersion,
+		}), fmt.Errorf("%w: version %d", errEnded, v)
+	}
+	given, err := protocol.DecodeLogin(m.Body)
+	if err != nil {
+		return s.evict(m.Client, wire.EvictedMalformedLogin)
+	}
+	if s.session != 0 && m.Client != s.client {
+		return s.refuse(m, protocol.StatusAlreadyLoggedIn), nil
+	}
+	if b.config.RootPassword != "" { // A new cluster sets it just after it becomes ready.
+		b.env.Clock.Wait(ctx, b.meta.bootstrapped, time.Second)
+	}
+	user, why, err := s.authenticate(ctx, given)
+	switch {
+	case err != nil:
+		return s.refuse(m, protocol.StatusNotAccepted), nil
+	case why != 0:
+		b.config.Log.Info("login refused", "address", s.conn.address, "user", given.User,
+			"reason", why.String())
+		return s.evict(m.Client, why)
+	case !s.awaitIdentity(ctx):
+		return s.refuse(m, protocol.StatusNotAccepted), nil
+	}
+	register := *m
+	// The body is replaced, so that no password enters the log.
+	register.UserID, register.Body = user, b.registerBody(true)
+	register.Number = cmp.Or(m.Number, clienttable.Unnumbered)
+	reply := *b.meta.group.runtime.Register(ctx, &register)
+	reply.Number = m.Number
+	if reply.Status != 0 {
+		return wire.AppendClientReply(nil, &reply), nil
+	}
+	number, born, watermark, ok := replica.ParseSessionBody(reply.Body)
+	if !ok {
+		return s.evict(m.Client, wire.EvictedSessionError)
+	}
+	s.seen, s.numbered = max(s.seen, wire.Op(number)), m.Number > 0
+	s.pings = strings.Contains(given.Release, heartbeat.Pings)
+	s.releases = strings.Contains(given.Release, heartbeat.Releases)
+	s.bind(m.Client, number, user)
+	s.noteActivity()
+	s.token = (tokenLogin{checkedAt: math.MaxUint64})
+	if given.Token != "" {
+		s.token.digest = credentials.DigestOf(given.Token)
+	}
+	answer := protocol.LoginReply{
+		UserID: user, Session: number, ServerProtocol: protocol.ProtocolVersion,
+		ServerVersion: Version,
+	}
+	if m.Number > 0 {
+		answer.Standing = &protocol.Standing{Born: born, Watermark: watermark}
+	}
+	body, err := protocol.Success(nil, &answer)
+	if err != nil {
+		return nil, err
+	}
+	reply.Body = body
+	if s.numbered { // Apache Iggy's server leaves that field empty.
+		return b.withClusterID(wire.AppendClientReply(nil, &reply)), nil
+	}
+	return wire.AppendClientReply(nil, &reply), nil
+}
+
+// logout ends the client's session. It also succeeds if there is none.
+func (s *Session) logout(ctx context.Context, m *wire.Request) []byte {
+	if s.session == 0 || m.Client != s.client {
+		return s.answer(m, protocol.StatusOK, nil)
+	}
+	c, request := s.broker.meta, *m
+	request.UserID = s.user
+	before := wire.Op(c.op.Load())
+	// The client table's answer to an executed Logout is that the session has ended.
+	if reply := c.group.runtime.Ask(ctx, &request); protocol.Status(reply.Status) !=
+		protocol.StatusInvalidSession {
+		return s.refuse(m, protocol.Status(reply.Status))
+	}
+	// The logout may have reassigned the client's partitions, which must be fenced (R22).
+	caughtUp := s.synchronize(ctx, true) && c.waitFor(ctx, s.seen) == nil
+	if !caughtUp || !s.fenceOp(ctx, min(before+1, s.seen)) {
+		return s.refuse(m, protocol.StatusNotCommitted)
+	}
+	s.bind(wire.ClientID{}, 0, 0)
+	return s.answer(m, protocol.StatusOK, nil)
+}
+
+// bind sets the login of the connection; zeros end it. It reports whether the previous client has
+// no other connection to this node.
+func (s *Session) bind(client wire.ClientID, number wire.SessionNumber, user uint32) bool {
+	s.client, s.session, s.user, s.routes = client, number, user, nil
+	s.member, s.memberConn, s.writers = client, s.conn, make(map[wire.GroupID]*writer)
+	return s.broker.connections.bind(s.conn, login{
+		client: client, session: number, user: user, pings: s.pings, numbered: s.numbered,
+		releases: s.releases,
+	})
+}
+
+// rootPause is the time between two attempts to set the root user's password. It gives the previous
+// attempt time to commit.
+const rootPause = 200 * time.Millisecond
+
+// bootstrap prepares a new cluster when this replica is the primary of the metadata. It proposes
+// the highest feature level, the Iggy profile if the directory asks for it, and then the root's
+// configured password. No client can log in before that, so every client sees one profile.
+func (b *Broker) bootstrap(ctx context.Context) error {
+	c, password := b.meta, b.config.RootPassword
+	defer close(c.bootstrapped)
+	var body []byte
+	for (password != "" || b.iggy) && ctx.Err() == nil {
+		var unused, iggy, leads bool
+		err := c.do(ctx, func() {
+			unused, iggy, leads = c.machine.Unused(), c.machine.Iggy(), c.group.Host().Standing().Leads
+		})
+		request := &wire.Request{Operation: metadata.OperationAdoptIggy, UserID: metadata.RootID}
+		switch {
+		case err == nil && !unused && b.iggy && !iggy:
+			b.config.Log.Warn("the directory was formatted with --iggy, but the cluster was " +
+				"created with the default profile, which stays in effect")
+			return nil
+		case err != nil || !unused || iggy && password == "":
+			return nil
+		case leads && (iggy || !b.iggy):
+			if body == nil {
+				if body, err = metadata.RootPassword(b.env.Random, password); err != nil {
+					return err
+				}
+			}
+			request.Operation, request.Body = protocol.OperationChangePassword, body
+		}
+		if leads {
+			_ = c.do(ctx, func() { // If this fails, the next iteration repeats it.
+				b.proposeInitialLevel()
+				c.group.Host().Request(request)
+			})
+		}
+		b.env.Clock.Wait(ctx, nil, rootPause)
+	}
+	return nil
+}

@@ -1,0 +1,12 @@
+package broker
+
+import (
+	"testing"
+
+	"github.com/viewstamp/viewstamp/internal/broker/credentials"
+)
+
+func TestMain(m *testing.M) {
+	credentials.LowerForTests()
+	m.Run()
+}

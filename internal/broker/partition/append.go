@@ -1,0 +1,150 @@
+package partition
+
+import (
+	"math"
+	"slices"
+
+	"github.com/viewstamp/viewstamp/impl/batch"
+	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/storage/segment"
+	"github.com/viewstamp/viewstamp/internal/util/u128"
+)
+
+// slabBytes is how much memory the tail takes at once for small batches, slabFirstBytes how much it
+// begins with: each time it takes twice as much as before.
+const (
+	slabBytes      = 256 << 10
+	slabFirstBytes = 4 << 10
+)
+
+// record is one batch of the tail.
+type record struct {
+	op                      wire.Op
+	offset, next, timestamp uint64
+	// bytes are the batch, or only its header if frames is not nil. Frames lie in the prepare.
+	bytes, frames []byte
+	// origin and request are those of [segment.Batch].
+	origin  []byte
+	request wire.Checksum
+}
+
+func (r *record) size() int64 { return int64(len(r.origin) + len(r.bytes) + len(r.frames)) }
+
+// whole returns the batch in one piece, which must not be changed.
+func (r *record) whole() []byte { return append(slices.Clip(r.bytes), r.frames...) }
+
+// segmented is the batch as a segment has it.
+func (r *record) segmented() segment.Batch {
+	return segment.Batch{
+		Op: r.op, Offset: r.offset, Timestamp: r.timestamp,
+		Messages: uint32(r.next - r.offset), Body: r.bytes, Rest: r.frames,
+		Origin: r.origin, Request: r.request,
+	}
+}
+
+// extent is one segment, as the ops count it.
+type extent struct {
+	start, next uint64
+	bytes       int64
+	timestamp   uint64
+}
+
+// send appends a batch and confirms where. The empty result refuses: its operation has no
+// frame that could say why, and clients take it for an error.
+func (m *Machine) send(p *wire.Prepare) []byte {
+	content, count, status := sent(p.Body, &m.scratch.send)
+	// The batch and the key are parts of the prepare. The next send probably has the same names.
+	m.scratch.send = protocol.Send{Stream: m.scratch.send.Stream, Topic: m.scratch.send.Topic}
+	if status != protocol.StatusOK || m.next > math.MaxUint64-uint64(count) {
+		return nil
+	}
+	m.timestamp = max(m.timestamp, p.Header.Timestamp)
+	r := record{op: p.Header.Op, offset: m.next, next: m.next + uint64(count), timestamp: m.timestamp}
+	if p.Header.Operation == OperationSendHashed {
+		r.origin = slices.Clone(p.Body[:len(p.Body)-len(content)+segment.StampBytes])
+		r.request = p.Header.RequestChecksum
+	}
+	frames := content[batch.HeaderBytes:]
+	if m.store != nil && len(content) > slabBytes/8 { // See [Machine.Detach].
+		content, r.frames = content[:batch.HeaderBytes], frames
+	}
+	r.bytes = m.keep(content)
+	batch.StampParts(r.bytes, frames, uint64(m.config.Partition), r.offset, r.timestamp)
+	m.add(r)
+	return m.confirmation(r.offset)
+}
+
+// Sent returns the batch that the body of a send carries, in the body's memory, and how many
+// messages it has; or why a partition would refuse it. A primary asks before it prepares, so
+// that the client hears a reason; Execute asks again, and decides.
+func Sent(body []byte) (content []byte, messages uint32, refused protocol.Status) {
+	return sent(body, &protocol.Send{})
+}
+
+// sent is [Sent] in the memory of a send that is zero, apart from its names.
+func sent(
+	body []byte, send *protocol.Send,
+) (content []byte, messages uint32, refused protocol.Status) {
+	if protocol.Decode(body, send) != nil {
+		return nil, 0, protocol.StatusInvalidFormat
+	}
+	b, err := batch.Decode(send.Batch)
+	if err != nil || !b.Fresh() || b.Header().Messages != send.Messages {
+		return nil, 0, protocol.StatusInvalidMessages
+	}
+	return send.Batch, send.Messages, protocol.StatusOK
+}
+
+// keep copies a batch into memory of the tail: the prepare is not ours to change.
+func (m *Machine) keep(content []byte) []byte {
+	if len(content) > slabBytes/8 {
+		return append([]byte(nil), content...)
+	}
+	if cap(m.slab)-len(m.slab) < len(content) {
+		m.slab = make([]byte, 0, min(slabBytes, max(slabFirstBytes, 2*cap(m.slab), len(content))))
+	}
+	start := len(m.slab)
+	m.slab = append(m.slab, content...)
+	return m.slab[start:len(m.slab):len(m.slab)]
+}
+
+// add puts a stamped batch at the end of the log.
+func (m *Machine) add(r record) {
+	m.tail = append(m.tail, r)
+	m.tailBytes += r.size()
+	m.next = r.next
+	m.extents = follow(m.extents, m.config.Segments, r)
+	link := u128.Append(m.scratch.link[:0], m.chain)
+	m.chain = wire.ChecksumOf(append(link, r.bytes[:chained]...))
+}
+
+// chained is how much of a batch's header goes into the chain: all that is not zero. The
+// checksum in it stands for the rest.
+const chained = 52
+
+// follow counts a batch into the segment that it goes to, as [segment.Log.Append] does.
+func follow(extents []extent, config segment.Config, r record) []extent {
+	n := len(extents)
+	if n == 0 || !config.Fits(extents[n-1].bytes, r.size()) {
+		extents = append(extents, extent{start: r.offset})
+		n++
+	}
+	e := &extents[n-1]
+	e.next, e.timestamp = r.next, r.timestamp
+	e.bytes += segment.BatchHeaderBytes + r.size()
+	return extents
+}
+
+// confirmationBytes is the size of a count and one confirmation.
+const confirmationBytes = 24
+
+// confirmation is the body of the answer to a send.
+func (m *Machine) confirmation(offset uint64) []byte {
+	c, s := &m.config, &m.scratch
+	s.confirmations[0] = protocol.Confirmation{
+		Stream: c.Stream, Topic: c.Topic, Partition: c.Partition, BaseOffset: offset,
+	}
+	s.reply.Confirmations = s.confirmations[:]
+	return protocol.MustAppend(make([]byte, 0, confirmationBytes), &s.reply)
+}

@@ -1,0 +1,95 @@
+package broker
+
+import (
+	"context"
+	"encoding/binary"
+
+	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/members"
+	"github.com/viewstamp/viewstamp/internal/util/u128"
+)
+
+// For each connection, the broker opens a session in a partition's client table. That session
+// deduplicates only the broker's own resends. A client that resends on another connection needs a
+// session of its own in the partition: it opens one with an attach, and numbers its sends. The
+// client table then executes each number once (R18).
+//
+// For example, a producer sends number 7 through node 0, which crashes before it replies. The
+// producer sends number 7 again through node 1. If the first copy was committed, the second only
+// gets its reply.
+
+// attach answers [protocol.CodeAttach].
+func (s *Session) attach(ctx context.Context, m *wire.Request, strict bool) ([]byte, error) {
+	t, status := s.locate(ctx, m, strict)
+	var w writer
+	if status == protocol.StatusOK && !t.producer.client.IsZero() {
+		w = s.producer(t.producer)
+		status = s.register(ctx, t.group, &w)
+	}
+	if status != protocol.StatusOK {
+		return s.refuse(m, status), nil
+	}
+	attached := protocol.Attached{Incarnation: t.desc.ID, Session: w.session}
+	return s.answer(m, protocol.StatusOK, protocol.MustAppend(nil, &attached)), nil
+}
+
+// producerName is the result of [Session.producer] for one producer and user.
+type producerName struct {
+	// given is the name that the client uses.
+	given wire.ClientID
+	// user is the user whose session it is.
+	user uint32
+	// inTable is the name in the client table.
+	inTable wire.ClientID
+}
+
+// producer returns the writer of a request's producer. Its name in the client table depends on the
+// user, so that no user can send in another's session.
+func (s *Session) producer(w writer) writer {
+	last := &s.lastProducer
+	if last.given != w.client || last.user != s.user {
+		name := u128.Append(make([]byte, 0, clientBytes+4), w.client)
+		sum := wire.ChecksumOf(binary.LittleEndian.AppendUint32(name, s.user))
+		*last = producerName{w.client, s.user, wire.ClientID{Lo: sum.Lo | 1, Hi: sum.Hi}}
+	}
+	w.client = last.inTable
+	return w
+}
+
+// concludeNumbered tells a producer whose session has ended whether it may send the batch again.
+func (w *write) concludeNumbered(reply *wire.Reply, held bool) *wire.Reply {
+	switch {
+	case reply.Status != uint32(protocol.StatusInvalidSession):
+		return reply
+	case held: // An earlier copy may have been executed before the session ended.
+		return w.target.group.refusal(w.original, protocol.StatusNotCommitted)
+	}
+	return w.target.group.refusal(w.original, protocol.StatusProducerExpired)
+}
+
+// Overlaps reports whether a frame is a numbered send, a ping for the node's health, or an
+// unordered query for the list of nodes. None keeps state in the connection, so a [Session.Fork]
+// can serve it beside others.
+func (s *Session) Overlaps(frame []byte) bool {
+	if wire.OperationOf(frame) != wire.OperationNonReplicated {
+		return s.numbered && wire.OperationOf(frame) == protocol.OperationSendNumbered
+	}
+	query, ok := wire.RequestOfHeader(frame[:min(len(frame), wire.HeaderBytes)])
+	if !ok {
+		return false
+	}
+	code, body := protocol.Code(query.Code), frame[wire.HeaderBytes:]
+	if code == protocol.CodePing && string(body) == members.HealthPing {
+		return s.numbered || !s.LoggedIn() // A request that runs alone waits for a crowd.
+	}
+	return s.numbered && code == protocol.CodeClusterMetadata &&
+		string(body) == members.UnorderedRoster
+}
+
+// Fork returns a session with the same login, for another goroutine. Do not close the fork.
+func (s *Session) Fork() *Session {
+	fork := *s
+	fork.routes, fork.writers, fork.reader = nil, nil, reader{}
+	return &fork
+}

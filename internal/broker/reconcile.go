@@ -1,0 +1,228 @@
+package broker
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/viewstamp/viewstamp/impl/vsr"
+	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/broker/metadata"
+	"github.com/viewstamp/viewstamp/internal/broker/partition"
+	"github.com/viewstamp/viewstamp/internal/broker/topicconfig"
+	"github.com/viewstamp/viewstamp/internal/members"
+	"github.com/viewstamp/viewstamp/internal/runtime/groups"
+	"github.com/viewstamp/viewstamp/internal/runtime/replica"
+	"github.com/viewstamp/viewstamp/internal/runtime/statemachine"
+	"github.com/viewstamp/viewstamp/internal/storage"
+	"github.com/viewstamp/viewstamp/internal/storage/datadir"
+	"github.com/viewstamp/viewstamp/internal/storage/segment"
+	"github.com/viewstamp/viewstamp/internal/storage/superblock"
+)
+
+// The metadata decides which partitions exist, and every node must host a replica of each. Starting
+// and stopping replicas does I/O, so it cannot happen while the metadata executes an op. A
+// background task follows the executed metadata instead.
+
+// pollBytes limits the messages in the reply to a poll, unless a single batch is larger. It bounds
+// the memory that one consumer takes.
+const pollBytes = 4 << 20
+
+// reconcile starts and stops the replicas of partitions to match the executed metadata, until the
+// context ends. It returns an error if a group cannot be hosted. The process must then end, or that
+// group would silently lack a replica.
+func (b *Broker) reconcile(ctx context.Context) error {
+	for {
+		var again time.Duration
+		if b.runtime.Rejoining() || b.levelDue || len(b.postponed) > 0 {
+			again = groups.RejoinPause
+		}
+		if b.env.Clock.Wait(ctx, b.meta.changed, again); ctx.Err() != nil {
+			return nil
+		}
+		if err := b.applyChanges(ctx); err != nil {
+			return err
+		}
+	}
+}
+
+// applyChanges starts and stops partitions for the metadata's changes since the last call.
+func (b *Broker) applyChanges(ctx context.Context) error {
+	now, err := b.takeChanges(ctx)
+	if err != nil {
+		return nil // The node is stopping.
+	}
+	b.levelDue, err = b.holdLevel(*b.meta.levels.Load())
+	if err != nil {
+		return err
+	}
+	b.unclaimed = slices.DeleteFunc(b.unclaimed, func(id wire.GroupID) bool { return id <= now.last })
+	if now.restored {
+		if err := b.runtime.Rejoin(now.last); err != nil {
+			return err
+		}
+		if !b.runtime.Rejoining() {
+			b.config.Log.Info("the replaced disk holds the metadata again", "groups", now.last)
+		}
+	}
+	b.startsEmpty = !now.catchingUp && len(b.postponed) == 0
+	if err := b.registerOrPostpone(&now); err != nil {
+		return err
+	}
+	for _, change := range now.changes {
+		if err := b.applyChange(ctx, change, now.op); err != nil {
+			return err
+		}
+	}
+	for _, id := range now.gone {
+		if err := b.removeGroup(ctx, id, now.op); err != nil {
+			return err
+		}
+	}
+	b.meta.revisions.describedThrough.raise(now.op)
+	if len(b.postponed) > 0 {
+		return nil
+	}
+	if !b.runtime.Rejoining() {
+		b.hostedThrough.Store(&now.op)
+		b.runtime.Follow(now.members)
+	}
+	b.meta.revisions.reconciledThrough.raise(now.op)
+	return nil
+}
+
+// registerOrPostpone prepares the storage for the partitions that have been created. If the disk
+// has no room for that, it postpones all changes of those partitions. The other changes stay in
+// now, because a deletion may be what frees the space.
+func (b *Broker) registerOrPostpone(now *groupChanges) error {
+	waited := len(b.postponed) > 0
+	now.changes, b.postponed = append(b.postponed, now.changes...), nil
+	var created []metadata.Group
+	isNew := map[wire.GroupID]bool{}
+	for _, change := range now.changes {
+		if change.Kind == metadata.GroupCreated {
+			created, isNew[change.Group.ID] = append(created, change.Group), true
+		}
+	}
+	err := b.register(created, now.members)
+	if !errors.Is(err, storage.ErrFull) || errors.Is(err, superblock.ErrPoisoned) {
+		return err
+	}
+	if !waited {
+		b.config.Log.Warn("the disk is full; new partitions wait for space", "partitions", len(created))
+	}
+	now.changes = slices.DeleteFunc(now.changes, func(change metadata.Change) bool {
+		if isNew[change.Group.ID] {
+			b.postponed = append(b.postponed, change)
+		}
+		return isNew[change.Group.ID]
+	})
+	return nil
+}
+
+// register first stores the executed member list, unless that is nil, because it has the epoch in
+// which the new partitions begin (R30).
+func (b *Broker) register(created []metadata.Group, executed *members.List) error {
+	if len(created) > 0 && executed != nil {
+		if err := b.runtime.StoreMembers(executed); err != nil {
+			return err
+		}
+	}
+	var configs []replica.GroupConfig
+	for _, g := range created {
+		configs = append(configs, b.runtime.GroupConfig(g.ID, policyOf(g.Options)))
+	}
+	if err := b.storage.Register(configs...); err != nil {
+		return fmt.Errorf("host %d new groups: %w", len(created), err)
+	}
+	return nil
+}
+
+// groupChanges is the work that the executed metadata has for reconcile.
+type groupChanges struct {
+	// changes lists the partitions that were created, changed or removed, in order.
+	changes []metadata.Change
+	// op is the last executed op.
+	op wire.Op
+	// last is the highest group that was ever created.
+	last wire.GroupID
+	// members is the member list as of that op, or nil.
+	members *members.List
+	// restored is set if a replaced disk holds the metadata again.
+	restored bool
+	// catchingUp is set if the changes may be old, so that a created partition may already have
+	// data.
+	catchingUp bool
+	// gone are deleted groups that still have data on the disk.
+	gone []wire.GroupID
+}
+
+// takeChanges collects the changes from the metadata, and the groups that an earlier boot deleted
+// without removing their files. A group on the disk whose number is above the last created one is
+// kept, because the metadata has not executed its creation yet.
+//
+// Errors: the context ends.
+func (b *Broker) takeChanges(ctx context.Context) (now groupChanges, err error) {
+	err = b.meta.do(ctx, func() {
+		machine, host := b.meta.machine, b.meta.group.Host()
+		now.changes, now.op = machine.TakeChanges(), host.Sessions().Op()
+		now.last, now.catchingUp = machine.LastGroup(), b.catchingUp()
+		now.restored, now.members = b.runtime.Restored(), host.ExecutedMembers()
+		for _, id := range b.unclaimed {
+			if _, exists := machine.Group(id); !exists && id <= now.last {
+				now.gone = append(now.gone, id)
+			}
+		}
+	})
+	return now, err
+}
+
+// applyChange starts, stops or updates one partition.
+func (b *Broker) applyChange(ctx context.Context, change metadata.Change, op wire.Op) error {
+	id := change.Group.ID
+	switch change.Kind {
+	case metadata.GroupCreated:
+		b.config.Log.Debug("partition created", "group", id, "stream", change.Group.Stream,
+			"topic", change.Group.Topic, "partition", change.Group.Partition)
+		g := b.newGroup(id)
+		b.partitionUpdater(ctx, change.Group)(&g.retention)
+		g.retention.topic = b.sizes.add(change.Group, &g.retention.counters)
+		if b.startsEmpty {
+			g.runtime.Place()
+		}
+		return b.startReplica(g, policyOf(change.Group.Options), b.newPartition(change.Group))
+	case metadata.GroupRemoved:
+		b.config.Log.Debug("partition removed", "group", id)
+		return b.removeGroup(ctx, id, op)
+	case metadata.GroupChanged:
+		b.updatePartition(ctx, change.Group)
+	}
+	return nil
+}
+
+// policyOf returns a partition's durability policy, which is fixed at its creation.
+func policyOf(options topicconfig.TopicOptions) vsr.Policy {
+	if options.Durability == topicconfig.Persisted ||
+		options.Version > 0 && options.OffsetDurability == topicconfig.Persisted {
+		return vsr.PolicyPersisted
+	}
+	return vsr.PolicyReplicated
+}
+
+// newPartition returns the state machine for a partition.
+func (b *Broker) newPartition(g metadata.Group) statemachine.Machine {
+	limit := pollBytes
+	if b.meta.iggy.Load() {
+		limit = wire.MaxBodyBytes - wire.HeaderBytes // Apache Iggy fills a frame.
+	}
+	return b.config.Machines.Partition(partition.Config{
+		Stream: g.Stream, Topic: g.Topic, Partition: g.Partition, PollBytes: limit,
+		Disk: b.env.Disk,
+		Segments: segment.Config{
+			Directory: datadir.Segments(g.ID), Group: g.ID,
+			SegmentBytes: int64(g.Options.SegmentBytes), IndexBytes: 64 << 10,
+		},
+	})
+}

@@ -1,4 +1,0 @@
-package recovery
-
-// CreateFrom is Create through anything that answers queries.
-var CreateFrom = create

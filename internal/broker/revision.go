@@ -1,0 +1,118 @@
+package broker
+
+import (
+	"sync"
+	"sync/atomic"
+
+	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/broker/metadata"
+)
+
+// Some metadata ops, such as a deletion or a revoked permission, make the routing of earlier
+// requests wrong. Those ops are revisions. This file tracks the last revision of each partition,
+// which gate.go uses as stamp and floor, and fence.go announces.
+
+// maxRegister holds the highest number that it was given. It is safe for concurrent use.
+type maxRegister[T ~uint64] struct{ n atomic.Uint64 }
+
+func (h *maxRegister[T]) get() T { return T(h.n.Load()) }
+
+func (h *maxRegister[T]) raise(to T) {
+	for was := h.n.Load(); was < uint64(to) && !h.n.CompareAndSwap(was, uint64(to)); {
+		was = h.n.Load()
+	}
+}
+
+// forget resets the register to 0, unless it has been raised above a value.
+func (h *maxRegister[T]) forget(value T) { h.n.CompareAndSwap(uint64(value), 0) }
+
+// revisions records which metadata ops affect which partitions, as far as this boot knows.
+// [metadata.Machine.OnRevise] lists the kinds of such ops.
+type revisions struct {
+	// pending are the groups that the op being executed revises. It belongs to the metadata's shard.
+	pending []revisedGroup
+	// latest is the last revision that this node has executed.
+	latest maxRegister[wire.Op]
+	// latestGlobal is the last of them that affects every partition.
+	latestGlobal maxRegister[wire.Op]
+	// latestRemoval is the last of them that deleted a partition.
+	latestRemoval maxRegister[wire.Op]
+	// groups maps a wire.GroupID to the op of its last revision.
+	groups sync.Map
+	// announced is the highest revision that a fence has told this node of. It may not be executed
+	// here yet.
+	announced maxRegister[wire.Op]
+	// reconciledThrough is the op up to which this node has stopped the deleted partitions, and has
+	// given the others their new descriptions.
+	reconciledThrough maxRegister[wire.Op]
+	// describedThrough is the same, but does not wait for new partitions that lack disk space.
+	describedThrough maxRegister[wire.Op]
+	// fencedThrough is the revision up to which every partition is known to be fenced.
+	fencedThrough maxRegister[wire.Op]
+	// removalsFencedThrough is the revision up to which the deleted partitions are.
+	removalsFencedThrough maxRegister[wire.Op]
+}
+
+// revisedGroup is one effect of the op that is being executed.
+type revisedGroup struct {
+	// group is the affected partition, or the metadata group if all are affected.
+	group wire.GroupID
+	// removed is set if the op deletes the partition.
+	removed bool
+}
+
+// note is the state machine's callback. The op's number is not known until revise.
+func (r *revisions) note(group wire.GroupID, removed bool) {
+	r.pending = append(r.pending, revisedGroup{group, removed})
+}
+
+// revise records the revisions of an op. It must run before the op is published as executed, or a
+// session could route by the op and still stamp with an older floor.
+func (b *Broker) revise(op wire.Op) {
+	r := &b.meta.revisions
+	for _, p := range r.pending {
+		if p.group == metadata.MetadataGroup {
+			r.latestGlobal.raise(op)
+		} else {
+			r.groups.Store(p.group, op)
+		}
+		if p.removed {
+			r.latestRemoval.raise(op)
+			if b.Group(p.group) == nil { // Otherwise removeGroup deletes the entry.
+				r.groups.Delete(p.group)
+			}
+		}
+		r.latest.raise(op)
+	}
+	r.pending = r.pending[:0]
+}
+
+// restored records that the metadata was restored from a checkpoint. A checkpoint does not say
+// which of its ops were revisions, so its op counts as a revision of everything.
+func (r *revisions) restored(op wire.Op) {
+	r.latestGlobal.raise(op)
+	r.latestRemoval.raise(op)
+	r.latest.raise(op)
+}
+
+// lastOf returns the last executed revision of a group.
+func (r *revisions) lastOf(group wire.GroupID) wire.Op {
+	last, _ := r.groups.Load(group)
+	op, _ := last.(wire.Op)
+	return max(op, r.latestGlobal.get())
+}
+
+// floor returns the lowest stamp that a request to this partition may have. Any goroutine may call
+// it.
+//
+// A fence names only an op, and not the partitions that it affects. For example, after a fence for
+// op 40, every partition here has a floor of at least 40. Once this node has executed op 40, that
+// remains true only for the affected ones.
+func (g *Group) floor() wire.Op {
+	c := g.broker.meta
+	heard := c.revisions.announced.get()
+	if uint64(heard) <= c.op.Load() { // The op is executed, so lastOf covers it.
+		heard = 0
+	}
+	return max(heard, c.revisions.lastOf(g.id), g.gate.highestSeen.get())
+}

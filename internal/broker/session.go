@@ -1,0 +1,282 @@
+package broker
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math"
+
+	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/broker/metadata"
+	"github.com/viewstamp/viewstamp/internal/runtime/groups"
+	"github.com/viewstamp/viewstamp/internal/util/buffers"
+)
+
+// Each client connection has a Session. This file checks the login of a request that is not a write
+// to a partition, and passes it on by kind. Such a request runs on a goroutine of the connection,
+// and may block. The file also submits metadata operations.
+
+// errEnded closes a connection after its client has been sent the reason.
+var errEnded = errors.New("the session has ended")
+
+// Session is the state of one client connection. Use it from one goroutine at a time.
+type Session struct {
+	// broker is the broker that the client is connected to.
+	broker *Broker
+	// conn is the session's entry in the table of connections.
+	conn *connection
+
+	// client is the id under which the client has logged in.
+	client wire.ClientID
+	// user is the user that it has logged in as.
+	user uint32
+	// session is the number of its session in the metadata group. It is 0 before a login and after a
+	// logout.
+	session wire.SessionNumber
+	// numbered is set if the login had a request number, as this project's clients send and Apache
+	// Iggy's do not. Such a client logs in again when its session is gone.
+	numbered bool
+	// pings is set if the login has said that the client pings while it is a member.
+	pings bool
+	// releases is set if the login has said that the client ends its handovers itself.
+	releases bool
+	// token is the access token of the login, if it used one.
+	token tokenLogin
+	// member is the client whose consumer groups the connection uses. It equals client unless the
+	// connection has attached to another one.
+	member wire.ClientID
+	// memberConn is the connection of that member.
+	memberConn *connection
+	// timedOutHandover is the generation of the last handover that a request has waited for in vain.
+	// Later requests do not wait for that handover again.
+	timedOutHandover uint64
+	// seen is the last metadata op that the client may have observed. The session never answers from
+	// older metadata.
+	seen wire.Op
+
+	// routes caches the topics that the client has used. A login or a further metadata op resets it.
+	routes map[protocol.TopicRef]*route
+	// writers has the connection's session in each partition that it has written to. A login resets
+	// it.
+	writers map[wire.GroupID]*writer
+	// lastProducer saves a hash for each numbered send. No producer has the name zero.
+	lastProducer producerName
+	// reader numbers the linearizable reads.
+	reader reader
+	// routesOp is the metadata op at which routes was filled.
+	routesOp uint64
+	// roundRobin counts the balanced sends, and the polls that leave the partition to the broker.
+	roundRobin uint32
+	// export is the checkpoint that a backup is reading.
+	export export
+	// balancedTicket is the current send's place in its topic's rotation, in the Iggy profile. It is 0
+	// until it is drawn, and a send that is routed again keeps it.
+	balancedTicket uint32
+	// replyBody is the body of the current reply, if it is kept apart from its header. The reply
+	// takes it.
+	replyBody []byte
+	// send is memory for decoding a numbered send. The codec takes interfaces, so a local variable
+	// would escape.
+	send protocol.NumberedSend
+}
+
+// Open begins the session of a connection; remote is its address, for the log.
+func (b *Broker) Open(remote string) *Session {
+	return &Session{broker: b, conn: b.connections.open(remote)}
+}
+
+// serve checks the login, and passes a request on by its kind.
+func (s *Session) serve(ctx context.Context, request *wire.Request) ([]byte, error) {
+	connection := ctx
+	ctx, cancel := s.broker.env.Clock.WithTimeout(ctx, s.broker.config.Deadline)
+	defer cancel()
+	if request.Operation != wire.OperationRegister {
+		if refusal, err := s.refuseToken(ctx, request); refusal != nil {
+			return refusal, err
+		}
+	}
+	switch {
+	case !s.trimBody(request):
+		return s.refuse(request, protocol.StatusUnknownOption), nil
+	case request.Operation == wire.OperationRegister:
+		return s.login(ctx, request)
+	case s.isWait(request):
+		return s.wait(connection, request), nil
+	case request.Operation == wire.OperationNonReplicated:
+		return s.serveQuery(ctx, request)
+	case request.Operation == wire.OperationLogout:
+		return s.logout(ctx, request), nil
+	case s.session == 0 && s.usesIggyStatuses():
+		return s.evict(request.Client, wire.EvictedNoSession)
+	case s.session == 0 || request.Client != s.client:
+		return s.refuse(request, protocol.StatusUnauthenticated), nil
+	case protocol.PlaneOf(request.Operation) == protocol.PlaneMetadata:
+		return s.submitMetadata(ctx, request)
+	}
+	return s.evict(request.Client, wire.EvictedInvalidOperation)
+}
+
+// refuseToken returns the refusal of a request if the session's token is not known to be valid, and
+// nil otherwise. An invalid token also ends the connection.
+func (s *Session) refuseToken(ctx context.Context, m *wire.Request) ([]byte, error) {
+	status := s.checkToken(ctx)
+	if status == protocol.StatusOK {
+		return nil, nil
+	}
+	if status == protocol.StatusUnauthenticated {
+		return s.refuse(m, status), fmt.Errorf("%w: its token is no longer valid", errEnded)
+	}
+	return s.refuse(m, status), nil
+}
+
+// Refuse answers a frame of which only the header was read, because the frame is too large or no
+// memory is free for it. It returns nil if the header is not that of a request.
+//
+// tooLarge says which of the two it is.
+func (s *Session) Refuse(header []byte, tooLarge bool) []byte {
+	request, ok := wire.RequestOfHeader(header)
+	if !ok {
+		return nil
+	}
+	if _, err := wire.FrameSize(header); tooLarge && err == nil && s.LoggedIn() {
+		return s.refuse(request, protocol.StatusMessagesTooLarge)
+	}
+	if tooLarge {
+		return wire.AppendEviction(nil, &wire.Eviction{
+			Client: request.Client, Reason: wire.EvictedInvalidBodySize,
+		})
+	}
+	return s.refuse(request, protocol.StatusNotAccepted)
+}
+
+// Close ends the connection. A numbered session survives it, because its client may resume it. A
+// member that pings has a few seconds for that (members.go). An Apache Iggy client never resumes,
+// so its session is logged out and its partitions are freed at once. If that request is lost, the
+// metadata's primary finds the member absent.
+func (s *Session) Close() {
+	b := s.broker
+	logout := &wire.Request{
+		Cluster: b.cluster, Client: s.client, Session: s.session, Number: math.MaxUint64 - 1,
+		UserID: s.user, Operation: wire.OperationLogout,
+	}
+	if s.pings && s.session != 0 {
+		b.connections.noteClosed(s.client, s.session)
+	}
+	if s.bind(wire.ClientID{}, 0, 0) && logout.Session != 0 && !s.numbered {
+		b.meta.group.Ask(logout, groups.NewWaiter())
+	}
+	b.connections.close(s.conn)
+	s.export.close()
+}
+
+// apartBytes is the size from which a copy of a body costs more than a vectored write.
+const apartBytes = 32 << 10
+
+// answerApart is like answer, for a body that the caller gives up, and names a history unless that
+// is 0. For a large body it returns only the header, and leaves the body in replyBody.
+func (s *Session) answerApart(m *wire.Request, body []byte, history uint64) []byte {
+	reply := s.replyTo(m, protocol.StatusOK, body)
+	reply.Timestamp = history
+	if len(body) < apartBytes {
+		defer buffers.Put(body) // The frame is a copy.
+		return wire.AppendClientReply(buffers.Get(wire.HeaderBytes+len(body)), reply)
+	}
+	s.replyBody = body
+	return wire.AppendClientReplyHeader(nil, reply)
+}
+
+// answer returns the reply to a request that entered no log.
+func (s *Session) answer(m *wire.Request, status protocol.Status, body []byte) []byte {
+	return wire.AppendClientReply(buffers.Get(wire.HeaderBytes+len(body)), s.replyTo(m, status, body))
+}
+
+func (s *Session) replyTo(m *wire.Request, status protocol.Status, body []byte) *wire.Reply {
+	return &wire.Reply{
+		Replica: s.broker.config.Replica, Client: m.Client, Number: m.Number, Operation: m.Operation,
+		RequestChecksum: m.RequestChecksum, Status: uint32(s.clientStatus(status)), Body: body,
+	}
+}
+
+// refuse returns a reply that has only a status.
+func (s *Session) refuse(m *wire.Request, status protocol.Status) []byte {
+	return s.answer(m, status, nil)
+}
+
+// evict ends the connection with a reason.
+func (s *Session) evict(client wire.ClientID, why wire.EvictionReason) ([]byte, error) {
+	return wire.AppendEviction(nil, &wire.Eviction{Client: client, Reason: why}),
+		fmt.Errorf("%w: %s", errEnded, why)
+}
+
+// submitMetadata submits an operation to the metadata group, in the client's own session.
+func (s *Session) submitMetadata(ctx context.Context, m *wire.Request) ([]byte, error) {
+	b := s.broker
+	if s.numbered && s.isEvicted(ctx) {
+		// An eviction frame would leave the outcome unknown. This copy has entered no log.
+		return s.refuse(m, protocol.StatusInvalidSession), nil
+	}
+	admitted, token, err := s.admit(ctx, m)
+	if err != nil {
+		status := refusalError(protocol.StatusNotAccepted)
+		errors.As(err, &status)
+		return s.refuse(m, protocol.Status(status)), nil
+	}
+	reply := *b.meta.group.runtime.Ask(ctx, admitted)
+	reply.Operation = m.Operation
+	s.seen = max(s.seen, reply.Op)
+	if reply.Status == 0 {
+		s.audit(m, &reply)
+	}
+	switch {
+	case reply.Status == uint32(protocol.StatusInvalidSession):
+		return s.evict(m.Client, wire.EvictedNoSession)
+	case reply.Status != 0:
+	case m.Operation == protocol.OperationCreateToken:
+		reply.Body = metadata.TokenReply(reply.Body, token)
+	case !s.fenceOp(ctx, reply.Op): // It is committed, so a retry gets the stored reply.
+		return s.refuse(m, protocol.StatusNotCommitted), nil
+	}
+	s.adaptResult(&reply)
+	return wire.AppendClientReply(nil, &reply), nil
+}
+
+// isEvicted reports whether this replica knows that the client table has dropped the session. The
+// table must have executed the session's Register, or the session would only be missing because
+// this replica lags.
+func (s *Session) isEvicted(ctx context.Context) bool {
+	c, gone := s.broker.meta, false
+	err := c.do(ctx, func() {
+		table := c.group.Host().Sessions().Table()
+		_, _, found := table.SessionOf(s.client)
+		gone = !found && table.Op() >= wire.Op(s.session)
+	})
+	return err == nil && gone
+}
+
+// admit returns a metadata request as it enters the log, and the secret of a new access token.
+func (s *Session) admit(ctx context.Context, m *wire.Request) (*wire.Request, string, error) {
+	admitted := *m
+	admitted.UserID = s.user
+	var token string
+	err := s.broker.meta.waitFor(ctx, s.seen) // The profile is known then.
+	if err == nil {
+		admitted.Body, token, err = s.broker.meta.admit(ctx, m)
+	}
+	if err != nil {
+		return nil, "", err
+	}
+	switch m.Operation { //nolint:exhaustive // The others keep their number.
+	case protocol.OperationCreateTopic:
+		admitted.Operation = metadata.OperationCreateTopic2
+	case protocol.OperationJoinGroup:
+		admitted.Operation = metadata.OperationJoinWithHandover
+	case protocol.OperationDeletePartitions:
+		admitted.Operation = metadata.OperationDeleteExactPartitions
+	case protocol.OperationDeleteSegments:
+		admitted.Operation = metadata.OperationDeleteSegmentsOf
+		admitted.Body, err = s.withOffset(ctx, m.Body)
+	}
+	admitted.Operation = s.broker.meta.levels.Load().Gated(admitted.Operation)
+	return &admitted, token, err
+}

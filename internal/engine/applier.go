@@ -1,0 +1,494 @@
+package engine
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"log/slog"
+	"math/bits"
+	"time"
+
+	"github.com/viewstamp/viewstamp/impl/vsr"
+	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/runtime/clienttable"
+	"github.com/viewstamp/viewstamp/internal/runtime/statemachine"
+	"github.com/viewstamp/viewstamp/internal/storage/checkpoint"
+	"github.com/viewstamp/viewstamp/internal/storage/statefile"
+)
+
+// This file turns committed ops into calls of the user's state machine. Two things could apply a
+// command twice.
+//
+// The first is a retry. A caller resends request 5 after a view change, and the log has it as op 8
+// and as op 11. The applier passes each op through a client table, which lets only the first copy
+// through. The table depends on nothing but the log, so all nodes drop the same copies.
+//
+// The second is a replay. A machine on disk has stored the commands up to op 12, the node's
+// checkpoint is at op 9, and the node restarts. Ops 10 to 12 must pass through the client table
+// again, or it would forget those requests. But the machine must not get them. So each command has
+// an index, which the log alone determines and which rises along it. The machine stores the index
+// of its last command together with that command's effects. The applier skips exactly the commands
+// up to that index (spec/Durable.tla).
+//
+// No command is left out either. A machine syncs before a checkpoint relies on it, so after a crash
+// it has all commands up to the checkpoint. If it lacks some, as after its files were lost,
+// [Applier.Load] restores it or fails.
+
+// Replicas can compare only snapshots of the same op, so the schedule of snapshots is a function of
+// the log. Each op has a position, which grows with the bytes, the ops and the time of the log. A
+// snapshot is due when the position passes a multiple of the spacing. The spacing is a power of two
+// that follows the size of the state, so that writing snapshots costs about as much as writing the
+// log. Replicas whose spacings differ for a while still share the multiples of the larger one.
+const (
+	// opPosition is what each op adds to the position besides its bytes, so that small ops lead to a
+	// snapshot too.
+	opPosition = 8 << 10
+	// spacingMin is 32 MiB of commands, 4,096 ops or 67 s.
+	spacingMin = 32 << 20
+	// spacingMax bounds the ops that a host keeps in memory, and that a boot applies again.
+	spacingMax = 1 << 30
+)
+
+// runRequestsMax and runBytesMax bound the commands in a run of several ops. No caller gets its
+// result, and no read its turn, before the whole run is applied. So a slow machine gets shorter
+// runs (pace.go). One op alone has up to runRequestsMax requests.
+const runRequestsMax, runBytesMax = 256, CommandBytesMax
+
+// sessionsConfig is the client table of every node. Snapshots store it.
+func sessionsConfig() clienttable.Config {
+	return clienttable.Config{
+		Shape: clienttable.Numbered, Capacity: sessionsKept, Ring: 1, ReplyBytes: 1 + keptResultBytes,
+		LargeReplyBytes: sharedResultBytes,
+	}
+}
+
+// Applier feeds a log to the user's state machine, so that each command takes effect exactly once
+// (R18, spec/Durable.tla). A node and a disaster recovery both use it. It is not safe for
+// concurrent use, and after an error the state cannot be trusted.
+type Applier struct {
+	// newMachine is the user's constructor.
+	newMachine func() (*Machine, error)
+	// log gets the warnings about replaced machines.
+	log *slog.Logger
+	// machine is nil before the first Load, and after Close.
+	machine *Machine
+	// retired are the replaced machines that may be closed only at the end.
+	retired []*Machine
+	// unused reports that the machine has neither applied nor restored anything, except the
+	// founders' first state.
+	unused bool
+	// index is that of the last command in the machine's state, or 0 if that is not known. A state
+	// with index 0 need not be empty (first_state.go).
+	index uint64
+	// indexChecked is set once the machine has reported the right index after several commands.
+	indexChecked bool
+	// origin describes the state before the first command.
+	origin origin
+	// files are those of the data directory, from the first Load on.
+	files statefile.Store
+	// alive ends when the applier must begin no further write.
+	alive context.Context
+	// retries, if it is set, waits after a failed snapshot and reports whether to take another.
+	retries func(error) bool
+	// compares, if it is set, has a digest compared with those of the peers.
+	compares func(digest)
+
+	// table decides which requests are commands. It runs ahead of the host's table, and has no
+	// results. It passes the commands to collector.
+	table *statemachine.Sessions
+	// collector has the commands of the present run. It is empty between two runs.
+	collector collector
+	// last is the last op that the table has executed.
+	last wire.PrepareID
+	// timestamp is the time of that op.
+	timestamp uint64
+	// header has the place of last in the schedule of snapshots.
+	header statefile.Header
+
+	// watch hears of each call of the machine.
+	watch watch
+	// pace sizes the batches.
+	pace pace
+}
+
+// NewApplier returns an applier without a machine. Call [Applier.Open] and [Applier.Load] first.
+func NewApplier(newMachine func() (*Machine, error), log *slog.Logger) *Applier {
+	return &Applier{
+		newMachine: newMachine, log: log, header: statefile.Header{BlockBytes: vsr.ChunkBytes},
+		alive: context.Background(),
+	}
+}
+
+// Last returns the last op that the applier has executed, and its timestamp.
+func (a *Applier) Last() (wire.PrepareID, uint64) { return a.last, a.timestamp }
+
+// Ahead reports whether the machine has commands of later ops than [Applier.Last].
+func (a *Applier) Ahead() bool { return opOf(a.index) > a.last.Op }
+
+// call runs a method of the machine.
+func (a *Applier) call(m *method, op wire.Op, f func() error) error {
+	a.watch.begin(m)
+	defer a.watch.begin(nil)
+	return guard(m.name, op, f)
+}
+
+// open makes the machine, unless there is one.
+func (a *Applier) open() error {
+	if a.machine != nil {
+		return nil
+	}
+	a.unused, a.index = true, 0
+	err := a.call(&methodNew, a.last.Op, func() (err error) {
+		a.machine, err = a.newMachine()
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	if a.machine.Incomplete != nil {
+		return a.machine.Incomplete
+	}
+	return a.readIndex()
+}
+
+// readIndex asks a machine on disk for the index of its last command.
+func (a *Applier) readIndex() error {
+	if !a.machine.Durable() {
+		return nil
+	}
+	return a.call(&methodAppliedIndex, a.last.Op, func() (err error) {
+		a.index, err = a.machine.AppliedIndex()
+		return err
+	})
+}
+
+// Close closes the machine, and those that [Applier.retire] has kept.
+func (a *Applier) Close() error {
+	err := a.closeMachine(a.machine)
+	for _, m := range a.retired {
+		if err := a.closeMachine(m); err != nil { // It may have shared a handle with the last one.
+			a.log.Warn("a replaced state machine could not be closed", "reason", err)
+		}
+	}
+	a.machine, a.retired = nil, nil
+	return err
+}
+
+// closeMachine calls the user's Close, if the machine has one that the node may call.
+func (a *Applier) closeMachine(m *Machine) error {
+	if m == nil || m.Closing == CloseNever {
+		return nil
+	}
+	return a.call(&methodClose, a.last.Op, m.Close)
+}
+
+// retire gives up the machine, so that a new one can take its place.
+func (a *Applier) retire() error {
+	m := a.machine
+	a.machine = nil
+	if m.Closing != CloseAtStop {
+		return a.closeMachine(m)
+	}
+	a.retired = append(a.retired, m)
+	a.log.Warn("a replaced state machine stays in memory until the node stops; set " +
+		"Traits.OwnsResources to have it closed at once")
+	return nil
+}
+
+// Load continues from a checkpoint, which has op 0 for an empty log. It restores the checkpoint's
+// state file, unless a machine on disk has come as far.
+//
+// Errors: [ErrBehind]; [ErrDiverged]; statefile.ErrCorrupt; those of the disk and of the machine.
+func (a *Applier) Load(s *checkpoint.Snapshot, files statefile.Store) error {
+	a.table = statemachine.NewSessions(&a.collector, sessionsConfig())
+	a.last, a.timestamp, a.files = s.Prepare, s.Timestamp, files
+	var manifest statefile.Manifest
+	if s.Prepare.Op > 0 {
+		var err error
+		if manifest, err = readCheckpoint(s, a.table); err != nil {
+			return err
+		}
+	}
+	a.header.Op, a.header.LogBytes = s.Prepare.Op, manifest.LogBytes
+	a.header.Position = manifest.Position
+	// The old machine goes first, so that the two states need not fit into memory together.
+	if a.machine != nil && !a.machine.Durable() && !a.unused {
+		if err := a.retire(); err != nil {
+			return err
+		}
+	}
+	if err := a.open(); err != nil || s.Prepare.Op == 0 {
+		return err
+	}
+	if a.machine.Durable() {
+		a.origin.cluster = manifest.First
+	}
+	if has, err := a.has(&manifest); has || err != nil {
+		return err
+	}
+	if manifest.Omitted {
+		return fmt.Errorf("%w: it needs a Durable machine with index %d, and found index %d", ErrBehind,
+			manifest.Index, a.index)
+	}
+	return a.restore(&manifest, files.NewReader(&manifest))
+}
+
+// has reports whether the machine has all commands of a checkpoint. A machine gets its commands in
+// the order of their indexes, so one with index 900 has all of a checkpoint that ends at index 700.
+// If a state file names no index, only a command of a later op shows that.
+func (a *Applier) has(m *statefile.Manifest) (bool, error) {
+	switch {
+	case !a.machine.Durable():
+		return false, nil
+	case a.index == 0:
+		return a.keepsFirstState(m)
+	case a.origin.unchecked: // No command of this cluster has left that index.
+		return false, nil
+	case m.Index == 0 && !m.Omitted:
+		return opOf(a.index) > m.Op, nil
+	}
+	return a.index >= m.Index, nil
+}
+
+// restore replaces the machine's state by that of a state file. A machine on disk must then report
+// the file's index. If it kept its old one, the applier would repeat or skip commands.
+//
+// A corrupt file is reported as such, whatever error it has caused in the user's Restore.
+func (a *Applier) restore(m *statefile.Manifest, from *statefile.Reader) error {
+	err := a.restoreFrom(from)
+	if errors.Is(from.Err(), statefile.ErrCorrupt) {
+		return from.Err()
+	}
+	if err = cmp.Or(err, from.Err()); err != nil {
+		return err
+	}
+	a.index = m.Index
+	switch err := a.readIndex(); {
+	case err != nil:
+		return err
+	case m.Index == 0 && opOf(a.index) > m.Op:
+		return fmt.Errorf("AppliedIndex is %d after Restore, but the snapshot was taken without an "+
+			"index, so the node would skip commands: pass the database to Import as a Durable, or set "+
+			"its index to 0 first", a.index)
+	case m.Index != 0 && a.index != m.Index:
+		return fmt.Errorf("AppliedIndex is %d after Restore, expected %d: the snapshot must include "+
+			"the index", a.index, m.Index)
+	}
+	return a.acceptRestored(m)
+}
+
+// request is a command with the caller that waits for its result.
+type request struct {
+	Command
+	// client is the session that has sent the command.
+	client wire.ClientID
+	// number is the request's number in that session.
+	number wire.RequestNumber
+	// place is the command's position in a shared request, from 0.
+	place int
+	// shared is the number of commands in that request, or 0 if the command has its own.
+	shared int
+}
+
+// collector stands behind the applier's client table, and lists the commands that it lets through.
+type collector struct {
+	// requests are those commands.
+	requests []request
+	// firstState is the body of the first operationFirstState before them, or nil.
+	firstState []byte
+}
+
+// Execute implements statemachine.Machine. It copies the commands, because the host keeps the
+// prepare for repair.
+func (c *collector) Execute(p *wire.Prepare) []byte {
+	h := &p.Header
+	switch h.Operation { //nolint:exhaustive // Others change the members.
+	case operationApply:
+		c.add(h, p.Body, 0, 0)
+	case operationFirstState:
+		if c.firstState == nil && len(c.requests) == 0 {
+			c.firstState = p.Body
+		}
+	case operationApplyMany:
+		rest, shared := p.Body, countParts(p.Body)
+		for place := range shared {
+			var command []byte
+			command, rest = cutPart(rest)
+			c.add(h, command, place, shared)
+		}
+	}
+	return nil
+}
+
+// add lists a command, and gives it the next index of its op.
+//
+// The index is the op, followed by indexBits bits that count the commands within it. The three
+// commands of op 2 thus have 131072, 131073 and 131074. A run never ends within an op, so each node
+// and each replay computes the same indexes.
+func (c *collector) add(h *wire.PrepareHeader, command []byte, place, shared int) {
+	index := uint64(h.Op) << indexBits
+	if n := len(c.requests); n > 0 {
+		index = max(index, c.requests[n-1].Index+1)
+	}
+	c.requests = append(c.requests, request{
+		Command: Command{
+			Data: bytes.Clone(command), Op: uint64(h.Op), Index: index,
+			Time: time.UnixMicro(int64(h.Timestamp)).UTC(),
+		},
+		client: h.Client, number: h.Request, place: place, shared: shared,
+	})
+}
+
+// Checksum implements statemachine.Machine.
+func (*collector) Checksum() wire.Checksum { return wire.Checksum{} }
+
+// AppendSnapshot implements statemachine.Snapshotter. A collector has no state between two runs.
+func (*collector) AppendSnapshot(dst []byte) []byte { return dst }
+
+// Restore implements statemachine.Snapshotter.
+func (*collector) Restore([]byte) error { return nil }
+
+// spacingFor returns the distance of two snapshots of a size.
+//
+// It is the next power of two above the size, within its limits. A state of 100 MiB gets a snapshot
+// for each 128 MiB of positions.
+func spacingFor(least, stateBytes int64) uint64 {
+	return max(uint64(least), min(uint64(1)<<bits.Len64(uint64(stateBytes)), spacingMax))
+}
+
+// outcome hears what became of a command. If the machine already had the command, applied is false
+// and there is no result. The result is valid only during the call.
+type outcome func(r *request, result []byte, applied bool)
+
+// Replay applies all of some ops, which must follow [Applier.Last].
+func (a *Applier) Replay(ops []*wire.Prepare) error {
+	for len(ops) > 0 {
+		taken, _, err := a.Run(ops, spacingMax, func(*request, []byte, bool) {})
+		if err != nil {
+			return err
+		}
+		ops = ops[taken:]
+	}
+	return nil
+}
+
+// Run applies the first ops, at least one, which must follow [Applier.Last]. It ends early at an op
+// after which a snapshot is due, and then reports that.
+//
+// A run has two phases. The client table first decides all its ops, which lists the commands. The
+// machine then gets those that it lacks, in batches. Indexes rise, so the commands that it already
+// has are the first ones of the list.
+func (a *Applier) Run(
+	ops []*wire.Prepare, spacing uint64, done outcome,
+) (taken int, due bool, err error) {
+	size := 0
+	for ; taken < len(ops) && !due; taken++ {
+		p := ops[taken]
+		if p.Header.Op >= 1<<(64-indexBits) { // The index would wrap, and its command be skipped.
+			return 0, false, fmt.Errorf("op %d is beyond the last Index of a command: start a new "+
+				"cluster with Import, from a machine whose index is 0", p.Header.Op)
+		}
+		size += len(p.Body)
+		room := a.pace.limit() - len(a.collector.requests)
+		if taken > 0 && (size > runBytesMax || commandsOf(p) > room) {
+			break
+		}
+		a.table.Decide(p, func(*wire.Prepare, clienttable.Answer) {})
+		due = a.advance(&p.Header, spacing)
+	}
+	commands := a.collector.requests
+	defer func() { clear(commands); a.collector.requests = commands[:0] }()
+	if body := a.collector.firstState; body != nil {
+		a.collector.firstState = nil
+		if err := a.executeFirstState(decodeProposal(body)); err != nil {
+			return taken, due, err
+		}
+	}
+	if len(commands) > 0 {
+		if err := a.beginCommands(wire.Op(commands[0].Op)); err != nil {
+			return taken, due, err
+		}
+	}
+	had := 0
+	for ; had < len(commands) && commands[had].Index <= a.index; had++ {
+		done(&commands[had], nil, false)
+	}
+	err = a.apply(commands[had:], done)
+	a.pace.completed(taken)
+	return taken, due, err
+}
+
+// advance moves to the next op, and reports whether a snapshot is due after it.
+//
+// With a spacing of 32 MiB, an op that moves the position from 63 MiB to 65 MiB makes one due.
+func (a *Applier) advance(op *wire.PrepareHeader, spacing uint64) (due bool) {
+	h, before := &a.header, a.header.Position
+	a.last, a.timestamp = op.ID(), op.Timestamp
+	h.Op, h.LogBytes = op.Op, h.LogBytes+uint64(op.BodyBytes())
+	h.Position = h.LogBytes + opPosition*uint64(op.Op) + op.Timestamp/2
+	first := before == 0 // The position has jumped to the time of the first op.
+	return !first && before/spacing != h.Position/spacing
+}
+
+// manifest begins the manifest of the present state. It names the index only if a reader needs
+// that, so that the snapshots of other machines keep the format that earlier releases read.
+//
+// For example, a machine in memory that was restored from a peer's snapshot can be ahead of the
+// log. Its own snapshot must then say which commands it already has.
+func (a *Applier) manifest() statefile.Manifest {
+	m := statefile.Manifest{Header: a.header}
+	if a.machine.Durable() || a.Ahead() {
+		m.Index = a.index
+	}
+	return m
+}
+
+// identified reports whether a checkpoint can rely on the machine's files, in place of a copy of
+// the state. The next boot cannot tell a restored state without an index from an empty machine.
+func (a *Applier) identified() bool { return a.machine.Durable() && (a.index > 0 || a.unused) }
+
+// sync makes the state of a machine on disk durable, and returns the manifest of a checkpoint that
+// relies on it.
+//
+// The order matters. The checkpoint releases the log, so a power loss must no longer be able to
+// take a command before it from the machine.
+func (a *Applier) sync() (statefile.Manifest, error) {
+	m := a.manifest()
+	m.Omitted = true
+	return m, a.call(&methodSync, a.last.Op, a.machine.Sync)
+}
+
+// digest returns the machine's own digest. It is nil if the machine has none.
+func (a *Applier) digest() (sum []byte, err error) {
+	if a.machine.StateDigest != nil {
+		err = a.call(&methodStateDigest, a.last.Op, func() error {
+			sum = bytes.Clone(a.machine.StateDigest())
+			return nil
+		})
+	}
+	return sum, err
+}
+
+// snapshot calls the machine's Snapshot.
+func (a *Applier) snapshot(w io.Writer) error {
+	return a.call(&methodSnapshot, a.last.Op, func() error {
+		return a.machine.Snapshot(watchedWriter{w, &a.watch})
+	})
+}
+
+// capture returns the function that writes the present state. The caller must call it once. If the
+// state is frozen, the applier may be used meanwhile.
+func (a *Applier) capture() (write func(io.Writer) error, frozen bool, err error) {
+	m, op := a.machine, a.last.Op
+	if m.Freeze == nil {
+		return a.snapshot, false, nil
+	}
+	var thaw func(io.Writer) error
+	err = a.call(&methodFreeze, op, func() error { thaw = m.Freeze(); return nil })
+	return func(w io.Writer) error {
+		return guard(methodSnapshot.name, op, func() error { return thaw(w) })
+	}, true, err
+}

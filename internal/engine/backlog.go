@@ -1,0 +1,114 @@
+package engine
+
+import (
+	"cmp"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/members"
+)
+
+// A node can have the whole log while its machine needs another 20 s to apply it. As the primary it
+// would answer nothing in that time. Each node therefore estimates its backlog, which is how long a
+// new command would wait for its machine, and tells its peers (condition.go). The backlog decides
+// about readiness, the successor in a handover (hand_over.go) and the sender of a snapshot
+// (sender.go).
+//
+// Only a comparison with the peers counts. If all machines are 10 s behind, no other node would
+// serve a caller sooner, so all stay ready and the primary keeps its role.
+
+const (
+	// backlogStep is the precision of a backlog. It is about the time of a view change, so a smaller
+	// difference is no reason to prefer a node.
+	backlogStep = 100 * time.Millisecond
+	// backlogMargin is how far a backlog may exceed twice that of another node. Equal machines differ
+	// by a few batches, because they learn of a commit at different times.
+	backlogMargin = 4 * batchTime
+	// behindPatience is how long a backlog must be excessive before the node is behind. One slow call
+	// inflates the estimate only until the next ones end. A machine that hangs is thus behind after
+	// commandPatience.
+	behindPatience = commandPatience - backlogMargin
+)
+
+// backlog belongs to the event loop.
+type backlog struct {
+	// estimate is the backlog at the last tick, in nanoseconds. Any goroutine may read it.
+	estimate atomic.Int64
+	// applied is the last op in the machine's state at that tick.
+	applied wire.Op
+	// busy is how long the worker has been at work without completing an op.
+	busy time.Duration
+	// excessive is how long the backlog has been far above that of another voter.
+	excessive time.Duration
+}
+
+func (b *backlog) own() time.Duration { return time.Duration(b.estimate.Load()) }
+
+// behind reports whether another voter would serve a caller much sooner.
+func (b *backlog) behind() bool { return b.excessive >= behindPatience }
+
+// tolerable returns the largest backlog whose difference from another may be an error of the
+// estimates.
+func tolerable(other time.Duration) time.Duration { return 2*other + backlogMargin - backlogStep }
+
+// watchBacklog runs at each tick. The end of a snapshot, a read or a hung call cannot be foreseen,
+// so a job that has taken 5 s is expected to take 5 s more.
+func (e *Engine) watchBacklog() {
+	b, applied := &e.backlog, e.state.lastApplied()
+	b.busy += e.config.Tick
+	if applied != b.applied || !e.state.working.Load() {
+		b.applied, b.busy = applied, 0
+	}
+	waiting := max(e.group.Host().Standing().CommitMax, applied) - applied
+	own := max(b.busy, e.state.applier.pace.timeOf(uint64(waiting))).Truncate(backlogStep)
+	b.estimate.Store(int64(own))
+
+	wasBehind := b.behind()
+	b.excessive += e.config.Tick
+	standsStill := wasBehind && b.busy > 0 // A hung machine is no better when the others get busy.
+	if !standsStill && !e.hasPrompterVoter(own) {
+		b.excessive = 0
+	}
+	if b.behind() && !wasBehind {
+		e.log.Warn("the state machine is far behind that of another node, so this node is not ready",
+			"backlog", own)
+	}
+}
+
+// hasPrompterVoter reports whether a backlog is far above one that another voter has reported.
+func (e *Engine) hasPrompterVoter(own time.Duration) bool {
+	for node := range (e.node.Members().Target().Voters & e.usablePeers()).All {
+		if peer, known := e.conditionOf(node); known && own > tolerable(peer.Backlog) {
+			return true
+		}
+	}
+	return false
+}
+
+// usablePeers returns the other members that this node reaches, unless they are catching up.
+func (e *Engine) usablePeers() (usable members.Nodes) {
+	for node := range (e.node.Members().Nodes() &^ members.Only(e.config.Replica)).All {
+		usable.AddIf(e.node.Reaches(node) && e.catchUp.until[node] <= e.group.Ticks(), node)
+	}
+	return usable
+}
+
+// backlogOf returns the backlog of any node, or 0 if that is not known.
+func (e *Engine) backlogOf(node wire.ReplicaID) time.Duration {
+	peer, _ := e.conditionOf(node)
+	return peer.Backlog
+}
+
+// byBacklog lists nodes with the least backlog first. Equal ones are in the order in which they
+// follow the primary.
+func (e *Engine) byBacklog(nodes members.Nodes) []wire.ReplicaID {
+	primary := int(e.group.Host().Standing().Primary)
+	turn := func(node wire.ReplicaID) int {
+		return (int(node) - primary - 1 + members.NodesMax) % members.NodesMax
+	}
+	return slices.SortedFunc(nodes.All, func(a, b wire.ReplicaID) int {
+		return cmp.Or(cmp.Compare(e.backlogOf(a), e.backlogOf(b)), turn(a)-turn(b))
+	})
+}

@@ -1,0 +1,154 @@
+package engine
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+
+	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/runtime/groups"
+	"github.com/viewstamp/viewstamp/internal/runtime/statemachine"
+	"github.com/viewstamp/viewstamp/internal/storage/checkpoint"
+	"github.com/viewstamp/viewstamp/internal/storage/statefile"
+)
+
+// A new cluster continues from the op of a backup. Unlike a checkpoint for a peer, a backup must
+// therefore have no command of a later op: the new cluster would give that index to another
+// command.
+
+// Image is the checkpoint of a backup.
+type Image struct {
+	// Snapshot lacks its cluster.
+	Snapshot checkpoint.Snapshot
+	// StateBytes is the size of the state file.
+	StateBytes int64
+}
+
+// firstOp stands for the op before the log of a cluster that starts from a state without one.
+var firstOp = wire.PrepareID{Op: 1, Checksum: wire.ChecksumOf([]byte("first state"))}
+
+// importOpsMax bounds the op of an imported machine's index, so that another number in its place,
+// such as a time in nanoseconds, is refused. A cluster needs 27 years for that many ops, at 10,000
+// a second.
+const importOpsMax = 1 << 43
+
+// restoreGap is how many ops a restored cluster skips. The old cluster may have gone on after the
+// backup, and needs five days for that many ops at 10,000 a second. An index stays below 2^53, and
+// so exact as a number in JSON, through 31 restores in a row.
+const restoreGap = 1 << 32
+
+// SkipUsedOps moves a backup's checkpoint past the ops that the old cluster may have used since, so
+// that no index names two commands. It returns the new manifest.
+func SkipUsedOps(s *checkpoint.Snapshot) (statefile.Manifest, error) {
+	table := statemachine.NewSessions(&collector{}, sessionsConfig())
+	m, err := readCheckpoint(s, table)
+	if err != nil {
+		return m, err
+	}
+	s.Prepare.Op += restoreGap
+	m.Op = s.Prepare.Op
+	table.Table().SkipTo(m.Op)
+	s.State, s.Clients = m.Encode(), table.Table().AppendSnapshot(nil)
+	return m, nil
+}
+
+// image begins a backup of the present state. The caller must call write once, and may use the
+// applier meanwhile if the state is frozen.
+func (a *Applier) image() (
+	write func(context.Context, io.Writer) (Image, error), frozen bool, err error,
+) {
+	manifest, table := a.manifest(), a.table
+	s := checkpoint.Snapshot{Group: groups.First, Prepare: a.last, Timestamp: a.timestamp}
+	if a.last.Op == 0 { // The state need not be empty, and only the checkpoint of an op can have it.
+		s.Prepare, manifest.Op = firstOp, firstOp.Op
+		table = statemachine.NewSessions(&collector{}, sessionsConfig())
+		table.Table().SkipTo(firstOp.Op)
+	}
+	s.Clients = table.Table().AppendSnapshot(nil)
+	snapshot, frozen, err := a.capture()
+	return func(ctx context.Context, to io.Writer) (Image, error) {
+		written, err := statefile.Split(ctx, manifest, snapshot, func(block []byte, _ int64) error {
+			_, err := to.Write(block)
+			return err
+		})
+		if err != nil {
+			return Image{}, err
+		}
+		s.State = written.Encode()
+		return Image{s, written.Bytes}, nil
+	}, frozen, err
+}
+
+// Backup writes the state file of a backup. If the machine is ahead of the log that it was given,
+// the backup ends at the machine's op.
+func (a *Applier) Backup(ctx context.Context, to io.Writer) (Image, error) {
+	if a.Ahead() {
+		a.table.Table().SkipTo(opOf(a.index))
+		a.last = wire.PrepareID{Op: opOf(a.index), Checksum: cmp.Or(a.last, firstOp).Checksum}
+		a.header.Op = a.last.Op
+	}
+	write, _, err := a.image()
+	if err != nil {
+		return Image{}, err
+	}
+	return write(ctx, to)
+}
+
+// Import writes the state file of a backup from a machine that belongs to no data directory. Call
+// it in place of [Applier.Open].
+func (a *Applier) Import(to io.Writer) (Image, error) {
+	if err := a.Load(&checkpoint.Snapshot{}, statefile.Store{}); err != nil {
+		return Image{}, err
+	}
+	if opOf(a.index) > importOpsMax {
+		return Image{}, fmt.Errorf("AppliedIndex is %d, expected 0 or the Index of a command", a.index)
+	}
+	return a.Backup(context.Background(), to)
+}
+
+// Backup writes the state file of a backup that has every command which completed before the call.
+// It calls the machine on the caller's goroutine.
+func (e *Engine) Backup(ctx context.Context, to io.Writer) (image Image, err error) {
+	c, s := e.begin(ctx), &e.state
+	defer c.end()
+	op, err := e.readIndex(c)
+	// A load needs the lock of snapshots, so the wait for the op must come first.
+	for ; err == nil && s.await(c, op) && s.snapshots.take(c, e.env.Clock, false); err = c.Err() {
+		var done bool
+		image, op, done, err = s.backup(c, op, to)
+		s.snapshots.end()
+		if done {
+			return image, err
+		}
+	}
+	return image, cmp.Or(err, c.Err())
+}
+
+// backup is one attempt of [Engine.Backup]. If a fetched checkpoint has moved the state, it is not
+// done, and returns the op to wait for.
+func (s *state) backup(
+	c *call, op wire.Op, to io.Writer,
+) (image Image, next wire.Op, done bool, err error) {
+	if err := s.takeTurnAt(c, &s.turns, 0, false); err != nil {
+		return image, op, true, err
+	}
+	a := s.applier
+	if next = max(op, opOf(a.index)); a.last.Op < next {
+		s.endTurn(&s.turns)
+		return image, next, false, nil
+	}
+	write, frozen, err := a.image()
+	if frozen && err == nil {
+		s.endTurn(&s.turns)
+	} else {
+		defer s.endTurn(&s.turns)
+	}
+	if err == nil {
+		image, err = write(c, to)
+	}
+	if panicked(err) != nil {
+		_ = s.engine.fail(err)
+	}
+	return image, op, true, err
+}

@@ -1,0 +1,139 @@
+package engine
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+
+	"go.uber.org/multierr"
+
+	"github.com/viewstamp/viewstamp/internal/runtime/groups"
+	"github.com/viewstamp/viewstamp/internal/runtime/statemachine"
+	"github.com/viewstamp/viewstamp/internal/storage"
+	"github.com/viewstamp/viewstamp/internal/storage/advice"
+	"github.com/viewstamp/viewstamp/internal/storage/checkpoint"
+	"github.com/viewstamp/viewstamp/internal/storage/datadir"
+	"github.com/viewstamp/viewstamp/internal/storage/statefile"
+)
+
+// A boot, a recovery and a restore each take a stored state as the truth. A state that one of them
+// refuses must not get into a cluster through another, so all their checks are in this file.
+
+// divergedMarker keeps a node from serving its state again after a restart.
+const divergedMarker = datadir.SetAside + "/diverged"
+
+// WhenToErase follows any advice to replace a directory. If two nodes of three give the same
+// advice, following it at both would end the cluster.
+const WhenToErase = "replace a directory only while enough other nodes are ready to elect a " +
+	"primary; otherwise see 'After a lost quorum' in docs/how-to/run-the-library.md"
+
+const replaceDisk = "move the directory aside, and format an empty one with LostDisk; " +
+	advice.KeepDirectory + "; " + WhenToErase
+
+// ErrBehind reports a machine whose files lack commands that the node's log no longer has.
+var ErrBehind = errors.New("the checkpoint has no copy of the state, and the machine lacks it")
+
+// CheckDirectory refuses a data directory whose state has diverged.
+func CheckDirectory(disk storage.Disk) error {
+	f, err := disk.Open(divergedMarker)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	} else if err != nil {
+		return err
+	}
+	_ = f.Close() // It is empty.
+	// The usual remedy would erase a founder's database, which may be the only copy.
+	files := statefile.Store{Disk: disk, Group: groups.First}
+	if unchecked, _ := files.Unchecked(); unchecked { // The node is refused in any case.
+		return fmt.Errorf("the file %s records that %w", divergedMarker, errOtherFirstState)
+	}
+	return fmt.Errorf("%w, as the file %s records", ErrDiverged, divergedMarker)
+}
+
+func markDiverged(disk storage.Disk) error {
+	f, err := disk.Create(divergedMarker)
+	if err == nil {
+		err = multierr.Combine(f.Sync(), f.Close(), disk.SyncDir(datadir.SetAside))
+	}
+	if err != nil {
+		return fmt.Errorf("record the divergence: %w", err)
+	}
+	return nil
+}
+
+// Open makes the machine that belongs to a data directory. The files of a machine on disk have the
+// state of that directory's node, so they are refused if the node has diverged. They are also
+// refused if they were filled together with another directory. They may then be of another cluster,
+// or newer than a restored backup, so their index means nothing here.
+//
+// Errors: [ErrDiverged]; those of the disk and of the machine.
+func (a *Applier) Open(disk storage.Disk) error {
+	if err := a.open(); err != nil || !a.machine.Durable() {
+		return err
+	}
+	if err := CheckDirectory(disk); err != nil {
+		return err
+	}
+	files := statefile.Store{Disk: disk, Group: groups.First}
+	claimed, err := files.HasMachine()
+	switch {
+	case err != nil:
+		return err
+	case claimed:
+		if err := files.SyncMarkers(); err != nil {
+			return err
+		}
+		a.origin.unchecked, err = files.Unchecked()
+		return err
+	case a.index > 0:
+		return errForeignIndex(a.index)
+	}
+	a.origin.unchecked = true
+	if err := files.MarkUnchecked(); err != nil {
+		return err
+	}
+	return files.MarkMachine()
+}
+
+func errForeignIndex(index uint64) error {
+	return fmt.Errorf("the machine has applied commands up to index %d, but not with this "+
+		"directory: if other nodes or a backup have that state, remove the machine's files; "+
+		"otherwise start a new cluster from them with Import", index)
+}
+
+// readCheckpoint returns the manifest of a checkpoint, and loads its client table.
+func readCheckpoint(
+	s *checkpoint.Snapshot, table *statemachine.Sessions,
+) (statefile.Manifest, error) {
+	manifest, err := statefile.Decode(s.State)
+	if err == nil {
+		err = table.RestoreParts(nil, s.Clients)
+	}
+	return manifest, err
+}
+
+// CheckBackup returns the manifest of a backup's checkpoint. It refuses a checkpoint from which an
+// empty machine could not start a new cluster.
+func CheckBackup(s *checkpoint.Snapshot) (statefile.Manifest, error) {
+	m, err := readCheckpoint(s, statemachine.NewSessions(&collector{}, sessionsConfig()))
+	if err == nil && (m.Omitted || opOf(m.Index) > s.Prepare.Op) {
+		err = fmt.Errorf("the backup lacks the state as of its op %d, so use another one", s.Prepare.Op)
+	}
+	return m, err
+}
+
+// withRemedy adds to a refusal of a boot what the node's operator can do.
+func withRemedy(err error) error {
+	switch {
+	case errors.Is(err, errOtherFirstState): // It has a remedy.
+	case errors.Is(err, ErrDiverged):
+		return fmt.Errorf("%w; %s", err, divergedRemedy)
+	case errors.Is(err, statefile.ErrCorrupt):
+		return fmt.Errorf("%w: %s", err, replaceDisk)
+	case errors.Is(err, ErrBehind):
+		return fmt.Errorf("%w: if the machine's files are lost or old, keep the directory, and replace "+
+			"them by a copy from another node that is stopped and has come as far; or move them "+
+			"aside, %s", err, replaceDisk)
+	}
+	return err
+}

@@ -1,0 +1,187 @@
+package engine
+
+import (
+	"encoding/binary"
+	"fmt"
+	"slices"
+	"sync"
+
+	"github.com/viewstamp/viewstamp/impl/vsr"
+	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/members"
+)
+
+// The protocol gives all replicas the same commands, but cannot make Apply deterministic. So each
+// node sends the others the digests of its last snapshots. A node stops when so many others report
+// a different digest for an op that its own cannot be the majority's.
+
+const (
+	// digestsKept is how many snapshots one node may lag and still be compared.
+	digestsKept = 16
+	// digestTicks is how often the digests are sent again, in case they were lost.
+	digestTicks = 100
+)
+
+// digest is the checksum of the state after an op. Op 0 stands for the first state.
+type digest struct {
+	Op  wire.Op
+	Sum wire.Checksum
+}
+
+// report is the body of a codeDigests, up to the version (versions.go). Unused entries are zero.
+type report struct {
+	Version wire.Checksum
+	Digests [digestsKept]digest
+	// CatchingUp asks the receiver to keep its log (catch_up.go).
+	CatchingUp bool
+}
+
+// digests has the snapshots that the nodes have written since their boots.
+type digests struct {
+	version wire.Checksum
+
+	mu sync.Mutex
+	// own has the newest digest first. unsent reports that the peers lack it.
+	own    [digestsKept]digest
+	unsent bool
+
+	// The rest belongs to the event loop. Differences below the op unwarned have been logged.
+	peers    [vsr.ReplicaCountMax][digestsKept]digest
+	unwarned wire.Op
+}
+
+// useVersion chooses the nodes to compare with. A machine's own digest is not comparable with that
+// of another machine's snapshot.
+func (d *digests) useVersion(version string, m *Machine) {
+	if m.StateDigest != nil {
+		version += "\x00StateDigest"
+	}
+	d.version = wire.ChecksumOf([]byte(version))
+}
+
+func (d *digests) add(newest digest) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	copy(d.own[1:], d.own[:])
+	d.own[0], d.unsent = newest, true
+}
+
+// receiveDigests ignores a node whose snapshots have another format.
+func (e *Engine) receiveDigests(from wire.ReplicaID, body []byte) {
+	var r report
+	size, err := binary.Decode(body, binary.LittleEndian, &r)
+	if err != nil { // The body is shorter than a report.
+		e.receiveCondition(from, body)
+		return
+	}
+	e.versions.note(from, e.noteLevels(from, body[size:]))
+	e.noteCatchUp(from, r.CatchingUp)
+	if r.Version != e.digests.version {
+		clear(r.Digests[:])
+	}
+	e.digests.peers[from] = r.Digests
+}
+
+// compareDigests runs at each tick. It sends first, so that the peers learn of a difference even
+// if this node stops.
+func (e *Engine) compareDigests() {
+	d := &e.digests
+	d.mu.Lock()
+	own, due := d.own, d.unsent || e.group.Ticks()%digestTicks == 0
+	d.unsent = false
+	d.mu.Unlock()
+	changed := e.watchCatchUp()
+	if changed || due {
+		e.sendDigests(report{d.version, own, e.catchUp.own})
+	}
+	for _, mine := range slices.Backward(own[:]) {
+		if !mine.Sum.IsZero() && e.Failure() == nil {
+			e.judge(mine)
+		}
+	}
+}
+
+func (e *Engine) sendDigests(r report) {
+	body, _ := binary.Append(nil, binary.LittleEndian, r) // Its size is fixed.
+	e.tellPeers(append(e.appendLevels(body), versionFollows+e.config.Version...))
+}
+
+// tellPeers sends a codeDigests to the other members.
+func (e *Engine) tellPeers(body []byte) {
+	m := &wire.Request{
+		Cluster: wire.ClusterIDOf(e.config.Cluster), Client: e.reader, Number: 1, Code: codeDigests,
+		Operation: wire.OperationNonReplicated, Body: body,
+	}
+	for to := range e.node.Members().Nodes().All {
+		if to != e.config.Replica {
+			e.group.Send(e.group.ID(), to, m)
+		}
+	}
+}
+
+func (e *Engine) judge(mine digest) {
+	// A learner must not outvote the voters whose state it is copying.
+	d, voters := &e.digests, e.node.Members().Target().Voters|members.Only(e.config.Replica)
+	nodes := voters.Count()
+	var differing []int
+	for node := range voters.All {
+		differs := func(theirs digest) bool {
+			return theirs.Op == mine.Op && theirs.Sum != mine.Sum && !theirs.Sum.IsZero()
+		}
+		if slices.ContainsFunc(d.peers[node][:], differs) {
+			differing = append(differing, int(node))
+		}
+	}
+	if mine.Op == 0 && !e.state.durable.Load() { // A command may yet overwrite the difference.
+		if len(differing) > 0 && d.unwarned == 0 {
+			d.unwarned = 1
+			e.log.Warn("the constructors of this node and a peer return different states; the nodes "+
+				"diverge unless commands remove the difference", "peers", differing)
+		}
+		return
+	}
+	if len(differing) > 0 && mine.Op >= d.unwarned {
+		d.unwarned = mine.Op + 1
+		e.counters.mismatches.Add(1)
+		e.log.Error("the snapshots of this node and a peer differ", "op", mine.Op, "peers", differing)
+	}
+	if agreeing := nodes - len(differing); 2*agreeing <= nodes {
+		err := fmt.Errorf("%w: its snapshot at op %d is not that of nodes %v; %s", ErrDiverged,
+			mine.Op, differing, divergedRemedy)
+		if mine.Op == 0 {
+			err = errOtherFirstState
+		}
+		e.log.Error("this node has diverged, and stops", "op", mine.Op, "reason", e.fail(err))
+	}
+}
+
+const divergedRemedy = "make Apply and Snapshot deterministic, or implement Digester; then " +
+	replaceDisk
+
+// reportFirstState gives the peers the digest of a machine on disk before op 1. Founders that all
+// differ thus stop in place of waiting, at any feature level.
+func (s *state) reportFirstState() error {
+	e, a := s.engine, s.applier
+	if !a.machine.Durable() || a.last.Op > 0 || a.index > 0 || e.node.Rejoining() {
+		return nil
+	}
+	sum, err := a.digest()
+	if sum != nil {
+		e.digests.add(digest{0, wire.ChecksumOf(sum)})
+	}
+	return err
+}
+
+// reportInitialState gives the peers the identity of a machine in memory that is about to get op 1.
+// It omits that while a backup is running.
+func (s *state) reportInitialState() {
+	e, a := s.engine, s.applier
+	if a.last.Op > 0 || a.machine.Durable() || len(e.node.Members().Members) == 1 ||
+		!s.snapshots.try() {
+		return
+	}
+	defer s.snapshots.end()
+	if a.identify(e.running) == nil && a.origin.own.Sum != noSnapshot {
+		e.digests.add(digest{0, a.origin.own.Sum})
+	}
+}

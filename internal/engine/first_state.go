@@ -1,0 +1,255 @@
+package engine
+
+import (
+	"bytes"
+	"compress/flate"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+
+	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/storage/statefile"
+)
+
+// A machine on disk with index 0 has applied no command, but need not be empty: it may be a
+// database that is older than its cluster. No log has those rows. So the log names the state of one
+// founder (founding.go), and each later checkpoint repeats that identity. The rule
+// (spec/FirstState.tla, spec/Durable.tla):
+//
+// A node compares its machine with that identity once. If they are equal, it goes on. If they are
+// different digests of one version, it stops. Otherwise it sets a snapshot aside, and takes the
+// cluster's state. It then accepts the machine's files, and only a state with a command replaces
+// them. So the user may still install a database on all nodes.
+
+// noSnapshot is the sum of a machine that cannot write a snapshot. All such machines count as
+// equal, because a store may create its file only with the first command.
+var noSnapshot = wire.ChecksumOf([]byte("no snapshot"))
+
+// origin is what an applier knows about the state before the first command.
+type origin struct {
+	// cluster is the identity that the log or the checkpoint has recorded.
+	cluster statefile.FirstState
+	// own is the identity of the machine's state, once that has been computed.
+	own statefile.FirstState
+	// snapshotBytes is the size of the snapshot that own covers, or 0.
+	snapshotBytes int64
+	// image is that snapshot in the form of a proposal, or nil.
+	image []byte
+	// version is the checksum of Config.Version.
+	version wire.Checksum
+	// unchecked reports that the node has not accepted the machine's files yet. A marker in the data
+	// directory keeps that across boots.
+	unchecked bool
+	// expendable reports that the user has asked for the machine's state to be replaced, through
+	// Restore, Join or LostDisk.
+	expendable bool
+}
+
+// identify computes the identity of the machine's state, unless that is known.
+func (a *Applier) identify(ctx context.Context) error {
+	o := &a.origin
+	if o.own.Known() {
+		return nil
+	}
+	own := statefile.FirstState{Basis: statefile.BasisSnapshot, Sum: noSnapshot, Version: o.version}
+	if sum, err := a.digest(); err != nil || sum != nil {
+		own.Basis, own.Sum = statefile.BasisDigest, wire.ChecksumOf(sum)
+		o.own = own
+		return err
+	}
+	var image bytes.Buffer
+	packer, _ := flate.NewWriter(&image, flate.BestSpeed) // The level is valid.
+	pack := func(block []byte, _ int64) (err error) {
+		if image.Len() <= imageBytesMax {
+			_, err = packer.Write(block)
+		}
+		return err
+	}
+	written, err := statefile.Split(ctx, statefile.Manifest{Header: a.header}, a.snapshot, pack)
+	switch {
+	case ctx.Err() != nil:
+		return ctx.Err()
+	case err != nil:
+		a.log.Warn("the machine writes no snapshot before its first command, so the node cannot tell "+
+			"whether all founders begin with the same rows", "reason", err)
+	default:
+		own.Sum, o.snapshotBytes = written.Digest(), written.Bytes
+		if packer.Close() == nil && image.Len() <= imageBytesMax {
+			o.image = image.Bytes()
+		}
+	}
+	o.own = own
+	return nil
+}
+
+// compareFirstState reports whether the machine has the state that the cluster has recorded.
+//
+// Errors: [ErrDiverged] if a digest proves that a founder was given another database.
+func (a *Applier) compareFirstState() (equal bool, err error) {
+	o := &a.origin
+	if err := a.identify(a.alive); err != nil {
+		return false, err
+	}
+	if o.unchecked && !o.expendable && o.own.Contradicts(o.cluster) {
+		return false, errOtherFirstState
+	}
+	return o.own.Sum == o.cluster.Sum, nil
+}
+
+// setAside keeps a snapshot of a first state that the peers may lack. A machine whose Snapshot
+// fails has nothing to keep if it says that its file does not exist.
+func (a *Applier) setAside() error {
+	file, err := a.files.SetAside(a.alive, a.origin.own, a.snapshot)
+	if _, ofMachine := errors.AsType[*methodError](err); ofMachine && errors.Is(err, fs.ErrNotExist) {
+		return nil
+	} else if err != nil {
+		return fmt.Errorf("keep a copy of the machine's first state; if it has no rows, %s: %w",
+			replaceDisk, err)
+	}
+	a.log.Warn("this machine's first state is not known to equal the cluster's, which may replace "+
+		"it, so its snapshot stays in the data directory; if the cluster lacks rows, start a new one "+
+		"from that snapshot with Import and Restore", "file", file)
+	return nil
+}
+
+// keepOwnState lets a machine with index 0 go on with its files. They may differ from the cluster's
+// identity because of a late database, or because each start changes some bytes.
+func (a *Applier) keepOwnState() error {
+	o := &a.origin
+	equal, err := a.compareFirstState()
+	if err != nil {
+		return err
+	}
+	if !equal {
+		o.cluster.Basis = statefile.BasisDisputed // This node's checkpoints must refuse no late founder.
+		a.log.Warn("the node goes on with its own first state; if the other founders have other " +
+			"rows, the nodes give different results")
+		if err := a.setAside(); err != nil { // Nothing replaces the files now.
+			a.log.Warn("the machine's first state has no copy", "reason", err)
+		}
+	}
+	if o.unchecked && o.own.Sum != noSnapshot { // Later boots trust the files.
+		if _, err := a.sync(); err != nil {
+			return err
+		}
+	}
+	return a.accept()
+}
+
+// giveUpOwnState must succeed before the cluster's state replaces that of a machine with index 0.
+func (a *Applier) giveUpOwnState() error {
+	if a.origin.expendable {
+		return nil
+	}
+	equal, err := a.compareFirstState()
+	if err != nil || equal {
+		return err
+	}
+	if !a.origin.cluster.Known() && a.origin.own.Sum == noSnapshot { // Nothing shows a difference.
+		return nil
+	}
+	err = a.setAside()
+	for err != nil && a.retries != nil && a.retries(err) {
+		err = a.setAside()
+	}
+	return err
+}
+
+// keepsFirstState reports whether a machine with index 0 goes on from a checkpoint with its own
+// files. If not, and if there is no error, the caller may replace the machine's state.
+func (a *Applier) keepsFirstState(m *statefile.Manifest) (bool, error) {
+	o := &a.origin
+	switch {
+	case m.Omitted && (m.Index > 0 || !m.First.Known()):
+		return m.Index == 0, nil
+	case m.First.Basis == statefile.BasisUndecided: // The log will tell.
+		return !o.unchecked || !o.expendable, nil
+	case m.Omitted || m.BeforeFirstCommand() && !o.unchecked:
+		return true, a.keepOwnState()
+	case !o.unchecked && !m.First.Known():
+		return false, nil
+	}
+	return false, a.giveUpOwnState()
+}
+
+// acceptRestored follows a restore. No index would show that a power cut has undone the restore of
+// a first state, so the machine syncs that at once.
+func (a *Applier) acceptRestored(m *statefile.Manifest) error {
+	if a.machine.Durable() && m.BeforeFirstCommand() {
+		if _, err := a.sync(); err != nil {
+			return err
+		}
+		a.unused = true
+	}
+	if m.First.Basis == statefile.BasisUndecided { // The founders may choose another peer's state.
+		return nil
+	}
+	return a.accept()
+}
+
+// accept records that the machine belongs to the cluster from now on.
+func (a *Applier) accept() error {
+	if !a.origin.unchecked {
+		return nil
+	}
+	if err := a.alive.Err(); err != nil {
+		return err
+	}
+	a.origin.unchecked = false
+	return a.files.MarkChecked()
+}
+
+// executeFirstState executes a proposal that the node has not declined. Several founders may have
+// proposed a state, and only the first counts.
+func (a *Applier) executeFirstState(p proposal) error {
+	o := &a.origin
+	if !a.machine.Durable() || o.cluster.Known() || !p.state.Known() {
+		return nil
+	}
+	o.cluster = p.state
+	if a.index > 0 {
+		return nil
+	}
+	if err := a.identify(a.alive); err != nil {
+		return err
+	}
+	if !o.unchecked || o.own.Sum == p.state.Sum || len(p.image) == 0 {
+		return a.keepOwnState()
+	}
+	if err := a.giveUpOwnState(); err != nil {
+		return err
+	}
+	if err := a.restoreFrom(flate.NewReader(bytes.NewReader(p.image))); err != nil {
+		return err
+	}
+	return a.acceptRestored(&statefile.Manifest{First: p.state})
+}
+
+// restoreFrom calls the machine's Restore.
+func (a *Applier) restoreFrom(from io.Reader) error {
+	a.unused, a.origin.own, a.origin.image = false, statefile.FirstState{}, nil
+	return a.call(&methodRestore, a.last.Op, func() error {
+		return a.machine.Restore(watchedReader{from, &a.watch})
+	})
+}
+
+// beginCommands must precede the machine's first command, which is in an op. Below feature level 5
+// that command comes without an identity.
+func (a *Applier) beginCommands(op wire.Op) error {
+	// A database that was installed late on only one node would otherwise show at a checkpoint.
+	own := a.origin.own
+	if own.Basis == statefile.BasisDigest && a.machine.Durable() && a.index == 0 && a.compares != nil {
+		a.compares(digest{op - 1, own.Sum})
+	}
+	a.origin.image = nil
+	if !a.origin.cluster.Known() {
+		a.origin.cluster.Basis = statefile.BasisNone
+	}
+	return a.accept()
+}
+
+var errOtherFirstState = fmt.Errorf("%w: its machine began with another state; keep the machine's "+
+	"files, which are unchanged, and start a new cluster from one database with Import and Restore; "+
+	"or, if the other nodes have the right state, move those files away, %s", ErrDiverged, replaceDisk)

@@ -1,0 +1,325 @@
+package engine
+
+import (
+	"context"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"slices"
+	"sync/atomic"
+
+	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/members"
+	"github.com/viewstamp/viewstamp/internal/storage/checkpoint"
+	"github.com/viewstamp/viewstamp/internal/storage/statefile"
+	"github.com/viewstamp/viewstamp/internal/util/combine"
+)
+
+// Founders with machines on disk choose their first state before the primary takes a command or a
+// read. Each tells the others the identity of its own state (condition.go), and proposes it if a
+// majority has the same one. If a majority has reported and does not agree, the founder with the
+// largest snapshot proposes its identity as disputed, unless a peer's digest contradicts it. The
+// first proposal in the log counts, and first_state.go says what each node makes of it.
+//
+// A disputed state may be on one disk only. Its proposal therefore carries the snapshot, if that
+// fits into an op. Otherwise the other founders fetch a checkpoint. The primary takes no command
+// until a majority has the state, because the others could not apply that command after the loss of
+// that disk (spec/FirstState.tla).
+//
+// A node that was added later, or whose disk was replaced, brings no state of its own. It never
+// gets op 1, and so must fetch a checkpoint. A node takes its first checkpoint as soon as it has
+// such a peer or a command.
+
+const (
+	// firstStateLevel is the feature level of operationFirstState, and of manifests that repeat it.
+	firstStateLevel = 5
+	// foundingPatienceTicks is how long a founder waits for one with a larger snapshot to propose.
+	foundingPatienceTicks = 300
+	// imageBytesMax bounds the image of a proposal, so that the op is no larger than a command.
+	imageBytesMax = CommandBytesMax - 1<<10
+)
+
+// errFoundersDiffer is the reason why founders with different digests take no command.
+var errFoundersDiffer = errors.New("the founders began with different states, so the cluster " +
+	"waits for a majority that agrees; start the other founders, or start from one database with " +
+	"Import and Restore")
+
+// proposal is the body of an operationFirstState. It is stored as the fields of its state in
+// little-endian order, one byte for the proposer, and the image.
+type proposal struct {
+	// state identifies the proposer's first state.
+	state statefile.FirstState
+	// proposer is the node that has that state.
+	proposer wire.ReplicaID
+	// image is a snapshot of a disputed state, compressed with DEFLATE. It may be empty.
+	image []byte
+}
+
+func (p proposal) encode() []byte {
+	body, _ := binary.Append(nil, binary.LittleEndian, p.state) // Its size is fixed.
+	return append(append(body, byte(p.proposer)), p.image...)
+}
+
+// decodeProposal returns a proposal without a known state if the body is too short.
+func decodeProposal(body []byte) (p proposal) {
+	size, err := binary.Decode(body, binary.LittleEndian, &p.state)
+	if err != nil || size == len(body) {
+		return proposal{}
+	}
+	p.proposer, p.image = wire.ReplicaID(body[size]), body[size+1:]
+	return p
+}
+
+// founding belongs to the event loop, except for differs.
+type founding struct {
+	// joins reports that the node was added later, or has booted on a replaced disk.
+	joins bool
+	// busy is set while the identity is being computed or proposed.
+	busy bool
+	// own is the identity of this node's state, or zero.
+	own statefile.FirstState
+	// image is the snapshot that goes with it in a proposal, or nil.
+	image []byte
+	// snapshotBytes is the size of the snapshot that own covers, or 0.
+	snapshotBytes int64
+	// disagreedTicks counts the ticks in which a majority has reported, but has not agreed.
+	disagreedTicks int
+	// differs is set while a peer's digest differs from this node's, and no digest has a majority.
+	differs atomic.Bool
+}
+
+// bootOrigin tells the applier what kind of node boots, before the first load.
+func (s *state) bootOrigin(from *checkpoint.Snapshot) error {
+	e, a, list := s.engine, s.applier, s.engine.node.Members()
+	self := list.Member(e.config.Replica)
+	e.founding.joins = e.node.Rejoining() || self != nil && addedLater(*self)
+	manifest, _ := statefile.Decode(from.State) // The load reports an error.
+	restored := from.Prepare.Op > 0 && !manifest.Omitted && manifest.First.Basis == statefile.BasisNone
+	a.origin.expendable = e.founding.joins || restored
+	a.origin.version = wire.ChecksumOf([]byte(e.config.Version))
+	switch {
+	case !a.origin.unchecked || from.Prepare.Op > 0:
+	case a.index > 0:
+		return errForeignIndex(a.index)
+	case len(list.Members) > 1: // The only founder needs no agreement.
+		a.origin.cluster.Basis = statefile.BasisUndecided
+	}
+	return nil
+}
+
+// recordedFirstState returns what a checkpoint says about the first state. Only the worker may call
+// it.
+func (s *state) recordedFirstState() statefile.FirstState {
+	if first := s.applier.origin.cluster; first.Known() || s.engine.node.Holds(firstStateLevel) {
+		return first
+	}
+	return statefile.FirstState{}
+}
+
+// nextProposal returns the place of the first of some ops that may decide the first state, and its
+// proposal. The place is -1 if there is none. Only the worker may call it.
+func (s *state) nextProposal(ops []*wire.Prepare) (place int, body []byte) {
+	if s.applier.index > 0 || s.applier.origin.cluster.Known() {
+		return -1, nil
+	}
+	for place, p := range ops {
+		// The client table reports an op that is malformed.
+		_ = wire.EachRequest(p, func(r *wire.Prepare) {
+			if body == nil && r.Header.Operation == operationFirstState {
+				body = r.Body
+			}
+		})
+		if body != nil {
+			return place, body
+		}
+	}
+	return -1, nil
+}
+
+// declines reports whether the machine must take a peer's state in place of executing a proposal.
+// A proposer that has restarted may write other bytes now, and may be the only node with the state.
+func (s *state) declines(p proposal) (bool, error) {
+	a, o := s.applier, &s.applier.origin
+	proposed := p.proposer == s.engine.config.Replica && !o.expendable
+	if !a.machine.Durable() || !o.unchecked || !p.state.Known() || proposed || len(p.image) > 0 {
+		return false, nil
+	}
+	err := a.identify(a.alive)
+	return o.own.Sum != p.state.Sum, err
+}
+
+// awaitsFirstState reports whether the node must serve no command and no read yet.
+func (e *Engine) awaitsFirstState() bool {
+	if e.state.undecided.Load() {
+		return e.node.Holds(firstStateLevel)
+	}
+	if !e.state.disputed.Load() {
+		return false
+	}
+	voters, holders := e.votersOnDisk(), 0
+	for node := range voters.All {
+		if peer, _ := e.conditionOf(node); peer.HasFirstState {
+			holders++
+		}
+	}
+	return 2*holders <= voters.Count()
+}
+
+// tickFounding takes the next step towards the first state.
+func (e *Engine) tickFounding() {
+	switch f := &e.founding; {
+	case !e.state.undecided.Load() || !e.node.Holds(firstStateLevel):
+		f.image = nil
+	case e.state.declined.Load(): // The log has a proposal already.
+	case f.busy || f.joins && e.group.Unready() != "":
+	case !f.own.Known():
+		f.busy = true
+		e.state.enqueue(e.identifyFirstState)
+	default:
+		if first, proposes := e.chooseFirstState(); proposes {
+			f.busy = true
+			own := proposal{state: first, proposer: e.config.Replica}
+			if first.Basis == statefile.BasisDisputed {
+				own.image = f.image
+			}
+			body := own.encode()
+			e.config.Go(func() { e.proposeFirstState(body) })
+		}
+	}
+}
+
+// identifyFirstState is a job of the worker. A shutdown ends its snapshot.
+func (e *Engine) identifyFirstState() {
+	s, f := &e.state, &e.founding
+	identify := func() error {
+		if err := s.applier.identify(e.running); e.running.Err() == nil {
+			return err
+		}
+		return nil
+	}
+	if s.undecided.Load() && s.alone(identify) && e.running.Err() == nil {
+		o := s.applier.origin
+		s.finish(func() {
+			f.own, f.image, f.snapshotBytes = o.own, o.image, o.snapshotBytes
+			f.busy = false
+		})
+	}
+}
+
+// votersOnDisk returns the voters, except those whose machines are known to be in memory.
+func (e *Engine) votersOnDisk() (voters members.Nodes) {
+	for node := range e.node.Members().Target().Voters.All {
+		peer, _ := e.conditionOf(node)
+		voters.AddIf(!peer.InMemory, node)
+	}
+	return voters
+}
+
+// chooseFirstState returns the identity that this node should propose, if any.
+func (e *Engine) chooseFirstState() (first statefile.FirstState, proposes bool) {
+	f, voters := &e.founding, e.votersOnDisk()
+	majority := voters.Count()/2 + 1
+	votes := map[wire.Checksum]int{}
+	reported, agreed, contradicted, largest := 0, false, false, true
+	for node := range voters.All {
+		peer, _ := e.conditionOf(node)
+		if !peer.First.Known() {
+			continue
+		}
+		reported++
+		votes[peer.First.Sum]++
+		agreed = agreed || votes[peer.First.Sum] >= majority
+		contradicted = contradicted || f.own.Contradicts(peer.First)
+		largest = largest && f.snapshotBytes >= peer.FirstBytes
+	}
+	first = f.own
+	if differs := contradicted && !agreed; f.differs.Swap(differs) != differs && differs {
+		e.log.Error(errFoundersDiffer.Error())
+	}
+	if agreed || reported < majority {
+		return first, votes[first.Sum] >= majority
+	}
+	if e.group.Unready() != "" { // No proposal can commit yet, so this time does not count.
+		return first, false
+	}
+	f.disagreedTicks++
+	first.Basis = statefile.BasisDisputed
+	return first, !contradicted && (largest || f.disagreedTicks > foundingPatienceTicks)
+}
+
+// withFoundingCause adds to the error of a call that has timed out that the founders differ, if
+// they do. Any goroutine may call it.
+func (e *Engine) withFoundingCause(err error) error {
+	timedOut := errors.Is(err, context.DeadlineExceeded)
+	if timedOut && e.founding.differs.Load() && e.state.undecided.Load() {
+		return fmt.Errorf("%w: %w", err, errFoundersDiffer)
+	}
+	return err
+}
+
+// proposeFirstState returns when the log has the proposal or another one, or when the node stops.
+func (e *Engine) proposeFirstState(body []byte) {
+	c := e.begin(context.Background())
+	defer c.end()
+	for ; c.Err() == nil && e.state.undecided.Load(); e.pause(c) {
+		if s, _, err := e.request(c, operationFirstState, body, new(combine.Flight)); err == nil {
+			e.sessions.put(s)
+			return
+		}
+	}
+}
+
+// addedLater reports whether a member is no founder of its cluster.
+func addedLater(m members.Member) bool { return m.Since > 0 }
+
+// carriesFirstOp reports whether a message has the body of op 1.
+func carriesFirstOp(m wire.Message) bool {
+	switch m := m.(type) { //nolint:gochecksumtype // No other message has the body of an op.
+	case *wire.Prepare:
+		return m.Header.Op == 1
+	case *wire.RepairPrepare:
+		return m.Prepare.Header.Op == 1
+	}
+	return false
+}
+
+// ignoresFirstOp reports whether this node must not build its state from op 1. No peer can have a
+// checkpoint before that op is committed.
+func (e *Engine) ignoresFirstOp() bool {
+	return e.founding.joins && e.state.durable.Load() && e.state.lastApplied() == 0 &&
+		(e.node.Members().Founded() || e.group.Host().Standing().CommitMax > 0)
+}
+
+// needsFirstCheckpoint reports whether this node can get the first state only from a peer.
+func (e *Engine) needsFirstCheckpoint() bool {
+	return e.ignoresFirstOp() || e.state.declined.Load()
+}
+
+// withholds reports whether a message would let a later member begin without the first state. That
+// member may run an earlier release, which takes op 1.
+func (e *Engine) withholds(to wire.ReplicaID, m wire.Message) bool {
+	if relay, is := m.(*wire.Relay); is {
+		return e.withholds(relay.To, relay.Message)
+	}
+	if !carriesFirstOp(m) || !e.state.durable.Load() {
+		return false
+	}
+	member := e.node.Members().Member(to)
+	return member != nil && addedLater(*member)
+}
+
+// coverFirstState runs at each tick, and begins a checkpoint if a peer needs one to get the first
+// state. It also begins one after the first command, so that a boot notices lost files.
+func (e *Engine) coverFirstState() {
+	if !e.state.durable.Load() || e.state.coversCommand.Load() {
+		return
+	}
+	host, list := e.group.Host(), e.node.Members()
+	wanted := host.Checkpoint().Op == 0 && slices.ContainsFunc(list.Members, addedLater)
+	for node := range list.Nodes().All {
+		wanted = wanted || e.conditions.last[node].NeedsCheckpoint
+	}
+	if wanted || e.counters.applied.Load() > 0 {
+		host.Cover()
+	}
+}

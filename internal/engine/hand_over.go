@@ -1,0 +1,126 @@
+package engine
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/members"
+)
+
+// A handover moves the group to the next view that the successor leads. This node takes part in
+// that view change, so two nodes of three are enough.
+
+// handOverAttempts bounds the view changes of one call. Each interrupts the commands, so a
+// successor that cannot lead must not be tried until the context ends.
+const handOverAttempts = 3
+
+// HandOver returns once another node is the primary.
+func (e *Engine) HandOver(ctx context.Context) error {
+	self, voters := members.Only(e.config.Replica), e.node.Members().Target().Voters
+	if voters == self {
+		return errors.New("hand over: this node is the only voter, expected another; add a member")
+	}
+	return e.moveRole(ctx, ^self, "no other node has become the primary")
+}
+
+// HandOverTo returns once a node is the primary.
+func (e *Engine) HandOverTo(ctx context.Context, node int) error {
+	voters := e.node.Members().Target().Voters
+	if node < 0 || node >= members.NodesMax || !voters.Has(wire.ReplicaID(node)) {
+		return fmt.Errorf("hand over: node %d is no voter, expected one of %v", node, voters)
+	}
+	return e.moveRole(ctx, members.Only(wire.ReplicaID(node)),
+		fmt.Sprintf("node %d has not become the primary", node))
+}
+
+// moveRole returns once one of the successors is the primary. failed begins its errors.
+func (e *Engine) moveRole(ctx context.Context, successors members.Nodes, failed string) error {
+	c := e.begin(ctx)
+	defer c.end()
+	attempts, left := 0, uint64(0) // The last attempt has left the views below left.
+	for c.Err() == nil {
+		status, next := e.observe()
+		switch {
+		case status.Primary >= 0 && successors.Has(wire.ReplicaID(status.Primary)):
+			return nil
+		case status.Primary < 0 || status.View < left:
+		case attempts == handOverAttempts:
+			return fmt.Errorf("hand over: %s in %d view changes; check that it is ready", failed, attempts)
+		default:
+			if view := e.requestMove(c, successors); view > 0 {
+				attempts, left = attempts+1, uint64(view)
+			}
+		}
+		e.env.Clock.Wait(c, next, followTicks*e.config.Tick)
+	}
+	return fmt.Errorf("hand over: %s; it must be ready, and a quorum must run: %w", failed, c.Err())
+}
+
+// requestMove is [Engine.move] for a caller outside the event loop.
+func (e *Engine) requestMove(c *call, successors members.Nodes) wire.View {
+	moved := make(chan wire.View, 1) // The function may still run after Do has failed.
+	move := func() {
+		present := e.backlogOf(e.group.Host().Standing().Primary)
+		moved <- e.move(successors, tolerable(present))
+	}
+	if e.env.Shard(e.group.ID()).Do(c, move) != nil {
+		return 0
+	}
+	return <-moved
+}
+
+// move begins a change to the next view of the successor with the least backlog, and returns that
+// view. It returns 0 if no successor can lead now with a backlog of at most backlogMax.
+func (e *Engine) move(successors members.Nodes, backlogMax time.Duration) wire.View {
+	if successors.Has(e.group.Host().Standing().Primary) {
+		return 0
+	}
+	usable := e.usablePeers()
+	usable.AddIf(!e.catchUp.own, e.config.Replica)
+	for _, node := range e.byBacklog(successors & usable) {
+		if e.backlogOf(node) > backlogMax {
+			break
+		}
+		if view := e.group.MoveTo(members.Only(node)); view > 0 {
+			return view
+		}
+	}
+	return 0
+}
+
+// The primary answers a command only after its own machine has applied it. A backlog there stops
+// the commands of all nodes, and the application does not choose where the primary is. So the
+// primary hands over if another machine is much prompter. That also corrects a view change after a
+// crash or a shutdown, which takes the next node in turn whatever its backlog.
+
+const (
+	// holdUpMax is how long the primary lets commands wait for work that the other nodes do not have:
+	// a read, a backup or a snapshot for a peer. It is well above the time of a view change, so that
+	// the remedy costs less than the wait.
+	holdUpMax = 500 * time.Millisecond
+	// reliefTicks is the least time between two such handovers of one node. The role comes back if the
+	// successor cannot lead, and each attempt interrupts the commands.
+	reliefTicks = 150
+)
+
+// relievePrimary runs at each tick.
+func (e *Engine) relievePrimary() {
+	b, s := &e.backlog, &e.state
+	heldUp := b.busy >= holdUpMax && (s.awaitsTurn.Load() || s.exportsUnfrozen())
+	if !heldUp && !b.behind() || !e.group.Host().Standing().Leads || e.group.Ticks() < e.leadsUntil {
+		return
+	}
+	if e.move(^members.Only(e.config.Replica), b.own()/2) == 0 {
+		return
+	}
+	e.leadsUntil = e.group.Ticks() + reliefTicks
+	if heldUp {
+		e.log.Warn("commands wait for a read or a snapshot, so this node hands over the primary's " +
+			"role; see Traits.IsolatedReads and Freezer")
+	} else {
+		e.log.Warn("the state machine is far behind, so this node hands over the primary's role")
+	}
+}

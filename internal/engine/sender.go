@@ -1,0 +1,140 @@
+package engine
+
+import (
+	"io"
+	"sync/atomic"
+
+	"github.com/viewstamp/viewstamp/impl/vsr"
+	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/members"
+)
+
+// A machine on disk writes a snapshot only when a peer asks for its checkpoint, and unless it is a
+// Freezer, it applies no command meanwhile. One such snapshot is harmless: nobody waits for a
+// backup's machine, and a primary hands over (hand_over.go). Two can leave no machine to answer. So
+// such a machine begins no snapshot for a peer while another node reports one, however long that
+// takes. Nothing has to tell a slow Snapshot from a hung one, which shows as machine_stuck.
+//
+// The node that fetches asks one peer at a time, backups first, and ignores the offers of the
+// others. To the protocol those are lost messages. It goes on to the next peer when its sender
+// neither reports a snapshot nor sends a chunk.
+
+// senderPatienceTicks is how long a sender may do neither. It exceeds the core's longest pause
+// between two requests, which is 4.8 s.
+const senderPatienceTicks = 600
+
+// sender is the choice of the peer that sends this node a checkpoint. It belongs to the event loop.
+// A round asks each usable peer once. The zero value is the state before and between rounds.
+type sender struct {
+	// chosen is set during a round.
+	chosen bool
+	// node is the peer whose turn it is.
+	node wire.ReplicaID
+	// activeAt is the tick of that peer's last sign of work.
+	activeAt uint64
+	// failed has the peers that have had their turn.
+	failed members.Nodes
+}
+
+// admitsChunk reports whether the core may see a chunk or an offer. Either may decide the choice.
+func (e *Engine) admitsChunk(m *wire.CheckpointChunk) bool {
+	s, now := &e.sender, e.group.Host().Standing()
+	switch {
+	case m.IsOffer() && m.Checkpoint.Op <= now.CommitMin: // It leads to no transfer.
+		return true
+	case m.IsOffer() && s.chosen:
+	case m.IsOffer() && now.Status == vsr.StatusNormal && e.chooseSender():
+	default: // A peer delivers already, a view waits for the state, or no peer seems better.
+		s.chosen, s.node, s.activeAt = true, m.Replica, e.group.Ticks()
+	}
+	return m.Replica == s.node
+}
+
+// chooseSender takes the next peer of this round, or ends the round.
+func (e *Engine) chooseSender() (found bool) {
+	s := &e.sender
+	peers := e.usablePeers() &^ s.failed
+	if backups := peers &^ members.Only(e.group.Host().Standing().Primary); backups != 0 {
+		peers = backups
+	}
+	if peers == 0 {
+		*s = sender{}
+		return false
+	}
+	s.chosen, s.node, s.activeAt = true, e.byBacklog(peers)[0], e.group.Ticks()
+	return true
+}
+
+// watchSender runs at each tick, and gives up a sender that is down or does nothing.
+func (e *Engine) watchSender() {
+	s, now := &e.sender, e.group.Ticks()
+	if e.group.Unready() == "" {
+		*s = sender{}
+	}
+	if !s.chosen {
+		return
+	}
+	peer, _ := e.conditionOf(s.node)
+	message, arrives := e.group.Receiving(s.node)
+	if peer.Exporting || arrives && message.Command == wire.CommandCheckpointChunk {
+		s.activeAt = now
+	}
+	if !e.node.Reaches(s.node) || now-s.activeAt > senderPatienceTicks {
+		s.failed |= members.Only(s.node)
+		e.chooseSender()
+	}
+}
+
+// exports follows the snapshots that this node writes for its peers.
+type exports struct {
+	// written counts their bytes since the last tick. Any goroutine may use it.
+	written atomic.Int64
+	// writesUntil is the tick up to which the last bytes count. It belongs to the event loop.
+	writesUntil uint64
+	// restsUntil is the tick by which the peer has gone on, after a snapshot has failed. It belongs to
+	// the event loop.
+	restsUntil uint64
+}
+
+// mayExport reports whether this node may begin a snapshot for a peer. After a failure it lets that
+// peer go on to another node first, if there is one.
+func (e *Engine) mayExport() bool {
+	s := &e.state
+	for node := range (e.node.Members().Nodes() &^ members.Only(e.config.Replica)).All {
+		if peer, _ := e.conditionOf(node); peer.Exporting && !s.freezes.Load() {
+			return false
+		}
+	}
+	return e.group.Ticks() >= s.exports.restsUntil || e.usablePeers() == 0
+}
+
+// reportsExport runs at each tick. A frozen snapshot holds up no command, so asking another peer
+// costs little. It therefore counts only while it writes.
+func (e *Engine) reportsExport() bool {
+	s, now := &e.state, e.group.Ticks()
+	if s.exports.written.Swap(0) > 0 {
+		s.exports.writesUntil = now + digestTicks
+	}
+	if s.freezes.Load() {
+		return s.exporting && now < s.exports.writesUntil
+	}
+	return s.exporting || s.applier.watch.running.Load() == &methodSnapshot // That may be a backup.
+}
+
+// exportsUnfrozen reports whether the machine applies no command because it serves a peer.
+func (s *state) exportsUnfrozen() bool {
+	return s.exporting && s.applier.watch.running.Load() == &methodSnapshot
+}
+
+// countingWriter adds the size of each write to a counter.
+type countingWriter struct {
+	to      io.Writer
+	written *atomic.Int64
+}
+
+// Write implements io.Writer.
+func (w countingWriter) Write(p []byte) (int, error) {
+	n, err := w.to.Write(p)
+	w.written.Add(int64(n))
+	return n, err
+}

@@ -1,0 +1,180 @@
+package engine
+
+import (
+	"context"
+	"errors"
+	"io"
+	"sync/atomic"
+	"time"
+
+	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/storage"
+	"github.com/viewstamp/viewstamp/internal/storage/statefile"
+)
+
+// All nodes take a snapshot at the same op, so an error that stopped a node could stop them all. A
+// failed snapshot loses nothing, because the log still has the commands. The host tries again.
+
+// Capture takes the snapshot of a checkpoint. A machine on disk only syncs.
+func (s *state) Capture(done func(*statefile.Manifest)) {
+	e, a := s.engine, s.applier
+	s.enqueue(func() {
+		var own []byte
+		var manifest statefile.Manifest
+		comparesFile, postponed := false, false
+		prepared := s.inTurn(func() (err error) {
+			// The frozen state may be a read transaction, during which a store cannot always sync.
+			if postponed = a.identified() && !a.machine.Isolated && s.snapshots.held(); postponed {
+				return nil
+			}
+			manifest = a.manifest()
+			if !a.Ahead() {
+				comparesFile = a.machine.StateDigest == nil && !a.machine.Durable()
+				own, err = a.digest()
+			}
+			if err == nil && a.identified() {
+				manifest, err = a.sync()
+			}
+			manifest.First = s.recordedFirstState()
+			return err
+		})
+		captured := func(m *statefile.Manifest) {
+			if m != nil {
+				e.counters.snapshotBytes.Store(uint64(m.Bytes))
+				s.coversCommand.Store(m.Index > 0)
+			}
+			if m != nil && own != nil {
+				e.digests.add(digest{m.Op, wire.ChecksumOf(own)})
+			} else if m != nil && comparesFile {
+				e.digests.add(digest{m.Op, m.Digest()})
+			}
+			done(m)
+		}
+		switch {
+		case !prepared:
+		case postponed:
+			s.finish(func() { done(nil) })
+		case manifest.Omitted:
+			s.finish(func() { captured(&manifest) })
+		default:
+			s.writeFile(e.alive, manifest, new(atomic.Int64), captured)
+		}
+	})
+}
+
+// Export writes the present state for a peer that fetches a checkpoint. A shutdown does not wait
+// for it.
+func (s *state) Export(of statefile.Header, done func(*statefile.Manifest)) {
+	if !s.engine.mayExport() {
+		done(nil)
+		return
+	}
+	s.exporting = true
+	ended := func(m *statefile.Manifest) {
+		s.exporting = false
+		if m == nil {
+			s.exports.restsUntil = s.engine.group.Ticks() + senderPatienceTicks + digestTicks
+		}
+		done(m)
+	}
+	s.enqueue(func() {
+		// Only the worker changes the index, so it needs no turn to read it.
+		m := statefile.Manifest{Header: of, Index: s.applier.index, First: s.recordedFirstState()}
+		s.writeFile(s.engine.running, m, &s.exports.written, ended)
+	})
+}
+
+// writeFile writes the present state to a state file, on the worker or, if the state is frozen, on
+// a goroutine of its own. It then calls done on the event loop, with nil after a failure. It adds
+// the bytes to a counter as the machine writes them.
+func (s *state) writeFile(
+	ctx context.Context, manifest statefile.Manifest, bytes *atomic.Int64,
+	done func(*statefile.Manifest),
+) {
+	e := s.engine
+	if !s.snapshots.try() { // A backup or another frozen state is being written.
+		s.finish(func() { done(nil) })
+		return
+	}
+	var written *statefile.Manifest
+	var write func(io.Writer) error
+	var frozen bool
+	store := func() (err error) {
+		counted := func(w io.Writer) error { return write(countingWriter{w, bytes}) }
+		written, err = s.files.Write(ctx, manifest, s.failOnPanic(counted))
+		if ctx.Err() != nil {
+			return nil
+		}
+		return s.tolerate(err)
+	}
+	captured := s.inTurn(func() (err error) {
+		if write, frozen, err = s.applier.capture(); err != nil || frozen {
+			return err
+		}
+		return store()
+	})
+	end := func() {
+		s.snapshots.end()
+		s.finish(func() { done(written) })
+	}
+	if !captured || !frozen {
+		end()
+		return
+	}
+	e.config.Go(func() {
+		if err := store(); err != nil {
+			_ = e.fail(err)
+		}
+		end()
+	})
+}
+
+// failOnPanic stops the node if the writing of a snapshot panics, whichever error comes first.
+func (s *state) failOnPanic(write func(io.Writer) error) func(io.Writer) error {
+	return func(w io.Writer) error {
+		err := write(w)
+		if panicked(err) != nil {
+			return s.engine.fail(err)
+		}
+		return err
+	}
+}
+
+// tolerate returns the error of a snapshot if it must stop the node, and otherwise logs it.
+func (s *state) tolerate(err error) error {
+	e := s.engine
+	_, ofMachine := errors.AsType[*methodError](err)
+	switch {
+	case err == nil || e.Failure() != nil:
+		return err
+	case ofMachine && e.running.Err() == nil: // At a shutdown, Close returns the error.
+		e.log.Error("a snapshot has failed, and will be tried again", "reason", err)
+	case !ofMachine && errors.Is(err, storage.ErrFull):
+		e.log.Error("the disk has no space for a snapshot; free some", "reason", err)
+	default:
+		return err
+	}
+	e.counters.snapshotsFailed.Add(1)
+	return nil
+}
+
+// snapshotPause is the time between two attempts at a snapshot that no checkpoint repeats.
+const snapshotPause = time.Second
+
+// retries implements Applier.retries.
+func (s *state) retries(err error) bool {
+	e := s.engine
+	if panicked(err) != nil || s.tolerate(err) != nil {
+		return false
+	}
+	e.env.Clock.Wait(e.running, nil, snapshotPause)
+	return e.running.Err() == nil
+}
+
+// panicked returns the panic that an error reports, or nil.
+func panicked(err error) *methodError {
+	if failure, is := errors.AsType[*methodError](err); is && failure.err == nil {
+		return failure
+	}
+	return nil
+}

@@ -1,0 +1,266 @@
+package replica
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"maps"
+	"path"
+	"slices"
+
+	"go.uber.org/multierr"
+
+	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/storage/datadir"
+	"github.com/viewstamp/viewstamp/internal/storage/wal"
+	"github.com/viewstamp/viewstamp/internal/storage/witness"
+	"github.com/viewstamp/viewstamp/internal/util/wake"
+)
+
+// A deleted group leaves records in the WAL, files of its own and an entry in the superblock. They
+// cannot be removed at once. Another group, the owner, records which groups exist; in a server that
+// is the metadata group. A boot restarts the owner from its checkpoint, and so starts the deleted
+// group again if that checkpoint is older than the deletion. The data is therefore removed only
+// after a checkpoint of the owner covers the deletion.
+
+// deletion records a deleted group whose data may still be on the disk.
+type deletion struct {
+	owner wire.GroupID
+	// op is an op of the owner's log at which the group no longer exists.
+	op wire.Op
+	// swept is set once the removal of the files has begun.
+	swept bool
+	// files counts the oldest WAL files that may have records of the group. It is 0 until the group
+	// is swept and its last record is appended.
+	files int
+}
+
+// Forget marks a group as deleted from op on in the log of the group owner. Its host, if it had
+// one, must be closed. The I/O queues still report the work that is in flight for it.
+//
+// Mutant replica_gone_too_early releases the log before the owner's checkpoint covers the deletion.
+func (s *Storage) Forget(id, owner wire.GroupID, op wire.Op) {
+	s.mu.Lock()
+	if g := s.groups[id]; g != nil {
+		g.deleted = true
+	}
+	delete(s.groups, id)
+	delete(s.records, id)
+	if _, known := s.gone[id]; !known {
+		s.gone[id] = deletion{owner: owner, op: op}
+	}
+	s.mu.Unlock()
+	s.walQueue.mu.Lock()
+	defer s.walQueue.mu.Unlock()
+	s.walQueue.mayRelease = true
+	wake.Up(s.walQueue.wake)
+}
+
+// Strangers lists the unclaimed groups in ascending order: those with data on the disk that have no
+// host and were not passed to [Storage.Forget]. Each will either get a host or prove to be deleted.
+func (s *Storage) Strangers() []wire.GroupID {
+	all := map[wire.GroupID]bool{}
+	for _, g := range s.Groups() {
+		all[g.Group] = g.Group != datadir.Identity
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for id := range s.records {
+		all[id] = true
+	}
+	maps.DeleteFunc(all, func(id wire.GroupID, is bool) bool {
+		_, gone := s.gone[id]
+		return !is || gone || s.groups[id] != nil
+	})
+	return slices.Sorted(maps.Keys(all))
+}
+
+// goneTicks is how often an owner is asked for a checkpoint that covers its deletions, so that
+// their space is freed even on an idle node.
+const goneTicks = 256
+
+// requestOwnerCheckpoints periodically asks for the checkpoints that deletions wait for.
+func (s *Storage) requestOwnerCheckpoints() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.ticks++
+	if s.ticks%goneTicks != 0 {
+		return
+	}
+	for _, d := range s.gone {
+		if owner := s.groups[d.owner]; owner != nil && owner.released < d.op {
+			owner.blocking.Checkpoint = true
+		}
+	}
+}
+
+// collectDeleted marks in bases each deleted group that no boot can need any more, and returns
+// those whose files should now be removed. The caller holds the lock.
+func (s *Storage) collectDeleted(bases map[wire.GroupID]wire.Op) (sweep []wire.GroupID) {
+	for id, d := range s.gone {
+		owner := s.groups[d.owner]
+		if owner == nil || owner.released < d.op {
+			continue
+		}
+		bases[id] = wal.Gone
+		if !d.swept {
+			d.swept = true
+			s.gone[id] = d
+			sweep = append(sweep, id)
+		}
+	}
+	slices.Sort(sweep)
+	return sweep
+}
+
+// expireDeletions forgets each deleted group whose last record has left the WAL, which has just
+// released some files. Memory and the time of each release would otherwise grow with every group
+// that was ever deleted. The caller holds both the storage's lock and that of the WAL's queue.
+func (s *Storage) expireDeletions(released int) {
+	if len(s.gone) == 0 {
+		return
+	}
+	queued := s.walQueue.waitingGroups()
+	for id, d := range s.gone {
+		switch {
+		case !d.swept || queued[id]: // A record that waits for space may go into any later file.
+		case d.files == 0:
+			d.files = s.log.Files()
+			s.gone[id] = d
+		case d.files > released:
+			d.files -= released
+			s.gone[id] = d
+		default:
+			delete(s.gone, id)
+		}
+	}
+}
+
+// waitingGroups returns the groups with a record that is not appended yet. The caller holds the
+// lock.
+func (l *walQueue) waitingGroups() map[wire.GroupID]bool {
+	l.collect()
+	groups := map[wire.GroupID]bool{}
+	for _, jobs := range [][]logJob{l.jobs, l.held} {
+		for i := range jobs {
+			groups[jobs[i].record.Group] = true
+		}
+	}
+	return groups
+}
+
+// firstGroup has a host from the start of each boot. Other groups may get theirs only after it has
+// executed their creation again.
+const firstGroup wire.GroupID = 0
+
+// holder returns the group that must act before the WAL can release the records of group id. That
+// is the owner if the group is deleted, the first group if it has no host yet, and otherwise the
+// group itself. The caller holds the lock.
+//
+// Source: R17; spec/LogSpace.tla Kept.
+func (s *Storage) holder(id wire.GroupID) *group {
+	if d, gone := s.gone[id]; gone {
+		return s.groups[d.owner]
+	}
+	return cmp.Or(s.groups[id], s.groups[firstGroup])
+}
+
+// isGone reports whether a group is deleted, so that nothing more is written for it.
+func (s *Storage) isGone(g *group) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return g.deleted
+}
+
+func (l *stateQueue) sweep(groups []wire.GroupID) {
+	if len(groups) == 0 {
+		return
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.sweeping = append(l.sweeping, groups...)
+	wake.Up(l.wake)
+}
+
+// sweep removes the files of deleted groups, and then their entries in the superblock. After a
+// crash in between, the next boot finds the entries and repeats the removal.
+func (s *Storage) sweep(groups []wire.GroupID) error {
+	s.dataQueue.running.Lock()
+	defer s.dataQueue.running.Unlock()
+	for _, id := range groups {
+		for _, directory := range []string{
+			datadir.Segments(id), datadir.Snapshots(id), datadir.Incoming(id),
+		} {
+			if err := s.removeAll(directory); err != nil {
+				return fmt.Errorf("remove group %d: %w", id, err)
+			}
+		}
+		// Only a real disk has folders without files.
+		if disk, is := s.disk.(interface{ RemoveFolders(wire.GroupID) }); is {
+			disk.RemoveFolders(id)
+		}
+	}
+	err := s.super.Drop(groups...)
+	switch {
+	case isFull(err):
+		s.stateQueue.sweepLater(groups)
+		s.askForSpace()
+		return nil
+	case err != nil:
+		return fmt.Errorf("remove groups: %w", err)
+	}
+	return nil
+}
+
+func (l *stateQueue) sweepLater(groups []wire.GroupID) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.sweeping = append(groups, l.sweeping...)
+	l.full = true
+}
+
+func (s *Storage) removeAll(directory string) error {
+	names, err := s.disk.List(directory)
+	names = slices.DeleteFunc(names, func(name string) bool {
+		file := path.Join(directory, name)
+		return file == witness.Path || file == witness.BeginningPath
+	})
+	if err != nil || len(names) == 0 {
+		return err
+	}
+	for _, name := range names {
+		if err := s.disk.Remove(path.Join(directory, name)); err != nil &&
+			!errors.Is(err, fs.ErrNotExist) {
+			return err
+		}
+	}
+	return s.disk.SyncDir(directory)
+}
+
+// Close closes the host's files and frees its cached data. Do not use the host afterwards.
+//
+// Errors: disk errors. The files are closed anyway.
+func (h *Host) Close() error {
+	h.leaveLine()
+	h.endShortage()
+	h.takeEarly()
+	h.hold(0)
+	h.trimStash(0)
+	for i := range bodiesMax {
+		h.bodies.drop(i)
+	}
+	h.dropReadAhead(len(h.walReads.ahead))
+	var err error
+	if h.files.store != nil {
+		err = h.files.store.Close()
+	}
+	if c, ok := h.sessions.Machine().(io.Closer); ok {
+		err = multierr.Combine(err, c.Close())
+	}
+	if err != nil {
+		return fmt.Errorf("close host of group %d: %w", h.config.Group, err)
+	}
+	return nil
+}

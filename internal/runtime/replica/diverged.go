@@ -1,0 +1,274 @@
+package replica
+
+import (
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+
+	"go.uber.org/multierr"
+
+	"github.com/viewstamp/viewstamp/impl/vsr"
+	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/storage/advice"
+	"github.com/viewstamp/viewstamp/internal/storage/datadir"
+)
+
+// Beyond the fault model a group can go on without an op that was committed. A replica that finds
+// this never drops the op silently (R7):
+//
+//   - If it has not executed the op, it copies its prepares to a file in datadir.SetAside, and then
+//     follows the group.
+//   - If it has executed the op, its state is of another history. It halts: it keeps its state,
+//     answers local reads, and exchanges no message. A marker file keeps it halted after a restart.
+
+const (
+	suffixPrepares, suffixHalted = ".prepares", ".halted"
+	// suffixDiffers names the marker of [Host.HaltAsDiffering].
+	suffixDiffers = "-differs" + suffixHalted
+	// unverifiedMax bounds the replaced logs that wait for repair to show their fate.
+	unverifiedMax = 4
+	// rivalOffersMax is how often a running view must offer a log that lacks an executed op before a
+	// working replica halts. The replica asks for that log again at most once in a view-change
+	// interval, so three offers take about a second.
+	rivalOffersMax = 3
+)
+
+// divergence is what a host tracks to detect that its group has lost a committed op.
+type divergence struct {
+	// unverified are replaced logs whose ops lie below the base of the present log.
+	unverified []vsr.Displaced
+	// refused is the core's count of logs that lack a committed op.
+	refused uint64
+	// warned is set once the refusal of a later view's log has been logged.
+	warned bool
+	// rival is the later view whose log this replica has last refused in status normal.
+	rival rivalView
+	// differs reports that the replica is halted because its state is not that of its peers.
+	differs bool
+}
+
+// rivalView is the evidence that another part of the group runs a view without an executed op.
+//
+// Nodes 0 and 4 still follow view 0, and the others run view 1 without op 9. Both sides would stay
+// ready, each with its own data. But one stray StartView must not halt a working replica (R20), and
+// neither must its duplicates. So an offer counts only if its view has shown since the last one
+// that it is running.
+type rivalView struct {
+	// view is the number of that view.
+	view wire.View
+	// running is set if another message of that view, or of a later one, has followed its last offer.
+	running bool
+	// offers counts the refused logs that followed such a message.
+	offers int
+}
+
+// SetAside lists the files in which this directory records lost ops, relative to the directory. An
+// operator removes them.
+func (s *Storage) SetAside() []string {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return slices.Clone(s.setAside)
+}
+
+// findSetAside lists what earlier boots have set aside.
+func (s *Storage) findSetAside() error {
+	names, err := s.disk.List(datadir.SetAside)
+	for _, name := range names {
+		if strings.HasSuffix(name, suffixPrepares) || strings.HasSuffix(name, suffixHalted) {
+			s.setAside = append(s.setAside, path.Join(datadir.SetAside, name))
+		}
+	}
+	return err
+}
+
+// asideName is the path of one of a group's files in datadir.SetAside.
+func asideName(group wire.GroupID, rest string) string {
+	return fmt.Sprintf("%s/group-%d%s", datadir.SetAside, group, rest)
+}
+
+// writeAside durably writes the frames of the readable prepares to a new file, and returns
+// how many they are. A file of that name is complete, and stays as it is.
+func (s *Storage) writeAside(name string, group wire.GroupID, ids []wire.PrepareID) (int, error) {
+	if slices.Contains(s.SetAside(), name) {
+		return len(ids), nil
+	}
+	temporary := name + ".tmp"
+	_ = s.disk.Remove(temporary) // Create fails if one that a crash left is still there.
+	f, err := s.disk.Create(temporary)
+	if err != nil {
+		return 0, err
+	}
+	written, offset := 0, int64(0)
+	for i := 0; i < len(ids) && err == nil; i++ {
+		if frame, unreadable := s.log.Read(group, ids[i]); unreadable == nil {
+			_, err = f.WriteAt(frame, offset)
+			written, offset = written+1, offset+int64(len(frame))
+		}
+	}
+	if err = multierr.Combine(err, f.Sync(), f.Close()); err != nil {
+		return 0, multierr.Append(err, s.disk.Remove(temporary))
+	}
+	if err := s.disk.Rename(temporary, name); err != nil {
+		return 0, err
+	}
+	s.mu.Lock()
+	s.setAside = append(s.setAside, name)
+	s.mu.Unlock()
+	return written, s.disk.SyncDir(datadir.SetAside)
+}
+
+// checkAdoption checks the log that the core is about to store in place of its own. It reports
+// whether the state record may be written.
+func (h *Host) checkAdoption() bool {
+	d, fate, adopts := h.core.Displaced()
+	if !adopts || h.config.Core != 0 {
+		return true
+	}
+	if fate != vsr.FateUnknown {
+		return h.recordLoss(&d, fate)
+	}
+	if len(h.divergence.unverified) < unverifiedMax {
+		h.divergence.unverified = append(h.divergence.unverified, d)
+	}
+	return true
+}
+
+// askForViewStart asks the primary for the log with which its view began. That log is the most
+// likely to reach down to the unverified ops, and a state transfer would pass over them.
+func (h *Host) askForViewStart() {
+	now := h.core.Standing()
+	if len(h.divergence.unverified) > 0 && now.Status == vsr.StatusNormal && !now.Leads &&
+		now.View >= h.divergence.unverified[0].Before {
+		h.sendTo(now.Primary, &wire.RequestStartView{
+			Cluster: h.storage.options.Cluster, Group: h.config.Group, View: now.View,
+			Replica: h.config.Replica,
+		})
+	}
+}
+
+// checkDivergence runs after each step of the core, and looks for evidence of a lost committed op.
+func (h *Host) checkDivergence(in vsr.Input) {
+	v := &h.divergence
+	received, _ := in.(vsr.Receive)
+	start, _ := received.Message.(*wire.StartView)
+	switch m := received.Message; {
+	case v.rival.view <= h.core.View():
+		v.rival = rivalView{}
+	case m != nil && start == nil && m.InView() >= v.rival.view:
+		v.rival.running = true
+	}
+	if refused := h.core.Refused(vsr.RefuseDivergence); refused > v.refused {
+		v.refused = refused
+		_, merging := in.(vsr.Tick)
+		h.refusedLog(merging, start)
+	}
+	if len(v.unverified) == 0 {
+		return
+	}
+	v.unverified = slices.DeleteFunc(v.unverified, func(d vsr.Displaced) bool {
+		fate := h.core.FateOf(&d)
+		if fate == vsr.FateUnknown && start != nil && start.View == h.core.View() {
+			fate = d.FateIn(start)
+		}
+		if fate == vsr.FateUnknown && h.phase.is(halted) {
+			fate = vsr.FateLost // They descend from a lost op.
+		}
+		h.recordLoss(&d, fate)
+		return fate != vsr.FateUnknown
+	})
+}
+
+// refusedLog handles the core's refusal of a log that lacks a committed op.
+func (h *Host) refusedLog(merging bool, start *wire.StartView) {
+	switch {
+	case merging: // No view starts with that log; watchOutage reports it.
+	case start == nil || h.core.Stop() == vsr.StopNotNormal:
+		h.halt()
+	default:
+		h.refusedRival(start)
+	}
+}
+
+// refusedRival counts a log that a working replica has refused, and halts if the evidence lasts.
+func (h *Host) refusedRival(start *wire.StartView) {
+	rival := &h.divergence.rival
+	if rival.running {
+		rival.offers++
+	}
+	rival.view, rival.running = start.View, false
+	switch {
+	case rival.offers >= rivalOffersMax:
+		h.halt()
+	case !h.divergence.warned:
+		h.divergence.warned = true
+		h.config.Log.Error("refused the log of a later view, which lacks ops that this replica has "+
+			"executed; was a disk restored from an older copy?", "group", h.config.Group,
+			"view", start.View, "from", start.Replica)
+	}
+}
+
+// recordLoss saves and logs the ops of d if they are lost. It reports false if saving failed.
+func (h *Host) recordLoss(d *vsr.Displaced, fate vsr.Fate) bool {
+	if fate != vsr.FateLost && fate != vsr.FateExecutedLost {
+		return true
+	}
+	group := h.config.Group
+	name := asideName(group, fmt.Sprintf("-view-%d-op-%d%s", d.LogView, d.Committed(), suffixPrepares))
+	kept, err := h.storage.writeAside(name, group, d.Prepares)
+	if err != nil {
+		h.storage.breakDown(fmt.Errorf("group %d continued without committed op %d, and this "+
+			"replica's copy could not be set aside; free disk space and restart: %w",
+			group, d.Committed(), err))
+		return false
+	}
+	h.config.Log.Error("acknowledged writes are lost: the group continued without ops that "+
+		"this replica knows to be committed; was a disk restored from an older copy? The prepares "+
+		"are kept in a file",
+		"group", group, "committed_op", d.Committed(), "prepares", kept, "file", name)
+	if fate == vsr.FateExecutedLost {
+		h.halt()
+	}
+	return true
+}
+
+// halt takes the replica out of its group, because the group has lost ops that it has executed.
+func (h *Host) halt() {
+	h.haltWith(suffixHalted, "acknowledged writes are lost: the group continued without ops that "+
+		"this replica has executed", "Its data directory may have the only copy of those writes, so "+
+		"keep it; see 'After a loss' in docs/how-to/operate.md")
+}
+
+// HaltAsDiffering permanently takes a replica out of its group whose state is not that of its peers
+// after the same ops (R33).
+func (h *Host) HaltAsDiffering() {
+	h.haltAsDiffering()
+	h.run()
+}
+
+func (h *Host) haltAsDiffering() {
+	h.divergence.differs = h.divergence.differs || !h.phase.is(halted)
+	h.haltWith(suffixDiffers, "the state of this replica differs from that of the other voters",
+		"Check the machine, and "+advice.ReplaceDirectory)
+}
+
+// Differs reports that the replica is halted by [Host.HaltAsDiffering], in this boot or an earlier
+// one. Its state must not be read.
+func (h *Host) Differs() bool { return h.divergence.differs }
+
+// haltWith halts the replica, and creates the marker file with a suffix.
+func (h *Host) haltWith(suffix, cause, remedy string) {
+	if h.phase.is(halted) {
+		return
+	}
+	h.phase |= halted
+	name := asideName(h.config.Group, suffix)
+	if _, err := h.storage.writeAside(name, h.config.Group, nil); err != nil {
+		h.storage.breakDown(fmt.Errorf("halt diverged group %d: %w", h.config.Group, err))
+	}
+	if h.core.Standing().Leads {
+		h.inputs = append(h.inputs, vsr.LeaveView{}) // It must refuse requests from now on.
+	}
+	h.config.Log.Error(cause+". The replica is halted and keeps its data. "+remedy,
+		"group", h.config.Group, "executed_op", h.core.Standing().CommitMin, "file", name)
+}

@@ -1,0 +1,136 @@
+package replica
+
+import (
+	"errors"
+
+	"github.com/viewstamp/viewstamp/impl/vsr"
+	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/storage"
+	"github.com/viewstamp/viewstamp/internal/storage/datadir"
+	"github.com/viewstamp/viewstamp/internal/storage/superblock"
+	"github.com/viewstamp/viewstamp/internal/storage/wal"
+	"github.com/viewstamp/viewstamp/internal/storage/witness"
+)
+
+// Freeing space takes writes too: a boot, a deletion, a checkpoint. So a node must start on a full
+// disk, and must stop accepting data before the last space is gone. This file has both rules.
+
+// openSuperblock opens the superblock, even on a full disk. A boot rewrites the superblock (R16),
+// so it deletes the WAL's spare files if it needs their space.
+func openSuperblock(disk storage.Disk, cluster wire.ClusterID) (*superblock.Store, error) {
+	super, err := superblock.Open(disk, datadir.Superblock, cluster, datadir.Log)
+	if !errors.Is(err, storage.ErrFull) {
+		return super, err
+	}
+	if err := wal.RemoveSpares(disk, datadir.Log); err != nil {
+		return nil, err
+	}
+	return superblock.Open(disk, datadir.Superblock, cluster, datadir.Log)
+}
+
+// openLog opens the WAL, also on a full copy-on-write file system. Recovery rewrites the
+// last batches, which needs free space there, and the spare files provide it.
+func openLog(
+	disk storage.Disk, options *Options, groups []superblock.GroupState,
+) (*wal.Log, wal.Report, error) {
+	open, config := witness.OpenLog, options.Log
+	if options.Salvage {
+		open = witness.OpenRemains
+	}
+	log, report, err := open(disk, config, groups)
+	if !errors.Is(err, storage.ErrFull) {
+		return log, report, err
+	}
+	if err := wal.RemoveSpares(disk, config.Directory); err != nil {
+		return nil, wal.Report{}, err
+	}
+	return open(disk, config, groups)
+}
+
+// Space is how much disk space a process has left.
+type Space uint32
+
+const (
+	// SpaceAmple restricts nothing.
+	SpaceAmple Space = iota
+	// SpaceLow makes a primary refuse the operations that Config.Grows selects.
+	SpaceLow
+	// SpaceCritical also makes a backup of a partition drop them, and large state transfers. The rest
+	// of the disk is then for the metadata, which decides on deletions.
+	SpaceCritical
+)
+
+// SetSpace records how much disk space is left. Any goroutine may call it.
+func (s *Storage) SetSpace(space Space) { s.space.Store(uint32(space)) }
+
+// Space returns what SetSpace has recorded.
+func (s *Storage) Space() Space { return Space(s.space.Load()) }
+
+// refusesForSpace reports whether a primary refuses an operation to save disk space.
+func (h *Host) refusesForSpace(o wire.Operation) bool {
+	return h.storage.Space() != SpaceAmple && h.grows(o)
+}
+
+func (h *Host) grows(o wire.Operation) bool { return h.config.Grows != nil && h.config.Grows(o) }
+
+// outrunBy reports whether a message is a prepare that the WAL's queue has no memory for. A quorum
+// commits without the slowest disk, so nothing else limits how far that disk falls behind.
+func (s *Storage) outrunBy(m wire.Message) bool {
+	return s.walQueue.backlog.Load() > s.options.PrepareBytes &&
+		(m.Command() == wire.CommandPrepare || m.Command() == wire.CommandRepairPrepare)
+}
+
+// smallTransferBytes bounds a state transfer in critical space, such as that of a purged partition.
+const smallTransferBytes = 1 << 20
+
+// dropsForSpace reports whether this replica drops a message to save disk space. It drops no
+// prepare during a view change, which needs the ops.
+func (h *Host) dropsForSpace(m wire.Message) bool {
+	space := h.storage.Space()
+	if space == SpaceAmple && h.noRoom.until == 0 || h.config.Group == firstGroup {
+		return false
+	}
+	var p *wire.Prepare
+	switch m := m.(type) { //nolint:gochecksumtype // No other message carries data.
+	case *wire.Prepare:
+		p = m
+	case *wire.RepairPrepare:
+		p = &m.Prepare
+		if space == SpaceCritical {
+			h.makeRoomForRepair()
+		}
+	case *wire.CheckpointChunk:
+		return space == SpaceCritical && h.dropsChunk(m)
+	}
+	now := h.core.Standing()
+	isBackup := now.Status == vsr.StatusNormal && !now.Leads
+	// The WAL releases nothing of a replica before its transfer ends. Its prepares would take the room
+	// that the transfer needs, and no purge would free that.
+	return p != nil && isBackup && (space == SpaceCritical || now.Stop == vsr.StopTransferring) &&
+		(p.Header.Operation == wire.OperationBatch || h.grows(p.Header.Operation))
+}
+
+// dropsChunk is dropsForSpace for a part of a checkpoint. The snapshot always passes. It stays in
+// memory, and shows which of the fetched segments have become obsolete.
+func (h *Host) dropsChunk(m *wire.CheckpointChunk) bool {
+	in := h.incoming
+	isOfSegments := in != nil && in.size > 0 && m.Segment == 0 && m.Offset >= in.size
+	if !isOfSegments || m.Total <= smallTransferBytes {
+		return false
+	}
+	h.lacksRoom(m.Checkpoint.Op)
+	return true
+}
+
+// makeRoomForRepair gives up the bytes of an abandoned transfer. The replica accepts a newer
+// checkpoint only once repair has linked its log to it, so those bytes could block it forever.
+// Without an intact snapshot it cannot tell them from its own segments.
+func (h *Host) makeRoomForRepair() {
+	f := &h.files
+	if f.store == nil || f.dropping || h.repair.snapshot > 0 ||
+		h.core.Stop() == vsr.StopTransferring {
+		return
+	}
+	f.dropping = true
+	h.offload(f.store.DropFetched, func(error) { f.dropping = false })
+}

@@ -1,0 +1,100 @@
+package replica
+
+import (
+	"fmt"
+
+	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/members"
+)
+
+// The members of a cluster can change (R30). The first group's log orders the versions of the
+// member list, so its host executes them, and keeps the last in its snapshots. Every host also
+// needs the newest list that its node knows, which may be ahead of that log.
+
+// SetMembers gives the replica a newer version of GroupConfig.Members. The node must have stored
+// it.
+func (h *Host) SetMembers(list *members.List) {
+	h.config.Members = list
+	h.core.SetMembers(list)
+}
+
+// Ended is [vsr.Replica.Ended].
+func (h *Host) Ended() bool { return h.core.Ended() }
+
+// Settled is [vsr.Replica.Settled].
+func (h *Host) Settled() bool { return h.core.Settled() }
+
+// ExecutedMembers returns the member list as of the last executed op. It is nil in all groups but
+// the first, and until the members have changed.
+func (h *Host) ExecutedMembers() *members.List { return h.executedMembers }
+
+// nodes returns the replicas of the group, learners included.
+func (c *GroupConfig) nodes() members.Nodes {
+	if c.Members == nil {
+		return members.Below(c.ReplicaCount)
+	}
+	return c.Members.Nodes()
+}
+
+func (c *GroupConfig) voters(v wire.View) members.Nodes {
+	if c.Members == nil {
+		return c.nodes()
+	}
+	return c.Members.Voters(v)
+}
+
+// solo reports whether this replica is the only voter of a view.
+func (c *GroupConfig) solo(v wire.View) bool { return c.voters(v) == members.Only(c.Replica) }
+
+func (c *GroupConfig) peers() members.Nodes { return c.nodes() &^ members.Only(c.Replica) }
+
+// alone reports that no other replica exists from which this one could repair its data.
+func (c *GroupConfig) alone() bool { return c.nodes().Count() == 1 }
+
+// syncsPrepares reports whether a prepare counts as stored only after a sync. During a change that
+// holds even with Options.SkipSync: a power loss must erase neither a change nor the log that it
+// hands over.
+func (h *Host) syncsPrepares() bool {
+	list := h.config.Members
+	return h.storage.syncs(h.group) || list != nil && (list.Changing() || h.core.Ended())
+}
+
+// isChange reports whether an op is a change of voters, at which no checkpoint may end.
+func (h *Host) isChange(header *wire.PrepareHeader) bool {
+	_, is := members.Change(header)
+	return is && h.config.Members != nil
+}
+
+// executeList takes a proposed member list if it is the next version. Another proposal may have
+// won.
+func (h *Host) executeList(p *wire.Prepare) {
+	isList := p.Header.Operation == members.OperationList && p.Header.Client.IsZero()
+	if !isList || h.config.OnMembers == nil {
+		return
+	}
+	proposed, err := members.Decode(p.Body)
+	if err != nil {
+		return
+	}
+	var lastGroup wire.GroupID
+	if h.config.LastGroup != nil {
+		lastGroup = h.config.LastGroup()
+	}
+	if proposed.Succeed(h.executedMembers, lastGroup) {
+		h.executedMembers = proposed
+		h.config.OnMembers(proposed)
+	}
+}
+
+// restoreList takes the member list of a snapshot.
+func (h *Host) restoreList(encoded []byte) (err error) {
+	if len(encoded) == 0 || h.config.OnMembers == nil {
+		return nil
+	}
+	h.executedMembers, err = members.Decode(encoded)
+	if err != nil {
+		return fmt.Errorf("restore: %w", err)
+	}
+	h.config.OnMembers(h.executedMembers)
+	return nil
+}

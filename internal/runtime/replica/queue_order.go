@@ -1,0 +1,52 @@
+package replica
+
+import (
+	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/storage/wal"
+)
+
+// The core's state record lists the prepares that are still being stored. One of them may never
+// reach the disk, for lack of space or through a crash. A boot would then find a header whose body
+// no replica has, and untrusted logs cannot nack that op (R12, R15).
+//
+// So the queue writes a state record ahead of the prepares that are not written yet, and cuts its
+// headers off below them. A replay appends those prepares when it finds them after the record (R2).
+//
+// Source: Disk!RepeatState, a step earlier.
+
+// statesAhead moves the state records of a batch to its front, and cuts the unwritten prepares from
+// each. The caller holds the lock.
+func (l *walQueue) statesAhead(batch []logJob) {
+	states := 0
+	for i := range batch {
+		if batch[i].state == nil {
+			continue
+		}
+		job := batch[i]
+		copy(batch[states+1:], batch[states:i])
+		batch[states] = job
+		states++
+	}
+	if states == 0 {
+		return
+	}
+	unwritten := map[wire.PrepareID]bool{} // The checksum of a prepare covers its group.
+	for _, jobs := range [][]logJob{batch, l.held, l.jobs} {
+		for i := range jobs {
+			if r := &jobs[i].record; r.Kind == wal.KindPrepare && !r.Fill {
+				unwritten[r.ID()] = true
+			}
+		}
+	}
+	for i := range batch[:states] {
+		job := &batch[i]
+		state, n := *job.state, len(job.state.Headers)
+		for n > 0 && unwritten[state.Headers[n-1].ID()] {
+			n--
+		}
+		if state.Base.Op+wire.Op(n) != job.record.Op {
+			state.Headers = state.Headers[:n]
+			job.record = stateRecord(job.record.Group, &state)
+		}
+	}
+}

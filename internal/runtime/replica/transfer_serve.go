@@ -1,0 +1,223 @@
+package replica
+
+import (
+	"fmt"
+	"io"
+	"slices"
+
+	"github.com/viewstamp/viewstamp/impl/vsr"
+	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/storage/checkpoint"
+	"github.com/viewstamp/viewstamp/internal/storage/datadir"
+	"github.com/viewstamp/viewstamp/internal/storage/segment"
+	"github.com/viewstamp/viewstamp/internal/storage/statefile"
+)
+
+// This file is the sending side of state transfer (R21). A transfer can outlast several checkpoints
+// of the sender, and would never finish if it restarted with each. The sender therefore pins the
+// checkpoint that a peer is fetching.
+
+// pinTicks is how long a checkpoint stays pinned after a peer has asked for a part of it.
+const pinTicks = 500
+
+// A replica that is behind asks again for prepares whose answers are still in transit. A body of
+// more than servedBytes is therefore sent to a peer only once in servedTimeouts repair timeouts.
+const servedBytes, servedTimeouts = 1024, 5
+
+type served struct {
+	to wire.ReplicaID
+	id wire.PrepareID
+}
+
+// pin is a checkpoint that is being sent. Newer checkpoints do not end the transfer: the snapshot
+// stays in memory, and none of its segments is removed.
+type pin struct {
+	to           wire.ReplicaID
+	prepare, ref wire.PrepareID
+	// content is the snapshot; nil until it is loaded.
+	content  []byte
+	layout   segment.Layout
+	manifest statefile.Manifest
+	idle     int // Ticks since the last request.
+	// requests shows whether the peers make progress.
+	requests requests
+	// reading has the newest request of each peer for which a read is on the data queue.
+	reading map[wire.ReplicaID]vsr.ReadChunk
+}
+
+// total returns the bytes of the snapshot and of the files that follow it.
+func (p *pin) total() uint64 {
+	return uint64(len(p.content)) + uint64(p.layout.Bytes()+p.manifest.Bytes)
+}
+
+// hasOffset reports whether a chunk of this checkpoint can begin at an offset.
+func (p *pin) hasOffset(offset uint64) bool {
+	size := uint64(len(p.content))
+	if p.manifest.Bytes > 0 && size < offset && offset < p.total() {
+		return int64(offset-size)%p.manifest.BlockBytes == 0
+	}
+	return offset < p.total()
+}
+
+func (h *Host) unpin(p *pin) {
+	h.pins = slices.DeleteFunc(h.pins, func(o *pin) bool { return o == p })
+}
+
+// readChunk reads a part of the checkpoint that is pinned for the peer, or of the newest. For any
+// other checkpoint the answer has no data.
+func (h *Host) readChunk(asked vsr.ReadChunk) {
+	c := &h.checkpoints
+	if asked.Checkpoint.IsZero() {
+		asked.Checkpoint = c.prepare
+	}
+	i := slices.IndexFunc(h.pins, func(p *pin) bool { return p.prepare == asked.Checkpoint })
+	switch {
+	case i >= 0 && h.isStalled(h.pins[i], asked):
+		h.warnOfStall(h.pins[i], asked)
+		h.unpin(h.pins[i])
+		h.inputs = append(h.inputs, vsr.ChunkRead{ReadChunk: asked})
+	case i >= 0:
+		h.pins[i].idle = 0
+		h.readPinned(h.pins[i], asked)
+	case asked.Checkpoint == c.prepare && !c.prepare.IsZero():
+		p := &pin{to: asked.To, prepare: c.prepare, ref: c.ref}
+		h.pins = append(slices.DeleteFunc(h.pins, func(o *pin) bool { return o.to == p.to }), p)
+		h.load(p, asked)
+	default:
+		if asked.Checkpoint.Op > c.prepare.Op && asked.Checkpoint.Op <= c.applied.Op && c.wait == 0 {
+			h.Cover() // The peer may have lost its snapshot, and cannot go back to an older one.
+		}
+		h.inputs = append(h.inputs, vsr.ChunkRead{ReadChunk: asked})
+	}
+}
+
+// load reads the snapshot of a new pin off the event loop, and then answers the first request.
+func (h *Host) load(p *pin, asked vsr.ReadChunk) {
+	var content []byte
+	var snapshot checkpoint.Snapshot
+	var unread error
+	h.offload(func() error {
+		content, snapshot, unread = h.storage.loadSnapshot(h.config.Group, p.ref)
+		return nil
+	}, func(error) {
+		h.checkSnapshot(p.ref, unread)
+		if unread == nil && h.files.store != nil {
+			p.layout, unread = h.files.machine.Layout(snapshot.State)
+		} else if unread == nil && h.stream.machine != nil {
+			p.manifest, unread = statefile.Decode(snapshot.State)
+		} else if unread == nil {
+			content, unread = h.withImage(content, snapshot.State)
+		}
+		if unread != nil {
+			h.counters.Unreadable++
+			h.unpin(p)
+			h.step(vsr.ChunkRead{ReadChunk: asked})
+			return
+		}
+		// The files of a founder may have changed since it fetched a state without a command.
+		if p.manifest.Omitted || p.manifest.BeforeFirstCommand() {
+			h.export(p, snapshot, asked)
+			return
+		}
+		p.content = content
+		h.readPinned(p, asked)
+	})
+}
+
+// withImage appends the files of a state machine that writes them itself.
+func (h *Host) withImage(content, state []byte) ([]byte, error) {
+	m := h.segmented()
+	if m == nil {
+		return content, nil
+	}
+	image, err := m.OpenImage(state)
+	if err != nil {
+		return nil, err
+	}
+	defer func() { _ = image.Close() }() // It was only read.
+	rest, err := io.ReadAll(io.NewSectionReader(image, 0, image.Bytes()))
+	return append(content, rest...), err
+}
+
+// readPinned answers with one chunk. Offsets count through the snapshot, which is in memory, and
+// then through the segments or the state file, which are read from disk.
+//
+// The library's replicas can have snapshots of different sizes for one op. A peer that has begun
+// with another sender may thus ask for an offset at which no chunk begins here. It gets the first
+// chunk, whose checksum makes it start again. A peer that has all of this snapshot asks for the end
+// while it waits to install, and ignores that answer.
+func (h *Host) readPinned(p *pin, asked vsr.ReadChunk) {
+	if !p.hasOffset(asked.Offset) {
+		asked.Offset = 0
+	}
+	size, limit := uint64(len(p.content)), h.config.ChunkBytes
+	answer := vsr.ChunkRead{ReadChunk: asked, Snapshot: p.ref.Checksum, Total: p.total()}
+	if p.content == nil {
+		return // The peer asks again.
+	}
+	if asked.Offset < size {
+		answer.Data = p.content[asked.Offset:]
+		answer.Data = answer.Data[:min(len(answer.Data), limit)]
+		h.inputs = append(h.inputs, answer)
+		return
+	}
+	if h.stream.machine != nil {
+		h.sendState(p, int64(asked.Offset-size), answer)
+		return
+	}
+	h.readOnce(p, answer, func() ([]byte, error) {
+		return h.files.store.ReadImage(p.layout, int64(asked.Offset-size), limit)
+	}, func(error) {})
+}
+
+// readOnce reads the data of an answer off the event loop, and calls failed if that read fails.
+//
+// It queues one read at a time for each peer, because a peer repeats its request each second. If
+// 1,000 partitions each wait 8 s for the disk, their copies would otherwise add eight reads of a
+// megabyte for each one that is served. If the peer has moved on to another offset meanwhile, that
+// request is served next.
+func (h *Host) readOnce(
+	p *pin, answer vsr.ChunkRead, read func() ([]byte, error), failed func(error),
+) {
+	if p.reading == nil {
+		p.reading = make(map[wire.ReplicaID]vsr.ReadChunk)
+	}
+	_, queued := p.reading[answer.To]
+	p.reading[answer.To] = answer.ReadChunk
+	if queued {
+		return
+	}
+	var unread error
+	h.offload(func() error {
+		answer.Data, unread = read()
+		return nil
+	}, func(error) {
+		newest := p.reading[answer.To]
+		delete(p.reading, answer.To)
+		switch {
+		case unread != nil:
+			h.counters.Unreadable++
+			answer.Data = nil
+			failed(unread)
+		case newest.Offset != answer.Offset:
+			h.readChunk(newest)
+			return
+		}
+		answer.ReadChunk = newest
+		h.step(answer)
+	})
+}
+
+// loadSnapshot reads and verifies the snapshot with the superblock reference ref.
+func (s *Storage) loadSnapshot(group wire.GroupID, ref wire.PrepareID) (
+	content []byte, snapshot checkpoint.Snapshot, err error,
+) {
+	if content, err = checkpoint.Load(s.disk, datadir.Snapshots(group), ref.Op); err != nil {
+		return nil, snapshot, err
+	}
+	snapshot, id, err := checkpoint.Decode(content, s.options.Cluster, group)
+	if err == nil && id != ref {
+		err = fmt.Errorf("the snapshot is %s, expected %s", id, ref)
+	}
+	return content, snapshot, err
+}

@@ -1,0 +1,102 @@
+package replica
+
+import (
+	"slices"
+
+	"github.com/viewstamp/viewstamp/impl/vsr"
+	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/storage/wal"
+)
+
+// A group that cannot start a view fails silently: its replicas just keep trying. The host logs
+// such an outage, with its likely cause and what the operator can do.
+
+// outageViews is the number of view-change timeouts after which an outage is logged.
+const outageViews = 5
+
+// outage tracks a period in which the replica is not in status normal, so that each reason for it
+// is logged once.
+type outage struct {
+	ticks int
+	// lacks is the last op that this replica lacked as primary-elect, in view lacksIn.
+	lacks   wire.Op
+	lacksIn wire.View
+	// diverged is the core's count of refused logs and merges when the outage began.
+	diverged                                 uint64
+	loggedWaits, loggedLacks, loggedDiverged bool
+}
+
+// watchOutage logs a group that cannot start a view. Beyond the fault model that is permanent, and
+// only an operator can end it (R12, R13, R15, R16).
+func (h *Host) watchOutage() {
+	o, log, group := &h.outage, h.config.Log, h.config.Group
+	limit := outageViews * h.config.Timers.ViewChangeStatusTicks
+	if h.core.Stop() != vsr.StopNotNormal {
+		if o.ticks >= limit {
+			log.Info("the group has a primary again", "group", group, "view", h.core.View())
+		}
+		*o = outage{diverged: h.core.Refused(vsr.RefuseDivergence)}
+		return
+	}
+	o.ticks++
+	if o.ticks == limit {
+		now := h.core.Standing()
+		text := "the group has no primary; it needs a quorum, so start the nodes that are down"
+		if h.group.awaitsRoom.Load() {
+			text = "this replica cannot follow a view change, because it has no room to store the view; " +
+				"free space on the disk of its data directory, or enlarge that disk"
+		} else if now.Wiped {
+			text = "the group has no primary; this replica replaces a lost disk and does not count, " +
+				"so a quorum of the other nodes must run with their data; if the cluster has never " +
+				"held data, move all directories aside, make new ones and format them without --replace"
+		} else if now.Untrusted {
+			text += "; this replica's log is untrusted, and does not count"
+		}
+		log.Warn(text, "group", group, "status", now.Status.String(),
+			"view", now.View, "untrusted", now.Untrusted, "wiped", now.Wiped)
+	}
+	if op, view := h.core.Lacks(), h.core.View(); op != 0 {
+		if op == o.lacks && view != o.lacksIn {
+			h.logLacking(op)
+		}
+		o.lacks, o.lacksIn = op, view
+	}
+	if h.core.Refused(vsr.RefuseDivergence) > o.diverged && !o.loggedDiverged {
+		o.loggedDiverged = true
+		log.Error("the group cannot start a view: the merged logs lack a committed op; start all "+
+			"replicas, or see 'viewstamp give-up --help'", "group", group)
+	}
+}
+
+// logLacking reports an op that has kept this replica from starting two views. A bad network causes
+// that too, so only evidence of a lost copy justifies the advice to give the op up.
+func (h *Host) logLacking(op wire.Op) {
+	o, log := &h.outage, h.config.Log.With("group", h.config.Group, "op", op)
+	report := h.storage.Report()
+	corrupt := slices.ContainsFunc(report.Discarded, func(d wal.Discard) bool {
+		return d.Reason == wal.Rot
+	})
+	lost := corrupt || report.Contradiction != "" || h.readFailed || len(h.core.Blocked()) > 0
+	switch {
+	case lost && !o.loggedLacks:
+		o.loggedLacks = true
+		log.Error("the group cannot start a view: no replica has supplied an op that may be " +
+			"committed; start all replicas, or see 'viewstamp give-up --help'")
+	case !lost && !o.loggedWaits:
+		o.loggedWaits = true
+		log.Warn("the group cannot start a view yet: an op has not arrived from the other " +
+			"replicas; start all replicas, and check the network and their logs")
+	}
+}
+
+// repairGap is the pause, in microseconds, after which a repaired op begins another repair.
+const repairGap = 5_000_000
+
+// logRepair reports the first op of a repair.
+func (h *Host) logRepair(op wire.Op) {
+	now := h.clock.Now()
+	if now-h.progress.repairedAt > repairGap {
+		h.config.Log.Info("repairing the log from another replica", "group", h.config.Group, "op", op)
+	}
+	h.progress.repairedAt = now
+}

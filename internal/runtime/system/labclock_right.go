@@ -1,0 +1,6 @@
+//go:build !clockahead
+
+package system
+
+// ClockOffset is zero in this build.
+const ClockOffset = 0

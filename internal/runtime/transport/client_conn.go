@@ -1,0 +1,225 @@
+package transport
+
+import (
+	"bufio"
+	"bytes"
+	"context"
+	"crypto/tls"
+	"errors"
+	"io"
+	"net"
+	"os"
+	"time"
+
+	"github.com/viewstamp/viewstamp/internal/runtime/exchange"
+	"github.com/viewstamp/viewstamp/internal/util/socket"
+)
+
+// Each client's connection has one goroutine, which reads frames and begins their requests. This
+// file is that goroutine. client_requests.go tracks the requests in flight, and client_replies.go
+// writes their replies.
+
+const (
+	lingerTime  = time.Second
+	lingerBytes = 4 << 20
+	readBytes   = 4 << 10 // The size of a connection's read buffer.
+	loginBytes  = 8 << 10 // The largest frame of a connection that has not logged in.
+)
+
+// clientConn is one client's connection.
+type clientConn struct {
+	// server is the server that has accepted it.
+	server *Server
+	// conn is the socket, without TLS. Closing it ends the connection's goroutine.
+	conn net.Conn
+	// requests are the requests in flight.
+	requests requestTable
+	// replies are the replies that wait for the socket.
+	replies replyQueue
+}
+
+func newClientConn(server *Server, conn net.Conn) *clientConn {
+	c := &clientConn{server: server, conn: conn}
+	c.requests.conn, c.requests.changed.L = c, &c.requests.mu
+	c.replies.conn = c
+	return c
+}
+
+func (c *clientConn) close() { _ = c.conn.Close() } // An error would change nothing.
+
+func (c *clientConn) run() {
+	defer c.server.forget(c)
+	defer c.close()
+	if tcp, ok := c.conn.(*net.TCPConn); ok {
+		raw, _ := tcp.SyscallConn() // It fails only for a zero TCPConn.
+		socket.RetransmitSooner(raw)
+		if c.server.config.TLS == nil {
+			c.replies.raw = raw
+		}
+	}
+	conn := socket.Wrap(c.conn)
+	if c.server.config.TLS != nil {
+		secure := tls.Server(conn, c.server.config.TLS)
+		ctx, cancel := context.WithTimeout(c.server.done, c.server.config.Limits.Handshake)
+		err := secure.HandshakeContext(ctx)
+		cancel()
+		if err != nil {
+			c.server.stats.broken.Add(1)
+			c.server.config.Log.Debug("client refused", "address", c.conn.RemoteAddr().String(),
+				"reason", err)
+			return
+		}
+		conn = secure
+	}
+	c.replies.stream = conn
+	session := c.server.config.Open(conn.RemoteAddr())
+	defer session.Close()
+	err := c.serve(conn, session)
+	if failure := c.requests.failed(); failure != nil {
+		err = failure
+	}
+	if err != nil && !errors.Is(err, io.EOF) && !errors.Is(err, net.ErrClosed) {
+		c.server.config.Log.Debug("client's connection ended", "address",
+			conn.RemoteAddr().String(), "reason", err)
+	}
+}
+
+// serve begins requests until the connection ends, and then waits for those in flight.
+func (c *clientConn) serve(conn net.Conn, session Session) error {
+	// Each request has a deadline, which takes the lock of the context that it is derived from, twice:
+	// that of this connection, and not one that all share.
+	done, stop := context.WithCancel(c.server.done)
+	defer stop()
+	defer context.AfterFunc(done, c.requests.giveUp)()
+	limits := c.server.config.Limits
+	reader := frameReader{
+		conn: conn, in: bufio.NewReaderSize(conn, readBytes), pace: limits.Pace,
+		maxBytes: limits.FrameBytes, budget: c.server.budget,
+	}
+	requests := requestsOf(session)
+	defer c.requests.awaitIdle()
+	open, closed := context.WithCancel(done)
+	defer closed()
+	login, _ := session.(Authenticated)
+	expiry := time.AfterFunc(limits.Login, func() {
+		c.server.stats.broken.Add(1)
+		c.close()
+	})
+	defer expiry.Stop()
+	anonymous := true
+	for c.requests.startReading() {
+		was := anonymous
+		if anonymous = login != nil && !login.LoggedIn(); anonymous && !was {
+			expiry.Reset(limits.Login)
+		} else if was && !anonymous {
+			expiry.Stop()
+		}
+		reader.maxBytes = limits.FrameBytes
+		if anonymous {
+			reader.maxBytes = min(limits.FrameBytes, loginBytes)
+		}
+		frame, left, err := c.read(&reader)
+		switch {
+		case left > 0 && !errors.Is(err, errMemory) && login != nil && !anonymous:
+			// A client reads no reply before it has written the whole frame.
+			c.server.stats.tooLarge.Add(1)
+			c.refuse(session.Refuse(reader.header[:], RefusedSize))
+			err = reader.skip(left)
+		case errors.Is(err, errMemory):
+			c.server.stats.noMemory.Add(1)
+			if err = reader.skip(left); err == nil {
+				c.refuse(session.Refuse(reader.header[:], RefusedMemory))
+			}
+		case err != nil:
+			return c.broken(conn, session, err)
+		case anonymous:
+			c.begin(c.server.logins, open, requests, frame)
+		default:
+			c.begin(done, open, requests, frame)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// read returns the next frame as [frameReader.next] does. A client is idle only from its last reply
+// on, because it may be waiting for that reply.
+func (c *clientConn) read(reader *frameReader) (frame []byte, left int, err error) {
+	defer c.requests.stopReading()
+	for limit := reader.pace.Idle; ; {
+		err := reader.await(limit)
+		if err == nil {
+			return reader.next()
+		}
+		limit = reader.pace.Idle - c.requests.idleFor()
+		if limit <= 0 || !errors.Is(err, os.ErrDeadlineExceeded) {
+			return nil, 0, err
+		}
+	}
+}
+
+// begin starts a frame's request once its order allows that. done ends when the server gives up,
+// and open also when the connection no longer reads.
+func (c *clientConn) begin(done, open context.Context, session exchange.Session, frame []byte) {
+	order := session.Order(frame)
+	r := c.requests.admit(session, order, len(frame))
+	if r == nil {
+		c.server.budget.Release(len(frame))
+		return
+	}
+	c.server.stats.requests.Add(1)
+	switch {
+	case order == exchange.Exclusive: // No other request can begin, so this goroutine may wait.
+		r.serve(done, frame)
+	case order == exchange.Held:
+		r.Go(func() {
+			// The request must end before the connection counts as idle, or a client that has vanished
+			// would stay for too long.
+			ctx, cancel := context.WithTimeout(open, c.server.config.Limits.Pace.Idle/2)
+			defer cancel()
+			r.serve(ctx, frame)
+		})
+	case len(frame) > readBytes: // The next frame can be read while this one is hashed.
+		r.Go(func() { r.serve(done, frame) })
+	default:
+		if rest := r.session.Begin(done, frame, r); rest != nil {
+			r.Go(func() { c.server.turnstile.run(rest) })
+		}
+	}
+}
+
+// refuse answers a frame that no session is given.
+func (c *clientConn) refuse(reply []byte) {
+	if r := c.requests.admit(nil, exchange.Overlapping, 0); r != nil {
+		r.Reply(exchange.Reply{Frame: bytes.Clone(reply)}) // It may be the reader's header.
+	}
+}
+
+// broken counts why a connection ended, and says so where its other end can still hear it.
+func (c *clientConn) broken(conn net.Conn, session Session, err error) error {
+	if errors.Is(err, errOldIggy) {
+		c.server.config.Log.Warn("client refused", "address", conn.RemoteAddr().String(), "reason", err)
+		c.refuse([]byte{7, 0, 0, 0, 0, 0, 0, 0}) // Its status "invalid version", and no body.
+	}
+	var size *SizeError
+	if errors.As(err, &size) {
+		c.server.stats.tooLarge.Add(1)
+		c.refuse(session.Refuse(bytes.Clone(size.Header), RefusedSize))
+		linger(conn)
+		return err
+	}
+	if errors.Is(err, io.ErrUnexpectedEOF) || errors.Is(err, os.ErrDeadlineExceeded) {
+		c.server.stats.broken.Add(1)
+	}
+	return err
+}
+
+// linger takes some of what the other end is still sending: closing at once would reset the
+// connection, and the answer could be lost with it.
+func linger(conn net.Conn) {
+	if conn.SetReadDeadline(time.Now().Add(lingerTime)) == nil {
+		_, _ = io.CopyN(io.Discard, conn, lingerBytes) // Whatever it is, nobody wants it.
+	}
+}

@@ -1,0 +1,56 @@
+package checkpointtest
+
+import (
+	"fmt"
+
+	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/storage"
+	"github.com/viewstamp/viewstamp/internal/storage/checkpoint"
+	"github.com/viewstamp/viewstamp/internal/storage/superblock"
+)
+
+// Part is one group's share of a checkpoint.
+type Part struct {
+	// Directory is where the group's snapshots are, and nothing else.
+	Directory string
+	Snapshot  checkpoint.Snapshot
+	// State is what the superblock is to say of the group; Take fills in the pairing.
+	State superblock.VsrState
+}
+
+// Release lets go of the write-ahead log below the checkpoints, after a flushed state record
+// of each group above its new base.
+type Release func(map[wire.GroupID]wire.Op) error
+
+// Take does the phases of a checkpoint of some groups in one call, which a server spreads over its
+// lanes. When it returns the new one counts, and the older snapshots are gone.
+//
+// Errors are those of disk, superblock and release: storage.ErrFull in the first phase leaves the
+// old checkpoint in force, and Take may be called again. After any other error boot anew: the disk
+// has the old checkpoint or the new one.
+//
+// Source: R17; Disk!TakeCheckpoint.
+func Take(disk storage.Disk, super *superblock.Store, release Release, parts ...Part) error {
+	states := make([]superblock.GroupState, 0, len(parts))
+	bases := map[wire.GroupID]wire.Op{}
+	for _, p := range parts {
+		pairing, err := checkpoint.Write(disk, p.Directory, p.Snapshot)
+		if err != nil {
+			return err
+		}
+		p.State.Checkpoint, bases[p.Snapshot.Group] = pairing, pairing.Op
+		states = append(states, superblock.GroupState{Group: p.Snapshot.Group, VsrState: p.State})
+	}
+	if err := super.Write(states...); err != nil {
+		return fmt.Errorf("pair checkpoint: %w", err)
+	}
+	if err := release(bases); err != nil {
+		return fmt.Errorf("release below checkpoint: %w", err)
+	}
+	for _, p := range parts {
+		if err := checkpoint.Clean(disk, p.Directory, p.Snapshot.Prepare.Op); err != nil {
+			return err
+		}
+	}
+	return nil
+}

@@ -1,0 +1,101 @@
+package checkpoint
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"path"
+	"strconv"
+	"strings"
+
+	"go.uber.org/multierr"
+
+	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/storage"
+)
+
+const (
+	// suffix ends the name of every snapshot.
+	suffix = ".snapshot"
+	// nameTemporary is the name of a snapshot while it is written.
+	nameTemporary = "new.tmp"
+	// nameDigits is enough for any 64-bit op. Names are padded to it, so that they sort by op.
+	nameDigits = 20
+)
+
+func fileName(op wire.Op) string { return fmt.Sprintf("%0*d%s", nameDigits, uint64(op), suffix) }
+
+// parseName is the inverse of fileName.
+func parseName(name string) (wire.Op, bool) {
+	number, found := strings.CutSuffix(name, suffix)
+	n, err := strconv.ParseUint(number, 10, 64)
+	return wire.Op(n), found && err == nil && len(number) == nameDigits
+}
+
+// removeAllExcept removes every file of the directory except the snapshot for the op keep.
+func removeAllExcept(disk storage.Disk, directory string, keep wire.Op) error {
+	names, err := disk.List(directory)
+	if err != nil {
+		return err
+	}
+	removed := false
+	for _, name := range names {
+		if name != fileName(keep) {
+			removed = true
+			if err := disk.Remove(path.Join(directory, name)); err != nil {
+				return err
+			}
+		}
+	}
+	if !removed {
+		return nil
+	}
+	return disk.SyncDir(directory)
+}
+
+// replaceFile replaces a file atomically and durably: a crash leaves the old content or the new.
+func replaceFile(disk storage.Disk, directory, name string, content []byte) error {
+	temporary := path.Join(directory, nameTemporary)
+	if err := disk.Remove(temporary); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	if err := writeFile(disk, temporary, content); err != nil {
+		return err
+	}
+	if err := disk.Rename(temporary, path.Join(directory, name)); err != nil {
+		return err
+	}
+	return disk.SyncDir(directory)
+}
+
+// writeFile creates a file and syncs its content, but not its name.
+func writeFile(disk storage.Disk, name string, content []byte) (err error) {
+	f, err := disk.Create(name)
+	if err != nil {
+		return err
+	}
+	defer multierr.AppendInvoke(&err, multierr.Close(f))
+	if _, err := f.WriteAt(content, 0); err != nil {
+		return err
+	}
+	return f.Sync()
+}
+
+func readFile(disk storage.Disk, name string) (content []byte, err error) {
+	f, err := disk.Open(name)
+	if err != nil {
+		return nil, err
+	}
+	defer multierr.AppendInvoke(&err, multierr.Close(f))
+	size, err := f.Size()
+	if err != nil {
+		return nil, err
+	}
+	content = make([]byte, size)
+	n, err := f.ReadAt(content, 0)
+	if err != nil && !errors.Is(err, io.EOF) {
+		return nil, err
+	}
+	return content[:n], nil
+}

@@ -1,0 +1,46 @@
+// Package datadir (internal use) defines the layout of a node's data directory.
+//
+//	The superblock is written via superblock.tmp.
+//
+// Paths are clean, use slashes, and are relative to the data directory. Apart from the root, each
+// directory belongs to one group and one component. [Check] reports whether a directory can be a
+// data directory. The package knows no file format, and changes nothing but the level's pin.
+// internal/storage/layout hides the files that other programs have left.
+//
+// # Files
+//
+// GROUP is the group's number in 16 hexadecimal digits. The named package has each file's layout.
+//
+//   - superblock.a, superblock.b: two copies of the node's identity, and of each group's view and
+//     checkpoint reference. Version 1, or 2 with more than 256 groups (internal/storage/superblock).
+//   - superblock.base-NAME.a, .b: for version 2, two copies of the groups that have not changed
+//     lately. Version 1 (internal/storage/superblock).
+//   - wal/: the write-ahead log of all groups, and spare files. Version 3; version 2 is read too
+//     (internal/storage/wal).
+//   - lock: empty. It is locked while a node runs, and left by a crash.
+//   - feature-level-N: empty. It names the feature level that a program needs, if that is above 1.
+//   - set-aside/: committed ops that a group has lost, and the marks of replicas that have
+//     diverged. It is usually absent (impl/wire).
+//   - groups/GROUP/snapshots/: a group's state machine and client table. Version 1. The metadata
+//     has version 2, with the member list, once the cluster has an identity or its members have
+//     changed (internal/storage/checkpoint; the parts are in internal/runtime/clienttable and internal/runtime/statemachine).
+//   - groups/GROUP/segments/: a partition's messages, with sparse indexes. A batch has version 1,
+//     or 2 above 1 KiB (internal/storage/segment).
+//   - groups/0000000000000000/segments/*.state: in a directory of the library, the bytes that
+//     Snapshot wrote. Version 1, or 2 for a machine that keeps its state on disk
+//     (internal/storage/statefile).
+//   - groups/0000000000000000/segments/machine: empty. A machine of the library that keeps its
+//     state on disk has used the directory.
+//   - groups/0000000000000000/incoming/wal-synced: the witness of the WAL's end. Version 1
+//     (internal/storage/witness).
+//   - groups/0000000000000000/incoming/wal-first: the record of the WAL's first batch. Version 1
+//     (internal/storage/wal).
+//   - groups/ffffffffffffffff/incoming/directory-*: empty. The names give the identity of this data
+//     directory and of each peer's (internal/runtime/roster).
+//   - groups/ffffffffffffffff/incoming/members.a, .b: two copies of the member list. Below feature
+//     level 3 they are absent until a node joins or the members change. Version 1, or 2 with the
+//     cluster's identity (internal/storage/memberlist).
+//   - groups/ffffffffffffffff/incoming/plaintext: empty. The node has run without TLS, and has not
+//     yet reached all members with it (internal/runtime/process).
+//   - groups/GROUP/incoming/: other files are left by earlier releases, and removed at boot.
+package datadir

@@ -1,0 +1,43 @@
+package datadir
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+
+	"go.uber.org/multierr"
+
+	"github.com/viewstamp/viewstamp/internal/storage"
+	"github.com/viewstamp/viewstamp/internal/storage/layout"
+)
+
+// Level returns the feature level that a build needs to use the directory.
+func Level(disk storage.Disk) (uint8, error) {
+	names, err := disk.List(".")
+	level := uint8(1)
+	for _, name := range names {
+		level = max(level, layout.LevelOf(name))
+	}
+	return level, err
+}
+
+// PinLevel durably records that the directory needs a feature level.
+func PinLevel(disk storage.Disk, level uint8) error {
+	file, err := disk.Create(fmt.Sprint(layout.LevelPrefix, level))
+	if err == nil {
+		err = multierr.Combine(file.Sync(), file.Close())
+	}
+	if err != nil && !errors.Is(err, fs.ErrExist) {
+		return err
+	}
+	return disk.SyncDir(".")
+}
+
+// CheckLevel returns an error if something needs a higher feature level than this build has.
+func CheckLevel(what string, needs, has uint8) error {
+	if needs <= has {
+		return nil
+	}
+	return fmt.Errorf("%s needs feature level %d, but this build has only level %d: run a newer "+
+		"release", what, needs, has)
+}

@@ -1,0 +1,74 @@
+package layout
+
+import (
+	"os"
+	"path"
+	"path/filepath"
+	"regexp"
+	"slices"
+
+	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/storage"
+)
+
+// Other programs leave files in a data directory, such as the marker of a backup tool. A node that
+// refused them would run on, and then fail at its next start. It therefore neither reads nor
+// removes them.
+
+// ownName matches the names of a node's files in the WAL's folder, and among a group's snapshots
+// and segments. A component that gives a file a new kind of name must add it here.
+var ownName = regexp.MustCompile(`^(machine|unchecked|new\.tmp|incoming\.tmp|` +
+	`[0-9][^.]*\.(wal|spare|dropped|snapshot|log|log\.incoming|index|state))$`)
+
+// IsForeign reports whether a path is none that a node uses.
+func IsForeign(name string) bool {
+	folder := path.Dir(name)
+	if folder == Log || path.Base(folder) == Snapshots || path.Base(folder) == Segments {
+		return !ownName.MatchString(path.Base(name))
+	}
+	return IsMarker(name) || !Known(name, false) && !Known(name, true)
+}
+
+// Own is a disk whose method List leaves out the files of other programs.
+type Own struct{ storage.Disk }
+
+// List implements [storage.Disk].
+func (d Own) List(directory string) ([]string, error) {
+	return listOwn(d.Disk.List, directory)
+}
+
+// OwnReadOnly is [Own] for a directory that is only read.
+type OwnReadOnly struct{ *storage.ReadOnly }
+
+// List is [Own.List].
+func (d OwnReadOnly) List(directory string) ([]string, error) {
+	return listOwn(d.ReadOnly.List, directory)
+}
+
+func listOwn(list func(string) ([]string, error), directory string) ([]string, error) {
+	names, err := list(directory)
+	return slices.DeleteFunc(names, func(name string) bool {
+		return IsForeign(path.Join(directory, name))
+	}), err
+}
+
+// RemoveFolders removes those folders of a deleted group that are empty.
+func (d Own) RemoveFolders(group wire.GroupID) {
+	for _, folder := range []string{Segments, Snapshots, Incoming, "."} {
+		_ = d.Remove(path.Clean(Of(group, folder))) // It may be missing, or have another program's file.
+	}
+}
+
+// RemoveEmptyFolders removes the folders that deleted groups have left in a data directory which is
+// not in use. A folder that has a file stays, and one that is needed is created again.
+func RemoveEmptyFolders(directory string) {
+	entries, _ := os.ReadDir(filepath.Join(directory, groups)) // There may be none.
+	for _, entry := range entries {
+		for _, inner := range []string{Segments, Snapshots, Incoming, "."} {
+			name := filepath.Join(directory, groups, entry.Name(), inner)
+			if info, err := os.Lstat(name); err == nil && info.IsDir() && isGroup(entry.Name()) {
+				_ = os.Remove(name) // It fails unless the folder is empty.
+			}
+		}
+	}
+}

@@ -1,0 +1,155 @@
+package memberlist
+
+import (
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"io/fs"
+	"path"
+	"slices"
+
+	"go.uber.org/multierr"
+
+	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/members"
+	"github.com/viewstamp/viewstamp/internal/storage"
+	"github.com/viewstamp/viewstamp/internal/storage/advice"
+	"github.com/viewstamp/viewstamp/internal/storage/datadir"
+)
+
+const (
+	// The magic numbers end with the version of the format. Version 2 has a founding in its list.
+	magic, magicFounded = "VSML\x01\x00\x00\x00", "VSML\x02\x00\x00\x00"
+
+	checksumBytes = 16
+	headerBytes   = 32
+)
+
+var (
+	folder = datadir.Incoming(datadir.Identity)
+	copies = []string{"members.a", "members.b"}
+)
+
+// Stored is what a data directory has of its cluster's members.
+type Stored struct {
+	// List is nil if the directory has none.
+	List *members.List
+	// Since is [members.Member].Since of the directory's node.
+	Since uint64
+}
+
+func checksumOf(b []byte) []byte {
+	sum := wire.ChecksumOf(b)
+	return binary.LittleEndian.AppendUint64(binary.LittleEndian.AppendUint64(nil, sum.Lo), sum.Hi)
+}
+
+func (s Stored) encode() []byte {
+	b := []byte(magic)
+	if s.List.Founded() {
+		b = []byte(magicFounded)
+	}
+	b = append(binary.LittleEndian.AppendUint64(b, s.Since), s.List.Encode()...)
+	return append(checksumOf(b), b...)
+}
+
+func decode(b []byte) (s Stored, err error) {
+	if len(b) < headerBytes || !slices.Equal(b[:checksumBytes], checksumOf(b[checksumBytes:])) {
+		return s, errors.New("its checksum does not match")
+	}
+	if found := string(b[checksumBytes:][:len(magic)]); found != magic && found != magicFounded {
+		return s, errors.New("it has the format of another release")
+	}
+	s.Since = binary.LittleEndian.Uint64(b[checksumBytes+len(magic):])
+	s.List, err = members.Decode(b[headerBytes:])
+	return s, err
+}
+
+// Read returns the newer of the copies that are intact. It fails if there are copies and none is.
+func Read(disk storage.Disk) (newest Stored, err error) {
+	names, err := disk.List(folder)
+	if err != nil {
+		return newest, fmt.Errorf("read the member list: %w", err)
+	}
+	for _, name := range copies {
+		if !slices.Contains(names, name) {
+			continue
+		}
+		s, unread := readCopy(disk, path.Join(folder, name))
+		if unread != nil {
+			err = fmt.Errorf("read the member list %s: %w; let the node join the cluster again on an "+
+				"empty directory; "+advice.KeepDirectory, path.Join(folder, name), unread)
+		} else if newest.List == nil || s.List.Supersedes(newest.List) {
+			newest = s
+		}
+	}
+	if newest.List != nil {
+		return newest, nil
+	}
+	return newest, err
+}
+
+func readCopy(disk storage.Disk, name string) (Stored, error) {
+	f, err := disk.Open(name)
+	if err != nil {
+		return Stored{}, err
+	}
+	defer func() { _ = f.Close() }() // It was only read.
+	size, err := f.Size()
+	if err != nil {
+		return Stored{}, err
+	}
+	b := make([]byte, min(size, headerBytes+members.BytesMax))
+	if _, err := f.ReadAt(b, 0); err != nil {
+		return Stored{}, err
+	}
+	return decode(b)
+}
+
+// Write durably replaces both copies, one after the other. For a list with a founding it first pins
+// the directory to that feature level, because an earlier build would ignore the founding (R25).
+func Write(disk storage.Disk, s Stored) error {
+	if s.List.Founded() {
+		if err := datadir.PinLevel(disk, members.FoundingLevel); err != nil {
+			return fmt.Errorf("store the member list: %w", err)
+		}
+	}
+	for _, name := range copies {
+		if err := writeCopy(disk, path.Join(folder, name), s.encode()); err != nil {
+			return fmt.Errorf("store the member list: %w", err)
+		}
+	}
+	return nil
+}
+
+func writeCopy(disk storage.Disk, name string, content []byte) error {
+	temporary := path.Join(folder, "members.tmp")
+	if err := disk.Remove(temporary); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	f, err := disk.Create(temporary)
+	if err != nil {
+		return err
+	}
+	_, err = f.WriteAt(content, 0)
+	if err = multierr.Combine(err, f.Sync(), f.Close()); err != nil {
+		return err
+	}
+	if err := disk.Rename(temporary, name); err != nil {
+		return err
+	}
+	return disk.SyncDir(folder)
+}
+
+// Erase deletes the list of a directory that is being formatted.
+func Erase(disk storage.Disk) error {
+	for _, name := range copies {
+		err := disk.Remove(path.Join(folder, name))
+		if err == nil {
+			err = disk.SyncDir(folder)
+		}
+		if err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return fmt.Errorf("erase the member list: %w", err)
+		}
+	}
+	return nil
+}

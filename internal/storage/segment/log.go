@@ -1,0 +1,404 @@
+package segment
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io/fs"
+	"path"
+	"slices"
+
+	"go.uber.org/multierr"
+
+	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/storage"
+)
+
+// Errors of a log.
+var (
+	// ErrPoisoned means that a write or sync failed earlier, so the disk's content is unknown.
+	ErrPoisoned = errors.New("an earlier write or sync failed")
+	// ErrReleased means that retention or a purge has removed the offset.
+	ErrReleased = errors.New("offset released")
+)
+
+// Config sets up a log.
+type Config struct {
+	// Directory holds the log's files, and must hold nothing else.
+	Directory string
+	// Group is the partition's group. Each batch records it.
+	Group wire.GroupID
+	// SegmentBytes limits the size of a segment, except for one with a single larger batch. It decides
+	// where segments begin, so it must be the same on all replicas of the group.
+	SegmentBytes int64
+	// IndexBytes is the least distance between two indexed batches, and so about how much a read scans
+	// to find its offset. It should be the same on all replicas.
+	IndexBytes int64
+}
+
+// DefaultConfig has the sizes of a server.
+func DefaultConfig(directory string, group wire.GroupID) Config {
+	return Config{
+		Directory: directory, Group: group, SegmentBytes: 256 << 20, IndexBytes: 64 << 10,
+	}
+}
+
+// Fits reports whether a batch with bodyBytes of body can be appended to a segment that has covered
+// bytes. If it cannot, or if covered is 0, the batch begins a new segment.
+func (c Config) Fits(covered, bodyBytes int64) bool {
+	return covered > 0 && covered+BatchHeaderBytes+bodyBytes <= c.SegmentBytes
+}
+
+func (c Config) check() error {
+	if c.SegmentBytes < 1 || c.IndexBytes < 1 {
+		return fmt.Errorf("segments of %d bytes with an index entry every %d bytes, expected "+
+			"both to be at least 1",
+			c.SegmentBytes, c.IndexBytes)
+	}
+	return nil
+}
+
+// segment is one segment file with its index.
+type segment struct {
+	extent
+	// file is the open file, or nil. Only the last segment stays open between calls.
+	file storage.File
+	// dirty is set while the file has batches or a length that are not synced. Sync resets it.
+	dirty bool
+	// cached is set if the last write went through the page cache. Closing the file then starts its
+	// write-back.
+	cached bool
+	// damaged is set if a boot or a write found the file missing, short or corrupt. The index and the
+	// checksums of the extent may then be unknown. A repair resets it.
+	damaged bool
+	// sizeAtOpen is the size that the file had when it was opened for writing. The next append resets
+	// it to 0.
+	sizeAtOpen int64
+}
+
+// Log is the open log of a partition.
+type Log struct {
+	// disk holds the files.
+	disk storage.Disk
+	// config has the directory, the group and the sizes.
+	config Config
+	// segments are the readable segments, oldest first. Appends go to the last.
+	segments []*segment
+	// released are the segments below the start, whose files wait for Trim.
+	released []*segment
+	// mark describes the start and the end of the log.
+	mark Mark
+	// failure is the error that poisoned the log, or nil. It is never reset.
+	failure error
+	// unread is set while no consumer reads this replica; see [Store.Unread].
+	unread bool
+	// unsynced holds files open until their sync. It is nil in a read-only view.
+	unsynced *unsyncedFiles
+}
+
+func newLog(disk storage.Disk, config Config, mark Mark) *Log {
+	return &Log{disk: disk, config: config, mark: mark, unsynced: &unsyncedFiles{}}
+}
+
+// Mark returns how far the log reaches. A checkpoint must call Sync before it stores the mark.
+func (l *Log) Mark() Mark { return l.mark }
+
+// Bytes returns the total size of the segments that are not released.
+func (l *Log) Bytes() int64 {
+	sum := int64(0)
+	for _, s := range l.segments {
+		sum += s.size
+	}
+	return sum
+}
+
+// Append writes a committed batch at the end of the log, and returns once the operating system has
+// it. It does not sync, and keeps no reference to the body.
+//
+// Errors: after an invalid batch, a batch that does not continue the log, or storage.ErrFull, the
+// log is unchanged and still usable. ErrPoisoned follows an earlier failure. Any other error is a
+// disk error, and poisons the log.
+func (l *Log) Append(b Batch) error {
+	_, err := l.AppendRun([]Batch{b})
+	return err
+}
+
+// AppendRun is [Log.Append] for the first batches that fit into one write to one segment. It
+// returns their number, which is at least 1 unless there is an error.
+func (l *Log) AppendRun(batches []Batch) (int, error) {
+	if l.failure != nil {
+		return 0, l.poisonedError("append to segment")
+	}
+	if err := batches[0].check(l.mark); err != nil {
+		return 0, fmt.Errorf("append to segments of group %d: %w", l.config.Group, err)
+	}
+	s, err := l.segmentFor(batches[0])
+	if err != nil {
+		return 0, l.poisonUnlessFull(fmt.Errorf("append to segment: %w", err))
+	}
+	run := l.newRun(batches, s.size)
+	defer run.release()
+	content, after, sums := run.memory, l.mark, []wire.Checksum(nil)
+	for _, b := range batches {
+		if len(sums) > 0 && (len(content)+int(b.diskBytes()) > run.limit || b.check(after) != nil ||
+			!l.config.Fits(s.size+int64(len(content)), b.bodyBytes())) {
+			break
+		}
+		content = slices.Grow(content, int(b.diskBytes()))
+		encoded, sum := b.encode(content[len(content):], l.config.Group, after.Chain)
+		content, sums = content[:len(content)+len(encoded)], append(sums, sum)
+		after.Op, after.Next, after.Timestamp, after.Chain = b.Op, b.nextOffset(), b.Timestamp, sum
+	}
+	s.dirty, s.cached = true, run.direct == nil
+	if err := run.write(s.file, content, s.size); err != nil {
+		if back := l.undoWrite(s); back != nil {
+			return 0, l.poison(multierr.Combine(err, back))
+		}
+		return 0, l.poisonUnlessFull(fmt.Errorf("append to segment: %w", err))
+	}
+	for i, sum := range sums {
+		s.add(batches[i], chainLink{l.config.Group, l.mark.Chain, sum}, l.config.IndexBytes)
+		l.advanceMark(s)
+	}
+	return len(sums), nil
+}
+
+// undoWrite removes what a failed write may have left. It truncates the file, or removes the
+// segment if the write was its first.
+func (l *Log) undoWrite(s *segment) error {
+	if s.size > 0 {
+		return s.file.Truncate(s.size)
+	}
+	l.segments = l.segments[:len(l.segments)-1]
+	s.dirty = false
+	if err := multierr.Combine(l.closeFile(s), l.unsynced.release(s.start, false)); err != nil {
+		return err
+	}
+	return l.disk.Remove(l.path(logName(s.start)))
+}
+
+// advanceMark moves the end of the mark to the end of s, which is the last segment.
+func (l *Log) advanceMark(s *segment) {
+	l.mark.Last, l.mark.Bytes, l.mark.Next = s.start, s.size, s.next
+	l.mark.Op, l.mark.Timestamp, l.mark.Chain = s.op, s.timestamp, s.chainAfter
+}
+
+// segmentFor returns the segment to which a batch must be appended, open for writing. That is the
+// last segment, or a new one if the batch does not fit.
+func (l *Log) segmentFor(b Batch) (*segment, error) {
+	if n := len(l.segments); n > 0 {
+		last := l.segments[n-1]
+		if l.config.Fits(last.size, b.bodyBytes()) {
+			if err := l.reopen(last); err != nil {
+				return nil, err
+			}
+			return last, last.forceSizeUpdate()
+		}
+		if err := l.closeFile(last); err != nil {
+			return nil, err
+		}
+	}
+	file, err := l.openOrCreate(l.mark.Next)
+	if err != nil {
+		return nil, err
+	}
+	s := &segment{extent: extent{start: l.mark.Next, next: l.mark.Next}, file: file, dirty: true}
+	s.sizeAtOpen, err = file.Size()
+	if err == nil {
+		err = s.forceSizeUpdate()
+	}
+	if err != nil {
+		return nil, multierr.Combine(err, file.Close())
+	}
+	l.segments = append(l.segments, s)
+	return s, nil
+}
+
+// openOrCreate opens a segment file for writing. A state transfer may have begun the file, or it
+// may be lost and wait for repair.
+func (l *Log) openOrCreate(start uint64) (storage.File, error) {
+	file, err := l.disk.Open(l.path(logName(start)))
+	if !errors.Is(err, fs.ErrNotExist) {
+		return file, err
+	}
+	// A removed file of this name may still be held open.
+	if err := l.unsynced.release(start, false); err != nil {
+		return nil, err
+	}
+	return l.disk.Create(l.path(logName(start)))
+}
+
+// reopen opens a segment for writing, and marks it as damaged if its file was removed or truncated.
+func (l *Log) reopen(s *segment) (err error) {
+	if s.file != nil {
+		return nil
+	}
+	s.file, err = l.openOrCreate(s.start)
+	if err != nil {
+		return err
+	}
+	s.sizeAtOpen, err = s.file.Size()
+	s.damaged = s.damaged || err == nil && s.sizeAtOpen < s.size
+	return err
+}
+
+// forceSizeUpdate cuts one byte off a file that is longer than its segment, so that the next sync
+// records the file's size. The rest stays, because a state transfer can use it.
+//
+// For example, an earlier process extended the file from 100 to 200 bytes, and its sync failed. The
+// page cache says 200 and the disk says 100. Replay writes the same bytes again, which does not
+// change the size, so a sync would leave the disk at 100.
+func (s *segment) forceSizeUpdate() error {
+	found := s.sizeAtOpen
+	s.sizeAtOpen = 0
+	if found <= s.size {
+		return nil
+	}
+	return s.file.Truncate(found - 1)
+}
+
+// segmentAt returns the segment that begins at an offset, or nil.
+func (l *Log) segmentAt(start uint64) *segment {
+	if i, found := l.search(start); found {
+		return l.segments[i]
+	}
+	return nil
+}
+
+// search returns the index of the segment that begins at an offset, or else of the next segment.
+func (l *Log) search(start uint64) (int, bool) {
+	return slices.BinarySearchFunc(l.segments, start, func(s *segment, o uint64) int {
+		return cmp.Compare(s.start, o)
+	})
+}
+
+// Sync makes all appended batches durable, with the indexes and the file names. On a full disk it
+// omits an index, which the next Open rebuilds.
+//
+// Errors: ErrPoisoned; disk errors. They poison the log, because a second sync could succeed
+// without writing anything.
+func (l *Log) Sync() error {
+	if l.failure != nil {
+		return l.poisonedError("sync segments")
+	}
+	if err := l.unsynced.releaseAll(true); err != nil {
+		return l.poison(err)
+	}
+	changed := false
+	for i, s := range l.segments {
+		if !s.dirty {
+			continue
+		}
+		changed = true
+		if err := l.reopen(s); err != nil {
+			return l.poisonUnlessFull(err)
+		}
+		if err := s.file.Sync(); err != nil {
+			return l.poison(err)
+		}
+		if err := l.writeIndex(s); err != nil {
+			return l.poison(err)
+		}
+		s.dirty = false
+		if i < len(l.segments)-1 {
+			if err := l.closeFile(s); err != nil {
+				return l.poison(err)
+			}
+		}
+	}
+	if !changed {
+		return nil
+	}
+	if err := l.disk.SyncDir(l.config.Directory); err != nil {
+		return l.poison(err)
+	}
+	return nil
+}
+
+// writeIndex replaces the index file of a segment. A damaged segment gets none. The replacement
+// need not be atomic, because Open rebuilds an index that is missing or torn.
+func (l *Log) writeIndex(s *segment) error {
+	name := l.path(indexName(s.start))
+	if err := removeIfExists(l.disk, name); err != nil || s.damaged {
+		return err
+	}
+	err := l.writeFile(name, s.encode(l.config.Group))
+	if errors.Is(err, storage.ErrFull) {
+		return removeIfExists(l.disk, name)
+	}
+	return err
+}
+
+// writeFile creates a file and syncs its content, but not its name.
+func (l *Log) writeFile(name string, content []byte) (err error) {
+	f, err := l.disk.Create(name)
+	if err != nil {
+		return err
+	}
+	defer func() { err = multierr.Combine(err, f.Close()) }()
+	if _, err := f.WriteAt(content, 0); err != nil {
+		return err
+	}
+	return f.Sync()
+}
+
+// Close closes the files. It does not sync.
+func (l *Log) Close() error {
+	if l.unsynced == nil {
+		return nil
+	}
+	return multierr.Combine(l.closeFiles(), l.unsynced.releaseAll(false))
+}
+
+// closeFiles calls closeFile for every segment.
+func (l *Log) closeFiles() error {
+	var err error
+	for _, s := range slices.Concat(l.segments, l.released) {
+		err = multierr.Combine(err, l.closeFile(s))
+	}
+	return err
+}
+
+// closeFile takes the open file from a segment. It closes the file, unless the file has unsynced
+// writes and must be held open until its sync.
+func (l *Log) closeFile(s *segment) error {
+	if s.file == nil {
+		return nil
+	}
+	f := s.file
+	s.file = nil
+	if s.cached {
+		storage.StartWriteback(f)
+	}
+	if s.dirty {
+		return l.unsynced.keep(s.start, f)
+	}
+	return f.Close()
+}
+
+func (l *Log) path(name string) string { return path.Join(l.config.Directory, name) }
+
+// poisonUnlessFull returns err, and poisons the log unless the disk was only full.
+func (l *Log) poisonUnlessFull(err error) error {
+	if errors.Is(err, storage.ErrFull) {
+		return err
+	}
+	return l.poison(err)
+}
+
+// poison makes the log refuse all further writes, and returns err.
+func (l *Log) poison(err error) error {
+	l.failure = err
+	return err
+}
+
+func (l *Log) poisonedError(what string) error {
+	return fmt.Errorf("%s: %w: %w", what, ErrPoisoned, l.failure)
+}
+
+func removeIfExists(disk storage.Disk, name string) error {
+	if err := disk.Remove(name); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	return nil
+}

@@ -1,0 +1,73 @@
+package wal
+
+import (
+	"errors"
+	"slices"
+
+	"go.uber.org/multierr"
+
+	"github.com/viewstamp/viewstamp/internal/storage"
+)
+
+// Syncs are fastest in a file that was filled with zeros. Filling a whole file stalls all groups,
+// and the logs of all nodes grow at about the same op, so no quorum hides that stall. A growing log
+// therefore only reserves the space of a new spare, and each following append zeroes a part of it.
+// Reserved space reads as zeros too, so the spare is usable at any time.
+
+// zeroStepBytes is how much one append zeroes. Hosts end a batch at the same size.
+const zeroStepBytes = 4 << 20
+
+// zeroing is the progress in the newest spare. The zero value means that nothing is left to do.
+type zeroing struct {
+	// spare is the name of the file.
+	spare string
+	// offset is how many of its bytes have been zeroed.
+	offset int64
+}
+
+// makeSpareQuickly is [Log.makeSpare] for a log that has appends waiting.
+func (l *Log) makeSpareQuickly() error {
+	if len(l.files) == 0 || l.config.FileBytes <= zeroStepBytes || l.hasLargeBatches() {
+		return l.makeSpare()
+	}
+	if err := l.makeSpareWith(storage.Reserve); err != nil {
+		return err
+	}
+	l.zeroing = zeroing{spare: l.spares[len(l.spares)-1]}
+	return nil
+}
+
+// continueZeroing zeroes the next part of the spare, unless that has become live or was removed.
+//
+// Errors: disk errors, which poison the log.
+func (l *Log) continueZeroing() error {
+	z := &l.zeroing
+	if !slices.Contains(l.spares, z.spare) {
+		return nil
+	}
+	bytes := min(zeroStepBytes, l.config.FileBytes-z.offset)
+	err := l.zero(z.spare, z.offset, int(bytes))
+	if err != nil && !errors.Is(err, storage.ErrFull) { // Copy-on-write can need further space.
+		return l.poison(err)
+	}
+	z.offset += bytes
+	if err != nil || z.offset == l.config.FileBytes {
+		*z = zeroing{}
+	}
+	return nil
+}
+
+// zero writes and syncs zeros in a range of a spare.
+func (l *Log) zero(spare string, offset int64, bytes int) (err error) {
+	f, err := l.disk.Open(l.path(spare))
+	if err != nil {
+		return err
+	}
+	defer multierr.AppendInvoke(&err, multierr.Close(f))
+	zeros := l.buffer(bytes)
+	clear(zeros)
+	if _, err := storage.WriteAround(f, zeros, offset); err != nil {
+		return err
+	}
+	return f.Sync()
+}

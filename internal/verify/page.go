@@ -1,0 +1,120 @@
+package verify
+
+import (
+	"errors"
+	"slices"
+	"strings"
+
+	"github.com/viewstamp/viewstamp/internal/check"
+	"github.com/viewstamp/viewstamp/internal/judge/export"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
+	"github.com/viewstamp/viewstamp/model/explore"
+	"github.com/viewstamp/viewstamp/model/vsr"
+	"github.com/viewstamp/viewstamp/traces"
+	"github.com/viewstamp/viewstamp/traces/conform"
+)
+
+// refusedTitle marks the first step of a counterexample that the correct model refuses.
+const refusedTitle = "The correct protocol does not take this step"
+
+// noneRefused explains a mutant's page on which no step has that mark.
+const noneRefused = "\nThe correct protocol takes each of these steps too, so none is marked. " +
+	"The mutant changes only what can happen after the last of them."
+
+// CounterexamplePage returns what draws a counterexample of Core or VSR. The page marks the state
+// that violates the property, and the first step that the correct model refuses. Steps have the
+// numbers of the listing, where the initial state is 1.
+func CounterexamplePage(found *check.Counterexample) (export.Page, *traces.Trace, error) {
+	page := export.Page{Offset: 1, Core: found.Core}
+	var trace *traces.Trace
+	refused := export.Failure{Title: refusedTitle}
+	switch {
+	case found.Core != nil:
+		trace = found.Core.Trace()
+		trace.Header.Violates = found.Property
+		if refused.Step = found.Core.Objected(); refused.Step > 0 {
+			refused.Why = "Core: " + found.Core.Steps[refused.Step-1].Objection + "."
+		}
+	case len(found.VSR) > 0:
+		var err error
+		if trace, err = CounterexampleTrace(found); err != nil {
+			return page, nil, err
+		}
+		refused.Step, refused.Why = firstRefused(found.VSRConfig.Clean(), found.VSR)
+		if r, err := conform.Trace(trace); err == nil && r.Mismatch != nil &&
+			r.Mismatch.Step == refused.Step && len(r.Mismatch.Nearest) > 0 {
+			refused.Why = r.Mismatch.Nearest[0] // It names the guard.
+		}
+		trace.Header.RefusedAt = refused.Step // The page blames the messages of that step.
+		for i, step := range found.VSR[1:] {
+			page.Sends = append(page.Sends, kindsSent(&found.VSR[i].State, &step.State, step.Action))
+		}
+	default:
+		return page, nil, errors.New("--html supports only the Go models of Core and VSR; use --mermaid")
+	}
+	for _, step := range found.Steps[1:] {
+		page.Changes = append(page.Changes, append([]string{}, step.Changes...))
+	}
+	violated := export.Failure{
+		Step: len(trace.Events), Title: found.Property + " does not hold", Why: found.Reason,
+	}
+	refused.Why = "Only the mutant " + trace.Header.Mutant + " allows it.\n" + refused.Why
+	switch {
+	case refused.Step == 0 && trace.Header.Mutant != "":
+		violated.Why += noneRefused
+		fallthrough
+	case refused.Step == 0:
+		page.Failures = []export.Failure{violated}
+	case found.Core != nil: // A run of Core is long, so its page opens at the cause.
+		page.Failures = []export.Failure{refused, violated}
+	default:
+		page.Failures = []export.Failure{violated, refused}
+	}
+	return page, trace, nil
+}
+
+// firstRefused returns the number of the first step that a model does not take, and the reason. It
+// returns 0 if the model takes them all.
+//
+// It compares whole states. A trace's refused_at compares only events, which lack the log that a
+// merge has chosen and the messages that a step has sent, so it can name a later step or none.
+func firstRefused(clean vsr.Config, path []explore.Step[vsr.State, vsr.Action]) (int, string) {
+	model := vsr.Model(clean).Unreduced()
+	for i, step := range path[1:] {
+		var outcomes [][]string
+		vsr.Step(clean, path[i].State, step.Action.Kind, step.Action.Replica,
+			func(a vsr.Action, s vsr.State) {
+				if a == step.Action {
+					outcomes = append(outcomes, model.Format(s))
+				}
+			})
+		taken := model.Format(step.State)
+		if len(outcomes) == 0 {
+			return i + 1, "Without the mutant, " + step.Action.String() + " is not enabled."
+		}
+		if !slices.ContainsFunc(outcomes, func(o []string) bool { return slices.Equal(o, taken) }) {
+			differs := lists.Filter(outcomes[0], func(line string) bool {
+				return !slices.Contains(taken, line)
+			})
+			return i + 1, "Without the mutant, the step leads to:\n" + strings.Join(differs, "\n")
+		}
+	}
+	return 0, ""
+}
+
+// kindsSent returns the kinds of the messages that a step has added to those of its replica's view.
+func kindsSent(before, after *vsr.State, a vsr.Action) []string {
+	r, kinds := a.Replica, []string{}
+	v := after.View(r)
+	add := func(kind string, isSent bool) {
+		if isSent {
+			kinds = append(kinds, kind)
+		}
+	}
+	add(export.KindPrepare, len(before.Prepares(v)) < len(after.Prepares(v)))
+	add(export.KindPrepareOK, len(before.PrepareOKs(v, r)) < len(after.PrepareOKs(v, r)))
+	add(export.KindStartViewChange, after.StartViewChanges(v).Has(r))
+	add(export.KindDoViewChange, len(before.Votes(v)) != len(after.Votes(v)))
+	add(export.KindStartView, len(before.StartViews(v)) != len(after.StartViews(v)))
+	return kinds
+}

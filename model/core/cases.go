@@ -1,0 +1,189 @@
+package core
+
+import (
+	"cmp"
+	"slices"
+)
+
+// A validator judges only the steps that runs take. If no run ever leaves an op open in a merge,
+// the rule for that case is checked against nothing. This file names the disjuncts of Core.tla, so
+// that a search can look for runs that take each.
+
+// disjunct is one alternative within an action.
+type disjunct struct {
+	// kind is the action.
+	kind Kind
+	// name tells the alternative from the others of that action.
+	name string
+	// takes reports whether an enabled step takes it.
+	takes func(t *transition) bool
+}
+
+// transition is an enabled step, with what the disjuncts need to know about it.
+type transition struct {
+	*State
+	*Step
+
+	// before is the replica before the step.
+	before *Replica
+	// committed is the committed log before the step.
+	committed *Entry
+	// votes are those of a merge.
+	votes []*Vote
+	// top is the log of the vote that wins a merge.
+	top *Entry
+	// canonical is that log with what damaged logs add. Spec Continued.
+	canonical *Entry
+}
+
+var disjuncts = slices.Concat(normalDisjuncts, mergeDisjuncts, viewDisjuncts, faultDisjuncts)
+
+var normalDisjuncts = []disjunct{
+	{Request, "change", func(t *transition) bool { return t.View != 0 }},
+	{DropAppends, "primary", func(t *transition) bool { return t.IsPrimary(t.Replica) }},
+	{Acknowledge, "executed", func(t *transition) bool { return t.Entry.Op <= t.before.CommitMin }},
+	{LearnCommit, "primary", func(t *transition) bool { return t.IsPrimary(t.Replica) }},
+	{BeginExecute, "change", func(t *transition) bool { return t.after().Executing.Change != 0 }},
+	{BeginFill, "merged", func(t *transition) bool { return t.before.Merged != nil }},
+	{RefuseFill, "committed", func(t *transition) bool { return t.after().Refused.Has(t.Entry) }},
+	{RepairHeaders, "merged", func(t *transition) bool { return t.before.Merged != nil }},
+	{AbandonTransfer, "installing", func(t *transition) bool { return t.before.Installing != nil }},
+	{Install, "merged", func(t *transition) bool { return t.before.Merged != nil }},
+}
+
+var mergeDisjuncts = []disjunct{
+	{Merge, "again", func(t *transition) bool { return t.before.Merged != nil }},
+	{Merge, "all_voters", func(t *transition) bool {
+		trusted := count(t.votes, func(v *Vote) bool { return !v.Untrusted })
+		return trusted < t.viewChangeQuorum(t.before.View)
+	}},
+	{Merge, "untrusted_commits", func(t *transition) bool {
+		knowsMore := func(v *Vote) bool { return v.Untrusted && v.Commit > t.top.Len() }
+		return slices.ContainsFunc(t.votes, knowsMore)
+	}},
+	{Merge, "detached", func(t *transition) bool {
+		return t.canonical != t.top &&
+			count(t.votes, func(v *Vote) bool { return v.Detached.Has(t.canonical) }) > 0
+	}},
+	{Merge, "opening", func(t *transition) bool {
+		return count(t.votes, func(v *Vote) bool { return v.Commit == t.after().Merged.Commit }) == 0
+	}},
+	{Merge, "open", func(t *transition) bool { return len(t.after().Merged.Open) > 0 }},
+	{Merge, "nacked", func(t *transition) bool { return t.drops() && t.isNacked() }},
+	{Merge, "last_resort_replicated", func(t *transition) bool {
+		return t.drops() && !t.isNacked() && t.Replicated
+	}},
+	{Merge, "last_resort_abstention", func(t *transition) bool {
+		return t.drops() && !t.isNacked() && !t.Replicated
+	}},
+	{Merge, "loss", func(t *transition) bool { return t.Committed != t.committed }},
+}
+
+var viewDisjuncts = []disjunct{
+	{BeginViewChange, "announced", func(t *transition) bool {
+		return t.First(t.View) == t.First(t.before.View) && t.View > t.before.View+1
+	}},
+	{BeginViewChange, "later_epoch", func(t *transition) bool {
+		return t.First(t.View) > t.First(t.before.View)
+	}},
+	{SendVote, "untrusted", func(t *transition) bool { return t.before.Untrusted }},
+	{Lead, "settled", func(t *transition) bool {
+		return t.Commit > t.NewCommit(t.before)
+	}},
+	{BeginAdopt, "own_view", func(t *transition) bool {
+		return t.before.Status == Normal && t.View == t.before.View
+	}},
+	{BeginAdopt, "recovering", func(t *transition) bool { return t.before.Status == Recovering }},
+	{BeginAdopt, "wiped", func(t *transition) bool { return t.before.Wiped }},
+	{BeginEpoch, "born", func(t *transition) bool { return t.Entry == nil }},
+	{BeginEpoch, "told", func(t *transition) bool {
+		return t.Entry != nil && (t.before.Status != Normal || t.before.CommitMax < t.Entry.Op)
+	}},
+	{BeginEpoch, "learner", func(t *transition) bool { return t.opens(t.View) }},
+}
+
+var faultDisjuncts = []disjunct{
+	{Damage, "log", func(t *transition) bool { return t.Fault == FaultLog }},
+	{Damage, "cache", func(t *transition) bool { return t.Fault == FaultCache }},
+	{Damage, "snapshot", func(t *transition) bool { return t.Fault == FaultSnapshot }},
+	{Damage, "read", func(t *transition) bool { return t.Fault == FaultRead }},
+	{Create, "born", func(t *transition) bool { return t.Born != 0 }},
+	{Restart, "pending_view", func(t *transition) bool { return t.Report.View > t.before.View }},
+	{Restart, "lower_view", func(t *transition) bool { return t.Report.View < t.before.View }},
+	{Restart, "lower_checkpoint", func(t *transition) bool {
+		return t.Report.Checkpoint.Len() < t.before.Checkpoint
+	}},
+	{Restart, "installed", func(t *transition) bool {
+		return t.before.Installing != nil && t.Report.Checkpoint == t.before.Installing
+	}},
+	{Restart, "pending_log", func(t *transition) bool { return t.findsPending(t.before, t.Report) }},
+	{Restart, "appended", func(t *transition) bool {
+		was := t.before
+		return was.keepsLog(was.LogView, was.Log, t.Report) && t.Report.Log != was.Log
+	}},
+	{Restart, "regains_trust", func(t *transition) bool { return t.regainsTrust(t.before, t.Report) }},
+	{Restart, "shorter_log", func(t *transition) bool {
+		return t.Report.LogView == t.before.LogView && !t.Report.Log.Has(t.before.Log)
+	}},
+	{Restart, "lower_log_view", func(t *transition) bool {
+		return t.Report.LogView < t.before.LogView
+	}},
+	{Restart, "detached", func(t *transition) bool { return len(t.Report.Detached) > 0 }},
+	{Restart, "faulty", func(t *transition) bool { return len(t.Report.Faulty) > 0 }},
+	{Restart, "doubtful", func(t *transition) bool { return len(t.Report.Doubtful) > 0 }},
+}
+
+// after returns the replica after the step.
+func (t *transition) after() *Replica { return &t.Replicas[t.Replica] }
+
+// drops reports whether a merge has dropped an op of the canonical log.
+func (t *transition) drops() bool { return t.Entry != t.canonical }
+
+// isNacked reports whether a nack quorum exists for the first op that a merge has dropped.
+func (t *transition) isNacked() bool {
+	dropped := t.canonical.Prefix(t.Entry.Len() + 1)
+	nacks := count(t.votes, func(v *Vote) bool { return t.nacks(v, dropped) })
+	return nacks >= t.nackQuorum(t.before.View)
+}
+
+func (d *disjunct) String() string { return d.kind.String() + "/" + d.name }
+
+// Cases returns the name of each action, such as "Merge", and of each alternative within an action,
+// such as "Merge/open". An alternative that nearly every step of its action takes has no name.
+func Cases() (names []string) {
+	for _, kind := range Kinds() {
+		names = append(names, kind.String())
+	}
+	for i := range disjuncts {
+		names = append(names, disjuncts[i].String())
+	}
+	return names
+}
+
+// ApplyAndClassify is [State.Apply], and also returns the [Cases] that the step has taken.
+func (s *State) ApplyAndClassify(step *Step) (taken []string, refusal Refusal) {
+	// The copy is shallow, and most steps change sets in place. Only the disjuncts of Restart read
+	// sets of the copy, and that step replaces them.
+	before := s.Replicas[step.Replica]
+	t := transition{State: s, Step: step, before: &before, committed: s.Committed}
+	if refusal := s.Apply(step); refusal != "" {
+		return nil, refusal
+	}
+	if step.Kind == Merge {
+		t.votes = s.Ballot(t.before.View, step.Quorum, step.Blank)
+		top := slices.MaxFunc(t.votes, compareVotes)
+		t.top, t.canonical = top.Log, continued(t.votes, top)
+	}
+	taken = []string{step.Kind.String()}
+	for i := range disjuncts {
+		if d := &disjuncts[i]; d.kind == step.Kind && d.takes(&t) {
+			taken = append(taken, d.String())
+		}
+	}
+	return taken, ""
+}
+
+// compareVotes orders votes by their log views, and then by the lengths of their logs.
+func compareVotes(a, b *Vote) int {
+	return cmp.Or(cmp.Compare(a.LogView, b.LogView), cmp.Compare(a.Log.Len(), b.Log.Len()))
+}

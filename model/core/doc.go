@@ -1,0 +1,16 @@
+// Package core has the states, actions and invariants of spec/Core.tla, which specifies the
+// production core with all its features at once.
+//
+// A [Step] names an action and every choice that the action leaves open. [State.Apply] checks the
+// action's guard and then changes the state in place, so a step has exactly one outcome. Two
+// packages use it. Package corecheck takes the steps from a recorded trace. Package
+// internal/check/coresearch enumerates them, for a search and for the comparison with TLC.
+//
+// The package shares no code with impl/vsr. Each function has the name of its definition in the
+// specification, where the rules are explained.
+//
+// # Invariants
+//
+//   - A step that is refused changes nothing.
+//   - No step panics, whatever its numbers are, if its replica is below [ReplicasMax].
+package core

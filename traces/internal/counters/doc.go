@@ -1,2 +1,0 @@
-// Package counters sums up what the drivers of model-based tests have compared.
-package counters

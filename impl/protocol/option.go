@@ -44,7 +44,8 @@ const (
 	// OptionKeepUnread: expiry, the size limit and deletions of segments stop at the lowest stored
 	// offset, and delete nothing while a consumer group has none. A single consumer is protected in a
 	// partition only from its first commit there.
-	// It needs feature level 2. The Iggy profile always behaves so, and has no such option.
+	// It needs feature level 2. The Iggy profile has no such option. Like Apache Iggy, it always stops
+	// at the lowest stored offset, and protects a group only from its first commit.
 	OptionKeepUnread = "keep_unread"
 )
 

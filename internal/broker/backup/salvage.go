@@ -177,8 +177,12 @@ func (v *salvage) execute(
 			if allowed {
 				v.giveUp[Op{id, op}] = true
 			}
-			if !allowed || m == nil {
+			if m == nil {
 				return lost + recovery.LostOps(op, left.Last)
+			}
+			if !allowed {
+				return lost + recovery.LostOps(op, left.Last) +
+					fmt.Sprintf("; 'viewstamp give-up --op %d:%d' keeps the later ones", id, op)
 			}
 			lost += fmt.Sprintf("; GIVEN UP: op %d, so later messages move down to offset %d and "+
 				"later consumer offsets are dropped", op, m.Stats().Next)

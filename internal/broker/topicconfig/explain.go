@@ -1,6 +1,7 @@
 package topicconfig
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 
@@ -40,13 +41,17 @@ func CheckOptions(given, current []protocol.Option) error {
 	if len(current) > 0 {
 		offered = keys[:Changeable]
 	}
+	named := append(slices.Clone(offered), protocol.OptionKeepUnread) // List lacks that one.
 	for _, o := range given {
 		switch at := slices.Index(keys, o.Key); {
+		case o.Key == protocol.OptionKeepUnread && !accepts(o):
+			return fmt.Errorf("option %q, expected true or false", o)
+		case o.Key == protocol.OptionKeepUnread:
 		case at < 0:
-			return fmt.Errorf("unknown option %q, %s", o.Key, suggest.Hint(o.Key, offered))
+			return fmt.Errorf("unknown option %q, %s", o.Key, suggest.Hint(o.Key, named))
 		case at >= len(offered):
 			return fmt.Errorf("option %s is fixed when a topic is created, %s", o.Key,
-				suggest.Hint(o.Key, offered))
+				suggest.Hint(o.Key, named))
 		case !accepts(o):
 			return fmt.Errorf("option %q, expected %s", o, optionValues[at])
 		}
@@ -59,6 +64,11 @@ func CheckOptions(given, current []protocol.Option) error {
 		return fmt.Errorf("option max_topic_size is %d bytes, expected unlimited or at least "+
 			"segment_size, which is %d bytes; a new topic can have a segment_size from 1 MiB",
 			set.MaxBytes, set.SegmentBytes)
+	}
+	if slices.ContainsFunc(given, func(o protocol.Option) bool {
+		return o.Key == protocol.OptionKeepUnread
+	}) {
+		return errors.New("option keep_unread needs feature level 2, and the Iggy profile lacks it")
 	}
 	return nil
 }

@@ -124,12 +124,17 @@ func TestClientUpdatesTopicsAndShowsLag(t *testing.T) {
 	for option, want := range map[string]string{
 		"max_topic_size=100 KiB": "max_topic_size is 102400 bytes, expected unlimited or at least 1 MiB",
 		"durabilty=persisted":    `unknown option "durabilty", did you mean durability`,
+		"keep_unred=true":        "did you mean keep_unread",
+		"keep_unread=maybe":      `"keep_unread=maybe", expected true or false`,
 		"durability=always":      `"durability=always", expected replicated or persisted`,
 		"segment_size=1000":      "expected a size of 1 MiB to 1 GiB",
 		"message_expiry=soon":    `"message_expiry=soon", expected unlimited, a number`,
 	} {
 		assert.Contains(t, a.fails("topic create shop new --option", option), want)
 	}
+	assert.Contains(t,
+		a.fails("topic create shop new --option keep_unread=true --option segment_size=1"),
+		"expected a size of 1 MiB", "a valid option is not blamed")
 	assert.Contains(t, a.fails("topic update shop orders --option durability=persisted"),
 		"option durability is fixed")
 	assert.Contains(t, a.fails("topic update shop orders --option max_topic_size=1MiB"), "is 8388608")

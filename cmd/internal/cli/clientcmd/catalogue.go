@@ -92,7 +92,7 @@ func optionFlag(command *cobra.Command, options *[]protocol.Option) {
 			}
 			if key == protocol.OptionExpiry && lacksUnit(value) {
 				return cli.Usage(command, "--option %s has no unit, and would count microseconds; "+
-					`expected a duration such as %ss or "7 days"`, text, value)
+					`expected a duration such as 90s or "7 days"`, text)
 			}
 			*options = append(*options, protocol.TextOption(key, value))
 		}

@@ -23,6 +23,7 @@ archives:
       - LICENSE
       - README.md
       - {src: out/release/completions, dst: completions}
+      - {src: out/release/licenses, dst: licenses}
       - {src: out/release/man1, dst: man/man1}
 
 checksum:

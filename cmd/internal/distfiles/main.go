@@ -1,8 +1,9 @@
-// Command distfiles writes the shell completions and man pages of a release archive.
+// Command distfiles writes the shell completions, man pages and licences of a release archive.
 //
 //	go run ./cmd/internal/distfiles FOLDER
 //
-// It fills FOLDER/completions and FOLDER/man1. Exit status: 0 done; 1 not written; 2 wrong usage.
+// It fills FOLDER/completions, FOLDER/man1 and FOLDER/licenses. Exit status: 0 done; 1 not written;
+// 2 wrong usage.
 package main
 
 import (
@@ -44,6 +45,7 @@ func write(folder string) error {
 		tree.GenFishCompletionFile(filepath.Join(completions, "viewstamp.fish"), true),
 		tree.GenPowerShellCompletionFileWithDesc(filepath.Join(completions, "viewstamp.ps1")),
 		doc.GenManTree(tree, &doc.GenManHeader{Source: "viewstamp"}, man),
+		writeLicences(filepath.Join(folder, "licenses")),
 	)
 }
 

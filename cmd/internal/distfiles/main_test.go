@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-func TestAnArchiveGetsCompletionsAndAPageForEachCommand(t *testing.T) {
+func TestAnArchiveGetsCompletionsLicencesAndAPageForEachCommand(t *testing.T) {
 	t.Parallel()
 	folder := t.TempDir()
 	require.NoError(t, write(folder))
@@ -17,6 +17,10 @@ func TestAnArchiveGetsCompletionsAndAPageForEachCommand(t *testing.T) {
 		"completions/_viewstamp":        "#compdef viewstamp",
 		"man1/viewstamp.1":              "viewstamp-check(1)",
 		"man1/viewstamp-trace-export.1": "\n  mermaid   sequence diagram\n",
+
+		"licenses/go/LICENSE":                                   "The Go Authors",
+		"licenses/github.com/spf13/cobra/LICENSE.txt":           "Apache License",
+		"licenses/github.com/inconshreveable/mousetrap/LICENSE": "Apache License", // Only on Windows.
 	} {
 		text, err := os.ReadFile(filepath.Join(folder, file))
 		require.NoError(t, err)

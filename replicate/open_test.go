@@ -144,11 +144,13 @@ func TestImporterLinksNoBrokerCheckerOrSimulator(t *testing.T) {
 	const module = "github.com/viewstamp/viewstamp/"
 	// A new dependency must be added here, so that it is a decision.
 	allowed := strings.Fields(`
-		internal/storage/checkpoint internal/runtime/clienttable internal/storage/datadir internal/util/u128 internal/storage/witness
-		internal/runtime/replica internal/storage/segment internal/runtime/statemachine internal/storage internal/storage/superblock internal/runtime/transport
-		internal/storage/overlay impl/vsr internal/storage/wal impl/wire internal/runtime/record replicate traces
-		internal/runtime/exchange internal/util/buffers internal/util/input internal/util/lazy
-		internal/util/combine internal/util/lists internal/util/wake internal/runtime/record
+		impl/vsr impl/wire replicate traces internal/engine internal/members internal/storage
+		internal/storage/advice internal/storage/checkpoint internal/storage/datadir
+		internal/storage/layout internal/storage/memberlist internal/storage/overlay
+		internal/storage/segment internal/storage/statefile internal/storage/superblock
+		internal/storage/wal internal/storage/witness internal/util/buffers internal/util/combine
+		internal/util/input internal/util/lazy internal/util/lists internal/util/socket
+		internal/util/u128 internal/util/wake
 		github.com/klauspost/compress golang.org/x/text
 		github.com/zeebo/blake3 go.uber.org/multierr golang.org/x/sync golang.org/x/sys`)
 	const format = `{{with .Module}}{{if .Main}}{{$.ImportPath}}{{else}}{{.Path}}{{end}}{{end}}`

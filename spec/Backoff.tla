@@ -39,7 +39,7 @@ Min(a, b) == IF a < b THEN a ELSE b
 Init == away = FALSE /\ age = 0 /\ wait = 0 /\ failures = 0
 
 \* Pass: a period ends. No rule tells higher ages apart.
-\* Go: internal/models/backoff step; internal/runtime/groups Schedule.Due.
+\* Go: internal/models/backoff Step; internal/runtime/groups Schedule.Due.
 Pass ==
     /\ age < (IF away THEN Trial + 1 ELSE MaxWait) /\ age' = age + 1
     /\ UNCHANGED <<away, wait, failures>>
@@ -47,7 +47,7 @@ Pass ==
 MayMove == ~away /\ (age >= wait \/ Bug("moves_at_once"))
 
 \* HandOver: the primary hands the group over to the preferred node.
-\* Go: internal/models/backoff step; internal/runtime/placement Backoff.HandedOver.
+\* Go: internal/models/backoff Step; internal/runtime/placement Backoff.HandedOver.
 HandOver ==
     /\ MayMove /\ away' = TRUE /\ age' = 0
     /\ UNCHANGED <<wait, failures>>
@@ -57,7 +57,7 @@ WaitAfter(n) == IF n = 0 THEN 0 ELSE Min(Factor ^ n, MaxWait)
 Longer == IF wait = 0 \/ Bug("wait_stays_short") THEN Factor ELSE Min(wait * Factor, MaxWait)
 
 \* Return: the preferred node loses its view, and the same primary leads again.
-\* Go: internal/models/backoff step; internal/runtime/placement Backoff.Returned.
+\* Go: internal/models/backoff Step; internal/runtime/placement Backoff.Returned.
 Return ==
     /\ away /\ away' = FALSE /\ age' = 0
     /\ wait' = IF age <= Trial \/ Bug("lasting_move_counts") THEN Longer ELSE 0
@@ -65,7 +65,7 @@ Return ==
                    ELSE IF WaitAfter(failures) = MaxWait THEN failures ELSE failures + 1
 
 \* Restart: the preferred node restarts, so it loses the group if it has it.
-\* Go: internal/models/backoff step; internal/runtime/placement Backoff.Restarted.
+\* Go: internal/models/backoff Step; internal/runtime/placement Backoff.Restarted.
 Restart ==
     /\ away' = FALSE /\ age' = 0 /\ failures' = 0
     /\ wait' = IF Bug("restart_keeps_wait") THEN wait ELSE 0

@@ -91,7 +91,7 @@ Candidates(o) ==
        ELSE IF IsQuorum(notFailing) THEN notFailing ELSE able
 
 \* Lapse(o): the nodes that o finds unfit have had enough lapses to be blamed.
-\* Go: internal/models/fitness step; internal/runtime/detector Detector.updatePenalties.
+\* Go: internal/models/fitness Step; internal/runtime/detector Detector.updatePenalties.
 Lapse(o) ==
     /\ blames[o] # Unfit(o) /\ blames' = [blames EXCEPT ![o] = Unfit(o)]
     /\ UNCHANGED <<linked, late, slow>>

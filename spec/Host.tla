@@ -195,7 +195,7 @@ RefuseFill ==
     /\ UNCHANGED <<logVars, commit, base, released, stored, recordVars>>
 
 \* Acknowledge(op): a backup sends PrepareOK.
-\* Go: internal/models/host acknowledge; impl/vsr Replica.isAboveMissing.
+\* Go: internal/models/host Acknowledge; impl/vsr Replica.isAboveMissing.
 Acknowledge(op) ==
     /\ role = "backup" /\ op \in stored /\ op > promised
     /\ HoldsThrough(op) \/ Bug("ack_above_missing")

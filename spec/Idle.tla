@@ -53,47 +53,47 @@ Init ==
 
 -----------------------------------------------------------------------------
 \* Commit: a request wakes the primary, which commits it with the other backups.
-\* Go: internal/models/idle step; internal/runtime/groups Group.observe.
+\* Go: internal/models/idle Step; internal/runtime/groups Group.observe.
 Commit ==
     /\ commit < MaxOp /\ commit' = commit + 1 /\ primary_asleep' = FALSE
     /\ granted' = (granted /\ Bug("grant_outlives_op"))
     /\ UNCHANGED <<grants, backup_suspect, backupVars>>
 
 \* Heartbeat: a heartbeat wakes the backup, which catches up.
-\* Go: internal/models/idle step; internal/runtime/groups Group.Wake.
+\* Go: internal/models/idle Step; internal/runtime/groups Group.Wake.
 Heartbeat ==
     /\ ~primary_asleep /\ executed' = commit /\ backup_asleep' = FALSE
     /\ UNCHANGED <<reports, primary_suspect, primaryVars>>
 
 \* Report: the backup asks whether it may sleep.
-\* Go: internal/models/idle step; internal/runtime/groups Group.reportIdle.
+\* Go: internal/models/idle Step; internal/runtime/groups Group.reportIdle.
 Report ==
     /\ ~backup_asleep /\ reports' = reports \cup {executed}
     /\ UNCHANGED <<executed, backup_asleep, primary_suspect, primaryVars>>
 
 \* Grant: the primary answers a report of its own commit number.
-\* Go: internal/models/idle step; internal/runtime/groups Group.hear.
+\* Go: internal/models/idle Step; internal/runtime/groups Group.hear.
 Grant ==
     /\ commit \in reports \/ (reports # {} /\ Bug("grant_any_report"))
     /\ granted' = TRUE /\ grants' = grants \cup {commit} /\ primary_asleep' = FALSE
     /\ UNCHANGED <<commit, backup_suspect, backupVars>>
 
 \* PrimarySleep: the primary stops its heartbeats.
-\* Go: internal/models/idle step; internal/runtime/groups Group.maySleep.
+\* Go: internal/models/idle Step; internal/runtime/groups Group.maySleep.
 PrimaryMaySleep(suspect) == granted \/ suspect
 PrimarySleep ==
     /\ PrimaryMaySleep(backup_suspect) /\ primary_asleep' = TRUE
     /\ UNCHANGED <<commit, grants, granted, backup_suspect, backupVars>>
 
 \* BackupSleep: the backup receives a grant for its commit number, and stops its timers.
-\* Go: internal/models/idle step; internal/runtime/groups Group.maySleep.
+\* Go: internal/models/idle Step; internal/runtime/groups Group.maySleep.
 BackupSleep ==
     /\ executed \in grants /\ (~primary_suspect \/ Bug("sleep_on_late_grant"))
     /\ backup_asleep' = TRUE
     /\ UNCHANGED <<executed, reports, primary_suspect, primaryVars>>
 
 \* JudgeBackup: the primary's node begins or ceases to suspect the backup's.
-\* Go: internal/models/idle step; internal/runtime/groups Schedule.Due.
+\* Go: internal/models/idle Step; internal/runtime/groups Schedule.Due.
 JudgeBackup ==
     /\ backup_suspect' = ~backup_suspect
     /\ primary_asleep' = (primary_asleep /\ (PrimaryMaySleep(~backup_suspect)
@@ -101,7 +101,7 @@ JudgeBackup ==
     /\ UNCHANGED <<commit, grants, granted, backupVars>>
 
 \* JudgePrimary: the backup's node begins or ceases to suspect the primary's.
-\* Go: internal/models/idle step; internal/runtime/groups Schedule.Due.
+\* Go: internal/models/idle Step; internal/runtime/groups Schedule.Due.
 JudgePrimary ==
     /\ primary_suspect' = ~primary_suspect
     /\ backup_asleep' = (backup_asleep /\ (primary_suspect \/ Bug("loss_wakes_nobody")))

@@ -168,7 +168,7 @@ MayAdopt(d, e) ==
 
 \* Meet: directory d takes its part in a handshake with directory e. It records e only after
 \* it has dialed e, and e has either dialed it too or welcomed it.
-\* Go: internal/models/memberlist meet; internal/runtime/admission Gate.Admit.
+\* Go: internal/models/memberlist Meet; internal/runtime/admission Gate.Admit.
 Meet(d, e) ==
     LET believes == Recognizes(d, e) \/ Bug("adopts_any_list")
         adopts   == believes /\ Supersedes(e, d) /\ MayAdopt(d, e)
@@ -264,13 +264,13 @@ Join(e, n) ==
     /\ named' = IF e \in named THEN named \cup {formatted + 1} ELSE named
 
 \* Replace: a founder that has lost its disk is formatted as a replacement.
-\* Go: internal/models/memberlist step; internal/runtime/process Format.
+\* Go: internal/models/memberlist Step; internal/runtime/process Format.
 Replace(n) ==
     /\ n \in Founders /\ FounderCount > 1 /\ at[n] = 0 /\ FormatBlank(n)
     /\ source' = [source EXCEPT ![formatted + 1] = current] /\ UNCHANGED <<version, named>>
 
 \* Lose: one disk of the installation is lost.
-\* Go: internal/models/memberlist step.
+\* Go: internal/models/memberlist Step.
 Lose(d) ==
     /\ Losses /\ AtAddress(d) /\ meant[d] = current /\ \A e \in lost : meant[e] # current
     /\ lost' = lost \cup {d} /\ at' = [at EXCEPT ![node[d]] = 0]
@@ -279,7 +279,7 @@ Lose(d) ==
 \* Revert: the only founder's directory is put back to a snapshot from before its cluster grew.
 \* The snapshot can have the identity only if all later directories have it. A second step goes
 \* back further, to the time before the founding.
-\* Go: internal/models/memberlist step.
+\* Go: internal/models/memberlist Step.
 Revert(d) ==
     /\ Reverts /\ FounderCount = 1 /\ AtAddress(d) /\ d \notin replacing
     /\ version[d] > 0 \/ d \in named

@@ -85,7 +85,7 @@ Receive(o, r) ==
                /\ UNCHANGED <<lists, version>>
 
 \* Rebase: the sender gets the answer "outdated" with a later list, and names that version.
-\* Go: internal/models/memberrequests step; internal/members Request.Begin.
+\* Go: internal/models/memberrequests Step; internal/members Request.Begin.
 Rebase(o) ==
     LET c == command[o]
     IN /\ c.outdated /\ UNCHANGED <<lists, version>>
@@ -93,7 +93,7 @@ Rebase(o) ==
        /\ command' = [command EXCEPT ![o].seen = version, ![o].outdated = FALSE]
 
 \* End: the command gets another answer, or gives up.
-\* Go: internal/models/memberrequests step.
+\* Go: internal/models/memberrequests Step.
 End(o) ==
     /\ command[o] # Idle /\ command' = [command EXCEPT ![o] = Idle]
     /\ UNCHANGED <<lists, version>>

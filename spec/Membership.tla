@@ -244,20 +244,20 @@ Prepare(p, to) ==
      /\ Send(votes, WithAck(p, view[p]))
 
 \* Request(p): the primary prepares a client's request, unless its log ends with a change.
-\* Go: internal/models/membership cluster.request.
+\* Go: internal/models/membership Cluster.request.
 Request(p) ==
   /\ count.request < MaxRequest /\ count' = [count EXCEPT !.request = @ + 1]
   /\ ~NeedsNoOp(p) /\ Prepare(p, 0)
 
 \* NoOp(p): the primary prepares the first op of its epoch.  Its commit shows that a replication
 \* quorum of the new voters holds the opening log.
-\* Go: internal/models/membership cluster.noOp.
+\* Go: internal/models/membership Cluster.noOp.
 NoOp(p) == NeedsNoOp(p) /\ UNCHANGED count /\ Prepare(p, 0)
 
 \* Change(p, w): the primary prepares a change to view w of a later epoch, which need not be the
 \* next.  A wiped node cannot enter an epoch, so the primary waits until each new voter has followed
 \* it.  That news may be stale, so the guard says only that each has had a disk.  VRR 7.1.
-\* Go: internal/models/membership cluster.change.
+\* Go: internal/models/membership Cluster.change.
 Change(p, w) ==
   /\ Epoch(w) > Epoch(view[p]) /\ w > First(Epoch(w)) /\ ~Ended(p) /\ ~NeedsNoOp(p)
   /\ (\A r \in Voters(w) : ~Blank(r)) \/ Bug("change_before_learners")
@@ -271,20 +271,20 @@ Extend(r, n, k) ==
   /\ Send(votes, WithAck(r, view[r]))
 
 \* Store(r): a backup or a learner stores the next body, from a prepare or by repair.
-\* Go: internal/models/membership cluster.store.
+\* Go: internal/models/membership Cluster.store.
 Store(r) ==
   /\ Follows(r)
   /\ ~(Bug("sleep_before_learner") /\ \A s \in Voters(view[r]) : held[s] = Len(view_log[view[r]]))
   /\ Extend(r, held[r] + 1, checkpoint[r])
 
 \* Install(r, s): a backup or a learner installs the checkpoint of s.  R21.
-\* Go: internal/models/membership cluster.install.
+\* Go: internal/models/membership Cluster.install.
 Install(r, s) ==
   /\ Follows(r) /\ Holds(s, view_log[view[r]], checkpoint[s])
   /\ Extend(r, checkpoint[s], checkpoint[s])
 
 \* Commit(p): a replication quorum of the epoch's voters has acknowledged the next op.
-\* Go: internal/models/membership cluster.commit.
+\* Go: internal/models/membership Cluster.commit.
 Commit(p) ==
   LET v == view[p]
       n == commit[v] + 1
@@ -298,7 +298,7 @@ Commit(p) ==
                     faultVars, count>>
 
 \* Checkpoint(r): r syncs a checkpoint of what it has executed.  R17.
-\* Go: internal/models/membership cluster.checkpoint.
+\* Go: internal/models/membership Cluster.checkpoint.
 Checkpoint(r) ==
   /\ count.checkpoint < MaxCheckpoint /\ count' = [count EXCEPT !.checkpoint = @ + 1]
   /\ status[r] = "normal" /\ checkpoint[r] < Executed(r)
@@ -317,7 +317,7 @@ Leave(r, v) ==
   /\ Send(WithVote(r, v), acks)
 
 \* Timeout(r): a voter is the first to leave for the next view of its epoch, and votes.
-\* Go: internal/models/membership cluster.timeout.
+\* Go: internal/models/membership Cluster.timeout.
 Timeout(r) ==
   /\ count.timeout < MaxTimeout /\ count' = [count EXCEPT !.timeout = @ + 1]
   /\ Epoch(view[r] + 1) = Epoch(view[r]) \/ Bug("view_leaves_epoch")
@@ -325,7 +325,7 @@ Timeout(r) ==
 
 \* Join(r, v): a voter follows another into a view change of its own epoch, and votes.  In a later
 \* epoch it could no longer adopt the opening log, and all that have it might lose their disks.
-\* Go: internal/models/membership cluster.join.
+\* Go: internal/models/membership Cluster.join.
 Join(r, v) ==
   /\ Changing(v) /\ MayLeave(r, v)
   /\ Epoch(v) = Epoch(view[r]) \/ Bug("join_without_entering") \/ Bug("merge_takes_old_log")
@@ -333,7 +333,7 @@ Join(r, v) ==
 
 \* JoinLate(r, e): a voter of an earlier epoch hears that epoch e is running, so perhaps no node
 \* still has the opening log.  It joins the view changes of e with its old log and log view.
-\* Go: internal/models/membership cluster.joinLate.
+\* Go: internal/models/membership Cluster.joinLate.
 JoinLate(r, e) ==
   /\ e > Epoch(view[r]) /\ Running(e) /\ MayLeave(r, First(e) + 1) /\ ~Bug("laggard_never_joins")
   /\ UNCHANGED count /\ Leave(r, First(e) + 1)
@@ -368,7 +368,7 @@ MayDrop(S, v, l, n) ==
 \* StartView(p, S): the primary-elect merges the votes of S, fetches the bodies that it keeps, and
 \* starts its view.  The best log must be of its epoch.  It may drop an uncommitted change like any
 \* other op.  R12, R13.
-\* Go: internal/models/membership cluster.startView.
+\* Go: internal/models/membership Cluster.startView.
 StartView(p, S) ==
   LET v == view[p]
   IN /\ status[p] = "view_change" /\ Primary(v) = p /\ p \in S /\ S \subseteq Electors(v)
@@ -394,7 +394,7 @@ Follow(r, v, l) ==
   /\ Send(votes, WithAck(r, v))
 
 \* Adopt(r, v): a voter or a learner receives the StartView of a later view, of any epoch.
-\* Go: internal/models/membership cluster.adopt.
+\* Go: internal/models/membership Cluster.adopt.
 Adopt(r, v) ==
   /\ status[r] \in {"normal", "view_change"} /\ v \in started /\ v > First(Epoch(v))
   /\ v >= view[r] /\ v > log_view[r]
@@ -416,7 +416,7 @@ Open(r, w, l) ==
 
 \* Enter(r, v): the log of r ends with a change, and r learns that view v has committed it.  r makes
 \* that log the opening log, with the bodies that it has.  VRR 7.1.
-\* Go: internal/models/membership cluster.enter.
+\* Go: internal/models/membership Cluster.enter.
 Enter(r, v) ==
   LET n == Len(log[r])
       first == First(Epoch(LastNames(log[r])))
@@ -435,7 +435,7 @@ MayOpen(r, e) ==
 
 \* Tell(r, e): a node of an earlier epoch receives the opening log of epoch e.  Each node that has
 \* it as its log passes it on, and the message may arrive at any later time.
-\* Go: internal/models/membership cluster.tell.
+\* Go: internal/models/membership Cluster.tell.
 Tell(r, e) ==
   LET creates == Bug("created_with_current_voters") /\ Blank(r) /\ e > 0
       l == view_log[First(e)]
@@ -454,7 +454,7 @@ Synced(r, n) ==
 \* PowerLoss(r, n): a node restarts, untrusted, without the bodies above op n.  The headers with
 \* which its log view started survive (R2).  So do its checkpoint and each change that it stored,
 \* with all ops below them.  R15.
-\* Go: internal/models/membership cluster.powerLoss.
+\* Go: internal/models/membership Cluster.powerLoss.
 PowerLoss(r, n) ==
   LET alone == Bug("still_solo") /\ voters[0] = {r}
       head == Larger(n, start_head[log_view[r]])
@@ -467,7 +467,7 @@ PowerLoss(r, n) ==
      /\ Send(votes, acks)
 
 \* Recover(r, p): a restarted node adopts the current log of a primary, of any epoch.  R4.
-\* Go: internal/models/membership cluster.recover.
+\* Go: internal/models/membership Cluster.recover.
 Recover(r, p) ==
   /\ status[r] = "recovering" /\ Leads(p) /\ view[p] >= view[r]
   /\ Follow(r, view[p], log[p])
@@ -476,7 +476,7 @@ Recover(r, p) ==
 Few(S, e) == Cardinality(voters[e] \cap S) < ReplicationQuorum(e)
 
 \* Wipe(r): r loses its disk.  No epoch loses the disks of a replication quorum.  R16.
-\* Go: internal/models/membership cluster.wipe.
+\* Go: internal/models/membership Cluster.wipe.
 Wipe(r) ==
   /\ count.wipe < MaxWipe /\ count' = [count EXCEPT !.wipe = @ + 1]
   /\ HasDisk(r) /\ \A e \in Epochs : Few(replaced \cup {r}, e)
@@ -492,7 +492,7 @@ Confirmed(v) == Cardinality(InView(v)) > Size(Epoch(v)) - ViewChangeQuorum(Epoch
 
 \* Rejoin(r, p): a wiped node adopts the log of a confirmed view (R16), as a voter or a learner.
 \* Removed nodes can confirm their last view forever, so the log must not end with a change.
-\* Go: internal/models/membership cluster.rejoin.
+\* Go: internal/models/membership Cluster.rejoin.
 Rejoin(r, p) ==
   /\ status[r] = "wiped" /\ Leads(p) /\ Confirmed(view[p])
   /\ Ended(p) => IF r \in Voters(view[p]) THEN Bug("wiped_rejoins_ended")
@@ -507,7 +507,7 @@ MayRead(p) ==
   /\ Ended(p) => Bug("read_after_change")
 
 \* Read(p): a primary whose log has not ended answers a linearizable read.  R19.
-\* Go: internal/models/membership cluster.mayRead.
+\* Go: internal/models/membership Cluster.mayRead.
 Read(p) == MayRead(p) /\ UNCHANGED vars
 
 TakenOver(e) ==
@@ -516,13 +516,13 @@ TakenOver(e) ==
                         \/ Bug("retire_at_commit") \/ (Bug("retire_at_start") /\ v > First(e))
 
 \* Retire(e): epoch e has committed its no-op, so the nodes of earlier epochs may be erased.
-\* Go: internal/models/membership cluster.takenOver.
+\* Go: internal/models/membership Cluster.takenOver.
 Retire(e) == TakenOver(e) /\ UNCHANGED vars
 
 NeedsFence(e) == \A d \in e + 1..MaxEpoch : ~TakenOver(d) /\ ~Bug("fence_one_epoch")
 
 \* Fence(e): a deletion waits for the voters of epoch e, unless that epoch is retired.  R22.
-\* Go: internal/models/membership cluster.needsFence.
+\* Go: internal/models/membership Cluster.needsFence.
 Fence(e) == NeedsFence(e) /\ UNCHANGED vars
 
 -----------------------------------------------------------------------------

@@ -76,7 +76,7 @@ Pass(n, new) ==
        /\ repeated' = (lapsed /\ age + 1 < Memory)
 
 \* Work(a): node a has no fault for one timeout.
-\* Go: internal/models/penalty step; internal/runtime/detector Detector.updatePenalties.
+\* Go: internal/models/penalty Step; internal/runtime/detector Detector.updatePenalties.
 Work(a) == Pass(a, "sound")
 \* Delay(a): the disk of node a is slow for one timeout.
 Delay(a) == Pass(a, "slow")

@@ -51,31 +51,31 @@ Init ==
     /\ primary_unstable = FALSE /\ successor_unstable = FALSE /\ moved = FALSE
 
 \* Prepare: the primary appends an op.
-\* Go: internal/models/placement step; internal/runtime/replica Host.Request.
+\* Go: internal/models/placement Step; internal/runtime/replica Host.Request.
 Prepare ==
     /\ ~moved /\ head < MaxOp /\ head' = head + 1
     /\ UNCHANGED <<progress, reported, verdicts, moved>>
 
 \* Store: the successor stores the next op.
-\* Go: internal/models/placement step; internal/runtime/replica Host.Receive.
+\* Go: internal/models/placement Step; internal/runtime/replica Host.Receive.
 Store ==
     /\ ~moved /\ stored < head /\ stored < known + Pipeline /\ stored' = stored + 1
     /\ UNCHANGED <<head, known, executed, reported, verdicts, moved>>
 
 \* Learn: the successor learns that the next op is committed.
-\* Go: internal/models/placement step; internal/runtime/replica Host.Receive.
+\* Go: internal/models/placement Step; internal/runtime/replica Host.Receive.
 Learn ==
     /\ ~moved /\ known < head /\ known' = known + 1
     /\ UNCHANGED <<head, stored, executed, reported, verdicts, moved>>
 
 \* Execute: the successor executes the next op.
-\* Go: internal/models/placement step; internal/runtime/replica Host.execute.
+\* Go: internal/models/placement Step; internal/runtime/replica Host.execute.
 Execute ==
     /\ ~moved /\ executed < known /\ executed < stored /\ executed' = executed + 1
     /\ UNCHANGED <<head, stored, known, reported, verdicts, moved>>
 
 \* Acknowledge: the successor acknowledges its last op, and reports its backlog.
-\* Go: internal/models/placement step; internal/runtime/placement Backlog.
+\* Go: internal/models/placement Step; internal/runtime/placement Backlog.
 Acknowledge ==
     LET backlog == IF Bug("backlog_ignored") THEN 0 ELSE known - executed
     IN /\ ~moved /\ stored > 0
@@ -83,13 +83,13 @@ Acknowledge ==
        /\ UNCHANGED <<head, progress, verdicts, moved>>
 
 \* JudgePrimary: the failure detector changes its verdict on the primary's own node.
-\* Go: internal/models/placement step; internal/runtime/detector Detector.Tick.
+\* Go: internal/models/placement Step; internal/runtime/detector Detector.Tick.
 JudgePrimary ==
     /\ ~moved /\ primary_unstable' = ~primary_unstable
     /\ UNCHANGED <<head, progress, reported, successor_unstable, moved>>
 
 \* JudgeSuccessor: the failure detector changes its verdict on the preferred node.
-\* Go: internal/models/placement step; internal/runtime/detector Detector.Tick.
+\* Go: internal/models/placement Step; internal/runtime/detector Detector.Tick.
 JudgeSuccessor ==
     /\ ~moved /\ successor_unstable' = ~successor_unstable
     /\ UNCHANGED <<head, progress, reported, primary_unstable, moved>>
@@ -97,7 +97,7 @@ JudgeSuccessor ==
 KeepsUp == executed = head \/ (reported > 0 /\ (reported + Lag >= head \/ Bug("lag_ignored")))
 
 \* HandOver: the primary leaves its view for the next one that the successor leads.
-\* Go: internal/models/placement step; internal/runtime/placement Situation.HandOver.
+\* Go: internal/models/placement Step; internal/runtime/placement Situation.HandOver.
 HandOver ==
     /\ ~moved /\ KeepsUp
     /\ ~primary_unstable \/ Bug("unstable_hands_over")

@@ -43,9 +43,7 @@ func TestAServerOutlivesSIGHUPAndShowsInStatus(t *testing.T) {
 		status, table, _ = program.Do(t, "status", free[2])
 		return status == cli.StatusPassed
 	})
-	// A new cluster takes its feature level together with root's password, and this one has none.
-	assert.Regexp(t, `^NODE .* FREE DISK\n0 +\S+ +ready +0/0 +1/1 +1 +\d+ +0 +0 B +\S+ .iB\n`+
-		`warning: the cluster is at feature level 1: .*\n$`, table)
+	assert.Regexp(t, `^NODE .* FREE DISK\n0 +\S+ +ready +0/0 +1/1 +1 +\d+ +0 +0 B +\S+ .iB\n$`, table)
 
 	server.Stop()
 }

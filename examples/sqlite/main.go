@@ -24,9 +24,8 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/viewstamp/viewstamp/replicate"
-
 	"github.com/viewstamp/viewstamp/examples/sqlite/bank"
+	"github.com/viewstamp/viewstamp/replicate"
 )
 
 type service struct{ node *replicate.Node[*bank.Bank] }

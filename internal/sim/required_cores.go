@@ -10,8 +10,8 @@ import (
 // UncommonSeeds is the number of seeds from which a range must contain every expected event.
 const UncommonSeeds = 500
 
-// RequiredOf returns a copy of a table that expects only what a range of so many seeds must contain.
-// About 5 % of the seeds stop a commit walk at a body with another checksum.
+// RequiredOf returns a copy of a table that expects only what a range of so many seeds must
+// contain. About 5 % of the seeds stop a commit walk at a body with another checksum.
 func RequiredOf(table coverage.Table, seeds uint64) coverage.Table {
 	table = slices.Clone(table)
 	for i, row := range table {

@@ -10,7 +10,7 @@ import (
 )
 
 var (
-	cfgName  = regexp.MustCompile(`^\w*[A-Za-z_]\w*$`)
+	cfgName     = regexp.MustCompile(`^\w*[A-Za-z_]\w*$`)
 	natural     = regexp.MustCompile(`^\d+$`)
 	plainString = regexp.MustCompile(`^"[^"\\]*"$`)
 )

@@ -38,8 +38,8 @@ func gather(c *Config, votes []*Vote, e Entry) merge.Evidence {
 	return evidence
 }
 
-// said returns one vote's evidence about entry e. The rule of internal/models/merge reads only one op of the
-// vote, so it gets a log of one op, whose header is 1 if it equals e and 2 otherwise.
+// said returns one vote's evidence about entry e. The rule of internal/models/merge reads only one
+// op of the vote, so it gets a log of one op, whose header is 1 if it equals e and 2 otherwise.
 func said(c *Config, vote *Vote, e Entry) merge.Saying {
 	const same, another = 1, 2
 	one := merge.Vote{Trusted: true}

@@ -13,8 +13,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/viewstamp/viewstamp/replicate"
 	bolt "go.etcd.io/bbolt"
+
+	"github.com/viewstamp/viewstamp/replicate"
 )
 
 var (

@@ -10,9 +10,10 @@ import (
 
 	"github.com/anishathalye/porcupine"
 	"github.com/stretchr/testify/require"
+	bolt "go.etcd.io/bbolt"
+
 	"github.com/viewstamp/viewstamp/replicate"
 	"github.com/viewstamp/viewstamp/replicate/replicatetest"
-	bolt "go.etcd.io/bbolt"
 )
 
 // openUnsynced is for the simulator, which copies the file to crash a machine.

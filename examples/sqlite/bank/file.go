@@ -10,8 +10,9 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/viewstamp/viewstamp/replicate"
 	"modernc.org/sqlite"
+
+	"github.com/viewstamp/viewstamp/replicate"
 )
 
 // options are for tests.

@@ -100,7 +100,7 @@ func newFeed() feed {
 // Groups returns the groups that exist, by id.
 func (m *Machine) Groups() []Group {
 	groups := make([]Group, 0, len(m.homes))
-	for _, h := range m.homes {
+	for _, h := range m.homes { //nolint:maporder // They are sorted below.
 		groups = append(groups, h.group())
 	}
 	slices.SortFunc(groups, func(a, b Group) int { return cmp.Compare(a.ID, b.ID) })
@@ -168,10 +168,10 @@ func (m *Machine) touchTopic(t *topic) {
 // touchAll notes all groups that exist or were reported.
 func (m *Machine) touchAll() {
 	clear(m.feed.dirty)
-	for id := range m.homes {
+	for id := range m.homes { //nolint:maporder // TakeChanges sorts them.
 		m.touch(id)
 	}
-	for id := range m.feed.reported {
+	for id := range m.feed.reported { //nolint:maporder // TakeChanges sorts them.
 		m.touch(id)
 	}
 }

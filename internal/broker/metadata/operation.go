@@ -23,8 +23,8 @@ const (
 	// such a member begins a [Handover].
 	OperationJoinWithHandover wire.Operation = 212
 	// OperationCreateTopic3 replaces [OperationCreateTopic2] from feature level 7 on. It creates a
-	// topic whose [topicconfig.TopicOptions].Version is 2. Outside the Iggy profile, the default size of the
-	// topic's segments follows its size limit.
+	// topic whose [topicconfig.TopicOptions].Version is 2. Outside the Iggy profile, the default size
+	// of the topic's segments follows its size limit.
 	OperationCreateTopic3 wire.Operation = 216
 )
 

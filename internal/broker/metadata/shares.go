@@ -16,7 +16,8 @@ import (
 const (
 	// sharesLevel is the feature level of that rule, and of [OperationCreateTopic3].
 	sharesLevel = 7
-	// sharesVersion is the [topicconfig.TopicOptions].Version of a topic that was created with that rule.
+	// sharesVersion is the [topicconfig.TopicOptions].Version of a topic that was created with that
+	// rule.
 	sharesVersion = 2
 	// segmentsPerShare lets a partition exceed its share by an eighth, and keeps its files few.
 	segmentsPerShare = 8

@@ -82,7 +82,7 @@ func (c *Config) checkAddresses() error {
 			return err
 		}
 	}
-	for key, address := range map[string]string{
+	for key, address := range map[string]string{ //nolint:maporder // Any of the errors serves.
 		"listen.mesh": c.Listen.Mesh, "listen.client": c.Listen.Client,
 		"listen.admin": c.Listen.Admin,
 	} {
@@ -118,7 +118,8 @@ func (c *Config) checkSecrets() error {
 	if clients.Off && clients.Certificate != "" {
 		return invalidKey("clients.tls.off", true, "false when clients.tls.certificate is set")
 	}
-	for name, t := range map[string]TLSConfig{"mesh": c.Mesh.TLS, "clients": clients.TLSConfig} {
+	configs := map[string]TLSConfig{"mesh": c.Mesh.TLS, "clients": clients.TLSConfig}
+	for name, t := range configs { //nolint:maporder // Any of the errors serves.
 		incomplete := (t.Certificate == "") != (t.Key == "")
 		if incomplete || t.Authority != "" && t.Certificate == "" {
 			return fmt.Errorf("key %q: expected certificate and key, or neither", name+".tls")

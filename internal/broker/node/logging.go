@@ -85,7 +85,7 @@ func (l limiter) WithAttrs(attributes []slog.Attr) slog.Handler {
 // endAll ends all windows, so that a node that stops has reported what it suppressed.
 func (ws *windows) endAll() {
 	ws.mu.Lock()
-	all := slices.Collect(maps.Values(ws.open))
+	all := slices.Collect(maps.Values(ws.open)) //nolint:maporder // Each ends by itself.
 	ws.mu.Unlock()
 	for _, w := range all {
 		w.timer.Stop()

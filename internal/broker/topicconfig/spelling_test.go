@@ -17,7 +17,8 @@ func TestIggysSpellings(t *testing.T) {
 			"never_expire": topicconfig.Unlimited, "None": topicconfig.Unlimited, "server_default": 0,
 		},
 		protocol.OptionMaxTopicSize: {
-			"10 GiB": 10 << 30, "2GB": 2e9, "3 K": 3000, "4Mi": 4 << 20, "unlimited": topicconfig.Unlimited, "none": 0,
+			"10 GiB": 10 << 30, "2GB": 2e9, "3 K": 3000, "4Mi": 4 << 20,
+			"unlimited": topicconfig.Unlimited, "none": 0,
 		},
 	} {
 		for text, want := range values {

@@ -171,7 +171,9 @@ func (c *comparison) prepare() {
 		c.request(0)
 	}
 	ahead := c.model.Where(func(r uint8) bool { return c.model.View[r] == 1 })
-	c.delivers = func(from, to uint8) bool { return failover.In(ahead, from) && failover.In(ahead, to) }
+	c.delivers = func(from, to uint8) bool {
+		return failover.In(ahead, from) && failover.In(ahead, to)
+	}
 	if ahead != 0 {
 		c.give(1, vsr.LeaveView{})
 		for range 2 * timers.ViewChangeTicks {

@@ -16,8 +16,8 @@ import (
 // These tests put a production core into each reachable state of the model, and compare the steps
 // that it then takes: which state record it writes, which ops it acknowledges and fills, which
 // writes it gives up, and whether a primary leaves its view. The test stands for the WAL. Two rules
-// belong to internal/runtime/replica and count bytes instead of bodies, so they are not compared: who may take
-// the last free space, and the first state record after damage.
+// belong to internal/runtime/replica and count bytes instead of bodies, so they are not compared:
+// who may take the last free space, and the first state record after damage.
 
 var (
 	testCluster = wire.ClusterIDOf("host")

@@ -235,7 +235,8 @@ func (c *comparison) compare(s *memberlist.State, a memberlist.Action) error {
 	own := &s.Directories[d]
 	var err error
 	switch {
-	case a.Kind == memberlist.Meet && (s.Dials(d, other) || s.Dials(other, d)) && c.isNew(s, a, d, other):
+	case a.Kind == memberlist.Meet && (s.Dials(d, other) || s.Dials(other, d)) &&
+		c.isNew(s, a, d, other):
 		err = c.compareMeet(s, d, other)
 	case a.Kind == memberlist.Join && s.Runs(d) && other != s.Node(d) && c.isNew(s, a, d):
 		err = c.compareJoin(s, d, other)
@@ -243,7 +244,8 @@ func (c *comparison) compare(s *memberlist.State, a memberlist.Action) error {
 		err = c.compareFound(s, &t, d)
 	case a.Kind >= memberlist.Add && a.Kind <= memberlist.Retire && enabled:
 		err = c.compareChange(&t)
-	case a.Kind == memberlist.Rejoin && s.AtAddress(d) && own.Adopted != c.Unknown() && own.UpTo == c.Unknown():
+	case a.Kind == memberlist.Rejoin && s.AtAddress(d) && own.Adopted != c.Unknown() &&
+		own.UpTo == c.Unknown():
 		err = c.compareRejoin(s, d)
 	default:
 		return nil
@@ -307,7 +309,10 @@ func TestTheCodeDecidesAsTheModelDoes(t *testing.T) {
 	for _, config := range configs {
 		require.NoError(t, compareAll(t, config, compared))
 	}
-	for _, kind := range []memberlist.ActionKind{memberlist.Meet, memberlist.Found, memberlist.Add, memberlist.Promote, memberlist.Remove, memberlist.Retire, memberlist.Join, memberlist.Rejoin} {
+	for _, kind := range []memberlist.ActionKind{
+		memberlist.Meet, memberlist.Found, memberlist.Add, memberlist.Promote, memberlist.Remove,
+		memberlist.Retire, memberlist.Join, memberlist.Rejoin,
+	} {
 		assert.Positive(t, compared[kind], memberlist.ActionNames.Of(kind))
 	}
 	t.Log(compared)

@@ -274,7 +274,9 @@ func (s *stepChecker) checkStep(h *host) {
 func (s *stepChecker) checkPrepares(p uint8, l membership.Log) {
 	for op := s.Node[p].Log.Head + 1; op <= l.Head; op++ {
 		var next *membership.Cluster
-		for _, kind := range []membership.ActionKind{membership.Request, membership.NoOp, membership.Change} {
+		for _, kind := range []membership.ActionKind{
+			membership.Request, membership.NoOp, membership.Change,
+		} {
 			if next == nil {
 				next = s.allows(s.State, action(kind, p, l.At(op).To), func(t *membership.Cluster) bool {
 					return t.Node[p].Log == l.Prefix(op)
@@ -355,7 +357,9 @@ func (s *stepChecker) witness(a membership.Action, after membership.Node) member
 			continue
 		}
 		n, past := &state.Node[other], s.past[other]
-		sender := func(old membership.Node) bool { return old.View == v && old.Status == membership.ViewChange }
+		sender := func(old membership.Node) bool {
+			return old.View == v && old.Status == membership.ViewChange
+		}
 		if a.Kind == membership.Recover ||
 			a.Kind == membership.Rejoin { // Only answers to this boot count.
 			past = past[s.since[a.Node][other]:]

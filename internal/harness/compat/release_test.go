@@ -106,7 +106,7 @@ func requireNoBreak(t *testing.T, findings []string) {
 	}
 	if len(findings) > 0 {
 		assert.Fail(t, "the release had these, and this tree does not",
-			"%s\n\nRestore them. A new default or version constant goes into allowed.txt.",
+			"%s\n\nRestore them. A break that the changelog explains goes into allowed.txt.",
 			strings.Join(findings, "\n"))
 	}
 }

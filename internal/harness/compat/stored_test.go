@@ -17,6 +17,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/internal/harness/spawn"
 	"github.com/viewstamp/viewstamp/internal/spec"
+	"github.com/viewstamp/viewstamp/internal/tla/tlc"
 )
 
 func TestTheStoredClusterOfEachReleaseOpensWhole(t *testing.T) {

@@ -17,7 +17,8 @@ func specCases(t *testing.T) map[string]ruleCase {
 		},
 		"the partition model lacks an action": {
 			edit(t, "internal/models/partitionlog/log.go", "const AppendPrepare", "const Another"),
-			"internal/models/partitionlog/log.go:5: actions: Another is not an action of Next in spec/Partition",
+			"internal/models/partitionlog/log.go:5: actions: Another is not an action of Next " +
+				"in spec/Partition",
 		},
 		"the trace format lacks an action in its list": {
 			edit(t, "traces/action.go", "Request, ActionStallTruncate}", "Request}"),

@@ -16,15 +16,15 @@ import (
 //  1. It finds the specification's state of the event's group, and the prepare that the checksum
 //     names.
 //  2. It translates the event into the step Acknowledge of that replica and prepare (steps.go).
-//  3. It has coremodel take that step. If the replica has not stored op 7, the guard is false, and
+//  3. It has model/core take that step. If the replica has not stored op 7, the guard is false, and
 //     the event is rejected.
 //  4. It compares the replica's state in the specification with the one in the event (compare.go).
 //  5. It checks the invariants.
 //
-// Only steps of coremodel change the state of a replica, and each starts from the result of the one
-// before. The accepted events are therefore a behaviour of Core, whatever the code has recorded. A
-// wrong translation can only choose a step that is refused, or one whose result differs from the
-// event.
+// Only steps of model/core change the state of a replica, and each starts from the result of the
+// one before. The accepted events are therefore a behaviour of Core, whatever the code has
+// recorded. A wrong translation can only choose a step that is refused, or one whose result differs
+// from the event.
 //
 // The constants are the exception, because a trace has no list of them. The checker takes the
 // voters of an epoch from the first event that names them, and holds all later events to those. It

@@ -34,7 +34,7 @@ func (c *Checker) Clone() *Checker {
 }
 
 // AppendKey appends the identity of the checker's state, within the bounds of
-// [coremodel.State.AppendKey]. The voters and the policies must be the same in all states.
+// [core.State.AppendKey]. The voters and the policies must be the same in all states.
 func (c *Checker) AppendKey(dst []byte) []byte {
 	for _, n := range c.nodes {
 		dst = append(append(dst, n.incarnation...), 0, byte(n.faults))

@@ -70,9 +70,8 @@ func (p Plant) script(g *generator, o *history.Operation, before []*history.Oper
 		g.values++
 		o.Kind, o.Input.Number = history.StoreOffset, history.Int(int64(g.values))
 	case p == PlantResurrectedName:
-		o.Kind, o.Input.Value = []history.Kind{history.Create, history.Delete, history.Lookup}[len(before)], history.Text(
-			"planted",
-		)
+		o.Kind = []history.Kind{history.Create, history.Delete, history.Lookup}[len(before)]
+		o.Input.Value = history.Text("planted")
 	case p == PlantDuplicateExecution:
 		o.Kind, o.Input.Value, o.Input.Number = history.Execute, history.Text("planted"), history.Int(1)
 	case p == PlantLostAdd && first:

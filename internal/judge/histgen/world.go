@@ -95,7 +95,8 @@ type nameWorld struct {
 }
 
 func (w *nameWorld) fill(g *generator, o *history.Operation) {
-	o.Kind = []history.Kind{history.Create, history.Delete, history.Lookup, history.NameOf}[g.random.below(4)]
+	kinds := []history.Kind{history.Create, history.Delete, history.Lookup, history.NameOf}
+	o.Kind = kinds[g.random.below(4)]
 	if o.Kind == history.NameOf {
 		o.Input.Number = history.Int(max(0, w.next-int64(g.random.below(6))))
 		return

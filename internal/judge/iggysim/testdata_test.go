@@ -14,6 +14,9 @@ import (
 
 var replicaOf = regexp.MustCompile(` replica_id=(\d+) `)
 
+// logFolder is where the manual sends its readers.
+const logFolder = "../../../traces/iggysim/testdata/"
+
 var update = flag.Bool("update", false, "rewrite testdata")
 
 // The logs that the documentation is tried on are those of the scripted cluster: as it is, and
@@ -28,10 +31,10 @@ func TestTheLogsToTryAreThoseOfTheSample(t *testing.T) {
 	c.Request(sample.Partition)
 	lines, broken := c.Lines, sample.Break(c.Lines, sample.CountedTwice)[3]
 	logs := map[string][]string{
-		"testdata/primary_crash.log": lines, "testdata/counted_twice.log": broken.Lines,
+		logFolder + "primary_crash.log": lines, logFolder + "counted_twice.log": broken.Lines,
 	}
 	for _, line := range lines {
-		path := "testdata/server_" + replicaOf.FindStringSubmatch(line)[1] + ".log"
+		path := logFolder + "server_" + replicaOf.FindStringSubmatch(line)[1] + ".log"
 		logs[path] = append(logs[path], line)
 	}
 	require.Len(t, logs, 5)

@@ -45,14 +45,14 @@ func (c Config) Unknown() uint8 { return uint8(c.MaxGroup) + 1 }
 // Set is a set of nodes or of directories. Bit n stands for n.
 type Set uint8
 
-func only(member uint8) Set           { return 1 << member }
-func below(count int) Set             { return 1<<count - 1 }
+func only(member uint8) Set { return 1 << member }
+func below(count int) Set   { return 1<<count - 1 }
 
 // Has reports whether the set has a member.
-func (s Set) Has(member uint8) bool   { return s&only(member) != 0 }
+func (s Set) Has(member uint8) bool { return s&only(member) != 0 }
 
 // Count returns the size of the set.
-func (s Set) Count() int              { return bits.OnesCount8(uint8(s)) }
+func (s Set) Count() int { return bits.OnesCount8(uint8(s)) }
 
 func (s Set) quorum() int             { return s.Count()/2 + 1 }
 func (s Set) includes(other Set) bool { return other&^s == 0 }
@@ -169,7 +169,7 @@ func (s *State) list(d uint8) List {
 }
 
 // NewestList returns the last list of the current cluster.
-func (s *State) NewestList() List   { return s.Lists[s.Current][s.Newest[s.Current]] }
+func (s *State) NewestList() List { return s.Lists[s.Current][s.Newest[s.Current]] }
 
 // Node returns the node for which a directory was formatted.
 func (s *State) Node(d uint8) uint8 { return s.Directories[d].Node }

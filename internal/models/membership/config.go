@@ -97,10 +97,10 @@ func (c Config) Listed() (all []NodeSet) {
 }
 
 // Nodes returns the number of nodes.
-func (c Config) Nodes() uint8  { return uint8(c.N) }
+func (c Config) Nodes() uint8 { return uint8(c.N) }
 
 // Epochs returns the number of epochs.
 func (c Config) Epochs() uint8 { return uint8(c.MaxEpoch + 1) }
 
 // Views returns the number of views in all epochs.
-func (c Config) Views() uint8  { return c.Epochs() * uint8(c.Span) }
+func (c Config) Views() uint8 { return c.Epochs() * uint8(c.Span) }

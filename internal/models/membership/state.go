@@ -13,7 +13,7 @@ type NodeSet uint8
 func (s NodeSet) Has(r uint8) bool { return s&(1<<r) != 0 }
 
 // Size returns the number of nodes in the set.
-func (s NodeSet) Size() int        { return bits.OnesCount8(uint8(s)) }
+func (s NodeSet) Size() int { return bits.OnesCount8(uint8(s)) }
 
 type status uint8
 

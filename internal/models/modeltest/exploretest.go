@@ -1,4 +1,4 @@
 package modeltest
 
-// This part (internal use) is test support for models: it takes a given sequence of steps
+// This file is test support for models: it takes a given sequence of steps
 // one by one, and visits every reachable state.

@@ -1,4 +1,4 @@
 package record
 
-// This part turns the events of a core into the events of a trace. Package record writes
+// This file turns the events of a core into the events of a trace. A [Recorder] writes
 // those to a file, and the node simulator validates them at once.

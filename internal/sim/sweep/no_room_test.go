@@ -17,11 +17,12 @@ import (
 
 // A node that returns without room for what it has missed must say so, until it has caught up.
 
-// noRoomLog counts the warnings of a lack of room.
+// noRoomLog counts the warnings of a lack of room for missed data.
 type noRoomLog struct{ warnings atomic.Int32 }
 
 func (l *noRoomLog) Write(line []byte) (int, error) {
-	if text := string(line); strings.Contains(text, "WARN") && strings.Contains(text, "no room") {
+	text := string(line)
+	if strings.Contains(text, "WARN") && strings.Contains(text, "no room for") {
 		l.warnings.Add(1)
 	}
 	return len(line), nil

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/viewstamp/viewstamp/internal/spec/cfgfile"
-
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 	"github.com/viewstamp/viewstamp/internal/util/suggest"
 )

@@ -31,15 +31,15 @@ func proveWith(t *testing.T, arguments ...string) (status int, text string) {
 func TestProveRefusesBadArguments(t *testing.T) {
 	t.Parallel()
 	for line, want := range map[string]string{
-		"Reads":                          "unknown module",
-		"--bug no_nonce":                 "need a module",
-		"VSR --limit 0":                  "--limit 0: expected 1 to",
-		"VSR --confirm -1":               "--confirm -1: expected 0 to",
-		"VSR --only (":                   "--only: ",
-		"--spec ../check/testdata/specs": "found no proof",
-		"--spec prove.go":                "expected a .tla file",
-		"VSR --infer":                    "--infer needs --spec",
-		"VSR --time 1s":                  "--time needs --infer",
+		"Reads":                             "unknown module",
+		"--bug no_nonce":                    "need a module",
+		"VSR --limit 0":                     "--limit 0: expected 1 to",
+		"VSR --confirm -1":                  "--confirm -1: expected 0 to",
+		"VSR --only (":                      "--only: ",
+		"--spec ../checkcmd/testdata/specs": "found no proof",
+		"--spec prove.go":                   "expected a .tla file",
+		"VSR --infer":                       "--infer needs --spec",
+		"VSR --time 1s":                     "--time needs --infer",
 	} {
 		status, text := proveWith(t, strings.Fields(line)...)
 		assert.Equal(t, cli.StatusUsage, status, line)

@@ -71,7 +71,7 @@ func TestAPassNeedsTheWholeSpec(t *testing.T) {
 
 		defined + "--each @quorum/n2.log @quorum/someone.log": {undecided, "1 of 2 checks passed"},
 
-		"../check/testdata/specs/shift/Shift.cfg @doubt/shift.jsonl": {undecided, "issues/1145"},
+		"../checkcmd/testdata/specs/shift/Shift.cfg @doubt/shift.jsonl": {undecided, "issues/1145"},
 
 		"@doubt @doubt/run.jsonl": {cli.StatusFailed, "would fit if it had other arguments"},
 	} {

@@ -17,7 +17,7 @@ func TestAnExportedCounterexampleIsATraceOfItsSpec(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			spec := " --spec ../check/testdata/specs/" + name
+			spec := " --spec ../checkcmd/testdata/specs/" + name
 			file := " " + filepath.Join(t.TempDir(), "x.itf.json")
 			clitest.With(checkcmd.Command).Expect(t, "check --cfg "+cfg+" --itf"+file+spec, cli.StatusFailed)
 			program.Expect(t, "trace conform --strict --cfg Steps"+spec+file, cli.StatusPassed)

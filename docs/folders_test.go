@@ -30,29 +30,50 @@ func packages(t *testing.T) map[string]string {
 	return found
 }
 
-func TestArchitectureGivesEachPackageAJob(t *testing.T) {
+// The map has each top folder and each job, and a job's doc.go has its packages.
+func TestEachPackageIsOnTheMap(t *testing.T) {
 	t.Parallel()
-	// A folder below one of these, or a model, belongs to the job of the folder above it.
-	patterns := []string{"*", "impl/*", "impl/internal/*", "internal/*/*", "cmd/internal/*"}
 	architecture := read(t, "../ARCHITECTURE.md")
 	for folder := range packages(t) {
-		isJob := slices.ContainsFunc(patterns, func(pattern string) bool {
-			matches, _ := path.Match(pattern, folder) // The patterns are valid.
-			return matches
-		})
-		if isJob && folder != "." && path.Dir(folder) != "internal/web" {
-			isLinked := strings.Contains(architecture, "]("+folder+")")
-			assert.True(t, isLinked, "ARCHITECTURE.md has no link to %s: add it under its job", folder)
+		parts := strings.Split(folder, "/")
+		job := parts[0]
+		if job == "internal" {
+			job = path.Join(parts[:2]...)
+		}
+		if job != "." {
+			isLinked := strings.Contains(architecture, "]("+job+")")
+			assert.True(t, isLinked, "ARCHITECTURE.md has no link to %s", job)
+		}
+		if parts[0] == "internal" && len(parts) > 2 {
+			_, list, _ := strings.Cut(read(t, path.Join("..", job, "doc.go")), "// # Packages\n")
+			assert.Regexp(t, `(- |, |   )`+parts[2]+`[:,]`, list, "%s/doc.go must list %s", job, parts[2])
 		}
 	}
+}
+
+func TestThePageOfGoPackagesListsEachImportableOne(t *testing.T) {
+	t.Parallel()
+	page := read(t, "reference/go-packages.md")
+	for folder, file := range packages(t) {
+		top, _, _ := strings.Cut(folder, "/")
+		isOurs := top != "." && top != "bench" && top != "examples" // Those have modules of their own.
+		if isOurs && !slices.Contains(strings.Split(folder, "/"), "internal") && !isMain(t, file) {
+			assert.Contains(t, page, "`"+folder+"`")
+		}
+	}
+}
+
+func isMain(t *testing.T, file string) bool {
+	t.Helper()
+	parsed, err := parser.ParseFile(token.NewFileSet(), "../"+file, nil, parser.PackageClauseOnly)
+	require.NoError(t, err)
+	return parsed.Name.Name == "main"
 }
 
 func TestEachPackageButAMainOneHasADocFile(t *testing.T) {
 	t.Parallel()
 	for folder, file := range packages(t) {
-		parsed, err := parser.ParseFile(token.NewFileSet(), "../"+file, nil, parser.PackageClauseOnly)
-		require.NoError(t, err)
-		if parsed.Name.Name != "main" {
+		if !isMain(t, file) {
 			assert.FileExists(t, path.Join("..", folder, "doc.go"))
 		}
 	}

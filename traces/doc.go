@@ -1,7 +1,7 @@
 // Package traces defines viewstamp's trace format. A trace lists the steps that replicas took, each
 // with the replica's state after it. The model writes traces for the production code to replay
-// (internal/drive/replay). The production code, its simulators and other systems record traces to be
-// validated against the model (traces/conform).
+// (internal/drive/replay). The production code, its simulators and other systems record traces to
+// be validated against the model (traces/conform).
 //
 // A trace is a [Header] followed by [Event] values, each with one of the [Actions] and a
 // [ReplicaState]. Use [ReadFile] and [WriteFile] for a whole trace, or [Open], [Create], [Reader]

@@ -1,8 +1,8 @@
 // Package vsr implements Viewstamped Replication (VSR) for one replica of one group, as a
 // deterministic state machine. This core does no I/O, reads no clock, starts no goroutine and takes
 // no lock; its only randomness comes from its seed. The caller, called the host, owns the disk, the
-// network and the replicated state machine. Package internal/runtime/replica is the production host, and the
-// package example is a small one.
+// network and the replicated state machine. Package internal/runtime/replica is the production
+// host, and the package example is a small one.
 //
 // "Paper" in comments is Viewstamped Replication Revisited (Liskov and Cowling, 2012).
 // R1, R2 and so on are the project's numbered protocol rules.
@@ -42,8 +42,8 @@
 // [Config].Gather, so do those that arrive before the previous op has committed (gather.go). The
 // protocol treats such a batch as one op with one body. The host executes its requests one by one
 // and returns a result for each in [Executed]. The client table treats each request like an op of
-// its own, identified by op and position (Sessions!ExecuteOn, internal/runtime/clienttable). A Register or a
-// Logout never shares an op, because a session is named by its op (R18).
+// its own, identified by op and position (Sessions!ExecuteOn, internal/runtime/clienttable). A
+// Register or a Logout never shares an op, because a session is named by its op (R18).
 //
 // # Checkpoints
 //

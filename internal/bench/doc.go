@@ -32,4 +32,9 @@
 //
 // Poll gives each reply memory of its own. The benchmark's heap is small, so the garbage collector
 // then runs often. A higher GOGC brings Poll closer to Borrow.
+//
+// # Packages
+//
+//   - benchnode: the benchmark of a cluster.
+//   - closedloop: its load.
 package bench

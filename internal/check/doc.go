@@ -1,4 +1,4 @@
-// Package check (internal use) model checks the cfgs of spec/manifest.json and compares the results
+// Package check model checks the cfgs of spec/manifest.json and compares the results
 // with the manifest.
 //
 // [Go] explores the Go model of a cfg, and [TLC] runs TLC on the module. For a clean cfg both must
@@ -13,8 +13,9 @@
 // property.
 //
 // The package builds a Go model from a cfg's constants and words the verdicts. The models are in
-// model/vsr and its siblings, the search is in model/explore, and TLC is run by internal/tla/tlc. The
-// manifest is never rewritten: differing figures are printed, and a person decides which is right.
+// model/vsr and its siblings, the search is in model/explore, and TLC is run by internal/tla/tlc.
+// The manifest is never rewritten: differing figures are printed, and a person decides which is
+// right.
 //
 // # Invariants
 //
@@ -25,4 +26,8 @@
 //   - A run that the context or a limit ended is Undecided, unless it had found a violation.
 //   - A golden file is written only if the graphs of TLC and the Go model are equal. At the smaller
 //     cfgs TLC also shows that the wrapper module has exactly the steps of the module's Next.
+//
+// # Packages
+//
+//   - coresearch: the searches of Core and CoreReplay, with their mutants and goals.
 package check

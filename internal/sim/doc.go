@@ -1,4 +1,4 @@
-// Package sim (internal use) is a deterministic simulator for the VSR core: it runs production
+// Package sim is a deterministic simulator for the VSR core: it runs production
 // replicas on virtual time, network and disks. Call [Run] for one seed and [Swarm] for many, or
 // step a [Cluster] yourself. Package internal/sim/nodes simulates whole servers.
 //
@@ -49,4 +49,15 @@
 //   - Every packet goes through the codec, so a replica receives only what the frame contains.
 //   - A run fails if it committed nothing, compared nothing, or had faults enabled and injected
 //     none.
+//
+// # Packages
+//
+//   - nodes: simulates whole brokers, with their workloads, faults and checkers.
+//   - testbed: the simulated computers and network of nodes and of replicatetest.
+//   - applications: runs programs on the real Go client against brokers on those computers.
+//   - crossplane: a workload that mixes metadata operations and sends.
+//   - sweep: runs whole nodes on slow links and disks in virtual time.
+//   - judged: gives simulated cores the server's options, and has Core judge them.
+//   - scenario: runs the files of traces/testdata, which script one run and its output.
+//   - virtual, seeds: virtual time with seeded draws, and runs of a range of seeds.
 package sim

@@ -1,4 +1,4 @@
-// Package storage (internal use) is this module's interface to a disk. [Disk] and [File] are the
+// Package storage is this module's interface to a disk. [Disk] and [File] are the
 // interfaces, and [Directory] implements them on the operating system. Package memdisk implements
 // them in memory, with fault injection. This package knows nothing of records, checksums or
 // formats.
@@ -27,4 +27,18 @@
 //   - Every error names the operation and the path, and wraps its cause. Callers can test for
 //     fs.ErrNotExist, fs.ErrExist, fs.ErrClosed and [ErrFull].
 //   - Only regular files are opened, never a link, pipe or device.
+//
+// # Packages
+//
+//   - wal: the write-ahead log (WAL), its format, and recovery from torn or corrupt batches.
+//   - witness: notices that the WAL has lost its end.
+//   - superblock: each group's durable view and checkpoint reference.
+//   - memberlist: the file of the newest member list.
+//   - checkpoint: writes and recovers a checkpoint.
+//   - segment: the files of a partition's messages, and their indexes.
+//   - statefile: the files of the library's large snapshots.
+//   - datadir, layout: which files a data directory may have.
+//   - advice: what errors say about replacing a data directory.
+//   - overlay: a copy-on-write disk over a directory that must not change.
+//   - memdisk, disktest, faultmatrix: disks with faults, for tests and simulators.
 package storage

@@ -1,4 +1,4 @@
-// Package verify (internal use) defines the checks of "viewstamp verify" and the jobs that run
+// Package verify defines the checks of "viewstamp verify" and the jobs that run
 // them.
 //
 // [Plan] lists the sections at one of three sizes: [Quick], [Default] or [Full]. [Run] runs them
@@ -76,4 +76,9 @@
 //
 // Two pieces of work cannot be split, so they bound the time of the slowest shard: the Go models
 // with their coverage check, and the cfg bug-longest_log in TLC.
+//
+// # Packages
+//
+//   - corpus: the seeds that together take every case of Core.
+//   - mutants: breaks the production code on purpose, and requires that a check fails.
 package verify

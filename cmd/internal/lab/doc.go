@@ -71,6 +71,6 @@
 // members and operations each select a set of them. The number in operations-N is a seed. It
 // chooses TLS or a key, other settings than the default, proxies, a learner, and the last release
 // as the first build. In the six seeds, any two of these take all four pairs of values.
-// TestEveryPairOfFeaturesMeetsEachOperation in cmd/internal/cli/membercmd does the same on loopback,
-// without root. VIEWSTAMP_FEATURES=N gives that test another seed.
+// TestEveryPairOfFeaturesMeetsEachOperation in cmd/internal/cli/membercmd does the same on
+// loopback, without root. VIEWSTAMP_FEATURES=N gives that test another seed.
 package main

@@ -1,4 +1,4 @@
-// Package benchnode (internal use) benchmarks a local cluster of three real nodes against other
+// Package benchnode benchmarks a local cluster of three real nodes against other
 // replicated logs and against the bare disk. It reports results and applies no threshold.
 //
 // [Load] drives a target with closed-loop clients, and [Run] compares the targets. Every target

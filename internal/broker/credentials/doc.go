@@ -1,4 +1,4 @@
-// Package credentials (internal use) creates and verifies password hashes and personal access
+// Package credentials creates and verifies password hashes and personal access
 // tokens.
 //
 // Use [HashPassword] to hash a password, [CheckHash] to validate the form of a hash, and

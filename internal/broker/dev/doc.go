@@ -1,4 +1,4 @@
-// Package dev (internal use) runs a local cluster for "viewstamp dev", with one ordinary server
+// Package dev runs a local cluster for "viewstamp dev", with one ordinary server
 // process for each node. It creates their directories, configurations and addresses.
 //
 // It does not restart a node that exits, so that a user can kill one and watch the failover. It

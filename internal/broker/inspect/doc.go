@@ -1,4 +1,4 @@
-// Package inspect (internal use) explains a data directory offline: what recovery would keep and
+// Package inspect explains a data directory offline: what recovery would keep and
 // discard, and why.
 //
 // It checks the directory's layout, then the superblock, the write-ahead log, and each group's

@@ -1,4 +1,4 @@
-// Package metadata (internal use) is the state machine of a cluster's metadata: streams, topics
+// Package metadata is the state machine of a cluster's metadata: streams, topics
 // with their partitions and options, consumer groups, users, permissions and access tokens.
 //
 // [Machine.Execute] applies an operation. [Machine.Query] and [Machine.QueryAs] answer queries.

@@ -1,4 +1,4 @@
-// Package node (internal use) is the server process, which hosts one replica of every group of a
+// Package node is the server process, which hosts one replica of every group of a
 // cluster.
 //
 // It runs package broker on the runtime that it shares with package replicate, which has the data

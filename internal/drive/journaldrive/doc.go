@@ -1,5 +1,6 @@
-// Package journaldrive (internal use) checks the production storage code (internal/storage/wal and internal/storage/superblock,
-// on an in-memory disk) against internal/models/journal, in both directions.
+// Package journaldrive checks the production storage code (internal/storage/wal and
+// internal/storage/superblock, on an in-memory disk) against internal/models/journal, in both
+// directions.
 //
 // For model-based testing, a [Machine], [Keeper] or [Groups] drives the code along paths of the
 // model, and reports a difference as a [Mismatch]. [Maker] selects the log, so that a mutant can
@@ -56,14 +57,14 @@
 //
 // A [Keeper] follows walks with checkpoints and releases ([Keepable]). Each batch has its own file,
 // so that batches are released as in the model, and files are recycled with their old content.
-// SyncSnapshot is one call of internal/storage/checkpoint, which a crash interrupts where the disk matches the
-// model. Release is one call for everything that may be released.
+// SyncSnapshot is one call of internal/storage/checkpoint, which a crash interrupts where the disk
+// matches the model. Release is one call for everything that may be released.
 //
 // After each Release the driver compares the live files and the stored bodies. After each Boot it
 // also compares the snapshot and the checkpoint reference. These walks have no corruption or
-// damage, which the tests of internal/storage/checkpoint cover. They also omit the release of a batch that
-// names an op above the checkpoint which has no body or is in no log, because the code keeps such a
-// batch longer than the model does.
+// damage, which the tests of internal/storage/checkpoint cover. They also omit the release of a
+// batch that names an op above the checkpoint which has no body or is in no log, because the code
+// keeps such a batch longer than the model does.
 //
 // # Several groups
 //

@@ -1,16 +1,16 @@
-// Package partitiondrive (internal use) is a model-based test of what the write-ahead logs of a cluster
+// Package partitiondrive is a model-based test of what the write-ahead logs of a cluster
 // keep when one replica, a quorum or all replicas are killed or lose power. A [Cluster] drives
-// internal/storage/wal on in-memory disks along walks of internal/models/partitionlog (spec/PartitionLog.tla), and
-// reports a difference as a [Mismatch]. The model decides which replica is elected and what is
-// acknowledged.
+// internal/storage/wal on in-memory disks along walks of internal/models/partitionlog
+// (spec/PartitionLog.tla), and reports a difference as a [Mismatch]. The model decides which
+// replica is elected and what is acknowledged.
 //
 // # How the model's steps map
 //
 //   - AppendPrepare and Replicate change only memory.
 //   - WriteLog is one Append of one prepare, and PublishFrontier is Sync.
 //   - Kill ends the process. PowerLoss keeps the unsynced batches that the model keeps. Of a torn
-//     batch it keeps only the middle, so neither index verifies; internal/drive/journaldrive covers the other
-//     case.
+//     batch it keeps only the middle, so neither index verifies; internal/drive/journaldrive covers
+//     the other case.
 //   - Restart opens the logs.
 //   - ElectPrimary, and a restart under a primary, adopt a log: they store the missing bodies,
 //     write a state record, and sync.

@@ -1,4 +1,4 @@
-// Package refine (internal use) model checks the production core. It drives replicas
+// Package refine model checks the production core. It drives replicas
 // ([vsr.Replica]) through all interleavings within bounds, and checks that each step refines
 // model/vsr.
 //

@@ -1,4 +1,4 @@
-// Package replay (internal use) is a model-based test of the production core: it drives replicas
+// Package replay is a model-based test of the production core: it drives replicas
 // along a trace of the model. Each action becomes deliveries, finished writes, executions, restarts
 // and ticks on a [sim.Cluster]. After each step, the projection of every replica must equal the
 // model's. The driver only chooses among pending events, as a network or a disk would.

@@ -1,4 +1,4 @@
-// Package house (internal use) is the repository lint. Its rules check that the specification, the
+// Package house is the repository lint. Its rules check that the specification, the
 // model, the trace format, the code and the manual agree on their names, and that links resolve.
 // Three more keep runs and checkouts reproducible: deterministic code does not depend on map order,
 // no file names a path of one machine, and no file is very large. Style is left to golangci-lint

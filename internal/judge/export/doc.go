@@ -1,4 +1,4 @@
-// Package export (internal use) converts a trace for other tools and for reading:
+// Package export converts a trace for other tools and for reading:
 //
 //   - [WriteITF]: the Informal Trace Format of the TLA+ tools
 //   - [WriteShiViz]: a ShiViz log with vector clocks

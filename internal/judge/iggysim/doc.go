@@ -1,4 +1,4 @@
-// Package iggysim (internal use) converts Apache Iggy's consensus logs (the events of the target
+// Package iggysim converts Apache Iggy's consensus logs (the events of the target
 // iggy.sim) into traces. [Import] reads plain or gzip files: one log of a simulator with all
 // replicas, or one log for each server of a cluster. It never guesses what a log omits. Package
 // internal/judge/partial validates the result.

@@ -1,4 +1,4 @@
-// Package partial (internal use) checks traces that record only part of each replica's state, such
+// Package partial checks traces that record only part of each replica's state, such
 // as traces imported from another system's logs. Step-by-step validation is useless there, because
 // most model states would match every line. The package checks properties that hold in every run of
 // the protocol instead ([Invariants]).

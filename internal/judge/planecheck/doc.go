@@ -1,5 +1,5 @@
-// Package planecheck checks that a history of metadata operations and partition requests on one topic
-// is linearizable (R22).
+// Package planecheck checks that a history of metadata operations and partition requests on one
+// topic is linearizable (R22).
 //
 // The models of package linearizability cover one replica group each, so they accept a send that
 // a purge deletes although the purge was acknowledged first. This model has one state for both

@@ -1,4 +1,4 @@
-// Package tlcbatch (internal use) cross-checks trace validation with TLC: it asks TLC whether
+// Package tlcbatch cross-checks trace validation with TLC: it asks TLC whether
 // recorded traces are behaviours of spec/VSR.tla. [Check] passes many traces to one run, because
 // starting Java costs more than checking most traces.
 //

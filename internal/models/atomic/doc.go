@@ -1,4 +1,4 @@
-// Package atomic (internal use) is the Go model of spec/AtomicViewChange.tla, an abstract protocol
+// Package atomic is the Go model of spec/AtomicViewChange.tla, an abstract protocol
 // that model/vsr must refine. Here a replica leaves its view and promises its log in one step. A
 // new primary chooses the log, fetches what it lacks and starts the view in one step. The messages
 // of a view change and all derived numbers are absent.

@@ -1,4 +1,4 @@
-// Package consumergroups (internal use) is the Go model of spec/ConsumerGroups.tla. Package explore
+// Package consumergroups is the Go model of spec/ConsumerGroups.tla. Package explore
 // can search it. It has the module's [State], actions, mutants and properties, and at equal bounds
 // the same labelled state graph. It imports no production code.
 //

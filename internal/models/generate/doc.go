@@ -1,6 +1,6 @@
-// Package generate (internal use) turns paths of the VSR model into traces for model-based testing.
-// Package internal/drive/replay then checks that the production code takes each legal step and refuses the
-// others.
+// Package generate turns paths of the VSR model into traces for model-based testing.
+// Package internal/drive/replay then checks that the production code takes each legal step and
+// refuses the others.
 //
 // [Edges] returns paths that cover every edge of a small state graph. [Walks] returns random walks
 // at bounds too large to search. [Counterexample] returns the shortest path on which a mutant

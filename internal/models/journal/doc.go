@@ -1,4 +1,4 @@
-// Package journal (internal use) holds the Go models of one node's disk.
+// Package journal holds the Go models of one node's disk.
 //
 // [Journal] models Journal.tla: the WAL, superblock and checkpoint of one replica, with a crash
 // possible at every step, and with corruption. Its mutant truncate_to_frontier reproduces

@@ -1,4 +1,4 @@
-// Package logspace (internal use) is the Go model of spec/LogSpace.tla, which shows that a node's
+// Package logspace is the Go model of spec/LogSpace.tla, which shows that a node's
 // write-ahead log (WAL) always regains free space. Package explore can search it. It has the
 // module's [State], actions, mutants and properties, and at equal bounds the same labelled state
 // graph. It imports no production code.

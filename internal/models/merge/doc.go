@@ -1,4 +1,4 @@
-// Package merge (internal use) is the Go model of spec/Merge.tla, in which a new primary chooses
+// Package merge is the Go model of spec/Merge.tla, in which a new primary chooses
 // its log from the votes of a view change. Package explore can search it. It has the module's
 // [State], actions, mutants and properties, and at equal bounds the same labelled state graph. It
 // imports no production code.

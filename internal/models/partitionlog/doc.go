@@ -1,4 +1,4 @@
-// Package partitionlog (internal use) is the Go model of PartitionLog.tla: the WALs of a cluster
+// Package partitionlog is the Go model of PartitionLog.tla: the WALs of a cluster
 // whose replicas are killed or lose power. Groups of both durability policies share each WAL.
 //
 // [PartitionLog] has the initial states, actions, mutants and invariants of the module, and at

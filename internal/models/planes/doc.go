@@ -1,4 +1,4 @@
-// Package planes (internal use) is the Go model of Planes.tla: the contract between the metadata
+// Package planes is the Go model of Planes.tla: the contract between the metadata
 // group and a partition (R22). At equal bounds it has the module's labelled state graph.
 //
 // A node stamps each request with the metadata op that routed it, and a primary takes no stamp

@@ -1,4 +1,4 @@
-// Package reads (internal use) is the Go model of spec/Reads.tla, which covers reads that bypass
+// Package reads is the Go model of spec/Reads.tla, which covers reads that bypass
 // the log. Package explore can search it. It has the module's [State], actions, mutants and
 // properties, and at equal bounds the same labelled state graph. It imports no production code.
 //

@@ -1,4 +1,4 @@
-// Package retention (internal use) is the Go model of spec/Retention.tla, the state machine of a
+// Package retention is the Go model of spec/Retention.tla, the state machine of a
 // partition. Package explore can search it. It has the module's [State], actions, mutants and
 // properties, and at equal bounds the same labelled state graph. It imports no production code.
 //

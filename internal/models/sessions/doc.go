@@ -1,4 +1,4 @@
-// Package sessions (internal use) is the Go model of spec/Sessions.tla, which covers client
+// Package sessions is the Go model of spec/Sessions.tla, which covers client
 // sessions and request deduplication. Package explore can search it. It has the module's [State],
 // actions, mutants and properties, and at equal bounds the same labelled state graph. It imports no
 // production code.

@@ -1,4 +1,4 @@
-// Package clienttable (internal use) deduplicates client requests, so that a retried request
+// Package clienttable deduplicates client requests, so that a retried request
 // executes at most once (R18). A [Table] has one row for each client, with its session, its owner,
 // its highest executed request number (the watermark) and a ring of recent replies.
 // [Table.AppendSnapshot] and [Restore] save and load the table in checkpoints.

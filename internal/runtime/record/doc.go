@@ -1,4 +1,4 @@
-// Package record (internal use) writes the events of the production core as a trace. A [Recorder]
+// Package record writes the events of the production core as a trace. A [Recorder]
 // turns each [vsr.Event] into one [traces.Event], in order. It sees only events, never a replica.
 // Package traces/conform validates the result.
 //

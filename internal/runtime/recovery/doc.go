@@ -10,7 +10,7 @@
 // Numbers are little-endian. A checksum is the first 128 bits of a BLAKE3 digest.
 //
 //	magic "VSBACKUP" 8 | version 4, which is 1
-//	for each group of a broker: its snapshot (internal/storage/checkpoint), then its segments (internal/storage/segment)
+//	for each group of a broker: its snapshot (package checkpoint), then its segments (segment)
 //	for the library's group: its state file (internal/storage/statefile), then its snapshot
 //	manifest, as JSON: id, cluster, time, and of each group: at, bytes, checksum, state_bytes
 //	size of the manifest 8 | its checksum 16

@@ -1,4 +1,4 @@
-// Package statemachine (internal use) defines the services that a group replicates.
+// Package statemachine defines the services that a group replicates.
 //
 // A service implements [Machine] and [Snapshotter], and optionally [Querier]. [Sessions] puts a
 // client table in front of a state machine to deduplicate requests (R18). [Register] is a simple

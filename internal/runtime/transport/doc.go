@@ -1,4 +1,4 @@
-// Package transport (internal use) carries frames over TCP, between replicas and from clients. It
+// Package transport carries frames over TCP, between replicas and from clients. It
 // also limits the resources that a peer can use.
 //
 // A [Mesh] connects a node to the other nodes. Each node dials every other one and sends frames

@@ -1,4 +1,4 @@
-// Package nodes (internal use) is the deterministic simulator of whole nodes. It runs the server's
+// Package nodes is the deterministic simulator of whole nodes. It runs the server's
 // real broker, hosts and storage on the simulated computers and network of internal/sim/testbed, in
 // virtual time. Package sim simulates cores alone.
 //

@@ -1,5 +1,6 @@
-// Package scenario (internal use) runs scenario files, which list commands and their expected
-// output. The commands act on production cores (see [internal/sim]) or on production write-ahead logs.
+// Package scenario runs scenario files, which list commands and their expected
+// output. The commands act on production cores (see [internal/sim]) or on production write-ahead
+// logs.
 //
 // # Format
 //

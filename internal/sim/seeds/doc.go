@@ -1,4 +1,4 @@
-// Package seeds (internal use) is test support for the simulators: it runs a range of seeds on all
+// Package seeds is test support for the simulators: it runs a range of seeds on all
 // CPUs. [InOrder] yields the results in seed order, and [Sum] adds them up.
 //
 // # Invariants

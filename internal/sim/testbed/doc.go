@@ -1,6 +1,6 @@
 // Package testbed simulates the computers of a cluster and the network between them, with their
-// faults. The node simulator (internal/sim/nodes) runs the broker on it, and package replicatetest runs
-// the library.
+// faults. The node simulator (internal/sim/nodes) runs the broker on it, and package replicatetest
+// runs the library.
 //
 // A [Cluster] has a calendar of events, a [Network] and some nodes. A [Node] has a disk, and can
 // crash, lose power, pause and get a new disk. The caller supplies the software of each node as a

@@ -1,4 +1,4 @@
-// Package checkpoint (internal use) stores snapshots of a group's state, so that the log below them
+// Package checkpoint stores snapshots of a group's state, so that the log below them
 // can be released, and recovers the right snapshot after a crash.
 //
 // The caller takes a checkpoint in three phases (R17; Disk!TakeCheckpoint and Disk!Release):
@@ -23,7 +23,8 @@
 //
 //   - The snapshot that the superblock refers to is always complete on disk, and is never removed.
 //   - After a crash at any operation, Recover finds the old checkpoint or the new one. Package
-//     crashtest shows that the mutants release_before_pairing and trim_before_pairing violate this.
+//     checkpointtest shows that the mutants release_before_pairing and trim_before_pairing violate
+//     this.
 //   - Equal states give byte-identical snapshots: a snapshot contains no wall-clock time, boot
 //     number or sequence number.
 //

@@ -1,4 +1,4 @@
-// Package datadir (internal use) defines the layout of a node's data directory.
+// Package datadir defines the layout of a node's data directory.
 //
 //	The superblock is written via superblock.tmp.
 //
@@ -12,7 +12,8 @@
 // GROUP is the group's number in 16 hexadecimal digits. The named package has each file's layout.
 //
 //   - superblock.a, superblock.b: two copies of the node's identity, and of each group's view and
-//     checkpoint reference. Version 1, or 2 with more than 256 groups (internal/storage/superblock).
+//     checkpoint reference. Version 1, or 2 with more than 256 groups
+//     (internal/storage/superblock).
 //   - superblock.base-NAME.a, .b: for version 2, two copies of the groups that have not changed
 //     lately. Version 1 (internal/storage/superblock).
 //   - wal/: the write-ahead log of all groups, and spare files. Version 3; version 2 is read too
@@ -23,7 +24,8 @@
 //     diverged. It is usually absent (impl/wire).
 //   - groups/GROUP/snapshots/: a group's state machine and client table. Version 1. The metadata
 //     has version 2, with the member list, once the cluster has an identity or its members have
-//     changed (internal/storage/checkpoint; the parts are in internal/runtime/clienttable and internal/runtime/statemachine).
+//     changed (internal/storage/checkpoint; the parts are in internal/runtime/clienttable and
+//     internal/runtime/statemachine).
 //   - groups/GROUP/segments/: a partition's messages, with sparse indexes. A batch has version 1,
 //     or 2 above 1 KiB (internal/storage/segment).
 //   - groups/0000000000000000/segments/*.state: in a directory of the library, the bytes that

@@ -1,4 +1,4 @@
-// Package disktest (internal use) is test support: wrappers that let a test control or observe a
+// Package disktest is test support: wrappers that let a test control or observe a
 // real or in-memory disk.
 //
 // [Gated] blocks each sync until the test releases it. [Around] observes writes that bypass the

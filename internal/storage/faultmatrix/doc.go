@@ -1,4 +1,4 @@
-// Package faultmatrix (internal use) is test support: it checks crash safety by injecting a fault
+// Package faultmatrix is test support: it checks crash safety by injecting a fault
 // at every storage operation of an action. Only tests and the verify command use it.
 //
 // A [Subject] defines the action, and checks the disk afterwards. The package runs and counts every

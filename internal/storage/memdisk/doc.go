@@ -1,4 +1,4 @@
-// Package memdisk (internal use) is test support: an in-memory storage.Disk for tests and the
+// Package memdisk is test support: an in-memory storage.Disk for tests and the
 // simulator. It models killed processes, power loss, torn writes, failed syncs and corruption.
 //
 // It uses no clock and no goroutine, and all randomness comes from its seed. The same calls with

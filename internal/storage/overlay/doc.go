@@ -1,4 +1,4 @@
-// Package overlay (internal use) is a copy-on-write disk over a read-only directory. It lets a
+// Package overlay is a copy-on-write disk over a read-only directory. It lets a
 // caller see what recovery would do without letting recovery change anything.
 //
 // The first write to a file copies it into memory. Reads return the overlay's changes, and the

@@ -1,4 +1,4 @@
-// Package segment (internal use) stores the messages of one partition in files, where clients can
+// Package segment stores the messages of one partition in files, where clients can
 // read them after a checkpoint has released them from the write-ahead log (WAL). Segment files roll
 // by size, and each has a sparse index by offset and time. Reads by either key cross segments.
 //

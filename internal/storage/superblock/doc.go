@@ -1,4 +1,4 @@
-// Package superblock (internal use) stores what a node must never forget about each group that it
+// Package superblock stores what a node must never forget about each group that it
 // hosts: view, log view, commit max and checkpoint reference. One record covers all groups. The
 // caller decides what to write and when. The package is not safe for concurrent use: a node has one
 // superblock and one writer.

@@ -1,4 +1,4 @@
-// Package wal (internal use) is a node's write-ahead log (WAL). It stores the prepares and state
+// Package wal is a node's write-ahead log (WAL). It stores the prepares and state
 // records of all the node's groups in one hash-chained sequence of batches. It does not interpret
 // records: the caller decides at replay which prepares belong to a group's log.
 //

@@ -1,4 +1,4 @@
-// Package tlaval (internal use) parses TLA+ values as TLC prints them and converts them to a
+// Package tlaval parses TLA+ values as TLC prints them and converts them to a
 // canonical text, so that states from TLC and from a Go model can be compared as bytes. It
 // evaluates no TLA+. Each Go model writes the canonical text of its own states.
 //

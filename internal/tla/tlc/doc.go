@@ -1,4 +1,4 @@
-// Package tlc (internal use) runs TLC, the TLA+ model checker, and parses its output.
+// Package tlc runs TLC, the TLA+ model checker, and parses its output.
 //
 // [Locate] finds Java and TLC's jar. [Tools.Check] runs TLC and returns the verdict, the counts and
 // any counterexample. [Tools.SANY] only parses a module. [Tools.Graph] returns the labelled state

@@ -1,4 +1,4 @@
-// Package coverage (internal use) is test support for the simulators: it counts which situations
+// Package coverage is test support for the simulators: it counts which situations
 // their runs reached.
 //
 // A simulator defines the rows of a [Table], and each run adds its [Counts]. A row records how

@@ -1,9 +1,9 @@
-// Package mutants (internal use) does mutation testing: it breaks the production code on purpose
+// Package mutants does mutation testing: it breaks the production code on purpose
 // and requires that a check fails.
 //
 // A mutant is a small change to one or two places below impl/ or internal/, kept as a
-// patch in internal/verify/mutants/testdata/patches. It is compiled from a temporary folder with Go's -overlay, so
-// the source tree never changes and no mutant becomes part of the product.
+// patch in internal/verify/mutants/testdata/patches. It is compiled from a temporary folder with
+// Go's -overlay, so the source tree never changes and no mutant becomes part of the product.
 //
 // [Parse] reads a patch and [Patch.Apply] applies it. [Runner] builds a mutant and runs its check,
 // and [Runner.Hunt] searches for a simulator seed that catches it. [Table] and [SwarmTable]

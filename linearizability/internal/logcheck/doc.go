@@ -1,4 +1,4 @@
-// Package logcheck (internal use) checks whether the appends and polls of one partition's log
+// Package logcheck checks whether the appends and polls of one partition's log
 // are linearizable.
 //
 // A general search is exponential in the number of concurrent operations. In a log, however, the

@@ -1,3 +1,3 @@
-// Package membercmd has the command "viewstamp member", which lists and changes the nodes of a running
-// cluster.
+// Package membercmd has the command "viewstamp member", which lists and changes the nodes of a
+// running cluster.
 package membercmd

@@ -1,4 +1,4 @@
-// Package superblocktest (internal use) is test support: it checks the superblock's crash safety under
+// Package superblocktest is test support: it checks the superblock's crash safety under
 // the fault matrix (package faultmatrix), in tests and in the verify command.
 //
 // [Subjects] covers the first format, an update, and an update and a boot with one damaged copy. It

@@ -1,4 +1,4 @@
-// Package waltest (internal use) is test support: it checks the write-ahead log's crash safety
+// Package waltest is test support: it checks the write-ahead log's crash safety
 // under the fault matrix (package faultmatrix), in tests and in the verify command.
 //
 // [Subjects] covers append, state record, roll, release, move, giving up spare files, and boot. It

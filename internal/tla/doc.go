@@ -1,0 +1,17 @@
+// Package tla reads, runs, proves and explains any TLA+ specification. It imports no production
+// code.
+//
+// # Packages
+//
+//   - tlc: downloads and runs TLC, and parses its output.
+//   - tlaval, term: values as TLC prints them, and as explanations use them.
+//   - sany, tlccfg, specdir: a module's syntax tree, edits of a cfg, and a user's folder.
+//   - eval: evaluates a module's text.
+//   - prove: translates TLA+, makes obligations, runs Z3, and infers invariants.
+//   - ownspec: validates a user's logs, tests a program with behaviours, and explains
+//     counterexamples.
+//   - savedrun: reads a counterexample that TLC has saved.
+//   - tlcrun: the variables of a run with an ALIAS, and whose fault an error of TLC is.
+//   - tlccover: the actions that TLC has never taken.
+//   - pluscal, tlcdefects: a stale PlusCal translation, and the known defects of TLC.
+package tla

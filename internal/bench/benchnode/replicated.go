@@ -9,23 +9,6 @@ import (
 	"github.com/viewstamp/viewstamp/impl/protocol"
 )
 
-// measureReplicated measures what the sync costs, for small sends from each count of clients and
-// for large ones.
-func measureReplicated(ctx context.Context, o Options, clients []int) ([]Line, error) {
-	small, err := compareUnsynced(ctx, o, clients)
-	if err != nil {
-		return nil, err
-	}
-	const producers = 4
-	o.Bytes, o.messages, o.partitions = 1000, 250, producers
-	large, err := compareUnsynced(ctx, o, []int{producers})
-	if err != nil {
-		return nil, err
-	}
-	large[0].Name = "replicated"
-	return append(small, large...), nil
-}
-
 // compareUnsynced compares the sends to a replicated topic with those to a persisted one, on nodes
 // that skip syncs. It returns a line for each count of clients.
 func compareUnsynced(ctx context.Context, o Options, clients []int) (lines []Line, err error) {

@@ -33,13 +33,13 @@ func (l Line) Met() bool {
 func Rows() []string {
 	return []string{
 		"small", "shared", "large", "nats", "library", "embedded", "store", "polls", "replicated",
-		"delivery", "waiting", "memory", "catchup", "idle", "create",
+		"encrypted", "delivery", "waiting", "memory", "catchup", "idle", "create",
 	}
 }
 
 // Measure runs one workload on new clusters. Clients are the client counts of "small", "shared",
-// "library", "embedded", "store" and "replicated". Scale multiplies the amounts of data and the
-// numbers of partitions in the workloads without a peer.
+// "library", "embedded", "store", "replicated" and "encrypted". Scale multiplies the amounts of
+// data and the numbers of partitions in the workloads without a peer.
 func Measure(ctx context.Context, row string, o Options, clients []int, scale float64) (
 	[]Line, error,
 ) {
@@ -64,7 +64,9 @@ func Measure(ctx context.Context, row string, o Options, clients []int, scale fl
 	case "polls":
 		return measurePolls(ctx, o, scaled(200))
 	case "replicated":
-		return measureReplicated(ctx, o, clients)
+		return measureCost(ctx, row, o, clients, compareUnsynced)
+	case "encrypted":
+		return measureCost(ctx, row, o, clients, compareEncrypted)
 	case "delivery":
 		o.Bytes = 256
 		return repeat(ctx, o, false, func(b *Bench) ([]Line, error) { return b.delivery(ctx) })
@@ -145,4 +147,23 @@ func repeat(ctx context.Context, o Options, fresh bool, round func(*Bench) ([]Li
 		medians[i].Rounds = len(rounds)
 	}
 	return medians, nil
+}
+
+// measureCost runs a comparison for small sends from each count of clients, and for large ones.
+func measureCost(
+	ctx context.Context, row string, o Options, clients []int,
+	compare func(context.Context, Options, []int) ([]Line, error),
+) ([]Line, error) {
+	small, err := compare(ctx, o, clients)
+	if err != nil {
+		return nil, err
+	}
+	const producers = 4
+	o.Bytes, o.messages, o.partitions = 1000, 250, producers
+	large, err := compare(ctx, o, []int{producers})
+	if err != nil {
+		return nil, err
+	}
+	large[0].Name = row
+	return append(small, large...), nil
 }

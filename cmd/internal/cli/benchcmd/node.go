@@ -41,6 +41,7 @@ the messages that one sync made durable. Use an idle machine.
   store    library with the state in bbolt, against hashicorp/raft and dragonboat
   polls    4 consumers poll 250 x 1,000 B at primaries and at backups, against NATS
   replicated  the workloads of small and large without the sync, against a persisted topic
+  encrypted  the same workloads with TLS between the nodes, against none
   delivery the time from a send's acknowledgement to a waiting consumer, against the send
   waiting  the CPU time of the busiest node while 10,000 consumers wait; then all get a message
   memory   the peak memory of a node while 600 MB go to 40 partitions

@@ -76,11 +76,12 @@ func (r *Result) compareKeys(ctx context.Context, chosen CheckOptions) {
 // 0 must not both succeed. So the pass waits until the user names the model. Other fields only
 // record where and when an operation ran.
 var (
-	// conditionWords mark a field as significant that is not among the arguments.
-	conditionWords = []string{
-		"version", "revision", "etag", "expected", "expect", "fencing", "fence", "if",
-	}
-	// bookkeepingWords mark any field as insignificant.
+	// conditionWords mark any field as significant.
+	conditionWords = []string{"etag", "expected", "expect", "fencing", "fence", "if"}
+	// versionWords do so too, except beside one of softwareWords, as in "client_version".
+	versionWords  = []string{"version", "revision"}
+	softwareWords = []string{"client", "server", "node", "host", "schema", "app", "api"}
+	// bookkeepingWords mark any other argument as insignificant.
 	bookkeepingWords = []string{
 		"node", "host", "server", "replica", "leader", "client", "process", "thread", "trace", "span",
 		"request", "req", "latency", "duration", "elapsed", "time", "timestamp", "ts", "attempt",
@@ -99,7 +100,8 @@ func (s *Source) weighField(name, shown string, isArgument bool) {
 	has := func(known []string) bool {
 		return slices.ContainsFunc(words, func(word string) bool { return slices.Contains(known, word) })
 	}
-	if (isArgument || has(conditionWords)) && !has(bookkeepingWords) {
+	if has(conditionWords) || has(versionWords) && !has(softwareWords) ||
+		isArgument && !has(bookkeepingWords) {
 		s.significant = shown
 	}
 }

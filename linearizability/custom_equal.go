@@ -19,8 +19,26 @@ func (h *customHistory) sameState(a, b any) bool {
 		return reflect.DeepEqual(a, b)
 	default:
 		c := addressCheck{history: h}
-		return reflect.DeepEqual(a, b) && !c.differ(reflect.ValueOf(a), reflect.ValueOf(b))
+		same := reflect.DeepEqual(a, b) && !c.differ(reflect.ValueOf(a), reflect.ValueOf(b))
+		if same && !h.mergedAddresses.Load() && areDistinct(a, b) {
+			h.mergedAddresses.Store(true)
+		}
+		return same
 	}
+}
+
+// areDistinct reports whether == can compare two states, and tells them apart.
+func areDistinct(a, b any) bool {
+	return reflect.ValueOf(a).Comparable() && reflect.ValueOf(b).Comparable() && a != b
+}
+
+// stricterEqual returns Porcupine's equality if sameState has merged states that differ for it, and
+// nil otherwise. A model can also tell apart the pointers of a table of its own.
+func (h *customHistory) stricterEqual() func(a, b any) bool {
+	if !h.mergedAddresses.Load() {
+		return nil
+	}
+	return func(a, b any) bool { return h.sameState(a, b) && !areDistinct(a, b) }
 }
 
 // content says what the values of a type can refer to. Each level includes those before it.

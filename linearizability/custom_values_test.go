@@ -10,6 +10,7 @@ import (
 
 	"github.com/anishathalye/porcupine"
 	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 )
 
 // loud must not be printed.
@@ -129,5 +130,35 @@ func TestAStateWeighsOnlyWhatItDoesNotShare(t *testing.T) {
 		bytes := freshBytes(c.state, c.previous, [...]any{"", c.input, nil})
 		assert.Equal(t, c.isLarge, bytes >= 8000, name)
 		assert.Equal(t, c.isLarge, bytes >= 100, name)
+	}
+}
+
+// The pointers are in no input or output, and have equal contents.
+func TestAModelMayTellThePointersOfItsOwnTableApart(t *testing.T) {
+	t.Parallel()
+	table := []*int{new(7), new(7)}
+	model := porcupine.Model{
+		Init: func() any { return (*int)(nil) },
+		Step: func(state, input, output any) (bool, any) {
+			if input != nil {
+				return true, table[input.(int)]
+			}
+			return state == table[output.(int)], state
+		},
+	}
+	for secondCall, wants := range map[int64][]Verdict{
+		1: {Linearizable, Linearizable}, 11: {Violation, Linearizable},
+	} {
+		for read, want := range wants {
+			history := []porcupine.Operation{
+				{ClientId: 1, Input: 0, Call: 0, Return: 10},
+				{ClientId: 2, Input: 1, Call: secondCall, Return: 12},
+				{ClientId: 3, Output: read, Call: 20, Return: 21},
+			}
+			result, err := CheckModel(t.Context(), model, history)
+			require.NoError(t, err)
+			assert.Equal(t, want, result.Verdict, "call at %d, read of %d", secondCall, read)
+			assert.Equal(t, want == Linearizable, porcupine.CheckOperations(model, history))
+		}
 	}
 }

@@ -71,7 +71,7 @@ func judgeViolation(cfg spec.Cfg, c *Counterexample, p precision) (Status, strin
 	what := c.violation()
 	switch {
 	case cfg.IsClean():
-		return Failed, what + ", expected no violation"
+		return Failed, what + expectedNone
 	case !cfg.Accepts(c.Property):
 		return Failed, fmt.Sprintf("%s, expected a violation of %s",
 			what, strings.Join(cfg.Expect, " or "))

@@ -12,6 +12,8 @@ type File struct {
 	Sections []Section
 	// Stray are the words before the first keyword.
 	Stray []Word
+	// Comments are the outermost comments, with their delimiters.
+	Comments []Word
 	// OpenComment begins a comment that has no end. It is nil if there is none.
 	OpenComment *Word
 }
@@ -66,11 +68,13 @@ func Parse(text string) File {
 		at = w.End()
 		switch {
 		case strings.HasPrefix(w.Text, `\*`):
+			f.Comments = append(f.Comments, w)
 		case w.Text == "(*":
 			var closed bool
 			if at, closed = commentEnd(text, at); !closed {
 				f.OpenComment = &w
 			}
+			f.Comments = append(f.Comments, Word{Text: text[w.At:at], At: w.At})
 		case keywords[w.Text] != "":
 			f.Sections = append(f.Sections, Section{Keyword: keywords[w.Text], Line: f.Line(w), Opening: w})
 		case len(f.Sections) > 0:

@@ -31,6 +31,8 @@ type question struct {
 	// text is the user's cfg file if only TLC can read it, and unreadable is the reason.
 	text       string
 	unreadable error
+	// expected is the property whose violation the user's cfg file expects, or "".
+	expected string
 	// differs lists the modules of --spec that differ in meaning from the embedded ones.
 	differs []string
 }
@@ -51,6 +53,12 @@ type folder struct{ specdir.Folder }
 func readFolder(dir string, libraries []string) (folder, error) {
 	read, err := specdir.Read(dir, libraries)
 	return folder{read}, err
+}
+
+// defines reports whether a line of a module begins a definition of a name.
+func (f folder) defines(name string) bool {
+	definition := regexp.MustCompile(`(?m)^\s*` + regexp.QuoteMeta(name) + `\s*==`)
+	return slices.ContainsFunc(slices.Collect(maps.Values(f.Modules)), definition.Match)
 }
 
 // skippedCfgs returns the cfg files at any depth that readFolder has not taken. It leaves out
@@ -99,7 +107,7 @@ func (f folder) ask(manifest *spec.Manifest, argument, module string) (question,
 		}
 	}
 	if path != "" {
-		if err := q.read(path, f.Dir != ""); err != nil {
+		if err := q.read(path, f); err != nil {
 			return q, err
 		}
 	}
@@ -125,19 +133,22 @@ func (f folder) ask(manifest *spec.Manifest, argument, module string) (question,
 }
 
 // read takes the cfg from a file. It keeps the manifest's expectations if the file equals theirs.
-func (q *question) read(path string, ownModules bool) error {
+func (q *question) read(path string, f folder) error {
 	text, err := input.ReadFile(path)
 	if err != nil {
 		return fmt.Errorf("--cfg: %w", err)
 	}
 	text = string(unixText([]byte(text)))
-	if strings.TrimSpace(text) == "" && ownModules {
+	if strings.TrimSpace(text) == "" && f.Dir != "" {
 		text = "\n" // It asks for the assumptions only. No text at all would stand for no file.
 	} else if strings.TrimSpace(text) == "" {
 		return fmt.Errorf("--cfg %s: the file is empty, expected a TLC configuration", path)
 	}
+	if q.expected, err = tlccfg.Parse(text).Expected(f.defines); err != nil {
+		return fmt.Errorf("%s:%w", path, err)
+	}
 	config, err := parseConfig(path, text)
-	if err != nil || config.String() != q.cfg.Config.String() {
+	if err != nil || q.expected != "" || config.String() != q.cfg.Config.String() {
 		q.cfg = spec.Cfg{Name: specdir.Stem(path), Module: q.cfg.Module, Expect: []string{spec.Clean}}
 		q.cfg.Config, q.text, q.unreadable = config, text, err
 	}

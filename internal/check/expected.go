@@ -1,0 +1,31 @@
+package check
+
+import "strings"
+
+// A user's cfg that expects a violation is first checked like any other, so that each doubt about
+// a violation applies to it. Only then is the verdict turned around.
+
+const expectedNone = ", expected no violation"
+
+// Violates reports whether a run that can be trusted violates a property.
+func (o *Outcome) Violates(property string) bool {
+	return o.Status == Failed && o.Err == nil && o.Counterexample != nil &&
+		o.Counterexample.Property == property
+}
+
+// Expect judges an outcome again, for a cfg that expects the violation of a property. isMet says
+// that the outcome's counterexample is a trusted one of that property.
+func (o *Outcome) Expect(property string, isMet bool) {
+	expected := "expected a violation of " + property
+	switch {
+	case isMet:
+		o.Status, o.Reason = Passed, ""
+		o.Detail += "as expected, " + o.Counterexample.violation() + "\n"
+	case o.Status == Passed:
+		o.Status, o.Reason = Failed, "the search found no violation, "+expected
+	case strings.Contains(o.Reason, expectedNone):
+		o.Reason = strings.Replace(o.Reason, expectedNone, ", "+expected, 1)
+	case o.Status != Skipped:
+		o.Reason += "; " + expected
+	}
+}

@@ -1,0 +1,50 @@
+package tlccfg
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+)
+
+func TestACommentIsAnExpectationOrAnErrorOrOnlyAComment(t *testing.T) {
+	t.Parallel()
+	read := func(comment string) (string, error) {
+		return Parse("INVARIANT Alone\n" + comment + "\nPROPERTY Ends").
+			Expected(func(name string) bool { return name == "Unlisted" })
+	}
+	for want, comments := range map[string][]string{
+		"Alone": {
+			`\* EXPECT Alone`, "\t\\*EXPECT  Alone \r", `\* expect: violation Alone`,
+			`\* expect: violated Alone`, `\* expect: VIOLATES Alone`,
+		},
+		"Ends":     {`\* EXPECT Ends`, "\\* EXPECT Ends\n\\* expect: violated Ends"},
+		"Deadlock": {`\* EXPECT Deadlock`},
+		"": {
+			`\* EXPECT success`, `\* expect: holds`, `\* expect: pass`, `\* Expect Alone to hold`,
+			`\* We expect Alone to fail`, `\* Expected: no violation of Alone`,
+			"(* Off:\n\\* EXPECT Alone\n*)", `\* Expect a failure with four nodes`,
+		},
+	} {
+		for _, comment := range comments {
+			got, err := read(comment)
+			assert.NoError(t, err, comment)
+			assert.Equal(t, want, got, comment)
+		}
+	}
+	for want, comments := range map[string][]string{
+		`2: cannot read this comment as an expectation; write "\* EXPECT Alone"`: {
+			`\* EXPECT: Alone`, `\* expect Alone`, `\* EXPECT alone`, `(* EXPECT Alone *)`,
+			`\* EXPECT Alone Ends`, `\* EXPECT violation of Alone`, `\* EXPECTED Alone`,
+			`\* expect: VIOLATES-TEMPORAL Alone`, `\* expect: violation Alone, Ends`,
+		},
+		"EXPECT NAME":        {`\* expect: violated`, `\* expect: liveness`},
+		"EXPECT Deadlock":    {`\* expect: deadlock`},
+		"does not check it":  {`\* EXPECT Unlisted`, `\* expect: violation Alome`},
+		"3: the cfg expects": {"\\* EXPECT Alone\n\\* EXPECT Ends"},
+	} {
+		for _, comment := range comments {
+			_, err := read(comment)
+			assert.ErrorContains(t, err, want, comment)
+		}
+	}
+}

@@ -53,6 +53,12 @@ func (c Config) Only(names ...string) Config {
 		"\nCHECK_DEADLOCK FALSE\n")
 }
 
+// Except returns the configuration without the named invariants and properties.
+func (c Config) Except(names ...string) Config {
+	kept := slices.DeleteFunc(c.Checked(), func(n string) bool { return slices.Contains(names, n) })
+	return Parse(c.without([]string{Invariant, Property}, kept))
+}
+
 // Without returns the configuration without the sections of a keyword.
 func (c Config) Without(keyword string) Config { return Parse(c.without([]string{keyword}, nil)) }
 

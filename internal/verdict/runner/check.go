@@ -87,6 +87,8 @@ type Check struct {
 	History json.RawMessage `json:"history,omitempty"`
 	// Counterexamples lists the counterexamples to the user's own question.
 	Counterexamples json.RawMessage `json:"counterexamples,omitempty"`
+	// Mutants says which guards the properties of the user's own spec need.
+	Mutants json.RawMessage `json:"mutants,omitempty"`
 	// Supplied says what became of each part of the user's own question. See [Check.Account].
 	Supplied []*account.Part `json:"supplied,omitempty"`
 

@@ -148,7 +148,8 @@ func (f *checkFlags) flags(flags *pflag.FlagSet) {
 	flags.BoolVar(&f.full, "full", false, "with --bug, also print the whole initial state")
 	f.exports.flags(flags)
 	f.limits.flags(flags)
-	flags.BoolVar(&f.mutants, "mutants", false, "check that every spec mutant is caught")
+	flags.BoolVar(&f.mutants, "mutants", false,
+		"after a pass, show which guards the properties need; without SPEC, check the built-in mutants")
 	flags.BoolVar(&f.all, "all", false, "check every cfg of --tier, with mutants")
 	cli.ShardFlag(flags, "--all")
 	flags.StringVar(&f.tier, "tier", spec.TierCI, "with --all: ci, or nightly, which includes ci")

@@ -8,6 +8,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/internal/check"
 	"github.com/viewstamp/viewstamp/internal/tla/ownspec/stepper"
+	"github.com/viewstamp/viewstamp/internal/tla/tlc"
 	"github.com/viewstamp/viewstamp/internal/tla/tlcdefects"
 )
 
@@ -26,7 +27,7 @@ func (a *answers) search(ctx context.Context, q question, options check.Options)
 	if !found.TemporalViolation || !tlcdefects.Has(found.Version) {
 		return o
 	}
-	switch doubt := a.doubtLoop(ctx, q, o.Counterexample); {
+	switch doubt := a.doubtLoop(ctx, q, found); {
 	case doubt != "":
 		o.Status = check.Undecided
 		o.Reason += "; this violation may be false, because " + doubt + "; " + tlcdefects.FalseLoop
@@ -39,8 +40,8 @@ func (a *answers) search(ctx context.Context, q question, options check.Options)
 
 // doubtLoop says why a run with a loop is no counterexample. It returns "" if it is one, or if the
 // evaluator cannot tell.
-func (a *answers) doubtLoop(ctx context.Context, q question, c *check.Counterexample) string {
-	run := runOf(c.TLC)
+func (a *answers) doubtLoop(ctx context.Context, q question, found *tlc.Outcome) string {
+	run := runOf(found)
 	if run.Loop == 0 {
 		return ""
 	}

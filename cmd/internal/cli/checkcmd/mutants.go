@@ -1,0 +1,52 @@
+package checkcmd
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+
+	"github.com/viewstamp/viewstamp/internal/check"
+	"github.com/viewstamp/viewstamp/internal/tla/tlc"
+	"github.com/viewstamp/viewstamp/internal/tla/tlcdefects"
+	"github.com/viewstamp/viewstamp/internal/verdict/runner"
+)
+
+// weigh is --mutants for a user's spec. It adds to the report's latest check, which is that of the
+// question, and leaves its status alone.
+func (a *answers) weigh(ctx context.Context, q question, options check.Options) {
+	c := &a.report.Checks[len(a.report.Checks)-1]
+	if c.Status != runner.Passed || q.expected != "" || !q.cfg.IsClean() {
+		a.log(fmt.Sprintf("--mutants skips cfg %s: it needs a pass without a violation", q.cfg.Name))
+		return
+	}
+	ctx, stop := a.within(ctx)
+	defer stop()
+	mutation := check.Mutation{
+		Cfg: q.cfg, Options: options, States: int(c.Figures[check.FigureDistinct]),
+		Doubt: func(ctx context.Context, files map[string][]byte, run *tlc.Outcome) string {
+			if !run.TemporalViolation || !tlcdefects.Has(run.Version) {
+				return ""
+			}
+			edited := answers{dir: a.dir}
+			edited.dir.Modules = files
+			return edited.doubtLoop(ctx, q, run)
+		},
+		Progress: func(done, total int) { a.report.Bar.Show("mutants of "+q.cfg.Name, done, total) },
+	}
+	var worth *check.Worth
+	tools, err := tlc.Locate(ctx)
+	if err == nil {
+		worth, err = mutation.Weigh(ctx, tools)
+	}
+	a.report.Bar.Clear()
+	if err != nil {
+		a.log(fmt.Sprintf("warning: --mutants has failed for cfg %s: %v", q.cfg.Name, err))
+	}
+	switch {
+	case worth == nil:
+	case a.report.JSON:
+		c.Mutants, _ = json.Marshal(worth) // It has only strings and numbers.
+	default:
+		a.report.Below(a.dir.Spell(worth.Text()))
+	}
+}

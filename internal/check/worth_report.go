@@ -1,0 +1,112 @@
+package check
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/viewstamp/viewstamp/internal/tla/tlc"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
+)
+
+// The classes of a [Finding], as JSON names them. Only a premise can be ClassNeverHolds.
+const (
+	ClassUnnoticed  = "unnoticed"
+	ClassNoNewState = "no_new_state"
+	ClassCaught     = "caught"
+	ClassTypes      = "types"
+	ClassUndecided  = "undecided"
+	ClassSkipped    = "skipped"
+	ClassNeverHolds = "never_holds"
+)
+
+// Worth says which guards the properties of a cfg need, and which of their premises never hold.
+type Worth struct {
+	// States counts those of the plain search. StatesMax bounds each further one.
+	States    int        `json:"states"`
+	StatesMax int        `json:"states_max"`
+	Guards    []*Finding `json:"guards"`
+	// Premises leaves out those that hold in some state.
+	Premises []*Finding `json:"premises"`
+	// TestsOfPC counts the guards that were skipped as such tests.
+	TestsOfPC int `json:"tests_of_pc"`
+}
+
+// Finding is the result for one guard or premise.
+type Finding struct {
+	// Place is the file and the line, and In is the definition.
+	Place   string `json:"place"`
+	In      string `json:"in"`
+	Formula string `json:"formula"`
+	Class   string `json:"class"`
+	// Property is what fails without the guard, or what has the premise.
+	Property string `json:"property,omitempty"`
+	// States is the length of the run that fails. For ClassUnnoticed, it counts all distinct states.
+	States int `json:"states,omitempty"`
+	// Under is the premise around this one, if this one never holds together with it.
+	Under string `json:"under,omitempty"`
+	// Reason says why a search was skipped, or has no verdict.
+	Reason string `json:"reason,omitempty"`
+}
+
+// Text returns the lists for a reader. The weak spots of the cfg come first.
+func (w *Worth) Text() string {
+	var text strings.Builder
+	list := func(findings []*Finding, class, heading string) {
+		findings = lists.Filter(findings, func(f *Finding) bool { return f.Class == class })
+		if len(findings) > 0 {
+			fmt.Fprintf(&text, "%s:\n", heading)
+		}
+		for _, f := range findings {
+			fmt.Fprintf(&text, "  %s (%s): %s\n", f.In, f.Place, shortened(f.Formula))
+			if result := w.resultOf(f); result != "" {
+				fmt.Fprintf(&text, "    %s\n", result)
+			}
+		}
+	}
+	list(w.Guards, ClassUnnoticed, "guards whose loss no property notices")
+	list(w.Guards, ClassNoNewState, "guards whose loss adds no state within these constants")
+	list(w.Guards, ClassCaught, "guards whose loss is caught")
+	list(w.Guards, ClassTypes, "guards whose loss breaks only the invariant of types")
+	list(w.Guards, ClassUndecided, "undecided guards")
+	list(w.Guards, ClassSkipped, "skipped guards")
+	if len(w.Guards) == 0 {
+		text.WriteString("found no guard to drop\n")
+	}
+	if w.TestsOfPC > 0 {
+		fmt.Fprintf(&text, "skipped tests of pc: %d\n", w.TestsOfPC)
+	}
+	list(w.Premises, ClassNeverHolds, "premises that never hold")
+	list(w.Premises, ClassUndecided, "undecided premises")
+	list(w.Premises, ClassSkipped, "skipped premises")
+	return text.String()
+}
+
+func (w *Worth) resultOf(f *Finding) string {
+	violation := fmt.Sprintf("%s is violated in state %d", f.Property, f.States)
+	switch {
+	case f.Class == ClassUnnoticed:
+		return fmt.Sprintf("%d states instead of %d", f.States, w.States)
+	case f.Class == ClassCaught && f.Property == tlc.Deadlock:
+		return fmt.Sprintf("state %d is a deadlock", f.States)
+	case f.Class == ClassCaught && f.Property == assertion:
+		return fmt.Sprintf("an Assert is false in state %d, or in a step from it", f.States)
+	case f.Class == ClassCaught, f.Class == ClassTypes && f.Reason == "":
+		return violation
+	case f.Class == ClassTypes:
+		return violation + "; without the types, " + f.Reason
+	case f.Under != "":
+		return "it never holds together with " + shortened(f.Under)
+	case f.Class == ClassNeverHolds && f.Property != f.In:
+		return "as " + f.Property + " uses it"
+	}
+	return f.Reason
+}
+
+// shortened cuts a formula to about a line.
+func shortened(formula string) string {
+	const lengthMax = 100
+	if runes := []rune(formula); len(runes) > lengthMax {
+		return string(runes[:lengthMax]) + "..."
+	}
+	return formula
+}

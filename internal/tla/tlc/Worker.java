@@ -50,6 +50,13 @@ public class Worker {
     }
     util.UniqueString.setVariableCount(0);
     field(tlc2.tool.liveness.LiveWorker.class, "errFoundByThread").setInt(null, -1);
+    // Closing a file puts its buffer on a free list, and the finalizer of a fingerprint set closes
+    // its files a second time. Two files of a later run would then share a buffer, and the trace
+    // would be lost. So only the second close may leave a buffer there.
+    Class<?> file = tlc2.util.BufferedRandomAccessFile.class;
+    synchronized (field(file, "mu").get(null)) {
+      field(file, "numAvailBuffs").setInt(null, 0);
+    }
   }
 
   private static Field field(Class<?> owner, String name) throws NoSuchFieldException {

@@ -47,3 +47,30 @@ func TestRunsOnASharedJVMDoNotAffectEachOther(t *testing.T) {
 	_, err := pooled.Check(ctx, module(first, "3"))
 	require.ErrorIs(t, err, context.Canceled)
 }
+
+// The files of a search for loops must not share a buffer with the file of the trace. That needs
+// a garbage collection after earlier runs, so the test takes many.
+func TestASharedJVMKeepsEachCounterexample(t *testing.T) {
+	t.Parallel()
+	pooled, release := realTools(t).Pooled()
+	t.Cleanup(func() { require.NoError(t, release()) })
+	job := Job{
+		Files: map[string][]byte{"M.tla": []byte(`---- MODULE M ----
+EXTENDS Naturals
+VARIABLE x
+Spec == x = 0 /\ [][x' = x + 1]_x /\ WF_x(x' = x + 1)
+Small == x < 9
+Grows == <>(x = 20)
+====
+`)},
+		Module: "M", Config: "SPECIFICATION Spec INVARIANT Small PROPERTY Grows", Short: true,
+	}
+	for run := range 40 {
+		outcome, err := pooled.Check(t.Context(), job)
+		require.NoError(t, err, "run %d", run)
+		require.Len(t, outcome.Trace, 10, "run %d", run)
+		if pooled.pool.disabled {
+			t.Skip("this Java cannot compile the worker, or the jar is not the pinned one")
+		}
+	}
+}

@@ -177,7 +177,7 @@ func (q *request) addLibraries(files map[string][]byte) error {
 			files[name] = text
 		}
 	}
-	if len(folder.ClassPath) > 1 { // Runs with a class path cannot share a JVM.
+	if len(folder.ClassPath) > 1 {
 		q.options.ClassPath = folder.ClassPath
 	}
 	return nil

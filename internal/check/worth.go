@@ -237,12 +237,15 @@ func (s *mutator) classifyViolation(
 		f.Class, f.Reason = ClassUndecided, "no search of one property confirms TLC's violation"
 		return
 	}
-	if doubt := s.Doubt(s.ctx, files, run); doubt != "" {
+	switch doubt := s.Doubt(s.ctx, files, run); {
+	case doubt != "":
 		f.Class, f.Reason = ClassUndecided, "TLC's violation may be false, because "+doubt
-		return
+	case s.ctx.Err() != nil:
+		f.Class, f.Reason = ClassUndecided, context.Cause(s.ctx).Error()
+	default:
+		f.Class, f.Property = ClassCaught, run.Property
+		f.States = counterexampleOfTLC(s.Cfg.Module, run).States
 	}
-	f.Class, f.Property = ClassCaught, run.Property
-	f.States = counterexampleOfTLC(s.Cfg.Module, run).States
 }
 
 // refute gives a premise a class, unless it holds somewhere.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"time"
 
 	"github.com/viewstamp/viewstamp/internal/check"
 	"github.com/viewstamp/viewstamp/internal/tla/tlc"
@@ -31,7 +32,7 @@ func (a *answers) weigh(ctx context.Context, q question, options check.Options) 
 			edited.dir.Modules = files
 			return edited.doubtLoop(ctx, q, run)
 		},
-		Progress: func(done, total int) { a.report.Bar.Show("mutants of "+q.cfg.Name, done, total) },
+		Progress: a.progressOf("mutants of " + q.cfg.Name),
 	}
 	var worth *check.Worth
 	tools, err := tlc.Locate(ctx)
@@ -48,5 +49,18 @@ func (a *answers) weigh(ctx context.Context, q question, options check.Options) 
 		c.Mutants, _ = json.Marshal(worth) // It has only strings and numbers.
 	default:
 		a.report.Below(a.dir.Spell(worth.Text()))
+	}
+}
+
+// progressOf draws on the bar. Without a terminal, it logs a line now and then.
+func (a *answers) progressOf(what string) func(done, total int) {
+	const interval = 10 * time.Second
+	logged := time.Now()
+	return func(done, total int) {
+		a.report.Bar.Show(what, done, total)
+		if a.report.Bar == nil && time.Since(logged) >= interval {
+			logged = time.Now()
+			a.log(fmt.Sprintf("%s: %d of %d are done", what, done, total))
+		}
 	}
 }

@@ -71,7 +71,7 @@ func TestASearchExplainsLivenessInTheWordsOfTheSpec(t *testing.T) {
 	}
 	assert.Equal(t, cli.StatusFailed, status, text)
 	for _, want := range []string{
-		"TLC: prop_1293897152974431000 (Termination) is violated", "false in Termination (Pair.tla:",
+		"prop_1293897152974431000 (Termination) is violated", "false in Termination (Pair.tla:",
 		"with self = 2", "Worker(2)  (Pair.tla:6; possible in state 2)", "no fairness covers it",
 	} {
 		assert.Contains(t, text, want)

@@ -62,7 +62,7 @@ func TestOwnSpecsGetTheirVerdictsWithAllThatTLCKnows(t *testing.T) {
 			`state[a] = "in"`, "these hold: TypeOK, Few",
 		}},
 		"lock --cfg Liveness --keep-going": {cli.StatusFailed, []string{
-			"TLC: Enters is violated", "stuttering: stays in state 1 forever", "these hold: Exists",
+			"Enters is violated", "stuttering: stays in state 1 forever", "these hold: Exists",
 		}},
 
 		"constants --cfg Empty":    {cli.StatusPassed, []string{"3 states"}},

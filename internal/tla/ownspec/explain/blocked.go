@@ -1,6 +1,7 @@
 package explain
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -17,19 +18,24 @@ import (
 // blockedMax bounds the list.
 const blockedMax = 10
 
-// attempt is an action, and its first argument or nil for any.
+// attempt is an action, and one of its arguments or nil for any. at is that argument's index.
 type attempt struct {
 	action  string
 	subject *term.Term
+	at      int
 }
 
 // findBlocked lists the starving process's actions, unless its fairness explains the loop. If
 // the loop takes all that is possible, it goes on with the other actions.
-func (x *explainer) findBlocked(subjects []*term.Term) {
+func (x *explainer) findBlocked(subjects []*term.Term, all []*Untaken) {
 	const missing = "the false guards are missing"
-	untaken := x.Loop.Untaken
-	if len(untaken) > 0 && (len(subjects) == 0 ||
-		len(untaken[0].Fairness) > 0 && untaken[0].rank(subjects) < 2*len(subjects)) {
+	// Most loops leave some value of an \E unchosen, so that alone explains no wait.
+	untaken := lists.Filter(all, (*Untaken).isWhole)
+	losesRetry := func(u *Untaken) bool {
+		return !u.isWhole() && u.Choice.Arm != "" && u.starves(subjects)
+	}
+	if len(untaken) > 0 && (len(subjects) == 0 || untaken[0].starves(subjects)) ||
+		slices.ContainsFunc(all, losesRetry) {
 		return
 	}
 	if err := x.spec.NeedOutline(); err != nil {
@@ -47,7 +53,7 @@ func (x *explainer) findBlocked(subjects []*term.Term) {
 			if slices.ContainsFunc(listed, isSame) {
 				continue
 			}
-			guard, err := x.guardOf(a, l.States[l.Loop:])
+			guard, err := x.guardOf(a, l)
 			if err != nil {
 				return err
 			} else if guard != nil && len(listed) < blockedMax {
@@ -78,14 +84,16 @@ func (x *explainer) attempts(subjects []*term.Term, withOthers bool) (all []atte
 		subjects = lists.Distinct(slices.Concat(subjects, pc.Keys), (*term.Term).String)
 	}
 	for _, subject := range subjects {
-		actions := lists.Filter(x.spec.Leaves, func(leaf string) bool {
-			return len(x.spec.Actions[leaf]) > 0
-		})
 		if isPlusCal {
-			actions = labelsIn(pc.At(subject))
+			for _, label := range labelsIn(pc.At(subject)) {
+				all = append(all, attempt{label, subject, 0})
+			}
+			continue
 		}
-		for _, action := range actions {
-			all = append(all, attempt{action, subject})
+		for _, action := range x.spec.Leaves {
+			for at := range x.spec.Actions[action] {
+				all = append(all, attempt{action, subject, at})
+			}
 		}
 	}
 	others := x.spec.Leaves
@@ -93,34 +101,38 @@ func (x *explainer) attempts(subjects []*term.Term, withOthers bool) (all []atte
 		others = labelsIn(pc)
 	}
 	for i := 0; withOthers && i < len(others); i++ {
-		all = append(all, attempt{others[i], nil})
+		all = append(all, attempt{others[i], nil, 0})
 	}
 	return all
 }
 
-// guardOf says why an attempt fails in the first of some states. It returns nil if the action can
-// change any of them, or if the next-state relation never calls it for the subject.
-func (x *explainer) guardOf(a attempt, states []stepper.State) (guard *Guard, err error) {
+// guardOf says why an attempt fails in the state of the loop in which it comes furthest. It returns
+// nil if the action can change any of those states, or if the next-state relation never calls it
+// for the subject.
+func (x *explainer) guardOf(a attempt, l stepper.Lasso) (guard *Guard, err error) {
 	call := steplog.Call{Action: a.action}
 	named := call
 	if count := len(x.spec.Actions[a.action]); a.subject != nil && count > 0 {
 		call.Args, named.Args = make([]any, count), make([]any, count)
-		call.Args[0], named.Args[0] = a.subject.Logged(), a.subject
+		call.Args[a.at], named.Args[a.at] = a.subject.Logged(), a.subject
 	}
-	for i, state := range states {
-		q := stepper.Query{Call: call, Explain: i == 0, InTLA: true, IgnoreInvariants: true}
+	var furthest stepper.Obstacle
+	for i, state := range l.States[l.Loop:] {
+		q := stepper.Query{Call: call, Explain: true, InTLA: true, IgnoreInvariants: true}
 		answer, err := x.spec.Steps(state, q)
 		changes := func(s stepper.Step) bool { return s.To != state }
-		switch {
+		switch o := answer.Obstacle; {
 		case err != nil, answer.Guessed != nil, slices.ContainsFunc(answer.Steps, changes):
 			return nil, err
-		case i > 0:
-		case len(answer.Steps) > 0:
+		case i == 0 && len(answer.Steps) > 0:
 			guard = &Guard{named.Label(), "it is possible, but changes nothing"}
-		case call.Args != nil && answer.Obstacle.Stage != stepper.StageGuard:
-			return nil, nil //nolint:nilnil // No guard is to blame, and nothing has failed.
-		default:
-			guard = new(x.guard(named, answer.Obstacle))
+			furthest.Stage = stepper.StageInvariant // No attempt comes further.
+		case len(answer.Steps) > 0, call.Args != nil && o.Stage != stepper.StageGuard:
+		case i == 0:
+			guard, furthest = new(x.guard(named, o)), o
+		case cmp.Or(cmp.Compare(o.Stage, furthest.Stage), o.Progress-furthest.Progress) > 0:
+			guard, furthest = new(x.guard(named, o)), o
+			guard.Reason = fmt.Sprintf("it comes further in state %d, where %s", l.Loop+i+1, guard.Reason)
 		}
 	}
 	return guard, nil

@@ -57,7 +57,9 @@ possible, but never taken:
 		"Settles": `  in state 4, false at Live.tla:27: owner = "none"
     owner = "b"
 `,
-		"Either": `(Live.tla:29): <>[](owner = "none") \/ <>[](owner # "none")` + "\npossible,",
+		"Either": `(Live.tla:29): <>[](owner = "none") \/ <>[](owner # "none")
+  false at Live.tla:29: <>[](owner = "none")
+`,
 		"Later":  "<>Done(\"a\")\n  from state 2 on\n  at[\"a\"] = \"waits\" holds in state 2\n",
 		"Strong": "it is enabled in states 2 to 3, but no step of the loop satisfies it",
 	} {
@@ -127,9 +129,8 @@ func TestARefinementShowsTheAbstractStepAndEachAbstractAction(t *testing.T) {
     Pay: false at Account.tla:5: total >= n + 1
       with n = 2
       total = 2
-    Close: false at Account.tla:6: open' = FALSE
-      open' = TRUE
 `)
+		assertEnd(t, explain.Explain(spec, run), "Close: false at Account.tla:6: open' = FALSE\n")
 		assertEnd(t, explain.Explain(spec, run), "Next: false at Account.tla:9: ~open\n")
 	}
 }

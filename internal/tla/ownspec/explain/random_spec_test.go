@@ -25,19 +25,27 @@ func (s tiny) String() string {
 // rule is an action of one process. A flag of 2 is not read, or not written.
 type rule struct{ from, to, needs, sets int }
 
+// These values of sets make a rule choose the flag: with \E, or by the branches of an IF.
+const chooses, flips = 3, 4
+
 func (r rule) String() string {
 	text := fmt.Sprintf(`at[p] = %d /\ at' = [at EXCEPT ![p] = %d]`, r.from, r.to)
 	if r.needs < 2 {
 		text += fmt.Sprintf(` /\ flag = %d`, r.needs)
 	}
-	if r.sets < 2 {
-		return text + fmt.Sprintf(` /\ flag' = %d`, r.sets)
+	switch r.sets {
+	case 2:
+		return text + ` /\ UNCHANGED flag`
+	case chooses:
+		return text + ` /\ \E v \in {0, 1} : flag' = v`
+	case flips:
+		return text + ` /\ IF flag = 1 THEN flag' = 0 ELSE flag' = 1`
 	}
-	return text + ` /\ UNCHANGED flag`
+	return text + fmt.Sprintf(` /\ flag' = %d`, r.sets)
 }
 
-// move is a rule, by its index, for the process p from 0.
-type move struct{ rule, p int }
+// move is a rule, by its index, for the process p from 0. v is the flag that it chooses, if any.
+type move struct{ rule, p, v int }
 
 func (m move) String() string { return fmt.Sprintf("A%d(%d)", m.rule, m.p+1) }
 
@@ -73,6 +81,7 @@ type randomSpec struct {
 	conditions []condition
 	claims     []claim
 	lines      []string
+	hasPremise bool
 }
 
 func drawSpec(r *rand.Rand) *randomSpec {
@@ -82,14 +91,19 @@ func drawSpec(r *rand.Rand) *randomSpec {
 	}}
 	var calls []string
 	for i := range 5 {
-		s.rules = append(s.rules, rule{i % 3, r.IntN(3), min(r.IntN(4), 2), r.IntN(3)})
+		s.rules = append(s.rules, rule{i % 3, r.IntN(3), min(r.IntN(4), 2), r.IntN(5)})
 		s.add("A%d(p) == %v", i, s.rules[i])
 		calls = append(calls, fmt.Sprintf("A%d(p)", i))
 	}
 	s.add(`Next == \E p \in {1, 2} : %s`, strings.Join(calls, ` \/ `))
 	s.add("Spec ==")
 	s.add(`  /\ Init /\ [][Next]_vars`)
-	for range 1 + r.IntN(4) {
+	count := 1 + r.IntN(4)
+	inSpec := r.IntN(2 * count) // The other conditions are a premise of the property.
+	for i := range count {
+		if i == inSpec {
+			s.add("Fair ==")
+		}
 		s.drawFairness(r, calls)
 	}
 	for i := range 2 {
@@ -98,7 +112,11 @@ func drawSpec(r *rand.Rand) *randomSpec {
 		s.add(`Part%d == \A p \in {1, 2} : %s`, i,
 			strings.NewReplacer("P", c.premise.text, "Q", c.goal.text).Replace(c.form))
 	}
-	s.add(`Live == Part0 /\ Part1`)
+	if s.hasPremise = inSpec < count; s.hasPremise {
+		s.add(`Live == Fair => Part0 /\ Part1`)
+	} else {
+		s.add(`Live == Part0 /\ Part1`)
+	}
 	s.add("====")
 	return s
 }
@@ -117,7 +135,9 @@ func (s *randomSpec) drawFairness(r *rand.Rand, calls []string) {
 	note := func(suffix string, processes ...int) {
 		c.name, c.moves = fmt.Sprint("Random.tla:", len(s.lines), suffix), nil
 		for _, p := range processes {
-			c.moves = append(c.moves, lists.Map(rules, func(i int) move { return move{i, p} })...)
+			for _, i := range rules {
+				c.moves = append(c.moves, s.movesOf(i, p)...)
+			}
 		}
 		s.conditions = append(s.conditions, c)
 	}
@@ -149,18 +169,31 @@ func drawAtom(r *rand.Rand) atom {
 
 func (s *randomSpec) moves() (all []move) {
 	for i := range s.rules {
-		all = append(all, move{i, 0}, move{i, 1})
+		all = slices.Concat(all, s.movesOf(i, 0), s.movesOf(i, 1))
 	}
 	return all
 }
 
+// movesOf returns a move for each choice of a rule.
+func (s *randomSpec) movesOf(rule, p int) []move {
+	if s.rules[rule].sets >= chooses {
+		return []move{{rule, p, 0}, {rule, p, 1}}
+	}
+	return []move{{rule, p, 0}}
+}
+
 // after returns the state after a move. A move that is disabled leaves the state as it is.
 func (s *randomSpec) after(state tiny, m move) tiny {
-	if r := s.rules[m.rule]; state.at[m.p] == r.from && (r.needs == 2 || r.needs == state.flag) {
-		state.at[m.p] = r.to
-		if r.sets < 2 {
-			state.flag = r.sets
-		}
+	r := s.rules[m.rule]
+	if state.at[m.p] != r.from || r.needs != 2 && r.needs != state.flag ||
+		r.sets == flips && m.v == state.flag {
+		return state
+	}
+	state.at[m.p] = r.to
+	if r.sets < 2 {
+		state.flag = r.sets
+	} else if r.sets >= chooses {
+		state.flag = m.v
 	}
 	return state
 }

@@ -2,6 +2,7 @@ package explain_test
 
 import (
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
@@ -54,11 +55,16 @@ func TestRandomSpecsGetAFalsePartAndTheReasonsOfTheirFairness(t *testing.T) {
 			seen[fmt.Sprint("stutters ", e.Loop.Step == nil)] = true
 			for _, u := range e.Loop.Untaken {
 				seen[u.Reason] = true
+				if u.Choice != nil {
+					seen[fmt.Sprint("branch ", u.Choice.Branch != "")] = true
+				}
+				seen[fmt.Sprint("premise ", s.hasPremise)] = true
 			}
 		}
 		require.NoError(t, evaluator.Close())
 	}
-	assert.Len(t, seen, 5, "the runs must loop and stutter, and need each of the three reasons")
+	assert.Len(t, seen, 9, "the runs must loop and stutter, need each of the three reasons, leave "+
+		"out a value and a branch, and have fairness with and without a premise")
 
 	assert.Equal(t, tlc.Clean, refuteByTLC(t, parts))
 	assert.Equal(t, tlc.Violated, refuteByTLC(t, []named{{parts[0].run, "[]<>(flag # 2)"}}),
@@ -89,7 +95,14 @@ func checkFault(t *testing.T, s *randomSpec, l lasso, e *explain.Explanation) st
 	c, p := s.claims[index], f.With[0].Value.Number()-1
 	assert.Equal(t, 1, f.Temporal.From)
 	if strings.Contains(c.form, `\/`) {
-		assert.Equal(t, &explain.Temporal{From: 1}, f.Temporal, "a disjunction stays whole")
+		require.Len(t, f.Temporal.Disjuncts, 2)
+		for i, part := range []atom{c.premise, c.goal} {
+			states := f.Temporal.Disjuncts[i].Temporal.States
+			assert.NotEmpty(t, states)
+			for _, number := range states {
+				assert.False(t, part.holds(l.states[number-1], p))
+			}
+		}
 	} else {
 		require.NotEmpty(t, f.Temporal.States)
 	}
@@ -111,35 +124,62 @@ func checkFault(t *testing.T, s *randomSpec, l lasso, e *explain.Explanation) st
 	return strings.Replace(f.Formula, "{1, 2}", fmt.Sprintf("{%d}", p+1), 1)
 }
 
-func checkUntaken(t *testing.T, s *randomSpec, l lasso, e *explain.Explanation) {
-	t.Helper()
-	listed := map[string]*explain.Untaken{}
-	for _, u := range e.Loop.Untaken {
-		listed[fmt.Sprintf("%s(%v)", u.Action, u.Args[0])] = u
+// nameOf returns the action of an entry, and the flag that its choice sets.
+func nameOf(u *explain.Untaken) string {
+	name := fmt.Sprintf("%s(%v)", u.Action, u.Args[0])
+	switch c := u.Choice; {
+	case c == nil:
+		return name
+	case c.Arm == "":
+		return name + c.With[0].Value.Text
+	default:
+		return name + map[string]string{"THEN": "0", "ELSE": "1"}[c.Arm]
 	}
-	count := 0
-	for _, m := range s.moves() {
-		possible := lists.Filter(lists.Span(l.loop+1, len(l.states)), func(number int) bool {
-			return s.after(l.states[number-1], m) != l.states[number-1]
-		})
-		isTaken := l.someStep(func(from, to tiny) bool { return from != to && s.after(from, m) == to })
-		if len(possible) == 0 || isTaken {
-			continue
-		}
-		count++
-		if u := listed[m.String()]; assert.NotNil(t, u, m) {
-			assert.Equal(t, possible, u.PossibleIn, m)
-			checkReasons(t, s, l, m, u)
-		}
-	}
-	assert.Len(t, e.Loop.Untaken, count)
 }
 
-func checkReasons(t *testing.T, s *randomSpec, l lasso, m move, u *explain.Untaken) {
+func checkUntaken(t *testing.T, s *randomSpec, l lasso, e *explain.Explanation) {
 	t.Helper()
+	possibleIn := func(moves ...move) []int {
+		return lists.Filter(lists.Span(l.loop+1, len(l.states)), func(number int) bool {
+			in := l.states[number-1]
+			return slices.ContainsFunc(moves, func(m move) bool { return s.after(in, m) != in })
+		})
+	}
+	isTaken := func(m move) bool {
+		return l.someStep(func(from, to tiny) bool { return from != to && s.after(from, m) == to })
+	}
+	actions, choices := map[string][]move{}, map[string][]move{}
+	for _, m := range s.moves() {
+		switch all := s.movesOf(m.rule, m.p); {
+		case len(possibleIn(m)) == 0, isTaken(m):
+		case slices.ContainsFunc(all, isTaken):
+			choices[m.String()+strconv.Itoa(m.v)] = []move{m}
+		default:
+			actions[m.String()] = all
+		}
+	}
+	// The choices are left out only if an action with fairness is untaken.
+	isExplained := func(u *explain.Untaken) bool { return u.Choice == nil && len(u.Fairness) > 0 }
+	count := len(e.Loop.Untaken) + e.Loop.MoreUntaken
+	if count != len(actions) || !slices.ContainsFunc(e.Loop.Untaken, isExplained) {
+		maps.Copy(actions, choices)
+	}
+	assert.Len(t, actions, count)
+	for _, u := range e.Loop.Untaken {
+		if moves := actions[nameOf(u)]; assert.NotNil(t, moves, nameOf(u)) {
+			assert.Equal(t, possibleIn(moves...), u.PossibleIn, nameOf(u))
+			checkReasons(t, s, l, moves, u)
+		}
+	}
+}
+
+func checkReasons(t *testing.T, s *randomSpec, l lasso, moves []move, u *explain.Untaken) {
+	t.Helper()
+	m := nameOf(u)
 	covering := lists.Filter(s.conditions, func(c condition) bool {
 		return slices.ContainsFunc(l.cycle(), func(in tiny) bool {
-			return s.satisfies(c, in, s.after(in, m))
+			satisfies := func(m move) bool { return s.satisfies(c, in, s.after(in, m)) }
+			return slices.ContainsFunc(moves, satisfies)
 		})
 	})
 	assert.Equal(t, len(covering) == 0, u.Reason == explain.Unfair, m)

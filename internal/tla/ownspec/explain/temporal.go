@@ -26,6 +26,8 @@ type Temporal struct {
 	States []int  `json:"states,omitempty"`
 	// EnabledIn has, for a false WF or SF, the states of the loop in which it is enabled.
 	EnabledIn []int `json:"enabled_in,omitempty"`
+	// Disjuncts says, for a disjunction, how each of its parts fails.
+	Disjuncts []*Fault `json:"disjuncts,omitempty"`
 
 	// isFinite says that a finite part of the run makes the formula false.
 	isFinite bool
@@ -59,6 +61,9 @@ func (x *explainer) temporalOf(lapse *stepper.Lapse, with []stepper.Binding) *Te
 	}
 	if m := lapse.Goal; m != nil {
 		t.Goal = momentOf(m.Place, m.State)
+	}
+	for _, disjunct := range lapse.Disjuncts {
+		t.Disjuncts = append(t.Disjuncts, x.faultOf(disjunct))
 	}
 	if lapse.Part != nil {
 		t.Part = x.faultIn(lapse.States, lapse.Part)
@@ -101,6 +106,9 @@ func (f *Fault) subjects() []*term.Term {
 	if len(bound) == 0 { // The property may name its process, as in <>(pc[2] = "done").
 		bound = part.keys
 	}
+	for _, disjunct := range f.Temporal.Disjuncts {
+		bound = append(bound, disjunct.subjects()...)
+	}
 	return lists.Distinct(bound, (*term.Term).String)
 }
 
@@ -125,6 +133,9 @@ func (t *Temporal) lines() (lines []string) {
 	if len(t.EnabledIn) > 0 {
 		lines = append(lines, "it is enabled in "+statesText(t.EnabledIn)+
 			", but no step of the loop satisfies it")
+	}
+	for _, disjunct := range t.Disjuncts {
+		lines = append(lines, disjunct.lines("false")...)
 	}
 	if t.Part == nil {
 		return lines

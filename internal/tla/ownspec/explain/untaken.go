@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/viewstamp/viewstamp/internal/tla/ownspec/stepper"
 	"github.com/viewstamp/viewstamp/internal/tla/term"
@@ -43,6 +44,8 @@ type Untaken struct {
 	Branch string            `json:"branch,omitempty"`
 	With   []stepper.Binding `json:"with,omitempty"`
 	Place  string            `json:"place"`
+	// Choice is nil unless the loop takes the action, and only never makes this choice within it.
+	Choice *Choice `json:"choice,omitempty"`
 	// PossibleIn lists the states of the loop that the action could change.
 	PossibleIn []int `json:"possible_in"`
 	// Reason is Unfair, or the reason of the first condition. It is empty if it is unknown.
@@ -54,6 +57,16 @@ type Untaken struct {
 	actors []*term.Term
 	// isLong says that Branch has several lines.
 	isLong bool
+}
+
+// Choice is a branch within an action, or the values that an \E there binds.
+type Choice struct {
+	With []stepper.Binding `json:"with,omitempty"`
+	// Branch is the place of the branch. It is empty if only the values are meant.
+	Branch string `json:"branch,omitempty"`
+	// Arm is THEN or ELSE for a branch of an IF, and If is then its condition.
+	Arm string `json:"arm,omitempty"`
+	If  string `json:"if,omitempty"`
 }
 
 // Condition is a WF or an SF of the specification, and why the loop satisfies it.
@@ -92,19 +105,38 @@ func (x *explainer) findUntaken() {
 	all := lists.Map(stall.Untaken, func(u stepper.Untaken) *Untaken {
 		return x.untakenOf(u, stall.Unknown == nil)
 	})
+	subjects := x.Fault.subjects()
+	actions := lists.Filter(all, (*Untaken).isWhole)
+	if slices.ContainsFunc(actions, func(u *Untaken) bool { return u.starves(subjects) }) {
+		all = actions // The choices of other actions would only distract.
+	}
 	if slices.ContainsFunc(all, func(u *Untaken) bool { return u.Reason == "" }) {
 		x.note("some actions have no reason: the conjunct at %v is no WF or SF, and may cover them",
 			stall.Unknown)
 	}
-	subjects := x.Fault.subjects()
 	slices.SortStableFunc(all, func(a, b *Untaken) int {
-		// An action with fairness is one that the author expects to happen.
-		return cmp.Or(cmp.Compare(a.rank(subjects), b.rank(subjects)),
-			cmp.Compare(min(len(b.Fairness), 1), min(len(a.Fairness), 1)))
+		return cmp.Or(cmp.Compare(a.rank(subjects), b.rank(subjects)), a.tier()-b.tier())
 	})
 	x.Loop.Untaken = all[:min(len(all), untakenMax)]
 	x.Loop.MoreUntaken = len(all) - len(x.Loop.Untaken)
-	x.findBlocked(subjects)
+	x.findBlocked(subjects, all)
+}
+
+func (u *Untaken) isWhole() bool { return u.Choice == nil }
+
+// tier puts whole actions before choices. Among each, those with fairness come first, because the
+// author expects them to happen.
+func (u *Untaken) tier() int {
+	tier := 1 - min(len(u.Fairness), 1)
+	if !u.isWhole() {
+		tier += 2
+	}
+	return tier
+}
+
+// starves reports whether the action is one of a subject, and the author expects it to happen.
+func (u *Untaken) starves(subjects []*term.Term) bool {
+	return len(u.Fairness) > 0 && u.rank(subjects) < 2*len(subjects)
 }
 
 // rank is lowest for an action of the first subject, and highest for one that names no subject.
@@ -139,6 +171,9 @@ func (x *explainer) untakenOf(found stepper.Untaken, knowsAll bool) *Untaken {
 		call.Place, call.With = b.Place, b.With
 		u.Branch, u.With, u.isLong = x.modules.Quote(b.Place), b.With, b.Place.Line < b.Place.LastLine
 	}
+	if c := found.Choice; c != nil {
+		u.Choice, call.With = x.choiceOf(c), c.With
+	}
 	if last := len(found.Calls) - 1; last >= 0 {
 		call.Args, u.With = found.Calls[last].Args, found.Calls[last].With
 		call.With = slices.Concat(u.With, call.With)
@@ -165,6 +200,21 @@ func (x *explainer) untakenOf(found stepper.Untaken, knowsAll bool) *Untaken {
 	return u
 }
 
+func (x *explainer) choiceOf(found *stepper.Choice) *Choice {
+	c := &Choice{With: found.With}
+	if found.IsBranch {
+		c.Branch = found.Place.String()
+	}
+	if at := found.Condition; at != nil {
+		condition := Moment{Formula: x.modules.Quote(*at), Place: at.String(), at: *at}
+		c.Arm, c.If = "ELSE", condition.text()
+		if found.IsThen {
+			c.Arm = "THEN"
+		}
+	}
+	return c
+}
+
 // untakenLines says why the run may go on as it does.
 func (e *Explanation) untakenLines() (lines []string) {
 	switch l := e.Loop; {
@@ -180,11 +230,15 @@ func (e *Explanation) untakenLines() (lines []string) {
 	for _, u := range e.Loop.Untaken {
 		lines = append(lines, fmt.Sprintf("  %s  (%s; possible in %s)", u.label(), u.Place,
 			statesText(u.PossibleIn)))
+		if c := u.Choice; c != nil && c.Arm != "" {
+			lines = append(lines, fmt.Sprintf("    the loop reaches this IF only where %s is %s", c.If,
+				map[string]string{"THEN": "FALSE", "ELSE": "TRUE"}[c.Arm]))
+		}
 		if u.Reason == Unfair {
 			lines = append(lines, "    no fairness covers it there")
 		}
 		for _, c := range u.Fairness[:min(len(u.Fairness), excusesMax)] {
-			lines = append(lines, "    "+e.excuseText(c))
+			lines = append(lines, "    "+e.excuseText(u, c))
 		}
 		if more := len(u.Fairness) - excusesMax; more > 0 {
 			lines = append(lines, fmt.Sprintf("    and %d more", more))
@@ -199,7 +253,13 @@ func (e *Explanation) untakenLines() (lines []string) {
 func (u *Untaken) label() string {
 	if u.Branch == "" {
 		calls := append(slices.Clone(u.Callers), Call{Action: u.Action, Args: u.Args})
-		return (&Step{Calls: calls, With: u.With, Process: u.Process}).label(argumentMax)
+		c := cmp.Or(u.Choice, &Choice{})
+		step := &Step{Calls: calls, With: slices.Concat(u.With, c.With), Process: u.Process}
+		if c.Branch == "" {
+			return step.label(argumentMax)
+		}
+		return fmt.Sprintf("%s, in its %s at %s", step.label(argumentMax),
+			strings.TrimSpace(c.Arm+" branch"), c.Branch)
 	}
 	text := "a branch of " + u.Action
 	if !u.isLong {
@@ -215,7 +275,7 @@ func withValues(text string, with []stepper.Binding) string {
 	return text
 }
 
-func (e *Explanation) excuseText(c Condition) string {
+func (e *Explanation) excuseText(u *Untaken, c Condition) string {
 	formula := c.Formula
 	if c.isLong {
 		formula = "the condition"
@@ -228,8 +288,12 @@ func (e *Explanation) excuseText(c Condition) string {
 	if c.SatisfiedBy == e.Loop.To {
 		step, direction = e.Loop.Step, "back to"
 	}
-	text := fmt.Sprintf("its fairness covers several actions: %s is satisfied by the step %s state %d",
-		formula, direction, c.SatisfiedBy)
+	covered := "actions"
+	if u.Choice != nil {
+		covered = "choices"
+	}
+	text := fmt.Sprintf("its fairness covers several %s: %s is satisfied by the step %s state %d",
+		covered, formula, direction, c.SatisfiedBy)
 	if step.derived != nil {
 		text += ", " + step.label(argumentMax)
 	}

@@ -65,6 +65,8 @@ type Lapse struct {
 	Enabled []int
 	// IsFinite says that no fairness can repair the formula, as with [](P => []P).
 	IsFinite bool
+	// Disjuncts says, for a disjunction, how each of its parts fails.
+	Disjuncts []*Falsehood
 }
 
 // RefuteForever returns the false part of a PROPERTY of the cfg, or nil if it finds none.
@@ -91,10 +93,23 @@ type Untaken struct {
 	// Branch is nil unless the action is a branch of the next-state relation without a name. It has
 	// only a place and bound values.
 	Branch *Falsehood
+	// Choice is nil unless the loop takes the action, and only never makes this choice within it.
+	Choice *Choice
 	// PossibleIn lists the states that it could change.
 	PossibleIn []int
 	// Excuses has each condition of fairness that one of its possible steps would satisfy.
 	Excuses []Excuse
+}
+
+// Choice is a branch within an action, or the values that an \E there binds.
+type Choice struct {
+	// Place is the formula that is chosen. With has what \E has bound up to there.
+	Place    Place
+	With     []Binding
+	IsBranch bool
+	// Condition is nil unless the branch is one of an IF. IsThen says which one.
+	Condition *Place
+	IsThen    bool
 }
 
 // Excuse is why a loop satisfies a WF or an SF.

@@ -91,11 +91,13 @@ final class Attempts {
     return Json.array(mapped.values());
   }
 
-  /** Returns an Attempt of exact.go for each action. It returns none if there is no choice. */
+  /** Returns an Attempt of exact.go for each action, the nearest first, or none without a choice. */
   String json() {
     List<String> all = new ArrayList<>();
     if (best.values().stream().anyMatch(a -> a.hasChosen && !(a.isTop && mapped.isEmpty()))) {
-      for (Attempt a : best.values()) {
+      List<Attempt> attempts = new ArrayList<>(best.values());
+      attempts.sort(NEARNESS.reversed());
+      for (Attempt a : attempts) {
         String falsehood = new Refutation(tool, syntax, List.of(step), a.way).json(a.end);
         if (falsehood != null) { // A random value may differ the second time.
           all.add(Json.object("action", Json.string(a.name), "falsehood", falsehood));

@@ -13,7 +13,7 @@ import tlc2.util.Context;
  *
  * <p>For A /\ \A n \in Node : P(n) ~> Q(n), that may be the second conjunct, with n = n2. Its
  * premise is P(n), and its goal is Q(n). A Refutation then finds a part of the goal that is false
- * throughout the loop. Any other form, such as a disjunction, stays whole.
+ * throughout the loop. A disjunction stays whole, and each disjunct is narrowed by itself.
  */
 final class Lapse {
   private final Lasso lasso;
@@ -51,10 +51,11 @@ final class Lapse {
 
   /** Returns a Falsehood of exact.go, or null if the formula holds. */
   String json(SemanticNode formula) {
-    if (lasso.holds(formula, Context.Empty, 0)) {
-      return null;
-    }
-    narrow(formula, Context.Empty, 0, true);
+    return lasso.holds(formula, Context.Empty, 0) ? null : json(formula, Context.Empty, 0);
+  }
+
+  private String json(SemanticNode formula, Context c, int i) {
+    narrow(formula, c, i, true);
     List<Object> lapse = new ArrayList<>(List.of("from", from + 1));
     fields.forEach((name, value) -> Collections.addAll(lapse, name, value));
     return way.json(shown, "lapse", Json.object(lapse.toArray()));
@@ -121,7 +122,23 @@ final class Lapse {
       default:
         fields.put("isFinite", isSafety(node, c, true, 0));
         findPremises(node, c, i, way);
+        List<SemanticNode> disjuncts = disjunctsOf(node);
+        if (disjuncts.size() > 1) {
+          List<String> all = new ArrayList<>();
+          disjuncts.forEach(disjunct -> all.add(new Lapse(lasso).json(disjunct, c, i)));
+          fields.put("disjuncts", Json.array(all));
+        }
     }
+  }
+
+  /** Splits a formula. SANY reads A \/ B \/ C as two disjunctions. */
+  private static List<SemanticNode> disjunctsOf(SemanticNode node) {
+    int opcode = node instanceof OpApplNode ? Syntax.opcode((OpApplNode) node) : -1;
+    return opcode != OPCODE_dl && opcode != OPCODE_lor
+        ? List.of(node)
+        : Arrays.stream(((OpApplNode) node).getArgs())
+            .flatMap(part -> disjunctsOf(part).stream())
+            .collect(Collectors.toList());
   }
 
   /** A formula that is nested deeper than this is recursive. */

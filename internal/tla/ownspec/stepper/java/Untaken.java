@@ -1,6 +1,7 @@
 package tlc2.tool.impl;
 
 import java.util.*;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import tla2sany.semantic.*;
 import tlc2.tool.Action;
@@ -12,6 +13,7 @@ import tlc2.tool.impl.Derivation.Form;
  *
  * <p>It follows each way through Next from each state of the loop, and names the way as a step of
  * the run would be named. So two actions with the same effect both count as taken by one step.
+ * Of an action that the loop takes, it finds each Choice that the loop never makes.
  */
 final class Untaken {
   /** A way through Next to an action, or to a branch that calls none. */
@@ -24,6 +26,9 @@ final class Untaken {
 
     /** For a branch, its place and what \E has bound on the way to it. It is null for an action. */
     String branch;
+
+    /** The Choice of loop.go, if it stands for only that choice of its action. */
+    String choice;
 
     /** The steps that it could take, and the indexes of the states in which they begin. */
     final List<Derivation.Finder> steps = new ArrayList<>();
@@ -38,6 +43,12 @@ final class Untaken {
 
   /** Each candidate, by the keys of its actions. */
   private final Map<List<Object>, Candidate> candidates = new LinkedHashMap<>();
+
+  /** A candidate for each choice of an action that the loop takes, by the keys of both. */
+  private final Map<List<Object>, Candidate> choices = new LinkedHashMap<>();
+
+  /** Whether the loop takes an action, by the keys of the actions on the way to it. */
+  private final Map<List<Object>, Boolean> taken = new HashMap<>();
 
   Untaken(Lasso lasso, States states) {
     this.lasso = lasso;
@@ -65,6 +76,8 @@ final class Untaken {
         }
       }
     }
+    untaken.putAll(choices);
+    untaken.values().removeIf(a -> a.isTaken);
     List<String> all = new ArrayList<>();
     for (Candidate a : untaken.values()) {
       List<String> calls = a.acts.stream().map(act -> act.json).collect(Collectors.toList());
@@ -74,6 +87,7 @@ final class Untaken {
               "step", a.step,
               "calls", Json.array(calls),
               "branch", a.branch,
+              "choice", a.choice,
               "possibleIn", Lasso.numbers(a.states.stream()),
               "excuses", Json.array(fairness.excuses(a.steps))));
     }
@@ -90,21 +104,22 @@ final class Untaken {
    */
   private int innermostUntaken(Candidate a) {
     int at = a.acts.size() - 1;
-    while (at >= 0 && isTaken(a.acts.get(at))) {
+    while (at >= 0 && isTaken(a.acts.get(at), step -> true)) {
       at--;
     }
     return at;
   }
 
   /** A step may satisfy an action although Next has reached it through another one. */
-  private boolean isTaken(Act act) {
+  private boolean isTaken(Act act, Predicate<Derivation.Finder> isMeant) {
     return lasso
         .loop()
         .mapToObj(lasso::step)
         .anyMatch(
             step ->
                 step.find(act.formula, act.context) != null
-                    && states.hash(step.from) != states.hash(step.to));
+                    && states.hash(step.from) != states.hash(step.to)
+                    && isMeant.test(step));
   }
 
   private void addStepsFrom(int i) {
@@ -122,7 +137,7 @@ final class Untaken {
       long to = states.hash(path.next);
       if (to != here) {
         Derivation.Finder step = new Derivation.Finder(lasso.tool, lasso.syntax, from, path.next);
-        Candidate a = candidateOf(step, path);
+        Candidate a = candidateOf(step, path, i);
         a.steps.add(step);
         a.states.set(i);
         a.isTaken |= to == next;
@@ -138,7 +153,8 @@ final class Untaken {
     }
   }
 
-  private Candidate candidateOf(Derivation.Finder step, Walk.Path path) {
+  /** Returns the candidate of a step from the state at i. It also notes the step's choices. */
+  private Candidate candidateOf(Derivation.Finder step, Walk.Path path, int i) {
     step.turns = path.turns;
     Action next = lasso.tool.getNextStateSpec();
     Derivation whole = step.find(next.pred, next.con);
@@ -148,15 +164,37 @@ final class Untaken {
     }
     Naming naming = new Naming(lasso.syntax, step, whole);
     Candidate fresh = new Candidate();
-    naming.actions().forEach(call -> fresh.acts.add(new Act(lasso, call, step)));
-    if (fresh.acts.isEmpty()) {
+    List<Derivation> calls = naming.actions();
+    calls.forEach(call -> fresh.acts.add(new Act(lasso, call, step)));
+    if (calls.isEmpty()) {
       addBranch(fresh, whole);
     }
     List<Object> key = keyOf(fresh);
+    if (!calls.isEmpty() && taken.computeIfAbsent(key, k -> innermostUntaken(fresh) < 0)) {
+      Derivation call = calls.get(calls.size() - 1);
+      for (Choice choice : Choice.without(call, c -> candidateOf(fresh, c).isTaken)) {
+        Candidate a = candidateOf(fresh, choice);
+        a.step = a.step == null ? naming.json(-1, whole, Set.of()) : a.step;
+        a.steps.add(step);
+        a.states.set(i);
+      }
+    }
     if (candidates.putIfAbsent(key, fresh) == null) {
       fresh.step = naming.json(-1, whole, Set.of());
     }
     return candidates.get(key);
+  }
+
+  private Candidate candidateOf(Candidate action, Choice choice) {
+    Act last = action.acts.get(action.acts.size() - 1);
+    Candidate fresh = new Candidate();
+    action.acts.stream().filter(act -> act == last || act.isOfInstance()).forEach(fresh.acts::add);
+    List<Object> key = List.of(keyOf(fresh), choice.key);
+    if (choices.putIfAbsent(key, fresh) == null) {
+      fresh.choice = choice.json();
+      fresh.isTaken = isTaken(last, choice::fits);
+    }
+    return choices.get(key);
   }
 
   /** Gives a candidate the formula below the choices of Next. */

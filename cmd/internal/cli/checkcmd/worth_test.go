@@ -1,0 +1,62 @@
+package checkcmd_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+
+	"github.com/viewstamp/viewstamp/cmd/internal/cli"
+)
+
+func TestOnlyATrustedViolationOfItsPropertyMeetsAnExpectation(t *testing.T) {
+	t.Parallel()
+	expectReports(t, map[string]report{
+		"lift --cfg met":              {cli.StatusPassed, "as expected, Low is violated", "TLC: Low"},
+		"lift --cfg met --simulate":   {cli.StatusPassed, "as expected, Low is violated", ""},
+		"lift --cfg met --set Top=1":  {cli.StatusFailed, "no violation, expected a violation of", ""},
+		"lift --cfg met --mutants":    {cli.StatusPassed, "--mutants skips cfg met", "guards"},
+		"lift --cfg action-property":  {cli.StatusPassed, "Rises is violated", ""},
+		"lift --cfg second-property":  {cli.StatusPassed, "expected, Settles is violated", ""},
+		"lift --cfg other-property":   {cli.StatusFailed, "Returns holds", ""},
+		"lift --cfg other-invariant":  {cli.StatusFailed, "state 2, expected a violation of Low", ""},
+		"lift --cfg evaluation-error": {cli.StatusFailed, "expected a violation of Named", ""},
+		"lift --cfg false-loop":       {cli.StatusUndecided, "may be false", ""},
+		"lift --cfg misspelt-bound":   {cli.StatusUndecided, "Reac", ""},
+	})
+}
+
+func TestMutantsSayWhatAPassIsWorth(t *testing.T) {
+	t.Parallel()
+	expectReports(t, map[string]report{
+		"ledger --mutants": {cli.StatusPassed, "types:\n             Mail (Ledger.tla:17)", ""},
+		"elect --mutants":  {cli.StatusPassed, "16 states instead of 12", "caught"},
+		"lease --mutants":  {cli.StatusPassed, `Returned (Lease.tla:12): role[n] = "held"`, "Known"},
+
+		"elect --mutants --simulate": {cli.StatusUsage, "without --simulate", ""},
+		"elect --mutants --set Candidates=c1,c2 --json": {
+			cli.StatusPassed, `"class":"caught","property":"OneLeader","states":7`, "unnoticed",
+		},
+	})
+}
+
+func TestCommonStarvationGetsItsReason(t *testing.T) {
+	t.Parallel()
+	expectReports(t, map[string]report{
+		"desk":  {cli.StatusFailed, `is false: u \notin banned; u is "bob"`, ""},
+		"sweep": {cli.StatusFailed, `Clean with r = "attic"  (Sweep.tla:5; possible`, "no lanes"},
+		"latch": {cli.StatusFailed, "reaches this IF only where held is TRUE", "blocked"},
+		"pool":  {cli.StatusFailed, `state[w] = "wedged"`, ""},
+		"shop":  {cli.StatusFailed, "this step:\n                     Send: false", ""},
+	})
+}
+
+func TestAFailurePrintsItsHeadlineOnce(t *testing.T) {
+	t.Parallel()
+	for _, line := range []string{"desk", "lock --cfg Safety"} {
+		words := strings.Fields(line)
+		_, text := checkSpec(t, words[0], words[1:]...)
+		assert.Equal(t, 1, strings.Count(text, "Served is violated")+
+			strings.Count(text, "Idle is violated"), text)
+	}
+}

@@ -1,0 +1,65 @@
+package check
+
+import (
+	"context"
+	"os"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/internal/spec"
+	"github.com/viewstamp/viewstamp/internal/tla/tlc"
+)
+
+func TestEachFormOfGuardGetsItsClass(t *testing.T) {
+	t.Parallel()
+	tools, err := tlc.Locate(t.Context())
+	if err != nil && !tlc.Required() {
+		t.Skip(err)
+	}
+	require.NoError(t, err)
+	// The folder has the unedited module, which TLC must not take for the edited one.
+	const dir = "testdata/worth"
+	text, err := os.ReadFile(dir + "/Forms.tla")
+	require.NoError(t, err)
+	worth, err := Mutation{
+		Cfg: spec.Cfg{Module: "Forms"}, States: 1,
+		Options: Options{
+			Files: map[string][]byte{"Forms.tla": text}, Dir: dir,
+			Config: "SPECIFICATION Spec INVARIANT Safe PROPERTY Typing",
+		},
+		Doubt:    func(context.Context, map[string][]byte, *tlc.Outcome) string { return "" },
+		Progress: func(int, int) {},
+	}.Weigh(t.Context(), tools)
+	require.NoError(t, err)
+	assert.Equal(t, `guards whose loss no property notices:
+  Short (Forms.tla:8): on
+    2 states instead of 1
+  Lines (Forms.tla:13): n > 7 + Len(<<")">>)
+    2 states instead of 1
+guards whose loss adds no state within these constants:
+  Lines (Forms.tla:15): n < 99
+guards whose loss is caught:
+  Parens (Forms.tla:11): (x + 1) = (9)
+    Safe is violated in state 2
+  Asserts (Forms.tla:19): x = 9
+    an Assert is false in state 1, or in a step from it
+guards whose loss breaks only the invariant of types:
+  Typed (Forms.tla:17): x = 9
+    TypeOK is violated in state 2
+undecided guards:
+  Grows (Forms.tla:18): x > 9
+    the search ends at 5000 states
+  Fails (Forms.tla:20): x = 9
+    TLC fails: Forms.tla:20: Attempted to apply Head to the empty sequence.
+skipped guards:
+  Idle (Forms.tla:21): x < 9
+    a property reads it
+skipped tests of pc: 1
+premises that never hold:
+  Safe (Forms.tla:26): on
+    it never holds together with x = 0
+  Safe (Forms.tla:26): x = 5
+`, worth.Text())
+}

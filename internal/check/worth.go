@@ -57,7 +57,8 @@ type Mutation struct {
 // the rest is undecided.
 func (m Mutation) Weigh(ctx context.Context, tools *tlc.Tools) (*Worth, error) {
 	o := m.Options
-	text, err := tools.Export(ctx, tlc.Job{Files: o.Files, Module: m.Cfg.Module, ClassPath: o.ClassPath})
+	job := tlc.Job{Files: o.Files, Module: m.Cfg.Module, ClassPath: o.ClassPath}
+	text, err := tools.Export(ctx, job)
 	if err != nil {
 		return nil, err
 	}
@@ -251,12 +252,16 @@ func (s *mutator) classifyViolation(
 // refute gives a premise a class, unless it holds somewhere.
 func (s *mutator) refute(p *guards.Premise, f *Finding) {
 	f.Property = p.Property
-	run, err := s.search(guards.Replace(s.Options.Files, never, p.Conclusion), s.config.Only(p.Property))
+	files := guards.Replace(s.Options.Files, never, p.Conclusion)
+	run, err := s.search(files, s.config.Only(p.Property))
 	switch {
 	case err != nil:
 		f.Class, f.Reason = ClassUndecided, fmt.Sprintf("%.200s", err)
 	case run.Status == tlc.Clean && !s.isCut(run):
 		f.Class = ClassNeverHolds
+		if p.IsInitial && !p.IsConstant() {
+			f.Reason = "it stands under no [], so only the first state counts"
+		}
 	}
 }
 

@@ -42,9 +42,9 @@ type Finding struct {
 	Property string `json:"property,omitempty"`
 	// States is the length of the run that fails. For ClassUnnoticed, it counts all distinct states.
 	States int `json:"states,omitempty"`
-	// Under is the premise around this one, if this one never holds together with it.
+	// Under is the premise around this one, if there is one.
 	Under string `json:"under,omitempty"`
-	// Reason says why a search was skipped, or has no verdict.
+	// Reason says why a search was skipped or has no verdict, or where a premise counts.
 	Reason string `json:"reason,omitempty"`
 }
 
@@ -70,7 +70,7 @@ func (w *Worth) Text() string {
 	list(w.Guards, ClassUndecided, "undecided guards")
 	list(w.Guards, ClassSkipped, "skipped guards")
 	if len(w.Guards) == 0 {
-		text.WriteString("found no guard to drop\n")
+		text.WriteString(`found no guard to drop; the conditions of IF and the sets of \E stay` + "\n")
 	}
 	if w.TestsOfPC > 0 {
 		fmt.Fprintf(&text, "skipped tests of pc: %d\n", w.TestsOfPC)
@@ -94,12 +94,14 @@ func (w *Worth) resultOf(f *Finding) string {
 		return violation
 	case f.Class == ClassTypes:
 		return violation + "; without the types, " + f.Reason
+	case f.Reason != "":
+		return f.Reason
 	case f.Under != "":
-		return "it never holds together with " + shortened(f.Under)
+		return "under the premise " + shortened(f.Under)
 	case f.Class == ClassNeverHolds && f.Property != f.In:
 		return "as " + f.Property + " uses it"
 	}
-	return f.Reason
+	return ""
 }
 
 // shortened cuts a formula to about a line.

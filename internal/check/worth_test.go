@@ -27,7 +27,7 @@ func TestEachFormOfGuardGetsItsClass(t *testing.T) {
 		Cfg: spec.Cfg{Module: "Forms"}, States: 1,
 		Options: Options{
 			Files: map[string][]byte{"Forms.tla": text}, Dir: dir,
-			Config: "SPECIFICATION Spec INVARIANT Safe PROPERTY Typing",
+			Config: "SPECIFICATION Spec INVARIANT Safe PROPERTY Typing Later",
 		},
 		Doubt:    func(context.Context, map[string][]byte, *tlc.Outcome) string { return "" },
 		Progress: func(int, int) {},
@@ -59,7 +59,9 @@ skipped guards:
 skipped tests of pc: 1
 premises that never hold:
   Safe (Forms.tla:26): on
-    it never holds together with x = 0
+    under the premise x = 0
   Safe (Forms.tla:26): x = 5
+  Later (Forms.tla:27): x = 1
+    it stands under no [], so only the first state counts
 `, worth.Text())
 }

@@ -24,6 +24,8 @@ type Premise struct {
 	Conclusion *sany.Node
 	// Outer is the premise within whose conclusion this one stands, or nil.
 	Outer *Premise
+	// IsInitial says that the property asks about the premise in the first state only.
+	IsInitial bool
 }
 
 // Found is what a cfg uses of its modules. Each list is in the order of the text.
@@ -77,7 +79,8 @@ func Find(tree *sany.Tree, module string, config tlccfg.Config) Found {
 	}
 	for _, root := range properties {
 		clear(f.entered)
-		f.enter(root, func(body *sany.Node, in string) { f.claim(body, in, root.Name(), nil) })
+		isInitial := !slices.Contains(config.Names(tlccfg.Invariant), root.Name())
+		f.claimOf(root, Premise{Property: root.Name(), IsInitial: isInitial})
 		clear(f.entered)
 		if isTypeInvariant(root) {
 			f.TypeInvariants = append(f.TypeInvariants, root.Name())
@@ -232,26 +235,40 @@ func (f *finder) testsPC(n *sany.Node) bool {
 	return f.tree.Operator(left).IsVariable() && f.tree.Operator(left).Name() == "pc"
 }
 
-// claim collects the premises in a formula that a property asserts.
-func (f *finder) claim(n *sany.Node, in, property string, outer *Premise) {
+func (f *finder) claimOf(definition *sany.Node, p Premise) {
+	f.enter(definition, func(body *sany.Node, in string) {
+		p.In = in
+		f.claim(body, p)
+	})
+}
+
+// claim collects the premises in a formula that a property asserts. p has what they share.
+func (f *finder) claim(n *sany.Node, p Premise) {
 	n, operator := f.open(n)
 	switch x := n.Operands(); operator {
 	case "=>", "~>":
-		if !x[0].IsTemporal() && !f.inSpec[placeOf(n)] {
-			outer = &Premise{Site{x[0], in}, property, x[1], outer}
-			f.Premises = append(f.Premises, outer)
+		if f.inSpec[placeOf(n)] {
+			return
 		}
-		f.claim(x[1], in, property, outer)
-	case "[]", "$SquareAct", "$BoundedForall":
-		f.claim(x[0], in, property, outer)
+		if !x[0].IsTemporal() {
+			own := p
+			own.Node, own.Conclusion, own.IsInitial = x[0], x[1], p.IsInitial && operator == "=>"
+			f.Premises, p.Outer = append(f.Premises, &own), &own
+		}
+		if operator == "=>" { // P ~> Q asserts Q in no particular state.
+			f.claim(x[1], p)
+		}
+	case "[]":
+		p.IsInitial = false
+		f.claim(x[0], p)
+	case "$SquareAct", "$BoundedForall":
+		f.claim(x[0], p)
 	case `\land`:
 		for _, conjunct := range x {
-			f.claim(conjunct, in, property, outer)
+			f.claim(conjunct, p)
 		}
 	case "":
-		f.enter(f.tree.Operator(n), func(body *sany.Node, in string) {
-			f.claim(body, in, property, outer)
-		})
+		f.claimOf(f.tree.Operator(n), p)
 	}
 }
 

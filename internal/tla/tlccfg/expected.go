@@ -63,7 +63,8 @@ func expectedBy(comment string, checked []string, isDefined func(string) bool) (
 	if match == nil {
 		return "", nil
 	}
-	at := slices.IndexFunc(checked, func(name string) bool { return strings.EqualFold(name, match[1]) })
+	isNamed := func(name string) bool { return strings.EqualFold(name, match[1]) }
+	at := slices.IndexFunc(checked, isNamed)
 	name := "NAME"
 	switch {
 	case at >= 0 && !claimsPass.MatchString(strings.Replace(comment, match[1], "", 1)):

@@ -24,4 +24,5 @@ Spec == Init /\ [][Next]_vars
 TypeOK == pc = "a"
 Typing == []TypeOK
 Safe == x # 2 /\ (x < 9 => ENABLED Idle) /\ (x = 0 => (on => FALSE)) /\ (x = 5 => (on => FALSE))
+Later == x = 1 => on
 ====

@@ -91,7 +91,7 @@ final class Attempts {
     return Json.array(mapped.values());
   }
 
-  /** Returns an Attempt of exact.go for each action, the nearest first, or none without a choice. */
+  /** Returns an Attempt of exact.go for each action, nearest first, or none without a choice. */
   String json() {
     List<String> all = new ArrayList<>();
     if (best.values().stream().anyMatch(a -> a.hasChosen && !(a.isTop && mapped.isEmpty()))) {

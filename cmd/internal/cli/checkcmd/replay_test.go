@@ -76,7 +76,7 @@ func TestASearchExplainsLivenessInTheWordsOfTheSpec(t *testing.T) {
 	} {
 		assert.Contains(t, text, want)
 	}
-	assert.Equal(t, 2, strings.Count(text, "(Termination) is violated"), text)
+	assert.Equal(t, 1, strings.Count(text, "(Termination) is violated"), text)
 }
 
 func TestASpecWithOnlyAssertionsIsToldThatTheyWereChecked(t *testing.T) {

@@ -1,4 +1,4 @@
-rule_files: [../../../examples/deploy/alerts.yml]
+rule_files: [../../../../examples/deploy/alerts.yml]
 tests:
   - name: a healthy node raises no alert
     interval: 1m

@@ -7,6 +7,7 @@
 //   - tlaval, term: values as TLC prints them, and as explanations use them.
 //   - sany, tlccfg, specdir: a module's syntax tree, edits of a cfg, and a user's folder.
 //   - eval: evaluates a module's text.
+//   - guards: finds the guards and premises of a specification, and edits them.
 //   - prove: translates TLA+, makes obligations, runs Z3, and infers invariants.
 //   - ownspec: validates a user's logs, tests a program with behaviours, and explains
 //     counterexamples.

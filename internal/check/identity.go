@@ -37,7 +37,7 @@ func Outdated(file string, cfg spec.Cfg, bug string) (reason string, err error) 
 	case asked != question(cfg, bug):
 		return "", fmt.Errorf("a search of %q, expected %q: it %w", asked, question(cfg, bug),
 			explore.ErrNotResumable)
-	case cfg.Tier == spec.TierNever:
+	case !HasModel(cfg.Module):
 		return fmt.Sprintf("module %s has no Go model, and TLC saves no search", cfg.Module), nil
 	case saved != identity(cfg, bug):
 		return fmt.Sprintf("module %s or cfg %s has changed since the search was saved", cfg.Module,

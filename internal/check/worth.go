@@ -182,6 +182,9 @@ func (s *mutator) isCut(run *tlc.Outcome) bool {
 func (s *mutator) drop(guard *sany.Node, f *Finding) {
 	types := s.found.TypeConjuncts
 	s.classify(guards.Replace(s.Options.Files, "TRUE", guard), s.config, f)
+	if f.Class == ClassNoNewState && !s.found.OnlyAddsSteps(guard) { // The states may be others.
+		f.Class, f.States = ClassUnnoticed, s.unedited
+	}
 	if f.Class != ClassCaught || f.Property == tlc.Deadlock || f.Property == assertion ||
 		len(types) == 0 && !slices.Contains(s.found.TypeInvariants, f.Property) {
 		return
@@ -261,6 +264,8 @@ func (s *mutator) refute(p *guards.Premise, f *Finding) {
 		f.Class = ClassNeverHolds
 		if p.IsInitial && !p.IsConstant() {
 			f.Reason = "it stands under no [], so only the first state counts"
+		} else if p.HasSubscript {
+			f.Reason = "it stands in [A]_v, so only the steps that change v count"
 		}
 	}
 }

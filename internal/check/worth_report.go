@@ -93,7 +93,7 @@ func (w *Worth) resultOf(f *Finding) string {
 	case f.Class == ClassCaught, f.Class == ClassTypes && f.Reason == "":
 		return violation
 	case f.Class == ClassTypes:
-		return violation + "; without the types, " + f.Reason
+		return violation + "; without the types, another violation may exist, because " + f.Reason
 	case f.Reason != "":
 		return f.Reason
 	case f.Under != "":

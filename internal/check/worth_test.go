@@ -12,8 +12,8 @@ import (
 	"github.com/viewstamp/viewstamp/internal/tla/tlc"
 )
 
-func TestEachFormOfGuardGetsItsClass(t *testing.T) {
-	t.Parallel()
+func weigh(t *testing.T, module, config string) *Worth {
+	t.Helper()
 	tools, err := tlc.Locate(t.Context())
 	if err != nil && !tlc.Required() {
 		t.Skip(err)
@@ -21,18 +21,36 @@ func TestEachFormOfGuardGetsItsClass(t *testing.T) {
 	require.NoError(t, err)
 	// The folder has the unedited module, which TLC must not take for the edited one.
 	const dir = "testdata/worth"
-	text, err := os.ReadFile(dir + "/Forms.tla")
+	text, err := os.ReadFile(dir + "/" + module + ".tla")
 	require.NoError(t, err)
 	worth, err := Mutation{
-		Cfg: spec.Cfg{Module: "Forms"}, States: 1,
+		Cfg: spec.Cfg{Module: module}, States: 1,
 		Options: Options{
-			Files: map[string][]byte{"Forms.tla": text}, Dir: dir,
-			Config: "SPECIFICATION Spec INVARIANT Safe PROPERTY Typing Later",
+			Files: map[string][]byte{module + ".tla": text}, Dir: dir,
+			Config: config,
 		},
 		Doubt:    func(context.Context, map[string][]byte, *tlc.Outcome) string { return "" },
 		Progress: func(int, int) {},
 	}.Weigh(t.Context(), tools)
 	require.NoError(t, err)
+	return worth
+}
+
+func TestNoClassRestsOnACountAColumnOrASubscript(t *testing.T) {
+	t.Parallel()
+	worth := weigh(t, "Traps", "SPECIFICATION Spec INVARIANT Safe PROPERTY Still CHECK_DEADLOCK FALSE")
+	classes := map[string]string{}
+	for _, f := range worth.Guards {
+		classes[f.Formula] = f.Class
+	}
+	assert.Equal(t, ClassUnnoticed, classes["up"], worth.Text())
+	assert.Equal(t, ClassCaught, classes["~~up"], worth.Text())
+	assert.Contains(t, worth.Text(), "only the steps that change v count")
+}
+
+func TestEachFormOfGuardGetsItsClass(t *testing.T) {
+	t.Parallel()
+	worth := weigh(t, "Forms", "SPECIFICATION Spec INVARIANT Safe PROPERTY Typing Later")
 	assert.Equal(t, `guards whose loss no property notices:
   Short (Forms.tla:8): on
     2 states instead of 1

@@ -26,6 +26,8 @@ type Premise struct {
 	Outer *Premise
 	// IsInitial says that the property asks about the premise in the first state only.
 	IsInitial bool
+	// HasSubscript says that the premise stands in the A of [A]_v.
+	HasSubscript bool
 }
 
 // Found is what a cfg uses of its modules. Each list is in the order of the text.
@@ -40,7 +42,13 @@ type Found struct {
 	// calls of such invariants that are conjuncts of other properties.
 	TypeInvariants []string
 	TypeConjuncts  []*sany.Node
+	// belowEnabled has what the specification itself reads through ENABLED.
+	belowEnabled map[place]bool
 }
+
+// OnlyAddsSteps reports whether the specification keeps all its steps without a guard. It may not
+// if another action asks whether that guard's action is enabled.
+func (f Found) OnlyAddsSteps(guard *sany.Node) bool { return !f.belowEnabled[placeOf(guard)] }
 
 // typeName matches TypeOK, TypeInvariant and their like. Only its name marks such an invariant.
 var typeName = regexp.MustCompile(`Type|TYPE|(^|_)type`)
@@ -73,7 +81,16 @@ func Find(tree *sany.Tree, module string, config tlccfg.Config) Found {
 	}
 	properties := config.Roots(tree, module, tlccfg.Invariant, tlccfg.Property)
 	f.inProperties = f.placesBelow(properties)
-	f.inSpec = f.placesBelow(config.Roots(tree, module, "SPECIFICATION", "INIT", "NEXT"))
+	specification := config.Roots(tree, module, "SPECIFICATION", "INIT", "NEXT")
+	f.inSpec = f.placesBelow(specification)
+	var tests []*sany.Node
+	tree.Walk(func(n *sany.Node) bool {
+		if tree.Operator(n).Standard() == "ENABLED" {
+			tests = append(tests, n)
+		}
+		return true
+	}, specification...)
+	f.belowEnabled = f.placesBelow(tests)
 	for _, root := range config.Roots(tree, module, "SPECIFICATION", "NEXT") {
 		f.enter(root, f.behaviour)
 	}
@@ -261,7 +278,10 @@ func (f *finder) claim(n *sany.Node, p Premise) {
 	case "[]":
 		p.IsInitial = false
 		f.claim(x[0], p)
-	case "$SquareAct", "$BoundedForall":
+	case "$SquareAct":
+		p.HasSubscript = true
+		f.claim(x[0], p)
+	case "$BoundedForall":
 		f.claim(x[0], p)
 	case `\land`:
 		for _, conjunct := range x {

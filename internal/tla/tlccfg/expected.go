@@ -5,6 +5,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/viewstamp/viewstamp/internal/util/suggest"
 )
 
 // A cfg can expect a violation. It says so in a comment, so that TLC and editors still read it.
@@ -22,7 +24,10 @@ var (
 	// claimsViolation matches a label that asks for a violation, whatever follows.
 	claimsViolation = regexp.MustCompile(`(?i)^\W*expect\s*:\s*(violat|liveness\W*$)`)
 	// claimsPass matches prose such as "Expect TypeOK to hold".
-	claimsPass = regexp.MustCompile(`(?i)\b(holds?|pass(es)?|satisfied)\b`)
+	claimsPass = regexp.MustCompile(`(?i)\b(holds?|pass(es)?|satisfied|free|no errors?)\b`)
+	// claimsFailure matches words for a violation, and deniesFailure such words after a negation.
+	claimsFailure = regexp.MustCompile(`(?i)violat|fail|not (hold|pass|satisfied)`)
+	deniesFailure = regexp.MustCompile(`(?i)\b(no|not|never|without)\W+(\w+\W+){0,2}(violat|fail)`)
 )
 
 // Expected returns the property whose violation a comment expects, or "". That may be Deadlock.
@@ -54,7 +59,7 @@ func expectedBy(comment string, checked []string, isDefined func(string) bool) (
 		switch name := match[1] + match[2]; {
 		case slices.Contains(checked, name):
 			return name, nil
-		case match[2] != "", name == deadlock, isDefined(name):
+		case match[2] != "", name == deadlock, isDefined(name), isMisspelt(name, checked):
 			return "", fmt.Errorf("the cfg expects a violation of %s, but does not check it; name "+
 				"one of its invariants or properties", name)
 		}
@@ -67,11 +72,24 @@ func expectedBy(comment string, checked []string, isDefined func(string) bool) (
 	at := slices.IndexFunc(checked, isNamed)
 	name := "NAME"
 	switch {
-	case at >= 0 && !claimsPass.MatchString(strings.Replace(comment, match[1], "", 1)):
+	case at >= 0 && !expectsPass(strings.Replace(comment, match[1], "", 1)):
 		name = checked[at]
 	case !claimsViolation.MatchString(comment):
 		return "", nil
 	}
 	return "", fmt.Errorf(`cannot read this comment as an expectation; write "\* EXPECT %s" and `+
 		`nothing more, or begin the comment with another word`, name)
+}
+
+// isMisspelt leaves a name in another case to the rule for near misses.
+func isMisspelt(name string, checked []string) bool {
+	return slices.ContainsFunc(checked, func(other string) bool {
+		return !strings.EqualFold(name, other) && suggest.IsNear(name, other)
+	})
+}
+
+// expectsPass reports whether prose about a property says that all is well.
+func expectsPass(prose string) bool {
+	return deniesFailure.MatchString(prose) ||
+		claimsPass.MatchString(prose) && !claimsFailure.MatchString(prose)
 }

@@ -23,6 +23,7 @@ func TestACommentIsAnExpectationOrAnErrorOrOnlyAComment(t *testing.T) {
 			`\* EXPECT success`, `\* expect: holds`, `\* expect: pass`, `\* Expect Alone to hold`,
 			`\* We expect Alone to fail`, `\* Expected: no violation of Alone`,
 			"(* Off:\n\\* EXPECT Alone\n*)", `\* Expect a failure with four nodes`,
+			`\* Expected: deadlock-free, no errors`, `\* Expected: Alone and Ends are never violated`,
 		},
 	} {
 		for _, comment := range comments {
@@ -36,10 +37,11 @@ func TestACommentIsAnExpectationOrAnErrorOrOnlyAComment(t *testing.T) {
 			`\* EXPECT: Alone`, `\* expect Alone`, `\* EXPECT alone`, `(* EXPECT Alone *)`,
 			`\* EXPECT Alone Ends`, `\* EXPECT violation of Alone`, `\* EXPECTED Alone`,
 			`\* expect: VIOLATES-TEMPORAL Alone`, `\* expect: violation Alone, Ends`,
+			`\* EXPECT Alone to be violated; Ends holds`, `\* Expect Alone does not hold`,
 		},
 		"EXPECT NAME":        {`\* expect: violated`, `\* expect: liveness`},
 		"EXPECT Deadlock":    {`\* expect: deadlock`},
-		"does not check it":  {`\* EXPECT Unlisted`, `\* expect: violation Alome`},
+		"does not check it":  {`\* EXPECT Unlisted`, `\* expect: violation Alome`, `\* EXPECT Aloen`},
 		"3: the cfg expects": {"\\* EXPECT Alone\n\\* EXPECT Ends"},
 	} {
 		for _, comment := range comments {

@@ -272,8 +272,10 @@ func (t *tool) runCheck(ctx context.Context, f checkFlags, manifest *spec.Manife
 	if err != nil {
 		return err
 	}
-	if err := t.dropOutdatedSearch(&f, manifest); err != nil {
-		return multierr.Combine(err, finish())
+	if cfg, err := manifest.Lookup(f.cfg); err == nil { // --resume needs one cfg.
+		if err := t.dropOutdatedSearch(&f.limits, cfg, f.bug); err != nil {
+			return multierr.Combine(err, finish())
+		}
 	}
 	report := t.newReport(f, f.modules(manifest)...)
 	models := &verify.Models{TLC: verify.NoTLC("not asked for")}

@@ -17,25 +17,34 @@ import (
 const confirmingLimit = 365 * 24 * time.Hour
 
 // search has TLC check a cfg. An older TLC reports loops that violate nothing if a part of a
-// temporal formula is a constant. Such an outcome becomes undecided, and keeps its run.
+// temporal formula is a constant, and each TLC can under a SYMMETRY. Such an outcome becomes
+// undecided, and keeps its run.
 func (a *answers) search(ctx context.Context, q question, options check.Options) check.Outcome {
 	o := a.tlc.Check(ctx, q.cfg, options)
 	if o.Status != check.Failed || o.Counterexample == nil || !a.canExplain(o.Counterexample) {
 		return o
 	}
 	found := o.Counterexample.TLC
-	if !found.TemporalViolation || !tlcdefects.Has(found.Version) {
+	if !mayBeFalseLoop(q, found) {
 		return o
+	}
+	remedy := tlcdefects.FalseLoop
+	if q.hasSymmetry() {
+		remedy = "a SYMMETRY can make TLC report such a loop, so remove it"
 	}
 	switch doubt := a.doubtLoop(ctx, q, found); {
 	case doubt != "":
 		o.Status = check.Undecided
-		o.Reason += "; this violation may be false, because " + doubt + "; " + tlcdefects.FalseLoop
+		o.Reason += "; this violation may be false, because " + doubt + "; " + remedy
 	case ctx.Err() != nil:
 		o.Status = check.Undecided
 		o.Reason += fmt.Sprint("; ended before the loop was confirmed: ", context.Cause(ctx))
 	}
 	return o
+}
+
+func mayBeFalseLoop(q question, found *tlc.Outcome) bool {
+	return found.TemporalViolation && (tlcdefects.Has(found.Version) || q.hasSymmetry())
 }
 
 // doubtLoop says why a run with a loop is no counterexample. It returns "" if it is one, or if the
@@ -58,9 +67,10 @@ func (a *answers) doubtLoop(ctx context.Context, q question, found *tlc.Outcome)
 		return "the property holds on TLC's run"
 	}
 	// The steps of a loop need not satisfy a WF or an SF as they are printed, as under a VIEW.
+	// Under a SYMMETRY, TLC takes a step between two symmetric states for a loop.
 	if forever, err := evaluator.JudgeLoop(lasso); err == nil && forever.Unfair != nil {
 		text := evaluator.Quote(forever.Unfair.Place)
-		if !strings.HasPrefix(text, "WF_") && !strings.HasPrefix(text, "SF_") {
+		if q.hasSymmetry() || !strings.HasPrefix(text, "WF_") && !strings.HasPrefix(text, "SF_") {
 			return fmt.Sprintf("the spec's conjunct at %v excludes TLC's run", forever.Unfair.Place)
 		}
 	}

@@ -85,21 +85,17 @@ func (f *checkFlags) validateLimits(command *cobra.Command, lacksModel bool) err
 }
 
 // dropOutdatedSearch clears --resume, and says so, if the search must start again.
-func (t *tool) dropOutdatedSearch(f *checkFlags, manifest *spec.Manifest) error {
-	if f.limits.resume == "" {
+func (t *tool) dropOutdatedSearch(l *limits, cfg spec.Cfg, bug string) error {
+	if l.resume == "" {
 		return nil
 	}
-	cfg, err := manifest.Lookup(f.cfg)
+	reason, err := check.Outdated(l.resume, cfg, bug)
 	if err != nil {
-		return err
-	}
-	reason, err := check.Outdated(f.limits.resume, cfg, f.bug)
-	if err != nil {
-		return fmt.Errorf("resume search from %s: %w", f.limits.resume, err)
+		return fmt.Errorf("resume search from %s: %w", l.resume, err)
 	}
 	if reason != "" {
 		fmt.Fprintf(t.Stderr, "viewstamp: %s; searching from the start\n", reason)
-		f.limits.resume = ""
+		l.resume = ""
 	}
 	return nil
 }

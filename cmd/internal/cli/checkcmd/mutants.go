@@ -8,7 +8,6 @@ import (
 
 	"github.com/viewstamp/viewstamp/internal/check"
 	"github.com/viewstamp/viewstamp/internal/tla/tlc"
-	"github.com/viewstamp/viewstamp/internal/tla/tlcdefects"
 	"github.com/viewstamp/viewstamp/internal/verdict/runner"
 )
 
@@ -25,7 +24,7 @@ func (a *answers) weigh(ctx context.Context, q question, options check.Options) 
 	mutation := check.Mutation{
 		Cfg: q.cfg, Options: options, States: int(c.Figures[check.FigureDistinct]),
 		Doubt: func(ctx context.Context, files map[string][]byte, run *tlc.Outcome) string {
-			if !run.TemporalViolation || !tlcdefects.Has(run.Version) {
+			if !mayBeFalseLoop(q, run) {
 				return ""
 			}
 			edited := answers{dir: a.dir}

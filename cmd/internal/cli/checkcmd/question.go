@@ -40,6 +40,10 @@ type question struct {
 // configText returns the cfg as TLC gets it.
 func (q *question) configText() string { return cmp.Or(q.text, q.cfg.Config.String()) }
 
+func (q *question) hasSymmetry() bool {
+	return len(tlccfg.Parse(q.configText()).Names("SYMMETRY")) > 0
+}
+
 // isOfEmbeddedModule tells a copy of an embedded module from a user's module that only shares its
 // name, such as VSR. Every embedded module has the constant Bugs.
 func (q *question) isOfEmbeddedModule() bool {

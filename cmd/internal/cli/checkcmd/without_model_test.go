@@ -11,5 +11,7 @@ func TestACfgWithoutAGoModelNeedsTLC(t *testing.T) {
 		return
 	}
 	program.Expect(t, "check --cfg disk-runs", 0, "tlc")
+	program.Expect(t, "check --cfg levels --workers 1 --resume "+
+		"../../../../internal/harness/compat/testdata/dee009b/searches/levels.search", 0, "tlc")
 	program.Expect(t, "check --bug no_witness", 0, "BootsAsCoreAssumes", `taken = "zero"`)
 }

@@ -22,6 +22,7 @@ func TestOnlyATrustedViolationOfItsPropertyMeetsAnExpectation(t *testing.T) {
 		"lift --cfg other-invariant":  {cli.StatusFailed, "state 2, expected a violation of Low", ""},
 		"lift --cfg evaluation-error": {cli.StatusFailed, "expected a violation of Named", ""},
 		"lift --cfg false-loop":       {cli.StatusUndecided, "may be false", ""},
+		"turns":                       {cli.StatusUndecided, "a SYMMETRY can make", ""},
 		"lift --cfg misspelt-bound":   {cli.StatusUndecided, "Reac", ""},
 	})
 }

@@ -85,6 +85,10 @@ func (f *Flow) Callees(call *Node) (callees []*Node) {
 	return callees
 }
 
+// Passed returns the arguments for which an expression stands, if it is a parameter or a name that
+// an INSTANCE substitutes.
+func (f *Flow) Passed(x *Node) []*Node { return f.passed[f.tree.Operator(x)] }
+
 // Calls reports whether an expression can be a call of one of some built-in or standard operators.
 func (f *Flow) Calls(x *Node, names ...string) bool {
 	return x.Tag() == "OpApplNode" && slices.ContainsFunc(f.Callees(x), func(callee *Node) bool {

@@ -47,7 +47,8 @@
 //
 //   - An EXCEPT is lost (1145): Tail, Append or the like on [[i \in S |-> e] EXCEPT ...], also if
 //     that function is a part of a larger value, or if it or the operator is passed as an argument,
-//     substituted by an INSTANCE or replaced by the cfg.
+//     substituted by an INSTANCE or replaced by the cfg. If S is an interval or a list, the
+//     function must also be recursive, or be evaluated to find the f of some f[x].
 //   - An EXCEPT corrupts another value (1302): such an EXCEPT where S is a set of functions,
 //     records, tuples or sets.
 //   - ENABLED is wrong (725): a primed operator as the argument of SelectSeq, SortSeq or BagOfAll,

@@ -1,7 +1,6 @@
 package tlcdefects
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/viewstamp/viewstamp/internal/tla/sany"
@@ -12,17 +11,24 @@ import (
 type flow struct {
 	*sany.Flow
 	tree *sany.Tree
-	// bound has the set of each bound name. The name of a function also has its arguments.
-	bound map[*sany.Node][]*sany.Node
+	// bound has the places from which each bound name gets its value: the members of its set, and
+	// the arguments of its function.
+	bound map[*sany.Node][]place
+	// applied has all that TLC can evaluate to find the f of an f[x].
+	applied map[*sany.Node]bool
 }
 
 func newFlow(e Run, roots []*sany.Node) flow {
-	f := flow{sany.NewFlow(e.Tree, e.Replaced, roots...), e.Tree, map[*sany.Node][]*sany.Node{}}
+	f := flow{
+		Flow: sany.NewFlow(e.Tree, e.Replaced, roots...), tree: e.Tree,
+		bound: map[*sany.Node][]place{}, applied: map[*sany.Node]bool{},
+	}
 	for _, n := range f.Nodes {
 		f.bind(n, nil)
 		if !f.Calls(n, "$FcnApply") {
 			continue
 		}
+		f.noteApplied(n.Operands()[0])
 		for _, function := range lists.Filter(f.Sources(n.Operands()[0]), f.isFormula) {
 			f.bind(function, n.Operands()[1])
 		}
@@ -30,13 +36,40 @@ func newFlow(e Run, roots []*sany.Node) flow {
 	return f
 }
 
-// bind notes a value for the names that an expression binds. nil stands for their own sets.
-func (f flow) bind(x, value *sany.Node) {
-	for _, group := range x.Find("boundSymbols").Children {
-		for _, ref := range group.Children {
-			if name := f.tree.Entry(ref.ID()); ref.Tag() == "FormalParamNodeRef" {
-				f.bound[name] = append(f.bound[name], cmp.Or(value, group.Find("*")))
+// noteApplied adds an expression to applied, with the definitions and arguments that it uses.
+func (f flow) noteApplied(x *sany.Node) {
+	if f.applied[x] || x.Tag() == "location" {
+		return
+	}
+	f.applied[x] = true
+	definitions := lists.Filter(f.Callees(x), func(callee *sany.Node) bool {
+		return callee.IsDefinition() && callee.Standard() == ""
+	})
+	for _, inner := range slices.Concat(x.Children, definitions, f.Passed(x)) {
+		f.noteApplied(inner)
+	}
+}
+
+// bind notes an argument for the names that an expression binds. nil stands for their own sets.
+func (f flow) bind(x, argument *sany.Node) {
+	groups := x.Find("boundSymbols").Children
+	for _, group := range groups {
+		names := lists.Filter(group.Children, func(ref *sany.Node) bool {
+			return ref.Tag() == "FormalParamNodeRef"
+		})
+		from := place{value: group.Find("*"), path: []string{anyKey}}
+		if argument != nil {
+			from = place{value: argument}
+			if len(groups) > 1 || len(names) > 1 && group.Find("tuple").Tag() == "" {
+				from.path = []string{anyKey} // Several arguments are one tuple.
 			}
+		}
+		if group.Find("tuple").Tag() != "" {
+			from.path = append(from.path, anyKey)
+		}
+		for _, ref := range names {
+			name := f.tree.Entry(ref.ID())
+			f.bound[name] = append(f.bound[name], from)
 		}
 	}
 }
@@ -57,67 +90,16 @@ func (f flow) bases(except *sany.Node) (bases []*sany.Node) {
 	return bases
 }
 
-// isPatched reports whether a value can be such a formula with changes.
-func (f flow) isPatched(x *sany.Node) bool {
-	return slices.ContainsFunc(f.Sources(x), func(source *sany.Node) bool {
-		if f.Calls(source, "$Except") {
-			return len(f.bases(source)) > 0
-		}
-		return slices.ContainsFunc(f.wholesOf(source), func(whole *sany.Node) bool {
-			return f.contains(whole, func(part *sany.Node) bool {
-				return f.changesAnItem(part) && f.contains(part.Operands()[0], f.isFormula)
-			})
-		})
-	})
-}
-
-// changesAnItem reports whether x is an EXCEPT that can change an item of a sequence. One whose
-// paths have only the fields of records cannot.
-func (f flow) changesAnItem(x *sany.Node) bool {
-	isIndex := func(key *sany.Node) bool { return key.Tag() != "StringNode" }
-	return f.Calls(x, "$Except") && slices.ContainsFunc(x.Operands()[1:], func(pair *sany.Node) bool {
-		return slices.ContainsFunc(pair.Operands()[0].Operands(), isIndex)
-	})
-}
-
-// wholesOf returns the larger values of which an expression selects a part.
-func (f flow) wholesOf(x *sany.Node) []*sany.Node {
-	switch {
-	case f.Calls(x, "$FcnApply", "$RcdSelect", "Head"):
-		return x.Operands()[:1]
-	case f.Calls(x, "$BoundedChoose"):
-		return []*sany.Node{x.Find("boundSymbols", "*", "*")}
-	case x.Tag() == "AtNode": // It ends with the function of its EXCEPT, and the path in that.
-		return x.Children[max(len(x.Children)-2, 0):]
-	}
-	return f.bound[f.tree.Operator(x)]
-}
-
-// contains reports whether a value can be built from an expression that passes a test.
-func (f flow) contains(x *sany.Node, test func(*sany.Node) bool) bool {
-	seen := map[*sany.Node]bool{}
-	for pending := f.Sources(x); len(pending) > 0; pending = pending[1:] {
-		part := pending[0]
-		if seen[part] {
-			continue
-		}
-		seen[part] = true
-		if test(part) {
-			return true
-		}
-		built := f.wholesOf(part) // The index of f[i] is no part of its value.
-		if built == nil {
-			built = part.Operands()
-		}
-		for _, inner := range built {
-			pending = append(pending, f.Sources(inner)...)
-		}
-	}
-	return false
-}
-
 func (f flow) isFormula(x *sany.Node) bool {
 	return f.Calls(x, "$FcnConstructor", "$NonRecursiveFcnSpec", "$RecursiveFcnSpec")
+}
+
+// canBeLazy reports whether TLC may keep a function as a formula. It lists the values at once if
+// the domain is a list or an interval, unless the function is recursive or is evaluated for an f[x].
+func (f flow) canBeLazy(x *sany.Node) bool {
+	isUnlisted := func(set *sany.Node) bool { return !f.Calls(set, "..", "$SetEnumerate") }
+	return f.isFormula(x) && (f.applied[x] || f.Calls(x, "$RecursiveFcnSpec") ||
+		slices.ContainsFunc(f.Sources(x.Find("boundSymbols", "*", "*")), isUnlisted))
 }
 
 // staysLazy reports whether TLC keeps a function as a formula even when it is not being changed.

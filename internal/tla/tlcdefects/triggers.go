@@ -60,7 +60,7 @@ func (e Run) Trigger(roots ...*sany.Node) (reason string) {
 		name := e.Tree.Operator(n).Standard()
 		converts := slices.IndexFunc(sequenceOperators, func(op string) bool { return f.Calls(n, op) })
 		switch {
-		case converts >= 0 && slices.ContainsFunc(n.Operands(), f.isPatched):
+		case converts >= 0 && slices.ContainsFunc(f.converted(n), f.isPatched):
 			found(n, 1145, "applies "+sequenceOperators[converts]+
 				" to an EXCEPT of a function that is defined by a formula")
 		case name == "$Except" && slices.ContainsFunc(f.bases(n), f.staysLazy):
@@ -73,6 +73,14 @@ func (e Run) Trigger(roots ...*sany.Node) (reason string) {
 		}
 	}
 	return reason
+}
+
+// converted returns the operands that a call of one of the sequenceOperators converts.
+func (f flow) converted(call *sany.Node) []*sany.Node {
+	if f.Calls(call, `\o`) {
+		return call.Operands()
+	}
+	return call.Operands()[:1]
 }
 
 func isInstance(n *sany.Node) bool { return n.Tag() == "SubstInNode" }

@@ -40,6 +40,20 @@ LostByAt == [<<Patched>> EXCEPT ![1] = Tail(@)][1][1]
 LostByChoice == Tail(CHOOSE s \in {Patched} : TRUE)[1]
 LostByBoundName == (CHOOSE t \in {Tail(s) : s \in {Patched}} : TRUE)[1]
 LostByFunction == [s \in Seq(Nat) |-> Tail(s)][Patched][1]
+LostOnTheRight == (<<>> \o Patched)[2]
+LostByAppendedItem == Tail(Append(<<>>, Patched)[1])[1]
+LostByLongPath == Tail([<<Zeros>> EXCEPT ![1][2] = seven][1])[1]
+LostByNewItem == Tail([<<Listed>> EXCEPT ![1] = Patched][1])[1]
+LostByEarlierChange == [<<Zeros>> EXCEPT ![1][2] = seven, ![1] = Tail(@)][1][1]
+LostByBody == Tail([i \in 1..2 |-> Patched][1])[1]
+LostByUnion == Tail(CHOOSE s \in UNION {{Patched}} : TRUE)[1]
+LostByTupleOfNames == (CHOOSE t \in {Tail(s) : <<s, n>> \in {<<Patched, 1>>}} : TRUE)[1]
+LostByTwoArguments == [s \in Seq(Nat), n \in Nat |-> Tail(s)][Patched, 1][1]
+LostOverAUnion == Head([[i \in UNION {1..3} |-> seven - 7] EXCEPT ![1] = seven])
+LostIfRecursive == LET f[i \in 1..3] == IF i = 1 THEN seven - 7 ELSE f[i - 1]
+                   IN Head([f EXCEPT ![1] = seven])
+LostInACondition == (IF Head(Tail(Patched)) = 7 THEN <<7>> ELSE <<0>>)[1]
+LostAfterAnApplication == LET Both(f) == IF f[2] = 7 THEN Head(Tail(f)) ELSE 1 IN Both(Patched)
 
 KeptInATuple == Rest(Listed)[1]
 KeptByOperator == ApplyListed(Rest)[1]
@@ -49,4 +63,14 @@ KeptLength == <<Len(Patched) + 4>>[1]
 KeptBesideAField == Tail([[row |-> [i \in 1..3 |-> seven], n |-> 0] EXCEPT !.n = 1].row)[1]
 KeptAtAnIndex == Tail(<<Listed>>[Patched[1] + 1])[1]
 KeptWithoutAPatch == Tail([i \in 1..3 |-> 7])[1]
+KeptWithoutAnApplication == Head(Tail(Patched))
+KeptOverAList == Head(SubSeq([[i \in {1, 2} |-> seven - 7] EXCEPT ![2] = seven], 2, 2))
+KeptBelowAField == [item |-> Head(Tail(Patched \o <<>>))].item
+KeptInAnIndex == <<0, 0, 0, 0, 0, 0, 7>>[Head(Tail(Patched))]
+KeptUnderAQuantifier == IF \E s \in {Patched} : Append(s, 1) = <<0, 7, 0, 1>> THEN 7 ELSE 0
+KeptAsAnItem == Append(<<>>, Patched)[1][2]
+KeptInAQueue == [[n \in 1..2 |-> Append(<<0>>, seven)] EXCEPT ![1] = Tail(@)][1][1]
+KeptInAChangedQueue == Tail([[n \in 1..2 |-> <<0>>] EXCEPT ![1] = Append(@, seven)][1])[1]
+KeptInAnotherField == Tail([row |-> Listed, other |-> Patched].row)[1]
+KeptAroundAPatch == Tail(<<<<0, Patched>>>>[1])[1][2]
 ====

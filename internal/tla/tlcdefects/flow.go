@@ -38,7 +38,7 @@ func newFlow(e Run, roots []*sany.Node) flow {
 
 // noteApplied adds an expression to applied, with the definitions and arguments that it uses.
 func (f flow) noteApplied(x *sany.Node) {
-	if f.applied[x] || x.Tag() == "location" {
+	if f.applied[x] || x.Tag() == "location" || x.Tag() == "AtNode" { // An @ has its value already.
 		return
 	}
 	f.applied[x] = true

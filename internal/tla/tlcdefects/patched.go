@@ -126,6 +126,8 @@ func (f flow) builtFrom(x *sany.Node, p place) (places []place) {
 	switch operands := x.Operands(); {
 	case f.Calls(x, "$Except"):
 		return changedFrom(x, p)
+	case f.Calls(x, "'"):
+		return []place{p.in(operands[0])}
 	case len(p.path) == 0 && !p.orBelow, f.Calls(x, "$FcnApply", "$RcdSelect", "Head"):
 		return nil
 	case f.isFormula(x), f.Calls(x, "$SetOfAll", "$Tuple", "$SetEnumerate"):

@@ -38,5 +38,5 @@ func TestALostExceptIsFollowedWhereverItsValueGoes(t *testing.T) {
 			cases++
 		}
 	}
-	assert.Equal(t, 51, cases)
+	assert.Equal(t, 53, cases)
 }

@@ -49,6 +49,7 @@ LostByBody == Tail([i \in 1..2 |-> Patched][1])[1]
 LostByUnion == Tail(CHOOSE s \in UNION {{Patched}} : TRUE)[1]
 LostByTupleOfNames == (CHOOSE t \in {Tail(s) : <<s, n>> \in {<<Patched, 1>>}} : TRUE)[1]
 LostByTwoArguments == [s \in Seq(Nat), n \in Nat |-> Tail(s)][Patched, 1][1]
+LostUnderAPrime == Tail(Patched')[1]
 LostOverAUnion == Head([[i \in UNION {1..3} |-> seven - 7] EXCEPT ![1] = seven])
 LostIfRecursive == LET f[i \in 1..3] == IF i = 1 THEN seven - 7 ELSE f[i - 1]
                    IN Head([f EXCEPT ![1] = seven])
@@ -68,6 +69,7 @@ KeptOverAList == Head(SubSeq([[i \in {1, 2} |-> seven - 7] EXCEPT ![2] = seven],
 KeptBelowAField == [item |-> Head(Tail(Patched \o <<>>))].item
 KeptInAnIndex == <<0, 0, 0, 0, 0, 0, 7>>[Head(Tail(Patched))]
 KeptUnderAQuantifier == IF \E s \in {Patched} : Append(s, 1) = <<0, 7, 0, 1>> THEN 7 ELSE 0
+KeptBehindAnAt == Head([<<Patched>> EXCEPT ![1] = IF @[2] = 7 THEN Head(Tail(@)) ELSE 1])
 KeptAsAnItem == Append(<<>>, Patched)[1][2]
 KeptInAQueue == [[n \in 1..2 |-> Append(<<0>>, seven)] EXCEPT ![1] = Tail(@)][1][1]
 KeptInAChangedQueue == Tail([[n \in 1..2 |-> <<0>>] EXCEPT ![1] = Append(@, seven)][1])[1]

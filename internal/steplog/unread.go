@@ -11,8 +11,8 @@ import (
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
-// A file or a line that is skipped may have a step. If it only repeats a step that was read, as a
-// backup or a debug line does, nothing is lost. Otherwise a pass would be about a part of the run.
+// A file or a line that is skipped may have a step. If it only repeats what was read, as a backup
+// or a debug line does, nothing is lost. Otherwise a pass would be about a part of the run.
 
 // binaryProbe is the number of bytes at the start of a file in which text has no zero.
 const binaryProbe = 8 << 10
@@ -82,80 +82,4 @@ func (m *Mapping) inOtherCase(action string, names *Vocabulary) string {
 		return ""
 	}
 	return meant
-}
-
-// traits is what a line says, as text. A part that the line leaves out is empty.
-type traits [6]string
-
-func traitsOf(e *Event) (t traits) {
-	t[0], t[1] = e.Action, e.Node
-	clock := e.Clock
-	if e.Likely != nil {
-		clock = e.Likely.Clock
-	}
-	if len(e.Args)+len(e.With) > 0 {
-		t[2] = Text([]any{e.Args, e.With})
-	}
-	if len(e.State) > 0 {
-		t[3] = Text(e.State)
-	}
-	if clock.Logical != nil {
-		t[4] = Text(clock.Logical)
-	}
-	if t[5] = string(clock.number); t[5] == "" && !clock.Wall.IsZero() {
-		t[5] = clock.Wall.UTC().String()
-	}
-	return t
-}
-
-// shape says which traits a line has.
-type shape [len(traits{})]bool
-
-func (t traits) shape() (s shape) {
-	for i, trait := range t {
-		s[i] = trait != ""
-	}
-	return s
-}
-
-func (t traits) only(s shape) traits {
-	for i := range t {
-		if !s[i] {
-			t[i] = ""
-		}
-	}
-	return t
-}
-
-// Steps is the steps that were read from some logs.
-type Steps struct {
-	logs []*Log
-	// byShape has, for each shape that was asked about, those traits of each step.
-	byShape map[shape]map[traits]bool
-}
-
-// StepsOf returns the steps of some logs.
-func StepsOf(logs []*Log) Steps { return Steps{logs, map[shape]map[traits]bool{}} }
-
-// Lacking returns those of some skipped steps that repeat none of s. A copy may leave out a part of
-// its original, such as the time.
-func (s Steps) Lacking(skipped []*Event) []*Event {
-	// A field of a config may have the name of a variable. It is a step only among such steps.
-	hasBareStates := len(skipped) > 0 && s.has(shape{true}, traits{})
-	return lists.Filter(skipped, func(e *Event) bool {
-		t := traitsOf(e)
-		return !e.IsForbidden && (e.Action != "" || hasBareStates) && !s.has(t.shape(), t)
-	})
-}
-
-func (s Steps) has(of shape, t traits) bool {
-	if s.byShape[of] == nil {
-		s.byShape[of] = map[traits]bool{}
-		for _, log := range s.logs {
-			for _, e := range log.steps() {
-				s.byShape[of][traitsOf(e).only(of)] = true
-			}
-		}
-	}
-	return s.byShape[of][t]
 }

@@ -3,6 +3,7 @@ package steplog_test
 import (
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -46,7 +47,24 @@ func TestASkippedFileCountsIfItHasAStepThatWasNotRead(t *testing.T) {
 	} {
 		steps, err := steplog.StepsIn(written(t, text), names, nil)
 		require.NoError(t, err)
-		assert.Equal(t, isNew, len(read.Lacking(steps)) > 0, text)
+		assert.Equal(t, isNew, len(read.BeyondCopy(steps, true)) > 0, text)
+	}
+}
+
+func TestACopyHasItsStepsInTheOrderAndNumberOfTheLogs(t *testing.T) {
+	t.Parallel()
+	lines := strings.NewReplacer(" ", "\n", "t", "Tick", "a", "Send(1,1)", "b", "Send(2,2)").Replace
+	read := steplog.StepsOf([]*steplog.Log{mustRead(t, lines("t a t a")), mustRead(t, lines("t b"))})
+	// Each text has the number of steps beyond a copy, if the logs are one run and if they are two.
+	for text, want := range map[string][2]int{
+		"t a t a": {0, 0}, "a t": {0, 0}, "b": {0, 0},
+		"t b t a t a": {0, 4}, "t t a b": {0, 3},
+		"a a": {1, 1}, "b t": {1, 1}, "t a t a t a": {1, 2},
+	} {
+		steps, err := steplog.StepsIn(written(t, lines(text)), names, nil)
+		require.NoError(t, err)
+		got := [2]int{len(read.BeyondCopy(steps, true)), len(read.BeyondCopy(steps, false))}
+		assert.Equal(t, want, got, text)
 	}
 }
 
@@ -60,6 +78,8 @@ func TestASkippedLineCountsIfItHasAStepThatWasNotRead(t *testing.T) {
 		`{"action":"send","args":[2,2]}`:        true,
 		`[INFO] {"action":"Send","args":[2,2]}`: true,
 		`10:00 {"action":"ticked"}`:             true,
+
+		"debug: " + sentOnce + `debug: {"action":"Send"}`: true,
 	} {
 		m := &steplog.Mapping{SkipUnknown: true, Actions: map[string]string{"ticked": "Tick"}}
 		require.NoError(t, m.Prepare("map.toml"))

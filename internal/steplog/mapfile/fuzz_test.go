@@ -53,7 +53,8 @@ unlogged = { action = "Put" }`)
 		steplog.SortedByClocks(steplog.Streams(logs))
 		steplog.InClockOrder(logs)
 		read := steplog.StepsOf(logs)
-		read.Lacking(append(skipped, log.Unread...))
+		read.Lacking(log.Unread)
+		read.BeyondCopy(skipped, true)
 		for _, stream := range steplog.InFileOrder(logs) {
 			require.Empty(t, read.Lacking(stream.Events), "a step repeats itself")
 		}

@@ -109,7 +109,7 @@ func (t *tool) conformOwn(
 		for _, log := range logs {
 			log.IsNamed = len(o.runs) == 1 && slices.Contains(args, log.Path)
 		}
-		unread := unreadBeside(logs, &outline.Vocabulary, o.mapping)
+		unread := unreadBeside(logs, len(o.runs) == 1, &outline.Vocabulary, o.mapping)
 		o.account.Add(files.account(spec, unread, o.source.Cfg, o.mapPath, html))
 		o.accountForFlags(command)
 		return o.collect(spec, outline)

@@ -38,6 +38,9 @@ func TestLogsPassOnlyInTheirOwnOrderAndWithAllTheirSteps(t *testing.T) {
 		"parts in their order": {upwards, "%/n.log.1 %/n.log.2 %/n.log", verdict{passed, "assumed:"}},
 		"parts in a bad order": {upwards, "%/n.log %/n.log.1 %/n.log.2", verdict{undecided, "rotation"}},
 		"another file's step":  {files{"a.log": "+a", "b.json": "+b"}, "%", verdict{undecided, "b.json"}},
+		"a run with the steps of another": {
+			files{"1.log": "+a -a", "2.json": "+a +a -a"}, "--each %", verdict{undecided, "2.json"},
+		},
 		"parts by their stamps": {
 			files{"n.log.1": `+a,"@timestamp":1`, "n.log.2": `-a,"@timestamp":2`},
 			"%",

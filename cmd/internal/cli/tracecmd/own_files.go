@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"sync"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 	"github.com/viewstamp/viewstamp/internal/steplog"
@@ -122,8 +123,8 @@ func (f *logFiles) account(
 			continue
 		}
 		if steps := unread(path); len(steps) > 0 {
-			part.Leave(fmt.Sprintf("line %d has the step %s, which no log has; %s, or move it out of the "+
-				"folder", steps[0].Line, steps[0].Label(), rule))
+			part.Leave(fmt.Sprintf("line %d has the step %s, which no log has at that point; %s, or "+
+				"move it out of the folder", steps[0].Line, steps[0].Label(), rule))
 		}
 	}
 	return l
@@ -131,11 +132,11 @@ func (f *logFiles) account(
 
 // unreadBeside returns the argument of [logFiles.account] for some logs. m may be nil.
 func unreadBeside(
-	logs []*steplog.Log, names *steplog.Vocabulary, m *steplog.Mapping,
+	logs []*steplog.Log, isOneRun bool, names *steplog.Vocabulary, m *steplog.Mapping,
 ) func(path string) []*steplog.Event {
-	read := steplog.StepsOf(logs)
+	read := sync.OnceValue(func() steplog.Steps { return steplog.StepsOf(logs) })
 	return func(path string) []*steplog.Event {
 		steps, _ := steplog.StepsIn(path, names, m) // A file that cannot be opened stays a suspicion.
-		return read.Lacking(steps)
+		return read().BeyondCopy(steps, isOneRun)
 	}
 }

@@ -126,15 +126,19 @@ func accountForLine(l *account.Ledger, e *steplog.Event, isGenerated bool) {
 	}
 }
 
-// accountForUnread objects to the skipped lines whose steps are not among those that were read.
+// accountForUnread objects to the skipped lines that outnumber the same steps which were read.
 func accountForUnread(l *account.Ledger, logs []*steplog.Log) {
-	read := steplog.StepsOf(logs)
+	var skipped []*steplog.Event
 	for _, log := range logs {
-		if unread := read.Lacking(log.Unread); len(unread) > 0 {
-			l.Enter("line", "", unread[0].Where()).Leave(fmt.Sprintf("skip_unknown skips it, but it has "+
-				"the step %s, which no line that was read has; remove the text before the {, or let "+
-				"--map name the line's action under [actions] or in a rule with skip = true",
-				unread[0].Label()))
-		}
+		skipped = append(skipped, log.Unread...)
+	}
+	if len(skipped) == 0 {
+		return
+	}
+	unread := steplog.StepsOf(logs).Lacking(skipped)
+	for _, e := range lists.Distinct(unread, func(e *steplog.Event) string { return e.File }) {
+		l.Enter("line", "", e.Where()).Leave(fmt.Sprintf("skip_unknown skips it, but it has the step "+
+			"%s, which was skipped more often than read; remove the text before the {, or let --map "+
+			"name the line's action under [actions] or in a rule with skip = true", e.Label()))
 	}
 }

@@ -71,7 +71,8 @@ func drawAction(r *rand.Rand) string {
 		"IF " + condition + " THEN " + guarded() + " ELSE " + guarded(),
 		"When(" + guard() + ", " + effect() + ")", `\A m \in {1} : ` + guarded(),
 		"(" + condition + " => " + guarded() + `) /\ (~` + condition + " => " + effect() + ")",
-	}[r.IntN(7)]
+		effect() + ` /\ ` + guard() + "'", "<<" + guarded() + ">>_x", "[" + guarded() + "]_<<x, y>>",
+	}[r.IntN(10)]
 }
 
 func startOn(t *testing.T, module, cfg string) *stepper.Stepper {
@@ -164,4 +165,41 @@ Next == Rest \/ Push \/ Pop \/ Peek \/ Skip \/ I!Clear
 		_, err := spec.FindGuard(name)
 		assert.ErrorContains(t, err, want)
 	}
+}
+
+func TestTheCauseIsTheFalsePartOfAGuard(t *testing.T) {
+	t.Parallel()
+	spec := startOn(t, `---- MODULE M ----
+EXTENDS Naturals
+VARIABLE x
+Up(n) == x # n
+Acked(n) == x # n + 1
+Both(P, Q) == P /\ Q
+Either(n) == x # n \/ x > 9
+Init == x = 0
+One == x' = 1
+Two == x' = 2
+All == (\A n \in {1} : Up(n) /\ Acked(n)) /\ x' = 0
+Some == (\E n \in {1} : Up(n) /\ Acked(n)) /\ x' = 0
+Or == (x > 9 \/ (Up(1) /\ Acked(1))) /\ x' = 0
+Passed == Both(Up(1), Acked(1)) /\ x' = 0
+Around == \A n \in {1} : Up(n) /\ Acked(n) /\ x' = 0
+Primed == x' = x /\ (Up(1) /\ Acked(1))'
+Angled == <<Up(1) /\ Acked(1) /\ x' = 0>>_x
+Deep == (\A n \in {1} : Either(n)) /\ x' = 0
+Next == One \/ Two \/ All \/ Some \/ Or \/ Passed \/ Around \/ Primed \/ Angled \/ Deep
+====`, "INIT Init NEXT Next")
+	up, err := spec.FindGuard("Up")
+	require.NoError(t, err)
+	for _, action := range []string{"All", "Some", "Or", "Passed", "Around", "Primed", "Angled"} {
+		down := check(t, spec, validate.Options{}, "One\n"+action)
+		unacked := check(t, spec, validate.Options{}, "Two\n"+action)
+		assert.NotEqual(t, down.Cause.Text, unacked.Cause.Text, action)
+		assert.Contains(t, fmt.Sprint(down.Details), "--ignore Up goes on", action)
+		assert.Contains(t, fmt.Sprint(unacked.Details), "--ignore Acked goes on", action)
+		ignoring := validate.Options{Ignored: []stepper.Guard{up}}
+		assert.Equal(t, runner.Passed, check(t, spec, ignoring, "One\n"+action).Status, action)
+	}
+	deep := check(t, spec, validate.Options{}, "One\nDeep")
+	assert.Contains(t, fmt.Sprint(deep.Details), "--ignore Either goes on")
 }

@@ -1,6 +1,7 @@
 package stepper
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -80,11 +81,21 @@ func (s *Stepper) Ignore(guards []Guard) error {
 	return s.ask(request("ignore", 0, Query{Call: steplog.Call{Args: words}}), &struct{}{})
 }
 
-// NameOfGuard returns the definition that a false formula calls, or whose whole body it is. isGuard
-// is false if no name would make the formula ignorable, as for the condition of an IF.
-func (o *Outline) NameOfGuard(at Place) (name string, isGuard bool) {
+// NameOfGuard returns the innermost definition that makes a formula false. isGuard is false if no
+// name would make the formula ignorable, as for the condition of an IF.
+func (o *Outline) NameOfGuard(c Cause) (name string, isGuard bool) {
+	for _, at := range slices.Concat(c.Bodies, c.Parts, []Place{c.Place}) {
+		inner, isPlain, _ := o.guardAt(at)
+		name, isGuard = cmp.Or(name, inner), isGuard || isPlain
+	}
+	_, _, isCondition := o.guardAt(c.Place)
+	return name, isGuard && !isCondition
+}
+
+// guardAt returns the definition that a formula calls, or whose whole body it is. isGuard says that
+// the formula assigns nothing, and isCondition that it selects an arm of an IF or a CASE.
+func (o *Outline) guardAt(at Place) (name string, isGuard, isCondition bool) {
 	isAt := func(x *sany.Node) bool { return x.Tag() == "OpApplNode" && placeOf(x) == at }
-	isCondition := false
 	o.tree.Walk(func(x *sany.Node) bool {
 		operator := o.tree.Operator(x)
 		switch kind := operator.Name(); {
@@ -105,5 +116,5 @@ func (o *Outline) NameOfGuard(at Place) (name string, isGuard bool) {
 	if _, err := o.FindGuard(name); err != nil {
 		name = ""
 	}
-	return name, isGuard && !isCondition
+	return name, isGuard, isCondition
 }

@@ -3,8 +3,11 @@ package validate
 import (
 	"cmp"
 	"fmt"
+	"slices"
+	"strings"
 
 	"github.com/viewstamp/viewstamp/internal/tla/ownspec/stepper"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // The kinds of a [Cause].
@@ -52,9 +55,23 @@ func (s *search) causeOf(b Blocked) Cause {
 		name := fmt.Sprint(first.Path[0])
 		return Cause{Kind: CauseVariable, Name: name, Text: name + " has another value than in the spec"}
 	default:
-		return Cause{
-			Kind: CauseGuard, Action: action, Name: s.spec.Quote(first.Place), Place: first.Place.String(),
-			Text: action + ": " + s.spec.AboutGuard(first), detail: fmt.Sprint(first.Place.Span),
-		}
+		return s.causeOfGuard(action, first)
 	}
+}
+
+// causeOfGuard names a guard with its false parts. In \A n \in N : Up(n) /\ Acked(n), a run that
+// lacks Up has another cause than one that lacks Acked.
+func (s *search) causeOfGuard(action string, guard stepper.Cause) Cause {
+	c := Cause{
+		Kind: CauseGuard, Action: action, Name: s.spec.Quote(guard.Place), Place: guard.Place.String(),
+		Text: action + ": " + s.spec.AboutGuard(guard), detail: fmt.Sprint(guard.Place.Span),
+	}
+	parts := lists.Map(lists.Filter(guard.Parts, func(p stepper.Place) bool {
+		return p != guard.Place
+	}), func(p stepper.Place) string { return fmt.Sprintf("%s (%v)", s.spec.Quote(p), p) })
+	if len(parts) > 0 {
+		slices.Sort(parts) // The members of a set may meet them in any order.
+		c.Text += "; false within it: " + strings.Join(parts, ", ")
+	}
+	return c
 }

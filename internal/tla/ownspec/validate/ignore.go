@@ -45,7 +45,7 @@ func (s *search) offerToIgnore(o stepper.Obstacle) string {
 		return ""
 	}
 	ignored := lists.Map(s.options.Ignored, func(g stepper.Guard) string { return g.Name })
-	switch name, isGuard := s.spec.NameOfGuard(o.Causes[0].Place); {
+	switch name, isGuard := s.spec.NameOfGuard(o.Causes[0]); {
 	case !isGuard:
 		return ""
 	case name == "":

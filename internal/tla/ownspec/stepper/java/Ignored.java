@@ -12,8 +12,9 @@ import tlc2.value.impl.*;
  * The definitions that count as true where they are guards.
  *
  * <p>A guard is reached through conjunctions, disjunctions, quantifiers, definitions, parameters,
- * the right side of an implication, and the arms of an IF or a CASE. To make it true only adds
- * steps. So TLC evaluates each formula as it is written, and only a false one is looked at again.
+ * primes, the right side of an implication, the arms of an IF or a CASE, and the A of [A]_v or
+ * <<A>>_v. To make it true only adds steps. So TLC evaluates each formula as it is written, and
+ * only a false one is looked at again.
  */
 final class Ignored {
   static final Ignored NONE = new Ignored(null, null, new Pattern[0]);
@@ -76,36 +77,131 @@ final class Ignored {
    */
   Set<String> neededBy(SemanticNode node, Context c, TLCState state, TLCState next) {
     try {
-      return isEmpty() ? null : new Step(state, next).needs(node, c);
+      return isEmpty() ? null : new Formula(node, c, state, next, EvalControl.Clear).needs();
     } catch (RuntimeException | StackOverflowError e) {
       return null; // An ignored guard has protected an expression such as Head(queue).
     }
   }
 
-  /** The two states in which formulas are evaluated. */
-  private final class Step {
+  /**
+   * Returns the smallest parts that make a guard false, apart from ignored ones. It adds to bodies
+   * the definitions around those parts, from the innermost on.
+   */
+  Set<SemanticNode> falseParts(
+      SemanticNode node, Context c, TLCState state, TLCState next, Set<SemanticNode> bodies) {
+    try {
+      return new Formula(node, c, state, next, EvalControl.Clear).falseParts(bodies);
+    } catch (RuntimeException | StackOverflowError e) {
+      return Set.of(); // The report then has only the whole guard.
+    }
+  }
+
+  /** A formula in a place where it is a guard, with all that its value depends on. */
+  private final class Formula {
+    private final SemanticNode node;
+    private final Context c;
     private final TLCState state;
     private final TLCState next;
+    private final int control;
 
-    Step(TLCState state, TLCState next) {
+    Formula(SemanticNode node, Context c, TLCState state, TLCState next, int control) {
+      this.node = node;
+      this.c = c;
       this.state = state;
       this.next = next;
+      this.control = control;
     }
 
-    private boolean holds(SemanticNode node, Context c) {
-      return ((BoolValue) tool.eval(node, c, state, next, EvalControl.Clear)).val;
+    private Formula part(SemanticNode part, Context inner) {
+      return new Formula(part, inner, state, next, control);
     }
 
-    Set<String> needs(SemanticNode node, Context c) {
+    private boolean holds() {
+      return ((BoolValue) tool.eval(node, c, state, next, control)).val;
+    }
+
+    private boolean is(boolean truth) {
       try {
-        if (holds(node, c)) {
-          return Set.of();
-        }
+        return holds() == truth;
       } catch (RuntimeException e) {
-        // The part without a value may be an ignored one.
+        return false; // The part without a value may be an ignored one, or an assignment.
       }
+    }
+
+    private String ignoredName() {
+      return node instanceof OpApplNode ? nameOf((OpApplNode) node, c) : null;
+    }
+
+    private int opcode() {
+      return node instanceof OpApplNode ? Syntax.opcode((OpApplNode) node) : 0;
+    }
+
+    /** Reports whether one true part is enough. Otherwise the formula needs all of them. */
+    private boolean needsOne() {
+      return opcode() == OPCODE_dl || opcode() == OPCODE_lor || opcode() == OPCODE_be;
+    }
+
+    Set<String> needs() {
+      if (is(true)) {
+        return Set.of();
+      }
+      if (ignoredName() != null) {
+        return Set.of(ignoredName());
+      }
+      List<Formula> parts = parts();
+      if (parts == null) {
+        return null;
+      }
+      if (needsOne()) {
+        return parts.stream().map(Formula::needs).filter(Objects::nonNull).findFirst().orElse(null);
+      }
+      Set<String> all = new TreeSet<>();
+      for (Formula part : parts) {
+        Set<String> names = part.needs();
+        if (names == null) {
+          return null;
+        }
+        all.addAll(names);
+      }
+      return all;
+    }
+
+    /** A conjunction has those of its first false part, and a disjunction those of all. */
+    Set<SemanticNode> falseParts(Set<SemanticNode> bodies) {
+      if (is(true) || ignoredName() != null) {
+        return Set.of();
+      }
+      if (opcode() == OPCODE_aa || opcode() == OPCODE_sa) { // Walk ignores the guards of their A.
+        return part(((OpApplNode) node).getArgs()[0], c).falseParts(bodies);
+      }
+      List<Formula> parts = parts();
+      if (parts == null || parts.isEmpty()) {
+        return is(false) ? Set.of(node) : Set.of();
+      }
+      Set<SemanticNode> all = new LinkedHashSet<>();
+      Set<SemanticNode> around = new LinkedHashSet<>();
+      for (Formula part : parts) {
+        Set<SemanticNode> own = part.falseParts(around);
+        if (own.isEmpty() && needsOne()) {
+          return own;
+        }
+        all.addAll(own);
+        if (!own.isEmpty() && !needsOne()) {
+          break;
+        }
+      }
+      boolean isCall = node instanceof OpApplNode && operatorOf((OpApplNode) node, c) != null;
+      if (isCall && !all.isEmpty()) {
+        around.add(parts.get(0).node);
+      }
+      bodies.addAll(around);
+      return all;
+    }
+
+    /** Returns the guards of which the formula consists, or null if it is no such formula. */
+    private List<Formula> parts() {
       if (Syntax.body(node) != null) {
-        return needs(Syntax.body(node), syntax.inside(node, c));
+        return List.of(part(Syntax.body(node), syntax.inside(node, c)));
       }
       if (!(node instanceof OpApplNode)) {
         return null;
@@ -113,14 +209,11 @@ final class Ignored {
       OpApplNode call = (OpApplNode) node;
       Object argument = c.lookup(call.getOperator());
       if (argument instanceof LazyValue && call.getOperator().getKind() != UserDefinedOpKind) {
-        return needs(((LazyValue) argument).expr, ((LazyValue) argument).con);
-      }
-      if (nameOf(call, c) != null) {
-        return Set.of(nameOf(call, c));
+        return List.of(part(((LazyValue) argument).expr, ((LazyValue) argument).con));
       }
       OpDefNode named = operatorOf(call, c);
       if (named == null) {
-        return ofBuiltIn(call, c);
+        return partsOfBuiltIn(call);
       }
       // TLC has replaced a constant definition by its value, and a standard one by Java code.
       Object meaning = tool.lookup(named, Context.Empty, false);
@@ -128,63 +221,43 @@ final class Ignored {
       callee = meaning instanceof OpDefNode ? (OpDefNode) meaning : callee;
       return callee == null
           ? null
-          : needs(callee.getBody(), tool.getOpContext(callee, call.getArgs(), c, false));
+          : List.of(part(callee.getBody(), tool.getOpContext(callee, call.getArgs(), c, false)));
     }
 
-    private Set<String> ofBuiltIn(OpApplNode node, Context c) {
-      SemanticNode[] operands = node.getArgs();
-      int opcode = Syntax.opcode(node);
-      List<Action> parts = new ArrayList<>();
-      switch (opcode) {
+    private List<Formula> partsOfBuiltIn(OpApplNode call) {
+      SemanticNode[] operands = call.getArgs();
+      List<Formula> parts = new ArrayList<>();
+      switch (Syntax.opcode(call)) {
         case OPCODE_cl:
         case OPCODE_land:
         case OPCODE_dl:
         case OPCODE_lor:
         case OPCODE_nop:
-          Arrays.stream(operands).forEach(operand -> parts.add(new Action(operand, c)));
-          break;
+          Arrays.stream(operands).forEach(operand -> parts.add(part(operand, c)));
+          return parts;
         case OPCODE_bf:
         case OPCODE_be:
-          IContextEnumerator all = tool.contexts(node, c, state, next, EvalControl.Clear);
+          IContextEnumerator all = tool.contexts(call, c, state, next, control);
           for (Context bound = all.nextElement(); bound != null; bound = all.nextElement()) {
-            parts.add(new Action(operands[0], bound));
+            parts.add(part(operands[0], bound));
           }
-          break;
+          return parts;
+        case OPCODE_prime:
+          int primed = EvalControl.setPrimed(control);
+          return List.of(new Formula(operands[0], c, next, TLCState.Empty, primed));
         case OPCODE_implies:
-          return holds(operands[0], c) ? needs(operands[1], c) : Set.of();
+          return part(operands[0], c).holds() ? List.of(part(operands[1], c)) : parts;
         case OPCODE_ite:
         case OPCODE_case:
-          for (SemanticNode[] arm : Syntax.arms(node)) {
-            if (arm[0] == null || holds(arm[0], c)) {
-              return needs(arm[1], c);
+          for (SemanticNode[] arm : Syntax.arms(call)) {
+            if (arm[0] == null || part(arm[0], c).holds()) {
+              return List.of(part(arm[1], c));
             }
           }
           return null;
         default:
           return null;
       }
-      boolean needsOne = opcode == OPCODE_dl || opcode == OPCODE_lor || opcode == OPCODE_be;
-      return needsOne ? ofOne(parts) : ofAll(parts);
-    }
-
-    private Set<String> ofOne(List<Action> parts) {
-      return parts.stream()
-          .map(part -> needs(part.pred, part.con))
-          .filter(Objects::nonNull)
-          .findFirst()
-          .orElse(null);
-    }
-
-    private Set<String> ofAll(List<Action> parts) {
-      Set<String> all = new TreeSet<>();
-      for (Action part : parts) {
-        Set<String> names = needs(part.pred, part.con);
-        if (names == null) {
-          return null;
-        }
-        all.addAll(names);
-      }
-      return all;
     }
   }
 }

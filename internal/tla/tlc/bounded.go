@@ -6,6 +6,7 @@ import (
 	"maps"
 	"regexp"
 	"slices"
+	"strings"
 )
 
 // TLC has no option that bounds its states. So a new root module defines a constraint, which is
@@ -15,11 +16,13 @@ const (
 	boundedModule = "ViewstampBounded"
 	boundedText   = "---- MODULE " + boundedModule + " ----\nEXTENDS %s\n" +
 		"ViewstampCount == INSTANCE " + countModule + "\n" +
-		boundName + " == ViewstampCount!EndAt(%d)\n====\n"
+		boundName + " == ViewstampCount!EndAt(%d, <<%s>>)\n====\n"
 	boundName   = "ViewstampBound"
 	countModule = "ViewstampCounts"
-	countText   = "---- MODULE " + countModule + " ----\nEXTENDS Naturals, TLC\n" +
-		`EndAt(n) == TLCGet("distinct") >= n => TLCSet("exit", TRUE)` + "\n====\n"
+	countText   = "---- MODULE " + countModule + " ----\nEXTENDS Naturals, Sequences, TLC\n" +
+		`Grows(v, d) == d > 0 /\ d % 2000 = 0 /\ Len(ToString(v)) >= d` + "\n" +
+		`EndAt(n, v) == TLCGet("distinct") >= n \/ Grows(v, TLCGet("level")) => TLCSet("exit", TRUE)` +
+		"\n====\n"
 )
 
 var (
@@ -41,7 +44,8 @@ func (j Job) bounded() Job {
 		}
 		return bytes.Replace(match, []byte("LOCAL"), []byte("     "), 1)
 	})
-	j.Files[boundedModule+".tla"] = fmt.Appendf(nil, boundedText, j.Module, j.StatesMax)
+	j.Files[boundedModule+".tla"] = fmt.Appendf(nil, boundedText, j.Module, j.StatesMax,
+		strings.Join(j.MayGrow, ", "))
 	j.Files[countModule+".tla"] = []byte(countText)
 	j.Module, j.Config = boundedModule, j.Config+"\nCONSTRAINT "+boundName+"\n"
 	j.lazy = append(slices.Clone(j.lazy), boundName)

@@ -49,6 +49,10 @@ func TestAFalseSymmetryOrViewHidesNoViolation(t *testing.T) {
 		"count --cfg Local":      {cli.StatusPassed, "its bound of 20000 states", ""},
 		"count --cfg Overflow":   {cli.StatusPassed, "a limit of TLC", ""},
 		"ticks --cfg few":        {cli.StatusPassed, "assumed: VIEW", "second search"},
+		"history --cfg Typed":    {cli.StatusPassed, "assumed: VIEW", "second search"},
+		"history --cfg Brief":    {cli.StatusFailed, "without the VIEW", ""},
+		"history --cfg Nests":    {cli.StatusPassed, "a limit of TLC", "tlc2."},
+		"history --cfg History":  {cli.StatusPassed, "because its states keep growing", ""},
 	})
 }
 

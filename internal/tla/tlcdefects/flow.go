@@ -95,7 +95,8 @@ func (f flow) isFormula(x *sany.Node) bool {
 }
 
 // canBeLazy reports whether TLC may keep a function as a formula. It lists the values at once if
-// the domain is a list or an interval, unless the function is recursive or is evaluated for an f[x].
+// the domain is a list or an interval, unless the function is recursive, or is evaluated to find
+// the f of an f[x].
 func (f flow) canBeLazy(x *sany.Node) bool {
 	isUnlisted := func(set *sany.Node) bool { return !f.Calls(set, "..", "$SetEnumerate") }
 	return f.isFormula(x) && (f.applied[x] || f.Calls(x, "$RecursiveFcnSpec") ||

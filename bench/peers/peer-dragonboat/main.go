@@ -13,11 +13,11 @@ import (
 	"github.com/lni/dragonboat/v4/logger"
 	"github.com/lni/dragonboat/v4/plugin/tan"
 	sm "github.com/lni/dragonboat/v4/statemachine"
+	"github.com/viewstamp/viewstamp/examples/boltkv/store"
+	"github.com/viewstamp/viewstamp/replicate"
 
 	"github.com/viewstamp/viewstamp/bench/peers/internal/ondisk"
 	"github.com/viewstamp/viewstamp/bench/peers/internal/peer"
-	"github.com/viewstamp/viewstamp/examples/boltkv/store"
-	"github.com/viewstamp/viewstamp/replicate"
 )
 
 const shard = 1

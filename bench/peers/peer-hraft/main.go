@@ -12,11 +12,11 @@ import (
 	"github.com/hashicorp/raft"
 	boltdb "github.com/hashicorp/raft-boltdb/v2"
 	wal "github.com/hashicorp/raft-wal"
+	"github.com/viewstamp/viewstamp/examples/boltkv/store"
+	"github.com/viewstamp/viewstamp/replicate"
 
 	"github.com/viewstamp/viewstamp/bench/peers/internal/ondisk"
 	"github.com/viewstamp/viewstamp/bench/peers/internal/peer"
-	"github.com/viewstamp/viewstamp/examples/boltkv/store"
-	"github.com/viewstamp/viewstamp/replicate"
 )
 
 var errNoSnapshots = errors.New("the benchmark takes no snapshots")

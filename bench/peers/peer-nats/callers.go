@@ -9,9 +9,9 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 	"github.com/nats-io/nuid"
+	"github.com/viewstamp/viewstamp/internal/bench/closedloop"
 
 	"github.com/viewstamp/viewstamp/bench/peers/internal/peer"
-	"github.com/viewstamp/viewstamp/internal/bench/closedloop"
 )
 
 // The benchmark's own module does not depend on the NATS client. A gateway in front of the server

@@ -10,9 +10,10 @@ import (
 	"log/slog"
 	"os"
 
+	"github.com/viewstamp/viewstamp/replicate"
+
 	"github.com/viewstamp/viewstamp/bench/peers/internal/ondisk"
 	"github.com/viewstamp/viewstamp/bench/peers/internal/peer"
-	"github.com/viewstamp/viewstamp/replicate"
 )
 
 type machine struct{ state peer.Digest }

@@ -6,8 +6,9 @@ import (
 	"strconv"
 	"sync/atomic"
 
-	"github.com/viewstamp/viewstamp/bench/peers/internal/peer"
 	"github.com/viewstamp/viewstamp/examples/boltkv/store"
+
+	"github.com/viewstamp/viewstamp/bench/peers/internal/peer"
 )
 
 // keys is how many keys the commands overwrite in turn, so that all peers have a store of one size.

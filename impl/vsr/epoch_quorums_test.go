@@ -335,3 +335,30 @@ func TestEachQuorumDuringAChangeCountsOnlyTheVotersOfItsEpoch(t *testing.T) {
 		})
 	}
 }
+
+// A learner takes no part in the view change that gives up lost ops, so its commit number may be
+// that of such an op (R37).
+func TestAPrimaryTakesACommitNumberOnlyFromAVoter(t *testing.T) {
+	t.Parallel()
+	const view = 2
+	learners := 0
+	for _, list := range changingLists() {
+		for from := range list.Nodes().All {
+			b := &ballot{t: t, list: list, asked: view, other: members.EpochNumber(1).First() + view}
+			if b.lead(); b.electorate().Count() < 2 || from == b.config.Replica {
+				continue
+			}
+			b.step(received(&wire.Request{
+				Operation: members.OperationChange, Number: wire.RequestNumber(b.other),
+			}))
+			require.EqualValues(t, 1, b.log.head())
+			require.Zero(t, b.commitMax)
+			b.step(received(&wire.Commit{View: view, Replica: from, Commit: 1}))
+			require.Equal(t, b.electorate().Has(from), b.commitMax == 1, "node %d of %v", from, list)
+			if !b.electorate().Has(from) {
+				learners++
+			}
+		}
+	}
+	require.Positive(t, learners)
+}

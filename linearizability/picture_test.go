@@ -47,6 +47,10 @@ func TestPictureOfAViolationShowsTheConflict(t *testing.T) {
 		requireLabel(t, page, label)
 	}
 	assert.Equal(t, 2, strings.Count(page, `"box focus"`), "once in each chart")
+	_, list, _ := strings.Cut(page, "<details open>")
+	list, _, _ = strings.Cut(list, "</details>")
+	assert.Contains(t, list, "time [2, 3] step; #2; state after it: &#34;b&#34;")
+	assert.Equal(t, 1, strings.Count(list, "cannot be ordered"))
 }
 
 func TestPictureShowsTheNemesisAndNamedProcesses(t *testing.T) {

@@ -1,58 +1,208 @@
 package vsrtest
 
 import (
-	_ "embed"
-	"html/template"
+	"fmt"
 	"io"
+	"slices"
+	"strconv"
 	"strings"
+
+	"github.com/viewstamp/viewstamp/internal/judge/states"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
+	"github.com/viewstamp/viewstamp/internal/web"
 )
 
-//go:embed failure.html
-var pageText string
+// page is the data of the trace page, which internal/web/trace.js describes.
+type page struct {
+	Replicas   int            `json:"replicas"`
+	Founders   int            `json:"founders"`
+	Offset     int            `json:"offset"`
+	Groups     []string       `json:"groups"`
+	Fields     []string       `json:"fields"`
+	Events     [][]any        `json:"events"`
+	Messages   [][]any        `json:"messages"`
+	Failures   []pageFailure  `json:"failures"`
+	Tested     []pageStep     `json:"tested"`
+	References map[string]any `json:"references"`
+}
 
-// The geometry of the diagram, in pixels.
-const laneWidth, rowHeight, margin = 330, 58, 50
+type pageFailure struct {
+	Step  int    `json:"step"`
+	Title string `json:"title"`
+	Why   string `json:"why"`
+	// AtEnd says that the failure follows the drawn steps, so none of them is marked.
+	AtEnd bool `json:"atEnd"`
+}
 
-// WriteHTML draws the failure as a sequence diagram on one page that needs no other file.
+// pageStep is what internal/web/tested.js reads of a step.
+type pageStep struct {
+	Number   int    `json:"number"`
+	IsLater  bool   `json:"isLater"`
+	Sentence string `json:"sentence"`
+	Head     int    `json:"head"`
+	Hollow   []int  `json:"hollow"`
+	// Entries has the ops whose entries differ from those of the replica's previous drawn step.
+	Entries map[int]string `json:"entries"`
+}
+
+// clientLane stands for any client as the end of a message.
+const clientLane = -1
+
+// WriteHTML draws the failure as a sequence diagram on one page that needs no other file. For the
+// selected step, the page shows each replica's log.
 func (f *Failure) WriteHTML(w io.Writer) error {
-	type mark struct {
-		X, Y, FromX, FromY, Number, Replica int
-		Input, State, Sends, Class          string
+	p := page{
+		Replicas: f.Schedule.Replicas, Founders: f.Schedule.Replicas, Groups: []string{"0"},
+		Events: [][]any{}, Messages: [][]any{}, Tested: []pageStep{}, References: map[string]any{},
+		Fields: []string{
+			"status", "view", "log", "commit", "executed", "log_start", "applied", "hollow",
+			"unstored", "untrusted",
+		},
 	}
-	page := struct {
-		*Failure
-		Width, Height int
-		Lanes, Marks  []mark
-		Later         []mark
-	}{
-		Failure: f, Width: margin + f.Schedule.Replicas*laneWidth,
-		Height: margin + (len(f.Events)+1)*rowHeight,
-	}
-	x := func(replica int) int { return margin + replica*laneWidth }
-	y := func(step int) int { return margin/2 + step*rowHeight }
-	for r := range f.Schedule.Replicas {
-		page.Lanes = append(page.Lanes, mark{X: x(r), Number: r})
-	}
-	for i, e := range f.Events {
-		m := mark{
-			X: x(e.Step.Replica), Y: y(i + 1), Number: i + 1, Input: e.Step.String(),
-			State: f.stateAt(i + 1), Sends: e.output(), Class: e.State.Status,
+	rowOf := map[int]int{} // Only some of the later steps have a row.
+	latest := map[int]State{}
+	for i, e := range slices.Concat(f.Events, f.Afterwards) {
+		step := pageStep{Number: i + 1, IsLater: i >= len(f.Events)}
+		if later := i - len(f.Events); step.IsLater && later < len(f.later) {
+			step.Number = f.later[later]
 		}
-		if e.Step.Type == Deliver {
-			m.FromX, m.FromY = x(e.Step.From), y(e.Step.SentAt)
-		}
-		if m.Number == f.Step || f.Cause != nil && m.Number == f.Cause.Step {
-			m.Class += " broken"
-		}
-		page.Marks = append(page.Marks, m)
+		rowOf[step.Number] = i + 1
+		p.addMessages(e, i+1, rowOf[e.Step.SentAt])
+		p.addStep(step, e, latest[e.Step.Replica], f.Class == Crash && step.Number == f.Step)
+		latest[e.Step.Replica] = e.State
 	}
-	for i, e := range f.Afterwards {
-		input, _, _ := strings.Cut(e.Step.String(), " (step")
-		m := mark{Replica: e.Step.Replica, Input: input, State: e.State.String(), Sends: e.output()}
-		if i < len(f.later) {
-			m.Number = f.later[i]
-		}
-		page.Later = append(page.Later, m)
+	p.addFailure(f.Finding, fmt.Sprintf("%s: %s", f.Class, f.Rule), rowOf)
+	if f.Cause != nil {
+		p.addFailure(*f.Cause, "first deviation: "+f.Cause.Rule, rowOf)
 	}
-	return template.Must(template.New("failure").Parse(pageText)).Execute(w, page)
+	return web.WriteTracePage(w, p.Failures[0].Title, f.about(), p)
+}
+
+// about is the line under the page's heading.
+func (f *Failure) about() string {
+	text := fmt.Sprintf("seed %d, %d steps", f.Schedule.Seed, len(f.Events))
+	if o := f.Schedule.Outage; o != nil {
+		text += fmt.Sprintf(", then %v", o)
+	}
+	if f.Schedule.Settle && !f.inOutage() {
+		text += ", then the fault-free phase"
+	}
+	if len(f.Afterwards) > 0 {
+		text += "; the steps with + are the first later ones that changed a state, and any that " +
+			"the failure names"
+	}
+	return text
+}
+
+func (p *page) addFailure(found Finding, title string, rowOf map[int]int) {
+	failure := pageFailure{Step: rowOf[found.Step], Title: title, Why: found.String()}
+	if failure.Step == 0 {
+		failure.Step, failure.AtEnd = len(p.Events), true
+	}
+	p.Failures = append(p.Failures, failure)
+}
+
+// addMessages adds the arrows of a step. sentRow is 0 if the sending step is not drawn.
+func (p *page) addMessages(e Event, row, sentRow int) {
+	s := e.Step
+	switch s.Type {
+	case Deliver:
+		p.Messages = append(p.Messages, []any{s.From, s.Replica, sentRow, row, states.Word(s.Kind)})
+	case Request:
+		p.Messages = append(p.Messages, []any{clientLane, s.Replica, 0, row, s.String()})
+	}
+	if s.LoseReplies {
+		return
+	}
+	for _, entry := range e.Replies {
+		text := "reply " + states.Word(entry)
+		p.Messages = append(p.Messages, []any{s.Replica, clientLane, row, 0, text})
+	}
+}
+
+func (p *page) addStep(step pageStep, e Event, before State, crashed bool) {
+	action := e.Step.String()
+	deed := "handles a " + action
+	switch e.Step.Type {
+	case Deliver:
+		action = states.Word(e.Step.Kind)
+		deed = fmt.Sprintf("receives %s from r%d", action, e.Step.From)
+	case Request:
+		deed = "receives " + action
+	}
+	step.Sentence = fmt.Sprintf("r%d %s", e.Step.Replica, deed)
+	fields := fieldsOf(e.State)
+	switch sent := e.output(); {
+	case crashed:
+		step.Sentence += ", and crashes."
+		fields = make([]string, len(p.Fields))
+		fields[0], fields[1] = "crashed", strconv.Itoa(before.View)
+	case sent == "":
+		step.Sentence += ", and sends nothing."
+	default:
+		step.Sentence += ", and sends " + sent + "."
+	}
+	step.Head, step.Hollow = states.State(e.State).LastOp(), e.State.Hollow
+	step.Entries = changedEntries(states.State(before), states.State(e.State))
+	event := []any{0, e.Step.Replica, action, false, struct{}{}}
+	for _, field := range fields {
+		event = append(event, field)
+	}
+	p.Events, p.Tested = append(p.Events, event), append(p.Tested, step)
+}
+
+// fieldsOf returns a text for each of the page's fields. That of an unused option is empty.
+func fieldsOf(s State) []string {
+	numbers := func(ops []int) string { return strings.Join(lists.Map(ops, strconv.Itoa), " ") }
+	var start, applied, untrusted string
+	if s.LogStart > 1 {
+		start = strconv.Itoa(s.LogStart)
+	}
+	if s.Applied != nil {
+		applied = listOf(*s.Applied)
+	}
+	if s.Untrusted {
+		untrusted = "true"
+	}
+	return []string{
+		s.Status, strconv.Itoa(s.View), listOf(s.Log), strconv.Itoa(s.Commit),
+		strconv.Itoa(states.State(s).LastExecuted()), start, applied, numbers(s.Hollow),
+		numbers(s.Unstored), untrusted,
+	}
+}
+
+// listOf prints the last entries of a log.
+func listOf(entries []string) string {
+	const shown = 8
+	var words []string
+	if skipped := len(entries) - shown; skipped > 0 {
+		words, entries = []string{fmt.Sprintf("(%d more)", skipped)}, entries[skipped:]
+	}
+	return "[" + strings.Join(append(words, lists.Map(entries, entryText)...), " ") + "]"
+}
+
+func entryText(entry string) string {
+	if entry == states.NoHeader {
+		return "null"
+	}
+	return states.Word(entry)
+}
+
+// changedEntries returns the new entry of each op that differs. It is empty outside the new log.
+func changedEntries(before, after states.State) map[int]string {
+	at := func(s states.State, op int) string {
+		if !s.InLog(op) {
+			return ""
+		}
+		return entryText(s.Log[op-s.Compacted()-1])
+	}
+	changed := map[int]string{}
+	for _, s := range []states.State{before, after} {
+		for i := range s.Log {
+			if op := s.Compacted() + i + 1; at(before, op) != at(after, op) {
+				changed[op] = at(after, op)
+			}
+		}
+	}
+	return changed
 }

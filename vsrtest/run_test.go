@@ -56,7 +56,7 @@ func TestAFailureIsSavedReplayedAndDrawn(t *testing.T) {
 	require.Equal(t, result.Violation.Finding, again.Violation.Finding)
 
 	require.NoError(t, again.Violation.WriteHTML(&page))
-	require.Contains(t, page.String(), "sends &lt;script&gt;")
+	require.Contains(t, page.String(), `and sends \u003cscript\u003e`)
 
 	_, err = vsrtest.ReadSchedule(strings.NewReader(
 		strings.Replace(saved, `"replica":0`, `"replica":9`, 1)))

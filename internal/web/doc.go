@@ -1,9 +1,9 @@
 // Package web holds the front end of the playground and of the trace page, and finds the passages
 // of the sources that both pages link to. The JavaScript is plain modules with JSDoc types:
 //
-//	dom.js, strip.js, sentences.js, references.js, shared.css   both pages
-//	index.html, play.js, network.js, session.js, play.css       the playground
-//	trace.html, trace.js, arrows.js, run.js, trace.css          the trace page
+//	dom.js, strip.js, sentences.js, references.js, shared.css       both pages
+//	index.html, play.js, network.js, session.js, play.css           the playground
+//	trace.html, trace.js, arrows.js, run.js, tested.js, trace.css   the trace page
 //
 // The trace page is one file, so its modules are concatenated. Their top-level names must differ,
 // and each import must be on one line. "make test-web" lints, type-checks and tests both pages.
@@ -23,7 +23,8 @@
 // # Tools
 //
 // "make picture" regenerates the README's picture. It needs Node.js, npm and Chromium, as "make
-// test-web" does. CHROMIUM names a browser that is not on PATH.
+// test-web" does. CHROMIUM names a browser that is not on PATH. With SCREENSHOTS=FOLDER, the tests
+// save each kind of page there, in dark mode and at two widths.
 //
 // # Controls of the playground
 //
@@ -64,4 +65,6 @@
 //     part of the property, and a loop is shaded. Package explain writes that page's data.
 //   - viewstamp trace conform --html FILE marks the rejected step, with the checker's reason. Its
 //     step numbers are event numbers; for recorded states, line numbers.
+//   - viewstamp test --html FILE marks the failure and the first deviation. A stall marks no step.
+//     Its step numbers are those of the printed table. Package vsrtest writes that page's data.
 package web

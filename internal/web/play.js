@@ -89,7 +89,7 @@ let followsAddress = false;
  * @type {{commands: string[], at: number} | undefined}
  */
 let script;
-/** A lesson shows the controls that change the cluster only on request. */
+/** A lesson shows the controls that change the cluster only on request, and at its end. */
 let allControls = false;
 
 const lessonNames = () => Object.keys(site.lessons).filter((name) => !name.startsWith("twin_"));
@@ -134,7 +134,11 @@ function enqueue(task) {
     .then(async () => {
       complain("");
       notify("");
+      const focused = document.activeElement;
       await task();
+      // A control that hides itself passes the keyboard's focus on.
+      if (focused instanceof HTMLElement && focused.closest("[hidden]"))
+        byId(focused.id === "more" ? "request" : "step").focus({ preventScroll: true });
     })
     .catch((error) => complain(error.message))
     .finally(() => {
@@ -449,9 +453,10 @@ function showLesson(f) {
     next = names[names.indexOf(name) + 1];
   const mutant = mutantOf();
   const hint = Object.hasOwn(HINTS, mutant) ? `The defect is on. ${HINTS[mutant]}` : FREE_NOTE;
-  document.body.classList.toggle("guided", !!lesson && !allControls);
+  const isGuided = !!lesson && !allControls && at < frames.length - 1;
+  document.body.classList.toggle("guided", isGuided);
   document.body.classList.toggle("free", !lesson);
-  byId("more").hidden = !lesson || allControls;
+  byId("more").hidden = !isGuided;
   control("lesson").value = name;
   byId("note").textContent = f.note || hint;
   byId("switch").hidden = !site.lessons[`twin_${name}`];
@@ -710,7 +715,8 @@ function listen() {
       step = dataOf(event, "step"),
       message = dataOf(event, "message");
     const id = event.target instanceof HTMLButtonElement ? event.target.id : "";
-    if (command) enqueue(() => act(command));
+    // The second click of a double click would hit the next message, or undo the first click.
+    if (command && event.detail < 2) enqueue(() => act(command));
     if (step || message || dataOf(event, "passage")) setPlaying(false);
     if (step) enqueue(() => show(Number(step)));
     const opened = frames[at].flight.find((m) => `${m.id}` === message);

@@ -16,6 +16,8 @@
  * @property {(op: string) => boolean} shows whether the page draws that op as stored at the replica
  * @property {(op: string) => number[] | undefined} holders the replicas that have stored that op,
  *   or undefined if the page may not know them all
+ * @property {(replica: number, op: string) => string | undefined} [since] what has become of a
+ *   holder's copy, unless it is still there
  * @property {() => number} entered how many replicas are known to have reached the view
  * @property {string} [message] what the replica received, if that is known
  */
@@ -62,10 +64,16 @@ const listed = (replicas) => new Intl.ListFormat("en").format(replicas.map((r) =
 const ifSent = (sent, yes, no = "") => (sent === undefined ? "" : sent ? yes : no);
 
 /** @type {(r: string, op: string, facts: Facts) => string} */
-function commitText(r, op, { holders, quorum }) {
+function commitText(r, op, { holders, quorum, since }) {
   const stored = holders(op);
   if (!stored) return `${r} commits op ${op}.`;
-  if (stored.length >= quorum) return `A quorum has stored op ${op}, so ${r} commits it.`;
+  const gone = stored.filter((holder) => since?.(holder, op));
+  if (stored.length - gone.length >= quorum)
+    return `A quorum has stored op ${op}, so ${r} commits it.`;
+  if (stored.length >= quorum) {
+    const fates = gone.map((holder) => `r${holder} ${since?.(holder, op)}`).join(", and ");
+    return `${r} commits op ${op}, which ${listed(stored)} had stored. Since then, ${fates}.`;
+  }
   const who =
     stored.length === 0 ? "no replica has" : `only ${listed(stored)} ${stored.length > 1 ? "have" : "has"}`;
   return `${r} commits op ${op}, although ${who} stored it, which is fewer than a majority.`;

@@ -371,6 +371,8 @@ export function sentencesOf(f, before) {
   const own = commandSentence(f);
   if (own) return [own, ...actions];
   if (isRoutine(f) && isRoutine(before)) {
+    if (m?.seal)
+      return [say("The remaining messages of the view's seal arrive or are lost.", "Seal")];
     const text =
       "The remaining StartViewChange messages arrive or are lost. Each replica counts who has left.";
     return [say(text, "ReceiveStartViewChange")];

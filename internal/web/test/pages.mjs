@@ -76,6 +76,24 @@ async function misfits(width) {
   return found;
 }
 
+/**
+ * Requires that the open page is dark and fits a phone. SCREENSHOTS names a folder for pictures.
+ */
+async function requireDarkAndNarrow(name) {
+  await page.emulateMedia({ colorScheme: "dark" });
+  const back = await page.evaluate(() => getComputedStyle(document.body).backgroundColor);
+  assert.equal(back, "rgb(18, 21, 26)", name);
+  assert.deepEqual(await misfits(390), [], name);
+  const painted = () => page.evaluate(() => new Promise(requestAnimationFrame));
+  for (const width of process.env.SCREENSHOTS ? [390, 1280] : []) {
+    await painted();
+    await page.setViewportSize({ width, height: 800 });
+    await painted();
+    await page.screenshot({ path: join(process.env.SCREENSHOTS, `${name}-${width}.png`) });
+  }
+  await page.emulateMedia({ colorScheme: "light" });
+}
+
 for (const [build, serve] of Object.entries({
   "viewstamp play": serveProgram,
   "static site": serveSite,
@@ -311,7 +329,9 @@ for (const [build, serve] of Object.entries({
     it("leaves a lesson by acting, returns to it, and opens its sources", async () => {
       await follow("lesson=1_normal_case&at=4");
       assert.equal(await count("main button[data-command]:visible"), 0);
-      await press("More controls");
+      await page.focus("#more");
+      await key("Enter");
+      assert.equal(await page.evaluate(() => document.activeElement.id), "request");
       await press("Crash r0");
       assert.equal(await text("#count"), "5 / 5");
       await press("Back to the lesson");
@@ -326,6 +346,29 @@ for (const [build, serve] of Object.entries({
         assert.match(await text("#dialog"), passage);
         await key("Escape");
       }
+    });
+
+    it("introduces the seal, and has the controls that a lesson's end names", async () => {
+      await follow("lesson=2_view_change&at=11");
+      await key("ArrowRight");
+      assert.match(await text("#note"), /the view is sealed/);
+      assert.match(await text("#sentence"), /r1 tells r2 that it is still in the new view/);
+      await requireDarkAndNarrow("playground");
+      await key("End");
+      assert.ok(await page.getByRole("button", { name: "Restart r0" }).isVisible());
+      await page.focus("#next");
+      await key("Enter");
+      assert.equal(await page.evaluate(() => document.activeElement.id), "step");
+    });
+
+    it("takes a double click as one action", async () => {
+      await select("#lesson", "");
+      await press("Send request");
+      for (const name of ["Drop Prepare from r0 to r1", "Crash r2"]) {
+        await page.getByRole("button", { name }).dblclick({ delay: 100 });
+        await idle(page);
+      }
+      assert.equal(await text("#count"), "3 / 3");
     });
 
     it("opens a link that names no feature level without seals", async () => {
@@ -567,9 +610,97 @@ describe("the trace page", { skip }, () => {
     assert.ok((await count(".message.PrepareOK.near")) > 0 && (await count(".message.Reply")) > 0);
     await page.fill("#search", "op=nothing");
     await page.check("#only");
-    assert.equal(await count(".event"), 0);
+    assert.deepEqual([await count(".event"), await count(".event.chosen")], [1, 1]);
     await page.press("#search", "Escape");
-    assert.ok((await count(".event")) > 0);
+    assert.ok((await count(".event")) > 1);
+    assert.equal(await count(".searching"), 0);
+  });
+
+  it("keeps the selected step in sight of a filter", async () => {
+    const isInSight = () =>
+      page.evaluate(() => {
+        const [step, frame] = [".event.chosen rect", "#scroll"].map((query) =>
+          document.querySelector(query)?.getBoundingClientRect(),
+        );
+        return step?.top >= frame.top && step.bottom <= frame.bottom;
+      });
+    await visit(["trace", "show", run]);
+    await page.fill("#search", "PrimaryCommit");
+    await page.check("#only");
+    assert.ok(await isInSight());
+    await page.locator("#views button").last().click();
+    assert.ok(await isInSight());
+    await page.press("#search", "Escape");
+    assert.ok(await isInSight());
+    await requireDarkAndNarrow("trace");
+  });
+
+  it("finds the text that it shows", async () => {
+    await visit(["check", "--bug", "core_longest_log"]);
+    for (const word of ["op=2@0", "log_view=0", "PrepareOK", "chooses"]) {
+      await page.fill("#search", word);
+      assert.match(await text("#found"), /[1-9]\d*$/, word);
+    }
+    await page.press("#search", "Escape");
+    await requireDarkAndNarrow("core");
+  });
+
+  it("says that a replica has dropped an op that a commit counts", async () => {
+    await visit(["check", "--bug", "longest_log"]);
+    assert.match(await text("#sentence"), /r1 and r2 had stored\. Since then, r2 has /);
+    await requireDarkAndNarrow("mutant");
+  });
+
+  const test = (bug) => [
+    ...["test", "--exec", `python3 examples/python/node.py ${bug}`, "--seeds", "1..40"],
+    ...["--save", join(folder, `${bug}.json`), "--timeout", "1m"],
+  ];
+
+  it("shows the failure, the first deviation and the logs of a test", async () => {
+    const report = await visit(test("transfer_truncates"));
+    const [, step, why] = /safety violation at step (\d+): (.*)/.exec(report),
+      [, cause] = /first deviation at step (\d+)/.exec(report);
+    assert.ok((await text("#detail h2")).startsWith(`${step}. `));
+    assert.ok((await text("#detail")).includes(why));
+    const row = new RegExp(`^  ${step} +(\\d) .* log=\\[(.*?)\\]`, "m").exec(report);
+    const ops = page.locator(".log").nth(Number(row[1])).locator(".op:not(.missing)");
+    const entries = await ops.evaluateAll((all) => all.map((op) => op.lastChild.textContent));
+    assert.equal(entries.join(" "), row[2]);
+    await requireDarkAndNarrow("test");
+    await page.locator("#views .failure").last().dispatchEvent("click");
+    assert.ok((await text("#detail h2")).startsWith(`${cause}. `));
+    assert.match(await text("#detail"), /✕ first deviation/);
+  });
+
+  it("has each step after the faults of a stall, and blames none of them", async () => {
+    const report = await visit(test("client_table_keeps_dropped"));
+    const later = [...report.matchAll(/^ {2}(\+\d+) /gm)].map((m) => m[1]);
+    assert.ok(later.length > 0, report);
+    assert.deepEqual((await texts(".event .step")).filter((tag) => tag[0] === "+"), later);
+    assert.match(await text("#detail"), /✕ liveness violation/);
+    assert.equal(await count(".event.chosen.refused"), 0);
+    await requireDarkAndNarrow("stall");
+  });
+
+  it("has the witness of a history as text", async () => {
+    const [history, file] = ["history.txt", "history.html"].map((name) => join(folder, name));
+    const events = [
+      [0, "invoke", "write", 1],
+      [0, "ok", "write", 1],
+      [1, "invoke", "cas", "[1 2]"],
+      [1, "ok", "cas", "[1 2]"],
+      [2, "invoke", "read", "nil"],
+      [2, "ok", "read", 1],
+    ];
+    const line = ([p, type, f, value]) => `{:process ${p} :type :${type} :f :${f} :value ${value}}`;
+    writeFileSync(history, events.map(line).join("\n"));
+    assert.equal(viewstamp("lin", "check", "--html", file, history).status, 1);
+    await page.goto(pathToFileURL(file).href);
+    await requireDarkAndNarrow("history");
+    const items = await texts("details[open] li");
+    assert.equal(items.length, 3);
+    assert.match(items[1], /process 1.*time \[\d+, \d+\].*state after it: 2/s);
+    assert.match(items[2], /cannot be ordered/);
   });
 
   it("takes hostile text as text, and draws only what is in sight of a long trace", async () => {
@@ -611,6 +742,7 @@ describe("the trace page", { skip }, () => {
     const widths = await page.$$eval("#state thead th", (all) => all.map((th) => th.offsetWidth));
     assert.equal(widths.length, 3);
     assert.ok(Math.max(...widths) - Math.min(...widths) <= 1, `unequal columns: ${widths}`);
+    await requireDarkAndNarrow("spec");
   });
 
   it("shades only the steps that repeat", async (t) => {

@@ -3,6 +3,7 @@ package linearizability
 import (
 	"bytes"
 	"errors"
+	"os"
 	"strings"
 	"testing"
 
@@ -124,6 +125,16 @@ func TestPicturesOfLargeHistoriesStaySmall(t *testing.T) {
 		requireLabel(t, page, "undecided (out of steps)")
 		assert.Equal(t, pictureOperationsMax, drawn(page))
 	})
+}
+
+func TestPictureListsTheWitnessOfAModelWithoutStates(t *testing.T) {
+	t.Parallel()
+	text, err := os.ReadFile("testdata/verdicts/unique-ids-duplicate.edn")
+	require.NoError(t, err)
+	var page bytes.Buffer
+	require.NoError(t, checkText(t, string(text), LoadOptions{}, CheckOptions{}).WriteHTML(&page))
+	requireLabel(t, page.String(), "<details open>")
+	assert.NotContains(t, page.String(), "state after it")
 }
 
 func TestPictureOfNothingSaysSo(t *testing.T) {

@@ -162,11 +162,13 @@ func TestAHaltedVoterDoesNotCountAsHealthy(t *testing.T) {
 	for _, p := range c.nodes {
 		p.Stop() // The two builds do not connect.
 	}
-	for _, p := range c.nodes {
+	for i, p := range c.nodes {
+		if i == 2 { // It must not lead, or all nodes would adopt its capacity, and agree again.
+			c.must("client", "stream", "create", "between")
+		}
 		p.program = ""
 		c.start(p)
 	}
-	c.ready()
 	spawn.Eventually(c.t, "node 2 has halted", func() bool {
 		return strings.Contains(c.list().Members[2].Problem, "halted")
 	})

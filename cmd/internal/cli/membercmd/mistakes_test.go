@@ -169,6 +169,7 @@ func TestAHaltedVoterDoesNotCountAsHealthy(t *testing.T) {
 		p.program = ""
 		c.start(p)
 	}
+	c.nodes[2].AwaitLog("this replica differs") // A group is compared once no client logs in.
 	spawn.Eventually(c.t, "node 2 has halted", func() bool {
 		return strings.Contains(c.list().Members[2].Problem, "halted")
 	})

@@ -57,6 +57,7 @@ func CounterexamplePage(found *check.Counterexample) (export.Page, *traces.Trace
 	}
 	violated := export.Failure{
 		Step: len(trace.Events), Title: found.Property + " does not hold", Why: found.Reason,
+		AtEnd: found.Property == "NoStall",
 	}
 	refused.Why = "Only the mutant " + trace.Header.Mutant + " allows it.\n" + refused.Why
 	switch {

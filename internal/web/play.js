@@ -715,8 +715,10 @@ function listen() {
       step = dataOf(event, "step"),
       message = dataOf(event, "message");
     const id = event.target instanceof HTMLButtonElement ? event.target.id : "";
-    // The second click of a double click would hit the next message, or undo the first click.
-    if (command && event.detail < 2) enqueue(() => act(command));
+    // The second click of a double click would drop the next message, or undo the first click.
+    // Users do click quickly to deliver several messages, or to let several timeouts pass.
+    const repeats = /^(receive|timeout|request)\b/.test(command ?? "");
+    if (command && (repeats || event.detail < 2)) enqueue(() => act(command));
     if (step || message || dataOf(event, "passage")) setPlaying(false);
     if (step) enqueue(() => show(Number(step)));
     const opened = frames[at].flight.find((m) => `${m.id}` === message);

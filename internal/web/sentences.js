@@ -102,11 +102,12 @@ function normalTexts({ replica, args }, facts) {
     WalkExecute: `${r} executes ${op}${reply}.`,
     PipelineExecute: `${r} executes ${op} from its pipeline${reply}.`,
     StallTruncate: `${r} takes its waiting commit walk for a fault, and deletes ${op} from its log.`,
-    RepairPrepare: shows(args.op)
-      ? `${r} receives the missing body of ${op} and stores it.`
-      : facts.status === "view_change" && replica === facts.primary
+    RepairPrepare:
+      facts.status === "view_change" && replica === facts.primary
         ? `${r} receives the body of ${op} for the log that it has chosen. That log is not its own yet.`
-        : `${r} receives a body for ${op}, which its present log does not show.`,
+        : shows(args.op)
+          ? `${r} receives the missing body of ${op} and stores it.`
+          : `${r} receives a body for ${op}, which its present log does not show.`,
     Admit: `${r} ${admission}${ifSent(args.class === "duplicate" && acknowledged, ", and acknowledges it again")}.`,
     Acknowledge: `${r} sends a PrepareOK for ${op}.`,
   };

@@ -20,6 +20,8 @@ type Failure struct {
 	// Title says in a few words what is wrong, and Why explains it, in one line or several.
 	Title string `json:"title"`
 	Why   string `json:"why"`
+	// AtEnd says that no step is to blame, as for a stall, so none is marked.
+	AtEnd bool `json:"atEnd,omitempty"`
 }
 
 // Page is what [Page.Write] shows beside a trace.

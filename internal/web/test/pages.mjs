@@ -371,6 +371,17 @@ for (const [build, serve] of Object.entries({
       assert.equal(await text("#count"), "3 / 3");
     });
 
+    it("delivers a message for each quick click", async () => {
+      await select("#lesson", "");
+      await press("Send request");
+      const deliver = page.getByRole("button", { name: /^Deliver/ }).first();
+      for (const clickCount of [1, 2]) {
+        await deliver.dispatchEvent("click", { detail: clickCount });
+        await idle(page);
+      }
+      assert.equal(await text("#count"), "3 / 3");
+    });
+
     it("opens a link that names no feature level without seals", async () => {
       await follow("steps=cluster+server+stepwise;request&at=1");
       assert.match(page.url(), /level%3D4/);
@@ -550,7 +561,7 @@ describe("the trace page", { skip }, () => {
     await page.goto(pathToFileURL(file).href);
     assert.deepEqual(await texts("#detail .failure b"), [
       "✕ A does not hold",
-      "✕ In another run: B does not hold",
+      "✕ In a further counterexample: B does not hold",
     ]);
   });
 

@@ -22,8 +22,9 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/viewstamp/viewstamp/examples/boltkv/store"
 	"github.com/viewstamp/viewstamp/replicate"
+
+	"github.com/viewstamp/viewstamp/examples/boltkv/store"
 )
 
 func serve(node *replicate.Node[*store.Store], w http.ResponseWriter, r *http.Request) {

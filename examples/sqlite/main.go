@@ -24,8 +24,9 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/viewstamp/viewstamp/examples/sqlite/bank"
 	"github.com/viewstamp/viewstamp/replicate"
+
+	"github.com/viewstamp/viewstamp/examples/sqlite/bank"
 )
 
 type service struct{ node *replicate.Node[*bank.Bank] }

@@ -13,9 +13,8 @@ import (
 	"slices"
 	"time"
 
-	bolt "go.etcd.io/bbolt"
-
 	"github.com/viewstamp/viewstamp/replicate"
+	bolt "go.etcd.io/bbolt"
 )
 
 var (

@@ -10,10 +10,9 @@ import (
 
 	"github.com/anishathalye/porcupine"
 	"github.com/stretchr/testify/require"
-	bolt "go.etcd.io/bbolt"
-
 	"github.com/viewstamp/viewstamp/replicate"
 	"github.com/viewstamp/viewstamp/replicate/replicatetest"
+	bolt "go.etcd.io/bbolt"
 )
 
 // openUnsynced is for the simulator, which copies the file to crash a machine.
@@ -85,7 +84,7 @@ func operate(c *replicatetest.Client[audited]) {
 func TestTheStoreSurvivesSimulatedFaults(t *testing.T) {
 	t.Parallel()
 	replicatetest.Run(t, replicatetest.Test[audited]{
-		Open: openAudited, Client: operate, Model: &model,
+		Open: openAudited, Client: operate, Model: &model, MustDecide: true,
 	})
 }
 

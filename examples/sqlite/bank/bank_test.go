@@ -13,7 +13,6 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
-
 	"github.com/viewstamp/viewstamp/replicate"
 	"github.com/viewstamp/viewstamp/replicate/replicatetest"
 )
@@ -66,7 +65,7 @@ func operate(c *replicatetest.Client[audited]) {
 func TestTheBankSurvivesSimulatedFaults(t *testing.T) {
 	t.Parallel()
 	test := replicatetest.Test[audited]{
-		Open: openAudited, Client: operate, Seeds: 20,
+		Open: openAudited, Client: operate, Seeds: 20, MustDecide: true,
 	}
 	if testing.Short() {
 		test.Seeds = 1

@@ -10,9 +10,8 @@ import (
 	"os"
 	"path/filepath"
 
-	"modernc.org/sqlite"
-
 	"github.com/viewstamp/viewstamp/replicate"
+	"modernc.org/sqlite"
 )
 
 // options are for tests.

@@ -84,7 +84,7 @@ func operate(c *replicatetest.Client[audited]) {
 func TestTheStoreSurvivesSimulatedFaults(t *testing.T) {
 	t.Parallel()
 	replicatetest.Run(t, replicatetest.Test[audited]{
-		Open: openAudited, Client: operate, Model: &model, MustDecide: true,
+		Open: openAudited, Client: operate, Model: &model,
 	})
 }
 

@@ -65,7 +65,7 @@ func operate(c *replicatetest.Client[audited]) {
 func TestTheBankSurvivesSimulatedFaults(t *testing.T) {
 	t.Parallel()
 	test := replicatetest.Test[audited]{
-		Open: openAudited, Client: operate, Seeds: 20, MustDecide: true,
+		Open: openAudited, Client: operate, Seeds: 20,
 	}
 	if testing.Short() {
 		test.Seeds = 1

@@ -212,7 +212,8 @@ func (c *addressCheck) isSettled(a, b reflect.Value) bool {
 	if !is || first == second || c.seen[pair] {
 		return is
 	}
-	if c.followed++; c.followed == unrecorded {
+	c.followed++
+	if c.followed == unrecorded {
 		c.seen = map[[2]reference]bool{}
 	}
 	if c.seen != nil {

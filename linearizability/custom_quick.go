@@ -179,7 +179,8 @@ func (q *quickSearch) advance(t *turn) (next any, possible bool) {
 	for ways := running + int32(min(len(q.timeouts), quickTimeouts)); t.tried < ways; {
 		way := t.tried
 		t.tried++
-		if t.at = here; way < running {
+		t.at = here
+		if way < running {
 			t.taken = q.running[way]
 		} else {
 			t.taken = q.timeouts[int32(len(q.timeouts))-1-(way-running)]

@@ -32,7 +32,8 @@ func CounterexamplePage(found *check.Counterexample) (export.Page, *traces.Trace
 	case found.Core != nil:
 		trace = found.Core.Trace()
 		trace.Header.Violates = found.Property
-		if refused.Step = found.Core.Objected(); refused.Step > 0 {
+		refused.Step = found.Core.Objected()
+		if refused.Step > 0 {
 			refused.Why = "Core: " + found.Core.Steps[refused.Step-1].Objection + "."
 		}
 	case len(found.VSR) > 0:

@@ -112,7 +112,8 @@ func drawSpec(r *rand.Rand) *randomSpec {
 		s.add(`Part%d == \A p \in {1, 2} : %s`, i,
 			strings.NewReplacer("P", c.premise.text, "Q", c.goal.text).Replace(c.form))
 	}
-	if s.hasPremise = inSpec < count; s.hasPremise {
+	s.hasPremise = inSpec < count
+	if s.hasPremise {
 		s.add(`Live == Fair => Part0 /\ Part1`)
 	} else {
 		s.add(`Live == Part0 /\ Part1`)

@@ -221,11 +221,14 @@ func (d *drill) hang() {
 	}
 }
 
+// replaceDisk also requires that a backup sends the state. A primary would have to hand over.
 func (d *drill) replaceDisk() {
-	lost := d.afterPrimary(d.random.Between(1, 2))
+	lost, view := d.afterPrimary(d.random.Between(1, 2)), d.view
 	d.loseDisk(lost)
 	d.until(func() bool { return lost.Up && lost.boot.engine.Status().Applied > 0 })
-	d.pass(3 * time.Second)
+	if d.pass(3 * time.Second); d.view != view {
+		d.fail("the primary has changed, although a backup could send the state")
+	}
 }
 
 // settle stops the load until all machines have caught up. The load takes all of the primary's

@@ -18,22 +18,38 @@ import (
 // The node that fetches asks one peer at a time, backups first, and ignores the offers of the
 // others. To the protocol those are lost messages. It goes on to the next peer when its sender
 // neither reports a snapshot nor sends a chunk.
+//
+// A frozen snapshot is not reported before its first byte, and that can take long at all peers.
+// Under load, a peer has a newer checkpoint by its next turn, so its earlier work is lost. The
+// turns therefore grow, until one outlasts the silence.
 
 // senderPatienceTicks is how long a sender may do neither. It exceeds the core's longest pause
 // between two requests, which is 4.8 s.
 const senderPatienceTicks = 600
 
+// turnTicksMax bounds that growth. It equals statePatience, after which a machine is stuck.
+const turnTicksMax = 6000
+
 // sender is the choice of the peer that sends this node a checkpoint. It belongs to the event loop.
-// A round asks each usable peer once. The zero value is the state before and between rounds.
+// A round asks each usable peer once. The zero value is the state before the first round.
 type sender struct {
 	// chosen is set during a round.
 	chosen bool
 	// node is the peer whose turn it is.
 	node wire.ReplicaID
-	// activeAt is the tick of that peer's last sign of work.
-	activeAt uint64
+	// deadline is the tick after which its turn ends, unless it gives a sign of work.
+	deadline uint64
 	// failed has the peers that have had their turn.
 	failed members.Nodes
+	// wanted is the checkpoint for which the core has asked last.
+	wanted wire.PrepareID
+	// turnTicks is how long a turn lasts at least. It is 0 until a turn has ended in silence.
+	turnTicks uint64
+}
+
+// beginTurn chooses a peer.
+func (s *sender) beginTurn(node wire.ReplicaID, now uint64) {
+	s.chosen, s.node, s.deadline = true, node, now+max(senderPatienceTicks, s.turnTicks)
 }
 
 // admitsChunk reports whether the core may see a chunk or an offer. Either may decide the choice.
@@ -43,9 +59,10 @@ func (e *Engine) admitsChunk(m *wire.CheckpointChunk) bool {
 	case m.IsOffer() && m.Checkpoint.Op <= now.CommitMin: // It leads to no transfer.
 		return true
 	case m.IsOffer() && s.chosen:
+	case s.chosen && m.Checkpoint != s.wanted: // The core has no use for this late chunk.
 	case m.IsOffer() && now.Status == vsr.StatusNormal && e.chooseSender():
 	default: // A peer delivers already, a view waits for the state, or no peer seems better.
-		s.chosen, s.node, s.activeAt = true, m.Replica, e.group.Ticks()
+		s.beginTurn(m.Replica, e.group.Ticks())
 	}
 	return m.Replica == s.node
 }
@@ -58,10 +75,10 @@ func (e *Engine) chooseSender() (found bool) {
 		peers = backups
 	}
 	if peers == 0 {
-		*s = sender{}
+		s.chosen, s.failed = false, 0
 		return false
 	}
-	s.chosen, s.node, s.activeAt = true, e.byBacklog(peers)[0], e.group.Ticks()
+	s.beginTurn(e.byBacklog(peers)[0], e.group.Ticks())
 	return true
 }
 
@@ -77,9 +94,12 @@ func (e *Engine) watchSender() {
 	peer, _ := e.conditionOf(s.node)
 	message, arrives := e.group.Receiving(s.node)
 	if peer.Exporting || arrives && message.Command == wire.CommandCheckpointChunk {
-		s.activeAt = now
+		s.deadline = max(s.deadline, now+senderPatienceTicks)
 	}
-	if !e.node.Reaches(s.node) || now-s.activeAt > senderPatienceTicks {
+	if now > s.deadline {
+		s.turnTicks = min(max(senderPatienceTicks, 2*s.turnTicks), turnTicksMax)
+	}
+	if !e.node.Reaches(s.node) || now > s.deadline {
 		s.failed |= members.Only(s.node)
 		e.chooseSender()
 	}

@@ -246,15 +246,9 @@ func (d *drill) settle() {
 	d.pass(time.Second)
 }
 
-func (d *drill) run() {
-	defer d.end()
-	defer d.recoverDefect()
-	r := d.random
-	d.features = features{
-		submitters: r.Pick(5, 16, 256), commandTicks: r.Pick(1, 4), snapshotTicks: r.Pick(0, 1000),
-		freezes: r.Chance(1, 2), digests: r.Chance(1, 2), imported: r.Chance(1, 2),
-		shares: r.Chance(2, 3),
-	}
+// begin starts the cluster and its load.
+func (d *drill) begin(f features) {
+	d.features = f
 	d.app.validates = !d.imported // A trace must begin with an empty log.
 	d.faults, d.sharing, d.votersMin = faults{}, combine.Limits{}, 3
 	if d.shares { // The simulated round trip is so long that a node would otherwise share little.
@@ -265,6 +259,16 @@ func (d *drill) run() {
 	d.start(d.install, d.submitters)
 	d.event, d.pauseMax = "the start", plainPause
 	d.until(d.allReady)
+}
+
+// anyEvents draws the features, and three events.
+func (d *drill) anyEvents() {
+	r := d.random
+	d.begin(features{
+		submitters: r.Pick(5, 16, 256), commandTicks: r.Pick(1, 4), snapshotTicks: r.Pick(0, 1000),
+		freezes: r.Chance(1, 2), digests: r.Chance(1, 2), imported: r.Chance(1, 2),
+		shares: r.Chance(2, 3),
+	})
 	events := []struct {
 		name string
 		run  func()
@@ -280,8 +284,28 @@ func (d *drill) run() {
 		events[i].run()
 		d.settle()
 	}
-	d.resting = true
-	d.finish()
+}
+
+// runDrill plays a script, in which no event may take longer than patience.
+func runDrill(t *testing.T, seed uint64, patience time.Duration, script func(*drill)) {
+	t.Helper()
+	var d drill
+	app := &application{
+		open: d.open, foundsOnSnapshots: true, patienceTicks: int(patience / tick),
+		operation: func(c *client) func() { return func() { d.submit(c) } },
+	}
+	blocked := inBubble(t, func(t *testing.T) {
+		d.simulation = newSimulation(t, app, seed, &counts{})
+		defer d.end()
+		defer d.recoverDefect()
+		script(&d)
+		d.resting = true
+		d.finish()
+	})
+	require.Empty(t, d.failure, "%+v", d.features)
+	require.False(t, blocked)
+	t.Logf("%+v: %d commands, %d of them in shared requests", d.features, d.counts.commands,
+		d.counts.combined)
 }
 
 func TestCommandsGoOnWithSlowMachines(t *testing.T) {
@@ -293,20 +317,36 @@ func TestCommandsGoOnWithSlowMachines(t *testing.T) {
 	for seed := first; seed-first < count; seed++ {
 		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
 			t.Parallel()
-			var d drill
-			app := &application{
-				open: d.open, foundsOnSnapshots: true, patienceTicks: 9000,
-				operation: func(c *client) func() { return func() { d.submit(c) } },
-			}
-			blocked := inBubble(t, func(t *testing.T) {
-				d.simulation = newSimulation(t, app, seed, &counts{})
-				d.run()
-			})
-			require.Empty(t, d.failure, "%+v", d.features)
-			require.False(t, blocked)
-			t.Logf("%+v: %d commands, %d of them in shared requests", d.features, d.counts.commands,
-				d.counts.combined)
+			runDrill(t, seed, 90*time.Second, (*drill).anyEvents)
 		})
+	}
+}
+
+// Under load, a peer has a newer checkpoint each time that the new disk asks it again. A snapshot
+// is thus of use only if the new disk waits for it.
+func TestANewDiskOutwaitsFrozenSnapshotsThatAreAllSilent(t *testing.T) {
+	t.Parallel()
+	silences := []int{1, 5, 7, 9, 10, 11, 14, 20, 23, 33, 55}
+	if testing.Short() {
+		silences = []int{10}
+	}
+	for _, seconds := range silences {
+		silence := time.Duration(seconds) * time.Second
+		for _, seed := range []uint64{0, 22, 34, 36} { // All but the first starve if turns never grow.
+			t.Run(fmt.Sprint(silence, "/seed=", seed), func(t *testing.T) {
+				t.Parallel()
+				runDrill(t, seed, 3*silence+15*time.Second, func(d *drill) {
+					d.begin(features{
+						submitters: 16, commandTicks: 4, snapshotTicks: int(silence / tick),
+						freezes: true, digests: true, shares: true,
+					})
+					d.steadyLoad()
+					d.event = "a lost disk"
+					d.replaceDisk()
+					d.settle()
+				})
+			})
+		}
 	}
 }
 

@@ -20,7 +20,7 @@ try {
     viewport: { width: 1280, height: 750 },
     reducedMotion: "reduce",
   });
-  await page.goto(`${server.url}#lesson=2_view_change&at=18`);
+  await page.goto(`${server.url}#lesson=2_view_change&at=9`);
   await idle(page);
   await capture(page, process.argv[2]);
 

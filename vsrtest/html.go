@@ -32,6 +32,8 @@ type pageFailure struct {
 	Why   string `json:"why"`
 	// AtEnd says that the failure follows the drawn steps, so none of them is marked.
 	AtEnd bool `json:"atEnd"`
+	// Lane is the replica that a stall holds up, or nil.
+	Lane *int `json:"lane,omitempty"`
 }
 
 // pageStep is what internal/web/tested.js reads of a step.
@@ -72,6 +74,7 @@ func (f *Failure) WriteHTML(w io.Writer) error {
 		latest[e.Step.Replica] = e.State
 	}
 	p.addFailure(f.Finding, fmt.Sprintf("%s: %s", f.Class, f.Rule), rowOf)
+	p.Failures[0].Lane = f.starving
 	if f.Cause != nil {
 		p.addFailure(*f.Cause, "first deviation: "+f.Cause.Rule, rowOf)
 	}

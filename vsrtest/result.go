@@ -109,6 +109,8 @@ type Failure struct {
 	later, clues []int
 	// symptom tells this stall from others. It is set if the failure is missing progress.
 	symptom string
+	// starving is that of the stall.
+	starving *int
 }
 
 // rowsMax is the number of steps up to which the table shows them all.

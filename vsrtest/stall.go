@@ -13,6 +13,8 @@ type stall struct {
 	// symptom is the first stage of the protocol that the group does not pass. It names no replica,
 	// view or op, so that runs with the same fault tend to have the same symptom.
 	symptom string
+	// starving is the replica that has not executed a request, or nil.
+	starving *int
 	// at is the number of steps after which the tester gave up.
 	at int
 }
@@ -20,6 +22,12 @@ type stall struct {
 func newStall(class Class, rule states.Rule, symptom, format string, args ...any) *stall {
 	f := finding(class, &states.Finding{Rule: rule, Message: fmt.Sprintf(format, args...)})
 	return &stall{Finding: *f, symptom: symptom}
+}
+
+// of names the replica that the stall holds up.
+func (s *stall) of(replica int) *stall {
+	s.starving = &replica
+	return s
 }
 
 // finding accepts a nil stall.
@@ -47,7 +55,7 @@ func (p *phase) missing(requests []Step) *stall {
 	for _, s := range requests {
 		if entry := Entry(s.Client, s.Number); p.lagging(entry) >= 0 {
 			return newStall(Liveness, rule, p.requestSymptom(entry),
-				"replica %d has not executed request %s", p.lagging(entry), entry)
+				"replica %d has not executed request %s", p.lagging(entry), entry).of(p.lagging(entry))
 		}
 	}
 	for _, s := range requests {
@@ -57,8 +65,9 @@ func (p *phase) missing(requests []Step) *stall {
 		}
 	}
 	if p.earlier != "" && p.lagging(p.earlier) >= 0 {
+		r := p.lagging(p.earlier)
 		return newStall(Deviation, states.CatchUp, p.requestSymptom(p.earlier),
-			"replica %d has not executed the committed request %s", p.lagging(p.earlier), p.earlier)
+			"replica %d has not executed the committed request %s", r, p.earlier).of(r)
 	}
 	return nil
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 )
 
-// internal/web/test/pages.mjs opens these pages in a browser.
+// internal/web/test/reports.test.mjs opens these pages in a browser.
 func TestPagesMarkTheStepThatTheTerminalNames(t *testing.T) {
 	t.Parallel()
 	trace := filepath.Join(t.TempDir(), "trace.jsonl")

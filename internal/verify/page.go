@@ -58,7 +58,10 @@ func CounterexamplePage(found *check.Counterexample) (export.Page, *traces.Trace
 	}
 	violated := export.Failure{
 		Step: len(trace.Events), Title: found.Property + " does not hold", Why: found.Reason,
-		AtEnd: found.Property == "NoStall",
+	}
+	if found.Property == "NoStall" { // Only VSR has that property.
+		last := found.VSR[len(found.VSR)-1].State
+		violated.AtEnd, violated.Lane = true, new(vsr.Stalled(&found.VSRConfig, &last))
 	}
 	refused.Why = "Only the mutant " + trace.Header.Mutant + " allows it.\n" + refused.Why
 	switch {

@@ -65,6 +65,8 @@
 //     part of the property, and a loop is shaded. Package explain writes that page's data.
 //   - viewstamp trace conform --html FILE marks the rejected step, with the checker's reason. Its
 //     step numbers are event numbers; for recorded states, line numbers.
-//   - viewstamp test --html FILE marks the failure and the first deviation. A stall marks no step.
-//     Its step numbers are those of the printed table. Package vsrtest writes that page's data.
+//   - viewstamp test --html FILE marks the failure and the first deviation. Its step numbers are
+//     those of the printed table. Package vsrtest writes that page's data.
+//
+// A failure of liveness marks no step. It marks the lane that starves, if the report names one.
 package web

@@ -232,6 +232,15 @@ func NoStall(c *Config, s *State) error {
 		lag.primary, s.headers[lag.primary].Head())
 }
 
+// Stalled returns the replica that makes no progress in a state that violates [NoStall].
+func Stalled(c *Config, s *State) int {
+	lag := s.lagging(c)
+	if lag.unstarted {
+		return lag.primary
+	}
+	return lag.replica
+}
+
 // quiet is VSR!Quiet: no replica has a fair step.
 func quiet(c *Config, s *State) bool {
 	return scaffold.ForAll(s.n, func(r int) bool { return !fairStepEnabled(c, s, r) })

@@ -22,6 +22,8 @@ type Failure struct {
 	Why   string `json:"why"`
 	// AtEnd says that no step is to blame, as for a stall, so none is marked.
 	AtEnd bool `json:"atEnd,omitempty"`
+	// Lane is the replica that a stall holds up, or nil.
+	Lane *int `json:"lane,omitempty"`
 }
 
 // Page is what [Page.Write] shows beside a trace.

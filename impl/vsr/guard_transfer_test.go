@@ -191,3 +191,29 @@ func TestATransferAfterAnAbandonedOneKeepsOnlyTheBytesOfItsOwnCheckpoint(t *test
 		assert.Equal(t, []uint64{want}, offsets, "the checkpoint of op %d", op)
 	}
 }
+
+func TestADroppedFetchReturnsToASenderThatWasDelivering(t *testing.T) {
+	t.Parallel()
+	for name, tc := range map[string]struct {
+		timeouts, offered int
+		target            int
+		sender            wire.ReplicaID
+		offset            uint64
+	}{
+		"an older offer":                  {0, 2, 3, 2, 2},
+		"an offer of the target":          {0, 3, 3, 2, 2},
+		"a newer offer":                   {0, 4, 4, 0, 0},
+		"an older offer, after a timeout": {1, 2, 3, 2, 2},
+		"an older offer, after silence":   {2, 2, 2, 0, 0},
+	} {
+		r, ids := fetching(t)
+		for range tc.timeouts {
+			r.repeatTransfer()
+		}
+		r.dropTransfer()
+		to, offsets := asks(r.Step(offerOf(0, ids[tc.offered])))
+		assert.Equal(t, ids[tc.target], r.transfer.target, name)
+		assert.Equal(t, []wire.ReplicaID{tc.sender}, to, name)
+		assert.Equal(t, []uint64{tc.offset}, offsets, name)
+	}
+}

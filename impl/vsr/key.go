@@ -90,6 +90,7 @@ func (r *Replica) appendBase(k *keyWriter) {
 	k.flag(r.rebase.repeat)
 	k.flag(r.rebase.repeating)
 	k.flag(r.transfer.storing)
+	k.flag(r.transfer.delivers)
 	k.number(uint64(r.transfer.stage), uint64(r.transfer.sender), r.transfer.total,
 		r.transfer.stored)
 	k.id(r.transfer.target)

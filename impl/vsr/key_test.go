@@ -64,7 +64,7 @@ func TestEachFieldIsInTheKeyOrDecidesNothing(t *testing.T) {
 		reflect.TypeFor[journal](): {"base": "the checkpoint's op", "pages": inKey},
 		reflect.TypeFor[transfer](): {
 			"stage": inKey, "target": inKey, "sender": inKey, "snapshot": inKey, "total": inKey,
-			"stored": inKey, "storing": inKey, "timestamp": "what the target says",
+			"stored": inKey, "storing": inKey, "delivers": inKey, "timestamp": "what the target says",
 			"arriving": "an explorer delivers whole messages",
 		},
 		reflect.TypeFor[rebase](): {

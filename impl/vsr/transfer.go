@@ -35,6 +35,8 @@ type transfer struct {
 	storing  bool   // a chunk is being stored
 	// arriving reports that bytes of a chunk have arrived since the last timeout.
 	arriving bool
+	// delivers reports that the sender has sent a chunk, and has not been given up since.
+	delivers bool
 	// timestamp is that of the target, once it is installed.
 	timestamp uint64
 }
@@ -171,6 +173,7 @@ func (r *Replica) onCheckpointChunk(m *wire.CheckpointChunk) {
 		return
 	}
 	t.sender, t.snapshot, t.total, t.storing = m.Replica, m.Snapshot, m.Total, true
+	t.delivers = true
 	r.out.StoreChunk = &StoreChunk{
 		Checkpoint: t.target, Snapshot: t.snapshot, Total: t.total, Offset: t.stored,
 		Data: m.Data,
@@ -225,6 +228,9 @@ func (r *Replica) startTransfer(target wire.PrepareID, from wire.ReplicaID) {
 		r.adoptMerged(from)
 		return
 	}
+	if r.prefersDroppedFetch(target) {
+		target, from = r.transfer.target, r.transfer.sender
+	}
 	action := EventStartTransfer
 	r.transfers.Started++
 	if r.transfer.target != target {
@@ -238,6 +244,17 @@ func (r *Replica) startTransfer(target wire.PrepareID, from wire.ReplicaID) {
 	if r.transfer.total == 0 || r.transfer.stored < r.transfer.total {
 		r.requestChunk()
 	}
+}
+
+// prefersDroppedFetch reports whether a fetch that a view change has interrupted should continue
+// with its own sender, in place of an offered checkpoint.
+//
+// If a group needs the fetching replicas for a quorum, each of its primaries steps down. Each new
+// primary can offer another snapshot, so a fetch that takes longer than a view would start again
+// for ever. A newer offer still wins, because such a group soon has no newer checkpoint.
+func (r *Replica) prefersDroppedFetch(offered wire.PrepareID) bool {
+	t := &r.transfer
+	return t.delivers && offered.Op <= t.target.Op && r.acceptable(t.target)
 }
 
 // adoptMerged makes the log that a primary-elect is repairing durable before its view starts,
@@ -301,6 +318,7 @@ func (r *Replica) repeatTransfer() {
 func (r *Replica) takeAnotherSender() {
 	t := &r.timers.transfer
 	t.backoff(r)
+	r.transfer.delivers = false
 	if t.attempts > 2*r.nodes.Count() {
 		r.abandonTransfer()
 		return

@@ -245,6 +245,41 @@ func TestAViewChangeDropsAFetchAndKeepsItsPieces(t *testing.T) {
 		s.Core(2).Transfers())
 }
 
+// Each view lasts for only a few pieces, and the peers have different checkpoints. A group behaves
+// like that if it needs the fetching replicas for a quorum, because its primaries then step down.
+func TestAFetchOutlastsViewsThatOfferOtherCheckpoints(t *testing.T) {
+	t.Parallel()
+	for name, salted := range map[string]bool{"of another op": false, "with other bytes": true} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			s := away(t, sim.Checkpoints{Salted: salted, ChunkBytes: 4})
+			if !salted {
+				s.checkpoint(0)
+			}
+			pieces := 0
+			s.lost = func(p sim.Packet) bool {
+				if !chunkTo2(p) {
+					return false
+				}
+				pieces++
+				return pieces > 3
+			}
+			for views := 0; s.saw("r2 Install") == 0; views++ {
+				require.Less(t, views, 60, "the fetch starts again and again")
+				pieces = 0
+				for ticks := 0; pieces <= 3 && ticks < 300; ticks++ {
+					s.tick(1)
+				}
+				s.Input(0, vsr.LeaveView{})
+				s.Input(1, vsr.LeaveView{})
+			}
+			s.lost = func(sim.Packet) bool { return false }
+			s.tick(1500)
+			s.requireOneState(10)
+		})
+	}
+}
+
 // A piece that rots is found out before anything is installed; the transfer begins anew.
 func TestARottenCheckpointIsNotInstalled(t *testing.T) {
 	t.Parallel()

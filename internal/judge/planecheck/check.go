@@ -3,6 +3,7 @@ package planecheck
 import (
 	"errors"
 	"fmt"
+	"hash/maphash"
 	"math"
 	"slices"
 	"sort"
@@ -58,7 +59,7 @@ func search(history []Operation, until int64, stepsMax int) (legal, decided bool
 			operations = append(operations, porcupine.Operation{Input: &o, Call: o.Call, Return: o.Return})
 		}
 	}
-	steps := 0
+	steps, seed := 0, maphash.MakeSeed()
 	//nolint:forcetypeassert // Porcupine returns what it was given.
 	legal = porcupine.CheckOperations(porcupine.Model{
 		Init: func() any { return state{} },
@@ -69,6 +70,7 @@ func search(history []Operation, until int64, stepsMax int) (legal, decided bool
 			return s.(state).step(o.(*Operation))
 		},
 		Equal: func(a, b any) bool { return a.(state).equal(b.(state)) },
+		Hash:  func(s any) uint64 { return s.(state).hash(seed) },
 	}, operations)
 	return legal, legal || steps <= stepsMax
 }

@@ -2,6 +2,7 @@ package planecheck
 
 import (
 	"fmt"
+	"hash/maphash"
 	"slices"
 )
 
@@ -103,6 +104,18 @@ type facts struct {
 
 func (s state) equal(other state) bool {
 	return s.facts == other.facts && slices.Equal(s.messages, other.messages)
+}
+
+// hash lets the search find a state without comparing it with all that the same operations have
+// led to. Concurrent sends lead to one state for each of their orders.
+func (s state) hash(seed maphash.Seed) uint64 {
+	var h maphash.Hash
+	h.SetSeed(seed)
+	maphash.WriteComparable(&h, s.facts)
+	for _, message := range s.messages {
+		maphash.WriteComparable(&h, message)
+	}
+	return h.Sum64()
 }
 
 // step reports whether an operation can have its answer in a state, and returns the next state.

@@ -52,9 +52,10 @@ func swarmCheck(ctx context.Context, job runner.Job, s *seeds.Swarm) runner.Chec
 				failed.Failure, failed.Reproduce, strings.Join(failed.Chosen, " "))
 		}
 	case len(s.Undecided) > 0:
+		first := s.Undecided[0]
 		c.Status = runner.Undecided
-		c.Reason = fmt.Sprintf("%d seeds are undecided; run seed %d alone to see why",
-			len(s.Undecided), s.Undecided[0])
+		c.Reason = runner.OneLine(fmt.Sprintf("%d of %d seeds are undecided; seed %d: %s",
+			len(s.Undecided), s.Seeds, first.Seed, first.Undecided))
 	case !s.Complete():
 		c.Status = runner.Undecided
 		c.Reason = runner.OneLine(fmt.Sprintf("%d of %d seeds ran: %v", s.Seeds, s.To-s.From+1,

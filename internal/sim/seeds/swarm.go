@@ -29,8 +29,8 @@ type Swarm struct {
 	From, To, Seeds uint64
 	// Failures are the outcomes of the seeds that failed, by seed.
 	Failures []Outcome
-	// Undecided are the seeds without a verdict, such as one whose history exceeded a limit.
-	Undecided []uint64
+	// Undecided are the outcomes without a verdict, such as one whose history exceeded a limit.
+	Undecided []Outcome
 	Figures   map[string]int
 	Coverage  coverage.Table
 	// Chosen is what the seed chose, if there is only one.
@@ -85,7 +85,7 @@ func (s *Swarm) add(o *Outcome) {
 		s.Failures = append(s.Failures, *o)
 	}
 	if o.Undecided != "" {
-		s.Undecided = append(s.Undecided, o.Seed)
+		s.Undecided = append(s.Undecided, *o)
 	}
 	for name, n := range o.Figures { //nolint:maporder // sums are the same in any order
 		s.Figures[name] += n

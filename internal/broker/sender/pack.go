@@ -26,9 +26,11 @@ type call struct {
 	batch batch.Batch
 	// position is the place of the call's first message in the shared batch.
 	position uint64
-	// excluded reports that no log has the messages, and that they need a request of their own.
+	// excluded reports that the latest request lacks the messages. Only [Sender.pack] writes it.
 	excluded bool
-	// result is the outcome, unless the call is excluded.
+	// refused reports that no log has the messages, because the shared request was too large.
+	refused bool
+	// result is the outcome. A call that is excluded or refused needs a request of its own instead.
 	result Result
 }
 
@@ -39,8 +41,9 @@ var builders = sync.Pool{New: func() any { return new(batch.Builder) }}
 func (s *Sender) pack(calls []*call) func(context.Context, *combine.Flight) {
 	if len(calls) == 1 {
 		own, _ := batch.View(bytes.Clone(calls[0].batch.Bytes()))
+		calls[0].excluded = false
 		return func(ctx context.Context, flight *combine.Flight) {
-			calls[0].result, calls[0].excluded = s.request(ctx, own, flight), false
+			calls[0].result, calls[0].refused = s.request(ctx, own, flight), false
 		}
 	}
 	shared := builders.Get().(*batch.Builder)
@@ -60,7 +63,7 @@ func (s *Sender) pack(calls []*call) func(context.Context, *combine.Flight) {
 		}
 		tooLarge := result.Status == protocol.StatusMessagesTooLarge && !result.Unknown
 		for _, c := range calls {
-			c.result, c.excluded = result, c.excluded || tooLarge
+			c.result, c.refused = result, tooLarge
 			if result.Err == nil {
 				c.result.Offset += c.position
 			}

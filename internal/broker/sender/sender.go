@@ -138,7 +138,7 @@ func (s *Sender) try(ctx context.Context, b batch.Batch, size int) (result Resul
 	c := &call{batch: b}
 	fate := s.line.Join(ctx, c, size)
 	if fate != combine.Answered {
-		return Result{Err: context.Cause(ctx), Unknown: fate == combine.Abandoned}, true
+		return Result{Err: context.Cause(ctx), Unknown: fate == combine.Abandoned && !c.excluded}, true
 	}
-	return c.result, !c.excluded
+	return c.result, !c.excluded && !c.refused
 }

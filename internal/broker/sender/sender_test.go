@@ -17,6 +17,9 @@ import (
 	"github.com/viewstamp/viewstamp/internal/util/combine"
 )
 
+// dayLater is a timestamp that cannot share a batch with the timestamp 1.
+const dayLater = 24 * 3600 * 1_000_000
+
 // world is a partition at some distance from a sender, in simulated time. A tick is 1 ms.
 type world struct {
 	t      *testing.T
@@ -153,7 +156,6 @@ func TestTheContentOfOneCallFailsNoOther(t *testing.T) {
 	w := newWorld(t, 1)
 	w.bytesMax = 1000
 	w.fillWindow()
-	const dayLater = 24 * 3600 * 1_000_000
 	part, _ := w.batch(1, "x", "y").AppendRange(nil, 1, 1)
 	stale, _ := batch.View(part)
 	before := w.send(t.Context(), w.batch(1, "a"))
@@ -232,6 +234,47 @@ func TestACallThatWasPackedButHasNotLeftFailsAndTheOthersGoOn(t *testing.T) {
 	w.requireAt(before, 1, "before")
 	w.requireAt(after, 1, "after")
 	require.Len(t, w.log, 6)
+}
+
+func TestACallThatIsLeftOutOfItsRequestFailsWhenItsContextEnds(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, 3)
+	w.fillWindow()
+	ctx, cancel := context.WithCancel(t.Context())
+	patient := w.send(t.Context(), w.batch(1, "patient"))
+	leftOut := w.send(ctx, w.batch(dayLater, "left out"))
+	w.pass(4)
+	require.Equal(t, 5, w.sends, "the shared request is in flight")
+	cancel()
+	w.pass(1)
+	require.Equal(t, sender.Result{Err: context.Canceled}, *leftOut)
+	w.pass(10)
+	w.requireAt(patient, 1, "patient")
+	require.Len(t, w.log, 5)
+}
+
+// The first call of a request decides which timestamps fit into it.
+func TestACallThatWasLeftOutIsUnknownOnceALaterRequestHasIt(t *testing.T) {
+	t.Parallel()
+	for _, companions := range []int{0, 1} {
+		w := newWorld(t, 3)
+		w.fillWindow()
+		w.downUntil = 10
+		early, endEarly := context.WithCancel(t.Context())
+		late, endLate := context.WithCancel(t.Context())
+		w.send(early, w.batch(1, "withdrawn"))
+		abandoned := w.send(late, w.batch(dayLater, "abandoned"))
+		for range companions {
+			w.send(t.Context(), w.batch(dayLater, "patient"))
+		}
+		w.pass(5)
+		endEarly()
+		w.pass(6)
+		require.Equal(t, 5, w.sends, "the second request is in flight")
+		endLate()
+		w.pass(1)
+		require.Equal(t, sender.Result{Err: context.Canceled, Unknown: true}, *abandoned)
+	}
 }
 
 func TestARequestEndsWithItsLastCaller(t *testing.T) {

@@ -69,7 +69,8 @@ type Limits struct {
 // overwrite any result that the first has stored.
 type Pack[T any] func(items []*T) (send func(context.Context, *Flight))
 
-// Fate says what became of a call. Unless it is Answered, the caller must not touch the item again.
+// Fate says what became of a call. Unless it is Answered, the request may still write to the item.
+// The caller may then read only what [Pack] itself has written, and must change nothing.
 type Fate uint8
 
 const (

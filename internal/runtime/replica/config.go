@@ -1,0 +1,70 @@
+package replica
+
+import (
+	"log/slog"
+
+	"github.com/viewstamp/viewstamp/impl/vsr"
+	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/members"
+	"github.com/viewstamp/viewstamp/internal/runtime/clienttable"
+)
+
+// Config configures a host. The cluster and the incarnation come from the storage's Options.
+type Config struct {
+	GroupConfig
+	// Timers of the core; vsr.DefaultTimers if zero.
+	Timers vsr.Timers
+	// Limits bounds queued requests and request batches. Zero fields are taken from [DefaultLimits].
+	// The replicas of a group may use different limits.
+	Limits vsr.Limits
+	// Gather lets small requests share an op even while the pipeline is not full; see [vsr.Config].
+	// A request then enters the log in [Host.Work], and not in [Host.Request].
+	Gather bool
+	// Seed feeds the jitter of timers.
+	Seed uint64
+	// Sessions configures the client table; [DefaultSessions] if zero. It must be the same on all
+	// replicas of the group.
+	Sessions clienttable.Config
+	// CheckpointOps is the number of ops between two checkpoints; [DefaultCheckpointOps] if zero. If
+	// it is negative, the host takes only the checkpoints that the WAL needs.
+	CheckpointOps int
+	// ChunkBytes is how much of a checkpoint is sent at a time; vsr.ChunkBytes if zero.
+	ChunkBytes int
+	// Suffix is how many headers a vote and a StartView carry at least; vsr.DefaultSuffix if zero.
+	Suffix int
+	// OnEvent, if not nil, receives each event of the core.
+	OnEvent func(vsr.Event)
+	// RecordChoices is that of [vsr.Config], for the events of OnEvent.
+	RecordChoices bool
+	// OnExecute, if not nil, receives each executed op with one answer for each of its requests, in
+	// order. The answers are valid only during the call.
+	OnExecute func(*wire.PrepareHeader, []clienttable.Answer)
+	// OnRestore, if not nil, receives the op of each checkpoint that the state machine has loaded,
+	// at a boot or by state transfer.
+	OnRestore func(wire.PrepareID)
+	// OnMembers is set in the first group of a cluster whose members can change. It receives each
+	// member list that the replica executes or restores. LastGroup, if not nil, returns the highest
+	// group that the state machine has created.
+	OnMembers func(*members.List)
+	LastGroup func() wire.GroupID
+	// NoPreflight prepares requests without first checking them against the client table. That is
+	// safe, because the table checks them again when they execute (R18). It wastes ops, and is for
+	// checkers.
+	NoPreflight bool
+	// Core switches on mutants of the core.
+	Core vsr.Defects
+	// Confirm is for a fresh group that the other replicas may have filled while this process was
+	// down. The replica then reports [Progress].Unconfirmed until it has heard from them.
+	Confirm bool
+	// Grows selects the operations that are refused when the [Space] is not ample; nil: none.
+	Grows func(wire.Operation) bool
+	// Log receives what an operator must know; nil discards it.
+	Log *slog.Logger
+}
+
+// DefaultSessions returns the configuration of a server's client table.
+func DefaultSessions() clienttable.Config {
+	return clienttable.Config{
+		Shape: clienttable.Numbered, Capacity: 8192, Ring: 5, ReplyBytes: 4096,
+	}
+}

@@ -105,6 +105,40 @@ func TestABootMayFindAFormerCheckpointWithoutItsSnapshot(t *testing.T) {
 	}
 }
 
+// A replica crashes while it adopts a log, and boots untrusted with that log. After a repair, the
+// next boot trusts the log that the replica had before.
+func TestAnInterruptedAdoptionOfTheSameViewKeepsTheTrustedLog(t *testing.T) {
+	t.Parallel()
+	for name, tc := range map[string]struct {
+		adopted View
+		isShort bool
+		allowed bool
+	}{
+		"the same view":               {adopted: 1, allowed: true},
+		"the same view, but less log": {adopted: 1, isShort: true},
+		"a later view":                {adopted: 2},
+	} {
+		s, whole := primaryWithTwoOps(t, false)
+		s.Replicas[0].Pending = Pending{
+			Kind: Adopt, View: tc.adopted, LogView: tc.adopted, Log: whole.Log,
+		}
+		whole.View = tc.adopted
+		untrusted := whole
+		untrusted.LogView, untrusted.Untrusted = tc.adopted, true
+		require.Empty(t, s.Apply(&Step{Kind: Damage, Fault: FaultLog}))
+		require.Empty(t, s.Apply(&Step{Kind: Restart, Report: &untrusted}), name)
+		if tc.isShort {
+			whole.Log, whole.Stored = whole.Checkpoint, nil
+		}
+		refusal := s.Apply(&Step{Kind: Restart, Report: &whole})
+		if tc.allowed {
+			assert.Empty(t, refusal, name)
+		} else {
+			assert.Contains(t, refusal, "an untrusted log is trusted again", name)
+		}
+	}
+}
+
 func TestAnExactFaultExplainsOnlyTheLossOfWhatItNames(t *testing.T) {
 	t.Parallel()
 	loseBody := func(b *Report) { b.Faulty, b.Stored = b.Stored, nil }

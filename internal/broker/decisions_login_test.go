@@ -146,8 +146,33 @@ func TestALoginWaitsForAConfiguredRootPassword(t *testing.T) {
 	}
 }
 
+func TestALoginIsNotJudgedBeforeTheConfiguredRootPasswordIsSet(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, 1)
+	p := w.processes[0]
+	w.pass(50)
+	require.NoError(t, p.meta.do(t.Context(), p.proposeInitialLevel))
+	w.pass(50)
+	require.Positive(t, p.meta.op.Load())
+	p.config.RootPassword = "configured"
+	login := func(password string) (*wire.Reply, wire.EvictionReason) {
+		return register(t, p.Open("test"), p.runtime.DrawClient(), 0,
+			loginBody(protocol.ProtocolVersion, "root", password))
+	}
+	reply, why := login("configured")
+	require.Zero(t, why)
+	assert.Equal(t, protocol.StatusNotAccepted, protocol.Status(reply.Status))
+
+	require.NoError(t, p.bootstrap(t.Context()))
+	reply, why = login("configured")
+	require.Zero(t, why)
+	assert.Zero(t, reply.Status)
+	_, why = login("wrong")
+	assert.Equal(t, wire.EvictedInvalidCredentials, why)
+}
+
 func TestCredentialsAreNotJudgedBeforeTheFirstOp(t *testing.T) {
 	t.Parallel()
-	_, status := newWorld(t, 3).processes[0].meta.credentials(codeUser, []byte("root"))
+	_, status := newWorld(t, 3).processes[0].credentials(codeUser, []byte("root"))
 	assert.Equal(t, protocol.StatusNotAccepted, status)
 }

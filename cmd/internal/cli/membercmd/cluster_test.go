@@ -7,6 +7,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"net/http"
 	"os"
 	"os/signal"
 	"path/filepath"
@@ -27,9 +28,11 @@ import (
 	"github.com/viewstamp/viewstamp/cmd/internal/cli/servercmd"
 	"github.com/viewstamp/viewstamp/cmd/internal/cli/statuscmd"
 	"github.com/viewstamp/viewstamp/impl/client"
+	"github.com/viewstamp/viewstamp/internal/broker/node"
 	"github.com/viewstamp/viewstamp/internal/harness/meshtest"
 	"github.com/viewstamp/viewstamp/internal/harness/spawn"
 	"github.com/viewstamp/viewstamp/internal/members"
+	"github.com/viewstamp/viewstamp/internal/runtime/groups"
 	"github.com/viewstamp/viewstamp/internal/util/ports"
 )
 
@@ -123,9 +126,26 @@ func (c *cluster) formatAll(n int) *cluster {
 	for _, p := range c.nodes { // A node is ready before its new cluster has enabled a feature level.
 		if p.program == "" { // An earlier release may not log this.
 			p.AwaitLog("the cluster has its identity")
+			c.awaitLevel(p)
 		}
 	}
 	return c
+}
+
+// awaitLevel waits until a node knows of a feature level that allows changes of members. The level
+// needs each founder, so it can come after the cluster's identity.
+func (c *cluster) awaitLevel(p *process) {
+	spawn.Eventually(c.t, "the node has enabled a feature level", func() bool {
+		request, err := http.NewRequestWithContext(c.t.Context(), http.MethodGet,
+			"http://"+p.admin+"/status", nil)
+		require.NoError(c.t, err)
+		response, err := http.DefaultClient.Do(request)
+		require.NoError(c.t, err)
+		defer func() { _ = response.Body.Close() }()
+		var status node.Status
+		require.NoError(c.t, json.NewDecoder(response.Body).Decode(&status))
+		return status.FeatureLevel >= groups.MembersLevel
+	})
 }
 
 func (c *cluster) formatAs(replica, replicas int, dir string) {

@@ -17,7 +17,7 @@ import (
 
 // lastRelease is the newest release in internal/harness/compat/releases.txt. A release is recorded
 // by a later commit than its own, so each build that knows of one is newer than it.
-const lastRelease = "0.10.0"
+const lastRelease = "0.11.0"
 
 // build is what 'version --json' prints.
 type build struct {

@@ -16,6 +16,7 @@ func warmedUp(t *testing.T) (*simulation, *process) {
 	options, err := Options{Seed: 1, Replicas: 3, Groups: 1, Only: []string{"delay"}}.withDefaults()
 	require.NoError(t, err)
 	s := newSimulation(options)
+	s.plan.upgrade = upgradeDone
 	require.NoError(t, s.start())
 	for len(s.check.groups[0].log) < 3 {
 		s.tick()

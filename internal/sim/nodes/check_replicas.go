@@ -258,6 +258,7 @@ func (c *checker) onFirstExecution(p *process, h *wire.PrepareHeader) {
 		c.noteGroups(m.Machine, h.Op)
 		c.checkHandovers(m.Machine, h)
 		c.checkConsumerGroups(p, m.Machine)
+		c.checkLevelProposed(m.Levels(), h)
 		c.checkLevelEnabled(m.Levels())
 		c.levels = m.Levels()
 	}

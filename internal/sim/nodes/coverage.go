@@ -39,6 +39,7 @@ var uncommonRows = []string{
 	vsr.OutcomeAwaitingRepair.String(), statusName(replica.StatusApplied), brokerEvicted,
 	brokerExpired, wal.Orphaned.String(), "delete_segments", "create_partitions",
 	"rotten_last_state", "old_wiped_mark", "newer_superblock", "rotten_last_body",
+	brokerRaisedLevel,
 }
 
 // rareRows lists the rows that are required only of [SeldomSeeds]. Most need two faults in a row,
@@ -150,12 +151,14 @@ const (
 	brokerExpired      = "producer_expired" // A sender found its session ended.
 	brokerLeft         = "client_left"      // A client gave up waiting for a node.
 	brokerCombined     = "combined"         // A send carried several calls of a shared client.
+	brokerRaisedLevel  = "level_raised"     // The brokers proposed a feature level by themselves.
 )
 
 var brokerNames = []string{
 	brokerPassedOn, brokerLogin, brokerRouted, brokerNotCommitted, brokerUnknown, brokerEvicted,
 	brokerProposed, brokerAbsent, brokerReturned, brokerAsleep, brokerRelayed,
 	brokerHandover, brokerGap, brokerPingRefused, brokerLeft, brokerExpired, brokerCombined,
+	brokerRaisedLevel,
 }
 
 // kindNames returns the kinds of linearizable reads.

@@ -90,7 +90,7 @@
 // promises.md lists every check with the promise that it guards. A run with a judge also boots
 // crashed copies of its disks (check_image.go).
 //
-// An independent parser (internal/walread) compares each boot with the bytes of the WAL and with
+// An independent parser (internal/sim/nodes/walread) compares each boot with the bytes of the WAL and with
 // what was synced before (check_wal.go). Synced data may be missing only from an untrusted log, a
 // log stays untrusted until a state record clears that, and the superblock must have both copies.
 // Recovery must adopt exactly what R14 prescribes (check_recovery.go). A write that needs a sync

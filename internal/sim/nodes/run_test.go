@@ -43,7 +43,7 @@ func TestTheBytesOfARunAreThoseOfItsSeed(t *testing.T) {
 	for seed := range uint64(4) {
 		digests += fmt.Sprintf("%016x ", run(t, nodes.Options{Seed: seed, Ticks: 600}).Digest)
 	}
-	assert.Equal(t, "9464372c2bbc2862 7403fd5a90042537 7bbf2d7a939bf2df 2bbb4452c5143859 ", digests)
+	assert.Equal(t, "57ecf1555ed1a3a5 a85720f1165a0022 ea23fc55220c0d98 3ee8e0306e791530 ", digests)
 }
 
 // As the digests, for the bytes of a trace. To record a run changes nothing of it.
@@ -58,7 +58,7 @@ func TestTheTraceOfASeedHasThePinnedHash(t *testing.T) {
 	options.Trace = record.New(w, record.Options{})
 	assert.Equal(t, unrecorded.Digest, run(t, options).Digest)
 	require.NoError(t, w.Close())
-	assert.Equal(t, "c5e24594a1c9f474a4bc2e037e4c7e15916e0aee283b9d454569a0b84d0123fd",
+	assert.Equal(t, "6dde3017cc6b2718a7876b180962f3aa4fe3fb90839fd90aa9f0285dbace9f42",
 		fmt.Sprintf("%x", hash.Sum(nil)))
 }
 
@@ -156,7 +156,7 @@ func TestEachDefectIsCaught(t *testing.T) {
 	t.Parallel()
 	const seeds = 60
 	for name, want := range map[string][]string{
-		"report_before_flush": {nodes.FailPromise, nodes.FailDurability},
+		"report_before_flush": {nodes.FailPromise, nodes.FailDurability, nodes.FailDurableFirst},
 		"execute_twice":       {nodes.FailExecution},
 		"no_sessions":         {nodes.FailExecution},
 		"sessions_volatile":   {nodes.FailState},

@@ -17,6 +17,14 @@ var (
 	wallFields    = []string{"time", "ts", "timestamp"}
 )
 
+// loggersFields are the names that common loggers give to the time of a line, besides those that
+// resemble wallFields. Serilog writes @t, Python asctime or created, Log4j timeMillis or instant,
+// Monolog datetime, OpenTelemetry timeUnixNano, and journald __REALTIME_TIMESTAMP.
+var loggersFields = []string{
+	"@t", "asctime", "created", "timeMillis", "instant", "datetime", "timeUnixNano",
+	"__REALTIME_TIMESTAMP", "time_ms", "timestamp_ms",
+}
+
 // Clock says when an event happened. A line may have either kind of time, both or none.
 type Clock struct {
 	// Logical is a vector clock, or nil. A Lamport clock is a vector with one entry, named "".
@@ -101,8 +109,8 @@ func (c Clock) takeLikely(fields map[string]any) *LikelyClock {
 	likely := LikelyClock{Clock: c}
 	for _, field := range slices.Sorted(maps.Keys(fields)) {
 		switch name, value := strings.TrimPrefix(field, "@"), fields[field]; {
-		case likely.Wall.IsZero() && resembles(name, wallFields...) && isTime(value):
-			likely.takeTime(value)
+		case likely.Wall.IsZero() && isTime(likelyTime(field, value)):
+			likely.takeTime(likelyTime(field, value))
 		case likely.Logical == nil && resembles(name, logicalFields...) && logicalTime(value) != nil:
 			likely.Logical = logicalTime(value)
 		default:
@@ -115,6 +123,28 @@ func (c Clock) takeLikely(fields map[string]any) *LikelyClock {
 		return nil
 	}
 	return &likely
+}
+
+// likelyTime returns the value of a field that has the name of a time, in a form that takeTime reads.
+// It returns nil for any other field.
+func likelyTime(field string, value any) any {
+	text, isText := value.(string)
+	if resembles(field, "t") && isText { // As zap and log15 write it. A number t may be a term.
+		return value
+	}
+	if !resembles(strings.TrimPrefix(field, "@"), wallFields...) &&
+		!resembles(field, loggersFields...) {
+		return nil
+	}
+	if _, err := strconv.ParseUint(text, 10, 63); err == nil { // JSON's numbers may lose nanoseconds.
+		return json.Number(text)
+	}
+	seconds, hasSeconds := asObject(value)["epochSecond"].(json.Number)
+	nanos, hasNanos := asObject(value)["nanoOfSecond"].(json.Number)
+	if hasSeconds && hasNanos {
+		return json.Number(fmt.Sprintf("%s%09s", seconds, nanos))
+	}
+	return value
 }
 
 // logicalTime returns nil for a value that is no logical clock.

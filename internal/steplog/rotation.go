@@ -2,9 +2,10 @@ package steplog
 
 import (
 	"cmp"
+	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -13,31 +14,90 @@ import (
 
 // logrotate renames n1.log to n1.log.1, and that to n1.log.2, so a higher number is older. With
 // dates, as in n1.log-20260105, a lower one is older. The part without a suffix is the newest.
+//
+// Other loggers write n1.1.log or n1-2026-01-05.log. But node-1.log may be the whole log of a node,
+// so such a file is a part only if the current file, node.log, exists.
 
-// rotatedName splits a path into that of the current log and the number or date of a rotation.
-var rotatedName = regexp.MustCompile(
-	`^(.*\.(?:jsonl|ndjson|log))(?:\.gz|\.zst)?(?:[._-](\d[\d._:TZ-]*?))?(?:\.gz|\.zst)?$`)
+var (
+	// rotatedName splits a path into its stem, its ending and the number or date behind that.
+	rotatedName = regexp.MustCompile(
+		`^(.*)(\.(?:jsonl|ndjson|log))(?:\.gz|\.zst)?(?:[._-](\d[\d._:TZ-]*?))?(?:\.gz|\.zst)?$`)
+	// innerMark matches the number or date at the end of a stem, with its separator.
+	innerMark = regexp.MustCompile(`^[._-]\d[\d._:TZ+-]*$`)
+	digits    = regexp.MustCompile(`\d+`)
+)
 
 // dateDigitsMin tells a date from the number of a rotation.
 const dateDigitsMin = 6
 
-func rotationOf(l *Log) (current, suffix string) {
-	if parts := rotatedName.FindStringSubmatch(l.Path); parts != nil {
-		return parts[1], parts[2]
-	}
-	return l.Path, ""
+// rotation says which part of which log a file is.
+type rotation struct {
+	// current is the path of the newest part.
+	current string
+	// mark is the number or the date. It is empty for the newest part.
+	mark string
+	// isInner says that the mark stands before the ending.
+	isInner bool
 }
 
-// compareAge is negative if a is the older part of a log.
-func compareAge(a, b *Log) int {
-	_, x := rotationOf(a)
-	_, y := rotationOf(b)
-	if max(len(x), len(y)) >= dateDigitsMin {
-		return strings.Compare(cmp.Or(x, "now"), cmp.Or(y, "now")) // Letters follow digits.
+// rotationOf reads a path. exists reports whether there is a current file.
+func rotationOf(path string, exists func(current string) bool) rotation {
+	match := rotatedName.FindStringSubmatch(filepath.Clean(path))
+	if match == nil {
+		return rotation{current: path}
 	}
-	m, _ := strconv.Atoi(x) // The current part counts as 0, and follows a part with that number.
-	n, _ := strconv.Atoi(y)
-	return cmp.Or(cmp.Compare(n, m), cmp.Compare(len(y), len(x)))
+	stem, ending, mark := match[1], match[2], match[3]
+	for i := 1; mark == "" && i < len(stem); i++ {
+		if innerMark.MatchString(stem[i:]) && exists(stem[:i]+ending) {
+			return rotation{current: stem[:i] + ending, mark: stem[i+1:], isInner: true}
+		}
+	}
+	return rotation{current: stem + ending, mark: mark}
+}
+
+// rotationsOf returns the rotation of each log. A current file may be compressed, or not be read.
+func rotationsOf(logs []*Log) map[*Log]rotation {
+	isRead := map[string]bool{}
+	for _, l := range logs {
+		isRead[rotationOf(l.Path, func(string) bool { return false }).current] = true
+	}
+	exists := func(current string) bool {
+		_, err := os.Stat(current)
+		return isRead[current] || err == nil
+	}
+	rotations := map[*Log]rotation{}
+	for _, l := range logs {
+		rotations[l] = rotationOf(l.Path, exists)
+	}
+	return rotations
+}
+
+// compareAge is negative if x marks the older part of a log.
+func compareAge(x, y string) int {
+	if x == "" || y == "" {
+		return cmp.Compare(len(y), len(x))
+	}
+	// The date may end in a counter, as in 2026-01-05.9, which comes before 2026-01-05.10.
+	order := slices.CompareFunc(digits.FindAllString(x, -1), digits.FindAllString(y, -1),
+		func(m, n string) int {
+			m, n = strings.TrimLeft(m, "0"), strings.TrimLeft(n, "0")
+			return cmp.Or(cmp.Compare(len(m), len(n)), strings.Compare(m, n))
+		})
+	if max(len(x), len(y)) >= dateDigitsMin {
+		return order
+	}
+	return -order
+}
+
+// isChosenOrder reports whether the user has put the parts of a log into their order. A shell's glob
+// gives an order too: it puts n1.log before n1.log.1, but n1.1.log and n1.2.log before n1.log.
+func isChosenOrder(parts []*Log, rotations map[*Log]rotation) bool {
+	for i, l := range parts {
+		if r := rotations[l]; !l.IsNamed || r.isInner || r.mark == "" && i < len(parts)-1 {
+			return false
+		}
+	}
+	return true
 }
 
 // goByClocks reports whether the clocks settle the order of parts, which are sorted by age. They do
@@ -64,21 +124,22 @@ func goByClocks(parts []*Log, skew time.Duration) bool {
 
 // JoinRotated returns the logs with the rotated parts of each as one log, from the oldest part on.
 // It leaves the parts alone if their clocks settle their order. With asNamed, the parts of a log
-// keep their order if the user has named each of them.
+// keep the order that the user has chosen for them.
 func JoinRotated(logs []*Log, skew time.Duration, asNamed bool) (joined []*Log) {
-	currentOf := func(l *Log) string {
-		current, _ := rotationOf(l)
-		return current
-	}
-	logs = lists.Filter(logs, func(l *Log) bool { return len(l.Events) > 0 })
-	for _, current := range lists.Unique(lists.Map(logs, currentOf)) {
-		parts := lists.Filter(logs, func(l *Log) bool { return currentOf(l) == current })
-		byAge := slices.SortedStableFunc(slices.Values(parts), compareAge)
+	rotations := rotationsOf(logs)
+	currentOf := func(l *Log) string { return rotations[l].current }
+	hasEvents := func(l *Log) bool { return len(l.Events) > 0 }
+	for _, current := range lists.Unique(lists.Map(lists.Filter(logs, hasEvents), currentOf)) {
+		all := lists.Filter(logs, func(l *Log) bool { return currentOf(l) == current })
+		parts := lists.Filter(all, hasEvents)
+		byAge := slices.SortedStableFunc(slices.Values(parts), func(a, b *Log) int {
+			return compareAge(rotations[a].mark, rotations[b].mark)
+		})
 		if goByClocks(byAge, skew) {
 			joined = append(joined, byAge...)
 			continue
 		}
-		if !asNamed || slices.ContainsFunc(parts, func(l *Log) bool { return !l.IsNamed }) {
+		if !asNamed || !isChosenOrder(all, rotations) {
 			parts = byAge
 		}
 		whole := *parts[len(parts)-1]

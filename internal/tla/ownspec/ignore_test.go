@@ -167,6 +167,47 @@ Next == Rest \/ Push \/ Pop \/ Peek \/ Skip \/ I!Clear
 	}
 }
 
+func TestAPlaceIgnoresOneUseOfAGuard(t *testing.T) {
+	t.Parallel()
+	spec := startOn(t, `---- MODULE M ----
+EXTENDS Naturals
+VARIABLE x
+Known == x > 5
+Init == x = 0
+Look == Known /\ x' = 1
+Pay == Known /\ x' = 2
+Two == x < 9 /\ x > 7 /\ x' = 3
+Any == /\ \/ x = 7
+          \/ x = 8
+       /\ x' = 4
+Pick == IF x = 7 THEN x' = 0 ELSE x = 8 /\ x' = 1
+Next == Look \/ Pay \/ Two \/ Any \/ Pick
+====`, "INIT Init NEXT Next")
+	places := map[string]string{
+		"Look": "M.tla:6", "Pay": "M.tla:7", "Two": "M.tla:8:17", "Any": "M.tla:9", "Pick": "M.tla:12",
+	}
+	for action, place := range places {
+		rejected := check(t, spec, validate.Options{}, action)
+		assert.Contains(t, fmt.Sprint(rejected.Details), "--ignore "+place+" goes on", action)
+		guard, err := spec.FindGuard(place)
+		require.NoError(t, err)
+		for other := range places {
+			result := check(t, spec, validate.Options{Ignored: []stepper.Guard{guard}}, other)
+			require.Equal(t, other == action, result.Status == runner.Passed, "%s in %s", place, other)
+			if other == action {
+				assert.Equal(t, map[string]int{action: 1}, result.NeededBy[place])
+			}
+		}
+	}
+	for place, want := range map[string]string{
+		"M.tla:8": "M.tla:8:8 or M.tla:8:17", "M.tla:5": "no guard", "M.tla:11": "no guard",
+		"N.tla:6": "no module N", "M.tla": "FILE.tla:LINE",
+	} {
+		_, err := spec.FindGuard(place)
+		assert.ErrorContains(t, err, want, place)
+	}
+}
+
 func TestTheCauseIsTheFalsePartOfAGuard(t *testing.T) {
 	t.Parallel()
 	spec := startOn(t, `---- MODULE M ----

@@ -86,9 +86,9 @@ an action, any of its arguments and any part of the state after the step:
 
 A "clock" (Lamport or vector) or a "time" orders the lines. Other fields are ignored.
 
-With --each, every file is a run. The report has each cause of a rejection once, with its
-shortest run. --ignore NAME goes on past a known difference: it takes that definition of the
-spec as true where it is a guard.
+With --each-file, every file is a run, and with --each-folder every folder. The report has each
+cause of a rejection once, with its shortest run. --ignore goes on past a known difference: it
+takes the guard at a place such as Raft.tla:42 as true, or a definition wherever it is a guard.
 
 A folder stands for its *.jsonl, *.jsonl.gz and *.jsonl.zst files, and - for standard input.`
 

@@ -22,7 +22,7 @@ func (i *ignoredRules) declare(command *cobra.Command) {
 		"for recorded states, ignore deviations from the paper's protocol")
 	command.Flags().StringSliceVar(&i.names, "ignore", nil,
 		"for recorded states, do not fail on a deviation from this `rule`;\n"+
-			"with --spec: take the guard of this name as true; may be repeated")
+			"with --spec: take the guard of this name or at this FILE:LINE as true; may be repeated")
 	cli.Complete(command, "ignore", states.Ignorable()...)
 }
 

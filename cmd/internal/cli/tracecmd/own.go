@@ -158,6 +158,9 @@ func (o *ownSpec) evaluate(ctx context.Context, spec *stepper.Spec, job ownJob) 
 func ownCheck(command *cobra.Command, args []string, spec *stepper.Spec) runner.Check {
 	words := []string{command.CommandPath()}
 	command.Flags().Visit(func(flag *pflag.Flag) {
+		if flag.Name == flagEachFolder {
+			return
+		}
 		values := []string{flag.Value.String()}
 		if list, ok := flag.Value.(pflag.SliceValue); ok {
 			values = list.GetSlice()

@@ -23,14 +23,13 @@ import (
 type ownConform struct {
 	ownSpec
 	valueFlags
+	eachFlags
 	options validate.Options
 	skew    time.Duration
 	// timeUnit is the value of --time-unit.
 	timeUnit string
-	// each says that every file is a run of its own.
-	each bool
 	// runs has the logs of each run.
-	runs [][]*steplog.Log
+	runs []logRun
 	// mapPath is the value of --map.
 	mapPath string
 	// mapping is nil without that flag.
@@ -61,7 +60,7 @@ func (o *ownConform) declare(command *cobra.Command) {
 	flags.StringVar(&o.options.Order, "order", "",
 		"with --spec: where the lines of a file and their clocks disagree, follow: file or clocks")
 	cli.Choices(command, "order", validate.OrderFile, validate.OrderClocks)
-	flags.BoolVar(&o.each, "each", false, "with --spec: each file is a whole run, not one node's log")
+	o.declareEach(command)
 	flags.StringVar(&o.mapPath, "map", "",
 		"with --spec: read the lines through the mapping in this TOML `FILE`")
 	flags.StringSliceVar(&o.collected, "collect", nil,
@@ -73,7 +72,7 @@ func (o *ownConform) declare(command *cobra.Command) {
 func (o *ownConform) isGiven(command *cobra.Command) (bool, error) {
 	own := []string{
 		"cfg", "unlogged", "gap", "skew", "order", "each", "whole", "strict", "map", "collect", "resume",
-		"time-unit",
+		"time-unit", "each-file", flagEachFolder,
 	}
 	return o.ownSpec.isGiven(command, own, []string{"engine", "safety-only"})
 }
@@ -82,6 +81,10 @@ func (t *tool) conformOwn(
 	command *cobra.Command, args []string, o *ownConform, html string, asJSON bool,
 ) error {
 	files, err := findLogs(args, "logs")
+	if err != nil {
+		return err
+	}
+	runOf, err := o.runsOf(command, args, files)
 	if err != nil {
 		return err
 	}
@@ -102,14 +105,15 @@ func (t *tool) conformOwn(
 		if err := o.findIgnored(outline); err != nil {
 			return err
 		}
-		if err := o.read(files.paths, outline); err != nil {
+		logs, err := o.read(files.paths, outline)
+		if err != nil {
 			return err
 		}
-		logs := slices.Concat(o.runs...)
 		for _, log := range logs {
-			log.IsNamed = len(o.runs) == 1 && slices.Contains(args, log.Path)
+			log.IsNamed = files.foundIn[log.Path] == ""
 		}
-		unread := unreadBeside(logs, len(o.runs) == 1, &outline.Vocabulary, o.mapping)
+		o.runs = divide(logs, runOf)
+		unread := unreadBesideRuns(o.runs, &outline.Vocabulary, o.mapping)
 		o.account.Add(files.account(spec, unread, o.source.Cfg, o.mapPath, html))
 		o.accountForFlags(command)
 		return o.collect(spec, outline)
@@ -137,18 +141,18 @@ type conformance struct {
 
 // judge validates one run, which the command repeats with these arguments.
 func (c conformance) judge(
-	logs []*steplog.Log, args []string, options validate.Options,
+	logs logRun, args []string, options validate.Options,
 ) (run judged, err error) {
 	begin := time.Now()
-	run.logs = logs
-	if run.result, err = validate.Run(c.spec, logs, options); err != nil {
+	run.logRun = logs
+	if run.result, err = validate.Run(c.spec, logs.logs, options); err != nil {
 		return run, err
 	}
 	run.result.Account.Add(c.account)
 	run.check = withResult(ownCheck(c.command, args, c.spec.Spec), run.result, c.spec.Leaves)
 	run.check.Seconds = time.Since(begin).Seconds()
 	if len(c.runs) > 1 {
-		run.check.Name = "conform/" + logs[0].Path
+		run.check.Name = "conform/" + logs.path
 	}
 	c.settle(&run.check, run.result.Account)
 	run.result.Status = run.check.Status
@@ -166,20 +170,32 @@ func (c conformance) checkOne(args []string) error {
 	return c.explain(run)
 }
 
+// judgeAll validates each run. After an error it returns the earlier runs.
+func (c conformance) judgeAll(options validate.Options) (runs []judged, err error) {
+	for i, logs := range c.runs {
+		c.report.Bar.Show("runs", i, len(c.runs))
+		run, err := c.judge(logs, logs.arguments(), options)
+		if err != nil {
+			return runs, err
+		}
+		runs = append(runs, run)
+	}
+	return runs, nil
+}
+
 // checkEach reports several runs by cause. After an error it still reports the earlier runs.
-func (c conformance) checkEach() (err error) {
+func (c conformance) checkEach() error {
 	c.report.Quiet = true
 	all, options := newAllRuns(), c.options
 	options.IsBrief, options.Progress = true, func(int, int) {}
-	var drawn judged
-	for i, logs := range c.runs {
-		c.report.Bar.Show("runs", i, len(c.runs))
-		var run judged
-		if run, err = c.judge(logs, []string{logs[0].Path}, options); err != nil {
-			break
-		} else if i == 0 {
-			drawn = run
-		}
+	options.OtherRunHasPlainStep = true
+	runs, err := c.judgeAll(options)
+	hasPlainStep := func(run judged) bool { return run.result.HasPlainStep }
+	if err == nil && len(options.Ignored) > 0 && !slices.ContainsFunc(runs, hasPlainStep) {
+		options.OtherRunHasPlainStep = false
+		runs, err = c.judgeAll(options)
+	}
+	for _, run := range runs {
 		all.add(run)
 		c.report.Add(run.check)
 	}
@@ -188,7 +204,8 @@ func (c conformance) checkEach() (err error) {
 	for i, cause := range all.causes {
 		if err == nil && (!c.report.JSON || i == 0) {
 			var full judged
-			if full, err = c.judge(cause.shortest.logs, []string{cause.Shortest}, options); err == nil {
+			logs := cause.shortest.logRun
+			if full, err = c.judge(logs, logs.arguments(), options); err == nil {
 				cause.shortest = full
 			}
 		}
@@ -200,9 +217,9 @@ func (c conformance) checkEach() (err error) {
 	if err != nil {
 		return err
 	} else if len(all.causes) > 0 {
-		drawn = all.causes[0].shortest
+		return c.explain(all.causes[0].shortest)
 	}
-	return c.explain(drawn)
+	return c.explain(runs[0])
 }
 
 // explain adds the explanation of a run to its check in JSON, and writes the page of --html. The
@@ -236,17 +253,17 @@ func (o *ownConform) findIgnored(outline *stepper.Outline) error {
 	return nil
 }
 
-// read reads the logs, and divides them into runs.
-func (o *ownConform) read(files []string, outline *stepper.Outline) error {
+// read reads the mapping and the logs.
+func (o *ownConform) read(files []string, outline *stepper.Outline) ([]*steplog.Log, error) {
 	for _, action := range o.options.Unlogged {
 		if _, known := outline.Actions[action]; !known {
-			return fmt.Errorf("--unlogged: %w", outline.UnknownAction(action))
+			return nil, fmt.Errorf("--unlogged: %w", outline.UnknownAction(action))
 		}
 	}
 	if o.mapPath != "" {
 		var err error
 		if o.mapping, err = mapfile.Read(o.mapPath); err != nil {
-			return fmt.Errorf("--map: %w", err)
+			return nil, fmt.Errorf("--map: %w", err)
 		}
 		for _, rule := range o.mapping.Rules {
 			o.mapsUnlogged = o.mapsUnlogged || rule.Unlogged != nil
@@ -256,7 +273,7 @@ func (o *ownConform) read(files []string, outline *stepper.Outline) error {
 	o.account = o.mapping.Account(&outline.Vocabulary)
 	for _, log := range logs {
 		if err := o.refuse(&log.Unused); err != nil {
-			return err
+			return nil, err
 		}
 		for _, e := range log.Events {
 			if o.isWhole {
@@ -264,16 +281,12 @@ func (o *ownConform) read(files []string, outline *stepper.Outline) error {
 			}
 		}
 	}
-	o.runs = [][]*steplog.Log{logs}
-	if o.each || slices.ContainsFunc(logs, func(log *steplog.Log) bool { return log.IsBehaviour }) {
-		o.runs = lists.Map(logs, func(log *steplog.Log) []*steplog.Log { return []*steplog.Log{log} })
-	}
-	return err
+	return logs, err
 }
 
 // events returns the lines of all runs.
 func (o *ownConform) events() (events []*steplog.Event) {
-	for _, log := range slices.Concat(o.runs...) {
+	for _, log := range logsOf(o.runs) {
 		events = append(events, log.Events...)
 	}
 	return events
@@ -315,6 +328,9 @@ func withResult(c runner.Check, result *validate.Result, leaves []string) runner
 	}
 	if len(result.Needed) > 0 {
 		c.Seen["ignored guards"] = result.Needed
+	}
+	for guard, actions := range result.NeededBy { //nolint:maporder // It fills a map.
+		c.Seen["actions that needed "+guard] = actions
 	}
 	return c
 }

@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strings"
 	"sync"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
@@ -29,10 +30,13 @@ type logFiles struct {
 	paths []string
 	// others lists the remaining files of the folders.
 	others []string
+	// foundIn has the folder among the arguments in which a path was found.
+	foundIn map[string]string
 }
 
 // findLogs replaces each folder among the arguments by its files. kind is the noun for errors.
 func findLogs(arguments []string, kind string) (f logFiles, err error) {
+	f.foundIn = map[string]string{}
 	for _, argument := range arguments {
 		if err := f.add(argument); err != nil {
 			return f, fmt.Errorf("read %s: %w", kind, err)
@@ -59,6 +63,7 @@ func (f *logFiles) add(argument string) error {
 		case entry.Type() == fs.ModeSymlink && leadsToLogIn(argument, path):
 		case logName.MatchString(entry.Name()):
 			f.paths = append(f.paths, path)
+			f.foundIn[path] = filepath.Clean(argument)
 		default:
 			f.others = append(f.others, path)
 		}
@@ -138,5 +143,20 @@ func unreadBeside(
 	return func(path string) []*steplog.Event {
 		steps, _ := steplog.StepsIn(path, names, m) // A file that cannot be opened stays a suspicion.
 		return read().BeyondCopy(steps, isOneRun)
+	}
+}
+
+// unreadBesideRuns is [unreadBeside] for runs. A file in the folder of a run may merge its logs.
+func unreadBesideRuns(
+	runs []logRun, names *steplog.Vocabulary, m *steplog.Mapping,
+) func(path string) []*steplog.Event {
+	besideAll := unreadBeside(logsOf(runs), len(runs) == 1, names, m)
+	return func(path string) []*steplog.Event {
+		for _, run := range runs {
+			if strings.HasPrefix(path, run.path+string(filepath.Separator)) && run.path != "" {
+				return unreadBeside(run.logs, true, names, m)(path)
+			}
+		}
+		return besideAll(path)
 	}
 }

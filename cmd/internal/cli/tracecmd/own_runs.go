@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
-	"github.com/viewstamp/viewstamp/internal/steplog"
 	"github.com/viewstamp/viewstamp/internal/tla/ownspec/stepper"
 	"github.com/viewstamp/viewstamp/internal/tla/ownspec/validate"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
@@ -21,7 +20,7 @@ import (
 
 // judged is a run with its verdict.
 type judged struct {
-	logs   []*steplog.Log
+	logRun
 	result *validate.Result
 	check  runner.Check
 }
@@ -31,7 +30,7 @@ type cause struct {
 	validate.Cause
 	Status runner.Status `json:"status"`
 	Runs   int           `json:"runs"`
-	// Shortest is the log of the run that has the fewest steps before its rejection.
+	// Shortest is the file or folder of the run that has the fewest steps before its rejection.
 	Shortest string `json:"shortest"`
 	// Checks has the names of the checks of all those runs.
 	Checks []string `json:"checks"`
@@ -47,7 +46,9 @@ type allRuns struct {
 	occurred, given map[string]int
 	// neededSteps and neededRuns count those that have needed each ignored guard.
 	neededSteps, neededRuns map[string]int
-	account                 account.Ledger
+	// neededBy counts those steps by guard, and then by action.
+	neededBy map[string]map[string]int
+	account  account.Ledger
 	// reasons has the first reason for each part of the account, by the part without its details.
 	reasons map[account.Part]string
 }
@@ -56,6 +57,7 @@ func newAllRuns() *allRuns {
 	return &allRuns{
 		occurred: map[string]int{}, given: map[string]int{}, neededSteps: map[string]int{},
 		neededRuns: map[string]int{}, reasons: map[account.Part]string{},
+		neededBy: map[string]map[string]int{},
 	}
 }
 
@@ -72,6 +74,10 @@ func (a *allRuns) add(run judged) {
 	addCounts(a.neededSteps, run.result.Needed)
 	for name := range run.result.Needed { //nolint:maporder // It only counts.
 		a.neededRuns[name]++
+		if a.neededBy[name] == nil {
+			a.neededBy[name] = map[string]int{}
+		}
+		addCounts(a.neededBy[name], run.result.NeededBy[name])
 	}
 	a.addAccount(run.check.Supplied)
 	if run.check.Status == runner.Passed {
@@ -87,7 +93,7 @@ func (a *allRuns) add(run judged) {
 	c.Runs, c.Checks = c.Runs+1, append(c.Checks, run.check.Name)
 	if old := c.shortest.result; old == nil || cmp.Or(len(run.result.Explained)-len(old.Explained),
 		run.result.Steps-old.Steps) < 0 {
-		c.shortest, c.Shortest = run, run.logs[0].Path
+		c.shortest, c.Shortest = run, run.path
 	}
 }
 
@@ -165,6 +171,9 @@ func (a *allRuns) print(report *cli.Report, spec *stepper.Stepper, ignored []ste
 	for i, c := range a.causes {
 		report.Ahead(fmt.Sprintf("cause %d, in %s: %s", i+1, counted(c.Runs, "run"),
 			cli.Escape(c.text())))
+		if c.Ignore != "" {
+			report.Ahead("  if this is a known difference, add --ignore " + c.Ignore)
+		}
 	}
 }
 
@@ -186,8 +195,8 @@ func (a *allRuns) coverage(spec *stepper.Stepper) []string {
 func (a *allRuns) aboutIgnored(guard stepper.Guard) string {
 	switch flag, steps := "--ignore "+guard.Name, a.neededSteps[guard.Name]; {
 	case steps > 0:
-		return fmt.Sprintf("%s in %s needed %s", counted(steps, "step"),
-			counted(a.neededRuns[guard.Name], "run"), flag)
+		return fmt.Sprintf("%s in %s needed %s: %s", counted(steps, "step"),
+			counted(a.neededRuns[guard.Name], "run"), flag, validate.ByAction(a.neededBy[guard.Name]))
 	case a.passed == a.count:
 		return "no step needed " + flag + ", so the flag can go"
 	default:

@@ -45,7 +45,7 @@ func TestSeveralRunsAreReportedByCause(t *testing.T) {
 		"in 28 runs: sold has another value", "in 14 runs: NoneOwed is violated",
 		"in 14 runs: Sell: the guard at Stock.tla:7 is false: items > 0",
 		"cause 5, in 14 runs: undecided, as in: the logs constrain nothing",
-		".log:4: Return does not fit", "--ignore IsOpen goes on", "the guard has no name",
+		".log:4: Return does not fit", "--ignore IsOpen goes on", "add --ignore Stock.tla:7:22",
 		"steps by action: Open 112, Close 28,",
 	} {
 		assert.Equal(t, 1, strings.Count(text, want), "%s\n%s", want, text)
@@ -78,13 +78,20 @@ func TestAPassOfSeveralRunsSaysWhatTheyNeededAndLacked(t *testing.T) {
 		run string
 		verdict
 	}{
-		{"Open Close Sell Sell", verdict{cli.StatusPassed, "6 steps in 3 runs needed --ignore IsOpen"}},
+		{"Open Close Sell Sell", verdict{cli.StatusPassed, "3 runs needed --ignore IsOpen: 6 of Sell"}},
 		{"Open Sell", verdict{cli.StatusPassed, "so the flag can go"}},
-		{"Sell", verdict{cli.StatusUndecided, "every step needed --ignore"}},
+		{"Sell", verdict{cli.StatusPassed, "3 of Sell"}},
 	} {
 		status, text := conformRuns(t, "--ignore IsOpen", 3, c.run, "Open Close")
 		require.Equal(t, c.status, status, text)
 		assert.Contains(t, text, c.text)
 		assert.Contains(t, text, "actions that occurred in no run: Return")
 	}
+}
+
+func TestRunsAreUndecidedIfAllTheirStepsNeedTheFlag(t *testing.T) {
+	t.Parallel()
+	status, text := conformRuns(t, "--ignore IsOpen", 1, "Sell", "Sell Sell")
+	require.Equal(t, cli.StatusUndecided, status, text)
+	assert.Contains(t, text, "every step needed --ignore")
 }

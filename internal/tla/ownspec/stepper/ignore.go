@@ -1,7 +1,6 @@
 package stepper
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -14,17 +13,22 @@ import (
 	"github.com/viewstamp/viewstamp/internal/util/suggest"
 )
 
-// Guard is a definition that a search may take as true where it is a guard. Ignored.java says
-// where that is.
+// Guard is a definition or a formula that a search may take as true where it is a guard.
+// Ignored.java says where that is.
 type Guard struct {
+	// Name is the name of the definition, or the place of the formula.
 	Name string
-	// start is where its body begins, as in M:12:9.
+	// start is where the body of the definition begins, as in M:12:9. For a formula, it also has the
+	// end, as in M:12:9-12:20.
 	start string
 }
 
-// FindGuard returns the definition of a name. It may be one within a LET, or in an instantiated
-// module. An error says why the name is no guard.
+// FindGuard returns the guard at a place such as M.tla:12, or the definition of a name. That may be
+// one within a LET, or in an instantiated module. An error says why it is no guard.
 func (o *Outline) FindGuard(name string) (Guard, error) {
+	if strings.ContainsAny(name, ".:") {
+		return o.findGuardAt(name)
+	}
 	bodies := map[string][]*sany.Node{}
 	for _, d := range o.tree.Entries {
 		if d.IsDefinition() && d.Standard() == "" && !strings.Contains(d.Name(), "!") {
@@ -38,11 +42,11 @@ func (o *Outline) FindGuard(name string) (Guard, error) {
 		return Guard{}, fmt.Errorf("the spec has no definition %.80q, %s", name,
 			suggest.Hint(name, slices.Sorted(maps.Keys(bodies))))
 	case len(found) > 1:
-		return Guard{}, fmt.Errorf("the spec has %d definitions of that name, at %s; rename the one "+
-			"that you mean", len(found), lists.Join(found, " and ", (*sany.Node).Where))
+		return Guard{}, fmt.Errorf("the spec has %d definitions of that name, at %s; give the place "+
+			"of the guard instead, as in FILE.tla:LINE", len(found), lists.Join(found, " and ", (*sany.Node).Where))
 	case found[0].IsTemporal() || slices.Contains(o.Leaves, name) || o.assigns(found[0]):
-		return Guard{}, errors.New("it says what a step does, expected a guard; give the guard a " +
-			"definition of its own, and name that")
+		return Guard{}, errors.New("it says what a step does, expected a guard; give the place of " +
+			"the guard instead, as in FILE.tla:LINE")
 	}
 	at := placeOf(found[0])
 	return Guard{name, fmt.Sprintf("%s:%d:%d", at.Module, at.Line, at.Column)}, nil
@@ -81,40 +85,33 @@ func (s *Stepper) Ignore(guards []Guard) error {
 	return s.ask(request("ignore", 0, Query{Call: steplog.Call{Args: words}}), &struct{}{})
 }
 
-// NameOfGuard returns the innermost definition that makes a formula false. isGuard is false if no
-// name would make the formula ignorable, as for the condition of an IF.
-func (o *Outline) NameOfGuard(c Cause) (name string, isGuard bool) {
+// NameOfGuard returns the innermost definition that makes a formula false and that can be ignored,
+// or "".
+func (o *Outline) NameOfGuard(c Cause) string {
 	for _, at := range slices.Concat(c.Bodies, c.Parts, []Place{c.Place}) {
-		inner, isPlain, _ := o.guardAt(at)
-		name, isGuard = cmp.Or(name, inner), isGuard || isPlain
+		if name := o.nameAt(at); name != "" {
+			return name
+		}
 	}
-	_, _, isCondition := o.guardAt(c.Place)
-	return name, isGuard && !isCondition
+	return ""
 }
 
-// guardAt returns the definition that a formula calls, or whose whole body it is. isGuard says that
-// the formula assigns nothing, and isCondition that it selects an arm of an IF or a CASE.
-func (o *Outline) guardAt(at Place) (name string, isGuard, isCondition bool) {
+// nameAt returns the definition that a formula calls, or whose whole body it is.
+func (o *Outline) nameAt(at Place) (name string) {
 	isAt := func(x *sany.Node) bool { return x.Tag() == "OpApplNode" && placeOf(x) == at }
 	o.tree.Walk(func(x *sany.Node) bool {
-		operator := o.tree.Operator(x)
-		switch kind := operator.Name(); {
-		case (kind == "$IfThenElse" || kind == "$Pair") && isAt(x.Operands()[0]):
-			isCondition = true
+		switch operator := o.tree.Operator(x); {
 		case x.IsDefinition() && isAt(x.Body()) && !strings.Contains(x.Name(), "!"):
 			name = x.Name()
-		case isAt(x):
-			isGuard = !o.assigns(x)
-			if name == "" && operator.IsDefinition() && operator.Standard() == "" {
-				name = kind[strings.LastIndex(kind, "!")+1:]
-			}
+		case isAt(x) && name == "" && operator.IsDefinition() && operator.Standard() == "":
+			name = operator.Name()[strings.LastIndex(operator.Name(), "!")+1:]
 		}
 		return true
 	}, lists.Filter(o.tree.Entries, func(d *sany.Node) bool {
 		return d.IsDefinition() && d.Body().Module() == at.Module
 	})...)
 	if _, err := o.FindGuard(name); err != nil {
-		name = ""
+		return ""
 	}
-	return name, isGuard, isCondition
+	return name
 }

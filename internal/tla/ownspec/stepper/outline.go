@@ -32,6 +32,8 @@ type Outline struct {
 	counted map[string]*sany.Node
 	// tree is the syntax tree of the modules.
 	tree *sany.Tree
+	// guardIndex is nil until [Outline.guards] needs it.
+	guardIndex *guardIndex
 }
 
 // Tree returns the syntax tree of the modules.

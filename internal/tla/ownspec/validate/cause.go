@@ -29,6 +29,8 @@ type Cause struct {
 	Name string `json:"name,omitempty"`
 	// Place is the file and the line of a guard.
 	Place string `json:"place,omitempty"`
+	// Ignore is the value of --ignore that goes on past a false guard.
+	Ignore string `json:"ignore,omitempty"`
 	// Text says the same in words.
 	Text string `json:"text"`
 
@@ -65,6 +67,7 @@ func (s *search) causeOfGuard(action string, guard stepper.Cause) Cause {
 	c := Cause{
 		Kind: CauseGuard, Action: action, Name: s.spec.Quote(guard.Place), Place: guard.Place.String(),
 		Text: action + ": " + s.spec.AboutGuard(guard), detail: fmt.Sprint(guard.Place.Span),
+		Ignore: s.spec.PlaceOfGuard(action, guard),
 	}
 	parts := lists.Map(lists.Filter(guard.Parts, func(p stepper.Place) bool {
 		return p != guard.Place

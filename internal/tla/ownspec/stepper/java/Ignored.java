@@ -9,7 +9,7 @@ import tlc2.util.Context;
 import tlc2.value.impl.*;
 
 /**
- * The definitions that count as true where they are guards.
+ * The definitions and formulas that count as true where they are guards.
  *
  * <p>A guard is reached through conjunctions, disjunctions, quantifiers, definitions, parameters,
  * primes, the right side of an implication, the arms of an IF or a CASE, and the A of [A]_v or
@@ -25,25 +25,36 @@ final class Ignored {
   /** For the name of each definition, where its body begins. Another one may have that name too. */
   private final Map<String, String> starts = new HashMap<>();
 
-  /** words has each name, in turn with the start of its body. */
+  /** The names of the formulas, by where they begin and end. */
+  private final Map<String, String> formulas = new HashMap<>();
+
+  /** words has each name, in turn with the start of its body or the extent of its formula. */
   Ignored(Tool tool, Syntax syntax, Pattern[] words) {
     this.tool = tool;
     this.syntax = syntax;
     for (int i = 0; i < words.length; i += 2) {
-      starts.put(words[i].text, words[i + 1].text);
+      if (words[i + 1].text.contains("-")) {
+        formulas.put(words[i + 1].text, words[i].text);
+      } else {
+        starts.put(words[i].text, words[i + 1].text);
+      }
     }
   }
 
   boolean isEmpty() {
-    return starts.isEmpty();
+    return starts.isEmpty() && formulas.isEmpty();
   }
 
-  /** Returns the name of an ignored definition that a node calls, or null. */
+  /** Returns the name of an ignored formula, or of an ignored definition it calls, or null. */
   String nameOf(OpApplNode node, Context c) {
     if (isEmpty()) {
       return null;
     }
-    String name = nameOf(operatorOf(node, c));
+    tla2sany.st.Location at = node.getLocation();
+    String name = formulas.get(startOf(at) + "-" + at.endLine() + ":" + at.endColumn());
+    if (name == null) {
+      name = nameOf(operatorOf(node, c));
+    }
     return name != null ? name : nameOf(syntax.definition(node)); // The cfg may replace it.
   }
 
@@ -57,9 +68,11 @@ final class Ignored {
     while (body instanceof SubstInNode) {
       body = Syntax.body(body);
     }
-    tla2sany.st.Location at = body.getLocation();
-    String start = at.source() + ":" + at.beginLine() + ":" + at.beginColumn();
-    return start.equals(starts.get(name)) ? name : null;
+    return startOf(body.getLocation()).equals(starts.get(name)) ? name : null;
+  }
+
+  private static String startOf(tla2sany.st.Location at) {
+    return at.source() + ":" + at.beginLine() + ":" + at.beginColumn();
   }
 
   /** Returns the definition that a node names, or that was passed for its parameter, or null. */

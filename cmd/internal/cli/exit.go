@@ -54,6 +54,9 @@ func (e *Env) Status(err error) int {
 		return StatusUndecided
 	}
 	fmt.Fprintf(e.Stderr, "viewstamp: %s\n", Escape(runner.OneLine(err.Error())))
+	if errors.Is(err, ErrUnwritten) { // The command may have done its work.
+		return StatusUndecided
+	}
 	return StatusUsage
 }
 

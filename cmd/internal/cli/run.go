@@ -1,7 +1,9 @@
 package cli
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"regexp"
@@ -30,6 +32,7 @@ func NewRoot() *cobra.Command {
 // Run builds a command tree, runs one command line and returns the exit status.
 func Run(ctx context.Context, tree func(*Env) *cobra.Command, arguments []string, env *Env) int {
 	return guarded(env.Stderr, statusOfPanic(arguments), func() int {
+		env.Stdout = &watchedOutput{to: env.Stdout}
 		root := tree(env)
 		root.SetArgs(twoDashes(arguments))
 		root.SetOut(env.Stdout)
@@ -39,7 +42,11 @@ func Run(ctx context.Context, tree func(*Env) *cobra.Command, arguments []string
 		if command.CommandPath() == "viewstamp check" && asksForJSON(twoDashes(arguments)) {
 			env.ReportError(command.Name(), err)
 		}
-		return env.Status(err)
+		status := env.Status(err)
+		if lost := env.Unwritten(); lost != nil && !errors.Is(err, ErrUnwritten) {
+			return cmp.Or(status, env.Status(lost))
+		}
+		return status
 	})
 }
 

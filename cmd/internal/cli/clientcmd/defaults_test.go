@@ -3,6 +3,7 @@ package clientcmd_test
 import (
 	"os"
 	"strings"
+	"syscall"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -103,4 +104,41 @@ func TestATokenMustBelongToTheNamedUser(t *testing.T) {
 	nobody.fails("token list --password-file", clitest.Write(t, "password", "of root"))
 	t.Setenv("VIEWSTAMP_USER", "root")
 	nobody.fails("token list")
+}
+
+// fullDisk is an output that takes nothing.
+type fullDisk struct{ err error }
+
+func (d fullDisk) Write([]byte) (int, error) { return 0, d.err }
+
+// into runs a command whose output fails with an error, and returns its status and its errors.
+func (a *asked) into(failure error, line string) (int, string) {
+	var stderr strings.Builder
+	arguments := append(strings.Fields("client "+line), a.flags...)
+	return program.Run(a.t.Context(), arguments, fullDisk{failure}, &stderr), stderr.String()
+}
+
+func TestACommandFailsIfItsOutputIsLost(t *testing.T) {
+	t.Parallel()
+	a := newNode(t)
+	a.ok("stream create shop")
+	a.ok("topic create shop jobs --partitions 2")
+	a.ok("group create shop jobs workers")
+	a.ok("send shop jobs --partition 1", clitest.Write(t, "lines", "a\nb\n"))
+	const committed = "committed offsets 0 to 1 of partition 1;"
+	for line, text := range map[string]string{
+		"poll shop jobs --from next --consumer a --commit":        committed,
+		"poll shop jobs --from next --consumer b --commit --json": committed,
+		"poll shop jobs --from first --consumer c --commit":       committed,
+
+		"poll shop jobs": "", "tail shop jobs": "", "group join shop jobs workers": "",
+		"stream list": "", "stream create other": "", "ping": "", "poll --help": "",
+	} {
+		status, stderr := a.into(syscall.ENOSPC, line)
+		assert.Equal(t, cli.StatusUndecided, status, line)
+		assert.Equal(t, 1, strings.Count(stderr, "the output could not be written"), stderr)
+		assert.Contains(t, stderr, text, line)
+	}
+	status, stderr := a.into(syscall.EPIPE, "poll shop jobs")
+	assert.Equal(t, cli.StatusPassed, status, stderr)
 }

@@ -46,7 +46,7 @@ func TestAMemberCommitsOnlyWhatWasWrittenOut(t *testing.T) {
 	}()
 	assert.Equal(t, cli.StatusPassed, join(w))
 	require.NoError(t, w.Close())
-	require.Equal(t, cli.StatusFailed, join(failingWriter{}))
+	require.Equal(t, cli.StatusUndecided, join(failingWriter{}))
 	assert.Equal(t, "MEMBER  PARTITIONS\n", a.ok("group show shop orders billing"))
 	a.ok("send shop orders", clitest.Write(t, "more", "last\n"))
 	require.Equal(t, "0/0  message\n", a.ok("group join shop orders billing --limit 1"))

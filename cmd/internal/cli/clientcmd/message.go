@@ -183,7 +183,8 @@ func (t *tool) clientPoll(f *clientFlags) *cobra.Command {
 returns at most 4 MiB of a partition (64 MiB in the Iggy profile). If that leaves messages out, a
 notice on standard error says where to continue. 'tail --from first' reads all messages.
 If --commit fails at a later partition, the command prints the messages that it has committed, and
-exits with status 3.
+exits with status 3. If the output cannot be written, the status is 3 too, and the error names the
+committed offsets.
 
 `+appendTimeHelp,
 			"viewstamp client poll shop orders --from first --count 100",
@@ -214,11 +215,7 @@ exits with status 3.
 				failed = fmt.Errorf("%w, for the messages that are printed: %w", errPartlyChanged, failed)
 			}
 			defer fmt.Fprint(t.Stderr, p.notices) // After the messages, where it is seen.
-			return multierr.Combine(failed, t.print(f, map[string]any{"messages": p.lines}, func() {
-				for _, m := range p.lines {
-					fmt.Fprint(t.Stdout, m.text(f.raw))
-				}
-			}))
+			return multierr.Combine(failed, p.print(t, f))
 		})
 	}
 	return command
@@ -235,8 +232,24 @@ type poll struct {
 
 	// lines are the messages to print. With commits, their offsets are stored, or may be.
 	lines []messageLine
+	// committed describes the offsets of those lines, for each partition, if the run commits.
+	committed []string
 	// notices is the text for standard error.
 	notices string
+}
+
+// print prints the messages. If that fails after a commit, the error says how to get them again.
+func (p *poll) print(t *tool, f *clientFlags) error {
+	err := t.print(f, map[string]any{"messages": p.lines}, func() {
+		for _, m := range p.lines {
+			fmt.Fprint(t.Stdout, m.text(f.raw))
+		}
+	})
+	if errors.Is(err, cli.ErrUnwritten) && len(p.committed) > 0 {
+		return fmt.Errorf("%w; the command has committed %s; read those messages again with "+
+			"--partition and --from OFFSET", err, strings.Join(p.committed, ", "))
+	}
+	return err
 }
 
 // readAll reads the partitions in order, and stops at the first that fails.
@@ -260,6 +273,10 @@ func (p *poll) readAll(ctx context.Context, c *client.Client, all []client.Parti
 		if err == nil || errors.Is(err, client.ErrUnknown) {
 			for _, m := range polled.Messages {
 				p.lines = append(p.lines, messageOf(partition.ID, m))
+			}
+			if p.commits {
+				p.committed = append(p.committed, fmt.Sprintf("offsets %d to %d of partition %d",
+					polled.Messages[0].Offset, last, partition.ID))
 			}
 		}
 		if err != nil {

@@ -5,12 +5,14 @@ import (
 	"os"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 )
 
 // pipeState returns how many bytes the reader of a pipe has not taken, and whether it has gone.
 // Any other output has no unread bytes and is never closed.
 func pipeState(w io.Writer) (unread int, closed bool) {
-	file, ok := w.(*os.File)
+	file, ok := cli.FileOf(w)
 	if !ok {
 		return 0, false
 	}

@@ -30,7 +30,7 @@ const (
 	OptionMaxTopicSize = "max_topic_size"
 	// OptionSegmentSize is the size in bytes at which a segment is full.
 	OptionSegmentSize = "segment_size"
-	// OptionEnforceFsync: segments are flushed as they are written.
+	// OptionEnforceFsync: with true, a new topic gets the durability persisted.
 	OptionEnforceFsync = "enforce_fsync"
 	// OptionMessagesToSave and OptionBytesToSave bound what is not in segments yet.
 	OptionMessagesToSave = "messages_required_to_save"

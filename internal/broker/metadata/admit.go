@@ -52,7 +52,7 @@ func (m *Machine) Admit(operation wire.Operation, body []byte) Admission {
 	return a
 }
 
-// Refusal returns why the Iggy profile keeps the request out of the log, or [protocol.StatusOK].
+// Refusal returns why the request is kept out of the log, or [protocol.StatusOK].
 // It depends on the request alone, so every copy of the request is refused.
 func (a Admission) Refusal() protocol.Status { return a.refusal }
 

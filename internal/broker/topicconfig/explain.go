@@ -43,6 +43,9 @@ func CheckOptions(given, current []protocol.Option) error {
 	}
 	named := append(slices.Clone(offered), protocol.OptionKeepUnread) // List lacks that one.
 	for _, o := range given {
+		if err := CheckUnit(o); err != nil {
+			return err
+		}
 		switch at := slices.Index(keys, o.Key); {
 		case o.Key == protocol.OptionKeepUnread && !accepts(o):
 			return fmt.Errorf("option %q, expected true or false", o)

@@ -1,11 +1,13 @@
 package topicconfig
 
 import (
+	"fmt"
 	"math"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/internal/util/units"
@@ -54,6 +56,21 @@ func parseExpiry(text string) (micros uint64, ok bool) {
 		micros, text = micros+uint64(addend), text[len(part[0]):]
 	}
 	return micros, true
+}
+
+// CheckUnit refuses an expiry that is a text of digits, and was hardly meant as microseconds. For
+// example, "604800" is a week in seconds, and would empty the topic. Numbers from one day on stay
+// valid, because 'topic list' shows an expiry in microseconds.
+func CheckUnit(o protocol.Option) error {
+	if o.Key != protocol.OptionExpiry || o.Kind != protocol.ValueText {
+		return nil
+	}
+	micros, err := strconv.ParseInt(string(o.Value), 10, 64)
+	if err == nil && micros > 0 && micros < (24*time.Hour).Microseconds() {
+		return fmt.Errorf("option %s=%s has no unit, and would count microseconds; "+
+			`expected a duration such as 90s or "7 days"`, o.Key, o.Value)
+	}
+	return nil
 }
 
 // Respell converts a text in Apache Iggy's spelling to a value that [TopicOptions.Set] reads. It

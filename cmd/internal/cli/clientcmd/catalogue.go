@@ -3,7 +3,6 @@ package clientcmd
 import (
 	"context"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -11,6 +10,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/internal/broker/topicconfig"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
@@ -74,13 +74,6 @@ func (s topicLine) cells() []any {
 	return []any{s.ID, s.Name, s.Partitions, s.Messages, s.Bytes, s.Durability}
 }
 
-// lacksUnit reports whether an expiry is a bare number that was hardly meant as microseconds.
-// Larger numbers stay valid, because 'topic list' shows an expiry in microseconds.
-func lacksUnit(expiry string) bool {
-	micros, err := strconv.ParseInt(expiry, 10, 64)
-	return err == nil && micros > 0 && micros < (24*time.Hour).Microseconds()
-}
-
 // optionFlag adds --option, whose values are in options when the command runs.
 func optionFlag(command *cobra.Command, options *[]protocol.Option) {
 	texts := command.Flags().StringArray("option", nil, "topic option as key=value; may be repeated")
@@ -90,11 +83,11 @@ func optionFlag(command *cobra.Command, options *[]protocol.Option) {
 			if !ok || key == "" || value == "" {
 				return cli.Usage(command, "--option %q, expected key=value", text)
 			}
-			if key == protocol.OptionExpiry && lacksUnit(value) {
-				return cli.Usage(command, "--option %s has no unit, and would count microseconds; "+
-					`expected a duration such as 90s or "7 days"`, text)
+			option := protocol.TextOption(key, value)
+			if err := topicconfig.CheckUnit(option); err != nil { // A node of 0.11.0 would accept it.
+				return cli.Usage(command, "--%v", err)
 			}
-			*options = append(*options, protocol.TextOption(key, value))
+			*options = append(*options, option)
 		}
 		return nil
 	}

@@ -180,7 +180,7 @@ FenceNode(n) ==
     /\ UNCHANGED <<metadata, nodes, group, confirmed, purged, anchored, request>>
 
 \* FencePrimary: the present primary raises its floor, in a view that has committed an op.
-\* Go: internal/models/planes fencePrimary; internal/broker Session.fencePartition.
+\* Go: internal/models/planes fencePrimary; internal/broker Session.fencePartitions.
 FencePrimary ==
     /\ acknowledged < head /\ deletion = 0
     /\ CanCommit(primary) /\ primary \in confirmed

@@ -11,6 +11,7 @@ import (
 	"github.com/viewstamp/viewstamp/internal/broker/metadata"
 	"github.com/viewstamp/viewstamp/internal/members"
 	"github.com/viewstamp/viewstamp/internal/runtime/groups"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // A revision is a metadata op that can make earlier routing wrong, such as a deletion or a revoked
@@ -41,6 +42,9 @@ const (
 	fenceTicks = 10
 	// fenceDoublingsMax lets a later round wait for 3.2 s, which exceeds a round trip of 2 s.
 	fenceDoublingsMax = 5
+	// fenceWindow is how many partitions are fenced at once. It keeps their requests and ops well
+	// within the queues of a shard and a link.
+	fenceWindow = 256
 )
 
 // fence is the body of [codeFence].
@@ -122,8 +126,7 @@ func (s *Session) fence(ctx context.Context, live func() ([]wire.GroupID, error)
 			return true
 		}
 		ids, err := live()
-		unfenced := func(id wire.GroupID) bool { return !s.fencePartition(ctx, id) }
-		if err == nil && !slices.ContainsFunc(ids, unfenced) && r.latestRemoval.get() == removal {
+		if err == nil && s.fencePartitions(ctx, ids) && r.latestRemoval.get() == removal {
 			return true
 		}
 		// A group may have been deleted meanwhile.
@@ -208,61 +211,107 @@ func (g *Group) onFence(call groups.Call) {
 	g.runtime.Answer(call, reply)
 }
 
-// fencePartition fences the last revision of one partition through its current primary, and reports
-// whether that has succeeded.
-func (s *Session) fencePartition(ctx context.Context, id wire.GroupID) bool {
-	g := s.broker.Group(id)
-	if g == nil {
-		return false // It is being started, or has been deleted.
+// fencePartitions fences the last revision of each partition through its current primary, and
+// reports whether that has succeeded for all.
+func (s *Session) fencePartitions(ctx context.Context, ids []wire.GroupID) bool {
+	var unfenced []*Group
+	revisions := map[*Group]wire.Op{}
+	for _, id := range ids {
+		g := s.broker.Group(id)
+		if g == nil {
+			return false // It is being started, or has been deleted.
+		}
+		if revision := s.broker.meta.revisions.lastOf(id); g.gate.fencedThrough.get() < revision {
+			unfenced, revisions[g] = append(unfenced, g), revision
+		}
 	}
-	revision := s.broker.meta.revisions.lastOf(id)
-	if g.gate.fencedThrough.get() < revision && s.requireOfPrimary(ctx, g, requirement{Anchor: true}) {
-		g.gate.fencedThrough.raise(revision)
+	for window := range slices.Chunk(unfenced, fenceWindow) {
+		fenced := s.requireOfPrimaries(ctx, window, requirement{Anchor: true})
+		for _, g := range fenced {
+			g.gate.fencedThrough.raise(revisions[g])
+		}
+		if len(fenced) < len(window) {
+			return false
+		}
 	}
-	return g.gate.fencedThrough.get() >= revision
+	return true
 }
 
-// requireOfPrimary asks a partition's primary to meet a requirement, and reports whether it has. It
-// answers the primary's challenge on the way, if there is one.
+// requireOfPrimary asks a partition's primary to meet a requirement, and reports whether it has.
 func (s *Session) requireOfPrimary(ctx context.Context, g *Group, d requirement) bool {
-	for ctx.Err() == nil {
-		stamp := g.floor()
-		reply := s.readStamped(ctx, g, stamp, codeRequire, d.encode())
-		if reply.Status != uint32(statusStale) {
-			return reply.Status == 0
+	return len(s.requireOfPrimaries(ctx, []*Group{g}, d)) == 1
+}
+
+// stamped is a request to a partition, with its last attempt.
+type stamped struct {
+	// group is the partition.
+	group *Group
+	// stamp is that of the attempt.
+	stamp wire.Op
+	// reply is the primary's answer to it.
+	reply *wire.Reply
+	// challenge is the one that the next attempt must answer, or 0.
+	challenge uint64
+}
+
+// requireOfPrimaries asks the primaries of some partitions, all at once, to meet a requirement. It
+// answers their challenges on the way, and returns the partitions that have met the requirement.
+func (s *Session) requireOfPrimaries(ctx context.Context, of []*Group, d requirement) []*Group {
+	var met []*Group
+	open := lists.Map(of, func(g *Group) *stamped {
+		return &stamped{group: g, challenge: d.Challenge}
+	})
+	for len(open) > 0 && ctx.Err() == nil {
+		asked := lists.Map(open, func(r *stamped) *groups.Asked {
+			r.stamp, d.Challenge = r.group.floor(), r.challenge
+			return r.group.runtime.Begin(ctx, s.newStampedRead(r.stamp, codeRequire, d.encode()))
+		})
+		for i, r := range open {
+			if r.reply = asked[i].Wait(ctx); r.reply.Status == 0 {
+				met = append(met, r.group)
+			}
 		}
-		challenge, possible := s.handleStale(ctx, g, stamp, reply)
-		if !possible {
+		open = slices.DeleteFunc(open, func(r *stamped) bool {
+			return r.reply.Status != uint32(statusStale)
+		})
+		if len(open) > 0 && !s.handleStale(ctx, open...) {
 			break
 		}
-		d.Challenge = challenge
 	}
-	return false
+	return met
 }
 
-// handleStale prepares the next attempt after a primary has refused a stamp as stale. It raises
-// this node's floor to the primary's, and pauses for a tick if that changes nothing.
+// handleStale prepares the next attempts after primaries have refused stamps as stale. It raises
+// this node's floors to the primaries', and pauses for a tick if that changes nothing.
 //
-// If the reply has a challenge, handleStale reads the latest revision from the metadata's primary.
-// It then returns the challenge, which the caller must answer, and otherwise 0. possible is false
-// if that read failed because this node is cut off from the metadata.
-func (s *Session) handleStale(ctx context.Context, g *Group, stamp wire.Op, stale *wire.Reply) (
-	challenge uint64, possible bool,
-) {
+// If a reply has a challenge, handleStale reads the latest revision from the metadata's primary.
+// One read serves all challenges, because it begins after they were issued. handleStale then sets
+// each challenge that the caller must answer. It reports false if that read has failed because this
+// node is cut off from the metadata.
+func (s *Session) handleStale(ctx context.Context, stale ...*stamped) (possible bool) {
 	meta := s.broker.meta.group
-	g.gate.highestSeen.raise(stale.Commit)
-	if stale.Timestamp != 0 {
+	var challenged []*stamped
+	for _, r := range stale {
+		r.group.gate.highestSeen.raise(r.reply.Commit)
+		if r.challenge = 0; r.reply.Timestamp != 0 {
+			challenged = append(challenged, r)
+		}
+	}
+	if len(challenged) > 0 {
 		reply := s.readLinearizably(ctx, meta, codeRevision, nil)
 		if reply.Status == 0 && len(reply.Body) == 8 {
-			g.gate.highestSeen.raise(wire.Op(binary.LittleEndian.Uint64(reply.Body)))
-			return stale.Timestamp, true
+			for _, r := range challenged {
+				r.group.gate.highestSeen.raise(wire.Op(binary.LittleEndian.Uint64(reply.Body)))
+				r.challenge = r.reply.Timestamp
+			}
+			return true
 		}
 		if meta.runtime.CutOff() {
-			return 0, false
+			return false
 		}
 	}
-	if g.floor() <= stamp {
+	if !slices.ContainsFunc(stale, func(r *stamped) bool { return r.group.floor() > r.stamp }) {
 		s.pause(ctx)
 	}
-	return 0, true
+	return true
 }

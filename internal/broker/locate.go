@@ -114,10 +114,11 @@ func (s *Session) forgetSend() {
 // catchUp prepares the next attempt of a request that the primary has found stale. It reports false
 // if there can be none, because the context has ended or the metadata's primary is out of reach.
 func (s *Session) catchUp(ctx context.Context, t target, stale *wire.Reply) bool {
-	challenge, possible := s.handleStale(ctx, t.group, t.stamp, stale)
-	if possible && challenge != 0 {
+	refused := &stamped{group: t.group, stamp: t.stamp, reply: stale}
+	possible := s.handleStale(ctx, refused)
+	if refused.challenge != 0 {
 		// If this fails, the next attempt gets the challenge again.
-		s.requireOfPrimary(ctx, t.group, requirement{Challenge: challenge})
+		s.requireOfPrimary(ctx, t.group, requirement{Challenge: refused.challenge})
 	}
 	return possible && ctx.Err() == nil
 }

@@ -102,22 +102,22 @@ func (g *Group) nameRange(m *wire.Request, answer func([]byte, protocol.Status))
 			return
 		}
 	}
-	g.evaluate(m.UserID, uint32(protocol.CodePoll), poll, answer)
+	g.evaluate(m.UserID, uint32(protocol.CodePoll), poll, g.retention.hiddenAge(), answer)
 }
 
 // readRange returns the reply for a range that the primary of a view has named, or nil if this
 // node's replica cannot supply it. It is the action ReadRange of the spec.
 func (s *Session) readRange(ctx context.Context, g *Group, view wire.View, r pollRange) []byte {
 	poll := pollOfRange(r.From, r.Count)
-	reply := s.evaluateHere(ctx, g, protocol.CodePoll, poll, func() protocol.Status {
+	reply := s.evaluateHere(ctx, g, protocol.CodePoll, poll, func() (uint64, protocol.Status) {
 		// In another view, a replicated log that lost power can have other messages at these offsets.
 		now := g.Host().Standing()
 		sameView := now.Status == vsr.StatusNormal && now.View == view
-		if !sameView || g.Host().Halted() ||
+		if !sameView || g.Host().Halted() || !g.hasCurrentOptions() ||
 			g.retention.machine.Stats().Next < r.From+uint64(r.Count) {
-			return protocol.StatusNotAccepted
+			return 0, protocol.StatusNotAccepted
 		}
-		return protocol.StatusOK
+		return g.retention.hiddenAge(), protocol.StatusOK
 	})
 	if reply.Status != 0 || len(reply.Body) <= pollBatchesAt {
 		return nil

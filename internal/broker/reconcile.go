@@ -71,7 +71,7 @@ func (b *Broker) applyChanges(ctx context.Context) error {
 	if err := b.registerOrPostpone(&now); err != nil {
 		return err
 	}
-	for _, change := range now.changes {
+	for _, change := range withLastDescriptions(now.changes) {
 		if err := b.applyChange(ctx, change, now.op); err != nil {
 			return err
 		}
@@ -91,6 +91,23 @@ func (b *Broker) applyChanges(ctx context.Context) error {
 	}
 	b.meta.revisions.reconciledThrough.raise(now.op)
 	return nil
+}
+
+// withLastDescriptions gives each change the last description of its partition. No partition then
+// runs with options that a later one of these changes has replaced.
+func withLastDescriptions(changes []metadata.Change) []metadata.Change {
+	last := map[wire.GroupID]metadata.Group{}
+	for _, change := range changes {
+		if change.Kind != metadata.GroupRemoved {
+			last[change.Group.ID] = change.Group
+		}
+	}
+	for i := range changes {
+		if change := &changes[i]; change.Kind != metadata.GroupRemoved {
+			change.Group = last[change.Group.ID]
+		}
+	}
+	return changes
 }
 
 // registerOrPostpone prepares the storage for the partitions that have been created. If the disk
@@ -187,7 +204,7 @@ func (b *Broker) applyChange(ctx context.Context, change metadata.Change, op wir
 		b.config.Log.Debug("partition created", "group", id, "stream", change.Group.Stream,
 			"topic", change.Group.Topic, "partition", change.Group.Partition)
 		g := b.newGroup(id)
-		b.partitionUpdater(ctx, change.Group)(&g.retention)
+		b.partitionUpdater(ctx, change.Group, op)(&g.retention)
 		g.retention.topic = b.sizes.add(change.Group, &g.retention.counters)
 		if b.startsEmpty {
 			g.runtime.Place()
@@ -197,7 +214,7 @@ func (b *Broker) applyChange(ctx context.Context, change metadata.Change, op wir
 		b.config.Log.Debug("partition removed", "group", id)
 		return b.removeGroup(ctx, id, op)
 	case metadata.GroupChanged:
-		b.updatePartition(ctx, change.Group)
+		b.updatePartition(ctx, change.Group, op)
 	}
 	return nil
 }

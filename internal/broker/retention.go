@@ -42,6 +42,8 @@ type retention struct {
 	machine retainer
 	// desc is the partition's current description in the metadata.
 	desc metadata.Group
+	// describedAt is the metadata op as of which desc is current.
+	describedAt wire.Op
 	// keepsUnread is set if retention keeps the newest segment, and every message that a consumer
 	// with a stored offset has not read.
 	keepsUnread bool
@@ -112,16 +114,19 @@ func (b *Broker) partitionCounters(id wire.GroupID) metadata.PartitionFigures {
 
 // updatePartition gives a partition its new description from the metadata. The partition is hosted,
 // because the metadata reports changes only between its creation and its removal.
-func (b *Broker) updatePartition(ctx context.Context, desc metadata.Group) {
-	g, describe := b.Group(desc.ID), b.partitionUpdater(ctx, desc)
+func (b *Broker) updatePartition(ctx context.Context, desc metadata.Group, op wire.Op) {
+	g, describe := b.Group(desc.ID), b.partitionUpdater(ctx, desc, op)
 	_ = g.shard.Do(ctx, func() { // It fails only when the node stops.
 		describe(&g.retention)
 		g.runtime.Wake()
 	})
 }
 
-// partitionUpdater returns a function that applies a description to a partition's retention.
-func (b *Broker) partitionUpdater(ctx context.Context, desc metadata.Group) func(*retention) {
+// partitionUpdater returns a function that applies a description to a partition's retention. The
+// description must be current as of a metadata op.
+func (b *Broker) partitionUpdater(
+	ctx context.Context, desc metadata.Group, op wire.Op,
+) func(*retention) {
 	c, found := b.meta, make(chan consumerGroups, 1)
 	if desc.DeletedGroups+desc.KeptFor > 0 { // The call fails only when the node stops.
 		_ = c.do(ctx, func() {
@@ -137,7 +142,7 @@ func (b *Broker) partitionUpdater(ctx context.Context, desc metadata.Group) func
 	}
 	return func(k *retention) {
 		k.desc, k.checkDue, k.keepsUnread = desc, true, desc.Options.KeepUnread || c.iggy.Load()
-		k.consumers = consumerGroups{}
+		k.consumers, k.describedAt = consumerGroups{}, op
 		if len(found) > 0 {
 			k.consumers = <-found
 		}
@@ -254,14 +259,6 @@ func (k *retention) nextOffsetDeletion() (wire.Operation, []byte) {
 			Consumer: group, Stream: protocol.ID(k.desc.Stream), Topic: protocol.ID(k.desc.Topic),
 		},
 	})
-}
-
-// hiddenAge returns the age from which polls skip a message, or 0 if they skip none.
-func (k *retention) hiddenAge() uint64 {
-	if k.keepsUnread {
-		return 0
-	}
-	return expiryOf(k.desc.Options)
 }
 
 // pendingDeletion returns the op that carries out a purge or a deletion of segments, or 0 if both

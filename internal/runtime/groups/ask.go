@@ -71,18 +71,54 @@ func (g *Group) Ask(ctx context.Context, request *wire.Request) *wire.Reply {
 func (g *Group) Attempt(
 	ctx context.Context, request *wire.Request, held bool, flight *combine.Flight,
 ) (*wire.Reply, bool) {
-	result := &outcome{known: make(chan struct{})}
-	s := g.NewSubmission(context.Background(), request, held, result)
-	s.flight = flight
+	asked := g.begin(ctx, request, held, flight)
+	reply := asked.Wait(ctx)
+	return reply, asked.held
+}
+
+// Asked is a request on its way, and the [Caller] of its submission.
+type Asked struct {
+	submission *Submission
+	// known is closed once the next two fields are set.
+	known chan struct{}
+	// reply is the reply that Conclude was given.
+	reply *wire.Reply
+	// held reports whether a log may hold another copy.
+	held bool
+}
+
+// Begin is the first half of [Group.Ask], so that one goroutine can ask many groups at once. The
+// caller must call [Asked.Wait].
+func (g *Group) Begin(ctx context.Context, request *wire.Request) *Asked {
+	return g.begin(ctx, request, false, nil)
+}
+
+func (g *Group) begin(
+	ctx context.Context, request *wire.Request, held bool, flight *combine.Flight,
+) *Asked {
+	a := &Asked{known: make(chan struct{})}
+	a.submission = g.NewSubmission(context.Background(), request, held, a)
+	a.submission.flight = flight
 	if ctx.Err() == nil {
-		s.Start()
-		if Await(ctx, g.node.clock, result.known) {
-			return result.reply, result.held
-		}
+		a.submission.Start()
 	}
-	s.GiveUp()
-	<-result.known // The event loop may be storing its outcome just now.
-	return result.reply, result.held
+	return a
+}
+
+// Wait is the second half of [Group.Ask].
+func (a *Asked) Wait(ctx context.Context) *wire.Reply {
+	if ctx.Err() != nil || !Await(ctx, a.submission.group.node.clock, a.known) {
+		a.submission.GiveUp()
+		<-a.known // The event loop may be storing its outcome just now.
+	}
+	return a.reply
+}
+
+// Conclude implements [Caller].
+func (a *Asked) Conclude(reply *wire.Reply, held bool) exchange.Flusher {
+	a.reply, a.held = reply, held
+	close(a.known)
+	return nil
 }
 
 // Await waits for a signal, and reports false if the context ends first. It waits in steps, because
@@ -94,23 +130,6 @@ func Await(ctx context.Context, clock Clock, signal <-chan struct{}) bool {
 		}
 	}
 	return true
-}
-
-// outcome is the [Caller] of a goroutine that waits.
-type outcome struct {
-	// known is closed once the other fields are set.
-	known chan struct{}
-	// reply is the reply that Conclude was given.
-	reply *wire.Reply
-	// held reports whether a log may hold another copy.
-	held bool
-}
-
-// Conclude implements [Caller].
-func (o *outcome) Conclude(reply *wire.Reply, held bool) exchange.Flusher {
-	o.reply, o.held = reply, held
-	close(o.known)
-	return nil
 }
 
 // CutOff reports that a request should not wait at this node for the group. The node reaches no

@@ -105,6 +105,8 @@ type groupRecord struct {
 	// messages has the payload that clients have seen at each offset. Only a trimmed partition uses
 	// it.
 	messages map[uint64]seenMessage
+	// expiries is the history of a trimmed partition's expiry.
+	expiries expiries
 	// excusedThrough is the last op that a former victim may have lost.
 	excusedThrough [processesMax]wire.Op
 	// uncached has the copies of prepares that were unsynced when a page cache was lost.
@@ -177,7 +179,7 @@ func newGroupRecord() *groupRecord {
 		checkpoints: map[wire.Op]wire.Checksum{}, lastRequests: map[wire.ClientID]*request{},
 		messages: map[uint64]seenMessage{}, uncached: map[uncachedCopy]bool{},
 		failover: failover{granted: map[asker]members.Nodes{}}, orphans: map[request]bool{},
-		struck: map[wire.Checksum]bool{}, bodyBytes: map[wire.Checksum]int{},
+		struck: map[wire.Checksum]bool{}, bodyBytes: map[wire.Checksum]int{}, expiries: newExpiries(),
 	}
 	for i := range w.foundAt {
 		w.foundAt[i] = map[wire.PrepareID]memdisk.Found{}

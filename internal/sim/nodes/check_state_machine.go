@@ -58,6 +58,9 @@ func (m *partitionMachine) Execute(p *wire.Prepare) []byte {
 		m.noteAppend(p)
 	}
 	m.checkExpiryTime(p)
+	if m.check.s.workloadOf(m.group) == (trimmedLog{}) {
+		defer m.noteMessages(&p.Header, m.Stats())
+	}
 	if o := p.Header.Operation; retains(o) || o == partition.OperationTruncate {
 		defer m.checkRetained(p, m.Stats())
 	}
@@ -96,6 +99,9 @@ type metadataMachine struct {
 // Execute implements statemachine.Machine.
 func (m *metadataMachine) Execute(p *wire.Prepare) []byte {
 	m.observe(&p.Header)
+	if p.Header.Operation == protocol.OperationUpdateTopic {
+		m.noteExpiryUpdate(p)
+	}
 	return m.Machine.Execute(p)
 }
 

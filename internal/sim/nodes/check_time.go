@@ -30,8 +30,8 @@ func (c *checker) checkTimestamp(h *wire.PrepareHeader) {
 	}
 }
 
-// checkExpiryTime requires that a broker's op which deletes expired messages goes by the topic's
-// age, and by a time that has truly passed (R28).
+// checkExpiryTime requires that a broker's op which deletes expired messages goes by an age that
+// the topic has had, and by a time that has truly passed (R28).
 func (m *partitionMachine) checkExpiryTime(p *wire.Prepare) {
 	s, h := m.check.s, &p.Header
 	expires := h.Operation == partition.OperationExpire || retains(h.Operation)
@@ -39,9 +39,9 @@ func (m *partitionMachine) checkExpiryTime(p *wire.Prepare) {
 		return // Below feature level 2 the op has no time of its own.
 	}
 	age, at := binary.LittleEndian.Uint64(p.Body), binary.LittleEndian.Uint64(p.Body[len(p.Body)-8:])
-	if age != trimmedExpiry || at > s.Now() {
+	if ages := m.check.groups[m.group].expiries.ages; !slices.Contains(ages, age) || at > s.Now() {
 		s.fail(FailPromise, "group %d: op %d deletes the messages of age %d at time %d, but they "+
-			"expire at age %d and the time is %d", m.group, h.Op, age, at, trimmedExpiry, s.Now())
+			"expire at age %d and the time is %d", m.group, h.Op, age, at, ages[len(ages)-1], s.Now())
 	}
 }
 

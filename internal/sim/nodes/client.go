@@ -52,6 +52,8 @@ type client struct {
 	reads wire.RequestNumber
 	// readFloor is the highest op that was acknowledged when that read began. The reply must show it.
 	readFloor wire.Op
+	// expiry is for the check of a trimmed partition's expiry.
+	expiry clientExpiry
 	// request is the request in flight, or the last one.
 	request wire.Request
 	// payload is that request as the network carries it.
@@ -179,6 +181,7 @@ func (s *simulation) drownsInResends(group wire.GroupID) bool {
 // first request is a write, because only a write shows that the log makes progress.
 func (c *client) wantsRead() bool {
 	read := c.s.random.clients.Chance(c.s.plan.shape.reads, 10)
+	read = read || c.expiry.pollDue && c.s.plan.shape.reads > 0
 	return read && !(c.s.healed && c.answered == 0)
 }
 

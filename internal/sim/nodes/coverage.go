@@ -106,7 +106,7 @@ func NewCoverage(judged bool, seeds uint64) coverage.Table {
 	for _, r := range finalDamages {
 		damagedForGood = append(damagedForGood, r.name)
 	}
-	for _, chore := range slices.Concat(metadataChores, partitionChores) {
+	for _, chore := range slices.Concat(metadataChores, partitionChores, []chore{changeOwnExpiry}) {
 		operations = append(operations, chore.name)
 	}
 	for _, kind := range planecheck.Kinds() {

@@ -55,6 +55,8 @@ type randomSources struct {
 	images random
 	// syncs decides which nodes skip syncs.
 	syncs random
+	// expiry decides when clients change a topic's expiry.
+	expiry random
 	// seed is the run's seed.
 	seed uint64
 	// sources has the generators behind all of the above, for reseed.
@@ -71,7 +73,7 @@ func newRandomSources(seed uint64) randomSources {
 	for _, r := range []*random{
 		&c.shape, &c.links, &c.packets, &c.faults, &c.disks, &c.order, &c.clients, &c.corruption,
 		&c.timing, &c.space, &c.profile, &c.brokers, &c.lasting, &c.members, &c.settings, &c.eras,
-		&c.points, &c.age, &c.images, &c.syncs,
+		&c.points, &c.age, &c.images, &c.syncs, &c.expiry,
 	} {
 		*r = random{Random: virtual.Random{Rand: next()}, Whether: next()}
 	}

@@ -43,7 +43,7 @@ func TestTheBytesOfARunAreThoseOfItsSeed(t *testing.T) {
 	for seed := range uint64(4) {
 		digests += fmt.Sprintf("%016x ", run(t, nodes.Options{Seed: seed, Ticks: 600}).Digest)
 	}
-	assert.Equal(t, "57ecf1555ed1a3a5 a85720f1165a0022 ea23fc55220c0d98 3ee8e0306e791530 ", digests)
+	assert.Equal(t, "57ecf1555ed1a3a5 dd563c6401801ad1 ea23fc55220c0d98 3ee8e0306e791530 ", digests)
 }
 
 // As the digests, for the bytes of a trace. To record a run changes nothing of it.
@@ -58,7 +58,7 @@ func TestTheTraceOfASeedHasThePinnedHash(t *testing.T) {
 	options.Trace = record.New(w, record.Options{})
 	assert.Equal(t, unrecorded.Digest, run(t, options).Digest)
 	require.NoError(t, w.Close())
-	assert.Equal(t, "6dde3017cc6b2718a7876b180962f3aa4fe3fb90839fd90aa9f0285dbace9f42",
+	assert.Equal(t, "1ac76a6efb09a0f2f6b76a010b1cc635ffee98fcda9186298e335f14305b2452",
 		fmt.Sprintf("%x", hash.Sum(nil)))
 }
 

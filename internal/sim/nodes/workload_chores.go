@@ -211,6 +211,9 @@ func (c *client) endChore(result []byte) string {
 	}
 	if refused := len(r.Rejections) > 0; refused == (c.chore.name == unknownChore.name) {
 		c.s.result.Chores[c.chore.name]++
+		if c.chore.name == changeOwnExpiry.name {
+			c.noteExpiryAcknowledged()
+		}
 	}
 	return ""
 }

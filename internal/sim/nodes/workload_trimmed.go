@@ -22,7 +22,7 @@ func (trimmedLog) begin(c *client) {
 	if c.connected != nil {
 		chores = []chore{purgeOwnTopic}
 	}
-	if !c.beginChore(chores, 1) {
+	if !c.beginChore(chores, 1) && !c.beginExpiryChange() {
 		c.beginSend()
 	}
 }
@@ -59,6 +59,7 @@ func (trimmedLog) beginRead(c *client) uint32 {
 	if poll.Strategy == protocol.FromTimestamp {
 		poll.Value = chance.Uint64N(c.s.Now() + 1)
 	}
+	c.notePoll(&poll)
 	c.operation.Kind, c.model = lin.Poll, unrecorded
 	c.request.Body = protocol.MustAppend(nil, &poll)
 	return uint32(protocol.CodePoll)
@@ -68,6 +69,9 @@ func (trimmedLog) endRead(c *client, answer []byte) string {
 	first, messages, wrong := decodePoll(answer)
 	for i := 0; i < len(messages) && wrong == ""; i++ {
 		wrong = c.checkMessage(first-c.firstOffset()+uint64(i), messages[i])
+	}
+	if wrong == "" {
+		c.checkNothingSkipped(answer, first)
 	}
 	return wrong
 }

@@ -273,6 +273,12 @@ func (l *link) noteError(err error) {
 	}
 }
 
+func (l *link) lastError() error {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.lastErr
+}
+
 func (l *link) noteStatus(status protocol.Status) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -93,6 +93,9 @@ func (o Outcome) statusReason() string {
 	if o.Status == protocol.StatusNotCommitted { // Its own text would only repeat the verdict.
 		return "the node could not learn whether the request was committed"
 	}
+	if needs := neededBy(o.Code); o.Status == protocol.StatusUnauthorized && needs != "" {
+		return fmt.Sprintf("%s: it needs %s", o.Status, needs)
+	}
 	return o.Status.String()
 }
 

@@ -92,7 +92,7 @@ func (c *Client) send(
 	if result.Unknown {
 		outcome.Verdict = Unknown
 	}
-	return 0, outcome.Err()
+	return 0, c.explainStop(ctx, outcome, nil).Err()
 }
 
 // errNoAttach matches the answer of a node that does not know [protocol.CodeAttach].

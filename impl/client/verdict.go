@@ -1,6 +1,7 @@
 package client
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -80,4 +81,17 @@ func (c *Client) stopCause(ctx context.Context) error {
 		return errClosed
 	}
 	return nil
+}
+
+// explainStop adds why a connection has failed to an outcome that says only that its context has
+// ended. earlier is the cause of the call's previous attempt, or nil. The search for the primary
+// may have taken all the time instead, and the main link then has the reason.
+func (c *Client) explainStop(ctx context.Context, outcome Outcome, earlier error) Outcome {
+	stopped := context.Cause(ctx)
+	if stopped == nil || outcome.hasReason() || !errors.Is(stopped, outcome.Cause) {
+		return outcome
+	}
+	outcome.Cause = cmp.Or(earlier, c.main.lastError())
+	outcome.addCause(stopped)
+	return outcome
 }

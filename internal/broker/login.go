@@ -13,14 +13,12 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/broker/credentials"
 	"github.com/viewstamp/viewstamp/internal/broker/heartbeat"
-	"github.com/viewstamp/viewstamp/internal/broker/metadata"
 	"github.com/viewstamp/viewstamp/internal/runtime/clienttable"
 	"github.com/viewstamp/viewstamp/internal/runtime/replica"
 )
 
 // A login must create a session that survives failovers, so it is a Register op in the metadata
-// group. The password must stay out of that log. This file handles logins and logouts, and sets up
-// the first login of a new cluster.
+// group. The password must stay out of that log. This file handles logins and logouts.
 
 // Version is the server name that nodes report to clients.
 const Version = "viewstamp"
@@ -50,12 +48,11 @@ func (s *Session) login(ctx context.Context, m *wire.Request) ([]byte, error) {
 	if s.session != 0 && m.Client != s.client {
 		return s.refuse(m, protocol.StatusAlreadyLoggedIn), nil
 	}
-	if b.config.RootPassword != "" { // A new cluster sets it just after it becomes ready.
-		b.env.Clock.Wait(ctx, b.meta.bootstrapped, time.Second)
-	}
+	// The primary of a new cluster may not have got this node's password for root yet.
+	isEarly := b.config.RootPassword != "" && !b.env.Clock.Wait(ctx, b.meta.bootstrapped, time.Second)
 	user, why, err := s.authenticate(ctx, given)
 	switch {
-	case err != nil:
+	case err != nil, why != 0 && isEarly:
 		return s.refuse(m, protocol.StatusNotAccepted), nil
 	case why != 0:
 		b.config.Log.Info("login refused", "address", s.conn.address, "user", given.User,
@@ -135,47 +132,4 @@ func (s *Session) bind(client wire.ClientID, number wire.SessionNumber, user uin
 		client: client, session: number, user: user, pings: s.pings, numbered: s.numbered,
 		releases: s.releases,
 	})
-}
-
-// rootPause is the time between two attempts to set the root user's password. It gives the previous
-// attempt time to commit.
-const rootPause = 200 * time.Millisecond
-
-// bootstrap prepares a new cluster when this replica is the primary of the metadata. It proposes
-// the highest feature level, the Iggy profile if the directory asks for it, and then the root's
-// configured password. No client can log in before that, so every client sees one profile.
-func (b *Broker) bootstrap(ctx context.Context) error {
-	c, password := b.meta, b.config.RootPassword
-	defer close(c.bootstrapped)
-	var body []byte
-	for (password != "" || b.iggy) && ctx.Err() == nil {
-		var unused, iggy, leads bool
-		err := c.do(ctx, func() {
-			unused, iggy, leads = c.machine.Unused(), c.machine.Iggy(), c.group.Host().Standing().Leads
-		})
-		request := &wire.Request{Operation: metadata.OperationAdoptIggy, UserID: metadata.RootID}
-		switch {
-		case err == nil && !unused && b.iggy && !iggy:
-			b.config.Log.Warn("the directory was formatted with --iggy, but the cluster was " +
-				"created with the default profile, which stays in effect")
-			return nil
-		case err != nil || !unused || iggy && password == "":
-			return nil
-		case leads && (iggy || !b.iggy):
-			if body == nil {
-				if body, err = metadata.RootPassword(b.env.Random, password); err != nil {
-					return err
-				}
-			}
-			request.Operation, request.Body = protocol.OperationChangePassword, body
-		}
-		if leads {
-			_ = c.do(ctx, func() { // If this fails, the next iteration repeats it.
-				b.proposeInitialLevel()
-				c.group.Host().Request(request)
-			})
-		}
-		b.env.Clock.Wait(ctx, nil, rootPause)
-	}
-	return nil
 }

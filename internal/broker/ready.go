@@ -30,7 +30,8 @@ const (
 	UnreadyFetching = groups.UnreadyFetching
 	// UnreadyReplaying means that the replica has not executed the log that it adopted.
 	UnreadyReplaying = groups.UnreadyReplaying
-	// UnreadyStarting is reported for the metadata group until all partitions are hosted.
+	// UnreadyStarting is reported for the metadata group until all partitions are hosted, and until
+	// root has the first password that this node is configured with.
 	UnreadyStarting Unready = "starting"
 )
 
@@ -44,7 +45,8 @@ func (b *Broker) Readiness() func(*Group) Unready {
 	followed := b.hostedThrough.Load()
 	return func(g *Group) Unready {
 		unready := g.runtime.Unready()
-		if unready == "" && g.isMetadata() && !covers(followed, g.Host().Progress()) {
+		if unready == "" && g.isMetadata() &&
+			(!covers(followed, g.Host().Progress()) || b.awaitsPassword()) {
 			return UnreadyStarting
 		}
 		return unready

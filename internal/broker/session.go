@@ -260,6 +260,9 @@ func (s *Session) admit(ctx context.Context, m *wire.Request) (*wire.Request, st
 	admitted.UserID = s.user
 	var token string
 	err := s.broker.meta.waitFor(ctx, s.seen) // The profile is known then.
+	if err == nil && m.Operation == protocol.OperationDeleteGroup {
+		err = s.admitGroupDeletion(ctx, m.Body)
+	}
 	if err == nil {
 		admitted.Body, token, err = s.broker.meta.admit(ctx, m)
 	}
@@ -279,4 +282,24 @@ func (s *Session) admit(ctx context.Context, m *wire.Request) (*wire.Request, st
 	}
 	admitted.Operation = s.broker.meta.levels.Load().Gated(admitted.Operation)
 	return &admitted, token, err
+}
+
+// admitGroupDeletion refuses a user who may not delete a consumer group. The op does not check that
+// again, so the node first catches up with each change of permissions that was acknowledged.
+func (s *Session) admitGroupDeletion(ctx context.Context, body []byte) error {
+	c := s.broker.meta
+	if s.user == metadata.RootID || c.iggy.Load() {
+		return nil
+	}
+	if !s.synchronize(ctx, true) || c.waitFor(ctx, s.seen) != nil {
+		return errBehind
+	}
+	var status protocol.Status
+	if err := c.do(ctx, func() { status = c.machine.MayDeleteGroup(s.user, body) }); err != nil {
+		return err
+	}
+	if status != protocol.StatusOK {
+		return refusalError(status)
+	}
+	return nil
 }

@@ -92,7 +92,7 @@ func (b *Bench) catchUp(ctx context.Context, megabytes, missed int) ([]Line, err
 			_ = clients[0].Submit(writing, make([]byte, 256)) // It is background load only.
 		}
 	})
-	started, line := time.Now(), b.options.Program(o.cluster.Configs[backup])
+	started, line := time.Now(), b.options.Program(o.cluster.Configs[backup], o.settings...)
 	o.restarted[backup] = exec.Command(line[0], line[1:]...)
 	o.restarted[backup].Stderr = b.options.Log
 	if err = o.restarted[backup].Start(); err == nil {

@@ -36,12 +36,14 @@ var persisted = protocol.TextOption(protocol.OptionDurability, "persisted")
 
 // ours is three nodes with one persisted topic.
 type ours struct {
-	title   string
-	cluster *dev.Cluster
-	stop    context.CancelFunc
-	ended   chan error
-	token   string
-	options Options
+	// settings override the configuration files of the nodes, as key=value.
+	settings []string
+	title    string
+	cluster  *dev.Cluster
+	stop     context.CancelFunc
+	ended    chan error
+	token    string
+	options  Options
 	// restarted are the nodes that a workload has started again, added counts the partitions that it
 	// has created, and filled is set once it has written its initial data.
 	restarted [3]*exec.Cmd
@@ -52,6 +54,8 @@ type ours struct {
 func startOurs(ctx context.Context, title, dir string, options Options, settings ...string) (
 	*ours, error,
 ) {
+	// The systems that the benchmark compares with do not encrypt, and nodes with a key do.
+	settings = append([]string{"cluster.key="}, settings...)
 	cluster, err := dev.Start(ctx, dev.Options{
 		Dir: dir, Replicas: 3, Log: options.Log,
 		Program: func(config string) []string { return options.Program(config, settings...) },
@@ -62,6 +66,7 @@ func startOurs(ctx context.Context, title, dir string, options Options, settings
 	running, stop := context.WithCancel(context.WithoutCancel(ctx))
 	o := &ours{
 		title: title, cluster: cluster, stop: stop, ended: make(chan error, 1), options: options,
+		settings: settings,
 	}
 	go func() { o.ended <- cluster.Wait(running) }()
 	if err := o.prepare(ctx); err != nil {

@@ -12,7 +12,7 @@ const (
 	actReadStream
 	actCreateTopic
 	actChangeTopic // update, delete, purge; partitions, segments
-	actReadTopic   // also list them; everything about consumer groups
+	actReadTopic   // also list them; consumer groups, but see MayDeleteGroup
 	actChangeUsers
 	actReadUsers
 	actReadServer
@@ -118,4 +118,21 @@ func inTopic(p *protocol.StreamPermissions, id uint32, act action) bool {
 		}
 	}
 	return false
+}
+
+// MayDeleteGroup returns why a user's request to delete a consumer group must stay out of the log,
+// or OK. Outside the Iggy profile it needs the permission to manage the topic, because the deletion
+// releases the messages that the group holds. The op itself needs only the permission to read, so
+// that the ops of earlier releases keep their results.
+func (m *Machine) MayDeleteGroup(user uint32, body []byte) protocol.Status {
+	var ref protocol.GroupRef
+	if m.iggy || m.allowed(user, actChangeTopic, nil, nil) || protocol.Decode(body, &ref) != nil {
+		return protocol.StatusOK // The op refuses a body that cannot be read.
+	}
+	// A topic that is missing now may exist when the op is executed.
+	t, status := m.findTopic(protocol.TopicRef{Stream: ref.Stream, Topic: ref.Topic})
+	if status == protocol.StatusOK && !m.allowed(user, actChangeTopic, t.stream, t) {
+		return protocol.StatusUnauthorized
+	}
+	return status
 }

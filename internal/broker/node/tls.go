@@ -61,7 +61,8 @@ func (c *certificates) open(section string, files TLSConfig) (*tls.Config, error
 	}
 	c.use(first)
 	return &tls.Config{
-		MinVersion: tls.VersionTLS13, ClientAuth: c.current.Load().ClientAuth,
+		MinVersion: tls.VersionTLS13,
+		ClientAuth: first.config.ClientAuth, ClientCAs: first.config.ClientCAs,
 		GetConfigForClient: func(*tls.ClientHelloInfo) (*tls.Config, error) {
 			return c.current.Load(), nil
 		},

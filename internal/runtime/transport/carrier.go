@@ -54,55 +54,55 @@ func (c *carrier) Write(p []byte) (int, error) {
 // NetConn returns the wrapped connection.
 func (c *carrier) NetConn() net.Conn { return c.Conn }
 
-// sealer encrypts what a link writes. The zero value serves a connection without TLS.
-type sealer struct {
+// encrypter encrypts what a link writes. The zero value serves a connection without TLS.
+type encrypter struct {
 	// secure encrypts into below.
 	secure *tls.Conn
 	// below is the carrier of secure.
 	below *carrier
 }
 
-// newSealer takes over the writes of a dialed connection whose handshakes have ended. It also
-// returns the connection to which the link writes the results of seal.
-func newSealer(conn net.Conn) (sealer, net.Conn) {
+// newEncrypter takes over the writes of a dialed connection whose handshakes have ended. It also
+// returns the connection to which the link writes the results of encrypt.
+func newEncrypter(conn net.Conn) (encrypter, net.Conn) {
 	if keyed, is := conn.(keyedConn); is {
 		conn = keyed.Conn
 	}
 	secure, is := conn.(*tls.Conn)
 	if !is {
-		return sealer{}, conn
+		return encrypter{}, conn
 	}
 	below, _ := secure.NetConn().(*carrier) // A link dials all its TLS on one.
 	below.mu.Lock()
 	defer below.mu.Unlock()
 	below.collects = true
-	return sealer{secure, below}, below.Conn
+	return encrypter{secure, below}, below.Conn
 }
 
-// seal replaces the parts from an index on by their records. Those are valid until release.
-func (s sealer) seal(parts [][]byte, from int) [][]byte {
-	if s.secure == nil {
+// encrypt replaces the parts from an index on by their records. Those are valid until release.
+func (e encrypter) encrypt(parts [][]byte, from int) [][]byte {
+	if e.secure == nil {
 		return parts
 	}
 	for _, part := range parts[from:] {
-		if _, err := s.secure.Write(part); err != nil {
-			_ = s.below.Close() // TLS has ended, so the link must dial again.
+		if _, err := e.secure.Write(part); err != nil {
+			_ = e.below.Close() // TLS has ended, so the link must dial again.
 		}
 	}
-	s.below.mu.Lock()
-	defer s.below.mu.Unlock()
-	records := s.below.records[s.below.taken:]
-	s.below.taken = len(s.below.records)
+	e.below.mu.Lock()
+	defer e.below.mu.Unlock()
+	records := e.below.records[e.below.taken:]
+	e.below.taken = len(e.below.records)
 	clear(parts[from:])
 	return append(parts[:from], records)
 }
 
-// release forgets the records that seal has returned.
-func (s sealer) release() {
-	if s.secure == nil {
+// release forgets the records that encrypt has returned.
+func (e encrypter) release() {
+	if e.secure == nil {
 		return
 	}
-	c := s.below
+	c := e.below
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	rest := c.records[c.taken:]

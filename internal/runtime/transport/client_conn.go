@@ -4,11 +4,11 @@ import (
 	"bufio"
 	"bytes"
 	"context"
-	"crypto/tls"
 	"errors"
 	"io"
 	"net"
 	"os"
+	"syscall"
 	"time"
 
 	"github.com/viewstamp/viewstamp/internal/runtime/exchange"
@@ -50,31 +50,29 @@ func (c *clientConn) close() { _ = c.conn.Close() } // An error would change not
 func (c *clientConn) run() {
 	defer c.server.forget(c)
 	defer c.close()
+	var raw syscall.RawConn
 	if tcp, ok := c.conn.(*net.TCPConn); ok {
-		raw, _ := tcp.SyscallConn() // It fails only for a zero TCPConn.
+		raw, _ = tcp.SyscallConn() // It fails only for a zero TCPConn.
 		socket.RetransmitSooner(raw)
-		if c.server.config.TLS == nil {
-			c.replies.raw = raw
-		}
 	}
-	conn := socket.Wrap(c.conn)
-	if c.server.config.TLS != nil {
-		secure := tls.Server(conn, c.server.config.TLS)
-		ctx, cancel := context.WithTimeout(c.server.done, c.server.config.Limits.Handshake)
-		err := secure.HandshakeContext(ctx)
-		cancel()
-		if err != nil {
-			c.server.stats.broken.Add(1)
-			c.server.config.Log.Debug("client refused", "address", c.conn.RemoteAddr().String(),
-				"reason", err)
-			return
-		}
-		conn = secure
+	stats := &c.server.stats
+	conn, err := c.server.secure(socket.Wrap(c.conn))
+	if err != nil {
+		stats.broken.Add(1)
+		c.server.config.Log.Debug("client refused", "address", c.conn.RemoteAddr().String(),
+			"reason", err)
+		return
+	}
+	if !hasCertificates(conn) {
+		c.replies.raw = raw
+		stats.plaintextAccepted.Add(1)
+		stats.plaintext.Add(1)
+		defer stats.plaintext.Add(-1)
 	}
 	c.replies.stream = conn
 	session := c.server.config.Open(conn.RemoteAddr())
 	defer session.Close()
-	err := c.serve(conn, session)
+	err = c.serve(conn, session)
 	if failure := c.requests.failed(); failure != nil {
 		err = failure
 	}
@@ -96,7 +94,6 @@ func (c *clientConn) serve(conn net.Conn, session Session) error {
 		conn: conn, in: bufio.NewReaderSize(conn, readBytes), pace: limits.Pace,
 		maxBytes: limits.FrameBytes, budget: c.server.budget,
 	}
-	requests := requestsOf(session)
 	defer c.requests.awaitIdle()
 	open, closed := context.WithCancel(done)
 	defer closed()
@@ -133,9 +130,9 @@ func (c *clientConn) serve(conn net.Conn, session Session) error {
 		case err != nil:
 			return c.broken(conn, session, err)
 		case anonymous:
-			c.begin(c.server.logins, open, requests, frame)
+			c.begin(c.server.logins, open, session, frame)
 		default:
-			c.begin(done, open, requests, frame)
+			c.begin(done, open, session, frame)
 		}
 		if err != nil {
 			return err

@@ -21,7 +21,7 @@ const joinBytes = 32 << 10
 type replyQueue struct {
 	// conn is the connection.
 	conn *clientConn
-	// stream is what the replies are written to, with TLS if the server uses it.
+	// stream is what the replies are written to, with TLS if the connection uses it.
 	stream net.Conn
 	// raw allows writes that never wait. It is nil with TLS, and if the connection is not TCP.
 	raw syscall.RawConn

@@ -4,8 +4,8 @@
 // A [Mesh] connects a node to the other nodes. Each node dials every other one and sends frames
 // only on the connections that it dialed, so two nodes never have to agree on which connection to
 // use. A [Server] accepts clients and serves the requests of a connection in order. The exception
-// is a run of requests that the session allows to overlap ([Pipelined]); their replies come in any
-// order, and those that are ready together share a write.
+// is a run of requests that the session allows to overlap (package exchange); their replies come
+// in any order, and those that are ready together share a write.
 //
 // The package checks only a frame's size, its checksums and, in the mesh, its sender. Sending never
 // blocks: a full queue drops the frame and counts it. Frames for a disconnected peer are dropped
@@ -44,7 +44,8 @@
 // Both nonces are fresh and each proof names its side, so a proof cannot be replayed or reflected.
 // The TLS of certificates wraps the handshake. Without certificates, the nodes start TLS after the
 // last verdict, with credentials that they derive from the key (keyed.go). They omit it only if
-// both hellos say that the connection is private, as it is on loopback.
+// both hellos say that the connection is private, which a node says only of one with certificates.
+// A node with neither a key nor an authority refuses each dialer that is not on loopback.
 //
 // A process that accepts a connection sends a byte on it at least each second. A peer thus notices
 // a machine that has vanished, also behind a proxy that keeps the connection open. It dials again

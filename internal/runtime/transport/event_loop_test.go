@@ -220,7 +220,7 @@ func TestNoRequestBeginsAfterAReplyThatEndsTheConnection(t *testing.T) {
 }
 
 // anonymous is a session whose login never completes.
-type anonymous struct{ *stubborn }
+type anonymous struct{ inOrder }
 
 func (anonymous) LoggedIn() bool { return false }
 
@@ -228,7 +228,7 @@ func (anonymous) LoggedIn() bool { return false }
 func TestAShutdownWaitsForNoLogin(t *testing.T) {
 	t.Parallel()
 	session := &stubborn{entered: make(chan struct{})}
-	server, address := openServer(t, anonymous{session}, transport.ServerLimits{})
+	server, address := openServer(t, anonymous{inOrder{session}}, transport.ServerLimits{})
 	conn := dial(t, address)
 	send(t, conn, request(7))
 	<-session.entered

@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/runtime/exchange"
 	"github.com/viewstamp/viewstamp/internal/runtime/transport"
 	"github.com/viewstamp/viewstamp/internal/util/ports"
 )
@@ -49,6 +50,35 @@ func (e *echo) Refuse(header []byte, why transport.Refusal) []byte {
 	return answer
 }
 func (e *echo) Close() { e.closed <- struct{}{} }
+
+// answerer is a session of these tests. Its Serve may wait, and returns the reply.
+type answerer interface {
+	Serve(ctx context.Context, frame []byte) ([]byte, error)
+	Refuse(header []byte, why transport.Refusal) []byte
+	Close()
+}
+
+// inOrder serves one request at a time.
+type inOrder struct{ answerer }
+
+func (s inOrder) Begin(ctx context.Context, frame []byte, to exchange.Responder) func() {
+	return func() {
+		reply, err := s.Serve(ctx, frame)
+		to.Reply(exchange.Reply{Frame: reply, Err: err})
+	}
+}
+func (s inOrder) Order([]byte) exchange.Order            { return exchange.Exclusive }
+func (s inOrder) Fork(exchange.Session) exchange.Session { return s }
+
+// overlapping lets every frame with a body overlap.
+type overlapping struct{ inOrder }
+
+func (overlapping) Order(frame []byte) exchange.Order {
+	if len(frame) > wire.HeaderBytes {
+		return exchange.Overlapping
+	}
+	return exchange.Exclusive
+}
 
 func openServer(
 	t *testing.T, session transport.Session, limits transport.ServerLimits,

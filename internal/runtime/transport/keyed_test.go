@@ -3,6 +3,7 @@ package transport_test
 import (
 	"bytes"
 	"crypto/tls"
+	"crypto/x509"
 	"io"
 	"net"
 	"sync"
@@ -82,18 +83,55 @@ func isReadable(t *testing.T, peers []*peer, at *tap) bool {
 	return at.hasSeen(body)
 }
 
-func TestTheKeyEncryptsUnlessBothEndsSeeLoopback(t *testing.T) {
+// Between two local TCP forwarders, both ends see loopback and the bytes cross a network.
+func TestTheKeyEncryptsAlsoOnLoopback(t *testing.T) {
 	t.Parallel()
-	for _, isRemote := range []bool{true, false} {
-		at := &tap{isRemote: isRemote}
+	for _, key := range []string{"secret", ""} {
+		at := &tap{}
 		peers := openPeers(t, 2, func(i int, c *transport.MeshConfig) {
-			if i == 1 {
+			if c.Key = []byte(key); i == 1 {
 				at.Listener, c.Listener = c.Listener, at
 			}
 		})
-		assert.Equal(t, !isRemote, isReadable(t, peers, at))
+		assert.Equal(t, key == "", isReadable(t, peers, at))
 		peers[1].await(t, 0)
+		assert.Equal(t, key == "", peers[0].Unencrypted(1))
 		assert.False(t, peers[0].Encrypted(1), "it is not the TLS of certificates")
+	}
+}
+
+func TestOnlyANodeThatAuthenticatesTakesAPeerFromAnotherMachine(t *testing.T) {
+	t.Parallel()
+	certificate, pool := selfSigned(t)
+	withTLS := func(auth tls.ClientAuthType, authorities *x509.CertPool) *tls.Config {
+		return &tls.Config{
+			Certificates: []tls.Certificate{certificate}, RootCAs: pool, ClientAuth: auth,
+			ClientCAs: authorities,
+		}
+	}
+	for name, c := range map[string]struct {
+		key   string
+		tls   *tls.Config
+		takes bool
+	}{
+		"nothing":                {},
+		"TLS for the listener":   {tls: withTLS(tls.NoClientCert, nil)},
+		"any certificate":        {tls: withTLS(tls.RequireAnyClientCert, pool)},
+		"an optional check":      {tls: withTLS(tls.VerifyClientCertIfGiven, pool)},
+		"a key":                  {key: "secret", takes: true},
+		"a verified certificate": {tls: withTLS(tls.RequireAndVerifyClientCert, pool), takes: true},
+	} {
+		sole := openPeers(t, 1, func(_ int, mesh *transport.MeshConfig) {
+			mesh.Listener = &tap{Listener: mesh.Listener, isRemote: true}
+			mesh.Key, mesh.ServerTLS, mesh.ClientTLS = []byte(c.key), c.tls, c.tls
+		})[0]
+		_, err := transport.FetchListing(t.Context(),
+			transport.MeshConfig{Key: []byte(c.key), ClientTLS: c.tls}, sole.address)
+		if c.takes {
+			require.NoError(t, err, name)
+		} else {
+			require.ErrorContains(t, err, "only on loopback: give all nodes a key", name)
+		}
 	}
 }
 

@@ -52,7 +52,7 @@ func (c *MeshConfig) secure(conn net.Conn) net.Conn {
 	return tls.Server(conn, c.ServerTLS)
 }
 
-// replayed is a connection whose first byte has been read already, and is read again.
+// replayed is a connection whose first bytes have been read already, and are read again.
 type replayed struct {
 	net.Conn
 	in io.Reader

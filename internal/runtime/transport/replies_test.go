@@ -42,7 +42,7 @@ func TestRepliesThatAreReadyTogetherShareWrites(t *testing.T) {
 	listener := &counted{Listener: listen(t)}
 	server, err := transport.OpenServer(transport.ServerConfig{
 		Listener: listener, Log: quiet(),
-		Open: func(net.Addr) transport.Session { return overlapping{session} },
+		Open: func(net.Addr) transport.Session { return overlapping{inOrder{session}} },
 	})
 	require.NoError(t, err)
 	conn, requests := dial(t, listener.Addr().String()), bytes.Repeat(request(5000), depth)

@@ -13,27 +13,17 @@ import (
 	"time"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/runtime/exchange"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
-// Session serves one client's connection. Its methods are called one at a time.
+// Session serves one client's connection.
 type Session interface {
-	// Serve answers one frame; a nil reply is none. The frame's memory is the session's until
-	// Serve returns. After an error the reply is sent and the connection closed.
-	Serve(ctx context.Context, frame []byte) (reply []byte, err error)
+	exchange.Session
 	// Refuse answers a frame of which only the header was taken.
 	Refuse(header []byte, why Refusal) []byte
 	// Close says that the connection has ended.
 	Close()
-}
-
-// Pipelined is a [Session] that can serve some requests of its connection at the same time.
-type Pipelined interface {
-	// Overlaps reports whether a frame may be served beside other such frames.
-	Overlaps(frame []byte) bool
-	// Fork returns a session with the same login for such frames. It is never closed, and it is
-	// dropped before the original serves a frame that does not overlap.
-	Fork() Session
 }
 
 // Authenticated is a [Session] that begins with a login. Until then its frames are small, and its
@@ -63,6 +53,8 @@ type ServerConfig struct {
 	Listener net.Listener
 	// TLS wraps the connections, if it is set.
 	TLS *tls.Config
+	// AllowsPlaintext lets a server with TLS also serve the clients that do not begin with it.
+	AllowsPlaintext bool
 	// Open makes the session of a new connection.
 	Open   func(remote net.Addr) Session
 	Log    *slog.Logger
@@ -123,7 +115,8 @@ type Server struct {
 
 type serverCounters struct {
 	accepted, turnedAway, requests, replies, tooLarge, noMemory atomic.Uint64
-	broken                                                      atomic.Uint64
+	broken, plaintextAccepted                                   atomic.Uint64
+	plaintext                                                   atomic.Int64
 }
 
 // ServerStats are counts since the start, and what is the case now.
@@ -138,6 +131,9 @@ type ServerStats struct {
 	// Connections and MemoryBytes are those of now.
 	Connections int
 	MemoryBytes int64
+	// Plaintext counts the open connections without TLS, and PlaintextAccepted all that there were.
+	Plaintext         int
+	PlaintextAccepted uint64
 }
 
 // OpenServer starts to accept.
@@ -257,5 +253,6 @@ func (s *Server) Stats() ServerStats {
 			RefusedSize: s.stats.tooLarge.Load(), RefusedMemory: s.stats.noMemory.Load(),
 		},
 		Broken: s.stats.broken.Load(), Connections: connections, MemoryBytes: s.budget.Used(),
+		Plaintext: int(s.stats.plaintext.Load()), PlaintextAccepted: s.stats.plaintextAccepted.Load(),
 	}
 }

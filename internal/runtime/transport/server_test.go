@@ -18,7 +18,7 @@ import (
 
 func TestServerAnswersFramesOfEachSize(t *testing.T) {
 	t.Parallel()
-	server, address := openServer(t, newEcho(), transport.ServerLimits{})
+	server, address := openServer(t, inOrder{newEcho()}, transport.ServerLimits{})
 	conn := dial(t, address)
 	for _, body := range []int{0, 1, 1000, 64<<10 - 256, 64 << 10, 1 << 20, 5 << 20} {
 		frame := request(body)
@@ -32,7 +32,7 @@ func TestServerAnswersFramesOfEachSize(t *testing.T) {
 func TestServerSurvivesTruncatedFrames(t *testing.T) {
 	t.Parallel()
 	session := newEcho()
-	server, address := openServer(t, session, transport.ServerLimits{})
+	server, address := openServer(t, inOrder{session}, transport.ServerLimits{})
 	other := dial(t, address)
 	frame := request(200_000)
 	for _, n := range []int{0, 1, 47, 255, 256, 257, 65_536, len(frame) - 1} {
@@ -50,7 +50,7 @@ func TestServerSurvivesTruncatedFrames(t *testing.T) {
 func TestServerSurvivesRandomBytes(t *testing.T) {
 	t.Parallel()
 	session := newEcho()
-	server, address := openServer(t, session, transport.ServerLimits{FrameBytes: 1 << 20})
+	server, address := openServer(t, inOrder{session}, transport.ServerLimits{FrameBytes: 1 << 20})
 	other := dial(t, address)
 	random := rand.New(rand.NewPCG(1, 2))
 	for range 50 {
@@ -80,7 +80,7 @@ func TestServerRefusesOversizeDeclarations(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			session := newEcho()
-			server, address := openServer(t, session, transport.ServerLimits{FrameBytes: 1 << 20})
+			server, address := openServer(t, inOrder{session}, transport.ServerLimits{FrameBytes: 1 << 20})
 			conn := dial(t, address)
 			header := request(0)
 			header[48], header[49] = byte(declared), byte(declared>>8)
@@ -99,7 +99,7 @@ func TestServerRefusesOversizeDeclarations(t *testing.T) {
 func TestServerEndsSlowSenders(t *testing.T) {
 	t.Parallel()
 	session := newEcho()
-	server, address := openServer(t, session, transport.ServerLimits{
+	server, address := openServer(t, inOrder{session}, transport.ServerLimits{
 		Pace: transport.Pace{Frame: 50 * time.Millisecond, BytesPerSecond: 1 << 30},
 	})
 	slow, other := dial(t, address), dial(t, address)
@@ -113,7 +113,7 @@ func TestServerEndsSlowSenders(t *testing.T) {
 
 func TestServerEndsIdleConnections(t *testing.T) {
 	t.Parallel()
-	_, address := openServer(t, newEcho(), transport.ServerLimits{
+	_, address := openServer(t, inOrder{newEcho()}, transport.ServerLimits{
 		Pace: transport.Pace{Idle: 20 * time.Millisecond},
 	})
 	ended(t, dial(t, address))
@@ -124,7 +124,7 @@ func TestServerEndsIdleConnections(t *testing.T) {
 func TestServerBoundsMemory(t *testing.T) {
 	t.Parallel()
 	session := newEcho()
-	server, address := openServer(t, session, transport.ServerLimits{
+	server, address := openServer(t, inOrder{session}, transport.ServerLimits{
 		FrameBytes: 8 << 20, MemoryBytes: 1 << 20,
 	})
 	idle := make([]net.Conn, 15)
@@ -149,7 +149,7 @@ func TestServerBoundsMemory(t *testing.T) {
 
 func TestServerHoldsAThousandIdleConnections(t *testing.T) {
 	t.Parallel()
-	server, address := openServer(t, newEcho(), transport.ServerLimits{Connections: 1001})
+	server, address := openServer(t, inOrder{newEcho()}, transport.ServerLimits{Connections: 1001})
 	for range 1000 {
 		dial(t, address)
 	}
@@ -180,7 +180,7 @@ func (s *stubborn) Close()                                  {}
 func TestServerShutsDownGracefully(t *testing.T) {
 	t.Parallel()
 	session := &stubborn{entered: make(chan struct{}), release: make(chan struct{})}
-	server, address := openServer(t, session, transport.ServerLimits{})
+	server, address := openServer(t, inOrder{session}, transport.ServerLimits{})
 	idle, busy := dial(t, address), dial(t, address)
 	_, err := busy.Write(request(7))
 	require.NoError(t, err)
@@ -205,7 +205,7 @@ func TestServerShutsDownGracefully(t *testing.T) {
 func TestServerShutdownIsBounded(t *testing.T) {
 	t.Parallel()
 	session := &stubborn{entered: make(chan struct{}), release: make(chan struct{})}
-	server, address := openServer(t, session, transport.ServerLimits{})
+	server, address := openServer(t, inOrder{session}, transport.ServerLimits{})
 	busy := dial(t, address)
 	_, err := busy.Write(request(7))
 	require.NoError(t, err)
@@ -215,17 +215,11 @@ func TestServerShutdownIsBounded(t *testing.T) {
 	require.NoError(t, server.Shutdown(ctx))
 }
 
-// overlapping lets every frame with a body overlap.
-type overlapping struct{ *stubborn }
-
-func (o overlapping) Overlaps(frame []byte) bool { return len(frame) > len(request(0)) }
-func (o overlapping) Fork() transport.Session    { return o.stubborn }
-
 func TestASlowRequestDoesNotHoldUpAConnectionThatHasPipelined(t *testing.T) {
 	t.Parallel()
 	session := &stubborn{entered: make(chan struct{}, 8), release: make(chan struct{}, 8)}
 	defer close(session.release)
-	_, address := openServer(t, overlapping{session}, transport.ServerLimits{})
+	_, address := openServer(t, overlapping{inOrder{session}}, transport.ServerLimits{})
 	conn, small := dial(t, address), request(1)
 	earlier := slices.Concat(small, small, request(0)) // The last one waits until no other runs.
 	_, err := conn.Write(earlier)
@@ -250,7 +244,7 @@ func TestASlowRequestDoesNotHoldUpAConnectionThatHasPipelined(t *testing.T) {
 func TestServerOverlapsPipelinedRequests(t *testing.T) {
 	t.Parallel()
 	session := &stubborn{entered: make(chan struct{}, 8), release: make(chan struct{})}
-	server, address := openServer(t, overlapping{session}, transport.ServerLimits{})
+	server, address := openServer(t, overlapping{inOrder{session}}, transport.ServerLimits{})
 	conn, large := dial(t, address), request(5000)
 	enter := func(requests int) {
 		for range requests {

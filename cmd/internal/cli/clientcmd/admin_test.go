@@ -67,7 +67,19 @@ func TestClientManagesUsers(t *testing.T) {
 
 	ann, lines := a.as("ann", "first"), clitest.Write(t, "lines", "one\n")
 	assert.Contains(t, ann.fails("send shop orders --partition 0", lines), "not permitted")
-	a.ok("user grant ann send,read_topic shop orders")
+	assert.Contains(t, ann.fails("send shop orders", lines), "the permission send")
+	a.ok("user grant ann send shop orders")
+	ann.ok("send shop orders", lines)
+	for line, missing := range map[string]string{
+		"poll shop orders --partition 0": "poll", "group list shop orders": "read_topic",
+		"topic purge shop orders": "manage_topic", "topic list shop": "read_topics",
+		"topic create shop more": "manage_topics", "stream purge shop": "manage_stream",
+		"stream list": "read_streams", "stream create more": "manage_streams",
+		"user list": "read_users", "user disable ann": "manage_users", "stats": "read_servers",
+	} {
+		assert.Contains(t, ann.fails(line), "the permission "+missing+"\n", line)
+	}
+	a.ok("user grant ann read_topic shop orders")
 	a.ok("user grant ann poll shop")
 	a.ok("user grant ann read_servers")
 	ann.ok("send shop orders", lines)

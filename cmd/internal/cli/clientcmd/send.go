@@ -53,8 +53,13 @@ type router func(ctx context.Context, before int, line []byte) (client.Partition
 func (s *sendFlags) router(
 	ctx context.Context, c *client.Client, stream, topic protocol.Identifier,
 ) (router, error) {
+	if s.partition >= 0 {
+		return func(context.Context, int, []byte) (client.Partition, error) {
+			return client.Partition{Stream: stream, Topic: topic, ID: uint32(s.partition)}, nil
+		}, nil
+	}
 	if s.key == "" && s.separator == "" {
-		all, err := partitions(ctx, c, stream, topic, s.partition)
+		all, err := c.PartitionsOf(ctx, stream, topic)
 		return func(_ context.Context, before int, _ []byte) (client.Partition, error) {
 			return all[before%len(all)], nil
 		}, err

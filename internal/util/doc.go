@@ -3,6 +3,7 @@
 // # Packages
 //
 //   - input: reads text files as people save them.
+//   - pemfile: reads certificates and keys.
 //   - units: parses sizes and durations.
 //   - suggest: the nearest name for a misspelt one.
 //   - child: talks to another program, line by line.

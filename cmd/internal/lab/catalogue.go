@@ -117,6 +117,8 @@ var catalogue = []struct{ title, description string }{
 	{"full-learner", "the disk of a new node is full; the command must name that node"},
 	{"operations", "a cluster goes through an upgrade, a join, a replacement, a backup, a " +
 		"restore and a rebuild"},
+	{"move", "clients move to TLS one by one, and the certificate is renewed, by the manual's " +
+		"commands; no write may wait over 5 s"},
 	{"kubernetes", "the pods of the example's StatefulSet are installed, scaled and " +
 		"killed, and one loses its volume"},
 }

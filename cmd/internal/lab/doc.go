@@ -65,6 +65,12 @@
 //     volume.
 //  5. All pods are killed, and return at new addresses.
 //
+// # Certificates
+//
+// The scenario tls-move runs the manual's commands that move clients to TLS and renew a certificate.
+// The lab stands in for systemd, and restarts five writing clients with TLS one by one. It checks the
+// writes, and fails if a client has no acknowledgement for 5 s.
+//
 // # Changes of members
 //
 // The scenarios that change members check the writes too, and give no verdict on stalls. The names

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"syscall"
@@ -17,29 +16,20 @@ import (
 	"github.com/viewstamp/viewstamp/internal/members"
 )
 
-// operateGuide has two blocks marked in=lab. They found the cluster, and remove two members.
-const operateGuide = "docs/how-to/operate.md"
-
-var labBlock = regexp.MustCompile("(?s)```console in=lab\n(.*?)```")
-
 // kubernetes takes the shipped StatefulSet through its life. It judges no pauses.
 func kubernetes(c *cluster) {
 	syscall.Umask(0o022) // The pods' user must be able to read the lab's files.
 	c.must(os.Chmod(c.hostsFile(), 0o644))
 	m, err := readManifest(filepath.Join(deployFolder, "viewstamp.yaml"))
 	c.must(err)
-	guide, err := os.ReadFile(operateGuide)
-	c.must(err)
-	blocks := labBlock.FindAllStringSubmatch(string(guide), -1)
-	if len(blocks) != 2 {
-		c.must(fmt.Errorf("%s has %d blocks for the lab, expected 2", operateGuide, len(blocks)))
-	}
+	// The first block founds the cluster, and the second removes two members.
+	blocks := c.blocksOf("## Kubernetes", labFence, 2)
 	s := newStatefulSet(c, m)
-	s.install(blocks[0][1])
+	s.install(blocks[0])
 	s.startLoad(4)
 	s.loseFirstVolume()
 	s.scaleUp()
-	s.scaleDown(blocks[1][1])
+	s.scaleDown(blocks[1])
 	s.logf("all pods crash, and return at new addresses")
 	s.kill(s.nodes...)
 	s.reschedule(s.nodes...)

@@ -118,6 +118,7 @@ func allTrials() (trials []trial) {
 		trials = append(trials, trial{s, "defaults", 3})
 	}
 	trials = append(trials, operationTrials()...)
+	trials = append(trials, trial{scenario{title: "tls-move", run: moveToTLS}, "tls", 3})
 	return append(trials, trial{scenario{title: "kubernetes", run: kubernetes}, "kubernetes", 3})
 }
 

@@ -28,7 +28,7 @@ type workload interface {
 var workloads = map[string]workload{
 	"broker": broker{}, "kv": kv{"kv"}, "boltkv": kv{"boltkv"}, "kubernetes": podBroker{},
 	"members": changingBroker{}, "operations": changingBroker{withRelease: true},
-	"defaults": changingBroker{withRelease: true},
+	"defaults": changingBroker{withRelease: true}, "tls": changingBroker{},
 }
 
 // programs are the paths of a workload's builds.

@@ -22,6 +22,28 @@ spec:
   ports:
     - {name: client, port: 7101, targetPort: client}
 ---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: viewstamp
+spec:
+  podSelector:
+    matchLabels: {app.kubernetes.io/name: viewstamp}
+  policyTypes: [Ingress]
+  ingress:
+    - ports: # Peers need the key, and clients a login.
+        - {protocol: TCP, port: 7100}
+        - {protocol: TCP, port: 7101}
+    # The admin port has no login, and shows the names of streams, topics and consumers. Change the
+    # two labels to those of your Prometheus. The kubelet's probes need no rule.
+    - from:
+        - namespaceSelector:
+            matchLabels: {kubernetes.io/metadata.name: monitoring}
+          podSelector:
+            matchLabels: {app.kubernetes.io/name: prometheus}
+      ports:
+        - {protocol: TCP, port: 7102}
+---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:

@@ -114,11 +114,7 @@ func (c *Config) checkSecrets() error {
 		return invalidKey("users.root_password_file", c.Users.RootPasswordFile,
 			"no value when users.root_password is set")
 	}
-	clients := c.Clients.TLS
-	if clients.Off && clients.Certificate != "" {
-		return invalidKey("clients.tls.off", true, "false when clients.tls.certificate is set")
-	}
-	configs := map[string]TLSConfig{"mesh": c.Mesh.TLS, "clients": clients.TLSConfig}
+	configs := map[string]TLSConfig{"mesh": c.Mesh.TLS, "clients": c.Clients.TLS.TLSConfig}
 	for name, t := range configs { //nolint:maporder // Any of the errors serves.
 		incomplete := (t.Certificate == "") != (t.Key == "")
 		if incomplete || t.Authority != "" && t.Certificate == "" {

@@ -27,6 +27,8 @@ type Config struct {
 	Monitor  MonitorConfig   `toml:"monitor"`
 	Trace    TraceConfig     `toml:"trace"`
 
+	// Release describes the program in the node's status.
+	Release string `toml:"-"`
 	// secretsFile is the configuration file, if that holds a secret and is open to all users.
 	secretsFile string `toml:"-"`
 }
@@ -74,7 +76,7 @@ type TLSConfig struct {
 // ClientsTLSConfig secures the connections of clients.
 type ClientsTLSConfig struct {
 	TLSConfig
-	// Off lets other machines connect without TLS.
+	// Off lets other machines connect without TLS. With a certificate, the port serves both kinds.
 	Off bool `toml:"off"`
 }
 

@@ -50,10 +50,3 @@ func TestANodeRefusesClearPasswordsBeforeItJoins(t *testing.T) {
 	require.ErrorContains(t, node.Join(t.Context(), config, slog.New(slog.DiscardHandler)),
 		"clients.tls.off")
 }
-
-func TestTLSIsEitherOffOrHasACertificate(t *testing.T) {
-	t.Parallel()
-	_, err := load(t, small+"[clients]\ntls.certificate = 'a'\ntls.key = 'b'\n",
-		[]string{"VIEWSTAMP_CLIENTS_TLS_OFF=true"}, nil)
-	require.ErrorContains(t, err, `key "clients.tls.off"`)
-}

@@ -54,14 +54,8 @@ func Join(ctx context.Context, config Config, log *slog.Logger) error {
 	if err != nil {
 		return err
 	}
-	_, formatted, err := process.Identify(config.DataDir)
-	if err == nil && formatted {
-		err = joining.CheckPlace(ctx, config.DataDir)
-	}
-	if err != nil {
-		return fmt.Errorf("data_dir: %w", err)
-	} else if formatted {
-		return nil
+	if formatted, err := config.checkPlace(ctx, joining); err != nil || formatted {
+		return err
 	}
 	list, err := process.AwaitMembership(ctx, joining)
 	if err != nil {
@@ -73,6 +67,18 @@ func Join(ctx context.Context, config Config, log *slog.Logger) error {
 	}
 	log.Info("joining the cluster", "cluster", list.Cluster, "replica", own.Node)
 	return process.FormatMember(config.DataDir, list, config.Cluster.Address)
+}
+
+// checkPlace reports whether the directory is formatted, and refuses that of another member.
+func (c *Config) checkPlace(ctx context.Context, j process.Joining) (formatted bool, err error) {
+	_, formatted, err = process.Identify(c.DataDir)
+	if err == nil && formatted {
+		err = j.CheckPlace(ctx, c.DataDir)
+	}
+	if err != nil {
+		return false, fmt.Errorf("data_dir: %w", err)
+	}
+	return formatted, nil
 }
 
 // joining returns how this node asks the members in cluster.join for their list.
@@ -87,7 +93,7 @@ func (c *Config) joining(log *slog.Logger) (j process.Joining, err error) {
 	}
 	var files certificates
 	_, err = files.open("mesh", c.Mesh.TLS)
-	j.Mesh.ClientTLS = files.current.Load()
+	j.Mesh.ClientTLS = files.config()
 	return j, err
 }
 

@@ -4,10 +4,9 @@ import (
 	"bytes"
 	"context"
 	"crypto/tls"
-	"crypto/x509"
-	"encoding/pem"
+	"errors"
 	"fmt"
-	"math"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
@@ -17,6 +16,7 @@ import (
 	"github.com/viewstamp/viewstamp/internal/runtime/process"
 	"github.com/viewstamp/viewstamp/internal/storage/datadir"
 	"github.com/viewstamp/viewstamp/internal/util/input"
+	"github.com/viewstamp/viewstamp/internal/util/pemfile"
 )
 
 // Certificates expire, and replacing them should not need a restart. This file loads the TLS files,
@@ -27,26 +27,17 @@ type certificates struct {
 	section string
 	files   TLSConfig
 	// host is the name or address at which peers reach the node. It is empty for clients.
-	host    string
-	current atomic.Pointer[tls.Config]
-	// expires is the earliest end of validity in the chain and the authority file, as Unix time.
-	expires atomic.Int64
+	host string
+	// current has the content of the files that is in use. It is nil without TLS.
+	current atomic.Pointer[process.Certificate]
 }
 
-// loaded is the content of the TLS files at one time.
-type loaded struct {
-	config *tls.Config
-	// expires is as in [certificates].
-	expires int64
-}
-
-func (c *certificates) use(l loaded) {
-	c.expires.Store(l.expires)
-	c.current.Store(l.config)
-}
-
-func (c *certificates) verify(config *tls.Config) (warning string, err error) {
-	return process.Certificate{Config: config, Host: c.host}.Verify(time.Now())
+// config returns the settings in use, or nil without TLS.
+func (c *certificates) config() *tls.Config {
+	if current := c.current.Load(); current != nil {
+		return current.Config
+	}
+	return nil
 }
 
 // open reads the files, and returns a server's configuration, or nil if TLS is off.
@@ -56,85 +47,69 @@ func (c *certificates) open(section string, files TLSConfig) (*tls.Config, error
 		return nil, nil
 	}
 	first, err := c.read()
+	if errors.Is(err, fs.ErrNotExist) {
+		err = fmt.Errorf("%w; correct the path, or remove the keys of %s.tls to do without a "+
+			"certificate", err, section)
+	}
 	if err != nil {
 		return nil, err
 	}
-	c.use(first)
+	c.current.Store(first)
 	return &tls.Config{
 		MinVersion: tls.VersionTLS13,
-		ClientAuth: first.config.ClientAuth, ClientCAs: first.config.ClientCAs,
-		GetConfigForClient: func(*tls.ClientHelloInfo) (*tls.Config, error) {
-			return c.current.Load(), nil
-		},
+		ClientAuth: first.Config.ClientAuth, ClientCAs: first.Config.ClientCAs,
+		GetConfigForClient: func(*tls.ClientHelloInfo) (*tls.Config, error) { return c.config(), nil },
 	}, nil
 }
 
 // read reads the PEM files. With an authority, both ends must show a certificate
 // that it has signed.
-func (c *certificates) read() (loaded, error) {
-	certificate, err := tls.LoadX509KeyPair(c.files.Certificate, c.files.Key)
+func (c *certificates) read() (*process.Certificate, error) {
+	pair, err := pemfile.KeyPair(c.files.Certificate, c.files.Key)
 	if err != nil {
-		return loaded{}, fmt.Errorf("%s: read tls.certificate and tls.key: %w", c.section, err)
+		return nil, fmt.Errorf("%s: read tls.certificate and tls.key: %w", c.section, err)
 	}
-	config := &tls.Config{Certificates: []tls.Certificate{certificate}, MinVersion: tls.VersionTLS13}
-	all := slices.Clone(certificate.Certificate)
+	config := &tls.Config{Certificates: []tls.Certificate{pair}, MinVersion: tls.VersionTLS13}
+	read := &process.Certificate{Config: config, Host: c.host}
 	if c.files.Authority != "" {
-		text, err := os.ReadFile(c.files.Authority)
+		config.RootCAs, read.Authorities, err = pemfile.Authorities(c.files.Authority)
 		if err != nil {
-			return loaded{}, fmt.Errorf("%s: read tls.authority: %w", c.section, err)
+			return nil, fmt.Errorf("%s: read tls.authority: %w", c.section, err)
 		}
-		pool := x509.NewCertPool()
-		if !pool.AppendCertsFromPEM(text) {
-			return loaded{}, fmt.Errorf("%s: read tls.authority %s: no certificate, expected PEM",
-				c.section, c.files.Authority)
-		}
-		config.RootCAs, config.ClientCAs, config.ClientAuth = pool, pool, tls.RequireAndVerifyClientCert
-		for block, rest := pem.Decode(text); block != nil; block, rest = pem.Decode(rest) {
-			all = append(all, block.Bytes)
-		}
+		config.ClientCAs, config.ClientAuth = config.RootCAs, tls.RequireAndVerifyClientCert
 	}
-	return loaded{config, earliestExpiry(all)}, nil
+	return read, nil
 }
 
 // readAcceptable reads the files, and refuses them if they would fail where those in use work.
-func (n *Node) readAcceptable(ctx context.Context, c *certificates) (loaded, error) {
+func (n *Node) readAcceptable(ctx context.Context, c *certificates) (*process.Certificate, error) {
 	next, err := c.read()
 	if err != nil {
-		return next, err
+		return nil, err
 	}
 	present := c.current.Load()
-	isSame := next.config.RootCAs.Equal(present.RootCAs) && slices.EqualFunc(
-		next.config.Certificates[0].Certificate, present.Certificates[0].Certificate, bytes.Equal)
+	isSame := next.Config.RootCAs.Equal(present.Config.RootCAs) &&
+		slices.EqualFunc(next.Config.Certificates[0].Certificate,
+			present.Config.Certificates[0].Certificate, bytes.Equal)
 	if isSame {
 		return next, nil
 	}
-	// A node whose peers trust other authorities than itself never passes its own test.
-	_, err = c.verify(next.config)
-	if _, before := c.verify(present); before != nil && !process.IsExpired(err) {
-		err = nil
-	}
-	if err == nil && c == &n.meshTLS {
-		err = n.process.TryCertificate(ctx, next.config, present)
+	// A node whose peers trust other authorities than itself never passes its own test. So a fault
+	// counts only if it is worse than the present one, or if everyone would refuse the certificate.
+	now := time.Now()
+	if j := next.Judge(now); j.Fault > present.Judge(now).Fault || j.Fault == process.FaultOwnDates {
+		err = j.Err
+	} else if c == &n.meshTLS {
+		err = n.process.TryCertificate(ctx, next.Config, present.Config)
 	}
 	if err != nil {
-		return next, fmt.Errorf("%s.tls: %w", c.section, err)
+		return nil, fmt.Errorf("%s.tls: %w", c.section, err)
 	}
 	return next, nil
 }
 
-// earliestExpiry ignores blocks that are not certificates, as the TLS library does.
-func earliestExpiry(blocks [][]byte) int64 {
-	earliest := int64(math.MaxInt64)
-	for _, block := range blocks {
-		if certificate, err := x509.ParseCertificate(block); err == nil {
-			earliest = min(earliest, certificate.NotAfter.Unix())
-		}
-	}
-	return earliest
-}
-
 // Reload reads the TLS files again and logs the result. New connections use them, and open ones
-// stay. If the files of the mesh or of clients cannot be read, or peers would refuse them, the
+// stay. If the files of the mesh or of clients cannot be read, or the other end would refuse them, the
 // previous ones remain in effect.
 func (n *Node) Reload() {
 	n.log.Info("reloading certificates")
@@ -150,7 +125,7 @@ func (n *Node) Reload() {
 		if next, err := n.readAcceptable(ctx, c); err != nil {
 			n.log.Error("certificates were not reloaded; the previous ones stay in use", "reason", err)
 		} else {
-			c.use(next)
+			c.current.Store(next)
 			n.log.Info("certificates reloaded", "section", c.section)
 		}
 	}

@@ -38,6 +38,6 @@
 //  2. Create testdata/COMMIT with data that the release wrote, laid out like the folder of the
 //     previous release.
 //  3. Record its surface: go test ./internal/harness/compat -binary PATH_TO_RELEASE -record COMMIT.
-//  4. Set meshtest.LastRelease to the commit, and lastRelease in cmd/internal/cli/rootcmd to the
+//  4. Set meshtest.LastRelease to the commit, and LastRelease in cmd/internal/cli to the
 //     version.
 package compat

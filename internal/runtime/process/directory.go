@@ -14,10 +14,22 @@ import (
 	"github.com/viewstamp/viewstamp/internal/storage/wal"
 )
 
+// lockDirectory locks the data directory, which must exist.
+func (p *Process) lockDirectory() (*DirectoryLock, error) {
+	c := &p.config
+	if err := CheckPlatform(); err != nil {
+		return nil, err
+	}
+	if err := datadir.Exists(c.Directory); err != nil {
+		return nil, fmt.Errorf("%s: %w that %s made", c.Wording.Directory, err, c.Wording.Format)
+	}
+	return LockDirectory(c.Directory)
+}
+
 // checkDirectory refuses a data directory that this process cannot serve. It changes nothing. A
 // boot rewrites the superblock and the WAL (R14, R16), which must not happen to another node's
-// directory.
-func (p *Process) checkDirectory() (err error) {
+// directory. The files must match the superblock only if the directory is at rest.
+func (p *Process) checkDirectory(isAtRest bool) (err error) {
 	c := &p.config
 	disk, name, id := p.disk, c.Directory, c.Identity
 	p.level, err = datadir.Level(disk)
@@ -50,6 +62,9 @@ func (p *Process) checkDirectory() (err error) {
 		}
 		if err := p.checkIdentity(found.Record.Groups); err != nil {
 			return fmt.Errorf("%s: %w", name, err)
+		}
+		if !isAtRest {
+			return nil
 		}
 		if err := p.checkFiles(found.Record); err != nil {
 			return fmt.Errorf("%s: %w", name, err)

@@ -15,10 +15,6 @@ import (
 	"github.com/viewstamp/viewstamp/internal/verdict/runner"
 )
 
-// lastRelease is the newest release in internal/harness/compat/releases.txt. A release is recorded
-// by a later commit than its own, so each build that knows of one is newer than it.
-const lastRelease = "0.11.0"
-
 // build is what 'version --json' prints.
 type build struct {
 	Version string `json:"version"`
@@ -54,7 +50,7 @@ has the SHA-256 of each embedded TLA+ module.`,
 		}
 		b := build{
 			Version: runner.Version(), Commit: runner.Revision(), FeatureLevel: metadata.LevelMax(),
-			NewerThan: lastRelease, Modules: map[string]string{},
+			NewerThan: cli.LastRelease, Modules: map[string]string{},
 		}
 		for _, cfg := range lists.Distinct(manifest.Cfgs, func(c spec.Cfg) string { return c.Module }) {
 			b.Modules[cfg.Module] = spec.SHA256(cfg.Module)
@@ -69,5 +65,5 @@ func buildText() string {
 	return fmt.Sprintf("viewstamp %s\ncommit    %s\nbuilt     %s %s/%s\nfeatures  level %d\n"+
 		"release   newer than %s\n",
 		runner.Version(), cmp.Or(runner.Revision(), "unknown"), runtime.Version(), runtime.GOOS,
-		runtime.GOARCH, metadata.LevelMax(), lastRelease)
+		runtime.GOARCH, metadata.LevelMax(), cli.LastRelease)
 }

@@ -113,12 +113,13 @@ func table(env *cli.Env, answers []answer) {
 			committed[g.Group] = max(committed[g.Group], g.CommitMax, g.CommitMin)
 		}
 	}
-	head := "NODE\tADDRESS\tSTATE\tPEERS\tREADY GROUPS\tPRIMARIES\tLAG\tMESSAGES\tSIZE\tFREE DISK"
+	head := "NODE\tADDRESS\tSTATE\tPEERS\tREADY GROUPS\tPRIMARIES\tLAG\tMESSAGES\tSIZE\tFREE DISK" +
+		"\tRELEASE"
 	env.Table(head, func(row func(...any)) {
 		for _, a := range answers {
 			s := a.Status
 			if s == nil {
-				row("-", a.Address, "no answer", "-", "-", "-", "-", "-", "-", "-")
+				row("-", a.Address, "no answer", "-", "-", "-", "-", "-", "-", "-", "-")
 				continue
 			}
 			var primaries, bytes, messages, lag int64
@@ -136,7 +137,8 @@ func table(env *cli.Env, answers []answer) {
 				func(p node.PeerStatus) bool { return !p.Connected })
 			row(s.Replica, a.Address, state(s), fmt.Sprintf("%d/%d", len(peers), len(s.Peers)),
 				fmt.Sprintf("%d/%d", len(s.Groups)-s.Remaining.Groups, len(s.Groups)), primaries, lag,
-				messages, size(bytes), size(s.Disk.FreeBytes))
+				messages, size(bytes), size(s.Disk.FreeBytes),
+				cmp.Or(s.Release, "0.11.0 or earlier"))
 		}
 	})
 }

@@ -67,3 +67,26 @@ func TestStatusWarnsOfClocksAndUnstableNodesButSucceeds(t *testing.T) {
 	assert.Contains(t, out, "warning: node 0: node 3 keeps failing")
 	assert.NotContains(t, out, "node 4")
 }
+
+func TestStatusShowsReleasesLinksWithoutTLSAndAWaitingLevel(t *testing.T) {
+	t.Parallel()
+	arguments := []string{"status", "--timeout", "1m"}
+	for replica, fields := range []string{
+		`"release": "after 0.11.0", "level_wait": {"level": 7, "nodes": [2]},
+			"peers": [{"replica": 1, "connected": true},
+			{"replica": 2, "connected": true, "unencrypted": true}]`,
+		`"release": "after 0.11.0", "level_wait": {"level": 7, "nodes": [0, 2]}`,
+		`"feature_level": 1`,
+	} {
+		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+			fmt.Fprintf(w, `{"replica": %d, "replicas": 3, "ready": true, %s}`, replica, fields)
+		}))
+		t.Cleanup(server.Close)
+		arguments = append(arguments, server.Listener.Addr().String())
+	}
+	status, out, _ := program.Do(t, arguments...)
+	assert.Zero(t, status)
+	assert.Regexp(t, `RELEASE\n0 .* after 0.11.0\n1 .* after 0.11.0\n2 .* 0.11.0 or earlier\n`, out)
+	assert.Contains(t, out, "warning: node 0: the traffic with node 2 is not encrypted")
+	assert.Contains(t, out, "warning: feature level 7 waits for node 2;")
+}

@@ -21,7 +21,9 @@ tests:
       - {series: 'viewstamp_disk_size_bytes{job="viewstamp"}', values: 100x30}
       - {series: 'viewstamp_storage_full{job="viewstamp"}', values: 0x30}
       - {series: 'viewstamp_set_aside_files{job="viewstamp"}', values: 0x30}
-      - {series: 'viewstamp_certificate_expiry_timestamp_seconds{job="viewstamp"}', values: 9000000x30}
+      - {series: 'viewstamp_certificate_expiry_timestamp_seconds{job="viewstamp"}', values: 604800x30}
+      - {series: 'viewstamp_certificate_expires_soon{job="viewstamp"}', values: 0x30}
+      - {series: 'viewstamp_restart_problems{job="viewstamp"}', values: 0x30}
       - {series: 'viewstamp_commit_duration_seconds_bucket{le="0.1"}', values: 0+9x30}
       - {series: 'viewstamp_commit_duration_seconds_bucket{le="2"}', values: 0+9x30}
       - {series: 'viewstamp_commit_duration_seconds_bucket{le="+Inf"}', values: 0+9x30}
@@ -53,7 +55,9 @@ tests:
       - {series: 'viewstamp_disk_size_bytes{job="viewstamp"}', values: 100x30}
       - {series: 'viewstamp_storage_full{job="viewstamp"}', values: 1x30}
       - {series: 'viewstamp_set_aside_files{job="viewstamp"}', values: 1x30}
-      - {series: 'viewstamp_certificate_expiry_timestamp_seconds{job="viewstamp"}', values: 90000x30}
+      - {series: 'viewstamp_certificate_expiry_timestamp_seconds{job="viewstamp"}', values: 600x30}
+      - {series: 'viewstamp_certificate_expires_soon{job="viewstamp"}', values: 1x30}
+      - {series: 'viewstamp_restart_problems{job="viewstamp"}', values: 1x30}
       - {series: 'viewstamp_commit_duration_seconds_bucket{le="0.1"}', values: 0x30}
       - {series: 'viewstamp_commit_duration_seconds_bucket{le="2"}', values: 0+9x30}
       - {series: 'viewstamp_commit_duration_seconds_bucket{le="+Inf"}', values: 0+9x30}
@@ -63,7 +67,7 @@ tests:
     promql_expr_test:
       - expr: count(ALERTS{alertstate="firing"}) or vector(0)
         eval_time: 25m
-        exp_samples: [{labels: '{}', value: 17}]
+        exp_samples: [{labels: '{}', value: 19}]
   - name: one node without a primary raises no alert for the group
     interval: 1m
     input_series:
@@ -71,3 +75,11 @@ tests:
       - {series: 'viewstamp_normal{job="viewstamp", instance="b", group="1"}', values: 1x30}
     alert_rule_test:
       - {alertname: ViewstampNoPrimary, eval_time: 25m, exp_alerts: []}
+  - name: a cluster whose pods are all gone raises a critical alert
+    interval: 1m
+    input_series:
+      - {series: 'up{job="viewstamp", instance="a"}', values: 1 1 1 stale}
+    promql_expr_test:
+      - expr: count(ALERTS{alertstate="firing", severity="critical"})
+        eval_time: 10m
+        exp_samples: [{labels: '{}', value: 1}]

@@ -1,0 +1,136 @@
+package node
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net"
+	"os"
+	"path/filepath"
+	"slices"
+	"syscall"
+
+	"github.com/viewstamp/viewstamp/internal/members"
+	"github.com/viewstamp/viewstamp/internal/runtime/process"
+	"github.com/viewstamp/viewstamp/internal/runtime/system"
+	"github.com/viewstamp/viewstamp/internal/runtime/transport"
+)
+
+// An operator wants to find a mistake before the node is stopped. This file makes the checks of a
+// start that change nothing.
+
+// Preflight returns the error with which [Join] or [Start] would fail, as far as that shows without
+// a recovery of the WAL. It also returns what would need attention after the start. It changes
+// nothing, and works while the node runs.
+func Preflight(ctx context.Context, config Config) (warnings []string, err error) {
+	n := &Node{config: config, log: slog.New(slog.DiscardHandler)}
+	if err := config.checkClearClients(config.clientAddress()); err != nil {
+		return nil, err
+	}
+	found, isNew, err := n.checkDirectory(ctx)
+	if err != nil {
+		return nil, err
+	}
+	own := members.Address{Mesh: config.Cluster.Address, Client: found.Own.Client}
+	if config.Cluster.Join == "" {
+		own = members.Address(config.Replicas[config.Cluster.Replica])
+	}
+	n.meshTLS.host, _, _ = net.SplitHostPort(own.Mesh) // The configuration has been checked.
+	authenticates, err := n.readSecrets()
+	if err = cmp.Or(err, checkTrace(config.Trace.File)); err != nil {
+		return nil, err
+	}
+	listening, err := config.checkPorts(own, found.Running)
+	if err != nil {
+		return nil, err
+	}
+	o := n.judgeCertificates(found.Own.Client)
+	warnings = slices.Concat(o.problems, o.warnings)
+	if isNew {
+		return append(warnings, "data_dir is empty, so the node would wait until it is a member"), nil
+	}
+	return warnings, found.CheckSecurity(listening, authenticates)
+}
+
+// checkDirectory checks the data directory. isNew reports that the node would join with an empty one.
+func (n *Node) checkDirectory(ctx context.Context) (found process.Checked, isNew bool, err error) {
+	c := &n.config
+	if c.Cluster.Join != "" {
+		joining, err := c.joining(n.log)
+		if err != nil {
+			return found, false, err
+		}
+		if formatted, err := c.checkPlace(ctx, joining); err != nil || !formatted {
+			return found, true, err
+		}
+	}
+	id, err := c.identity()
+	if err == nil {
+		found, err = process.Check(n.processConfig(id, nil))
+	}
+	return found, false, err
+}
+
+// readSecrets reads all keys, passwords and certificates. It reports whether the mesh would
+// authenticate its peers.
+func (n *Node) readSecrets() (authenticates bool, err error) {
+	c := &n.config
+	_, passwordErr := c.rootPassword()
+	key, _, keyErr := c.keys()
+	meshTLS, meshErr := n.meshTLS.open("mesh", c.Mesh.TLS)
+	_, clientsErr := n.clientTLS.open("clients", c.Clients.TLS.TLSConfig)
+	mesh := transport.MeshConfig{Key: key, ServerTLS: meshTLS}
+	return mesh.Authenticates(), cmp.Or(passwordErr, keyErr, meshErr, clientsErr)
+}
+
+// checkTrace refuses a trace file that cannot be written, or whose folder is missing.
+func checkTrace(path string) error {
+	if path == "" {
+		return nil
+	}
+	file, err := os.OpenFile(path, os.O_RDWR, 0)
+	if err == nil {
+		err = file.Close()
+	} else if errors.Is(err, os.ErrNotExist) {
+		_, err = os.Stat(filepath.Dir(path))
+	}
+	if err != nil {
+		return fmt.Errorf("trace.file: %w", err)
+	}
+	return nil
+}
+
+// checkPorts binds the node's ports for a moment, and returns where the mesh would listen. While
+// the node runs, a port that is in use counts as its own, unless two keys name that port.
+func (c *Config) checkPorts(own members.Address, running bool) (mesh string, err error) {
+	var taken []*net.TCPAddr
+	for _, p := range c.ports(own) {
+		if p.address == "" {
+			continue
+		}
+		listener, err := system.Listen(p.address)
+		if err == nil {
+			err = listener.Close()
+		}
+		if err != nil && (!running || !errors.Is(err, syscall.EADDRINUSE)) {
+			return "", fmt.Errorf("%s: %w", p.key, err)
+		}
+		at, err := net.ResolveTCPAddr("tcp", p.address)
+		if err != nil {
+			return "", fmt.Errorf("%s: %w", p.key, err)
+		}
+		if slices.ContainsFunc(taken, func(other *net.TCPAddr) bool { return collide(at, other) }) {
+			return "", invalidKey(p.key, p.address, "a port that the node does not use otherwise")
+		}
+		taken = append(taken, at)
+	}
+	return taken[0].String(), nil
+}
+
+// collide reports whether one process cannot listen at both addresses.
+func collide(a, b *net.TCPAddr) bool {
+	isAny := func(ip net.IP) bool { return ip == nil || ip.IsUnspecified() }
+	return a.Port == b.Port && a.Port != 0 && (a.IP.Equal(b.IP) || isAny(a.IP) || isAny(b.IP))
+}

@@ -1,0 +1,63 @@
+package process
+
+import (
+	"errors"
+	"fmt"
+
+	"go.uber.org/multierr"
+
+	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/members"
+	"github.com/viewstamp/viewstamp/internal/storage/advice"
+)
+
+// checkAttempts is how often a directory is read while its node changes it. A file that the node
+// deletes during one attempt fails only that attempt.
+const checkAttempts = 3
+
+// Checked is what [Check] has found in a directory.
+type Checked struct {
+	// Own has the addresses of the node in its member list.
+	Own members.Address
+	// Running reports that a process uses the directory.
+	Running bool
+
+	process *Process
+}
+
+// Check makes the checks of [Process.OpenStorage] that come before the recovery of the WAL. It
+// changes nothing, and works while another process uses the directory.
+func Check(config Config) (_ Checked, err error) {
+	defer func() { err = advice.OnDiskError(err) }()
+	p := &Process{config: config, log: config.Log}
+	lock, err := p.lockDirectory()
+	running := errors.Is(err, ErrBusy)
+	if err == nil {
+		err = lock.Close() // A node may want to start.
+	}
+	if err != nil && !running {
+		return Checked{}, err
+	}
+	if err := p.openDisk(); err != nil {
+		return Checked{}, err
+	}
+	defer multierr.AppendInvoke(&err, multierr.Close(p.disk))
+	for range checkAttempts {
+		if err = p.checkDirectory(!running); err == nil || !running {
+			break
+		}
+	}
+	if err != nil {
+		return Checked{}, fmt.Errorf("%s: %w", config.Wording.Directory, err)
+	}
+	if err := p.loadMembers(); err != nil {
+		return Checked{}, fmt.Errorf("%s: %s: %w", config.Wording.Directory, config.Directory, err)
+	}
+	own := p.Members().Member(wire.ReplicaID(config.Identity.Replica))
+	return Checked{Own: own.Address, Running: running, process: p}, nil
+}
+
+// CheckSecurity makes the check of [Process.OpenMesh], for a mesh that listens at an address.
+func (c Checked) CheckSecurity(listening string, authenticates bool) error {
+	return c.process.checkSecurity(listening, authenticates)
+}

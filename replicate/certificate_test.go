@@ -1,0 +1,51 @@
+package replicate_test
+
+import (
+	"crypto/tls"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/internal/harness/meshtest"
+	"github.com/viewstamp/viewstamp/replicate"
+)
+
+// Node 0's certificate has expired. The handshakes use an earlier time, so that the nodes are
+// connected as if they had been since then.
+func TestANodeIsNotReadyWithAnExpiredCertificateUntilThatIsRenewed(t *testing.T) {
+	t.Parallel()
+	root := meshtest.Sign(nil, time.Now().Add(time.Hour))
+	issued := time.Now().Add(-30 * time.Minute)
+	sign := func(life time.Duration) *tls.Certificate {
+		return meshtest.Sign(root, time.Now().Add(life), "127.0.0.1")
+	}
+	var own atomic.Pointer[tls.Certificate]
+	own.Store(sign(-time.Minute))
+	c := formatted[*counter](t, 2)
+	for i := range 2 {
+		c.configs[i].TLS = &tls.Config{
+			RootCAs: meshtest.Trusting(root), ClientCAs: meshtest.Trusting(root),
+			ClientAuth: tls.RequireAndVerifyClientCert, Time: func() time.Time { return issued },
+		}
+	}
+	c.configs[1].TLS.Certificates = []tls.Certificate{*sign(time.Hour)}
+	renewing := c.configs[0].TLS
+	renewing.GetCertificate = func(*tls.ClientHelloInfo) (*tls.Certificate, error) {
+		return own.Load(), nil
+	}
+	renewing.GetClientCertificate = func(*tls.CertificateRequestInfo) (*tls.Certificate, error) {
+		return own.Load(), nil
+	}
+	for i := range 2 {
+		c.open(i, newCounter)
+	}
+	c.submit(0, "")
+	c.await(1, ready)
+	require.False(t, c.await(0, func(s replicate.Status) bool { return s.Applied > 0 }).Ready)
+	if !testing.Short() { // The node asks the callbacks every 10 s.
+		own.Store(sign(time.Hour))
+		c.await(0, ready)
+	}
+}

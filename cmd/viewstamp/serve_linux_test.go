@@ -43,7 +43,8 @@ func TestAServerOutlivesSIGHUPAndShowsInStatus(t *testing.T) {
 		status, table, _ = program.Do(t, "status", free[2])
 		return status == cli.StatusPassed
 	})
-	assert.Regexp(t, `^NODE .* FREE DISK\n0 +\S+ +ready +0/0 +1/1 +1 +\d+ +0 +0 B +\S+ .iB\n$`, table)
+	assert.Regexp(t, `^NODE .* RELEASE\n0 +\S+ +ready +0/0 +1/1 +1 +\d+ +0 +0 B +\S+ .iB +after .*\n$`,
+		table)
 
 	server.Stop()
 }

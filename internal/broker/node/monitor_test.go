@@ -88,7 +88,8 @@ func TestMetricsNamePartitionsAndConsumersWithinABound(t *testing.T) {
 
 	// A cluster of one node without TLS has no series of peers or certificates.
 	text += "\nviewstamp_mesh_connected \nviewstamp_mesh_relayed \nviewstamp_mesh_unstable " +
-		"\nviewstamp_clock_offset_seconds \nviewstamp_certificate_expiry_timestamp_seconds "
+		"\nviewstamp_clock_offset_seconds \nviewstamp_certificate_expiry_timestamp_seconds " +
+		"\nviewstamp_certificate_expires_soon "
 	for _, file := range []string{deployment + "alerts.yml", "../../../docs/how-to/monitor.md"} {
 		content, err := os.ReadFile(file)
 		require.NoError(t, err)

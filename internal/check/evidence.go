@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/viewstamp/viewstamp/internal/tla/libraries"
 	"github.com/viewstamp/viewstamp/internal/tla/sany"
 	"github.com/viewstamp/viewstamp/internal/tla/tlc"
 	"github.com/viewstamp/viewstamp/internal/tla/tlccfg"
@@ -29,6 +30,8 @@ type evidence struct {
 	files map[string][]byte
 	// classPath has the folder of the modules, and then their libraries.
 	classPath []string
+	// java is the whole class path of the run.
+	java []string
 }
 
 // objection says why the run cannot pass, whatever its ledger says. It returns "" if it can.
@@ -165,16 +168,19 @@ func (e evidence) triggerOfViolation() string {
 		"SPECIFICATION", "INIT", "NEXT", "CONSTANT", tlccfg.Invariant, tlccfg.Property)...)
 }
 
+// trigger names what TLC may have evaluated wrongly below some roots, or returns "".
 func (e evidence) trigger(roots ...*sany.Node) string {
-	return tlcdefects.Run{
+	run := tlcdefects.Run{
 		Version: e.run.Version, Temporal: e.run.Temporal, Tree: e.tree,
 		Replaced: e.config.Replaced(e.tree, e.module),
-	}.Trigger(roots...)
+	}
+	return cmp.Or(libraries.Placeholder(e.tree, run.Replaced, e.java, roots...), run.Trigger(roots...))
 }
 
 // allRoots returns the definitions and assumptions that decide the verdict.
 func (e evidence) allRoots() []*sany.Node {
-	return append(e.roots(slices.Concat(decidingKeywords, boundingKeywords)...), e.assumptions()...)
+	keywords := slices.Concat(decidingKeywords, boundingKeywords, []string{tlccfg.Postcondition})
+	return append(e.roots(keywords...), e.assumptions()...)
 }
 
 func (e evidence) roots(keywords ...string) []*sany.Node {

@@ -32,7 +32,7 @@ var outputOperators = []string{"TLCSet", "PrintT", "JsonSerialize", "ndJsonSeria
 var (
 	decidingKeywords = []string{
 		"SPECIFICATION", "INIT", "NEXT", "CONSTANT", "VIEW", "SYMMETRY", tlccfg.Invariant,
-		tlccfg.Property,
+		tlccfg.Property, tlccfg.Possible,
 	}
 	boundingKeywords = []string{"CONSTRAINT", "ACTION_CONSTRAINT"}
 )

@@ -1,6 +1,12 @@
 package check
 
-import "strings"
+import (
+	"errors"
+	"strings"
+
+	"github.com/viewstamp/viewstamp/internal/tla/tlc"
+	"github.com/viewstamp/viewstamp/internal/tla/tlccfg"
+)
 
 // A user's cfg that expects a violation is first checked like any other, so that each doubt about
 // a violation applies to it. Only then is the verdict turned around.
@@ -9,8 +15,17 @@ const expectedNone = ", expected no violation"
 
 // Violates reports whether a run that can be trusted violates a property.
 func (o *Outcome) Violates(property string) bool {
+	if property == tlccfg.Assertion && isFalseAssertion(o.Err) {
+		return o.Status == Failed
+	}
 	return o.Status == Failed && o.Err == nil && o.Counterexample != nil &&
 		o.Counterexample.Property == property
+}
+
+// isFalseAssertion reports whether a run of TLC has ended in a false Assert.
+func isFalseAssertion(err error) bool {
+	failure, ok := errors.AsType[*tlc.RunError](err)
+	return ok && strings.Contains(failure.Message, "argument of Assert evaluated to FALSE")
 }
 
 // Expect judges an outcome again, for a cfg that expects the violation of a property. isMet says
@@ -18,6 +33,9 @@ func (o *Outcome) Violates(property string) bool {
 func (o *Outcome) Expect(property string, isMet bool) {
 	expected := "expected a violation of " + property
 	switch {
+	case isMet && o.Err != nil:
+		o.Detail = "as expected, an Assert is false: " + o.Reason + "\n"
+		o.Status, o.Reason, o.Err = Passed, "", nil
 	case isMet:
 		o.Status, o.Reason = Passed, ""
 		o.Detail += "as expected, " + o.Counterexample.violation() + "\n"

@@ -16,7 +16,7 @@ func (e evidence) accountForCfg(l *account.Ledger) {
 	for _, part := range e.config.Enter(l) {
 		switch part.Kind {
 		case "SPECIFICATION", "INIT", "NEXT", "CHECK_DEADLOCK", tlccfg.Invariant,
-			tlccfg.Property, tlccfg.Postcondition, tlccfg.Alias:
+			tlccfg.Property, tlccfg.Postcondition, tlccfg.Possible, tlccfg.Alias:
 			part.Check()
 			continue
 		case "CONSTRAINT":

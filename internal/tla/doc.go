@@ -6,6 +6,7 @@
 //   - tlc: downloads and runs TLC, and parses its output.
 //   - tlaval, term: values as TLC prints them, and as explanations use them.
 //   - sany, tlccfg, specdir: a module's syntax tree, edits of a cfg, and a user's folder.
+//   - libraries: fetches the common libraries of modules, and knows which operators need Java.
 //   - eval: evaluates a module's text.
 //   - guards: finds the guards and premises of a specification, and edits them.
 //   - prove: translates TLA+, makes obligations, runs Z3, and infers invariants.

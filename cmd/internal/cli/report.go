@@ -199,6 +199,9 @@ func writeJSON(to io.Writer, o object) error {
 func Row(c runner.Check) string {
 	line := fmt.Sprintf("%-9s  %-34s  %-7s  %s", c.Status, Escape(c.Name), c.Engine,
 		Figures(c.Figures))
+	if c.Module != "" {
+		line += " (module " + Escape(c.Module) + ")"
+	}
 	text := fmt.Sprintf("%-110s %7.1f s\n", line, c.Seconds)
 	if c.Status == runner.Passed {
 		return text

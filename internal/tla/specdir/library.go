@@ -1,7 +1,6 @@
 package specdir
 
 import (
-	"archive/zip"
 	"errors"
 	"fmt"
 	"os"
@@ -77,14 +76,7 @@ func (f *Folder) addLibrary(path string) error {
 
 // HasTLC reports whether a file is a jar with TLC. Only one such jar may be on a class path, or one
 // version would load the classes and modules that only the other has.
-func HasTLC(path string) bool {
-	jar, err := zip.OpenReader(path)
-	if err != nil {
-		return false
-	}
-	defer func() { _ = jar.Close() }() // It was only read.
-	return slices.ContainsFunc(jar.File, func(f *zip.File) bool { return f.Name == "tlc2/TLC.class" })
-}
+func HasTLC(path string) bool { return jarHas(path, "tlc2/TLC.class") }
 
 // AboutOverrides returns a hint if TLC's account of an error leads through a module whose Java
 // overrides are not compiled, or "". Some operators of CommunityModules work only as overrides.

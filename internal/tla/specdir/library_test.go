@@ -48,3 +48,24 @@ func TestASecondTLCStaysOffTheClassPath(t *testing.T) {
 	require.NoError(t, err)
 	assert.Equal(t, []string{dir, filepath.Join(dir, "lib.jar")}, f.ClassPath)
 }
+
+func TestAFetchedModuleComesOnlyWhereTheUserHasNone(t *testing.T) {
+	t.Parallel()
+	jar := filepath.Join(t.TempDir(), "lib.jar")
+	var archive bytes.Buffer
+	w := zip.NewWriter(&archive)
+	require.NoError(t, w.AddFS(fstest.MapFS{"Graphs.tla": {}}))
+	require.NoError(t, w.Close())
+	require.NoError(t, os.WriteFile(jar, archive.Bytes(), 0o600))
+	f := Folder{ClassPath: []string{jar}, Modules: map[string][]byte{
+		"M.tla":         []byte("EXTENDS Naturals, Graphs \\* , Bitwise\nS == INSTANCE SequencesExt"),
+		"Functions.tla": []byte("mine"),
+	}}
+	var supplied []string
+	require.NoError(t, f.addFetched("cache", func(_, module string) ([]byte, error) {
+		supplied = append(supplied, module)
+		return []byte("EXTENDS Functions, Folds"), nil
+	}))
+	assert.Equal(t, []string{"SequencesExt", "Folds"}, supplied)
+	assert.Equal(t, "mine", string(f.Modules["Functions.tla"]))
+}

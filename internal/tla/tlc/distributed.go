@@ -52,8 +52,8 @@ func undistributable(config tlccfg.Config) string {
 		what := ""
 		switch {
 		case len(config.Names(s.Keyword)) == 0:
-		case s.Keyword == tlccfg.Postcondition:
-			what = "cannot check a POSTCONDITION"
+		case s.Keyword == tlccfg.Postcondition, s.Keyword == tlccfg.Possible:
+			what = "cannot check a " + s.Keyword
 		case s.Keyword == "ACTION_CONSTRAINT":
 			what = "loses states under an ACTION_CONSTRAINT"
 		case s.Keyword == "VIEW" && len(config.Names("CONSTRAINT")) > 0:

@@ -63,7 +63,8 @@
 // Each item gives what is in use, then the verdict for invariants and action properties, and then
 // that for temporal properties.
 //
-//   - SPECIFICATION, INIT, NEXT, CONSTANT, CHECK_DEADLOCK, POSTCONDITION, ALIAS: pass; pass.
+//   - SPECIFICATION, INIT, NEXT, CONSTANT, CHECK_DEADLOCK, POSTCONDITION, _POSSIBLE, ALIAS: pass;
+//     pass.
 //   - CONSTRAINT, ACTION_CONSTRAINT, SYMMETRY, VIEW: pass, with a line on what is assumed or not
 //     covered; undecided. A bounded search without SYMMETRY and VIEW must find no violation.
 //   - <> or ~> in the specification itself: pass; pass, with a line that says that some behaviour
@@ -85,6 +86,7 @@
 //   - --simulate finds no violation, or one of a temporal property, which a simulation can report
 //     falsely.
 //   - A PlusCal translation without a checksum differs from what the algorithm translates to.
+//   - The module uses an operator whose text is a placeholder for Java code that is missing.
 //   - The module has the trigger of a known defect of the TLC that ran.
 //
 // # Distributed mode
@@ -98,8 +100,8 @@
 //   - Properties: Invariants, deadlock and assumptions are checked.
 //   - Refused: The mode examines a state only when it first reaches it. It would pass false
 //     temporal and action properties, so these are refused with exit status 2; Refines is one. So
-//     are ACTION_CONSTRAINT, POSTCONDITION, VIEW with CONSTRAINT, and formulas with TLCGet or
-//     TLCSet.
+//     are ACTION_CONSTRAINT, POSTCONDITION, _POSSIBLE, VIEW with CONSTRAINT, and formulas with
+//     TLCGet or TLCSet.
 //   - Capacity: Workers add CPUs. The queue and the fingerprints stay on the server, and spill to
 //     its TMPDIR.
 //   - Results: The number of distinct states is exact. The report has no depth, and a

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/viewstamp/viewstamp/internal/tla/specdir"
+	"github.com/viewstamp/viewstamp/internal/tla/libraries"
 	"github.com/viewstamp/viewstamp/internal/tla/tlccfg"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
@@ -139,52 +139,27 @@ func (v *verdict) badInput(exitStatus int) bool {
 		})
 }
 
-var (
-	missingModule = regexp.MustCompile(`Cannot find source file for module (\w+)`)
-	proofModule   = regexp.MustCompile(`^TLAPS$|(Theorems|Induction|_proofs)$`)
-)
-
-// The commands that fetch the public libraries. A clone of CommunityModules lacks its compiled Java
-// overrides, which many of its operators need. Its jar has them, and needs a current TLC.
-const (
-	clone         = "git clone --depth 1 https://github.com/"
-	cloneProofs   = clone + "tlaplus/tlapm"
-	cloneApalache = clone + "apalache-mc/apalache"
-	// A jar beside a spec is on the class path of every spec there, so these go into a subfolder.
-	communityJar = "tla-jars/CommunityModules-deps.jar"
-	currentJar   = "tla-jars/tla2tools.jar"
-	releases     = " https://github.com/tlaplus/"
-	getCommunity = "curl -L --create-dirs -o " + communityJar + releases +
-		"CommunityModules/releases/latest/download/CommunityModules-deps.jar -o " + currentJar +
-		releases + "tlaplus/releases/download/v1.8.0/tla2tools.jar"
-)
-
-// howToGet returns the steps that make the folders and jars of a library available.
-func howToGet(commands string, paths ...string) string {
-	steps := "run '" + commands + "'"
-	if slices.Contains(paths, communityJar) {
-		steps += ", set " + EnvTools + "=" + currentJar + " because that library needs a current TLC"
-	}
-	return fmt.Sprintf("%s, and add '--library %s'; %s can list libraries for all commands",
-		steps, strings.Join(paths, " --library "), specdir.EnvLibrary)
-}
+var missingModule = regexp.MustCompile(`Cannot find source file for module (\w+)`)
 
 // whereToGet says where a missing module comes from. It returns "" for other errors.
 func whereToGet(failure string) string {
-	switch match := missingModule.FindStringSubmatch(failure); {
-	case match == nil:
+	match := missingModule.FindStringSubmatch(failure)
+	if match == nil {
 		return ""
-	case proofModule.MatchString(match[1]):
-		return " It is a library for TLAPS, which imports CommunityModules: " +
-			howToGet(cloneProofs+"; "+getCommunity, "tlapm/library", communityJar)
-	case match[1] == "TLCExt" || match[1] == "Json":
-		return " It comes with newer builds of TLC: " + useNewer + ". If you use none of its " +
-			"operators, it is enough to name a folder with " + match[1] + ".tla with --library"
-	case match[1] == "Apalache" || match[1] == "Variants":
-		return " It belongs to Apalache: " + howToGet(cloneApalache, "apalache/src/tla")
 	}
-	return " Name the folder or jar that has it with --library. For a module of CommunityModules, " +
-		"such as SequencesExt or Functions, " + howToGet(getCommunity, communityJar)
+	switch module := match[1]; {
+	case libraries.Has(module):
+		return " Run '" + libraries.Command + "' once to get it."
+	case module == "TLCExt" || module == "Json":
+		return " It comes with newer builds of TLC: " + useNewer + ". If you use none of its " +
+			"operators, it is enough to name a folder with " + module + ".tla with --library"
+	case libraries.NeedsJava(module):
+		return " It needs Java code: name CommunityModules-deps.jar from " +
+			"https://github.com/tlaplus/CommunityModules/releases with --library, and " + useNewer
+	case module == "Apalache" || module == "Variants":
+		return " Name the folder src/tla of https://github.com/apalache-mc/apalache with --library."
+	}
+	return " Name the folder or jar that has it with --library."
 }
 
 // wrapping are the lines that TLC puts around any exception.

@@ -123,15 +123,7 @@ func TestFailures(t *testing.T) {
 			`Encountered "1" at line 5, column 20 and token "+"`},
 		"semantic_errors": {150, "U.tla:5: Unknown operator: `foo'. (the first of 3 errors)"},
 		"missing_module": {150, "Cannot find source file for module Missing imported in module X. " +
-			"Name the folder or jar that has it with --library. For a module of CommunityModules, such " +
-			"as SequencesExt or Functions, run 'curl -L --create-dirs " +
-			"-o tla-jars/CommunityModules-deps.jar https://github.com/tlaplus/" +
-			"CommunityModules/releases/latest/download/CommunityModules-deps.jar " +
-			"-o tla-jars/tla2tools.jar https://github.com/" +
-			"tlaplus/tlaplus/releases/download/v1.8.0/tla2tools.jar', " +
-			"set TLA_TOOLS=tla-jars/tla2tools.jar because that library needs a current TLC, " +
-			"and add '--library tla-jars/CommunityModules-deps.jar'; " +
-			"VIEWSTAMP_LIBRARY can list libraries for all commands"},
+			"Name the folder or jar that has it with --library."},
 		"undefined_invariant": {151, "The invariant Nope specified in the configuration file " +
 			"is not defined in the specification."},
 		"bad_config": {255, "TLC found an error in the configuration file at line 2 " +

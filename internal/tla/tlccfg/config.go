@@ -15,6 +15,8 @@ const (
 	Invariant     = "INVARIANT"
 	Property      = "PROPERTY"
 	Postcondition = "POSTCONDITION"
+	// Possible names predicates that some state or step must satisfy. Only a whole search refutes one.
+	Possible = "_POSSIBLE"
 )
 
 // Alias is the keyword that names how TLC shows the states of a counterexample.
@@ -38,19 +40,25 @@ func (c Config) Names(keywords ...string) (names []string) {
 	return names
 }
 
-// Checked returns the invariants, properties and postconditions.
-func (c Config) Checked() []string { return c.Names(Invariant, Property, Postcondition) }
+// Checked returns the invariants, properties, postconditions and possible predicates.
+func (c Config) Checked() []string { return c.Names(Invariant, Property, Postcondition, Possible) }
+
+// Definitions returns the names that the module must define.
+func (c Config) Definitions() []string {
+	return slices.Concat(c.Checked(), c.Replacements(), c.Names("SPECIFICATION", "INIT", "NEXT",
+		"CONSTRAINT", "ACTION_CONSTRAINT", "SYMMETRY", "VIEW", Alias))
+}
 
 // ChecksDeadlock reports whether a state without a successor is a violation.
 func (c Config) ChecksDeadlock() bool {
 	return !slices.Contains(c.Names("CHECK_DEADLOCK"), "FALSE")
 }
 
-// Only returns the configuration with no other invariants, properties and postconditions than
-// the named ones, and without the deadlock check.
+// Only returns the configuration with no other [Config.Checked] names than these, and without the
+// deadlock check.
 func (c Config) Only(names ...string) Config {
-	return Parse(c.without([]string{Invariant, Property, Postcondition, "CHECK_DEADLOCK"}, names) +
-		"\nCHECK_DEADLOCK FALSE\n")
+	keywords := []string{Invariant, Property, Postcondition, Possible, "CHECK_DEADLOCK"}
+	return Parse(c.without(keywords, names) + "\nCHECK_DEADLOCK FALSE\n")
 }
 
 // Except returns the configuration without the named invariants and properties.

@@ -6,39 +6,55 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 	"github.com/viewstamp/viewstamp/internal/util/suggest"
 )
 
 // A cfg can expect a violation. It says so in a comment, so that TLC and editors still read it.
 
-const deadlock = "Deadlock"
+// What a cfg can expect besides the violation of a named property.
+const (
+	deadlock = "Deadlock"
+	// Assertion stands for a false Assert.
+	Assertion = "Assert"
+	// AnyProperty stands for any of several names under PROPERTY.
+	AnyProperty = "a temporal property"
+)
 
 var (
-	// expectation matches the forms that are read. The second is common in public repositories.
-	expectation = regexp.MustCompile(
-		`^\\\*\s*(?:EXPECT\s+(\w+)|(?i:expect:\s*violat(?:ion|ed|es))\s+(\w+))\s*$`)
+	// expectation matches the forms that are read. The second is common in public repositories. It may
+	// give a kind of property, a name, or both.
+	expectation = regexp.MustCompile(`^\\\*\s*(?:EXPECT\s+(\w+)|(?i:expect(?:\s*:|\s)\s*` +
+		`violat(?:ion|ed|es)\s+(?:(temporal|invariant)\s+)?)(\w+))\s*$`)
 	// opening matches each comment that may be meant as an expectation. It captures the first word
 	// that can be a name.
 	opening = regexp.MustCompile(`(?i)^\W*expect(?:s|ed)?\b\W*` +
 		`(?:(?:an?|the|to|of|be|violat\w*|fail\w*|temporal|invariant|property)\b\W*)*(\w*)`)
-	// claimsViolation matches a label that asks for a violation, whatever follows.
-	claimsViolation = regexp.MustCompile(`(?i)^\W*expect\s*:\s*(violat|liveness\W*$)`)
+	// label matches a comment that is written for a program, and captures what it expects. That is one
+	// with EXPECT in capitals, one with a colon, or one of a few words.
+	label = regexp.MustCompile(`(?s)^\W*(?:EXPECT(?:S|ED)?[\W_]+(.*)|(?i:expect(?:s|ed|ation)?` +
+		`(?:[ _-](?:result|outcome|verdict|status))?\s*[:=]\s*(.*)|` +
+		`expect(?:s|ed)?((?:[\W_]+[a-z0-9]+){1,3})\W*$))`)
+	// namesFailure matches the words by which a label asks for a failure.
+	namesFailure = regexp.MustCompile(
+		`(?i)violat|fail|error|counter-?example|assert|deadlock|liveness|temporal`)
+	// oneWord matches a label that has only a word, and saysPass such a word for a pass.
+	oneWord  = regexp.MustCompile(`^\W*([A-Za-z]\w*)\W*$`)
+	saysPass = regexp.MustCompile(
+		`(?i)^(ok|pass|succe|hold|clean|green|true|safe$|valid$|verified|satisfied|none$|no_?(err|viol))`)
 	// claimsPass matches prose such as "Expect TypeOK to hold".
-	claimsPass = regexp.MustCompile(`(?i)\b(holds?|pass(es)?|satisfied|free|no errors?)\b`)
+	claimsPass = regexp.MustCompile(`(?i)\b(holds?|pass(es)?|ok|success|satisfied|free|no (errors?|deadlocks?|counterexamples?))\b`)
 	// claimsFailure matches words for a violation, and deniesFailure such words after a negation.
 	claimsFailure = regexp.MustCompile(`(?i)violat|fail|not (hold|pass|satisfied)`)
 	deniesFailure = regexp.MustCompile(`(?i)\b(no|not|never|without)\W+(\w+\W+){0,2}(violat|fail)`)
 )
 
-// Expected returns the property whose violation a comment expects, or "". That may be Deadlock.
-// isDefined reports whether the modules define a name. An error begins with the line's number.
+// Expected returns the property whose violation a comment expects, or "". That may be Deadlock,
+// [Assertion] or [AnyProperty]. isDefined reports whether the modules define a name. An error begins
+// with the line's number.
 func (c Config) Expected(isDefined func(name string) bool) (expected string, err error) {
-	checked := c.Names(Invariant, Property)
-	if c.ChecksDeadlock() {
-		checked = append(checked, deadlock)
-	}
 	for _, comment := range c.Comments {
-		name, err := expectedBy(comment.Text, checked, isDefined)
+		name, err := c.expectedBy(comment.Text, isDefined)
 		switch {
 		case err != nil:
 			return "", fmt.Errorf("%d: %w", c.Line(comment), err)
@@ -53,32 +69,89 @@ func (c Config) Expected(isDefined func(name string) bool) (expected string, err
 	return expected, nil
 }
 
+// expectable returns the names whose violation a search can find.
+func (c Config) expectable() []string {
+	names := append(c.Names(Invariant, Property), Assertion)
+	if c.ChecksDeadlock() {
+		names = append(names, deadlock)
+	}
+	return names
+}
+
 // expectedBy reads one comment. It returns "" for one that is only a comment.
-func expectedBy(comment string, checked []string, isDefined func(string) bool) (string, error) {
-	if match := expectation.FindStringSubmatch(comment); match != nil {
-		switch name := match[1] + match[2]; {
-		case slices.Contains(checked, name):
-			return name, nil
-		case match[2] != "", name == deadlock, isDefined(name), isMisspelt(name, checked):
-			return "", fmt.Errorf("the cfg expects a violation of %s, but does not check it; name "+
-				"one of its invariants or properties", name)
+func (c Config) expectedBy(comment string, isDefined func(string) bool) (string, error) {
+	checked := c.expectable()
+	match := expectation.FindStringSubmatch(comment)
+	switch {
+	case match == nil:
+	case match[3] != "":
+		return c.violationOf(match[2], match[3])
+	case slices.Contains(checked, match[1]):
+		return match[1], nil
+	case match[1] == deadlock, isDefined(match[1]), isMisspelt(match[1], checked):
+		return "", notChecked(match[1])
+	}
+	return "", refuseNearMiss(comment, checked)
+}
+
+// violationOf reads the words after "violation". kind may be empty.
+func (c Config) violationOf(kind, name string) (string, error) {
+	names, properties := c.expectable(), lists.Unique(c.Names(Property))
+	if strings.EqualFold(kind, "temporal") {
+		names = properties
+	}
+	alike := lists.Filter(lists.Unique(names), func(other string) bool {
+		return strings.EqualFold(name, other)
+	})
+	switch isTemporal := kind == "" && strings.EqualFold(name, "temporal"); {
+	case slices.Contains(names, name):
+		return name, nil
+	case len(alike) == 1:
+		return alike[0], nil
+	case isTemporal && len(properties) == 1:
+		return properties[0], nil
+	case isTemporal && len(properties) > 1:
+		return AnyProperty, nil
+	case isTemporal:
+		return "", notChecked(AnyProperty)
+	}
+	return "", notChecked(name)
+}
+
+func notChecked(name string) error {
+	return fmt.Errorf("the cfg expects a violation of %s, but does not check it; name one of its "+
+		"invariants or properties", name)
+}
+
+// refuseNearMiss returns an error if a comment in no known form may be meant as an expectation.
+func refuseNearMiss(comment string, checked []string) error {
+	name := "NAME"
+	if match := opening.FindStringSubmatch(comment); match != nil {
+		at := slices.IndexFunc(checked, func(name string) bool { return strings.EqualFold(name, match[1]) })
+		if at >= 0 && !expectsPass(strings.Replace(comment, match[1], "", 1)) {
+			name = checked[at]
 		}
 	}
-	match := opening.FindStringSubmatch(comment)
-	if match == nil {
-		return "", nil
+	if name == "NAME" && !asksForFailure(comment) {
+		return nil
 	}
-	isNamed := func(name string) bool { return strings.EqualFold(name, match[1]) }
-	at := slices.IndexFunc(checked, isNamed)
-	name := "NAME"
-	switch {
-	case at >= 0 && !expectsPass(strings.Replace(comment, match[1], "", 1)):
-		name = checked[at]
-	case !claimsViolation.MatchString(comment):
-		return "", nil
-	}
-	return "", fmt.Errorf(`cannot read this comment as an expectation; write "\* EXPECT %s" and `+
+	return fmt.Errorf(`cannot read this comment as an expectation; write "\* EXPECT %s" and `+
 		`nothing more, or begin the comment with another word`, name)
+}
+
+// asksForFailure reports whether a comment is a label that asks for anything but a pass. A single
+// unknown word may be the name of a property that has since been renamed.
+func asksForFailure(comment string) bool {
+	match := label.FindStringSubmatch(comment)
+	if match == nil {
+		return false
+	}
+	if word := oneWord.FindStringSubmatch(match[1] + match[2]); word != nil {
+		return !saysPass.MatchString(word[1])
+	}
+	expected := match[1] + match[2] + match[3]
+	first, _, _ := strings.Cut(expected, " ")
+	return namesFailure.MatchString(expected) && !expectsPass(expected) && !saysPass.MatchString(first)
 }
 
 // isMisspelt leaves a name in another case to the rule for near misses.

@@ -17,13 +17,20 @@ func TestACommentIsAnExpectationOrAnErrorOrOnlyAComment(t *testing.T) {
 			`\* EXPECT Alone`, "\t\\*EXPECT  Alone \r", `\* expect: violation Alone`,
 			`\* expect: violated Alone`, `\* expect: VIOLATES Alone`,
 		},
-		"Ends":     {`\* EXPECT Ends`, "\\* EXPECT Ends\n\\* expect: violated Ends"},
-		"Deadlock": {`\* EXPECT Deadlock`},
+		"Ends": {
+			`\* EXPECT Ends`, "\\* EXPECT Ends\n\\* expect: violated Ends", `\* expect: violation temporal`,
+			`\* EXPECT: violation TEMPORAL Ends`, `\* EXPECT violation Temporal`,
+		},
+		"Deadlock":  {`\* EXPECT Deadlock`, `\* EXPECT: violation DEADLOCK`},
+		Assertion:   {`\* EXPECT Assert`, `\* expect: violation assert`},
+		AnyProperty: {"PROPERTY Starts \\* expect: violation temporal"},
 		"": {
 			`\* EXPECT success`, `\* expect: holds`, `\* expect: pass`, `\* Expect Alone to hold`,
 			`\* We expect Alone to fail`, `\* Expected: no violation of Alone`,
 			"(* Off:\n\\* EXPECT Alone\n*)", `\* Expect a failure with four nodes`,
 			`\* Expected: deadlock-free, no errors`, `\* Expected: Alone and Ends are never violated`,
+			`\* Expect failures of the valve to do no harm.`, `\* expect: ok`, `\* Expected: 1234 states`,
+			`\* EXPECT: pass (the old code failed here)`, `\* Expected result: no deadlock`,
 		},
 	} {
 		for _, comment := range comments {
@@ -39,10 +46,15 @@ func TestACommentIsAnExpectationOrAnErrorOrOnlyAComment(t *testing.T) {
 			`\* expect: VIOLATES-TEMPORAL Alone`, `\* expect: violation Alone, Ends`,
 			`\* EXPECT Alone to be violated; Ends holds`, `\* Expect Alone does not hold`,
 		},
-		"EXPECT NAME":        {`\* expect: violated`, `\* expect: liveness`},
-		"EXPECT Deadlock":    {`\* expect: deadlock`},
-		"does not check it":  {`\* EXPECT Unlisted`, `\* expect: violation Alome`, `\* EXPECT Aloen`},
-		"3: the cfg expects": {"\\* EXPECT Alone\n\\* EXPECT Ends"},
+		"EXPECT NAME": {
+			`\* expect: violated`, `\* expect: liveness`, `\* expect: fail`, `\* EXPECT FAILURE`,
+			`\* Expected to fail.`, `\* expect-fail`, `\* EXPECT Renamed`, `(* expect: error *)`,
+			`\* Expected result: a counterexample of 7 states`, `\* EXPECT_FAIL`,
+		},
+		"violation of Alone, but": {`\* expect: violation temporal Alone`},
+		"EXPECT Deadlock":         {`\* expect: deadlock`},
+		"does not check it":       {`\* EXPECT Unlisted`, `\* expect: violation Alome`, `\* EXPECT Aloen`},
+		"3: the cfg expects":      {"\\* EXPECT Alone\n\\* EXPECT Ends"},
 	} {
 		for _, comment := range comments {
 			_, err := read(comment)

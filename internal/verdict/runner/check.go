@@ -67,6 +67,8 @@ type Check struct {
 	Name string `json:"name"`
 	// Section is the name of the section that reported the check, if it has one.
 	Section string `json:"section,omitempty"`
+	// Module is the module of the user's own spec to which a checked cfg belongs.
+	Module string `json:"module,omitempty"`
 	// Engine is one of the Engine constants.
 	Engine string `json:"engine"`
 	Status Status `json:"status"`

@@ -15,9 +15,7 @@ func (t *tool) warnOfChanges(f checkFlags, manifest *spec.Manifest) error {
 	if f.json || f.golden || f.graphs || f.engine == runner.EngineTLC {
 		return nil
 	}
-	changed, err := spec.ChangedSinceGolden(manifest.Select(func(c spec.Cfg) bool {
-		return f.cfg == "" || f.names(c)
-	}))
+	changed, err := spec.ChangedSinceGolden(f.cfgs(manifest))
 	if err != nil {
 		return err
 	}

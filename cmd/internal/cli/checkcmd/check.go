@@ -117,6 +117,9 @@ func (t *tool) checkCfgs(command *cobra.Command, f checkFlags, manifest *spec.Ma
 	if err := t.Outputs(command, nil, outputFlags...); err != nil {
 		return err
 	}
+	if err := f.refuseEdits(f.cfgs(manifest)...); err != nil {
+		return err
+	}
 	if f.writeGolden != "" {
 		return t.writeGoldenFiles(command.Context(), f, manifest)
 	}

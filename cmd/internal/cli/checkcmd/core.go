@@ -23,6 +23,9 @@ func (t *tool) checkCore(command *cobra.Command, f checkFlags) error {
 	case f.all == (f.cfg != ""):
 		return cli.Usage(command, "--core needs either --cfg NAME or --all")
 	}
+	if err := f.refuseEdits(spec.Cfg{Module: "VSR"}); err != nil {
+		return err
+	}
 	report := t.newReport(f, "VSR")
 	report.Details = true
 	ctx, stop := f.limits.within(command.Context())

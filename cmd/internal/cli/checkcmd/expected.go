@@ -21,6 +21,12 @@ func (a *answers) holdToExpectation(
 		return c != nil && o.Err == nil && c.Property != tlc.Deadlock &&
 			!slices.Contains(config.Checked(), c.Property)
 	}
+	if q.expected == tlccfg.AnyProperty {
+		isMet := o.Status == check.Failed &&
+			(isUnnamed(o) || slices.ContainsFunc(properties, o.Violates))
+		o.Expect(q.expected, isMet)
+		return o
+	}
 	isCandidate := isUnnamed(o) && slices.Contains(properties, q.expected)
 	switch {
 	case !isCandidate || len(properties) == 1:

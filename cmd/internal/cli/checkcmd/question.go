@@ -35,6 +35,8 @@ type question struct {
 	expected string
 	// differs lists the modules of --spec that differ in meaning from the embedded ones.
 	differs []string
+	// problem says why a cfg of a folder cannot be checked, or is nil.
+	problem error
 }
 
 // configText returns the cfg as TLC gets it.
@@ -93,7 +95,7 @@ var initNext = regexp.MustCompile(`(?m)^\s*INIT\s+Init\s+NEXT\s+Next\b`)
 // ask resolves the value of --cfg. module may be empty.
 func (f folder) ask(manifest *spec.Manifest, argument, module string) (question, error) {
 	q, path := question{argument: argument}, argument
-	if !isFile(argument) {
+	if !isFile(argument) || f.Cfgs[argument] != "" { // Gate.small is the name of Gate.small.cfg.
 		var err error
 		q.cfg, err = manifest.Lookup(argument)
 		if err != nil && f.Cfgs[argument] == "" {
@@ -160,8 +162,8 @@ func (q *question) read(path string, f folder) error {
 }
 
 // moduleOf finds the module of a cfg file: by --module, by the name of the file or of its
-// folder, as the only module of --spec, or else as the embedded module that has exactly these
-// constants.
+// folder, as the only module of --spec, as the embedded module that has exactly these constants, or
+// else by [specdir.Folder.InferModule].
 func (f folder) moduleOf(manifest *spec.Manifest, q question, path, flag string) (string, error) {
 	modules := spec.Modules()
 	if f.Dir != "" {
@@ -170,13 +172,13 @@ func (f folder) moduleOf(manifest *spec.Manifest, q question, path, flag string)
 	if flag != "" {
 		return suggest.Pick("module", flag, modules)
 	}
+	if module := f.NamedModule(path); module != "" {
+		return module, nil
+	}
 	for _, name := range []string{specdir.Stem(path), filepath.Base(filepath.Dir(path))} {
-		if slices.Contains(modules, name) {
+		if slices.Contains(modules, name) { // It is an embedded module.
 			return name, nil
 		}
-	}
-	if written := f.Written(); len(written) == 1 {
-		return written[0], nil
 	}
 	best, most := "", 0
 	for _, cfg := range manifest.Cfgs {
@@ -193,8 +195,7 @@ func (f folder) moduleOf(manifest *spec.Manifest, q question, path, flag string)
 		}
 	}
 	if f.Dir != "" && (best == "" || f.Modules[best+".tla"] == nil) {
-		return "", fmt.Errorf("no module has the name of %s; choose one with --module: %.300s", path,
-			strings.Join(modules, ", "))
+		return f.InferModule(path, tlccfg.Parse(q.configText()).Definitions())
 	}
 	if best == "" {
 		return "", multierr.Combine(q.unreadable, fmt.Errorf("--cfg %s: no known module has its "+
@@ -288,13 +289,15 @@ func (f folder) questions(
 	smallest := map[string]question{}
 	for _, name := range slices.Sorted(maps.Keys(f.Cfgs)) {
 		q, err := f.ask(manifest, name, module)
-		if err != nil {
+		if err != nil && module != "" && !slices.Contains(f.Own, module) {
 			return nil, err
+		} else if err != nil {
+			q.cfg.Name, q.problem = specdir.Stem(f.Cfgs[name]), err
 		}
 		inTier := q.cfg.TierTLC == tier || q.cfg.TierTLC == spec.TierCI
 		least, seen := smallest[q.cfg.Module]
 		switch {
-		case q.text != "", inTier && (all || len(q.differs) > 0 && q.cfg.IsClean()):
+		case q.text != "", q.problem != nil, inTier && (all || len(q.differs) > 0 && q.cfg.IsClean()):
 			selected = append(selected, q)
 		case !all && inTier && q.cfg.IsClean() && (!seen || q.cfg.Distinct < least.cfg.Distinct):
 			smallest[q.cfg.Module] = q

@@ -5,11 +5,12 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
-	"path"
 	"slices"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
+	"github.com/viewstamp/viewstamp/cmd/internal/cli/builtin"
 	"github.com/viewstamp/viewstamp/internal/spec"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // newReport starts the report of a check of these modules. The checks use the embedded spec, so
@@ -34,33 +35,39 @@ func (t *tool) newReport(f checkFlags, modules ...string) *cli.Report {
 	return report
 }
 
-// modules returns the module of each cfg that the flags select.
-func (f checkFlags) modules(manifest *spec.Manifest) (modules []string) {
-	for _, cfg := range manifest.Cfgs {
-		if f.cfg == "" || f.names(cfg) {
-			modules = append(modules, cfg.Module)
+// cfgs returns the built-in cfgs that the flags select.
+func (f checkFlags) cfgs(manifest *spec.Manifest) []spec.Cfg {
+	return manifest.Select(func(c spec.Cfg) bool { return f.cfg == "" || f.names(c) })
+}
+
+// modules returns the module of each of those.
+func (f checkFlags) modules(manifest *spec.Manifest) []string {
+	return lists.Map(f.cfgs(manifest), func(c spec.Cfg) string { return c.Module })
+}
+
+// refuseEdits returns an error if ./spec has an edit of these built-in cfgs or of their modules.
+func (f checkFlags) refuseEdits(cfgs ...spec.Cfg) error {
+	var modules, names []string
+	for _, c := range cfgs {
+		modules = append(modules, c.Module)
+		if !isFile(f.cfg) {
+			names = append(names, c.Name)
 		}
 	}
-	return modules
+	remedy := "add --spec spec to check your files"
+	if f.core || f.golden || f.graphs || f.mutants || f.writeGolden != "" {
+		remedy = "build the program again from your files"
+	}
+	return builtin.RefuseEdits(os.DirFS("."), modules, names, remedy)
 }
 
 // differing returns the modules and cfgs below spec/ that are not the embedded ones.
-func differing(folder fs.FS) (paths []string) {
+func differing(folder fs.FS) []string {
 	embedded := spec.Files()
-	for _, pattern := range []string{"spec/*.tla", "spec/cfg/*.cfg", "spec/cfg/*/*.cfg"} {
-		found, _ := fs.Glob(folder, pattern) // Only a malformed pattern is an error.
-		for _, file := range found {
-			key := path.Base(file)
-			if path.Ext(key) == ".cfg" {
-				key = "cfg/" + key
-			}
-			text, err := fs.ReadFile(folder, file)
-			if err != nil || !bytes.Equal(unixText(text), unixText(embedded[key])) {
-				paths = append(paths, file)
-			}
-		}
-	}
-	return paths
+	return lists.Filter(builtin.Copies(folder), func(file string) bool {
+		text, err := fs.ReadFile(folder, file)
+		return err != nil || !bytes.Equal(unixText(text), unixText(embedded[builtin.NameOf(file)]))
+	})
 }
 
 // unixText undoes the line ends of a checkout on Windows.

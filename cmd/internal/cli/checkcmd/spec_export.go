@@ -12,7 +12,12 @@ import (
 
 // SpecCommand returns "viewstamp spec".
 func SpecCommand(env *cli.Env) *cobra.Command {
-	return cli.Parent("spec", "get the TLA+ specifications as files", "", &cobra.Command{
+	return cli.Parent("spec", "get the TLA+ specifications and libraries as files", "",
+		exportCommand(env), fetchCommand(env))
+}
+
+func exportCommand(env *cli.Env) *cobra.Command {
+	return &cobra.Command{
 		Use:   "export DIR",
 		Short: "write the embedded TLA+ modules and cfgs to a folder",
 		Long: cli.LongWithStatus(
@@ -32,5 +37,5 @@ DIR must be new or empty. Edit the files, and check them with 'viewstamp check -
 			fmt.Fprintf(env.Stdout, "wrote %d modules and their cfgs to %s\n", len(spec.Modules()), dir)
 			return nil
 		},
-	})
+	}
 }

@@ -50,7 +50,7 @@ func TestOwnSpecsGetTheirVerdictsWithAllThatTLCKnows(t *testing.T) {
 			cli.StatusFailed, []string{"invariant Bad", "<<1, 2>>", "   3  Next", "x = 2"},
 		},
 		"syntax-error":  {cli.StatusUsage, []string{"M.tla:7: Unknown operator: `y'"}},
-		"needs-library": {cli.StatusUsage, []string{"SequencesExt", "--library", "CommunityModules"}},
+		"needs-library": {cli.StatusUsage, []string{"Shelves", "--library"}},
 
 		"needs-library --library testdata/specs/library": {cli.StatusPassed, nil},
 		// Without --keep-going, a busy machine may leave the other properties undecided.
@@ -156,7 +156,7 @@ func TestAPassOfAnOwnSpecNeedsEvidence(t *testing.T) {
 		"assume-only --cfg Comment":           {cli.StatusPassed, "checked: the assumptions"},
 		"alias":                               {cli.StatusPassed, "does not know ALIAS"},
 		"impossible-spec":                     {cli.StatusPassed, "satisfies the condition at M.tla:7"},
-		"writes-json":                         {cli.StatusPassed, "2 states"},
+		"writes-json":                         {cli.StatusUndecided, "JsonSerialize of module Json, whose text is only"},
 		"fresh-pluscal":                       {cli.StatusPassed, "states"},
 
 		"always-in-spec --cfg Holds": {cli.StatusUndecided, "TLC ignores a conjunct []P"},

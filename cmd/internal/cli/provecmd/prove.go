@@ -17,6 +17,7 @@ import (
 	"go.uber.org/multierr"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
+	"github.com/viewstamp/viewstamp/cmd/internal/cli/builtin"
 	"github.com/viewstamp/viewstamp/internal/spec"
 	"github.com/viewstamp/viewstamp/internal/tla/prove"
 	"github.com/viewstamp/viewstamp/internal/tla/specdir"
@@ -235,6 +236,13 @@ func readModules(folder string) (map[string][]byte, error) {
 func (q *request) run(
 	ctx context.Context, report *cli.Report, files map[string][]byte, modules []string,
 ) (err error) {
+	if q.folder == "" {
+		proofs := lists.Map(modules, func(module string) string { return module + prove.Suffix })
+		const remedy = "add --spec spec to check your files"
+		if err := builtin.RefuseEdits(os.DirFS("."), proofs, nil, remedy); err != nil {
+			return err
+		}
+	}
 	q.options.Workers, q.options.Suggests = runtime.GOMAXPROCS(0), q.folder != ""
 	q.timeEach = q.patience / time.Duration(len(modules))
 	if len(modules) > 1 { // A shared JVM starts slowly, and pays off from the second module on.

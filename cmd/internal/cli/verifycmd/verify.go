@@ -10,6 +10,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
+	"github.com/viewstamp/viewstamp/cmd/internal/cli/builtin"
+	"github.com/viewstamp/viewstamp/internal/spec"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 	"github.com/viewstamp/viewstamp/internal/verdict/runner"
 	"github.com/viewstamp/viewstamp/internal/verify"
 )
@@ -64,6 +67,15 @@ func Command(env *cli.Env) *cobra.Command {
 		var err error
 		report.Part, err = cli.PartOf(command)
 		if err != nil {
+			return err
+		}
+		manifest, err := spec.Read()
+		if err != nil {
+			return err
+		}
+		cfgs := lists.Map(manifest.Cfgs, func(c spec.Cfg) string { return c.Name })
+		const remedy = "build the program again from your files"
+		if err := builtin.RefuseEdits(os.DirFS("."), spec.Modules(), cfgs, remedy); err != nil {
 			return err
 		}
 		return run(command.Context(), env, report, sizes())

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
-	"path/filepath"
 	"slices"
 	"strings"
 
@@ -21,7 +20,7 @@ type Source struct {
 	Path string
 	// Cfg is the name or the path of a cfg. It may be empty if only one can be meant.
 	Cfg string
-	// Module is the root module. It may be empty if the cfg has its name, or if it is the only one.
+	// Module is the root module. It may be empty if the folder shows which one the cfg belongs to.
 	Module string
 	// Set lists assignments to constants, such as MaxView=100.
 	Set []string
@@ -59,7 +58,7 @@ func (s Source) Load() (*Spec, error) {
 		return nil, fmt.Errorf("--cfg: %w", err)
 	}
 	spec := &Spec{Folder: folder, Config: tlccfg.Parse(strings.ReplaceAll(text, "\r\n", "\n"))}
-	spec.Module, err = s.module(folder, path)
+	spec.Module, err = s.module(folder, path, spec.Config)
 	if err != nil {
 		return nil, err
 	}
@@ -100,20 +99,14 @@ func (s Source) cfgPath(folder specdir.Folder) (string, error) {
 		strings.Join(names, ", "))
 }
 
-func (s Source) module(folder specdir.Folder, cfgPath string) (string, error) {
+func (s Source) module(folder specdir.Folder, cfgPath string, c tlccfg.Config) (string, error) {
 	if s.Module != "" {
 		return suggest.Pick("module", s.Module, folder.Own)
 	}
-	for _, name := range []string{specdir.Stem(cfgPath), filepath.Base(filepath.Dir(cfgPath))} {
-		if slices.Contains(folder.Own, name) {
-			return name, nil
-		}
+	if module := folder.NamedModule(cfgPath); module != "" {
+		return module, nil
 	}
-	if written := folder.Written(); len(written) == 1 {
-		return written[0], nil
-	}
-	return "", fmt.Errorf("no module has the name of %s; choose one with --module: %.300s", cfgPath,
-		strings.Join(folder.Own, ", "))
+	return folder.InferModule(cfgPath, c.Definitions())
 }
 
 // stepConfig returns the cfg without what concerns a whole search. Symmetry and a view would also

@@ -1,0 +1,4 @@
+---- MODULE Shelves ----
+EXTENDS Sequences
+Last(s) == s[Len(s)]
+====

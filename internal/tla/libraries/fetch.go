@@ -1,0 +1,91 @@
+package libraries
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"go.uber.org/multierr"
+)
+
+const (
+	// EnvMirror is the environment variable that names another server in place of [Origin].
+	EnvMirror = "VIEWSTAMP_LIBRARY_MIRROR"
+	// Origin serves each file at /OWNER/REPOSITORY/COMMIT/PATH.
+	Origin = "https://raw.githubusercontent.com"
+
+	// The largest file has less than 100 KiB.
+	fileBytesMax = 1 << 20
+	fileTimeMax  = time.Minute
+)
+
+// Fetch puts the libraries and their licences into the folder of [Dir]. It asks the server only for
+// files that are missing or damaged, and returns their number. After an error, the folder keeps the
+// files that were verified.
+func Fetch(ctx context.Context, server, dir string) (fetched int, err error) {
+	return fetch(ctx, parse(listing), server, dir)
+}
+
+func fetch(ctx context.Context, files []file, server, dir string) (fetched int, err error) {
+	if err := os.MkdirAll(dir, 0o755); err != nil {
+		return 0, fmt.Errorf("create the cache folder: %w", err)
+	}
+	for _, f := range files {
+		if _, err := f.read(dir); err == nil {
+			continue
+		}
+		text, err := download(ctx, strings.TrimRight(server, "/")+"/"+f.source)
+		if err == nil {
+			err = f.verify(text)
+		}
+		if err != nil {
+			return fetched, fmt.Errorf("fetch %s: %w; %s can name a mirror, as in https://HOST/PATH",
+				f.source, err, EnvMirror)
+		}
+		if err := store(filepath.Join(dir, f.name), text); err != nil {
+			return fetched, fmt.Errorf("store %s: %w", f.name, err)
+		}
+		fetched++
+	}
+	return fetched, nil
+}
+
+func download(ctx context.Context, address string) (_ []byte, err error) {
+	ctx, cancel := context.WithTimeout(ctx, fileTimeMax)
+	defer cancel()
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, address, nil)
+	if err != nil {
+		return nil, errors.New("the address is no URL") // Go's error would show its password.
+	}
+	response, err := http.DefaultClient.Do(request)
+	if err != nil {
+		return nil, errors.Unwrap(err) // The caller names the file.
+	}
+	defer func() { err = multierr.Append(err, response.Body.Close()) }()
+	if response.StatusCode != http.StatusOK {
+		return nil, fmt.Errorf("%s answers with status %d", request.URL.Host, response.StatusCode)
+	}
+	return io.ReadAll(io.LimitReader(response.Body, fileBytesMax))
+}
+
+// store gives a file its name only when it is whole, because a check may be reading the folder.
+func store(path string, text []byte) error {
+	fresh, err := os.CreateTemp(filepath.Dir(path), "fetch-")
+	if err != nil {
+		return err
+	}
+	_, err = fresh.Write(text)
+	if err = multierr.Combine(err, fresh.Chmod(0o644), fresh.Close()); err == nil {
+		err = os.Rename(fresh.Name(), path)
+	}
+	if err != nil {
+		return multierr.Append(err, os.Remove(fresh.Name()))
+	}
+	return nil
+}

@@ -1,8 +1,12 @@
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
+import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+import util.UniqueString;
 
 /**
  * Runs TLC many times in one JVM; see pool.go.
@@ -12,6 +16,7 @@ import java.util.Arrays;
  */
 public class Worker {
   private static final String MARKER = "@!@!@WORKER ";
+  private static final Strings STRINGS = new Strings();
 
   public static void main(String[] unused) {
     try {
@@ -41,14 +46,8 @@ public class Worker {
 
   /** Clears the static fields through which one run would affect the next. */
   private static void reset() throws ReflectiveOperationException {
-    // An interned name remembers its slot in the last run's table of definitions or variables.
-    Field table = field(util.InternTable.class, "table");
-    for (Object name : (Object[]) table.get(util.UniqueString.internTbl)) {
-      if (name != null) {
-        ((util.UniqueString) name).setLoc(-1);
-      }
-    }
-    util.UniqueString.setVariableCount(0);
+    STRINGS.forget();
+    UniqueString.setVariableCount(0);
     field(tlc2.tool.liveness.LiveWorker.class, "errFoundByThread").setInt(null, -1);
     // Closing a file puts its buffer on a free list, and the finalizer of a fingerprint set closes
     // its files a second time. Two files of a later run would then share a buffer, and the trace
@@ -56,6 +55,77 @@ public class Worker {
     Class<?> file = tlc2.util.BufferedRandomAccessFile.class;
     synchronized (field(file, "mu").get(null)) {
       field(file, "numAvailBuffs").setInt(null, 0);
+    }
+  }
+
+  /**
+   * Numbers the strings of each run by their first use in that run, as a fresh JVM does. TLC orders
+   * strings and model values by those numbers, and CHOOSE follows that order.
+   *
+   * <p>TLC's static fields still point to the strings of earlier runs, such as the names of the
+   * built-in operators. So a run gets the old object for an old string, with a new number.
+   */
+  private static final class Strings implements tlc2.tool.distributed.InternRMI {
+    /** The size of TLC's table from the number of a string to the opcode of that operator. */
+    private static final int TABLE_SIZE = 1 << 16;
+
+    /** From this number on, the old strings wait for their first use. */
+    private static final int UNUSED = 1 << 30;
+
+    private final Map<String, UniqueString> known = new HashMap<>();
+    private final Map<String, Integer> opcodes = new HashMap<>();
+    private int[] table;
+    private int last;
+
+    /** Prepares the next run. The unused operators wait at the end of the table. */
+    void forget() throws ReflectiveOperationException {
+      // A run that has failed early may not have loaded the opcodes yet.
+      Class.forName("tlc2.tool.BuiltInOPs");
+      for (UniqueString name : UniqueString.internTbl.toMap().values()) {
+        known.put(name.toString(), name);
+        if (tlc2.tool.BuiltInOPs.getOpCode(name) != 0) {
+          opcodes.put(name.toString(), tlc2.tool.BuiltInOPs.getOpCode(name));
+        }
+      }
+      table = new int[TABLE_SIZE];
+      field(tlc2.tool.BuiltInOPs.class, "OpCodeTable").set(null, table);
+      int operator = TABLE_SIZE - opcodes.size();
+      int other = UNUSED;
+      for (UniqueString name : known.values()) {
+        renumber(name, opcodes.containsKey(name.toString()) ? operator++ : other++);
+      }
+      last = 0;
+      UniqueString.initialize();
+      UniqueString.internTbl.setSource(this);
+    }
+
+    @Override
+    public UniqueString intern(String text) {
+      if (++last == TABLE_SIZE - opcodes.size()) {
+        last = TABLE_SIZE;
+      }
+      try {
+        UniqueString name = known.get(text);
+        if (name != null) {
+          renumber(name, last);
+          return name;
+        }
+        Constructor<UniqueString> create =
+            UniqueString.class.getDeclaredConstructor(String.class, int.class);
+        create.setAccessible(true);
+        return create.newInstance(text, last);
+      } catch (ReflectiveOperationException e) {
+        throw new IllegalStateException(e);
+      }
+    }
+
+    private void renumber(UniqueString name, int number) throws ReflectiveOperationException {
+      field(UniqueString.class, "tok").setInt(name, number);
+      name.setLoc(-1); // It was a slot in the last run's table of definitions or variables.
+      Integer opcode = opcodes.get(name.toString());
+      if (opcode != null) {
+        table[number] = opcode;
+      }
     }
   }
 

@@ -35,9 +35,12 @@ type Found struct {
 	// Guards are the conjuncts of actions that say nothing about the next state.
 	Guards []Site
 	// Read has the guards that a property reads, as through ENABLED. To drop one would change the
-	// property too. TestsOfPC has those such as pc[self] = "l". Neither kind is in Guards.
+	// property too. TestsOfPC has those by which a process tests its own label, as in
+	// pc[self] = "l". Neither kind is in Guards.
 	Read, TestsOfPC []Site
 	Premises        []*Premise
+	// Empty has the comparisons that make an invariant true in any case.
+	Empty []Empty
 	// TypeInvariants has the names in the cfg that are invariants of types. TypeConjuncts has the
 	// calls of such invariants that are conjuncts of other properties.
 	TypeInvariants []string
@@ -71,6 +74,8 @@ type finder struct {
 	entered map[place]bool
 	// primed has the parameters for which some call passes an action or a primed expression.
 	primed map[*sany.Node]bool
+	// step is the outermost conjunction of an action that the current definition has entered, or nil.
+	step *sany.Node
 }
 
 // Find reads the syntax tree of a module for a cfg.
@@ -105,6 +110,7 @@ func Find(tree *sany.Tree, module string, config tlccfg.Config) Found {
 			f.enter(root, f.types)
 		}
 	}
+	f.Empty = f.emptyClaims(config, module)
 	slices.SortStableFunc(f.Guards, func(a, b Site) int {
 		s, t := a.Span(), b.Span()
 		return cmp.Or(cmp.Compare(a.Module(), b.Module()), s.Line-t.Line, s.Column-t.Column)
@@ -131,7 +137,10 @@ func (f *finder) placesBelow(roots []*sany.Node) map[place]bool {
 func (f *finder) enter(definition *sany.Node, visit func(body *sany.Node, in string)) {
 	if d := f.meaningOf(definition); d.IsDefinition() && !f.entered[placeOf(d.Body())] {
 		f.entered[placeOf(d.Body())] = true
+		outer := f.step
+		f.step = nil
 		visit(d.Body(), d.Name())
+		f.step = outer
 	}
 }
 
@@ -194,7 +203,10 @@ func (f *finder) action(n *sany.Node, in string) {
 	operands := n.Operands()
 	switch operator {
 	case `\land`:
+		outer := f.step
+		f.step = cmp.Or(outer, n)
 		f.guard(n, in)
+		f.step = outer
 		return
 	case "$DisjList", `\lor`, "$BoundedExists", "$BoundedForall", "$Case":
 	case "$IfThenElse", "$Pair", "=>":
@@ -228,28 +240,13 @@ func (f *finder) guard(n *sany.Node, in string) {
 	case f.isAction(n):
 		f.action(n, in)
 	case slices.Contains([]string{"TRUE", "Assert", "Print", "PrintT"}, operator):
-	case f.testsPC(n):
+	case f.testsOwnLabel(n):
 		f.TestsOfPC = append(f.TestsOfPC, site)
 	case f.inProperties[placeOf(n)]:
 		f.Read = append(f.Read, site)
 	default:
 		f.Guards = append(f.Guards, site)
 	}
-}
-
-// testsPC reports whether a guard says at which label a process stands, or each process.
-func (f *finder) testsPC(n *sany.Node) bool {
-	n, operator := f.open(n)
-	if operator == "$BoundedForall" {
-		return f.testsPC(n.Operands()[0])
-	} else if operator != "=" {
-		return false
-	}
-	left, operator := f.open(n.Operands()[0])
-	if operator == "$FcnApply" {
-		left = left.Operands()[0]
-	}
-	return f.tree.Operator(left).IsVariable() && f.tree.Operator(left).Name() == "pc"
 }
 
 func (f *finder) claimOf(definition *sany.Node, p Premise) {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/viewstamp/viewstamp/internal/check"
@@ -23,6 +24,7 @@ func (a *answers) weigh(ctx context.Context, q question, options check.Options) 
 	defer stop()
 	mutation := check.Mutation{
 		Cfg: q.cfg, Options: options, States: int(c.Figures[check.FigureDistinct]),
+		Selected: a.f.own.guards,
 		Doubt: func(ctx context.Context, files map[string][]byte, run *tlc.Outcome) string {
 			if !mayBeFalseLoop(q, run) {
 				return ""
@@ -42,13 +44,27 @@ func (a *answers) weigh(ctx context.Context, q question, options check.Options) 
 	if err != nil {
 		a.log(fmt.Sprintf("warning: --mutants has failed for cfg %s: %v", q.cfg.Name, err))
 	}
-	switch {
-	case worth == nil:
-	case a.report.JSON:
+	if worth == nil {
+		return
+	}
+	a.unmatched = append(a.unmatched, worth.Unmatched)
+	if a.report.JSON {
 		c.Mutants, _ = json.Marshal(worth) // It has only strings and numbers.
-	default:
+	} else {
 		a.report.Below(a.dir.Spell(worth.Text()))
 	}
+}
+
+// refuseUnmatched returns an error for a value of --guards that has selected no guard in any cfg.
+func (a *answers) refuseUnmatched() error {
+	for _, selector := range a.f.own.guards {
+		isMatched := func(unmatched []string) bool { return !slices.Contains(unmatched, selector) }
+		if len(a.unmatched) > 0 && !slices.ContainsFunc(a.unmatched, isMatched) {
+			return fmt.Errorf("--guards %s: found no guard there; expected an action, or a place such as "+
+				"Raft.tla:42 or Raft.tla:40-60, as --mutants prints them without this flag", selector)
+		}
+	}
+	return nil
 }
 
 // progressOf draws on the bar. Without a terminal, it logs a line now and then.

@@ -5,10 +5,12 @@ import (
 	"strings"
 
 	"github.com/viewstamp/viewstamp/internal/tla/tlc"
+	"github.com/viewstamp/viewstamp/internal/tla/tlccfg"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
-// The classes of a [Finding], as JSON names them. Only a premise can be ClassNeverHolds.
+// The classes of a [Finding], as JSON names them. Only a premise can be ClassNeverHolds or
+// ClassEmpty.
 const (
 	ClassUnnoticed  = "unnoticed"
 	ClassNoNewState = "no_new_state"
@@ -17,6 +19,7 @@ const (
 	ClassUndecided  = "undecided"
 	ClassSkipped    = "skipped"
 	ClassNeverHolds = "never_holds"
+	ClassEmpty      = "empty"
 )
 
 // Worth says which guards the properties of a cfg need, and which of their premises never hold.
@@ -29,6 +32,8 @@ type Worth struct {
 	Premises []*Finding `json:"premises"`
 	// TestsOfPC counts the guards that were skipped as such tests.
 	TestsOfPC int `json:"tests_of_pc"`
+	// Unmatched has the members of [Mutation.Selected] that have no guard in this cfg.
+	Unmatched []string `json:"-"`
 }
 
 // Finding is the result for one guard or premise.
@@ -42,6 +47,8 @@ type Finding struct {
 	Property string `json:"property,omitempty"`
 	// States is the length of the run that fails. For ClassUnnoticed, it counts all distinct states.
 	States int `json:"states,omitempty"`
+	// NewSteps counts the steps that the loss of a guard adds, if it adds no state.
+	NewSteps int `json:"new_steps,omitempty"`
 	// Under is the premise around this one, if there is one.
 	Under string `json:"under,omitempty"`
 	// Reason says why a search was skipped or has no verdict, or where a premise counts.
@@ -64,17 +71,18 @@ func (w *Worth) Text() string {
 		}
 	}
 	list(w.Guards, ClassUnnoticed, "guards whose loss no property notices")
-	list(w.Guards, ClassNoNewState, "guards whose loss adds no state within these constants")
+	list(w.Guards, ClassNoNewState, "guards whose loss adds no state and no step within these constants")
 	list(w.Guards, ClassCaught, "guards whose loss is caught")
 	list(w.Guards, ClassTypes, "guards whose loss breaks only the invariant of types")
 	list(w.Guards, ClassUndecided, "undecided guards")
 	list(w.Guards, ClassSkipped, "skipped guards")
-	if len(w.Guards) == 0 {
+	if len(w.Guards) == 0 && len(w.Unmatched) == 0 {
 		text.WriteString(`found no guard to drop; the conditions of IF and the sets of \E stay` + "\n")
 	}
 	if w.TestsOfPC > 0 {
 		fmt.Fprintf(&text, "skipped tests of pc: %d\n", w.TestsOfPC)
 	}
+	list(w.Premises, ClassEmpty, "strings that make an invariant empty")
 	list(w.Premises, ClassNeverHolds, "premises that never hold")
 	list(w.Premises, ClassUndecided, "undecided premises")
 	list(w.Premises, ClassSkipped, "skipped premises")
@@ -83,15 +91,20 @@ func (w *Worth) Text() string {
 
 func (w *Worth) resultOf(f *Finding) string {
 	violation := fmt.Sprintf("%s is violated in state %d", f.Property, f.States)
+	if f.Property == tlc.Deadlock {
+		violation = fmt.Sprintf("state %d is a deadlock", f.States)
+	} else if f.Property == tlccfg.Assertion {
+		violation = fmt.Sprintf("an Assert is false in state %d, or in a step from it", f.States)
+	}
 	switch {
-	case f.Class == ClassUnnoticed:
+	case f.Class == ClassUnnoticed && f.NewSteps > 0:
+		return fmt.Sprintf("the same states, with new steps between them: %d", f.NewSteps)
+	case f.Class == ClassUnnoticed && f.Reason == "":
 		return fmt.Sprintf("%d states instead of %d", f.States, w.States)
-	case f.Class == ClassCaught && f.Property == tlc.Deadlock:
-		return fmt.Sprintf("state %d is a deadlock", f.States)
-	case f.Class == ClassCaught && f.Property == assertion:
-		return fmt.Sprintf("an Assert is false in state %d, or in a step from it", f.States)
-	case f.Class == ClassCaught, f.Class == ClassTypes && f.Reason == "":
+	case (f.Class == ClassCaught || f.Class == ClassTypes) && f.Reason == "":
 		return violation
+	case f.Class == ClassCaught:
+		return violation + "; " + f.Reason
 	case f.Class == ClassTypes:
 		return violation + "; without the types, another violation may exist, because " + f.Reason
 	case f.Reason != "":

@@ -46,15 +46,17 @@ type Mutation struct {
 	// Options are those of the plain search, and States is the number of its distinct states.
 	Options Options
 	States  int
+	// Selected has actions and places such as M.tla:12. If it has any, only their guards are dropped,
+	// and no premise is tested.
+	Selected []string
 	// Doubt says why the violation of a temporal property in edited modules may be false, or "".
 	Doubt func(ctx context.Context, files map[string][]byte, run *tlc.Outcome) string
 	// Progress is called after each guard and premise, from one goroutine at a time.
 	Progress func(done, total int)
 }
 
-// Weigh searches once for each guard and each premise. Each search has one worker, and a fixed
-// place in the order of one JVM, so the same question gets the same answer. If the context ends,
-// the rest is undecided.
+// Weigh searches for each guard and each premise. Each search has one worker, so the same question
+// gets the same answer. If the context ends, the rest is undecided.
 func (m Mutation) Weigh(ctx context.Context, tools *tlc.Tools) (*Worth, error) {
 	o := m.Options
 	job := tlc.Job{Files: o.Files, Module: m.Cfg.Module, ClassPath: o.ClassPath}
@@ -68,8 +70,10 @@ func (m Mutation) Weigh(ctx context.Context, tools *tlc.Tools) (*Worth, error) {
 	}
 	config := tlccfg.Parse(cmp.Or(o.Config, m.Cfg.Config.String())).Without(tlccfg.Alias)
 	found := guards.Find(tree, m.Cfg.Module, config)
+	unmatched := found.Select(tree, m.Selected)
 	w := &Worth{
-		States: m.States, StatesMax: max(mutantStatesFactor*m.States, mutantStatesFloor),
+		Unmatched: unmatched,
+		States:    m.States, StatesMax: max(mutantStatesFactor*m.States, mutantStatesFloor),
 		Guards: []*Finding{}, Premises: []*Finding{}, TestsOfPC: len(found.TestsOfPC),
 	}
 	var tasks []func(*mutator)
@@ -92,9 +96,13 @@ func (m Mutation) Weigh(ctx context.Context, tools *tlc.Tools) (*Worth, error) {
 	for _, p := range found.Premises {
 		add(&w.Premises, p.Site, func(s *mutator, f *Finding) { s.refute(p, f) })
 	}
-	err = mutator{Mutation: m, config: config, found: found, statesMax: w.StatesMax}.
-		do(ctx, tools, tasks)
+	e := evidence{config: config, module: m.Cfg.Module, tree: tree}
+	err = mutator{
+		Mutation: m, config: config, found: found, statesMax: w.StatesMax,
+		reductions: e.reductionsToLift(), variables: e.variables(),
+	}.do(ctx, tools, tasks)
 	w.keepTellingPremises(found.Premises)
+	w.addEmptyClaims(found.Empty, o.Files)
 	return w, err
 }
 
@@ -104,13 +112,21 @@ type mutator struct {
 	config    tlccfg.Config
 	found     guards.Found
 	statesMax int
+	// reductions has the keywords that merge states, and variables those of the module.
+	reductions, variables []string
+	// mayGrow is [tlc.Job.MayGrow].
+	mayGrow []string
 
 	ctx     context.Context //nolint:containedctx // A mutator lives for one call.
 	tools   *tlc.Tools
 	timeMax time.Duration
-	// unedited is the number of states without an edit. broken is the error of that search.
-	unedited int
+	// unedited is the search without an edit. broken is its error.
+	unedited *tlc.Outcome
 	broken   error
+	// uneditedSteps is the [tlc.Outcome.Steps] of that search, once a guard has needed it.
+	uneditedSteps *int
+	// unreduced searches without the reductions, once a guard has needed it.
+	unreduced *mutator
 }
 
 // do shares the tasks out among copies of the mutator.
@@ -139,8 +155,7 @@ func (s mutator) do(ctx context.Context, tools *tlc.Tools, tasks []func(*mutator
 	return multierr.Combine(errs...)
 }
 
-// searchUnedited comes first in each JVM. TLC orders strings by their first use there, and CHOOSE
-// depends on that order. It also shows that a difference is due to an edit.
+// searchUnedited comes first. It shows that a later difference is due to an edit.
 func (s *mutator) searchUnedited() {
 	began := time.Now() //nolint:forbidigo // It is for a time limit.
 	run, err := s.search(s.Options.Files, s.config)
@@ -149,13 +164,17 @@ func (s *mutator) searchUnedited() {
 		s.broken = err
 	case run.Status != tlc.Clean || s.isCut(run):
 		s.broken = errors.New("a second search of the unedited spec has not passed")
-	default:
-		s.unedited = run.Distinct
 	}
+	s.unedited = run
 	s.timeMax = max(mutantTimeFloor, mutantTimeFactor*time.Since(began)) //nolint:forbidigo // Ditto.
 }
 
 func (s *mutator) search(files map[string][]byte, config tlccfg.Config) (*tlc.Outcome, error) {
+	return s.run(Options{Files: files, Config: config.String()})
+}
+
+// run completes the options of a search, and runs it within the bounds.
+func (s *mutator) run(o Options) (*tlc.Outcome, error) {
 	if err := cmp.Or(context.Cause(s.ctx), s.broken); err != nil {
 		return nil, err
 	}
@@ -167,27 +186,93 @@ func (s *mutator) search(files map[string][]byte, config tlccfg.Config) (*tlc.Ou
 		tooLong := errors.New("the search takes far longer than the plain one")
 		defer time.AfterFunc(s.timeMax, func() { cancel(tooLong) }).Stop() //nolint:forbidigo // Ditto.
 	}
-	return runOwnTLC(ctx, s.tools, s.Cfg, Options{
-		Workers: 1, MaxStates: s.statesMax,
-		Files: files, Config: config.String(), ClassPath: s.Options.ClassPath, Dir: s.Options.Dir,
-	})
+	o.Workers, o.MaxStates, o.mayGrow = 1, s.statesMax, s.mayGrow
+	o.ClassPath, o.Dir = s.Options.ClassPath, s.Options.Dir
+	return runOwnTLC(ctx, s.tools, s.Cfg, o)
 }
 
 func (s *mutator) isCut(run *tlc.Outcome) bool {
 	return run.Distinct >= s.statesMax || run.Queued > 0
 }
 
-// drop classifies a guard. If an invariant of types may be what fails, a second search goes
-// without those, so that they hide no other violation.
+// drop classifies a guard.
 func (s *mutator) drop(guard *sany.Node, f *Finding) {
-	types := s.found.TypeConjuncts
-	s.classify(guards.Replace(s.Options.Files, "TRUE", guard), s.config, f)
+	run := s.dropOnce(guard, f)
 	if f.Class == ClassNoNewState && !s.found.OnlyAddsSteps(guard) { // The states may be others.
-		f.Class, f.States = ClassUnnoticed, s.unedited
+		f.Class, f.States = ClassUnnoticed, run.Distinct
+	} else if f.Class == ClassNoNewState && run.Generated != s.unedited.Generated {
+		s.compareSteps(guard, f)
 	}
-	if f.Class != ClassCaught || f.Property == tlc.Deadlock || f.Property == assertion ||
+	if len(s.reductions) > 0 && (f.Class == ClassNoNewState || f.Class == ClassUnnoticed) {
+		s.dropUnreduced(guard, f)
+	}
+}
+
+// compareSteps finds out whether the loss of a guard adds steps between the same states. Without
+// holder = "nobody", a client steals a lock, although each client could hold it before.
+func (s *mutator) compareSteps(guard *sany.Node, f *Finding) {
+	count := func(files map[string][]byte) (int, error) {
+		run, err := s.run(Options{Files: files, Config: s.config.Only().String(), countsSteps: true})
+		if err != nil {
+			return 0, err
+		}
+		return run.Steps, nil
+	}
+	steps, err := count(guards.Replace(s.Options.Files, "TRUE", guard))
+	if err == nil && s.uneditedSteps == nil {
+		var unedited int
+		if unedited, err = count(s.Options.Files); err == nil {
+			s.uneditedSteps = &unedited
+		}
+	}
+	if err != nil {
+		f.Class, f.Reason = ClassUndecided, fmt.Sprintf("it adds no state, but may add steps: %.200s", err)
+	} else if steps > *s.uneditedSteps {
+		f.Class, f.States, f.NewSteps = ClassUnnoticed, s.unedited.Distinct, steps-*s.uneditedSteps
+	}
+}
+
+// dropUnreduced follows up a guard whose loss has gone unnoticed under a SYMMETRY or a VIEW. Those
+// may merge the new states with old ones. As after the plain search, a bounded search goes without.
+func (s *mutator) dropUnreduced(guard *sany.Node, f *Finding) {
+	if s.unreduced == nil {
+		u := *s
+		u.config = s.config.Without(tlccfg.Postcondition)
+		for _, keyword := range s.reductions {
+			u.config = u.config.Without(keyword)
+		}
+		u.reductions, u.mayGrow, u.statesMax, u.uneditedSteps = nil, s.variables, unreducedStatesMax, nil
+		// This search may reach its bound. Each edit then reaches it too, unless it is caught.
+		u.unedited, u.broken = u.search(s.Options.Files, u.config)
+		s.unreduced = &u
+	}
+	var second Finding
+	s.unreduced.drop(guard, &second)
+	merged := "only a search without the " + strings.Join(s.reductions, " and the ") + " shows "
+	switch {
+	case second.Class == ClassCaught, second.Class == ClassTypes:
+		f.Class, f.Property, f.States, f.NewSteps = second.Class, second.Property, second.States, 0
+		f.Reason = second.Reason
+		if second.Class == ClassCaught {
+			f.Reason = merged + "this"
+		}
+	case s.ctx.Err() != nil:
+		f.Class, f.States, f.NewSteps, f.Reason = ClassUndecided, 0, 0, context.Cause(s.ctx).Error()
+	case f.Class == ClassNoNewState && second.Class == ClassUnnoticed &&
+		!slices.Contains(s.reductions, "VIEW"): // A VIEW hides some differences on purpose.
+		f.Class, f.States, f.Reason = ClassUnnoticed, second.States, merged+"the new states or steps"
+	}
+}
+
+// dropOnce classifies a guard by the number of states, and returns the search without it. If an
+// invariant of types may be what fails, a second search goes without those, so that they hide no
+// other violation.
+func (s *mutator) dropOnce(guard *sany.Node, f *Finding) *tlc.Outcome {
+	types := s.found.TypeConjuncts
+	run := s.classify(guards.Replace(s.Options.Files, "TRUE", guard), s.config, f)
+	if f.Class != ClassCaught || f.Property == tlc.Deadlock || f.Property == tlccfg.Assertion ||
 		len(types) == 0 && !slices.Contains(s.found.TypeInvariants, f.Property) {
-		return
+		return run
 	}
 	files := guards.Replace(s.Options.Files, "TRUE", append(slices.Clone(types), guard)...)
 	var second Finding
@@ -200,18 +285,16 @@ func (s *mutator) drop(guard *sany.Node, f *Finding) {
 	default:
 		f.Class, f.Reason = ClassTypes, second.Reason
 	}
+	return run
 }
 
-// assertion stands for the property of a run that ends in a false Assert.
-const assertion = "Assert"
-
-// classify enters the result of one search of edited modules.
-func (s *mutator) classify(files map[string][]byte, config tlccfg.Config, f *Finding) {
+// classify enters the result of one search of edited modules, and returns that search.
+func (s *mutator) classify(files map[string][]byte, config tlccfg.Config, f *Finding) *tlc.Outcome {
 	run, err := s.search(files, config)
 	failure, _ := errors.AsType[*tlc.RunError](err)
 	switch {
-	case failure != nil && strings.Contains(failure.Message, "argument of Assert"):
-		f.Class, f.Property, f.States = ClassCaught, assertion, len(run.Trace)
+	case isFalseAssertion(err):
+		f.Class, f.Property, f.States = ClassCaught, tlccfg.Assertion, len(run.Trace)
 	case failure != nil:
 		f.Class, f.Reason = ClassUndecided, fmt.Sprintf("TLC fails: %.200s", failure.Message)
 	case err != nil:
@@ -220,11 +303,12 @@ func (s *mutator) classify(files map[string][]byte, config tlccfg.Config, f *Fin
 		s.classifyViolation(files, config, run, f)
 	case s.isCut(run):
 		f.Class, f.Reason = ClassUndecided, fmt.Sprintf("the search ends at %d states", s.statesMax)
-	case run.Distinct == s.unedited:
+	case run.Distinct == s.unedited.Distinct:
 		f.Class = ClassNoNewState
 	default:
 		f.Class, f.States = ClassUnnoticed, run.Distinct
 	}
+	return run
 }
 
 func (s *mutator) classifyViolation(
@@ -284,4 +368,24 @@ func (w *Worth) keepTellingPremises(all []*guards.Premise) {
 	}
 	w.Premises = append([]*Finding{},
 		lists.Filter(w.Premises, func(f *Finding) bool { return f.Class != "" })...)
+}
+
+// addEmptyClaims lists each empty invariant, unless the same formula is a premise that never holds.
+func (w *Worth) addEmptyClaims(all []guards.Empty, files map[string][]byte) {
+	for _, claim := range all {
+		f := &Finding{
+			Place: claim.Where(), In: claim.In, Formula: guards.Quote(files, claim.Node),
+			Class: ClassEmpty, Property: claim.Invariant,
+			Reason: fmt.Sprintf("%s is true in any case, because the specification never has %q",
+				claim.Invariant, claim.Text),
+		}
+		if claim.Nearest != "" {
+			f.Reason += fmt.Sprintf("; it has %q", claim.Nearest)
+		}
+		if !slices.ContainsFunc(w.Premises, func(p *Finding) bool {
+			return p.Class == ClassNeverHolds && p.Property == f.Property && p.Place == f.Place
+		}) {
+			w.Premises = append(w.Premises, f)
+		}
+	}
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/internal/spec"
 	"github.com/viewstamp/viewstamp/internal/tla/tlc"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 func weigh(t *testing.T, module, config string) *Worth {
@@ -56,7 +57,7 @@ func TestEachFormOfGuardGetsItsClass(t *testing.T) {
     2 states instead of 1
   Lines (Forms.tla:13): n > 7 + Len(<<")">>)
     2 states instead of 1
-guards whose loss adds no state within these constants:
+guards whose loss adds no state and no step within these constants:
   Lines (Forms.tla:15): n < 99
 guards whose loss is caught:
   Parens (Forms.tla:11): (x + 1) = (9)
@@ -82,4 +83,33 @@ premises that never hold:
   Later (Forms.tla:27): x = 1
     it stands under no [], so only the first state counts
 `, worth.Text())
+}
+
+func TestNoGapIsCalledRedundant(t *testing.T) {
+	t.Parallel()
+	worth := weigh(t, "Locker", "SPECIFICATION Spec INVARIANT Known CHECK_DEADLOCK FALSE")
+	assert.Equal(t, `guards whose loss no property notices:
+  Rent (Locker.tla:6): owner = "nobody"
+    the same states, with new steps between them: 6
+  Serve (Locker.tla:11): pc["cook"] = "Done"
+    12 states instead of 1
+guards whose loss adds no state and no step within these constants:
+  Open (Locker.tla:7): owner # "nobody"
+  Open (Locker.tla:7): owner \in Guest
+skipped tests of pc: 3
+`, worth.Text())
+
+	worth = weigh(t, "Vault", "SPECIFICATION Spec CONSTANTS Clerk = {c1, c2} Boss = c1 "+
+		"INVARIANT OnlyBoss SYMMETRY Same CHECK_DEADLOCK FALSE")
+	assert.Contains(t, worth.Text(), "c = Boss\n    OnlyBoss is violated in state 3; only a search")
+}
+
+func TestAnInvariantIsEmptyIfAForeignStringHidesItsOtherParts(t *testing.T) {
+	t.Parallel()
+	const empty = "Filtered NotBoth Either Twice Counted Listed"
+	worth := weigh(t, "Oven", "SPECIFICATION Spec CONSTANT Tray = {t1, t2} INVARIANTS "+empty+
+		" NeverBurnt Neither NoneBurnt Typed Named")
+	findings := lists.Filter(worth.Premises, func(f *Finding) bool { return f.Class == ClassEmpty })
+	assert.Equal(t, empty, lists.Join(findings, " ", func(f *Finding) string { return f.Property }))
+	assert.Contains(t, worth.Text(), `never has "bakng"; it has "baking"`)
 }

@@ -226,7 +226,8 @@ func (s *mutator) compareSteps(guard *sany.Node, f *Finding) {
 		}
 	}
 	if err != nil {
-		f.Class, f.Reason = ClassUndecided, fmt.Sprintf("it adds no state, but may add steps: %.200s", err)
+		f.Class = ClassUndecided
+		f.Reason = fmt.Sprintf("it adds no state, but may add steps: %.200s", err)
 	} else if steps > *s.uneditedSteps {
 		f.Class, f.States, f.NewSteps = ClassUnnoticed, s.unedited.Distinct, steps-*s.uneditedSteps
 	}

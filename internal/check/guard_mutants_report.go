@@ -71,7 +71,8 @@ func (w *Worth) Text() string {
 		}
 	}
 	list(w.Guards, ClassUnnoticed, "guards whose loss no property notices")
-	list(w.Guards, ClassNoNewState, "guards whose loss adds no state and no step within these constants")
+	list(w.Guards, ClassNoNewState,
+		"guards whose loss adds no state and no step within these constants")
 	list(w.Guards, ClassCaught, "guards whose loss is caught")
 	list(w.Guards, ClassTypes, "guards whose loss breaks only the invariant of types")
 	list(w.Guards, ClassUndecided, "undecided guards")
@@ -91,9 +92,10 @@ func (w *Worth) Text() string {
 
 func (w *Worth) resultOf(f *Finding) string {
 	violation := fmt.Sprintf("%s is violated in state %d", f.Property, f.States)
-	if f.Property == tlc.Deadlock {
+	switch f.Property {
+	case tlc.Deadlock:
 		violation = fmt.Sprintf("state %d is a deadlock", f.States)
-	} else if f.Property == tlccfg.Assertion {
+	case tlccfg.Assertion:
 		violation = fmt.Sprintf("an Assert is false in state %d, or in a step from it", f.States)
 	}
 	switch {

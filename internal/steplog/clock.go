@@ -125,8 +125,8 @@ func (c Clock) takeLikely(fields map[string]any) *LikelyClock {
 	return &likely
 }
 
-// likelyTime returns the value of a field that has the name of a time, in a form that takeTime reads.
-// It returns nil for any other field.
+// likelyTime returns the value of a field that has the name of a time, in a form that takeTime
+// reads. It returns nil for any other field.
 func likelyTime(field string, value any) any {
 	text, isText := value.(string)
 	if resembles(field, "t") && isText { // As zap and log15 write it. A number t may be a term.

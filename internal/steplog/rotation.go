@@ -89,8 +89,8 @@ func compareAge(x, y string) int {
 	return -order
 }
 
-// isChosenOrder reports whether the user has put the parts of a log into their order. A shell's glob
-// gives an order too: it puts n1.log before n1.log.1, but n1.1.log and n1.2.log before n1.log.
+// isChosenOrder reports whether the user has put the parts of a log into their order. A shell's
+// glob gives an order too: it puts n1.log before n1.log.1, but n1.1.log and n1.2.log before n1.log.
 func isChosenOrder(parts []*Log, rotations map[*Log]rotation) bool {
 	for i, l := range parts {
 		if r := rotations[l]; !l.IsNamed || r.isInner || r.mark == "" && i < len(parts)-1 {

@@ -14,8 +14,9 @@ import (
 
 // If the specification never has the string "bakng", then at[s] = "bakng" is false in every state.
 // That alone is no mistake: at[t] # "burnt" may be the very claim. But in
-// ~(s # t /\ at[s] = "bakng"), the comparison makes another part of the claim count for nothing. This
-// file finds such comparisons from the text alone, and the spelling of a string decides nothing.
+// ~(s # t /\ at[s] = "bakng"), the comparison makes another part of the claim count for nothing.
+// This file finds such comparisons from the text alone, and the spelling of a string decides
+// nothing.
 
 // Empty is a comparison that makes a conjunct of an invariant true, whatever its other parts say.
 type Empty struct {
@@ -120,8 +121,8 @@ func (e *emptiness) resolve(n *sany.Node, s scope) (*sany.Node, string, scope) {
 		}
 		inner := s.with(d.Name())
 		for i, param := range d.Find("params").Children {
-			inner.bound[e.tree.Entry(param.Find("FormalParamNodeRef").ID())] =
-				binding{node: n.Operands()[i], scope: s, isArgument: true}
+			name := e.tree.Entry(param.Find("FormalParamNodeRef").ID())
+			inner.bound[name] = binding{node: n.Operands()[i], scope: s, isArgument: true}
 		}
 		n, s = d.Body(), inner
 	}
@@ -231,7 +232,8 @@ func (e *emptiness) quantified(n *sany.Node, operator string, s scope) fixed {
 	isAll, body := operator == "$BoundedForall", n.Operands()[0]
 	for _, set := range sets {
 		if v := e.value(set, s); v.cause != nil {
-			isBare := e.isFalse(body) || e.tree.Operator(body).Standard() == "TRUE" || operator == "$SetOfAll"
+			isBare := operator == "$SetOfAll" || e.isFalse(body) ||
+				e.tree.Operator(body).Standard() == "TRUE"
 			return fixed{cause: v.cause, isTrue: isAll, hides: v.hides || !isBare}
 		}
 	}
@@ -244,7 +246,8 @@ func (e *emptiness) quantified(n *sany.Node, operator string, s scope) fixed {
 	return fixed{}
 }
 
-// boundOnSize returns the value of Cardinality(S) <= n. With n = 0, the empty set is the very claim.
+// boundOnSize returns the value of Cardinality(S) <= n. With n = 0, the empty set is the very
+// claim.
 func (e *emptiness) boundOnSize(n *sany.Node, operator string, s scope) fixed {
 	size, name, sizeScope := e.resolve(n.Operands()[0], s)
 	bound, _, _ := e.resolve(n.Operands()[1], s)
@@ -287,15 +290,15 @@ func (e *emptiness) literal(n *sany.Node, s scope) (text string, isString bool) 
 	return n.Find("StringValue").Text, n.Tag() == "StringNode"
 }
 
-// foreign returns the string for which n stands, and whether another expression, which depends on the
-// state, can never have that string.
+// foreign returns the string for which n stands, and whether another expression, which depends on
+// the state, can never have that string.
 func (e *emptiness) foreign(n *sany.Node, s scope, other *sany.Node, of scope) (string, bool) {
 	text, isString := e.literal(n, s)
 	if !isString || e.produced[text] || strings.Contains(e.cfg, `"`+text+`"`) {
 		return "", false
 	}
-	readsState := e.reads(other, of, func(x *sany.Node) bool { return e.tree.Operator(x).IsVariable() })
-	return text, readsState && !e.reads(other, of, func(x *sany.Node) bool {
+	isVariable := func(x *sany.Node) bool { return e.tree.Operator(x).IsVariable() }
+	return text, e.reads(other, of, isVariable) && !e.reads(other, of, func(x *sany.Node) bool {
 		return x.Tag() == "StringNode" && x.Find("StringValue").Text == text || e.makesStrings(x)
 	})
 }

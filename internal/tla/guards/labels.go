@@ -7,8 +7,8 @@ import (
 	"github.com/viewstamp/viewstamp/internal/tla/sany"
 )
 
-// Without pc[self] = "l", a process jumps to any label, which says nothing about the properties. But
-// pc[other] = "Done" is a wait for another process, and a guard like any other.
+// Without pc[self] = "l", a process jumps to any label, which says nothing about the properties.
+// But pc[other] = "Done" is a wait for another process, and a guard like any other.
 
 // testsOwnLabel reports whether a guard says at which label the process of the current step stands.
 // A step that changes nothing, such as PlusCal's Terminating, is one of all processes.

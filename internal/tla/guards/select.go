@@ -13,9 +13,9 @@ import (
 // selectedPlace matches a file, perhaps with a line or a range of lines.
 var selectedPlace = regexp.MustCompile(`^(?:.*[/\\])?(\w+)\.tla(?::(\d{1,9})(?:-(\d{1,9}))?)?$`)
 
-// Select keeps only the guards of some actions and places, and no premise. A place is M.tla, M.tla:12
-// or M.tla:12-30. An action has the guards of the actions that it calls too. Select returns the
-// selectors that have no guard. Without a selector, it keeps everything.
+// Select keeps only the guards of some actions and places, and no premise. A place is M.tla,
+// M.tla:12 or M.tla:12-30. An action has the guards of the actions that it calls too. Select
+// returns the selectors that have no guard. Without a selector, it keeps everything.
 func (f *Found) Select(tree *sany.Tree, selectors []string) (unmatched []string) {
 	if len(selectors) == 0 {
 		return nil

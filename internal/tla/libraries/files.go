@@ -78,8 +78,8 @@ func Dir() (string, error) {
 // Has reports whether [Fetch] supplies a module.
 func Has(module string) bool { return strings.Contains(listing, "/"+module+".tla\n") }
 
-// Read returns the text of a module from the folder of [Dir]. It returns nil if the libraries have no
-// such module, or have not been fetched. A damaged file is an error.
+// Read returns the text of a module from the folder of [Dir]. It returns nil if the libraries have
+// no such module, or have not been fetched. A damaged file is an error.
 func Read(dir, module string) ([]byte, error) { return read(parse(listing), dir, module) }
 
 func read(files []file, dir, module string) ([]byte, error) {

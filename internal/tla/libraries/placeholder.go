@@ -24,10 +24,22 @@ var placeholders = map[string][]string{
 		"JsonDeserialize", "JsonSerialize", "ToJson", "ToJsonArray", "ToJsonObject", "ndJsonDeserialize",
 		"ndJsonSerialize",
 	},
-	"SVG":          {"NodeOfRingNetwork", "NodesOfDirectedMultiGraph", "PointOnLine", "SVGElemToString"},
+	"SVG": {
+		"NodeOfRingNetwork", "NodesOfDirectedMultiGraph", "PointOnLine", "SVGElemToString",
+	},
 	"SequencesExt": {"SelectInSubSeq", "SelectLastInSubSeq"},
 	"Statistics":   {"ChiSquare"},
 }
+
+// overridden lists the fetched modules of which the jar has some operators in Java. Their text has
+// the same meaning, but TLC may fail on it, as on the infinite set of paths in a graph.
+var overridden = []string{
+	"BagsExt", "Bitwise", "Combinatorics", "DyadicRationals", "FiniteSetsExt", "Functions", "Graphs",
+	"SequencesExt", "UndirectedGraphs", "VectorClocks",
+}
+
+// IsOverridden reports whether the jar of CommunityModules has Java for a fetched module.
+func IsOverridden(module string) bool { return slices.Contains(overridden, module) }
 
 // NeedsJava reports whether a module of CommunityModules is left out because it needs its Java.
 func NeedsJava(module string) bool {

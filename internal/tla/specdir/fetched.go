@@ -28,8 +28,12 @@ func (f *Folder) addFetched(dir string, read func(dir, module string) ([]byte, e
 			text, err := read(dir, module)
 			if err != nil {
 				return err
-			} else if text != nil {
-				f.Modules[name], pending = unixText(string(text)), append(pending, name)
+			} else if text == nil {
+				continue
+			}
+			f.Modules[name], pending = unixText(string(text)), append(pending, name)
+			if libraries.IsOverridden(module) {
+				f.uncompiled = append(f.uncompiled, module)
 			}
 		}
 	}

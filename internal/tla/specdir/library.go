@@ -84,8 +84,8 @@ func (f *Folder) AboutOverrides(detail string) string {
 	for _, module := range f.uncompiled {
 		position := regexp.MustCompile(`(?m)\d (in|of module) ` + regexp.QuoteMeta(module) + `$`)
 		if position.MatchString(detail) {
-			return "TLC evaluated the TLA+ definitions of " + module + ", because --library has its " +
-				"Java overrides only as source. The two can differ, so name the library's jar instead"
+			return "TLC evaluated the TLA+ definitions of " + module + ", because its Java " +
+				"overrides are missing. The two can differ, so name the library's jar with --library"
 		}
 	}
 	return ""
@@ -106,7 +106,7 @@ func (f *Folder) AboutInfiniteSet(message string) string {
 	})
 	if len(imported) > 0 {
 		hint += ". If it is in " + strings.Join(imported, " or ") + ", name the library's jar " +
-			"instead of its folder, which has the Java overrides only as source"
+			"with --library, because only that has the Java overrides"
 	}
 	return hint
 }

@@ -67,5 +67,6 @@ func TestAFetchedModuleComesOnlyWhereTheUserHasNone(t *testing.T) {
 		return []byte("EXTENDS Functions, Folds"), nil
 	}))
 	assert.Equal(t, []string{"SequencesExt", "Folds"}, supplied)
+	assert.Contains(t, f.AboutOverrides("column 9 in SequencesExt"), "Java overrides are missing")
 	assert.Equal(t, "mine", string(f.Modules["Functions.tla"]))
 }

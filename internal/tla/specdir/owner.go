@@ -42,8 +42,8 @@ func (e *UnknownModule) Error() string {
 }
 
 // InferModule finds the module of a cfg that has no [Folder.NamedModule]. That is the longest one
-// with whose name the cfg's name begins, as in Spec_bug.cfg. Without one, it is the only module that
-// has the definitions which the cfg names. The error is an *[UnknownModule].
+// with whose name the cfg's name begins, as in Spec_bug.cfg. Without one, it is the only module
+// that has the definitions which the cfg names. The error is an *[UnknownModule].
 func (f Folder) InferModule(cfgPath string, definitions []string) (string, error) {
 	longest := ""
 	for _, module := range f.Written() {

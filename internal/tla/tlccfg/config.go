@@ -15,7 +15,8 @@ const (
 	Invariant     = "INVARIANT"
 	Property      = "PROPERTY"
 	Postcondition = "POSTCONDITION"
-	// Possible names predicates that some state or step must satisfy. Only a whole search refutes one.
+	// Possible names predicates that some state or step must satisfy. Only a whole search refutes
+	// one.
 	Possible = "_POSSIBLE"
 )
 

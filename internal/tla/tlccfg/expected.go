@@ -22,16 +22,16 @@ const (
 )
 
 var (
-	// expectation matches the forms that are read. The second is common in public repositories. It may
-	// give a kind of property, a name, or both.
+	// expectation matches the forms that are read. The second is common in public repositories. It
+	// may give a kind of property, a name, or both.
 	expectation = regexp.MustCompile(`^\\\*\s*(?:EXPECT\s+(\w+)|(?i:expect(?:\s*:|\s)\s*` +
 		`violat(?:ion|ed|es)\s+(?:(temporal|invariant)\s+)?)(\w+))\s*$`)
 	// opening matches each comment that may be meant as an expectation. It captures the first word
 	// that can be a name.
 	opening = regexp.MustCompile(`(?i)^\W*expect(?:s|ed)?\b\W*` +
 		`(?:(?:an?|the|to|of|be|violat\w*|fail\w*|temporal|invariant|property)\b\W*)*(\w*)`)
-	// label matches a comment that is written for a program, and captures what it expects. That is one
-	// with EXPECT in capitals, one with a colon, or one of a few words.
+	// label matches a comment that is written for a program, and captures what it expects. That is
+	// one with EXPECT in capitals, one with a colon, or one of a few words.
 	label = regexp.MustCompile(`(?s)^\W*(?:EXPECT(?:S|ED)?[\W_]+(.*)|(?i:expect(?:s|ed|ation)?` +
 		`(?:[ _-](?:result|outcome|verdict|status))?\s*[:=]\s*(.*)|` +
 		`expect(?:s|ed)?((?:[\W_]+[a-z0-9]+){1,3})\W*$))`)
@@ -43,15 +43,16 @@ var (
 	saysPass = regexp.MustCompile(
 		`(?i)^(ok|pass|succe|hold|clean|green|true|safe$|valid$|verified|satisfied|none$|no_?(err|viol))`)
 	// claimsPass matches prose such as "Expect TypeOK to hold".
-	claimsPass = regexp.MustCompile(`(?i)\b(holds?|pass(es)?|ok|success|satisfied|free|no (errors?|deadlocks?|counterexamples?))\b`)
+	claimsPass = regexp.MustCompile(
+		`(?i)\b(holds?|pass(es)?|ok|success|satisfied|free|no (errors?|deadlocks?|counterexamples?))\b`)
 	// claimsFailure matches words for a violation, and deniesFailure such words after a negation.
 	claimsFailure = regexp.MustCompile(`(?i)violat|fail|not (hold|pass|satisfied)`)
 	deniesFailure = regexp.MustCompile(`(?i)\b(no|not|never|without)\W+(\w+\W+){0,2}(violat|fail)`)
 )
 
 // Expected returns the property whose violation a comment expects, or "". That may be Deadlock,
-// [Assertion] or [AnyProperty]. isDefined reports whether the modules define a name. An error begins
-// with the line's number.
+// [Assertion] or [AnyProperty]. isDefined reports whether the modules define a name. An error
+// begins with the line's number.
 func (c Config) Expected(isDefined func(name string) bool) (expected string, err error) {
 	for _, comment := range c.Comments {
 		name, err := c.expectedBy(comment.Text, isDefined)
@@ -127,7 +128,8 @@ func notChecked(name string) error {
 func refuseNearMiss(comment string, checked []string) error {
 	name := "NAME"
 	if match := opening.FindStringSubmatch(comment); match != nil {
-		at := slices.IndexFunc(checked, func(name string) bool { return strings.EqualFold(name, match[1]) })
+		isNamed := func(name string) bool { return strings.EqualFold(name, match[1]) }
+		at := slices.IndexFunc(checked, isNamed)
 		if at >= 0 && !expectsPass(strings.Replace(comment, match[1], "", 1)) {
 			name = checked[at]
 		}

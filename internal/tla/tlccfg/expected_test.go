@@ -18,7 +18,8 @@ func TestACommentIsAnExpectationOrAnErrorOrOnlyAComment(t *testing.T) {
 			`\* expect: violated Alone`, `\* expect: VIOLATES Alone`,
 		},
 		"Ends": {
-			`\* EXPECT Ends`, "\\* EXPECT Ends\n\\* expect: violated Ends", `\* expect: violation temporal`,
+			`\* EXPECT Ends`, "\\* EXPECT Ends\n\\* expect: violated Ends",
+			`\* expect: violation temporal`,
 			`\* EXPECT: violation TEMPORAL Ends`, `\* EXPECT violation Temporal`,
 		},
 		"Deadlock":  {`\* EXPECT Deadlock`, `\* EXPECT: violation DEADLOCK`},

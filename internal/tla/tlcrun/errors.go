@@ -16,8 +16,8 @@ var limitOfTLC = regexp.MustCompile(
 
 // faultOfSpec matches the errors that show a fault of the specification: a false assumption,
 // assertion or postcondition, an expression without a value, and a state that is missing or
-// incomplete. Distributed TLC also reports a violation in an initial state as such an error, without
-// a trace.
+// incomplete. Distributed TLC also reports a violation in an initial state as such an error,
+// without a trace.
 var faultOfSpec = regexp.MustCompile(`Attempted to|Assumption .* is false|argument of Assert|` +
 	`not completely specified|no state satisfies|argument of .* (should|must) be|domain|` +
 	`(?i:non-?boolean|expected a boolean)|out of bounds|is 0\b|gets no value|` +

@@ -11,9 +11,9 @@ import (
 	"github.com/viewstamp/viewstamp/internal/tla/libraries"
 )
 
-const fetchHelp = `Download the TLA+ text of CommunityModules and of the library of TLAPS, with their
-licences. Each file is verified by its SHA-256, and kept in the cache beside TLC. Later commands
-use those modules without a flag, unless you have a module of the same name.
+const fetchHelp = `Download the TLA+ text of CommunityModules and of the library of TLAPS, with
+their licences. Each file is verified by its SHA-256, and kept in the cache beside TLC. Later
+commands use those modules without a flag, unless you have a module of the same name.
 
 The files come from ` + libraries.Origin + `, or from the server that
 ` + libraries.EnvMirror + ` names. Modules that need Java code, such as IOUtils, are left out.`

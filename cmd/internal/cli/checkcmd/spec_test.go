@@ -156,7 +156,7 @@ func TestAPassOfAnOwnSpecNeedsEvidence(t *testing.T) {
 		"assume-only --cfg Comment":           {cli.StatusPassed, "checked: the assumptions"},
 		"alias":                               {cli.StatusPassed, "does not know ALIAS"},
 		"impossible-spec":                     {cli.StatusPassed, "satisfies the condition at M.tla:7"},
-		"writes-json":                         {cli.StatusUndecided, "JsonSerialize of module Json, whose text is only"},
+		"writes-json":                         {cli.StatusUndecided, "only a placeholder for Java"},
 		"fresh-pluscal":                       {cli.StatusPassed, "states"},
 
 		"always-in-spec --cfg Holds": {cli.StatusUndecided, "TLC ignores a conjunct []P"},
@@ -283,5 +283,5 @@ func TestAnErrorInALibraryPointsToItsJavaOverrides(t *testing.T) {
 	}))
 	status, text := checkSpec(t, "needs-override", "--library", library)
 	require.Equal(t, cli.StatusUndecided, status, text)
-	assert.Contains(t, text, "TLA+ definitions of Lib, because --library has its Java overrides only")
+	assert.Contains(t, text, "TLA+ definitions of Lib, because its Java overrides are missing")
 }

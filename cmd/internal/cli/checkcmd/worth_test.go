@@ -35,7 +35,7 @@ func TestMutantsSayWhatAPassIsWorth(t *testing.T) {
 		"lease --mutants":  {cli.StatusPassed, `Returned (Lease.tla:12): role[n] = "held"`, "Known"},
 
 		"elect --mutants --guards Elect.tla:7": {cli.StatusPassed, "Vote (Elect.tla:7)", "Win (Elect"},
-		"elect --mutants --guards Win,Wim":     {cli.StatusUsage, "--guards Wim: found no", "Vote (Elect"},
+		"elect --mutants --guards Win,Wim":     {cli.StatusUsage, "--guards Wim:", "Vote (Elect"},
 
 		"elect --mutants --simulate": {cli.StatusUsage, "without --simulate", ""},
 		"elect --mutants --set Candidates=c1,c2 --json": {

@@ -43,7 +43,8 @@ func (o *Outline) FindGuard(name string) (Guard, error) {
 			suggest.Hint(name, slices.Sorted(maps.Keys(bodies))))
 	case len(found) > 1:
 		return Guard{}, fmt.Errorf("the spec has %d definitions of that name, at %s; give the place "+
-			"of the guard instead, as in FILE.tla:LINE", len(found), lists.Join(found, " and ", (*sany.Node).Where))
+			"of the guard instead, as in FILE.tla:LINE",
+			len(found), lists.Join(found, " and ", (*sany.Node).Where))
 	case found[0].IsTemporal() || slices.Contains(o.Leaves, name) || o.assigns(found[0]):
 		return Guard{}, errors.New("it says what a step does, expected a guard; give the place of " +
 			"the guard instead, as in FILE.tla:LINE")

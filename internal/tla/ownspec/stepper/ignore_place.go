@@ -15,12 +15,14 @@ import (
 // Most guards have no name, and several actions may share one that has. So a guard also goes by the
 // line on which it begins. If several begin there, the column tells them apart.
 
-// guardSite is a formula that assigns nothing, in a position where Ignored.java takes it for a guard.
+// guardSite is a formula that assigns nothing, in a position where Ignored.java takes it for a
+// guard.
 type guardSite struct {
 	node *sany.Node
 	// outer is the guard around it in the same definition, or nil.
 	outer *sany.Node
-	// isOfAction says that it stands in an action itself, and not in another guard or its definitions.
+	// isOfAction says that it stands in an action itself, and not in another guard or its
+	// definitions.
 	isOfAction bool
 }
 

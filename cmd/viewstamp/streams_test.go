@@ -110,13 +110,13 @@ func TestCheckNamesItsSpecAndWarnsOfAnother(t *testing.T) {
 	require.NoError(t, os.Mkdir("spec", 0o700))
 	crlf := bytes.ReplaceAll(spec.Files()["VSR.tla"], []byte("\n"), []byte("\r\n"))
 	require.NoError(t, os.WriteFile("spec/VSR.tla", crlf, 0o600))
-	require.NoError(t, os.WriteFile("spec/Normal.tla", []byte("broken"), 0o600))
+	require.NoError(t, os.WriteFile("spec/Core.tla", []byte("broken"), 0o600))
 	_, stdout, stderr = program.Do(t, "check", "--cfg", "ci-110", "--json")
-	require.Contains(t, stderr, `warning: "spec/Normal.tla" differs`)
+	require.Contains(t, stderr, `warning: "spec/Core.tla" differs`)
 	var report struct{ Spec cli.Spec }
 	require.NoError(t, json.Unmarshal([]byte(stdout), &report))
 	require.Equal(t, cli.Spec{
 		Source: "embedded", Modules: map[string]string{"VSR": spec.SHA256("VSR")},
-		Differs: []string{"spec/Normal.tla"},
+		Differs: []string{"spec/Core.tla"},
 	}, report.Spec)
 }

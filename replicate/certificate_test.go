@@ -16,10 +16,11 @@ import (
 // connected as if they had been since then.
 func TestANodeIsNotReadyWithAnExpiredCertificateUntilThatIsRenewed(t *testing.T) {
 	t.Parallel()
-	root := meshtest.Sign(nil, time.Now().Add(time.Hour))
-	issued := time.Now().Add(-30 * time.Minute)
+	now := time.Now() //nolint:forbidigo // Real nodes judge certificates by the wall clock.
+	root := meshtest.Sign(nil, now.Add(time.Hour))
+	issued := now.Add(-30 * time.Minute)
 	sign := func(life time.Duration) *tls.Certificate {
-		return meshtest.Sign(root, time.Now().Add(life), "127.0.0.1")
+		return meshtest.Sign(root, now.Add(life), "127.0.0.1")
 	}
 	var own atomic.Pointer[tls.Certificate]
 	own.Store(sign(-time.Minute))

@@ -67,9 +67,9 @@
 //
 // # Certificates
 //
-// The scenario tls-move runs the manual's commands that move clients to TLS and renew a certificate.
-// The lab stands in for systemd, and restarts five writing clients with TLS one by one. It checks the
-// writes, and fails if a client has no acknowledgement for 5 s.
+// The scenario tls-move runs the manual's commands that move clients to TLS and renew a
+// certificate. The lab stands in for systemd, and restarts five writing clients with TLS one by
+// one. It checks the writes, and fails if a client has no acknowledgement for 5 s.
 //
 // # Changes of members
 //

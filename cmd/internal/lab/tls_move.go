@@ -97,7 +97,7 @@ func (m *tlsMove) requireTLS() {
 	}
 }
 
-// renew replaces the certificate. Each node must then show the new one, and each program reconnects.
+// renew replaces the certificate. Each node must then show the new one to new connections.
 func (m *tlsMove) renew() {
 	c, steps := m.c, m.c.blocksOf(renewHeading, labFence, 2)
 	m.follow(c.nodes[0], steps[0])

@@ -75,8 +75,8 @@ func (c *certified) options() client.Options {
 	}
 }
 
-func (p *processes) problems(i int) string {
-	s := p.status(i)
+func (c *certified) problems() string {
+	s := c.status(0)
 	return strings.Join(s.Problems(), "\n")
 }
 
@@ -99,7 +99,7 @@ func TestAnExpiredCertificateForClientsFailsBothProbesUntilAReload(t *testing.T)
 	}
 	c.serve("clients.tls.off=true")
 	c.ready(0)
-	assert.Contains(t, c.problems(0), "has expired")
+	assert.Contains(t, c.problems(), "has expired")
 	c.stop()
 
 	c.serve()
@@ -107,7 +107,7 @@ func TestAnExpiredCertificateForClientsFailsBothProbesUntilAReload(t *testing.T)
 	c.node.Reload()
 	c.ready(0)
 	connect(t, c.options())
-	assert.Empty(t, c.problems(0))
+	assert.Empty(t, c.problems())
 }
 
 func TestAnExpiredIntermediateFailsStatusAndReplacesNoValidChain(t *testing.T) {
@@ -119,13 +119,13 @@ func TestAnExpiredIntermediateFailsStatusAndReplacesNoValidChain(t *testing.T) {
 	c.issue(expired, month, loopback)
 	c.node.Reload()
 	connect(t, c.options())
-	assert.Contains(t, c.problems(0), "unusable files: clients.tls: the certificate of the authority")
+	assert.Contains(t, c.problems(), "unusable files: clients.tls: the certificate of the authority")
 	assert.Positive(t, c.metric(0, "viewstamp_restart_problems"))
 
 	c.stop()
 	c.serve()
 	c.ready(0) // Clients may have a renewed copy of that authority.
-	assert.Contains(t, c.problems(0), expired.Leaf.Subject.CommonName)
+	assert.Contains(t, c.problems(), expired.Leaf.Subject.CommonName)
 }
 
 func TestAMissingHostAndANearExpiryGetWarningsAndMetrics(t *testing.T) {
@@ -140,9 +140,10 @@ func TestAMissingHostAndANearExpiryGetWarningsAndMetrics(t *testing.T) {
 	assert.Empty(t, c.status(0).Warnings)
 	c.issue(c.root, time.Hour, "127.0.0.9")
 	c.node.Reload()
-	assert.EqualValues(t, 2, c.metric(0, lacks)+c.metric(0, soon))
+	assert.Positive(t, c.metric(0, lacks))
+	assert.Positive(t, c.metric(0, soon))
 	assert.Len(t, c.status(0).Warnings, 2)
-	assert.Empty(t, c.problems(0))
+	assert.Empty(t, c.problems())
 }
 
 func TestANodeServesBothKindsOfClientsOnlyIfAsked(t *testing.T) {

@@ -54,7 +54,7 @@ func Preflight(ctx context.Context, config Config) (warnings []string, err error
 	return warnings, found.CheckSecurity(listening, authenticates)
 }
 
-// checkDirectory checks the data directory. isNew reports that the node would join with an empty one.
+// checkDirectory checks the data directory. isNew reports that the node has yet to join.
 func (n *Node) checkDirectory(ctx context.Context) (found process.Checked, isNew bool, err error) {
 	c := &n.config
 	if c.Cluster.Join != "" {

@@ -109,8 +109,8 @@ func (n *Node) readAcceptable(ctx context.Context, c *certificates) (*process.Ce
 }
 
 // Reload reads the TLS files again and logs the result. New connections use them, and open ones
-// stay. If the files of the mesh or of clients cannot be read, or the other end would refuse them, the
-// previous ones remain in effect.
+// stay. If the files of the mesh or of clients cannot be read, or the other end would refuse them,
+// the previous ones remain in effect.
 func (n *Node) Reload() {
 	n.log.Info("reloading certificates")
 	n.warnOfSecrets()

@@ -16,8 +16,8 @@ import (
 )
 
 // Sign makes a certificate for some IP addresses. It is valid from a day before its end, or from a
-// minute ago if that is earlier. Without addresses it is an authority, and without an issuer a root.
-// Its chain has the intermediate authorities.
+// minute ago if that is earlier. Without addresses it is an authority, and without an issuer a
+// root. Its chain has the intermediate authorities.
 func Sign(issuer *tls.Certificate, end time.Time, addresses ...string) *tls.Certificate {
 	_, key, _ := ed25519.GenerateKey(nil) // It fails only with a given reader.
 	template := &x509.Certificate{

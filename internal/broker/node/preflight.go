@@ -38,7 +38,7 @@ func Preflight(ctx context.Context, config Config) (warnings []string, err error
 		own = members.Address(config.Replicas[config.Cluster.Replica])
 	}
 	n.meshTLS.host, _, _ = net.SplitHostPort(own.Mesh) // The configuration has been checked.
-	authenticates, err := n.readSecrets()
+	mesh, err := n.readSecrets()
 	if err = cmp.Or(err, checkTrace(config.Trace.File)); err != nil {
 		return nil, err
 	}
@@ -51,7 +51,10 @@ func Preflight(ctx context.Context, config Config) (warnings []string, err error
 	if isNew {
 		return append(warnings, "data_dir is empty, so the node would wait until it is a member"), nil
 	}
-	return warnings, found.CheckSecurity(listening, authenticates)
+	if err := found.CheckSecurity(listening, mesh.Authenticates()); err != nil {
+		return nil, err
+	}
+	return append(warnings, found.TryPeers(ctx, mesh)...), nil
 }
 
 // checkDirectory checks the data directory. isNew reports that the node has yet to join.
@@ -73,16 +76,16 @@ func (n *Node) checkDirectory(ctx context.Context) (found process.Checked, isNew
 	return found, false, err
 }
 
-// readSecrets reads all keys, passwords and certificates. It reports whether the mesh would
-// authenticate its peers.
-func (n *Node) readSecrets() (authenticates bool, err error) {
+// readSecrets reads all keys, passwords and certificates. It returns those of the mesh.
+func (n *Node) readSecrets() (transport.MeshConfig, error) {
 	c := &n.config
 	_, passwordErr := c.rootPassword()
-	key, _, keyErr := c.keys()
+	key, accepted, keyErr := c.keys()
 	meshTLS, meshErr := n.meshTLS.open("mesh", c.Mesh.TLS)
 	_, clientsErr := n.clientTLS.open("clients", c.Clients.TLS.TLSConfig)
-	mesh := transport.MeshConfig{Key: key, ServerTLS: meshTLS}
-	return mesh.Authenticates(), cmp.Or(passwordErr, keyErr, meshErr, clientsErr)
+	return transport.MeshConfig{
+		Key: key, AcceptedKey: accepted, ServerTLS: meshTLS, ClientTLS: n.meshTLS.config(),
+	}, cmp.Or(passwordErr, keyErr, meshErr, clientsErr)
 }
 
 // checkTrace refuses a trace file that cannot be written, or whose folder is missing.

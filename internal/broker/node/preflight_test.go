@@ -84,3 +84,16 @@ func TestPreflightAgreesWithAStartAndChangesNothing(t *testing.T) {
 	assert.Contains(t, fmt.Sprint(warnings), "would wait until it is a member")
 	assert.NoDirExists(t, filepath.Dir(missing))
 }
+
+func TestPreflightWarnsOfAKeyThatAPeerRefuses(t *testing.T) {
+	t.Parallel()
+	p := newProcesses(t, 2)
+	p.serveHere(1)
+	for key, count := range map[string]int{"secret": 0, "other": 1} {
+		config, err := node.LoadConfig(p.configs[0], nil, []string{"cluster.key=" + key})
+		require.NoError(t, err)
+		warnings, err := node.Preflight(t.Context(), config)
+		require.NoError(t, err)
+		assert.Len(t, warnings, count, key)
+	}
+}

@@ -1,6 +1,7 @@
 package process
 
 import (
+	"context"
 	"errors"
 	"fmt"
 
@@ -8,6 +9,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/members"
+	"github.com/viewstamp/viewstamp/internal/runtime/transport"
 	"github.com/viewstamp/viewstamp/internal/storage/advice"
 )
 
@@ -60,4 +62,20 @@ func Check(config Config) (_ Checked, err error) {
 // CheckSecurity makes the check of [Process.OpenMesh], for a mesh that listens at an address.
 func (c Checked) CheckSecurity(listening string, authenticates bool) error {
 	return c.process.checkSecurity(listening, authenticates)
+}
+
+// TryPeers returns a line for each peer that runs, but with which the keys or the certificates do
+// not work.
+func (c Checked) TryPeers(ctx context.Context, mesh transport.MeshConfig) (refusals []string) {
+	p, with := c.process, credentials{[2][]byte{mesh.Key, mesh.AcceptedKey}, mesh.ClientTLS}
+	for _, m := range p.Members().Members {
+		if int(m.Node) == p.config.Identity.Replica {
+			continue
+		}
+		if err := p.refusal(ctx, with, m.Mesh); err != nil {
+			refusals = append(refusals, fmt.Sprintf("this node could not connect to node %d: %v; check %s "+
+				"and %s", m.Node, err, p.config.Wording.Key, p.config.Wording.TLS))
+		}
+	}
+	return refusals
 }

@@ -19,7 +19,8 @@ func (f *Folder) addFetched(dir string, read func(dir, module string) ([]byte, e
 	jars := slices.Concat(f.ClassPath, filepath.SplitList(os.Getenv(EnvTools)))
 	before := len(f.Modules)
 	for pending := slices.Sorted(maps.Keys(f.Modules)); len(pending) > 0; pending = pending[1:] {
-		for _, module := range outlineOf(f.Modules[pending[0]]).imports {
+		imports, _ := importsOf(codeOf(f.Modules[pending[0]]))
+		for _, module := range imports {
 			name := module + ".tla"
 			isInJar := func(path string) bool { return jarHas(path, name) }
 			if f.Modules[name] != nil || !libraries.Has(module) || slices.ContainsFunc(jars, isInJar) {

@@ -1,52 +1,82 @@
 package specdir
 
 import (
+	"bytes"
 	"regexp"
 	"slices"
 	"strings"
-
-	"github.com/viewstamp/viewstamp/internal/spec/cfgfile"
 )
 
-// This file reads the names in a module's text, which is far quicker than to start SANY. It takes
-// the definitions within a LET for the module's own.
+// This file reads the names in a module's text, which is far quicker than to start SANY. Every
+// command reads the imports of all modules, so their patterns begin with a literal, which is fast.
 
 var (
 	firstHeader = regexp.MustCompile(`-{4,}\s*MODULE\b`)
 	definition  = regexp.MustCompile(`(\w+)\s*(?:\([^=]*?\)|\[[^=]*?\])?\s*(?:==[^=]|≜)`)
-	extension   = regexp.MustCompile(`\bEXTENDS\s+(\w+(?:\s*,\s*\w+)*)`)
-	instance    = regexp.MustCompile(`(?:(==|≜)\s*)?\bINSTANCE\s+(\w+)`)
+	extension   = regexp.MustCompile(`EXTENDS\s+(\w+(?:\s*,\s*\w+)*)`)
+	instance    = regexp.MustCompile(`INSTANCE\s+(\w+)`)
 	word        = regexp.MustCompile(`\w+`)
+	quoted      = regexp.MustCompile(`^"(?:[^"\\\n]|\\.)*"`)
 )
 
-// outline is the names in one module.
-type outline struct {
-	definitions []string
-	// imports has all modules that it needs, and opened those whose definitions become its own.
-	imports, opened []string
-}
-
-func outlineOf(text []byte) (o outline) {
+// codeOf returns a module from its header on, with a space for each comment and string.
+func codeOf(text []byte) string {
 	if at := firstHeader.FindIndex(text); at != nil {
 		text = text[at[0]:]
 	}
-	code := slices.Clone(text)
-	for _, comment := range cfgfile.Parse(string(text)).Comments { // A cfg has the same comments.
-		copy(code[comment.At:], strings.Repeat(" ", len(comment.Text)))
+	var code strings.Builder
+	for depth := 0; len(text) > 0; {
+		size, kept := 1, byte(' ')
+		switch {
+		case bytes.HasPrefix(text, []byte("(*")):
+			size, depth = 2, depth+1
+		case depth > 0 && bytes.HasPrefix(text, []byte("*)")):
+			size, depth = 2, depth-1
+		case depth > 0:
+		case bytes.HasPrefix(text, []byte(`\*`)):
+			line, _, _ := bytes.Cut(text, []byte("\n"))
+			size = len(line)
+		case text[0] == '"':
+			size = max(len(quoted.Find(text)), 1)
+		default:
+			kept = text[0]
+		}
+		code.WriteByte(kept)
+		text = text[size:]
 	}
-	for _, match := range definition.FindAllStringSubmatch(string(code), -1) {
-		o.definitions = append(o.definitions, match[1])
+	return code.String()
+}
+
+// importsOf returns the modules that some code needs, and those whose definitions become its own.
+func importsOf(code string) (all, opened []string) {
+	for _, match := range extension.FindAllStringSubmatch(code, -1) {
+		opened = append(opened, word.FindAllString(match[1], -1)...)
 	}
-	for _, match := range extension.FindAllStringSubmatch(string(code), -1) {
-		o.opened = append(o.opened, word.FindAllString(match[1], -1)...)
-	}
-	o.imports = slices.Clone(o.opened)
-	for _, match := range instance.FindAllStringSubmatch(string(code), -1) {
-		o.imports = append(o.imports, match[2])
-		if match[1] == "" {
-			o.opened = append(o.opened, match[2])
+	all = slices.Clone(opened)
+	for _, at := range instance.FindAllStringSubmatchIndex(code, -1) {
+		module, before := code[at[2]:at[3]], strings.TrimSpace(code[:at[0]])
+		all = append(all, module)
+		if !strings.HasSuffix(before, "==") && !strings.HasSuffix(before, "≜") {
+			opened = append(opened, module)
 		}
 	}
+	return all, opened
+}
+
+// outline is the names in one module.
+type outline struct {
+	// definitions also has those within a LET.
+	definitions []string
+	// opened has the modules whose definitions become its own.
+	opened []string
+}
+
+func outlineOf(text []byte) (o outline) {
+	code := codeOf(text)
+	for _, match := range definition.FindAllStringSubmatch(code, -1) {
+		o.definitions = append(o.definitions, match[1])
+	}
+	_, o.opened = importsOf(code)
 	return o
 }
 

@@ -54,8 +54,10 @@ func TestACommentIsAnExpectationOrAnErrorOrOnlyAComment(t *testing.T) {
 		},
 		"violation of Alone, but": {`\* expect: violation temporal Alone`},
 		"EXPECT Deadlock":         {`\* expect: deadlock`},
-		"does not check it":       {`\* EXPECT Unlisted`, `\* expect: violation Alome`, `\* EXPECT Aloen`},
-		"3: the cfg expects":      {"\\* EXPECT Alone\n\\* EXPECT Ends"},
+		"does not check it": {
+			`\* EXPECT Unlisted`, `\* expect: violation Alome`, `\* EXPECT Aloen`,
+		},
+		"3: the cfg expects": {"\\* EXPECT Alone\n\\* EXPECT Ends"},
 	} {
 		for _, comment := range comments {
 			_, err := read(comment)

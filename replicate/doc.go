@@ -42,6 +42,7 @@
 //     again, and the log grows meanwhile.
 //   - snapshot_mismatches_total: snapshots that differ from a peer's; alert above 0.
 //   - transfers_total, transfer_bytes_total: snapshots and bytes fetched from peers.
+//   - pinned_bytes, kept_log_bytes: old snapshots, and log, that stay only for a peer or a backup.
 //   - wal_batches_total, wal_syncs_total: writes and syncs of the log.
 //   - disk_full, disk_stalled: 1 if the disk is full, or a write, sync or read of the log has not
 //     returned for 1 s; alert on both. A node that has had no room to catch up reports disk_full

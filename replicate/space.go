@@ -32,11 +32,15 @@ func (d *diskSpace) read() {
 	d.free.Store(free)
 }
 
-// watch reads the free space once a second, until the context ends.
+// spacePause is the time between two readings. The engine's spare space covers what a fast disk
+// writes in that time.
+const spacePause = 100 * time.Millisecond
+
+// watch keeps reading the free space, until the context ends.
 func (d *diskSpace) watch(ctx context.Context, clock groups.Clock) error {
 	for ctx.Err() == nil {
 		d.read()
-		clock.Wait(ctx, nil, time.Second)
+		clock.Wait(ctx, nil, spacePause)
 	}
 	return nil
 }

@@ -84,6 +84,8 @@ const (
 	StatusOffsetMoved Status = 0x4000_0005
 	// StatusNoMemberID: the consumer group has given out its last member id, and refuses all joins.
 	StatusNoMemberID Status = 0x4000_0006
+	// StatusBackupEnded: the node is short of space, and has removed segments that a backup needs.
+	StatusBackupEnded Status = 0x4000_0007
 	// StatusNotAssigned: the consumer group has assigned the partition to another member.
 	StatusNotAssigned Status = 5009
 )
@@ -154,6 +156,7 @@ var statusTexts = map[Status]string{
 	StatusProducerExpired:    "the producer's session has expired",
 	StatusHistoryEnded:       "the partition may have lost messages since they were polled",
 	StatusOffsetMoved:        "another consumer has stored a higher offset",
+	StatusBackupEnded:        "the node is short of space, and has ended the backup",
 	StatusNoMemberID:         "the group has used all member ids; copy its offsets to a new group",
 	StatusNotAssigned:        "the partition is assigned to another member of the consumer group",
 }

@@ -24,7 +24,8 @@ import (
 const exportChunkBytes = 1 << 20
 
 // export is a checkpoint that a backup is reading. Its segments are pinned until the last part is
-// sent or the connection ends, so that retention and purges cannot remove them meanwhile.
+// sent or the connection ends, so that retention and purges cannot remove them meanwhile. If the
+// node runs short of space, it removes them even so, and the backup fails.
 type export struct {
 	// group is the group that the checkpoint belongs to.
 	group wire.GroupID
@@ -34,8 +35,8 @@ type export struct {
 	snapshot []byte
 	// image is its segments, which follow. It is nil while no export is open.
 	image *segment.Image
-	// unpin releases the segments.
-	unpin func()
+	// hold keeps the segments. It is nil while no export is open.
+	hold *replica.BackupHold
 }
 
 // close ends the export, if one is open.
@@ -43,8 +44,8 @@ func (e *export) close() {
 	if e.image != nil {
 		_ = e.image.Close() // It was only read.
 	}
-	if e.unpin != nil {
-		e.unpin()
+	if e.hold != nil {
+		e.hold.Release()
 	}
 	*e = export{}
 }
@@ -74,6 +75,9 @@ func (s *Session) backup(ctx context.Context, body []byte) ([]byte, protocol.Sta
 	size := head + uint64(e.image.Bytes())
 	answer := le.AppendUint64(le.AppendUint64(nil, uint64(e.op)), size)
 	chunk, err := e.readChunk(min(at, size))
+	if e.hold.Yielded() {
+		return nil, protocol.StatusBackupEnded // The export stays, so a repeated request gets that too.
+	}
 	if err != nil || at+uint64(len(chunk)) >= size {
 		e.close() // After an error, the client's next attempt gets a newer checkpoint.
 	}
@@ -113,27 +117,15 @@ func (s *Session) openExport(ctx context.Context, id wire.GroupID) protocol.Stat
 	if committed.Status != 0 {
 		return protocol.StatusNotAccepted
 	}
-	var host *replica.Host
-	if g.shard.Do(ctx, func() { host = g.Host() }) != nil || host == nil {
-		return protocol.StatusNotAccepted
-	}
-	e.unpin = host.PinSegments() // First, so that it covers the checkpoint that is found below.
 	// Ask for a checkpoint at each tick, until one includes the committed op.
-	var covered wire.Op
-	for ; ; s.pause(ctx) {
-		hosted := false
-		if g.shard.Do(ctx, func() {
-			if hosted = g.Host() != nil; hosted {
-				if covered = g.Host().Checkpoint().Op; covered < committed.Op {
-					g.Host().Cover()
-				}
-			}
-		}) != nil || !hosted || ctx.Err() != nil {
-			return protocol.StatusNotAccepted
-		}
-		if covered >= committed.Op {
-			break
-		}
+	e.hold = new(replica.BackupHold)
+	covered, hosted := g.holdCheckpoint(ctx, committed.Op, e.hold)
+	for hosted && covered < committed.Op {
+		s.pause(ctx)
+		covered, hosted = g.holdCheckpoint(ctx, committed.Op, e.hold)
+	}
+	if !hosted {
+		return protocol.StatusNotAccepted
 	}
 	if err := e.open(b, id, covered); err != nil {
 		if !errors.Is(err, fs.ErrNotExist) { // Else a newer checkpoint has just replaced it.
@@ -142,6 +134,29 @@ func (s *Session) openExport(ctx context.Context, id wire.GroupID) protocol.Stat
 		return protocol.StatusNotAccepted
 	}
 	return protocol.StatusOK
+}
+
+// holdCheckpoint lets hold keep the newest checkpoint if that covers an op, and otherwise asks for
+// a newer one. It returns the op of the newest checkpoint, and false if the group is removed or the
+// context ends.
+func (g *Group) holdCheckpoint(ctx context.Context, op wire.Op, hold *replica.BackupHold) (
+	wire.Op, bool,
+) {
+	var covered wire.Op
+	var hosted bool
+	if g.shard.Do(ctx, func() {
+		if hosted = g.Host() != nil; !hosted {
+			return
+		}
+		if covered = g.Host().Checkpoint().Op; covered < op {
+			g.Host().Cover()
+		} else {
+			g.Host().HoldForBackup(hold)
+		}
+	}) != nil || ctx.Err() != nil {
+		return 0, false
+	}
+	return covered, hosted
 }
 
 // open loads the snapshot for an op, and opens the segments that it covers.

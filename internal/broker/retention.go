@@ -3,7 +3,6 @@ package broker
 import (
 	"context"
 	"encoding/binary"
-	"slices"
 	"sync/atomic"
 
 	"github.com/viewstamp/viewstamp/impl/protocol"
@@ -31,6 +30,7 @@ type retainer interface {
 	HideExpired(now, age uint64)
 	EndOfOldest(segments uint32) uint64
 	FirstUnread() uint64
+	SlowestReader() (_ protocol.Consumer, unreadBytes int64)
 	HasOffset(of protocol.Consumer) bool
 	FindGroup(wanted func(id uint32) bool) (protocol.Consumer, bool)
 }
@@ -160,11 +160,21 @@ func (g *Group) FreeSpace() {
 }
 
 // awaitsGroup reports whether the partition must keep all its messages, for a consumer group that
-// has no stored offset there. Only the primary asks, so the replicas need not agree.
+// has no stored offset there. Only the primary acts on that, so the replicas need not agree.
 func (k *retention) awaitsGroup() bool {
-	return slices.ContainsFunc(k.consumers.keptFor, func(id uint32) bool {
-		return !k.machine.HasOffset(protocol.Consumer{Kind: protocol.Group, ID: protocol.ID(id)})
-	})
+	_, found := k.awaitedGroup()
+	return found
+}
+
+// awaitedGroup returns the first such group.
+func (k *retention) awaitedGroup() (_ protocol.Consumer, found bool) {
+	for _, id := range k.consumers.keptFor {
+		group := protocol.Consumer{Kind: protocol.Group, ID: protocol.ID(id)}
+		if !k.machine.HasOffset(group) {
+			return group, true
+		}
+	}
+	return protocol.Consumer{}, false
 }
 
 // isDescribed reports whether the partition has the description of all the metadata that this node

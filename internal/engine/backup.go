@@ -3,6 +3,7 @@ package engine
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 
@@ -108,16 +109,26 @@ func (a *Applier) Import(to io.Writer) (Image, error) {
 }
 
 // Backup writes the state file of a backup that has every command which completed before the call.
-// It calls the machine on the caller's goroutine.
+// It calls the machine on the caller's goroutine. It fails if the node runs short of space for the
+// log that it keeps meanwhile.
 func (e *Engine) Backup(ctx context.Context, to io.Writer) (image Image, err error) {
+	ctx, end := context.WithCancelCause(ctx)
+	defer end(nil)
 	c, s := e.begin(ctx), &e.state
 	defer c.end()
+	out := &backupWriter{engine: e, call: c, to: to}
+	defer out.wait()
 	op, err := e.readIndex(c)
 	// A load needs the lock of snapshots, so the wait for the op must come first.
 	for ; err == nil && s.await(c, op) && s.snapshots.take(c, e.env.Clock, false); err = c.Err() {
 		var done bool
-		image, op, done, err = s.backup(c, op, to)
+		e.space.backup.Store(&end)
+		image, op, done, err = s.backup(c, op, out)
+		e.space.backup.Store(nil)
 		s.snapshots.end()
+		if err != nil && errors.Is(context.Cause(ctx), errBackupEnded) {
+			return image, errBackupEnded
+		}
 		if done {
 			return image, err
 		}

@@ -2,6 +2,7 @@ package engine
 
 import (
 	"encoding/binary"
+	"slices"
 	"time"
 
 	"github.com/viewstamp/viewstamp/impl/vsr"
@@ -39,6 +40,8 @@ type condition struct {
 	Unready bool
 	// Blank reports that the replica has executed no op (absence.go).
 	Blank bool
+	// Stuck reports that the replica is stuck for room. Releases up to 0.11.0 omit it.
+	Stuck bool
 }
 
 // conditions belongs to the event loop.
@@ -67,7 +70,9 @@ func (e *Engine) noteCondition(node wire.ReplicaID, c condition) {
 
 func (e *Engine) receiveCondition(from wire.ReplicaID, body []byte) {
 	var c condition
-	if _, err := binary.Decode(body, binary.LittleEndian, &c); err == nil {
+	padded := append(slices.Clip(body), 0) // That supplies a missing Stuck.
+	if _, err := binary.Decode(padded, binary.LittleEndian, &c); err == nil {
+		e.group.Host().NoteStuck(from, c.Stuck, conditionLifeTicks)
 		e.noteCondition(from, c)
 		e.absences.away[from] = c.Unready
 	}
@@ -80,7 +85,7 @@ func (e *Engine) sendCondition() {
 		InMemory: !e.state.durable.Load(), First: e.founding.own,
 		FirstBytes: e.founding.snapshotBytes, NeedsCheckpoint: e.needsFirstCheckpoint(),
 		HasFirstState: !e.state.undecided.Load(), Unready: e.group.Unready() != "",
-		Blank: e.group.Host().Standing().CommitMin == 0,
+		Blank: e.group.Host().Standing().CommitMin == 0, Stuck: e.group.Host().IsStuckForRoom(),
 	}
 	self := e.config.Replica
 	age, changed := e.group.Ticks()-e.conditions.at[self], own != e.conditions.last[self]

@@ -205,6 +205,9 @@ func (e *export) receive() error {
 	switch {
 	case errors.As(err, &refused) && refused.Outcome.Status == protocol.StatusPartitionNotFound:
 		return errAbsent
+	case refused != nil && refused.Outcome.Status == protocol.StatusBackupEnded:
+		return fmt.Errorf("%w; the node could not keep the messages that were deleted meanwhile; "+
+			"take the backup faster, or at a node with more free space", err)
 	case err != nil || len(answer) < 16:
 		return fmt.Errorf("%w; a backup needs the user root, a primary for each group, and disk space "+
 			"for a checkpoint", cmp.Or(err, io.ErrUnexpectedEOF))

@@ -54,6 +54,20 @@ func (m *Machine) FindPartition(who protocol.TopicRef, partition uint32) (Group,
 	return home{topic: t, partition: partition}.group(), protocol.StatusOK
 }
 
+// Names returns the names of a stream, of its topic and of that topic's consumer group, by their
+// ids. A name is empty if its object does not exist.
+func (m *Machine) Names(streamID, topicID, groupID uint32) (stream, topic, group string) {
+	t, status := m.findTopic(
+		protocol.TopicRef{Stream: protocol.ID(streamID), Topic: protocol.ID(topicID)})
+	if status != protocol.StatusOK {
+		return "", "", ""
+	}
+	if g, found := t.consumers.byID(groupID); found {
+		group = g.name
+	}
+	return t.stream.name, t.name, group
+}
+
 // FindGroup returns the id of a consumer group, under which its offsets are stored.
 //
 // Refusals: those of a stream, topic or consumer group that is not there.

@@ -10,6 +10,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/internal/runtime/groups"
 	"github.com/viewstamp/viewstamp/internal/runtime/replica"
+	"github.com/viewstamp/viewstamp/internal/runtime/system"
 	"github.com/viewstamp/viewstamp/internal/storage"
 )
 
@@ -103,7 +104,7 @@ func (n *Node) storageFull() bool {
 // reserve if a write has failed since the last check, and refills it when space is ample.
 func (n *Node) measureSpace(r *reserve) replica.Space {
 	unit, held := int64(n.config.Storage.WALFile), n.reserved.Load()
-	free, total := diskSpace(n.config.DataDir)
+	free, known := system.FreeBytes(n.config.DataDir)
 	left, refused := free+held, r.refusals != storage.FullCount()
 	r.refusals = storage.FullCount()
 	inodes, limited := freeInodes(n.config.DataDir)
@@ -112,13 +113,14 @@ func (n *Node) measureSpace(r *reserve) replica.Space {
 	}
 	space := replica.SpaceLow
 	switch was := n.storage.Space(); {
-	case total == 0: // The platform does not report disk space.
+	case !known: // The platform does not report disk space.
 		return replica.SpaceAmple
 	case left >= ampleFiles*unit, left >= lowFiles*unit && was == replica.SpaceAmple:
 		space = replica.SpaceAmple
 	case 2*left < 3*unit:
 		space = replica.SpaceCritical
 	}
+	n.storage.SetShort(left < ampleFiles*unit) // So holders yield before the node refuses sends.
 	if refused && inodes < inodesPerFile {
 		r.releaseInodes(inodesPerFile)
 	} else if limited && space == replica.SpaceAmple && !n.descriptors.scarce {

@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/viewstamp/viewstamp/internal/broker"
 	"github.com/viewstamp/viewstamp/internal/runtime/groups"
 	"github.com/viewstamp/viewstamp/internal/runtime/replica"
 	"github.com/viewstamp/viewstamp/internal/storage/datadir"
@@ -26,8 +27,10 @@ type DiskStatus struct {
 	MessageBytes int64 `json:"message_bytes"`
 	// WALBytes are the files of the write-ahead log, including the spare ones.
 	WALBytes int64 `json:"wal_bytes"`
-	// PinnedBytes are deleted messages that stay because a peer is fetching them.
+	// PinnedBytes are deleted messages that stay because a peer or a backup is copying them.
 	PinnedBytes int64 `json:"pinned_bytes"`
+	// BackupBytes are the part of those that backups keep.
+	BackupBytes int64 `json:"backup_bytes"`
 	// FetchedBytes have come by state transfer, and are not installed yet.
 	FetchedBytes int64 `json:"fetched_bytes"`
 }
@@ -49,6 +52,7 @@ func (n *Node) measureDisk() (d DiskStatus) {
 func (d *DiskStatus) add(u replica.Usage) {
 	d.MessageBytes += u.Messages
 	d.PinnedBytes += u.Pinned
+	d.BackupBytes += u.Backup
 	d.FetchedBytes += u.Fetched
 }
 
@@ -67,7 +71,8 @@ func (d *DiskStatus) causes() []diskCause {
 		{"messages", d.MessageBytes, "purge or delete a topic, or enlarge the disk"},
 		{"wal", d.WALBytes, "lower storage.wal_file or storage.wal_max, or enlarge the disk"},
 		{"reserve", d.ReserveBytes, ""},
-		{"pinned", d.PinnedBytes, "wait for the peer that is fetching a checkpoint, or stop that peer"},
+		{"pinned", d.PinnedBytes - d.BackupBytes, "wait; the node stops keeping them for its peer"},
+		{"backup", d.BackupBytes, "wait; the node ends the backup that keeps them"},
 		{"fetched", d.FetchedBytes, "this node needs room for its old messages and for those that it " +
 			"fetches; enlarge the disk, or purge or delete the topic"},
 	}
@@ -85,15 +90,32 @@ func (d *DiskStatus) largestCause() diskCause {
 	return slices.MaxFunc(causes, func(a, b diskCause) int { return cmp.Compare(a.bytes, b.bytes) })
 }
 
+// unreadRemedy is for messages that keep_unread holds, which the user has asked not to lose.
+const unreadRemedy = "the topic keeps the messages that this group or consumer has not read; let " +
+	"it read them, delete the group or the consumer's offset if it is unused, or enlarge the disk"
+
 // warnOfSpace logs why the node refuses sends.
 func (n *Node) warnOfSpace(ctx context.Context) {
 	d := n.measureDisk()
-	if n.process.Each(ctx, func(g *groups.Group) { d.add(g.Host().Usage()) }) != nil {
+	unread := broker.Unread{}
+	if n.process.Each(ctx, func(hosted *groups.Group) {
+		d.add(hosted.Host().Usage())
+		if g := n.broker.Group(hosted.ID()); g != nil {
+			g.AddUnread(unread)
+		}
+	}) != nil {
 		return // The node is stopping.
 	}
 	log := n.log.With("data_dir", n.config.DataDir, "free_bytes", d.FreeBytes,
 		"reserve_bytes", d.ReserveBytes)
 	cause := d.largestCause()
+	if reader, found := n.broker.SlowestReader(ctx, unread); found {
+		log = log.With("stream", reader.Stream, "topic", reader.Topic, reader.Kind, reader.Name,
+			"unread_bytes", reader.Bytes)
+		if cause.name == "messages" && 2*unread.Bytes() >= cause.bytes {
+			cause = diskCause{"unread", unread.Bytes(), unreadRemedy}
+		}
+	}
 	inodes, limited := freeInodes(n.config.DataDir)
 	if limited {
 		log = log.With("free_inodes", inodes)

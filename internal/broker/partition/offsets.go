@@ -105,6 +105,23 @@ func (m *Machine) FirstUnread() uint64 {
 	return least
 }
 
+// SlowestReader returns the consumer with the lowest stored offset, and the size of the segments
+// that it has not finished. That is 0 if no offset is stored.
+func (m *Machine) SlowestReader() (_ protocol.Consumer, unreadBytes int64) {
+	if len(m.offsets) == 0 {
+		return protocol.Consumer{}, 0
+	}
+	slowest := slices.MinFunc(m.offsets, func(a, b stored) int {
+		return cmp.Compare(a.offset, b.offset)
+	})
+	for _, e := range m.extents {
+		if e.next > slowest.offset+1 {
+			unreadBytes += e.bytes
+		}
+	}
+	return slowest.consumer, unreadBytes
+}
+
 // HasOffset reports whether a consumer has a stored offset.
 func (m *Machine) HasOffset(of protocol.Consumer) bool {
 	_, found := m.offsets.find(of)

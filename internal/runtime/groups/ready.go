@@ -12,6 +12,7 @@ type Unready string
 // The reasons. A replica reports the first one that applies.
 const (
 	UnreadyHalted     Unready = "halted"      // The group went on without an op that it has executed.
+	UnreadyLostWrites Unready = "lost_writes" // The WAL of each voter has lost its end.
 	UnreadyCorrupt    Unready = "corrupt"     // A segment or the snapshot is not repaired yet.
 	UnreadyPassedOver Unready = "passed_over" // Its node refuses clients, unlike a quorum.
 	UnreadyNoPrimary  Unready = "no_primary"  // It reaches no primary, or as primary no quorum.
@@ -27,6 +28,8 @@ func (g *Group) Unready() Unready {
 	switch {
 	case progress.Halted:
 		return UnreadyHalted
+	case g.allHaveLostEnd():
+		return UnreadyLostWrites
 	case progress.Corrupt:
 		return UnreadyCorrupt
 	case g.node.PassedOver(g.node.config.Replica):

@@ -42,6 +42,7 @@ type deletion struct {
 //
 // Mutant replica_gone_too_early releases the log before the owner's checkpoint covers the deletion.
 func (s *Storage) Forget(id, owner wire.GroupID, op wire.Op) {
+	s.unrepaired.drop(id)
 	s.mu.Lock()
 	if g := s.groups[id]; g != nil {
 		g.deleted = true
@@ -225,7 +226,7 @@ func (s *Storage) removeAll(directory string) error {
 	names, err := s.disk.List(directory)
 	names = slices.DeleteFunc(names, func(name string) bool {
 		file := path.Join(directory, name)
-		return file == witness.Path || file == witness.BeginningPath
+		return file == witness.Path || file == witness.BeginningPath || file == witness.UnrepairedPath
 	})
 	if err != nil || len(names) == 0 {
 		return err

@@ -21,6 +21,7 @@ func (h *Host) prepared(prepares []vsr.StorePrepare) {
 	h.noteView(summary.View)
 	for _, p := range prepares {
 		h.bodies.add(p.Prepare)
+		h.counters.LoggedBytes += uint64(p.Prepare.Header.Size)
 		if summary.Leads && !p.Fill && p.Prepare.Header.View == summary.View {
 			h.markInFlight(p.Prepare)
 		}

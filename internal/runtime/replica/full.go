@@ -87,7 +87,8 @@ const smallTransferBytes = 1 << 20
 // prepare during a view change, which needs the ops.
 func (h *Host) dropsForSpace(m wire.Message) bool {
 	space := h.storage.Space()
-	if space == SpaceAmple && h.noRoom.until == 0 || h.config.Group == firstGroup {
+	streams := h.stream.machine != nil
+	if space == SpaceAmple && h.noRoom.until == 0 || h.config.Group == firstGroup && !streams {
 		return false
 	}
 	var p *wire.Prepare
@@ -107,7 +108,7 @@ func (h *Host) dropsForSpace(m wire.Message) bool {
 	// The WAL releases nothing of a replica before its transfer ends. Its prepares would take the room
 	// that the transfer needs, and no purge would free that.
 	return p != nil && isBackup && (space == SpaceCritical || now.Stop == vsr.StopTransferring) &&
-		(p.Header.Operation == wire.OperationBatch || h.grows(p.Header.Operation))
+		(streams || p.Header.Operation == wire.OperationBatch || h.grows(p.Header.Operation))
 }
 
 // dropsChunk is dropsForSpace for a part of a checkpoint. The snapshot always passes. It stays in
@@ -133,4 +134,13 @@ func (h *Host) makeRoomForRepair() {
 	}
 	f.dropping = true
 	h.offload(f.store.DropFetched, func(error) { f.dropping = false })
+}
+
+// dropAbandonedState is makeRoomForRepair for a state file. A replica without room gives up the
+// part that it has fetched once no peer sends that checkpoint any more.
+func (h *Host) dropAbandonedState(in *incoming) {
+	if h.stream.machine != nil && h.noRoom.until > 0 && in.idle >= noRoomTicks &&
+		in.received < in.manifest.Bytes {
+		h.incoming, h.stream.trimDue = nil, true
+	}
 }

@@ -52,8 +52,9 @@ type Host struct {
 	repair      repair
 	incoming    *incoming
 	pins        []*pin
-	// nextPinWarning is the tick from which the early end of a pin is logged again.
-	nextPinWarning int
+	holders     holders
+	// lostEnd is set while the storage lists this group as unrepaired (lost_end.go).
+	lostEnd bool
 	// readFailed reports that a stored op could not be read in this boot.
 	readFailed bool
 	// served has the tick at which each large prepare was sent for repair.
@@ -106,6 +107,8 @@ type Counters struct {
 	Repeated uint64
 	// FetchedBytes of checkpoints arrived by state transfer.
 	FetchedBytes uint64
+	// LoggedBytes is the size of the prepares that were given to the WAL.
+	LoggedBytes uint64
 }
 
 // NewHost boots a replica from its group's data in the storage. The state machine must have
@@ -145,6 +148,7 @@ func NewHost(
 		config: config, storage: storage, group: group, clock: clock, network: network,
 		sessions: statemachine.NewSessions(machine, config.Sessions), discarded: boot.Discarded,
 		served: map[served]int{}, bodies: bodies{storage: storage},
+		lostEnd: storage.unrepaired.has(config.Group),
 	}
 	if err := h.restore(&boot); err != nil {
 		storage.forget(config.Group)
@@ -190,6 +194,7 @@ func (h *Host) Tick() {
 		h.trimStash(h.storage.options.PrepareBytes / 2)
 	}
 	h.tickCheckpoints()
+	h.tickLostEnd()
 	if h.phase.is(halted) {
 		return
 	}

@@ -180,6 +180,7 @@ func (h *Host) tickTransfer() {
 			in.full = false
 			h.stored(in, in.chunk.Offset)
 		}
+		h.dropAbandonedState(in)
 	}
 }
 

@@ -73,7 +73,6 @@ func (h *Host) readChunk(asked vsr.ReadChunk) {
 	i := slices.IndexFunc(h.pins, func(p *pin) bool { return p.prepare == asked.Checkpoint })
 	switch {
 	case i >= 0 && h.isStalled(h.pins[i], asked):
-		h.warnOfStall(h.pins[i], asked)
 		h.unpin(h.pins[i])
 		h.inputs = append(h.inputs, vsr.ChunkRead{ReadChunk: asked})
 	case i >= 0:

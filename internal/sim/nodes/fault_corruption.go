@@ -22,6 +22,8 @@ type damage struct {
 	beyondIndexes bool
 	// sinceBoot is set if a fault has changed the WAL since the last complete boot.
 	sinceBoot bool
+	// endCut is set once a scattered fault has struck the end of the WAL.
+	endCut bool
 	// unrecorded is set until the specification has been told what that fault has destroyed.
 	unrecorded bool
 	// hidden reports that the disk has dropped or misplaced a write which the page cache still has.

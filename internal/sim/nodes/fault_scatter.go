@@ -6,6 +6,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/sim/nodes/walread"
 	"github.com/viewstamp/viewstamp/internal/storage/wal"
+	"github.com/viewstamp/viewstamp/internal/storage/witness"
 )
 
 // A scattered run corrupts the logs of all processes, each at different ops. No log is then
@@ -94,11 +95,12 @@ func (p *process) corruptRecord(chance random, batches []walread.Batch, x walrea
 		lost, resumes = lostWith(batches)
 		kind = "scattered_state"
 	}
-	if !p.s.plan.faultLimits.tryGrant(p, lost) {
+	if !resumes && p.hasLastWholeEnd() || !p.s.plan.faultLimits.tryGrant(p, lost) {
 		return false
 	}
 	if !resumes { // Recovery would also truncate whatever the process wrote next.
 		p.Crash(false)
+		p.damage.endCut = true
 	}
 	if at := batches[0].At; indexes {
 		kind = "scattered_batch"
@@ -110,6 +112,18 @@ func (p *process) corruptRecord(chance random, batches []walread.Batch, x walrea
 	p.s.result.Injected[kind]++
 	p.s.result.Injected[rotScattered]++
 	return true
+}
+
+// hasLastWholeEnd reports whether the WALs of all other voters may have lost their ends, and are
+// not repaired yet. A cluster stops if this one loses its end too (R15), so that is no fault which
+// it must survive.
+func (p *process) hasLastWholeEnd() bool {
+	voters := p.broker.Members().Target().Voters
+	return !slices.ContainsFunc(p.s.processes, func(q *process) bool {
+		keepsProof := len(q.Disk.Contents(witness.UnrepairedPath, false)) > 0
+		lacksEnd := keepsProof || q.damage.endCut && !q.Up
+		return q != p && voters.Has(wire.ReplicaID(q.ID)) && !lacksEnd
+	})
 }
 
 // lostWith returns the records that recovery may discard if the first of the batches is unreadable.

@@ -43,7 +43,7 @@ func TestTheBytesOfARunAreThoseOfItsSeed(t *testing.T) {
 	for seed := range uint64(4) {
 		digests += fmt.Sprintf("%016x ", run(t, nodes.Options{Seed: seed, Ticks: 600}).Digest)
 	}
-	assert.Equal(t, "57ecf1555ed1a3a5 dd563c6401801ad1 ea23fc55220c0d98 3ee8e0306e791530 ", digests)
+	assert.Equal(t, "57ecf1555ed1a3a5 dd563c6401801ad1 302b736d4c682e73 3ee8e0306e791530 ", digests)
 }
 
 // As the digests, for the bytes of a trace. To record a run changes nothing of it.

@@ -54,13 +54,9 @@ func fastLinks() conditions {
 
 func TestANodeWithoutRoomToCatchUpReportsAFullDisk(t *testing.T) {
 	t.Parallel()
-	for name, c := range map[string]struct {
-		// The peers release their logs before the node returns, or while it waits for room.
-		releasedBefore, releasedLater bool
-	}{
-		"no room for the kept log":         {},
-		"no room for the state":            {releasedBefore: true},
-		"a transfer replaces the kept log": {releasedLater: true},
+	// The peers release their logs before the node returns, or once it is stuck.
+	for name, releasedBefore := range map[string]bool{
+		"no room for the kept log": false, "no room for the state": true,
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -70,7 +66,7 @@ func TestANodeWithoutRoomToCatchUpReportsAFullDisk(t *testing.T) {
 				w.set(fastLinks())
 				l := w.newLibrary()
 				log := l.returnWithoutRoom(ctx, func() {
-					if c.releasedBefore {
+					if releasedBefore {
 						l.releaseLogs()
 					}
 				})
@@ -80,15 +76,12 @@ func TestANodeWithoutRoomToCatchUpReportsAFullDisk(t *testing.T) {
 					require.False(w.t, l.third.Status().Ready)
 					require.Positive(w.t, l.third.Metrics()["disk_full"])
 				}
-				if c.releasedLater {
-					l.releaseLogs()
-				}
 				w.leaveFree(l.third.config.Dir, 1<<30)
 				l.third.awaitReady(ctx)
 				time.Sleep(time.Second)
 				metrics := l.third.Metrics()
 				assert.Zero(w.t, metrics["disk_full"])
-				assert.Equal(w.t, c.releasedBefore || c.releasedLater, metrics["transfers_total"] > 0)
+				assert.Positive(w.t, metrics["transfers_total"])
 				assert.EqualValues(w.t, 1, log.warnings.Load())
 			})
 		})
@@ -138,13 +131,14 @@ func TestABriefLackOfRoomIsNotReported(t *testing.T) {
 	})
 }
 
-// The broker's own measure of free space does not see this limit, just as it does not see a quota.
+// The broker's own measure of free space does not see a quota.
 func TestABrokerWithoutRoomToCatchUpReportsFullStorage(t *testing.T) {
 	t.Parallel()
 	simulate(t, func(w *world) {
 		ctx, cancel := context.WithTimeout(w.t.Context(), time.Hour)
 		defer cancel()
 		w.set(fastLinks())
+		w.hasQuotas.Store(true)
 		b := w.newBrokers()
 		b.missMessages(ctx, 2, 40)
 		log := new(noRoomLog)

@@ -4,10 +4,12 @@ import (
 	"context"
 	"flag"
 	"fmt"
+	"io"
 	"log/slog"
 	"net"
 	"os"
 	"path/filepath"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -29,7 +31,7 @@ type conditions struct {
 	readBytesPerSecond int
 	// transaction is the time of each ApplyBatch.
 	transaction time.Duration
-	// freeBytes, unless it is 0, is the free space of each disk of the library.
+	// freeBytes, unless it is 0, is the free space of each disk.
 	freeBytes int64
 	// queue returns what a full queue adds to the round trip to an address. It may be nil.
 	queue func(to string) time.Duration
@@ -65,6 +67,10 @@ type world struct {
 	chunkBytes atomic.Int64
 	// sizes has the size in bytes of each data directory whose disk is limited.
 	sizes sync.Map
+	// hasQuotas makes those limits invisible to the nodes.
+	hasQuotas atomic.Bool
+	// logs, if it is set before the first node starts, gets the logs of all nodes.
+	logs *logs
 }
 
 var (
@@ -99,7 +105,7 @@ func TestMain(m *testing.M) {
 	}
 	system.FreeBytes = func(directory string) (int64, bool) {
 		w := worldAt(filepath.Dir(directory))
-		if free, limited := w.room(directory); limited {
+		if free, limited := w.room(directory); limited && !w.hasQuotas.Load() {
 			return free, true
 		}
 		free := w.now.Load().freeBytes
@@ -137,10 +143,41 @@ func (w *world) newDirectory() string { return filepath.Join(w.dir, fmt.Sprint(w
 
 var showsLogs = flag.Bool("logs", false, "print the logs of the nodes")
 
-// log discards everything, unless the flag -logs is set.
+// log discards everything, unless the world keeps its logs or the flag -logs is set.
 func (w *world) log(node int) *slog.Logger {
-	if !*showsLogs {
+	var to []io.Writer
+	if w.logs != nil {
+		to = append(to, w.logs)
+	}
+	if *showsLogs {
+		to = append(to, os.Stderr)
+	}
+	if len(to) == 0 {
 		return slog.New(slog.DiscardHandler)
 	}
-	return slog.New(slog.NewTextHandler(os.Stderr, nil)).With("at", node)
+	return slog.New(slog.NewTextHandler(io.MultiWriter(to...), nil)).With("at", node)
+}
+
+// logs is the text that some nodes have logged.
+type logs struct {
+	mu   sync.Mutex
+	text strings.Builder
+}
+
+func (l *logs) Write(line []byte) (int, error) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.text.Write(line)
+}
+
+// linesWith returns the lines that have a text.
+func (l *logs) linesWith(part string) (found string) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for line := range strings.Lines(l.text.String()) {
+		if strings.Contains(line, part) {
+			found += line
+		}
+	}
+	return found
 }

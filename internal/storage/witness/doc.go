@@ -7,16 +7,21 @@
 // sync. It is synced when the WAL begins a file, goes idle or is sealed, and before a checkpoint.
 //
 // A node with peers distrusts such a log. The only voter of a cluster refuses it ([ErrLost]).
+// A node with peers also keeps the proof for each group until a peer has repaired that group
+// ([Unrepaired]), because a group must stop if all its voters have such a proof.
 //
 // A directory of release 0.2.0 has no witness, and a fault can destroy it. [OpenLog] then compares
 // the log with the superblock, the checkpoints and the segments. That evidence is weaker: it lags,
 // and a state transfer can put it ahead of an intact log.
 //
-// The file has 28 bytes. Numbers are little-endian.
+// The witness has 28 bytes. Numbers are little-endian.
 //
 //	 0  4  magic "VSW1"
 //	 4  8  sequence number of the batch
 //	12 16  checksum of bytes 0 to 11
+//
+// The list of unrepaired groups has the magic "VSU1", 8 bytes for each group, and a checksum of 16
+// bytes over all that.
 //
 // Source: R15; Disk!MustDoubt.
 package witness

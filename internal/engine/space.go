@@ -1,0 +1,113 @@
+package engine
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"io"
+	"sync/atomic"
+
+	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/runtime/replica"
+)
+
+// Only a snapshot lets a node release its log. A node that kept the log until its disk was full
+// could take none, and would stay full. So it counts as short of space while its next snapshot
+// still fits, and its holders then yield (internal/runtime/replica/holders.go).
+
+// spareBytes is the free space that holders leave beside the next snapshot. The log goes on growing
+// while that is written, and a machine's database may grow by several times as much as the log.
+const spareBytes = 4 * spacingMin
+
+var errBackupEnded = errors.New("this node is short of space, and has ended the backup to take a " +
+	"snapshot; take the backup faster, or at a node with more free space")
+
+// space belongs to the event loop, except for backup.
+type space struct {
+	// released is the op up to which the log is released, and logBytes the size of the ops that were
+	// executed since that release.
+	released wire.Op
+	logBytes int64
+	// backup ends the running backup. It is nil if none runs.
+	backup atomic.Pointer[context.CancelCauseFunc]
+	// watched is the value of backup at the last tick, and loggedBefore the host's count of logged
+	// bytes when that backup began.
+	watched      *context.CancelCauseFunc
+	loggedBefore uint64
+}
+
+// watchSpace runs at each tick, before the holders decide. The state may have grown by as much as
+// the log since the last snapshot.
+func (e *Engine) watchSpace() {
+	s, host := &e.space, e.group.Host()
+	if released := host.Standing().Checkpoint; released != s.released {
+		s.released, s.logBytes = released, 0
+	}
+	usage := host.Usage()
+	if free := e.config.FreeBytes; free != nil {
+		e.storage.SetShort(free() < usage.State+s.logBytes+spareBytes)
+	}
+	kept := e.watchBackup()
+	if e.catchUp.skipped || e.keepsLogForAbsence() {
+		kept = max(kept, s.logBytes)
+	}
+	e.counters.pinnedBytes.Store(uint64(usage.Pinned))
+	e.counters.keptLogBytes.Store(uint64(kept))
+}
+
+// watchBackup ends the running backup if it must yield. It returns the bytes of the log that the
+// backup keeps, which is 0 until a snapshot would be due.
+func (e *Engine) watchBackup() (kept int64) {
+	s, host := &e.space, e.group.Host()
+	end, logged := s.backup.Load(), host.Counters().LoggedBytes
+	if end != s.watched {
+		s.watched, s.loggedBefore = end, logged
+	}
+	if end == nil || logged-s.loggedBefore < spacingMin {
+		return 0
+	}
+	if !host.MayKeep(replica.HolderBackup, wire.NoReplica) && s.backup.CompareAndSwap(end, nil) {
+		(*end)(errBackupEnded)
+	}
+	return int64(logged - s.loggedBefore)
+}
+
+// backupWriter lets a backup end while its destination hangs in a Write, so that the machine is
+// free again. It calls the destination on another goroutine, for one block at a time.
+type backupWriter struct {
+	engine *Engine
+	call   *call
+	to     io.Writer
+	// done is closed when the last Write of the destination has returned. It is nil before the first.
+	done chan struct{}
+	// err and panicked are the outcome of that Write.
+	err      error
+	panicked any
+}
+
+// Write implements io.Writer. After an error it must not be called again.
+func (w *backupWriter) Write(p []byte) (int, error) {
+	block, done := bytes.Clone(p), make(chan struct{}) // The destination may outlast this call.
+	w.done = done
+	w.engine.config.Go(func() {
+		defer close(done)
+		defer func() { w.panicked = recover() }()
+		w.err = errors.New("the backup's writer has panicked")
+		_, w.err = w.to.Write(block)
+	})
+	if !w.engine.env.Clock.Wait(w.call, done, 0) {
+		return 0, w.call.Err()
+	}
+	if w.err != nil {
+		return 0, w.err
+	}
+	return len(p), nil
+}
+
+// wait returns once the destination is no longer in use. It passes the destination's panic on.
+func (w *backupWriter) wait() {
+	if w.done != nil && w.engine.env.Clock.Wait(context.Background(), w.done, 0) &&
+		w.panicked != nil {
+		panic(w.panicked)
+	}
+}

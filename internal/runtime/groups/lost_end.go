@@ -1,0 +1,111 @@
+package groups
+
+import (
+	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/members"
+	"github.com/viewstamp/viewstamp/internal/storage/advice"
+)
+
+// If all voters have voted, a view starts even though all their logs are untrusted (R15). That is
+// right after a power loss, but not if each WAL has provably lost its end: the view would then lack
+// acknowledged ops. A replica with that proof therefore asks the other voters whether they have one
+// too. It takes no votes, and so starts no view, until one of them has denied that.
+//
+// For example, an operator deletes the newest WAL file of nodes 0 and 1. Node 2 denies the loss, so
+// any node may start a view, which has node 2's ops. If node 2 has lost its file too, none starts.
+//
+// To the core an ignored vote is a lost message, so the rule cannot harm safety. A node of an
+// earlier release does not know the question. It answers with another status, which denies a loss.
+
+const (
+	// codeLostEnd asks a voter whether its log has provably lost its end. It has no body.
+	codeLostEnd uint32 = 0x4000_0180
+	// statusLostEnd answers that it has.
+	statusLostEnd uint32 = 0x4000_0180
+	// denialTicks is how long a denial counts, because its sender may lose its end later. It outlasts
+	// several lost questions and answers.
+	denialTicks = 200
+)
+
+// lostEnd is the state of a replica that asks that question.
+type lostEnd struct {
+	// asker identifies its questions. It is zero before the first.
+	asker wire.ClientID
+	// deniedUntil is the tick up to which the last denial counts.
+	deniedUntil uint64
+	// confirmed has the voters whose last answer was that they have lost their ends too.
+	confirmed members.Nodes
+}
+
+// askOfLostEnd runs at each tick.
+func (g *Group) askOfLostEnd() {
+	if !g.host.HasLostEnd() {
+		return
+	}
+	l, n := &g.lostEnd, g.node
+	if l.asker.IsZero() {
+		l.asker = n.DrawClient()
+	} else if !g.Every(uint64(g.timers.ViewChangeTicks)) {
+		return
+	}
+	for voter := range g.otherVoters().All {
+		n.send(voter, &wire.Request{
+			Cluster: n.cluster, Group: g.id, Client: l.asker, Number: wire.RequestNumber(g.ticks),
+			Operation: wire.OperationNonReplicated, Code: codeLostEnd,
+		})
+	}
+}
+
+func (g *Group) otherVoters() members.Nodes {
+	return g.voters(g.host.Standing().View) &^ members.Only(g.node.config.Replica)
+}
+
+// answersOfLostEnd answers a call if it is a peer's question, and reports whether it was.
+func (g *Group) answersOfLostEnd(c Call) bool {
+	m := c.request
+	if c.asker != nil || m.Code != codeLostEnd || m.Operation != wire.OperationNonReplicated {
+		return false
+	}
+	reply := g.ReplyTo(m, 0)
+	if g.host.HasLostEnd() {
+		reply.Status = statusLostEnd
+	}
+	g.Answer(c, reply)
+	return true
+}
+
+// hearsOfLostEnd takes a reply if it answers the question, and reports whether it did.
+func (g *Group) hearsOfLostEnd(m *wire.Reply) bool {
+	l := &g.lostEnd
+	if l.asker.IsZero() || m.Client != l.asker {
+		return false
+	}
+	switch {
+	case !g.otherVoters().Has(m.Replica):
+	case m.Status == statusLostEnd:
+		l.confirmed |= members.Only(m.Replica)
+	default:
+		l.confirmed &^= members.Only(m.Replica)
+		l.deniedUntil = g.ticks + denialTicks
+	}
+	if g.allHaveLostEnd() && !g.node.loggedLostEnd.Swap(true) {
+		g.node.config.Log.Error("the write-ahead log of every voter has lost synced writes, so the "+
+			"cluster does not go on; stop the nodes, "+advice.Rebuild, "group", g.id)
+	}
+	return true
+}
+
+// allHaveLostEnd reports whether the group has stopped under this rule.
+func (g *Group) allHaveLostEnd() bool {
+	if !g.host.HasLostEnd() {
+		return false
+	}
+	others := g.otherVoters()
+	return others != 0 && others&^g.lostEnd.confirmed == 0
+}
+
+// ignoresVote reports whether a message is a vote that this replica must not count.
+func (g *Group) ignoresVote(m wire.Message) bool {
+	return m.Command() == wire.CommandDoViewChange && g.host.HasLostEnd() &&
+		g.ticks >= g.lostEnd.deniedUntil
+}

@@ -1,0 +1,92 @@
+package replica
+
+import (
+	"github.com/viewstamp/viewstamp/impl/vsr"
+	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
+)
+
+// A holder keeps files that its group no longer needs, for the sake of a peer or of a backup. It
+// must not fill the disk for that, so all holders of both products obey one rule: a holder yields
+// when its node is short of space, or when its peer is stuck for room. [Host.MayKeep] decides that.
+//
+// The rule applies only while a holder keeps such a file. A full node thus still sends its newest
+// checkpoint, to a peer or to a backup. The primary's delay for a backup replica that lags is no
+// holder, because it ends within retainTicks (retain.go).
+
+// Holder is a kind of holder.
+type Holder uint8
+
+// The holders. TestNoHolderStopsACluster in internal/sim/sweep requires rows for each.
+const (
+	// HolderTransfer keeps the segments or the state file of a checkpoint that a peer is fetching.
+	HolderTransfer Holder = iota + 1
+	// HolderBackup keeps the segments that a backup is copying. In the library it keeps the log,
+	// because the node can take no snapshot during a backup.
+	HolderBackup
+	// HolderCatchUp keeps the log for a peer that is catching up, by skipping snapshots.
+	HolderCatchUp
+	// HolderAbsence keeps the log for a member that is away, until that member has replayed it.
+	HolderAbsence
+	// HolderEnd follows the last holder.
+	HolderEnd
+)
+
+var holderNames = [HolderEnd]string{
+	HolderTransfer: "transfer", HolderBackup: "backup", HolderCatchUp: "catch_up",
+	HolderAbsence: "absence",
+}
+
+// String returns the name that the log uses.
+func (k Holder) String() string { return lists.Name(holderNames[:], k, "holder") }
+
+// yieldWarningTicks is the least time between two warnings of one group about one kind of holder.
+const yieldWarningTicks = 6000
+
+// holders is a host's state for the rule.
+type holders struct {
+	// stuckUntil has the tick up to which each peer counts as stuck for room, by its own report.
+	stuckUntil [vsr.ReplicaCountMax]int
+	// nextWarning has the tick from which each kind of holder is logged again when it yields.
+	nextWarning [HolderEnd]int
+}
+
+// SetShort records whether the node is short of space, so that its holders must yield. The product
+// must say so while it can still do without their space. Any goroutine may call it.
+func (s *Storage) SetShort(short bool) { s.short.Store(short) }
+
+// NoteStuck records a peer's report of [Host.IsStuckForRoom], which counts for so many ticks.
+func (h *Host) NoteStuck(peer wire.ReplicaID, stuck bool, ticks int) {
+	h.holders.stuckUntil[peer] = 0
+	if stuck {
+		h.holders.stuckUntil[peer] = h.ticks + ticks
+	}
+}
+
+// MayKeep reports whether a holder may go on keeping files that the group no longer needs. If not,
+// it logs the holder, and the caller must let the files go. A backup's peer is [wire.NoReplica].
+func (h *Host) MayKeep(holder Holder, peer wire.ReplicaID) bool {
+	return h.mayKeep(holder, peer, false)
+}
+
+// mayKeep is the rule. stalled is the holder's own evidence that its peer is stuck.
+func (h *Host) mayKeep(holder Holder, peer wire.ReplicaID, stalled bool) bool {
+	var text string
+	switch {
+	case h.storage.short.Load() || h.storage.Space() != SpaceAmple:
+		text = "this node is short of space, so it no longer keeps old data for a peer or a backup"
+	case stalled || peer != wire.NoReplica && h.ticks < h.holders.stuckUntil[peer]:
+		text = "a peer makes no progress, so this node no longer keeps old data for it; check the " +
+			"free space of that peer"
+	default:
+		return true
+	}
+	log := h.config.Log.With("group", h.config.Group, "holder", holder.String())
+	if next := &h.holders.nextWarning[holder]; peer == wire.NoReplica {
+		log.Warn(text) // A backup yields only once.
+	} else if h.ticks >= *next {
+		*next = h.ticks + yieldWarningTicks
+		log.Warn(text, "replica", peer)
+	}
+	return false
+}

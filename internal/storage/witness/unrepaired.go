@@ -1,0 +1,119 @@
+package witness
+
+import (
+	"bytes"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"path"
+
+	"go.uber.org/multierr"
+
+	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/storage"
+	"github.com/viewstamp/viewstamp/internal/storage/datadir"
+	"github.com/viewstamp/viewstamp/internal/storage/superblock"
+	"github.com/viewstamp/viewstamp/internal/storage/wal"
+	"github.com/viewstamp/viewstamp/internal/util/u128"
+)
+
+// A boot continues a log that has lost its end, so the next boot finds no evidence of the loss. A
+// second file therefore lists the groups that no peer has repaired since.
+
+const unrepairedMagic = "VSU1"
+
+// UnrepairedPath is that of the list. Releases up to 0.11.0 remove the file at each boot.
+var UnrepairedPath = path.Join(datadir.Incoming(0), "wal-lost")
+
+func groupsOf(states []superblock.GroupState) (ids []wire.GroupID) {
+	for _, g := range states {
+		if g.Group != datadir.Identity {
+			ids = append(ids, g.Group)
+		}
+	}
+	return ids
+}
+
+// Unrepaired returns the groups whose logs have provably lost their ends. It takes the groups of
+// the superblock, and the report of [OpenLog]. A corrupt list proves nothing.
+func Unrepaired(disk storage.Disk, groups []superblock.GroupState, log *wal.Report) (
+	ids []wire.GroupID, err error,
+) {
+	if log.LostEnd {
+		return groupsOf(groups), nil
+	}
+	file, err := disk.Open(UnrepairedPath)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	} else if err != nil {
+		return nil, err
+	}
+	defer multierr.AppendInvoke(&err, multierr.Close(file))
+	size, err := file.Size()
+	if err != nil {
+		return nil, err
+	}
+	content, err := io.ReadAll(io.NewSectionReader(file, 0, size))
+	if err != nil {
+		return nil, err
+	}
+	const checksumBytes = 16
+	for at := len(unrepairedMagic); at+8+checksumBytes <= len(content); at += 8 {
+		ids = append(ids, wire.GroupID(binary.LittleEndian.Uint64(content[at:])))
+	}
+	if !bytes.Equal(content, encodeUnrepaired(ids)) {
+		return nil, nil
+	}
+	return ids, nil
+}
+
+// StoreUnrepaired durably replaces the list. Without groups it removes the file.
+func StoreUnrepaired(disk storage.Disk, ids []wire.GroupID) error {
+	var err error
+	if len(ids) == 0 {
+		err = removeIfPresent(disk, UnrepairedPath)
+	} else {
+		err = replace(disk, UnrepairedPath, encodeUnrepaired(ids))
+	}
+	if err == nil {
+		err = disk.SyncDir(path.Dir(UnrepairedPath))
+	}
+	if err != nil {
+		return fmt.Errorf("record the groups that have lost the end of the log: %w", err)
+	}
+	return nil
+}
+
+func encodeUnrepaired(ids []wire.GroupID) []byte {
+	b := []byte(unrepairedMagic)
+	for _, id := range ids {
+		b = binary.LittleEndian.AppendUint64(b, uint64(id))
+	}
+	return u128.Append(b, wire.ChecksumOf(b))
+}
+
+func removeIfPresent(disk storage.Disk, name string) error {
+	if err := disk.Remove(name); !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	return nil
+}
+
+// replace gives a file new content, so that a crash leaves either the old or the new.
+func replace(disk storage.Disk, name string, content []byte) error {
+	temporary := name + ".tmp"
+	if err := removeIfPresent(disk, temporary); err != nil {
+		return err
+	}
+	file, err := disk.Create(temporary)
+	if err != nil {
+		return err
+	}
+	_, err = file.WriteAt(content, 0)
+	if err = multierr.Combine(err, file.Sync(), file.Close()); err != nil {
+		return err
+	}
+	return disk.Rename(temporary, name)
+}

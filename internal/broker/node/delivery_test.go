@@ -234,7 +234,7 @@ func floodsLogins(t *testing.T, p *processes) {
 }
 
 func expiresInNewestSegment(t *testing.T, p *processes) {
-	s := p.newShop(t, 1, protocol.TextOption(protocol.OptionExpiry, "500000"))
+	s := p.newShop(t, 1, protocol.TextOption(protocol.OptionExpiry, "500ms"))
 	s.put("first", 1, false)
 	// New messages keep the segment young, and the first one must still expire.
 	for deadline := time.Now().Add(patience); ; pause(50 * time.Millisecond) {

@@ -89,7 +89,7 @@ func TestProcessPurgeAndRetentionReachPartitions(t *testing.T) {
 	p.keeps(at, "bounded", 9) // Two full segments and what the last has. One would not fill 2 MiB.
 
 	require.NoError(t, c.createTopic("brief", 1, "replicated", small,
-		protocol.TextOption(protocol.OptionExpiry, "1000")))
+		protocol.TextOption(protocol.OptionExpiry, "1ms")))
 	c.fill(t, "brief", 2)
 	p.keeps(at, "brief", 0)
 }

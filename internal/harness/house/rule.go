@@ -60,9 +60,13 @@ func Rules() []Rule {
 			checkInvariants,
 		},
 		{"mutants", "every mutant has a cfg that switches it on", checkMutants},
+		{"switches", "the proofs of Core and Disk hold for each value of each switch", checkSwitches},
+		{"core-mutants", "no part of a mutant of Core is left out", checkCoreMutants},
+		{"stored-runs", "every stored run names its rule, and has a patch mutant", checkStoredRuns},
 		{"trace-table", tablePath + " has one row of existing names for every action", checkTraceTable},
 		{"rule-map", "each rule in " + rulesPath + " leads to names that exist", checkRuleMap},
 		{"links", "relative links in Markdown resolve", checkLinks},
+		{"comment-paths", "every path of this repository in a comment exists", checkCommentPaths},
 		{"places", "no file names a machine-specific path or a package registry", checkPlaces},
 	}
 }

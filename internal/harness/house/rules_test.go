@@ -46,6 +46,7 @@ func ruleCases(t *testing.T) map[string]ruleCase {
 	cases := map[string]ruleCase{}
 	for _, group := range []map[string]ruleCase{
 		sizeCases(t), mapOrderCases(t), specCases(t), tableCases(t), documentCases(t), ruleMapCases(t),
+		switchCases(t), coreMutantCases(t), commentPathCases(t),
 	} {
 		for name, tc := range group {
 			require.NotContains(t, cases, name)

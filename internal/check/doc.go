@@ -13,7 +13,7 @@
 // property.
 //
 // The package builds a Go model from a cfg's constants and words the verdicts. The models are in
-// model/vsr and its siblings, the search is in model/explore, and TLC is run by internal/tla/tlc.
+// internal/models and model, the search is in model/explore, and TLC is run by internal/tla/tlc.
 // The manifest is never rewritten: differing figures are printed, and a person decides which is
 // right.
 //

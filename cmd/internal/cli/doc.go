@@ -5,7 +5,7 @@
 //
 //	func Command(env *cli.Env) *cobra.Command
 //
-// which package root calls. A command writes only to the streams of its Env. The error that it
+// which package rootcmd calls. A command writes only to the streams of its Env. The error that it
 // returns decides the exit status: nil is 0, a VerdictError is the status of its verdict, and
 // any other error is printed as one line and is 2.
 //

@@ -90,12 +90,12 @@
 // promises.md lists every check with the promise that it guards. A run with a judge also boots
 // crashed copies of its disks (check_image.go).
 //
-// An independent parser (internal/sim/nodes/walread) compares each boot with the bytes of the WAL and with
-// what was synced before (check_wal.go). Synced data may be missing only from an untrusted log, a
-// log stays untrusted until a state record clears that, and the superblock must have both copies.
-// Recovery must adopt exactly what R14 prescribes (check_recovery.go). A write that needs a sync
-// must have had it when a process relies on it (check_synced.go). Disaster recovery and the reads
-// of a stalled group must find the agreed log (check_salvage.go).
+// An independent parser (internal/sim/nodes/walread) compares each boot with the bytes of the WAL
+// and with what was synced before (check_wal.go). Synced data may be missing only from an untrusted
+// log, a log stays untrusted until a state record clears that, and the superblock must have both
+// copies. Recovery must adopt exactly what R14 prescribes (check_recovery.go). A write that needs a
+// sync must have had it when a process relies on it (check_synced.go). Disaster recovery and the
+// reads of a stalled group must find the agreed log (check_salvage.go).
 //
 // After a run has passed, the simulator damages disks more than the protocol tolerates. The code
 // calls that final damage a "ruin". The boots must then fail or report the damage (fault_final.go).

@@ -71,7 +71,7 @@ func TestStatusesOfVerdicts(t *testing.T) {
 		"no time at all": {
 			"lin check --timeout 1ns testdata/stale_read.jsonl", cli.StatusUndecided,
 		},
-		"an embedded scenario": {"sim scenario regress/4632", cli.StatusPassed},
+		"an embedded scenario": {"sim scenario regress/4294", cli.StatusPassed},
 		"a run":                {"sim run --seed 7 --ticks 300", cli.StatusPassed},
 		"a run with a defect": {
 			"sim run --seed 1 --ticks 600 --faults heavy --bug send_first", cli.StatusFailed,

@@ -38,8 +38,13 @@ func introduce(b *strings.Builder, cfg spec.Cfg, bug string, c *Counterexample) 
 			b.WriteString(claimOf(invariant))
 		}
 	}
-	fmt.Fprintf(b, ".\nNo behaviour of fewer than %d states does, within the bounds of cfg %s.\n",
-		c.States, cfg.Name)
+	if runs, err := cfg.Config.Constants.Set("Followed"); err == nil { // It is no whole search.
+		fmt.Fprintf(b, ".\nCfg %s follows only the written run %s, so a shorter behaviour may do so "+
+			"too.\n", cfg.Name, strings.Join(runs, ", "))
+	} else {
+		fmt.Fprintf(b, ".\nNo behaviour of fewer than %d states does, within the bounds of cfg %s.\n",
+			c.States, cfg.Name)
+	}
 	return nil
 }
 

@@ -23,6 +23,7 @@ var parsedRuns = sync.OnceValues(func() (map[string][]coresearch.Action, error) 
 // CoreRuns returns the runs of CoreRuns.tla, for the project's own packages. A run that shows a
 // mutant has the constants of that mutant's cfg, and any other those of the first cfg that follows
 // it. A run with the name of a mutant is left out if no cfg of that mutant follows it.
+// A mutant without such a run has the counterexample that a search of its cfg finds.
 //
 // Errors: the manifest, a cfg or the module cannot be read.
 func CoreRuns() ([]corerun.Run, error) {
@@ -49,6 +50,15 @@ func CoreRuns() ([]corerun.Run, error) {
 			done[name] = true
 		}
 		done[strings.TrimPrefix(cfg.Mutant, "core_")] = true
+	}
+	for _, cfg := range manifest.Select(func(c spec.Cfg) bool { return c.Module == "Core" }) {
+		if name := strings.TrimPrefix(cfg.Mutant, "core_"); name != "" && !done[name] {
+			config, err := coreConfig(cfg)
+			if err != nil {
+				return nil, fmt.Errorf("list the runs of Core: %w", err)
+			}
+			runs, done[name] = append(runs, config.Counterexample()), true
+		}
 	}
 	return runs, nil
 }

@@ -14,7 +14,11 @@ type ActionComment struct {
 	Parameters []string
 	// Sentence is the first sentence, without the full stop.
 	Sentence string
+	// Rules are the rules of the protocol that the comment names, such as R14.
+	Rules []string
 }
+
+var ruleInComment = regexp.MustCompile(`\bR[0-9]+\b`)
 
 // As in "\* ReceiveStartView(r, v): r learns that view v has started.  VRR 4.2".
 var actionComment = regexp.MustCompile(
@@ -56,10 +60,11 @@ func parseActionComment(line string, below []string) (ActionComment, bool) {
 		}
 		text += " " + rest
 	}
+	rules := ruleInComment.FindAllString(text, -1)
 	if end := sentenceEnd.FindStringIndex(text); end != nil {
 		text = text[:end[0]]
 	}
-	c := ActionComment{Name: match[1], Sentence: text}
+	c := ActionComment{Name: match[1], Sentence: text, Rules: rules}
 	c.Parameters = identifier.FindAllString(match[2], -1)
 	return c, true
 }

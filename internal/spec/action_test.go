@@ -16,6 +16,7 @@ func TestActionComments(t *testing.T) {
 		require.NoError(t, err)
 		assert.Equal(t, ActionComment{
 			Name: "ReceiveStartView", Parameters: []string{"r", "v"},
+			Rules:    []string{"R7", "R4"},
 			Sentence: "r learns that view v has started",
 		}, comments["ReceiveStartView"])
 		assert.Equal(t, "r has waited long enough for its primary, for the end of a "+

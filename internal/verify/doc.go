@@ -34,8 +34,8 @@
 //     only).
 //   - core search: real cores refine the model in all interleavings within small bounds, and on
 //     longer random walks.
-//   - runs of Core: real cores follow each correct run of CoreRuns.tla, and refuse the bad step of
-//     each mutant's run.
+//   - runs of Core: real hosts follow each correct run of CoreRuns.tla, refuse the bad step of
+//     each mutant's counterexample, and pass the stored runs and some walks.
 //   - trace replay: real cores follow traces generated from the model.
 //   - trace validation: the model accepts recorded simulator runs and imported logs.
 //   - negative controls: the checkers reject tampered traces and histories; each built-in defect of

@@ -1,24 +1,51 @@
-// Package coredrive plays the runs of spec/CoreRuns.tla on production cores.
+// Package coredrive plays runs of spec/Core.tla on real hosts. Each host has the server's boot,
+// WAL and superblock, on a disk in memory. The validator (package corecheck) judges every event.
 //
-// The validator (package corecheck) judges the steps that the code has chosen, so it cannot notice
-// a step that the code fails to take. Here Core chooses. For each step of a run, a search looks for
-// inputs with which the cores take it: messages, timers and the completions of their disks. The
-// validator judges every input that the search tries.
+// The validator alone judges only the steps that the code has chosen. Here Core chooses. A [Step]
+// is an action of Core with its choices, and cause.go has the inputs that make a host take each
+// action. A Restart of Core says what the boot finds, so crash.go turns that report into a [Crash],
+// and damage.go carries the crash out. After each adoption of a log the driver also boots a copy of
+// the disk. Each run ends with a fair network, on which the hosts must execute every op.
 //
-//   - The cores must follow a correct run to its end.
-//   - They must follow the run of a mutant up to its bad step, and must refuse that step.
-//   - A core with the built-in defect of that mutant must be rejected. That shows that the search
-//     has offered the input which the correct core refuses.
+// The steps come from three sources:
 //
-// The cores have the server's options, the pre-vote and seals, whatever the cfg of the run says.
+//   - A script (script.go) is a run of spec/CoreRuns.tla or a mutant's counterexample. The hosts
+//     must follow a correct script to its end. They must follow that of a mutant up to its bad
+//     step, and refuse that step. If the core has a built-in defect for the mutant, the script must
+//     expose it.
+//   - A walk (walk.go) takes each next step at random from those that Core enables.
+//   - A stored run (the folder runs) is what [Shrink] makes of a failing walk or script. It stays
+//     the same test when the weights of the walks or the code of the hosts change.
 //
-// play.go chooses among the behaviours of a run, search.go finds the inputs for one step, and
-// world.go tries an input on a fork of the cluster. runs.go lists what certain runs must show, and
-// the runs that the cores cannot follow. verdict.go and job.go judge a play, and report it.
+// In a walk or a stored run, a step that no host takes is no failure, because a harmless change of
+// timing would then fail every stored run. The one exception is the repair of a body (R8). A stored
+// run can therefore stop reaching its situation unnoticed, so each has a patch mutant in
+// internal/verify/mutants that it must catch.
+//
+// # Format of a stored run
+//
+// Text behind a # is a comment. The first other line has the settings, and each further line has
+// one step:
+//
+//	# A backup repairs a body, and finds it after a restart (R14).
+//	run version=1 replicas=3
+//	Request r0
+//	BeginAdopt r1 view=1 op=1@0
+//	Restart r1 marker corrupt_body=1@0
+//
+// The settings are the fields of [Run]: replicated, checkpoints, and voters=r0,r1 once for each
+// epoch. A step has an action of Core, its replica, and its choices peer, view, op and votes. The
+// name 2@1 stands for op 2 of view 1, and the view 1.2 is view 2 of epoch 1. A Restart has the
+// fields of its [Crash] instead, which "viewstamp trace play --help" lists.
 //
 // # Limits
 //
-// A run leaves choices open, such as the log that a boot finds, and the cores need to follow only
-// one of its behaviours. The search is greedy, so it can miss inputs that exist. For a mutant
-// without a built-in defect, a refusal may therefore mean only that it found none.
+// There is one group, and the hosts have the server's options and the highest feature level. No WAL
+// file is released, no disk operation fails except for lack of space, no shutdown is clean, and no
+// timeout ends a view. A walk has three voters, and no full disk. The node simulator has all of
+// those, and finds more bugs.
+//
+// A script leaves choices open, such as the log that a boot finds, and the hosts need to follow
+// only one of its behaviours. For a mutant without a built-in defect, a refusal may mean only that
+// the driver lacks the deciding input.
 package coredrive

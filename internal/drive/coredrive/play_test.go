@@ -1,102 +1,127 @@
 package coredrive
 
 import (
-	"maps"
-	"slices"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/viewstamp/viewstamp/internal/check"
-	"github.com/viewstamp/viewstamp/internal/judge/corerun"
-	"github.com/viewstamp/viewstamp/internal/spec"
+	"github.com/viewstamp/viewstamp/internal/verdict/runner"
 	"github.com/viewstamp/viewstamp/model/core"
 )
 
-func allRuns(t *testing.T) map[string]*corerun.Run {
-	t.Helper()
-	runs, err := check.CoreRuns()
-	require.NoError(t, err)
-	byName := map[string]*corerun.Run{}
-	for i := range runs {
-		byName[runs[i].Name] = &runs[i]
-	}
-	return byName
-}
-
-func TestTheCoresFollowOrRefuseEachRun(t *testing.T) {
+func TestTheStoredRunsPass(t *testing.T) {
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("make verify plays them")
-	}
-	for name, run := range allRuns(t) {
-		t.Run(name, func(t *testing.T) {
+	runs, err := StoredRuns()
+	require.NoError(t, err)
+	for _, stored := range runs {
+		t.Run(stored.Name, func(t *testing.T) {
 			t.Parallel()
-			v, err := Judge(t.Context(), run)
+			c, _, err := OfStored(stored).Check(t.Context())
 			require.NoError(t, err)
-			assert.Empty(t, v.Failure, v.Story())
+			if c.Status != runner.Passed {
+				t.Errorf("%s\n%s", c.Reason, c.Detail)
+			}
 		})
 	}
 }
 
-func TestEachCaseOfTheMergeIsRequiredOfARun(t *testing.T) {
+func TestTheHostsFollowWalksThatTakeEachAction(t *testing.T) {
 	t.Parallel()
-	required := slices.Concat(slices.Collect(maps.Values(requiredCases))...)
-	for _, name := range core.Cases() {
-		if strings.HasPrefix(name, "Merge/") {
-			assert.Contains(t, required, name)
+	w := NewWalker(1)
+	for range 1000 {
+		if run, passed := w.Walk(); !passed {
+			run = Shrink(run)
+			t.Fatalf("%s\nStore this run in the folder runs:\n%s", Play(&run).Failure, &run)
 		}
 	}
-	runs := allRuns(t)
-	for name := range requiredCases {
-		assert.Contains(t, runs, name)
-	}
-	for name := range obstacles {
-		assert.Contains(t, runs, name)
+	for kind, weight := range weights {
+		assert.True(t, weight == 0 || w.Taken[core.Kind(kind)] > 0, "no host takes %s", core.Kind(kind))
 	}
 }
 
-func TestEachMutantWithABuiltInDefectHasARun(t *testing.T) {
+func TestOneSeedGivesTheSameWalksAndEachIsReadBack(t *testing.T) {
 	t.Parallel()
-	played := map[string]bool{}
-	for _, run := range allRuns(t) {
-		played[run.Mutant] = true
-	}
-	mutants, err := spec.Mutants("Core")
-	require.NoError(t, err)
-	for _, m := range mutants {
-		assert.True(t, played[m.Name] || DefectOf(&corerun.Run{Mutant: m.Name}) == "", m.Name)
-	}
-}
-
-func TestARefusalIsShownToBeRealByADefect(t *testing.T) {
-	t.Parallel()
-	v, err := Judge(t.Context(), allRuns(t)["no_nonce_on_cores"])
-	require.NoError(t, err)
-	assert.Empty(t, v.Failure)
-	assert.Equal(t, Refused, v.Outcome)
-	assert.Equal(t, "BeginAdopt(2) view=1 head=none", v.Next)
-	assert.Contains(t, v.Defective.Rejection, "the log answers no probe of this boot")
-}
-
-func TestARunThatShowsNothingFails(t *testing.T) {
-	t.Parallel()
-	runs := allRuns(t)
-	stopsEarly := *runs["disks_fill"]
-	stopsEarly.Name = "unlisted"
-	missesTheDefect := *runs["commit_quorum_minus_one"]
-	missesTheDefect.Mutant = "core_no_nonce"
-	listedInVain := *runs["disks_fill_on_cores"]
-	listedInVain.Name = "disks_fill"
-	for want, run := range map[string]corerun.Run{
-		"the cores do not take step 13, DropAppends(1)":  stopsEarly,
-		"does not expose cores with the defect no_nonce": missesTheDefect,
-		"the cores follow it, although it is listed":     listedInVain,
-	} {
-		v, err := Judge(t.Context(), &run)
+	first, second := NewWalker(7), NewWalker(7)
+	for range 30 {
+		run, _ := first.Walk()
+		again, _ := second.Walk()
+		require.Equal(t, run.String(), again.String())
+		parsed, err := Parse(run.String())
 		require.NoError(t, err)
-		assert.Contains(t, v.Failure, want)
+		require.Equal(t, run.String(), parsed.String())
+		played, replayed := Play(&run), Play(parsed)
+		require.Equal(t, played.Story(), replayed.Story())
 	}
+}
+
+func TestADefectGivesAShortRunThatFailsOnlyWithIt(t *testing.T) {
+	t.Parallel()
+	w := NewWalker(1)
+	w.Defect = "volatile_view"
+	for range 1000 {
+		if run, passed := w.Walk(); !passed {
+			short := Shrink(run)
+			assert.LessOrEqual(t, len(short.Steps), 5)
+			assert.Regexp(t, `^at step \d, .*Core refuses r\d Restart: .*\(R1, `, Play(&short).Failure)
+			short.Defect = ""
+			assert.Empty(t, Play(&short).Failure)
+			return
+		}
+	}
+	t.Fatal("no walk shows the defect")
+}
+
+func TestARunOfWhichNoStepIsTakenIsUndecided(t *testing.T) {
+	t.Parallel()
+	run, err := Parse("run version=1 replicas=3\nLead r2\n")
+	require.NoError(t, err)
+	c, _, err := OfStored(Stored{run, "idle"}).Check(t.Context())
+	require.NoError(t, err)
+	assert.Equal(t, runner.Undecided, c.Status)
+	assert.Contains(t, c.Detail, "Lead r2  (not taken)")
+}
+
+func TestAMistakeInARunIsNamedWithItsLine(t *testing.T) {
+	t.Parallel()
+	const head = "# A comment.\nrun version=1 replicas=3\n"
+	tooLong := head + strings.Repeat("Commit r0\n", StepsMax+1)
+	for text, want := range map[string]string{
+		"":                                     "found no step",
+		"Request r0":                           `line 1: found "Request r0", expected "run version=1`,
+		"run version=2 replicas=3":             `expected "run version=1`,
+		"run version=1 replicas=8":             "expected replicas=2 to 7",
+		"run version=1 replicas=3 voters=r1":   "the first voters must be",
+		"run version=1 replicas=3 persisted":   "expected replicated, checkpoints",
+		head + "Vote r0":                       "line 3: found \"Vote r0\", expected an action of Core",
+		head + "Request r3":                    "expected a replica from r0 to r2",
+		head + "Commit r0 op=1@0":              "the choices of Commit are []",
+		head + "BeginAppend r1 op=1":           "expected an op and its view",
+		head + "BeginViewChange r1 view=1.1":   "expected a view such as 2",
+		head + "Restart r1 power_loss=all":     "expected one of nothing, sector, batch, tail",
+		head + "Restart r1 corrupt_footer=1@0": "expected a part of a crash",
+		tooLong:                                "at most 1000 steps",
+	} {
+		_, err := Parse(text)
+		assert.ErrorContains(t, err, want)
+	}
+}
+
+func FuzzParseAndPlay(f *testing.F) {
+	runs, err := StoredRuns()
+	require.NoError(f, err)
+	for _, stored := range runs {
+		f.Add(stored.String())
+	}
+	f.Fuzz(func(t *testing.T, text string) {
+		run, err := Parse(text)
+		if err != nil {
+			return
+		}
+		again, err := Parse(run.String())
+		require.NoError(t, err)
+		require.Equal(t, run.Steps, again.Steps)
+		assert.NotContains(t, Play(run).Failure, "runtime error")
+	})
 }

@@ -7,7 +7,7 @@ import (
 	"github.com/viewstamp/viewstamp/internal/judge/corerun"
 )
 
-// requiredCases has the cases of Core that the cores must take in a correct run. Without them, the
+// requiredCases has the cases of Core that the hosts must take in a correct run. Without them, the
 // easiest behaviour of a run with faults is the one in which no fault destroys anything. Each case
 // of the merge is here.
 var requiredCases = map[string][]string{
@@ -26,7 +26,7 @@ var requiredCases = map[string][]string{
 // unnecessary. A detached prepare gives a merge the same op as an untrusted vote that commits it.
 var excludedCase = map[string]string{"merge_untrusted_commits": "Restart/detached"}
 
-// defectNoSeal is the defect of cores that are never told to seal.
+// defectNoSeal is the defect of hosts that are never told to seal.
 const defectNoSeal = "vote_without_seal"
 
 // DefectOf returns the name of the core's built-in defect for the mutant of a run, or "".
@@ -41,7 +41,7 @@ func DefectOf(run *corerun.Run) string {
 	return name
 }
 
-// obstacle is why the cores cannot follow a run.
+// obstacle is why the hosts cannot follow a run.
 type obstacle struct {
 	// step is the number of the first step that they do not take.
 	step int

@@ -69,14 +69,12 @@ type group struct {
 	boots [core.ReplicasMax]boot
 	// unknown is a checksum in the present event that no ClientRequest has introduced.
 	unknown string
-	// cases is [Checker].Cases.
-	cases map[string]int
+	// checker has this group, and says who observes its steps.
+	checker *Checker
 	// late has the faults that have struck only this group since each node's process began.
 	late [core.ReplicasMax]lateFaults
 	// id names the group in the trace.
 	id string
-	// onStep is [Checker].OnStep.
-	onStep func(group string, s *core.State, step *core.Step)
 	// created is set once a replica has booted in the first view of a new group.
 	created bool
 	// kept counts the prepares and views that the last call of forget has left.
@@ -179,8 +177,7 @@ func (c *Checker) group(e *traces.Event) *group {
 			Voters: map[core.View]core.Replicas{0: c.founders},
 		}
 		g = &group{
-			State: core.New(config), entries: map[string]*core.Entry{}, cases: c.Cases,
-			id: e.Group, onStep: c.OnStep,
+			State: core.New(config), entries: map[string]*core.Entry{}, id: e.Group, checker: c,
 		}
 		c.groups[e.Group] = g
 	}
@@ -274,16 +271,16 @@ func (g *group) take(e *traces.Event, step *core.Step) (wrong string) {
 // apply takes a step of the trace, and counts its disjuncts if the caller has asked for that.
 func (g *group) apply(step *core.Step) (refusal core.Refusal) {
 	var taken []string
-	if g.cases == nil {
+	if g.checker.Cases == nil {
 		refusal = g.Apply(step)
 	} else {
 		taken, refusal = g.ApplyAndClassify(step)
 	}
 	for _, name := range taken {
-		g.cases[name]++
+		g.checker.Cases[name]++
 	}
-	if refusal == "" && g.onStep != nil {
-		g.onStep(g.id, g.State, new(*step))
+	if refusal == "" && g.checker.OnStep != nil {
+		g.checker.OnStep(g.id, g.State, new(*step))
 	}
 	return refusal
 }

@@ -14,7 +14,8 @@ import (
 // do so only if their checkers would also accept the same further events. The checker's key is
 // therefore part of the search's state.
 
-// Clone returns a checker that accepts the same further events, independently of c.
+// Clone returns a checker that accepts the same further events, independently of c. It has no
+// Cases and no OnStep.
 func (c *Checker) Clone() *Checker {
 	clone := &Checker{
 		Margin: c.Margin, founders: c.founders, nodes: c.nodes, groups: map[string]*group{},
@@ -24,7 +25,7 @@ func (c *Checker) Clone() *Checker {
 		copied, config := *g, *g.Config
 		config.Voters = maps.Clone(config.Voters)
 		copied.State, copied.entries = g.Clone(), maps.Clone(g.entries)
-		copied.Config = &config
+		copied.Config, copied.checker = &config, clone
 		for replica := range g.boots {
 			copied.boots[replica].waiting = slices.Clone(g.boots[replica].waiting)
 		}

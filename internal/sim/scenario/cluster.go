@@ -50,9 +50,7 @@ var clusterCommands = map[string]func(s *stage, c command) error{
 }
 
 func commandNames() string {
-	names := slices.Sorted(maps.Keys(clusterCommands))
-	names = append(names, slices.Sorted(maps.Keys(partitionCommands))...)
-	return strings.Join(names, ", ")
+	return strings.Join(slices.Sorted(maps.Keys(clusterCommands)), ", ")
 }
 
 // String returns the command as a line of a scenario.

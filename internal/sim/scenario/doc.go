@@ -1,6 +1,6 @@
 // Package scenario runs scenario files, which list commands and their expected
-// output. The commands act on production cores (see [internal/sim]) or on production write-ahead
-// logs.
+// output. The commands act on production cores with simulated disks (see [internal/sim]). A
+// scenario therefore runs neither the server's boot nor its WAL; package coredrive does.
 //
 // # Format
 //
@@ -19,7 +19,7 @@
 //	r0 ClientRequest op=1
 //	...
 //
-// Commands for a cluster of replicas:
+// The commands:
 //
 //	cluster [mutant=NAME]     start the cluster, optionally with a mutant that breaks a rule
 //	        [server]          run with the server's options, and print FAILED at the first step
@@ -80,13 +80,6 @@
 //	cut rI rJ | mend rI rJ    start and stop dropping all packets between two replicas
 //	timeout rI                make rI give up on its view; a primary or a recovering
 //	                          replica fires its next timer instead
-//
-// Commands for a partition of three write-ahead logs:
-//
-//	partition policy=persisted|replicated [recovery=NAME] [first_not_longest]
-//	append n=N bytes=B        kill_all        restart_all
-//	power_loss [torn=first|last|both]         (the lost sectors of each log's newest batch)
-//	publish                   poll [want=N]
 //
 // A command that cannot be carried out is an error that names file and line. With server, so is an
 // argument that its command does not take.

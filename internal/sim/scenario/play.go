@@ -180,9 +180,6 @@ func (s *stage) playable(c command) error {
 	n, _ := c.number("n", 1) // The command itself reports a malformed number.
 	replicas, _ := c.number("replicas", 3)
 	switch {
-	case partitionCommands[c.name] != nil:
-		return fmt.Errorf("%s: the playground has no write-ahead logs; use 'viewstamp sim scenario'",
-			c.name)
 	case c.name == "cluster" && (s.cluster != nil || replicas != 3 && replicas != 5):
 		return errors.New("the playground shows one cluster of 3 or 5 replicas")
 	case c.name == "request" && n > playRequestsMax-s.requests:

@@ -170,7 +170,6 @@ func TestASessionBeyondALimitIsRefused(t *testing.T) {
 		"cluster replicas=999999999":                    "one cluster of 3 or 5",
 		"cluster mutant=nope":                           "expected one of",
 		"step":                                          "expected cluster first",
-		"partition policy=persisted":                    "no write-ahead logs",
 		start + "cluster":                               "one cluster",
 		start + "request n=27":                          "line 2: a session has at most 26 requests",
 		start + "tick n=9223372036854775807":            "at most 20000 ticks",

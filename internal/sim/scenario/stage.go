@@ -24,10 +24,9 @@ const mutantNoPreVote = "no_pre_vote"
 // mutantNoSeal switches the seals off in the same way.
 const mutantNoSeal = "vote_without_seal"
 
-// stage is what a scenario runs on: a cluster of cores or a partition of logs.
+// stage is what a scenario runs on: a cluster of cores.
 type stage struct {
 	cluster   *sim.Cluster
-	partition *PartitionCluster
 	out       []string
 	drops     []filter
 	rules     []rule
@@ -94,9 +93,6 @@ func (s *stage) print(format string, args ...any) {
 
 // do carries out one command. A core that contradicts itself ends the cluster, in words.
 func (s *stage) do(c command) (err error) {
-	if handler, known := partitionCommands[c.name]; known {
-		return handler(s, c)
-	}
 	handler, known := clusterCommands[c.name]
 	if !known {
 		return fmt.Errorf("command %q: expected one of %s", c.name, commandNames())

@@ -1,10 +1,6 @@
 package wal
 
-import (
-	"fmt"
-
-	"github.com/viewstamp/viewstamp/internal/util/lists"
-)
+import "github.com/viewstamp/viewstamp/internal/util/lists"
 
 // A test of recovery shows nothing unless a wrong recovery fails it. This file has the built-in
 // mutants of recovery, which those tests must catch.
@@ -32,16 +28,6 @@ var recoveryNames = [...]string{
 
 // String returns the name of the mutant, or "verified".
 func (r Recovery) String() string { return lists.Name(recoveryNames[:], r, "recovery") }
-
-// ParseRecovery is the inverse of String.
-func ParseRecovery(name string) (Recovery, error) {
-	for r, known := range recoveryNames {
-		if known == name && r > 0 {
-			return Recovery(r), nil
-		}
-	}
-	return 0, fmt.Errorf("parse recovery %q: expected one of %q", name, recoveryNames[1:])
-}
 
 // setRecovery configures the scanner for r. For RecoverToFrontier it first scans the whole log to
 // find the frontier.

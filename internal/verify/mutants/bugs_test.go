@@ -57,7 +57,7 @@ func TestTheRunsOfCoreCatchEachRealisticBugOfTheCore(t *testing.T) {
 			continue
 		}
 		p.Expect, p.Catch = "", Catch{
-			Package: "./internal/drive/coredrive", Test: "TestTheCoresFollowOrRefuseEachRun",
+			Package: "./internal/drive/coredrive", Test: "TestTheHostsFollowOrRefuseEachRun",
 		}
 		verdict := runner.Try(t.Context(), p)
 		assert.Equal(t, Caught, verdict.Outcome, "%s: %s", p.Name, verdict.Reason)

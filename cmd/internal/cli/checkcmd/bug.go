@@ -1,6 +1,7 @@
 package checkcmd
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -32,9 +33,27 @@ func (f *checkFlags) resolveNames(manifest *spec.Manifest) (err error) {
 		names = lists.Map(mutants, func(m spec.Mutant) string { return m.Name })
 	}
 	if f.bug != "" {
-		f.bug, err = suggest.Pick(kind, f.bug, names)
+		f.bug, err = suggest.Pick(kind, cmp.Or(mutantOfIncident(manifest, f.bug, names), f.bug), names)
 	}
 	return err
+}
+
+// mutantOfIncident returns which of some mutants reproduces a public bug, such as iggy#4294 or just
+// 4294, or "" if none does. It prefers a mutant of Core, which real hosts play.
+func mutantOfIncident(manifest *spec.Manifest, incident string, among []string) string {
+	cfgs := manifest.Select(func(c spec.Cfg) bool {
+		_, number, _ := strings.Cut(c.Seed, "#")
+		isNamed := strings.EqualFold(c.Seed, incident) ||
+			number != "" && number == strings.TrimPrefix(incident, "#")
+		return isNamed && slices.Contains(among, c.Mutant)
+	})
+	if len(cfgs) == 0 {
+		return ""
+	}
+	ofCore := slices.IndexFunc(cfgs, func(c spec.Cfg) bool {
+		return spec.ModuleOfMutants(c.Module) == "Core"
+	})
+	return cfgs[max(ofCore, 0)].Mutant
 }
 
 // cfgsOfMutant splits the cfgs of a mutant into the first of each module and the others.

@@ -38,6 +38,44 @@ func (c *Cluster) Fork(replica int, server *judged.Group) *Cluster {
 	return &fork
 }
 
+// The ways in which a record of a WAL can be damaged.
+const (
+	// damageBody corrupts its body.
+	damageBody = iota
+	// damageTail loses it and all later records.
+	damageTail
+	// damageRecord loses it and the later state records. The later prepares are detached (R14).
+	damageRecord
+	// damageWays counts them.
+	damageWays = damageRecord + 1
+)
+
+// Damage damages the WAL of a replica that is down. It numbers the possible ways from 0, and
+// reports false if there is no way of that number. The caller tells the judge of the fault.
+func (c *Cluster) Damage(replica, way int) bool {
+	d, i := &c.members[replica].disk, way/damageWays
+	if i >= len(d.records) {
+		return false
+	}
+	if way%damageWays == damageBody {
+		d.records[i].rotten = d.records[i].prepare != nil
+		return true
+	}
+	later := d.records[i+1:]
+	d.records, d.torn, d.superblock.LogView = slices.Clip(d.records[:i]), true, 0
+	if way%damageWays == damageTail {
+		return true
+	}
+	for _, r := range later {
+		if r.prepare != nil && !r.rotten {
+			detached := *r.prepare
+			detached.Fill = true // A boot keeps its body, and does not extend the log with it.
+			d.records = append(d.records, &walRecord{prepare: &detached, durable: true})
+		}
+	}
+	return true
+}
+
 // unplaced returns the headers of the readable prepares that a recovered log does not have.
 func (d *disk) unplaced(found *vsr.Recovered) (headers []wire.PrepareHeader) {
 	for _, r := range d.records {

@@ -182,7 +182,16 @@ func TestTheValidatorOfCoreRejectsLaterEventsThatAreAlteredOrDropped(t *testing.
 		ordinal int
 	}
 	altered, dropped := map[nth]bool{}, map[nth]bool{}
-	for _, seed := range []uint64{1, 2} {
+	// A change of the simulator changes what a seed does, so further seeds supply what is missing.
+	isCovered := func() bool {
+		for action := range neededBy {
+			if !dropped[nth{action, 2}] {
+				return false
+			}
+		}
+		return true
+	}
+	for seed := uint64(1); seed <= 2 || seed <= 20 && !isCovered(); seed++ {
 		trace := recordNodes(t, seed)
 		c, seen := corecheck.New(trace.Header.Replicas), map[inBoot]int{}
 		for at, e := range trace.Events {

@@ -50,7 +50,7 @@ func TestTheCheckCoversWhatPartitionReturns(t *testing.T) {
 			if !isValid {
 				assert.Contains(t, r.Explanation(), "-> 3 (id 2)")
 			} else if name == "a removal" {
-				assert.Contains(t, r.Explanation(), "has left out 1 operation with a result")
+				assert.Contains(t, r.Explanation(), "has left out 1 operation that did not time out")
 			}
 			require.NoError(t, r.WriteHTML(io.Discard))
 		}

@@ -57,6 +57,15 @@ func (r *Reader) extraField(
 	return nil
 }
 
+// noteTotal passes on a field of an add that the format does not have, if the model was detected.
+func (r *Reader) noteTotal(o *Operation, name string, value edn.Value) {
+	s := r.loader.source
+	if r.header.Model == Counter && o.Kind == Add && !o.Open && s.detected != nil {
+		of := addition{int32(r.decoder.Line()), o.Call}
+		s.noteTotal(name, fmt.Sprintf("the field %q", shorten(name)), of, value, o.Input.Number.String())
+	}
+}
+
 // reportsFailure reports whether a field says that its operation did not succeed.
 func reportsFailure(name string, value edn.Value) bool {
 	text := strings.ToLower(value.Text)

@@ -27,8 +27,8 @@ func (r *Result) doubtVerdict(ctx context.Context, options CheckOptions) {
 			"append(slices.Clone(state), x)", s.label(r.cause))
 	case r.Verdict != Linearizable:
 	case s.custom != nil && s.custom.unchecked > 0:
-		doubt(StopLeftOut, "the model's Partition has left out %s with a result; let it return each "+
-			"operation, and remove from the history what needs no check",
+		doubt(StopLeftOut, "the model's Partition has left out %s that did not time out; let it return "+
+			"each operation, and remove from the history what needs no check",
 			counted(s.custom.unchecked, "operation"))
 	case s.Counts.OK == 0:
 		doubt(StopNothingSucceeded, "no operation succeeded, so the history shows nothing")
@@ -49,6 +49,14 @@ func (r *Result) doubtVerdict(ctx context.Context, options CheckOptions) {
 			doubt(StopGuess, "the history passes with guessed keys, but as one key %s; %s", found,
 				s.split.flags)
 		}
+	}
+	if r.Verdict != Linearizable {
+		return
+	}
+	if field := r.Source.doubtfulTotal(ctx, options); field != "" {
+		doubt(StopGuess, "the history passes, but the model was detected, and no order was found in "+
+			"which %s of each add is the counter's total; if it is, an update was lost or repeated, and "+
+			"if it is not, give --model counter to ignore it", field)
 	}
 }
 
@@ -85,8 +93,8 @@ var (
 	bookkeepingWords = []string{
 		"node", "host", "server", "replica", "leader", "client", "process", "thread", "trace", "span",
 		"request", "req", "latency", "duration", "elapsed", "time", "timestamp", "ts", "attempt",
-		"attempts", "retries", "timeout", "status", "ok", "success", "error", "err", "id", "note",
-		"comment", "debug", "schema", "app", "api",
+		"attempts", "retries", "retry", "tries", "timeout", "status", "ok", "success", "error", "err",
+		"id", "note", "comment", "debug", "schema", "app", "api",
 	}
 )
 

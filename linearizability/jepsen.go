@@ -77,6 +77,8 @@ type jepsen struct {
 	fIndex    map[string]int32
 	texts     interner
 	scratch   []byte
+	// invokedWith has the further fields of invocations. Such a field is known before the result.
+	invokedWith map[string]bool
 }
 
 func (j *jepsen) calls() iter.Seq[*call] {
@@ -94,6 +96,7 @@ func (j *jepsen) calls() iter.Seq[*call] {
 func (l *loader) readJepsen(text io.Reader) (err error) {
 	j := &jepsen{
 		loader: l, byName: map[string]*process{}, fIndex: map[string]int32{}, texts: interner{},
+		invokedWith: map[string]bool{},
 	}
 	format := l.source.Format
 	isLog := format == FormatJepsenLog || format == FormatJepsenEtcd
@@ -147,16 +150,7 @@ func (j *jepsen) add(e *entry) error {
 		}
 		return nil
 	}
-	for _, name := range e.extra {
-		if outcome == callInvoked {
-			j.source.weighField(name, ":"+shorten(name), false)
-		}
-		if outcome == callInvoked || outcome == callOK {
-			j.source.skipField(":" + shorten(name))
-		} else { // Such as the :error of an entry that already says that it did not succeed.
-			j.source.Counts.ignoreField(":" + shorten(name))
-		}
-	}
+	j.noteExtra(e, outcome, p)
 	switch {
 	case outcome == callInvoked:
 		return j.invoke(p, e)
@@ -170,6 +164,28 @@ func (j *jepsen) add(e *entry) error {
 		})
 	}
 	return j.complete(p.last, e, outcome)
+}
+
+// noteExtra counts the fields of an entry that are not used, and keeps what a pass may depend on. p
+// is the entry's process, or nil at its first entry.
+func (j *jepsen) noteExtra(e *entry, outcome callOutcome, p *process) {
+	for _, field := range e.extra {
+		shown := ":" + shorten(field.name)
+		switch {
+		case outcome == callInvoked:
+			j.source.weighField(field.name, shown, false)
+			j.source.skipField(shown)
+			j.invokedWith[shown] = true
+		case outcome != callOK: // Such as the :error of an entry that says that it did not succeed.
+			j.source.Counts.ignoreField(shown)
+		default:
+			j.source.skipField(shown)
+			if p != nil && jepsenKinds[Counter][e.f] == Add && !j.invokedWith[shown] {
+				of := addition{p.last.line, p.last.called}
+				j.source.noteTotal(field.name, "the field "+shown, of, field.value, p.last.input)
+			}
+		}
+	}
 }
 
 func (j *jepsen) ignores(f string) bool {

@@ -170,6 +170,9 @@ func (b *assembler) add(c *call) *fault {
 		return nil
 	}
 	b.countUnused(c, &in)
+	if b.model == Counter && o.Kind == Add && in.ok && b.counts == &b.source.Counts {
+		b.source.noteTotal("", "the :value", addition{o.Line, o.Call}, in.output, in.input.String())
+	}
 	return b.fill(c, &in, &o)
 }
 

@@ -18,9 +18,17 @@ type entry struct {
 	line                      int
 	process, key, value, time edn.Value
 	outcome, f                string
-	// final is the field :final?, and extra has the names of the fields that are not used.
+	// final is the field :final?, and extra has the fields that are not used.
 	final bool
-	extra []string
+	extra []extraField
+}
+
+// extraField is a field of an entry that the format does not have.
+type extraField struct {
+	// name is without the colon of a keyword.
+	name string
+	// value is not nil.
+	value edn.Value
 }
 
 // readEntries reads the maps of an EDN or JSON history.
@@ -60,7 +68,8 @@ func (j *jepsen) readEntries(text io.Reader, isJSON bool) error {
 			case "index", "node": // They identify the entry and say nothing about its result.
 			default:
 				if value.Kind != edn.Nil {
-					e.extra = append(e.extra, cmp.Or(v.Items[i].Name(), v.Items[i].String()))
+					name := cmp.Or(v.Items[i].Name(), v.Items[i].String())
+					e.extra = append(e.extra, extraField{name, *value})
 				}
 			}
 		}
@@ -71,8 +80,8 @@ func (j *jepsen) readEntries(text io.Reader, isJSON bool) error {
 			})
 		}
 		if outcome := outcomeOf(e.outcome); outcome == callFailed || outcome == callUnknown {
-			e.extra = slices.DeleteFunc(e.extra, func(name string) bool {
-				return name == "error" || name == "exception"
+			e.extra = slices.DeleteFunc(e.extra, func(f extraField) bool {
+				return f.name == "error" || f.name == "exception"
 			})
 		}
 		if err := j.add(&e); err != nil {

@@ -126,6 +126,8 @@ type Source struct {
 	split *rereading
 	// significant names an ignored field that a pass may depend on, or is empty.
 	significant string
+	// totals has the fields that could be a counter's total, by their names in a message.
+	totals map[string]*possibleTotal
 	// failed are the writes that Jepsen marked :fail, and finals the calls of its final reads.
 	failed []Operation
 	finals map[int64]bool

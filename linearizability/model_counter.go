@@ -48,7 +48,8 @@ func newCounter(initial int64) *machine {
 		initial: initial, twins: true,
 		step: func(state any, o *Operation) (bool, any) {
 			if o.Kind == Add {
-				return true, state.(int64) + o.Input.Number.Value
+				total := state.(int64) + o.Input.Number.Value // Only [possibleTotal.in] sets a result.
+				return !o.Output.Number.Present || o.Output.Number.Value == total, total
 			}
 			return state.(int64) == o.Output.Number.Value, state
 		},

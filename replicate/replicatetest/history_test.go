@@ -47,7 +47,7 @@ func TestAPartitionThatLeavesOutAResultFailsTheTest(t *testing.T) {
 	model := textModel
 	model.Partition = func([]porcupine.Operation) [][]porcupine.Operation { return nil }
 	assert.Contains(t, checkHistory(model, unknownAppends("a", "a"), &counts{}),
-		"has left out 1 operation with a result")
+		"has left out 1 operation that did not time out")
 }
 
 func TestAnUnknownOutcomeNeedNotTakeEffect(t *testing.T) {

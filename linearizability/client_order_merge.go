@@ -1,0 +1,190 @@
+package linearizability
+
+import "slices"
+
+// Each key has passed with an order of its own. The history passes if those orders fit into one
+// that also keeps the order of each client's tied operations. They mostly do, and to merge them is
+// far cheaper than to search all keys as one object.
+//
+// The orders were chosen apart, so two of them can close a cycle by chance. Suppose that x has a
+// before b, and y has c before d, while one client has called c after b, and another a after d. The
+// merge then lets b overtake a, or d overtake c, if the model allows that. If neither works it
+// gives up, which proves nothing.
+
+const (
+	// mergeStepsEach bounds the merge, in steps for each operation.
+	mergeStepsEach = 32
+	// companionsMax is how many later operations may overtake together with one, such as the reads
+	// of a write.
+	companionsMax = 8
+)
+
+// keyOrder is the order of one key during a merge.
+type keyOrder struct {
+	// operations is the order. It is a copy, which the merge may change from next on.
+	operations []*Operation
+	// next is the first operation that the merge has not taken.
+	next int
+	// state is the one after the first stepped operations. It is nil while stepped is 0.
+	state any
+	// stepped is at most next.
+	stepped int
+	// keepsEnd is set if pending operations must still take effect after the order. The merge may
+	// then not change its last state.
+	keepsEnd bool
+	// isChanged is set once an operation has overtaken another.
+	isChanged bool
+}
+
+// merger merges the orders of the keys.
+type merger struct {
+	// ended reports whether the time is up.
+	ended func() StopReason
+	// machine is the model of one key.
+	machine *machine
+	// keys has the order of each key.
+	keys map[string]*keyOrder
+	// after has the operations that must precede a tied one.
+	after map[*Operation][]*Operation
+	// taken has the operations of the merged order.
+	taken map[*Operation]bool
+	// waiting has the operations whose predecessors are being taken.
+	waiting map[*Operation]bool
+	// stepsLeft bounds the work on cycles.
+	stepsLeft int
+}
+
+// mergesOrders reports whether the orders of the keys of a machine, each of which has passed, fit
+// into one order.
+func (r *Report) mergesOrders(ended func() StopReason) bool {
+	if r.spec.machine == nil {
+		return false
+	}
+	m := &merger{
+		ended: ended, machine: r.spec.machine.forgiving(), keys: map[string]*keyOrder{},
+		taken: make(map[*Operation]bool, r.Operations), waiting: map[*Operation]bool{},
+		stepsLeft: mergeStepsEach * r.Operations,
+	}
+	var all []*Operation
+	for _, p := range r.Partitions {
+		if p.prefix == nil && p.Searched > 0 { // A direct method has passed it.
+			return false
+		}
+		m.keys[p.Key] = &keyOrder{
+			operations: slices.Clone(p.prefix),
+			keepsEnd:   r.spec.requiresPending && len(p.prefix) < p.Searched,
+		}
+		all = append(all, p.prefix...)
+	}
+	m.after = r.spec.ties.predecessors(recorded(all))
+	// Whatever must precede an operation was called before its end. So taking the operations by
+	// their ends keeps the order of real time.
+	slices.SortStableFunc(all, byReturn)
+	for _, o := range all {
+		if !m.take(o) {
+			return false
+		}
+	}
+	return !slices.ContainsFunc(r.Partitions, func(p PartitionReport) bool {
+		k := m.keys[p.Key]
+		return k.isChanged && !m.accepts(k.operations)
+	})
+}
+
+// take adds an operation to the merged order, after all that must precede it.
+func (m *merger) take(o *Operation) bool {
+	k := m.keys[o.Key]
+	for !m.taken[o] {
+		first := k.operations[k.next]
+		if m.takePredecessors(first) {
+			if k.next < len(k.operations) && k.operations[k.next] == first { // Nothing has overtaken it.
+				m.taken[first] = true
+				k.next++
+			}
+		} else if first == o || m.taken[o] || !m.overtake(k, o) {
+			return m.taken[o]
+		}
+	}
+	return true
+}
+
+// takePredecessors takes the earlier tied operations of an operation's client. It reports false if
+// they wait for the operation in turn.
+func (m *merger) takePredecessors(o *Operation) bool {
+	if len(m.after[o]) == 0 {
+		return true
+	}
+	if m.stepsLeft--; m.waiting[o] || m.stepsLeft < 0 {
+		return false
+	}
+	m.waiting[o] = true
+	defer delete(m.waiting, o)
+	return !slices.ContainsFunc(m.after[o], func(earlier *Operation) bool { return !m.take(earlier) })
+}
+
+// overtake moves an operation before the first one of its key that is not taken. Some of its
+// neighbours may move with it.
+func (m *merger) overtake(k *keyOrder, o *Operation) bool {
+	if k.stepped == 0 {
+		k.state = m.machine.start()
+	}
+	for ; k.stepped < k.next; k.stepped++ {
+		_, k.state = m.machine.step(k.state, k.operations[k.stepped])
+	}
+	rest := k.operations[k.next:]
+	at := slices.Index(rest, o)
+	for end := at + 1; end <= min(at+1+companionsMax, len(rest)); end++ {
+		for start := at; start > 0 && m.stepsLeft > 0; start-- {
+			m.stepsLeft--
+			moved := slices.Concat(rest[start:end], rest[:start])
+			if m.mayPrecede(rest[start:end], rest[:start]) && m.mayReplace(k, moved) {
+				copy(rest, moved)
+				k.isChanged = true
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// mayPrecede reports whether the times and the clients let some operations precede others.
+func (m *merger) mayPrecede(some, others []*Operation) bool {
+	return !slices.ContainsFunc(some, func(o *Operation) bool {
+		return slices.ContainsFunc(others, func(other *Operation) bool {
+			return endOf(other) < o.Call || slices.Contains(m.after[o], other)
+		})
+	})
+}
+
+// mayReplace reports whether the rest of a key's order stays possible with another beginning. It
+// follows both orders until their states are the same.
+func (m *merger) mayReplace(k *keyOrder, beginning []*Operation) bool {
+	state, old := k.state, k.state
+	for i, o := range k.operations[k.next:] {
+		if i >= len(beginning) && m.machine.same(state, old) {
+			break
+		}
+		instead := o
+		if i < len(beginning) {
+			instead = beginning[i]
+		}
+		var possible bool
+		m.stepsLeft--
+		if possible, state = m.machine.step(state, instead); !possible || m.ended() != StopNone {
+			return false
+		}
+		_, old = m.machine.step(old, o)
+	}
+	return !k.keepsEnd || m.machine.same(state, old)
+}
+
+// accepts replays a whole order. The steps of mayReplace are no proof, because a caller's Step may
+// change its state, and its Equal may ignore a part of that.
+func (m *merger) accepts(order []*Operation) bool {
+	state, possible := m.machine.start(), true
+	for i := 0; i < len(order) && possible; i++ {
+		possible, state = m.machine.step(state, order[i])
+		possible = possible && m.ended() == StopNone
+	}
+	return possible
+}

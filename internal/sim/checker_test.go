@@ -184,9 +184,9 @@ func TestAPlantedViolationIsFound(t *testing.T) {
 	s := warmUp(t)
 	require.NoError(t, s.run())
 	require.True(t, s.result.Passed, s.result.String())
-	violation, undecided, err := virtual.Judge(s.history.history())
+	judged, err := virtual.Judge(s.history.history())
 	require.NoError(t, err)
-	require.Empty(t, violation+undecided)
+	require.Empty(t, judged.Violation+judged.Undecided)
 	for i := range s.history.operations {
 		o := &s.history.operations[len(s.history.operations)-1-i]
 		if o.Kind == lin.Read && o.Output.Value.Present {
@@ -194,10 +194,10 @@ func TestAPlantedViolationIsFound(t *testing.T) {
 			break
 		}
 	}
-	violation, undecided, err = virtual.Judge(s.history.history())
+	judged, err = virtual.Judge(s.history.history())
 	require.NoError(t, err)
-	assert.Empty(t, undecided)
-	assert.Contains(t, violation, "1000000")
+	assert.Empty(t, judged.Undecided)
+	assert.Contains(t, judged.Violation, "1000000")
 }
 
 // A machine that differs on one replica is seen when the op is executed there.

@@ -5,6 +5,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/judge/plain"
 	"github.com/viewstamp/viewstamp/internal/sim/seeds"
 	"github.com/viewstamp/viewstamp/internal/verdict/coverage"
 )
@@ -37,10 +38,10 @@ func NewCoverage() coverage.Table {
 func (r *Result) Outcome() seeds.Outcome {
 	o := seeds.Outcome{
 		Seed: r.Seed, Reproduce: r.Reproduce(), Chosen: r.Features, Undecided: r.Undecided,
-		Figures: map[string]int{
+		Figures: plain.AddFigures(map[string]int{
 			"ticks": r.Ticks, "operations": r.Operations, "committed": r.Committed,
 			"view_changes": r.ViewChanges, "crashes": r.Crashes, "comparisons": r.Comparisons,
-		},
+		}, r.Judged),
 		Seen: coverage.Counts{
 			"fault": r.Injected, "message": r.Delivered, "action": r.Actions,
 			"admission": r.Admissions, "refusal": r.Refusals, "stop": r.Stops,

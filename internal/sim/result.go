@@ -1,6 +1,10 @@
 package sim
 
-import "fmt"
+import (
+	"fmt"
+
+	"github.com/viewstamp/viewstamp/internal/judge/plain"
+)
 
 // The kinds of [Failure].
 const (
@@ -70,6 +74,8 @@ type Result struct {
 	Comparisons int
 	// Undecided says why the history was not decided; empty if it was.
 	Undecided string
+	// Judged says what each judge of the history has decided.
+	Judged plain.Counts
 	// Features says in words what the seed chose.
 	Features []string
 	// Injected counts faults by kind; Delivered packets by kind of message; the others what

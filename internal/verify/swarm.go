@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/viewstamp/viewstamp/impl/vsr"
+	"github.com/viewstamp/viewstamp/internal/judge/plain"
 	"github.com/viewstamp/viewstamp/internal/sim"
 	"github.com/viewstamp/viewstamp/internal/sim/seeds"
 	"github.com/viewstamp/viewstamp/internal/verdict/runner"
@@ -82,6 +83,7 @@ func RunCheck(r *sim.Result) runner.Check {
 			strings.Join(r.Features, " "), r.PacketsSent, r.PacketsLost, r.PacketsDuplicated,
 			r.PacketsCorrupted),
 	}
+	plain.AddFigures(c.Figures, r.Judged)
 	switch {
 	case !r.Passed:
 		c.Fail("%s", r.Failure)

@@ -12,4 +12,5 @@
 // or given up by its owner, while that member was absent. The model has no segments and no expiry.
 //
 // [Check] searches with Porcupine under a bound on steps, so a verdict is the same on any machine.
+// It then replays the order of a pass on the model.
 package planecheck

@@ -1,7 +1,6 @@
 package nodes
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"sync"
@@ -114,22 +113,19 @@ func (h *history) add(model lin.Model, o lin.Operation) {
 	h.operations[model] = append(of, o)
 }
 
-// check checks all histories. It returns the violation, or the reason why the search was undecided.
-// Both are empty if all histories are linearizable.
-func (h *history) check() (violation, undecided string, err error) {
-	if violation, undecided = h.checkActors(); violation != "" {
-		return violation, "", nil
-	}
+// check judges all histories, up to the first violation.
+func (h *history) check() (virtual.Judgement, error) {
+	all := h.checkActors()
 	for _, model := range models {
-		if len(h.operations[model]) == 0 {
+		if len(h.operations[model]) == 0 || all.Violation != "" {
 			continue
 		}
-		violation, open, err := virtual.Judge(
+		found, err := virtual.Judge(
 			&lin.History{Model: model, Unit: lin.Steps, Operations: h.operations[model]})
-		if violation != "" || err != nil {
-			return violation, "", err
+		if err != nil {
+			return all, err
 		}
-		undecided = cmp.Or(open, undecided)
+		all.Add(found)
 	}
-	return "", undecided, nil
+	return all, nil
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/judge/plain"
 	"github.com/viewstamp/viewstamp/internal/judge/planecheck"
 	"github.com/viewstamp/viewstamp/internal/runtime/clienttable"
 	"github.com/viewstamp/viewstamp/internal/runtime/replica"
@@ -193,11 +194,11 @@ func unexpectedRefusals() []string {
 func (r *Result) Outcome() seeds.Outcome {
 	o := seeds.Outcome{
 		Seed: r.Seed, Reproduce: r.Reproduce(), Chosen: r.Features, Undecided: r.Undecided,
-		Figures: map[string]int{
+		Figures: plain.AddFigures(map[string]int{
 			"ticks": r.Ticks, "operations": r.Operations, "committed": r.Committed,
 			"requests": r.Requests, "crashes": r.Crashes, "comparisons": r.Comparisons,
 			"frames": r.Frames,
-		},
+		}, r.Judged),
 		Seen: coverage.Counts{
 			"fault": r.Injected, "message": r.Delivered, "answer": r.Answers, "reply": r.Replies,
 			"stop": r.Stops, "merge": r.Merges, "refusal": r.Refusals, "host": r.Hosts,

@@ -254,10 +254,10 @@ func (s *simulation) checkHistories() error {
 	if s.result.Failure != nil {
 		return nil
 	}
-	violation, undecided, err := s.history.check()
-	s.result.Undecided = undecided
-	if violation != "" {
-		s.fail(FailHistory, "%s", violation)
+	found, err := s.history.check()
+	s.result.Undecided, s.result.Judged = found.Undecided, found.Counts
+	if found.Violation != "" {
+		s.fail(FailHistory, "%s", found.Violation)
 	}
 	return err
 }

@@ -3,6 +3,7 @@ package nodes
 import (
 	"fmt"
 
+	"github.com/viewstamp/viewstamp/internal/judge/plain"
 	"github.com/viewstamp/viewstamp/internal/runtime/replica"
 )
 
@@ -92,6 +93,8 @@ type Result struct {
 	Weather uint64
 	// Undecided is set if the history was not decided, or if no fault of Options.Only has struck.
 	Undecided string
+	// Judged says what each judge of the histories has decided.
+	Judged plain.Counts
 	// Features describes everything that the seed chose.
 	Features []string
 	// Chosen has the main choices as values.

@@ -7,6 +7,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/broker/credentials"
+	"github.com/viewstamp/viewstamp/internal/judge/plain"
 	"github.com/viewstamp/viewstamp/internal/judge/planecheck"
 	"github.com/viewstamp/viewstamp/internal/sim/crossplane"
 	"github.com/viewstamp/viewstamp/internal/sim/virtual"
@@ -120,16 +121,16 @@ const planesPrefix = "planes_"
 const planesStepsMax = 20 * virtual.HistorySteps
 
 // checkActors is [history.check] for the actors.
-func (h *history) checkActors() (violation, undecided string) {
+func (h *history) checkActors() virtual.Judgement {
 	operations := h.planes.Operations()
 	if len(operations) == 0 {
-		return "", ""
+		return virtual.Judgement{}
 	}
 	switch err := planecheck.Check(operations, planesStepsMax); {
 	case errors.Is(err, planecheck.ErrUndecided):
-		return "", err.Error()
+		return virtual.Judgement{Undecided: err.Error(), Counts: plain.Counts{Objects: 1}}
 	case err != nil:
-		return err.Error(), ""
+		return virtual.Judgement{Violation: err.Error()}
 	}
-	return "", ""
+	return virtual.Judgement{Counts: plain.Counts{Objects: 1, Replayed: 1, Searched: 1}}
 }

@@ -30,15 +30,11 @@ func (u Unread) Bytes() (sum int64) {
 	return sum
 }
 
-// AddUnread adds the bytes that the partition's slowest reader has not read, if those keep
-// retention from deleting anything. Call it on the group's event loop.
+// AddUnread adds the bytes that the partition's slowest reader has not read, if the topic keeps
+// those. Call it on the group's event loop.
 func (g *Group) AddUnread(u Unread) {
 	k := &g.retention
 	if k.machine == nil || !k.keepsUnread {
-		return
-	}
-	bytes, _ := k.sizeLimit(g.broker)
-	if !k.machine.WouldRetain(g.broker.runtime.Reached(), expiryOf(k.desc.Options), bytes, false) {
 		return
 	}
 	reader, unread := k.machine.SlowestReader()

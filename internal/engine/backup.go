@@ -118,6 +118,10 @@ func (e *Engine) Backup(ctx context.Context, to io.Writer) (image Image, err err
 	defer c.end()
 	out := &backupWriter{engine: e, call: c, to: to}
 	defer out.wait()
+	if !e.space.backups.take(c, e.env.Clock, false) {
+		return image, c.Err()
+	}
+	defer func() { e.endBackupTurn(errors.Is(err, errBackupEnded)) }()
 	op, err := e.readIndex(c)
 	// A load needs the lock of snapshots, so the wait for the op must come first.
 	for ; err == nil && s.await(c, op) && s.snapshots.take(c, e.env.Clock, false); err = c.Err() {

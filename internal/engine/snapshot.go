@@ -18,6 +18,8 @@ import (
 // Capture takes the snapshot of a checkpoint. A machine on disk only syncs.
 func (s *state) Capture(done func(*statefile.Manifest)) {
 	e, a := s.engine, s.applier
+	end := e.space.beginSnapshot()
+	ended := func(m *statefile.Manifest) { end(m != nil); done(m) }
 	s.enqueue(func() {
 		var own []byte
 		var manifest statefile.Manifest
@@ -48,12 +50,12 @@ func (s *state) Capture(done func(*statefile.Manifest)) {
 			} else if m != nil && comparesFile {
 				e.digests.add(digest{m.Op, m.Digest()})
 			}
-			done(m)
+			ended(m)
 		}
 		switch {
 		case !prepared:
 		case postponed:
-			s.finish(func() { done(nil) })
+			s.finish(func() { ended(nil) })
 		case manifest.Omitted:
 			s.finish(func() { captured(&manifest) })
 		default:

@@ -22,7 +22,7 @@ const spareBytes = 4 * spacingMin
 var errBackupEnded = errors.New("this node is short of space, and has ended the backup to take a " +
 	"snapshot; take the backup faster, or at a node with more free space")
 
-// space belongs to the event loop, except for backup.
+// space belongs to the event loop, except for the lock and the atomic fields.
 type space struct {
 	// released is the op up to which the log is released, and logBytes the size of the ops that were
 	// executed since that release.
@@ -34,6 +34,39 @@ type space struct {
 	// bytes when that backup began.
 	watched      *context.CancelCauseFunc
 	loggedBefore uint64
+	// backups lets one backup run at a time. A snapshot that one has held up gets the next turn.
+	backups turns
+	// snapshotWaits is set while the last attempt at a snapshot has failed or was postponed.
+	snapshotWaits atomic.Bool
+	// snapshotHasTurn is set from the end of a backup until the next attempt at a snapshot has ended.
+	snapshotHasTurn atomic.Bool
+}
+
+// endBackupTurn gives the turn to the snapshot if one waits, or if the backup has yielded to one.
+// Otherwise a series of backups could postpone it until the disk is full.
+func (e *Engine) endBackupTurn(yielded bool) {
+	if s := &e.space; yielded || s.snapshotWaits.Load() {
+		s.snapshotHasTurn.Store(true)
+	} else {
+		s.backups.end()
+	}
+}
+
+// endSnapshotTurn lets the next backup run, if the snapshot has the turn.
+func (s *space) endSnapshotTurn() {
+	if s.snapshotHasTurn.Swap(false) {
+		s.backups.end()
+	}
+}
+
+// beginSnapshot runs before each attempt at a snapshot, and its result after that attempt.
+func (s *space) beginSnapshot() (end func(succeeded bool)) {
+	hasTurn := s.snapshotHasTurn.Load()
+	return func(succeeded bool) {
+		if s.snapshotWaits.Store(!succeeded); hasTurn {
+			s.endSnapshotTurn()
+		}
+	}
 }
 
 // watchSpace runs at each tick, before the holders decide. The state may have grown by as much as
@@ -46,6 +79,10 @@ func (e *Engine) watchSpace() {
 	usage := host.Usage()
 	if free := e.config.FreeBytes; free != nil {
 		e.storage.SetShort(free() < usage.State+s.logBytes+spareBytes)
+	}
+	// The host would repeat a postponed snapshot only after a pause, in which the disk could fill.
+	if s.snapshotHasTurn.Load() && host.Cover() {
+		s.endSnapshotTurn()
 	}
 	kept := e.watchBackup()
 	if e.catchUp.skipped || e.keepsLogForAbsence() {

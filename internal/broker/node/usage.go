@@ -92,7 +92,8 @@ func (d *DiskStatus) largestCause() diskCause {
 
 // unreadRemedy is for messages that keep_unread holds, which the user has asked not to lose.
 const unreadRemedy = "the topic keeps the messages that this group or consumer has not read; let " +
-	"it read them, delete the group or the consumer's offset if it is unused, or enlarge the disk"
+	"it read them, or delete the group or the consumer's offset if it is unused; max_topic_size " +
+	"or message_expiry then frees them; or enlarge the disk"
 
 // warnOfSpace logs why the node refuses sends.
 func (n *Node) warnOfSpace(ctx context.Context) {

@@ -383,16 +383,21 @@ func TestASlowBackupFinishesOnANodeWithRoom(t *testing.T) {
 
 func TestAFullNodeNamesTheReaderThatHoldsItAndServesPollsAndBackups(t *testing.T) {
 	t.Parallel()
-	for _, reader := range []string{"consumer_group=forgotten", "consumer=sleeper"} {
+	const grouped = "consumer_group=forgotten"
+	for _, test := range []struct{ reader, limit string }{
+		{grouped, "16 MiB"}, {"consumer=sleeper", "unlimited"},
+	} {
 		withLogs(t, func(ctx context.Context, w *world) {
 			b := w.newRetainingBrokers()
 			time.Sleep(5 * time.Second) // The cluster raises its feature level.
 			h := b.withLimitedTopic(ctx, 3, protocol.TextOption(protocol.OptionKeepUnread, "true"))
 			c := b.open(ctx)
+			require.NoError(w.t, c.UpdateTopic(ctx, jobs.Stream, limitedTopic.Topic, "limited",
+				protocol.TextOption(protocol.OptionMaxTopicSize, test.limit)))
 			h.load(1)
 			sleeper := protocol.Consumer{Kind: protocol.Single, ID: protocol.Named("sleeper")}
 			require.NoError(w.t, c.StoreOffset(ctx, limitedTopic, sleeper, 0))
-			if reader == "consumer_group=forgotten" {
+			if test.reader == grouped {
 				_, err := c.CreateGroup(ctx, jobs.Stream, limitedTopic.Topic, "forgotten")
 				require.NoError(w.t, err)
 			}
@@ -402,7 +407,7 @@ func TestAFullNodeNamesTheReaderThatHoldsItAndServesPollsAndBackups(t *testing.T
 
 			require.True(w.t, b.status(ctx, 0).StorageFull)
 			warning := w.logs.linesWith("sends are refused")
-			assert.Contains(w.t, warning, "stream=s topic=limited "+reader)
+			assert.Contains(w.t, warning, "stream=s topic=limited "+test.reader)
 			assert.NotContains(w.t, warning, "purge")
 			polled, err := c.Poll(ctx, limitedTopic, sleeper,
 				client.PollFrom{Strategy: protocol.FromFirst}, 1, false, client.Linearizable)
@@ -475,4 +480,58 @@ func TestShrinkingTheStateFreesANodeWithoutRoom(t *testing.T) {
 		time.Sleep(10 * time.Second)
 		assert.True(w.t, nodes[2].Status().Ready)
 	})
+}
+
+// freezing is a [resizable] that applies commands during a backup.
+type freezing struct{ resizable }
+
+func (c *freezing) Freeze() func(io.Writer) error {
+	frozen := c.resizable
+	return frozen.Snapshot
+}
+
+// The load is so fast that the disk would be full before the host repeats a postponed snapshot.
+func TestAPostponedSnapshotFollowsItsBackupAtOnce(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		callers int
+		pause   time.Duration
+	}{
+		"several that hang":  {6, time.Hour},
+		"quick ones in turn": {2, 20 * time.Millisecond},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			withLogs(t, func(ctx context.Context, w *world) {
+				config := replicate.Config{
+					Dir: w.newDirectory(), Cluster: "sweep", Peers: []string{w.newAddress()}, Log: w.log(0),
+				}
+				require.NoError(w.t, replicate.Format(config, replicate.NewCluster))
+				n, err := replicate.Open(config, func() *freezing { return new(freezing) })
+				require.NoError(w.t, err)
+				w.t.Cleanup(func() { _ = n.Close() })
+				_, err = n.Submit(ctx, []byte{1})
+				require.NoError(w.t, err)
+				w.leaveFree(config.Dir, 200<<20)
+
+				ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
+				var callers sync.WaitGroup
+				defer callers.Wait()
+				defer cancel()
+				for range c.callers {
+					callers.Go(func() {
+						to := &pausingWriter{pause: func() error { sleep(ctx, c.pause); return nil }}
+						for sleep(ctx, time.Millisecond) {
+							_ = n.BackupTo(ctx, to) // The node may end it.
+						}
+					})
+				}
+				for mib := range 220 {
+					time.Sleep(3 * time.Millisecond)
+					_, err := n.Submit(ctx, make([]byte, 1<<20))
+					require.NoError(w.t, err, "after %d MiB", mib)
+				}
+			})
+		})
+	}
 }

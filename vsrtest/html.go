@@ -83,7 +83,7 @@ func (f *Failure) WriteHTML(w io.Writer) error {
 
 // about is the line under the page's heading.
 func (f *Failure) about() string {
-	text := fmt.Sprintf("seed %d, %d steps", f.Schedule.Seed, len(f.Events))
+	text := fmt.Sprintf("seed %d, %s", f.Schedule.Seed, web.Counted(len(f.Events), "step"))
 	if o := f.Schedule.Outage; o != nil {
 		text += fmt.Sprintf(", then %v", o)
 	}

@@ -180,8 +180,8 @@ func pageTitle(t *traces.Trace) (title, about string) {
 	if t.Path == "" && h.Violates != "" {
 		title = "A counterexample to " + h.Violates
 	}
-	about = fmt.Sprintf("%d events of %d replicas, source %s, seed %d", len(t.Events), t.Replicas(),
-		h.Source, h.Seed)
+	about = fmt.Sprintf("%s of %s, source %s, seed %d", web.Counted(len(t.Events), "event"),
+		web.Counted(t.Replicas(), "replica"), h.Source, h.Seed)
 	if h.Mutant != "" {
 		about += ", counterexample of mutant " + h.Mutant
 	}

@@ -13,6 +13,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/internal/steplog"
 	"github.com/viewstamp/viewstamp/internal/tla/ownspec/behave"
+	"github.com/viewstamp/viewstamp/internal/tla/ownspec/explain"
 	"github.com/viewstamp/viewstamp/internal/tla/ownspec/stepper"
 	"github.com/viewstamp/viewstamp/internal/tla/ownspec/validate"
 	"github.com/viewstamp/viewstamp/internal/verdict/runner"
@@ -42,7 +43,7 @@ func TestTheElectionIsCheckedInBothDirections(t *testing.T) {
 		assert.Contains(t, result.Reason, `votedFor[n] is "n2"`)
 		assert.Contains(t, result.Details, `n1:2: Count("n1", {"src":"n3"}) only waits for n3:2`)
 		var page strings.Builder
-		require.NoError(t, validate.WritePage(&page, spec.Module, result))
+		require.NoError(t, validate.WritePage(&page, explain.Page{}, result))
 		assert.Contains(t, page.String(), `"lanes":["n1","n2","n3"]`)
 
 		assert.Contains(t, result.Details, `      votedFor[n3] = n2`)

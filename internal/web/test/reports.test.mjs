@@ -109,10 +109,9 @@ describe("the trace page", { skip }, () => {
     const check = viewstamp("check", "--spec", spec, "--html", file);
     if (check.stdout.startsWith("skipped")) return t.skip("TLC is not available");
     await page.goto(pathToFileURL(file).href);
-    assert.deepEqual(await texts("#detail .failure b"), [
-      "✕ A does not hold",
-      "✕ In a further counterexample: B does not hold",
-    ]);
+    assert.deepEqual(await texts("#detail .failure b"), ["✕ A does not hold"]);
+    await page.getByRole("button", { name: "✕ In another run: B does not hold" }).click();
+    assert.match(await text("#dialog"), /x < 3/);
   });
 
   it("labels the message that loses the op in a run of VSR", async () => {

@@ -40,6 +40,15 @@ func TestACounterexampleOfCoreNamesItsOpsAndMessages(t *testing.T) {
 	}
 }
 
+func TestAMutantWithoutAPageNamesTheCfgThatHasOne(t *testing.T) {
+	t.Parallel()
+	page := filepath.Join(t.TempDir(), "run.html")
+	_, stdout, stderr := program.Do(t, "check", "--bug", "learner_acknowledges", "--html", page)
+	require.Empty(t, stdout)
+	require.Contains(t, stderr, "use --cfg replay-bug-learner_acknowledges")
+	require.NoFileExists(t, page)
+}
+
 func TestABootThatDiscardsAnOpIsDrawnUpToTheFalseVote(t *testing.T) {
 	t.Parallel()
 	page := filepath.Join(t.TempDir(), "run.html")

@@ -234,6 +234,9 @@ func (f checkFlags) validate(command *cobra.Command, manifest *spec.Manifest) er
 	if err != nil {
 		return err
 	}
+	if f.exports.html != "" && hasModel(cfg) && !hasPage(cfg) {
+		return refusePage(command, manifest, cfg)
+	}
 	return f.validateCfg(command, cfg, len(modes) > 0)
 }
 
@@ -249,10 +252,6 @@ func (f checkFlags) validateCfg(command *cobra.Command, cfg spec.Cfg, graph bool
 	case f.exports.trace != "" && !check.HasTraces(cfg):
 		return cli.Usage(command,
 			"--trace supports only module VSR, but cfg %s is of module %s; use --itf or --tla",
-			cfg.Name, cfg.Module)
-	case f.exports.html != "" && !check.HasTraces(cfg) && !strings.HasPrefix(cfg.Module, "Core"):
-		return cli.Usage(command,
-			"--html supports only modules Core and VSR, but cfg %s is of module %s; use --mermaid",
 			cfg.Name, cfg.Module)
 	case graph && !cfg.IsClean():
 		return cli.Usage(command,

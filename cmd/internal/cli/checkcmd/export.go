@@ -6,12 +6,14 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 	"github.com/viewstamp/viewstamp/internal/check"
+	"github.com/viewstamp/viewstamp/internal/spec"
 	"github.com/viewstamp/viewstamp/internal/verify"
 	"github.com/viewstamp/viewstamp/model/explore"
 )
@@ -60,6 +62,26 @@ func (e exports) validate(command *cobra.Command) error {
 		return cli.Usage(command, "--tla: %v", err)
 	}
 	return nil
+}
+
+// hasPage reports whether --html can draw a counterexample of a cfg.
+func hasPage(cfg spec.Cfg) bool {
+	return check.HasTraces(cfg) || strings.HasPrefix(cfg.Module, "Core")
+}
+
+// refusePage refuses --html for a cfg without a page. It names a cfg of the same mutant that has
+// one, if there is any.
+func refusePage(command *cobra.Command, manifest *spec.Manifest, cfg spec.Cfg) error {
+	remedy := "--mermaid"
+	drawn := manifest.Select(func(c spec.Cfg) bool {
+		return cfg.Mutant != "" && c.Mutant == cfg.Mutant && hasModel(c) && hasPage(c)
+	})
+	if len(drawn) > 0 {
+		remedy = "--cfg " + drawn[0].Name + " for a page of this mutant"
+	}
+	return cli.Usage(command,
+		"--html supports only modules Core and VSR, but cfg %s is of module %s; use %s",
+		cfg.Name, cfg.Module, remedy)
 }
 
 // end ends the report, and then exports the counterexample if the flags ask for that.

@@ -319,6 +319,9 @@ func (t *tester) report(result vsrtest.Result, status runner.Status, took time.D
 	} else if status == runner.Undecided {
 		summary += ", but not every run has a verdict"
 	}
+	if t.html != "" && result.Failure() == nil {
+		fmt.Fprintf(t.Stderr, "viewstamp: found no failure, so %s was not written\n", t.html)
+	}
 	var err error
 	if *t.json {
 		err = json.NewEncoder(t.Stdout).Encode(struct {

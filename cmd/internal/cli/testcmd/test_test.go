@@ -33,6 +33,14 @@ func TestTestReportsSavesAndReplaysAFailure(t *testing.T) {
 	require.Contains(t, out, `"rule":"progress"`)
 }
 
+func TestARunWithoutAFailureSaysThatItHasWrittenNoPage(t *testing.T) {
+	t.Parallel()
+	page := clitest.Write(t, "f.html", "an old failure")
+	_, _, stderr := program.Do(t, "test", "--exec", clitest.IdleReplica, "--replicas", "1", "--seeds",
+		"1", "--steps", "4", "--ignore", "progress", "--html", page, "--timeout", "1m")
+	require.Contains(t, stderr, "found no failure, so "+page+" was not written")
+}
+
 func TestAnIgnoredRuleIsCountedAndStaysInTheCommandThatReproduces(t *testing.T) {
 	t.Parallel()
 	saved := filepath.Join(t.TempDir(), "f.json")

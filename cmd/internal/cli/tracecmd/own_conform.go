@@ -167,7 +167,7 @@ func (c conformance) checkOne(args []string) error {
 	}
 	run.check.Seconds = time.Since(c.report.Begin).Seconds()
 	c.report.Add(run.check) // The verdict does not wait for the explanation.
-	return c.explain(run)
+	return c.explain(run, nil)
 }
 
 // judgeAll validates each run. After an error it returns the earlier runs.
@@ -217,19 +217,23 @@ func (c conformance) checkEach() error {
 	if err != nil {
 		return err
 	} else if len(all.causes) > 0 {
-		return c.explain(all.causes[0].shortest)
+		return c.explain(all.causes[0].shortest, all)
 	}
-	return c.explain(runs[0])
+	return c.explain(runs[0], all)
 }
 
 // explain adds the explanation of a run to its check in JSON, and writes the page of --html. The
-// evaluator may be unusable afterwards.
-func (c conformance) explain(run judged) error {
+// evaluator may be unusable afterwards. all is nil unless the run is one of several.
+func (c conformance) explain(run judged, all *allRuns) error {
 	if c.html == "" && !c.report.JSON {
 		return nil
 	}
-	write := func(w io.Writer) error { return validate.WritePage(w, c.spec.Module, run.result) }
-	if e, page := validate.Explain(c.spec, run.result); e != nil {
+	e, page := validate.Explain(c.spec, run.result)
+	if all != nil {
+		all.addToPage(&page, run)
+	}
+	write := func(w io.Writer) error { return validate.WritePage(w, page, run.result) }
+	if e != nil {
 		write = func(w io.Writer) error { return e.WritePage(w, page) }
 		checks := c.report.Checks
 		i := slices.IndexFunc(checks, func(k runner.Check) bool { return k.Name == run.check.Name })

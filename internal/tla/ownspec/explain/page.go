@@ -1,6 +1,7 @@
 package explain
 
 import (
+	"fmt"
 	"io"
 	"slices"
 	"strings"
@@ -16,12 +17,15 @@ type Page struct {
 	Failure string
 	// Rejected lists the lines of a log that cannot follow the last step.
 	Rejected []Rejection
-	// Others are the further violations that the check has found.
+	// Others are the findings in other runs, which belong to no step of this one.
 	Others []Other
 }
 
-// Other is a violation in another run. The page has it as the terminal shows it.
-type Other struct{ Title, Text string }
+// Other is a finding in another run. The page has it as the terminal shows it.
+type Other struct {
+	Title string `json:"title"`
+	Text  string `json:"text"`
+}
 
 // Rejection is a line of a log that does not fit.
 type Rejection struct {
@@ -95,10 +99,6 @@ func (e *Explanation) WritePage(w io.Writer, p Page) error {
 			d.failures[0]["lane"] = d.starvingLane()
 		}
 	}
-	for _, other := range p.Others {
-		d.fail(other.Title, []string{other.Text})
-		d.failures[len(d.failures)-1]["lane"] = noLane
-	}
 	for _, r := range p.Rejected {
 		d.reject(r)
 	}
@@ -106,7 +106,7 @@ func (e *Explanation) WritePage(w io.Writer, p Page) error {
 	return web.WriteTracePage(w, p.Title, about, map[string]any{
 		"lanes": d.lanes, "replicas": len(d.lanes), "founders": len(d.lanes), "offset": offset,
 		"groups": []string{"0"}, "fields": []string{}, "events": d.events, "messages": d.messages,
-		"failures": d.failures, "references": map[string]any{},
+		"failures": d.failures, "others": p.Others, "references": map[string]any{},
 		"run": map[string]any{
 			"steps": d.steps, "sources": d.sources, "loop": loop, "rows": d.rows,
 		},
@@ -137,6 +137,9 @@ func (d *pageData) add(s *Step, tag string) {
 		step.Source, d.sources = len(d.sources), append(d.sources, append([]sourceLine{}, s.source...))
 	}
 	lane, caption := 0, "first state"
+	if s.Number > 1 {
+		caption = fmt.Sprintf("state %d; the earlier states are left out", s.Number)
+	}
 	if s.Lane == "" {
 		step.Label = caption
 	} else {
@@ -175,8 +178,26 @@ func (d *pageData) reject(r Rejection) {
 		}
 	}
 	if r.Spec != nil {
-		s.source = sourceOf(r.Spec, r.Definition, r.Guards)
+		s.source = sourceOf(r.Spec, r.Definition, nil)
+		for _, guard := range r.Guards {
+			s.source = withGuard(s.source, sourceOf(r.Spec, guard, nil))
+		}
 	}
 	d.add(s, "✕")
 	d.fail(r.Title, r.Why)
+}
+
+// withGuard marks the lines of a false guard in the source of an action. The lines of a guard that
+// has its own definition are added at the end.
+func withGuard(source, guard []sourceLine) []sourceLine {
+	for _, line := range guard {
+		i := slices.IndexFunc(source, func(known sourceLine) bool {
+			return known.Number == line.Number && known.Text == line.Text
+		})
+		if i < 0 {
+			i, source = len(source), append(source, line)
+		}
+		source[i].IsUsed = true
+	}
+	return source
 }

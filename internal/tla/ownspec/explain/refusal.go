@@ -3,7 +3,6 @@ package explain
 import (
 	"cmp"
 	"fmt"
-	"slices"
 
 	"github.com/viewstamp/viewstamp/internal/tla/ownspec/stepper"
 )
@@ -35,6 +34,17 @@ type Refusal struct {
 	Guards []*Fault `json:"guards,omitempty"`
 	// Why has the other reasons.
 	Why []string `json:"why,omitempty"`
+
+	// what names the refused step.
+	what string
+}
+
+// StepTo names the step from the last state of the run to the state with a number.
+func (r Run) StepTo(number int) string {
+	if number <= r.Skipped+len(r.States) {
+		return fmt.Sprintf("the loop's step back to state %d", number)
+	}
+	return fmt.Sprintf("the step to state %d", number)
 }
 
 // findRefusal needs the lanes, but asks the evaluator nothing.
@@ -52,6 +62,7 @@ func (x *explainer) findRefusal(stop *Stop) {
 		return
 	}
 	last := x.Steps[len(x.Steps)-1]
+	x.Refusal.what = x.run.StepTo(stop.Number)
 	s := newStep(stop.Number, stop.State, last.shown)
 	s.Action, s.Lane, x.Refusal.Step = cmp.Or(stop.Action, "Next"), otherLane, s
 	if stop.IsNearest { // The refused step keeps only TLC's name.
@@ -63,17 +74,17 @@ func (x *explainer) findRefusal(stop *Stop) {
 	}
 	x.name(last, s, stop.Step, Logged{})
 	s.Lane = cmp.Or(x.laneOf(last, s), otherLane)
-	for i, line := range s.source {
-		s.source[i].IsUsed = slices.ContainsFunc(x.Refusal.Guards, func(guard *Fault) bool {
-			return slices.Contains(guard.source, sourceLine{Number: line.Number, Text: line.Text})
-		})
+	for i := range s.source {
+		s.source[i].IsUsed = false
+	}
+	for _, guard := range x.Refusal.Guards {
+		s.source = withGuard(s.source, guard.source)
 	}
 }
 
 func (r *Refusal) lines() (lines []string) {
 	if s := r.Step; s != nil {
-		lines = append(lines, fmt.Sprintf("the step to state %d is not allowed: %s", s.Number,
-			s.label(argumentMax)))
+		lines = append(lines, r.what+" is not allowed: "+s.label(argumentMax))
 	}
 	if s := r.Nearest; s != nil {
 		lines = append(lines, "the spec's nearest step is "+s.label(argumentMax))

@@ -32,7 +32,7 @@ func (t tracer) refuse(from *path, g goal) (*Result, error) {
 			action = d.Calls[d.Outer].Name + " > " + action
 		}
 	}
-	r.Reason = fmt.Sprintf("the spec does not allow the step to state %d, %s: %s", g.number,
+	r.Reason = fmt.Sprintf("the spec does not allow %s, %s: %s", r.Run.StepTo(g.number),
 		cmp.Or(action, t.spec.Next), why)
 	return r, err
 }

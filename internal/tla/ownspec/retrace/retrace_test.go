@@ -90,7 +90,7 @@ var undecided = [][2]string{
 	{pasted("00shut 10shut 20shut"), `3, Enter: the guard at Gate.tla:11 is false: door = "open"`},
 	{dumped("00shut 01shut 02shut"), "not allowed: Enter(n2)\n      false at Gate.tla:11"},
 	{pasted("00open 30open"), "differs from its result by:\n        at[n1] = 3"},
-	{pasted("00open 10open") + "Back to state 1", "does not allow the step to state 1"},
+	{pasted("00open 10open") + "Back to state 1", "allow the loop's step back to state 1"},
 	{pasted("00open 01open") + "Stuttering", "WF_vars(Enter(n))\n        with n = n2"},
 	{pasted("00open 10open 10shut") + "Back to state 2", "is false: SF_vars(Enter(n1))"},
 	{pasted("00open 10open 20open") + "Back to state 1", "violates no property"},

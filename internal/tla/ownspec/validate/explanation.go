@@ -81,8 +81,8 @@ func Explain(spec *stepper.Stepper, r *Result) (*explain.Explanation, explain.Pa
 	if run.Skipped > 0 {
 		e.Notes = append(e.Notes, fmt.Sprintf("the first %d states are left out", run.Skipped))
 	}
-	for _, b := range r.Blocked {
-		title, why := b.mark()
+	for i, b := range r.Blocked {
+		title, why := r.mark(i)
 		rejection := explain.Rejection{
 			Logged: loggedOf(b.Entry), Title: title, Why: why, Spec: spec.Spec,
 			Definition: spec.Definition(b.Action),

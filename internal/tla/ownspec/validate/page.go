@@ -8,19 +8,20 @@ import (
 	"strings"
 
 	"github.com/viewstamp/viewstamp/internal/steplog"
+	"github.com/viewstamp/viewstamp/internal/tla/ownspec/explain"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 	"github.com/viewstamp/viewstamp/internal/web"
 )
 
 // WritePage draws a result on the trace page: the explained steps in the order that was found, and
 // then the blocked ones. Each node has a lane. It has only the logged values; [Explain] gives a
-// page with the whole states.
-func WritePage(w io.Writer, module string, r *Result) error {
+// page with the whole states. Of its argument page, it uses the headings and the other runs.
+func WritePage(w io.Writer, page explain.Page, r *Result) error {
 	entries := slices.Clone(r.Explained)
 	failures := []map[string]any{}
-	for _, b := range r.Blocked {
+	for i, b := range r.Blocked {
 		entries = append(entries, b.Entry)
-		title, why := b.mark()
+		title, why := r.mark(i)
 		failures = append(failures, map[string]any{
 			"step": len(entries), "title": title, "why": strings.Join(why, "\n"),
 		})
@@ -47,24 +48,32 @@ func WritePage(w io.Writer, module string, r *Result) error {
 		}
 		events = append(events, event)
 	}
-	return web.WriteTracePage(w, "A run of "+module, r.about(), map[string]any{
+	return web.WriteTracePage(w, page.Title, page.About, map[string]any{
 		"lanes": append([]string{}, lanes...), "replicas": len(lanes), "founders": len(lanes),
 		"offset": 0, "groups": []string{"0"}, "fields": append([]string{}, fields...), "events": events,
 		"messages": []any{}, "failures": failures, "references": map[string]any{},
+		"others": page.Others,
 	})
 }
 
-// mark returns what a page says of a blocked line.
-func (b Blocked) mark() (title string, why []string) {
+// mark returns what a page says of a blocked line. The first one also names the earlier lines that
+// may be the cause.
+func (r *Result) mark(blocked int) (title string, why []string) {
+	b := r.Blocked[blocked]
 	title = "The spec does not allow this step"
 	if b.WaitsFor != nil {
 		title = "This step only waits for " + b.WaitsFor.Where()
 	}
-	return title, append([]string{b.Summary}, b.Details...)
+	why = append([]string{b.Summary}, b.Details...)
+	if blocked == 0 {
+		why = append(why, r.doubts...)
+	}
+	return title, why
 }
 
 func (r *Result) about() string {
-	about := fmt.Sprintf("%s: %d of %d steps fit", r.Status, len(r.Explained), r.Steps)
+	about := fmt.Sprintf("%s: the spec allows %d of %s", r.Status, len(r.Explained),
+		web.Counted(r.Steps, "step"))
 	for _, line := range r.Account.Lines() {
 		about += ". " + line
 	}

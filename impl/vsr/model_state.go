@@ -21,12 +21,15 @@ type Footing struct {
 	// holds for its view.
 	Voters []int
 	Votes  []*wire.DoViewChange
+	// Sealed is set during a view change once the replica knows that the view is sealed (R38).
+	Sealed bool
 }
 
 // Footing returns the replica's current state for a model checker.
 func (r *Replica) Footing() Footing {
 	f := Footing{
 		Applied: r.applied, Handed: r.handed, Checkpoint: r.checkpoint, Votes: r.votes,
+		Sealed: r.status == StatusViewChange && r.seal.done,
 	}
 	l := r.log
 	if r.merged != nil {

@@ -7,7 +7,9 @@ import (
 
 	"github.com/viewstamp/viewstamp/internal/check"
 	"github.com/viewstamp/viewstamp/internal/judge/export"
+	"github.com/viewstamp/viewstamp/internal/models/merge"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
+	"github.com/viewstamp/viewstamp/model/core"
 	"github.com/viewstamp/viewstamp/model/explore"
 	"github.com/viewstamp/viewstamp/model/vsr"
 	"github.com/viewstamp/viewstamp/traces"
@@ -18,19 +20,19 @@ import (
 const refusedTitle = "The correct protocol does not take this step"
 
 // noneRefused explains a mutant's page on which no step has that mark.
-const noneRefused = "\nThe correct protocol takes each of these steps too, so none is marked. " +
-	"The mutant changes only what can happen after the last of them."
+const noneRefused = "\nThe mutant has changed no step so far, so none is marked. It changes what " +
+	"can happen next. This property is about that, and holds in this state without the mutant."
 
 // CounterexamplePage returns what draws a counterexample of Core or VSR. The page marks the state
 // that violates the property, and the first step that the correct model refuses. Steps have the
 // numbers of the listing, where the initial state is 1.
 func CounterexamplePage(found *check.Counterexample) (export.Page, *traces.Trace, error) {
-	page := export.Page{Offset: 1, Core: found.Core}
+	page := export.Page{Offset: 1, Core: found.Core, Quorums: quorumSizes()}
 	var trace *traces.Trace
 	refused := export.Failure{Title: refusedTitle}
 	switch {
 	case found.Core != nil:
-		trace = found.Core.Trace()
+		trace, page.Logs = found.Core.Trace(), found.Core.Logs()
 		trace.Header.Violates = found.Property
 		refused.Step = found.Core.Objected()
 		if refused.Step > 0 {
@@ -49,6 +51,8 @@ func CounterexamplePage(found *check.Counterexample) (export.Page, *traces.Trace
 		trace.Header.RefusedAt = refused.Step // The page blames the messages of that step.
 		for i, step := range found.VSR[1:] {
 			page.Sends = append(page.Sends, kindsSent(&found.VSR[i].State, &step.State, step.Action))
+			log := lists.Map(step.State.Log(step.Action.Replica), vsr.Entry.String)
+			page.Logs = append(page.Logs, append([]string{}, log...))
 		}
 	default:
 		return page, nil, errors.New("--html supports only the Go models of Core and VSR; use --mermaid")
@@ -76,6 +80,16 @@ func CounterexamplePage(found *check.Counterexample) (export.Page, *traces.Trace
 		page.Failures = []export.Failure{violated, refused}
 	}
 	return page, trace, nil
+}
+
+// quorumSizes returns the quorums of the correct models, by the number of voters.
+func quorumSizes() []export.Quorums {
+	sizes := make([]export.Quorums, core.ReplicasMax+1)
+	for voters := 1; voters < len(sizes); voters++ {
+		q := merge.QuorumsOf(voters)
+		sizes[voters] = export.Quorums{Replication: q.Replication, ViewChange: q.ViewChange}
+	}
+	return sizes
 }
 
 // firstRefused returns the number of the first step that a model does not take, and the reason. It
@@ -108,6 +122,7 @@ func firstRefused(clean vsr.Config, path []explore.Step[vsr.State, vsr.Action]) 
 }
 
 // kindsSent returns the kinds of the messages that a step has added to those of its replica's view.
+// The model discards a message at once if nobody can use it, so a step may have sent further ones.
 func kindsSent(before, after *vsr.State, a vsr.Action) []string {
 	r, kinds := a.Replica, []string{}
 	v := after.View(r)
@@ -118,8 +133,10 @@ func kindsSent(before, after *vsr.State, a vsr.Action) []string {
 	}
 	add(export.KindPrepare, len(before.Prepares(v)) < len(after.Prepares(v)))
 	add(export.KindPrepareOK, len(before.PrepareOKs(v, r)) < len(after.PrepareOKs(v, r)))
-	add(export.KindStartViewChange, after.StartViewChanges(v).Has(r))
-	add(export.KindDoViewChange, len(before.Votes(v)) != len(after.Votes(v)))
-	add(export.KindStartView, len(before.StartViews(v)) != len(after.StartViews(v)))
+	add(export.KindStartViewChange, after.StartViewChanges(v).Has(r) &&
+		!before.StartViewChanges(v).Has(r))
+	add(export.KindDoViewChange, len(before.Votes(v)) < len(after.Votes(v)) &&
+		int(v)%after.Replicas() != r) // The vote of the primary never travels.
+	add(export.KindStartView, len(before.StartViews(v)) < len(after.StartViews(v)))
 	return kinds
 }

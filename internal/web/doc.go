@@ -2,11 +2,20 @@
 // of the sources that both pages link to. The JavaScript is plain modules with JSDoc types:
 //
 //	dom.js, strip.js, sentences.js, references.js, shared.css       both pages
-//	index.html, play.js, network.js, session.js, play.css           the playground
-//	trace.html, trace.js, arrows.js, run.js, tested.js, trace.css   the trace page
+//	index.html, play.js, network.js, session.js, play.css,
+//	frame_facts.js, votes.js, message.js, hints.js, address.js      the playground
+//	trace.html, trace.js, steps.js, arrows.js, run.js, tested.js,
+//	trace.css                                                       the trace page
 //
 // The trace page is one file, so its modules are concatenated. Their top-level names must differ,
 // and each import must be on one line. "make test-web" lints, type-checks and tests both pages.
+//
+// # Sentences
+//
+// Each sentence about a step is made from facts, by the function tell of sentences.js. The modules
+// frame_facts.js, votes.js and steps.js read those facts from a step, and contain no sentence. A
+// new kind of fact needs its words in sentences.js, and its test in facts_test.go or a file beside
+// it. A fact without a test counts as false.
 //
 // # Lessons
 //
@@ -48,8 +57,8 @@
 //
 //   - CommitAgree: every op that a replica takes for committed is the one that a primary first
 //     committed there.
-//   - AckedDurable: a quorum holds each committed op; a wiped or corrupted disk still counts.
-//   - PrepareOKBacked: a replica holds each op that it acknowledged in its log view.
+//   - AckedDurable: a quorum holds each committed op; a disk that was ever damaged still counts.
+//   - PrepareOKBacked: an undamaged replica holds each op that it acknowledged in its log view.
 //   - OneVote: no replica votes twice in one view.
 //   - Assertions: no assertion of the core has failed; a failure marks the replica as stopped and
 //     ends the session.

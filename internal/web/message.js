@@ -7,23 +7,23 @@ import { letter, nameOf } from "./session.js";
 
 /** @type {Record<string, string>} */
 const MEANINGS = {
-  prepare: "The primary asks a backup to store a request as the next op.",
-  prepare_ok: "A backup reports that it has stored this op.",
-  commit: "The primary's heartbeat. It reports how far the log is committed.",
+  prepare: "The sender asks the receiver to store a request as this op.",
+  prepare_ok: "The sender acknowledges this op.",
+  commit: "A heartbeat, with the sender's commit number.",
   pre_vote: "A replica that has timed out asks whether others want a view change too, or agrees.",
-  start_view_change: "The sender has left its view for this one. The receiver follows.",
+  start_view_change: "The sender has left its earlier view for this one.",
   do_view_change: "A vote: the sender's log, and the last view in which it was primary or backup.",
-  start_view: "The new primary announces the log with which its view begins.",
-  request_start_view: "The sender asks the primary for the log of its view.",
+  start_view: "The primary of this view sends its log.",
+  request_start_view: "A probe: the sender asks for the log of the current view.",
   request_prepares: "The sender asks for the bodies of ops that it lacks.",
-  repair_prepare: "The sender supplies the body of an op that the receiver asked for.",
+  repair_prepare: "The sender supplies the body of an op.",
 };
 
 /** @type {Record<string, string>} */
 const SEAL_PARTS = {
   question: "asks whether the receiver is still in this view",
   answer: "answers that the sender is still in this view",
-  sealed: "reports that a quorum has been in this view at the same time",
+  sealed: "reports that this view is sealed",
 };
 
 /** @type {(m: Message) => string} */

@@ -11,6 +11,9 @@ import { isCut, letter, nameOf, roleOf, subjectOf } from "./session.js";
 const RADIUS = 37,
   PILL = 22;
 
+/** What a short label has for each part of a seal. @type {Record<string, string>} */
+const SEAL_SIGNS = { question: "?", answer: "!", sealed: "✓" };
+
 /** The place of a replica, or of the client (-1). @type {(r: number, n: number) => Point} */
 function placeOf(r, n) {
   const [ring, y] = n === 3 ? [204, 248] : [186, 228],
@@ -34,13 +37,15 @@ const moveTo = (p) => `translate(${p.x}px,${p.y}px)`;
 const cross = (p) =>
   svg("path", { class: "cross", d: `M${p.x - 8} ${p.y - 8}l16 16m0 -16l-16 16` });
 /** @type {(m: Message) => string} */
-const labelOf = (m) => nameOf(m.kind) + (m.op > 0 || m.kind === "commit" ? ` ${m.op}` : "");
+const labelOf = (m) =>
+  nameOf(m.kind) + (m.op > 0 || m.kind === "commit" ? ` ${m.op}` : m.seal ? ` ${m.seal}` : "");
 /** @type {(kind: string) => string} */
 const shortName = (kind) =>
   ({ prepare_ok: "OK", request_prepares: "Req", repair_prepare: "Rep" })[kind] ??
   nameOf(kind).replace(/[a-z]/g, "");
 /** @type {(m: Message) => string} */
-const shortLabelOf = (m) => labelOf(m).replace(/^\w+ ?/, shortName(m.kind));
+const shortLabelOf = (m) =>
+  m.seal ? shortName(m.kind) + SEAL_SIGNS[m.seal] : labelOf(m).replace(/^\w+ ?/, shortName(m.kind));
 
 /**
  * Finds a free place on a message's link. Five replicas leave space only for short labels.
@@ -226,7 +231,11 @@ export function drawNetwork(picture, f, milliseconds) {
   const short = f.flight.filter((p) => places.get(p.id)?.label === shortLabelOf(p)),
     hidden = f.flight.length - places.size;
   return [
-    ...new Set(short.map((p) => `${shortName(p.kind)}: ${nameOf(p.kind)}`)),
+    ...new Set(
+      short.map((p) =>
+        p.seal ? `${shortLabelOf(p)}: ${labelOf(p)}` : `${shortName(p.kind)}: ${nameOf(p.kind)}`,
+      ),
+    ),
     ...(hidden > 0 ? [`${hidden} more in the list of messages`] : []),
   ].join(" · ");
 }

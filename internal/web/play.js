@@ -1,8 +1,12 @@
 // The playground's page. It holds the frames of one session and shows one of them.
+import { beginEntry, presentEntry, recordAddress, takeEntry } from "./address.js";
 import { byId, control, dataOf, html, update } from "./dom.js";
+import { sentencesAt } from "./frame_facts.js";
+import { hintOf } from "./hints.js";
 import { openMessage } from "./message.js";
 import { drawNetwork } from "./network.js";
 import { followLinks, linksOf, openDialog } from "./references.js";
+import { textOf } from "./sentences.js";
 import {
   commandsOf,
   isCut,
@@ -11,7 +15,6 @@ import {
   nameOf,
   roleOf,
   scenarioOf,
-  sentencesOf,
   startEngine,
   subjectOf,
   valueOf,
@@ -20,41 +23,18 @@ import {
 import { legend, strip } from "./strip.js";
 import { drawMerge, mergeAt } from "./votes.js";
 
+/** @typedef {import("./address.js").Entry} Entry */
 /** @typedef {import("./session.js").Frame} Frame */
 
 const BYTES_MAX = 100_000; // The engine enforces it too.
 const FREE_NOTE =
   "You are in control. Send a request and press Play, then crash the primary, " +
   "cut a link or drop a message. If you go back and act, the later steps are replaced.";
-/** How to make each defect show in free play. @type {Record<string, string>} */
-const HINTS = {
-  volatile_view:
-    "A restart forgets the view. Time out r1 and step until r2 has voted. Then crash and restart " +
-    "r2, and let it vote in the same view again.",
-  no_nonce:
-    "A recovering replica believes any StartView. Change the view, and Duplicate the StartView " +
-    "for r2 so that one stays in flight. Let r2 store a request, crash and restart it, and then " +
-    "deliver the old StartView.",
-  longest_log:
-    "A merge ignores the log view. Cut off r0 and send it two requests. Time out r1 and commit " +
-    "one request in view 1. Then crash r1, reconnect r0 and time out r2.",
-  nack_faulty:
-    "A replica nacks a body that it has lost. Commit a request at r0 and r2 only. Press Corrupt " +
-    "at r2, crash r0 and time out r1. Then send another request.",
-  start_hollow:
-    "A new primary starts without the bodies of its log. Commit a request at r0 and r2 only, " +
-    "crash r0 and time out r1. Watch r1 start its view with a hollow op.",
-  narrow_repair:
-    "Repair fetches only committed ops. Deliver a Prepare to r1 only, crash r0 and time out r1. " +
-    "Press Play: r2 never gets the body, so nothing commits again.",
-  stall_is_pipeline:
-    "A waiting commit walk is taken for a fault. It needs a slow state machine during a view " +
-    'change. The first lesson called "Incident" shows the steps.',
-};
+/** Each label says what internal/sim/scenario/invariants.go checks. */
 const INVARIANTS = [
   ["CommitAgree", "Replicas agree on committed ops"],
-  ["AckedDurable", "A quorum holds each committed op"],
-  ["PrepareOKBacked", "Backups keep what they acknowledged"],
+  ["AckedDurable", "A quorum holds each committed op, if each disk that was ever damaged counts"],
+  ["PrepareOKBacked", "An undamaged backup keeps what it acknowledged in its log view"],
   ["OneVote", "No replica votes twice in a view"],
   ["Assertions", "The code's own assertions hold"],
 ];
@@ -81,9 +61,6 @@ let playing = false,
   timer = 0;
 let pending = Promise.resolve(),
   waiting = 0;
-let addressTimer = 0;
-/** Set while the page opens an address, for which the browser has its entry in the history. */
-let followsAddress = false;
 /**
  * The steps from before a change of the defect, which that defect may not allow to their end.
  * @type {{commands: string[], at: number} | undefined}
@@ -113,12 +90,6 @@ function hashOf() {
   return `#${query}&at=${at}`;
 }
 
-function writeAddress() {
-  clearTimeout(addressTimer);
-  addressTimer = 0;
-  history.replaceState(null, "", hashOf());
-}
-
 /** @type {(text: string) => void} */
 function complain(text) {
   byId("error").textContent = text;
@@ -136,8 +107,8 @@ function enqueue(task) {
       notify("");
       const focused = document.activeElement;
       await task();
-      // A control that hides itself passes the keyboard's focus on.
-      if (focused instanceof HTMLElement && focused.closest("[hidden]"))
+      // A control that hides or removes itself passes the keyboard's focus on.
+      if (focused instanceof HTMLElement && (focused.closest("[hidden]") || !focused.isConnected))
         byId(focused.id === "more" ? "request" : "step").focus({ preventScroll: true });
     })
     .catch((error) => complain(error.message))
@@ -147,39 +118,55 @@ function enqueue(task) {
 }
 
 /**
- * Replaces the session. The old one stays in the browser's history, so Back returns to it.
- * @type {(next: Frame[], step: number, name?: string) => void}
+ * Replaces the session. The old one stays in the browser's history, so Back returns to it. The new
+ * one may come from an entry of that history.
+ * @type {(next: Frame[], step: number, name?: string, entry?: Entry) => void}
  */
-function replace(next, step, name = "") {
-  const old = frames.length > 0 && !followsAddress ? hashOf() : "";
-  if (old) writeAddress();
+function replace(next, step, name = "", entry = undefined) {
+  const old = frames.length > 0 ? hashOf() : "";
   [frames, lesson, left, script] = [next, name, { lesson: "", at: 0 }, undefined];
+  at = Math.min(step, frames.length - 1);
+  if (entry) takeEntry(entry, hashOf());
+  else if (old !== hashOf()) beginEntry(hashOf());
   setPlaying(false);
-  show(step);
-  if (old && old !== hashOf()) history.pushState(null, "", hashOf());
-  writeAddress();
+  show(at);
 }
 
 /**
- * Shows a scenario. If it has a flaw or an error, the part that runs replaces a session only if
- * the user agrees.
- * @type {(text: string, step: number, more?: {name?: string, flaw?: string}) => Promise<void>}
+ * @typedef {object} Origin Where a scenario comes from.
+ * @property {string} [name] that of a lesson
+ * @property {string} [file] the name of a file, which has the output of its commands
+ * @property {Entry} [entry] an address, whose step must exist
+ * @property {string} [flaw] what is already known to be wrong
  */
-async function load(text, step, { name = "", flaw = "" } = {}) {
-  const answer = await engine({ text });
-  const how = answer.frames ? "stops early" : "cannot be run",
-    problem = flaw || (answer.error && `The scenario ${how}: ${answer.error}`);
-  const question = `${problem}\n\nReplace this session by the part that can be played?`;
+
+/** @type {(answer: import("./session.js").Answer, step: number, origin: Origin) => string} */
+function problemOf({ frames, error, differs }, step, { file, entry, flaw }) {
+  if (flaw) return flaw;
+  if (error) return `The scenario ${frames ? "stops early" : "cannot be run"}: ${error}`;
+  if (differs) return `${file} does not play the run that it has recorded: ${differs}.`;
+  const last = (frames?.length ?? 0) - 1;
+  return entry && step > last ? `This link is damaged: it names step ${step}, but ends at ${last}.` : "";
+}
+
+/**
+ * Shows a scenario. If it has a problem, what it plays replaces a session only if the user agrees.
+ * @type {(text: string, step: number, origin?: Origin) => Promise<void>}
+ */
+async function load(text, step, origin = {}) {
+  const answer = await engine({ text, compare: origin.file !== undefined });
+  const problem = problemOf(answer, step, origin);
+  const question = `${problem}\n\nReplace this session by what can be played?`;
   if (answer.frames && (!problem || frames.length === 0 || confirm(question)))
-    replace(answer.frames, step, name);
+    replace(answer.frames, step, origin.name, origin.entry);
   if (problem) throw new Error(problem);
 }
 
-/** @type {(name: string, step?: number, flaw?: string) => Promise<void>} */
-async function loadLesson(name, step = 0, flaw = "") {
+/** @type {(name: string, step?: number, origin?: Origin) => Promise<void>} */
+async function loadLesson(name, step = 0, origin = {}) {
   if (!Object.hasOwn(site.lessons, name))
     throw new Error("This link is incomplete or names no lesson. Choose one above.");
-  await load(site.lessons[name], step, { name, flaw });
+  await load(site.lessons[name], step, { ...origin, name });
 }
 
 /**
@@ -190,26 +177,27 @@ async function loadLesson(name, step = 0, flaw = "") {
 const withLevel = (command) =>
   /^cluster\b(?=.* server\b)(?!.* (level=|seals\b))/.test(command) ? `${command} level=4` : command;
 
-/** Opens what an address names, or else the first lesson. @type {(address: string) => Promise<void>} */
-async function loadAddress(address) {
-  const { hash } = new URL(address),
+/** Opens what an address names, or else the first lesson. @type {(entry: Entry) => Promise<void>} */
+async function loadAddress(entry) {
+  const { hash } = entry,
     query = new URLSearchParams(hash.slice(1));
   const steps = query.get("steps")?.split(";").map(withLevel),
     end = query.get("at") ?? "",
-    step = parseInt(end, 10) || 0;
+    step = Math.max(parseInt(end, 10) || 0, 0);
   const flaw = /^\d*$/.test(end) ? "" : "This link is damaged: it must end in a step's number.";
-  followsAddress = true;
+  const old = frames;
   try {
     if (steps && !end) {
       const whole = steps.slice(0, -1).filter(Boolean); // The last command may be cut.
       const cut = "This link is incomplete: its end is cut off. Copy the whole link again.";
-      await load(scenarioOf(whole), Infinity, { flaw: cut });
-    } else if (steps) await load(scenarioOf(steps.filter(Boolean)), step, { flaw });
-    else await loadLesson(query.get("lesson") ?? (hash ? "" : lessonNames()[0]), step, flaw);
+      await load(scenarioOf(whole), Infinity, { entry, flaw: cut });
+    } else if (steps) await load(scenarioOf(steps.filter(Boolean)), step, { entry, flaw });
+    else await loadLesson(query.get("lesson") ?? (hash ? "" : lessonNames()[0]), step, { entry, flaw });
   } finally {
-    if (frames.length === 0) await loadLesson(lessonNames()[0]);
-    followsAddress = false;
-    writeAddress();
+    // An entry that has not opened may hold an earlier session. Only a new link is overwritten.
+    const spare = entry.isNew ? entry : undefined;
+    if (frames.length === 0) await loadLesson(lessonNames()[0], 0, { entry: spare });
+    else if (frames === old) takeEntry(spare, hashOf());
   }
 }
 
@@ -308,6 +296,7 @@ function replicaRow(f, r) {
     : [
         `view ${s.view}`,
         s.status === "normal" && "normal",
+        s.sealed && "sealed",
         next && "next primary",
         s.logView !== s.view && `log view ${s.logView}`,
         s.paused && "paused",
@@ -410,8 +399,8 @@ function linkButtons(f) {
     ...pairs.map(([a, b]) => {
       const cut = isCut(f, a, b);
       return button(`r${a} ${cut ? "✕" : "–"} r${b}`, `${cut ? "mend" : "cut"} r${a} r${b}`, {
-        "aria-pressed": `${cut}`,
-        "aria-label": `Cut the link between r${a} and r${b}`,
+        class: cut && "pressed",
+        "aria-label": `${cut ? "Mend" : "Cut"} the link between r${a} and r${b}`,
       });
     }),
     ...(others.length > 0
@@ -437,13 +426,13 @@ function requestCommand(f) {
   return `request to=${chosen || `r${newest % f.replicas.length}`}`;
 }
 
-/** Says how a view change continues when the user has no message left to deliver. @type {(f: Frame) => string} */
+/** Says how to continue when the user has no message left to deliver. @type {(f: Frame) => string} */
 const waitHint = (f) =>
   !lesson &&
   !halted() &&
   f.flight.length === 0 &&
   f.replicas.some((s) => s.up && s.status !== "normal")
-    ? " No message is in flight. Votes and retries wait for a timer: press Step or Play."
+    ? " No message is in flight: press Step or Play to go on."
     : "";
 
 /** @type {(f: Frame) => void} */
@@ -452,7 +441,7 @@ function showLesson(f) {
     name = plainLesson(),
     next = names[names.indexOf(name) + 1];
   const mutant = mutantOf();
-  const hint = Object.hasOwn(HINTS, mutant) ? `The defect is on. ${HINTS[mutant]}` : FREE_NOTE;
+  const hint = hintOf(mutant, f.replicas.length) ?? FREE_NOTE;
   const isGuided = !!lesson && !allControls && at < frames.length - 1;
   document.body.classList.toggle("guided", isGuided);
   document.body.classList.toggle("free", !lesson);
@@ -477,9 +466,9 @@ function show(step) {
   const follows = step === at + 1 && !matchMedia("(prefers-reduced-motion)").matches;
   at = Math.max(0, Math.min(step, frames.length - 1));
   const f = frames[at],
-    [sentence, ...more] = sentencesOf(f, frames[at - 1]);
+    [sentence, ...more] = sentencesAt(frames, at);
   showLesson(f);
-  addressTimer ||= setTimeout(writeAddress, 400); // Browsers limit how often it may change.
+  recordAddress(hashOf());
   byId("labels").textContent = drawNetwork(byId("network"), f, follows ? 600 / speed() : 0);
   control("request").disabled = halted();
   byId("retry").hidden = !f.requests.some((outcome) => outcome === "waiting" || outcome === "lost");
@@ -492,7 +481,7 @@ function show(step) {
   update(byId("flight"), flightRows(f));
   const merge = mergeAt(frames, at);
   byId("votes").hidden = !merge;
-  update(byId("votes"), merge ? drawMerge(merge, mutantOf()) : []);
+  update(byId("votes"), merge ? drawMerge(merge) : []);
   update(byId("target"), [
     html("option", { value: "" }, "to the primary"),
     ...f.replicas.map((_, r) => html("option", { value: `r${r}` }, `to r${r}`)),
@@ -548,27 +537,24 @@ function show(step) {
             "button",
             { type: "button", "data-step": i },
             html("b", {}, `${i}`),
-            sentencesOf(frames[i], frames[i - 1])[0].text,
+            sentencesAt(frames, i)[0].text,
           ),
         ),
       ),
   );
   const fresh = Object.keys(f.broken).filter((name) => !frames[at - 1]?.broken[name]);
-  const copy = f.command.endsWith(" copy") ? "A duplicate arrives: " : "";
   update(byId("sentence"), [
-    html("strong", {}, copy + sentence.text),
+    html("strong", {}, sentence.text),
     html(
       "span",
       { class: "hint" },
-      more
-        .slice(0, 2)
-        .map((s) => ` ${s.text}`)
-        .join("") + (more.length > 2 ? " …" : waitHint(f)),
+      ` ${textOf(more.slice(0, 3))}${more.length > 3 ? " …" : waitHint(f)}`,
     ),
     html(
       "span",
       { class: "alarm" },
       fresh.map((name) => ` ✕ Violation: ${violationOf(f, name)}.`).join(""),
+      f.refused && !frames[at - 1]?.refused ? " ✕ Core refuses this step." : "",
     ),
   ]);
   update(byId("sources"), linksOf(site.references, sentence.topic));
@@ -612,8 +598,7 @@ function choose(name) {
 }
 
 function share() {
-  writeAddress();
-  const address = location.href;
+  const address = new URL(hashOf(), location.href).href;
   const field = /** @type {HTMLInputElement} */ (
     html("input", { id: "address", readonly: true, value: address, "aria-label": "Link" })
   );
@@ -657,17 +642,7 @@ async function open() {
       `${file?.name} is not a scenario of one cluster. Open a text file such as Save writes.`,
     );
   }
-  await load(text, Infinity, { flaw: (await isCutOff(text)) ? `${file?.name} is cut off.` : "" });
-}
-
-/**
- * Whether a saved file ends within the output of a command. Such a file plays without an error.
- * @type {(text: string) => Promise<boolean>}
- */
-async function isCutOff(text) {
-  const plain = text.replaceAll("\r\n", "\n").trimEnd();
-  const { file = "" } = await engine({ text, from: BYTES_MAX, save: true });
-  return plain.split("\n----").length > 2 && file.startsWith(plain) && file.trimEnd() !== plain;
+  await load(text, Infinity, { file: file?.name });
 }
 
 /** What the controls do, by their ids. @type {Record<string, () => unknown>} */
@@ -770,7 +745,10 @@ function listen() {
   );
   onChange("mutant", changeDefect);
   onChange("file", open);
-  window.addEventListener("hashchange", (event) => enqueue(() => loadAddress(event.newURL)));
+  window.addEventListener("popstate", () => {
+    const entry = presentEntry();
+    enqueue(() => loadAddress(entry));
+  });
 }
 
 enqueue(async () => {
@@ -781,5 +759,5 @@ enqueue(async () => {
   );
   followLinks(site.references);
   listen();
-  await loadAddress(location.href).finally(() => document.body.classList.remove("loading"));
+  await loadAddress(presentEntry()).finally(() => document.body.classList.remove("loading"));
 });

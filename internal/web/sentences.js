@@ -1,191 +1,242 @@
-// Says in one sentence what a replica did. The topic selects the links beside the sentence.
+// Turns the facts of a step into sentences. Both pages get every sentence about a step from tell,
+// which has no input but facts, and facts_test.go compares each fact with the states before and
+// after its step. So the words of a fact must say nothing that its test does not check: no cause,
+// no purpose, and no rule of the protocol, which a mutant may break.
 
 /** @typedef {{replica: number, action: string, args: Record<string, string>}} Action */
-/** @typedef {{text: string, topic: string}} Sentence */
-
 /**
- * A mutant breaks the very rule that an action's name suggests, and a correct replica may hold a
- * message back. So a sentence names a message or a quorum only if these facts show it.
- * @typedef {object} Facts What a page knows of a step, and of the cluster after it.
- * @property {number} view the replica's
- * @property {number} primary that of the view
- * @property {number} quorum the size of a majority
- * @property {string} status the replica's
- * @property {(kind: string, op?: string) => boolean | undefined} sent whether the replica has sent
- *   such a message in this step, or undefined if the page cannot tell
- * @property {(op: string) => boolean} shows whether the page draws that op as stored at the replica
- * @property {(op: string) => number[] | undefined} holders the replicas that have stored that op,
- *   or undefined if the page may not know them all
- * @property {(replica: number, op: string) => string | undefined} [since] what has become of a
- *   holder's copy, unless it is still there
- * @property {() => number} entered how many replicas are known to have reached the view
- * @property {string} [message] what the replica received, if that is known
+ * @typedef {object} Named What a sentence says of a message.
+ * @property {string} name such as PrepareOK
+ * @property {number} [view]
+ * @property {number} [op]
+ * @property {string} [part] what tells it from others of its name, such as "seal question"
  */
+/**
+ * @typedef {object} Fact Each kind uses only some of the fields.
+ * @property {string} kind a key of ACTIONS, DEEDS or STATEMENTS
+ * @property {string} [topic] selects the links beside the sentence
+ * @property {number} [replica] the subject of an action or a deed
+ * @property {number} [peer] the other replica
+ * @property {number[]} [replicas] the receivers, the holders or the voters
+ * @property {string} [op] as text, because a trace may use all 64 bits
+ * @property {number} [view]
+ * @property {number} [count]
+ * @property {number} [total] that of which count is a part
+ * @property {string} [request] its letter
+ * @property {string} [word] a role, a reason, or the text of a command or of a failure
+ * @property {Named} [message]
+ */
+/** @typedef {{text: string, topic: string, facts: Fact[]}} Sentence */
+/** @typedef {Record<string, (fact: Fact) => string>} Words */
 
-/** @type {Record<string, string>} */
-const ADMISSIONS = {
-  next: "accepts OP as the next op of its log",
-  fill: "accepts the missing body of OP",
-  gap: "does not store OP, because it believes that earlier ops are missing",
-  duplicate: "already has OP",
-  storing: "is already storing OP",
-  conflict: "refuses OP, because its log has another request there",
-  old_view: "ignores OP, which comes from an older view",
-  newer_view: "does not store OP, which comes from a view that it has not joined",
-  not_normal: "ignores OP, because it is changing views or recovering",
-  is_primary: "ignores OP, because it is the primary itself",
+/** [0, 2] as "r0 and r2". @type {(replicas?: number[]) => string} */
+const listed = (replicas = []) => new Intl.ListFormat("en").format(replicas.map((r) => `r${r}`));
+/** @type {(fact: Fact, one: string, several: string) => string} */
+const byNumber = ({ replicas }, one, several) => (replicas?.length === 1 ? one : several);
+/** @type {(fact: Fact) => string} */
+const opOf = ({ op }) => (op ? `op ${op}` : "an op");
+/** @type {(fact: Fact) => string} */
+const reasonOf = ({ word }) => (word ? `, with the reason "${word.replaceAll("_", " ")}"` : "");
+/** @type {(fact: Fact) => string} */
+const toPeer = ({ peer }) => (peer === undefined ? "" : ` to r${peer}`);
+
+/** @type {(fact: Fact) => string} */
+function messageOf({ message: m }) {
+  const name = m?.part ? `${m.name} (${m.part})` : `${m?.name}`;
+  if (m?.op !== undefined) return `${name} ${m.name === "Commit" ? "up to" : "for"} op ${m.op}`;
+  return m?.view === undefined ? name : `${name} for view ${m.view}`;
+}
+
+/** @type {(fact: Fact) => string} */
+function sharedLogOf(fact) {
+  const voters = listed(fact.replicas);
+  return byNumber(fact, `the log of ${voters}`, `the log that ${voters} share`);
+}
+
+/** The actions that a replica records, by their names in a trace. @type {Words} */
+const ACTIONS = {
+  ClientRequest: (f) => `numbers ${f.request ? `request ${f.request}` : "a request"} as ${opOf(f)}`,
+  BeginAppend: (f) => `begins to write ${opOf(f)}`,
+  PrimaryStore: (f) => `stores its own copy of ${opOf(f)}`,
+  ReceivePrepare: (f) => `stores ${opOf(f)}`,
+  DropAppends: () => "gives up the ops that it was writing",
+  Acknowledge: (f) => `acknowledges ${opOf(f)}`,
+  PrimaryCommit: (f) => `commits ${opOf(f)}`,
+  ReceiveCommit: (f) => `learns that the log is committed up to op ${f.op ?? 0}`,
+  BeginExecute: (f) => `gives ${opOf(f)} to its state machine`,
+  WalkExecute: (f) => `executes ${opOf(f)}`,
+  PipelineExecute: (f) => `executes ${opOf(f)} from its pipeline`,
+  StallTruncate: (f) => `deletes ${opOf(f)} from its log`,
+  BeginFill: (f) => `begins to write the body of ${opOf(f)}`,
+  RepairPrepare: (f) => `stores the body of ${opOf(f)}`,
+  RefuseFill: (f) => `gives up writing the body of ${opOf(f)}`,
+  RepairHeader: (f) => `receives the header of ${opOf(f)}`,
+  RepairHeaders: () => "receives earlier headers of its log",
+  RaiseHead: (f) => `extends its log to ${opOf(f)}`,
+  Admit: (f) => `classifies ${opOf(f)} as "${f.word?.replaceAll("_", " ")}"`,
+  Refuse: (f) => `refuses ${f.message || f.request ? "it" : "an input"}${reasonOf(f)}`,
+  ReceiveRead: () => "receives a read",
+  ConfirmReads: (f) => `confirms for a read that it is in view ${f.view}`,
+  Read: () => "answers a read",
+  BeginViewChange: (f) => `begins to write view ${f.view} to its disk`,
+  StartViewChange: (f) => `leaves its view for view ${f.view}`,
+  ReceiveStartViewChange: (f) => `follows another replica into view ${f.view}`,
+  BeginSeal: (f) => `begins a question for the seal of view ${f.view}`,
+  ConfirmSeal: (f) => `confirms${toPeer(f)} that it is still in view ${f.view}`,
+  Seal: (f) => `seals view ${f.view}`,
+  SendDoViewChange: (f) => `votes in view ${f.view}`,
+  Abstain: (f) => `sends a blank vote for view ${f.view}`,
+  MergeVotes: (f) =>
+    `chooses the log of view ${f.view}` +
+    (f.replicas ? ` from the ${byNumber(f, "vote", "votes")} of ${listed(f.replicas)}` : ""),
+  BeginAdoptMerged: (f) => `begins to write the headers that it has chosen for view ${f.view}`,
+  AdoptMerged: (f) => `takes the log that it has chosen for view ${f.view} as its own`,
+  BeginLead: (f) => `begins to write the log that it has chosen for view ${f.view}`,
+  BecomePrimary: (f) => `starts view ${f.view}`,
+  BeginAdopt: (f) => `begins to write the log of view ${f.view}`,
+  ReceiveStartView: (f) => `adopts the log of view ${f.view}`,
+  BeginEpoch: (f) => `begins to write view ${f.view}, which follows a change of voters`,
+  EnterEpoch: (f) => `enters view ${f.view}, which follows a change of voters`,
+  TakeCheckpoint: (f) => `takes a checkpoint at ${opOf(f)}`,
+  StartTransfer: (f) => `begins to fetch the checkpoint at ${opOf(f)}`,
+  ResumeTransfer: (f) => `continues to fetch the checkpoint at ${opOf(f)}`,
+  AbandonTransfer: () => "stops fetching a checkpoint",
+  BeginInstall: (f) => `begins to install the checkpoint at ${opOf(f)}`,
+  Install: (f) => `installs the checkpoint at ${opOf(f)}`,
+  Create: () => "boots from a newly formatted disk",
+  Restart: () => "restarts",
+  AnswerProbe: (f) => `answers a probe${f.peer === undefined ? "" : ` of r${f.peer}`}`,
+  Recover: (f) => `recovers with the log of view ${f.view}`,
+  ConfirmToWiped: (f) => `confirms${toPeer(f)} that it is still in view ${f.view}`,
+  Damage: () => "suffers a fault of its disk",
+  LoseBody: (f) => `can no longer read the body of ${opOf(f)}`,
+  Wipe: () => "gets an empty disk",
+  State: (f) => `reports its state in view ${f.view}`,
 };
 
-/** @type {Record<string, string>} */
-const REFUSALS = {
-  not_primary: "it is not the primary of that view",
-  unknown_op: "that op no longer waits for a quorum",
-  stale: "the message is out of date",
-  newer: "the message is from a view that it has not joined",
-  status: "its status has no use for the message",
-  unsolicited: "the message answers no probe that it is waiting on",
-  repeated: "it already has that vote",
-  in_transition: "it is storing a new view",
-  divergence: "that log lacks a committed op",
-  prepare: "it cannot store that op now",
-  queue_full: "too many requests are waiting",
+/** What else a replica does in a step, or is after it. @type {Words} */
+const DEEDS = {
+  receives: (f) => `receives a ${f.word ? `${f.word} of a ` : ""}${messageOf(f)} from r${f.peer}`,
+  sends: (f) => `sends a ${messageOf(f)}${f.replicas ? ` to ${listed(f.replicas)}` : ""}`,
+  withholds: () => "sends no PrepareOK",
+  lacks: (f) => `lacks the body of ${opOf(f)}`,
+  replies: (f) => `replies to request ${f.request}`,
+  repliesAgain: (f) => `replies to request ${f.request}, which was answered before`,
+  rejects: (f) => `tells the client that request ${f.request} is refused`,
+  timer: () => "acts on a timer",
+  finishes: () => "hears that its state machine has finished an op",
+  sealed: (f) => `now knows that view ${f.view} is sealed`,
+  leads: (f) => `is the primary of view ${f.view}`,
+  follows: (f) => `is a ${f.word} of r${f.peer} in view ${f.view}`,
+  changes: (f) => `is changing to view ${f.view}`,
+  recovers: (f) => `is recovering in view ${f.view}`,
+  crashes: () => "crashes",
+  pauses: () => "pauses its state machine",
+  resumes: () => "lets its state machine run",
+  records: (f) => `records ${f.word}`,
 };
 
-/** @type {(table: Record<string, string>, key: string) => string | undefined} */
-const lookUp = (table, key) => (Object.hasOwn(table, key) ? table[key] : undefined);
-
-/** [0, 2] as "r0 and r2". @type {(replicas: (number | string)[]) => string} */
-const listed = (replicas) => new Intl.ListFormat("en").format(replicas.map((r) => `r${r}`));
+/** Facts that are a sentence of their own. @type {Words} */
+const STATEMENTS = {
+  starts: (f) => `All ${f.count} replicas start in view 0 with empty logs, and r0 is the primary`,
+  runs: (f) => `The scenario runs "${f.word}"`,
+  requests: (f) => `The client sends request ${f.request} to r${f.peer}`,
+  down: (f) => `r${f.peer} is down`,
+  lost: (f) => `A ${messageOf(f)} from r${f.replicas?.[0]} to r${f.peer} is lost`,
+  blocked: (f) => `${STATEMENTS.lost(f)} on a broken link`,
+  delayed: (f) => `A ${messageOf(f)} from r${f.replicas?.[0]} to r${f.peer} is held back`,
+  cut: (f) => `The link between ${listed(f.replicas)} now loses every message`,
+  mended: (f) => `The link between ${listed(f.replicas)} is no longer cut`,
+  deaf: (f) => `The network now loses every message to r${f.peer}`,
+  healed: () => "The network stops losing messages",
+  idle: () => "Time passes, and no message is sent",
+  folded: (f) =>
+    `The ${f.count === 1 ? "step" : `${f.count} steps`} before this one delivered or lost ` +
+    `${f.count === 1 ? "a StartViewChange" : "StartViewChange messages"} too`,
+  passes: () => "✓ The check passes, and no invariant is violated",
+  fails: (f) => `✕ The check fails: ${f.word}`,
+  violated: (f) => `✕ The run has violated the invariant ${f.word}`,
+  holders: (f) =>
+    f.replicas?.length
+      ? `Op ${f.op} is stored in the ${byNumber(f, "log", "logs")} of ${listed(f.replicas)} only`
+      : `Op ${f.op} is stored in no log`,
+  formerHolders: (f) => `${listed(f.replicas)} had it earlier`,
+  learners: (f) =>
+    `${listed(f.replicas)} ${byNumber(f, "is no voter", "are no voters")} in view ${f.view}`,
+  quorum: (f) => `The protocol's ${f.word} quorum is ${f.count} of the ${f.total} voters`,
+  tie: () => "All votes have the same log view and length, so they tie",
+  longestWins: (f) =>
+    `All votes have log view ${f.view}, and the longest log wins: ${sharedLogOf(f)}`,
+  latestWins: (f) => `The winner is ${sharedLogOf(f)}: it has the latest log view, ${f.view}`,
+  olderWins: (f) => `The winner is ${sharedLogOf(f)}: it is the longest, of log view ${f.view}`,
+  longer: (f) => `The log of r${f.peer} is longer`,
+  later: (f) => `The log of r${f.peer} has a later log view, ${f.view}`,
+  dropped: (f) => `Op ${f.op} is dropped`,
+  kept: (f) => `The chosen log keeps every op of that log, up to op ${f.op}`,
+  bodiless: (f) => `No vote has the body of op ${f.op}`,
+  nacks: (f) =>
+    f.replicas?.length
+      ? `${listed(f.replicas)} ${byNumber(f, "nacks", "nack")} op ${f.op}`
+      : `No vote nacks op ${f.op}`,
+};
 
 /**
- * Chooses words by whether a step has sent a message. It has none if that is unknown.
- * @type {(sent: boolean | undefined, yes: string, no?: string) => string}
+ * The fact of an action that a replica has recorded. view is that replica's view after the step.
+ * @type {(e: Action, view: number) => Fact}
  */
-const ifSent = (sent, yes, no = "") => (sent === undefined ? "" : sent ? yes : no);
+export function actionFact({ replica, action, args }, view) {
+  if (!Object.hasOwn(ACTIONS, action)) return { kind: "records", replica, word: action };
+  const isOfAnotherView = /^(Begin(ViewChange|Adopt|Epoch)|Abstain)$/.test(action);
+  return {
+    kind: action,
+    topic: action,
+    replica,
+    op: action === "ReceiveCommit" ? args.commit : args.op,
+    view: isOfAnotherView ? Number(args.view ?? 0) : view,
+    peer: args.to ? Number(args.to) : undefined,
+    replicas: args.quorum?.match(/\d+/g)?.map(Number),
+    word: action === "Admit" ? args.class : args.reason,
+  };
+}
 
-/** @type {(r: string, op: string, facts: Facts) => string} */
-function commitText(r, op, { holders, quorum, since }) {
-  const stored = holders(op);
-  if (!stored) return `${r} commits op ${op}.`;
-  const gone = stored.filter((holder) => since?.(holder, op));
-  if (stored.length - gone.length >= quorum)
-    return `A quorum has stored op ${op}, so ${r} commits it.`;
-  if (stored.length >= quorum) {
-    const fates = gone.map((holder) => `r${holder} ${since?.(holder, op)}`).join(", and ");
-    return `${r} commits op ${op}, which ${listed(stored)} had stored. Since then, ${fates}.`;
+/** Whether an action leaves the reader asking what its replica now is. @type {(action: string) => boolean} */
+export const needsRole = (action) =>
+  /^(BecomePrimary|ReceiveStartView|Recover|Restart|Refuse)$/.test(action);
+
+/**
+ * The role of a replica, unless its status is unknown or its view has no primary.
+ * @param {number} replica
+ * @param {{status: string, view: number, primary: number, isVoter: boolean}} state
+ * @returns {Fact[]}
+ */
+export function roleFacts(replica, { status, view, primary, isVoter }) {
+  if (status === "view_change") return [{ kind: "changes", replica, view }];
+  if (status === "recovering") return [{ kind: "recovers", replica, view }];
+  if (status !== "normal" || primary < 0) return [];
+  if (replica === primary) return [{ kind: "leads", replica, view }];
+  return [{ kind: "follows", replica, view, peer: primary, word: isVoter ? "backup" : "learner" }];
+}
+
+/** Two successive facts about one replica share a sentence. @type {(facts: Fact[]) => Sentence[]} */
+export function tell(facts) {
+  /** @type {Fact[][]} */
+  const groups = [];
+  for (const fact of facts) {
+    const last = groups.at(-1);
+    if (last?.length === 1 && fact.replica !== undefined && fact.replica === last[0].replica)
+      last.push(fact);
+    else groups.push([fact]);
   }
-  const who =
-    stored.length === 0 ? "no replica has" : `only ${listed(stored)} ${stored.length > 1 ? "have" : "has"}`;
-  return `${r} commits op ${op}, although ${who} stored it, which is fewer than a majority.`;
+  return groups.map((group, i) => {
+    const { replica, kind } = group[0],
+      topic = group.findLast((f) => f.topic)?.topic ?? "";
+    if (replica === undefined) return { text: `${STATEMENTS[kind](group[0])}.`, topic, facts: group };
+    const subject = groups[i - 1]?.[0].replica === replica ? "It" : `r${replica}`,
+      deeds = group.map((f) => (ACTIONS[f.kind] ?? DEEDS[f.kind])(f));
+    const and = deeds[0].includes(",") ? ", and " : " and ";
+    return { text: `${subject} ${deeds.join(and)}.`, topic, facts: group };
+  });
 }
 
-/** @type {(e: Action, facts: Facts) => Record<string, string>} */
-function normalTexts({ replica, args }, facts) {
-  const { sent, shows, message } = facts;
-  const r = `r${replica}`,
-    op = args.op ? `op ${args.op}` : "an op";
-  const acknowledged = sent("PrepareOK", args.op),
-    reply = ifSent(sent("Reply", args.op), " and replies to the client");
-  const admission = (lookUp(ADMISSIONS, args.class) ?? "classifies OP").replace("OP", () => op);
-  return {
-    ClientRequest:
-      `${r} numbers ${message ?? "a request"} as ${op}` +
-      `${ifSent(sent("Prepare", args.op), " and sends it to the backups in a Prepare")}.`,
-    PrimaryStore: shows(args.op)
-      ? `${r} has stored its own copy of ${op}.`
-      : `${r} finishes a write of ${op}.`,
-    ReceivePrepare:
-      `${r} ${shows(args.op) ? "stores" : "receives"} ${op}` +
-      `${ifSent(acknowledged, " and acknowledges it with PrepareOK", ", but does not acknowledge it yet")}.`,
-    PrimaryCommit: args.op ? commitText(r, args.op, facts) : `${r} commits an op.`,
-    ReceiveCommit: `${r} learns that the log is committed up to op ${args.commit ?? 0}.`,
-    WalkExecute: `${r} executes ${op}${reply}.`,
-    PipelineExecute: `${r} executes ${op} from its pipeline${reply}.`,
-    StallTruncate: `${r} takes its waiting commit walk for a fault, and deletes ${op} from its log.`,
-    RepairPrepare:
-      facts.status === "view_change" && replica === facts.primary
-        ? `${r} receives the body of ${op} for the log that it has chosen. That log is not its own yet.`
-        : shows(args.op)
-          ? `${r} receives the missing body of ${op} and stores it.`
-          : `${r} receives a body for ${op}, which its present log does not show.`,
-    Admit: `${r} ${admission}${ifSent(args.class === "duplicate" && acknowledged, ", and acknowledges it again")}.`,
-    Acknowledge: `${r} sends a PrepareOK for ${op}.`,
-  };
-}
-
-/** @type {(e: Action, facts: Facts) => Record<string, string>} */
-function viewTexts({ replica, args }, { view, primary, quorum, status, sent, entered }) {
-  const r = `r${replica}`,
-    announced = sent("StartViewChange");
-  const cause = Number(args.epoch) > 0 ? `enters epoch ${args.epoch} or times out,` : "times out";
-  const role = args.voters && !args.voters.includes(`${replica}`) ? "learner" : "backup";
-  const voters = listed(args.quorum?.match(/\d+/g) ?? []);
-  const vote =
-    replica === primary
-      ? ": it counts its own log"
-      : ifSent(sent("DoViewChange"), `: it sends its log to r${primary} in a DoViewChange`);
-  return {
-    StartViewChange:
-      `${r} ${cause} and ` +
-      (announced ? `asks for view ${view} with StartViewChange.` : `enters view ${view}.`),
-    ReceiveStartViewChange:
-      `${r} hears of view ${view} and leaves its old view.` +
-      ifSent(announced, " It tells the others.", " It tells no other replica."),
-    SendDoViewChange:
-      `${entered() >= quorum ? "A quorum has left the old view, so " : ""}` +
-      `${r} votes in view ${view}${vote}.`,
-    MergeVotes: `${r} chooses the log of view ${view}${voters && ` from the votes of ${voters}`}.`,
-    BecomePrimary:
-      `${r} becomes the primary of view ${view}` +
-      `${ifSent(sent("StartView"), " and sends its log in a StartView")}.`,
-    ReceiveStartView: `${r} adopts the log of view ${view} and becomes a ${role} of r${primary}.`,
-    Restart:
-      `${r} restarts in view ${view} with the log on its disk` +
-      `${status === "recovering" ? ", and must recover" : ""}.`,
-    AnswerProbe: `${r} answers the probe${args.to ? ` of r${args.to}` : ""} with its log.`,
-    Recover: `${r} adopts the log that answers its probe, and is a ${role} of view ${view} again.`,
-  };
-}
-
-/** @type {(e: Action, facts: Facts) => Sentence} */
-export function sentenceOf(e, facts) {
-  const { args } = e,
-    { view, message } = facts;
-  const r = `r${e.replica}`,
-    op = args.op ? `op ${args.op}` : "an op";
-  /** @type {Record<string, string>} */
-  const texts = {
-    ...normalTexts(e, facts),
-    ...viewTexts(e, facts),
-    Refuse: `${r} ignores ${message ?? "a message"}: ${lookUp(REFUSALS, args.reason) ?? args.reason ?? "no reason"}.`,
-    Read: `${r} answers a read.`,
-    TakeCheckpoint: `${r} takes a checkpoint at ${op}.`,
-    StartTransfer: `${r} begins to fetch the checkpoint at ${op} from a peer.`,
-    ResumeTransfer: `${r} continues to fetch the checkpoint at ${op}.`,
-    AbandonTransfer: `${r} stops fetching the checkpoint at ${op}.`,
-    Install: `${r} installs the checkpoint at ${op}.`,
-    RaiseHead: `${r} extends its log to ${op} with the headers of a StartView.`,
-    RepairHeader: `${r} receives the missing header of ${op}.`,
-    Create: `${r} boots for the first time, with an empty log.`,
-    BeginAppend: `${r} begins to write ${op}.`,
-    DropAppends: `${r} has no space, and gives up the ops that it was writing.`,
-    BeginExecute: `${r} gives ${op} to its state machine.`,
-    BeginFill: `${r} begins to write the missing body of ${op}.`,
-    RefuseFill: `${r} has no space for the body of ${op}.`,
-    BeginViewChange: `${r} begins to write view ${args.view} to its disk.`,
-    BeginSeal: `${r} asks those that have announced view ${view} whether they are still in it.`,
-    ConfirmSeal: `${r} answers that it is still in view ${view}.`,
-    Seal: `${r} seals view ${view}. The replicas may now vote.`,
-    Abstain: `${r} has lost its disk, and sends a blank vote for view ${args.view}.`,
-    BeginLead: `${r} begins to write the log that it has chosen for view ${view}.`,
-    BeginAdopt: `${r} accepts a StartView of view ${args.view ?? 0}, and begins to write its log.`,
-    ConfirmToWiped: `${r} tells r${args.to}, which has a new disk, that it is still in view ${view}.`,
-    ReceiveRead: `${r} receives a read, and asks the others to confirm its view.`,
-    ConfirmReads: `${r} confirms that it is still in view ${view}.`,
-    Damage: `A fault strikes the disk of ${r}.`,
-    LoseBody: `${r} finds that it can no longer read the body of ${op}.`,
-    Wipe: `${r} gets a new, empty disk.`,
-    State: `${r} reports its state in view ${view}.`,
-  };
-  return { text: lookUp(texts, e.action) ?? `${r} records ${e.action}.`, topic: e.action };
-}
+/** @type {(sentences: Sentence[]) => string} */
+export const textOf = (sentences) => sentences.map((s) => s.text).join(" ");

@@ -13,7 +13,7 @@ import { html } from "./dom.js";
 /** @type {Record<string, string>} */
 const OP_KINDS = {
   uncommitted: "stored here, but not known here to be committed",
-  committed: "stored by a quorum, and not yet executed here",
+  committed: "known here to be committed, and not yet executed",
   executed: "committed, and applied to the state machine",
   hollow: "the header is here, but the body has not arrived",
   missing: "known to be committed, but not in this log",

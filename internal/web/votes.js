@@ -1,11 +1,13 @@
 // Shows the votes of a view change side by side, and explains what the merge made of them.
 // The rules are those of Votes.Decide in impl/vsr/merge.go.
 import { html } from "./dom.js";
+import { tell, textOf } from "./sentences.js";
 import { letter } from "./session.js";
 
+/** @typedef {import("./sentences.js").Fact} Fact */
 /** @typedef {import("./session.js").Frame} Frame */
 /** @typedef {import("./session.js").Message} Message */
-/** @typedef {{votes: Message[], head: number}} Merge head is that of the merged log. */
+/** @typedef {{votes: Message[], winner: Message, head: number}} Merge head is that of the merged log. */
 
 /** @type {Record<string, string>} */
 const EVIDENCE = { stored: "has body", corrupt: "corrupt", unknown: "cannot tell" };
@@ -16,8 +18,6 @@ const headOf = (vote) => (vote.base ?? 0) + (vote.log?.length ?? 0);
 const logViewOf = (vote) => vote.logView ?? 0;
 /** @type {(vote: Message, op: number) => import("./session.js").Carried | undefined} */
 const entryOf = (vote, op) => vote.log?.[op - (vote.base ?? 0) - 1];
-/** @type {(votes: Message[]) => string} */
-const namesOf = (votes) => new Intl.ListFormat("en").format(votes.map((v) => `r${v.from}`));
 
 /**
  * Votes of one log view and one length have the same log.
@@ -40,47 +40,32 @@ export function mergeAt(frames, at) {
   if (frames[at] !== merged && !electing(frames[at]) && !(starts && electing(frames[at - 1])))
     return undefined;
   const event = merged.events?.find((e) => e.action === "MergeVotes");
-  return { votes: merged.votes, head: Number(event?.args.op ?? 0) };
+  const { votes } = merged,
+    [latest, longest] = [latestOf(votes), longestOf(votes)];
+  const takesLongest = /\bmutant=longest_log\b/.test(frames[0].command);
+  const winner = takesLongest && headOf(longest) > headOf(latest) ? longest : latest;
+  return { votes, winner, head: Number(event?.args.op ?? 0) };
 }
 
-/**
- * The winning vote, and the reason for it.
- * @type {(votes: Message[], mutant: string) => [Message, string]}
- */
-function winnerOf(votes, mutant) {
-  const latest = Math.max(...votes.map(logViewOf)),
-    ofLatest = votes.filter((v) => logViewOf(v) === latest);
-  /** @type {(some: Message[]) => Message} */
-  const longest = (some) => some.reduce((a, b) => (headOf(b) > headOf(a) ? b : a));
-  const right = longest(ofLatest),
-    wrong = longest(votes);
-  /** @type {(vote: Message) => string} */
-  const named = (vote) => {
-    const tied = votes.filter((v) => sameLog(v, vote));
-    return tied.length > 1 ? `the log that ${namesOf(tied)} share` : `the log of r${vote.from}`;
-  };
-  if (mutant === "longest_log" && headOf(wrong) > headOf(right)) {
-    return [
-      wrong,
-      `With the defect, ${named(wrong)} wins, because it is the longest. ` +
-        `Without it, ${named(right)} would win, because its log view is later.`,
-    ];
+/** @type {(votes: Message[]) => Message} */
+const longestOf = (votes) => votes.reduce((a, b) => (headOf(b) > headOf(a) ? b : a));
+/** The longest vote of the latest log view. @type {(votes: Message[]) => Message} */
+const latestOf = (votes) =>
+  longestOf(votes.filter((v) => votes.every((other) => logViewOf(other) <= logViewOf(v))));
+
+/** @type {(merge: Merge, winner: Message) => Fact[]} */
+function winnerFacts({ votes }, winner) {
+  const view = logViewOf(winner),
+    replicas = votes.filter((v) => sameLog(v, winner)).map((v) => v.from);
+  const [latest, longest] = [latestOf(votes), longestOf(votes)];
+  if (replicas.length === votes.length) return [{ kind: "tie" }];
+  if (votes.every((v) => logViewOf(v) === view)) return [{ kind: "longestWins", replicas, view }];
+  if (logViewOf(latest) > view) {
+    const later = { kind: "later", peer: latest.from, view: logViewOf(latest) };
+    return [{ kind: "olderWins", replicas, view }, later];
   }
-  const equal = votes.filter((v) => sameLog(v, right));
-  if (equal.length === votes.length)
-    return [
-      right,
-      "All votes have the same log view and length, so they tie: their logs are the same.",
-    ];
-  if (ofLatest.length === votes.length)
-    return [right, `All votes have log view ${latest}, so the longest log wins: ${named(right)}.`];
-  const tie = equal.length < ofLatest.length ? ", and is the longest of that view" : "";
-  const shorter =
-    headOf(wrong) > headOf(right) ? ` The length of r${wrong.from}'s log does not count.` : "";
-  return [
-    right,
-    `The winner is ${named(right)}: it has the latest log view, ${latest}${tie}.${shorter}`,
-  ];
+  const longer = headOf(longest) > headOf(winner) ? [{ kind: "longer", peer: longest.from }] : [];
+  return [{ kind: "latestWins", replicas, view }, ...longer];
 }
 
 /**
@@ -97,32 +82,33 @@ function evidenceOf(vote, winner, op) {
 }
 
 /**
- * A sentence for the first op of the winning log that no vote can supply, if there is one.
- * @type {(merge: Merge, winner: Message) => string}
+ * What has become of the winning log, and of its first op that no vote can supply.
+ * @type {(merge: Merge, winner: Message) => Fact[]}
  */
-function fateOf({ votes, head }, winner) {
-  const committed = Math.max(winner.base ?? 0, ...votes.map((v) => v.commit ?? 0));
-  for (let op = committed + 1; op <= headOf(winner); op++) {
+function fateFacts({ votes, head }, winner) {
+  /** @type {Fact[]} */
+  const facts = [];
+  if (head < headOf(winner)) facts.push({ kind: "dropped", op: `${head + 1}` });
+  else if (head > 0) facts.push({ kind: "kept", op: `${head}` });
+  for (let op = (winner.base ?? 0) + 1; op <= Math.min(head + 1, headOf(winner)); op++) {
     const reporting = (/** @type {string} */ evidence) =>
-      votes.filter((v) => evidenceOf(v, winner, op) === evidence);
-    const nacks = reporting("nack");
-    if (op > head)
-      return `Op ${op} is dropped: no vote has its body, and ${namesOf(nacks)} nack it.`;
-    if (reporting("stored").length === 0) {
-      return (
-        `No vote has the body of op ${op}, and too few nack it (${nacks.length}). ` +
-        "It may have committed, so the view waits for a good copy or for more nacks."
-      );
-    }
+      votes.filter((v) => evidenceOf(v, winner, op) === evidence).map((v) => v.from);
+    if (reporting("stored").length > 0) continue;
+    const nacks = { kind: "nacks", op: `${op}`, replicas: reporting("nack") };
+    return [...facts, { kind: "bodiless", op: `${op}` }, nacks];
   }
-  return headOf(winner) > committed ? "Some vote has the body of each op, so all ops stay." : "";
+  return facts;
 }
+
+/** @type {(merge: Merge) => import("./sentences.js").Sentence[]} */
+export const sentencesOfMerge = (merge) =>
+  tell([...winnerFacts(merge, merge.winner), ...fateFacts(merge, merge.winner)]);
 
 /** @type {(vote: Message, winner: Message, op: number) => HTMLElement} */
 function opCell(vote, winner, op) {
   const own = entryOf(vote, op),
     evidence = op <= headOf(winner) ? evidenceOf(vote, winner, op) : "";
-  const nacked = `(never acknowledged ${letter(entryOf(winner, op)?.request ?? 0)})`;
+  const nacked = `nacks ${letter(entryOf(winner, op)?.request ?? 0)}`;
   const report = evidence === "nack" ? nacked : EVIDENCE[evidence];
   return html(
     "td",
@@ -132,11 +118,10 @@ function opCell(vote, winner, op) {
   );
 }
 
-/** @type {(merge: Merge, mutant: string) => HTMLElement[]} */
-export function drawMerge(merge, mutant) {
+/** @type {(merge: Merge) => HTMLElement[]} */
+export function drawMerge(merge) {
   const OPS_MAX = 5,
-    { votes } = merge,
-    [winner, reason] = winnerOf(votes, mutant);
+    { votes, winner } = merge;
   const last = Math.max(...votes.map(headOf)),
     first = Math.max(last - OPS_MAX, 0) + 1;
   const ops = Array.from({ length: last - first + 1 }, (_, i) => first + i);
@@ -165,6 +150,6 @@ export function drawMerge(merge, mutant) {
       html("tr", {}, ...headings.map((text) => html("th", { scope: "col" }, text))),
       ...rows,
     ),
-    html("p", { id: "reason" }, `${reason} ${fateOf(merge, winner)}`),
+    html("p", { id: "reason" }, textOf(sentencesOfMerge(merge))),
   ];
 }

@@ -35,11 +35,13 @@ func TestEveryLinkHasItsTarget(t *testing.T) {
 		isOnlyOfCore := len(passages) == 1 && passages[0].Name == topic
 		assert.True(t, kinds["TLA+"] && (kinds["Rule"] || isOnlyOfCore), topic)
 	}
-	named := regexp.MustCompile(`(?m)[`+"`"+`"],\s+"([A-Z]\w+)",?\s*\)|^  \["(\w+)", "`).
-		FindAllStringSubmatch(web.Inline("session.js", "play.js"), -1)
+	named := regexp.MustCompile(`(?m)(?:topic ?[:=]|\?\?|: \[|",) ?"([A-Z]\w+)"[],; ]`).
+		FindAllStringSubmatch(web.Inline("frame_facts.js"), -1)
+	named = append(named, regexp.MustCompile(`(?m)^  \["(\w+)", "`).
+		FindAllStringSubmatch(web.Inline("play.js"), -1)...)
 	require.Greater(t, len(named), 15)
 	for _, name := range named {
-		assert.Contains(t, topics, name[1]+name[2])
+		assert.Contains(t, topics, name[1])
 	}
 }
 

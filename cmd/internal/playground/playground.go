@@ -29,7 +29,8 @@ func Site(engine string) (map[string][]byte, error) {
 	references, err := web.References(viewstamp.Sources())
 	site, lessons := map[string][]byte{}, map[string]string{}
 	for _, name := range strings.Fields(`index.html shared.css play.css dom.js strip.js sentences.js
-		references.js network.js session.js votes.js message.js play.js`) {
+		references.js network.js session.js votes.js message.js address.js frame_facts.js hints.js
+		play.js`) {
 		text, readErr := web.Files.ReadFile(name)
 		site[name], err = text, multierr.Combine(err, readErr)
 	}

@@ -3,6 +3,7 @@ package playground_test
 import (
 	"net/http"
 	"net/http/httptest"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -11,6 +12,19 @@ import (
 
 	"github.com/viewstamp/viewstamp/cmd/internal/playground"
 )
+
+func TestTheSiteHasEachModuleThatItImports(t *testing.T) {
+	t.Parallel()
+	site, err := playground.Site("server")
+	require.NoError(t, err)
+	imports := regexp.MustCompile(`from "\./(.*)";`)
+	require.Regexp(t, imports, string(site["play.js"]))
+	for name, text := range site {
+		for _, imported := range imports.FindAllStringSubmatch(string(text), -1) {
+			assert.NotEmpty(t, site[imported[1]], "%s imports %s", name, imported[1])
+		}
+	}
+}
 
 func TestOnlyItsOwnPageIsServed(t *testing.T) {
 	t.Parallel()

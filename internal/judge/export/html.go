@@ -39,9 +39,19 @@ type Page struct {
 	// Changes has, for each event of a counterexample, the variables that its step has changed.
 	Changes [][]string `json:"changes,omitempty"`
 	// Sends has, for each event of a counterexample of VSR, the kinds of the messages that its step
-	// has added to the network. Without it, the page names only the messages that a later step
-	// receives.
+	// has added to the network. Without it, no sentence names a message.
 	Sends [][]string `json:"sends,omitempty"`
+	// Logs has, for each event of a counterexample, the names of the entries in its replica's log.
+	Logs [][]string `json:"logs,omitempty"`
+	// Quorums has, for a counterexample, the sizes that the correct model gives the quorums. Its
+	// index is the number of voters.
+	Quorums []Quorums `json:"quorums,omitempty"`
+}
+
+// Quorums are the numbers of voters that commit an op, and that decide a view change.
+type Quorums struct {
+	Replication int `json:"replication"`
+	ViewChange  int `json:"view-change"`
 }
 
 // pageData is what the page's script reads. Tuples keep it small.
@@ -58,8 +68,8 @@ type pageData struct {
 	// Messages are [from, to, sent, received, text]; from is -1 for a client. Those of a
 	// counterexample also say whether they are blamed.
 	Messages [][]any `json:"messages"`
-	// Logs has the log of each event's replica, for a behaviour of Core.
-	Logs       [][]string               `json:"logs,omitempty"`
+	// IsCore is set for a behaviour of Core.
+	IsCore     bool                     `json:"isCore,omitempty"`
 	References map[string][]web.Passage `json:"references"`
 }
 
@@ -124,9 +134,9 @@ func (d *pageData) addMessages(t *traces.Trace) {
 	var judged []corerun.Message
 	switch {
 	case d.Core != nil:
-		d.Logs, judged = d.Core.Logs(), d.Core.Messages()
+		d.IsCore, judged = true, d.Core.Messages()
 	case d.Offset == 1:
-		judged = counterexampleMessages(t)
+		judged = counterexampleMessages(t, d.Logs)
 	default:
 		for _, m := range Messages(t) {
 			d.Messages = append(d.Messages, []any{m.From, m.To, m.Sent, m.Received, m.Text})
@@ -139,35 +149,30 @@ func (d *pageData) addMessages(t *traces.Trace) {
 
 // counterexampleMessages returns the messages of a counterexample of VSR in the form of Core's.
 // Each vote and StartView names its sender's log, and the same rule blames them.
-func counterexampleMessages(t *traces.Trace) []corerun.Message {
-	after := map[int]traces.ReplicaState{}
+func counterexampleMessages(t *traces.Trace, logs [][]string) []corerun.Message {
 	var steps []corerun.Effect
+	messages := Messages(t)
 	for _, e := range t.Events {
-		after[e.Step] = e.After
 		steps = append(steps, corerun.Effect{Replica: e.Replica, Head: e.After.OpHead})
+		primary, _ := e.Primary(t.Header.Replicas)
+		if e.Action == traces.ActionSendDoViewChange && e.Replica == primary { // It never travels.
+			messages = append(messages, Message{
+				From: primary, To: primary, Sent: e.Step, Kind: KindDoViewChange,
+				Text: about(KindDoViewChange, "view", uint64(e.After.View)).text,
+			})
+		}
 	}
-	all := lists.Map(Messages(t), func(m Message) corerun.Message {
-		switch sender := after[m.Sent]; m.Kind {
-		case KindDoViewChange:
-			m.Text += fmt.Sprintf(" log_view=%d log=%s", sender.LogView, opsUpTo(sender.OpHead))
-		case KindStartView:
-			m.Text += " log=" + opsUpTo(sender.OpHead)
+	all := lists.Map(messages, func(m Message) corerun.Message {
+		if m.Kind == KindDoViewChange {
+			m.Text += fmt.Sprintf(" log_view=%d", t.Events[m.Sent-1].After.LogView)
+		}
+		if m.Kind == KindDoViewChange || m.Kind == KindStartView {
+			m.Text += " log=[" + strings.Join(logs[m.Sent-1], " ") + "]"
 		}
 		return corerun.Message{From: m.From, To: m.To, Sent: m.Sent, Received: m.Received, Text: m.Text}
 	})
 	corerun.Blame(all, steps, min(t.Header.RefusedAt, len(steps)))
 	return all
-}
-
-// opsUpTo names the ops of a log by their numbers.
-func opsUpTo(head uint64) string {
-	switch head {
-	case 0:
-		return "[]"
-	case 1:
-		return "[1]"
-	}
-	return fmt.Sprintf("[1..%d]", head)
 }
 
 // pageTitle is the heading of the page and the line under it.

@@ -30,6 +30,7 @@ type promise struct {
 type snapshot struct {
 	Up        bool      `json:"up"`
 	Paused    bool      `json:"paused"`
+	Sealed    bool      `json:"sealed"`
 	Status    string    `json:"status"`
 	View      wire.View `json:"view"`
 	LogView   wire.View `json:"logView"`
@@ -56,7 +57,7 @@ func (m *monitor) snapshotOf(core *vsr.Replica) snapshot {
 	r := snapshot{
 		Up: true, Status: state.Status.String(), View: state.View, LogView: state.LogView,
 		Executed: state.CommitMin, Committed: state.CommitMax, Stop: state.Stop.String(),
-		Base: footing.Log[0].Op, Log: []entry{},
+		Base: footing.Log[0].Op, Log: []entry{}, Sealed: footing.Sealed,
 	}
 	for op := r.Base + 1; op <= state.Head; op++ {
 		id, body := core.PrepareAt(op), "hollow"

@@ -80,28 +80,32 @@ func eventOf(replica int, e vsr.Event) event {
 }
 
 // Play is the engine of the playground. Request and answer are JSON for the playground's page, and
-// may change with it. The request {"text", "from", "save"} holds a scenario. The answer has
-// "frames", one for each step from number from on, and "error" if the scenario could not be run to
-// its end. With save, "file" is the scenario with its output filled in.
+// may change with it. The request {"text", "from", "save", "compare"} holds a scenario. The answer
+// has "frames", one for each step from number from on, and "error" if the scenario could not be run
+// to its end. With save, "file" is the scenario with its output filled in. With compare, "differs"
+// says where such a file differs from its run.
 func Play(request []byte) []byte {
 	var in struct {
-		Text string
-		From int
-		Save bool
+		Text    string
+		From    int
+		Save    bool
+		Compare bool
 	}
 	var out struct {
-		Frames []json.RawMessage `json:"frames,omitempty"`
-		File   string            `json:"file,omitempty"`
-		Error  string            `json:"error,omitempty"`
+		Frames  []json.RawMessage `json:"frames,omitempty"`
+		File    string            `json:"file,omitempty"`
+		Error   string            `json:"error,omitempty"`
+		Differs string            `json:"differs,omitempty"`
 	}
 	err := json.Unmarshal(request, &in)
 	if err == nil {
 		out.Frames, err = playAtItsLevel(in.Text, in.From)
 	}
 	if err == nil && in.Save {
-		var result Result
-		result, err = Run("scenario", in.Text)
-		out.File = result.Output
+		out.File, err = save(in.Text)
+	}
+	if err == nil && in.Compare {
+		out.Differs, err = compare(in.Text)
 	}
 	if at := (*FormatError)(nil); errors.As(err, &at) {
 		out.Error = fmt.Sprintf("line %d: %.400s", at.Line, at.Text)
@@ -151,6 +155,9 @@ func play(blocks []block, from int, unsealed bool) (frames []json.RawMessage, er
 	}
 	for _, b := range blocks {
 		for _, line := range b.text {
+			if strings.HasPrefix(line, checksumPrefix) {
+				continue
+			}
 			if comment, is := strings.CutPrefix(line, "#"); is {
 				if !inNote {
 					note = ""

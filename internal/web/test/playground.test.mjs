@@ -22,6 +22,20 @@ import {
   viewstamp,
 } from "./page.mjs";
 
+/** Presses Step until the sentence has some words, and reports whether it has. */
+const stepUntil = (words, most) =>
+  page.evaluate(
+    async ([words, most]) => {
+      const isThere = () => document.getElementById("sentence").textContent.includes(words);
+      for (let i = 0; i < most && !isThere(); i++) {
+        document.getElementById("step").click();
+        while (document.body.ariaBusy !== "false") await new Promise((go) => setTimeout(go));
+      }
+      return isThere();
+    },
+    [words, most],
+  );
+
 for (const [build, serve] of Object.entries({
   "viewstamp play": serveProgram,
   "static site": serveSite,
@@ -44,6 +58,18 @@ for (const [build, serve] of Object.entries({
             location.hash = hash;
           }),
         hash,
+      );
+      await idle(page);
+    };
+
+    const travel = async (by) => {
+      await page.evaluate(
+        (by) =>
+          new Promise((resolve) => {
+            addEventListener("popstate", resolve, { once: true });
+            history.go(by);
+          }),
+        by,
       );
       await idle(page);
     };
@@ -72,13 +98,13 @@ for (const [build, serve] of Object.entries({
         });
         assert.ok(steps.length > 12, file);
         for (const [sentence, note, kinds] of steps.slice(0, -1)) {
-          assert.doesNotMatch(sentence, /undefined|NaN|records|nothing happens|A timer of/, file);
+          assert.doesNotMatch(sentence, /undefined|NaN|records|no message is sent|scenario runs/, file);
           assert.doesNotMatch(note, /You are in control/, file);
           assert.equal(kinds, sentence === steps[0][0] ? "" : "Rule,TLA+,Go", sentence);
         }
-        const replies = steps.flatMap(([s]) => s.match(/op \d+ and replies to the client/g) ?? []);
+        const replies = steps.flatMap(([s]) => s.match(/replies to request \w\./g) ?? []);
         if (!twin) assert.deepEqual(replies, [...new Set(replies)], file);
-        assert.match(steps.at(-1)[0], twin ? /ends badly/ : /ends as expected/, file);
+        assert.match(steps.at(-1)[0], twin ? /^✕/ : /^✓ The check passes/, file);
         assert.equal(
           (await count("#invariants .broken")) > 0,
           twin && !/4075|deaf/.test(file), // Those two defects stall, and violate no invariant.
@@ -96,7 +122,7 @@ for (const [build, serve] of Object.entries({
         "Deliver Prepare from r0 to r2",
       ])
         await press(name);
-      assert.match(await text("#sentence"), /r2 already has op 1/);
+      assert.match(await text("#sentence"), /r2 receives a Prepare .* op 1 as "duplicate"/);
       await press("Deliver PrepareOK from r2 to r0");
       assert.deepEqual(await logOf(0), ["op 1, request a, committed"]);
       for (const name of [
@@ -111,7 +137,7 @@ for (const [build, serve] of Object.entries({
         await page.locator("#flight [data-command]").first().dispatchEvent("click");
         await idle(page);
       }
-      assert.match(await text("#sentence"), /wait for a timer: press Step or Play/);
+      assert.match(await text("#sentence"), /in flight: press Step or Play/);
       assert.match(await text("#flight"), /Step or Play lets time pass/);
       for (let i = 0; i < 30 && !(await text("#requests")).includes("answered"); i++)
         await key("ArrowRight");
@@ -197,15 +223,15 @@ for (const [build, serve] of Object.entries({
         while (!(await text("#votes")).includes(`view ${view}`)) await key("ArrowRight");
         return text("#reason");
       };
-      assert.match(await stepToMerge("2_view_change", 1), /log view 0, so the longest log wins/);
+      assert.match(await stepToMerge("2_view_change", 1), /log view 0, and the longest log wins/);
       assert.match(await stepToMerge("2b_later_view", 2), /log of r2: .*latest log view, 1/);
       assert.deepEqual(await texts("#votes th small"), ["wins"]);
       assert.deepEqual(await texts("#votes .winner b"), ["1", "c", "–"]);
-      assert.match(await stepToMerge("twin_2b_later_view", 2), /r0 wins.*r2 would win/);
+      assert.match(await stepToMerge("twin_2b_later_view", 2), /winner is the log of r0.*r2 has a later/);
       assert.match(await stepToMerge("6_iggy_4294", 2), /they tie/);
       assert.deepEqual(await texts("#votes th small"), ["ties", "ties"]);
-      assert.match(await stepToMerge("5b_corruption", 1), /op 1, and too few nack it/);
-      assert.match(await stepToMerge("twin_5b_corruption", 1), /dropped.*r1 and r2 nack it/);
+      assert.match(await stepToMerge("5b_corruption", 1), /body of op 1\. r1 nacks op 1/);
+      assert.match(await stepToMerge("twin_5b_corruption", 1), /dropped.*r1 and r2 nack op 1/);
       await key("End");
       assert.equal(await page.isHidden("#votes"), true);
     });
@@ -222,16 +248,42 @@ for (const [build, serve] of Object.entries({
       assert.deepEqual(await texts(".value"), ["x = a", "x = –", "x = –"]);
     });
 
-    it("has a hint for each defect, and its main button on a phone's first screen", async () => {
+    it("shows each defect to a user who follows its hint word for word", async (t) => {
+      if (serve !== serveProgram) return t.skip("both builds have the same engine");
+      /** Reports whether each step of a hint was possible. */
+      async function followHint(steps) {
+        await press("Start again");
+        for (const step of steps) {
+          const words = /^Step until "(.*)"$/.exec(step)?.[1];
+          if (!words && (await page.getByRole("button", { name: step, exact: true }).count()) === 0)
+            return false;
+          if (!words) await press(step);
+          else if (!(await stepUntil(words, 40))) return false;
+        }
+        return true;
+      }
       await select("#lesson", "");
+      await select("#size", "3");
       const defects = await page
         .locator("#mutant option")
-        .evaluateAll((all) => all.map((o) => o.value));
-      for (const defect of defects.filter(Boolean)) {
+        .evaluateAll((all) => all.map((o) => o.value).filter(Boolean));
+      assert.ok(defects.length > 0);
+      for (const defect of defects) {
+        await press("Start again");
         await select("#mutant", defect);
-        assert.match(await text("#note"), /^The defect is on/, defect);
+        const steps = /^The defect is on.* from step 0: (.*)\.$/.exec(await text("#note"))[1].split(". ");
+        assert.ok(await followHint(steps), `${defect}: ${await text("#sentence")}`);
+        assert.match(await text("#sentence .alarm"), /Violation|Core refuses/, defect);
+        assert.match(await text("#judge"), /refuses a step/, defect);
+        await select("#mutant", ""); // The same actions are harmless without the defect.
+        await key("End");
+        assert.match(await text("#judge"), /allows every step/, defect);
+        assert.equal(await count("#invariants .broken"), 0, defect);
       }
-      await select("#mutant", "");
+    });
+
+    it("has its main button on a phone's first screen", async () => {
+      await select("#lesson", "");
       await page.setViewportSize({ width: 375, height: 667 });
       await page.evaluate(() => scrollTo(0, 0));
       const [request, footer] = await Promise.all(
@@ -267,7 +319,7 @@ for (const [build, serve] of Object.entries({
         ["R3", /PrepareOK promises/],
         ["Commit", /Commit\(r\) ==/],
         ["onPrepareOK", /func \(r \*Replica\) onPrepareOK/],
-        ["A quorum holds each committed op", /Durable ==/],
+        [/^A quorum holds each committed op/, /Durable ==/],
       ]) {
         await page.getByRole("button", { name, exact: true }).focus();
         await key("Enter");
@@ -277,10 +329,10 @@ for (const [build, serve] of Object.entries({
     });
 
     it("links a sentence to the function that takes its step", async () => {
-      const served = [/the ops that it asked for/, "onRequestPrepares"];
+      const served = [/receives a RequestPrepares/, "onRequestPrepares"];
       for (const [lesson, ...links] of [
-        ["2_view_change", [/receives the vote of/, "onDoViewChange"], served],
-        ["5_recovery", [/sends a probe/, "probe"], served],
+        ["2_view_change", [/receives a DoViewChange/, "onDoViewChange"], served],
+        ["5_recovery", [/timer and sends a RequestStartView/, "probe"], served],
       ]) {
         await follow(`lesson=${lesson}&at=1`);
         for (const [sentence, name] of links) {
@@ -296,8 +348,11 @@ for (const [build, serve] of Object.entries({
       await follow("lesson=2_view_change&at=11");
       await key("ArrowRight");
       assert.match(await text("#note"), /the view is sealed/);
-      assert.match(await text("#sentence"), /r1 tells r2 that it is still in the new view/);
+      assert.match(await text("#sentence"), /r1 .* sends a StartViewChange \(seal answer\)/);
+      assert.match(await text("#flight"), /seal question.*seal answer/);
       await requireDarkAndNarrow("playground");
+      await follow("lesson=2_view_change&at=20");
+      assert.match(await text("#r1"), /sealed/);
       await key("End");
       assert.ok(await page.getByRole("button", { name: "Restart r0" }).isVisible());
       await page.focus("#next");
@@ -345,26 +400,21 @@ for (const [build, serve] of Object.entries({
         await idle(page);
       };
       const back = async () => {
-        await page.evaluate(
-          () =>
-            new Promise((resolve) => {
-              addEventListener("hashchange", resolve, { once: true });
-              history.back();
-            }),
-        );
-        await idle(page);
+        await travel(-1);
         assert.equal(await text("main"), state);
       };
       const misspelt = saved.replace("\nrequest", "\nrequets");
       for (const [content, message] of [
         [misspelt, "stops early"],
-        [saved.trimEnd().slice(0, -3), "is cut off"],
+        [saved.trimEnd().slice(0, -3), "does not play the run"],
+        [saved.replaceAll("\n\n", "\n"), "does not play the run"],
+        [saved.slice(0, saved.indexOf("\nstep")), "its commands have changed"],
         ["Title\n-----\ncluster of notes\n", "is not a scenario"],
       ]) {
         await openFile(content, message); // The question is dismissed.
         assert.equal(await text("main"), state, message);
       }
-      for (const hash of ["lesson=1_normal_case&at=4)", "junk"]) {
+      for (const hash of ["lesson=1_normal_case&at=4)", "junk", "steps=cluster;request&at=5"]) {
         await follow(hash);
         assert.match(await text("#error"), /link is (damaged|incomplete)/);
         assert.equal(await text("main"), state, hash);
@@ -377,6 +427,38 @@ for (const [build, serve] of Object.entries({
       await back();
       await press("Start again");
       await back();
+    });
+
+    it("has an action after Back and Forward, however soon the user goes back", async () => {
+      await follow("lesson=1_normal_case&at=0");
+      await select("#lesson", "");
+      for (const name of ["Send request", "Crash r1", "Crash r2"]) await press(name);
+      await travel(-1);
+      assert.equal(await page.inputValue("#lesson"), "1_normal_case");
+      await travel(1);
+      assert.deepEqual(await texts(".role"), ["primary", "down", "down"]);
+    });
+
+    it("keeps an earlier session if the server is stopped during Back", async (t) => {
+      if (serve !== serveProgram) return t.skip("the static site needs no server");
+      await select("#lesson", "");
+      await press("Crash r1");
+      await select("#lesson", "2_view_change");
+      await page.evaluate(() => void (window.fetch = () => Promise.reject(new Error("stopped"))));
+      await travel(-1);
+      assert.match(await text("#error"), /The server does not answer/);
+      await page.waitForTimeout(500); // No late write of the address may follow.
+      await page.reload();
+      await idle(page);
+      assert.deepEqual(await texts(".role"), ["primary", "down", "backup"]);
+    });
+
+    it("keeps the keyboard's focus when the last message is dropped", async () => {
+      await select("#lesson", "");
+      await press("Send request");
+      await page.getByRole("button", { name: "Drop Prepare from r0 to r2" }).focus();
+      await key("Enter");
+      assert.equal(await page.evaluate(() => document.activeElement.id), "step");
     });
 
     it("has all steps again after a defect that allows only some", async () => {

@@ -63,7 +63,7 @@ describe("the trace page", { skip }, () => {
     await page.keyboard.press("ArrowUp");
     assert.equal(
       await text("#sentence"),
-      "r2 restarts in view 1 with the log on its disk, and must recover.",
+      "r2 restarts and is recovering in view 1.",
     );
     assert.equal(await count("#detail .strip .op.uncommitted"), 2);
     await page.getByRole("button", { name: "R2", exact: true }).click();
@@ -81,12 +81,12 @@ describe("the trace page", { skip }, () => {
 
   it("says what a mutant's step has done, and not what its name suggests", async () => {
     await visit(["check", "--bug", "core_commit_quorum_minus_one"]);
-    assert.match(await text("#sentence"), /commits op 1, although .* fewer than a majority/);
+    assert.match(await text("#sentence"), /commits op 1.* log of r0 only.*quorum is 2 of the 3/);
     assert.match(await text("header"), /mutant core_commit_quorum_minus_one/);
     await visit(["check", "--bug", "core_longest_log"]);
     assert.match(await text("#changes"), /merged = log=\[1@0 2@0\]/);
     await visit(["check", "--bug", "join_is_silent"], "#3");
-    assert.match(await text("#sentence"), /tells no other replica/);
+    assert.doesNotMatch(await text("#sentence"), /sends/);
     assert.match(await text("#detail .failure"), /does not take this step/);
   });
 
@@ -146,7 +146,7 @@ describe("the trace page", { skip }, () => {
     });
     const events = [event(1, 4, "BecomePrimary"), event(2, 0, "ReceiveStartView")];
     await visit(["trace", "show", rewritten([{ ...lines()[0], version: 2 }, ...events])], "#2");
-    assert.match(await text("#sentence"), /becomes a learner of r4/);
+    assert.match(await text("#sentence"), /is a learner of r4/);
     assert.match(await text("#detail"), /r0 learner.*r4 primary/);
     assert.match(await text("#detail"), /StartView view=102 from r4/);
   });
@@ -218,6 +218,22 @@ describe("the trace page", { skip }, () => {
     await requireDarkAndNarrow("trace");
   });
 
+  it("opens on a phone with its step numbers and all lanes in sight", async () => {
+    await page.setViewportSize({ width: 390, height: 800 });
+    await visit(["check", "--bug", "core_longest_log"]);
+    const hidden = await page.$$eval(".event :is(rect, .step), #heads span", (all) =>
+      all.map((e) => e.getBoundingClientRect()).filter((b) => b.left < 0 || b.right > innerWidth),
+    );
+    assert.deepEqual(hidden, []);
+    assert.equal(new Set(await page.locator("#views .failure").allInnerTexts()).size, 2);
+    await page.locator("#detail [data-step]").first().focus();
+    assert.ok((await page.$eval("#detail", (pane) => pane.scrollTop)) > 0);
+    await page.keyboard.press("Enter");
+    const pane = await page.evaluate(() => [document.activeElement.id, document.activeElement.scrollTop]);
+    assert.deepEqual(pane, ["detail", 0]);
+    await page.setViewportSize({ width: 1280, height: 800 });
+  });
+
   it("finds the text that it shows", async () => {
     await visit(["check", "--bug", "core_longest_log"]);
     for (const word of ["op=2@0", "log_view=0", "PrepareOK", "chooses"]) {
@@ -230,7 +246,9 @@ describe("the trace page", { skip }, () => {
 
   it("says that a replica has dropped an op that a commit counts", async () => {
     await visit(["check", "--bug", "longest_log"]);
-    assert.match(await text("#sentence"), /r1 and r2 had stored\. Since then, r2 has /);
+    assert.match(await text("#sentence"), /log of r1 only\. r2 had it earlier/);
+    assert.equal(new Set(await texts("#detail .strip .op:first-child")).size > 1, true);
+    assert.match((await texts(".label")).join(), /own vote view=\d log_view=\d log=\[1\./);
     await requireDarkAndNarrow("mutant");
   });
 
@@ -280,7 +298,9 @@ describe("the trace page", { skip }, () => {
     const line = ([p, type, f, value]) => `{:process ${p} :type :${type} :f :${f} :value ${value}}`;
     writeFileSync(history, events.map(line).join("\n"));
     assert.equal(viewstamp("lin", "check", "--html", file, history).status, 1);
+    await page.setViewportSize({ width: 390, height: 800 });
     await page.goto(pathToFileURL(file).href);
+    assert.ok(await page.$eval(".chart", (chart) => chart.scrollWidth <= chart.clientWidth));
     await requireDarkAndNarrow("history");
     const items = await texts("details[open] li");
     assert.equal(items.length, 3);
@@ -328,6 +348,8 @@ describe("the trace page", { skip }, () => {
     assert.equal(widths.length, 3);
     assert.ok(Math.max(...widths) - Math.min(...widths) <= 1, `unequal columns: ${widths}`);
     await requireDarkAndNarrow("spec");
+    await page.fill("#search", /Takeover\.tla:\d+/.exec(await text("#detail h2"))[0]);
+    assert.match(await text("#found"), /[1-9]\d*$/);
   });
 
   it("shades only the steps that repeat", async (t) => {

@@ -1,7 +1,29 @@
-// Reads sessions as JSON from standard input, and writes the sentences of each of their frames.
+// Reads sessions of the playground and data of trace pages as JSON from standard input, and writes
+// the sentences of each of their steps.
+import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import { sentencesOf } from "../session.js";
+import { sentencesAt } from "../frame_facts.js";
+import { tell } from "../sentences.js";
+import { readSteps, sentencesOfStep } from "../steps.js";
+import { mergeAt, sentencesOfMerge } from "../votes.js";
 
-const sessions = JSON.parse(readFileSync(0, "utf8"));
-const told = sessions.map((frames) => frames.map((f, i) => sentencesOf(f, frames[i - 1])));
-process.stdout.write(JSON.stringify(told));
+/** Requires that some sentences have no words but those of their facts. */
+function plain(sentences) {
+  assert.deepEqual(sentences, tell(sentences.flatMap((s) => s.facts)));
+  return sentences;
+}
+
+function ofSession(frames) {
+  return frames.map((_, at) => {
+    const merge = mergeAt(frames, at);
+    return [...plain(sentencesAt(frames, at)), ...plain(merge ? sentencesOfMerge(merge) : [])];
+  });
+}
+
+function ofPage(data) {
+  const steps = readSteps(data);
+  return steps.map((s) => plain(sentencesOfStep(data, steps, s)));
+}
+
+const runs = JSON.parse(readFileSync(0, "utf8"));
+process.stdout.write(JSON.stringify(runs.map((r) => (Array.isArray(r) ? ofSession(r) : ofPage(r)))));

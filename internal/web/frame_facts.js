@@ -1,0 +1,180 @@
+// Reads the facts of a step of the playground from its frame and the frame before it.
+import { actionFact, needsRole, roleFacts, tell } from "./sentences.js";
+import { isFolded, letter, nameOf, partOf } from "./session.js";
+
+/** @typedef {import("./sentences.js").Fact} Fact */
+/** @typedef {import("./session.js").Frame} Frame */
+/** @typedef {import("./session.js").Message} Message */
+
+/** The topics of receiving a message, and of sending it on a timer. @type {Record<string, string[]>} */
+const TOPICS = {
+  prepare: ["Admit", "Retransmit"],
+  prepare_ok: ["PrimaryCommit", "Retransmit"],
+  commit: ["ReceiveCommit", "Heartbeat"],
+  pre_vote: ["PreVote", "PreVote"],
+  start_view_change: ["ReceiveStartViewChange", "StartViewChange"],
+  do_view_change: ["ReceiveVote", "StartViewChange"],
+  start_view: ["ReceiveStartView", "Retransmit"],
+  request_start_view: ["AnswerProbe", "Probe"],
+  request_prepares: ["ServeRepair", "RepairPrepare"],
+  repair_prepare: ["Admit", "Retransmit"],
+};
+
+/** These commands take one step. Any other may take thousands, so only its text is a fact. */
+const ONE_STEP = /^(step|receive|lose|request|timeout|restart)\b/;
+
+/** @type {(m: Message) => import("./sentences.js").Named} */
+function named(m) {
+  const hasOp = m.op > 0 || m.kind === "commit",
+    hasView = !hasOp && !m.kind.startsWith("request_");
+  return {
+    name: nameOf(m.kind),
+    part: partOf(m),
+    op: hasOp ? m.op : undefined,
+    view: hasView ? m.view : undefined,
+  };
+}
+
+/** @type {(f: Frame) => Fact} */
+function checkFact(f) {
+  const [broken] = Object.keys(f.broken),
+    last = f.output?.at(-1) ?? "";
+  if (broken) return { kind: "violated", word: broken, topic: broken };
+  if (last.startsWith("ok")) return { kind: "passes", topic: "CommitAgree" };
+  return { kind: "fails", word: last.replace("FAILED: ", ""), topic: "Network" };
+}
+
+/** What a command has done that takes no step of a replica. @type {(f: Frame) => Fact} */
+function commandFact(f) {
+  const { command } = f,
+    replicas = command.match(/(?<=\br)\d/g)?.map(Number) ?? [],
+    [replica] = replicas,
+    topic = "Network";
+  if (f.kind === "cluster") return { kind: "starts", count: f.replicas.length };
+  if (f.kind === "check") return checkFact(f);
+  if (f.kind === "crash") return { kind: "crashes", replica, topic: "Restart" };
+  if (f.kind === "cut") return { kind: "cut", replicas, topic };
+  if (f.kind === "mend") return { kind: "mended", replicas, topic };
+  if (f.kind === "heal") return { kind: "healed", topic };
+  if (f.kind === "release") return { kind: "resumes", replica, topic: "WalkExecute" };
+  if (/^hold r\d( machine)?$/.test(command)) return { kind: "pauses", replica, topic: "WalkExecute" };
+  if (/^drop any to=r\d$/.test(command)) return { kind: "deaf", peer: replica, topic };
+  if (f.kind === "rot")
+    return { kind: "LoseBody", replica, op: /op=(\d+)/.exec(command)?.[1], topic: "Corruption" };
+  return { kind: "runs", word: command, topic };
+}
+
+/**
+ * What has set a step off: a message, a request, a timer or the state machine.
+ * @type {(f: Frame, before: Frame, sent: Message[]) => Fact[]}
+ */
+function causeFacts(f, before, sent) {
+  const { message: m, replica } = f,
+    hasEvents = !!f.events?.length;
+  /** @type {Fact[]} */
+  const down = f.replicas[replica]?.up === false ? [{ kind: "down", peer: replica }] : [];
+  if (m && f.kind === "receive" && down.length === 0) {
+    const word = /\bcopy\b/.test(f.command) ? "copy" : undefined,
+      topic = m.seal ? "Seal" : (TOPICS[m.kind]?.[0] ?? "Network");
+    return [{ kind: "receives", replica, peer: m.from, message: named(m), word, topic }];
+  }
+  if (m) {
+    const kind = f.kind === "blocked" || f.kind === "delayed" ? f.kind : "lost";
+    return [{ kind, replicas: [m.from], peer: m.to, message: named(m), topic: "Network" }, ...down];
+  }
+  if (f.kind === "request") {
+    const numbers = [...f.requests.keys()].slice(before.requests.length),
+      topic = "ClientRequest";
+    const requests = numbers.map((i) => ({ request: letter(i + 1), peer: replica, topic }));
+    return [...requests.map((fields) => ({ kind: "requests", ...fields })), ...down];
+  }
+  if (f.kind === "execute")
+    return hasEvents ? [] : [{ kind: "finishes", replica, topic: "WalkExecute" }];
+  if (f.kind === "restart") return [];
+  if (!hasEvents && sent.length === 0) return [{ kind: "idle", topic: "Network" }];
+  return [{ kind: "timer", replica, topic: TOPICS[sent[0]?.kind]?.[1] ?? "Network" }];
+}
+
+/** What the replicas have recorded. @type {(f: Frame) => Fact[]} */
+function eventFacts(f) {
+  // The actions that follow show that a prepare was admitted, and its class why it was refused.
+  const told = (f.events ?? []).filter(
+    ({ action, args }) =>
+      !(action === "Admit" && /^(next|fill)$/.test(args.class)) && args.reason !== "prepare",
+  );
+  return told.flatMap((e) => {
+    const { status, view } = f.replicas[e.replica],
+      fact = actionFact(e, view);
+    if (e.action === "ClientRequest") fact.request = letter(Number(e.args.request));
+    if (e.action === "Refuse" && f.message) fact.message = named(f.message);
+    if (e.action === "Refuse" && f.kind === "request") fact.request = letter(f.requests.length);
+    if (e.action === "Refuse" || e.action === "Admit") fact.topic = undefined;
+    const role = { status, view, primary: view % f.replicas.length, isVoter: true };
+    return needsRole(e.action) ? [fact, ...roleFacts(e.replica, role)] : [fact];
+  });
+}
+
+/** Equal messages to several replicas make one fact. @type {(sent: Message[]) => Fact[]} */
+function sendFacts(sent) {
+  /** @type {Map<string, Fact>} */
+  const facts = new Map();
+  for (const m of sent) {
+    const message = named(m),
+      key = JSON.stringify([m.from, message]),
+      replicas = [...new Set([...(facts.get(key)?.replicas ?? []), m.to])];
+    facts.set(key, { kind: "sends", replica: m.from, message, replicas });
+  }
+  return [...facts.values()];
+}
+
+/** @type {(f: Frame, before: Frame) => Fact[]} */
+const replyFacts = (f, before) =>
+  (f.replies ?? []).map(({ id, from }) => {
+    const kind = before.requests[id - 1] === "answered" ? "repliesAgain" : "replies",
+      isRefused = f.requests[id - 1] === "refused";
+    return { kind: isRefused ? "rejects" : kind, replica: from, request: letter(id) };
+  });
+
+/** A backup has stored an op, and has not acknowledged it. @type {(f: Frame, sent: Message[]) => Fact[]} */
+function withholdingFacts(f, sent) {
+  const replica = f.events?.find((e) => e.action === "ReceivePrepare")?.replica;
+  if (replica === undefined || sent.some((m) => m.kind === "prepare_ok")) return [];
+  const { base, log } = f.replicas[replica],
+    gap = log.findIndex((entry) => entry.body !== "stored");
+  const lacks = gap < 0 ? [] : [{ kind: "lacks", replica, op: `${base + gap + 1}` }];
+  return [{ kind: "withholds", replica }, ...lacks];
+}
+
+/** @type {(f: Frame, before: Frame) => Fact[]} */
+const sealFacts = (f, before) =>
+  f.replicas.flatMap(({ sealed, view }, replica) =>
+    sealed && !before.replicas[replica].sealed ? [{ kind: "sealed", replica, view, topic: "Seal" }] : [],
+  );
+
+/** The steps that Step has passed over on its way to this one. @type {(frames: Frame[], at: number) => Fact[]} */
+function foldFacts(frames, at) {
+  let count = 0;
+  while (isFolded(frames, at - count - 1)) count++;
+  return count > 0 ? [{ kind: "folded", count }] : [];
+}
+
+/** @type {(frames: Frame[], at: number) => Fact[]} */
+function factsAt(frames, at) {
+  const f = frames[at],
+    before = frames[at - 1];
+  if (!ONE_STEP.test(f.command)) return [commandFact(f)];
+  const sent = f.flight.filter((m) => !before.flight.some((old) => old.id === m.id));
+  const facts = [
+    ...causeFacts(f, before, sent),
+    ...eventFacts(f),
+    ...sealFacts(f, before),
+    ...sendFacts(sent),
+    ...withholdingFacts(f, sent),
+    ...replyFacts(f, before),
+    ...foldFacts(frames, at),
+  ];
+  return facts.length > 0 ? facts : [{ kind: "runs", word: f.command, topic: "Network" }];
+}
+
+/** @type {(frames: Frame[], at: number) => import("./sentences.js").Sentence[]} */
+export const sentencesAt = (frames, at) => tell(factsAt(frames, at));

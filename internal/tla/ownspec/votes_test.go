@@ -54,6 +54,10 @@ func TestLogsThatLeaveMuchOpenGetAVerdict(t *testing.T) {
 				"others: the log has picked = 1, but the spec has 2",
 			"3 of 4 steps fit",
 		}, result.Details[:2])
+		explanation, marks := validate.Explain(spec, result)
+		var page strings.Builder
+		require.NoError(t, explanation.WritePage(&page, marks))
+		assert.Equal(t, 1, strings.Count(page.String(), "n1:1: Pick fits, but may be the cause"))
 	})
 }
 

@@ -18,7 +18,8 @@ type merge struct {
 
 func (s *step) merge() *merge {
 	at := s.number
-	for ; s.frames != nil && at >= 0 && s.frames[at].Votes == nil; at-- {
+	for s.frames != nil && at >= 0 && s.frames[at].Votes == nil {
+		at--
 	}
 	if s.frames == nil || at < 0 {
 		return nil

@@ -180,18 +180,20 @@ func (a *allRuns) print(report *cli.Report, spec *stepper.Stepper, ignored []ste
 
 // addToPage adds the verdicts of all runs, and each cause, to the page that draws one run.
 func (a *allRuns) addToPage(page *explain.Page, drawn judged) {
-	runs := map[runner.Status]int{}
+	failed := 0
 	for i, c := range a.causes {
-		runs[c.Status] += c.Runs
+		if c.Status == runner.Failed {
+			failed += c.Runs
+		}
 		lines := []string{"The shortest run is " + c.Shortest + ".", c.shortest.check.Reason}
 		page.Others = append(page.Others, explain.Other{
 			Title: fmt.Sprintf("Cause %d, in %s: %s", i+1, counted(c.Runs, "run"), c.text()),
 			Text:  strings.Join(append(lines, c.shortest.result.Details...), "\n"),
 		})
 	}
-	verdicts := fmt.Sprintf("%d failed, %d passed", runs[runner.Failed], a.passed)
-	if runs[runner.Undecided] > 0 {
-		verdicts += fmt.Sprintf(", %d undecided", runs[runner.Undecided])
+	verdicts := fmt.Sprintf("%d failed, %d passed", failed, a.passed)
+	if undecided := a.count - failed - a.passed; undecided > 0 {
+		verdicts += fmt.Sprintf(", %d undecided", undecided)
 	}
 	page.Title = fmt.Sprintf("%s: %s", counted(a.count, "run"), verdicts)
 	page.About = fmt.Sprintf("This page draws only the run %s; %s", drawn.path, page.About)

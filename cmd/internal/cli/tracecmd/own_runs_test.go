@@ -53,7 +53,7 @@ func TestSeveralRunsAreReportedByCause(t *testing.T) {
 	drawn, err := os.ReadFile(page)
 	require.NoError(t, err)
 	for _, want := range []string{
-		"<h1>126 runs: 84 failed, 14 passed, 28 undecided</h1>", "in 28 runs: sold has another value",
+		"<h1>126 runs: 84 failed, 28 passed, 14 undecided</h1>", "in 28 runs: sold has another value",
 		"in 14 runs: NoneOwed is violated", "Cause 5, in 14 runs: undecided",
 		`"text":"IsOpen == open","used":true`,
 	} {

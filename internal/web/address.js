@@ -12,14 +12,14 @@ let own;
 let timer = 0;
 
 /** Writes the latest address of the session, unless the user has gone to another entry. */
-function write() {
+export function writeAddress() {
   if (own !== undefined && history.state?.id === own)
     history.replaceState({ id: own }, "", latest.get(own));
 }
 
 /** Gives the session a new entry. Back then returns to the present one. @type {(hash: string) => void} */
 export function beginEntry(hash) {
-  write();
+  writeAddress();
   own = Math.random();
   latest.set(own, hash);
   history.pushState({ id: own }, "", hash);
@@ -30,7 +30,7 @@ export function recordAddress(hash) {
   if (own === undefined) return beginEntry(hash);
   latest.set(own, hash);
   if (timer) return;
-  write();
+  writeAddress();
   timer = setTimeout(() => {
     timer = 0;
     const newest = own === undefined ? undefined : latest.get(own);
@@ -53,5 +53,5 @@ export function presentEntry() {
 export function takeEntry(entry, hash = "") {
   own = entry?.id;
   if (own !== undefined) latest.set(own, hash);
-  write();
+  writeAddress();
 }

@@ -1,5 +1,5 @@
 // The playground's page. It holds the frames of one session and shows one of them.
-import { beginEntry, presentEntry, recordAddress, takeEntry } from "./address.js";
+import { beginEntry, presentEntry, recordAddress, takeEntry, writeAddress } from "./address.js";
 import { byId, control, dataOf, html, update } from "./dom.js";
 import { sentencesAt } from "./frame_facts.js";
 import { hintOf } from "./hints.js";
@@ -598,6 +598,7 @@ function choose(name) {
 }
 
 function share() {
+  writeAddress();
   const address = new URL(hashOf(), location.href).href;
   const field = /** @type {HTMLInputElement} */ (
     html("input", { id: "address", readonly: true, value: address, "aria-label": "Link" })

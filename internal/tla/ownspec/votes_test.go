@@ -50,10 +50,11 @@ func TestLogsThatLeaveMuchOpenGetAVerdict(t *testing.T) {
 			`{"action":"Pick","picked":1} {"action":"Vote","args":["v1"]}`+"\nVote(v2)\nUse(2)")
 		require.Contains(t, result.Reason, "n1:3: Use(2) does not fit")
 		assert.Equal(t, []string{
+			"if this is a known difference, --ignore Votes.tla:9 goes on past it",
 			"n1:1: Pick fits, but may be the cause; the later lines would fit if its values were " +
 				"others: the log has picked = 1, but the spec has 2",
 			"3 of 4 steps fit",
-		}, result.Details[:2])
+		}, result.Details[:3])
 		explanation, marks := validate.Explain(spec, result)
 		var page strings.Builder
 		require.NoError(t, explanation.WritePage(&page, marks))

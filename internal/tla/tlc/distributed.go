@@ -175,7 +175,9 @@ func (t *Tools) launch(
 		"--add-opens=java.rmi/sun.rmi.transport=ALL-UNNAMED",
 		"-Djdk.net.hosts.file="+f.join("hosts"), "-Djava.rmi.server.hostname="+local.String(),
 		fmt.Sprintf("-Dtlc2.tool.distributed.TLCServer.port=%d", port))
-	ended, err := t.java(ctx, f, tuning, read, "Distributed.java", arguments...)
+	plain := *t
+	plain.kit = kit{} // Its stand-ins are for a search within one JVM.
+	ended, err := plain.java(ctx, f, tuning, read, "Distributed.java", arguments...)
 	if err == nil && strings.Contains(ended.stderr, "jdk.compiler") {
 		err = fmt.Errorf("%s has no compiler, which distributed TLC needs; install a JDK", t.Java)
 	}

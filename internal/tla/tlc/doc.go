@@ -17,6 +17,15 @@
 // returns an *[Unavailable], and the caller prints SKIPPED with the reason. [Required] reports
 // whether a skip counts as a failure.
 //
+// # Starting Java
+//
+// [Tools.PrepareStart] builds a class-data archive in the cache, which every later JVM of the
+// pinned TLC maps. Beside it lies a jar with the worker of the pool, and with stand-ins for the two
+// classes through which TLC starts JMX and the flight recorder. [Tools.Pooled] and [Tools.Shared]
+// run many jobs in one JVM. Between two jobs, the worker resets TLC's private static fields. So
+// another jar is never shared, and a new pinned jar needs a review of kit/Worker.java.
+// "go test -run TestTheKit -specs 1000" compares all test specs in shared and in fresh JVMs.
+//
 // # Labels
 //
 // The pinned TLC labels an edge with an action's name but not its arguments. A labelled run
@@ -35,7 +44,8 @@
 //
 //   - Each run has its own temporary folder for modules, configuration, TLC's states and Java's
 //     files, so runs may overlap. The folder is removed afterwards.
-//   - If the context ends, the Java process exits before the call returns.
+//   - If the context ends, the Java process exits before the call returns. A pool keeps its idle
+//     JVMs until its release.
 //   - A verdict is clean only if TLC's exit status and output agree and at least one state was
 //     visited. A graph is returned only if it has as many states and edges as TLC counted.
 //   - An error is one line. For a mistake in a module, it names the module and line.

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
@@ -32,6 +33,15 @@ var (
 	longRun  = []string{"-XX:+UseParallelGC"}
 )
 
+// LateCompilers are options for a run of unknown length. They keep Java from compiling the code
+// that only a start needs, which would take a third of a small run's CPU time.
+var LateCompilers = []string{
+	"-XX:Tier3InvocationThreshold=1500", "-XX:Tier3MinInvocationThreshold=500",
+	"-XX:Tier3CompileThreshold=6000", "-XX:Tier4InvocationThreshold=150000",
+	"-XX:Tier4MinInvocationThreshold=20000", "-XX:Tier4CompileThreshold=400000",
+	"-XX:Tier4BackEdgeThreshold=1000000",
+}
+
 // plainOutput makes the standard output fit for parsing. It keeps the JVM's own warnings out of it,
 // and fixes the locale, because a German TLC writes 35.069 for 35,069.
 var plainOutput = []string{
@@ -48,8 +58,8 @@ func (t *Tools) java(
 	ctx context.Context, f folder, tuning []string, read func(stdout io.Reader),
 	class string, args ...string,
 ) (exit, error) {
-	options := append(slices.Concat(tuning, plainOutput), "-Dfile.encoding=UTF-8",
-		"-Djava.io.tmpdir="+f.join(scratchName), "-cp", t.classPath(f.classPath...), class)
+	options := append(slices.Concat(tuning, plainOutput, t.ClassOptions("", f.classPath...)),
+		"-Dfile.encoding=UTF-8", "-Djava.io.tmpdir="+f.join(scratchName), class)
 	cmd := exec.CommandContext(ctx, t.Java, append(options, args...)...)
 	cmd.Dir = cmp.Or(f.workDir, f.path)
 	cmd.WaitDelay = killedWaitMax
@@ -70,14 +80,16 @@ func (t *Tools) java(
 	if failed := (*exec.ExitError)(nil); waitErr != nil && !errors.As(waitErr, &failed) {
 		return exit{}, fmt.Errorf("run Java: %w", waitErr)
 	}
-	state := cmd.ProcessState
+	ended := exitOf(cmd.ProcessState)
+	ended.stdout, ended.stderr = f.withoutPath(stdoutTail.text()), f.withoutPath(stderrTail.text())
+	return ended, nil
+}
+
+func exitOf(state *os.ProcessState) exit {
 	return exit{
-		status:     state.ExitCode(),
-		words:      state.String(),
+		status: state.ExitCode(), words: state.String(),
 		cpuSeconds: (state.UserTime() + state.SystemTime()).Seconds(),
-		stdout:     f.withoutPath(stdoutTail.text()),
-		stderr:     f.withoutPath(stderrTail.text()),
-	}, nil
+	}
 }
 
 // withoutPath takes the folder out of text: it is gone when the text is read.

@@ -28,8 +28,8 @@ func Command(env *cli.Env) *cobra.Command {
 		RunE:  cli.Group,
 		Args:  cobra.ArbitraryArgs,
 	}
-	command.AddCommand(t.benchCheck(), t.benchWAL(), t.benchConform(), t.benchLin(), t.benchSim(),
-		t.benchNode())
+	command.AddCommand(t.benchCheck(), t.benchTLC(), t.benchWAL(), t.benchConform(), t.benchLin(),
+		t.benchSim(), t.benchNode())
 	return command
 }
 
@@ -68,6 +68,16 @@ if the engines disagree with the manifest, or if Go is less than ten times as fa
 		return t.measure(command.Context(), "check", *asJSON, section.Jobs)
 	}
 	return command
+}
+
+func (t *tool) benchTLC() *cobra.Command {
+	return t.benchAlone("tlc", `compare the speed of "viewstamp check --spec" with plain TLC's`,
+		cli.Long(`Check a module with this program and with plain TLC in turns, each with two workers: a
+small pass, a small violation of an invariant and of a temporal property, and a long search.
+cpu_ratio and wall_ratio are the medians of this program's time divided by TLC's, so less
+is better. The times include all child processes. Two checks come first and are not measured,
+so that the cache has the class archive.`,
+			"viewstamp bench tlc"), bench.TLC)
 }
 
 func (t *tool) benchWAL() *cobra.Command {

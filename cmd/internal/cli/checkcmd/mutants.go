@@ -29,14 +29,14 @@ func (a *answers) weigh(ctx context.Context, q question, options check.Options) 
 			if !mayBeFalseLoop(q, run) {
 				return ""
 			}
-			edited := answers{dir: a.dir}
+			edited := answers{dir: a.dir, tlc: a.tlc}
 			edited.dir.Modules = files
 			return edited.doubtLoop(ctx, q, run)
 		},
 		Progress: a.progressOf("mutants of " + q.cfg.Name),
 	}
 	var worth *check.Worth
-	tools, err := tlc.Locate(ctx)
+	tools, err := a.tools(ctx)
 	if err == nil {
 		worth, err = mutation.Weigh(ctx, tools)
 	}

@@ -245,8 +245,9 @@ func (q *request) run(
 	}
 	q.options.Workers, q.options.Suggests = runtime.GOMAXPROCS(0), q.folder != ""
 	q.timeEach = q.patience / time.Duration(len(modules))
-	if len(modules) > 1 { // A shared JVM starts slowly, and pays off from the second module on.
-		if tools, missing := tlc.Locate(ctx); missing == nil { // Each check reports a missing TLC.
+	if tools, missing := tlc.Locate(ctx); missing == nil { // Each check reports a missing TLC.
+		defer report.Afterwards(ctx, tools.PrepareStart)
+		if len(modules) > 1 { // A shared JVM pays off from the second module on.
 			var release func() error
 			q.options.Pooled, release = tools.Pooled()
 			defer multierr.AppendFunc(&err, release)

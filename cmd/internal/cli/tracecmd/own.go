@@ -114,7 +114,11 @@ func (o *ownSpec) do(command *cobra.Command, args []string, report *cli.Report, 
 	if err != nil {
 		return err
 	}
-	err = o.evaluate(ctx, spec, job)
+	tools, err := tlc.Locate(ctx)
+	if err == nil {
+		defer report.Afterwards(ctx, tools.PrepareStart)
+		err = o.evaluate(ctx, tools, spec, job)
+	}
 	report.Bar.Clear()
 	c := ownCheck(command, args, spec)
 	c.Seconds = time.Since(report.Begin).Seconds()
@@ -135,11 +139,9 @@ func (o *ownSpec) do(command *cobra.Command, args []string, report *cli.Report, 
 	return report.End()
 }
 
-func (o *ownSpec) evaluate(ctx context.Context, spec *stepper.Spec, job ownJob) error {
-	tools, err := tlc.Locate(ctx)
-	if err != nil {
-		return err
-	}
+func (o *ownSpec) evaluate(
+	ctx context.Context, tools *tlc.Tools, spec *stepper.Spec, job ownJob,
+) error {
 	outline, err := stepper.ReadOutline(ctx, tools, spec)
 	if err == nil && job.prepare != nil {
 		err = job.prepare(spec, outline)

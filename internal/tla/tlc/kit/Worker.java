@@ -1,33 +1,51 @@
+package viewstamp; // In the unnamed package, TLC would take it for the Java of a module Worker.
+
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
+import java.io.PrintStream;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.FutureTask;
+import tlc2.TLCGlobals;
+import util.ToolIO;
 import util.UniqueString;
 
 /**
- * Runs TLC many times in one JVM; see pool.go.
+ * Runs SANY and TLC many times in one JVM; see pool.go.
  *
- * <p>Each input line is a folder and TLC's arguments, separated by tabs. TLC's output follows,
- * then a line with the exit status and the CPU time of the run in nanoseconds.
+ * <p>Each input line is a request, with a NUL between its words. The output of the job follows,
+ * then a line with its exit status and the CPU time of the JVM in nanoseconds.
  */
 public class Worker {
   private static final String MARKER = "@!@!@WORKER ";
   private static final Strings STRINGS = new Strings();
 
+  /** The first value of each of TLC's global settings. */
+  private static final Map<Field, Object> GLOBALS = new HashMap<>();
+
+  /** Each of these classes reads once whether coverage is on. If so, it can also do without. */
+  private static final String[] COUNTING = {
+    "tlc2.value.impl.Value", "tlc2.tool.impl.Spec", "tlc2.tool.impl.ActionItemList",
+    "tlc2.tool.Worker", "tlc2.tool.ModelChecker",
+  };
+
+  /** The kind of the last request, or null. */
+  private static String previous;
+
   public static void main(String[] unused) {
+    PrintStream out = System.out;
     try {
       BufferedReader input =
           new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
-      System.out.println(MARKER + "0 0");
+      out.println(MARKER + "0 0");
       for (String line = input.readLine(); line != null; line = input.readLine()) {
-        long before = cpuNanos();
-        int status = run(line.split("\t"));
-        System.out.println(MARKER + status + " " + (cpuNanos() - before));
-        reset();
+        answer(line.split("\0"), out);
       }
     } catch (Throwable e) {
       e.printStackTrace();
@@ -35,17 +53,75 @@ public class Worker {
     System.exit(1); // TLC leaves threads that would keep the JVM alive.
   }
 
-  private static int run(String[] words) {
+  static void answer(String[] words, PrintStream out) throws Exception {
+    if (previous == null) {
+      for (Field global : TLCGlobals.class.getDeclaredFields()) {
+        if (!Modifier.isFinal(global.getModifiers())) {
+          global.setAccessible(true);
+          GLOBALS.put(global, global.get(null));
+        }
+      }
+    } else {
+      reset();
+    }
+    previous = words[0];
+    System.setOut(ToolIO.out = out);
+    FutureTask<Integer> job =
+        new FutureTask<>(() -> words[0].equals("export") ? export(words, out) : search(words));
+    new Thread(job, "main").start(); // A new thread has no thread-local values of an earlier job.
+    int status = 1;
+    try {
+      status = job.get();
+    } catch (java.util.concurrent.ExecutionException e) {
+      System.err.print("Exception in thread \"main\" ");
+      e.getCause().printStackTrace();
+    }
+    out.println(MARKER + status + " " + cpuNanos());
+  }
+
+  /** The further words are a folder and a module. */
+  private static int export(String[] words, PrintStream out) throws Exception {
+    ToolIO.setUserDir(words[1]);
+    PrintStream err = System.err;
+    System.setErr(ToolIO.err = out);
+    try {
+      tla2sany.xml.XMLExporter.main(new String[] {"-o", words[2]});
+      out.println();
+      return 0;
+    } finally {
+      System.setErr(ToolIO.err = err);
+    }
+  }
+
+  /** The further words are a folder, the lazy definitions, seconds or -1, and TLC's arguments. */
+  @SuppressWarnings("unchecked")
+  private static int search(String[] words) throws ReflectiveOperationException {
+    Set<String> lazy = (Set<String>) field(tlc2.tool.impl.SpecProcessor.class, "vetos").get(null);
+    lazy.clear();
+    lazy.add(words[2]); // TLC does not split the value of its property either.
+    System.setProperty("tlc2.TLC.stopAfter", words[3]);
     tlc2.TLC tlc = new tlc2.TLC();
-    if (!tlc.handleParameters(Arrays.copyOfRange(words, 1, words.length))) {
+    if (!tlc.handleParameters(Arrays.copyOfRange(words, 4, words.length))) {
       return 1;
     }
-    tlc.setResolver(new util.SimpleFilenameToStream(words[0]));
+    tlc.setResolver(new util.SimpleFilenameToStream(words[1]));
     return tlc2.output.EC.ExitStatus.errorConstantToExitStatus(tlc.process());
   }
 
-  /** Clears the static fields through which one run would affect the next. */
+  /** Clears the static fields through which one job would affect the next. */
   private static void reset() throws ReflectiveOperationException {
+    if (previous.equals("search")) { // The first search decides for all of these classes.
+      for (String name : COUNTING) {
+        Class.forName(name);
+      }
+    }
+    for (Map.Entry<Field, Object> global : GLOBALS.entrySet()) {
+      global.getKey().set(null, global.getValue());
+    }
+    ToolIO.setUserDir(null);
+    ToolIO.setDefaultResolver(null);
+    Object printer = field(tlc2.output.MP.class, "instance").get(null);
+    field(tlc2.output.MP.class, "warningHistory").set(printer, new util.Set());
     STRINGS.forget();
     UniqueString.setVariableCount(0);
     field(tlc2.tool.liveness.LiveWorker.class, "errFoundByThread").setInt(null, -1);

@@ -1,0 +1,196 @@
+package tlc
+
+import (
+	"bytes"
+	"cmp"
+	"flag"
+	"maps"
+	"math/rand/v2"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/internal/tla/specdir"
+)
+
+var sharedSpecs = flag.Int("specs", 8, "the number of users' cfgs to check in a shared JVM")
+
+// The subtests share one kit, because its build takes seconds.
+func TestTheKit(t *testing.T) {
+	t.Parallel()
+	plain := *realTools(t)
+	if !plain.Pinned {
+		t.Skip("only the pinned jar has a kit")
+	}
+	plain.kit = kit{}
+	cache := t.TempDir()
+	outdated := filepath.Join(cache, "viewstamp", kitPrefix+"outdated")
+	require.NoError(t, os.MkdirAll(outdated, 0o755))
+	builds := 0
+	command := func() *Tools {
+		tools := plain
+		place := surroundings{cacheDir: func() (string, error) { return cache, nil }}
+		tools.kit = place.findKit(&tools, "")
+		tools.PrepareStart(t.Context(), func(string) { builds++ })
+		return &tools
+	}
+	command()
+	require.Zero(t, builds, "the first command pays for no kit")
+	require.False(t, command().kit.isReady)
+	tools := command()
+	require.Equal(t, 1, builds)
+	require.True(t, tools.kit.isReady)
+	require.NoDirExists(t, outdated)
+
+	t.Run("Java accepts the archive", func(t *testing.T) {
+		options := append(tools.ClassOptions("", t.TempDir()), "-Xshare:on", "-version")
+		output, err := exec.CommandContext(t.Context(), tools.Java, options...).CombinedOutput()
+		require.NoError(t, err, "%s", output)
+	})
+	t.Run("a shared JVM reports what fresh ones do", func(t *testing.T) {
+		compareWithFresh(t, &plain, tools)
+	})
+	t.Run("one JVM parses once and searches", func(t *testing.T) { parseAndSearch(t, tools) })
+	t.Run("damage costs only time", func(t *testing.T) {
+		for _, name := range []string{kitArchive, kitJar} {
+			path := tools.kit.join(name)
+			info, err := os.Stat(path)
+			require.NoError(t, err)
+			sound, err := os.ReadFile(path)
+			require.NoError(t, err)
+			damaged := slices.Clone(sound)
+			damaged[len(damaged)/2] ^= 1
+			for i, content := range [][]byte{damaged, sound[:len(sound)/2], sound} {
+				require.NoError(t, os.Remove(path))
+				require.NoError(t, os.WriteFile(path, content, 0o644))
+				require.NoError(t, os.Chtimes(path, info.ModTime(), info.ModTime()))
+				require.Equal(t, i == 2, readKit(tools.kit.dir).isReady, "%s, case %d", name, i)
+			}
+		}
+		// Another process may remove the kit during a command.
+		require.NoError(t, os.RemoveAll(tools.kit.dir))
+		shared, release := tools.Shared()
+		outcome, err := shared.Check(t.Context(), choosing(`"ann"`, "n1"))
+		require.NoError(t, err)
+		require.Equal(t, Violated, outcome.Status)
+		require.NoError(t, release())
+	})
+}
+
+// choosing returns a job whose counterexample shows the order of some strings and model values.
+func choosing(strings, values string) Job {
+	text := "---- MODULE Worker ----\nCONSTANT V\nVARIABLE x\nS == {" + strings + "}\n" +
+		"Init == x = <<CHOOSE s \\in S : TRUE, CHOOSE v \\in V : TRUE, S>>\n" +
+		"Next == x' = x\nOk == x[1] = \"none\"\n====\n"
+	return Job{
+		Files: map[string][]byte{"Worker.tla": []byte(text)}, Module: "Worker", Short: true,
+		Config: "INIT Init NEXT Next INVARIANT Ok CONSTANT V = {" + values + "}",
+	}
+}
+
+// lesson returns a job with many loops that violate its property. Fingerprints decide among them.
+func lesson(t *testing.T, nodes string) Job {
+	t.Helper()
+	text, err := kitFiles.ReadFile("kit/Lesson.tla")
+	require.NoError(t, err)
+	return Job{
+		Files: map[string][]byte{"Lesson.tla": text}, Module: "Lesson",
+		Config: "SPECIFICATION Spec INVARIANT Typed PROPERTY Ends CONSTANT Node = {" + nodes + "}",
+	}
+}
+
+// usersJobs returns a bounded job for each cfg of the specs that test "viewstamp check".
+func usersJobs(t *testing.T) (jobs []Job) {
+	t.Helper()
+	dirs, err := filepath.Glob("../../../cmd/internal/cli/checkcmd/testdata/specs/*")
+	require.NoError(t, err)
+	for _, dir := range dirs {
+		folder, err := specdir.Read(dir, nil)
+		if err != nil || filepath.Base(dir) == "slow-assume" {
+			continue
+		}
+		for _, name := range slices.Sorted(maps.Keys(folder.Cfgs)) {
+			config, err := os.ReadFile(folder.Cfgs[name])
+			require.NoError(t, err)
+			module := folder.NamedModule(folder.Cfgs[name])
+			if module == "" && len(folder.Own) == 1 {
+				module = folder.Own[0]
+			}
+			if module != "" {
+				jobs = append(jobs,
+					Job{Files: folder.Modules, Module: module, Config: string(config), StatesMax: 2000})
+			}
+		}
+	}
+	require.Greater(t, len(jobs), 80)
+	return jobs
+}
+
+func compareWithFresh(t *testing.T, fresh, tools *Tools) {
+	t.Helper()
+	random := rand.New(rand.NewPCG(1, 2))
+	shuffled := func(jobs []Job) []Job {
+		random.Shuffle(len(jobs), func(i, j int) { jobs[i], jobs[j] = jobs[j], jobs[i] })
+		return jobs
+	}
+	jobs := shuffled(usersJobs(t))
+	jobs = shuffled(append(jobs[:min(*sharedSpecs, len(jobs))],
+		choosing(`"ann", "bob", "+", "-"`, "n1, n2"), choosing(`"-", "+", "bob", "ann"`, "n2, n1"),
+		choosing(`"zoe", "N_Case", "N_Body"`, "n1"), lesson(t, "a, b, c"), lesson(t, "c, n1, a")))
+	shared, release := tools.Shared()
+	defer func() { require.NoError(t, release()) }()
+	report := func(tools *Tools, job Job) (o Outcome, said []string, isShared bool) {
+		job.Printed = func(line string) { said = append(said, line) }
+		outcome, err := tools.Check(t.Context(), job)
+		require.NotNil(t, outcome, "%v", err)
+		if err != nil {
+			said = append(said, err.Error())
+		}
+		o = *outcome
+		o.CPUSeconds, o.Output, o.isShared = 0, "", false // The output has times.
+		return o, said, outcome.isShared
+	}
+	warm := 0
+	for i, job := range jobs {
+		job.Coverage, job.Short = i%3 != 2, true
+		want, wantSaid, _ := report(fresh, job)
+		got, gotSaid, isShared := report(shared, job)
+		assert.Equal(t, want, got, "module %s with %s", job.Module, job.Config)
+		assert.Equal(t, wantSaid, gotSaid, "module %s with %s", job.Module, job.Config)
+		if idle := shared.pool.idle; isShared && len(idle) == 1 && idle[0].searches > 1 {
+			warm++
+		}
+	}
+	require.Greater(t, warm, len(jobs)/3, "many searches follow another one")
+}
+
+func parseAndSearch(t *testing.T, tools *Tools) {
+	t.Helper()
+	shared, release := tools.Shared()
+	defer func() { require.NoError(t, release()) }()
+	job := lesson(t, "a, b")
+	job.ClassPath = []string{t.TempDir()}
+	want, err := tools.Export(t.Context(), job)
+	require.NoError(t, err)
+	var first *worker
+	for searches := range 2 {
+		tree, err := shared.Export(t.Context(), job)
+		require.NoError(t, err)
+		require.Equal(t, string(bytes.TrimSpace(want)), string(bytes.TrimSpace(tree)))
+		_, err = shared.Check(t.Context(), job)
+		require.NoError(t, err)
+		first = cmp.Or(first, shared.pool.idle[0])
+		require.Equal(t, []*worker{first}, shared.pool.idle)
+		require.Equal(t, searches+1, first.searches)
+	}
+
+	require.NoError(t, os.WriteFile(filepath.Join(job.ClassPath[0], "Other.class"), nil, 0o644))
+	outcome, err := shared.Check(t.Context(), job)
+	require.NoError(t, err)
+	require.False(t, outcome.isShared, "a user's classes get a JVM of their own")
+}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/viewstamp/viewstamp/linearizability/internal/edn"
@@ -31,18 +32,53 @@ type possibleTotal struct {
 	// numbers has the number of each add that has one.
 	numbers map[addition]int64
 	// differs is set once a number is not the input of its add. A field that only repeats the input
-	// is no total.
+	// is no total, unless its name says so.
 	differs bool
 }
 
-// noteTotal keeps a result or a further field of a completed add, unless it is only bookkeeping.
-// shown is its name in a message, and input is the canonical text of the add's argument.
+// replyWords mark a number in a reply as a measurement or as a fact about the server. Unlike
+// bookkeepingWords, they may matter in an argument.
+var replyWords = []string{
+	"took", "rtt", "clock", "ms", "us", "ns", "millis", "micros", "nanos", "seconds", "term", "epoch",
+	"code", "port", "pid",
+}
+
+// noteTotal keeps the numbers in a result or a further field of a completed add, unless they are
+// only bookkeeping. shown is its name in a message, and input is the canonical text of the add's
+// argument, which may still be paired with its key.
 func (s *Source) noteTotal(name, shown string, of addition, value edn.Value, input string) {
-	n, isWhole := value.Int()
-	isBookkeeping := func(word string) bool { return slices.Contains(bookkeepingWords, word) }
-	if !isWhole || strings.HasPrefix(name, "@") || slices.ContainsFunc(wordsOf(name), isBookkeeping) {
+	words := wordsOf(name)
+	if strings.HasPrefix(name, "@") || slices.ContainsFunc(words, func(word string) bool {
+		return slices.Contains(bookkeepingWords, word) || slices.Contains(replyWords, word)
+	}) {
 		return
 	}
+	switch n, isWhole := wholeNumber(value); {
+	case isWhole:
+		text := strconv.FormatInt(n, 10)
+		repeatsInput := input == text || strings.HasSuffix(input, " "+text+"]")
+		s.keepTotal(shown, of, n, !repeatsInput || slices.Contains(words, "total"))
+	case value.IsPair() && name == "": // In a further field, two items are just a short list.
+		s.noteTotal(name, "the first item in "+shown, of, value.Items[0], input)
+		s.noteTotal(name, "the second item in "+shown, of, value.Items[1], input)
+	case value.Kind == edn.Map:
+		for field := range slices.Chunk(value.Items, 2) {
+			inner := field[0].Name()
+			s.noteTotal(inner, shorten(field[0].String())+" in "+shown, of, field[1], input)
+		}
+	}
+}
+
+// wholeNumber also reads "5" and 5.0, because stores return their numbers in those forms too.
+func wholeNumber(v edn.Value) (n int64, isWhole bool) {
+	if v.Kind != edn.String && v.Kind != edn.Float {
+		return v.Int()
+	}
+	n, err := strconv.ParseInt(strings.TrimSuffix(v.Text, ".0"), 10, 64)
+	return n, err == nil
+}
+
+func (s *Source) keepTotal(shown string, of addition, n int64, differs bool) {
 	if s.totals == nil {
 		s.totals = map[string]*possibleTotal{}
 	}
@@ -54,7 +90,7 @@ func (s *Source) noteTotal(name, shown string, of addition, value edn.Value, inp
 		s.totals[shown] = &possibleTotal{numbers: map[addition]int64{}}
 	}
 	total := s.totals[shown]
-	total.numbers[of], total.differs = n, total.differs || value.String() != input
+	total.numbers[of], total.differs = n, total.differs || differs
 }
 
 // doubtfulTotal returns the first field that could be the counter's total, and with which the

@@ -58,6 +58,33 @@ func TestANumberThatCouldBeTheTotalMustFitADetectedCounter(t *testing.T) {
 	}
 }
 
+func TestATotalIsFoundInEachFormThatAStoreGivesIt(t *testing.T) {
+	t.Parallel()
+	for _, form := range []string{
+		`:value "%d"`, `:value %d.0`, `:value [1 %d]`, `:value {:n %d, :retries 7}`,
+		`:value 1, :result {:counter {:value %d}}`, `:value 1, :total %d`,
+	} {
+		verdict := func(first, second int) lin.Verdict {
+			text := successiveAdds(":add, :value 1", fmt.Sprintf(form, first), fmt.Sprintf(form, second))
+			return checkText(t, text, lin.LoadOptions{}).Verdict
+		}
+		assert.Equal(t, lin.Linearizable, verdict(1, 2), form)
+		assert.Equal(t, lin.Undecided, verdict(2, 2), form)
+	}
+	lost := successiveAdds(":add, :value 1", ":value 1, :total 1", ":value 1, :total 1")
+	assert.Equal(t, lin.Undecided, checkText(t, lost, lin.LoadOptions{}).Verdict)
+}
+
+func TestAMeasurementOrTheInputOfAKeyIsNoTotal(t *testing.T) {
+	t.Parallel()
+	for _, field := range []string{":took 200", ":rtt-ms 200", ":term 7", ":code 200", ":delta 1"} {
+		const keyed = "{:process 0, :type :%s, :f :%s, :value [:a %s}\n"
+		add := fmt.Sprintf(keyed+keyed, "invoke", "add", "1]", "ok", "add", "1], "+field)
+		read := fmt.Sprintf(keyed+keyed, "invoke", "read", "nil]", "ok", "read", "2]")
+		assert.Equal(t, lin.Linearizable, checkText(t, add+add+read, lin.LoadOptions{}).Verdict, field)
+	}
+}
+
 func TestTheTotalInAnOutputOfJSONMustFitToo(t *testing.T) {
 	t.Parallel()
 	const history = `{"client":0,"id":0,"kind":"add","input":{"value":2},"output":{"value":2},` +

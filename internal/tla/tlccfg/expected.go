@@ -40,14 +40,15 @@ var (
 		`(?i)violat|fail|error|counter-?example|assert|deadlock|liveness|temporal`)
 	// oneWord matches a label that has only a word, and saysPass such a word for a pass.
 	oneWord  = regexp.MustCompile(`^\W*([A-Za-z]\w*)\W*$`)
-	saysPass = regexp.MustCompile(
-		`(?i)^(ok|pass|succe|hold|clean|green|true|safe$|valid$|verified|satisfied|none$|no_?(err|viol))`)
+	saysPass = regexp.MustCompile(`(?i)^(ok|pass|succe|hold|clean|green|true|safe$|valid$|verified|` +
+		`satisfied|none$|no_?(err|viol))`)
 	// claimsPass matches prose such as "Expect TypeOK to hold".
-	claimsPass = regexp.MustCompile(
-		`(?i)\b(holds?|pass(es)?|ok|success|satisfied|free|no (errors?|deadlocks?|counterexamples?))\b`)
+	claimsPass = regexp.MustCompile(`(?i)\b(holds?|pass(es)?|ok|success|satisfied|verified|free|` +
+		`(no|without|zero|0) (errors?|deadlocks?|counterexamples?))\b`)
 	// claimsFailure matches words for a violation, and deniesFailure such words after a negation.
-	claimsFailure = regexp.MustCompile(`(?i)violat|fail|not (hold|pass|satisfied)`)
-	deniesFailure = regexp.MustCompile(`(?i)\b(no|not|never|without)\W+(\w+\W+){0,2}(violat|fail)`)
+	claimsFailure = regexp.MustCompile(`(?i)violat|fail|not (hold|pass|satisfied|verified)`)
+	deniesFailure = regexp.MustCompile(
+		`(?i)\b((no|not|never|without)\W+(\w+\W+){0,2}(violat|fail)|(zero|0) (violations|failures))`)
 )
 
 // Expected returns the property whose violation a comment expects, or "". That may be Deadlock,

@@ -32,6 +32,8 @@ func TestACommentIsAnExpectationOrAnErrorOrOnlyAComment(t *testing.T) {
 			`\* Expected: deadlock-free, no errors`, `\* Expected: Alone and Ends are never violated`,
 			`\* Expect failures of the valve to do no harm.`, `\* expect: ok`, `\* Expected: 1234 states`,
 			`\* EXPECT: pass (the old code failed here)`, `\* Expected result: no deadlock`,
+			`\* Expected: 0 errors`, `\* Expected: zero violations`,
+			`\* Expected: completes without deadlock`, `\* Expected: safety and liveness are verified`,
 		},
 	} {
 		for _, comment := range comments {
@@ -51,6 +53,8 @@ func TestACommentIsAnExpectationOrAnErrorOrOnlyAComment(t *testing.T) {
 			`\* expect: violated`, `\* expect: liveness`, `\* expect: fail`, `\* EXPECT FAILURE`,
 			`\* Expected to fail.`, `\* expect-fail`, `\* EXPECT Renamed`, `(* expect: error *)`,
 			`\* Expected result: a counterexample of 7 states`, `\* EXPECT_FAIL`,
+			`\* Expected: node 0 fails`, `\* Expected: a violation without deadlock`,
+			`\* Expected: 10 errors`,
 		},
 		"violation of Alone, but": {`\* expect: violation temporal Alone`},
 		"EXPECT Deadlock":         {`\* expect: deadlock`},

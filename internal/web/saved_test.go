@@ -86,3 +86,21 @@ func TestAFileWithoutAChecksumIsComparedByItsOutput(t *testing.T) {
 	assert.Equal(t, `line 9: expected "r1 crashed", got "r2 crashed"`,
 		ask(t, map[string]any{"text": changed, "compare": true}).Differs)
 }
+
+func TestAScenarioThatRecordsNoOutputOpensWithoutAQuestion(t *testing.T) {
+	t.Parallel()
+	frames, isRefused := open(t, "cluster server stepwise\nrequest\n----\n\nstep n=5\n----\n")
+	assert.False(t, isRefused)
+	assert.Len(t, frames, 7)
+}
+
+func TestTheChecksumCountsBelowOtherLines(t *testing.T) {
+	t.Parallel()
+	saved := ask(t, map[string]any{"text": "cluster\n----\n\ncut r0 r1\n----\n", "save": true}).File
+	for _, above := range []string{"", "\n", "# My notes.\n", "# My notes.\r\n\r\n"} {
+		_, isRefused := open(t, above+saved)
+		assert.False(t, isRefused, "%q", above)
+		_, isRefused = open(t, above+strings.Replace(saved, "cut r0 r1", "cut r0 r2", 1))
+		assert.True(t, isRefused, "%q", above)
+	}
+}

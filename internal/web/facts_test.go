@@ -379,7 +379,10 @@ var factsOfSessions = map[string]func(c claim, was, is *frame) bool{
 	"pauses":  func(c claim, _, is *frame) bool { return is.Replicas[c.Replica].Paused },
 	"resumes": func(c claim, _, is *frame) bool { return !is.Replicas[c.Replica].Paused },
 	"idle": func(c claim, _, is *frame) bool {
-		return (is.Kind == "idle" || is.Kind == "timer") && len(c.sent())+len(is.Replies) == 0
+		return is.Kind == "idle" && len(c.sent())+len(is.Replies) == 0
+	},
+	"silent": func(c claim, _, is *frame) bool {
+		return is.Replica == c.Replica && len(c.sent())+len(is.Replies) == 0
 	},
 	"timer": func(c claim, _, is *frame) bool {
 		return is.Kind == "timer" && is.Replica == c.Replica

@@ -91,7 +91,8 @@ function causeFacts(f, before, sent) {
   if (f.kind === "execute")
     return hasEvents ? [] : [{ kind: "finishes", replica, topic: "WalkExecute" }];
   if (f.kind === "restart") return [];
-  if (!hasEvents && sent.length === 0) return [{ kind: "idle", topic: "Network" }];
+  if (f.kind === "idle") return [{ kind: "idle", topic: "Network" }];
+  if (!hasEvents && sent.length === 0) return [{ kind: "silent", replica, topic: "Network" }];
   return [{ kind: "timer", replica, topic: TOPICS[sent[0]?.kind]?.[1] ?? "Network" }];
 }
 

@@ -118,6 +118,7 @@ const ACTIONS = {
 const DEEDS = {
   receives: (f) => `receives a ${f.word ? `${f.word} of a ` : ""}${messageOf(f)} from r${f.peer}`,
   sends: (f) => `sends a ${messageOf(f)}${f.replicas ? ` to ${listed(f.replicas)}` : ""}`,
+  silent: () => "sends no message",
   withholds: () => "sends no PrepareOK",
   lacks: (f) => `lacks the body of ${opOf(f)}`,
   replies: (f) => `replies to request ${f.request}`,
@@ -156,10 +157,11 @@ const STATEMENTS = {
   passes: () => "✓ The check passes, and no invariant is violated",
   fails: (f) => `✕ The check fails: ${f.word}`,
   violated: (f) => `✕ The run has violated the invariant ${f.word}`,
+  // Other logs may have another entry with the same op number.
   holders: (f) =>
     f.replicas?.length
-      ? `Op ${f.op} is stored in the ${byNumber(f, "log", "logs")} of ${listed(f.replicas)} only`
-      : `Op ${f.op} is stored in no log`,
+      ? `That entry is stored in the ${byNumber(f, "log", "logs")} of ${listed(f.replicas)} only`
+      : "That entry is stored in no log",
   formerHolders: (f) => `${listed(f.replicas)} had it earlier`,
   learners: (f) =>
     `${listed(f.replicas)} ${byNumber(f, "is no voter", "are no voters")} in view ${f.view}`,

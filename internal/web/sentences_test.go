@@ -97,6 +97,11 @@ func TestEachSentenceOfThePlaygroundIsTrueOfItsStep(t *testing.T) {
 		require.NoError(t, err)
 		runs = append(runs, sessionRun(t, name, string(text)))
 	}
+	// A backup's timeout takes no time, and its paused disk keeps it from sending.
+	// Time passes without a message when all replicas are down.
+	paused := "cluster server stepwise\nhold r1 disk\ntimeout r1\ntimeout r1\n" +
+		"crash r0\ncrash r1\ncrash r2\nstep\n----\n"
+	runs = append(runs, sessionRun(t, paused, paused))
 	for seed := range uint64(200) {
 		text := randomSession(t, seed)
 		runs = append(runs, sessionRun(t, text, text))

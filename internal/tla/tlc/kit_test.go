@@ -133,7 +133,7 @@ func usersJobs(t *testing.T) (jobs []Job) {
 
 func compareWithFresh(t *testing.T, fresh, tools *Tools) {
 	t.Helper()
-	random := rand.New(rand.NewPCG(1, 2))
+	random := rand.New(rand.NewPCG(1, 2)) //nolint:forbidigo // The seed is fixed.
 	shuffled := func(jobs []Job) []Job {
 		random.Shuffle(len(jobs), func(i, j int) { jobs[i], jobs[j] = jobs[j], jobs[i] })
 		return jobs

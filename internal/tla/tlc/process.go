@@ -33,13 +33,22 @@ var (
 	longRun  = []string{"-XX:+UseParallelGC"}
 )
 
-// LateCompilers are options for a run of unknown length. They keep Java from compiling the code
+// lateCompilers are options for a run of unknown length. They keep Java from compiling the code
 // that only a start needs, which would take a third of a small run's CPU time.
-var LateCompilers = []string{
+var lateCompilers = []string{
 	"-XX:Tier3InvocationThreshold=1500", "-XX:Tier3MinInvocationThreshold=500",
 	"-XX:Tier3CompileThreshold=6000", "-XX:Tier4InvocationThreshold=150000",
 	"-XX:Tier4MinInvocationThreshold=20000", "-XX:Tier4CompileThreshold=400000",
 	"-XX:Tier4BackEdgeThreshold=1000000",
+}
+
+// CompilerOptions returns Java's options for a run of unknown length. They pay only with the class
+// archive, so there are none without it.
+func (t *Tools) CompilerOptions() []string {
+	if !t.kit.isReady {
+		return nil
+	}
+	return lateCompilers
 }
 
 // plainOutput makes the standard output fit for parsing. It keeps the JVM's own warnings out of it,

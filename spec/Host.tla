@@ -101,7 +101,7 @@ Create ==
                    record_head, damaged, untrusted>>
 
 \* Restart: a boot distrusts a group that has no state record behind the damage.
-\* Go: internal/models/host restart; internal/storage/wal Report.InDoubt.
+\* Go: internal/models/host restart; internal/storage/wal Report.Untrusted.
 Restart ==
     /\ role = "backup" /\ fill' = 0
     /\ untrusted' = (damaged /\ ~recorded)

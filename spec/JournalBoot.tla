@@ -72,7 +72,7 @@ Idle ==
                  batchVars, promiseVars, ghostVars, crashes>>
 
 \* Rot(p): the batch in slot p becomes unreadable.  Corruption spares one of its two indexes.
-\* Go: internal/models/journal journal.rot; internal/storage/memdisk Disk.Rot.
+\* Go: internal/models/journal journal.rot; internal/storage/memdisk Disk.FlipBits.
 Rot(p) ==
   /\ Idle
   /\ rots < MaxRot
@@ -112,7 +112,7 @@ Erase(s) ==
   /\ UNCHANGED <<superblock_disk, superblock_cache, snapshotVars, damages>>
 
 \* DamageSuperblock(k): superblock file k becomes unreadable.
-\* Go: internal/models/journal journal.damageSuperblock; internal/storage/memdisk Disk.Rot.
+\* Go: internal/models/journal journal.damageSuperblock; internal/storage/memdisk Disk.FlipBits.
 DamageSuperblock(k) ==
   /\ Idle
   /\ damages < MaxDamage
@@ -123,7 +123,7 @@ DamageSuperblock(k) ==
   /\ UNCHANGED <<wal_disk, wal_cache, snapshotVars, rots>>
 
 \* DamageSnapshot: the snapshot is unreadable, so there is none.
-\* Go: internal/models/journal journal.damageSnapshot; internal/storage/memdisk Disk.Rot.
+\* Go: internal/models/journal journal.damageSnapshot; internal/storage/memdisk Disk.FlipBits.
 DamageSnapshot ==
   /\ Idle
   /\ damages < MaxDamage

@@ -158,13 +158,13 @@ Fits(p, s) ==
 \* A batch: its sequence, the boot that wrote it, the boot of the batch before (the
 \* chain), synced_through, its records.  whole: it verifies.  legible: its index
 \* does, at either end (Twin), which says what the batch held.
-\* Go: internal/models/journal JournalBatch.
+\* Go: internal/models/journal Batch.
 NoBatch == [sequence |-> 0, boot |-> 0, parent_boot |-> 0, synced_through |-> 0,
             records |-> <<>>, whole |-> TRUE, legible |-> TRUE]
 Broken(batch, legible) == [batch EXCEPT !.whole = FALSE, !.legible = legible]
 Slot(sequence) == ((sequence - 1) % Slots) + 1
 
-\* Go: internal/models/journal JournalSuperblock; impl/vsr Superblock.
+\* Go: internal/models/journal Superblock; impl/vsr Superblock.
 NoSuperblock == [sequence |-> 0, view |-> 0, log_view |-> 0, checkpoint |-> 0, whole |-> TRUE]
 DamagedSuperblock == [NoSuperblock EXCEPT !.whole = FALSE]
 

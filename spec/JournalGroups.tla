@@ -273,7 +273,7 @@ Crash(keep, torn) ==
 
 \* Rot(s): a batch that is not released becomes unreadable, and with it the names of the
 \* groups that it was of.
-\* Go: internal/models/journal journalGroups.rot; internal/storage/memdisk Disk.Rot.
+\* Go: internal/models/journal journalGroups.rot; internal/storage/memdisk Disk.FlipBits.
 Rot(s) ==
   /\ status = "down" /\ rots < MaxRot
   /\ s >= base /\ Cell(s).sequence = s /\ Cell(s).whole

@@ -29,8 +29,6 @@ func TestEachDefectChangesOneLine(t *testing.T) {
 }
 
 // The defects run one after the other, so that the CPU time of the process belongs to one of them.
-//
-//nolint:paralleltest // See above.
 func TestTheDefaultRunFindsTheDefects(t *testing.T) {
 	if scope != "defects" {
 		t.Skip("run make examples-defects")

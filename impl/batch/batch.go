@@ -11,7 +11,8 @@ import (
 	"github.com/viewstamp/viewstamp/internal/util/u128"
 )
 
-// Batch is one record, in memory that others own: it is valid as long as that does not change.
+// Batch is a view of one encoded batch. It shares the bytes from which it was decoded, and is valid
+// as long as those do not change.
 type Batch struct{ p []byte }
 
 // Decode verifies that p is exactly one batch. It keeps p and copies nothing.
@@ -28,8 +29,8 @@ func Decode(p []byte) (Batch, error) {
 	return b, nil
 }
 
-// DecodeFirst verifies the batch at the beginning of p, and returns what lies behind it: a
-// poll's reply has several.
+// DecodeFirst verifies the batch at the beginning of p, and also returns the bytes after it. Use it
+// for the reply to a poll, which has several batches.
 //
 // Errors: [*Error].
 func DecodeFirst(p []byte) (b Batch, rest []byte, err error) {
@@ -43,14 +44,14 @@ func DecodeFirst(p []byte) (b Batch, rest []byte, err error) {
 	return Batch{p[:size:size]}, p[size:], nil
 }
 
-// View is the batch at the beginning of bytes that were decoded before, and what lies behind
-// it. Nothing is verified.
+// View is [DecodeFirst] for bytes that have already passed it. It verifies nothing.
 func View(p []byte) (b Batch, rest []byte) {
 	size := binary.LittleEndian.Uint64(p[atLength:])
 	return Batch{p[:size:size]}, p[size:]
 }
 
-// sizeOf reads how long the batch at the beginning of p is, if all of it is there.
+// sizeOf returns the size of the batch at the beginning of p, or an error if p does not have the
+// whole batch.
 func sizeOf(p []byte) (uint64, *Error) {
 	if len(p) < HeaderBytes {
 		return 0, refuse(Short, 0, uint64(len(p)), HeaderBytes)
@@ -125,7 +126,7 @@ func checkFrame(p []byte, at int) (int, *Error) {
 // Bytes returns the record.
 func (b Batch) Bytes() []byte { return b.p }
 
-// Header returns what the batch says of itself.
+// Header decodes the header of the batch.
 func (b Batch) Header() Header { return headerOf(b.p) }
 
 // First returns the offset of the first message.
@@ -133,21 +134,21 @@ func (b Batch) First() uint64 {
 	return binary.LittleEndian.Uint64(b.p[atBaseOffset:]) + uint64(b.delta())
 }
 
-// delta is that of the first message.
+// delta returns the offset of the first message, relative to the base offset.
 func (b Batch) delta() uint32 {
 	return binary.LittleEndian.Uint32(b.p[HeaderBytes+frameOffsetDelta:])
 }
 
-// Next returns the offset behind the last message.
+// Next returns the offset after that of the last message.
 func (b Batch) Next() uint64 {
 	return b.First() + uint64(binary.LittleEndian.Uint32(b.p[atCount:]))
 }
 
-// Fresh says whether a batch may be appended to a partition: its messages are counted from 0,
-// as a producer counts them.
+// Fresh reports whether a batch may be appended to a partition. The relative offsets of its
+// messages must begin at 0, as they do in a batch from a producer.
 func (b Batch) Fresh() bool { return b.delta() == 0 }
 
-// Message is one message. Its slices lie in the batch.
+// Message is one message. Its slices point into the batch.
 type Message struct {
 	ID     wire.Uint128
 	Offset uint64
@@ -181,9 +182,9 @@ func messageOf(h *Header, frame []byte) Message {
 	}
 }
 
-// AppendRange appends a batch of those messages that have offsets from first on, at most count
-// of them, and returns how many these are. The messages are the same to the byte, with the
-// offsets they have; a whole batch is copied as it is. None are no batch: nothing is appended.
+// AppendRange appends to dst a batch with at most count messages of b, from the offset first on. It
+// returns the extended slice and the number of those messages. The messages keep their bytes and
+// their offsets. If no message is in the range, it appends nothing.
 func (b Batch) AppendRange(dst []byte, first uint64, count uint32) ([]byte, uint32) {
 	h := b.Header()
 	from := max(first, b.First())

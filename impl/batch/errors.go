@@ -6,20 +6,20 @@ import (
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
-// Reason says why bytes are no batch.
+// Reason says why some bytes are not a valid batch.
 type Reason uint8
 
 // The reasons.
 const (
 	// Short: fewer bytes than a header, or than the batch says it has.
 	Short Reason = iota + 1
-	// Long: bytes behind the batch.
+	// Long: further bytes follow the batch.
 	Long
 	// Length: a length below that of a header, or above BytesMax.
 	Length
 	// Reserved: a reserved byte is not zero.
 	Reserved
-	// Tiling: the frames do not fill the batch, or are not as many as it says.
+	// Tiling: the frames do not fill the batch, or their number differs from the count in the header.
 	Tiling
 	// Deltas: the offsets of the messages do not rise by one, or go beyond 64 bits.
 	Deltas
@@ -37,16 +37,16 @@ var reasonNames = [...]string{
 // String returns the name in snake_case, fit for a metric's label.
 func (r Reason) String() string { return lists.Name(reasonNames[:], r, "reason") }
 
-// Error refuses bytes that are no batch.
+// Error describes bytes that are not a valid batch.
 type Error struct {
 	Reason Reason
-	// At is where, in bytes from the beginning of the batch.
+	// At is the position of the error, in bytes from the beginning of the batch.
 	At uint64
 	// Got and Want are what was found there and what was expected.
 	Got, Want uint64
 }
 
-// Error says in one line what, where, and what was expected.
+// Error returns the reason, the position and the expected value in one line.
 func (e *Error) Error() string {
 	return fmt.Sprintf("decode batch: %s at byte %d: %d, expected %d", e.Reason, e.At, e.Got, e.Want)
 }

@@ -11,7 +11,7 @@ import (
 const (
 	// HeaderBytes is the size of a batch's header.
 	HeaderBytes = 256
-	// FrameBytes is what a message takes beside its payload and user headers.
+	// FrameBytes is the size of a message without its payload and its user headers.
 	FrameBytes = 48
 	// BytesMax bounds a batch: it has to fit into the body of a prepare.
 	BytesMax = wire.MaxBodyBytes
@@ -40,7 +40,7 @@ const (
 	frameReserved       = 40
 )
 
-// Header is what a batch says of itself.
+// Header is the decoded header of a batch.
 type Header struct {
 	// Partition, BaseOffset and BaseTimestamp are zero until [Stamp] has set them. Timestamps
 	// are in microseconds.
@@ -65,17 +65,17 @@ func headerOf(p []byte) Header {
 	}
 }
 
-// frameSize is how many bytes the frame at the beginning of p says that it has. It may be more
-// than there are.
+// frameSize returns the size that the frame at the beginning of p declares. That may exceed the
+// length of p.
 func frameSize(p []byte) uint64 {
 	return FrameBytes + uint64(binary.LittleEndian.Uint32(p[frameHeadersBytes:])) +
 		uint64(binary.LittleEndian.Uint32(p[framePayloadBytes:]))
 }
 
-// frameSum is what the checksum of a frame must be.
+// frameSum computes the checksum of a frame.
 func frameSum(frame []byte) uint64 { return xxh3.Hash(frame[frameID:]) }
 
-// sumOf is what the checksum of a batch must be. The frames tile it.
+// sumOf computes the checksum of a batch.
 func sumOf(p []byte) uint64 { return sumOfParts(p, p[HeaderBytes:]) }
 
 func sumOfParts(header, frames []byte) uint64 {
@@ -89,7 +89,8 @@ func sumOfParts(header, frames []byte) uint64 {
 	return h.Sum64()
 }
 
-// Stamp gives a batch that was decoded its place, where it lies, and renews its checksum.
+// Stamp writes the partition, the base offset and the base timestamp into the header of the encoded
+// batch p, in place, and updates its checksum. p must have passed [Decode].
 func Stamp(p []byte, partition, baseOffset, baseTimestamp uint64) {
 	StampParts(p, p[HeaderBytes:], partition, baseOffset, baseTimestamp)
 }

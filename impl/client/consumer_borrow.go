@@ -28,7 +28,7 @@ var lendable = sync.Pool{New: func() any { return new(pollMemory) }}
 // The slice, the payloads and the user headers are valid only until use returns. A later poll of
 // any consumer overwrites them, so use must copy what it keeps.
 func (c *Consumer) Borrow(ctx context.Context, use func([]Message) error) error {
-	memory := lendable.Get().(*pollMemory) //nolint:forcetypeassert // The pool has no other type.
+	memory := lendable.Get().(*pollMemory)
 	defer lendable.Put(memory)
 	defer func() {
 		buffers.Put(memory.reply.frame)

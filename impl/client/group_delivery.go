@@ -26,11 +26,11 @@ type delivery struct {
 	// jumps is that partition's count of jumps when the delivery began.
 	jumps uint64
 	// owned is the context of the jobs. It ends with the delivery.
-	owned context.Context //nolint:containedctx // It is the delivery's lifetime.
+	owned context.Context
 	// end ends owned.
 	end context.CancelFunc
 	// open ends when no job may start or be retried any more. It never outlasts owned.
-	open context.Context //nolint:containedctx // It is a part of that lifetime.
+	open context.Context
 	// drain ends open.
 	drain context.CancelFunc
 	// committedEnd is the offset after the last one that was committed, or the first offset. It

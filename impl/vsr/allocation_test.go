@@ -9,7 +9,7 @@ import (
 )
 
 // What one op may allocate: its prepare, its reply, the boxes of the inputs that the host makes,
-// the journal's entry. A slice that grows with the log counts as a part of one.
+// the entry of its stored body. A slice that grows with the log counts as a part of one.
 const (
 	primaryAllocations = 5
 	backupAllocations  = 2

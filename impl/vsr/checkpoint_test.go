@@ -150,7 +150,7 @@ func TestAHoleIsRepairedDownwardByTheParentsIdentity(t *testing.T) {
 	}
 	require.Equal(t, wire.Op(1), r.log.base.Op)
 	out = r.Step(Expire{Timer: TimerRepair})
-	require.Equal(t, []Read{{IDs: idsOf(chain[:1]), To: 1}}, out.Reads[:1], "the own journal")
+	require.Equal(t, []Read{{IDs: idsOf(chain[:1]), To: 1}}, out.Reads[:1], "the own WAL")
 	out = r.Step(PreparesRead{Prepares: chain[:1], To: 1})
 	require.Zero(t, r.log.base.Op)
 	for _, i := range []int{1, 2, 3, 4} {

@@ -131,7 +131,7 @@ func (r *Replica) addChoices(e *Event) {
 
 func (r *Replica) describeBoot(c *Choices) {
 	c.Policy, c.Born, c.Snapshot = r.config.Policy, r.config.Born, r.checkpoint.Checksum
-	for _, id := range r.journal.all() {
+	for _, id := range r.bodies.all() {
 		c.Stored = append(c.Stored, id.Checksum)
 	}
 	for _, id := range r.missing.faulty {

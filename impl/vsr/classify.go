@@ -97,7 +97,7 @@ func (r *Replica) classify(h *wire.PrepareHeader) Admission {
 		status: r.status, primary: r.isPrimary(), installing: r.installing(),
 		view: r.view, preparedIn: h.View,
 		base: r.log.base.Op, head: r.log.head(), appending: nextOp - 1, op: h.Op,
-		sameIdentity: r.log.contains(id), stored: r.journal.has(id),
+		sameIdentity: r.log.contains(id), stored: r.bodies.has(id),
 		parentMatches: h.Parent == parent,
 	}
 	for i := range r.appending {

@@ -104,7 +104,7 @@ func TestWhatEachClassComesTo(t *testing.T) {
 			t.Parallel()
 			r := exploredReplica(t, 1) // ops 1 and 2, no body of op 1
 			r.log.headers = []wire.PrepareHeader{chain[0].Header, chain[1].Header}
-			r.journal.add(chain[1].Header.ID())
+			r.bodies.add(chain[1].Header.ID())
 			out := r.Step(Receive{Message: tc.p})
 			require.Equal(t, tc.class, out.Events[0].Class)
 			require.Equal(t, tc.stores, len(out.StorePrepares) == 1)
@@ -127,10 +127,10 @@ func TestAWalkThatStopsChangesNothing(t *testing.T) {
 	for want, change := range map[StopReason]func(*Replica){
 		StopCaughtUp:      func(r *Replica) { r.commitMin, r.commitMax = 2, 2 },
 		StopMissingHeader: func(r *Replica) { r.commitMin = 2 },
-		StopMissingBody:   func(r *Replica) { r.journal.remove(chain[0].Header.ID()) },
+		StopMissingBody:   func(r *Replica) { r.bodies.remove(chain[0].Header.ID()) },
 		StopChecksumMismatch: func(r *Replica) {
-			r.journal.remove(chain[0].Header.ID())
-			r.journal.add(wire.PrepareID{Op: 1, Checksum: wire.Checksum{Lo: 6}})
+			r.bodies.remove(chain[0].Header.ID())
+			r.bodies.add(wire.PrepareID{Op: 1, Checksum: wire.Checksum{Lo: 6}})
 		},
 		StopAwaitingExecution: func(r *Replica) { r.executing = true },
 		StopNotNormal:         func(r *Replica) { r.status = StatusRecovering },
@@ -139,8 +139,8 @@ func TestAWalkThatStopsChangesNothing(t *testing.T) {
 			t.Parallel()
 			r := exploredReplica(t, 1)
 			r.log.headers, r.commitMax = []wire.PrepareHeader{chain[0].Header, chain[1].Header}, 3
-			r.journal.add(chain[0].Header.ID())
-			r.journal.add(chain[1].Header.ID())
+			r.bodies.add(chain[0].Header.ID())
+			r.bodies.add(chain[1].Header.ID())
 			change(r)
 			require.Equal(t, want, r.walkStop())
 			before := r.AppendKey(nil)

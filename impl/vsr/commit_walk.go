@@ -47,7 +47,7 @@ func (r *Replica) walkStop() StopReason {
 		return StopMissingHeader
 	case r.holds(op):
 		return r.stopAtChange(op)
-	case r.journal.hasOther(r.log.at(op).ID()):
+	case r.bodies.hasOther(r.log.at(op).ID()):
 		return StopChecksumMismatch
 	}
 	return StopMissingBody

@@ -59,14 +59,14 @@ func TestOnlyAnUntrustedVoteHasDetachedPreparesAndOnlyThoseThatItHolds(t *testin
 	unplaced := slices.Concat(whole[4:], whole[2:])
 	r := &Replica{logView: 2, log: log{headers: whole[:1]}}
 	for i := range unplaced {
-		r.journal.add(unplaced[i].ID())
+		r.bodies.add(unplaced[i].ID())
 	}
 	r.bootDetached(unplaced)
 	assert.Empty(t, r.newVote().Detached)
 	r.untrusted = true
 	r.bootDetached(unplaced)
 	assert.Equal(t, whole[2:], r.newVote().Detached)
-	r.journal.remove(whole[2].ID())
+	r.bodies.remove(whole[2].ID())
 	assert.Equal(t, whole[3:], r.newVote().Detached)
 	r.adoptMissing(r.log)
 	assert.Empty(t, r.newVote().Detached)

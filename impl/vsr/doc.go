@@ -19,8 +19,8 @@
 //  4. Read the prepares named in Reads, and report [PreparesRead].
 //  5. Apply Executes to the state machine, and report [Executed].
 //
-// The core holds the status, the view, the headers of the log, the set of stored bodies (the
-// journal), the commit numbers, the votes and the timers. Request bodies only pass through it.
+// The core holds the status, the view, the headers of the log, the set of stored bodies, the
+// commit numbers, the votes and the timers. Request bodies only pass through it.
 //
 // # Durable before visible
 //

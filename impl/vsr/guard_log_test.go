@@ -83,7 +83,7 @@ func TestEachInvariantOfTheCoreIsChecked(t *testing.T) {
 	}
 	for i, change := range []func(*Replica){
 		func(r *Replica) { r.pipeline = nil },
-		func(r *Replica) { r.journal.remove(r.pipeline[0].id) },
+		func(r *Replica) { r.bodies.remove(r.pipeline[0].id) },
 		func(r *Replica) { r.log.headers[0].Checksum.Lo++ },
 	} {
 		r, _ := inheritor(t)
@@ -124,7 +124,7 @@ func TestARefusedFillOfACommittedOpIsNeverNacked(t *testing.T) {
 	t.Parallel()
 	r, chain := behind(t)
 	ids := idsOf(chain)
-	r.journal.remove(ids[4])
+	r.bodies.remove(ids[4])
 	r.missing.lost(ids[1])
 	stranger := wire.PrepareID{Op: 3}
 	for _, id := range []wire.PrepareID{ids[0], ids[1], ids[3], ids[3], ids[4], stranger} {
@@ -210,7 +210,7 @@ func TestOnlyABackupAcknowledgesAndOnlyItsOwnLog(t *testing.T) {
 	primary, id := inheritor(t)
 	backup, _ := behind(t)
 	stranger := wire.PrepareID{Op: 2}
-	backup.journal.add(stranger)
+	backup.bodies.add(stranger)
 	for r, id := range map[*Replica]wire.PrepareID{primary.Replica: id, backup: stranger} {
 		r.out.reset()
 		r.sendPrepareOK(id)
@@ -227,7 +227,7 @@ func TestAHoleTakesOnlyItsOwnOpsAndStoresEachOnce(t *testing.T) {
 	r.takeBelow(chain[1])
 	r.takeBelow(chain[1])
 	assert.Len(t, r.below, 1)
-	r.journal.add(chain[1].Header.ID())
+	r.bodies.add(chain[1].Header.ID())
 	r.takeBelow(chain[2])
 	assert.False(t, r.hasHole())
 	assert.Equal(t, idsOf(chain[2:3]), r.filling)
@@ -264,7 +264,7 @@ func TestAStoredBodyIsNeverPossiblyLost(t *testing.T) {
 	r.missing.lost(chain[1].Header.ID())
 	assert.Equal(t, idsOf(chain[2:4]), r.maybeAckedIn(r.log))
 	stranger := wire.PrepareID{Op: 2}
-	r.journal.add(stranger)
+	r.bodies.add(stranger)
 	r.Step(PrepareLost{ID: stranger})
 	assert.False(t, r.missing.isFaulty(stranger), "it is in no log")
 }

@@ -109,7 +109,7 @@ func TestACheckpointIsNeededOnlyForAMissingOpThatIsNotExecuted(t *testing.T) {
 	assert.False(t, r.needs(1))
 	assert.True(t, r.needs(2))
 	for _, id := range idsOf(chain) {
-		r.journal.add(id)
+		r.bodies.add(id)
 		r.updateUnstored(id)
 	}
 	r.Step(PrepareLost{ID: chain[0].Header.ID()})

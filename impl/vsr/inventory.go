@@ -8,7 +8,7 @@ import "github.com/viewstamp/viewstamp/impl/wire"
 // StoredAt returns the checksums of the prepares that are stored for an op. Do not change them.
 func (r *Replica) StoredAt(op wire.Op) []wire.Checksum {
 	var checksums []wire.Checksum
-	for _, id := range r.journal.at(op) {
+	for _, id := range r.bodies.at(op) {
 		checksums = append(checksums, id.Checksum)
 	}
 	return checksums

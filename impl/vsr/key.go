@@ -23,7 +23,7 @@ func (r *Replica) AppendKey(dst []byte) []byte {
 	k.number(uint64(r.status), uint64(r.view), uint64(r.logView))
 	k.log(r.log)
 	r.appendBase(&k)
-	k.ids(slices.SortedFunc(slices.Values(r.journal.all()), func(a, b wire.PrepareID) int {
+	k.ids(slices.SortedFunc(slices.Values(r.bodies.all()), func(a, b wire.PrepareID) int {
 		return compareChecksums(a.Checksum, b.Checksum)
 	}))
 	k.ids(r.missing.faulty)

@@ -94,13 +94,13 @@ func TestASupersededBodyInTheJournalIsNotHeldForAMerge(t *testing.T) {
 	t.Parallel()
 	superseded, own := header(1, 0), header(1, 1)
 	r := &Replica{log: log{headers: []wire.PrepareHeader{own}}}
-	r.journal.add(superseded.ID())
-	r.journal.add(own.ID())
+	r.bodies.add(superseded.ID())
+	r.bodies.add(own.ID())
 	require.True(t, r.heldForMerge(own.ID()))
 	require.False(t, r.heldForMerge(superseded.ID()))
 	r.merged = &merged{log: log{headers: []wire.PrepareHeader{superseded}}}
 	require.True(t, r.heldForMerge(superseded.ID()), "fetched, or as good as that")
-	r.journal.remove(superseded.ID())
+	r.bodies.remove(superseded.ID())
 	require.False(t, r.heldForMerge(superseded.ID()))
 }
 
@@ -139,14 +139,14 @@ func TestRepairAsksFirstForWhatTheCommitWalkNeeds(t *testing.T) {
 	for name, rotten := range map[string]wire.Op{"rot above it": 3, "rot of what is executed": 1} {
 		r := running(t, 1)
 		r.log, r.commitMin = log{headers: chainIn(0, 0, 0)}, 1
-		r.journal.add(r.log.identity(1))
-		r.journal.add(r.log.identity(3))
-		r.unstored = r.journal.unstoredOf(r.log.headers)
+		r.bodies.add(r.log.identity(1))
+		r.bodies.add(r.log.identity(3))
+		r.unstored = r.bodies.unstoredOf(r.log.headers)
 		r.onPrepareLost(r.log.identity(rotten))
 		for _, want := range []wire.Op{2, rotten} {
 			op, _ := r.firstMissing()
 			require.Equal(t, want, op, name)
-			r.journal.add(r.log.identity(op))
+			r.bodies.add(r.log.identity(op))
 			r.updateUnstored(r.log.identity(op))
 		}
 	}

@@ -41,7 +41,7 @@ func (r *Replica) Footing() Footing {
 	for op := l.base.Op; op <= l.head(); op++ {
 		f.Log = append(f.Log, l.identity(op))
 	}
-	f.Stored = append(f.Stored, r.journal.all()...)
+	f.Stored = append(f.Stored, r.bodies.all()...)
 	switch {
 	case r.installing():
 		f.Installs = r.transfer.target

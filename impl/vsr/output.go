@@ -18,7 +18,7 @@ type Output struct {
 	StoreState *StateRecord
 	// StoreSuperblock is to replace the superblock; report it with [SuperblockStored].
 	StoreSuperblock *Superblock
-	// Reads are prepares to read from the journal; answer each with [PreparesRead].
+	// Reads are prepares to read from the WAL; answer each with [PreparesRead].
 	Reads []Read
 	// Executes are committed prepares for the state machine, in op order; report each with
 	// [Executed], [NotExecuted] or [Declined].

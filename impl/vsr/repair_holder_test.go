@@ -24,7 +24,7 @@ func TestAPrimaryElectFirstAsksAVoterThatHasTheBody(t *testing.T) {
 	} {
 		v := newVoter(t, 2, 5, Recovered{Formatted: true})
 		v.view, v.status, v.merged = 2, StatusViewChange, &merged{log: log{headers: headers}}
-		v.merged.unstored = v.journal.unstoredOf(headers)
+		v.merged.unstored = v.bodies.unstoredOf(headers)
 		v.votes[0] = &tc.vote
 		for range tc.want {
 			v.requestPrepares()

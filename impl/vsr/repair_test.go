@@ -51,10 +51,10 @@ func TestRepairAsksForWhatIsMissingUpToTheHead(t *testing.T) {
 		h := wire.PrepareHeader{Op: op, View: 1, Checksum: wire.Checksum{Lo: uint64(op)}}
 		r.log.headers = append(r.log.headers, h)
 		if op%2 == 0 {
-			r.journal.add(h.ID())
+			r.bodies.add(h.ID())
 		}
 	}
-	r.unstored = r.journal.unstoredOf(r.log.headers)
+	r.unstored = r.bodies.unstoredOf(r.log.headers)
 	r.requestPrepares()
 	require.Len(t, r.out.Messages, 1)
 	m, ok := r.out.Messages[0].Message.(*wire.RequestPrepares)

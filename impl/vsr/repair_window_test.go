@@ -89,8 +89,8 @@ func TestASupersededBodyIsServedAlone(t *testing.T) {
 	t.Parallel()
 	r := limitedBackup(t, 8, 1000)
 	old, next := sized(10)[0], sized(11)[0]
-	r.journal.add(old.Header.ID())
-	r.journal.add(next.Header.ID())
+	r.bodies.add(old.Header.ID())
+	r.bodies.add(next.Header.ID())
 	r.log.headers = []wire.PrepareHeader{next.Header}
 	ask := &wire.RequestPrepares{Replica: 2, FromOp: 1, ToOp: 1}
 	ask.Wanted = []wire.Checksum{old.Header.Checksum}
@@ -106,7 +106,7 @@ func hollowBackup(t *testing.T, ops, bytes int, chain []*wire.Prepare) *Replica 
 	for _, p := range chain {
 		r.log.headers = append(r.log.headers, p.Header)
 	}
-	r.unstored = r.journal.unstoredOf(r.log.headers)
+	r.unstored = r.bodies.unstoredOf(r.log.headers)
 	return r
 }
 

@@ -22,9 +22,9 @@ type Replica struct {
 	// Invariants: logView <= view; status normal => logView = view.
 	view, logView wire.View
 	log           log
-	journal       journal
+	bodies        storedBodies
 	missing       missing // why bodies are missing (bodies.go)
-	// unstored has exactly the ops of the log whose bodies are not in the journal.
+	// unstored has exactly the ops of the log whose bodies are not stored.
 	unstored unstored
 	// untrusted: the log may lack ops that this replica acknowledged (R15).
 	untrusted bool
@@ -287,7 +287,7 @@ func (r *Replica) Clone() *Replica {
 	c := *r
 	c.out = Output{}
 	c.log = r.log.clone()
-	c.journal = r.journal.clone()
+	c.bodies = r.bodies.clone()
 	c.unstored = slices.Clone(r.unstored)
 	c.below = slices.Clone(r.below)
 	c.appending = slices.Clone(r.appending)
@@ -368,9 +368,9 @@ func (r *Replica) checkInvariants() {
 	}
 	for i := range r.pipeline {
 		id := r.pipeline[i].id
-		backed := r.journal.has(id) || r.missing.isFaulty(id) || r.mutantStartsWithoutBodies()
+		backed := r.bodies.has(id) || r.missing.isFaulty(id) || r.mutantStartsWithoutBodies()
 		if !r.log.contains(id) || !backed {
-			r.violated("the pipeline is backed by the log and the journal", "id=%v", id)
+			r.violated("the pipeline is backed by the log and the stored bodies", "id=%v", id)
 		}
 	}
 }

@@ -45,7 +45,7 @@ func TestAPrepareIsSentAgainToWhomItIsOwed(t *testing.T) {
 	}
 }
 
-// What was inherited is read from the journal, for each that lacks it.
+// What was inherited is read from the WAL, for each that lacks it.
 func TestAnInheritedPrepareIsReadAndSentAgain(t *testing.T) {
 	t.Parallel()
 	r, id := inheritor(t)

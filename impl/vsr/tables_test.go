@@ -107,7 +107,7 @@ func TestWalkStop(t *testing.T) {
 	header := wire.PrepareHeader{Op: 1, Checksum: wire.Checksum{Lo: 5}}
 	base := func() *Replica {
 		r := &Replica{status: StatusNormal, commitMax: 1, log: log{headers: []wire.PrepareHeader{header}}}
-		r.journal.add(header.ID())
+		r.bodies.add(header.ID())
 		return r
 	}
 	for name, tc := range map[string]struct {
@@ -119,9 +119,9 @@ func TestWalkStop(t *testing.T) {
 			func(r *Replica) { r.commitMin = 1 }, StopCaughtUp,
 		},
 		"committed beyond the head": {func(r *Replica) { r.log = log{} }, StopMissingHeader},
-		"a hollow op":               {func(r *Replica) { r.journal = journal{} }, StopMissingBody},
+		"a hollow op":               {func(r *Replica) { r.bodies = storedBodies{} }, StopMissingBody},
 		"a body of another prepare": {
-			func(r *Replica) { r.journal.pages[0][0].Checksum = wire.Checksum{Lo: 6} },
+			func(r *Replica) { r.bodies.pages[0][0].Checksum = wire.Checksum{Lo: 6} },
 			StopChecksumMismatch,
 		},
 		"in a view change": {func(r *Replica) { r.status = StatusViewChange }, StopNotNormal},

@@ -6,17 +6,17 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
-// unstored lists, in ascending order, the ops of a log whose bodies the journal lacks.
+// unstored lists, in ascending order, the ops of a log whose bodies are not stored.
 //
 // Repair and the host ask for those ops several times in each tick. A replica that catches up can
 // have 180,000 unexecuted ops, so a scan of its log would take most of that tick. Each change of
-// the log or the journal updates this list instead.
+// the log or of the stored bodies updates this list instead.
 type unstored []wire.Op
 
 // unstoredOf scans some consecutive headers.
-func (j journal) unstoredOf(headers []wire.PrepareHeader) (ops unstored) {
+func (b storedBodies) unstoredOf(headers []wire.PrepareHeader) (ops unstored) {
 	for i := range headers {
-		if !j.has(headers[i].ID()) {
+		if !b.has(headers[i].ID()) {
 			ops = append(ops, headers[i].Op)
 		}
 	}
@@ -44,12 +44,12 @@ func (u *unstored) set(op wire.Op, stored bool) {
 	}
 }
 
-// updateUnstored runs when the journal has gained or lost a body, or a log has gained its header.
+// updateUnstored runs when a body has been stored or lost, or a log has gained its header.
 func (r *Replica) updateUnstored(id wire.PrepareID) {
 	if r.log.contains(id) {
-		r.unstored.set(id.Op, r.journal.has(id))
+		r.unstored.set(id.Op, r.bodies.has(id))
 	}
 	if m := r.merged; m != nil && m.log.contains(id) {
-		m.unstored.set(id.Op, r.journal.has(id))
+		m.unstored.set(id.Op, r.bodies.has(id))
 	}
 }

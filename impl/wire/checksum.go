@@ -17,7 +17,7 @@ func ChecksumOf(data []byte) Checksum {
 	if len(data) <= chunkBytes {
 		sum = blake3.Sum256(data)
 	} else {
-		h := hashers.Get().(*blake3.Hasher) //nolint:forcetypeassert // It has no other.
+		h := hashers.Get().(*blake3.Hasher)
 		h.Reset()
 		_, _ = h.Write(data) // It never fails.
 		h.Sum(sum[:0])

@@ -41,7 +41,7 @@ func newDirectLoop(directory string, bytes int) (*bareLoop, error) {
 	}
 	file, err := os.OpenFile(name, os.O_RDWR|unix.O_DIRECT, 0)
 	if errors.Is(err, unix.EINVAL) {
-		return nil, nil //nolint:nilnil // The file system's answer, and no error.
+		return nil, nil
 	}
 	if err != nil {
 		return nil, err

@@ -164,7 +164,7 @@ func (b *walBench) work() {
 		case <-b.stop:
 			return
 		case <-b.asked:
-		case <-b.storage.Wake(replica.LaneLog):
+		case <-b.storage.Wake(replica.WALQueue):
 		}
 		b.serve()
 	}
@@ -172,7 +172,7 @@ func (b *walBench) work() {
 
 // serve does all that the lane has to do, unless somebody does, who looks again afterwards.
 func (b *walBench) serve() {
-	for b.storage.Ready(replica.LaneLog) && b.lane.TryLock() {
+	for b.storage.Ready(replica.WALQueue) && b.lane.TryLock() {
 		err := b.drain()
 		b.lane.Unlock()
 		if err != nil { // It stays in storage.Err, and the lane is not ready again.
@@ -183,8 +183,8 @@ func (b *walBench) serve() {
 
 // drain does all that the lane has to do. If the storage fails no appender waits any longer.
 func (b *walBench) drain() error {
-	for b.storage.Ready(replica.LaneLog) {
-		done, err := b.storage.Work(replica.LaneLog)
+	for b.storage.Ready(replica.WALQueue) {
+		done, err := b.storage.Work(replica.WALQueue)
 		if err != nil {
 			for _, a := range b.appenders {
 				close(a.done)

@@ -2,20 +2,14 @@ package broker
 
 import (
 	"context"
-	"fmt"
-	"reflect"
-	"regexp"
-	"strings"
 	"time"
 
-	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/broker/metadata"
 	"github.com/viewstamp/viewstamp/internal/broker/partition"
 )
 
-// Operators need traffic counters for each partition, and a record of who changed the metadata.
-// This file supplies both, for the node's metrics and log.
+// This file counts the traffic of each partition, for the node's metrics.
 
 // Traffic is what a replica has executed since the boot.
 type Traffic struct {
@@ -58,41 +52,3 @@ func (b *Broker) Places(ctx context.Context) (map[wire.GroupID]*metadata.Place, 
 	}
 	return places, nil
 }
-
-// audit logs a request that has changed the metadata. It shows names and ids, and no secret.
-func (s *Session) audit(m *wire.Request, reply *wire.Reply) {
-	var result protocol.Result
-	code := protocol.CodeOf(m.Operation)
-	body := protocol.RequestOf(code)
-	if body == nil || code == protocol.CodeJoinGroup || code == protocol.CodeLeaveGroup {
-		return
-	}
-	decoded := protocol.Decode(m.Body, body) == nil && protocol.Decode(reply.Body, &result) == nil
-	if !decoded || len(result.Rejections) > 0 {
-		return
-	}
-	attributes := []any{"change", code.String(), "by_user", s.user, "address", s.conn.address}
-	for _, field := range []string{"Stream", "Topic", "Group", "User", "Name", "Options", "Count"} {
-		value := reflect.Indirect(reflect.ValueOf(body).Elem().FieldByName(field))
-		if !value.IsValid() || value.IsZero() {
-			continue
-		}
-		text := fmt.Sprint(value)
-		if id, is := value.Interface().(protocol.Identifier); is {
-			if text = id.Name; id.Kind == protocol.ByID {
-				field, text = field+"_id", id.String()
-			}
-		}
-		attributes = append(attributes, strings.ToLower(field), text)
-	}
-	if u, is := body.(*protocol.UpdateUser); is && u.Status != nil {
-		attributes = append(attributes, "active", *u.Status == protocol.UserActive)
-	} else if u, is := body.(*protocol.UpdatePermissions); is {
-		all := notGranted.ReplaceAllString(fmt.Sprintf("%+v", u.Permissions), "")
-		attributes = append(attributes, "permissions", fmt.Sprintf("%.2000s", all))
-	}
-	s.broker.config.Log.Info("administrative change", attributes...)
-}
-
-// notGranted matches the permissions that are not granted in a printed [protocol.Permissions].
-var notGranted = regexp.MustCompile(` ?\w+:(false|\[\])|:true|GlobalPermissions:|&`)

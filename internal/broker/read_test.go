@@ -36,7 +36,7 @@ func TestAPollOfWhatCannotBeReadIsNotAnsweredAsEmpty(t *testing.T) {
 		}),
 	})
 	require.NoError(t, m.Persist())
-	require.NoError(t, m.Paired())
+	require.NoError(t, m.Referenced())
 
 	ask := protocol.MustAppend(nil, &protocol.Poll{
 		Consumer: protocol.Consumer{Kind: protocol.Single, ID: protocol.Named("c")},
@@ -48,7 +48,7 @@ func TestAPollOfWhatCannotBeReadIsNotAnsweredAsEmpty(t *testing.T) {
 	require.Equal(t, protocol.StatusOK, status)
 	require.Contains(t, string(answer), "message")
 
-	require.NoError(t, disk.Rot("segments/00000000000000000000.log", 100, 1))
+	require.NoError(t, disk.FlipBits("segments/00000000000000000000.log", 100, 1))
 	answer, status = query(0, uint32(protocol.CodePoll), ask)
 	require.Equal(t, protocol.StatusNotAccepted, status)
 	require.Empty(t, answer)

@@ -11,39 +11,19 @@ import (
 // A node is not ready just because each group that it hosts is ready: it may not yet have started
 // partitions that exist. This file adds that condition to the runtime's readiness.
 
-// Unready is the reason why a replica does not hold, or cannot serve, the data of its group. It is
-// empty for a replica that is ready.
-type Unready = groups.Unready
-
-// The reasons. A replica reports the first one that applies.
-const (
-	// UnreadyHalted means that the group went on without an op that the replica has executed.
-	UnreadyHalted = groups.UnreadyHalted
-	// UnreadyCorrupt means that a segment or the snapshot is not repaired yet.
-	UnreadyCorrupt = groups.UnreadyCorrupt
-	// UnreadyNoPrimary means that the replica reaches no primary, or is the primary and reaches no
-	// quorum.
-	UnreadyNoPrimary = groups.UnreadyNoPrimary
-	// UnreadyJoining means that the replica has not learned yet how far the group has come.
-	UnreadyJoining = groups.UnreadyJoining
-	// UnreadyFetching means that ops or a checkpoint remain to be fetched.
-	UnreadyFetching = groups.UnreadyFetching
-	// UnreadyReplaying means that the replica has not executed the log that it adopted.
-	UnreadyReplaying = groups.UnreadyReplaying
-	// UnreadyStarting is reported for the metadata group until all partitions are hosted, and until
-	// root has the first password that this node is configured with.
-	UnreadyStarting Unready = "starting"
-)
+// UnreadyStarting is reported for the metadata group until all partitions are hosted, and until
+// root has the first password that this node is configured with.
+const UnreadyStarting groups.Unready = "starting"
 
 // Readiness returns a function that checks one group. Call that function in the group's event loop.
 //
 // The process is ready if every group is ready that its shards host after this call. It then holds
 // every committed op that it acknowledged before it started, even on a replaced disk, and knows of
 // no op that it lacks (R16).
-func (b *Broker) Readiness() func(*Group) Unready {
+func (b *Broker) Readiness() func(*Group) groups.Unready {
 	// Load this first: every partition that it covers has then been handed to its shard.
 	followed := b.hostedThrough.Load()
-	return func(g *Group) Unready {
+	return func(g *Group) groups.Unready {
 		unready := g.runtime.Unready()
 		if unready == "" && g.isMetadata() &&
 			(!covers(followed, g.Host().Progress()) || b.awaitsPassword()) {

@@ -31,7 +31,7 @@ func TestAGroupThatTheMetadataIsYetToCreateIsKept(t *testing.T) {
 	p.boot()
 	require.NoError(t, p.applyChanges(t.Context()))
 	require.Nil(t, p.Group(firstPartition))
-	require.Equal(t, []wire.GroupID{firstPartition}, p.storage.Strangers())
+	require.Equal(t, []wire.GroupID{firstPartition}, p.storage.Unclaimed())
 	w.pass(200)
 	assert.Equal(t, 1, p.messages())
 }
@@ -45,9 +45,9 @@ func TestWhatIsLeftOfARemovedGroupIsGivenUpAfterABoot(t *testing.T) {
 	p := w.processes[2]
 	require.Nil(t, p.Group(firstPartition))
 	p.boot()
-	require.Equal(t, []wire.GroupID{firstPartition}, p.storage.Strangers())
+	require.Equal(t, []wire.GroupID{firstPartition}, p.storage.Unclaimed())
 	w.pass(200)
-	assert.Empty(t, p.storage.Strangers())
+	assert.Empty(t, p.storage.Unclaimed())
 }
 
 // R15: damage says nothing of a group that began after it. Its doubt, beside a replica that has
@@ -59,7 +59,7 @@ func TestAGroupIsNotInDoubtOfDamageFromBeforeItsCreation(t *testing.T) {
 	w.pass(50)
 	const file = datadir.Log + "/0000000000000001.wal"
 	sectors := (len(bytes.TrimRight(p.disk.Contents(file, false), "\x00"))-1)/wal.SectorBytes + 1
-	require.NoError(t, p.disk.Rot(file, int64(sectors*wal.SectorBytes), 1))
+	require.NoError(t, p.disk.FlipBits(file, int64(sectors*wal.SectorBytes), 1))
 	p.boot()
 	require.True(t, p.meta.group.Host().Doubts())
 	c.createTopic()

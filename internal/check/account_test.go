@@ -5,13 +5,15 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/internal/verdict/runner"
 )
 
 func TestAccountOfASearch(t *testing.T) {
 	t.Parallel()
 	outcome, err := Go(t.Context(), lookup(t, "ci-110"), Options{Workers: 1})
 	require.NoError(t, err)
-	require.Equal(t, Passed, outcome.Status)
+	require.Equal(t, runner.Passed, outcome.Status)
 	for _, text := range []string{
 		"successors of a state: 3.1 on average", "beyond the state itself",
 		"fingerprint collisions: ", "taken: ClientRequest ",

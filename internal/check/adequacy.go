@@ -9,6 +9,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/internal/spec"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
+	"github.com/viewstamp/viewstamp/internal/verdict/runner"
 	"github.com/viewstamp/viewstamp/model/explore"
 )
 
@@ -63,7 +64,7 @@ func Adequacy(
 	ctx context.Context, cfgs []spec.Cfg, o AdequacyOptions,
 ) (AdequacyOutcome, error) {
 	var outcome AdequacyOutcome
-	outcome.Outcome = newOutcome("adequacy/golden", EngineGo, "viewstamp check --mutants")
+	outcome.Outcome = newOutcome("adequacy/golden", runner.EngineGo, "viewstamp check --mutants")
 	if err := outcome.list(cfgs); err != nil {
 		return AdequacyOutcome{}, fmt.Errorf("adequacy: %w", err)
 	}
@@ -303,13 +304,13 @@ func (o *AdequacyOutcome) judge(cfgs []spec.Cfg) {
 	o.Detail = table.String()
 	o.count(FigureMutants, len(o.Mutants))
 	o.count(FigureMutantsCaught, len(o.Mutants)-len(unseen))
-	o.Status = Passed
+	o.Status = runner.Passed
 	switch {
 	case len(o.Mutants) == 0:
-		o.Status, o.Reason = Failed, "no cfg was given, so there is no mutant to look for; "+
+		o.Status, o.Reason = runner.Failed, "no cfg was given, so there is no mutant to look for; "+
 			"expected at least one cfg"
 	case len(unseen) > 0:
-		o.Status = Failed
+		o.Status = runner.Failed
 		o.Reason = fmt.Sprintf("inadequate: %s change no digest at %s", strings.Join(unseen, ", "),
 			lists.Join(cfgs, ", ", func(cfg spec.Cfg) string { return cfg.Name }))
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/internal/spec"
 	"github.com/viewstamp/viewstamp/internal/tla/tlc"
+	"github.com/viewstamp/viewstamp/internal/verdict/runner"
 )
 
 // RatioMin is how many times TLC's distinct states per CPU second the Go model must
@@ -32,7 +33,7 @@ const (
 // Nil tools mean that TLC is not available: the outcome is Skipped. Errors: those of [Go]
 // and [TLC].
 func Bench(ctx context.Context, tools *tlc.Tools, cfg spec.Cfg, o Options) (Outcome, error) {
-	outcome := newOutcome("bench/"+cfg.Name, EngineTLC, "viewstamp bench check --cfg "+cfg.Name)
+	outcome := newOutcome("bench/"+cfg.Name, runner.EngineTLC, "viewstamp bench check --cfg "+cfg.Name)
 	if tools == nil {
 		outcome.skip(o)
 		return outcome, nil
@@ -41,7 +42,7 @@ func Bench(ctx context.Context, tools *tlc.Tools, cfg spec.Cfg, o Options) (Outc
 	if err != nil {
 		return Outcome{}, err
 	}
-	if byGo.Status != Passed {
+	if byGo.Status != runner.Passed {
 		outcome.Status, outcome.Reason = byGo.Status, "Go model: "+byGo.Reason
 		return outcome, nil
 	}
@@ -49,7 +50,7 @@ func Bench(ctx context.Context, tools *tlc.Tools, cfg spec.Cfg, o Options) (Outc
 	if err != nil {
 		return Outcome{}, err
 	}
-	if byTLC.Status != Passed {
+	if byTLC.Status != runner.Passed {
 		outcome.Status, outcome.Reason = byTLC.Status, "TLC: "+byTLC.Reason
 		return outcome, nil
 	}
@@ -64,16 +65,16 @@ func Bench(ctx context.Context, tools *tlc.Tools, cfg spec.Cfg, o Options) (Outc
 func (o *Outcome) compareSpeed(byGo, byTLC float64) {
 	o.Figures[FigureGoPerCPUSecond], o.Figures[FigureTLCPerCPUSecond] = byGo, byTLC
 	if byGo <= 0 || byTLC <= 0 {
-		o.Status = Undecided
+		o.Status = runner.Undecided
 		o.Reason = fmt.Sprintf("this system does not report CPU times: %.0f and %.0f states per "+
 			"CPU second, expected more than 0", byGo, byTLC)
 		return
 	}
 	ratio := byGo / byTLC
 	o.Figures[FigureRatio] = float64(int(ratio*10)) / 10
-	o.Status = Passed
+	o.Status = runner.Passed
 	if ratio < RatioMin {
-		o.Status = Failed
+		o.Status = runner.Failed
 		o.Reason = fmt.Sprintf("%.1f times TLC's distinct states per CPU second, expected at "+
 			"least %d times", ratio, RatioMin)
 	}

@@ -5,24 +5,26 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/internal/verdict/runner"
 )
 
 func TestSpeedIsJudgedByTheRatio(t *testing.T) {
 	t.Parallel()
 	for name, tc := range map[string]struct {
 		byGo, byTLC float64
-		want        Status
+		want        runner.Status
 		reason      string
 	}{
-		"ten times is enough":        {100_000, 10_000, Passed, ""},
-		"a little less is a failure": {99_000, 10_000, Failed, "9.9 times TLC's"},
-		"slower than TLC":            {5_000, 10_000, Failed, "0.5 times TLC's"},
-		"no CPU time of the search":  {0, 10_000, Undecided, "not report"},
-		"no CPU time of the process": {100_000, 0, Undecided, "not report"},
+		"ten times is enough":        {100_000, 10_000, runner.Passed, ""},
+		"a little less is a failure": {99_000, 10_000, runner.Failed, "9.9 times TLC's"},
+		"slower than TLC":            {5_000, 10_000, runner.Failed, "0.5 times TLC's"},
+		"no CPU time of the search":  {0, 10_000, runner.Undecided, "not report"},
+		"no CPU time of the process": {100_000, 0, runner.Undecided, "not report"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			o := Outcome{Figures: map[string]float64{}}
+			o := Outcome{Check: runner.Check{Figures: runner.Figures{}}}
 			o.compareSpeed(tc.byGo, tc.byTLC)
 			assert.Equal(t, tc.want, o.Status)
 			assert.Contains(t, o.Reason, tc.reason)
@@ -36,6 +38,6 @@ func TestNoSpeedWithoutTLC(t *testing.T) {
 	t.Parallel()
 	o, err := Bench(t.Context(), nil, lookup(t, "ci-110"), Options{NoTLC: "no Java"})
 	require.NoError(t, err)
-	assert.Equal(t, Skipped, o.Status)
+	assert.Equal(t, runner.Skipped, o.Status)
 	assert.Equal(t, "no Java", o.Reason)
 }

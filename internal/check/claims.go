@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/viewstamp/viewstamp/internal/spec"
+	"github.com/viewstamp/viewstamp/internal/verdict/runner"
 )
 
 // Claims verifies with the Go model what the comments of the invariants say: that
@@ -26,8 +27,8 @@ func Claims(ctx context.Context, module string, o Options) (Outcome, error) {
 func verifyClaims(
 	ctx context.Context, module string, invariants []spec.Invariant, o Options,
 ) (Outcome, error) {
-	outcome := newOutcome("claims/"+module, EngineGo, "viewstamp check --mutants")
-	outcome.Status = Passed
+	outcome := newOutcome("claims/"+module, runner.EngineGo, "viewstamp check --mutants")
+	outcome.Status = runner.Passed
 	manifest, err := spec.Read()
 	if err != nil {
 		return Outcome{}, err
@@ -60,9 +61,9 @@ func verifyClaims(
 	outcome.count(FigureMutantsCaught, claims-len(wrong))
 	switch {
 	case claims == 0:
-		outcome.Status, outcome.Reason = Failed, "no comment names a mutant, expected at least one"
+		outcome.Status, outcome.Reason = runner.Failed, "no comment names a mutant, expected at least one"
 	case len(wrong) > 0:
-		outcome.Status, outcome.Reason = Failed, strings.Join(wrong, "; ")
+		outcome.Status, outcome.Reason = runner.Failed, strings.Join(wrong, "; ")
 	}
 	return outcome, nil
 }

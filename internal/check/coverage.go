@@ -5,6 +5,8 @@ import (
 	"maps"
 	"slices"
 	"strings"
+
+	"github.com/viewstamp/viewstamp/internal/verdict/runner"
 )
 
 // Coverage judges runs of the Go model ([Go]) together: each action of their
@@ -51,15 +53,15 @@ func CoverageOf(items map[string]bool) Outcome {
 			run.actions[item] = 1
 		}
 	}
-	result := newOutcome(CoverageName, EngineGo, "viewstamp check --all")
-	result.Status = Passed
+	result := newOutcome(CoverageName, runner.EngineGo, "viewstamp check --all")
+	result.Status = runner.Passed
 	result.countCoverage(run, actions)
 	switch missing := unreached(items); {
 	case len(items) == 0:
-		result.Status, result.Reason = Failed, "no run of the Go model to measure coverage on, "+
+		result.Status, result.Reason = runner.Failed, "no run of the Go model to measure coverage on, "+
 			"expected at least one"
 	case len(missing) > 0:
-		result.Status = Failed
+		result.Status = runner.Failed
 		result.Reason = fmt.Sprintf("never reached: %s", strings.Join(missing, ", "))
 	}
 	return result

@@ -6,6 +6,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/internal/tla/tlc"
 	"github.com/viewstamp/viewstamp/internal/tla/tlccfg"
+	"github.com/viewstamp/viewstamp/internal/verdict/runner"
 )
 
 // A user's cfg that expects a violation is first checked like any other, so that each doubt about
@@ -16,9 +17,9 @@ const expectedNone = ", expected no violation"
 // Violates reports whether a run that can be trusted violates a property.
 func (o *Outcome) Violates(property string) bool {
 	if property == tlccfg.Assertion && isFalseAssertion(o.Err) {
-		return o.Status == Failed
+		return o.Status == runner.Failed
 	}
-	return o.Status == Failed && o.Err == nil && o.Counterexample != nil &&
+	return o.Status == runner.Failed && o.Err == nil && o.Counterexample != nil &&
 		o.Counterexample.Property == property
 }
 
@@ -35,15 +36,15 @@ func (o *Outcome) Expect(property string, isMet bool) {
 	switch {
 	case isMet && o.Err != nil:
 		o.Detail = "as expected, an Assert is false: " + o.Reason + "\n"
-		o.Status, o.Reason, o.Err = Passed, "", nil
+		o.Status, o.Reason, o.Err = runner.Passed, "", nil
 	case isMet:
-		o.Status, o.Reason = Passed, ""
+		o.Status, o.Reason = runner.Passed, ""
 		o.Detail += "as expected, " + o.Counterexample.violation() + "\n"
-	case o.Status == Passed:
-		o.Status, o.Reason = Failed, "the search found no violation, "+expected
+	case o.Status == runner.Passed:
+		o.Status, o.Reason = runner.Failed, "the search found no violation, "+expected
 	case strings.Contains(o.Reason, expectedNone):
 		o.Reason = strings.Replace(o.Reason, expectedNone, ", "+expected, 1)
-	case o.Status != Skipped:
+	case o.Status != runner.Skipped:
 		o.Reason += "; " + expected
 	}
 }

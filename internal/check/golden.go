@@ -10,6 +10,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/internal/spec"
 	"github.com/viewstamp/viewstamp/internal/tla/tlc"
+	"github.com/viewstamp/viewstamp/internal/verdict/runner"
 )
 
 // Golden compares the Go model's state graph of cfg with the embedded golden file,
@@ -33,9 +34,9 @@ func compareGolden(
 	if err != nil {
 		return Outcome{}, err
 	}
-	outcome := newOutcome("golden/"+cfg.Name, EngineGo, reproduce(cfg, EngineGo, o.Bug))
+	outcome := newOutcome("golden/"+cfg.Name, runner.EngineGo, reproduce(cfg, runner.EngineGo, o.Bug))
 	if readErr != nil {
-		outcome.Status, outcome.Reason = Failed, readErr.Error()
+		outcome.Status, outcome.Reason = runner.Failed, readErr.Error()
 		return outcome, nil
 	}
 	graph, err := graphByGo(ctx, cfg, bugs, false)
@@ -49,9 +50,9 @@ func compareGolden(
 	found := identify(graph)
 	outcome.count(FigureDistinct, found.States)
 	outcome.count(FigureTransitions, found.Edges)
-	outcome.Status = Passed
+	outcome.Status = runner.Passed
 	if found.Digest != golden.Graph.Digest {
-		outcome.Status = Failed
+		outcome.Status = runner.Failed
 		outcome.Reason = "the Go model's state graph is not the golden one: " +
 			graphDifference(found, golden.Graph, "golden")
 		outcome.Detail = fmt.Sprintf("Go      %s\ngolden  %s\n", found.Digest, golden.Graph.Digest)
@@ -94,7 +95,7 @@ func WriteGolden(
 			return outcomes, err
 		}
 		outcomes = append(outcomes, outcome)
-		if outcome.Status == Undecided {
+		if outcome.Status == runner.Undecided {
 			return outcomes, fmt.Errorf("write golden file of %s: %s", cfg.Name, outcome.Reason)
 		}
 		if err := writeGolden(dir, cfg, outcome); err != nil {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/internal/spec"
 	"github.com/viewstamp/viewstamp/internal/tla/tlc"
+	"github.com/viewstamp/viewstamp/internal/verdict/runner"
 	"github.com/viewstamp/viewstamp/model/explore"
 )
 
@@ -43,7 +44,7 @@ func Graphs(
 		return GraphOutcome{}, err
 	}
 	var outcome GraphOutcome
-	outcome.Outcome = newOutcome("graph/"+cfg.Name, EngineTLC, reproduce(cfg, "both", o.Bug))
+	outcome.Outcome = newOutcome("graph/"+cfg.Name, runner.EngineTLC, reproduce(cfg, "both", o.Bug))
 	if tools == nil {
 		outcome.skip(o)
 		return outcome, nil
@@ -62,7 +63,7 @@ func Graphs(
 	}
 	outcome.compare(byGo, byTLC)
 	if outcome.Equal && outcome.Go.States != cfg.Distinct && o.Bug == "" {
-		outcome.Status = Failed
+		outcome.Status = runner.Failed
 		outcome.Reason = fmt.Sprintf("%d distinct states in both graphs, the manifest says %d",
 			outcome.Go.States, cfg.Distinct)
 	}
@@ -77,10 +78,10 @@ func (o *GraphOutcome) compare(byGo, byTLC *explore.Graph) {
 	difference := explore.Compare(byGo, byTLC)
 	o.Equal = difference == nil
 	if o.Equal {
-		o.Status = Passed
+		o.Status = runner.Passed
 		return
 	}
-	o.Status = Failed
+	o.Status = runner.Failed
 	o.Reason = "the state graphs differ: " + graphDifference(o.Go, o.TLC, "TLC")
 	o.Detail = "A is the Go model, B is TLC.\n" + difference.String()
 }

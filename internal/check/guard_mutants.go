@@ -117,7 +117,7 @@ type mutator struct {
 	// mayGrow is [tlc.Job.MayGrow].
 	mayGrow []string
 
-	ctx     context.Context //nolint:containedctx // A mutator lives for one call.
+	ctx     context.Context
 	tools   *tlc.Tools
 	timeMax time.Duration
 	// unedited is the search without an edit. broken is its error.

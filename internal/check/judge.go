@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/viewstamp/viewstamp/internal/spec"
+	"github.com/viewstamp/viewstamp/internal/verdict/runner"
 	"github.com/viewstamp/viewstamp/model/explore"
 )
 
@@ -19,25 +20,25 @@ const (
 )
 
 // judge compares what was found with what the manifest says of cfg.
-func judge(cfg spec.Cfg, f found, p precision) (Status, string) {
+func judge(cfg spec.Cfg, f found, p precision) (runner.Status, string) {
 	if f.counterexample != nil {
 		return judgeViolation(cfg, f.counterexample, p)
 	}
 	switch {
 	case !f.complete:
-		return Undecided, f.unfinished()
+		return runner.Undecided, f.unfinished()
 	case !cfg.IsClean():
-		return Failed, fmt.Sprintf("mutant %s is not caught: %d states and no violation, "+
+		return runner.Failed, fmt.Sprintf("mutant %s is not caught: %d states and no violation, "+
 			"expected one of %s", cfg.Mutant, f.distinct, strings.Join(cfg.Expect, ", "))
 	case cfg.Distinct == 0: // The user's own question, which the manifest does not answer.
-		return Passed, ""
+		return runner.Passed, ""
 	case f.distinct != cfg.Distinct:
-		return Failed, fmt.Sprintf("%d distinct states, the manifest says %d",
+		return runner.Failed, fmt.Sprintf("%d distinct states, the manifest says %d",
 			f.distinct, cfg.Distinct)
 	case f.depth != cfg.Depth && p == exact:
-		return Failed, fmt.Sprintf("depth %d, the manifest says %d", f.depth, cfg.Depth)
+		return runner.Failed, fmt.Sprintf("depth %d, the manifest says %d", f.depth, cfg.Depth)
 	}
-	return Passed, ""
+	return runner.Passed, ""
 }
 
 // unfinished says how far an undecided search came and what would help.
@@ -67,19 +68,19 @@ func (c *Counterexample) violation() string {
 	return what
 }
 
-func judgeViolation(cfg spec.Cfg, c *Counterexample, p precision) (Status, string) {
+func judgeViolation(cfg spec.Cfg, c *Counterexample, p precision) (runner.Status, string) {
 	what := c.violation()
 	switch {
 	case cfg.IsClean():
-		return Failed, what + expectedNone
+		return runner.Failed, what + expectedNone
 	case !cfg.Accepts(c.Property):
-		return Failed, fmt.Sprintf("%s, expected a violation of %s",
+		return runner.Failed, fmt.Sprintf("%s, expected a violation of %s",
 			what, strings.Join(cfg.Expect, " or "))
 	case cfg.Counterexample == 0: // A changed module, for which the manifest has no length.
 	case c.States < cfg.Counterexample, c.States > cfg.Counterexample && p == exact:
-		return Failed, fmt.Sprintf("%s, the manifest says %d", what, cfg.Counterexample)
+		return runner.Failed, fmt.Sprintf("%s, the manifest says %d", what, cfg.Counterexample)
 	}
-	return Passed, ""
+	return runner.Passed, ""
 }
 
 // tellSilentBug says of a mutant that was switched on in place of the cfg's own, and that
@@ -90,7 +91,7 @@ func (o *Outcome) tellSilentBug(cfg spec.Cfg, bug string, f found) {
 		return
 	}
 	switch {
-	case o.Status == Passed:
+	case o.Status == runner.Passed:
 		o.Detail = fmt.Sprintf("mutant %s shows nothing at cfg %s: it breaks no property there, "+
 			"and states and depth are those without it\n", bug, cfg.Name) + o.Detail
 	case cfg.IsClean():

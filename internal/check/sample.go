@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/viewstamp/viewstamp/internal/spec"
+	"github.com/viewstamp/viewstamp/internal/verdict/runner"
 	"github.com/viewstamp/viewstamp/model/explore"
 )
 
@@ -33,7 +34,7 @@ func Simulate(ctx context.Context, cfg spec.Cfg, walks Walks) (Outcome, error) {
 	o.count("walks", count)
 	o.countCoverage(f, s.actionNames())
 	if f.counterexample == nil {
-		o.Status = Undecided
+		o.Status = runner.Undecided
 		o.Reason = fmt.Sprintf("no invariant failed in %d random walks, which do not visit every state",
 			count)
 	}
@@ -54,23 +55,23 @@ func Replay(cfg spec.Cfg, trace io.Reader) (Outcome, error) {
 	}
 	if errors.Is(err, explore.ErrNotABehaviour) {
 		clear(o.Figures) // The reason names the state at which the model stopped.
-		o.Status, o.Reason, err = Failed, err.Error(), nil
+		o.Status, o.Reason, err = runner.Failed, err.Error(), nil
 	}
 	if errors.Is(err, explore.ErrTooLarge) || errors.Is(err, explore.ErrUndecided) {
 		clear(o.Figures)
-		o.Status, o.Reason, err = Undecided, err.Error(), nil
+		o.Status, o.Reason, err = runner.Undecided, err.Error(), nil
 	}
 	return o, err
 }
 
 // sampled is the outcome of checking some paths of a model rather than all.
 func sampled(kind string, cfg spec.Cfg, f found) Outcome {
-	o := newOutcome(kind+"/"+cfg.Name, EngineGo, "")
-	o.Status, o.Counterexample = Passed, f.counterexample
+	o := newOutcome(kind+"/"+cfg.Name, runner.EngineGo, "")
+	o.Status, o.Counterexample = runner.Passed, f.counterexample
 	o.count(FigureTransitions, f.transitions)
 	o.count(FigureDepth, f.depth)
 	if c := f.counterexample; c != nil {
-		o.Status = Failed
+		o.Status = runner.Failed
 		o.Reason = c.violation()
 	}
 	return o

@@ -6,6 +6,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/internal/spec"
+	"github.com/viewstamp/viewstamp/internal/verdict/runner"
 )
 
 func TestClaimsOfCore(t *testing.T) {
@@ -15,7 +16,7 @@ func TestClaimsOfCore(t *testing.T) {
 	}
 	outcome, err := Claims(t.Context(), "Core", Options{})
 	require.NoError(t, err)
-	require.Equal(t, Passed, outcome.Status, outcome.Reason)
+	require.Equal(t, runner.Passed, outcome.Status, outcome.Reason)
 }
 
 // A state of Core refers to its constants, and the mutants are among them.

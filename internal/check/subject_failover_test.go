@@ -4,6 +4,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/internal/verdict/runner"
 )
 
 func TestClaimsOfFailover(t *testing.T) {
@@ -13,5 +15,5 @@ func TestClaimsOfFailover(t *testing.T) {
 	}
 	outcome, err := Claims(t.Context(), "Failover", Options{})
 	require.NoError(t, err)
-	require.Equal(t, Passed, outcome.Status, outcome.Reason)
+	require.Equal(t, runner.Passed, outcome.Status, outcome.Reason)
 }

@@ -4,6 +4,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/internal/verdict/runner"
 )
 
 func TestClaimsOfTheModulesOnWhoMayLead(t *testing.T) {
@@ -11,6 +13,6 @@ func TestClaimsOfTheModulesOnWhoMayLead(t *testing.T) {
 	for _, module := range []string{"Fitness", "Penalty", "Placement", "Backoff"} {
 		outcome, err := Claims(t.Context(), module, Options{})
 		require.NoError(t, err)
-		require.Equal(t, Passed, outcome.Status, "%s: %s", module, outcome.Reason)
+		require.Equal(t, runner.Passed, outcome.Status, "%s: %s", module, outcome.Reason)
 	}
 }

@@ -4,11 +4,13 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/internal/verdict/runner"
 )
 
 func TestClaimsOfHost(t *testing.T) {
 	t.Parallel()
 	outcome, err := Claims(t.Context(), "Host", Options{})
 	require.NoError(t, err)
-	require.Equal(t, Passed, outcome.Status, outcome.Reason)
+	require.Equal(t, runner.Passed, outcome.Status, outcome.Reason)
 }

@@ -4,11 +4,13 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/internal/verdict/runner"
 )
 
 func TestClaimsOfMemberList(t *testing.T) {
 	t.Parallel()
 	outcome, err := Claims(t.Context(), "MemberList", Options{})
 	require.NoError(t, err)
-	require.Equal(t, Passed, outcome.Status, outcome.Reason)
+	require.Equal(t, runner.Passed, outcome.Status, outcome.Reason)
 }

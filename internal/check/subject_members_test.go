@@ -5,13 +5,15 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/internal/verdict/runner"
 )
 
 func TestClaimsOfConsumerGroups(t *testing.T) {
 	t.Parallel()
 	outcome, err := Claims(t.Context(), "ConsumerGroups", Options{})
 	require.NoError(t, err)
-	assert.Equal(t, Passed, outcome.Status, outcome.Reason)
+	assert.Equal(t, runner.Passed, outcome.Status, outcome.Reason)
 	assert.Regexp(t, `(?m)^MembersLive +eviction_keeps_member +broken in \d+ states$`, outcome.Detail)
 }
 

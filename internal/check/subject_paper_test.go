@@ -6,13 +6,14 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/internal/spec"
+	"github.com/viewstamp/viewstamp/internal/verdict/runner"
 )
 
 func TestClaimsOfPaper(t *testing.T) {
 	t.Parallel()
 	outcome, err := Claims(t.Context(), "Paper", Options{})
 	require.NoError(t, err)
-	require.Equal(t, Passed, outcome.Status, outcome.Reason)
+	require.Equal(t, runner.Passed, outcome.Status, outcome.Reason)
 }
 
 func TestGoldenCfgsOfPaperShowEachMutant(t *testing.T) {
@@ -20,5 +21,5 @@ func TestGoldenCfgsOfPaperShowEachMutant(t *testing.T) {
 	cfgs := manifest(t).Select(func(c spec.Cfg) bool { return c.Module == "Paper" && c.Golden })
 	outcome, err := Adequacy(t.Context(), cfgs, AdequacyOptions{First: true})
 	require.NoError(t, err)
-	require.Equal(t, Passed, outcome.Status, outcome.Reason)
+	require.Equal(t, runner.Passed, outcome.Status, outcome.Reason)
 }

@@ -5,6 +5,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/internal/verdict/runner"
 )
 
 func TestClaimsOfReads(t *testing.T) {
@@ -14,7 +16,7 @@ func TestClaimsOfReads(t *testing.T) {
 	}
 	outcome, err := Claims(t.Context(), "Reads", Options{})
 	require.NoError(t, err)
-	assert.Equal(t, Passed, outcome.Status, outcome.Reason)
+	assert.Equal(t, runner.Passed, outcome.Status, outcome.Reason)
 	assert.InDelta(t, 22, outcome.Figures[FigureMutants], 0)
 	assert.Regexp(t, `(?m)^ReadFresh +lease_by_clock +broken in 13 states$`, outcome.Detail)
 }

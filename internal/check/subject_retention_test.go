@@ -5,13 +5,15 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/internal/verdict/runner"
 )
 
 func TestClaimsOfRetention(t *testing.T) {
 	t.Parallel()
 	outcome, err := Claims(t.Context(), "Retention", Options{})
 	require.NoError(t, err)
-	assert.Equal(t, Passed, outcome.Status, outcome.Reason)
+	assert.Equal(t, runner.Passed, outcome.Status, outcome.Reason)
 	assert.Regexp(t, `(?m)^NoneMissing +trim_before_pairing +broken in 9 states$`, outcome.Detail)
 }
 

@@ -5,6 +5,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/internal/verdict/runner"
 )
 
 func TestClaimsOfLogSpace(t *testing.T) {
@@ -14,7 +16,7 @@ func TestClaimsOfLogSpace(t *testing.T) {
 	}
 	outcome, err := Claims(t.Context(), "LogSpace", Options{})
 	require.NoError(t, err)
-	assert.Equal(t, Passed, outcome.Status, outcome.Reason)
+	assert.Equal(t, runner.Passed, outcome.Status, outcome.Reason)
 	assert.Regexp(t, `(?m)^LogKnown +released_before_state_record +broken in 6 states$`,
 		outcome.Detail)
 }

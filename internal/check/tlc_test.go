@@ -11,6 +11,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/internal/spec"
 	"github.com/viewstamp/viewstamp/internal/tla/tlc"
+	"github.com/viewstamp/viewstamp/internal/verdict/runner"
 )
 
 // oneRun keeps the runs of Java apart: each takes all that a small machine has.
@@ -42,14 +43,14 @@ func TestTLCAgreesWithTheManifest(t *testing.T) {
 	clean := lookup(t, "ci-110-pipeline")
 	outcome, err := TLC(t.Context(), found, clean, Options{})
 	require.NoError(t, err)
-	assert.Equal(t, Passed, outcome.Status, outcome.Reason)
+	assert.Equal(t, runner.Passed, outcome.Status, outcome.Reason)
 	assert.Equal(t, "check/ci-110-pipeline", outcome.Name)
 	assert.Positive(t, outcome.Figures[FigureStatesPerCPUSecond])
 
 	clean.Distinct++
 	outcome, err = TLC(t.Context(), found, clean, Options{})
 	require.NoError(t, err)
-	assert.Equal(t, Failed, outcome.Status, "a manifest that is wrong by one must not pass")
+	assert.Equal(t, runner.Failed, outcome.Status, "a manifest that is wrong by one must not pass")
 }
 
 func TestTLCNamesTheStepsOfACounterexample(t *testing.T) {
@@ -57,7 +58,7 @@ func TestTLCNamesTheStepsOfACounterexample(t *testing.T) {
 	found := tools(t)
 	outcome, err := TLC(t.Context(), found, lookup(t, "bug-start_hollow"), Options{})
 	require.NoError(t, err)
-	assert.Equal(t, Passed, outcome.Status, outcome.Reason)
+	assert.Equal(t, runner.Passed, outcome.Status, outcome.Reason)
 	require.NotNil(t, outcome.Counterexample)
 	assert.Contains(t, outcome.Counterexample.Text, "TLC: PipelineBacked is violated in state ")
 	assert.Regexp(t, `(?m)^ +\d+  BecomePrimary\(1\)$`, outcome.Counterexample.Text)
@@ -65,7 +66,7 @@ func TestTLCNamesTheStepsOfACounterexample(t *testing.T) {
 
 	outcome, err = TLC(t.Context(), found, lookup(t, "ci-110-pipeline"), Options{Bug: "start_hollow"})
 	require.NoError(t, err)
-	assert.Equal(t, Failed, outcome.Status)
+	assert.Equal(t, runner.Failed, outcome.Status)
 	assert.Contains(t, outcome.Reason, "expected no violation")
 }
 
@@ -81,7 +82,7 @@ func TestTLCNamesTemporalProperties(t *testing.T) {
 	} {
 		outcome, err := TLC(t.Context(), found, lookup(t, name), Options{})
 		require.NoError(t, err)
-		assert.Equal(t, Passed, outcome.Status, outcome.Reason)
+		assert.Equal(t, runner.Passed, outcome.Status, outcome.Reason)
 		require.NotNil(t, outcome.Counterexample)
 		assert.Contains(t, outcome.Counterexample.Text, want)
 	}
@@ -111,7 +112,7 @@ func TestGraphsOfAMutantDiffer(t *testing.T) {
 	cfg := lookup(t, "ci-110-pipeline")
 	outcome, err := Graphs(t.Context(), found, cfg, Options{Bug: "narrow_repair"})
 	require.NoError(t, err)
-	assert.Equal(t, Failed, outcome.Status)
+	assert.Equal(t, runner.Failed, outcome.Status)
 	assert.False(t, outcome.Equal)
 	assert.Contains(t, outcome.Reason, "the state graphs differ: ")
 	assert.Contains(t, outcome.Detail, "only in B: ")
@@ -125,12 +126,12 @@ func TestWithoutTLCItIsSkipped(t *testing.T) {
 	t.Parallel()
 	outcome, err := TLC(t.Context(), nil, lookup(t, "ci-110"), Options{NoTLC: "no java"})
 	require.NoError(t, err)
-	assert.Equal(t, Skipped, outcome.Status)
+	assert.Equal(t, runner.Skipped, outcome.Status)
 	assert.Equal(t, "no java", outcome.Reason)
 
 	graphs, err := Graphs(t.Context(), nil, lookup(t, "ci-110"), Options{})
 	require.NoError(t, err)
-	assert.Equal(t, Skipped, graphs.Status)
+	assert.Equal(t, runner.Skipped, graphs.Status)
 	assert.False(t, graphs.Equal)
 	assert.Equal(t, "TLC is not available", graphs.Reason)
 

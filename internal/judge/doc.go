@@ -3,9 +3,9 @@
 // # Packages
 //
 //   - corecheck: validates a server's trace against Core.
-//   - coretext: checks those steps on the TLA+ text of Core.
+//   - coreeval: checks those steps on Core.tla.
 //   - corerun: the runs of Core, and their messages for drawing.
-//   - disktext, diskimage: hold a node's writes and boots to the text of Disk, and read its disk.
+//   - diskeval, diskimage: hold a node's writes and boots to Disk.tla, and read its disk.
 //   - states: judges the states that another implementation reports.
 //   - partial: validates a trace that records only part of each state.
 //   - tlcbatch: lets TLC validate traces of VSR.

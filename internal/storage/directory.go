@@ -102,6 +102,11 @@ func (d *Directory) Remove(name string) error {
 	return nil
 }
 
+// RemoveFolder implements [Disk].
+func (d *Directory) RemoveFolder(name string) {
+	_ = d.Remove(name) // It may be missing, or have another program's file.
+}
+
 // List implements [Disk].
 func (d *Directory) List(directory string) ([]string, error) {
 	if err := CheckPath("list", directory); err != nil {

@@ -34,6 +34,10 @@ type Disk interface {
 	// Errors: fs.ErrNotExist.
 	Remove(path string) error
 
+	// RemoveFolder removes a folder if it is empty. A disk whose folders exist only as parts of its
+	// files' paths does nothing. A folder that stays does no harm, so there is no error.
+	RemoveFolder(path string)
+
 	// List returns the names of the files in a directory, sorted, without the
 	// directory's own path. A directory that does not exist has none.
 	List(directory string) ([]string, error)

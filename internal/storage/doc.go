@@ -37,7 +37,7 @@
 //   - checkpoint: writes and recovers a checkpoint.
 //   - segment: the files of a partition's messages, and their indexes.
 //   - statefile: the files of the library's large snapshots.
-//   - datadir, layout: which files a data directory may have.
+//   - datadir: which files a data directory may have.
 //   - advice: what errors say about replacing a data directory.
 //   - overlay: a copy-on-write disk over a directory that must not change.
 //   - memdisk, disktest, faultmatrix: disks with faults, for tests and simulators.

@@ -20,6 +20,6 @@ func FileAround(f *os.File, second interface {
 
 // GoesAround says whether a file has a way around the page cache, and still uses it.
 func GoesAround(f File) bool {
-	a := f.(osFile).around //nolint:forcetypeassert // Of this package only.
+	a := f.(osFile).around
 	return a != nil && a.take() != nil
 }

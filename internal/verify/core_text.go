@@ -7,20 +7,20 @@ import (
 	"slices"
 
 	"github.com/viewstamp/viewstamp/internal/judge/corecheck"
-	"github.com/viewstamp/viewstamp/internal/judge/coretext"
+	"github.com/viewstamp/viewstamp/internal/judge/coreeval"
 	"github.com/viewstamp/viewstamp/internal/sim/nodes"
 	"github.com/viewstamp/viewstamp/internal/verdict/runner"
 	"github.com/viewstamp/viewstamp/traces"
 )
 
-// textSeeds is how many runs verify checks on the text of Core. make seeds-text checks many.
+// textSeeds is how many runs verify checks on Core.tla. make seeds-text checks many.
 const textSeeds = 3
 
 // textControl is a mutant that only the text gets. It changes the first answer to a probe that a
 // primary gives while it writes.
 const textControl = "core_answer_before_store"
 
-// coreText checks the steps of a few simulated runs on the TLA+ text of Core.
+// coreText checks the steps of a few simulated runs on Core.tla.
 func coreText(box Toolbox) runner.Job {
 	job := runner.Job{
 		Name:      "conform/text",
@@ -34,17 +34,17 @@ func coreText(box Toolbox) runner.Job {
 		}
 		c := job.Empty()
 		c.Status, c.Figures = runner.Passed, runner.Figures{}
-		judge, err := coretext.Load(ctx, box.tools)
-		var all []*coretext.Run
+		judge, err := coreeval.Load(ctx, box.tools)
+		var all []*coreeval.Run
 		for seed := uint64(1); seed <= textSeeds && err == nil && ctx.Err() == nil; seed++ {
 			var found textResult
 			found, err = judgeByText(judge, seed)
 			c.Figures.Add(found.figures)
 			all = append(all, found.runs...)
 		}
-		refusesMutant := func(run *coretext.Run) bool {
-			_, err := judge.Check(run, coretext.Options{Bugs: []string{textControl}})
-			return errors.Is(err, coretext.ErrDiffers)
+		refusesMutant := func(run *coreeval.Run) bool {
+			_, err := judge.Check(run, coreeval.Options{Bugs: []string{textControl}})
+			return errors.Is(err, coreeval.ErrDiffers)
 		}
 		switch {
 		case ctx.Err() != nil:
@@ -59,20 +59,20 @@ func coreText(box Toolbox) runner.Job {
 	return job
 }
 
-// textResult is what the text of Core says of one seed of the node simulator.
+// textResult is what Core.tla says of one seed of the node simulator.
 type textResult struct {
 	// runs has the steps of each group.
-	runs []*coretext.Run
+	runs []*coreeval.Run
 	// figures count the steps, and name the limits of the proof that some group has exceeded.
 	figures runner.Figures
 }
 
 // judgeByText runs one seed with both judges.
-func judgeByText(judge *coretext.Judge, seed uint64) (found textResult, err error) {
-	var runs func() []*coretext.Run
+func judgeByText(judge *coreeval.Judge, seed uint64) (found textResult, err error) {
+	var runs func() []*coreeval.Run
 	validator := func(h traces.Header) (nodes.Judge, error) {
 		checker := corecheck.New(h.Replicas)
-		runs = coretext.Record(checker)
+		runs = coreeval.Record(checker)
 		return func(e traces.Event) string { return checker.Add(&e) }, nil
 	}
 	result, err := nodes.Run(nodes.Options{Seed: seed, Judge: validator})
@@ -84,7 +84,7 @@ func judgeByText(judge *coretext.Judge, seed uint64) (found textResult, err erro
 	}
 	found = textResult{runs(), runner.Figures{runner.FigureSeeds: 1, "seeds_within_proof": 1}}
 	for _, run := range found.runs {
-		verdict, err := judge.Check(run, coretext.Options{})
+		verdict, err := judge.Check(run, coreeval.Options{})
 		if err != nil {
 			return found, fmt.Errorf("seed %d: %w", seed, err)
 		}

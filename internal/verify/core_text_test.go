@@ -9,7 +9,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/viewstamp/viewstamp/internal/judge/coretext"
+	"github.com/viewstamp/viewstamp/internal/judge/coreeval"
 	"github.com/viewstamp/viewstamp/internal/sim/seeds"
 	"github.com/viewstamp/viewstamp/internal/tla/tlc"
 	"github.com/viewstamp/viewstamp/internal/util/units"
@@ -17,7 +17,7 @@ import (
 )
 
 // This is the program behind make seeds-text. It logs how many runs the proof covers.
-func TestTheTextAcceptsARangeOfSeeds(t *testing.T) { //nolint:paralleltest // It uses all cores.
+func TestTheTextAcceptsARangeOfSeeds(t *testing.T) {
 	wanted := os.Getenv("VIEWSTAMP_TEXT_SEEDS")
 	if wanted == "" {
 		t.Skip("long; make seeds-text runs it")
@@ -26,7 +26,7 @@ func TestTheTextAcceptsARangeOfSeeds(t *testing.T) { //nolint:paralleltest // It
 	require.NoError(t, err)
 	tools, err := tlc.Locate(t.Context())
 	require.NoError(t, err)
-	judge, err := coretext.Load(t.Context(), tools)
+	judge, err := coreeval.Load(t.Context(), tools)
 	require.NoError(t, err)
 
 	total := runner.Figures{}

@@ -141,11 +141,11 @@ func (m *Models) confirmed(run func(*tlc.Tools) (check.Outcome, error)) (check.O
 	if m.pooled == nil {
 		return run(m.TLC.tools)
 	}
-	if o, err := run(m.pooled); err == nil && o.Status == check.Passed {
+	if o, err := run(m.pooled); err == nil && o.Status == runner.Passed {
 		return o, nil
 	}
 	o, err := run(m.TLC.tools)
-	if err == nil && o.Status == check.Passed {
+	if err == nil && o.Status == runner.Passed {
 		o.Figures["reruns"] = 1
 	}
 	return o, err

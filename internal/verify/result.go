@@ -10,17 +10,10 @@ import (
 
 // FromOutcome returns a check of package internal/check as a [Check].
 func FromOutcome(o check.Outcome) runner.Check {
-	figures := runner.Figures{}
-	maps.Copy(figures, o.Figures)
-	return runner.Check{
-		Name:      o.Name,
-		Engine:    o.Engine,
-		Status:    runner.Status(o.Status.String()),
-		Reason:    runner.OneLine(o.Reason),
-		Figures:   figures,
-		Reproduce: o.Reproduce,
-		Detail:    o.Detail,
-	}
+	c := o.Check
+	c.Reason, c.Figures = runner.OneLine(o.Reason), runner.Figures{}
+	maps.Copy(c.Figures, o.Figures)
+	return c
 }
 
 // nameOf is the name of a check of a file: the path as it was given follows the first slash, so

@@ -6,7 +6,7 @@ import (
 	"sync"
 
 	"github.com/viewstamp/viewstamp/internal/drive/diskfaults"
-	"github.com/viewstamp/viewstamp/internal/judge/disktext"
+	"github.com/viewstamp/viewstamp/internal/judge/diskeval"
 	"github.com/viewstamp/viewstamp/internal/verdict/runner"
 )
 
@@ -14,11 +14,11 @@ import (
 const singleFaultsCost = 250
 
 // singleFaults returns the jobs that try one of so many single faults of a node's disk. With Java,
-// they also hold the node's writes and boots to the text of Disk.
+// they also hold the node's writes and boots to Disk.tla.
 func singleFaults(stride int, box Toolbox) (jobs []runner.Job) {
 	var parsed struct {
 		once sync.Once
-		text *disktext.Judge
+		text *diskeval.Judge
 		err  error
 	}
 	for _, system := range diskfaults.Systems() {
@@ -28,12 +28,12 @@ func singleFaults(stride int, box Toolbox) (jobs []runner.Job) {
 		}
 		job.Run = func(ctx context.Context) []runner.Check {
 			if box.tools != nil {
-				parsed.once.Do(func() { parsed.text, parsed.err = disktext.Load(ctx, box.tools) })
+				parsed.once.Do(func() { parsed.text, parsed.err = diskeval.Load(ctx, box.tools) })
 			}
 			if parsed.err != nil {
 				return errored(job, parsed.err)
 			}
-			report, err := diskfaults.Sweep(ctx, system, diskfaults.Options{
+			report, err := diskfaults.TryEachFault(ctx, system, diskfaults.Options{
 				Stride: stride, Text: parsed.text,
 			})
 			if err != nil {
@@ -76,8 +76,8 @@ func singleFaultChecks(
 	return []runner.Check{c}
 }
 
-func figureOfBoots(outcome disktext.Outcome) string {
-	if outcome == disktext.Best || outcome == disktext.BestWithoutSnapshot {
+func figureOfBoots(outcome diskeval.Outcome) string {
+	if outcome == diskeval.Best || outcome == diskeval.BestWithoutSnapshot {
 		return "boots_as_in_Disk"
 	}
 	return "boots_more_cautious"

@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/assert"
 )
 
-// The text of Core only requires that some quorum exists. A trace also says which replicas the
+// Core.tla only requires that some quorum exists. A trace also says which replicas the
 // server has counted, so no comparison with the text can show these guards.
 func TestACommitCountsOnlyVotersThatHaveAcknowledged(t *testing.T) {
 	t.Parallel()

@@ -74,8 +74,8 @@ func (s *simulation) Count(kind string) {
 func (s *simulation) Healed() bool { return s.faults == faults{} }
 
 // diskTicks returns how long a job of an I/O queue takes.
-func (s *simulation) diskTicks(queue replica.Lane) int {
-	if queue == replica.LaneData || s.random.Chance(s.faults.slowPercent, 100) {
+func (s *simulation) diskTicks(queue replica.Queue) int {
+	if queue == replica.SegmentQueue || s.random.Chance(s.faults.slowPercent, 100) {
 		return s.random.Skewed(16)
 	}
 	return 1

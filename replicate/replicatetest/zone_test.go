@@ -9,7 +9,6 @@ import (
 	"github.com/viewstamp/viewstamp/replicate/replicatetest"
 )
 
-//nolint:paralleltest // Only a test that runs alone may change the time zone.
 func TestAMachineThatUsesTheLocalTimeZoneIsFound(t *testing.T) {
 	before := time.Local
 	outcome := replicatetest.Seed(t, storeTest("time zone"), 0, replicatetest.Controls{})

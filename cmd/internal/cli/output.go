@@ -88,7 +88,7 @@ func (e *Env) WriteTrace(path string, trace *traces.Trace) error {
 func UntilDone(ctx context.Context, to io.Writer) io.Writer { return contextWriter{ctx, to} }
 
 type contextWriter struct {
-	ctx context.Context //nolint:containedctx // It is a call's, and does not outlive it.
+	ctx context.Context
 	to  io.Writer
 }
 

@@ -47,7 +47,7 @@ func download(ctx context.Context, c querier, b *recovery.Backup) (warnings []st
 		return nil, err
 	}
 	var consumed, others []metadata.Group
-	for _, g := range listed.catalogue.Groups() {
+	for _, g := range listed.metadata.Groups() {
 		if progress[g.ID].HasConsumers() {
 			consumed = append(consumed, g)
 		} else {
@@ -92,7 +92,7 @@ func readProgress(
 		return nil, err
 	}
 	progress := map[wire.GroupID]partition.Progress{}
-	for _, g := range listed.catalogue.Groups() {
+	for _, g := range listed.metadata.Groups() {
 		err := readGroup(ctx, c, b, g.ID, func(s checkpoint.Snapshot, _ io.Reader) (err error) {
 			progress[g.ID], err = partition.ProgressOf(s.State)
 			return err

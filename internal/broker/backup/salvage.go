@@ -59,7 +59,7 @@ func Salvage(directories []string, giveUp []Op) (_ *Source, report []string, err
 	}
 	s, err := newSource(recovery.NewID(), v.Cluster, v.read)
 	// A broker's log begins with the password of root. No command of the library can set that.
-	if v.library || err == nil && s.catalogue.Unused() {
+	if v.library || err == nil && s.metadata.Unused() {
 		return nil, nil, errLibrary
 	} else if err != nil {
 		return nil, nil, fmt.Errorf("%w%s", err, v.notes[0])
@@ -76,12 +76,12 @@ func Salvage(directories []string, giveUp []Op) (_ *Source, report []string, err
 		}
 	}
 	for _, id := range slices.Sorted(maps.Keys(v.notes)) {
-		g, _ := s.catalogue.Group(id)
+		g, _ := s.metadata.Group(id)
 		report = append(report, s.describe(g)+v.notes[id])
 	}
 	for _, from := range v.All {
 		for _, id := range from.Groups() {
-			if id > s.catalogue.LastGroup() {
+			if id > s.metadata.LastGroup() {
 				report = append(report, fmt.Sprintf("group %d in %s: LOST with the metadata op that "+
 					"created it", id, from.Name))
 			}

@@ -15,7 +15,7 @@ import (
 
 	"go.uber.org/multierr"
 
-	"github.com/viewstamp/viewstamp/internal/broker/node"
+	"github.com/viewstamp/viewstamp/internal/runtime/process"
 )
 
 // Options say what to run.
@@ -48,7 +48,7 @@ type Cluster struct {
 	Export string `json:"-"`
 
 	temporary string
-	lock      *node.DirectoryLock
+	lock      *process.DirectoryLock
 	children  []*child
 }
 
@@ -62,8 +62,8 @@ type child struct {
 // Start starts the processes and returns when all are ready. After an error, or the end of the
 // context, nothing is left running.
 //
-// Errors: node.ErrBusy where another cluster runs in the directory; a directory of something else;
-// a process that ended, or was not ready in time.
+// Errors: process.ErrBusy where another cluster runs in the directory; a directory of something
+// else; a process that ended, or was not ready in time.
 func Start(ctx context.Context, options Options) (*Cluster, error) {
 	c := &Cluster{}
 	if err := c.start(ctx, options); err != nil {
@@ -88,7 +88,7 @@ func (c *Cluster) start(ctx context.Context, options Options) error {
 	}
 	var err error
 	// The processes of another cluster here would answer as if they were those of this one.
-	c.lock, err = node.LockDirectory(options.Dir)
+	c.lock, err = process.LockDirectory(options.Dir)
 	if err != nil {
 		return err
 	}

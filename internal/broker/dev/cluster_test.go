@@ -18,6 +18,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/internal/broker/dev"
 	"github.com/viewstamp/viewstamp/internal/broker/node"
+	"github.com/viewstamp/viewstamp/internal/runtime/process"
 )
 
 // TestMain is also the program that the tests start: with two arguments, "serve" and a file.
@@ -84,7 +85,7 @@ func TestClusterStartsStopsAndGoesOn(t *testing.T) {
 			strings.Join(addresses, ","), c.Password, strings.Join(c.MetricsAddresses, ",")),
 			string(env))
 		_, err = dev.Start(ctx, options(dir))
-		require.ErrorIs(t, err, node.ErrBusy, "who is ready is another cluster")
+		require.ErrorIs(t, err, process.ErrBusy, "who is ready is another cluster")
 		cancel()
 		require.NoError(t, c.Wait(ctx))
 		gone(t, c)

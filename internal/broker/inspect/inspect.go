@@ -14,7 +14,6 @@ import (
 	"github.com/viewstamp/viewstamp/internal/storage"
 	"github.com/viewstamp/viewstamp/internal/storage/checkpoint"
 	"github.com/viewstamp/viewstamp/internal/storage/datadir"
-	"github.com/viewstamp/viewstamp/internal/storage/layout"
 	"github.com/viewstamp/viewstamp/internal/storage/memberlist"
 	"github.com/viewstamp/viewstamp/internal/storage/overlay"
 	"github.com/viewstamp/viewstamp/internal/storage/segment"
@@ -99,9 +98,9 @@ type Group struct {
 	CommitMax wire.Op        `json:"commit_max"`
 	// Highest is the highest op of a record of the group in the log.
 	Highest wire.Op `json:"op_highest"`
-	// Paired is the checkpoint that the superblock names, Adopted the one that counts.
-	Paired  wire.Op `json:"checkpoint_paired"`
-	Adopted wire.Op `json:"checkpoint_adopted"`
+	// Referenced is the checkpoint that the superblock names, Adopted the one that counts.
+	Referenced wire.Op `json:"checkpoint_paired"`
+	Adopted    wire.Op `json:"checkpoint_adopted"`
 	// Segments, Bytes and the offsets are a partition's.
 	Segments  int      `json:"segments"`
 	Bytes     int64    `json:"segment_bytes"`
@@ -133,7 +132,7 @@ func Directory(name string, cluster wire.ClusterID) (report Report, err error) {
 	if err != nil {
 		return Report{}, err
 	}
-	disk := overlay.New(layout.OwnReadOnly{ReadOnly: base})
+	disk := overlay.New(datadir.OwnReadOnly{ReadOnly: base})
 	defer func() { err = multierr.Combine(err, disk.Close(), base.Close()) }()
 	outcome, err := superblock.Read(disk, datadir.Superblock, datadir.Log)
 	if err != nil {
@@ -185,7 +184,7 @@ func (r *Report) checkSoleVoter(
 	if len(r.Groups) == 0 || !witness.IsSoleVoter(record.Groups, list.List) {
 		return nil
 	}
-	disk := overlay.New(layout.OwnReadOnly{ReadOnly: base})
+	disk := overlay.New(datadir.OwnReadOnly{ReadOnly: base})
 	defer multierr.AppendInvoke(&err, multierr.Close(disk))
 	r.Log.Refused, err = refusalOfLog(disk, record, list.List)
 	if r.Library != nil {
@@ -224,7 +223,7 @@ func (r *Report) readGroups(
 func (r *Report) group(disk storage.Disk, state superblock.GroupState, gone bool) (Group, error) {
 	g := Group{
 		Group: state.Group, Replica: state.Replica, View: state.View, LogView: state.LogView,
-		CommitMax: state.CommitMax, Paired: state.Checkpoint.Op, Discarded: []string{},
+		CommitMax: state.CommitMax, Referenced: state.Checkpoint.Op, Discarded: []string{},
 	}
 	if gone {
 		g.Discarded = append(g.Discarded, path.Dir(datadir.Segments(g.Group))+" group_gone")

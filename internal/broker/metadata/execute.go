@@ -11,13 +11,13 @@ import (
 	"github.com/viewstamp/viewstamp/internal/broker/topicconfig"
 )
 
-// Execute does one op and returns the body of its reply: a result and, if the op did what it
-// should, its payload. A refusal is a result too: it changes nothing, and its status says why. A
-// body that cannot be read is [protocol.StatusInvalidFormat], an operation that is none of the
-// catalogue's [protocol.StatusInvalidCommand].
+// Execute executes one op, and returns the body of its reply. That body has a result, and after a
+// success also a payload. A refusal changes nothing, and the status of its result gives the cause.
+// A body that cannot be decoded gets [protocol.StatusInvalidFormat], and an operation that does not
+// concern the metadata gets [protocol.StatusInvalidCommand].
 //
-// The machine keeps nothing of the prepare. Equal results may be the same bytes: nobody changes
-// them.
+// The machine keeps no reference to the prepare. Equal results may share their bytes, so the caller
+// must not change them.
 func (m *Machine) Execute(p *wire.Prepare) []byte {
 	h := &p.Header
 	e := execution{Machine: m, now: h.Timestamp, user: h.UserID, client: h.Client, op: h.Operation}
@@ -33,7 +33,7 @@ func (m *Machine) Execute(p *wire.Prepare) []byte {
 	return result
 }
 
-// bare returns a result that says nothing but its status. Most do, and one of each is enough.
+// bare returns a result without a payload. Most results have none, so it keeps one for each status.
 func (m *Machine) bare(status protocol.Status) []byte {
 	result := m.results[status]
 	switch {
@@ -48,9 +48,9 @@ func (m *Machine) bare(status protocol.Status) []byte {
 	return m.results[status]
 }
 
-// execution is one op under way: when, and who asks for it. Its methods find what the request
-// is about, ask whether the user may, and do it. What is not there is said before what is not
-// allowed, as Apache Iggy does.
+// execution has the timestamp, the user and the client of the op that is being executed. Each
+// handler looks up its stream, topic or user, checks the permission, and then makes the change. So
+// a request that fails both gets "not found" and not "unauthorized", as in Apache Iggy.
 type execution struct {
 	*Machine
 	now    uint64
@@ -65,7 +65,7 @@ func (e *execution) execute(
 	if u, found := e.users.byID(e.user); !found || u.status != protocol.UserActive {
 		return nil, protocol.StatusUnauthorized
 	}
-	switch op { //nolint:exhaustive // the others are refused, or not the catalogue's
+	switch op { //nolint:exhaustive // the others are refused, or not the metadata's
 	case protocol.OperationCreateStream:
 		return answeredIn(&e.requests.create, body, e.onCreateStream)
 	case protocol.OperationCreateTopic, OperationCreateTopic2, OperationCreateTopic3:
@@ -82,29 +82,29 @@ func (e *execution) execute(
 func (e *execution) change(op wire.Operation, body []byte) protocol.Status {
 	switch op { //nolint:exhaustive // the others are refused
 	case protocol.OperationUpdateStream:
-		return done(body, e.onUpdateStream)
+		return decodeAndRun(body, e.onUpdateStream)
 	case protocol.OperationDeleteStream:
-		return doneIn(&e.requests.stream, body, e.onStream(e.deleteStream))
+		return decodeIntoAndRun(&e.requests.stream, body, e.onStream(e.deleteStream))
 	case protocol.OperationPurgeStream:
-		return done(body, e.onStream(e.purgeStream))
+		return decodeAndRun(body, e.onStream(e.purgeStream))
 	case protocol.OperationUpdateTopic:
-		return done(body, e.onUpdateTopic)
+		return decodeAndRun(body, e.onUpdateTopic)
 	case protocol.OperationDeleteTopic:
-		return done(body, e.onTopic(e.deleteTopic))
+		return decodeAndRun(body, e.onTopic(e.deleteTopic))
 	case protocol.OperationPurgeTopic:
-		return done(body, e.onTopic(e.purgeTopic))
+		return decodeAndRun(body, e.onTopic(e.purgeTopic))
 	case protocol.OperationCreatePartitions:
-		return done(body, e.onPartitions(e.createPartitions))
+		return decodeAndRun(body, e.onPartitions(e.createPartitions))
 	case protocol.OperationDeletePartitions:
-		return done(body, e.onPartitions(e.deletePartitions))
+		return decodeAndRun(body, e.onPartitions(e.deletePartitions))
 	case protocol.OperationDeleteSegments:
 		return e.onDeleteSegments(body, 0)
 	case OperationDeleteExactPartitions:
-		return done(body, e.onPartitions(e.deleteExactPartitions))
+		return decodeAndRun(body, e.onPartitions(e.deleteExactPartitions))
 	case OperationDeleteSegmentsOf:
 		return e.onDeleteSegmentsOf(body)
 	case protocol.OperationDeleteGroup:
-		return done(body, e.changeGroup(e.deleteGroup))
+		return decodeAndRun(body, e.changeGroup(e.deleteGroup))
 	case OperationEndHandovers:
 		return e.endHandovers(body)
 	case OperationAbsences:
@@ -114,21 +114,21 @@ func (e *execution) change(op wire.Operation, body []byte) protocol.Status {
 	case OperationAdoptIggy:
 		return e.adoptIggy()
 	case protocol.OperationJoinGroup, OperationJoinWithHandover:
-		return done(body, e.changeGroup(e.join))
+		return decodeAndRun(body, e.changeGroup(e.join))
 	case protocol.OperationLeaveGroup:
-		return done(body, e.changeGroup(e.leave))
+		return decodeAndRun(body, e.changeGroup(e.leave))
 	case protocol.OperationUpdateUser:
-		return done(body, e.onUpdateUser)
+		return decodeAndRun(body, e.onUpdateUser)
 	case protocol.OperationDeleteUser:
-		return done(body, e.onDeleteUser)
+		return decodeAndRun(body, e.onDeleteUser)
 	case protocol.OperationChangePassword:
-		return done(body, e.onChangePassword)
+		return decodeAndRun(body, e.onChangePassword)
 	case protocol.OperationUpdatePermissions:
-		return done(body, e.onUpdatePermissions)
+		return decodeAndRun(body, e.onUpdatePermissions)
 	case protocol.OperationCreateToken:
 		return e.onCreateToken(body)
 	case protocol.OperationDeleteToken:
-		return done(body, e.onDeleteToken)
+		return decodeAndRun(body, e.onDeleteToken)
 	}
 	return protocol.StatusInvalidCommand
 }
@@ -157,13 +157,15 @@ func answeredIn[T any, P bodyOf[T]](
 	return do(request)
 }
 
-// done reads a request and lets do carry it out.
-func done[T any, P bodyOf[T]](body []byte, do func(*T) protocol.Status) protocol.Status {
-	return doneIn[T, P](new(T), body, do)
+// decodeAndRun decodes body as a T, and passes it to do.
+func decodeAndRun[T any, P bodyOf[T]](
+	body []byte, do func(*T) protocol.Status,
+) protocol.Status {
+	return decodeIntoAndRun[T, P](new(T), body, do)
 }
 
-// doneIn is done in the memory of an earlier request.
-func doneIn[T any, P bodyOf[T]](
+// decodeIntoAndRun is decodeAndRun without an allocation: it overwrites request.
+func decodeIntoAndRun[T any, P bodyOf[T]](
 	request *T, body []byte, do func(*T) protocol.Status,
 ) protocol.Status {
 	*request = *new(T)
@@ -291,7 +293,7 @@ func (e *execution) onDeleteSegments(body []byte, of wire.GroupID) protocol.Stat
 	if at < 0 {
 		return protocol.StatusInvalidFormat
 	}
-	return done(body[:at], func(r *protocol.DeleteSegments) protocol.Status {
+	return decodeAndRun(body[:at], func(r *protocol.DeleteSegments) protocol.Status {
 		t, status := e.changedTopic(protocol.TopicRef{Stream: r.Stream, Topic: r.Topic})
 		switch {
 		case status != protocol.StatusOK:
@@ -419,7 +421,7 @@ func (e *execution) onCreateToken(body []byte) protocol.Status {
 	if at < 0 {
 		return protocol.StatusInvalidFormat
 	}
-	return done(body[:at], func(r *protocol.CreateToken) protocol.Status {
+	return decodeAndRun(body[:at], func(r *protocol.CreateToken) protocol.Status {
 		u, _ := e.users.byID(e.user)
 		digest := credentials.Digest(body[at:])
 		return e.createToken(e.now, u, r.Name, r.Expiry, digest)

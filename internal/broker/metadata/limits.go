@@ -7,7 +7,7 @@ import (
 	"github.com/viewstamp/viewstamp/internal/broker/topicconfig"
 )
 
-// Limits bound the catalogue, and so the memory of a replica. They decide what an op comes to,
+// Limits bound the metadata, and so the memory of a replica. They decide what an op comes to,
 // so that all replicas must have the same: they are in the snapshot, and [Machine.Restore] takes
 // those over.
 type Limits struct {

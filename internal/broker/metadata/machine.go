@@ -8,10 +8,10 @@ import (
 	"github.com/viewstamp/viewstamp/internal/broker/credentials"
 )
 
-// MetadataGroup is the group that replicates the catalogue. No partition ever has it.
+// MetadataGroup is the group that replicates the metadata. No partition ever has it.
 const MetadataGroup wire.GroupID = 0
 
-// Machine is the catalogue of a cluster. It is not safe for concurrent use; what it returns shares
+// Machine is the metadata of a cluster. It is not safe for concurrent use; what it returns shares
 // no memory with its state.
 type Machine struct {
 	limits  Limits
@@ -44,7 +44,7 @@ type Machine struct {
 	}
 }
 
-// New returns the catalogue of a new cluster: the root, nobody and nothing else. It panics on
+// New returns the metadata of a new cluster: the root, nobody and nothing else. It panics on
 // limits that Validate refuses.
 func New(limits Limits) *Machine {
 	if err := limits.Validate(); err != nil {

@@ -41,7 +41,7 @@ func (m *Machine) Query(code uint32, body []byte) []byte {
 // is empty if what is asked for does not exist.
 //
 // Refusals: [protocol.StatusUnauthorized]; [protocol.StatusInvalidFormat] for a body that cannot
-// be read; [protocol.StatusInvalidCommand] for a code that is none of the catalogue's;
+// be read; [protocol.StatusInvalidCommand] for a code that is none of the metadata's;
 // [protocol.StatusFeatureUnavailable] for a list that is too long for a frame.
 func (m *Machine) QueryAs(user, code uint32, body []byte) ([]byte, protocol.Status) {
 	e := execution{Machine: m, user: user}
@@ -60,7 +60,7 @@ func (e *execution) query(code protocol.Code, body []byte) (protocol.Body, proto
 	if u, found := e.users.byID(e.user); !found || u.status != protocol.UserActive {
 		return nil, protocol.StatusUnauthorized
 	}
-	switch code { //nolint:exhaustive // the others are refused, or not the catalogue's
+	switch code { //nolint:exhaustive // the others are refused, or not the metadata's
 	case protocol.CodeListStreams, protocol.CodeListUsers, protocol.CodeListTokens:
 		if len(body) > 0 {
 			return nil, protocol.StatusInvalidFormat

@@ -9,8 +9,8 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/client"
 	"github.com/viewstamp/viewstamp/impl/protocol"
-	"github.com/viewstamp/viewstamp/internal/broker/node"
 	"github.com/viewstamp/viewstamp/internal/runtime/groups"
+	"github.com/viewstamp/viewstamp/internal/runtime/process"
 )
 
 var errNotPermitted = client.StatusError(protocol.StatusUnauthorized)
@@ -19,9 +19,9 @@ var errNotPermitted = client.StatusError(protocol.StatusUnauthorized)
 func (p *processes) reformatForIggy() {
 	for i, dir := range p.dirs {
 		require.NoError(p.t, os.RemoveAll(dir))
-		require.NoError(p.t, node.Format(dir, groups.Identity{
+		require.NoError(p.t, process.Format(dir, groups.Identity{
 			Cluster: "processes", Replica: i, Replicas: len(p.dirs), Iggy: true,
-		}))
+		}, 1))
 	}
 }
 

@@ -23,7 +23,7 @@ type shop struct {
 	*client.Client
 	client.Partition
 	t   *testing.T
-	ctx context.Context //nolint:containedctx // It bounds one test.
+	ctx context.Context
 	// onReply, if set, runs once when a reply has arrived. The connection then breaks.
 	onReply atomic.Pointer[func()]
 }

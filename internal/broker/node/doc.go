@@ -11,7 +11,7 @@
 //
 // # Invariants
 //
-//   - Only one process uses a data directory. A second one is refused ([ErrBusy]).
+//   - Only one process uses a data directory. A second one is refused ([process.ErrBusy]).
 //   - An unformatted directory is refused, never taken for a fresh one (R16).
 //   - An operator's mistake gets a one-line error that names the key, file or address, and what was
 //     expected.

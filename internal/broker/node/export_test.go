@@ -36,14 +36,14 @@ func StartOn(
 
 // Work is what a worker gets from the log's lane.
 func (n *Node) Work() error {
-	_, err := n.storage.Work(replica.LaneLog)
+	_, err := n.storage.Work(replica.WALQueue)
 	return err
 }
 
 // Lock takes a directory as a process does, and returns what lets it go.
 func Lock(t *testing.T, directory string) func() {
 	t.Helper()
-	d, err := LockDirectory(directory)
+	d, err := process.LockDirectory(directory)
 	require.NoError(t, err)
 	return func() { require.NoError(t, d.Close()) }
 }

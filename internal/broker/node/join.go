@@ -42,7 +42,7 @@ func (c *Config) checkJoin() error {
 // formats the directory for it. Otherwise it changes nothing. Call [Start] next.
 //
 // Errors: the context ends; the cluster refuses the key; the directory is that of another member;
-// those of [Format].
+// those of [process.Format].
 func Join(ctx context.Context, config Config, log *slog.Logger) error {
 	if config.Cluster.Join == "" {
 		return nil

@@ -30,7 +30,7 @@ func TestProcessThatIsStoppedLeavesACheckpoint(t *testing.T) {
 	require.Len(t, report.Groups, 3)
 	for i, g := range report.Groups {
 		assert.Equal(t, before[i].CommitMin, g.Adopted, "group %d", g.Group)
-		assert.Equal(t, g.Paired, g.Adopted, "group %d", g.Group)
+		assert.Equal(t, g.Referenced, g.Adopted, "group %d", g.Group)
 	}
 	p.startAll()
 	for i := range before {

@@ -122,7 +122,7 @@ func (h *host) take() error {
 	if err := h.pair(h.executed, h.machine.AppendSnapshot(nil)); err != nil {
 		return err
 	}
-	return h.machine.Paired()
+	return h.machine.Referenced()
 }
 
 // pair makes a snapshot durable, pairs it, and lets the log go below.
@@ -167,7 +167,7 @@ func (h *host) install(op wire.Op, restoreFirst bool) error {
 		}
 	}
 	h.executed = op
-	return h.machine.Paired()
+	return h.machine.Referenced()
 }
 
 // crashActs are what the matrix strikes; wrongActs do it in a wrong order.
@@ -195,7 +195,7 @@ var (
 	wrongActs = map[string]func(*host) error{
 		"trim_before_pairing": func(h *host) error {
 			h.run(h.executed + 30)
-			return multierr.Combine(h.machine.Persist(), h.machine.Paired(), h.take())
+			return multierr.Combine(h.machine.Persist(), h.machine.Referenced(), h.take())
 		},
 		"restore_before_pairing": func(h *host) error { return h.install(71, true) },
 		"release_before_pairing": func(h *host) error {

@@ -91,11 +91,11 @@ func TestAPollOfARottenSegmentReturnsNothing(t *testing.T) {
 	checkpointed(t, m)
 	const name = "segments/00000000000000000000.log"
 	for at := int64(0); at < 900; at += 7 {
-		require.NoError(t, disk.Rot(name, at, 1))
+		require.NoError(t, disk.FlipBits(name, at, 1))
 		got := poll(t, m, protocol.FromFirst, 0, 99)
 		require.Empty(t, got.payloads, "byte %d", at)
 		require.ErrorContains(t, m.Unreadable(), name)
-		require.NoError(t, disk.Rot(name, at, 1))
+		require.NoError(t, disk.FlipBits(name, at, 1))
 	}
 	require.Equal(t, numbered(0, 10), poll(t, m, protocol.FromFirst, 0, 99).payloads)
 	require.NoError(t, m.Unreadable())
@@ -116,12 +116,12 @@ func TestNoCorruptByteOfASegmentReachesAnAnswer(t *testing.T) {
 	intact, harmless := m.Query(uint32(protocol.CodePoll), ask), 0
 	for at := range int64(len(disk.Contents(name, false))) {
 		for _, mask := range []byte{0x01, 0x80} {
-			require.NoError(t, disk.Rot(name, at, mask))
+			require.NoError(t, disk.FlipBits(name, at, mask))
 			if answer := m.Query(uint32(protocol.CodePoll), ask); m.Unreadable() == nil {
 				require.Equal(t, intact, answer, "byte %d", at)
 				harmless++
 			}
-			require.NoError(t, disk.Rot(name, at, mask))
+			require.NoError(t, disk.FlipBits(name, at, mask))
 		}
 	}
 	assert.Positive(t, harmless, "the poll has hashed the whole segment")

@@ -151,12 +151,12 @@ func files(t require.TestingT, disk storage.Disk) map[string]string {
 	return all
 }
 
-// checkpointed takes a checkpoint, but for the snapshot's file and its pairing.
+// checkpointed takes a checkpoint, but for the snapshot's file and its reference.
 func checkpointed(t require.TestingT, m *partition.Machine) []byte {
 	require.NoError(t, m.Persist())
 	require.Zero(t, m.TailBytes())
 	snapshot := m.AppendSnapshot(nil)
-	require.NoError(t, m.Paired())
+	require.NoError(t, m.Referenced())
 	return snapshot
 }
 

@@ -29,9 +29,9 @@ func (m *Machine) Persist() error {
 	return nil
 }
 
-// Paired implements [statemachine.Segmented]: it removes the segments below the start that the
+// Referenced implements [statemachine.Segmented]: it removes the segments below the start that the
 // last Persist has seen.
-func (m *Machine) Paired() error {
+func (m *Machine) Referenced() error {
 	if m.log == nil {
 		return nil
 	}

@@ -79,7 +79,7 @@ func TestInstallRefusesWhatIsNotTheImage(t *testing.T) {
 	require.ErrorContains(t, err, "without a disk")
 	require.ErrorContains(t, memory.Install(snapshot, nil, 0, 0), "without a disk")
 	require.NoError(t, memory.Persist())
-	require.NoError(t, memory.Paired())
+	require.NoError(t, memory.Referenced())
 }
 
 // The files of a checkpoint stay until the next is paired, though ops drop them meanwhile; so
@@ -91,7 +91,7 @@ func TestAnImageOutlivesAPurge(t *testing.T) {
 	m.Execute(prepare(6, 600, partition.OperationPurge, partition.PurgeBody(1)))
 	m.Execute(prepare(7, 700, protocol.OperationSend, sendBody(t, "more")))
 	require.NoError(t, m.Materialise())
-	require.NoError(t, m.Paired(), "of the checkpoint before the purge")
+	require.NoError(t, m.Referenced(), "of the checkpoint before the purge")
 	image, err := m.OpenImage(snapshot)
 	require.NoError(t, err)
 	again, err := io.ReadAll(io.NewSectionReader(image, 0, image.Bytes()))

@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/viewstamp/viewstamp/internal/judge/coretext"
+	"github.com/viewstamp/viewstamp/internal/judge/coreeval"
 	"github.com/viewstamp/viewstamp/internal/spec"
 	"github.com/viewstamp/viewstamp/model/core"
 )
@@ -34,8 +34,8 @@ func TestEachAssumptionOfTheProofIsNeeded(t *testing.T) {
 			MaxView: 2, MaxRequest: 1, MaxRestart: 2, MaxFault: 2, MaxVictim: 2,
 		}
 		losses := 0
-		c.eachLoss(Model(c).Init()[0], coretext.Run{}, runs[tc.run], func(path *coretext.Run) {
-			verdict, err := judge.Check(path, coretext.Options{})
+		c.eachLoss(Model(c).Init()[0], coreeval.Run{}, runs[tc.run], func(path *coreeval.Run) {
+			verdict, err := judge.Check(path, coreeval.Options{})
 			require.NoError(t, err, tc.name)
 			assert.Equal(t, []string{tc.want}, verdict.Exceeded, tc.name)
 			losses++
@@ -45,9 +45,9 @@ func TestEachAssumptionOfTheProofIsNeeded(t *testing.T) {
 }
 
 // eachLoss follows a run with all its choices, and yields each path that violates KeepsCommitted.
-func (c *Config) eachLoss(s State, path coretext.Run, run []Action, yield func(*coretext.Run)) {
+func (c *Config) eachLoss(s State, path coreeval.Run, run []Action, yield func(*coreeval.Run)) {
 	isLoss := func(v core.Violation) bool { return v.Invariant == "KeepsCommitted" }
-	c.eachPath(s, path, run, func(end State, path *coretext.Run) {
+	c.eachPath(s, path, run, func(end State, path *coreeval.Run) {
 		if slices.ContainsFunc(end.Violations(), isLoss) {
 			yield(path)
 		}

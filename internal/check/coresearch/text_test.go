@@ -7,27 +7,27 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/viewstamp/viewstamp/internal/judge/coretext"
+	"github.com/viewstamp/viewstamp/internal/judge/coreeval"
 	"github.com/viewstamp/viewstamp/internal/spec"
 	"github.com/viewstamp/viewstamp/internal/tla/tlc"
 )
 
 // loadText needs Java, so make test-specs has this package.
-func loadText(t *testing.T) *coretext.Judge {
+func loadText(t *testing.T) *coreeval.Judge {
 	t.Helper()
 	tools, err := tlc.Locate(t.Context())
 	if err != nil && !tlc.Required() {
 		t.Skip(err)
 	}
 	require.NoError(t, err)
-	judge, err := coretext.Load(t.Context(), tools)
+	judge, err := coreeval.Load(t.Context(), tools)
 	require.NoError(t, err)
 	return judge
 }
 
 // eachPath follows a run with all its choices, and yields each path where it ends or is refused.
 // The path is valid only during that call.
-func (c *Config) eachPath(s State, path coretext.Run, run []Action, f func(State, *coretext.Run)) {
+func (c *Config) eachPath(s State, path coreeval.Run, run []Action, f func(State, *coreeval.Run)) {
 	ends := true
 	if len(run) > 0 {
 		c.candidates(&s, step{Kind: run[0].Kind, Replica: run[0].Replica}, func(taken step) {
@@ -48,8 +48,8 @@ func (c *Config) eachPath(s State, path coretext.Run, run []Action, f func(State
 func TestTheModelAndTheTextRefuseTheSameSteps(t *testing.T) {
 	t.Parallel()
 	judge, refused := loadText(t), 0
-	check := func(path *coretext.Run, spoils int) {
-		verdict, err := judge.Check(path, coretext.Options{Spoils: spoils})
+	check := func(path *coreeval.Run, spoils int) {
+		verdict, err := judge.Check(path, coreeval.Options{Spoils: spoils})
 		assert.NoError(t, err)
 		refused += verdict.Refused
 	}
@@ -57,7 +57,7 @@ func TestTheModelAndTheTextRefuseTheSameSteps(t *testing.T) {
 		random := rand.New(rand.NewPCG(uint64(i), 0)) //nolint:forbidigo // The seed determines the walk.
 		c.MaxVictim, c.MaxFault, c.MaxRestart = c.N, 9, 9
 		for range 4 {
-			s, path := Model(c).Init()[0], &coretext.Run{Group: "of a walk"}
+			s, path := Model(c).Init()[0], &coreeval.Run{Group: "of a walk"}
 			for range 300 {
 				taken, ok := randomStep(&c, &s, random)
 				if !ok || s.Violations() != nil {
@@ -68,12 +68,12 @@ func TestTheModelAndTheTextRefuseTheSameSteps(t *testing.T) {
 			check(path, 20)
 		}
 	}
-	eachScriptedRun(t, func(path *coretext.Run) { check(path, 60) })
+	eachScriptedRun(t, func(path *coreeval.Run) { check(path, 60) })
 	assert.Positive(t, refused)
 }
 
 // eachScriptedRun yields ever longer paths of each run of CoreRuns. Walks seldom get that far.
-func eachScriptedRun(t *testing.T, yield func(*coretext.Run)) {
+func eachScriptedRun(t *testing.T, yield func(*coreeval.Run)) {
 	t.Helper()
 	runs, err := ParseRuns(string(spec.Files()["CoreRuns.tla"]))
 	require.NoError(t, err)
@@ -84,8 +84,8 @@ func eachScriptedRun(t *testing.T, yield func(*coretext.Run)) {
 		for _, name := range names {
 			c, longest := boundsOf(t, cfg), 0
 			c.Bugs = nil
-			start := coretext.Run{Group: name}
-			c.eachPath(Model(c).Init()[0], start, runs[name], func(_ State, path *coretext.Run) {
+			start := coreeval.Run{Group: name}
+			c.eachPath(Model(c).Init()[0], start, runs[name], func(_ State, path *coreeval.Run) {
 				if path.Len() > longest {
 					longest = path.Len()
 					yield(path)

@@ -288,7 +288,7 @@ func (n *node) runOutOfSpace() {
 		}
 		return &memdisk.Fault{Err: storage.ErrFull}
 	})
-	n.work(replica.LaneLog)
+	n.work(replica.WALQueue)
 	n.disk.Inject(nil)
 	n.repeat(n.complete)
 	n.tick(nothing)

@@ -56,21 +56,21 @@ func (n *node) land(crash *Crash) {
 	switch crash.Landed {
 	case LandsNothing:
 	case LandsAppends:
-		n.work(replica.LaneLog)
+		n.work(replica.WALQueue)
 	case LandsWAL:
-		n.workOff(replica.LaneLog)
+		n.workOff(replica.WALQueue)
 	case LandsSuperblock:
-		for n.workOff(replica.LaneLog); isPending() && !n.storage.Ready(replica.LaneState) &&
+		for n.workOff(replica.WALQueue); isPending() && !n.storage.Ready(replica.StateQueue) &&
 			n.complete(); {
-			n.workOff(replica.LaneLog)
+			n.workOff(replica.WALQueue)
 		}
-		n.workOff(replica.LaneState)
+		n.workOff(replica.StateQueue)
 	}
 	if crash.Marker {
 		for range replica.RestTicks {
 			n.storage.Tick()
 		}
-		n.workOff(replica.LaneLog)
+		n.workOff(replica.WALQueue)
 	}
 }
 
@@ -199,5 +199,5 @@ func (n *node) corruptSnapshots() {
 // first.
 func (n *node) flip(path string, offset int64) {
 	n.flips++
-	must(n.disk.Rot(path, offset, byte(1+n.flips%255)))
+	must(n.disk.FlipBits(path, offset, byte(1+n.flips%255)))
 }

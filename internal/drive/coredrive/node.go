@@ -141,7 +141,7 @@ func (n *node) awake() bool { return n.host != nil && !n.over() }
 
 // work does one piece of an I/O queue's work, and holds back its completions. It reports whether
 // there was any.
-func (n *node) work(queue replica.Lane) bool {
+func (n *node) work(queue replica.Queue) bool {
 	if !n.awake() || !n.storage.Ready(queue) {
 		return false
 	}
@@ -152,7 +152,7 @@ func (n *node) work(queue replica.Lane) bool {
 }
 
 // workOff does all the work of an I/O queue, and holds back its completions.
-func (n *node) workOff(queue replica.Lane) { n.repeat(func() bool { return n.work(queue) }) }
+func (n *node) workOff(queue replica.Queue) { n.repeat(func() bool { return n.work(queue) }) }
 
 // complete gives the host its oldest completion, or else lets it execute. It reports whether the
 // host had anything to do.
@@ -175,7 +175,7 @@ func (n *node) complete() bool {
 // flush finishes all the work of the disk.
 func (n *node) flush() {
 	n.repeat(func() bool {
-		return n.complete() || slices.ContainsFunc(replica.Lanes(), n.work)
+		return n.complete() || slices.ContainsFunc(replica.Queues(), n.work)
 	})
 }
 
@@ -184,7 +184,7 @@ func (n *node) flush() {
 func (n *node) sync() {
 	if r := n.model(); r.Tip == r.Log && len(r.Filling) == 0 && r.Pending.Kind == 0 {
 		n.repeat(func() bool {
-			return n.complete() || n.work(replica.LaneLog) || n.work(replica.LaneData)
+			return n.complete() || n.work(replica.WALQueue) || n.work(replica.SegmentQueue)
 		})
 	}
 }

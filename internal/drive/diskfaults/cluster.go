@@ -181,9 +181,9 @@ func (c *cluster) WithTimeout(
 
 // deadline is a context that ends at a tick. The tasks of a node poll its Err.
 type deadline struct {
-	context.Context //nolint:containedctx // It extends its parent.
-	cluster         *cluster
-	at              int
+	context.Context
+	cluster *cluster
+	at      int
 }
 
 // Err implements context.Context.

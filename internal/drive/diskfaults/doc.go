@@ -1,8 +1,8 @@
 // Package diskfaults tries every single fault of one node's disk.
 //
 // A simulator injects the faults that somebody has thought of. Nobody thought of an operator who
-// deletes the oldest file of the WAL, and that fault lost acknowledged writes. So [Sweep] chooses
-// none. It damages each file, folder and sector in turn.
+// deletes the oldest file of the WAL, and that fault lost acknowledged writes. So [TryEachFault]
+// chooses none. It damages each file, folder and sector in turn.
 //
 // # The run
 //
@@ -26,7 +26,7 @@
 // The victim may refuse to boot only for the faults that outcome.go lists. Otherwise the validator
 // must accept its boot and all later steps. Each node must then become ready, and return each
 // acknowledged write from its own files. A victim that has distrusted a log boots once more, and
-// must trust it then. With [Options].Text, package disktext also holds each boot and the whole run
+// must trust it then. With [Options].Text, package diskeval also holds each boot and the whole run
 // to spec/Disk.tla.
 //
 // # Limits

@@ -7,8 +7,8 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/judge/diskeval"
 	"github.com/viewstamp/viewstamp/internal/judge/diskimage"
-	"github.com/viewstamp/viewstamp/internal/judge/disktext"
 )
 
 // run is the one run of a system, from whose moments all cases begin.
@@ -16,10 +16,10 @@ type run struct {
 	*cluster
 	// recorder follows the victim's writes.
 	recorder diskimage.Recorder
-	// events has what the victim has done, for the text of Disk.
-	events []disktext.Event
+	// events has what the victim has done, for Disk.tla.
+	events []diskeval.Event
 	// prepares has all that were sent.
-	prepares disktext.Prepares
+	prepares diskeval.Prepares
 	// texts counts the texts that the clients have made.
 	texts int
 	// exist is set once the groups are created.
@@ -49,14 +49,14 @@ func newRun(system *System) (*run, error) {
 	if err != nil {
 		return nil, err
 	}
-	r := &run{cluster: c, prepares: disktext.Prepares{}, atRisk: func(string, *fault) {}}
+	r := &run{cluster: c, prepares: diskeval.Prepares{}, atRisk: func(string, *fault) {}}
 	r.recorder.Watch(c.nodes[victim].disk)
 	c.observer = observer{
 		worked:   r.worked,
 		prepared: func(h *wire.PrepareHeader) { r.prepares[h.Checksum] = *h },
 		event: func(group wire.GroupID, e *vsr.Event) {
 			r.collect() // The boot of a group writes to the superblock.
-			r.events = append(r.events, disktext.Event{Group: group, Core: new(e.After)})
+			r.events = append(r.events, diskeval.Event{Group: group, Core: new(e.After)})
 		},
 	}
 	return r, nil
@@ -66,7 +66,7 @@ func newRun(system *System) (*run, error) {
 func (r *run) collect() []diskimage.Write {
 	writes := r.recorder.Collect(r.nodes[victim].disk)
 	for i := range writes {
-		r.events = append(r.events, disktext.Event{Write: &writes[i]})
+		r.events = append(r.events, diskeval.Event{Write: &writes[i]})
 	}
 	return writes
 }
@@ -181,7 +181,7 @@ func (r *run) shutDown() {
 	if r.failed() {
 		return
 	}
-	if err := r.nodes[victim].boot.storage.Seal(); err != nil {
+	if err := r.nodes[victim].boot.storage.MarkCleanShutdown(); err != nil {
 		r.fail("%w", err)
 	}
 	r.collect()
@@ -303,7 +303,7 @@ func (r *run) start(f *fault) {
 		for _, w := range r.recorder.Collect(n.disk) {
 			if w.Batch != nil {
 				r.events = append(r.events,
-					disktext.Event{Restart: &disktext.Restart{Disk: disk, Mark: w.Batch}})
+					diskeval.Event{Restart: &diskeval.Restart{Disk: disk, Mark: w.Batch}})
 			}
 		}
 	}
@@ -327,9 +327,9 @@ func (r *run) image() diskimage.Image {
 }
 
 // diskOf describes the victim's disk in the run's cluster, or in a copy of it.
-func (r *run) diskOf(c *cluster) *disktext.Disk {
+func (r *run) diskOf(c *cluster) *diskeval.Disk {
 	image := diskimage.Take(c.nodes[victim].disk, r.system.groups)
-	return &disktext.Disk{Image: image, Fates: r.recorder.Fates(image), Cache: c.nodes[victim].kernel}
+	return &diskeval.Disk{Image: image, Fates: r.recorder.Fates(image), Cache: c.nodes[victim].kernel}
 }
 
 // hasSyncedSecondFile reports that the victim's WAL has a synced batch in a second file.

@@ -8,8 +8,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/impl/vsr"
+	"github.com/viewstamp/viewstamp/internal/judge/diskeval"
 	"github.com/viewstamp/viewstamp/internal/judge/diskimage"
-	"github.com/viewstamp/viewstamp/internal/judge/disktext"
 	"github.com/viewstamp/viewstamp/internal/storage/datadir"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
@@ -33,7 +33,7 @@ func TestTheTextRejectsABootThatMarksOneOpTooFewOfALostSnapshot(t *testing.T) {
 			boots, boot := judge.WithPolicies(r.system.isPersisted).NewBoots(r.prepares), trial.boots[busy]
 			outcome, err := boots.Compare(disk, busy, boot)
 			require.NoError(t, err)
-			assert.Equal(t, disktext.BestWithoutSnapshot, outcome)
+			assert.Equal(t, diskeval.BestWithoutSnapshot, outcome)
 
 			marks := boot.Choices.Doubtful
 			last := slices.Index(marks, image.NewestSnapshot(busy).Checksum)
@@ -54,7 +54,7 @@ func TestDamageBelowASnapshotOfTheWholeLogGivesTheBootOfTheText(t *testing.T) {
 	judge := text(t)
 	s := &sweep{
 		stopped: func() bool { return false },
-		Report:  Report{Outcomes: map[Outcome]int{}, Boots: map[disktext.Outcome]int{}},
+		Report:  Report{Outcomes: map[Outcome]int{}, Boots: map[diskeval.Outcome]int{}},
 	}
 	played(t, "library", func(r *run, name string) {
 		if name != withACoveredLog {
@@ -84,7 +84,7 @@ func TestTheTextRejectsAGroupThatStartsBeforeItsReference(t *testing.T) {
 		}
 	})
 	busy := r.system.busy()
-	start := from + slices.IndexFunc(r.events[from:], func(e disktext.Event) bool {
+	start := from + slices.IndexFunc(r.events[from:], func(e diskeval.Event) bool {
 		return e.Core != nil && e.Group == busy && e.Core.Status == vsr.StatusRecovering
 	})
 	reference := r.events[start-1]

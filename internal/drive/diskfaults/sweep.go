@@ -6,8 +6,8 @@ import (
 	"path"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/judge/diskeval"
 	"github.com/viewstamp/viewstamp/internal/judge/diskimage"
-	"github.com/viewstamp/viewstamp/internal/judge/disktext"
 )
 
 // Options size a sweep.
@@ -17,7 +17,7 @@ type Options struct {
 	// cases.
 	Stride int
 	// Text, unless it is nil, holds the victim's writes and boots to Disk.
-	Text *disktext.Judge
+	Text *diskeval.Judge
 }
 
 // Report counts what a sweep has found.
@@ -27,7 +27,7 @@ type Report struct {
 	// Outcomes counts the cases by their outcomes.
 	Outcomes map[Outcome]int
 	// Boots counts the boots of groups by their relation to Disk. It is empty without the text.
-	Boots map[disktext.Outcome]int
+	Boots map[diskeval.Outcome]int
 	// Steps counts the steps of Disk that the victim's writes were, by their actions.
 	Steps map[string]int
 	// Failures describes the first cases that have failed.
@@ -48,22 +48,22 @@ type sweep struct {
 	// stopped reports whether the sweep should end early.
 	stopped func() bool
 	// boots is nil without the text.
-	boots *disktext.Boots
+	boots *diskeval.Boots
 	// earlier is the victim's directory at the previous moment.
 	earlier diskimage.Image
 	// faults and powerLosses count the cases that the sweep has tried or passed over.
 	faults, powerLosses int
 }
 
-// Sweep tries the single faults of a system. It returns an error only if the context ends.
-func Sweep(ctx context.Context, system *System, options Options) (Report, error) {
+// TryEachFault tries the single faults of a system. It returns an error only if the context ends.
+func TryEachFault(ctx context.Context, system *System, options Options) (Report, error) {
 	r, err := newRun(system)
 	if err != nil {
 		return Report{Failures: []string{err.Error()}}, nil
 	}
 	defer r.end()
 	s := &sweep{run: r, options: options, Report: Report{
-		Outcomes: make(map[Outcome]int), Boots: make(map[disktext.Outcome]int), Steps: map[string]int{},
+		Outcomes: make(map[Outcome]int), Boots: make(map[diskeval.Outcome]int), Steps: map[string]int{},
 	}}
 	s.stopped = func() bool { return ctx.Err() != nil || len(s.Failures) >= failuresMax }
 	if options.Text != nil {
@@ -130,7 +130,7 @@ func (s *sweep) try(moment string, f *fault, before diskimage.Image) {
 
 // compare holds each boot of a trial to the text. It comes before the validator's verdict, so that
 // it is seen to find a defect by itself.
-func (s *sweep) compare(t *trial, disk *disktext.Disk) {
+func (s *sweep) compare(t *trial, disk *diskeval.Disk) {
 	for i, e := range t.boots {
 		group := wire.GroupID(i)
 		if e == nil {

@@ -13,8 +13,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/impl/vsr"
+	"github.com/viewstamp/viewstamp/internal/judge/diskeval"
 	"github.com/viewstamp/viewstamp/internal/judge/diskimage"
-	"github.com/viewstamp/viewstamp/internal/judge/disktext"
 	"github.com/viewstamp/viewstamp/internal/storage/datadir"
 	"github.com/viewstamp/viewstamp/internal/tla/tlc"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
@@ -22,19 +22,19 @@ import (
 
 var parsed struct {
 	once sync.Once
-	text *disktext.Judge
+	text *diskeval.Judge
 	err  error
 }
 
 // text returns the parsed module. The parser needs Java.
-func text(t *testing.T) *disktext.Judge {
+func text(t *testing.T) *diskeval.Judge {
 	t.Helper()
 	tools, err := tlc.Locate(t.Context())
 	if err != nil && !tlc.Required() {
 		t.Skip("needs Java: ", err)
 	}
 	require.NoError(t, err)
-	parsed.once.Do(func() { parsed.text, parsed.err = disktext.Load(t.Context(), tools) })
+	parsed.once.Do(func() { parsed.text, parsed.err = diskeval.Load(t.Context(), tools) })
 	require.NoError(t, parsed.err)
 	return parsed.text
 }
@@ -52,7 +52,7 @@ func TestEachSingleFaultIsNoticedAndRepaired(t *testing.T) {
 	for _, system := range Systems() {
 		t.Run(system.Name, func(t *testing.T) {
 			t.Parallel()
-			report, err := Sweep(t.Context(), system, Options{Text: judge})
+			report, err := TryEachFault(t.Context(), system, Options{Text: judge})
 			require.NoError(t, err)
 			for _, failure := range report.Failures {
 				t.Error(failure)
@@ -183,7 +183,7 @@ func TestTheTextRejectsABootThatIsTooBoldOrTooCautious(t *testing.T) {
 			boots := judge.NewBoots(r.prepares)
 			outcome, err := boots.Compare(disk, 0, trial.boots[0])
 			require.NoError(t, err)
-			assert.Equal(t, disktext.Best, outcome)
+			assert.Equal(t, diskeval.Best, outcome)
 			c.alter(trial.boots[0])
 			_, err = boots.Compare(disk, 0, trial.boots[0])
 			require.ErrorContains(t, err, c.verdict)
@@ -256,7 +256,7 @@ func TestTheTextRejectsARunThatOmitsWrites(t *testing.T) {
 			return w.Copy > 0 && entry.View == 0
 		},
 	} {
-		events := lists.Filter(r.events, func(e disktext.Event) bool {
+		events := lists.Filter(r.events, func(e diskeval.Event) bool {
 			return e.Write == nil || !omits(e.Write)
 		})
 		_, err := judge.Follow(r.prepares, events, busy)

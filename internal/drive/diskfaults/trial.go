@@ -9,8 +9,8 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/judge/diskeval"
 	"github.com/viewstamp/viewstamp/internal/judge/diskimage"
-	"github.com/viewstamp/viewstamp/internal/judge/disktext"
 	"github.com/viewstamp/viewstamp/internal/storage/datadir"
 	"github.com/viewstamp/viewstamp/traces"
 )
@@ -27,7 +27,7 @@ const healTicks = 50
 
 // newTrial kills a copy of the run's cluster, and applies a fault. It returns what is left of the
 // victim's disk too. before is that disk without the fault.
-func (r *run) newTrial(f *fault, before diskimage.Image, seed uint64) (*trial, *disktext.Disk) {
+func (r *run) newTrial(f *fault, before diskimage.Image, seed uint64) (*trial, *diskeval.Disk) {
 	t := &trial{cluster: r.killedCopy(seed), boots: make([]*vsr.Event, r.system.groups)}
 	if err := f.strike(t.nodes[victim]); err != nil {
 		t.fail("%w", err)
@@ -44,7 +44,7 @@ func (r *run) newTrial(f *fault, before diskimage.Image, seed uint64) (*trial, *
 
 // excuseLosses tells the validator exactly what a fault can have destroyed. A power loss excuses
 // nothing in a persisted group.
-func (c *cluster) excuseLosses(f *fault, before diskimage.Image, after *disktext.Disk) {
+func (c *cluster) excuseLosses(f *fault, before diskimage.Image, after *diskeval.Disk) {
 	if f == nil {
 		return
 	}

@@ -38,16 +38,16 @@ type Counts struct {
 // Add adds what another group has counted.
 func (c *Counts) Add(more Counts) { drive.Add(c, more) }
 
-// Maker wraps the catalogue as the table shall see it.
+// Maker wraps the metadata as the table shall see it.
 type Maker func(*metadata.Machine) statemachine.Machine
 
-// Production is the catalogue as it is.
+// Production is the metadata as it is.
 func Production(m *metadata.Machine) statemachine.Machine { return m }
 
-// replica is one machine: the catalogue, and the table before it.
+// replica is one machine: the metadata, and the table before it.
 type replica struct {
-	catalogue *metadata.Machine
-	sessions  *statemachine.Sessions
+	metadata *metadata.Machine
+	sessions *statemachine.Sessions
 }
 
 // Group is the machines of a group of replicas.
@@ -214,7 +214,7 @@ func (g *Group) differs(s *model.State) (int, string) {
 		}
 		for p, held := range s.Group[i].Held {
 			want := handoverOf(uint8(p+1), held)
-			if got := r.catalogue.Handovers()[want.Cursor]; got.From != want.From ||
+			if got := r.metadata.Handovers()[want.Cursor]; got.From != want.From ||
 				got.Generation != want.Generation {
 				return i, fmt.Sprintf("partition %d has handover %v, expected %v", p+1, got, want)
 			}
@@ -235,7 +235,7 @@ func (g *Group) differs(s *model.State) (int, string) {
 
 // shareDiffers compares what a client may read.
 func (g *Group) shareDiffers(r *replica, client uint8, want *model.Group) string {
-	got, status := r.catalogue.Sync(metadata.RootID, clientOf(client), g.who)
+	got, status := r.metadata.Sync(metadata.RootID, clientOf(client), g.who)
 	members := want.Members[:want.Count]
 	place := slices.IndexFunc(members, func(m model.Member) bool { return m.Client == client })
 	if place < 0 {

@@ -34,7 +34,7 @@ type place struct {
 }
 
 // idOf is the identity of an entry of the model: a checksum names its whole chain.
-func idOf(entry model.JournalLog) wire.PrepareID {
+func idOf(entry model.Log) wire.PrepareID {
 	return wire.PrepareID{
 		Op:       wire.Op(len(entry.Views())),
 		Checksum: wire.Checksum{Lo: 1000 + uint64(entry), Hi: 1},
@@ -42,24 +42,24 @@ func idOf(entry model.JournalLog) wire.PrepareID {
 }
 
 // entryOf is the entry of an identity that idOf made.
-func entryOf(id wire.PrepareID) (model.JournalLog, error) {
-	entry := model.JournalLog(id.Checksum.Lo - 1000)
+func entryOf(id wire.PrepareID) (model.Log, error) {
+	entry := model.Log(id.Checksum.Lo - 1000)
 	if id.Checksum.Lo < 1000 || id.Checksum.Lo > 1255 || idOf(entry) != id {
 		return 0, fmt.Errorf("prepare %s is of no entry", id)
 	}
 	return entry, nil
 }
 
-func bodyOf(entry model.JournalLog) []byte {
+func bodyOf(entry model.Log) []byte {
 	return bytes.Repeat([]byte{byte(entry), ^byte(entry)}, bodyBytes/2)
 }
 
 // recordsOf is the code's batch for a model's. The number makes its index unlike that of others.
-func recordsOf(records model.JournalRecords, number int) []Record {
+func recordsOf(records model.Records, number int) []Record {
 	all := make([]Record, 0, batchRecords)
 	room := batchBytes - 2*indexBytes
 	for _, r := range records.All[:records.Count] {
-		if r.Kind == model.JournalOther {
+		if r.Kind == model.Other {
 			continue
 		}
 		made := recordOf(r)
@@ -77,8 +77,8 @@ func recordsOf(records model.JournalRecords, number int) []Record {
 	return all
 }
 
-func recordOf(r model.JournalRecord) Record {
-	if r.Kind == model.JournalPrepare {
+func recordOf(r model.Record) Record {
+	if r.Kind == model.Prepare {
 		made := record(kindPrepare, group, idOf(r.Entry), bodyOf(r.Entry))
 		made.LogView = wire.View(r.LogView)
 		return made
@@ -97,15 +97,15 @@ func tornSectors() sectors { return sectors{true} }
 
 // legibleSectors are those that a batch keeps whose index verifies and whose bodies do not.
 // State records have no copy: a batch whose index verifies has them (R2).
-func legibleSectors(records model.JournalRecords) sectors {
+func legibleSectors(records model.Records) sectors {
 	keep := sectors{}.others()
 	keep[batchSectors-1] = false // The index at the end.
 	at := indexBytes
 	for _, r := range records.All[:records.Count] {
-		if r.Kind == model.JournalOther {
+		if r.Kind == model.Other {
 			continue
 		}
-		if r.Kind == model.JournalPrepare {
+		if r.Kind == model.Prepare {
 			keep[(at+sectorBytes-1)/sectorBytes] = false
 		}
 		at += len(recordOf(r).Body)

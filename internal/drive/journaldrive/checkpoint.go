@@ -23,14 +23,14 @@ type Keeper struct {
 	Machine
 
 	// pairings are those of the snapshots taken, by op.
-	pairings [model.JournalOpMax + 1]wire.PrepareID
+	pairings [model.OpMax + 1]wire.PrepareID
 	// newest is where the last batch lies.
 	newest place
 }
 
 // NewKeeper returns the keeper of the model's initial state. An error is that of the first boot
 // on an empty disk.
-func NewKeeper(c model.JournalConfig, maker Maker) (*Keeper, error) {
+func NewKeeper(c model.Config, maker Maker) (*Keeper, error) {
 	k := &Keeper{}
 	if err := k.start(c, maker, batchBytes, k.open); err != nil {
 		return nil, fmt.Errorf("start the checkpoint driver: %w", err)
@@ -49,33 +49,33 @@ func (k *Keeper) Follow(path Path) error { return follow(path, &k.Steps, k.act) 
 
 func (k *Keeper) act(a action, s, t *state) *Mismatch {
 	switch a.Kind {
-	case model.JournalWriteBatch:
+	case model.WriteBatch:
 		if mismatch := k.append(s); mismatch != nil {
 			return mismatch
 		}
 		return k.read(t.BodiesWritten)
-	case model.JournalSyncWAL:
+	case model.SyncWAL:
 		return failed("sync", k.log.Sync())
-	case model.JournalWriteSuperblock:
+	case model.WriteSuperblock:
 		return k.pair(t.SuperblockNext)
-	case model.JournalSyncSuperblock:
+	case model.SyncSuperblock:
 		return k.paired(t)
-	case model.JournalSyncSnapshot:
+	case model.SyncSnapshot:
 		return k.snapshot(s)
-	case model.JournalRelease:
+	case model.Release:
 		return k.release(s, t)
-	case model.JournalKill:
+	case model.Kill:
 		return k.kill(a, s)
-	case model.JournalPowerLoss:
+	case model.PowerLoss:
 		return k.powerLoss(a, s)
-	case model.JournalBoot:
+	case model.Boot:
 		return k.recover(t)
-	case model.JournalAppendPrepare, model.JournalRepairPrepare, model.JournalAppendOther,
-		model.JournalEnterView, model.JournalAdopt, model.JournalMirrorSuperblock,
-		model.JournalTakeSnapshot, model.JournalRepeatState:
+	case model.AppendPrepare, model.RepairPrepare, model.AppendOther,
+		model.EnterView, model.Adopt, model.MirrorSuperblock,
+		model.TakeSnapshot, model.RepeatState:
 		// In memory only; or part of the code's one call at the step that makes it durable.
-	case model.JournalRot, model.JournalMisdirect, model.JournalDamageSuperblock,
-		model.JournalDamageSnapshot, model.JournalErase:
+	case model.Rot, model.Misdirect, model.DamageSuperblock,
+		model.DamageSnapshot, model.Erase:
 		return differ("action", a, "not driven")
 	}
 	return nil
@@ -102,7 +102,7 @@ func (k *Keeper) append(s *state) *Mismatch {
 }
 
 // snapshotOf is the snapshot of the first ops of a log: its state are the log's views.
-func snapshotOf(committed model.JournalLog) checkpoint.Snapshot {
+func snapshotOf(committed model.Log) checkpoint.Snapshot {
 	return checkpoint.Snapshot{
 		Cluster: cluster, Group: group, Prepare: idOf(committed), State: committed.Views(),
 	}
@@ -120,7 +120,7 @@ func (k *Keeper) snapshot(s *state) *Mismatch {
 }
 
 // pair begins an update of the superblock. It may name durable snapshots only.
-func (k *Keeper) pair(next model.JournalSuperblock) *Mismatch {
+func (k *Keeper) pair(next model.Superblock) *Mismatch {
 	k.pending = stateOf(next)
 	if next.Checkpoint > 0 {
 		k.pending.Checkpoint = k.pairings[next.Checkpoint]
@@ -176,9 +176,9 @@ func (k *Keeper) compareFiles(s, t *state) *Mismatch {
 
 // readBut is read, but for the entries that are about to be written again: the model counts them
 // as not stored yet.
-func (k *Keeper) readBut(stored model.JournalEntries, queue model.JournalRecords) *Mismatch {
+func (k *Keeper) readBut(stored model.Entries, queue model.Records) *Mismatch {
 	for _, r := range queue.All[:queue.Count] {
-		if r.Kind != model.JournalPrepare {
+		if r.Kind != model.Prepare {
 			continue
 		}
 		stored &^= 1 << r.Entry
@@ -218,7 +218,7 @@ func (k *Keeper) kill(a action, s *state) *Mismatch {
 			return mismatch
 		}
 	}
-	if a.Left == model.JournalLeftNothing {
+	if a.Left == model.LeftNothing {
 		k.disk.Kill()
 		return nil
 	}
@@ -254,7 +254,7 @@ func (k *Keeper) powerLoss(a action, s *state) *Mismatch {
 			}
 		}
 	}
-	fate := model.JournalKept
+	fate := model.Kept
 	if s.Written > 0 {
 		fate = a.Fate[k.slot(s.Written)]
 	}
@@ -298,7 +298,7 @@ func (k *Keeper) recover(t *state) *Mismatch {
 	}
 	found, err := checkpoint.Recover(k.disk, directorySnapshots, group, said)
 	refused = refused || errors.As(err, new(*checkpoint.MismatchError))
-	if want := t.Status == model.JournalRefused; want != refused {
+	if want := t.Status == model.Refused; want != refused {
 		return differ("boot is refused", want, refused)
 	}
 	if refused {

@@ -15,7 +15,7 @@ func (m *Machine) kill(a action, s *state) *Mismatch {
 	if mismatch := m.breakOff(shown(s, s.SuperblockCache)); mismatch != nil {
 		return mismatch
 	}
-	if a.Left == model.JournalLeftNothing {
+	if a.Left == model.LeftNothing {
 		m.disk.Kill()
 		return nil
 	}
@@ -34,15 +34,15 @@ func (m *Machine) kill(a action, s *state) *Mismatch {
 // tear restores the old content of the sectors that a killed write did not reach.
 func (m *Machine) tear(a action, s *state, at place, before []byte) *Mismatch {
 	keep := tornSectors()
-	if a.Left == model.JournalLeftLegible {
+	if a.Left == model.LeftLegible {
 		keep = legibleSectors(s.Queue)
 	}
 	return failed("tear a write", writeSectors(m.disk, at, before, keep.others()))
 }
 
 // shown counts the files that have the update under way.
-func shown(s *state, files [2]model.JournalSuperblock) int {
-	return lists.Count(files[:], func(f model.JournalSuperblock) bool { return f == s.SuperblockNext })
+func shown(s *state, files [2]model.Superblock) int {
+	return lists.Count(files[:], func(f model.Superblock) bool { return f == s.SuperblockNext })
 }
 
 // powerLoss ends the process and the kernel below it, and leaves of what was not synced what
@@ -63,7 +63,7 @@ func (m *Machine) powerLoss(a action, s *state) *Mismatch {
 			if at.path != u.Path || sector < 0 || sector >= batchSectors {
 				continue
 			}
-			if fate := a.Fate[p]; fate == model.JournalLost || fate == model.JournalTorn {
+			if fate := a.Fate[p]; fate == model.Lost || fate == model.Torn {
 				return survives(fate, a.Legible, s.WALCache[p].Records, sector)
 			}
 		}
@@ -73,14 +73,14 @@ func (m *Machine) powerLoss(a action, s *state) *Mismatch {
 }
 
 // survives reports whether a sector of an unsynced batch outlasts a power loss.
-func survives(fate model.JournalFate, legible bool, of model.JournalRecords, sector int64) bool {
+func survives(fate model.Fate, legible bool, of model.Records, sector int64) bool {
 	switch {
-	case fate == model.JournalTorn && legible:
+	case fate == model.Torn && legible:
 		return legibleSectors(of)[sector]
-	case fate == model.JournalTorn:
+	case fate == model.Torn:
 		return tornSectors()[sector]
 	}
-	return fate != model.JournalLost
+	return fate != model.Lost
 }
 
 // rot makes the batch in a slot unreadable, but for its index at one end.

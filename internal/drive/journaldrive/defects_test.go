@@ -150,7 +150,7 @@ var defects = map[string]func() *defect{
 		return &defect{read: func(
 			l journaldrive.Log, group wire.GroupID, id wire.PrepareID, err error,
 		) (body []byte, _ error) {
-			model.EachJournalLog(func(entry model.JournalLog) {
+			model.EachLog(func(entry model.Log) {
 				id.Checksum = wire.Checksum{Lo: 1000 + uint64(entry), Hi: 1}
 				if found, missing := l.Read(group, id); missing == nil {
 					body, err = found, nil

@@ -21,8 +21,8 @@ type expected struct {
 func (m *Machine) expect(s *state) expected {
 	here := *s
 	for p := range m.config.Slots {
-		if m.past.seen[p] != (model.JournalBatch{}) && here.WALCache[p] == m.past.seen[p] {
-			here.WALCache[p] = model.JournalBatch{}
+		if m.past.seen[p] != (model.Batch{}) && here.WALCache[p] == m.past.seen[p] {
+			here.WALCache[p] = model.Batch{}
 		}
 	}
 	for n := uint8(1); int(n) <= m.config.Slots; n++ {
@@ -67,7 +67,7 @@ func (s ReasonSet) clears() bool {
 }
 
 // leave remembers what the code's boot leaves behind: a mark, and nothing behind the end.
-func (m *Machine) leave(s *state, scan model.JournalScan, end uint8, damaged bool) {
+func (m *Machine) leave(s *state, scan model.Scan, end uint8, damaged bool) {
 	stated := scan.End > 1 && scan.Uses(scan.End-1) &&
 		s.WALCache[scan.End-2].Boot+1 == s.Crashes
 	m.past.marked = m.past.marked && !stated || damaged
@@ -78,21 +78,21 @@ func (m *Machine) leave(s *state, scan model.JournalScan, end uint8, damaged boo
 	if m.past.kept > 0 {
 		m.past.proven[m.past.kept-1] = true
 	}
-	m.past.beneath = [model.JournalSlotsMax]bool{}
+	m.past.beneath = [model.SlotsMax]bool{}
 	for n := end; int(n) <= m.config.Slots; n++ {
 		m.past.seen[n-1] = s.WALCache[n-1]
 	}
 }
 
 // recorded is what the newest state record says of doubt.
-func (m *Machine) recorded(s *state, scan model.JournalScan) (doubt bool) {
+func (m *Machine) recorded(s *state, scan model.Scan) (doubt bool) {
 	for n := uint8(1); n < scan.End; n++ {
 		if !scan.Uses(n) {
 			continue
 		}
 		records := &s.WALCache[n-1].Records
 		for _, r := range records.All[:records.Count] {
-			if r.Kind == model.JournalStateRecord {
+			if r.Kind == model.StateRecord {
 				doubt = r.InDoubt
 			}
 		}
@@ -102,7 +102,7 @@ func (m *Machine) recorded(s *state, scan model.JournalScan) (doubt bool) {
 
 // expectBelow is the reason for what cannot be read of batch n, below the end of the log; 0: all
 // of it can.
-func (m *Machine) expectBelow(s *state, scan model.JournalScan, n uint8) Reason {
+func (m *Machine) expectBelow(s *state, scan model.Scan, n uint8) Reason {
 	if !scan.Uses(n) {
 		return rot
 	}

@@ -81,7 +81,7 @@ func newExplainer(persisted bool) *explainer {
 
 // step takes the model's steps of some kinds from some states, as far as keep agrees.
 func (x *explainer) step(
-	from []state, keep func(s, t *state) bool, kinds ...model.JournalActionKind,
+	from []state, keep func(s, t *state) bool, kinds ...model.ActionKind,
 ) []state {
 	var next []state
 	for _, s := range from {
@@ -98,12 +98,12 @@ func (x *explainer) step(
 // mixed returns what a power loss also leaves: of torn batches some with a legible index and
 // some without. To the model all fare alike.
 func mixed(a action, t state) (more []state) {
-	if a.Kind != model.JournalPowerLoss || !a.Legible {
+	if a.Kind != model.PowerLoss || !a.Legible {
 		return nil
 	}
 	more = []state{t}
 	for p := range a.Slots {
-		if a.Fate[p] != model.JournalTorn {
+		if a.Fate[p] != model.Torn {
 			continue
 		}
 		for _, s := range slices.Clone(more) {
@@ -122,19 +122,19 @@ func (x *explainer) distinct(all []state) []state {
 func (x *explainer) explain(line Line, done *Explained) []state {
 	switch line.Do {
 	case DoView:
-		return x.step(x.now, nil, model.JournalEnterView)
+		return x.step(x.now, nil, model.EnterView)
 	case DoAppend:
-		return x.step(x.queue(line.Batch), nil, model.JournalWriteBatch)
+		return x.step(x.queue(line.Batch), nil, model.WriteBatch)
 	case DoSync:
-		return x.step(x.now, nil, model.JournalSyncWAL)
+		return x.step(x.now, nil, model.SyncWAL)
 	case DoSuperblock:
-		return x.step(x.update(line, 2), nil, model.JournalSyncSuperblock)
+		return x.step(x.update(line, 2), nil, model.SyncSuperblock)
 	case DoKill:
-		return x.step(x.underWay(line), nil, model.JournalKill)
+		return x.step(x.underWay(line), nil, model.Kill)
 	case DoPowerLoss:
-		return x.step(x.underWay(line), nil, model.JournalPowerLoss)
+		return x.step(x.underWay(line), nil, model.PowerLoss)
 	case DoRot:
-		return x.distinct(append(x.step(x.now, nil, model.JournalRot), x.now...))
+		return x.distinct(append(x.step(x.now, nil, model.Rot), x.now...))
 	case DoBoot:
 		return x.boot(*line.Found, done)
 	}
@@ -154,7 +154,7 @@ func (x *explainer) queue(batch []LineRecord) []state {
 		}
 	}
 	return append(ready, x.step(other, func(_, t *state) bool { return t.Queue == want },
-		model.JournalAppendPrepare, model.JournalRepairPrepare, model.JournalAdopt)...)
+		model.AppendPrepare, model.RepairPrepare, model.Adopt)...)
 }
 
 // update returns the states in which so many files have the line's superblock.
@@ -164,8 +164,8 @@ func (x *explainer) update(line Line, files int) []state {
 			int(t.SuperblockNext.LogView) == line.Superblock.LogView
 	}
 	now := x.now
-	for _, kind := range []model.JournalActionKind{
-		model.JournalWriteSuperblock, model.JournalMirrorSuperblock,
+	for _, kind := range []model.ActionKind{
+		model.WriteSuperblock, model.MirrorSuperblock,
 	}[:files] {
 		now = x.step(now, says, kind)
 	}
@@ -184,16 +184,16 @@ func (x *explainer) underWay(line Line) []state {
 	// Of the batch nothing, a part, or all may have reached the page cache.
 	inner := &explainer{x.model, now}
 	queued := inner.queue(line.Batch)
-	return x.distinct(slices.Concat(now, queued, x.step(queued, nil, model.JournalWriteBatch)))
+	return x.distinct(slices.Concat(now, queued, x.step(queued, nil, model.WriteBatch)))
 }
 
 // boot keeps the states whose boot finds what the line says. A state whose doubt the code does
 // not share must keep all promises without it, and goes on without it.
 func (x *explainer) boot(found LineFound, done *Explained) []state {
 	var kept, trusting []state
-	for _, t := range x.step(x.now, nil, model.JournalBoot) {
-		if t.Status == model.JournalRefused || found.Refused {
-			if found.Refused == (t.Status == model.JournalRefused) {
+	for _, t := range x.step(x.now, nil, model.Boot) {
+		if t.Status == model.Refused || found.Refused {
+			if found.Refused == (t.Status == model.Refused) {
 				kept = append(kept, t)
 			}
 			continue
@@ -225,7 +225,7 @@ func (f LineFound) String() string { return Line{Do: DoBoot, Found: &f}.String()
 
 // foundIn is what a boot of the model found.
 func foundIn(t *state) LineFound {
-	if t.Status == model.JournalRefused {
+	if t.Status == model.Refused {
 		return LineFound{Refused: true}
 	}
 	return LineFound{
@@ -234,9 +234,9 @@ func foundIn(t *state) LineFound {
 	}
 }
 
-func bodiesOf(stored model.JournalEntries) [][]int {
+func bodiesOf(stored model.Entries) [][]int {
 	bodies := [][]int{}
-	model.EachJournalLog(func(entry model.JournalLog) {
+	model.EachLog(func(entry model.Log) {
 		if stored&(1<<entry) != 0 {
 			bodies = append(bodies, numbers(entry.Views()))
 		}
@@ -250,7 +250,7 @@ func (x *explainer) expected(before []state, line Line) []string {
 		return nil
 	}
 	found := func(t state) string { return foundIn(&t).String() }
-	all := lists.Map(x.step(before, nil, model.JournalBoot), found)
+	all := lists.Map(x.step(before, nil, model.Boot), found)
 	slices.Sort(all)
 	return slices.Compact(all)
 }

@@ -13,11 +13,11 @@ import (
 // Bound is a configuration of the model by name.
 type Bound struct {
 	Name   string
-	Config model.JournalConfig
+	Config model.Config
 }
 
 // bound has what the code has.
-func bound(name string, c model.JournalConfig) Bound {
+func bound(name string, c model.Config) Bound {
 	c.Twin, c.Misdirects, c.Mirror = true, true, true
 	c.Policy = cmp.Or(c.Policy, model.Persisted)
 	return Bound{name, c}
@@ -26,18 +26,18 @@ func bound(name string, c model.JournalConfig) Bound {
 // Graphs are bounds small enough for every edge to be followed.
 func Graphs() []Bound {
 	return []Bound{
-		bound("log", model.JournalConfig{
+		bound("log", model.Config{
 			MaxOp: 1, MaxView: 1, MaxBatch: 2, Slots: 2, MaxAhead: 2, MaxRecords: 1,
 			MaxCrash: 1, MaxRot: 1,
 		}),
-		bound("superblock", model.JournalConfig{
+		bound("superblock", model.Config{
 			MaxView: 1, MaxBatch: 2, Slots: 2, MaxAhead: 2, MaxRecords: 1, MaxCrash: 2, MaxDamage: 2,
 		}),
-		bound("replicated", model.JournalConfig{
+		bound("replicated", model.Config{
 			Policy: model.Replicated, MaxOp: 1, MaxBatch: 2, Slots: 2, MaxAhead: 2, MaxRecords: 1,
 			MaxCrash: 2, MaxRot: 1,
 		}),
-		bound("three batches", model.JournalConfig{
+		bound("three batches", model.Config{
 			MaxOp: 1, MaxBatch: 3, Slots: 3, MaxAhead: 3, MaxRecords: 1, MaxCrash: 1, MaxRot: 1,
 			OtherGroups: true,
 		}),
@@ -47,7 +47,7 @@ func Graphs() []Bound {
 // Deep are bounds whose graphs are large: whoever follows them takes a stride.
 func Deep() []Bound {
 	return []Bound{
-		bound("log twice", model.JournalConfig{
+		bound("log twice", model.Config{
 			MaxOp: 1, MaxView: 1, MaxBatch: 2, Slots: 2, MaxAhead: 2, MaxRecords: 1,
 			MaxCrash: 2, MaxRot: 1,
 		}),
@@ -57,11 +57,11 @@ func Deep() []Bound {
 // Large are bounds for walks, beyond what can be searched.
 func Large() []Bound {
 	return []Bound{
-		bound("persisted", model.JournalConfig{
+		bound("persisted", model.Config{
 			MaxOp: 2, MaxView: 2, MaxBatch: 4, Slots: 4, MaxAhead: 4, MaxRecords: 2, MaxCrash: 3,
 			MaxRot: 2, MaxDamage: 2, OtherGroups: true,
 		}),
-		bound("replicated", model.JournalConfig{
+		bound("replicated", model.Config{
 			Policy: model.Replicated, MaxOp: 2, MaxView: 2, MaxBatch: 4, Slots: 4, MaxAhead: 4,
 			MaxRecords: 2, MaxCrash: 4, MaxRot: 2, MaxDamage: 1,
 		}),
@@ -117,7 +117,7 @@ func FollowWalk(b Bound, maker Maker, seed uint64) (Counts, error) {
 }
 
 // Walk is the random walk of a seed.
-func Walk(c model.JournalConfig, seed uint64) Path {
+func Walk(c model.Config, seed uint64) Path {
 	const steps = 60
 	random := rand.New(rand.NewPCG(seed, 6)) //nolint:forbidigo // The seeded source of this walk.
 	return explore.Walk(Followable(c), random, steps, weight)
@@ -126,14 +126,14 @@ func Walk(c model.JournalConfig, seed uint64) Path {
 // weight makes walks come to their crashes late.
 func weight(a action) int {
 	switch a.Kind { //nolint:exhaustive // The others are many, or end what walks are to reach.
-	case model.JournalWriteBatch, model.JournalSyncWAL, model.JournalBoot:
+	case model.WriteBatch, model.SyncWAL, model.Boot:
 		return 200
-	case model.JournalAppendPrepare, model.JournalRepairPrepare, model.JournalWriteSuperblock,
-		model.JournalMirrorSuperblock, model.JournalSyncSuperblock:
+	case model.AppendPrepare, model.RepairPrepare, model.WriteSuperblock,
+		model.MirrorSuperblock, model.SyncSuperblock:
 		return 100
-	case model.JournalAdopt, model.JournalEnterView:
+	case model.Adopt, model.EnterView:
 		return 20
-	case model.JournalRot, model.JournalMisdirect, model.JournalDamageSuperblock:
+	case model.Rot, model.Misdirect, model.DamageSuperblock:
 		return 10
 	}
 	return 1

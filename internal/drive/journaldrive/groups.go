@@ -48,7 +48,7 @@ func GroupsFollowable(c model.GroupsConfig) explore.Model[groupsState, groupsAct
 	if c.MaxRot > 0 {
 		panic("GroupsFollowable: expected no corruption")
 	}
-	m := model.JournalGroups(c)
+	m := model.Groups(c)
 	next := m.Next
 	m.Next = func(s groupsState, yield func(groupsAction, groupsState)) {
 		next(s, func(a groupsAction, t groupsState) {

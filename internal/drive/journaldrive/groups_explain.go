@@ -11,7 +11,7 @@ import (
 // ExplainGroups looks for behaviours of JournalGroups.tla that a recording is of. The error is a
 // [*Unexplained] if there are none.
 func ExplainGroups(c model.GroupsConfig, r GroupsRecording) (Explained, error) {
-	m := model.JournalGroups(c)
+	m := model.Groups(c)
 	x := &groupsExplainer{config: c, model: m, now: m.Init()}
 	var done Explained
 	for i, line := range r.Lines {

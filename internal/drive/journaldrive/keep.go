@@ -14,7 +14,7 @@ import (
 // the file of the next, and all releases but the largest.
 //
 // c must have Twin, Misdirects, Mirror and Checkpoints, and neither rot nor damage.
-func Keepable(c model.JournalConfig) explore.Model[state, action] {
+func Keepable(c model.Config) explore.Model[state, action] {
 	if !c.Twin || !c.Misdirects || !c.Mirror || !c.Checkpoints || c.MaxRot+c.MaxDamage > 0 {
 		panic("Keepable: expected Twin, Misdirects, Mirror and Checkpoints, without corruption " +
 			"or damage")
@@ -26,11 +26,11 @@ func Keepable(c model.JournalConfig) explore.Model[state, action] {
 		var released state
 		next(s, func(a action, t state) {
 			switch {
-			case a.Kind == model.JournalRelease:
+			case a.Kind == model.Release:
 				if a.Number > release.Number {
 					release, released = a, t
 				}
-			case a.Kind != model.JournalPowerLoss, lastOnly(c, &s, a):
+			case a.Kind != model.PowerLoss, lastOnly(c, &s, a):
 				yield(a, t)
 			}
 		})
@@ -43,9 +43,9 @@ func Keepable(c model.JournalConfig) explore.Model[state, action] {
 
 // lastOnly says that a power loss takes nothing but the newest batch, and leaves superblocks that
 // the code can leave: it makes the first file durable before it touches the second.
-func lastOnly(c model.JournalConfig, s *state, a action) bool {
+func lastOnly(c model.Config, s *state, a action) bool {
 	for p := range c.Slots {
-		if a.Fate[p] != model.JournalKept && (s.Written == 0 || p != (int(s.Written)-1)%c.Slots) {
+		if a.Fate[p] != model.Kept && (s.Written == 0 || p != (int(s.Written)-1)%c.Slots) {
 			return false
 		}
 	}
@@ -56,7 +56,7 @@ func lastOnly(c model.JournalConfig, s *state, a action) bool {
 // keeps a batch as long as something is not flushed, since the newest state record of the other
 // group is in the newest batch; and one that names an op above the checkpoint of which it has no
 // body, or that is of no log any more.
-func releases(c model.JournalConfig, s *state, to uint8) bool {
+func releases(c model.Config, s *state, to uint8) bool {
 	if s.Written != s.Synced {
 		return false
 	}
@@ -65,7 +65,7 @@ func releases(c model.JournalConfig, s *state, to uint8) bool {
 		records := &batch.Records
 		for _, r := range records.All[:records.Count] {
 			op := len(r.Entry.Views())
-			if r.Kind == model.JournalPrepare && op > int(s.Superblock.Checkpoint) &&
+			if r.Kind == model.Prepare && op > int(s.Superblock.Checkpoint) &&
 				(batch.Unreadable || !bytes.HasPrefix(s.Headers.Views(), r.Entry.Views())) {
 				return false
 			}
@@ -77,11 +77,11 @@ func releases(c model.JournalConfig, s *state, to uint8) bool {
 // Kept are bounds for walks with checkpoints, in which slots and files are used again.
 func Kept() []Bound {
 	return []Bound{
-		bound("persisted", model.JournalConfig{
+		bound("persisted", model.Config{
 			MaxOp: 2, MaxView: 2, MaxBatch: 12, Slots: 4, MaxAhead: 4, MaxRecords: 2, MaxCrash: 4,
 			Checkpoints: true, OtherGroups: true,
 		}),
-		bound("replicated", model.JournalConfig{
+		bound("replicated", model.Config{
 			Policy: model.Replicated, MaxOp: 2, MaxView: 2, MaxBatch: 12, Slots: 4, MaxAhead: 4,
 			MaxRecords: 2, MaxCrash: 4, Checkpoints: true,
 		}),
@@ -89,14 +89,14 @@ func Kept() []Bound {
 }
 
 // KeptWalk is the random walk of a seed.
-func KeptWalk(c model.JournalConfig, seed uint64) Path {
+func KeptWalk(c model.Config, seed uint64) Path {
 	const steps = 120
 	random := rand.New(rand.NewPCG(seed, 17)) //nolint:forbidigo // The seeded source of this walk.
 	return explore.Walk(Keepable(c), random, steps, func(a action) int {
 		switch a.Kind { //nolint:exhaustive // The others are as in walks without checkpoints.
-		case model.JournalTakeSnapshot, model.JournalSyncSnapshot, model.JournalRepeatState:
+		case model.TakeSnapshot, model.SyncSnapshot, model.RepeatState:
 			return 100
-		case model.JournalRelease:
+		case model.Release:
 			return 400
 		}
 		return weight(a)

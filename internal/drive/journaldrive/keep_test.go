@@ -78,24 +78,24 @@ func TestEachBootIsComparedWithTheModel(t *testing.T) {
 		walk := journaldrive.KeptWalk(c, seed)
 		boots = 0
 		for i, step := range walk {
-			if step.Action.Kind == model.JournalBoot {
+			if step.Action.Kind == model.Boot {
 				path, boots = walk[:i+1], boots+1
 			}
 		}
 	}
-	follow := func(change func(*model.JournalState)) error {
+	follow := func(change func(*model.State)) error {
 		keeper, err := journaldrive.NewKeeper(c, journaldrive.Production())
 		require.NoError(t, err)
 		altered := slices.Clone(path)
 		change(&altered[len(altered)-1].State)
 		return keeper.Follow(altered)
 	}
-	require.NoError(t, follow(func(*model.JournalState) {}))
-	for what, change := range map[string]func(*model.JournalState){
-		"boot is refused":      func(s *model.JournalState) { s.Status = model.JournalRefused },
-		"checkpoint":           func(s *model.JournalState) { s.SnapshotCache ^= 1 },
-		"checkpoint reference": func(s *model.JournalState) { s.Superblock.Checkpoint++ },
-		"view":                 func(s *model.JournalState) { s.View++ },
+	require.NoError(t, follow(func(*model.State) {}))
+	for what, change := range map[string]func(*model.State){
+		"boot is refused":      func(s *model.State) { s.Status = model.Refused },
+		"checkpoint":           func(s *model.State) { s.SnapshotCache ^= 1 },
+		"checkpoint reference": func(s *model.State) { s.Superblock.Checkpoint++ },
+		"view":                 func(s *model.State) { s.View++ },
 	} {
 		var mismatch *journaldrive.Mismatch
 		require.ErrorAs(t, follow(change), &mismatch, what)

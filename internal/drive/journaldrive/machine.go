@@ -46,17 +46,17 @@ var (
 type Machine struct {
 	Counts
 
-	config   model.JournalConfig
-	observer model.JournalObserver
+	config   model.Config
+	observer model.Observer
 	maker    Maker
 	disk     *memdisk.Disk
 	log      Log
 	super    *superblock.Store
 
 	boot   Boot
-	places [model.JournalSlotsMax]place // Of the batch that each slot shows, or of the next one.
-	behind place                        // Behind the last batch.
-	next   uint8                        // The sequence of the next batch.
+	places [model.SlotsMax]place // Of the batch that each slot shows, or of the next one.
+	behind place                 // Behind the last batch.
+	next   uint8                 // The sequence of the next batch.
 	// sequences are the model's, by the code's.
 	sequences map[Sequence]uint8
 	// pending is an update of the superblock that the model has begun.
@@ -68,7 +68,7 @@ type Machine struct {
 
 // NewMachine returns the machine of the model's initial state. An error is that of the first
 // boot on an empty disk.
-func NewMachine(c model.JournalConfig, maker Maker) (*Machine, error) {
+func NewMachine(c model.Config, maker Maker) (*Machine, error) {
 	m := &Machine{sequences: map[Sequence]uint8{}}
 	fileBytes := int64(batchBytes*(2*c.Slots+1) + bootBytes*(c.MaxCrash+2))
 	if err := m.start(c, maker, fileBytes, m.openLog); err != nil {
@@ -80,9 +80,9 @@ func NewMachine(c model.JournalConfig, maker Maker) (*Machine, error) {
 
 // start formats an empty disk, and boots from it with open.
 func (m *Machine) start(
-	c model.JournalConfig, maker Maker, fileBytes int64, open func() (Found, error),
+	c model.Config, maker Maker, fileBytes int64, open func() (Found, error),
 ) (err error) {
-	m.config, m.observer, m.maker, m.disk = c, model.NewJournalObserver(c), maker, memdisk.New(1)
+	m.config, m.observer, m.maker, m.disk = c, model.NewObserver(c), maker, memdisk.New(1)
 	m.boot = Boot{FileBytes: fileBytes, Kernel: 1, Persisted: c.Policy == model.Persisted}
 	m.disk.Inject(m.watch)
 	m.super, err = superblock.Format(m.disk, directorySuperblock, cluster)
@@ -136,41 +136,41 @@ func (m *Machine) Follow(path Path) error { return follow(path, &m.Steps, m.act)
 // act does what an action does, from s to t.
 func (m *Machine) act(a action, s, t *state) *Mismatch {
 	switch a.Kind {
-	case model.JournalWriteBatch:
+	case model.WriteBatch:
 		if mismatch := m.append(s.Queue); mismatch != nil {
 			return mismatch
 		}
 		return m.read(t.BodiesWritten)
-	case model.JournalSyncWAL:
+	case model.SyncWAL:
 		return failed("sync", m.log.Sync())
-	case model.JournalWriteSuperblock:
+	case model.WriteSuperblock:
 		m.pending = stateOf(t.SuperblockNext)
-	case model.JournalSyncSuperblock:
+	case model.SyncSuperblock:
 		return m.writeSuperblock()
-	case model.JournalKill:
+	case model.Kill:
 		return m.kill(a, s)
-	case model.JournalPowerLoss:
+	case model.PowerLoss:
 		return m.powerLoss(a, s)
-	case model.JournalRot:
+	case model.Rot:
 		return m.rot(a, s)
-	case model.JournalMisdirect:
+	case model.Misdirect:
 		return m.misdirect(a, s)
-	case model.JournalDamageSuperblock:
+	case model.DamageSuperblock:
 		return m.damageSuperblock(a)
-	case model.JournalBoot:
+	case model.Boot:
 		return m.recover(s, t)
-	case model.JournalAppendPrepare, model.JournalRepairPrepare, model.JournalAppendOther,
-		model.JournalEnterView, model.JournalAdopt, model.JournalMirrorSuperblock:
+	case model.AppendPrepare, model.RepairPrepare, model.AppendOther,
+		model.EnterView, model.Adopt, model.MirrorSuperblock:
 		// In memory only; or part of the code's one call that SyncSuperblock makes.
-	case model.JournalTakeSnapshot, model.JournalSyncSnapshot, model.JournalRepeatState,
-		model.JournalRelease, model.JournalDamageSnapshot, model.JournalErase:
+	case model.TakeSnapshot, model.SyncSnapshot, model.RepeatState,
+		model.Release, model.DamageSnapshot, model.Erase:
 		return differ("action", a, "not driven")
 	}
 	return nil
 }
 
 // append appends the batch that the model makes of its queue.
-func (m *Machine) append(records model.JournalRecords) *Mismatch {
+func (m *Machine) append(records model.Records) *Mismatch {
 	sequence, err := m.log.Append(recordsOf(records, m.Batches+1)...)
 	if err != nil {
 		return failed("append", err)
@@ -186,8 +186,8 @@ func (m *Machine) append(records model.JournalRecords) *Mismatch {
 }
 
 // read compares which bodies the log finds: by op and checksum, and no others (R3).
-func (m *Machine) read(stored model.JournalEntries) (found *Mismatch) {
-	model.EachJournalLog(func(entry model.JournalLog) {
+func (m *Machine) read(stored model.Entries) (found *Mismatch) {
+	model.EachLog(func(entry model.Log) {
 		if entry == 0 || found != nil {
 			return
 		}
@@ -202,7 +202,7 @@ func (m *Machine) read(stored model.JournalEntries) (found *Mismatch) {
 	return found
 }
 
-func stateOf(s model.JournalSuperblock) *superblock.VsrState {
+func stateOf(s model.Superblock) *superblock.VsrState {
 	return &superblock.VsrState{
 		Cluster: cluster, ReplicaCount: 1, View: wire.View(s.View), LogView: wire.View(s.LogView),
 	}
@@ -262,5 +262,5 @@ func (m *Machine) openSuperblock() (s superblock.VsrState, refused bool, err err
 
 // flip makes a byte of a file unreadable.
 func flip(d *memdisk.Disk, at place) error {
-	return d.Rot(at.path, at.offset, 0xff)
+	return d.FlipBits(at.path, at.offset, 0xff)
 }

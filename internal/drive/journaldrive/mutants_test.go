@@ -26,7 +26,7 @@ var notOfTheDisk = map[model.Bug]bool{
 func TestEveryMutantOfTheDiskIsToldApart(t *testing.T) {
 	t.Parallel()
 	const walks = 400
-	for _, bug := range model.JournalBugs() {
+	for _, bug := range model.Bugs() {
 		t.Run(string(bug), func(t *testing.T) {
 			t.Parallel()
 			for seed := range uint64(walks) {

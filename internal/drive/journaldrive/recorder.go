@@ -20,9 +20,9 @@ type recorder struct {
 	view, logView uint8
 	headers       []uint8
 	inDoubt, lost bool
-	bodies        model.JournalEntries
-	queue         []model.JournalRecord // At most one;
-	booted        bool                  // ... which is the one that boot makes.
+	bodies        model.Entries
+	queue         []model.Record // At most one;
+	booted        bool           // ... which is the one that boot makes.
 	stateSynced   bool
 	synced        bool // All that was appended is.
 	durable       LineSuperblock
@@ -30,7 +30,7 @@ type recorder struct {
 	whole, flushed uint8
 	rotten         bool
 	// history is what the cluster knows of each view's log.
-	history [model.JournalViewMax + 1][]uint8
+	history [model.ViewMax + 1][]uint8
 }
 
 // NewRecording makes a recording of a run of so many boots, by the seed.
@@ -101,7 +101,7 @@ func (r *recorder) think() {
 		r.prepare(r.headers)
 	case normal && !unknown:
 		for op := range r.headers {
-			entry := model.JournalLogOf(r.headers[:op+1]...)
+			entry := model.LogOf(r.headers[:op+1]...)
 			if r.bodies&(1<<entry) == 0 && op < len(r.history[r.logView]) &&
 				slices.Equal(r.headers[:op+1], r.history[r.logView][:op+1]) {
 				r.prepare(r.headers[:op+1])
@@ -112,8 +112,8 @@ func (r *recorder) think() {
 }
 
 func (r *recorder) prepare(log []uint8) {
-	r.queue = append(r.queue, model.JournalRecord{
-		Kind: model.JournalPrepare, Entry: model.JournalLogOf(log...), LogView: r.logView,
+	r.queue = append(r.queue, model.Record{
+		Kind: model.Prepare, Entry: model.LogOf(log...), LogView: r.logView,
 	})
 }
 
@@ -133,15 +133,15 @@ func (r *recorder) adopt(view uint8, log []uint8) {
 	r.queue = append(r.queue, r.state(view))
 }
 
-func (r *recorder) state(view uint8) model.JournalRecord {
-	return model.JournalRecord{
-		Kind: model.JournalStateRecord, LogView: view, Head: uint8(len(r.headers)),
-		Entry: model.JournalLogOf(r.headers...), InDoubt: r.inDoubt,
+func (r *recorder) state(view uint8) model.Record {
+	return model.Record{
+		Kind: model.StateRecord, LogView: view, Head: uint8(len(r.headers)),
+		Entry: model.LogOf(r.headers...), InDoubt: r.inDoubt,
 	}
 }
 
 // batch takes the queue; ok is false if there is nothing to write, or no slot.
-func (r *recorder) batch() (records model.JournalRecords, lines []LineRecord, ok bool) {
+func (r *recorder) batch() (records model.Records, lines []LineRecord, ok bool) {
 	if len(r.queue) == 0 || int(r.m.next) > r.m.config.Slots {
 		return records, nil, false
 	}
@@ -156,7 +156,7 @@ func (r *recorder) tell() {
 	if r.booted {
 		return
 	}
-	if r.queue[0].Kind == model.JournalStateRecord || len(log) > len(*known) {
+	if r.queue[0].Kind == model.StateRecord || len(log) > len(*known) {
 		*known = log
 	}
 }
@@ -170,7 +170,7 @@ func (r *recorder) append() error {
 	if mismatch := r.m.append(records); mismatch != nil {
 		return mismatch
 	}
-	if r.queue[0].Kind == model.JournalPrepare {
+	if r.queue[0].Kind == model.Prepare {
 		r.bodies |= 1 << r.queue[0].Entry
 	}
 	r.queue, r.synced, r.booted = nil, false, false
@@ -183,7 +183,7 @@ func (r *recorder) sync() error {
 		return nil
 	}
 	r.synced, r.flushed = true, r.m.next
-	if len(r.queue) == 0 || r.queue[0].Kind != model.JournalStateRecord {
+	if len(r.queue) == 0 || r.queue[0].Kind != model.StateRecord {
 		r.stateSynced = true
 	}
 	r.add(Line{Do: DoSync})
@@ -214,7 +214,7 @@ func (r *recorder) superblock() error {
 }
 
 func (r *recorder) pend(s LineSuperblock) {
-	r.m.pending = stateOf(model.JournalSuperblock{View: uint8(s.View), LogView: uint8(s.LogView)})
+	r.m.pending = stateOf(model.Superblock{View: uint8(s.View), LogView: uint8(s.LogView)})
 }
 
 // crash ends the process, or the kernel too, and then something may rot.
@@ -317,7 +317,7 @@ func (r *recorder) recover() (refused bool, err error) {
 	r.headers, r.bodies, r.inDoubt = l.Headers, l.Bodies, found.Doubt
 	r.logView = max(uint8(said.LogView), l.LogView)
 	r.view, r.lost = max(uint8(said.View), l.LogView), uint8(said.LogView) > l.LogView
-	r.queue = []model.JournalRecord{r.state(l.LogView)}
+	r.queue = []model.Record{r.state(l.LogView)}
 	r.stateSynced, r.synced, r.booted = false, true, true
 	r.flushed = 0
 	r.m.cut(r.newest(found.Records) + 1)

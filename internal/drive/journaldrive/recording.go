@@ -172,13 +172,13 @@ func (l Line) check() error {
 	}
 	for _, r := range l.Batch {
 		for _, v := range append([]int{r.LogView}, r.Views...) {
-			if v < 0 || v > model.JournalViewMax+1 {
-				return fmt.Errorf("view %d, expected 0 to %d", v, model.JournalViewMax+1)
+			if v < 0 || v > model.ViewMax+1 {
+				return fmt.Errorf("view %d, expected 0 to %d", v, model.ViewMax+1)
 			}
 		}
-		if r.From < 0 || r.From+len(r.Views) > model.JournalOpMax {
+		if r.From < 0 || r.From+len(r.Views) > model.OpMax {
 			return fmt.Errorf("a log of %d ops, expected at most %d",
-				r.From+len(r.Views), model.JournalOpMax)
+				r.From+len(r.Views), model.OpMax)
 		}
 	}
 	return nil
@@ -188,27 +188,27 @@ func numbers(views []uint8) []int {
 	return append([]int{}, lists.Map(views, func(v uint8) int { return int(v) })...)
 }
 
-func logOf(views []int) model.JournalLog {
-	return model.JournalLogOf(lists.Map(views, func(v int) uint8 { return uint8(v) })...)
+func logOf(views []int) model.Log {
+	return model.LogOf(lists.Map(views, func(v int) uint8 { return uint8(v) })...)
 }
 
 // lineOf is a model's record in a line.
-func lineOf(r model.JournalRecord) LineRecord {
+func lineOf(r model.Record) LineRecord {
 	return LineRecord{
-		State: r.Kind == model.JournalStateRecord, LogView: int(r.LogView), From: int(r.From),
+		State: r.Kind == model.StateRecord, LogView: int(r.LogView), From: int(r.From),
 		Views: numbers(r.Entry.Views()), InDoubt: r.InDoubt,
 	}
 }
 
 // recordsOfLine is the model's form of a batch.
-func recordsOfLine(batch []LineRecord) model.JournalRecords {
-	var records model.JournalRecords
+func recordsOfLine(batch []LineRecord) model.Records {
+	var records model.Records
 	for _, l := range batch {
-		r := model.JournalRecord{
-			Kind: model.JournalPrepare, Entry: logOf(l.Views), LogView: uint8(l.LogView),
+		r := model.Record{
+			Kind: model.Prepare, Entry: logOf(l.Views), LogView: uint8(l.LogView),
 		}
 		if l.State {
-			r.Kind, r.InDoubt = model.JournalStateRecord, l.InDoubt
+			r.Kind, r.InDoubt = model.StateRecord, l.InDoubt
 			r.From, r.Head = uint8(l.From), uint8(l.From+len(l.Views))
 		}
 		records.All[records.Count] = r
@@ -218,8 +218,8 @@ func recordsOfLine(batch []LineRecord) model.JournalRecords {
 }
 
 // boundsOf are the bounds of the model within which recordings are made.
-func boundsOf(persisted bool) model.JournalConfig {
-	c := model.JournalConfig{
+func boundsOf(persisted bool) model.Config {
+	c := model.Config{
 		Policy: model.Replicated, MaxOp: 2, MaxView: 2, MaxBatch: 4, Slots: 4, MaxAhead: 4,
 		MaxRecords: 1, MaxCrash: 9, MaxRot: 1, Twin: true, Misdirects: true, Mirror: true,
 	}

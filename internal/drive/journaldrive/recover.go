@@ -11,13 +11,13 @@ import (
 // past is what the code's own boots have left behind that the model has no variable for.
 type past struct {
 	// seen are the slots behind the end at the last boot: the code has cleared them since.
-	seen [model.JournalSlotsMax]model.JournalBatch
+	seen [model.SlotsMax]model.Batch
 	// beneath: below the torn batch in the slot lies a misdirected one.
-	beneath [model.JournalSlotsMax]bool
+	beneath [model.SlotsMax]bool
 	// kept is the newest batch at the last boot, which wrote one of its own behind it: that says
 	// that all before it was flushed. proven are those that were the newest at some boot.
 	kept   uint8
-	proven [model.JournalSlotsMax]bool
+	proven [model.SlotsMax]bool
 	// litter: leftovers that no boot has cleared.
 	litter bool
 	// marked: a boot's mark of doubt, which counts until a newer state record is there.
@@ -30,7 +30,7 @@ type past struct {
 type log struct {
 	LogView uint8
 	Headers []uint8
-	Bodies  model.JournalEntries
+	Bodies  model.Entries
 }
 
 // replay is what a replica makes of the records that a recovery hands to it: JournalBoot!Replay.
@@ -83,7 +83,7 @@ func (m *Machine) recover(s, t *state) *Mismatch {
 	if err != nil {
 		return failed("boot", err)
 	}
-	if want := t.Status == model.JournalRefused; want != refused {
+	if want := t.Status == model.Refused; want != refused {
 		return differ("boot is refused", want, refused)
 	}
 	if refused {

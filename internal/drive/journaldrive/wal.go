@@ -70,7 +70,7 @@ func openJournal(d disk.Disk, boot Boot) (Log, Found, error) {
 		return nil, Found{}, err
 	}
 	found := Found{
-		Records: report.Records, Doubt: report.InDoubt(group, boot.Persisted),
+		Records: report.Records, Doubt: report.Untrusted(group, boot.Persisted),
 	}
 	for _, d := range report.Discarded {
 		found.Reasons.add(d.Reason)
@@ -88,7 +88,7 @@ type GroupsLog interface {
 type GroupsFound struct{ report wal.Report }
 
 // Doubt says whether a group's log is in doubt.
-func (f GroupsFound) Doubt(of wire.GroupID) bool { return f.report.InDoubt(of, true) }
+func (f GroupsFound) Doubt(of wire.GroupID) bool { return f.report.Untrusted(of, true) }
 
 // log is what a replay makes of a group's records: head and log view.
 func (f GroupsFound) log(of wire.GroupID) (head wire.Op, logView wire.View) {
@@ -147,7 +147,7 @@ func record(kind wal.Kind, of wire.GroupID, id wire.PrepareID, body []byte) Reco
 // The reasons that a model's state can call for.
 const (
 	tornTail           = wal.TornTail
-	rot                = wal.Rot
+	rot                = wal.Corrupt
 	staleRecycled      = wal.StaleRecycled
 	foreignIncarnation = wal.ForeignIncarnation
 	orphaned           = wal.Orphaned

@@ -17,7 +17,7 @@ type Bound struct {
 }
 
 // Path is a path of the model: an initial state and then a step at a time.
-type Path = []explore.Step[model.PartitionState, model.PartitionAction]
+type Path = []explore.Step[model.State, model.Action]
 
 var both = []model.Policy{model.Persisted, model.Replicated}
 
@@ -92,7 +92,7 @@ func Walk(c model.Config, seed uint64) Path {
 }
 
 // weight makes walks come to their crashes late: there are many ways to lose power.
-func weight(a model.PartitionAction) int {
+func weight(a model.Action) int {
 	switch a.Kind {
 	case model.AppendPrepare, model.Replicate, model.WriteLog:
 		return 800

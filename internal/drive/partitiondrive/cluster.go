@@ -96,7 +96,7 @@ func (c *Cluster) Follow(path Path) error {
 }
 
 // act does what an action does to the logs.
-func (c *Cluster) act(a model.PartitionAction, before, after *model.PartitionState) error {
+func (c *Cluster) act(a model.Action, before, after *model.State) error {
 	r := int(a.Replica)
 	switch a.Kind {
 	case model.AppendPrepare, model.Replicate:
@@ -130,7 +130,7 @@ func (c *Cluster) act(a model.PartitionAction, before, after *model.PartitionSta
 }
 
 // restart opens the logs that are closed, and has them adopt where there is a primary.
-func (c *Cluster) restart(before, after *model.PartitionState) error {
+func (c *Cluster) restart(before, after *model.State) error {
 	for r := range c.replicas {
 		if has(before.Up, r) {
 			continue
@@ -143,7 +143,7 @@ func (c *Cluster) restart(before, after *model.PartitionState) error {
 		if len(report.Discarded) > 0 {
 			c.Torn++
 		}
-		doubt := report.InDoubt(groupOf(model.Replicated), false)
+		doubt := report.Untrusted(groupOf(model.Replicated), false)
 		if doubt {
 			c.Doubts++
 		}
@@ -165,7 +165,7 @@ func (c *Cluster) restart(before, after *model.PartitionState) error {
 
 // adopt makes the log that the model has after its step that of a replica: bodies first, which
 // the clients' requests have (the sender's part is not the disk's), then what counts.
-func (c *Cluster) adopt(r int, g model.Policy, before, after *model.PartitionState) error {
+func (c *Cluster) adopt(r int, g model.Policy, before, after *model.State) error {
 	replica := c.replicas[r]
 	want := of(after, r, g)
 	for at := int(before.Written[r]); has(before.Up, r) && at < int(before.Log[r].Len); at++ {
@@ -180,7 +180,7 @@ func (c *Cluster) adopt(r int, g model.Policy, before, after *model.PartitionSta
 }
 
 // compare looks for a difference at the replicas that run.
-func (c *Cluster) compare(s *model.PartitionState) error {
+func (c *Cluster) compare(s *model.State) error {
 	for r, replica := range c.replicas {
 		if !has(s.Up, r) {
 			continue
@@ -209,11 +209,11 @@ func (c *Cluster) compare(s *model.PartitionState) error {
 func has(set model.ReplicaSet, r int) bool { return set&(1<<r) != 0 }
 
 // of is what the WAL of r holds of a group, at any depth.
-func of(s *model.PartitionState, r int, g model.Policy) []uint8 {
+func of(s *model.State, r int, g model.Policy) []uint8 {
 	return only(s, s.Log[r].Prepares[:s.Log[r].Len], g)
 }
 
 // only are the prepares of a group.
-func only(s *model.PartitionState, prepares []uint8, g model.Policy) []uint8 {
+func only(s *model.State, prepares []uint8, g model.Policy) []uint8 {
 	return lists.Filter(prepares, func(p uint8) bool { return p != 0 && s.Made[p-1].Group == g })
 }

@@ -94,7 +94,7 @@ func (r *replica) replay(record wal.Recovered) {
 }
 
 // write appends the record that the model has at a place of its log.
-func (r *replica) write(s *model.PartitionState, number, at int) error {
+func (r *replica) write(s *model.State, number, at int) error {
 	prepare := s.Log[number].Prepares[at]
 	g := s.Made[prepare-1].Group
 	own := r.groups[g]
@@ -143,7 +143,7 @@ func (r *replica) adopt(g model.Policy, view wire.View, prepares []uint8) error 
 }
 
 // crash ends the process, and leaves on the disk what the model says.
-func (r *replica) crash(a model.PartitionAction, s *model.PartitionState, number int) error {
+func (r *replica) crash(a model.Action, s *model.State, number int) error {
 	if a.Kind == model.Kill {
 		r.disk.Kill()
 	} else {

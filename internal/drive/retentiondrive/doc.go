@@ -4,7 +4,7 @@
 //
 // Each replica of the model has a production state machine, and replica 0 has a disk. The model's
 // Execute executes the same op. Its steps for files, checkpoints and restarts become calls of
-// Materialise, Persist, Paired and Restore. After every step, at every replica:
+// Materialise, Persist, Referenced and Restore. After every step, at every replica:
 //
 //   - the start and next offsets, the number of segments, the generation of the last purge and each
 //     consumer's stored offset equal the model's;

@@ -117,7 +117,7 @@ func (g *Group) take(a model.Action, before *model.State) error {
 		return err
 	case model.PairCheckpoint:
 		g.snapshot = g.pending
-		return first.Paired()
+		return first.Referenced()
 	case model.RestartReplica:
 		g.Counts.Restored++
 		err := first.Close()

@@ -7,12 +7,12 @@ import (
 	"github.com/viewstamp/viewstamp/model/explore"
 )
 
-// JournalGroups returns the model of JournalGroups.tla under c: one WAL and one
+// Groups returns the model of Groups.tla under c: one WAL and one
 // superblock for all groups of a node. With c.Bugs empty all invariants hold; the comment
 // of each invariant names the mutants that break it.
 //
 // A configuration that Validate refuses is the caller's bug and panics.
-func JournalGroups(c GroupsConfig) explore.Model[GroupsState, GroupsAction] {
+func Groups(c GroupsConfig) explore.Model[GroupsState, GroupsAction] {
 	j := newJournalGroups(c)
 	return explore.Model[GroupsState, GroupsAction]{
 		Name:      "JournalGroups",

@@ -45,7 +45,7 @@ func TestJournalGroupsIsAsLargeAsTLCSays(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			result, err := explore.Check(context.Background(), journal.JournalGroups(tc.config),
+			result, err := explore.Check(context.Background(), journal.Groups(tc.config),
 				explore.Options{})
 			require.NoError(t, err)
 			assert.Nil(t, result.Violation)
@@ -87,7 +87,7 @@ func TestEachGroupsMutantIsCaught(t *testing.T) {
 		t.Run(string(tc.bug), func(t *testing.T) {
 			t.Parallel()
 			tc.config.Bugs = []journal.Bug{tc.bug}
-			m := journal.JournalGroups(tc.config)
+			m := journal.Groups(tc.config)
 			modeltest.Caught(t, m, tc.property, tc.states)
 		})
 	}
@@ -115,7 +115,7 @@ func TestEveryGroupsStepHasItsCallAndItsLabel(t *testing.T) {
 	} {
 		assert.Contains(t, calls, want)
 	}
-	m := journal.JournalGroups(c)
+	m := journal.Groups(c)
 	modeltest.Each(m, func(s groupsState) {
 		m.Next(s, func(a groupsAction, _ groupsState) {
 			require.True(t, labels[a.String()], "step %s is not listed", a)
@@ -128,7 +128,7 @@ func TestGroupsKeyAndCanonicalTextTellTheSameStatesApart(t *testing.T) {
 	for _, c := range []journal.GroupsConfig{
 		groupsCfg(2, 1, 1, 3, 6, 2, 1), groupsCfg(1, 2, 2, 5, 5, 1, 0, "move_verbatim"),
 	} {
-		m := journal.JournalGroups(c)
+		m := journal.Groups(c)
 		texts, keys := map[string]bool{}, map[string]bool{}
 		modeltest.Each(m, func(s groupsState) {
 			key, text := string(m.Key(nil, s)), string(m.Canonical(nil, s))
@@ -144,7 +144,7 @@ func TestGroupsKeyAndCanonicalTextTellTheSameStatesApart(t *testing.T) {
 // outlives a crash that takes the batch which was to make it durable.
 func TestRotDoesNotSayWhichGroupsItTook(t *testing.T) {
 	t.Parallel()
-	m := journal.JournalGroups(groupsCfg(2, 1, 1, 4, 6, 2, 1))
+	m := journal.Groups(groupsCfg(2, 1, 1, 4, 6, 2, 1))
 	s := m.Init()[0]
 	for _, label := range []string{
 		"SayStates", "AppendPrepare(2)", "Sync", "Crash(2,F)", "Rot(2)", "Boot",
@@ -181,7 +181,7 @@ func TestGroupsConfigSaysWhatIsWrong(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			require.ErrorContains(t, tc.config.Validate(), tc.want)
-			assert.Panics(t, func() { journal.JournalGroups(tc.config) })
+			assert.Panics(t, func() { journal.Groups(tc.config) })
 			assert.Panics(t, func() { journal.GroupsActions(tc.config) })
 		})
 	}

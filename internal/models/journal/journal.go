@@ -12,37 +12,37 @@ import (
 // comment of each invariant names the mutants that break it.
 //
 // A configuration that Validate refuses is the caller's bug and panics.
-func Journal(c JournalConfig) explore.Model[JournalState, JournalAction] {
+func Journal(c Config) explore.Model[State, Action] {
 	j := newJournal(c)
-	return explore.Model[JournalState, JournalAction]{
+	return explore.Model[State, Action]{
 		Name:      "Journal",
 		Init:      j.init,
 		Next:      j.next,
-		Key:       func(dst []byte, s JournalState) []byte { return s.appendKey(dst) },
-		Canonical: func(dst []byte, s JournalState) []byte { return j.appendCanonical(dst, &s) },
+		Key:       func(dst []byte, s State) []byte { return s.appendKey(dst) },
+		Canonical: func(dst []byte, s State) []byte { return j.appendCanonical(dst, &s) },
 		Always:    j.invariants(),
 		Sometimes: j.goals(),
-		Format:    func(s JournalState) []string { return j.format(&s) },
+		Format:    func(s State) []string { return j.format(&s) },
 	}
 }
 
 // journal is the model under one configuration.
 type journal struct {
-	JournalConfig
+	Config
 	bugs    uint32 // Bit b: mutant b is switched on.
 	unknown uint8  // JournalDisk!Unknown.
 	// before are the logs of JournalDisk!LogsBefore, by view.
-	before [JournalViewMax + 1][]JournalLog
+	before [ViewMax + 1][]Log
 }
 
-func newJournal(c JournalConfig) *journal {
+func newJournal(c Config) *journal {
 	scaffold.MustValidate(c)
-	j := &journal{JournalConfig: c, unknown: uint8(c.MaxView) + 1}
+	j := &journal{Config: c, unknown: uint8(c.MaxView) + 1}
 	for _, b := range c.Bugs {
-		j.bugs |= 1 << slices.Index(JournalBugs(), b)
+		j.bugs |= 1 << slices.Index(Bugs(), b)
 	}
 	for v := range j.before {
-		eachJournalLog(c.MaxOp, v, func(l JournalLog) {
+		eachJournalLog(c.MaxOp, v, func(l Log) {
 			if l.head() < 2 || l.at(1) <= l.at(2) {
 				j.before[v] = append(j.before[v], l)
 			}
@@ -55,20 +55,20 @@ func newJournal(c JournalConfig) *journal {
 func (j *journal) has(b journalBug) bool { return j.bugs&(1<<b) != 0 }
 
 // init is Journal!Init.
-func (j *journal) init() []JournalState {
-	return []JournalState{{Base: 1, Status: JournalRunning, StateSynced: true}}
+func (j *journal) init() []State {
+	return []State{{Base: 1, Status: Running, StateSynced: true}}
 }
 
 // next yields the steps out of s: Journal!Next. What no crash can follow shows
 // nothing, so after the last boot nothing more is done.
-func (j *journal) next(s JournalState, yield func(JournalAction, JournalState)) {
+func (j *journal) next(s State, yield func(Action, State)) {
 	switch {
-	case s.Status == JournalDown:
+	case s.Status == Down:
 		j.decay(&s, yield)
 		j.boot(&s, yield)
-	case s.Status == JournalRunning && int(s.Crashes) < j.MaxCrash:
+	case s.Status == Running && int(s.Crashes) < j.MaxCrash:
 		// Every step of a running replica ends with speaking.
-		work := func(a JournalAction, t *JournalState) {
+		work := func(a Action, t *State) {
 			j.speak(t)
 			yield(a, *t)
 		}
@@ -85,16 +85,16 @@ func (j *journal) next(s JournalState, yield func(JournalAction, JournalState)) 
 }
 
 // take is how a step of a running replica is handed on: the state is copied.
-type take func(a JournalAction, t *JournalState)
+type take func(a Action, t *State)
 
 // speak is JournalDisk!Speak: in the state after a step the replica votes and
 // acknowledges whatever it may (R1, R3).
-func (j *journal) speak(s *JournalState) {
+func (j *journal) speak(s *State) {
 	can := s.canSpeak()
-	if can || j.has(viewSentBeforeWrite) && s.Status == JournalRunning {
+	if can || j.has(viewSentBeforeWrite) && s.Status == Running {
 		s.SentView = max(s.SentView, s.View)
 	}
-	acknowledged := JournalEntries(0)
+	acknowledged := Entries(0)
 	if can {
 		s.SentLogView = max(s.SentLogView, s.LogView)
 		stored := s.BodiesWritten
@@ -117,10 +117,10 @@ func (j *journal) speak(s *JournalState) {
 }
 
 // room is Journal!Room.
-func (j *journal) room(s *JournalState) bool { return int(s.Queue.Count) < j.MaxRecords }
+func (j *journal) room(s *State) bool { return int(s.Queue.Count) < j.MaxRecords }
 
 // log has the actions about the log of the replica.
-func (j *journal) log(s *JournalState, take take) {
+func (j *journal) log(s *State, take take) {
 	j.appendPrepare(s, take)
 	j.repairPrepare(s, take)
 	j.appendOther(s, take)
@@ -129,13 +129,13 @@ func (j *journal) log(s *JournalState, take take) {
 }
 
 // appendPrepare is Journal!AppendPrepare: the next op of the view.
-func (j *journal) appendPrepare(s *JournalState, take take) {
+func (j *journal) appendPrepare(s *State, take take) {
 	if !j.room(s) || !s.normal() || int(s.Headers.head()) >= j.MaxOp {
 		return
 	}
 	t := *s
 	t.Headers = s.Headers.add(s.LogView)
-	t.Queue.add(JournalRecord{Kind: JournalPrepare, Entry: t.Headers, LogView: s.LogView})
+	t.Queue.add(Record{Kind: Prepare, Entry: t.Headers, LogView: s.LogView})
 	if t.Headers.head() > s.History[s.LogView].head() {
 		t.History[s.LogView] = t.Headers
 	}
@@ -143,11 +143,11 @@ func (j *journal) appendPrepare(s *JournalState, take take) {
 		t.BodiesWritten &^= 1 << t.Headers
 		t.BodiesSynced &^= 1 << t.Headers
 	}
-	take(JournalAction{Kind: JournalAppendPrepare}, &t)
+	take(Action{Kind: AppendPrepare}, &t)
 }
 
 // repairPrepare is Journal!RepairPrepare: a hollow or faulty op gets its body (R9).
-func (j *journal) repairPrepare(s *JournalState, take take) {
+func (j *journal) repairPrepare(s *State, take take) {
 	if !j.room(s) || !s.normal() {
 		return
 	}
@@ -160,33 +160,33 @@ func (j *journal) repairPrepare(s *JournalState, take take) {
 		}
 		t := *s
 		t.Headers = s.Headers.with(op, entry.last())
-		t.Queue.add(JournalRecord{Kind: JournalPrepare, Entry: entry, LogView: s.LogView})
-		take(JournalAction{Kind: JournalRepairPrepare, Number: op}, &t)
+		t.Queue.add(Record{Kind: Prepare, Entry: entry, LogView: s.LogView})
+		take(Action{Kind: RepairPrepare, Number: op}, &t)
 	}
 }
 
 // appendOther is Journal!AppendOther: another group of the node has something to write.
-func (j *journal) appendOther(s *JournalState, take take) {
+func (j *journal) appendOther(s *State, take take) {
 	if !j.OtherGroups || s.Queue.Count > 0 {
 		return
 	}
 	t := *s
-	t.Queue.add(JournalRecord{Kind: JournalOther})
-	take(JournalAction{Kind: JournalAppendOther}, &t)
+	t.Queue.add(Record{Kind: Other})
+	take(Action{Kind: AppendOther}, &t)
 }
 
 // enterView is Journal!EnterView: a view change begins.
-func (j *journal) enterView(s *JournalState, take take) {
+func (j *journal) enterView(s *State, take take) {
 	if int(s.View) >= j.MaxView {
 		return
 	}
 	t := *s
 	t.View++
-	take(JournalAction{Kind: JournalEnterView}, &t)
+	take(Action{Kind: EnterView}, &t)
 }
 
 // adopt is Journal!Adopt: a StartView, or the merge of a new primary.
-func (j *journal) adopt(s *JournalState, take take) {
+func (j *journal) adopt(s *State, take take) {
 	if !j.room(s) {
 		return
 	}
@@ -205,7 +205,7 @@ func (j *journal) adopt(s *JournalState, take take) {
 	}
 }
 
-func (j *journal) adoptLog(s *JournalState, v uint8, log JournalLog, take take) {
+func (j *journal) adoptLog(s *State, v uint8, log Log, take take) {
 	t := *s
 	if v > s.LogView {
 		t.Adopted[v] = log
@@ -222,13 +222,13 @@ func (j *journal) adoptLog(s *JournalState, v uint8, log JournalLog, take take) 
 	}
 	t.Queue.add(record)
 	t.StateSynced, t.StateBase = false, s.Superblock.Checkpoint
-	take(JournalAction{Kind: JournalAdopt, Number: v, Log: log}, &t)
+	take(Action{Kind: Adopt, Number: v, Log: log}, &t)
 }
 
 // stateRecord is JournalDisk!StateRecord (R2).
-func (j *journal) stateRecord(v uint8, log JournalLog, from uint8, doubt bool) JournalRecord {
-	record := JournalRecord{
-		Kind: JournalStateRecord, LogView: v, From: from, Head: log.head(), InDoubt: doubt,
+func (j *journal) stateRecord(v uint8, log Log, from uint8, doubt bool) Record {
+	record := Record{
+		Kind: StateRecord, LogView: v, From: from, Head: log.head(), InDoubt: doubt,
 	}
 	if !j.has(logViewWithoutHeaders) {
 		record.Entry = log.suffix(from)

@@ -8,104 +8,104 @@ import (
 	"github.com/viewstamp/viewstamp/internal/models/scaffold"
 )
 
-// JournalActionKind names an action of Journal.tla.
-type JournalActionKind uint8
+// ActionKind names an action of Journal.tla.
+type ActionKind uint8
 
 // The actions, in the order of Journal!Next.
 const (
-	JournalAppendPrepare JournalActionKind = iota + 1
-	JournalRepairPrepare
-	JournalAppendOther
-	JournalEnterView
-	JournalAdopt
-	JournalWriteBatch
-	JournalSyncWAL
-	JournalWriteSuperblock
-	JournalMirrorSuperblock
-	JournalSyncSuperblock
-	JournalTakeSnapshot
-	JournalSyncSnapshot
-	JournalRepeatState
-	JournalRelease
-	JournalKill
-	JournalPowerLoss
-	JournalRot
-	JournalMisdirect
-	JournalDamageSuperblock
-	JournalDamageSnapshot
-	JournalBoot
-	JournalErase
+	AppendPrepare ActionKind = iota + 1
+	RepairPrepare
+	AppendOther
+	EnterView
+	Adopt
+	WriteBatch
+	SyncWAL
+	WriteSuperblock
+	MirrorSuperblock
+	SyncSuperblock
+	TakeSnapshot
+	SyncSnapshot
+	RepeatState
+	Release
+	Kill
+	PowerLoss
+	Rot
+	Misdirect
+	DamageSuperblock
+	DamageSnapshot
+	Boot
+	Erase
 )
 
 // journalActionNames are the names in the module, by kind.
-var journalActionNames = scaffold.Names[JournalActionKind]{
-	JournalAppendPrepare: "AppendPrepare", JournalRepairPrepare: "RepairPrepare",
-	JournalAppendOther: "AppendOther", JournalEnterView: "EnterView", JournalAdopt: "Adopt",
-	JournalWriteBatch: "WriteBatch", JournalSyncWAL: "SyncWAL",
-	JournalWriteSuperblock: "WriteSuperblock", JournalMirrorSuperblock: "MirrorSuperblock",
-	JournalSyncSuperblock: "SyncSuperblock", JournalTakeSnapshot: "TakeSnapshot",
-	JournalSyncSnapshot: "SyncSnapshot", JournalRepeatState: "RepeatState",
-	JournalRelease: "Release", JournalKill: "Kill", JournalPowerLoss: "PowerLoss",
-	JournalRot: "Rot", JournalMisdirect: "Misdirect", JournalDamageSuperblock: "DamageSuperblock",
-	JournalDamageSnapshot: "DamageSnapshot", JournalBoot: "Boot", JournalErase: "Erase",
+var journalActionNames = scaffold.Names[ActionKind]{
+	AppendPrepare: "AppendPrepare", RepairPrepare: "RepairPrepare",
+	AppendOther: "AppendOther", EnterView: "EnterView", Adopt: "Adopt",
+	WriteBatch: "WriteBatch", SyncWAL: "SyncWAL",
+	WriteSuperblock: "WriteSuperblock", MirrorSuperblock: "MirrorSuperblock",
+	SyncSuperblock: "SyncSuperblock", TakeSnapshot: "TakeSnapshot",
+	SyncSnapshot: "SyncSnapshot", RepeatState: "RepeatState",
+	Release: "Release", Kill: "Kill", PowerLoss: "PowerLoss",
+	Rot: "Rot", Misdirect: "Misdirect", DamageSuperblock: "DamageSuperblock",
+	DamageSnapshot: "DamageSnapshot", Boot: "Boot", Erase: "Erase",
 }
 
-// JournalActionKinds returns all actions, in the order of Journal!Next.
-func JournalActionKinds() []JournalActionKind { return journalActionNames.All() }
+// ActionKinds returns all actions, in the order of Journal!Next.
+func ActionKinds() []ActionKind { return journalActionNames.All() }
 
 // String returns the action's name in the module.
-func (k JournalActionKind) String() string { return journalActionNames.Of(k) }
+func (k ActionKind) String() string { return journalActionNames.Of(k) }
 
-// JournalLeft is what SIGKILL leaves of the write under way.
-type JournalLeft uint8
+// Left is what SIGKILL leaves of the write under way.
+type Left uint8
 
 // What SIGKILL leaves: nothing, a batch of which nothing verifies, or one whose index
 // does.
 const (
-	JournalLeftNothing JournalLeft = iota + 1
-	JournalLeftTorn
-	JournalLeftLegible
+	LeftNothing Left = iota + 1
+	LeftTorn
+	LeftLegible
 )
 
 // String is the argument of Kill.
-func (l JournalLeft) String() string {
-	names := map[JournalLeft]string{
-		JournalLeftNothing: "nothing", JournalLeftTorn: "torn", JournalLeftLegible: "legible",
+func (l Left) String() string {
+	names := map[Left]string{
+		LeftNothing: "nothing", LeftTorn: "torn", LeftLegible: "legible",
 	}
 	return cmp.Or(names[l], "none")
 }
 
-// JournalFate is what power loss makes of an unsynced batch.
-type JournalFate uint8
+// Fate is what power loss makes of an unsynced batch.
+type Fate uint8
 
 // The fates of JournalBoot!Fates: on the disk, not there, there in part.
 const (
-	JournalKept JournalFate = iota + 1
-	JournalLost
-	JournalTorn
+	Kept Fate = iota + 1
+	Lost
+	Torn
 )
 
 // String is the fate as the module writes it.
-func (f JournalFate) String() string {
-	names := map[JournalFate]string{JournalKept: "kept", JournalLost: "lost", JournalTorn: "torn"}
+func (f Fate) String() string {
+	names := map[Fate]string{Kept: "kept", Lost: "lost", Torn: "torn"}
 	return cmp.Or(names[f], "none")
 }
 
-// JournalAction is one labelled step: an action with its parameters. Fields that an
+// Action is one labelled step: an action with its parameters. Fields that an
 // action has no use for are zero, so that equal steps are equal values.
-type JournalAction struct {
-	Kind JournalActionKind
+type Action struct {
+	Kind ActionKind
 	// Number is the op, view, sequence, slot or file that the action is about.
 	Number uint8
 	// To is the slot that a misdirected write went to.
 	To uint8
 	// Log is the log adopted (Adopt).
-	Log JournalLog
+	Log Log
 	// Left is the argument of Kill.
-	Left JournalLeft
+	Left Left
 	// Slots is the number of fates; Fate is that of each slot (PowerLoss).
 	Slots uint8
-	Fate  [JournalSlotsMax]JournalFate
+	Fate  [SlotsMax]Fate
 	// Files has bit k set if superblock file k+1 reached the disk (PowerLoss).
 	Files uint8
 	// Legible: the index of the torn batches verifies. Snapshot: it reached the disk.
@@ -113,30 +113,30 @@ type JournalAction struct {
 }
 
 // Name returns the action's name without parameters.
-func (a JournalAction) Name() string { return a.Kind.String() }
+func (a Action) Name() string { return a.Kind.String() }
 
 // arguments returns the arguments, as canonical text, as TLA+ and as part of an
 // identifier. All are nil where the action has none.
-func (a JournalAction) arguments() (canonical, tla, word []string) {
+func (a Action) arguments() (canonical, tla, word []string) {
 	number := strconv.Itoa(int(a.Number))
 	switch a.Kind { //nolint:exhaustive // the others have no argument
-	case JournalRepairPrepare, JournalTakeSnapshot, JournalRelease, JournalRot,
-		JournalDamageSuperblock, JournalErase:
+	case RepairPrepare, TakeSnapshot, Release, Rot,
+		DamageSuperblock, Erase:
 		return []string{number}, []string{number}, []string{number}
-	case JournalMisdirect:
+	case Misdirect:
 		both := []string{number, strconv.Itoa(int(a.To))}
 		return both, both, both
-	case JournalAdopt:
+	case Adopt:
 		headers := headersText(a.Log, "")
 		if a.Log == 0 {
 			headers = "none"
 		}
 		return []string{number, canonicalJournalLog(a.Log)},
 			[]string{number, "<<" + headersText(a.Log, ", ") + ">>"}, []string{number, headers}
-	case JournalKill:
+	case Kill:
 		quoted := strconv.Quote(a.Left.String())
 		return []string{quoted}, []string{quoted}, []string{a.Left.String()}
-	case JournalPowerLoss:
+	case PowerLoss:
 		return a.powerLossArguments()
 	default:
 		return nil, nil, nil
@@ -145,7 +145,7 @@ func (a JournalAction) arguments() (canonical, tla, word []string) {
 
 func tlaBool(b bool) string { return strings.ToUpper(strconv.FormatBool(b)) }
 
-func (a JournalAction) powerLossArguments() (canonical, tla, word []string) {
+func (a Action) powerLossArguments() (canonical, tla, word []string) {
 	fates, letters := make([]string, a.Slots), make([]byte, a.Slots)
 	for p := range fates {
 		fates[p] = strconv.Quote(a.Fate[p].String())
@@ -165,7 +165,7 @@ func (a JournalAction) powerLossArguments() (canonical, tla, word []string) {
 // PowerLoss([1:"kept",2:"torn"],F,{1},T). The first says what became of the batch in
 // each slot, then whether torn ones are legible, which superblock files and whether
 // the snapshot reached the disk.
-func (a JournalAction) String() string {
+func (a Action) String() string {
 	canonical, _, _ := a.arguments()
 	return scaffold.Label(a.Name(), canonical...)
 }
@@ -175,75 +175,75 @@ func (a JournalAction) String() string {
 type ActionCall scaffold.ActionCall
 
 // call returns the TLA+ text of the action.
-func (a JournalAction) call() ActionCall {
+func (a Action) call() ActionCall {
 	_, tla, word := a.arguments()
 	return scaffold.CallWith(a.Name(), a.String(), tla, word)
 }
 
-// JournalActions returns every action that the module can take under c, each with all
+// Actions returns every action that the module can take under c, each with all
 // its parameters, in the order of Journal!Next.
 //
 // A configuration that Validate refuses is the caller's bug and panics.
-func JournalActions(c JournalConfig) []ActionCall {
+func Actions(c Config) []ActionCall {
 	j := newJournal(c)
 	var calls []ActionCall
-	add := func(a JournalAction) { calls = append(calls, a.call()) }
-	for _, kind := range JournalActionKinds() {
+	add := func(a Action) { calls = append(calls, a.call()) }
+	for _, kind := range ActionKinds() {
 		switch kind { //nolint:exhaustive // the others have no argument
-		case JournalRepairPrepare, JournalTakeSnapshot:
+		case RepairPrepare, TakeSnapshot:
 			addNumbers(add, kind, c.MaxOp)
-		case JournalRelease, JournalErase:
+		case Release, Erase:
 			addNumbers(add, kind, c.MaxBatch)
-		case JournalRot:
+		case Rot:
 			addNumbers(add, kind, c.Slots)
-		case JournalMisdirect:
+		case Misdirect:
 			for p := range c.Slots {
 				for q := range c.Slots {
-					add(JournalAction{Kind: kind, Number: uint8(p) + 1, To: uint8(q) + 1})
+					add(Action{Kind: kind, Number: uint8(p) + 1, To: uint8(q) + 1})
 				}
 			}
-		case JournalDamageSuperblock:
+		case DamageSuperblock:
 			addNumbers(add, kind, 2)
-		case JournalAdopt:
+		case Adopt:
 			for v := range c.MaxView + 1 {
-				eachJournalLog(c.MaxOp, c.MaxView+2, func(l JournalLog) {
-					add(JournalAction{Kind: kind, Number: uint8(v), Log: l})
+				eachJournalLog(c.MaxOp, c.MaxView+2, func(l Log) {
+					add(Action{Kind: kind, Number: uint8(v), Log: l})
 				})
 			}
-		case JournalKill:
-			add(JournalAction{Kind: kind, Left: JournalLeftNothing})
+		case Kill:
+			add(Action{Kind: kind, Left: LeftNothing})
 			for _, left := range j.remains() {
-				add(JournalAction{Kind: kind, Left: left})
+				add(Action{Kind: kind, Left: left})
 			}
-		case JournalPowerLoss:
+		case PowerLoss:
 			j.addPowerLosses(add)
 		default:
-			add(JournalAction{Kind: kind})
+			add(Action{Kind: kind})
 		}
 	}
 	return calls
 }
 
-func addNumbers(add func(JournalAction), kind JournalActionKind, to int) {
+func addNumbers(add func(Action), kind ActionKind, to int) {
 	for _, n := range scaffold.Range(1, to) {
-		add(JournalAction{Kind: kind, Number: n})
+		add(Action{Kind: kind, Number: n})
 	}
 }
 
 // addPowerLosses adds every PowerLoss but those that nothing can bring about: a legible
 // batch without an index at both ends or without a torn one, and a snapshot where none
 // is taken.
-func (j *journal) addPowerLosses(add func(JournalAction)) {
+func (j *journal) addPowerLosses(add func(Action)) {
 	choices := 1
 	for range j.Slots {
 		choices *= 3
 	}
 	for choice := range choices {
-		a := JournalAction{Kind: JournalPowerLoss, Slots: uint8(j.Slots)}
+		a := Action{Kind: PowerLoss, Slots: uint8(j.Slots)}
 		torn := false
 		for p, rest := 0, choice; p < j.Slots; p, rest = p+1, rest/3 {
-			a.Fate[p] = JournalKept + JournalFate(rest%3)
-			torn = torn || a.Fate[p] == JournalTorn
+			a.Fate[p] = Kept + Fate(rest%3)
+			torn = torn || a.Fate[p] == Torn
 		}
 		for variant := range uint8(16) {
 			a.Files = variant & 3

@@ -2,7 +2,7 @@ package journal
 
 // openSuperblock is JournalBoot!Outcome: what boot makes of the two files, and whether
 // it can read them at all (R16).
-func (j *journal) openSuperblock(s *JournalState) (state JournalSuperblock, readable bool) {
+func (j *journal) openSuperblock(s *State) (state Superblock, readable bool) {
 	damaged := false
 	for _, file := range s.SuperblockCache {
 		damaged = damaged || file.Unreadable
@@ -13,7 +13,7 @@ func (j *journal) openSuperblock(s *JournalState) (state JournalSuperblock, read
 	if state.Sequence > 0 && (!damaged || j.Mirror || j.has(superblockAnyValid)) {
 		return state, true
 	}
-	return JournalSuperblock{}, !damaged || j.has(superblockUnreadableIsEmpty)
+	return Superblock{}, !damaged || j.has(superblockUnreadableIsEmpty)
 }
 
 // scan is what boot reads of the WAL (JournalBoot!Scan).
@@ -26,26 +26,26 @@ type scan struct {
 // has reports whether boot reads the batch of a sequence.
 func (r scan) has(sequence uint8) bool { return r.used&(1<<sequence) != 0 }
 
-func (j *journal) cell(s *JournalState, sequence uint8) *JournalBatch {
+func (j *journal) cell(s *State, sequence uint8) *Batch {
 	return &s.WALCache[j.slot(sequence)]
 }
 
 // valid is JournalBoot!Valid: the batch verifies, or its index does.
-func (j *journal) valid(s *JournalState, sequence uint8) bool {
+func (j *journal) valid(s *State, sequence uint8) bool {
 	cell := j.cell(s, sequence)
 	return (!cell.Illegible || j.has(adoptTorn)) &&
 		(cell.Sequence == sequence || j.has(staleRecycled) && cell.Sequence > 0)
 }
 
 // chained is JournalBoot!Chained: it also continues the batch before it.
-func (j *journal) chained(s *JournalState, sequence uint8) bool {
+func (j *journal) chained(s *State, sequence uint8) bool {
 	return j.valid(s, sequence) && (j.has(staleRecycled) ||
 		j.cell(s, sequence).ParentBoot == j.cell(s, sequence-1).Boot)
 }
 
 // resumes is JournalBoot!Resumes: an unbroken chain from k on says that what is
 // unreadable right below k was synced, so it is rot (R14).
-func (j *journal) resumes(s *JournalState, k, top uint8) bool {
+func (j *journal) resumes(s *State, k, top uint8) bool {
 	if !j.valid(s, k) {
 		return false
 	}
@@ -61,7 +61,7 @@ func (j *journal) resumes(s *JournalState, k, top uint8) bool {
 }
 
 // scan is JournalBoot!Scan from the first live sequence.
-func (j *journal) scan(s *JournalState) scan {
+func (j *journal) scan(s *State) scan {
 	top := s.Base + uint8(j.Slots) - 1
 	var read scan
 	at := s.Base
@@ -85,7 +85,7 @@ func (j *journal) scan(s *JournalState) scan {
 }
 
 // misplaced is JournalBoot!Misplaced: traces of a write that landed in another slot.
-func (j *journal) misplaced(s *JournalState, end uint8) bool {
+func (j *journal) misplaced(s *State, end uint8) bool {
 	for p := range j.Slots {
 		b := &s.WALCache[p]
 		if b.Illegible || b.Sequence > 0 && j.slot(b.Sequence) != p {
@@ -103,13 +103,13 @@ func (j *journal) misplaced(s *JournalState, end uint8) bool {
 // replayed is what the records read so far amount to.
 type replayed struct {
 	logView uint8
-	headers JournalLog
+	headers Log
 	inDoubt bool
-	bodies  JournalEntries
+	bodies  Entries
 }
 
 // replay is JournalBoot!Replay of all that was scanned.
-func (j *journal) replay(s *JournalState, read scan) replayed {
+func (j *journal) replay(s *State, read scan) replayed {
 	var a replayed
 	for sequence := s.Base; sequence < read.end; sequence++ {
 		if !read.has(sequence) {
@@ -124,17 +124,17 @@ func (j *journal) replay(s *JournalState, read scan) replayed {
 }
 
 // apply is JournalBoot!Apply. Of a batch that is not whole there are no bodies.
-func (j *journal) apply(a *replayed, r JournalRecord, whole bool) {
+func (j *journal) apply(a *replayed, r Record, whole bool) {
 	switch r.Kind {
-	case JournalOther:
-	case JournalPrepare:
+	case Other:
+	case Prepare:
 		if whole {
 			a.bodies |= 1 << r.Entry
 		}
 		if r.LogView == a.logView || j.has(ignoreRecordLogView) {
 			a.headers = j.place(a.headers, r.Entry)
 		}
-	case JournalStateRecord:
+	case StateRecord:
 		a.logView, a.inDoubt = r.LogView, r.InDoubt
 		switch {
 		case j.has(logViewWithoutHeaders):
@@ -149,7 +149,7 @@ func (j *journal) apply(a *replayed, r JournalRecord, whole bool) {
 
 // place is JournalBoot!Place: an op above a gap makes the ops in between known, but
 // not their headers.
-func (j *journal) place(log, entry JournalLog) JournalLog {
+func (j *journal) place(log, entry Log) Log {
 	op := entry.head()
 	switch {
 	case op > log.head():
@@ -161,8 +161,8 @@ func (j *journal) place(log, entry JournalLog) JournalLog {
 }
 
 // onlyHollow is what the mutant hollow_headers_only makes of a state record.
-func (j *journal) onlyHollow(log JournalLog, r JournalRecord) JournalLog {
-	var headers JournalLog
+func (j *journal) onlyHollow(log Log, r Record) Log {
+	var headers Log
 	for o := uint8(1); o <= r.Head; o++ {
 		switch {
 		case o > r.From && (o == r.Head || r.Hollow&(1<<(o-1)) != 0):
@@ -177,12 +177,12 @@ func (j *journal) onlyHollow(log JournalLog, r JournalRecord) JournalLog {
 }
 
 // boot is JournalBoot!Boot: reads superblock, snapshot and WAL, or refuses.
-func (j *journal) boot(s *JournalState, yield func(JournalAction, JournalState)) {
+func (j *journal) boot(s *State, yield func(Action, State)) {
 	t := *s
 	state, readable := j.openSuperblock(s)
 	if !readable || state.Checkpoint > s.SnapshotCache {
-		t.Status = JournalRefused
-		yield(JournalAction{Kind: JournalBoot}, t)
+		t.Status = Refused
+		yield(Action{Kind: Boot}, t)
 		return
 	}
 	read := scan{end: s.Base}
@@ -190,7 +190,7 @@ func (j *journal) boot(s *JournalState, yield func(JournalAction, JournalState))
 		read = j.scan(s)
 	}
 	a := j.replay(s, read)
-	t.Status = JournalRunning
+	t.Status = Running
 	t.LogView, t.View = max(state.LogView, a.logView), max(state.View, a.logView)
 	t.LogLost = state.LogView > a.logView && !j.has(logViewFromSuperblock)
 	t.Headers = s.Committed.prefix(s.SnapshotCache).then(a.headers.suffix(s.SnapshotCache))
@@ -212,14 +212,14 @@ func (j *journal) boot(s *JournalState, yield func(JournalAction, JournalState))
 		j.flushWhatWasRead(&t)
 	}
 	j.speak(&t)
-	yield(JournalAction{Kind: JournalBoot}, t)
+	yield(Action{Kind: Boot}, t)
 }
 
 // flushWhatWasRead makes durable what may have been in the page cache only (R14), and
 // the copies of the superblock equal (R16).
-func (j *journal) flushWhatWasRead(t *JournalState) {
+func (j *journal) flushWhatWasRead(t *State) {
 	if j.Mirror && !j.has(copiesLeftUnequal) {
-		t.SuperblockCache = [2]JournalSuperblock{t.Superblock, t.Superblock}
+		t.SuperblockCache = [2]Superblock{t.Superblock, t.Superblock}
 	}
 	t.SuperblockDisk = t.SuperblockCache
 	t.WALDisk = t.WALCache

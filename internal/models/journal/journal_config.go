@@ -6,21 +6,21 @@ import (
 	"github.com/viewstamp/viewstamp/internal/models/scaffold"
 )
 
-// Bounds of [JournalConfig] that the compact state can hold.
+// Bounds of [Config] that the compact state can hold.
 const (
-	// JournalOpMax is the highest op.
-	JournalOpMax = 2
-	// JournalViewMax is the highest view.
-	JournalViewMax = 2
-	// JournalBatchMax is the highest sequence of a batch: the key has four bits for it.
-	JournalBatchMax = 15
-	// JournalSlotsMax is the largest ring of batches.
-	JournalSlotsMax = 4
-	// JournalRecordsMax is the largest number of records in a batch.
-	JournalRecordsMax = 2
-	// JournalCrashMax is the largest number of crashes, of rotten batches and of
+	// OpMax is the highest op.
+	OpMax = 2
+	// ViewMax is the highest view.
+	ViewMax = 2
+	// BatchMax is the highest sequence of a batch: the key has four bits for it.
+	BatchMax = 15
+	// SlotsMax is the largest ring of batches.
+	SlotsMax = 4
+	// RecordsMax is the largest number of records in a batch.
+	RecordsMax = 2
+	// CrashMax is the largest number of crashes, of rotten batches and of
 	// damaged files.
-	JournalCrashMax = 9
+	CrashMax = 9
 )
 
 // Bug is a deliberate defect: a mutant, which an invariant must catch. The values are
@@ -53,10 +53,10 @@ func ParsePolicy(text string) (Policy, error) {
 	return 0, fmt.Errorf("Policy is %q, expected %q or %q", text, Persisted, Replicated)
 }
 
-// JournalConfig holds the constants of Journal.tla. Bounds are guards of the actions.
-type JournalConfig struct {
+// Config holds the constants of Journal.tla. Bounds are guards of the actions.
+type Config struct {
 	Policy Policy
-	// MaxOp and MaxView are the highest op and view: 0 to JournalOpMax, JournalViewMax.
+	// MaxOp and MaxView are the highest op and view: 0 to OpMax, ViewMax.
 	MaxOp, MaxView int
 	// MaxBatch is the highest sequence of a batch, Slots the number of batches that the
 	// ring holds, MaxAhead of those that are written and not yet synced, MaxRecords the
@@ -78,26 +78,26 @@ type JournalConfig struct {
 	// Erases lets the end of the WAL vanish, which counts as corruption. A witness then reveals it
 	// (R15).
 	Erases bool
-	// Bugs are the mutants switched on, members of [JournalBugs]; none for the clean
+	// Bugs are the mutants switched on, members of [Bugs]; none for the clean
 	// model.
 	Bugs []Bug
 }
 
 // Validate says in one line what is wrong with the configuration, nil if nothing.
-func (c JournalConfig) Validate() error {
+func (c Config) Validate() error {
 	return scaffold.First("Journal",
 		scaffold.Refuse(c.Policy != Persisted && c.Policy != Replicated,
 			"Policy is %s, expected %s or %s", c.Policy, Persisted, Replicated),
-		scaffold.In("MaxOp", c.MaxOp, 0, JournalOpMax),
-		scaffold.In("MaxView", c.MaxView, 0, JournalViewMax),
-		scaffold.In("MaxBatch", c.MaxBatch, 0, JournalBatchMax),
-		scaffold.In("Slots", c.Slots, 1, JournalSlotsMax),
-		scaffold.In("MaxAhead", c.MaxAhead, 0, JournalBatchMax),
-		scaffold.In("MaxRecords", c.MaxRecords, 1, JournalRecordsMax),
-		scaffold.In("MaxCrash", c.MaxCrash, 0, JournalCrashMax),
-		scaffold.In("MaxRot", c.MaxRot, 0, JournalCrashMax),
-		scaffold.In("MaxDamage", c.MaxDamage, 0, JournalCrashMax),
-		scaffold.Known(c.Bugs, JournalBugs()),
+		scaffold.In("MaxOp", c.MaxOp, 0, OpMax),
+		scaffold.In("MaxView", c.MaxView, 0, ViewMax),
+		scaffold.In("MaxBatch", c.MaxBatch, 0, BatchMax),
+		scaffold.In("Slots", c.Slots, 1, SlotsMax),
+		scaffold.In("MaxAhead", c.MaxAhead, 0, BatchMax),
+		scaffold.In("MaxRecords", c.MaxRecords, 1, RecordsMax),
+		scaffold.In("MaxCrash", c.MaxCrash, 0, CrashMax),
+		scaffold.In("MaxRot", c.MaxRot, 0, CrashMax),
+		scaffold.In("MaxDamage", c.MaxDamage, 0, CrashMax),
+		scaffold.Known(c.Bugs, Bugs()),
 	)
 }
 
@@ -142,8 +142,8 @@ const (
 	journalBugs // Their number.
 )
 
-// JournalBugs returns all mutants of Journal.tla, in the order of JournalDisk!BugNames.
-func JournalBugs() []Bug {
+// Bugs returns all mutants of Journal.tla, in the order of JournalDisk!BugNames.
+func Bugs() []Bug {
 	return []Bug{
 		"ack_before_flush", "ack_by_old_body", "view_sent_before_write",
 		"speak_before_boot_flush", "superblock_before_adoption", "log_view_without_headers",

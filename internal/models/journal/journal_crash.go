@@ -3,7 +3,7 @@ package journal
 import "github.com/viewstamp/viewstamp/internal/models/scaffold"
 
 // witness is JournalBoot!Witness.
-func (j *journal) witness(s *JournalState) uint8 {
+func (j *journal) witness(s *State) uint8 {
 	switch {
 	case !j.Erases:
 		return 0
@@ -14,13 +14,13 @@ func (j *journal) witness(s *JournalState) uint8 {
 }
 
 // crash is JournalBoot!Crash: it takes what was in memory.
-func (j *journal) crash(s *JournalState) JournalState {
-	return JournalState{
+func (j *journal) crash(s *State) State {
+	return State{
 		Synced:  j.witness(s),
 		WALDisk: s.WALDisk, WALCache: s.WALCache, Base: s.Base,
 		SuperblockDisk: s.SuperblockDisk, SuperblockCache: s.SuperblockCache,
 		SnapshotDisk: s.SnapshotDisk, SnapshotCache: s.SnapshotCache,
-		Status:     JournalDown,
+		Status:     Down,
 		PrepareOKs: s.PrepareOKs, Owed: s.Owed, SentView: s.SentView, SentLogView: s.SentLogView,
 		Adopted: s.Adopted, History: s.History, Committed: s.Committed, Released: s.Released,
 		Crashes: s.Crashes + 1, Rots: s.Rots, Damages: s.Damages,
@@ -29,41 +29,41 @@ func (j *journal) crash(s *JournalState) JournalState {
 
 // kill is JournalBoot!Kill: SIGKILL. The operating system keeps what it has, and a
 // write under way may be cut short.
-func (j *journal) kill(s *JournalState, yield func(JournalAction, JournalState)) {
-	yield(JournalAction{Kind: JournalKill, Left: JournalLeftNothing}, j.crash(s))
+func (j *journal) kill(s *State, yield func(Action, State)) {
+	yield(Action{Kind: Kill, Left: LeftNothing}, j.crash(s))
 	if !j.canWrite(s) {
 		return
 	}
 	batch := j.nextBatch(s)
 	for _, left := range j.remains() {
 		t := j.crash(s)
-		t.WALCache[j.slot(batch.Sequence)] = batch.broken(left == JournalLeftLegible)
-		yield(JournalAction{Kind: JournalKill, Left: left}, t)
+		t.WALCache[j.slot(batch.Sequence)] = batch.broken(left == LeftLegible)
+		yield(Action{Kind: Kill, Left: left}, t)
 	}
 }
 
 // remains says what a torn write can leave.
-func (j *journal) remains() []JournalLeft {
+func (j *journal) remains() []Left {
 	if j.Twin {
-		return []JournalLeft{JournalLeftTorn, JournalLeftLegible}
+		return []Left{LeftTorn, LeftLegible}
 	}
-	return []JournalLeft{JournalLeftTorn}
+	return []Left{LeftTorn}
 }
 
 // powerLoss is JournalBoot!PowerLoss: each unsynced batch is kept, lost or torn, and
 // of the changed files any may have reached the disk.
-func (j *journal) powerLoss(s *JournalState, yield func(JournalAction, JournalState)) {
+func (j *journal) powerLoss(s *State, yield func(Action, State)) {
 	down := j.crash(s)
 	if j.Policy == Replicated {
 		for v := range down.Owed {
 			down.Owed[v] &= s.BodiesSynced
 		}
 	}
-	action := JournalAction{Kind: JournalPowerLoss, Slots: uint8(j.Slots)}
+	action := Action{Kind: PowerLoss, Slots: uint8(j.Slots)}
 	for p := range j.Slots {
-		action.Fate[p] = JournalKept
+		action.Fate[p] = Kept
 	}
-	j.eachFate(&down, 0, false, action, func(a JournalAction, t *JournalState) {
+	j.eachFate(&down, 0, false, action, func(a Action, t *State) {
 		j.eachFile(s, a, t, yield)
 	})
 }
@@ -71,7 +71,7 @@ func (j *journal) powerLoss(s *JournalState, yield func(JournalAction, JournalSt
 // eachFate decides what becomes of the slots from p on; torn says that some slot below
 // is torn. Then the index of the torn ones may still be there (Twin).
 func (j *journal) eachFate(
-	s *JournalState, p int, torn bool, a JournalAction, visit func(JournalAction, *JournalState),
+	s *State, p int, torn bool, a Action, visit func(Action, *State),
 ) {
 	switch {
 	case p == j.Slots:
@@ -86,11 +86,11 @@ func (j *journal) eachFate(
 	j.eachFate(&kept, p+1, torn, a, visit)
 	lost := *s
 	lost.WALCache[p] = s.WALDisk[p]
-	a.Fate[p] = JournalLost
+	a.Fate[p] = Lost
 	j.eachFate(&lost, p+1, torn, a, visit)
-	a.Fate[p] = JournalTorn
+	a.Fate[p] = Torn
 	for _, left := range j.remains() {
-		legible := left == JournalLeftLegible
+		legible := left == LeftLegible
 		if torn && legible != a.Legible { // All torn batches fare alike.
 			continue
 		}
@@ -104,7 +104,7 @@ func (j *journal) eachFate(
 // eachFile decides which of the changed superblock files, and whether the new snapshot,
 // reached the disk. The state before the crash is s.
 func (j *journal) eachFile(
-	s *JournalState, a JournalAction, t *JournalState, yield func(JournalAction, JournalState),
+	s *State, a Action, t *State, yield func(Action, State),
 ) {
 	changed := scaffold.Where[uint8](len(s.SuperblockCache), func(k int) bool {
 		return s.SuperblockCache[k] != s.SuperblockDisk[k]
@@ -133,7 +133,7 @@ func (j *journal) eachFile(
 }
 
 // decay is what can happen to the disk of a replica that is down.
-func (j *journal) decay(s *JournalState, yield func(JournalAction, JournalState)) {
+func (j *journal) decay(s *State, yield func(Action, State)) {
 	if int(s.Rots) < j.MaxRot {
 		for p := range j.Slots {
 			batch := &s.WALDisk[p]
@@ -151,17 +151,17 @@ func (j *journal) decay(s *JournalState, yield func(JournalAction, JournalState)
 }
 
 // rot is JournalBoot!Rot: the batch in slot p becomes unreadable.
-func (j *journal) rot(s *JournalState, p int, yield func(JournalAction, JournalState)) {
+func (j *journal) rot(s *State, p int, yield func(Action, State)) {
 	t := *s
 	t.Rots++
 	t.WALDisk[p] = s.WALDisk[p].broken(j.Twin)
 	t.WALCache[p] = t.WALDisk[p]
-	yield(JournalAction{Kind: JournalRot, Number: uint8(p) + 1}, t)
+	yield(Action{Kind: Rot, Number: uint8(p) + 1}, t)
 }
 
 // misdirect is JournalBoot!Misdirect: the write of the batch in slot p had gone to
 // another slot, which shows it unless a younger one has been written there.
-func (j *journal) misdirect(s *JournalState, p int, yield func(JournalAction, JournalState)) {
+func (j *journal) misdirect(s *State, p int, yield func(Action, State)) {
 	batch := s.WALDisk[p]
 	if !j.Misdirects || j.slot(batch.Sequence) != p {
 		return
@@ -173,32 +173,32 @@ func (j *journal) misdirect(s *JournalState, p int, yield func(JournalAction, Jo
 		}
 		t := *s
 		t.Rots++
-		t.WALDisk[p], t.WALCache[p] = JournalBatch{}, JournalBatch{}
+		t.WALDisk[p], t.WALCache[p] = Batch{}, Batch{}
 		younger := there.Boot > batch.Boot ||
 			there.Boot == batch.Boot && there.Sequence > batch.Sequence
 		if !younger {
 			t.WALDisk[q], t.WALCache[q] = batch, batch
 		}
-		yield(JournalAction{Kind: JournalMisdirect, Number: uint8(p) + 1, To: uint8(q) + 1}, t)
+		yield(Action{Kind: Misdirect, Number: uint8(p) + 1, To: uint8(q) + 1}, t)
 	}
 }
 
 // erase is JournalBoot!Erase: the batches from a synced one on vanish.
-func (j *journal) erase(s *JournalState, yield func(JournalAction, JournalState)) {
+func (j *journal) erase(s *State, yield func(Action, State)) {
 	for from := s.Base; j.Erases && from <= s.Synced; from++ {
 		t := *s
 		t.Rots++
 		for p := range j.Slots {
 			if s.WALCache[p].Sequence >= from {
-				t.WALDisk[p], t.WALCache[p] = JournalBatch{}, JournalBatch{}
+				t.WALDisk[p], t.WALCache[p] = Batch{}, Batch{}
 			}
 		}
-		yield(JournalAction{Kind: JournalErase, Number: from}, t)
+		yield(Action{Kind: Erase, Number: from}, t)
 	}
 }
 
 // damageSuperblock is JournalBoot!DamageSuperblock: a file becomes unreadable.
-func (j *journal) damageSuperblock(s *JournalState, yield func(JournalAction, JournalState)) {
+func (j *journal) damageSuperblock(s *State, yield func(Action, State)) {
 	for k, file := range s.SuperblockDisk {
 		if file != s.SuperblockCache[k] || file.Sequence == 0 {
 			continue
@@ -206,17 +206,17 @@ func (j *journal) damageSuperblock(s *JournalState, yield func(JournalAction, Jo
 		t := *s
 		t.Damages++
 		t.SuperblockDisk[k], t.SuperblockCache[k] = damagedSuperblock(), damagedSuperblock()
-		yield(JournalAction{Kind: JournalDamageSuperblock, Number: uint8(k) + 1}, t)
+		yield(Action{Kind: DamageSuperblock, Number: uint8(k) + 1}, t)
 	}
 }
 
 // damageSnapshot is JournalBoot!DamageSnapshot: the snapshot is gone.
-func (j *journal) damageSnapshot(s *JournalState, yield func(JournalAction, JournalState)) {
+func (j *journal) damageSnapshot(s *State, yield func(Action, State)) {
 	if s.SnapshotDisk != s.SnapshotCache || s.SnapshotDisk == 0 {
 		return
 	}
 	t := *s
 	t.Damages++
 	t.SnapshotDisk, t.SnapshotCache = 0, 0
-	yield(JournalAction{Kind: JournalDamageSnapshot}, t)
+	yield(Action{Kind: DamageSnapshot}, t)
 }

@@ -9,8 +9,8 @@ import (
 )
 
 // logOf returns the log with the given headers.
-func logOf(headers []uint8) JournalLog {
-	var l JournalLog
+func logOf(headers []uint8) Log {
+	var l Log
 	for _, h := range headers {
 		l = l.add(h)
 	}
@@ -18,7 +18,7 @@ func logOf(headers []uint8) JournalLog {
 }
 
 // headersOf returns the headers of a log.
-func headersOf(l JournalLog) []uint8 {
+func headersOf(l Log) []uint8 {
 	headers := []uint8{}
 	for o := uint8(1); o <= l.head(); o++ {
 		headers = append(headers, l.at(o))
@@ -30,10 +30,10 @@ func TestALogIsTheSequenceOfItsHeaders(t *testing.T) {
 	t.Parallel()
 	header := rapid.Uint8Range(0, journalHeaders-1)
 	rapid.Check(t, func(t *rapid.T) {
-		headers := rapid.SliceOfN(header, 0, JournalOpMax).Draw(t, "headers")
+		headers := rapid.SliceOfN(header, 0, OpMax).Draw(t, "headers")
 		l := logOf(headers)
 		require.Equal(t, headers, headersOf(l))
-		n := rapid.Uint8Range(0, JournalOpMax+1).Draw(t, "n")
+		n := rapid.Uint8Range(0, OpMax+1).Draw(t, "n")
 		cut := min(int(n), len(headers))
 		assert.Equal(t, headers[:cut], headersOf(l.prefix(n)))
 		assert.Equal(t, headers[cut:], headersOf(l.suffix(n)))
@@ -67,25 +67,25 @@ func TestFitsTakesAnUnknownHeaderForAny(t *testing.T) {
 func TestEveryLogHasItsNumber(t *testing.T) {
 	t.Parallel()
 	count := 0
-	eachJournalLog(JournalOpMax, journalHeaders, func(l JournalLog) {
-		assert.Equal(t, JournalLog(count), l)
+	eachJournalLog(OpMax, journalHeaders, func(l Log) {
+		assert.Equal(t, Log(count), l)
 		count++
 	})
 	assert.Equal(t, journalLogs, count)
 	count = 0
-	eachJournalLog(1, 2, func(JournalLog) { count++ })
+	eachJournalLog(1, 2, func(Log) { count++ })
 	assert.Equal(t, 3, count)
 	assert.Panics(t, func() { logOf([]uint8{0, 0, 0}) })
 }
 
 func TestMutantsAreNumberedInTheOrderOfTheirNames(t *testing.T) {
 	t.Parallel()
-	require.Len(t, JournalBugs(), int(journalBugs))
+	require.Len(t, Bugs(), int(journalBugs))
 	for b, name := range map[journalBug]Bug{
 		ackBeforeFlush: "ack_before_flush", staleRecycled: "stale_recycled",
 		misdirectedIsEnd: "misdirected_is_end", fullOverwrites: "full_overwrites",
 		superblockAnyValid: "superblock_any_valid",
 	} {
-		assert.Equal(t, name, JournalBugs()[b])
+		assert.Equal(t, name, Bugs()[b])
 	}
 }

@@ -15,18 +15,18 @@ import (
 func TestAnObserverSeesWhatBootDoes(t *testing.T) {
 	t.Parallel()
 	c := journalCfg(t, "journal-graph-misdirect")
-	observer := journal.NewJournalObserver(c)
+	observer := journal.NewObserver(c)
 	boots := 0
 	err := explore.EachCover(context.Background(), journal.Journal(c), 0,
 		func(path []explore.Step[journalState, journalAction]) error {
 			for i := range path {
-				if path[i].Action.Kind != journal.JournalBoot {
+				if path[i].Action.Kind != journal.Boot {
 					continue
 				}
 				boots++
 				s, after := path[i-1].State, path[i].State
 				require.Equal(t, after, observer.Boot(s))
-				if after.Status != journal.JournalRunning {
+				if after.Status != journal.Running {
 					continue
 				}
 				scan := observer.Scan(s)
@@ -45,10 +45,10 @@ func TestAnObserverSeesWhatBootDoes(t *testing.T) {
 func TestALogIsMadeOfItsViews(t *testing.T) {
 	t.Parallel()
 	logs := 0
-	journal.EachJournalLog(func(l journal.JournalLog) {
+	journal.EachLog(func(l journal.Log) {
 		logs++
-		require.Equal(t, l, journal.JournalLogOf(l.Views()...))
+		require.Equal(t, l, journal.LogOf(l.Views()...))
 	})
 	assert.Equal(t, 21, logs)
-	assert.Equal(t, uint8(2), journal.NewJournalObserver(journalCfg(t, "journal")).Unknown())
+	assert.Equal(t, uint8(2), journal.NewObserver(journalCfg(t, "journal")).Unknown())
 }

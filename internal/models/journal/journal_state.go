@@ -6,43 +6,43 @@ import (
 	"github.com/viewstamp/viewstamp/internal/models/scaffold"
 )
 
-// JournalStatus is the status of the replica (JournalDisk!status).
-type JournalStatus uint8
+// Status is the status of the replica (JournalDisk!status).
+type Status uint8
 
 // The statuses.
 const (
-	JournalRunning JournalStatus = iota + 1
-	JournalDown
-	// JournalRefused is a typed refusal to boot (R16). It is final.
-	JournalRefused
+	Running Status = iota + 1
+	Down
+	// Refused is a typed refusal to boot (R16). It is final.
+	Refused
 )
 
 // String is the status as the module writes it.
-func (s JournalStatus) String() string {
-	names := map[JournalStatus]string{
-		JournalRunning: "running", JournalDown: "down", JournalRefused: "refused",
+func (s Status) String() string {
+	names := map[Status]string{
+		Running: "running", Down: "down", Refused: "refused",
 	}
 	return cmp.Or(names[s], "none")
 }
 
-// JournalRecordKind is the kind of a record in the WAL.
-type JournalRecordKind uint8
+// RecordKind is the kind of a record in the WAL.
+type RecordKind uint8
 
 // The kinds of records.
 const (
-	// JournalPrepare holds an entry with its body, and the log view in force (R2).
-	JournalPrepare JournalRecordKind = iota + 1
-	// JournalOther is a record of another group of the node.
-	JournalOther
-	// JournalStateRecord says all that the headers before it said (R2).
-	JournalStateRecord
+	// Prepare holds an entry with its body, and the log view in force (R2).
+	Prepare RecordKind = iota + 1
+	// Other is a record of another group of the node.
+	Other
+	// StateRecord says all that the headers before it said (R2).
+	StateRecord
 )
 
-// JournalRecord is one record. Fields that its kind has no use for are zero.
-type JournalRecord struct {
-	Kind JournalRecordKind
+// Record is one record. Fields that its kind has no use for are zero.
+type Record struct {
+	Kind RecordKind
 	// Entry is that of a prepare; of a state record, it is the headers above From.
-	Entry JournalLog
+	Entry Log
 	// LogView is the log view in force, of a prepare and of a state record.
 	LogView uint8
 	// From is the op below the headers of a state record, Head the head of its log.
@@ -54,23 +54,23 @@ type JournalRecord struct {
 	Hollow uint8
 }
 
-// JournalRecords is a sequence of records. What is beyond Count is zero.
-type JournalRecords struct {
+// Records is a sequence of records. What is beyond Count is zero.
+type Records struct {
 	Count uint8
-	All   [JournalRecordsMax]JournalRecord
+	All   [RecordsMax]Record
 }
 
 // add appends a record.
-func (r *JournalRecords) add(record JournalRecord) {
+func (r *Records) add(record Record) {
 	r.All[r.Count] = record
 	r.Count++
 }
 
 // bodies is JournalDisk!Bodies: the entries of the prepares.
-func (r *JournalRecords) bodies() JournalEntries {
-	var bodies JournalEntries
+func (r *Records) bodies() Entries {
+	var bodies Entries
 	for i := range r.Count {
-		if r.All[i].Kind == JournalPrepare {
+		if r.All[i].Kind == Prepare {
 			bodies |= 1 << r.All[i].Entry
 		}
 	}
@@ -78,62 +78,62 @@ func (r *JournalRecords) bodies() JournalEntries {
 }
 
 // hasState is JournalDisk!HasState.
-func (r *JournalRecords) hasState() bool {
-	return scaffold.Exists(r.Count, func(i uint8) bool { return r.All[i].Kind == JournalStateRecord })
+func (r *Records) hasState() bool {
+	return scaffold.Exists(r.Count, func(i uint8) bool { return r.All[i].Kind == StateRecord })
 }
 
-// JournalBatch is a batch of the WAL. Its zero value is JournalDisk!NoBatch.
-type JournalBatch struct {
+// Batch is a batch of the WAL. Its zero value is JournalDisk!NoBatch.
+type Batch struct {
 	// Sequence is its number, from 1; 0 for no batch.
 	Sequence uint8
 	// Boot is the boot that wrote it, ParentBoot the boot of the batch before: the chain.
 	Boot, ParentBoot uint8
 	// SyncedThrough is the newest batch known to be synced when it was written.
 	SyncedThrough uint8
-	Records       JournalRecords
+	Records       Records
 	// Unreadable: it does not verify. Illegible: its index does not verify either.
 	Unreadable, Illegible bool
 }
 
 // broken is JournalDisk!Broken.
-func (b JournalBatch) broken(legible bool) JournalBatch {
+func (b Batch) broken(legible bool) Batch {
 	b.Unreadable, b.Illegible = true, !legible
 	return b
 }
 
-// JournalSuperblock is the state in a superblock file. Its zero value is
+// Superblock is the state in a superblock file. Its zero value is
 // JournalDisk!NoSuperblock.
-type JournalSuperblock struct {
+type Superblock struct {
 	Sequence, View, LogView, Checkpoint uint8
 	// Unreadable: the file is damaged.
 	Unreadable bool
 }
 
 // damagedSuperblock is JournalDisk!DamagedSuperblock.
-func damagedSuperblock() JournalSuperblock { return JournalSuperblock{Unreadable: true} }
+func damagedSuperblock() Superblock { return Superblock{Unreadable: true} }
 
-// JournalState is a state of Journal.tla, variable by variable. Slots and views beyond
+// State is a state of Journal.tla, variable by variable. Slots and views beyond
 // the bounds stay zero. It is a value: assignment copies it.
-type JournalState struct {
+type State struct {
 	// WALDisk is what is durable, WALCache what the operating system shows; Base is the
 	// first live sequence.
-	WALDisk, WALCache [JournalSlotsMax]JournalBatch
+	WALDisk, WALCache [SlotsMax]Batch
 	Base              uint8
 	// SuperblockDisk and SuperblockCache are the two superblock files.
-	SuperblockDisk, SuperblockCache [2]JournalSuperblock
+	SuperblockDisk, SuperblockCache [2]Superblock
 	// SnapshotDisk and SnapshotCache are the op of the snapshot; 0 for none.
 	SnapshotDisk, SnapshotCache uint8
 
-	Status        JournalStatus
+	Status        Status
 	View, LogView uint8
 	// Headers is the log of the replica.
-	Headers JournalLog
+	Headers Log
 	// InDoubt: the log is untrusted (R15). LogLost: the log of LogView is gone (R2).
 	InDoubt, LogLost bool
 	// BodiesWritten and BodiesSynced are the index of the WAL.
-	BodiesWritten, BodiesSynced JournalEntries
+	BodiesWritten, BodiesSynced Entries
 	// Queue holds the records that no write has taken yet.
-	Queue JournalRecords
+	Queue Records
 	// Written and Synced are the newest batch written, and synced.
 	Written, Synced uint8
 	// StateBatch is the batch of the newest state record, StateBase the op below its
@@ -141,37 +141,37 @@ type JournalState struct {
 	StateBatch, StateBase uint8
 	StateSynced           bool
 	// Superblock is known to be durable; SuperblockNext is being written.
-	Superblock, SuperblockNext JournalSuperblock
+	Superblock, SuperblockNext Superblock
 
 	// PrepareOKs are the entries acknowledged, by the log view of the acknowledgement;
 	// Owed are those of them that must survive the crashes so far.
-	PrepareOKs, Owed [JournalViewMax + 1]JournalEntries
+	PrepareOKs, Owed [ViewMax + 1]Entries
 	// SentView and SentLogView are the highest of which a vote was sent.
 	SentView, SentLogView uint8
 	// Adopted and History are the log of each view as adopted, and with what was
 	// appended in the view.
-	Adopted, History [JournalViewMax + 1]JournalLog
+	Adopted, History [ViewMax + 1]Log
 	// Committed is the log under snapshots, Released the highest op released.
-	Committed JournalLog
+	Committed Log
 	Released  uint8
 
 	Crashes, Rots, Damages uint8
 }
 
 // canSpeak is JournalDisk!CanSpeak (R1, R2).
-func (s *JournalState) canSpeak() bool {
-	return s.Status == JournalRunning && !s.LogLost && s.StateSynced &&
+func (s *State) canSpeak() bool {
+	return s.Status == Running && !s.LogLost && s.StateSynced &&
 		s.Superblock.View == s.View && s.Superblock.LogView == s.LogView
 }
 
 // live is Journal!Live: it runs and its log is not lost.
-func (s *JournalState) live() bool { return s.Status == JournalRunning && !s.LogLost }
+func (s *State) live() bool { return s.Status == Running && !s.LogLost }
 
 // normal is Journal!Normal.
-func (s *JournalState) normal() bool { return s.View == s.LogView && !s.LogLost }
+func (s *State) normal() bool { return s.View == s.LogView && !s.LogLost }
 
 // appendKey appends a compact injective encoding of the state.
-func (s *JournalState) appendKey(dst []byte) []byte {
+func (s *State) appendKey(dst []byte) []byte {
 	differ := len(dst)
 	dst = append(dst, 0) // Bit p: the durable batch of slot p is another one.
 	for p := range s.WALCache {
@@ -184,7 +184,7 @@ func (s *JournalState) appendKey(dst []byte) []byte {
 	for k := range s.SuperblockCache {
 		dst = s.SuperblockCache[k].appendKey(dst)
 		if s.SuperblockDisk[k] != s.SuperblockCache[k] {
-			dst[differ] |= 1 << (JournalSlotsMax + k)
+			dst[differ] |= 1 << (SlotsMax + k)
 			dst = s.SuperblockDisk[k].appendKey(dst)
 		}
 	}
@@ -207,11 +207,11 @@ func (s *JournalState) appendKey(dst []byte) []byte {
 		s.Crashes|s.Damages<<4)
 }
 
-func (e JournalEntries) appendKey(dst []byte) []byte {
+func (e Entries) appendKey(dst []byte) []byte {
 	return append(dst, byte(e), byte(e>>8), byte(e>>16)) // journalLogs bits.
 }
 
-func (b *JournalBatch) appendKey(dst []byte) []byte {
+func (b *Batch) appendKey(dst []byte) []byte {
 	dst = append(dst, b.Sequence|b.Boot<<4)
 	if b.Sequence == 0 {
 		return dst
@@ -224,11 +224,11 @@ func (b *JournalBatch) appendKey(dst []byte) []byte {
 	return dst
 }
 
-func (r *JournalRecord) appendKey(dst []byte) []byte {
+func (r *Record) appendKey(dst []byte) []byte {
 	return append(dst, byte(r.Kind)|r.LogView<<2|r.From<<4|r.Head<<6,
 		byte(r.Entry)|scaffold.Flags(r.InDoubt)<<5|r.Hollow<<6)
 }
 
-func (b *JournalSuperblock) appendKey(dst []byte) []byte {
+func (b *Superblock) appendKey(dst []byte) []byte {
 	return append(dst, b.Sequence, b.View|b.LogView<<2|b.Checkpoint<<4|scaffold.Flags(b.Unreadable)<<6)
 }

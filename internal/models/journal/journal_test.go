@@ -14,14 +14,14 @@ import (
 )
 
 type (
-	journalState  = journal.JournalState
-	journalAction = journal.JournalAction
+	journalState  = journal.State
+	journalAction = journal.Action
 )
 
 // journalCfg is the bound of spec/cfg/<name>.cfg.
-func journalCfg(t *testing.T, name string, bugs ...journal.Bug) journal.JournalConfig {
+func journalCfg(t *testing.T, name string, bugs ...journal.Bug) journal.Config {
 	t.Helper()
-	c := journal.JournalConfig{
+	c := journal.Config{
 		Policy: journal.Persisted, MaxOp: 1, MaxView: 1, MaxBatch: 3, Slots: 3, MaxAhead: 2,
 		MaxRecords: 1, MaxCrash: 1, Bugs: bugs,
 	}
@@ -149,7 +149,7 @@ func TestEachJournalMutantIsCaught(t *testing.T) {
 			modeltest.Caught(t, m, tc.property, tc.states)
 		})
 	}
-	for _, bug := range journal.JournalBugs() {
+	for _, bug := range journal.Bugs() {
 		assert.True(t, caught[bug], "%s has no row", bug)
 	}
 }
@@ -158,12 +158,12 @@ func TestEachJournalMutantIsCaught(t *testing.T) {
 // survives the second fault, whatever shape the WAL has.
 func TestAMisdirectedWriteIsNoticedAtOtherBounds(t *testing.T) {
 	t.Parallel()
-	for name, change := range map[string]func(c *journal.JournalConfig){
-		"two faults":           func(c *journal.JournalConfig) { c.MaxRot = 2 },
-		"two faults, twin":     func(c *journal.JournalConfig) { c.MaxRot, c.Twin = 2, true },
-		"two ops":              func(c *journal.JournalConfig) { c.MaxOp = 2 },
-		"a log under snapshot": func(c *journal.JournalConfig) { c.Checkpoints = true },
-		"replicated":           func(c *journal.JournalConfig) { c.Policy = journal.Replicated },
+	for name, change := range map[string]func(c *journal.Config){
+		"two faults":           func(c *journal.Config) { c.MaxRot = 2 },
+		"two faults, twin":     func(c *journal.Config) { c.MaxRot, c.Twin = 2, true },
+		"two ops":              func(c *journal.Config) { c.MaxOp = 2 },
+		"a log under snapshot": func(c *journal.Config) { c.Checkpoints = true },
+		"replicated":           func(c *journal.Config) { c.Policy = journal.Replicated },
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -184,7 +184,7 @@ func TestEveryJournalStepHasItsCallAndItsLabel(t *testing.T) {
 	} {
 		c := journalCfg(t, name)
 		labels, operators := map[string]bool{}, map[string]bool{}
-		for _, call := range journal.JournalActions(c) {
+		for _, call := range journal.Actions(c) {
 			assert.False(t, labels[call.Label], "label %s occurs twice", call.Label)
 			assert.False(t, operators[call.Operator], "operator %s occurs twice", call.Operator)
 			labels[call.Label], operators[call.Operator] = true, true
@@ -196,7 +196,7 @@ func TestEveryJournalStepHasItsCallAndItsLabel(t *testing.T) {
 			})
 		})
 	}
-	calls := journal.JournalActions(journalCfg(t, "journal-ring"))
+	calls := journal.Actions(journalCfg(t, "journal-ring"))
 	for _, want := range []journal.ActionCall{
 		{Operator: "Boot_", Call: "Boot", Label: "Boot"},
 		{Operator: "Adopt_1_none", Call: "Adopt(1, <<>>)", Label: "Adopt(1,[])"},
@@ -214,7 +214,7 @@ func TestEveryJournalStepHasItsCallAndItsLabel(t *testing.T) {
 
 func TestJournalKeyAndCanonicalTextTellTheSameStatesApart(t *testing.T) {
 	t.Parallel()
-	for _, c := range []journal.JournalConfig{
+	for _, c := range []journal.Config{
 		journalCfg(t, "journal-graph-mirror", "copies_left_unequal"),
 		journalCfg(t, "journal-graph-ring", "hollow_headers_only"),
 		journalCfg(t, "journal-graph-misdirect"),
@@ -265,27 +265,27 @@ func TestJournalCanonicalTextIsThatOfAppendixB(t *testing.T) {
 
 func TestJournalConfigSaysWhatIsWrong(t *testing.T) {
 	t.Parallel()
-	valid := func() journal.JournalConfig { return journalCfg(t, "journal") }
+	valid := func() journal.Config { return journalCfg(t, "journal") }
 	require.NoError(t, valid().Validate())
 	for name, tc := range map[string]struct {
-		change func(c *journal.JournalConfig)
+		change func(c *journal.Config)
 		want   string
 	}{
 		"no policy": {
-			func(c *journal.JournalConfig) { c.Policy = 0 },
+			func(c *journal.Config) { c.Policy = 0 },
 			"Policy is Policy(0), expected persisted or replicated",
 		},
 		"too many ops": {
-			func(c *journal.JournalConfig) { c.MaxOp = 3 }, "MaxOp is 3, expected 0 to 2",
+			func(c *journal.Config) { c.MaxOp = 3 }, "MaxOp is 3, expected 0 to 2",
 		},
 		"no slot": {
-			func(c *journal.JournalConfig) { c.Slots = 0 }, "Slots is 0, expected 1 to 4",
+			func(c *journal.Config) { c.Slots = 0 }, "Slots is 0, expected 1 to 4",
 		},
 		"no record": {
-			func(c *journal.JournalConfig) { c.MaxRecords = 0 }, "MaxRecords is 0, expected 1 to 2",
+			func(c *journal.Config) { c.MaxRecords = 0 }, "MaxRecords is 0, expected 1 to 2",
 		},
 		"an unknown mutant": {
-			func(c *journal.JournalConfig) { c.Bugs = []journal.Bug{"typo"} },
+			func(c *journal.Config) { c.Bugs = []journal.Bug{"typo"} },
 			`unknown bug "typo", expected one of [ack_before_flush `,
 		},
 	} {
@@ -295,7 +295,7 @@ func TestJournalConfigSaysWhatIsWrong(t *testing.T) {
 			tc.change(&c)
 			require.ErrorContains(t, c.Validate(), tc.want)
 			assert.Panics(t, func() { journal.Journal(c) })
-			assert.Panics(t, func() { journal.JournalActions(c) })
+			assert.Panics(t, func() { journal.Actions(c) })
 		})
 	}
 	policy, err := journal.ParsePolicy("replicated")
@@ -303,5 +303,5 @@ func TestJournalConfigSaysWhatIsWrong(t *testing.T) {
 	assert.Equal(t, journal.Replicated, policy)
 	_, err = journal.ParsePolicy("durable")
 	require.EqualError(t, err, `Policy is "durable", expected "persisted" or "replicated"`)
-	assert.Equal(t, "JournalActionKind(99)", journal.JournalActionKind(99).String())
+	assert.Equal(t, "JournalActionKind(99)", journal.ActionKind(99).String())
 }

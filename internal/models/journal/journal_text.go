@@ -11,7 +11,7 @@ import (
 )
 
 // appendCanonical appends the canonical text of the state: the variables, sorted by name.
-func (j *journal) appendCanonical(dst []byte, s *JournalState) []byte {
+func (j *journal) appendCanonical(dst []byte, s *State) []byte {
 	number := scaffold.Number[uint8]
 	return scaffold.AppendRecord(dst, []scaffold.Field{
 		{"adopted", j.perView(&s.Adopted)},
@@ -51,51 +51,51 @@ func (j *journal) appendCanonical(dst []byte, s *JournalState) []byte {
 	})
 }
 
-func (j *journal) perView(logs *[JournalViewMax + 1]JournalLog) string {
+func (j *journal) perView(logs *[ViewMax + 1]Log) string {
 	return scaffold.Function(0, logs[:j.MaxView+1], canonicalJournalLog)
 }
 
-func (j *journal) canonicalWAL(wal *[JournalSlotsMax]JournalBatch) string {
-	return scaffold.Function(1, wal[:j.Slots], func(b JournalBatch) string {
+func (j *journal) canonicalWAL(wal *[SlotsMax]Batch) string {
+	return scaffold.Function(1, wal[:j.Slots], func(b Batch) string {
 		return fmt.Sprintf(`["boot":%d,"legible":%s,"parent_boot":%d,"records":%s,"sequence":%d,`+
 			`"synced_through":%d,"whole":%s]`, b.Boot, scaffold.Bool(!b.Illegible), b.ParentBoot,
 			canonicalRecords(&b.Records), b.Sequence, b.SyncedThrough, scaffold.Bool(!b.Unreadable))
 	})
 }
 
-func canonicalRecords(records *JournalRecords) string {
+func canonicalRecords(records *Records) string {
 	return scaffold.Indexed(1, int(records.Count), func(i int) string {
 		switch r := records.All[i]; r.Kind {
-		case JournalPrepare:
+		case Prepare:
 			return fmt.Sprintf(`["entry":%s,"kind":"prepare","log_view":%d]`,
 				canonicalJournalLog(r.Entry), r.LogView)
-		case JournalStateRecord:
+		case StateRecord:
 			return fmt.Sprintf(`["from":%d,"head":%d,"headers":%s,"hollow":%s,"in_doubt":%s,`+
 				`"kind":"state","log_view":%d]`, r.From, r.Head, canonicalJournalLog(r.Entry),
 				scaffold.Bits(uint16(r.Hollow)<<1), scaffold.Bool(r.InDoubt), r.LogView)
-		case JournalOther:
+		case Other:
 		}
 		return `["kind":"other"]`
 	})
 }
 
-func canonicalSuperblock(b JournalSuperblock) string {
+func canonicalSuperblock(b Superblock) string {
 	return fmt.Sprintf(`["checkpoint":%d,"log_view":%d,"sequence":%d,"view":%d,"whole":%s]`,
 		b.Checkpoint, b.LogView, b.Sequence, b.View, scaffold.Bool(!b.Unreadable))
 }
 
 // canonicalEntries is the text of a set of entries, sorted as text.
-func canonicalEntries(entries JournalEntries) string {
+func canonicalEntries(entries Entries) string {
 	var members []string
-	entries.each(func(e JournalLog) { members = append(members, canonicalJournalLog(e)) })
+	entries.each(func(e Log) { members = append(members, canonicalJournalLog(e)) })
 	return canonical.Set(members)
 }
 
 // canonicalPromises is the text of a set of pairs of entry and log view.
-func canonicalPromises(promises *[JournalViewMax + 1]JournalEntries) string {
+func canonicalPromises(promises *[ViewMax + 1]Entries) string {
 	var members []string
 	for v, entries := range promises {
-		entries.each(func(e JournalLog) {
+		entries.each(func(e Log) {
 			members = append(members, fmt.Sprintf("[1:%s,2:%d]", canonicalJournalLog(e), v))
 		})
 	}
@@ -104,7 +104,7 @@ func canonicalPromises(promises *[JournalViewMax + 1]JournalEntries) string {
 
 // format returns the state as lines "name = value" for people. A log is the views of
 // its ops: <0,0,1>; ? is an op without a header.
-func (j *journal) format(s *JournalState) []string {
+func (j *journal) format(s *State) []string {
 	lines := []string{
 		fmt.Sprintf("replica = %s view=%d log_view=%d log %s%s", s.Status, s.View, s.LogView,
 			j.logText(s.Headers), scaffold.Words(s.InDoubt, "in doubt", s.LogLost, "lost")),
@@ -143,7 +143,7 @@ func (j *journal) format(s *JournalState) []string {
 		fmt.Sprintf("counts = crashes %d rots %d damages %d", s.Crashes, s.Rots, s.Damages))
 }
 
-func (j *journal) logText(l JournalLog) string {
+func (j *journal) logText(l Log) string {
 	return "<" + lists.Join(l.Views(), ",", func(view uint8) string {
 		if view == j.unknown {
 			return "?"
@@ -152,22 +152,22 @@ func (j *journal) logText(l JournalLog) string {
 	}) + ">"
 }
 
-func (j *journal) entriesText(entries JournalEntries) string {
+func (j *journal) entriesText(entries Entries) string {
 	var members []string
-	entries.each(func(e JournalLog) { members = append(members, j.logText(e)) })
+	entries.each(func(e Log) { members = append(members, j.logText(e)) })
 	return "{" + strings.Join(members, " ") + "}"
 }
 
-func (j *journal) recordsText(records *JournalRecords) string {
-	members := make([]string, 0, JournalRecordsMax)
+func (j *journal) recordsText(records *Records) string {
+	members := make([]string, 0, RecordsMax)
 	for _, r := range records.All[:records.Count] {
 		switch r.Kind {
-		case JournalPrepare:
+		case Prepare:
 			members = append(members,
 				fmt.Sprintf("prepare %s in log_view %d", j.logText(r.Entry), r.LogView))
-		case JournalOther:
+		case Other:
 			members = append(members, "other group")
-		case JournalStateRecord:
+		case StateRecord:
 			members = append(members, fmt.Sprintf("state log_view %d head %d headers above %d %s%s",
 				r.LogView, r.Head, r.From, j.logText(r.Entry), scaffold.Words(r.InDoubt, "in doubt")))
 		}
@@ -175,7 +175,7 @@ func (j *journal) recordsText(records *JournalRecords) string {
 	return "[" + strings.Join(members, "; ") + "]"
 }
 
-func (j *journal) batchText(b JournalBatch) string {
+func (j *journal) batchText(b Batch) string {
 	if b.Sequence == 0 {
 		return "no batch"
 	}
@@ -184,7 +184,7 @@ func (j *journal) batchText(b JournalBatch) string {
 		scaffold.Words(b.Illegible, "unreadable", b.Unreadable && !b.Illegible, "index only"))
 }
 
-func superblockText(b JournalSuperblock) string {
+func superblockText(b Superblock) string {
 	switch {
 	case b.Unreadable:
 		return "damaged"

@@ -11,12 +11,12 @@ import (
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
-// PartitionActionKind names an action of PartitionLog.tla.
-type PartitionActionKind uint8
+// ActionKind names an action of PartitionLog.tla.
+type ActionKind uint8
 
 // The actions, in the order of PartitionLog!Next.
 const (
-	AppendPrepare PartitionActionKind = iota + 1
+	AppendPrepare ActionKind = iota + 1
 	Replicate
 	WriteLog
 	PublishFrontier
@@ -28,22 +28,22 @@ const (
 )
 
 // partitionActionNames are the names in the module, by kind.
-var partitionActionNames = scaffold.Names[PartitionActionKind]{
+var partitionActionNames = scaffold.Names[ActionKind]{
 	AppendPrepare: "AppendPrepare", Replicate: "Replicate", WriteLog: "WriteLog",
 	PublishFrontier: "PublishFrontier", Kill: "Kill", PowerLoss: "PowerLoss",
 	Restart: "Restart", ElectPrimary: "ElectPrimary", Detach: "Detach",
 }
 
-// PartitionActionKinds returns all actions, in the order of PartitionLog!Next.
-func PartitionActionKinds() []PartitionActionKind { return partitionActionNames.All() }
+// ActionKinds returns all actions, in the order of PartitionLog!Next.
+func ActionKinds() []ActionKind { return partitionActionNames.All() }
 
 // String returns the action's name in the module.
-func (k PartitionActionKind) String() string { return partitionActionNames.Of(k) }
+func (k ActionKind) String() string { return partitionActionNames.Of(k) }
 
-// PartitionAction is one labelled step: an action with its parameters. Fields that
+// Action is one labelled step: an action with its parameters. Fields that
 // an action has no use for are zero, so that equal steps are equal values.
-type PartitionAction struct {
-	Kind PartitionActionKind
+type Action struct {
+	Kind ActionKind
 	// Group is g of AppendPrepare, Replicate and ElectPrimary, by its policy.
 	Group Policy
 	// Replica is r of Replicate, WriteLog and PublishFrontier, and w of ElectPrimary.
@@ -58,11 +58,11 @@ type PartitionAction struct {
 }
 
 // Name returns the action's name without parameters.
-func (a PartitionAction) Name() string { return a.Kind.String() }
+func (a Action) Name() string { return a.Kind.String() }
 
 // arguments returns the arguments as canonical text, as TLA+ and as part of an
 // identifier. All are empty where the action has none.
-func (a PartitionAction) arguments() (canonical, tla, word []string) {
+func (a Action) arguments() (canonical, tla, word []string) {
 	group, replica := strconv.Quote(a.Group.String()), strconv.Itoa(int(a.Replica))
 	add := func(c, t, w string) {
 		canonical, tla, word = append(canonical, c), append(tla, t), append(word, w)
@@ -95,7 +95,7 @@ func (a PartitionAction) arguments() (canonical, tla, word []string) {
 
 // keep is the argument keep of PowerLoss: a function on the replicas that crash. In
 // TLA+ it is written without the operators of module TLC.
-func (a PartitionAction) keep() (canonical, tla, word string) {
+func (a Action) keep() (canonical, tla, word string) {
 	var pairs, values, kept []string
 	for r := range ReplicasMax {
 		value := strconv.Itoa(int(a.Keep[r]))
@@ -113,7 +113,7 @@ func (a PartitionAction) keep() (canonical, tla, word string) {
 
 // String returns the label: the name and its arguments as canonical text, as in
 // PowerLoss({0,2},[0:1,2:0],{2}).
-func (a PartitionAction) String() string {
+func (a Action) String() string {
 	canonical, _, _ := a.arguments()
 	return scaffold.Label(a.Name(), canonical...)
 }
@@ -123,7 +123,7 @@ func (a PartitionAction) String() string {
 type ActionCall = journal.ActionCall
 
 // call returns the TLA+ text of the action.
-func (a PartitionAction) call() ActionCall {
+func (a Action) call() ActionCall {
 	_, tla, word := a.arguments()
 	return scaffold.CallWith(a.Name(), a.String(), tla, word)
 }
@@ -133,43 +133,43 @@ func digits(set ReplicaSet) string {
 	return cmp.Or(lists.Join(scaffold.Members(set), "", strconv.Itoa), "none")
 }
 
-// PartitionLogActions returns every action that the module can take under c, each
+// Actions returns every action that the module can take under c, each
 // with all its parameters, in the order of PartitionLog!Next.
 //
 // A configuration that Validate refuses is the caller's bug and panics.
-func PartitionLogActions(c Config) []ActionCall {
+func Actions(c Config) []ActionCall {
 	scaffold.MustValidate(c)
 	var calls []ActionCall
-	add := func(a PartitionAction) { calls = append(calls, a.call()) }
-	for _, kind := range PartitionActionKinds() {
+	add := func(a Action) { calls = append(calls, a.call()) }
+	for _, kind := range ActionKinds() {
 		switch kind {
 		case AppendPrepare:
 			for _, g := range c.Policies {
-				add(PartitionAction{Kind: kind, Group: g})
+				add(Action{Kind: kind, Group: g})
 			}
 		case Replicate:
 			for _, g := range c.Policies {
 				for r := range c.N {
-					add(PartitionAction{Kind: kind, Group: g, Replica: uint8(r)})
+					add(Action{Kind: kind, Group: g, Replica: uint8(r)})
 				}
 			}
 		case WriteLog, PublishFrontier:
 			for r := range c.N {
-				add(PartitionAction{Kind: kind, Replica: uint8(r)})
+				add(Action{Kind: kind, Replica: uint8(r)})
 			}
 		case Kill, PowerLoss, Detach:
 			if kind == Detach && !c.Detaches {
 				continue
 			}
 			for set := ReplicaSet(1); set <= c.all(); set++ {
-				c.addCrashes(add, 0, PartitionAction{Kind: kind, Members: set})
+				c.addCrashes(add, 0, Action{Kind: kind, Members: set})
 			}
 		case Restart:
-			add(PartitionAction{Kind: kind})
+			add(Action{Kind: kind})
 		case ElectPrimary:
 			for _, g := range c.Policies {
 				c.eachVote(func(voters ReplicaSet, w int) {
-					add(PartitionAction{Kind: kind, Group: g, Members: voters, Replica: uint8(w)})
+					add(Action{Kind: kind, Group: g, Members: voters, Replica: uint8(w)})
 				})
 			}
 		}
@@ -178,7 +178,7 @@ func PartitionLogActions(c Config) []ActionCall {
 }
 
 // addCrashes adds the crashes of a set, with every fate of its replicas from r on.
-func (c Config) addCrashes(add func(PartitionAction), r int, a PartitionAction) {
+func (c Config) addCrashes(add func(Action), r int, a Action) {
 	switch {
 	case a.Kind == Kill || r == c.N:
 		add(a)

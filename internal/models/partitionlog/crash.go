@@ -2,7 +2,7 @@ package partitionlog
 
 // crash is PartitionLog!Crash: the processes of a set end, and a primary among them is
 // one no more.
-func (c Config) crash(s PartitionState, set ReplicaSet) PartitionState {
+func (c Config) crash(s State, set ReplicaSet) State {
 	s.Up &^= set
 	for _, g := range c.Policies {
 		if c.led(&s, g) && set.has(int(s.Primary[g-1])) {
@@ -14,32 +14,32 @@ func (c Config) crash(s PartitionState, set ReplicaSet) PartitionState {
 }
 
 // kill is PartitionLog!Kill: SIGKILL. The page cache outlives the process.
-func (c Config) kill(s PartitionState, set ReplicaSet, yield partitionTake) {
+func (c Config) kill(s State, set ReplicaSet, yield partitionTake) {
 	t := c.crash(s, set)
 	for r := range c.N {
 		if set.has(r) {
 			t.Log[r] = s.Log[r].prefix(s.Written[r])
 		}
 	}
-	yield(PartitionAction{Kind: Kill, Members: set}, t)
+	yield(Action{Kind: Kill, Members: set}, t)
 }
 
 // powerLoss is PartitionLog!PowerLoss: the page caches are lost with a reboot.
-func (c Config) powerLoss(s PartitionState, set ReplicaSet, yield partitionTake) {
-	c.eachLoss(&s, 0, PartitionAction{Kind: PowerLoss, Members: set}, c.loseCache(s, set), yield)
+func (c Config) powerLoss(s State, set ReplicaSet, yield partitionTake) {
+	c.eachLoss(&s, 0, Action{Kind: PowerLoss, Members: set}, c.loseCache(s, set), yield)
 }
 
 // detach is PartitionLog!Detach: the page caches are lost without a reboot.
-func (c Config) detach(s PartitionState, set ReplicaSet, yield partitionTake) {
+func (c Config) detach(s State, set ReplicaSet, yield partitionTake) {
 	t := c.loseCache(s, set)
 	if c.has(TrustSameBoot) {
 		t.InDoubt = s.InDoubt
 	}
-	c.eachLoss(&s, 0, PartitionAction{Kind: Detach, Members: set}, t, yield)
+	c.eachLoss(&s, 0, Action{Kind: Detach, Members: set}, t, yield)
 }
 
 // loseCache is PartitionLog!LoseCache, except for the WALs: eachLoss chooses what they keep.
-func (c Config) loseCache(s PartitionState, set ReplicaSet) PartitionState {
+func (c Config) loseCache(s State, set ReplicaSet) State {
 	t := c.crash(s, set)
 	t.PowerFailed = true
 	if len(c.Policies) > 0 && c.Policies[len(c.Policies)-1] == Replicated {
@@ -53,7 +53,7 @@ func (c Config) loseCache(s PartitionState, set ReplicaSet) PartitionState {
 
 // eachLoss decides what becomes of the replicas from r on.
 func (c Config) eachLoss(
-	s *PartitionState, r int, a PartitionAction, t PartitionState, yield partitionTake,
+	s *State, r int, a Action, t State, yield partitionTake,
 ) {
 	switch {
 	case r == c.N:
@@ -86,7 +86,7 @@ func (c Config) eachLoss(
 
 // mayKeep reports whether a power loss can leave just so many whole records: the flush
 // covered the others, or (a mutant) left the next one out.
-func (c Config) mayKeep(s *PartitionState, r int, keep uint8) bool {
+func (c Config) mayKeep(s *State, r int, keep uint8) bool {
 	if keep >= s.Published[r] {
 		return true
 	}
@@ -116,7 +116,7 @@ func (c Config) recovered(l PrepareLog, frontier uint8) PrepareLog {
 
 // restart is PartitionLog!Restart: the replicas that are down boot, and adopt the log of
 // each group that has a primary. That ends doubt (R15).
-func (c Config) restart(s PartitionState, take partitionTake) {
+func (c Config) restart(s State, take partitionTake) {
 	if s.Up == c.all() {
 		return
 	}
@@ -140,5 +140,5 @@ func (c Config) restart(s PartitionState, take partitionTake) {
 			t.InDoubt &= s.Up
 		}
 	}
-	take(PartitionAction{Kind: Restart}, t)
+	take(Action{Kind: Restart}, t)
 }

@@ -2,7 +2,7 @@
 // whose replicas are killed or lose power. Groups of both durability policies share each WAL.
 //
 // [PartitionLog] has the initial states, actions, mutants and invariants of the module, and at
-// equal bounds the same labelled state graph. [PartitionLogActions] lists each action with its TLA+
+// equal bounds the same labelled state graph. [Actions] lists each action with its TLA+
 // call. The mutant [TruncateToFrontier] reproduces iggy#4632. The model knows nothing of bytes or
 // checksums, and imports nothing from impl.
 //

@@ -8,8 +8,8 @@ import (
 )
 
 // invariants are those of PartitionLog.tla, in the order of its cfgs.
-func (c Config) invariants() []explore.Property[PartitionState] {
-	return scaffold.Always([]scaffold.Invariant[PartitionState]{
+func (c Config) invariants() []explore.Property[State] {
+	return scaffold.Always([]scaffold.Invariant[State]{
 		{"TypeOK", c.typeOK},
 		{"KillSafe", c.killSafe},
 		{"SyncSafe", c.syncSafe},
@@ -22,7 +22,7 @@ func (c Config) invariants() []explore.Property[PartitionState] {
 // typeOK is PartitionLog!TypeOK: shapes, and each depth lies within the one above it.
 // No mutant breaks it: it guards the model against slips, not recovery against defects.
 // The tests feed it malformed states instead.
-func (c Config) typeOK(s *PartitionState) error {
+func (c Config) typeOK(s *State) error {
 	if int(s.Operations) > c.MaxOp || int(s.Crashes) > c.MaxCrash || s.Excused > s.Operations {
 		return fmt.Errorf("operations=%d crashes=%d excused=%d, expected at most %d, %d, %d",
 			s.Operations, s.Crashes, s.Excused, c.MaxOp, c.MaxCrash, s.Operations)
@@ -57,25 +57,25 @@ func (c Config) typeOK(s *PartitionState) error {
 
 // killSafe is PartitionLog!KillSafe (R3, R14): kills lose nothing that was acknowledged,
 // whatever the policy.
-func (c Config) killSafe(s *PartitionState) error {
+func (c Config) killSafe(s *State) error {
 	return c.kept(s, "after kills alone", func(uint8) bool { return !s.PowerFailed })
 }
 
 // syncSafe is PartitionLog!SyncSafe (R3, R14): nothing loses what was acknowledged under
 // Persisted.
-func (c Config) syncSafe(s *PartitionState) error {
+func (c Config) syncSafe(s *State) error {
 	return c.kept(s, "as persisted", func(p uint8) bool { return s.group(p) == Persisted })
 }
 
 // doubtSafe is PartitionLog!DoubtSafe (R15): a power loss at fewer than a quorum loses
 // nothing that was acknowledged under Replicated either.
-func (c Config) doubtSafe(s *PartitionState) error {
+func (c Config) doubtSafe(s *State) error {
 	return c.kept(s, "and fewer than a quorum lost their page cache",
 		func(p uint8) bool { return p > s.Excused })
 }
 
 // kept says which acknowledged prepare that is owed its primary lacks (PartitionLog!Kept).
-func (c Config) kept(s *PartitionState, how string, owed func(p uint8) bool) error {
+func (c Config) kept(s *State, how string, owed func(p uint8) bool) error {
 	acknowledged := c.acknowledged(s)
 	for p := uint8(1); p <= s.Operations; p++ {
 		if !acknowledged.has(p) || !owed(p) || !c.led(s, s.group(p)) {
@@ -89,7 +89,7 @@ func (c Config) kept(s *PartitionState, how string, owed func(p uint8) bool) err
 }
 
 // noGap is PartitionLog!NoGap (R14): what a group loses is a suffix, never the middle.
-func (c Config) noGap(s *PartitionState) error {
+func (c Config) noGap(s *State) error {
 	for r := range c.N {
 		for _, g := range c.Policies {
 			own, before := s.of(r, g), uint8(0)
@@ -107,7 +107,7 @@ func (c Config) noGap(s *PartitionState) error {
 
 // noTorn is PartitionLog!NoTorn (R14): no replica that runs has a record in its WAL that
 // fails to verify.
-func (c Config) noTorn(s *PartitionState) error {
+func (c Config) noTorn(s *State) error {
 	for r := range c.N {
 		if at := s.Log[r].torn(); s.Up.has(r) && at < s.Log[r].Len {
 			return fmt.Errorf("record %d in the WAL of r%d fails to verify", at+1, r)

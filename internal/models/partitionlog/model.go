@@ -13,29 +13,29 @@ import (
 // invariants hold; each mutant breaks the one that its comment names.
 //
 // A configuration that Validate refuses is the caller's bug and panics.
-func PartitionLog(c Config) explore.Model[PartitionState, PartitionAction] {
+func PartitionLog(c Config) explore.Model[State, Action] {
 	scaffold.MustValidate(c)
-	return explore.Model[PartitionState, PartitionAction]{
+	return explore.Model[State, Action]{
 		Name:      "PartitionLog",
 		Init:      c.init,
 		Next:      c.next,
-		Key:       func(dst []byte, s PartitionState) []byte { return c.appendKey(dst, &s) },
-		Canonical: func(dst []byte, s PartitionState) []byte { return c.appendCanonical(dst, &s) },
+		Key:       func(dst []byte, s State) []byte { return c.appendKey(dst, &s) },
+		Canonical: func(dst []byte, s State) []byte { return c.appendCanonical(dst, &s) },
 		Always:    c.invariants(),
 		Sometimes: c.goals(),
-		Format:    func(s PartitionState) []string { return c.format(&s) },
+		Format:    func(s State) []string { return c.format(&s) },
 	}
 }
 
 // init is PartitionLog!Init.
-func (c Config) init() []PartitionState { return []PartitionState{{Up: c.all()}} }
+func (c Config) init() []State { return []State{{Up: c.all()}} }
 
 // partitionTake is how a step is handed on.
-type partitionTake func(a PartitionAction, t PartitionState)
+type partitionTake func(a Action, t State)
 
 // next yields the steps out of s: PartitionLog!Next. Each but a crash ends with speaking.
-func (c Config) next(s PartitionState, yield func(PartitionAction, PartitionState)) {
-	spoken := func(a PartitionAction, t PartitionState) {
+func (c Config) next(s State, yield func(Action, State)) {
+	spoken := func(a Action, t State) {
 		c.speak(&t)
 		yield(a, t)
 	}
@@ -65,7 +65,7 @@ func (c Config) next(s PartitionState, yield func(PartitionAction, PartitionStat
 }
 
 // depth is PartitionLog!Depth: how much of its WAL a replica acknowledges of a group (R3).
-func (c Config) depth(s *PartitionState, r int, g Policy) uint8 {
+func (c Config) depth(s *State, r int, g Policy) uint8 {
 	if c.has(AcknowledgedInMemory) {
 		return s.Log[r].Len
 	}
@@ -82,7 +82,7 @@ func (c Config) depth(s *PartitionState, r int, g Policy) uint8 {
 }
 
 // speak is PartitionLog!Speak: each replica acknowledges what it may.
-func (c Config) speak(s *PartitionState) {
+func (c Config) speak(s *State) {
 	for r := range c.N {
 		if !s.Up.has(r) {
 			continue
@@ -99,7 +99,7 @@ func (c Config) speak(s *PartitionState) {
 }
 
 // acknowledged is PartitionLog!Acknowledged: what a quorum has acknowledged.
-func (c Config) acknowledged(s *PartitionState) PrepareSet {
+func (c Config) acknowledged(s *State) PrepareSet {
 	var quorum PrepareSet
 	for p := uint8(1); p <= s.Operations; p++ {
 		holders := lists.Count(s.PrepareOKs[:c.N], func(set PrepareSet) bool { return set.has(p) })
@@ -112,25 +112,25 @@ func (c Config) acknowledged(s *PartitionState) PrepareSet {
 
 // appendPrepare is PartitionLog!AppendPrepare: the primary makes a prepare of the next
 // request (VRR 4.1 step 2).
-func (c Config) appendPrepare(s PartitionState, g Policy, take partitionTake) {
+func (c Config) appendPrepare(s State, g Policy, take partitionTake) {
 	if !c.led(&s, g) || int(s.Operations) == c.MaxOp {
 		return
 	}
 	w := int(s.Primary[g-1])
 	before := s.of(w, g)
-	made := PartitionPrepare{Group: g}
+	made := Prepare{Group: g}
 	if before.Len > 0 {
 		made.Parent = before.Prepares[before.Len-1]
 	}
 	s.Made[s.Operations] = made
 	s.Operations++
 	s.Log[w].add(s.Operations)
-	take(PartitionAction{Kind: AppendPrepare, Group: g}, s)
+	take(Action{Kind: AppendPrepare, Group: g}, s)
 }
 
 // replicate is PartitionLog!Replicate: a backup takes the next prepare of its group's
 // primary (VRR 4.1 step 4).
-func (c Config) replicate(s PartitionState, g Policy, take partitionTake) {
+func (c Config) replicate(s State, g Policy, take partitionTake) {
 	if !c.led(&s, g) {
 		return
 	}
@@ -142,38 +142,38 @@ func (c Config) replicate(s PartitionState, g Policy, take partitionTake) {
 		}
 		t := s
 		t.Log[r].add(all.Prepares[have.Len])
-		take(PartitionAction{Kind: Replicate, Group: g, Replica: uint8(r)}, t)
+		take(Action{Kind: Replicate, Group: g, Replica: uint8(r)}, t)
 	}
 }
 
 // writeLog is PartitionLog!WriteLog: a replica hands one more record to its OS.
-func (c Config) writeLog(s PartitionState, take partitionTake) {
+func (c Config) writeLog(s State, take partitionTake) {
 	for r := range c.N {
 		if !s.Up.has(r) || s.Written[r] == s.Log[r].Len {
 			continue
 		}
 		t := s
 		t.Written[r]++
-		take(PartitionAction{Kind: WriteLog, Replica: uint8(r)}, t)
+		take(Action{Kind: WriteLog, Replica: uint8(r)}, t)
 	}
 }
 
 // publishFrontier is PartitionLog!PublishFrontier: a replica flushes what it has
 // written, of all groups, and says so durably.
-func (c Config) publishFrontier(s PartitionState, take partitionTake) {
+func (c Config) publishFrontier(s State, take partitionTake) {
 	for r := range c.N {
 		if !s.Up.has(r) || s.Published[r] >= s.Written[r] {
 			continue
 		}
 		t := s
 		t.Published[r] = s.Written[r]
-		take(PartitionAction{Kind: PublishFrontier, Replica: uint8(r)}, t)
+		take(Action{Kind: PublishFrontier, Replica: uint8(r)}, t)
 	}
 }
 
 // adopt is PartitionLog!Adopt: what the WAL l is when it has adopted the log of g in the
 // WAL of w.
-func (c Config) adopt(s *PartitionState, l PrepareLog, g Policy, w int) PrepareLog {
+func (c Config) adopt(s *State, l PrepareLog, g Policy, w int) PrepareLog {
 	from := s.of(w, g)
 	own := from.all()
 	var kept PrepareLog
@@ -203,7 +203,7 @@ func (c Config) adopt(s *PartitionState, l PrepareLog, g Policy, w int) PrepareL
 
 // electPrimary is PartitionLog!ElectPrimary: the voters take the longest log of the
 // newest log view, and all replicas that run adopt it (R12, R15).
-func (c Config) electPrimary(s PartitionState, g Policy, take partitionTake) {
+func (c Config) electPrimary(s State, g Policy, take partitionTake) {
 	var view uint8
 	for r := range c.N {
 		view = max(view, s.LogView[r][g-1]+1)
@@ -224,14 +224,14 @@ func (c Config) electPrimary(s PartitionState, g Policy, take partitionTake) {
 		if g == Replicated {
 			t.InDoubt &^= s.Up
 		}
-		take(PartitionAction{
+		take(Action{
 			Kind: ElectPrimary, Group: g, Members: voters, Replica: uint8(w),
 		}, t)
 	})
 }
 
 // mayElect reports whether the votes make up a quorum: those of trusted logs, or all.
-func (c Config) mayElect(s *PartitionState, g Policy, voters ReplicaSet) bool {
+func (c Config) mayElect(s *State, g Policy, voters ReplicaSet) bool {
 	trusted := voters
 	if g == Replicated && !c.has(NackAfterRestart) {
 		trusted &^= s.InDoubt
@@ -240,7 +240,7 @@ func (c Config) mayElect(s *PartitionState, g Policy, voters ReplicaSet) bool {
 }
 
 // wins reports whether no voter has a better log than w (PartitionLog!AsGood).
-func (c Config) wins(s *PartitionState, g Policy, voters ReplicaSet, w int) bool {
+func (c Config) wins(s *State, g Policy, voters ReplicaSet, w int) bool {
 	if c.has(FirstNotLongest) {
 		return true
 	}

@@ -13,8 +13,8 @@ import (
 )
 
 type (
-	state  = partitionlog.PartitionState
-	action = partitionlog.PartitionAction
+	state  = partitionlog.State
+	action = partitionlog.Action
 	model  = explore.Model[state, action]
 )
 
@@ -74,7 +74,7 @@ func TestPartitionLogHasTheGraphOfTheModule(t *testing.T) {
 			assert.Equal(t, tc.states, result.Distinct)
 			assert.Equal(t, tc.depth, result.Depth)
 			assert.Empty(t, result.Unreached(), "goals that no state reached")
-			for _, kind := range partitionlog.PartitionActionKinds() {
+			for _, kind := range partitionlog.ActionKinds() {
 				possible := kind != partitionlog.Detach || tc.config.Detaches
 				assert.Equal(t, possible, result.Actions[kind.String()] > 0, "is %s taken", kind)
 			}
@@ -232,7 +232,7 @@ func TestEveryStepHasItsCallAndItsLabel(t *testing.T) {
 	for _, c := range []partitionlog.Config{
 		small(), pair(), pair(partitionlog.FlushSkipsReplicated), detach(),
 	} {
-		modeltest.Labels(t, partitionlog.PartitionLog(c), partitionlog.PartitionLogActions(c))
+		modeltest.Labels(t, partitionlog.PartitionLog(c), partitionlog.Actions(c))
 		torn := 0
 		for _, e := range edges(partitionlog.PartitionLog(c)) {
 			if e.Torn != 0 {
@@ -241,7 +241,7 @@ func TestEveryStepHasItsCallAndItsLabel(t *testing.T) {
 		}
 		assert.Positive(t, torn, "no power loss ever tore a record")
 	}
-	calls := partitionlog.PartitionLogActions(small())
+	calls := partitionlog.Actions(small())
 	for _, want := range []partitionlog.ActionCall{
 		{
 			Operator: "AppendPrepare_persisted", Call: `AppendPrepare("persisted")`,
@@ -329,10 +329,10 @@ func TestConfigSaysWhatIsWrong(t *testing.T) {
 			}
 			require.ErrorContains(t, err, tc.want)
 			assert.Panics(t, func() { partitionlog.PartitionLog(tc.config) })
-			assert.Panics(t, func() { partitionlog.PartitionLogActions(tc.config) })
+			assert.Panics(t, func() { partitionlog.Actions(tc.config) })
 		})
 	}
-	assert.Equal(t, "PartitionActionKind(99)", partitionlog.PartitionActionKind(99).String())
+	assert.Equal(t, "PartitionActionKind(99)", partitionlog.ActionKind(99).String())
 }
 
 func graph(t *testing.T, c partitionlog.Config) *explore.Graph {

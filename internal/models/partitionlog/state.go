@@ -69,20 +69,20 @@ func (s ReplicaSet) has(r int) bool { return s&(1<<r) != 0 }
 // size is the number of replicas in the set.
 func (s ReplicaSet) size() int { return bits.OnesCount8(uint8(s)) }
 
-// PartitionPrepare says of a prepare what it was made for.
-type PartitionPrepare struct {
+// Prepare says of a prepare what it was made for.
+type Prepare struct {
 	// Group is the group, by its policy.
 	Group Policy
 	// Parent is the prepare of the group before it, 0 for none.
 	Parent uint8
 }
 
-// PartitionState is a state of PartitionLog.tla, field by field. Replica r uses element
+// State is a state of PartitionLog.tla, field by field. Replica r uses element
 // r of the arrays and group g element g-1; those of no replica or group stay zero. It is
 // a value: assignment copies it.
-type PartitionState struct {
+type State struct {
 	// Made are the prepares ever made, Operations of them: prepare p is element p-1.
-	Made       [OpMax]PartitionPrepare
+	Made       [OpMax]Prepare
 	Operations uint8
 	// Log is the WAL of each replica, at any depth.
 	Log [ReplicasMax]PrepareLog
@@ -109,10 +109,10 @@ type PartitionState struct {
 }
 
 // group is the group of a prepare.
-func (s *PartitionState) group(p uint8) Policy { return s.Made[p-1].Group }
+func (s *State) group(p uint8) Policy { return s.Made[p-1].Group }
 
 // of is PartitionLog!Of: what the WAL of r holds of a group.
-func (s *PartitionState) of(r int, g Policy) PrepareLog {
+func (s *State) of(r int, g Policy) PrepareLog {
 	var own PrepareLog
 	for _, p := range s.Log[r].records() {
 		if p != 0 && s.group(p) == g {
@@ -123,10 +123,10 @@ func (s *PartitionState) of(r int, g Policy) PrepareLog {
 }
 
 // led reports whether a group has a primary.
-func (c Config) led(s *PartitionState, g Policy) bool { return int(s.Primary[g-1]) != c.N }
+func (c Config) led(s *State, g Policy) bool { return int(s.Primary[g-1]) != c.N }
 
 // appendKey appends a compact injective encoding of the state.
-func (c Config) appendKey(dst []byte, s *PartitionState) []byte {
+func (c Config) appendKey(dst []byte, s *State) []byte {
 	dst = append(dst, s.Operations)
 	for _, p := range s.Made[:s.Operations] {
 		dst = append(dst, byte(p.Group)|p.Parent<<2)

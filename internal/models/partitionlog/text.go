@@ -9,7 +9,7 @@ import (
 )
 
 // appendCanonical appends the canonical text of the state: the variables, sorted by name.
-func (c Config) appendCanonical(dst []byte, s *PartitionState) []byte {
+func (c Config) appendCanonical(dst []byte, s *State) []byte {
 	number := scaffold.Number[uint8]
 	return scaffold.AppendRecord(dst, []scaffold.Field{
 		{"crashes", number(s.Crashes)},
@@ -31,7 +31,7 @@ func (c Config) appendCanonical(dst []byte, s *PartitionState) []byte {
 
 // format returns the state as lines "name = value" for people: one line a replica, one
 // a group, and then what is promised.
-func (c Config) format(s *PartitionState) []string {
+func (c Config) format(s *State) []string {
 	lines := make([]string, 0, c.N+policies+2)
 	for r := range c.N {
 		records := make([]string, s.Log[r].Len)
@@ -60,12 +60,12 @@ func (c Config) format(s *PartitionState) []string {
 
 // name is a prepare in lines for people: p1 is the first prepare, of the persisted
 // group, r2 the second, of the replicated one.
-func (s *PartitionState) name(p uint8) string {
+func (s *State) name(p uint8) string {
 	return fmt.Sprintf("%c%d", s.group(p).String()[0], p)
 }
 
 // names are the prepares of a set.
-func (s *PartitionState) names(set PrepareSet) string {
+func (s *State) names(set PrepareSet) string {
 	return "{" + lists.Join(lists.Filter(lists.Span(1, s.Operations), set.has), " ", s.name) + "}"
 }
 

@@ -11,7 +11,6 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-//nolint:paralleltest // The goroutines of other tests would count.
 func TestOnlyGoroutinesThatAreReadyToRunMakeACrowd(t *testing.T) {
 	s, ready := newShard(time.Millisecond), make(chan struct{})
 	ctx, stop := context.WithCancel(t.Context())

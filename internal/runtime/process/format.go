@@ -15,7 +15,6 @@ import (
 	"github.com/viewstamp/viewstamp/internal/runtime/roster"
 	"github.com/viewstamp/viewstamp/internal/storage"
 	"github.com/viewstamp/viewstamp/internal/storage/datadir"
-	"github.com/viewstamp/viewstamp/internal/storage/layout"
 	"github.com/viewstamp/viewstamp/internal/storage/memberlist"
 	"github.com/viewstamp/viewstamp/internal/storage/superblock"
 )
@@ -155,9 +154,9 @@ func openUnfinished(
 func refuseForeignFiles(directory string) error {
 	return fs.WalkDir(os.DirFS(directory), ".", func(name string, entry fs.DirEntry, err error) error {
 		switch {
-		case layout.IsMarker(name) && entry.IsDir():
+		case datadir.IsMarker(name) && entry.IsDir():
 			return fs.SkipDir
-		case layout.IsMarker(name):
+		case datadir.IsMarker(name):
 			return nil
 		case err != nil:
 			return fmt.Errorf("format %s: %w", directory, err)

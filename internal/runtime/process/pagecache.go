@@ -110,7 +110,7 @@ func (p *Process) logRecovery(served bool) {
 	case report.Damaged:
 		p.log.Warn("the write-ahead log is damaged: no group trusts this node's log until it has " +
 			"adopted the log of a primary")
-	case p.config.Replicated && !report.SameKernel && !report.Sealed:
+	case p.config.Replicated && !report.SameKernel && !report.CleanShutdown:
 		p.log.Warn("no record of a clean shutdown, and no evidence that the page cache survived: " +
 			"replicated topics do not trust this node's log until it has adopted the log of a primary")
 	}

@@ -16,19 +16,19 @@ const DiskStalledText = "the disk does not answer: a read, write or sync has not
 // startShards starts the workers of all shards, and a goroutine for each other I/O queue.
 func (p *Process) startShards() {
 	for _, s := range p.shards {
-		s.setWALReady(func() bool { return p.storage.Ready(replica.LaneLog) })
+		s.setWALReady(func() bool { return p.storage.Ready(replica.WALQueue) })
 		ticker := time.NewTicker(s.tick)
 		for range workers {
 			p.work.Go(func() error {
 				defer ticker.Stop()
-				return s.run(p.ctx, ticker.C, p.storage.Wake(replica.LaneLog), func() error {
+				return s.run(p.ctx, ticker.C, p.storage.Wake(replica.WALQueue), func() error {
 					return p.serveWAL(p.ctx)
 				})
 			})
 		}
 	}
-	p.work.Go(func() error { return p.runQueue(p.ctx, replica.LaneState) })
-	p.work.Go(func() error { return p.runQueue(p.ctx, replica.LaneData) })
+	p.work.Go(func() error { return p.runQueue(p.ctx, replica.StateQueue) })
+	p.work.Go(func() error { return p.runQueue(p.ctx, replica.SegmentQueue) })
 }
 
 // serveWAL writes the WAL for all groups, unless another worker is doing so. That worker looks
@@ -36,11 +36,11 @@ func (p *Process) startShards() {
 // and each shard has another for its events and ticks. A host's record reaches the disk without a
 // wake-up.
 func (p *Process) serveWAL(ctx context.Context) error {
-	for p.storage.Ready(replica.LaneLog) && ctx.Err() == nil {
+	for p.storage.Ready(replica.WALQueue) && ctx.Err() == nil {
 		if !p.walQueue.TryLock() {
 			return nil
 		}
-		err := p.drainQueue(ctx, replica.LaneLog)
+		err := p.drainQueue(ctx, replica.WALQueue)
 		p.walQueue.Unlock()
 		if err != nil {
 			return err
@@ -51,7 +51,7 @@ func (p *Process) serveWAL(ctx context.Context) error {
 
 // runQueue serves the state or the data queue on a goroutine of its own, so that this queue and the
 // WAL do not wait for each other.
-func (p *Process) runQueue(ctx context.Context, queue replica.Lane) error {
+func (p *Process) runQueue(ctx context.Context, queue replica.Queue) error {
 	for {
 		select {
 		case <-ctx.Done():
@@ -67,7 +67,7 @@ func (p *Process) runQueue(ctx context.Context, queue replica.Lane) error {
 // drainQueue serves an I/O queue until it is empty or the context ends. A disk error stops the
 // process, because the contents of the disk are then unknown. The caller must be the queue's only
 // server, so that completions reach a host in order.
-func (p *Process) drainQueue(ctx context.Context, queue replica.Lane) error {
+func (p *Process) drainQueue(ctx context.Context, queue replica.Queue) error {
 	for p.storage.Ready(queue) && ctx.Err() == nil {
 		done, err := p.storage.Work(queue)
 		if err != nil {
@@ -76,7 +76,7 @@ func (p *Process) drainQueue(ctx context.Context, queue replica.Lane) error {
 				p.lockFile.touch())
 		}
 		p.spread(done)
-		if queue != replica.LaneLog && p.storage.Ready(replica.LaneLog) {
+		if queue != replica.WALQueue && p.storage.Ready(replica.WALQueue) {
 			p.shards[0].wakeWorker() // The next snapshot may take long, and the WAL must not wait.
 		}
 	}

@@ -149,6 +149,8 @@ func (*hostedGroup) Send(wire.GroupID, wire.ReplicaID, wire.Message) {}
 // Reply implements replica.Network.
 func (g *hostedGroup) Reply(m *wire.Reply) { g.replies <- m }
 
+func (*hostedGroup) HasBacklog(wire.ReplicaID) bool { return false }
+
 // newHosting boots a host for each group.
 func newHosting(
 	t *testing.T, shards, groups, checkpointOps int,

@@ -38,7 +38,7 @@ func TestShardsRunDuringASync(t *testing.T) {
 	b.disk.Let <- nil
 	b.disk.Hold()
 	b.end(t)
-	assert.False(t, b.storage.Ready(replica.LaneLog))
+	assert.False(t, b.storage.Ready(replica.WALQueue))
 	batches, syncs := b.storage.Counts()
 	assert.Equal(t, []int{2, 2}, []int{batches, syncs})
 }
@@ -103,7 +103,7 @@ func TestWorkerChecksTheQueueAgainAfterUnlockingIt(t *testing.T) {
 				for gone.Load() < int64(askers*n) {
 					runtime.Gosched()
 				}
-				if g == 0 && b.storage.Ready(replica.LaneLog) {
+				if g == 0 && b.storage.Ready(replica.WALQueue) {
 					forgotten++
 				}
 			}

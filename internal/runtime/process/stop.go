@@ -68,7 +68,7 @@ func (p *Process) awaitWorkers() (ended bool, err error) {
 func (p *Process) closeDirectory() error {
 	var err error
 	if p.storage != nil && p.storage.Err() == nil {
-		err = p.storage.Seal()
+		err = p.storage.MarkCleanShutdown()
 	}
 	if p.storage != nil {
 		err = multierr.Append(err, p.storage.Close())

@@ -151,12 +151,12 @@ func (b *Backup) read(id wire.GroupID, e Entry) (*Part, string, error) {
 	if _, err := b.file.ReadAt(content, at); err != nil {
 		return nil, "", err
 	}
-	snapshot, pairing, err := checkpoint.Decode(content, wire.ClusterIDOf(b.Cluster), id)
+	snapshot, reference, err := checkpoint.Decode(content, wire.ClusterIDOf(b.Cluster), id)
 	data := io.NewSectionReader(b.file, at+int64(size), e.Bytes-int64(size))
 	if e.StateBytes > 0 {
 		data = io.NewSectionReader(b.file, e.At, e.StateBytes)
 	}
-	return &Part{snapshot, data, func() {}}, pairing.Checksum.String(), err
+	return &Part{snapshot, data, func() {}}, reference.Checksum.String(), err
 }
 
 // Open reads the manifest of a backup. The caller closes the backup.

@@ -55,7 +55,7 @@ func survivors(t *testing.T, logs ...[]*wire.Prepare) *Survivors {
 			_, err := log.Append(wal.Record{Head: head, Body: wire.Encode(p)})
 			require.NoError(t, err)
 		}
-		require.NoError(t, log.Seal())
+		require.NoError(t, log.MarkCleanShutdown())
 		require.NoError(t, log.Close())
 		require.NoError(t, disk.Close())
 		require.NoError(t, v.Add(directory, 255))

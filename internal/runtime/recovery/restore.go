@@ -119,14 +119,14 @@ func WriteDisk(disk storage.Disk, id groups.Identity, fill Fill) error {
 		state.Cluster, state.Replica = identity.Cluster, identity.Replica
 		state.ReplicaCount = identity.ReplicaCount
 	}
-	// A node takes a missing WAL for a lost one, and trusts a sealed one (R15).
+	// A node takes a missing WAL for a lost one, and trusts one that was shut down cleanly (R15).
 	config := wal.DefaultConfig(datadir.Log)
 	config.FileBytes, config.FilesMax, config.Incarnation = 64<<10, 2, wire.Uint128{Lo: 1}
 	log, _, err := wal.Open(disk, config)
 	if err != nil {
 		return err
 	}
-	err = multierr.Combine(log.Seal(), log.Close(), wal.RemoveSpares(disk, datadir.Log))
+	err = multierr.Combine(log.MarkCleanShutdown(), log.Close(), wal.RemoveSpares(disk, datadir.Log))
 	if err != nil {
 		return err
 	}
@@ -143,6 +143,7 @@ func (discard) Open(string) (storage.File, error)      { return nil, os.ErrNotEx
 func (discard) List(string) ([]string, error)          { return nil, nil }
 func (discard) Rename(string, string) error            { return nil }
 func (discard) Remove(string) error                    { return nil }
+func (discard) RemoveFolder(string)                    {}
 func (discard) SyncDir(string) error                   { return nil }
 func (discard) WriteAt(p []byte, _ int64) (int, error) { return len(p), nil }
 func (discard) Sync() error                            { return nil }

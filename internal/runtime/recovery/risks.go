@@ -48,7 +48,7 @@ func (v *Survivors) noteWitnesses(group wire.GroupID, persisted bool, corrupt ma
 			continue
 		}
 		w.present |= members.Only(node)
-		if report.Sealed && !report.InDoubt(group, persisted) {
+		if report.CleanShutdown && !report.Untrusted(group, persisted) {
 			w.whole |= members.Only(node)
 		}
 	}

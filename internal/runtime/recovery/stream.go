@@ -23,12 +23,12 @@ func Stream(
 		return err
 	}
 	s.Cluster = wire.ClusterIDOf(cluster)
-	snapshot, pairing := checkpoint.Encode(s)
+	snapshot, reference := checkpoint.Encode(s)
 	manifest, _ := json.Marshal(Manifest{ // All its types have an encoding.
 		ID: NewID(), Cluster: cluster, Time: time.Now().UTC(),
 		Groups: map[wire.GroupID]Entry{s.Group: {
 			At: int64(len(header)), Bytes: stateBytes + int64(len(snapshot)), StateBytes: stateBytes,
-			Checksum: pairing.Checksum.String(),
+			Checksum: reference.Checksum.String(),
 		}},
 	})
 	_, err = to.Write(slices.Concat(snapshot, manifest, trailer(manifest)))

@@ -12,7 +12,6 @@ import (
 	"github.com/viewstamp/viewstamp/internal/runtime/replica"
 	"github.com/viewstamp/viewstamp/internal/storage"
 	"github.com/viewstamp/viewstamp/internal/storage/datadir"
-	"github.com/viewstamp/viewstamp/internal/storage/layout"
 	"github.com/viewstamp/viewstamp/internal/storage/memberlist"
 	"github.com/viewstamp/viewstamp/internal/storage/overlay"
 	"github.com/viewstamp/viewstamp/internal/storage/superblock"
@@ -23,7 +22,7 @@ import (
 type Survivor struct {
 	Name string
 	// Files is the directory, which cannot be written.
-	Files layout.OwnReadOnly
+	Files datadir.OwnReadOnly
 
 	storage *replica.Storage
 	// record is the superblock as it was found, and identity its entry for the node.
@@ -80,7 +79,7 @@ func (v *Survivors) Add(name string, levelMax uint8) error {
 	if err != nil {
 		return err
 	}
-	files := layout.OwnReadOnly{ReadOnly: all}
+	files := datadir.OwnReadOnly{ReadOnly: all}
 	disk := overlay.New(files)
 	v.open = append(v.open, files, disk)
 	level, _ := datadir.Level(disk) // The next call lists the same directory.

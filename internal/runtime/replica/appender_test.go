@@ -69,8 +69,8 @@ func (a *appending) append(group, bytes int) {
 // work does all that is to be done and returns how many completions each group got.
 func (a *appending) work() []int {
 	done := make([]int, len(a.heads))
-	for a.storage.Ready(replica.LaneLog) {
-		some, err := a.storage.Work(replica.LaneLog)
+	for a.storage.Ready(replica.WALQueue) {
+		some, err := a.storage.Work(replica.WALQueue)
 		require.NoError(a.t, err)
 		for _, d := range some {
 			done[d.Group]++

@@ -32,7 +32,7 @@ func TestGroupsTakeTurnsWhenTheWALAsksForCheckpoints(t *testing.T) {
 		return count
 	}
 	require.Zero(t, covered())
-	p.still = replica.LaneState
+	p.still = replica.StateQueue
 	c.ticks(10)
 	p.still = 0
 	c.settle()
@@ -58,7 +58,7 @@ func TestNoGroupWaitsForItsTurnInAFullWAL(t *testing.T) {
 	for group := range wire.GroupID(groups) {
 		session = c.register(group)
 	}
-	p.still = replica.LaneState
+	p.still = replica.StateQueue
 	for n := 1; !p.storage.Full(); n++ {
 		require.Less(t, n, 20)
 		large := write(groups-1, session, n, 1, 0)

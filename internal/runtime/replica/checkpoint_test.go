@@ -92,11 +92,11 @@ func TestTheLogIsReleasedAfterThePairing(t *testing.T) {
 	c.config = func(config *replica.Config) { config.CheckpointOps = -1 }
 	c.boot()
 	session, p := c.register(0), c.processes[1]
-	p.still = replica.LaneState
+	p.still = replica.StateQueue
 	c.writes(session, 1, 2*every)
 	p.hosts[0].RepeatState()
 	c.ticks(20)
-	_, err := p.storage.Work(replica.LaneState)
+	_, err := p.storage.Work(replica.StateQueue)
 	require.NoError(t, err)
 	names, err := p.disk.List(datadir.Snapshots(0))
 	require.NoError(t, err)
@@ -159,7 +159,7 @@ func TestACheckpointIsDueWhenTheLastOneEnds(t *testing.T) {
 	c.boot()
 	primary := c.primary(0)
 	for _, p := range c.processes {
-		p.still = replica.LaneState
+		p.still = replica.StateQueue
 	}
 	const clients = 40 // More than a checkpoint and half a file of headers: 4 and 32.
 	for i := range clients {

@@ -306,7 +306,7 @@ func (h *Host) onCheckpoint(done *checkpointDone) {
 		return
 	}
 	if m := h.segmented(); m != nil {
-		if err := m.Paired(); err != nil {
+		if err := m.Referenced(); err != nil {
 			h.storage.breakDown(fmt.Errorf("checkpoint of group %d: %w", h.config.Group, err))
 			return
 		}

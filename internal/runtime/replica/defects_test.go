@@ -90,10 +90,10 @@ func acknowledgedSurvivesPowerLoss(t *testing.T, defects replica.Defects) bool {
 
 // append has the log do one thing, which is to append what waits: the flush would be the next.
 func (p *process) append() {
-	if !p.storage.Ready(replica.LaneLog) {
+	if !p.storage.Ready(replica.WALQueue) {
 		return
 	}
-	done, err := p.storage.Work(replica.LaneLog)
+	done, err := p.storage.Work(replica.WALQueue)
 	require.NoError(p.c.t, err)
 	for _, d := range done {
 		p.hosts[d.Group].Complete(d)

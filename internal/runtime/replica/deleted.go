@@ -59,9 +59,9 @@ func (s *Storage) Forget(id, owner wire.GroupID, op wire.Op) {
 	wake.Up(s.walQueue.wake)
 }
 
-// Strangers lists the unclaimed groups in ascending order: those with data on the disk that have no
+// Unclaimed lists the unclaimed groups in ascending order: those with data on the disk that have no
 // host and were not passed to [Storage.Forget]. Each will either get a host or prove to be deleted.
-func (s *Storage) Strangers() []wire.GroupID {
+func (s *Storage) Unclaimed() []wire.GroupID {
 	all := map[wire.GroupID]bool{}
 	for _, g := range s.Groups() {
 		all[g.Group] = g.Group != datadir.Identity
@@ -188,8 +188,8 @@ func (l *stateQueue) sweep(groups []wire.GroupID) {
 // sweep removes the files of deleted groups, and then their entries in the superblock. After a
 // crash in between, the next boot finds the entries and repeats the removal.
 func (s *Storage) sweep(groups []wire.GroupID) error {
-	s.dataQueue.running.Lock()
-	defer s.dataQueue.running.Unlock()
+	s.segmentQueue.running.Lock()
+	defer s.segmentQueue.running.Unlock()
 	for _, id := range groups {
 		for _, directory := range []string{
 			datadir.Segments(id), datadir.Snapshots(id), datadir.Incoming(id),
@@ -198,10 +198,7 @@ func (s *Storage) sweep(groups []wire.GroupID) error {
 				return fmt.Errorf("remove group %d: %w", id, err)
 			}
 		}
-		// Only a real disk has folders without files.
-		if disk, is := s.disk.(interface{ RemoveFolders(wire.GroupID) }); is {
-			disk.RemoveFolders(id)
-		}
+		datadir.RemoveFolders(s.disk, id)
 	}
 	err := s.super.Drop(groups...)
 	switch {

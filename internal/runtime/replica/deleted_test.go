@@ -62,7 +62,7 @@ func TestAGroupThatIsGoneKeepsNothing(t *testing.T) {
 	c.sent = nil
 	c.boot()
 	for _, p := range c.processes {
-		assert.Empty(t, p.storage.Strangers())
+		assert.Empty(t, p.storage.Unclaimed())
 	}
 	c.primary(0)
 	c.ticks(100)
@@ -84,7 +84,7 @@ func TestAMarkOfDoubtWaitsForGroupsWithoutAHost(t *testing.T) {
 	p := c.processes[2]
 	rotten := p.batchOf(len(body))
 	for at := range rotten.Bytes {
-		require.NoError(t, p.disk.Rot(rotten.Path, rotten.Offset+at, 0x55))
+		require.NoError(t, p.disk.FlipBits(rotten.Path, rotten.Offset+at, 0x55))
 	}
 	p.kill(true)
 	c.groups, c.sent = 1, nil
@@ -94,7 +94,7 @@ func TestAMarkOfDoubtWaitsForGroupsWithoutAHost(t *testing.T) {
 	}
 	p.boot()
 	require.True(t, p.storage.Report().Damaged)
-	require.Equal(t, []wire.GroupID{1}, p.storage.Strangers())
+	require.Equal(t, []wire.GroupID{1}, p.storage.Unclaimed())
 	c.ticks(200)
 	c.writes(session, 4, 700)
 	c.ticks(50)
@@ -160,14 +160,14 @@ func TestAGroupThatIsGoneIsBackAfterABootBelowItsRemoval(t *testing.T) {
 	c.groups, c.sent = 1, nil
 	c.boot()
 	for _, p := range c.processes {
-		assert.Equal(t, []wire.GroupID{1}, p.storage.Strangers())
+		assert.Equal(t, []wire.GroupID{1}, p.storage.Unclaimed())
 		p.storage.Forget(1, 0, p.hosts[0].Sessions().Op())
-		assert.Empty(t, p.storage.Strangers())
+		assert.Empty(t, p.storage.Unclaimed())
 	}
 }
 
-// R17: a death comes between the keeper's snapshot and its pairing. The boot finds no space for the
-// pairing, so the next one need not go on from that snapshot.
+// R17: a death comes between the keeper's snapshot and its reference. The boot finds no space for
+// the reference, so the next one need not go on from that snapshot.
 func TestAGroupThatIsGoneStaysUntilTheSnapshotIsPaired(t *testing.T) {
 	t.Parallel()
 	c := checkpointing(t, 2)
@@ -180,7 +180,7 @@ func TestAGroupThatIsGoneStaysUntilTheSnapshotIsPaired(t *testing.T) {
 	require.False(t, p.hosts[0].Cover())
 	p.append()
 	p.append()
-	must(p.storage.Work(replica.LaneState))
+	must(p.storage.Work(replica.StateQueue))
 	p.kill(false)
 	c.groups = 1
 	c.drop = func(m wire.Message) bool { return m.GroupID() == 1 }

@@ -19,7 +19,7 @@ func failOverToASlowBackup(t *testing.T, c *cluster) (primary, backup *process) 
 	primary, backup = c.processes[1], c.processes[2]
 	c.until = func() bool { return primary.hosts[0].Standing().Leads }
 	c.primary(0)
-	c.until, backup.still = nil, replica.LaneState
+	c.until, backup.still = nil, replica.StateQueue
 	c.settle()
 	require.True(t, backup.hosts[0].InTransition())
 	return primary, backup

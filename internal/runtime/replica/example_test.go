@@ -21,6 +21,8 @@ type localGroup struct {
 func (g *localGroup) Now() uint64         { return g.micros }
 func (g *localGroup) Reply(m *wire.Reply) { g.reply = m }
 
+func (*localGroup) HasBacklog(wire.ReplicaID) bool { return false }
+
 func (g *localGroup) Send(_ wire.GroupID, to wire.ReplicaID, m wire.Message) {
 	g.inboxes[to] = append(g.inboxes[to], m)
 }
@@ -57,7 +59,7 @@ func (g *localGroup) tick() {
 		for _, m := range inbox {
 			host.Receive(m)
 		}
-		for _, queue := range replica.Lanes() {
+		for _, queue := range replica.Queues() {
 			for storage.Ready(queue) {
 				done, err := storage.Work(queue)
 				if err != nil {

@@ -177,7 +177,7 @@ func TestASuperblockThatFindsTheDiskFullWaitsForTicks(t *testing.T) {
 	jobs := 0
 	for ready := true; ready && jobs < jobsMax; {
 		ready = false
-		for _, lane := range replica.Lanes() {
+		for _, lane := range replica.Queues() {
 			if p.storage.Ready(lane) {
 				_, err := p.storage.Work(lane)
 				require.NoError(t, err)
@@ -205,7 +205,7 @@ func TestAFileIsSyncedAlthoughItsFirstWriteFoundTheDiskFull(t *testing.T) {
 	}
 	c.boot()
 	session, p := c.register(0), c.processes[1]
-	p.still = replica.LaneState // The state record of a checkpoint would sync the file.
+	p.still = replica.StateQueue // The state record of a checkpoint would sync the file.
 	file := ""
 	p.disk.Inject(func(op memdisk.Operation) *memdisk.Fault {
 		begins := op.Kind == memdisk.OperationWrite && op.Offset == 0 && path.Ext(op.Path) == ".wal"

@@ -18,7 +18,7 @@ func TestAFaultOfTheWALEndsWithItsRepair(t *testing.T) {
 	file := func(p *process, n int) string { return p.file(datadir.Log, ".wal", n) }
 	flipBatch := func(p *process) {
 		for at := p.batchEnd(4); at < p.batchEnd(5); at += 64 {
-			require.NoError(p.c.t, p.disk.Rot(file(p, 0), at, 1))
+			require.NoError(p.c.t, p.disk.FlipBits(file(p, 0), at, 1))
 		}
 	}
 	for name, tc := range map[string]struct {

@@ -58,7 +58,7 @@ func TestOpsThatALostSnapshotCoveredCountAsPossiblyAcknowledged(t *testing.T) {
 	c.ticks(2 * replica.RestTicks)
 	c.writes(session, 201, 400) // Each new file starts a release.
 
-	require.NoError(t, p.disk.Rot(p.file(datadir.Snapshots(1), ".snapshot", 0), 150, 1))
+	require.NoError(t, p.disk.FlipBits(p.file(datadir.Snapshots(1), ".snapshot", 0), 150, 1))
 	p.kill(false)
 	p.boot()
 	hollow := p.hosts[1].State().Hollow
@@ -84,7 +84,7 @@ func TestARestoredReplicaThatLosesItsSnapshotIsNotNew(t *testing.T) {
 		}
 		require.NoError(t, recovery.WriteDisk(disk, id, fill))
 		name := path.Join(datadir.Snapshots(1), "00000000000000000007.snapshot")
-		require.NoError(t, disk.Rot(name, 40, 1))
+		require.NoError(t, disk.FlipBits(name, 40, 1))
 
 		s, err := replica.Open(disk, replica.Options{
 			Cluster: id.State().Cluster, Incarnation: wire.Incarnation{Lo: 2},
@@ -98,7 +98,7 @@ func TestARestoredReplicaThatLosesItsSnapshotIsNotNew(t *testing.T) {
 		for i := 0; replicas == 1 && i < 1000; i++ {
 			h.Tick()
 		}
-		assert.False(t, s.Ready(replica.LaneState), "it must not begin a view with an empty log")
+		assert.False(t, s.Ready(replica.StateQueue), "it must not begin a view with an empty log")
 	}
 }
 
@@ -116,13 +116,13 @@ func TestALostHeaderIsNoticedBelowASnapshotToo(t *testing.T) {
 	require.False(t, p.hosts[0].Cover())
 	p.append()
 	p.append()
-	must(p.storage.Work(replica.LaneState))
+	must(p.storage.Work(replica.StateQueue))
 	p.kill(false)
 
 	file := p.file(datadir.Log, ".wal", -1)
 	at := bytes.Index(p.disk.Contents(file, false), wire.AppendPrepareHeader(nil, &last.Header))
 	require.Positive(t, at)
-	require.NoError(t, p.disk.Rot(file, int64(at)+wire.HeaderBytes/2, 1))
+	require.NoError(t, p.disk.FlipBits(file, int64(at)+wire.HeaderBytes/2, 1))
 	p.boot()
 	require.Equal(t, head.OpHead, p.hosts[0].Checkpoint().Op)
 	assert.True(t, p.hosts[0].Standing().Untrusted)

@@ -108,7 +108,7 @@ func TestACommittedOpThatIsCorruptEverywhereIsLogged(t *testing.T) {
 		p.kill(false)
 		const file = "wal/0000000000000001.wal"
 		at := bytes.Index(p.disk.Contents(file, false), write(0, session, 1, 1, value).Body)
-		require.NoError(t, p.disk.Rot(file, int64(at), 1))
+		require.NoError(t, p.disk.FlipBits(file, int64(at), 1))
 	}
 	c.boot()
 	c.ticks(1500)

@@ -79,5 +79,5 @@ func (p *process) dieInWrite() {
 			last = op
 		}
 	}
-	require.NoError(p.c.t, p.disk.Rot(last.Path, last.Offset+last.Bytes-memdisk.SectorBytes, 1))
+	require.NoError(p.c.t, p.disk.FlipBits(last.Path, last.Offset+last.Bytes-memdisk.SectorBytes, 1))
 }

@@ -27,7 +27,7 @@ func (p *process) rotNewest(offsets []int64) { p.rotIn(p.batchOf(rotLong), offse
 
 func (p *process) rotIn(batch memdisk.Operation, offsets []int64) {
 	for _, at := range offsets {
-		require.NoError(p.c.t, p.disk.Rot(batch.Path, batch.Offset+(batch.Bytes+at)%batch.Bytes, 1))
+		require.NoError(p.c.t, p.disk.FlipBits(batch.Path, batch.Offset+(batch.Bytes+at)%batch.Bytes, 1))
 	}
 }
 

@@ -43,7 +43,7 @@ func (p *process) tearQueued() {
 		}
 		return &memdisk.Fault{Err: torn}
 	})
-	_, err := p.storage.Work(replica.LaneLog)
+	_, err := p.storage.Work(replica.WALQueue)
 	require.ErrorIs(p.c.t, err, torn)
 	p.disk.Inject(nil)
 	p.kill(false)
@@ -177,7 +177,7 @@ func TestASoloReplicaDoesNotBootOverAGap(t *testing.T) {
 	p.kill(false)
 	const batch = 2 * memdisk.SectorBytes
 	for _, offset := range []int64{2 * batch, 3*batch - 1} {
-		require.NoError(t, p.disk.Rot(path.Join(datadir.Log, "0000000000000001.wal"), offset, 1))
+		require.NoError(t, p.disk.FlipBits(path.Join(datadir.Log, "0000000000000001.wal"), offset, 1))
 	}
 	for range 2 {
 		p.boots++
@@ -193,7 +193,7 @@ func TestASoloReplicaDoesNotBootOverAGap(t *testing.T) {
 // rotBody flips a bit in the middle of the batch with a body so long, whose index stays legible.
 func (p *process) rotBody(long int) {
 	batch := p.batchOf(long)
-	require.NoError(p.c.t, p.disk.Rot(batch.Path, batch.Offset+batch.Bytes/2, 1))
+	require.NoError(p.c.t, p.disk.FlipBits(batch.Path, batch.Offset+batch.Bytes/2, 1))
 }
 
 // batchOf is the write of the newest batch with a body so long.
@@ -239,7 +239,7 @@ func TestALogGoesOnBehindARottenPrepareOfACheckpoint(t *testing.T) {
 	c.boot()
 	session := c.register(0)
 	p := c.processes[2]
-	p.still = replica.LaneState
+	p.still = replica.StateQueue
 	body := make([]byte, 8*memdisk.SectorBytes)
 	for n := 1; n <= 11; n++ {
 		request := write(0, session, n, 1, uint64(n))
@@ -250,8 +250,8 @@ func TestALogGoesOnBehindARottenPrepareOfACheckpoint(t *testing.T) {
 		c.ticks(20)
 	}
 	require.EqualValues(t, 12, p.hosts[0].Standing().Head)
-	for p.storage.Ready(replica.LaneState) { // snapshot and pairing, of which the host does not hear
-		_, err := p.storage.Work(replica.LaneState)
+	for p.storage.Ready(replica.StateQueue) { // The host does not hear of these writes.
+		_, err := p.storage.Work(replica.StateQueue)
 		require.NoError(t, err)
 	}
 	require.EqualValues(t, 8, p.storage.Groups()[0].Checkpoint.Op)

@@ -176,8 +176,8 @@ func (s *Storage) tickScrub() {
 		}
 	}
 	s.mu.Unlock()
-	if g != nil && !s.dataQueue.hasScrubStep() {
-		s.dataQueue.submit(&dataJob{group: g, work: func() error { return nil }})
+	if g != nil && !s.segmentQueue.hasScrubStep() {
+		s.segmentQueue.submit(&dataJob{group: g, work: func() error { return nil }})
 	}
 }
 

@@ -77,7 +77,7 @@ func TestAnUnreadableOpIsRepairedAndExecuted(t *testing.T) {
 	for _, op := range p.disk.Operations() {
 		if op.Kind == memdisk.OperationWrite && op.Bytes > int64(len(long)) &&
 			op.Bytes < 2*int64(len(long)) {
-			require.NoError(t, p.disk.Rot(op.Path, op.Offset+op.Bytes/2, 1))
+			require.NoError(t, p.disk.FlipBits(op.Path, op.Offset+op.Bytes/2, 1))
 			rotten++
 		}
 	}

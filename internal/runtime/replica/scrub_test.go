@@ -19,8 +19,8 @@ func TestTheScrubDoesNotFillTheQueueOfASlowDisk(t *testing.T) {
 		storage.Tick()
 	}
 	jobs := 0
-	for ; storage.Ready(replica.LaneData); jobs++ {
-		_, err := storage.Work(replica.LaneData)
+	for ; storage.Ready(replica.SegmentQueue); jobs++ {
+		_, err := storage.Work(replica.SegmentQueue)
 		require.NoError(t, err)
 	}
 	require.Equal(t, 1, jobs)
@@ -58,7 +58,7 @@ func TestASnapshotThatCannotBeReproducedIsReplacedAtTheNextOp(t *testing.T) {
 	p.hosts[0].Cover()
 	c.ticks(5)
 	covered := p.hosts[0].Checkpoint().Op
-	require.NoError(t, p.disk.Rot(p.file(datadir.Snapshots(0), ".snapshot", 0), 150, 1))
+	require.NoError(t, p.disk.FlipBits(p.file(datadir.Snapshots(0), ".snapshot", 0), 150, 1))
 
 	c.ticks(1000)
 	require.EqualValues(t, 2, machines[p.id].snapshots, "one attempt shows that it is no use")

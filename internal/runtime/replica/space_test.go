@@ -61,7 +61,7 @@ func TestAnOpThatWasCutDoesNotKeepItsFile(t *testing.T) {
 			old.kill(false)
 			if tc.torn {
 				const body = 2*2*wal.SectorBytes + 300 // of the third batch
-				require.NoError(t, old.disk.Rot(path.Join(datadir.Log, "0000000000000001.wal"), body, 1))
+				require.NoError(t, old.disk.FlipBits(path.Join(datadir.Log, "0000000000000001.wal"), body, 1))
 			}
 			c.drop = nil
 			c.primary(1)
@@ -154,7 +154,7 @@ func withALackingBackup(t *testing.T) (*cluster, wire.SessionNumber, *process) {
 func TestNoPrepareIsDroppedWhileALaterOneIsQueued(t *testing.T) {
 	t.Parallel()
 	c, session, behind := withALackingBackup(t)
-	behind.still = replica.LaneLog
+	behind.still = replica.WALQueue
 	for n := 3; n*ringFileBytes/4 < 6<<20; n++ {
 		large := write(0, session, n, 0, 0)
 		large.Body = make([]byte, ringFileBytes/4)
@@ -162,8 +162,8 @@ func TestNoPrepareIsDroppedWhileALaterOneIsQueued(t *testing.T) {
 	}
 	host := behind.hosts[0]
 	for !behind.storage.Full() || host.Standing().Head < 4 {
-		require.True(t, behind.storage.Ready(replica.LaneLog))
-		for _, done := range must(behind.storage.Work(replica.LaneLog)) {
+		require.True(t, behind.storage.Ready(replica.WALQueue))
+		for _, done := range must(behind.storage.Work(replica.WALQueue)) {
 			host.Complete(done)
 		}
 	}
@@ -200,7 +200,7 @@ func TestABackupThatCannotExecuteDoesNotFillItsLog(t *testing.T) {
 func TestAPrepareWithoutSpaceDoesNotBlockAStateTransfer(t *testing.T) {
 	t.Parallel()
 	c, session, behind := withALackingBackup(t)
-	behind.still = replica.LaneLog
+	behind.still = replica.WALQueue
 	for n := 3; n <= 60; n++ {
 		large := write(0, session, n, 0, 0)
 		large.Body = make([]byte, ringFileBytes/4)
@@ -270,7 +270,7 @@ func TestAStateRecordFitsIntoAFileHoweverLongTheLogIs(t *testing.T) {
 	}
 	c.boot()
 	session, behind := c.register(0), c.processes[2]
-	behind.still = replica.LaneState
+	behind.still = replica.StateQueue
 	c.writes(session, 1, ops)
 	c.ticks(200)
 	c.has(ops)

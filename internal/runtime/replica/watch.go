@@ -74,7 +74,7 @@ func (h *Host) logLacking(op wire.Op) {
 	o, log := &h.outage, h.config.Log.With("group", h.config.Group, "op", op)
 	report := h.storage.Report()
 	corrupt := slices.ContainsFunc(report.Discarded, func(d wal.Discard) bool {
-		return d.Reason == wal.Rot
+		return d.Reason == wal.Corrupt
 	})
 	lost := corrupt || report.Contradiction != "" || h.readFailed || len(h.core.Blocked()) > 0
 	switch {

@@ -91,7 +91,7 @@ func (p *process) rotStateRecords() {
 	content, found := p.disk.Contents(name, false), false
 	for at := 0; at+body < len(content); at += wal.SectorBytes {
 		if string(content[at:at+3]) == "VSJ" && wal.Kind(content[at+128+56]) == wal.KindState {
-			require.NoError(p.c.t, p.disk.Rot(name, int64(at+body), 1))
+			require.NoError(p.c.t, p.disk.FlipBits(name, int64(at+body), 1))
 			found = true
 		}
 	}

@@ -23,8 +23,8 @@ import (
 //	    58         body
 const answerBytes = 58
 
-// AppendAnswer appends an answer, little-endian, and returns it: what [Sessions] makes of a
-// prepare. Whoever tells the client reads it with [ParseAnswer].
+// AppendAnswer appends an encoded answer, little-endian, and returns the extended slice. [Sessions]
+// encodes the outcome of a prepare in this form, and the host decodes it with [ParseAnswer].
 func AppendAnswer(dst []byte, a clienttable.Answer) []byte {
 	dst = slices.Grow(dst, answerBytes+len(a.Body))
 	dst = append(dst, byte(a.Kind), byte(a.Reason))
@@ -37,9 +37,10 @@ func AppendAnswer(dst []byte, a clienttable.Answer) []byte {
 	return append(dst, a.Body...)
 }
 
-// ParseAnswer reads what [AppendAnswer] writes. The body is a part of b, nil if it is empty.
+// ParseAnswer decodes the output of [AppendAnswer]. The body points into b, and is nil if it is
+// empty.
 //
-// Errors: bytes that are too few, or of a kind or reason that there is not.
+// Errors: b is too short, or has an unknown kind or reason.
 func ParseAnswer(b []byte) (clienttable.Answer, error) {
 	if len(b) < answerBytes {
 		return clienttable.Answer{}, fmt.Errorf("parse answer: %d bytes, expected at least %d",

@@ -4,30 +4,30 @@ import "github.com/viewstamp/viewstamp/impl/wire"
 
 // Machine executes committed prepares, each once and in op order (R5).
 type Machine interface {
-	// Execute applies a prepare and returns the body of the client's reply. A request that the
-	// machine cannot read has a result too: never an error, since every replica must agree.
-	// The caller may keep the result: it is no part of the prepare, and nobody changes it.
+	// Execute applies a prepare, and returns the body of the client's reply. A request that the
+	// machine cannot decode gets a result too, and not an error, because all replicas must agree on
+	// it.
 	Execute(p *wire.Prepare) []byte
 	// Checksum identifies the state: equal states have equal checksums.
 	Checksum() wire.Checksum
 }
 
-// Snapshotter is a machine whose state can be taken out and put in again (R17, R21).
+// Snapshotter is a machine whose state can be saved and restored (R17, R21).
 type Snapshotter interface {
-	// AppendSnapshot appends the state and returns it. Equal states have equal snapshots, to
-	// the byte, on all replicas.
+	// AppendSnapshot appends the encoded state, and returns the extended slice. Equal states must have
+	// identical snapshots on all replicas.
 	AppendSnapshot(dst []byte) []byte
-	// Restore puts the state of a snapshot in place of the machine's. It keeps nothing of the
-	// bytes, which may come from anywhere.
+	// Restore replaces the machine's state by that of a snapshot. It must not trust the bytes, and
+	// must keep no reference to them.
 	//
-	// Errors: the bytes are no snapshot of such a machine; the state is as it was.
+	// Errors: the bytes are not a snapshot of such a machine. The state is then unchanged.
 	Restore(snapshot []byte) error
 }
 
-// SessionEnder is a machine that holds something for clients as long as their sessions.
+// SessionEnder is a machine that keeps state for a client until its session ends.
 type SessionEnder interface {
-	// SessionEnded says that the log has ended a client's session for good: by its logout, or as
-	// its place in the client table went to another. It is a part of what an op does.
+	// SessionEnded is called while an op ends a client's session, by a logout or by an eviction from
+	// the client table. Its effect is a part of that op.
 	SessionEnded(client wire.ClientID)
 }
 
@@ -37,16 +37,17 @@ type SessionHolder interface {
 	Holders() map[wire.ClientID]struct{}
 }
 
-// Querier is a machine that answers questions which are not in the log.
+// Querier is a machine that answers reads which do not pass through the log.
 type Querier interface {
-	// Query reads the state and changes nothing. code says what is asked, as in
-	// [wire.Request]; what the machine cannot read has an answer too.
+	// Query reads the state, and changes nothing. code selects the kind of read, as in [wire.Request].
+	// A query that the machine cannot decode gets an answer too.
 	Query(code uint32, body []byte) []byte
 }
 
-// Fallible is a [Querier] that keeps state in files: an answer may lack what cannot be read.
+// Fallible is a [Querier] that keeps its state in files, so that a query can fail on a corrupt
+// file.
 type Fallible interface {
-	// Unreadable says why the last answer is not the state's; nil if it is. Another replica may
-	// have what this one cannot read.
+	// Unreadable returns the error that made the last answer of Query incomplete, or nil. Another
+	// replica may still be able to answer.
 	Unreadable() error
 }

@@ -28,7 +28,7 @@ type Register struct{ values map[uint64]uint64 }
 // NewRegister returns a machine with every register at 0. It is a [Snapshotter] and a [Querier].
 func NewRegister() Machine { return &Register{values: map[uint64]uint64{}} }
 
-// RegisterBody returns the body of a request: the key and what the operation needs.
+// RegisterBody encodes the body of a request: the key, and then the arguments of the operation.
 func RegisterBody(key uint64, values ...uint64) []byte {
 	b := binary.LittleEndian.AppendUint64(make([]byte, 0, 8+8*len(values)), key)
 	for _, v := range values {
@@ -71,7 +71,8 @@ func (m *Register) Execute(p *wire.Prepare) []byte {
 	return registerResult(ResultOK, m.values[key])
 }
 
-// registerWords is how many words the body of an operation has, 0 if it is none of ours.
+// registerWords returns the number of 64-bit words in the body of an operation, or 0 if a Register
+// does not have that operation.
 func registerWords(operation wire.Operation) int {
 	switch operation { //nolint:exhaustive // the others are not this machine's
 	case RegisterRead:

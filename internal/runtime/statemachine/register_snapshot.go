@@ -7,14 +7,14 @@ import (
 	"slices"
 )
 
-// QueryRegister is the code of the one question that a [Register] answers: the value of the
-// key that is the body, 8 bytes.
+// QueryRegister is the code of the only query of a [Register]. Its body is a key of 8 bytes, and
+// its answer is the value of that key.
 const QueryRegister uint32 = 240
 
-// pairBytes is a key with its value.
+// pairBytes is the size of a key with its value.
 const pairBytes = 16
 
-// AppendSnapshot appends the keys that are not 0, in order, each with its value.
+// AppendSnapshot appends each key whose value is not 0, with that value, in the order of the keys.
 func (m *Register) AppendSnapshot(dst []byte) []byte {
 	keys := slices.AppendSeq(make([]uint64, 0, len(m.values)), maps.Keys(m.values))
 	slices.Sort(keys)
@@ -27,9 +27,9 @@ func (m *Register) AppendSnapshot(dst []byte) []byte {
 	return dst
 }
 
-// Restore puts the registers of a snapshot in place of the machine's.
+// Restore replaces the registers by those of a snapshot.
 //
-// Errors: bytes that AppendSnapshot never writes; nothing is changed then.
+// Errors: AppendSnapshot cannot have written the bytes. The registers are then unchanged.
 func (m *Register) Restore(snapshot []byte) error {
 	if len(snapshot)%pairBytes != 0 {
 		return fmt.Errorf("restore register: %d bytes, expected a multiple of %d",

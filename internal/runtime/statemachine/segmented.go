@@ -2,34 +2,38 @@ package statemachine
 
 import "io"
 
-// Segmented is a machine that keeps a part of its state in files of its own: a checkpoint has
-// more steps then, and a snapshot alone does not bring another replica up to date.
+// Segmented is a machine that keeps a part of its state in files of its own. Its snapshot only
+// names those files, so a checkpoint and a state transfer have further steps.
 //
-// A checkpoint (R17) is Persist, then AppendSnapshot with no op in between; the snapshot is made
-// durable, then its pairing, and then Paired is called. Ops may be executed meanwhile. A
-// transfer (R21) sends the snapshot and then the image that it names; who receives it calls
-// Install with both, makes the snapshot durable, then its pairing, and then calls Restore.
+// For a checkpoint (R17), the host calls Persist and then AppendSnapshot, with no op in between. It
+// syncs the snapshot, writes the checkpoint reference into the superblock, and then calls
+// Referenced. The machine may execute ops during those writes.
+//
+// In a state transfer (R21), the sender sends the snapshot and then the image that it names. The
+// receiver calls Install with both, syncs the snapshot, writes the reference, and then calls
+// Restore.
 type Segmented interface {
 	Snapshotter
-	// Persist makes durable what the next snapshot names in files.
+	// Persist syncs the files that the next snapshot will name.
 	//
-	// Errors: storage.ErrFull, and it may be called again; any other is the disk's, and the
-	// process has to boot anew.
+	// Errors: after storage.ErrFull it may be called again. After any other error of the disk, the
+	// process must restart.
 	Persist() error
-	// Paired lets go of the files that only checkpoints before the last Persist needed.
+	// Referenced deletes the files that only the checkpoints before the last Persist needed.
 	//
-	// Errors: the disk's; the process has to boot anew.
-	Paired() error
-	// OpenImage opens the files that a snapshot names: that of the newest paired checkpoint, or
-	// of one since. They stay until the next one is paired.
+	// Errors: an error of the disk, after which the process must restart.
+	Referenced() error
+	// OpenImage opens the files that a snapshot names. The snapshot must be the one to which the
+	// superblock refers, or a newer one. Its files stay until the superblock refers to a later
+	// snapshot.
 	//
-	// Errors: the bytes are no snapshot of such a machine; the disk's.
+	// Errors: the bytes are not a snapshot of such a machine; an error of the disk.
 	OpenImage(snapshot []byte) (Image, error)
-	// Install verifies an image, bytes from up to, and not including, to, and makes it durable
-	// beside what is in force. It changes nothing in memory; Restore does that.
+	// Install verifies the bytes [from, to) of an image, and syncs them beside the files of the
+	// current state. It changes nothing in memory; Restore does that.
 	//
-	// Errors: the bytes are no snapshot of such a machine, or not its image; the disk's. What
-	// was in force still is.
+	// Errors: the bytes are not a snapshot of such a machine, or the image does not match the
+	// snapshot; an error of the disk. The current state is then unchanged.
 	Install(snapshot []byte, image io.ReaderAt, from, to int64) error
 	// Close releases the files.
 	Close() error

@@ -8,21 +8,21 @@ import (
 	"github.com/viewstamp/viewstamp/internal/runtime/clienttable"
 )
 
-// Sessions is a machine behind a client table: a request reaches the machine if and only if
-// the table says so, and what it came to is kept, so that a client which asks again hears the
-// same (R18). Each prepare of the group goes through it, in op order.
+// Sessions combines a state machine with a client table. The table decides whether a request
+// reaches the machine, and keeps the result, so that a client which repeats its request gets the
+// same reply (R18). Each prepare of the group passes through Sessions, in op order.
 //
-// It is itself a [Machine], whose results are answers as [AppendAnswer] writes them, and a
-// [Snapshotter]. Use it from one goroutine at a time.
+// Sessions is itself a [Machine] and a [Snapshotter]. Its results are encoded by [AppendAnswer].
+// Use it from one goroutine at a time.
 type Sessions struct {
 	machine Machine
 	table   *clienttable.Table
-	// snapshot is memory of the last one that was only looked at.
+	// snapshot is a reusable buffer for a snapshot that is not kept.
 	snapshot []byte
 }
 
-// NewSessions puts a table before a machine that has executed nothing. A machine that is no
-// [Snapshotter], and a configuration that is not valid, are the caller's bugs and panic.
+// NewSessions combines an empty client table with a machine that has executed nothing. It panics if
+// the machine is not a [Snapshotter], or if the configuration is invalid.
 func NewSessions(machine Machine, config clienttable.Config) *Sessions {
 	if _, ok := machine.(Snapshotter); !ok {
 		panic(fmt.Sprintf("statemachine: %T before sessions: expected a Snapshotter", machine))
@@ -33,28 +33,25 @@ func NewSessions(machine Machine, config clienttable.Config) *Sessions {
 // Machine returns the machine behind the table.
 func (s *Sessions) Machine() Machine { return s.machine }
 
-// Table returns the client table, to be looked at.
+// Table returns the client table. The caller must not change it.
 func (s *Sessions) Table() *clienttable.Table { return s.table }
 
 // Op returns the op that was executed last, 0 before the first.
 func (s *Sessions) Op() wire.Op { return s.table.Op() }
 
-// Execute lets the table decide about a prepare and the machine execute it if it shall. It
-// returns the answer for the client, encoded; it is of kind Silent where no client waits. For a
-// prepare that several requests share it returns one behind the other what each would get.
-//
-// Source: R18; Sessions!ExecuteOn.
+// Execute passes a prepare to the client table, which decides whether the machine executes it. It
+// returns the encoded answer for the client, whose kind is Silent if no client waits. For a batch
+// of requests, it returns the answers one after another.
 func (s *Sessions) Execute(p *wire.Prepare) []byte {
 	var answers []byte
 	s.Decide(p, func(_ *wire.Prepare, a clienttable.Answer) { answers = AppendAnswer(answers, a) })
 	return answers
 }
 
-// Decide is [Sessions.Execute] with the answers as they are, each with its request, which is the
-// callee's for the call. The requests of a batch are executed one by one, in their order, each as
-// if it had the op to itself: nobody sees a state between them, so that a checkpoint, a crash or a
-// transfer has the whole of an op or nothing of it. A body that is no batch panics: none gets into
-// a log.
+// Decide is [Sessions.Execute] without the encoding. It passes each answer to a callback with its
+// request, which is valid only during that call. It executes the requests of a batch in their
+// order, and nobody sees a state between them. A checkpoint or a transfer therefore has all of an
+// op or none of it. It panics on a malformed batch, which cannot get into a log.
 func (s *Sessions) Decide(p *wire.Prepare, yield func(*wire.Prepare, clienttable.Answer)) {
 	execute, also := s.table.Execute, s.table.ExecuteAlso
 	err := wire.EachRequest(p, func(q *wire.Prepare) {
@@ -133,8 +130,7 @@ func (s *Sessions) end(ended []clienttable.Ended) {
 	}
 }
 
-// Answer says what a replica that is no primary tells a client about a request; see
-// [clienttable.Table.Answer].
+// Answer returns the reply of a backup replica to a request; see [clienttable.Table.Answer].
 func (s *Sessions) Answer(m *wire.Request) clienttable.Answer {
 	return s.table.Answer(MessageOfRequest(m))
 }
@@ -153,7 +149,7 @@ func (s *Sessions) Query(code uint32, body []byte) []byte {
 	return nil
 }
 
-// Unreadable says why the last answer of Query is not the state's; nil if it is.
+// Unreadable is [Fallible.Unreadable], or nil if the machine is not [Fallible].
 func (s *Sessions) Unreadable() error {
 	if f, ok := s.machine.(Fallible); ok {
 		return f.Unreadable()
@@ -161,8 +157,8 @@ func (s *Sessions) Unreadable() error {
 	return nil
 }
 
-// Checksum covers machine and table: of the table's snapshot the checksum at its end, which stands
-// for the rest.
+// Checksum covers the machine and the client table. For the table it uses the checksum at the end
+// of the table's snapshot.
 func (s *Sessions) Checksum() wire.Checksum {
 	s.snapshot = s.table.AppendSnapshot(s.snapshot[:0])
 	sum := s.machine.Checksum()
@@ -171,7 +167,7 @@ func (s *Sessions) Checksum() wire.Checksum {
 	return wire.ChecksumOf(binary.LittleEndian.AppendUint64(b, sum.Hi))
 }
 
-// MessageOf is what the table reads of a prepare.
+// MessageOf returns the fields of a prepare that the client table needs.
 func MessageOf(h *wire.PrepareHeader) clienttable.Message {
 	return message(clienttable.Message{
 		Client: h.Client, User: clienttable.UserID(h.UserID), Session: h.Session,
@@ -179,8 +175,7 @@ func MessageOf(h *wire.PrepareHeader) clienttable.Message {
 	}, h.Operation)
 }
 
-// MessageOfRequest is what the table reads of a request: the same as of the prepare that the
-// request would become.
+// MessageOfRequest is [MessageOf] for the prepare that a request would become.
 func MessageOfRequest(m *wire.Request) clienttable.Message {
 	return message(clienttable.Message{
 		Client: m.Client, User: clienttable.UserID(m.UserID), Session: m.Session,

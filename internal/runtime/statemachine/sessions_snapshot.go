@@ -7,14 +7,17 @@ import (
 	"github.com/viewstamp/viewstamp/internal/runtime/clienttable"
 )
 
-// Parts returns the snapshots of machine and table apart, as a checkpoint keeps them.
+// Parts returns separate snapshots of the machine and of the client table, as a checkpoint stores
+// them.
 func (s *Sessions) Parts() (state, clients []byte) {
 	return s.snapshotter().AppendSnapshot(nil), s.table.AppendSnapshot(nil)
 }
 
-// RestoreParts puts the states of two snapshots in place: both, or on an error neither.
+// RestoreParts restores the machine and the client table from their snapshots. After an error, both
+// are unchanged.
 //
-// Errors: bytes that are no snapshot of the machine, or of a table of this configuration.
+// Errors: the bytes are not a snapshot of the machine, or not one of a table with this
+// configuration.
 func (s *Sessions) RestoreParts(state, clients []byte) error {
 	table, err := clienttable.Restore(s.table.Config(), clients)
 	if err != nil {
@@ -48,9 +51,9 @@ func (s *Sessions) Restore(snapshot []byte) error {
 	return s.RestoreParts(rest[:size], rest[size:])
 }
 
-// snapshotter is the machine as what NewSessions has made sure that it is.
+// snapshotter returns the machine as a [Snapshotter]. NewSessions has checked that it is one.
 func (s *Sessions) snapshotter() Snapshotter {
-	return s.machine.(Snapshotter) //nolint:forcetypeassert // checked by NewSessions
+	return s.machine.(Snapshotter)
 }
 
 // Fork returns a copy of the client table in front of a copy of the machine.

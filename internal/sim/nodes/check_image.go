@@ -35,8 +35,8 @@ const imagedVisitsMax = 8
 
 // situation is what a job of the disk has done for a replica, and in what state, without numbers.
 type situation struct {
-	// lane is the job's I/O queue.
-	lane replica.Lane
+	// queue is the job's I/O queue.
+	queue replica.Queue
 	// These are the replica's state.
 	untrusted, wiped, doubts, replicated, ended, alone bool
 	// synced is set if the WAL has synced its newest batch.
@@ -49,14 +49,16 @@ type situation struct {
 
 // situationOf returns the situation of a replica after a job. It reports false if a job of the WAL
 // has done nothing for that replica.
-func (p *process) situationOf(h *replica.Host, lane replica.Lane, released bool) (situation, bool) {
+func (p *process) situationOf(
+	h *replica.Host, queue replica.Queue, released bool,
+) (situation, bool) {
 	now := h.Standing()
 	at := situation{
-		lane: lane, untrusted: now.Untrusted, wiped: now.Wiped, doubts: h.Doubts(),
+		queue: queue, untrusted: now.Untrusted, wiped: now.Wiped, doubts: h.Doubts(),
 		replicated: p.s.replicated(h.Group()), ended: h.Ended(), alone: p.isAlone(),
 		synced: p.wal.syncedSequence == p.wal.newest.Sequence,
 	}
-	if lane != replica.LaneLog {
+	if queue != replica.WALQueue {
 		return at, true
 	}
 	for _, x := range p.wal.newest.Records {
@@ -81,7 +83,7 @@ func (p *process) isAlone() bool { return p.broker.Members().Nodes().Count() == 
 
 // checkImageIfDue runs after each job of the disk. It takes no image of a disk whose boot may fail
 // for earlier damage, or whose page cache hides a lost write.
-func (p *process) checkImageIfDue(lane replica.Lane, released bool) {
+func (p *process) checkImageIfDue(queue replica.Queue, released bool) {
 	s := p.s
 	if s.core == nil || s.options.Calm || s.expectsForks || p.mayRefuseBoot ||
 		p.damage.superblockLost || p.damage.hidden {
@@ -89,7 +91,7 @@ func (p *process) checkImageIfDue(lane replica.Lane, released bool) {
 	}
 	due := false
 	for _, h := range p.hosts {
-		if at, concerned := p.situationOf(h, lane, released); concerned {
+		if at, concerned := p.situationOf(h, queue, released); concerned {
 			s.situations[at]++
 			visit := s.situations[at]
 			due = due || visit <= imagedVisitsMax && bits.OnesCount(uint(visit)) == 1
@@ -186,7 +188,7 @@ func (m *image) corruptSnapshots() string {
 	for _, group := range m.groups()[1:] {
 		names, _ := m.Disk.List(datadir.Snapshots(group)) // The image has no faults.
 		for _, name := range names {
-			if m.Disk.Rot(path.Join(datadir.Snapshots(group), name), withinHeader, 1) == nil {
+			if m.Disk.FlipBits(path.Join(datadir.Snapshots(group), name), withinHeader, 1) == nil {
 				m.recordFault(traces.FaultSnapshot, groupName(group))
 			}
 		}
@@ -202,7 +204,7 @@ func (m *image) corruptRecentRecord() string {
 		return ""
 	}
 	x := b.Records[chance.IntN(len(b.Records))]
-	if x.Bytes == 0 || m.Disk.Rot(b.At.Path, x.Offset+chance.Int64N(x.Bytes), 1) != nil {
+	if x.Bytes == 0 || m.Disk.FlipBits(b.At.Path, x.Offset+chance.Int64N(x.Bytes), 1) != nil {
 		return "" // The record has no body, or the power loss has taken its file.
 	}
 	m.damage.sinceBoot = true

@@ -8,7 +8,6 @@ import (
 	"github.com/viewstamp/viewstamp/internal/members"
 	"github.com/viewstamp/viewstamp/internal/runtime/groups"
 	"github.com/viewstamp/viewstamp/internal/storage/datadir"
-	"github.com/viewstamp/viewstamp/internal/storage/layout"
 )
 
 // A node retires the old voters while one partition still has them. That harms a client only if the
@@ -95,7 +94,7 @@ func (c *checker) checkOwnList(p *process) {
 // hasPinned reports whether the process's disk durably requires at least a feature level.
 func (p *process) hasPinned(level uint8) bool {
 	for ; level <= metadata.LevelMax(); level++ {
-		if p.Disk.Contents(fmt.Sprint(layout.LevelPrefix, level), true) != nil {
+		if p.Disk.Contents(fmt.Sprint(datadir.LevelPrefix, level), true) != nil {
 			return true
 		}
 	}

@@ -3,12 +3,12 @@ package nodes
 import (
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
-	"github.com/viewstamp/viewstamp/internal/broker"
+	"github.com/viewstamp/viewstamp/internal/runtime/groups"
 )
 
 // unready returns the first group of a process that is not ready, and the reason. The reason is ""
 // if all groups are ready.
-func (p *process) unready() (wire.GroupID, broker.Unready) {
+func (p *process) unready() (wire.GroupID, groups.Unready) {
 	judge := p.broker.Readiness()
 	for _, g := range p.hosted {
 		if g == nil || p.broker.Group(g.ID()) == nil { // A deleted group is unlisted before it stops.

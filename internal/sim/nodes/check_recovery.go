@@ -93,7 +93,7 @@ func (d diskWithoutFile) Open(name string) (storage.File, error) {
 	if name == d.name {
 		return nil, fs.ErrNotExist
 	}
-	return d.Disk.Open(name) //nolint:wrapcheck // This type only wraps the disk.
+	return d.Disk.Open(name)
 }
 
 // batchesIn returns the batches of a file that have at least one intact index at the offset which

@@ -73,7 +73,7 @@ func (m *partitionMachine) Restore(snapshot []byte) error {
 	if p := m.check.s.computers[m.process]; p.Up && !p.crashArmed && p.strikes(restorePoint) {
 		p.armCrash()
 	}
-	return m.Machine.Restore(snapshot) //nolint:wrapcheck // This type only wraps the machine.
+	return m.Machine.Restore(snapshot)
 }
 
 // Query implements statemachine.Querier. A poll that meets corruption must return no messages at

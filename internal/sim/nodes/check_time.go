@@ -54,7 +54,7 @@ func (c *checker) checkSyncBegins(p *process) {
 		return
 	}
 	t.unsyncedTicks++
-	if t.unsyncedTicks >= most && !p.storage.Ready(replica.LaneLog) && len(p.unsyncedPrepares()) > 0 {
+	if t.unsyncedTicks >= most && !p.storage.Ready(replica.WALQueue) && len(p.unsyncedPrepares()) > 0 {
 		c.s.fail(FailBound, "process %d: has begun no sync of batch %d within %d ticks", p.ID,
 			t.unsyncedBatch, most)
 	}

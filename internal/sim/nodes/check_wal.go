@@ -158,7 +158,7 @@ func (t *walRecord) endsWithCopies() bool {
 func (c *checker) checkSyncMarker(p *process) {
 	t := &p.wal
 	t.idleTicks++
-	if t.idleTicks != replica.RestTicks || p.storage.Ready(replica.LaneLog) ||
+	if t.idleTicks != replica.RestTicks || p.storage.Ready(replica.WALQueue) ||
 		t.refusedAfter == t.newest.Sequence {
 		return
 	}
@@ -314,7 +314,7 @@ func (c *checker) checkSyncedBatchKept(p *process) {
 func (p *process) untrustedGroups() (untrusted []wire.GroupID) {
 	report := p.storage.Report()
 	for _, group := range p.groups() {
-		if report.InDoubt(group, !p.s.replicated(group)) && p.state(group).Untrusted {
+		if report.Untrusted(group, !p.s.replicated(group)) && p.state(group).Untrusted {
 			untrusted = append(untrusted, group)
 		}
 	}
@@ -326,7 +326,7 @@ func (c *checker) checkTailErased(p *process, discarded []wal.Discard) {
 	newest := &p.wal.newest
 	cut := slices.ContainsFunc(discarded, func(d wal.Discard) bool {
 		return d.File == path.Base(newest.At.Path) && d.Offset >= newest.At.Offset &&
-			d.Reason != wal.Rot && d.Reason != wal.StaleRecycled
+			d.Reason != wal.Corrupt && d.Reason != wal.StaleRecycled
 	})
 	rest := p.Disk.Contents(newest.At.Path, false)[p.wal.next.Offset:]
 	if cut && len(bytes.Trim(rest, "\x00")) > 0 {

@@ -73,7 +73,7 @@ func TestEachCheckOfALogFails(t *testing.T) {
 			want: FailDurableFirst,
 			spoil: func(t *testing.T, s *simulation, p *process) {
 				at := path.Join(datadir.Superblock, superblock.FileB)
-				require.NoError(t, p.Disk.Rot(at, 40, 1))
+				require.NoError(t, p.Disk.FlipBits(at, 40, 1))
 				s.check.afterRecovery(p)
 			},
 		},
@@ -139,7 +139,7 @@ func TestABatchIsReadByEitherIndex(t *testing.T) {
 	before, broken := walread.Log(p.Disk)
 	require.Empty(t, broken)
 	require.Greater(t, len(before), 3)
-	require.NoError(t, p.Disk.Rot(before[1].At.Path, before[1].At.Offset+40, 1))
+	require.NoError(t, p.Disk.FlipBits(before[1].At.Path, before[1].At.Offset+40, 1))
 	after, broken := walread.Log(p.Disk)
 	require.Empty(t, broken)
 	require.Equal(t, before, after)

@@ -100,7 +100,8 @@ func NewCoverage(judged bool, seeds uint64) coverage.Table {
 	c.Expect("batch", batchNames)
 	c.Expect("read", kindNames())
 	c.Expect("discard", coverage.Names([]wal.Reason{
-		wal.TornTail, wal.Rot, wal.StaleRecycled, wal.Orphaned, wal.Misdirected, wal.ForeignIncarnation,
+		wal.TornTail, wal.Corrupt, wal.StaleRecycled, wal.Orphaned, wal.Misdirected,
+		wal.ForeignIncarnation,
 	}))
 	var damagedForGood []string
 	operations := []string{raiseLevel}

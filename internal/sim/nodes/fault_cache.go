@@ -17,7 +17,7 @@ func (p *process) detachOrShutDown() {
 		p.mayBecomeUntrusted() &&
 		s.inject(s.random.timing, "shutdown", p.Site(), r.Shutdown, outOf) {
 		p.runs++
-		if err := p.storage.Seal(); err != nil {
+		if err := p.storage.MarkCleanShutdown(); err != nil {
 			s.fail(FailStorage, "process %d: clean shutdown: %v", p.ID, err)
 		}
 		s.check.afterLogWork(p)

@@ -148,7 +148,7 @@ func (p *process) flipBit(name string, offset int64) {
 	p.noteStruck(func(b walread.Place) bool {
 		return b.Path == name && b.Offset <= offset && offset < b.Offset+b.Bytes
 	})
-	if err := p.Disk.Rot(name, offset, 1<<p.s.random.corruption.IntN(8)); err != nil {
+	if err := p.Disk.FlipBits(name, offset, 1<<p.s.random.corruption.IntN(8)); err != nil {
 		p.s.result.Injected["rot_beyond_end"]++
 	}
 }

@@ -116,7 +116,7 @@ func (p *process) corruptFiles(repairable bool, files ...string) {
 		if chance.Chance(1, 2) {
 			offset = int64(chance.IntN(1 << 12))
 		}
-		for p.Disk.Rot(file, offset, 1<<chance.IntN(8)) != nil && offset > 0 {
+		for p.Disk.FlipBits(file, offset, 1<<chance.IntN(8)) != nil && offset > 0 {
 			offset /= 2 // The offset is beyond the end of the file.
 		}
 	}

@@ -142,7 +142,8 @@ func (p *process) isUntrusted() bool { return p.state(0).Untrusted }
 func (p *process) newerSuperblock() bool {
 	const version, checksum = 4, 48
 	name := path.Join(datadir.Superblock, superblock.FileB)
-	return multierr.Combine(p.Disk.Rot(name, version, 2), p.Disk.Rot(name, checksum, 1)) == nil
+	return multierr.Combine(p.Disk.FlipBits(name, version, 2),
+		p.Disk.FlipBits(name, checksum, 1)) == nil
 }
 
 // corruptSnapshots flips a bit in each snapshot of the first group, if that has a checkpoint.

@@ -175,7 +175,7 @@ func (p *process) openLogOf(records int) (*wal.Log, wal.Report, error) {
 	config.Incarnation = wire.Uint128(options.Incarnation)
 	config.Kernel, config.FileBytes = options.Kernel, options.Log.FileBytes
 	config.RecordsMax, config.BeginningPath = records, witness.BeginningPath
-	return wal.Open(p.Disk, config) //nolint:wrapcheck // The error names its cause.
+	return wal.Open(p.Disk, config)
 }
 
 // appendRecord opens the WAL, and appends and syncs one record. It reports success.

@@ -75,7 +75,8 @@ func (p *process) checkReadVerifies() {
 	for i := range batches {
 		for _, x := range batches[i].Records {
 			if x.Kind == wal.KindPrepare && x.Bytes > 0 {
-				_ = p.Disk.Rot(batches[i].At.Path, x.Offset+x.Bytes-1, 1) // The file may have lost its end.
+				// The file may have lost its end.
+				_ = p.Disk.FlipBits(batches[i].At.Path, x.Offset+x.Bytes-1, 1)
 				corrupted = append(corrupted, x)
 			}
 		}
@@ -92,7 +93,7 @@ func (p *process) checkReadVerifies() {
 // repeatStates appends a state record for each group, without a sync.
 func (u *carelessCaller) repeatStates() error {
 	_, err := u.log.Append(u.states...)
-	return err //nolint:wrapcheck // The caller only tests for nil.
+	return err
 }
 
 // copyOldest stores the prepares of the oldest file again, as repair may.
@@ -103,7 +104,7 @@ func (u *carelessCaller) copyOldest() error {
 	}
 	names := walread.LiveFiles(u.p.Disk)
 	if len(names) < 2 {
-		return err //nolint:wrapcheck // The caller only tests for nil.
+		return err
 	}
 	second, _ := walread.FileNumber(names[1])
 	for i := 0; err == nil && i < len(u.held) && uint64(u.held[i].Sequence) < second; i++ {
@@ -113,7 +114,7 @@ func (u *carelessCaller) copyOldest() error {
 			_, err = u.log.Append(wal.Record{Head: head, Body: body})
 		}
 	}
-	return err //nolint:wrapcheck // The caller only tests for nil.
+	return err
 }
 
 // move moves the oldest file. Half of the time it claims checkpoints that do not exist, so that
@@ -126,13 +127,13 @@ func (u *carelessCaller) move() error {
 		}
 	}
 	_, err := u.log.Move(hoped)
-	return err //nolint:wrapcheck // The caller only tests for nil.
+	return err
 }
 
 func (u *carelessCaller) release() error {
 	files, err := u.log.Release(nil)
 	u.p.s.result.Misuses[misuseRelease] += files
-	return err //nolint:wrapcheck // The caller only tests for nil.
+	return err
 }
 
 // sync syncs the WAL. Half of the time it makes the disk fail, if the sync reaches the disk.
@@ -146,7 +147,7 @@ func (u *carelessCaller) sync() error {
 		})
 		defer u.p.Disk.Inject(nil)
 	}
-	return u.log.Sync() //nolint:wrapcheck // The caller only tests for nil.
+	return u.log.Sync()
 }
 
 // floodRecords is the limit of the index in flood. It is small, so that a few appends fill it.

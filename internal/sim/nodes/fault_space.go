@@ -148,9 +148,9 @@ func (s *simulation) isCutOff(group wire.GroupID) bool {
 // slowness returns how many jobs in 1,000 of an I/O queue are slow, and their least delay in ticks.
 // A flooded WAL is slow for long enough that the queued ops fill it. That happens most often while
 // its replica lacks a committed op, which is when a full WAL is most dangerous.
-func (p *process) slowness(lane replica.Lane) (rate, least int) {
+func (p *process) slowness(lane replica.Queue) (rate, least int) {
 	rate = p.s.plan.rates.SlowDisk
-	if lane != replica.LaneLog || p.s.plan.profile != SeasonFlooded {
+	if lane != replica.WALQueue || p.s.plan.profile != SeasonFlooded {
 		return rate, 0
 	}
 	if lacksOp(p.hosts[0]) {

@@ -116,7 +116,7 @@ func (s *simulation) missingProgress() string {
 		if group, why := p.unready(); why != "" {
 			return fmt.Sprintf("process %d, group %d: not ready: %s", p.ID, group, why)
 		}
-		if left := p.storage.Strangers(); len(left) > 0 {
+		if left := p.storage.Unclaimed(); len(left) > 0 {
 			return fmt.Sprintf("process %d, group %d: the group was deleted but its data is "+
 				"still kept", p.ID, left[0])
 		}
@@ -134,7 +134,7 @@ func (p *process) unrepaired() error {
 		m, ok := h.Sessions().Machine().(*partitionMachine)
 		if ok && p.damage.segments && m.Segments() != nil {
 			if err := m.Segments().Scan(func(segment.Batch) bool { return true }); err != nil {
-				return err //nolint:wrapcheck // It names the file.
+				return err
 			}
 		}
 	}

@@ -130,7 +130,7 @@ func (m *streamedRegisters) Capture(done func(*statefile.Manifest)) {
 		manifest, err := m.Files().Write(context.Background(), statefile.Manifest{Header: header},
 			func(w io.Writer) error {
 				_, err := w.Write(m.Register.AppendSnapshot(nil))
-				return err //nolint:wrapcheck // It is the disk's.
+				return err
 			})
 		if err != nil && !errors.Is(err, storage.ErrFull) && !m.p.crashTriggered {
 			m.failContract("write a state file: %v", err)

@@ -83,7 +83,7 @@ func (s *shrinker) thinOut() (changed bool) {
 // shrinker is the state of one search.
 type shrinker struct {
 	// ctx ends the search early.
-	ctx context.Context //nolint:containedctx // A shrinker lives for one call.
+	ctx context.Context
 	// best is the smallest failing run so far.
 	best *Result
 	// options are the options of that run.

@@ -69,5 +69,5 @@ type scratch struct {
 // decodeResult decodes a result, which is valid until the next call.
 func (s *scratch) decodeResult(body []byte) (*protocol.Result, error) {
 	s.result = protocol.Result{Rejections: s.result.Rejections[:0]}
-	return &s.result, protocol.Decode(body, &s.result) //nolint:wrapcheck // It names the field.
+	return &s.result, protocol.Decode(body, &s.result)
 }

@@ -124,7 +124,7 @@ type Event struct {
 	// node is where it happens. An event of an earlier boot is void.
 	node, boot int
 	packet     Packet
-	queue      replica.Lane
+	queue      replica.Queue
 	done       replica.Completion
 	call       func()
 }

@@ -29,7 +29,7 @@ func (r *recorder) Restart()                  { r.Up = true }
 func (*recorder) Stop()                       {}
 func (*recorder) MayLosePower() bool          { return true }
 func (r *recorder) Receive(*Packet)           { r.packets++ }
-func (r *recorder) Work(replica.Lane)         { r.jobs++ }
+func (r *recorder) Work(replica.Queue)        { r.jobs++ }
 func (*recorder) Hosts(wire.GroupID) bool     { return true }
 func (*recorder) Complete(replica.Completion) {}
 
@@ -99,13 +99,13 @@ func TestAPauseHoldsWorkBackAndACrashCancelsIt(t *testing.T) {
 	t.Parallel()
 	c, node := newPair(NetworkRates{})
 	node.PausedUntil = 10
-	node.WorkAfter(1, replica.LaneLog)
+	node.WorkAfter(1, replica.WALQueue)
 	c.pass(9)
 	assert.Zero(t, node.jobs)
 	c.pass(3)
 	assert.Equal(t, 1, node.jobs)
 
-	node.WorkAfter(5, replica.LaneLog)
+	node.WorkAfter(5, replica.WALQueue)
 	node.Crash(true)
 	assert.False(t, c.Network.Connected(0, 1))
 	c.pass(5)

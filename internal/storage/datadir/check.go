@@ -9,12 +9,11 @@ import (
 
 	"go.uber.org/multierr"
 
-	"github.com/viewstamp/viewstamp/internal/storage/layout"
 	"github.com/viewstamp/viewstamp/internal/storage/superblock"
 )
 
-// Exists refuses a path at which there is no directory. It opens nothing, so a pipe makes it wait
-// for nobody.
+// Exists returns an error unless name is a directory. It calls Stat and not Open, which would block
+// on a named pipe.
 func Exists(name string) error {
 	info, err := os.Stat(name)
 	if err != nil {
@@ -46,10 +45,10 @@ func Check(name string, flag int) (err error) {
 	return fs.WalkDir(root.FS(), ".", func(at string, entry fs.DirEntry, err error) error {
 		whole := path.Join(name, at)
 		// A node's files in incoming have any name, but it never makes a folder there.
-		foreign := layout.IsForeign(at) ||
-			entry != nil && entry.IsDir() && path.Base(path.Dir(at)) == layout.Incoming
+		foreign := IsForeign(at) ||
+			entry != nil && entry.IsDir() && path.Base(path.Dir(at)) == incoming
 		switch {
-		case layout.IsMarker(at), hasSuperblock && foreign:
+		case IsMarker(at), hasSuperblock && foreign:
 			return skip(entry)
 		case err != nil:
 			return fmt.Errorf("%s: %w, expected to read it", whole, reason(err))

@@ -5,7 +5,7 @@
 // Paths are clean, use slashes, and are relative to the data directory. Apart from the root, each
 // directory belongs to one group and one component. [Check] reports whether a directory can be a
 // data directory. The package knows no file format, and changes nothing but the level's pin.
-// internal/storage/layout hides the files that other programs have left.
+// internal/storage/datadir hides the files that other programs have left.
 //
 // # Files
 //

@@ -8,7 +8,6 @@ import (
 	"go.uber.org/multierr"
 
 	"github.com/viewstamp/viewstamp/internal/storage"
-	"github.com/viewstamp/viewstamp/internal/storage/layout"
 )
 
 // Level returns the feature level that a build needs to use the directory.
@@ -16,14 +15,14 @@ func Level(disk storage.Disk) (uint8, error) {
 	names, err := disk.List(".")
 	level := uint8(1)
 	for _, name := range names {
-		level = max(level, layout.LevelOf(name))
+		level = max(level, levelOf(name))
 	}
 	return level, err
 }
 
 // PinLevel durably records that the directory needs a feature level.
 func PinLevel(disk storage.Disk, level uint8) error {
-	file, err := disk.Create(fmt.Sprint(layout.LevelPrefix, level))
+	file, err := disk.Create(fmt.Sprint(LevelPrefix, level))
 	if err == nil {
 		err = multierr.Combine(file.Sync(), file.Close())
 	}

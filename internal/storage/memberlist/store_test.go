@@ -47,7 +47,7 @@ func TestOneIntactCopyIsEnough(t *testing.T) {
 	for first := range copies {
 		disk, written := memdisk.New(1), Stored{List: leaving, Since: 1}
 		require.NoError(t, Write(disk, written))
-		require.NoError(t, disk.Rot(path.Join(folder, copies[first]), headerBytes-1, 1))
+		require.NoError(t, disk.FlipBits(path.Join(folder, copies[first]), headerBytes-1, 1))
 		read, err := Read(disk)
 		require.NoError(t, err)
 		require.Equal(t, written, read)

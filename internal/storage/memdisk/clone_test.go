@@ -28,7 +28,7 @@ func TestACloneHasTheSameUnsyncedWritesAndLosesThemAlone(t *testing.T) {
 	assert.Equal(t, "old", string(lost.Contents("a", false)))
 	assert.Nil(t, lost.Contents("b", false))
 	assert.Equal(t, "newer", string(kept.Contents("b", true)))
-	require.NoError(t, kept.Rot("b", 0, 1))
+	require.NoError(t, kept.FlipBits("b", 0, 1))
 	file, err = disk.Clone(4).Open("b")
 	require.NoError(t, err)
 	_, err = file.WriteAt([]byte("other"), 0)

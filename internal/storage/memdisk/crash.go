@@ -104,9 +104,9 @@ func (d *Disk) chance() Survival {
 	return func(Unsynced) bool { return d.random.IntN(4) < odds }
 }
 
-// Rot flips the bits of mask in one byte of a file, in the page cache and on the
+// FlipBits flips the bits of mask in one byte of a file, in the page cache and on the
 // disk, as if the medium had changed.
-func (d *Disk) Rot(path string, offset int64, mask byte) error {
+func (d *Disk) FlipBits(path string, offset int64, mask byte) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	node := d.cached[path]

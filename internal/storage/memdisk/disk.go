@@ -135,6 +135,9 @@ func (d *Disk) Rename(from, to string) error {
 	return d.done(op, fault.after())
 }
 
+// RemoveFolder implements [storage.Disk]. This disk keeps no folders.
+func (*Disk) RemoveFolder(string) {}
+
 // Remove implements [storage.Disk].
 func (d *Disk) Remove(name string) error {
 	if err := storage.CheckPath("remove", name); err != nil {

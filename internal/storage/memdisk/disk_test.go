@@ -269,16 +269,16 @@ func TestRotAndTearChangeBothLevels(t *testing.T) {
 	disk := memdisk.New(1)
 	save(t, disk, "f", "abcdef")
 	require.NoError(t, disk.SyncDir("."))
-	require.NoError(t, disk.Rot("f", 1, 0x03))
+	require.NoError(t, disk.FlipBits("f", 1, 0x03))
 	require.NoError(t, disk.Tear("f", 4))
 	require.NoError(t, disk.Tear("f", 9), "a shorter file stays as it is")
 	assert.Equal(t, "aacd", string(read(t, disk, "f")))
 	disk.PowerLoss(memdisk.Nothing)
 	assert.Equal(t, "aacd", string(read(t, disk, "f")))
 
-	require.ErrorIs(t, disk.Rot("g", 0, 1), fs.ErrNotExist)
+	require.ErrorIs(t, disk.FlipBits("g", 0, 1), fs.ErrNotExist)
 	require.ErrorIs(t, disk.Tear("g", 0), fs.ErrNotExist)
-	require.ErrorContains(t, disk.Rot("f", 4, 1), "offset 4, expected 0 to 3")
+	require.ErrorContains(t, disk.FlipBits("f", 4, 1), "offset 4, expected 0 to 3")
 	require.ErrorContains(t, disk.Tear("f", -1), "expected 0 or more")
 }
 

@@ -26,9 +26,9 @@
 // # Other faults
 //
 // A [Fault] affects one operation: an error before or after its effect, half a write, a delay, or a
-// lost or misdirected write that the page cache still shows in place. [Disk.Rot] corrupts stored
-// bytes, [Disk.Tear] cuts a file short, and [Disk.Limit] makes the disk fill up. [Disk.Operations]
-// lists the operations so far.
+// lost or misdirected write that the page cache still shows in place. [Disk.FlipBits] corrupts
+// stored bytes, [Disk.Tear] cuts a file short, and [Disk.Limit] makes the disk fill up.
+// [Disk.Operations] lists the operations so far.
 //
 // A failed sync writes only some of its pages and marks all of them clean, so a second sync
 // succeeds without writing anything. Linux behaves this way, which is why a failed sync must be

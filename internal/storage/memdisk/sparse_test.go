@@ -86,7 +86,7 @@ func TestAFileIsWhatPlainBytesWouldBe(t *testing.T) {
 				err = f.Sync()
 				want.land()
 			case 5:
-				rot := disk.Rot("d/f", int64(offset), 4)
+				rot := disk.FlipBits("d/f", int64(offset), 4)
 				require.Equal(t, offset < len(want.cached), rot == nil)
 				for _, b := range [][]byte{want.cached, want.stable} {
 					if rot == nil && offset < len(b) {

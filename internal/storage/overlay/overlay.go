@@ -74,6 +74,9 @@ func (d *Disk) Rename(from, to string) error {
 	return nil
 }
 
+// RemoveFolder implements [storage.Disk]. This disk keeps no folders.
+func (*Disk) RemoveFolder(string) {}
+
 // Remove implements [storage.Disk].
 func (d *Disk) Remove(name string) error {
 	if _, err := d.Open(name); err != nil {

@@ -114,7 +114,7 @@ func (l *Log) visit(
 var bufferPool = sync.Pool{New: func() any { return new([]byte) }}
 
 func takeBuffer() *[]byte {
-	return bufferPool.Get().(*[]byte) //nolint:forcetypeassert // The pool has no other type.
+	return bufferPool.Get().(*[]byte)
 }
 
 // visitSegment visits the batches of one segment from a position on. It returns false if visit has

@@ -108,7 +108,7 @@ func TestNoFlippedBitIsAdopted(t *testing.T) {
 	for _, name := range names {
 		for bit := 0; bit < 8*len(content(t, disk, name)); bit += stride {
 			at, mask := bit/8, byte(1)<<(bit%8)
-			require.NoError(t, disk.Rot(path.Join(directory, name), int64(at), mask))
+			require.NoError(t, disk.FlipBits(path.Join(directory, name), int64(at), mask))
 			flips++
 			got, report, err := segment.Open(disk, config, mark)
 			var lost *segment.LostError
@@ -125,7 +125,7 @@ func TestNoFlippedBitIsAdopted(t *testing.T) {
 					"%s at %d: nobody noticed", name, at)
 			}
 			if path.Ext(name) == ".log" {
-				require.NoError(t, disk.Rot(path.Join(directory, name), int64(at), mask))
+				require.NoError(t, disk.FlipBits(path.Join(directory, name), int64(at), mask))
 			}
 			if got != nil { // Its index may describe what was rotten.
 				require.NoError(t, got.Close())

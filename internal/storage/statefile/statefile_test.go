@@ -73,7 +73,7 @@ func TestEachCorruptByteIsFoundBeforeItIsUsed(t *testing.T) {
 		s, disk := newStore()
 		m, err := write(s, 7, state)
 		require.NoError(t, err)
-		require.NoError(t, disk.Rot(s.Path(m), at, 1))
+		require.NoError(t, disk.FlipBits(s.Path(m), at, 1))
 		disk.DropCache()
 		read, err := io.ReadAll(s.NewReader(m))
 		require.ErrorIs(t, err, statefile.ErrCorrupt)

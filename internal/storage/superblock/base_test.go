@@ -80,11 +80,11 @@ func TestABaseSurvivesDamageToOneFile(t *testing.T) {
 	disk, all := memdisk.New(1), states(300, 1)
 	require.NoError(t, formatted(t, disk, 0).Write(all...))
 	for _, name := range bases(t, disk) { // Each boot repairs the damage before it.
-		require.NoError(t, disk.Rot("node/"+name, 1000, 1))
+		require.NoError(t, disk.FlipBits("node/"+name, 1000, 1))
 		assert.Equal(t, all, reopened(t, disk).Groups)
 	}
 	for _, name := range bases(t, disk) {
-		require.NoError(t, disk.Rot("node/"+name, 1000, 1))
+		require.NoError(t, disk.FlipBits("node/"+name, 1000, 1))
 	}
 	_, err := superblock.Open(disk, "node", example.Cluster)
 	require.ErrorAs(t, err, &superblock.Unreadable{})
@@ -138,7 +138,7 @@ func TestTheOlderCopyCountsIfTheNewerOneHasLostItsBase(t *testing.T) {
 		require.NoError(t, disk.Remove("node/"+older))
 		put(t, disk, "node/"+older, old)
 		for _, name := range bases(t, disk) {
-			require.NoError(t, disk.Rot("node/"+name, 1000, 1))
+			require.NoError(t, disk.FlipBits("node/"+name, 1000, 1))
 		}
 		require.Len(t, reopened(t, disk).Groups, 256, older)
 	}

@@ -38,7 +38,8 @@ const (
 
 // header is the header of a batch. Its layout is in doc.go.
 type header struct {
-	// records is the number of records. A sync marker, a seal and the first batch of a boot have none.
+	// records is the number of records. A sync marker, the record of a clean shutdown and the first
+	// batch of a boot have none.
 	records uint32
 	// sequence is the number of the batch.
 	sequence Sequence
@@ -52,7 +53,7 @@ type header struct {
 	chain wire.Checksum
 	// incarnation identifies the boot that wrote the batch.
 	incarnation wire.Uint128
-	// kernel identifies the page cache that the batch was written through, or is kernelSealed.
+	// kernel identifies the page cache that the batch was written through, or is kernelShutDown.
 	kernel wire.Uint128
 	// fileFirst names the file that the batch was written to, by that file's first sequence number.
 	fileFirst Sequence

@@ -94,7 +94,7 @@ func TestWithoutTheRecordTheLowestFileIsTheBeginningAndIsRecorded(t *testing.T) 
 	t.Parallel()
 	for name, lose := range map[string]func(*memdisk.Disk) error{
 		"missing": func(d *memdisk.Disk) error { return d.Remove(beginningPath) },
-		"corrupt": func(d *memdisk.Disk) error { return d.Rot(beginningPath, 5, 1) },
+		"corrupt": func(d *memdisk.Disk) error { return d.FlipBits(beginningPath, 5, 1) },
 		"cut":     func(d *memdisk.Disk) error { return d.Tear(beginningPath, 10) },
 	} {
 		disk, _, _ := fourFiles(t)

@@ -41,7 +41,7 @@ func (s *scanner) classifyRest(from place, end bool) error {
 			}
 		case ForeignIncarnation, BeyondFrontier:
 			s.eraseTail = s.eraseTail || end
-		case Rot, StaleRecycled:
+		case Corrupt, StaleRecycled:
 		}
 		first = first && !batch
 		s.discard(at, offset+size, reason)

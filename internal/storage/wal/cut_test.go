@@ -70,7 +70,7 @@ func TestALogThatEndsBelowAnEmptyFileIsUntrusted(t *testing.T) {
 			tc.fault(t, disk)
 			_, report, err := witness.OpenLog(disk, config(2), nil)
 			require.NoError(t, err)
-			assert.Equal(t, tc.lost, report.InDoubt(1, true), "%s", report)
+			assert.Equal(t, tc.lost, report.Untrusted(1, true), "%s", report)
 			assert.Equal(t, tc.lost, report.Contradiction != "", report.Contradiction)
 		})
 	}
@@ -103,7 +103,7 @@ func TestALogThatWasCutStaysUntrustedAfterACrashInItsBoot(t *testing.T) {
 			disk.Inject(nil)
 			disk.Kill()
 			_, report := open(t, disk, 3)
-			require.True(t, report.InDoubt(1, true), "crash after %d operations: %s", allowed, report)
+			require.True(t, report.Untrusted(1, true), "crash after %d operations: %s", allowed, report)
 		}
 	}
 }

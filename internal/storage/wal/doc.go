@@ -21,12 +21,13 @@
 // The last section has the outcome for each kind of damage.
 //
 // A state record has only one copy, which is why its damage loses the whole batch. Only a later
-// batch of the same boot can show that a damaged body was corrupted and not torn; see [Log.Vouch].
+// batch of the same boot can show that a damaged body was corrupted and not torn; see
+// [Log.WriteSyncMarker].
 //
 // # Untrusted logs
 //
 // A group's log is untrusted if it may lack ops that the replica acknowledged (R15). After Open,
-// [Report.InDoubt] reports this in three cases:
+// [Report.Untrusted] reports this in three cases:
 //
 //   - The group's newest state record is marked untrusted.
 //   - Recovery found unreadable or misplaced data, at this boot or at any since that record. A
@@ -34,8 +35,8 @@
 //     but has no batch, that ends below the first batch of a later file, or that the caller of
 //     [OpenChecked] contradicts.
 //   - The policy is replicated, and the page cache may have been lost at any boot since that
-//     record. Nothing was lost if the log was sealed ([Log.Seal]), or if Config.Kernel matches the
-//     newest batch.
+//     record. Nothing was lost after a clean shutdown ([Log.MarkCleanShutdown]), or if
+//     Config.Kernel matches the newest batch.
 //
 // Truncating the log destroys the evidence of damage, so the batch that overwrites it carries the
 // untrusted flag. A file with that flag, or with the last batch before a reboot, is kept until
@@ -116,9 +117,9 @@
 // The last character of the magic is the format version. Every version has a checksum at offset
 // 112, so Open can tell another version from damage, and refuses it ([VersionError]).
 //
-// Page cache is Config.Kernel, or all ones in the empty batch that seals a log. Chain is the
-// previous batch's checksum at offset 112. File and offset record where the batch belongs; a batch
-// found elsewhere was misdirected or is left over in a recycled file.
+// Page cache is Config.Kernel, or all ones in the empty batch that records a clean shutdown. Chain
+// is the previous batch's checksum at offset 112. File and offset record where the batch belongs; a
+// batch found elsewhere was misdirected or is left over in a recycled file.
 //
 // Source: R2, R3, R14, R15, R17; spec/Disk.tla.
 //

@@ -109,8 +109,8 @@ func TestTheDoubtOfARestartEndsWithAStateRecordOnly(t *testing.T) {
 		c.Kernel.Lo = kernel
 		l, report, err := wal.Open(disk, c)
 		require.NoError(t, err)
-		assert.False(t, report.InDoubt(1, true), "persisted")
-		return l, report.InDoubt(1, false)
+		assert.False(t, report.Untrusted(1, true), "persisted")
+		return l, report.Untrusted(1, false)
 	}
 	l, _ := after(1, 77)
 	store(t, l, state(1, 1, false))
@@ -152,5 +152,5 @@ func TestAMisdirectedBatchBelowATornOnePutsTheLogInDoubt(t *testing.T) {
 		return u.Sector == (first+bytes)/wal.SectorBytes
 	})
 	_, report := open(t, disk, 2)
-	assert.True(t, report.InDoubt(1, true), report.String())
+	assert.True(t, report.Untrusted(1, true), report.String())
 }

@@ -19,7 +19,7 @@ func TestAStateRecordBehindAGapOfFilesKeepsItsBytes(t *testing.T) {
 		store(t, l, prepare(1, 1, 15_500))
 		name, _, bytes := l.NewestPlace()
 		for _, at := range []int64{0, bytes - 1} {
-			require.NoError(t, disk.Rot(path.Join(config(1).Directory, name), at, 1))
+			require.NoError(t, disk.FlipBits(path.Join(config(1).Directory, name), at, 1))
 		}
 	}
 	record := wal.Record{Head: wal.Head{Kind: wal.KindState, Group: 1}, Body: []byte("headers")}

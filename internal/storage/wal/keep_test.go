@@ -23,7 +23,7 @@ func tornDisk(t *testing.T) *memdisk.Disk {
 	name, offset, bytes := l.NewestPlace()
 	disk.PowerLoss(memdisk.Everything)
 	for at := offset + 100; at < offset+bytes; at++ {
-		require.NoError(t, disk.Rot(directory+"/"+name, at, 0x55))
+		require.NoError(t, disk.FlipBits(directory+"/"+name, at, 0x55))
 	}
 	return disk
 }
@@ -34,7 +34,7 @@ func TestAMarkOfDoubtStaysWhileAGroupReliesOnIt(t *testing.T) {
 	t.Parallel()
 	disk := tornDisk(t)
 	l, report := open(t, disk, 2)
-	require.True(t, report.InDoubt(1, true))
+	require.True(t, report.Untrusted(1, true))
 	head := fillFiles(t, disk, l, 4)
 	store(t, l, prepare(2, 1, 100), state(1, head, false))
 	checkpoints := map[wire.GroupID]wire.Op{1: head, 2: 1}
@@ -47,8 +47,8 @@ func TestAMarkOfDoubtStaysWhileAGroupReliesOnIt(t *testing.T) {
 	assert.Positive(t, n)
 	disk.PowerLoss(memdisk.Nothing)
 	_, report = open(t, disk, 3)
-	assert.True(t, report.InDoubt(2, true), "says its state record")
-	assert.False(t, report.InDoubt(1, true))
+	assert.True(t, report.Untrusted(2, true), "says its state record")
+	assert.False(t, report.Untrusted(1, true))
 }
 
 // R15, R17: all that the log had of a group may be what its boot could not read. The node knows the
@@ -70,7 +70,7 @@ func TestAMarkOfDoubtStaysForAGroupOfWhichTheLogHasNothing(t *testing.T) {
 	assert.Positive(t, n)
 	disk.PowerLoss(memdisk.Nothing)
 	_, report := open(t, disk, 3)
-	assert.True(t, report.InDoubt(2, true))
+	assert.True(t, report.Untrusted(2, true))
 }
 
 // R14: what lies in an older file is flushed, or a flush of the newest would speak for it.
@@ -111,7 +111,7 @@ func TestTheDamageStaysUntilTheMarkOfDoubtIsDurable(t *testing.T) {
 				disk.Inject(nil)
 				disk.PowerLoss(survives)
 				_, report := open(t, disk, 3)
-				require.True(t, report.InDoubt(1, true), "the boot before ended at step %d", step)
+				require.True(t, report.Untrusted(1, true), "the boot before ended at step %d", step)
 				if failed == nil {
 					require.Positive(t, step)
 					return

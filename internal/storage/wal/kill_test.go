@@ -186,7 +186,7 @@ func TestAKilledProcessLosesNothingThatItAcknowledged(t *testing.T) {
 				if policy != policyPersisted {
 					inDoubt = test.wantDoubt
 				}
-				assert.Equal(t, inDoubt, report.InDoubt(1, policy == policyPersisted))
+				assert.Equal(t, inDoubt, report.Untrusted(1, policy == policyPersisted))
 			})
 		}
 	}

@@ -93,7 +93,7 @@ func TestWhatWasStoredIsFoundAgain(t *testing.T) {
 	requireHolds(t, l, report, records...)
 	assert.Empty(t, report.Discarded)
 	assert.True(t, report.SameKernel)
-	assert.False(t, report.InDoubt(1, false))
+	assert.False(t, report.Untrusted(1, false))
 }
 
 // On the operating system, in a directory that is not there yet, over rolls and releases.
@@ -173,7 +173,7 @@ func powerOff(d *memdisk.Disk) { d.PowerLoss(memdisk.Nothing) }
 func tear(d *memdisk.Disk) {
 	d.PowerLoss(memdisk.Everything)
 	for at := int64(1024*30 + 100); at < 1024*31; at++ {
-		if err := d.Rot(firstFile, at, 0x55); err != nil {
+		if err := d.FlipBits(firstFile, at, 0x55); err != nil {
 			panic(err)
 		}
 	}
@@ -212,8 +212,8 @@ func TestDoubt(t *testing.T) {
 				l, report, err := wal.Open(disk, c)
 				require.NoError(t, err)
 				if boot == 0 || tc.persisted {
-					assert.Equal(t, tc.persisted, report.InDoubt(1, true), "boot %d: %s", boot, report)
-					assert.Equal(t, tc.replicated, report.InDoubt(1, false))
+					assert.Equal(t, tc.persisted, report.Untrusted(1, true), "boot %d: %s", boot, report)
+					assert.Equal(t, tc.replicated, report.Untrusted(1, false))
 				}
 				c.Incarnation.Lo++
 				require.NoError(t, l.Close())
@@ -225,7 +225,7 @@ func TestDoubt(t *testing.T) {
 func flip(places ...int64) func(*testing.T, *memdisk.Disk) {
 	return func(t *testing.T, disk *memdisk.Disk) {
 		for _, at := range places {
-			require.NoError(t, disk.Rot(firstFile, at, 1))
+			require.NoError(t, disk.FlipBits(firstFile, at, 1))
 		}
 	}
 }
@@ -245,8 +245,8 @@ func TestDoubtEndsWithAStateRecord(t *testing.T) {
 	disk.Kill()
 	_, report = open(t, disk, 3)
 	assert.False(t, report.Damaged, "the cut has taken the evidence")
-	assert.False(t, report.InDoubt(1, true))
-	assert.True(t, report.InDoubt(2, true))
+	assert.False(t, report.Untrusted(1, true))
+	assert.True(t, report.Untrusted(2, true))
 }
 
 // Each bit of a file: flipped, it is reported or lies where nothing is; no record changes. All of
@@ -275,7 +275,7 @@ func TestEachFlippedBitIsClassified(t *testing.T) {
 	}
 	for bit := 0; bit < 8*(8<<10); bit += stride {
 		disk := build()
-		require.NoError(t, disk.Rot(firstFile, int64(bit/8), 1<<(bit%8)))
+		require.NoError(t, disk.FlipBits(firstFile, int64(bit/8), 1<<(bit%8)))
 		c := config(2)
 		c.FileBytes = 8 << 10
 		l, report, err := wal.Open(disk, c)
@@ -305,7 +305,7 @@ func TestEachFlippedBitIsClassified(t *testing.T) {
 			require.True(t, report.Damaged, "bit %d: %s", bit, report)
 		}
 	}
-	assert.Positive(t, reasons[wal.Rot])
+	assert.Positive(t, reasons[wal.Corrupt])
 	assert.Positive(t, reasons[wal.TornTail])
 	assert.Positive(t, reasons[wal.StaleRecycled])
 	t.Log(reasons)
@@ -397,7 +397,7 @@ func TestMisdirectedAndLostWritesPutTheLogInDoubt(t *testing.T) {
 			store(t, l, prepare(1, 3, 100))
 			disk.PowerLoss(memdisk.Nothing)
 			_, report := open(t, disk, 2)
-			assert.True(t, report.InDoubt(1, true), report.String())
+			assert.True(t, report.Untrusted(1, true), report.String())
 			if name == "lost" {
 				require.Len(t, report.Records, 2, "the log goes on behind the gap")
 			}

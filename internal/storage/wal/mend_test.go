@@ -22,19 +22,19 @@ func TestCorruptionBehindAnEmptyFirstSectorIsDetected(t *testing.T) {
 
 	l, report := open(t, disk, 2)
 	require.Len(t, report.Records, 1, "adopted by its back index")
-	require.False(t, report.InDoubt(1, true))
+	require.False(t, report.Untrusted(1, true))
 	store(t, l, prepare(1, 2, 100))
 	_, last, lastSize := l.NewestPlace()
 	disk.PowerLoss(memdisk.Nothing)
 
-	require.NoError(t, disk.Rot(firstFile, torn+size-1, 1))
+	require.NoError(t, disk.FlipBits(firstFile, torn+size-1, 1))
 	for at := torn + size; at < last+lastSize; at += wal.SectorBytes {
-		require.NoError(t, disk.Rot(firstFile, at+8, 1))
-		require.NoError(t, disk.Rot(firstFile, at+wal.SectorBytes-1, 1))
+		require.NoError(t, disk.FlipBits(firstFile, at+8, 1))
+		require.NoError(t, disk.FlipBits(firstFile, at+wal.SectorBytes-1, 1))
 	}
 	_, report = open(t, disk, 3)
 	require.Len(t, report.Records, 1, "op 2 is lost")
-	require.True(t, report.InDoubt(1, true))
+	require.True(t, report.Untrusted(1, true))
 }
 
 // withLostWrite returns a disk whose log has lost a synced batch, so that zeros lie before the
@@ -73,7 +73,7 @@ func TestALostWriteStaysDetectedWhenAllLaterBatchesAreDestroyed(t *testing.T) {
 	require.NoError(t, err)
 	_, report = open(t, disk, 3)
 	require.Empty(t, report.Records)
-	require.True(t, report.InDoubt(1, true))
+	require.True(t, report.Untrusted(1, true))
 }
 
 // A lost write is no clean end if the remains of a later batch lie behind it (R14, R15).
@@ -85,11 +85,11 @@ func TestACorruptBatchBehindALostWriteIsDetected(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			disk, behind, end := withLostWrite(t)
-			require.NoError(t, disk.Rot(firstFile, behind+offsets[0], 1))
-			require.NoError(t, disk.Rot(firstFile, end+offsets[1], 1))
+			require.NoError(t, disk.FlipBits(firstFile, behind+offsets[0], 1))
+			require.NoError(t, disk.FlipBits(firstFile, end+offsets[1], 1))
 			_, report := open(t, disk, 2)
 			require.Empty(t, report.Records)
-			require.True(t, report.InDoubt(1, true))
+			require.True(t, report.Untrusted(1, true))
 		})
 	}
 }

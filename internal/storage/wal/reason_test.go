@@ -17,7 +17,7 @@ const batchBytes = 1024
 func ruin(t *testing.T, disk *memdisk.Disk, batches ...int64) {
 	for _, n := range batches {
 		for at := n * batchBytes; at < (n+1)*batchBytes; at++ {
-			require.NoError(t, disk.Rot(firstFile, at, 0x55))
+			require.NoError(t, disk.FlipBits(firstFile, at, 0x55))
 		}
 	}
 }
@@ -45,17 +45,19 @@ func TestEachReason(t *testing.T) {
 		},
 		"torn tail: half of the last batch, which its other half tells": {
 			true, func(t *testing.T, d *memdisk.Disk) {
-				require.NoError(t, d.Rot(firstFile, 4096+700, 1))
+				require.NoError(t, d.FlipBits(firstFile, 4096+700, 1))
 			}, wal.Discard{Offset: 4096 + 192, Bytes: 1024 - 2*192, Reason: wal.TornTail}, 4, false,
 		},
 		"rot: a batch behind says that it was flushed": {
 			true, func(t *testing.T, d *memdisk.Disk) { ruin(t, d, 2) },
-			wal.Discard{Offset: 2048, Bytes: 1024, Reason: wal.Rot},
+			wal.Discard{Offset: 2048, Bytes: 1024, Reason: wal.Corrupt},
 			3, true,
 		},
 		"rot: of a body, in a batch that was flushed": {
-			true, func(t *testing.T, d *memdisk.Disk) { require.NoError(t, d.Rot(firstFile, 2048+300, 1)) },
-			wal.Discard{Offset: 2048 + 192, Bytes: 1024 - 2*192, Reason: wal.Rot},
+			true, func(t *testing.T, d *memdisk.Disk) {
+				require.NoError(t, d.FlipBits(firstFile, 2048+300, 1))
+			},
+			wal.Discard{Offset: 2048 + 192, Bytes: 1024 - 2*192, Reason: wal.Corrupt},
 			4, false,
 		},
 		"orphaned: a batch behind one that was never flushed": {
@@ -83,7 +85,7 @@ func TestEachReason(t *testing.T) {
 			4, true,
 		},
 		"stale: bytes behind the end that nothing knows": {
-			true, func(t *testing.T, d *memdisk.Disk) { require.NoError(t, d.Rot(firstFile, 9000, 1)) },
+			true, func(t *testing.T, d *memdisk.Disk) { require.NoError(t, d.FlipBits(firstFile, 9000, 1)) },
 			wal.Discard{Offset: 8704, Bytes: 512, Reason: wal.StaleRecycled},
 			4, false,
 		},
@@ -105,8 +107,8 @@ func TestEachReason(t *testing.T) {
 			tc.want.File = firstFile[len(directory)+1:]
 			assert.Contains(t, report.Discarded, tc.want, report.String())
 			assert.Len(t, report.Records, tc.records)
-			assert.Equal(t, tc.doubtful, report.InDoubt(1, true))
-			assert.Equal(t, tc.doubtful, report.InDoubt(2, true), "rot does not say whose it took")
+			assert.Equal(t, tc.doubtful, report.Untrusted(1, true))
+			assert.Equal(t, tc.doubtful, report.Untrusted(2, true), "rot does not say whose it took")
 			store(t, l, prepare(1, 9, 100))
 			_, again := open(t, disk, 4)
 			assert.Len(t, again.Records, tc.records+1, "the log works on")
@@ -148,7 +150,7 @@ func TestATornWriteIsNotCalledCorruptionAtLaterBoots(t *testing.T) {
 	_, err := l.Append(prepare(1, 1, 100))
 	require.NoError(t, err)
 	disk.Kill()
-	require.NoError(t, disk.Rot(firstFile, batchBytes+300, 1))
+	require.NoError(t, disk.FlipBits(firstFile, batchBytes+300, 1))
 	for boot := range uint64(3) {
 		l, report := open(t, disk, 2+boot)
 		require.NotEmpty(t, report.Discarded)

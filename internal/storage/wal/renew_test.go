@@ -60,7 +60,7 @@ func TestAFileThatWasCutShortIsNoCleanEnd(t *testing.T) {
 			for boot := range uint64(2) {
 				disk.Kill()
 				_, report := open(t, disk, 2+boot)
-				require.True(t, report.InDoubt(1, true), report)
+				require.True(t, report.Untrusted(1, true), report)
 				require.Equal(t, boot == 0, report.DiscardedBytes() == config(1).FileBytes-size, report)
 			}
 		})
@@ -103,7 +103,7 @@ func TestTheSignOfARestartStaysForAGroupWithoutARecord(t *testing.T) {
 		c.Kernel.Lo++
 		l, report, err := wal.Open(disk, c)
 		require.NoError(t, err)
-		require.True(t, report.InDoubt(2, false), "at boot %d", 2+boot)
+		require.True(t, report.Untrusted(2, false), "at boot %d", 2+boot)
 		store(t, l, prepare(1, wire.Op(1+boot), 14_900), state(1, wire.Op(1+boot), false))
 		_, err = l.Release(map[wire.GroupID]wire.Op{1: wire.Op(1 + boot), 2: 0})
 		require.NoError(t, err)

@@ -218,7 +218,7 @@ func (s *scanner) accept(c scannedBatch) place {
 // The sync of a later boot proves nothing. For example, boot 1 tears a body of batch 5. Boot 2
 // adopts the batch, syncs it, and says so in batch 6. The body has never been intact on the disk.
 func (s *scanner) reportDamagedParts(c *scannedBatch) {
-	reason := Rot
+	reason := Corrupt
 	if c.h.sequence > s.syncedThroughByBoot[c.h.incarnation] {
 		reason = TornTail
 	}
@@ -455,11 +455,11 @@ func (s *scanner) recordGap(from, to place) error {
 			return err
 		}
 		if from.offset < int64(len(b)) {
-			s.discard(from, int64(len(b)), Rot)
+			s.discard(from, int64(len(b)), Corrupt)
 		}
 	}
 	if from.offset < to.offset {
-		s.discard(from, to.offset, Rot)
+		s.discard(from, to.offset, Corrupt)
 	}
 	return nil
 }

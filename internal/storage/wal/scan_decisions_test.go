@@ -111,7 +111,7 @@ func TestOnlyBatchesAfterTheMissingOneCanResumeTheLog(t *testing.T) {
 // R14: batch 2 is lost.
 func TestAGapIsSkippedOnlyIfALaterBatchRecordsItAsSynced(t *testing.T) {
 	t.Parallel()
-	corrupt := Discard{Offset: testBatchBytes, Bytes: testBatchBytes, Reason: Rot}
+	corrupt := Discard{Offset: testBatchBytes, Bytes: testBatchBytes, Reason: Corrupt}
 	orphans := Discard{
 		Offset: 2 * testBatchBytes, Bytes: 2 * testBatchBytes, Reason: Orphaned,
 		Records: 4, BodyBytes: 40,
@@ -149,7 +149,7 @@ func TestEachDamagedPartOfABatchIsReportedExactly(t *testing.T) {
 		{Offset: ends, Bytes: testBatchBytes - 2*ends},
 		{Offset: testBatchBytes - ends, Bytes: ends},
 	} {
-		for synced, reason := range []Reason{TornTail, Rot} {
+		for synced, reason := range []Reason{TornTail, Corrupt} {
 			content := chainOf(0, Sequence(synced))
 			content[part.Offset] ^= 1
 			s := scannerOf(t, 1, content)

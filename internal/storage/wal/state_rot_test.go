@@ -21,8 +21,8 @@ func TestALastBatchWhoseStateRecordRotsPutsAllInDoubt(t *testing.T) {
 	flip(2*1024+260)(t, disk)
 	for boot := range uint64(2) {
 		l, report := open(t, disk, 2+boot)
-		require.True(t, report.InDoubt(1, true), report)
-		require.True(t, report.InDoubt(2, true), report)
+		require.True(t, report.Untrusted(1, true), report)
+		require.True(t, report.Untrusted(2, true), report)
 		require.Equal(t, boot == 0, report.Damaged)
 		require.NoError(t, l.Close())
 	}
@@ -53,7 +53,7 @@ func TestALogThatLosesItsOnlyBatchIsInDoubt(t *testing.T) {
 			require.NoError(t, file.Close())
 			for boot := range uint64(2) {
 				l, report := open(t, disk, 2+boot)
-				require.True(t, report.InDoubt(1, true), report)
+				require.True(t, report.Untrusted(1, true), report)
 				require.NoError(t, l.Close())
 			}
 		})

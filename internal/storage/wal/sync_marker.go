@@ -9,19 +9,19 @@ import (
 // synced and corrupted later, acknowledged ops would be lost without notice. This file writes the
 // marker that tells the two cases apart.
 
-// Vouch syncs the log and appends a sync marker: an empty batch recording that all earlier batches
-// are durable. The marker itself is not synced.
+// WriteSyncMarker syncs the log and appends a sync marker: an empty batch recording that all
+// earlier batches are durable. The marker itself is not synced.
 //
 // Recovery can tell corruption from a torn write only if a later batch shows that the damaged one
-// was synced. An idle log has no later batch, so the host calls Vouch when writes pause. For
-// example, batch 9 is synced and acknowledged, and its header says "synced through 8". The marker,
-// batch 10, says "synced through 9". The marker is skipped if it would need a new file or reserved
-// space.
+// was synced. An idle log has no later batch, so the host calls WriteSyncMarker when writes pause.
+// For example, batch 9 is synced and acknowledged, and its header says "synced through 8". The
+// marker, batch 10, says "synced through 9". The marker is skipped if it would need a new file or
+// reserved space.
 //
 // Errors: ErrPoisoned; disk errors, which poison the log.
 //
 // Source: R14; Disk!WriteOther.
-func (l *Log) Vouch() error {
+func (l *Log) WriteSyncMarker() error {
 	if err := l.Sync(); err != nil {
 		return err
 	}

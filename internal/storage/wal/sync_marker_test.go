@@ -16,7 +16,7 @@ func TestALogVouchesForItsLastBatchIfItsFileHasRoom(t *testing.T) {
 		l, _ := open(t, disk, 1)
 		_, err := l.Append(prepare(1, 1, bytes))
 		require.NoError(t, err)
-		require.NoError(t, l.Vouch())
+		require.NoError(t, l.WriteSyncMarker())
 		assert.Equal(t, 1, l.Files())
 		disk.Kill()
 		_, report := open(t, disk, 2)

@@ -80,7 +80,7 @@ func (n *node) placeOf(op wire.Op) int64 {
 }
 
 func (n *node) corrupt(op wire.Op) {
-	require.NoError(n.t, n.disk.Rot(firstFile, n.placeOf(op)+9, 1))
+	require.NoError(n.t, n.disk.FlipBits(firstFile, n.placeOf(op)+9, 1))
 }
 
 // zeroFrom erases the first file from the batch of an op on.

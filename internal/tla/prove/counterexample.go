@@ -80,7 +80,7 @@ func realExample(
 			return example, err
 		}
 	}
-	return nil, nil //nolint:nilnil // There is no example to report.
+	return nil, nil
 }
 
 // satisfies reports whether a formula certainly holds. The evaluation of a quantifier over Nat sees
@@ -92,7 +92,7 @@ func (in *instance) satisfies(ctx context.Context, solver *Solver, formula smt) 
 	}
 	scripts, err := in.remainders(formula)
 	if err != nil {
-		return false, nil //nolint:nilerr // The formula is too large to be confirmed.
+		return false, nil
 	}
 	for _, script := range scripts {
 		a, err := solver.run(ctx, query{

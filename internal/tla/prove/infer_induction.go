@@ -114,7 +114,7 @@ func (f *inference) counterexample(
 	ctx context.Context, w *world, premises, goals []*conjunct,
 ) (after *sampled, err error) {
 	if w.unknown == nil {
-		return nil, nil //nolint:nilnil // There is no counterexample to report.
+		return nil, nil
 	}
 	f.show()
 	a, search := answer{verdict: unknown}, w.unknown.ask(premises, goals)
@@ -153,7 +153,7 @@ func (f *inference) counterexample(
 			return after, nil
 		}
 	}
-	return nil, nil //nolint:nilnil // There is no counterexample to report.
+	return nil, nil
 }
 
 func (s *sampled) satisfies(all []*conjunct) bool {

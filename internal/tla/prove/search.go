@@ -96,7 +96,7 @@ func (y *system) search(ctx context.Context, solver *Solver, q question, b bound
 	}
 	search, finite, err := y.expand(q, b)
 	if err != nil {
-		return finding{tooLarge: true}, nil //nolint:nilerr // The formula is beyond the search.
+		return finding{tooLarge: true}, nil
 	}
 	run := query{script: search.Script, limit: searchLimit, check: searchCheck, after: search.Request}
 	if b.anyNumbers {

@@ -39,7 +39,7 @@ type sizesVerdict struct {
 func (y *system) decideBySizes(ctx context.Context, solver *Solver, x *expr) (sizesVerdict, error) {
 	q, beyond := y.askAboutSizes(x)
 	if beyond != nil {
-		return sizesVerdict{}, nil //nolint:nilerr // The axiom then remains an assumption.
+		return sizesVerdict{}, nil
 	}
 	verdict, found, err := q.solve(ctx, solver, logic.True)
 	if err != nil || verdict != sat || !q.isExact {

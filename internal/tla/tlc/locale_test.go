@@ -6,7 +6,6 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-//nolint:paralleltest // It sets the environment.
 func TestTLCWritesItsCountsAlikeInEveryLocale(t *testing.T) {
 	tools := realTools(t)
 	t.Setenv("JAVA_TOOL_OPTIONS", "-Duser.language=de -Duser.country=DE")

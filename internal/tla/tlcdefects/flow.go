@@ -11,9 +11,9 @@ import (
 type flow struct {
 	*sany.Flow
 	tree *sany.Tree
-	// bound has the places from which each bound name gets its value: the members of its set, and
+	// bound has the parts from which each bound name gets its value: the members of its set, and
 	// the arguments of its function.
-	bound map[*sany.Node][]place
+	bound map[*sany.Node][]sany.Part
 	// applied has all that TLC can evaluate to find the f of an f[x].
 	applied map[*sany.Node]bool
 }
@@ -21,7 +21,7 @@ type flow struct {
 func newFlow(e Run, roots []*sany.Node) flow {
 	f := flow{
 		Flow: sany.NewFlow(e.Tree, e.Replaced, roots...), tree: e.Tree,
-		bound: map[*sany.Node][]place{}, applied: map[*sany.Node]bool{},
+		bound: map[*sany.Node][]sany.Part{}, applied: map[*sany.Node]bool{},
 	}
 	for _, n := range f.Nodes {
 		f.bind(n, nil)
@@ -57,15 +57,15 @@ func (f flow) bind(x, argument *sany.Node) {
 		names := lists.Filter(group.Children, func(ref *sany.Node) bool {
 			return ref.Tag() == "FormalParamNodeRef"
 		})
-		from := place{value: group.Find("*"), path: []string{anyKey}}
+		from := sany.Part{Value: group.Find("*"), Path: []string{sany.AnyKey}}
 		if argument != nil {
-			from = place{value: argument}
+			from = sany.Part{Value: argument}
 			if len(groups) > 1 || len(names) > 1 && group.Find("tuple").Tag() == "" {
-				from.path = []string{anyKey} // Several arguments are one tuple.
+				from.Path = []string{sany.AnyKey} // Several arguments are one tuple.
 			}
 		}
 		if group.Find("tuple").Tag() != "" {
-			from.path = append(from.path, anyKey)
+			from.Path = append(from.Path, sany.AnyKey)
 		}
 		for _, ref := range names {
 			name := f.tree.Entry(ref.ID())

@@ -2,7 +2,6 @@ package tlcdefects
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/viewstamp/viewstamp/internal/tla/sany"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
@@ -12,100 +11,33 @@ import (
 // [[n \in N |-> <<0>>] EXCEPT ![n] = Tail(@)], it converts an item, and loses nothing. So the
 // search for such a function keeps track of the part of a value that it is about.
 
-const (
-	// anyKey stands for an item of a function or a member of a set. Other keys name a field.
-	anyKey = "*"
-	// pathMax bounds a path, which a recursion would let grow without end.
-	pathMax = 4
-)
-
-// place is a part of the value of an expression.
-type place struct {
-	value *sany.Node
-	path  []string
-	// orBelow says that each part of that part is meant too.
-	orBelow bool
-	// isChanged says that an EXCEPT changes an item of the part on its way to the conversion.
-	isChanged bool
-}
-
-// in returns the same part, if the value of p is found at some keys of a whole.
-func (p place) in(whole *sany.Node, keys ...string) place {
-	p.value, p.path = whole, slices.Concat(keys, p.path)
-	if len(p.path) > pathMax {
-		p.path, p.orBelow = p.path[:pathMax], true
-	}
-	return p
-}
-
-// within returns the same part, if an item is what the value of p has at some keys. It returns
-// nothing if p is outside that item.
-func (p place) within(item *sany.Node, keys ...string) []place {
-	if !p.agrees(keys) || len(keys) > len(p.path) && !p.orBelow {
-		return nil
-	}
-	p.value, p.path = item, p.path[min(len(keys), len(p.path)):]
-	return []place{p}
-}
-
-// agrees reports whether the path and some keys can be equal as far as both go.
-func (p place) agrees(keys []string) bool {
-	for i, key := range keys[:min(len(keys), len(p.path))] {
-		if key != p.path[i] && key != anyKey && p.path[i] != anyKey {
-			return false
+// isPatched reports whether a value can be a formula with changes. A part is marked if an EXCEPT
+// changes one of its items on its way to the conversion.
+func (f flow) isPatched(x *sany.Node) (found bool) {
+	f.Trace(x, func(source *sany.Node, p sany.Part) []sany.Part {
+		if found = found || p.IsMarked && len(p.Path) == 0 && f.canBeLazy(source); found {
+			return nil
 		}
-	}
-	return true
-}
-
-func keyOf(index *sany.Node) string {
-	if index.Tag() == "StringNode" {
-		return "." + index.Find("StringValue").Text
-	}
-	return anyKey
-}
-
-// isPatched reports whether a value can be a formula with changes.
-func (f flow) isPatched(x *sany.Node) bool {
-	type visit struct {
-		value              *sany.Node
-		path               string
-		orBelow, isChanged bool
-	}
-	seen := map[visit]bool{}
-	for pending := []place{{value: x}}; len(pending) > 0; pending = pending[1:] {
-		p := pending[0]
-		v := visit{p.value, strings.Join(p.path, " "), p.orBelow, p.isChanged}
-		if seen[v] {
-			continue
+		origins, isKnown := f.Origins(source, p)
+		if !isKnown {
+			return append(f.boundTo(source, p), f.builtFrom(source, p)...)
 		}
-		seen[v] = true
-		for _, source := range f.Sources(p.value) {
-			if p.isChanged && len(p.path) == 0 && f.canBeLazy(source) {
-				return true
-			}
-			pending = append(pending, f.selectedFrom(source, p)...)
-			pending = append(pending, f.builtFrom(source, p)...)
+		if f.Calls(source, "$Except") && changesItem(source, p) {
+			origins[len(origins)-1].IsMarked = true
 		}
-	}
-	return false
+		return origins
+	})
+	return found
 }
 
-// selectedFrom returns the places of a part of x, if x selects its value from a larger one.
-func (f flow) selectedFrom(x *sany.Node, p place) []place {
-	switch operands := x.Operands(); {
-	case f.Calls(x, "$FcnApply", "$RcdSelect"):
-		return []place{p.in(operands[0], keyOf(operands[1]))}
-	case f.Calls(x, "Head"):
-		return []place{p.in(operands[0], anyKey)}
-	case f.Calls(x, "$BoundedChoose"):
-		return []place{p.in(x.Find("boundSymbols", "*", "*"), anyKey)}
-	case x.Tag() == "AtNode": // It ends with the function of its EXCEPT, and the path in that.
+// boundTo returns the origins of a part of x, if x is an @ or a bound name.
+func (f flow) boundTo(x *sany.Node, p sany.Part) []sany.Part {
+	if x.Tag() == "AtNode" { // It ends with the function of its EXCEPT, and the path in that.
 		base, path := x.Children[len(x.Children)-2], x.Find("*")
-		return []place{p.in(f.seenByAt(base), lists.Map(path.Operands(), keyOf)...)}
+		return []sany.Part{p.In(f.seenByAt(base), sany.KeysOf(path.Operands()...)...)}
 	}
-	return lists.Map(f.bound[f.tree.Operator(x)], func(from place) place {
-		return p.in(from.value, from.path...)
+	return lists.Map(f.bound[f.tree.Operator(x)], func(from sany.Part) sany.Part {
+		return p.In(from.Value, from.Path...)
 	})
 }
 
@@ -121,48 +53,33 @@ func (f flow) seenByAt(base *sany.Node) *sany.Node {
 	return base
 }
 
-// builtFrom returns the places of a part of x, if x builds its value from others.
-func (f flow) builtFrom(x *sany.Node, p place) (places []place) {
-	switch operands := x.Operands(); {
-	case f.Calls(x, "$Except"):
-		return changedFrom(x, p)
+// builtFrom returns the origins of a part of x, if x builds its value from others.
+func (f flow) builtFrom(x *sany.Node, p sany.Part) []sany.Part {
+	operands := x.Operands()
+	switch {
 	case f.Calls(x, "'"):
-		return []place{p.in(operands[0])}
-	case len(p.path) == 0 && !p.orBelow, f.Calls(x, "$FcnApply", "$RcdSelect", "Head"):
+		return []sany.Part{p.In(operands[0])}
+	case len(p.Path) == 0 && !p.OrBelow:
 		return nil
 	case f.isFormula(x), f.Calls(x, "$SetOfAll", "$Tuple", "$SetEnumerate"):
-		for _, item := range operands {
-			places = append(places, p.within(item, anyKey)...)
-		}
-	case f.Calls(x, "$RcdConstructor"):
-		for _, pair := range operands {
-			places = append(places, p.within(pair.Operands()[1], keyOf(pair.Operands()[0]))...)
-		}
+		return p.WithinEach(operands)
 	case f.Calls(x, "$SubsetOf"):
-		return []place{p.in(x.Find("boundSymbols", "*", "*"))}
+		return []sany.Part{p.In(x.Find("boundSymbols", "*", "*"))}
 	case f.Calls(x, "Append"):
-		return append(p.within(operands[1], anyKey), p.in(operands[0]))
+		return append(p.Within(operands[1], sany.AnyKey), p.In(operands[0]))
 	case f.Calls(x, sequenceOperators...), f.Calls(x, `\union`, `\intersect`, `\`, "@@"):
-		return lists.Map(operands, func(operand *sany.Node) place { return p.in(operand) })
-	default: // Another operator may put any part of an operand anywhere.
-		for _, operand := range operands {
-			places = append(places, place{value: operand, orBelow: true, isChanged: p.isChanged})
-		}
+		return p.InEach(operands)
 	}
-	return places
+	// Another operator may put any part of an operand anywhere.
+	return sany.Part{OrBelow: true, IsMarked: p.IsMarked}.InEach(operands)
 }
 
-// changedFrom returns the places of a part of an EXCEPT.
-func changedFrom(except *sany.Node, p place) (places []place) {
-	base := p.in(except.Operands()[0])
-	for _, pair := range except.Operands()[1:] {
-		keys := lists.Map(pair.Operands()[0].Operands(), keyOf)
-		places = append(places, p.within(pair.Operands()[1], keys...)...)
-		if len(keys) > len(p.path) && p.agrees(keys) {
-			// A sequence has no fields.
-			isItem := keys[len(p.path)] == anyKey || p.orBelow && slices.Contains(keys, anyKey)
-			base.isChanged = base.isChanged || isItem
-		}
-	}
-	return append(places, base)
+// changesItem reports whether an EXCEPT changes an item of a part. A sequence has no fields, so a
+// change of a field does not count.
+func changesItem(except *sany.Node, p sany.Part) bool {
+	return slices.ContainsFunc(except.Operands()[1:], func(pair *sany.Node) bool {
+		keys := sany.KeysOf(pair.Operands()[0].Operands()...)
+		return len(keys) > len(p.Path) && p.Agrees(keys) &&
+			(keys[len(p.Path)] == sany.AnyKey || p.OrBelow && slices.Contains(keys, sany.AnyKey))
+	})
 }

@@ -11,7 +11,6 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-//nolint:paralleltest // The limit belongs to the whole process.
 func TestTheCollectorsLimitFollowsAHeapThatNeedsMore(t *testing.T) {
 	t.Setenv("GOMEMLIMIT", "")
 	const memory = 128 << 20
@@ -32,8 +31,6 @@ func TestTheCollectorsLimitFollowsAHeapThatNeedsMore(t *testing.T) {
 }
 
 // Most connections of a crowd have closed, say. The objects of the others keep all spans in use.
-//
-//nolint:paralleltest // The limit belongs to the whole process.
 func TestTheCollectorsLimitFollowsAFragmentedHeap(t *testing.T) {
 	const memory = 128 << 20
 	for _, keepsEach := range []int{2, 8} {
@@ -53,7 +50,6 @@ func TestTheCollectorsLimitFollowsAFragmentedHeap(t *testing.T) {
 	}
 }
 
-//nolint:paralleltest // The collector belongs to the whole process.
 func TestReleaseCollectsOnlyASmallHeapWhilePaceRuns(t *testing.T) {
 	bytes := int64(19 << 20)
 	collects := func() bool {
@@ -78,7 +74,6 @@ func TestReleaseCollectsOnlyASmallHeapWhilePaceRuns(t *testing.T) {
 	require.False(t, collects())
 }
 
-//nolint:paralleltest // The collector belongs to the whole process.
 func TestPaceLeavesAnOperatorsSettingsAlone(t *testing.T) {
 	t.Setenv("GOMEMLIMIT", "80MiB")
 	t.Setenv("GOGC", "")

@@ -21,7 +21,7 @@ var (
 
 // TestFindACorpus is the program behind "make corpus". It tries the old seeds first, and stops as
 // soon as it has found all that those took.
-func TestFindACorpus(t *testing.T) { //nolint:paralleltest // It uses all cores.
+func TestFindACorpus(t *testing.T) {
 	if *search == "" {
 		t.Skip("run " + Command)
 	}

@@ -57,7 +57,14 @@ func (t *tool) checkCode(command *cobra.Command, f checkFlags) error {
 		}
 		return report.End()
 	}
-	report.Do(ctx, []runner.Section{found.Section(keep)}, runtime.GOMAXPROCS(0))
+	observer := runner.Observer{Begun: report.Bar.Jobs, Reported: report.Add}
+	if f.name == "" && !f.json {
+		// All mutants take long, and their rows come only at the end. So a log shows each start.
+		observer.Begun = func(name string, done, total int) {
+			fmt.Fprintf(t.Stderr, "%d of %d done; trying %s\n", done, total, name)
+		}
+	}
+	runner.Run(ctx, []runner.Section{found.Section(keep)}, runtime.GOMAXPROCS(0), observer)
 	if f.writeTable && found.Root != "" {
 		table := mutants.Table(found.Patches, found.Seconds(report.Checks))
 		if err := writeTable(found.Root, mutants.TableFile, table); err != nil {
@@ -182,7 +189,7 @@ func (t *tool) listCode(f checkFlags) error {
 // writeTable writes a table into the source tree.
 func writeTable(root, name, table string) error {
 	at := filepath.Join(root, filepath.FromSlash(name))
-	if err := os.WriteFile(at, []byte(table), 0o644); err != nil { //nolint:gosec // A document.
+	if err := os.WriteFile(at, []byte(table), 0o644); err != nil {
 		return fmt.Errorf("--write-table: %w", err)
 	}
 	return nil

@@ -10,6 +10,7 @@ import (
 	"github.com/viewstamp/viewstamp/internal/tla/ownspec/stepper"
 	"github.com/viewstamp/viewstamp/internal/tla/tlc"
 	"github.com/viewstamp/viewstamp/internal/tla/tlcdefects"
+	"github.com/viewstamp/viewstamp/internal/verdict/runner"
 )
 
 // confirmingLimit stands for no limit. The verdict depends on the confirmation of a loop, so only
@@ -21,7 +22,7 @@ const confirmingLimit = 365 * 24 * time.Hour
 // undecided, and keeps its run.
 func (a *answers) search(ctx context.Context, q question, options check.Options) check.Outcome {
 	o := a.tlc.Check(ctx, q.cfg, options)
-	if o.Status != check.Failed || o.Counterexample == nil || !a.canExplain(o.Counterexample) {
+	if o.Status != runner.Failed || o.Counterexample == nil || !a.canExplain(o.Counterexample) {
 		return o
 	}
 	found := o.Counterexample.TLC
@@ -34,10 +35,10 @@ func (a *answers) search(ctx context.Context, q question, options check.Options)
 	}
 	switch doubt := a.doubtLoop(ctx, q, found); {
 	case doubt != "":
-		o.Status = check.Undecided
+		o.Status = runner.Undecided
 		o.Reason += "; this violation may be false, because " + doubt + "; " + remedy
 	case ctx.Err() != nil:
-		o.Status = check.Undecided
+		o.Status = runner.Undecided
 		o.Reason += fmt.Sprint("; ended before the loop was confirmed: ", context.Cause(ctx))
 	}
 	return o

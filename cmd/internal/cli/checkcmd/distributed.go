@@ -42,7 +42,7 @@ func resolve(command *cobra.Command, flag string) (netip.AddrPort, error) {
 // server returns the distributed server that --serve asks for, or nil.
 func (t *tool) server(command *cobra.Command) (*tlc.Server, error) {
 	if !command.Flags().Changed("serve") {
-		return nil, nil //nolint:nilnil // No server is a valid answer.
+		return nil, nil
 	}
 	address, err := resolve(command, "serve")
 	if err != nil {

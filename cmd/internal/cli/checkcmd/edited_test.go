@@ -11,7 +11,7 @@ import (
 	"github.com/viewstamp/viewstamp/internal/spec"
 )
 
-func TestNoEmbeddedFilePassesInPlaceOfAnEditedOne(t *testing.T) { //nolint:paralleltest // Chdir.
+func TestNoEmbeddedFilePassesInPlaceOfAnEditedOne(t *testing.T) {
 	t.Chdir(t.TempDir())
 	program.Expect(t, "spec export spec", cli.StatusPassed)
 	write := func(name, text string) {

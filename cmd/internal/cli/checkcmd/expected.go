@@ -7,6 +7,7 @@ import (
 	"github.com/viewstamp/viewstamp/internal/check"
 	"github.com/viewstamp/viewstamp/internal/tla/tlc"
 	"github.com/viewstamp/viewstamp/internal/tla/tlccfg"
+	"github.com/viewstamp/viewstamp/internal/verdict/runner"
 )
 
 // holdToExpectation gives TLC's outcome the verdict of a cfg that expects a violation.
@@ -22,7 +23,7 @@ func (a *answers) holdToExpectation(
 			!slices.Contains(config.Checked(), c.Property)
 	}
 	if q.expected == tlccfg.AnyProperty {
-		isMet := o.Status == check.Failed &&
+		isMet := o.Status == runner.Failed &&
 			(isUnnamed(o) || slices.ContainsFunc(properties, o.Violates))
 		o.Expect(q.expected, isMet)
 		return o
@@ -31,17 +32,17 @@ func (a *answers) holdToExpectation(
 	switch {
 	case !isCandidate || len(properties) == 1:
 	case options.Server != nil: // Its workers have ended with the first search.
-		o.Status, isCandidate = check.Undecided, false
+		o.Status, isCandidate = runner.Undecided, false
 	default:
 		limited, stop := a.within(ctx)
 		defer stop()
 		options.Config, options.Log, options.Coverage = config.Only(q.expected).String(), nil, false
-		if alone := a.search(limited, q, options); alone.Status != check.Passed {
+		if alone := a.search(limited, q, options); alone.Status != runner.Passed {
 			o, isCandidate = alone, isUnnamed(alone)
 		} else {
 			o.Reason, isCandidate = o.Reason+"; "+q.expected+" holds", false
 		}
 	}
-	o.Expect(q.expected, o.Violates(q.expected) || isCandidate && o.Status == check.Failed)
+	o.Expect(q.expected, o.Violates(q.expected) || isCandidate && o.Status == runner.Failed)
 	return o
 }

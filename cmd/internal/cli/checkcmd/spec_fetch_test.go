@@ -9,7 +9,7 @@ import (
 	"github.com/viewstamp/viewstamp/internal/tla/libraries"
 )
 
-func TestFetchRefusesAMirrorWithOtherFiles(t *testing.T) { //nolint:paralleltest // Setenv.
+func TestFetchRefusesAMirrorWithOtherFiles(t *testing.T) {
 	mirror := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
 	defer mirror.Close()
 	t.Setenv(libraries.EnvMirror, mirror.URL)

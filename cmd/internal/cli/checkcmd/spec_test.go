@@ -221,7 +221,7 @@ func TestTheCounterexampleOfAnOwnSpecIsInTheJSONAndTheITF(t *testing.T) {
 	assert.Contains(t, string(written), `"x":{"#bigint":"3"}`)
 }
 
-func TestALibraryMayBeAJar(t *testing.T) { //nolint:paralleltest // It sets the environment.
+func TestALibraryMayBeAJar(t *testing.T) {
 	var archive bytes.Buffer
 	w := zip.NewWriter(&archive)
 	require.NoError(t, w.AddFS(os.DirFS(filepath.Join("testdata", "specs", "library"))))

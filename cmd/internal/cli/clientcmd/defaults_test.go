@@ -85,7 +85,6 @@ func TestAHugePasswordFileIsRefused(t *testing.T) {
 	assert.Contains(t, huge.fails("ping"), "more than 64 KiB")
 }
 
-//nolint:paralleltest // It sets environment variables.
 func TestATokenMustBelongToTheNamedUser(t *testing.T) {
 	a := newNode(t)
 	a.typed("secret\n", "user create ann")

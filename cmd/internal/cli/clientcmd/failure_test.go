@@ -172,6 +172,6 @@ func TestAdministrationSaysWhatHappened(t *testing.T) {
 	a.ok("user disable ann")
 	text, err := os.ReadFile(logged.Name())
 	require.NoError(t, err)
-	assert.Contains(t, string(text), `permissions="{{} Streams:[{Stream:1 Topics:[{Topic:1 Send}]}]}"`)
+	assert.Contains(t, string(text), `permissions="stream 1 topic 1: send"`)
 	assert.Contains(t, string(text), "user=ann active=false")
 }

@@ -12,7 +12,7 @@ import (
 	"github.com/viewstamp/viewstamp/internal/harness/meshtest"
 )
 
-func TestTheFlagsOfTLSHaveVariables(t *testing.T) { //nolint:paralleltest // It sets variables.
+func TestTheFlagsOfTLSHaveVariables(t *testing.T) {
 	files, err := meshtest.NewAuthority(t.TempDir(), "127.0.0.1")
 	require.NoError(t, err)
 	a := newNodeIn(t, filepath.Join(t.TempDir(), "data"), io.Discard,

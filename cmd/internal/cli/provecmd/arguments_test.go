@@ -9,7 +9,6 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-//nolint:paralleltest // It changes the working directory.
 func TestAnArgumentIsAPathOrElseABuiltInModule(t *testing.T) {
 	t.Chdir(t.TempDir())
 	require.NoError(t, os.Mkdir("own", 0o755))

@@ -96,7 +96,7 @@ func (t *tool) show(r inspect.Report) {
 		line("group %d: replica %d, view %d, log view %d, committed up to op %d", g.Group,
 			g.Replica, g.View, g.LogView, g.CommitMax)
 		line("  checkpoint at op %d (the superblock refers to op %d); log up to op %d",
-			g.Adopted, g.Paired, g.Highest)
+			g.Adopted, g.Referenced, g.Highest)
 		if g.Segments > 0 || g.Next > 0 {
 			line("  segments   %d with %d bytes, offsets %d to %d", g.Segments, g.Bytes, g.Start, g.Next)
 		}

@@ -49,7 +49,7 @@ func save(t *testing.T, disk *memdisk.Disk, name string, content []byte) {
 func rot(names ...string) func(*testing.T, *memdisk.Disk) {
 	return func(t *testing.T, disk *memdisk.Disk) {
 		for _, name := range names {
-			require.NoError(t, disk.Rot(name, 40, 1))
+			require.NoError(t, disk.FlipBits(name, 40, 1))
 		}
 	}
 }
@@ -122,7 +122,7 @@ func tear(t *testing.T, disk *memdisk.Disk) {
 		end += wal.SectorBytes
 	}
 	for at := end - 2*wal.SectorBytes; at < end; at++ {
-		require.NoError(t, disk.Rot(name, int64(at), 0x55))
+		require.NoError(t, disk.FlipBits(name, int64(at), 0x55))
 	}
 }
 
@@ -180,7 +180,7 @@ func TestSeed004(t *testing.T) {
 				save(t, disk, fileA, content)
 			}, unreadable: superblock.WhyOtherVersion,
 		},
-		"a crash before the pairing: the old checkpoint, and the log is whole": {
+		"a crash before the reference: the old checkpoint, and the log is whole": {
 			func(t *testing.T, disk *memdisk.Disk) {
 				save(t, disk, path.Join(directorySnapshots(metadata), "new.tmp"), []byte("half"))
 			}, 8, 12, 12, 0, 0,
@@ -190,7 +190,7 @@ func TestSeed004(t *testing.T) {
 				save(t, disk, snapshot12, load(t, disk, snapshot8)[:50])
 			}, 8, 12, 12, 0, 0,
 		},
-		"a crash after the pairing: the new checkpoint": {
+		"a crash after the reference: the new checkpoint": {
 			func(t *testing.T, disk *memdisk.Disk) {
 				h, err := boot(disk, 2)
 				require.NoError(t, err)
@@ -268,12 +268,12 @@ func TestSeed004InteriorRot(t *testing.T) {
 		Incarnation: wire.Uint128{Lo: 9}, Kernel: wire.Uint128{Lo: 7},
 	}
 	for at := int64(1024); at < 2048; at++ { // The second batch: all of it.
-		require.NoError(t, disk.Rot(name, at, 0x55))
+		require.NoError(t, disk.FlipBits(name, at, 0x55))
 	}
 	disk.Kill()
 	_, report, err := wal.Open(disk, config)
 	require.NoError(t, err)
-	assert.Equal(t, wal.Rot, report.Discarded[0].Reason)
+	assert.Equal(t, wal.Corrupt, report.Discarded[0].Reason)
 	assert.Equal(t, wire.Op(12), report.Records[len(report.Records)-1].Op)
 	assert.True(t, report.Damaged)
 }

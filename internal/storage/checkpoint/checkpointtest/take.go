@@ -14,7 +14,7 @@ type Part struct {
 	// Directory is where the group's snapshots are, and nothing else.
 	Directory string
 	Snapshot  checkpoint.Snapshot
-	// State is what the superblock is to say of the group; Take fills in the pairing.
+	// State is what the superblock is to say of the group; Take fills in the reference.
 	State superblock.VsrState
 }
 
@@ -34,11 +34,11 @@ func Take(disk storage.Disk, super *superblock.Store, release Release, parts ...
 	states := make([]superblock.GroupState, 0, len(parts))
 	bases := map[wire.GroupID]wire.Op{}
 	for _, p := range parts {
-		pairing, err := checkpoint.Write(disk, p.Directory, p.Snapshot)
+		reference, err := checkpoint.Write(disk, p.Directory, p.Snapshot)
 		if err != nil {
 			return err
 		}
-		p.State.Checkpoint, bases[p.Snapshot.Group] = pairing, pairing.Op
+		p.State.Checkpoint, bases[p.Snapshot.Group] = reference, reference.Op
 		states = append(states, superblock.GroupState{Group: p.Snapshot.Group, VsrState: p.State})
 	}
 	if err := super.Write(states...); err != nil {

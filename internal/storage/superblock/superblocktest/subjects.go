@@ -104,7 +104,7 @@ func (a act) trial(disk *memdisk.Disk) (faultmatrix.Trial, error) {
 		return faultmatrix.Trial{}, err
 	}
 	if a.damaged != "" {
-		if err := disk.Rot(path.Join(directory, a.damaged), damagedAt, 1); err != nil {
+		if err := disk.FlipBits(path.Join(directory, a.damaged), damagedAt, 1); err != nil {
 			return faultmatrix.Trial{}, err
 		}
 	}
@@ -161,7 +161,7 @@ func (a act) check(disk *memdisk.Disk, acted error) error {
 func again(disk *memdisk.Disk, opened superblock.Record) error {
 	disk.PowerLoss(memdisk.Nothing)
 	for _, file := range []string{superblock.FileA, superblock.FileB} {
-		if err := disk.Rot(path.Join(directory, file), damagedAt, 1); err != nil {
+		if err := disk.FlipBits(path.Join(directory, file), damagedAt, 1); err != nil {
 			return err
 		}
 		s, err := superblock.Open(disk, directory, cluster)

@@ -132,7 +132,7 @@ func (o *owner) again(disk *memdisk.Disk, first wal.Report) error {
 	case n != len(first.Records) && o.released == 0:
 		return fmt.Errorf("second boot: %d records, expected %d; %s and %s",
 			n, len(first.Records), first, report)
-	case first.Damaged && !report.InDoubt(other, true):
+	case first.Damaged && !report.Untrusted(other, true):
 		return fmt.Errorf("second boot: the log is no longer untrusted; %s and %s", first, report)
 	}
 	// A release whose directory flush had failed may be undone, whole: more at the front.

@@ -4,25 +4,11 @@ import (
 	"cmp"
 	"maps"
 	"slices"
-	"strings"
 
 	"github.com/viewstamp/viewstamp/internal/tla/sany"
 	"github.com/viewstamp/viewstamp/internal/tla/tlccfg"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
-
-const (
-	// anyItem stands for an item of a function or a member of a set. Other keys name a field.
-	anyItem = "*"
-	// keysMax bounds the keys of a portion, which a recursion would let grow without end.
-	keysMax = 4
-)
-
-// portion is a part of the value of an expression. A space follows each of its keys.
-type portion struct {
-	whole *sany.Node
-	keys  string
-}
 
 // counting follows a counted set back to the sets from which it comes.
 type counting struct {
@@ -63,88 +49,45 @@ func (r outliner) addCounted(spec *Spec) {
 
 // wholeSetsIn returns the constant sets of which a set can have members that no step has named.
 func (c counting) wholeSetsIn(set *sany.Node) (constants []string) {
-	seen := map[portion]bool{}
-	for pending := []portion{{whole: set}}; len(pending) > 0; pending = pending[1:] {
-		p := pending[0]
-		if seen[p] || strings.Count(p.keys, " ") > keysMax {
-			continue
+	c.flow.Trace(set, func(x *sany.Node, p sany.Part) []sany.Part {
+		if p.OrBelow { // The path has grown too long to follow.
+			return nil
 		}
-		seen[p] = true
-		for _, x := range c.flow.Sources(p.whole) {
-			pending = append(pending, c.originsOf(x, p.keys)...)
-			name := c.tree.Operator(x).Name()
-			for _, constant := range slices.Sorted(maps.Keys(c.listed)) {
-				isWhole := name == constant || slices.Contains(c.indexed[constant], name)
-				if isWhole && c.listed[constant] && p.keys == "" {
-					constants = append(constants, constant)
-				}
+		name := c.tree.Operator(x).Name()
+		for _, constant := range slices.Sorted(maps.Keys(c.listed)) {
+			isWhole := name == constant || slices.Contains(c.indexed[constant], name)
+			if isWhole && c.listed[constant] && len(p.Path) == 0 {
+				constants = append(constants, constant)
 			}
 		}
-	}
+		return c.originsOf(x, p)
+	})
 	return constants
 }
 
-// originsOf returns the portions whose size decides that of a portion of x.
-func (c counting) originsOf(x *sany.Node, keys string) []portion {
+// originsOf returns the parts whose size decides that of a part of x.
+func (c counting) originsOf(x *sany.Node, p sany.Part) []sany.Part {
+	if origins, isKnown := c.flow.Origins(x, p); isKnown {
+		return origins
+	}
 	operands, calls := x.Operands(), func(names ...string) bool { return c.flow.Calls(x, names...) }
 	sets := lists.Map(x.Find("boundSymbols").Children, func(group *sany.Node) *sany.Node {
 		return group.Find("*")
 	})
 	switch operator := c.tree.Operator(x); {
 	case operator.IsVariable():
-		return portions(c.values[operator], keys)
-	case calls("$FcnApply", "$RcdSelect"):
-		return portions(operands[:1], keyText(operands[1])+keys)
-	case calls("Head"):
-		return portions(operands, anyItem+" "+keys)
-	case calls("$BoundedChoose"):
-		return portions(sets, anyItem+" "+keys)
+		return p.InEach(c.values[operator])
 	case calls("UNION"):
-		return append(portions(operands, keys), portions(operands, anyItem+" "+keys)...)
+		return append(p.InEach(operands), p.InEach(operands, sany.AnyKey)...)
 	case calls(`\`):
-		return portions(operands[:1], keys)
+		return p.InEach(operands[:1])
 	case calls("$SubsetOf"):
-		return portions(sets, keys)
-	case calls("$Except"):
-		origins := portions(operands[:1], keys)
-		for _, pair := range operands[1:] {
-			origins = append(origins, below(pair.Operands()[1], keys, pair.Operands()[0].Operands()...)...)
-		}
-		return origins
-	case calls("$RcdConstructor"):
-		var origins []portion
-		for _, pair := range operands {
-			origins = append(origins, below(pair.Operands()[1], keys, pair.Operands()[0])...)
-		}
-		return origins
+		return p.InEach(sets)
 	case len(sets) > 0 || calls("$SetEnumerate", "$Tuple"):
-		if _, rest, isItem := strings.Cut(keys, " "); isItem {
-			return portions(operands, rest)
+		if len(p.Path) > 0 {
+			return sany.Part{Path: p.Path[1:]}.InEach(operands)
 		}
-		return portions(sets, "")
+		return p.InEach(sets)
 	}
-	return portions(operands, keys)
-}
-
-func portions(wholes []*sany.Node, keys string) []portion {
-	return lists.Map(wholes, func(whole *sany.Node) portion { return portion{whole, keys} })
-}
-
-// below returns the portion of an item that some keys select, if they can lead along its path.
-func below(item *sany.Node, keys string, path ...*sany.Node) []portion {
-	for _, index := range path {
-		key, rest, isLeft := strings.Cut(keys, " ")
-		if own := keyText(index); !isLeft || own != key+" " && key != anyItem && own != anyItem+" " {
-			return nil
-		}
-		keys = rest
-	}
-	return []portion{{item, keys}}
-}
-
-func keyText(index *sany.Node) string {
-	if field := index.Find("StringValue").Text; field != "" && !strings.Contains(field, " ") {
-		return field + " "
-	}
-	return anyItem + " "
+	return p.InEach(operands)
 }

@@ -1,4 +1,4 @@
-package coretext
+package coreeval
 
 import (
 	"slices"
@@ -43,7 +43,7 @@ func (c *encoder) fromZero(results []eval.Value) eval.Value {
 func (c *encoder) view(v core.View) eval.Value {
 	i, found := slices.BinarySearch(c.views, v)
 	if !found {
-		panic("coretext: a state has a view that no step has named")
+		panic("coreeval: a state has a view that no step has named")
 	}
 	return eval.Int(i)
 }

@@ -1,4 +1,4 @@
-// Package disktext holds the storage code to the text of spec/Disk.tla.
+// Package diskeval holds the storage code to the text of spec/Disk.tla.
 //
 // DiskProof shows that each boot of Disk satisfies MayBoot, which Core assumes. That is worth
 // little if production only resembles Disk. This package therefore evaluates the text itself, in
@@ -27,4 +27,4 @@
 //     record. The validator of Core judges both.
 //   - The order of a boot's writes to the WAL, and when the witness is synced. The crash tests of
 //     internal/storage/wal try a crash at each of those writes.
-package disktext
+package diskeval

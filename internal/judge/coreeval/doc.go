@@ -1,4 +1,4 @@
-// Package coretext checks recorded steps on the text of spec/Core.tla.
+// Package coreeval checks recorded steps on the text of spec/Core.tla.
 //
 // The validator judges the server by a Go model of Core, and the proof is about the TLA+ text. If
 // the model allowed a step that the text forbids, a run would pass although no proof covers it. So
@@ -22,4 +22,4 @@
 //
 // Below feature level 2, a primary-elect merges a blank vote by a rule that the text lacks. The
 // judge counts such a step, and goes on from the model's state.
-package coretext
+package coreeval

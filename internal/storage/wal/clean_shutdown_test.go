@@ -29,17 +29,17 @@ func TestASealedLogIsTrustedAfterAReboot(t *testing.T) {
 	for boot := uint64(2); boot <= 3; boot++ {
 		_, err := l.Append(prepare(1, wire.Op(boot-1), 100))
 		require.NoError(t, err)
-		require.NoError(t, l.Seal())
+		require.NoError(t, l.MarkCleanShutdown())
 		var report wal.Report
 		l, report = rebooted(t, disk, boot)
 		require.Len(t, report.Records, int(boot-1))
-		require.False(t, report.InDoubt(1, false))
+		require.False(t, report.Untrusted(1, false))
 	}
 	l, report := rebooted(t, disk, 4)
-	require.True(t, report.InDoubt(1, false), "the last boot was not sealed")
-	require.NoError(t, l.Seal())
+	require.True(t, report.Untrusted(1, false), "the last boot was not sealed")
+	require.NoError(t, l.MarkCleanShutdown())
 	_, report = rebooted(t, disk, 5)
-	require.True(t, report.InDoubt(1, false), "a seal does not make up for an earlier loss")
+	require.True(t, report.Untrusted(1, false), "a seal does not make up for an earlier loss")
 }
 
 // A copy-on-write file system can refuse to overwrite allocated space, after any part of the write.

@@ -1,4 +1,4 @@
-package disktext
+package diskeval
 
 import (
 	"context"
@@ -17,7 +17,7 @@ import (
 //go:embed DiskBoots.tla
 var bootsModule []byte
 
-// Judge has the parsed text of Disk. Several goroutines may use it.
+// Judge has Disk.tla. Several goroutines may use it.
 type Judge struct {
 	module *eval.Module
 	// isPersisted reports whether a group has the policy persisted, and not replicated.
@@ -101,7 +101,7 @@ func (t *text) log(head wire.Checksum) eval.Value {
 	if h, made := t.prepares[head]; made {
 		log = t.Append(t.log(h.Parent), t.entry(h.View))
 	} else if !head.IsZero() {
-		panic(fmt.Sprintf("disktext: no primary has sent the prepare %s", head))
+		panic(fmt.Sprintf("diskeval: no primary has sent the prepare %s", head))
 	}
 	t.logs[head], t.heads[log] = log, head
 	return log

@@ -1,4 +1,4 @@
-package coretext
+package coreeval
 
 import (
 	"cmp"
@@ -14,7 +14,7 @@ import (
 	"github.com/viewstamp/viewstamp/model/core"
 )
 
-// Judge has the parsed text of Core and its proof. It is safe for concurrent use.
+// Judge has Core.tla and its proof. It is safe for concurrent use.
 type Judge struct{ module *eval.Module }
 
 // Load parses the embedded modules, which needs Java.
@@ -58,7 +58,7 @@ type Verdict struct {
 func (v Verdict) IsProved() bool { return v.Unjudged == 0 && len(v.Exceeded) == 0 }
 
 // ErrDiffers says that the text and the Go model disagree on a step.
-var ErrDiffers = errors.New("the text of Core and its Go model differ")
+var ErrDiffers = errors.New("the specification Core.tla and its Go model differ")
 
 // trial is the check of one run.
 type trial struct {

@@ -1,4 +1,4 @@
-package disktext
+package diskeval
 
 import (
 	"slices"

@@ -11,9 +11,9 @@ import (
 	"github.com/viewstamp/viewstamp/internal/util/wake"
 )
 
-// dataQueue is the I/O queue for segment files and state transfer. That I/O can take long, and on a
-// host's goroutine it would stop every group of the shard.
-type dataQueue struct {
+// segmentQueue is the I/O queue for segment files and state transfer. That I/O can take long, and
+// on a host's goroutine it would stop every group of the shard.
+type segmentQueue struct {
 	wake chan struct{}
 	// running is held during a job, so that the files of its group are not removed meanwhile.
 	running ioLock
@@ -33,30 +33,30 @@ type dataJob struct {
 // offload runs work on the data queue, after all earlier work, and then done on the host's
 // goroutine. A full disk and corrupt data are passed to done. Any other error ends the storage.
 func (h *Host) offload(work func() error, done func(error)) {
-	h.storage.dataQueue.submit(&dataJob{group: h.group, work: work, done: done})
+	h.storage.segmentQueue.submit(&dataJob{group: h.group, work: work, done: done})
 }
 
-func (l *dataQueue) submit(job *dataJob) {
+func (l *segmentQueue) submit(job *dataJob) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.jobs = append(l.jobs, job)
 	wake.Up(l.wake)
 }
 
-func (l *dataQueue) hasScrubStep() bool {
+func (l *segmentQueue) hasScrubStep() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return slices.ContainsFunc(l.jobs, func(job *dataJob) bool { return job.done == nil })
 }
 
-func (l *dataQueue) ready() bool {
+func (l *segmentQueue) ready() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return len(l.jobs) > 0
 }
 
 func (s *Storage) workData() ([]Completion, error) {
-	l := &s.dataQueue
+	l := &s.segmentQueue
 	l.running.Lock()
 	defer l.running.Unlock()
 	l.mu.Lock()

@@ -1,4 +1,4 @@
-package layout
+package datadir
 
 import (
 	"os"
@@ -23,7 +23,7 @@ var ownName = regexp.MustCompile(`^(machine|unchecked|new\.tmp|incoming\.tmp|` +
 // IsForeign reports whether a path is none that a node uses.
 func IsForeign(name string) bool {
 	folder := path.Dir(name)
-	if folder == Log || path.Base(folder) == Snapshots || path.Base(folder) == Segments {
+	if folder == Log || path.Base(folder) == snapshots || path.Base(folder) == segments {
 		return !ownName.MatchString(path.Base(name))
 	}
 	return IsMarker(name) || !Known(name, false) && !Known(name, true)
@@ -53,9 +53,9 @@ func listOwn(list func(string) ([]string, error), directory string) ([]string, e
 }
 
 // RemoveFolders removes those folders of a deleted group that are empty.
-func (d Own) RemoveFolders(group wire.GroupID) {
-	for _, folder := range []string{Segments, Snapshots, Incoming, "."} {
-		_ = d.Remove(path.Clean(Of(group, folder))) // It may be missing, or have another program's file.
+func RemoveFolders(disk storage.Disk, group wire.GroupID) {
+	for _, folder := range []string{segments, snapshots, incoming, "."} {
+		disk.RemoveFolder(path.Clean(folderOf(group, folder)))
 	}
 }
 
@@ -64,7 +64,7 @@ func (d Own) RemoveFolders(group wire.GroupID) {
 func RemoveEmptyFolders(directory string) {
 	entries, _ := os.ReadDir(filepath.Join(directory, groups)) // There may be none.
 	for _, entry := range entries {
-		for _, inner := range []string{Segments, Snapshots, Incoming, "."} {
+		for _, inner := range []string{segments, snapshots, incoming, "."} {
 			name := filepath.Join(directory, groups, entry.Name(), inner)
 			if info, err := os.Lstat(name); err == nil && info.IsDir() && isGroup(entry.Name()) {
 				_ = os.Remove(name) // It fails unless the folder is empty.

@@ -16,7 +16,7 @@ func TestAJournalNeedsNoMemoryForTheOpsThatItLacks(t *testing.T) {
 	t.Parallel()
 	early, late := wire.PrepareID{Op: 1}, wire.PrepareID{Op: 1 << 40}
 	rival := wire.PrepareID{Op: late.Op, Checksum: wire.Checksum{Lo: 1}}
-	var j journal
+	var j storedBodies
 	for _, id := range []wire.PrepareID{late, early, rival, late} {
 		j.add(id)
 	}
@@ -33,7 +33,7 @@ func TestAJournalIsASortedSetAcrossItsPages(t *testing.T) {
 	t.Parallel()
 	random := rand.New(rand.NewPCG(1, 1)) //nolint:forbidigo // The seed is fixed.
 	for range 200 {
-		var j journal
+		var j storedBodies
 		var want []wire.PrepareID
 		for range 60 {
 			nearEdge := wire.Op((1+random.IntN(4))*pageOps - 2 + random.IntN(4))

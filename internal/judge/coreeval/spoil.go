@@ -1,4 +1,4 @@
-package coretext
+package coreeval
 
 import (
 	"fmt"

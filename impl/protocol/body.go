@@ -2,23 +2,23 @@ package protocol
 
 import "fmt"
 
-// Body is what a request or a reply carries. The types of this package are the bodies there
-// are; each has a pointer receiver.
+// Body is the content of a request or a reply. Only types of this package implement it, each with a
+// pointer receiver.
 type Body interface {
 	// layout visits the fields in the order of the bytes. It serves both directions.
 	layout(c *coder)
 }
 
-// bodyFirstBytes is the room that a body begins with: most need no more.
+// bodyFirstBytes is the initial capacity of an encoded body. Most bodies need no more.
 const bodyFirstBytes = 64
 
 // Encode returns the bytes of a body.
 //
-// Errors: [*BodyError] for a value that has no form, such as a name of 300 bytes.
+// Errors: [*BodyError] for a value that cannot be encoded, such as a name of 300 bytes.
 func Encode(b Body) ([]byte, error) { return Append(nil, b) }
 
-// Append appends the bytes of a body to dst, which it returns unchanged with an error of
-// [Encode].
+// Append appends the encoded body to dst. It has the errors of [Encode], and then returns dst
+// unchanged.
 func Append(dst []byte, b Body) ([]byte, error) {
 	c := newCoder()
 	defer c.giveBack()
@@ -37,8 +37,8 @@ func Append(dst []byte, b Body) ([]byte, error) {
 	return c.bytes, nil
 }
 
-// MustAppend is [Append] for values that the caller has made itself: one without a form is
-// the caller's bug and panics.
+// MustAppend is [Append] for values that the caller has made itself. It panics if the value cannot
+// be encoded.
 func MustAppend(dst []byte, b Body) []byte {
 	dst, err := Append(dst, b)
 	if err != nil {
@@ -47,10 +47,10 @@ func MustAppend(dst []byte, b Body) []byte {
 	return dst
 }
 
-// Decode reads a whole body into b, which must be zero before. Texts are copies; fields of
-// type []byte are parts of the body.
+// Decode reads a whole body into b, which must be a zero value. It copies strings, but fields of
+// type []byte point into the input.
 //
-// Errors: [*BodyError]; b is of no use then.
+// Errors: [*BodyError]; the content of b is then undefined.
 func Decode(body []byte, b Body) error {
 	c := newCoder()
 	defer c.giveBack()

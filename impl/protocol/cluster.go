@@ -2,19 +2,19 @@ package protocol
 
 import "github.com/viewstamp/viewstamp/impl/wire"
 
-// Role is what a node is to the metadata group.
+// Role is a node's role in the metadata group.
 type Role uint8
 
-// The roles; on the wire one less.
+// The roles. Their values on the wire are lower by 1.
 const (
 	RolePrimary Role = iota + 1
 	RoleBackup
 )
 
-// Health is how a node does; on the wire one less.
+// Health is the condition of a node. Its value on the wire is lower by 1.
 type Health uint8
 
-// What a node may be.
+// The conditions of a node.
 const (
 	Healthy Health = iota + 1
 	Starting
@@ -69,7 +69,7 @@ func (f *FindPrimary) layout(c *coder) {
 
 // PrimaryFound says where the primary is, as far as the answering node knows.
 type PrimaryFound struct {
-	// View is the one that makes it primary; a higher one is newer.
+	// View is the view in which that node is the primary. An answer with a higher view is newer.
 	View    wire.View
 	Address string // without a port; empty if it is not known
 	TCP     uint16

@@ -11,7 +11,7 @@ import (
 // says otherwise.
 type Code uint32
 
-// The codes. Those that have an operation enter the log; the others are questions.
+// The codes. A code that has an operation enters the log. The others are queries.
 const (
 	CodePing              Code = 1
 	CodeStats             Code = 10
@@ -136,11 +136,11 @@ type Plane uint8
 
 // The planes.
 const (
-	// PlaneNone: no log; a question, or nothing that is known.
+	// PlaneNone is the plane of a query or of an unknown operation, which enter no log.
 	PlaneNone Plane = iota + 1
-	// PlaneMetadata: that of the metadata group.
+	// PlaneMetadata is the log of the metadata group.
 	PlaneMetadata
-	// PlanePartition: that of a partition's group.
+	// PlanePartition is the log of a partition's group.
 	PlanePartition
 )
 
@@ -228,18 +228,19 @@ var codeRows = map[Code]codeRow{
 	CodeCommitOffset:      {"commit_offset", OperationCommitOffset},
 }
 
-// Operation returns the operation that carries the code: [wire.OperationNonReplicated] for a
-// question, 0 for a code that is unknown.
+// Operation returns the operation that carries the code: [wire.OperationNonReplicated] for a query,
+// and 0 for an unknown code.
 func (c Code) Operation() wire.Operation { return codeRows[c.Query()].operation }
 
-// Linearizable returns the code of the same question, to be answered with what was committed
-// when it arrived (R19). It is ours: the highest bit is set.
+// Linearizable returns the code of the same query as a linearizable read, whose answer reflects
+// each op that was committed when it arrived (R19). It sets the highest bit, which is an extension
+// of Apache Iggy's protocol.
 func (c Code) Linearizable() Code { return c | codeLinearizable }
 
 // IsLinearizable reports whether the code is one that [Code.Linearizable] returned.
 func (c Code) IsLinearizable() bool { return c&codeLinearizable != 0 }
 
-// Query returns the code without its level.
+// Query returns the code without the bit that [Code.Linearizable] sets.
 func (c Code) Query() Code { return c &^ codeLinearizable }
 
 // String returns the name in snake_case, or "code(N)" for an unknown one.

@@ -1,6 +1,6 @@
 package protocol
 
-// CreateGroup is a new group of consumers of a topic.
+// CreateGroup creates a consumer group of a topic.
 type CreateGroup struct {
 	Stream, Topic Identifier
 	Name          string
@@ -51,8 +51,8 @@ func (c *coder) partitions(all *[]uint32) {
 	counted(c, "member_partitions", all, func(c *coder, p *uint32) { c.u32("partition", p) })
 }
 
-// GroupDetails is a group with its members; the reply of get and create. A group that is not
-// there has an empty body.
+// GroupDetails is a group with its members; the reply of get and create. If the group does not
+// exist, the reply's body is empty.
 type GroupDetails struct {
 	GroupHeader
 	Assignments []GroupMember
@@ -70,7 +70,7 @@ func (g *GroupList) layout(c *coder) {
 	toEnd(c, &g.Groups, func(c *coder, h *GroupHeader) { h.layout(c) })
 }
 
-// Assignment is what a member may read now.
+// Assignment lists the partitions that a member may read now.
 type Assignment struct {
 	// Generation rises with each new distribution of the partitions.
 	Generation uint64

@@ -17,8 +17,8 @@ const (
 	ByName
 )
 
-// Identifier names a stream, a topic, a user, a group or a consumer. The zero value names
-// nothing and has no form. Identifiers are comparable.
+// Identifier names a stream, a topic, a user, a group or a consumer. The zero value names nothing,
+// and cannot be encoded. Identifiers are comparable.
 type Identifier struct {
 	Kind IdentifierKind
 	// ID is the number, of kind ByID.
@@ -82,13 +82,13 @@ type ConsumerKind uint8
 
 // The kinds.
 const (
-	// Single: a consumer for itself.
+	// Single: a consumer that belongs to no group.
 	Single ConsumerKind = iota + 1
 	// Group: a member of a group of consumers.
 	Group
 )
 
-// Consumer is who reads a partition, and whose offset is stored.
+// Consumer identifies the reader of a partition, under whose name an offset is stored.
 type Consumer struct {
 	Kind ConsumerKind
 	ID   Identifier
@@ -99,7 +99,7 @@ func (c *coder) consumer(v *Consumer) {
 	c.ident("consumer", &v.ID)
 }
 
-// Selector names a partition, or leaves it to the node. The zero value leaves it.
+// Selector names a partition, or lets the node choose one, as the zero value does.
 type Selector struct {
 	// Given says that Partition is named.
 	Given     bool

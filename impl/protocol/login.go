@@ -5,7 +5,7 @@ import "github.com/viewstamp/viewstamp/impl/wire"
 // ProtocolVersion is the version of the layouts in this package: 0.11.0.
 const ProtocolVersion uint32 = 11 << 10
 
-// Version says what a client speaks.
+// Version has the version of a client's protocol and of its library.
 type Version struct {
 	// Protocol is major<<20 | minor<<10 | patch.
 	Protocol uint32
@@ -19,7 +19,7 @@ func (v *Version) layout(c *coder) {
 	c.name("sdk_version", &v.Release)
 }
 
-// Login is the body of a Register of somebody with a password.
+// Login is the body of a Register that logs in with a password.
 type Login struct {
 	Version
 	User, Password string
@@ -34,7 +34,7 @@ func (l *Login) layout(c *coder) {
 	c.text32("context", &l.Context)
 }
 
-// LoginWithToken is the body of a Register of somebody with a personal access token.
+// LoginWithToken is the body of a Register that logs in with a personal access token.
 type LoginWithToken struct {
 	Version
 	Token string
@@ -48,7 +48,7 @@ func (l *LoginWithToken) layout(c *coder) {
 	c.text32("context", &l.Context)
 }
 
-// Credentials are what a Register brings, in whichever form.
+// Credentials has the password or the token of a Register.
 type Credentials struct {
 	Version
 	// Token is set if the client comes with one; User and Password are empty then.
@@ -56,8 +56,8 @@ type Credentials struct {
 	User, Password string
 }
 
-// DecodeLogin reads the body of a Register. Nothing in it says which of the two forms it has,
-// so that it is [Login] if that fits to the last byte, else [LoginWithToken].
+// DecodeLogin reads the body of a Register. The body does not say which of the two forms it has. It
+// is a [Login] if it decodes as one to its last byte, and otherwise a [LoginWithToken].
 //
 // Errors: that of Decode for Login.
 func DecodeLogin(body []byte) (Credentials, error) {
@@ -75,12 +75,14 @@ func DecodeLogin(body []byte) (Credentials, error) {
 	return Credentials{}, err
 }
 
-// Standing is what a numbered Register is told beside its session (R18).
+// Standing tells a client which of its earlier requests were executed (R18). Only a Register with a
+// request number gets it.
 type Standing struct {
-	// Born is the op that created the client's row. Above the client's last session, what was
-	// open in it has an unknown outcome; else Watermark decides for good.
+	// Born is the op that created the client's row. If it is above the client's last session, the row
+	// was evicted, and the outcome of that session's open requests is unknown. Otherwise Watermark
+	// decides them.
 	Born wire.SessionNumber
-	// Watermark is the highest number that was executed.
+	// Watermark is the highest request number that was executed.
 	Watermark wire.RequestNumber
 }
 
@@ -88,7 +90,7 @@ type Standing struct {
 type LoginReply struct {
 	UserID  uint32
 	Session wire.SessionNumber
-	// ServerProtocol and ServerVersion say what the node speaks and is.
+	// ServerProtocol and ServerVersion are the versions of the node's protocol and program.
 	ServerProtocol uint32
 	ServerVersion  string
 	// Standing is there if the Register had a number.

@@ -10,7 +10,7 @@ type PartitioningKind uint8
 
 // The kinds.
 const (
-	// Balanced: the node, in turn.
+	// Balanced: the node chooses the partitions in turn.
 	Balanced PartitioningKind = iota + 1
 	// ToPartition: the client.
 	ToPartition
@@ -70,7 +70,7 @@ type Send struct {
 	Partitioning  Partitioning
 	// Messages counts those in Batch.
 	Messages uint32
-	// Batch is one record of package batch. Decoded, it is a part of the body.
+	// Batch is encoded as package batch describes. After decoding, it points into the input.
 	Batch []byte
 }
 
@@ -91,8 +91,7 @@ type Confirmation struct {
 	BaseOffset uint64
 }
 
-// SendReply is the reply of [Send]. It stands behind no result; a reply without any bytes is
-// an error.
+// SendReply is the reply of [Send]. No [Result] precedes it. An empty reply is an error.
 type SendReply struct{ Confirmations []Confirmation }
 
 func (s *SendReply) layout(c *coder) {
@@ -109,15 +108,15 @@ type Strategy uint8
 
 // The strategies.
 const (
-	// FromOffset: from the offset that is given on.
+	// FromOffset: from the given offset.
 	FromOffset Strategy = iota + 1
 	// FromTimestamp: from the first message of that time, in microseconds, or later.
 	FromTimestamp
-	// FromFirst: from the oldest message on.
+	// FromFirst: from the oldest message.
 	FromFirst
 	// FromLast: the newest messages.
 	FromLast
-	// FromNext: behind the consumer's stored offset, or from the first.
+	// FromNext: after the consumer's stored offset, or from the oldest message if it has none.
 	FromNext
 )
 
@@ -156,7 +155,7 @@ type PollReply struct {
 	Current uint64
 	// Count is how many messages Batches hold.
 	Count uint32
-	// Batches are records of package batch, one after the other; a part of the body.
+	// Batches has encoded batches, one after another. After decoding, it points into the input.
 	Batches []byte
 }
 

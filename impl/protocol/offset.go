@@ -14,12 +14,12 @@ func (o *GetOffset) layout(c *coder) {
 	c.selector(&o.Partition)
 }
 
-// StoreOffset stores it, also a lower one than before.
+// StoreOffset stores a consumer's offset, even if that is lower than the stored one.
 type StoreOffset struct {
 	GetOffset
 	Offset uint64
-	// Quorum says that the answer waits until a quorum has it. Without, a node may answer
-	// earlier.
+	// Quorum says that the answer waits until a quorum has the offset. Without the flag, a node may
+	// answer earlier.
 	Quorum bool
 }
 

@@ -58,7 +58,7 @@ const (
 
 // Option is one setting.
 type Option struct {
-	// Key has 1 to 255 bytes, and is there once.
+	// Key has 1 to 255 bytes, and is unique among the options of a body.
 	Key string
 	// Kind says how to read Value, which has 1 to 255 bytes.
 	Kind  ValueKind
@@ -92,7 +92,7 @@ func (o Option) String() string {
 	return fmt.Sprintf("%s=%x", o.Key, o.Value)
 }
 
-// options are those up to the end of the body, or of the part that they stand in.
+// options codes options up to the end of the body, or of the sized part that contains them.
 func (c *coder) options(all *[]Option) {
 	if c.decoding && c.left() == 0 || !c.decoding && len(*all) == 0 {
 		return // Most have none, and need no map.
@@ -134,7 +134,7 @@ func (c *coder) option(o *Option) {
 	c.field("option_value", &o.Value)
 }
 
-// field is 1 to 255 bytes behind a length of four.
+// field codes a length of four bytes, and then 1 to 255 bytes.
 func (c *coder) field(name string, v *[]byte) {
 	at, n := c.offset(), uint32(len(*v))
 	c.u32(name, &n)

@@ -60,8 +60,8 @@ func (c *coder) flags(all ...*bool) {
 	}
 }
 
-// chained is a flag before each item that says that there is one, and a cleared one behind
-// the last. No id comes twice; Apache Iggy's clients send them in any order.
+// chained codes a list with a set flag before each item, and a cleared flag after the last. No id
+// comes twice; Apache Iggy's clients send them in any order.
 func chained[T any](c *coder, field string, items *[]T, item func(*coder, *T), id func(*T) uint32) {
 	seen := map[uint32]bool{}
 	for i := 0; c.refused == nil; i++ {

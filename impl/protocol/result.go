@@ -9,7 +9,7 @@ import (
 
 // Rejection says why one part of a committed request was not carried out.
 type Rejection struct {
-	// Place is that of the part in the request, 0 where there is only one.
+	// Place is the index of the part in the request. It is 0 if the request has only one part.
 	Place  uint32
 	Status Status
 }
@@ -18,7 +18,7 @@ type Rejection struct {
 type Result struct {
 	// Rejections are empty if the request succeeded.
 	Rejections []Rejection
-	// Payload is the reply itself; there is none beside rejections.
+	// Payload is the reply itself; it is empty if there are rejections.
 	Payload []byte
 }
 
@@ -63,8 +63,8 @@ func Reject(dst []byte, status Status) []byte {
 	return dst
 }
 
-// Framed reports whether replies of the operation stand behind a result: those of metadata
-// operations, of offsets, and of a login unless they are empty.
+// Framed reports whether the reply to an operation is wrapped in a [Result]. That holds for
+// operations on the metadata and on offsets, and for a login whose reply is not empty.
 func Framed(o wire.Operation) bool {
 	switch PlaneOf(o) {
 	case PlaneMetadata:

@@ -2,8 +2,8 @@ package protocol
 
 import "math"
 
-// Stats is what a node says of itself and of what the cluster has; the answer of [CodeStats]. What
-// a node does not know is zero, or empty. Sizes are in bytes, times in microseconds.
+// Stats is the answer of [CodeStats], with figures of the node and of the cluster. A field that the
+// node does not know is zero. Sizes are in bytes, times in microseconds.
 type Stats struct {
 	Process uint32
 	// CPU is the share of one processor that the process has used since its start, in percent;

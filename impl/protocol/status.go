@@ -2,8 +2,8 @@ package protocol
 
 import "fmt"
 
-// Status says why something was not done. It stands in the header of a reply to a request
-// that did not enter the log, and in the result of one that did. The numbers are Apache Iggy's.
+// Status says why something was not done. If the request did not enter the log, the status is in
+// the reply's header. Otherwise it is in the reply's [Result]. The numbers are Apache Iggy's.
 type Status uint32
 
 // The statuses. Zero is success.
@@ -68,8 +68,9 @@ const (
 	StatusTooManyGroups      Status = 5099
 	StatusAlreadyLoggedIn    Status = 14000
 	StatusInvalidSession     Status = 14001
-	// StatusDiskFull: the request entered no log, since the primary's has no room. It may be sent
-	// again, anywhere; it helps to make room. The number is ours; Apache Iggy's stay below 2^30.
+	// StatusDiskFull: the request entered no log, because the primary's disk is full. The client may
+	// send it again to any node, and it can succeed once there is room. The number is ours; Apache
+	// Iggy's stay below 2^30.
 	StatusDiskFull Status = 0x4000_0001
 	// StatusPartitionReplaced: the request names an incarnation of the partition that was deleted.
 	// Another partition now has its place.
@@ -90,8 +91,8 @@ const (
 	StatusNotAssigned Status = 5009
 )
 
-// Open says that the request of such a reply entered no log here, and may be sent again: there
-// may be another answer elsewhere, or later.
+// Open reports whether the request entered no log at this node, and may be sent again. Another
+// node, or a later attempt, may give another answer.
 func (s Status) Open() bool { return s == StatusNotAccepted || s == StatusDiskFull }
 
 var statusTexts = map[Status]string{

@@ -1,6 +1,6 @@
 package protocol
 
-// CreateStream is a new stream.
+// CreateStream creates a stream.
 type CreateStream struct {
 	Name    string
 	Options []Option
@@ -51,7 +51,8 @@ func (s *StreamHeader) layout(c *coder) {
 	c.sized("options", func(c *coder) { c.options(&s.Options) })
 }
 
-// StreamDetails is a stream with its topics. A stream that is not there has an empty body.
+// StreamDetails is a stream with its topics. If the stream does not exist, the reply's body is
+// empty.
 type StreamDetails struct {
 	StreamHeader
 	Headers []TopicHeader

@@ -1,6 +1,7 @@
 package protocol
 
-// CreateTopic is a new topic with its partitions, numbered from 0 or 1 as the node does it.
+// CreateTopic creates a topic with its partitions. The node decides whether their numbers begin at
+// 0 or at 1.
 type CreateTopic struct {
 	Stream     Identifier
 	Partitions uint32
@@ -23,7 +24,8 @@ func (t *TopicRef) layout(c *coder) {
 	c.ident("topic", &t.Topic)
 }
 
-// UpdateTopic gives a topic another name and other options; those that it does not list stay.
+// UpdateTopic gives a topic another name and other options; the options that it does not list keep
+// their values.
 type UpdateTopic struct {
 	Stream, Topic Identifier
 	Name          string
@@ -85,8 +87,8 @@ func (p *PartitionState) layout(c *coder) {
 	c.u64("partition_messages", &p.Messages)
 }
 
-// TopicDetails is a topic with its partitions; the reply of get and create. A topic that is
-// not there has an empty body.
+// TopicDetails is a topic with its partitions; the reply of get and create. If the topic does not
+// exist, the reply's body is empty.
 type TopicDetails struct {
 	TopicHeader
 	States []PartitionState

@@ -15,7 +15,7 @@ func (c *coder) permitted(p **Permissions) {
 	optional(c, "has_permissions", p, func(p *Permissions) { c.sized("permissions", p.layout) })
 }
 
-// CreateUser is a new user.
+// CreateUser creates a user.
 type CreateUser struct {
 	Name, Password string
 	Status         UserStatus
@@ -34,7 +34,7 @@ type UserRef struct{ User Identifier }
 
 func (u *UserRef) layout(c *coder) { c.ident("user", &u.User) }
 
-// UpdateUser changes what is given.
+// UpdateUser changes a user's name or status. A nil field stays unchanged.
 type UpdateUser struct {
 	User   Identifier
 	Name   *string
@@ -47,7 +47,7 @@ func (u *UpdateUser) layout(c *coder) {
 	optional(c, "has_status", &u.Status, c.userStatus)
 }
 
-// UpdatePermissions replaces a user's permissions, by none if there are none.
+// UpdatePermissions replaces a user's permissions. A nil Permissions removes them all.
 type UpdatePermissions struct {
 	User        Identifier
 	Permissions *Permissions
@@ -58,7 +58,8 @@ func (u *UpdatePermissions) layout(c *coder) {
 	c.permitted(&u.Permissions)
 }
 
-// ChangePassword is by the user, who knows the current one, or by an administrator.
+// ChangePassword changes a user's password. It may come from that user, with the current password,
+// or from an administrator.
 type ChangePassword struct {
 	User         Identifier
 	Current, New string
@@ -85,8 +86,8 @@ func (u *UserHeader) layout(c *coder) {
 	c.name("name", &u.Name)
 }
 
-// UserDetails is a user; the reply of get and create. One that is not there has an empty
-// body.
+// UserDetails is a user; the reply of get and create. If the user does not exist, the reply's body
+// is empty.
 type UserDetails struct {
 	UserHeader
 	Permissions *Permissions
@@ -104,7 +105,7 @@ func (u *UserList) layout(c *coder) {
 	toEnd(c, &u.Users, func(c *coder, h *UserHeader) { h.layout(c) })
 }
 
-// CreateToken is a new personal access token of the user who asks.
+// CreateToken creates a personal access token for the user who sends it.
 type CreateToken struct {
 	Name   string
 	Expiry uint64 // microseconds from now; 0: never
@@ -120,7 +121,7 @@ type TokenRef struct{ Name string }
 
 func (t *TokenRef) layout(c *coder) { c.name("name", &t.Name) }
 
-// RawToken is the secret, which is said once.
+// RawToken is the secret of a new token. The node returns it only once.
 type RawToken struct{ Token string }
 
 func (t *RawToken) layout(c *coder) { c.name("token", &t.Token) }

@@ -303,5 +303,5 @@ func TestJournalConfigSaysWhatIsWrong(t *testing.T) {
 	assert.Equal(t, journal.Replicated, policy)
 	_, err = journal.ParsePolicy("durable")
 	require.EqualError(t, err, `Policy is "durable", expected "persisted" or "replicated"`)
-	assert.Equal(t, "JournalActionKind(99)", journal.ActionKind(99).String())
+	assert.Equal(t, "ActionKind(99)", journal.ActionKind(99).String())
 }

@@ -332,7 +332,7 @@ func TestConfigSaysWhatIsWrong(t *testing.T) {
 			assert.Panics(t, func() { partitionlog.Actions(tc.config) })
 		})
 	}
-	assert.Equal(t, "PartitionActionKind(99)", partitionlog.ActionKind(99).String())
+	assert.Equal(t, "ActionKind(99)", partitionlog.ActionKind(99).String())
 }
 
 func graph(t *testing.T, c partitionlog.Config) *explore.Graph {

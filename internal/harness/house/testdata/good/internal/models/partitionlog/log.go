@@ -1,7 +1,7 @@
 package partitionlog
 
-type PartitionActionKind int
+type ActionKind int
 
-const AppendPrepare PartitionActionKind = 1
+const AppendPrepare ActionKind = 1
 
 func appendPrepare() {}

@@ -10,30 +10,30 @@ import (
 type AnswerKind uint8
 
 const (
-	// Silent: nothing. It is not for this replica to say, or not yet.
+	// Silent means that the replica sends nothing, because it cannot know the answer, or not yet.
 	Silent AnswerKind = iota + 1
-	// Prepare: the table has no answer, only executing the message gives one. It reaches no
-	// client.
+	// Prepare means that the message must be executed to get an answer. It is never sent to a client.
 	Prepare
-	// SessionGiven answers a Register: session, born and watermark. If Born is at or below the
-	// client's last session, Watermark decides each of its open requests for good; else their
-	// outcome is unknown.
+	// SessionGiven answers a Register with the row's session, Born and Watermark. If Born is at or
+	// below the client's last session, Watermark tells for good which of its pending requests have
+	// executed. Otherwise their outcome is unknown.
 	SessionGiven
-	// Replied: the request executed, this is its reply, and always will be.
+	// Replied means that the request has executed. The answer has its reply, which never changes.
 	Replied
-	// Gone: a request of this number executed, and its reply is no longer kept. It says
-	// nothing about whose bytes they were: the outcome is unknown.
+	// Gone means that a request with this number has executed, and its reply is no longer kept. That
+	// request may have had other bytes, so the outcome is unknown.
 	Gone
-	// Refused: other bytes executed under this number. These never will.
+	// Refused means that a different request has executed under this number, so this request never
+	// will.
 	Refused
-	// Over: the session has ended. What was open in it has an unknown outcome.
+	// Over means that the session has ended. Its pending requests have unknown outcomes.
 	Over
-	// Taken: the client's id belongs to another user.
+	// Taken means that the client's id belongs to another user.
 	Taken
-	// InFlight: the same message is prepared. The answer comes when it has executed.
+	// InFlight means that the same message is already prepared. It is answered when it has executed.
 	InFlight
-	// NotAccepted: not prepared, for now. It refuses nothing: the message may still be in
-	// some log, and the client may send it again at any time.
+	// NotAccepted means that the primary does not prepare the message now. This is not final: the
+	// message may still be in some log, and the client may send it again at any time.
 	NotAccepted
 )
 
@@ -64,36 +64,38 @@ func (k AnswerKind) String() string {
 	return fmt.Sprintf("answer(%d)", uint8(k))
 }
 
-// Answer is what a replica tells a client. Fields that its kind has no use for are zero.
+// Answer is what a replica tells a client. The comment of each field names the kinds that use it.
+// For other kinds the field is zero.
 type Answer struct {
 	Kind AnswerKind
-	// Session is the one that was given (SessionGiven), in which the request executed
-	// (Replied), or that the message named (Gone, Refused, Over).
+	// Session is the new session (SessionGiven), the session in which the request executed (Replied),
+	// or the session that the message named (Gone, Refused, Over).
 	Session wire.SessionNumber
 	// Born and Watermark are those of the row (SessionGiven).
 	Born      wire.SessionNumber
 	Watermark wire.RequestNumber
 	// Number is the request's (Replied, Gone, Refused).
 	Number wire.RequestNumber
-	// Checksum is that of the request that executed (Replied), or of the one that did not and
-	// never will (Refused). A client takes the answer if it is its own.
+	// Checksum identifies the request that executed (Replied), or the request that never will
+	// (Refused). A client accepts the answer only if the checksum matches its own request.
 	Checksum wire.Checksum
-	// Op is where the request executed (Replied).
+	// Op is the op at which the request executed (Replied).
 	Op wire.Op
-	// Body is the machine's (Replied). It belongs to the table: nobody changes it.
+	// Body is the state machine's result (Replied). It is shared with the table, and must not be
+	// changed.
 	Body []byte
 	// Reason is why the message is not prepared (NotAccepted).
 	Reason Reason
 }
 
-// Answer says what a replica that has executed [Table.Op] tells the client about a message: an
-// answer, [Prepare] if only executing it gives one, or nothing. It changes nothing and
-// allocates nothing.
+// Answer returns the answer to a message, based on the ops up to [Table.Op]. Its kind is [Prepare]
+// if the message must be executed first, and [Silent] if this replica cannot answer. It changes
+// nothing and allocates nothing.
 //
-// Any replica may give any answer but Silent and Prepare at any time, also one that lags: what
-// they say stays true. A primary asks its [Preflight] instead, which knows what is under way.
-// In shape [Upstream] all Registers of a client are alike, so SessionGiven answers the one that
-// bound the session, and says nothing about one that has just come.
+// Answers other than Silent and Prepare stay true, so any replica may send them at any time, even
+// if it lags. A primary asks its [Preflight] instead, which also knows the messages in flight. In
+// shape [Upstream] the Registers of a client cannot be told apart. SessionGiven then answers the
+// Register that bound the session, and says nothing about a newly arrived Register.
 //
 // Source: R18; Sessions!AnswerFrom.
 func (t *Table) Answer(m Message) Answer {
@@ -131,8 +133,8 @@ func (t *Table) answerRegister(m *Message) Answer {
 	}
 }
 
-// over is Sessions!Over: it is said only of sessions that this replica has heard of, as it may
-// lag. That a session is an op makes the test possible.
+// over is Sessions!Over. It answers Over only if this replica has executed the Register of the
+// session, whose op is the session's number. A lagging replica stays silent about later sessions.
 func (t *Table) over(m *Message) Answer {
 	if m.Session > wire.SessionNumber(t.op) {
 		return Answer{Kind: Silent}
@@ -160,7 +162,7 @@ func (t *Table) answerRequest(w *row, m *Message) Answer {
 	return replied(reply)
 }
 
-// replied is the answer that a reply gives: the same whenever it is given.
+// replied turns a stored reply into an answer. A retry therefore gets the same answer.
 func replied(r *Reply) Answer {
 	return Answer{
 		Kind: Replied, Session: r.Session, Number: r.Number, Checksum: r.Checksum,
@@ -169,7 +171,7 @@ func replied(r *Reply) Answer {
 }
 
 // sameBytes compares the checksums of two requests. Apache Iggy's clients may leave theirs zero,
-// which compares with anything: such a client may get the reply to another process's bytes.
+// which matches any checksum. Such a client may get the reply to another process's request.
 func (s Shape) sameBytes(a, b wire.Checksum) bool {
 	return a == b || s == Upstream && (a.IsZero() || b.IsZero())
 }

@@ -6,16 +6,17 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
-// Shape says what the clients of a group do: Sessions!Shape. It is one for all replicas and
-// for ever: replicas of different shapes make different tables of one log.
+// Shape says how the clients of a group number their messages (Sessions!Shape). It must be the same
+// on all replicas and must never change, because replicas with different shapes would build
+// different tables from the same log.
 type Shape uint8
 
 const (
 	// Numbered clients number their Registers and leave no gaps between requests: R18 in
 	// full.
 	Numbered Shape = iota + 1
-	// Upstream is for Apache Iggy clients, which do neither. Their guarantee is weaker, see the
-	// package comment.
+	// Upstream is for Apache Iggy's clients, which do not number their Registers and may leave gaps.
+	// Their guarantees are weaker; see the package comment.
 	Upstream
 )
 
@@ -58,8 +59,8 @@ const (
 	ReplyBytesMax = wire.MaxBodyBytes
 )
 
-// What a table takes in memory beside the bodies of replies, in bytes on a 64-bit machine.
-// A test holds them to what the compiler says.
+// The memory that the parts of a table take without the bodies of replies, in bytes on a 64-bit
+// machine. A test compares these constants with the compiler's sizes.
 const (
 	slotBytes  = 8   // the pointer to the row
 	indexBytes = 80  // client and pointer in the index, with the room that a map leaves
@@ -67,8 +68,8 @@ const (
 	replyBytes = 80  // without its body
 )
 
-// Config is what the table is a function of, beside the log: every replica of a group has the
-// same. Ring, ReplyBytes and Shape are in each snapshot, and [Restore] refuses one of another.
+// Config holds the parameters of a table. Every replica of a group must use the same values. Each
+// snapshot records Ring, ReplyBytes and Shape, and [Restore] refuses a snapshot with other values.
 type Config struct {
 	Shape Shape
 	// Capacity is the number of slots before the first Resize of the log: 1 to [SlotsMax].
@@ -76,15 +77,16 @@ type Config struct {
 	// Ring is the number of replies that a row keeps, and so the largest window of a client:
 	// 1 to [RingMax].
 	Ring int
-	// ReplyBytes is the size of the largest body of a reply that is kept, in bytes: 0 to
-	// [ReplyBytesMax]. A larger one goes out once; who asks again hears [Gone].
+	// ReplyBytes is the size of the largest reply body that the table always keeps: 0 to
+	// [ReplyBytesMax]. A larger body is sent once. Unless it is kept under LargeReplyBytes, a retry is
+	// answered with [Gone].
 	ReplyBytes int
 	// LargeReplyBytes is a budget for bodies above ReplyBytes, which all rows share: 0 to
 	// [ReplyBytesMax]. The table keeps the newest such bodies that fit into it.
 	LargeReplyBytes int
 }
 
-// Validate says in one line what is wrong with the configuration, nil if nothing.
+// Validate returns a one-line error if a field is out of range.
 func (c Config) Validate() error {
 	if c.Shape != Numbered && c.Shape != Upstream {
 		return fmt.Errorf("client table: shape is %d, expected %d (%v) or %d (%v)",
@@ -107,9 +109,9 @@ func (c Config) Validate() error {
 	return nil
 }
 
-// MemoryBytes is what a full table of this capacity takes at most: each row with a full ring
-// of the largest replies, and an eighth more, by which the allocator may round up. A Resize
-// changes the capacity, and so the figure in proportion.
+// MemoryBytes returns an upper bound on the memory of a full table of this capacity. It assumes
+// that each row has a full ring of the largest replies, and adds an eighth for the allocator's
+// rounding. A Resize changes the capacity, and the bound with it.
 func (c Config) MemoryBytes() int64 {
 	row := int64(slotBytes + indexBytes + rowBytes)
 	asked := int64(c.Capacity) * (row + int64(c.Ring)*int64(replyBytes+c.ReplyBytes))

@@ -11,20 +11,21 @@ import (
 type Outcome uint8
 
 const (
-	// Ignored: nothing changed, and the machine does not see the request. The answer says
-	// what its client hears.
+	// Ignored means that the table is unchanged, and the state machine does not see the request.
+	// Result.Answer has the answer for the client.
 	Ignored Outcome = iota + 1
-	// Execute: the machine executes the request, and [Table.Complete] takes its result.
+	// Execute means that the caller must run the request on the state machine, and pass the result to
+	// [Table.Complete].
 	Execute
-	// Bound: a Register created a row.
+	// Bound means that a Register created a row.
 	Bound
-	// Rebound: a Register bound another session to the row.
+	// Rebound means that a Register gave an existing row a new session.
 	Rebound
-	// LoggedOut: the row is gone.
+	// LoggedOut means that a Logout removed the row.
 	LoggedOut
-	// Resized: the table has the capacity that was asked for.
+	// Resized means that the table has the capacity that was asked for.
 	Resized
-	// Passed: the op concerns no client. The machine executes it.
+	// Passed means that the op concerns no client. The state machine executes it.
 	Passed
 )
 
@@ -53,11 +54,11 @@ func (o Outcome) String() string {
 type End uint8
 
 const (
-	// ByRebind: its client registered again.
+	// ByRebind means that the client registered again.
 	ByRebind End = iota + 1
-	// ByEviction: its slot went to another client, or away in a Resize.
+	// ByEviction means that the row was evicted, to make room for another client or by a Resize.
 	ByEviction
-	// ByLogout: its client gave it back.
+	// ByLogout means that the client logged out.
 	ByLogout
 )
 
@@ -81,25 +82,25 @@ type Ended struct {
 	End     End
 }
 
-// Result is what became of an op.
+// Result describes the effect of an op on the table.
 type Result struct {
 	Outcome Outcome
-	// Answer is what the client hears now. It is zero for Execute, whose answer comes from
-	// Complete, and of kind Silent where no client waits.
+	// Answer is the answer to send to the client now. It is zero for the outcome Execute, whose answer
+	// comes from Complete. Its kind is Silent if no client waits.
 	Answer Answer
 	// Ended are the sessions that the op ended, in the order of their former slots.
 	Ended []Ended
 }
 
-// Execute decides what a committed op does, and does it, save for what the machine has to do.
-// It is the authority: whatever a primary checked before it prepared the op, a request reaches
-// the machine if and only if this says [Execute].
+// Execute applies a committed op to the table. It does not run the state machine. Its decision is
+// final: whatever the primary checked before it prepared the op, a request reaches the state
+// machine if and only if the outcome is [Execute].
 //
-// After an outcome Execute the op is under way: run the machine, then call [Table.Complete].
-// Until then the table is still that of the op before, for answers and for snapshots.
+// After the outcome Execute, the caller must run the state machine and then call [Table.Complete].
+// Until then, answers and snapshots reflect the previous op.
 //
-// Ops come in order, each once, and none while another is under way (R5). Anything else is the
-// caller's bug and panics.
+// The caller must pass the ops in order, each once, and must complete each before the next (R5).
+// Execute panics otherwise.
 //
 // Source: R18; Sessions!ExecuteOn.
 func (t *Table) Execute(op wire.Op, m Message) Result {
@@ -109,13 +110,14 @@ func (t *Table) Execute(op wire.Op, m Message) Result {
 	return t.execute(moment{op: op}, m)
 }
 
-// ExecuteAlso is [Table.Execute] for the next request of the op that was executed last: those
-// of a batch, behind the first. What is decided is what would be if each had an op of its own;
-// the pair of op and place in it stands for the op of the spec. A Register has its own: sessions
-// are ops.
+// ExecuteAlso is [Table.Execute] for the second and later requests of a request batch, which share
+// the op that was executed last. It decides as if each request had its own op: the op and the
+// position in the batch together stand for the op of the spec. A Register cannot share an op,
+// because its op becomes the session's number.
 //
-// No op before, a Register, an op that was a Register's, and more than [BatchMax] requests are the
-// caller's bug and panic.
+// The caller must not pass a Register, continue the op of a Register, or pass more than [BatchMax]
+// requests for one op. ExecuteAlso panics if op is not the last executed op, if m is a Register, or
+// if the batch is too long.
 func (t *Table) ExecuteAlso(op wire.Op, m Message) Result {
 	if op != t.op || op == 0 || t.executing.Kind != 0 || t.inOp == BatchMax-1 ||
 		m.kind() == Register {
@@ -158,11 +160,11 @@ func (t *Table) execute(at moment, m Message) Result {
 	return done
 }
 
-// Complete takes the machine's result of the request that is under way, and returns the reply:
-// with this body, even where it is too large to be kept. The table keeps the body as it is: nobody
-// changes it from then on.
+// Complete records the state machine's result for the request that is being executed, and returns
+// the reply. The reply has the body even if the body is too large to be kept. The table may keep
+// body without copying it, so the caller must not change it afterwards.
 //
-// That no request is under way at op is the caller's bug and panics.
+// Complete panics if no request is being executed at op.
 func (t *Table) Complete(op wire.Op, body []byte) Answer {
 	m := &t.executing
 	if m.Kind == 0 || op != t.next.op {
@@ -183,8 +185,9 @@ func (t *Table) Complete(op wire.Op, body []byte) Answer {
 	return answer
 }
 
-// register is Sessions!ExecuteRegister: a higher number than the row's rebinds it, or creates
-// it, the same or a lower one changes nothing, and neither does another user's.
+// register is Sessions!ExecuteRegister. It creates the client's row if there is none, and rebinds
+// the row if the Register's number is higher than the row's. It ignores a Register from another
+// user and, in shape Numbered, a Register with the same or a lower number.
 func (t *Table) register(op wire.Op, m *Message) Result {
 	session := wire.SessionNumber(op)
 	if w := t.rows[m.Client]; w != nil {
@@ -236,7 +239,7 @@ func (t *Table) executes(w *row, m *Message) bool {
 	return m.Number-w.Watermark == 1 || t.gaps(&w.Row)
 }
 
-// logout is Sessions!ExecuteLogout: the row goes if its session is named.
+// logout is Sessions!ExecuteLogout. It removes the row if the message names the row's session.
 func (t *Table) logout(m *Message) Result {
 	w := t.rows[m.Client]
 	if w == nil || w.Session != m.Session {
@@ -246,9 +249,9 @@ func (t *Table) logout(m *Message) Result {
 	return Result{Outcome: LoggedOut, Ended: []Ended{w.ended(ByLogout)}}
 }
 
-// resize is Sessions!ExecuteResize: the newest rows stay; those beyond the new end move to the
-// first empty slots. A capacity that no table has is ignored, by all replicas alike: that it
-// came so far is no reason to stop.
+// resize is Sessions!ExecuteResize. It evicts the oldest rows that no longer fit, and moves rows
+// beyond the new capacity to the first empty slots. All replicas ignore a capacity that is out of
+// range, because a bad op in the log is no reason to stop.
 func (t *Table) resize(m *Message) Result {
 	if m.Capacity < 1 || m.Capacity > SlotsMax {
 		return Result{Outcome: Ignored}
@@ -285,7 +288,7 @@ func (t *Table) SetCapacity(capacity int) []Ended {
 	return t.resize(&Message{Kind: Resize, Capacity: capacity}).Ended
 }
 
-// ended is the end of the row's session.
+// ended returns the record that the row's session has ended for the given reason.
 func (w *row) ended(end End) Ended {
 	return Ended{Client: w.Client, Session: w.Session, End: end}
 }

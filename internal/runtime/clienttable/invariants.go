@@ -6,8 +6,8 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
-// CheckInvariants says in one line which invariant of the package comment the table breaks,
-// nil if none: for tests and simulation, as it looks at every row.
+// CheckInvariants returns a one-line error if the table breaks an invariant of the package comment.
+// It visits every row, so it is meant for tests and simulation.
 func (t *Table) CheckInvariants() error {
 	if t.capacity < len(t.slots) || t.capacity > SlotsMax {
 		return fmt.Errorf("%d slots, expected at most the capacity %d", len(t.slots), t.capacity)
@@ -46,7 +46,7 @@ func (t *Table) CheckInvariants() error {
 	return nil
 }
 
-// checkRow holds what every row satisfies that executing a log can make.
+// checkRow returns an error for a row that no log could have produced.
 func (t *Table) checkRow(w *Row) error {
 	newest := wire.Op(w.Session)
 	if n := len(w.Replies); n > 0 {
@@ -71,13 +71,13 @@ func (t *Table) checkRow(w *Row) error {
 	return t.checkReplies(w)
 }
 
-// checkReplies holds what is true of a ring: the newest reply is the watermark's, numbers
-// rise, ops never fall, and without gaps unless the shape has them.
+// checkReplies checks a row's ring of replies. The newest reply must have the watermark's number.
+// Numbers must rise, without gaps unless the row allows them. Ops must never decrease.
 func (t *Table) checkReplies(w *Row) error {
 	if len(w.Replies) > t.config.Ring {
 		return fmt.Errorf("%d replies, expected at most %d", len(w.Replies), t.config.Ring)
 	}
-	// Executed under Numbered, the number of replies follows from the watermark.
+	// In a row without gaps, the watermark determines the number of replies.
 	full := w.Watermark >= wire.RequestNumber(t.config.Ring)
 	if !t.gaps(w) && !full && len(w.Replies) != int(w.Watermark) ||
 		!t.gaps(w) && full && len(w.Replies) != t.config.Ring ||

@@ -17,11 +17,11 @@ const (
 	Register Kind = iota + 1
 	// Request is a request within a session.
 	Request
-	// Logout gives a session back.
+	// Logout ends a session.
 	Logout
-	// Resize changes the capacity. An operator asks for it, no client.
+	// Resize changes the capacity. It comes from an operator, not from a client.
 	Resize
-	// Other is an op that concerns no client: the cluster's own.
+	// Other is an internal op of the cluster, which concerns no client.
 	Other
 )
 
@@ -42,26 +42,27 @@ func (k Kind) String() string {
 	return fmt.Sprintf("kind(%d)", uint8(k))
 }
 
-// Message is what the table reads of a request, or of the prepare that it became. Fields that
-// the kind has no use for are not looked at. A message of a zero Client is the cluster's own:
-// whatever its kind, but Resize, it counts as [Other].
+// Message holds the fields that the table reads from a request or its prepare. Fields that do not
+// apply to the kind are ignored. A message with a zero Client comes from the cluster itself, and
+// counts as [Other] unless it is a Resize.
 type Message struct {
 	Kind   Kind
 	Client wire.ClientID
-	// User is who asks (Register).
+	// User is the authenticated sender (Register).
 	User UserID
-	// Session is the one that the client believes to hold (Request, Logout).
+	// Session is the session that the client believes it holds (Request, Logout).
 	Session wire.SessionNumber
-	// Number is the number of the request, from 1 in each row; in a Register the number of
-	// the registration, which the client raises. Apache Iggy's Registers leave it zero.
+	// Number is the request number, which starts at 1 in each row. In a Register it is the
+	// registration number, which the client raises for each new session. Apache Iggy's Registers leave
+	// it zero.
 	Number wire.RequestNumber
-	// Checksum tells the request's bytes from others under the same number.
+	// Checksum distinguishes different requests that have the same number.
 	Checksum wire.Checksum
 	// Capacity is the number of slots that are asked for (Resize).
 	Capacity int
 }
 
-// kind is the message's kind, with what no client has sent as Other.
+// kind returns the message's kind, or Other if the message has no client and is not a Resize.
 func (m *Message) kind() Kind {
 	if m.Client.IsZero() && m.Kind != Resize {
 		return Other

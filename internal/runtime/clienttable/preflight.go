@@ -10,15 +10,15 @@ import (
 type Reason uint8
 
 const (
-	// GapBefore: a request with a lower number must come first.
+	// GapBefore means that a request with a lower number must come first.
 	GapBefore Reason = iota + 1
-	// BeyondWindow: so many requests are under way that the reply to the first would fall out
-	// of the ring.
+	// BeyondWindow means that so many requests are in flight that another would push the reply to the
+	// first out of the ring.
 	BeyondWindow
-	// SessionEnding: a Register or Logout of this client is under way.
+	// SessionEnding means that a Register or Logout of this client is in flight.
 	SessionEnding
-	// NumberInFlight: another message is under way with this number, or with a higher one that
-	// would make it late.
+	// NumberInFlight means that a different message with this number is in flight, or a message with a
+	// higher number, which would execute first.
 	NumberInFlight
 )
 
@@ -37,34 +37,35 @@ func (r Reason) String() string {
 	return fmt.Sprintf("reason(%d)", uint8(r))
 }
 
-// Preflight is what a primary knows beside the committed table: the messages that it has
-// prepared and not executed yet. It saves the preparing of what would only be ignored, and
-// tells a client that sends again that it has to wait. Nothing is decided here: a table
-// executes what R18 says, whatever a Preflight let through or forgot.
+// Preflight tracks the messages that a primary has accepted and not yet executed. With it the
+// primary avoids preparing a message that would be ignored, and can tell a retrying client to wait.
+// It is only an optimization: the table enforces R18 at execution, whatever a Preflight has let
+// through or forgotten.
 //
-// Each question looks through what the client itself has under way. The zero value is empty. It
-// is not safe for concurrent use.
+// A lookup scans only the in-flight messages of one client. The zero value is empty. It is not safe
+// for concurrent use.
 type Preflight struct {
-	// flights are by client, oldest first; none of them is empty.
+	// flights has each client's in-flight messages, oldest first. It has no empty slices.
 	flights map[wire.ClientID][]flight
-	// spare are slices that were flights of clients which have nothing under way now.
+	// spare holds emptied slices of flights for reuse.
 	spare [][]flight
-	// newest is the highest op that was noted, count how many messages are under way.
+	// newest is the highest op passed to Prepared. count is the number of messages in flight.
 	newest wire.Op
 	count  int
 }
 
-// flight is a message under way; its op is 0 as long as it waits for one.
+// flight is a message in flight. Its op is 0 until it is prepared.
 type flight struct {
 	op      wire.Op
 	message Message
 }
 
-// Waits notes that a message was taken and has no op yet: it may share one with others later.
+// Waits records a message that the primary has accepted and not yet given an op. The message may
+// later share an op with others.
 func (p *Preflight) Waits(m Message) { p.add(flight{0, m}) }
 
-// Dropped forgets a message that waited and gets no op now: its client is told so. Its session
-// is not looked at.
+// Dropped forgets a waiting message that will not be prepared, and whose client is told so. The
+// match ignores the message's session.
 func (p *Preflight) Dropped(m Message) {
 	p.remove(m.Client, func(f *flight) bool {
 		return f.op == 0 && f.message.Kind == m.Kind && f.message.Number == m.Number &&
@@ -72,11 +73,10 @@ func (p *Preflight) Dropped(m Message) {
 	})
 }
 
-// Prepared notes that a message was prepared at op, whether it waited or not. A new primary notes
-// what it inherited.
+// Prepared records that a message was prepared at op, with or without an earlier call of Waits. A
+// new primary also calls it for the prepares that it inherited.
 //
-// Ops come in order, as often as messages share them; anything else is the caller's bug and
-// panics.
+// An op repeats if several messages share it. Prepared panics if op is lower than an earlier op.
 func (p *Preflight) Prepared(op wire.Op, m Message) {
 	if op < p.newest {
 		panic(fmt.Sprintf("clienttable: op %d is noted as prepared after op %d", op, p.newest))
@@ -92,30 +92,31 @@ func (p *Preflight) Prepared(op wire.Op, m Message) {
 	p.add(flight{op, m})
 }
 
-// Executed forgets a message that was executed at op, wherever it was noted, and what else its
-// client had prepared up to op.
+// Executed forgets a message that was executed at op, whether it was recorded as waiting or as
+// prepared. It also forgets the client's messages that were prepared before op.
 func (p *Preflight) Executed(op wire.Op, m Message) {
 	p.remove(m.Client, func(f *flight) bool {
 		return f.op != 0 && f.op < op || f.op <= op && f.message.same(&m)
 	})
 }
 
-// Restored forgets all that was prepared up to op, and all that waits: the table has executed it,
-// as it is now that of a checkpoint. A primary too may have installed one, of ops that it prepared
-// itself (R21). What waits may be of one of these; noted as prepared it is there again.
+// Restored is called when the table has been replaced by that of a checkpoint at op. Even a primary
+// may install a checkpoint, of ops that it prepared itself (R21). Restored forgets the messages
+// prepared up to op. It also forgets all waiting messages, because the checkpoint may cover them.
+// Prepared records such a message again.
 func (p *Preflight) Restored(op wire.Op) {
 	for client := range p.flights { //nolint:maporder // Each by itself.
 		p.remove(client, func(f *flight) bool { return f.op <= op })
 	}
 }
 
-// Reset forgets all: the replica is no longer the primary, or begins a view.
+// Reset forgets all messages. Call it when the replica stops being the primary, or begins a view.
 func (p *Preflight) Reset() {
 	clear(p.flights)
 	p.newest, p.count = 0, 0
 }
 
-// Len returns the number of messages under way.
+// Len returns the number of messages in flight.
 func (p *Preflight) Len() int { return p.count }
 
 func (p *Preflight) add(f flight) {
@@ -149,14 +150,14 @@ func (p *Preflight) remove(client wire.ClientID, which func(*flight) bool) {
 	}
 }
 
-// same says that two messages are one that was sent again.
+// same reports whether m and b are copies of the same message.
 func (m *Message) same(b *Message) bool {
 	return m.Kind == b.Kind && m.Client == b.Client && m.Session == b.Session &&
 		m.Number == b.Number && m.Checksum == b.Checksum
 }
 
-// Judge says what a primary with this committed table does about a message: [Prepare], or
-// gives the answer. It changes nothing and allocates nothing.
+// Judge tells a primary with the committed table t how to handle a message. It returns [Prepare],
+// or the answer for the client. It changes nothing and allocates nothing.
 func (p *Preflight) Judge(t *Table, m Message) Answer {
 	answer := t.Answer(m)
 	switch m.kind() {
@@ -166,8 +167,8 @@ func (p *Preflight) Judge(t *Table, m Message) Answer {
 			return p.judgeRegister(&m, t.config.Shape)
 		}
 	case Request:
-		// Silent about the row's session means that others must come first. They may be under
-		// way.
+		// For the row's own session, Silent means that earlier requests must execute first. They may be
+		// in flight.
 		w := t.rows[m.Client]
 		if answer.Kind == Prepare ||
 			answer.Kind == Silent && w != nil && w.Session == m.Session {
@@ -197,7 +198,8 @@ func (p *Preflight) judgeRegister(m *Message, shape Shape) Answer {
 	return Answer{Kind: Prepare}
 }
 
-// judgeRequest lets the number through that follows the executed and the prepared ones.
+// judgeRequest accepts a request if its number follows those of the client's executed and in-flight
+// requests.
 func (p *Preflight) judgeRequest(t *Table, w *row, m *Message) Answer {
 	if p.ending(m) {
 		return Answer{Kind: NotAccepted, Reason: SessionEnding}
@@ -230,7 +232,7 @@ func (p *Preflight) judgeRequest(t *Table, w *row, m *Message) Answer {
 	return Answer{Kind: Prepare}
 }
 
-// ending reports whether a message is under way that ends the client's session.
+// ending reports whether a Register or Logout that ends the client's session is in flight.
 func (p *Preflight) ending(m *Message) bool {
 	flights := p.flights[m.Client]
 	for i := range flights {

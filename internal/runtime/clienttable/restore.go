@@ -13,20 +13,22 @@ import (
 var (
 	// ErrDamaged means that the bytes are not a snapshot that a table wrote.
 	ErrDamaged = errors.New("not a snapshot of a client table")
-	// ErrOtherConfig means that the snapshot is whole, and of a group with another configuration.
+	// ErrOtherConfig means that the snapshot is intact, but was written with another configuration.
 	ErrOtherConfig = errors.New("a snapshot of another configuration")
 )
 
-// Restore returns the table that a snapshot is of. Its capacity is the snapshot's, since the
-// log agreed on it; Config.Capacity does not count. The table keeps nothing of the bytes.
+// Restore decodes a snapshot into a new table. It takes the capacity from the snapshot and not from
+// Config.Capacity, because a Resize in the log may have changed it. The table shares no memory with
+// snapshot.
 //
-// The bytes may come from anywhere: whatever they are, Restore does not panic, and takes memory
-// in proportion to their number. What it accepts, AppendSnapshot gives back to the byte.
+// The input need not be trusted: Restore never panics on it, and allocates memory only in
+// proportion to its length. If Restore accepts a snapshot, AppendSnapshot reproduces it byte for
+// byte.
 //
 // Errors: [ErrDamaged] with what is wrong and where; [ErrOtherConfig] if shape, ring or reply
 // bytes are not those of c. There is no table then.
 //
-// A configuration that Validate refuses is the caller's bug and panics.
+// Restore panics if c does not pass Validate.
 //
 // Source: R17, R21; Sessions!RestartReplica, Sessions!InstallTable.
 func Restore(c Config, snapshot []byte) (*Table, error) {
@@ -69,7 +71,7 @@ func (t *Table) restore(r *reader) error {
 	return t.checkLarge(magic)
 }
 
-// restoreHeader reads what is before the map of slots, and returns the number of rows.
+// restoreHeader reads the fields before the map of slots, and returns the number of rows.
 func (t *Table) restoreHeader(r *reader) (int, error) {
 	shape := Shape(r.bytes(1)[0])
 	if reserved := r.bytes(3); !bytes.Equal(reserved, make([]byte, 3)) {
@@ -191,7 +193,7 @@ func (t *Table) restoreReply(r *reader, reply *Reply) error {
 	return nil
 }
 
-// reader takes numbers off the front of bytes. The caller knows that they are there.
+// reader consumes a byte slice from the front. The caller must check that enough bytes are left.
 type reader struct{ left []byte }
 
 func (r *reader) bytes(n int) []byte {

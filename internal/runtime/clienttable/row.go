@@ -9,52 +9,51 @@ import (
 
 // Reply is a reply that a row keeps, with what identifies the request that it answers.
 type Reply struct {
-	// Session is the one in which the request executed. A rebind keeps the reply, so it may
-	// lie below the row's.
+	// Session is the session in which the request executed. A rebind keeps the reply, so this session
+	// may be older than the row's.
 	Session wire.SessionNumber
 	Number  wire.RequestNumber
 	// Checksum is the request's.
 	Checksum wire.Checksum
-	// Op is where it executed.
+	// Op is the op at which the request executed.
 	Op wire.Op
 	// Omitted says that the body was larger than Config.ReplyBytes and was not kept.
 	Omitted bool
-	// Body is what the machine said. Nobody changes it.
+	// Body is the state machine's result. It must not be changed.
 	Body []byte
 }
 
 // Row is what the table knows of a client. Source: Sessions.tla, "The client table".
 type Row struct {
 	Client wire.ClientID
-	// Owner is the user to whom the row belongs for as long as it is there.
+	// Owner is the user who registered the row. It never changes.
 	Owner UserID
 	// Registration is the number of the Register that bound the session.
 	Registration wire.RequestNumber
 	// Session is the op of that Register.
 	Session wire.SessionNumber
-	// Born is the op of the Register that created the row. Later ones keep it, the watermark
-	// and the replies: a client that had a session at or above Born is in the table with all
-	// that it ever executed.
+	// Born is the op of the Register that created the row. A rebind keeps Born, the watermark and the
+	// replies. So the row accounts for every request that executed in a session at or above Born.
 	Born wire.SessionNumber
-	// Watermark is the highest number that executed, BoundWatermark the same at the last
-	// Register: the answer to a Register that comes again must not change.
+	// Watermark is the highest request number that has executed. BoundWatermark is its value at the
+	// last Register, which is kept so that a repeated Register gets the same answer.
 	Watermark, BoundWatermark wire.RequestNumber
-	// Newest is the op that last touched the row. The oldest newest op is evicted first.
+	// Newest is the op that last touched the row. The row with the lowest Newest is evicted first.
 	Newest wire.Op
-	// Place is that of the request in its batch: of two rows with one newest op the one with the
-	// lower place is older. It is 0 where the op was of one request.
+	// Place is the position of the row's newest request in its batch, or 0 if the request had its own
+	// op. Of two rows with the same Newest, the row with the lower Place is older.
 	Place uint16
 	// Replies are the newest of them, at most Config.Ring, oldest first in what the table gives
 	// out.
 	Replies []Reply
 }
 
-// compareAge compares the order of eviction of two rows: below 0 if a is older.
+// compareAge compares two rows in the order of eviction. It is negative if w is older than b.
 func (w *Row) compareAge(b *Row) int {
 	return cmp.Or(cmp.Compare(w.Newest, b.Newest), cmp.Compare(w.Place, b.Place))
 }
 
-// row is a row in its slot, and in the order of newest ops.
+// row is a Row with its slot and its links in the order of eviction.
 type row struct {
 	Row
 	slot         int

@@ -10,7 +10,7 @@ import (
 // ChecksumBytes is the size of the checksum at the end of a snapshot, which covers all before it.
 const ChecksumBytes = 16
 
-// The format is drawn in the package comment. These numbers belong to it and stay.
+// The format is drawn in the package comment. These constants are part of it, and must not change.
 const (
 	snapshotMagic = "VCT1"
 	// largeMagic is that of version 2, which may have bodies above Config.ReplyBytes.
@@ -25,9 +25,9 @@ const (
 	omittedSize = 1<<32 - 1
 )
 
-// AppendSnapshot appends the snapshot of the table at [Table.Op] and returns it: all of the
-// table, with slots, replies, order and capacity, but not the request under way. Equal tables
-// have equal snapshots, to the byte.
+// AppendSnapshot appends the snapshot of the table at [Table.Op] to dst. The snapshot has the
+// slots, replies, order of eviction and capacity, but not a request that is still being executed.
+// Equal tables have byte-identical snapshots.
 //
 // Source: R17, R21; Sessions!CheckpointTable.
 func (t *Table) AppendSnapshot(dst []byte) []byte {

@@ -7,9 +7,9 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
-// Table is the client table of one replica of one group: a function of the ops that it has
-// executed and of its [Config]. Two tables that have executed the same ops are equal to the
-// byte, see [Table.AppendSnapshot].
+// Table is the client table of one replica of one group. Its state depends only on its [Config] and
+// the ops that it has executed. Two tables that have executed the same ops have byte-identical
+// snapshots; see [Table.AppendSnapshot].
 //
 // A Table is not safe for concurrent use.
 type Table struct {
@@ -19,8 +19,8 @@ type Table struct {
 	inOp     uint16  // the place in it of the request that was executed last
 	// next is the op and the place of what is being executed.
 	next moment
-	// executing is the request whose result is awaited; kind 0 if there is none. It is not
-	// part of the table's state, which is still that of op.
+	// executing is the request that waits for Complete, or has kind 0 if there is none. It is not part
+	// of the table's state, which still reflects op.
 	executing Message
 	// executingRow is its client's.
 	executingRow *row
@@ -28,7 +28,7 @@ type Table struct {
 	// slots are the rows by their slots, nil where empty. It grows with use: slots beyond its
 	// end are empty too.
 	slots []*row
-	// free is at or below the first empty slot.
+	// free is where the search for an empty slot starts. All slots below it are used.
 	free  int
 	rows  map[wire.ClientID]*row
 	order order
@@ -39,7 +39,7 @@ type Table struct {
 	largeRoom int
 }
 
-// moment is when a request executes: an op, and the place in it, from 0, if several share it.
+// moment identifies when a request executes: its op, and its position in the op's batch, from 0.
 type moment struct {
 	op    wire.Op
 	place uint16
@@ -47,7 +47,7 @@ type moment struct {
 
 // New returns the empty table before the first op.
 //
-// A configuration that Validate refuses is the caller's bug and panics.
+// New panics if c does not pass Validate.
 func New(c Config) *Table {
 	if err := c.Validate(); err != nil {
 		panic(err)
@@ -78,7 +78,7 @@ func (t *Table) Len() int { return len(t.rows) }
 // Executing returns the op whose result [Table.Complete] awaits; false if there is none.
 func (t *Table) Executing() (wire.Op, bool) { return t.next.op, t.executing.Kind != 0 }
 
-// SessionOf returns the session of a client and whose it is; false if it has none.
+// SessionOf returns a client's session and the user who owns it, or false if the client has none.
 func (t *Table) SessionOf(client wire.ClientID) (wire.SessionNumber, UserID, bool) {
 	w := t.rows[client]
 	if w == nil {
@@ -114,7 +114,7 @@ func (t *Table) Clone() *Table {
 	return c
 }
 
-// place puts a row into an empty slot, as the one with the newest op.
+// place puts a row into an empty slot, and makes it the most recently used row.
 func (t *Table) place(w *row, slot int) {
 	for len(t.slots) <= slot {
 		t.slots = append(t.slots, nil)
@@ -141,7 +141,7 @@ func (t *Table) firstFree() (int, bool) {
 	return t.free, t.free < t.capacity
 }
 
-// violated panics: the caller broke a rule that no input from outside can break.
+// violated panics to report a bug in the caller. No external input can break such a rule.
 func (t *Table) violated(rule, format string, args ...any) {
 	panic(fmt.Sprintf("clienttable: %s: %s (op=%d rows=%d capacity=%d executing=%v)",
 		rule, fmt.Sprintf(format, args...), t.op, len(t.rows), t.capacity, t.executing.Kind))

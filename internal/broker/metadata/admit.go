@@ -12,8 +12,9 @@ import (
 	"github.com/viewstamp/viewstamp/internal/broker/topicconfig"
 )
 
-// Admission is a request on its way into the log. [Machine.Admit] begins it, [Admission.Body]
-// ends it; between the two nothing is kept that others wait for.
+// Admission is a request that is being checked and rewritten before it enters the log.
+// [Machine.Admit] creates it, and [Admission.Body] finishes it. It holds nothing that other
+// requests wait for.
 type Admission struct {
 	operation wire.Operation
 	body      []byte
@@ -23,7 +24,8 @@ type Admission struct {
 	refusal   protocol.Status
 }
 
-// Admit begins the admission of a request. It only looks up what the rest needs.
+// Admit begins the admission of a request. It does the fast steps, such as looking up the state
+// that [Admission.Body] needs.
 func (m *Machine) Admit(operation wire.Operation, body []byte) Admission {
 	a := Admission{operation: operation, body: body, iggy: m.iggy}
 	r := protocol.RequestOf(protocol.CodeOf(operation))
@@ -56,25 +58,25 @@ func (m *Machine) Admit(operation wire.Operation, body []byte) Admission {
 // It depends on the request alone, so every copy of the request is refused.
 func (a Admission) Refusal() protocol.Status { return a.refusal }
 
-// Slow says whether [Admission.Body] takes the time and memory of hashing passwords, tens of
-// milliseconds and 19 MiB each: call it then where others do not wait.
+// Slow reports whether [Admission.Body] hashes passwords. Each hash takes tens of milliseconds and
+// 19 MiB, so the caller should then run Body where it blocks no other request.
 func (a Admission) Slow() bool {
 	return a.operation == protocol.OperationCreateUser ||
 		a.operation == protocol.OperationChangePassword
 }
 
-// refused stands for a password that is not the current one: no stored hash is equal to it.
+// refused is logged in place of a wrong current password. It equals no stored hash.
 const refused = "!"
 
-// Body returns the body of the prepare: the request's, but for passwords, which are hashed with a
-// salt from random, and a new token's digest, which is appended. The token is for the reply's
-// payload, [protocol.RawToken]; it is empty for all other operations.
+// Body returns the body to put into the prepare. Passwords are replaced by hashes, with salts from
+// random. For a new token, the token's digest is appended, and the token itself is returned for the
+// reply's payload, [protocol.RawToken]. For all other operations token is empty.
 //
-// What would be refused enters the log all the same, so that the numbers of a client's requests
-// have no gap, but without any secret: a body that cannot be read as an empty one, a wrong
-// password as one that is not the current one.
+// A request that will be refused still enters the log, so that the client's request numbers have no
+// gap. Its secrets do not: a malformed body that may have a password is logged as an empty body,
+// and a wrong password as a marker that matches no hash.
 //
-// Errors: what random returns. The request must not enter the log then.
+// Errors: a failed read from random. The request must not enter the log then.
 func (a Admission) Body(random io.Reader) (body []byte, token string, err error) {
 	switch r := a.request.(type) {
 	case *protocol.CreateUser:
@@ -101,16 +103,17 @@ func (a Admission) Body(random io.Reader) (body []byte, token string, err error)
 	return body, token, nil
 }
 
-// offsetBytes is the size of what follows a DeleteSegments in the log.
+// offsetBytes is the size of the offset that [WithOffset] appends to a DeleteSegments.
 const offsetBytes = 8
 
-// WithOffset returns the body of a [protocol.OperationDeleteSegments] as it enters the log: with
-// the offset below which segments are to go, 0 for none.
+// WithOffset returns the body of a [protocol.OperationDeleteSegments] as it enters the log. It
+// appends the offset below which segments are to be deleted, or 0 to delete none.
 func WithOffset(body []byte, below uint64) []byte {
 	return binary.LittleEndian.AppendUint64(append([]byte(nil), body...), below)
 }
 
-// hashed returns the hash of a password; nothing of an empty one, which the machine refuses.
+// hashed returns the hash of a password. For an empty password it returns an empty string, which
+// the state machine refuses.
 func hashed(random io.Reader, password string) (string, error) {
 	if password == "" {
 		return "", nil
@@ -128,9 +131,9 @@ func (a Admission) createToken(random io.Reader) ([]byte, string, error) {
 	return append(body, digest[:]...), token, nil
 }
 
-// TokenReply returns the reply to a [protocol.OperationCreateToken] as its client gets it: with
-// the token that the admission made. Without one, where a reply is repeated, a success becomes
-// [protocol.StatusTokenExists]: the secret is known to nobody but its owner.
+// TokenReply adds the token from [Admission.Body] to the reply to a
+// [protocol.OperationCreateToken]. If the reply is repeated for a retry, token is empty, because
+// the cluster does not store tokens. A success then becomes [protocol.StatusTokenExists].
 func TokenReply(reply []byte, token string) []byte {
 	var r protocol.Result
 	switch {
@@ -143,8 +146,8 @@ func TokenReply(reply []byte, token string) []byte {
 }
 
 // RootPassword returns the body of a [protocol.OperationChangePassword] that gives the root its
-// first password, with a salt from random. The cluster itself sends it, as the root; where the
-// root has a password it is refused, so that it may be sent again at every start.
+// first password, with a salt from random. The cluster itself sends the request, as the root. It is
+// refused if the root already has a password, so it is safe to send at every start.
 //
 // Errors: those of [credentials.HashPassword].
 func RootPassword(random io.Reader, password string) ([]byte, error) {

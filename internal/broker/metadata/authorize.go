@@ -2,7 +2,7 @@ package metadata
 
 import "github.com/viewstamp/viewstamp/impl/protocol"
 
-// action is what a user may or may not do.
+// action is an operation that needs a permission.
 type action uint8
 
 const (
@@ -21,8 +21,9 @@ const (
 	actSend
 )
 
-// allowed says whether the user may do it to the stream and topic, which are nil where the
-// action is about none. The root may do everything; who does not exist or is not active, nothing.
+// allowed reports whether the user may perform act on the stream s and the topic t, which are nil
+// if the action concerns none. The root may do everything. An unknown or inactive user may do
+// nothing.
 //
 // The rules are Apache Iggy's: a permission for everything holds for each stream, one for a stream
 // for each of its topics, and to manage includes to read, poll and send.

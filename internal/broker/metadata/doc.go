@@ -59,7 +59,7 @@
 //
 // # Snapshot
 //
-// Numbers are little-endian, a name is one byte of length and its bytes. Nothing follows the
+// Numbers are little-endian. A name is a length byte followed by its bytes. Nothing follows the
 // checksum.
 //
 //	 0   4  magic        "VMD2"

@@ -2,7 +2,7 @@ package metadata
 
 import "github.com/viewstamp/viewstamp/impl/protocol"
 
-// find looks something up by id or name.
+// find looks an item up by id or name. If there is none, it returns the status noID or noName.
 func (s *named[T]) find(who protocol.Identifier, noID, noName protocol.Status) (
 	T, protocol.Status,
 ) {
@@ -42,7 +42,7 @@ func (m *Machine) findUser(who protocol.Identifier) (*user, protocol.Status) {
 
 // FindPartition returns the group of a partition.
 //
-// Refusals: those of a stream, topic or partition that is not there.
+// Refusals: the stream, topic or partition does not exist.
 func (m *Machine) FindPartition(who protocol.TopicRef, partition uint32) (Group, protocol.Status) {
 	t, status := m.findTopic(who)
 	switch {
@@ -70,7 +70,7 @@ func (m *Machine) Names(streamID, topicID, groupID uint32) (stream, topic, group
 
 // FindGroup returns the id of a consumer group, under which its offsets are stored.
 //
-// Refusals: those of a stream, topic or consumer group that is not there.
+// Refusals: the stream, topic or consumer group does not exist.
 func (m *Machine) FindGroup(who protocol.GroupRef) (uint32, protocol.Status) {
 	t, status := m.findTopic(protocol.TopicRef{Stream: who.Stream, Topic: who.Topic})
 	if status != protocol.StatusOK {
@@ -83,13 +83,13 @@ func (m *Machine) FindGroup(who protocol.GroupRef) (uint32, protocol.Status) {
 	return g.id, status
 }
 
-// MayPoll says whether the user may poll the partition's messages and handle its offsets: OK,
-// or [protocol.StatusUnauthorized]. Of a group that does not exist nobody may but the root.
+// MayPoll returns OK if the user may poll the partition's messages and manage its offsets, and
+// [protocol.StatusUnauthorized] otherwise. If the group does not exist, only the root gets OK.
 func (m *Machine) MayPoll(user uint32, group Group) protocol.Status {
 	return m.mayUse(user, actPoll, group)
 }
 
-// MaySend says the same of sending to the partition.
+// MaySend is like MayPoll, for sending to the partition.
 func (m *Machine) MaySend(user uint32, group Group) protocol.Status {
 	return m.mayUse(user, actSend, group)
 }

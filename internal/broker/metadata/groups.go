@@ -10,24 +10,24 @@ import (
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
-// Group is a partition that exists, with the group that replicates its log and what that
-// group's replicas have to know. Groups are comparable.
+// Group describes an existing partition: the replication group of its log, and the settings that
+// the group's replicas need. Values can be compared with ==.
 type Group struct {
-	// ID is the group's for ever: of another partition, or of the same place created anew, it
-	// is another. The first is 1; [MetadataGroup] is none.
+	// ID identifies the group, and is never reused: a partition that is deleted and created again gets
+	// a new ID. IDs start at 1, so none equals [MetadataGroup].
 	ID wire.GroupID
-	// Stream, Topic and Partition are where it is.
+	// Stream, Topic and Partition are the ids by which clients address the partition.
 	Stream, Topic, Partition uint32
 	// Created is the timestamp of the op that created it.
 	Created uint64
 	Options topicconfig.TopicOptions
-	// Purges counts how often the partition was to be emptied since it was created. If its log
-	// has been purged less often, that is still to be done.
+	// Purges counts the purges requested since the partition was created. If its log has had fewer, a
+	// purge is pending.
 	Purges uint64
-	// Below is the offset below which segments were to be dropped. Where its log still has one
-	// that ends at or below it, that is still to be done.
+	// Below is the offset below which segments are to be deleted. If the log still has a segment that
+	// ends at or below it, a deletion is pending.
 	Below uint64
-	// Partitions is how many the topic has: they share its size.
+	// Partitions is the number of the topic's partitions, which share the topic's size limit.
 	Partitions uint32
 	// DeletedGroups counts the topic's consumer groups that were deleted. The partition may still
 	// have their offsets; see [Machine.DeletedGroup].
@@ -41,11 +41,11 @@ type Group struct {
 type ChangeKind uint8
 
 const (
-	// GroupCreated: it exists and was not reported before.
+	// GroupCreated means that the group exists and was not reported before.
 	GroupCreated ChangeKind = iota + 1
-	// GroupChanged: something of it is not what was reported.
+	// GroupChanged means that a field of the group differs from the last report.
 	GroupChanged
-	// GroupRemoved: it was reported and does not exist any more. It never comes back.
+	// GroupRemoved means that a reported group no longer exists. It never comes back.
 	GroupRemoved
 )
 
@@ -56,14 +56,14 @@ var changeNames = [...]string{
 // String returns the kind in lower case.
 func (k ChangeKind) String() string { return lists.Name(changeNames[:], k, "change") }
 
-// Change is what became of a group since [Machine.TakeChanges] was last called. Group is as it
-// is now; of a removed one as it was reported last.
+// Change describes what happened to a group since the last call of [Machine.TakeChanges]. Group is
+// the current value or, for a removed group, the value that was reported last.
 type Change struct {
 	Kind  ChangeKind
 	Group Group
 }
 
-// home is where the partition of a group is.
+// home locates a group's partition within its topic.
 type home struct {
 	topic     *topic
 	partition uint32
@@ -86,8 +86,9 @@ func (t *topic) keptFor() uint32 {
 	return uint32(len(t.consumers.items))
 }
 
-// feed is what the process has been told of the groups. It is no part of the replicated state.
-// Its size is bounded by the groups that exist and those that were reported.
+// feed records what TakeChanges has reported to the process, and which groups may have changed
+// since. It is not part of the replicated state. Its size is bounded by the number of existing and
+// reported groups.
 type feed struct {
 	reported map[wire.GroupID]Group
 	dirty    map[wire.GroupID]struct{}
@@ -110,7 +111,7 @@ func (m *Machine) Groups() []Group {
 // LastGroup returns the highest id that a group was ever given, 0 if there was none.
 func (m *Machine) LastGroup() wire.GroupID { return m.nextGroup - 1 }
 
-// Group returns the group of that id, false if there is none (any more).
+// Group returns the group with that id, or false if it does not exist.
 func (m *Machine) Group(id wire.GroupID) (Group, bool) {
 	h, found := m.homes[id]
 	if !found {
@@ -119,12 +120,12 @@ func (m *Machine) Group(id wire.GroupID) (Group, bool) {
 	return h.group(), true
 }
 
-// TakeChanges returns what became of the groups since it was last called, one change a group, in
-// the order of their ids. The first call reports every group as created, and so does the
-// first one after [Machine.Restore] with what the snapshot brought; what was reported before
-// and is not in the snapshot is removed. A group that came and went in between is not reported.
+// TakeChanges returns the changes since its last call, at most one for each group, sorted by id.
+// The first call reports every group as created. After [Machine.Restore] it reports how the
+// snapshot differs from the earlier reports: new groups as created, and missing groups as removed.
+// A group that was created and removed between two calls is not reported.
 //
-// Whoever carries out all changes runs exactly the groups that exist.
+// A caller that applies all changes hosts exactly the groups that exist.
 func (m *Machine) TakeChanges() []Change {
 	changes := make([]Change, 0, len(m.feed.dirty))
 	for _, id := range slices.Sorted(maps.Keys(m.feed.dirty)) {
@@ -176,7 +177,8 @@ func (m *Machine) touchAll() {
 	}
 }
 
-// addPartitions gives each new partition the next group. There must be room.
+// addPartitions adds count partitions to a topic, each with a new group id. The caller must have
+// checked the limits.
 func (m *Machine) addPartitions(now uint64, t *topic, count uint32) {
 	for range count {
 		id := m.nextGroup

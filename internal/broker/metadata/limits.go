@@ -7,9 +7,9 @@ import (
 	"github.com/viewstamp/viewstamp/internal/broker/topicconfig"
 )
 
-// Limits bound the metadata, and so the memory of a replica. They decide what an op comes to,
-// so that all replicas must have the same: they are in the snapshot, and [Machine.Restore] takes
-// those over.
+// Limits bound the metadata, and so the memory of a replica. They affect the results of ops, so all
+// replicas must have the same limits. The snapshot therefore records them, and [Machine.Restore]
+// adopts them.
 type Limits struct {
 	Streams         uint32
 	Topics          uint32 // of one stream
@@ -33,7 +33,7 @@ func DefaultLimits() Limits {
 	}
 }
 
-// limitNames says which number of a snapshot is which limit.
+// limitNames names the limits, in the order in which a snapshot stores them.
 var limitNames = [...]string{
 	"streams", "topics", "topic partitions", "partitions", "consumer groups", "users", "tokens",
 	"option bytes", "permission bytes",

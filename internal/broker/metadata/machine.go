@@ -17,14 +17,15 @@ type Machine struct {
 	limits  Limits
 	streams named[*stream]
 	users   named[*user]
-	// tokens are those of all users.
+	// tokens has the tokens of all users, by digest.
 	tokens map[credentials.Digest]*token
-	// nextGroup is the group of the next partition, homes where those are that exist.
+	// nextGroup is the group id for the next new partition. homes locates the partition of each
+	// existing group.
 	nextGroup wire.GroupID
 	homes     map[wire.GroupID]home
 
-	// joined are the clients that may be members of consumer groups: no part of the state, but
-	// what SessionEnded need not look for.
+	// joined has the clients that may be members of consumer groups. It lets SessionEnded skip the
+	// search for all other clients, and is not part of the state.
 	joined map[wire.ClientID]struct{}
 
 	levels    Levels
@@ -44,8 +45,8 @@ type Machine struct {
 	}
 }
 
-// New returns the metadata of a new cluster: the root, nobody and nothing else. It panics on
-// limits that Validate refuses.
+// New returns the metadata of a new cluster, which has only the root user. It panics if the limits
+// do not pass Validate.
 func New(limits Limits) *Machine {
 	if err := limits.Validate(); err != nil {
 		panic(fmt.Sprintf("new metadata: %v", err))
@@ -61,22 +62,22 @@ func New(limits Limits) *Machine {
 	return m
 }
 
-// Limits returns the limits that hold.
+// Limits returns the limits in effect.
 func (m *Machine) Limits() Limits { return m.limits }
 
-// Login is what is known of somebody who wants to log in by name.
+// Login holds what is needed to check a login by name and password.
 type Login struct {
 	// ID is the user's. It means nothing if Hash is empty.
 	ID uint32
-	// Hash is for [credentials.VerifyPassword], which takes its time: call it where others do
-	// not wait. It is empty, so that no password is right, if there is no such user.
+	// Hash is the stored hash for [credentials.VerifyPassword], which is slow and should run where it
+	// blocks no other request. If the user does not exist, Hash is empty and matches no password.
 	Hash string
 	// Active says whether the user may log in, if the password is right.
 	Active bool
 }
 
-// Login looks a user up by name. Unknown users are no error, so that a caller treats them as a
-// wrong password, in the same time.
+// Login looks a user up by name. An unknown user is not an error, so that the caller handles it
+// like a wrong password and takes equally long.
 func (m *Machine) Login(name string) Login {
 	u, found := m.users.byName(name)
 	if !found {
@@ -85,8 +86,8 @@ func (m *Machine) Login(name string) Login {
 	return Login{ID: u.id, Hash: u.hash, Active: u.status == protocol.UserActive}
 }
 
-// TokenLogin returns whose token it is that has the digest. Time is that of the caller's clock,
-// in microseconds.
+// TokenLogin returns the user who owns the token with this digest. now is the time of the caller's
+// clock, in microseconds.
 //
 // Refusals: [protocol.StatusInvalidToken] if nobody has it, [protocol.StatusTokenExpired],
 // [protocol.StatusUserInactive].

@@ -11,10 +11,10 @@ import (
 // membersMax bounds the members of a consumer group.
 const membersMax = 1024
 
-// consumerGroup is consumers that share the partitions of a topic.
+// consumerGroup is a set of consumers that share the partitions of a topic.
 type consumerGroup struct {
 	label
-	// members are in the order in which they joined; next is the id of the next.
+	// members are in the order in which they joined. next is used to number the next member.
 	members []member
 	next    uint32
 	// owners has, for each partition, the index of its owner in members, or noPlace. It is nil if
@@ -24,8 +24,8 @@ type consumerGroup struct {
 	generation uint64
 }
 
-// member is a client of a consumer group. It stays for as long as its session's place in the
-// client table, whatever connection it uses.
+// member is a client of a consumer group. The membership is tied to the client's row in the client
+// table, and not to a connection.
 type member struct {
 	id     uint32
 	client wire.ClientID
@@ -58,7 +58,7 @@ func (g *consumerGroup) share(t *topic, place int) []uint32 {
 	return all
 }
 
-// join makes the client of the op a member. One that is a member stays what it was.
+// join makes the client of the op a member. It changes nothing if the client is a member already.
 func (e *execution) join(t *topic, g *consumerGroup) protocol.Status {
 	switch {
 	case e.client.IsZero():
@@ -147,11 +147,12 @@ func (m *Machine) Holders() map[wire.ClientID]struct{} {
 	return members
 }
 
-// MayBeMembers are the clients that may be members of consumer groups: all that are, and maybe some
-// that have left. It is the machine's own, not to be changed.
+// MayBeMembers returns a set with all members of consumer groups, and possibly some clients that
+// have left. The map belongs to the machine, and must not be changed.
 func (m *Machine) MayBeMembers() map[wire.ClientID]struct{} { return m.joined }
 
-// redistribute notes that a topic has other partitions than before.
+// redistribute reassigns the partitions in each consumer group of a topic, after partitions were
+// added or removed.
 func (m *Machine) redistribute(t *topic) {
 	for _, g := range t.consumers.items {
 		if len(g.members) > 0 {
@@ -162,8 +163,7 @@ func (m *Machine) redistribute(t *topic) {
 
 // Sync returns which partitions a member may read now.
 //
-// Refusals: those of a stream, topic or consumer group that is not there; MemberNotFound;
-// Unauthorized.
+// Refusals: the stream, topic or consumer group does not exist; MemberNotFound; Unauthorized.
 func (m *Machine) Sync(user uint32, client wire.ClientID, who protocol.GroupRef) (
 	protocol.Assignment, protocol.Status,
 ) {
@@ -180,7 +180,7 @@ func (m *Machine) Sync(user uint32, client wire.ClientID, who protocol.GroupRef)
 	return found, status
 }
 
-// details are the group with its members.
+// details describes the group and its members for a client.
 func (g *consumerGroup) details(t *topic) *protocol.GroupDetails {
 	d := &protocol.GroupDetails{GroupHeader: t.groupHeader(g)}
 	for i, m := range g.members {
@@ -191,7 +191,7 @@ func (g *consumerGroup) details(t *topic) *protocol.GroupDetails {
 	return d
 }
 
-// appendMembers and restoreMembers are the members' part of a snapshot.
+// appendMembers appends the group's members to a snapshot. restoreMembers reads them.
 func (g *consumerGroup) appendMembers(dst []byte) []byte {
 	dst = u32(u64(u32(dst, g.next), g.generation), uint32(len(g.members)))
 	for _, m := range g.members {

@@ -7,7 +7,7 @@ import (
 	"sort"
 )
 
-// label is what streams, topics, consumer groups and users have alike.
+// label holds the fields that streams, topics, consumer groups and users have in common.
 type label struct {
 	id      uint32
 	name    string
@@ -18,8 +18,8 @@ func (l *label) labelled() *label { return l }
 
 type labelled interface{ labelled() *label }
 
-// named is a set of things with an id and a name, each unique in the set, in the order of their
-// ids. Only addAs can give an id twice.
+// named is a set of items, sorted by id. Each item has an id and a name that are unique in the set.
+// Only addAs can reuse an id.
 type named[T labelled] struct {
 	next  uint32 // the id that the next one gets
 	items []T    // by id

@@ -7,11 +7,11 @@ import (
 	"github.com/viewstamp/viewstamp/internal/broker/topicconfig"
 )
 
-// resolve returns base with what the given options say.
+// resolve returns base with the given options applied.
 //
-// Refusals: [protocol.StatusInvalidFormat] for options that are too long together, for a key that
-// is unknown, comes twice or cannot change any more, and for a value of another kind or out of
-// its range; [protocol.StatusInvalidTopicSize] for a topic smaller than one segment.
+// Refusals: [protocol.StatusInvalidFormat] if the options exceed bytesMax, if a key is unknown,
+// repeated or fixed at creation, or if a value has the wrong kind or is out of range;
+// [protocol.StatusInvalidTopicSize] for a topic smaller than one segment.
 func resolve(
 	base topicconfig.TopicOptions, given []protocol.Option, bytesMax uint32, c topicconfig.Purpose,
 ) (topicconfig.TopicOptions, protocol.Status) {
@@ -40,7 +40,7 @@ func (m *Machine) resolveAtLevel(
 	return resolve(base, given, m.limits.OptionBytes, c)
 }
 
-// optionBytes is the size of the options in a snapshot, which is bounded.
+// optionBytes returns the size of the options in a snapshot, capped at limitMax.
 func optionBytes(given []protocol.Option) uint32 {
 	sum := 0
 	for _, o := range given {
@@ -53,8 +53,8 @@ func has(options []protocol.Option, key string) bool {
 	return slices.ContainsFunc(options, func(o protocol.Option) bool { return o.Key == key })
 }
 
-// merge returns the given options with the changed ones in their place or behind them. It shares
-// no memory with the changed ones, which are parts of a frame.
+// merge returns a copy of given in which each changed option replaces the option with its key, or
+// is appended. It copies the changed values, because they point into a frame.
 func merge(given, changed []protocol.Option) []protocol.Option {
 	merged := slices.Clone(given)
 	for _, o := range changed {
@@ -69,7 +69,7 @@ func merge(given, changed []protocol.Option) []protocol.Option {
 	return merged
 }
 
-// derived lists the options that clients did not set, with what holds for each.
+// derived lists the options that clients did not set, with their effective values.
 func (t *topic) derived() []protocol.Option {
 	return slices.DeleteFunc(t.options.List(t.stream.iggy), func(o protocol.Option) bool {
 		return has(t.given, o.Key)

@@ -8,17 +8,17 @@ import (
 // PartitionFigures are what a partition's replica knows of its log.
 type PartitionFigures struct {
 	Segments uint32
-	// Current is the offset of the newest message, 0 also of an empty partition.
+	// Current is the offset of the newest message, or 0 if the partition is empty.
 	Current         uint64
 	Bytes, Messages uint64
 }
 
-// Figures says what a partition has; zeros if the process does not know. It may be asked while a
-// question is answered, never while an op is executed.
+// Figures returns the figures of a partition, or zeros if this process does not know them. The
+// machine calls it only to answer a query, and never while it executes an op.
 type Figures func(wire.GroupID) PartitionFigures
 
-// SetFigures lends the machine the figures of the partitions for answers to questions. Without
-// any, all are zero.
+// SetFigures sets the function from which queries get the figures of partitions. Without it, all
+// figures are zero.
 func (m *Machine) SetFigures(figures Figures) {
 	m.figures = nil
 	if figures == nil {
@@ -31,14 +31,14 @@ func (m *Machine) SetFigures(figures Figures) {
 	}
 }
 
-// Query answers a question as the root's; nil if it is refused.
+// Query answers a query with the root's permissions. It returns nil if the query is refused.
 func (m *Machine) Query(code uint32, body []byte) []byte {
 	payload, _ := m.QueryAs(RootID, code, body)
 	return payload
 }
 
-// QueryAs answers a question of a user from the state. It changes nothing. The body of the reply
-// is empty if what is asked for does not exist.
+// QueryAs answers a user's query from the state. It changes nothing. The body of the reply is empty
+// if what is asked for does not exist.
 //
 // Refusals: [protocol.StatusUnauthorized]; [protocol.StatusInvalidFormat] for a body that cannot
 // be read; [protocol.StatusInvalidCommand] for a code that is none of the metadata's;
@@ -84,7 +84,8 @@ func (e *execution) query(code protocol.Code, body []byte) (protocol.Body, proto
 	return nil, protocol.StatusInvalidCommand
 }
 
-// Describe adds what there is to what a process says of itself, with the figures that it has.
+// Describe adds the numbers of streams, topics, partitions and consumer groups to a process's
+// statistics, together with the figures of the partitions that the process knows.
 //
 // Refusals: [protocol.StatusUnauthorized].
 func (m *Machine) Describe(user uint32, to *protocol.Stats) protocol.Status {
@@ -135,7 +136,7 @@ func (e *execution) list(code protocol.Code) (protocol.Body, protocol.Status) {
 	return all, protocol.StatusOK
 }
 
-// absent is the answer about something that does not exist.
+// absent returns the reply to a query for something that does not exist: OK, with an empty body.
 func absent() (protocol.Body, protocol.Status) { return nil, protocol.StatusOK }
 
 func (e *execution) onGetStream(r *protocol.StreamRef) (protocol.Body, protocol.Status) {
@@ -194,7 +195,7 @@ func (e *execution) onListGroups(r *protocol.TopicRef) (protocol.Body, protocol.
 	return all, e.may(actReadTopic, t.stream, t)
 }
 
-// onGetUser needs no permission for oneself.
+// onGetUser describes a user. Users need no permission to ask about themselves.
 func (e *execution) onGetUser(r *protocol.UserRef) (protocol.Body, protocol.Status) {
 	u, status := e.findUser(r.User)
 	if status != protocol.StatusOK {

@@ -25,8 +25,9 @@ const (
 // if the action concerns none. The root may do everything. An unknown or inactive user may do
 // nothing.
 //
-// The rules are Apache Iggy's: a permission for everything holds for each stream, one for a stream
-// for each of its topics, and to manage includes to read, poll and send.
+// The rules are Apache Iggy's: a global permission applies to every stream, and a stream's
+// permission applies to each of its topics. The permission to manage includes those to read, poll
+// and send.
 func (m *Machine) allowed(user uint32, act action, s *stream, t *topic) bool {
 	if user == RootID {
 		return true

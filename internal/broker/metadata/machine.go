@@ -36,8 +36,8 @@ type Machine struct {
 	figures Figures
 	revised func(group wire.GroupID, removed bool)
 
-	// results are those without a payload that Execute has returned, requests memory of what it
-	// reads. Neither is a part of the state.
+	// results caches the results without a payload that Execute has returned. requests holds reused
+	// values to decode into. Neither is part of the state.
 	results  map[protocol.Status][]byte
 	requests struct {
 		create protocol.CreateStream

@@ -17,13 +17,14 @@ var ErrDamaged = errors.New("not a metadata snapshot")
 // groupMax bounds the ids of groups, so that they cannot run out.
 const groupMax = 1 << 62
 
-// Restore replaces the state by that of a snapshot, also its limits. The machine keeps nothing
-// of the bytes. [Machine.TakeChanges] reports next what that changed.
+// Restore replaces the state, including the limits, with that of a snapshot. The machine shares no
+// memory with snapshot. The next [Machine.TakeChanges] reports the differences.
 //
-// The bytes may come from anywhere: whatever they are, Restore does not panic and takes memory in
-// proportion to their number. What it accepts, AppendSnapshot gives back to the byte.
+// The input need not be trusted: Restore never panics on it, and allocates memory only in
+// proportion to its length. If Restore accepts a snapshot, AppendSnapshot reproduces it byte for
+// byte.
 //
-// Errors: [ErrDamaged] with what is wrong and where; the state is as before then.
+// Errors: [ErrDamaged] with what is wrong and where; the state is then unchanged.
 //
 // Source: R17, R21.
 func (m *Machine) Restore(snapshot []byte) error {
@@ -296,8 +297,8 @@ func restoreLabel[T labelled](r *reader, set *named[T], item T, what string) err
 	return nil
 }
 
-// reader takes a snapshot apart. Behind the end it reads zeros, which the last check of
-// [Machine.Restore] finds, whatever they were taken for.
+// reader decodes a snapshot. Past the end it returns zeros. [Machine.Restore] detects that at the
+// end, when it encodes the state again and compares it with the input.
 type reader struct{ left []byte }
 
 func (r *reader) bytes(n int64) []byte {
@@ -320,7 +321,8 @@ func (r *reader) u32() uint32  { return uint32(r.number(4)) }
 func (r *reader) u64() uint64  { return r.number(8) }
 func (r *reader) name() string { return string(r.bytes(int64(r.u8()))) }
 
-// count refuses a number of things above its limit or the bytes that are left.
+// count returns an error if n exceeds limit, or if n items of bytesMin bytes cannot fit into the
+// remaining input.
 func (r *reader) count(what string, n, limit uint32, bytesMin int64) error {
 	if fits := int64(len(r.left)) / bytesMin; int64(n) > min(int64(limit), fits) {
 		return damaged("%d %s in %d bytes, expected at most %d of %d bytes or more",

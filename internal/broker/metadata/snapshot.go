@@ -10,7 +10,7 @@ import (
 	"github.com/viewstamp/viewstamp/internal/broker/topicconfig"
 )
 
-// The format is drawn in the package comment. These numbers belong to it and stay.
+// The format is drawn in the package comment. These constants are part of it, and must not change.
 const (
 	snapshotMagic = "VMD2"
 	// extendedMagic marks a state that release 42e5bda could not have.
@@ -23,7 +23,7 @@ const (
 	snapshotHeaderBytes   = 4 + 4*len(limitNames) + 8 + 4 + 4 + 4 + 4
 	snapshotChecksumBytes = 16
 
-	// The least that each thing takes, to bound counts before memory is taken.
+	// The smallest encoded size of each item. Restore checks counts against these before it allocates.
 	userBytesMin      = 4 + 8 + 1 + 2 + 1 + 4
 	tokenBytesMin     = 8 + 8 + credentials.DigestBytes + 2
 	streamBytesMin    = 4 + 8 + 2 + 4 + 4
@@ -36,17 +36,18 @@ const (
 	// optionBytesBesides is what an option takes beside its key and value.
 	optionBytesBesides = 3
 
-	// optionsBytes is the size of what holds for a topic.
+	// optionsBytes is the encoded size of a topic's effective options.
 	optionsBytes = 1 + 8 + 8 + 8 + 1 + 1 + 4 + 8 + 1 + 1
 )
 
-// Checksum covers the whole state: it is that of the snapshot.
+// Checksum returns a checksum of the whole state. It equals the checksum at the end of the
+// snapshot.
 func (m *Machine) Checksum() wire.Checksum {
 	return wire.ChecksumOf(m.appendState(nil))
 }
 
-// AppendSnapshot appends the snapshot of the state and returns it. Equal states have equal
-// snapshots, to the byte.
+// AppendSnapshot appends the snapshot of the state and returns it. Equal states have byte-identical
+// snapshots.
 //
 // Source: R17, R21.
 func (m *Machine) AppendSnapshot(dst []byte) []byte {

@@ -29,14 +29,14 @@ type stream struct {
 type topic struct {
 	label
 	stream *stream
-	// given are the options that clients set, options what holds.
+	// given has the options that clients set, and options the effective values of all options.
 	given      []protocol.Option
 	options    topicconfig.TopicOptions
 	partitions []partition // by id, from 0
 	consumers  named[*consumerGroup]
 }
 
-// partition is one place of a topic, and the group that replicates its log.
+// partition is a partition of a topic, with the group that replicates its log.
 type partition struct {
 	group   wire.GroupID
 	created uint64
@@ -146,7 +146,7 @@ func (m *Machine) purgeTopic(t *topic) protocol.Status {
 	return protocol.StatusOK
 }
 
-// deleteSegments has the segments of a partition dropped that end at or below an offset.
+// deleteSegments records that a partition must delete its segments that end at or below an offset.
 func (m *Machine) deleteSegments(t *topic, place uint32, below uint64) protocol.Status {
 	p := &t.partitions[place]
 	p.below = max(p.below, below)
@@ -182,7 +182,8 @@ func (m *Machine) deletePartitions(_ uint64, t *topic, count uint32) protocol.St
 	return protocol.StatusOK
 }
 
-// room is how many partitions a topic that has some can get.
+// room returns how many partitions the limits allow to be added to a topic. has is the topic's
+// present number.
 func (m *Machine) room(has int) uint32 {
 	topic := max(int64(m.limits.TopicPartitions)-int64(has), 0)
 	all := max(int64(m.limits.Partitions)-int64(len(m.homes)), 0)

@@ -9,8 +9,8 @@ import (
 	"github.com/viewstamp/viewstamp/internal/broker/topicconfig"
 )
 
-// The root exists from the beginning and for ever, and may do everything. It has no password
-// until an op gives it one: until then nobody can log in as root.
+// The root user always exists, and may do everything. Nobody can log in as root until an op gives
+// it a password.
 const (
 	RootID   uint32 = 0
 	RootName        = "root"
@@ -18,7 +18,7 @@ const (
 
 type user struct {
 	label
-	hash        string // empty: no password is right
+	hash        string // if empty, no password matches
 	status      protocol.UserStatus
 	permissions *protocol.Permissions
 	tokens      []*token // by name
@@ -93,8 +93,8 @@ func (m *Machine) deleteUser(u *user) protocol.Status {
 	return protocol.StatusOK
 }
 
-// changePassword is a compare and set of the stored hash: who admits the request has verified the
-// current password against current.
+// changePassword is a compare-and-set of the stored hash. The node that admitted the request has
+// verified the user's password against the hash current.
 func (m *Machine) changePassword(u *user, current, hash string) protocol.Status {
 	switch {
 	case current != u.hash:
@@ -117,7 +117,7 @@ func (m *Machine) updatePermissions(u *user, permissions *protocol.Permissions) 
 	return protocol.StatusOK
 }
 
-// permissionBytes is the size of their form on the wire, which is bounded.
+// permissionBytes returns the encoded size of the permissions, capped at limitMax.
 func permissionBytes(p *protocol.Permissions) uint32 {
 	if p == nil {
 		return 0
@@ -131,8 +131,9 @@ func (u *user) token(name string) (at int, found bool) {
 	})
 }
 
-// createToken gives the user a token that expires after so many microseconds, never if that is
-// 0 or [topicconfig.Unlimited]. Tokens that have expired make room, also for one of their name.
+// createToken gives the user a token that expires after expiry microseconds, or never if expiry is
+// 0 or [topicconfig.Unlimited]. It first drops the user's expired tokens, which frees their names
+// and their share of the limit.
 func (m *Machine) createToken(
 	now uint64, u *user, name string, expiry uint64, digest credentials.Digest,
 ) protocol.Status {

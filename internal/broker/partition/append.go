@@ -11,14 +11,14 @@ import (
 	"github.com/viewstamp/viewstamp/internal/util/u128"
 )
 
-// slabBytes is how much memory the tail takes at once for small batches, slabFirstBytes how much it
-// begins with: each time it takes twice as much as before.
+// The tail copies small batches into shared buffers, called slabs. The first slab has
+// slabFirstBytes. Each further slab is twice as large, up to slabBytes.
 const (
 	slabBytes      = 256 << 10
 	slabFirstBytes = 4 << 10
 )
 
-// record is one batch of the tail.
+// record is one batch of the tail, which is the part of the log that is in memory.
 type record struct {
 	op                      wire.Op
 	offset, next, timestamp uint64
@@ -34,7 +34,7 @@ func (r *record) size() int64 { return int64(len(r.origin) + len(r.bytes) + len(
 // whole returns the batch in one piece, which must not be changed.
 func (r *record) whole() []byte { return append(slices.Clip(r.bytes), r.frames...) }
 
-// segmented is the batch as a segment has it.
+// segmented returns the record as a [segment.Batch].
 func (r *record) segmented() segment.Batch {
 	return segment.Batch{
 		Op: r.op, Offset: r.offset, Timestamp: r.timestamp,
@@ -43,15 +43,16 @@ func (r *record) segmented() segment.Batch {
 	}
 }
 
-// extent is one segment, as the ops count it.
+// extent describes one segment as the executed ops define it, whether or not its file is written
+// yet.
 type extent struct {
 	start, next uint64
 	bytes       int64
 	timestamp   uint64
 }
 
-// send appends a batch and confirms where. The empty result refuses: its operation has no
-// frame that could say why, and clients take it for an error.
+// send appends a batch, and returns a confirmation with its base offset. It refuses with an empty
+// result, which clients treat as an error, because the result of a send has no field for a reason.
 func (m *Machine) send(p *wire.Prepare) []byte {
 	content, count, status := sent(p.Body, &m.scratch.send)
 	// The batch and the key are parts of the prepare. The next send probably has the same names.
@@ -75,9 +76,10 @@ func (m *Machine) send(p *wire.Prepare) []byte {
 	return m.confirmation(r.offset)
 }
 
-// Sent returns the batch that the body of a send carries, in the body's memory, and how many
-// messages it has; or why a partition would refuse it. A primary asks before it prepares, so
-// that the client hears a reason; Execute asks again, and decides.
+// Sent returns the batch in the body of a send, without copying it, and the number of its messages.
+// If a partition would refuse the send, Sent returns the reason. A primary calls it before it
+// prepares the send, so that the client learns the reason. Execute repeats the check, and its
+// result is final.
 func Sent(body []byte) (content []byte, messages uint32, refused protocol.Status) {
 	return sent(body, &protocol.Send{})
 }
@@ -96,7 +98,7 @@ func sent(
 	return send.Batch, send.Messages, protocol.StatusOK
 }
 
-// keep copies a batch into memory of the tail: the prepare is not ours to change.
+// keep copies a batch into the tail's memory, because the machine must not modify the prepare.
 func (m *Machine) keep(content []byte) []byte {
 	if len(content) > slabBytes/8 {
 		return append([]byte(nil), content...)
@@ -119,11 +121,12 @@ func (m *Machine) add(r record) {
 	m.chain = wire.ChecksumOf(append(link, r.bytes[:chained]...))
 }
 
-// chained is how much of a batch's header goes into the chain: all that is not zero. The
-// checksum in it stands for the rest.
+// chained is the number of bytes of a batch's header that are hashed into the chain. The remaining
+// header bytes are zero. The hashed bytes include the batch's checksum, which covers the rest.
 const chained = 52
 
-// follow counts a batch into the segment that it goes to, as [segment.Log.Append] does.
+// follow adds a batch to the last extent, or starts a new extent if the batch does not fit. It uses
+// the same rule as [segment.Log.Append].
 func follow(extents []extent, config segment.Config, r record) []extent {
 	n := len(extents)
 	if n == 0 || !config.Fits(extents[n-1].bytes, r.size()) {

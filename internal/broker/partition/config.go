@@ -11,18 +11,19 @@ import (
 // ConsumersMax bounds how many offsets a partition stores.
 const ConsumersMax = 1 << 16
 
-// Config sets up a machine. What decides states is the same on all replicas of the group:
-// everything but Disk, the directory and PollBytes.
+// Config sets up a machine. All fields except Disk, the directory and PollBytes affect the state,
+// and must be the same on all replicas of the group.
 type Config struct {
-	// Stream, Topic and Partition are the numbers that answers carry.
+	// Stream, Topic and Partition are the ids that the machine puts into its replies.
 	Stream, Topic, Partition uint32
 	// Segments says where the files are, and when a segment is full.
 	Segments segment.Config
-	// Disk holds the segments; nil: all messages stay in memory, and in the snapshot.
+	// Disk holds the segments. If it is nil, all messages stay in memory and are part of the snapshot.
 	Disk storage.Disk
-	// Defect is zero but in tests: a mutant that the comparison of replicas must notice.
+	// Defect is zero except in tests, where it selects a bug that the comparison of replicas must
+	// catch.
 	Defect Defect
-	// PollBytes is how much a poll returns, unless a single batch is larger.
+	// PollBytes limits the size of a poll's answer, unless a single batch is larger.
 	PollBytes int
 }
 

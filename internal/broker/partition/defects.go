@@ -7,13 +7,13 @@ type Defect uint8
 
 // The defects. Zero is none.
 const (
-	// DefectRetainsByFiles lets retention see only what was materialised: replicas that
-	// materialise at different ops drop different segments.
+	// DefectRetainsByFiles makes retention consider only the batches in segment files. Replicas that
+	// materialise at different ops then drop different segments.
 	DefectRetainsByFiles Defect = iota + 1
-	// DefectStartInsideSegment goes on in a segment that a purge has dropped, if the purge came
-	// before the batches were materialised: the files differ.
+	// DefectStartInsideSegment keeps appending to a segment that a purge has dropped, if the purge
+	// came before the batches were materialised. The replicas' files then differ.
 	DefectStartInsideSegment
-	// DefectAdvanceLowers lets the automatic offset go back.
+	// DefectAdvanceLowers lets an automatic commit lower a consumer's offset.
 	DefectAdvanceLowers
 )
 

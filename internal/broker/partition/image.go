@@ -41,7 +41,7 @@ func (m *Machine) Referenced() error {
 	return nil
 }
 
-// named returns the mark of a snapshot of this partition.
+// named decodes a snapshot of this partition, and returns the mark at which its segment files end.
 func (m *Machine) named(snapshot []byte) (segment.Mark, error) {
 	if m.config.Disk == nil {
 		return segment.Mark{}, errors.New("a partition without a disk has no image")
@@ -64,8 +64,8 @@ func (m *Machine) OpenImage(snapshot []byte) (statemachine.Image, error) {
 
 // Install implements [statemachine.Segmented].
 //
-// Errors: the bytes are no snapshot of this partition; [*segment.ImageError]; storage.ErrFull;
-// the disk's.
+// Errors: the bytes are not a snapshot of this partition; [*segment.ImageError]; storage.ErrFull;
+// disk errors.
 func (m *Machine) Install(snapshot []byte, image io.ReaderAt, from, to int64) error {
 	mark, err := m.named(snapshot)
 	if err == nil {

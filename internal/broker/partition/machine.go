@@ -13,20 +13,21 @@ import (
 type Machine struct {
 	config Config
 
-	// start is the first offset that is kept, next that of the next message. Equal: none is.
+	// start is the first retained offset, and next the offset of the next message. They are equal if
+	// the partition is empty.
 	start, next uint64
-	// timestamp is that of the last batch, in the unit of the prepares' timestamps.
+	// timestamp is the timestamp of the last batch, in the unit of the prepares' timestamps.
 	timestamp uint64
-	// generation is that of the last purge.
+	// generation is the generation of the last purge.
 	generation uint64
-	// chain stands for all batches that there ever were.
+	// chain is a hash chain over all batches that were ever appended.
 	chain wire.Checksum
-	// extents are the segments from start to next, as the ops count them.
+	// extents are the segments from start to next, as the executed ops define them.
 	extents []extent
 	offsets offsets
 
-	// tail are the batches that are in memory, in order. With a disk they begin where the
-	// segment files end, and some may lie below start; without, they begin at start.
+	// tail has the batches that are in memory, in order. With a disk it begins where the segment files
+	// end, and may have batches below start. Without a disk it begins at start.
 	tail      []record
 	tailBytes int64
 	slab      []byte
@@ -34,9 +35,9 @@ type Machine struct {
 	log *segment.Log
 	// store writes the files after Detach; log is then its view.
 	store *segment.Store
-	// persisted is the start that the last Persist has seen.
+	// persisted is the value of start at the last Persist.
 	persisted uint64
-	// unreadable is what the last question met that could not be read.
+	// unreadable is the read error of the last query, or nil.
 	unreadable error
 	// freshFrom is the timestamp below which polls skip batches. It is not part of the state.
 	freshFrom uint64
@@ -62,8 +63,8 @@ var (
 	_ statemachine.Fallible    = (*Machine)(nil)
 )
 
-// New returns a partition without messages. It opens no file: that is for Restore, or for the
-// first Materialise. A configuration that is not valid is the caller's bug and panics.
+// New returns a partition without messages. Files are opened later, by Restore or the first
+// Materialise. New panics if the configuration is invalid.
 func New(config Config) *Machine {
 	if err := config.check(); err != nil {
 		panic(fmt.Sprintf("partition: %v", err))
@@ -71,7 +72,7 @@ func New(config Config) *Machine {
 	return &Machine{config: config}
 }
 
-// Execute applies one operation. What it cannot read, or refuses, has a result, too.
+// Execute applies one operation. A malformed or refused operation also gets a result.
 func (m *Machine) Execute(p *wire.Prepare) []byte {
 	switch p.Header.Operation { //nolint:exhaustive // the others are not this machine's
 	case protocol.OperationSend, OperationSendHashed:
@@ -94,13 +95,14 @@ func (m *Machine) Execute(p *wire.Prepare) []byte {
 	return framed(protocol.StatusInvalidCommand)
 }
 
-// Checksum covers the state as ops make it, wherever the messages are.
+// Checksum returns a checksum of the replicated state. It does not depend on which messages are in
+// memory and which are in files.
 func (m *Machine) Checksum() wire.Checksum { return wire.ChecksumOf(m.appendState(nil)) }
 
-// Stats is what a partition says of itself to those who describe topics.
+// Stats holds the figures of a partition that appear in the description of its topic.
 type Stats struct {
-	// Start is the first offset that is kept, Next that of the next message: the high
-	// watermark is the one before. Messages, Bytes and Segments are of what is kept.
+	// Start is the first retained offset. Next is the offset of the next message, so the high
+	// watermark is Next-1. Messages, Bytes and Segments count only retained data.
 	Start, Next, Messages uint64
 	Bytes                 int64
 	Segments, Consumers   int
@@ -121,7 +123,7 @@ func (m *Machine) Stats() Stats {
 // Start returns the first offset that is kept.
 func (m *Machine) Start() uint64 { return m.start }
 
-// Unreadable implements statemachine.Fallible: what the last question met that could not be read,
-// nil if the answer was whole: a poll's has no room for it. It wraps a [*segment.LostError] where
-// a file is damaged; only another replica has the messages then.
+// Unreadable implements statemachine.Fallible. It returns the read error of the last query, or nil
+// if the answer was complete. The answer to a poll has no field for an error. If a file is damaged,
+// the error wraps a [*segment.LostError], and only another replica has the messages.
 func (m *Machine) Unreadable() error { return m.unreadable }

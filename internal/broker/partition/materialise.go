@@ -13,9 +13,9 @@ func (m *Machine) TailBytes() int64 { return m.tailBytes }
 // does both, for a checkpoint. A machine without a disk has nothing to do. Call it at any
 // time, so that the tail does not grow.
 //
-// Errors: storage.ErrFull, with the rest of the tail kept and the state as it was; it may be called
-// again.
-// Any other error is the disk's: the log is poisoned, and the process has to boot anew.
+// Errors: after storage.ErrFull the unwritten part of the tail is kept, the state is unchanged, and
+// the call may be repeated. Any other error is a disk error: the log is then poisoned, and the
+// process must restart.
 //
 // Source: R17; spec/PartitionLog.tla.
 func (m *Machine) Materialise() error {
@@ -43,7 +43,7 @@ func (m *Machine) materialise() error {
 	for i := 0; i < len(batches); {
 		written, err := m.write(&m.tail[i], batches[i:])
 		if i += written; err != nil {
-			m.forget(m.log.Mark().Next) // What is in the files is not in the tail, too.
+			m.forget(m.log.Mark().Next) // Drop the batches that are now in files.
 			return err
 		}
 	}
@@ -67,8 +67,8 @@ func (m *Machine) write(r *record, batches []segment.Batch) (int, error) {
 	return m.log.AppendRun(batches)
 }
 
-// Segments returns the log of the segment files, to be looked at. Nil without a disk, and before
-// the first Materialise or Restore.
+// Segments returns the log of the segment files, which the caller must only read. It is nil without
+// a disk, and before the first Materialise or Restore.
 func (m *Machine) Segments() *segment.Log { return m.log }
 
 // Close releases the files. It flushes nothing.

@@ -14,7 +14,7 @@ type stored struct {
 	offset   uint64
 }
 
-// offsets are what consumers have stored, in the order of the consumers.
+// offsets are the stored offsets, sorted by consumer.
 type offsets []stored
 
 func compareConsumers(a, b protocol.Consumer) int {
@@ -39,8 +39,8 @@ func (o offsets) get(c protocol.Consumer) (offset uint64, found bool) {
 	return o[i].offset, true
 }
 
-// storeOffset sets an offset; as OperationAdvanceOffset it does not go back. It decides at the
-// op, by what the partition has then.
+// storeOffset sets a consumer's offset. For OperationAdvanceOffset it never lowers the offset. The
+// request is checked against the partition's state when the op executes.
 func (m *Machine) storeOffset(p *wire.Prepare) protocol.Status {
 	var body protocol.StoreOffset
 	if protocol.Decode(p.Body, &body) != nil {

@@ -7,22 +7,22 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
-// Operations of a partition that no client asks for: the cluster's own. Those of clients are
-// in package protocol, and so is [protocol.OperationSend], for one.
+// The operations that the cluster itself sends to a partition. The operations of clients, such as
+// [protocol.OperationSend], are in package protocol.
 const (
 	// OperationTruncate drops the segments that end at or below an offset. Body: offset u64.
 	// The number is Apache Iggy's.
 	OperationTruncate wire.Operation = 68
-	// OperationAdvanceOffset raises a consumer's offset, after a poll that commits by itself.
-	// The body is that of [protocol.StoreOffset]; a lower offset changes nothing.
+	// OperationAdvanceOffset raises a consumer's offset, after a poll with automatic commit. The body
+	// is that of [protocol.StoreOffset]; a lower offset changes nothing.
 	OperationAdvanceOffset wire.Operation = 224
-	// OperationRetain drops the oldest segments by age, at the time of the prepare, and by
-	// size. Body: age u64, bytes u64, hold u8; zero bounds keep everything; with hold 1
-	// nothing goes that a consumer with a stored offset has not read. From feature level 2 on, a
-	// time u64 follows, which takes the place of the prepare's.
+	// OperationRetain drops the oldest segments by age, at the time of the prepare, and by size. Body:
+	// age u64, bytes u64, hold u8. A bound of zero means no limit. With hold 1, a segment stays until
+	// every consumer with a stored offset has read it. From feature level 2 on, a time u64 follows,
+	// which replaces the prepare's time.
 	OperationRetain wire.Operation = 225
-	// OperationPurge drops everything, once in a generation. Body: generation u64. Offsets go
-	// on.
+	// OperationPurge drops all messages, at most once for each generation. Body: generation u64.
+	// Offsets are not reset.
 	OperationPurge wire.Operation = 226
 	// OperationExpire drops all segments, including the newest, if the newest batch has reached an
 	// age at the time of the prepare. Body: age u64, and optionally a time as in
@@ -39,7 +39,7 @@ const (
 // Sends reports whether an operation appends messages.
 func Sends(o wire.Operation) bool { return o == protocol.OperationSend || o == OperationSendHashed }
 
-// framed is the body of a result: done, or one rejection.
+// framed encodes a status as the body of a result: a success, or one rejection.
 func framed(status protocol.Status) []byte {
 	if status == protocol.StatusOK {
 		done, _ := protocol.Success(nil, nil) // Only a payload can have no form.
@@ -51,8 +51,8 @@ func framed(status protocol.Status) []byte {
 // TruncateBody returns the body of [OperationTruncate].
 func TruncateBody(offset uint64) []byte { return words(offset) }
 
-// PurgeBody returns the body of [OperationPurge]. How often the metadata group has decided to
-// purge the partition makes a generation.
+// PurgeBody returns the body of [OperationPurge]. The generation is the number of purges that the
+// metadata group has recorded for the partition.
 func PurgeBody(generation uint64) []byte { return words(generation) }
 
 // ExpireBody returns the body of [OperationExpire].

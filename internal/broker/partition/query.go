@@ -10,13 +10,12 @@ import (
 	"github.com/viewstamp/viewstamp/internal/util/buffers"
 )
 
-// Query answers [protocol.CodePoll] and [protocol.CodeGetOffset], at whatever level: that is
-// for the caller to see to (R19). What it cannot read, and what it cannot find, has the empty
-// answer of its code; nil for a code that it does not know.
+// Query answers [protocol.CodePoll] and [protocol.CodeGetOffset] from the current state. The caller
+// must ensure the requested consistency level (R19). If the query is malformed or finds nothing,
+// Query returns the empty answer for that code. For an unknown code it returns nil.
 //
-// The position that a poll with AutoCommit reaches is not stored here, since a query changes
-// nothing: the caller reads it from the answer with [Reached], and asks the group for an
-// OperationAdvanceOffset.
+// A query changes nothing, so Query does not store the offset of a poll with AutoCommit. The caller
+// gets that offset from the answer with [Reached], and submits an OperationAdvanceOffset.
 func (m *Machine) Query(code uint32, body []byte) []byte {
 	m.unreadable = nil
 	switch protocol.Code(code).Query() { //nolint:exhaustive // the others are not this machine's
@@ -45,8 +44,8 @@ func (m *Machine) getOffset(body []byte) []byte {
 // current is the offset of the newest message, 0 if there never was one.
 func (m *Machine) current() uint64 { return max(m.next, 1) - 1 }
 
-// pollHeaderBytes is the size of an answer to a poll without messages, and atPollCount where in
-// it the number of messages stands.
+// pollHeaderBytes is the size of an answer to a poll without messages. atPollCount is the position
+// of the message count in it.
 const (
 	pollHeaderBytes = 16
 	atPollCount     = 12
@@ -55,23 +54,23 @@ const (
 // polling collects the answer to a poll.
 type polling struct {
 	answer []byte
-	// next is the offset that is wanted next, left how many messages.
+	// next is the next offset to read, and left the number of messages that are still wanted.
 	next uint64
 	left uint32
-	// there is how many messages the log has from the first that is wanted.
+	// there is the number of messages in the log from the poll's first offset on.
 	there uint64
 	// bytes is how large the answer may become.
 	bytes int
 }
 
-// take adds what is wanted of a batch, and says whether more is.
+// take appends the wanted messages of a batch to the answer, and reports whether more are wanted.
 func (p *polling) take(record []byte) bool {
 	if len(p.answer) > pollHeaderBytes && len(p.answer)+len(record) > p.bytes {
 		p.left = 0
 		return false
 	}
 	b, _ := batch.View(record)
-	if len(p.answer) == pollHeaderBytes { // Room at once, as if all batches were like the first.
+	if len(p.answer) == pollHeaderBytes { // Allocate once, estimating from the first batch.
 		batches := min(uint64(p.left), p.there) / uint64(max(1, b.Header().Messages))
 		expected := int(min(batches*uint64(len(record)), uint64(p.bytes)))
 		p.answer = append(buffers.Get(pollHeaderBytes+expected), p.answer...)
@@ -103,7 +102,7 @@ func (m *Machine) poll(body []byte) []byte {
 		}
 	}
 	if err != nil {
-		// No answer could say which messages are missing, so there are none.
+		// An answer cannot say which messages are missing, so it has no messages at all.
 		m.unreadable = err
 		return p.answer[:pollHeaderBytes]
 	}
@@ -164,7 +163,8 @@ func (m *Machine) read(p *polling, from uint64, count uint32) error {
 	return m.collect(p)
 }
 
-// seek returns the offset from which a poll reads; next or above if there is nothing for it.
+// seek returns the offset at which a poll starts. It is m.next or above if there is nothing to
+// read.
 func (m *Machine) seek(ask *protocol.Poll) (uint64, error) {
 	switch ask.Strategy {
 	case protocol.FromOffset:
@@ -182,7 +182,8 @@ func (m *Machine) seek(ask *protocol.Poll) (uint64, error) {
 	return m.start, nil
 }
 
-// seekTime returns the offset of the first message that was taken at a time or later.
+// seekTime returns the offset of the first message whose batch has the given timestamp or a later
+// one.
 func (m *Machine) seekTime(timestamp uint64) (uint64, error) {
 	if timestamp > m.timestamp {
 		return m.next, nil
@@ -244,8 +245,8 @@ func (m *Machine) collect(p *polling) error {
 	return nil
 }
 
-// Reached returns the offset of the last message in the answer to a poll, if it has any: what
-// a consumer that commits by itself has read up to.
+// Reached returns the offset of the last message in the answer to a poll, if it has any. An
+// automatic commit stores that offset.
 func Reached(answer []byte) (offset uint64, found bool) {
 	var reply protocol.PollReply
 	if protocol.Decode(answer, &reply) != nil {

@@ -41,7 +41,8 @@ func (r *reader) u64() uint64 {
 	return 0
 }
 
-// count reads how many things follow, each of at least so many bytes.
+// count reads the number of items that follow. It fails if that many items of leastBytes each
+// cannot fit into the remaining input.
 func (r *reader) count(leastBytes int) int {
 	n := r.u64()
 	if n > uint64(len(r.rest)/leastBytes) {
@@ -117,7 +118,7 @@ func (m *Machine) decodeTail(r *reader, origins bool) {
 	}
 }
 
-// checkState says what in a snapshot does not go together.
+// checkState returns an error if the parts of a decoded snapshot contradict each other.
 func (m *Machine) checkState(mark segment.Mark) error {
 	for _, check := range []func(segment.Mark) error{
 		m.checkExtents, m.checkOffsets, m.checkTail,
@@ -156,7 +157,8 @@ func (m *Machine) checkOffsets(segment.Mark) error {
 	return nil
 }
 
-// checkTail: the tail goes on where the files end, or begins at the start where there are none.
+// checkTail checks that the tail continues where the segment files end or, without a disk, that it
+// begins at start.
 func (m *Machine) checkTail(mark segment.Mark) error {
 	at, op, timestamp := mark.Next, mark.Op, mark.Timestamp
 	if m.config.Disk == nil {

@@ -31,7 +31,8 @@ func (m *Machine) retain(p *wire.Prepare) protocol.Status {
 	return protocol.StatusOK
 }
 
-// outOfBounds says which segments retention drops at a time, oldest first.
+// outOfBounds returns a predicate for drop, which reports whether retention drops a segment at the
+// time now.
 func (m *Machine) outOfBounds(
 	now, age uint64, limit sizeLimit, held bool,
 ) func(extent, int64) bool {
@@ -71,8 +72,8 @@ func (m *Machine) WouldRetainAtLeast(now, age, bytes uint64, hold bool) bool {
 	return len(m.extents) > 1 && m.outOfBounds(now, age, limit, hold)(m.extents[0], m.Stats().Bytes)
 }
 
-// WouldRetain says whether an [OperationRetain] at that time would drop something: one that would
-// not need not enter the log.
+// WouldRetain reports whether an [OperationRetain] at the time now would drop a segment. If not,
+// the operation need not enter the log.
 func (m *Machine) WouldRetain(now, age, bytes uint64, hold bool) bool {
 	limit := sizeLimit{share: bytes}
 	return len(m.extents) > 1 && m.outOfBounds(now, age, limit, hold)(m.extents[0], m.Stats().Bytes)
@@ -83,8 +84,8 @@ func (m *Machine) WouldTruncate(offset uint64) bool {
 	return len(m.extents) > 1 && m.extents[0].next <= offset
 }
 
-// EndOfOldest returns the offset at which the oldest segments end, so many of them; the last
-// segment is never one of them. It is the start if there are none.
+// EndOfOldest returns the offset at which the given number of oldest segments end. It never counts
+// the last segment. If it counts none, it returns the first retained offset.
 func (m *Machine) EndOfOldest(segments uint32) uint64 {
 	n := min(uint64(segments), uint64(max(len(m.extents), 1)-1))
 	if n == 0 {
@@ -93,7 +94,7 @@ func (m *Machine) EndOfOldest(segments uint32) uint64 {
 	return m.extents[n-1].next
 }
 
-// Generation is that of the last purge.
+// Generation returns the generation of the last purge.
 func (m *Machine) Generation() uint64 { return m.generation }
 
 // purge drops everything, the last segment too, unless it did so in this generation already.
@@ -109,8 +110,9 @@ func (m *Machine) purge(p *wire.Prepare) protocol.Status {
 	return protocol.StatusOK
 }
 
-// drop moves the start over the oldest segments while goes says so of the next, given how many
-// bytes are kept with it.
+// drop removes the oldest segments for as long as goes returns true, and advances start. goes gets
+// the oldest remaining segment, and the retained bytes including that segment. The last segment
+// always stays.
 func (m *Machine) drop(goes func(e extent, kept int64) bool) {
 	kept := m.Stats().Bytes
 	n := 0
@@ -124,13 +126,14 @@ func (m *Machine) drop(goes func(e extent, kept int64) bool) {
 	}
 }
 
-// mayGo is true, but of a mutant that counts the segments in files instead of those of the ops.
+// mayGo always returns true, except with DefectRetainsByFiles, which drops only segments that are
+// already in files.
 func (m *Machine) mayGo(e extent) bool {
 	return m.config.Defect != DefectRetainsByFiles || e.next <= m.mark().Next
 }
 
-// startAt moves the start. Without a disk what lies below is let go at once; with one it waits
-// for Materialise, which has to take it into the chain of the segments.
+// startAt sets start. Without a disk it frees the batches below start at once. With a disk they
+// stay until Materialise has added them to the segments' hash chain.
 func (m *Machine) startAt(offset uint64) {
 	m.start = offset
 	if m.config.Disk == nil {
@@ -138,7 +141,7 @@ func (m *Machine) startAt(offset uint64) {
 	}
 }
 
-// forget lets go of the tail below an offset, which is the beginning of a batch.
+// forget removes the batches below offset from the tail. offset must be the beginning of a batch.
 func (m *Machine) forget(offset uint64) {
 	n := 0
 	for n < len(m.tail) && m.tail[n].next <= offset {

@@ -13,15 +13,15 @@ import (
 const (
 	magic                   = "VSPL"
 	version, versionOrigins = 1, 2
-	// headBytes are before the state.
+	// headBytes is the size of the header that precedes the state.
 	headBytes = 8
 
 	extentBytes = 32
 )
 
-// AppendSnapshot appends the state as drawn in doc.go. With a disk the messages that are in
-// segment files are not in it: the mark names them, as far as the last Materialise has come.
-// Right after it equal states have equal snapshots.
+// AppendSnapshot appends the state in the format shown in doc.go. Messages in segment files are not
+// included: the snapshot has only a mark of where the last Materialise ended. Directly after
+// Materialise, equal states have equal snapshots.
 func (m *Machine) AppendSnapshot(dst []byte) []byte {
 	dst = append(dst, magic...)
 	origins := slices.ContainsFunc(m.tail, func(r record) bool { return r.origin != nil })
@@ -48,7 +48,8 @@ func (m *Machine) mark() segment.Mark {
 	return m.log.Mark()
 }
 
-// appendState appends what does not depend on where the messages are.
+// appendState appends the part of the state that is the same whether messages are in memory or in
+// files.
 func (m *Machine) appendState(dst []byte) []byte {
 	dst = slices.Grow(dst, 256+(len(m.extents)+2*len(m.offsets))*extentBytes) // enough, mostly
 	for _, word := range []uint64{
@@ -80,12 +81,12 @@ func appendConsumer(dst []byte, c protocol.Consumer) []byte {
 	return append(append(dst, byte(len(c.ID.Name))), c.ID.Name...)
 }
 
-// Restore puts a snapshot's state in place of the machine's, and opens the segment files that
-// its mark names; what they have beyond it is removed.
+// Restore replaces the machine's state with that of a snapshot. It opens the segment files, and
+// removes any data beyond the snapshot's mark.
 //
-// Errors, with the state as it was: the bytes are no snapshot of this partition; they name
-// files, and the machine has no disk; [*segment.LostError] if the files lack what it names; the
-// disk's.
+// Errors, which leave the state unchanged: the bytes are not a snapshot of this partition; the
+// snapshot refers to files, and the machine has no disk; [*segment.LostError] if the files lack
+// data up to the mark; disk errors.
 func (m *Machine) Restore(snapshot []byte) error {
 	next := &Machine{config: m.config, store: m.store}
 	mark, err := next.decode(snapshot)
@@ -101,14 +102,15 @@ func (m *Machine) Restore(snapshot []byte) error {
 	}
 	err = m.Close()
 	*m = *next
-	if err != nil { // Of files that are not ours any more.
+	if err != nil { // The error is from closing the previous state's files.
 		return fmt.Errorf("restore partition %d: close what was open: %w", m.config.Partition, err)
 	}
 	return nil
 }
 
-// MarkOf returns how far the segments reach that a snapshot names, for who has the files of a
-// partition and not its configuration. False: the bytes do not begin as such a snapshot does.
+// MarkOf returns the mark at which a snapshot's segment files end. It serves callers that have a
+// partition's files but not its configuration. It returns false if the bytes do not begin like a
+// partition's snapshot.
 func MarkOf(snapshot []byte) (mark segment.Mark, ok bool) {
 	_, rest, err := splitSnapshot(snapshot)
 	r := &reader{rest: rest, err: err}
@@ -122,10 +124,10 @@ func known(p []byte) bool {
 		(p[4] == version || p[4] == versionOrigins)
 }
 
-// errEnd: the snapshot ends too early.
+// errEnd means that the snapshot ends too early.
 var errEnd = errors.New("the snapshot ends early")
 
-// decode fills a new machine.
+// decode reads a snapshot into a new machine, and returns the snapshot's mark.
 func (m *Machine) decode(p []byte) (segment.Mark, error) {
 	if !known(p) {
 		return segment.Mark{}, errors.New("not a partition snapshot of version 1 or 2")

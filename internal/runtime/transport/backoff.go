@@ -5,8 +5,9 @@ import (
 	"time"
 )
 
-// Backoff spaces attempts: the pause doubles from First to Most, and each is drawn from its
-// upper half, so that processes that were cut off together do not come back together.
+// Backoff is an exponential backoff with jitter. The upper bound of the pause doubles from First to
+// Most, and each pause is random between half the bound and the bound. So processes that were
+// disconnected together do not all retry at once.
 type Backoff struct {
 	First, Most time.Duration
 	next        time.Duration
@@ -19,5 +20,5 @@ func (b *Backoff) Next() time.Duration {
 	return pause/2 + rand.N(pause/2+1)
 }
 
-// Reset makes the next pause the first again.
+// Reset restarts the backoff at First.
 func (b *Backoff) Reset() { b.next = 0 }

@@ -9,10 +9,10 @@ type Budget struct {
 	used  atomic.Int64
 }
 
-// NewBudget returns an empty budget of so many bytes.
+// NewBudget returns an empty budget with a limit of limitBytes.
 func NewBudget(limitBytes int64) *Budget { return &Budget{limit: limitBytes} }
 
-// Acquire takes memory, or none of it and returns false.
+// Acquire reserves bytes. If they do not fit, it reserves nothing and returns false.
 func (b *Budget) Acquire(bytes int) bool {
 	if b == nil {
 		return true
@@ -34,7 +34,7 @@ func (b *Budget) Release(bytes int) {
 	}
 }
 
-// Used is what is taken, in bytes.
+// Used returns the number of reserved bytes.
 func (b *Budget) Used() int64 {
 	if b == nil {
 		return 0

@@ -84,8 +84,8 @@ func (c *clientConn) run() {
 
 // serve begins requests until the connection ends, and then waits for those in flight.
 func (c *clientConn) serve(conn net.Conn, session Session) error {
-	// Each request has a deadline, which takes the lock of the context that it is derived from, twice:
-	// that of this connection, and not one that all share.
+	// A request's deadline locks its parent context twice. Each connection therefore has its own
+	// parent context, so that connections do not contend for one lock.
 	done, stop := context.WithCancel(c.server.done)
 	defer stop()
 	defer context.AfterFunc(done, c.requests.giveUp)()
@@ -194,7 +194,7 @@ func (c *clientConn) refuse(reply []byte) {
 	}
 }
 
-// broken counts why a connection ended, and says so where its other end can still hear it.
+// broken counts why a connection ended, and tells the client the reason if it can still receive it.
 func (c *clientConn) broken(conn net.Conn, session Session, err error) error {
 	if errors.Is(err, errOldIggy) {
 		c.server.config.Log.Warn("client refused", "address", conn.RemoteAddr().String(), "reason", err)
@@ -213,10 +213,10 @@ func (c *clientConn) broken(conn net.Conn, session Session, err error) error {
 	return err
 }
 
-// linger takes some of what the other end is still sending: closing at once would reset the
-// connection, and the answer could be lost with it.
+// linger reads and discards some of what the client is still sending. An immediate close would
+// reset the connection, and the client could lose the answer.
 func linger(conn net.Conn) {
 	if conn.SetReadDeadline(time.Now().Add(lingerTime)) == nil {
-		_, _ = io.CopyN(io.Discard, conn, lingerBytes) // Whatever it is, nobody wants it.
+		_, _ = io.CopyN(io.Discard, conn, lingerBytes) // The connection is closed next.
 	}
 }

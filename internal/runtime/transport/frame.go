@@ -18,16 +18,16 @@ import (
 // already delivered larger frames.
 const firstBytes = 64 << 10
 
-// errMemory refuses a body for which the budget has no room. The stream is intact: the body
-// can be skipped.
+// errMemory means that the budget has no room for a frame's body. The connection remains usable if
+// the caller skips the body.
 var errMemory = errors.New("no memory left for the frame")
 
-// SizeError refuses a frame that is larger than the connection may send, or whose size is
-// none. The stream is lost.
+// SizeError reports a frame whose declared size is invalid, or exceeds the connection's limit. The
+// reader has then lost its position in the stream.
 type SizeError struct {
 	// Header is the frame's header, as it came.
 	Header []byte
-	// Declared is what the header says, Limit what it may say at most, both in bytes.
+	// Declared is the size in the header, and Limit the largest allowed size, both in bytes.
 	Declared, Limit int
 }
 
@@ -39,10 +39,10 @@ func (e *SizeError) Error() string {
 
 // Pace bounds how slowly the other end may send.
 type Pace struct {
-	// Idle is how long it may say nothing between two frames; 0 is for ever.
+	// Idle is how long the other end may be silent between two frames. Zero means no limit.
 	Idle time.Duration
-	// Frame is how long a frame may take once it has begun, and BytesPerSecond what its size
-	// adds to that. A frame may take longer while it gets 16 KiB further in each time Frame.
+	// Once a frame has begun, it may take the time Frame plus its size divided by BytesPerSecond. It
+	// may take longer, as long as 16 KiB arrive in each period of length Frame.
 	Frame          time.Duration
 	BytesPerSecond int
 }
@@ -66,11 +66,11 @@ type frameReader struct {
 	deadline time.Time
 }
 
-// next returns a whole frame, in memory of its own that the budget has been charged for: the
-// caller releases len(frame). Nothing but the size has been verified.
+// next returns a whole frame in a new buffer, which is charged to the budget. The caller must
+// release len(frame) bytes. Only the frame's size has been verified.
 //
-// Errors: io.EOF between two frames; *SizeError or errMemory, with the header in r.header and
-// left bytes unread, if the size is valid; whatever the connection says.
+// Errors: io.EOF between two frames; *SizeError or errMemory, with the header in r.header and left
+// bytes unread, if the size is valid; I/O errors.
 func (r *frameReader) next() (frame []byte, left int, err error) {
 	if err := r.begin(); err != nil {
 		return nil, 0, err
@@ -134,7 +134,8 @@ func isOldIggy(first []byte) bool {
 		slices.Contains([]uint32{1, 12, 38, 44}, binary.LittleEndian.Uint32(first[4:]))
 }
 
-// begin reads a header. A connection may be silent before it, not within it.
+// begin reads a header. It waits up to Pace.Idle for the first byte, and up to Pace.Frame for the
+// rest.
 func (r *frameReader) begin() error {
 	if err := r.await(r.pace.Idle); err != nil {
 		return err
@@ -150,8 +151,8 @@ func (r *frameReader) begin() error {
 	return unexpected(err)
 }
 
-// body reads what follows the header. Memory is taken as the bytes arrive, so that declaring
-// a large frame costs its sender more than us.
+// body reads what follows the header. It grows the buffer as the bytes arrive, so a sender cannot
+// tie up memory just by declaring a large frame.
 func (r *frameReader) body(size int) (frame []byte, left int, err error) {
 	held := min(size, max(firstBytes, 2*r.largest))
 	if !r.budget.Acquire(held) {
@@ -213,7 +214,7 @@ func (r *frameReader) extend() error {
 	return r.conn.SetReadDeadline(r.deadline)
 }
 
-// skip reads what is left of a frame and forgets it.
+// skip reads and discards the rest of a frame.
 func (r *frameReader) skip(left int) error {
 	if err := r.expect(left, r.pace.limit(left)); err != nil {
 		return err
@@ -222,7 +223,7 @@ func (r *frameReader) skip(left int) error {
 	return unexpected(err)
 }
 
-// unexpected turns an end within a frame into what it is.
+// unexpected turns an io.EOF within a frame into io.ErrUnexpectedEOF.
 func unexpected(err error) error {
 	if errors.Is(err, io.EOF) {
 		return io.ErrUnexpectedEOF

@@ -20,7 +20,8 @@ import (
 // Session serves one client's connection.
 type Session interface {
 	exchange.Session
-	// Refuse answers a frame of which only the header was taken.
+	// Refuse returns the reply to a frame that the server has rejected. It gets only the frame's
+	// header.
 	Refuse(header []byte, why Refusal) []byte
 	// Close says that the connection has ended.
 	Close()
@@ -30,15 +31,15 @@ type Session interface {
 // connection ends after [ServerLimits].Login.
 type Authenticated interface{ LoggedIn() bool }
 
-// Refusal says why a client's frame was not taken.
+// Refusal says why a client's frame was rejected.
 type Refusal uint8
 
 // The reasons.
 const (
-	// RefusedSize: the frame is larger than a client's may be. The connection ends, unless it has
-	// logged in and the frame can be skipped.
+	// RefusedSize: the frame exceeds the size limit for clients. The connection ends, unless the
+	// client has logged in and the frame can be skipped.
 	RefusedSize Refusal = iota + 1
-	// RefusedMemory: there is no room for it now. The connection goes on.
+	// RefusedMemory: the memory budget has no room for the frame now. The connection stays open.
 	RefusedMemory
 )
 
@@ -47,7 +48,7 @@ var refusalNames = [...]string{RefusedSize: "size", RefusedMemory: "memory"}
 // String returns the name in snake_case, fit for a metric's label.
 func (r Refusal) String() string { return lists.Name(refusalNames[:], r, "refusal") }
 
-// ServerConfig says who serves clients, and what each may cost.
+// ServerConfig holds the listener, the handler and the limits of a [Server].
 type ServerConfig struct {
 	// Listener is where clients connect. The server closes it.
 	Listener net.Listener
@@ -61,19 +62,19 @@ type ServerConfig struct {
 	Limits ServerLimits
 }
 
-// ServerLimits bound what clients may cost. Zero fields stand for the defaults.
+// ServerLimits bound the memory and time that clients may use. Zero fields stand for the defaults.
 type ServerLimits struct {
-	// Connections bounds how many there are at once; further ones are closed unread.
+	// Connections limits the open connections. Further connections are closed without being read.
 	Connections int
 	// FrameBytes is the largest frame.
 	FrameBytes int
 	// MemoryBytes bounds the frames that are being read or served, all together.
 	MemoryBytes int64
-	// Handshake bounds that of TLS, Write the writing of a reply.
+	// Handshake limits the time for the TLS handshake, and Write the time to write a reply.
 	Handshake, Write time.Duration
 	// Login is how long a connection may be open without a login.
 	Login time.Duration
-	// Pace is how slowly frames may come, and how long a client may say nothing.
+	// Pace limits how slowly frames may arrive, and how long a client may be idle.
 	Pace Pace
 }
 
@@ -119,16 +120,16 @@ type serverCounters struct {
 	plaintext                                                   atomic.Int64
 }
 
-// ServerStats are counts since the start, and what is the case now.
+// ServerStats holds counters since the start, and current gauges.
 type ServerStats struct {
 	Accepted, Requests, Replies uint64
-	// TurnedAway are connections beyond the limit.
+	// TurnedAway counts the connections that were closed at once, at the limit or during a shutdown.
 	TurnedAway uint64
 	// Refused counts requests by reason.
 	Refused map[Refusal]uint64
 	// Broken are connections that ended within a frame, or were too slow.
 	Broken uint64
-	// Connections and MemoryBytes are those of now.
+	// Connections and MemoryBytes are current values.
 	Connections int
 	MemoryBytes int64
 	// Plaintext counts the open connections without TLS, and PlaintextAccepted all that there were.
@@ -163,7 +164,7 @@ func (s *Server) listen() {
 		if errors.Is(err, net.ErrClosed) {
 			return
 		}
-		if err != nil { // Out of descriptors, say: it may pass.
+		if err != nil { // The error may be temporary, such as a lack of descriptors.
 			s.config.Log.Warn("accept client", "reason", err)
 			if !wait(s.done, pause.Next()) {
 				return
@@ -177,7 +178,8 @@ func (s *Server) listen() {
 	}
 }
 
-// admit counts a connection in, or closes it where there are too many.
+// admit registers a new connection. At the limit of connections, or during a shutdown, it closes
+// the connection and returns nil.
 func (s *Server) admit(conn net.Conn) *clientConn {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -203,12 +205,12 @@ func (s *Server) forget(c *clientConn) {
 	delete(s.conns, c)
 }
 
-// GiveUp ends the context of all requests, those under way and those that come: each is answered
-// with what can be said of it.
+// GiveUp cancels the context of all current and future requests. Each request is then answered with
+// what is known about its outcome.
 func (s *Server) GiveUp() { s.stop() }
 
-// Shutdown accepts nobody any more, closes the connections that wait for a request, and waits
-// until the requests under way are answered, or until the context is done: then it closes all.
+// Shutdown stops accepting, closes the idle connections, and waits until the pending requests are
+// answered. If the context ends first, it closes all connections.
 func (s *Server) Shutdown(ctx context.Context) error {
 	s.draining.Store(true)
 	s.endLogins()

@@ -30,7 +30,7 @@ type Config struct {
 	CheckpointOps int
 	// ChunkBytes is how much of a checkpoint is sent at a time; vsr.ChunkBytes if zero.
 	ChunkBytes int
-	// Suffix is how many headers a vote and a StartView carry at least; vsr.DefaultSuffix if zero.
+	// Suffix is the minimum number of headers in a vote or a StartView; vsr.DefaultSuffix if zero.
 	Suffix int
 	// OnEvent, if not nil, receives each event of the core.
 	OnEvent func(vsr.Event)

@@ -44,7 +44,7 @@ func DefectNames() []string {
 	return names
 }
 
-// ParseDefect returns the defect of a mutant's name.
+// ParseDefect returns the defect with the given mutant name.
 func ParseDefect(name string) (Defects, error) {
 	for _, d := range defectNames {
 		if d.name == name {

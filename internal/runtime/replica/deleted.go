@@ -37,8 +37,9 @@ type deletion struct {
 	files int
 }
 
-// Forget marks a group as deleted from op on in the log of the group owner. Its host, if it had
-// one, must be closed. The I/O queues still report the work that is in flight for it.
+// Forget marks the group id as deleted. op is the op of the deletion, in the log of the group
+// owner. The deleted group's host, if it had one, must be closed. The I/O queues still report the
+// work that is in flight for it.
 //
 // Mutant replica_gone_too_early releases the log before the owner's checkpoint covers the deletion.
 func (s *Storage) Forget(id, owner wire.GroupID, op wire.Op) {

@@ -100,8 +100,8 @@ func getID(b []byte) wire.PrepareID {
 
 // decodeState reads the body of a state record.
 //
-// Errors: bytes that stateRecord never writes. Such a record verifies, so another program has
-// written it.
+// Errors: bytes that stateRecord never writes. The record has passed its checksum, so it is not
+// corrupt: another program has written it.
 func decodeState(logView wire.View, b []byte) (vsr.StateRecord, error) {
 	s := vsr.StateRecord{LogView: logView}
 	if string(b) == untrustedEmptyState {

@@ -43,8 +43,8 @@ type Row struct {
 	// Place is the position of the row's newest request in its batch, or 0 if the request had its own
 	// op. Of two rows with the same Newest, the row with the lower Place is older.
 	Place uint16
-	// Replies are the newest of them, at most Config.Ring, oldest first in what the table gives
-	// out.
+	// Replies are the newest replies, at most Config.Ring. A Row that the table returns has them
+	// oldest first.
 	Replies []Reply
 }
 
@@ -58,7 +58,7 @@ type row struct {
 	Row
 	slot         int
 	older, newer *row
-	// first is where Replies has the oldest: a full ring goes round, and nothing is moved.
+	// first is the index of the oldest reply. Replies is a ring buffer.
 	first int
 }
 
@@ -87,7 +87,7 @@ func (w *row) push(ring int) *Reply {
 		}
 		return oldest
 	}
-	if len(w.Replies) == cap(w.Replies) { // No more than the ring: append would take it.
+	if len(w.Replies) == cap(w.Replies) { // append could allocate more than the ring needs.
 		grown := make([]Reply, len(w.Replies), min(max(1, 2*len(w.Replies)), ring))
 		copy(grown, w.Replies)
 		w.Replies = grown
@@ -109,8 +109,8 @@ func (w *row) cached(number wire.RequestNumber) *Reply {
 // clone copies the row, but not the bodies of its replies, which nobody changes.
 func (w *row) clone() *row { return &row{Row: w.exported(), slot: w.slot} }
 
-// keep gives the reply its body: none that is too large, and a copy of one that has more memory
-// than [Config.MemoryBytes] counts on.
+// keep stores body in the reply, unless it exceeds bytesMax. It copies a body whose capacity
+// exceeds bytesMax, so that the bound of [Config.MemoryBytes] holds.
 func (r *Reply) keep(body []byte, bytesMax int) {
 	r.Omitted = len(body) > bytesMax
 	switch {

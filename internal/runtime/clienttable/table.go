@@ -15,14 +15,14 @@ import (
 type Table struct {
 	config   Config
 	capacity int
-	op       wire.Op // the last that was executed
-	inOp     uint16  // the place in it of the request that was executed last
+	op       wire.Op // the last executed op
+	inOp     uint16  // the position of the last executed request in that op's batch
 	// next is the op and the place of what is being executed.
 	next moment
 	// executing is the request that waits for Complete, or has kind 0 if there is none. It is not part
 	// of the table's state, which still reflects op.
 	executing Message
-	// executingRow is its client's.
+	// executingRow is the row of that request's client.
 	executingRow *row
 
 	// slots are the rows by their slots, nil where empty. It grows with use: slots beyond its

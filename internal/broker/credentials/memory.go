@@ -8,10 +8,10 @@ import (
 	"time"
 )
 
-// Memory remembers for a while which passwords were right, so that a client that logs in again and
-// again, while its cluster has no primary say, does not keep the processor busy with hashing. What
-// it remembers is a digest under a key of its own; a wrong password is never remembered, and one
-// that was right counts for the very hash that it was compared with: a new password ends it.
+// Memory caches successful password checks for a limited time. A client that logs in repeatedly,
+// for example while its cluster has no primary, then costs only one hash. The cache stores a keyed
+// digest of the password and the stored hash, so an entry no longer matches after a change of
+// password. Wrong passwords are never cached.
 //
 // It may be used from several goroutines.
 type Memory struct {
@@ -23,9 +23,10 @@ type Memory struct {
 	seen map[[sha256.Size]byte]time.Time
 }
 
-// NewMemory returns one for so many passwords, each for so long, with a key from random.
+// NewMemory returns a cache for at most the given number of passwords, each valid for the duration
+// keep. It reads the cache's key from random.
 //
-// Errors: random's.
+// Errors: a failed read from random.
 func NewMemory(random io.Reader, passwords int, keep time.Duration) (*Memory, error) {
 	m := &Memory{max: passwords, keep: keep, seen: make(map[[sha256.Size]byte]time.Time)}
 	if _, err := io.ReadFull(random, m.key[:]); err != nil {
@@ -34,7 +35,7 @@ func NewMemory(random io.Reader, passwords int, keep time.Duration) (*Memory, er
 	return m, nil
 }
 
-// Knows says whether the password was right for the hash, at most so long ago as it is kept.
+// Knows reports whether the cache has an unexpired entry for this password and stored hash.
 func (m *Memory) Knows(stored, password string, now time.Time) bool {
 	digest := m.digest(stored, password)
 	m.mu.Lock()
@@ -43,7 +44,7 @@ func (m *Memory) Knows(stored, password string, now time.Time) bool {
 	return known && now.Sub(at) < m.keep
 }
 
-// Verify is [VerifyPassword], which it leaves out for what it knows.
+// Verify is [VerifyPassword] with the cache: it skips the hashing if Knows is true.
 func (m *Memory) Verify(stored, password string, now time.Time) bool {
 	if m.Knows(stored, password, now) {
 		return true
@@ -55,7 +56,7 @@ func (m *Memory) Verify(stored, password string, now time.Time) bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if len(m.seen) >= m.max {
-		clear(m.seen) // Each is found out again at the cost of one hash.
+		clear(m.seen) // Each dropped entry costs one more hash.
 	}
 	m.seen[digest] = now
 	return true

@@ -17,7 +17,7 @@ import (
 // PasswordMaxBytes is how long a password can be.
 const PasswordMaxBytes = 255
 
-// The cost of new hashes, and how much of a stored one is accepted.
+// The argon2id parameters of new hashes, and the highest parameters that a stored hash may have.
 const (
 	passes    = 2
 	lanes     = 1
@@ -37,7 +37,7 @@ var ErrHash = errors.New("not an argon2id hash")
 // HashPassword returns the hash of a password of 1 to [PasswordMaxBytes] bytes, with a salt from
 // random.
 //
-// Errors: a password of another length; what random returns. There is no hash then.
+// Errors: a password of another length; a failed read from random.
 func HashPassword(random io.Reader, password string) (string, error) {
 	if len(password) < 1 || len(password) > PasswordMaxBytes {
 		return "", fmt.Errorf("hash password: %d bytes, expected 1 to %d",
@@ -54,14 +54,14 @@ func HashPassword(random io.Reader, password string) (string, error) {
 
 // CheckHash returns nil if the text is a hash that [VerifyPassword] can use.
 //
-// Errors: [ErrHash] with what is wrong. The text itself is not in it: it may be a password.
+// Errors: [ErrHash] with what is wrong. The error never quotes the text, which may be a password.
 func CheckHash(text string) error {
 	_, err := parseHash(text)
 	return err
 }
 
-// VerifyPassword reports whether the password is the one that stored is the hash of. Of a text
-// that is none it is false for every password, after the same work.
+// VerifyPassword reports whether the password matches the stored hash. If stored is not a valid
+// hash, it returns false after the same amount of work, so that timing does not reveal this.
 func VerifyPassword(stored, password string) bool {
 	h, err := parseHash(stored)
 	known := err == nil
@@ -71,7 +71,8 @@ func VerifyPassword(stored, password string) bool {
 	return subtle.ConstantTimeCompare(h.keyOf(password), h.key) == 1 && known
 }
 
-// decoy is what is computed where there is no hash. Its key is nobody's: all zeros.
+// decoy is the hash that VerifyPassword checks against if there is no valid stored hash. Its key is
+// all zeros.
 var decoy = hash{
 	memoryKiB: DefaultKiB, passes: passes, lanes: lanes,
 	salt: make([]byte, saltBytes), key: make([]byte, keyBytes),

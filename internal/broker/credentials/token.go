@@ -16,13 +16,14 @@ const (
 // DigestBytes is the size of a [Digest].
 const DigestBytes = 32
 
-// Digest is what is stored of a token: who holds the digest cannot log in with it.
+// Digest is the hash of a token, which the cluster stores in the token's place. It cannot be used
+// to log in.
 type Digest [DigestBytes]byte
 
-// NewToken returns a new token for its owner, with its secret from random. It is shown once and
-// stored nowhere; [DigestOf] of it is.
+// NewToken returns a new token, with a secret from random. The token is shown once to its owner.
+// The cluster stores only its [DigestOf].
 //
-// Errors: what random returns. There is no token then.
+// Errors: a failed read from random.
 func NewToken(random io.Reader) (string, error) {
 	secret := make([]byte, tokenRandom)
 	if _, err := io.ReadFull(random, secret); err != nil {

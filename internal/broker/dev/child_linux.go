@@ -2,8 +2,9 @@ package dev
 
 import "syscall"
 
-// childOf puts a process into a group of its own, so that Ctrl-C reaches this process alone and
-// the children are stopped in order, and makes the kernel end it when this process dies.
+// childOf returns the attributes of a child process. The child gets its own process group, so that
+// Ctrl-C reaches only the parent, which then stops the children cleanly. The kernel kills the child
+// if the parent dies.
 func childOf() *syscall.SysProcAttr {
 	return &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGKILL}
 }

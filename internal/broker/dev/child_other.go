@@ -4,5 +4,5 @@ package dev
 
 import "syscall"
 
-// childOf asks for nothing: this system does not end children with their parent.
+// childOf returns no attributes, because this system cannot kill a child when its parent dies.
 func childOf() *syscall.SysProcAttr { return nil }

@@ -20,15 +20,17 @@ import (
 
 // Options say what to run.
 type Options struct {
-	// Dir is where the data is; empty: a temporary directory that is removed at the end.
+	// Dir holds the cluster's data. If it is empty, a temporary directory is used and removed at the
+	// end.
 	Dir string
-	// Replicas is the number of processes. A directory that is used again has its own.
+	// Replicas is the number of processes. An existing cluster keeps the number that it was created
+	// with.
 	Replicas int
-	// Program is the command line that serves a configuration file.
+	// Program returns the command line that runs a node with the given configuration file.
 	Program func(config string) []string
-	// Log takes what the processes say.
+	// Log receives the standard error of the processes.
 	Log io.Writer
-	// Ready bounds the start; 30 s if it is zero.
+	// Ready limits how long the processes may take to become ready; 30 s if it is zero.
 	Ready time.Duration
 	// Iggy selects the Iggy profile for a new cluster.
 	Iggy bool
@@ -87,7 +89,8 @@ func (c *Cluster) start(ctx context.Context, options Options) error {
 		return fmt.Errorf("make a directory: %w", err)
 	}
 	var err error
-	// The processes of another cluster here would answer as if they were those of this one.
+	// Without the lock, the processes of another cluster in this directory would answer the readiness
+	// checks in place of ours.
 	c.lock, err = process.LockDirectory(options.Dir)
 	if err != nil {
 		return err
@@ -149,7 +152,7 @@ func (c *Cluster) launch(options Options, config string) error {
 	return nil
 }
 
-// await returns when a process says that it is ready.
+// await polls url until the process reports that it is ready.
 func (p *child) await(ctx context.Context, url string) error {
 	retry := time.NewTicker(20 * time.Millisecond)
 	defer retry.Stop()
@@ -174,7 +177,8 @@ func (p *child) await(ctx context.Context, url string) error {
 	}
 }
 
-// hasEnded says that another process may be answering in this one's place.
+// hasEnded reports whether the process has exited. An answer on its port then comes from another
+// process.
 func (p *child) hasEnded() bool {
 	select {
 	case <-p.ended:
@@ -187,7 +191,7 @@ func (p *child) hasEnded() bool {
 // Wait returns when the context is done, after all processes have been stopped, or when all
 // have ended by themselves.
 //
-// Errors: a process did not end in order after it was told to.
+// Errors: a process did not exit cleanly when it was stopped; all processes exited by themselves.
 func (c *Cluster) Wait(ctx context.Context) error {
 	for _, p := range c.children {
 		select {
@@ -202,7 +206,7 @@ func (c *Cluster) Wait(ctx context.Context) error {
 // stopLimit is how long a process may take to end.
 const stopLimit = 15 * time.Second
 
-// stop ends all that still runs, and removes what is temporary.
+// stop ends the running processes, and removes the directory if it is temporary.
 func (c *Cluster) stop() error {
 	told := make([]bool, len(c.children))
 	for i, p := range c.children {

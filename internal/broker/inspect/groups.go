@@ -11,14 +11,14 @@ import (
 	"github.com/viewstamp/viewstamp/internal/storage/superblock"
 )
 
-// metadataGroup is the group that knows of all others.
+// metadataGroup is the group that replicates the metadata, which lists all other groups.
 const metadataGroup wire.GroupID = 0
 
-// CheckBoot refuses snapshots and segments that are not what the record refers to, but accepts
-// damage to a partition, which a node repairs. It changes nothing, and reads of segments only what
-// a boot reads.
+// CheckBoot returns an error if the snapshots or segments do not match the superblock record. It
+// accepts damage to a partition, which a node repairs. It changes nothing, and reads only the parts
+// of segments that a boot reads.
 //
-// Errors: [*checkpoint.MismatchError]; [*segment.LostError]; a foreign file; the disk's.
+// Errors: [*checkpoint.MismatchError]; [*segment.LostError]; a foreign file; disk errors.
 func CheckBoot(disk storage.Disk, record superblock.Record) error {
 	gone := goneGroups(disk, record)
 	for _, g := range record.Groups {
@@ -38,8 +38,8 @@ func CheckBoot(disk storage.Disk, record superblock.Record) error {
 	return nil
 }
 
-// markOf is how far a snapshot's segments reach. Those of hosts say it in the machine's state,
-// others beside it.
+// markOf returns the mark at which a snapshot's segments end. A host's snapshot has the mark inside
+// the state machine's state. Other snapshots have it in the field Segments.
 func markOf(s *checkpoint.Snapshot) segment.Mark {
 	if s.Segments != nil {
 		return *s.Segments
@@ -50,9 +50,10 @@ func markOf(s *checkpoint.Snapshot) segment.Mark {
 	return segment.Mark{}
 }
 
-// goneGroups tells the groups whose removal the checkpoint of the metadata covers. No boot hosts
-// them, and their files go before their place in the superblock does. Without a checkpoint that
-// can be read there are none: what is wrong with it is said of its own group.
+// goneGroups returns a predicate for the groups whose removal is covered by the metadata's
+// checkpoint. No boot hosts such a group, and its files are deleted before its entry in the
+// superblock. If that checkpoint is unreadable, no group counts as gone, and the error is reported
+// for the metadata group.
 func goneGroups(disk storage.Disk, record superblock.Record) func(wire.GroupID) bool {
 	state, _ := record.Find(metadataGroup)
 	found, err := checkpoint.Inspect(disk, datadir.Snapshots(metadataGroup), metadataGroup, state)

@@ -21,7 +21,7 @@ import (
 	"github.com/viewstamp/viewstamp/internal/storage/witness"
 )
 
-// Report says what a data directory holds and what recovery would make of it.
+// Report says what a data directory holds and what recovery would do with it.
 type Report struct {
 	Directory string `json:"directory"`
 	Cluster   string `json:"cluster"`
@@ -37,12 +37,12 @@ type Report struct {
 	Library *Library `json:"library,omitempty"`
 }
 
-// Identity is what format has given the directory.
+// Identity is the identity that the directory got when it was formatted.
 type Identity struct {
 	Replica  wire.ReplicaID `json:"replica"`
 	Replicas int            `json:"replicas"`
-	// ReplacedUpTo is the last group that an earlier directory of the replica may have had a log
-	// of; 0 if there was no earlier one, the highest number while nobody knows (R16).
+	// ReplacedUpTo is the highest group for which a lost directory of this replica may have had a log.
+	// It is 0 if no directory was lost, and the largest group id while the value is unknown (R16).
 	ReplacedUpTo wire.GroupID `json:"replaced_up_to"`
 	// Removed reports that this replica is no longer a member.
 	Removed bool `json:"removed,omitempty"`
@@ -65,7 +65,8 @@ func (r *Report) takeMembers(stored memberlist.Stored) {
 	id.Replicas, id.Removed = len(r.Members), !stored.List.Has(id.Replica, stored.Since)
 }
 
-// Replaced says of a replaced directory how far it is; nothing of another one.
+// Replaced describes how far the replacement of a lost directory has come. It returns an empty
+// string if the directory replaces none.
 func (id *Identity) Replaced() string {
 	switch id.ReplacedUpTo {
 	case 0:
@@ -80,12 +81,12 @@ func (id *Identity) Replaced() string {
 type Log struct {
 	Batches int `json:"batches"`
 	Records int `json:"records"`
-	// Damaged: something was unreadable, so all groups would be in doubt (R15).
+	// Damaged reports that part of the log was unreadable, so that all groups would be in doubt (R15).
 	Damaged   bool     `json:"damaged"`
 	Discarded []string `json:"discarded"`
 	// Refused says why a node would refuse the log, which only a cluster's sole voter does.
 	Refused string `json:"refused,omitempty"`
-	// highest are the highest ops of the groups.
+	// highest has the highest op of each group in the log.
 	highest map[wire.GroupID]wire.Op
 }
 
@@ -101,7 +102,7 @@ type Group struct {
 	// Referenced is the checkpoint that the superblock names, Adopted the one that counts.
 	Referenced wire.Op `json:"checkpoint_paired"`
 	Adopted    wire.Op `json:"checkpoint_adopted"`
-	// Segments, Bytes and the offsets are a partition's.
+	// Segments, Bytes and the offsets are set only for a partition.
 	Segments  int      `json:"segments"`
 	Bytes     int64    `json:"segment_bytes"`
 	Start     uint64   `json:"offset_start"`
@@ -119,11 +120,12 @@ func (r Report) Refused() bool {
 		slices.ContainsFunc(r.Groups, func(g Group) bool { return g.Refused != "" })
 }
 
-// Directory inspects a data directory. A cluster that is not zero is the one expected.
+// Directory inspects a data directory. If cluster is not zero, the directory must belong to that
+// cluster.
 //
-// Errors: no such directory, no directory, one that cannot be read, files that are none of a
-// data directory, a superblock that is missing, unreadable or another cluster's, a write-ahead log
-// that is gone. Nothing is changed, with or without an error.
+// Errors: the path is missing, unreadable or not a directory; it has files that do not belong in a
+// data directory; the superblock is missing, unreadable or from another cluster; the write-ahead
+// log is gone. Directory never changes anything on disk.
 func Directory(name string, cluster wire.ClusterID) (report Report, err error) {
 	if err := datadir.Check(name, os.O_RDONLY); err != nil {
 		return Report{}, fmt.Errorf("inspect: %w", err)
@@ -219,7 +221,7 @@ func (r *Report) readGroups(
 	return nil
 }
 
-// group asks recovery about one group.
+// group reports what recovery would do with the files of one group.
 func (r *Report) group(disk storage.Disk, state superblock.GroupState, gone bool) (Group, error) {
 	g := Group{
 		Group: state.Group, Replica: state.Replica, View: state.View, LogView: state.LogView,

@@ -18,8 +18,8 @@ import (
 	"github.com/viewstamp/viewstamp/internal/storage/witness"
 )
 
-// readLog asks recovery about the write-ahead log, which has begun if the process has hosted
-// groups.
+// readLog reports what recovery would find in the write-ahead log. begun says that the process has
+// hosted groups, so the log must exist.
 func readLog(disk storage.Disk, groups []superblock.GroupState, begun bool) (Log, error) {
 	if begun {
 		if err := wal.Begun(disk, datadir.Log); err != nil {
@@ -63,7 +63,7 @@ func logConfig(disk storage.Disk) (wal.Config, error) {
 		return config, err
 	}
 	config.FilesMax += len(names)
-	config.Incarnation = wire.Uint128{Hi: ^uint64(0), Lo: ^uint64(0)} // Of no boot: nothing stays.
+	config.Incarnation = wire.Uint128{Hi: ^uint64(0), Lo: ^uint64(0)} // Never stored on disk.
 	size := int64(0)
 	for _, name := range names {
 		f, err := disk.Open(path.Join(datadir.Log, name))

@@ -10,13 +10,13 @@ import (
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
-// Durability says when a partition acknowledges.
+// Durability says when a partition acknowledges a write.
 type Durability uint8
 
 const (
-	// Replicated: when a replication quorum has handed it to its operating system.
+	// Replicated acknowledges a write when a replication quorum has passed it to the operating system.
 	Replicated Durability = iota + 1
-	// Persisted: when a replication quorum has flushed it.
+	// Persisted acknowledges a write when a replication quorum has synced it to disk (fsync).
 	Persisted
 )
 
@@ -25,8 +25,8 @@ var durabilityNames = [...]string{Replicated: "replicated", Persisted: "persiste
 // String returns the value of the option.
 func (d Durability) String() string { return lists.Name(durabilityNames[:], d, "durability") }
 
-// Unlimited is the value of an expiry or a size without a bound. In a request 0 means the
-// default, which is this.
+// Unlimited is the value of an expiry or a size without a bound. In a request 0 means the default,
+// which is Unlimited.
 const Unlimited = math.MaxUint64
 
 // Bounds of the size of a segment, in bytes.
@@ -41,14 +41,15 @@ const (
 	PartitionsMax      = 1_000_000
 )
 
-// Algorithms that producers may say they compress with. The log does not look inside.
+// The compression algorithms that a topic can declare for its producers. The log never decompresses
+// messages.
 const (
 	compressionNone = 1
 	compressionGzip = 2
 )
 
-// TopicOptions is what holds for a topic's partitions: what its clients chose, and the defaults
-// of the time of its creation for the rest. Options are comparable.
+// TopicOptions holds the effective options of a topic's partitions: the values that clients chose
+// and, for the rest, the defaults at the topic's creation. Values can be compared with ==.
 type TopicOptions struct {
 	// Compression is 1 for none, 2 for gzip. Only clients use it.
 	Compression uint8
@@ -61,8 +62,9 @@ type TopicOptions struct {
 	SegmentBytes uint64
 	// Durability is that of messages, OffsetDurability that of consumer offsets.
 	Durability, OffsetDurability Durability
-	// FlushMessages and FlushBytes bound what is not yet in segment files. With EnforceFsync
-	// segment files are flushed as they are written, with Preallocate their bytes are reserved.
+	// FlushMessages and FlushBytes limit the data that is not yet in segment files. With EnforceFsync,
+	// segment files are synced as they are written. With Preallocate, their disk space is reserved in
+	// advance.
 	FlushMessages             uint32
 	FlushBytes                uint64
 	EnforceFsync, Preallocate bool
@@ -74,9 +76,9 @@ type TopicOptions struct {
 	Version uint8
 }
 
-// DefaultTopicOptions hold for the options that a topic's op lacks. They are part of what an op
-// means: a version with other ones would differ from its peers. A node writes another
-// durability into the ops of new topics.
+// DefaultTopicOptions returns the values for the options that a topic's op omits. They must never
+// change, because a release with other defaults would execute the same op differently from its
+// peers. The default durability of new topics is a different one, which a node writes into the op.
 func DefaultTopicOptions() TopicOptions {
 	return TopicOptions{
 		Compression: compressionNone, Expiry: Unlimited, MaxBytes: Unlimited,
@@ -140,7 +142,8 @@ func AsksForDefault(o protocol.Option) bool {
 	return setNumber(&n, o, protocol.ValueUint64, 0, 0, 0)
 }
 
-// setNumber reads a number of that kind, or a text of it; 0 stands for the default.
+// setNumber stores the option's value in n, and reports whether it is valid. The value is a number
+// of the given kind, or a decimal text. 0 stands for byDefault.
 func setNumber(
 	n *uint64, o protocol.Option, kind protocol.ValueKind, least, most, byDefault uint64,
 ) bool {

@@ -20,9 +20,9 @@ func (l *DirectoryLock) Close() error {
 	return multierr.Append(unlock(l.directory), l.directory.Close())
 }
 
-// LockDirectory makes this process the only one to use a directory, for as long as the lock
-// that it returns is held. It locks the directory itself and changes nothing in it. The lock is
-// local to this host, so a server also locks a file, which NFS shares between hosts.
+// LockDirectory makes this process the only one to use a directory, for as long as the lock that it
+// returns is held. It locks the directory itself and changes nothing in it. The lock is local to
+// this host, so a server also locks a file, which NFS shares between hosts.
 //
 // Errors: [ErrBusy]; the system's.
 func LockDirectory(name string) (*DirectoryLock, error) {

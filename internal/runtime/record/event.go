@@ -5,8 +5,8 @@ import (
 	"github.com/viewstamp/viewstamp/traces"
 )
 
-// Event translates one event of a replica. Its step is left to whoever numbers the trace. What
-// is no action of the schema, such as a checkpoint, is a stutter.
+// Event translates a replica's event into a trace event. The caller must set its step number. An
+// event that is not an action of the trace schema, such as a checkpoint, becomes a stuttering step.
 func Event(replica int, e vsr.Event) traces.Event {
 	var stateless *Translator
 	var event traces.Event
@@ -15,7 +15,7 @@ func Event(replica int, e vsr.Event) traces.Event {
 	return event
 }
 
-// State translates the projection of a replica.
+// State translates a replica's state into the form that traces use.
 func State(s vsr.State) traces.ReplicaState {
 	var stateless *Translator
 	return stateless.State(&s)

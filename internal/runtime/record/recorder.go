@@ -7,15 +7,15 @@ import (
 	"github.com/viewstamp/viewstamp/traces"
 )
 
-// Group is the ID of the one group that a recording of [Recorder.Record] has.
+// Group is the group ID that [Recorder.Record] gives to every event.
 const Group = "0"
 
-// Options chooses which finer events are recorded. The zero value is the default: admissions
-// yes, refusals no.
+// Options chooses which detailed events are recorded. The zero value records the admission of
+// prepares, and omits refusals.
 type Options struct {
-	// SkipAdmits leaves out how prepares were classified (R8).
+	// SkipAdmits omits the events that say how prepares were classified (R8).
 	SkipAdmits bool
-	// Refusals records why inputs were refused, too. There are many.
+	// Refusals also records why inputs were refused. Such events are frequent.
 	Refusals bool
 }
 
@@ -27,15 +27,15 @@ type Recorder struct {
 	err     error
 }
 
-// New returns a recorder that writes to a trace whose header, as [Header] makes it, has been
-// written. The caller closes the writer.
+// New returns a recorder that writes to a trace. The trace's header, such as that of [Header], must
+// have been written already. The caller closes the writer.
 func New(to *traces.Writer, options Options) *Recorder {
 	return &Recorder{to: to, options: options}
 }
 
-// Header returns the header of a recording of the simulator: one group of metadata, whose
-// durability is always "persisted". spec is the hash of the specification's modules that the
-// trace is to be judged by, which only the caller knows.
+// Header returns the header for a simulator's trace, which has one metadata group with the
+// durability "persisted". spec is the hash of the specification's modules against which the trace
+// is to be checked.
 func Header(seed uint64, replicas int, spec string) traces.Header {
 	quorums := vsr.QuorumsOf(replicas)
 	return traces.Header{
@@ -48,9 +48,9 @@ func Header(seed uint64, replicas int, spec string) traces.Header {
 	}
 }
 
-// NodeHeader returns the header of what one process records of its groups, each under the number
-// that its ID is. A replica among several says nothing of the order of the others' events.
-// replicas counts the voters of epoch 0, and is 0 if that epoch is retired.
+// NodeHeader returns the header for the trace of one process, which records each of its groups
+// under the group's number. With several replicas, the trace orders only the events of its own
+// replica. replicas counts the voters of epoch 0, and is 0 if that epoch is retired.
 func NodeHeader(replicas int, spec string) traces.Header {
 	h := Header(0, replicas, spec)
 	h.Source, h.Groups, h.Checkpoints, h.EarlyPrepare = traces.SourceNode, nil, true, true
@@ -63,8 +63,8 @@ func NodeHeader(replicas int, spec string) traces.Header {
 	return h
 }
 
-// Record writes one event of a replica, unless the options leave it out. What goes wrong is
-// kept for [Recorder.Err]: a core has no use for it.
+// Record writes one event of a replica, unless the options leave it out. A write error is kept for
+// [Recorder.Err], because the core could not handle it.
 func (r *Recorder) Record(replica int, e vsr.Event) { r.RecordOf(Group, replica, e) }
 
 // RecordOf writes one event of a replica of a group, as [Recorder.Record] does.
@@ -100,7 +100,7 @@ func (r *Recorder) wants(action vsr.Action) bool {
 // EarlyPrepare is that of the trace's header.
 func (r *Recorder) EarlyPrepare() bool { return r.to.EarlyPrepare() }
 
-// Err returns what stopped the recording, or nil.
+// Err returns the error that stopped the recording, or nil.
 func (r *Recorder) Err() error { return r.err }
 
 // Steps returns how many events have been recorded.

@@ -54,7 +54,7 @@ func (t *Translator) args(e *vsr.Event) traces.Args {
 		Commit: uint64(e.Commit), Request: uint64(e.Request), Quorum: slices.Clone(e.Quorum),
 		Incarnation: t.hex(wire.Uint128(e.Incarnation)),
 	}
-	if e.HasFrom && e.Reason != vsr.RefuseSender { // that one is no other replica of the group
+	if e.HasFrom && e.Reason != vsr.RefuseSender { // A refused sender is not a peer in the group.
 		a.From = replicaOf(e.From)
 	}
 	if e.HasTo {
@@ -74,7 +74,7 @@ func replicaOf(id wire.ReplicaID) *int {
 	return &replica
 }
 
-// hex returns 32 digits; nothing for zero, which means "none".
+// hex returns u as 32 hexadecimal digits. For zero, which means "none", it returns an empty string.
 func (t *Translator) hex(u wire.Uint128) string {
 	if u.IsZero() {
 		return ""
@@ -89,7 +89,7 @@ func (t *Translator) hex(u wire.Uint128) string {
 	return slot.text
 }
 
-// State translates the projection of a replica.
+// State translates a replica's state into the form that traces use.
 func (t *Translator) State(s *vsr.State) traces.ReplicaState {
 	state := traces.ReplicaState{
 		Status: s.Status.String(), View: uint32(s.View), LogView: uint32(s.LogView),

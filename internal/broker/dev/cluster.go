@@ -23,8 +23,8 @@ type Options struct {
 	// Dir holds the cluster's data. If it is empty, a temporary directory is used and removed at the
 	// end.
 	Dir string
-	// Replicas is the number of processes. An existing cluster keeps the number that it was created
-	// with.
+	// Replicas is the number of processes. For an existing directory, it must match the number that
+	// the cluster was created with.
 	Replicas int
 	// Program returns the command line that runs a node with the given configuration file.
 	Program func(config string) []string
@@ -64,8 +64,8 @@ type child struct {
 // Start starts the processes and returns when all are ready. After an error, or the end of the
 // context, nothing is left running.
 //
-// Errors: process.ErrBusy where another cluster runs in the directory; a directory of something
-// else; a process that ended, or was not ready in time.
+// Errors: process.ErrBusy if another cluster runs in the directory; a directory that holds other
+// files; a process that exited, or was not ready in time.
 func Start(ctx context.Context, options Options) (*Cluster, error) {
 	c := &Cluster{}
 	if err := c.start(ctx, options); err != nil {

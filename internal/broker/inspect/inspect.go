@@ -25,7 +25,7 @@ import (
 type Report struct {
 	Directory string `json:"directory"`
 	Cluster   string `json:"cluster"`
-	// Sequence is the superblock's.
+	// Sequence is the superblock's sequence number.
 	Sequence uint64 `json:"superblock_sequence"`
 	// Identity is nil where formatting was not finished.
 	Identity *Identity `json:"identity,omitempty"`
@@ -99,7 +99,8 @@ type Group struct {
 	CommitMax wire.Op        `json:"commit_max"`
 	// Highest is the highest op of a record of the group in the log.
 	Highest wire.Op `json:"op_highest"`
-	// Referenced is the checkpoint that the superblock names, Adopted the one that counts.
+	// Referenced is the checkpoint that the superblock names. Adopted is the checkpoint that recovery
+	// would use.
 	Referenced wire.Op `json:"checkpoint_paired"`
 	Adopted    wire.Op `json:"checkpoint_adopted"`
 	// Segments, Bytes and the offsets are set only for a partition.

@@ -8,9 +8,10 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
-// A worker has died, and stays a member until the cluster is sure of that. Meanwhile it must not be
-// given further partitions, and a new primary must not begin the wait again. From feature level 7
-// on, the log therefore records for how long each member has been absent (spec/ConsumerGroups.tla).
+// A worker that has died stays a member until the cluster is sure of its death. Meanwhile it must
+// not be given further partitions, and a new primary must not begin the wait again. From feature
+// level 7 on, the log therefore records for how long each member has been absent
+// (spec/ConsumerGroups.tla).
 //
 // An absent member keeps its partitions, because it may only be changing its node. The members that
 // are present share the rest. If none is present, the rest has no owner until one is.

@@ -94,7 +94,7 @@ func balance(owners []int, members []member) {
 	}
 }
 
-// recordsOwners reports whether any group does, so that a snapshot needs version 4.
+// recordsOwners reports whether any group records its owners. A snapshot then needs version 4.
 func (m *Machine) recordsOwners() bool {
 	for _, g := range m.consumerGroups {
 		if g.owners != nil {

@@ -23,7 +23,7 @@ type Limits struct {
 	OptionBytes, PermissionBytes uint32
 }
 
-// DefaultLimits are Apache Iggy's where it has any.
+// DefaultLimits returns the default limits. They match Apache Iggy's, where it has a limit.
 func DefaultLimits() Limits {
 	return Limits{
 		Streams: 1 << 20, Topics: 4096,

@@ -31,11 +31,13 @@ type member struct {
 	client wire.ClientID
 	// handsOver says that a partition which is taken from the member begins a [Handover].
 	handsOver bool
-	// absence is for how many milliseconds no node had heard it at the last [OperationAbsences].
+	// absence is how many milliseconds no node had heard from the member, as of the last
+	// [OperationAbsences].
 	absence uint32
 }
 
-// membersMax returns the largest consumer group. In the Iggy profile only sessions bound it.
+// membersMax returns the limit on the members of a consumer group. In the Iggy profile only
+// sessions bound it.
 func (m *Machine) membersMax() uint32 {
 	if m.iggy {
 		return limitMax
@@ -47,7 +49,7 @@ func (g *consumerGroup) find(client wire.ClientID) int {
 	return slices.IndexFunc(g.members, func(m member) bool { return m.client == client })
 }
 
-// share returns the partitions of the member at a place.
+// share returns the partitions of the member at an index in members.
 func (g *consumerGroup) share(t *topic, place int) []uint32 {
 	all := []uint32{}
 	for p := range t.partitions {

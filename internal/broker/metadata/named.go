@@ -23,7 +23,8 @@ type labelled interface{ labelled() *label }
 type named[T labelled] struct {
 	next  uint32 // the id that the next one gets
 	items []T    // by id
-	// names is nil before the first: many sets stay empty.
+	// names indexes the items by name. It is allocated with the first item, because many sets stay
+	// empty.
 	names map[string]T
 }
 
@@ -74,7 +75,7 @@ func (s *named[T]) addAs(item T, reuse bool) {
 	s.items = slices.Insert(s.items[:len(s.items)-1], id, item)
 }
 
-// put takes in an item whose id lies above all others.
+// put appends an item whose id is higher than all others.
 func (s *named[T]) put(item T) {
 	if s.names == nil {
 		s.names = map[string]T{}

@@ -40,8 +40,8 @@ func (m *Machine) Query(code uint32, body []byte) []byte {
 // QueryAs answers a user's query from the state. It changes nothing. The body of the reply is empty
 // if what is asked for does not exist.
 //
-// Refusals: [protocol.StatusUnauthorized]; [protocol.StatusInvalidFormat] for a body that cannot
-// be read; [protocol.StatusInvalidCommand] for a code that is none of the metadata's;
+// Refusals: [protocol.StatusUnauthorized]; [protocol.StatusInvalidFormat] for a malformed body;
+// [protocol.StatusInvalidCommand] for a code that is not a metadata query;
 // [protocol.StatusFeatureUnavailable] for a list that is too long for a frame.
 func (m *Machine) QueryAs(user, code uint32, body []byte) ([]byte, protocol.Status) {
 	e := execution{Machine: m, user: user}

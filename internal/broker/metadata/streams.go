@@ -41,7 +41,7 @@ type partition struct {
 	group   wire.GroupID
 	created uint64
 	purges  uint64 // since it was created
-	// below is the offset below which segments were to be dropped.
+	// below is the offset below which segments are to be deleted.
 	below uint64
 }
 

@@ -22,7 +22,7 @@ const (
 type record struct {
 	op                      wire.Op
 	offset, next, timestamp uint64
-	// bytes are the batch, or only its header if frames is not nil. Frames lie in the prepare.
+	// bytes holds the batch, or only its header if frames is not nil. frames points into the prepare.
 	bytes, frames []byte
 	// origin and request are those of [segment.Batch].
 	origin  []byte
@@ -55,7 +55,8 @@ type extent struct {
 // result, which clients treat as an error, because the result of a send has no field for a reason.
 func (m *Machine) send(p *wire.Prepare) []byte {
 	content, count, status := sent(p.Body, &m.scratch.send)
-	// The batch and the key are parts of the prepare. The next send probably has the same names.
+	// Clear the batch and the key, which point into the prepare. Keep the names, because the next send
+	// probably has the same.
 	m.scratch.send = protocol.Send{Stream: m.scratch.send.Stream, Topic: m.scratch.send.Topic}
 	if status != protocol.StatusOK || m.next > math.MaxUint64-uint64(count) {
 		return nil
@@ -84,7 +85,8 @@ func Sent(body []byte) (content []byte, messages uint32, refused protocol.Status
 	return sent(body, &protocol.Send{})
 }
 
-// sent is [Sent] in the memory of a send that is zero, apart from its names.
+// sent is [Sent], but decodes into the caller's Send. That value must be zero, apart from its
+// names.
 func sent(
 	body []byte, send *protocol.Send,
 ) (content []byte, messages uint32, refused protocol.Status) {

@@ -53,7 +53,7 @@ func (m *Machine) Refresh() {
 
 // Layout returns the segments of a snapshot that was taken for a checkpoint.
 //
-// Errors: the bytes are no such snapshot of this partition.
+// Errors: the bytes are not a checkpoint's snapshot of this partition.
 func (m *Machine) Layout(snapshot []byte) (segment.Layout, error) {
 	other := &Machine{config: m.config}
 	mark, err := other.decode(snapshot)

@@ -29,8 +29,8 @@ func (m *Machine) Persist() error {
 	return nil
 }
 
-// Referenced implements [statemachine.Segmented]: it removes the segments below the start that the
-// last Persist has seen.
+// Referenced implements [statemachine.Segmented]: it removes the segments below the first offset
+// that was retained at the last Persist.
 func (m *Machine) Referenced() error {
 	if m.log == nil {
 		return nil

@@ -47,8 +47,8 @@ type Machine struct {
 	scratch     scratch
 }
 
-// scratch is memory for what each send needs for a moment, and what would else come from the heap,
-// as the codec takes interfaces. It is no part of the state.
+// scratch holds temporary values that each send reuses. They would otherwise escape to the heap,
+// because the codec takes interfaces. It is not part of the state.
 type scratch struct {
 	send          protocol.Send
 	reply         protocol.SendReply

@@ -55,8 +55,9 @@ func (m *Machine) materialise() error {
 	return nil
 }
 
-// write moves some batches, of which r is the first. One that an op has dropped before it got to a
-// file is not written, but the chain has it, as on a replica that had written it by then.
+// write moves some batches to the segment files. r is the first of them. A batch that an op has
+// already dropped is not written. It is still added to the hash chain, so that the chain matches
+// that of a replica which wrote the batch earlier.
 func (m *Machine) write(r *record, batches []segment.Batch) (int, error) {
 	if r.next <= m.start {
 		return 1, m.log.Skip(batches[0])

@@ -24,15 +24,15 @@ const (
 	// OperationPurge drops all messages, at most once for each generation. Body: generation u64.
 	// Offsets are not reset.
 	OperationPurge wire.Operation = 226
-	// OperationExpire drops all segments, including the newest, if the newest batch has reached an
-	// age at the time of the prepare. Body: age u64, and optionally a time as in
-	// [OperationRetain]. Offsets go on.
+	// OperationExpire drops all segments, including the newest, if the newest batch has reached an age
+	// at the time of the prepare. Body: age u64, and optionally a time as in [OperationRetain].
+	// Offsets are not reset.
 	OperationExpire wire.Operation = 227
 	// OperationSendHashed is a [protocol.OperationSend] whose request checksum is that of its body.
 	// The segment reuses that checksum, and stores about 80 more bytes for it.
 	OperationSendHashed wire.Operation = 228
-	// OperationRetainAtLeast is [OperationRetain], except that a segment goes for its size only if
-	// the later segments have at least the given bytes. It needs feature level 7.
+	// OperationRetainAtLeast is [OperationRetain], except that a segment is dropped for the size limit
+	// only if the later segments have at least the given bytes. It needs feature level 7.
 	OperationRetainAtLeast wire.Operation = 230
 )
 

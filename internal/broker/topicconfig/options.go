@@ -242,7 +242,7 @@ func (t *TopicOptions) List(iggy bool) []protocol.Option {
 	return all
 }
 
-// Valid says whether each value is one that [TopicOptions.Set] can come to.
+// Valid reports whether [TopicOptions.Set] could have produced each value.
 func (t *TopicOptions) Valid() bool {
 	known := func(d Durability) bool { return d == Replicated || d == Persisted }
 	return (t.Compression == compressionNone || t.Compression == compressionGzip) &&

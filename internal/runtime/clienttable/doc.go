@@ -67,8 +67,8 @@
 //	    8192     5         4096          194.6 MB            170.2 MB
 //	   65536     8         1024          668.3 MB            564.7 MB
 //
-// A larger reply is sent once and not stored, and a retry is answered with Gone. A Resize changes
-// the capacity, up to [SlotsMax].
+// A larger reply is stored only while it fits into Config.LargeReplyBytes. Otherwise it is sent
+// once, and a retry is answered with Gone. A Resize changes the capacity, up to [SlotsMax].
 //
 // Lookups do not allocate.
 //

@@ -115,9 +115,8 @@ func (t *Table) Execute(op wire.Op, m Message) Result {
 // position in the batch together stand for the op of the spec. A Register cannot share an op,
 // because its op becomes the session's number.
 //
-// The caller must not pass a Register, continue the op of a Register, or pass more than [BatchMax]
-// requests for one op. ExecuteAlso panics if op is not the last executed op, if m is a Register, or
-// if the batch is too long.
+// ExecuteAlso panics if op is not the last executed op, if that op was a Register's, if m is a
+// Register, or if the batch exceeds [BatchMax] requests.
 func (t *Table) ExecuteAlso(op wire.Op, m Message) Result {
 	if op != t.op || op == 0 || t.executing.Kind != 0 || t.inOp == BatchMax-1 ||
 		m.kind() == Register {
@@ -230,8 +229,9 @@ func (t *Table) victim() *row {
 	return t.order.oldest
 }
 
-// executes is Sessions!ExecuteRequest: a request executes if and only if its session is the
-// row's, if there is one, and its number is the next. Apache Iggy's clients leave gaps.
+// executes is Sessions!ExecuteRequest. A request executes if and only if its client has a row, it
+// names the row's session, and it has the next number. In a row that allows gaps, as for Apache
+// Iggy's clients, any number above the watermark is enough.
 func (t *Table) executes(w *row, m *Message) bool {
 	if w == nil || w.Session != m.Session || m.Number <= w.Watermark {
 		return false

@@ -162,7 +162,7 @@ func (p *Preflight) Judge(t *Table, m Message) Answer {
 	answer := t.Answer(m)
 	switch m.kind() {
 	case Register:
-		// Each of Apache Iggy's Registers is to bind a session, whatever the table has.
+		// Each Register of an Apache Iggy client must bind a new session, even if the table has one.
 		if answer.Kind == Prepare || t.config.Shape == Upstream && answer.Kind != Taken {
 			return p.judgeRegister(&m, t.config.Shape)
 		}

@@ -13,11 +13,11 @@ type Reply struct {
 	// may be older than the row's.
 	Session wire.SessionNumber
 	Number  wire.RequestNumber
-	// Checksum is the request's.
+	// Checksum is the checksum of the request.
 	Checksum wire.Checksum
 	// Op is the op at which the request executed.
 	Op wire.Op
-	// Omitted says that the body was larger than Config.ReplyBytes and was not kept.
+	// Omitted says that the body was larger than Config.ReplyBytes, and is not kept or no longer kept.
 	Omitted bool
 	// Body is the state machine's result. It must not be changed.
 	Body []byte
@@ -62,7 +62,7 @@ type row struct {
 	first int
 }
 
-// reply returns one of the replies, the oldest at 0.
+// reply returns the reply at index i, counted from the oldest.
 func (w *row) reply(i int) *Reply {
 	if i += w.first; i >= len(w.Replies) {
 		i -= len(w.Replies)
@@ -70,14 +70,15 @@ func (w *row) reply(i int) *Reply {
 	return &w.Replies[i]
 }
 
-// exported copies the row with its replies in order, but not their bodies, which nobody changes.
+// exported returns a copy of the row with its replies oldest first. The copy shares their bodies,
+// which never change.
 func (w *row) exported() Row {
 	c := w.Row
 	c.Replies = slices.Concat(w.Replies[w.first:], w.Replies[:w.first])
 	return c
 }
 
-// push returns the place of a new reply: that of the oldest if the ring has no room.
+// push returns the entry for a new reply. If the ring is full, it reuses the oldest entry.
 func (w *row) push(ring int) *Reply {
 	if len(w.Replies) == ring {
 		oldest := w.reply(0)

@@ -13,7 +13,7 @@ const ChecksumBytes = 16
 // The format is drawn in the package comment. These constants are part of it, and must not change.
 const (
 	snapshotMagic = "VCT1"
-	// largeMagic is that of version 2, which may have bodies above Config.ReplyBytes.
+	// largeMagic marks version 2, which may have bodies above Config.ReplyBytes.
 	largeMagic = "VCT2"
 
 	snapshotHeaderBytes   = 32

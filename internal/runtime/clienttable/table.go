@@ -17,7 +17,7 @@ type Table struct {
 	capacity int
 	op       wire.Op // the last executed op
 	inOp     uint16  // the position of the last executed request in that op's batch
-	// next is the op and the place of what is being executed.
+	// next is the op and the batch position of the message that is being executed.
 	next moment
 	// executing is the request that waits for Complete, or has kind 0 if there is none. It is not part
 	// of the table's state, which still reflects op.
@@ -61,8 +61,8 @@ func (t *Table) Config() Config { return t.config }
 // Op returns the op that the table has executed last, 0 before the first.
 func (t *Table) Op() wire.Op { return t.op }
 
-// SkipTo takes the ops up to op as executed, as if no client had asked for them. It does nothing
-// if the table is that far already. No request may be executing.
+// SkipTo marks the ops up to op as executed, without changing any row. It does nothing if the table
+// has already reached op. No request may be executing.
 func (t *Table) SkipTo(op wire.Op) {
 	if op > t.op {
 		t.op, t.inOp = op, BatchMax-1 // The next request has an op of its own.

@@ -24,7 +24,7 @@ func (l *DirectoryLock) Close() error {
 // returns is held. It locks the directory itself and changes nothing in it. The lock is local to
 // this host, so a server also locks a file, which NFS shares between hosts.
 //
-// Errors: [ErrBusy]; the system's.
+// Errors: [ErrBusy]; errors of the operating system.
 func LockDirectory(name string) (*DirectoryLock, error) {
 	d, err := os.Open(name)
 	if err != nil {

@@ -97,7 +97,7 @@ func (r *Recorder) wants(action vsr.Action) bool {
 	}
 }
 
-// EarlyPrepare is that of the trace's header.
+// EarlyPrepare returns the EarlyPrepare flag of the trace's header.
 func (r *Recorder) EarlyPrepare() bool { return r.to.EarlyPrepare() }
 
 // Err returns the error that stopped the recording, or nil.

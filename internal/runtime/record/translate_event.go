@@ -20,7 +20,8 @@ type Translator struct {
 }
 
 // Event overwrites into with one event of a replica, without a group and a step. It reuses the
-// memory of into.Choices. An event that is no action of the schema is a stutter.
+// memory of into.Choices. An event that is not an action of the trace schema becomes a stuttering
+// step.
 func (t *Translator) Event(into *traces.Event, replica int, e *vsr.Event) {
 	action := string(e.Action)
 	*into = traces.Event{

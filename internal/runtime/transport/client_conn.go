@@ -187,7 +187,7 @@ func (c *clientConn) begin(done, open context.Context, session exchange.Session,
 	}
 }
 
-// refuse answers a frame that no session is given.
+// refuse sends the reply to a frame that is not passed to the session.
 func (c *clientConn) refuse(reply []byte) {
 	if r := c.requests.admit(nil, exchange.Overlapping, 0); r != nil {
 		r.Reply(exchange.Reply{Frame: bytes.Clone(reply)}) // It may be the reader's header.

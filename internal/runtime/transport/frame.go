@@ -104,7 +104,8 @@ func (r *frameReader) expect(bytes int, limit time.Duration) error {
 		r.deadline = time.Time{}
 		return r.conn.SetReadDeadline(r.deadline)
 	}
-	// Moving a deadline costs a part of a small request, so one that is slightly later will do.
+	// Setting a deadline is a noticeable part of a small request's cost, so a slightly late one will
+	// do.
 	now, slack := time.Now(), min(limit/16, deadlineSlack)
 	if left := r.deadline.Sub(now); limit <= left && left <= limit+slack {
 		return nil
@@ -205,7 +206,7 @@ func (r *frameReader) fill(p []byte) (filled int, err error) {
 	return filled, nil
 }
 
-// extend leaves the rest of a frame at least the time of an empty one.
+// extend moves the read deadline, so that at least Pace.Frame remains for the rest of the frame.
 func (r *frameReader) extend() error {
 	if time.Until(r.deadline) >= r.pace.Frame {
 		return nil

@@ -100,7 +100,7 @@ type Server struct {
 	stop     context.CancelFunc
 	draining atomic.Bool
 	stats    serverCounters
-	// turnstile paces the requests of a crowd.
+	// turnstile paces the requests when very many clients are active.
 	turnstile *turnstile
 	// logins is the context of the requests of connections that have not logged in. It ends when a
 	// shutdown begins, because no request could follow the login.

@@ -11,8 +11,8 @@ import (
 	"go.uber.org/multierr"
 )
 
-// AroundBytes is what offset, length and memory of direct I/O (O_DIRECT) are multiples of.
-// Disks with larger sectors refuse those that are no multiples of theirs.
+// AroundBytes is the alignment that direct I/O (O_DIRECT) requires of offset, length and memory. A
+// disk with larger sectors refuses I/O that is not aligned to its own sector size.
 const AroundBytes = 512
 
 // The sizes of a page and of a huge page, on most systems.
@@ -39,15 +39,16 @@ func Aligned(bytes int) []byte {
 
 func addressOf(b []byte) uintptr { return uintptr(unsafe.Pointer(unsafe.SliceData(b))) }
 
-// AroundWriter is a [File] that has a way of its own to carry out [WriteAround].
+// AroundWriter is a [File] with its own implementation of [WriteAround].
 type AroundWriter interface {
 	WriteAround(p []byte, offset int64) (int, error)
 }
 
 // WriteAround writes with direct I/O (O_DIRECT), for bytes that an fsync follows. That needs
 // support from the disk and the file system, and an offset, length and memory that are multiples of
-// [AroundBytes]. The fallback is a buffered WriteAt. It promises what WriteAt does: the bytes
-// survive the death of the process, and no loss of power before [File.Sync]. Reads find them.
+// [AroundBytes]. The fallback is a buffered WriteAt. The guarantee is that of WriteAt: the bytes
+// survive a crash of the process, but survive a power loss only after [File.Sync]. Later reads see
+// them.
 //
 // Errors: as WriteAt's.
 func WriteAround(f File, p []byte, offset int64) (int, error) {
@@ -57,8 +58,8 @@ func WriteAround(f File, p []byte, offset int64) (int, error) {
 	return f.WriteAt(p, offset)
 }
 
-// CanGoAround says whether [WriteAround] can use direct I/O for single sectors. It finds out by
-// reading the file's second one in that way, which is refused where a write would be.
+// CanGoAround says whether [WriteAround] can use direct I/O for single sectors. It tries a direct
+// read of the file's second sector, which is refused wherever a direct write would be.
 func CanGoAround(f File) bool {
 	file, ok := f.(osFile)
 	if !ok || file.around == nil {
@@ -72,15 +73,16 @@ func CanGoAround(f File) bool {
 	return err == nil
 }
 
-// around is a file's descriptor for direct I/O, which is opened when it is needed first. Most files
-// never are written to in this way.
+// around is a file's second descriptor, for direct I/O. It is opened on first use, because most
+// files never need it.
 type around struct {
-	// reopen opens the file once more. It returns nil if that is another file by now.
+	// reopen opens the file once more. It returns nil if the path now names another file.
 	reopen func() (aroundFile, error)
 
 	mu   sync.Mutex
 	file aroundFile
-	// done: it is not opened any more. Then no file means the page cache for good.
+	// done is set once the descriptor must not be opened again. If file is nil then, all further
+	// writes use the page cache.
 	done bool
 }
 
@@ -104,7 +106,7 @@ func (a *around) take() aroundFile {
 	return a.file
 }
 
-// close gives the descriptor back, for good.
+// close closes the descriptor, and prevents it from being reopened.
 func (a *around) close() error {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -116,11 +118,11 @@ func (a *around) close() error {
 	return file.Close()
 }
 
-// WriteAround carries out [WriteAround]. Bytes of the same page may wait in the page cache, from a
-// WriteAt before: the kernel writes that page back before the disk gets these, and forgets it
-// before and after, so neither is lost, reads through the first descriptor find both, and one
-// flush is for both. It cannot forget a page that is being made dirty meanwhile; whoever uses both
-// ways has one writer at a time.
+// WriteAround implements [AroundWriter]. An earlier WriteAt may have left the same page dirty in
+// the page cache. The kernel writes that page back first, and invalidates it before and after the
+// direct write. So neither write is lost, buffered reads see both, and one fsync covers both. The
+// kernel cannot invalidate a page that is being dirtied concurrently, so a caller that mixes both
+// kinds of write must have one writer at a time.
 func (f osFile) WriteAround(p []byte, offset int64) (int, error) {
 	if f.around == nil || !alignedFor(p, offset) {
 		return f.WriteAt(p, offset)
@@ -133,8 +135,8 @@ func (f osFile) WriteAround(p []byte, offset int64) (int, error) {
 	if !refused(err) {
 		return n, full(err)
 	}
-	// The sectors are larger, or the file system takes no such write. A part that it did take is
-	// written again, with the same bytes.
+	// The disk has larger sectors, or the file system does not support direct I/O. The buffered write
+	// repeats any part that was already written.
 	if err := f.around.close(); err != nil {
 		return 0, err
 	}
@@ -146,13 +148,13 @@ func alignedFor(p []byte, offset int64) bool {
 		addressOf(p)%AroundBytes == 0
 }
 
-// refused says that this is no way to write here, and nothing about the disk.
+// refused reports whether err means that direct I/O is unsupported, and not that the disk failed.
 func refused(err error) bool {
 	return errors.Is(err, syscall.EINVAL) || errors.Is(err, syscall.EOPNOTSUPP)
 }
 
-// aroundOf prepares the second descriptor of a file that was opened by its name. The name may
-// lead elsewhere when it is needed.
+// aroundOf prepares the second descriptor of a file that was opened by its name. The name may refer
+// to another file by the time the descriptor is opened.
 func (d *Directory) aroundOf(f *os.File, name string) *around {
 	if directFlag == 0 {
 		return nil

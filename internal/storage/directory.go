@@ -59,8 +59,8 @@ func (d *Directory) Open(name string) (File, error) {
 	return d.open("open", name, os.O_RDWR)
 }
 
-// open opens a regular file and nothing else: what a path leads to through a symbolic
-// link is not ours, and opening a pipe would wait for its other end.
+// open opens only regular files. The target of a symbolic link does not belong to this disk, and
+// opening a named pipe would block.
 func (d *Directory) open(operation, name string, flags int) (File, error) {
 	var f *os.File
 	err := awaitingDescriptor(func() error {
@@ -132,8 +132,8 @@ func (d *Directory) List(directory string) ([]string, error) {
 	return names, nil
 }
 
-// SyncDir implements [Disk]. Create may have made several directories, and each is a
-// name in its parent, so it goes up to the root.
+// SyncDir implements [Disk]. It also syncs each parent up to the root, because Create may have made
+// several directories.
 func (d *Directory) SyncDir(directory string) error {
 	if err := CheckPath("sync directory", directory); err != nil {
 		return err

@@ -21,15 +21,14 @@ type Disk interface {
 	// Errors: fs.ErrNotExist.
 	Open(path string) (File, error)
 
-	// Rename gives a file another name in the same directory, in one step: a reader,
-	// and a crash, sees the old names or the new ones. A file that had the name is
-	// replaced. The names are durable after SyncDir; the content is the matter of
-	// File.Sync, which must come first.
+	// Rename atomically renames a file within its directory: a reader, or a boot after a crash, sees
+	// either the old names or the new ones. It replaces an existing file of the new name. The names
+	// are durable after SyncDir. Call File.Sync first to make the content durable.
 	//
 	// Errors: fs.ErrNotExist; ErrDirectory if the directories differ.
 	Rename(from, to string) error
 
-	// Remove takes a name away. It is durable after SyncDir.
+	// Remove deletes a file's name. The removal is durable after SyncDir.
 	//
 	// Errors: fs.ErrNotExist.
 	Remove(path string) error
@@ -64,17 +63,16 @@ type File interface {
 	// Truncate sets the length in bytes: it cuts the end off, or adds zeros.
 	Truncate(sizeBytes int64) error
 
-	// Allocate makes the file at least so many bytes long, in space that is set aside for
-	// it: the bytes added are zeros, written as such, so that overwriting them later
-	// usually neither runs out of space nor makes the file system note anything but content.
-	// On a copy-on-write file system an overwrite can still return ErrFull.
-	// What the file holds stays. Durable after Sync.
+	// Allocate extends the file to at least sizeBytes by writing zeros, and keeps its existing
+	// content. Overwriting those zeros later usually needs neither new space nor an update of the file
+	// system's metadata. On a copy-on-write file system an overwrite can still return ErrFull. The new
+	// length is durable after Sync.
 	//
-	// Errors: ErrFull, with the file somewhere between both lengths.
+	// Errors: ErrFull. The file's length is then between the old and the requested one.
 	Allocate(sizeBytes int64) error
 
-	// Sync returns once the disk has content and length. After an error nobody
-	// knows what the disk has: do not retry.
+	// Sync returns once the file's content and length are durable (fsync). After an error the state on
+	// disk is unknown, so do not retry.
 	Sync() error
 }
 
@@ -84,11 +82,11 @@ type Error string
 // ErrFull: no space is left. What was on the disk before is intact.
 const ErrFull Error = "no space left on the disk"
 
-// ErrNotRegular refuses to open what is no regular file: a directory, a symbolic link,
-// a device. Only the disk of the operating system has such.
+// ErrNotRegular means that the path names a directory, a symbolic link, a device or another special
+// file. Only the operating system's disk has such files.
 const ErrNotRegular Error = "not a regular file"
 
-// ErrDirectory refuses a rename into another directory: that is two steps to a crash.
+// ErrDirectory refuses a rename into another directory, which would not be atomic in a crash.
 const ErrDirectory Error = "the directories differ"
 
 // Error returns the reason.
@@ -104,7 +102,7 @@ func CheckPath(operation, name string) error {
 	return nil
 }
 
-// CheckRename refuses what [Disk.Rename] refuses by the look of the paths alone.
+// CheckRename returns an error if either path is invalid, or if their directories differ.
 func CheckRename(from, to string) error {
 	if err := CheckPath("rename", from); err != nil {
 		return err

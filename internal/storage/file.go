@@ -18,7 +18,7 @@ const zerosBytes = 1 << 20
 type osFile struct {
 	*os.File
 	path string
-	// around is nil where the page cache is the only way.
+	// around is nil if direct I/O is not available.
 	around *around
 }
 
@@ -49,10 +49,10 @@ func (f osFile) WriteAt(p []byte, offset int64) (int, error) {
 	return n, full(err)
 }
 
-// Allocate implements [File]. The space is reserved first, where the file system can do
-// that, so that a full disk is noticed before anything is written. Reserved space alone
-// would not do: the first write to it makes the file system note that it is in use, which
-// costs each flush as much as a file that grows.
+// Allocate implements [File]. The space is reserved first, where the file system can do that, so
+// that a full disk is noticed before anything is written. Zeros are written too, because the first
+// write to space that is only reserved updates the file system's metadata. Each fsync would then
+// cost as much as for a growing file.
 func (f osFile) Allocate(sizeBytes int64) error { return f.allocate(sizeBytes, true) }
 
 // Reserve is [File.Allocate] without writing the zeros, where the file system can do that. It is
@@ -94,7 +94,7 @@ var fullCount atomic.Uint64
 // FullCount returns how often the operating system has refused this process for lack of space.
 func FullCount() uint64 { return fullCount.Load() }
 
-// full makes ErrFull known in an error that says so in the system's own words.
+// full wraps ENOSPC and EDQUOT in ErrFull, and counts them. It returns other errors unchanged.
 func full(err error) error {
 	if errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT) {
 		fullCount.Add(1)

@@ -13,8 +13,8 @@ const directFlag = syscall.O_DIRECT | syscall.O_NONBLOCK
 // reserveAndGrow is fallocate's default mode: the file becomes as long as the space.
 const reserveAndGrow = 0
 
-// Sync implements [File] with fdatasync: content and length, but not the time of the last
-// change, which would cost the file system's journal a write of its own.
+// Sync implements [File] with fdatasync. That syncs content and length, but not the modification
+// time, which would cost an extra write to the file system's journal.
 func (f osFile) Sync() error {
 	if err := onDescriptor(f.File, syscall.Fdatasync); err != nil {
 		return fmt.Errorf("sync %s: %w", f.path, err)

@@ -4,7 +4,7 @@ package storage
 
 import "os"
 
-// directFlag: there is no way around the page cache here.
+// directFlag is 0, because direct I/O is not used on this system.
 const directFlag = 0
 
 // reserve does nothing here: the zeros that follow take the space.

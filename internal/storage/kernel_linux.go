@@ -9,10 +9,11 @@ import (
 
 const kernelBootFile = "/proc/sys/kernel/random/boot_id"
 
-// KernelBoot returns the id that the kernel drew when it started: what two processes see
-// alike has run since, and with it the page cache. All zeros where the system tells no such id.
+// KernelBoot returns the kernel's random boot ID. If two processes see the same ID, the kernel has
+// not restarted between them, so the page cache has survived. The ID is all zeros if the system
+// provides none.
 //
-// Errors: an id that is there and cannot be read, or is none.
+// Errors: the ID's file exists, but cannot be read or parsed.
 //
 // Source: R15.
 func KernelBoot() (id [16]byte, err error) {

@@ -21,7 +21,7 @@ func OpenReadOnly(name string) (*ReadOnly, error) {
 // Close releases the directory. Files that are open stay open.
 func (r *ReadOnly) Close() error { return r.directory.Close() }
 
-// Open opens a regular file for reading: its other methods fail.
+// Open opens a regular file for reading. Methods that would change the file fail.
 //
 // Errors: fs.ErrNotExist; [ErrNotRegular].
 func (r *ReadOnly) Open(name string) (File, error) {

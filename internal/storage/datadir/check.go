@@ -27,9 +27,9 @@ func Exists(name string) error {
 
 // Check refuses a data directory whose files cannot be opened with the flag: os.O_RDONLY or
 // os.O_RDWR, which on Linux also asks that files can be made in each directory. It passes over the
-// files of other programs, but refuses visible ones in a directory without a superblock.
-// It changes nothing: who is about to write asks it first, so that no directory is half written
-// before it is refused.
+// files of other programs, but refuses visible ones in a directory without a superblock. It changes
+// nothing. Call it before writing, so that an unusable directory is refused before it is half
+// written.
 func Check(name string, flag int) (err error) {
 	if err := Exists(name); err != nil {
 		return err
@@ -78,7 +78,7 @@ func Check(name string, flag int) (err error) {
 	})
 }
 
-// reason is what the system says of a path, without the path.
+// reason returns the system's error without the path.
 func reason(err error) error {
 	if at := (*fs.PathError)(nil); errors.As(err, &at) {
 		return at.Err
@@ -86,7 +86,7 @@ func reason(err error) error {
 	return err
 }
 
-// kind says in words what lies at a path.
+// kind describes a file's type in words.
 func kind(mode fs.FileMode) string {
 	switch {
 	case mode.IsRegular():

@@ -2,7 +2,8 @@ package datadir
 
 import "syscall"
 
-// writable asks the kernel whether names can be made in a directory. To try it would be a change.
+// writable asks the kernel whether files can be created in a directory. Creating one as a test
+// would change the directory.
 func writable(directory string) error {
 	// AT_FDCWD, W_OK|X_OK and AT_EACCESS, which package syscall keeps to itself.
 	const fromHere, writeAndSearch, effectiveRights = -100, 3, 0x200

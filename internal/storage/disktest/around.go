@@ -6,12 +6,13 @@ import (
 	"github.com/viewstamp/viewstamp/internal/storage"
 )
 
-// Around is a disk that sees which writes are to go around the page cache. One goroutine writes.
+// Around is a disk that counts direct writes ([storage.WriteAround]). Only one goroutine may write.
 type Around struct {
 	storage.Disk
-	// Writes are those around the page cache, Misaligned of them what no disk would take so.
+	// Writes counts the direct writes, and Misaligned those that a real disk would refuse for their
+	// alignment.
 	Writes, Misaligned int
-	// Fail is what such writes fail with, nil for none.
+	// Fail, if not nil, is the error that direct writes return.
 	Fail error
 }
 

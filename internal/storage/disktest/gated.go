@@ -7,23 +7,24 @@ import (
 	"github.com/viewstamp/viewstamp/internal/storage"
 )
 
-// Gated is a disk some of whose files are flushed when the test lets them.
+// Gated is a disk on which the syncs of chosen files block until the test releases them.
 type Gated struct {
 	storage.Disk
-	// Waiting has the path of each file whose flush waits; it goes on with what comes from Let: an
-	// error that takes the flush's place, or nil.
+	// Waiting delivers the path of each file whose sync is blocked. The sync then receives from Let:
+	// nil lets it proceed, and an error is returned in its place.
 	Waiting chan string
 	Let     chan error
 
 	held atomic.Pointer[[]string]
 }
 
-// NewGated holds nothing yet.
+// NewGated returns a disk that blocks no sync until [Gated.Hold] is called.
 func NewGated(below storage.Disk) *Gated {
 	return &Gated{Disk: below, Waiting: make(chan string), Let: make(chan error)}
 }
 
-// Hold has those flushes wait from now on that are of files whose paths begin so, and no others.
+// Hold makes later syncs block if the file's path has one of the prefixes. It replaces the earlier
+// prefixes.
 func (d *Gated) Hold(prefixes ...string) { d.held.Store(&prefixes) }
 
 func (d *Gated) holds(path string) bool {

@@ -10,8 +10,8 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
-// Picture is all that can be seen of a path of the operating system, and below it: names, modes,
-// times and content, and why something cannot be seen. Links are not followed and pipes not opened.
+// Picture describes a path of the operating system and everything below it as text: names, modes,
+// times, content, and any error in reading them. Links are not followed and pipes not opened.
 func Picture(path string) string {
 	var b strings.Builder
 	_ = filepath.WalkDir(path, func(at string, e fs.DirEntry, err error) error { // None is returned.

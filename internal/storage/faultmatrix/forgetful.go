@@ -2,13 +2,13 @@ package faultmatrix
 
 import "github.com/viewstamp/viewstamp/internal/storage"
 
-// Forgetful is a disk whose owner leaves out a kind of flush: the negative control of a matrix,
-// which must notice.
+// Forgetful is a disk that skips one kind of sync. It is a negative control: the fault matrix must
+// detect the missing sync.
 type Forgetful struct {
 	storage.Disk
 	// NoSync leaves out the flush of files, NoSyncDir that of directories.
 	NoSync, NoSyncDir bool
-	// Of says of which names; nil: of all.
+	// Of selects the paths whose syncs are skipped. Nil selects all.
 	Of func(name string) bool
 }
 

@@ -7,22 +7,22 @@ import (
 	"github.com/viewstamp/viewstamp/internal/storage/memdisk"
 )
 
-// ErrStruck is what an operation that is struck answers.
+// ErrStruck is the error of an operation into which the matrix has injected a fault.
 var ErrStruck = errors.New("fault injected by the fault matrix")
 
-// Trial is one run of an act on a disk of its own.
+// Trial is one run of the action under test, on its own disk.
 type Trial struct {
-	// Act is what the fault strikes. Without a fault it must succeed.
+	// Act is the action under test. Without a fault it must succeed.
 	Act func() error
-	// Crashed, if it is not nil, hears before Check whether the machine went down, and not the
-	// process alone: then what was never flushed may be gone.
+	// Crashed, if not nil, is called before Check. machine is true if the machine went down, and not
+	// only the process, so that unsynced data may be lost.
 	Crashed func(machine bool)
-	// Check says what is wrong after the crash, given what Act returned; nil if nothing is.
+	// Check verifies the state after the crash. It gets the error that Act returned.
 	Check func(acted error) error
 }
 
-// Subject is what is tried. New prepares a disk and returns the trial on it; an error means
-// that the preparation itself did not work.
+// Subject is an action that the matrix tests. New prepares a disk and returns the trial on it; an
+// error means that the preparation itself did not work.
 type Subject struct {
 	Name string
 	New  func(disk *memdisk.Disk) (Trial, error)
@@ -30,7 +30,7 @@ type Subject struct {
 	TornBytes int
 }
 
-// Case is one place in the matrix.
+// Case is one combination of subject, fault, crash, disk operation and seed.
 type Case struct {
 	Subject, Fault, Crash string
 	Operation             int
@@ -75,8 +75,8 @@ var crashes = []crash{
 	{"power loss", func(d *memdisk.Disk) { d.PowerLoss(nil) }, true, true},
 }
 
-// Run tries all cases; those that are left to chance with so many seeds. stride is 1, or larger
-// to try only every so manieth operation.
+// Run tries all cases, and repeats each random one with the given number of seeds. A stride of n
+// injects faults into every n-th disk operation only.
 func Run(s Subject, seeds uint64, stride int) Result {
 	var r Result
 	for _, fault := range []struct {
@@ -100,7 +100,7 @@ func Run(s Subject, seeds uint64, stride int) Result {
 	return r
 }
 
-// row strikes one operation after the other until the act has no more.
+// row injects the fault into each disk operation in turn, until the action has no further one.
 func (r *Result) row(
 	s Subject, c Case, fault memdisk.Fault, crash crash, stride int,
 ) {

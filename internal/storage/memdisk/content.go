@@ -29,7 +29,7 @@ func (c *content) release() {
 	}
 }
 
-// become makes the content a copy of another, with which it shares nothing.
+// become makes c a deep copy of other.
 func (c *content) become(other *content) {
 	c.written, c.size = c.written[:0], other.size
 	c.write(other.written, 0)
@@ -43,7 +43,7 @@ func (c *content) resize(size int64) {
 	}
 }
 
-// reach makes the written part extend to an offset, which lies within the size.
+// reach extends written with zeros up to offset, which must be within the size.
 func (c *content) reach(offset int64) {
 	old := len(c.written)
 	if offset <= int64(old) {
@@ -54,7 +54,7 @@ func (c *content) reach(offset int64) {
 	clear(c.written[old:]) // what lay there before
 }
 
-// makeRoom sees to memory for the written part up to an offset.
+// makeRoom ensures that written has a capacity of at least offset.
 func (c *content) makeRoom(offset int64) {
 	c.own()
 	if old := c.written; offset > int64(cap(old)) {
@@ -64,7 +64,7 @@ func (c *content) makeRoom(offset int64) {
 	}
 }
 
-// growth bounds how much memory a file takes for what it had: its size is known.
+// growth is the largest factor by which a file's memory grows in anticipation of its full size.
 const growth = 8
 
 // write puts p at an offset, within the size.
@@ -86,13 +86,13 @@ func (c *content) read(p []byte, offset int64) int {
 	return int(n)
 }
 
-// slice returns those bytes of [from, to) that were written: behind them are zeros.
+// slice returns the written part of [from, to). The rest of the range reads as zeros.
 func (c *content) slice(from, to int64) []byte {
 	end := int64(len(c.written))
 	return c.written[min(from, end):min(to, end)]
 }
 
-// put makes [from, to), as far as the content reaches, p and zeros behind it.
+// put overwrites [from, to) with p followed by zeros. It ignores any part beyond the size.
 func (c *content) put(p []byte, from, to int64) {
 	to = min(to, c.size)
 	if from >= to {
@@ -111,12 +111,12 @@ func (c *content) flip(offset int64, mask byte) {
 	c.written[offset] ^= mask
 }
 
-// index returns where the content has some bytes, -1 if nowhere.
+// index returns the offset of p in the content, or -1.
 func (c *content) index(p []byte) int {
 	if i := bytes.Index(c.written, p); i >= 0 {
 		return i
 	}
-	// The last of them can be zeros that nobody wrote.
+	// The end of p may match the implicit zeros after the written part.
 	for zeros := 1; zeros <= len(p) && p[len(p)-zeros] == 0; zeros++ {
 		head := p[:len(p)-zeros]
 		if c.size-int64(len(c.written)) >= int64(zeros) && bytes.HasSuffix(c.written, head) {

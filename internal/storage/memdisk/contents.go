@@ -2,10 +2,10 @@ package memdisk
 
 import "slices"
 
-// Contents returns what was written of a file: as the disk has it if stable, else as the operating
-// system shows it; nil if there is no such file. Behind it are zeros up to the file's size. It is
-// no operation of the disk: checkers use it. The bytes are the disk's: do not change them, nor
-// keep them.
+// Contents returns the written part of a file, or nil if there is no such file. It reads the
+// durable content if stable is set, and otherwise the page cache. The rest of the file is zeros.
+// Contents is for checkers, and does not count as a disk operation. The caller must not change or
+// keep the bytes.
 func (d *Disk) Contents(name string, stable bool) []byte {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -22,8 +22,8 @@ func (d *Disk) Contents(name string, stable bool) []byte {
 	return []byte{}
 }
 
-// Flushed says whether nothing of a file waits for a flush: its name, its size and its content. It
-// is no operation of the disk: checkers use it.
+// Flushed reports whether a file's name, size and content are all synced. It is for checkers, and
+// does not count as a disk operation.
 func (d *Disk) Flushed(name string) bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()

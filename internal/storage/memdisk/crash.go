@@ -8,7 +8,7 @@ import (
 	"slices"
 )
 
-// UnsyncedKind says what kind of thing a power loss may take.
+// UnsyncedKind is a kind of change that a power loss may undo.
 type UnsyncedKind uint8
 
 // The kinds.
@@ -21,10 +21,10 @@ const (
 	UnsyncedEntry
 )
 
-// Unsynced is one thing that the disk may or may not have when power is lost.
+// Unsynced is one change that may or may not survive a power loss.
 type Unsynced struct {
 	Kind UnsyncedKind
-	// Path is the file's path; of an entry, the path that came, or went.
+	// Path is the file's path. For a directory entry, it is the path that was added or removed.
 	Path string
 	// Sector is the number of the sector, in units of SectorBytes.
 	Sector int64
@@ -32,9 +32,9 @@ type Unsynced struct {
 	Size int64
 }
 
-// Survival decides whether the disk has an unsynced thing. It is asked about the
-// directories in the order of their paths (each in the order of its changes), then
-// about the files in the order of their creation: sizes in order, then sectors.
+// Survival decides whether an unsynced change survives a power loss. It is asked about the
+// directories in the order of their paths (each in the order of its changes), then about the files
+// in the order of their creation: sizes in order, then sectors.
 type Survival func(Unsynced) bool
 
 // Everything is the luckiest power loss: all that was written had reached the disk.
@@ -43,7 +43,7 @@ func Everything(Unsynced) bool { return true }
 // Nothing is the worst power loss that a correct disk can have.
 func Nothing(Unsynced) bool { return false }
 
-// Kill ends the process: SIGKILL. Its handles are dead; the page cache is not.
+// Kill simulates SIGKILL. The open handles become unusable, but the page cache survives.
 func (d *Disk) Kill() {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -51,8 +51,8 @@ func (d *Disk) Kill() {
 	d.note(Operation{Kind: OperationKill})
 }
 
-// PowerLoss ends the process and empties the page cache. Of what was unsynced the
-// disk has what survives says; nil leaves that to chance, by the seed.
+// PowerLoss ends the process and empties the page cache. survives decides which unsynced changes
+// reach the disk. If it is nil, the seed decides at random.
 func (d *Disk) PowerLoss(survives Survival) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -85,8 +85,8 @@ func (d *Disk) PowerLoss(survives Survival) {
 	d.note(Operation{Kind: OperationPowerLoss})
 }
 
-// DropCache makes the operating system forget the page cache of every file that is
-// synced: what the disk really holds shows, without a crash.
+// DropCache evicts every synced file from the page cache, so that reads show the durable content
+// without a crash.
 func (d *Disk) DropCache() {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -97,8 +97,8 @@ func (d *Disk) DropCache() {
 	}
 }
 
-// chance returns a survival by the seed. Some losses take little and some much: with
-// even odds for each thing, long writes would never be lost or kept as a whole.
+// chance returns a random Survival. It draws the odds anew for each power loss, because with fixed
+// even odds a long write would almost never be lost or kept as a whole.
 func (d *Disk) chance() Survival {
 	odds := d.random.IntN(5)
 	return func(Unsynced) bool { return d.random.IntN(4) < odds }

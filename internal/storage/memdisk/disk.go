@@ -12,10 +12,10 @@ import (
 	"github.com/viewstamp/viewstamp/internal/storage"
 )
 
-// SectorBytes is what the disk writes whole or not at all.
+// SectorBytes is the size of the unit that the disk writes atomically.
 const SectorBytes = 512
 
-// ErrKilled is what the handles of a dead process answer.
+// ErrKilled is returned by a handle that was opened before a kill or a power loss.
 var ErrKilled = errors.New("the process that opened this file is dead")
 
 // Disk is a disk in memory. It is safe for use by several goroutines, but equal runs
@@ -23,9 +23,9 @@ var ErrKilled = errors.New("the process that opened this file is dead")
 type Disk struct {
 	mu     sync.Mutex
 	random *rand.Rand
-	// cached is what the operating system shows by path, stable what the disk holds.
+	// cached maps paths to files as the operating system shows them, and stable as they are on disk.
 	cached, stable map[string]*inode
-	// changes are what SyncDir has still to make stable, by directory, in order.
+	// changes holds each directory's unsynced changes, in order.
 	changes map[string][]entryChange
 	// listed has the names in cached by directory, in order.
 	listed map[string][]string
@@ -231,8 +231,7 @@ func (c entryChange) name() string {
 	return c.remove
 }
 
-// landEntries makes those changes of a directory stable that survive; none is
-// pending afterwards.
+// landEntries makes the surviving changes of a directory durable, and discards the others.
 func (d *Disk) landEntries(directory string, survives Survival) {
 	changes := d.changes[directory]
 	for _, c := range changes {

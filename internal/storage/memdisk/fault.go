@@ -2,20 +2,21 @@ package memdisk
 
 // Fault makes an operation fail, loudly (Err) or silently. The zero Fault does nothing.
 type Fault struct {
-	// Err is what the caller gets, wrapped with operation and path. Nil: all seems well.
+	// Err is what the caller gets, wrapped with operation and path. If it is nil, the operation
+	// reports success.
 	Err error
-	// After lets the whole effect take place before the error: the answer alone is lost.
+	// After makes the operation take full effect before it returns Err.
 	After bool
-	// Bytes of a write that fails take effect all the same, from its start.
+	// Bytes is how many leading bytes of a failed write still take effect.
 	Bytes int
 	// Lost makes the disk drop a write: the page cache has it, and no sync brings it to
 	// the disk. The loss shows when the cache is gone.
 	Lost bool
-	// Elsewhere makes the disk put the sectors of a write into another place; where they
-	// belong, the disk keeps what was there.
+	// Elsewhere misdirects a write: its sectors reach the disk at this place, and the intended place
+	// keeps its old content.
 	Elsewhere *Place
-	// DelayTicks announces that the operation is slow. Nothing waits: the delay stands in
-	// the log of operations, for whoever has a clock.
+	// DelayTicks announces that the operation is slow. The call does not block. The delay is only
+	// recorded in the operation log, for a caller that simulates time.
 	DelayTicks uint64
 }
 
@@ -41,8 +42,8 @@ func (f *Fault) after() error {
 	return f.Err
 }
 
-// Inject asks f before each operation (but sizes, lists and closes); a fault that it
-// returns is the operation's outcome. Nil ends it. f must not call the disk.
+// Inject makes the disk call f before each operation except Size, List and Close, and apply the
+// fault that f returns. A nil f ends the injection. f must not call the disk.
 func (d *Disk) Inject(f func(Operation) *Fault) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -61,8 +62,8 @@ func (d *Disk) InjectAt(n int, fault Fault) {
 	})
 }
 
-// Limit bounds the bytes of all files together; 0 is no bound. What would exceed it
-// fails with storage.ErrFull: of a write, what fits takes effect.
+// Limit bounds the bytes of all files together; 0 is no bound. An operation that would exceed the
+// bound fails with storage.ErrFull. The part of a write that fits still takes effect.
 func (d *Disk) Limit(bytes int64) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -84,7 +85,7 @@ func (d *Disk) used() int64 {
 	return sum
 }
 
-// room returns how much of a growth by so many bytes fits on the disk.
+// room returns how many of growth additional bytes fit on the disk.
 func (d *Disk) room(growth int64) int64 {
 	if growth <= 0 || d.limitBytes == 0 {
 		return growth

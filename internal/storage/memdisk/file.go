@@ -13,22 +13,22 @@ type inode struct {
 	number int
 	// cached is the page cache, stable what the disk holds.
 	cached, stable content
-	// parted says that the two no longer share their memory (share.go).
+	// parted is set once cached and stable no longer share their memory (share.go).
 	parted bool
-	// replaced is what stable has where cached was written over, as long as they share it.
+	// replaced keeps the stable bytes that writes have overwritten while the memory is shared.
 	replaced replaced
 	// dirty are the sectors of cached that a sync has to write.
 	dirty sectors
 	// sizes are the sizes that the file has taken since the last sync, in order.
 	sizes []int64
-	// astray are the dirty sectors that the disk will put elsewhere, or nowhere; nil if none.
+	// astray has the dirty sectors whose writes will be misdirected or lost. It may be nil.
 	astray map[int64]target
 	// handles are those that may be open, and writer is the process that has written last.
 	handles []*file
 	writer  int
 }
 
-// target is where a sector goes that goes astray; nowhere if inode is nil.
+// target is the destination of a misdirected sector. If inode is nil, the sector is lost.
 type target struct {
 	inode  *inode
 	sector int64
@@ -48,7 +48,7 @@ func (n *inode) touch(from, to int64) {
 	}
 }
 
-// stray sends the dirty sectors of [from, to) to others, one after the other.
+// stray misdirects the sectors of [from, to) to consecutive sectors, beginning at first.
 func (n *inode) stray(from, to int64, first target) {
 	if n.astray == nil {
 		n.astray = map[int64]target{}
@@ -102,8 +102,8 @@ func (n *inode) write(p []byte, offset int64) {
 	n.touch(offset, end)
 }
 
-// land makes that part of what is unsynced stable which survives; all of it if survives is nil.
-// Afterwards all of it counts as clean, whether it is on the disk or not.
+// land makes the unsynced changes that survive durable, or all of them if survives is nil.
+// Afterwards every change counts as clean, even if it has not reached the disk.
 func (n *inode) land(path string, survives Survival) {
 	switch {
 	case len(n.dirty) == 0 && len(n.sizes) == 0:
@@ -146,8 +146,8 @@ func (n *inode) landEach(path string, survives Survival) {
 	}
 }
 
-// store puts the sectors [first, end) as they are cached onto the disk from a place on, as far as
-// the file there reaches.
+// store copies the cached sectors [first, end) to the durable content at the target. It ignores any
+// part beyond the end of the target's file.
 func (n *inode) store(first, end int64, to target) {
 	if to.inode == nil {
 		return
@@ -181,7 +181,7 @@ func (f *file) usable() error {
 	return nil
 }
 
-// begin starts an operation on the open file. A non-nil error has been noted.
+// begin starts an operation on the open file. It records a failure in the operation log.
 func (f *file) begin(op *Operation) (*Fault, error) {
 	op.Path = f.path
 	if err := f.usable(); err != nil {
@@ -257,7 +257,7 @@ func astray(fault *Fault) *Place {
 	return fault.Elsewhere
 }
 
-// lead sends a write to another place, or to none if the place has no path.
+// lead misdirects a write to place, or loses it if place has no path.
 func (f *file) lead(place *Place, offset, bytes int64) {
 	if place == nil {
 		return
@@ -327,7 +327,8 @@ func (f *file) Sync() error {
 	return f.disk.done(op, fault.after())
 }
 
-// Close implements io.Closer. It works for the dead too, so that nothing leaks.
+// Close implements io.Closer. It also closes the handles of a killed process, so that nothing
+// leaks.
 func (f *file) Close() error {
 	f.disk.mu.Lock()
 	defer f.disk.mu.Unlock()

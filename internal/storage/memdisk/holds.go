@@ -2,22 +2,22 @@ package memdisk
 
 import "bytes"
 
-// nearBytes is how far behind a place, and then before it, bytes are looked for before all files
-// are.
+// nearBytes is how far Holds searches after and then before the last match, before it searches all
+// files.
 const nearBytes = 64 << 10
 
-// Found is where a file held bytes that somebody looked for; zero if nobody has.
+// Found is the position of the last match of [Disk.Holds]. It is zero before the first.
 type Found struct {
 	path   string
 	offset int
 }
 
-// Holds says whether some file of a directory contains the bytes: as the disk has them if
-// stable, else as the operating system shows them. It is no operation of the disk: checkers use
-// it to see what a promise is worth.
+// Holds reports whether some file of a directory contains p. It searches the durable content if
+// stable is set, and otherwise the page cache. Checkers use it to verify promises of durability. It
+// does not count as a disk operation.
 //
-// near, if not nil, is where to look first, and becomes where they are. It saves time and decides
-// nothing: bytes that are not there, any more, are looked for everywhere.
+// If near is not nil, Holds searches there first, and sets it to the position of the match. The
+// hint only saves time, and never changes the result.
 func (d *Disk) Holds(directory string, p []byte, stable bool, near *Found) bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -50,7 +50,7 @@ func (d *Disk) Holds(directory string, p []byte, stable bool, near *Found) bool 
 	return false
 }
 
-// holds is what the disk has of a file, or what the operating system shows.
+// holds returns the file's durable content if stable is set, and otherwise its cached content.
 func (n *inode) holds(stable bool) *content {
 	if !stable {
 		return &n.cached

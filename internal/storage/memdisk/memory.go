@@ -5,15 +5,15 @@ import (
 	"sync"
 )
 
-// unused is memory that files have given back, by the power of two that is its capacity. A swarm
-// fills thousands of disks, one after the other.
+// unused pools the memory that files have released, indexed by the base-2 logarithm of its
+// capacity. Reuse matters because a swarm test fills thousands of disks in sequence.
 var unused [bits.UintSize]sync.Pool
 
 // pooledBytes is the least memory that is worth being kept.
 const pooledBytes = 4 << 10
 
-// takeMemory returns an empty slice with room for so many bytes, at least 1. Anything may lie
-// in that room.
+// takeMemory returns an empty slice with a capacity of at least bytes, which must be positive. The
+// memory is not zeroed.
 func takeMemory(bytes int64) []byte {
 	power := bits.Len64(uint64(bytes - 1))
 	if 1<<power >= pooledBytes {
@@ -24,7 +24,7 @@ func takeMemory(bytes int64) []byte {
 	return make([]byte, 0, 1<<power)
 }
 
-// giveMemory ends the use of what takeMemory has returned.
+// giveMemory returns a slice from takeMemory to the pool.
 func giveMemory(memory []byte) {
 	if cap(memory) >= pooledBytes {
 		empty := memory[:0]
@@ -32,8 +32,8 @@ func giveMemory(memory []byte) {
 	}
 }
 
-// Discard ends the process and empties the disk, so that other disks can use its memory. Nobody
-// has to call it.
+// Discard ends the process and empties the disk, so that other disks can use its memory. Calling it
+// is optional.
 func (d *Disk) Discard() {
 	d.mu.Lock()
 	defer d.mu.Unlock()

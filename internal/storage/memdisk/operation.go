@@ -94,8 +94,8 @@ func (d *Disk) Operations() []Operation {
 	return slices.Clone(d.operations)
 }
 
-// KeepNoLog ends the log of operations, which costs memory: [Disk.Operations] returns what was done
-// before.
+// KeepNoLog stops recording operations, to save memory. [Disk.Operations] still returns the earlier
+// ones.
 func (d *Disk) KeepNoLog() {
 	d.mu.Lock()
 	defer d.mu.Unlock()

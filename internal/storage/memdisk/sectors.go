@@ -32,8 +32,8 @@ func (s sectors) runs(yield func(from, to int64) bool) {
 	}
 }
 
-// next returns the first number from one on that is in the set, or with all bits to flip is not;
-// the end of the words if there is none.
+// next returns the first number at or after from that is in the set. If flip is all ones, it
+// returns the first that is not in the set. If there is none, it returns the number of bits in s.
 func (s sectors) next(from int64, flip uint64) int64 {
 	for word := from / wordBits; word < int64(len(s)); word++ {
 		left := s[word] ^ flip

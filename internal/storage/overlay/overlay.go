@@ -11,7 +11,7 @@ import (
 	"github.com/viewstamp/viewstamp/internal/storage"
 )
 
-// Base is what lies below.
+// Base is the underlying disk, which the overlay only reads.
 type Base interface {
 	Open(path string) (storage.File, error)
 	List(directory string) ([]string, error)
@@ -20,13 +20,13 @@ type Base interface {
 // Disk is a storage.Disk over a base. Use it from one goroutine at a time.
 type Disk struct {
 	base Base
-	// changed are files with their names here; nil where the name was removed.
+	// changed maps paths to the overlay's files. A nil value marks a removed file.
 	changed map[string]*content
 }
 
 var _ storage.Disk = (*Disk)(nil)
 
-// content is a file in memory, or one that lies below, as long as nobody has written to it.
+// content is a file's data. It is read from the base until the first write copies it into memory.
 type content struct {
 	below storage.File
 	bytes []byte
@@ -207,5 +207,5 @@ func (f *file) Allocate(sizeBytes int64) error {
 // Sync implements [storage.File].
 func (f *file) Sync() error { return nil }
 
-// Close implements [io.Closer]. What lies below stays open until [Disk.Close].
+// Close implements [io.Closer]. The base's file stays open until [Disk.Close].
 func (f *file) Close() error { return nil }

@@ -24,7 +24,7 @@ const (
 	directorySuper = datadir.Superblock
 	directoryLog   = datadir.Log
 
-	// retainEvery makes every so manieth op of the partition one that retains.
+	// retainEvery is the interval, in ops of the partition, between ops that apply retention.
 	retainEvery = 9
 	fileBytes   = 8 << 10
 )
@@ -234,8 +234,8 @@ func (h *host) release(bases map[wire.GroupID]wire.Op) error {
 	return err
 }
 
-// Fill makes the data directory of a host that has taken a checkpoint of both groups and has
-// executed more ops since: what a tool may be shown.
+// Fill creates a data directory for tests of commands that inspect one. Its host has taken a
+// checkpoint of both groups, and has executed more ops since.
 func Fill(disk storage.Disk) error {
 	h, err := boot(disk, 1)
 	if err != nil {

@@ -15,22 +15,23 @@ import (
 	"github.com/viewstamp/viewstamp/internal/storage/memdisk"
 )
 
-// Wrap puts something between the host and its disk, to see what the matrix notices.
+// Wrap wraps the disk under test, so that a test can check that the matrix detects a defect.
 type Wrap func(*memdisk.Disk) storage.Disk
 
-// AsItIs puts nothing there.
+// AsItIs is the [Wrap] that returns the disk unchanged.
 func AsItIs(d *memdisk.Disk) storage.Disk { return d }
 
-// run is one host with what is known of it from outside.
+// run is one host, together with the state that the test expects of it.
 type run struct {
 	*host
-	// appended and durable are ops of which the log was asked to have, and has, by group.
+	// appended is each group's highest op that was passed to the log, and durable its highest synced
+	// op.
 	appended, durable map[wire.GroupID]wire.Op
 	// before is the checkpoint of both groups before the act, wanted that of the act.
 	before, wanted map[wire.GroupID]wire.Op
 }
 
-// ops makes so many ops of each group.
+// ops stores and executes n further ops in each group.
 func (r *run) ops(n int) error {
 	for range n {
 		for _, group := range []wire.GroupID{metadata, partition} {
@@ -77,7 +78,7 @@ func Mutants() []faultmatrix.Subject {
 	})
 }
 
-// Subjects are what the matrix strikes.
+// Subjects returns the actions into which the fault matrix injects faults.
 func Subjects(wrap Wrap) []faultmatrix.Subject {
 	return subjects(wrap, []act{
 		{"append", func(r *run) error { return multierr.Combine(r.ops(1), r.segments.Sync()) }},
@@ -130,7 +131,7 @@ func trial(raw *memdisk.Disk, disk storage.Disk, act func(*run) error) (faultmat
 	}, nil
 }
 
-// check boots again, and once more after a power loss that takes whatever it may.
+// check boots again, and once more after a power loss that discards all unsynced data.
 func (r *run) check(disk *memdisk.Disk, acted error) error {
 	if acted != nil && !errors.Is(acted, faultmatrix.ErrStruck) {
 		return fmt.Errorf("the action under test failed with another error: %w", acted)

@@ -18,12 +18,12 @@ type Part struct {
 	State superblock.VsrState
 }
 
-// Release lets go of the write-ahead log below the checkpoints, after a flushed state record
-// of each group above its new base.
+// Release frees the write-ahead log below the checkpoints. It must first sync a state record of
+// each group above the group's new base.
 type Release func(map[wire.GroupID]wire.Op) error
 
 // Take does the phases of a checkpoint of some groups in one call, which a server spreads over its
-// lanes. When it returns the new one counts, and the older snapshots are gone.
+// lanes. When it returns, the new checkpoint is in force and the older snapshots are deleted.
 //
 // Errors are those of disk, superblock and release: storage.ErrFull in the first phase leaves the
 // old checkpoint in force, and Take may be called again. After any other error boot anew: the disk

@@ -32,7 +32,7 @@ func state(update int) superblock.GroupState {
 	}}
 }
 
-// record is what so many updates amount to.
+// record returns the expected record after the given number of updates.
 func record(updates int) superblock.Record {
 	r := superblock.Record{Sequence: uint64(updates) + 1, Cluster: cluster}
 	if updates > 0 {
@@ -41,13 +41,13 @@ func record(updates int) superblock.Record {
 	return r
 }
 
-// Wrap puts something between the superblock and its disk, to see what the matrix notices.
+// Wrap wraps the disk under test, so that a test can check that the matrix detects a defect.
 type Wrap func(*memdisk.Disk) storage.Disk
 
-// AsItIs puts nothing there.
+// AsItIs is the [Wrap] that returns the disk unchanged.
 func AsItIs(d *memdisk.Disk) storage.Disk { return d }
 
-// Subjects are what the matrix strikes.
+// Subjects returns the actions into which the fault matrix injects faults.
 func Subjects(wrap Wrap) []faultmatrix.Subject {
 	update := func(d storage.Disk) error {
 		s, err := superblock.Open(d, directory, cluster)
@@ -157,7 +157,7 @@ func (a act) check(disk *memdisk.Disk, acted error) error {
 	return again(disk, s.Record())
 }
 
-// again checks that what Open has returned stands, whatever comes then.
+// again checks that the record that Open returned survives a further power loss and a damaged copy.
 func again(disk *memdisk.Disk, opened superblock.Record) error {
 	disk.PowerLoss(memdisk.Nothing)
 	for _, file := range []string{superblock.FileA, superblock.FileB} {

@@ -18,7 +18,8 @@ import (
 
 const (
 	group = wire.GroupID(1)
-	// other is a group that a boot's doubt concerns too, though it has nothing in the log.
+	// other is a group without records. A boot that distrusts the log must distrust it for this group
+	// too.
 	other = wire.GroupID(9)
 
 	fileBytes, filesMax, recordsMax = 16 << 10, 8, 1000
@@ -45,17 +46,17 @@ func state(group wire.GroupID, head wire.Op, doubt bool) wal.Record {
 	}, Body: fmt.Appendf(nil, "headers of %d up to %d", group, head)}
 }
 
-// owner is what is known of a log from outside.
+// owner is the log's caller. It records what the log must contain.
 type owner struct {
 	disk storage.Disk
 	log  *wal.Log
-	// records are those that the log was given, in order; of them written is what Append has
-	// returned for, synced what Sync has.
+	// records are all records passed to the log, in order. written counts those for which Append has
+	// returned, and synced those for which Sync has returned.
 	records         []wal.Record
 	written, synced int
 	// released is the op up to which a release was asked for.
 	released wire.Op
-	// machine: it was the machine that went down.
+	// machine is set if the machine went down, and not only the process.
 	machine bool
 }
 
@@ -119,7 +120,7 @@ func (o *owner) check(disk *memdisk.Disk, acted error) error {
 	return o.again(disk, report)
 }
 
-// again checks that what a boot has found stands, whatever comes then.
+// again checks that a second boot finds the records that the first boot found.
 func (o *owner) again(disk *memdisk.Disk, first wal.Report) error {
 	log, report, err := wal.Open(disk, config(4))
 	if err != nil {
@@ -135,7 +136,8 @@ func (o *owner) again(disk *memdisk.Disk, first wal.Report) error {
 	case first.Damaged && !report.Untrusted(other, true):
 		return fmt.Errorf("second boot: the log is no longer untrusted; %s and %s", first, report)
 	}
-	// A release whose directory flush had failed may be undone, whole: more at the front.
+	// If the directory sync of a release failed, the whole release may be undone. The log then begins
+	// with additional records.
 	if err := o.holds(log, report.Records[:n]); err != nil {
 		return fmt.Errorf("second boot: %w; %s", err, report)
 	}
@@ -169,7 +171,7 @@ func (o *owner) holds(log *wal.Log, found []wal.Recovered) error {
 	return nil
 }
 
-// same says what is wrong with one record, whose body must be there or may be torn.
+// same checks one recovered record. Its body may be torn only if must is false.
 func same(log *wal.Log, found wal.Recovered, want wal.Record, must bool) error {
 	switch {
 	case found.Head != want.Head:

@@ -13,16 +13,16 @@ import (
 // Each operation of the log has its own sequence of writes, syncs and renames, and a fault can hit
 // any of them. This file lists the operations for the fault matrix, and prepares a log for each.
 
-// Wrap puts something between the log and its disk, to see what the matrix notices.
+// Wrap wraps the disk under test, so that a test can check that the matrix detects a defect.
 type Wrap func(*memdisk.Disk) storage.Disk
 
-// AsItIs puts nothing there.
+// AsItIs is the [Wrap] that returns the disk unchanged.
 func AsItIs(d *memdisk.Disk) storage.Disk { return d }
 
 // tornBytes is how much of a torn write takes effect: a sector, and a part of the next.
 const tornBytes = 700
 
-// Subjects are what the matrix strikes.
+// Subjects returns the actions into which the fault matrix injects faults.
 func Subjects(wrap Wrap) []faultmatrix.Subject {
 	acts := []struct {
 		name string
@@ -55,7 +55,7 @@ func Subjects(wrap Wrap) []faultmatrix.Subject {
 	return all
 }
 
-// appendSome leaves one batch to the flush of the next.
+// appendSome appends one batch without a sync, so that the next batch's sync must cover it.
 func appendSome(o *owner) error {
 	if err := o.append(prepare(group, wire.Op(len(o.records)+1), 700)); err != nil {
 		return err
@@ -63,7 +63,7 @@ func appendSome(o *owner) error {
 	return o.fill(2, 1500)
 }
 
-// release lets go of all that is full, and goes on in files that are used again.
+// release releases all full files, and then appends to the reused files.
 func release(o *owner) error {
 	if err := o.fill(9, 3000); err != nil {
 		return err

@@ -5,8 +5,8 @@ import (
 	"slices"
 )
 
-// The body of a prepare that several requests share (operation [OperationBatch]): one op of the
-// log, one body to store and to acknowledge. All integers little-endian:
+// A request batch is the body of a prepare that several requests share ([OperationBatch]). It takes
+// one op of the log, and is stored and acknowledged once. All integers are little-endian:
 //
 //	0  count     4   of requests, at least 1
 //	4  reserved  4   zero
@@ -21,11 +21,11 @@ import (
 //	    57  reserved           7   zero
 //	    64  body, body_size bytes
 //
-// The prepare's own client, session, request, request checksum and user are zero. What a request
-// may be is what a frame of one may be. The prepare's checksum covers it all.
+// The prepare's own client, session, request, request checksum and user are zero. Each request must
+// obey the same rules as a request in its own frame. The prepare's checksum covers the whole batch.
 const (
 	batchHeaderBytes = 8
-	// BatchRequestBytes is what a request takes in a batch beside its body.
+	// BatchRequestBytes is the size of a request's header within a batch.
 	BatchRequestBytes = 64
 
 	batchReserved = 4
@@ -45,8 +45,8 @@ func BatchBytes(requests, bodyBytes int) int {
 	return batchHeaderBytes + requests*BatchRequestBytes + bodyBytes
 }
 
-// AppendBatch appends the body of a prepare that these requests share, in this order, and
-// returns it. It does not judge, as [Encode].
+// AppendBatch appends the body of a prepare that these requests share, in this order, and returns
+// it. Like [Encode], it does not validate the requests.
 func AppendBatch(dst []byte, requests []*Request) []byte {
 	bodies := 0
 	for _, m := range requests {
@@ -70,12 +70,13 @@ func AppendBatch(dst []byte, requests []*Request) []byte {
 	return dst
 }
 
-// Unbatch returns the requests of a prepare, in the order in which they are executed: of a batch
-// each as a prepare of its own, of any other the prepare itself. They have the op, the time and
-// the identity of p and share its body; they are to be executed, never stored or sent.
+// Unbatch returns the requests of a prepare in execution order. For a batch, it returns each
+// request as a separate prepare. For any other prepare, it returns p itself. The results have the
+// op, timestamp and identity of p, and share its body's memory. They are only for execution, and
+// must never be stored or sent.
 //
-// Errors: always a [*FrameError], if the body is no batch. [Decode] refuses such a prepare, so
-// that none gets into a log.
+// Errors: a [*FrameError] if the body is not a valid batch. [Decode] refuses such a prepare, so it
+// never enters a log.
 func Unbatch(p *Prepare) ([]*Prepare, error) {
 	if p.Header.Operation != OperationBatch {
 		return []*Prepare{p}, nil
@@ -91,10 +92,10 @@ func Unbatch(p *Prepare) ([]*Prepare, error) {
 	return requests, nil
 }
 
-// EachRequest yields what [Unbatch] returns, one after the other. Each is the callee's for the
-// call, its body for as long as p's.
+// EachRequest calls yield for each request that [Unbatch] would return. The argument is valid only
+// during the call, but its body is valid as long as the body of p.
 //
-// Errors: those of [Unbatch]; the requests before the one that is none have been yielded.
+// Errors: those of [Unbatch]. The requests before the malformed one have already been yielded.
 func EachRequest(p *Prepare, yield func(*Prepare)) error {
 	if p.Header.Operation != OperationBatch {
 		yield(p)
@@ -114,8 +115,8 @@ func EachRequest(p *Prepare, yield func(*Prepare)) error {
 	return nil
 }
 
-// RequestsOf returns how many requests a prepare says that it has: one, but for a batch. Only
-// reading them tells whether it is right, so it is never more than the body has room for.
+// RequestsOf returns the request count that a batch declares, or 1 for any other prepare. It does
+// not verify the count, but caps it at the number of requests that fit into the body.
 func RequestsOf(p *Prepare) int {
 	if p.Header.Operation != OperationBatch {
 		return 1
@@ -126,13 +127,13 @@ func RequestsOf(p *Prepare) int {
 	return int(min(int64(getU32(p.Body, 0)), int64(len(p.Body)/BatchRequestBytes)))
 }
 
-// MayShareOp says whether a request of this operation may share a prepare with others: those
-// that bind and end sessions have an op of their own, which is the session's name (R18).
+// MayShareOp reports whether a request of this operation may share a prepare with others. Register
+// and Logout each need their own op, because a session is identified by an op number (R18).
 func MayShareOp(operation Operation) bool {
 	return operation != OperationRegister && operation != OperationLogout
 }
 
-// eachBatched reads a batch and yields its requests, which are the callee's for the call.
+// eachBatched decodes a batch and yields its requests. Each is valid only during the call.
 func eachBatched(b []byte, yield func(*Request)) *FrameError {
 	if len(b) < batchHeaderBytes {
 		return refuse(ReasonBody, "batch", fmt.Sprintf("%d bytes", len(b)), "a count of requests")
@@ -166,7 +167,7 @@ func eachBatched(b []byte, yield func(*Request)) *FrameError {
 	return nil
 }
 
-// batchedSize is how many of the bytes the first request takes, its body included.
+// batchedSize returns the size of the first request in b, including its body.
 func batchedSize(b []byte) (int, *FrameError) {
 	if len(b) < BatchRequestBytes {
 		return 0, refuse(ReasonBody, "size", len(b), fmt.Sprintf("at least %d", BatchRequestBytes))
@@ -178,7 +179,8 @@ func batchedSize(b []byte) (int, *FrameError) {
 	return BatchRequestBytes + int(body), nil
 }
 
-// getBatched sets the fields that a batch has of a request, in place: each is read many times.
+// getBatched decodes one request of a batch into m. It works in place, because each batch is
+// decoded many times.
 func getBatched(b []byte, m *Request) {
 	m.Client = ClientID(getU128(b, batchClient))
 	m.RequestChecksum = Checksum(getU128(b, batchChecksum))
@@ -202,7 +204,7 @@ func checkBatched(b []byte, m *Request) *FrameError {
 	return checkRequest(m)
 }
 
-// checkBatch refuses a prepare that says it is a batch, and is none.
+// checkBatch refuses a prepare of [OperationBatch] that is not a valid batch.
 func checkBatch(p *Prepare) *FrameError {
 	if p.Header.Operation != OperationBatch {
 		return nil

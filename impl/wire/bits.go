@@ -1,8 +1,7 @@
 package wire
 
-// Bits holds one bit an op, by position in the message's Headers: bit i speaks for
-// Headers[i]. On the wire bit i is bit i%8, least significant first, of byte i/8; the bits
-// that pad the last byte are zero.
+// Bits holds one bit for each op of a message: bit i belongs to Headers[i]. On the wire bit i is
+// bit i%8, least significant first, of byte i/8; the bits that pad the last byte are zero.
 type Bits []bool
 
 // NewBits returns n cleared bits.

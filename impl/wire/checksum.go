@@ -7,8 +7,8 @@ import (
 	"github.com/zeebo/blake3"
 )
 
-// ChecksumOf returns the first 128 bits of the BLAKE3 digest of data, read little-endian. No
-// data has a checksum too, and it is not zero.
+// ChecksumOf returns the first 128 bits of the BLAKE3 digest of data, read little-endian. The
+// checksum of empty data is not zero.
 func ChecksumOf(data []byte) Checksum {
 	if len(data) == 0 {
 		return checksumEmpty // most frames have no body
@@ -33,7 +33,7 @@ const chunkBytes = 1 << 10
 // each goroutine that calls it.
 var hashers = sync.Pool{New: func() any { return blake3.New() }}
 
-// checksumEmpty is the checksum of no data; the first half of the digest af1349b9...
+// checksumEmpty is the checksum of empty data: the first half of the digest af1349b9...
 var checksumEmpty = func() Checksum {
 	sum := blake3.Sum256(nil)
 	return Checksum(getU128(sum[:], 0))
@@ -42,7 +42,7 @@ var checksumEmpty = func() Checksum {
 // ClusterIDOf derives a cluster's id from its name, as Apache Iggy does.
 func ClusterIDOf(name string) ClusterID { return ClusterID(ChecksumOf([]byte(name))) }
 
-// seal writes both checksums of a frame that is complete otherwise.
+// seal writes the body's and the header's checksum into an otherwise complete frame.
 func seal(frame []byte) { sealWith(frame, ChecksumOf(frame[HeaderBytes:])) }
 
 func sealWith(frame []byte, body Checksum) {
@@ -51,7 +51,7 @@ func sealWith(frame []byte, body Checksum) {
 	putU128(frame, offsetChecksum, Uint128(ChecksumOf(header)))
 }
 
-// checkFrame verifies size and seal, before anything else in the frame is believed.
+// checkFrame verifies the size and the checksums. No other field may be trusted before that.
 func checkFrame(frame []byte) *FrameError {
 	size, refused := frameSize(frame)
 	if refused != nil {
@@ -79,8 +79,8 @@ func Sealed(frame []byte, checksum Checksum) bool {
 		Checksum(getU128(frame, offsetChecksum)) == checksum && checkFrame(frame) == nil
 }
 
-// unsealed reports whether both checksums are absent, as Apache Iggy's clients leave them. One
-// alone makes the frame sealed, and false.
+// unsealed reports whether both checksums are absent, as Apache Iggy's clients leave them. A frame
+// with only one checksum counts as sealed, and fails verification.
 func unsealed(frame []byte) bool {
 	return getU128(frame, offsetChecksum).IsZero() && getU128(frame, offsetChecksumBody).IsZero()
 }
@@ -93,12 +93,13 @@ func checkHeaderChecksum(header []byte) *FrameError {
 	return nil
 }
 
-// FrameSize reads the size of a whole frame, in bytes, from its header. A stream transport
-// reads [HeaderBytes] first, then the rest, then calls [Decode]. Nothing but the bounds has
-// been verified then: a damaged size field is found out by Decode only.
+// FrameSize reads the size of a whole frame, in bytes, from its header. A stream transport reads
+// [HeaderBytes] first, then the rest, then calls [Decode]. FrameSize checks only the bounds of the
+// size. Only Decode detects a corrupt size field.
 //
-// Errors: [*FrameError] with ReasonShort for less than a header, ReasonSize for a size below
-// HeaderBytes or above [MaxFrameBytes]; the stream is lost then.
+// Errors: [*FrameError] with ReasonShort for less than a header, or ReasonSize for a size below
+// HeaderBytes or above [MaxFrameBytes]. The caller cannot find the next frame then, and must give
+// up the stream.
 func FrameSize(header []byte) (int, error) {
 	size, refused := frameSize(header)
 	if refused != nil {

@@ -7,11 +7,12 @@ import (
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
-// Frames between a client and a node, to the byte as Apache Iggy's: they carry no checksums, no
-// cluster and no group. TCP and TLS guard them; replicas exchange sealed frames only.
+// Frames between a client and a node are byte for byte those of Apache Iggy. They carry no
+// checksums, no cluster and no group, and rely on TCP and TLS for integrity. Replicas exchange only
+// sealed frames, which have checksums.
 
-// commandEviction ends a client's session. It is no [Command], as no replica sends it to
-// another.
+// commandEviction ends a client's session. It is not a [Command], because replicas never send it to
+// each other.
 const commandEviction = 13
 
 // EvictionReason says why a session ended, or never began. The numbers are Apache Iggy's.
@@ -19,31 +20,31 @@ type EvictionReason uint8
 
 // The reasons.
 const (
-	// EvictedNoSession: the client has none, or it is forgotten.
+	// EvictedNoSession: the client has no session, or the cluster has forgotten it.
 	EvictedNoSession EvictionReason = iota + 1
-	// EvictedReleaseTooLow and EvictedReleaseTooHigh: of the client's release.
+	// EvictedReleaseTooLow and EvictedReleaseTooHigh: the client's release is too old or too new.
 	EvictedReleaseTooLow
 	EvictedReleaseTooHigh
-	// EvictedInvalidOperation: the request's operation is none for clients.
+	// EvictedInvalidOperation: clients may not use the request's operation.
 	EvictedInvalidOperation
 	// EvictedInvalidBody and EvictedInvalidBodySize: the request cannot be prepared.
 	EvictedInvalidBody
 	EvictedInvalidBodySize
 	// EvictedSessionTooLow: a later Register of the client ended the session.
 	EvictedSessionTooLow
-	// EvictedSessionRelease: the session is of another release.
+	// EvictedSessionRelease: the session belongs to another release.
 	EvictedSessionRelease
 	// EvictedInvalidCredentials, EvictedInvalidToken, EvictedUserInactive: the login failed.
 	EvictedInvalidCredentials
 	EvictedInvalidToken
 	EvictedUserInactive
-	// EvictedSessionError: the node cannot say more.
+	// EvictedSessionError: the session failed for an unspecified reason.
 	EvictedSessionError
-	// EvictedStaleClient: it was silent for too long.
+	// EvictedStaleClient: the client was silent for too long.
 	EvictedStaleClient
-	// EvictedIncompatibleProtocol: the protocol's version is outside of the window given.
+	// EvictedIncompatibleProtocol: the node does not support the client's protocol version.
 	EvictedIncompatibleProtocol
-	// EvictedMalformedLogin: the login has none of the forms.
+	// EvictedMalformedLogin: the body of the login cannot be decoded.
 	EvictedMalformedLogin
 )
 
@@ -68,12 +69,13 @@ var evictionReasons = [...]string{
 // String returns the name in snake_case, or "eviction(N)".
 func (r EvictionReason) String() string { return lists.Name(evictionReasons[:], r, "eviction") }
 
-// Eviction tells a client that its session has ended or never began. Requests that were open
-// in it have an unknown outcome.
+// Eviction tells a client that its session has ended or never began. The session's pending requests
+// have an unknown outcome.
 type Eviction struct {
 	Client ClientID // never zero
 	Reason EvictionReason
-	// ProtocolMax and ProtocolMin are the node's window; EvictedIncompatibleProtocol only.
+	// ProtocolMax and ProtocolMin bound the protocol versions that the node supports. They are set
+	// only with EvictedIncompatibleProtocol.
 	ProtocolMax, ProtocolMin uint32
 }
 
@@ -167,14 +169,14 @@ func appendUnsealed(dst []byte, command Command, bodyBytes int, put func([]byte)
 	return dst
 }
 
-// FromNode is what a client receives: one of the two is set.
+// FromNode is a message that a client receives. Exactly one field is set.
 type FromNode struct {
 	Reply    *Reply
 	Eviction *Eviction
 }
 
-// DecodeFromNode reads one whole frame that a node sent to a client. A reply's body is a part
-// of the frame. A frame with a seal is verified; Apache Iggy's nodes send none.
+// DecodeFromNode reads one whole frame that a node sent to a client. A reply's body aliases the
+// frame. Checksums are verified if the frame has them. Apache Iggy's nodes send none.
 //
 // Errors: always a [*FrameError].
 func DecodeFromNode(frame []byte) (FromNode, error) {

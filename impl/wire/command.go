@@ -2,8 +2,8 @@ package wire
 
 import "github.com/viewstamp/viewstamp/internal/util/lists"
 
-// Command says what a frame is; byte 60 of the header. The numbers are Apache Iggy's, so there
-// are gaps: those belong to frames that this package does not speak.
+// Command is the type of a frame, in byte 60 of the header. The numbers are Apache Iggy's. The gaps
+// belong to frames that this package does not support.
 type Command uint8
 
 // The commands of the protocol.

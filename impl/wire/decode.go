@@ -1,13 +1,13 @@
 package wire
 
-// Decode reads one whole frame and verifies all that a frame can prove by itself (R20): size,
-// seal, command, reserved bytes, ranges, and the same for nested headers and prepares. What
-// needs knowledge of the cluster is the caller's: whether cluster, group and replica exist
-// and whether the connection may speak for that replica.
+// Decode decodes one whole frame and validates everything that needs no context (R20): size,
+// checksums, command, reserved bytes and ranges, also in nested headers and prepares. The caller
+// must check that the cluster, group and replica exist, and that the connection belongs to that
+// replica.
 //
-// Body of [Request], [Reply], [Prepare] and of a [RepairPrepare]'s prepare, and Data of a
-// [CheckpointChunk], is a part of the frame, not a copy: do not change or reuse the frame while
-// the message lives, or clone it. Nothing else refers to the frame. What is empty is nil.
+// The Body of a [Request], [Reply] or [Prepare], also within a [RepairPrepare], and the Data of a
+// [CheckpointChunk] alias the frame. Do not change or reuse the frame while the message is in use,
+// unless you clone those bytes. No other field refers to the frame. Empty slices are nil.
 //
 // Errors: always a [*FrameError]; the message is nil then. Decode never panics and never
 // writes to the frame.
@@ -72,7 +72,7 @@ func checkNoBody(frame []byte) *FrameError {
 	return nil
 }
 
-// checkOp refuses op 0, which is before the first.
+// checkOp refuses op 0, because ops are numbered from 1.
 func checkOp(op Op) *FrameError {
 	if op == 0 {
 		return refuse(ReasonRange, "op", op, "at least 1")

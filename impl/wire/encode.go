@@ -5,7 +5,7 @@ import (
 	"slices"
 )
 
-// Encode returns the message as a frame of its own. See [AppendEncode].
+// Encode returns the message's frame in a new slice. See [AppendEncode].
 func Encode(m Message) []byte { return AppendEncode(nil, m) }
 
 // EncodeParts returns a frame in two parts, to be written one after the other. The second part of
@@ -18,15 +18,15 @@ func EncodeParts(m Message) (head, body []byte) {
 	return Encode(m), nil
 }
 
-// AppendEncode appends the message's frame to dst and returns the extended slice, which shares
-// no memory with the message. It seals the frame, except for [*Prepare], whose own checksums
-// go out as they are: a prepare is sealed once, by [Prepare.Seal].
+// AppendEncode appends the message's frame to dst and returns the extended slice, which shares no
+// memory with the message. It computes the frame's checksums, except for a [*Prepare], which keeps
+// the checksums that [Prepare.Seal] gave it.
 //
-// Encode does not judge: what breaks a rule of [Decode], such as a log view above the view, is
-// written as it stands. What has no frame at all is the caller's bug and panics: a body above
-// [MaxBodyBytes], a frame above [MaxFrameBytes], a prepare whose Size is not that of its body,
-// Present, Nack or Faulty of another length than Headers, Wanted of another length than its
-// range.
+// Encoding does not validate: a message that breaks a rule of [Decode], such as a log view above
+// the view, is written unchanged. A message that cannot be encoded at all is the caller's bug, and
+// causes a panic. The cases are a body above [MaxBodyBytes], a frame above [MaxFrameBytes], a
+// prepare whose Size does not match its body, a Present, Nack or Faulty whose length differs from
+// that of Headers, and a Wanted whose length differs from that of its range.
 func AppendEncode(dst []byte, m Message) []byte {
 	size := HeaderBytes + bodyBytes(m)
 	if size > MaxFrameBytes {
@@ -101,7 +101,7 @@ func putShared(frame []byte, m Message) {
 	}
 }
 
-// bodyBytes returns the size of the message's body, after checking that it has a frame.
+// bodyBytes returns the size of the message's body. It panics if the message cannot be encoded.
 func bodyBytes(m Message) int {
 	switch m := m.(type) {
 	case *Request:

@@ -9,17 +9,17 @@ import (
 // Reason says why [Decode] refused a frame, as a small fixed set that can be counted.
 type Reason uint8
 
-// The reasons, roughly in the order in which [Decode] looks.
+// The reasons, roughly in the order in which [Decode] checks them.
 const (
 	// ReasonShort: fewer bytes than a header.
 	ReasonShort Reason = iota + 1
 	// ReasonSize: the size field is out of bounds or is not the frame's length.
 	ReasonSize
-	// ReasonChecksum: the header is not what its sender sealed.
+	// ReasonChecksum: the header does not match its checksum.
 	ReasonChecksum
-	// ReasonChecksumBody: the body is not what its sender sealed.
+	// ReasonChecksumBody: the body does not match its checksum.
 	ReasonChecksumBody
-	// ReasonCommand: the command is none that this package speaks, or not the one expected.
+	// ReasonCommand: the command is unknown, or is not the expected one.
 	ReasonCommand
 	// ReasonReserved: a byte that must be zero is not.
 	ReasonReserved
@@ -29,7 +29,7 @@ const (
 	ReasonBody
 	// ReasonOrder: the ops of nested headers are not consecutive.
 	ReasonOrder
-	// ReasonNested: a nested prepare or header is of another cluster or group than its frame.
+	// ReasonNested: a nested prepare or header names another cluster or group than its frame.
 	ReasonNested
 )
 
@@ -53,13 +53,13 @@ func (r Reason) String() string { return lists.Name(reasonNames[:], r, "reason")
 // the sender that it names.
 type FrameError struct {
 	Reason Reason
-	// Field is the place in snake_case, e.g. "log_view" or "headers[3].checksum".
+	// Field names the invalid field in snake_case, such as "log_view" or "headers[3].checksum".
 	Field string
-	// Got is what the frame says, Want what it should say.
+	// Got is the value in the frame, and Want describes the expected value.
 	Got, Want string
 }
 
-// Error returns one line: what, where, and what was expected.
+// Error returns one line with the reason, the field, its value and the expected value.
 func (e *FrameError) Error() string {
 	return fmt.Sprintf("decode frame: %s: %s is %s, want %s", e.Reason, e.Field, e.Got, e.Want)
 }

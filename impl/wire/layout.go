@@ -20,8 +20,8 @@ const MaxBodyBytes = MaxFrameBytes - 2*HeaderBytes
 const checksumBytes = 16
 
 // Offsets of the fields that all headers share, in bytes. They belong to the format: Apache Iggy
-// reads the size at 48 and the command at 60. Those of the areas from 128 on stand with the
-// code that reads and writes them.
+// reads the size at 48 and the command at 60. The offsets from 128 on depend on the command, and
+// are declared beside its encoder.
 const (
 	offsetChecksum     = 0
 	offsetChecksumBody = 16
@@ -35,11 +35,11 @@ const (
 // span is a range of header bytes, the end excluded.
 type span struct{ from, to int }
 
-// reservedShared are the bytes that are zero in each frame: release, and all that stands
-// between the shared fields and the area of the command.
+// reservedShared are the bytes that are zero in every frame: the release field, and the gap between
+// the shared fields and the command's fields.
 var reservedShared = []span{{56, 60}, {62, 128}}
 
-// blankHeader is what reserved bytes are compared with, many at once.
+// blankHeader is all zeros, so that a whole span of reserved bytes can be compared at once.
 var blankHeader [HeaderBytes]byte
 
 // checkReserved refuses a header that has a byte set in one of the spans, or in the shared
@@ -78,7 +78,7 @@ func putU128(b []byte, offset int, v Uint128) {
 func getOp(b []byte, offset int) Op     { return Op(getU64(b, offset)) }
 func putOp(b []byte, offset int, op Op) { putU64(b, offset, uint64(op)) }
 
-// An identity is an op and, behind it, a checksum.
+// getID decodes a prepare's identity: an op followed by a checksum.
 func getID(b []byte, offset int) PrepareID {
 	return PrepareID{Op: getOp(b, offset), Checksum: Checksum(getU128(b, offset+8))}
 }

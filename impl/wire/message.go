@@ -12,16 +12,16 @@ package wire
 type Message interface {
 	// Command says which type this is.
 	Command() Command
-	// From is the replica that the header names: the sender, but for [*Prepare] the primary
-	// that prepared the op. A request has none and answers [NoReplica].
+	// From is the replica that the header names. That is the sender, except in a [*Prepare], where it
+	// is the primary that prepared the op. A request returns [NoReplica].
 	From() ReplicaID
 	// ClusterID is the cluster that the message is meant for; zero in requests of Apache Iggy's
 	// clients.
 	ClusterID() ClusterID
 	// GroupID is the group that the message is meant for.
 	GroupID() GroupID
-	// InView is the view that the header names, for [*Prepare] that of the op. It is 0 for a
-	// request, which knows no view.
+	// InView is the view that the header names. For a [*Prepare] it is the view in which the op was
+	// prepared. For a request it is 0.
 	InView() View
 
 	sealed()
@@ -35,8 +35,8 @@ type Request struct {
 	Client  ClientID      // never zero
 	Session SessionNumber // zero in a Register
 	Number  RequestNumber // zero only in Register and NonReplicated
-	// RequestChecksum tells a repeated request from a different one with its number; zero
-	// makes no such claim.
+	// RequestChecksum distinguishes a retry from a different request with the same number. Zero
+	// disables that check.
 	RequestChecksum Checksum
 	Timestamp       uint64 // the client's, informative
 	Operation       Operation
@@ -82,8 +82,8 @@ type Reply struct {
 	Timestamp uint64 // the prepare's
 	Number    RequestNumber
 	Operation Operation
-	// Status is zero if the request was executed, whatever the state machine answered. Else
-	// it says why the request did not enter the log; then Op is zero and Body empty.
+	// Status is zero if the request was executed, whatever the state machine answered. Otherwise it
+	// says why the request did not enter the log, and Op is zero and Body is empty.
 	Status          uint32
 	RequestChecksum Checksum
 	Body            []byte
@@ -128,8 +128,8 @@ const (
 	CommitLeaving            // the node is shutting down, and wants to lead no group
 )
 
-// StartViewChange says that the sender wants View, since it does not hear from the primary of
-// an older one. Paper: section 4.2, step 1.
+// StartViewChange asks for a change to View, because the sender does not hear from the primary of
+// an older view. Paper: section 4.2, step 1.
 type StartViewChange struct {
 	Cluster ClusterID
 	Group   GroupID
@@ -156,26 +156,27 @@ type DoViewChange struct {
 	LogView View
 	// Commit is at least Base.Op, and at most the head, the op of the last header.
 	Commit Op
-	// Base is the identity of the op below Headers, which is committed as all below it; zero
-	// if they begin at op 1.
+	// Base identifies the op just below Headers. All ops up to it are committed. It is zero if Headers
+	// begins at op 1.
 	Base PrepareID
-	// Headers are those of the log's suffix above Base: consecutive ops, ascending. If there
-	// are none the head is Base.Op.
+	// Headers are the log's headers above Base, in consecutive ascending order. If there are none, the
+	// head is Base.Op.
 	Headers []PrepareHeader
-	// Present[i]: the sender holds the body of Headers[i]. Nack[i]: no commit can have counted
-	// its acknowledgement of Headers[i]. Faulty[i]: it held the body and has lost it. At most
-	// one of them is set; none is for a possibly acknowledged op (R12). Each has len(Headers).
+	// Present, Nack and Faulty each have one bit for each header. Present[i] means that the sender
+	// holds the body of Headers[i]. Nack[i] means that no commit can have counted the sender's
+	// acknowledgement of that op. Faulty[i] means that the sender held the body and has lost it. At
+	// most one of the three is set. If none is, the sender may have acknowledged the op (R12).
 	Present, Nack, Faulty Bits
-	// Untrusted says that the log may lack ops that the sender acknowledged (R15): what it
-	// does not hold proves nothing, and it makes up no quorum.
+	// Untrusted is set if the log may lack ops that the sender acknowledged (R15). The absence of an
+	// op then proves nothing, and the vote does not count towards a quorum.
 	Untrusted bool
-	// Detached are prepares that the sender holds, bodies and all, and that its log does not reach
-	// since it has lost a record (R14). Their ops do not descend. A trusted log has none.
+	// Detached are the headers of prepares that the sender stores with their bodies, but that are not
+	// in its log because it has lost a record (R14). They are sorted by op. A trusted log has none.
 	Detached []PrepareHeader
 }
 
-// StartView carries the log of View. Broadcast, Incarnation is zero; as the answer to a
-// [RequestStartView] it repeats the asker's. Paper: section 4.2, step 4; R11.
+// StartView carries the log of View. In a broadcast, Incarnation is zero. In the answer to a
+// [RequestStartView], it repeats the incarnation of the request. Paper: section 4.2, step 4; R11.
 type StartView struct {
 	Cluster ClusterID
 	Group   GroupID
@@ -184,11 +185,11 @@ type StartView struct {
 	// Commit is at least Base.Op, and at most the head, the op of the last header.
 	Commit      Op
 	Incarnation Incarnation
-	// Base is the identity of the op below Headers, which is committed as all below it; zero
-	// if they begin at op 1.
+	// Base identifies the op just below Headers. All ops up to it are committed. It is zero if Headers
+	// begins at op 1.
 	Base PrepareID
-	// Headers are those of the log's suffix above Base: consecutive ops, ascending. If there
-	// are none the head is Base.Op.
+	// Headers are the log's headers above Base, in consecutive ascending order. If there are none, the
+	// head is Base.Op.
 	Headers []PrepareHeader
 }
 
@@ -200,8 +201,8 @@ type RequestStartView struct {
 	View        View
 	Replica     ReplicaID
 	Incarnation Incarnation
-	// Head is the sender's if it is in the view already and only lacks what lies above: then
-	// it wants the log as it is now (R7). Else zero.
+	// Head is the sender's head if the sender is already in the view and only lacks later ops. It then
+	// wants the primary's current log (R7). Otherwise Head is zero.
 	Head Op
 }
 
@@ -218,15 +219,15 @@ type RequestPrepares struct {
 	Wanted []Checksum
 }
 
-// AnyPrepare in RequestPrepares.Wanted takes whatever the peer's log holds at the op.
+// AnyPrepare in RequestPrepares.Wanted asks for whichever prepare the peer's log holds at the op.
 var AnyPrepare = Checksum{}
 
-// NoPrepare in RequestPrepares.Wanted passes over the op: its body is held. No prepare has
-// this checksum.
+// NoPrepare in RequestPrepares.Wanted skips the op, because the sender already has its body. No
+// prepare has this checksum.
 var NoPrepare = Checksum{Lo: ^uint64(0), Hi: ^uint64(0)}
 
-// RepairPrepare answers [RequestPrepares] with one stored prepare, to the byte: its own view,
-// primary and checksum stay as they are.
+// RepairPrepare answers [RequestPrepares] with an exact copy of one stored prepare, including its
+// original view, primary and checksum.
 type RepairPrepare struct {
 	Cluster ClusterID
 	Group   GroupID
@@ -250,9 +251,9 @@ type RequestCheckpoint struct {
 	Segment uint64
 }
 
-// CheckpointChunk answers [RequestCheckpoint] with bytes of the checkpoint. As an offer, it
-// says which checkpoint the sender has instead of what was asked for, be it a checkpoint that
-// it has replaced or prepares that it has released.
+// CheckpointChunk answers [RequestCheckpoint] with bytes of the checkpoint. A chunk without data is
+// an offer: it names the sender's current checkpoint. A replica sends an offer when it is asked for
+// a checkpoint that it has replaced, or for prepares that it has released.
 type CheckpointChunk struct {
 	Cluster ClusterID
 	Group   GroupID
@@ -260,10 +261,12 @@ type CheckpointChunk struct {
 	Replica ReplicaID
 	// Checkpoint is the identity of the last op that the checkpoint covers; at least op 1.
 	Checkpoint PrepareID
-	// Snapshot is the checksum of the whole, Total its size in bytes; both zero in an offer.
+	// Snapshot is the checksum of the whole checkpoint, and Total is its size in bytes. Both are zero
+	// in an offer.
 	Snapshot Checksum
 	Total    uint64
-	// Data are the bytes from Offset on, within Total; not empty, but in an offer.
+	// Data holds the bytes from Offset on, and does not extend beyond Total. It is empty only in an
+	// offer.
 	Offset uint64
 	Data   []byte
 	// Segment repeats that of the request. If it is not 0, Total is where Data ends.

@@ -52,8 +52,8 @@ func putPrepareHeader(b []byte, h *PrepareHeader) {
 	putU64(b, prepareSession, uint64(h.Session))
 }
 
-// DecodePrepareHeader reads the 256-byte header of a prepare without its body, as state
-// records and votes hold it. All is verified as in [Decode], but for the body's checksum.
+// DecodePrepareHeader reads the 256-byte header of a prepare without its body, as state records and
+// votes hold it. It verifies everything that [Decode] does, except the body's checksum.
 //
 // Errors: always a [*FrameError]; the header is zero then.
 func DecodePrepareHeader(b []byte) (PrepareHeader, error) {
@@ -75,7 +75,7 @@ func getSealedHeader(b []byte, h *PrepareHeader) *FrameError {
 	return getPrepareHeader(b, h)
 }
 
-// getPrepareHeader reads and judges a header whose checksum has been verified.
+// getPrepareHeader decodes and validates a header whose checksum has been verified.
 func getPrepareHeader(b []byte, h *PrepareHeader) *FrameError {
 	if c := commandOf(b); c != CommandPrepare {
 		return refuse(ReasonCommand, "command", c, CommandPrepare.String())
@@ -146,7 +146,8 @@ const (
 	prepareOKBacklog  = 208
 )
 
-// The first span is Apache Iggy's timestamp, request and operation: the checksum implies them.
+// In the first span, Apache Iggy has the timestamp, request and operation. They are left out here,
+// because the prepare's checksum implies them.
 var prepareOKReserved = []span{{176, 200}, {212, 256}}
 
 func putPrepareOK(frame []byte, m *PrepareOK) {
@@ -188,7 +189,8 @@ const (
 	commitKind   = 176
 )
 
-// Apache Iggy has a checksum and a timestamp before commit and a checkpoint's op behind it.
+// In these spans, Apache Iggy has a checksum and a timestamp before the commit number, and a
+// checkpoint's op after it.
 var commitReserved = []span{{128, 152}, {160, 168}, {177, 256}}
 
 func putCommit(frame []byte, m *Commit) {

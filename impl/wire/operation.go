@@ -15,8 +15,8 @@ const (
 	OperationNonReplicated Operation = 2
 	// OperationLogout ends the session that it names.
 	OperationLogout Operation = 3
-	// OperationBatch is that of a prepare which several requests share (batch.go). It is ours,
-	// and no request's.
+	// OperationBatch marks a prepare that several requests share (batch.go). Apache Iggy does not have
+	// it, and no request may use it.
 	OperationBatch Operation = 32
 )
 

@@ -5,9 +5,9 @@ import (
 	"slices"
 )
 
-// PrepareHeader is the 256-byte header of a prepare, the unit of the log. It is fixed by the
-// primary that prepared the op and never changes afterwards, for any sender and in any
-// view. Checksum covers all of it, so (Op, Checksum) is the prepare's identity.
+// PrepareHeader is the 256-byte header of a prepare, the unit of the log. The primary that prepares
+// the op sets it. It never changes afterwards, whichever replica sends it in whichever view.
+// Checksum covers all of it, so (Op, Checksum) is the prepare's identity.
 type PrepareHeader struct {
 	// Checksum covers header bytes 16 to 255, ChecksumBody the body. [Prepare.Seal] sets both.
 	Checksum, ChecksumBody Checksum
@@ -20,16 +20,17 @@ type PrepareHeader struct {
 	Group   GroupID
 	// Client is zero where the cluster itself made the request.
 	Client ClientID
-	// Parent is the checksum of the prepare before; zero only in op 1.
+	// Parent is the checksum of the preceding prepare. It is zero only in op 1.
 	Parent          Checksum
 	RequestChecksum Checksum
 	Op              Op
 	// Commit is commit max at the primary when it prepared the op, hence below Op.
 	Commit Op
-	// Timestamp is the primary's stamp in the unit of its clock, strictly rising along the log.
+	// Timestamp is set by the primary, in the unit of its clock. It increases strictly along the log.
 	Timestamp uint64
 	Request   RequestNumber
-	// Session is the request's (R18). Apache Iggy's prepares have none and leave the bytes zero.
+	// Session is the session of the request (R18). Apache Iggy's prepares have none and leave the
+	// bytes zero.
 	Session   SessionNumber
 	Operation Operation
 	UserID    uint32

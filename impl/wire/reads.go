@@ -12,8 +12,8 @@ type ConfirmView struct {
 	Group   GroupID
 	View    View
 	Replica ReplicaID // the primary of View
-	// Incarnation and Round name the round: an answer to a round of an earlier boot counts for
-	// no read of this one (R4). Rounds are numbered from 1 at each boot.
+	// Incarnation and Round identify the round, so that an answer to a round of an earlier boot
+	// confirms no read of this boot (R4). Rounds are numbered from 1 at each boot.
 	Incarnation Incarnation
 	Round       uint64
 }

@@ -10,14 +10,15 @@ const (
 	requestPreparesGroup = 160
 )
 
-// The first span is Apache Iggy's nonce: an answer is judged by its checksum, not by its request.
+// In the first span, Apache Iggy has a nonce. It is not needed here, because an answer is verified
+// by its checksum and is not matched to a request.
 var requestPreparesReserved = []span{{128, 144}, {168, 256}}
 
 // maxRange is how many checksums fit into a frame.
 const maxRange = (MaxFrameBytes - HeaderBytes) / checksumBytes
 
-// rangeLength returns how many ops from..to are. It reports false for a range that is empty,
-// begins at 0 or is longer than maxRange.
+// rangeLength returns the number of ops in the inclusive range [from, to]. It reports false for a
+// range that is empty, begins at 0 or is longer than maxRange.
 func rangeLength(from, to Op) (int, bool) {
 	if from == 0 || to < from || to-from >= maxRange {
 		return 0, false

@@ -2,17 +2,18 @@ package wire
 
 import "fmt"
 
-// Statuses of a [Reply] to a request that a core did not take into its log. They are the core's
-// to its host, which may know better and tells clients in their protocol's numbers. None is
-// final: the request may be sent again, but for ReplyTooLarge and ReplyInvalid as it is.
+// Statuses of a [Reply] to a request that the core did not take into its log. The core reports them
+// to its host. The host may replace them, and translates them into the client protocol's numbers.
+// The request may always be sent again, but after ReplyTooLarge and ReplyInvalid only in a changed
+// form.
 const (
-	// ReplyNotPrimary: this replica is no primary, or leaves its view. Ask another.
+	// ReplyNotPrimary: this replica is not the primary, or is leaving its view. Ask another.
 	ReplyNotPrimary uint32 = 1
-	// ReplyQueueFull: as many requests wait as may. Ask again later.
+	// ReplyQueueFull: the queue of waiting requests is full. Ask again later.
 	ReplyQueueFull uint32 = 2
-	// ReplyTooLarge: the body is larger than the group takes.
+	// ReplyTooLarge: the body exceeds the group's limit.
 	ReplyTooLarge uint32 = 3
-	// ReplyInvalid: the operation is none that goes through the log.
+	// ReplyInvalid: the operation does not go through the log.
 	ReplyInvalid uint32 = 4
 )
 

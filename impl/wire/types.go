@@ -2,8 +2,8 @@ package wire
 
 import "fmt"
 
-// GroupID names one replicated log. All values are legal here; which groups exist is the
-// node's matter.
+// GroupID names one replicated log. This package accepts every value. The node decides which groups
+// exist.
 type GroupID uint64
 
 // ReplicaID is a replica's place in its group, 0-based: a group of n has 0 to n-1.
@@ -13,7 +13,8 @@ type ReplicaID uint8
 // every legal replica, so a range check refuses it.
 const NoReplica ReplicaID = 255
 
-// View numbers the periods of one primary each. The primary of view v is replica v mod n.
+// View numbers the periods in each of which one replica is the primary. The primary of view v is
+// replica v mod n.
 type View uint32
 
 // Op is a position in a group's log, 1-based. Zero is "before the first".
@@ -25,13 +26,14 @@ type RequestNumber uint64
 // SessionNumber is the op of the Register that bound a client's session; zero is none (R18).
 type SessionNumber uint64
 
-// PrepareID identifies a prepare: position and content. An op alone identifies nothing (R3).
+// PrepareID identifies a prepare: position and content. An op number alone is not enough, because
+// different views can prepare different content at it (R3).
 type PrepareID struct {
 	Op       Op
 	Checksum Checksum
 }
 
-// IsZero reports whether id is the empty identity, that of the place before the first op.
+// IsZero reports whether id is the empty identity, which stands for the position before op 1.
 func (id PrepareID) IsZero() bool { return id == PrepareID{} }
 
 // String returns op and checksum, for messages to people: "21:0123...".

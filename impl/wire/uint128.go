@@ -56,8 +56,8 @@ func ParseUint128(s string) (Uint128, error) {
 	return u, nil
 }
 
-// Checksum identifies bytes: the first 128 bits of their BLAKE3 digest. It stands for a
-// prepare (checksum of its header, which covers the body), a body or a request. Zero means
+// Checksum identifies bytes: the first 128 bits of their BLAKE3 digest. It identifies a prepare, a
+// body or a request. A prepare's checksum is that of its header, which covers the body. Zero means
 // "none" where a field allows it. It guards against accidents, not against forgery.
 type Checksum Uint128
 
@@ -93,8 +93,8 @@ func (c ClientID) Compare(d ClientID) int { return Uint128(c).Compare(Uint128(d)
 // String returns 32 hexadecimal digits.
 func (c ClientID) String() string { return Uint128(c).String() }
 
-// Incarnation names one boot of one replica: random, nonzero (R4). A StartView that answers a
-// probe repeats the probe's incarnation; one that answers nothing carries zero.
+// Incarnation names one boot of one replica: random, nonzero (R4). A StartView that answers a probe
+// repeats the probe's incarnation. An unsolicited StartView carries zero.
 type Incarnation Uint128
 
 // IsZero reports whether there is no incarnation.

@@ -15,7 +15,7 @@ const (
 
 var startViewChangeReserved = []span{{145, 224}}
 
-// unsealedReserved takes its place in a frame without an incarnation.
+// unsealedReserved are the reserved bytes of a StartViewChange without an incarnation.
 var unsealedReserved = []span{{136, 256}}
 
 func putStartViewChange(frame []byte, m *StartViewChange) {
@@ -171,8 +171,8 @@ func getDetached(m *DoViewChange, frame []byte) ([]byte, *FrameError) {
 	return body[:at], nil
 }
 
-// getVoteBits reads the bit sets of a vote of n headers: nothing beyond them, and at most one
-// bit an op.
+// getVoteBits decodes the three bit sets of a vote with n headers. It refuses a set padding bit,
+// and an op with more than one bit set.
 func getVoteBits(m *DoViewChange, b []byte, n int) *FrameError {
 	sets := []struct {
 		name string
@@ -276,7 +276,7 @@ func headOp(headers []PrepareHeader, base PrepareID) Op {
 	return headers[len(headers)-1].Op
 }
 
-// putHeaders writes the headers, seals untouched, and returns what is left of dst.
+// putHeaders writes the headers with their existing checksums, and returns the rest of dst.
 func putHeaders(dst []byte, headers []PrepareHeader) []byte {
 	clear(dst[:len(headers)*HeaderBytes])
 	for i := range headers {
@@ -295,9 +295,9 @@ type sentLog struct {
 	commit  Op
 }
 
-// headers reads the first count headers of the frame's body: each sealed, of the frame's own
-// cluster and group, ops consecutive from the base up to the head that the frame names. The
-// commit point is neither below the base nor above the head.
+// headers decodes the first count headers of the frame's body. Each must have a valid checksum, and
+// the frame's cluster and group. Their ops must be consecutive from the base up to the head that
+// the frame names. The commit point is neither below the base nor above the head.
 func (l sentLog) headers(count int) ([]PrepareHeader, *FrameError) {
 	op := getOp(l.frame, logOp)
 	switch {

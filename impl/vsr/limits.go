@@ -10,8 +10,8 @@ import (
 // means its default.
 type Limits struct {
 	// Pipeline bounds the prepares that a primary has in flight: stored or being stored, not
-	// committed. [PipelineMax] by default, [PipelineCeiling] at most. A shorter pipeline makes
-	// larger batches, as requests wait sooner.
+	// committed. [PipelineMax] by default, [PipelineCeiling] at most. A shorter pipeline makes larger
+	// batches, because requests begin to queue sooner.
 	Pipeline int
 	// Queue and QueueBytes bound the requests that wait for a place in the pipeline, by number
 	// and by the bytes of their bodies: [QueueMax] and [QueueBytesMax] by default. A negative

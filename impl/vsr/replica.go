@@ -53,7 +53,7 @@ type Replica struct {
 
 	// appending are prepares that are being stored at the head, in op order (normal.go).
 	appending []appending
-	// stash are prepares that came before their predecessor (stash.go).
+	// stash holds the prepares that arrived before their predecessor (stash.go).
 	stash stash
 	// highestDropped is the highest op of this view that the stash had no memory for, or 0.
 	highestDropped wire.Op

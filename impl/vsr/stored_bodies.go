@@ -72,7 +72,7 @@ func (b storedBodies) all() []wire.PrepareID { return slices.Concat(b.pages...) 
 
 func (b storedBodies) has(id wire.PrepareID) bool { return slices.Contains(b.at(id.Op), id) }
 
-// hasOther reports whether the op has a body, but of another prepare.
+// hasOther reports whether the body of a different prepare is stored at the op.
 func (b storedBodies) hasOther(id wire.PrepareID) bool { return len(b.at(id.Op)) > 0 && !b.has(id) }
 
 func (b *storedBodies) add(id wire.PrepareID) {

@@ -2,5 +2,5 @@
 
 package storage
 
-// KernelBoot returns all zeros: no id of the kernel's start is known here.
+// KernelBoot returns all zeros, because no boot ID is available on this system.
 func KernelBoot() (id [16]byte, err error) { return id, nil }

@@ -33,7 +33,7 @@ func (c *Cluster) answer(i int, r *wire.Request) []byte {
 	return frame
 }
 
-// fault takes the first one for a code.
+// fault removes and returns the first injected fault for a code.
 func (c *Cluster) fault(code protocol.Code) Fault {
 	for i, f := range c.faults {
 		if f.Code == code {
@@ -44,7 +44,7 @@ func (c *Cluster) fault(code protocol.Code) Fault {
 	return Fault{}
 }
 
-// codes of the operations that the cluster knows.
+// codes maps the operations that the cluster knows to their command codes.
 var codes = map[wire.Operation]protocol.Code{
 	wire.OperationRegister:         protocol.CodeLogin,
 	wire.OperationLogout:           protocol.CodeLogout,
@@ -82,7 +82,7 @@ func evict(r *wire.Request, reason wire.EvictionReason) []byte {
 	return wire.AppendEviction(nil, &wire.Eviction{Client: r.Client, Reason: reason})
 }
 
-// loggedIn says that the session is one of those in the table.
+// loggedIn reports whether the client table has the request's session.
 func (c *Cluster) loggedIn(r *wire.Request) bool {
 	for _, row := range c.table.Rows() {
 		if row.Client == r.Client {
@@ -92,7 +92,7 @@ func (c *Cluster) loggedIn(r *wire.Request) bool {
 	return false
 }
 
-// question answers what is in no log.
+// question answers a request that does not go through a log.
 func (c *Cluster) question(i int, r *wire.Request, code protocol.Code) []byte {
 	if code == protocol.CodePing {
 		return reply(r, 0, 0, nil)
@@ -125,7 +125,7 @@ func (c *Cluster) question(i int, r *wire.Request, code protocol.Code) []byte {
 	return reply(r, 0, 0, protocol.MustAppend(nil, body))
 }
 
-// partition executes what enters a partition's log.
+// partition executes a request that goes through a partition's log.
 func (c *Cluster) partition(i int, r *wire.Request) []byte {
 	switch {
 	case !c.loggedIn(r):
@@ -140,7 +140,7 @@ func (c *Cluster) partition(i int, r *wire.Request) []byte {
 	return reply(r, 0, 1, body)
 }
 
-// metadata executes what the client table counts.
+// metadata executes a request that goes through the metadata log and the client table.
 func (c *Cluster) metadata(i int, r *wire.Request) []byte {
 	m := clienttable.Message{
 		Kind: clienttable.Request, Client: r.Client, Session: r.Session, Number: r.Number,

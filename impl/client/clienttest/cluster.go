@@ -18,7 +18,7 @@ import (
 // runs fake nodes on loopback sockets, and lets a test move a primary, stop a node or inject a
 // fault.
 
-// User and Password are the ones that may log in.
+// User and Password are the only credentials that the cluster accepts.
 const (
 	User     = "viewstamp"
 	Password = "secret"
@@ -27,7 +27,8 @@ const (
 // Cluster is a cluster in memory.
 type Cluster struct {
 	mu sync.Mutex
-	// primary is the node of the metadata plane, partitions the node of all partitions.
+	// primary is the node that leads the metadata group, and partitions the node that leads all
+	// partitions.
 	primary, partitions int
 	nodes               []*node
 	state               *state
@@ -36,7 +37,7 @@ type Cluster struct {
 	faults              []Fault
 }
 
-// Fault is what goes wrong with the next request of an operation or code.
+// Fault describes how the next request with the given Code fails.
 type Fault struct {
 	Code protocol.Code
 	// Status denies the request before it is executed, if it is set.
@@ -51,7 +52,7 @@ type node struct {
 	up       bool
 }
 
-// New starts a cluster of so many nodes. Node 0 has all primaries.
+// New starts a cluster with the given number of nodes. Node 0 has all primaries.
 //
 // Errors: those of listening on loopback.
 func New(nodes int) (*Cluster, error) {
@@ -87,21 +88,22 @@ func (c *Cluster) Addresses() []string {
 	return all
 }
 
-// SetPrimary makes a node the primary of the metadata plane, and one of all partitions.
+// SetPrimary chooses the node that leads the metadata group, and the node that leads all
+// partitions.
 func (c *Cluster) SetPrimary(metadata, partitions int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.primary, c.partitions = metadata, partitions
 }
 
-// Inject adds faults; each strikes once.
+// Inject adds faults. Each affects one request.
 func (c *Cluster) Inject(faults ...Fault) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.faults = append(c.faults, faults...)
 }
 
-// Executed counts what entered the log of the metadata plane, logins included.
+// Executed returns the number of ops in the metadata log, including logins.
 func (c *Cluster) Executed() int {
 	c.mu.Lock()
 	defer c.mu.Unlock()

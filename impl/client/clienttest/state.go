@@ -11,7 +11,7 @@ import (
 // A test of a client must read back what it wrote. This file keeps the streams, topics, messages
 // and offsets that all fake nodes share, and applies requests to them.
 
-// state is what the logs have made.
+// state is the result of all executed requests.
 type state struct {
 	streams []*stream
 	nextID  uint32
@@ -172,7 +172,7 @@ func (s *state) change(o wire.Operation, body []byte) (protocol.Body, protocol.S
 	return nil, protocol.StatusInvalidCommand
 }
 
-// question answers; nil with status 0 is an empty body.
+// question answers a read-only request. A nil body with status 0 is an empty reply.
 func (s *state) question(code protocol.Code, body []byte) (protocol.Body, protocol.Status) {
 	var streamRef protocol.StreamRef
 	var topicRef protocol.TopicRef

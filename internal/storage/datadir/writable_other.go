@@ -2,5 +2,5 @@
 
 package datadir
 
-// writable has nobody to ask here: the first write tells.
+// writable checks nothing on this system. The first write reports a missing permission.
 func writable(string) error { return nil }

@@ -38,7 +38,7 @@ func (r *replaced) undo(c *content) {
 
 func (r *replaced) reset() { r.bytes, r.places = r.bytes[:0], r.places[:0] }
 
-// part gives what the disk has of a file memory of its own.
+// part copies the file's durable content, so that it no longer shares memory with the page cache.
 func (n *inode) part() {
 	if !n.parted {
 		shared := n.stable
@@ -49,7 +49,7 @@ func (n *inode) part() {
 	}
 }
 
-// forgetCache makes the page cache what the disk has. Nothing is dirty, so the two can share
+// forgetCache resets the page cache to the durable content. Nothing is dirty, so the two can share
 // their memory again.
 func (n *inode) forgetCache() {
 	if n.parted {

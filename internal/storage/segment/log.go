@@ -36,7 +36,7 @@ type Config struct {
 	IndexBytes int64
 }
 
-// DefaultConfig has the sizes of a server.
+// DefaultConfig returns a configuration with the sizes that a server uses.
 func DefaultConfig(directory string, group wire.GroupID) Config {
 	return Config{
 		Directory: directory, Group: group, SegmentBytes: 256 << 20, IndexBytes: 64 << 10,

@@ -18,8 +18,8 @@ import (
 
 const (
 	group = wire.GroupID(1)
-	// other is a group without records. A boot that distrusts the log must distrust it for this group
-	// too.
+	// other is a group that has no records before the crash. A boot that distrusts the log must
+	// distrust it for this group too.
 	other = wire.GroupID(9)
 
 	fileBytes, filesMax, recordsMax = 16 << 10, 8, 1000

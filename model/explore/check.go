@@ -24,8 +24,8 @@ import (
 // Complete = false; then, and where Options.MemoryMax ends it, the counts depend on
 // timing. A violation that was seen until then is reported.
 //
-// A search that ends without a verdict goes on later if Options.SaveTo says where to
-// keep it. If that file cannot be written the result is returned with the error.
+// If Options.SaveTo is set, a search that ends without a verdict is saved to that file, and can be
+// resumed. If the file cannot be written, Check returns both the result and the error.
 func Check[S any, A Action](
 	ctx context.Context, m Model[S, A], o Options,
 ) (*Result[S, A], error) {
@@ -53,8 +53,8 @@ func Check[S any, A Action](
 	return result, nil
 }
 
-// search is one run of Check. Between levels it has the workers' findings; in a
-// level only visited is shared.
+// search is one run of Check. It collects the workers' findings between levels. During a level, the
+// workers write to no shared search data but the visited set.
 type search[S any, A Action] struct {
 	model   Model[S, A]
 	options Options
@@ -69,11 +69,11 @@ type search[S any, A Action] struct {
 	peakStates  int    // The most states that two neighbouring levels had together.
 	deepest     uint64 // The smallest fingerprint of the last level that had states.
 	reached     []bool // By goal.
-	settled     []bool // By property: a level before this one broke it.
+	settled     []bool // By property: violated in an earlier level.
 	found       []finding
 
-	// rest are states of the level before that are not expanded, where something ended
-	// the search within it; began is how far it was when that level began.
+	// rest has the unexpanded states of the previous level, if the search stopped within that level.
+	// began is the search's progress at the start of that level.
 	rest  []*chunk[S]
 	began mark
 	// before are the counts of the run that this one resumes, by action name.
@@ -153,7 +153,7 @@ func (s *search[S, A]) run(ctx context.Context) (Stop, error) {
 	}
 }
 
-// mustStop tells between two levels why the next one is not wanted, 0 if it is.
+// mustStop is called between levels. It returns the reason to stop, or 0 to continue.
 func (s *search[S, A]) mustStop(ctx context.Context) Stop {
 	switch {
 	case len(s.found) > 0 && !s.options.KeepGoing,
@@ -167,7 +167,7 @@ func (s *search[S, A]) mustStop(ctx context.Context) Stop {
 	return s.halted(ctx)
 }
 
-// halted tells why the search must end within a level, 0 if it need not.
+// halted returns the reason to stop in the middle of a level, or 0 to continue.
 func (s *search[S, A]) halted(ctx context.Context) Stop {
 	switch {
 	case ctx.Err() != nil:
@@ -323,9 +323,8 @@ func (s *search[S, A]) actions() map[string]int {
 	return actions
 }
 
-// result turns what was found into the answer: it rebuilds the counterexamples,
-// and also the way to one of the deepest states, so that a model that is not
-// deterministic is caught in a clean run too.
+// result builds the Result, and rebuilds the path of each counterexample. It also rebuilds the path
+// to one of the deepest states, which detects a nondeterministic model even if no invariant failed.
 func (s *search[S, A]) result(stop Stop) (*Result[S, A], error) {
 	n := float64(s.distinct)
 	var state S

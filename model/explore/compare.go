@@ -13,7 +13,7 @@ type Difference struct {
 	A, B Only
 }
 
-// Only is what one graph has and the other has not.
+// Only describes the states and edges that one graph has and the other lacks.
 type Only struct {
 	// States counts the states that only this graph has.
 	States int

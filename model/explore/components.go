@@ -6,11 +6,11 @@ import (
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
-// components numbers the strongly connected components of the part of the graph that
-// inside and within leave, from 1; states that are not inside have component 0. count is
-// one more than the highest number.
+// components numbers the strongly connected components, from 1, of the subgraph whose states
+// satisfy inside and whose edges satisfy within. All other states get component 0. count is one
+// more than the highest number.
 //
-// Tarjan's algorithm with a stack of its own, since paths are long.
+// It uses Tarjan's algorithm with an explicit stack, because paths can be long.
 func (f *fairGraph[S, A]) components(
 	inside func(state int32) bool, within func(edge int) bool,
 ) (component []int, count int) {
@@ -87,8 +87,8 @@ func (t *tarjan) leave() {
 	t.count++
 }
 
-// way returns the edges of a shortest way from state i to a state that reached accepts,
-// along edges that within accepts: none if i is such a state, or if there is no way.
+// way returns the edges of a shortest path from state i to a state that satisfies reached. It uses
+// only edges that satisfy within. The result is empty if i satisfies reached, or if no path exists.
 func (f *fairGraph[S, A]) way(
 	i int32, reached func(int32) bool, within func(edge int) bool,
 ) []int {
@@ -123,14 +123,15 @@ func (f *fairGraph[S, A]) steps(edges []int) []Step[S, A] {
 	})
 }
 
-// shortestPending returns a shortest path from an initial state through a state with From
-// to a state that is an end, with no To from From on; nil if there is none. A state counts
-// twice: before and after something is owed.
+// shortestPending returns a shortest path from an initial state to a state that satisfies isEnd, or
+// nil. The path must pass a state in which From holds, and To must be false from there on. The
+// search uses a doubled graph: node i is state i while To is not awaited, and node i+n is state i
+// while it is.
 func (f *fairGraph[S, A]) shortestPending(
 	p LeadsTo[S], open []bool, isEnd func(int32) bool,
 ) (path []Step[S, A], end int32) {
 	n := int32(len(f.states))
-	by := make(map[int32]discovery, n) // State i before, i+n after; the edge, -1 for none.
+	by := make(map[int32]discovery, n) // How each node was first reached.
 	var queue []int32
 	visit := func(i int32, owed bool, from int32, edge int) {
 		if open[i] && (owed || p.From(f.states[i])) {
@@ -168,9 +169,9 @@ func (f *fairGraph[S, A]) pathTo(at int32, by map[int32]discovery) []Step[S, A] 
 	return append([]Step[S, A]{{State: f.states[at%int32(len(f.states))]}}, f.steps(edges)...)
 }
 
-// tour is a cycle from state i within its component that shows that it is fair: of each
-// class it takes a step, or visits a state where none is possible. It is empty where the
-// state alone shows that.
+// tour returns a fair cycle from state i within its component. For each fairness class, the cycle
+// takes a step of the class or visits a state in which the class is disabled. The cycle is empty if
+// every class is disabled in state i.
 func (f *fairGraph[S, A]) tour(i int32, component []int) []Step[S, A] {
 	inside := func(e int) bool {
 		return component[f.from[e]] == component[i] && component[f.edges[e].to] == component[i]

@@ -11,9 +11,9 @@ import (
 // the same every time. More than limit states are an error ([ErrTooLarge]); 0
 // means no limit.
 //
-// The cover is greedy and not minimal: each path goes a shortest way to the first
-// state, in breadth-first order, that has an edge nobody took, and from there on
-// along such edges for as long as there are any.
+// The cover is greedy and not minimal. Each path takes a shortest route to the first state, in
+// breadth-first order, that has an uncovered edge. It then follows uncovered edges as far as it
+// can.
 //
 // Paths hold copies of their states: for large graphs use [EachCover].
 func Cover[S any, A Action](
@@ -59,7 +59,7 @@ func EachCover[S any, A Action](
 type cover[S any, A Action] struct {
 	graph   *enumeration[S, A]
 	taken   []bool // By edge.
-	untaken []int  // By state: edges out of it that nobody took.
+	untaken []int  // By state: the number of uncovered outgoing edges.
 	next    []int  // By state: edges before this one are taken.
 	visited []bool // By state.
 	path    []Step[S, A]
@@ -80,7 +80,7 @@ func newCover[S any, A Action](graph *enumeration[S, A]) *cover[S, A] {
 	return c
 }
 
-// reach makes path a shortest way to state i: the one of its discovery.
+// reach sets c.path to the shortest path by which the enumeration discovered state i.
 func (c *cover[S, A]) reach(i int32) {
 	var way []discovery
 	for d := c.graph.discovery[i]; d.from >= 0; d = c.graph.discovery[i] {
@@ -94,7 +94,7 @@ func (c *cover[S, A]) reach(i int32) {
 	}
 }
 
-// extend goes on from state i along edges that nobody took.
+// extend continues the path from state i along uncovered edges.
 func (c *cover[S, A]) extend(i int32) {
 	for c.untaken[i] > 0 {
 		e := c.choose(i)

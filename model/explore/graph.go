@@ -81,8 +81,9 @@ func (g *Graph) addState(id StateID, initial bool) {
 	g.states[id] = g.states[id] || initial
 }
 
-// AddEdge adds an edge with its full label, "Restart(1)". Duplicates collapse. The
-// two states may be added before or after; [Graph.Validate] finds the forgotten.
+// AddEdge adds an edge with its full label, such as "Restart(1)". A duplicate is ignored. The two
+// states may be added before or after the edge. [Graph.Validate] reports a state that was never
+// added.
 func (g *Graph) AddEdge(from, to StateID, label string) {
 	no, ok := g.labelNo[label]
 	if !ok {

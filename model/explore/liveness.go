@@ -14,14 +14,13 @@ import (
 type Fairness[S any, A Action] struct {
 	// Classes are the names of the classes.
 	Classes []string
-	// Class returns the class, a place in Classes, of a step out of s; -1 if nobody owes
-	// the step.
+	// Class returns the index in Classes of the class of step a from state s. It returns -1 if no
+	// fairness applies to the step.
 	Class func(s S, a A) int
 }
 
-// LeadsTo is the temporal property From ~> To: after each state in which From holds,
-// there is that state or a later one in which To holds. Several may have one name: each
-// is a conjunct of the property of that name.
+// LeadsTo is the temporal property From ~> To: whenever From holds, To holds in the same state or a
+// later one. Several LeadsTo values with the same name are the conjuncts of one property.
 type LeadsTo[S any] struct {
 	Name     string
 	From, To func(s S) bool
@@ -30,21 +29,21 @@ type LeadsTo[S any] struct {
 // Liveness is what [CheckLiveness] found.
 type Liveness[S any, A Action] struct {
 	Distinct, Transitions int
-	// Pending is the number of states in which something is owed: From of a property has
-	// held, and To not yet. Without any the properties hold because nothing happens.
+	// Pending is the number of states in which From of some property has held and its To has not held
+	// yet. If Pending is 0, the properties hold vacuously.
 	Pending int
 	// Violation is nil if all properties hold.
 	Violation *LivenessViolation[S, A]
 }
 
-// LivenessViolation is a fair behaviour in which what is owed never comes.
+// LivenessViolation is a fair behaviour in which From holds at some point, and To never follows.
 type LivenessViolation[S any, A Action] struct {
 	Property string
-	// Path leads from an initial state to the first state of the end. No shorter one
-	// leads to a state where a fair behaviour can go on for ever without To.
+	// Path leads from an initial state to the start of Cycle. It is a shortest path to a state from
+	// which a fair behaviour can continue forever without To.
 	Path []Step[S, A]
-	// Cycle is what goes on for ever from there, its last state being the last of Path;
-	// empty if the behaviour stays where it is because no fair step is left.
+	// Cycle has the steps that then repeat forever. It ends in the last state of Path. It is empty if
+	// the behaviour stutters there because no fair step is enabled.
 	Cycle []Step[S, A]
 }
 
@@ -53,11 +52,10 @@ type LivenessViolation[S any, A Action] struct {
 // 0 means no limit. The invariants and goals of m are not looked at. A reduction by
 // [Symmetric] is undone, because it would confuse the processes of a cycle.
 //
-// A behaviour violates From ~> To if after a state with From it only visits states
-// without To, and is fair. In a finite graph it then stays, from some state on, within a
-// strongly connected set of such states. The largest such sets are enough: a set is fair
-// if each class has a step within it, or a state of it where no step of the class is
-// possible, and what holds of a part of a set holds of the whole.
+// A fair behaviour violates From ~> To if To is false in a state with From and in all later states.
+// In a finite graph, such a behaviour eventually stays within a strongly connected set of states
+// without To. A set is fair if each class either has a step within the set or is disabled in one of
+// its states. A superset of a fair set is fair too, so it is enough to check the maximal sets.
 func CheckLiveness[S any, A Action](
 	ctx context.Context, m Model[S, A], fair Fairness[S, A], properties []LeadsTo[S], limit int,
 ) (_ *Liveness[S, A], err error) {
@@ -85,10 +83,9 @@ func CheckLiveness[S any, A Action](
 	return result, nil
 }
 
-// FairCycle returns a cycle of steps of any class, nil if there is none. Without one,
-// fair steps only consume: every run of them ends, and liveness is a question about the
-// states where no fair step is possible. The cycle's last state is the one that its first
-// step starts from.
+// FairCycle returns a cycle of fair steps, of any classes, or nil if there is none. Without such a
+// cycle every sequence of fair steps is finite, so liveness depends only on the states in which no
+// fair step is enabled. The cycle's first step starts from its last state.
 func FairCycle[S any, A Action](
 	ctx context.Context, m Model[S, A], fair Fairness[S, A], limit int,
 ) ([]Step[S, A], error) {
@@ -116,7 +113,7 @@ type fairGraph[S any, A Action] struct {
 	*enumeration[S, A]
 	classes int
 	from    []int32 // By edge: where it starts.
-	class   []int   // By edge; -1 for those that nobody owes or that change nothing.
+	class   []int   // By edge; -1 for a self loop or a step without fairness.
 }
 
 func newFairGraph[S any, A Action](g *enumeration[S, A], fair Fairness[S, A]) *fairGraph[S, A] {
@@ -137,9 +134,8 @@ func newFairGraph[S any, A Action](g *enumeration[S, A], fair Fairness[S, A]) *f
 	return f
 }
 
-// violation looks for a fair behaviour that breaks one property, and says in which
-// states something is pending: they can follow a state with From, and no state with To
-// has come.
+// violation looks for a fair behaviour that violates p. It also returns, by state, whether the
+// state is pending: reachable from a state with From through states without To.
 func (f *fairGraph[S, A]) violation(p LeadsTo[S]) (*LivenessViolation[S, A], []bool) {
 	open := make([]bool, len(f.states)) // To does not hold.
 	pending := make([]bool, len(f.states))
@@ -175,8 +171,8 @@ func (f *fairGraph[S, A]) violation(p LeadsTo[S]) (*LivenessViolation[S, A], []b
 	}, pending
 }
 
-// fairComponents tells of which components a fair behaviour need not leave. Component 0
-// is that of the states outside.
+// fairComponents reports, for each component, whether a fair behaviour can stay in it forever.
+// Component 0 holds the excluded states, and is never fair.
 func (f *fairGraph[S, A]) fairComponents(component []int, count int) []bool {
 	// By component and class: the class is satisfied by staying in the component.
 	satisfied := make([][]bool, count)

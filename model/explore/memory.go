@@ -7,16 +7,17 @@ import (
 	"sync/atomic"
 )
 
-// memoryLimit ends a search before the process outgrows Options.MemoryMax. The zero value
-// never does.
+// memoryLimit stops a search before the process outgrows Options.MemoryMax. The zero value sets no
+// limit.
 type memoryLimit struct {
 	max  uint64 // 0: none.
 	over atomic.Bool
-	// used tells what the process holds; tests have one of their own.
+	// used returns the memory use of the process, in bytes. Tests replace it.
 	used func() uint64
 }
 
-// begin sets the limit, for the garbage collector too, and returns what takes it back.
+// begin sets the limit, also as the garbage collector's memory limit. It returns a function that
+// restores the collector's previous limit.
 func (m *memoryLimit) begin(limit int64) (end func()) {
 	if limit <= 0 {
 		return func() {}
@@ -41,12 +42,12 @@ func (m *memoryLimit) exceeded() bool {
 	return m.over.Load()
 }
 
-// liveShare is how much of the limit what is in use may take. Beyond it the garbage
-// collector would do little but run.
+// liveShare is the largest fraction of the limit that the live heap may take. Above it, the process
+// would spend most of its time in garbage collection.
 const liveShare = 0.9
 
-// memoryUsed is what the process has from the operating system and has not given back,
-// or more where most of that is in use.
+// memoryUsed returns the bytes that the process has from the operating system and has not released,
+// or the live heap divided by liveShare if that is larger.
 func memoryUsed() uint64 {
 	samples := []metrics.Sample{
 		{Name: "/memory/classes/total:bytes"},

@@ -17,10 +17,9 @@ type Arrow struct {
 	Text string
 }
 
-// WriteMermaid writes a path as a sequence diagram in the language of Mermaid. The
-// participants stand from left to right; arrows says what a step shows, each arrow in
-// order, from the state before and the step itself. Nil arrows show each action's text
-// over all participants.
+// WriteMermaid writes a path as a Mermaid sequence diagram, with the participants from left to
+// right. It calls arrows with each step and the state before it, and draws the returned arrows in
+// order. If arrows is nil, each action's text becomes a note over all participants.
 //
 // It fails if there is no participant, if an arrow names one that is not there, or if w
 // fails.
@@ -76,7 +75,7 @@ func (d *diagram) add(state int, arrow Arrow) error {
 	return nil
 }
 
-// mermaidText keeps a text from being read as Mermaid's own signs.
+// mermaidText escapes the characters that have a meaning in Mermaid's syntax.
 func mermaidText(text string) string {
 	return strings.NewReplacer(";", "#59;", "#", "#35;", "<", "#lt;", ">", "#gt;",
 		"%", "#37;").Replace(oneLine(text))

@@ -7,8 +7,8 @@ import (
 	"slices"
 )
 
-// ErrNondeterministic means that the model answered the same question in two
-// ways. Counts and paths of such a model mean nothing.
+// ErrNondeterministic means that a function of the model gave different results for the same state.
+// The counts and paths of such a model are meaningless.
 var ErrNondeterministic = errors.New("the model is not deterministic: look for map iteration " +
 	"order, randomness, a clock, a key that leaves out part of the state, " +
 	"or a write to a state that was already yielded")
@@ -16,8 +16,8 @@ var ErrNondeterministic = errors.New("the model is not deterministic: look for m
 // ErrUnreached means that a search has not found the wanted state.
 var ErrUnreached = errors.New("no such state")
 
-// path rebuilds the way to a visited state: the predecessors are known by
-// fingerprint and number of the step, the states come from running the model again.
+// path rebuilds the path to the visited state with fingerprint fp. The visited set stores only each
+// predecessor's fingerprint and step number, so path runs the model again to get the states.
 func (s *search[S, A]) path(fp uint64) ([]Step[S, A], error) {
 	trail := s.visited.trail(fp)
 	path := make([]Step[S, A], 0, len(trail))

@@ -32,9 +32,9 @@ func PrintPath[S any, A Action](w io.Writer, m Model[S, A], path []Step[S, A]) e
 	return err
 }
 
-// PrintStory writes a path as a story: per step the line that tell makes of its action,
-// and below it only what the action changed. The initial state is not shown: a reader of
-// the model knows it, and [PrintPath] has it.
+// PrintStory writes a path with one line for each step, which tell makes from the step's action.
+// Below that line come the variables that the action changed. It omits the values of the initial
+// state, which [PrintPath] shows.
 func PrintStory[S any, A Action](
 	w io.Writer, m Model[S, A], path []Step[S, A], tell func(A) string,
 ) error {

@@ -8,29 +8,29 @@ import (
 	"sync"
 )
 
-// Stutter is the name under which [Refinement] counts the steps that the abstract model
-// does not see.
+// Stutter is the name under which [Refinement] counts the steps that leave the abstract state
+// unchanged.
 const Stutter = "stutter"
 
 // Refinement is what [Refine] found.
 type Refinement[S any, A Action, T any, B Action] struct {
-	// Concrete is the search of the concrete model, with the invariant that its steps are
-	// allowed. Its violation, if any, leads to the state before the step.
+	// Concrete is the result of searching the concrete model, with the invariant that the abstract
+	// model allows each step. The path of its violation, if any, ends just before the disallowed step.
 	Concrete *Result[S, A]
-	// Steps counts the steps of the concrete model by the abstract action that they
-	// are, [Stutter] among them. A step that could be several counts for the first.
+	// Steps counts the concrete steps by the abstract action that each implements, or under [Stutter].
+	// A step that matches several abstract actions counts for the first.
 	Steps map[string]int
-	// Images is the number of distinct abstract states that concrete states were seen as.
+	// Images is the number of distinct abstract states that concrete states were mapped to.
 	Images int
 	// Violation is nil if every behaviour of the concrete model is one of the abstract.
 	Violation *RefinementViolation[S, A, T]
 }
 
-// RefinementViolation is a shortest behaviour of the concrete model that is none of the
-// abstract one.
+// RefinementViolation is a shortest behaviour of the concrete model that the abstract model does
+// not allow.
 type RefinementViolation[S any, A Action, T any] struct {
-	// Path ends with the step that the abstract model does not allow, or is one initial
-	// state that is none there.
+	// Path ends with the step that the abstract model does not allow. Or it is a single initial state
+	// whose image is not an initial state of the abstract model.
 	Path []Step[S, A]
 	// From and To are the images of the states before and after the step. Of an initial
 	// state From is the zero value.
@@ -39,11 +39,11 @@ type RefinementViolation[S any, A Action, T any] struct {
 	Reason string
 }
 
-// Refine checks that the concrete model implements the abstract one: that image takes
-// each initial state to an initial state there, and the two ends of each step to one
-// state or to the ends of a step there. The invariants and goals of both are not looked
-// at. As [Check] does, it stops after the first level with a violation, with a shortest
-// path, and says in Result.Complete if it has not seen everything.
+// Refine checks that the concrete model implements the abstract model under the refinement mapping
+// image. Each initial state must map to an abstract initial state. Each step must map to an
+// abstract step, or leave the image unchanged. The invariants and goals of both models are ignored.
+// Like [Check], Refine stops after the first level with a violation, and returns a shortest path.
+// Result.Complete is false if it has not visited every state.
 //
 // The image must be pure. The successors of each image are remembered, so the abstract
 // model should be the smaller one.
@@ -112,7 +112,7 @@ func newRefiner[S any, A Action, T any, B Action](
 	return r, nil
 }
 
-// checkInitial is the first invariant: s, if it is initial, is so in the abstract model.
+// checkInitial is the first invariant: if s is initial, its image is an abstract initial state.
 func (r *refiner[S, A, T, B]) checkInitial(s S) error {
 	if r.first[string(r.concrete.Key(nil, s))] &&
 		!r.initial[string(r.abstract.Key(nil, r.image(s)))] {

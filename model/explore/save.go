@@ -17,8 +17,8 @@ import (
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
-// ErrNotResumable means that a file holds no saved search of this model: it is no such
-// file, of another version, damaged, or of another model.
+// ErrNotResumable means that a file holds no saved search of this model. The file has another
+// format or version, is damaged, or comes from another model.
 var ErrNotResumable = errors.New("cannot be resumed")
 
 const (
@@ -68,7 +68,8 @@ func countStates[S any](chunks []*chunk[S]) int {
 	return lists.Sum(chunks, func(c *chunk[S]) int { return len(c.fps) })
 }
 
-// describe is what save writes. It is taken after a level was closed, whole or not.
+// describe returns the data that save writes. Call it after closeLevel, whether or not the level
+// was fully expanded.
 func (s *search[S, A]) describe() saved {
 	at := s.mark()
 	d := saved{
@@ -76,7 +77,7 @@ func (s *search[S, A]) describe() saved {
 		distinct: s.distinct, transitions: s.transitions, peakStates: s.peakStates,
 		reached: s.reached, actions: s.actions(), degrees: s.degrees(), waiting: fingerprints(s.level),
 	}
-	if len(s.rest) > 0 { // What was found in a part of a level is found again.
+	if len(s.rest) > 0 { // A resumed search finds a partial level's violations again.
 		at = s.began
 		d.waiting, d.next = fingerprints(s.rest), d.waiting
 	}
@@ -95,8 +96,8 @@ func names[S any, A Action](m Model[S, A]) (properties, goals []string) {
 		lists.Map(m.Sometimes, func(g Goal[S]) string { return g.Name })
 }
 
-// save writes the search to a file beside the wanted one, and renames it once it is
-// whole and durable.
+// save writes the search to a temporary file in the same directory, syncs it, and renames it to
+// name.
 func (s *search[S, A]) save(name string) (err error) {
 	file, err := os.CreateTemp(filepath.Dir(name), filepath.Base(name)+".*")
 	if err != nil {
@@ -137,7 +138,7 @@ func (s *search[S, A]) writeVisited(w *saveWriter) {
 	}
 }
 
-// saveWriter writes numbers of 8 bytes, in little-endian order, and what is made of them.
+// saveWriter writes 8-byte little-endian numbers, and strings and lists that are built on them.
 type saveWriter struct {
 	to   *bufio.Writer
 	hash *xxh3.Hasher

@@ -85,7 +85,7 @@ func changedIn(before, now []binding) string {
 	return ", changes " + strings.Join(names, ", ")
 }
 
-// oneLine keeps a text from ending its comment.
+// oneLine collapses all white space, so that a newline in text cannot end a TLA+ comment.
 func oneLine(text string) string { return strings.Join(strings.Fields(text), " ") }
 
 // stateInTLA reads the canonical text of a state.

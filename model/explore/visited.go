@@ -20,8 +20,8 @@ type slot struct {
 	depth  uint32
 }
 
-// visited is an insert-only set of fingerprints, split in shards so that workers
-// rarely meet. Growing one shard does not stop the others.
+// visited is an insert-only set of fingerprints. It is sharded, so that workers rarely contend for
+// a lock. Growing one shard does not block the others.
 type visited struct {
 	shards [1 << shardBits]shard
 }
@@ -41,10 +41,10 @@ func newVisited() *visited {
 	return v
 }
 
-// insert adds a state and reports whether it is new. A state that was added in
-// the same level gets the smallest parent, so that the order in which workers
-// arrive leaves no mark on the counterexample. Of one parent's steps the first
-// stays: a parent is expanded by one worker, in order.
+// insert adds a state and reports whether it is new. If a state is reached several times in one
+// level, it keeps the parent with the smallest fingerprint. So the counterexample does not depend
+// on the timing of the workers. Among the steps of one parent the first is kept, because one worker
+// expands them in order.
 func (v *visited) insert(s slot) bool {
 	sh := &v.shards[s.fp>>(64-shardBits)]
 	sh.mu.Lock()
@@ -79,8 +79,8 @@ func (sh *shard) find(fp uint64) *slot {
 	}
 }
 
-// grow makes room by half of what there is, not by all of it: after it half of the slots
-// are used, which is at most 48 bytes a state.
+// grow enlarges the shard by a factor of 1.5 instead of 2. Half of the slots are then in use, so
+// the set takes at most 48 bytes per state.
 func (sh *shard) grow() {
 	old := sh.slots
 	sh.slots = make([]slot, len(old)+len(old)/2)
@@ -91,8 +91,8 @@ func (sh *shard) grow() {
 	}
 }
 
-// trail returns the slots on the way to fp, an initial state first. Only for the
-// time between levels. The fingerprint must have been inserted.
+// trail returns the slots on the path from an initial state to fp, which must have been inserted.
+// It takes no lock, so call it only between levels.
 func (v *visited) trail(fp uint64) []slot {
 	var trail []slot
 	for {

@@ -54,14 +54,13 @@ func walk[S any, A Action](
 	}
 }
 
-// boldness is how many of ten steps of [WalkTowards] go nearer, if they can.
+// boldness is how many steps in ten [WalkTowards] chooses greedily, on average.
 const boldness = 8
 
-// WalkTowards follows steps, mostly to states that are nearer to a goal, until it is there
-// or has taken so many steps; it reports whether it is there. The distance of a state is 0
-// at the goal and greater elsewhere; it may mislead, since states that the walk has been in
-// less often come first, and some steps are drawn from all. The same source gives the same
-// walk.
+// WalkTowards takes at most the given number of random steps towards a goal, and reports whether it
+// reached the goal. distance must be 0 at the goal and greater elsewhere. It need only be a
+// heuristic: the walk prefers the successors that it has visited least often, takes the nearest of
+// those, and sometimes picks any successor at random. The same random source gives the same walk.
 //
 // It keeps the states of its path only: it serves models that are too large for [Check]
 // and [ShortestTo]. The path is seldom a shortest one.
@@ -102,8 +101,8 @@ func WalkTowards[S any, A Action](
 	return path, distance(path[len(path)-1].State) == 0
 }
 
-// draw keeps one of the best offers, each with the same probability: those of the states
-// that the walk has been in least often, and of these the nearest.
+// draw picks uniformly among the best candidates that are offered to it. The best have the fewest
+// visits and, among those, the smallest distance.
 type draw[T any] struct {
 	chosen      T
 	been, least int // Of the best offers.

@@ -1,14 +1,15 @@
 package vsr
 
-// Conformance follows recordings of replicas that take checkpoints and hand them to each other
-// (R17, R21). This spec has none: to it a released op is a stored and executed one, so that a
-// checkpoint changes nothing. What follows is what such a replica does that is no step of the
-// spec, each with what makes it safe; Transfer.tla has the steps and shows that they are. This
-// is no part of the spec.
+// The methods of this file are not part of the spec. The conformance checker uses them to follow
+// traces of replicas that take and transfer checkpoints (R17, R21). This spec has no checkpoints:
+// it treats a released op as stored and executed. Each With method makes a change that is not a
+// step of the spec, and states the condition that makes it safe. Transfer.tla has those steps, and
+// shows that they are safe.
 
-// WithVotesFrom returns the state in which the votes of some replicas for view v speak of ops up
-// to one as committed, which their senders had not executed: a vote begins above a commit point,
-// and a restart forgets what was executed. It is at most the head of [State.Acknowledged].
+// WithVotesFrom returns the state in which the voters' votes for view v have their commit number
+// raised to op, although the voters have not executed that far. This can happen because a real vote
+// begins above a commit point, and a restart forgets which ops were executed. op must be at most
+// the head of [State.Acknowledged].
 func (s *State) WithVotesFrom(v View, voters ReplicaSet, op Op) State {
 	t := *s
 	m := t.editMessages(v)
@@ -23,8 +24,8 @@ func (s *State) WithVotesFrom(v View, voters ReplicaSet, op Op) State {
 	return t
 }
 
-// WithKnown returns the state in which replica r knows ops up to one as committed, which is at
-// most the head of [State.Acknowledged].
+// WithKnown returns the state in which replica r knows that the ops up to op are committed. op must
+// be at most the head of [State.Acknowledged].
 func (s *State) WithKnown(r int, op Op) State {
 	t := *s
 	t.commitMax[r] = max(s.commitMax[r], op)
@@ -34,17 +35,17 @@ func (s *State) WithKnown(r int, op Op) State {
 // Acts reports whether replica r is the primary of its view, in normal status.
 func (s *State) Acts(r int) bool { return s.isPrimary(r) }
 
-// WithBase returns the state in which replica r, which has just restarted, goes on from its
-// checkpoint: what lies up to its executed op is in it, and committed up to known. Both are at
-// most what it had executed before.
+// WithBase returns the state in which replica r, which has just restarted, resumes from its
+// checkpoint, with commit_min = executed and commit_max = known. Both must be at most the op that r
+// had executed before the restart.
 func (s *State) WithBase(r int, executed, known Op) State {
 	t := *s
 	t.commitMin[r], t.commitMax[r] = executed, known
 	return t
 }
 
-// WithInstalled returns the state in which replica r has put the checkpoint at an op in the
-// place of what it had up to there: an op of its log, and a committed one.
+// WithInstalled returns the state in which replica r has installed the checkpoint at op. It then
+// stores and has executed all ops up to op, which must be committed and in r's log.
 func (s *State) WithInstalled(r int, op Op) State {
 	log := s.headers[r]
 	if m := s.merged[r]; m != nil {
@@ -55,16 +56,16 @@ func (s *State) WithInstalled(r int, op Op) State {
 	return t
 }
 
-// WithoutBodies returns the state in which replica r has only the headers of these entries: it
-// crashed when a record of its log's state was durable and they were not.
+// WithoutBodies returns the state in which replica r has only the headers of these entries. This
+// happens if r crashes when its state record is durable and the bodies are not.
 func (s *State) WithoutBodies(r int, entries Log) State {
 	t := *s
 	t.bodies[r] = s.bodies[r].without(entries)
 	return t
 }
 
-// WithCommit returns the state in which primary p has heard from a backup that ops up to k of
-// its log are committed: who has released an op cannot acknowledge it any more.
+// WithCommit returns the state in which primary p has learned from a backup that the ops up to k
+// are committed. A backup that has released an op can no longer acknowledge it.
 func (s *State) WithCommit(p int, k Op) State {
 	t := *s
 	t.commitMax[p] = k
@@ -78,9 +79,9 @@ func (s *State) WithCommit(p int, k Op) State {
 	return t
 }
 
-// WithHead returns the state in which backup r knows the headers of its view's log up to an op,
-// from the primary's StartView, and which commit number that had; or false if the primary has
-// prepared no such ops in that view.
+// WithHead returns the state in which backup r has learned the headers up to head, and the commit
+// number, from a StartView of its current view. It returns false if the primary has not prepared or
+// committed that far in the view.
 func (s *State) WithHead(r int, head, commit Op) (State, bool) {
 	v := s.view[r]
 	if commit > s.messages(v).commit {
@@ -98,7 +99,7 @@ func (s *State) WithHead(r int, head, commit Op) (State, bool) {
 	return t, true
 }
 
-// inView is what the primary of view v has at an op, as far as it can be told.
+// inView returns the entry at op in the log of view v, if the state still shows it.
 func (s *State) inView(v View, op Op) (Entry, bool) {
 	if p := s.primaryOf(v); s.logView[p] == v {
 		return s.headers[p].At(op)

@@ -17,8 +17,8 @@ type situation struct {
 	reached func(c *Config, s State) bool
 }
 
-// situations are what the protocol is about: a search that never sees them proves
-// nothing about them. Whether the constants allow each was itself found by searching.
+// situations are the protocol's interesting cases. A search that never reaches one proves nothing
+// about it. The constants that each needs were found by running searches.
 var situations = []situation{
 	{"a hollow op is adopted", among(2, adoptsHollow), hollowAdopted},
 	{"a hollow op is filled", among(2, adoptsHollow), hollowFilled},
@@ -36,7 +36,7 @@ var situations = []situation{
 	{"a new primary starves", among(2, from(1, 1, 1)), starves},
 }
 
-// from allows a situation from the given bounds on.
+// from returns a predicate that accepts a configuration with at least the given bounds.
 func from(maxRequest, maxView, maxCrash int) func(Config) bool {
 	return func(c Config) bool {
 		return c.MaxRequest >= maxRequest && c.MaxView >= maxView && c.MaxCrash >= maxCrash
@@ -48,22 +48,26 @@ func among(replicas int, allowed func(Config) bool) func(Config) bool {
 	return func(c Config) bool { return c.N >= replicas && allowed(c) }
 }
 
-// recovers: a replica alone comes back by its own vote in the next view.
+// recovers reports whether c lets a crashed replica recover. The only replica of a group needs a
+// view change for that, in which its own vote is the quorum.
 func recovers(c Config) bool {
 	return c.N > 1 && from(1, 0, 1)(c) || from(1, 1, 1)(c)
 }
 
-// adoptsHollow: a log is adopted in a view change or by a recovering replica.
+// adoptsHollow reports whether c lets a replica adopt a header without its body. That needs a
+// request, and a view change or a recovery.
 func adoptsHollow(c Config) bool {
 	return from(1, 1, 0)(c) || from(1, 0, 1)(c)
 }
 
-// acknowledgesAboveHole: under LazyLogView that would be mutant ack_over_hole.
+// acknowledgesAboveHole reports whether c lets a backup acknowledge an op above a missing body.
+// Under LazyLogView only the mutant ack_over_hole does so.
 func acknowledgesAboveHole(c Config) bool {
 	return !c.LazyLogView && c.MaxRequest >= 2 && adoptsHollow(c)
 }
 
-// keepsReplaced: under LazyLogView an adoption drops what it does not stand on.
+// keepsReplaced reports whether c lets a journal keep the body of a replaced entry. Under
+// LazyLogView a replica drops such bodies when it adopts a log.
 func keepsReplaced(c Config) bool {
 	return !c.LazyLogView && from(2, 1, 0)(c)
 }
@@ -110,7 +114,7 @@ func LiveActions(c Config) []ActionKind {
 		case ActionReceivePrepare, ActionReceiveCommit:
 			live = requests && others
 		case ActionWalkExecute:
-			// Where the primary executes by itself, the walk is that of backups.
+			// If the primary executes from its pipeline, only backups use the commit walk.
 			live = requests && (others || c.Drivers == Walk)
 		case ActionPipelineExecute:
 			// The pipeline's driver is left with what PrimaryCommit could not execute at
@@ -151,8 +155,8 @@ func hollowAdopted(c *Config, s State) bool {
 	return scaffold.Exists(s.n, func(r int) bool { return s.isBackup(r) && s.hasHole(c, r) })
 }
 
-// hollowFilled: the very state in which a backup that adopted a hollow op gets its
-// body; the search takes that step.
+// hollowFilled reports whether a backup can repair the body of a hollow op in its next step. A
+// search that visits the state takes that step.
 func hollowFilled(c *Config, s State) bool {
 	return scaffold.Exists(s.n, func(r int) bool {
 		fills := func(op Op) bool { return repairPrepareGuard(c, &s, r, op, false).ok() }
@@ -232,8 +236,8 @@ func lateCommit(_ *Config, s State) bool {
 	})
 }
 
-// crashedReplicaVotes: the primary of a view that sent a commit number has voted for a
-// later view and knows of no commit. Only a restart forgets it.
+// crashedReplicaVotes reports whether a former primary that sent a commit number has voted for a
+// later view and has commit_max 0. Only a restart resets commit_max.
 func crashedReplicaVotes(_ *Config, s State) bool {
 	for _, m := range s.network {
 		for r, vote := range m.votes {

@@ -72,8 +72,8 @@ func (c *Config) valid(e Entry) bool {
 		e.Request >= 1 && int(e.Request) <= c.MaxRequest
 }
 
-// PipelineBacked is VSR!PipelineBacked: what is in a pipeline is in the log and its
-// body in the journal, unless it is being written. Mutants stall_is_pipeline and start_hollow
+// PipelineBacked is VSR!PipelineBacked: each entry of a pipeline is in the log and has its body in
+// the journal, unless the body is still being written. Mutants stall_is_pipeline and start_hollow
 // break it.
 func PipelineBacked(c *Config, s *State) error {
 	for r := range s.n {
@@ -211,14 +211,12 @@ func CommitOrder(_ *Config, s *State) error {
 	return nil
 }
 
-// NoStall is VSR!NoStall: when no fair step is left, everybody under a stable primary
-// has caught up, and a view change that a quorum and its primary have entered has
-// ended, unless the primary starves (R9, R10, R13). Mutants narrow_repair,
-// fill_is_duplicate, prepare_ok_once, commit_number_not_sent, repair_only_when_normal and
-// join_is_silent break it.
+// NoStall is VSR!NoStall (R9, R10, R13). When no fair step is enabled, every replica that follows a
+// stable primary has caught up. Also, a view change that a quorum and its primary have entered has
+// ended, unless the primary starves. Mutants narrow_repair, fill_is_duplicate, prepare_ok_once,
+// commit_number_not_sent, repair_only_when_normal and join_is_silent break it.
 func NoStall(c *Config, s *State) error {
-	// Whether something lags is cheap to see, and most states where nothing lags are
-	// not quiet; whether a fair step is enabled is the expensive half.
+	// Look for unfinished work first, because that is cheaper than looking for an enabled fair step.
 	lag := s.lagging(c)
 	if lag == (lagging{}) || !quiet(c, s) {
 		return nil
@@ -246,7 +244,7 @@ func quiet(c *Config, s *State) bool {
 	return scaffold.ForAll(s.n, func(r int) bool { return !fairStepEnabled(c, s, r) })
 }
 
-// lagging is what a quiet state must not leave undone. The zero value is nothing.
+// lagging describes unfinished work, which a quiet state must not have. The zero value means none.
 type lagging struct {
 	behind    bool // replica has not executed the log of stable primary.
 	unstarted bool // primary has not started the view that a quorum has entered.
@@ -254,7 +252,7 @@ type lagging struct {
 	replica   int
 }
 
-// lagging finds something that a quiet state must not leave undone.
+// lagging finds a replica that is behind, or an unfinished view change.
 func (s *State) lagging(c *Config) lagging {
 	for p := range s.n {
 		if s.stable(c, p) {

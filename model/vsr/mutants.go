@@ -23,7 +23,7 @@ const (
 	// WalkTakesPipeline (R5): the commit walk executes what the pipeline owns. Only the
 	// second driver shape has it. Breaks PipelineAhead.
 	WalkTakesPipeline
-	// HeadersVolatile (R2): log_view is durable, the log it speaks for is not. Breaks
+	// HeadersVolatile (R2): log_view is durable, but the headers of that view's log are not. Breaks
 	// AckedDurable and Agreement.
 	HeadersVolatile
 	// AckOverHole (R2, lazy form): a prepare is accepted above a hollow op. Breaks
@@ -34,8 +34,8 @@ const (
 	// VolatileView (R1): view and log_view are not durable. Breaks AckedDurable,
 	// Agreement and OneStart.
 	VolatileView
-	// SendFirst (R1): view change messages leave before the write. Breaks AckedDurable
-	// and Agreement.
+	// SendFirst (R1): a replica sends view change messages before its new view is durable. Breaks
+	// AckedDurable and Agreement.
 	SendFirst
 	// NoNonce (R4): a recovering replica adopts an old StartView. Breaks
 	// PrepareOKBacked.
@@ -49,17 +49,17 @@ const (
 	// DVCDropsHollow (R12): a vote forgets adopted headers without a body. Breaks
 	// AckedDurable and Agreement.
 	DVCDropsHollow
-	// SameViewSV (R7): a StartView of the view a replica is normal in is adopted.
-	// Breaks PrepareOKBacked.
+	// SameViewSV (R7): a replica adopts a StartView of a view in which it is already normal. Breaks
+	// PrepareOKBacked.
 	SameViewSV
 	// LongestLog (R12): the merge ignores log_view. Breaks AckedDurable and
 	// CommitAgree.
 	LongestLog
-	// MergeResurrects (R12): the merge adds to the canonical log what only votes of lower
-	// log views hold behind it. No invariant notices: the refinement does.
+	// MergeResurrects (R12): the merge extends the canonical log with ops that only votes of lower log
+	// views have. It breaks no invariant, but it breaks the refinement.
 	MergeResurrects
-	// JoinIsSilent (R10): who joins a view change does not say so itself. Breaks NoStall
-	// and ViewChangeCompletes.
+	// JoinIsSilent (R10): a replica that joins a view change sends no StartViewChange of its own.
+	// Breaks NoStall and ViewChangeCompletes.
 	JoinIsSilent
 	// RepairOnlyWhenNormal (R9, R13): a new primary does not repair before its start.
 	// Breaks NoStall and ViewChangeCompletes.
@@ -73,8 +73,8 @@ const (
 	// CommitNumberNotSent (R10): the primary never sends its commit number. Breaks NoStall
 	// and Progress.
 	CommitNumberNotSent
-	// HalfIsQuorum (R12): half the replicas, rounded up, are a quorum of either kind, so one
-	// of two is. Breaks AckedDurable and Agreement where N is even.
+	// HalfIsQuorum (R12): both quorums are half of the replicas, rounded up, so two quorums need not
+	// intersect. Breaks AckedDurable and Agreement where N is even.
 	HalfIsQuorum
 	// OneQuorum (R12): the size of the replication quorum decides view changes too. Breaks
 	// AckedDurable at N = 4.

@@ -6,9 +6,9 @@ import (
 	"github.com/viewstamp/viewstamp/internal/models/scaffold"
 )
 
-// viewMessages is what was sent in one view and can still be acted on: the view's
-// share of the spec's prepares, prepare_oks, commits, start_view_changes,
-// do_view_changes and start_views. It is immutable once its state was yielded.
+// viewMessages has the messages of one view that a replica can still act on. It is that view's part
+// of the spec's prepares, prepare_oks, commits, start_view_changes, do_view_changes and
+// start_views. It is immutable once its state has been yielded.
 type viewMessages struct {
 	view             View
 	commit           Op
@@ -63,13 +63,13 @@ func (m *viewMessages) empty() bool {
 		len(m.startViews) == 0
 }
 
-// prepareOKUseful is the spec's PrepareOKUseful: a replica counts a PrepareOK of v.
+// prepareOKUseful is the spec's PrepareOKUseful: the primary of view v would count a PrepareOK.
 func (s *State) prepareOKUseful(v View) bool {
 	p := s.primaryOf(v)
 	return s.status[p] == StatusNormal && s.view[p] == v
 }
 
-// voteUseful is the spec's VoteUseful: a replica counts a vote for v.
+// voteUseful is the spec's VoteUseful: the primary of view v can still count a vote for v.
 func (s *State) voteUseful(v View) bool {
 	p := s.primaryOf(v)
 	return s.view[p] < v || s.view[p] == v && s.status[p] == StatusViewChange
@@ -92,8 +92,8 @@ func (s *State) collectGarbage() {
 	}
 }
 
-// rebuildNetwork cleans all views: those before the first dirty one have no garbage,
-// and kept is what is left of that one.
+// rebuildNetwork replaces the network by a copy without garbage. dirty is the index of the first
+// view that has garbage, and kept is the remainder of that view, or nil.
 func (s *State) rebuildNetwork(low View, dirty int, kept *viewMessages) {
 	network := make([]*viewMessages, dirty, len(s.network))
 	copy(network, s.network)

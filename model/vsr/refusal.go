@@ -6,21 +6,21 @@ import "fmt"
 // zero value means that no guard fails. It is a value without pointers to the heap,
 // since the search asks for it far more often than anybody reads it.
 type refusal struct {
-	found  string // This and wanted are one format of numbers.
+	found  string // found+wanted is a format string for values.
 	wanted string
 	values [3]uint32
 	count  uint8
 }
 
-// refuse makes a refusal out of what was found and what was wanted instead; the two
-// together are a format of at most three numbers.
+// refuse builds a refusal from a description of the actual state and one of the required state.
+// Together they are a format string for at most three numbers.
 func refuse(found, wanted string, values ...uint32) refusal {
 	because := refusal{found: found, wanted: wanted, count: uint8(len(values))}
 	copy(because.values[:], values)
 	return because
 }
 
-// enabled is the refusal that refuses nothing.
+// enabled is the zero refusal: all guards hold.
 var enabled refusal
 
 func (f refusal) ok() bool {

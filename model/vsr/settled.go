@@ -5,19 +5,20 @@ import (
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
-// Conformance follows recordings of any length. What all replicas have executed is history:
-// until one of them restarts, no replica can act on it, and a state without it takes the same
-// steps. This is no part of the spec.
+// The methods of this file are not part of the spec. They let the conformance checker follow traces
+// of any length, by dropping the prefix of the log that all replicas have executed. Until a replica
+// restarts, no step depends on that prefix.
 
-// Settled returns the highest op n such that the first n ops are history: every replica has
-// executed them and stores their bodies, every log that is held or in flight begins with them and
-// goes on, and no commit number in flight is as low as n. Of the logs in flight only those count
-// that a replica can still adopt. It is 0 unless the state is one of the correct protocol.
+// Settled returns the largest n such that the first n ops can be dropped. Every replica has
+// executed those ops and stores their bodies. Every log, at a replica or in flight, begins with
+// them and is longer. Every commit number that a primary has announced for its view is above n. A
+// log in flight counts only if a replica can still adopt it. The result is 0 unless the state is
+// one of the correct protocol.
 func (s *State) Settled() Op {
 	n := s.acknowledged.Head()
 	logs := []Log{s.acknowledged}
 	limit := func(log Log, commit Op) {
-		n = min(n, commit, max(log.Head(), 1)-1) // What is projected has a head.
+		n = min(n, commit, max(log.Head(), 1)-1) // Keep the head, which Project reports.
 		logs = append(logs, log)
 	}
 	for r := range s.n {
@@ -68,8 +69,8 @@ func (s *State) settledIn(logs []Log, n Op) Op {
 	return n
 }
 
-// startViewUseful reports whether a replica can still adopt a StartView of view v: a backup
-// that changes to v, or is below it. One that recovers asks for an answer of its own (R4).
+// startViewUseful reports whether a replica can still adopt a StartView of view v: it is changing
+// to v, or is in a lower view. A recovering replica asks for its own answer instead (R4).
 func (s *State) startViewUseful(v View) bool {
 	return scaffold.Exists(s.n, func(r int) bool {
 		return s.view[r] < v || s.view[r] == v && s.status[r] == StatusViewChange
@@ -94,9 +95,9 @@ func (s *State) WithoutFirst(n Op) State {
 	return t
 }
 
-// On returns the state whose logs begin with a base and go on with those of s: a state that
-// s is without its first ops, up to messages that none can act on. Every replica stores and
-// has executed the base.
+// On is the inverse of [State.WithoutFirst], except for messages that no replica can act on. It
+// puts base in front of every log, and renumbers the other ops. In the result, every replica stores
+// and has executed base.
 func (s *State) On(base Log) State {
 	n := base.Head()
 	raised := func(log Log) Log {
@@ -112,7 +113,7 @@ func (s *State) On(base Log) State {
 	}
 	for i, m := range t.network {
 		if s.network[i].commit == 0 {
-			m.commit = 0 // None was sent: it is not that of an op of the base.
+			m.commit = 0 // No commit number was sent, so there is none to renumber.
 		}
 		for _, vote := range m.votes {
 			if vote != nil {

@@ -139,8 +139,8 @@ func (s *State) Log(r int) Log { return s.headers[r] }
 func (s *State) Bodies(r int) EntrySet { return s.bodies[r] }
 
 // WithBodies returns the state in which replica r also stores the bodies of these entries. It is
-// no step of the spec: conformance learns late that writes had landed before a crash, and what a
-// replica stores shows only when its log has the entry.
+// not a step of the spec. The conformance checker needs it because a trace shows a stored body only
+// while the log has its entry. So the checker may learn late that a write completed before a crash.
 func (s *State) WithBodies(r int, entries []Entry) State {
 	t := *s
 	for _, e := range entries {

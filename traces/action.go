@@ -36,10 +36,11 @@ const (
 	ActionRecover     = "Recover"
 )
 
-// Events of checkpoints and of their transfer, by the names of spec/Transfer.tla. VSR.tla has no
-// checkpoints, so in a trace they are stutters. TakeCheckpoint, StartTransfer, ResumeTransfer,
-// AbandonTransfer and Install name the checkpoint in op and checksum. Of these Install changes
-// the state, and RaiseHead and RepairHeader change what is known of the log.
+// Events of checkpoints and their transfer, named as in spec/Transfer.tla. VSR.tla has no
+// checkpoints, so a trace records them as stuttering events. TakeCheckpoint, StartTransfer,
+// ResumeTransfer, AbandonTransfer and Install identify the checkpoint by args.op and args.checksum.
+// Of these five, only Install changes the replica's state. RaiseHead and RepairHeader change which
+// headers the replica knows.
 const (
 	EventTakeCheckpoint  = "TakeCheckpoint"
 	EventStartTransfer   = "StartTransfer"

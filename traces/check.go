@@ -9,7 +9,7 @@ import (
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
-// wrong makes a FormatError that the reader or writer completes with its place.
+// wrong returns a FormatError without a path or line. The reader or writer adds them.
 func wrong(want, got string) *FormatError {
 	return &FormatError{Want: want, Got: got}
 }
@@ -123,7 +123,8 @@ func checkArgs(a *Args, replicas int) *FormatError {
 	return nil
 }
 
-// checkState returns nil or what is wrong with a state that may leave its status open.
+// checkState returns the first format error in a state, or nil. If saysStatus is false, the status
+// may be empty.
 func checkState(s *ReplicaState, saysStatus bool) *FormatError {
 	switch s.Status {
 	case StatusNormal, StatusViewChange, StatusRecovering:
@@ -146,8 +147,8 @@ func checkState(s *ReplicaState, saysStatus bool) *FormatError {
 	return nil
 }
 
-// checkTexts refuses what JSON would silently replace. Lines that were read are
-// known to be UTF-8; this is for the writer.
+// checkTexts rejects invalid UTF-8, which the JSON encoder would silently replace. Only the writer
+// needs this check, because the reader has validated the whole line.
 func checkTexts(texts ...string) *FormatError {
 	for _, text := range texts {
 		if !utf8.ValidString(text) {
@@ -165,7 +166,7 @@ func inRange(replica, replicas int) bool {
 	return replica >= 0 && replica < replicas
 }
 
-// quote puts a text that may be hostile into a message: short and printable.
+// quote shortens and quotes untrusted text for an error message.
 func quote(text string) string {
 	return strconv.QuoteToGraphic(excerpt(text))
 }

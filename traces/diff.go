@@ -65,8 +65,8 @@ func number[N uint32 | uint64](n N) string {
 	return strconv.FormatUint(uint64(n), 10)
 }
 
-// token prints a text bare if it is one printable word and quoted if not: a trace
-// is foreign input and its texts must neither hide nor control the terminal.
+// token returns text unchanged if it is one printable word, and quoted otherwise. A trace is
+// untrusted input, so its strings must not be invisible or control the terminal.
 func token(text string) string {
 	bare := text != "" && strings.IndexFunc(text, func(r rune) bool {
 		return r == '"' || r == unicode.ReplacementChar || unicode.IsSpace(r) || !unicode.IsPrint(r)

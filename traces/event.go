@@ -32,8 +32,8 @@ type Event struct {
 	Action string `json:"action"`
 	// Args are the action's parameters and what explains the event.
 	Args Args `json:"args"`
-	// Stutter marks an event that is finer than the spec's actions: it must not
-	// change the state below, as far as the spec can see it.
+	// Stutter marks an event that is not an action of the spec. It must not change any part of After
+	// that the spec models.
 	Stutter bool `json:"stutter"`
 	// After is the state of the replica once the step is done.
 	After ReplicaState `json:"after"`
@@ -41,8 +41,9 @@ type Event struct {
 	Epoch *Epoch `json:"epoch,omitempty"`
 	// Choices is nil before [VersionChoices], and in an [EventFault] that is not exact.
 	Choices *Choices `json:"choices,omitempty"`
-	// Open names the fields that this event does not say beside those of Header.Open:
-	// "view" is one of after, "args.op" one of args. Their values mean nothing.
+	// Open names the fields that this event does not record, in addition to those in Header.Open. A
+	// field of after is named like "view", and a field of args like "args.op". The values of those
+	// fields are meaningless.
 	Open []string `json:"open,omitempty"`
 	// Origin is the place in a foreign log that an imported event was made from, or nil.
 	Origin *Origin `json:"origin,omitempty"`
@@ -59,8 +60,8 @@ type Origin struct {
 	Line int `json:"line"`           // 1-based.
 }
 
-// Says reports whether the event says a field: "view" for one of after, "args.op" for one
-// of args. What Header.Open names is not asked.
+// Says reports whether the event records a field, such as "view" of after or "args.op" of args. It
+// looks only at Event.Open, and not at Header.Open.
 func (e Event) Says(field string) bool {
 	return !slices.Contains(e.Open, field)
 }
@@ -96,7 +97,7 @@ type Args struct {
 	// Reason says why something was refused or stopped.
 	Reason string `json:"reason,omitempty"`
 
-	// The rest is what imported events carry.
+	// Only events that are imported from foreign logs have the remaining fields.
 
 	// Parent is the identity of the prepare before Op.
 	Parent string `json:"parent,omitempty"`
@@ -109,8 +110,8 @@ type Args struct {
 	Role string `json:"role,omitempty"`
 	// OldView is the view before a view change.
 	OldView uint32 `json:"old_view,omitempty"`
-	// Acknowledged is how many replicas have acknowledged Op, Needed how many commit it, and
-	// Reached whether this acknowledgement was the one that did.
+	// Acknowledged is the number of replicas that have acknowledged Op, and Needed is the number that
+	// a commit requires. Reached is true if this acknowledgement completed the quorum.
 	Acknowledged int  `json:"acknowledged,omitempty"`
 	Needed       int  `json:"needed,omitempty"`
 	Reached      bool `json:"reached,omitempty"`

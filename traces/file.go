@@ -33,8 +33,8 @@ func Open(path string) (*Reader, error) {
 	return reader, nil
 }
 
-// ReadFile reads and checks a whole trace that [Open] accepts, until the context ends.
-// There is no trace with an error: what stands before a bad line is not returned.
+// ReadFile reads and checks a whole trace that [Open] accepts. It stops with an error if ctx ends.
+// With an error it returns no trace, not even the events before a bad line.
 func ReadFile(ctx context.Context, path string) (_ *Trace, err error) {
 	reader, err := Open(path)
 	if err != nil {
@@ -55,10 +55,9 @@ func ReadFile(ctx context.Context, path string) (_ *Trace, err error) {
 	return nil, fmt.Errorf("read trace %s: %w", path, ctx.Err())
 }
 
-// Create opens a trace file for writing one event at a time, compressed if the name
-// ends in .zst, and writes the header. The file takes its place, over an older one,
-// when Close succeeds; until then a reader of path sees the older one or none. What
-// is not a regular file, such as /dev/stdout, is written to directly.
+// Create opens a trace file for writing one event at a time, and writes the header. The trace is
+// compressed if the name ends in .zst. It goes to a temporary file, which replaces path when Close
+// succeeds. If path is not a regular file, such as /dev/stdout, Create writes to it directly.
 func Create(path string, h Header) (*Writer, error) {
 	file, finish, err := createFile(path)
 	if err != nil {
@@ -66,8 +65,8 @@ func Create(path string, h Header) (*Writer, error) {
 	}
 	var sink io.Writer = file
 	if strings.HasSuffix(path, zstdSuffix) {
-		// One goroutine makes equal traces equal bytes; a small window keeps the cost
-		// of a small trace small.
+		// With one goroutine, equal traces compress to equal bytes. A small window keeps a small trace
+		// cheap.
 		encoder, err := zstd.NewWriter(file, zstd.WithEncoderConcurrency(1),
 			zstd.WithWindowSize(1<<20), zstd.WithLowerEncoderMem(true))
 		if err != nil {
@@ -77,7 +76,7 @@ func Create(path string, h Header) (*Writer, error) {
 		finishFile := finish
 		finish = func(keep bool) error {
 			if !keep {
-				return finishFile(false) // One goroutine: nothing to stop.
+				return finishFile(false) // The encoder has no goroutine to stop.
 			}
 			err := encoder.Close()
 			return multierr.Combine(err, finishFile(err == nil))
@@ -124,7 +123,7 @@ func createFile(path string) (file *os.File, finish func(keep bool) error, err e
 	return file, func(keep bool) error {
 		var err error
 		if keep {
-			err = file.Chmod(0o644) // A temporary file is the owner's only.
+			err = file.Chmod(0o644) // CreateTemp has set the mode 0600.
 		}
 		err = multierr.Combine(err, file.Close())
 		if keep && err == nil {

@@ -57,25 +57,26 @@ type Header struct {
 	// RefusedAt is the step of the event that a correct system must refuse; 0 = none.
 	RefusedAt int     `json:"refused_at,omitempty"`
 	Groups    []Group `json:"groups"`
-	// Open names the fields of after that no event of the trace says, in their order in
-	// the format. Empty means that every event says them all.
+	// Open names the fields of after that no event of the trace records, in the format's order. If it
+	// is empty, the trace as a whole omits no field.
 	Open []string `json:"open,omitempty"`
-	// Order is what the order of events means between replicas: "" or [OrderTotal] if it
-	// is that of the steps, [OrderReplica] if only each replica's own events have one.
+	// Order says whether events of different replicas are ordered. With "" or [OrderTotal], all events
+	// happened in the order of their steps. With [OrderReplica], only the order of each replica's own
+	// events is known.
 	Order string `json:"order,omitempty"`
 	// Files are the names of the files that an imported trace was made from.
 	Files []string `json:"files,omitempty"`
-	// Checkpoints says that replicas take checkpoints and release what these cover, so that what
-	// they send of their logs may begin above a commit point (R11, R17).
+	// Checkpoints says that replicas take checkpoints and release the ops that those cover. So a log
+	// that a replica sends may begin above a commit point (R11, R17).
 	Checkpoints bool `json:"checkpoints,omitempty"`
 	// EarlyPrepare says that a primary sends a prepare while it writes its own copy (R23). Its
 	// ClientRequest then extends only the pipeline, and a later PrimaryStore extends the log.
 	EarlyPrepare bool `json:"early_prepare,omitempty"`
-	// LossyDisks says that disks may have lost what they had stored, which the model does not know
-	// of (R15, R16): an event that it does not explain proves nothing.
+	// LossyDisks says that disks may have lost stored data (R15, R16). The model has no such faults,
+	// so an event that it cannot explain does not prove a bug.
 	LossyDisks bool `json:"lossy_disks,omitempty"`
-	// Continues is how many events the recorder had written before the first one here, 1 where
-	// nobody has counted: the trace begins in the middle.
+	// Continues is nonzero if the trace begins in the middle of a run. It is the number of events that
+	// the recorder had written earlier, or 1 if that number is unknown.
 	Continues int `json:"continues,omitempty"`
 }
 

@@ -40,8 +40,8 @@ func parseHeader(line []byte, h *Header) *FormatError {
 	return checkHeader(h)
 }
 
-// parseEvent decodes an event line. Presence is checked here only for the one field
-// whose zero is a value; the rest is left to checkEvent.
+// parseEvent decodes an event line. It checks only that replica is present, because 0 is a valid
+// replica. checkEvent checks the other fields.
 func parseEvent(line []byte, version int, e *Event) *FormatError {
 	var parsed struct {
 		Event
@@ -73,8 +73,8 @@ func parseEvent(line []byte, version int, e *Event) *FormatError {
 	return nil
 }
 
-// parseObject decodes one JSON object and explains what stood in the way; what
-// names the object in the explanation.
+// parseObject decodes one JSON object, or returns why it cannot. what names the object in the
+// error.
 func parseObject(line []byte, what string, into any) *FormatError {
 	what += " as one JSON object"
 	if len(bytes.TrimSpace(line)) == 0 {
@@ -102,8 +102,8 @@ func parseObject(line []byte, what string, into any) *FormatError {
 	}
 }
 
-// endsEarly reports whether bad JSON is the beginning of good JSON. The syntax
-// error alone does not tell this from a bad last character.
+// endsEarly reports whether the invalid JSON in line is a prefix of valid JSON. The syntax error
+// alone does not distinguish a truncated line from a bad last character.
 func endsEarly(line []byte) bool {
 	var object json.RawMessage
 	err := json.NewDecoder(bytes.NewReader(line)).Decode(&object)

@@ -15,9 +15,9 @@ const AllReplicas = -1
 
 // Filter chooses events of a trace. [Everything] keeps all.
 type Filter struct {
-	// Op, unless 0, keeps the events that concern this op: it is their argument, or
-	// it came into or left the log, the hollow ops, the pipeline or what is committed
-	// or executed, or it is the head and its identity changed.
+	// Op, unless 0, keeps the events that concern this op. These have the op as their argument, or
+	// change whether it is in the log, hollow, in the pipeline, committed or executed. An event that
+	// changes the op's checksum at the head of the log is kept too.
 	Op uint64
 	// Replica, unless [AllReplicas], keeps the events of this replica.
 	Replica int
@@ -92,7 +92,8 @@ func EachChange(t *Trace, filter Filter, visit func(e Event, change string)) {
 	}
 }
 
-// showHeader prints the run, the sizes and, for a counterexample, what it is one of.
+// showHeader prints the trace's source, seed and quorum sizes. For a counterexample, it also prints
+// the mutant and the violated property.
 func showHeader(out io.Writer, t *Trace) {
 	h := t.Header
 	fmt.Fprintf(out, "%s: source=%s seed=%d", cmp.Or(t.Path, "trace"), token(h.Source), h.Seed)

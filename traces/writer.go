@@ -67,7 +67,8 @@ func (t *Writer) writeHeader(h Header) error {
 	return t.writeLine(h)
 }
 
-// EarlyPrepare is that of the trace's header. After [Append] it is that of the file.
+// EarlyPrepare returns the header's EarlyPrepare. After [Append], that is the existing file's
+// value.
 func (t *Writer) EarlyPrepare() bool { return t.early }
 
 // Write writes one event. It numbers the steps itself: the first is 1, whatever

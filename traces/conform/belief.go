@@ -10,8 +10,8 @@ import (
 	"github.com/viewstamp/viewstamp/traces"
 )
 
-// Belief is what the model says about a group of replicas after some events: all its states
-// that explain them. It is immutable, so that a search can go on from it in several ways.
+// Belief is the set of model states that explain the events of a group so far. It is immutable, so
+// a search can continue from it in several ways.
 type Belief struct{ checker checker }
 
 // Begin returns the belief before the first event of a group of n replicas; n is 1
@@ -24,7 +24,7 @@ func BeginEarly(n int) Belief { return begin(traces.Header{Replicas: n, EarlyPre
 func begin(header traces.Header) Belief {
 	c, err := New(header, "")
 	if err != nil {
-		panic(fmt.Sprintf("conform: begin: %v", err)) // The header has nothing else.
+		panic(fmt.Sprintf("conform: begin: %v", err)) // Only n can make the header invalid.
 	}
 	return Belief{*c.group("0")}
 }
@@ -45,7 +45,7 @@ func (b Belief) States() []vsr.State {
 	return lists.Map(b.checker.now, func(x explanation) vsr.State { return x.state })
 }
 
-// AppendKey appends an encoding of all that decides what the belief explains from here on.
+// AppendKey appends a key of the belief. Beliefs with equal keys explain the same future events.
 func (b Belief) AppendKey(dst []byte) []byte {
 	keys := lists.Map(b.checker.now, func(x explanation) string {
 		return string(b.checker.key(nil, x.state)) + fmt.Sprint(x.perhaps, x.hole, x.adopted,

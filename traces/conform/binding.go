@@ -7,14 +7,14 @@ import (
 	"github.com/viewstamp/viewstamp/model/vsr"
 )
 
-// binding maps the trace's checksums to the model's entries, one to one. It is immutable:
-// explanations share it. The latest pairs stand apart, so that one more pair does not copy all
-// that came before.
+// binding maps the trace's checksums to the model's entries, one to one. It is immutable, because
+// explanations share it. The newest pairs are in the slice latest, so that adding a pair does not
+// copy the maps.
 type binding struct {
 	entries   map[string]vsr.Entry
 	checksums map[vsr.Entry]string
 	latest    []pair
-	// past has the checksums of ops that were put aside (history): they are taken.
+	// past has the checksums of the ops that were put aside (see history). They cannot be bound again.
 	past *settledOps
 }
 
@@ -24,15 +24,15 @@ type pair struct {
 	entry    vsr.Entry
 }
 
-// latestMax is the number of pairs that stand apart: copying them costs as much as a look-up.
+// latestMax is the number of pairs that binding.latest holds before they are moved to the maps.
 const latestMax = 64
 
 func newBinding() *binding {
 	return &binding{entries: map[string]vsr.Entry{}, checksums: map[vsr.Entry]string{}}
 }
 
-// with returns the binding in which checksum and entry belong together, or false if either
-// belongs to another already. An empty checksum says nothing.
+// with returns the binding with checksum bound to entry e. It returns false if either is already
+// bound to something else. An empty checksum binds nothing.
 func (b *binding) with(checksum string, e vsr.Entry) (*binding, bool) {
 	if checksum == "" {
 		return b, true
@@ -59,7 +59,7 @@ func (b *binding) with(checksum string, e vsr.Entry) (*binding, bool) {
 	return &c, true
 }
 
-// settled is the binding with no pair apart.
+// settled returns a copy of the binding with the pairs of latest moved into the maps.
 func (b *binding) settled() binding {
 	c := binding{
 		entries: maps.Clone(b.entries), checksums: maps.Clone(b.checksums), past: b.past,
@@ -70,7 +70,7 @@ func (b *binding) settled() binding {
 	return c
 }
 
-// name is what the trace calls an entry, as far as it is known.
+// name returns the checksum that the trace has for e, or e's own text if none is bound yet.
 func (b *binding) name(e vsr.Entry) string {
 	for i := len(b.latest) - 1; i >= 0; i-- {
 		if b.latest[i].entry == e {

@@ -12,13 +12,14 @@ import (
 // Report says how far the model explains a trace.
 type Report struct {
 	Path     string
-	Events   int // explained
-	Stutters int // of these
-	Groups   int // whose events were seen
-	// Compared are the fields of the states that the model was held against, of Fields.
+	Events   int // Events that the model explains.
+	Stutters int // Stuttering events among them.
+	Groups   int // Groups that had an event.
+	// Fields counts the state fields of those events, and Compared counts the ones that were compared
+	// with the model.
 	Compared, Fields int
-	// Checkpoints and Installs count the checkpoints that were taken and put in place of a log's
-	// beginning: of these only op, checksum, agreement and commit are compared.
+	// Checkpoints and Installs count the checkpoints that replicas took and installed. The checker
+	// verifies only that each has the op and checksum of a committed entry.
 	Checkpoints, Installs int
 	// States is the largest number of model states that explained a prefix at once: 1 means
 	// that the trace left no choice.
@@ -34,11 +35,10 @@ type Report struct {
 // Passed reports whether the model explains the whole trace.
 func (r Report) Passed() bool { return r.Mismatch == nil && r.Undecided == "" }
 
-// Checker takes the events of one trace in their order, each group for itself. What an event
-// costs does not grow with the length of the trace, only with the ops that some replica of the
-// group has not executed. Of older ops it keeps the checksums, some 50 bytes an op,
-// until all replicas have a checkpoint of them.
-// It is not safe for concurrent use.
+// Checker checks the events of one trace in order, and each group separately. The cost of an event
+// depends on the number of ops that some replica of the group has not executed, and not on the
+// length of the trace. For older ops it keeps only the checksums, about 50 bytes each, until every
+// replica has a checkpoint that covers them. It is not safe for concurrent use.
 type Checker struct {
 	config vsr.Config
 	path   string
@@ -66,10 +66,11 @@ type checker struct {
 	compact bool
 	key     func(dst []byte, s vsr.State) []byte
 	now     []explanation
-	// incarnations are the boots of the replicas so far, by the last event of each (R4).
+	// incarnations has the incarnation of each replica in its latest event (R4).
 	incarnations map[int]string
 	seen         checkpoints
-	// past are the ops that now has no longer: see there, also for every.
+	// past has the settled ops, which were removed from the explanations in now. every is
+	// Checker.every.
 	past  history
 	every vsr.Op
 	// blind is an open field without which hidden steps could not be inferred. untrusted is set
@@ -114,9 +115,9 @@ func New(header traces.Header, path string) (*Checker, error) {
 	}, nil
 }
 
-// Quorums returns what is wrong with the quorums of a header, a [*traces.FormatError], or nil.
-// Such a trace is well formed: its replicas decide as no replicas of the model do (R12), in
-// whatever events it has. The number of replicas must be one that the model has.
+// Quorums returns a [*traces.FormatError] if the header states other quorum sizes than the model's
+// (R12), and nil otherwise. Such a trace is well formed, but cannot conform, whatever its events
+// are. header.Replicas must be from 1 to [vsr.NMax].
 func Quorums(header traces.Header, path string) error {
 	sizes := (&vsr.Config{N: header.Replicas}).Quorums()
 	quorum := traces.Quorum{
@@ -184,7 +185,7 @@ func (c *Checker) Add(e traces.Event) *Mismatch {
 	return nil
 }
 
-// compared is the number of fields of an event's state that the model was held against.
+// compared returns how many fields of the event's state are compared with the model.
 func compared(e traces.Event) int {
 	n := traces.FieldsOfState - 2 // The model has neither incarnations nor doubt.
 	if e.After.HeadChecksum == "" && e.After.OpHead > 0 {
@@ -203,7 +204,7 @@ func compared(e traces.Event) int {
 	return max(n, 0)
 }
 
-// Judge is [Checker.Add] for whoever wants one line: what is wrong with the event, or nothing.
+// Judge is like [Checker.Add], but returns the first line of the mismatch, or "" if there is none.
 func (c *Checker) Judge(e traces.Event) string {
 	if m := c.Add(e); m != nil {
 		line, _, _ := strings.Cut(m.String(), "\n")
@@ -245,8 +246,8 @@ func (c *Checker) group(id string) *checker {
 	return g
 }
 
-// Trace checks a whole trace in memory. The error is a trace that cannot be checked at all: see
-// [New], or no event.
+// Trace checks a whole trace in memory. It returns an error if the trace cannot be checked at all,
+// because [New] rejects its header or it has no event.
 func Trace(t *traces.Trace) (Report, error) {
 	c, err := New(t.Header, t.Path)
 	if err != nil {
@@ -265,8 +266,8 @@ func Trace(t *traces.Trace) (Report, error) {
 	return c.Report(), nil
 }
 
-// boot says what is wrong with an event's incarnation, or nothing: it stays the same for as
-// long as a replica runs and is another one after each Restart (R4). The model has none.
+// boot records the event's incarnation, and returns what is wrong with it, or "". An incarnation
+// must change at each Restart, and at no other time (R4). The model has no incarnations.
 func (c *checker) boot(e traces.Event) string {
 	now, last := e.After.Incarnation, c.incarnations[e.Replica]
 	restarted := e.Action == traces.ActionRestart

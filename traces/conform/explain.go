@@ -13,12 +13,13 @@ import (
 type explanation struct {
 	state vsr.State
 	bound *binding
-	// perhaps are bodies that a replica may have stored unseen before it crashed (unseen.go).
+	// perhaps has the bodies that each replica may have stored just before a crash, without an event
+	// (unseen.go).
 	perhaps [vsr.NMax][]vsr.Entry
-	// hole is how far up a replica may know no headers (hole.go), adopted how far it was when
-	// the replica took its log over, in the numbers of the trace.
+	// hole is the op up to which each replica may lack headers (hole.go). adopted is the highest such
+	// op after any of its adoptions of a log, numbered as in the trace.
 	hole, adopted [vsr.NMax]vsr.Op
-	// transfers says that a replica is fetching a checkpoint: then its walk stops for it.
+	// transfers is true for a replica that is fetching a checkpoint, which stops its commit walk.
 	transfers [vsr.NMax]bool
 }
 
@@ -41,7 +42,7 @@ func (x explanation) matches(e traces.Event) (explanation, bool) {
 		x.bound = bound
 	}
 	ok := len(x.diff(e)) == 0
-	x.hole[e.Replica] = min(x.hole[e.Replica], holeOf(e.After)) // It only closes.
+	x.hole[e.Replica] = min(x.hole[e.Replica], holeOf(e.After)) // A hole only shrinks.
 	return x, ok
 }
 
@@ -52,7 +53,7 @@ func (x explanation) diff(e traces.Event) []traces.FieldDiff {
 	if head, ok := log.At(log.Head()); ok {
 		want.HeadChecksum = x.bound.name(head)
 	}
-	// What the model has no counterpart of, or the trace does not say.
+	// Ignore the fields that the model lacks, or that the trace does not record.
 	want.Incarnation, want.InDoubt = got.Incarnation, got.InDoubt
 	if got.HeadChecksum == "" && (got.OpHead > 0 || len(e.Open) > 0) {
 		want.HeadChecksum = ""
@@ -61,7 +62,7 @@ func (x explanation) diff(e traces.Event) []traces.FieldDiff {
 		want.Stop = got.Stop
 	}
 	if got.Stop == traces.StopChecksumMismatch && want.Stop == traces.StopMissingBody {
-		want.Stop = got.Stop // one reason in the model
+		want.Stop = got.Stop // The model has one reason for both.
 	}
 	overHole(&want, got, x.hole[e.Replica])
 	return slices.DeleteFunc(traces.Diff(want, got), func(d traces.FieldDiff) bool {
@@ -182,8 +183,8 @@ func (c *checker) mergeOfMore(x explanation, e traces.Event) []explanation {
 	return next
 }
 
-// stutter returns the explanations after an event that is finer than the model's steps, or of
-// a checkpoint.
+// stutter returns the explanations after an event that is not a step of the model, which includes
+// the checkpoint events.
 func (c *checker) stutter(e traces.Event) []explanation {
 	var next []explanation
 	for _, x := range c.now {
@@ -195,7 +196,9 @@ func (c *checker) stutter(e traces.Event) []explanation {
 			x.transfers[e.Replica] = false
 		}
 		if c.compact && e.Action == traces.EventAbandonTransfer {
-			next = append(next, x) // Told amid the change that ends it: the next event has the state.
+			// This event is recorded in the middle of a state change. The next event has the resulting
+			// state.
+			next = append(next, x)
 		} else if !ofCheckpoints(e) {
 			if e.Action == traces.EventRepairHeader {
 				x = x.recall(x.state.Log(e.Replica), e)
@@ -216,8 +219,8 @@ func (x explanation) keep(next []explanation, e traces.Event) []explanation {
 	return next
 }
 
-// settle recalls bodies that were left open before a step that gives the replica the log which
-// shows them.
+// settle decides which bodies of x.perhaps the replica has stored. That becomes visible when the
+// step gives the replica a log with their entries.
 func (c *checker) settle(x explanation, kind vsr.ActionKind, e traces.Event) explanation {
 	if len(x.perhaps[e.Replica]) == 0 {
 		return x
@@ -260,7 +263,7 @@ func (c *checker) step(x explanation, kind vsr.ActionKind, e traces.Event) []exp
 	return next
 }
 
-// useless reports whether the event sends what nobody can act on any more.
+// useless reports whether the event sends a message that its receiver would ignore.
 func (c *checker) useless(x explanation, kind vsr.ActionKind, e traces.Event) bool {
 	a := vsr.Action{Kind: kind, Replica: e.Replica}
 	if kind == vsr.ActionAnswerProbe {

@@ -6,19 +6,19 @@ import (
 	"github.com/viewstamp/viewstamp/traces"
 )
 
-// history is what a group has settled: ops that all replicas have executed and that nobody can
-// act on before one of them restarts (vsr.State.Settled). The one explanation that there is then
-// goes on without them, as the model does, its ops numbered from 1; so an event costs what
-// its group has in flight, and not what it has ever done. An event that speaks of a settled op,
-// such as a restart, brings all of them back, and so does one that nothing explains: it is
-// judged, and told of, with the whole log.
+// history holds the settled ops of a group: all replicas have executed them, and no step depends on
+// them until a replica restarts (vsr.State.Settled). When only one explanation is left, the checker
+// puts those ops aside and renumbers the rest from 1. So the cost of an event depends on the ops in
+// flight, and not on the length of the log. The checker brings the ops back when an event refers to
+// one of them, as a restart does. It also does so before it rejects an event, so that the verdict
+// and the report use the whole log.
 type history struct {
-	// gone is how many ops are forgotten for good: every replica has a checkpoint of them, from
-	// below which none goes on. The ops below are numbered from there.
+	// gone is the number of ops that are forgotten for good, because every replica has a checkpoint
+	// that covers them. In the fields below, op 1 is the trace's op gone+1.
 	gone vsr.Op
-	// ops are nil before any has been put aside.
+	// ops has the ops that were put aside, and is nil if there are none.
 	ops *settledOps
-	// last is the entry of the highest, where ops are not nil.
+	// last is the entry of the highest of those ops, if ops is not nil.
 	last vsr.Entry
 }
 
@@ -54,7 +54,8 @@ func (c *checker) settled() {
 	for r := range c.config.N {
 		var open []vsr.Entry
 		for _, e := range x.perhaps[r] {
-			if e.Op > n { // No log can show one that is not above: it has another there.
+			// No log can show an entry at or below n any more: the settled log has another one there.
+			if e.Op > n {
 				open = append(open, e.Lowered(n))
 			}
 		}
@@ -65,9 +66,9 @@ func (c *checker) settled() {
 	c.forget()
 }
 
-// forget drops the ops that were put aside of which all replicas have a checkpoint, and of one
-// above it is known that it is committed, so that each log goes on behind them. Of as many as are
-// put aside at a time, so that the others are not renumbered all the time.
+// forget drops the ops that were put aside and that every replica's checkpoint covers. It keeps the
+// last one unless a later op is committed, so that every log extends beyond the dropped ops. It
+// drops at least c.every ops at a time, because it must renumber the rest.
 func (c *checker) forget() {
 	x, low := &c.now[0], c.past.offset()
 	if x.state.Acknowledged().Head() == 0 {
@@ -97,8 +98,8 @@ func (c *checker) bringBack() {
 	c.past = history{gone: c.past.gone}
 }
 
-// bringBackAll also puts something in the place of the ops that were forgotten, so that the
-// others have the numbers of the trace: to tell of an event that nothing explains.
+// bringBackAll is like bringBack, but also inserts placeholders for the forgotten ops. The report
+// of a mismatch then has the trace's op numbers.
 func (c *checker) bringBackAll() {
 	c.bringBack()
 	var log vsr.Log
@@ -111,7 +112,7 @@ func (c *checker) bringBackAll() {
 	c.past = history{}
 }
 
-// back gives all explanations the ops of a log again, done of them.
+// back puts log, which has done entries, in front of the logs of every explanation.
 func (c *checker) back(done vsr.Op, log vsr.Log, ops *settledOps) {
 	for i := range c.now {
 		x := &c.now[i]
@@ -134,10 +135,11 @@ func (h *history) offset() vsr.Op {
 	return h.gone + h.ops.head
 }
 
-// take returns the explanations after an event, in the numbers of what is left.
+// take returns the explanations after an event. It renumbers the event's ops to match the
+// explanations, and brings settled ops back if it needs them.
 func (c *checker) take(e traces.Event) []explanation {
 	if c.past.holds(e) {
-		e.Args = traces.Args{} // All of it is known, and no step needs it.
+		e.Args = traces.Args{} // holds has already checked the arguments.
 		e.Action = actionSettled
 	}
 	if done := c.past.offset(); done > 0 {
@@ -151,7 +153,7 @@ func (c *checker) take(e traces.Event) []explanation {
 	if c.past.gone == 0 {
 		return c.explain(e)
 	}
-	// A message may still tell of less than all have: as committed, that is nothing new.
+	// A message may carry a commit number among the forgotten ops, which adds no information.
 	if e.Args.Commit <= uint64(c.past.gone) {
 		e.Args.Commit = 0
 	}
@@ -160,15 +162,17 @@ func (c *checker) take(e traces.Event) []explanation {
 	}
 	low, ok := lowered(e, uint64(c.past.gone))
 	if !ok {
-		return nil // It speaks of an op that is below each checkpoint.
+		return nil // The event refers to a forgotten op.
 	}
 	return c.explain(low)
 }
 
-// actionSettled stands for an event of what was put aside or forgotten: it changes nothing.
+// actionSettled replaces the action of an event about an op that was put aside or forgotten. Such
+// an event changes nothing.
 const actionSettled = "SettledCheckpoint"
 
-// holds reports whether an event takes a checkpoint of an op that was put aside, by its checksum.
+// holds reports whether the event takes a checkpoint at an op that was put aside, and has that op's
+// checksum.
 func (h *history) holds(e traces.Event) bool {
 	op := vsr.Op(e.Args.Op)
 	if h.ops == nil || !namesCheckpoint(e) || op <= h.gone || op > h.offset() {
@@ -178,8 +182,8 @@ func (h *history) holds(e traces.Event) bool {
 	return named && entry.Op == op-h.gone && e.Action == traces.EventTakeCheckpoint
 }
 
-// lowered is an event in whose numbers the first n ops do not exist, or false if it speaks of
-// one of them.
+// lowered returns the event with n subtracted from its op numbers. It returns false if the event
+// refers to one of the first n ops.
 func lowered(e traces.Event, n uint64) (traces.Event, bool) {
 	ok := true
 	lower := func(op *uint64, lowest uint64) {
@@ -209,8 +213,8 @@ func lowered(e traces.Event, n uint64) (traces.Event, bool) {
 	return e, ok
 }
 
-// withoutFirst is the binding without the first n ops, the others renumbered. What goes is kept
-// in past, above the done ops that are there already.
+// withoutFirst returns the binding without the first n ops, and with the rest renumbered. It moves
+// the checksums of those n ops into past, which had done ops before them.
 func (b *binding) withoutFirst(n, done vsr.Op, past *settledOps) *binding {
 	c := newBinding()
 	c.past = past
@@ -226,7 +230,7 @@ func (b *binding) withoutFirst(n, done vsr.Op, past *settledOps) *binding {
 	return c
 }
 
-// on is the binding with the ops up to done again.
+// on is the inverse of withoutFirst: it raises all ops by done, and adds the checksums in past.
 func (b *binding) on(done vsr.Op, past *settledOps) *binding {
 	c := newBinding()
 	all := b.settled()

@@ -8,10 +8,11 @@ import (
 	"github.com/viewstamp/viewstamp/traces"
 )
 
-// A replica that adopts a log whose lower part the sender has released knows no headers between
-// what it has executed and what it was sent: a hole (R11), whose ops count as hollow though their
-// bodies may be stored. In the model it knows the whole log. So in the hole, which an adoption
-// opens and nothing else raises, an event may show as hollow what the model has.
+// A replica may adopt a log whose sender has released the lower part. It then has a hole (R11): it
+// lacks the headers between its last executed op and the first op that it received. The trace shows
+// those ops as hollow, even if their bodies are stored. In the model, the replica knows the whole
+// log. So within the hole, an event may show an op as hollow that the model has stored. Only an
+// adoption can open or widen a hole.
 
 // opens reports whether an event takes over a log that may leave a hole.
 func opens(e traces.Event) bool {
@@ -19,8 +20,8 @@ func opens(e traces.Event) bool {
 		e.Action == traces.EventRaiseHead
 }
 
-// holeOf is the top of what may be a hole in an event's state, 0 if there is none: the run of
-// hollow ops from the one that is to be executed next.
+// holeOf returns the highest op of a possible hole in s, or 0 if there is none. That is the end of
+// the run of hollow ops that starts at commit_min+1.
 func holeOf(s traces.ReplicaState) vsr.Op {
 	top := s.CommitMin
 	for _, op := range s.Hollow {
@@ -35,7 +36,8 @@ func holeOf(s traces.ReplicaState) vsr.Op {
 	return vsr.Op(top)
 }
 
-// overHole makes want hollow in the hole as got is, where the model has more.
+// overHole marks as hollow in want, the model's state, the ops of the hole that are hollow in got,
+// the event's state.
 func overHole(want *traces.ReplicaState, got traces.ReplicaState, hole vsr.Op) {
 	run := min(holeOf(got), hole)
 	if run == 0 || want.CommitMin != got.CommitMin {
@@ -54,9 +56,9 @@ func overHole(want *traces.ReplicaState, got traces.ReplicaState, hole vsr.Op) {
 	}
 }
 
-// wider returns the explanation in which the adoption of an event leaves the hole that it shows,
-// or in which a restart finds the widest of the adoptions again: what was repaired since is in no
-// record of the log's state, and a later log may begin where the repair of an earlier one ended.
+// wider updates the replica's hole. An adoption opens the hole that the event shows. A restart
+// reopens the widest hole of all earlier adoptions. That is because no state record has the headers
+// that were repaired since, and a later log may begin where the repair of an earlier one ended.
 func (c *checker) wider(x explanation, e traces.Event) explanation {
 	switch r := e.Replica; {
 	case !c.compact:

@@ -46,8 +46,8 @@ func (m *Mismatch) String() string {
 // lastMax bounds the states that a mismatch lists.
 const lastMax = 4
 
-// mismatch says how near the model comes to an event, from each explanation. boot is what is
-// wrong with its incarnation, or empty.
+// mismatch builds the report for an event that nothing explains, with the model's closest steps.
+// boot is the problem with the event's incarnation, or empty.
 func (c *checker) mismatch(e traces.Event, boot string) *Mismatch {
 	m := &Mismatch{Step: e.Step, Line: e.Line(), Event: traces.Describe(e)}
 	for _, x := range c.now {

@@ -10,16 +10,17 @@ import (
 	"github.com/viewstamp/viewstamp/model/vsr"
 )
 
-// settledOps are ops that were put aside, in as little memory as can tell what they were: long
-// traces have millions. What follows from the op before is not kept, and a checksum of 32
-// hexadecimal digits, as this project's are, as the 16 bytes that it says.
+// settledOps stores compactly the ops that were put aside, because a long trace has millions. It
+// omits each entry that can be derived from the previous one. It stores a checksum of 32
+// hexadecimal digits, the form that this project writes, as 16 bytes.
 type settledOps struct {
 	head vsr.Op
-	// runs are the ops whose entry does not follow from the one before: by the view of that one,
-	// and the next request.
+	// runs has the first entry of each run. Within a run, the entries have the same view and
+	// consecutive request numbers.
 	runs []vsr.Entry
-	// ops are the checksums seen so far of these ops, others those of entries that the log did
-	// not keep. texts are what checksums are called that are no 32 digits.
+	// ops maps the checksums seen so far to their ops. others has the checksums of entries that the
+	// log did not keep. texts has the original text of each checksum that is not 32 hexadecimal
+	// digits.
 	ops    map[sum]vsr.Op
 	others map[sum]vsr.Entry
 	texts  map[sum]string
@@ -28,7 +29,7 @@ type settledOps struct {
 // sum is a checksum: its 16 bytes, or a hash of its text.
 type sum [16]byte
 
-// sumOf returns the sum of a text, and whether the text follows from it.
+// sumOf returns the sum of a checksum's text, and whether the text can be recovered from the sum.
 func sumOf(text string) (s sum, plain bool) {
 	if len(text) == 2*len(s) {
 		if _, err := hex.Decode(s[:], []byte(text)); err == nil && hex.EncodeToString(s[:]) == text {
@@ -41,7 +42,7 @@ func sumOf(text string) (s sum, plain bool) {
 	return s, false
 }
 
-// follows is the entry that an op has if nothing happened in between.
+// follows returns the entry after e in the same run: the next op and the next request.
 func follows(e vsr.Entry) vsr.Entry {
 	e.Op++
 	e.Request++
@@ -80,7 +81,8 @@ func (o *settledOps) at(op vsr.Op) vsr.Entry {
 	return e
 }
 
-// withoutFirst are these ops without the first n, the others renumbered; nil if that is all.
+// withoutFirst returns a copy without the first n ops, and with the rest renumbered. It returns nil
+// if no op is left.
 func (o *settledOps) withoutFirst(n vsr.Op) *settledOps {
 	if n >= o.head {
 		return nil
@@ -99,7 +101,7 @@ func (o *settledOps) withoutFirst(n vsr.Op) *settledOps {
 	return c
 }
 
-// name notes the checksum of an entry, none of them above head.
+// name records the checksum of entry e, whose op must be at most o.head.
 func (o *settledOps) name(checksum string, e vsr.Entry) {
 	s, plain := sumOf(checksum)
 	if !plain {
@@ -120,7 +122,7 @@ func put[V any](m *map[sum]V, s sum, value V) {
 	(*m)[s] = value
 }
 
-// entry is what a checksum was bound to, and whether it was to anything.
+// entry returns the entry that a checksum was bound to, and whether there is one.
 func (o *settledOps) entry(checksum string) (vsr.Entry, bool) {
 	if o == nil {
 		return vsr.Entry{}, false

@@ -8,10 +8,11 @@ import (
 	"github.com/viewstamp/viewstamp/traces"
 )
 
-// unseen returns where a replica may have been on disk when it crashed: its writes had landed,
-// its events had not happened yet. A change of view or log starts only when nothing else is
-// being written, so there were either prepares and bodies, or one such change. The install of a
-// checkpoint does not wait for prepares, so a crash may hide both.
+// unseen returns the states that a replica's disk may have had at a crash, given that a write can
+// complete before its event is recorded. A change of view or log starts only when no other write is
+// in progress. So a crash hides either writes of prepares and bodies, or one such change. The
+// install of a checkpoint does not wait for prepares, so a crash can hide both an install and
+// prepares.
 func (c *checker) unseen(x explanation, e traces.Event) []explanation {
 	installed := c.installedUnseen(x, e)
 	if len(installed) > 0 {
@@ -43,18 +44,18 @@ func (c *checker) unseenChanges(x explanation, e traces.Event) []explanation {
 	return out
 }
 
-// unseenMax bounds the prepares that one crash may hide: far more than a primary has in flight,
-// and few enough for a trace that claims any head to be refused at once.
+// unseenMax bounds the prepares that one crash may hide. It is far more than a primary has in
+// flight, and small enough that a trace with an absurd head is rejected quickly.
 const unseenMax = 1024
 
-// unseenWrites returns where unseen writes may have led, or nothing if they explain nothing. The
-// log was extended up to the head found after the restart, in the only order that there is. A
-// body of the log was stored if and only if it is not hollow afterwards. Whether a body was
-// stored that only a merged log has does not show yet: it is left open (perhaps).
+// unseenWrites returns the states that unrecorded writes may have produced, or nil if they explain
+// nothing. It extends the log up to the head that the restart shows. A body of the log was stored
+// if and only if its op is not hollow after the restart. The event does not show whether a body
+// that only a merged log needs was stored, so such a body goes into explanation.perhaps.
 func (c *checker) unseenWrites(x explanation, e traces.Event) []explanation {
 	head := uint64(x.state.Log(e.Replica).Head())
 	if e.After.OpHead < head || e.After.OpHead-head > unseenMax {
-		return nil // no write shortens a log, and none of so many can be unseen
+		return nil // No write shortens a log, and no crash hides that many writes.
 	}
 	appended := false
 	for next := c.unseenAppend(x, e); next != nil; next = c.unseenAppend(*next, e) {

@@ -7,31 +7,29 @@ import (
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
-// order is a sequence of operations that the search has put one behind the other:
-// a list from its end to its beginning, so that orders share their beginnings. It
-// is the state that Porcupine carries.
+// order is a partial linearization that the search has built. It is a linked list from the last
+// operation to the first, so that orders share their prefixes. It is the model state that Porcupine
+// carries.
 //
-// The search does not try every order. It leaves out those that cannot be
-// completed, and of those that can it is enough to try one of each sort:
+// The search does not try every order. It prunes orders that cannot be completed, and tries only
+// one of each group of equivalent orders, by these rules:
 //
 // Owed answers. A value that an object can hold only once (writers) is not
 // replaced while answers that show it are outstanding: they could never be placed.
 //
-// Idle compare and sets. An open compare and set that finds another value than it
-// expects does nothing. It can as well stand at the very end, behind all answered
-// operations. If the value that it expects can be there only once, it is placed
-// nowhere else; if not, the search fares better when it may get rid of it early.
+// Idle compare and sets. An open compare and set that does not find its expected value has no
+// effect, so it can be moved to the very end, after all answered operations. If the object can hold
+// the expected value only once, the search places an idle one nowhere else. Otherwise the search is
+// faster if it may place it early.
 //
-// Spoilers. A spoiler is an open mutator whose value no answer shows and no open
-// compare and set expects. What can follow it, up to the next change, are failed
-// compare and sets that expect something else. Let u be what the object held before.
-// If none of them expects u, the spoiler can as well stand at the very end: they
-// fail with u, and the next change is one that does not care what it replaces. Else
-// it can as well stand just before the first that expects u, for those before fail
-// with u as they do without. So the search places a spoiler at the end, or if the
-// next operation is a failed compare and set that expects what the spoiler replaced.
-// Of two writes that are spoilers, and whose values no failed compare and set expects
-// either, one does for the other, so they are taken in the order of their calls.
+// Spoilers. A spoiler is an open mutator whose value no answer shows and no open compare and set
+// expects. Until the next write, it can be followed only by failed compare and sets that expect
+// another value. Let u be the value before the spoiler. If none of those expects u, the spoiler can
+// be moved to the very end: they also fail on u, and the next write is unconditional. Otherwise the
+// spoiler can be moved to just before the first one that expects u, because the earlier ones also
+// fail on u. So the search places a spoiler only at the end, or just before a failed compare and
+// set that expects the replaced value. Spoiler writes whose values no failed compare and set
+// expects are interchangeable, so the search takes them in the order of their calls.
 //
 // Reads. If an operation that changes no state is possible next, a complete order stays
 // complete with that operation moved there. So the search tries nothing else in its place.
@@ -62,8 +60,8 @@ type order struct {
 	pending *pendingList
 }
 
-// equal says whether two orders of the same operations leave the same to be done.
-// What is owed follows from the operations and from what the object holds.
+// equal reports whether two orders of the same operations can be continued in the same ways. It
+// need not compare owed, which follows from the operations and from holds.
 func (o *order) equal(other *order) bool {
 	return o.holds == other.holds && o.spoiler == other.spoiler && o.spoiled == other.spoiled
 }
@@ -92,9 +90,9 @@ func (o *order) firstOmitted() (first *Operation) {
 // stuckMax bounds the moments that say where an order is stuck.
 const stuckMax = 8
 
-// stuck returns moments by which the order should have gone on: the first end of a
-// candidate that is not in it, and the returns of answers that it still owes, since
-// the order may not go on because they come so late.
+// stuck returns the times at which the search could not extend the order. The first is the earliest
+// end of a candidate that is not in the order. The others are the returns of the answers that the
+// order still owes, which may block it because they come so late.
 func (o *order) stuck(candidates []candidate) []int64 {
 	placed := make(map[*Operation]bool, o.length)
 	for at := o; at.last != nil; at = at.before {
@@ -118,16 +116,16 @@ func (o *order) stuck(candidates []candidate) []int64 {
 // move is an operation with what the search knows about it beforehand.
 type move struct {
 	operation *Operation
-	// mutates says that it can change the object, pays that its answer shows a value
-	// that is held only once.
+	// mutates is set if the operation can change the object. pays is set if its answer shows a value
+	// that the object holds only once.
 	mutates, pays bool
 	// reads is set if the operation leaves every state as it is.
 	reads bool
 	// leaves counts the answers that show the value it writes, if that is held only
 	// once.
 	leaves int32
-	// spoils says that it is a spoiler, inTurn that it is one that does for all
-	// others of its sort; turn is its place among them.
+	// spoils is set for a spoiler (see order), and inTurn for an interchangeable spoiler. turn is its
+	// position among the interchangeable ones.
 	spoils, inTurn bool
 	turn           int32
 	// atEnd says that it is placed behind all answered operations if it is idle.
@@ -167,11 +165,11 @@ func surveyOf(spec *specification, candidates []candidate) *survey {
 			s.answers[v]++
 		case o.Kind == CAS && o.Open:
 			s.expected[o.Input.From] = true
-		case o.Kind == CAS && answered < len(candidates): // Else nobody asks.
+		case o.Kind == CAS && answered < len(candidates): // refused matters only if an operation is open.
 			s.refused[o.Input.From] = true
 		}
 	}
-	if len(s.answers)+len(s.expected) > 0 { // Else nobody asks how often a value is written.
+	if len(s.answers)+len(s.expected) > 0 { // Otherwise writers is never read.
 		s.writers = writersOf(spec, candidates)
 	}
 	return s

@@ -6,34 +6,34 @@ import (
 	"slices"
 )
 
-// zonesFrom is the number of operations from which a partition is first given to the
-// checker of zones. Below it the search is fast, and shows the states of its order besides.
+// zonesFrom is the number of operations from which a partition goes to decideZones first. For a
+// smaller partition the search is fast, and also gives the states along its order.
 const zonesFrom = 64
 
 // zone is the time for which a register has to hold one value: from the first return
 // to the last call of the operations that write or show it (its cluster).
 type zone struct {
 	write       *Operation // Nil for the initial value.
-	early, late *Operation // Who bounds it: the first return, the last call.
+	early, late *Operation // The operations with the first return and the last call.
 	first, last int64
 	shown       bool // Some answer shows the value.
 }
 
-// decideZones decides a partition of a register in O(n log n), by the zones of Gibbons and
-// Korach (Testing Shared Memories, SIAM J. Computing 26(4), 1997). It is exact where
-// applies is true: there is no compare and set, and every value is written once and is
-// neither null nor the initial one. Where it is false, somebody else has to decide.
+// decideZones decides a partition of a register in O(n log n), with the zones of Gibbons and Korach
+// (Testing Shared Memories, SIAM J. Computing 26(4), 1997). The method is exact if there is no
+// compare and set, and each written value is unique and is neither null nor the initial value.
+// Otherwise decideZones returns false, and another method must decide.
 //
-// The value of a forward zone (first < last) is held from one end to the other, so two
-// of them share at most an end. All operations of a backward zone overlap, so it needs
-// one moment outside of all forward ones. If both hold, the clusters in the order of
-// the forward zones, with the backward ones in the gaps, explain all answers.
+// In a forward zone (first < last), the register holds the value throughout, so two forward zones
+// may share at most an endpoint. In a backward zone all operations overlap, so the zone needs one
+// instant outside all forward zones. If both conditions hold, a linearization has the clusters of
+// the forward zones in order, and those of the backward zones in the gaps.
 //
-// Open reads and those of unknown outcome say nothing. An open write whose value
-// nobody shows need not have happened.
+// Open reads and reads of unknown outcome constrain nothing. An open write whose value is never
+// read need not have happened.
 //
-// The witness is nil for a linearizable partition, else at most six operations that
-// are a violation by themselves: with each read that it holds, it holds the write.
+// The witness is nil for a linearizable partition. Otherwise it has at most six operations that are
+// a violation by themselves, and includes the write, if any, of each of its reads.
 func decideZones(operations []*Operation, bounds longBounds) (longResult, bool) {
 	all, byValue, ok := writtenZones(operations, bounds.initial)
 	if !ok {
@@ -97,8 +97,8 @@ func inOrderOfZones(all []zone, clusters map[*zone][]*Operation) []*Operation {
 	return order
 }
 
-// writtenZones returns one zone for the initial value and one for each write, and where
-// they stand by value; false if a value does not tell its write.
+// writtenZones returns one zone for the initial value and one for each write, and the index of each
+// value's zone. It returns false unless each value identifies its write.
 func writtenZones(operations []*Operation, initial Value) ([]zone, map[string]int32, bool) {
 	all := make([]zone, 1, 1+len(operations)/2)
 	all[0] = newZone(nil)

@@ -1,8 +1,8 @@
 package logcheck
 
-// byValue is a table by the value of a record. Values that are numbered from 0, as callers
-// number them, stand in a slice: a look-up in a map of a million costs ten times as much.
-// The zero value of T stands for nothing.
+// byValue is a table that is keyed by a record's value. Callers usually number their values from 0,
+// and the table then uses a slice, which is ten times faster than a map of a million keys. The zero
+// value of T means absent.
 type byValue[T comparable] struct {
 	dense  []T
 	sparse map[uint64]T
@@ -35,7 +35,7 @@ func (b *byValue[T]) get(value uint64) T {
 	return nothing
 }
 
-// put is for values of appends.
+// put stores what under value, which must be the value of an append.
 func (b *byValue[T]) put(value uint64, what T) {
 	if b.sparse != nil {
 		b.sparse[value] = what

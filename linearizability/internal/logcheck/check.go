@@ -28,14 +28,13 @@ type Report struct {
 	Verdict Verdict
 	// Swept says that the sweep decided, not Porcupine.
 	Swept bool
-	// Reason says in words what contradicts, of a violation that the sweep found.
+	// Reason describes the contradiction, if the sweep found a violation.
 	Reason string
-	// Witness is a part of a swept violation that is one by itself. If it is minimal, no
-	// poll of it can be dropped, and no answer of an append forgotten.
+	// Witness is a part of the history that is a violation by itself. Only the sweep computes one. In
+	// a minimal witness, no poll can be dropped and no append can be made open.
 	Witness []Operation
-	// Base is the offset at which the log of the witness begins: the records below it do not
-	// matter. Its operations have their offsets less Base, and of what polls returned the records
-	// that matter.
+	// Base is the offset at which the witness's log begins. The offsets in Witness are relative to
+	// Base, and its polls have only the records that matter.
 	Base int64
 	// Minimal is false if the shrinking came to its limit first.
 	Minimal bool
@@ -43,11 +42,11 @@ type Report struct {
 
 // Options bound a sweep. The zero value does not.
 type Options struct {
-	// Ended is asked now and then whether to give up. Nil: never.
+	// Ended is polled to ask whether the sweep should give up. Nil means never.
 	Ended func() bool
 	// SkipWitness leaves out the witness: the verdict and its reason alone are wanted.
 	SkipWitness bool
-	// Name says for people what a record is. Nil: its number.
+	// Name returns a record's name for messages. If it is nil, messages show the record's number.
 	Name func(value uint64) string
 	// Offset is the number by which messages call an offset that holds a record, for callers that
 	// have renumbered a log with gaps. Nil: the offset itself.
@@ -69,9 +68,10 @@ func Check(operations []Operation, limit time.Duration) Report {
 	return Report{Verdict: search(lists.Pointers(operations), limit)}
 }
 
-// Sweep decides the operations of one partition without a search, or returns false where
-// values repeat and no client's polls contradict each other by themselves. The rest is as
-// in [Check]. Undecided then says that Options.Ended said so.
+// Sweep decides the operations of one partition without a search. It returns false if appended
+// values repeat, unless an offset is out of range or a client's polls contradict each other. The
+// operations must be as [Check] requires. The verdict is Undecided only if Options.Ended returned
+// true.
 func Sweep(operations []Operation, options Options) (Report, bool) {
 	if options.Name == nil {
 		options.Name = func(value uint64) string { return strconv.FormatUint(value, 10) }
@@ -142,12 +142,12 @@ func search(operations []*Operation, limit time.Duration) Verdict {
 	return Undecided
 }
 
-// shrinkWorkMax bounds the operations that all trials of one shrinking sweep together.
+// shrinkWorkMax bounds the total number of operations that the trials of one shrink may sweep.
 const shrinkWorkMax = 20_000_000
 
-// shrink takes away what the violation does not need, and says whether it tried all. A
-// poll can go: it changes nothing. The answer of an append can be forgotten: an open one
-// constrains less. The append itself must stay while others owe their offsets to it.
+// shrink reduces a violation, and reports whether it finished within its limits. It can drop a
+// poll, which changes no state. It can make an append open, which constrains the order less. It
+// must keep the append itself while the offsets of other appends depend on it.
 func shrink(
 	operations []*Operation, judge func([]*Operation) *fault, options Options,
 ) ([]*Operation, bool) {
@@ -174,8 +174,8 @@ func shrink(
 	return withoutSpare(operations, judge), true
 }
 
-// withoutSpare drops the open appends that did not have to happen: nobody saw their
-// values, and enough others fill the holes (sweep). The contradiction stays.
+// withoutSpare drops the open appends whose values were never observed, except for as many as are
+// needed to fill the unobserved offsets (see sweep). The result is still a violation.
 func withoutSpare(operations []*Operation, judge func([]*Operation) *fault) []*Operation {
 	seen, size := map[uint64]bool{}, int64(0)
 	for _, o := range operations {

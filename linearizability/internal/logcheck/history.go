@@ -25,12 +25,11 @@ type Operation struct {
 	Max int
 	// ID is the caller's. No verdict depends on it.
 	ID int
-	// Client is who issued the request, one at a time. The polls of one client together
-	// must not go back if they are stale.
+	// Client is the client that issued the request. A client has one request at a time. Its stale
+	// polls must not go back behind its earlier polls.
 	Client int
-	// Stale says of a poll that it may read any beginning of the log that there was, up
-	// to the whole, but none that ends before the records that its client was shown by
-	// earlier polls. A poll that is not stale reads the whole.
+	// Stale lets a poll read any prefix of the log that includes the records which earlier polls have
+	// shown to its client. A poll that is not stale reads the current log.
 	Stale bool
 	// Value is the record of an append.
 	Value uint64
@@ -52,9 +51,9 @@ func (o *Operation) end() int64 {
 // state is a log.
 type state []uint64
 
-// step is the sequential specification: whether the log can answer o as it did, and
-// what it then is. It changes nothing. An open operation is always possible. That stale
-// polls do not go back is not its matter (goesBack).
+// step is the sequential specification. It reports whether the log can give o's result, and returns
+// the log after o, without modifying s. An open operation is always possible. goesBack, and not
+// step, checks that stale polls do not go back.
 func (s state) step(o *Operation) (bool, state) {
 	if o.Kind == Append {
 		possible := o.Open || o.Offset == int64(len(s))

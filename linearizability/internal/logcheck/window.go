@@ -1,15 +1,14 @@
 package logcheck
 
-// A contradiction is about a few offsets. To show it by operations that are a violation by
-// themselves, all appends below would have to be among them, since a log has no record at
-// offset 400,000 without as many before. So a witness is of a part of the log, from one offset
-// to another: what a linearizable history does to such a part is linearizable, too. For take an
-// order that explains the history and leave out what does not touch the part: appends land where
-// they did, and a poll sees of the part what it saw. Hence if the part has no order, neither
-// has the history.
+// A contradiction concerns a few offsets. But a witness with the original offsets would need all
+// earlier appends, because a record at offset 400,000 needs that many before it. So a witness is
+// restricted to a range of offsets. The restriction of a linearizable history is linearizable too:
+// take a linearization, and remove the operations that do not touch the range. Each append keeps
+// its position, and each poll sees the same records of the range. So if the restriction has no
+// linearization, neither has the history.
 
-// window returns what the operations do to the offsets that a contradiction is about, renumbered
-// from 0, and the first of these offsets; nil if the contradiction is about no few offsets.
+// window returns the operations restricted to the offsets that f concerns, renumbered from 0, and
+// the first of those offsets. It returns nil if f has no range.
 func window(operations []*Operation, f *fault) (part []*Operation, base int64) {
 	if f.to < f.from {
 		return nil, 0
@@ -52,7 +51,7 @@ func (o *Operation) within(from, to int64) *Operation {
 	}
 	end := o.Offset + int64(len(o.Records))
 	first, last := max(o.Offset, from), min(end, to+1)
-	short := len(o.Records) < o.Max // It says where the log ended, or that it is stale.
+	short := len(o.Records) < o.Max // A short poll shows the end of the log, unless it is stale.
 	switch {
 	case o.Open:
 		return nil

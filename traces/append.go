@@ -10,11 +10,12 @@ import (
 	"go.uber.org/multierr"
 )
 
-// Append opens a trace for more events, or begins one where there is none: a recorder that was
-// killed goes on where it was. Half a line at the end is cut off. The trace is written in place,
-// and not compressed. The first event with an epoch raises the file to [VersionEpochs].
+// Append opens a trace to add events, or creates it if it does not exist. So a recorder that was
+// killed can continue its trace. Append removes an incomplete last line. The trace is written in
+// place, and not compressed. The first event with an epoch raises the file to [VersionEpochs].
 //
-// Errors: a file that is no trace, or one of another header; the file's. It is as it was then.
+// It returns an error, and leaves the file unchanged, if the file is not a trace or its header
+// differs from h in source, replicas or order. It also returns I/O errors.
 func Append(path string, h Header) (*Writer, error) {
 	file, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE, 0o600)
 	if err != nil {
@@ -29,7 +30,8 @@ func Append(path string, h Header) (*Writer, error) {
 	return w, nil
 }
 
-// resume finds the end of what is there.
+// resume checks the file's header and seeks to the end of the last complete line. If the file has
+// no complete header, it writes h.
 func (t *Writer) resume(file *os.File, h Header) error {
 	reader, err := newReader(file, t.name) // Not decoded: only plain text can be extended.
 	var bad *FormatError

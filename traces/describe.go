@@ -10,14 +10,14 @@ import (
 //
 //	r1 BecomePrimary quorum={1,2} -> normal view=1 log_view=1 head=21 commit=20/20
 //
-// The pair after commit is commit_min/commit_max. Durable views are added where they
-// lag, hollow ops and doubt where there are any, and the group in front where it is
-// not the first one, "0". The [EpochFields] come last.
+// The pair after commit is commit_min/commit_max. The line shows a durable view only if it differs
+// from the current one, and hollow ops and in_doubt only if they are set. It begins with the group,
+// unless that is "0". The [EpochFields] come last.
 func Describe(e Event) string {
 	return describeStep(e) + " -> " + describeState(e.After) + describeEpoch(e)
 }
 
-// describeStep is who did what: the part of an event before its effect.
+// describeStep returns the first part of an event's line: its group, replica, action and arguments.
 func describeStep(e Event) string {
 	var b strings.Builder
 	if e.Group != "" && e.Group != "0" {

@@ -2,9 +2,8 @@ package traces
 
 import "strconv"
 
-// FormatError says that a trace breaks the format: where, what was expected and
-// what is there. A reader that returned one is finished; what it returned before
-// stands.
+// FormatError says where a trace breaks the format, what was expected and what was found. A reader
+// cannot continue after one, but the events that it returned earlier remain valid.
 type FormatError struct {
 	// Path is the name of the trace, empty when it has none.
 	Path string

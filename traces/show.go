@@ -36,9 +36,9 @@ func Everything() Filter { return Filter{Replica: AllReplicas} }
 //
 //	12 r1 BecomePrimary quorum={1,2}   status view_change -> normal, log_view 0 -> 1
 //
-// The first event of a replica shows the state in short instead, and the event that
-// a correct system must refuse is marked. The [EpochFields] follow where they change.
-// Errors are w's.
+// The first event of a replica shows the state in short instead, and the event that a correct
+// system must refuse is marked. The [EpochFields] follow where they change. Show fails only if
+// writing to w fails.
 func Show(w io.Writer, t *Trace, filter Filter) error {
 	out := bufio.NewWriter(w)
 	showHeader(out, t)

@@ -1,7 +1,7 @@
 package explore
 
-// Degrees tells how many successors the expanded states have, self loops and duplicates
-// included: the out-degree of the state graph, before equal edges are taken for one.
+// Degrees summarizes the out-degrees of the expanded states: their numbers of successors, including
+// self loops and duplicate edges.
 type Degrees struct {
 	Min, Max int
 	Mean     float64

@@ -11,15 +11,16 @@ import (
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
-// itfObject is a record of the Informal Trace Format, or an object that stands for another
-// value. Its keys are written in order.
+// itfObject is a JSON object of the Informal Trace Format: a record, or the encoding of another
+// value such as a set. Its keys are written in sorted order.
 type itfObject = map[string]any
 
 // itfAction is the variable with the label of the step that led to a state, as the TLA+
 // tools call it.
 const itfAction = "action_taken"
 
-// itfExact is the field of a state's #meta with the variables whose type has changed their values.
+// itfExact is the field of a state's #meta that has the original values of the variables which were
+// converted to fit their inferred type.
 const itfExact = "exact"
 
 // WriteITF writes a path in the Informal Trace Format of the TLA+ tools: the variables of the
@@ -27,13 +28,14 @@ const itfExact = "exact"
 // If the model has a variable of that name, the labels are left out.
 // source names the specification. It needs the model's Canonical function, like [WriteTLA].
 //
-// A canonical text does not tell a sequence from a function on 1..n, nor a record from a
-// function on strings: where both are possible the former is written. The empty one is a
-// sequence. Apalache requires a type for each variable, so the types are inferred from the
-// values of the whole path. Values that have no common type are written as strings. Each
-// state then also has the true value of such a variable, under "exact" in its #meta.
+// A canonical text does not distinguish a sequence from a function on 1..n, or a record from a
+// function on strings. WriteITF prefers the sequence or the record, and writes an empty function as
+// a sequence. Apalache requires a type for each variable, so the types are inferred from the values
+// of the whole path. Values that have no common type are written as strings. Each state then also
+// has the true value of such a variable, under "exact" in its #meta.
 //
-// Errors: no Canonical function, a text that breaks the grammar, or that of w.
+// It returns an error if the model has no Canonical function, if a canonical text breaks the
+// grammar, or if writing to w fails.
 //
 // Source: Apalache, ADR 015.
 func WriteITF[S any, A Action](
@@ -161,7 +163,8 @@ func (r *textReader) itfPairs(visit func(key, value any) error) error {
 	})
 }
 
-// itfFunction is a list, a record or a map, whichever says most.
+// itfFunction reads a function. It returns a list if the keys are 1..n, a record if they are
+// identifiers, and a map otherwise.
 func (r *textReader) itfFunction() (any, error) {
 	pairs := [][2]any{}
 	err := r.itfPairs(func(key, value any) error {

@@ -14,10 +14,10 @@ type rebuilt[S any] struct {
 	state S
 }
 
-// rebuild returns the states of the wanted fingerprints, in order, by running the model
-// along the ways to them: their predecessors level by level, each state once. It runs on
-// all workers' cores. A state that is another one than before is [ErrNondeterministic],
-// which may also mean that the model was changed under the same identity.
+// rebuild returns the states with the wanted fingerprints, in order. It runs the model along the
+// paths to them, level by level and in parallel, and computes each ancestor once. If a state
+// differs from the saved one, it returns [ErrNondeterministic]. That can also mean that the model
+// was changed and kept its identity.
 func (s *search[S, A]) rebuild(wanted []uint64) ([]S, error) {
 	levels, err := s.ancestors(wanted)
 	if err != nil {
@@ -53,8 +53,8 @@ func (s *search[S, A]) rebuild(wanted []uint64) ([]S, error) {
 	return states, nil
 }
 
-// ancestors returns the slots of the wanted states and of all on the ways to them, by
-// depth from 1, each level by predecessor and step.
+// ancestors returns the slots of the wanted states and of their ancestors. Element i has those of
+// depth i+1, sorted by predecessor and step.
 func (s *search[S, A]) ancestors(wanted []uint64) ([][]slot, error) {
 	var levels [][]slot
 	seen := map[uint64]bool{}
@@ -117,7 +117,8 @@ func (s *search[S, A]) rebuildLevel(before []rebuilt[S], slots []slot) ([]rebuil
 	return known, nil
 }
 
-// rebuild takes the wanted steps out of some states. The slots are those of all states.
+// rebuild computes those successors of the states in before that slots lists. slots covers the
+// whole level, and so includes the share of other workers.
 func (w *worker[S, A]) rebuild(before []rebuilt[S], slots []slot) ([]rebuilt[S], error) {
 	var known []rebuilt[S]
 	var err error

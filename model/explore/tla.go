@@ -16,7 +16,8 @@ import (
 // function, whose texts must follow the grammar of the package comment; a state is a
 // record there.
 //
-// Errors: no Canonical function, a text that breaks the grammar, or that of w.
+// It returns an error if the model has no Canonical function, if a canonical text breaks the
+// grammar, or if writing to w fails.
 func WriteTLA[S any, A Action](
 	w io.Writer, module string, m Model[S, A], path []Step[S, A],
 ) error {

@@ -8,9 +8,9 @@ import (
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
-// Format describes a state to people, a line "name = value" per variable and replica
-// and per kind of message and view. The lines have the same names in every state,
-// except that the network's end with the highest view in use.
+// Format describes a state in lines of the form "name = value". There is one line for each variable
+// and replica, and one for each kind of message and view. Every state has the same names, except
+// that the lines for messages stop at the highest view in use.
 func Format(s State) []string {
 	var lines []string
 	add := func(value, name string, arguments ...any) {

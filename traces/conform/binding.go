@@ -25,6 +25,7 @@ type pair struct {
 }
 
 // latestMax is the number of pairs that binding.latest holds before they are moved to the maps.
+// Copying that many costs about as much as one look-up in a map.
 const latestMax = 64
 
 func newBinding() *binding {

@@ -11,12 +11,12 @@ const Clients = 2
 
 // State is a state of service, storage and clients.
 type State struct {
-	holder  uint8 // Whose lease runs, from 1; 0: nobody's.
+	holder  uint8 // The client with the current lease, from 1, or 0.
 	granted uint8 // The newest token.
-	// tokens are what the clients think they hold: their token, 0 for none.
+	// tokens has the fencing token that each client believes to be valid, or 0.
 	tokens [Clients]uint8
-	// written is the token of the last write that the storage took, highest the highest of
-	// all those, refused the number of clients that were refused.
+	// written is the token of the last write that the storage accepted, and highest is the highest
+	// accepted token. refused counts the refused writes.
 	written, highest, refused uint8
 }
 
@@ -37,8 +37,8 @@ func (a Action) String() string {
 	return fmt.Sprintf("%s(%d)", a.name, a.client)
 }
 
-// Model is the lock service until it has granted so many tokens, 1 to 100. Without
-// fencing the storage takes every write.
+// Model returns the model of a lock service that grants at most the given number of tokens, 1 to
+// 100. Without fencing, the storage accepts every write.
 func Model(tokens int, fencing bool) explore.Model[State, Action] {
 	return explore.Model[State, Action]{
 		Name: fmt.Sprintf("lock service with %d tokens", tokens),
@@ -95,7 +95,8 @@ func next(s State, tokens int, fencing bool, yield func(Action, State)) {
 	}
 }
 
-// release gives the lock back: the service takes note if the lease still runs.
+// release makes client i+1 drop its token. The service frees the lock if that client still has the
+// lease.
 func (s State) release(i int) State {
 	s.tokens[i] = 0
 	if int(s.holder) == i+1 {

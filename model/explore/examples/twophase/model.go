@@ -10,7 +10,7 @@ import (
 // ParticipantsMax is the most participants that a model can have.
 const ParticipantsMax = 8
 
-// Phase is how far a participant is. The zero Phase is none.
+// Phase is a participant's progress in the protocol. The zero value is not a valid phase.
 type Phase uint8
 
 // The phases of a participant.
@@ -40,10 +40,10 @@ func (p Phase) String() string {
 // shares nothing.
 type State struct {
 	participants [ParticipantsMax]Phase
-	// announced are the participants that said that they prepared, heard those of which
-	// the coordinator knows: bit i stands for participant i.
+	// announced is the set of participants that have sent "prepared", and heard is the set whose
+	// message the coordinator has received. Bit i stands for participant i.
 	announced, heard uint8
-	// decision is what the coordinator announced: Working stands for nothing yet.
+	// decision is the coordinator's decision, or Working if it has not decided.
 	decision Phase
 }
 
@@ -64,8 +64,8 @@ func (a Action) String() string {
 	return fmt.Sprintf("%s(%d)", a.name, a.participant)
 }
 
-// Model is two-phase commit of n participants, 1 to [ParticipantsMax]. With hasty, the
-// coordinator does not wait for the last of them.
+// Model returns the model of two-phase commit with n participants, 1 to [ParticipantsMax]. hasty
+// adds a bug: the coordinator may commit without hearing from the last participant.
 func Model(n int, hasty bool) explore.Model[State, Action] {
 	p := protocol{n: n, hasty: hasty}
 	return explore.Model[State, Action]{

@@ -51,7 +51,7 @@ func mutantOfIncident(manifest *spec.Manifest, incident string, among []string) 
 		return ""
 	}
 	ofCore := slices.IndexFunc(cfgs, func(c spec.Cfg) bool {
-		return spec.ModuleOfMutants(c.Module) == "Core"
+		return spec.ModuleOfMutants(c.Module) == spec.ModuleOfMutants("Core")
 	})
 	return cfgs[max(ofCore, 0)].Mutant
 }

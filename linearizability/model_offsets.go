@@ -1,7 +1,7 @@
 package linearizability
 
-// offsetsSpecification: the offset that one consumer has stored, or none. To store says
-// nothing of what was there: an offset may go back. A deletion fails where there is none.
+// offsetsSpecification models the stored offset of one consumer, which may be absent. A store
+// overwrites any earlier offset, even a higher one. A deletion fails if no offset is stored.
 var offsetsSpecification = specification{
 	model:     Offsets,
 	step:      stepOffsets,
@@ -29,8 +29,8 @@ func heldOffset(n Number) Value {
 	return Text(n.String())
 }
 
-// noteOffset records the offset that a get returned. A deletion that succeeded notices any
-// offset, and one that failed notices that there was none.
+// noteOffset records the offset that a get returned. A successful deletion observes that some
+// offset was stored, and a failed one that none was.
 func noteOffset(s *observed, o *Operation) {
 	switch {
 	case !constrains(o):

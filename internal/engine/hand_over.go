@@ -26,7 +26,7 @@ func (e *Engine) HandOver(ctx context.Context) error {
 	return e.moveRole(ctx, ^self, "no other node has become the primary")
 }
 
-// HandOverTo returns once a node is the primary.
+// HandOverTo returns once the given node is the primary.
 func (e *Engine) HandOverTo(ctx context.Context, node int) error {
 	voters := e.node.Members().Target().Voters
 	if node < 0 || node >= members.NodesMax || !voters.Has(wire.ReplicaID(node)) {
@@ -36,7 +36,8 @@ func (e *Engine) HandOverTo(ctx context.Context, node int) error {
 		fmt.Sprintf("node %d has not become the primary", node))
 }
 
-// moveRole returns once one of the successors is the primary. failed begins its errors.
+// moveRole returns once one of the successors is the primary. The text of each error begins with
+// failed.
 func (e *Engine) moveRole(ctx context.Context, successors members.Nodes, failed string) error {
 	c := e.begin(ctx)
 	defer c.end()

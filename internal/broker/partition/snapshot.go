@@ -86,7 +86,8 @@ func appendConsumer(dst []byte, c protocol.Consumer) []byte {
 //
 // Errors, which leave the state unchanged: the bytes are not a snapshot of this partition; the
 // snapshot refers to files, and the machine has no disk; [*segment.LostError] if the files lack
-// data up to the mark; disk errors.
+// data up to the mark; disk errors. Only an error in closing the previous state's files comes after
+// the state has been replaced.
 func (m *Machine) Restore(snapshot []byte) error {
 	next := &Machine{config: m.config, store: m.store}
 	mark, err := next.decode(snapshot)

@@ -144,7 +144,7 @@ func (s *Storage) release(g *group, op wire.Op) {
 	wake.Up(s.walQueue.wake)
 }
 
-// For each so many groups, the WAL may keep so many bytes beyond Options.LiveFiles.
+// For every groupsPerShare groups, the WAL may keep shareBytes beyond Options.LiveFiles.
 const (
 	groupsPerShare = 128
 	shareBytes     = 64 << 20
@@ -172,8 +172,8 @@ func (s *Storage) releasePause(gained int) int {
 // moves the uncovered ops out of the oldest file, and asks the groups that hold that file for a
 // checkpoint or a state record.
 //
-// A move helps only if the WAL has enough garbage. A WAL that is nearly full without that is dense,
-// and then every group is asked for a checkpoint.
+// A move helps only if the WAL has enough garbage. A WAL that is nearly full and has little garbage
+// is called dense. Every group is then asked for a checkpoint.
 //
 // A WAL that shows damage frees its oldest files in the same way, until the damaged one is gone.
 // Each later boot would otherwise distrust all logs again, long after their repair (R15).

@@ -19,7 +19,8 @@ const (
 	Linearizable Verdict = iota + 1
 	// Violation: none does.
 	Violation
-	// Undecided: values repeat, and the limit of Porcupine's search was reached.
+	// Undecided: values repeat, and the limit of Porcupine's search was reached; or the caller has
+	// ended the check.
 	Undecided
 )
 
@@ -48,8 +49,8 @@ type Options struct {
 	SkipWitness bool
 	// Name returns a record's name for messages. If it is nil, messages show the record's number.
 	Name func(value uint64) string
-	// Offset is the number by which messages call an offset that holds a record, for callers that
-	// have renumbered a log with gaps. Nil: the offset itself.
+	// Offset maps an offset to the number that reports show for it, for a caller that has renumbered a
+	// log with gaps. If it is nil, reports show the offset itself.
 	Offset func(offset int64) int64
 }
 

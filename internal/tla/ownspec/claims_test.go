@@ -121,5 +121,5 @@ func TestAClaimOfAnUnknownFormIsUndecided(t *testing.T) {
 			unchecked = append(unchecked, part.Name)
 		}
 	}
-	assert.Equal(t, "Invariant; Close; x = 1 => [](x > 0) of Nested", strings.Join(unchecked, "; "))
+	assert.Equal(t, "Invariant; x = 1 => [](x > 0) of Nested", strings.Join(unchecked, "; "))
 }

@@ -56,10 +56,8 @@ func sessionsConfig() clienttable.Config {
 // (R18, spec/Durable.tla). A node and a disaster recovery both use it. It is not safe for
 // concurrent use, and after an error the state cannot be trusted.
 type Applier struct {
-	// newMachine is the user's constructor.
 	newMachine func() (*Machine, error)
-	// log gets the warnings about replaced machines.
-	log *slog.Logger
+	log        *slog.Logger
 	// machine is nil before the first Load, and after Close.
 	machine *Machine
 	// retired are the replaced machines that may be closed only when the applier is closed.
@@ -147,7 +145,6 @@ func (a *Applier) open() error {
 	return a.readIndex()
 }
 
-// readIndex asks a machine on disk for the index of its last command.
 func (a *Applier) readIndex() error {
 	if !a.machine.Durable() {
 		return nil
@@ -171,7 +168,6 @@ func (a *Applier) Close() error {
 	return err
 }
 
-// closeMachine calls the user's Close, if the machine has one that the node may call.
 func (a *Applier) closeMachine(m *Machine) error {
 	if m == nil || m.Closing == CloseNever {
 		return nil
@@ -455,7 +451,6 @@ func (a *Applier) digest() (sum []byte, err error) {
 	return sum, err
 }
 
-// snapshot calls the machine's Snapshot.
 func (a *Applier) snapshot(w io.Writer) error {
 	return a.call(&methodSnapshot, a.last.Op, func() error {
 		return a.machine.Snapshot(watchedWriter{w, &a.watch})

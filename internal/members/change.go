@@ -41,7 +41,6 @@ func CheckAddress(address string) error {
 	return nil
 }
 
-// next returns a copy with the next version.
 func (l *List) next() *List {
 	return &List{
 		Version: l.Version + 1, Cluster: l.Cluster, Iggy: l.Iggy, Founding: l.Founding,

@@ -196,7 +196,6 @@ func Decode(b []byte) (*List, error) {
 	return l, nil
 }
 
-// check returns an error if a decoded list is malformed.
 func (l *List) check() error {
 	for i, m := range l.Members {
 		if m.Node >= NodesMax || i > 0 && l.Members[i-1].Node >= m.Node {

@@ -127,7 +127,6 @@ func (f osFile) WriteAround(p []byte, offset int64) (int, error) {
 	return f.WriteAt(p, offset)
 }
 
-// alignedFor reports whether a write has the alignment that direct I/O requires.
 func alignedFor(p []byte, offset int64) bool {
 	return len(p) > 0 && len(p)%AroundBytes == 0 && offset%AroundBytes == 0 &&
 		addressOf(p)%AroundBytes == 0
@@ -138,9 +137,7 @@ func refused(err error) bool {
 	return errors.Is(err, syscall.EINVAL) || errors.Is(err, syscall.EOPNOTSUPP)
 }
 
-// aroundOf prepares the second descriptor of a file that was opened by its name. By the time that
-// descriptor is opened, the name may refer to another file, so reopen checks that it has got the
-// same one.
+// aroundOf prepares the second descriptor of a file that was opened by its name.
 func (d *Directory) aroundOf(f *os.File, name string) *around {
 	if directFlag == 0 {
 		return nil

@@ -16,7 +16,6 @@ import (
 )
 
 const (
-	// suffix ends the name of every snapshot.
 	suffix = ".snapshot"
 	// nameTemporary is the name of a snapshot while it is written.
 	nameTemporary = "new.tmp"
@@ -26,7 +25,6 @@ const (
 
 func fileName(op wire.Op) string { return fmt.Sprintf("%0*d%s", nameDigits, uint64(op), suffix) }
 
-// parseName is the inverse of fileName.
 func parseName(name string) (wire.Op, bool) {
 	number, found := strings.CutSuffix(name, suffix)
 	n, err := strconv.ParseUint(number, 10, 64)

@@ -88,7 +88,6 @@ func reason(err error) error {
 	return err
 }
 
-// kind describes a file's type in words.
 func kind(mode fs.FileMode) string {
 	switch {
 	case mode.IsRegular():

@@ -44,7 +44,6 @@ const LevelPrefix = "feature-level-"
 // digits is the length of a group's number in the name of its folder.
 const digits = 16
 
-// folderOf returns the path of one of a group's folders.
 func folderOf(group wire.GroupID, folder string) string {
 	return fmt.Sprintf("%s/%0*x/%s", groups, digits, uint64(group), folder)
 }

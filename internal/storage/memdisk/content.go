@@ -35,7 +35,6 @@ func (c *content) become(other *content) {
 	c.write(other.written, 0)
 }
 
-// resize cuts the content, or extends it with zeros.
 func (c *content) resize(size int64) {
 	c.size = size
 	if size < int64(len(c.written)) {

@@ -65,7 +65,6 @@ func New(seed uint64) *Disk {
 	}
 }
 
-// newRandom returns a disk's only source of randomness.
 func newRandom(seed uint64) *rand.Rand {
 	return rand.New(rand.NewPCG(seed, 0x6d656d6469736b)) //nolint:forbidigo // seeded
 }
@@ -172,7 +171,6 @@ func (d *Disk) List(directory string) ([]string, error) {
 	return append([]string(nil), d.listed[directory]...), nil
 }
 
-// relist computes listed from the page cache.
 func (d *Disk) relist() {
 	clear(d.listed)
 	for name := range d.cached {
@@ -228,7 +226,6 @@ func (c entryChange) applyTo(names []string) []string {
 	return names
 }
 
-// name is the path that the change is about.
 func (c entryChange) name() string {
 	if c.add != "" {
 		return c.add
@@ -252,7 +249,6 @@ func (d *Disk) landEntries(directory string, survives Survival) {
 	d.changes[directory] = changes[:0]
 }
 
-// handle opens a file for the present process.
 func (d *Disk) handle(name string, node *inode) *file {
 	f := &file{disk: d, inode: node, path: name, process: d.process}
 	node.handles = append(node.handles, f)

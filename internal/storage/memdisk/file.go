@@ -85,7 +85,6 @@ func (n *inode) sizeAfterSync() int64 {
 	return n.sizes[len(n.sizes)-1]
 }
 
-// write puts p into the page cache.
 func (n *inode) write(p []byte, offset int64) {
 	end := offset + int64(len(p))
 	if end > n.cached.size {

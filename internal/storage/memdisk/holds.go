@@ -50,7 +50,6 @@ func (d *Disk) Holds(directory string, p []byte, stable bool, near *Found) bool 
 	return false
 }
 
-// holds returns the file's durable content if stable is set, and otherwise its cached content.
 func (n *inode) holds(stable bool) *content {
 	if !stable {
 		return &n.cached

@@ -102,7 +102,6 @@ func (d *Disk) KeepNoLog() {
 	d.unlogged = true
 }
 
-// note adds an operation to the log.
 func (d *Disk) note(op Operation) {
 	if d.unlogged {
 		return

@@ -70,7 +70,6 @@ type Batch struct {
 // bodyBytes is the size of everything after the header, including the origin.
 func (b Batch) bodyBytes() int64 { return int64(len(b.Origin) + len(b.Body) + len(b.Rest)) }
 
-// diskBytes is the size of the batch on disk.
 func (b Batch) diskBytes() int64 { return BatchHeaderBytes + b.bodyBytes() }
 
 // nextOffset is the offset after the batch's last message.
@@ -143,7 +142,6 @@ func declaredSize(header []byte) int64 {
 
 // chainLink is the part of a header that ties a batch to its log.
 type chainLink struct {
-	// group is the partition's group.
 	group wire.GroupID
 	// previous is the checksum of the previous batch.
 	previous wire.Checksum

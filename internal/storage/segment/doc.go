@@ -66,13 +66,6 @@
 // the body from byte 48 on. The batch's checksum covers the rest of its header, the origin, the
 // body's first 48 bytes and then the request's checksum. A file may contain both versions.
 //
-// # Failed write-backs
-//
-// Linux records a failed write-back in the file's inode, and may evict the inode of a closed file.
-// A later sync would then succeed although the data is gone. So every file stays open from a write
-// until its sync. If a node has too few file descriptors to keep a segment open, it syncs the
-// segment before closing it.
-//
 // # Use in the server
 //
 // A partition keeps executed messages in memory until it has 2 MiB of them, or for half a second.

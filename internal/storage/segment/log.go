@@ -80,9 +80,7 @@ type segment struct {
 
 // Log is the open log of a partition.
 type Log struct {
-	// disk holds the files.
-	disk storage.Disk
-	// config has the directory, the group and the sizes.
+	disk   storage.Disk
 	config Config
 	// segments are the readable segments, oldest first. Appends go to the last.
 	segments []*segment
@@ -361,7 +359,6 @@ func (l *Log) Close() error {
 	return multierr.Combine(l.closeFiles(), l.unsynced.releaseAll(false))
 }
 
-// closeFiles calls closeFile for every segment.
 func (l *Log) closeFiles() error {
 	var err error
 	for _, s := range slices.Concat(l.segments, l.released) {

@@ -17,9 +17,7 @@ import (
 )
 
 const (
-	// suffixLog marks a file of batches.
-	suffixLog = ".log"
-	// suffixIndex marks the index of such a file.
+	suffixLog   = ".log"
 	suffixIndex = ".index"
 	// nameDigits is enough for any 64-bit offset. Names are padded to it, so that they sort by offset.
 	nameDigits = 20
@@ -32,7 +30,6 @@ func indexName(start uint64) string { return fmt.Sprintf("%0*d%s", nameDigits, s
 // so that a refused directory is left untouched. Only applyChanges writes.
 type opener struct {
 	*Log
-	// report is the result for the caller.
 	report Report
 	// spans has the checkpoint's description of each segment, or is nil. With such a description, a
 	// damaged segment does not make Open fail (see salvage).
@@ -67,7 +64,6 @@ func Open(disk storage.Disk, config Config, mark Mark) (*Log, Report, error) {
 	return open(disk, config, Layout{Mark: mark}, false)
 }
 
-// open implements [Open] and [Store.Open].
 func open(disk storage.Disk, config Config, layout Layout, keep bool) (*Log, Report, error) {
 	o := &opener{Log: newLog(disk, config, layout.Mark), spans: layout.Spans, keepTail: keep}
 	err := multierr.Combine(config.check(), layout.Mark.check())
@@ -127,8 +123,6 @@ func findSegments(disk storage.Disk, config Config, mark Mark) ([]*segment, erro
 	return o.segments, multierr.Append(err, o.Close())
 }
 
-// open adopts the segments that the mark covers, and classifies all other files. It then applies
-// the changes that it has decided on.
 func (o *opener) open() error {
 	if err := o.listFiles(); err != nil {
 		return err
@@ -177,7 +171,6 @@ func (o *opener) listFiles() error {
 	return nil
 }
 
-// parseName reads the offset in a file's name.
 func parseName(name, suffix string) (uint64, bool) {
 	number, found := strings.CutSuffix(name, suffix)
 	n, err := strconv.ParseUint(number, 10, 64)

@@ -8,7 +8,6 @@ import (
 	"github.com/viewstamp/viewstamp/internal/storage"
 )
 
-// discard adds to the report of Open a range of a file that recovery does not keep.
 func (o *opener) discard(name string, offset, bytes int64, reason Reason) {
 	o.report.Discarded = append(o.report.Discarded, Discard{o.path(name), offset, bytes, reason})
 }

@@ -73,7 +73,6 @@ type receiver struct {
 	size int64
 }
 
-// removeIncoming removes all files that are not completely received.
 func (r *receiver) removeIncoming() error {
 	names, err := r.disk.List(r.config.Directory)
 	if err != nil {
@@ -141,7 +140,6 @@ func (r *receiver) write(b Batch, content []byte) error {
 	return nil
 }
 
-// finishSegment syncs and closes the open segment, if there is one.
 func (r *receiver) finishSegment() error {
 	if r.file == nil {
 		return nil
@@ -165,7 +163,6 @@ func (r *receiver) rename() error {
 	return r.disk.SyncDir(r.config.Directory)
 }
 
-// abandon removes the files of a Receive that has failed.
 func (r *receiver) abandon() error {
 	return multierr.Combine(r.finishSegment(), r.removeIncoming())
 }

@@ -81,7 +81,6 @@ func (l *Log) Skip(b Batch) error {
 	return nil
 }
 
-// release moves the start of the log past its first n segments.
 func (l *Log) release(n int) {
 	if n == 0 {
 		return

@@ -76,7 +76,6 @@ func (r *run) write(f storage.File, content []byte, at int64) (err error) {
 	return err
 }
 
-// release returns the run's memory for reuse.
 func (r *run) release() {
 	if r.direct == nil {
 		bufferPool.Put(r.pooled)

@@ -91,7 +91,6 @@ func (u *unsyncedFiles) release(start uint64, sync bool) (err error) {
 	return multierr.Combine(err, f.Close())
 }
 
-// releaseAll is release for all files.
 func (u *unsyncedFiles) releaseAll(sync bool) (err error) {
 	u.mu.Lock()
 	starts := slices.Sorted(maps.Keys(u.files))

@@ -20,7 +20,6 @@ const (
 // walker reads the batches of a segment file in order. It verifies each batch's checksum and group,
 // and that the batch continues the previous one.
 type walker struct {
-	// file is the source of the bytes.
 	file io.ReaderAt
 	// group is the group that every batch must belong to.
 	group wire.GroupID
@@ -53,7 +52,6 @@ type walker struct {
 	bytesRead int64
 }
 
-// done reports whether the walk has reached its end.
 func (w *walker) done() bool { return w.at >= w.end }
 
 // next returns the next batch, or the reason why there is none. The body is valid until the next

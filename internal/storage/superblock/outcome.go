@@ -109,11 +109,8 @@ func (w Why) String() string { return lists.Name(whyNames[:], w, "why") }
 
 // fileCopy is what was read from one of the two copies, or from a file of a base.
 type fileCopy struct {
-	// file is the path.
-	file string
-	// missing is set if the file does not exist.
+	file    string
 	missing bool
-	// content is the bytes of the file.
 	content []byte
 	// head is the decoded content: the groups in this file, and the ID of the base file with the
 	// others.

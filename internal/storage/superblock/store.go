@@ -62,9 +62,7 @@ func (e *RegressionError) Error() string {
 // Store is an open superblock: the record of each group's view, log view and checkpoint, which it
 // keeps in two files, the copies. Use it from one goroutine at a time.
 type Store struct {
-	// disk holds the files.
-	disk storage.Disk
-	// directory is their directory.
+	disk      storage.Disk
 	directory string
 	// record is the last complete update, with all groups.
 	record Record
@@ -80,10 +78,8 @@ type Store struct {
 
 // update is a record that is being written.
 type update struct {
-	// record has all groups.
 	record Record
-	// head is the part of it that the two copies hold.
-	head head
+	head   head
 }
 
 // Format writes the first superblock of an empty directory, which names the cluster and has no

@@ -17,11 +17,8 @@ const adoptQueueMax = 256
 // order. Meanwhile the scan reads and verifies the next batches. With small records, the adopter
 // and the scan each do about half of recovery's work.
 type adopter struct {
-	// log receives the batches in its index.
-	log *Log
-	// report receives their records.
-	report *Report
-	// fileCount is the number of live files.
+	log       *Log
+	report    *Report
 	fileCount int
 	// reportSized is set once report.Records has been preallocated.
 	reportSized bool
@@ -79,7 +76,6 @@ func (a *adopter) adopt(c scannedBatch) {
 	a.log.adopt(c, a.report)
 }
 
-// growReport preallocates the report for the given number of records.
 func (a *adopter) growReport(records int) {
 	a.report.Records = slices.Grow(a.report.Records, records-len(a.report.Records))
 }

@@ -19,11 +19,9 @@ const (
 	magic = "VSJ3"
 	// magic2 begins a header of version 2. In that version the index always has a checksum of each
 	// body. Version 3 can rely on the checksums within a body instead (see verifies).
-	magic2 = "VSJ2"
-	// headerBytes is the size of a header.
+	magic2      = "VSJ2"
 	headerBytes = 128
-	// indexBytes is the size of one entry of the index.
-	indexBytes = 64
+	indexBytes  = 64
 
 	// offsetChecksum is where a header has its own checksum.
 	offsetChecksum = 112

@@ -1,8 +1,5 @@
 package wal
 
-// A group that acknowledges a write before it is synced can lose that write in a power loss. This
-// file defines the limits on how much is at risk, and for how long.
-
 // Bounds limits what a power loss can erase in groups that acknowledge a write before it is synced
 // (durability "replicated"). Package replica enforces the limits, not the Log. In the names,
 // "unflushed" means not yet synced.

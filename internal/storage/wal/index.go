@@ -2,8 +2,6 @@ package wal
 
 import "github.com/viewstamp/viewstamp/impl/wire"
 
-// Reading an op needs the place of its body in the log's files. The index keeps those places.
-
 // pageOps is how many ops of a group share a page of the index. A group's ops are consecutive, so
 // pages are mostly full.
 const pageOps = 64
@@ -29,7 +27,6 @@ type index struct {
 
 // pageKey identifies a page of the index.
 type pageKey struct {
-	// group is the group whose ops the page holds.
 	group wire.GroupID
 	// page is the op divided by pageOps.
 	page uint64
@@ -47,7 +44,6 @@ type page struct {
 // is not a pointer, because the garbage collector would have to scan a large index of pointers.
 type position struct{ file, body uint32 }
 
-// isZero reports whether the position refers to no body.
 func (p position) isZero() bool { return p.file == 0 }
 
 func keyOf(group wire.GroupID, op wire.Op) pageKey {

@@ -47,7 +47,6 @@ func (l *Log) fillEmptySectors(s *scanner) error {
 	return nil
 }
 
-// overwriteIfEmpty writes and syncs data at a position, if the sector there is all zeros.
 func (l *Log) overwriteIfEmpty(s *scanner, at place, data []byte) error {
 	b, err := s.reader.load(at.file)
 	if err != nil || at.offset+SectorBytes > int64(len(b)) || !allZero(b[at.offset:][:SectorBytes]) {

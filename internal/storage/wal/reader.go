@@ -68,7 +68,6 @@ func (r *reader) load(i int) ([]byte, error) {
 	return r.content, nil
 }
 
-// begin starts to read a file.
 func (r *reader) begin(i int) {
 	next := &pendingRead{file: i, content: r.spare, done: make(chan struct{})}
 	r.ahead, r.spare = next, nil

@@ -48,7 +48,6 @@ func (l *Log) renameToSpare(from, to string) error {
 	return l.clearStart(l.path(to))
 }
 
-// clearStart zeroes and syncs the first sector of a file.
 func (l *Log) clearStart(name string) (err error) {
 	f, err := l.disk.Open(name)
 	if err != nil {

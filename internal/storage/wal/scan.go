@@ -56,15 +56,13 @@ type scannedBatch struct {
 // scanner reads the files of a log and decides which batches to adopt. It writes nothing.
 type scanner struct {
 	// files are the live files, oldest first.
-	files []liveFile
-	// reader loads their contents.
+	files  []liveFile
 	reader reader
 
 	// batches are the adopted batches, without their records and bodies.
 	batches []*scannedBatch
 	// adopt is called with each adopted batch, in order.
-	adopt func(scannedBatch)
-	// discarded lists the ranges that were not adopted.
+	adopt     func(scannedBatch)
 	discarded []Discard
 	// damaged is set if the scan found a gap, a truncation, or a torn, orphaned or misdirected write.
 	// The log may then lack acknowledged records (R15).
@@ -191,7 +189,6 @@ func (s *scanner) detectTruncation(fileBytes int64) error {
 	return err
 }
 
-// lastHeader returns the header of the newest adopted batch.
 func (s *scanner) lastHeader() header {
 	if len(s.batches) == 0 {
 		return header{}
@@ -452,7 +449,6 @@ func statesVerify(records []indexEntry, b []byte) bool {
 	return true
 }
 
-// recordGap records the range between two positions as corruption.
 func (s *scanner) recordGap(from, to place) error {
 	s.damaged, s.firstMissing = true, cmp.Or(s.firstMissing, s.nextSequence)
 	s.gaps, s.filesWithDamage = append(s.gaps, from), append(s.filesWithDamage, to.file)

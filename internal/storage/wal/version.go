@@ -74,7 +74,6 @@ func Check(disk storage.Disk, directory string) error {
 	return nil
 }
 
-// checkVersion reads the start of a file, and refuses the file if it has another version.
 func (l *Log) checkVersion(first Sequence) (err error) {
 	file, err := l.disk.Open(l.path(liveName(first)))
 	if err != nil {

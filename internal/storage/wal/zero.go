@@ -20,7 +20,6 @@ const zeroStepBytes = 4 << 20
 
 // zeroing is the progress in the newest spare. The zero value means that nothing is left to do.
 type zeroing struct {
-	// spare is the name of the file.
 	spare string
 	// offset is how many of its bytes have been zeroed.
 	offset int64
@@ -59,7 +58,6 @@ func (l *Log) continueZeroing() error {
 	return nil
 }
 
-// zero writes and syncs zeros in a range of a spare.
 func (l *Log) zero(spare string, offset int64, bytes int) (err error) {
 	f, err := l.disk.Open(l.path(spare))
 	if err != nil {

@@ -156,7 +156,6 @@ func (h *host) replay(report wal.Report) error {
 	return nil
 }
 
-// store appends an op of a group to the write-ahead log, and syncs it.
 func (h *host) store(group wire.GroupID, op wire.Op) error {
 	body := bodyOf(group, op)
 	_, err := h.log.Append(wal.Record{

@@ -51,7 +51,6 @@ func (r *run) ops(n int) error {
 	return nil
 }
 
-// take notes the checkpoints that the host is about to take, and takes them.
 func (r *run) take() error {
 	for group, op := range r.executed {
 		r.wanted[group] = op
@@ -59,7 +58,6 @@ func (r *run) take() error {
 	return r.host.take()
 }
 
-// act is a named action into which faults are injected.
 type act struct {
 	name string
 	do   func(*run) error

@@ -102,7 +102,6 @@ type act struct {
 	wrap    Wrap
 }
 
-// trial prepares a superblock, damages a copy if the action asks for that, and returns the trial.
 func (a act) trial(disk *memdisk.Disk) (faultmatrix.Trial, error) {
 	if err := fill(disk, before); err != nil {
 		return faultmatrix.Trial{}, err
@@ -132,7 +131,6 @@ func fill(disk storage.Disk, updates int) error {
 	return nil
 }
 
-// check verifies the superblock after the crash. actErr is the action's error.
 func (a act) check(disk *memdisk.Disk, actErr error) error {
 	if actErr != nil && !errors.Is(actErr, faultmatrix.ErrStruck) {
 		return fmt.Errorf("the action failed with an error that was not injected: %w", actErr)

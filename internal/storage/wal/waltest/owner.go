@@ -64,7 +64,6 @@ type owner struct {
 	machine bool
 }
 
-// append appends records as one batch, without a sync.
 func (o *owner) append(records ...wal.Record) error {
 	o.records = append(o.records, records...)
 	if _, err := o.log.Append(records...); err != nil {
@@ -74,7 +73,6 @@ func (o *owner) append(records ...wal.Record) error {
 	return nil
 }
 
-// store appends records as one batch, and syncs the log.
 func (o *owner) store(records ...wal.Record) error {
 	if err := o.append(records...); err != nil {
 		return err

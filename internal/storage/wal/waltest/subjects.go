@@ -132,7 +132,6 @@ func reboot(o *owner) error {
 	return nil
 }
 
-// trial prepares a log with a few batches, and returns the trial that runs act on it.
 func trial(
 	raw *memdisk.Disk, disk storage.Disk, act func(*owner) error,
 ) (faultmatrix.Trial, error) {

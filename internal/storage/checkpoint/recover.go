@@ -90,7 +90,7 @@ func Inspect(
 		if !ok {
 			return refuse(name, Foreign)
 		}
-		content, err := readFile(disk, file)
+		content, err := storage.ReadFile(disk, file)
 		if err != nil {
 			return Recovered{}, fmt.Errorf("recover checkpoint of group %d: %w", group, err)
 		}

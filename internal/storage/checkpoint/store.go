@@ -1,15 +1,10 @@
 package checkpoint
 
 import (
-	"errors"
 	"fmt"
-	"io"
-	"io/fs"
 	"path"
 	"strconv"
 	"strings"
-
-	"go.uber.org/multierr"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/storage"
@@ -55,45 +50,14 @@ func removeAllExcept(disk storage.Disk, directory string, keep wire.Op) error {
 // replaceFile replaces a file atomically and durably: a crash leaves the old content or the new.
 func replaceFile(disk storage.Disk, directory, name string, content []byte) error {
 	temporary := path.Join(directory, nameTemporary)
-	if err := disk.Remove(temporary); err != nil && !errors.Is(err, fs.ErrNotExist) {
+	if err := storage.RemoveIfExists(disk, temporary); err != nil {
 		return err
 	}
-	if err := writeFile(disk, temporary, content); err != nil {
+	if err := storage.WriteFile(disk, temporary, content); err != nil {
 		return err
 	}
 	if err := disk.Rename(temporary, path.Join(directory, name)); err != nil {
 		return err
 	}
 	return disk.SyncDir(directory)
-}
-
-// writeFile creates a file and syncs its content, but not its name.
-func writeFile(disk storage.Disk, name string, content []byte) (err error) {
-	f, err := disk.Create(name)
-	if err != nil {
-		return err
-	}
-	defer multierr.AppendInvoke(&err, multierr.Close(f))
-	if _, err := f.WriteAt(content, 0); err != nil {
-		return err
-	}
-	return f.Sync()
-}
-
-func readFile(disk storage.Disk, name string) (content []byte, err error) {
-	f, err := disk.Open(name)
-	if err != nil {
-		return nil, err
-	}
-	defer multierr.AppendInvoke(&err, multierr.Close(f))
-	size, err := f.Size()
-	if err != nil {
-		return nil, err
-	}
-	content = make([]byte, size)
-	n, err := f.ReadAt(content, 0)
-	if err != nil && !errors.Is(err, io.EOF) {
-		return nil, err
-	}
-	return content[:n], nil
 }

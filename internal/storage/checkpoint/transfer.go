@@ -59,7 +59,7 @@ func Decode(
 //
 // Errors: fs.ErrNotExist if a later checkpoint has removed the snapshot; disk errors.
 func Load(disk storage.Disk, directory string, op wire.Op) ([]byte, error) {
-	content, err := readFile(disk, path.Join(directory, fileName(op)))
+	content, err := storage.ReadFile(disk, path.Join(directory, fileName(op)))
 	if err != nil {
 		return nil, fmt.Errorf("load snapshot at op %d: %w", op, err)
 	}

@@ -92,17 +92,8 @@ func Read(disk storage.Disk) (newest Stored, err error) {
 }
 
 func readCopy(disk storage.Disk, name string) (Stored, error) {
-	f, err := disk.Open(name)
+	b, err := storage.ReadPrefix(disk, name, headerBytes+members.BytesMax)
 	if err != nil {
-		return Stored{}, err
-	}
-	defer func() { _ = f.Close() }() // It was only read.
-	size, err := f.Size()
-	if err != nil {
-		return Stored{}, err
-	}
-	b := make([]byte, min(size, headerBytes+members.BytesMax))
-	if _, err := f.ReadAt(b, 0); err != nil {
 		return Stored{}, err
 	}
 	return decode(b)
@@ -127,7 +118,7 @@ func Write(disk storage.Disk, s Stored) error {
 
 func writeCopy(disk storage.Disk, name string, content []byte) error {
 	temporary := path.Join(folder, "members.tmp")
-	if err := disk.Remove(temporary); err != nil && !errors.Is(err, fs.ErrNotExist) {
+	if err := storage.RemoveIfExists(disk, temporary); err != nil {
 		return err
 	}
 	f, err := disk.Create(temporary)

@@ -328,27 +328,14 @@ func (l *Log) Sync() error {
 // need not be atomic, because Open rebuilds an index that is missing or torn.
 func (l *Log) writeIndex(s *segment) error {
 	name := l.path(indexName(s.start))
-	if err := removeIfExists(l.disk, name); err != nil || s.damaged {
+	if err := storage.RemoveIfExists(l.disk, name); err != nil || s.damaged {
 		return err
 	}
-	err := l.writeFile(name, s.encode(l.config.Group))
+	err := storage.WriteFile(l.disk, name, s.encode(l.config.Group))
 	if errors.Is(err, storage.ErrFull) {
-		return removeIfExists(l.disk, name)
+		return storage.RemoveIfExists(l.disk, name)
 	}
 	return err
-}
-
-// writeFile creates a file and syncs its content, but not its name.
-func (l *Log) writeFile(name string, content []byte) (err error) {
-	f, err := l.disk.Create(name)
-	if err != nil {
-		return err
-	}
-	defer func() { err = multierr.Combine(err, f.Close()) }()
-	if _, err := f.WriteAt(content, 0); err != nil {
-		return err
-	}
-	return f.Sync()
 }
 
 // Close closes the files. It does not sync.
@@ -402,11 +389,4 @@ func (l *Log) poison(err error) error {
 
 func (l *Log) poisonedError(what string) error {
 	return fmt.Errorf("%s: %w: %w", what, ErrPoisoned, l.failure)
-}
-
-func removeIfExists(disk storage.Disk, name string) error {
-	if err := disk.Remove(name); err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return err
-	}
-	return nil
 }

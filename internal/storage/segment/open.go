@@ -313,9 +313,11 @@ func (o *opener) loadExtent(s *segment, start uint64, before wire.Checksum, chai
 // index must have the segment's group, start and size, and must describe the batch that the segment
 // ends with.
 func (o *opener) loadFromIndex(s *segment, start uint64, end int64) (Reason, error) {
-	content, reason, err := o.readIndex(start)
-	if err != nil || reason != 0 {
-		return reason, err
+	content, err := storage.ReadFile(o.disk, o.path(indexName(start)))
+	if errors.Is(err, fs.ErrNotExist) {
+		return IndexMissing, nil
+	} else if err != nil {
+		return 0, err
 	}
 	e, group, reason := decodeIndex(content)
 	if reason != 0 {
@@ -336,25 +338,4 @@ func (o *opener) loadFromIndex(s *segment, start uint64, end int64) (Reason, err
 	}
 	s.extent = e
 	return 0, nil
-}
-
-func (o *opener) readIndex(start uint64) (content []byte, reason Reason, err error) {
-	f, err := o.disk.Open(o.path(indexName(start)))
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil, IndexMissing, nil
-	}
-	if err != nil {
-		return nil, 0, err
-	}
-	defer multierr.AppendInvoke(&err, multierr.Close(f))
-	size, err := f.Size()
-	if err != nil {
-		return nil, 0, err
-	}
-	content = make([]byte, size)
-	n, err := f.ReadAt(content, 0)
-	if err != nil && !errors.Is(err, io.EOF) {
-		return nil, 0, err
-	}
-	return content[:n], 0, nil
 }

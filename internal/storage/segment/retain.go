@@ -3,6 +3,8 @@ package segment
 import (
 	"fmt"
 	"slices"
+
+	"github.com/viewstamp/viewstamp/internal/storage"
 )
 
 // Retention says which of a partition's oldest segments may be released.
@@ -132,8 +134,8 @@ func (l *Log) drop(start uint64) error {
 	if err := l.unsynced.release(start, false); err != nil {
 		return err
 	}
-	if err := removeIfExists(l.disk, l.path(indexName(start))); err != nil {
+	if err := storage.RemoveIfExists(l.disk, l.path(indexName(start))); err != nil {
 		return err
 	}
-	return removeIfExists(l.disk, l.path(logName(start)))
+	return storage.RemoveIfExists(l.disk, l.path(logName(start)))
 }

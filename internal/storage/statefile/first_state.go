@@ -10,6 +10,7 @@ import (
 	"go.uber.org/multierr"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/storage"
 	"github.com/viewstamp/viewstamp/internal/storage/datadir"
 )
 
@@ -79,7 +80,7 @@ func (s Store) MarkUnchecked() error { return s.mark(nameUnchecked) }
 
 // MarkChecked durably removes the marker of [Store.MarkUnchecked].
 func (s Store) MarkChecked() error {
-	if err := s.remove(nameUnchecked); err != nil {
+	if err := storage.RemoveIfExists(s.Disk, s.path(nameUnchecked)); err != nil {
 		return err
 	}
 	return s.SyncMarkers()

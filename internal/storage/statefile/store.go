@@ -40,17 +40,10 @@ func (s Store) path(name string) string { return path.Join(datadir.Segments(s.Gr
 // Path returns the name of a state file, relative to the data directory.
 func (s Store) Path(m *Manifest) string { return s.path(m.name()) }
 
-func (s Store) remove(name string) error {
-	if err := s.Disk.Remove(s.path(name)); !errors.Is(err, fs.ErrNotExist) {
-		return err
-	}
-	return nil
-}
-
 func (s Store) recreate(name string) (storage.File, error) { return s.recreateAt(s.path(name)) }
 
 func (s Store) recreateAt(file string) (storage.File, error) {
-	if err := s.Disk.Remove(file); err != nil && !errors.Is(err, fs.ErrNotExist) {
+	if err := storage.RemoveIfExists(s.Disk, file); err != nil {
 		return nil, err
 	}
 	return s.Disk.Create(file)
@@ -136,7 +129,7 @@ func (s Store) Trim(pinned []wire.Op, fetching bool) error {
 		needed := slices.ContainsFunc(kept, func(k string) bool { return strings.HasPrefix(k, op) })
 		obsolete := strings.HasSuffix(name, suffix) && !needed
 		if obsolete || name == nameNew || name == nameIncoming && !fetching {
-			if err := s.remove(name); err != nil {
+			if err := storage.RemoveIfExists(s.Disk, s.path(name)); err != nil {
 				return err
 			}
 		}

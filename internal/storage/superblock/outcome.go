@@ -4,12 +4,9 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"path"
 	"slices"
-
-	"go.uber.org/multierr"
 
 	"github.com/viewstamp/viewstamp/internal/storage"
 	"github.com/viewstamp/viewstamp/internal/storage/advice"
@@ -225,7 +222,7 @@ func chooseCopy(copies [2]fileCopy) Outcome {
 // the decoding of previous if the bytes are the same.
 func readCopy(disk storage.Disk, name string, previous *fileCopy) (c fileCopy, err error) {
 	c.file = name
-	f, err := disk.Open(name)
+	c.content, err = storage.ReadPrefix(disk, name, recordBytesMax+1)
 	if errors.Is(err, fs.ErrNotExist) {
 		c.missing = true
 		return c, nil
@@ -233,18 +230,7 @@ func readCopy(disk storage.Disk, name string, previous *fileCopy) (c fileCopy, e
 	if err != nil {
 		return c, err
 	}
-	defer multierr.AppendInvoke(&err, multierr.Close(f))
-	size, err := f.Size()
-	if err != nil {
-		return c, err
-	}
-	c.content = make([]byte, min(size, recordBytesMax+1))
-	n, err := f.ReadAt(c.content, 0)
-	if err != nil && !errors.Is(err, io.EOF) {
-		return c, err
-	}
-	c.content = c.content[:n]
-	if n > 0 && string(c.content) == string(previous.content) {
+	if len(c.content) > 0 && string(c.content) == string(previous.content) {
 		c.head, c.version, c.why = previous.head, previous.version, previous.why
 		return c, nil
 	}

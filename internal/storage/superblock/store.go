@@ -3,11 +3,8 @@ package superblock
 import (
 	"errors"
 	"fmt"
-	"io/fs"
 	"path"
 	"slices"
-
-	"go.uber.org/multierr"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/storage"
@@ -338,10 +335,10 @@ func (s *Store) replaceCopy(name string, h head) error {
 // After ErrFull the file has the old content.
 func (s *Store) replaceFile(name string, content []byte) error {
 	temporary := path.Join(s.directory, fileTemporary)
-	if err := s.disk.Remove(temporary); err != nil && !errors.Is(err, fs.ErrNotExist) {
+	if err := storage.RemoveIfExists(s.disk, temporary); err != nil {
 		return err
 	}
-	if err := s.writeFile(temporary, content); err != nil {
+	if err := storage.WriteFile(s.disk, temporary, content); err != nil {
 		if errors.Is(err, storage.ErrFull) { // Best effort: the next update removes it, too.
 			_ = s.disk.Remove(temporary)
 		}
@@ -351,18 +348,4 @@ func (s *Store) replaceFile(name string, content []byte) error {
 		return err
 	}
 	return s.disk.SyncDir(s.directory)
-}
-
-// writeFile creates a file and syncs its content, but not its name.
-func (s *Store) writeFile(name string, content []byte) (err error) {
-	f, err := s.disk.Create(name)
-	if err != nil {
-		return err
-	}
-	// A failed close can be the only sign of a lost write, so it must not be dropped.
-	defer multierr.AppendInvoke(&err, multierr.Close(f))
-	if _, err := f.WriteAt(content, 0); err != nil {
-		return err
-	}
-	return f.Sync()
 }

@@ -75,7 +75,7 @@ func Unrepaired(disk storage.Disk, groups []superblock.GroupState, log *wal.Repo
 func StoreUnrepaired(disk storage.Disk, ids []wire.GroupID) error {
 	var err error
 	if len(ids) == 0 {
-		err = removeIfPresent(disk, UnrepairedPath)
+		err = storage.RemoveIfExists(disk, UnrepairedPath)
 	} else {
 		err = replace(disk, UnrepairedPath, encodeUnrepaired(ids))
 	}
@@ -96,17 +96,10 @@ func encodeUnrepaired(ids []wire.GroupID) []byte {
 	return u128.Append(b, wire.ChecksumOf(b))
 }
 
-func removeIfPresent(disk storage.Disk, name string) error {
-	if err := disk.Remove(name); !errors.Is(err, fs.ErrNotExist) {
-		return err
-	}
-	return nil
-}
-
 // replace gives a file new content, so that a crash leaves either the old or the new.
 func replace(disk storage.Disk, name string, content []byte) error {
 	temporary := name + ".tmp"
-	if err := removeIfPresent(disk, temporary); err != nil {
+	if err := storage.RemoveIfExists(disk, temporary); err != nil {
 		return err
 	}
 	file, err := disk.Create(temporary)

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
-	"io"
 	"path"
 
 	"go.uber.org/multierr"
@@ -215,8 +214,8 @@ func sameFiles(a, b storage.Disk, directory string) error {
 			directory, namesA, namesB)
 	}
 	for _, name := range namesA {
-		x, errX := content(a, path.Join(directory, name))
-		y, errY := content(b, path.Join(directory, name))
+		x, errX := storage.ReadFile(a, path.Join(directory, name))
+		y, errY := storage.ReadFile(b, path.Join(directory, name))
 		if err := multierr.Combine(errX, errY); err != nil {
 			return err
 		}
@@ -226,20 +225,4 @@ func sameFiles(a, b storage.Disk, directory string) error {
 		}
 	}
 	return nil
-}
-
-func content(disk storage.Disk, name string) ([]byte, error) {
-	f, err := disk.Open(name)
-	if err != nil {
-		return nil, err
-	}
-	size, err := f.Size()
-	if err != nil {
-		return nil, multierr.Combine(err, f.Close())
-	}
-	p := make([]byte, size)
-	if _, err := f.ReadAt(p, 0); err != nil && !errors.Is(err, io.EOF) {
-		return nil, multierr.Combine(err, f.Close())
-	}
-	return p, f.Close()
 }

@@ -29,11 +29,9 @@ func KernelBoot() (id [16]byte, err error) {
 
 func parseKernelBoot(text string) (id [16]byte, err error) {
 	digits := strings.ReplaceAll(strings.TrimSpace(text), "-", "")
-	if len(digits) != 2*len(id) {
+	decoded, err := hex.DecodeString(digits)
+	if err != nil || len(decoded) != len(id) {
 		return id, fmt.Errorf("boot id of the kernel %q, expected 32 hexadecimal digits", text)
 	}
-	if _, err := hex.Decode(id[:], []byte(digits)); err != nil {
-		return [16]byte{}, fmt.Errorf("boot id of the kernel %q, expected 32 hexadecimal digits", text)
-	}
-	return id, nil
+	return [16]byte(decoded), nil
 }

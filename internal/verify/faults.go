@@ -37,13 +37,13 @@ func FaultMatrix(stride int) runner.Section {
 	}
 	var section runner.Section
 	parts := slices.Concat(
-		waltest.Subjects(waltest.AsItIs),
-		superblocktest.Subjects(superblocktest.AsItIs),
+		waltest.Subjects(faultmatrix.AsItIs),
+		superblocktest.Subjects(faultmatrix.AsItIs),
 	)
 	for _, subject := range parts {
 		section.Jobs = append(section.Jobs, faultJob(subject, seeds, min(stride, 3)))
 	}
-	for _, subject := range checkpointtest.Subjects(checkpointtest.AsItIs) {
+	for _, subject := range checkpointtest.Subjects(faultmatrix.AsItIs) {
 		section.Jobs = append(section.Jobs, faultJob(subject, seeds, stride))
 	}
 	section.Finish = func(_ context.Context, checks []runner.Check) []runner.Check {

@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/storage"
 	"github.com/viewstamp/viewstamp/internal/storage/memdisk"
 	"github.com/viewstamp/viewstamp/internal/storage/superblock"
 )
@@ -18,7 +19,7 @@ func TestThePairedSnapshotStaysBesideANewerOne(t *testing.T) {
 	disk := memdisk.New(1)
 	for _, op := range []wire.Op{3, 4} {
 		content, _ := example(op).encode()
-		require.NoError(t, writeFile(disk, path.Join("s", fileName(op)), content))
+		require.NoError(t, storage.WriteFile(disk, path.Join("s", fileName(op)), content))
 	}
 	_, sum := example(3).encode()
 	state := superblock.VsrState{
@@ -40,7 +41,7 @@ func TestANewerSnapshotSurvivesAPowerLossAfterTheBoot(t *testing.T) {
 	t.Parallel()
 	disk := memdisk.New(1)
 	content, _ := example(4).encode()
-	require.NoError(t, writeFile(disk, path.Join("s", fileName(4)), content))
+	require.NoError(t, storage.WriteFile(disk, path.Join("s", fileName(4)), content))
 	state := superblock.VsrState{Cluster: wire.ClusterID{Lo: 7}, ReplicaCount: 1}
 	for range 2 {
 		r, err := Recover(disk, "s", 5, state)

@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/storage"
 	"github.com/viewstamp/viewstamp/internal/storage/memdisk"
 	"github.com/viewstamp/viewstamp/internal/storage/segment"
 	"github.com/viewstamp/viewstamp/internal/storage/superblock"
@@ -100,7 +101,7 @@ func TestRecoverAdoptsOrRefuses(t *testing.T) {
 			t.Parallel()
 			disk := memdisk.New(1)
 			for op, content := range tc.files {
-				require.NoError(t, writeFile(disk, path.Join("s", fileName(op)), content))
+				require.NoError(t, storage.WriteFile(disk, path.Join("s", fileName(op)), content))
 			}
 			state := superblock.VsrState{Cluster: wire.ClusterID{Lo: 7}, ReplicaCount: 1}
 			if tc.paired > 0 {

@@ -1,6 +1,7 @@
 package disktest
 
 import (
+	"slices"
 	"strings"
 	"sync/atomic"
 
@@ -29,15 +30,8 @@ func (d *Gated) Hold(prefixes ...string) { d.held.Store(&prefixes) }
 
 func (d *Gated) holds(path string) bool {
 	held := d.held.Load()
-	if held == nil {
-		return false
-	}
-	for _, prefix := range *held {
-		if strings.HasPrefix(path, prefix) {
-			return true
-		}
-	}
-	return false
+	return held != nil &&
+		slices.ContainsFunc(*held, func(prefix string) bool { return strings.HasPrefix(path, prefix) })
 }
 
 // Open implements [storage.Disk].

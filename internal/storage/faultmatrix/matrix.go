@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/viewstamp/viewstamp/internal/storage"
 	"github.com/viewstamp/viewstamp/internal/storage/memdisk"
 )
 
@@ -29,6 +30,13 @@ type Subject struct {
 	// TornBytes is how many bytes at the start of a torn write take effect.
 	TornBytes int
 }
+
+// Wrap wraps the disk under test, so that a test can add a defect and check that the matrix detects
+// it.
+type Wrap func(*memdisk.Disk) storage.Disk
+
+// AsItIs is the [Wrap] that returns the disk unchanged.
+func AsItIs(d *memdisk.Disk) storage.Disk { return d }
 
 // Case is one combination of subject, fault, crash, disk operation and seed.
 type Case struct {

@@ -15,6 +15,7 @@ import (
 	"github.com/viewstamp/viewstamp/internal/storage"
 	"github.com/viewstamp/viewstamp/internal/storage/advice"
 	"github.com/viewstamp/viewstamp/internal/storage/datadir"
+	"github.com/viewstamp/viewstamp/internal/util/u128"
 )
 
 const (
@@ -40,10 +41,7 @@ type Stored struct {
 	Since uint64
 }
 
-func checksumOf(b []byte) []byte {
-	sum := wire.ChecksumOf(b)
-	return binary.LittleEndian.AppendUint64(binary.LittleEndian.AppendUint64(nil, sum.Lo), sum.Hi)
-}
+func checksumOf(b []byte) []byte { return u128.Append(nil, wire.ChecksumOf(b)) }
 
 func (s Stored) encode() []byte {
 	b := []byte(magic)

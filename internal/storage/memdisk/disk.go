@@ -77,7 +77,7 @@ func (d *Disk) Create(name string) (storage.File, error) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	op := Operation{Kind: OperationCreate, Path: name}
-	fault := d.fault(&op)
+	fault := d.fault(op)
 	if err := fault.before(); err != nil {
 		return nil, d.done(op, err)
 	}
@@ -102,7 +102,7 @@ func (d *Disk) Open(name string) (storage.File, error) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	op := Operation{Kind: OperationOpen, Path: name}
-	fault := d.fault(&op)
+	fault := d.fault(op)
 	if err := fault.before(); err != nil {
 		return nil, d.done(op, err)
 	}
@@ -124,7 +124,7 @@ func (d *Disk) Rename(from, to string) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	op := Operation{Kind: OperationRename, Path: from, To: to}
-	fault := d.fault(&op)
+	fault := d.fault(op)
 	if err := fault.before(); err != nil {
 		return d.done(op, err)
 	}
@@ -149,7 +149,7 @@ func (d *Disk) Remove(name string) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	op := Operation{Kind: OperationRemove, Path: name}
-	fault := d.fault(&op)
+	fault := d.fault(op)
 	if err := fault.before(); err != nil {
 		return d.done(op, err)
 	}
@@ -198,7 +198,7 @@ func (d *Disk) SyncDir(directory string) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	op := Operation{Kind: OperationSyncDir, Path: directory}
-	fault := d.fault(&op)
+	fault := d.fault(op)
 	if err := fault.before(); err != nil {
 		// A failed sync makes a random part of the changes durable. No later sync writes the others.
 		d.landEntries(directory, d.chance())

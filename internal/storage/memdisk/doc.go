@@ -25,10 +25,10 @@
 //
 // # Other faults
 //
-// A [Fault] affects one operation: an error before or after its effect, half a write, a delay, or a
-// write that the disk loses or puts in the wrong place. The page cache still shows a lost or
-// misplaced write where it belongs. [Disk.FlipBits] corrupts stored bytes, [Disk.Tear] cuts a file
-// short, and [Disk.Limit] makes the disk fill up. [Disk.Operations] lists the operations so far.
+// A [Fault] affects one operation: an error before or after its effect, half a write, or a write
+// that the disk loses or puts in the wrong place. The page cache still shows a lost or misplaced
+// write where it belongs. [Disk.FlipBits] corrupts stored bytes, [Disk.Tear] cuts a file short, and
+// [Disk.Limit] makes the disk fill up. [Disk.Operations] lists the operations so far.
 //
 // A failed sync writes only some of its pages and marks all of them clean, so a second sync
 // succeeds without writing anything. Linux behaves this way, which is why a failed sync must be

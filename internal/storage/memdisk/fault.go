@@ -16,9 +16,6 @@ type Fault struct {
 	// Elsewhere misdirects a write: its sectors reach the disk at this place, and the intended place
 	// keeps its old content.
 	Elsewhere *Place
-	// DelayTicks announces that the operation is slow. The call does not block. The delay is only
-	// recorded in the operation log, for a caller that simulates time.
-	DelayTicks uint64
 }
 
 // Place is a sector of a file: Offset is a multiple of SectorBytes.
@@ -94,14 +91,10 @@ func (d *Disk) room(growth int64) int64 {
 	return min(growth, max(0, d.limitBytes-d.used()))
 }
 
-// fault asks whether the operation is to fail, and notes its delay.
-func (d *Disk) fault(op *Operation) *Fault {
+// fault asks whether the operation is to fail.
+func (d *Disk) fault(op Operation) *Fault {
 	if d.inject == nil {
 		return nil
 	}
-	fault := d.inject(*op)
-	if fault != nil {
-		op.DelayTicks = fault.DelayTicks
-	}
-	return fault
+	return d.inject(op)
 }

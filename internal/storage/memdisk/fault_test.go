@@ -113,20 +113,6 @@ func TestTheNthOperationFailsBeforeOrAfterItsEffect(t *testing.T) {
 	}
 }
 
-func TestADelayIsAnnouncedAndNothingElse(t *testing.T) {
-	t.Parallel()
-	disk := memdisk.New(1)
-	f := create(t, disk, "f")
-	disk.Inject(func(memdisk.Operation) *memdisk.Fault { return &memdisk.Fault{DelayTicks: 7} })
-	write(t, f, 0, []byte("abc"))
-	require.NoError(t, f.Sync())
-	disk.Inject(nil)
-	operations := disk.Operations()
-	assert.Equal(t, "write f offset=0 bytes=3 delay=7", operations[1].String())
-	assert.Equal(t, "sync f delay=7", operations[2].String())
-	assert.Equal(t, "abc", string(read(t, disk, "f")))
-}
-
 func TestAFullDiskTakesNoMoreUntilSomethingGoes(t *testing.T) {
 	t.Parallel()
 	disk := memdisk.New(1)

@@ -195,7 +195,7 @@ func (f *file) begin(op *Operation) (*Fault, error) {
 	if op.Kind != OperationRead && op.Kind != OperationSync {
 		f.inode.writer = f.process
 	}
-	return f.disk.fault(op), nil
+	return f.disk.fault(*op), nil
 }
 
 // ReadAt implements io.ReaderAt.
@@ -254,31 +254,13 @@ func (f *file) WriteAt(p []byte, offset int64) (int, error) {
 		return n, f.disk.done(op, storage.ErrFull)
 	}
 	f.inode.write(p, offset)
-	if fault != nil {
-		f.lead(astray(fault), offset, op.Bytes)
+	if fault != nil && fault.Lost {
+		f.inode.stray(offset, offset+op.Bytes, target{})
+	} else if fault != nil && fault.Elsewhere != nil {
+		to := target{f.disk.cached[fault.Elsewhere.Path], fault.Elsewhere.Offset / SectorBytes}
+		f.inode.stray(offset, offset+op.Bytes, to)
 	}
 	return len(p), f.disk.done(op, fault.after())
-}
-
-// astray returns where a faulty write goes. It returns a place without a path for a lost write, and
-// nil for a write that goes where it belongs.
-func astray(fault *Fault) *Place {
-	if fault.Lost {
-		return &Place{}
-	}
-	return fault.Elsewhere
-}
-
-// lead misdirects a write to place, or loses it if place has no path.
-func (f *file) lead(place *Place, offset, bytes int64) {
-	if place == nil {
-		return
-	}
-	to := target{sector: place.Offset / SectorBytes}
-	if place.Path != "" {
-		to.inode = f.disk.cached[place.Path]
-	}
-	f.inode.stray(offset, offset+bytes, to)
 }
 
 // Size implements storage.File.

@@ -55,8 +55,6 @@ type Operation struct {
 	// Offset and Bytes say which part was read or written; Bytes of a truncate and of an
 	// allocate is the new size.
 	Offset, Bytes int64
-	// DelayTicks is how long a slow operation took, as its fault announced; else 0.
-	DelayTicks uint64
 	// Err is what the caller got.
 	Err error
 }
@@ -76,9 +74,6 @@ func (o Operation) String() string {
 		text += fmt.Sprintf(" bytes=%d", o.Bytes)
 	case OperationCreate, OperationOpen, OperationRemove, OperationSyncDir, OperationSync,
 		OperationKill, OperationPowerLoss:
-	}
-	if o.DelayTicks > 0 {
-		text += fmt.Sprintf(" delay=%d", o.DelayTicks)
 	}
 	if o.Err != nil {
 		text += " error=" + fmt.Sprintf("%q", o.Err)

@@ -41,8 +41,7 @@ func New(base Base) *Disk { return &Disk{base: base, changed: map[string]*conten
 
 // Create implements [storage.Disk].
 func (d *Disk) Create(name string) (storage.File, error) {
-	if f, err := d.Open(name); err == nil {
-		_ = f.Close() // Only read.
+	if _, err := d.Open(name); err == nil {
 		return nil, fmt.Errorf("create %s: %w", name, fs.ErrExist)
 	}
 	d.changed[name] = &content{}

@@ -53,8 +53,7 @@ func (m Mark) AppendBinary(b []byte) ([]byte, error) {
 	b = binary.LittleEndian.AppendUint64(b, m.Next)
 	b = binary.LittleEndian.AppendUint64(b, uint64(m.Op))
 	b = binary.LittleEndian.AppendUint64(b, m.Timestamp)
-	b = binary.LittleEndian.AppendUint64(b, m.Chain.Lo)
-	return binary.LittleEndian.AppendUint64(b, m.Chain.Hi), nil
+	return u128.Append(b, m.Chain), nil
 }
 
 // UnmarshalBinary reads a mark from exactly 64 bytes.

@@ -305,7 +305,6 @@ func (o *opener) loadExtent(s *segment, start uint64, before wire.Checksum, chai
 		}
 		s.add(b, link, o.config.IndexBytes)
 	}
-	o.report.Scanned += w.bytesRead
 	return nil
 }
 
@@ -330,7 +329,6 @@ func (o *opener) loadFromIndex(s *segment, start uint64, end int64) (Reason, err
 	if _, err := s.file.ReadAt(last, e.lastPosition); err != nil && !errors.Is(err, io.EOF) {
 		return 0, err
 	}
-	o.report.Scanned += int64(len(last))
 	b, l, reason := decode(last)
 	if reason != 0 || l.group != group || l.checksum != e.chainAfter || b.nextOffset() != e.next ||
 		b.Op != e.op || b.Timestamp != e.timestamp {

@@ -90,9 +90,6 @@ type Report struct {
 	Segments int
 	// Bytes is their total size.
 	Bytes int64
-	// Scanned is how many bytes were read to verify them. A segment without a usable index is read
-	// completely.
-	Scanned int64
 	// Discarded are the ranges that were not adopted, by file and offset.
 	Discarded []Discard
 }

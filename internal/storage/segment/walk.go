@@ -48,8 +48,6 @@ type walker struct {
 	windowAt int64
 	// readAhead is the present size of a read. A read for a larger batch exceeds it.
 	readAhead int64
-	// bytesRead is the total size of all reads.
-	bytesRead int64
 }
 
 func (w *walker) done() bool { return w.at >= w.end }
@@ -114,7 +112,6 @@ func (w *walker) load(n int64) ([]byte, error) {
 	if err != nil && !errors.Is(err, io.EOF) {
 		return nil, err
 	}
-	w.bytesRead += int64(read)
 	w.window = w.window[:read]
 	if int64(read) < n {
 		return nil, nil

@@ -7,6 +7,7 @@ import (
 	"fmt"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/util/u128"
 )
 
 const (
@@ -124,10 +125,7 @@ func (m *Manifest) name() string {
 // share.
 func prefixOf(op wire.Op) string { return fmt.Sprintf("%0*d", opDigits, uint64(op)) }
 
-func appendSum(sums, block []byte) []byte {
-	sum := wire.ChecksumOf(block)
-	return binary.LittleEndian.AppendUint64(binary.LittleEndian.AppendUint64(sums, sum.Lo), sum.Hi)
-}
+func appendSum(sums, block []byte) []byte { return u128.Append(sums, wire.ChecksumOf(block)) }
 
 // blockBytes returns the size of the block at an offset, or 0 if none begins there.
 func (m *Manifest) blockBytes(at int64) int64 {

@@ -19,7 +19,7 @@ import (
 // or the new one is there; a complete update is there.
 func TestNoFaultDestroysTheLastRecord(t *testing.T) {
 	t.Parallel()
-	for _, subject := range superblocktest.Subjects(superblocktest.AsItIs)[1:] {
+	for _, subject := range superblocktest.Subjects(faultmatrix.AsItIs)[1:] {
 		t.Run(strings.TrimPrefix(subject.Name, "superblock/"), func(t *testing.T) {
 			t.Parallel()
 			requireMatrix(t, subject)
@@ -31,7 +31,7 @@ func TestNoFaultDestroysTheLastRecord(t *testing.T) {
 // formatted or opened.
 func TestFormatIsDoneOrNot(t *testing.T) {
 	t.Parallel()
-	requireMatrix(t, superblocktest.Subjects(superblocktest.AsItIs)[0])
+	requireMatrix(t, superblocktest.Subjects(faultmatrix.AsItIs)[0])
 }
 
 // requireMatrix tries all cases, with more seeds for what is left to chance where

@@ -172,12 +172,9 @@ func classifyMissing(
 		if err != nil {
 			return nil, copies, err
 		}
-		if i := slices.Index(names, fileTemporary); i >= 0 && d == directory {
-			names = slices.Delete(names, i, i+1)
-		}
-		if i := slices.Index(names, FileLock); i >= 0 && d == directory {
-			names = slices.Delete(names, i, i+1)
-		}
+		names = slices.DeleteFunc(names, func(name string) bool {
+			return d == directory && (name == fileTemporary || name == FileLock)
+		})
 		if len(names) > 0 {
 			return Unreadable{Why: WhyMissing, File: d}, copies, nil
 		}

@@ -1,6 +1,7 @@
 package superblock
 
 import (
+	"cmp"
 	"encoding/binary"
 	"slices"
 
@@ -59,15 +60,7 @@ func (r Record) Find(group wire.GroupID) (VsrState, bool) {
 	return r.Groups[i].VsrState, true
 }
 
-func compareGroup(s GroupState, group wire.GroupID) int {
-	switch {
-	case s.Group < group:
-		return -1
-	case s.Group > group:
-		return 1
-	}
-	return 0
-}
+func compareGroup(s GroupState, group wire.GroupID) int { return cmp.Compare(s.Group, group) }
 
 // encode returns the bytes of a record without a base.
 func (r Record) encode() []byte { return head{Record: r}.encode() }

@@ -283,10 +283,7 @@ func checkNoRegression(from, to GroupState) error {
 func (s *Store) writeRecord(next Record, changes ...GroupState) error {
 	h, err := s.nextHead(next, changes)
 	if err != nil {
-		if !errors.Is(err, storage.ErrFull) {
-			s.failure = err
-		}
-		return err
+		return s.poisonUnlessFull(err)
 	}
 	if err := s.replaceCopy(FileA, h); err != nil {
 		return err
@@ -322,9 +319,12 @@ func (s *Store) mirror() error {
 	return s.failure
 }
 
-// replaceCopy writes one copy. Any error but a full disk poisons the store.
+// replaceCopy writes one copy.
 func (s *Store) replaceCopy(name string, h head) error {
-	err := s.replaceFile(path.Join(s.directory, name), h.encode())
+	return s.poisonUnlessFull(s.replaceFile(path.Join(s.directory, name), h.encode()))
+}
+
+func (s *Store) poisonUnlessFull(err error) error {
 	if err != nil && !errors.Is(err, storage.ErrFull) {
 		s.failure = err
 	}

@@ -71,11 +71,8 @@ func (a *adopter) wait() {
 func (a *adopter) adopt(c scannedBatch) {
 	if c.at.file > 0 && !a.reportSized {
 		a.reportSized = true
-		a.growReport(a.log.records * a.fileCount)
+		records := a.log.records * a.fileCount
+		a.report.Records = slices.Grow(a.report.Records, records-len(a.report.Records))
 	}
 	a.log.adopt(c, a.report)
-}
-
-func (a *adopter) growReport(records int) {
-	a.report.Records = slices.Grow(a.report.Records, records-len(a.report.Records))
 }

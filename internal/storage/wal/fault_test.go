@@ -29,7 +29,7 @@ func TestFaultMatrix(t *testing.T) {
 	if os.Getenv("VIEWSTAMP_FAULT_MATRIX") != "" {
 		seeds = 20
 	}
-	for _, subject := range waltest.Subjects(waltest.AsItIs) {
+	for _, subject := range waltest.Subjects(faultmatrix.AsItIs) {
 		t.Run(strings.TrimPrefix(subject.Name, "wal/"), func(t *testing.T) {
 			t.Parallel()
 			r := faultmatrix.Run(subject, seeds, 1)

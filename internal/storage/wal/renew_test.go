@@ -9,6 +9,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/storage/memdisk"
 	"github.com/viewstamp/viewstamp/internal/storage/wal"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // A power loss takes all of the newest file's batches: recovery removes it, and what is written
@@ -61,7 +62,8 @@ func TestAFileThatWasCutShortIsNoCleanEnd(t *testing.T) {
 				disk.Kill()
 				_, report := open(t, disk, 2+boot)
 				require.True(t, report.Untrusted(1, true), report)
-				require.Equal(t, boot == 0, report.DiscardedBytes() == config(1).FileBytes-size, report)
+				discarded := lists.Sum(report.Discarded, func(d wal.Discard) int { return int(d.Bytes) })
+				require.Equal(t, boot == 0, int64(discarded) == config(1).FileBytes-size, report)
 			}
 		})
 	}

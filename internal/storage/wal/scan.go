@@ -142,7 +142,7 @@ func (s *scanner) run() error {
 	s.end = at
 	// A log that begins after batch 1 has released its older files. A release leaves at least one
 	// batch in the log, so if none was found, the log has lost data (R15).
-	if len(s.batches) == 0 && s.nextSequence > 1 { // A release implies a batch that is missing (R15).
+	if len(s.batches) == 0 && s.nextSequence > 1 {
 		s.damaged, s.eraseTail = true, true
 	}
 	for i := at.file; i < len(s.files); i++ {
@@ -331,10 +331,7 @@ func (s *scanner) verifyBodies(c scannedBatch, b []byte) (scannedBatch, bool, er
 		whole = whole && !absent[i]
 		at += int(x.size)
 	}
-	if s.servesTorn {
-		return c, true, nil
-	}
-	if !whole || !padded {
+	if !s.servesTorn && (!whole || !padded) {
 		c.damagedBodies = absent
 	}
 	return c, true, nil

@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"slices"
 
 	"go.uber.org/multierr"
 
@@ -34,8 +35,6 @@ var (
 	cluster           = wire.ClusterID{Lo: 7}
 	directorySegments = datadir.Segments(partition)
 )
-
-func directorySnapshots(group wire.GroupID) string { return datadir.Snapshots(group) }
 
 // host is a minimal server for crash tests. It has a superblock, a write-ahead log, and the
 // snapshots and segments of two groups.
@@ -118,7 +117,7 @@ func (h *host) recover() error {
 // still missing.
 func (h *host) checkpoint(group wire.GroupID) (checkpoint.Snapshot, error) {
 	state := h.state(group)
-	r, err := checkpoint.Recover(h.disk, directorySnapshots(group), group, state)
+	r, err := checkpoint.Recover(h.disk, datadir.Snapshots(group), group, state)
 	if err != nil {
 		return checkpoint.Snapshot{}, err
 	}
@@ -184,8 +183,7 @@ func bodyOf(group wire.GroupID, op wire.Op) []byte {
 func (h *host) execute(group wire.GroupID, op wire.Op, body []byte) error {
 	h.executed[group] = op
 	if group == metadata {
-		folded := binary.LittleEndian.AppendUint64(body[:len(body):len(body)], h.fold.Lo)
-		h.fold = wire.ChecksumOf(binary.LittleEndian.AppendUint64(folded, h.fold.Hi))
+		h.fold = wire.ChecksumOf(u128.Append(slices.Clip(body), h.fold))
 		return nil
 	}
 	if op%retainEvery == 0 {
@@ -205,7 +203,7 @@ func (h *host) take() error {
 	part := func(group wire.GroupID) Part {
 		op := h.executed[group]
 		return Part{
-			Directory: directorySnapshots(group), State: h.state(group),
+			Directory: datadir.Snapshots(group), State: h.state(group),
 			Snapshot: checkpoint.Snapshot{
 				Cluster: cluster, Group: group, Clients: []byte("clients"),
 				Prepare: wire.PrepareID{Op: op, Checksum: wire.ChecksumOf(bodyOf(group, op))},
@@ -213,8 +211,7 @@ func (h *host) take() error {
 		}
 	}
 	a, b := part(metadata), part(partition)
-	a.Snapshot.State = binary.LittleEndian.AppendUint64(
-		binary.LittleEndian.AppendUint64(nil, h.fold.Lo), h.fold.Hi)
+	a.Snapshot.State = u128.Append(nil, h.fold)
 	if err := h.segments.Sync(); err != nil {
 		return err
 	}

@@ -23,7 +23,7 @@ func TestFaultMatrix(t *testing.T) {
 	if os.Getenv("VIEWSTAMP_FAULT_MATRIX") != "" {
 		seeds, stride = 8, 1
 	}
-	for _, subject := range checkpointtest.Subjects(checkpointtest.AsItIs) {
+	for _, subject := range checkpointtest.Subjects(faultmatrix.AsItIs) {
 		t.Run(strings.TrimPrefix(subject.Name, "host/"), func(t *testing.T) {
 			t.Parallel()
 			r := faultmatrix.Run(subject, seeds, stride)

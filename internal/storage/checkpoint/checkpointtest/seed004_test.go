@@ -10,6 +10,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/storage/checkpoint"
+	"github.com/viewstamp/viewstamp/internal/storage/datadir"
 	"github.com/viewstamp/viewstamp/internal/storage/memdisk"
 	"github.com/viewstamp/viewstamp/internal/storage/superblock"
 	"github.com/viewstamp/viewstamp/internal/storage/wal"
@@ -21,8 +22,8 @@ const (
 )
 
 var (
-	snapshot8  = path.Join(directorySnapshots(metadata), "00000000000000000008.snapshot")
-	snapshot12 = path.Join(directorySnapshots(metadata), "00000000000000000012.snapshot")
+	snapshot8  = path.Join(datadir.Snapshots(metadata), "00000000000000000008.snapshot")
+	snapshot12 = path.Join(datadir.Snapshots(metadata), "00000000000000000012.snapshot")
 )
 
 func load(t *testing.T, disk *memdisk.Disk, name string) []byte {
@@ -182,7 +183,7 @@ func TestSeed004(t *testing.T) {
 		},
 		"a crash before the reference: the old checkpoint, and the log is whole": {
 			func(t *testing.T, disk *memdisk.Disk) {
-				save(t, disk, path.Join(directorySnapshots(metadata), "new.tmp"), []byte("half"))
+				save(t, disk, path.Join(datadir.Snapshots(metadata), "new.tmp"), []byte("half"))
 			}, 8, 12, 12, 0, 0,
 		},
 		"... with a torn snapshot under its name": {

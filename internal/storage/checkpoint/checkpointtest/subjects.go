@@ -4,22 +4,17 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"maps"
 	"path"
 
 	"go.uber.org/multierr"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/storage"
+	"github.com/viewstamp/viewstamp/internal/storage/datadir"
 	"github.com/viewstamp/viewstamp/internal/storage/faultmatrix"
 	"github.com/viewstamp/viewstamp/internal/storage/memdisk"
 )
-
-// Wrap wraps the disk under test, so that a test can add a defect and check that the fault matrix
-// (package faultmatrix) detects it.
-type Wrap func(*memdisk.Disk) storage.Disk
-
-// AsItIs is the [Wrap] that returns the disk unchanged.
-func AsItIs(d *memdisk.Disk) storage.Disk { return d }
 
 // run is one host, together with the state that the test expects of it.
 type run struct {
@@ -51,9 +46,7 @@ func (r *run) ops(n int) error {
 }
 
 func (r *run) take() error {
-	for group, op := range r.executed {
-		r.wanted[group] = op
-	}
+	maps.Copy(r.wanted, r.executed)
 	return r.host.take()
 }
 
@@ -74,18 +67,18 @@ func Mutants() []faultmatrix.Subject {
 			return r.take()
 		}
 	}
-	return subjects(AsItIs, []act{
+	return subjects(faultmatrix.AsItIs, []act{
 		{"release_before_pairing", after(func(r *run) error { return r.release(r.executed) })},
 		{"trim_before_pairing", after(func(r *run) error { return r.segments.Trim() })},
 	})
 }
 
 // Subjects returns the actions into which the fault matrix injects faults.
-func Subjects(wrap Wrap) []faultmatrix.Subject {
+func Subjects(wrap faultmatrix.Wrap) []faultmatrix.Subject {
 	return subjects(wrap, []act{
 		{"append", func(r *run) error { return multierr.Combine(r.ops(1), r.segments.Sync()) }},
 		{"roll", func(r *run) error { return multierr.Combine(r.ops(6), r.segments.Sync()) }},
-		{"checkpoint", func(r *run) error { return r.take() }},
+		{"checkpoint", (*run).take},
 		{"retention", func(r *run) error {
 			if err := r.ops(14); err != nil {
 				return err
@@ -100,7 +93,7 @@ func Subjects(wrap Wrap) []faultmatrix.Subject {
 	})
 }
 
-func subjects(wrap Wrap, acts []act) []faultmatrix.Subject {
+func subjects(wrap faultmatrix.Wrap, acts []act) []faultmatrix.Subject {
 	all := make([]faultmatrix.Subject, 0, len(acts))
 	for _, s := range acts {
 		all = append(all, faultmatrix.Subject{
@@ -194,7 +187,7 @@ func (h *host) same() error {
 		return err
 	}
 	for _, directory := range []string{
-		directorySegments, directorySnapshots(metadata), directorySnapshots(partition),
+		directorySegments, datadir.Snapshots(metadata), datadir.Snapshots(partition),
 	} {
 		if err := sameFiles(h.disk, twin.disk, directory); err != nil {
 			return err

@@ -43,15 +43,8 @@ func record(updates int) superblock.Record {
 	return r
 }
 
-// Wrap wraps the disk under test, so that a test can add a defect and check that the fault matrix
-// (package faultmatrix) detects it.
-type Wrap func(*memdisk.Disk) storage.Disk
-
-// AsItIs is the [Wrap] that returns the disk unchanged.
-func AsItIs(d *memdisk.Disk) storage.Disk { return d }
-
 // Subjects returns the actions into which the fault matrix injects faults.
-func Subjects(wrap Wrap) []faultmatrix.Subject {
+func Subjects(wrap faultmatrix.Wrap) []faultmatrix.Subject {
 	update := func(d storage.Disk) error {
 		s, err := superblock.Open(d, directory, cluster)
 		if err != nil {
@@ -99,7 +92,7 @@ type act struct {
 	do      func(storage.Disk) error
 	damaged string // The copy to corrupt before the action, or "".
 	after   int    // The number of updates once the action has succeeded.
-	wrap    Wrap
+	wrap    faultmatrix.Wrap
 }
 
 func (a act) trial(disk *memdisk.Disk) (faultmatrix.Trial, error) {

@@ -13,17 +13,11 @@ import (
 // Each operation of the log has its own sequence of writes, syncs and renames, and a fault can hit
 // any of them. This file lists the operations for the fault matrix, and prepares a log for each.
 
-// Wrap wraps the disk under test, so that a test can check that the matrix detects a defect.
-type Wrap func(*memdisk.Disk) storage.Disk
-
-// AsItIs is the [Wrap] that returns the disk unchanged.
-func AsItIs(d *memdisk.Disk) storage.Disk { return d }
-
 // tornBytes is how much of a torn write takes effect: a sector, and a part of the next.
 const tornBytes = 700
 
 // Subjects returns the actions into which the fault matrix injects faults.
-func Subjects(wrap Wrap) []faultmatrix.Subject {
+func Subjects(wrap faultmatrix.Wrap) []faultmatrix.Subject {
 	acts := []struct {
 		name string
 		do   func(*owner) error

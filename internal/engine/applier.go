@@ -126,7 +126,6 @@ func (a *Applier) call(m *method, op wire.Op, f func() error) error {
 	return guard(m.name, op, f)
 }
 
-// open calls the user's constructor, unless there is a machine already.
 func (a *Applier) open() error {
 	if a.machine != nil {
 		return nil

@@ -54,7 +54,6 @@ func CheckDirectory(disk storage.Disk) error {
 	return fmt.Errorf("%w, as the file %s records", ErrDiverged, divergedMarker)
 }
 
-// markDiverged creates divergedMarker, and makes it durable.
 func markDiverged(disk storage.Disk) error {
 	f, err := disk.Create(divergedMarker)
 	if err == nil {

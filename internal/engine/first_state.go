@@ -247,7 +247,6 @@ func (a *Applier) executeFirstState(p proposal) error {
 	return a.acceptRestored(&statefile.Manifest{First: p.state})
 }
 
-// restoreFrom calls the machine's Restore.
 func (a *Applier) restoreFrom(from io.Reader) error {
 	a.unused, a.origin.own, a.origin.image = false, statefile.FirstState{}, nil
 	return a.call(&methodRestore, a.last.Op, func() error {

@@ -35,9 +35,7 @@ const (
 
 // effort is an amount of work that the state machine has done, with the time that it took.
 type effort struct {
-	// ops counts the ops that were completed.
-	ops int64
-	// commands counts the commands that were applied.
+	ops      int64
 	commands int64
 	// took is the time of the calls.
 	took time.Duration

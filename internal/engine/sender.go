@@ -53,7 +53,6 @@ type sender struct {
 	turnTicks uint64
 }
 
-// beginTurn makes a peer the sender.
 func (s *sender) beginTurn(node wire.ReplicaID, now uint64) {
 	s.chosen, s.node, s.deadline = true, node, now+max(senderPatienceTicks, s.turnTicks)
 }

@@ -114,7 +114,6 @@ func (p *sessions) put(s *session) {
 	p.endOpening(s)
 }
 
-// bind gives a new session its client ID.
 func (p *sessions) bind(s *session, client wire.ClientID) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -48,7 +48,6 @@ func (t *turns) try() bool {
 	return len(t.waiting) == 0 && t.admit(false)
 }
 
-// held reports whether there is a holder.
 func (t *turns) held() bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()

@@ -292,7 +292,6 @@ func (t *Table) SetCapacity(capacity int) []Ended {
 	return t.resize(&Message{Kind: Resize, Capacity: capacity}).Ended
 }
 
-// ended returns the record that the row's session has ended for the given reason.
 func (w *row) ended(end End) Ended {
 	return Ended{Client: w.Client, Session: w.Session, End: end}
 }

@@ -62,7 +62,6 @@ type Message struct {
 	Capacity int
 }
 
-// kind returns the message's kind, or Other if the message has no client and is not a Resize.
 func (m *Message) kind() Kind {
 	if m.Client.IsZero() && m.Kind != Resize {
 		return Other

@@ -5,7 +5,6 @@ package clienttable
 // without ties. Eviction therefore needs no clock and no search. Source: Sessions!Victims.
 type order struct{ oldest, youngest *row }
 
-// append puts a row at the young end.
 func (o *order) append(w *row) {
 	w.older, w.newer = o.youngest, nil
 	if o.youngest == nil {
@@ -16,7 +15,6 @@ func (o *order) append(w *row) {
 	o.youngest = w
 }
 
-// remove takes a row out.
 func (o *order) remove(w *row) {
 	if w.older == nil {
 		o.oldest = w.newer
@@ -31,7 +29,6 @@ func (o *order) remove(w *row) {
 	w.older, w.newer = nil, nil
 }
 
-// touch moves a row to the young end.
 func (o *order) touch(w *row) {
 	o.remove(w)
 	o.append(w)

@@ -152,7 +152,6 @@ func (p *Preflight) remove(client wire.ClientID, which func(*flight) bool) {
 	}
 }
 
-// same reports whether m and b are copies of the same message.
 func (m *Message) same(b *Message) bool {
 	return m.Kind == b.Kind && m.Client == b.Client && m.Session == b.Session &&
 		m.Number == b.Number && m.Checksum == b.Checksum

@@ -56,7 +56,6 @@ func (t *Table) AppendSnapshot(dst []byte) []byte {
 	return appendChecksum(dst, wire.ChecksumOf(dst[start:]))
 }
 
-// snapshotBytes is the size of the snapshot.
 func (t *Table) snapshotBytes() int {
 	size := snapshotHeaderBytes + t.capacity + snapshotChecksumBytes
 	for _, w := range t.slots {

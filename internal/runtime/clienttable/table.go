@@ -127,7 +127,6 @@ func (t *Table) place(w *row, slot int) {
 	t.order.append(w)
 }
 
-// drop empties a row's slot.
 func (t *Table) drop(w *row) {
 	t.slots[w.slot] = nil
 	t.free = min(t.free, w.slot)

@@ -80,7 +80,6 @@ type change struct {
 
 func (c *change) hasTurn() bool { return c.turn != noTurn }
 
-// updateMembers passes the node's member list to the host, if the list has changed.
 func (g *Group) updateMembers() {
 	if list := g.node.Members(); list != g.change.list && g.host != nil {
 		g.change.list = list

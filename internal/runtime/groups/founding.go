@@ -51,7 +51,6 @@ func (g *Group) mayProposeList() bool {
 	return now.Leads && g.node.members.proposed.passed(now)
 }
 
-// proposeList asks the host to append an encoded member list to the log.
 func (g *Group) proposeList(encoded []byte) {
 	now := g.host.Standing()
 	g.host.Request(&wire.Request{Operation: members.OperationList, Body: encoded})

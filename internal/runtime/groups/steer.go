@@ -112,7 +112,6 @@ func (g *Group) moveToPreferred() (done bool) {
 	return true
 }
 
-// reportBacklog adds to an acknowledgement the number of ops that wait for execution here.
 func (g *Group) reportBacklog(m *wire.PrepareOK) {
 	if g.host != nil && g.node.Holds(backlogLevel) {
 		m.Backlog = placement.Backlog(m, g.host.Standing().CommitMin)

@@ -113,7 +113,6 @@ func (t *Translator) State(s *vsr.State) traces.ReplicaState {
 	return state
 }
 
-// nodeNumbers lists a set of nodes. It returns nil for the empty set.
 func nodeNumbers(nodes members.Nodes) []int {
 	numbers := slices.Grow([]int(nil), nodes.Count())
 	for node := range nodes.All {
@@ -122,7 +121,6 @@ func nodeNumbers(nodes members.Nodes) []int {
 	return numbers
 }
 
-// opNumbers converts a list of ops. It returns nil for the empty list.
 func opNumbers(ops []wire.Op) []uint64 {
 	numbers := slices.Grow([]uint64(nil), len(ops))
 	for _, op := range ops {

@@ -31,7 +31,6 @@ func (t *Translator) choices(into *traces.Choices, c *vsr.Choices) *traces.Choic
 	return into
 }
 
-// names returns the checksums in hexadecimal, or nil for an empty list.
 func (t *Translator) names(checksums []wire.Checksum) []string {
 	texts := slices.Grow([]string(nil), len(checksums))
 	for _, checksum := range checksums {

@@ -123,10 +123,7 @@ func (e *Engine) checkMachine() {
 	}
 	e.node.Leave()
 	if e.running.Err() != nil { // A shutdown would wait in vain for its last snapshot.
-		_ = e.fail(running.stuck())
+		_ = e.fail(fmt.Errorf("the state machine is stuck: %s has not returned for %s", running.name,
+			running.patience))
 	}
-}
-
-func (m *method) stuck() error {
-	return fmt.Errorf("the state machine is stuck: %s has not returned for %s", m.name, m.patience)
 }

@@ -83,7 +83,7 @@ func (s *simulation) Edit(id int, r members.Request, done func(*members.Report))
 		defer s.recoverDefect()
 		ctx, cancel := context.WithTimeout(b.lifetime, editTicks*tick)
 		defer cancel()
-		report, _ := b.engine.Runtime().EditMembers(ctx, r) // The operator asks again.
+		report, _ := b.engine.Runtime().Edit(ctx, &r) // The operator asks again.
 		done(report)
 	})
 }

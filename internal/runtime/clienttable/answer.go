@@ -1,9 +1,8 @@
 package clienttable
 
 import (
-	"fmt"
-
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // AnswerKind is the kind of a replica's response to a client.
@@ -40,32 +39,21 @@ const (
 	NotAccepted
 )
 
-// String is the kind in snake_case.
-func (k AnswerKind) String() string {
-	switch k {
-	case Silent:
-		return "silent"
-	case Prepare:
-		return "prepare"
-	case SessionGiven:
-		return "session"
-	case Replied:
-		return "reply"
-	case Gone:
-		return "gone"
-	case Refused:
-		return "refused"
-	case Over:
-		return "over"
-	case Taken:
-		return "taken"
-	case InFlight:
-		return "in_flight"
-	case NotAccepted:
-		return "not_accepted"
-	}
-	return fmt.Sprintf("answer(%d)", uint8(k))
+var answerKindNames = [...]string{
+	Silent:       "silent",
+	Prepare:      "prepare",
+	SessionGiven: "session",
+	Replied:      "reply",
+	Gone:         "gone",
+	Refused:      "refused",
+	Over:         "over",
+	Taken:        "taken",
+	InFlight:     "in_flight",
+	NotAccepted:  "not_accepted",
 }
+
+// String is the kind in snake_case.
+func (k AnswerKind) String() string { return lists.Name(answerKindNames[:], k, "answer") }
 
 // Answer is a replica's response to a client's message. The comment of each field names the kinds
 // that use it. For other kinds the field is zero.

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // Shape says how the clients of a group number their messages (Sessions!Shape). It must be the same
@@ -20,16 +21,13 @@ const (
 	Upstream
 )
 
-// String is the shape as the spec writes it.
-func (s Shape) String() string {
-	switch s {
-	case Numbered:
-		return "numbered"
-	case Upstream:
-		return "upstream"
-	}
-	return fmt.Sprintf("shape(%d)", uint8(s))
+var shapeNames = [...]string{
+	Numbered: "numbered",
+	Upstream: "upstream",
 }
+
+// String is the shape as the spec writes it.
+func (s Shape) String() string { return lists.Name(shapeNames[:], s, "shape") }
 
 // Unnumbered is a special number for a Register, the request that opens a session. It lets that one
 // client skip request numbers, even in a table of shape [Numbered]. The other clients still must
@@ -125,5 +123,5 @@ func (c Config) MemoryBytes() int64 {
 func (c Config) SnapshotBytes() int64 {
 	row := snapshotRowBytes + int64(c.Ring)*int64(snapshotReplyBytes+c.ReplyBytes)
 	rows := int64(c.Capacity)*(1+row) + int64(c.LargeReplyBytes)
-	return snapshotHeaderBytes + rows + snapshotChecksumBytes
+	return snapshotHeaderBytes + rows + ChecksumBytes
 }

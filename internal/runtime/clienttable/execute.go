@@ -1,10 +1,10 @@
 package clienttable
 
 import (
-	"fmt"
 	"slices"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // Outcome says what executing an op did.
@@ -29,26 +29,18 @@ const (
 	Passed
 )
 
-// String is the outcome in snake_case.
-func (o Outcome) String() string {
-	switch o {
-	case Ignored:
-		return "ignored"
-	case Execute:
-		return "execute"
-	case Bound:
-		return "bound"
-	case Rebound:
-		return "rebound"
-	case LoggedOut:
-		return "logged_out"
-	case Resized:
-		return "resized"
-	case Passed:
-		return "passed"
-	}
-	return fmt.Sprintf("outcome(%d)", uint8(o))
+var outcomeNames = [...]string{
+	Ignored:   "ignored",
+	Execute:   "execute",
+	Bound:     "bound",
+	Rebound:   "rebound",
+	LoggedOut: "logged_out",
+	Resized:   "resized",
+	Passed:    "passed",
 }
+
+// String is the outcome in snake_case.
+func (o Outcome) String() string { return lists.Name(outcomeNames[:], o, "outcome") }
 
 // End says why a session ended.
 type End uint8
@@ -62,18 +54,14 @@ const (
 	ByLogout
 )
 
-// String is the reason as the spec writes it.
-func (e End) String() string {
-	switch e {
-	case ByRebind:
-		return "rebound"
-	case ByEviction:
-		return "evicted"
-	case ByLogout:
-		return "logout"
-	}
-	return fmt.Sprintf("end(%d)", uint8(e))
+var endNames = [...]string{
+	ByRebind:   "rebound",
+	ByEviction: "evicted",
+	ByLogout:   "logout",
 }
+
+// String is the reason as the spec writes it.
+func (e End) String() string { return lists.Name(endNames[:], e, "end") }
 
 // Ended is a session that an op has ended.
 type Ended struct {

@@ -1,9 +1,8 @@
 package clienttable
 
 import (
-	"fmt"
-
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // UserID is the user whom a node has authenticated for a request.
@@ -25,22 +24,16 @@ const (
 	Other
 )
 
-// String is the kind in lower case.
-func (k Kind) String() string {
-	switch k {
-	case Register:
-		return "register"
-	case Request:
-		return "request"
-	case Logout:
-		return "logout"
-	case Resize:
-		return "resize"
-	case Other:
-		return "other"
-	}
-	return fmt.Sprintf("kind(%d)", uint8(k))
+var kindNames = [...]string{
+	Register: "register",
+	Request:  "request",
+	Logout:   "logout",
+	Resize:   "resize",
+	Other:    "other",
 }
+
+// String is the kind in lower case.
+func (k Kind) String() string { return lists.Name(kindNames[:], k, "kind") }
 
 // Message holds the fields that the table reads from a request or its prepare. Fields that do not
 // apply to the kind are ignored. A message with a zero Client comes from the cluster itself, and

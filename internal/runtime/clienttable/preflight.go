@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // Reason says why the primary has answered a message with NotAccepted, and has not prepared it.
@@ -22,20 +23,15 @@ const (
 	NumberInFlight
 )
 
-// String is the reason in snake_case.
-func (r Reason) String() string {
-	switch r {
-	case GapBefore:
-		return "gap_before"
-	case BeyondWindow:
-		return "beyond_window"
-	case SessionEnding:
-		return "session_ending"
-	case NumberInFlight:
-		return "number_in_flight"
-	}
-	return fmt.Sprintf("reason(%d)", uint8(r))
+var reasonNames = [...]string{
+	GapBefore:      "gap_before",
+	BeyondWindow:   "beyond_window",
+	SessionEnding:  "session_ending",
+	NumberInFlight: "number_in_flight",
 }
+
+// String is the reason in snake_case.
+func (r Reason) String() string { return lists.Name(reasonNames[:], r, "reason") }
 
 // Preflight tracks the messages that a primary has accepted and not yet executed. With it the
 // primary avoids preparing a message that would be ignored, and can tell a retrying client to wait.

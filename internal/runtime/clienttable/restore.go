@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/util/u128"
 )
 
 var (
@@ -46,17 +47,16 @@ func damaged(format string, args ...any) error {
 }
 
 func (t *Table) restore(r *reader) error {
-	if len(r.left) < snapshotHeaderBytes+snapshotChecksumBytes {
+	if len(r.left) < snapshotHeaderBytes+ChecksumBytes {
 		return damaged("%d bytes, expected at least %d",
-			len(r.left), snapshotHeaderBytes+snapshotChecksumBytes)
+			len(r.left), snapshotHeaderBytes+ChecksumBytes)
 	}
 	magic := string(r.left[:len(snapshotMagic)])
 	if magic != snapshotMagic && (magic != largeMagic || t.config.LargeReplyBytes == 0) {
 		return damaged("it begins with %q, expected %q", magic, snapshotMagic)
 	}
-	end := len(r.left) - snapshotChecksumBytes
-	tail := reader{left: r.left[end:]}
-	want, got := wire.ChecksumOf(r.left[:end]), tail.checksum()
+	end := len(r.left) - ChecksumBytes
+	want, got := wire.ChecksumOf(r.left[:end]), u128.Get[wire.Checksum](r.left[end:])
 	if got != want {
 		return damaged("checksum %v, expected %v", got, want)
 	}
@@ -145,7 +145,7 @@ func (t *Table) restoreRow(r *reader, w *row) error {
 		return damaged("slot %d: %d bytes left, expected a row of %d",
 			w.slot, len(r.left), snapshotRowBytes)
 	}
-	w.Client = wire.ClientID{Lo: r.u64(), Hi: r.u64()}
+	w.Client = u128.Get[wire.ClientID](r.bytes(16))
 	w.Owner = UserID(r.u32())
 	replies := int64(r.u16())
 	w.Place = r.u16()
@@ -180,7 +180,7 @@ func (t *Table) restoreReply(r *reader, reply *Reply) error {
 	}
 	reply.Session = wire.SessionNumber(r.u64())
 	reply.Number = wire.RequestNumber(r.u64())
-	reply.Checksum = r.checksum()
+	reply.Checksum = u128.Get[wire.Checksum](r.bytes(16))
 	reply.Op = wire.Op(r.u64())
 	size := r.u32()
 	switch {
@@ -207,5 +207,3 @@ func (r *reader) bytes(n int) []byte {
 func (r *reader) u16() uint16 { return binary.LittleEndian.Uint16(r.bytes(2)) }
 func (r *reader) u32() uint32 { return binary.LittleEndian.Uint32(r.bytes(4)) }
 func (r *reader) u64() uint64 { return binary.LittleEndian.Uint64(r.bytes(8)) }
-
-func (r *reader) checksum() wire.Checksum { return wire.Checksum{Lo: r.u64(), Hi: r.u64()} }

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/util/u128"
 )
 
 // ChecksumBytes is the size of the checksum at the end of a snapshot, which covers all earlier
@@ -17,10 +18,9 @@ const (
 	// largeMagic marks version 2, which may have bodies above Config.ReplyBytes.
 	largeMagic = "VCT2"
 
-	snapshotHeaderBytes   = 32
-	snapshotRowBytes      = 72
-	snapshotReplyBytes    = 44
-	snapshotChecksumBytes = ChecksumBytes
+	snapshotHeaderBytes = 32
+	snapshotRowBytes    = 72
+	snapshotReplyBytes  = 44
 
 	// omittedSize in place of a body's size stands for a body that was too large to be kept.
 	omittedSize = 1<<32 - 1
@@ -53,11 +53,11 @@ func (t *Table) AppendSnapshot(dst []byte) []byte {
 			dst = appendRow(dst, w)
 		}
 	}
-	return appendChecksum(dst, wire.ChecksumOf(dst[start:]))
+	return u128.Append(dst, wire.ChecksumOf(dst[start:]))
 }
 
 func (t *Table) snapshotBytes() int {
-	size := snapshotHeaderBytes + t.capacity + snapshotChecksumBytes
+	size := snapshotHeaderBytes + t.capacity + ChecksumBytes
 	for _, w := range t.slots {
 		if w == nil {
 			continue
@@ -71,7 +71,7 @@ func (t *Table) snapshotBytes() int {
 }
 
 func appendRow(dst []byte, w *row) []byte {
-	dst = appendU64(appendU64(dst, w.Client.Lo), w.Client.Hi)
+	dst = u128.Append(dst, w.Client)
 	dst = appendU32(dst, uint32(w.Owner))
 	dst = appendU16(appendU16(dst, uint16(len(w.Replies))), w.Place)
 	dst = appendU64(dst, uint64(w.Registration))
@@ -84,7 +84,7 @@ func appendRow(dst []byte, w *row) []byte {
 		r := w.reply(i)
 		dst = appendU64(dst, uint64(r.Session))
 		dst = appendU64(dst, uint64(r.Number))
-		dst = appendChecksum(dst, r.Checksum)
+		dst = u128.Append(dst, r.Checksum)
 		dst = appendU64(dst, uint64(r.Op))
 		if r.Omitted {
 			dst = appendU32(dst, omittedSize)
@@ -94,11 +94,6 @@ func appendRow(dst []byte, w *row) []byte {
 		dst = append(dst, r.Body...)
 	}
 	return dst
-}
-
-func appendChecksum(dst []byte, c wire.Checksum) []byte {
-	dst = binary.LittleEndian.AppendUint64(dst, c.Lo)
-	return binary.LittleEndian.AppendUint64(dst, c.Hi)
 }
 
 func appendU16(dst []byte, v uint16) []byte { return binary.LittleEndian.AppendUint16(dst, v) }

@@ -93,10 +93,7 @@ func (t *Table) SessionOf(client wire.ClientID) (wire.SessionNumber, UserID, boo
 func (t *Table) Rows() iter.Seq2[int, Row] {
 	return func(yield func(int, Row) bool) {
 		for slot, w := range t.slots {
-			if w == nil {
-				continue
-			}
-			if !yield(slot, w.exported()) {
+			if w != nil && !yield(slot, w.exported()) {
 				return
 			}
 		}

@@ -136,7 +136,7 @@ func TestOnlyALearnerWaitsForItsTurnToFetch(t *testing.T) {
 
 // edit begins a change of members at node 0.
 func (c *cluster) edit(request members.Request) *members.Report {
-	report, err := c.nodes[0].EditMembers(c.after(100), request)
+	report, err := c.nodes[0].Edit(c.after(100), &request)
 	require.NoError(c.t, err)
 	return report
 }

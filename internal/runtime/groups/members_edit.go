@@ -95,17 +95,14 @@ func (n *Node) readList(ctx context.Context) (*members.List, error) {
 	return nil, fmt.Errorf("%w: %w", ErrNoAnswer, ctx.Err())
 }
 
-// EditMembers begins a change of members, and returns when the log has accepted it. The change then
-// goes on by itself. A change that cannot be made has a Refusal in the report.
+// Edit begins a change of members, and returns when the log has accepted it. The change then goes
+// on by itself. A change that cannot be made has a Refusal in the report.
+//
+// The caller may repeat the request. request.Seen names the version of the list that the change is
+// based on, so that a repeated request cannot make the change twice. If request.Seen is nil, Edit
+// sets it to the present version.
 //
 // Errors: [ErrNoAnswer]. The change may still begin.
-func (n *Node) EditMembers(ctx context.Context, request members.Request) (*members.Report, error) {
-	return n.Edit(ctx, &request)
-}
-
-// Edit is [Node.EditMembers] for a request that the caller may repeat. request.Seen names the
-// version of the list that the change is based on, so that a repeated request cannot make the
-// change twice. If request.Seen is nil, Edit sets it to the present version.
 func (n *Node) Edit(ctx context.Context, request *members.Request) (*members.Report, error) {
 	send := func(r members.Request) (*members.Report, error) { return n.editSeen(ctx, r) }
 	if request.Seen != nil {
@@ -175,7 +172,7 @@ func (n *Node) AnnounceAddress(ctx context.Context, mesh string) error {
 	if list.Version == 0 || own.Mesh == mesh || own.Former == mesh {
 		return nil
 	}
-	report, err := n.EditMembers(ctx, members.Request{
+	report, err := n.Edit(ctx, &members.Request{
 		Action: members.ActionAddress, Node: int(own.Node), Address: members.Address{Mesh: mesh},
 		Configured: true,
 	})

@@ -114,7 +114,7 @@ func TestAnEditIsRefusedIfItWouldLeaveNoQuorum(t *testing.T) {
 	assert.True(t, report.Member(1).Reachable)
 	assert.False(t, report.Member(2).Reachable)
 	c.nodes[1].down = true
-	_, err := c.nodes[0].EditMembers(c.after(100), members.Request{Action: members.ActionList})
+	_, err := c.nodes[0].Edit(c.after(100), &members.Request{Action: members.ActionList})
 	assert.ErrorIs(t, err, ErrNoAnswer)
 }
 
@@ -138,7 +138,7 @@ func TestAnEditThatIsTakenBackAtOnceIsNotMadeAgain(t *testing.T) {
 		c := newCluster(t, 3, First)
 		n, ended := c.nodes[0], false
 		c.tasks.Spawn(func() {
-			_, err := n.EditMembers(c.after(200), tc.edit)
+			_, err := n.Edit(c.after(200), &tc.edit)
 			assert.NoError(t, err)
 			ended = true
 		})

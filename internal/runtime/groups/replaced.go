@@ -3,7 +3,6 @@ package groups
 import (
 	"errors"
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/viewstamp/viewstamp/impl/vsr"
@@ -84,10 +83,7 @@ func (n *Node) Restored() bool {
 // group that the first group has created. On a full disk Rejoin does nothing, and must be called
 // again. One goroutine must make all calls of Rejoin, and start all groups.
 func (n *Node) Rejoin(last wire.GroupID) error {
-	groups := n.storage.Groups()
-	state := groups[slices.IndexFunc(groups, func(g superblock.GroupState) bool {
-		return g.Group == datadir.Identity
-	})]
+	state := superblock.GroupState{Group: datadir.Identity, VsrState: identityIn(n.storage.Groups())}
 	state.CommitMax = wire.Op(last)
 	err := n.storage.Identify(state)
 	switch {

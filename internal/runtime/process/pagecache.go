@@ -1,7 +1,6 @@
 package process
 
 import (
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -16,6 +15,7 @@ import (
 	"github.com/viewstamp/viewstamp/internal/storage"
 	"github.com/viewstamp/viewstamp/internal/storage/datadir"
 	"github.com/viewstamp/viewstamp/internal/storage/wal"
+	"github.com/viewstamp/viewstamp/internal/util/u128"
 )
 
 // pageCache returns the identity of the page cache that holds this process's unsynced writes. It
@@ -52,11 +52,7 @@ func (p *Process) pageCache() (kernel, mount wire.Uint128, err error) {
 		p.log.Info("after a crash, replicated topics will not trust this node's log", "reason", cause)
 		return kernel, mount, nil
 	}
-	return uint128(boot[:]), uint128(id[:]), nil
-}
-
-func uint128(b []byte) wire.Uint128 {
-	return wire.Uint128{Lo: binary.LittleEndian.Uint64(b), Hi: binary.LittleEndian.Uint64(b[8:])}
+	return u128.Get[wire.Uint128](boot[:]), u128.Get[wire.Uint128](id[:]), nil
 }
 
 // syncLog syncs every file of the WAL, to learn whether the previous process's writes have failed.

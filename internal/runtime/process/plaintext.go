@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io/fs"
 	"path"
 	"slices"
 	"time"
@@ -65,8 +64,7 @@ func (p *Process) planPlaintext(mesh *transport.MeshConfig) error {
 }
 
 func (p *Process) removeMark() error {
-	err := p.disk.Remove(path.Join(markFolder, plaintextMark))
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+	if err := storage.RemoveIfExists(p.disk, path.Join(markFolder, plaintextMark)); err != nil {
 		return fmt.Errorf("record that the node requires TLS: %w", err)
 	}
 	return p.disk.SyncDir(markFolder)

@@ -12,6 +12,3 @@ func Fault(node int, fault string) traces.Event {
 		Open: []string{"status"},
 	}
 }
-
-// RecordEvent writes an event that no core has emitted, such as one that [Fault] returns.
-func (r *Recorder) RecordEvent(e traces.Event) { r.write(e) }

@@ -5,8 +5,8 @@
 // # Invariants
 //
 //   - Every action of the specification is recorded, with the state after it.
-//   - Finer events (admissions, refusals) are recorded as stutters if the options ask for them.
-//     Omitting them changes no other event.
+//   - Finer events (admissions, and refusals if the options ask for them) are recorded as stutters.
+//     Omitting refusals changes no other event.
 //   - Equal events give equal bytes.
 //   - After the first error nothing more is written, and [Recorder.Err] returns that error.
 package record

@@ -10,11 +10,8 @@ import (
 // Group is the group ID that [Recorder.Record] gives to every event.
 const Group = "0"
 
-// Options chooses which detailed events are recorded. The zero value records the admission of
-// prepares, and omits refusals.
+// Options chooses which detailed events are recorded.
 type Options struct {
-	// SkipAdmits omits the events that say how prepares were classified (R8).
-	SkipAdmits bool
 	// Refusals also records why inputs were refused. Such events are frequent.
 	Refusals bool
 }
@@ -69,31 +66,21 @@ func (r *Recorder) Record(replica int, e vsr.Event) { r.RecordOf(Group, replica,
 
 // RecordOf writes one event of a replica of a group, as [Recorder.Record] does.
 func (r *Recorder) RecordOf(group string, replica int, e vsr.Event) {
-	if r.err != nil || !r.wants(e.Action) {
+	if r.err != nil || e.Action == vsr.EventRefuse && !r.options.Refusals {
 		return
 	}
 	event := Event(replica, e)
 	event.Group = group
-	r.write(event)
+	r.RecordEvent(event)
 }
 
-func (r *Recorder) write(e traces.Event) {
+// RecordEvent writes an event of a trace. It need not come from a core; see [Fault].
+func (r *Recorder) RecordEvent(e traces.Event) {
 	if r.err != nil {
 		return
 	}
 	if err := r.to.Write(e); err != nil {
 		r.err = fmt.Errorf("record %s of replica %d: %w", e.Action, e.Replica, err)
-	}
-}
-
-func (r *Recorder) wants(action vsr.Action) bool {
-	switch action { //nolint:exhaustive // all actions are wanted
-	case vsr.EventAdmit:
-		return !r.options.SkipAdmits
-	case vsr.EventRefuse:
-		return r.options.Refusals
-	default:
-		return true
 	}
 }
 
@@ -103,6 +90,3 @@ func (r *Recorder) EarlyPrepare() bool { return r.to.EarlyPrepare() }
 
 // Err returns the error that stopped the recording, or nil.
 func (r *Recorder) Err() error { return r.err }
-
-// Steps returns how many events have been recorded.
-func (r *Recorder) Steps() int { return r.to.Steps() }

@@ -167,7 +167,6 @@ func TestFinerEventsAreRecordedAsTheOptionsSay(t *testing.T) {
 		want    []string
 	}{
 		"admissions by default": {record.Options{}, []string{"Admit", "ReceivePrepare"}},
-		"actions alone":         {record.Options{SkipAdmits: true}, []string{"ReceivePrepare"}},
 		"refusals too": {
 			record.Options{Refusals: true}, []string{"Admit", "ReceivePrepare", "Refuse"},
 		},
@@ -182,7 +181,7 @@ func TestFinerEventsAreRecordedAsTheOptionsSay(t *testing.T) {
 				r.Record(1, e)
 			}
 			require.NoError(t, r.Err())
-			assert.Equal(t, len(tc.want), r.Steps())
+			assert.Equal(t, len(tc.want), w.Steps())
 			require.NoError(t, w.Close())
 			assert.Equal(t, tc.want, readActions(t, trace.Bytes()))
 		})
@@ -201,5 +200,5 @@ func TestTheFirstErrorIsKept(t *testing.T) {
 	first := r.Err()
 	r.Record(1, vsr.Event{Action: vsr.ActionReceivePrepare, After: state})
 	assert.Equal(t, first, r.Err())
-	assert.Zero(t, r.Steps())
+	assert.Zero(t, w.Steps())
 }

@@ -63,10 +63,10 @@ func (t *Translator) args(e *vsr.Event) traces.Args {
 		Incarnation: t.hex(wire.Uint128(e.Incarnation)),
 	}
 	if e.HasFrom && e.Reason != vsr.RefuseSender { // A refused sender is not a peer in the group.
-		a.From = replicaOf(e.From)
+		a.From = new(int(e.From))
 	}
 	if e.HasTo {
-		a.To = replicaOf(e.To)
+		a.To = new(int(e.To))
 	}
 	if e.Class != 0 {
 		a.Class = e.Class.String()
@@ -75,11 +75,6 @@ func (t *Translator) args(e *vsr.Event) traces.Args {
 		a.Reason = e.Reason.String()
 	}
 	return a
-}
-
-func replicaOf(id wire.ReplicaID) *int {
-	replica := int(id)
-	return &replica
 }
 
 // hex returns u as 32 hexadecimal digits. For zero, which means "none", it returns an empty string.

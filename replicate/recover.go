@@ -64,8 +64,6 @@ type salvage struct {
 	failure error
 }
 
-// run opens the directories, replays the newest usable copy of the state into the machine, and
-// writes the backup. It returns the report.
 func (r *salvage) run(c *Config, file string, others []string) ([]string, error) {
 	id, err := c.identify()
 	if err != nil {

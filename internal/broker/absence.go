@@ -149,8 +149,7 @@ func (a *memberTracker) check(unnumbered func(wire.ClientID) bool) (
 	return gone, news
 }
 
-// absenceOf returns the milliseconds of absence that the log should record for a member, or 0 if
-// the member counts as present.
+// absenceOf returns the milliseconds of absence for the log, or 0 if the member counts as present.
 func (a *memberTracker) absenceOf(s silence) uint32 {
 	if s.ticks < absentChecks*a.checkTicks && s.closedAt == 0 {
 		return 0

@@ -35,7 +35,6 @@ func (s *Session) audit(m *wire.Request, reply *wire.Reply) {
 // auditEntry holds the alternating keys and values of one structured log line.
 type auditEntry []any
 
-// withStreamChange describes a request that changes a stream, a topic or a consumer group.
 func (e auditEntry) withStreamChange(body protocol.Body) auditEntry {
 	switch r := body.(type) {
 	case *protocol.CreateStream:
@@ -62,7 +61,6 @@ func (e auditEntry) withStreamChange(body protocol.Body) auditEntry {
 	return e
 }
 
-// withUserChange describes a request that changes a user or a token.
 func (e auditEntry) withUserChange(body protocol.Body) auditEntry {
 	switch r := body.(type) {
 	case *protocol.CreateUser:
@@ -103,7 +101,6 @@ func (e auditEntry) withTopic(stream, topic protocol.Identifier) auditEntry {
 	return e.with("stream", stream).with("topic", topic)
 }
 
-// withName adds the name and the options that a request gives to an object, if it has them.
 func (e auditEntry) withName(name string, options []protocol.Option) auditEntry {
 	if name != "" {
 		e = append(e, "name", name)
@@ -154,7 +151,6 @@ func permissionsText(p *protocol.Permissions) string {
 	return strings.Join(scopes, "; ")
 }
 
-// grant is one permission, and whether a user has it.
 type grant struct {
 	name      string
 	isGranted bool

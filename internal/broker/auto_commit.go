@@ -81,7 +81,7 @@ func (s *Session) advanceOffset(
 
 // writeOffset submits a write of an offset to the partition, and waits for the result. The broker
 // routes and authorizes the write as the operation routed, but puts the operation logged into the
-// log. writeOffset returns StatusOK, or the reason why the write was refused or rejected.
+// log.
 func (s *Session) writeOffset(
 	ctx context.Context, t target, routed, logged wire.Operation, body protocol.Body,
 ) protocol.Status {

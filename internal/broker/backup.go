@@ -26,8 +26,7 @@ const exportChunkBytes = 1 << 20
 
 // export is a checkpoint that a backup is reading. Its segments, the files with a partition's
 // messages, are pinned until the last chunk is sent or the connection ends, so that retention and
-// purges cannot remove them meanwhile. If the node runs short of disk space, it removes the
-// segments despite the pin, and the backup fails.
+// purges cannot remove them meanwhile.
 type export struct {
 	// group is the group that the checkpoint belongs to.
 	group wire.GroupID
@@ -38,12 +37,11 @@ type export struct {
 	// image reads the checkpoint's segments, which are sent after the snapshot. It is nil while no
 	// export is open.
 	image *segment.Image
-	// hold pins the segments. Its method Yielded reports that the node has removed them anyway. It is
-	// nil while no export is open.
+	// hold pins the segments, unless the node runs short of disk space: it then removes them anyway,
+	// and the backup fails. hold is nil while no export is open.
 	hold *replica.BackupHold
 }
 
-// close ends the export, if one is open.
 func (e *export) close() {
 	if e.image != nil {
 		_ = e.image.Close() // It was only read.
@@ -125,7 +123,6 @@ func (s *Session) openExport(ctx context.Context, id wire.GroupID) protocol.Stat
 	if committed.Status != 0 {
 		return protocol.StatusNotAccepted
 	}
-	// Ask for a checkpoint at each tick, until one includes the committed op.
 	e.hold = new(replica.BackupHold)
 	covered, hosted := g.holdCheckpoint(ctx, committed.Op, e.hold)
 	for hosted && covered < committed.Op {
@@ -167,7 +164,6 @@ func (g *Group) holdCheckpoint(ctx context.Context, op wire.Op, hold *replica.Ba
 	return covered, hosted
 }
 
-// open loads the snapshot for an op, and opens the segments that it covers.
 func (e *export) open(b *Broker, id wire.GroupID, op wire.Op) (err error) {
 	var snapshot checkpoint.Snapshot
 	e.group, e.op = id, op

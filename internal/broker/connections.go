@@ -79,7 +79,6 @@ type connectionTable struct {
 	closed map[wire.ClientID]wire.SessionNumber
 }
 
-// open adds a connection that is not logged in yet.
 func (c *connectionTable) open(address string) *connection {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -131,7 +130,6 @@ func (c *connectionTable) noteClosed(client wire.ClientID, session wire.SessionN
 	c.closed[client] = max(c.closed[client], session)
 }
 
-// noteActivity records that the client is alive.
 func (s *Session) noteActivity() { s.conn.lastActive.Store(s.broker.env.Clock.Now()) }
 
 // hearPing processes a ping from a member of a consumer group (package heartbeat). Its body says

@@ -53,7 +53,6 @@ func (s *Session) assignment(ctx context.Context, who protocol.GroupRef) (
 	return share, status
 }
 
-// cachedAssignment returns the result of assignment, and caches it in the route.
 func (s *Session) cachedAssignment(ctx context.Context, r *route, who protocol.GroupRef) (
 	protocol.Assignment, protocol.Status,
 ) {

@@ -104,7 +104,6 @@ func (in *digestInbox) add(from wire.ReplicaID, body []byte) {
 	in.byPeer[from] = append(in.byPeer[from], list...)
 }
 
-// take empties the inbox, and returns what it held.
 func (in *digestInbox) take() (byPeer [members.NodesMax][]digest) {
 	in.mu.Lock()
 	defer in.mu.Unlock()

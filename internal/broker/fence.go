@@ -105,10 +105,6 @@ func (s *Session) fenceRefusal(ctx context.Context, id wire.GroupID) bool {
 // fence fences the deletions that this node has executed. If live is not nil, it also fences the
 // revisions of the existing partitions that live returns. It reports false if the context ends
 // first.
-//
-// Each round asks all voters, the nodes that count toward quorums. If all answer, everything is
-// fenced. Otherwise enough nodes must have stopped the deleted partitions, and each existing
-// partition is fenced through its primary.
 func (s *Session) fence(ctx context.Context, live func() ([]wire.GroupID, error)) bool {
 	b, r := s.broker, &s.broker.meta.revisions
 	latest := r.latest.get()
@@ -170,8 +166,7 @@ func (s *Session) pause(ctx context.Context) {
 }
 
 // announceFence sends a fence to the voters. It returns those that have answered in time, and the
-// subset that have stopped the deleted groups. The timeout doubles with each round, so that a slow
-// network still gets an answer through.
+// subset that have stopped the deleted groups.
 func (s *Session) announceFence(ctx context.Context, voters members.Nodes, f fence, round int) (
 	answered, stopped members.Nodes,
 ) {
@@ -222,8 +217,6 @@ func (g *Group) onFence(call groups.Call) {
 	g.runtime.Answer(call, reply)
 }
 
-// fencePartitions fences the last revision of each partition through its current primary, and
-// reports whether that has succeeded for all.
 func (s *Session) fencePartitions(ctx context.Context, ids []wire.GroupID) bool {
 	var unfenced []*Group
 	revisions := map[*Group]wire.Op{}
@@ -267,10 +260,8 @@ type stamped struct {
 	challenge uint64
 }
 
-// requireOfPrimaries asks the primaries of some partitions, all at once, to meet a requirement. If
-// a new primary asks for proof that the sender's metadata is current (a challenge; see gate.go),
-// requireOfPrimaries supplies the proof and asks again. It returns the partitions that have met the
-// requirement.
+// requireOfPrimaries asks the primaries of some partitions, all at once, to meet a requirement. It
+// returns the partitions that have met the requirement.
 func (s *Session) requireOfPrimaries(
 	ctx context.Context, partitions []*Group, need requirement,
 ) []*Group {

@@ -209,7 +209,6 @@ func (b *Broker) reportHandovers(ctx context.Context, sender *reader) {
 	tell(codeProgress, progressed)
 }
 
-// extendHandovers restarts the timeout of each handover in a report of progress.
 func (a *memberTracker) extendHandovers(body []byte, now uint64) {
 	list := make([]metadata.Handover, len(body)/metadata.HandoverBytes)
 	_, _ = binary.Decode(body, binary.LittleEndian, list) // The bytes are there.

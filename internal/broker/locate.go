@@ -277,18 +277,15 @@ func (s *Session) locateLocally(ctx context.Context, m *wire.Request) (
 	return t, protocol.StatusOK, nil
 }
 
-// isConsumerGroup reports whether the request comes from a consumer group.
 func (a *addressing) isConsumerGroup() bool {
 	return a.consumer != nil && a.consumer.Kind == protocol.Group
 }
 
-// isGroupPoll reports whether the request is a poll of a consumer group.
 func (a *addressing) isGroupPoll() bool {
 	_, is := a.body.(*protocol.Poll)
 	return is && a.isConsumerGroup()
 }
 
-// changesOffset reports whether the request stores or deletes an offset.
 func (a *addressing) changesOffset() bool {
 	switch a.body.(type) {
 	case *protocol.StoreOffset, *protocol.CommitOffset, *protocol.DeleteOffset:
@@ -297,7 +294,6 @@ func (a *addressing) changesOffset() bool {
 	return false
 }
 
-// group returns the consumer group that the request comes from.
 func (a *addressing) group() protocol.GroupRef {
 	return protocol.GroupRef{Stream: a.topic.Stream, Topic: a.topic.Topic, Group: a.consumer.ID}
 }

@@ -82,7 +82,6 @@ func compareClients(a, b wire.ClientID) int {
 	return cmp.Or(cmp.Compare(a.Hi, b.Hi), cmp.Compare(a.Lo, b.Lo))
 }
 
-// tellMembers sends a list of members to the metadata's primary, in as many reports as it needs.
 func (b *Broker) tellMembers(
 	ctx context.Context, sender *reader, code protocol.Code, members []wire.ClientID,
 ) {
@@ -95,7 +94,6 @@ func (b *Broker) tellMembers(
 	}
 }
 
-// tellPrimary sends a report to the metadata's primary.
 func (b *Broker) tellPrimary(ctx context.Context, sender *reader, code protocol.Code, body []byte) {
 	sender.last++
 	b.meta.group.runtime.Ask(ctx, &wire.Request{

@@ -23,7 +23,6 @@ type Traffic struct {
 	CommitTime time.Duration
 }
 
-// count adds an executed op to the group's traffic.
 func (g *Group) count(h *wire.PrepareHeader) {
 	b := g.broker
 	g.traffic.Bytes += uint64(h.BodyBytes())

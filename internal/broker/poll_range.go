@@ -60,9 +60,7 @@ type pollRange struct {
 	Count uint32
 }
 
-// pollLinearizably answers a linearizable poll, with this node's copy of the messages if it can. If
-// the primary names a range that this node then cannot read, it polls the primary a second time,
-// for the messages themselves.
+// pollLinearizably answers a linearizable poll, with this node's copy of the messages if it can.
 func (s *Session) pollLinearizably(ctx context.Context, t target) *wire.Reply {
 	b := s.broker
 	if b.meta.levels.Load().Enabled < pollRangeLevel {

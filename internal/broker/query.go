@@ -15,7 +15,6 @@ import (
 // this node, the local metadata, the metadata's primary, or a partition (read.go). A query is
 // called strict if it must be linearizable.
 
-// serveQuery answers a request that enters no log.
 func (s *Session) serveQuery(ctx context.Context, m *wire.Request) ([]byte, error) {
 	code := protocol.Code(m.Code).Query()
 	if code == protocol.CodePing && string(m.Body) == members.IdentityPing {

@@ -207,7 +207,6 @@ func (b *Broker) takeChanges(ctx context.Context) (now groupChanges, err error) 
 	return now, err
 }
 
-// applyChange starts, stops or updates one partition.
 func (b *Broker) applyChange(ctx context.Context, change metadata.Change, op wire.Op) error {
 	id := change.Group.ID
 	switch change.Kind {

@@ -85,7 +85,6 @@ type counters struct {
 	purges atomic.Uint64
 }
 
-// updateCounters publishes the state machine's current statistics.
 func (k *retention) updateCounters() {
 	if k.machine == nil {
 		return

@@ -91,7 +91,6 @@ func (s *Session) findRoute(ctx context.Context, ref protocol.TopicRef) (*route,
 	return r, nil
 }
 
-// partition returns the replica group of a partition.
 func (r *route) partition(p uint32) (metadata.Group, protocol.Status) {
 	if uint64(p) < uint64(len(r.groups)) {
 		return r.groups[p], protocol.StatusOK

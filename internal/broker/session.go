@@ -91,7 +91,6 @@ func (b *Broker) Open(remote string) *Session {
 	return &Session{broker: b, conn: b.connections.open(remote)}
 }
 
-// serve checks the login, and passes a request on by its kind.
 func (s *Session) serve(ctx context.Context, request *wire.Request) ([]byte, error) {
 	// A wait for new messages uses connCtx, which Config.Deadline does not limit.
 	connCtx := ctx
@@ -211,18 +210,15 @@ func (s *Session) replyTo(m *wire.Request, status protocol.Status, body []byte) 
 	}
 }
 
-// refuse returns a reply that has only a status.
 func (s *Session) refuse(m *wire.Request, status protocol.Status) []byte {
 	return s.answer(m, status, nil)
 }
 
-// evict ends the connection with a reason.
 func (s *Session) evict(client wire.ClientID, why wire.EvictionReason) ([]byte, error) {
 	return wire.AppendEviction(nil, &wire.Eviction{Client: client, Reason: why}),
 		fmt.Errorf("%w: %s", errEnded, why)
 }
 
-// submitMetadata submits an operation to the metadata group, in the client's own session.
 func (s *Session) submitMetadata(ctx context.Context, m *wire.Request) ([]byte, error) {
 	b := s.broker
 	if s.numbered && s.isEvicted(ctx) {

@@ -60,7 +60,6 @@ func (b *Broker) clusterID() wire.ClusterID {
 	return b.cluster
 }
 
-// hostConfig returns a host's configuration with the cluster's settings in place of this node's.
 func (b *Broker) hostConfig(id wire.GroupID) replica.Config {
 	config := b.config.Host(id)
 	config.Sessions = cmp.Or(config.Sessions, replica.DefaultSessions())

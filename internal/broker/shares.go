@@ -77,7 +77,6 @@ func largestShare(limit uint64, sizes []uint64) uint64 {
 // sizesByTopic has an entry for each topic with a hosted partition.
 type sizesByTopic map[topicID]*topicSizes
 
-// add counts a partition towards its topic, and returns that topic's sizes.
 func (all sizesByTopic) add(desc metadata.Group, c *counters) *topicSizes {
 	id := topicID{desc.Stream, desc.Topic}
 	if all[id] == nil {
@@ -90,7 +89,6 @@ func (all sizesByTopic) add(desc metadata.Group, c *counters) *topicSizes {
 	return t
 }
 
-// remove undoes add.
 func (all sizesByTopic) remove(t *topicSizes, partition wire.GroupID) {
 	t.mu.Lock()
 	defer t.mu.Unlock()

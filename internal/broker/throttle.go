@@ -100,7 +100,6 @@ func (t *throttle) tryAcquire(o origin, now time.Time, spent *time.Time, gap tim
 	return true
 }
 
-// recordFailure counts a wrong password.
 func (t *throttle) recordFailure(o origin, now time.Time) {
 	t.mu.Lock()
 	defer t.mu.Unlock()

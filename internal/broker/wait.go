@@ -88,7 +88,6 @@ type awaitedPartition struct {
 	committedEnd uint64
 }
 
-// isWait reports whether a request is a wait of the client that has logged in.
 func (s *Session) isWait(m *wire.Request) bool {
 	return m.Operation == wire.OperationNonReplicated &&
 		protocol.Code(m.Code).Query() == protocol.CodeWait && s.session != 0 && m.Client == s.client
@@ -150,7 +149,6 @@ func (b *Broker) progressOf(partitions []awaitedPartition) []byte {
 	return heartbeat.EncodeProgress(all)
 }
 
-// viewChanges returns a sum that changes whenever one of the partitions changes its view.
 func viewChanges(partitions []awaitedPartition) (sum uint64) {
 	for _, p := range partitions {
 		sum += p.group.arrivals.changes.Load()

@@ -90,7 +90,6 @@ func (w *write) begin() (rest func()) {
 	}
 }
 
-// submitOrRefuse submits the write, and waits for whatever its routing needs.
 func (w *write) submitOrRefuse() {
 	if refusal := w.submit(w.ctx); refusal != nil {
 		w.to.Reply(w.finish(refusal))
@@ -175,7 +174,6 @@ func (w *write) Conclude(reply *wire.Reply, held bool) exchange.Flusher {
 	return nil
 }
 
-// routeAgain submits a write that the primary has found stale, once the node has caught up.
 func (w *write) routeAgain(stale *wire.Reply) {
 	w.to.Go(func() {
 		if w.session.catchUp(w.ctx, w.target, stale) {

@@ -45,7 +45,6 @@ func (s *Session) register(ctx context.Context, g *Group, w *writer) protocol.St
 	return protocol.StatusOK
 }
 
-// nextRequest returns the next request of a writer.
 func (s *Session) nextRequest(w *writer, operation wire.Operation, stamp wire.Op, body []byte,
 ) *wire.Request {
 	m := &wire.Request{

@@ -142,7 +142,6 @@ func (cs *calls) submitted(c *call, result []byte) {
 	cs.sim.failDefect("%s returned %s, but no Apply during the call did", c, quote(result))
 }
 
-// mayBeOf reports whether a log entry is unclaimed, and has the command of a call.
 func (e *entry) mayBeOf(c *call) bool {
 	return !e.claimed && bytes.Equal(e.command.Data, c.Command)
 }

@@ -20,7 +20,6 @@ func isCrowded(seed uint64) bool {
 	return rand.New(rand.NewPCG(seed, 1)).IntN(3) == 0 //nolint:forbidigo // It is seeded.
 }
 
-// crowdedNode returns the node that the clients of a crowded run prefer at present.
 func (s *simulation) crowdedNode() *node { return s.nodes[s.schedule.Now/crowdTicks%len(s.nodes)] }
 
 // combining returns the limits of a node's shared requests. Each must fit into the simulated log.

@@ -103,7 +103,6 @@ func (b *boot) delayCommands(commands int) {
 	b.stand(b.stuckUntil - s.schedule.Now)
 }
 
-// delayState simulates the duration of a call that handles the whole state.
 func (b *boot) delayState() { b.stand(b.sim.random.Skewed(16)) }
 
 // failsSnapshot reports whether the writer of a snapshot fails. It never fails while the node is

@@ -77,7 +77,6 @@ func (s *simulation) readFiles(directory string) files {
 	return nil
 }
 
-// readOnce reads the files of a directory one after another.
 func readOnce(directory string) (files, error) {
 	found, root := files{}, os.DirFS(directory)
 	err := fs.WalkDir(root, ".", func(name string, entry fs.DirEntry, err error) error {
@@ -93,7 +92,6 @@ func readOnce(directory string) (files, error) {
 	return found, nil
 }
 
-// makeDirectory returns a new directory with some files.
 func (s *simulation) makeDirectory(contents files) string {
 	if s.directory == "" {
 		s.directory = s.t.TempDir()

@@ -295,7 +295,6 @@ func effectOfError(method string) string {
 	return "this stops the node"
 }
 
-// apply applies the next command of the log.
 func (m *machine) apply() (result []byte) {
 	if m.user.Durable() {
 		return m.applyBatch(1)[0]
@@ -305,7 +304,6 @@ func (m *machine) apply() (result []byte) {
 	return result
 }
 
-// next takes the next command of the log.
 func (m *machine) next() engine.Command {
 	c := m.sim.reference.log[m.applied].command
 	c.Data = bytes.Clone(c.Data)
@@ -387,7 +385,6 @@ func (m *machine) imageOfDigester() []byte {
 	return m.image()
 }
 
-// restore restores the reference's snapshot after a number of commands.
 func (m *machine) restore(commands int) {
 	m.restoreImage(commands, m.sim.reference.imageAfter(commands))
 }

@@ -100,7 +100,6 @@ func (m *replicaMachine) checkAlone(method string) {
 	}
 }
 
-// countOverlaps counts a frozen snapshot or a read that is open during a command.
 func (m *replicaMachine) countOverlaps() {
 	if m.writing {
 		m.sim.counts.duringFreeze++

@@ -104,7 +104,6 @@ func (s *simulation) newSource() *rand.Rand {
 	return rand.New(rand.NewPCG(s.random.Uint64(), 0)) //nolint:forbidigo // It is seeded.
 }
 
-// run goes through the phases of a run, up to the first failure.
 func (s *simulation) run() {
 	defer s.end()
 	s.counts.seeds++
@@ -171,7 +170,6 @@ func (s *simulation) await(done func() bool) bool {
 	return true
 }
 
-// drain lets the clients finish their operations.
 func (s *simulation) drain() {
 	s.draining = true
 	busy := func(c *client) bool { return !c.finished }
@@ -209,7 +207,6 @@ func (s *simulation) readEverywhere() {
 	}
 }
 
-// step lets one tick pass.
 func (s *simulation) step() {
 	// If the clock has moved since the last tick, the user's code has slept or waited for a timer.
 	if time.Since(s.ticked) > 0 { //nolint:forbidigo // It is simulated.
@@ -288,7 +285,6 @@ func (s *simulation) describeNodes() string {
 	return strings.Join(lines, "\n")
 }
 
-// elapsed returns the simulated time since the start of the run.
 func (s *simulation) elapsed() time.Duration {
 	return time.Since(s.began) //nolint:forbidigo // It is simulated.
 }

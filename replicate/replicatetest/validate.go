@@ -21,7 +21,6 @@ type validator struct {
 	events int
 }
 
-// start begins the validation of a cluster that begins with the given number of nodes.
 func (v *validator) start(nodes int) {
 	if !v.sim.app.validates {
 		return

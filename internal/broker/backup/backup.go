@@ -26,7 +26,6 @@ func Create(ctx context.Context, c *client.Client, name string) (summary string,
 	return create(ctx, c, roster.Name, name)
 }
 
-// create is [Create] for a cluster whose name is known.
 func create(ctx context.Context, c querier, cluster, name string) (summary string, err error) {
 	var warnings []string
 	fill := func(b *recovery.Backup) (err error) {
@@ -45,7 +44,6 @@ func create(ctx context.Context, c querier, cluster, name string) (summary strin
 	return summary, err
 }
 
-// sourceOf returns a source that reads its checkpoints from a backup.
 func sourceOf(b *recovery.Backup) (*Source, error) {
 	read := func(g metadata.Group) (*recovery.Part, error) { return b.Read(g.ID) }
 	s, err := newSource(b.ID, wire.ClusterIDOf(b.Cluster), read)

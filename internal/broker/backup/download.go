@@ -159,7 +159,6 @@ func readGroup(
 		"the node could not read it; see the node's log, or try another --address", id, restartsMax)
 }
 
-// readSnapshot reads the snapshot with which a checkpoint begins.
 func readSnapshot(from io.Reader, cluster wire.ClusterID, id wire.GroupID) (
 	s checkpoint.Snapshot, err error,
 ) {
@@ -207,7 +206,6 @@ func (e *export) Read(p []byte) (int, error) {
 	return n, nil
 }
 
-// receive asks the node for the next chunk of the checkpoint, and puts it into unread.
 func (e *export) receive() error {
 	answer, err := e.ask(e.received)
 	var refused *client.Error

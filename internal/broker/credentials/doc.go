@@ -1,10 +1,8 @@
 // Package credentials creates and verifies password hashes and personal access
 // tokens.
 //
-// Use [HashPassword] to hash a password, [CheckHash] to validate the form of a hash, and
-// [VerifyPassword] at login. [NewToken] creates a token, and [DigestOf] returns the value to store
-// for it. Create hashes and tokens before the request enters the log. The log and the replicated
-// state then hold no secret, and the state machine needs no randomness.
+// Create hashes and tokens before the request enters the log. The log and the replicated state then
+// hold no secret, and the state machine needs no randomness.
 //
 // The caller supplies users, randomness and time. The only state here is [Memory], a cache of
 // recently verified passwords.

@@ -157,7 +157,6 @@ func (c *Cluster) launch(options Options, config string) error {
 	return nil
 }
 
-// await polls url until the process reports that it is ready.
 func (p *child) await(ctx context.Context, url string) error {
 	retry := time.NewTicker(20 * time.Millisecond)
 	defer retry.Stop()
@@ -211,7 +210,6 @@ func (c *Cluster) Wait(ctx context.Context) error {
 // stopLimit is how long a process may take to end.
 const stopLimit = 15 * time.Second
 
-// stop ends the running processes, and removes the directory if it is temporary.
 func (c *Cluster) stop() error {
 	// told marks the processes that got the signal. Only their exit status can be an error of the
 	// stop.

@@ -205,7 +205,6 @@ func (r *Report) checkSoleVoter(
 	return err
 }
 
-// readGroups adds the identity and the groups of a superblock's record.
 func (r *Report) readGroups(
 	disk storage.Disk, record superblock.Record, list memberlist.Stored,
 ) (err error) {

@@ -86,7 +86,6 @@ func everywhere(p protocol.GlobalPermissions, act action) bool {
 	return false
 }
 
-// inStream reports whether a user's permissions for a whole stream allow an action.
 func inStream(p *protocol.StreamPermissions, act action) bool {
 	topics := p.ManageStream || p.ManageTopics
 	switch act {
@@ -108,7 +107,6 @@ func inStream(p *protocol.StreamPermissions, act action) bool {
 	return false
 }
 
-// inTopic reports whether a user's permissions for the topic with that id allow an action.
 func inTopic(p *protocol.StreamPermissions, id uint32, act action) bool {
 	for _, t := range p.Topics {
 		switch {

@@ -145,7 +145,6 @@ type bodyOf[T any] interface {
 	protocol.Body
 }
 
-// answered decodes body as a T, passes it to do, and returns the payload and the status from do.
 func answered[T any, P bodyOf[T]](
 	body []byte, do func(*T) (protocol.Body, protocol.Status),
 ) (protocol.Body, protocol.Status) {
@@ -163,7 +162,6 @@ func answeredIn[T any, P bodyOf[T]](
 	return do(request)
 }
 
-// decodeAndRun decodes body as a T, and passes it to do.
 func decodeAndRun[T any, P bodyOf[T]](
 	body []byte, do func(*T) protocol.Status,
 ) protocol.Status {
@@ -267,7 +265,6 @@ func (e *execution) changedTopic(r protocol.TopicRef) (*topic, protocol.Status) 
 	return t, status
 }
 
-// onTopic is like onStream, for a topic.
 func (e *execution) onTopic(
 	do func(*topic) protocol.Status,
 ) func(*protocol.TopicRef) protocol.Status {
@@ -288,7 +285,6 @@ func (e *execution) onUpdateTopic(r *protocol.UpdateTopic) protocol.Status {
 	return e.updateTopic(t, r.Name, r.Options)
 }
 
-// onPartitions is like onTopic, for a request that adds or removes a number of partitions.
 func (e *execution) onPartitions(
 	do func(now uint64, t *topic, count uint32) protocol.Status,
 ) func(*protocol.ChangePartitions) protocol.Status {

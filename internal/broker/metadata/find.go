@@ -2,7 +2,6 @@ package metadata
 
 import "github.com/viewstamp/viewstamp/impl/protocol"
 
-// find looks an item up by id or name. If there is none, it returns the status noID or noName.
 func (s *named[T]) find(who protocol.Identifier, noID, noName protocol.Status) (
 	T, protocol.Status,
 ) {

@@ -193,7 +193,6 @@ func (m *Machine) addPartitions(now uint64, t *topic, count uint32) {
 	}
 }
 
-// dropPartitions removes the newest partitions of a topic, with their groups.
 func (m *Machine) dropPartitions(t *topic, count int) {
 	keep := len(t.partitions) - count
 	for _, p := range t.partitions[keep:] {

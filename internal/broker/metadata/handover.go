@@ -62,7 +62,6 @@ func decodeHandovers(body []byte) []Handover {
 	return all
 }
 
-// owner returns the member that a partition is assigned to, if there is one.
 func (g *consumerGroup) owner(partition int) (_ member, found bool) {
 	if len(g.members) == 0 || g.placeOfOwner(partition) == noPlace {
 		return member{}, false
@@ -70,7 +69,6 @@ func (g *consumerGroup) owner(partition int) (_ member, found bool) {
 	return g.members[g.placeOfOwner(partition)], true
 }
 
-// owns reports whether a partition is assigned to a client.
 func (g *consumerGroup) owns(client wire.ClientID, partition int) bool {
 	owner, found := g.owner(partition)
 	return found && owner.client == client
@@ -84,7 +82,6 @@ func (m *Machine) reassign(t *topic, g *consumerGroup, members []member) {
 	before := *g
 	g.members, g.owners = members, nil
 	g.generation++
-	// Below balanceLevel, owners stays nil, and partition p belongs to member p mod len(members).
 	if m.levels.Enabled >= balanceLevel && len(members) > 0 && len(t.partitions) > 0 {
 		g.owners = before.ownersAmong(members, len(t.partitions))
 		balance(g.owners, members)

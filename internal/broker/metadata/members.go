@@ -48,7 +48,6 @@ func (m *Machine) membersMax() uint32 {
 	return membersMax
 }
 
-// find returns the index of a client in members, or -1.
 func (g *consumerGroup) find(client wire.ClientID) int {
 	return slices.IndexFunc(g.members, func(m member) bool { return m.client == client })
 }
@@ -159,8 +158,6 @@ func (m *Machine) Holders() map[wire.ClientID]struct{} {
 // have left. The map belongs to the machine, and must not be changed.
 func (m *Machine) MayBeMembers() map[wire.ClientID]struct{} { return m.joined }
 
-// redistribute reassigns the partitions in each consumer group of a topic, after partitions were
-// added or removed.
 func (m *Machine) redistribute(t *topic) {
 	for _, g := range t.consumers.items {
 		if len(g.members) > 0 {
@@ -200,7 +197,6 @@ func (g *consumerGroup) details(t *topic) *protocol.GroupDetails {
 	return d
 }
 
-// appendMembers appends the group's members to a snapshot. restoreMembers reads them.
 func (g *consumerGroup) appendMembers(dst []byte) []byte {
 	dst = u32(u64(u32(dst, g.next), g.generation), uint32(len(g.members)))
 	for _, m := range g.members {

@@ -115,7 +115,6 @@ func (m *Machine) Describe(user uint32, to *protocol.Stats) protocol.Status {
 	return protocol.StatusOK
 }
 
-// list answers the queries for all streams, for all users, and for the user's own tokens.
 func (e *execution) list(code protocol.Code) (protocol.Body, protocol.Status) {
 	switch code { //nolint:exhaustive // query calls it for three
 	case protocol.CodeListStreams:

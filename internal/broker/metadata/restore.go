@@ -96,7 +96,6 @@ func (m *Machine) restore(r *reader) error {
 	return m.restoreRest(r, magic)
 }
 
-// restoreRest reads what the later versions of the format have after the streams.
 func (m *Machine) restoreRest(r *reader, magic string) error {
 	if magic >= absencesMagic {
 		m.restoreAbsences(r)

@@ -76,7 +76,6 @@ func (m *Machine) deleteStream(s *stream) protocol.Status {
 		m.dropPartitions(t, len(t.partitions))
 	}
 	m.streams.remove(s)
-	// The Iggy profile reuses ids, so it must remove the users' permissions for the stream.
 	m.forget(s, nil)
 	return protocol.StatusOK
 }
@@ -133,7 +132,6 @@ func (m *Machine) updateTopic(t *topic, name string, changed []protocol.Option) 
 func (m *Machine) deleteTopic(t *topic) protocol.Status {
 	m.dropPartitions(t, len(t.partitions))
 	t.stream.topics.remove(t)
-	// The Iggy profile reuses ids, so it must remove the users' permissions for the topic.
 	m.forget(t.stream, t)
 	return protocol.StatusOK
 }

@@ -37,7 +37,6 @@ func (t *token) expired(now uint64) bool { return t.expires != 0 && t.expires <=
 
 func validHash(hash string) bool { return credentials.CheckHash(hash) == nil }
 
-// newRoot returns the root of a new cluster.
 func newRoot() *user {
 	return &user{label: label{id: RootID, name: RootName}, status: protocol.UserActive}
 }
@@ -118,7 +117,6 @@ func (m *Machine) updatePermissions(u *user, permissions *protocol.Permissions) 
 	return protocol.StatusOK
 }
 
-// permissionBytes returns the encoded size of the permissions, capped at limitMax.
 func permissionBytes(p *protocol.Permissions) uint32 {
 	if p == nil {
 		return 0

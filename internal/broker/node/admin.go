@@ -28,7 +28,6 @@ type admin struct {
 	done     chan struct{}
 }
 
-// openAdmin starts the HTTP server. It returns nil if there is no listener.
 func openAdmin(n *Node, l net.Listener) *admin {
 	if l == nil {
 		return nil

@@ -16,7 +16,7 @@ import (
 )
 
 // A wrong setting should stop a node at startup, with an error that names the key, and not cause
-// trouble later. This file validates a configuration, and reads the secrets that it refers to.
+// trouble later.
 
 // Check validates a configuration. Its error names the first invalid key.
 func (c *Config) Check() error {
@@ -51,7 +51,6 @@ func (c *Config) checkIdentity() error {
 	return nil
 }
 
-// invalidKey returns the error for a key with an invalid value.
 func invalidKey(key string, got any, expected string) error {
 	if got == "" {
 		return fmt.Errorf("key %q: not set, expected %s", key, expected)
@@ -156,7 +155,6 @@ const (
 	tickMax = Duration(time.Second)
 )
 
-// inRange returns the error of a key whose value lies outside its bounds.
 func inRange[T cmp.Ordered](key string, value, from, to T) error {
 	if value < from || value > to {
 		return invalidKey(key, value, fmt.Sprintf("%v to %v", from, to))
@@ -218,12 +216,10 @@ func (c *Config) keys() (key, accepted []byte, err error) {
 	return []byte(first), []byte(second), err
 }
 
-// rootPassword returns the initial password of the root user, or "" if none is configured.
 func (c *Config) rootPassword() (string, error) {
 	return orFile("users.root_password_file", c.Users.RootPassword, c.Users.RootPasswordFile)
 }
 
-// orFile returns the secret in a file, or the given secret if no file is named.
 func orFile(key, secret, file string) (string, error) {
 	if file == "" {
 		return secret, nil

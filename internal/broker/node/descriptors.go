@@ -51,7 +51,6 @@ func divideDescriptors(limit int, c *Config) descriptors {
 	}
 }
 
-// planDescriptors divides the limit, and warns if it is too low for the configuration.
 func (n *Node) planDescriptors() {
 	limit := descriptorLimit()
 	n.descriptors = divideDescriptors(limit, &n.config)

@@ -7,9 +7,6 @@
 // decisions about groups, requests and clients belong to the broker, so that the simulator tests
 // them too.
 //
-// The node also watches itself: space.go keeps a reserve for a full disk, logging.go limits the
-// rate of the log, and admin.go serves status and metrics.
-//
 // # Invariants
 //
 //   - Only one process uses a data directory. A second one is refused ([process.ErrBusy]).
@@ -43,11 +40,9 @@
 //
 // # File descriptors
 //
-// A node divides its limit of open files at startup. The WAL and about 200 fixed uses come first.
-// Segments that wait for their sync get a quarter of the rest, and clients get what remains, up to
-// clients.connections_max. The admin port keeps its newest 32 connections. With a limit that is too
-// low for that, the node warns and admits 24 clients. If the process or the system still runs out,
-// a file operation waits up to 30 seconds for a descriptor before it fails.
+// A node divides its limit of open files at startup (descriptors.go). With a limit that is too low,
+// it warns and admits 24 clients. If the process or the system still runs out, a file operation
+// waits up to 30 seconds for a descriptor before it fails.
 //
 // # Disk reserve
 //

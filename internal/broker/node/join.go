@@ -18,7 +18,6 @@ import (
 // also determines the identity and the addresses of any node, whether it has joined or was one of
 // the first members.
 
-// joinAddresses returns the addresses in cluster.join.
 func (c *Config) joinAddresses() []string {
 	return strings.FieldsFunc(c.Cluster.Join, func(r rune) bool { return r == ',' || r == ' ' })
 }
@@ -71,8 +70,6 @@ func Join(ctx context.Context, config Config, log *slog.Logger) error {
 	return process.FormatMember(config.DataDir, list, config.Cluster.Address)
 }
 
-// checkPlace reports whether the data directory is formatted, and returns an error if it belongs to
-// another member.
 func (c *Config) checkPlace(ctx context.Context, j process.Joining) (formatted bool, err error) {
 	_, formatted, err = process.Identify(c.DataDir)
 	if err == nil && formatted {
@@ -122,7 +119,6 @@ func (c *Config) identity() (groups.Identity, error) {
 	return id, nil
 }
 
-// founders returns the configured addresses of the cluster's first members.
 func (c *Config) founders() (all []members.Address) {
 	for _, r := range c.Replicas {
 		all = append(all, members.Address(r))

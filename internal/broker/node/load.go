@@ -77,7 +77,6 @@ func LoadConfig(file string, environment, settings []string) (Config, error) {
 	return config, nil
 }
 
-// decode reads TOML, and refuses unknown keys.
 func decode(text string, config *Config) error {
 	decoder := toml.NewDecoder(strings.NewReader(text)).DisallowUnknownFields()
 	err := decoder.Decode(config)

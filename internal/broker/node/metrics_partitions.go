@@ -109,7 +109,6 @@ func (c collection) groups(s Status, limit int, others *otherCounters) {
 	}
 }
 
-// at returns a collection with the labels of one partition.
 func (c collection) at(group, stream, topic, partition any) collection {
 	return c.with("group", group).with("stream", stream).with("topic", topic).
 		with("partition", partition)

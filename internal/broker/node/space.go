@@ -83,7 +83,6 @@ func (n *Node) watchSpace(ctx context.Context) error {
 	}
 }
 
-// holdInodes fills the reserve of inodes, as far as the file system allows.
 func (r *reserve) holdInodes(directory string) {
 	for len(r.inodes) < reserveFiles*inodesPerFile {
 		file := openNameless(directory)

@@ -67,7 +67,6 @@ type diskCause struct {
 	remedy string
 }
 
-// causes lists what the node keeps on its disk.
 func (d *DiskStatus) causes() []diskCause {
 	return []diskCause{
 		{"messages", d.MessageBytes, "purge or delete a topic, or enlarge the disk"},

@@ -121,7 +121,6 @@ func (m *Machine) keep(content []byte) []byte {
 	return m.slab[start:len(m.slab):len(m.slab)]
 }
 
-// add puts a batch, whose header already has its offset and timestamp, at the end of the log.
 func (m *Machine) add(r record) {
 	m.tail = append(m.tail, r)
 	m.tailBytes += r.size()
@@ -153,7 +152,6 @@ func follow(extents []extent, config segment.Config, r record) []extent {
 // confirmationBytes is the size of a count and one confirmation.
 const confirmationBytes = 24
 
-// confirmation is the body of the answer to a send.
 func (m *Machine) confirmation(offset uint64) []byte {
 	c, s := &m.config, &m.scratch
 	s.confirmations[0] = protocol.Confirmation{

@@ -30,7 +30,6 @@ func (o offsets) find(c protocol.Consumer) (int, bool) {
 	})
 }
 
-// get returns a consumer's stored offset.
 func (o offsets) get(c protocol.Consumer) (offset uint64, found bool) {
 	i, found := o.find(c)
 	if !found {

@@ -158,7 +158,6 @@ func (m *Machine) readsFiles(ask *protocol.Poll) bool {
 	return from < filed.Next
 }
 
-// read replaces the messages of an answer with up to count messages from an offset on.
 func (m *Machine) read(p *polling, from uint64, count uint32) error {
 	p.answer, p.next, p.left = p.answer[:pollHeaderBytes], from, count
 	if from >= m.next {
@@ -226,8 +225,6 @@ func (m *Machine) intact(stored segment.Batch) bool {
 		h.BaseTimestamp == stored.Timestamp && h.Messages == stored.Messages
 }
 
-// collect reads a poll's messages from the segment files, and then from the tail, which has the
-// batches that are only in memory.
 func (m *Machine) collect(p *polling) error {
 	if m.log != nil && p.next < m.log.Mark().Next {
 		err := m.log.FromChecked(p.next, m.intact, func(b segment.Batch) bool { return p.take(b.Body) })

@@ -52,7 +52,6 @@ func (r *reader) count(leastBytes int) int {
 	return int(n)
 }
 
-// decodeState reads what [Machine.appendState] has written.
 func (m *Machine) decodeState(r *reader) {
 	if got := r.u64(); r.err == nil && got != uint64(m.config.Partition) {
 		r.refuse("a snapshot of partition %d, expected %d", got, m.config.Partition)
@@ -123,7 +122,6 @@ func (m *Machine) decodeTail(r *reader, origins bool) {
 	}
 }
 
-// checkState returns an error if the parts of a decoded snapshot contradict each other.
 func (m *Machine) checkState(mark segment.Mark) error {
 	for _, check := range []func(segment.Mark) error{
 		m.checkExtents, m.checkOffsets, m.checkTail,

@@ -45,7 +45,6 @@ func (m *Machine) AppendSnapshot(dst []byte) []byte {
 	return dst
 }
 
-// mark returns the position at which the segment files end. It is zero if none are open.
 func (m *Machine) mark() segment.Mark {
 	if m.log == nil {
 		return segment.Mark{}
@@ -77,7 +76,6 @@ func (m *Machine) appendState(dst []byte) []byte {
 	return dst
 }
 
-// appendConsumer appends kind and identifier in the protocol's form.
 func appendConsumer(dst []byte, c protocol.Consumer) []byte {
 	dst = append(dst, byte(c.Kind), byte(c.ID.Kind))
 	if c.ID.Kind == protocol.ByID {
@@ -130,10 +128,8 @@ func known(p []byte) bool {
 		(p[4] == version || p[4] == versionOrigins)
 }
 
-// errEnd means that the snapshot ends too early.
 var errEnd = errors.New("the snapshot ends early")
 
-// decode reads a snapshot into a new machine, and returns the snapshot's mark.
 func (m *Machine) decode(p []byte) (segment.Mark, error) {
 	if !known(p) {
 		return segment.Mark{}, errors.New("not a partition snapshot of version 1 or 2")

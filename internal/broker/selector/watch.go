@@ -59,7 +59,6 @@ func (w *watch) check() {
 	})
 }
 
-// leaveIfSilent leaves a node that has ignored its ping. Otherwise it schedules the next check.
 func (w *watch) leaveIfSilent(result PingResult) {
 	if result != TimedOut {
 		w.selector.environment.After(w.selector.Delay(), w.check)
@@ -69,7 +68,6 @@ func (w *watch) leaveIfSilent(result PingResult) {
 	w.giveUp()
 }
 
-// giveUp leaves the node, unless the request has ended. The next attempt gets more time.
 func (w *watch) giveUp() {
 	if !w.stopped.Load() {
 		w.selector.NoteTimeout()

@@ -12,13 +12,13 @@ import (
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 	"github.com/viewstamp/viewstamp/cmd/internal/cli/clitest"
-	"github.com/viewstamp/viewstamp/internal/broker/dev"
 	"github.com/viewstamp/viewstamp/internal/harness/spawn"
+	"github.com/viewstamp/viewstamp/internal/util/ports"
 )
 
 func TestAServerOutlivesSIGHUPAndShowsInStatus(t *testing.T) {
 	t.Parallel()
-	free, err := dev.FreeAddresses(3)
+	free, err := ports.Free(3)
 	require.NoError(t, err)
 	directory := filepath.Join(t.TempDir(), "data")
 	status, _, _ := program.Do(t, "format", "--cluster", "c", "--replica", "0", "--replicas", "1",

@@ -128,7 +128,7 @@ func (a *memberTracker) check(unnumbered func(wire.ClientID) bool) (
 		return !still
 	})
 	absences := a.machine.Absences()
-	for _, client := range slices.SortedFunc(maps.Keys(members), compareClients) {
+	for _, client := range slices.SortedFunc(maps.Keys(members), wire.ClientID.Compare) {
 		recorded, mayRecord := absences[client]
 		s, known := a.silences[client]
 		if known {

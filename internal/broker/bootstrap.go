@@ -51,14 +51,19 @@ func (b *Broker) bootstrap(ctx context.Context) error {
 		if leads {
 			_ = c.do(ctx, func() { b.prepareCluster(body) }) // The next iteration repeats it.
 		} else if body != nil {
-			c.group.Ask(&wire.Request{
-				Cluster: b.cluster, Client: b.runtime.DrawClient(), Number: 1, Body: body,
-				Operation: wire.OperationNonReplicated, Code: uint32(codeFirstPassword),
-			}, groups.NewWaiter())
+			b.notifyPrimary(codeFirstPassword, body)
 		}
 		b.env.Clock.Wait(ctx, nil, rootPause)
 	}
 	return nil
+}
+
+// notifyPrimary sends a request to the metadata's primary, and does not wait for the reply.
+func (b *Broker) notifyPrimary(code protocol.Code, body []byte) {
+	b.meta.group.Ask(&wire.Request{
+		Cluster: b.cluster, Client: b.runtime.DrawClient(), Number: 1, Body: body,
+		Operation: wire.OperationNonReplicated, Code: uint32(code),
+	}, groups.NewWaiter())
 }
 
 // prepareCluster proposes the next op that a new cluster needs. password is the body of

@@ -30,7 +30,7 @@ type connection struct {
 	id uint32
 	// address is the client's network address.
 	address string
-	login
+	loginState
 	// uncommitted has, for each consumer group and partition, the last offset that a poll returned. An
 	// entry is deleted when the client stores that offset. A handover of the partition to another
 	// member waits for that deletion (handover.go).
@@ -39,22 +39,23 @@ type connection struct {
 	// unless the old owner makes progress, and a rising offset counts as progress.
 	commits map[metadata.Cursor]commits
 	// released is the client's latest statement of which partitions it has finished with. If
-	// login.releases is set, handovers use it instead of uncommitted.
+	// releases is set, handovers use it instead of uncommitted.
 	released heartbeat.Release
 	// lastActive is the time of the client's last request, in microseconds. Sends with a producer's
 	// sequence number (protocol.OperationSendNumbered) do not update it.
 	lastActive atomic.Uint64
 }
 
-// login is the state that a client's login gives its connection.
-type login struct {
+// loginState is what a client's login gives its connection.
+type loginState struct {
 	// client identifies the client that has logged in. It is zero before a login and after a logout.
 	client wire.ClientID
-	// session is the number of that client's session in the metadata group.
+	// session is the number of that client's session in the metadata group, or 0.
 	session wire.SessionNumber
 	// user is the user as whom the client has logged in.
 	user uint32
-	// numbered is set if the login had a request number. An Apache Iggy client sends none.
+	// numbered is set if the login had a request number. This project's clients send one, and Apache
+	// Iggy's do not. A client with a numbered login logs in again when its session is gone.
 	numbered bool
 	// pings is set if the client pings while it is a member of a consumer group.
 	pings bool
@@ -96,7 +97,7 @@ func (c *connectionTable) open(address string) *connection {
 
 // bind records a login on conn, or a logout if to.client is zero. It reports whether conn was the
 // only connection of the client that was logged in on it before.
-func (c *connectionTable) bind(conn *connection, to login) (last bool) {
+func (c *connectionTable) bind(conn *connection, to loginState) (last bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	others := slices.DeleteFunc(c.byClient[conn.client], func(other *connection) bool {
@@ -109,7 +110,7 @@ func (c *connectionTable) bind(conn *connection, to login) (last bool) {
 	if conn.client != to.client {
 		conn.uncommitted, conn.commits, conn.released = nil, nil, heartbeat.Release{}
 	}
-	conn.login = to
+	conn.loginState = to
 	if !to.client.IsZero() {
 		c.byClient[to.client] = append(c.byClient[to.client], conn)
 	}
@@ -187,9 +188,9 @@ func (s *Session) describeConnections(ctx context.Context, code protocol.Code, b
 	// the node's statistics.
 	var groups map[wire.ClientID][]protocol.Membership
 	var permission protocol.Status
-	if meta.waitFor(ctx, s.seen) != nil || meta.do(ctx, func() {
+	if !s.withMetadata(ctx, func() {
 		groups, permission = meta.machine.Memberships(), meta.machine.Describe(s.user, &protocol.Stats{})
-	}) != nil {
+	}) {
 		return nil, protocol.StatusNotAccepted
 	}
 	if code != protocol.CodeGetMe && permission != protocol.StatusOK {

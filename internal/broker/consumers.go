@@ -43,11 +43,9 @@ func (s *Session) syncGroup(ctx context.Context, m *wire.Request, strict bool) (
 func (s *Session) assignment(ctx context.Context, who protocol.GroupRef) (
 	share protocol.Assignment, status protocol.Status,
 ) {
-	c := s.broker.meta
-	if c.waitFor(ctx, s.seen) != nil {
-		return share, protocol.StatusNotAccepted
-	}
-	if c.do(ctx, func() { share, status = c.machine.Sync(s.user, s.member, who) }) != nil {
+	if !s.withMetadata(ctx, func() {
+		share, status = s.broker.meta.machine.Sync(s.user, s.member, who)
+	}) {
 		return share, protocol.StatusNotAccepted
 	}
 	return share, status

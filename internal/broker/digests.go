@@ -223,7 +223,7 @@ func (b *Broker) sendDigests(ctx context.Context, list *members.List, all []dige
 	}
 	_ = b.meta.do(ctx, func() { // The only error is the end of the context.
 		for peer := range (list.Nodes() &^ members.Only(b.config.Replica)).All {
-			b.meta.group.Send(metadata.MetadataGroup, peer, m)
+			b.meta.group.runtime.Send(metadata.MetadataGroup, peer, m)
 		}
 	})
 }

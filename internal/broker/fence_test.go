@@ -120,7 +120,7 @@ func TestAStaleNodeServesNoPurgedMessage(t *testing.T) {
 			w, admin, late := withStaleNode(t, stale)
 			// The partition is slow to purge, so that only the floor can tell.
 			for _, p := range w.processes {
-				p.Group(firstPartition).retention.machine = neverOwes{p.Group(firstPartition).retention.machine}
+				p.Group(firstPartition).retention.machine = nil // No purge is carried out.
 			}
 			require.Zero(t, admin.do(protocol.OperationPurgeTopic, topic))
 			if stale == 2 {
@@ -131,11 +131,6 @@ func TestAStaleNodeServesNoPurgedMessage(t *testing.T) {
 		})
 	}
 }
-
-// neverOwes is a partition that believes every purge done.
-type neverOwes struct{ partitionMachine }
-
-func (neverOwes) Generation() uint64 { return 1 << 32 }
 
 // A node that boots runs the groups of its metadata checkpoint, and could form a quorum with a
 // primary that has not heard of the deletion.

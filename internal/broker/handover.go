@@ -3,7 +3,6 @@ package broker
 import (
 	"cmp"
 	"context"
-	"encoding/binary"
 	"maps"
 	"slices"
 
@@ -210,9 +209,7 @@ func (b *Broker) reportHandovers(ctx context.Context, sender *reader) {
 }
 
 func (a *memberTracker) extendHandovers(body []byte, now uint64) {
-	list := make([]metadata.Handover, len(body)/metadata.HandoverBytes)
-	_, _ = binary.Decode(body, binary.LittleEndian, list) // The bytes are there.
-	for _, h := range list {
+	for _, h := range metadata.DecodeHandovers(body) {
 		if _, pending := a.handoverStarts[h]; pending {
 			a.handoverStarts[h] = now
 		}

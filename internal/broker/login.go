@@ -139,8 +139,5 @@ func (s *Session) logout(ctx context.Context, m *wire.Request) []byte {
 func (s *Session) bind(client wire.ClientID, number wire.SessionNumber, user uint32) bool {
 	s.client, s.session, s.user, s.routes = client, number, user, nil
 	s.member, s.memberConn, s.writers = client, s.conn, make(map[wire.GroupID]*writer)
-	return s.broker.connections.bind(s.conn, login{
-		client: client, session: number, user: user, pings: s.pings, numbered: s.numbered,
-		releases: s.releases,
-	})
+	return s.broker.connections.bind(s.conn, s.loginState)
 }

@@ -1,7 +1,6 @@
 package broker
 
 import (
-	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -61,7 +60,7 @@ func (b *Broker) surveyMembers(ctx context.Context) (present, closed []wire.Clie
 	var all, left []wire.ClientID
 	if b.meta.do(ctx, func() {
 		members, table := b.meta.machine.MayBeMembers(), b.meta.group.Host().Sessions().Table()
-		all = slices.SortedFunc(maps.Keys(members), compareClients)
+		all = slices.SortedFunc(maps.Keys(members), wire.ClientID.Compare)
 		c := &b.connections
 		c.mu.Lock()
 		defer c.mu.Unlock()
@@ -70,16 +69,12 @@ func (b *Broker) surveyMembers(ctx context.Context) (present, closed []wire.Clie
 			latest, _, _ := table.SessionOf(client) // Each login gives the session a higher number.
 			return !isMember || latest > session
 		})
-		left = slices.SortedFunc(maps.Keys(c.closed), compareClients)
+		left = slices.SortedFunc(maps.Keys(c.closed), wire.ClientID.Compare)
 	}) != nil {
 		return nil, nil
 	}
 	isAway := func(client wire.ClientID) bool { return !b.isConnected(client) }
 	return slices.DeleteFunc(all, isAway), slices.DeleteFunc(left, b.isConnected)
-}
-
-func compareClients(a, b wire.ClientID) int {
-	return cmp.Or(cmp.Compare(a.Hi, b.Hi), cmp.Compare(a.Lo, b.Lo))
 }
 
 func (b *Broker) tellMembers(

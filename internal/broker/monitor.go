@@ -37,10 +37,7 @@ func (g *Group) count(h *wire.PrepareHeader) {
 func (g *Group) Traffic() Traffic { return g.traffic }
 
 // Partition returns the group's state machine if it is that of a partition, or else nil.
-func (g *Group) Partition() *partition.Machine {
-	m, _ := g.retention.machine.(*partition.Machine)
-	return m
-}
+func (g *Group) Partition() *partition.Machine { return g.machine.Partition }
 
 // Places returns the stream, topic and partition that each group replicates, according to the
 // metadata that this node has executed.

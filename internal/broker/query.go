@@ -109,11 +109,11 @@ func (s *Session) queryMetadata(ctx context.Context, code protocol.Code, body []
 		s.seen = max(s.seen, reply.Op)
 		return reply.Body, protocol.Status(reply.Status)
 	}
-	if meta.waitFor(ctx, s.seen) != nil {
-		return nil, protocol.StatusNotAccepted
-	}
-	answer, status, err := meta.query(ctx, s.user, code, body)
-	if err != nil {
+	var answer []byte
+	var status protocol.Status
+	if !s.withMetadata(ctx, func() {
+		answer, status = meta.machine.QueryAs(s.user, uint32(code), body)
+	}) {
 		return nil, protocol.StatusNotAccepted
 	}
 	return answer, status
@@ -201,8 +201,7 @@ func (s *Session) stats(ctx context.Context) (*protocol.Stats, protocol.Status) 
 	}
 	s.awaitCounters(ctx)
 	var status protocol.Status
-	if meta.waitFor(ctx, s.seen) != nil ||
-		meta.do(ctx, func() { status = meta.machine.Describe(s.user, stats) }) != nil {
+	if !s.withMetadata(ctx, func() { status = meta.machine.Describe(s.user, stats) }) {
 		return &protocol.Stats{}, protocol.StatusNotAccepted
 	}
 	return stats, status

@@ -43,7 +43,7 @@ func TestAPollOfWhatCannotBeReadIsNotAnsweredAsEmpty(t *testing.T) {
 		Stream:   protocol.ID(1), Topic: protocol.ID(1), Partition: protocol.InPartition(0),
 		Strategy: protocol.FromFirst, Count: 9,
 	})
-	query := queryOf(m)
+	query := Machine{Replicated: m}.query
 	answer, status := query(0, uint32(protocol.CodePoll), ask)
 	require.Equal(t, protocol.StatusOK, status)
 	require.Contains(t, string(answer), "message")

@@ -1,7 +1,6 @@
 package broker
 
 import (
-	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/runtime/groups"
@@ -53,17 +52,4 @@ func (b *Broker) catchingUp() bool {
 	progress := host.Progress()
 	return host.Standing().Status != vsr.StatusNormal || progress.Unconfirmed ||
 		!covers(b.hostedThrough.Load(), progress)
-}
-
-// checkedQuery wraps a query function, so that the host looks for corruption after a failed query.
-func (g *Group) checkedQuery(
-	query func(user, code uint32, body []byte) ([]byte, protocol.Status),
-) func(user, code uint32, body []byte) ([]byte, protocol.Status) {
-	return func(user, code uint32, body []byte) ([]byte, protocol.Status) {
-		answer, status := query(user, code, body)
-		if status != protocol.StatusOK {
-			g.Host().CheckQuery()
-		}
-		return answer, status
-	}
 }

@@ -15,7 +15,6 @@ import (
 	"github.com/viewstamp/viewstamp/internal/members"
 	"github.com/viewstamp/viewstamp/internal/runtime/groups"
 	"github.com/viewstamp/viewstamp/internal/runtime/replica"
-	"github.com/viewstamp/viewstamp/internal/runtime/statemachine"
 	"github.com/viewstamp/viewstamp/internal/storage"
 	"github.com/viewstamp/viewstamp/internal/storage/datadir"
 	"github.com/viewstamp/viewstamp/internal/storage/segment"
@@ -241,7 +240,7 @@ func policyOf(options topicconfig.TopicOptions) vsr.Policy {
 }
 
 // newPartition returns the state machine for a partition.
-func (b *Broker) newPartition(g metadata.Group) statemachine.Machine {
+func (b *Broker) newPartition(g metadata.Group) Machine {
 	limit := pollBytes
 	if b.meta.iggy.Load() {
 		limit = wire.MaxBodyBytes - wire.HeaderBytes // Apache Iggy fills a frame.

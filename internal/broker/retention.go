@@ -20,30 +20,11 @@ import (
 // repeated proposal does no harm. The file also keeps each partition's counters, and turns a
 // client's request to delete segments into an offset.
 
-// partitionMachine is the part of a [partition.Machine] that retention and polls use. A group whose
-// state machine lacks these methods, such as the metadata group, has no retention.
-type partitionMachine interface {
-	PollRange(ask *protocol.Poll) (from uint64, count uint32, known bool)
-	PollLater(body []byte) func() ([]byte, error)
-	Stats() partition.Stats
-	Generation() uint64
-	WouldTruncate(below uint64) bool
-	WouldRetain(now, age, bytes uint64, holdBack bool) bool
-	WouldRetainAtLeast(now, age, bytes uint64, holdBack bool) bool
-	WouldExpire(now, age uint64) bool
-	HideExpired(now, age uint64)
-	EndOfOldest(segments uint32) uint64
-	FirstUnread() uint64
-	SlowestReader() (_ protocol.Consumer, unreadBytes int64)
-	HasOffset(of protocol.Consumer) bool
-	FindGroup(wanted func(id uint32) bool) (protocol.Consumer, bool)
-}
-
 // retention is a partition's state for deleting messages. Except for counters, it belongs to the
 // event loop. In the metadata group, machine is nil.
 type retention struct {
 	// machine is the partition's state machine.
-	machine partitionMachine
+	machine *partition.Machine
 	// desc is the partition's current description in the metadata.
 	desc metadata.Group
 	// describedAt is the metadata op as of which desc is current.
@@ -248,9 +229,9 @@ func (k *retention) nextOp(b *Broker) (wire.Operation, []byte) {
 	now := b.runtime.Reached()
 	age := expiryOf(k.desc.Options)
 	bytes, fills := k.sizeLimit(b)
-	retain, wouldRetain := partition.OperationRetain, partitionMachine.WouldRetain
+	retain, wouldRetain := partition.OperationRetain, (*partition.Machine).WouldRetain
 	if fills {
-		retain, wouldRetain = partition.OperationRetainAtLeast, partitionMachine.WouldRetainAtLeast
+		retain, wouldRetain = partition.OperationRetainAtLeast, (*partition.Machine).WouldRetainAtLeast
 	}
 	switch operation, body := k.pendingDeletion(k.desc.Purges, k.desc.Below); {
 	case operation != 0:
@@ -332,9 +313,9 @@ func (s *Session) withOffset(ctx context.Context, body []byte) ([]byte, error) {
 		return metadata.WithGroup(metadata.WithOffset(body, 0), 0), nil
 	}
 	topic := protocol.TopicRef{Stream: ask.Stream, Topic: ask.Topic}
-	_, got := s.queryMetadata(ctx, protocol.CodePing, nil, true) // Catch up with the primary.
+	isCurrent := s.synchronize(ctx, true)
 	r, err := s.findRoute(ctx, topic)
-	if err != nil || got != protocol.StatusOK {
+	if err != nil || !isCurrent {
 		return nil, errBehind
 	}
 	where, status := r.partition(ask.Partition)

@@ -95,10 +95,7 @@ func (r *route) partition(p uint32) (metadata.Group, protocol.Status) {
 	if uint64(p) < uint64(len(r.groups)) {
 		return r.groups[p], protocol.StatusOK
 	}
-	if len(r.groups) == 0 && r.missing != protocol.StatusOK {
-		return metadata.Group{}, r.missing
-	}
-	return metadata.Group{}, protocol.StatusPartitionNotFound
+	return metadata.Group{}, r.missing
 }
 
 // mapping returns the rule by which the topic maps a key to a partition. A topic whose options have

@@ -27,22 +27,8 @@ type Session struct {
 	// conn is the session's entry in the table of connections.
 	conn *connection
 
-	// client is the id under which the client has logged in.
-	client wire.ClientID
-	// user is the user that it has logged in as.
-	user uint32
-	// session is the number of its session in the metadata group. It is 0 before a login and after a
-	// logout.
-	session wire.SessionNumber
-	// numbered is set if the login had a request number. This project's clients send one, and Apache
-	// Iggy's do not. A client with a numbered login logs in again when its session is gone.
-	numbered bool
-	// pings is set if the login has said that the client pings while it is a member of a consumer
-	// group.
-	pings bool
-	// releases is set if the login has said that the client reports by itself when it has finished
-	// with a partition that was reassigned (handover.go).
-	releases bool
+	// loginState is the session's own copy of conn.loginState, which it reads without a lock.
+	loginState
 	// token is the access token of the login, if it used one.
 	token tokenLogin
 	// member is the client whose consumer groups the connection uses. It equals client unless the
@@ -304,12 +290,10 @@ func (s *Session) admitGroupDeletion(ctx context.Context, body []byte) error {
 	if s.user == metadata.RootID || c.iggy.Load() {
 		return nil
 	}
-	if !s.synchronize(ctx, true) || c.waitFor(ctx, s.seen) != nil {
-		return errBehind
-	}
 	var status protocol.Status
-	if err := c.do(ctx, func() { status = c.machine.MayDeleteGroup(s.user, body) }); err != nil {
-		return err
+	if !s.synchronize(ctx, true) ||
+		!s.withMetadata(ctx, func() { status = c.machine.MayDeleteGroup(s.user, body) }) {
+		return errBehind
 	}
 	if status != protocol.StatusOK {
 		return refusalError(status)

@@ -60,7 +60,7 @@ func TestAFailoverOrAShutdownEndsAWait(t *testing.T) {
 	assert.Less(t, took, waitLimit)
 	assert.Positive(t, c.broker.Group(firstPartition).Host().Standing().View)
 
-	c.broker.Leave()
+	c.broker.Runtime().Leave()
 	_, took = c.waitFor(w, 1)
 	assert.Zero(t, took)
 }

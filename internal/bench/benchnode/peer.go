@@ -15,8 +15,8 @@ import (
 
 	"go.uber.org/multierr"
 
-	"github.com/viewstamp/viewstamp/internal/broker/dev"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
+	"github.com/viewstamp/viewstamp/internal/util/ports"
 )
 
 // The peers' protocol, little-endian, one shape both ways: length of the rest u32, id u64, then
@@ -74,7 +74,7 @@ type peer struct {
 }
 
 func startPeer(dir, binary string, kind peerKind, log io.Writer) (*peer, error) {
-	all, err := dev.FreeAddresses(6)
+	all, err := ports.Free(6)
 	if err != nil {
 		return nil, err
 	}

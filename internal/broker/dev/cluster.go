@@ -30,8 +30,6 @@ type Options struct {
 	Program func(config string) []string
 	// Log receives the standard error of the processes.
 	Log io.Writer
-	// Ready limits how long the processes may take to become ready; 30 s if it is zero.
-	Ready time.Duration
 	// Iggy makes a new cluster imitate Apache Iggy (the Iggy profile).
 	Iggy bool
 	// Port is the client port of the first process of a new cluster. With 0 it is drawn at random.
@@ -117,11 +115,7 @@ func (c *Cluster) start(ctx context.Context, options Options) error {
 			return err
 		}
 	}
-	limit := options.Ready
-	if limit == 0 {
-		limit = 30 * time.Second
-	}
-	ctx, cancel := context.WithTimeout(ctx, limit)
+	ctx, cancel := context.WithTimeout(ctx, startLimit)
 	defer cancel()
 	for i, address := range c.MetricsAddresses {
 		if err := c.children[i].await(ctx, "http://"+address+"/readyz"); err != nil {
@@ -207,8 +201,8 @@ func (c *Cluster) Wait(ctx context.Context) error {
 	return multierr.Append(errors.New("all nodes have exited"), c.stop())
 }
 
-// stopLimit is how long a process may take to end.
-const stopLimit = 15 * time.Second
+// How long the processes may take to become ready, and to end.
+const startLimit, stopLimit = 30 * time.Second, 15 * time.Second
 
 func (c *Cluster) stop() error {
 	// told marks the processes that got the signal. Only their exit status can be an error of the

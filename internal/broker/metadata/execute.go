@@ -182,10 +182,7 @@ func decodeIntoAndRun[T any, P bodyOf[T]](
 // may returns StatusOK if the op's user may perform act on the stream s and the topic t, either of
 // which may be nil.
 func (e *execution) may(act action, s *stream, t *topic) protocol.Status {
-	if e.allowed(e.user, act, s, t) {
-		return protocol.StatusOK
-	}
-	return protocol.StatusUnauthorized
+	return refuseIf(!e.allowed(e.user, act, s, t), protocol.StatusUnauthorized)
 }
 
 func (e *execution) onCreateStream(r *protocol.CreateStream) (protocol.Body, protocol.Status) {
@@ -357,11 +354,7 @@ func (e *execution) onGroup(
 	do func(*topic, *consumerGroup) protocol.Status,
 ) func(*protocol.GroupRef) protocol.Status {
 	return func(r *protocol.GroupRef) protocol.Status {
-		t, status := e.findTopic(protocol.TopicRef{Stream: r.Stream, Topic: r.Topic})
-		if status != protocol.StatusOK {
-			return status
-		}
-		g, status := t.findGroup(r.Group)
+		t, g, status := e.findConsumerGroup(*r)
 		if status == protocol.StatusOK {
 			status = e.may(actReadTopic, t.stream, t)
 		}

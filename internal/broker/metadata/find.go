@@ -31,6 +31,17 @@ func (m *Machine) findTopic(who protocol.TopicRef) (*topic, protocol.Status) {
 		protocol.StatusTopicIDNotFound, protocol.StatusTopicNameNotFound)
 }
 
+func (m *Machine) findConsumerGroup(
+	who protocol.GroupRef,
+) (*topic, *consumerGroup, protocol.Status) {
+	t, status := m.findTopic(protocol.TopicRef{Stream: who.Stream, Topic: who.Topic})
+	if status != protocol.StatusOK {
+		return nil, nil, status
+	}
+	g, status := t.findGroup(who.Group)
+	return t, g, status
+}
+
 func (t *topic) findGroup(who protocol.Identifier) (*consumerGroup, protocol.Status) {
 	return t.consumers.find(who, protocol.StatusGroupIDNotFound, protocol.StatusGroupNameNotFound)
 }
@@ -71,11 +82,7 @@ func (m *Machine) Names(streamID, topicID, groupID uint32) (stream, topic, group
 //
 // Refusals: the stream, topic or consumer group does not exist.
 func (m *Machine) FindGroup(who protocol.GroupRef) (uint32, protocol.Status) {
-	t, status := m.findTopic(protocol.TopicRef{Stream: who.Stream, Topic: who.Topic})
-	if status != protocol.StatusOK {
-		return 0, status
-	}
-	g, status := t.findGroup(who.Group)
+	_, g, status := m.findConsumerGroup(who)
 	if status != protocol.StatusOK {
 		return 0, status
 	}
@@ -99,8 +106,5 @@ func (m *Machine) mayUse(user uint32, act action, group Group) protocol.Status {
 	if h, exists := m.homes[group.ID]; exists {
 		s, t = h.topic.stream, h.topic
 	}
-	if m.allowed(user, act, s, t) {
-		return protocol.StatusOK
-	}
-	return protocol.StatusUnauthorized
+	return refuseIf(!m.allowed(user, act, s, t), protocol.StatusUnauthorized)
 }

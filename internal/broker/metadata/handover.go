@@ -55,8 +55,8 @@ func HandoversBody(handovers map[Cursor]Handover) []byte {
 	return body
 }
 
-// decodeHandovers reads [HandoversBody]. It ignores an incomplete entry at the end.
-func decodeHandovers(body []byte) []Handover {
+// DecodeHandovers reads [HandoversBody]. It ignores an incomplete entry at the end.
+func DecodeHandovers(body []byte) []Handover {
 	all := make([]Handover, len(body)/HandoverBytes)
 	_, _ = binary.Decode(body, binary.LittleEndian, all) // The bytes are there.
 	return all
@@ -112,7 +112,7 @@ func (m *Machine) pruneHandovers() {
 // endHandovers executes [OperationEndHandovers]. It ignores an entry that does not match a pending
 // handover exactly.
 func (m *Machine) endHandovers(body []byte) protocol.Status {
-	for _, h := range decodeHandovers(body) {
+	for _, h := range DecodeHandovers(body) {
 		if pending, found := m.handovers[h.Cursor]; found && pending == h {
 			delete(m.handovers, h.Cursor)
 			m.revise(h.Partition, false)

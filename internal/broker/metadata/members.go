@@ -84,10 +84,7 @@ func (e *execution) join(t *topic, g *consumerGroup) protocol.Status {
 }
 
 func (e *execution) leave(t *topic, g *consumerGroup) protocol.Status {
-	if !e.drop(t, g, e.client) {
-		return protocol.StatusMemberNotFound
-	}
-	return protocol.StatusOK
+	return refuseIf(!e.drop(t, g, e.client), protocol.StatusMemberNotFound)
 }
 
 // drop removes a client from a consumer group, and reports whether it was a member.
@@ -225,11 +222,7 @@ func (m *Machine) restoreMembers(r *reader, g *consumerGroup) error {
 
 // HasMembers reports whether a consumer group exists and has a member.
 func (m *Machine) HasMembers(who protocol.GroupRef) bool {
-	t, status := m.findTopic(protocol.TopicRef{Stream: who.Stream, Topic: who.Topic})
-	if status != protocol.StatusOK {
-		return false
-	}
-	g, status := t.findGroup(who.Group)
+	_, g, status := m.findConsumerGroup(who)
 	return status == protocol.StatusOK && len(g.members) > 0
 }
 

@@ -20,10 +20,6 @@ type Figures func(wire.GroupID) PartitionFigures
 // SetFigures sets the function from which queries get the figures of partitions. Without it, all
 // figures are zero.
 func (m *Machine) SetFigures(figures Figures) {
-	m.figures = nil
-	if figures == nil {
-		return
-	}
 	m.figures = func(id wire.GroupID) PartitionFigures {
 		f := figures(id)
 		f.Segments = max(f.Segments, uint32(flagByte(m.iggy))) // Iggy counts an empty segment.

@@ -128,7 +128,7 @@ func (m *Machine) restoreExtension(r *reader) {
 			g.members[i].handsOver = r.u8() == 1
 		}
 	}
-	for _, h := range decodeHandovers(r.bytes(math.MaxInt64)) {
+	for _, h := range DecodeHandovers(r.bytes(math.MaxInt64)) {
 		m.handovers[h.Cursor] = h
 	}
 	m.pruneHandovers()

@@ -8,6 +8,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/broker/credentials"
 	"github.com/viewstamp/viewstamp/internal/broker/topicconfig"
+	"github.com/viewstamp/viewstamp/internal/util/u128"
 )
 
 // The package comment describes the snapshot format. These constants are part of it, and must not
@@ -57,8 +58,7 @@ func (m *Machine) AppendSnapshot(dst []byte) []byte {
 	start := len(dst)
 	dst = m.appendState(dst)
 	sum := wire.ChecksumOf(dst[start:])
-	dst = binary.LittleEndian.AppendUint64(dst, sum.Lo)
-	return binary.LittleEndian.AppendUint64(dst, sum.Hi)
+	return u128.Append(dst, sum)
 }
 
 var (

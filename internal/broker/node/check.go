@@ -130,24 +130,22 @@ func (c *Config) checkSecrets() error {
 	if authenticated || len(c.Replicas) == 1 && c.Cluster.Join == "" {
 		return nil
 	}
-	if own := c.Cluster.Address; own != "" && !isLoopback(own) {
+	if own := c.Cluster.Address; own != "" && !process.IsLoopback(own) {
 		return fmt.Errorf("key \"cluster.key\": not set, expected a secret, since other machines "+
 			"can reach cluster.address %s", own)
 	}
 	for i, r := range c.Replicas {
-		if !isLoopback(r.Mesh) {
+		if !process.IsLoopback(r.Mesh) {
 			return fmt.Errorf("key \"cluster.key\": not set, expected a secret, since replica "+
 				"%d is reached at %s", i, r.Mesh)
 		}
 	}
-	if c.Listen.Mesh != "" && !isLoopback(c.Listen.Mesh) {
+	if c.Listen.Mesh != "" && !process.IsLoopback(c.Listen.Mesh) {
 		return fmt.Errorf("key \"cluster.key\": not set, expected a secret, since other machines "+
 			"can reach listen.mesh %s", c.Listen.Mesh)
 	}
 	return nil
 }
-
-func isLoopback(address string) bool { return process.IsLoopback(address) }
 
 // The bounds of run.tick.
 const (

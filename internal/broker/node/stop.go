@@ -6,19 +6,15 @@ import (
 
 	"go.uber.org/multierr"
 
-	"github.com/viewstamp/viewstamp/internal/runtime/process"
 	"github.com/viewstamp/viewstamp/internal/storage/memberlist"
 )
-
-// ErrStuck reports that the disk did not answer during shutdown. The process must exit at once. The
-// data directory stays locked until the process exits, because a write may still be in flight.
-var ErrStuck = process.ErrStuck
 
 // Run serves until the context is done or the process cannot go on. It ends gracefully: other
 // nodes take over as primaries, pending requests are answered, what was acknowledged is synced, and
 // a checkpoint covers what was executed, so that the next boot has little to do.
 //
-// Errors: the failure that stopped the node, such as [ErrStuck]. Nil means a clean shutdown.
+// Errors: the failure that stopped the node, such as process.ErrStuck. Nil means a clean
+// shutdown.
 func (n *Node) Run(ctx context.Context) error {
 	select {
 	case <-ctx.Done():

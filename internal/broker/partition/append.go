@@ -61,11 +61,11 @@ type extent struct {
 // send appends a batch, and returns a confirmation with its base offset. It refuses with an empty
 // result, which clients treat as an error, because the result of a send has no field for a reason.
 func (m *Machine) send(p *wire.Prepare) []byte {
-	content, count, status := sent(p.Body, &m.scratch.send)
+	content, count, valid := sent(p.Body, &m.scratch.send)
 	// Clear the batch and the key, which point into the prepare. Keep the names, because the next send
 	// probably has the same.
 	m.scratch.send = protocol.Send{Stream: m.scratch.send.Stream, Topic: m.scratch.send.Topic}
-	if status != protocol.StatusOK || m.next > math.MaxUint64-uint64(count) {
+	if !valid || m.next > math.MaxUint64-uint64(count) {
 		return nil
 	}
 	m.timestamp = max(m.timestamp, p.Header.Timestamp)
@@ -84,27 +84,14 @@ func (m *Machine) send(p *wire.Prepare) []byte {
 	return m.confirmation(r.offset)
 }
 
-// Sent returns the batch in the body of a send, without copying it, and the number of its messages.
-// If a partition would refuse the send, Sent returns the reason. A primary calls it before it
-// prepares the send, so that the client learns the reason. Execute repeats the check, and its
-// result is final.
-func Sent(body []byte) (content []byte, messages uint32, refused protocol.Status) {
-	return sent(body, &protocol.Send{})
-}
-
-// sent is [Sent], but decodes into the caller's Send. That value must be zero, apart from its
-// stream and topic names.
-func sent(
-	body []byte, send *protocol.Send,
-) (content []byte, messages uint32, refused protocol.Status) {
+// sent returns the batch in the body of a send, without copying it, and the number of its messages.
+// It decodes into send, which must be zero apart from its stream and topic names.
+func sent(body []byte, send *protocol.Send) (content []byte, messages uint32, valid bool) {
 	if protocol.Decode(body, send) != nil {
-		return nil, 0, protocol.StatusInvalidFormat
+		return nil, 0, false
 	}
 	b, err := batch.Decode(send.Batch)
-	if err != nil || !b.Fresh() || b.Header().Messages != send.Messages {
-		return nil, 0, protocol.StatusInvalidMessages
-	}
-	return send.Batch, send.Messages, protocol.StatusOK
+	return send.Batch, send.Messages, err == nil && b.Fresh() && b.Header().Messages == send.Messages
 }
 
 // keep copies a batch, or its header, into the tail's memory. The machine writes the offset and the

@@ -142,27 +142,18 @@ func TestASendThatIsNoneIsRefused(t *testing.T) {
 	require.NoError(t, protocol.Decode(good, &send))
 	miscounted := send
 	miscounted.Messages++
-	for name, tc := range map[string]struct {
-		body []byte
-		want protocol.Status
-	}{
-		"nothing":         {nil, protocol.StatusInvalidFormat},
-		"half":            {good[:20], protocol.StatusInvalidFormat},
-		"a damaged batch": {damaged, protocol.StatusInvalidMessages},
-		"another count": {
-			protocol.MustAppend(nil, &miscounted), protocol.StatusInvalidMessages,
-		},
+	for name, body := range map[string][]byte{
+		"nothing":         nil,
+		"half":            good[:20],
+		"a damaged batch": damaged,
+		"another count":   protocol.MustAppend(nil, &miscounted),
 	} {
 		m := ten(t, config(nil))
 		before := m.Checksum()
-		assert.Empty(t, m.Execute(prepare(6, 600, protocol.OperationSend, tc.body)), name)
+		assert.Empty(t, m.Execute(prepare(6, 600, protocol.OperationSend, body)), name)
 		assert.Equal(t, before, m.Checksum(), name)
-		_, _, refused := partition.Sent(tc.body)
-		assert.Equal(t, tc.want, refused, name)
 	}
-	_, n, refused := partition.Sent(good)
-	assert.Equal(t, protocol.StatusOK, refused)
-	assert.EqualValues(t, 2, n)
+	assert.NotEmpty(t, ten(t, config(nil)).Execute(prepare(6, 600, protocol.OperationSend, good)))
 }
 
 func TestWhatIsNoneOfOursHasAResult(t *testing.T) {

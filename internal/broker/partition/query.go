@@ -1,6 +1,7 @@
 package partition
 
 import (
+	"cmp"
 	"encoding/binary"
 	"slices"
 
@@ -199,10 +200,7 @@ func (m *Machine) seekTime(timestamp uint64) (uint64, error) {
 		}
 	}
 	i, _ := slices.BinarySearchFunc(m.tail, timestamp, func(r record, t uint64) int {
-		if r.timestamp < t {
-			return -1
-		}
-		return 1
+		return cmp.Compare(r.timestamp, t)
 	})
 	if i == len(m.tail) {
 		return m.next, nil

@@ -225,8 +225,9 @@ func TestReplicasAgree(t *testing.T) {
 				payloads := numbered(len(c.model.payloads), rapid.IntRange(1, 4).Draw(t, "messages"))
 				payloads[0] += fmt.Sprintf("%*d", rapid.IntRange(1, 900).Draw(t, "bytes"), 0)
 				body := sendBody(t, payloads...)
-				content, _, _ := partition.Sent(body)
-				operation, stored := protocol.OperationSend, len(content)
+				var send protocol.Send
+				require.NoError(t, protocol.Decode(body, &send))
+				operation, stored := protocol.OperationSend, len(send.Batch)
 				if rapid.Bool().Draw(t, "hashed") {
 					operation, stored = partition.OperationSendHashed, len(body)+segment.StampBytes
 				}

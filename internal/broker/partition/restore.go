@@ -1,6 +1,7 @@
 package partition
 
 import (
+	"cmp"
 	"encoding/binary"
 	"fmt"
 
@@ -123,19 +124,12 @@ func (m *Machine) decodeTail(r *reader, origins bool) {
 }
 
 func (m *Machine) checkState(mark segment.Mark) error {
-	for _, check := range []func(segment.Mark) error{
-		m.checkExtents, m.checkOffsets, m.checkTail,
-	} {
-		if err := check(mark); err != nil {
-			return err
-		}
-	}
-	return nil
+	return cmp.Or(m.checkExtents(), m.checkOffsets(), m.checkTail(mark))
 }
 
 // checkExtents checks that the segments cover the offsets from start to next without a gap, and
 // that their timestamps do not decrease.
-func (m *Machine) checkExtents(segment.Mark) error {
+func (m *Machine) checkExtents() error {
 	at, timestamp := m.start, uint64(0)
 	for _, e := range m.extents {
 		if e.start != at || e.next <= e.start || e.bytes <= 0 || e.timestamp < timestamp {
@@ -149,7 +143,7 @@ func (m *Machine) checkExtents(segment.Mark) error {
 	return nil
 }
 
-func (m *Machine) checkOffsets(segment.Mark) error {
+func (m *Machine) checkOffsets() error {
 	for i, s := range m.offsets {
 		if s.offset >= m.next || i > 0 && compareConsumers(m.offsets[i-1].consumer, s.consumer) >= 0 {
 			return fmt.Errorf("stored offset %d of %v, expected one below %d, in order",

@@ -250,9 +250,9 @@ func (m *image) configOf(g *groups.Group) replica.Config {
 // machineOf returns an empty state machine of a group, whose files are those of the image.
 func (m *image) machineOf(group wire.GroupID) statemachine.Machine {
 	if group == metadataGroup { // A boot executes no op, so the machine needs no setup.
-		return m.firstMachine(metadata.New(metadata.DefaultLimits()))
+		return m.firstMachine(metadata.New(metadata.DefaultLimits())).Replicated
 	}
 	config := m.s.check.groups[group].partition
 	config.Disk = m.Disk
-	return m.machine(group, config)
+	return m.machine(group, config).Replicated
 }

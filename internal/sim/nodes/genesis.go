@@ -6,6 +6,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/broker"
 	"github.com/viewstamp/viewstamp/internal/broker/metadata"
 	"github.com/viewstamp/viewstamp/internal/broker/partition"
 	"github.com/viewstamp/viewstamp/internal/broker/topicconfig"
@@ -97,21 +98,22 @@ func (p *plan) seedMetadata(m *metadata.Machine) {
 
 // Metadata implements broker.Machines. In a run without a metadata workload, the first group gets
 // another state machine. The broker's metadata then never changes after the setup.
-func (p *process) Metadata(m *metadata.Machine) statemachine.Machine {
+func (p *process) Metadata(m *metadata.Machine) broker.Machine {
 	p.s.plan.seedMetadata(m)
 	return p.firstMachine(m)
 }
 
 // firstMachine returns the state machine of the first group.
-func (p *process) firstMachine(m *metadata.Machine) statemachine.Machine {
+func (p *process) firstMachine(m *metadata.Machine) broker.Machine {
 	if p.s.plan.hasMetadata() {
-		return &metadataMachine{Machine: m, executionObserver: p.newObserver(metadataGroup)}
+		observed := &metadataMachine{Machine: m, executionObserver: p.newObserver(metadataGroup)}
+		return broker.Machine{Replicated: observed, Metadata: m}
 	}
 	return p.machine(metadataGroup, partition.Config{Disk: p.Disk, PollBytes: 4 << 20})
 }
 
 // Partition implements broker.Machines.
-func (p *process) Partition(config partition.Config) statemachine.Machine {
+func (p *process) Partition(config partition.Config) broker.Machine {
 	p.s.check.groups[config.Segments.Group].partition = config
 	return p.machine(config.Segments.Group, config)
 }
@@ -120,21 +122,22 @@ func (p *process) Partition(config partition.Config) statemachine.Machine {
 func (p *plan) hasMetadata() bool { return p.shape.workloads[metadataGroup] == metadataWorkload{} }
 
 // machine returns a new observed state machine for a register or a partition.
-func (p *process) machine(group wire.GroupID, config partition.Config) statemachine.Machine {
+func (p *process) machine(group wire.GroupID, config partition.Config) broker.Machine {
 	if p.s.workloadOf(group) == (register{}) {
 		machine, _ := statemachine.NewRegister().(*statemachine.Register) // It has no other type.
 		observed := registerMachine{Register: machine, executionObserver: p.newObserver(group)}
 		if p.s.streams(group) {
-			return &streamedRegisters{registerMachine: observed, p: p}
+			return broker.Machine{Replicated: &streamedRegisters{registerMachine: observed, p: p}}
 		}
-		return &observed
+		return broker.Machine{Replicated: &observed}
 	}
 	config.Segments = segmentConfig(group)
 	config.Partition += p.renumbered
-	return &partitionMachine{
+	observed := &partitionMachine{
 		Machine: partition.New(config), executionObserver: p.newObserver(group),
 		damaged: p.damage.segments,
 	}
+	return broker.Machine{Replicated: observed, Partition: observed.Machine}
 }
 
 func (p *process) newObserver(group wire.GroupID) executionObserver {

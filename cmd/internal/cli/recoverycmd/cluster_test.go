@@ -19,8 +19,8 @@ import (
 	"github.com/viewstamp/viewstamp/impl/batch"
 	"github.com/viewstamp/viewstamp/impl/client"
 	"github.com/viewstamp/viewstamp/impl/protocol"
-	"github.com/viewstamp/viewstamp/internal/broker/dev"
 	"github.com/viewstamp/viewstamp/internal/harness/spawn"
+	"github.com/viewstamp/viewstamp/internal/util/ports"
 )
 
 const (
@@ -82,7 +82,7 @@ type cluster struct {
 // newCluster plans a cluster whose directories do not exist yet.
 func newCluster(t *testing.T, program, name string) *cluster {
 	t.Helper()
-	free, err := dev.FreeAddresses(9)
+	free, err := ports.Free(9)
 	require.NoError(t, err)
 	c := &cluster{
 		t: t, program: program, home: t.TempDir(), name: name,

@@ -17,7 +17,7 @@ const (
 // A recovery that cuts to the frontier, iggy#4632, must be found.
 func Partitions(walks uint64) runner.Job {
 	type counts = partitiondrive.Counts
-	return walksJob("partitions/walks", walks, (*counts).Add, comparison[partitiondrive.Bound, counts]{
+	return walksJob("partitions/walks", walks, comparison[partitiondrive.Bound, counts]{
 		bounds: partitiondrive.Large(),
 		follow: func(b partitiondrive.Bound, seed uint64) (counts, error) {
 			return partitiondrive.FollowWalk(b, wal.RecoverVerified, seed)

@@ -20,7 +20,7 @@ const (
 // is a table that keeps no replies, which must be found.
 func Sessions(walks uint64) runner.Job {
 	type counts = sessiondrive.Counts
-	return walksJob("sessions/walks", walks, (*counts).Add, comparison[sessiondrive.Bound, counts]{
+	return walksJob("sessions/walks", walks, comparison[sessiondrive.Bound, counts]{
 		bounds: sessiondrive.Large(),
 		follow: func(b sessiondrive.Bound, seed uint64) (counts, error) {
 			n, err := sessiondrive.FollowWalk(b, sessiondrive.Production(), seed)

@@ -43,9 +43,13 @@ const recordedBoots = 6
 func Storage(sizes StorageSizes) []runner.Job {
 	return []runner.Job{
 		storageJob("storage/edges", runner.EngineReplay, sizes, followEdges),
-		storageJob("storage/walks", runner.EngineReplay, sizes, followWalks),
-		storageJob("storage/checkpoints", runner.EngineReplay, sizes, followKept),
-		storageJob("storage/groups", runner.EngineReplay, sizes, followGroups),
+		storageJob("storage/walks", runner.EngineReplay, sizes, followEach(journaldrive.Large(),
+			journaldrive.FollowWalk, journaldrive.Production, FigureTrusting)),
+		storageJob("storage/checkpoints", runner.EngineReplay, sizes, followEach(journaldrive.Kept(),
+			journaldrive.FollowKept, journaldrive.Production,
+			FigureTrusting, FigureSnapshots, FigureReleases)),
+		storageJob("storage/groups", runner.EngineReplay, sizes, followEach(journaldrive.GroupsBounds(),
+			journaldrive.FollowGroups, journaldrive.ProductionGroups, FigureReleases, FigureMoves)),
 		storageJob("storage/recorded", runner.EngineConform, sizes, explainRecordings),
 		storageJob("storage/recorded-groups", runner.EngineConform, sizes, explainGroups),
 		storageControl(),
@@ -75,11 +79,9 @@ func lazyGroups(
 // storageControl is the negative control: both directions must find a log that flushes nothing.
 func storageControl() runner.Job {
 	const seeds = 20
-	lazy := journaldrive.Maker{
-		Open: func(d disk.Disk, boot journaldrive.Boot) (journaldrive.Log, journaldrive.Found, error) {
-			l, found, err := journaldrive.Production().Open(d, boot)
-			return lazyLog{l}, found, err
-		},
+	lazy := func(d disk.Disk, boot journaldrive.Boot) (journaldrive.Log, journaldrive.Found, error) {
+		l, found, err := journaldrive.Production(d, boot)
+		return lazyLog{l}, found, err
 	}
 	ways := map[string]func(seed uint64) error{
 		"walk": func(seed uint64) error {
@@ -161,7 +163,7 @@ func addStorage(c *runner.Check, n journaldrive.Counts, extra ...string) {
 func followEdges(ctx context.Context, c *runner.Check, sizes StorageSizes) error {
 	follow := func(bounds []journaldrive.Bound, stride int) error {
 		for _, b := range bounds {
-			counts, err := journaldrive.FollowEdges(ctx, b, journaldrive.Production(), stride)
+			counts, err := journaldrive.FollowEdges(ctx, b, journaldrive.Production, stride)
 			addStorage(c, counts, FigureEdges, FigureTrusting)
 			if err != nil {
 				return err
@@ -175,58 +177,31 @@ func followEdges(ctx context.Context, c *runner.Check, sizes StorageSizes) error
 	return follow(journaldrive.Deep(), sizes.DeepStride)
 }
 
-func followWalks(ctx context.Context, c *runner.Check, sizes StorageSizes) error {
-	return followEach(ctx, c, journaldrive.Large(), sizes.Walks, journaldrive.Production(),
-		journaldrive.FollowWalk, FigureTrusting)
-}
-
-// followEach follows so many walks at each bound. extra is passed to addStorage.
+// followEach returns the work that follows walks at each bound. extra is passed to addStorage.
 func followEach[B, M any](
-	ctx context.Context, c *runner.Check, bounds []B, walks uint64, maker M,
-	follow func(B, M, uint64) (journaldrive.Counts, error), extra ...string,
-) error {
-	for _, b := range bounds {
-		for seed := uint64(0); seed < walks && ctx.Err() == nil; seed++ {
-			counts, err := follow(b, maker, seed)
-			addStorage(c, counts, extra...)
-			if err != nil {
-				return err
+	bounds []B, follow func(B, M, uint64) (journaldrive.Counts, error), maker M, extra ...string,
+) func(context.Context, *runner.Check, StorageSizes) error {
+	return func(ctx context.Context, c *runner.Check, sizes StorageSizes) error {
+		for _, b := range bounds {
+			for seed := uint64(0); seed < sizes.Walks && ctx.Err() == nil; seed++ {
+				counts, err := follow(b, maker, seed)
+				addStorage(c, counts, extra...)
+				if err != nil {
+					return err
+				}
+				c.Figures[FigureWalks]++
 			}
-			c.Figures[FigureWalks]++
 		}
+		if slices.Contains(extra, FigureMoves) && c.Figures[FigureMoves] == 0 {
+			c.FailVacuous(FigureMoves)
+		}
+		return nil
 	}
-	return nil
-}
-
-// followKept follows walks with checkpoints and releases.
-func followKept(ctx context.Context, c *runner.Check, sizes StorageSizes) error {
-	return followEach(ctx, c, journaldrive.Kept(), sizes.Walks, journaldrive.Production(),
-		journaldrive.FollowKept, FigureTrusting, FigureSnapshots, FigureReleases)
-}
-
-// followGroups follows walks of several groups in one log and one superblock.
-func followGroups(ctx context.Context, c *runner.Check, sizes StorageSizes) error {
-	err := followEach(
-		ctx,
-		c,
-		journaldrive.GroupsBounds(),
-		sizes.Walks,
-		journaldrive.GroupsMaker(
-			journaldrive.ProductionGroups,
-		),
-		journaldrive.FollowGroups,
-		FigureReleases,
-		FigureMoves,
-	)
-	if err == nil && c.Figures[FigureMoves] == 0 {
-		c.FailVacuous(FigureMoves)
-	}
-	return err
 }
 
 func explainRecordings(ctx context.Context, c *runner.Check, sizes StorageSizes) error {
 	for seed := uint64(0); seed < sizes.Recordings && ctx.Err() == nil; seed++ {
-		r, err := journaldrive.NewRecording(journaldrive.Production(), seed%2 == 0, seed, recordedBoots)
+		r, err := journaldrive.NewRecording(journaldrive.Production, seed%2 == 0, seed, recordedBoots)
 		if err != nil {
 			return err
 		}

@@ -3,6 +3,7 @@ package verify
 import (
 	"context"
 
+	"github.com/viewstamp/viewstamp/internal/drive"
 	"github.com/viewstamp/viewstamp/internal/verdict/runner"
 )
 
@@ -19,11 +20,10 @@ type comparison[B, N any] struct {
 	counted func(sum N, figures runner.Figures) string
 }
 
-// walksJob is the job of a comparison, with so many walks at each bound. add sums up their counts.
+// walksJob is the job of a comparison, with so many walks at each bound.
 func walksJob[B, N any](
 	name string,
 	walks uint64,
-	add func(*N, N),
 	of comparison[B, N],
 ) runner.Job {
 	return planJob(name, runner.EngineReplay, func(ctx context.Context, c *runner.Check) error {
@@ -39,7 +39,7 @@ func walksJob[B, N any](
 				if err != nil {
 					return err
 				}
-				add(&sum, counts)
+				drive.Add(&sum, counts)
 				c.Figures[FigureWalks]++
 				if seed > 0 && found > 0 {
 					continue // One that is found will do.

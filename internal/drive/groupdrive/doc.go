@@ -1,8 +1,8 @@
 // Package groupdrive is a model-based test of consumer groups. A [Group] drives the
 // production metadata state machine behind its client table (internal/runtime/statemachine.Sessions
 // over internal/broker/metadata) along walks of internal/models/consumergroups. It reports a
-// difference as a [Mismatch]. [Maker] selects the state machine, so that a mutant can serve as a
-// negative control.
+// difference as a [drive.Mismatch]. [Maker] selects the state machine, so that a mutant can serve
+// as a negative control.
 //
 // Each replica of the model has a production state machine. The model's Execute executes the same
 // message at the same op, a checkpoint takes a snapshot, and a restart restores it. After every

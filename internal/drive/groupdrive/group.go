@@ -1,6 +1,7 @@
 package groupdrive
 
 import (
+	"cmp"
 	"encoding/binary"
 	"fmt"
 	"slices"
@@ -18,25 +19,10 @@ import (
 // Path is a path of the model: an initial state and then a step at a time.
 type Path = []explore.Step[model.State, model.Action]
 
-// Mismatch is a step after which machine and model differ.
-type Mismatch struct {
-	Step    int
-	Action  string
-	Replica int
-	What    string
-}
-
-func (m *Mismatch) Error() string {
-	return fmt.Sprintf("step %d, %s: replica %d: %s", m.Step, m.Action, m.Replica, m.What)
-}
-
 // Counts say how much was compared.
 type Counts struct {
 	Steps, Executed, Members, Restored, Checksums int
 }
-
-// Add adds what another group has counted.
-func (c *Counts) Add(more Counts) { drive.Add(c, more) }
 
 // Maker wraps the metadata as the table shall see it.
 type Maker func(*metadata.Machine) statemachine.Machine
@@ -111,34 +97,29 @@ func (g *Group) boot() replica {
 
 // Follow takes the steps of a path and compares after each.
 //
-// Errors: a [*Mismatch]; a snapshot that cannot be restored.
-func (g *Group) Follow(p Path) error {
-	for i, step := range p[1:] {
-		before := &p[i].State
-		switch a := step.Action; a.Kind {
-		case model.CommitMessage, model.Poll, model.CommitOffset: // No state machine sees them.
-		case model.Execute:
-			r := &g.replicas[a.Replica]
-			r.sessions.Execute(g.prepare(r, before, before.CommitMin[a.Replica]+1))
-			g.Counts.Executed++
-		case model.CheckpointGroup:
-			g.snapshot = g.replicas[0].sessions.AppendSnapshot(nil)
-		case model.RestartReplica:
-			g.Counts.Restored++
-			g.replicas[0] = g.boot()
-			if g.snapshot == nil {
-				break
-			}
-			if err := g.replicas[0].sessions.Restore(g.snapshot); err != nil {
-				return fmt.Errorf("step %d: %w", i+1, err)
-			}
+// Errors: a [*drive.Mismatch]; a snapshot that cannot be restored.
+func (g *Group) Follow(p Path) error { return drive.Follow(p, &g.Counts.Steps, g.act) }
+
+func (g *Group) act(a model.Action, before, after *model.State) error {
+	switch a.Kind {
+	case model.CommitMessage, model.Poll, model.CommitOffset: // No state machine sees them.
+	case model.Execute:
+		r := &g.replicas[a.Replica]
+		r.sessions.Execute(g.prepare(r, before, before.CommitMin[a.Replica]+1))
+		g.Counts.Executed++
+	case model.CheckpointGroup:
+		g.snapshot = g.replicas[0].sessions.AppendSnapshot(nil)
+	case model.RestartReplica:
+		g.Counts.Restored++
+		g.replicas[0] = g.boot()
+		if g.snapshot == nil {
+			break
 		}
-		g.Counts.Steps++
-		if r, what := g.differs(&step.State); what != "" {
-			return &Mismatch{Step: i + 1, Action: step.Action.String(), Replica: r, What: what}
+		if err := g.replicas[0].sessions.Restore(g.snapshot); err != nil {
+			return err
 		}
 	}
-	return nil
+	return g.compare(after)
 }
 
 func clientOf(c uint8) wire.ClientID { return wire.ClientID{Lo: uint64(c)} }
@@ -199,24 +180,25 @@ func (g *Group) prepare(r *replica, s *model.State, op uint8) *wire.Prepare {
 	return p
 }
 
-// differs says at which replica machine and model differ, and in what; nothing if they do not.
-func (g *Group) differs(s *model.State) (int, string) {
+// compare looks for a difference between the machines and a state.
+func (g *Group) compare(s *model.State) error {
 	for i := range g.replicas {
-		r := &g.replicas[i]
+		r, at := &g.replicas[i], fmt.Sprintf("replica %d, ", i)
 		for c := range uint8(g.config.Clients) {
+			client := fmt.Sprint(at, "client ", c+1)
 			session, _, _ := r.sessions.Table().SessionOf(clientOf(c + 1))
 			if want := s.Table[i][c].Session; session != wire.SessionNumber(want) {
-				return i, fmt.Sprintf("client %d has session %d, expected %d", c+1, session, want)
+				return drive.Differ(client+", session", want, session)
 			}
-			if what := g.shareDiffers(r, c+1, &s.Group[i]); what != "" {
-				return i, what
+			if err := g.compareShare(r, c+1, &s.Group[i], client); err != nil {
+				return err
 			}
 		}
 		for p, held := range s.Group[i].Held {
 			want := handoverOf(uint8(p+1), held)
 			if got := r.metadata.Handovers()[want.Cursor]; got.From != want.From ||
 				got.Generation != want.Generation {
-				return i, fmt.Sprintf("partition %d has handover %v, expected %v", p+1, got, want)
+				return drive.Differ(fmt.Sprint(at, "handover of partition ", p+1), want, got)
 			}
 		}
 		for q := range i {
@@ -224,37 +206,31 @@ func (g *Group) differs(s *model.State) (int, string) {
 				continue
 			}
 			g.Counts.Checksums++
-			if g.replicas[q].sessions.Checksum() != r.sessions.Checksum() {
-				return i, fmt.Sprintf("the checksum differs from that of replica %d at op %d",
-					q, s.CommitMin[i])
+			if sum := r.sessions.Checksum(); g.replicas[q].sessions.Checksum() != sum {
+				return drive.Differ(at+"checksum", fmt.Sprint("that of replica ", q), sum)
 			}
 		}
 	}
-	return 0, ""
+	return nil
 }
 
-// shareDiffers compares what a client may read.
-func (g *Group) shareDiffers(r *replica, client uint8, want *model.Group) string {
+// compareShare compares what a client may read. who names that client in a mismatch.
+func (g *Group) compareShare(r *replica, client uint8, want *model.Group, who string) error {
 	got, status := r.metadata.Sync(metadata.RootID, clientOf(client), g.who)
 	members := want.Members[:want.Count]
-	place := slices.IndexFunc(members, func(m model.Member) bool { return m.Client == client })
-	if place < 0 {
-		if status != protocol.StatusMemberNotFound {
-			return fmt.Sprintf("client %d is a member, expected none", client)
-		}
-		return ""
+	if !slices.ContainsFunc(members, func(m model.Member) bool { return m.Client == client }) {
+		return drive.Unequal(who+", status", protocol.StatusMemberNotFound, status)
 	}
 	g.Counts.Members++
-	share := []uint32{}
+	var share []uint32
 	for p := range int(want.Partitions) {
 		if want.Owner(g.config, p) == client {
 			share = append(share, uint32(p))
 		}
 	}
-	if status != protocol.StatusOK || got.Generation != uint64(want.Generation) ||
-		!slices.Equal(got.Partitions, share) {
-		return fmt.Sprintf("client %d reads %v in generation %d (%v), expected %v in %d", client,
-			got.Partitions, got.Generation, status, share, want.Generation)
-	}
-	return ""
+	return cmp.Or(
+		drive.Unequal(who+", status", protocol.StatusOK, status),
+		drive.Unequal(who+", generation", want.Generation, got.Generation),
+		drive.Unequal(who+", partitions", share, got.Partitions),
+	)
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/broker/metadata"
+	"github.com/viewstamp/viewstamp/internal/drive"
 	"github.com/viewstamp/viewstamp/internal/drive/groupdrive"
 	model "github.com/viewstamp/viewstamp/internal/models/consumergroups"
 	"github.com/viewstamp/viewstamp/internal/runtime/statemachine"
@@ -42,7 +43,7 @@ func TestTheMetadataFollowsEveryEdgeOfSmallGraphs(t *testing.T) {
 				func(p groupdrive.Path) error {
 					group := groupdrive.NewGroup(c, groupdrive.Production)
 					err := group.Follow(p)
-					sum.Add(group.Counts)
+					drive.Add(&sum, group.Counts)
 					return err
 				})
 			require.NoError(t, err)
@@ -83,7 +84,7 @@ func TestTheMetadataFollowsRandomWalks(t *testing.T) {
 	for seed := range uint64(walks) {
 		counts, err := follow(groupdrive.Production, seed)
 		require.NoError(t, err, "seed %d", seed)
-		sum.Add(counts)
+		drive.Add(&sum, counts)
 	}
 	t.Logf("%+v", sum)
 	assert.Greater(t, sum.Executed, walks)
@@ -104,7 +105,7 @@ func TestWalksNoticeMetadataThatKeepsMembersWithoutSessions(t *testing.T) {
 	for seed := range uint64(100) {
 		_, err := follow(func(m *metadata.Machine) statemachine.Machine { return deaf{m} }, seed)
 		if err != nil {
-			var mismatch *groupdrive.Mismatch
+			var mismatch *drive.Mismatch
 			require.ErrorAs(t, err, &mismatch)
 			found++
 		}

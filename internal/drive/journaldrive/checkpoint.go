@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/drive"
 	model "github.com/viewstamp/viewstamp/internal/models/journal"
 	"github.com/viewstamp/viewstamp/internal/storage/checkpoint"
 	"github.com/viewstamp/viewstamp/internal/storage/memdisk"
@@ -40,14 +41,14 @@ func NewKeeper(c model.Config, maker Maker) (*Keeper, error) {
 
 func (k *Keeper) open() (found Found, err error) {
 	k.boot.Number++
-	k.log, found, err = k.maker.Open(k.disk, k.boot)
+	k.log, found, err = k.maker(k.disk, k.boot)
 	return found, err
 }
 
 // Follow takes the steps of a path of the model, as [Machine.Follow] does.
-func (k *Keeper) Follow(path Path) error { return follow(path, &k.Steps, k.act) }
+func (k *Keeper) Follow(path Path) error { return drive.Follow(path, &k.Steps, k.act) }
 
-func (k *Keeper) act(a action, s, t *state) *Mismatch {
+func (k *Keeper) act(a action, s, t *state) error {
 	switch a.Kind {
 	case model.WriteBatch:
 		if mismatch := k.append(s); mismatch != nil {
@@ -76,14 +77,14 @@ func (k *Keeper) act(a action, s, t *state) *Mismatch {
 		// In memory only; or part of the code's one call at the step that makes it durable.
 	case model.Rot, model.Misdirect, model.DamageSuperblock,
 		model.DamageSnapshot, model.Erase:
-		return differ("action", a, "not driven")
+		return drive.Differ("action", a, "not driven")
 	}
 	return nil
 }
 
 // append appends the batch that the model makes of its queue. Both groups have a say in when its
 // file may go: the other one by a state record in each batch.
-func (k *Keeper) append(s *state) *Mismatch {
+func (k *Keeper) append(s *state) error {
 	made := recordsOf(s.Queue, k.Batches+1)
 	last := len(made) - 1
 	size := len(made[last].Body)
@@ -96,7 +97,7 @@ func (k *Keeper) append(s *state) *Mismatch {
 	k.newest = place{path.Join(directoryLog, name), offset}
 	k.places[k.slot(s.Written+1)] = k.newest
 	if offset != 0 || size64 != batchBytes {
-		return differ("place of the batch", "a file of its own", k.newest)
+		return drive.Differ("place of the batch", "a file of its own", k.newest)
 	}
 	return nil
 }
@@ -109,7 +110,7 @@ func snapshotOf(committed model.Log) checkpoint.Snapshot {
 }
 
 // snapshot makes durable what the model has taken: all phases of a file in one.
-func (k *Keeper) snapshot(s *state) *Mismatch {
+func (k *Keeper) snapshot(s *state) error {
 	id, err := checkpoint.Write(k.disk, directorySnapshots, snapshotOf(s.Committed))
 	if err != nil {
 		return failed("snapshot", err)
@@ -120,19 +121,19 @@ func (k *Keeper) snapshot(s *state) *Mismatch {
 }
 
 // pair begins an update of the superblock. It may name durable snapshots only.
-func (k *Keeper) pair(next model.Superblock) *Mismatch {
+func (k *Keeper) pair(next model.Superblock) error {
 	k.pending = stateOf(next)
 	if next.Checkpoint > 0 {
 		k.pending.Checkpoint = k.pairings[next.Checkpoint]
 		if k.pending.Checkpoint.IsZero() {
-			return differ("checkpoint reference", next.Checkpoint, "no such snapshot is durable")
+			return drive.Differ("checkpoint reference", next.Checkpoint, "no such snapshot is durable")
 		}
 	}
 	return nil
 }
 
 // paired ends it, and removes the snapshots before.
-func (k *Keeper) paired(t *state) *Mismatch {
+func (k *Keeper) paired(t *state) error {
 	if mismatch := k.writeSuperblock(); mismatch != nil {
 		return mismatch
 	}
@@ -144,7 +145,7 @@ func (k *Keeper) paired(t *state) *Mismatch {
 }
 
 // release lets go of what the model lets go of: the code has one call for all that may go.
-func (k *Keeper) release(s, t *state) *Mismatch {
+func (k *Keeper) release(s, t *state) error {
 	const all = wire.Op(1 << 40)
 	_, err := k.log.Release(map[wire.GroupID]wire.Op{
 		group: wire.Op(s.Superblock.Checkpoint), otherGroup: all,
@@ -160,7 +161,7 @@ func (k *Keeper) release(s, t *state) *Mismatch {
 }
 
 // compareFiles compares which of the batches in s have their files still, with what is live in t.
-func (k *Keeper) compareFiles(s, t *state) *Mismatch {
+func (k *Keeper) compareFiles(s, t *state) error {
 	names, err := k.disk.List(directoryLog)
 	if err != nil {
 		return failed("read the disk", err)
@@ -168,7 +169,7 @@ func (k *Keeper) compareFiles(s, t *state) *Mismatch {
 	for n := s.Base; n <= s.Written; n++ {
 		name := path.Base(k.places[k.slot(n)].path)
 		if want, got := n >= t.Base, slices.Contains(names, name); want != got {
-			return differ(fmt.Sprintf("batch %d is live", n), want, got)
+			return drive.Differ(fmt.Sprintf("batch %d is live", n), want, got)
 		}
 	}
 	return nil
@@ -176,7 +177,7 @@ func (k *Keeper) compareFiles(s, t *state) *Mismatch {
 
 // readBut is read, but for the entries that are about to be written again: the model counts them
 // as not stored yet.
-func (k *Keeper) readBut(stored model.Entries, queue model.Records) *Mismatch {
+func (k *Keeper) readBut(stored model.Entries, queue model.Records) error {
 	for _, r := range queue.All[:queue.Count] {
 		if r.Kind != model.Prepare {
 			continue
@@ -190,7 +191,7 @@ func (k *Keeper) readBut(stored model.Entries, queue model.Records) *Mismatch {
 }
 
 // spare reads the file that the next batch will take.
-func (k *Keeper) spare() ([]byte, *Mismatch) {
+func (k *Keeper) spare() ([]byte, error) {
 	names, err := k.disk.List(directoryLog)
 	if err != nil {
 		return nil, failed("read the disk", err)
@@ -209,7 +210,7 @@ func (k *Keeper) spare() ([]byte, *Mismatch) {
 }
 
 // kill ends the process. What is under way leaves what the model says of it.
-func (k *Keeper) kill(a action, s *state) *Mismatch {
+func (k *Keeper) kill(a action, s *state) error {
 	if mismatch := k.breakOff(shown(s, s.SuperblockCache)); mismatch != nil {
 		return mismatch
 	}
@@ -235,7 +236,7 @@ func (k *Keeper) kill(a action, s *state) *Mismatch {
 
 // powerLoss ends the process and the kernel below it. A batch begins a file, which flushes the
 // one before: only the newest batch can be lost ([Keepable]).
-func (k *Keeper) powerLoss(a action, s *state) *Mismatch {
+func (k *Keeper) powerLoss(a action, s *state) error {
 	if mismatch := k.breakOff(bits.OnesCount8(a.Files)); mismatch != nil {
 		return mismatch
 	}
@@ -271,7 +272,7 @@ func (k *Keeper) powerLoss(a action, s *state) *Mismatch {
 func (k *Keeper) slot(sequence uint8) int { return (int(sequence) - 1) % k.config.Slots }
 
 // breakSnapshot writes the snapshot that the model has taken up to an operation of a kind.
-func (k *Keeper) breakSnapshot(s *state, kind memdisk.OperationKind) *Mismatch {
+func (k *Keeper) breakSnapshot(s *state, kind memdisk.OperationKind) error {
 	k.stop = func(op memdisk.Operation) *memdisk.Fault {
 		if op.Kind != kind || !strings.HasPrefix(op.Path, directorySnapshots) {
 			return nil
@@ -281,13 +282,13 @@ func (k *Keeper) breakSnapshot(s *state, kind memdisk.OperationKind) *Mismatch {
 	_, err := checkpoint.Write(k.disk, directorySnapshots, snapshotOf(s.Committed))
 	k.stop = nil
 	if !errors.Is(err, errStopped) {
-		return differ("snapshot", errStopped, err)
+		return drive.Differ("snapshot", errStopped, err)
 	}
 	return nil
 }
 
 // recover boots the code and compares what it finds with the model's state t.
-func (k *Keeper) recover(t *state) *Mismatch {
+func (k *Keeper) recover(t *state) error {
 	k.Recoveries++
 	said, refused, err := k.openSuperblock()
 	if err != nil {
@@ -299,7 +300,7 @@ func (k *Keeper) recover(t *state) *Mismatch {
 	found, err := checkpoint.Recover(k.disk, directorySnapshots, group, said)
 	refused = refused || errors.As(err, new(*checkpoint.MismatchError))
 	if want := t.Status == model.Refused; want != refused {
-		return differ("boot is refused", want, refused)
+		return drive.Differ("boot is refused", want, refused)
 	}
 	if refused {
 		k.Refusals++
@@ -309,11 +310,11 @@ func (k *Keeper) recover(t *state) *Mismatch {
 		return failed("boot", err)
 	}
 	if want := wire.Op(t.SnapshotCache); found.Checkpoint.Op != want {
-		return differ("checkpoint", want, found.Checkpoint.Op)
+		return drive.Differ("checkpoint", want, found.Checkpoint.Op)
 	}
 	k.pairings[t.SnapshotCache] = found.Checkpoint
 	if want := wire.Op(t.Superblock.Checkpoint); said.Checkpoint.Op != want {
-		return differ("checkpoint reference", want, said.Checkpoint.Op)
+		return drive.Differ("checkpoint reference", want, said.Checkpoint.Op)
 	}
 	report, err := k.open()
 	if err != nil {
@@ -325,7 +326,7 @@ func (k *Keeper) recover(t *state) *Mismatch {
 // compare compares what a boot has found of the log, on top of the snapshot's.
 func (k *Keeper) compare(
 	t *state, said superblock.VsrState, below checkpoint.Snapshot, found Found,
-) *Mismatch {
+) error {
 	l, err := k.replay(found.Records)
 	if err != nil {
 		return failed("replay", err)

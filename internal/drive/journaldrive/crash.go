@@ -11,7 +11,7 @@ import (
 )
 
 // kill ends the process. The write under way leaves what the model says of it.
-func (m *Machine) kill(a action, s *state) *Mismatch {
+func (m *Machine) kill(a action, s *state) error {
 	if mismatch := m.breakOff(shown(s, s.SuperblockCache)); mismatch != nil {
 		return mismatch
 	}
@@ -32,7 +32,7 @@ func (m *Machine) kill(a action, s *state) *Mismatch {
 }
 
 // tear restores the old content of the sectors that a killed write did not reach.
-func (m *Machine) tear(a action, s *state, at place, before []byte) *Mismatch {
+func (m *Machine) tear(a action, s *state, at place, before []byte) error {
 	keep := tornSectors()
 	if a.Left == model.LeftLegible {
 		keep = legibleSectors(s.Queue)
@@ -47,7 +47,7 @@ func shown(s *state, files [2]model.Superblock) int {
 
 // powerLoss ends the process and the kernel below it, and leaves of what was not synced what
 // the model says.
-func (m *Machine) powerLoss(a action, s *state) *Mismatch {
+func (m *Machine) powerLoss(a action, s *state) error {
 	if mismatch := m.breakOff(bits.OnesCount8(a.Files)); mismatch != nil {
 		return mismatch
 	}
@@ -84,7 +84,7 @@ func survives(fate model.Fate, legible bool, of model.Records, sector int64) boo
 }
 
 // rot makes the batch in a slot unreadable, but for its index at one end.
-func (m *Machine) rot(a action, s *state) *Mismatch {
+func (m *Machine) rot(a action, s *state) error {
 	p := int(a.Number) - 1
 	b := &s.WALCache[p]
 	keep := legibleSectors(b.Records)
@@ -107,7 +107,7 @@ func (m *Machine) rot(a action, s *state) *Mismatch {
 
 // misdirect takes a batch out of its place and puts it into another one, below what has been
 // written there since.
-func (m *Machine) misdirect(a action, s *state) *Mismatch {
+func (m *Machine) misdirect(a action, s *state) error {
 	from, to := m.places[a.Number-1], m.places[a.To-1]
 	b, err := readBatch(m.disk, from)
 	if err != nil {
@@ -129,7 +129,7 @@ func (m *Machine) misdirect(a action, s *state) *Mismatch {
 	return failed("misdirect", writeSectors(m.disk, to, b, covered.others()))
 }
 
-func (m *Machine) damageSuperblock(a action) *Mismatch {
+func (m *Machine) damageSuperblock(a action) error {
 	name := superblock.FileA
 	if a.Number == 2 {
 		name = superblock.FileB

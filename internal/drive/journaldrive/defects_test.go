@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/drive"
 	"github.com/viewstamp/viewstamp/internal/drive/journaldrive"
 	model "github.com/viewstamp/viewstamp/internal/models/journal"
 	disk "github.com/viewstamp/viewstamp/internal/storage"
@@ -60,26 +61,26 @@ func (d defective) Read(group wire.GroupID, id wire.PrepareID) ([]byte, error) {
 }
 
 func (d *defect) maker() journaldrive.Maker {
-	return journaldrive.Maker{Open: func(
+	return func(
 		on disk.Disk, boot journaldrive.Boot,
 	) (journaldrive.Log, journaldrive.Found, error) {
-		l, found, err := journaldrive.Production().Open(on, boot)
+		l, found, err := journaldrive.Production(on, boot)
 		if err == nil && d.found != nil {
 			found.Records = slices.Clone(found.Records)
 			d.found(&found)
 		}
 		return defective{l, d}, found, err
-	}}
+	}
 }
 
 // wrapping opens the log that runs and puts something before it.
 func wrapping(wrap func(journaldrive.Log) journaldrive.Log) journaldrive.Maker {
-	return journaldrive.Maker{Open: func(
+	return func(
 		on disk.Disk, boot journaldrive.Boot,
 	) (journaldrive.Log, journaldrive.Found, error) {
-		l, found, err := journaldrive.Production().Open(on, boot)
+		l, found, err := journaldrive.Production(on, boot)
 		return wrap(l), found, err
-	}}
+	}
 }
 
 // defects make one of each kind, by name.
@@ -181,7 +182,7 @@ func TestEveryDefectOfTheLogIsFoundOnAWalk(t *testing.T) {
 					if err == nil {
 						continue
 					}
-					var mismatch *journaldrive.Mismatch
+					var mismatch *drive.Mismatch
 					require.ErrorAs(t, err, &mismatch)
 					assert.NotEqual(t, mismatch.Model, mismatch.Code)
 					require.NotEqual(t, "none", name)

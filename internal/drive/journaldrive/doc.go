@@ -3,9 +3,9 @@
 // directions.
 //
 // For model-based testing, a [Machine], [Keeper] or [Groups] drives the code along paths of the
-// model, and reports a difference as a [Mismatch]. [Maker] selects the log, so that a mutant can
-// serve as a negative control. For trace validation, [Explain] and [ExplainGroups] check recordings
-// of the code.
+// model, and reports a difference as a [drive.Mismatch]. [Maker] selects the log, so that a mutant
+// can serve as a negative control. For trace validation, [Explain] and [ExplainGroups] check
+// recordings of the code.
 //
 // # What is compared
 //
@@ -36,8 +36,8 @@
 //
 //   - Each boot of the code writes and syncs a batch, which records that all earlier batches were
 //     synced. The code can therefore prove corruption where the model cannot yet. The comparison
-//     takes this into account. If it makes the logs differ, the path ends (Counts.Further), and the
-//     code has the longer log.
+//     takes this into account. If it makes the logs differ, the path ends, and the code has
+//     the longer log.
 //   - That batch marks the log as untrusted, and the code then erases the evidence after the end of
 //     the log. The model finds the evidence again at each boot, even after an adoption has made the
 //     log trusted.

@@ -36,14 +36,6 @@ type Explained struct {
 	Trusting int
 }
 
-// Add adds what another explanation has counted.
-func (e *Explained) Add(more Explained) {
-	e.Lines += more.Lines
-	e.Boots += more.Boots
-	e.Trusting += more.Trusting
-	e.States = max(e.States, more.States)
-}
-
 // took counts a line that was explained by so many states.
 func (e *Explained) took(do string, states int) {
 	e.Lines++

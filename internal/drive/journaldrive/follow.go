@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 
+	"github.com/viewstamp/viewstamp/internal/drive"
 	model "github.com/viewstamp/viewstamp/internal/models/journal"
 	"github.com/viewstamp/viewstamp/model/explore"
 )
@@ -74,7 +75,7 @@ const statesMax = 100_000
 // FollowEdges follows paths that together take every edge of a graph; with a stride above 1 only
 // every so manieth of these paths. Counts.Edges are the distinct edges followed.
 //
-// Errors: a [*Mismatch]; a graph that is too large.
+// Errors: a [*drive.Mismatch]; a graph that is too large.
 func FollowEdges(ctx context.Context, b Bound, maker Maker, stride int) (Counts, error) {
 	m := Followable(b.Config)
 	var sum Counts
@@ -92,7 +93,7 @@ func FollowEdges(ctx context.Context, b Bound, maker Maker, stride int) (Counts,
 			return err
 		}
 		err = machine.Follow(p)
-		sum.Add(machine.Counts)
+		drive.Add(&sum, machine.Counts)
 		return err
 	})
 	sum.Edges = len(edges)
@@ -104,7 +105,7 @@ func FollowEdges(ctx context.Context, b Bound, maker Maker, stride int) (Counts,
 
 // FollowWalk follows the random walk of a seed.
 //
-// Errors: a [*Mismatch].
+// Errors: a [*drive.Mismatch].
 func FollowWalk(b Bound, maker Maker, seed uint64) (Counts, error) {
 	machine, err := NewMachine(b.Config, maker)
 	if err != nil {

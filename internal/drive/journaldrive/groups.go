@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/drive"
 	model "github.com/viewstamp/viewstamp/internal/models/journal"
 	"github.com/viewstamp/viewstamp/internal/storage/memdisk"
 	"github.com/viewstamp/viewstamp/internal/storage/superblock"
@@ -100,7 +101,7 @@ func GroupsWalk(c model.GroupsConfig, seed uint64) GroupsPath {
 
 // FollowGroups follows the random walk of a seed.
 //
-// Errors: a [*Mismatch].
+// Errors: a [*drive.Mismatch].
 func FollowGroups(b GroupsBound, maker GroupsMaker, seed uint64) (Counts, error) {
 	g, err := NewGroups(b.Config, maker)
 	if err != nil {
@@ -137,9 +138,9 @@ func (g *Groups) open() (found GroupsFound, err error) {
 }
 
 // Follow takes the steps of a path, as [Machine.Follow] does.
-func (g *Groups) Follow(p GroupsPath) error { return follow(p, &g.Steps, g.act) }
+func (g *Groups) Follow(p GroupsPath) error { return drive.Follow(p, &g.Steps, g.act) }
 
-func (g *Groups) act(a groupsAction, s, t *groupsState) *Mismatch {
+func (g *Groups) act(a groupsAction, s, t *groupsState) error {
 	switch a.Kind {
 	case model.GroupsAppendPrepare, model.GroupsAdopt, model.GroupsSayStates, model.GroupsMove:
 		if mismatch := g.append(t, a.Kind == model.GroupsMove); mismatch != nil {
@@ -158,7 +159,7 @@ func (g *Groups) act(a groupsAction, s, t *groupsState) *Mismatch {
 		return g.recover(t)
 	case model.GroupsTakeSnapshot: // Its file is the matter of a [Keeper].
 	case model.GroupsRot:
-		return differ("action", a, "not driven")
+		return drive.Differ("action", a, "not driven")
 	}
 	return nil
 }
@@ -169,7 +170,7 @@ func (g *Groups) cell(s *groupsState, sequence uint8) *model.GroupsBatch {
 }
 
 // append appends the batch that the model has just written: what is moved is a fill.
-func (g *Groups) append(t *groupsState, moved bool) *Mismatch {
+func (g *Groups) append(t *groupsState, moved bool) error {
 	b := g.cell(t, t.Written)
 	made := make([]Record, 0, batchRecords)
 	for i := range g.config.Groups {
@@ -195,7 +196,7 @@ func (g *Groups) append(t *groupsState, moved bool) *Mismatch {
 }
 
 // put appends records as a batch with a file of its own, of the model's sequence.
-func (g *Groups) put(made []Record, sequence uint8) (Sequence, *Mismatch) {
+func (g *Groups) put(made []Record, sequence uint8) (Sequence, error) {
 	appended, err := g.log.Append(g.fill(made)...)
 	if err != nil {
 		return 0, failed("append", err)
@@ -204,7 +205,7 @@ func (g *Groups) put(made []Record, sequence uint8) (Sequence, *Mismatch) {
 	name, offset, size := g.log.NewestPlace()
 	g.files[sequence] = name
 	if offset != 0 || size != batchBytes {
-		return 0, differ("place of the batch", "a file of its own", fmt.Sprint(name, offset, size))
+		return 0, drive.Differ("place of the batch", "a file of its own", fmt.Sprint(name, offset, size))
 	}
 	return appended, nil
 }
@@ -222,7 +223,7 @@ func (g *Groups) fill(made []Record) []Record {
 }
 
 // say writes the state of all groups into the superblock.
-func (g *Groups) say(t *groupsState) *Mismatch {
+func (g *Groups) say(t *groupsState) error {
 	var all []superblock.GroupState
 	for i := range g.config.Groups {
 		of, said := wire.GroupID(i+1), t.Superblock[i]
@@ -240,7 +241,7 @@ func (g *Groups) say(t *groupsState) *Mismatch {
 
 // release lets go of what may go: at least what the model lets go of, and no batch that has
 // something needed. What Move has copied counts as moved.
-func (g *Groups) release(s, t *groupsState) *Mismatch {
+func (g *Groups) release(s, t *groupsState) error {
 	const all = wire.Op(1 << 40)
 	checkpoints := map[wire.GroupID]wire.Op{fillGroup: all}
 	for i := range g.config.Groups {
@@ -251,7 +252,7 @@ func (g *Groups) release(s, t *groupsState) *Mismatch {
 	}
 	moved, err := g.log.Move(checkpoints)
 	if err != nil || moved > 0 {
-		return differ("what must be moved", 0, fmt.Sprint(moved, err))
+		return drive.Differ("what must be moved", 0, fmt.Sprint(moved, err))
 	}
 	if _, err := g.log.Release(checkpoints); err != nil {
 		return failed("release", err)
@@ -263,12 +264,12 @@ func (g *Groups) release(s, t *groupsState) *Mismatch {
 	}
 	for g.base <= s.Written && !slices.Contains(names, g.files[g.base]) {
 		if g.needed(s, g.base) {
-			return differ(fmt.Sprintf("batch %d is live", g.base), true, false)
+			return drive.Differ(fmt.Sprintf("batch %d is live", g.base), true, false)
 		}
 		g.base++
 	}
 	if g.base < t.Base {
-		return differ(fmt.Sprintf("batch %d is live", g.base), false, true)
+		return drive.Differ(fmt.Sprintf("batch %d is live", g.base), false, true)
 	}
 	return g.read(t)
 }
@@ -303,7 +304,7 @@ func (g *Groups) crash(a groupsAction, s *groupsState) {
 }
 
 // recover boots the code and compares what it finds of each group with the model's state t.
-func (g *Groups) recover(t *groupsState) *Mismatch {
+func (g *Groups) recover(t *groupsState) error {
 	g.Recoveries++
 	store, err := superblock.Open(g.disk, directorySuperblock, cluster, directoryLog)
 	if err != nil {
@@ -322,14 +323,14 @@ func (g *Groups) recover(t *groupsState) *Mismatch {
 		if doubt {
 			g.Doubts++
 		}
+		in := fmt.Sprintf(" of group %d", of)
 		if mismatch := cmp.Or(
-			unequal("log view in the superblock", t.Superblock[i].LogView, uint8(said.LogView)),
-			unequal("checkpoint", t.Superblock[i].Checkpoint, uint8(said.Checkpoint.Op)),
-			unequal("log view", t.LogView[i], uint8(logView)),
-			unequal("head", t.Head[i], max(uint8(head), t.Snapshot[i])),
-			unequal("doubt", t.InDoubt[i], doubt),
+			drive.Unequal("log view in the superblock"+in, t.Superblock[i].LogView, uint8(said.LogView)),
+			drive.Unequal("checkpoint"+in, t.Superblock[i].Checkpoint, uint8(said.Checkpoint.Op)),
+			drive.Unequal("log view"+in, t.LogView[i], uint8(logView)),
+			drive.Unequal("head"+in, t.Head[i], max(uint8(head), t.Snapshot[i])),
+			drive.Unequal("doubt"+in, t.InDoubt[i], doubt),
 		); mismatch != nil {
-			mismatch.What += fmt.Sprintf(" of group %d", of)
 			return mismatch
 		}
 	}
@@ -337,7 +338,7 @@ func (g *Groups) recover(t *groupsState) *Mismatch {
 }
 
 // read asks for every body: what the model's log has is there, and nothing else.
-func (g *Groups) read(t *groupsState) *Mismatch {
+func (g *Groups) read(t *groupsState) error {
 	for i := range g.config.Groups {
 		of := wire.GroupID(i + 1)
 		for op := uint8(1); int(op) <= g.config.MaxOp; op++ {
@@ -346,9 +347,8 @@ func (g *Groups) read(t *groupsState) *Mismatch {
 				want = want || !g.cell(t, n).Unreadable && hasBody(g.cell(t, n), i, op)
 			}
 			body, err := g.log.Read(of, groupsID(of, op))
-			g.Reads++
 			if got := err == nil; got != want || got && !bytes.Equal(body, groupsBody(of, op)) {
-				return differ(fmt.Sprintf("op %d of group %d is stored", op, of), want, err)
+				return drive.Differ(fmt.Sprintf("op %d of group %d is stored", op, of), want, err)
 			}
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/viewstamp/viewstamp/internal/drive"
 	"github.com/viewstamp/viewstamp/internal/drive/journaldrive"
 	model "github.com/viewstamp/viewstamp/internal/models/journal"
 )
@@ -28,8 +29,8 @@ func TestTheModelExplainsRecordingsOfSeveralGroups(t *testing.T) {
 				require.NoError(t, err, "seed %d", seed)
 				done, err := journaldrive.ExplainGroups(b.Config, r)
 				require.NoError(t, err, "seed %d", seed)
-				sum.Add(counts)
-				explained.Add(done)
+				drive.Add(&sum, counts)
+				drive.Add(&explained, done)
 			}
 			t.Logf("%+v %+v", sum, explained)
 			assert.Greater(t, sum.Snapshots, seeds)

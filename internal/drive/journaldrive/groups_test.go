@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/drive"
 	"github.com/viewstamp/viewstamp/internal/drive/journaldrive"
 	model "github.com/viewstamp/viewstamp/internal/models/journal"
 	disk "github.com/viewstamp/viewstamp/internal/storage"
@@ -25,7 +26,7 @@ func TestTheCodeFollowsWalksOfSeveralGroups(t *testing.T) {
 			for seed := range uint64(walks) {
 				counts, err := journaldrive.FollowGroups(b, journaldrive.ProductionGroups, seed)
 				require.NoError(t, err)
-				sum.Add(counts)
+				drive.Add(&sum, counts)
 			}
 			t.Logf("%+v", sum)
 			assert.Greater(t, sum.Recoveries, walks)

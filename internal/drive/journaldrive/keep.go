@@ -105,7 +105,7 @@ func KeptWalk(c model.Config, seed uint64) Path {
 
 // FollowKept follows the random walk of a seed with checkpoints and releases.
 //
-// Errors: a [*Mismatch].
+// Errors: a [*drive.Mismatch].
 func FollowKept(b Bound, maker Maker, seed uint64) (Counts, error) {
 	keeper, err := NewKeeper(b.Config, maker)
 	if err != nil {

@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/drive"
 	"github.com/viewstamp/viewstamp/internal/drive/journaldrive"
 	model "github.com/viewstamp/viewstamp/internal/models/journal"
 )
@@ -24,9 +25,9 @@ func TestTheCodeFollowsWalksWithCheckpoints(t *testing.T) {
 			t.Parallel()
 			var sum journaldrive.Counts
 			for seed := range uint64(walks) {
-				counts, err := journaldrive.FollowKept(b, journaldrive.Production(), seed)
+				counts, err := journaldrive.FollowKept(b, journaldrive.Production, seed)
 				require.NoError(t, err)
-				sum.Add(counts)
+				drive.Add(&sum, counts)
 			}
 			t.Logf("%+v", sum)
 			assert.Greater(t, sum.Recoveries, walks)
@@ -55,7 +56,7 @@ func TestEveryMutantOfCheckpointsIsToldApart(t *testing.T) {
 				for _, b := range journaldrive.Kept() {
 					c := b.Config
 					c.Bugs = []model.Bug{bug}
-					keeper, err := journaldrive.NewKeeper(c, journaldrive.Production())
+					keeper, err := journaldrive.NewKeeper(c, journaldrive.Production)
 					require.NoError(t, err)
 					if err = keeper.Follow(journaldrive.KeptWalk(c, seed)); err != nil {
 						t.Log(err)
@@ -84,7 +85,7 @@ func TestEachBootIsComparedWithTheModel(t *testing.T) {
 		}
 	}
 	follow := func(change func(*model.State)) error {
-		keeper, err := journaldrive.NewKeeper(c, journaldrive.Production())
+		keeper, err := journaldrive.NewKeeper(c, journaldrive.Production)
 		require.NoError(t, err)
 		altered := slices.Clone(path)
 		change(&altered[len(altered)-1].State)
@@ -97,7 +98,7 @@ func TestEachBootIsComparedWithTheModel(t *testing.T) {
 		"checkpoint reference": func(s *model.State) { s.Superblock.Checkpoint++ },
 		"view":                 func(s *model.State) { s.View++ },
 	} {
-		var mismatch *journaldrive.Mismatch
+		var mismatch *drive.Mismatch
 		require.ErrorAs(t, follow(change), &mismatch, what)
 		assert.Equal(t, what, mismatch.What)
 		assert.Equal(t, len(path)-1, mismatch.Step)
@@ -116,7 +117,7 @@ func TestALogThatReturnsAnotherBodyIsFound(t *testing.T) {
 	t.Parallel()
 	maker := wrapping(func(l journaldrive.Log) journaldrive.Log { return garbling{l} })
 	_, err := journaldrive.FollowKept(journaldrive.Kept()[0], maker, 0)
-	var mismatch *journaldrive.Mismatch
+	var mismatch *drive.Mismatch
 	require.ErrorAs(t, err, &mismatch)
 	assert.Regexp(t, `^body of \[.*\]$`, mismatch.What)
 }

@@ -19,11 +19,8 @@ type Counts struct {
 	Edges, Steps int
 	// Recoveries are the boots that were compared, Refusals those of them that were refused.
 	Recoveries, Refusals int
-	// Batches are those written, Reads the bodies asked for.
-	Batches, Reads int
-	// Further are the recoveries in which the batch of the code's boot before proves more to be
-	// flushed than the spec's state does; the path ends there.
-	Further int
+	// Batches are those written.
+	Batches int
 	// Snapshots are those that became durable, Releases those of the log, Moves the batches that
 	// were written again so that the oldest could go.
 	Snapshots, Releases, Moves int
@@ -32,14 +29,11 @@ type Counts struct {
 	Discards, Doubts, Trusting int
 }
 
-// Add adds what another machine has counted.
-func (c *Counts) Add(more Counts) { drive.Add(c, more) }
-
 var (
 	cluster    = wire.ClusterID{Lo: 7}
 	errStopped = errors.New("the process crashes here")
 	// errFurther ends a path: from here on the code's log has more in it than the model's.
-	errFurther = &Mismatch{What: "the code's log goes further"}
+	errFurther = errors.New("the code's log goes further")
 )
 
 // Machine has the disk of the model's replica, and the code that works on it.
@@ -109,7 +103,7 @@ func (m *Machine) watch(op memdisk.Operation) *memdisk.Fault {
 func (m *Machine) openLog() (Found, error) {
 	m.boot.Number++
 	m.wrote = memdisk.Operation{}
-	log, found, err := m.maker.Open(m.disk, m.boot)
+	log, found, err := m.maker(m.disk, m.boot)
 	if err != nil {
 		return Found{}, err
 	}
@@ -130,11 +124,24 @@ func (m *Machine) cut(from uint8) {
 }
 
 // Follow takes the steps of a path of the model with m's configuration, from its initial state
-// on. The error is a [*Mismatch] where the code differs from the model.
-func (m *Machine) Follow(path Path) error { return follow(path, &m.Steps, m.act) }
+// on. The error is a [*drive.Mismatch] where the code differs from the model.
+func (m *Machine) Follow(path Path) error {
+	if err := drive.Follow(path, &m.Steps, m.act); !errors.Is(err, errFurther) {
+		return err
+	}
+	return nil
+}
+
+// failed returns the mismatch of an operation that the model expects to succeed, or nil if it did.
+func failed(what string, err error) error {
+	if err == nil {
+		return nil
+	}
+	return drive.Differ(what, "success", err.Error())
+}
 
 // act does what an action does, from s to t.
-func (m *Machine) act(a action, s, t *state) *Mismatch {
+func (m *Machine) act(a action, s, t *state) error {
 	switch a.Kind {
 	case model.WriteBatch:
 		if mismatch := m.append(s.Queue); mismatch != nil {
@@ -164,20 +171,20 @@ func (m *Machine) act(a action, s, t *state) *Mismatch {
 		// In memory only; or part of the code's one call that SyncSuperblock makes.
 	case model.TakeSnapshot, model.SyncSnapshot, model.RepeatState,
 		model.Release, model.DamageSnapshot, model.Erase:
-		return differ("action", a, "not driven")
+		return drive.Differ("action", a, "not driven")
 	}
 	return nil
 }
 
 // append appends the batch that the model makes of its queue.
-func (m *Machine) append(records model.Records) *Mismatch {
+func (m *Machine) append(records model.Records) error {
 	sequence, err := m.log.Append(recordsOf(records, m.Batches+1)...)
 	if err != nil {
 		return failed("append", err)
 	}
 	m.Batches++
 	if m.wrote.Bytes != batchBytes+sectorBytes || m.wrote.Offset != m.behind.offset {
-		return differ("place of the batch", m.behind, m.wrote)
+		return drive.Differ("place of the batch", m.behind, m.wrote)
 	}
 	m.places[m.next-1], m.sequences[sequence] = m.behind, m.next
 	m.behind.offset += batchBytes
@@ -186,17 +193,16 @@ func (m *Machine) append(records model.Records) *Mismatch {
 }
 
 // read compares which bodies the log finds: by op and checksum, and no others (R3).
-func (m *Machine) read(stored model.Entries) (found *Mismatch) {
+func (m *Machine) read(stored model.Entries) (found error) {
 	model.EachLog(func(entry model.Log) {
 		if entry == 0 || found != nil {
 			return
 		}
-		m.Reads++
 		body, err := m.log.Read(group, idOf(entry))
 		if want := stored&(1<<entry) != 0; want != (err == nil) {
-			found = differ(fmt.Sprintf("body of %v is stored", entry.Views()), want, err)
+			found = drive.Differ(fmt.Sprintf("body of %v is stored", entry.Views()), want, err)
 		} else if want && string(body) != string(bodyOf(entry)) {
-			found = differ(fmt.Sprintf("body of %v", entry.Views()), "its own", "another")
+			found = drive.Differ(fmt.Sprintf("body of %v", entry.Views()), "its own", "another")
 		}
 	})
 	return found
@@ -208,14 +214,14 @@ func stateOf(s model.Superblock) *superblock.VsrState {
 	}
 }
 
-func (m *Machine) writeSuperblock() *Mismatch {
+func (m *Machine) writeSuperblock() error {
 	err := m.super.Write(superblock.GroupState{Group: group, VsrState: *m.pending})
 	m.pending = nil
 	return failed("superblock", err)
 }
 
 // breakOff writes the pending update until so many of its files have been replaced.
-func (m *Machine) breakOff(files int) *Mismatch {
+func (m *Machine) breakOff(files int) error {
 	if m.pending == nil {
 		return nil
 	}
@@ -240,7 +246,7 @@ func (m *Machine) breakOff(files int) *Mismatch {
 	err := m.super.Write(superblock.GroupState{Group: group, VsrState: *m.pending})
 	m.stop, m.pending = nil, nil
 	if !errors.Is(err, errStopped) {
-		return differ("superblock", errStopped, err)
+		return drive.Differ("superblock", errStopped, err)
 	}
 	return nil
 }

@@ -33,7 +33,7 @@ func TestEveryMutantOfTheDiskIsToldApart(t *testing.T) {
 				for _, b := range journaldrive.Large() {
 					c := b.Config
 					c.Bugs = []model.Bug{bug}
-					machine, err := journaldrive.NewMachine(c, journaldrive.Production())
+					machine, err := journaldrive.NewMachine(c, journaldrive.Production)
 					require.NoError(t, err)
 					err = machine.Follow(journaldrive.Walk(c, seed))
 					if notOfTheDisk[bug] {

@@ -1,12 +1,7 @@
 package journaldrive
 
 import (
-	"bufio"
 	"encoding/json"
-	"errors"
-	"fmt"
-	"io"
-	"strings"
 
 	model "github.com/viewstamp/viewstamp/internal/models/journal"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
@@ -85,103 +80,6 @@ func textOf(line any) string {
 		return err.Error() // Nothing in a line can bring this about.
 	}
 	return string(b)
-}
-
-// header is the first line of a file.
-type header struct {
-	Format    string `json:"format"`
-	Persisted bool   `json:"persisted"`
-}
-
-const format = "viewstamp storage recording 1"
-
-// Write writes a recording as JSON lines.
-func (r Recording) Write(w io.Writer) error {
-	e := json.NewEncoder(w)
-	if err := e.Encode(header{format, r.Persisted}); err != nil {
-		return fmt.Errorf("write recording: %w", err)
-	}
-	for _, l := range r.Lines {
-		if err := e.Encode(l); err != nil {
-			return fmt.Errorf("write recording: %w", err)
-		}
-	}
-	return nil
-}
-
-// Read reads what Write wrote. An error says in which line what is wrong.
-func Read(r io.Reader) (Recording, error) {
-	var recording Recording
-	lines, n := bufio.NewScanner(r), 0
-	for lines.Scan() {
-		n++
-		var head header
-		var line Line
-		var into any = &line
-		if n == 1 {
-			into = &head
-		}
-		d := json.NewDecoder(strings.NewReader(lines.Text()))
-		d.DisallowUnknownFields()
-		err := d.Decode(into)
-		if err == nil && n == 1 && head.Format != format {
-			err = fmt.Errorf("format %q, expected %q", head.Format, format)
-		}
-		if err == nil && n > 1 {
-			err = line.check()
-		}
-		if err != nil {
-			return Recording{}, fmt.Errorf("read recording: line %d: %w", n, err)
-		}
-		if n == 1 {
-			recording.Persisted = head.Persisted
-		} else {
-			recording.Lines = append(recording.Lines, line)
-		}
-	}
-	if err := lines.Err(); err != nil {
-		return Recording{}, fmt.Errorf("read recording: %w", err)
-	}
-	if n == 0 {
-		return Recording{}, errors.New("read recording: no lines, expected a format and what was done")
-	}
-	return recording, nil
-}
-
-func (l Line) check() error {
-	switch l.Do {
-	case DoView, DoSync, DoKill, DoPowerLoss, DoRot:
-	case DoAppend:
-		if len(l.Batch) == 0 {
-			return errors.New("append without a batch")
-		}
-	case DoSuperblock:
-		if l.Superblock == nil {
-			return errors.New("superblock without its content")
-		}
-	case DoBoot:
-		if l.Found == nil {
-			return errors.New("boot without its recovered state")
-		}
-	default:
-		return fmt.Errorf("do is %q, expected view, append, sync, superblock, kill, power loss, "+
-			"rot or boot", l.Do)
-	}
-	if len(l.Batch) > 1 {
-		return fmt.Errorf("a batch of %d records, expected at most 1", len(l.Batch))
-	}
-	for _, r := range l.Batch {
-		for _, v := range append([]int{r.LogView}, r.Views...) {
-			if v < 0 || v > model.ViewMax+1 {
-				return fmt.Errorf("view %d, expected 0 to %d", v, model.ViewMax+1)
-			}
-		}
-		if r.From < 0 || r.From+len(r.Views) > model.OpMax {
-			return fmt.Errorf("a log of %d ops, expected at most %d",
-				r.From+len(r.Views), model.OpMax)
-		}
-	}
-	return nil
 }
 
 func numbers(views []uint8) []int {

@@ -1,14 +1,13 @@
 package journaldrive_test
 
 import (
-	"bytes"
 	"slices"
-	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/viewstamp/viewstamp/internal/drive"
 	"github.com/viewstamp/viewstamp/internal/drive/journaldrive"
 )
 
@@ -16,7 +15,7 @@ const boots = 6
 
 func recording(t *testing.T, seed uint64) journaldrive.Recording {
 	t.Helper()
-	r, err := journaldrive.NewRecording(journaldrive.Production(), seed%2 == 0, seed, boots)
+	r, err := journaldrive.NewRecording(journaldrive.Production, seed%2 == 0, seed, boots)
 	require.NoError(t, err)
 	return r
 }
@@ -31,7 +30,7 @@ func TestTheModelExplainsRecordings(t *testing.T) {
 	for seed := range uint64(seeds) {
 		done, err := journaldrive.Explain(recording(t, seed))
 		require.NoError(t, err, "seed %d", seed)
-		sum.Add(done)
+		drive.Add(&sum, done)
 	}
 	t.Logf("%+v", sum)
 	assert.Greater(t, sum.Boots, seeds)
@@ -116,58 +115,6 @@ func TestADoctoredRecordingIsNotExplained(t *testing.T) {
 				return
 			}
 			assert.Fail(t, "every doctored recording was explained")
-		})
-	}
-}
-
-func TestARecordingIsReadAsItWasWritten(t *testing.T) {
-	t.Parallel()
-	for seed := range uint64(20) {
-		r := recording(t, seed)
-		var b bytes.Buffer
-		require.NoError(t, r.Write(&b))
-		again, err := journaldrive.Read(&b)
-		require.NoError(t, err)
-		var a, c bytes.Buffer
-		require.NoError(t, r.Write(&a))
-		require.NoError(t, again.Write(&c))
-		require.Equal(t, a.String(), c.String())
-		_, err = journaldrive.Explain(again)
-		require.NoError(t, err)
-	}
-}
-
-func TestABadRecordingIsRefusedWithItsLine(t *testing.T) {
-	t.Parallel()
-	const head = `{"format":"viewstamp storage recording 1","persisted":true}` + "\n"
-	for name, tc := range map[string]struct{ text, want string }{
-		"nothing":          {"", "no lines"},
-		"another format":   {`{"format":"x"}`, `line 1: format "x", expected`},
-		"no JSON":          {head + "x", "line 2: "},
-		"an unknown field": {head + `{"do":"sync","x":1}`, "line 2: "},
-		"an unknown deed":  {head + `{"do":"dance"}`, `line 2: do is "dance", expected view`},
-		"an empty append":  {head + `{"do":"append"}`, "line 2: append without a batch"},
-		"an empty boot":    {head + `{"do":"boot"}`, "line 2: boot without its recovered state"},
-		"an empty superblock": {
-			head + `{"do":"superblock"}`, "line 2: superblock without its content",
-		},
-		"a long log": {
-			head + `{"do":"append","batch":[{"log_view":0,"views":[0,0,0]}]}`,
-			"line 2: a log of 3 ops, expected at most 2",
-		},
-		"two records": {
-			head + `{"do":"append","batch":[{"views":[0]},{"views":[0]}]}`,
-			"line 2: a batch of 2 records, expected at most 1",
-		},
-		"a high view": {
-			head + `{"do":"append","batch":[{"log_view":0,"views":[9]}]}`,
-			"line 2: view 9, expected 0 to 3",
-		},
-	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			_, err := journaldrive.Read(strings.NewReader(tc.text))
-			require.ErrorContains(t, err, tc.want)
 		})
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 
+	"github.com/viewstamp/viewstamp/internal/drive"
 	model "github.com/viewstamp/viewstamp/internal/models/journal"
 	"github.com/viewstamp/viewstamp/model/explore"
 )
@@ -77,14 +78,14 @@ func (m *Machine) replay(records []Recovered) (log, error) {
 }
 
 // recover boots the code and compares what it finds with the model, from s to t.
-func (m *Machine) recover(s, t *state) *Mismatch {
+func (m *Machine) recover(s, t *state) error {
 	m.Recoveries++
 	said, refused, err := m.openSuperblock()
 	if err != nil {
 		return failed("boot", err)
 	}
 	if want := t.Status == model.Refused; want != refused {
-		return differ("boot is refused", want, refused)
+		return drive.Differ("boot is refused", want, refused)
 	}
 	if refused {
 		m.Refusals++
@@ -100,37 +101,33 @@ func (m *Machine) recover(s, t *state) *Mismatch {
 	}
 	want := m.expect(s)
 	m.cut(want.state.Written + 1)
-	mismatch := compareLog(&want.state, l, uint8(said.View), uint8(said.LogView))
-	if mismatch == nil {
-		mismatch = m.read(want.state.BodiesWritten)
+	if err := cmp.Or(
+		compareLog(&want.state, l, uint8(said.View), uint8(said.LogView)),
+		m.read(want.state.BodiesWritten),
+		m.compareDamage(want, found),
+	); err != nil {
+		return err
 	}
-	if mismatch == nil {
-		mismatch = m.compareDamage(want, found)
-	}
-	if mismatch == nil && (want.further || want.state.Written != t.Written) {
-		m.Further++
+	if want.further || want.state.Written != t.Written {
 		return errFurther
 	}
-	if mismatch == nil {
-		mismatch = m.compareTrust(t, found.Doubt)
-	}
-	return mismatch
+	return m.compareTrust(t, found.Doubt)
 }
 
-func compareLog(t *state, l log, view, logView uint8) *Mismatch {
+func compareLog(t *state, l log, view, logView uint8) error {
 	return cmp.Or(
-		unequal("view in the superblock", t.Superblock.View, view),
-		unequal("log view in the superblock", t.Superblock.LogView, logView),
-		unequal("log view", t.LogView, max(logView, l.LogView)),
-		unequal("view", t.View, max(view, l.LogView)),
-		unequal("log is lost", t.LogLost, logView > l.LogView),
-		unequal("headers", t.Headers.Views(), l.Headers),
-		unequal("bodies", t.BodiesWritten, l.Bodies),
+		drive.Unequal("view in the superblock", t.Superblock.View, view),
+		drive.Unequal("log view in the superblock", t.Superblock.LogView, logView),
+		drive.Unequal("log view", t.LogView, max(logView, l.LogView)),
+		drive.Unequal("view", t.View, max(view, l.LogView)),
+		drive.Unequal("log is lost", t.LogLost, logView > l.LogView),
+		drive.Unequal("headers", t.Headers.Views(), l.Headers),
+		drive.Unequal("bodies", t.BodiesWritten, l.Bodies),
 	)
 }
 
 // compareDamage compares what was not adopted, and the doubt about it.
-func (m *Machine) compareDamage(want expected, found Found) *Mismatch {
+func (m *Machine) compareDamage(want expected, found Found) error {
 	if want.reasons != 0 {
 		m.Discards++
 	}
@@ -139,10 +136,10 @@ func (m *Machine) compareDamage(want expected, found Found) *Mismatch {
 		want.reasons.add(staleRecycled)
 	}
 	if got != want.reasons {
-		return differ("reasons", want.reasons, got)
+		return drive.Differ("reasons", want.reasons, got)
 	}
 	if found.Doubt != want.doubt {
-		return differ("doubt", want.doubt, found.Doubt)
+		return drive.Differ("doubt", want.doubt, found.Doubt)
 	}
 	if want.doubt {
 		m.Doubts++
@@ -152,16 +149,16 @@ func (m *Machine) compareDamage(want expected, found Found) *Mismatch {
 
 // compareTrust compares the code's doubt with the spec's. Where the code trusts a log and the spec
 // does not, all that the spec promises must hold all the same.
-func (m *Machine) compareTrust(t *state, doubt bool) *Mismatch {
+func (m *Machine) compareTrust(t *state, doubt bool) error {
 	if doubt && !t.InDoubt {
-		return differ("doubt", false, true)
+		return drive.Differ("doubt", false, true)
 	}
 	if t.InDoubt && !doubt {
 		m.Trusting++
 		trusting := *t
 		trusting.InDoubt = false
 		if v := explore.FirstViolation(model.Journal(m.config), Path{{State: trusting}}); v != nil {
-			return differ("trust in the log", v.Property, v.Reason)
+			return drive.Differ("trust in the log", v.Property, v.Reason)
 		}
 	}
 	return nil

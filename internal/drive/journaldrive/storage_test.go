@@ -6,6 +6,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/viewstamp/viewstamp/internal/drive"
 	"github.com/viewstamp/viewstamp/internal/drive/journaldrive"
 )
 
@@ -17,7 +18,7 @@ func TestTheCodeFollowsEveryEdgeOfSmallGraphs(t *testing.T) {
 	for _, b := range journaldrive.Graphs() {
 		t.Run(b.Name, func(t *testing.T) {
 			t.Parallel()
-			sum, err := journaldrive.FollowEdges(t.Context(), b, journaldrive.Production(), 1)
+			sum, err := journaldrive.FollowEdges(t.Context(), b, journaldrive.Production, 1)
 			require.NoError(t, err)
 			t.Logf("%+v", sum)
 			assert.Positive(t, sum.Edges)
@@ -31,7 +32,7 @@ func TestTheCodeFollowsEveryEdgeOfSmallGraphs(t *testing.T) {
 func TestTheCodeFollowsSomePathsOfLargeGraphs(t *testing.T) {
 	t.Parallel()
 	for _, b := range journaldrive.Deep() {
-		sum, err := journaldrive.FollowEdges(t.Context(), b, journaldrive.Production(), 499)
+		sum, err := journaldrive.FollowEdges(t.Context(), b, journaldrive.Production, 499)
 		require.NoError(t, err)
 		t.Logf("%+v", sum)
 		assert.Positive(t, sum.Trusting)
@@ -49,9 +50,9 @@ func TestTheCodeFollowsRandomWalks(t *testing.T) {
 			t.Parallel()
 			var sum journaldrive.Counts
 			for seed := range uint64(walks) {
-				counts, err := journaldrive.FollowWalk(b, journaldrive.Production(), seed)
+				counts, err := journaldrive.FollowWalk(b, journaldrive.Production, seed)
 				require.NoError(t, err)
-				sum.Add(counts)
+				drive.Add(&sum, counts)
 			}
 			t.Logf("%+v", sum)
 			assert.Greater(t, sum.Recoveries, walks)
@@ -65,7 +66,7 @@ func TestTheCodeFollowsRandomWalks(t *testing.T) {
 func TestAMismatchSaysWhatDiffers(t *testing.T) {
 	t.Parallel()
 	b := journaldrive.Large()[0]
-	machine, err := journaldrive.NewMachine(b.Config, journaldrive.Production())
+	machine, err := journaldrive.NewMachine(b.Config, journaldrive.Production)
 	require.NoError(t, err)
 	p := journaldrive.Walk(b.Config, 1)
 	for i := range p {

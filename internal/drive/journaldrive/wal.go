@@ -36,7 +36,6 @@ type Log interface {
 	Release(checkpoints map[wire.GroupID]wire.Op) (int, error)
 	NewestPlace() (name string, offset, bytes int64)
 	Read(group wire.GroupID, id wire.PrepareID) ([]byte, error)
-	Close() error
 }
 
 // Found is what a recovery reports of one group.
@@ -46,11 +45,8 @@ type Found struct {
 	Doubt   bool
 }
 
-// Maker opens logs.
-type Maker struct {
-	// Open recovers the log on a disk for a group of a policy.
-	Open func(d disk.Disk, boot Boot) (Log, Found, error)
-}
+// Maker recovers the log on a disk.
+type Maker func(d disk.Disk, boot Boot) (Log, Found, error)
 
 // Boot says what a process knows when it opens its log.
 type Boot struct {
@@ -62,9 +58,7 @@ type Boot struct {
 }
 
 // Production opens the log that runs.
-func Production() Maker { return Maker{Open: openJournal} }
-
-func openJournal(d disk.Disk, boot Boot) (Log, Found, error) {
+func Production(d disk.Disk, boot Boot) (Log, Found, error) {
 	l, report, err := openLog(d, boot)
 	if err != nil {
 		return nil, Found{}, err

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 
+	"github.com/viewstamp/viewstamp/internal/drive"
 	model "github.com/viewstamp/viewstamp/internal/models/partitionlog"
 	"github.com/viewstamp/viewstamp/internal/storage/wal"
 	"github.com/viewstamp/viewstamp/model/explore"
@@ -46,7 +47,7 @@ const statesMax = 50_000
 // FollowEdges follows paths that together take every edge of a graph, or every so manieth of
 // these paths.
 //
-// Errors: a [*Mismatch]; a graph that is too large.
+// Errors: a [*drive.Mismatch]; a graph that is too large.
 func FollowEdges(
 	ctx context.Context, b Bound, recovery wal.Recovery, stride int,
 ) (Counts, error) {
@@ -61,7 +62,7 @@ func FollowEdges(
 			return err
 		}
 		err = c.Follow(p)
-		sum.Add(c.Counts)
+		drive.Add(&sum, c.Counts)
 		return err
 	})
 	if err != nil {
@@ -72,7 +73,7 @@ func FollowEdges(
 
 // FollowWalk follows the random walk of a seed.
 //
-// Errors: a [*Mismatch].
+// Errors: a [*drive.Mismatch].
 func FollowWalk(b Bound, recovery wal.Recovery, seed uint64) (Counts, error) {
 	c, err := NewCluster(b.Config, recovery)
 	if err != nil {

@@ -2,7 +2,6 @@ package partitiondrive
 
 import (
 	"bytes"
-	"errors"
 	"fmt"
 	"slices"
 
@@ -22,27 +21,8 @@ type Counts struct {
 	Torn, Doubts int
 }
 
-// Add adds what another cluster has counted.
-func (c *Counts) Add(more Counts) { drive.Add(c, more) }
-
-// Mismatch is where code and model part.
-type Mismatch struct {
-	Step   int
-	Action string
-	// What is compared, and what the two have.
-	What, Model, Code string
-}
-
-// Error is the mismatch on one line.
-func (m *Mismatch) Error() string {
-	return fmt.Sprintf("step %d, %s: %s: model %s, code %s", m.Step, m.Action, m.What, m.Model,
-		m.Code)
-}
-
 func differ(inModel, inCode any, what string, args ...any) error {
-	return &Mismatch{
-		What: fmt.Sprintf(what, args...), Model: fmt.Sprint(inModel), Code: fmt.Sprint(inCode),
-	}
+	return drive.Differ(fmt.Sprintf(what, args...), inModel, inCode)
 }
 
 // Cluster has the logs of the model's replicas.
@@ -75,24 +55,15 @@ func (c *Cluster) boot(r int) (wal.Report, error) {
 	return c.replicas[r].open(c.boots, c.recovery)
 }
 
-// Follow takes the steps of a path, from the initial state on. The error is a [*Mismatch]
+// Follow takes the steps of a path, from the initial state on. The error is a [*drive.Mismatch]
 // where the logs differ from the model, or the disk's.
 func (c *Cluster) Follow(path Path) error {
-	for i := 1; i < len(path); i++ {
-		before, after, a := &path[i-1].State, &path[i].State, path[i].Action
-		c.Steps++
-		err := c.act(a, before, after)
-		if err == nil {
-			err = c.compare(after)
-		}
-		if m, ok := errors.AsType[*Mismatch](err); ok {
-			m.Step, m.Action = i, a.String()
-		}
-		if err != nil {
+	return drive.Follow(path, &c.Steps, func(a model.Action, before, after *model.State) error {
+		if err := c.act(a, before, after); err != nil {
 			return err
 		}
-	}
-	return nil
+		return c.compare(after)
+	})
 }
 
 // act does what an action does to the logs.

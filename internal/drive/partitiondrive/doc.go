@@ -1,7 +1,7 @@
 // Package partitiondrive is a model-based test of what the write-ahead logs of a cluster
 // keep when one replica, a quorum or all replicas are killed or lose power. A [Cluster] drives
 // internal/storage/wal on in-memory disks along walks of internal/models/partitionlog
-// (spec/PartitionLog.tla), and reports a difference as a [Mismatch]. The model decides which
+// (spec/PartitionLog.tla), and reports a difference as a [drive.Mismatch]. The model decides which
 // replica is elected and what is acknowledged.
 //
 // # How the model's steps map

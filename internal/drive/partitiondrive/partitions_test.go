@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/viewstamp/viewstamp/internal/drive"
 	"github.com/viewstamp/viewstamp/internal/drive/partitiondrive"
 	model "github.com/viewstamp/viewstamp/internal/models/partitionlog"
 	"github.com/viewstamp/viewstamp/internal/storage/wal"
@@ -38,7 +39,7 @@ func TestTheLogsFollowRandomWalks(t *testing.T) {
 				b.Config.Detaches = seed%2 == 1
 				counts, err := partitiondrive.FollowWalk(b, wal.RecoverVerified, seed)
 				require.NoError(t, err)
-				sum.Add(counts)
+				drive.Add(&sum, counts)
 			}
 			t.Logf("%+v", sum)
 			assert.Greater(t, sum.Boots, walks)
@@ -54,7 +55,7 @@ func TestARecoveryThatCutsToTheFrontierIsFound(t *testing.T) {
 	for seed := range uint64(50) {
 		for _, b := range partitiondrive.Large() {
 			if _, err := partitiondrive.FollowWalk(b, wal.RecoverToFrontier, seed); err != nil {
-				var mismatch *partitiondrive.Mismatch
+				var mismatch *drive.Mismatch
 				require.ErrorAs(t, err, &mismatch)
 				assert.Contains(t, mismatch.What, "the log of the")
 				t.Log(err)

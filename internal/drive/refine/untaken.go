@@ -16,14 +16,6 @@ type Untaken struct {
 	Why string
 }
 
-// String is the branch with the reason in brackets.
-func (u Untaken) String() string {
-	if u.Why == "" {
-		return u.Branch + " (reason unknown)"
-	}
-	return fmt.Sprintf("%s (%s)", u.Branch, u.Why)
-}
-
 // excuse says why some branches are not taken, within some bounds.
 type excuse struct {
 	holds    func(Bounds) bool // nil: always

@@ -34,7 +34,6 @@ func TestABranchWithoutAReasonIsTold(t *testing.T) {
 	require.Equal(t, []Untaken{
 		{Branch: "Refuse wiped", Why: "no disk is lost"}, {Branch: "Admit fill"},
 	}, untaken(b, covered))
-	require.Equal(t, "Admit fill (reason unknown)", untaken(b, covered)[1].String())
 	b.Replicas = 1
-	require.Equal(t, "Admit fill (it needs a second replica)", untaken(b, covered)[1].String())
+	require.Equal(t, Untaken{"Admit fill", "it needs a second replica"}, untaken(b, covered)[1])
 }

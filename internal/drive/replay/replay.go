@@ -11,7 +11,6 @@ import (
 
 // Report says how far real cores followed a trace.
 type Report struct {
-	Path   string
 	Events int // followed
 	// Refusal is the first event that the cores did not follow, or nil.
 	Refusal *Refusal
@@ -38,7 +37,7 @@ type Refusal struct {
 // The error is a trace that cannot be replayed at all: it was not made by the model, or by one
 // with other rules about what is durable.
 func Trace(t *traces.Trace) (Report, error) {
-	report := Report{Path: t.Path}
+	var report Report
 	if t.Header.Source != traces.SourceModel {
 		return report, &traces.FormatError{
 			Path: t.Path, Line: 1, Got: fmt.Sprintf("source %q", t.Header.Source),

@@ -6,14 +6,15 @@ import (
 	"github.com/viewstamp/viewstamp/impl/batch"
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/internal/broker/partition"
+	"github.com/viewstamp/viewstamp/internal/drive"
 	model "github.com/viewstamp/viewstamp/internal/models/retention"
 )
 
-// differs says at which replica machine and model differ, and in what; nothing if they do not.
-func (g *Group) differs(s *model.State) (replica int, what string) {
+// compare looks for a difference between the machines and a state.
+func (g *Group) compare(s *model.State) error {
 	for r, m := range g.machines {
-		want := &s.Machine[r]
-		got, counted := m.Stats(), partition.Stats{
+		want, at := &s.Machine[r], fmt.Sprintf("replica %d, ", r)
+		counted := partition.Stats{
 			Start: uint64(want.Start), Next: uint64(want.Next),
 			Messages: uint64(want.Next - want.Start), Segments: int(want.Count),
 			Bytes: int64(g.bytes) * int64(want.Next-want.Start),
@@ -24,33 +25,32 @@ func (g *Group) differs(s *model.State) (replica int, what string) {
 				counted.Consumers++
 			}
 			if stored := storedBy(m, c+1); stored != next {
-				return r, fmt.Sprintf("consumer %d resumes at %d, expected %d", c+1, stored, next)
+				return drive.Differ(fmt.Sprint(at, "offset of consumer ", c+1), next, stored)
 			}
 		}
-		if got != counted {
-			return r, fmt.Sprintf("the state machine has %+v, expected %+v", got, counted)
+		if got := m.Stats(); got != counted {
+			return drive.Differ(at+"statistics", counted, got)
 		}
 		if m.Generation() != uint64(want.Generation) {
-			return r, fmt.Sprintf("generation %d, expected %d", m.Generation(), want.Generation)
+			return drive.Differ(at+"generation", want.Generation, m.Generation())
 		}
 		for from := range want.Next + 1 {
 			g.Counts.Polls++
-			if what := pollDiffers(m, uint64(from), want); what != "" {
-				return r, what
+			if err := comparePoll(m, uint64(from), want, fmt.Sprint(at, "poll from ", from)); err != nil {
+				return err
 			}
 		}
-		for q := range r {
+		for q, other := range g.machines[:r] {
 			if s.CommitMin[q] != s.CommitMin[r] {
 				continue
 			}
 			g.Counts.Checksums++
-			if g.machines[q].Checksum() != m.Checksum() {
-				return r, fmt.Sprintf("the checksum differs from that of replica %d at op %d",
-					q, s.CommitMin[r])
+			if other.Checksum() != m.Checksum() {
+				return drive.Differ(at+"checksum", fmt.Sprint("that of replica ", q), m.Checksum())
 			}
 		}
 	}
-	return 0, ""
+	return nil
 }
 
 // storedBy is the offset that a consumer reads next, 0 if it has stored none.
@@ -64,8 +64,8 @@ func storedBy(m *partition.Machine, consumer uint8) uint64 {
 	return reply.Stored + 1
 }
 
-// pollDiffers polls all from an offset, and says what is wrong with the answer.
-func pollDiffers(m *partition.Machine, from uint64, want *model.Machine) string {
+// comparePoll polls all messages from an offset. what names that poll in a mismatch.
+func comparePoll(m *partition.Machine, from uint64, want *model.Machine, what string) error {
 	ask := offsetOf(1)
 	answer := m.Query(uint32(protocol.CodePoll), protocol.MustAppend(nil, &protocol.Poll{
 		Consumer: ask.Consumer, Stream: ask.Stream, Topic: ask.Topic, Partition: ask.Partition,
@@ -73,21 +73,21 @@ func pollDiffers(m *partition.Machine, from uint64, want *model.Machine) string 
 	}))
 	var reply protocol.PollReply
 	if err := protocol.Decode(answer, &reply); err != nil {
-		return fmt.Sprintf("the answer to a poll: %v", err)
+		return drive.Differ(what, "an answer", err)
 	}
 	at := max(from, uint64(want.Start))
 	for rest := reply.Batches; len(rest) > 0; {
 		b, behind, err := batch.DecodeFirst(rest)
 		if err != nil {
-			return fmt.Sprintf("the answer to a poll: %v", err)
+			return drive.Differ(what, "an answer", err)
 		}
 		if b.First() != at {
-			return fmt.Sprintf("a poll from %d returns offset %d, expected %d", from, b.First(), at)
+			return drive.Differ(what+", next offset", at, b.First())
 		}
 		at, rest = b.Next(), behind
 	}
 	if at < uint64(want.Next) {
-		return fmt.Sprintf("a poll from %d ends at %d, expected %d", from, at, want.Next)
+		return drive.Differ(what+", end", want.Next, at)
 	}
-	return ""
+	return nil
 }

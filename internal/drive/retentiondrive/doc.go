@@ -1,6 +1,6 @@
 // Package retentiondrive is a model-based test of a partition's state machine. A [Group]
 // drives internal/broker/partition along walks of internal/models/retention, and reports a
-// difference as a [Mismatch]. A [partition.Defect] can be enabled as a negative control.
+// difference as a [drive.Mismatch]. A [partition.Defect] can be enabled as a negative control.
 //
 // Each replica of the model has a production state machine, and replica 0 has a disk. The model's
 // Execute executes the same op. Its steps for files, checkpoints and restarts become calls of

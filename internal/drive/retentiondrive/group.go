@@ -17,25 +17,10 @@ import (
 // Path is a path of the model: an initial state and then a step at a time.
 type Path = []explore.Step[model.State, model.Action]
 
-// Mismatch is a step after which machine and model differ.
-type Mismatch struct {
-	Step    int
-	Action  string
-	Replica int
-	What    string
-}
-
-func (m *Mismatch) Error() string {
-	return fmt.Sprintf("step %d, %s: replica %d: %s", m.Step, m.Action, m.Replica, m.What)
-}
-
 // Counts say how much was compared.
 type Counts struct {
 	Steps, Executed, Polls, Restored, Checksums int
 }
-
-// Add adds what another group has counted.
-func (c *Counts) Add(more Counts) { drive.Add(c, more) }
 
 // Group is the machines of a group of replicas.
 type Group struct {
@@ -85,19 +70,14 @@ func NewGroup(c model.Config, defect partition.Defect) (*Group, error) {
 
 // Follow takes the steps of a path and compares after each.
 //
-// Errors: a [*Mismatch]; the disk's.
+// Errors: a [*drive.Mismatch]; the disk's.
 func (g *Group) Follow(p Path) error {
-	for i, step := range p[1:] {
-		before := &p[i].State
-		if err := g.take(step.Action, before); err != nil {
-			return fmt.Errorf("step %d, %s: %w", i+1, step.Action, err)
+	return drive.Follow(p, &g.Counts.Steps, func(a model.Action, before, after *model.State) error {
+		if err := g.take(a, before); err != nil {
+			return fmt.Errorf("%s: %w", a, err)
 		}
-		g.Counts.Steps++
-		if r, what := g.differs(&step.State); what != "" {
-			return &Mismatch{Step: i + 1, Action: step.Action.String(), Replica: r, What: what}
-		}
-	}
-	return nil
+		return g.compare(after)
+	})
 }
 
 // take does what a step of the model does.

@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/internal/broker/partition"
+	"github.com/viewstamp/viewstamp/internal/drive"
 	"github.com/viewstamp/viewstamp/internal/drive/retentiondrive"
 	model "github.com/viewstamp/viewstamp/internal/models/retention"
 	"github.com/viewstamp/viewstamp/model/explore"
@@ -49,7 +50,7 @@ func TestTheMachineFollowsEveryEdgeOfSmallGraphs(t *testing.T) {
 						return err
 					}
 					err = group.Follow(p)
-					sum.Add(group.Counts)
+					drive.Add(&sum, group.Counts)
 					return err
 				})
 			require.NoError(t, err)
@@ -104,7 +105,7 @@ func TestTheMachineFollowsRandomWalks(t *testing.T) {
 			for seed := range uint64(walks) {
 				counts, err := follow(c, none, seed)
 				require.NoError(t, err, "seed %d", seed)
-				sum.Add(counts)
+				drive.Add(&sum, counts)
 			}
 			t.Logf("%+v", sum)
 			assert.Greater(t, sum.Executed, walks)
@@ -127,7 +128,7 @@ func TestWalksNoticeADefectOfTheMachine(t *testing.T) {
 			found := 0
 			for seed := range uint64(300) {
 				if _, err := follow(c, defect, seed); err != nil {
-					var mismatch *retentiondrive.Mismatch
+					var mismatch *drive.Mismatch
 					require.ErrorAs(t, err, &mismatch)
 					found++
 				}

@@ -3,7 +3,6 @@ package sessiondrive
 import (
 	"math/rand/v2"
 
-	"github.com/viewstamp/viewstamp/internal/drive"
 	model "github.com/viewstamp/viewstamp/internal/models/sessions"
 	"github.com/viewstamp/viewstamp/model/explore"
 )
@@ -86,16 +85,13 @@ type Path = []explore.Step[model.State, model.Action]
 // FollowWalk follows the random walk of a seed; every other one sends each table through its
 // snapshot after every op.
 //
-// Errors: a [*Mismatch].
+// Errors: a [*drive.Mismatch].
 func FollowWalk(b Bound, maker Maker, seed uint64) (Counts, error) {
 	group := NewGroup(b.Config, maker)
 	group.RoundTrip = seed%2 == 1
 	err := group.Follow(Walk(b.Config, seed))
 	return group.Counts, err
 }
-
-// Add adds what another group has counted.
-func (c *Counts) Add(more Counts) { drive.Add(c, more) }
 
 // weight makes walks spend their steps on what the table has to do with.
 func weight(a model.Action) int {

@@ -6,40 +6,12 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/viewstamp/viewstamp/internal/drive"
 	model "github.com/viewstamp/viewstamp/internal/models/sessions"
 )
 
-// Mismatch is the first difference between model and table.
-type Mismatch struct {
-	// Step is the place in the path, from 0 for the initial state, Action its label.
-	Step   int
-	Action string
-	// Replica is whose table differs, What in which respect.
-	Replica int
-	What    string
-	// Model and Table are what the two say.
-	Model, Table string
-}
-
-// Error is the difference on one line.
-func (m *Mismatch) Error() string {
-	return fmt.Sprintf("step %d, %s: replica %d, %s: model %s, table %s",
-		m.Step, m.Action, m.Replica, m.What, m.Model, m.Table)
-}
-
-func (m *Mismatch) at(step int, a model.Action) *Mismatch {
-	m.Step, m.Action = step, a.String()
-	if step == 0 {
-		m.Action = "initial state"
-	}
-	return m
-}
-
-func differ(r int, what string, inModel, inTable any) *Mismatch {
-	return &Mismatch{
-		Replica: r, What: what, Model: fmt.Sprintf("%+v", inModel),
-		Table: fmt.Sprintf("%+v", inTable),
-	}
+func differ(r int, what string, inModel, inTable any) error {
+	return drive.Differ(fmt.Sprintf("replica %d, %s", r, what), inModel, inTable)
 }
 
 // describe is a value, with what is wrong about it.
@@ -51,7 +23,7 @@ func describe(value any, err error) string {
 }
 
 // compare looks for a difference between the tables and a state.
-func (g *Group) compare(s *model.State) *Mismatch {
+func (g *Group) compare(s *model.State) error {
 	for r, t := range g.tables {
 		if m := g.compareRows(r, t, s.CommitMin[r], &s.Table[r]); m != nil {
 			return m
@@ -63,7 +35,7 @@ func (g *Group) compare(s *model.State) *Mismatch {
 	return g.compareSnapshots()
 }
 
-func (g *Group) compareRows(r int, t Table, op uint8, want *model.Table) *Mismatch {
+func (g *Group) compareRows(r int, t Table, op uint8, want *model.Table) error {
 	if got := uint64(t.Op()); got != uint64(op) {
 		return differ(r, "op", op, got)
 	}
@@ -87,8 +59,8 @@ func (g *Group) compareRows(r int, t Table, op uint8, want *model.Table) *Mismat
 	return nil
 }
 
-func (g *Group) compareAnswers(r int, t Table, s *model.State) *Mismatch {
-	var found *Mismatch
+func (g *Group) compareAnswers(r int, t Table, s *model.State) error {
+	var found error
 	g.observer.Sent(s, func(message model.Message) {
 		if message.Kind == model.ResizeKind || found != nil {
 			return // Nobody waits for a Resize.
@@ -104,7 +76,7 @@ func (g *Group) compareAnswers(r int, t Table, s *model.State) *Mismatch {
 }
 
 // compareSnapshots compares the tables of replicas at the same op.
-func (g *Group) compareSnapshots() *Mismatch {
+func (g *Group) compareSnapshots() error {
 	for r, t := range g.tables {
 		g.snapshots[r] = t.AppendSnapshot(g.snapshots[r][:0])
 		for q, other := range g.tables[:r] {

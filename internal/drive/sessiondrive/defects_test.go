@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/drive"
 	"github.com/viewstamp/viewstamp/internal/drive/sessiondrive"
 	"github.com/viewstamp/viewstamp/internal/runtime/clienttable"
 )
@@ -224,10 +225,10 @@ func TestEveryDefectOfTheTableIsFound(t *testing.T) {
 					if err == nil {
 						continue
 					}
-					var mismatch *sessiondrive.Mismatch
+					var mismatch *drive.Mismatch
 					require.ErrorAs(t, err, &mismatch)
 					assert.NotEmpty(t, mismatch.What)
-					assert.NotEqual(t, mismatch.Model, mismatch.Table)
+					assert.NotEqual(t, mismatch.Model, mismatch.Code)
 					require.NotEqual(t, "none", name)
 					t.Log(err)
 					return
@@ -248,7 +249,7 @@ func TestAMismatchSaysWhatDiffers(t *testing.T) {
 	p := sessiondrive.Walk(c, 1)
 	p[0].State.Table[0].Slots = 2
 	err := sessiondrive.NewGroup(c, sessiondrive.Production()).Follow(p)
-	require.EqualError(t, err, "step 0, initial state: replica 0, capacity: model 2, table 1")
+	require.EqualError(t, err, "initial state: replica 0, capacity: model 2, code 1")
 }
 
 // The model does not say what a snapshot holds, so only another table can show this difference.
@@ -271,5 +272,5 @@ func TestATableMustBeAtTheOpOfItsReplica(t *testing.T) {
 	start := sessiondrive.Walk(c, 1)[:1]
 	start[0].State.CommitMin[1]++
 	err := sessiondrive.NewGroup(c, sessiondrive.Production()).Follow(start)
-	assert.ErrorContains(t, err, "replica 1, op: model 1, table 0")
+	assert.ErrorContains(t, err, "replica 1, op: model 1, code 0")
 }

@@ -1,6 +1,6 @@
 // Package sessiondrive is a model-based test of the client table. A [Group] drives
 // internal/runtime/clienttable along walks of internal/models/sessions, and reports a difference as
-// a [Mismatch]. [Maker] selects the table, so that a mutant can serve as a negative control.
+// a [drive.Mismatch]. [Maker] selects the table, so that a mutant can serve as a negative control.
 //
 // Each replica of the model has a production table. The model's Execute executes the same message
 // at the same op. Checkpoints, restarts and transfers take and restore snapshots. After every step,

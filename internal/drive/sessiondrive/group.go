@@ -6,10 +6,10 @@ import (
 	"iter"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/drive"
 	model "github.com/viewstamp/viewstamp/internal/models/sessions"
 	"github.com/viewstamp/viewstamp/internal/runtime/clienttable"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
-	"github.com/viewstamp/viewstamp/model/explore"
 )
 
 // Table is what the model is compared with: [clienttable.Table], or one with a defect.
@@ -74,24 +74,21 @@ func NewGroup(c model.Config, maker Maker) *Group {
 }
 
 // Follow takes the steps of a path, of the model with g's configuration, from its initial state
-// on. The error is a [*Mismatch] where the tables differ from the model.
-func (g *Group) Follow(path []explore.Step[model.State, model.Action]) error {
-	for i := range path {
-		if i > 0 {
-			g.Steps++
-			if m := g.act(path[i].Action, &path[i].State); m != nil {
-				return m.at(i, path[i].Action)
-			}
-		}
-		if m := g.compare(&path[i].State); m != nil {
-			return m.at(i, path[i].Action)
-		}
+// on. The error is a [*drive.Mismatch] where the tables differ from the model.
+func (g *Group) Follow(path Path) error {
+	if err := g.compare(&path[0].State); err != nil {
+		return fmt.Errorf("initial state: %w", err)
 	}
-	return nil
+	return drive.Follow(path, &g.Steps, func(a model.Action, _, after *model.State) error {
+		if err := g.act(a, after); err != nil {
+			return err
+		}
+		return g.compare(after)
+	})
 }
 
 // act does what an action does to the tables. s is the model's state after it.
-func (g *Group) act(a model.Action, s *model.State) *Mismatch {
+func (g *Group) act(a model.Action, s *model.State) error {
 	r := int(a.Replica)
 	switch a.Kind {
 	case model.Execute:
@@ -115,7 +112,7 @@ func (g *Group) act(a model.Action, s *model.State) *Mismatch {
 }
 
 // execute lets replica r execute its next op.
-func (g *Group) execute(r int, s *model.State) *Mismatch {
+func (g *Group) execute(r int, s *model.State) error {
 	t, op := g.tables[r], s.CommitMin[r]
 	message := g.observer.Committed(s, op)
 	m := messageOf(message, g.config.Shape)
@@ -147,13 +144,13 @@ func (g *Group) execute(r int, s *model.State) *Mismatch {
 }
 
 // install gives replica r the table of a snapshot.
-func (g *Group) install(r int, snapshot []byte) *Mismatch {
+func (g *Group) install(r int, snapshot []byte) error {
 	made, m := g.restore(r, snapshot)
 	g.tables[r] = made
 	return m
 }
 
-func (g *Group) restore(r int, snapshot []byte) (Table, *Mismatch) {
+func (g *Group) restore(r int, snapshot []byte) (Table, error) {
 	made, err := g.maker.Restore(g.config, snapshot)
 	if err != nil {
 		return g.tables[r], differ(r, "snapshot", "one that can be restored", err.Error())

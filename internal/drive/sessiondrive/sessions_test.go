@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/viewstamp/viewstamp/internal/drive"
 	"github.com/viewstamp/viewstamp/internal/drive/sessiondrive"
 	model "github.com/viewstamp/viewstamp/internal/models/sessions"
 	"github.com/viewstamp/viewstamp/model/explore"
@@ -29,7 +30,7 @@ func TestTheTableFollowsEveryEdgeOfSmallGraphs(t *testing.T) {
 					group.RoundTrip = paths%2 == 1
 					paths++
 					err := group.Follow(p)
-					sum.Add(group.Counts)
+					drive.Add(&sum, group.Counts)
 					return err
 				})
 			require.NoError(t, err)
@@ -56,7 +57,7 @@ func TestTheTableFollowsRandomWalks(t *testing.T) {
 			for seed := range uint64(walks) {
 				counts, err := sessiondrive.FollowWalk(b, sessiondrive.Production(), seed)
 				require.NoError(t, err, "seed %d", seed)
-				sum.Add(counts)
+				drive.Add(&sum, counts)
 			}
 			t.Logf("%+v", sum)
 			assert.Greater(t, sum.Executed, walks/2)
@@ -69,9 +70,9 @@ func TestTheTableFollowsRandomWalks(t *testing.T) {
 // ofClients are the mutants whose defect is a client's: what such a client sends is legal, so
 // the table answers it as it answers anybody.
 var ofClients = map[model.Bug]bool{
-	model.GoneIsSuccess: true, model.WindowCountsOpen: true, model.OverIsRefusal: true,
-	model.BirthIgnored: true, model.ReplyWithoutChecksum: true, model.ReplyMatchedByNumber: true,
-	model.ClientSkipsNumber: true, model.NumbersStartAgain: true,
+	"gone_is_success": true, "window_counts_open": true, "over_is_refusal": true,
+	"birth_ignored": true, "reply_without_checksum": true, "reply_matched_by_number": true,
+	"client_skips_number": true, "numbers_start_again": true,
 }
 
 // A defect of the model's table is told apart from the production table, and a defect of its

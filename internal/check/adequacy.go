@@ -45,9 +45,6 @@ type AdequacyOptions struct {
 	// First ends the search for a mutant at the first cfg where it is seen, which is
 	// enough for the verdict and many times faster.
 	First bool
-	// Progress, if not nil, is called after each mutant, with the numbers of mutants
-	// done and in all.
-	Progress func(done, total int)
 }
 
 // Adequacy finds out with the Go model at which cfgs each mutant of their modules
@@ -76,9 +73,6 @@ func Adequacy(
 		}
 		if err != nil {
 			return AdequacyOutcome{}, fmt.Errorf("adequacy: %w", err)
-		}
-		if o.Progress != nil {
-			o.Progress(i+1, len(outcome.Mutants))
 		}
 	}
 	outcome.judge(cfgs)

@@ -23,7 +23,7 @@ func TestMembersConfigSaysWhatIsWrong(t *testing.T) {
 	var err error
 	cfg.Config.Constants, err = cfg.Config.Constants.With("Capacity", 9)
 	require.NoError(t, err)
-	_, err = MembersConfig(cfg)
+	_, err = subjects[cfg.Module](cfg)
 	require.EqualError(t, err, "cfg members: ConsumerGroups: Capacity is 9, expected 1 to 3")
 
 	cfg = lookup(t, "members")

@@ -27,7 +27,7 @@ func TestReadsConfigSaysWhatIsWrong(t *testing.T) {
 	var err error
 	cfg.Config.Constants, err = cfg.Config.Constants.With("MaxTick", 9)
 	require.NoError(t, err)
-	_, err = ReadsConfig(cfg)
+	_, err = subjects[cfg.Module](cfg)
 	require.EqualError(t, err, "cfg reads: Reads: MaxTick is 9, expected 0 to 3")
 
 	cfg = lookup(t, "reads")

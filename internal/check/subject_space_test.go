@@ -27,7 +27,7 @@ func TestLogSpaceConfigSaysWhatIsWrong(t *testing.T) {
 	var err error
 	cfg.Config.Constants, err = cfg.Config.Constants.With("Room", 9)
 	require.NoError(t, err)
-	_, err = LogSpaceConfig(cfg)
+	_, err = subjects[cfg.Module](cfg)
 	require.EqualError(t, err, "cfg space: LogSpace: Room is 9, expected 1 to 3")
 
 	cfg = lookup(t, "space")

@@ -1,6 +1,7 @@
 package check
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
 	"sync"
@@ -25,8 +26,8 @@ func tools(t *testing.T) *tlc.Tools {
 		t.Skip("needs Java; make test-full runs it")
 	}
 	found, err := tlc.Locate(t.Context())
-	if reason, unavailable := Unavailable(err); unavailable && !tlc.Required() {
-		t.Skip("SKIPPED: " + reason)
+	if missing, is := errors.AsType[*tlc.Unavailable](err); is && !tlc.Required() {
+		t.Skip("SKIPPED: " + missing.Reason)
 	}
 	require.NoError(t, err)
 	oneRun.Lock()
@@ -138,10 +139,4 @@ func TestWithoutTLCItIsSkipped(t *testing.T) {
 	_, err = WriteGolden(t.Context(), nil, t.TempDir())
 	require.EqualError(t, err, "write golden files: TLC is not available, and a golden file "+
 		"needs its state graph")
-
-	reason, unavailable := Unavailable(&tlc.Unavailable{Reason: "no java"})
-	assert.True(t, unavailable)
-	assert.Equal(t, "no java", reason)
-	_, unavailable = Unavailable(os.ErrNotExist)
-	assert.False(t, unavailable)
 }

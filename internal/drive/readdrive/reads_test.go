@@ -126,8 +126,7 @@ func TestCoresDoNotFollowAMutant(t *testing.T) {
 		"confirm_by_log_view", "primary_counts_twice", "inherited_not_committed",
 		"answer_before_execute", "read_prepared",
 	} {
-		i := slices.IndexFunc(model.Bugs(), func(b model.Bug) bool { return b.String() == name })
-		c := model.Config{N: 3, MaxOp: 2, MaxView: 1, MaxRead: 2, Bugs: model.Bugs()[i : i+1]}
+		c := model.Config{N: 3, MaxOp: 2, MaxView: 1, MaxRead: 2, Bugs: []model.Bug{model.Bug(name)}}
 		var err error
 		for seed := uint64(0); seed < 3000 && err == nil; seed++ {
 			err = new(counts).walk(c, seed)

@@ -3,7 +3,6 @@ package spacedrive_test
 import (
 	"fmt"
 	"math/rand/v2"
-	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -78,8 +77,7 @@ func TestTheLogDoesNotFollowAMutant(t *testing.T) {
 		"released_before_state_record": "full", "gone_too_early": "gone",
 	} {
 		c := bounds()[bound]
-		i := slices.IndexFunc(model.Bugs(), func(b model.Bug) bool { return b.String() == name })
-		c.Bugs = model.Bugs()[i : i+1]
+		c.Bugs = []model.Bug{model.Bug(name)}
 		var err error
 		for seed := uint64(0); seed < 200 && err == nil; seed++ {
 			err = new(counts).walk(c, seed)

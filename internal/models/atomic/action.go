@@ -61,17 +61,13 @@ func (a Action) String() string {
 	return text + ")"
 }
 
-// ActionCall ties the label of an action to its call in TLA+, for the comparison with TLC. Its
-// fields are Operator (a unique identifier), Call (a TLA+ expression) and Label.
-type ActionCall scaffold.ActionCall
-
 // quorums are the sets of two replicas.
 var quorums = []vsr.ReplicaSet{0b011, 0b101, 0b110}
 
 // ActionCalls returns the whole of Next: every action with every parameter that Next
 // quantifies over.
-func ActionCalls(c Config) []ActionCall {
-	var calls []ActionCall
+func ActionCalls(c Config) []scaffold.ActionCall {
+	var calls []scaffold.ActionCall
 	for kind := ActionKind(1); kind < actionEnd; kind++ {
 		arguments := []int{0}
 		switch kind { //nolint:exhaustive // The others have no second parameter.

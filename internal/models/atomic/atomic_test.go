@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/internal/models/modeltest"
+	"github.com/viewstamp/viewstamp/internal/models/scaffold"
 	"github.com/viewstamp/viewstamp/model/explore"
 	"github.com/viewstamp/viewstamp/model/vsr"
 )
@@ -179,11 +180,13 @@ func TestCallsNameEveryAction(t *testing.T) {
 	t.Parallel()
 	calls := ActionCalls(Config{MaxRequest: 1, MaxView: 1})
 	assert.Len(t, calls, 3*(8+2*2+3))
-	assert.Contains(t, calls, ActionCall{
+	assert.Contains(t, calls, scaffold.ActionCall{
 		Operator: "StartView_1_0_1", Call: "StartView(1, {0, 1})", Label: "StartView(1,{0,1})",
 	})
-	assert.Contains(t, calls, ActionCall{
+	assert.Contains(t, calls, scaffold.ActionCall{
 		Operator: "Leave_2_1", Call: "Leave(2, 1)", Label: "Leave(2,1)",
 	})
-	assert.Contains(t, calls, ActionCall{Operator: "Crash_0", Call: "Crash(0)", Label: "Crash(0)"})
+	assert.Contains(t, calls, scaffold.ActionCall{
+		Operator: "Crash_0", Call: "Crash(0)", Label: "Crash(0)",
+	})
 }

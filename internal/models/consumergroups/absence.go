@@ -18,7 +18,7 @@ func (m *machine) absence(g *Group, x Message) {
 	g.absent ^= 1 << (x.Client - 1)
 	balanced := *g
 	if m.balance(&balanced); balanced != *g {
-		m.dealt(g, ChangeKeepsGeneration)
+		m.dealt(g, m.bugs.ChangeKeepsGeneration)
 	}
 }
 

@@ -58,12 +58,8 @@ func (a Action) String() string {
 	return a.Name()
 }
 
-// ActionCall ties the label of an action to its call in TLA+, for the comparison with TLC. Its
-// fields are Operator (a unique identifier), Call (a TLA+ expression) and Label.
-type ActionCall scaffold.ActionCall
-
 // call returns the TLA+ text of the action.
-func (a Action) call() ActionCall {
+func (a Action) call() scaffold.ActionCall {
 	c := scaffold.Call(a.String())
 	if x := a.Message; a.Kind == CommitMessage {
 		c.Call = fmt.Sprintf(`CommitMessage(Message("%s",%d,%d))`, x.Kind, x.Client, x.Number)
@@ -75,9 +71,9 @@ func (a Action) call() ActionCall {
 // parameters, in the order of ConsumerGroups!Next.
 //
 // A configuration that Validate refuses is the caller's bug and panics.
-func ActionCalls(c Config) []ActionCall {
+func ActionCalls(c Config) []scaffold.ActionCall {
 	m := newMachine(c)
-	var calls []ActionCall
+	var calls []scaffold.ActionCall
 	for _, x := range m.messages {
 		calls = append(calls, Action{Kind: CommitMessage, Message: x}.call())
 	}

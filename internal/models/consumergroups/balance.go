@@ -16,13 +16,13 @@ func (m *machine) balance(g *Group) {
 	seats, shared := make([]int, g.Count), partitions
 	var order []int
 	for i, member := range g.Members[:g.Count] {
-		if g.isAbsent(member.Client) && !m.bugs.Has(absentGetsPartitions) {
+		if g.isAbsent(member.Client) && !m.bugs.AbsentGetsPartitions {
 			seats[i], shared = has(i), shared-has(i)
 		} else {
 			order = append(order, i)
 		}
 	}
-	if m.bugs.Has(newestGetsMost) {
+	if m.bugs.NewestGetsMost {
 		slices.Reverse(order)
 	} else {
 		slices.SortStableFunc(order, func(i, j int) int { return cmp.Compare(has(j), has(i)) })

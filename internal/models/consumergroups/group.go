@@ -5,7 +5,7 @@ import "slices"
 // share is ConsumerGroups!Share: the partitions of the member at a place, from 0.
 func (m *machine) share(g *Group, place int) uint8 {
 	n := int(g.Count)
-	if m.bugs.Has(ShareCountsDeparted) {
+	if m.bugs.ShareCountsDeparted {
 		n = int(g.Last)
 	}
 	var share uint8
@@ -33,35 +33,35 @@ func (m *machine) shares(g *Group, op uint8) Deal {
 }
 
 // dealt is ConsumerGroups!Dealt: the partitions are dealt out anew.
-func (m *machine) dealt(g *Group, keeps Bug) {
+func (m *machine) dealt(g *Group, keepsGeneration bool) {
 	switch {
-	case m.bugs.Has(GenerationIsSize):
+	case m.bugs.GenerationIsSize:
 		g.Generation = g.Count
-	case !m.bugs.Has(keeps):
+	case !keepsGeneration:
 		g.Generation++
 	}
 }
 
 // join is ConsumerGroups!Join: the client is the last member.
 func (m *machine) join(g *Group, client uint8) {
-	if g.place(client) >= 0 && !m.bugs.Has(JoinsTwice) {
+	if g.place(client) >= 0 && !m.bugs.JoinsTwice {
 		return
 	}
 	g.Last++
-	if m.bugs.Has(IDIsPlace) {
+	if m.bugs.IDIsPlace {
 		g.Last = g.Count + 1
 	}
 	g.Members[g.Count] = Member{ID: g.Last, Client: client}
 	g.Count++
 	g.Known |= 1 << (client - 1)
-	m.dealt(g, JoinKeepsGeneration)
+	m.dealt(g, m.bugs.JoinKeepsGeneration)
 }
 
 // leave is ConsumerGroups!Leave: the others move up.
 func (m *machine) leave(g *Group, client uint8) {
 	if g.place(client) >= 0 {
 		g.without(client)
-		m.dealt(g, LeaveKeepsGeneration)
+		m.dealt(g, m.bugs.LeaveKeepsGeneration)
 	}
 }
 
@@ -73,7 +73,7 @@ func (m *machine) end(g *Group, client uint8) {
 	g.Known &^= 1 << (client - 1)
 	if g.place(client) >= 0 {
 		g.without(client)
-		m.dealt(g, EndKeepsGeneration)
+		m.dealt(g, m.bugs.EndKeepsGeneration)
 	}
 }
 
@@ -81,7 +81,7 @@ func (m *machine) end(g *Group, client uint8) {
 func (m *machine) change(g *Group, partitions uint8) {
 	g.Partitions = partitions
 	if g.Count > 0 {
-		m.dealt(g, ChangeKeepsGeneration)
+		m.dealt(g, m.bugs.ChangeKeepsGeneration)
 	}
 }
 
@@ -118,19 +118,19 @@ func (m *machine) after(t *Table, g *Group, op uint8, x Message) {
 		*row = Row{Session: op, Newest: op}
 		if victim > 0 {
 			t[victim-1] = Row{}
-			if !m.bugs.Has(EvictionKeepsMember) {
+			if !m.bugs.EvictionKeepsMember {
 				m.end(g, victim)
 				return
 			}
 		}
-		if bound && m.bugs.Has(RebindEndsMembership) {
+		if bound && m.bugs.RebindEndsMembership {
 			m.end(g, x.Client)
 		}
 	case JoinKind:
 		if live {
 			row.Newest = op
 		}
-		if live || m.bugs.Has(JoinWithoutSession) {
+		if live || m.bugs.JoinWithoutSession {
 			m.join(g, x.Client)
 		}
 	case LeaveKind:
@@ -139,11 +139,11 @@ func (m *machine) after(t *Table, g *Group, op uint8, x Message) {
 			m.leave(g, x.Client)
 		}
 	case LogoutKind:
-		if !live && (!bound || !m.bugs.Has(LogoutOfOlderSession)) {
+		if !live && (!bound || !m.bugs.LogoutOfOlderSession) {
 			return
 		}
 		*row = Row{}
-		if !m.bugs.Has(LogoutKeepsMember) {
+		if !m.bugs.LogoutKeepsMember {
 			m.end(g, x.Client)
 		}
 	case ReleaseKind, ExpireKind:

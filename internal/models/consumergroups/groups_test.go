@@ -10,6 +10,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/internal/models/consumergroups"
 	"github.com/viewstamp/viewstamp/internal/models/modeltest"
+	"github.com/viewstamp/viewstamp/internal/models/scaffold"
 )
 
 type config = consumergroups.Config
@@ -58,12 +59,8 @@ func TestEachMutantIsCaught(t *testing.T) {
 	}
 	handover := config{N: 1, Clients: 2, Capacity: 2, Partitions: 2, MaxOp: 5, Handovers: true}
 	sticky := config{N: 1, Clients: 2, Capacity: 2, Partitions: 3, MaxOp: 4, Sticky: true}
-	newestGetsMost, err := consumergroups.ParseBug("newest_gets_most")
-	require.NoError(t, err)
 	absences := parts(1, 2, 4)
 	absences.Sticky, absences.Absences = true, true
-	absentGetsPartitions, err := consumergroups.ParseBug("absent_gets_partitions")
-	require.NoError(t, err)
 	caught := map[consumergroups.Bug]bool{}
 	for _, tc := range []struct {
 		bug      consumergroups.Bug
@@ -71,31 +68,31 @@ func TestEachMutantIsCaught(t *testing.T) {
 		property string
 		states   int
 	}{
-		{consumergroups.ShareCountsDeparted, parts(2, 0, 4), "OneReader", 9},
-		{consumergroups.JoinsTwice, one(3, 0, false), "MemberOnce", 7},
-		{consumergroups.IDIsPlace, one(4, 0, false), "IDsOnce", 9},
-		{consumergroups.JoinKeepsGeneration, one(2, 0, false), "GenerationTells", 5},
-		{consumergroups.LeaveKeepsGeneration, one(3, 0, false), "GenerationTells", 7},
-		{consumergroups.EndKeepsGeneration, one(3, 0, true), "GenerationTells", 7},
-		{consumergroups.ChangeKeepsGeneration, parts(1, 2, 3), "GenerationTells", 7},
-		{consumergroups.GenerationIsSize, one(3, 0, false), "GenerationRises", 7},
-		{consumergroups.EvictionKeepsMember, two(1, 3, 0), "MembersLive", 7},
-		{consumergroups.LogoutKeepsMember, one(3, 0, true), "MembersLive", 7},
-		{consumergroups.RebindEndsMembership, one(3, 0, false), "EndsForAReason", 7},
-		{consumergroups.LogoutOfOlderSession, one(4, 0, true), "EndsForAReason", 9},
-		{consumergroups.JoinWithoutSession, one(3, 0, true), "MembersLive", 7},
-		{consumergroups.MembersUnknownAtBoot, one(3, 1, true), "MembersLive", 9},
-		{consumergroups.GenerationNotInCheckpoint, one(2, 1, false), "GroupsEqual", 7},
-		{consumergroups.OrderNotInCheckpoint, two(2, 4, 1), "GroupsEqual", 11},
-		{consumergroups.PartitionMovesAtOnce, handover, "HandoverAfterCommit", 11},
-		{consumergroups.ReleaseBeforeCommit, handover, "HandoverAfterCommit", 13},
-		{consumergroups.OldOwnerPolls, handover, "HandoverAfterCommit", 13},
-		{consumergroups.DepartedKeepsHandover, handover, "HandoverFromMember", 7},
-		{newestGetsMost, sticky, "FewestMoves", 9},
-		{absentGetsPartitions, absences, "FewestMoves", 9},
+		{"share_counts_departed", parts(2, 0, 4), "OneReader", 9},
+		{"joins_twice", one(3, 0, false), "MemberOnce", 7},
+		{"id_is_place", one(4, 0, false), "IDsOnce", 9},
+		{"join_keeps_generation", one(2, 0, false), "GenerationTells", 5},
+		{"leave_keeps_generation", one(3, 0, false), "GenerationTells", 7},
+		{"end_keeps_generation", one(3, 0, true), "GenerationTells", 7},
+		{"change_keeps_generation", parts(1, 2, 3), "GenerationTells", 7},
+		{"generation_is_size", one(3, 0, false), "GenerationRises", 7},
+		{"eviction_keeps_member", two(1, 3, 0), "MembersLive", 7},
+		{"logout_keeps_member", one(3, 0, true), "MembersLive", 7},
+		{"rebind_ends_membership", one(3, 0, false), "EndsForAReason", 7},
+		{"logout_of_older_session", one(4, 0, true), "EndsForAReason", 9},
+		{"join_without_session", one(3, 0, true), "MembersLive", 7},
+		{"members_unknown_at_boot", one(3, 1, true), "MembersLive", 9},
+		{"generation_not_in_checkpoint", one(2, 1, false), "GroupsEqual", 7},
+		{"order_not_in_checkpoint", two(2, 4, 1), "GroupsEqual", 11},
+		{"partition_moves_at_once", handover, "HandoverAfterCommit", 11},
+		{"release_before_commit", handover, "HandoverAfterCommit", 13},
+		{"old_owner_polls", handover, "HandoverAfterCommit", 13},
+		{"departed_keeps_handover", handover, "HandoverFromMember", 7},
+		{"newest_gets_most", sticky, "FewestMoves", 9},
+		{"absent_gets_partitions", absences, "FewestMoves", 9},
 	} {
 		caught[tc.bug] = true
-		t.Run(tc.bug.String()+" breaks "+tc.property, func(t *testing.T) {
+		t.Run(string(tc.bug)+" breaks "+tc.property, func(t *testing.T) {
 			t.Parallel()
 			clean := modeltest.Check(t, consumergroups.Model(tc.bound))
 			require.Nil(t, clean.Violation, "without the mutant")
@@ -133,7 +130,7 @@ func TestEveryStepHasItsCallAndItsLabel(t *testing.T) {
 	maps.Copy(taken, modeltest.Labels(t, consumergroups.Model(h), consumergroups.ActionCalls(h)))
 	modeltest.AllTaken(t, taken, consumergroups.ActionKinds())
 	modeltest.Texts(t, m)
-	assert.Contains(t, consumergroups.ActionCalls(c), consumergroups.ActionCall{
+	assert.Contains(t, consumergroups.ActionCalls(c), scaffold.ActionCall{
 		Operator: "CommitMessage_join_1_2", Call: `CommitMessage(Message("join",1,2))`,
 		Label: "CommitMessage(join,1,2)",
 	})
@@ -150,7 +147,7 @@ func TestConfigSaysWhatIsWrong(t *testing.T) {
 		"no row":          {func(c *config) { c.Capacity = 0 }, "Capacity is 0, expected 1 to 3"},
 		"many partitions": {func(c *config) { c.Partitions = 5 }, "Partitions is 5, expected 0 to 4"},
 		"a wrong bug": {
-			func(c *config) { c.Bugs = []consumergroups.Bug{99} }, `bug "Bug(99)"`,
+			func(c *config) { c.Bugs = []consumergroups.Bug{"typo"} }, `bug "typo"`,
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -163,13 +160,5 @@ func TestConfigSaysWhatIsWrong(t *testing.T) {
 		})
 	}
 	assert.Equal(t, "ActionKind(99)", consumergroups.ActionKind(99).String())
-	assert.Equal(t, "Bug(99)", consumergroups.Bug(99).String())
 	assert.Equal(t, "Kind(99)", consumergroups.Kind(99).String())
-	_, err := consumergroups.ParseBug("typo")
-	assert.ErrorContains(t, err, `unknown bug "typo", expected one of [share_counts_departed `)
-	for _, bug := range consumergroups.Bugs() {
-		parsed, err := consumergroups.ParseBug(bug.String())
-		require.NoError(t, err)
-		assert.Equal(t, bug, parsed)
-	}
 }

@@ -23,10 +23,10 @@ func (m *machine) owns(g *Group, client uint8, p int) bool {
 func (m *machine) handOver(old, g *Group) {
 	for p := range m.Partitions {
 		h := &g.Held[p]
-		if h.Client == 0 && old.Count > 0 && !m.bugs.Has(PartitionMovesAtOnce) {
+		if h.Client == 0 && old.Count > 0 && !m.bugs.PartitionMovesAtOnce {
 			*h = Handover{old.Owner(m.Config, p), g.Generation}
 		}
-		if g.place(h.Client) < 0 && !m.bugs.Has(DepartedKeepsHandover) || m.owns(g, h.Client, p) {
+		if g.place(h.Client) < 0 && !m.bugs.DepartedKeepsHandover || m.owns(g, h.Client, p) {
 			*h = Handover{}
 		}
 	}
@@ -37,7 +37,7 @@ func (m *machine) mayEnd(s *State, x Message) bool {
 	g := &s.Group[int(x.Client)%m.N]
 	p, h := x.named()
 	return g.Held[p] == h &&
-		(x.Kind == ExpireKind || g.Polled[p]>>x.Client&1 == 0 || m.bugs.Has(ReleaseBeforeCommit))
+		(x.Kind == ExpireKind || g.Polled[p]>>x.Client&1 == 0 || m.bugs.ReleaseBeforeCommit)
 }
 
 // use is ConsumerGroups!Poll and ConsumerGroups!CommitOffset.
@@ -47,7 +47,7 @@ func (m *machine) use(s *State, yield func(Action, State)) {
 		g := &t.Group[int(c)%m.N]
 		polled, held := g.Polled[p]>>c&1 != 0, g.Held[p].Client
 		if a.Kind == CommitOffset && polled || a.Kind == Poll && !polled &&
-			(held == 0 && m.owns(g, c, p) || held == c && m.bugs.Has(OldOwnerPolls)) {
+			(held == 0 && m.owns(g, c, p) || held == c && m.bugs.OldOwnerPolls) {
 			g.Polled[p] ^= 1 << c
 			yield(a, t)
 		}

@@ -8,7 +8,7 @@ import (
 // machine is a configuration with what the steps look up all the time.
 type machine struct {
 	Config
-	bugs scaffold.Set[Bug]
+	bugs switches
 	// messages are ConsumerGroups!Messages: all that may commit.
 	messages []Message
 	// uses are all Poll actions, and then all CommitOffset actions.
@@ -18,7 +18,7 @@ type machine struct {
 // newMachine panics on a configuration that Validate refuses: that is the caller's bug.
 func newMachine(c Config) *machine {
 	scaffold.MustValidate(c)
-	m := &machine{Config: c, bugs: scaffold.SetOf(c.Bugs)}
+	m := &machine{Config: c, bugs: scaffold.Switches[switches](c.Bugs)}
 	kinds := []Kind{JoinKind, LeaveKind}
 	if c.Logouts {
 		kinds = append(kinds, LogoutKind)

@@ -3,81 +3,64 @@ package consumergroups
 import "github.com/viewstamp/viewstamp/internal/models/scaffold"
 
 // Bug is a deliberate defect of a replica: a mutant, which an invariant must catch.
-type Bug uint8
+type Bug string
 
-// The mutants of ConsumerGroups.tla, in the order of ConsumerGroups!BugNames.
-const (
+// switches has a field for each mutant of ConsumerGroups.tla, in the order of
+// ConsumerGroups!BugNames.
+type switches struct {
 	// ShareCountsDeparted (R5): partitions are dealt to all who have ever joined. Breaks
 	// OneReader.
-	ShareCountsDeparted Bug = iota + 1
+	ShareCountsDeparted bool
 	// JoinsTwice (R5): who is a member and joins is one once more. Breaks MemberOnce.
-	JoinsTwice
+	JoinsTwice bool
 	// IDIsPlace (R5): an id is given again when a member has left. Breaks IDsOnce.
-	IDIsPlace
+	IDIsPlace bool
 	// JoinKeepsGeneration (R5): the partitions are dealt out in the old generation. Breaks
 	// GenerationTells.
-	JoinKeepsGeneration
+	JoinKeepsGeneration bool
 	// LeaveKeepsGeneration (R5): the same when a member leaves. Breaks GenerationTells.
-	LeaveKeepsGeneration
+	LeaveKeepsGeneration bool
 	// EndKeepsGeneration (R5): the same when a session ends. Breaks GenerationTells.
-	EndKeepsGeneration
+	EndKeepsGeneration bool
 	// ChangeKeepsGeneration (R5): the same when the topic has other partitions. Breaks
 	// GenerationTells.
-	ChangeKeepsGeneration
+	ChangeKeepsGeneration bool
 	// GenerationIsSize (R5): a generation is the number of members. Breaks GenerationRises.
-	GenerationIsSize
+	GenerationIsSize bool
 	// EvictionKeepsMember (R18): a client that was evicted stays a member. Breaks MembersLive.
-	EvictionKeepsMember
+	EvictionKeepsMember bool
 	// LogoutKeepsMember (R18): so does one that has logged out. Breaks MembersLive.
-	LogoutKeepsMember
+	LogoutKeepsMember bool
 	// RebindEndsMembership (R18): a client that comes back is a member no more. Breaks
 	// EndsForAReason.
-	RebindEndsMembership
+	RebindEndsMembership bool
 	// LogoutOfOlderSession (R18): a late Logout ends a newer session. Breaks EndsForAReason.
-	LogoutOfOlderSession
+	LogoutOfOlderSession bool
 	// JoinWithoutSession (R18): a join executes though its session has ended. Breaks
 	// MembersLive.
-	JoinWithoutSession
+	JoinWithoutSession bool
 	// MembersUnknownAtBoot (R17): after a restart no end of a session is noticed. Breaks
 	// MembersLive.
-	MembersUnknownAtBoot
+	MembersUnknownAtBoot bool
 	// GenerationNotInCheckpoint (R17): after a restart generations begin again. Breaks
 	// GroupsEqual.
-	GenerationNotInCheckpoint
+	GenerationNotInCheckpoint bool
 	// OrderNotInCheckpoint (R17): after a restart members are in the order of their clients.
 	// Breaks GroupsEqual.
-	OrderNotInCheckpoint
+	OrderNotInCheckpoint bool
 	// PartitionMovesAtOnce (R5): a new deal begins no handover. Breaks HandoverAfterCommit.
-	PartitionMovesAtOnce
+	PartitionMovesAtOnce bool
 	// ReleaseBeforeCommit (R5): a node releases uncommitted messages. Breaks HandoverAfterCommit.
-	ReleaseBeforeCommit
+	ReleaseBeforeCommit bool
 	// OldOwnerPolls (R5): a member polls what it is handing over. Breaks HandoverAfterCommit.
-	OldOwnerPolls
+	OldOwnerPolls bool
 	// DepartedKeepsHandover (R5): a handover outlasts its member. Breaks HandoverFromMember.
-	DepartedKeepsHandover
-	// newestGetsMost (R5): the larger shares go to the newest members. Breaks FewestMoves.
-	newestGetsMost
-	// absentGetsPartitions (R5): the balance counts an absent member. Breaks FewestMoves.
-	absentGetsPartitions
-)
-
-// bugNames are the names in the module, in the order of the constants.
-var bugNames = scaffold.Names[Bug]{
-	"",
-	"share_counts_departed", "joins_twice", "id_is_place", "join_keeps_generation",
-	"leave_keeps_generation", "end_keeps_generation", "change_keeps_generation",
-	"generation_is_size", "eviction_keeps_member", "logout_keeps_member",
-	"rebind_ends_membership", "logout_of_older_session", "join_without_session",
-	"members_unknown_at_boot", "generation_not_in_checkpoint", "order_not_in_checkpoint",
-	"partition_moves_at_once", "release_before_commit", "old_owner_polls", "departed_keeps_handover",
-	"newest_gets_most", "absent_gets_partitions",
+	DepartedKeepsHandover bool
+	// NewestGetsMost (R5): the larger shares go to the newest members. Breaks FewestMoves.
+	NewestGetsMost bool
+	// AbsentGetsPartitions (R5): the balance counts an absent member. Breaks FewestMoves.
+	AbsentGetsPartitions bool
 }
 
-// String is the mutant's name in the module.
-func (b Bug) String() string { return bugNames.Of(b) }
-
-// ParseBug reads what [Bug.String] writes.
-func ParseBug(name string) (Bug, error) { return bugNames.ParseBug("ConsumerGroups", name) }
-
 // Bugs returns all mutants, in the order of ConsumerGroups!BugNames.
-func Bugs() []Bug { return bugNames.All() }
+func Bugs() []Bug { return scaffold.BugsOf[switches, Bug]() }

@@ -76,14 +76,14 @@ func (m *machine) restartReplica(s *State, yield func(Action, State)) {
 	g := &t.Group[0]
 	g.Known = 0
 	for _, x := range g.Members[:g.Count] {
-		if !m.bugs.Has(MembersUnknownAtBoot) {
+		if !m.bugs.MembersUnknownAtBoot {
 			g.Known |= 1 << (x.Client - 1)
 		}
 	}
-	if m.bugs.Has(GenerationNotInCheckpoint) {
+	if m.bugs.GenerationNotInCheckpoint {
 		g.Generation = 0
 	}
-	if m.bugs.Has(OrderNotInCheckpoint) {
+	if m.bugs.OrderNotInCheckpoint {
 		slices.SortFunc(g.Members[:g.Count], func(a, b Member) int {
 			return int(a.Client) - int(b.Client)
 		})

@@ -1,8 +1,6 @@
 package journal
 
 import (
-	"slices"
-
 	"github.com/viewstamp/viewstamp/internal/models/scaffold"
 	"github.com/viewstamp/viewstamp/model/explore"
 )
@@ -27,19 +25,19 @@ func Groups(c GroupsConfig) explore.Model[GroupsState, GroupsAction] {
 }
 
 // journalGroups is the model under one configuration.
-type journalGroups struct{ GroupsConfig }
+type journalGroups struct {
+	GroupsConfig
+	bugs groupsSwitches
+}
 
 func newJournalGroups(c GroupsConfig) *journalGroups {
 	scaffold.MustValidate(c)
-	return &journalGroups{c}
+	return &journalGroups{c, scaffold.Switches[groupsSwitches](c.Bugs)}
 }
-
-// has reports whether a mutant is switched on.
-func (j *journalGroups) has(b Bug) bool { return slices.Contains(j.Bugs, b) }
 
 // init is JournalGroups!Init.
 func (j *journalGroups) init() []GroupsState {
-	return []GroupsState{{Base: 1, Running: true, Unsaid: !j.has(noFirstStates)}}
+	return []GroupsState{{Base: 1, Running: true, Unsaid: !j.bugs.NoFirstStates}}
 }
 
 // groupsTake is how a step is handed on: the state is copied.
@@ -112,7 +110,7 @@ func (j *journalGroups) appendPrepare(s *GroupsState, g int, take groupsTake) {
 		if !j.write(&t, GroupsBatch{Bodies: body(g, t.Head[g])}) {
 			return
 		}
-	case j.has(fullIsAcknowledged):
+	case j.bugs.FullIsAcknowledged:
 		t.PrepareOKs[g] |= 1 << t.Head[g]
 	default:
 		return
@@ -167,7 +165,7 @@ func (j *journalGroups) writeSuperblock(s *GroupsState, take groupsTake) {
 	next := s.Superblock
 	for g := range j.Groups {
 		next[g].Checkpoint = s.Snapshot[g]
-		if j.stateSynced(s, g) || j.has(superblockUnsynced) {
+		if j.stateSynced(s, g) || j.bugs.SuperblockBeforeOtherSync {
 			next[g].LogView = max(next[g].LogView, s.LogView[g])
 		}
 	}
@@ -177,7 +175,7 @@ func (j *journalGroups) writeSuperblock(s *GroupsState, take groupsTake) {
 	t := *s
 	t.Superblock = next
 	for g := range j.Groups {
-		if j.has(superblockOfOneGroup) && next[g] == s.Superblock[g] {
+		if j.bugs.SuperblockOfOneGroup && next[g] == s.Superblock[g] {
 			t.Superblock[g] = GroupsSuperblock{}
 		}
 	}

@@ -76,7 +76,7 @@ func (a GroupsAction) String() string {
 }
 
 // call returns the TLA+ text of the action.
-func (a GroupsAction) call() ActionCall {
+func (a GroupsAction) call() scaffold.ActionCall {
 	return scaffold.CallWith(a.Name(), a.String(), a.arguments(tlaBool), a.arguments(scaffold.Bool))
 }
 
@@ -84,9 +84,9 @@ func (a GroupsAction) call() ActionCall {
 // parameters, in the order of JournalGroups!Next.
 //
 // A configuration that Validate refuses is the caller's bug and panics.
-func GroupsActions(c GroupsConfig) []ActionCall {
+func GroupsActions(c GroupsConfig) []scaffold.ActionCall {
 	newJournalGroups(c)
-	var calls []ActionCall
+	var calls []scaffold.ActionCall
 	add := func(a GroupsAction) { calls = append(calls, a.call()) }
 	for _, kind := range GroupsActionKinds() {
 		switch kind { //nolint:exhaustive // the others have no argument

@@ -107,8 +107,8 @@ func (j *journalGroups) boot(s *GroupsState, take groupsTake) {
 		}
 		t.LogView[g], t.Head[g] = record.LogView, head
 		t.InDoubt[g] = record.InDoubt ||
-			unreadable > said && (gap || !j.has(doubtForOneGroupOnly))
-		t.Unsaid = t.Unsaid || said == 0 && !j.has(noFirstStates) || t.InDoubt[g] != record.InDoubt
+			unreadable > said && (gap || !j.bugs.DoubtForOneGroupOnly)
+		t.Unsaid = t.Unsaid || said == 0 && !j.bugs.NoFirstStates || t.InDoubt[g] != record.InDoubt
 	}
 	take(GroupsAction{Kind: GroupsBoot}, &t)
 }

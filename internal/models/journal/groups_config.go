@@ -48,28 +48,22 @@ func (c GroupsConfig) Validate() error {
 	)
 }
 
-// The mutants of JournalGroups.tla, in the order of its BugNames, where a comment gives
-// the rule that each breaks.
-const (
-	doubtForOneGroupOnly Bug = "doubt_for_one_group_only"
-	superblockOfOneGroup Bug = "superblock_of_one_group"
-	superblockUnsynced   Bug = "superblock_before_other_sync"
-	releaseByOneGroup    Bug = "release_by_lowest_of_one_group"
-	dropsOtherState      Bug = "checkpoint_drops_other_state"
-	releaseUnsyncedCopy  Bug = "release_unsynced_copy"
-	noFirstStates        Bug = "no_first_states"
-	moveVerbatim         Bug = "move_verbatim"
-	fullIsAcknowledged   Bug = "full_is_acknowledged"
-	noReservedSlot       Bug = "no_reserved_slot"
-	noSlotForMoving      Bug = "no_slot_for_moving"
-	noSlotForBoot        Bug = "no_slot_for_boot"
-)
+// groupsSwitches has a field for each mutant of JournalGroups.tla, in the order of its BugNames,
+// where a comment gives the rule that each breaks.
+type groupsSwitches struct {
+	DoubtForOneGroupOnly      bool
+	SuperblockOfOneGroup      bool
+	SuperblockBeforeOtherSync bool
+	ReleaseByLowestOfOneGroup bool
+	CheckpointDropsOtherState bool
+	ReleaseUnsyncedCopy       bool
+	NoFirstStates             bool
+	MoveVerbatim              bool
+	FullIsAcknowledged        bool
+	NoReservedSlot            bool
+	NoSlotForMoving           bool
+	NoSlotForBoot             bool
+}
 
 // GroupsBugs returns all mutants of JournalGroups.tla, in the order of its BugNames.
-func GroupsBugs() []Bug {
-	return []Bug{
-		doubtForOneGroupOnly, superblockOfOneGroup, superblockUnsynced, releaseByOneGroup,
-		dropsOtherState, releaseUnsyncedCopy, noFirstStates, moveVerbatim,
-		fullIsAcknowledged, noReservedSlot, noSlotForMoving, noSlotForBoot,
-	}
-}
+func GroupsBugs() []Bug { return scaffold.BugsOf[groupsSwitches, Bug]() }

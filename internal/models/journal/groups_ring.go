@@ -83,7 +83,7 @@ func (j *journalGroups) needed(s *GroupsState, sequence, last uint8) bool {
 
 // least is JournalGroups!Least: the free slots at which only moving goes on.
 func (j *journalGroups) least() int {
-	if j.has(noSlotForBoot) {
+	if j.bugs.NoSlotForBoot {
 		return 1
 	}
 	return 2
@@ -91,11 +91,11 @@ func (j *journalGroups) least() int {
 
 // takes is JournalGroups!Takes: whether the ring takes another prepare (R17).
 func (j *journalGroups) takes(s *GroupsState) bool {
-	if j.has(noReservedSlot) {
+	if j.bugs.NoReservedSlot {
 		return j.free(s) >= 1
 	}
 	reserved := j.Groups + j.least() + 1
-	if j.has(noSlotForMoving) {
+	if j.bugs.NoSlotForMoving {
 		reserved--
 	}
 	var pending GroupsBodies
@@ -119,7 +119,7 @@ func (j *journalGroups) release(s *GroupsState, take groupsTake) {
 
 func (j *journalGroups) mayRelease(s *GroupsState) bool {
 	last := s.Synced
-	if j.has(releaseUnsyncedCopy) {
+	if j.bugs.ReleaseUnsyncedCopy {
 		last = s.Written
 	}
 	bodies, states := j.bodies(s, s.Base, last), j.states(s, s.Base, last)
@@ -133,9 +133,9 @@ func (j *journalGroups) mayRelease(s *GroupsState) bool {
 		}
 	}
 	switch {
-	case j.has(releaseByOneGroup) && taken != 0:
+	case j.bugs.ReleaseByLowestOfOneGroup && taken != 0:
 		return free
-	case j.has(dropsOtherState) && taken != 0:
+	case j.bugs.CheckpointDropsOtherState && taken != 0:
 		return bodies == 0 && states&taken == 0
 	}
 	return bodies == 0 && states == 0
@@ -156,7 +156,7 @@ func (j *journalGroups) move(s *GroupsState, take groupsTake) {
 	for g := range j.Groups {
 		switch {
 		case states&(1<<g) == 0:
-		case j.has(moveVerbatim):
+		case j.bugs.MoveVerbatim:
 			batch.States[g] = j.cell(s, s.Base).States[g]
 		default:
 			batch.States[g] = s.record(g)

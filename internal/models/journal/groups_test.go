@@ -10,6 +10,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/internal/models/journal"
 	"github.com/viewstamp/viewstamp/internal/models/modeltest"
+	"github.com/viewstamp/viewstamp/internal/models/scaffold"
 	"github.com/viewstamp/viewstamp/model/explore"
 )
 
@@ -106,7 +107,7 @@ func TestEveryGroupsStepHasItsCallAndItsLabel(t *testing.T) {
 		assert.False(t, operators[call.Operator], "operator %s occurs twice", call.Operator)
 		labels[call.Label], operators[call.Operator] = true, true
 	}
-	for _, want := range []journal.ActionCall{
+	for _, want := range []scaffold.ActionCall{
 		{Operator: "Boot_", Call: "Boot", Label: "Boot"},
 		{Operator: "Crash_2_T", Call: "Crash(2, TRUE)", Label: "Crash(2,T)"},
 		{Operator: "TakeSnapshot_2_1", Call: "TakeSnapshot(2, 1)", Label: "TakeSnapshot(2,1)"},

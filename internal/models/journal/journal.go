@@ -1,8 +1,6 @@
 package journal
 
 import (
-	"slices"
-
 	"github.com/viewstamp/viewstamp/internal/models/scaffold"
 	"github.com/viewstamp/viewstamp/model/explore"
 )
@@ -29,18 +27,15 @@ func Journal(c Config) explore.Model[State, Action] {
 // journal is the model under one configuration.
 type journal struct {
 	Config
-	bugs    uint32 // Bit b: mutant b is switched on.
-	unknown uint8  // JournalDisk!Unknown.
+	bugs    switches
+	unknown uint8 // JournalDisk!Unknown.
 	// before are the logs of JournalDisk!LogsBefore, by view.
 	before [ViewMax + 1][]Log
 }
 
 func newJournal(c Config) *journal {
 	scaffold.MustValidate(c)
-	j := &journal{Config: c, unknown: uint8(c.MaxView) + 1}
-	for _, b := range c.Bugs {
-		j.bugs |= 1 << slices.Index(Bugs(), b)
-	}
+	j := &journal{Config: c, bugs: scaffold.Switches[switches](c.Bugs), unknown: uint8(c.MaxView) + 1}
 	for v := range j.before {
 		eachJournalLog(c.MaxOp, v, func(l Log) {
 			if l.head() < 2 || l.at(1) <= l.at(2) {
@@ -50,9 +45,6 @@ func newJournal(c Config) *journal {
 	}
 	return j
 }
-
-// has reports whether a mutant is switched on.
-func (j *journal) has(b journalBug) bool { return j.bugs&(1<<b) != 0 }
 
 // init is Journal!Init.
 func (j *journal) init() []State {
@@ -91,14 +83,14 @@ type take func(a Action, t *State)
 // acknowledges whatever it may (R1, R3).
 func (j *journal) speak(s *State) {
 	can := s.canSpeak()
-	if can || j.has(viewSentBeforeWrite) && s.Status == Running {
+	if can || j.bugs.ViewSentBeforeWrite && s.Status == Running {
 		s.SentView = max(s.SentView, s.View)
 	}
 	acknowledged := Entries(0)
 	if can {
 		s.SentLogView = max(s.SentLogView, s.LogView)
 		stored := s.BodiesWritten
-		if j.Policy == Persisted && !j.has(ackBeforeFlush) {
+		if j.Policy == Persisted && !j.bugs.AckBeforeFlush {
 			stored = s.BodiesSynced
 		}
 		for o := uint8(1); o <= s.Headers.head(); o++ {
@@ -139,7 +131,7 @@ func (j *journal) appendPrepare(s *State, take take) {
 	if t.Headers.head() > s.History[s.LogView].head() {
 		t.History[s.LogView] = t.Headers
 	}
-	if !j.has(ackByOldBody) {
+	if !j.bugs.AckByOldBody {
 		t.BodiesWritten &^= 1 << t.Headers
 		t.BodiesSynced &^= 1 << t.Headers
 	}
@@ -213,7 +205,7 @@ func (j *journal) adoptLog(s *State, v uint8, log Log, take take) {
 	t.View, t.LogView, t.Headers, t.InDoubt, t.LogLost = v, v, log, false, false
 	t.History[v] = log
 	record := j.stateRecord(v, log, s.Superblock.Checkpoint, false)
-	if j.has(hollowHeadersOnly) {
+	if j.bugs.HollowHeadersOnly {
 		for o := uint8(1); o <= log.head(); o++ {
 			if !s.BodiesWritten.has(log.prefix(o)) {
 				record.Hollow |= 1 << (o - 1)
@@ -230,7 +222,7 @@ func (j *journal) stateRecord(v uint8, log Log, from uint8, doubt bool) Record {
 	record := Record{
 		Kind: StateRecord, LogView: v, From: from, Head: log.head(), InDoubt: doubt,
 	}
-	if !j.has(logViewWithoutHeaders) {
+	if !j.bugs.LogViewWithoutHeaders {
 		record.Entry = log.suffix(from)
 	}
 	return record

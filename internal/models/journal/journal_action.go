@@ -170,12 +170,8 @@ func (a Action) String() string {
 	return scaffold.Label(a.Name(), canonical...)
 }
 
-// ActionCall ties the label of an action to its call in TLA+, for the comparison with TLC. Its
-// fields are Operator (a unique identifier), Call (a TLA+ expression) and Label.
-type ActionCall scaffold.ActionCall
-
 // call returns the TLA+ text of the action.
-func (a Action) call() ActionCall {
+func (a Action) call() scaffold.ActionCall {
 	_, tla, word := a.arguments()
 	return scaffold.CallWith(a.Name(), a.String(), tla, word)
 }
@@ -184,9 +180,9 @@ func (a Action) call() ActionCall {
 // its parameters, in the order of Journal!Next.
 //
 // A configuration that Validate refuses is the caller's bug and panics.
-func Actions(c Config) []ActionCall {
+func Actions(c Config) []scaffold.ActionCall {
 	j := newJournal(c)
-	var calls []ActionCall
+	var calls []scaffold.ActionCall
 	add := func(a Action) { calls = append(calls, a.call()) }
 	for _, kind := range ActionKinds() {
 		switch kind { //nolint:exhaustive // the others have no argument

@@ -10,10 +10,10 @@ func (j *journal) openSuperblock(s *State) (state Superblock, readable bool) {
 			state = file
 		}
 	}
-	if state.Sequence > 0 && (!damaged || j.Mirror || j.has(superblockAnyValid)) {
+	if state.Sequence > 0 && (!damaged || j.Mirror || j.bugs.SuperblockAnyValid) {
 		return state, true
 	}
-	return Superblock{}, !damaged || j.has(superblockUnreadableIsEmpty)
+	return Superblock{}, !damaged || j.bugs.SuperblockUnreadableIsEmpty
 }
 
 // scan is what boot reads of the WAL (JournalBoot!Scan).
@@ -33,13 +33,13 @@ func (j *journal) cell(s *State, sequence uint8) *Batch {
 // valid is JournalBoot!Valid: the batch verifies, or its index does.
 func (j *journal) valid(s *State, sequence uint8) bool {
 	cell := j.cell(s, sequence)
-	return (!cell.Illegible || j.has(adoptTorn)) &&
-		(cell.Sequence == sequence || j.has(staleRecycled) && cell.Sequence > 0)
+	return (!cell.Illegible || j.bugs.AdoptTorn) &&
+		(cell.Sequence == sequence || j.bugs.StaleRecycled && cell.Sequence > 0)
 }
 
 // chained is JournalBoot!Chained: it also continues the batch before it.
 func (j *journal) chained(s *State, sequence uint8) bool {
-	return j.valid(s, sequence) && (j.has(staleRecycled) ||
+	return j.valid(s, sequence) && (j.bugs.StaleRecycled ||
 		j.cell(s, sequence).ParentBoot == j.cell(s, sequence-1).Boot)
 }
 
@@ -49,7 +49,7 @@ func (j *journal) resumes(s *State, k, top uint8) bool {
 	if !j.valid(s, k) {
 		return false
 	}
-	if j.has(noSyncedThrough) || j.has(adoptPastHole) {
+	if j.bugs.NoSyncedThrough || j.bugs.AdoptPastHole {
 		return true
 	}
 	for at := k; at <= top && (at == k || j.chained(s, at)); at++ {
@@ -71,7 +71,7 @@ func (j *journal) scan(s *State) scan {
 			at++
 		}
 		resumed := at + 1
-		for resumed <= top && (j.has(rotIsEnd) || !j.resumes(s, resumed, top)) {
+		for resumed <= top && (j.bugs.RotIsEnd || !j.resumes(s, resumed, top)) {
 			resumed++
 		}
 		if resumed > top {
@@ -117,7 +117,7 @@ func (j *journal) replay(s *State, read scan) replayed {
 		}
 		cell := j.cell(s, sequence)
 		for _, record := range cell.Records.All[:cell.Records.Count] {
-			j.apply(&a, record, !cell.Unreadable || j.has(adoptTorn))
+			j.apply(&a, record, !cell.Unreadable || j.bugs.AdoptTorn)
 		}
 	}
 	return a
@@ -131,15 +131,15 @@ func (j *journal) apply(a *replayed, r Record, whole bool) {
 		if whole {
 			a.bodies |= 1 << r.Entry
 		}
-		if r.LogView == a.logView || j.has(ignoreRecordLogView) {
+		if r.LogView == a.logView || j.bugs.IgnoreRecordLogView {
 			a.headers = j.place(a.headers, r.Entry)
 		}
 	case StateRecord:
 		a.logView, a.inDoubt = r.LogView, r.InDoubt
 		switch {
-		case j.has(logViewWithoutHeaders):
+		case j.bugs.LogViewWithoutHeaders:
 			a.headers = a.headers.prefix(r.Head)
-		case j.has(hollowHeadersOnly):
+		case j.bugs.HollowHeadersOnly:
 			a.headers = j.onlyHollow(a.headers, r)
 		default:
 			a.headers = a.headers.prefix(r.From).pad(r.From, j.unknown).then(r.Entry)
@@ -186,27 +186,27 @@ func (j *journal) boot(s *State, yield func(Action, State)) {
 		return
 	}
 	read := scan{end: s.Base}
-	if !j.has(truncateToFrontier) {
+	if !j.bugs.TruncateToFrontier {
 		read = j.scan(s)
 	}
 	a := j.replay(s, read)
 	t.Status = Running
 	t.LogView, t.View = max(state.LogView, a.logView), max(state.View, a.logView)
-	t.LogLost = state.LogView > a.logView && !j.has(logViewFromSuperblock)
+	t.LogLost = state.LogView > a.logView && !j.bugs.LogViewFromSuperblock
 	t.Headers = s.Committed.prefix(s.SnapshotCache).then(a.headers.suffix(s.SnapshotCache))
 	t.InDoubt = a.inDoubt ||
-		j.Policy == Replicated && !j.has(nackAfterRestart) ||
-		read.rot && !j.has(nackAfterRot) && !j.has(adoptPastHole) ||
-		read.torn && !j.Twin && !j.has(nackAfterTorn) ||
-		j.Misdirects && !j.has(misdirectedIsEnd) && j.misplaced(s, read.end) ||
-		read.end <= s.Synced && !j.has(erasedIsEnd)
+		j.Policy == Replicated && !j.bugs.NackAfterRestart ||
+		read.rot && !j.bugs.NackAfterRot && !j.bugs.AdoptPastHole ||
+		read.torn && !j.Twin && !j.bugs.NackAfterTorn ||
+		j.Misdirects && !j.bugs.MisdirectedIsEnd && j.misplaced(s, read.end) ||
+		read.end <= s.Synced && !j.bugs.ErasedIsEnd
 	t.BodiesWritten, t.BodiesSynced = a.bodies, a.bodies
 	t.Superblock = state
-	doubt := t.InDoubt && !j.has(cutForgetsDoubt)
+	doubt := t.InDoubt && !j.bugs.CutForgetsDoubt
 	t.Queue.add(j.stateRecord(a.logView, t.Headers, state.Checkpoint, doubt))
 	t.Written, t.Synced = read.end-1, read.end-1
 	t.StateBase = state.Checkpoint
-	if j.has(speakBeforeBootFlush) {
+	if j.bugs.SpeakBeforeBootFlush {
 		t.StateSynced = true
 	} else {
 		j.flushWhatWasRead(&t)
@@ -218,7 +218,7 @@ func (j *journal) boot(s *State, yield func(Action, State)) {
 // flushWhatWasRead makes durable what may have been in the page cache only (R14), and
 // the copies of the superblock equal (R16).
 func (j *journal) flushWhatWasRead(t *State) {
-	if j.Mirror && !j.has(copiesLeftUnequal) {
+	if j.Mirror && !j.bugs.CopiesLeftUnequal {
 		t.SuperblockCache = [2]Superblock{t.Superblock, t.Superblock}
 	}
 	t.SuperblockDisk = t.SuperblockCache

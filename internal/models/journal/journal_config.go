@@ -101,58 +101,42 @@ func (c Config) Validate() error {
 	)
 }
 
-// journalBug numbers the mutants, so that a step can ask for one at no cost.
-type journalBug uint8
-
-// The mutants of Journal.tla, in the order of JournalDisk!BugNames, where a comment
-// gives the rule that each breaks.
-const (
-	ackBeforeFlush journalBug = iota
-	ackByOldBody
-	viewSentBeforeWrite
-	speakBeforeBootFlush
-	superblockBeforeAdoption
-	logViewWithoutHeaders
-	hollowHeadersOnly
-	logViewFromSuperblock
-	ignoreRecordLogView
-	truncateToFrontier
-	noSyncedThrough
-	rotIsEnd
-	adoptPastHole
-	adoptTorn
-	staleRecycled
-	misdirectedIsEnd
-	nackAfterTorn
-	nackAfterRot
-	nackAfterRestart
-	cutForgetsDoubt
-	snapshotAheadOfLog
-	pairingBeforeSnapshot
-	releaseBeforePairing
-	releaseUnderAdoption
-	releaseDropsAdoption
-	fullOverwrites
-	releaseKeepsIndex
-	copiesLeftUnequal
-	sameSlotSuperblock
-	superblockUnreadableIsEmpty
-	superblockAnyValid
-	erasedIsEnd
-	journalBugs // Their number.
-)
+// switches has a field for each mutant of Journal.tla, in the order of JournalDisk!BugNames, where
+// a comment gives the rule that each breaks.
+type switches struct {
+	AckBeforeFlush              bool
+	AckByOldBody                bool
+	ViewSentBeforeWrite         bool
+	SpeakBeforeBootFlush        bool
+	SuperblockBeforeAdoption    bool
+	LogViewWithoutHeaders       bool
+	HollowHeadersOnly           bool
+	LogViewFromSuperblock       bool
+	IgnoreRecordLogView         bool
+	TruncateToFrontier          bool
+	NoSyncedThrough             bool
+	RotIsEnd                    bool
+	AdoptPastHole               bool
+	AdoptTorn                   bool
+	StaleRecycled               bool
+	MisdirectedIsEnd            bool
+	NackAfterTorn               bool
+	NackAfterRot                bool
+	NackAfterRestart            bool
+	CutForgetsDoubt             bool
+	SnapshotAheadOfLog          bool
+	PairingBeforeSnapshot       bool
+	ReleaseBeforePairing        bool
+	ReleaseUnderAdoption        bool
+	ReleaseDropsAdoption        bool
+	FullOverwrites              bool
+	ReleaseKeepsIndex           bool
+	CopiesLeftUnequal           bool
+	SameSlotSuperblock          bool
+	SuperblockUnreadableIsEmpty bool
+	SuperblockAnyValid          bool
+	ErasedIsEnd                 bool
+}
 
 // Bugs returns all mutants of Journal.tla, in the order of JournalDisk!BugNames.
-func Bugs() []Bug {
-	return []Bug{
-		"ack_before_flush", "ack_by_old_body", "view_sent_before_write",
-		"speak_before_boot_flush", "superblock_before_adoption", "log_view_without_headers",
-		"hollow_headers_only", "log_view_from_superblock", "ignore_record_log_view",
-		"truncate_to_frontier", "no_synced_through", "rot_is_end", "adopt_past_hole", "adopt_torn",
-		"stale_recycled", "misdirected_is_end", "nack_after_torn", "nack_after_rot", "nack_after_restart",
-		"cut_forgets_doubt", "snapshot_ahead_of_log", "pairing_before_snapshot",
-		"release_before_pairing", "release_under_adoption", "release_drops_adoption",
-		"full_overwrites", "release_keeps_index", "copies_left_unequal", "same_slot_superblock",
-		"superblock_unreadable_is_empty", "superblock_any_valid", "erased_is_end",
-	}
-}
+func Bugs() []Bug { return scaffold.BugsOf[switches, Bug]() }

@@ -77,15 +77,3 @@ func TestEveryLogHasItsNumber(t *testing.T) {
 	assert.Equal(t, 3, count)
 	assert.Panics(t, func() { logOf([]uint8{0, 0, 0}) })
 }
-
-func TestMutantsAreNumberedInTheOrderOfTheirNames(t *testing.T) {
-	t.Parallel()
-	require.Len(t, Bugs(), int(journalBugs))
-	for b, name := range map[journalBug]Bug{
-		ackBeforeFlush: "ack_before_flush", staleRecycled: "stale_recycled",
-		misdirectedIsEnd: "misdirected_is_end", fullOverwrites: "full_overwrites",
-		superblockAnyValid: "superblock_any_valid",
-	} {
-		assert.Equal(t, name, Bugs()[b])
-	}
-}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/internal/models/journal"
 	"github.com/viewstamp/viewstamp/internal/models/modeltest"
+	"github.com/viewstamp/viewstamp/internal/models/scaffold"
 	"github.com/viewstamp/viewstamp/model/explore"
 )
 
@@ -197,7 +198,7 @@ func TestEveryJournalStepHasItsCallAndItsLabel(t *testing.T) {
 		})
 	}
 	calls := journal.Actions(journalCfg(t, "journal-ring"))
-	for _, want := range []journal.ActionCall{
+	for _, want := range []scaffold.ActionCall{
 		{Operator: "Boot_", Call: "Boot", Label: "Boot"},
 		{Operator: "Adopt_1_none", Call: "Adopt(1, <<>>)", Label: "Adopt(1,[])"},
 		{Operator: "Adopt_1_02", Call: "Adopt(1, <<0, 2>>)", Label: "Adopt(1,[1:0,2:2])"},

@@ -7,7 +7,7 @@ func (j *journal) slot(sequence uint8) int { return (int(sequence) + j.Slots - 1
 func (j *journal) canWrite(s *State) bool {
 	return s.Queue.Count > 0 && int(s.Written) < j.MaxBatch &&
 		int(s.Written)-int(s.Synced) < j.MaxAhead &&
-		(int(s.Written)+2-int(s.Base) <= j.Slots || j.has(fullOverwrites))
+		(int(s.Written)+2-int(s.Base) <= j.Slots || j.bugs.FullOverwrites)
 }
 
 // nextBatch is JournalDisk!NextBatch.
@@ -73,7 +73,7 @@ func (j *journal) mirrorSuperblock(s *State, take take) {
 // syncSuperblock is Journal!SyncSuperblock: the update is durable.
 func (j *journal) syncSuperblock(s *State, take take) {
 	t := *s
-	if j.has(sameSlotSuperblock) {
+	if j.bugs.SameSlotSuperblock {
 		t.SuperblockCache[0] = s.SuperblockNext
 	}
 	t.SuperblockDisk = t.SuperblockCache
@@ -83,14 +83,14 @@ func (j *journal) syncSuperblock(s *State, take take) {
 
 // writeSuperblock is Journal!WriteSuperblock, after the state record is synced (R2).
 func (j *journal) writeSuperblock(s *State, take take) {
-	if !s.StateSynced && !j.has(superblockBeforeAdoption) {
+	if !s.StateSynced && !j.bugs.SuperblockBeforeAdoption {
 		return
 	}
 	next := Superblock{
 		Sequence: s.Superblock.Sequence + 1, View: s.View, LogView: s.LogView,
 		Checkpoint: s.SnapshotDisk,
 	}
-	if j.has(pairingBeforeSnapshot) {
+	if j.bugs.PairingBeforeSnapshot {
 		next.Checkpoint = s.SnapshotCache
 	}
 	same := s.Superblock
@@ -101,7 +101,7 @@ func (j *journal) writeSuperblock(s *State, take take) {
 	t := *s
 	t.SuperblockNext = next
 	switch {
-	case j.has(sameSlotSuperblock): // In place: meanwhile the file is broken.
+	case j.bugs.SameSlotSuperblock: // In place: meanwhile the file is broken.
 		t.SuperblockCache[0] = damagedSuperblock()
 		t.SuperblockDisk = t.SuperblockCache
 	case j.Mirror:
@@ -125,7 +125,7 @@ func (j *journal) checkpoint(s *State, take take) {
 // takeSnapshot is Journal!TakeSnapshot: of synced ops of a log whose log view is
 // durable.
 func (j *journal) takeSnapshot(s *State, take take) {
-	early := j.has(snapshotAheadOfLog)
+	early := j.bugs.SnapshotAheadOfLog
 	if !s.normal() || s.SnapshotCache != s.SnapshotDisk || !s.canSpeak() && !early {
 		return
 	}
@@ -169,7 +169,7 @@ func (j *journal) repeatState(s *State, take take) {
 
 // paired is Journal!Paired: the checkpoint below which the WAL may go.
 func (j *journal) paired(s *State) uint8 {
-	if j.has(releaseBeforePairing) {
+	if j.bugs.ReleaseBeforePairing {
 		return s.SnapshotDisk
 	}
 	return s.Superblock.Checkpoint
@@ -179,9 +179,9 @@ func (j *journal) paired(s *State) uint8 {
 // bodies in them are stored no more (R3).
 func (j *journal) release(s *State, to uint8, take take) {
 	switch {
-	case to > s.StateBatch && !j.has(releaseDropsAdoption):
+	case to > s.StateBatch && !j.bugs.ReleaseDropsAdoption:
 		return
-	case s.StateBatch > s.Synced, !s.StateSynced && !j.has(releaseUnderAdoption):
+	case s.StateBatch > s.Synced, !s.StateSynced && !j.bugs.ReleaseUnderAdoption:
 		return
 	}
 	t := *s
@@ -196,7 +196,7 @@ func (j *journal) release(s *State, to uint8, take take) {
 		return
 	}
 	t.Base = to
-	if !j.has(releaseKeepsIndex) {
+	if !j.bugs.ReleaseKeepsIndex {
 		t.BodiesWritten &= j.bodiesIn(s, to, s.Written)
 		t.BodiesSynced &= j.bodiesIn(s, to, s.Synced)
 	}

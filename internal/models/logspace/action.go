@@ -53,20 +53,16 @@ func (a Action) String() string {
 	return fmt.Sprintf("%s(%d)", a.Name(), a.Group)
 }
 
-// ActionCall ties the label of an action to its call in TLA+, for the comparison with TLC. Its
-// fields are Operator (a unique identifier), Call (a TLA+ expression) and Label.
-type ActionCall scaffold.ActionCall
-
 // call returns the TLA+ text of the action.
-func (a Action) call() ActionCall { return scaffold.Call(a.String()) }
+func (a Action) call() scaffold.ActionCall { return scaffold.Call(a.String()) }
 
 // ActionCalls returns every action that the module can take under c, each with all its
 // parameters, in the order of LogSpace!Next.
 //
 // A configuration that Validate refuses is the caller's bug and panics.
-func ActionCalls(c Config) []ActionCall {
+func ActionCalls(c Config) []scaffold.ActionCall {
 	m := newMachine(c)
-	var calls []ActionCall
+	var calls []scaffold.ActionCall
 	for _, kind := range ActionKinds() {
 		if kind == Refuse || kind == Boot {
 			calls = append(calls, Action{Kind: kind}.call())

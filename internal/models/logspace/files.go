@@ -20,12 +20,12 @@ func (m *machine) put(f *Files, x Record) {
 // records.
 func (m *machine) opFits(s *State) bool {
 	return m.fits(&s.Files, m.Files) &&
-		(int(s.Files.Count) <= m.Files || m.bugs.Has(OpsInReserve))
+		(int(s.Files.Count) <= m.Files || m.bugs.OpsInReserve)
 }
 
 // stateFits is LogSpace!StateFits: there is room for a state record of group g.
 func (m *machine) stateFits(s *State, g uint8) bool {
-	if m.bugs.Has(NoReserveForState) {
+	if m.bugs.NoReserveForState {
 		return m.fits(&s.Files, m.Files)
 	}
 	if m.fits(&s.Files, m.Files+1) {
@@ -33,7 +33,7 @@ func (m *machine) stateFits(s *State, g uint8) bool {
 	}
 	now := *s
 	m.ask(&now)
-	return now.Group[g].Asked != Asks{} && !m.bugs.Has(AwaitedStateRefused)
+	return now.Group[g].Asked != Asks{} && !m.bugs.AwaitedStateRefused
 }
 
 // covered says that a checkpoint of the keeper covers the removal.
@@ -41,8 +41,8 @@ func (m *machine) covered(s *State) bool { return int(s.Group[keeper].Released) 
 
 // departed is LogSpace!Departed: no boot asks for the group.
 func (m *machine) departed(s *State, g uint8) bool {
-	return s.Group[g].Gone && (m.covered(s) || m.bugs.Has(GoneTooEarly)) &&
-		!m.bugs.Has(GoneGroupKept)
+	return s.Group[g].Gone && (m.covered(s) || m.bugs.GoneTooEarly) &&
+		!m.bugs.GoneGroupKept
 }
 
 // needed is LogSpace!Needed: record x is an op that no checkpoint covers.
@@ -69,7 +69,7 @@ func (m *machine) needs(s *State, g uint8) (needs Asks) {
 func (m *machine) goes(s *State) bool {
 	return s.Files.Count > 1 && scaffold.ForAllIn(1, uint8(m.Groups), func(g uint8) bool {
 		needs := m.needs(s, g)
-		return !needs.Checkpoint && (!needs.State || m.bugs.Has(ReleasedBeforeStateRecord))
+		return !needs.Checkpoint && (!needs.State || m.bugs.ReleasedBeforeStateRecord)
 	})
 }
 
@@ -101,7 +101,7 @@ func (m *machine) sparse(s *State) bool {
 // or not even a state record will.
 func (m *machine) tight(s *State) bool {
 	files, last := int(s.Files.Count), s.Files.last().count()
-	return files >= m.Files && m.sparse(s) && !m.bugs.Has(MovesOnlyInReserve) ||
+	return files >= m.Files && m.sparse(s) && !m.bugs.MovesOnlyInReserve ||
 		files > m.Files && 2*last > m.Room
 }
 
@@ -123,7 +123,7 @@ func (m *machine) look(s *State) {
 			s.Files.drop()
 			s.Moved = false
 			continue
-		case m.tight(s) && !s.Moved && !m.bugs.Has(NothingMoved):
+		case m.tight(s) && !s.Moved && !m.bugs.NothingMoved:
 			m.move(s)
 			s.Moved = true
 			continue
@@ -131,7 +131,7 @@ func (m *machine) look(s *State) {
 		break
 	}
 	m.ask(s)
-	if int(s.Files.Count) < m.Files || m.sparse(s) || m.bugs.Has(AsksOldestOnly) {
+	if int(s.Files.Count) < m.Files || m.sparse(s) || m.bugs.AsksOldestOnly {
 		return
 	}
 	for g := 1; g <= m.Groups; g++ { // LogSpace!Asked
@@ -162,6 +162,6 @@ func (m *machine) ask(s *State) {
 
 // kept is LogSpace!Kept: the keeper answers for what group g keeps.
 func (m *machine) kept(s *State, g uint8) bool {
-	return s.Group[g].Gone && !m.bugs.Has(GoneAsksNobody) ||
-		!m.hosted(s, g) && !m.bugs.Has(UnhostedAsksNobody)
+	return s.Group[g].Gone && !m.bugs.GoneAsksNobody ||
+		!m.hosted(s, g) && !m.bugs.UnhostedAsksNobody
 }

@@ -3,6 +3,7 @@ package logspace
 import (
 	"slices"
 
+	"github.com/viewstamp/viewstamp/internal/models/scaffold"
 	"github.com/viewstamp/viewstamp/model/explore"
 )
 
@@ -18,7 +19,7 @@ func Fairness(c Config) explore.Fairness[State, Action] {
 			return -1
 		}
 		label := a.String()
-		return slices.IndexFunc(calls, func(c ActionCall) bool { return c.Label == label })
+		return slices.IndexFunc(calls, func(c scaffold.ActionCall) bool { return c.Label == label })
 	}}
 	for _, call := range calls {
 		fair.Classes = append(fair.Classes, call.Label)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/internal/models/logspace"
 	"github.com/viewstamp/viewstamp/internal/models/modeltest"
+	"github.com/viewstamp/viewstamp/internal/models/scaffold"
 	"github.com/viewstamp/viewstamp/model/explore"
 )
 
@@ -93,25 +94,25 @@ func TestEachMutantIsCaught(t *testing.T) {
 		property string
 		states   int
 	}{
-		{logspace.DueOnlyWhenExecuted, fails, "Progress", 7},
-		{logspace.AsksAtFlushesOnly, flushes, "Progress", 16},
-		{logspace.AsksAtFilesOnly, one(4), "Progress", 12},
-		{logspace.StateNotRepeated, bounds["idle"], "Progress", 14},
-		{logspace.NoReserveForState, one(4), "Progress", 10},
-		{logspace.OpsInReserve, one(5), "ReserveKept", 11},
-		{logspace.NothingMoved, bounds["cut"], "Progress", 13},
-		{logspace.MovesOnlyInReserve, bounds["cut"], "Progress", 13},
-		{logspace.AsksOldestOnly, dense, "Progress", 14},
-		{logspace.AwaitedStateRefused, bounds["awaited"], "Progress", 13},
-		{logspace.WaitCountsOps, fails, "Progress", 6},
-		{logspace.ReleasedBeforeStateRecord, early, "LogKnown", 6},
-		{logspace.UnhostedAsksNobody, bounds["graph-late"], "Progress", 8},
-		{logspace.GoneGroupKept, bounds["gone"], "Progress", 13},
-		{logspace.GoneAsksNobody, keeper, "Progress", 20},
-		{logspace.GoneTooEarly, leaves, "BodiesStay", 8},
+		{"due_only_when_executed", fails, "Progress", 7},
+		{"asks_at_flushes_only", flushes, "Progress", 16},
+		{"asks_at_files_only", one(4), "Progress", 12},
+		{"state_not_repeated", bounds["idle"], "Progress", 14},
+		{"no_reserve_for_state", one(4), "Progress", 10},
+		{"ops_in_reserve", one(5), "ReserveKept", 11},
+		{"nothing_moved", bounds["cut"], "Progress", 13},
+		{"moves_only_in_reserve", bounds["cut"], "Progress", 13},
+		{"asks_oldest_only", dense, "Progress", 14},
+		{"awaited_state_refused", bounds["awaited"], "Progress", 13},
+		{"wait_counts_ops", fails, "Progress", 6},
+		{"released_before_state_record", early, "LogKnown", 6},
+		{"unhosted_asks_nobody", bounds["graph-late"], "Progress", 8},
+		{"gone_group_kept", bounds["gone"], "Progress", 13},
+		{"gone_asks_nobody", keeper, "Progress", 20},
+		{"gone_too_early", leaves, "BodiesStay", 8},
 	} {
 		caught[tc.bug] = true
-		t.Run(tc.bug.String()+" breaks "+tc.property, func(t *testing.T) {
+		t.Run(string(tc.bug)+" breaks "+tc.property, func(t *testing.T) {
 			t.Parallel()
 			require.Nil(t, live(t, tc.bound).Violation, "without the mutant")
 			tc.bound.Bugs = []logspace.Bug{tc.bug}
@@ -144,7 +145,7 @@ func TestEveryStepHasItsCallAndItsLabel(t *testing.T) {
 	m := logspace.Model(c)
 	modeltest.AllTaken(t, modeltest.Labels(t, m, logspace.ActionCalls(c)), logspace.ActionKinds())
 	modeltest.Texts(t, m)
-	assert.Contains(t, logspace.ActionCalls(c), logspace.ActionCall{
+	assert.Contains(t, logspace.ActionCalls(c), scaffold.ActionCall{
 		Operator: "Execute_1", Call: "Execute(1)", Label: "Execute(1)",
 	})
 }
@@ -160,7 +161,7 @@ func TestConfigSaysWhatIsWrong(t *testing.T) {
 		"one file":      {func(c *config) { c.Files = 1 }, "Files is 1, expected 2 to 4"},
 		"due too late":  {func(c *config) { c.Every = 5 }, "Every is 5, expected 1 to 4"},
 		"none to leave": {func(c *config) { c.Removal = 1 }, "Removal is 1 with one group"},
-		"a wrong bug":   {func(c *config) { c.Bugs = []logspace.Bug{99} }, `bug "Bug(99)"`},
+		"a wrong bug":   {func(c *config) { c.Bugs = []logspace.Bug{"typo"} }, `bug "typo"`},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -172,12 +173,4 @@ func TestConfigSaysWhatIsWrong(t *testing.T) {
 		})
 	}
 	assert.Equal(t, "ActionKind(99)", logspace.ActionKind(99).String())
-	assert.Equal(t, "Bug(99)", logspace.Bug(99).String())
-	_, err := logspace.ParseBug("typo")
-	require.ErrorContains(t, err, `unknown bug "typo", expected one of [due_only_when_executed `)
-	for _, bug := range logspace.Bugs() {
-		parsed, err := logspace.ParseBug(bug.String())
-		require.NoError(t, err)
-		assert.Equal(t, bug, parsed)
-	}
 }

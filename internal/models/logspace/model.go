@@ -11,13 +11,13 @@ const keeper = 1
 // machine is a configuration with what the steps look up all the time.
 type machine struct {
 	Config
-	bugs scaffold.Set[Bug]
+	bugs switches
 }
 
 // newMachine panics on a configuration that Validate refuses: that is the caller's bug.
 func newMachine(c Config) *machine {
 	scaffold.MustValidate(c)
-	return &machine{Config: c, bugs: scaffold.SetOf(c.Bugs)}
+	return &machine{Config: c, bugs: scaffold.Switches[switches](c.Bugs)}
 }
 
 // offered is how many requests group g is offered.

@@ -20,14 +20,14 @@ func (m *machine) full(s *State, g uint8) bool {
 func (m *machine) append(s *State, x Record) {
 	files := s.Files.Count
 	m.put(&s.Files, x)
-	if x.IsState || s.Files.Count > files && !m.bugs.Has(AsksAtFlushesOnly) {
+	if x.IsState || s.Files.Count > files && !m.bugs.AsksAtFlushesOnly {
 		m.look(s)
 	}
 }
 
 // refuses is LogSpace!Refuses: nothing could be appended, so the log is looked at, too.
 func (m *machine) refuses(s *State) {
-	if !m.bugs.Has(AsksAtFlushesOnly) && !m.bugs.Has(AsksAtFilesOnly) {
+	if !m.bugs.AsksAtFlushesOnly && !m.bugs.AsksAtFilesOnly {
 		m.look(s)
 	}
 }
@@ -100,7 +100,7 @@ func (m *machine) execute(s *State, g uint8, yield func(Action, State)) {
 	if m.due(x, x.Commit) {
 		x.Running = x.Commit
 	}
-	x.Waits = x.Waits && !m.bugs.Has(WaitCountsOps)
+	x.Waits = x.Waits && !m.bugs.WaitCountsOps
 	if g == keeper && int(x.Commit) == m.Removal {
 		removed := &next.Group[2]
 		removed.Gone, removed.Running, removed.Waits, removed.Asked = true, 0, false, Asks{}
@@ -111,12 +111,12 @@ func (m *machine) execute(s *State, g uint8, yield func(Action, State)) {
 
 // dueAtTick is LogSpace!DueAtTick.
 func (m *machine) dueAtTick(x *Standing) bool {
-	return m.due(x, x.Commit) && !m.bugs.Has(DueOnlyWhenExecuted)
+	return m.due(x, x.Commit) && !m.bugs.DueOnlyWhenExecuted
 }
 
 // repeats is LogSpace!Repeats: the state record is all that the log can have of the group.
 func (m *machine) repeats(x *Standing) bool {
-	return x.Asked.State && x.Commit == x.Base && !m.bugs.Has(StateNotRepeated)
+	return x.Asked.State && x.Commit == x.Base && !m.bugs.StateNotRepeated
 }
 
 // tick is LogSpace!Tick: a host begins a checkpoint that is due, or does what the log asks for.
@@ -145,7 +145,7 @@ func (m *machine) endCheckpoint(s *State, g uint8, yield func(Action, State)) {
 	next := *s
 	x := &next.Group[g]
 	x.Base, x.Running, x.Owes = x.Running, 0, true
-	if m.bugs.Has(ReleasedBeforeStateRecord) {
+	if m.bugs.ReleasedBeforeStateRecord {
 		x.Released = x.Base
 		m.look(&next)
 	}
@@ -165,7 +165,7 @@ func (m *machine) failCheckpoint(s *State, g uint8, yield func(Action, State)) {
 
 // endWait is LogSpace!EndWait: a checkpoint may be tried again.
 func (m *machine) endWait(s *State, g uint8, yield func(Action, State)) {
-	if !s.Group[g].Waits || m.bugs.Has(WaitCountsOps) {
+	if !s.Group[g].Waits || m.bugs.WaitCountsOps {
 		return
 	}
 	next := *s

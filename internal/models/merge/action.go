@@ -90,28 +90,24 @@ func (a Action) arguments() []string {
 // String returns the label: the action as the module calls it, without spaces.
 func (a Action) String() string { return scaffold.Label(a.Name(), a.arguments()...) }
 
-// ActionCall ties the label of an action to its call in TLA+, for the comparison with TLC. Its
-// fields are Operator (a unique identifier), Call (a TLA+ expression) and Label.
-type ActionCall scaffold.ActionCall
-
 var operatorText = strings.NewReplacer("{", "", "}", "", ",", "")
 
 // call returns the TLA+ text of the action.
-func (a Action) call() ActionCall {
+func (a Action) call() scaffold.ActionCall {
 	operator := a.Name()
 	for _, argument := range a.arguments() {
 		operator += "_" + operatorText.Replace(argument)
 	}
-	return ActionCall{Operator: operator, Call: a.String(), Label: a.String()}
+	return scaffold.ActionCall{Operator: operator, Call: a.String(), Label: a.String()}
 }
 
 // ActionCalls returns every action that the module can take under c, each with all its
 // parameters, in the order of Merge!Next. Sets that the guards always refuse are left out.
 //
 // A configuration that Validate refuses is the caller's bug and panics.
-func ActionCalls(c Config) []ActionCall {
+func ActionCalls(c Config) []scaffold.ActionCall {
 	m := newMachine(c)
-	var calls []ActionCall
+	var calls []scaffold.ActionCall
 	add := func(a Action) { calls = append(calls, a.call()) }
 	for _, kind := range ActionKinds() {
 		if kind == SendDoViewChange {

@@ -72,7 +72,7 @@ func TestWhatComesBackFromBelowABaseIsInDoubt(t *testing.T) {
 func TestDoubtThatEndsBelowABaseTruncatesACommittedOp(t *testing.T) {
 	t.Parallel()
 	c := views
-	c.Bugs = []merge.Bug{merge.DoubtEndsBelowBase}
+	c.Bugs = []merge.Bug{"doubt_ends_below_base"}
 	m := merge.Model(c)
 	s := follow(t, m, append(comesBack(merge.Hollow), step{label: "BecomePrimary(1)"}))
 	err := modeltest.Pick(t, m, "CommittedKept")[0].Check(s)

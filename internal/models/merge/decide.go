@@ -28,7 +28,7 @@ type Rules struct {
 	Quorums  Quorums
 	Policy   Policy
 
-	bug bugSwitches
+	bug switches
 	// abstention is MergeVote!Abstention.
 	abstention bool
 }
@@ -37,7 +37,7 @@ type Rules struct {
 func NewRules(replicas int, policy Policy, bugs ...Bug) Rules {
 	return Rules{
 		Replicas: replicas, Quorums: QuorumsOf(replicas), Policy: policy,
-		bug: scaffold.Switches[bugSwitches](bugs),
+		bug: scaffold.Switches[switches](bugs),
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/internal/models/merge"
 	"github.com/viewstamp/viewstamp/internal/models/modeltest"
+	"github.com/viewstamp/viewstamp/internal/models/scaffold"
 	"github.com/viewstamp/viewstamp/model/explore"
 )
 
@@ -65,7 +66,7 @@ func TestAFetchedBodyOutlivesItsSource(t *testing.T) {
 	s := modeltest.Walk(t, m, append(story, "BecomePrimary(1)")...)
 	assert.Equal(t, uint8(1), s.ViewLog[1].Length)
 
-	c.Bugs = []merge.Bug{merge.RedoForgetsFetched}
+	c.Bugs = []merge.Bug{"redo_forgets_fetched"}
 	m = merge.Model(c)
 	s = modeltest.Walk(t, m, append(story, "BecomePrimary(1)")...)
 	assert.Zero(t, s.ViewLog[1].Length)
@@ -130,7 +131,7 @@ func TestEveryStepHasItsCallAndItsLabel(t *testing.T) {
 		maps.Copy(taken, modeltest.Labels(t, merge.Model(c), merge.ActionCalls(c)))
 	}
 	modeltest.AllTaken(t, taken, merge.ActionKinds())
-	assert.Contains(t, merge.ActionCalls(small), merge.ActionCall{
+	assert.Contains(t, merge.ActionCalls(small), scaffold.ActionCall{
 		Operator: "MergeVotes_1_01", Call: "MergeVotes(1,{0,1})", Label: "MergeVotes(1,{0,1})",
 	})
 }

@@ -9,7 +9,7 @@ import (
 type machine struct {
 	Config
 	rules Rules
-	bug   bugSwitches
+	bug   switches
 	// voting are the sets of replicas that may vote in one step.
 	voting []ReplicaSet
 }

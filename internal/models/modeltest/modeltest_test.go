@@ -23,7 +23,7 @@ func TestEachCheckCanFail(t *testing.T) {
 	t.Parallel()
 	c := reads.Config{N: 3, MaxOp: 1, MaxRead: 1}
 	m, calls := reads.Model(c), reads.ActionCalls(c)
-	c.Bugs = []reads.Bug{reads.ReadPrepared}
+	c.Bugs = []reads.Bug{"read_prepared"}
 	mutant, oneText := reads.Model(c), m
 	oneText.Canonical = func(dst []byte, _ reads.State) []byte { return dst }
 	for name, check := range map[string]func(testing.TB){

@@ -83,13 +83,10 @@ func actions(c Config) []Action {
 	return all
 }
 
-// ActionCall ties the label of an action to its TLA+ text, for the comparison with TLC's graph.
-type ActionCall scaffold.ActionCall
-
 // ActionCalls returns every action that the module can take under c.
-func ActionCalls(c Config) []ActionCall {
-	return lists.Map(actions(c), func(a Action) ActionCall {
+func ActionCalls(c Config) []scaffold.ActionCall {
+	return lists.Map(actions(c), func(a Action) scaffold.ActionCall {
 		operator := a.Name() + "_" + number(a.Replica) + "_" + number(a.Arg)
-		return ActionCall{Operator: operator, Call: a.String(), Label: a.String()}
+		return scaffold.ActionCall{Operator: operator, Call: a.String(), Label: a.String()}
 	})
 }

@@ -23,34 +23,22 @@ func (c Config) Validate() error {
 }
 
 // Bug is a mutant of Paper.tla.
-type Bug uint8
+type Bug string
 
-// The mutants, in the order of Paper!BugNames, which describes each.
-const (
-	CommitWithoutQuorum Bug = iota + 1
-	NoClientTable
-	ClientTableKeepsDropped
-	PrepareInViewChange
-	PrimaryKeepsOwnLog
-	StartViewRepeated
-	TransferTruncates
-	RecoveringVotes
-	RecoveryForgetsView
-	RecoveryWithoutNonce
-	RestartForgetsVote
-)
-
-var bugNames = scaffold.Names[Bug]{
-	"", "commit_without_quorum", "no_client_table", "client_table_keeps_dropped",
-	"prepare_in_view_change", "primary_keeps_own_log", "start_view_repeated", "transfer_truncates",
-	"recovering_votes", "recovery_forgets_view", "recovery_without_nonce", "restart_forgets_vote",
+// switches has a field for each mutant, in the order of Paper!BugNames, which describes each.
+type switches struct {
+	CommitWithoutQuorum     bool
+	NoClientTable           bool
+	ClientTableKeepsDropped bool
+	PrepareInViewChange     bool
+	PrimaryKeepsOwnLog      bool
+	StartViewRepeated       bool
+	TransferTruncates       bool
+	RecoveringVotes         bool
+	RecoveryForgetsView     bool
+	RecoveryWithoutNonce    bool
+	RestartForgetsVote      bool
 }
 
-// String is the mutant's name in the module.
-func (b Bug) String() string { return bugNames.Of(b) }
-
-// ParseBug reads what [Bug.String] writes.
-func ParseBug(name string) (Bug, error) { return bugNames.ParseBug("Paper", name) }
-
 // Bugs returns all mutants.
-func Bugs() []Bug { return bugNames.All() }
+func Bugs() []Bug { return scaffold.BugsOf[switches, Bug]() }

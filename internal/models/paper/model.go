@@ -3,7 +3,6 @@ package paper
 import (
 	"fmt"
 	"math/bits"
-	"slices"
 
 	"github.com/viewstamp/viewstamp/internal/models/scaffold"
 	"github.com/viewstamp/viewstamp/model/explore"
@@ -11,15 +10,14 @@ import (
 
 type machine struct {
 	Config
+	bugs    switches
 	actions []Action
 }
-
-func (m *machine) bug(b Bug) bool { return slices.Contains(m.Bugs, b) }
 
 // Model returns the model of Paper.tla under c. It panics if [Config.Validate] refuses c.
 func Model(c Config) explore.Model[State, Action] {
 	scaffold.MustValidate(c)
-	m := &machine{c, actions(c)}
+	m := &machine{c, scaffold.Switches[switches](c.Bugs), actions(c)}
 	var initial State
 	for r := range c.N {
 		initial.replicas[r].status = normal

@@ -72,20 +72,20 @@ func TestEachMutantIsCaughtByTheModelAndByTheCheckerOfStates(t *testing.T) {
 	for _, bug := range Bugs() {
 		c := Config{N: 3, MaxRequest: 1, MaxView: 1, Bugs: []Bug{bug}}
 		switch bug {
-		case NoClientTable:
+		case "no_client_table":
 			c.MaxRequest = 2
-		case TransferTruncates:
+		case "transfer_truncates":
 			c.MaxView = 2
-		case RecoveringVotes, RecoveryForgetsView, RecoveryWithoutNonce:
+		case "recovering_votes", "recovery_forgets_view", "recovery_without_nonce":
 			c.MaxCrash = 2
-		case RestartForgetsVote:
+		case "restart_forgets_vote":
 			c.MaxCrash, c.Durable = 1, true
 		}
 		violation := modeltest.Check(t, Model(c)).Violation
 		require.NotNil(t, violation, bug)
 		// A state does not show the client table. 'viewstamp test' finds that mutant by its stall.
 		checker := judge(c.N, violation.Path)
-		require.Equal(t, bug != ClientTableKeepsDropped,
+		require.Equal(t, bug != "client_table_keeps_dropped",
 			checker.Violation != nil || checker.Deviation != nil, bug)
 	}
 }

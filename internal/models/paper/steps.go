@@ -61,7 +61,7 @@ func (x *step) leads() bool { return x.status == normal && x.primary(x.view) == 
 func (x *step) follows() bool { return x.status == normal && x.primary(x.view) != x.me }
 
 func (x *step) receiveRequest(q uint8) {
-	if !x.leads() || len(x.log) >= x.MaxRequest || x.table&(1<<q) != 0 && !x.bug(NoClientTable) {
+	if !x.leads() || len(x.log) >= x.MaxRequest || x.table&(1<<q) != 0 && !x.bugs.NoClientTable {
 		return
 	}
 	previous := func(m message) bool { return m.log.requests()&(1<<(q-1)) != 0 }
@@ -73,7 +73,7 @@ func (x *step) receiveRequest(q uint8) {
 }
 
 func (x *step) receivePrepare(op uint8) {
-	if !x.follows() && (x.status != viewChange || !x.bug(PrepareInViewChange)) {
+	if !x.follows() && (x.status != viewChange || !x.bugs.PrepareInViewChange) {
 		return
 	}
 	for _, m := range x.s.sent.of(prepareKind, x.lastNormal) {
@@ -95,7 +95,7 @@ func (x *step) commitUpTo(op uint8) {
 			holders |= 1 << m.from
 		}
 	}
-	if x.bug(CommitWithoutQuorum) {
+	if x.bugs.CommitWithoutQuorum {
 		needed--
 	}
 	if bits.OnesCount8(holders) >= needed {
@@ -116,7 +116,7 @@ func (x *step) receiveCommit(op uint8) {
 
 // adopt is Paper!Adopt.
 func (x *step) adopt(r replica, view uint8, l log) {
-	if !x.bug(ClientTableKeepsDropped) {
+	if !x.bugs.ClientTableKeepsDropped {
 		r.table = 0
 	}
 	r.status, r.view, r.lastNormal, r.log, r.table = normal, view, view, l, r.table|l.requests()
@@ -131,7 +131,7 @@ func (x *step) adopt(r replica, view uint8, l log) {
 }
 
 func (x *step) startViewChange(view uint8) {
-	if x.status == recovering && !x.bug(RecoveringVotes) {
+	if x.status == recovering && !x.bugs.RecoveringVotes {
 		return
 	}
 	if view == x.view+1 || view > x.view && len(x.s.sent.of(startViewChangeKind, view)) > 0 {
@@ -173,7 +173,7 @@ func (x *step) startView(voters uint8) {
 	var logs []log // Only under a mutant can equally good votes differ.
 	for _, m := range votes {
 		l := m.log
-		if x.bug(PrimaryKeepsOwnLog) {
+		if x.bugs.PrimaryKeepsOwnLog {
 			l = x.log
 		}
 		if rank(m, best) == 0 && !slices.Contains(logs, l) {
@@ -190,7 +190,7 @@ func (x *step) behind(view uint8) bool {
 }
 
 func (x *step) receiveStartView(view uint8) {
-	if x.behind(view) || x.follows() && view == x.view && x.bug(StartViewRepeated) {
+	if x.behind(view) || x.follows() && view == x.view && x.bugs.StartViewRepeated {
 		for _, m := range x.s.sent.of(startViewKind, view) {
 			x.adopt(*x.replica, view, m.log)
 		}
@@ -199,7 +199,7 @@ func (x *step) receiveStartView(view uint8) {
 
 func (x *step) stateTransfer(from uint8) {
 	if source := x.s.replicas[from]; source.status == normal && x.behind(source.view) {
-		if x.bug(TransferTruncates) {
+		if x.bugs.TransferTruncates {
 			source.log = x.log.prefix(x.commit)
 		}
 		x.adopt(*x.replica, source.view, source.log)
@@ -212,7 +212,7 @@ func (x *step) crash(uint8) {
 	}
 	if r := *x.replica; x.Durable {
 		r.commit = 0
-		if x.bug(RestartForgetsVote) {
+		if x.bugs.RestartForgetsVote {
 			r.status, r.view = normal, r.lastNormal
 		}
 		x.then(r)
@@ -225,10 +225,10 @@ func (x *step) crash(uint8) {
 		}
 	}
 	r := replica{status: recovering, view: x.view}
-	if x.bug(RecoveryForgetsView) {
+	if x.bugs.RecoveryForgetsView {
 		r.view = 0
 	}
-	if x.bug(RecoveryWithoutNonce) {
+	if x.bugs.RecoveryWithoutNonce {
 		r.answers = x.answers
 	}
 	if up >= x.quorum() {
@@ -257,7 +257,7 @@ func (x *step) recoverFrom(uint8) {
 	for _, m := range x.answers {
 		view = max(view, m.view)
 	}
-	if !x.bug(RecoveryWithoutNonce) {
+	if !x.bugs.RecoveryWithoutNonce {
 		r.answers = nil
 	}
 	for _, m := range x.answers {

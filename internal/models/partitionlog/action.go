@@ -6,7 +6,6 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/viewstamp/viewstamp/internal/models/journal"
 	"github.com/viewstamp/viewstamp/internal/models/scaffold"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
@@ -118,12 +117,8 @@ func (a Action) String() string {
 	return scaffold.Label(a.Name(), canonical...)
 }
 
-// ActionCall ties the label of an action to its call in TLA+, for the comparison with TLC. Its
-// fields are Operator (a unique identifier), Call (a TLA+ expression) and Label.
-type ActionCall = journal.ActionCall
-
 // call returns the TLA+ text of the action.
-func (a Action) call() ActionCall {
+func (a Action) call() scaffold.ActionCall {
 	_, tla, word := a.arguments()
 	return scaffold.CallWith(a.Name(), a.String(), tla, word)
 }
@@ -137,9 +132,9 @@ func digits(set ReplicaSet) string {
 // with all its parameters, in the order of PartitionLog!Next.
 //
 // A configuration that Validate refuses is the caller's bug and panics.
-func Actions(c Config) []ActionCall {
+func Actions(c Config) []scaffold.ActionCall {
 	scaffold.MustValidate(c)
-	var calls []ActionCall
+	var calls []scaffold.ActionCall
 	add := func(a Action) { calls = append(calls, a.call()) }
 	for _, kind := range ActionKinds() {
 		switch kind {

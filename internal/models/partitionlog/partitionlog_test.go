@@ -9,6 +9,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/internal/models/modeltest"
 	"github.com/viewstamp/viewstamp/internal/models/partitionlog"
+	"github.com/viewstamp/viewstamp/internal/models/scaffold"
 	"github.com/viewstamp/viewstamp/model/explore"
 )
 
@@ -242,7 +243,7 @@ func TestEveryStepHasItsCallAndItsLabel(t *testing.T) {
 		assert.Positive(t, torn, "no power loss ever tore a record")
 	}
 	calls := partitionlog.Actions(small())
-	for _, want := range []partitionlog.ActionCall{
+	for _, want := range []scaffold.ActionCall{
 		{
 			Operator: "AppendPrepare_persisted", Call: `AppendPrepare("persisted")`,
 			Label: `AppendPrepare("persisted")`,

@@ -71,10 +71,7 @@ func (c Config) actions() (all []Action) {
 	return all
 }
 
-// ActionCall ties the label of an action to its call in TLA+, for the comparison with TLC.
-type ActionCall scaffold.ActionCall
-
 // ActionCalls returns every action that the module can take under c.
-func ActionCalls(c Config) []ActionCall {
-	return lists.Map(c.actions(), func(a Action) ActionCall { return scaffold.Call(a.String()) })
+func ActionCalls(c Config) []scaffold.ActionCall {
+	return lists.Map(lists.Map(c.actions(), Action.String), scaffold.Call)
 }

@@ -76,13 +76,9 @@ func (a Action) arguments() []string {
 // ConfirmView(2,1).
 func (a Action) String() string { return scaffold.Label(a.Name(), a.arguments()...) }
 
-// ActionCall ties the label of an action to its call in TLA+, for the comparison with TLC. Its
-// fields are Operator (a unique identifier), Call (a TLA+ expression) and Label.
-type ActionCall scaffold.ActionCall
-
 // call returns the TLA+ text of the action. A wrapper calls reads that have not arrived
 // too, of which the module's sequence of reads knows nothing.
-func (a Action) call() ActionCall {
+func (a Action) call() scaffold.ActionCall {
 	c := scaffold.Call(a.String())
 	if a.Kind == ConfirmView || a.Kind == AnswerIndex || a.Kind == AnswerRead || a.Kind == ReadRange {
 		c.Call = fmt.Sprintf("%d <= Len(reads) /\\ %s", a.Number, c.Call)
@@ -94,9 +90,9 @@ func (a Action) call() ActionCall {
 // parameters, in the order of Reads!Next.
 //
 // A configuration that Validate refuses is the caller's bug and panics.
-func ActionCalls(c Config) []ActionCall {
+func ActionCalls(c Config) []scaffold.ActionCall {
 	m := newMachine(c)
-	var calls []ActionCall
+	var calls []scaffold.ActionCall
 	for _, kind := range ActionKinds() {
 		first, last := 0, 0 // The range of Number.
 		switch kind {

@@ -8,13 +8,13 @@ import (
 // machine is a configuration with what the steps look up all the time.
 type machine struct {
 	Config
-	bugs scaffold.Set[Bug]
+	bugs switches
 }
 
 // newMachine panics on a configuration that Validate refuses: that is the caller's bug.
 func newMachine(c Config) *machine {
 	scaffold.MustValidate(c)
-	return &machine{Config: c, bugs: scaffold.SetOf(c.Bugs)}
+	return &machine{Config: c, bugs: scaffold.Switches[switches](c.Bugs)}
 }
 
 // Model returns the model of Reads.tla under c: reads that do not go through the log.

@@ -47,7 +47,7 @@ func (m *machine) canCommit(s *State, p int) bool {
 	if !m.isPrimary(s, p) || next > s.Log[p].Len || !m.held(s, p, next) {
 		return false
 	}
-	if !m.bugs.Has(CommitOwnViewFirst) {
+	if !m.bugs.CommitOwnViewFirst {
 		return true
 	}
 	return scaffold.ExistsIn(next, s.Log[p].Len, func(op uint8) bool {

@@ -2,7 +2,7 @@ package reads
 
 // shown is Reads!Shown: what a read from r shows.
 func (m *machine) shown(s *State, r int) Log {
-	if m.bugs.Has(ReadPrepared) {
+	if m.bugs.ReadPrepared {
 		return s.Log[r]
 	}
 	return s.Log[r].prefix(s.CommitMin[r])
@@ -11,7 +11,7 @@ func (m *machine) shown(s *State, r int) Log {
 // newRead is Reads!NewRead: a read that arrives at p, with its index.
 func (m *machine) newRead(s *State, p int) Read {
 	index := s.CommitMax[p]
-	if !m.bugs.Has(InheritedNotCommitted) {
+	if !m.bugs.InheritedNotCommitted {
 		index = max(index, s.Inherited[s.View[p]])
 	}
 	return Read{
@@ -57,9 +57,9 @@ func (m *machine) askIndex(s *State, r int, yield func(Action, State)) {
 		}
 		x := m.newRead(s, p)
 		switch {
-		case m.bugs.Has(OwnCommitIsIndex):
+		case m.bugs.OwnCommitIsIndex:
 			x = s.indexed(r, s.View[p], s.CommitMax[r])
-		case m.bugs.Has(IndexWithoutRound):
+		case m.bugs.IndexWithoutRound:
 			x = s.indexed(r, s.View[p], x.Index)
 		default:
 			x.Asker = uint8(r)
@@ -76,11 +76,11 @@ func (m *machine) canConfirm(s *State, r, i int) bool {
 	if x.Label != Waiting || int(x.At) == r || x.Confirmed&(1<<r) != 0 {
 		return false
 	}
-	if m.bugs.Has(NewestRoundOnly) && i+1 != int(s.ReadCount) {
+	if m.bugs.NewestRoundOnly && i+1 != int(s.ReadCount) {
 		return false
 	}
-	return s.View[r] == x.View || m.bugs.Has(ConfirmAnyView) ||
-		m.bugs.Has(ConfirmByLogView) && s.LogView[r] == x.View
+	return s.View[r] == x.View || m.bugs.ConfirmAnyView ||
+		m.bugs.ConfirmByLogView && s.LogView[r] == x.View
 }
 
 // confirmView is Reads!ConfirmView: r is asked for a read whether it is in the view, and
@@ -104,14 +104,14 @@ func (m *machine) confirmView(s *State, r int, yield func(Action, State)) {
 func (m *machine) confirmers(s *State, i int) uint8 {
 	x := &s.Reads[i]
 	set := x.Confirmed | 1<<x.At
-	if m.bugs.Has(RoundBeforeArrival) {
+	if m.bugs.RoundBeforeArrival {
 		for _, earlier := range s.Reads[:i] {
 			if earlier.Label == Waiting && earlier.At == x.At {
 				set |= earlier.Confirmed
 			}
 		}
 	}
-	if m.bugs.Has(PrepareOKConfirms) {
+	if m.bugs.PrepareOKConfirms {
 		for r, op := range s.PrepareOKs[x.View] {
 			if op > 0 {
 				set |= 1 << r
@@ -124,10 +124,10 @@ func (m *machine) confirmers(s *State, i int) uint8 {
 // confirmed is Reads!Confirmed: the round of a read is complete.
 func (m *machine) confirmed(s *State, i int) bool {
 	n := count(m.confirmers(s, i))
-	if m.bugs.Has(PrimaryCountsTwice) {
+	if m.bugs.PrimaryCountsTwice {
 		n++
 	}
-	return n >= m.replication() || m.bugs.Has(ReadWithoutRound) ||
+	return n >= m.replication() || m.bugs.ReadWithoutRound ||
 		m.leased(s, int(s.Reads[i].At))
 }
 
@@ -135,10 +135,10 @@ func (m *machine) confirmed(s *State, i int) bool {
 func (m *machine) canAnswer(s *State, i int) bool {
 	x := &s.Reads[i]
 	if x.Label == Indexed {
-		return s.CommitMin[x.At] >= x.Index || m.bugs.Has(AnswerBeforeReached)
+		return s.CommitMin[x.At] >= x.Index || m.bugs.AnswerBeforeReached
 	}
 	return x.Label == Waiting && m.confirmed(s, i) && x.Asker == x.At &&
-		(s.CommitMin[x.At] >= x.Index || m.bugs.Has(AnswerBeforeExecute))
+		(s.CommitMin[x.At] >= x.Index || m.bugs.AnswerBeforeExecute)
 }
 
 // canAnswerIndex is Reads!CanAnswerIndex.
@@ -187,16 +187,16 @@ func (m *machine) readRange(s *State, yield func(Action, State)) {
 			continue
 		}
 		held := m.shown(s, int(x.At))
-		if m.bugs.Has(RangeFromLog) {
+		if m.bugs.RangeFromLog {
 			held = s.Log[x.At]
 		}
 		shown := held.prefix(min(x.Index, held.Len))
-		if m.bugs.Has(RangeExceeded) {
+		if m.bugs.RangeExceeded {
 			shown = held
 		}
 		t := *s
 		t.Reads[i] = Read{Label: GivenUp}
-		if held.Len >= x.Index || m.bugs.Has(RangeNotReached) {
+		if held.Len >= x.Index || m.bugs.RangeNotReached {
 			t.Reads[i] = Read{Label: Polled, Index: x.Index, Floor: x.Floor, Seen: x.Seen, Shown: shown}
 		}
 		yield(Action{Kind: ReadRange, Number: uint8(i + 1)}, t)
@@ -209,7 +209,7 @@ func (m *machine) readLocally(s *State, r int, yield func(Action, State)) {
 		return
 	}
 	x := Read{Label: Serializable, Shown: m.shown(s, r)}
-	if m.bugs.Has(LocalReadLabelledLinearizable) {
+	if m.bugs.LocalReadLabelledLinearizable {
 		x.Label, x.Floor, x.Seen = Linearizable, s.Acknowledged, s.seen()
 	}
 	t := *s

@@ -9,6 +9,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/internal/models/modeltest"
 	"github.com/viewstamp/viewstamp/internal/models/reads"
+	"github.com/viewstamp/viewstamp/internal/models/scaffold"
 )
 
 type config = reads.Config
@@ -69,34 +70,34 @@ func TestEachMutantIsCaught(t *testing.T) {
 		property string
 		states   int
 	}{
-		{reads.ReadWithoutRound, "", "ReadFresh", 11},
-		{reads.ReadWithoutRound, "two", "ReadOrder", 13},
-		{reads.RoundBeforeArrival, "two", "ReadFresh", 13},
-		{reads.PrepareOKConfirms, "", "ReadFresh", 11},
-		{reads.ConfirmAnyView, "", "ReadFresh", 12},
-		{reads.ConfirmByLogView, "four", "ReadFresh", 13},
-		{reads.PrimaryCountsTwice, "", "ReadFresh", 11},
-		{reads.PrimaryCountsTwice, "four", "ReadFresh", 12},
-		{reads.PrimaryCountsTwice, "five", "ReadFresh", 14},
-		{reads.LeaseByClock, "clock", "ReadFresh", 13},
-		{reads.InheritedNotCommitted, "", "ReadFresh", 11},
-		{reads.AnswerBeforeExecute, "", "ReadFresh", 11},
-		{reads.ReadPrepared, "", "ReadReal", 5},
-		{reads.ReadPrepared, "local", "SerializablePrefix", 3},
-		{reads.LocalReadLabelledLinearizable, "local", "ReadFresh", 6},
-		{reads.LocalReadLabelledLinearizable, "two local", "ReadOrder", 7},
-		{reads.IndexWithoutRound, "asking", "ReadFresh", 11},
-		{reads.OwnCommitIsIndex, "asking", "ReadFresh", 7},
-		{reads.AnswerBeforeReached, "asking", "ReadFresh", 9},
-		{reads.CommitOwnViewFirst, "", "NoStall", 8},
-		{reads.NewestRoundOnly, "two", "NoStall", 3},
-		{reads.RoundBeforeArrival, "poll-shared", "ReadFresh", 13},
-		{reads.RangeNotReached, "poll", "ReadFresh", 9},
-		{reads.RangeFromLog, "poll", "ReadReal", 14},
-		{reads.RangeExceeded, "poll", "RangeExact", 10},
+		{"read_without_round", "", "ReadFresh", 11},
+		{"read_without_round", "two", "ReadOrder", 13},
+		{"round_before_arrival", "two", "ReadFresh", 13},
+		{"prepare_ok_confirms", "", "ReadFresh", 11},
+		{"confirm_any_view", "", "ReadFresh", 12},
+		{"confirm_by_log_view", "four", "ReadFresh", 13},
+		{"primary_counts_twice", "", "ReadFresh", 11},
+		{"primary_counts_twice", "four", "ReadFresh", 12},
+		{"primary_counts_twice", "five", "ReadFresh", 14},
+		{"lease_by_clock", "clock", "ReadFresh", 13},
+		{"inherited_not_committed", "", "ReadFresh", 11},
+		{"answer_before_execute", "", "ReadFresh", 11},
+		{"read_prepared", "", "ReadReal", 5},
+		{"read_prepared", "local", "SerializablePrefix", 3},
+		{"local_read_labelled_linearizable", "local", "ReadFresh", 6},
+		{"local_read_labelled_linearizable", "two local", "ReadOrder", 7},
+		{"index_without_round", "asking", "ReadFresh", 11},
+		{"own_commit_is_index", "asking", "ReadFresh", 7},
+		{"answer_before_reached", "asking", "ReadFresh", 9},
+		{"commit_own_view_first", "", "NoStall", 8},
+		{"newest_round_only", "two", "NoStall", 3},
+		{"round_before_arrival", "poll-shared", "ReadFresh", 13},
+		{"range_not_reached", "poll", "ReadFresh", 9},
+		{"range_from_log", "poll", "ReadReal", 14},
+		{"range_exceeded", "poll", "RangeExact", 10},
 	} {
 		caught[tc.bug] = true
-		name := tc.bug.String() + " breaks " + tc.property + " at reads-" + tc.bound
+		name := string(tc.bug) + " breaks " + tc.property + " at reads-" + tc.bound
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			m := reads.Model(at(tc.bound, tc.bug))
@@ -114,7 +115,7 @@ func TestConfirmingByLogViewIsHarmlessWhereReplicationQuorumsMeet(t *testing.T) 
 	for _, bound := range []string{"", "views", "two"} {
 		t.Run("reads-"+bound, func(t *testing.T) {
 			t.Parallel()
-			result := modeltest.Check(t, reads.Model(at(bound, reads.ConfirmByLogView)))
+			result := modeltest.Check(t, reads.Model(at(bound, "confirm_by_log_view")))
 			assert.Nil(t, result.Violation)
 			assert.True(t, result.Complete)
 		})
@@ -141,7 +142,7 @@ func TestADeposedPrimaryAnswersOnlyWithoutARound(t *testing.T) {
 	s = modeltest.Walk(t, clean, append(steps, "ReceiveStartView(0,1)")...)
 	assert.Equal(t, reads.GivenUp, s.Reads[0].Label)
 
-	mutant := reads.Model(at("", reads.ReadWithoutRound))
+	mutant := reads.Model(at("", "read_without_round"))
 	s = modeltest.Walk(t, mutant, append(steps, "AnswerRead(1)")...)
 	assert.ErrorContains(t, modeltest.Pick(t, mutant, "ReadFresh")[0].Check(s),
 		"read 1 shows the log up to op 0, but op 1 was acknowledged before it arrived")
@@ -215,11 +216,11 @@ func TestEveryStepHasItsCallAndItsLabel(t *testing.T) {
 	t.Parallel()
 	m := reads.Model(at("small"))
 	modeltest.AllTaken(t, modeltest.Labels(t, m, reads.ActionCalls(at("small"))), reads.ActionKinds())
-	assert.Contains(t, reads.ActionCalls(at("small")), reads.ActionCall{
+	assert.Contains(t, reads.ActionCalls(at("small")), scaffold.ActionCall{
 		Operator: "ConfirmView_2_1", Call: "1 <= Len(reads) /\\ ConfirmView(2,1)",
 		Label: "ConfirmView(2,1)",
 	})
-	assert.Contains(t, reads.ActionCalls(at("small")), reads.ActionCall{
+	assert.Contains(t, reads.ActionCalls(at("small")), scaffold.ActionCall{
 		Operator: "Tick_1", Call: "Tick(1)", Label: "Tick(1)",
 	})
 }
@@ -263,7 +264,7 @@ func TestConfigSaysWhatIsWrong(t *testing.T) {
 		"too many views":      {func(c *config) { c.MaxView = 4 }, "MaxView is 4, expected 0 to 3"},
 		"too many reads":      {func(c *config) { c.MaxRead = 4 }, "MaxRead is 4, expected 0 to 3"},
 		"an unknown mutant": {
-			func(c *config) { c.Bugs = []reads.Bug{99} }, `unknown bug "Bug(99)", expected one of [`,
+			func(c *config) { c.Bugs = []reads.Bug{"typo"} }, `unknown bug "typo", expected one of [`,
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -281,12 +282,4 @@ func TestConfigSaysWhatIsWrong(t *testing.T) {
 		})
 	}
 	assert.Equal(t, "ActionKind(99)", reads.ActionKind(99).String())
-	assert.Equal(t, "Bug(99)", reads.Bug(99).String())
-	_, err := reads.ParseBug("typo")
-	assert.ErrorContains(t, err, `unknown bug "typo", expected one of [read_without_round `)
-	for _, bug := range reads.Bugs() {
-		parsed, err := reads.ParseBug(bug.String())
-		require.NoError(t, err)
-		assert.Equal(t, bug, parsed)
-	}
 }

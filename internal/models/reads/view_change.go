@@ -4,7 +4,7 @@ import "github.com/viewstamp/viewstamp/internal/models/scaffold"
 
 // leased is Reads!Leased, what the mutant lease_by_clock believes.
 func (m *machine) leased(s *State, r int) bool {
-	return m.bugs.Has(LeaseByClock) && s.View[r] == 0 && s.Clock[r] == 0
+	return m.bugs.LeaseByClock && s.View[r] == 0 && s.Clock[r] == 0
 }
 
 // sendDoViewChange is Reads!SendDoViewChange: r leaves its view and votes.

@@ -60,12 +60,8 @@ func (a Action) String() string {
 	return a.Name()
 }
 
-// ActionCall ties the label of an action to its call in TLA+, for the comparison with TLC. Its
-// fields are Operator (a unique identifier), Call (a TLA+ expression) and Label.
-type ActionCall scaffold.ActionCall
-
 // call returns the TLA+ text of the action.
-func (a Action) call() ActionCall {
+func (a Action) call() scaffold.ActionCall {
 	c := scaffold.Call(a.String())
 	if a.Kind == CommitOp {
 		c.Call = fmt.Sprintf(`CommitOp(Op("%s",%d,%d))`, a.Op.Kind, a.Op.Consumer, a.Op.Number)
@@ -77,9 +73,11 @@ func (a Action) call() ActionCall {
 // parameters, in the order of Retention!Next.
 //
 // A configuration that Validate refuses is the caller's bug and panics.
-func ActionCalls(c Config) []ActionCall {
+func ActionCalls(c Config) []scaffold.ActionCall {
 	m := newMachine(c)
-	calls := lists.Map(m.ops, func(x Op) ActionCall { return Action{Kind: CommitOp, Op: x}.call() })
+	calls := lists.Map(m.ops, func(x Op) scaffold.ActionCall {
+		return Action{Kind: CommitOp, Op: x}.call()
+	})
 	for r := range m.N {
 		calls = append(calls, Action{Kind: Execute, Replica: uint8(r)}.call())
 	}

@@ -12,7 +12,7 @@ func (m *machine) chunks(s *State, from, to uint8) {
 // write is Retention!Materialised: the files get all messages of replica 0.
 func (m *machine) write(s *State) {
 	p := &s.Machine[0]
-	if s.FileCount == 0 || p.Start >= s.Filed && !m.bugs.Has(StartInsideSegment) {
+	if s.FileCount == 0 || p.Start >= s.Filed && !m.bugs.StartInsideSegment {
 		m.chunks(s, max(p.Start, s.Filed), p.Next)
 	} else {
 		s.FileCount--
@@ -59,7 +59,7 @@ func (m *machine) takeSnapshot(s *State, yield func(Action, State)) {
 	}
 	t.Filed = p.Next
 	t.Pending = Checkpoint{Op: t.CommitMin[0], Machine: *p, Filed: p.Next}
-	if m.bugs.Has(TrimBeforePairing) {
+	if m.bugs.TrimBeforePairing {
 		t.trim(p.Start)
 	}
 	yield(Action{Kind: TakeSnapshot}, t)
@@ -86,10 +86,10 @@ func (m *machine) restartReplica(s *State, yield func(Action, State)) {
 	t.Restarts++
 	c := &t.Checkpoint
 	t.CommitMin[0], t.Machine[0], t.Filed, t.Pending = c.Op, c.Machine, c.Filed, Checkpoint{}
-	if m.bugs.Has(GenerationNotInCheckpoint) {
+	if m.bugs.GenerationNotInCheckpoint {
 		t.Machine[0].Generation = 0
 	}
-	if m.bugs.Has(StoredNotInCheckpoint) {
+	if m.bugs.StoredNotInCheckpoint {
 		clear(t.Machine[0].Stored[:])
 	}
 	n := uint8(0)

@@ -44,20 +44,20 @@ func (p *Machine) oldest(last uint8, goes func(x Segment) bool) uint8 {
 // by size.
 func (m *machine) executeRetain(s *State, p *Machine, r int, op uint8) {
 	now, last := int(op), uint8(1)
-	if m.bugs.Has(AgeByOwnClock) {
+	if m.bugs.AgeByOwnClock {
 		now += r
 	}
-	if m.bugs.Has(RetainDropsLast) {
+	if m.bugs.RetainDropsLast {
 		last = 0
 	}
 	p.drop(p.oldest(last, func(x Segment) bool {
 		old := m.Age > 0 && now-int(x.Stamp) >= m.Age
 		much := m.Size > 0 && int(p.Next-x.First) > m.Size
-		if m.Fills && !m.bugs.Has(dropsIntoShare) {
+		if m.Fills && !m.bugs.DropsIntoShare {
 			much = m.Size > 0 && int(p.Next-x.Next) >= m.Size
 		}
-		read := !m.Hold || m.bugs.Has(HoldIgnored) || x.Next <= p.unread()
-		filed := !m.bugs.Has(RetainsByFiles) || r > 0 || x.Next <= s.Filed
+		read := !m.Hold || m.bugs.HoldIgnored || x.Next <= p.unread()
+		filed := !m.bugs.RetainsByFiles || r > 0 || x.Next <= s.Filed
 		return (old || much) && read && filed
 	}))
 }
@@ -76,7 +76,7 @@ func (p *Machine) unread() uint8 {
 // executeTruncate is Retention!ExecuteTruncate: the segments that end at or below an offset
 // go.
 func (m *machine) executeTruncate(p *Machine, offset uint8) {
-	if m.bugs.Has(TruncateDropsOldest) {
+	if m.bugs.TruncateDropsOldest {
 		if p.Count > 1 && offset > 0 {
 			p.drop(1)
 		}
@@ -87,13 +87,13 @@ func (m *machine) executeTruncate(p *Machine, offset uint8) {
 
 // executePurge is Retention!ExecutePurge: all goes, once in a generation.
 func (m *machine) executePurge(p *Machine, generation uint8) {
-	if generation <= p.Generation && !m.bugs.Has(PurgeEachTime) {
+	if generation <= p.Generation && !m.bugs.PurgeEachTime {
 		return
 	}
-	if m.bugs.Has(PurgeRestartsOffsets) {
+	if m.bugs.PurgeRestartsOffsets {
 		p.Next = 0
 	}
-	if m.bugs.Has(PurgeForgetsStored) {
+	if m.bugs.PurgeForgetsStored {
 		clear(p.Stored[:])
 	}
 	p.Start, p.Generation, p.Count = p.Next, generation, 0
@@ -103,11 +103,11 @@ func (m *machine) executePurge(p *Machine, generation uint8) {
 // executeStore is Retention!ExecuteStore: a consumer stores the offset of a message that was
 // there.
 func (m *machine) executeStore(p *Machine, x Op) {
-	if x.Number >= p.Next && !m.bugs.Has(StoreUnchecked) {
+	if x.Number >= p.Next && !m.bugs.StoreUnchecked {
 		return
 	}
 	next := x.Number + 1
-	if x.Kind == Advance && !m.bugs.Has(AdvanceLowers) {
+	if x.Kind == Advance && !m.bugs.AdvanceLowers {
 		next = max(next, p.Stored[x.Consumer-1])
 	}
 	p.Stored[x.Consumer-1] = next
@@ -117,10 +117,10 @@ func (m *machine) executeStore(p *Machine, x Op) {
 func (m *machine) poll(s *State, r int, from uint8) (offsets uint16) {
 	p := &s.Machine[r]
 	at := max(from, p.Start)
-	if m.bugs.Has(PollBelowStart) && r == 0 && s.inFiles(from) {
+	if m.bugs.PollBelowStart && r == 0 && s.inFiles(from) {
 		at = from
 	}
-	if m.bugs.Has(PollWaitsBelowStart) && from < p.Start {
+	if m.bugs.PollWaitsBelowStart && from < p.Start {
 		return 0
 	}
 	for o := at; o < p.Next; o++ {

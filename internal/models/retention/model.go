@@ -10,7 +10,7 @@ import (
 // machine is a configuration with what the steps look up all the time.
 type machine struct {
 	Config
-	bugs scaffold.Set[Bug]
+	bugs switches
 	// ops are Retention!Ops: all that may commit.
 	ops []Op
 }
@@ -18,7 +18,7 @@ type machine struct {
 // newMachine panics on a configuration that Validate refuses: that is the caller's bug.
 func newMachine(c Config) *machine {
 	scaffold.MustValidate(c)
-	m := &machine{Config: c, bugs: scaffold.SetOf(c.Bugs), ops: []Op{{Kind: Send}}}
+	m := &machine{Config: c, bugs: scaffold.Switches[switches](c.Bugs), ops: []Op{{Kind: Send}}}
 	for k := Retain; k <= Advance; k++ {
 		if slices.Contains(c.Kinds, k) {
 			m.ops = append(m.ops, m.opsOf(k)...)

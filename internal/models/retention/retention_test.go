@@ -10,6 +10,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/internal/models/modeltest"
 	"github.com/viewstamp/viewstamp/internal/models/retention"
+	"github.com/viewstamp/viewstamp/internal/models/scaffold"
 )
 
 type config = retention.Config
@@ -66,8 +67,6 @@ func TestCleanBoundsHaveTheStatesThatTLCFinds(t *testing.T) {
 // Each mutant is caught by the property of its comment, in as many states as TLC needs.
 func TestEachMutantIsCaught(t *testing.T) {
 	t.Parallel()
-	dropsIntoShare, err := retention.ParseBug("drops_into_share")
-	require.NoError(t, err)
 	caught := map[retention.Bug]bool{}
 	for _, tc := range []struct {
 		bug      retention.Bug
@@ -76,77 +75,77 @@ func TestEachMutantIsCaught(t *testing.T) {
 		states   int
 	}{
 		{
-			retention.AgeByOwnClock,
+			"age_by_own_clock",
 			config{N: 2, Kinds: retain, Age: 3, MaxOp: 3},
 			"MachinesEqual", 10,
 		},
 		{
-			retention.RetainsByFiles,
+			"retains_by_files",
 			config{N: 2, Kinds: retain, Size: 1, MaxOp: 3},
 			"MachinesEqual", 10,
 		},
-		{retention.RetainDropsLast, config{Kinds: retain, Age: 1, MaxOp: 2}, "NewestStays", 5},
-		{retention.HoldIgnored, config{
+		{"retain_drops_last", config{Kinds: retain, Age: 1, MaxOp: 2}, "NewestStays", 5},
+		{"hold_ignored", config{
 			Kinds: append(retain, store...), Size: 1, Hold: true, Consumers: 1, MaxOp: 5,
 		}, "UnreadStays", 11},
 		{
-			dropsIntoShare,
+			"drops_into_share",
 			config{Segment: 2, Kinds: retain, Size: 2, Fills: true, MaxOp: 4},
 			"DroppedAsAsked", 9,
 		},
-		{retention.TruncateDropsOldest, config{Kinds: truncate, MaxOp: 5}, "DroppedAsAsked", 11},
+		{"truncate_drops_oldest", config{Kinds: truncate, MaxOp: 5}, "DroppedAsAsked", 11},
 		{
-			retention.PurgeEachTime,
+			"purge_each_time",
 			config{Kinds: purge, MaxOp: 3, MaxPurge: 1},
 			"DroppedAsAsked", 7,
 		},
 		{
-			retention.PurgeRestartsOffsets,
+			"purge_restarts_offsets",
 			config{Kinds: purge, MaxOp: 3, MaxPurge: 1},
 			"OffsetsDense", 7,
 		},
-		{retention.PurgeForgetsStored, config{
+		{"purge_forgets_stored", config{
 			Kinds: append(purge, advance...), Consumers: 1, MaxOp: 3, MaxPurge: 1,
 		}, "AdvanceKept", 7},
-		{retention.StoreUnchecked, config{Kinds: store, Consumers: 1, MaxOp: 1}, "StoredReal", 3},
+		{"store_unchecked", config{Kinds: store, Consumers: 1, MaxOp: 1}, "StoredReal", 3},
 		{
-			retention.AdvanceLowers,
+			"advance_lowers",
 			config{Kinds: advance, Consumers: 1, MaxOp: 4},
 			"AdvanceKept", 9,
 		},
 		{
-			retention.GenerationNotInCheckpoint,
+			"generation_not_in_checkpoint",
 			config{Kinds: purge, MaxOp: 1, MaxPurge: 1, MaxRestart: 1},
 			"MachinesEqual", 6,
 		},
 		{
-			retention.StoredNotInCheckpoint,
+			"stored_not_in_checkpoint",
 			config{Kinds: store, Consumers: 1, MaxOp: 2, MaxRestart: 1},
 			"MachinesEqual", 8,
 		},
 		{
-			retention.TrimBeforePairing,
+			"trim_before_pairing",
 			config{Kinds: purge, MaxOp: 3, MaxPurge: 1, MaxRestart: 2},
 			"NoneMissing", 9,
 		},
 		{
-			retention.StartInsideSegment,
+			"start_inside_segment",
 			config{Segment: 2, Kinds: purge, MaxOp: 3, MaxPurge: 1},
 			"FilesAsCounted", 9,
 		},
 		{
-			retention.PollBelowStart,
+			"poll_below_start",
 			config{Kinds: purge, MaxOp: 2, MaxPurge: 1, Polls: true},
 			"PollRight", 7,
 		},
 		{
-			retention.PollWaitsBelowStart,
+			"poll_waits_below_start",
 			config{Kinds: purge, MaxOp: 3, MaxPurge: 1, Polls: true},
 			"PollRight", 8,
 		},
 	} {
 		caught[tc.bug] = true
-		t.Run(tc.bug.String()+" breaks "+tc.property, func(t *testing.T) {
+		t.Run(string(tc.bug)+" breaks "+tc.property, func(t *testing.T) {
 			t.Parallel()
 			tc.bound.N, tc.bound.Segment = max(tc.bound.N, 1), max(tc.bound.Segment, 1)
 			require.Nil(t, modeltest.Check(t, retention.Model(tc.bound)).Violation, "without the mutant")
@@ -185,7 +184,7 @@ func TestEveryStepHasItsCallAndItsLabel(t *testing.T) {
 	m := retention.Model(c)
 	modeltest.AllTaken(t, modeltest.Labels(t, m, retention.ActionCalls(c)), retention.ActionKinds())
 	modeltest.Texts(t, m)
-	assert.Contains(t, retention.ActionCalls(c), retention.ActionCall{
+	assert.Contains(t, retention.ActionCalls(c), scaffold.ActionCall{
 		Operator: "CommitOp_purge_0_1", Call: `CommitOp(Op("purge",0,1))`,
 		Label: "CommitOp(purge,0,1)",
 	})
@@ -200,7 +199,7 @@ func TestConfigSaysWhatIsWrong(t *testing.T) {
 		"no replica":   {func(c *config) { c.N = 0 }, "N is 0, expected 1 to 3"},
 		"a long log":   {func(c *config) { c.MaxOp = 8 }, "MaxOp is 8, expected 0 to 7"},
 		"a sent kind":  {func(c *config) { c.Kinds = []retention.Kind{retention.Send} }, "op of kind 1"},
-		"a wrong bug":  {func(c *config) { c.Bugs = []retention.Bug{99} }, `bug "Bug(99)"`},
+		"a wrong bug":  {func(c *config) { c.Bugs = []retention.Bug{"typo"} }, `bug "typo"`},
 		"no segment":   {func(c *config) { c.Segment = 0 }, "Segment is 0, expected 1 to 3"},
 		"many readers": {func(c *config) { c.Consumers = 3 }, "Consumers is 3, expected 0 to 2"},
 	} {
@@ -214,15 +213,7 @@ func TestConfigSaysWhatIsWrong(t *testing.T) {
 		})
 	}
 	assert.Equal(t, "ActionKind(99)", retention.ActionKind(99).String())
-	assert.Equal(t, "Bug(99)", retention.Bug(99).String())
 	assert.Equal(t, "Kind(99)", retention.Kind(99).String())
 	_, err := retention.ParseKind("send")
 	require.ErrorContains(t, err, `op "send", expected one of [retain `)
-	_, err = retention.ParseBug("typo")
-	assert.ErrorContains(t, err, `unknown bug "typo", expected one of [age_by_own_clock `)
-	for _, bug := range retention.Bugs() {
-		parsed, err := retention.ParseBug(bug.String())
-		require.NoError(t, err)
-		assert.Equal(t, bug, parsed)
-	}
 }

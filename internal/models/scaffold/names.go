@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"reflect"
 	"regexp"
-	"slices"
 	"strings"
 
 	"github.com/viewstamp/viewstamp/internal/util/lists"
@@ -26,13 +25,7 @@ func (n Names[E]) All() []E {
 	return lists.Span(1, E(len(n)-1))
 }
 
-// ParseBug returns the mutant of that name. The error names the module and all its mutants.
-func (n Names[E]) ParseBug(module, name string) (E, error) {
-	err := First(module, Known([]string{name}, n[1:]))
-	return E(slices.Index(n[1:], name) + 1), err
-}
-
-var word = regexp.MustCompile(`OK|[A-Z][a-z]*`)
+var word = regexp.MustCompile(`OK|ID|[A-Z][a-z]*`)
 
 // BugsOf returns the mutants for which a struct of [Switches] has fields, in their order.
 func BugsOf[S any, B ~string]() []B {

@@ -14,11 +14,6 @@ func TestNamesStartAtOne(t *testing.T) {
 	assert.Equal(t, []colour{1, 2}, names.All())
 	assert.Equal(t, []string{"colour(0)", "blue", "colour(3)"},
 		[]string{names.Of(0), names.Of(2), names.Of(3)})
-	parsed, err := names.ParseBug("M", "blue")
-	assert.NoError(t, err)
-	assert.Equal(t, colour(2), parsed)
-	_, err = names.ParseBug("M", "")
-	assert.EqualError(t, err, `M: unknown bug "", expected one of [red blue]`)
 }
 
 func TestAMutantWithoutASwitchPanics(t *testing.T) {

@@ -99,28 +99,24 @@ func (a Action) arguments() []string {
 // TakeAnswer(1,0,1,RequestMessage(1,2,1,1)).
 func (a Action) String() string { return scaffold.Label(a.Name(), a.arguments()...) }
 
-// ActionCall ties the label of an action to its call in TLA+, for the comparison with TLC. Its
-// fields are Operator (a unique identifier), Call (a TLA+ expression) and Label.
-type ActionCall scaffold.ActionCall
-
 var operatorText = strings.NewReplacer("(", "_", ",", "_", ")", "", "Message", "")
 
 // call returns the TLA+ text of the action.
-func (a Action) call() ActionCall {
+func (a Action) call() scaffold.ActionCall {
 	operator := a.Name() + "_" // Not the name that the module itself defines.
 	if arguments := a.arguments(); arguments != nil {
 		operator += operatorText.Replace(strings.Join(arguments, "_"))
 	}
-	return ActionCall{Operator: operator, Call: a.String(), Label: a.String()}
+	return scaffold.ActionCall{Operator: operator, Call: a.String(), Label: a.String()}
 }
 
 // ActionCalls returns every action that the module can take under c, each with all its
 // parameters, in the order of Sessions!Next.
 //
 // A configuration that Validate refuses is the caller's bug and panics.
-func ActionCalls(c Config) []ActionCall {
+func ActionCalls(c Config) []scaffold.ActionCall {
 	m := newMachine(c)
-	var calls []ActionCall
+	var calls []scaffold.ActionCall
 	add := func(a Action) { calls = append(calls, a.call()) }
 	none, clients, replicas := []uint8{0}, scaffold.Range(1, c.Clients), scaffold.Range(0, c.N-1)
 	each := func(kind ActionKind, clients, replicas, numbers []uint8) {

@@ -8,7 +8,7 @@ import (
 // machine is a configuration with what the steps look up all the time.
 type machine struct {
 	Config
-	bug bugSwitches
+	bug switches
 	catalogue
 }
 
@@ -16,7 +16,7 @@ type machine struct {
 func newMachine(c Config) *machine {
 	scaffold.MustValidate(c)
 	return &machine{
-		Config: c, bug: scaffold.Switches[bugSwitches](c.Bugs), catalogue: newCatalogue(c.messages()),
+		Config: c, bug: scaffold.Switches[switches](c.Bugs), catalogue: newCatalogue(c.messages()),
 	}
 }
 

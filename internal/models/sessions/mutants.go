@@ -6,111 +6,97 @@ import "github.com/viewstamp/viewstamp/internal/models/scaffold"
 // must catch. The values are the names in Sessions!BugNames.
 type Bug string
 
-// The mutants of Sessions.tla.
-const (
+// switches has a field for each mutant of Sessions.tla.
+type switches struct {
 	// DedupOnlyInMemory (R17): a restart loses watermarks and replies. Breaks AtMostOnce.
-	DedupOnlyInMemory Bug = "dedup_only_in_memory"
+	DedupOnlyInMemory bool
 	// TableNotInCheckpoint (R17): a restart begins with an empty table. Breaks OverTrue.
-	TableNotInCheckpoint Bug = "table_not_in_checkpoint"
+	TableNotInCheckpoint bool
 	// SnapshotLosesSlots (R17): rows are packed at a restart. Breaks TablesEqual.
-	SnapshotLosesSlots Bug = "snapshot_loses_slots"
+	SnapshotLosesSlots bool
 	// SnapshotLosesRing (R17): a snapshot holds the newest reply only. Breaks TablesEqual.
-	SnapshotLosesRing Bug = "snapshot_loses_ring"
+	SnapshotLosesRing bool
 	// EvictionOrderByLocalTime (R18): each replica chooses its own victim. Breaks
 	// TablesEqual.
-	EvictionOrderByLocalTime Bug = "eviction_order_by_local_time"
+	EvictionOrderByLocalTime bool
 	// CapacityOfOwnConfig (R18, R33): replicas differ in capacity. Breaks TablesEqual.
-	CapacityOfOwnConfig Bug = "capacity_of_own_config"
+	CapacityOfOwnConfig bool
 	// SessionFromCounterNotOp (R18): a row counts its sessions: 1, 2, .... Breaks
 	// DeadStaysDead.
-	SessionFromCounterNotOp Bug = "session_from_counter_not_op"
+	SessionFromCounterNotOp bool
 	// OldRegisterAccepted (R18): a late Register of a lower number rebinds. Breaks
 	// OnlyEviction.
-	OldRegisterAccepted Bug = "old_register_accepted"
+	OldRegisterAccepted bool
 	// RegisterNotIdempotent (R18): so does a duplicate. Breaks OnlyEviction.
-	RegisterNotIdempotent Bug = "register_not_idempotent"
+	RegisterNotIdempotent bool
 	// LogoutReplayed (R18): a late Logout ends a newer session. Breaks OnlyEviction.
-	LogoutReplayed Bug = "logout_replayed"
+	LogoutReplayed bool
 	// RequestOfOldSessionExecutes (R18): execution compares the client only. Breaks
 	// RefusedNever.
-	RequestOfOldSessionExecutes Bug = "request_of_old_session_executes"
+	RequestOfOldSessionExecutes bool
 	// RequestWithoutSessionExecutes (R18): execution trusts preflight, though the row is
 	// gone. Breaks DeadStaysDead.
-	RequestWithoutSessionExecutes Bug = "request_without_session_executes"
+	RequestWithoutSessionExecutes bool
 	// DuplicateInPipeline (R18): execution does not compare the number. Breaks AtMostOnce
 	// and NumberOnce.
-	DuplicateInPipeline Bug = "duplicate_in_pipeline"
+	DuplicateInPipeline bool
 	// RingTooSmallReexecutes (R18): an old number without a reply executes again. Breaks
 	// AtMostOnce.
-	RingTooSmallReexecutes Bug = "ring_too_small_reexecutes"
+	RingTooSmallReexecutes bool
 	// GapsAllowed (R18): any number above the watermark executes. Breaks GoneIsForeign.
-	GapsAllowed Bug = "gaps_allowed"
+	GapsAllowed bool
 	// GoneIsSuccess (R18): the client takes "gone" for its own success. Breaks
 	// PositiveExecuted.
-	GoneIsSuccess Bug = "gone_is_success"
+	GoneIsSuccess bool
 	// WindowCountsOpen (R18): the window is a count of open requests, not a span. Breaks
 	// GoneIsForeign.
-	WindowCountsOpen Bug = "window_counts_open"
+	WindowCountsOpen bool
 	// ReplyCachedBeforeCommit (R19): a retry is answered from a prepared request. Breaks
 	// PositiveExecuted.
-	ReplyCachedBeforeCommit Bug = "reply_cached_before_commit"
+	ReplyCachedBeforeCommit bool
 	// PreflightOnStalePrimary (R18): "over" for a session that it has not heard of yet.
 	// Breaks OverTrue.
-	PreflightOnStalePrimary Bug = "preflight_on_stale_primary"
+	PreflightOnStalePrimary bool
 	// RefusalWhileInFlight (R18): "not accepted" is taken as final. Breaks RefusedNever.
-	RefusalWhileInFlight Bug = "refusal_while_in_flight"
+	RefusalWhileInFlight bool
 	// OverIsRefusal (R18): "over" is taken for "never executed". Breaks RefusedNever.
-	OverIsRefusal Bug = "over_is_refusal"
+	OverIsRefusal bool
 	// BirthIgnored (R18): the client trusts a new row's watermark: iggy#3905. Breaks
 	// RefusedNever.
-	BirthIgnored Bug = "birth_ignored"
+	BirthIgnored bool
 	// ChecksumIgnored (R18): other bytes get the cached reply. Breaks ReplyRight.
-	ChecksumIgnored Bug = "checksum_ignored"
+	ChecksumIgnored bool
 	// ReplyWithoutChecksum (R18): the client compares no checksum. Breaks
 	// PositiveExecuted.
-	ReplyWithoutChecksum Bug = "reply_without_checksum"
+	ReplyWithoutChecksum bool
 	// ReplyMatchedByNumber (R18): the client takes a reply of a session before born.
 	// Breaks PositiveExecuted.
-	ReplyMatchedByNumber Bug = "reply_matched_by_number"
+	ReplyMatchedByNumber bool
 	// ClientSkipsNumber (R18): the client gives up a number within its session. Breaks
 	// NoStuck.
-	ClientSkipsNumber Bug = "client_skips_number"
+	ClientSkipsNumber bool
 	// DeadSessionUnanswered (R18): no answer to a request of an ended session. Breaks
 	// NoStuck.
-	DeadSessionUnanswered Bug = "dead_session_unanswered"
+	DeadSessionUnanswered bool
 	// OwnerInPreflightOnly (R18): execution rebinds whoever asks. Breaks OwnerOnly.
-	OwnerInPreflightOnly Bug = "owner_in_preflight_only"
+	OwnerInPreflightOnly bool
 	// SessionToldToAnyone (R18): the answer to Register compares no owner. Breaks
 	// OwnerOnly.
-	SessionToldToAnyone Bug = "session_told_to_anyone"
+	SessionToldToAnyone bool
 	// CapacityNotInCheckpoint (R17): a restart goes back to the capacity at the start.
 	// Breaks CapacityAgreed.
-	CapacityNotInCheckpoint Bug = "capacity_not_in_checkpoint"
+	CapacityNotInCheckpoint bool
 	// TransferPacksSlots (R21): a transfer moves rows to the first slots. Breaks
 	// TablesEqual.
-	TransferPacksSlots Bug = "transfer_packs_slots"
+	TransferPacksSlots bool
 	// NumbersStartAgain (R18): Apache Iggy's client begins at 1 under an id it had. Breaks
 	// PositiveExecuted.
-	NumbersStartAgain Bug = "numbers_start_again"
+	NumbersStartAgain bool
 	// MixedTableRefusesGaps (R18): an unnumbered Register gets a numbered row. Breaks NoStuck.
-	MixedTableRefusesGaps Bug = "mixed_table_refuses_gaps"
+	MixedTableRefusesGaps bool
 	// ShapeOfWholeTable (R18): one unnumbered row allows gaps in all. Breaks NumberedHasNoGap.
-	ShapeOfWholeTable Bug = "shape_of_whole_table"
-)
+	ShapeOfWholeTable bool
+}
 
 // Bugs returns all mutants, in the order of Sessions!BugNames.
-func Bugs() []Bug { return scaffold.BugsOf[bugSwitches, Bug]() }
-
-// bugSwitches are the mutants that are on, as fields: the steps look at them millions
-// of times a second.
-type bugSwitches struct {
-	DedupOnlyInMemory, TableNotInCheckpoint, SnapshotLosesSlots, SnapshotLosesRing,
-	EvictionOrderByLocalTime, CapacityOfOwnConfig, SessionFromCounterNotOp, OldRegisterAccepted,
-	RegisterNotIdempotent, LogoutReplayed, RequestOfOldSessionExecutes,
-	RequestWithoutSessionExecutes, DuplicateInPipeline, RingTooSmallReexecutes, GapsAllowed,
-	GoneIsSuccess, WindowCountsOpen, ReplyCachedBeforeCommit, PreflightOnStalePrimary,
-	RefusalWhileInFlight, OverIsRefusal, BirthIgnored, ChecksumIgnored, ReplyWithoutChecksum,
-	ReplyMatchedByNumber, ClientSkipsNumber, DeadSessionUnanswered, OwnerInPreflightOnly,
-	SessionToldToAnyone, CapacityNotInCheckpoint, TransferPacksSlots, NumbersStartAgain,
-	MixedTableRefusesGaps, ShapeOfWholeTable bool
-}
+func Bugs() []Bug { return scaffold.BugsOf[switches, Bug]() }

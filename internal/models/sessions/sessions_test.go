@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/internal/models/modeltest"
+	"github.com/viewstamp/viewstamp/internal/models/scaffold"
 	"github.com/viewstamp/viewstamp/internal/models/sessions"
 	"github.com/viewstamp/viewstamp/model/explore"
 )
@@ -138,41 +139,41 @@ func TestEachMutantIsCaught(t *testing.T) {
 		property string
 		states   int
 	}{
-		{sessions.DedupOnlyInMemory, "", "AtMostOnce", 12},
-		{sessions.TableNotInCheckpoint, "", "OverTrue", 8},
-		{sessions.SnapshotLosesSlots, "slots", "TablesEqual", 13},
-		{sessions.SnapshotLosesRing, "ring", "TablesEqual", 13},
-		{sessions.EvictionOrderByLocalTime, "order", "TablesEqual", 13},
-		{sessions.CapacityOfOwnConfig, "order", "TablesEqual", 13},
-		{sessions.SessionFromCounterNotOp, "evict", "DeadStaysDead", 13},
-		{sessions.OldRegisterAccepted, "", "OnlyEviction", 8},
-		{sessions.RegisterNotIdempotent, "", "OnlyEviction", 7},
-		{sessions.LogoutReplayed, "", "OnlyEviction", 12},
-		{sessions.RequestOfOldSessionExecutes, "", "RefusedNever", 12},
-		{sessions.RequestWithoutSessionExecutes, "evict", "DeadStaysDead", 11},
-		{sessions.DuplicateInPipeline, "", "AtMostOnce", 10},
-		{sessions.DuplicateInPipeline, "misuse", "NumberOnce", 10},
-		{sessions.RingTooSmallReexecutes, "", "AtMostOnce", 14},
-		{sessions.GapsAllowed, "window", "GoneIsForeign", 9},
-		{sessions.GoneIsSuccess, "misuse", "PositiveExecuted", 13},
-		{sessions.WindowCountsOpen, "window", "GoneIsForeign", 15},
-		{sessions.ReplyCachedBeforeCommit, "", "PositiveExecuted", 7},
-		{sessions.PreflightOnStalePrimary, "", "OverTrue", 6},
-		{sessions.RefusalWhileInFlight, "", "RefusedNever", 9},
-		{sessions.OverIsRefusal, "evict", "RefusedNever", 12},
-		{sessions.BirthIgnored, "evict", "RefusedNever", 15},
-		{sessions.ChecksumIgnored, "misuse", "ReplyRight", 9},
-		{sessions.ReplyWithoutChecksum, "misuse", "PositiveExecuted", 10},
-		{sessions.ReplyMatchedByNumber, "", "PositiveExecuted", 19},
-		{sessions.ClientSkipsNumber, "", "NoStuck", 7},
-		{sessions.DeadSessionUnanswered, "evict", "NoStuck", 9},
-		{sessions.OwnerInPreflightOnly, "owner", "OwnerOnly", 7},
-		{sessions.SessionToldToAnyone, "owner", "OwnerOnly", 5},
-		{sessions.CapacityNotInCheckpoint, "resize-restart", "CapacityAgreed", 6},
-		{sessions.TransferPacksSlots, "transfer", "TablesEqual", 13},
-		{sessions.NumbersStartAgain, "upstream", "PositiveExecuted", 14},
-		{sessions.MixedTableRefusesGaps, "mixed", "NoStuck", 9},
-		{sessions.ShapeOfWholeTable, "mixed", "NumberedHasNoGap", 12},
+		{"dedup_only_in_memory", "", "AtMostOnce", 12},
+		{"table_not_in_checkpoint", "", "OverTrue", 8},
+		{"snapshot_loses_slots", "slots", "TablesEqual", 13},
+		{"snapshot_loses_ring", "ring", "TablesEqual", 13},
+		{"eviction_order_by_local_time", "order", "TablesEqual", 13},
+		{"capacity_of_own_config", "order", "TablesEqual", 13},
+		{"session_from_counter_not_op", "evict", "DeadStaysDead", 13},
+		{"old_register_accepted", "", "OnlyEviction", 8},
+		{"register_not_idempotent", "", "OnlyEviction", 7},
+		{"logout_replayed", "", "OnlyEviction", 12},
+		{"request_of_old_session_executes", "", "RefusedNever", 12},
+		{"request_without_session_executes", "evict", "DeadStaysDead", 11},
+		{"duplicate_in_pipeline", "", "AtMostOnce", 10},
+		{"duplicate_in_pipeline", "misuse", "NumberOnce", 10},
+		{"ring_too_small_reexecutes", "", "AtMostOnce", 14},
+		{"gaps_allowed", "window", "GoneIsForeign", 9},
+		{"gone_is_success", "misuse", "PositiveExecuted", 13},
+		{"window_counts_open", "window", "GoneIsForeign", 15},
+		{"reply_cached_before_commit", "", "PositiveExecuted", 7},
+		{"preflight_on_stale_primary", "", "OverTrue", 6},
+		{"refusal_while_in_flight", "", "RefusedNever", 9},
+		{"over_is_refusal", "evict", "RefusedNever", 12},
+		{"birth_ignored", "evict", "RefusedNever", 15},
+		{"checksum_ignored", "misuse", "ReplyRight", 9},
+		{"reply_without_checksum", "misuse", "PositiveExecuted", 10},
+		{"reply_matched_by_number", "", "PositiveExecuted", 19},
+		{"client_skips_number", "", "NoStuck", 7},
+		{"dead_session_unanswered", "evict", "NoStuck", 9},
+		{"owner_in_preflight_only", "owner", "OwnerOnly", 7},
+		{"session_told_to_anyone", "owner", "OwnerOnly", 5},
+		{"capacity_not_in_checkpoint", "resize-restart", "CapacityAgreed", 6},
+		{"transfer_packs_slots", "transfer", "TablesEqual", 13},
+		{"numbers_start_again", "upstream", "PositiveExecuted", 14},
+		{"mixed_table_refuses_gaps", "mixed", "NoStuck", 9},
+		{"shape_of_whole_table", "mixed", "NumberedHasNoGap", 12},
 	} {
 		caught[tc.bug] = true
 		t.Run(string(tc.bug)+" breaks "+tc.property, func(t *testing.T) {
@@ -188,7 +189,7 @@ func TestEachMutantIsCaught(t *testing.T) {
 // no gaps, or "gone" says nothing.
 func TestGapsWithGoneAsSuccessLie(t *testing.T) {
 	t.Parallel()
-	m := sessions.Model(at("window", sessions.GapsAllowed, sessions.GoneIsSuccess))
+	m := sessions.Model(at("window", "gaps_allowed", "gone_is_success"))
 	m.Always = modeltest.Pick(t, m, "PositiveExecuted")
 	v := modeltest.Check(t, m).Violation
 	require.NotNil(t, v)
@@ -242,7 +243,7 @@ func TestResizeKeepsTheNewestRows(t *testing.T) {
 // waits for ever.
 func TestADeadSessionWithoutAnswerIsAStory(t *testing.T) {
 	t.Parallel()
-	m := sessions.Model(at("evict", sessions.DeadSessionUnanswered))
+	m := sessions.Model(at("evict", "dead_session_unanswered"))
 	m.Always = modeltest.Pick(t, m, "NoStuck")
 	v := modeltest.Check(t, m).Violation
 	require.NotNil(t, v)
@@ -264,7 +265,7 @@ func TestEveryStepHasItsCallAndItsLabel(t *testing.T) {
 		"another capacity at each replica": {
 			N: 2, Clients: 2, Capacity: 1, Ring: 1, Window: 1, Shape: sessions.Numbered,
 			MaxOp: 3, MaxRegister: 1, MaxRequest: 1, MaxCapacity: 1, Bugs: []sessions.Bug{
-				sessions.CapacityOfOwnConfig, sessions.EvictionOrderByLocalTime,
+				"capacity_of_own_config", "eviction_order_by_local_time",
 			},
 		},
 		"misuse": foreign,
@@ -275,12 +276,12 @@ func TestEveryStepHasItsCallAndItsLabel(t *testing.T) {
 			assert.Greater(t, taken["Execute"], 10)
 		})
 	}
-	assert.Contains(t, sessions.ActionCalls(small), sessions.ActionCall{
+	assert.Contains(t, sessions.ActionCalls(small), scaffold.ActionCall{
 		Operator: "TakeAnswer_1_0_1_Request_1_2_1_1",
 		Call:     "TakeAnswer(1,0,1,RequestMessage(1,2,1,1))",
 		Label:    "TakeAnswer(1,0,1,RequestMessage(1,2,1,1))",
 	})
-	assert.Contains(t, sessions.ActionCalls(small), sessions.ActionCall{
+	assert.Contains(t, sessions.ActionCalls(small), scaffold.ActionCall{
 		Operator: "CheckpointTable_", Call: "CheckpointTable", Label: "CheckpointTable",
 	})
 }
@@ -301,7 +302,7 @@ func TestEveryActionIsTaken(t *testing.T) {
 func TestKeyAndCanonicalTextTellTheSameStatesApart(t *testing.T) {
 	t.Parallel()
 	c := small
-	c.Bugs = []sessions.Bug{sessions.CapacityOfOwnConfig, sessions.LogoutReplayed}
+	c.Bugs = []sessions.Bug{"capacity_of_own_config", "logout_replayed"}
 	m := sessions.Model(c)
 	assert.Greater(t, modeltest.Texts(t, m), 1000)
 }

@@ -107,7 +107,7 @@ func TestABackupAnswersReadsAsTheModelAndAsNoMutant(t *testing.T) {
 	assert.Equal(t, want, got)
 	assert.Greater(t, len(got), 10, "%v", slices.Collect(maps.Keys(got)))
 	for _, bug := range []reads.Bug{
-		reads.AnswerBeforeReached, reads.RangeNotReached, reads.RangeFromLog, reads.RangeExceeded,
+		"answer_before_reached", "range_not_reached", "range_from_log", "range_exceeded",
 	} {
 		assert.NotEqual(t, modelOutcomes(bug), got, bug.String())
 	}

@@ -42,25 +42,15 @@ func ConformTrace(t *traces.Trace) (runner.Check, error) {
 	return c, nil
 }
 
-// ConformFile validates the recorded trace of a file against the model, one event at a time.
-// Open fields are left out of the comparison. The model cannot follow a trace that was imported,
-// begins in the middle or has no total order; such a trace is checked against invariants. A trace
-// is undecided if its end is missing, if agreement was never checked, or if a disk fault may
-// explain its first mismatch. From a change of members on, only invariants are checked, and the
+// ConformReader validates a recorded trace against the model, one event at a time. path names it in
+// the result. Open fields are left out of the comparison. The model cannot follow a trace that was
+// imported, begins in the middle or has no total order; such a trace is checked against invariants.
+// A trace is undecided if its end is missing, if agreement was never checked, or if a disk fault
+// may explain its first mismatch. From a change of members on, only invariants are checked, and the
 // trace is undecided unless it fails. A trace of version 3 is validated against Core.tla, which has
 // disk faults and changes of members, so it is undecided only if its end is missing.
 //
 // Errors: a trace that cannot be read or checked at all.
-func ConformFile(path string) (_ runner.Check, err error) {
-	reader, err := traces.Open(path)
-	if err != nil {
-		return runner.Check{}, err
-	}
-	defer func() { err = multierr.Combine(err, reader.Close()) }()
-	return ConformReader(reader, path)
-}
-
-// ConformReader is [ConformFile] for a trace that is already open. path names it in the result.
 func ConformReader(reader *traces.Reader, path string) (runner.Check, error) {
 	h := reader.Header()
 	if h.Version == traces.VersionEpochs {

@@ -55,7 +55,7 @@ func TestASoundRunWithChangesOfMembersIsUndecidedInVersion2(t *testing.T) {
 	}
 	for seed := range seeds {
 		trace := recordChanges(t, seed+1)
-		check, err := ConformFile(trace.Path)
+		check, err := conformFile(t, trace.Path)
 		require.NoError(t, err)
 		require.Equal(t, runner.Undecided, check.Status, check.Reason)
 		require.Regexp(t, `accepts [1-9]\d* events, and [1-9]\d* more`, check.Reason)
@@ -94,10 +94,18 @@ func TestAWrongStepFailsBeforeAndAfterAChangeOfMembers(t *testing.T) {
 		require.Positive(t, at, reason)
 		tc.tamper(&bad.Events[at])
 		require.NoError(t, traces.WriteFile(sound.Path, bad))
-		check, err := ConformFile(sound.Path)
+		check, err := conformFile(t, sound.Path)
 		require.NoError(t, err)
 		require.Equal(t, runner.Failed, check.Status, reason)
 		require.Contains(t, check.Reason, reason)
 		require.Equal(t, at+1, check.Step)
 	}
+}
+
+func conformFile(t *testing.T, path string) (runner.Check, error) {
+	t.Helper()
+	reader, err := traces.Open(path)
+	require.NoError(t, err)
+	defer func() { require.NoError(t, reader.Close()) }()
+	return ConformReader(reader, path)
 }

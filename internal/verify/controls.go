@@ -103,7 +103,7 @@ func controlReplay() runner.Job {
 		func(ctx context.Context, c *runner.Check) error {
 			cfg, err := spec.Lookup("ci-111")
 			if err == nil {
-				err = EachWalk(cfg, 1, 2*tamper.FieldCount(), func(t *traces.Trace) error {
+				err = EachWalk(cfg, fullShape, 1, 2*tamper.FieldCount(), nil, func(t *traces.Trace) error {
 					controlWalk(c, t)
 					return ctx.Err()
 				})
@@ -182,22 +182,6 @@ func controlDefects(seedsMax uint64) runner.Job {
 			return ctx.Err()
 		},
 	)
-}
-
-// DefectNames lists the mutants of module VSR that are also built-in defects of the core.
-// [vsr.DefectNames] lists all built-in defects.
-func DefectNames() ([]string, error) {
-	mutants, err := spec.Mutants("VSR")
-	if err != nil {
-		return nil, err
-	}
-	var names []string
-	for _, m := range mutants {
-		if _, err := vsr.ParseDefect(m.Name); err == nil {
-			names = append(names, m.Name)
-		}
-	}
-	return names, nil
 }
 
 // defectBounds gives the bounds of an exhaustive search for the defects that only show after a

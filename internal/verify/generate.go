@@ -24,15 +24,10 @@ const (
 const walkStepsMax = 150
 
 // EachEdgeTrace hands traces to visit which together take every edge of the state graph
-// of a cfg of module VSR. An error of visit ends it and is returned as it is.
-func EachEdgeTrace(ctx context.Context, cfg spec.Cfg, visit func(*traces.Trace) error) error {
-	return EachEdgeCounted(ctx, cfg, nil, visit)
-}
-
-// EachEdgeCounted is [EachEdgeTrace] that counts in coverage, unless that is nil.
-func EachEdgeCounted(
-	ctx context.Context, cfg spec.Cfg, coverage *generate.Coverage,
-	visit func(*traces.Trace) error,
+// of a cfg of module VSR. It counts in coverage, unless that is nil. An error of visit ends it and
+// is returned as it is.
+func EachEdgeTrace(
+	ctx context.Context, cfg spec.Cfg, coverage *generate.Coverage, visit func(*traces.Trace) error,
 ) error {
 	config, err := check.VSRConfig(cfg)
 	if err != nil {
@@ -41,26 +36,13 @@ func EachEdgeCounted(
 	return generate.EachEdges(ctx, config, traceOptions(coverage), visit)
 }
 
-// EachWalk hands count random walks of the model to visit, of the seeds from seed on.
-// They have the shape of a cfg of module VSR (drivers, log view, bugs) and bounds far
-// beyond those that can be searched. An error of visit ends it and is returned as it is.
-func EachWalk(cfg spec.Cfg, seed uint64, count int, visit func(*traces.Trace) error) error {
-	return eachWalk(cfg, fullShape, seed, count, nil, visit)
-}
-
-// EachWalkCounted is [EachWalk] that keeps to the actions of the cfg (see [WalkShape]) and
-// counts in coverage, unless that is nil.
-func EachWalkCounted(
-	cfg spec.Cfg, seed uint64, count int, coverage *generate.Coverage,
-	visit func(*traces.Trace) error,
-) error {
-	return eachWalk(cfg, WalkShape, seed, count, coverage, visit)
-}
-
 // The bounds of walks.
 const walkRequests, walkViews, walkCrashes = 8, 6, 4
 
-func eachWalk(
+// EachWalk hands count random walks of the model to visit, of the seeds from seed on. shapeOf
+// gives the cfg bounds far beyond those that can be searched. coverage and visit are as for
+// [EachEdgeTrace].
+func EachWalk(
 	cfg spec.Cfg, shapeOf func(spec.Cfg) (vsr.Config, error), seed uint64, count int,
 	coverage *generate.Coverage, visit func(*traces.Trace) error,
 ) error {
@@ -97,17 +79,9 @@ func WalkShape(cfg spec.Cfg) (vsr.Config, error) {
 	return shape, err
 }
 
-// EachGoalWalk hands walks to visit that end where they reach a goal: each goal of the
-// model in turn, or those given, count walks for each, with the seeds from seed on. An
-// error of visit ends it and is returned as it is.
+// EachGoalWalk is [EachWalk] for walks that end where they reach a goal: count walks for each of
+// the given goals, or else for each goal of the model.
 func EachGoalWalk(
-	cfg spec.Cfg, goals []string, seed uint64, count int, coverage *generate.Coverage,
-	visit func(goal string, t *traces.Trace) error,
-) error {
-	return eachGoalWalk(cfg, WalkShape, goals, seed, count, coverage, visit)
-}
-
-func eachGoalWalk(
 	cfg spec.Cfg, shapeOf func(spec.Cfg) (vsr.Config, error), goals []string, seed uint64, count int,
 	coverage *generate.Coverage, visit func(goal string, t *traces.Trace) error,
 ) error {

@@ -12,7 +12,8 @@ func TestGeneratedWalksKeepToTheActionsOfTheirCfg(t *testing.T) {
 	t.Parallel()
 	for name, restarts := range map[string]bool{"ci-110": false, "ci-111": true} {
 		seen := false
-		require.NoError(t, EachWalkCounted(lookup(t, name), 1, 10, nil, func(w *traces.Trace) error {
+		cfg := lookup(t, name)
+		require.NoError(t, EachWalk(cfg, WalkShape, 1, 10, nil, func(w *traces.Trace) error {
 			for _, e := range w.Events {
 				seen = seen || e.Action == traces.ActionRestart
 			}

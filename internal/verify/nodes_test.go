@@ -79,7 +79,7 @@ func TestTheTraceOfASoundRunOfWholeProcessesIsNotRejected(t *testing.T) {
 			tc.options.Trace = record.New(w, record.Options{})
 			_, err = nodes.Run(tc.options)
 			require.NoError(t, multierr.Combine(err, w.Close()))
-			check, err := ConformFile(path)
+			check, err := conformFile(t, path)
 			require.NoError(t, err)
 			require.Equal(t, tc.want, check.Status, check.Reason)
 		})

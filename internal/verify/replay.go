@@ -125,7 +125,7 @@ func (t *tally) replayed(trace *traces.Trace, name string) {
 func ReplayEdges(cfg spec.Cfg, stride int) runner.Job {
 	return replayJob("edges-"+cfg.Name, cfg, "edges", func(ctx context.Context, sum *tally) error {
 		number := 0
-		return EachEdgeTrace(ctx, cfg, func(t *traces.Trace) error {
+		return EachEdgeTrace(ctx, cfg, nil, func(t *traces.Trace) error {
 			if number%stride == 0 {
 				sum.replayed(t, fmt.Sprintf("trace %d", number+1))
 			}
@@ -157,7 +157,7 @@ func replayJob(
 func ReplayWalks(cfg spec.Cfg, count int) runner.Job {
 	cover := fmt.Sprintf("walks --count %d", count)
 	return replayJob("walks", cfg, cover, func(ctx context.Context, sum *tally) error {
-		return EachWalk(cfg, 1, count, func(t *traces.Trace) error {
+		return EachWalk(cfg, fullShape, 1, count, nil, func(t *traces.Trace) error {
 			sum.replayed(t, fmt.Sprintf("walk of seed %d", t.Header.Seed))
 			return ctx.Err()
 		})
@@ -169,7 +169,7 @@ func ReplayWalks(cfg spec.Cfg, count int) runner.Job {
 func ReplayGoals(cfg spec.Cfg, each int) runner.Job {
 	cover := fmt.Sprintf("goals --count %d", each)
 	return replayJob("goals", cfg, cover, func(ctx context.Context, sum *tally) error {
-		return eachGoalWalk(cfg, fullShape, nil, 1, each, nil, func(goal string, t *traces.Trace) error {
+		return EachGoalWalk(cfg, fullShape, nil, 1, each, nil, func(goal string, t *traces.Trace) error {
 			sum.replayed(t, fmt.Sprintf("%s, walk of seed %d", goal, t.Header.Seed))
 			return ctx.Err()
 		})

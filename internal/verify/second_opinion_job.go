@@ -104,7 +104,7 @@ func gatherOpinions(sizes OpinionSizes) (*opinions, error) {
 	if err != nil {
 		return nil, err
 	}
-	err = EachWalk(cfg, 1, sizes.Walks, func(t *traces.Trace) error {
+	err = EachWalk(cfg, fullShape, 1, sizes.Walks, nil, func(t *traces.Trace) error {
 		return o.add(fmt.Sprintf("walk of seed %d", t.Header.Seed), "", t)
 	})
 	return o, err

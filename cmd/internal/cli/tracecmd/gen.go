@@ -175,17 +175,18 @@ func (g *generation) validate(command *cobra.Command) (spec.Cfg, error) {
 func (g *generation) write(ctx context.Context, cfg spec.Cfg) error {
 	switch g.cover {
 	case verify.CoverEdges:
-		return verify.EachEdgeCounted(ctx, cfg, &g.coverage, func(t *traces.Trace) error {
+		return verify.EachEdgeTrace(ctx, cfg, &g.coverage, func(t *traces.Trace) error {
 			return g.save(fmt.Sprintf("edges-%05d", g.tracesDone+1), t)
 		})
 	case verify.CoverWalks:
 		g.count = cmp.Or(g.count, walksDefault)
-		return verify.EachWalkCounted(cfg, g.seed, g.count, &g.coverage, func(t *traces.Trace) error {
-			if err := ctx.Err(); err != nil {
-				return err
-			}
-			return g.save(fmt.Sprintf("walk-%05d", t.Header.Seed), t)
-		})
+		return verify.EachWalk(cfg, verify.WalkShape, g.seed, g.count, &g.coverage,
+			func(t *traces.Trace) error {
+				if err := ctx.Err(); err != nil {
+					return err
+				}
+				return g.save(fmt.Sprintf("walk-%05d", t.Header.Seed), t)
+			})
 	case verify.CoverGoals:
 		return g.writeGoals(ctx, cfg)
 	}

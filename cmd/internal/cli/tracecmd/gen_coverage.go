@@ -21,7 +21,7 @@ import (
 
 // writeGoals writes walks towards each goal, named by the goal and their seed.
 func (g *generation) writeGoals(ctx context.Context, cfg spec.Cfg) error {
-	return verify.EachGoalWalk(cfg, g.goals, g.seed, max(g.count, 1), &g.coverage,
+	return verify.EachGoalWalk(cfg, verify.WalkShape, g.goals, g.seed, max(g.count, 1), &g.coverage,
 		func(goal string, t *traces.Trace) error {
 			if err := ctx.Err(); err != nil {
 				return err

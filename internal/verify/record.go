@@ -75,11 +75,7 @@ func Conform(from, to uint64) runner.Job {
 			sum := newTally()
 			var err error
 			for seed := from; seed <= to && err == nil; seed++ {
-				one := conformSeed(seed)
-				if one.Status == runner.Failed && sum.statuses[runner.Failed] == 0 {
-					c.Reproduce = one.Reproduce
-				}
-				sum.add(one)
+				sum.add(conformSeed(seed))
 				err = ctx.Err()
 			}
 			sum.into(c, "recorded traces")

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/viewstamp/viewstamp/internal/drive/replay"
 	"github.com/viewstamp/viewstamp/internal/spec"
@@ -70,53 +71,64 @@ func notForCores(t *traces.Trace) string {
 
 // tally sums up the checks of many traces.
 type tally struct {
-	figures  runner.Figures
-	statuses map[runner.Status]int
-	bad      []string // The first reasons of those that failed.
+	figures runner.Figures
+	passed  int
+	// failed and undecided are the checks with those statuses.
+	failed, undecided []runner.Check
 }
 
 const reasonsMax = 20
 
-func newTally() *tally {
-	return &tally{figures: runner.Figures{}, statuses: make(map[runner.Status]int)}
-}
+func newTally() *tally { return &tally{figures: runner.Figures{}} }
 
 // add counts one more check. What was skipped counts for nothing else.
 func (t *tally) add(c runner.Check) {
-	t.statuses[c.Status]++
-	if c.Status == runner.Skipped {
+	switch c.Status {
+	case runner.Skipped:
 		return
+	case runner.Passed:
+		t.passed++
+	case runner.Failed:
+		t.failed = append(t.failed, c)
+	case runner.Undecided:
+		t.undecided = append(t.undecided, c)
 	}
 	t.figures.Add(c.Figures)
-	if c.Status != runner.Passed && len(t.bad) < reasonsMax {
-		t.bad = append(t.bad, c.Name+": "+c.Reason)
-	}
 }
 
-// into writes the sum into a check: what kind of thing was counted is for the reason.
+// into writes the sum into a check, and names the first of the worst checks. kind says what was
+// counted.
 func (t *tally) into(c *runner.Check, kind string) {
 	c.Figures.Add(t.figures)
-	passed, failed := t.statuses[runner.Passed], t.statuses[runner.Failed]
+	bad := slices.Concat(t.failed, t.undecided)
+	total := t.passed + len(bad)
 	switch {
-	case failed > 0:
-		c.Fail("%d of %d %s failed; %s", failed, failed+passed, kind, t.bad[0])
-		for _, bad := range t.bad {
-			c.Detail += bad + "\n"
-		}
-	case passed == 0:
+	case len(t.failed) > 0:
+		c.Fail("%d of %d %s failed; %s", len(t.failed), total, kind, firstReason(bad))
+	case len(t.undecided) > 0:
+		c.Status = runner.Undecided
+		c.Reason = fmt.Sprintf("%d of %d %s are undecided; %s", len(bad), total, kind, firstReason(bad))
+	case total == 0:
 		c.FailVacuous(kind)
 	default:
 		c.Status = runner.Passed
 	}
+	for i, one := range bad[:min(len(bad), reasonsMax)] {
+		c.Detail += one.Name + ": " + one.Reason + "\n"
+		if i == 0 {
+			c.Reproduce = cmp.Or(one.Reproduce, c.Reproduce)
+		}
+	}
 }
 
-// replayed adds the replay of one generated trace, named by what it is.
-func (t *tally) replayed(trace *traces.Trace, name string) {
+// replayed adds the replay of one generated trace, named by what it is. reproduce is "" if only the
+// command of the whole sum repeats it.
+func (t *tally) replayed(trace *traces.Trace, name, reproduce string) {
 	c, err := ReplayTrace(trace)
 	if err != nil {
 		c = runner.Errored(name, runner.EngineReplay, "", err)
 	}
-	c.Name = name
+	c.Name, c.Reproduce = name, reproduce
 	t.add(c)
 }
 
@@ -127,7 +139,7 @@ func ReplayEdges(cfg spec.Cfg, stride int) runner.Job {
 		number := 0
 		return EachEdgeTrace(ctx, cfg, nil, func(t *traces.Trace) error {
 			if number%stride == 0 {
-				sum.replayed(t, fmt.Sprintf("trace %d", number+1))
+				sum.replayed(t, fmt.Sprintf("trace %d", number+1), "")
 			}
 			number++
 			return ctx.Err()
@@ -158,7 +170,7 @@ func ReplayWalks(cfg spec.Cfg, count int) runner.Job {
 	cover := fmt.Sprintf("walks --count %d", count)
 	return replayJob("walks", cfg, cover, func(ctx context.Context, sum *tally) error {
 		return EachWalk(cfg, fullShape, 1, count, nil, func(t *traces.Trace) error {
-			sum.replayed(t, fmt.Sprintf("walk of seed %d", t.Header.Seed))
+			sum.replayed(t, fmt.Sprintf("walk of seed %d", t.Header.Seed), "")
 			return ctx.Err()
 		})
 	})
@@ -170,7 +182,7 @@ func ReplayGoals(cfg spec.Cfg, each int) runner.Job {
 	cover := fmt.Sprintf("goals --count %d", each)
 	return replayJob("goals", cfg, cover, func(ctx context.Context, sum *tally) error {
 		return EachGoalWalk(cfg, fullShape, nil, 1, each, nil, func(goal string, t *traces.Trace) error {
-			sum.replayed(t, fmt.Sprintf("%s, walk of seed %d", goal, t.Header.Seed))
+			sum.replayed(t, fmt.Sprintf("%s, walk of seed %d", goal, t.Header.Seed), "")
 			return ctx.Err()
 		})
 	})
@@ -194,10 +206,7 @@ func ReplayMutants(models *Models, cfgs []spec.Cfg) runner.Section {
 				sum.add(runner.Errored(cfg.Name, runner.EngineReplay, "", err))
 				continue
 			}
-			sum.replayed(t, cfg.Name)
-			if sum.statuses[runner.Failed] == 1 {
-				c.Reproduce = genAndReplay(cfg.Name, "mutants")
-			}
+			sum.replayed(t, cfg.Name, genAndReplay(cfg.Name, "mutants"))
 		}
 		sum.into(&c, "counterexamples")
 		return []runner.Check{runner.Conclude(ctx, c, ctx.Err())}

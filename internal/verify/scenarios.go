@@ -121,9 +121,6 @@ func Scenarios(folder string) runner.Job {
 			if err != nil {
 				one = runner.Errored(name, runner.EngineSim, reproduce, err)
 			}
-			if one.Status == runner.Failed && sum.statuses[runner.Failed] == 0 {
-				c.Reproduce = one.Reproduce
-			}
 			sum.add(one)
 		}
 		sum.into(c, "scenarios")

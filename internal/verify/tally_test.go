@@ -3,6 +3,7 @@ package verify
 import (
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/internal/verdict/runner"
@@ -46,4 +47,36 @@ func names(checks []runner.Check) []string {
 		all = append(all, c.Name)
 	}
 	return all
+}
+
+func summed(checks ...runner.Check) runner.Check {
+	sum, c := newTally(), runner.Job{Reproduce: "all"}.Empty()
+	for _, one := range checks {
+		sum.add(one)
+	}
+	sum.into(&c, "scenarios")
+	return c
+}
+
+func TestOneUndecidedCheckLeavesTheSumUndecided(t *testing.T) {
+	t.Parallel()
+	c := summed(
+		runner.Check{Status: runner.Passed},
+		runner.Check{Name: "b", Status: runner.Undecided, Reason: "no fault", Reproduce: "run b"},
+	)
+	assert.Equal(t, runner.Undecided, c.Status)
+	assert.Equal(t, "1 of 2 scenarios are undecided; b: no fault", c.Reason)
+	assert.Equal(t, "run b", c.Reproduce)
+}
+
+func TestASumNamesItsFirstFailure(t *testing.T) {
+	t.Parallel()
+	c := summed(
+		runner.Check{Name: "a", Status: runner.Undecided, Reason: "no fault", Reproduce: "run a"},
+		runner.Check{Name: "b", Status: runner.Failed, Reason: "stalls", Reproduce: "run b"},
+		runner.Check{Name: "c", Status: runner.Passed, Reproduce: "run c"},
+	)
+	assert.Equal(t, runner.Failed, c.Status)
+	assert.Equal(t, "1 of 3 scenarios failed; b: stalls", c.Reason)
+	assert.Equal(t, "run b", c.Reproduce)
 }

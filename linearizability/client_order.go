@@ -64,8 +64,7 @@ func clientOrderOf(h *History) *clientOrder {
 	return c
 }
 
-// mayHaveTies is a quick test that rules out ties in most histories. If it returns false, there are
-// none.
+// mayHaveTies is a quick test that rules out ties in most histories.
 func mayHaveTies(operations []Operation) bool {
 	lastEnd := map[int]int64{}
 	for i := range operations {

@@ -100,8 +100,6 @@ func (r *Report) mergesOrders(ended func() StopReason) bool {
 // cycle prevents that.
 func (m *merger) take(o *Operation) bool {
 	k := m.keys[o.Key]
-	// Take the key's operations in their order, up to o. If a cycle blocks one of them, let o overtake
-	// it.
 	for !m.taken[o] {
 		first := k.operations[k.next]
 		if m.takePredecessors(first) {

@@ -16,8 +16,6 @@ import (
 const weakPromise = "Maelstrom's broadcast, g-set and counter workloads promise only " +
 	"convergence, which is less than linearizability"
 
-// noteConvergence adds a note that says whether the final reads of a set or a counter reflect all
-// acknowledged adds.
 func (r *Result) noteConvergence(initial Value) {
 	reads := 0
 	for _, p := range partitionsOf(r.Source.History) {

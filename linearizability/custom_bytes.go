@@ -42,8 +42,6 @@ func (s *searcher) stateBytes(previous, next any, o *Operation) uint64 {
 	s.hasMutable = s.hasMutable || !m.isImmutable(next)
 	g.stored++
 	gap := g.stored - g.sampledAt
-	// A sample is due once the number of states has grown by a quarter, or the estimate has grown by
-	// 1/samplesWithinLimit of the limit.
 	isDue := gap >= g.sampledAt/4 ||
 		s.limits.memoryBytes > 0 && gap*g.mean >= s.limits.memoryBytes/samplesWithinLimit
 	if gap >= sampleGapMin+g.sampledAt%3 && isDue { // Vary the gap, or it might hit only reads.

@@ -130,7 +130,6 @@ type reference struct {
 	of      reflect.Type
 }
 
-// referenceOf returns the identity of a pointer, a slice or a map, and false for any other value.
 func referenceOf(v reflect.Value) (reference, bool) {
 	switch v.Kind() { //nolint:exhaustive // The others are no references.
 	case reflect.Pointer:
@@ -213,8 +212,7 @@ func (c *addressCheck) differ(a, b reflect.Value) bool {
 }
 
 // isSettled reports whether two values need no comparison, because they are the same reference or
-// the check has already visited the pair. Otherwise it counts the pair and, from the 32nd pair on,
-// records it as visited.
+// the check has already visited the pair.
 func (c *addressCheck) isSettled(a, b reflect.Value) bool {
 	const unrecorded = 32
 	first, is := referenceOf(a)

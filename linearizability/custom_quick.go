@@ -138,7 +138,6 @@ func (q *quickSearch) addCalls(t *turn) {
 	}
 }
 
-// add puts a candidate among those that have not been taken.
 func (q *quickSearch) add(i int32) {
 	if q.isTimeout[i] {
 		at, _ := slices.BinarySearch(q.timeouts, i)
@@ -155,7 +154,6 @@ func (q *quickSearch) add(i int32) {
 	q.running = slices.Insert(q.running, at, i)
 }
 
-// take adds a turn to the path.
 func (q *quickSearch) take(t turn) {
 	list := &q.running
 	if q.isTimeout[t.taken] {

@@ -65,17 +65,14 @@
 //
 // # Values and fields
 //
-// Values keep their type: 4, "4" and :4 differ. A list equals a vector of the same elements, and
-// the order within a set or map does not matter. 1.0 equals 1 in JSON but not in EDN. An #inst in
-// RFC 3339, a #uuid, a decimal such as 1.50M and the keywords of a map such as #:a{:b 1} are
-// compared by meaning. Characters, symbols and ratios are compared by spelling.
+// A list equals a vector of the same elements, and the order within a set or map does not matter.
+// 1.0 equals 1 in JSON but not in EDN. An #inst in RFC 3339, a #uuid, a decimal such as 1.50M and
+// the keywords of a map such as #:a{:b 1} are compared by meaning. Characters, symbols and ratios
+// are compared by spelling.
 //
 // Several operations of one client may all begin and end at one instant. If the client's ids rise
 // with time, the ids order these operations. Otherwise their lines in the file do. If ids and lines
 // disagree, those operations count as concurrent.
-//
-// If only some operations have a key, those without one are taken to act on one further object.
-// That counts as a guess, unless the flag "--keys field" is given.
 //
 // Letter case does not matter in field names and kinds, and a register or kv accepts get and read
 // as synonyms, and likewise put, set and write. Unknown fields are skipped, and the report counts
@@ -103,12 +100,11 @@
 //
 // # Jepsen and Maelstrom
 //
-// The report counts every entry that is not checked. An unknown :f is refused unless --ignore names
-// it. The report also counts the values that the model does not use: the argument of a read, the
-// result of an :incr, a lock's fencing token, a result with :info, and fields other than :index and
-// :node. The verdict says nothing about them. A completion that contradicts its invocation is
-// refused. So is a Kafka offset that is neither a whole number nor nil, and a successful :generate
-// without an id.
+// The report counts every entry that is not checked. The report also counts the values that the
+// model does not use: the argument of a read, the result of an :incr, a lock's fencing token, a
+// result with :info, and fields other than :index and :node. The verdict says nothing about them. A
+// completion that contradicts its invocation is refused. So is a Kafka offset that is neither a
+// whole number nor nil, and a successful :generate without an id.
 //
 // :final-read and :strong-read are reads of a register or a set. :set, :del, :inc and :dec stand
 // for :write, :delete, :incr and :decr. The completion of a write repeats its value, or has nil,
@@ -139,17 +135,15 @@
 // values are pairs. Otherwise the layout is a guess. If every value is a pair, its first part is
 // taken for the key. Other pairs and maps are taken for plain values, and :acquire "a" for an
 // operation on the only lock. A note names each guess and the flag for the other reading, and a
-// second note appears if that reading changes the verdict. Pass --keys independent if your locks
-// have plain names. The report's line "detected" gives the model and the layout that were taken
-// from the file.
+// second note appears if that reading changes the verdict. The report's line "detected" gives the
+// model and the layout that were taken from the file.
 //
 // # Results
 //
 // The verdict may depend on a flag that says how to interpret the file. So after the verdict, the
 // checker tries other settings with a short search, and prints a note for each setting that changes
 // the verdict. For --initial it tries the first value that was read, and then --initial-unknown.
-// --failed-cas is compared only up to 100,000 operations. Knossos's own test files assume --initial
-// 0 --nil-read unknown.
+// --failed-cas is compared only up to 100,000 operations.
 //
 // Several clients may each have a return and their next call at the same timestamp. Each such pair
 // of operations is ordered, although their times overlap. Only a search can check the orders of all
@@ -160,12 +154,11 @@
 // checked across keys. The first operation that cannot be ordered is the one whose return turns
 // that key's history into a violation. If the search for that operation runs out of steps, a later
 // one may be named; for kafka it is the last operation of the witness. The witness is a subset of
-// the operations that shows this violation, and the explanation describes it. The report calls the
-// witness smallest if its shrinking ran to completion. A result that came after the return of that
-// first operation may be shown as "?". A queue's witness can lack that first operation. That
-// happens if the operation is a dequeue that was the last chance to remove one of the witness's
-// elements, and did not remove it. If a limit stops the search, the witness may show a later
-// violation.
+// the operations that shows this violation, and the explanation describes it. A result that came
+// after the return of that first operation may be shown as "?". A queue's witness can lack that
+// first operation. That happens if the operation is a dequeue that was the last chance to remove
+// one of the witness's elements, and did not remove it. If a limit stops the search, the witness
+// may show a later violation.
 //
 // # The JSON report
 //

@@ -41,8 +41,6 @@ func (r *Result) doubtVerdict(ctx context.Context, options CheckOptions) {
 		}
 		doubt(StopGuess, "the history passes, but the model was detected and ignores the field %s; %s",
 			s.significant, remedy)
-	// The loader has split the history into keys by a guess. So check the history again as one key.
-	// The pass is withdrawn if that check finds a violation or stays undecided.
 	case s.split != nil && len(r.Partitions) > 1:
 		other := s.split.verdict(ctx, options)
 		if found := "a short search did not decide it"; other == Violation || other == Undecided {

@@ -68,7 +68,6 @@ func isTooLarge(err error) bool {
 // incomplete is the Expected text of the [FormatError] for a syntax error.
 const incomplete = "a well-formed operation"
 
-// readError distinguishes malformed input from a failure to read it.
 func readError(path string, line int, err error) error {
 	if syntax, ok := errors.AsType[*edn.SyntaxError](err); ok {
 		return (&fault{expected: incomplete, got: syntax.Problem}).in(path, line)

@@ -9,8 +9,6 @@ import (
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
-// admitUnknownInitial returns an error if CheckOptions.InitialUnknown conflicts with the model or
-// with CheckOptions.Initial.
 func admitUnknownInitial(model Model, options CheckOptions) error {
 	switch {
 	case options.Initial.Present:

@@ -105,7 +105,6 @@ func (j *jepsen) calls() iter.Seq[*call] {
 	}
 }
 
-// readJepsen reads a history in any of Jepsen's formats into l.source. It runs both passes.
 func (l *loader) readJepsen(text io.Reader) (err error) {
 	j := &jepsen{
 		loader: l, byName: map[string]*process{}, fIndex: map[string]int32{}, texts: interner{},
@@ -289,8 +288,6 @@ func (j *jepsen) keyText(key edn.Value) string {
 	return j.texts.intern(key.String())
 }
 
-// complete records the completion e of the call c. It refuses a completion whose :f or :key
-// contradicts the invocation.
 func (j *jepsen) complete(c *call, e *entry, outcome callOutcome) error {
 	// In Jepsen's Kafka workload, a :txn of only sends or only polls may change its :f to :send or
 	// :poll, so a mismatch with :txn is accepted.

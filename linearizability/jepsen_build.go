@@ -286,7 +286,6 @@ func (b *assembler) unwrap(in *invocation, o *Operation) *fault {
 	return nil
 }
 
-// fill sets the input and the output of an operation, and appends it.
 func (b *assembler) fill(c *call, in *invocation, o *Operation) (f *fault) {
 	switch {
 	case b.model == Kafka:

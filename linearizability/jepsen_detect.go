@@ -40,8 +40,6 @@ type rereading struct {
 // calls to stay in memory.
 const rereadCallsMax = 100_000
 
-// finish runs after all entries have been paired into calls. It chooses a reading, builds and
-// validates the history, and records the alternative readings.
 func (j *jepsen) finish() error {
 	r := reading{
 		model: j.options.Model, keys: j.options.Keys,
@@ -93,7 +91,6 @@ func (j *jepsen) finish() error {
 	return j.validate()
 }
 
-// builder returns the function that builds the history of another reading.
 func (j *jepsen) builder(other reading) func() (*History, error) {
 	return func() (*History, error) { return j.build(other, &Counts{}) }
 }
@@ -127,7 +124,6 @@ func isRead(f string) bool {
 	return false
 }
 
-// isLocking reports whether f names an operation of a mutex.
 func isLocking(f string) bool {
 	return f == "acquire" || f == "release" || f == "lock" || f == "unlock"
 }
@@ -155,7 +151,6 @@ type features struct {
 	elements bool
 }
 
-// features collects the features of all calls. keys says where the values have their keys.
 func (j *jepsen) features(keys Keys) features {
 	found := features{fs: map[string]bool{}, results: make(map[edn.Kind]bool)}
 	seen := make([][callUnknown + 1][256]bool, len(j.fs))

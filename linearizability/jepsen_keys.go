@@ -81,7 +81,6 @@ func nestCAS(f string, v edn.Value) edn.Value {
 
 func vectorOf(items ...edn.Value) edn.Value { return edn.Value{Kind: edn.Vector, Items: items} }
 
-// fieldAmong returns the value of the first of the named fields that the map v has.
 func fieldAmong(v edn.Value, names ...string) (edn.Value, bool) {
 	for i := 0; v.Kind == edn.Map && i < len(names); i++ {
 		if found, ok := v.Get(names[i]); ok {
@@ -211,8 +210,6 @@ func (b *assembler) takePair(c *call, in *invocation, o *Operation) *fault {
 	return nil
 }
 
-// describeGuess returns the note for a layout that was guessed, with the command-line flag that
-// selects the other layout.
 func describeGuess(r reading, other Keys) string {
 	switch {
 	case r.keys == KeysIndependent:

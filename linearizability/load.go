@@ -389,8 +389,6 @@ func detectFormat(start []byte) Format {
 	return FormatJepsenLog
 }
 
-// charge adds to the memory estimate, and returns an error that wraps [ErrMemory] if the estimate
-// exceeds the limit.
 func (l *loader) charge(line int, added uint64) error {
 	l.bytes += added
 	if l.options.MemoryMaxBytes > 0 && l.bytes > l.options.MemoryMaxBytes {
@@ -416,7 +414,6 @@ func (l *loader) valueBytesLimit() int {
 	return int(min(l.options.MemoryMaxBytes/32, valueBytesMax))
 }
 
-// failure turns the error of a decoder into that of [Load].
 func (l *loader) failure(line int, err error) error {
 	if errors.Is(err, edn.ErrTooManyItems) {
 		return fmt.Errorf("%s:%d: one entry has more than %d values (is a bracket missing?), so %w",
@@ -429,7 +426,6 @@ func (l *loader) failure(line int, err error) error {
 	return readError(l.source.Path, line, err)
 }
 
-// refuse returns the [FormatError] for the malformed input that f describes, at the given line.
 func (l *loader) refuse(line int, f *fault) error { return f.in(l.source.Path, line) }
 
 // heapBytes estimates the memory of an operation's strings.

@@ -94,7 +94,6 @@ func (t *trimmer) dropReads() {
 	}
 }
 
-// dropAll drops operations until no more can be dropped.
 func (t *trimmer) dropAll() {
 	if t.spec.model == customModel {
 		budget := longTrimStepsMin + longTrimStepsEach*uint64(len(t.order))

@@ -119,7 +119,6 @@ func (s *observed) sees(v Value) bool {
 	return s.all || s.present && v.Present || s.values[v] || s.parts && isPartOfAny(s.values, v)
 }
 
-// specifications has the specification of each model.
 var specifications = func() map[Model]*specification {
 	all := make(map[Model]*specification)
 	for _, s := range []*specification{

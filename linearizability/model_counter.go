@@ -47,7 +47,6 @@ func boundCounter(operations []*Operation, bounds longBounds) (longResult, bool)
 	return longResult{}, false
 }
 
-// newCounter returns a counter to which clients add signed amounts.
 func newCounter(initial int64) *machine {
 	return &machine{
 		initial: initial, twins: true,

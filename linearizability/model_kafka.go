@@ -94,8 +94,6 @@ func decideKafka(operations []*Operation, bounds longBounds) (longResult, bool) 
 	return l.sweep(operations, bounds), true
 }
 
-// collect indexes the records that the operations show, and returns a violation if a record was
-// never sent or if offsets and values do not match one to one.
 func (l *kafkaLog) collect(operations []*Operation) longResult {
 	for _, o := range operations {
 		records, _ := recordsOf(o)

@@ -63,7 +63,6 @@ func decodeNames(text string, buffer []named) namespace {
 	return n
 }
 
-// unquote reads a name that encode has quoted.
 func unquote(quoted string) string {
 	name, err := strconv.Unquote(quoted)
 	if err != nil {
@@ -72,7 +71,6 @@ func unquote(quoted string) string {
 	return name
 }
 
-// idOf reads an id that encode has written.
 func idOf(text string) int64 {
 	id, err := strconv.ParseInt(text, 10, 64)
 	if err != nil {
@@ -105,7 +103,6 @@ func (n namespace) encode() Value {
 	return Text(b.String())
 }
 
-// find returns the index of a name, or the index at which to insert it.
 func (n namespace) find(name string) (at int, exists bool) {
 	return slices.BinarySearchFunc(n.entries, name, func(one named, name string) int {
 		return cmp.Compare(one.name, name)
@@ -151,7 +148,6 @@ func (n *namespace) assumeFree(id Number) bool {
 	return true
 }
 
-// has reports whether the set has an id.
 func (s ids) has(id int64) bool {
 	var buffer [24]byte
 	text := append(strconv.AppendInt(append(buffer[:0], ' '), id, 10), ' ')

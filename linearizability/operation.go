@@ -17,7 +17,6 @@ type identity struct {
 
 func identityOf(o *Operation) identity { return identity{client: o.Client, id: o.ID} }
 
-// label names the operation in a sentence.
 func label(o *Operation) string {
 	return fmt.Sprintf("client %d's %s (id %d)", o.Client, o, o.ID)
 }
@@ -29,12 +28,10 @@ func pendingCopy(o *Operation) *Operation {
 	return &pending
 }
 
-// of returns its arguments as a slice.
 func of(operations ...*Operation) []*Operation { return operations }
 
 func byReturn(a, b *Operation) int { return cmp.Compare(endOf(a), endOf(b)) }
 
-// validate returns the first defect that [History.Validate] finds in the operations, or nil.
 func validate(model Model, operations ...Operation) *fault {
 	err := (&History{Model: model, Unit: Steps, Operations: operations}).Validate()
 	if invalid, ok := errors.AsType[*history.InvalidError](err); ok {
@@ -43,7 +40,6 @@ func validate(model Model, operations ...Operation) *fault {
 	return nil
 }
 
-// byCall orders operations by call time, then by client, then by id.
 func byCall(a, b *Operation) int {
 	if a.Call != b.Call { // The usual case. It avoids loading a second cache line.
 		return cmp.Compare(a.Call, b.Call)

@@ -218,7 +218,6 @@ func (s *survey) move(o *Operation) move {
 	return m
 }
 
-// moves returns the move for each candidate, and the empty order from which the search starts.
 func moves(spec *specification, candidates []candidate) ([]move, *order) {
 	after := spec.ties.predecessors(candidates)
 	if spec.machine != nil {
@@ -268,7 +267,6 @@ func (o *order) extend(spec *specification, m *move) (order, bool) {
 	if m.pays {
 		next.owed--
 	}
-	// Once all answered operations are placed, only open ones remain.
 	onlyOpenLeft := o.answered == m.answered
 	if replaces := m.mutates && takesEffect(m.operation, o.holds); !replaces {
 		return next, !m.atEnd || onlyOpenLeft
@@ -292,8 +290,6 @@ func takesEffect(o *Operation, holds Value) bool {
 	return o.Kind != CAS || holds == o.Input.From
 }
 
-// failedExpecting says whether the operation is a failed compare and set that
-// expects the value.
 func failedExpecting(o *Operation, v Value) bool {
 	return o.Kind == CAS && !o.Open && !o.Output.OK && o.Input.From == v
 }

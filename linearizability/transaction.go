@@ -83,7 +83,6 @@ func transactionOf(f string, v edn.Value, invoked bool) Value {
 	return valueOf(v)
 }
 
-// fillTransaction sets the input and the output of a multi-register's operation.
 func (b *assembler) fillTransaction(c *call, in *invocation, o *Operation) (f *fault) {
 	if isRead(in.f) && !isCollection(in.input) && in.input.Kind != edn.Map {
 		b.counts.ignore("arguments of :" + in.f)

@@ -85,7 +85,6 @@ func zoneOrder(operations []*Operation, all []zone, zoneOf func(Value) *zone) []
 func inOrderOfZones(all []zone, clusters map[*zone][]*Operation) []*Operation {
 	var written []*zone
 	for i := 1; i < len(all); i++ {
-		// Leave out an open write whose value was never read, because it need not have happened.
 		if all[i].shown || !all[i].write.Open {
 			written = append(written, &all[i])
 		}

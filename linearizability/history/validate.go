@@ -76,7 +76,6 @@ func oneOf(names []string) string {
 	return `"` + strings.Join(names[:last], `", "`) + `" or "` + names[last] + `"`
 }
 
-// validate checks one operation by itself.
 func (o *Operation) validate(model *schema.Model) *InvalidError {
 	shape := model.Shape(string(o.Kind))
 	used := o.usedFields()

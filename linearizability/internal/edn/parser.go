@@ -124,7 +124,6 @@ func (p *Parser) value(depth int) (Value, error) {
 	return p.atom()
 }
 
-// collection parses a collection from its opening bracket to the byte closing.
 func (p *Parser) collection(kind Kind, closing byte, depth int) (Value, error) {
 	base := len(p.stack)
 	for p.at++; ; {
@@ -201,7 +200,6 @@ func (p *Parser) plainItems() {
 	p.at, p.stack = at, stack
 }
 
-// keep copies the items to the arena, and returns the copy.
 func (p *Parser) keep(items ...Value) []Value {
 	p.arena = append(p.arena, items...)
 	return p.arena[len(p.arena)-len(items) : len(p.arena) : len(p.arena)]

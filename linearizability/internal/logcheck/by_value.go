@@ -8,7 +8,6 @@ type byValue[T comparable] struct {
 	sparse map[uint64]T
 }
 
-// newByValue returns an empty table for the values of appends.
 func newByValue[T comparable](operations []*Operation) byValue[T] {
 	highest, appends := uint64(0), uint64(0)
 	for _, o := range operations {
@@ -17,14 +16,12 @@ func newByValue[T comparable](operations []*Operation) byValue[T] {
 		}
 	}
 	const slack = 4 // The numbering may have gaps, for polled records that no append sent.
-	// Use the slice if the values are dense enough.
 	if highest < slack*appends {
 		return byValue[T]{dense: make([]T, highest+1)}
 	}
 	return byValue[T]{sparse: make(map[uint64]T, appends)}
 }
 
-// get returns the entry for a value, or the zero T if there is none.
 func (b *byValue[T]) get(value uint64) T {
 	if b.sparse != nil {
 		return b.sparse[value]

@@ -143,10 +143,8 @@ var faultDisjuncts = []disjunct{
 	{Restart, "doubtful", func(t *transition) bool { return len(t.Report.Doubtful) > 0 }},
 }
 
-// after returns the replica after the step.
 func (t *transition) after() *Replica { return &t.Replicas[t.Replica] }
 
-// drops reports whether a merge has dropped an op of the canonical log.
 func (t *transition) drops() bool { return t.Entry != t.canonical }
 
 // isNacked reports whether enough votes nack the first op that a merge has dropped. A vote nacks an
@@ -196,7 +194,6 @@ func (s *State) ApplyAndClassify(step *Step) (taken []string, refusal Refusal) {
 	return taken, ""
 }
 
-// compareVotes orders votes by their log views, and then by the lengths of their logs.
 func compareVotes(a, b *Vote) int {
 	return cmp.Or(cmp.Compare(a.LogView, b.LogView), cmp.Compare(a.Log.Len(), b.Log.Len()))
 }

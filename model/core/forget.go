@@ -46,7 +46,6 @@ func (s *State) Forget(all Set, margin Op) Set {
 	return kept
 }
 
-// forgetViews drops the messages of the views that no future step is expected to refer to.
 func (s *State) forgetViews() {
 	oldestRecent := s.Views[max(len(s.Views)-viewsKept, 0)].View
 	isNeeded := func(v View) bool {
@@ -68,9 +67,7 @@ func (s *State) forgetViews() {
 		switch {
 		case isNeeded(m.View):
 			kept = append(kept, m)
-		// An earlier view has reached this commit number, so drop the view.
 		case m.Commit <= highest:
-		// The view has a higher commit number than the unneeded one before it, and takes its place.
 		case len(kept) > 0 && !isNeeded(kept[len(kept)-1].View):
 			kept[len(kept)-1] = m
 		default:
@@ -122,7 +119,6 @@ func (s *State) neededOps(margin Op) opRanges {
 	return unionOf(ranges)
 }
 
-// unionOf sorts ranges, and joins those that overlap or touch.
 func unionOf(ranges []opRange) (union opRanges) {
 	slices.SortFunc(ranges, func(a, b opRange) int { return cmp.Compare(a.first, b.first) })
 	for _, r := range ranges {

@@ -140,7 +140,6 @@ func (s *State) checkDurable(above Op) []Violation {
 // injected fault can have destroyed their copy of it or of a later entry of the same log.
 func (s *State) excusedFrom(e *Entry) (excused Replicas) {
 	for _, voter := range s.VotersOf(e.View).Members() {
-		// Exposed has the entries that a fault can have destroyed. Look for one whose log includes e.
 		if !s.Replicas[voter].Exposed.Above(e.Op - 1).all(func(x *Entry) bool { return !x.Has(e) }) {
 			excused |= Only(voter)
 		}

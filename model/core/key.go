@@ -48,7 +48,6 @@ func (k key) boots(boots []Boot) key {
 	return k
 }
 
-// flags packs up to eight booleans into a byte.
 func flags(all ...bool) (packed byte) {
 	for i, set := range all {
 		if set {

@@ -42,7 +42,6 @@ func (e *Entry) Len() Op {
 	return e.Op
 }
 
-// extended returns the log with one more entry.
 func (e *Entry) extended(view, change View) *Entry {
 	next := &Entry{Op: e.Len() + 1, View: view, Change: change}
 	next.link(e)
@@ -93,7 +92,6 @@ func (e *Entry) Above(op Op) Set {
 	return entries
 }
 
-// change returns the field Change of the log's last entry, or 0 for an empty log.
 func (e *Entry) change() View {
 	if e == nil {
 		return 0
@@ -174,7 +172,6 @@ func (s Set) Lacking(log *Entry, above Op) []Op {
 	return ops
 }
 
-// with returns a new set that also has some other entries.
 func (s Set) with(others ...*Entry) Set { return SetOf(slices.Concat(s, others)) }
 
 func (s Set) all(holds func(*Entry) bool) bool {

@@ -19,7 +19,6 @@ func (s *State) nacks(v *Vote, e *Entry) bool {
 	return (!v.Untrusted || s.Bugs.CoreUntrustedNacks) && (!v.Log.Has(e) || v.Nacked.Has(e))
 }
 
-// withBase returns a copy of m whose headers are known above the op base.
 func (m *Merged) withBase(base Op) *Merged {
 	moved := *m
 	moved.Base = base
@@ -147,7 +146,6 @@ func continued(votes []*Vote, top *Vote) *Entry {
 	if isAhead {
 		log = committed
 	}
-	// Repeat until a pass over the votes appends nothing.
 	for before := log; ; before = log {
 		for _, v := range votes {
 			for _, e := range v.Detached.Above(log.Len()) {

@@ -83,7 +83,6 @@ func (s *State) acknowledge(r *Replica, step *Step) Refusal {
 		return installing
 	case !r.Stored.Has(e), !r.knows(e) && (!s.Bugs.CoreStaleBody || e.Op > r.Log.Len()):
 		return "the prepare is not stored in the log"
-	// An executed op needs no check of the earlier ones.
 	case e.Op <= r.CommitMin || s.Bugs.CoreAckOverHole:
 	case r.Base > r.CommitMin || r.Stored.Lacking(e, r.CommitMin) != nil:
 		return "an earlier op is neither executed nor stored"
@@ -117,7 +116,6 @@ func (s *State) commit(r *Replica, step *Step) Refusal {
 	return ""
 }
 
-// committable returns the log whose ops a primary may commit.
 func (s *State) committable(r *Replica) *Entry {
 	if s.Bugs.CoreCommitBeforeStore {
 		return r.Tip
@@ -136,7 +134,6 @@ func (s *State) counted(r *Replica, e *Entry) Replicas {
 	return s.VotersOf(r.View)
 }
 
-// commitQuorum returns the number of acknowledgements that commit an op in a view.
 func (s *State) commitQuorum(v View) int {
 	switch {
 	case s.Bugs.CoreCommitQuorumMinusOne:

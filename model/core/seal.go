@@ -27,7 +27,6 @@ func (s *State) nextBoot(r *Replica) int {
 	return r.Boot
 }
 
-// announce records that a replica has told the others of its view.
 func (s *State) announce(replica int) {
 	view := s.send(s.Replicas[replica].View)
 	view.Left |= Only(replica)

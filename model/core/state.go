@@ -272,7 +272,6 @@ func (s *State) Clone() *State {
 	return &c
 }
 
-// search returns the index of a view in s.Views, or where to insert it, and whether it is there.
 func (s *State) search(v View) (int, bool) {
 	if last := len(s.Views) - 1; last >= 0 && s.Views[last].View == v { // Most steps are in that view.
 		return last, true
@@ -302,7 +301,6 @@ func (s *State) send(v View) *Messages {
 	return s.Views[i]
 }
 
-// from returns the messages of a view and of all later views.
 func (s *State) from(v View) []*Messages {
 	i, _ := s.search(v)
 	return s.Views[i:]
@@ -332,7 +330,6 @@ func (s *State) settled(log *Entry, op Op, v View) bool {
 	return op == 0 || op <= log.Len() && slices.ContainsFunc(s.Views, callsCommitted)
 }
 
-// isUp reports whether the replica has booted from its present disk.
 func (r *Replica) isUp() bool { return r.Status != "" && r.Status != Blank }
 
 // isIdle reports whether the replica is not writing a change of view or log.
@@ -341,7 +338,6 @@ func (r *Replica) isIdle() bool { return r.Pending.Kind == 0 }
 // knows reports whether the replica has the header of an entry in its log.
 func (r *Replica) knows(e *Entry) bool { return e.Len() > r.Base && r.Log.Has(e) }
 
-// store records that the write of a body has completed.
 func (r *Replica) store(e *Entry) {
 	if e.Op > r.Checkpoint {
 		r.Stored.add(e)

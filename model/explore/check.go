@@ -33,7 +33,6 @@ func Check[S any, A Action](
 	}
 	cpuStart := cpu.Seconds()
 	s := newSearch(m, o)
-	// Apply the memory limit now, and undo that on return.
 	defer s.memory.begin(o.MemoryMax)()
 	stop, err := s.run(ctx)
 	if err != nil {
@@ -131,7 +130,6 @@ func (s *search[S, A]) run(ctx context.Context) (Stop, error) {
 		s.closeLevel()
 	}
 	for {
-		// Stop if a worker has found a defect of the model, such as a panic.
 		if err := s.defect(); err != nil {
 			return 0, err
 		}
@@ -184,7 +182,6 @@ func (s *search[S, A]) halted(ctx context.Context) Stop {
 	return 0
 }
 
-// full reports whether the search has reached Options.MaxStates.
 func (s *search[S, A]) full() bool {
 	if s.options.MaxStates <= 0 {
 		return false
@@ -243,7 +240,6 @@ func (s *search[S, A]) expand(ctx context.Context, chunks []*chunk[S]) (taken in
 		}
 	}
 	var group sync.WaitGroup
-	// Use at most one worker for each chunk. Worker 0 runs on this goroutine.
 	for _, w := range s.workers[1:max(1, min(len(s.workers), len(chunks)))] {
 		group.Go(func() { work(w) })
 	}
@@ -252,8 +248,6 @@ func (s *search[S, A]) expand(ctx context.Context, chunks []*chunk[S]) (taken in
 	return min(int(next.Load()), len(chunks))
 }
 
-// closeLevel collects what the workers found: the next level, counts, goals and
-// violations.
 func (s *search[S, A]) closeLevel() {
 	distinctBefore, queueBefore := s.distinct, s.queue
 	s.distinct, s.transitions, s.level = 0, 0, nil
@@ -321,7 +315,6 @@ func smallestFingerprint[S any](level []*chunk[S]) uint64 {
 	return least
 }
 
-// actions counts the successors by action name, those of a resumed run included.
 func (s *search[S, A]) actions() map[string]int {
 	actions := map[string]int{}
 	maps.Copy(actions, s.before)

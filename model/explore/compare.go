@@ -59,7 +59,6 @@ func Compare(a, b *Graph) *Difference {
 
 func (o Only) empty() bool { return o.States == 0 && o.Initial == 0 && len(o.Edges) == 0 }
 
-// only finds the states and edges that g has and other lacks.
 func only(g, other *Graph) Only {
 	o := Only{Edges: map[string]int{}}
 	var states []StateID
@@ -102,7 +101,6 @@ func only(g, other *Graph) Only {
 	return o
 }
 
-// text is the canonical text of a state, from the first graph that has it.
 func text(id StateID, graphs ...*Graph) string {
 	for _, g := range graphs {
 		if t, ok := g.texts[id]; ok {
@@ -119,7 +117,6 @@ type routes struct {
 	last  map[StateID]arc // The last edge of the path; none for initial states.
 }
 
-// routes finds the shortest paths by a breadth-first search from the initial states.
 func (g *Graph) routes() routes {
 	r := routes{graph: g, depth: map[StateID]int{}, last: map[StateID]arc{}}
 	out := map[StateID][]arc{}
@@ -145,7 +142,6 @@ func (g *Graph) routes() routes {
 	return r
 }
 
-// compare orders states by depth, unreachable ones last, then by id.
 func (r routes) compare(a, b StateID) int {
 	depthA, okA := r.depth[a]
 	depthB, okB := r.depth[b]
@@ -158,7 +154,6 @@ func (r routes) compare(a, b StateID) int {
 	return cmp.Or(cmp.Compare(depthA, depthB), compareIDs(a, b))
 }
 
-// labels returns the labels of the edges on the shortest path to a state.
 func (r routes) labels(id StateID) []string {
 	labels := []string{}
 	for a, ok := r.last[id]; ok; a, ok = r.last[a.from] {

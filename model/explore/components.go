@@ -65,7 +65,6 @@ type tarjanCall struct {
 	edge  int
 }
 
-// enter begins the visit of a state, whose first outgoing edge is edge.
 func (t *tarjan) enter(state int32, edge int) {
 	t.seen++
 	t.order[state], t.low[state] = t.seen, t.seen
@@ -125,7 +124,6 @@ func (f *fairGraph[S, A]) way(
 	return nil
 }
 
-// steps converts edge indexes to the steps of a path.
 func (f *fairGraph[S, A]) steps(edges []int) []Step[S, A] {
 	return lists.Map(edges, func(e int) Step[S, A] {
 		return Step[S, A]{Action: f.edges[e].action, State: f.states[f.edges[e].to]}
@@ -143,7 +141,6 @@ func (f *fairGraph[S, A]) shortestPending(
 	n := int32(len(f.states))
 	by := make(map[int32]discovery, n) // How each node was first reached.
 	var queue []int32
-	// wasWaiting says that the previous node was already waiting for To.
 	visit := func(i int32, wasWaiting bool, from int32, edge int) {
 		if toIsFalse[i] && (wasWaiting || p.From(f.states[i])) {
 			i += n
@@ -170,7 +167,6 @@ func (f *fairGraph[S, A]) shortestPending(
 	return nil, 0
 }
 
-// pathTo returns the path by which shortestPending has reached one of its nodes.
 func (f *fairGraph[S, A]) pathTo(at int32, by map[int32]discovery) []Step[S, A] {
 	var edges []int
 	for d := by[at]; d.from >= 0; d = by[at] {

@@ -54,7 +54,6 @@ func EachCover[S any, A Action](
 	return nil
 }
 
-// cover is the state of a greedy edge cover.
 type cover[S any, A Action] struct {
 	graph   *enumeration[S, A]
 	taken   []bool // By edge.
@@ -93,7 +92,6 @@ func (c *cover[S, A]) reach(i int32) {
 	}
 }
 
-// extend continues the path from state i along uncovered edges.
 func (c *cover[S, A]) extend(i int32) {
 	for c.untaken[i] > 0 {
 		e := c.choose(i)
@@ -117,7 +115,6 @@ func (c *cover[S, A]) choose(i int32) int {
 	return c.next[i]
 }
 
-// take appends edge e, which starts in state i, to the path.
 func (c *cover[S, A]) take(i int32, e int) {
 	if !c.taken[e] {
 		c.taken[e] = true

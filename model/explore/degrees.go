@@ -11,7 +11,6 @@ type Degrees struct {
 	Final int
 }
 
-// count records an expanded state with n successors.
 func (w *worker[S, A]) count(n int) {
 	for len(w.degrees) <= n {
 		w.degrees = append(w.degrees, 0)
@@ -33,7 +32,6 @@ func (s *search[S, A]) degrees() []int {
 	return all
 }
 
-// degreesOf summarizes a histogram in which all[n] counts the states with n successors.
 func degreesOf(all []int) Degrees {
 	var d Degrees
 	states, successors := 0, 0

@@ -104,10 +104,8 @@ func doubledIfFull[E any](list []E) []E {
 	return slices.Grow(list, len(list))
 }
 
-// out returns the range of the edges out of state i.
 func (g *enumeration[S, A]) out(i int32) (from, to int) { return g.first[i], g.first[i+1] }
 
-// pathToCurrent returns a shortest path to the current state.
 func (g *enumeration[S, A]) pathToCurrent() (path []Step[S, A]) {
 	for i := g.current; i >= 0; i = g.discovery[i].from {
 		step := Step[S, A]{State: g.states[i]}

@@ -183,7 +183,6 @@ func (f *validator[S, A]) follow(
 		result.Entries++
 	}
 	final := level[0].candidates
-	// Prefer a behaviour that breaks no invariant.
 	unbroken := slices.IndexFunc(final, func(c *candidate[S, A]) bool { return !c.broken })
 	result.Path = final[max(unbroken, 0)].path()
 	if f.foreign > 0 {
@@ -209,7 +208,6 @@ func (c *candidate[S, A]) path() (path []Step[S, A]) {
 	return path
 }
 
-// validator is one run of Follow.
 type validator[S any, A Action] struct {
 	model     Model[S, A]
 	unlogged  int
@@ -280,7 +278,6 @@ func (f *validator[S, A]) unchecked(
 	return clauses, nil
 }
 
-// judged evaluates the invariants in the candidate's state, sets c.broken, and returns c.
 func (f *validator[S, A]) judged(c *candidate[S, A]) *candidate[S, A] {
 	f.current = c
 	c.broken = c.before != nil && c.before.broken ||
@@ -288,7 +285,6 @@ func (f *validator[S, A]) judged(c *candidate[S, A]) *candidate[S, A] {
 	return c
 }
 
-// key identifies a candidate by its state, and by whether its behaviour has broken an invariant.
 func (f *validator[S, A]) key(c *candidate[S, A]) string {
 	return string(f.model.Key(fmt.Append(nil, c.broken), c.State))
 }

@@ -221,7 +221,6 @@ func (f *validator[S, A]) followStreams(
 	ctx context.Context, initial []*candidate[S, A], streams []stream, result *Followed[S, A],
 ) error {
 	trustsClocks := f.skew == nil && isOrderedByTime(streams)
-	// Without a known skew, first assume that the clocks are exact.
 	if trustsClocks {
 		f.skew = new(time.Duration)
 	}
@@ -276,7 +275,6 @@ func (f *validator[S, A]) doubtUnit(
 		"In %v: %s", ErrUndecided, unit, rejection.Error())
 }
 
-// spanOf returns the time from the first entry to the last.
 func spanOf(streams []stream) time.Duration {
 	var times []time.Time
 	for _, s := range streams {

@@ -108,7 +108,6 @@ func (g *Graph) Counts() (states, edges int, perAction map[string]int) {
 	return len(g.states), len(g.edges), perAction
 }
 
-// actionName is a label without its parameters.
 func actionName(label string) string {
 	name, _, _ := strings.Cut(label, "(")
 	return name
@@ -159,7 +158,6 @@ func (g *Graph) sortedStates() []StateID {
 	return slices.SortedFunc(maps.Keys(g.states), compareIDs)
 }
 
-// sortedArcs orders edges by label text, then by source, then by target.
 func (g *Graph) sortedArcs() []arc {
 	return slices.SortedFunc(maps.Keys(g.edges), func(a, b arc) int {
 		return cmp.Or(cmp.Compare(g.labels[a.label], g.labels[b.label]),

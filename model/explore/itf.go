@@ -154,7 +154,6 @@ func (r *textReader) itfValue() (any, error) {
 	return text, nil // A model value.
 }
 
-// itfPairs reads a function and hands each pair to visit.
 func (r *textReader) itfPairs(visit func(key, value any) error) error {
 	return readPairs(r, r.itfValue, func(key any) error {
 		value, err := r.itfValue()

@@ -78,7 +78,6 @@ func (d *diagram) add(state int, arrow Arrow) error {
 	return nil
 }
 
-// mermaidText escapes the characters that have a meaning in Mermaid's syntax.
 func mermaidText(text string) string {
 	return strings.NewReplacer(";", "#59;", "#", "#35;", "<", "#lt;", ">", "#gt;",
 		"%", "#37;").Replace(oneLine(text))

@@ -68,8 +68,6 @@ func (w *worker[S, A]) survive(depth uint32, fp uint64) {
 	}
 }
 
-// defect returns an error for the defect that leastDefect chooses among those of all workers, or
-// nil.
 func (s *search[S, A]) defect() error {
 	var d *defect
 	for _, w := range s.workers {

@@ -52,7 +52,6 @@ func (s *search[S, A]) initialStep(n uint32) (step Step[S, A], ok bool) {
 	return step, true
 }
 
-// successor returns successor number n of s.
 func (m Model[S, A]) successor(s S, n uint32) (step Step[S, A], ok bool) {
 	i := uint32(0)
 	m.Next(s, func(a A, t S) {

@@ -111,7 +111,6 @@ func variables(lines []string) []variable {
 	})
 }
 
-// changes returns a line for each variable that differs between two states.
 func changes(before, now []variable) []string {
 	old := map[string]variable{}
 	for _, v := range before {

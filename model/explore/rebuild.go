@@ -63,7 +63,6 @@ func (s *search[S, A]) ancestors(wanted []uint64) ([][]slot, error) {
 	var levels [][]slot
 	seen := map[uint64]bool{}
 	for _, fp := range wanted {
-		// Follow the predecessors up to an initial state, whose predecessor is 0, or to a known one.
 		for fp != 0 && !seen[fp] {
 			seen[fp] = true
 			at := *s.visited.shards[fp>>(64-shardBits)].find(fp)
@@ -101,10 +100,8 @@ func (s *search[S, A]) rebuildInitial(slots []slot) ([]rebuilt[S], error) {
 	return known, nil
 }
 
-// rebuildLevel computes the states of slots from those of the level before.
 func (s *search[S, A]) rebuildLevel(before []rebuilt[S], slots []slot) ([]rebuilt[S], error) {
 	slices.SortFunc(before, func(a, b rebuilt[S]) int { return cmp.Compare(a.fp, b.fp) })
-	// Each worker expands an equal share of the previous level.
 	cores := max(1, min(len(s.workers), runtime.GOMAXPROCS(0)))
 	parts := make([][]rebuilt[S], cores)
 	errs := make([]error, cores)

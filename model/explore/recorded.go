@@ -47,7 +47,6 @@ type entry struct {
 	record itfObject
 }
 
-// isEmpty reports whether the entry says nothing about the model.
 func (e entry) isEmpty() bool { return e.label == "" && len(e.values) == 0 }
 
 // actionFields are the fields in which an entry may name its action.
@@ -182,7 +181,6 @@ func entryOf(
 	return e
 }
 
-// differing lists the variables to which the entry gives other values than the state has.
 func (e entry) differing(state itfObject) []string {
 	return lists.Filter(slices.Sorted(maps.Keys(e.values)), func(name string) bool {
 		return !e.fits(e.values[name], state[name])
@@ -244,7 +242,6 @@ func (e entry) fits(recorded, value any) bool {
 	return false
 }
 
-// areAmong reports whether each recorded value fits one of the model's values.
 func (e entry) areAmong(recorded, values []any) bool {
 	for _, r := range recorded {
 		if !slices.ContainsFunc(values, func(value any) bool { return e.fits(r, value) }) {

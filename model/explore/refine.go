@@ -156,7 +156,6 @@ func (r *refiner[S, A, T, B]) checkSteps(s S) error {
 	return nil
 }
 
-// successors returns the successors of an image, by key.
 func (r *refiner[S, A, T, B]) successors(key string, t T) map[string]string {
 	r.mutex.Lock()
 	allowed, ok := r.allowed[key]

@@ -65,7 +65,6 @@ type saved struct {
 	next            []uint64 // States of the next level that are known already.
 }
 
-// waiting is the number of known states that are not expanded.
 func (s *search[S, A]) waiting() int { return countStates(s.level) + countStates(s.rest) }
 
 func countStates[S any](chunks []*chunk[S]) int {
@@ -102,8 +101,6 @@ func names[S any, A Action](m Model[S, A]) (properties, goals []string) {
 		lists.Map(m.Sometimes, func(g Goal[S]) string { return g.Name })
 }
 
-// save writes the search to a temporary file in the same directory, syncs it, and renames it to
-// name.
 func (s *search[S, A]) save(name string) (err error) {
 	file, err := os.CreateTemp(filepath.Dir(name), filepath.Base(name)+".*")
 	if err != nil {
@@ -135,7 +132,6 @@ func (s *search[S, A]) writeVisited(w *saveWriter) {
 	w.number(uint64(s.distinct))
 	for i := range s.visited.shards {
 		for _, slot := range s.visited.shards[i].slots {
-			// Fingerprint 0 marks a free slot.
 			if slot.fp != 0 {
 				w.number(slot.fp)
 				w.number(slot.parent)
@@ -174,7 +170,6 @@ func writeList[T any](w *saveWriter, list []T, write func(T)) {
 	}
 }
 
-// truth writes true as 1, and false as 0.
 func (w *saveWriter) truth(b bool) {
 	w.number(map[bool]uint64{true: 1}[b])
 }

@@ -98,7 +98,6 @@ func FirstViolation[S any, A Action](m Model[S, A], path []Step[S, A]) *Violatio
 	return nil
 }
 
-// withoutCycles returns the path without the steps between two visits of the same state.
 func withoutCycles[S any, A Action](m Model[S, A], path []Step[S, A]) []Step[S, A] {
 	var kept []Step[S, A]
 	var keys []string

@@ -39,7 +39,6 @@ func WriteTLA[S any, A Action](
 			label = oneLine(step.Action.String()) + changedIn(before, now)
 		}
 		fmt.Fprintf(&b, "\n\\* %d: %s\nState%d ==\n", i+1, label, i+1)
-		// The first variable opens the record with "[", and the last one closes it.
 		for j, v := range now {
 			fmt.Fprintf(&b, "  %s %s |-> %s", []string{",", "["}[1-min(j, 1)], v.name, v.value)
 			b.WriteString([]string{"\n", " ]\n"}[(j+1)/len(now)])
@@ -91,7 +90,6 @@ func changedIn(before, now []binding) string {
 // oneLine collapses all white space, so that a newline in text cannot end a TLA+ comment.
 func oneLine(text string) string { return strings.Join(strings.Fields(text), " ") }
 
-// stateInTLA reads the canonical text of a state.
 func stateInTLA(text []byte) ([]binding, error) {
 	r := &textReader{text: text}
 	var state []binding
@@ -130,7 +128,6 @@ func (r *textReader) peek() byte {
 	return 0
 }
 
-// value reads one value and returns it in TLA+.
 func (r *textReader) value() (string, error) {
 	switch c := r.peek(); {
 	case c == '[':
@@ -182,7 +179,6 @@ func (r *textReader) list(closing byte, what string, element func() error) error
 	return nil
 }
 
-// readSet reads a set, each member with read.
 func readSet[V any](r *textReader, read func() (V, error)) ([]V, error) {
 	members := []V{}
 	err := r.list('}', "set", func() error {

@@ -178,7 +178,6 @@ func argumentsOf(c *Config, kind ActionKind) []int {
 		last = c.N - 1
 	case quorumParameter:
 		sets := c.voterSets()
-		// With MergeAgain, a new primary may also merge the votes of any set larger than a quorum.
 		for size := c.Quorums().ViewChange + 1; c.MergeAgain && size <= c.N; size++ {
 			sets = slices.Concat(sets, setsOf[c.N][size])
 		}

@@ -55,7 +55,6 @@ func Canonical(dst []byte, c Config, s State) []byte {
 	return w.out
 }
 
-// canonicalWriter appends canonical text.
 type canonicalWriter struct {
 	n   int // Replicas.
 	out []byte
@@ -73,7 +72,6 @@ func (w *canonicalWriter) views(c *Config, s *State) []int {
 	return textOrder(0, highest)
 }
 
-// textOrder returns the numbers first..last, sorted as decimal strings.
 func textOrder(first, last int) []int {
 	numbers := make([]int, 0, last-first+1)
 	for n := first; n <= last; n++ {
@@ -111,8 +109,7 @@ func (w *canonicalWriter) field(before byte, name string) *canonicalWriter {
 }
 
 // perReplica writes a field of the state that is a function on the replicas. Like the other lists
-// here, it writes "[" before the first pair, and "," before each later one. value writes the value
-// for one replica.
+// here, it writes "[" before the first pair, and "," before each later one.
 func (w *canonicalWriter) perReplica(name string, value func(r int)) {
 	w.field(',', name)
 	for r := range w.n {
@@ -124,8 +121,7 @@ func (w *canonicalWriter) perReplica(name string, value func(r int)) {
 	w.byte(']')
 }
 
-// perView writes a field of the state that is a function on the views. value writes the value for
-// the messages of one view.
+// perView writes a field of the state that is a function on the views.
 func (w *canonicalWriter) perView(s *State, name string, views []int,
 	value func(*viewMessages),
 ) {
@@ -139,7 +135,6 @@ func (w *canonicalWriter) perView(s *State, name string, views []int,
 	w.byte(']')
 }
 
-// set writes the members in the order of their texts.
 func (w *canonicalWriter) set(n int, member func(i int)) {
 	w.byte('{')
 	if n == 1 {

@@ -39,7 +39,6 @@ func (e Entry) append(dst []byte) []byte {
 	return strconv.AppendUint(dst, uint64(e.Request), 10)
 }
 
-// compare orders entries by op, then view, then request.
 func (e Entry) compare(other Entry) int {
 	return cmp.Or(cmp.Compare(e.Op, other.Op), cmp.Compare(e.View, other.View),
 		cmp.Compare(e.Request, other.Request))
@@ -62,12 +61,10 @@ func (l Log) At(op Op) (Entry, bool) {
 	return l[op-1], true
 }
 
-// has reports whether the log holds entry e at e's op.
 func (l Log) has(e Entry) bool {
 	return e.Op >= 1 && e.Op <= l.Head() && l[e.Op-1] == e
 }
 
-// with returns the log extended by e.
 func (l Log) with(e Entry) Log {
 	extended := make(Log, len(l)+1)
 	copy(extended, l)
@@ -75,7 +72,6 @@ func (l Log) with(e Entry) Log {
 	return extended
 }
 
-// upTo returns the first n entries, or all if there are fewer.
 func (l Log) upTo(n Op) Log {
 	if n >= l.Head() {
 		return l
@@ -83,7 +79,6 @@ func (l Log) upTo(n Op) Log {
 	return l[:n:n]
 }
 
-// above returns the entries above op n of a log.
 func (l Log) above(n Op) Log {
 	if n >= l.Head() {
 		return nil
@@ -91,7 +86,6 @@ func (l Log) above(n Op) Log {
 	return l[n:]
 }
 
-// in reports whether every entry of the log is in the set.
 func (l Log) in(set EntrySet) bool {
 	return !slices.ContainsFunc(l, func(e Entry) bool { return !set.Has(e) })
 }
@@ -142,7 +136,6 @@ func (s EntrySet) at(op Op) EntrySet {
 	return s[from:to]
 }
 
-// with returns the set with e.
 func (s EntrySet) with(e Entry) EntrySet {
 	i, found := s.search(e)
 	if found {
@@ -155,12 +148,10 @@ func (s EntrySet) with(e Entry) EntrySet {
 	return extended
 }
 
-// without returns the set without the entries of a log.
 func (s EntrySet) without(l Log) EntrySet {
 	return lists.Filter(s, func(e Entry) bool { return !slices.Contains(l, e) })
 }
 
-// upTo returns the entries at or below op n.
 func (s EntrySet) upTo(n Op) EntrySet {
 	i, _ := s.search(Entry{Op: n + 1})
 	return s[:i:i]

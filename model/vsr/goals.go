@@ -40,15 +40,12 @@ var situations = []situation{
 	{"a new primary starves", among(2, from(1, 1, 1)), starves},
 }
 
-// from returns a predicate that accepts a configuration with at least the given bounds.
 func from(maxRequest, maxView, maxCrash int) func(Config) bool {
 	return func(c Config) bool {
 		return c.MaxRequest >= maxRequest && c.MaxView >= maxView && c.MaxCrash >= maxCrash
 	}
 }
 
-// among returns a predicate that accepts a configuration with at least the given number of
-// replicas, if allowed accepts it too.
 func among(replicas int, allowed func(Config) bool) func(Config) bool {
 	return func(c Config) bool { return c.N >= replicas && allowed(c) }
 }
@@ -148,8 +145,6 @@ func LiveActions(c Config) []ActionKind {
 	return kinds
 }
 
-// canStep reports whether any replica can take an action. A search that visits the
-// state then takes it.
 func canStep(c *Config, s *State, kind ActionKind) bool {
 	taken := false
 	for r := range s.n {

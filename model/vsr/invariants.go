@@ -261,7 +261,6 @@ type lagging struct {
 	replica   int
 }
 
-// lagging finds a replica that is behind, or an unfinished view change.
 func (s *State) lagging(c *Config) lagging {
 	for p := range s.n {
 		if s.stable(c, p) {
@@ -293,7 +292,6 @@ func (s *State) onlyCrashedHold(e Entry) bool {
 	})
 }
 
-// entryText returns the log's entry at op as text, or "nothing".
 func entryText(l Log, op Op) string {
 	if e, found := l.At(op); found {
 		return e.String()

@@ -25,7 +25,6 @@ func decide(c *Config, votes []*Vote, held EntrySet) (merged *Merged, canonical 
 	return &Merged{Log: canonical.upTo(kept), Commit: commit}, canonical
 }
 
-// gather counts the votes that have the body of an entry, and the votes that nack it.
 func gather(c *Config, votes []*Vote, e Entry) merge.Evidence {
 	evidence := merge.Evidence{Votes: len(votes)}
 	for _, vote := range votes {

@@ -27,7 +27,6 @@ func (f refusal) ok() bool {
 	return f.found == ""
 }
 
-// String is the reason in words, empty if there is none.
 func (f refusal) String() string {
 	if f.ok() {
 		return ""
@@ -39,14 +38,12 @@ func (f refusal) String() string {
 	return fmt.Sprintf(f.found+", expected "+f.wanted, values...)
 }
 
-// statusFound has the text of refusal.found for each status.
 var statusFound = [...]string{
 	StatusNormal:     "r%d is in status normal",
 	StatusViewChange: "r%d is in status view_change",
 	StatusRecovering: "r%d is in status recovering",
 }
 
-// wantStatus returns a refusal unless replica r has the status. wanted describes that status.
 func (s *State) wantStatus(r int, status Status, wanted string) refusal {
 	if s.status[r] == status {
 		return enabled

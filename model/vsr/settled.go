@@ -174,7 +174,6 @@ func withoutEmpty(network []*viewMessages) []*viewMessages {
 // lowered is the log without its first n entries, the others renumbered.
 func (l Log) lowered(n Op) Log { return l.above(n).lowerEach(n) }
 
-// lowerEach subtracts n from the op of each entry, and raiseEach adds n.
 func (l Log) lowerEach(n Op) Log {
 	return lists.Map(l, func(e Entry) Entry { return e.Lowered(n) })
 }

@@ -245,7 +245,6 @@ func (s *State) hasHole(c *Config, r int) bool {
 	return s.contiguous(c, r) < s.headers[r].Head()
 }
 
-// statusCount counts the replicas that are in view v with the given status.
 func (s *State) statusCount(status Status, v View) int {
 	return scaffold.Count(s.n, func(r int) bool { return s.status[r] == status && s.view[r] == v })
 }

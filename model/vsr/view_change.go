@@ -114,7 +114,6 @@ func voteWantedGuard(c *Config, s *State, r int) refusal {
 	return enabled
 }
 
-// votesOf returns the votes for view v that the members of a quorum have sent.
 func votesOf(s *State, v View, quorum ReplicaSet) []*Vote {
 	votes := make([]*Vote, 0, s.n)
 	for r, vote := range s.messages(v).votes {
@@ -177,7 +176,6 @@ func mergeAgainGuard(c *Config, s *State, p int, voters ReplicaSet) refusal {
 	return enabled
 }
 
-// votersOf returns the replicas that have voted for view v.
 func (s *State) votersOf(v View) ReplicaSet {
 	m := s.messages(v)
 	return scaffold.Where[ReplicaSet](len(m.votes), func(r int) bool { return m.votes[r] != nil })
@@ -290,7 +288,6 @@ func adopt(c *Config, s *State, r int, v View, log Log, commit Op) State {
 		t.bodies[r] = s.bodies[r].upTo(prefix)
 	}
 	if t.prepareOKUseful(v) {
-		// vouched is the set of entries that r has acknowledged in view v.
 		vouched := s.messages(v).prepareOKs[r]
 		before := len(vouched)
 		for _, e := range ackable.above(commit) {

@@ -10,7 +10,6 @@ import (
 	"github.com/viewstamp/viewstamp/model/explore"
 )
 
-// export writes a counterexample in each format that the flags ask for.
 func (r run[S, A]) export(path []explore.Step[S, A], stdout io.Writer) error {
 	for _, format := range []struct {
 		file  string

@@ -16,7 +16,6 @@ import (
 // errPrinted marks an error that package flag has already printed.
 var errPrinted = errors.New("invalid flag")
 
-// settings are the values of the flags.
 type settings struct {
 	options                explore.Options
 	time, progress         time.Duration
@@ -71,7 +70,6 @@ func parse(flags *flag.FlagSet, args []string) (*settings, error) {
 	return s, nil
 }
 
-// define adds the checker's flags to the set.
 func (s *settings) define(flags *flag.FlagSet) {
 	duration := func(to *time.Duration) func(string) error {
 		return func(text string) (err error) { *to, err = units.ParseDuration(text); return err }
@@ -122,7 +120,6 @@ func (s *settings) define(flags *flag.FlagSet) {
 	})
 }
 
-// exportsToStdout reports whether a counterexample is to be written to "-", standard output.
 func (s *settings) exportsToStdout() bool {
 	return s.tla == "-" || s.itf == "-" || s.mermaid == "-"
 }

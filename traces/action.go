@@ -66,7 +66,6 @@ func Actions() []string {
 	}
 }
 
-// actions caches [Actions] for ValidAction. It is never modified.
 var actions = Actions()
 
 // ValidAction reports whether name is one of [Actions]. The comparison is case-sensitive.

@@ -126,8 +126,6 @@ func checkArgs(a *Args, replicas int) *FormatError {
 	return nil
 }
 
-// checkState returns the first format error in a state, or nil. If saysStatus is false, the status
-// may be empty.
 func checkState(s *ReplicaState, saysStatus bool) *FormatError {
 	switch s.Status {
 	case StatusNormal, StatusViewChange, StatusRecovering:
@@ -187,7 +185,6 @@ func excerpt(text string) string {
 	return text[:end] + "..."
 }
 
-// list prints numbers between two brackets.
 func list[N int | uint64](numbers []N, open, closing string) string {
 	return open + lists.Join(numbers, ",", func(n N) string { return fmt.Sprint(n) }) + closing
 }

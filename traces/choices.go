@@ -98,7 +98,6 @@ type Choices struct {
 	Detached []string `json:"detached,omitempty"`
 }
 
-// checkChoices returns the first format error in the choices of an event, or nil.
 func checkChoices(c *Choices) *FormatError {
 	if c == nil {
 		return nil

@@ -17,7 +17,6 @@ func Describe(e Event) string {
 	return describeStep(e) + " -> " + describeState(e.After) + describeEpoch(e)
 }
 
-// describeStep returns the first part of an event's line: its group, replica, action and arguments.
 func describeStep(e Event) string {
 	var b strings.Builder
 	if e.Group != "" && e.Group != "0" {

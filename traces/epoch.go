@@ -62,7 +62,6 @@ func EpochFields(e Event) []Field {
 	return fields
 }
 
-// describeEpoch returns the [EpochFields], each with a space in front.
 func describeEpoch(e Event) (text string) {
 	for _, field := range EpochFields(e) {
 		text += " " + field.Name + "=" + field.Value
@@ -70,7 +69,6 @@ func describeEpoch(e Event) (text string) {
 	return text
 }
 
-// checkEpoch returns the first format error in the epoch of an event, or nil.
 func checkEpoch(e *Event) *FormatError {
 	voters := e.Epoch.Voters
 	for i, voter := range voters {

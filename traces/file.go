@@ -15,7 +15,6 @@ import (
 	"github.com/viewstamp/viewstamp/internal/util/input"
 )
 
-// zstdSuffix marks a compressed trace.
 const zstdSuffix = ".zst"
 
 // Open opens a trace for reading one event at a time and checks its header. The path may be a

@@ -115,8 +115,6 @@ func (t *Reader) readLine() ([]byte, error) {
 	return line, t.checkText(line)
 }
 
-// checkText returns a FormatError that names the first byte of line that is not valid UTF-8, or
-// nil.
 func (t *Reader) checkText(line []byte) error {
 	if utf8.Valid(line) {
 		return nil
@@ -133,7 +131,6 @@ func (t *Reader) checkText(line []byte) error {
 		fmt.Sprintf("byte %#02x in column %d", line[offset], offset+1)))
 }
 
-// truncated is like at, and also marks the error as caused by the end of the input.
 func (t *Reader) truncated(bad *FormatError) error {
 	bad.Truncated = true
 	return t.at(bad)

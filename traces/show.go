@@ -92,8 +92,6 @@ func EachChange(t *Trace, filter Filter, visit func(e Event, change string)) {
 	}
 }
 
-// showHeader prints the trace's source, seed and quorum sizes. For a counterexample, it also prints
-// the mutant and the violated property.
 func showHeader(out io.Writer, t *Trace) {
 	h := t.Header
 	fmt.Fprintf(out, "%s: source=%s seed=%d", cmp.Or(t.Path, "trace"), token(h.Source), h.Seed)
@@ -116,7 +114,6 @@ func showHeader(out io.Writer, t *Trace) {
 	fmt.Fprintln(out)
 }
 
-// showEpochs prints the voters of each epoch that an event records.
 func showEpochs(out io.Writer, t *Trace) {
 	shown := map[uint32]bool{}
 	for i := range t.Events {
@@ -146,9 +143,6 @@ func (f Filter) keeps(e Event, previous ReplicaState, viewBefore uint32) bool {
 	return f.Op == 0 || f.Op == e.Args.Op || concerns(f.Op, previous, e.After)
 }
 
-// concerns reports whether the step between two states of a replica changed anything about op:
-// whether it is in the log, hollow, in the pipeline, executed or committed, or its checksum at the
-// head of the log.
 func concerns(op uint64, a, b ReplicaState) bool {
 	atHead := op == a.OpHead && op == b.OpHead
 	return (op <= a.OpHead) != (op <= b.OpHead) ||

@@ -20,7 +20,6 @@ type binding struct {
 	past *settledOps
 }
 
-// pair is a checksum and the entry that it belongs to.
 type pair struct {
 	checksum string
 	entry    vsr.Entry
@@ -62,7 +61,6 @@ func (b *binding) with(checksum string, e vsr.Entry) (*binding, bool) {
 	return &c, true
 }
 
-// settled returns a copy of the binding with the pairs of latest moved into the maps.
 func (b *binding) settled() binding {
 	c := binding{
 		entries: maps.Clone(b.entries), checksums: maps.Clone(b.checksums), past: b.past,

@@ -188,7 +188,6 @@ func (c *Checker) Add(e traces.Event) *Mismatch {
 	c.hasChecksum = c.hasChecksum || namesOp(e)
 	g.now = next
 	g.seen.see(e)
-	// Remove the ops that all replicas have executed, if there are enough of them.
 	g.settled()
 	c.report.Events++
 	c.report.States = max(c.report.States, len(next))
@@ -247,7 +246,6 @@ func (c *Checker) Report() Report {
 	return report
 }
 
-// group returns the checker of a group, which begins in the model's initial state.
 func (c *Checker) group(id string) *checker {
 	g := c.groups[id]
 	if g == nil {

@@ -15,7 +15,6 @@ import (
 // must be a behaviour of that one too. Only a few simulated runs are that simple, because a real
 // node takes checkpoints.
 
-// newForCore returns the checker of a trace of version 3.
 func newForCore(header traces.Header, path string) (*Checker, error) {
 	if header.Replicas > core.ReplicasMax || header.Replicas < 0 {
 		return nil, &traces.FormatError{
@@ -34,7 +33,6 @@ func newForCore(header traces.Header, path string) (*Checker, error) {
 	return c, err
 }
 
-// addToCore is [Checker.Add] for a trace of version 3.
 func (c *Checker) addToCore(e *traces.Event) *Mismatch {
 	if why := c.core.Add(e); why != "" {
 		state := traces.Describe(traces.Event{

@@ -28,7 +28,6 @@ type explanation struct {
 	transfers [vsr.NMax]bool
 }
 
-// at returns the explanation with another state.
 func (x explanation) at(s vsr.State) *explanation {
 	x.state = s
 	return &x
@@ -70,7 +69,6 @@ func (x explanation) diff(e traces.Event) []traces.FieldDiff {
 	if got.Stop == traces.StopChecksumMismatch && want.Stop == traces.StopMissingBody {
 		want.Stop = got.Stop // The model has one reason for both.
 	}
-	// Ops in a hole may appear to lack their bodies, although the model has those.
 	overHole(&want, got, x.hole[e.Replica])
 	return slices.DeleteFunc(traces.Diff(want, got), func(d traces.FieldDiff) bool {
 		return !e.Says(d.Field)
@@ -116,7 +114,6 @@ func (x explanation) agrees(a vsr.Action, e traces.Event) (explanation, bool) {
 	return x, true
 }
 
-// concerns checks the op and checksum of an event against the log's entry at op.
 func (x explanation) concerns(op vsr.Op, log vsr.Log, args traces.Args) (explanation, bool) {
 	if entry, ok := log.At(op); ok {
 		return x.names(entry, args)
@@ -124,7 +121,6 @@ func (x explanation) concerns(op vsr.Op, log vsr.Log, args traces.Args) (explana
 	return x, false
 }
 
-// names checks the op and checksum of an event against an entry.
 func (x explanation) names(entry vsr.Entry, args traces.Args) (explanation, bool) {
 	if args.Op != 0 && args.Op != uint64(entry.Op) {
 		return x, false
@@ -228,7 +224,6 @@ func (c *checker) stutter(e traces.Event) []explanation {
 	return next
 }
 
-// keep appends the explanation to next if it matches the state that the event records.
 func (x explanation) keep(next []explanation, e traces.Event) []explanation {
 	if matched, ok := x.matches(e); ok {
 		return append(next, matched)

@@ -26,7 +26,6 @@ type history struct {
 // settleEvery is how many ops must have settled before they are put aside.
 const settleEvery = 128
 
-// settled puts ops aside if there are enough of them.
 func (c *checker) settled() {
 	if len(c.now) != 1 || c.every == 0 {
 		return
@@ -193,7 +192,6 @@ func (h *history) holds(e traces.Event) bool {
 // equal n.
 func lowered(e traces.Event, n uint64) (traces.Event, bool) {
 	ok := true
-	// lowest is the least value that the op may have after the subtraction.
 	lower := func(op *uint64, lowest uint64) {
 		ok = ok && *op >= n+lowest
 		*op -= n

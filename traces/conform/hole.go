@@ -15,7 +15,6 @@ import (
 // event that shows an op as hollow although the model has its body. Only an adoption can open or
 // widen a hole.
 
-// opens reports whether the replica adopts a log in the event, which may leave a hole.
 func opens(e traces.Event) bool {
 	return e.Action == traces.ActionReceiveStartView || e.Action == traces.ActionRecover ||
 		e.Action == traces.EventRaiseHead

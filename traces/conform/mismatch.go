@@ -25,7 +25,6 @@ type Mismatch struct {
 	Nearest []string
 }
 
-// nearestMax bounds the steps that a mismatch lists.
 const nearestMax = 4
 
 // String describes the mismatch in a few lines of text.
@@ -65,7 +64,6 @@ func (c *checker) mismatch(e traces.Event, boot string) *Mismatch {
 		return m
 	}
 	for _, x := range c.now[:min(len(c.now), lastMax)] {
-		// own says why the event's own action does not fit this state.
 		own := ""
 		if ofCheckpoints(e) {
 			_, own = c.checkpoint(x, e)

@@ -60,7 +60,6 @@ func (o *settledOps) extend(last, e vsr.Entry) {
 	o.head = e.Op
 }
 
-// log returns the entries of all stored ops.
 func (o *settledOps) log() vsr.Log {
 	log := make(vsr.Log, 0, o.head)
 	for i, e := range o.runs {
@@ -75,9 +74,7 @@ func (o *settledOps) log() vsr.Log {
 	return log
 }
 
-// at returns the entry of a stored op.
 func (o *settledOps) at(op vsr.Op) vsr.Entry {
-	// The last run that begins at or below op.
 	e := o.runs[sort.Search(len(o.runs)-1, func(i int) bool { return o.runs[i+1].Op > op })]
 	e.Request += vsr.Request(op - e.Op)
 	e.Op = op
@@ -117,7 +114,6 @@ func (o *settledOps) name(checksum string, e vsr.Entry) {
 	}
 }
 
-// put stores a value in a map, which it makes on first use.
 func put[V any](m *map[sum]V, s sum, value V) {
 	if *m == nil {
 		*m = map[sum]V{}

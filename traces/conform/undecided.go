@@ -110,7 +110,6 @@ func (c *checker) losesBody(e traces.Event) bool {
 	})
 }
 
-// giveUp stops checking one group. The other groups are still checked.
 func (c *Checker) giveUp(g *checker, why string) {
 	g.abandoned, g.now = true, nil
 	c.report.Undecided = cmp.Or(c.report.Undecided, why)

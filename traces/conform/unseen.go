@@ -41,7 +41,6 @@ func (c *checker) unseenChanges(x explanation, e traces.Event) []explanation {
 			if uint32(s.View(e.Replica)) == e.After.View {
 				// The adopted log may use bodies that the replica had fetched earlier for a merged log.
 				next := x.at(s).recall(s.Log(e.Replica), e)
-				// The adopted log may have had a hole (hole.go). Record how far that hole can reach.
 				if c.compact {
 					next.adopted[e.Replica] = max(next.adopted[e.Replica], c.raise(holeOf(e.After)))
 				}
@@ -90,7 +89,6 @@ func (c *checker) unseenAppend(x explanation, e traces.Event) *explanation {
 	var next *explanation
 	if uint64(x.state.Log(e.Replica).Head()) < e.After.OpHead {
 		take := func(_ vsr.Action, s vsr.State) { next = x.at(s) }
-		// own is the action in which a primary extends its own log. A backup does so in ReceivePrepare.
 		own := vsr.ActionClientRequest
 		if c.config.EarlyPrepare {
 			own = vsr.ActionPrimaryStore

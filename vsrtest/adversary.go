@@ -50,7 +50,6 @@ type situation struct {
 	duplicate              bool
 }
 
-// newAdversary draws the probabilities and the mix of moves for one run.
 func newAdversary(x *chooser) *adversary {
 	a := &adversary{chooser: x, quorum: x.all(), tried: map[situation]int{}}
 	x.clientCount = min(pick(x, 2, 3, 4, 6, 8, clientsMax), x.clientLimit)
@@ -68,7 +67,6 @@ func newAdversary(x *chooser) *adversary {
 	return a
 }
 
-// attack alternates random moves and elections, for about the given number of steps.
 func (a *adversary) attack(steps int) {
 	for end := len(a.events) + steps; !a.over(); {
 		before := len(a.events)
@@ -98,7 +96,6 @@ func (a *adversary) forget() {
 	}
 }
 
-// shuffled returns the replicas in a random order.
 func (a *adversary) shuffled() []int { return a.random.Perm(len(a.nodes)) }
 
 // with returns size replicas: the given replica and random others.
@@ -360,7 +357,6 @@ func (a *adversary) tickAll(replicas []int) {
 	}
 }
 
-// calmly runs a move without disturbances, reordering and lost replies.
 func (a *adversary) calmly(move func()) {
 	interference, reordering, loss := a.interference, a.reordering, a.loss
 	a.interference, a.reordering, a.loss = 0, 0, 0

@@ -51,17 +51,14 @@ func (d *disks) defaultRecovery() Recovery {
 	return NoRestarts
 }
 
-// allowsDamage reports whether the failure model and the size of the group allow damage.
 func (c *cluster) allowsDamage() bool {
 	return c.schedule.Recovery == Durable && tolerated(len(c.nodes)) > 0
 }
 
-// mayLose reports whether the run uses a kind of damage.
 func (c *cluster) mayLose(kind string) bool {
 	return c.allowsDamage() && slices.Contains(c.offered, kind)
 }
 
-// noteDisk updates the record of the disks from a node's answer to a step.
 func (d *disks) noteDisk(s Step, out Output) {
 	r, state := s.Replica, states.State(out.State)
 	if s.Type == Init {
@@ -154,7 +151,6 @@ func (s Step) validateDamage() error {
 	return nil
 }
 
-// missingDamage names the kinds of damage that no restart has caused, or returns "".
 func (v Coverage) missingDamage() string {
 	var missing []string
 	for i, what := range []string{"a body", "the end of a log", "a disk"} {

@@ -129,7 +129,6 @@ func (x *chooser) follow(s script, noise bool) {
 	}
 }
 
-// move plays one move of a script, which is given as its words.
 func (c *cluster) move(words []string) {
 	digit := func(word string) int { return int(word[0] - '0') }
 	replica := func(word string) int { return c.playing(digit(word)) }
@@ -181,7 +180,6 @@ func (c *cluster) move(words []string) {
 	}
 }
 
-// deliverOld plays the moves late, first and last.
 func (c *cluster) deliverOld(verb, sides string, kinds []string) {
 	packets, served := slices.Clone(c.packets), map[[2]int]bool{}
 	if verb == "last" {
@@ -197,14 +195,12 @@ func (c *cluster) deliverOld(verb, sides string, kinds []string) {
 	}
 }
 
-// restartAll plays the moves crash and lose. damage is empty for crash.
 func (c *cluster) restartAll(set, damage string, op int) {
 	for _, r := range c.side(set) {
 		c.play(Step{Type: Restart, Replica: r, Damage: damage, Op: op})
 	}
 }
 
-// side returns the replicas that a script's set, such as "02", names.
 func (c *cluster) side(set string) []int {
 	return lists.Filter(c.all(), func(r int) bool { return c.within(set, r) })
 }
@@ -212,7 +208,6 @@ func (c *cluster) side(set string) []int {
 // within reports whether a replica is on one of the sides of a set.
 func (c *cluster) within(set string, replica int) bool {
 	role := (replica + len(c.nodes) - c.playing(0)) % len(c.nodes)
-	// Replicas 3, 5 and so on belong to side 0, and replicas 4, 6 and so on to side 1.
 	if role > 2 && !strings.ContainsAny(set, "34") {
 		role = (role + 1) % 2
 	}
@@ -240,7 +235,6 @@ func (c *cluster) runWithin(set string, kinds []string) {
 	}
 }
 
-// roundWithin ticks the replicas of a set, and then delivers the messages among them.
 func (c *cluster) roundWithin(set string, kinds []string) {
 	for _, r := range c.side(set) {
 		c.play(Step{Type: Tick, Replica: r})

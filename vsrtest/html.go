@@ -185,7 +185,6 @@ func fieldsOf(s State) []string {
 	}
 }
 
-// listOf prints the last entries of a log.
 func listOf(entries []string) string {
 	const shown = 8
 	var words []string

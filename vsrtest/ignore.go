@@ -17,12 +17,10 @@ type IgnoredRule struct {
 	Unjudged int `json:"unjudged"`
 }
 
-// ignores reports whether the options keep a finding from failing the test.
 func (o Options) ignores(f *Finding) bool {
 	return o.SafetyOnly && f.Class == Deviation || slices.Contains(o.Ignore, f.Rule)
 }
 
-// counted returns a finding, or nil if it is ignored.
 func (o Options) counted(f *Finding) *Finding {
 	if f == nil || o.ignores(f) {
 		return nil
@@ -39,7 +37,6 @@ func (c *cluster) deviation() *states.Finding {
 	return c.checker.Deviation
 }
 
-// broke reports whether the run has broken an ignored rule.
 func (c *cluster) broke(rule string) bool {
 	if states.Breaks(c.checker.Excused, rule) {
 		return true
@@ -63,7 +60,6 @@ func (c *cluster) judged(rule string) bool {
 	return c.settled
 }
 
-// countIgnored adds a run to the counts of the ignored rules.
 func (v *Coverage) countIgnored(c *cluster) {
 	if v.Ignored == nil {
 		for _, rule := range states.Union(nil, c.options.Ignore) {

@@ -64,7 +64,6 @@ func (t *tester) run(seed uint64) (c *cluster, script string) {
 		x.run(max(pick(x, steps/8, steps/4, steps/2, steps, steps), 1))
 	}
 	c.settle(patience)
-	// A random run ends with idle periods (idle.go).
 	if seed%runKinds == randomRun && tolerated(len(t.nodes)) > 0 {
 		newAdversary(x).idle(t.scaled(idlePeriods))
 	}
@@ -132,7 +131,6 @@ func (t *tester) beforeOutage(x *chooser, index int) {
 		o.Replicas = []int{(x.topView(x.all()) + index) % n}
 	case index%50 == 10: // A primary may keep ops for a missing backup until a buffer is full.
 		o.Requests = min(t.scaled(300), outageRequestsMax)
-	// A few more runs have a moderate number of requests.
 	case index%8 == 5:
 		o.Requests = min(t.scaled(70), outageRequestsMax)
 	}

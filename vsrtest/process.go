@@ -111,7 +111,6 @@ func (p *Process) exchange(in Input) (Output, error) {
 	return out, child.Surplus(p.program.Unread())
 }
 
-// parseOutput reads an answer. The answer to init may leave the state out.
 func parseOutput(line []byte, initial bool) (Output, error) {
 	var answer struct {
 		Send []struct {

@@ -134,7 +134,6 @@ func (x *chooser) timeout() {
 	x.play(Step{Type: Timeout, Replica: r})
 }
 
-// restart restarts one replica or, sometimes and only with durable disks, all of them.
 func (x *chooser) restart() {
 	if x.schedule.Recovery == Durable && x.chance(0.2) {
 		for r := range x.nodes {

@@ -74,7 +74,6 @@ type Event struct {
 	Replies []string `json:"replies,omitempty"`
 }
 
-// output describes what the replica sent.
 func (e Event) output() string {
 	words := lists.Map(e.Sent, states.Word)
 	for _, entry := range e.Replies {
@@ -127,7 +126,6 @@ func (f *Failure) shows(step int) bool {
 		slices.Contains(f.clues, step)
 }
 
-// stateAt describes the replica after a step.
 func (f *Failure) stateAt(step int) string {
 	if f.Class == Crash && step == f.Step {
 		return "crashed"
@@ -350,7 +348,6 @@ func (r Result) String() string {
 	return b.String() + r.Coverage.String()
 }
 
-// gaps names what the runs never reached.
 func (v Coverage) gaps() []string {
 	var never []string
 	if v.ViewChanges == 0 {

@@ -213,8 +213,6 @@ func (p *phase) giveUp(missing *stall, rounds int) bool {
 	return false
 }
 
-// round sends each unfinished request to every running replica, delivers the messages, and then
-// ticks every running replica.
 func (p *phase) round(requests []Step) {
 	for _, s := range requests {
 		if x := p.client(s.Client); x.answered && x.number == s.Number &&
@@ -255,7 +253,6 @@ func (p *phase) timeOut(all bool) {
 	clear(p.heard)
 }
 
-// inTouch reports whether a backup has heard from its primary, or a primary from a quorum.
 func (p *phase) inTouch(replica int) bool {
 	hears := func(from int) bool { return from == replica || p.heard[[2]int{replica, from}] }
 	if primary := p.states[replica].View % len(p.nodes); primary != replica {

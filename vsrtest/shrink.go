@@ -104,7 +104,6 @@ func (s *shrinker) minimise() {
 	}
 }
 
-// reduceOutage tries fewer requests and fewer replicas.
 func (s *shrinker) reduceOutage() {
 	try := func(o Outage) bool {
 		candidate := s.schedule
@@ -132,7 +131,6 @@ func (s *shrinker) reduceOutage() {
 	}
 }
 
-// reduceDamage turns each restart with damage into a plain one, if the failure does not need it.
 func (s *shrinker) reduceDamage() {
 	for i := 0; i < len(s.schedule.Steps) && s.budget > 0 && s.broken == nil; i++ {
 		if s.schedule.Steps[i].Damage == "" {
@@ -180,7 +178,6 @@ func (s *shrinker) removePairs() {
 	}
 }
 
-// try plays a schedule, and returns the steps that lead to the failure if it has the failure.
 func (s *shrinker) try(candidate Schedule) (Schedule, bool) {
 	c := s.replay(candidate, s.patience)
 	s.budget -= c.cost

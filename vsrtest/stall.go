@@ -24,13 +24,11 @@ func newStall(class Class, rule states.Rule, symptom, format string, args ...any
 	return &stall{Finding: *f, symptom: symptom}
 }
 
-// of records the replica that makes no progress, and returns s.
 func (s *stall) of(replica int) *stall {
 	s.starving = &replica
 	return s
 }
 
-// finding returns the stall's finding, or nil for a nil stall.
 func (s *stall) finding() *Finding {
 	if s == nil {
 		return nil
@@ -76,7 +74,6 @@ func (p *phase) missing(requests []Step) *stall {
 	return nil
 }
 
-// viewSymptom says why the healthy replicas are not normal in one view.
 func (p *phase) viewSymptom() string {
 	some := func(status string) bool {
 		return slices.ContainsFunc(p.healthy, func(r int) bool { return p.states[r].Status == status })

@@ -25,7 +25,6 @@ func (t *tester) unplayed(s Schedule, c *cluster) string {
 	isDelivery := func(step Step) bool { return step.Type == Deliver }
 	deliveries := lists.Filter(s.Steps, isDelivery)
 	unsent := states.Union(nil, lists.Map(deliveries, func(step Step) string { return step.Kind }))
-	// strike removes from unsent the kinds that a run has sent.
 	strike := func(run *cluster) {
 		unsent = slices.DeleteFunc(unsent, func(kind string) bool {
 			return slices.ContainsFunc(run.packets, func(p *packet) bool { return p.Kind == kind })

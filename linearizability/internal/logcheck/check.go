@@ -4,9 +4,6 @@ import (
 	"cmp"
 	"slices"
 	"strconv"
-	"time"
-
-	"github.com/anishathalye/porcupine"
 
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
@@ -19,21 +16,17 @@ const (
 	Linearizable Verdict = iota + 1
 	// Violation means that no order explains all answers.
 	Violation
-	// Undecided means that the caller has ended the check, or that Porcupine's search has reached its
-	// limit. That search runs only if appended values repeat.
+	// Undecided means that the caller has ended the check.
 	Undecided
 )
 
-// Report is the result of [Check].
+// Report is the result of [Sweep].
 type Report struct {
 	Verdict Verdict
-	// Swept is set if the result comes from [Sweep], the direct method without a search, and not from
-	// Porcupine's search.
-	Swept bool
 	// Reason describes the contradiction, if the sweep found a violation.
 	Reason string
-	// Witness is a part of the history that is a violation by itself. Only the sweep computes one. In
-	// a minimal witness, no poll can be dropped and no append can be made open (pending).
+	// Witness is a part of the history that is a violation by itself. In a minimal witness, no poll
+	// can be dropped and no append can be made open (pending).
 	Witness []Operation
 	// Base is the offset at which the witness's log begins. The offsets in Witness are relative to
 	// Base, and its polls have only the records that matter.
@@ -57,23 +50,12 @@ type Options struct {
 
 func (o Options) ended() bool { return o.Ended != nil && o.Ended() }
 
-// Check decides whether the operations of one partition are linearizable, by the sweep or by
-// Porcupine. limit bounds the time of Porcupine's search, and 0 means no bound. It has no effect if
-// the appended values are unique, because the sweep then decides.
-//
-// Operations must have Call <= Return, and polls Max >= 1. An offset below 0 is a
-// violation.
-func Check(operations []Operation, limit time.Duration) Report {
-	if report, decided := Sweep(operations, Options{}); decided {
-		return report
-	}
-	return Report{Verdict: search(lists.Pointers(operations), limit)}
-}
-
 // Sweep decides the operations of one partition without a search. If appended values repeat, it can
 // detect only two violations: an offset that is out of range, and polls of one client that
-// contradict each other. If it finds neither, it returns false. The operations must be as [Check]
-// requires. The verdict is Undecided only if Options.Ended returned true.
+// contradict each other. If it finds neither, it returns false. The verdict is Undecided only if
+// Options.Ended returned true.
+//
+// Operations must have Call <= Return, and polls Max >= 1. An offset below 0 is a violation.
 func Sweep(operations []Operation, options Options) (Report, bool) {
 	if options.Name == nil {
 		options.Name = func(value uint64) string { return strconv.FormatUint(value, 10) }
@@ -94,7 +76,7 @@ func Sweep(operations []Operation, options Options) (Report, bool) {
 			return Report{}, false
 		}
 	}
-	report := Report{Verdict: Undecided, Swept: true}
+	report := Report{Verdict: Undecided}
 	if options.ended() {
 		return report, true
 	}
@@ -121,29 +103,6 @@ func Sweep(operations []Operation, options Options) (Report, bool) {
 		report.Witness = append(report.Witness, *o)
 	}
 	return report, true
-}
-
-// search decides the operations with Porcupine, within the time limit.
-func search(operations []*Operation, limit time.Duration) Verdict {
-	history := make([]porcupine.Operation, len(operations))
-	for i, o := range operations {
-		history[i] = porcupine.Operation{Input: o, Call: o.Call, Return: o.end()}
-	}
-	model := porcupine.Model{
-		Init: func() any { return state(nil) },
-		Step: func(s, input, _ any) (bool, any) { return s.(state).step(input.(*Operation)) },
-		Equal: func(a, b any) bool {
-			return slices.Equal(a.(state), b.(state))
-		},
-	}
-	switch porcupine.CheckOperationsTimeout(model, history, limit) {
-	case porcupine.Ok:
-		return Linearizable
-	case porcupine.Illegal:
-		return Violation
-	case porcupine.Unknown:
-	}
-	return Undecided
 }
 
 // shrinkWorkMax bounds the work of one call of shrink: the sum of the sizes of all histories that

@@ -4,7 +4,7 @@
 // A general search is exponential in the number of concurrent operations. In a log, however, the
 // offsets already give the order of the appends. If no two appends have the same value, [Sweep]
 // therefore decides in O(n log n + records polled), soundly and completely (sweep.go has the
-// argument). If values repeat, [Check] falls back to Porcupine's search, which may be Undecided.
+// argument). If values repeat, the caller has to search.
 //
 // The package reads no files, and does not depend on package linearizability.
 //

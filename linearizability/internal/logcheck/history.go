@@ -1,9 +1,6 @@
 package logcheck
 
-import (
-	"math"
-	"slices"
-)
+import "math"
 
 // Kind says what an operation does.
 type Kind uint8
@@ -47,26 +44,4 @@ func (o *Operation) end() int64 {
 		return math.MaxInt64
 	}
 	return o.Return
-}
-
-// state is the sequential model's state: the values in the log, by offset.
-type state []uint64
-
-// step is the sequential specification. It reports whether the log can give o's result, and returns
-// the log after o, without modifying s. An open operation is always possible. step does not check
-// that a stale poll sees at least what its client has seen before; goesBack (sweep.go) does.
-func (s state) step(o *Operation) (bool, state) {
-	if o.Kind == Append {
-		possible := o.Open || o.Offset == int64(len(s))
-		return possible, append(s[:len(s):len(s)], o.Value)
-	}
-	if o.Open {
-		return true, s
-	}
-	from := min(o.Offset, int64(len(s)))
-	want := s[from:min(from+int64(o.Max), int64(len(s)))]
-	if o.Stale && len(o.Records) < len(want) {
-		want = want[:len(o.Records)]
-	}
-	return slices.Equal(want, o.Records), s
 }

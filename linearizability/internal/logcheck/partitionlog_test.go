@@ -4,8 +4,8 @@ import (
 	"math/rand/v2"
 	"slices"
 	"testing"
-	"time"
 
+	"github.com/anishathalye/porcupine"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
@@ -101,30 +101,70 @@ func random(seed uint64) []Operation {
 	return result
 }
 
+// state is the sequential model's state: the values in the log, by offset.
+type state []uint64
+
+// step is the sequential specification. It reports whether the log can give o's result, and returns
+// the log after o, without modifying s. An open operation is always possible. step does not check
+// that a stale poll sees at least what its client has seen before; goesBack (sweep.go) does.
+func (s state) step(o *Operation) (bool, state) {
+	if o.Kind == Append {
+		possible := o.Open || o.Offset == int64(len(s))
+		return possible, append(s[:len(s):len(s)], o.Value)
+	}
+	if o.Open {
+		return true, s
+	}
+	from := min(o.Offset, int64(len(s)))
+	want := s[from:min(from+int64(o.Max), int64(len(s)))]
+	if o.Stale && len(o.Records) < len(want) {
+		want = want[:len(o.Records)]
+	}
+	return slices.Equal(want, o.Records), s
+}
+
+// search decides the operations with Porcupine. It is the oracle for the sweep.
+func search(operations []Operation) Verdict {
+	history := make([]porcupine.Operation, len(operations))
+	for i, o := range lists.Pointers(operations) {
+		history[i] = porcupine.Operation{Input: o, Call: o.Call, Return: o.end()}
+	}
+	model := porcupine.Model{
+		Init: func() any { return state(nil) },
+		Step: func(s, input, _ any) (bool, any) { return s.(state).step(input.(*Operation)) },
+		Equal: func(a, b any) bool {
+			return slices.Equal(a.(state), b.(state))
+		},
+	}
+	if porcupine.CheckOperations(model, history) {
+		return Linearizable
+	}
+	return Violation
+}
+
+// swept returns the report of a sweep that must decide.
+func swept(t testing.TB, operations []Operation) Report {
+	t.Helper()
+	report, decided := Sweep(operations, Options{})
+	require.True(t, decided)
+	return report
+}
+
 func TestTheSweepAndPorcupineAgree(t *testing.T) {
 	t.Parallel()
 	const histories = 25_000
 	violations := 0
 	for seed := range uint64(histories) {
 		h := random(seed)
-		pointers := make([]*Operation, len(h))
-		for i := range h {
-			pointers[i] = &h[i]
-		}
-		report := Check(h, 0)
-		require.True(t, report.Swept)
-		require.Equal(t, search(pointers, 0), report.Verdict, "seed %d: %+v", seed, h)
+		report := swept(t, h)
+		require.Equal(t, search(h), report.Verdict, "seed %d: %+v", seed, h)
 		if report.Verdict != Violation {
 			continue
 		}
 		violations++
 		require.NotEmpty(t, report.Reason)
 		require.True(t, report.Minimal)
-		witness := make([]*Operation, len(report.Witness))
-		for i := range witness {
-			witness[i] = &report.Witness[i]
-		}
-		require.Equal(t, Violation, search(witness, 0), "the witness of seed %d is none", seed)
+		require.Equal(t, Violation, search(report.Witness), "the witness of seed %d is none", seed)
 	}
 	assert.Greater(t, violations, histories/20)
 	assert.Less(t, violations, histories*9/10)
@@ -174,7 +214,7 @@ func TestPlantedDefectsAreFoundAndExplained(t *testing.T) {
 			// Bystanders, before and behind.
 			history := append([]Operation{poll(5, -3, -2)}, tc.history...)
 			history = append(history, poll(9, 10, 11))
-			report := Check(history, 0)
+			report := swept(t, history)
 			require.Equal(t, Violation, report.Verdict)
 			assert.Contains(t, report.Reason, tc.says)
 			assert.LessOrEqual(t, len(report.Witness), len(tc.history))
@@ -182,28 +222,30 @@ func TestPlantedDefectsAreFoundAndExplained(t *testing.T) {
 	}
 }
 
-func TestRepeatedValuesGoToPorcupine(t *testing.T) {
+func TestRepeatedValuesAreLeftToTheCaller(t *testing.T) {
 	t.Parallel()
 	twice := []Operation{
 		{Kind: Append, Value: 7, Offset: 0, Return: 9},
 		{Kind: Append, Value: 7, Offset: 1, Return: 9},
 	}
-	assert.Equal(t, Report{Verdict: Linearizable}, Check(twice, time.Minute))
+	_, decided := Sweep(twice, Options{})
+	assert.False(t, decided)
 	twice[1].Offset = 0
-	assert.Equal(t, Report{Verdict: Violation}, Check(twice, time.Minute))
+	_, decided = Sweep(twice, Options{})
+	assert.False(t, decided)
 }
 
 func TestLongLogsAreDecidedBothWays(t *testing.T) {
 	t.Parallel()
 	h := clients(20_000, 64, 101)
-	require.Equal(t, Linearizable, Check(h, 0).Verdict)
+	require.Equal(t, Linearizable, swept(t, h).Verdict)
 	for i := 15_000; ; i++ {
 		if o := &h[i]; o.Kind == Poll && !o.Open {
 			o.Offset, o.Records = 100, nil // As if the log ended there.
 			break
 		}
 	}
-	report := Check(h, 0)
+	report := swept(t, h)
 	require.Equal(t, Violation, report.Verdict)
 	assert.Contains(t, report.Reason, "at offset 100 returned at 2635, but an operation")
 	assert.Equal(t, int64(100), report.Base)
@@ -231,11 +273,11 @@ func TestALongLogsWitnessIsSmall(t *testing.T) {
 					break
 				}
 			}
-			report := Check(h, 0)
+			report := swept(t, h)
 			require.Equal(t, Violation, report.Verdict)
 			assert.True(t, report.Minimal)
 			assert.LessOrEqual(t, len(report.Witness), 4, report.Reason)
-			assert.Equal(t, Violation, search(lists.Pointers(report.Witness), 0),
+			assert.Equal(t, Violation, search(report.Witness),
 				"%s: %+v", report.Reason, report.Witness)
 		})
 	}
@@ -252,7 +294,7 @@ func TestOffsetsThatNoLogHasAreViolations(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			report := Check([]Operation{o}, 0)
+			report := swept(t, []Operation{o})
 			require.Equal(t, Violation, report.Verdict)
 			assert.Contains(t, report.Reason, "is out of range")
 		})
@@ -269,7 +311,7 @@ func TestASweepGivesUpWhenItIsTold(t *testing.T) {
 func BenchmarkLogOfAMillionOperations(b *testing.B) {
 	h := clients(1_000_000, 64, 101)
 	for b.Loop() {
-		require.Equal(b, Linearizable, Check(h, 0).Verdict)
+		require.Equal(b, Linearizable, swept(b, h).Verdict)
 	}
 	b.ReportMetric(float64(len(h))*float64(b.N)/b.Elapsed().Seconds(), "operations/s")
 }

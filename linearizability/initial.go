@@ -100,7 +100,7 @@ func initialCandidates(operations []*Operation, nilUnknown bool) []Value {
 	}
 	// A failed compare-and-set may need a value that differs from all that the history names.
 	candidates = append(candidates, literalOf("#unknown nil"))
-	return lists.Distinct(candidates, func(v Value) Value { return v })
+	return lists.Unique(candidates)
 }
 
 // beforeAppends returns the initial values that could explain the result of a get, the shortest

@@ -17,11 +17,11 @@ type specification struct {
 	// step reports whether o is possible with its result when the object holds state, and returns
 	// the next state. It modifies nothing. A pending operation is always possible.
 	step func(state Value, o *Operation) (bool, Value)
-	// observers returns a new, empty set of observers. The checker uses it to find the writes that no
-	// other operation could notice, and which it may therefore drop.
-	observers func() observers
+	// note records in s the values that o could observe. The checker uses it to find the writes that
+	// no other operation could notice, and which it may therefore drop.
+	note func(s *observed, o *Operation)
 	// machine, if set, defines the model as a plain state machine, in place of initial, step and
-	// observers.
+	// note.
 	machine *machine
 	// explains is given a set of values that operations have observed. It reports whether a write of v
 	// contributes to any of them. It deletes from the set each value that then needs no other write.
@@ -84,36 +84,20 @@ func (s *specification) admitAll(operations []Operation) *fault {
 	return s.admit(operations)
 }
 
-// observers is a set of operations of one partition, which can say whether any of them may observe
-// a written value.
+// observed holds the values on which the results of some operations of one partition depend.
+// specification.note adds an operation.
 //
 // sees(v) must be true if, in some order of the operations, the answer or the effect of one of them
 // could change when an operation that writes v is removed. A false positive only costs speed and
 // the minimality of a witness. A false negative makes the checker unsound, because reduce.go and
 // shrink.go drop the writes that no operation sees.
-type observers interface {
-	add(o *Operation)
-	sees(v Value) bool
-}
-
-// observed implements observers for every model. It holds the values on which the results of the
-// added operations depend.
 type observed struct {
-	// note is the model's function that records the values which one operation could observe.
-	note   func(s *observed, o *Operation)
 	values map[Value]bool
 	// These flags make further values count as observed. With all, every value counts. With present,
 	// every value except null counts. With parts, each part of a text in values counts, because an
 	// append may have written that part.
 	all, present, parts bool
 }
-
-// observing returns a value for specification.observers that uses the given note function.
-func observing(note func(s *observed, o *Operation)) func() observers {
-	return func() observers { return &observed{note: note, values: map[Value]bool{}} }
-}
-
-func (s *observed) add(o *Operation) { s.note(s, o) }
 
 func (s *observed) sees(v Value) bool {
 	return s.all || s.present && v.Present || s.values[v] || s.parts && isPartOfAny(s.values, v)
@@ -149,7 +133,7 @@ func endOf(o *Operation) int64 {
 }
 
 // writtenBy returns the value that the operation writes, and whether the operation can change its
-// object at all. This is the value that callers pass to observers.sees.
+// object at all. This is the value that callers pass to observed.sees.
 func writtenBy(o *Operation) (v Value, mutates bool) {
 	switch o.Kind { //nolint:exhaustive // the others only read
 	case Write, Put, Append, Create, Execute, Add, Acquire, Release, Enqueue, Dequeue, Txn, Send,

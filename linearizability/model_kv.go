@@ -15,11 +15,11 @@ var kvSpecification = specification{
 		}
 		return nil
 	},
-	step:      stepKV,
-	explains:  isPartOfAny,
-	long:      decideAppends,
-	longFrom:  appendsFrom,
-	observers: observing(noteKV),
+	step:     stepKV,
+	explains: isPartOfAny,
+	long:     decideAppends,
+	longFrom: appendsFrom,
+	note:     noteKV,
 }
 
 // isPartOfAny reports whether the text of v is a substring of any of the results.

@@ -9,11 +9,11 @@ import "slices"
 // the state has it as unknown until a result reveals it. Until then, the state excludes each id
 // that a result has shown to belong to another name, or to no name, while this name existed.
 var metadataSpecification = specification{
-	model:     Metadata,
-	initial:   Text(""),
-	step:      stepMetadata,
-	opaque:    true,
-	observers: observing(noteName),
+	model:   Metadata,
+	initial: Text(""),
+	step:    stepMetadata,
+	opaque:  true,
+	note:    noteName,
 }
 
 // stepMetadata reports whether o can have its result in the state, and returns the next state. Even

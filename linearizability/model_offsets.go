@@ -3,10 +3,10 @@ package linearizability
 // offsetsSpecification models the stored offset of one consumer, which may be absent. A store
 // overwrites any earlier offset, even a higher one. A deletion fails if no offset is stored.
 var offsetsSpecification = specification{
-	model:     Offsets,
-	step:      stepOffsets,
-	opaque:    true,
-	observers: observing(noteOffset),
+	model:  Offsets,
+	step:   stepOffsets,
+	opaque: true,
+	note:   noteOffset,
 }
 
 func stepOffsets(state Value, o *Operation) (bool, Value) {

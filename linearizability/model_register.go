@@ -3,12 +3,12 @@ package linearizability
 // registerSpecification models a register with read, write and compare-and-set. A compare-and-set
 // of unknown outcome swaps if the register holds the expected value at its point in the order.
 var registerSpecification = specification{
-	model:     Register,
-	step:      stepRegister,
-	explains:  explainsWhole,
-	long:      decideZones,
-	longFrom:  zonesFrom,
-	observers: observing(noteRegister),
+	model:    Register,
+	step:     stepRegister,
+	explains: explainsWhole,
+	long:     decideZones,
+	longFrom: zonesFrom,
+	note:     noteRegister,
 }
 
 // explainsWhole reports whether a write of v explains one of the results, which are values that

@@ -14,11 +14,11 @@ import (
 // refused, with a position of null. A pending request is executed at any moment after its call, or
 // never.
 var sessionsSpecification = specification{
-	model:     Sessions,
-	initial:   Text(""),
-	step:      stepSessions,
-	opaque:    true,
-	observers: observing(noteAll),
+	model:   Sessions,
+	initial: Text(""),
+	step:    stepSessions,
+	opaque:  true,
+	note:    noteAll,
 }
 
 // executed describes a session's newest executed request. It has the request's number, and its

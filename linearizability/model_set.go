@@ -11,13 +11,13 @@ import (
 // setSpecification models a grow-only set. The state is a text with one quoted member on each line,
 // sorted.
 var setSpecification = specification{
-	model:     Set,
-	initial:   Text(""),
-	step:      stepSet,
-	long:      decideSet,
-	longFrom:  1,
-	opaque:    true,
-	observers: observing(noteMembers),
+	model:    Set,
+	initial:  Text(""),
+	step:     stepSet,
+	long:     decideSet,
+	longFrom: 1,
+	opaque:   true,
+	note:     noteMembers,
 }
 
 func stepSet(state Value, o *Operation) (bool, Value) {

@@ -85,9 +85,9 @@ func TestObserversSeeWhatCouldMatter(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			spec := specifications[tc.model]
-			seen := spec.observers()
+			seen := &observed{values: map[Value]bool{}}
 			for i := range tc.of {
-				seen.add(&tc.of[i])
+				spec.note(seen, &tc.of[i])
 			}
 			assert.Equal(t, tc.seen, seen.sees(tc.value))
 		})

@@ -94,19 +94,13 @@ func requireLegal(t *testing.T, spec *specification, found outcome, candidates [
 	}
 }
 
-// blind observers see nothing, so that a reduction by them drops too much.
-type blind struct{}
-
-func (blind) add(*Operation)  {}
-func (blind) sees(Value) bool { return false }
-
 // The comparison above must be able to fail.
 func TestAWrongReductionChangesVerdicts(t *testing.T) {
 	t.Parallel()
 	for _, model := range histgen.Models() {
 		spec := specifications[model]
 		wrong := *spec
-		wrong.observers = func() observers { return blind{} }
+		wrong.note = func(*observed, *Operation) {} // Nothing is seen, so too much is dropped.
 		differ := 0
 		for seed := range randomPartitions(model) {
 			operations := randomPartition(seed, model).pointers()

@@ -92,7 +92,7 @@ func (s *State) WithoutFirst(n Op) State {
 			t.network[i] = &kept
 		}
 	}
-	t.network = withoutEmpty(t.network)
+	t.network = lists.Filter(t.network, func(m *viewMessages) bool { return !m.empty() })
 	return t
 }
 
@@ -164,11 +164,6 @@ func (s *State) mapOps(
 		t.network = append(t.network, &fresh)
 	}
 	return t
-}
-
-// withoutEmpty drops the views without messages.
-func withoutEmpty(network []*viewMessages) []*viewMessages {
-	return lists.Filter(network, func(m *viewMessages) bool { return !m.empty() })
 }
 
 // lowered is the log without its first n entries, the others renumbered.

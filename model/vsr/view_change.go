@@ -191,15 +191,6 @@ func (s *State) heldForMerge(p int) EntrySet {
 	return s.bodies[p]
 }
 
-// firstMergeGuard is the part of a first MergeVotes that does not depend on the quorum.
-func firstMergeGuard(c *Config, s *State, p int) refusal {
-	if s.merged[p] != nil {
-		return refuse("r%d has merged the votes for view %d", "no merged log yet",
-			uint32(p), uint32(s.view[p]))
-	}
-	return mergeGuard(c, s, p)
-}
-
 // mergeGuard is the part of MergeVotes that does not depend on the quorum.
 func mergeGuard(c *Config, s *State, p int) refusal {
 	if because := s.wantStatus(p, StatusViewChange, "status view_change"); !because.ok() {

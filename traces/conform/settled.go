@@ -1,7 +1,6 @@
 package conform
 
 import (
-	"encoding/binary"
 	"encoding/hex"
 	"sort"
 
@@ -39,10 +38,7 @@ func sumOf(text string) (s sum, plain bool) {
 			return s, true
 		}
 	}
-	hash := xxh3.HashString128(text)
-	binary.LittleEndian.PutUint64(s[:], hash.Lo)
-	binary.LittleEndian.PutUint64(s[len(s)/2:], hash.Hi)
-	return s, false
+	return xxh3.HashString128(text).Bytes(), false
 }
 
 // follows returns the entry after e in the same run: the next op and the next request.

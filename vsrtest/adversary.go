@@ -351,12 +351,6 @@ func (a *adversary) flow(among []int, waves int, done func() bool) {
 	}
 }
 
-func (a *adversary) tickAll(replicas []int) {
-	for _, r := range replicas {
-		a.play(Step{Type: Tick, Replica: r})
-	}
-}
-
 func (a *adversary) calmly(move func()) {
 	interference, reordering, loss := a.interference, a.reordering, a.loss
 	a.interference, a.reordering, a.loss = 0, 0, 0

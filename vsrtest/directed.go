@@ -236,9 +236,7 @@ func (c *cluster) runWithin(set string, kinds []string) {
 }
 
 func (c *cluster) roundWithin(set string, kinds []string) {
-	for _, r := range c.side(set) {
-		c.play(Step{Type: Tick, Replica: r})
-	}
+	c.tickAll(c.side(set))
 	c.runWithin(set, kinds)
 }
 

@@ -200,7 +200,6 @@ func (p *phase) giveUp(missing *stall, rounds int) bool {
 		missing.Message += fmt.Sprintf(" after %d rounds in which %v:", rounds, p.outage)
 	}
 	missing.Message += p.describe() + "\n  symptom: " + missing.symptom
-	missing.at = len(p.events)
 	switch {
 	case missing.Class == Deviation:
 		p.omission = cmp.Or(p.omission, missing)
@@ -224,9 +223,7 @@ func (p *phase) round(requests []Step) {
 		}
 	}
 	p.drain()
-	for _, r := range p.running {
-		p.play(Step{Type: Tick, Replica: r})
-	}
+	p.tickAll(p.running)
 }
 
 // timeOut fires view change timers. If all is set, it fires that of every running replica.

@@ -15,8 +15,6 @@ type stall struct {
 	symptom string
 	// starving is the replica that has not executed a request, or nil.
 	starving *int
-	// at is the number of steps after which the tester gave up.
-	at int
 }
 
 func newStall(class Class, rule states.Rule, symptom, format string, args ...any) *stall {

@@ -3,7 +3,6 @@ package vsrtest
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/viewstamp/viewstamp/internal/judge/states"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
@@ -40,9 +39,7 @@ func (t *tester) unplayed(s Schedule, c *cluster) string {
 	case len(unsent) > 0:
 		return fmt.Sprintf(`the schedule: it delivers messages of the "kind" %s, which the replicas `+
 			"no longer send; change the kinds in the file, or run the seeds again",
-			strings.Join(lists.Map(unsent, func(kind string) string {
-				return fmt.Sprintf("%.40q", kind)
-			}), " and "))
+			lists.Join(unsent, " and ", func(kind string) string { return fmt.Sprintf("%.40q", kind) }))
 	case len(deliveries) > 0 && c.skipped == len(deliveries):
 		return "the schedule: the replicas have sent none of the messages that it delivers; run the " +
 			"seeds again"

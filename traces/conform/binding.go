@@ -1,6 +1,7 @@
 package conform
 
 import (
+	"hash/maphash"
 	"maps"
 	"slices"
 
@@ -69,6 +70,20 @@ func (b *binding) settled() binding {
 		c.entries[p.checksum], c.checksums[p.entry] = p.entry, p.checksum
 	}
 	return c
+}
+
+var pairSeed = maphash.MakeSeed()
+
+// digest returns a hash of the pairs that does not depend on their order. It omits past, which all
+// explanations share.
+func (b *binding) digest() (digest uint64) {
+	for checksum, e := range b.entries { //nolint:maporder // A sum has no order.
+		digest += maphash.Comparable(pairSeed, pair{checksum, e})
+	}
+	for _, p := range b.latest {
+		digest += maphash.Comparable(pairSeed, p)
+	}
+	return digest
 }
 
 // name returns the checksum that the trace has for e, or e's own text if none is bound yet.

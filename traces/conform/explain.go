@@ -292,7 +292,8 @@ func (c *checker) useless(x explanation, kind vsr.ActionKind, e traces.Event) bo
 }
 
 // identity returns a key for removing duplicates: of the explanations with equal keys, the checker
-// keeps only one. The key omits x.bound and x.transfers.
+// keeps only one. If an event omits its op, two explanations may differ only in x.bound. The key
+// omits x.transfers, which the events set alike in all explanations.
 func (c *checker) identity(x explanation) string {
-	return string(c.key(nil, x.state)) + fmt.Sprint(x.perhaps, x.hole, x.adopted)
+	return string(c.key(nil, x.state)) + fmt.Sprint(x.perhaps, x.hole, x.adopted, x.bound.digest())
 }

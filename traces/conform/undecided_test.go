@@ -6,7 +6,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/viewstamp/viewstamp/internal/models/generate"
 	"github.com/viewstamp/viewstamp/internal/sim"
+	model "github.com/viewstamp/viewstamp/model/vsr"
 	"github.com/viewstamp/viewstamp/traces"
 	"github.com/viewstamp/viewstamp/traces/conform"
 )
@@ -52,6 +54,51 @@ func TestAnOpenFieldIsMaskedAndTheRestIsChecked(t *testing.T) {
 		e.Args.Checksum = "another op"
 		require.Equal(t, e.Step, reportOf(t, trace).Mismatch.Step, field)
 	}
+}
+
+// A backup repairs ops 1 and 2, and its events give the checksums but not the ops. Both orders of
+// the repairs end in one state of the model, and only a later event shows which checksum op 2 has.
+func TestExplanationsThatDifferOnlyInTheirChecksumsAreBothKept(t *testing.T) {
+	t.Parallel()
+	config := model.Config{
+		N: 3, Drivers: model.Walk,
+		MaxRequest: model.Unbounded, MaxView: model.Unbounded, MaxCrash: model.Unbounded,
+	}
+	walks, err := generate.Walks(config, 1, 1, 1, generate.Options{})
+	require.NoError(t, err)
+	trace := &traces.Trace{Header: walks[0].Header}
+	state := model.Init(config)
+	step := func(kind model.ActionKind, r int, checksum string, open ...string) {
+		var next []model.State
+		model.Step(config, state, kind, r, func(_ model.Action, s model.State) {
+			next = append(next, s)
+		})
+		require.NotEmpty(t, next, kind)
+		state = next[0]
+		trace.Events = append(trace.Events, traces.Event{
+			Step: len(trace.Events) + 1, Group: trace.Header.Groups[0].ID, Replica: r,
+			Action: kind.String(), Args: traces.Args{Checksum: checksum}, After: model.Project(state, r),
+			Open: append(open, "head_checksum", "incarnation"),
+		})
+	}
+	step(model.ActionClientRequest, 0, "")
+	step(model.ActionClientRequest, 0, "")
+	step(model.ActionRestart, 1, "")
+	step(model.ActionAnswerProbe, 0, "")
+	step(model.ActionRecover, 1, "")
+	step(model.ActionRepairPrepare, 1, "a", "args.op", "hollow", "contiguous")
+	step(model.ActionRepairPrepare, 1, "b", "args.op")
+	step(model.ActionRestart, 1, "")
+
+	last := &trace.Events[len(trace.Events)-1]
+	last.Open = []string{"incarnation"}
+	for _, checksum := range []string{"a", "b"} {
+		last.After.HeadChecksum = checksum
+		report := reportOf(t, trace)
+		require.True(t, report.Passed(), "%s: %v %s", checksum, report.Mismatch, report.Undecided)
+	}
+	last.After.HeadChecksum = "c"
+	require.NotNil(t, reportOf(t, trace).Mismatch)
 }
 
 func TestATraceWithoutChecksumsIsUndecided(t *testing.T) {

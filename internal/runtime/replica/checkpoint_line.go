@@ -16,14 +16,12 @@ type checkpointLine struct {
 	drawn, returned atomic.Uint64
 }
 
-// joinLine draws a ticket, unless the host has one.
 func (h *Host) joinLine() {
 	if c := &h.checkpoints; c.ticket == 0 {
 		c.ticket = h.storage.line.drawn.Add(1)
 	}
 }
 
-// leaveLine gives back the host's ticket, if it has one.
 func (h *Host) leaveLine() {
 	if c := &h.checkpoints; c.ticket != 0 {
 		c.ticket = 0

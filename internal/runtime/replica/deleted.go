@@ -179,7 +179,6 @@ func (s *Storage) isGone(g *group) bool {
 	return g.deleted
 }
 
-// sweep queues the removal of the files of deleted groups.
 func (l *stateQueue) sweep(groups []wire.GroupID) {
 	if len(groups) == 0 {
 		return

@@ -52,7 +52,6 @@ func (h *Host) keepsEarly(m wire.Message) bool {
 	return true
 }
 
-// takeEarly returns the kept messages, and forgets them.
 func (h *Host) takeEarly() []wire.Message {
 	kept := h.early
 	h.early = early{}

@@ -37,7 +37,6 @@ func (h *Host) noteView(view wire.View) {
 	}
 }
 
-// markInFlight records the requests of a prepare as in flight.
 func (h *Host) markInFlight(p *wire.Prepare) {
 	err := wire.EachRequest(p, func(q *wire.Prepare) {
 		h.preflight.Prepared(q.Header.Op, statemachine.MessageOf(&q.Header))

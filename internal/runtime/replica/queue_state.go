@@ -76,7 +76,6 @@ func (l *stateQueue) tryAgain() {
 	wake.Up(l.wake)
 }
 
-// storeSuperblock queues a change of a group's view and log view.
 func (s *Storage) storeSuperblock(g *group, sb vsr.Superblock, commitMax wire.Op) {
 	s.stateQueue.submit(stateChange{group: g, superblock: sb, commitMax: commitMax})
 }
@@ -180,7 +179,6 @@ func (s *Storage) writeChanges(changes []stateChange) ([]Completion, error) {
 	return done, s.cleanSnapshots(changes)
 }
 
-// apply returns a group's state with the change.
 func (c *stateChange) apply(state superblock.VsrState) superblock.VsrState {
 	if c.checkpoint != nil {
 		state.Checkpoint = c.checkpoint.id

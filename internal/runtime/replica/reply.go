@@ -112,7 +112,6 @@ func (h *Host) reply(r *wire.Reply, a clienttable.Answer) {
 	}
 }
 
-// replyTo returns an empty reply that identifies its request.
 func replyTo(m *wire.Request) *wire.Reply {
 	return &wire.Reply{
 		Client: m.Client, Number: m.Number, Operation: m.Operation, RequestChecksum: m.RequestChecksum,

@@ -90,7 +90,6 @@ func (h *Host) Request(m *wire.Request) {
 	}
 }
 
-// refuse counts and answers a request that is not accepted.
 func (h *Host) refuse(r *wire.Reply, why Refusal) {
 	h.counters.Refused[why]++
 	status := StatusNotAccepted

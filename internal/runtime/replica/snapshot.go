@@ -121,7 +121,6 @@ func (l *stateQueue) wait(job *checkpointJob) {
 	l.full = true
 }
 
-// cleanSnapshots removes the snapshots that the newly referenced ones supersede.
 func (s *Storage) cleanSnapshots(changes []stateChange) error {
 	for i := range changes {
 		if c := &changes[i]; c.checkpoint != nil {

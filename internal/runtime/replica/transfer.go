@@ -42,7 +42,6 @@ type incoming struct {
 	idle       int
 }
 
-// carryOutTransfer carries out the core's requests for fetching or sending a checkpoint (R21).
 func (h *Host) carryOutTransfer(out *vsr.Output) {
 	for _, asked := range out.ReadChunks {
 		h.readChunk(asked)

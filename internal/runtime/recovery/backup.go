@@ -16,6 +16,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/storage/checkpoint"
+	"github.com/viewstamp/viewstamp/internal/util/u128"
 )
 
 const (
@@ -77,8 +78,8 @@ type Backup struct {
 func NewID() string { return strings.ToLower(rand.Text()[:10]) }
 
 func trailer(manifest []byte) []byte {
-	sum, size := wire.ChecksumOf(manifest), le.AppendUint64(nil, uint64(len(manifest)))
-	return le.AppendUint64(le.AppendUint64(size, sum.Lo), sum.Hi)
+	size := le.AppendUint64(nil, uint64(len(manifest)))
+	return u128.Append(size, wire.ChecksumOf(manifest))
 }
 
 // Create writes a new backup file. fill adds the groups, with [Backup.Next] and [Backup.Add].

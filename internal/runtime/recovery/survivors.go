@@ -34,14 +34,7 @@ type Survivor struct {
 }
 
 // Groups returns the groups of which the directory has a replica.
-func (s *Survivor) Groups() (ids []wire.GroupID) {
-	for _, g := range s.record.Groups {
-		if g.Group != datadir.Identity {
-			ids = append(ids, g.Group)
-		}
-	}
-	return ids
-}
+func (s *Survivor) Groups() []wire.GroupID { return datadir.Groups(s.record.Groups) }
 
 // Copy is one directory's copy of one group: its checkpoint and its log.
 type Copy struct {

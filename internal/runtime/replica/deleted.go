@@ -2,9 +2,7 @@ package replica
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
-	"io/fs"
 	"maps"
 	"path"
 	"slices"
@@ -12,6 +10,7 @@ import (
 	"go.uber.org/multierr"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/storage"
 	"github.com/viewstamp/viewstamp/internal/storage/datadir"
 	"github.com/viewstamp/viewstamp/internal/storage/wal"
 	"github.com/viewstamp/viewstamp/internal/storage/witness"
@@ -63,20 +62,15 @@ func (s *Storage) Forget(id, owner wire.GroupID, op wire.Op) {
 // Unclaimed lists the unclaimed groups in ascending order: those with data on the disk that have no
 // host and were not passed to [Storage.Forget]. Each will either get a host or prove to be deleted.
 func (s *Storage) Unclaimed() []wire.GroupID {
-	all := map[wire.GroupID]bool{}
-	for _, g := range s.Groups() {
-		all[g.Group] = g.Group != datadir.Identity
-	}
+	ids := datadir.Groups(s.Groups())
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for id := range s.records {
-		all[id] = true
-	}
-	maps.DeleteFunc(all, func(id wire.GroupID, isReplica bool) bool {
+	ids = slices.DeleteFunc(slices.AppendSeq(ids, maps.Keys(s.records)), func(id wire.GroupID) bool {
 		_, gone := s.gone[id]
-		return !isReplica || gone || s.groups[id] != nil
+		return gone || s.groups[id] != nil
 	})
-	return slices.Sorted(maps.Keys(all))
+	slices.Sort(ids)
+	return slices.Compact(ids)
 }
 
 // goneTicks is how often the owner of deleted groups is asked for a checkpoint that covers the
@@ -236,8 +230,7 @@ func (s *Storage) removeAll(directory string) error {
 		return err
 	}
 	for _, name := range names {
-		if err := s.disk.Remove(path.Join(directory, name)); err != nil &&
-			!errors.Is(err, fs.ErrNotExist) {
+		if err := storage.RemoveIfExists(s.disk, path.Join(directory, name)); err != nil {
 			return err
 		}
 	}
@@ -255,9 +248,7 @@ func (h *Host) Close() error {
 	h.takeEarly()
 	h.hold(0)
 	h.trimStash(0)
-	for i := range bodiesMax {
-		h.bodies.drop(i)
-	}
+	h.DropBodies()
 	h.dropReadAhead(len(h.walReads.ahead))
 	var err error
 	if h.files.store != nil {

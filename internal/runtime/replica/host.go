@@ -137,9 +137,7 @@ func NewHost(
 	config.Policy = cmp.Or(config.Policy, vsr.PolicyPersisted)
 	config.CheckpointOps = cmp.Or(config.CheckpointOps, DefaultCheckpointOps)
 	config.ChunkBytes = cmp.Or(config.ChunkBytes, vsr.ChunkBytes)
-	if config.Log == nil {
-		config.Log = slog.New(slog.DiscardHandler)
-	}
+	config.Log = cmp.Or(config.Log, slog.New(slog.DiscardHandler))
 	if err := config.Sessions.Validate(); err != nil {
 		return nil, fmt.Errorf("host group %d: %w", config.Group, err)
 	}
@@ -367,7 +365,7 @@ func (h *Host) Query(code uint32, body []byte) ([]byte, error) {
 	answer := h.sessions.Query(code, body)
 	if err := h.sessions.Unreadable(); err != nil {
 		h.counters.Unreadable++
-		h.checkRead(err)
+		h.CheckRead(err)
 		return nil, fmt.Errorf("query group %d: %w", h.config.Group, err)
 	}
 	return answer, nil

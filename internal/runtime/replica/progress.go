@@ -116,7 +116,4 @@ func (h *Host) confirm(m wire.Message) {
 
 // CheckQuery starts a repair if the last query of the state machine found corruption. A caller that
 // queries the state machine directly calls it after a failed query.
-func (h *Host) CheckQuery() { h.checkRead(h.sessions.Unreadable()) }
-
-// CheckRead is [Host.CheckQuery] for the error of a read on another goroutine.
-func (h *Host) CheckRead(err error) { h.checkRead(err) }
+func (h *Host) CheckQuery() { h.CheckRead(h.sessions.Unreadable()) }

@@ -8,6 +8,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/storage/wal"
+	"github.com/viewstamp/viewstamp/internal/util/u128"
 )
 
 // The WAL stores opaque bodies, and this file defines them. A prepare's record is its frame: header
@@ -88,15 +89,12 @@ func stateRecord(group wire.GroupID, s *vsr.StateRecord) wal.Record {
 
 func appendID(b []byte, id wire.PrepareID) []byte {
 	b = binary.LittleEndian.AppendUint64(b, uint64(id.Op))
-	b = binary.LittleEndian.AppendUint64(b, id.Checksum.Lo)
-	return binary.LittleEndian.AppendUint64(b, id.Checksum.Hi)
+	return u128.Append(b, id.Checksum)
 }
 
 func getID(b []byte) wire.PrepareID {
-	u64 := binary.LittleEndian.Uint64
-	return wire.PrepareID{
-		Op: wire.Op(u64(b)), Checksum: wire.Checksum{Lo: u64(b[8:]), Hi: u64(b[16:])},
-	}
+	op := wire.Op(binary.LittleEndian.Uint64(b))
+	return wire.PrepareID{Op: op, Checksum: u128.Get[wire.Checksum](b[8:])}
 }
 
 // decodeState reads the body of a state record.

@@ -36,8 +36,8 @@ type repair struct {
 	unreproducible wire.Op
 }
 
-// checkRead begins a repair if an error reports a corrupt segment.
-func (h *Host) checkRead(err error) {
+// CheckRead begins a repair if the error of a read reports a corrupt segment.
+func (h *Host) CheckRead(err error) {
 	if lost := h.noteDamage(err); lost != nil {
 		h.repairStep(func(s *segment.Store) { s.Suspect(lost) }, segment.Place{}, nil)
 	}
@@ -219,7 +219,7 @@ func (h *Host) scrub() {
 		r.scrubbing, r.begun = false, !ended
 		h.group.scrubbed.Store(ended)
 		h.checkSnapshot(ref, readErr)
-		h.checkRead(err)
+		h.CheckRead(err)
 	})
 }
 

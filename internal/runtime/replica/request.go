@@ -33,13 +33,7 @@ var refusalNames = [refusalCount]string{
 func (r Refusal) String() string { return lists.Name(refusalNames[:], r, "refusal") }
 
 // Refusals lists all reasons.
-func Refusals() []Refusal {
-	var all []Refusal
-	for r := RefuseNotPrimary; r < refusalCount; r++ {
-		all = append(all, r)
-	}
-	return all
-}
+func Refusals() []Refusal { return lists.Span(RefuseNotPrimary, refusalCount-1) }
 
 // Request handles a client's request, in which the caller has set the authenticated user. The reply
 // goes out through [Network], at once or after the request has executed. The call causes no reply

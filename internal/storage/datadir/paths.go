@@ -101,3 +101,13 @@ func isGroup(name string) bool {
 	_, err := strconv.ParseUint(name, 16, 64)
 	return err == nil && len(name) == digits
 }
+
+// Groups returns the IDs of a superblock's groups, without the entry [Identity].
+func Groups(states []superblock.GroupState) (ids []wire.GroupID) {
+	for _, g := range states {
+		if g.Group != Identity {
+			ids = append(ids, g.Group)
+		}
+	}
+	return ids
+}

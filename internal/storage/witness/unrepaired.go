@@ -29,22 +29,13 @@ const unrepairedMagic = "VSU1"
 // file at each boot.
 var UnrepairedPath = path.Join(datadir.Incoming(0), "wal-lost")
 
-func groupsOf(states []superblock.GroupState) (ids []wire.GroupID) {
-	for _, g := range states {
-		if g.Group != datadir.Identity {
-			ids = append(ids, g.Group)
-		}
-	}
-	return ids
-}
-
 // Unrepaired returns the groups whose logs have provably lost their ends. groups are the
 // superblock's groups, and log is the report of [OpenLog]. A corrupt list counts as empty.
 func Unrepaired(disk storage.Disk, groups []superblock.GroupState, log *wal.Report) (
 	ids []wire.GroupID, err error,
 ) {
 	if log.LostEnd {
-		return groupsOf(groups), nil
+		return datadir.Groups(groups), nil
 	}
 	file, err := disk.Open(UnrepairedPath)
 	if errors.Is(err, fs.ErrNotExist) {

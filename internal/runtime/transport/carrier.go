@@ -63,8 +63,7 @@ func (c *carrier) NetConn() net.Conn { return c.Conn }
 type encrypter struct {
 	// secure encrypts into below.
 	secure *tls.Conn
-	// below is the carrier of secure.
-	below *carrier
+	below  *carrier
 }
 
 // newEncrypter takes over the writes of a dialed connection whose handshakes have ended. It also

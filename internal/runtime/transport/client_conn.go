@@ -29,7 +29,6 @@ const (
 
 // clientConn is one client's connection.
 type clientConn struct {
-	// server is the server that has accepted it.
 	server *Server
 	// conn is the socket, without TLS. Closing it ends the connection's goroutine.
 	conn net.Conn

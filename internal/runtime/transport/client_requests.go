@@ -24,7 +24,6 @@ const inFlightMax = 64
 // request is one request in flight. It implements [exchange.Responder], and is reused after its
 // reply is written.
 type request struct {
-	// conn is its connection.
 	conn *clientConn
 	// session serves the request. It is the connection's own session if the request is exclusive, and
 	// otherwise the field fork.
@@ -95,7 +94,6 @@ func (r *request) Watch(pending exchange.Pending) {
 
 // requestTable has the requests of one connection.
 type requestTable struct {
-	// conn is that connection.
 	conn *clientConn
 
 	// mu guards the fields below.

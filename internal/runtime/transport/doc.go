@@ -77,13 +77,4 @@
 // broker's client connections and the Go client's default dialer use linear timeouts for the first
 // six attempts. From Linux 6.15 on, each of those timeouts is 50 ms. The congestion control BBR
 // prevents linear timeouts, so these sockets use CUBIC or Reno instead.
-//
-// # Replies
-//
-// A connection has one goroutine, which reads. It begins a request and goes on reading, so no
-// goroutine waits while a send is replicated (package exchange). The partition's event loop queues
-// the reply, and then writes as much as the socket accepts without blocking. Only a full socket or
-// TLS needs a goroutine for the rest. A request is in flight until its reply is written, and a
-// connection has at most 64 in flight. A client that does not read therefore stops only its own
-// requests.
 package transport

@@ -29,7 +29,6 @@ const (
 
 // written is a frame that has left the link's queue.
 type written struct {
-	// frame is that frame.
 	frame outgoing
 	// at is when its last byte left the queue.
 	at time.Time

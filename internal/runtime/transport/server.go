@@ -106,8 +106,7 @@ type Server struct {
 	// logins is the context for requests on connections that have not logged in. It ends as soon as a
 	// shutdown begins. Finishing a login would be useless, because the server reads no further
 	// request.
-	logins context.Context
-	// endLogins ends that context.
+	logins    context.Context
 	endLogins context.CancelFunc
 
 	mu    sync.Mutex

@@ -116,14 +116,14 @@ type Server struct {
 }
 
 type serverCounters struct {
-	accepted, turnedAway, requests, replies, tooLarge, noMemory atomic.Uint64
-	broken, plaintextAccepted                                   atomic.Uint64
-	plaintext                                                   atomic.Int64
+	turnedAway, requests, replies, tooLarge, noMemory atomic.Uint64
+	broken, plaintextAccepted                         atomic.Uint64
+	plaintext                                         atomic.Int64
 }
 
 // ServerStats holds counters since the start, and current gauges.
 type ServerStats struct {
-	Accepted, Requests, Replies uint64
+	Requests, Replies uint64
 	// TurnedAway counts the connections that were closed at once, at the limit or during a shutdown.
 	TurnedAway uint64
 	// Refused counts requests by reason.
@@ -196,7 +196,6 @@ func (s *Server) admit(conn net.Conn) *clientConn {
 		_ = conn.Close() // It was never used.
 		return nil
 	}
-	s.stats.accepted.Add(1)
 	c := newClientConn(s, conn)
 	s.conns[c] = struct{}{}
 	return c
@@ -252,8 +251,8 @@ func (s *Server) Stats() ServerStats {
 	connections := len(s.conns)
 	s.mu.Unlock()
 	return ServerStats{
-		Accepted: s.stats.accepted.Load(), Requests: s.stats.requests.Load(),
-		Replies: s.stats.replies.Load(), TurnedAway: s.stats.turnedAway.Load(),
+		Requests: s.stats.requests.Load(),
+		Replies:  s.stats.replies.Load(), TurnedAway: s.stats.turnedAway.Load(),
 		Refused: map[Refusal]uint64{
 			RefusedSize: s.stats.tooLarge.Load(), RefusedMemory: s.stats.noMemory.Load(),
 		},

@@ -73,10 +73,8 @@ func frameSize(p []byte) uint64 {
 		uint64(binary.LittleEndian.Uint32(p[framePayloadBytes:]))
 }
 
-// frameSum computes the checksum of a frame.
 func frameSum(frame []byte) uint64 { return xxh3.Hash(frame[frameID:]) }
 
-// sumOf computes the checksum of a batch.
 func sumOf(p []byte) uint64 { return sumOfParts(p, p[HeaderBytes:]) }
 
 func sumOfParts(header, frames []byte) uint64 {

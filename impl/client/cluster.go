@@ -15,12 +15,10 @@ type cluster struct {
 	// selector decides when a request moves to another node, and remembers which nodes to avoid.
 	selector *selector.Selector
 	// roster is the set of the nodes' addresses. Its values are unused.
-	roster sync.Map
-	// identity identifies the cluster whose nodes the client uses.
+	roster   sync.Map
 	identity clusterIdentity
 }
 
-// newCluster returns an error if the options are incomplete.
 func newCluster(options Options, world selector.Environment) (*cluster, error) {
 	if err := options.withDefaults(); err != nil {
 		return nil, err

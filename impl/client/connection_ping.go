@@ -123,7 +123,6 @@ func (c *connection) pingFrame() []byte {
 	return c.client.cluster.pingFrame(c.ping.client)
 }
 
-// writeInTurn waits for the write lock, and writes a frame.
 func (c *connection) writeInTurn(frame []byte) {
 	<-c.writable
 	c.write(frame, nil)
@@ -154,7 +153,6 @@ func (c *connection) endPing(result selector.PingResult) {
 	}
 }
 
-// dropPing ends the ping that is in flight without a result.
 func (c *connection) dropPing() {
 	if answer := c.takePing(); answer != nil {
 		close(answer)

@@ -23,7 +23,6 @@ func (c *connection) noteProgress() {
 
 // arrivals reads the socket of a connection, and records progress while a frame is arriving.
 type arrivals struct {
-	// conn is the connection whose socket is read.
 	conn *connection
 	// withinFrame is set between the first and the last byte of a frame.
 	withinFrame bool

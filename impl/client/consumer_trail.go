@@ -9,7 +9,6 @@ import (
 // mark is the fingerprint of a message. A partition that loses its newest messages gives their
 // offsets to new ones, and a mark tells the old message from the new one.
 type mark struct {
-	// offset is the message's offset.
 	offset uint64
 	// appended is when the primary accepted its batch, in microseconds.
 	appended uint64

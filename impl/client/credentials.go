@@ -77,7 +77,6 @@ func (k *credentials) body(releases bool) []byte {
 	return k.login
 }
 
-// owner returns the id of the user of the last successful login.
 func (k *credentials) owner() uint32 {
 	k.mu.Lock()
 	defer k.mu.Unlock()

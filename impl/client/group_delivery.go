@@ -21,19 +21,16 @@ import (
 // delivery is a run of consecutive messages that Work has taken from one partition. It ends when
 // all of them are committed, or when the consumer's position in the partition moves back.
 type delivery struct {
-	// partition is the id of its partition.
 	partition uint32
 	// jumps is the value of Consumer.jumps when the delivery began. That counter rises whenever the
 	// position in the partition changes other than by reading on.
 	jumps uint64
 	// owned is the context of the jobs. It ends with the delivery, or when cancelJobs cancels them.
 	owned context.Context
-	// end ends owned.
-	end context.CancelFunc
+	end   context.CancelFunc
 	// open is a context that ends when no job may start or be retried any more. The delivery is then
 	// draining: it only waits for its running jobs. open never outlasts owned.
-	open context.Context
-	// drain ends open.
+	open  context.Context
 	drain context.CancelFunc
 	// committedEnd is the offset after the last one that was committed, or the delivery's first offset
 	// if none was. The consumer's lock, GroupConsumer.turn, guards it.

@@ -56,25 +56,21 @@ type fetcher struct {
 // batchAhead is a batch that the application has not got yet.
 type batchAhead struct {
 	fetched
-	// partition is the partition that the batch was read from.
 	partition *ownPartition
 	// jumps is the value of Consumer.jumps at the time of the poll. If that counter has risen since,
 	// the position in the partition was reset, and the batch is useless.
 	jumps uint64
 	// seen is when a poll last returned the batch's first message.
 	seen time.Time
-	// took is how long the poll of the batch has taken.
 	took time.Duration
 }
 
 // groupWait is one wait at the nodes, for all partitions of a member.
 type groupWait struct {
-	// partitions are the partitions that the wait covers.
 	partitions []*ownPartition
 	// body is the request, with the partitions' positions in the same order. It is nil if the nodes do
 	// not support waits.
-	body *protocol.Wait
-	// cancel ends the wait.
+	body   *protocol.Wait
 	cancel context.CancelFunc
 	// ended receives the state of each partition, such as its end offset, from the reply. It receives
 	// nil if the reply has no such states.
@@ -115,7 +111,6 @@ func (g *GroupConsumer) dropAhead() {
 	}
 }
 
-// run fetches until the consumer is closed.
 func (g *GroupConsumer) run() {
 	ctx := g.running
 	for g.lock(ctx) == nil {
@@ -208,7 +203,6 @@ func (g *GroupConsumer) nextDuePartition() *ownPartition {
 	return nil
 }
 
-// fetchFrom polls a partition, and keeps its messages as the batch ahead.
 func (g *GroupConsumer) fetchFrom(ctx context.Context, p *ownPartition) error {
 	ctx, cancel := g.client.withDefaultTimeout(ctx)
 	defer cancel()

@@ -113,7 +113,6 @@ func (g *GroupConsumer) join(ctx context.Context) error {
 	return explainJoin(g.group, err)
 }
 
-// assignment asks the cluster which partitions are assigned to this member.
 func (g *GroupConsumer) assignment(ctx context.Context) (share protocol.Assignment, err error) {
 	_, err = g.member.call(ctx, Linearizable.code(protocol.CodeSyncGroup), &g.group, &share)
 	return share, err

@@ -36,7 +36,6 @@ type clusterIdentity struct {
 	confirmed []string
 }
 
-// get returns the identity.
 func (c *clusterIdentity) get() wire.ClusterID {
 	c.mu.Lock()
 	defer c.mu.Unlock()

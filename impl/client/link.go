@@ -25,12 +25,10 @@ import (
 // link drives one session over successive connections, one request at a time. A client has a main
 // link, and each [GroupConsumer] has its own.
 type link struct {
-	// client owns the link.
 	client *Client
 	// turn is a lock that the running request holds: the channel has a token while no request runs. It
 	// guards the fields from session to released.
-	turn chan struct{}
-	// session numbers the requests.
+	turn    chan struct{}
 	session *Session
 	// conn is nil while the session is offline.
 	conn *connection

@@ -91,7 +91,6 @@ func (o Outcome) reason() string {
 	return "no answer in time"
 }
 
-// statusReason returns the status as a reason.
 func (o Outcome) statusReason() string {
 	if o.Status == protocol.StatusNotCommitted { // Its own text would only repeat the verdict.
 		return "the node could not learn whether the request was committed"
@@ -126,7 +125,6 @@ type StatusError protocol.Status
 // Error describes the status.
 func (s StatusError) Error() string { return protocol.Status(s).String() }
 
-// outcomeOf finds the outcome in an error's tree.
 func outcomeOf(err error) (Outcome, bool) {
 	var e *Error
 	if errors.As(err, &e) {

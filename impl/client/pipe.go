@@ -18,9 +18,7 @@ import (
 // pipe carries the requests for partitions to one node, and connects again when its connection has
 // ended. Any goroutine may call its methods.
 type pipe struct {
-	// client owns the pipe.
-	client *Client
-	// address is the node's host and port.
+	client  *Client
 	address string
 	// session logs in on each connection. Only the goroutine that opens a connection uses it.
 	session *Session

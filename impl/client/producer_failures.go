@@ -14,8 +14,7 @@ const failuresMax = 10_000
 type failure struct {
 	// result holds its one value until the program has read it.
 	result chan Sent
-	// err is the error in that value.
-	err error
+	err    error
 }
 
 func (f failure) isRead() bool { return len(f.result) == 0 }

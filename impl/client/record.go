@@ -99,7 +99,6 @@ func rejectedAs(err error, statuses ...protocol.Status) bool {
 	return ok && o.Rejected && slices.Contains(statuses, o.Status)
 }
 
-// number converts an offset or an id to a history's number.
 func number(n uint64) lin.Number { return lin.Int(int64(min(n, math.MaxInt64))) }
 
 // create records the creation of a stream, which do carries out. A refusal because the name exists

@@ -77,7 +77,6 @@ func (c *Client) rememberRoster(roster protocol.Roster) {
 	}
 }
 
-// addresses returns the nodes' addresses from the last roster.
 func (c *Client) addresses() []string {
 	c.mu.Lock()
 	defer c.mu.Unlock()

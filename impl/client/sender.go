@@ -17,13 +17,11 @@ import (
 
 // senderKey identifies the sends that may share a request.
 type senderKey struct {
-	// route is their partition.
 	route route
 	// repeat is their argument of [Client.Send].
 	repeat bool
 }
 
-// sender returns the sender of a partition, and creates it if necessary.
 func (c *Client) sender(to Partition, repeat bool) *sender.Sender {
 	key := senderKey{to.route(), repeat}
 	c.mu.Lock()
@@ -78,7 +76,6 @@ func (c *Client) doForSender(ctx context.Context, at route, r sender.Request) se
 	}
 }
 
-// send appends a batch, and returns the offset of its first message.
 func (c *Client) send(
 	ctx context.Context, to Partition, b batch.Batch, repeat bool,
 ) (uint64, error) {

@@ -241,7 +241,6 @@ func (s *Session) Disconnected() Output {
 	return out
 }
 
-// drop gives up the connection, and tells the caller to close it.
 func (s *Session) drop() Output {
 	out := s.Disconnected()
 	out.Drop = true
@@ -370,7 +369,6 @@ func (s *Session) finish(outcome *Outcome) *Outcome {
 	return outcome
 }
 
-// proceed sends the pending request.
 func (s *Session) proceed() Output {
 	if s.pending.deduplicated() && !s.nextKnown {
 		return s.drop() // The next login reports which number to use.

@@ -41,7 +41,6 @@ func (s *Session) answersLogin(r *wire.Reply) bool {
 		r.Number == s.registration
 }
 
-// onLoginReply handles the reply to a Register.
 func (s *Session) onLoginReply(r *wire.Reply) Output {
 	if !s.answersLogin(r) {
 		return Output{}

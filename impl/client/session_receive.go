@@ -22,7 +22,6 @@ func (s *Session) Receive(frame []byte) Output {
 	return s.receive(from)
 }
 
-// receive is Receive for a frame that is already decoded.
 func (s *Session) receive(from wire.FromNode) Output {
 	switch {
 	case s.phase == offline:
@@ -71,7 +70,6 @@ func (s *Session) fromEarlierEntry(o *call, r *wire.Reply) bool {
 	return o.deduplicated() && r.Status == 0 && r.Op < s.born && s.broken != brokenUnborn
 }
 
-// onAnswer ends the query of [Session.Ask].
 func (s *Session) onAnswer(r *wire.Reply) Output {
 	o := s.query
 	s.query = nil

@@ -22,7 +22,6 @@ func (e *BodyError) Error() string {
 		e.Verb, e.Body, e.Field, e.Offset, e.Got, e.Want)
 }
 
-// nameOf returns the name of a body's type, without its package.
 func nameOf(b Body) string {
 	name := fmt.Sprintf("%T", b)
 	return name[strings.LastIndexByte(name, '.')+1:]

@@ -91,7 +91,6 @@ func classify(a arrival) Admission {
 	return AdmitNext
 }
 
-// classify gathers the facts about a prepare and applies the table.
 func (r *Replica) classify(h *wire.PrepareHeader) Admission {
 	id := h.ID()
 	nextOp, parent := r.next()

@@ -81,7 +81,6 @@ func (r *Replica) AppendKey(dst []byte) []byte {
 	return k.dst
 }
 
-// appendBase encodes the state of checkpoints, holes and transfers.
 func (r *Replica) appendBase(k *keyWriter) {
 	k.id(r.checkpoint)
 	k.id(r.applied)
@@ -102,7 +101,6 @@ func (r *Replica) appendBase(k *keyWriter) {
 	}
 }
 
-// appendViewChange encodes the state of a view change, and of a change that is being stored.
 func (r *Replica) appendViewChange(k *keyWriter) {
 	r.preVote.appendKey(k)
 	r.seal.appendKey(k)

@@ -58,7 +58,6 @@ const (
 	repairOpsCeiling = 1 << 16
 )
 
-// withDefaults replaces zero fields with their defaults.
 func (l Limits) withDefaults() Limits {
 	set := func(field *int, standard int) {
 		if *field == 0 {

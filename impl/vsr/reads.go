@@ -237,7 +237,6 @@ func (r *Replica) refuseRead(id uint64, reason Refusal) {
 	r.refuseOwn(reason)
 }
 
-// clone returns a copy that shares no memory.
 func (s *reads) clone() reads {
 	c := *s
 	c.next = append([]waitingRead(nil), s.next...)

@@ -123,7 +123,6 @@ func (r *Replica) Step(in Input) Output {
 	return r.out
 }
 
-// dispatch passes an input to its handler.
 func (r *Replica) dispatch(in Input) { //nolint:funlen // One switch must list every input.
 	switch in := in.(type) {
 	case Tick:

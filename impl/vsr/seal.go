@@ -143,7 +143,6 @@ func (r *Replica) newAnnouncement() *wire.StartViewChange {
 	return m
 }
 
-// appendKey adds this state to the key of [Replica.AppendKey].
 func (s *seal) appendKey(k *keyWriter) {
 	if k.flag(s.enabled); !s.enabled {
 		return

@@ -19,7 +19,6 @@ func (t *timer) restart(r *Replica) {
 	t.left = t.base + r.rng.below(t.base/2+1)
 }
 
-// startIfStopped arms the timer unless it runs.
 func (t *timer) startIfStopped(r *Replica) {
 	if !t.running {
 		t.restart(r)

@@ -159,7 +159,6 @@ func (r *Replica) onOfferConfirmed(m *wire.ConfirmViewOK) {
 	}
 }
 
-// appendKey adds this state to the key of [Replica.AppendKey].
 func (l *lostDisk) appendKey(k *keyWriter) {
 	k.flag(l.wiped)
 	k.number(uint64(l.confirmed))

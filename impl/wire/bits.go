@@ -21,7 +21,6 @@ func (b Bits) Count() int {
 	return n
 }
 
-// bitsBytes is the size of n bits on the wire, in bytes.
 func bitsBytes(n int) int { return (n + 7) / 8 }
 
 // put writes the bits into dst, which must be zeroed and bitsBytes(len(b)) long.

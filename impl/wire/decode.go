@@ -64,7 +64,6 @@ func decode(frame []byte) (Message, *FrameError) {
 	return nil, refuse(ReasonCommand, "command", commandOf(frame), "a known command")
 }
 
-// checkNoBody refuses a body where the command has none.
 func checkNoBody(frame []byte) *FrameError {
 	if len(frame) != HeaderBytes {
 		return refuse(ReasonBody, "size", len(frame), "a header alone")

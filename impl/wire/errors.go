@@ -64,7 +64,6 @@ func (e *FrameError) Error() string {
 	return fmt.Sprintf("decode frame: %s: %s is %s, want %s", e.Reason, e.Field, e.Got, e.Want)
 }
 
-// refuse builds a FrameError from values of any type.
 func refuse(reason Reason, field string, got any, want string) *FrameError {
 	return &FrameError{Reason: reason, Field: field, Got: fmt.Sprint(got), Want: want}
 }

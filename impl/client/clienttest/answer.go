@@ -85,7 +85,6 @@ func evict(r *wire.Request, reason wire.EvictionReason) []byte {
 	return wire.AppendEviction(nil, &wire.Eviction{Client: r.Client, Reason: reason})
 }
 
-// loggedIn reports whether the client table has the request's session.
 func (c *Cluster) loggedIn(r *wire.Request) bool {
 	for _, row := range c.table.Rows() {
 		if row.Client == r.Client {

@@ -195,7 +195,6 @@ func (c *Cluster) serve(i int, conn net.Conn) {
 	}
 }
 
-// roster is the cluster as its nodes see it.
 func (c *Cluster) roster() *protocol.Roster {
 	r := &protocol.Roster{Name: "test"}
 	for i, n := range c.nodes {

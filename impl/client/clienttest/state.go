@@ -38,7 +38,6 @@ type partition struct {
 
 func newState() *state { return &state{} }
 
-// named reports whether i refers to the object with this id and name.
 func named(i protocol.Identifier, id uint32, name string) bool {
 	return i == protocol.ID(id) || i == protocol.Named(name)
 }
@@ -72,7 +71,6 @@ func (s *state) topic(streamID, topicID protocol.Identifier) (*stream, *topic, p
 	return v, nil, protocol.StatusTopicNameNotFound
 }
 
-// at finds a partition by its stream, its topic and its id.
 func (s *state) at(streamID, topicID protocol.Identifier, id uint32) (*partition, protocol.Status) {
 	_, t, status := s.topic(streamID, topicID)
 	switch {

@@ -1,5 +1,7 @@
 package wire
 
+import "github.com/viewstamp/viewstamp/internal/util/lists"
+
 // Bits holds one bit for each op of a message: bit i belongs to Headers[i]. On the wire bit i is
 // bit i%8, least significant first, of byte i/8; the bits that pad the last byte are zero.
 type Bits []bool
@@ -11,15 +13,7 @@ func NewBits(n int) Bits { return make(Bits, n) }
 func (b Bits) Get(i int) bool { return i >= 0 && i < len(b) && b[i] }
 
 // Count returns how many bits are set.
-func (b Bits) Count() int {
-	n := 0
-	for _, set := range b {
-		if set {
-			n++
-		}
-	}
-	return n
-}
+func (b Bits) Count() int { return lists.Count(b, func(set bool) bool { return set }) }
 
 func bitsBytes(n int) int { return (n + 7) / 8 }
 

@@ -28,10 +28,7 @@ func putRequestCheckpoint(frame []byte, m *RequestCheckpoint) {
 }
 
 func getRequestCheckpoint(frame []byte) (Message, *FrameError) {
-	if refused := checkNoBody(frame); refused != nil {
-		return nil, refused
-	}
-	if refused := checkReserved(frame, requestCheckpointReserved); refused != nil {
+	if refused := checkHeaderOnly(frame, requestCheckpointReserved); refused != nil {
 		return nil, refused
 	}
 	m := &RequestCheckpoint{

@@ -226,10 +226,7 @@ var evictionReserved = []span{
 }
 
 func getEviction(frame []byte) (*Eviction, *FrameError) {
-	if refused := checkNoBody(frame); refused != nil {
-		return nil, refused
-	}
-	if refused := checkReserved(frame, evictionReserved); refused != nil {
+	if refused := checkHeaderOnly(frame, evictionReserved); refused != nil {
 		return nil, refused
 	}
 	m := &Eviction{

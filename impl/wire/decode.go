@@ -64,11 +64,17 @@ func decode(frame []byte) (Message, *FrameError) {
 	return nil, refuse(ReasonCommand, "command", commandOf(frame), "a known command")
 }
 
-func checkNoBody(frame []byte) *FrameError {
+// checkHeaderOnly refuses a frame with a body, a nonzero reserved byte, or a flag above 1.
+func checkHeaderOnly(frame []byte, reserved []span, flags ...int) *FrameError {
 	if len(frame) != HeaderBytes {
 		return refuse(ReasonBody, "size", len(frame), "a header alone")
 	}
-	return nil
+	for _, offset := range flags {
+		if frame[offset] > 1 {
+			return refuse(ReasonRange, "flag", frame[offset], "0 or 1")
+		}
+	}
+	return checkReserved(frame, reserved)
 }
 
 // checkOp refuses op 0, because ops are numbered from 1.

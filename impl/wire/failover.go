@@ -105,25 +105,6 @@ var (
 	relayReserved     = []span{{offsetView, offsetView + 4}, {130, 136}, {144, 256}}
 )
 
-func putFlag(frame []byte, offset int, set bool) {
-	if set {
-		frame[offset] = 1
-	}
-}
-
-// checkHeaderOnly refuses a frame with a body, a nonzero reserved byte, or a flag above 1.
-func checkHeaderOnly(frame []byte, reserved []span, flags ...int) *FrameError {
-	if refused := checkNoBody(frame); refused != nil {
-		return refused
-	}
-	for _, offset := range flags {
-		if frame[offset] > 1 {
-			return refuse(ReasonRange, "flag", frame[offset], "0 or 1")
-		}
-	}
-	return checkReserved(frame, reserved)
-}
-
 func putPreVote(frame []byte, m *PreVote) {
 	putGroup(frame, preVoteGroup, m.Group)
 	putFlag(frame, preVoteGranted, m.Granted)

@@ -66,6 +66,12 @@ func getU64(b []byte, offset int) uint64    { return binary.LittleEndian.Uint64(
 func putU32(b []byte, offset int, v uint32) { binary.LittleEndian.PutUint32(b[offset:], v) }
 func putU64(b []byte, offset int, v uint64) { binary.LittleEndian.PutUint64(b[offset:], v) }
 
+func putFlag(frame []byte, offset int, set bool) {
+	if set {
+		frame[offset] = 1
+	}
+}
+
 func getU128(b []byte, offset int) Uint128 {
 	return Uint128{Lo: getU64(b, offset), Hi: getU64(b, offset+8)}
 }

@@ -3,22 +3,6 @@ package wire
 // This file implements [Message], with one block of methods for each type. The empty method sealed
 // keeps other packages from implementing the interface.
 
-var (
-	_ Message = (*Request)(nil)
-	_ Message = (*Prepare)(nil)
-	_ Message = (*PrepareOK)(nil)
-	_ Message = (*Reply)(nil)
-	_ Message = (*Commit)(nil)
-	_ Message = (*StartViewChange)(nil)
-	_ Message = (*DoViewChange)(nil)
-	_ Message = (*StartView)(nil)
-	_ Message = (*RequestStartView)(nil)
-	_ Message = (*RequestPrepares)(nil)
-	_ Message = (*RepairPrepare)(nil)
-	_ Message = (*RequestCheckpoint)(nil)
-	_ Message = (*CheckpointChunk)(nil)
-)
-
 // Command returns [CommandRequest].
 func (m *Request) Command() Command { return CommandRequest }
 

@@ -164,10 +164,7 @@ func putPrepareOK(frame []byte, m *PrepareOK) {
 }
 
 func getPrepareOK(frame []byte) (Message, *FrameError) {
-	if refused := checkNoBody(frame); refused != nil {
-		return nil, refused
-	}
-	if refused := checkReserved(frame, prepareOKReserved); refused != nil {
+	if refused := checkHeaderOnly(frame, prepareOKReserved); refused != nil {
 		return nil, refused
 	}
 	m := &PrepareOK{
@@ -204,10 +201,7 @@ func putCommit(frame []byte, m *Commit) {
 }
 
 func getCommit(frame []byte) (Message, *FrameError) {
-	if refused := checkNoBody(frame); refused != nil {
-		return nil, refused
-	}
-	if refused := checkReserved(frame, commitReserved); refused != nil {
+	if refused := checkHeaderOnly(frame, commitReserved); refused != nil {
 		return nil, refused
 	}
 	if CommitKind(frame[commitKind]) > CommitLeaving {

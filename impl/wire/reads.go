@@ -45,10 +45,7 @@ func putConfirm(frame []byte, group GroupID, incarnation Incarnation, round uint
 // getConfirm reads a request or an answer, which have the same fields.
 func getConfirm(frame []byte) (ConfirmView, *FrameError) {
 	var m ConfirmView
-	if refused := checkNoBody(frame); refused != nil {
-		return m, refused
-	}
-	if refused := checkReserved(frame, confirmReserved); refused != nil {
+	if refused := checkHeaderOnly(frame, confirmReserved); refused != nil {
 		return m, refused
 	}
 	m = ConfirmView{

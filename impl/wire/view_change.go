@@ -25,21 +25,16 @@ func putStartViewChange(frame []byte, m *StartViewChange) {
 	putU64(frame, startViewChangeRound, m.Round)
 	putU128(frame, startViewChangeAsker, Uint128(m.Asker))
 	putU128(frame, startViewChangeIncarnation, Uint128(m.Incarnation))
-	if m.Sealed {
-		frame[startViewChangeSealed] = 1
-	}
+	putFlag(frame, startViewChangeSealed, m.Sealed)
 }
 
 func getStartViewChange(frame []byte) (Message, *FrameError) {
-	if refused := checkNoBody(frame); refused != nil {
-		return nil, refused
-	}
 	incarnation := Incarnation(getU128(frame, startViewChangeIncarnation))
 	reserved := startViewChangeReserved
 	if incarnation.IsZero() {
 		reserved = unsealedReserved
 	}
-	if refused := checkReserved(frame, reserved); refused != nil {
+	if refused := checkHeaderOnly(frame, reserved); refused != nil {
 		return nil, refused
 	}
 	if sealed := frame[startViewChangeSealed]; sealed > 1 {
@@ -95,9 +90,7 @@ func putDoViewChange(frame []byte, m *DoViewChange) {
 	m.Faulty.put(bits[2*bitsBytes(n) : 3*bitsBytes(n)])
 	putU32(frame, doViewChangeDetached, uint32(len(m.Detached)))
 	putHeaders(bits[3*bitsBytes(n):], m.Detached)
-	if m.Untrusted {
-		frame[doViewChangeUntrusted] = 1
-	}
+	putFlag(frame, doViewChangeUntrusted, m.Untrusted)
 }
 
 func getDoViewChange(frame []byte) (Message, *FrameError) {
@@ -255,10 +248,7 @@ func putRequestStartView(frame []byte, m *RequestStartView) {
 }
 
 func getRequestStartView(frame []byte) (Message, *FrameError) {
-	if refused := checkNoBody(frame); refused != nil {
-		return nil, refused
-	}
-	if refused := checkReserved(frame, requestStartViewReserved); refused != nil {
+	if refused := checkHeaderOnly(frame, requestStartViewReserved); refused != nil {
 		return nil, refused
 	}
 	return &RequestStartView{

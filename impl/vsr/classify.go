@@ -99,16 +99,12 @@ func (r *Replica) classify(h *wire.PrepareHeader) Admission {
 		view: r.view, preparedIn: h.View,
 		base: r.log.base.Op, head: r.log.head(), appending: nextOp - 1, op: h.Op,
 		sameIdentity: r.log.contains(id), stored: r.bodies.has(id),
+		storing:       r.isFilling(id),
 		parentMatches: h.Parent == parent,
 	}
 	for i := range r.appending {
 		if r.appending[i].prepare.Header.ID() == id {
 			a.sameIdentity, a.storing = true, true
-		}
-	}
-	for _, f := range r.filling {
-		if f == id {
-			a.storing = true
 		}
 	}
 	return classify(a)

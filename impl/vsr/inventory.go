@@ -5,7 +5,7 @@ import "github.com/viewstamp/viewstamp/impl/wire"
 // These accessors let a host inspect what a replica has stored, for example to salvage a group
 // whose view cannot start.
 
-// StoredAt returns the checksums of the prepares that are stored for an op. Do not change them.
+// StoredAt returns the checksums of the prepares that are stored for an op.
 func (r *Replica) StoredAt(op wire.Op) []wire.Checksum {
 	var checksums []wire.Checksum
 	for _, id := range r.bodies.at(op) {

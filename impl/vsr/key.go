@@ -24,9 +24,7 @@ func (r *Replica) AppendKey(dst []byte) []byte {
 	k.number(uint64(r.status), uint64(r.view), uint64(r.logView))
 	k.log(r.log)
 	r.appendBase(&k)
-	k.ids(slices.SortedFunc(slices.Values(r.bodies.all()), func(a, b wire.PrepareID) int {
-		return compareChecksums(a.Checksum, b.Checksum)
-	}))
+	k.ids(r.bodies.all())
 	k.ids(r.missing.faulty)
 	k.ids(r.missing.maybeAcked)
 	if k.flag(r.untrusted); r.untrusted {
@@ -146,16 +144,6 @@ func (r *Replica) appendViewChange(k *keyWriter) {
 // InTransition reports whether a change of view or log is being stored.
 func (r *Replica) InTransition() bool { return r.transition != nil }
 
-func compareChecksums(a, b wire.Checksum) int {
-	switch {
-	case a == b:
-		return 0
-	case a.Hi < b.Hi || a.Hi == b.Hi && a.Lo < b.Lo:
-		return -1
-	}
-	return 1
-}
-
 // keyWriter encodes values unambiguously: a number takes eight bytes, and a value of variable
 // length follows its length.
 type keyWriter struct{ dst []byte }
@@ -198,10 +186,7 @@ func (k *keyWriter) result(x *RequestResult) {
 func (k *keyWriter) ids(ids []wire.PrepareID) {
 	sorted := slices.Clone(ids)
 	slices.SortFunc(sorted, func(a, b wire.PrepareID) int {
-		if a.Op != b.Op {
-			return cmp.Compare(a.Op, b.Op)
-		}
-		return compareChecksums(a.Checksum, b.Checksum)
+		return cmp.Or(cmp.Compare(a.Op, b.Op), a.Checksum.Compare(b.Checksum))
 	})
 	k.number(uint64(len(sorted)))
 	for _, id := range sorted {

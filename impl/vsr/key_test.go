@@ -174,10 +174,12 @@ func TestEachOptionalPartOfTheStateChangesTheKey(t *testing.T) {
 
 func TestTheKeySortsChecksums(t *testing.T) {
 	t.Parallel()
-	sorted := []wire.Checksum{{Lo: 1}, {Lo: 2}, {Hi: 1}}
-	for i, a := range sorted {
-		for j, b := range sorted {
-			require.Equal(t, min(max(i-j, -1), 1), compareChecksums(a, b))
-		}
+	a, b, c := wire.Checksum{Lo: 1}, wire.Checksum{Lo: 2}, wire.Checksum{Hi: 1}
+	var got, want keyWriter
+	got.ids([]wire.PrepareID{{Checksum: c}, {Checksum: b}, {Checksum: a}})
+	want.number(3)
+	for _, checksum := range []wire.Checksum{a, b, c} {
+		want.id(wire.PrepareID{Checksum: checksum})
 	}
+	require.Equal(t, want, got)
 }

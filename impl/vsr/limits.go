@@ -1,6 +1,7 @@
 package vsr
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
@@ -59,20 +60,15 @@ const (
 )
 
 func (l Limits) withDefaults() Limits {
-	set := func(field *int, standard int) {
-		if *field == 0 {
-			*field = standard
-		}
-	}
-	set(&l.Pipeline, PipelineMax)
-	set(&l.Queue, QueueMax)
-	set(&l.QueueBytes, QueueBytesMax)
-	set(&l.BatchRequests, 1)
-	set(&l.BatchBytes, BatchBytesMax)
-	set(&l.RequestBytes, wire.MaxBodyBytes)
-	set(&l.Reads, ReadsMax)
-	set(&l.RepairOps, RepairWindow)
-	set(&l.RepairBytes, RepairBytesMax)
+	l.Pipeline = cmp.Or(l.Pipeline, PipelineMax)
+	l.Queue = cmp.Or(l.Queue, QueueMax)
+	l.QueueBytes = cmp.Or(l.QueueBytes, QueueBytesMax)
+	l.BatchRequests = cmp.Or(l.BatchRequests, 1)
+	l.BatchBytes = cmp.Or(l.BatchBytes, BatchBytesMax)
+	l.RequestBytes = cmp.Or(l.RequestBytes, wire.MaxBodyBytes)
+	l.Reads = cmp.Or(l.Reads, ReadsMax)
+	l.RepairOps = cmp.Or(l.RepairOps, RepairWindow)
+	l.RepairBytes = cmp.Or(l.RepairBytes, RepairBytesMax)
 	return l
 }
 

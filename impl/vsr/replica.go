@@ -1,6 +1,7 @@
 package vsr
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -95,7 +96,7 @@ type Replica struct {
 // R16. Spec: Core!Restart.
 func New(config Config, recovered Recovered) (*Replica, error) {
 	config.Limits = config.Limits.withDefaults()
-	config.Timers = config.Timers.withDefaults()
+	config.Timers.ProbeAttempts = cmp.Or(config.Timers.ProbeAttempts, ProbeAttemptsMax)
 	if err := config.validate(); err != nil {
 		return nil, fmt.Errorf("configure replica: %w", err)
 	}

@@ -18,7 +18,7 @@ import (
 // Users lists all users.
 func (c *Client) Users(ctx context.Context) ([]protocol.UserHeader, error) {
 	var reply protocol.UserList
-	_, err := c.metadata(ctx, Linearizable.code(protocol.CodeListUsers), nil, &reply)
+	_, err := c.main.call(ctx, Linearizable.code(protocol.CodeListUsers), nil, &reply)
 	return reply.Users, err
 }
 
@@ -26,7 +26,7 @@ func (c *Client) Users(ctx context.Context) ([]protocol.UserHeader, error) {
 func (c *Client) User(
 	ctx context.Context, user protocol.Identifier,
 ) (reply protocol.UserDetails, found bool, err error) {
-	found, err = c.metadata(ctx, Linearizable.code(protocol.CodeGetUser),
+	found, err = c.main.call(ctx, Linearizable.code(protocol.CodeGetUser),
 		&protocol.UserRef{User: user}, &reply)
 	return reply, found, err
 }
@@ -72,7 +72,7 @@ func (c *Client) ChangePassword(
 // Tokens lists the access tokens of the client's own user.
 func (c *Client) Tokens(ctx context.Context) ([]protocol.TokenInfo, error) {
 	var reply protocol.TokenList
-	_, err := c.metadata(ctx, Linearizable.code(protocol.CodeListTokens), nil, &reply)
+	_, err := c.main.call(ctx, Linearizable.code(protocol.CodeListTokens), nil, &reply)
 	return reply.Tokens, err
 }
 

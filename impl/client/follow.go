@@ -82,7 +82,7 @@ func (c *Client) checkRoute(at route) {
 // meanwhile.
 func (c *Client) followPrimary(at route, from string) {
 	var found protocol.PrimaryFound
-	_, err := c.metadata(c.closing, protocol.CodeFindPrimary, at.findPrimary(), &found)
+	_, err := c.main.call(c.closing, protocol.CodeFindPrimary, at.findPrimary(), &found)
 	if err != nil || found.Address == "" || found.TCP == 0 {
 		return
 	}

@@ -16,7 +16,7 @@ func (c *Client) CreateGroup(
 	ctx context.Context, stream, topic protocol.Identifier, name string,
 ) (protocol.GroupDetails, error) {
 	var reply protocol.GroupDetails
-	_, err := c.metadata(ctx, protocol.CodeCreateGroup,
+	_, err := c.main.call(ctx, protocol.CodeCreateGroup,
 		&protocol.CreateGroup{Stream: stream, Topic: topic, Name: name}, &reply)
 	return reply, err
 }
@@ -26,7 +26,7 @@ func (c *Client) Groups(ctx context.Context, stream, topic protocol.Identifier) 
 	[]protocol.GroupHeader, error,
 ) {
 	var reply protocol.GroupList
-	_, err := c.metadata(ctx, Linearizable.code(protocol.CodeListGroups),
+	_, err := c.main.call(ctx, Linearizable.code(protocol.CodeListGroups),
 		&protocol.TopicRef{Stream: stream, Topic: topic}, &reply)
 	return reply.Groups, err
 }
@@ -41,7 +41,7 @@ func (c *Client) DeleteGroup(ctx context.Context, group protocol.GroupRef) error
 func (c *Client) Group(ctx context.Context, group protocol.GroupRef, level Level) (
 	reply protocol.GroupDetails, found bool, err error,
 ) {
-	found, err = c.metadata(ctx, level.code(protocol.CodeGetGroup), &group, &reply)
+	found, err = c.main.call(ctx, level.code(protocol.CodeGetGroup), &group, &reply)
 	return reply, found, err
 }
 
@@ -79,6 +79,6 @@ func (c *Client) SyncGroup(ctx context.Context, group protocol.GroupRef) (
 	protocol.Assignment, error,
 ) {
 	var reply protocol.Assignment
-	_, err := c.metadata(ctx, Linearizable.code(protocol.CodeSyncGroup), &group, &reply)
+	_, err := c.main.call(ctx, Linearizable.code(protocol.CodeSyncGroup), &group, &reply)
 	return reply, err
 }

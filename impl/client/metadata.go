@@ -18,7 +18,7 @@ func (c *Client) CreateStream(
 ) (protocol.StreamHeader, error) {
 	var reply protocol.StreamHeader
 	err := c.cluster.Recorder.create(name, func() (uint32, error) {
-		_, err := c.metadata(ctx, protocol.CodeCreateStream,
+		_, err := c.main.call(ctx, protocol.CodeCreateStream,
 			&protocol.CreateStream{Name: name, Options: options}, &reply)
 		return reply.ID, err
 	})
@@ -33,7 +33,7 @@ func (c *Client) CreateStream(
 // Streams lists all streams. The read is linearizable.
 func (c *Client) Streams(ctx context.Context) ([]protocol.StreamHeader, error) {
 	var reply protocol.StreamList
-	_, err := c.metadata(ctx, Linearizable.code(protocol.CodeListStreams), nil, &reply)
+	_, err := c.main.call(ctx, Linearizable.code(protocol.CodeListStreams), nil, &reply)
 	return reply.Streams, err
 }
 
@@ -43,7 +43,7 @@ func (c *Client) Stream(
 	ctx context.Context, stream protocol.Identifier, level Level,
 ) (reply protocol.StreamDetails, found bool, err error) {
 	err = c.cluster.Recorder.lookup(stream, level, func() (uint32, bool, error) {
-		found, err = c.metadata(ctx, level.code(protocol.CodeGetStream),
+		found, err = c.main.call(ctx, level.code(protocol.CodeGetStream),
 			&protocol.StreamRef{Stream: stream}, &reply)
 		return reply.ID, found, err
 	})
@@ -76,7 +76,7 @@ func (c *Client) CreateTopic(
 	options ...protocol.Option,
 ) (protocol.TopicDetails, error) {
 	var reply protocol.TopicDetails
-	_, err := c.metadata(ctx, protocol.CodeCreateTopic, &protocol.CreateTopic{
+	_, err := c.main.call(ctx, protocol.CodeCreateTopic, &protocol.CreateTopic{
 		Stream: stream, Partitions: partitions, Name: name, Options: options,
 	}, &reply)
 	return reply, explainOptions(err, func() error { return topicconfig.CheckOptions(options, nil) })
@@ -87,7 +87,7 @@ func (c *Client) Topics(
 	ctx context.Context, stream protocol.Identifier,
 ) ([]protocol.TopicHeader, error) {
 	var reply protocol.TopicList
-	_, err := c.metadata(ctx, Linearizable.code(protocol.CodeListTopics),
+	_, err := c.main.call(ctx, Linearizable.code(protocol.CodeListTopics),
 		&protocol.StreamRef{Stream: stream}, &reply)
 	return reply.Topics, err
 }
@@ -96,7 +96,7 @@ func (c *Client) Topics(
 func (c *Client) Topic(
 	ctx context.Context, stream, topic protocol.Identifier, level Level,
 ) (reply protocol.TopicDetails, found bool, err error) {
-	found, err = c.metadata(ctx, level.code(protocol.CodeGetTopic),
+	found, err = c.main.call(ctx, level.code(protocol.CodeGetTopic),
 		&protocol.TopicRef{Stream: stream, Topic: topic}, &reply)
 	return reply, found, err
 }
@@ -135,7 +135,7 @@ func (c *Client) CreateUser(
 	ctx context.Context, user protocol.CreateUser,
 ) (protocol.UserDetails, error) {
 	var reply protocol.UserDetails
-	_, err := c.metadata(ctx, protocol.CodeCreateUser, &user, &reply)
+	_, err := c.main.call(ctx, protocol.CodeCreateUser, &user, &reply)
 	return reply, err
 }
 
@@ -149,13 +149,13 @@ func (c *Client) CreateToken(
 	ctx context.Context, token protocol.CreateToken,
 ) (string, error) {
 	var reply protocol.RawToken
-	_, err := c.metadata(ctx, protocol.CodeCreateToken, &token, &reply)
+	_, err := c.main.call(ctx, protocol.CodeCreateToken, &token, &reply)
 	return reply.Token, err
 }
 
 // change sends a metadata request whose reply has no payload.
 func (c *Client) change(ctx context.Context, code protocol.Code, body protocol.Body) error {
-	_, err := c.metadata(ctx, code, body, nil)
+	_, err := c.main.call(ctx, code, body, nil)
 	// The request may have changed a topic's partitions, so forget how keys map to them. After an
 	// error, keep that cache: the cluster may be down, and unable to fill it again.
 	if err == nil {

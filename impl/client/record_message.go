@@ -73,9 +73,7 @@ func (r *Recorder) offset(
 	o = r.begin(o)
 	err := do(&o.Output)
 	verdict := verdictOf(err)
-	gone, ok := outcomeOf(err)
-	if ok && gone.Status == protocol.StatusOffsetNotFound && o.Kind == lin.DeleteOffset &&
-		gone.Verdict == Failed {
+	if o.Kind == lin.DeleteOffset && hasStatus(err, protocol.StatusOffsetNotFound) {
 		verdict = Succeeded // A result: no offset was stored.
 	}
 	r.end(lin.Offsets, o, verdict)

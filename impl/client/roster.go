@@ -23,7 +23,7 @@ const rosterLife = 2 * time.Second
 // Roster returns the nodes of the cluster.
 func (c *Client) Roster(ctx context.Context) (protocol.Roster, error) {
 	var roster protocol.Roster
-	_, err := c.metadata(ctx, protocol.CodeClusterMetadata, nil, &roster)
+	_, err := c.main.call(ctx, protocol.CodeClusterMetadata, nil, &roster)
 	if err == nil {
 		c.rememberRoster(roster)
 	}

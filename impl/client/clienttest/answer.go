@@ -45,27 +45,16 @@ func (c *Cluster) fault(code protocol.Code) Fault {
 	return Fault{}
 }
 
-// codes maps the operations that the cluster knows to their command codes.
-var codes = map[wire.Operation]protocol.Code{
-	wire.OperationRegister:         protocol.CodeLogin,
-	wire.OperationLogout:           protocol.CodeLogout,
-	protocol.OperationCreateStream: protocol.CodeCreateStream,
-	protocol.OperationDeleteStream: protocol.CodeDeleteStream,
-	protocol.OperationCreateTopic:  protocol.CodeCreateTopic,
-	protocol.OperationDeleteTopic:  protocol.CodeDeleteTopic,
-	protocol.OperationJoinGroup:    protocol.CodeJoinGroup, // for faults only
-	protocol.OperationSend:         protocol.CodeSend,
-	protocol.OperationStoreOffset:  protocol.CodeStoreOffset,
-	protocol.OperationDeleteOffset: protocol.CodeDeleteOffset,
-	wire.OperationNonReplicated:    0,
-	wire.OperationBatch:            0, // no client sends it
-}
-
 func codeOf(r *wire.Request) protocol.Code {
-	if r.Operation == wire.OperationNonReplicated {
+	switch r.Operation { //nolint:exhaustive // The others belong to the state machines.
+	case wire.OperationNonReplicated:
 		return protocol.Code(r.Code).Query()
+	case wire.OperationRegister:
+		return protocol.CodeLogin
+	case wire.OperationLogout:
+		return protocol.CodeLogout
 	}
-	return codes[r.Operation]
+	return protocol.CodeOf(r.Operation)
 }
 
 // deny returns the reply to a request that is refused with a status.

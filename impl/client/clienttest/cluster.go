@@ -11,6 +11,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/runtime/clienttable"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 	"github.com/viewstamp/viewstamp/internal/util/ports"
 )
 
@@ -57,7 +58,7 @@ type node struct {
 // Errors: those of listening on loopback.
 func New(nodes int) (*Cluster, error) {
 	c := &Cluster{
-		state: newState(),
+		state: &state{},
 		table: clienttable.New(clienttable.Config{
 			Shape: clienttable.Numbered, Capacity: 64, Ring: 5, ReplyBytes: 1 << 20,
 		}),
@@ -81,11 +82,7 @@ func New(nodes int) (*Cluster, error) {
 
 // Addresses are host:port of the nodes.
 func (c *Cluster) Addresses() []string {
-	var all []string
-	for _, n := range c.nodes {
-		all = append(all, n.listener.Addr().String())
-	}
-	return all
+	return lists.Map(c.nodes, func(n *node) string { return n.listener.Addr().String() })
 }
 
 // SetPrimary chooses the node that leads the metadata group, and the node that leads all

@@ -36,8 +36,6 @@ type partition struct {
 	offsets map[protocol.Consumer]uint64
 }
 
-func newState() *state { return &state{} }
-
 func named(i protocol.Identifier, id uint32, name string) bool {
 	return i == protocol.ID(id) || i == protocol.Named(name)
 }

@@ -109,6 +109,6 @@ func TestABackupAnswersReadsAsTheModelAndAsNoMutant(t *testing.T) {
 	for _, bug := range []reads.Bug{
 		"answer_before_reached", "range_not_reached", "range_from_log", "range_exceeded",
 	} {
-		assert.NotEqual(t, modelOutcomes(bug), got, bug.String())
+		assert.NotEqual(t, modelOutcomes(bug), got, string(bug))
 	}
 }

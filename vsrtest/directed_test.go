@@ -13,7 +13,7 @@ func TestEveryMutantOfThePaperHasADirectedSchedule(t *testing.T) {
 	t.Parallel()
 	for _, bug := range paper.Bugs() {
 		require.True(t, slices.ContainsFunc(scripts, func(s script) bool {
-			return s.name == bug.String()
+			return s.name == string(bug)
 		}), bug)
 	}
 }

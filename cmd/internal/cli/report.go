@@ -61,12 +61,7 @@ func (e *Env) NewReport(verb string, asJSON bool) *Report {
 
 // Run does the sections' jobs on all cores and ends the report.
 func (r *Report) Run(ctx context.Context, sections []runner.Section) error {
-	return r.RunOn(ctx, sections, runtime.GOMAXPROCS(0))
-}
-
-// RunOn is run with at most so many jobs at a time.
-func (r *Report) RunOn(ctx context.Context, sections []runner.Section, jobs int) error {
-	r.Do(ctx, sections, jobs)
+	r.Do(ctx, sections, runtime.GOMAXPROCS(0))
 	return r.End()
 }
 

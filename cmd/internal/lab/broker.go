@@ -141,6 +141,14 @@ func connect(c *cluster, only *node) *client.Client {
 	return opened
 }
 
+// createStream creates the lab's stream, and returns the client that has done so.
+func createStream(c *cluster) *client.Client {
+	admin := connect(c, nil)
+	_, err := admin.CreateStream(c.ctx, streamName)
+	c.must(err)
+	return admin
+}
+
 // createTopic takes its options as pairs of name and value, and returns the topic's partitions.
 func createTopic(
 	c *cluster, admin *client.Client, name string, count int, pairs ...string,

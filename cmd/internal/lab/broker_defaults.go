@@ -30,10 +30,8 @@ var plainTopic = client.Partition{
 // createNewTopic boots the cluster, and creates that topic with the Go client.
 func createNewTopic(c *cluster) {
 	c.boot()
-	admin := connect(c, nil)
+	admin := createStream(c)
 	defer admin.Close()
-	_, err := admin.CreateStream(c.ctx, streamName)
-	c.must(err)
 	createTopic(c, admin, plainTopic.Topic.Name, 1)
 }
 

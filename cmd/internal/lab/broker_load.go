@@ -38,9 +38,7 @@ type loadedPartition struct {
 func (broker) startLoad(c *cluster, groups int) load {
 	ctx, stop := context.WithCancel(c.ctx)
 	l := &brokerLoad{c: c, metadata: newLedger(), stop: stop}
-	admin := connect(c, nil)
-	_, err := admin.CreateStream(ctx, streamName)
-	c.must(err)
+	admin := createStream(c)
 	for _, durability := range []string{"persisted", "replicated"} {
 		for _, p := range createTopic(c, admin, durability, groups/2, "durability", durability) {
 			l.partitions = append(l.partitions, &loadedPartition{

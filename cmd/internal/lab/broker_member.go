@@ -17,12 +17,10 @@ import (
 func powerCutUnderAMember(c *cluster) {
 	power := c.supplyPower()
 	c.boot()
-	app := connect(c, nil)
+	app := createStream(c)
 	defer app.Close()
-	_, err := app.CreateStream(c.ctx, streamName)
-	c.must(err)
 	jobs := createTopic(c, app, "jobs", 1, "durability", "replicated")[0]
-	_, err = app.CreateGroup(c.ctx, jobs.Stream, jobs.Topic, "workers")
+	_, err := app.CreateGroup(c.ctx, jobs.Stream, jobs.Topic, "workers")
 	c.must(err)
 	member, err := app.NewGroupConsumer(c.ctx, protocol.GroupRef{
 		Stream: jobs.Stream, Topic: jobs.Topic, Group: protocol.Named("workers"),

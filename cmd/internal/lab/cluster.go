@@ -297,6 +297,13 @@ func (c *cluster) logStalls(successes map[string][]time.Time, from time.Time) {
 // endure is observe with the verdict for a lasting fault of a minority.
 func (c *cluster) endure(inject, step func()) { c.judge("", c.observe(inject, step)) }
 
+// serveThrough is a whole trial with a lasting fault of a minority.
+func (c *cluster) serveThrough(inject, step func()) {
+	c.serve()
+	c.endure(inject, step)
+	c.finish()
+}
+
 // judge gives the verdict on figures of the last observation, or of the time right after it.
 func (c *cluster) judge(prefix string, a availability) {
 	allowed, promised := promiseFor(c.Name)

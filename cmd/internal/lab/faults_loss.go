@@ -33,8 +33,7 @@ func dyingReplies(c *cluster) { c.endureLossOfSent(65) }
 // endureLossOfSent loses packets from the minority to the clients and to some nodes. The receivers
 // drop them, because a sender would notice a drop of its own.
 func (c *cluster) endureLossOfSent(percent int, to ...*node) {
-	c.serve()
-	c.endure(func() {
+	c.serveThrough(func() {
 		for _, n := range c.minority() {
 			c.run("nft", fmt.Sprintf("add rule ip lab in ip saddr %s tcp sport != %d %s drop",
 				n.machine.address, adminPort, atRandom(percent)))
@@ -43,7 +42,6 @@ func (c *cluster) endureLossOfSent(percent int, to ...*node) {
 			c.drop(n, atRandom(percent), c.minority()...)
 		}
 	}, nil)
-	c.finish()
 }
 
 // lossyClients loses only the packets that clients send to the minority, which no peer notices.
@@ -53,8 +51,7 @@ func lossyClients(c *cluster) {
 
 // lossyLinks loses packets between the minority and its peers, in both directions.
 func lossyLinks(c *cluster) {
-	c.serve()
-	c.endure(func() {
+	c.serveThrough(func() {
 		for _, n := range c.minority() {
 			c.drop(n, atRandom(15), c.nodes...)
 		}
@@ -62,7 +59,6 @@ func lossyLinks(c *cluster) {
 			c.drop(n, atRandom(15), c.minority()...)
 		}
 	}, nil)
-	c.finish()
 }
 
 // dyingClients loses so many packets of clients that these must leave the minority by themselves.
@@ -77,13 +73,11 @@ func dyingLink(c *cluster) { c.endureFromOnePeer(atRandom(50)) }
 func policedLink(c *cluster) { c.endureFromOnePeer("limit rate over 30/second") }
 
 func (c *cluster) endureFromOnePeer(dropped string) {
-	c.serve()
-	c.endure(func() {
+	c.serveThrough(func() {
 		for _, n := range c.minority() {
 			c.drop(n, dropped, c.majority()[0])
 		}
 	}, nil)
-	c.finish()
 }
 
 // smallMTU drops large packets without an ICMP error. Handshakes, pings and heartbeats are small.

@@ -37,9 +37,7 @@ func (c *cluster) flap(inject func()) func() {
 }
 
 func deafPrimary(c *cluster) {
-	c.serve()
-	c.endure(func() { c.deafen(c.minority()) }, nil)
-	c.finish()
+	c.serveThrough(func() { c.deafen(c.minority()) }, nil)
 }
 
 // deafBackup has so few groups that the last nodes lead none.
@@ -56,13 +54,11 @@ func deafBackup(c *cluster) {
 
 // mute lets the minority receive, but not send.
 func mute(c *cluster) {
-	c.serve()
-	c.endure(func() {
+	c.serveThrough(func() {
 		for _, n := range c.nodes {
 			c.drop(n, toMesh, c.minority()...)
 		}
 	}, nil)
-	c.finish()
 }
 
 // cutOff also requires that the return of the minority interrupts no writes.
@@ -78,27 +74,22 @@ func cutOff(c *cluster) {
 }
 
 func flappingLink(c *cluster) {
-	c.serve()
 	first, second := c.nodes[0], c.nodes[1]
-	c.endure(func() {}, c.flap(func() {
+	c.serveThrough(func() {}, c.flap(func() {
 		c.drop(first, "", second)
 		c.drop(second, "", first)
 	}))
-	c.finish()
 }
 
 func flappingNode(c *cluster) {
-	c.serve()
-	c.endure(func() {}, c.flap(c.isolate))
-	c.finish()
+	c.serveThrough(func() {}, c.flap(c.isolate))
 }
 
 // rotatingCut lets the minority hear only one healthy node, which changes every 6 s. A relay then
 // always reaches it.
 func rotatingCut(c *cluster) {
-	c.serve()
 	turn := 0
-	c.endure(func() {}, func() {
+	c.serveThrough(func() {}, func() {
 		c.heal()
 		for i, peer := range c.majority() {
 			if i == turn%len(c.majority()) {
@@ -111,28 +102,24 @@ func rotatingCut(c *cluster) {
 		turn++
 		c.sleep(6 * time.Second)
 	})
-	c.finish()
 }
 
 // briefCuts keeps one healthy node after the other from hearing the minority, each for just long
 // enough to end the link.
 func briefCuts(c *cluster) {
-	c.serve()
 	turn := 0
-	c.endure(func() {}, func() {
+	c.serveThrough(func() {}, func() {
 		c.drop(c.majority()[turn%len(c.majority())], "", c.minority()...)
 		turn++
 		c.sleep(750 * time.Millisecond)
 		c.heal()
 		c.sleep(5250 * time.Millisecond)
 	})
-	c.finish()
 }
 
 // looseCable unplugs the minority again and again, each time too briefly to end a link.
 func looseCable(c *cluster) {
-	c.serve()
-	c.endure(func() {}, func() {
+	c.serveThrough(func() {}, func() {
 		for _, n := range c.minority() {
 			c.unplug(n.machine)
 		}
@@ -142,35 +129,28 @@ func looseCable(c *cluster) {
 		}
 		c.sleep(time.Second)
 	})
-	c.finish()
 }
 
 // star leaves only the links of the last node.
 func star(c *cluster) {
-	c.serve()
-	c.endure(func() { c.keepLinks(func(a, _ *node) bool { return a == c.last() }) }, nil)
-	c.finish()
+	c.serveThrough(func() { c.keepLinks(func(a, _ *node) bool { return a == c.last() }) }, nil)
 }
 
 // chain leaves only the links between neighbours.
 func chain(c *cluster) {
-	c.serve()
-	c.endure(func() { c.keepLinks(func(a, b *node) bool { return a.id+1 == b.id }) }, nil)
-	c.finish()
+	c.serveThrough(func() { c.keepLinks(func(a, b *node) bool { return a.id+1 == b.id }) }, nil)
 }
 
 // shortChain cuts node 2 off, and leaves the others a chain of links. Its ends are the primary of
 // the metadata and the successor of node 2, and no relay joins them.
 func shortChain(c *cluster) {
-	c.serve()
 	next := map[int]int{0: 1, 1: 4, 4: 3}
-	c.endure(func() {
+	c.serveThrough(func() {
 		c.keepLinks(func(a, b *node) bool {
 			id, found := next[a.id]
 			return found && id == b.id
 		})
 	}, nil)
-	c.finish()
 }
 
 // tail leaves the majority its links, and attaches the minority to it as a chain.
@@ -252,15 +232,13 @@ func congestedCard(c *cluster) { c.congest("ip dst 0.0.0.0/0", "400kbit", tcOutb
 
 // endureRule applies a rule of nftables to the packets that arrive at the minority.
 func (c *cluster) endureRule(rules ...string) {
-	c.serve()
-	c.endure(func() {
+	c.serveThrough(func() {
 		for _, n := range c.minority() {
 			for _, rule := range rules {
 				c.run(n.machine.command("nft", "add rule ip lab in "+rule)...)
 			}
 		}
 	}, nil)
-	c.finish()
 }
 
 // closedToClients closes the client port of the minority, which stays healthy for its peers.

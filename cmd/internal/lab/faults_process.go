@@ -28,20 +28,17 @@ func killed(c *cluster) {
 
 // crashLoop kills the minority whenever it has run for two seconds.
 func crashLoop(c *cluster) {
-	c.serve()
-	c.endure(func() {}, func() {
+	c.serveThrough(func() {}, func() {
 		c.kill(c.minority()...)
 		c.sleep(time.Second)
 		c.start(c.minority()...)
 		c.sleep(2 * time.Second)
 	})
-	c.finish()
 }
 
 // rebootLoop lets the machines of the minority vanish without a reset, for 4 s in every 10 s.
 func rebootLoop(c *cluster) {
-	c.serve()
-	c.endure(func() {}, func() {
+	c.serveThrough(func() {}, func() {
 		for _, n := range c.minority() {
 			c.unplug(n.machine)
 		}
@@ -53,7 +50,6 @@ func rebootLoop(c *cluster) {
 		c.start(c.minority()...)
 		c.sleep(6 * time.Second)
 	})
-	c.finish()
 }
 
 // pausing stops the minority again and again, each time too briefly for a timeout.

@@ -29,10 +29,8 @@ func noRoomToCatchUp(c *cluster) {
 		c.needs("loop devices", c.mountImage(n.directory+".image", n))
 	}
 	c.boot()
-	admin := connect(c, nil)
+	admin := createStream(c)
 	defer admin.Close()
-	_, err := admin.CreateStream(c.ctx, streamName)
-	c.must(err)
 	large := createTopic(c, admin, "large", 1, "max_topic_size", fmt.Sprint(topicMiB, " MiB"))[0]
 	message := strings.Repeat("x", 1<<20)
 	produce := func(mib int) (longest time.Duration) {

@@ -140,10 +140,8 @@ func (m *tlsMove) startLoad(c *cluster, groups int) load {
 			do(ctx, p.client, i)
 		})
 	}
-	admin := connect(c, nil)
+	admin := createStream(c)
 	defer admin.Close()
-	_, err := admin.CreateStream(ctx, streamName)
-	c.must(err)
 	for _, to := range createTopic(c, admin, "moved", groups) {
 		p := &loadedPartition{to, newLedger(), fmt.Sprint("moved/", to.ID), true}
 		l.partitions = append(l.partitions, p)

@@ -22,15 +22,9 @@ type tool struct{ *cli.Env }
 // Command returns "viewstamp bench".
 func Command(env *cli.Env) *cobra.Command {
 	t := &tool{env}
-	command := &cobra.Command{
-		Use:   "bench",
-		Short: "measure the speed of the checkers, the simulators and the server",
-		RunE:  cli.Group,
-		Args:  cobra.ArbitraryArgs,
-	}
-	command.AddCommand(t.benchCheck(), t.benchTLC(), t.benchWAL(), t.benchConform(), t.benchLin(),
-		t.benchSim(), t.benchNode())
-	return command
+	return cli.Parent("bench", "measure the speed of the checkers, the simulators and the server", "",
+		t.benchCheck(), t.benchTLC(), t.benchWAL(), t.benchConform(), t.benchLin(), t.benchSim(),
+		t.benchNode())
 }
 
 func (t *tool) benchCheck() *cobra.Command {

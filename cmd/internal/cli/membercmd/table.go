@@ -7,6 +7,7 @@ import (
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 	"github.com/viewstamp/viewstamp/internal/members"
 	"github.com/viewstamp/viewstamp/internal/runtime/tolerance"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 func show(env *cli.Env, report *members.Report, asJSON bool) error {
@@ -46,12 +47,7 @@ func summary(report *members.Report) string {
 	if report.Changing {
 		return "a change is in progress: " + stageOf(report).text
 	}
-	voters, reachable := len(report.Members), 0
-	for _, m := range report.Members {
-		if m.Reachable {
-			reachable++
-		}
-	}
+	voters, reachable := len(report.Members), Reachable(report)
 	healthy, tolerated := tolerance.Losses(voters), report.Survives
 	switch {
 	case reachable < voters:
@@ -67,4 +63,9 @@ func summary(report *members.Report) string {
 	default:
 		return fmt.Sprintf("the cluster survives the loss of %d of its %d voters", tolerated, voters)
 	}
+}
+
+// Reachable returns how many members the node of a report reaches.
+func Reachable(report *members.Report) int {
+	return lists.Count(report.Members, func(m members.Status) bool { return m.Reachable })
 }

@@ -38,7 +38,7 @@ has the SHA-256 of each embedded TLA+ module.`,
 			"viewstamp version"),
 		Args: cli.None,
 	}
-	asJSON := command.Flags().Bool("json", false, "print one JSON object on stdout and nothing else")
+	asJSON := cli.JSONFlag(command.Flags())
 	command.RunE = func(*cobra.Command, []string) error {
 		if !*asJSON {
 			fmt.Fprint(env.Stdout, buildText())

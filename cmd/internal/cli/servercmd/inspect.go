@@ -39,8 +39,7 @@ a partition (DAMAGED), or DIR is not a data directory; 2 wrong usage.`,
 		}
 		report, err := inspect.Directory(args[0], wire.ClusterID(expected))
 		if err != nil {
-			fmt.Fprintf(t.Stderr, "viewstamp: %s\n", runner.OneLine(err.Error()))
-			return cli.VerdictError{Status: runner.Failed}
+			return t.Fail(err)
 		}
 		if *asJSON {
 			if err := json.NewEncoder(t.Stdout).Encode(report); err != nil {

@@ -154,23 +154,15 @@ func showMembers(env *cli.Env, answers []answer) {
 			newest = report
 		}
 	}
-	unreachable := func(m members.Status) bool { return !m.Reachable }
-	if newest != nil && (newest.Changing || slices.ContainsFunc(newest.Members, unreachable)) {
+	if newest != nil && (newest.Changing || membercmd.Reachable(newest) < len(newest.Members)) {
 		fmt.Fprintln(env.Stdout)
 		membercmd.Table(env, newest)
 	}
 }
 
 func isBetter(report, than *members.Report) bool {
-	reached := func(r *members.Report) (count int) {
-		for _, m := range r.Members {
-			if m.Reachable {
-				count++
-			}
-		}
-		return count
-	}
-	return cmp.Or(cmp.Compare(report.Version, than.Version), reached(report)-reached(than)) > 0
+	return cmp.Or(cmp.Compare(report.Version, than.Version),
+		membercmd.Reachable(report)-membercmd.Reachable(than)) > 0
 }
 
 // state is how well a node works, with its role unless that is voter.

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -171,24 +170,15 @@ func ownCheck(command *cobra.Command, args []string, spec *stepper.Spec) runner.
 			if flag.Value.Type() == "bool" {
 				words = append(words, strings.TrimSuffix("--"+flag.Name+"="+value, "=true"))
 			} else {
-				words = append(words, "--"+flag.Name, shellWord(value))
+				words = append(words, "--"+flag.Name, cli.ShellWord(value))
 			}
 		}
 	})
 	for _, argument := range args {
-		words = append(words, shellWord(argument))
+		words = append(words, cli.ShellWord(argument))
 	}
 	return runner.Done(command.Name()+"/"+spec.Module, runner.EngineTLC, runner.Figures{},
 		strings.Join(words, " "))
-}
-
-var plainWord = regexp.MustCompile(`^[\w./=,:+-]+$`)
-
-func shellWord(text string) string {
-	if plainWord.MatchString(text) {
-		return text
-	}
-	return "'" + strings.ReplaceAll(text, "'", `'\''`) + "'"
 }
 
 // countActions records in a check how many of a specification's leaves have occurred.

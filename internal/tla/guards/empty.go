@@ -72,16 +72,14 @@ type emptiness struct {
 // can make strings that its text does not have.
 func (f *finder) emptyClaims(config tlccfg.Config, module string) (all []Empty) {
 	e := emptiness{finder: f, produced: map[string]bool{}, cfg: config.Text}
-	makesStrings := false
-	f.tree.Walk(func(n *sany.Node) bool {
+	roots := config.Roots(f.tree, module, "SPECIFICATION", "INIT", "NEXT", "CONSTANT")
+	for _, n := range f.tree.Below(roots...) {
+		if e.makesStrings(n) {
+			return nil
+		}
 		if n.Tag() == "StringNode" {
 			e.produced[n.Find("StringValue").Text] = true
 		}
-		makesStrings = makesStrings || e.makesStrings(n)
-		return true
-	}, config.Roots(f.tree, module, "SPECIFICATION", "INIT", "NEXT", "CONSTANT")...)
-	if makesStrings {
-		return nil
 	}
 	for _, root := range config.Roots(f.tree, module, tlccfg.Invariant) {
 		e.visits = 0
@@ -304,9 +302,9 @@ func (e *emptiness) foreign(n *sany.Node, s scope, other *sany.Node, of scope) (
 	})
 }
 
-// reads is [finder.has], also through the arguments and the sets of bound variables.
+// reads is [sany.Tree.Has], also through the arguments and the sets of bound variables.
 func (e *emptiness) reads(n *sany.Node, s scope, match func(*sany.Node) bool) bool {
-	return e.has(n, func(x *sany.Node) bool {
+	return e.tree.Has(n, func(x *sany.Node) bool {
 		b := s.bound[e.tree.Operator(x)]
 		return match(x) || b.node != nil && e.reads(b.node, b.scope, match)
 	})

@@ -7,6 +7,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/internal/tla/sany"
 	"github.com/viewstamp/viewstamp/internal/tla/tlccfg"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // Site is an expression in a module.
@@ -46,32 +47,24 @@ type Found struct {
 	TypeInvariants []string
 	TypeConjuncts  []*sany.Node
 	// belowEnabled has what the specification itself reads through ENABLED.
-	belowEnabled map[place]bool
+	belowEnabled map[sany.Place]bool
 }
 
 // OnlyAddsSteps reports whether the specification keeps all its steps without a guard. It may not
 // if another action asks whether that guard's action is enabled.
-func (f Found) OnlyAddsSteps(guard *sany.Node) bool { return !f.belowEnabled[placeOf(guard)] }
+func (f Found) OnlyAddsSteps(guard *sany.Node) bool { return !f.belowEnabled[guard.Place()] }
 
 // typeName matches TypeOK, TypeInvariant and their like. Only its name marks such an invariant.
 var typeName = regexp.MustCompile(`Type|TYPE|(^|_)type`)
-
-// place identifies an expression. An INSTANCE may copy its node.
-type place struct {
-	module string
-	span   sany.Span
-}
-
-func placeOf(n *sany.Node) place { return place{n.Module(), n.Span()} }
 
 type finder struct {
 	Found
 	tree     *sany.Tree
 	replaced map[*sany.Node]*sany.Node
 	// inSpec and inProperties have all that the specification and the properties use.
-	inSpec, inProperties map[place]bool
+	inSpec, inProperties map[sany.Place]bool
 	// entered has the bodies of the definitions that the current walk has entered.
-	entered map[place]bool
+	entered map[sany.Place]bool
 	// primed has the parameters for which some call passes an action or a primed expression.
 	primed map[*sany.Node]bool
 	// step is the outermost conjunction of an action that the current definition has entered, or nil.
@@ -82,20 +75,14 @@ type finder struct {
 func Find(tree *sany.Tree, module string, config tlccfg.Config) Found {
 	f := &finder{
 		tree: tree, replaced: config.Replaced(tree, module),
-		entered: map[place]bool{}, primed: map[*sany.Node]bool{},
+		entered: map[sany.Place]bool{}, primed: map[*sany.Node]bool{},
 	}
 	properties := config.Roots(tree, module, tlccfg.Invariant, tlccfg.Property)
 	f.inProperties = f.placesBelow(properties)
 	specification := config.Roots(tree, module, "SPECIFICATION", "INIT", "NEXT")
 	f.inSpec = f.placesBelow(specification)
-	var tests []*sany.Node
-	tree.Walk(func(n *sany.Node) bool {
-		if tree.Operator(n).Standard() == "ENABLED" {
-			tests = append(tests, n)
-		}
-		return true
-	}, specification...)
-	f.belowEnabled = f.placesBelow(tests)
+	isTest := func(n *sany.Node) bool { return tree.Operator(n).Standard() == "ENABLED" }
+	f.belowEnabled = f.placesBelow(lists.Filter(tree.Below(specification...), isTest))
 	for _, root := range config.Roots(tree, module, "SPECIFICATION", "NEXT") {
 		f.enter(root, f.behaviour)
 	}
@@ -119,24 +106,23 @@ func Find(tree *sany.Tree, module string, config tlccfg.Config) Found {
 }
 
 // placesBelow returns all that some definitions use, also through the replacements of the cfg.
-func (f *finder) placesBelow(roots []*sany.Node) map[place]bool {
-	places := map[place]bool{}
+func (f *finder) placesBelow(roots []*sany.Node) map[sany.Place]bool {
+	places := map[sany.Place]bool{}
 	for i := 0; i < len(roots); i++ {
-		f.tree.Walk(func(n *sany.Node) bool {
-			places[placeOf(n)] = true
+		for _, n := range f.tree.Below(roots[i]) {
+			places[n.Place()] = true
 			if other := f.replaced[f.tree.Operator(n)]; other != nil && !slices.Contains(roots, other) {
 				roots = append(roots, other)
 			}
-			return true
-		}, roots[i])
+		}
 	}
 	return places
 }
 
 // enter visits the body of a definition once, or that of its replacement in the cfg.
 func (f *finder) enter(definition *sany.Node, visit func(body *sany.Node, in string)) {
-	if d := f.meaningOf(definition); d.IsDefinition() && !f.entered[placeOf(d.Body())] {
-		f.entered[placeOf(d.Body())] = true
+	if d := f.meaningOf(definition); d.IsDefinition() && !f.entered[d.Body().Place()] {
+		f.entered[d.Body().Place()] = true
 		outer := f.step
 		f.step = nil
 		visit(d.Body(), d.Name())
@@ -242,7 +228,7 @@ func (f *finder) guard(n *sany.Node, in string) {
 	case slices.Contains([]string{"TRUE", "Assert", "Print", "PrintT"}, operator):
 	case f.testsOwnLabel(n):
 		f.TestsOfPC = append(f.TestsOfPC, site)
-	case f.inProperties[placeOf(n)]:
+	case f.inProperties[n.Place()]:
 		f.Read = append(f.Read, site)
 	default:
 		f.Guards = append(f.Guards, site)
@@ -261,7 +247,7 @@ func (f *finder) claim(n *sany.Node, p Premise) {
 	n, operator := f.open(n)
 	switch x := n.Operands(); operator {
 	case "=>", "~>":
-		if f.inSpec[placeOf(n)] {
+		if f.inSpec[n.Place()] {
 			return
 		}
 		if !x[0].IsTemporal() {
@@ -300,7 +286,7 @@ func (f *finder) types(n *sany.Node, in string) {
 		for _, x := range n.Operands() {
 			f.types(x, in)
 		}
-	case operator != "", f.inSpec[placeOf(n)]:
+	case operator != "", f.inSpec[n.Place()]:
 	case !isTypeInvariant(f.tree.Operator(n)):
 		f.enter(f.tree.Operator(n), f.types)
 	case !slices.Contains(f.TypeConjuncts, n):

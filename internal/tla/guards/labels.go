@@ -30,17 +30,8 @@ func (f *finder) isPC(n *sany.Node) bool {
 	return f.tree.Operator(n).IsVariable() && f.tree.Operator(n).Name() == "pc"
 }
 
-// has reports whether an expression, or a definition that it uses, has a matching node.
-func (f *finder) has(root *sany.Node, match func(*sany.Node) bool) (has bool) {
-	f.tree.Walk(func(n *sany.Node) bool {
-		has = has || match(n)
-		return !has
-	}, root)
-	return has
-}
-
 func (f *finder) hasPrime(n *sany.Node) bool {
-	return f.has(n, func(x *sany.Node) bool { return f.tree.Operator(x).Standard() == "'" })
+	return f.tree.Has(n, func(x *sany.Node) bool { return f.tree.Operator(x).Standard() == "'" })
 }
 
 // isExceptOfPC reports whether an expression has the form [pc EXCEPT ...].
@@ -52,7 +43,7 @@ func (f *finder) isExceptOfPC(n *sany.Node) bool {
 // as Goto(process, "l").
 func (f *finder) moves(process *sany.Node) bool {
 	isProcess := func(n *sany.Node) bool { return isSame(n, process) }
-	return f.has(f.step, func(n *sany.Node) bool {
+	return f.tree.Has(f.step, func(n *sany.Node) bool {
 		if f.isExceptOfPC(n) {
 			return slices.ContainsFunc(n.Operands()[1:], func(pair *sany.Node) bool {
 				return isProcess(pair.Operands()[0].Operands()[0])
@@ -60,7 +51,7 @@ func (f *finder) moves(process *sany.Node) bool {
 		}
 		callee := f.meaningOf(f.tree.Operator(n))
 		return callee.IsDefinition() && slices.ContainsFunc(n.Operands(), isProcess) &&
-			f.has(callee, f.isExceptOfPC)
+			f.tree.Has(callee, f.isExceptOfPC)
 	})
 }
 

@@ -20,17 +20,17 @@ func (f *Found) Select(tree *sany.Tree, selectors []string) (unmatched []string)
 	if len(selectors) == 0 {
 		return nil
 	}
-	isSelected := map[place]bool{}
+	isSelected := map[sany.Place]bool{}
 	for _, selector := range selectors {
 		selected := lists.Filter(slices.Concat(f.Guards, f.Read), matcher(tree, selector))
 		if len(selected) == 0 {
 			unmatched = append(unmatched, selector)
 		}
 		for _, guard := range selected {
-			isSelected[placeOf(guard.Node)] = true
+			isSelected[guard.Place()] = true
 		}
 	}
-	keep := func(guard Site) bool { return isSelected[placeOf(guard.Node)] }
+	keep := func(guard Site) bool { return isSelected[guard.Place()] }
 	f.Guards, f.Read = lists.Filter(f.Guards, keep), lists.Filter(f.Read, keep)
 	f.TestsOfPC, f.Premises = nil, nil
 	return unmatched
@@ -46,12 +46,12 @@ func matcher(tree *sany.Tree, selector string) func(Site) bool {
 				(match[2] == "" || from <= last && first <= max(from, to))
 		}
 	}
-	isBelow := map[place]bool{}
-	tree.Walk(func(n *sany.Node) bool {
-		isBelow[placeOf(n)] = true
-		return true
-	}, lists.Filter(tree.Entries, func(d *sany.Node) bool {
+	isBelow := map[sany.Place]bool{}
+	definitions := lists.Filter(tree.Entries, func(d *sany.Node) bool {
 		return d.IsDefinition() && (d.Name() == selector || strings.HasSuffix(d.Name(), "!"+selector))
-	})...)
-	return func(guard Site) bool { return isBelow[placeOf(guard.Node)] }
+	})
+	for _, n := range tree.Below(definitions...) {
+		isBelow[n.Place()] = true
+	}
+	return func(guard Site) bool { return isBelow[guard.Place()] }
 }

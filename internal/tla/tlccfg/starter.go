@@ -89,10 +89,9 @@ func (s *starter) writeConstants() {
 // writeClaims lists the formulas that the behaviours do not use.
 func (s *starter) writeClaims(roots []*sany.Node) {
 	used := map[*sany.Node]bool{}
-	s.tree.Walk(func(n *sany.Node) bool {
+	for _, n := range s.tree.Below(roots...) {
 		used[n] = true
-		return true
-	}, roots...)
+	}
 	s.text.WriteString("\\* Keep what should be checked, and remove its comment sign.\n")
 	for _, kind := range [][2]string{{Invariant, "1"}, {Property, "3"}} {
 		for _, n := range s.formulas(kind[1]) {

@@ -16,7 +16,7 @@ type Report []*Action
 type Action struct {
 	Name string
 	// Branch is the place of the part, unless it is the whole definition of Name.
-	Branch *Place
+	Branch *sany.Place
 	// Distinct counts the states that the action reached first, and Steps all its steps.
 	Distinct, Steps int
 	// Counts has expressions of the action and of what it calls, in the order of a walk. An
@@ -24,18 +24,7 @@ type Action struct {
 	Counts []Count
 }
 
-// Place is where an expression stands.
-type Place struct {
-	Module string
-	sany.Span
-}
-
-// String returns the file and the first line, as in M.tla:12.
-func (p Place) String() string { return p.Module + ".tla:" + strconv.Itoa(p.Line) }
-
-func placeOf(n *sany.Node) Place { return Place{n.Module(), n.Span()} }
-
-func (p Place) contains(q Place) bool {
+func contains(p, q sany.Place) bool {
 	return p.Module == q.Module &&
 		(p.Line < q.Line || p.Line == q.Line && p.Column <= q.Column) &&
 		(p.LastLine > q.LastLine || p.LastLine == q.LastLine && p.LastColumn >= q.LastColumn)
@@ -43,7 +32,7 @@ func (p Place) contains(q Place) bool {
 
 // Count is TLC's count for one expression.
 type Count struct {
-	Place
+	sany.Place
 	N int
 }
 
@@ -63,7 +52,7 @@ func ReadAction(line string) *Action {
 	}
 	a := &Action{Name: match[1], Distinct: number(match[8]), Steps: number(match[9])}
 	if bounds := strings.Fields(match[7]); len(bounds) == 4 {
-		a.Branch = &Place{match[6], spanOf(bounds)}
+		a.Branch = new(placeIn(match[6], bounds))
 	}
 	return a
 }
@@ -71,15 +60,15 @@ func ReadAction(line string) *Action {
 // ReadCount adds a line such as "|line 5, col 9 to line 5, col 16 of module M: 8" to the action.
 func (a *Action) ReadCount(line string) {
 	if match := countLine.FindStringSubmatch(strings.TrimSpace(line)); match != nil {
-		a.Counts = append(a.Counts, Count{Place{match[5], spanOf(match[1:])}, number(match[6])})
+		a.Counts = append(a.Counts, Count{placeIn(match[5], match[1:]), number(match[6])})
 	}
 }
 
-func spanOf(bounds []string) sany.Span {
-	return sany.Span{
+func placeIn(module string, bounds []string) sany.Place {
+	return sany.Place{Module: module, Span: sany.Span{
 		Line: number(bounds[0]), Column: number(bounds[1]),
 		LastLine: number(bounds[2]), LastColumn: number(bounds[3]),
-	}
+	}}
 }
 
 func number(digits string) int {

@@ -31,11 +31,11 @@ type finder struct {
 	tree   *sany.Tree
 	walk   Walk
 	// primed has the expressions of action level below the roots.
-	primed map[Place]*sany.Node
+	primed map[sany.Place]*sany.Node
 	// taken has the places of the expressions that a step has used.
-	taken map[Place]bool
+	taken map[sany.Place]bool
 	// uses has the results of usedBy.
-	uses map[*sany.Node]map[Place]bool
+	uses map[*sany.Node]map[sany.Place]bool
 	seen map[*sany.Node]bool
 	// dead lists the definitions that were never taken.
 	dead []*sany.Node
@@ -46,12 +46,13 @@ type finder struct {
 // Untaken compares the report with the formulas that the cfg names as SPECIFICATION or NEXT.
 func (r Report) Untaken(tree *sany.Tree, walk Walk, roots []*sany.Node) (u Untaken) {
 	f := finder{
-		report: r, tree: tree, walk: walk, primed: map[Place]*sany.Node{}, taken: map[Place]bool{},
-		uses: map[*sany.Node]map[Place]bool{}, seen: map[*sany.Node]bool{},
+		report: r, tree: tree, walk: walk,
+		primed: map[sany.Place]*sany.Node{}, taken: map[sany.Place]bool{},
+		uses: map[*sany.Node]map[sany.Place]bool{}, seen: map[*sany.Node]bool{},
 	}
 	walk(func(n *sany.Node) bool {
-		if isAction(n) && !n.IsDefinition() {
-			f.primed[placeOf(n)] = n
+		if n.IsAction() && !n.IsDefinition() {
+			f.primed[n.Place()] = n
 		}
 		return true
 	}, roots...)
@@ -82,9 +83,9 @@ func (r Report) Untaken(tree *sany.Tree, walk Walk, roots []*sany.Node) (u Untak
 }
 
 // instanceOf returns the place of the INSTANCE that a definition comes from, or the zero Place.
-func instanceOf(d *sany.Node) (p Place) {
+func instanceOf(d *sany.Node) (p sany.Place) {
 	if body := d.Find("body", "*"); d.IsDefinition() && body.Tag() == "SubstInNode" {
-		p = placeOf(body)
+		p = body.Place()
 	}
 	return p
 }
@@ -95,7 +96,7 @@ func instanceOf(d *sany.Node) (p Place) {
 func (f *finder) findUncounted(roots []*sany.Node) {
 	var instantiated []*sany.Node
 	f.walk(func(n *sany.Node) bool {
-		if instanceOf(n) != (Place{}) && isAction(n.Body()) {
+		if instanceOf(n) != (sany.Place{}) && n.Body().IsAction() {
 			instantiated = append(instantiated, n)
 		}
 		return true
@@ -117,10 +118,8 @@ func (a *Action) Label() string {
 	return a.Name + " (" + a.Branch.String() + ")"
 }
 
-func isAction(n *sany.Node) bool { return n.Find("level").Text == "2" }
-
 func (f *finder) markTaken(x *sany.Node) {
-	if f.taken[placeOf(x)] {
+	if f.taken[x.Place()] {
 		return
 	}
 	for place := range f.usedBy(x) { //nolint:maporder // It only fills a set.
@@ -129,11 +128,11 @@ func (f *finder) markTaken(x *sany.Node) {
 }
 
 // usedBy returns the places of all expressions of a formula, and of the definitions that it uses.
-func (f *finder) usedBy(x *sany.Node) map[Place]bool {
+func (f *finder) usedBy(x *sany.Node) map[sany.Place]bool {
 	if f.uses[x] == nil {
-		places := map[Place]bool{}
+		places := map[sany.Place]bool{}
 		f.walk(func(n *sany.Node) bool {
-			places[placeOf(n)] = true
+			places[n.Place()] = true
 			return true
 		}, x)
 		f.uses[x] = places
@@ -147,7 +146,7 @@ func (f *finder) search(x *sany.Node, isDead bool) {
 	operator := f.tree.Operator(x)
 	inner := x.Operands()
 	switch name := operator.Standard(); {
-	case !isAction(x) && !x.IsTemporal():
+	case !x.IsAction() && !x.IsTemporal():
 		return
 	case x.Tag() == "LetInNode", x.Tag() == "LabelNode":
 		inner = []*sany.Node{x.Body()}
@@ -173,7 +172,7 @@ func (f *finder) searchDefinition(d *sany.Node) {
 		return
 	}
 	f.seen[d] = true
-	isDead := isAction(body) && !f.isTaken(d)
+	isDead := body.IsAction() && !f.isTaken(d)
 	if isDead {
 		f.dead = append(f.dead, d)
 	}
@@ -182,8 +181,8 @@ func (f *finder) searchDefinition(d *sany.Node) {
 
 // isTaken reports whether a step may have used a definition.
 func (f *finder) isTaken(d *sany.Node) bool {
-	own, used := placeOf(d.Body()), f.usedBy(d)
-	isUsed := func(other *sany.Node) bool { return used[placeOf(other.Body())] }
+	own, used := d.Body().Place(), f.usedBy(d)
+	isUsed := func(other *sany.Node) bool { return used[other.Body().Place()] }
 	if f.taken[own] || slices.ContainsFunc(f.uncounted, isUsed) ||
 		slices.ContainsFunc(f.report, func(a *Action) bool {
 			return a.Steps > 0 && isSameName(a.Name, d.Name())
@@ -196,7 +195,7 @@ func (f *finder) isTaken(d *sany.Node) bool {
 	for _, a := range f.report {
 		var runHasOwn, runHasStep bool
 		for _, c := range a.Counts {
-			runHasOwn = used[c.Place] && (runHasOwn || own.contains(c.Place))
+			runHasOwn = used[c.Place] && (runHasOwn || contains(own, c.Place))
 			runHasStep = used[c.Place] && (runHasStep || c.N > 0 && f.primed[c.Place] != nil)
 			if runHasOwn && runHasStep {
 				return true
@@ -216,7 +215,7 @@ func isSameName(a, b string) bool {
 func (f *finder) isExplained(a *Action) bool {
 	return slices.ContainsFunc(f.dead, func(d *sany.Node) bool {
 		return isSameName(a.Name, d.Name()) || a.Branch != nil && f.primed[*a.Branch] != nil &&
-			f.usedBy(f.primed[*a.Branch])[placeOf(d.Body())]
+			f.usedBy(f.primed[*a.Branch])[d.Body().Place()]
 	})
 }
 

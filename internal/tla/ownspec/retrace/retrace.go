@@ -134,13 +134,13 @@ func (t tracer) doubts(r *Result) (notes []string) {
 	}
 	tree := t.spec.Tree()
 	symbols := tree.Symbols(t.spec.Module)
+	entry := func(name string) *sany.Node { return tree.Entry(symbols[name]) }
 	roots := t.spec.Config.Names("SPECIFICATION", "INIT", "NEXT", tlccfg.Invariant, tlccfg.Property)
-	tree.Walk(func(n *sany.Node) bool {
+	for _, n := range tree.Below(lists.Map(roots, entry)...) {
 		if name := tree.Operator(n).Name(); unrepeatable.MatchString(name) &&
 			tree.Operator(n).Standard() != "" {
 			notes = append(notes, "the spec uses "+name+", which may have had another value in TLC's search")
 		}
-		return true
-	}, lists.Map(roots, func(name string) *sany.Node { return tree.Entry(symbols[name]) })...)
+	}
 	return lists.Unique(notes)
 }

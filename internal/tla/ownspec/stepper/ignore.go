@@ -36,7 +36,7 @@ func (o *Outline) FindGuard(name string) (Guard, error) {
 		}
 	}
 	delete(bodies, "LAMBDA")
-	found := lists.Distinct(bodies[name], placeOf)
+	found := lists.Distinct(bodies[name], (*sany.Node).Place)
 	switch {
 	case len(found) == 0:
 		return Guard{}, fmt.Errorf("the spec has no definition %.80q, %s", name,
@@ -49,11 +49,9 @@ func (o *Outline) FindGuard(name string) (Guard, error) {
 		return Guard{}, errors.New("it says what a step does, expected a guard; give the place of " +
 			"the guard instead, as in FILE.tla:LINE")
 	}
-	at := placeOf(found[0])
+	at := found[0].Place()
 	return Guard{name, fmt.Sprintf("%s:%d:%d", at.Module, at.Line, at.Column)}, nil
 }
-
-func placeOf(x *sany.Node) Place { return Place{x.Module(), x.Span()} }
 
 // assigns reports whether a formula can give a primed variable its value.
 func (o *Outline) assigns(formula *sany.Node) (assigns bool) {
@@ -99,7 +97,7 @@ func (o *Outline) NameOfGuard(c Cause) string {
 
 // nameAt returns the definition that a formula calls, or whose whole body it is.
 func (o *Outline) nameAt(at Place) (name string) {
-	isAt := func(x *sany.Node) bool { return x.Tag() == "OpApplNode" && placeOf(x) == at }
+	isAt := func(x *sany.Node) bool { return x.Tag() == "OpApplNode" && x.Place() == at }
 	o.tree.Walk(func(x *sany.Node) bool {
 		switch operator := o.tree.Operator(x); {
 		case x.IsDefinition() && isAt(x.Body()) && !strings.Contains(x.Name(), "!"):

@@ -62,8 +62,8 @@ type guardCollector struct {
 }
 
 func (c *guardCollector) enter(body *sany.Node, isOfAction bool) {
-	if !c.entered[placeOf(body)] {
-		c.entered[placeOf(body)] = true
+	if !c.entered[body.Place()] {
+		c.entered[body.Place()] = true
 		c.collect(guardSite{node: body, isOfAction: isOfAction})
 	}
 }
@@ -106,13 +106,13 @@ func (c *guardCollector) collect(site guardSite) {
 // beginningAt returns the outermost guards that begin on a line. A column of 0 stands for any.
 func (g *guardIndex) beginningAt(module string, line, column int) []Place {
 	begins := func(x *sany.Node) bool {
-		at := placeOf(x)
+		at := x.Place()
 		return at.Module == module && at.Line == line && (column == 0 || at.Column == column)
 	}
 	sites := lists.Filter(g.sites, func(site guardSite) bool {
 		return begins(site.node) && (site.outer == nil || !begins(site.outer))
 	})
-	return lists.Unique(lists.Map(sites, func(site guardSite) Place { return placeOf(site.node) }))
+	return lists.Unique(lists.Map(sites, func(site guardSite) Place { return site.node.Place() }))
 }
 
 // spell returns the shortest value of --ignore that means a guard, or "" if there is none.
@@ -175,24 +175,20 @@ func (o *Outline) PlaceOfGuard(action string, c Cause) string {
 	})
 	own := lists.Filter(uses, func(site guardSite) bool {
 		return slices.ContainsFunc(definitions, func(d *sany.Node) bool {
-			return o.reaches(d, placeOf(site.node))
+			return o.reaches(d, site.node.Place())
 		})
 	})
 	offer := g.spell(c.Place)
 	if offer == "" && len(c.Parts) > 0 { // The guard is an argument, or it has an assignment too.
 		offer = g.spell(c.Parts[0])
 	} else if offer != "" && len(uses) > 1 && len(own) == 1 {
-		offer = g.spell(placeOf(own[0].node))
+		offer = g.spell(own[0].node.Place())
 	}
 	g.offers[key] = offer
 	return offer
 }
 
 // reaches reports whether a formula has a place in itself, or in the definitions that it uses.
-func (o *Outline) reaches(x *sany.Node, at Place) (reaches bool) {
-	o.tree.Walk(func(n *sany.Node) bool {
-		reaches = reaches || n.Tag() == "OpApplNode" && placeOf(n) == at
-		return !reaches
-	}, x)
-	return reaches
+func (o *Outline) reaches(x *sany.Node, at Place) bool {
+	return o.tree.Has(x, func(n *sany.Node) bool { return n.Tag() == "OpApplNode" && n.Place() == at })
 }

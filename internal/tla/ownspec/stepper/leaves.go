@@ -110,14 +110,10 @@ func (r outliner) offersSeveral(x *sany.Node) bool {
 }
 
 // changesPresent reports whether a formula primes a variable that is no history variable.
-func (r outliner) changesPresent(x *sany.Node) (changes bool) {
-	r.tree.Walk(func(n *sany.Node) bool {
-		if r.tree.Operator(n).Name() == "'" && !r.history[r.tree.Operator(n.Operands()[0])] {
-			changes = true
-		}
-		return !changes
-	}, x)
-	return changes
+func (r outliner) changesPresent(x *sany.Node) bool {
+	return r.tree.Has(x, func(n *sany.Node) bool {
+		return r.tree.Operator(n).Name() == "'" && !r.history[r.tree.Operator(n.Operands()[0])]
+	})
 }
 
 // historyVariables returns the variables that the next-state relation reads only to update them, as
@@ -153,10 +149,9 @@ func (r outliner) addLeaves(next *sany.Node) {
 	r.helpers = map[string]bool{}
 	for _, leaf := range first {
 		if definition := r.definition(leaf); definition != nil && leaf != r.Next {
-			r.tree.Walk(func(n *sany.Node) bool {
+			for _, n := range r.tree.Below(definition.Body()) {
 				r.helpers[r.tree.Operator(n).Name()] = true
-				return true
-			}, definition.Body())
+			}
 		}
 	}
 	r.Leaves = r.leavesOfNext(next)

@@ -59,7 +59,7 @@ func (o *Outline) Definition(action string) Place {
 		if d.Module() != d.Body().Module() { // An INSTANCE has copied it.
 			d = d.Body()
 		}
-		return Place{d.Module(), d.Span()}
+		return d.Place()
 	}
 	return Place{}
 }
@@ -107,13 +107,8 @@ func ReadOutline(ctx context.Context, tools *tlc.Tools, spec *Spec) (*Outline, e
 	return r.Outline, nil
 }
 
-// The levels of expressions in SANY's tree.
-const (
-	levelState  = "1"
-	levelAction = "2"
-)
-
-func level(n *sany.Node) string { return n.Find("level").Text }
+// isOfState reports whether an expression or a definition depends on one state.
+func isOfState(n *sany.Node) bool { return n.Find("level").Text == "1" }
 
 // outliner fills an outline. Syntax.java follows the same forms of Next.
 type outliner struct {
@@ -168,9 +163,9 @@ func (r outliner) findNext(spec *Spec) (next *sany.Node) {
 	visit = func(x *sany.Node) {
 		operator, operands, callee := r.tree.Operator(x).Name(), x.Operands(), r.callee(x)
 		switch {
-		case callee != nil && level(x) == levelState:
+		case callee != nil && isOfState(x):
 			r.Initial = append(r.Initial, operator)
-		case callee != nil && level(x) > levelAction:
+		case callee != nil && x.IsTemporal():
 			visit(callee.Body())
 		case operator == "[]" && r.tree.Operator(operands[0]).Name() == "$SquareAct" && next == nil:
 			next = operands[0].Operands()[0]
@@ -218,7 +213,7 @@ func (r outliner) parts(x *sany.Node) (parts []*sany.Node, ok bool) {
 
 // isAction reports whether a formula is an action. SANY's level leaves out that of the parameters.
 func (r outliner) isAction(x *sany.Node) bool {
-	return level(x) == levelAction || r.usesPassed(x)
+	return x.IsAction() || r.usesPassed(x)
 }
 
 // usesPassed reports whether a formula has a parameter that stands for an action.
@@ -269,7 +264,7 @@ const lambda = "LAMBDA"
 // isActionCall reports whether x is an action, or an operator for one that is passed as an
 // argument.
 func (r outliner) isActionCall(x *sany.Node) bool {
-	return r.isAction(x) || x.Tag() == "OpArgNode" && level(r.tree.Operator(x)) == levelAction
+	return r.isAction(x) || x.Tag() == "OpArgNode" && r.tree.Operator(x).IsAction()
 }
 
 // namesIn returns the names in a list of parameters or of bound variables.
@@ -290,7 +285,7 @@ func (r outliner) addState() {
 		switch entry := r.tree.Entry(r.symbols[name]); {
 		case entry.IsVariable():
 			r.Variables = append(r.Variables, name)
-		case entry.IsDefinition() && level(entry) == levelState && entry.Find("arity").Text == "0":
+		case entry.IsDefinition() && isOfState(entry) && entry.Find("arity").Text == "0":
 			r.Functions = append(r.Functions, name)
 		}
 	}

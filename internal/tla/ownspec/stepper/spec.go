@@ -125,13 +125,7 @@ func (s *Spec) stepConfig() tlccfg.Config {
 }
 
 // Place is where a formula stands.
-type Place struct {
-	Module string
-	sany.Span
-}
-
-// String returns the file and the first line, as in M.tla:12.
-func (p Place) String() string { return fmt.Sprintf("%s.tla:%d", p.Module, p.Line) }
+type Place = sany.Place
 
 // Quote returns the formula at a place as one line, without the comments at the ends of its lines.
 func (s *Spec) Quote(p Place) string {

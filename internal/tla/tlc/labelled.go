@@ -126,10 +126,5 @@ func (o *Outcome) relabel(byOperator map[string]string) error {
 		}
 		step.Action = label
 	}
-	for i := range o.Actions {
-		if label, ok := byOperator[o.Actions[i].Action]; ok {
-			o.Actions[i].Action = label
-		}
-	}
 	return nil
 }

@@ -24,7 +24,6 @@ const (
 
 // The codes of the messages that matter here (tlc2.output.EC).
 const (
-	codeUnexpected        = 1000 // Wraps the exception that ended the run.
 	codePositions         = 2103 // Where an evaluation failed, outermost first.
 	codeInvariantInitial  = 2107
 	codePropertyInitial   = 2108

@@ -197,7 +197,7 @@ func TestCheckAgreesWithTheRecordedOutputs(t *testing.T) {
 			assert.Equal(t, want.Depth, outcome.Depth)
 			assert.Equal(t, path(want), path(*outcome))
 			assert.Equal(t, want.Stuttering, outcome.Stuttering)
-			assert.Equal(t, want.Actions, outcome.Actions)
+			assert.Equal(t, want.Counted, outcome.Counted)
 			assert.Positive(t, outcome.CPUSeconds)
 			assert.Contains(t, outcome.Output, "states generated")
 		})

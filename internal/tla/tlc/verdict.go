@@ -53,7 +53,6 @@ var (
 	generated = regexp.MustCompile(`([\d,]+) states generated`)
 	distinct  = regexp.MustCompile(`([\d,]+) distinct states found`)
 	initial   = regexp.MustCompile(`: ([\d,]+) (?:distinct )?states? generated`)
-	coverage  = regexp.MustCompile(`^<([^>]*)>: ([\d,]+):([\d,]+)$`)
 )
 
 func (v *verdict) onLine(line string) {
@@ -113,8 +112,6 @@ func (v *verdict) onMessage(m message) {
 		counts(queued, m.text, &o.Queued)
 	case codeVersion:
 		_, o.Version, _ = strings.Cut(oneLine(m.text), "Version ")
-	case codeActionCoverage:
-		v.covered(m.text)
 	}
 }
 
@@ -159,12 +156,7 @@ func stepAction(header string) string {
 	if !ok || strings.HasPrefix(inside, "Initial predicate") {
 		return ""
 	}
-	return actionName(strings.TrimSuffix(inside, ">"))
-}
-
-// actionName takes the location off an action's name.
-func actionName(text string) string {
-	name, _, _ := strings.Cut(text, " line ")
+	name, _, _ := strings.Cut(strings.TrimSuffix(inside, ">"), " line ")
 	return name
 }
 
@@ -198,26 +190,6 @@ func (v *verdict) takeCoverage(m message) {
 	case codeCoverageEnd, codeCoverageEndLong:
 		v.outcome.Counted = v.counted
 	}
-}
-
-// covered notes the coverage of an action. TLC repeats it as the run goes on.
-func (v *verdict) covered(text string) {
-	match := coverage.FindStringSubmatch(strings.TrimSpace(text))
-	if match == nil {
-		return
-	}
-	count := ActionCount{
-		Action:    actionName(match[1]),
-		Distinct:  parseCount(match[2]),
-		Generated: parseCount(match[3]),
-	}
-	for i := range v.outcome.Actions {
-		if v.outcome.Actions[i].Action == count.Action {
-			v.outcome.Actions[i] = count
-			return
-		}
-	}
-	v.outcome.Actions = append(v.outcome.Actions, count)
 }
 
 // counts sets the numbers to those of pattern's groups, if it matches.

@@ -1,6 +1,7 @@
 package tlc
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"testing"
@@ -9,6 +10,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/internal/tla/tlccfg"
+	"github.com/viewstamp/viewstamp/internal/tla/tlccover"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // hear reads testdata/output/name.txt, which TLC 2.18 once printed about a small
@@ -164,11 +167,18 @@ func TestPrintedLinesAreTheModulesOnly(t *testing.T) {
 func TestCoverageOfActions(t *testing.T) {
 	t.Parallel()
 	v, _ := hear(t, "clean", 0, "")
-	assert.Equal(t, []ActionCount{{Action: "Step", Distinct: 3, Generated: 3}}, v.outcome.Actions)
+	figures := func(a *tlccover.Action) string {
+		return fmt.Sprintf("%s %d:%d", a.Name, a.Distinct, a.Steps)
+	}
+	assert.Equal(t, "Step 3:3", lists.Join(v.outcome.Counted, ", ", figures))
 
-	v.covered("<Step line 6, col 1 to line 6, col 7 of module Counter>: 1,004:2,005")
-	assert.Equal(t,
-		[]ActionCount{{Action: "Step", Distinct: 1004, Generated: 2005}}, v.outcome.Actions,
+	v.onMessage(message{code: codeCoverageStart})
+	v.onMessage(message{
+		code: codeActionCoverage,
+		text: "<Step line 6, col 1 to line 6, col 7 of module Counter>: 1,004:2,005",
+	})
+	v.onMessage(message{code: codeCoverageEnd})
+	assert.Equal(t, "Step 1004:2005", lists.Join(v.outcome.Counted, ", ", figures),
 		"a later figure replaces an earlier one")
 }
 

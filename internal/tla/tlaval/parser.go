@@ -92,10 +92,10 @@ func (p *Parser) ParseState(text []byte) (Value, error) {
 		if p.at == len(p.text) {
 			return p.popPairs(0), nil
 		}
-		if !conjunction || !p.take(`/\`) {
-			if !conjunction {
-				return Value{}, p.expected("end of text")
-			}
+		if !conjunction {
+			return Value{}, p.expected("end of text")
+		}
+		if !p.take(`/\`) {
 			return Value{}, p.expected(`"/\" or end of text`)
 		}
 	}

@@ -2,6 +2,7 @@ package tlaval_test
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -78,7 +79,7 @@ func drawSet(t *rapid.T, depth int) sample {
 		element := draw(t, depth-1)
 		elements[element.canonical] = element
 	}
-	texts := sortedKeys(elements)
+	texts := slices.Sorted(maps.Keys(elements))
 	return sample{"{" + strings.Join(texts, ",") + "}", func(t *rapid.T) string {
 		var printed []string
 		for _, text := range rapid.Permutation(texts).Draw(t, "order") {
@@ -109,7 +110,7 @@ func drawSequence(t *rapid.T, depth int) sample {
 // each key to the printed one.
 func drawPairs(t *rapid.T, depth int, keys map[string]string, open, to, next, end string) sample {
 	values := make(map[string]sample)
-	texts := sortedKeys(keys)
+	texts := slices.Sorted(maps.Keys(keys))
 	for _, key := range texts {
 		values[key] = draw(t, depth-1)
 	}
@@ -124,19 +125,10 @@ func drawPairs(t *rapid.T, depth int, keys map[string]string, open, to, next, en
 
 func canonicalPairs(values map[string]sample) string {
 	var pairs []string
-	for _, key := range sortedKeys(values) {
+	for _, key := range slices.Sorted(maps.Keys(values)) {
 		pairs = append(pairs, key+":"+values[key].canonical)
 	}
 	return "[" + strings.Join(pairs, ",") + "]"
-}
-
-func sortedKeys[V any](m map[string]V) []string {
-	keys := make([]string, 0, len(m))
-	for key := range m {
-		keys = append(keys, key)
-	}
-	slices.Sort(keys)
-	return keys
 }
 
 // However a value is printed, its canonical text is the one of the plain rule.
@@ -169,7 +161,7 @@ func FuzzParse(f *testing.F) {
 			if err == nil {
 				require.NoError(t, againErr)
 				require.NotZero(t, v.Kind())
-				require.True(t, v.Equal(again))
+				require.Equal(t, v.String(), again.String())
 				return
 			}
 			var syntax *tlaval.SyntaxError

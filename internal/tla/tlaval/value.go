@@ -76,26 +76,6 @@ func (v Value) Field(name string) (field Value, ok bool) {
 	return Value{}, false
 }
 
-// At returns the result of applying a function to the integer key (so the
-// key-th element of a sequence, from 1), and false if key is not in the domain.
-func (v Value) At(key int64) (result Value, ok bool) {
-	if v.kind != KindFunction {
-		return Value{}, false
-	}
-	if v.keys == nil {
-		if key < 1 || key > int64(len(v.vals)) {
-			return Value{}, false
-		}
-		return v.vals[key-1], true
-	}
-	for i := range v.keys {
-		if v.keys[i].kind == KindInt && v.keys[i].num == key {
-			return v.vals[i], true
-		}
-	}
-	return Value{}, false
-}
-
 // Pairs calls yield for each key of a function with its result, in the order in
 // which they were printed, until yield returns false. Other kinds have none.
 func (v Value) Pairs(yield func(key, result Value) bool) {
@@ -111,11 +91,6 @@ func (v Value) Pairs(yield func(key, result Value) bool) {
 			return
 		}
 	}
-}
-
-// Equal reports whether v and w are the same TLA+ value.
-func (v Value) Equal(w Value) bool {
-	return string(v.AppendCanonical(nil)) == string(w.AppendCanonical(nil))
 }
 
 // String returns the canonical text of v.

@@ -1,5 +1,7 @@
 package steplog
 
+import "github.com/viewstamp/viewstamp/internal/util/lists"
+
 // A line such as {"x":4,"x":5} is valid JSON, and the decoder silently keeps the last value. The
 // text then has more keys than the decoded value, which is how the reader notices the loss.
 
@@ -23,9 +25,7 @@ func keysWritten(text []byte) (count int) {
 func keysIn(value any) (count int) {
 	switch value := value.(type) {
 	case []any:
-		for _, part := range value {
-			count += keysIn(part)
-		}
+		return lists.Sum(value, keysIn)
 	case map[string]any:
 		for _, part := range value {
 			count += 1 + keysIn(part)

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 	"github.com/viewstamp/viewstamp/internal/verdict/account"
 )
 
@@ -51,9 +52,7 @@ func nullsIn(value any) (count int) {
 	case nil:
 		return 1
 	case []any:
-		for _, part := range value {
-			count += nullsIn(part)
-		}
+		return lists.Sum(value, nullsIn)
 	case map[string]any:
 		for _, part := range value {
 			count += nullsIn(part)

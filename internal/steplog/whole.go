@@ -1,6 +1,10 @@
 package steplog
 
-import "github.com/viewstamp/viewstamp/internal/verdict/account"
+import (
+	"slices"
+
+	"github.com/viewstamp/viewstamp/internal/verdict/account"
+)
 
 // An object gives only some entries of a function, so a log that has lost a key still fits. The
 // value {"#whole":v} says that each object in v has all of its keys.
@@ -31,11 +35,7 @@ func Unmarked(value any) (inner any, isWhole bool) {
 func IsPartial(value any) bool {
 	switch value := value.(type) {
 	case []any:
-		for _, part := range value {
-			if IsPartial(part) {
-				return true
-			}
-		}
+		return slices.ContainsFunc(value, IsPartial)
 	case map[string]any:
 		for _, tag := range []string{"#bigint", "#set", "#tup", "#has"} {
 			if inner, isTagged := value[tag]; isTagged && len(value) == 1 {

@@ -1,6 +1,7 @@
 package prove
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -51,10 +52,7 @@ type Solver struct {
 
 // LocateSolver finds Z3. Its error is an *[Unavailable]. The caller must call [Solver.Close].
 func LocateSolver(ctx context.Context) (*Solver, error) {
-	name := os.Getenv(EnvSolver)
-	if name == "" {
-		name = "z3"
-	}
+	name := cmp.Or(os.Getenv(EnvSolver), "z3")
 	path, err := exec.LookPath(name)
 	if err != nil {
 		return nil, &Unavailable{"found no program " + name}

@@ -220,9 +220,7 @@ func (a auditor) isLivenessOrRefinement(x *expr) bool {
 // asImplication returns both sides of a formula P => Q, or of one that is defined as that.
 // Otherwise it returns nil.
 func asImplication(x *expr) (premise, conclusion *expr) {
-	for x.kind == kindDefined && len(x.args) == 0 && !x.def.recursive {
-		x = x.def.body
-	}
+	x = unfolded(x)
 	if !x.is("=>") {
 		return nil, nil
 	}

@@ -231,7 +231,7 @@ func (y *system) readShapes() {
 // flattened returns the conjuncts of x. It replaces a name such as TypeOK by its own conjuncts.
 func flattened(x *expr) (all []*expr) {
 	for _, c := range x.conjuncts() {
-		if c.kind == kindDefined && len(c.args) == 0 && !c.def.recursive {
+		if c.isName() && !c.def.recursive {
 			all = append(all, flattened(c.def.body)...)
 		} else {
 			all = append(all, c)

@@ -76,7 +76,6 @@ func (y *system) readTheorems() {
 	hasHint := func(x *expr) bool {
 		return x.kind == kindDefined && len(y.hints(x.name, hintRank))+len(y.hints(x.name, hintDue)) > 0
 	}
-	isHint := func(d *definition) bool { return d.isOfProof() && hintName.MatchString(d.name) }
 	if d.name == defLiveness && !slices.ContainsFunc(y.module.conjuncts(defLiveness), hasHint) &&
 		!slices.ContainsFunc(y.module.all(), isHint) {
 		return
@@ -266,7 +265,7 @@ func (y *system) standsFor(x *expr, s scope, name string) bool {
 		return false
 	}
 	d := y.module.definitions[name]
-	for d != x.def && d.body.kind == kindDefined && len(d.body.args) == 0 && !d.recursive {
+	for d != x.def && d.body.isName() && !d.recursive {
 		d = d.body.def
 	}
 	return d == x.def

@@ -127,11 +127,8 @@ func (k Constant) spell(typed string) (string, error) {
 	}
 	parsed := Parse("CONSTANT " + typed).Sections
 	if words := parsed[0].Words; len(parsed) > 1 || len(words) == 0 ||
-		cfgfile.ValueLength(
-			words,
-		) != len(
-			words,
-		) || strings.Count(typed, "{") != strings.Count(typed, "}") ||
+		cfgfile.ValueLength(words) != len(words) ||
+		strings.Count(typed, "{") != strings.Count(typed, "}") ||
 		!signs.MatchString(atom.ReplaceAllString(typed, "")) {
 		return "", fmt.Errorf("found %q, expected a number, a string, a model value or a set of them",
 			typed)

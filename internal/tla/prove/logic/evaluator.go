@@ -205,6 +205,3 @@ func compareValues(a, b *Expr) int {
 	return cmp.Or(cmp.Compare(a.number, b.number), cmp.Compare(a.name, b.name),
 		slices.CompareFunc(a.args, b.args, compareValues))
 }
-
-// Key returns a map key for a list of terms.
-func Key(list []*Expr) string { return identify(list) }

@@ -27,13 +27,7 @@ func entries(set *Expr) []entry {
 	return all
 }
 
-func conditions(all []entry) []*Expr {
-	list := make([]*Expr, len(all))
-	for i, e := range all {
-		list[i] = e.when
-	}
-	return list
-}
+func conditions(all []entry) []*Expr { return mapped(all, func(e entry) *Expr { return e.when }) }
 
 // bag returns the set of some entries. It joins those with the same term, and drops those that are
 // certainly absent.
@@ -76,11 +70,7 @@ func pairs(t *Expr) []entry {
 func blank(sort *Sort) *Expr {
 	switch sort.kind {
 	case kindRecord:
-		values := make([]*Expr, len(sort.sorts))
-		for i, field := range sort.sorts {
-			values[i] = blank(field)
-		}
-		return record(sort.fields, values)
+		return record(sort.fields, mapped(sort.sorts, blank))
 	case kindSet:
 		return node(opBag, sort)
 	case kindSeq:
@@ -110,11 +100,7 @@ func (f *Finite) lookup(t, x *Expr) *Expr {
 
 // has says that one of the entries is present and equals x.
 func (f *Finite) has(all []entry, x *Expr) *Expr {
-	var cases []*Expr
-	for _, e := range all {
-		cases = append(cases, And(e.when, f.equal(e.value, x)))
-	}
-	return Or(cases...)
+	return Or(mapped(all, func(e entry) *Expr { return And(e.when, f.equal(e.value, x)) })...)
 }
 
 // count returns the number of different values among the entries that are present.

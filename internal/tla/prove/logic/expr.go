@@ -89,8 +89,8 @@ type Expr struct {
 	next *Expr
 }
 
-// identify returns a map key for a list of terms.
-func identify(list []*Expr) string {
+// Key returns a map key for a list of terms.
+func Key(list []*Expr) string {
 	ids := make([]byte, 0, 4*len(list))
 	for _, t := range list {
 		ids = binary.AppendUvarint(ids, t.id)
@@ -337,8 +337,9 @@ func rebuild(t *Expr, args []*Expr) *Expr {
 	return t.with(args)
 }
 
-func mapped(list []*Expr, f func(*Expr) *Expr) []*Expr {
-	results := make([]*Expr, len(list))
+// mapped is lists.Map with one allocation.
+func mapped[T, U any](list []T, f func(T) U) []U {
+	results := make([]U, len(list))
 	for i, t := range list {
 		results[i] = f(t)
 	}

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 	"strconv"
+
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // This file writes a formula out over small values, so that no quantifier remains. With a size of
@@ -89,11 +91,8 @@ func (f *Finite) IsAmbiguous() bool { return f.ambiguous }
 func (f *Finite) Expand(t *Expr) *Expr { return f.expand(t, nil) }
 
 // Members returns the elements of a set whose symbols all have known values.
-func (f *Finite) Members(set *Expr) (members []*Expr) {
-	for _, e := range entries(f.Expand(set)) {
-		members = append(members, e.value)
-	}
-	return members
+func (f *Finite) Members(set *Expr) []*Expr {
+	return lists.Map(entries(f.Expand(set)), func(e entry) *Expr { return e.value })
 }
 
 // environment gives values to bound variables.
@@ -126,7 +125,7 @@ func (f *Finite) expand(t *Expr, env *environment) *Expr {
 	case opLiteral:
 		return t
 	}
-	key := finiteKey{t, identify(mapped(t.free, env.find))}
+	key := finiteKey{t, Key(mapped(t.free, env.find))}
 	if f.memo[key] == nil {
 		f.spend(1)
 		f.memo[key] = f.expandNew(t, env)

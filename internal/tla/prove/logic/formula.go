@@ -211,11 +211,8 @@ func equalParts(a, b *Expr) *Expr {
 		same := func(x *Expr) *Expr { return Equal(apply(a, x), apply(b, x)) }
 		return And(Equal(Domain(a), Domain(b)), Forall(plainer(Domain(a), Domain(b)), same))
 	}
-	var fields []*Expr
-	for _, name := range a.sort.fields {
-		fields = append(fields, Equal(Field(a, name), Field(b, name)))
-	}
-	return And(fields...)
+	same := func(name string) *Expr { return Equal(Field(a, name), Field(b, name)) }
+	return And(mapped(a.sort.fields, same)...)
 }
 
 // plainer returns one of two equal domains, for a quantifier to range over. The solver rarely meets

@@ -20,10 +20,7 @@ import (
 func Record(values map[string]*Expr) *Expr { return record(sortedFields(values)) }
 
 func record(fields []string, values []*Expr) *Expr {
-	sorts := make([]*Sort, len(values))
-	for i, value := range values {
-		sorts[i] = value.sort
-	}
+	sorts := mapped(values, func(value *Expr) *Sort { return value.sort })
 	return node(opRecord, recordSort(fields, sorts), values...)
 }
 
@@ -114,11 +111,7 @@ func asSeq(t *Expr) *Expr {
 	case t.sort == never:
 		return undefined(seqSort(never))
 	case t.sort.isTuple():
-		values := make([]*Expr, len(t.sort.fields))
-		for i, name := range t.sort.fields {
-			values[i] = Field(t, name)
-		}
-		return listedSeq(values)
+		return listedSeq(mapped(t.sort.fields, func(name string) *Expr { return Field(t, name) }))
 	case t.sort.kind != kindSeq:
 		fail("found a value of type %s, expected a sequence", t.sort)
 	}

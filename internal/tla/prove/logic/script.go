@@ -101,10 +101,7 @@ func (p *printer) sort(s *Sort) string {
 
 // symbol declares a function. The number in its name keeps it apart from all others.
 func (p *printer) symbol(name string, t *Expr) string {
-	domain := make([]string, len(t.args))
-	for i, arg := range t.args {
-		domain[i] = p.sort(arg.sort)
-	}
+	domain := mapped(t.args, func(arg *Expr) string { return p.sort(arg.sort) })
 	signature := "(" + strings.Join(domain, " ") + ") " + p.sort(t.sort)
 	key := name + signature
 	if p.symbols[key] == "" {
@@ -155,13 +152,7 @@ func (p *printer) showNew(t *Expr) string {
 	return "(" + head + " " + p.showAll(t.args) + ")"
 }
 
-func (p *printer) showAll(list []*Expr) string {
-	parts := make([]string, len(list))
-	for i, t := range list {
-		parts[i] = p.show(t)
-	}
-	return strings.Join(parts, " ")
-}
+func (p *printer) showAll(list []*Expr) string { return strings.Join(mapped(list, p.show), " ") }
 
 // literal writes a truth value, a string or a number. SMT-LIB has no negative numerals, so -3 is (-
 // 3).

@@ -54,7 +54,7 @@ func NewIntegerSearch(formula *Expr, values []*Expr) *Search {
 func newSearch(formula *Expr, values []*Expr, bitVectors bool) *Search {
 	s := &Search{values: values, names: map[*Expr]string{}}
 	s.scalars = unknownScalars(values)
-	largest := s.survey(append([]*Expr{formula}, s.scalars...), map[*Expr]bool{})
+	largest := s.survey(append([]*Expr{formula}, s.scalars...))
 	if bitVectors { // Two further bits hold the sign and the carry of a sum.
 		s.width = min(bits.Len64(max(largest, uint64(len(s.texts)), 7))+2, 64)
 	}
@@ -84,17 +84,13 @@ func Numbers(values []*Expr) []*Expr {
 }
 
 // survey collects the strings in the terms, and returns the largest magnitude of their numbers.
-func (s *Search) survey(list []*Expr, seen map[*Expr]bool) (largest uint64) {
-	for _, t := range list {
-		if seen[t] {
-			continue
-		}
-		seen[t] = true
+func (s *Search) survey(list []*Expr) (largest uint64) {
+	walk(list, map[*Expr]bool{}, func(t *Expr) {
 		if t.op == opLiteral && t.sort == textSort {
 			s.texts = append(s.texts, t)
 		}
-		largest = max(largest, uint64(max(t.number, -t.number)), s.survey(t.args, seen))
-	}
+		largest = max(largest, uint64(max(t.number, -t.number)))
+	})
 	return largest
 }
 

@@ -123,10 +123,7 @@ func Seqs(set *Expr) *Expr { return node(opSeqs, setSort(seqSort(ElementSort(set
 // Records returns [a : A, b : B, ...].
 func Records(sets map[string]*Expr) *Expr {
 	fields, args := sortedFields(sets)
-	sorts := make([]*Sort, len(args))
-	for i, set := range args {
-		sorts[i] = ElementSort(set)
-	}
+	sorts := mapped(args, ElementSort)
 	return node(opRecords, setSort(recordSort(fields, sorts)), mapped(args, toSet)...)
 }
 
@@ -290,13 +287,11 @@ func IsFiniteSet(set *Expr) *Expr {
 // variable could not stand for that member.
 func RequireFiniteMembers(set *Expr) {
 	switch set.op {
-	case opPowerset:
+	case opPowerset, opListed:
 		RequireFinite(set)
 	case opFunctions:
 		RequireFinite(set.args[0])
 		RequireFiniteMembers(set.args[1])
-	case opListed:
-		RequireFinite(set)
 	case opFilter:
 		RequireFiniteMembers(set.args[0])
 	case opFlatMap:

@@ -1,7 +1,9 @@
 package logic
 
 import (
+	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -194,19 +196,10 @@ func joinRecords(a, b *Sort) *Sort {
 
 // sortedFields orders fields by length and then by name, which keeps a tuple in order.
 func sortedFields[T any](byName map[string]T) (fields []string, values []T) {
-	for name := range byName {
-		fields = append(fields, name)
-	}
-	slices.SortFunc(fields, func(a, b string) int {
-		if len(a) != len(b) {
-			return len(a) - len(b)
-		}
-		return strings.Compare(a, b)
+	fields = slices.SortedFunc(maps.Keys(byName), func(a, b string) int {
+		return cmp.Or(len(a)-len(b), strings.Compare(a, b))
 	})
-	for _, name := range fields {
-		values = append(values, byName[name])
-	}
-	return fields, values
+	return fields, mapped(fields, func(name string) T { return byName[name] })
 }
 
 // As converts a term to a sort that includes its own.

@@ -84,13 +84,7 @@ func written(t *Expr) *Expr {
 	case opRecord:
 		return record(t.sort.fields, mapped(t.args, written))
 	case opBag:
-		var members []*Expr
-		for _, e := range entries(t) {
-			if e.when == True {
-				members = append(members, written(e.value))
-			}
-		}
-		return node(opListed, t.sort, members...)
+		return node(opListed, t.sort, mapped(Elements(t), written)...)
 	case opList:
 		return sequence(t.args[0], writtenLookup(t, intSort))
 	case opTable:

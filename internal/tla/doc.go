@@ -16,4 +16,5 @@
 //   - tlcrun: the variables of a run with an ALIAS, and whose fault an error of TLC is.
 //   - tlccover: the actions that TLC has never taken.
 //   - pluscal, tlcdefects: a stale PlusCal translation, and the known defects of TLC.
+//   - tlatest: test support for what needs TLC.
 package tla

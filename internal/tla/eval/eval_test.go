@@ -9,6 +9,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/internal/spec"
 	"github.com/viewstamp/viewstamp/internal/tla/eval"
+	"github.com/viewstamp/viewstamp/internal/tla/tlatest"
 	"github.com/viewstamp/viewstamp/internal/tla/tlc"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 	"github.com/viewstamp/viewstamp/model/core"
@@ -17,12 +18,7 @@ import (
 
 func parse(t *testing.T, name string, files map[string][]byte) *eval.Module {
 	t.Helper()
-	tools, err := tlc.Locate(t.Context())
-	if err != nil && !tlc.Required() {
-		t.Skip(err)
-	}
-	require.NoError(t, err)
-	xml, err := tools.Export(t.Context(), tlc.Job{Files: files, Module: name})
+	xml, err := tlatest.Tools(t).Export(t.Context(), tlc.Job{Files: files, Module: name})
 	require.NoError(t, err)
 	module, err := eval.Parse(name, xml)
 	require.NoError(t, err)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/internal/tla/ownspec/stepper"
 	"github.com/viewstamp/viewstamp/internal/tla/ownspec/validate"
+	"github.com/viewstamp/viewstamp/internal/tla/tlatest"
 	"github.com/viewstamp/viewstamp/internal/verdict/runner"
 )
 
@@ -17,7 +18,7 @@ type outcome struct {
 
 func TestASpecIsTakenAsItIs(t *testing.T) {
 	t.Parallel()
-	spec := start(t, stepper.Source{Path: "testdata/asis"})
+	spec := tlatest.Start(t, stepper.Source{Path: "testdata/asis"})
 	assert.Equal(t, []string{"Deposit", "Withdraw", "Audit", "Settle", "Join", "Wait", "Serve"},
 		spec.Leaves)
 	expect := func(t *testing.T, options validate.Options, first string, cases map[string]outcome) {
@@ -70,6 +71,6 @@ func TestASpecIsTakenAsItIs(t *testing.T) {
 
 func TestAnOperatorThatAnotherActionCallsIsNoAction(t *testing.T) {
 	t.Parallel()
-	spec := start(t, stepper.Source{Path: "testdata/helper"})
+	spec := tlatest.Start(t, stepper.Source{Path: "testdata/helper"})
 	assert.Equal(t, []string{"Ask", "Answer"}, spec.Leaves)
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/viewstamp/viewstamp/internal/tla/ownspec/behave"
 	"github.com/viewstamp/viewstamp/internal/tla/ownspec/stepper"
 	"github.com/viewstamp/viewstamp/internal/tla/ownspec/validate"
+	"github.com/viewstamp/viewstamp/internal/tla/tlatest"
 	"github.com/viewstamp/viewstamp/internal/verdict/runner"
 )
 
@@ -34,7 +35,7 @@ func report(t *testing.T, spec *stepper.Stepper, texts ...string) runner.Check {
 
 func TestEachPartOfAQuestionBearsOnItsReport(t *testing.T) {
 	t.Parallel()
-	spec := start(t, stepper.Source{Path: "testdata/claims"})
+	spec := tlatest.Start(t, stepper.Source{Path: "testdata/claims"})
 	t.Run("each claim can fail", func(t *testing.T) {
 		for x, claim := range map[int]string{
 			3: "Spec", 4: "the invariant Invariant", 5: "Each", 6: "Each", 7: "Step", 8: "Guarded",
@@ -53,7 +54,7 @@ func TestEachPartOfAQuestionBearsOnItsReport(t *testing.T) {
 	t.Run("each field counts", func(t *testing.T) { changesEachField(t, spec) })
 	t.Run("a program may find its own witness", func(t *testing.T) {
 		program := behave.NewCommand(t.Context(), `for x in 0 1 0; do read l; echo {\"x\":$x}; done`,
-			patience)
+			tlatest.Patience)
 		defer program.Close()
 		failure, err := (&behave.Replayer{Spec: spec, Program: program}).Replay([]*steplog.Event{
 			{Call: steplog.Call{Action: "Set", Args: []any{"a"}}},
@@ -113,7 +114,7 @@ func TestAClaimOfAnUnknownFormIsUndecided(t *testing.T) {
 	cfg := filepath.Join(t.TempDir(), "Claims.cfg")
 	text := "SPECIFICATION Spec PROPERTY Nested POSTCONDITION Invariant _POSSIBLE Close VIEW vars"
 	require.NoError(t, os.WriteFile(cfg, []byte(text), 0o644))
-	got := report(t, start(t, stepper.Source{Path: "testdata/claims", Cfg: cfg}), "Set")
+	got := report(t, tlatest.Start(t, stepper.Source{Path: "testdata/claims", Cfg: cfg}), "Set")
 	assert.Equal(t, runner.Undecided, got.Status)
 	var unchecked []string
 	for _, part := range got.Supplied {

@@ -9,6 +9,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/viewstamp/viewstamp/internal/tla/ownspec/stepper"
+	"github.com/viewstamp/viewstamp/internal/tla/tlatest"
 	"github.com/viewstamp/viewstamp/internal/tla/tlccfg"
 	"github.com/viewstamp/viewstamp/internal/verdict/account"
 )
@@ -16,7 +17,7 @@ import (
 // Each slip in the name of a constant must leave the question undecided, and name what was meant.
 func TestEachConstantOfACfgIsUsedOrListed(t *testing.T) {
 	t.Parallel()
-	spec := start(t, stepper.Source{Path: "../../../examples/election"})
+	spec := tlatest.Start(t, stepper.Source{Path: "../../../examples/election"})
 	accountOf := func(assignments string) *account.Ledger {
 		spec.Config = tlccfg.Parse("CONSTANTS " + assignments)
 		return new(spec.Account(false))

@@ -16,6 +16,7 @@ import (
 	"github.com/viewstamp/viewstamp/internal/tla/ownspec/explain"
 	"github.com/viewstamp/viewstamp/internal/tla/ownspec/stepper"
 	"github.com/viewstamp/viewstamp/internal/tla/ownspec/validate"
+	"github.com/viewstamp/viewstamp/internal/tla/tlatest"
 	"github.com/viewstamp/viewstamp/internal/verdict/runner"
 )
 
@@ -32,7 +33,7 @@ func line(action, node, source, more string) string {
 
 func TestTheElectionIsCheckedInBothDirections(t *testing.T) {
 	t.Parallel()
-	spec := start(t, stepper.Source{Path: election})
+	spec := tlatest.Start(t, stepper.Source{Path: election})
 	t.Run("the culprit is told from a node that waits for it", func(t *testing.T) {
 		result := check(t, spec, validate.Options{},
 			line("Timeout", "n1", "", "")+line("Count", "n1", "n3", ""),
@@ -110,7 +111,7 @@ func replays(t *testing.T, spec *stepper.Stepper) {
 	})
 	require.NoError(t, err)
 	firstFailure := func(command string, assumed ...string) *behave.Failure {
-		program := behave.NewCommand(t.Context(), command, patience)
+		program := behave.NewCommand(t.Context(), command, tlatest.Patience)
 		defer program.Close()
 		replayer := &behave.Replayer{Spec: spec, Program: program, Assumed: assumed}
 		for _, events := range behaviours {

@@ -11,6 +11,7 @@ import (
 	"github.com/viewstamp/viewstamp/internal/tla/ownspec/behave"
 	"github.com/viewstamp/viewstamp/internal/tla/ownspec/stepper"
 	"github.com/viewstamp/viewstamp/internal/tla/ownspec/validate"
+	"github.com/viewstamp/viewstamp/internal/tla/tlatest"
 	"github.com/viewstamp/viewstamp/internal/tla/tlc"
 	"github.com/viewstamp/viewstamp/internal/verdict/runner"
 )
@@ -19,7 +20,7 @@ const startAtZero = `{"action":"Init","n":0}` + "\n"
 
 func TestEachFormOfNextAndEachKindOfValueIsFollowed(t *testing.T) {
 	t.Parallel()
-	spec := start(t, stepper.Source{Path: "testdata/forms"})
+	spec := tlatest.Start(t, stepper.Source{Path: "testdata/forms"})
 	assert.Equal(t, []string{"Add", "Reset", "Push", "Drop", "Say"}, spec.Leaves)
 	t.Run("accepted", func(t *testing.T) {
 		for _, log := range []string{
@@ -101,10 +102,8 @@ func coversEdges(t *testing.T, spec *stepper.Stepper) {
 	require.NoError(t, err)
 	assert.Equal(t, "the invariant Sound", summary.Broken)
 	assert.Positive(t, summary.Forbidden)
-	tools, err := tlc.Locate(t.Context())
-	require.NoError(t, err)
 	config := strings.Replace(spec.Config.String(), "INVARIANT", "CONSTRAINT", 1)
-	graph, _, err := tools.Successors(t.Context(),
+	graph, _, err := tlatest.Tools(t).Successors(t.Context(),
 		tlc.Job{Files: spec.Modules, Module: spec.Module, Config: config, Short: true})
 	require.NoError(t, err)
 	want := map[string]bool{}

@@ -14,12 +14,13 @@ import (
 	"github.com/viewstamp/viewstamp/internal/steplog"
 	"github.com/viewstamp/viewstamp/internal/tla/ownspec/stepper"
 	"github.com/viewstamp/viewstamp/internal/tla/ownspec/validate"
+	"github.com/viewstamp/viewstamp/internal/tla/tlatest"
 	"github.com/viewstamp/viewstamp/internal/verdict/runner"
 )
 
 func TestALargeValueBehavesLikeAnyOther(t *testing.T) {
 	t.Parallel()
-	spec := start(t, stepper.Source{Path: "testdata/grow"})
+	spec := tlatest.Start(t, stepper.Source{Path: "testdata/grow"})
 	t.Run("a set has the right members while it grows and shrinks", func(t *testing.T) {
 		result := check(t, spec, validate.Options{}, growAndShrink())
 		assert.Equal(t, runner.Passed, result.Status, result.Reason)

@@ -13,6 +13,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/internal/tla/ownspec/stepper"
 	"github.com/viewstamp/viewstamp/internal/tla/ownspec/validate"
+	"github.com/viewstamp/viewstamp/internal/tla/tlatest"
 	"github.com/viewstamp/viewstamp/internal/verdict/runner"
 )
 
@@ -81,7 +82,7 @@ func startOn(t *testing.T, module, cfg string) *stepper.Stepper {
 	require.NoError(t, os.CopyFS(dir, fstest.MapFS{
 		"M.tla": {Data: []byte(module)}, "M.cfg": {Data: []byte(cfg)},
 	}))
-	return start(t, stepper.Source{Path: dir})
+	return tlatest.Start(t, stepper.Source{Path: dir})
 }
 
 func TestIgnoringAGuardAcceptsWhatTheSpecWithoutItAccepts(t *testing.T) {

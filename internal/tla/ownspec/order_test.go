@@ -7,12 +7,13 @@ import (
 
 	"github.com/viewstamp/viewstamp/internal/tla/ownspec/stepper"
 	"github.com/viewstamp/viewstamp/internal/tla/ownspec/validate"
+	"github.com/viewstamp/viewstamp/internal/tla/tlatest"
 	"github.com/viewstamp/viewstamp/internal/verdict/runner"
 )
 
 func TestTheUserChoosesTheOrderWhereFileAndClocksDisagree(t *testing.T) {
 	t.Parallel()
-	spec := start(t, stepper.Source{Path: "testdata/claims"})
+	spec := tlatest.Start(t, stepper.Source{Path: "testdata/claims"})
 	// The step of a must come first. Each line ends with its node and clock.
 	a := func(origin string) string {
 		return `{"action":"Set","seen":{"#whole":{"a":1}},` + origin + "}\n"

@@ -10,12 +10,13 @@ import (
 
 	"github.com/viewstamp/viewstamp/internal/tla/ownspec/stepper"
 	"github.com/viewstamp/viewstamp/internal/tla/ownspec/validate"
+	"github.com/viewstamp/viewstamp/internal/tla/tlatest"
 	"github.com/viewstamp/viewstamp/internal/verdict/runner"
 )
 
 func TestLogsThatLeaveMuchOpenGetAVerdict(t *testing.T) {
 	t.Parallel()
-	spec := start(t, stepper.Source{Path: "testdata/votes"})
+	spec := tlatest.Start(t, stepper.Source{Path: "testdata/votes"})
 	t.Run("a billion states that differ by a renaming are few", func(t *testing.T) {
 		result := check(t, spec, validate.Options{}, strings.Repeat("Vote\n", 29)+"All")
 		assert.Equal(t, runner.Failed, result.Status)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/internal/tla/sany"
 	"github.com/viewstamp/viewstamp/internal/tla/specdir"
+	"github.com/viewstamp/viewstamp/internal/tla/tlatest"
 	"github.com/viewstamp/viewstamp/internal/tla/tlc"
 	"github.com/viewstamp/viewstamp/internal/tla/tlccfg"
 	"github.com/viewstamp/viewstamp/internal/tla/tlcdefects"
@@ -16,14 +17,9 @@ import (
 
 func TestALostExceptIsFollowedWhereverItsValueGoes(t *testing.T) {
 	t.Parallel()
-	tools, err := tlc.Locate(t.Context())
-	if err != nil && !tlc.Required() {
-		t.Skip(err)
-	}
-	require.NoError(t, err)
 	folder, err := specdir.Read("testdata", nil)
 	require.NoError(t, err)
-	text, err := tools.Export(t.Context(), tlc.Job{Files: folder.Modules, Module: "Flows"})
+	text, err := tlatest.Tools(t).Export(t.Context(), tlc.Job{Files: folder.Modules, Module: "Flows"})
 	require.NoError(t, err)
 	tree, err := sany.Read(text)
 	require.NoError(t, err)

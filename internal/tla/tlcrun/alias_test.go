@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/internal/tla/sany"
+	"github.com/viewstamp/viewstamp/internal/tla/tlatest"
 	"github.com/viewstamp/viewstamp/internal/tla/tlc"
 	"github.com/viewstamp/viewstamp/internal/tla/tlccfg"
 	"github.com/viewstamp/viewstamp/internal/tla/tlcrun"
@@ -14,14 +15,9 @@ import (
 
 func TestTheWiderAliasHasEachVariableAndMovesNoLine(t *testing.T) {
 	t.Parallel()
-	tools, err := tlc.Locate(t.Context())
-	if err != nil && !tlc.Required() {
-		t.Skip(err)
-	}
-	require.NoError(t, err)
 	const module = "---- MODULE M ----\nVARIABLES x, y\n(*\n====\n*)\nShown == [z |-> x]\n"
 	files := map[string][]byte{"M.tla": []byte(module + "======\nNotes\n====\n")}
-	text, err := tools.Export(t.Context(), tlc.Job{Files: files, Module: "M"})
+	text, err := tlatest.Tools(t).Export(t.Context(), tlc.Job{Files: files, Module: "M"})
 	require.NoError(t, err)
 	tree, err := sany.Read(text)
 	require.NoError(t, err)

@@ -1,11 +1,9 @@
 package explain_test
 
 import (
-	"errors"
 	"fmt"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -14,31 +12,13 @@ import (
 	"github.com/viewstamp/viewstamp/internal/tla/ownspec/explain"
 	"github.com/viewstamp/viewstamp/internal/tla/ownspec/stepper"
 	"github.com/viewstamp/viewstamp/internal/tla/term"
-	"github.com/viewstamp/viewstamp/internal/tla/tlc"
+	"github.com/viewstamp/viewstamp/internal/tla/tlatest"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 func start(t *testing.T, name string) *stepper.Stepper {
 	t.Helper()
-	return startAt(t, "testdata/"+name)
-}
-
-func startAt(t *testing.T, path string) *stepper.Stepper {
-	t.Helper()
-	tools, err := tlc.Locate(t.Context())
-	if err != nil && !tlc.Required() {
-		t.Skip(err)
-	}
-	require.NoError(t, err)
-	spec, err := stepper.Source{Path: path}.Load()
-	require.NoError(t, err)
-	running, err := stepper.Start(t.Context(), tools, spec, nil, 5*time.Minute)
-	if _, lacksJDK := errors.AsType[*tlc.Unavailable](err); lacksJDK && !tlc.Required() {
-		t.Skip(err)
-	}
-	require.NoError(t, err)
-	t.Cleanup(func() { assert.NoError(t, running.Close()) })
-	return running
+	return tlatest.StartWithoutOutline(t, stepper.Source{Path: "testdata/" + name})
 }
 
 // runOf returns a run from a first state, as a record, and the new values of each later one, as in

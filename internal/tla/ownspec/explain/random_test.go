@@ -17,6 +17,7 @@ import (
 	"github.com/viewstamp/viewstamp/internal/tla/ownspec/explain"
 	"github.com/viewstamp/viewstamp/internal/tla/ownspec/stepper"
 	"github.com/viewstamp/viewstamp/internal/tla/term"
+	"github.com/viewstamp/viewstamp/internal/tla/tlatest"
 	"github.com/viewstamp/viewstamp/internal/tla/tlc"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
@@ -79,7 +80,7 @@ func startRandom(t *testing.T, s *randomSpec) *stepper.Stepper {
 	} {
 		require.NoError(t, os.WriteFile(filepath.Join(dir, name), []byte(text), 0o644))
 	}
-	evaluator := startAt(t, dir)
+	evaluator := tlatest.StartWithoutOutline(t, stepper.Source{Path: dir})
 	evaluator.Outline = &stepper.Outline{} // The guards would take a further run of Java.
 	return evaluator
 }
@@ -226,9 +227,7 @@ Refuted ==
 	module += lists.Join(lists.Span(1, len(parts)), "", func(k int) string {
 		return fmt.Sprintf("  /\\ run = %d => ~(%s)\n", k, parts[k-1].formula)
 	})
-	tools, err := tlc.Locate(t.Context())
-	require.NoError(t, err)
-	outcome, err := tools.Check(t.Context(), tlc.Job{
+	outcome, err := tlatest.Tools(t).Check(t.Context(), tlc.Job{
 		Files: map[string][]byte{"Judge.tla": []byte(module + "====\n")}, Module: "Judge",
 		Config: "SPECIFICATION Spec PROPERTY Refuted", Short: true,
 	})

@@ -1,13 +1,11 @@
 package retrace_test
 
 import (
-	"errors"
 	"fmt"
 	"io"
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -16,29 +14,9 @@ import (
 	"github.com/viewstamp/viewstamp/internal/tla/ownspec/retrace"
 	"github.com/viewstamp/viewstamp/internal/tla/ownspec/stepper"
 	"github.com/viewstamp/viewstamp/internal/tla/savedrun"
-	"github.com/viewstamp/viewstamp/internal/tla/tlc"
+	"github.com/viewstamp/viewstamp/internal/tla/tlatest"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
-
-func start(t *testing.T, path string) *stepper.Stepper {
-	t.Helper()
-	skipIfUnavailable := func(err error) {
-		if _, missing := errors.AsType[*tlc.Unavailable](err); missing && !tlc.Required() {
-			t.Skip("SKIPPED: ", err)
-		}
-		require.NoError(t, err)
-	}
-	tools, err := tlc.Locate(t.Context())
-	skipIfUnavailable(err)
-	spec, err := stepper.Source{Path: path}.Load()
-	require.NoError(t, err)
-	outline, err := stepper.ReadOutline(t.Context(), tools, spec)
-	require.NoError(t, err)
-	running, err := stepper.Start(t.Context(), tools, spec, outline, 10*time.Minute)
-	skipIfUnavailable(err)
-	t.Cleanup(func() { assert.NoError(t, running.Close()) })
-	return running
-}
 
 // pasted returns states as TLC prints them. "10open" has n1 at 1, n2 at 0, and an open door.
 func pasted(states string) string {
@@ -98,7 +76,7 @@ var undecided = [][2]string{
 
 func TestOnlyAnAllowedRunWithAViolationFails(t *testing.T) {
 	t.Parallel()
-	spec := start(t, "testdata/Gate.tla")
+	spec := tlatest.Start(t, stepper.Source{Path: "testdata/Gate.tla"})
 	follow := func(text string) (*retrace.Result, error) {
 		saved, err := savedrun.Read(strings.NewReader(text))
 		require.NoError(t, err, text)
@@ -125,7 +103,7 @@ func TestOnlyAnAllowedRunWithAViolationFails(t *testing.T) {
 
 func TestFairnessOfAnInstanceAndAMissingUnchangedFailAsInTLC(t *testing.T) {
 	t.Parallel()
-	spec := start(t, "testdata/Count.tla")
+	spec := tlatest.Start(t, stepper.Source{Path: "testdata/Count.tla"})
 	const (
 		first      = "/\\ x = 0\n/\\ y = 0\n"
 		counted    = first + "/\\ x = 1\n/\\ y = 0\n/\\ x = 2\n/\\ y = 0\n"
@@ -147,7 +125,7 @@ func TestFairnessOfAnInstanceAndAMissingUnchangedFailAsInTLC(t *testing.T) {
 
 func TestTheNearestStepIsNotCalledRefusedAndShowsItsChoice(t *testing.T) {
 	t.Parallel()
-	spec := start(t, "testdata/Pick.tla")
+	spec := tlatest.Start(t, stepper.Source{Path: "testdata/Pick.tla"})
 	saved, err := savedrun.Read(strings.NewReader(`/\ alive = {"b"}
 /\ taken = {}
 

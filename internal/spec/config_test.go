@@ -154,8 +154,7 @@ func TestParseConfigSurvivesAnyText(t *testing.T) {
 // same as the file.
 func TestConfigStringParsesBack(t *testing.T) {
 	t.Parallel()
-	manifest, err := Read()
-	require.NoError(t, err)
+	manifest := mustRead(t)
 	for _, cfg := range manifest.Cfgs {
 		again, err := ParseConfig(cfg.Name, cfg.Config.String())
 		require.NoError(t, err)

@@ -11,8 +11,7 @@ import (
 
 func TestEachCfgLiesInTheFolderOfItsModule(t *testing.T) {
 	t.Parallel()
-	manifest, err := Read()
-	require.NoError(t, err)
+	manifest := mustRead(t)
 	for _, cfg := range manifest.Cfgs {
 		_, err := fs.Stat(embedded, path.Join("cfg", cfg.Module, cfg.Name+".cfg"))
 		require.NoError(t, err)
@@ -21,8 +20,7 @@ func TestEachCfgLiesInTheFolderOfItsModule(t *testing.T) {
 
 func TestFilesHoldsTheWholeManifestUnderItsOldKey(t *testing.T) {
 	t.Parallel()
-	manifest, err := Read()
-	require.NoError(t, err)
+	manifest := mustRead(t)
 	files := Files()
 	require.NotContains(t, string(files[manifestFile]), `"include"`)
 	merged, err := parseManifest(files)

@@ -14,8 +14,7 @@ import (
 // module makes it anew in the same change, with "make golden".
 func TestGoldenFilesAreCurrent(t *testing.T) {
 	t.Parallel()
-	manifest, err := Read()
-	require.NoError(t, err)
+	manifest := mustRead(t)
 	var expected []string
 	for _, cfg := range manifest.GoldenCfgs() {
 		expected = append(expected, goldenFile(cfg.Name), "golden/"+cfg.Module+".sha256")

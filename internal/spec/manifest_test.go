@@ -8,10 +8,16 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-func TestManifestHoldsTheSeeds(t *testing.T) {
-	t.Parallel()
+func mustRead(t *testing.T) *Manifest {
+	t.Helper()
 	manifest, err := Read()
 	require.NoError(t, err)
+	return manifest
+}
+
+func TestManifestHoldsTheSeeds(t *testing.T) {
+	t.Parallel()
+	manifest := mustRead(t)
 	for _, seed := range []string{"iggy#4294", "iggy#4075", "iggy#4632", "iggy#3767"} {
 		cfgs := manifest.Select(func(c Cfg) bool { return c.Seed == seed })
 		assert.NotEmpty(t, cfgs, "no cfg reproduces %s", seed)
@@ -198,8 +204,7 @@ func TestParseManifestNeedsTheFile(t *testing.T) {
 // of each module.
 func TestManifestKeepsItsBounds(t *testing.T) {
 	t.Parallel()
-	manifest, err := Read()
-	require.NoError(t, err)
+	manifest := mustRead(t)
 	for _, bound := range []string{"ci-110", "ci-111", "ci-120", "ci-210"} {
 		for _, drivers := range []string{"", "-pipeline"} {
 			cfg, err := manifest.Lookup(bound + drivers)

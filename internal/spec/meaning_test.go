@@ -1,7 +1,6 @@
 package spec
 
 import (
-	"bytes"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -25,10 +24,7 @@ func TestWithoutComments(t *testing.T) {
 func TestMeaningIgnoresCommentsAndNothingElse(t *testing.T) {
 	t.Parallel()
 	edited := func(from, to string) string {
-		files := Files()
-		assert.Contains(t, string(files["Normal.tla"]), from)
-		files["Normal.tla"] = bytes.Replace(files["Normal.tla"], []byte(from), []byte(to), 1)
-		return meaningIn(files, "VSR")
+		return meaningIn(altered(t, "Normal.tla", from, to), "VSR")
 	}
 	before := MeaningSHA256("VSR")
 	assert.Equal(t, before, edited("\n\\* ", "\n\n\\* Another sentence.\n\\* "))

@@ -7,19 +7,14 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // configured are the modules that cfgs configure.
 func configured(t *testing.T) []string {
 	t.Helper()
-	manifest, err := Read()
-	require.NoError(t, err)
-	var modules []string
-	for _, cfg := range manifest.Cfgs {
-		if !slices.Contains(modules, cfg.Module) {
-			modules = append(modules, cfg.Module)
-		}
-	}
+	modules := lists.Unique(lists.Map(mustRead(t).Cfgs, func(cfg Cfg) string { return cfg.Module }))
 	require.GreaterOrEqual(t, len(modules), 2)
 	return modules
 }
@@ -75,8 +70,7 @@ func TestNoMutantIsOverlooked(t *testing.T) {
 // never run.
 func TestEveryMutantHasACfg(t *testing.T) {
 	t.Parallel()
-	manifest, err := Read()
-	require.NoError(t, err)
+	manifest := mustRead(t)
 	for _, module := range configured(t) {
 		mutants, err := Mutants(module)
 		require.NoError(t, err)
@@ -96,8 +90,7 @@ func TestEveryMutantHasACfg(t *testing.T) {
 
 func TestEveryInvariantNamesItsMutant(t *testing.T) {
 	t.Parallel()
-	manifest, err := Read()
-	require.NoError(t, err)
+	manifest := mustRead(t)
 	for _, module := range configured(t) {
 		invariants, err := Invariants(module)
 		require.NoError(t, err)
@@ -130,8 +123,7 @@ func withoutMutant(module string, inv Invariant, unbroken map[string]string) str
 
 func TestUnbrokenInvariantsExist(t *testing.T) {
 	t.Parallel()
-	manifest, err := Read()
-	require.NoError(t, err)
+	manifest := mustRead(t)
 	for name, reason := range manifest.Unbroken {
 		module, invariant, _ := strings.Cut(name, ".")
 		invariants, err := Invariants(module)

@@ -62,8 +62,7 @@ func rulesOfMutants(t *testing.T) map[string][]string {
 // the invariant or property that catches it.
 func TestEachRuleHasAMutantThatAnInvariantCatches(t *testing.T) {
 	t.Parallel()
-	manifest, err := Read()
-	require.NoError(t, err)
+	manifest := mustRead(t)
 	byRule := rulesOfMutants(t)
 	for rule := range ruleTable(t) {
 		if rule == ruleWithoutOne {

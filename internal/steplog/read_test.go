@@ -3,8 +3,6 @@ package steplog_test
 import (
 	"bytes"
 	"compress/gzip"
-	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -25,9 +23,7 @@ var names = &steplog.Vocabulary{
 
 func read(t *testing.T, text string, names *steplog.Vocabulary) (*steplog.Log, error) {
 	t.Helper()
-	path := filepath.Join(t.TempDir(), "n1.jsonl")
-	require.NoError(t, os.WriteFile(path, []byte(text), 0o644))
-	return steplog.Read(path, names)
+	return steplog.Read(saved(t, "n1.jsonl", text), names)
 }
 
 func mustRead(t *testing.T, text string) *steplog.Log {
@@ -187,11 +183,9 @@ func TestEachNullIsCounted(t *testing.T) {
 
 func TestAValueThatARepeatedKeyReplacesIsCounted(t *testing.T) {
 	t.Parallel()
-	log, err := read(t, `{"state":{"x":"a:\":b"}}`, names)
-	require.NoError(t, err)
+	log := mustRead(t, `{"state":{"x":"a:\":b"}}`)
 	require.NoError(t, log.Unused.Refuse())
-	log, err = read(t, `{"state":{"x":4,"x":5}}`, names)
-	require.NoError(t, err)
+	log = mustRead(t, `{"state":{"x":4,"x":5}}`)
 	require.ErrorContains(t, log.Unused.Refuse(), "with a repeated key")
 }
 

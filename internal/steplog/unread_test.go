@@ -1,8 +1,6 @@
 package steplog_test
 
 import (
-	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 
@@ -13,13 +11,6 @@ import (
 )
 
 const sentOnce = `{"action":"Send","args":[1,2],"node":"a","lamport":4,"state":{"x":1}}` + "\n"
-
-func written(t *testing.T, text string) string {
-	t.Helper()
-	path := filepath.Join(t.TempDir(), "skipped")
-	require.NoError(t, os.WriteFile(path, []byte(text), 0o644))
-	return path
-}
 
 func TestASkippedFileCountsIfItHasAStepThatWasNotRead(t *testing.T) {
 	t.Parallel()
@@ -45,7 +36,7 @@ func TestASkippedFileCountsIfItHasAStepThatWasNotRead(t *testing.T) {
 		`{"action":"Send","x":2}`:          true,
 		`{"action":"Send","@timestamp":9}`: true,
 	} {
-		steps, err := steplog.StepsIn(written(t, text), names, nil)
+		steps, err := steplog.StepsIn(saved(t, "skipped", text), names, nil)
 		require.NoError(t, err)
 		assert.Equal(t, isNew, len(read.BeyondCopy(steps, true)) > 0, text)
 	}
@@ -61,7 +52,7 @@ func TestACopyHasItsStepsInTheOrderAndNumberOfTheLogs(t *testing.T) {
 		"t b t a t a": {0, 4}, "t t a b": {0, 3},
 		"a a": {1, 1}, "b t": {1, 1}, "t a t a t a": {1, 2},
 	} {
-		steps, err := steplog.StepsIn(written(t, lines(text)), names, nil)
+		steps, err := steplog.StepsIn(saved(t, "skipped", lines(text)), names, nil)
 		require.NoError(t, err)
 		got := [2]int{len(read.BeyondCopy(steps, true)), len(read.BeyondCopy(steps, false))}
 		assert.Equal(t, want, got, text)
@@ -83,7 +74,7 @@ func TestASkippedLineCountsIfItHasAStepThatWasNotRead(t *testing.T) {
 	} {
 		m := &steplog.Mapping{SkipUnknown: true, Actions: map[string]string{"ticked": "Tick"}}
 		require.NoError(t, m.Prepare("map.toml"))
-		log, err := steplog.ReadMapped(written(t, sentOnce+line), names, m)
+		log, err := steplog.ReadMapped(saved(t, "skipped", sentOnce+line), names, m)
 		require.NoError(t, err)
 		assert.Equal(t, isNew, len(steplog.StepsOf([]*steplog.Log{log}).Lacking(log.Unread)) > 0, line)
 	}

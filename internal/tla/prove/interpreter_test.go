@@ -70,9 +70,7 @@ func (in *cfgInterpreter) label(taken edge) string {
 
 // text returns a state without its history variables, as the graphs of the cfgs have it.
 func (in *cfgInterpreter) text(state valuation) string {
-	return in.canonical(state, lists.Filter(in.variables, func(name string) bool {
-		return !slices.Contains(in.history, name)
-	}))
+	return in.canonical(state, in.ownVariables())
 }
 
 // violated returns the first conjunct of these lists that is false or undefined in a state, or "".

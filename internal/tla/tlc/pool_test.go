@@ -81,19 +81,11 @@ func TestCHOOSEOnASharedJVMIsThatOfAFreshOne(t *testing.T) {
 	fresh := realTools(t)
 	pooled, release := fresh.Pooled()
 	t.Cleanup(func() { require.NoError(t, release()) })
-	job := func(strings, values string) Job {
-		text := "---- MODULE M ----\nCONSTANT V\nVARIABLE x\nS == {" + strings + "}\n" +
-			"Init == x = <<CHOOSE s \\in S : TRUE, CHOOSE v \\in V : TRUE, S>>\n" +
-			"Next == x' = x\nOk == x[1] = \"none\"\n====\n"
-		return Job{
-			Files: map[string][]byte{"M.tla": []byte(text)}, Module: "M", Short: true,
-			Config: "INIT Init NEXT Next INVARIANT Ok CONSTANT V = {" + values + "}",
-		}
-	}
-	_, err := pooled.Check(t.Context(), job(`"ann", "bob"`, "n1, n2"))
+	_, err := pooled.Check(t.Context(), choosing(`"ann", "bob"`, "n1, n2"))
 	require.NoError(t, err)
 	for _, j := range []Job{
-		job(`"bob", "ann"`, "n2, n1"), job(`"cy", "level", "TRUE", "ann", "ENABLED", "n1"`, "n3, n1"),
+		choosing(`"bob", "ann"`, "n2, n1"),
+		choosing(`"cy", "level", "TRUE", "ann", "ENABLED", "n1"`, "n3, n1"),
 	} {
 		want, err := fresh.Check(t.Context(), j)
 		require.NoError(t, err)

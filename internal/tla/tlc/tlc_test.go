@@ -136,9 +136,6 @@ func TestCheckLabelledNamesArguments(t *testing.T) {
 }
 
 func TestCheckWrapper(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long; make test-full runs it")
-	}
 	t.Parallel()
 	walk3 := WrappedAction{Operator: "Walk_3", Call: "Walk(3)", Label: "Walk(3)"}
 	for name, tc := range map[string]struct {
@@ -169,9 +166,6 @@ func TestCheckWrapper(t *testing.T) {
 
 // The recorded outputs of verdict_test.go are what TLC still says.
 func TestCheckAgreesWithTheRecordedOutputs(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long; make test-full runs it")
-	}
 	t.Parallel()
 	for name, tc := range map[string]struct {
 		config string

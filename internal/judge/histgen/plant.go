@@ -18,11 +18,6 @@ const (
 	PlantPhantomValue Plant = "phantom_value"
 )
 
-// Plants lists PlantNone and those of Register and KV; [PlantsOf] has the others.
-func Plants() []Plant {
-	return []Plant{PlantNone, PlantStaleRead, PlantLostWrite, PlantPhantomValue}
-}
-
 // Operations is how many operations the plant is made of.
 func (p Plant) Operations() int {
 	switch p { //nolint:exhaustive // The others take three.

@@ -47,7 +47,7 @@ func PlantsOf(model history.Model) []Plant {
 	case history.Set:
 		return []Plant{PlantLostAdd}
 	}
-	return Plants()[1:]
+	return []Plant{PlantStaleRead, PlantLostWrite, PlantPhantomValue}
 }
 
 // script fills the next operation of the plant, given those before.

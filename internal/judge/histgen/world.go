@@ -43,11 +43,8 @@ func (w *logWorld) fill(g *generator, o *history.Operation) {
 		return
 	}
 	from := max(0, len(w.records)-g.random.below(8))
-	o.Kind, o.Input.Number, o.Input.Max = history.Poll, history.Int(
-		int64(from),
-	), history.Int(
-		int64(1+g.random.below(8)),
-	)
+	o.Kind, o.Input.Number = history.Poll, history.Int(int64(from))
+	o.Input.Max = history.Int(int64(1 + g.random.below(8)))
 	if g.random.below(4) == 0 {
 		o.Input.Level = history.LevelSerializable // This one never is behind.
 	}

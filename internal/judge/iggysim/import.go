@@ -233,7 +233,7 @@ func (s *survey) header(sources []Source, replicas int) (traces.Header, error) {
 func (s *survey) smallest(quorum int) int {
 	least, second := s.highest+1, 0
 	for n := least; n <= replicaMax; n++ {
-		if quorum > 0 && Quorum(n) != quorum {
+		if quorum > 0 && merge.QuorumsOf(n).Replication != quorum {
 			continue
 		}
 		if s.explainsRoles(n) {
@@ -264,7 +264,3 @@ func (s *survey) explainsRoles(n int) bool {
 	}
 	return true
 }
-
-// Quorum is the number of replicas, of n, whose acknowledgements commit an op (design of the
-// protocol: replication quorum).
-func Quorum(n int) int { return merge.QuorumsOf(n).Replication }

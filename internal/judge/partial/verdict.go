@@ -13,7 +13,6 @@ import (
 type Rejection struct {
 	Invariant Invariant
 	Step      int
-	Line      int // Of the event in the trace's file.
 	// Place is where the event was recorded: the log and its line if the trace was imported,
 	// else the trace's own.
 	Place string
@@ -35,7 +34,7 @@ func (s *step) reject(i Invariant, field, want, because string) *Rejection {
 		before = "the replica's last event in this group is at " + s.r.last
 	}
 	return &Rejection{
-		Invariant: i, Step: s.e.Step, Line: s.e.Line(), Place: s.place(),
+		Invariant: i, Step: s.e.Step, Place: s.place(),
 		Event: describe(s.e), Before: before, Field: field, Want: want,
 		Got: s.value(field), Because: because,
 	}

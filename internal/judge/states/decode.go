@@ -2,6 +2,7 @@ package states
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -150,11 +151,9 @@ func Decode(text []byte, value any) error {
 			reflect.String: "a string", reflect.Slice: "a list", reflect.Struct: "an object",
 			reflect.Bool: "true or false",
 		}[wrong.Type.Kind()]
-		if want == "" {
-			want = "an integer"
-		}
 		field := strings.TrimPrefix(wrong.Field, "Wire.")
-		return fmt.Errorf("%q has a JSON %.40s; expected %s", field, wrong.Value, want)
+		return fmt.Errorf("%q has a JSON %.40s; expected %s", field, wrong.Value,
+			cmp.Or(want, "an integer"))
 	}
 	if _, ok := errors.AsType[*json.SyntaxError](err); ok {
 		return fmt.Errorf("%w (%w)", ErrSyntax, err)

@@ -93,10 +93,7 @@ func (c *Checker) sources(x *change) []log {
 		votes = append(votes, c.view(x.State.View).votes...)
 		slices.SortStableFunc(votes, func(v, w vote) int { return w.lastNormal - v.lastNormal })
 	}
-	var logs []log
-	for _, v := range votes {
-		logs = append(logs, v.log)
-	}
+	logs := lists.Map(votes, func(v vote) log { return v.log })
 	for _, v := range slices.Backward(c.started) {
 		logs = append(logs, v.log)
 	}

@@ -26,10 +26,8 @@ func (v Verdict) Accepted() bool { return v.Line == 0 }
 type Result struct {
 	// Verdicts are in the order of the traces.
 	Verdicts []Verdict
-	// Runs is how often TLC ran, Distinct the number of states that it visited, CPUSeconds
-	// the time of its processes.
-	Runs, Distinct int
-	CPUSeconds     float64
+	// Runs is how often TLC ran.
+	Runs int
 }
 
 // Check has TLC follow traces, as many as possible in one run. The groups of a trace are
@@ -61,12 +59,10 @@ func check(
 		result.Verdicts[i].Events = len(t.Events)
 	}
 	for _, b := range runs {
-		reached, outcome, err := b.follow(ctx, tools, files)
+		reached, err := b.follow(ctx, tools, files)
 		if err != nil {
 			return nil, fmt.Errorf("follow traces with TLC: %w", err)
 		}
-		result.Distinct += outcome.Distinct
-		result.CPUSeconds += outcome.CPUSeconds
 		b.judge(reached, result.Verdicts)
 	}
 	return result, nil
@@ -78,10 +74,10 @@ const stackMiB = 64
 // follow runs TLC and returns how many events of each piece it explained.
 func (b *batch) follow(
 	ctx context.Context, tools *tlc.Tools, files map[string][]byte,
-) (reached []int, outcome *tlc.Outcome, err error) {
+) (reached []int, err error) {
 	files[moduleName+".tla"] = b.module()
 	reached = make([]int, len(b.pieces))
-	outcome, err = tools.Check(ctx, tlc.Job{
+	outcome, err := tools.Check(ctx, tlc.Job{
 		Files: files, Module: moduleName, Config: b.config(), Short: true, StackMiB: stackMiB,
 		Printed: func(line string) {
 			var piece, event int
@@ -94,7 +90,7 @@ func (b *batch) follow(
 	if err == nil && outcome.Status != tlc.Clean {
 		err = errors.New("TLC reports a violation, although the module checks no property")
 	}
-	return reached, outcome, err
+	return reached, err
 }
 
 // judge says for each trace how far all of its groups were followed: up to the first event

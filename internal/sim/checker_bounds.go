@@ -1,6 +1,8 @@
 package sim
 
 import (
+	"cmp"
+
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
@@ -28,10 +30,7 @@ func (c *checker) storesPrepare(replica int, p *vsr.StorePrepare) {
 	state := c.s.cluster.State(replica)
 	primary := state.Status == vsr.StatusNormal && h.View == state.View &&
 		int(uint64(h.View)%uint64(len(c.replicas))) == replica
-	depth := c.s.plan.limits.Pipeline
-	if depth == 0 {
-		depth = vsr.PipelineMax
-	}
+	depth := cmp.Or(c.s.plan.limits.Pipeline, vsr.PipelineMax)
 	if primary && h.Op > state.CommitMax+wire.Op(depth) {
 		c.s.fail(FailBound, "replica %d prepares op %d with op %d committed: its pipeline holds %d",
 			replica, h.Op, state.CommitMax, depth)
@@ -51,13 +50,7 @@ func (c *checker) reads(replica int, r *vsr.Read) {
 		}
 		c.replicas[replica].serving.takes(r.To, id)
 	}
-	ops, most := l.RepairOps, l.RepairBytes
-	if ops == 0 {
-		ops = vsr.RepairWindow
-	}
-	if most == 0 {
-		most = vsr.RepairBytesMax
-	}
+	ops, most := cmp.Or(l.RepairOps, vsr.RepairWindow), cmp.Or(l.RepairBytes, vsr.RepairBytesMax)
 	if len(r.IDs) > ops || len(r.IDs) > 1 && bytes > most {
 		c.s.fail(FailBound, "replica %d reads %d prepares of %d bytes at once for replica %d: expected "+
 			"%d and %d at most", replica, len(r.IDs), bytes, r.To, ops, most)

@@ -9,6 +9,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/runtime/statemachine"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // Checkpoints says how the hosts of a cluster handle checkpoints (R17, R21).
@@ -238,12 +239,7 @@ func (d *disk) pair(id wire.PrepareID) {
 // dropSnapshots removes those that are older than the one which the superblock names, but for
 // the newest of them.
 func (d *disk) dropSnapshots(retain int) {
-	older := 0
-	for _, s := range d.snapshots {
-		if s.id.Op < d.reference.Op {
-			older++
-		}
-	}
+	older := lists.Count(d.snapshots, func(s *snapshot) bool { return s.id.Op < d.reference.Op })
 	d.snapshots = slices.Delete(d.snapshots, 0, max(0, older-retain))
 }
 

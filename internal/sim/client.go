@@ -175,10 +175,8 @@ func (c *client) onReply(m *wire.Reply) {
 			c.id(), m.Body)
 		return
 	}
-	switch c.operation.Kind { //nolint:exhaustive // a register has three kinds
-	case lin.CAS:
+	if c.operation.Kind == lin.CAS { // A read's output is the answer, and a write has none.
 		c.operation.Output.OK = result == statemachine.ResultOK
-	default: // a read's is the answer, a write has none
 	}
 	c.finish(answer)
 }

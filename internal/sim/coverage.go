@@ -7,6 +7,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/judge/plain"
 	"github.com/viewstamp/viewstamp/internal/sim/seeds"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 	"github.com/viewstamp/viewstamp/internal/verdict/coverage"
 )
 
@@ -30,7 +31,7 @@ func NewCoverage() coverage.Table {
 		vsr.RefuseTooLong.String())
 	c.Expect("request", []string{"batched"})
 	c.Expect("read", coverage.Names([]vsr.ReadLevel{vsr.ReadLinearizable, vsr.ReadLocal}))
-	c.Expect("stop", coverage.Names(stops()))
+	c.Expect("stop", coverage.Names(vsr.StopReasons()))
 	return c
 }
 
@@ -75,11 +76,7 @@ func actionNames() []string {
 		vsr.EventTakeCheckpoint, vsr.EventStartTransfer, vsr.EventResumeTransfer,
 		vsr.EventAbandonTransfer, vsr.EventInstall, vsr.EventRaiseHead, vsr.EventRepairHeader,
 	}
-	names := make([]string, len(actions))
-	for i, a := range actions {
-		names[i] = string(a)
-	}
-	return names
+	return lists.Map(actions, func(a vsr.Action) string { return string(a) })
 }
 
 func admissions() []vsr.Admission {
@@ -87,12 +84,5 @@ func admissions() []vsr.Admission {
 		vsr.AdmitNext, vsr.AdmitFill, vsr.RefuseGap, vsr.RefuseDuplicate, vsr.RefuseStoring,
 		vsr.RefuseConflict, vsr.RefuseOldView, vsr.RefuseNewerView, vsr.RefuseNotNormal,
 		vsr.RefuseIsPrimary, vsr.RefuseTransferring, vsr.RefuseReleased,
-	}
-}
-
-func stops() []vsr.StopReason {
-	return []vsr.StopReason{
-		vsr.StopCaughtUp, vsr.StopMissingHeader, vsr.StopMissingBody, vsr.StopChecksumMismatch,
-		vsr.StopAwaitingExecution, vsr.StopNotNormal, vsr.StopTransferring,
 	}
 }

@@ -1,8 +1,6 @@
 package sim
 
 import (
-	"fmt"
-	"io"
 	"slices"
 
 	lin "github.com/viewstamp/viewstamp/linearizability"
@@ -30,12 +28,4 @@ func (h *history) add(o lin.Operation) {
 
 func (h *history) history() *lin.History {
 	return &lin.History{Model: lin.Register, Unit: lin.Steps, Operations: h.operations}
-}
-
-// write writes the history in the format of package linearizability.
-func (h *history) write(to io.Writer) error {
-	if err := lin.WriteHistory(to, h.history()); err != nil {
-		return fmt.Errorf("write history: %w", err)
-	}
-	return nil
 }

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -9,6 +10,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/internal/runtime/record"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // Faults says how much goes wrong in the first phase of a run.
@@ -84,15 +86,9 @@ func (o Options) withDefaults() (Options, error) {
 	if o.Defects&epochDefects != 0 {
 		return o, errors.New("a mutant of epochs has no effect on cores alone; run it with sim nodes")
 	}
-	if o.Ticks == 0 {
-		o.Ticks = DefaultTicks
-	}
-	if o.Replicas == 0 {
-		o.Replicas = 3
-	}
-	if o.Faults == "" {
-		o.Faults = FaultsNone
-	}
+	o.Ticks = cmp.Or(o.Ticks, DefaultTicks)
+	o.Replicas = cmp.Or(o.Replicas, 3)
+	o.Faults = cmp.Or(o.Faults, FaultsNone)
 	switch {
 	case o.Ticks < 0:
 		return o, fmt.Errorf("ticks %d: expected at least 1", o.Ticks)
@@ -109,10 +105,8 @@ func (o Options) withDefaults() (Options, error) {
 	case o.Requests < 0:
 		return o, fmt.Errorf("requests %d: expected at least 0", o.Requests)
 	}
-	if _, err := ParseFaults(string(o.Faults)); err != nil {
-		return o, err
-	}
-	return o, nil
+	_, err := ParseFaults(string(o.Faults))
+	return o, err
 }
 
 // reproduce is the command that runs the same again. Options must have their defaults, but
@@ -146,13 +140,10 @@ func (o Options) reproduce() string {
 
 // defectsIn names the defects that are switched on.
 func defectsIn(d vsr.Defects) []string {
-	var names []string
-	for _, name := range defectNames {
-		if defect, err := vsr.ParseDefect(name); err == nil && d.Has(defect) {
-			names = append(names, name)
-		}
-	}
-	return names
+	return lists.Filter(defectNames, func(name string) bool {
+		defect, err := vsr.ParseDefect(name)
+		return err == nil && d.Has(defect)
+	})
 }
 
 // defectNames are the mutants that the core can be run with.

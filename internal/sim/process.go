@@ -152,7 +152,6 @@ func (s *simulation) restart(replica int) {
 	if s.cluster.Up(replica) {
 		return
 	}
-	s.result.Restarts++
 	if err := s.cluster.Restart(replica); err != nil {
 		s.fail(FailBoot, "%v", err)
 		return

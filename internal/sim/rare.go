@@ -2,6 +2,7 @@ package sim
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
@@ -93,9 +94,7 @@ func (s *simulation) asksTooMuch() {
 		Cluster: ClusterID, Replica: s.peerOf(to), FromOp: s.check.disk(to).placed().base.Op + 1,
 	}
 	m.ToOp = m.FromOp + ops - 1
-	for range ops {
-		m.Wanted = append(m.Wanted, wire.AnyPrepare)
-	}
+	m.Wanted = slices.Repeat([]wire.Checksum{wire.AnyPrepare}, ops)
 	s.sendAsPeer(to, 1, m)
 }
 
@@ -152,9 +151,7 @@ func (s *simulation) loseUnderACrash() {
 	const lostMax = 4
 	r := &s.rare
 	d, count := s.check.disk(r.replica), r.random.Between(1, lostMax)
-	if s.cluster.Up(r.replica) {
-		s.crash(r.replica)
-	}
+	s.crash(r.replica)
 	lost := 0
 	if r.loss == lossTail {
 		lost = d.tear(count)

@@ -10,16 +10,13 @@ import (
 const (
 	FailCore          = "core"                // spec/Core.tla does not allow a step
 	FailAgreement     = "agreement"           // a replica meets a log that lacks committed ops
-	FailDurability    = "durability"          // unused: Core refuses a commit without a quorum
 	FailExecution     = "execution"           // an op executed twice, out of order or uncommitted
 	FailState         = "state"               // equal logs, different state machines
 	FailPrimary       = "primary"             // a view has two prepares at one op
 	FailMonotone      = "monotone"            // a view went back
-	FailVote          = "vote"                // unused: Core refuses a second or a false vote
 	FailPromise       = "promise"             // a checkpoint covers an op that is not executed
 	FailDurableFirst  = "durable_before_send" // a message left before what it speaks for was stored
 	FailIncarnation   = "incarnation"         // a replica took an outdated answer to a probe
-	FailHollow        = "hollow"              // unused: Core refuses a start without the bodies
 	FailReply         = "reply"               // a reply to a request that did not commit
 	FailCorruption    = "corruption"          // a damaged frame was taken for a good one
 	FailContradiction = "contradiction"       // a core found its own state impossible
@@ -66,7 +63,6 @@ type Result struct {
 	// ViewChanges counts the views that a primary started.
 	ViewChanges int
 	Crashes     int
-	Restarts    int
 	// Packets count frames between replicas and from and to clients.
 	PacketsSent, PacketsLost, PacketsDuplicated, PacketsCorrupted int
 	// Comparisons counts executed ops whose identity and state were compared with another

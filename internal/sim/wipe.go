@@ -25,9 +25,7 @@ func (s *simulation) maybeWipe() {
 		return
 	}
 	s.result.Injected["wipe"]++
-	if s.cluster.Up(replica) {
-		s.crash(replica)
-	}
+	s.crash(replica)
 	s.cluster.Wipe(replica)
 	s.check.wiped(replica)
 }

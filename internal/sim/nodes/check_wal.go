@@ -224,12 +224,9 @@ func (c *checker) afterRecovery(p *process) {
 // checkSuperblockCopies requires that a boot leaves both copies of the superblock equal and synced
 // (R16).
 func (c *checker) checkSuperblockCopies(p *process) {
-	var content []byte
-	for i, file := range []string{superblock.FileA, superblock.FileB} {
+	content := p.Disk.Contents(path.Join(datadir.Superblock, superblock.FileA), false)
+	for _, file := range []string{superblock.FileA, superblock.FileB} {
 		name := path.Join(datadir.Superblock, file)
-		if i == 0 {
-			content = p.Disk.Contents(name, false)
-		}
 		if !p.Disk.Flushed(name) || !bytes.Equal(p.Disk.Contents(name, true), content) ||
 			!bytes.Equal(p.Disk.Contents(name, false), content) {
 			c.s.fail(FailDurableFirst, "process %d: booted from a superblock that is not "+

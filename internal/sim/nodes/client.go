@@ -157,7 +157,6 @@ func (c *client) tick() {
 		c.sendAt = c.s.schedule.Now + c.s.plan.shape.resendTicks
 		return
 	} else {
-		c.s.result.Resent++
 		c.target = c.s.nextTarget(c.target)
 	}
 	c.send()
@@ -355,14 +354,12 @@ func (c *client) registered(m *wire.Reply) {
 	default:
 		c.number = watermark
 	}
-	c.s.result.Sessions++
 	c.endRequest()
 }
 
 // abandonRequest leaves the operation open in the history. The session has ended, so the client can
 // never learn the outcome.
 func (c *client) abandonRequest() {
-	c.s.result.Unknown++
 	c.operation.Open = true
 	c.s.history.add(c.model, c.operation)
 	c.incarnation++

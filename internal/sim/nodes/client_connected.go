@@ -107,7 +107,6 @@ func (c *client) bodyWithTopic(code protocol.Code) []byte {
 // times in four. After a timeout it always reconnects.
 func (c *client) retry() {
 	k := c.connected
-	c.s.result.Resent++
 	switch {
 	case k.connection == nil:
 		c.connect()
@@ -171,7 +170,6 @@ func (c *client) apply(out library.Output, reply *wire.Reply) {
 		return
 	}
 	if out.LoggedIn != nil {
-		s.result.Sessions++
 		s.result.Brokers[brokerLogin]++
 	}
 	if out.Done != nil {

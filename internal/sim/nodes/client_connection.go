@@ -7,6 +7,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/broker"
 	"github.com/viewstamp/viewstamp/internal/sim/testbed"
+	"github.com/viewstamp/viewstamp/internal/util/wake"
 )
 
 // clientPlan is the seed's choice of how clients reach the brokers.
@@ -144,19 +145,12 @@ func (k *connection) arrive(to direction) {
 	case to == toClient:
 		k.client.onFrame(k.frame, k.closedByServer)
 	default:
-		k.signal()
+		wake.Up(k.arrived)
 	}
 }
 
 // close closes the client's end. The broker still finishes the request that it is serving.
 func (k *connection) close() {
 	k.closedByClient = true
-	k.signal()
-}
-
-func (k *connection) signal() {
-	select {
-	case k.arrived <- struct{}{}:
-	default:
-	}
+	wake.Up(k.arrived)
 }

@@ -157,7 +157,6 @@ func (s *simulation) poll(
 		s.fail(FailRead, "process %d, group %d: shows %d messages from offset %d on, and has more", p.ID,
 			group, len(o.Output.Values), from)
 	}
-	s.result.Polls++
 	s.history.add(lin.Partition, o)
 	return len(o.Output.Values)
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/viewstamp/viewstamp/internal/runtime/replica"
 	"github.com/viewstamp/viewstamp/internal/sim/seeds"
 	"github.com/viewstamp/viewstamp/internal/storage/wal"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 	"github.com/viewstamp/viewstamp/internal/verdict/coverage"
 	lin "github.com/viewstamp/viewstamp/linearizability"
 	"github.com/viewstamp/viewstamp/traces"
@@ -77,13 +78,9 @@ func NewCoverage(judged bool, seeds uint64) coverage.Table {
 	c.Expect("answer", coverage.Names([]clienttable.AnswerKind{
 		clienttable.Replied, clienttable.SessionGiven, clienttable.Over,
 	}))
-	var statuses []string
-	for _, status := range []uint32{
+	c.Expect("reply", lists.Map([]uint32{
 		replica.StatusNotAccepted, replica.StatusInvalidSession, replica.StatusApplied,
-	} {
-		statuses = append(statuses, statusName(status))
-	}
-	c.Expect("reply", statuses)
+	}, statusName))
 	c.Expect("stop", coverage.Names(vsr.StopReasons()))
 	c.Expect("merge", coverage.Names(vsr.Outcomes()))
 	c.Expect("host", []string{
@@ -165,11 +162,8 @@ var brokerNames = []string{
 
 // kindNames returns the kinds of linearizable reads.
 func kindNames() []string {
-	var names []string
-	for _, kind := range []lin.Kind{lin.Read, lin.Poll, lin.GetOffset, lin.Lookup, lin.NameOf} {
-		names = append(names, string(kind))
-	}
-	return names
+	kinds := []lin.Kind{lin.Read, lin.Poll, lin.GetOffset, lin.Lookup, lin.NameOf}
+	return lists.Map(kinds, func(kind lin.Kind) string { return string(kind) })
 }
 
 // effectNames lists the consequences of faults that the coverage counts, besides the faults

@@ -8,6 +8,7 @@ import (
 	"github.com/viewstamp/viewstamp/internal/storage/datadir"
 	"github.com/viewstamp/viewstamp/internal/storage/memdisk"
 	"github.com/viewstamp/viewstamp/internal/storage/superblock"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // damage records what faults have done to a process's disk. The checks use it to excuse what a boot
@@ -84,11 +85,8 @@ func (s *simulation) corruptRecentWrites(p *process) {
 // recentBatches returns the places of the newest batches of the WAL, oldest first.
 func (p *process) recentBatches() []walread.Place {
 	all, _ := walread.Log(p.Disk)
-	var places []walread.Place
-	for _, b := range all[max(0, len(all)-recentMax):] {
-		places = append(places, b.At)
-	}
-	return places
+	recent := all[max(0, len(all)-recentMax):]
+	return lists.Map(recent, func(b walread.Batch) walread.Place { return b.At })
 }
 
 // corruptIndex flips a bit at one end of a recent batch, unless its other end is already corrupt.

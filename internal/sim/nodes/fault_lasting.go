@@ -7,6 +7,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/internal/members"
 	"github.com/viewstamp/viewstamp/internal/sim/testbed"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // lastingKind is a fault that a node keeps for the whole lasting phase.
@@ -54,11 +55,8 @@ const congestedTicksMax = 500
 
 // lastingNames lists what the phase counts in [Result].Injected.
 func lastingNames() []string {
-	names := []string{lastingPartial, lastingLag, lastingRoughOnset}
-	for _, kind := range lastingKinds {
-		names = append(names, string(kind))
-	}
-	return names
+	kinds := lists.Map(lastingKinds, func(kind lastingKind) string { return string(kind) })
+	return append([]string{lastingPartial, lastingLag, lastingRoughOnset}, kinds...)
 }
 
 // lastingFault is the fault of one node.

@@ -2,7 +2,6 @@ package nodes
 
 import (
 	"bytes"
-	"encoding/binary"
 	"errors"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
@@ -10,6 +9,7 @@ import (
 	"github.com/viewstamp/viewstamp/internal/runtime/clienttable"
 	"github.com/viewstamp/viewstamp/internal/storage"
 	"github.com/viewstamp/viewstamp/internal/storage/superblock"
+	"github.com/viewstamp/viewstamp/internal/util/u128"
 )
 
 // Each layer has guards against mistakes of the layer above. No fault of a disk or a link makes a
@@ -79,9 +79,7 @@ func (p *process) flipSnapshotBits() {
 		flipped := bytes.Clone(snapshot[:len(snapshot)-sealBytes])
 		at := chance.IntN(len(flipped))
 		flipped[at] ^= 1 << chance.IntN(8)
-		seal := wire.ChecksumOf(flipped)
-		flipped = binary.LittleEndian.AppendUint64(flipped, seal.Lo)
-		flipped = binary.LittleEndian.AppendUint64(flipped, seal.Hi)
+		flipped = u128.Append(flipped, wire.ChecksumOf(flipped))
 		p.s.result.Misuses[misuseFlippedBit]++
 		m := metadata.New(metadata.DefaultLimits())
 		if m.Restore(flipped) == nil && !bytes.Equal(m.AppendSnapshot(nil), flipped) {

@@ -1,6 +1,7 @@
 package nodes
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -126,9 +127,7 @@ func (o Options) Validate() error {
 
 // withDefaults fills in the defaults, and validates the options.
 func (o Options) withDefaults() (Options, error) {
-	if o.Ticks == 0 {
-		o.Ticks = DefaultTicks
-	}
+	o.Ticks = cmp.Or(o.Ticks, DefaultTicks)
 	switch {
 	case o.Ticks < 0:
 		return o, fmt.Errorf("ticks %d: expected at least 1", o.Ticks)

@@ -176,12 +176,12 @@ func (p *plan) drawGroups(o *Options, chances *randomSources) {
 		p.shape.policies = append(p.shape.policies, policy)
 		p.shape.workloads = append(p.shape.workloads, workloads[random.IntN(len(workloads))])
 	}
-	override(&groups, o.Groups)
+	groups = cmp.Or(o.Groups, groups)
 	if p.onPlanes || p.typical {
 		groups = max(groups, 2)
 	}
-	override(&p.shape.clients, o.Clients)
-	override(&p.shape.replicas, o.Replicas)
+	p.shape.clients = cmp.Or(o.Clients, p.shape.clients)
+	p.shape.replicas = cmp.Or(o.Replicas, p.shape.replicas)
 	if groups <= 2 { // More groups need more files for their state records.
 		p.shape.logFiles = min(p.shape.logFiles, fewFiles)
 	}
@@ -260,7 +260,7 @@ func (p *plan) drawFaults(o *Options, chances *randomSources) {
 		p.drawSpace(chances.space)
 	}
 	if p.profile != SeasonStorm { // The options override the profile.
-		override(&p.shape.clients, o.Clients)
+		p.shape.clients = cmp.Or(o.Clients, p.shape.clients)
 		p.rates.KeepOnly(o.Only)
 	}
 	if !o.Calm && len(p.rates.On()) == 0 { // The seed has enabled none of the requested faults.
@@ -332,13 +332,6 @@ func (p *plan) keepToModel(only []string) {
 	p.shape.suffix = 1 << 20 // The model's votes carry whole logs.
 }
 
-// override sets a field to an option's value, unless that is zero.
-func override(field *int, asked int) {
-	if asked != 0 {
-		*field = asked
-	}
-}
-
 // calm sets the shape of a run without faults, with the shortest delays.
 func (p *plan) calm() {
 	s := &p.shape
@@ -366,13 +359,7 @@ func (s *shape) describe(groups, replicated int) string {
 
 // replicated counts the groups that have the policy replicated.
 func (p *plan) replicated() int {
-	n := 0
-	for _, policy := range p.shape.policies {
-		if policy == vsr.PolicyReplicated {
-			n++
-		}
-	}
-	return n
+	return lists.Count(p.shape.policies, func(q vsr.Policy) bool { return q == vsr.PolicyReplicated })
 }
 
 // FeatureNames lists the kinds of fault that a seed can enable.

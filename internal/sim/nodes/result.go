@@ -15,7 +15,6 @@ const (
 	FailState         = "state"               // Equal logs gave different states.
 	FailDurability    = "durability"          // An acknowledged op is missing.
 	FailPromise       = "promise"             // A promised op is not on the disk.
-	FailPrimary       = "primary"             // Unused: Core refuses a second prepare at an op.
 	FailMonotone      = "monotone"            // A view or a checkpoint went backwards.
 	FailDurableFirst  = "durable_before_send" // A message was sent before its view was stored.
 	FailRead          = "read"                // A read was stale, or showed too much.
@@ -67,22 +66,12 @@ type Result struct {
 	HealedAt int
 	// Operations counts the answered requests.
 	Operations int
-	// Unknown counts the requests whose outcome the client never learned.
-	Unknown int
-	// Resent counts how often a client sent a request again.
-	Resent int
-	// Sessions counts the sessions that clients have opened.
-	Sessions int
-	// Polls counts the direct polls of one replica.
-	Polls int
 	// Committed counts the ops of all groups that some replica has executed.
 	Committed int
 	// Requests counts the requests in those ops that reached a state machine.
 	Requests int
 	// Crashes counts the crashes of processes.
 	Crashes int
-	// Restarts counts their attempts to boot again.
-	Restarts int
 	// Frames counts the frames that were sent.
 	Frames int
 	// Comparisons counts executed ops that were compared with another execution.
@@ -167,9 +156,6 @@ type Chosen struct {
 	Clients int
 	// Faults lists the enabled kinds of fault.
 	Faults []string
-	// Modelled reports that the run uses only the features of VSR.tla. A judge can then validate it
-	// against that module as well as against Core.tla.
-	Modelled bool
 	// Season is the run's profile.
 	Season Season
 }

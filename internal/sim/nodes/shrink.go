@@ -1,6 +1,7 @@
 package nodes
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -174,9 +175,4 @@ func (s *shrinker) lowerTicks() bool {
 	}
 }
 
-func (s *shrinker) ticks() int {
-	if s.options.Ticks == 0 {
-		return DefaultTicks
-	}
-	return s.options.Ticks
-}
+func (s *shrinker) ticks() int { return cmp.Or(s.options.Ticks, DefaultTicks) }

@@ -9,6 +9,7 @@ import (
 	"github.com/viewstamp/viewstamp/internal/broker/credentials"
 	"github.com/viewstamp/viewstamp/internal/broker/metadata"
 	"github.com/viewstamp/viewstamp/internal/broker/partition"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // chore is a request that no model of linearizability covers, such as creating a user. All other
@@ -190,12 +191,8 @@ const churnMax = 5
 
 // partitionsToCreate returns how many partitions a chore should create now: 1 or 0.
 func (s *simulation) partitionsToCreate() uint32 {
-	further := 0
-	for _, w := range s.check.groups[s.lastGroup()+1:] {
-		if w.exists {
-			further++
-		}
-	}
+	exists := func(w *groupRecord) bool { return w.exists }
+	further := lists.Count(s.check.groups[s.lastGroup()+1:], exists)
 	if s.plan.space.churn && !s.healed && further < churnMax {
 		return 1
 	}

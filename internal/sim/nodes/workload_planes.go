@@ -102,7 +102,6 @@ func (c *client) finishAction(o *library.Outcome) {
 	case err != nil:
 		c.s.fail(FailReply, "client %d: %v", c.index, err)
 	case o.Verdict == library.Unknown:
-		c.s.result.Unknown++
 		c.endRequest()
 	default:
 		if kind != "" {

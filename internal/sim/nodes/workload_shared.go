@@ -174,7 +174,6 @@ func (k *sharedClient) record(caller int, result sender.Result) {
 		case result.Unknown:
 			o.Open = true
 			s.history.add(lin.Partition, o)
-			s.result.Unknown++
 		}
 	}
 	k.calls[caller] = nil

@@ -6,6 +6,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/sim"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // content is what the playground shows of a message when the user opens it.
@@ -67,11 +68,9 @@ func sealPartOf(m *wire.StartViewChange) string {
 }
 
 func carriedLog(headers []wire.PrepareHeader) []carried {
-	log := make([]carried, len(headers))
-	for i := range headers {
-		log[i] = carried{Request: headers[i].Request, View: headers[i].View}
-	}
-	return log
+	return lists.Map(headers, func(h wire.PrepareHeader) carried {
+		return carried{Request: h.Request, View: h.View}
+	})
 }
 
 func evidenceOf(vote *wire.DoViewChange, i int) string {

@@ -33,8 +33,6 @@ type Batch struct {
 	Synced uint64
 	// Boot identifies the boot of the process that wrote it.
 	Boot uint64
-	// Marked is set if it has the untrusted flag.
-	Marked bool
 	// Vouches is set if it has one checksum over all its bodies.
 	Vouches bool
 	// Checksum is the checksum of its header, as bytes.
@@ -148,7 +146,7 @@ func readHeader(h []byte, name string, offset int64) (Batch, bool) {
 	}
 	return Batch{
 		At:       Place{name, offset, int64(binary.LittleEndian.Uint32(h[24:]))},
-		Sequence: u64(h[8:]), Synced: u64(h[16:]), Boot: u64(h[48:]), Marked: h[28]&1 != 0,
+		Sequence: u64(h[8:]), Synced: u64(h[16:]), Boot: u64(h[48:]),
 		Checksum: string(h[CheckedBytes:]), Chain: string(h[32:48]), Vouches: u64(h[104:]) != 0,
 	}, true
 }

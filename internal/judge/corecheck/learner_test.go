@@ -4,6 +4,8 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/judge/corecheck"
@@ -61,9 +63,7 @@ func (g *group) boot(r int, found vsr.Recovered) {
 		Timers: vsr.DefaultTimers(), Incarnation: wire.Incarnation{Lo: g.boots},
 		RecordEvents: true, RecordChoices: true,
 	}), found)
-	if err != nil {
-		g.t.Fatal(err)
-	}
+	require.NoError(g.t, err)
 	g.cores[r] = core
 	g.report(r, core.BootEvents())
 	g.input(r, vsr.EnablePreVote{})
@@ -136,9 +136,8 @@ func TestASurvivorForgetsACommitThatAPowerLossHasTaken(t *testing.T) {
 				return to != survivor || m.Command() != wire.CommandCommit
 			}
 			g.tick(100)
-			if s := g.cores[survivor].State(); s.CommitMax != 1 || s.OpHead != 0 {
-				t.Fatalf("the survivor has the state %+v", s)
-			}
+			require.EqualValues(t, 1, g.cores[survivor].State().CommitMax)
+			require.Zero(t, g.cores[survivor].State().OpHead)
 
 			// Replicas 0 and 1 lose power, and with it op 1. A new view starts with an empty log.
 			g.drop, g.cores[0], g.cores[1] = nil, nil, nil
@@ -149,17 +148,12 @@ func TestASurvivorForgetsACommitThatAPowerLossHasTaken(t *testing.T) {
 			g.tick(20000)
 			now := g.cores[survivor].Standing()
 			primary := int(now.Primary)
-			if now.View == 0 || !g.cores[primary].Standing().Leads {
-				t.Fatalf("no view has started: %+v", now)
-			}
+			require.True(t, now.View > 0 && g.cores[primary].Standing().Leads, "no new view: %+v", now)
 
 			// A new op 1 reaches only the survivor, and no acknowledgement arrives.
 			g.request(primary, 2, survivor)
 			committed, executed := g.cores[primary].State().CommitMax, g.cores[survivor].State().CommitMin
-			if executed > committed {
-				t.Errorf("replica %d has executed op %d, but the primary's commit number is %d",
-					survivor, executed, committed)
-			}
+			require.LessOrEqual(t, executed, committed)
 		})
 	}
 }

@@ -109,16 +109,12 @@ func TestASecondBootNeedsItsOwnFaultAndIncarnation(t *testing.T) {
 	first := slices.IndexFunc(g.events, func(e traces.Event) bool {
 		return e.Action == traces.ActionRestart
 	})
-	wrong = g.rejection(second, traces.ActionRestart, func(e *traces.Event) bool {
-		e.After.Incarnation = g.events[first].After.Incarnation
-		return true
-	})
-	assert.Contains(t, wrong, "the incarnation of an earlier boot")
-
 	created := slices.IndexFunc(g.events, func(e traces.Event) bool { return e.Replica == 2 })
-	wrong = g.rejection(second, traces.ActionRestart, func(e *traces.Event) bool {
-		e.After.Incarnation = g.events[created].After.Incarnation
-		return true
-	})
-	assert.Contains(t, wrong, "the incarnation of an earlier boot")
+	for _, earlier := range []int{first, created} {
+		wrong = g.rejection(second, traces.ActionRestart, func(e *traces.Event) bool {
+			e.After.Incarnation = g.events[earlier].After.Incarnation
+			return true
+		})
+		assert.Contains(t, wrong, "the incarnation of an earlier boot")
+	}
 }

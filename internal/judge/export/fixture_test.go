@@ -1,6 +1,7 @@
 package export_test
 
 import (
+	"cmp"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -23,7 +24,6 @@ func walk(t *testing.T, seed uint64, steps int) *traces.Trace {
 // hostile is a trace of two groups whose texts try to be read as markup, with numbers that
 // JavaScript cannot hold.
 func hostile() *traces.Trace {
-	zero := 0
 	state := traces.ReplicaState{
 		Status: traces.StatusNormal, OpHead: 1<<63 + 1, HeadChecksum: "</script><b>#;:\n",
 		Hollow: []uint64{3, 1<<63 + 1}, Pipeline: []uint64{3, 1<<63 + 1},
@@ -38,18 +38,16 @@ func hostile() *traces.Trace {
 		{Replica: 0, Action: "ClientRequest", Args: traces.Args{Checksum: "c", Request: 1}},
 		{
 			Replica: 1, Action: "<img src=x>\n", Stutter: true,
-			Args: traces.Args{Reason: "a;b:c <d>", From: &zero},
+			Args: traces.Args{Reason: "a;b:c <d>", From: new(0)},
 		},
-		{Replica: 1, Action: "ReceivePrepare", Args: traces.Args{Checksum: "c", From: &zero}},
+		{Replica: 1, Action: "ReceivePrepare", Args: traces.Args{Checksum: "c", From: new(0)}},
 		{Group: "p 7", Replica: 1, Action: "ReceivePrepare", Args: traces.Args{Checksum: "c"}},
 	} {
 		e.Step, e.After = i+1, state
 		if e.Replica == 1 {
 			e.After = backup
 		}
-		if e.Group == "" {
-			e.Group = "0"
-		}
+		e.Group = cmp.Or(e.Group, "0")
 		t.Events = append(t.Events, e)
 	}
 	return t

@@ -12,7 +12,6 @@ import (
 
 func TestMessagesJoinTheStepThatSentWithTheOneThatReceived(t *testing.T) {
 	t.Parallel()
-	two := 2
 	trace := &traces.Trace{Header: traces.Header{Replicas: 3}}
 	add := func(replica int, action string, args traces.Args, s traces.ReplicaState) {
 		trace.Events = append(trace.Events, traces.Event{
@@ -31,12 +30,11 @@ func TestMessagesJoinTheStepThatSentWithTheOneThatReceived(t *testing.T) {
 	add(2, "SendDoViewChange", traces.Args{View: 1}, view1)
 	add(1, "SendDoViewChange", traces.Args{View: 1}, view1)
 	add(1, "MergeVotes", traces.Args{View: 1, Quorum: []int{1, 2}}, view1)
-	add(1, "RepairPrepare", traces.Args{Op: 1, Checksum: "c1", From: &two}, view1)
+	add(1, "RepairPrepare", traces.Args{Op: 1, Checksum: "c1", From: new(2)}, view1)
 	add(1, "BecomePrimary", traces.Args{View: 1}, view1)
 	add(2, "ReceiveStartView", traces.Args{View: 1}, view1)
 	add(0, "Restart", traces.Args{}, traces.ReplicaState{Status: traces.StatusRecovering})
-	zero := 0
-	add(1, "AnswerProbe", traces.Args{View: 1, To: &zero}, view1)
+	add(1, "AnswerProbe", traces.Args{View: 1, To: new(0)}, view1)
 	add(0, "Recover", traces.Args{View: 1}, view1)
 
 	var got []string

@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/internal/judge/export"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // phaseKeys are the keys that the Trace Event Format requires beside name, ph, pid and ts.
@@ -121,12 +122,7 @@ func TestTraceEventsFollowTheRules(t *testing.T) {
 				require.NoError(t, err)
 				assert.Contains(t, out.String(), `"name":`+string(text)+`,"ph":"X"`)
 			}
-			flows := 0
-			for _, m := range export.Messages(trace) {
-				if m.Sent > 0 {
-					flows++
-				}
-			}
+			flows := lists.Count(export.Messages(trace), func(m export.Message) bool { return m.Sent > 0 })
 			assert.Equal(t, flows, bytes.Count(out.Bytes(), []byte(`"ph":"f"`)))
 		})
 	}

@@ -66,18 +66,12 @@ func TestSuiteReportsWrongVerdictsAndMissingFiles(t *testing.T) {
 	t.Parallel()
 	t.Run("a verdict that is not the expected one does not pass", func(t *testing.T) {
 		t.Parallel()
-		assert.True(
-			t,
-			Result{Expected: lin.Violation, Report: lin.Report{Verdict: lin.Violation}}.Passed(),
-		)
-		assert.False(
-			t,
-			Result{Expected: lin.Violation, Report: lin.Report{Verdict: lin.Linearizable}}.Passed(),
-		)
-		assert.False(
-			t,
-			Result{Expected: lin.Linearizable, Report: lin.Report{Verdict: lin.Undecided}}.Passed(),
-		)
+		passes := func(expected, got lin.Verdict) bool {
+			return Result{Expected: expected, Report: lin.Report{Verdict: got}}.Passed()
+		}
+		assert.True(t, passes(lin.Violation, lin.Violation))
+		assert.False(t, passes(lin.Violation, lin.Linearizable))
+		assert.False(t, passes(lin.Linearizable, lin.Undecided))
 	})
 	t.Run("a folder without the files is an error", func(t *testing.T) {
 		t.Parallel()

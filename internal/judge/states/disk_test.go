@@ -54,7 +54,7 @@ func TestNacksAndUntrustedVotesFollowCore(t *testing.T) {
 		// Lines 2 and 3. Replicas 0 and 1 have the body of a.
 		stored = "0 n 0 a 0 Prepare; 1 n 0 a 0 PrepareOK;"
 	)
-	for _, tc := range []struct{ name, steps, violation, deviation string }{
+	judge(t, []scenario{
 		{"two nacks", hollow + "2 v 4 - 0 DoViewChange; 1 n 4 - 0", "", ""},
 		{"one nack", hollow + "0 v 4 a 0 DoViewChange; 1 n 4 - 0", "", "view-start:7"},
 		{
@@ -103,11 +103,7 @@ func TestNacksAndUntrustedVotesFollowCore(t *testing.T) {
 				"0 n 0 a,b 0 Prepare; 1 v 2 a 0 DoViewChange; 2 v 2 - 0; 2 v 2 a? 0;" +
 				"0 v 5 a,b 0 DoViewChange; 2 n 5 a 0", "", "",
 		},
-	} {
-		v := check(t, record(tc.steps))
-		require.Equal(t, tc.violation, rule(v.Violation), tc.name)
-		require.Equal(t, tc.deviation, rule(v.Deviation), tc.name)
-	}
+	})
 }
 
 func TestFieldsOfAnotherTypeAreIgnoredWithANote(t *testing.T) {

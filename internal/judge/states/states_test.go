@@ -2,7 +2,6 @@ package states
 
 import (
 	"fmt"
-	"os"
 	"strconv"
 	"strings"
 	"testing"
@@ -59,7 +58,7 @@ func TestEachRuleRejectsItsStep(t *testing.T) {
 		commit = "0 n 0 a 0 Prepare; 2 n 0 a 0 PrepareOK; 0 n 0 a 1;" // Lines 2 to 4.
 		elect  = "2 v 1 a 0 DoViewChange; 1 n 1 a 0 StartView;"       // Two more.
 	)
-	for _, tc := range []struct{ name, steps, violation, deviation string }{
+	judge(t, []scenario{
 		{"a view change", commit + elect + "2 n 1 a 0 PrepareOK; 1 n 1 a 1", "", ""},
 		{"recovery", commit + "2 r 0 - 0 Recovery; 0 n 0 a 1 RecoveryResponse; 2 n 0 a 1", "", ""},
 		{"transfer that drops ops but does not vote", commit + "0 v 1 a 1 DoViewChange;" +
@@ -84,12 +83,7 @@ func TestEachRuleRejectsItsStep(t *testing.T) {
 		{"an old acknowledgement counts", "0 n 0 a 0 Prepare; 2 n 0 a 0 PrepareOK; 0 r 0 - 0;" +
 			"1 v 1 - 0 DoViewChange; 2 v 1 a 0 DoViewChange; 1 n 1 a,b 0 StartView;" +
 			"2 v 1 a,b 0; 1 n 1 a,b 2", "", "commit-in-view:9"},
-	} {
-		v, err := CheckRecording(strings.NewReader(record(tc.steps)), "r")
-		require.NoError(t, err, tc.name)
-		require.Equal(t, tc.violation, rule(v.Violation), tc.name)
-		require.Equal(t, tc.deviation, rule(v.Deviation), tc.name)
-	}
+	})
 }
 
 func TestCompactedLogsAndStateMachinesAreChecked(t *testing.T) {
@@ -112,8 +106,7 @@ func TestCompactedLogsAndStateMachinesAreChecked(t *testing.T) {
 		`"log":["c"],"log_start":3,"applied":["a","b"]`:   "committed op 3 (c)",
 		`"log":[],"executed":3`:                           `report "log_start"`,
 	} {
-		v, err := CheckRecording(strings.NewReader(header+start+fields+"}\n"), "r")
-		require.NoError(t, err, fields)
+		v := check(t, header+start+fields+"}\n")
 		if want == "" {
 			require.Equal(t, Verdict{Counts: v.Counts}, v, fields)
 			continue
@@ -131,10 +124,7 @@ func TestRecordingsGetTheirVerdicts(t *testing.T) {
 		"new-primary-keeps-own-log": "committed-ops-survive:19",
 		"request-executed-twice":    "at-most-once:36",
 	} {
-		text, err := os.ReadFile("testdata/" + name + ".states.jsonl")
-		require.NoError(t, err)
-		v, err := CheckRecording(strings.NewReader(string(text)), name)
-		require.NoError(t, err)
+		v := check(t, recorded(t, name))
 		require.Equal(t, want, rule(v.Violation), name)
 		require.True(t, want != "" || v.Deviation == nil && v.Undecided == "", name)
 	}
@@ -148,9 +138,7 @@ func TestWhatChecksNothingIsUndecided(t *testing.T) {
 		record("0 n 0 a 0 Prepare"): "agreement was never checked",
 		whole[:len(whole)-9]:        "truncated in line 5",
 	} {
-		v, err := CheckRecording(strings.NewReader(text), "r")
-		require.NoError(t, err)
-		require.Contains(t, v.Undecided, want)
+		require.Contains(t, check(t, text).Undecided, want)
 	}
 }
 

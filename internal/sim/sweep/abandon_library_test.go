@@ -47,10 +47,7 @@ func (w *world) newJournals() *journals {
 	w.set(withHop(shortHop))
 	j, peers := &journals{world: w}, []string{w.newAddress(), w.newAddress(), w.newAddress()}
 	for i := range j.configs {
-		j.configs[i] = replicate.Config{
-			Dir: w.newDirectory(), Cluster: "sweep", Peers: peers, Self: i, Log: w.log(i),
-		}
-		require.NoError(w.t, replicate.Format(j.configs[i], replicate.NewCluster))
+		j.configs[i] = w.format(peers, i)
 		j.open(i)
 	}
 	j.names()

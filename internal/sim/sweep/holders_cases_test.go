@@ -123,10 +123,7 @@ func TestShrinkingTheStateFreesANodeWithoutRoom(t *testing.T) {
 			time.Sleep(5 * time.Second)
 		}
 		for i := range configs {
-			configs[i] = replicate.Config{
-				Dir: w.newDirectory(), Cluster: "sweep", Peers: peers, Self: i, Log: w.log(i),
-			}
-			require.NoError(w.t, replicate.Format(configs[i], replicate.NewCluster))
+			configs[i] = w.format(peers, i)
 			open(i)
 		}
 		submit(1, []byte{30})
@@ -165,10 +162,7 @@ func TestAPostponedSnapshotFollowsItsBackupAtOnce(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			withLogs(t, func(ctx context.Context, w *world) {
-				config := replicate.Config{
-					Dir: w.newDirectory(), Cluster: "sweep", Peers: []string{w.newAddress()}, Log: w.log(0),
-				}
-				require.NoError(w.t, replicate.Format(config, replicate.NewCluster))
+				config := w.format([]string{w.newAddress()}, 0)
 				n, err := replicate.Open(config, func() *freezing { return new(freezing) })
 				require.NoError(w.t, err)
 				w.t.Cleanup(func() { _ = n.Close() })

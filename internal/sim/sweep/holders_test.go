@@ -72,9 +72,7 @@ func TestNoHolderStopsACluster(t *testing.T) {
 // withLogs runs a test on fast links, in a world that keeps its logs.
 func withLogs(t *testing.T, test func(context.Context, *world)) {
 	t.Helper()
-	simulate(t, func(w *world) {
-		ctx, cancel := context.WithTimeout(w.t.Context(), 10*time.Minute)
-		defer cancel()
+	simulateFor(t, 10*time.Minute, func(ctx context.Context, w *world) {
 		w.logs = new(logs)
 		w.set(fastLinks())
 		test(ctx, w)

@@ -35,9 +35,7 @@ func (m *member) keepsLargeCommands() bool { return len(m.walFiles()) > 2 }
 
 func TestCheckpointsGoOnBesideAKeptLogWhichABlankMemberEnds(t *testing.T) {
 	t.Parallel()
-	simulate(t, func(w *world) {
-		ctx, cancel := context.WithTimeout(w.t.Context(), time.Hour)
-		defer cancel()
+	simulateFor(t, time.Hour, func(ctx context.Context, w *world) {
 		l := w.newLibrary()
 		l.third.stop()
 		before := l.backup.checkpoints()
@@ -57,9 +55,7 @@ func TestCheckpointsGoOnBesideAKeptLogWhichABlankMemberEnds(t *testing.T) {
 func TestAnUnreadableOpEndsTheKeptLog(t *testing.T) {
 	t.Parallel()
 	for periods := range 2 {
-		simulate(t, func(w *world) {
-			ctx, cancel := context.WithTimeout(w.t.Context(), time.Hour)
-			defer cancel()
+		simulateFor(t, time.Hour, func(ctx context.Context, w *world) {
 			l, marked := w.newLibrary(), []byte("the marked command")
 			l.third.stop()
 			l.primary.commit(ctx, marked)

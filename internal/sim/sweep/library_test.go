@@ -142,6 +142,15 @@ func (w *world) newLibrary() library {
 	return library{all[first], all[(first+1)%3], all[(first+2)%3]}
 }
 
+// format creates the data directory of a node of a new cluster.
+func (w *world) format(peers []string, self int) replicate.Config {
+	config := replicate.Config{
+		Dir: w.newDirectory(), Cluster: "sweep", Peers: peers, Self: self, Log: w.log(self),
+	}
+	require.NoError(w.t, replicate.Format(config, replicate.NewCluster))
+	return config
+}
+
 // newMembers starts a cluster, and commits its first command.
 func (w *world) newMembers(count int) []*member {
 	peers, all := make([]string, count), make([]*member, count)
@@ -149,10 +158,7 @@ func (w *world) newMembers(count int) []*member {
 		peers[i] = w.newAddress()
 	}
 	for i := range all {
-		all[i] = &member{world: w, database: new(database), config: replicate.Config{
-			Dir: w.newDirectory(), Cluster: "sweep", Peers: peers, Self: i, Log: w.log(i),
-		}}
-		require.NoError(w.t, replicate.Format(all[i].config, replicate.NewCluster))
+		all[i] = &member{world: w, database: new(database), config: w.format(peers, i)}
 		all[i].open()
 	}
 	ctx, cancel := context.WithTimeout(w.t.Context(), patience)

@@ -60,9 +60,7 @@ func TestANodeWithoutRoomToCatchUpReportsAFullDisk(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			simulate(t, func(w *world) {
-				ctx, cancel := context.WithTimeout(w.t.Context(), time.Hour)
-				defer cancel()
+			simulateFor(t, time.Hour, func(ctx context.Context, w *world) {
 				w.set(fastLinks())
 				l := w.newLibrary()
 				log := l.returnWithoutRoom(ctx, func() {
@@ -94,9 +92,7 @@ func TestANodeWithoutRoomForItsSuperblockReportsAFullDisk(t *testing.T) {
 	for lasts, warnings := range map[time.Duration]int{1900 * time.Millisecond: 0, time.Minute: 1} {
 		t.Run(lasts.String(), func(t *testing.T) {
 			t.Parallel()
-			simulate(t, func(w *world) {
-				ctx, cancel := context.WithTimeout(w.t.Context(), time.Hour)
-				defer cancel()
+			simulateFor(t, time.Hour, func(ctx context.Context, w *world) {
 				w.set(fastLinks())
 				l := w.newLibrary()
 				log := l.returnWithoutRoom(ctx, func() {})
@@ -117,9 +113,7 @@ func TestANodeWithoutRoomForItsSuperblockReportsAFullDisk(t *testing.T) {
 
 func TestABriefLackOfRoomIsNotReported(t *testing.T) {
 	t.Parallel()
-	simulate(t, func(w *world) {
-		ctx, cancel := context.WithTimeout(w.t.Context(), time.Hour)
-		defer cancel()
+	simulateFor(t, time.Hour, func(ctx context.Context, w *world) {
 		w.set(fastLinks())
 		l := w.newLibrary()
 		log := l.returnWithoutRoom(ctx, func() {})
@@ -134,9 +128,7 @@ func TestABriefLackOfRoomIsNotReported(t *testing.T) {
 // The broker's own measure of free space does not see a quota.
 func TestABrokerWithoutRoomToCatchUpReportsFullStorage(t *testing.T) {
 	t.Parallel()
-	simulate(t, func(w *world) {
-		ctx, cancel := context.WithTimeout(w.t.Context(), time.Hour)
-		defer cancel()
+	simulateFor(t, time.Hour, func(ctx context.Context, w *world) {
 		w.set(fastLinks())
 		w.hasQuotas.Store(true)
 		b := w.newBrokers()

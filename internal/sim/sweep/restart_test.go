@@ -34,9 +34,7 @@ func TestARestartFetchesNoDatabase(t *testing.T) {
 	for _, size := range sizes {
 		t.Run(fmt.Sprint(size, " nodes"), func(t *testing.T) {
 			t.Parallel()
-			simulate(t, func(w *world) {
-				ctx, cancel := context.WithTimeout(w.t.Context(), time.Hour)
-				defer cancel()
+			simulateFor(t, time.Hour, func(ctx context.Context, w *world) {
 				all := w.newMembers(size)
 				for i, m := range all {
 					m.stop()
@@ -61,9 +59,7 @@ func TestARestartFetchesNoDatabase(t *testing.T) {
 func TestARestartOnASlowLinkFetchesNoDatabase(t *testing.T) {
 	t.Parallel()
 	long(t)
-	simulate(t, func(w *world) {
-		ctx, cancel := context.WithTimeout(w.t.Context(), time.Hour)
-		defer cancel()
+	simulateFor(t, time.Hour, func(ctx context.Context, w *world) {
 		l := w.newLibrary()
 		l.third.stop()
 		for range 200 {
@@ -85,9 +81,7 @@ func TestARestartOnASlowLinkFetchesNoDatabase(t *testing.T) {
 func TestAShortDiskEndsTheLogForAMemberOnceAndForAll(t *testing.T) {
 	t.Parallel()
 	long(t)
-	simulate(t, func(w *world) {
-		ctx, cancel := context.WithTimeout(w.t.Context(), time.Hour)
-		defer cancel()
+	simulateFor(t, time.Hour, func(ctx context.Context, w *world) {
 		l := w.newLibrary()
 		l.third.stop()
 		l.primary.missPeriods(ctx, 2)
@@ -110,9 +104,7 @@ func TestAShortDiskEndsTheLogForAMemberOnceAndForAll(t *testing.T) {
 func TestAMemberThatWasDownForHoursFetchesNoDatabase(t *testing.T) {
 	t.Parallel()
 	long(t)
-	simulate(t, func(w *world) {
-		ctx, cancel := context.WithTimeout(w.t.Context(), 3*time.Hour)
-		defer cancel()
+	simulateFor(t, 3*time.Hour, func(ctx context.Context, w *world) {
 		l := w.newLibrary()
 		l.third.stop()
 		l.primary.missPeriods(ctx, 2)

@@ -53,9 +53,7 @@ func TestATransferEndsWhateverHappensDuringIt(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			simulate(t, func(w *world) {
-				ctx, cancel := context.WithTimeout(w.t.Context(), 40*time.Second)
-				defer cancel()
+			simulateFor(t, 40*time.Second, func(ctx context.Context, w *world) {
 				l := w.beginTransfer()
 				event(ctx, l)
 				l.third.awaitReady(ctx)
@@ -116,9 +114,7 @@ func TestADegradedNodeEndsItsCallsWithTheRightOutcome(t *testing.T) {
 func TestAReplacedDiskGoesOnAfterASecondSenderFails(t *testing.T) {
 	t.Parallel()
 	long(t)
-	simulate(t, func(w *world) {
-		ctx, cancel := context.WithTimeout(w.t.Context(), 40*time.Second)
-		defer cancel()
+	simulateFor(t, 40*time.Second, func(ctx context.Context, w *world) {
 		lost, primary, others := w.loseFifthDisk(ctx)
 		for _, m := range others {
 			if m != primary {
@@ -135,9 +131,7 @@ func TestAReplacedDiskGoesOnAfterASecondSenderFails(t *testing.T) {
 func TestPreparesOfASenderAreNoProgressOfItsTransfer(t *testing.T) {
 	t.Parallel()
 	long(t)
-	simulate(t, func(w *world) {
-		ctx, cancel := context.WithTimeout(w.t.Context(), 40*time.Second)
-		defer cancel()
+	simulateFor(t, 40*time.Second, func(ctx context.Context, w *world) {
 		l, narrow := w.loseThirdDisk(), usual
 		l.primary.onSnapshot.Store(new(func(io.Writer) error { return errors.New("no space") }))
 		l.backup.onSnapshot.Store(new(func(io.Writer) error {

@@ -36,9 +36,7 @@ func TestAReplacedDiskLeavesASenderWhoseSnapshotFails(t *testing.T) {
 			t.Run(fmt.Sprint(name, "/loaded=", loaded), func(t *testing.T) {
 				t.Parallel()
 				const limit = 15 * time.Second
-				simulate(t, func(w *world) {
-					ctx, cancel := context.WithTimeout(w.t.Context(), limit+time.Minute)
-					defer cancel()
+				simulateFor(t, limit+time.Minute, func(ctx context.Context, w *world) {
 					l := w.loseThirdDisk()
 					if loaded {
 						defer l.primary.submitEach(ctx, 100*time.Millisecond)()
@@ -60,9 +58,7 @@ func TestAReplacedDiskLeavesASenderWhoseSnapshotFails(t *testing.T) {
 func TestAHungSnapshotHoldsUpOnlyTheNewNode(t *testing.T) {
 	t.Parallel()
 	long(t)
-	simulate(t, func(w *world) {
-		ctx, cancel := context.WithTimeout(w.t.Context(), 5*time.Minute)
-		defer cancel()
+	simulateFor(t, 5*time.Minute, func(ctx context.Context, w *world) {
 		hanging, end := context.WithCancel(ctx)
 		l := w.loseThirdDisk()
 		l.backup.onSnapshot.Store(silentFor(hanging, 1, time.Hour))
@@ -99,9 +95,7 @@ func TestCommandsGoOnWhileTwoSnapshotsAreWanted(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			simulate(t, func(w *world) {
-				ctx, cancel := context.WithTimeout(w.t.Context(), 3*lasting)
-				defer cancel()
+			simulateFor(t, 3*lasting, func(ctx context.Context, w *world) {
 				l, slow := w.loseThirdDisk(), silentFor(ctx, 300, lasting/300)
 				l.primary.onSnapshot.Store(slow)
 				l.backup.onSnapshot.Store(slow)
@@ -124,9 +118,7 @@ func TestASilentSnapshotDoesNotReachThePrimaryOfFiveNodes(t *testing.T) {
 	for _, silence := range silences {
 		t.Run(silence.String(), func(t *testing.T) {
 			t.Parallel()
-			simulate(t, func(w *world) {
-				ctx, cancel := context.WithTimeout(w.t.Context(), 2*time.Minute)
-				defer cancel()
+			simulateFor(t, 2*time.Minute, func(ctx context.Context, w *world) {
 				lost, primary, others := w.loseFifthDisk(ctx)
 				for _, m := range others {
 					m.onSnapshot.Store(silentFor(ctx, 1, silence))
@@ -213,9 +205,7 @@ func TestAReplacedDiskWaitsForASlowSnapshot(t *testing.T) {
 	for name, writes := range map[string]int{"that writes": 40, "that is silent": 1} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			simulate(t, func(w *world) {
-				ctx, cancel := context.WithTimeout(w.t.Context(), 2*lasting)
-				defer cancel()
+			simulateFor(t, 2*lasting, func(ctx context.Context, w *world) {
 				l := w.loseThirdDisk()
 				slow := silentFor(ctx, writes, lasting/time.Duration(writes))
 				l.primary.onSnapshot.Store(slow)

@@ -14,9 +14,7 @@ import (
 // its own machine for faulty, and stop (R18).
 func TestASnapshotHasTheIndexOfTheBatchThatItWaitedFor(t *testing.T) {
 	t.Parallel()
-	simulate(t, func(w *world) {
-		ctx, cancel := context.WithTimeout(w.t.Context(), time.Minute)
-		defer cancel()
+	simulateFor(t, time.Minute, func(ctx context.Context, w *world) {
 		l := w.loseThirdDisk()
 		l.primary.commit(ctx, []byte{1}) // It opens a session, so the next op is a command.
 		time.Sleep(time.Second)

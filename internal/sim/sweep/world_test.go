@@ -135,6 +135,16 @@ func simulate(t *testing.T, test func(*world)) {
 	})
 }
 
+// simulateFor is simulate with a context that ends after a limit.
+func simulateFor(t *testing.T, limit time.Duration, test func(context.Context, *world)) {
+	t.Helper()
+	simulate(t, func(w *world) {
+		ctx, cancel := context.WithTimeout(w.t.Context(), limit)
+		defer cancel()
+		test(ctx, w)
+	})
+}
+
 func (w *world) set(c conditions) { w.now.Store(&c) }
 
 func (w *world) newAddress() string { return fmt.Sprint(w.host, ":", 1000+w.ports.Add(1)) }

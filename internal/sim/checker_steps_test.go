@@ -3,7 +3,6 @@ package sim
 import (
 	"testing"
 
-	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/impl/vsr"
@@ -24,8 +23,7 @@ func fails(t *testing.T, cases map[string]spoiled) {
 			t.Parallel()
 			s := warmUp(t)
 			tc.spoil(s)
-			require.NotNil(t, s.result.Failure, "nothing was found")
-			assert.Equal(t, tc.want, s.result.Failure.Kind, s.result.Failure.String())
+			s.requireFailure(t, tc.want)
 		})
 	}
 }

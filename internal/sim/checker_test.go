@@ -13,13 +13,26 @@ import (
 	lin "github.com/viewstamp/viewstamp/linearizability"
 )
 
-// warmUp returns a sound simulation that has committed and executed some ops.
-func warmUp(t *testing.T) *simulation {
+func unstarted(t *testing.T, options Options) *simulation {
 	t.Helper()
-	options, err := Options{Seed: 5, Clients: 4}.withDefaults()
+	options, err := options.withDefaults()
 	require.NoError(t, err)
 	s, err := newSimulation(options)
 	require.NoError(t, err)
+	return s
+}
+
+func (s *simulation) requireFailure(t *testing.T, kind string) {
+	t.Helper()
+	require.NotNil(t, s.result.Failure, "nothing was found")
+	require.Equal(t, kind, s.result.Failure.Kind, s.result.Failure.String())
+	require.NotEmpty(t, s.result.Failure.Text)
+}
+
+// warmUp returns a sound simulation that has committed and executed some ops.
+func warmUp(t *testing.T) *simulation {
+	t.Helper()
+	s := unstarted(t, Options{Seed: 5, Clients: 4})
 	for len(s.check.committed) < 20 || s.check.replicas[2].executed < 10 {
 		s.tick()
 	}
@@ -45,10 +58,7 @@ func TestEachCheckFails(t *testing.T) {
 	prepare := func(s *simulation, op wire.Op) *wire.Prepare {
 		return s.check.disk(0).read(committedID(s, op)).Clone()
 	}
-	for name, tc := range map[string]struct {
-		want  string
-		spoil func(*simulation)
-	}{
+	fails(t, map[string]spoiled{
 		"a machine is put to where nobody has been": {FailState, func(s *simulation) {
 			s.cluster.members[1].applied = wire.PrepareID{Op: 1000}
 			s.check.jumped(1)
@@ -135,16 +145,7 @@ func TestEachCheckFails(t *testing.T) {
 		"a core contradicts itself": {FailContradiction, func(s *simulation) {
 			s.input(1, vsr.StateStored{LogView: 77})
 		}},
-	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			s := warmUp(t)
-			tc.spoil(s)
-			require.NotNil(t, s.result.Failure, "nothing was found")
-			assert.Equal(t, tc.want, s.result.Failure.Kind, s.result.Failure.String())
-			assert.NotEmpty(t, s.result.Failure.Text)
-		})
-	}
+	})
 }
 
 // lyingMachine answers reads with what the register held before, as a primary would that
@@ -174,8 +175,7 @@ func TestStaleReadsViolateTheHistory(t *testing.T) {
 	}
 	s.tolerated = []string{FailRead}
 	require.NoError(t, s.run())
-	require.NotNil(t, s.result.Failure)
-	assert.Equal(t, FailHistory, s.result.Failure.Kind, s.result.Failure.String())
+	s.requireFailure(t, FailHistory)
 }
 
 // A single wrong answer, planted in the history of a sound run.
@@ -209,8 +209,7 @@ func TestAStateThatDiffersIsFound(t *testing.T) {
 	p.Body = statemachine.RegisterBody(99, 99)
 	s.cluster.Machine(1).Execute(p)
 	require.NoError(t, s.run())
-	require.NotNil(t, s.result.Failure)
-	assert.Equal(t, FailState, s.result.Failure.Kind, s.result.Failure.String())
+	s.requireFailure(t, FailState)
 }
 
 func TestARunThatShowsNothingFails(t *testing.T) {
@@ -228,8 +227,7 @@ func TestARunThatShowsNothingFails(t *testing.T) {
 		require.Nil(t, s.result.Failure)
 		spoil(s)
 		s.checkVacuity()
-		require.NotNil(t, s.result.Failure, want)
-		assert.Equal(t, FailVacuous, s.result.Failure.Kind)
+		s.requireFailure(t, FailVacuous)
 		assert.Equal(t, want, s.result.Failure.Text)
 	}
 }
@@ -246,8 +244,7 @@ func TestAClusterThatDoesNotRecoverIsStalled(t *testing.T) {
 	for s.result.Failure == nil && !s.settled() {
 		s.tick()
 	}
-	require.NotNil(t, s.result.Failure)
-	assert.Equal(t, FailStalled, s.result.Failure.Kind)
+	s.requireFailure(t, FailStalled)
 	assert.Contains(t, s.result.Failure.Text, "r0 ")
 	assert.Contains(t, s.result.Failure.Text, "stop=")
 }

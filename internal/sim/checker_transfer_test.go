@@ -69,8 +69,7 @@ func TestEachCheckOfTransfersFails(t *testing.T) {
 			s := warmUp(t)
 			s.cluster.members[1].executes = nil
 			does(s)
-			require.NotNil(t, s.result.Failure)
-			require.Equal(t, FailTransfer, s.result.Failure.Kind, s.result.Failure.Text)
+			s.requireFailure(t, FailTransfer)
 		})
 	}
 }

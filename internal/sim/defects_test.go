@@ -17,13 +17,10 @@ func firstFailure(
 ) *Result {
 	t.Helper()
 	for seed := uint64(1); seed <= seeds; seed++ {
-		options, err := Options{
+		s := unstarted(t, Options{
 			Seed: seed, Faults: FaultsSwarm, Defects: defects, NoCheckpoints: true,
 			Wipe: defects.Has(vsr.DefectWipedVotes) || defects.Has(vsr.DefectWipedAnyView),
-		}.withDefaults()
-		require.NoError(t, err)
-		s, err := newSimulation(options)
-		require.NoError(t, err)
+		})
 		s.tolerated = tolerated
 		require.NoError(t, s.run())
 		if !s.result.Passed {
@@ -87,14 +84,10 @@ func TestMislabelledReadsAreCaught(t *testing.T) {
 	for kind, tolerated := range map[string][]string{FailRead: nil, FailHistory: {FailRead}} {
 		t.Run(kind, func(t *testing.T) {
 			t.Parallel()
-			options, err := Options{Seed: 2, Faults: FaultsLight, Clients: 6}.withDefaults()
-			require.NoError(t, err)
-			s, err := newSimulation(options)
-			require.NoError(t, err)
+			s := unstarted(t, Options{Seed: 2, Faults: FaultsLight, Clients: 6})
 			s.mislabelled, s.tolerated = true, tolerated
 			require.NoError(t, s.run())
-			require.NotNil(t, s.result.Failure)
-			assert.Equal(t, kind, s.result.Failure.Kind, s.result.String())
+			s.requireFailure(t, kind)
 		})
 	}
 }

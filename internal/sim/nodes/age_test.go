@@ -13,13 +13,10 @@ import (
 func TestAnOldClusterPassesTheLimitsOf32BitsAndReplacesADisk(t *testing.T) {
 	t.Parallel()
 	const limit = 1 << 32
-	options, err := Options{
+	s := unstarted(t, Options{
 		Seed: 1, Ticks: 500, Replicas: 3, Groups: 2, Clients: 4, Only: []string{"member"},
 		Judge: validator,
-	}.withDefaults()
-	require.NoError(t, err)
-	s := newSimulation(options)
-	defer s.release()
+	})
 	s.plan.age = age{op: limit - 2, offset: limit - 1, request: limit - 1, epoch: 60_000}
 	s.plan.shape.workloads[1], s.plan.space = partitionLog{}, space{}
 	s.operator.Redirect(0, 3, 3)

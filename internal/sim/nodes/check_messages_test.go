@@ -26,6 +26,5 @@ func TestANodesHeartbeatCommitsNothing(t *testing.T) {
 	}
 	commit.Kind = wire.CommitPlain
 	s.check.onSend(p, 1, &commit)
-	require.NotNil(t, s.result.Failure)
-	require.Contains(t, s.result.Failure.Text, "op 1000")
+	s.requireFailure(t, "op 1000")
 }

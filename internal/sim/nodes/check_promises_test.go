@@ -10,12 +10,40 @@ import (
 	"github.com/viewstamp/viewstamp/internal/storage/superblock"
 )
 
+// unstarted returns a simulation whose plan the test may still change.
+func unstarted(t *testing.T, options Options) *simulation {
+	t.Helper()
+	options, err := options.withDefaults()
+	require.NoError(t, err)
+	s := newSimulation(options)
+	t.Cleanup(s.release)
+	return s
+}
+
+func (s *simulation) pass(ticks int) {
+	for range ticks {
+		s.tick()
+	}
+}
+
+func (s *simulation) requireFailure(t *testing.T, text string) {
+	t.Helper()
+	require.NotNil(t, s.result.Failure)
+	require.Contains(t, s.result.Failure.Text, text)
+}
+
+func mustPass(t *testing.T, options Options) *Result {
+	t.Helper()
+	result, err := Run(options)
+	require.NoError(t, err)
+	require.True(t, result.Passed, result.String())
+	return result
+}
+
 // warmedUp is a sound run in which some ops are committed, and its first process.
 func warmedUp(t *testing.T) (*simulation, *process) {
 	t.Helper()
-	options, err := Options{Seed: 1, Replicas: 3, Groups: 1, Only: []string{"delay"}}.withDefaults()
-	require.NoError(t, err)
-	s := newSimulation(options)
+	s := unstarted(t, Options{Seed: 1, Replicas: 3, Groups: 1, Only: []string{"delay"}})
 	s.plan.upgrade = upgradeDone
 	require.NoError(t, s.start())
 	for len(s.check.groups[0].log) < 3 {

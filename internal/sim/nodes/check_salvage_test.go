@@ -25,8 +25,7 @@ func TestDisasterRecoveryMustFindEachPromisedOp(t *testing.T) {
 			require.Nil(t, s.result.Failure)
 			continue
 		}
-		require.NotNil(t, s.result.Failure)
-		require.Contains(t, s.result.Failure.Text, "disaster recovery would not find op 1")
+		s.requireFailure(t, "disaster recovery would not find op 1")
 	}
 }
 
@@ -37,15 +36,10 @@ func TestAStalledReplicaMayReadOnlyTheAgreedLog(t *testing.T) {
 	p := s.processes[1]
 	p.Crash(false) // It then has the ops in its log, and cannot execute them without a primary.
 	s.healed = true
-	for range 2 * (s.plan.shape.RestartTicks + s.plan.timers.ViewChangeStatusTicks) {
-		s.tick()
-	}
+	s.pass(2 * (s.plan.shape.RestartTicks + s.plan.timers.ViewChangeStatusTicks))
 	require.Nil(t, s.result.Failure)
 	require.NotEmpty(t, p.hostOf(1).Unexecuted())
 	s.check.groups[1].log[0].checksum.Lo++
-	for range stalledCheckTicks {
-		s.tick()
-	}
-	require.NotNil(t, s.result.Failure)
-	require.Contains(t, s.result.Failure.Text, "would serve local reads from")
+	s.pass(stalledCheckTicks)
+	s.requireFailure(t, "would serve local reads from")
 }

@@ -38,8 +38,7 @@ func TestEachCheckOfASyncFails(t *testing.T) {
 			s.check.checkSyncedEnough(p, 1, id)
 			require.Nil(t, s.result.Failure)
 			claim(&s.check, p, id)
-			require.NotNil(t, s.result.Failure)
-			require.Contains(t, s.result.Failure.Text, want)
+			s.requireFailure(t, want)
 		})
 	}
 }

@@ -1,7 +1,6 @@
 package nodes
 
 import (
-	"encoding/binary"
 	"path"
 	"testing"
 
@@ -12,6 +11,7 @@ import (
 	"github.com/viewstamp/viewstamp/internal/storage/datadir"
 	"github.com/viewstamp/viewstamp/internal/storage/superblock"
 	"github.com/viewstamp/viewstamp/internal/storage/wal"
+	"github.com/viewstamp/viewstamp/internal/util/u128"
 )
 
 // write changes a file of a disk behind everybody's back, without a flush.
@@ -30,9 +30,7 @@ func unchain(t *testing.T, p *process, b walread.Batch) {
 	t.Helper()
 	h := append([]byte(nil), p.Disk.Contents(b.At.Path, false)[b.At.Offset:][:walread.HeaderBytes]...)
 	h[32] ^= 1
-	sum := wire.ChecksumOf(h[:walread.CheckedBytes])
-	binary.LittleEndian.PutUint64(h[walread.CheckedBytes:], sum.Lo)
-	binary.LittleEndian.PutUint64(h[walread.CheckedBytes+8:], sum.Hi)
+	u128.Put(h[walread.CheckedBytes:], wire.ChecksumOf(h[:walread.CheckedBytes]))
 	write(t, p, b.At.Path, b.At.Offset, h)
 	write(t, p, b.At.Path, b.At.Offset+b.At.Bytes-walread.HeaderBytes, h)
 }

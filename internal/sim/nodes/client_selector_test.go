@@ -34,20 +34,13 @@ func TestClientsLeaveFaultyNodesByTheirRule(t *testing.T) {
 
 func TestANodeWithoutPeersRefusesAHealthPing(t *testing.T) {
 	t.Parallel()
-	options, err := Options{Seed: 1, Replicas: 3, Groups: 2, Clients: 1, Calm: true}.withDefaults()
-	require.NoError(t, err)
-	s := newSimulation(options)
-	t.Cleanup(s.release)
+	s := unstarted(t, Options{Seed: 1, Replicas: 3, Groups: 2, Clients: 1, Calm: true})
 	require.NoError(t, s.start())
 	p := s.processes[1]
 	ping := func() (results []selector.PingResult) {
-		for range isolatedTicks {
-			s.tick()
-		}
+		s.pass(isolatedTicks)
 		p.servePing(s.clients[0], func(r selector.PingResult) { results = append(results, r) })
-		for range 20 {
-			s.tick()
-		}
+		s.pass(20)
 		return results
 	}
 	assert.Equal(t, []selector.PingResult{selector.Healthy}, ping())

@@ -19,15 +19,11 @@ import (
 // withSegments is a sound run of one partition, and a process of it that has written segments.
 func withSegments(t *testing.T) (*simulation, *process) {
 	t.Helper()
-	options, err := Options{Seed: 1, Replicas: 3, Groups: 1, Clients: 4, Calm: true}.withDefaults()
-	require.NoError(t, err)
-	s := newSimulation(options)
+	s := unstarted(t, Options{Seed: 1, Replicas: 3, Groups: 1, Clients: 4, Calm: true})
 	s.plan.shape.workloads[0], s.plan.shape.checkpointOps = partitionLog{}, 8
 	s.plan.faultLimits = faultLimits{}
 	require.NoError(t, s.start())
-	for range 200 {
-		s.tick()
-	}
+	s.pass(200)
 	require.Nil(t, s.result.Failure)
 	return s, s.processes[1]
 }
@@ -126,17 +122,13 @@ func TestEachCheckOfRoomAndOfPartitionsFails(t *testing.T) {
 		},
 		"a purge recorded in the metadata is not applied": func(s *simulation, _ *process) {
 			s.check.groups[0].purges = 1
-			for s.heal(); s.result.Failure == nil && !s.hasConverged(); {
-				s.tick()
-			}
+			s.healAndWait()
 		},
 		"its data is still kept": func(s *simulation, p *process) {
 			stranger := p.storage.Groups()[0]
 			stranger.Group, s.check.groups = 1, append(s.check.groups, newGroupRecord())
 			require.NoError(t, p.storage.Identify(stranger))
-			for s.heal(); s.result.Failure == nil && !s.hasConverged(); {
-				s.tick()
-			}
+			s.healAndWait()
 		},
 		"does not refuse to go back": func(s *simulation, p *process) {
 			s.options.Calm = false
@@ -158,30 +150,24 @@ func TestEachCheckOfRoomAndOfPartitionsFails(t *testing.T) {
 			t.Parallel()
 			s, p := withSegments(t)
 			spoil(s, p)
-			require.NotNil(t, s.result.Failure)
-			require.Contains(t, s.result.Failure.Text, want)
+			s.requireFailure(t, want)
 		})
 	}
 }
 
 func TestATailBehindTheCheckpointOfAReplicatedPartitionFails(t *testing.T) {
 	t.Parallel()
-	options, err := Options{Seed: 1, Replicas: 3, Groups: 2, Clients: 4, Calm: true}.withDefaults()
-	require.NoError(t, err)
-	s := newSimulation(options)
+	s := unstarted(t, Options{Seed: 1, Replicas: 3, Groups: 2, Clients: 4, Calm: true})
 	shape := &s.plan.shape
 	shape.workloads[1], shape.policies[1] = partitionLog{}, vsr.PolicyReplicated
 	shape.checkpointOps, s.plan.faultLimits = 8, faultLimits{}
 	require.NoError(t, s.start())
-	for range 400 {
-		s.tick()
-	}
+	s.pass(400)
 	require.Nil(t, s.result.Failure)
 	p := s.processes[1]
 	p.overwrite(segmentFiles(p.Disk, 1)[0], segmentBytes, []byte("a tail"))
 	s.check.checkSegmentsTruncated(p)
-	require.NotNil(t, s.result.Failure)
-	require.Contains(t, s.result.Failure.Text, "and its checkpoint covers")
+	s.requireFailure(t, "and its checkpoint covers")
 }
 
 func TestAnOffsetKeepsItsMessage(t *testing.T) {

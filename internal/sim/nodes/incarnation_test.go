@@ -87,9 +87,7 @@ func TestARunWithConnectionsAndFurtherGroupsIsThatOfItsSeed(t *testing.T) {
 			break
 		}
 		options := Options{Seed: seed, Groups: 2, Clients: 6}
-		first, err := Run(options)
-		require.NoError(t, err)
-		require.True(t, first.Passed, first.String())
+		first := mustPass(t, options)
 		again, err := Run(options)
 		require.NoError(t, err)
 		require.Equal(t, first, again)

@@ -95,9 +95,7 @@ func recordedRun(t *testing.T, options Options, suffices func([]traces.Event) bo
 				return ""
 			}, nil
 		}
-		result, err := Run(options)
-		require.NoError(t, err)
-		require.True(t, result.Passed, result.String())
+		mustPass(t, options)
 		if suffices(trace.Events) {
 			t.Log("seed", options.Seed, "events", len(trace.Events))
 			return trace

@@ -12,10 +12,7 @@ import (
 // runWithLastingFault runs three nodes, of which node 0 keeps a fault. It leads the metadata.
 func runWithLastingFault(t *testing.T, kind lastingKind, level upgrade) *Failure {
 	t.Helper()
-	options, err := Options{Seed: 1, Replicas: 3, Groups: 3, Clients: 3, Calm: true}.withDefaults()
-	require.NoError(t, err)
-	s := newSimulation(options)
-	defer s.release()
+	s := unstarted(t, Options{Seed: 1, Replicas: 3, Groups: 3, Clients: 3, Calm: true})
 	s.plan.upgrade = level
 	s.lastingFaults = lastingFaults{hub: 1, linkFault: lastingFault{on: 1}, unnoticed: true}
 	s.lastingFaults.nodes[0] = lastingFault{kind: kind, on: 160, off: 100}

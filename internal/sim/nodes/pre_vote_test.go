@@ -17,10 +17,7 @@ func TestAnUnannouncedViewIsNotSkipped(t *testing.T) {
 	const delayTicks = 80
 	links := [][2]int{{0, 1}, {0, 2}, {1, 2}, {0, 3}, {2, 3}, {3, 4}}
 	for seed := range uint64(5) {
-		options := Options{Seed: seed, Replicas: 5, Groups: 1, Clients: 1, Calm: true}
-		options, err := options.withDefaults()
-		require.NoError(t, err)
-		s := newSimulation(options)
+		s := unstarted(t, Options{Seed: seed, Replicas: 5, Groups: 1, Clients: 1, Calm: true})
 		s.plan.upgrade = upgradeDone
 		require.NoError(t, s.start())
 		s.healAndWait()
@@ -43,6 +40,5 @@ func TestAnUnannouncedViewIsNotSkipped(t *testing.T) {
 		}
 		require.Nil(t, s.result.Failure)
 		assert.EqualValues(t, 1, s.processes[2].hosts[0].Standing().View, "seed %d", seed)
-		s.release()
 	}
 }

@@ -37,6 +37,5 @@ func TestAReplicaThatStaysBusyInASilenceFailsTheRun(t *testing.T) {
 	for s.result.Failure == nil && !s.hasConverged() {
 		s.tick()
 	}
-	require.NotNil(t, s.result.Failure)
-	assert.Contains(t, s.result.Failure.Text, "busy without clients")
+	s.requireFailure(t, "busy without clients")
 }

@@ -13,9 +13,7 @@ func TestHistoriesOfBothPlanesAreLinearizable(t *testing.T) {
 	t.Parallel()
 	succeeded := map[string]int{}
 	for seed := range uint64(24) {
-		result, err := Run(Options{Seed: seed, Ticks: 500, Workload: workloadPlanes, Calm: seed >= 4})
-		require.NoError(t, err)
-		require.True(t, result.Passed, result.String())
+		result := mustPass(t, Options{Seed: seed, Ticks: 500, Workload: workloadPlanes, Calm: seed >= 4})
 		require.Empty(t, result.Undecided)
 		for name, count := range result.Chores { //nolint:maporder // A sum.
 			succeeded[name] += count
@@ -30,20 +28,13 @@ func TestHistoriesOfBothPlanesAreLinearizable(t *testing.T) {
 // they wait, so they are answered only if abandoned Registers cannot pile up.
 func TestRegistersDoNotSwampASlowLog(t *testing.T) {
 	t.Parallel()
-	options, err := Options{Seed: 1, Replicas: 2, Groups: 2, Clients: 96, Calm: true}.withDefaults()
-	require.NoError(t, err)
-	s := newSimulation(options)
-	defer s.release()
+	s := unstarted(t, Options{Seed: 1, Replicas: 2, Groups: 2, Clients: 96, Calm: true})
 	s.plan.shape.workloads[1], s.plan.shape.PacketMin = partitionLog{}, 10
 	s.plan.shape.capacity, s.plan.clients.connections = 1000, 24
 	s.plan.limits = vsr.Limits{Pipeline: 1, Queue: 64, BatchRequests: 4}
 	require.NoError(t, s.start())
-	for range 1000 {
-		s.tick()
-	}
-	for s.heal(); s.result.Failure == nil && !s.hasConverged(); {
-		s.tick()
-	}
+	s.pass(1000)
+	s.healAndWait()
 	require.Nil(t, s.result.Failure)
 }
 
@@ -54,9 +45,7 @@ func TestHandoversWaitForTheCommit(t *testing.T) {
 	}
 	ended, skipped := 0, 0
 	for seed := range uint64(30) {
-		result, err := Run(Options{Seed: seed, Workload: workloadPlanes})
-		require.NoError(t, err)
-		require.True(t, result.Passed, result.String())
+		result := mustPass(t, Options{Seed: seed, Workload: workloadPlanes})
 		ended, skipped = ended+result.Brokers[brokerHandover], skipped+result.Brokers[brokerGap]
 	}
 	require.Positive(t, ended)

@@ -22,9 +22,7 @@ func TestCombinedSendsOfASharedClientHaveALinearizableHistory(t *testing.T) {
 		if _, exists := plan.sharedGroup(); !exists {
 			continue
 		}
-		result, err := Run(options)
-		require.NoError(t, err)
-		require.True(t, result.Passed, result.String())
+		result := mustPass(t, options)
 		t.Logf("seed %d: %d shared requests", seed, result.Brokers[brokerCombined])
 		combined += result.Brokers[brokerCombined]
 		runs++

@@ -1,29 +1,20 @@
 package scenario
 
 import (
-	"os"
-	"path/filepath"
+	"io/fs"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/traces/testdata"
 )
 
 // twoDisks returns the scenario in which a write survives two lost disks only with seals.
 func twoDisks(t *testing.T, cluster string) string {
 	t.Helper()
-	text, err := os.ReadFile(
-		filepath.Join(
-			"..",
-			"..",
-			"..",
-			"traces",
-			"testdata",
-			"recovery",
-			"vote_does_not_outlive_two_disks.txt",
-		),
-	)
+	text, err := fs.ReadFile(testdata.Files(), "recovery/vote_does_not_outlive_two_disks.txt")
 	require.NoError(t, err)
 	require.Contains(t, string(text), "cluster server\n")
 	return strings.Replace(string(text), "cluster server\n", cluster+"\n", 1)

@@ -21,13 +21,12 @@ type stalledFork struct {
 
 // committedFork returns the fork, or nil unless the group is a partition that cannot start a view.
 func (g *Group) committedFork() *partition.Machine {
-	if g.Host().Stop() != vsr.StopNotNormal || !g.Host().Stalled() {
+	if g.machine.Partition == nil || g.Host().Stop() != vsr.StopNotNormal || !g.Host().Stalled() {
 		return nil
 	}
-	machine, ok := g.Host().Sessions().Machine().(*partition.Machine)
 	view := g.Host().Standing().View
-	if ok && (g.stalledFork.fork == nil || g.stalledFork.view != view) {
-		g.stalledFork = stalledFork{machine.Fork(), view}
+	if g.stalledFork.fork == nil || g.stalledFork.view != view {
+		g.stalledFork = stalledFork{g.machine.Partition.Fork(), view}
 		sessions := g.Host().Sessions().Fork(g.stalledFork.fork)
 		for _, p := range g.Host().Unexecuted() {
 			sessions.Execute(p)

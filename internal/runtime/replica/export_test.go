@@ -21,3 +21,6 @@ func PinHasOffset(snapshotBytes int, file statefile.Manifest, offset uint64) boo
 
 // Deletions returns how many deleted groups the storage remembers.
 func (s *Storage) Deletions() int { return len(s.gone) }
+
+// MayRelease returns the op up to which the WAL may release the records of a group.
+func (s *Storage) MayRelease(id wire.GroupID) wire.Op { return s.groups[id].released }

@@ -68,13 +68,14 @@ func (h *Host) start(boot *Boot) error {
 		h.report(h.core.BootEvents())
 		return nil
 	}
+	h.group.unreferenced = 0 // From here on, startReferenced releases the log.
 	job := &checkpointJob{
 		group: h.group, snapshot: *boot.Snapshot, id: h.group.state.Checkpoint, ofBoot: true,
 	}
 	if !boot.diskFull {
 		switch err := h.storage.refer(job); {
 		case err == nil:
-			h.report(h.core.BootEvents())
+			h.startReferenced()
 			return nil
 		case !isFull(err):
 			return err
@@ -85,6 +86,13 @@ func (h *Host) start(boot *Boot) error {
 	h.config.Log.Warn("the disk is full; this replica waits for space to finish its last checkpoint",
 		"group", h.config.Group, "op", job.snapshot.Prepare.Op)
 	return nil
+}
+
+// startReferenced ends a boot that has written its reference. The release of the log comes second,
+// because only a running replica may release it (Disk!Drop).
+func (h *Host) startReferenced() {
+	h.report(h.core.BootEvents())
+	h.storage.release(h.group, h.checkpoints.prepare.Op)
 }
 
 // refer makes the superblock refer to a job's snapshot. It blocks for that update.
@@ -130,7 +138,7 @@ func (h *Host) resumeStart() {
 	h.endShortage()
 	h.config.Log.Info("the last checkpoint is finished, and this replica starts",
 		"group", h.config.Group)
-	h.report(h.core.BootEvents())
+	h.startReferenced()
 	for _, in := range settings {
 		h.step(in)
 	}

@@ -4,8 +4,7 @@
 //
 //	path:line: rule: what was expected
 //
-// and closes with "tidy: N files, M rules, K findings". Notes, which are advice, are
-// marked as such and not counted. With -rules it prints the rules instead.
+// and closes with "tidy: N files, M rules, K findings". With -rules it prints the rules instead.
 //
 // Exit status: 0 if there was no finding, 1 if there was one, 2 if the tree could not
 // be read or the usage was wrong.
@@ -63,10 +62,9 @@ func run(args []string, dir string, stdout, stderr io.Writer) int {
 	for _, finding := range findings {
 		fmt.Fprintln(stdout, finding)
 	}
-	failures := house.Failures(findings)
 	fmt.Fprintf(stdout, "tidy: %d files, %d rules, %d findings\n",
-		len(tree.Files), len(rules), failures)
-	if failures > 0 {
+		len(tree.Files), len(rules), len(findings))
+	if len(findings) > 0 {
 		return exitFindings
 	}
 	return exitClean

@@ -8,7 +8,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"slices"
 	"time"
 
 	"go.uber.org/multierr"
@@ -91,11 +90,8 @@ func (r tlcRace) measure(ctx context.Context, c *runner.Check) (err error) {
 		cpu, wall = append(cpu, ours.cpu/theirs.cpu), append(wall, ours.wall/theirs.wall)
 		theirCPU = append(theirCPU, theirs.cpu)
 	}
-	for name, all := range map[string][]float64{
-		"cpu_ratio": cpu, "wall_ratio": wall, "tlc_cpu_seconds": theirCPU,
-	} {
-		slices.Sort(all)
-		c.Figures[name] = all[len(all)/2]
+	c.Figures = runner.Figures{
+		"cpu_ratio": median(cpu), "wall_ratio": median(wall), "tlc_cpu_seconds": median(theirCPU),
 	}
 	return nil
 }

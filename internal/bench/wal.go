@@ -17,6 +17,7 @@ import (
 	"github.com/viewstamp/viewstamp/internal/runtime/replica"
 	"github.com/viewstamp/viewstamp/internal/storage"
 	"github.com/viewstamp/viewstamp/internal/storage/wal"
+	"github.com/viewstamp/viewstamp/internal/util/wake"
 	"github.com/viewstamp/viewstamp/internal/verdict/runner"
 )
 
@@ -209,10 +210,7 @@ func (b *walBench) append(group int, op wire.Op) (time.Duration, error) {
 	if len(b.appenders) == 1 {
 		b.serve()
 	} else {
-		select {
-		case b.asked <- struct{}{}:
-		default: // It will look.
-		}
+		wake.Up(b.asked)
 	}
 	<-b.appenders[group].done
 	return time.Since(begin), b.storage.Err()

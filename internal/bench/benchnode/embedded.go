@@ -32,5 +32,5 @@ func (p *peer) loadInside(ctx context.Context, plan closedloop.Plan) (Result, er
 	if err != nil {
 		return Result{}, fmt.Errorf("run the callers in the primary: %w", err)
 	}
-	return resultOf(achieved), nil
+	return Result{Result: achieved}, nil
 }

@@ -16,25 +16,15 @@ type Client interface {
 
 // Result is what a load came to.
 type Result struct {
-	// PerSecond are acknowledged payloads; Failed were not.
-	PerSecond float64
-	Failed    int
-	// P50 and P99 are latencies at the client.
-	P50, P99 time.Duration
-
-	cpu     time.Duration // Of all three servers, for one payload.
-	submits int           // Those of the warm-up too.
+	closedloop.Result
+	cpu time.Duration // Of all three servers, for one payload.
 }
 
 // Load lets each client submit payloads of so many bytes, one after the other, first for a while
 // that does not count.
 func Load(ctx context.Context, clients []Client, bytes int, warm, counted time.Duration) Result {
 	plan := closedloop.Plan{Callers: len(clients), Bytes: bytes, Warm: warm, Counted: counted}
-	return resultOf(closedloop.Run(ctx, plan, func(number int) closedloop.Caller {
+	return Result{Result: closedloop.Run(ctx, plan, func(number int) closedloop.Caller {
 		return clients[number].Submit
-	}))
-}
-
-func resultOf(r closedloop.Result) Result {
-	return Result{PerSecond: r.PerSecond, Failed: r.Failed, P50: r.P50, P99: r.P99, submits: r.Submits}
+	})}
 }

@@ -12,6 +12,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/internal/bench/closedloop"
 )
 
 // counting acknowledges each second payload.
@@ -50,7 +52,7 @@ func TestSharesAreMediansOfTheRoundsRatios(t *testing.T) {
 	t.Parallel()
 	speeds := func(all ...float64) (results []Result) {
 		for _, s := range all {
-			results = append(results, Result{PerSecond: s})
+			results = append(results, Result{Result: closedloop.Result{PerSecond: s}})
 		}
 		return results
 	}

@@ -241,7 +241,7 @@ func (b *Bench) account(
 		return r, err
 	}
 	after, _ := usage(t.pids()...)
-	r.cpu = (after - before) / time.Duration(max(r.submits, 1))
+	r.cpu = (after - before) / time.Duration(max(r.Submits, 1))
 	if r.PerSecond == 0 {
 		return r, fmt.Errorf("nothing was acknowledged, %d failed", r.Failed)
 	}

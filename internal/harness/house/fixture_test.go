@@ -75,9 +75,7 @@ func without(t *testing.T, names ...string) map[string]string {
 func found(tree *Tree) []string {
 	var lines []string
 	for _, f := range Run(tree, Rules()) {
-		if !f.Note {
-			lines = append(lines, f.String())
-		}
+		lines = append(lines, f.String())
 	}
 	return lines
 }

@@ -4,8 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-
-	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // Finding is one place that breaks a rule.
@@ -18,17 +16,11 @@ type Finding struct {
 	Rule string
 	// Text says what is there and what was expected.
 	Text string
-	// Note marks advice: it is printed and fails nothing.
-	Note bool
 }
 
 // String is the finding as one line: "path:line: rule: text".
 func (f Finding) String() string {
-	rule := f.Rule
-	if f.Note {
-		rule += ": note"
-	}
-	return fmt.Sprintf("%s:%d: %s: %s", f.Path, f.Line, rule, f.Text)
+	return fmt.Sprintf("%s:%d: %s: %s", f.Path, f.Line, f.Rule, f.Text)
 }
 
 // Rule is one house rule.
@@ -71,8 +63,7 @@ func Rules() []Rule {
 	}
 }
 
-// Run applies the rules to a tree and returns what they found, notes included, in
-// the order of path, line and rule.
+// Run applies the rules to a tree and returns what they found, in the order of path, line and rule.
 func Run(t *Tree, rules []Rule) []Finding {
 	var findings []Finding
 	for _, rule := range rules {
@@ -87,9 +78,4 @@ func Run(t *Tree, rules []Rule) []Finding {
 			cmp.Compare(a.Rule, b.Rule), cmp.Compare(a.Text, b.Text))
 	})
 	return findings
-}
-
-// Failures counts the findings that are no notes.
-func Failures(findings []Finding) int {
-	return lists.Count(findings, func(f Finding) bool { return !f.Note })
 }

@@ -103,13 +103,6 @@ func TestLoadSkipsWhatGitIgnores(t *testing.T) {
 	assert.NotNil(t, tree.file("a.md"))
 }
 
-func TestNotesAreNoFailures(t *testing.T) {
-	t.Parallel()
-	note := Finding{Path: "a.go", Line: 1, Rule: "links", Text: "advice", Note: true}
-	assert.Equal(t, "a.go:1: links: note: advice", note.String())
-	assert.Equal(t, 1, Failures([]Finding{note, {}}))
-}
-
 // What looks like a breach of a rule and is none.
 func TestRulesLeaveTheRestAlone(t *testing.T) {
 	t.Parallel()

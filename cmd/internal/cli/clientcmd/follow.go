@@ -12,6 +12,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/client"
 	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/internal/util/wake"
 )
 
 // A poll occupies the client's connection to a node until it is answered. A partition that does not
@@ -63,10 +64,7 @@ func (t *tail) follow(ctx context.Context, wholeTopic bool) error {
 	}
 	for {
 		some, err := f.round(ctx)
-		select {
-		case listDue <- struct{}{}:
-		default:
-		}
+		wake.Up(listDue)
 		if err == nil && !some && !f.done() {
 			err = f.wait(ctx)
 		}

@@ -20,18 +20,19 @@ type specification struct {
 	// note records in s the values that o could observe. The checker uses it to find the writes that
 	// no other operation could notice, and which it may therefore drop.
 	note func(s *observed, o *Operation)
-	// machine, if set, defines the model as a plain state machine, in place of initial, step and
-	// note.
+	// machine, if set, defines the model as a plain state machine, in place of step and note.
+	// It has an initial state of its own. A counter also sets initial, which long reads.
 	machine *machine
-	// explains is given a set of values that operations have observed. It reports whether a write of v
-	// contributes to any of them. It deletes from the set each value that then needs no other write.
+	// explains reports whether a write of v can have produced one of some observed values, or a part
+	// of one. A register's value comes from one write, so explains then deletes it from results. A
+	// value of kv, such as "ab", can come from several appends, so it stays.
 	explains func(results map[Value]bool, v Value) bool
 	// opaque is set if only step can read the state, so that a result does not identify the
 	// write that produced it. explains does not apply then.
 	opaque bool
-	// long, if set, is the model's direct method: it decides a partition (the operations on one key)
-	// without a search, or returns false if it does not apply. It is tried for partitions of at least
-	// longFrom operations.
+	// long, if set, is the model's method for histories that are too long for a search. It decides a
+	// partition (the operations on one key) directly, or returns false if it does not apply. It is
+	// tried for partitions of at least longFrom operations.
 	long     func(operations []*Operation, bounds longBounds) (longResult, bool)
 	longFrom int
 	// admit, if set, checks those rules of the model that package schema cannot express. It returns
@@ -160,7 +161,7 @@ func constrains(o *Operation) bool {
 	case o.Kind == Append:
 		return o.Output.Number.Present // Only the model Partition returns an offset.
 	case o.Kind == Delete:
-		return o.Input.Value.Present // Only the delete of a name has a result.
+		return o.Input.Value.Present // Only the model Metadata says whether the name existed.
 	case o.Kind == Put:
 		return o.Input.Number.Present || o.Output.Number.Present // In versioned-kv.
 	}

@@ -123,7 +123,8 @@ func (s *Session) forgetSend() {
 func (s *Session) catchUp(ctx context.Context, t target, stale *wire.Reply) bool {
 	refused := &stamped{group: t.group, stamp: t.stamp, reply: stale}
 	possible := s.handleStale(ctx, refused)
-	// A new primary serves only after a session has sent its challenge back (gate.go).
+	// A new primary may have missed a change of the metadata. It refuses requests with a number, the
+	// challenge, until a session has caught up and sent that number back (gate.go).
 	if refused.challenge != 0 {
 		// If this fails, the next attempt gets the challenge again.
 		s.requireOfPrimary(ctx, t.group, requirement{Challenge: refused.challenge})
@@ -136,8 +137,11 @@ func (s *Session) catchUp(ctx context.Context, t target, stale *wire.Reply) bool
 //
 // This node's metadata may be stale: a topic that another node has just created may seem not to
 // exist. So before locate refuses, it catches up with the metadata's primary and tries again (R19).
-// If that primary does not answer, a strict request fails as not accepted, and any other request
-// gets the refusal that the local metadata gives.
+// If that primary does not answer, a strict request fails as not accepted. So does one that names a
+// newer partition than this node knows. Any other gets the refusal that the local metadata gives.
+//
+// A refusal tells the client of a change of the metadata. Before a strict request gets one, locate
+// waits until no later request can succeed under the older metadata (fence.go).
 //
 // With a context that has ended, locate never waits. It succeeds only if the session's caches
 // suffice.
@@ -294,7 +298,7 @@ func (a *addressing) changesOffset() bool {
 	return false
 }
 
-func (a *addressing) group() protocol.GroupRef {
+func (a *addressing) consumerGroup() protocol.GroupRef {
 	return protocol.GroupRef{Stream: a.topic.Stream, Topic: a.topic.Topic, Group: a.consumer.ID}
 }
 
@@ -309,7 +313,7 @@ func (s *Session) choosePartition(
 	case a.changesOffset() && !a.selector.Given && s.usesIggyStatuses():
 		return 0, protocol.StatusInvalidIdentifier
 	case a.isGroupPoll() && len(r.groups) > 0:
-		return s.partitionToPoll(ctx, r, a.group(), a.selector)
+		return s.partitionToPoll(ctx, r, a.consumerGroup(), a.selector)
 	}
 	return a.selector.Partition, protocol.StatusOK
 }
@@ -323,7 +327,7 @@ func (s *Session) choosePartition(
 func (s *Session) checkConsumerGroup(ctx context.Context, r *route, a *addressing, t *target) (
 	protocol.Status, error,
 ) {
-	group := a.group()
+	group := a.consumerGroup()
 	if status, err := s.resolveConsumerGroup(ctx, r, a.topic, a.consumer); err != nil || status != 0 {
 		return status, err
 	}

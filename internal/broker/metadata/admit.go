@@ -95,7 +95,7 @@ func (a Admission) Body(random io.Reader) (body []byte, token string, err error)
 	default:
 		if a.operation == protocol.OperationCreateToken {
 			body, token, err = a.createToken(random)
-		} else if !a.Slow() { // An unreadable body may contain a password.
+		} else if !a.Slow() { // Otherwise the body is unreadable, and may have a password.
 			body = a.body
 		}
 	}

@@ -62,9 +62,9 @@
 //
 // # Snapshot
 //
-// Numbers are little-endian, and the figure after a field is its size in bytes. A "group" without
-// "consumer" is a replica group. A name is a length byte followed by its bytes. Nothing follows the
-// checksum.
+// Numbers are little-endian, and the figure after a field is its size in bytes. A flag is a byte
+// that is 0 or 1. A "group" without "consumer" is a replica group. A name is a length byte followed
+// by its bytes. Nothing follows the checksum.
 //
 //	 0   4  magic        "VMD2"
 //	 4  36  limits       nine, 4 bytes each, in the order of [Limits]
@@ -83,7 +83,7 @@
 //
 // User:
 //
-//	label | status 1 | hash, as a name | 1, permissions size 4, permissions; or 0
+//	label | status 1 | hash, as a name | flag | if set: permissions size 4 | permissions
 //	tokens 4 | of each, by name: created 8 | expires 8, 0 is never | digest 32 | name
 //
 // Stream:
@@ -95,7 +95,7 @@
 //	label | effective settings, 41 bytes
 //	options 4 | of each, as the clients gave them: key | kind 1 | value, as a name
 //	partitions 4 | next consumer group 4 | consumer groups 4
-//	of each partition: group 8 | created 8 | purges 8 | below 8
+//	of each partition: group 8 | created 8 | purges 8 | deleted below this offset 8
 //	of each consumer group, by id: label | next member 4 | generation 8
 //	    members 4 | of each, as they joined: id 4 | client 16
 //
@@ -105,20 +105,21 @@
 //	offset durability 1 | flush messages 4 | flush bytes 8 | enforce fsync 1 | preallocate 1
 //
 // A state that version 2 cannot express has the magic "VMD3". One byte follows the magic: 1 for the
-// Iggy profile, else 0. This extension follows the streams:
+// Iggy profile, else 0. In a handover, a member finishes its messages of a partition before the
+// next owner reads it (handover.go). This extension follows the streams:
 //
-//	of each topic: version 1
-//	of each member of each consumer group: 1 if it hands over, else 0
-//	of each handover, to the checksum: group 8 | consumer group 4 | client 16 | generation 8
+//	of each topic: the version of its options 1
+//	of each member of each consumer group: flag, set if it takes part in handovers
+//	of each handover, until the checksum: group 8 | consumer group 4 | client 16 | generation 8
 //
 // A state in which a consumer group records its owners has the magic "VMD4", and needs feature
 // level 6. It is like version 3, with this between the streams and the extension:
 //
-//	of each consumer group: 0; or 1, and of each partition: its owner's index among the members 4
+//	of each consumer group: flag | if set, of each partition: its owner's index among the members 4
 //
-// A state with an absent member, or with a topic whose options have version 2, has the magic
-// "VMD5", and needs feature level 7. It is like version 4, but the index 2^32-1 stands for no
-// owner, and this precedes the owners:
+// A member is absent while no node hears from it (absence.go). A state with such a member, or with
+// a topic whose options have version 2, has the magic "VMD5", and needs feature level 7. It is like
+// version 4, but the index 2^32-1 stands for no owner, and this precedes the owners:
 //
 //	of each member of each consumer group: milliseconds of its absence 4
 //

@@ -26,10 +26,10 @@ func (p *Process) lockDirectory() (*DirectoryLock, error) {
 	return LockDirectory(c.Directory)
 }
 
-// checkDirectory refuses a data directory that this process cannot serve. It changes nothing. A
-// boot rewrites the superblock and the WAL (R14, R16), which must not happen to another node's
-// directory. checkDirectory compares the files with the superblock only if isAtRest is set, which
-// means that no process is using the directory.
+// checkDirectory refuses a data directory that this process cannot serve, and reads p.level and
+// p.iggy from any other. It writes nothing to the disk. A boot rewrites the superblock and the WAL
+// (R14, R16), which must not happen to another node's directory. checkDirectory compares the files
+// with the superblock only if isAtRest is set, which means that no process is using the directory.
 func (p *Process) checkDirectory(isAtRest bool) (err error) {
 	c := &p.config
 	disk, name, id := p.disk, c.Directory, c.Identity
@@ -91,7 +91,8 @@ func (p *Process) checkFiles(record superblock.Record) error {
 	return p.config.CheckFiles(disk, record)
 }
 
-// checkIdentity refuses the directory of another replica.
+// checkIdentity refuses the directory of another replica. It sets p.iggy if the cluster was
+// formatted to behave like Apache Iggy.
 func (p *Process) checkIdentity(groups []superblock.GroupState) error {
 	want := p.config.Identity.State().VsrState
 	// A node that joined after the members had changed does not know how many nodes the cluster was
@@ -109,7 +110,7 @@ func (p *Process) checkIdentity(groups []superblock.GroupState) error {
 	}
 	for _, g := range groups {
 		if g.Group == datadir.Identity {
-			p.iggy = g.View == 1 // See [groups.Identity.State].
+			p.iggy = g.View == 1 // This entry is no real group, and uses its view as a flag.
 			return nil
 		}
 	}

@@ -188,7 +188,7 @@ func (m *Mesh) follow(list *members.List) {
 
 // addresses returns the addresses at which to dial a peer. For a node that the cluster was
 // formatted with, they include the configured address, so that a cluster whose nodes have all moved
-// can still find a quorum.
+// can still find a quorum. That ends once the peer has been reached at a new address.
 func (l *link) addresses() []string {
 	listed, configured := *l.listed.Load(), l.mesh.config.Addresses
 	if l.since != 0 || int(l.to) >= len(configured) || slices.Contains(listed, configured[l.to]) {

@@ -9,6 +9,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/runtime/replica"
+	"github.com/viewstamp/viewstamp/internal/storage"
 	"github.com/viewstamp/viewstamp/internal/storage/memdisk"
 	"github.com/viewstamp/viewstamp/internal/storage/wal"
 )
@@ -25,22 +26,18 @@ type appending struct {
 func newAppending(t *testing.T, groups int) *appending {
 	a := &appending{t: t, disk: memdisk.New(1), heads: make([]wire.Op, groups)}
 	require.NoError(t, replica.Format(a.disk, clusterID))
-	a.open(1)
+	a.open(a.disk, 1)
 	return a
 }
 
-func (a *appending) open(boot uint64) {
+func (a *appending) open(disk storage.Disk, boot uint64) {
 	var err error
-	a.storage, err = replica.Open(a.disk, replica.Options{
+	a.storage, err = replica.Open(disk, replica.Options{
 		Cluster: clusterID, Incarnation: wire.Incarnation{Lo: boot},
 		Log:    wal.Config{FileBytes: 1 << 20, FilesMax: 4},
 		Bounds: wal.Bounds{UnflushedBytes: 2000, UnflushedTicks: 3}, SkipSync: true,
 	})
 	require.NoError(a.t, err)
-	a.addAppenders()
-}
-
-func (a *appending) addAppenders() {
 	a.appenders = nil
 	for g := range a.heads {
 		policy := vsr.PolicyPersisted
@@ -133,7 +130,7 @@ func TestWhatNobodyWantsFlushedIsFlushedWithinBounds(t *testing.T) {
 	tick(3, "")
 	tick(3, "its time counts from itself on")
 	a.disk.PowerLoss(memdisk.Nothing)
-	a.open(2)
+	a.open(a.disk, 2)
 	found := 0
 	for op := wire.Op(1); op <= a.heads[1]; op++ {
 		p := &wire.Prepare{Header: wire.PrepareHeader{

@@ -10,7 +10,6 @@ import (
 	"github.com/viewstamp/viewstamp/internal/runtime/replica"
 	"github.com/viewstamp/viewstamp/internal/storage/disktest"
 	"github.com/viewstamp/viewstamp/internal/storage/memdisk"
-	"github.com/viewstamp/viewstamp/internal/storage/wal"
 )
 
 // A batch that somebody waits for the disk for goes there at once; one whose sync is skipped waits
@@ -29,17 +28,10 @@ func TestWhatIsFlushedNextGoesAroundThePageCache(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			disk := memdisk.New(1)
-			require.NoError(t, replica.Format(disk, clusterID))
-			around := &disktest.Around{Disk: disk}
-			s, err := replica.Open(around, replica.Options{
-				Cluster: clusterID, Incarnation: wire.Incarnation{Lo: 1},
-				Log:    wal.Config{FileBytes: 1 << 20, FilesMax: 4},
-				Bounds: wal.Bounds{UnflushedBytes: 2000, UnflushedTicks: 3}, SkipSync: true,
-			})
-			require.NoError(t, err)
-			a := &appending{t: t, disk: disk, storage: s, heads: make([]wire.Op, 3)}
-			a.addAppenders()
+			a := &appending{t: t, disk: memdisk.New(1), heads: make([]wire.Op, 3)}
+			require.NoError(t, replica.Format(a.disk, clusterID))
+			around := &disktest.Around{Disk: a.disk}
+			a.open(around, 1)
 			a.work()
 			before := around.Writes
 			for _, g := range test.groups {

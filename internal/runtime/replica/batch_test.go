@@ -35,9 +35,7 @@ func newCrowd(t *testing.T, clients int, configure func(*replica.Config)) *crowd
 	}
 	c.boot()
 	for i := range clients {
-		m := write(0, 0, 1, 0, 0)
-		m.Client.Lo, m.Operation, m.Body = uint64(i)+1, wire.OperationRegister, nil
-		reply := c.request(m)
+		reply := c.request(registration(0, uint64(i)+1))
 		require.Zero(t, reply.Status)
 		c.sessions = append(c.sessions, wire.SessionNumber(reply.Op))
 	}
@@ -116,9 +114,7 @@ func TestARequestOfABatchIsExecutedOnce(t *testing.T) {
 	c.processes[0].hosts[0].LeaveView()
 	c.settle()
 	again("in another view")
-	for _, p := range c.processes {
-		p.kill(true)
-	}
+	c.kill(true)
 	c.boot()
 	again("after a restart")
 	c.ticks(50)
@@ -141,9 +137,7 @@ func TestABatchOutlivesItsLog(t *testing.T) {
 		c.ticks(3)
 	}
 	require.NotZero(t, c.processes[0].hosts[0].Counters().Checkpoints)
-	for _, p := range c.processes {
-		p.kill(false)
-	}
+	c.kill(false)
 	c.boot()
 	again := c.request(c.write(2, 8))
 	assert.Zero(t, again.Status)

@@ -21,9 +21,7 @@ func TestGroupsTakeTurnsWhenTheWALAsksForCheckpoints(t *testing.T) {
 		session = c.register(group)
 	}
 	for n := 1; n <= 3; n++ { // These begin a second file.
-		large := write(groups-1, session, n, 1, 0)
-		large.Body = append(large.Body, make([]byte, 400<<10)...)
-		c.request(large)
+		c.request(pad(write(groups-1, session, n, 1, 0), 400<<10))
 	}
 	covered := func() (count int) {
 		for group := range wire.GroupID(groups - 1) {
@@ -61,9 +59,7 @@ func TestNoGroupWaitsForItsTurnInAFullWAL(t *testing.T) {
 	p.still = replica.StateQueue
 	for n := 1; !p.storage.Full(); n++ {
 		require.Less(t, n, 20)
-		large := write(groups-1, session, n, 1, 0)
-		large.Body = append(large.Body, make([]byte, 200<<10)...)
-		p.hosts[groups-1].Request(large)
+		p.hosts[groups-1].Request(pad(write(groups-1, session, n, 1, 0), 200<<10))
 		c.settle()
 	}
 	c.ticks(10)

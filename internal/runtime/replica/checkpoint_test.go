@@ -15,6 +15,7 @@ import (
 	"github.com/viewstamp/viewstamp/internal/broker/partition"
 	"github.com/viewstamp/viewstamp/internal/runtime/replica"
 	"github.com/viewstamp/viewstamp/internal/runtime/statemachine"
+	"github.com/viewstamp/viewstamp/internal/storage"
 	"github.com/viewstamp/viewstamp/internal/storage/datadir"
 	"github.com/viewstamp/viewstamp/internal/storage/memdisk"
 	"github.com/viewstamp/viewstamp/internal/storage/segment"
@@ -62,8 +63,7 @@ func TestMoreOpsAreCommittedThanTheLogHolds(t *testing.T) {
 	t.Parallel()
 	const ops = 1000 // of some 500 bytes, in files of 96 KiB
 	c := checkpointing(t, 2)
-	c.boot()
-	session := c.register(0)
+	session := c.start()
 	c.register(1)
 	c.writes(session, 1, ops)
 	c.ticks(50)
@@ -74,10 +74,8 @@ func TestMoreOpsAreCommittedThanTheLogHolds(t *testing.T) {
 		assert.Greater(t, host.Counters().Checkpoints, uint64(ops/every/2))
 		assert.Greater(t, host.Checkpoint().Op, wire.Op(ops-3*every))
 		assert.Positive(t, p.hosts[1].Counters().Repeated, "the idle group holds nothing up")
-		p.kill(true)
 	}
-	c.sent = nil
-	c.boot()
+	c.reboot()
 	c.primary(0)
 	c.ticks(100)
 	c.has(ops)
@@ -90,14 +88,12 @@ func TestTheLogIsReleasedAfterTheReference(t *testing.T) {
 	t.Parallel()
 	c := checkpointing(t, 1)
 	c.config = func(config *replica.Config) { config.CheckpointOps = -1 }
-	c.boot()
-	session, p := c.register(0), c.processes[1]
+	session, p := c.start(), c.processes[1]
 	p.still = replica.StateQueue
 	c.writes(session, 1, 2*every)
 	p.hosts[0].RepeatState()
 	c.ticks(20)
-	_, err := p.storage.Work(replica.StateQueue)
-	require.NoError(t, err)
+	must(p.storage.Work(replica.StateQueue))
 	names, err := p.disk.List(datadir.Snapshots(0))
 	require.NoError(t, err)
 	require.Len(t, names, 1)
@@ -123,15 +119,13 @@ func TestALogThatLargeOpsFillAsksForCheckpoints(t *testing.T) {
 			c.options = func(o *replica.Options) {
 				o.Log = wal.Config{FileBytes: 1 << 20, FilesMax: ringFiles}
 			}
-			c.boot()
-			session := c.register(0)
+			session := c.start()
 			if groups > 1 {
 				c.register(1)
 			}
 			const ops = 4 * 2 * ringFiles // of which two fill a file
 			for i := 1; i <= ops; i++ {
-				large := write(0, session, i, uint64(i%7), uint64(i))
-				large.Body = append(large.Body, make([]byte, 400<<10)...)
+				large := pad(write(0, session, i, uint64(i%7), uint64(i)), 400<<10)
 				require.NotNil(t, c.request(large), "%d", i)
 				require.False(t, c.processes[0].storage.Full(), "%d", i)
 			}
@@ -148,11 +142,9 @@ func TestALogThatLargeOpsFillAsksForCheckpoints(t *testing.T) {
 func TestACheckpointIsDueWhenTheLastOneEnds(t *testing.T) {
 	t.Parallel()
 	c := checkpointing(t, 1)
-	checkpoints := c.config
-	c.config = func(config *replica.Config) {
-		checkpoints(config)
+	c.configure(func(config *replica.Config) {
 		config.CheckpointOps, config.Limits = 4, vsr.Limits{BatchRequests: 1}
-	}
+	})
 	c.options = func(o *replica.Options) {
 		o.Log = wal.Config{FileBytes: ringFileBytes, FilesMax: 64} // It does not ask for one.
 	}
@@ -163,10 +155,7 @@ func TestACheckpointIsDueWhenTheLastOneEnds(t *testing.T) {
 	}
 	const clients = 40 // More than a checkpoint and half a file of headers: 4 and 32.
 	for i := range clients {
-		primary.hosts[0].Request(&wire.Request{
-			Client: wire.ClientID{Lo: uint64(100 + i)}, Number: 1,
-			Operation: wire.OperationRegister,
-		})
+		primary.hosts[0].Request(registration(0, uint64(100+i)))
 	}
 	c.ticks(60)
 	require.Equal(t, wire.Op(clients), primary.hosts[0].Standing().CommitMin)
@@ -189,8 +178,7 @@ func TestAReplicaThatWasAwayFetchesACheckpoint(t *testing.T) {
 			t.Parallel()
 			c := checkpointing(t, 1)
 			log := c.logged()
-			c.boot()
-			session := c.register(0)
+			session := c.start()
 			c.writes(session, 1, 5)
 			away := c.processes[2]
 			away.kill(false)
@@ -236,22 +224,24 @@ func sendBody(t *testing.T, payload string) []byte {
 	})
 }
 
+// smallPartition is the state machine of group 0, with segments of a few messages.
+func smallPartition(disk storage.Disk) *partition.Machine {
+	return partition.New(partition.Config{
+		Stream: 1, Topic: 1, PollBytes: 1 << 20, Disk: disk,
+		Segments: segment.Config{Directory: datadir.Segments(0), SegmentBytes: 2000, IndexBytes: 400},
+	})
+}
+
 // A partition's checkpoint is its files beside the snapshot, and so is what travels.
 func TestAPartitionsFilesAreItsCheckpoint(t *testing.T) {
 	t.Parallel()
 	c := checkpointing(t, 1)
 	machines := map[int]*partition.Machine{}
 	c.machine = func(p *process) statemachine.Machine {
-		machines[p.id] = partition.New(partition.Config{
-			Stream: 1, Topic: 1, PollBytes: 1 << 20, Disk: p.disk,
-			Segments: segment.Config{
-				Directory: datadir.Segments(0), SegmentBytes: 2000, IndexBytes: 400,
-			},
-		})
+		machines[p.id] = smallPartition(p.disk)
 		return machines[p.id]
 	}
-	c.boot()
-	session := c.register(0)
+	session := c.start()
 	sends := func(from, to int) {
 		for i := from; i <= to; i++ {
 			m := write(0, session, i, 0, 0)
@@ -270,10 +260,8 @@ func TestAPartitionsFilesAreItsCheckpoint(t *testing.T) {
 		assert.Equal(t, uint64(300), machines[p.id].Stats().Next)
 		assert.Equal(t, machines[0].Checksum(), machines[p.id].Checksum())
 		assert.Less(t, machines[p.id].TailBytes(), int64(every*1000))
-		p.kill(true)
 	}
-	c.sent = nil
-	c.boot()
+	c.reboot()
 	c.primary(0)
 	c.ticks(100)
 	for _, p := range c.processes {
@@ -289,11 +277,7 @@ func TestACrashAtEachStepOfACheckpointLeavesTheOldOrTheNew(t *testing.T) {
 	cases := 0
 	for _, powerLoss := range []bool{false, true} {
 		for _, after := range []bool{false, true} {
-			for n := 0; ; n++ {
-				struck := crashInCheckpoint(t, n, powerLoss, after)
-				if !struck {
-					break
-				}
+			for n := 0; crashInCheckpoint(t, n, powerLoss, after); n++ {
 				cases++
 			}
 		}
@@ -306,8 +290,7 @@ func TestACrashAtEachStepOfACheckpointLeavesTheOldOrTheNew(t *testing.T) {
 // behind it. It reports whether there was one.
 func crashInCheckpoint(t *testing.T, n int, powerLoss, after bool) bool {
 	c := checkpointing(t, 1)
-	c.boot()
-	session := c.register(0)
+	session := c.start()
 	c.writes(session, 1, 2*every-2) // the next op is due for the second checkpoint
 	p := c.processes[2]
 	c.ticks(30)

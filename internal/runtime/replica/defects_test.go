@@ -65,8 +65,7 @@ func TestEachDefectOfAHostBreaksItsInvariant(t *testing.T) {
 func acknowledgedSurvivesPowerLoss(t *testing.T, defects replica.Defects) bool {
 	c := newCluster(t, vsr.PolicyPersisted, 1)
 	c.defects = defects
-	c.boot()
-	session := c.register(0)
+	session := c.start()
 	primary := c.primary(0)
 	c.replies = nil
 	primary.hosts[0].Request(write(0, session, 1, 7, 70))
@@ -81,9 +80,7 @@ func acknowledgedSurvivesPowerLoss(t *testing.T, defects replica.Defects) bool {
 		c.processes[s.to].hosts[s.group].Receive(s.message)
 	}
 	acknowledged := len(c.replies) > 0 && c.replies[0].Status == 0
-	for _, p := range c.processes {
-		p.kill(true)
-	}
+	c.kill(true)
 	c.sent, c.defects = nil, 0
 	c.boot()
 	c.primary(0)
@@ -133,16 +130,13 @@ func whatIsSentAgainIsExecutedOnce(t *testing.T, defects replica.Defects) bool {
 func aSessionOutlivesACheckpoint(t *testing.T, defects replica.Defects) bool {
 	c := checkpointing(t, 1)
 	c.defects = defects
-	c.boot()
-	session := c.register(0)
+	session := c.start()
 	c.writes(session, 1, every-1)
 	c.ticks(20)
 	for _, p := range c.processes {
 		require.Equal(t, wire.Op(every), p.hosts[0].Checkpoint().Op)
-		p.kill(true)
 	}
-	c.sent = nil
-	c.boot()
+	c.reboot()
 	primary := c.primary(0)
 	c.ticks(50)
 	c.replies = nil
@@ -155,8 +149,7 @@ func aSessionOutlivesACheckpoint(t *testing.T, defects replica.Defects) bool {
 func aReadShowsWhatWasAcknowledged(t *testing.T, defects replica.Defects) bool {
 	c := newCluster(t, vsr.PolicyPersisted, 1)
 	c.defects = defects
-	c.boot()
-	session := c.register(0)
+	session := c.start()
 	require.Zero(t, c.request(write(0, session, 1, 1, 7)).Status)
 	backup := c.processes[1]
 	require.Zero(t, backup.value(1), "the commit number is on its way")

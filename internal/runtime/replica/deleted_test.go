@@ -2,6 +2,7 @@ package replica_test
 
 import (
 	"path"
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -12,6 +13,7 @@ import (
 	"github.com/viewstamp/viewstamp/internal/storage"
 	"github.com/viewstamp/viewstamp/internal/storage/datadir"
 	"github.com/viewstamp/viewstamp/internal/storage/memdisk"
+	"github.com/viewstamp/viewstamp/internal/storage/superblock"
 )
 
 // leaves gives group 1 up on all processes, as group 0 says from its present op on.
@@ -26,12 +28,9 @@ func (c *cluster) leaves() {
 
 // knowsGone says that the superblock still has group 1.
 func (p *process) knowsGone() bool {
-	for _, g := range p.storage.Groups() {
-		if g.Group == 1 {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(p.storage.Groups(), func(g superblock.GroupState) bool {
+		return g.Group == 1
+	})
 }
 
 // A group that is gone keeps nothing: neither files of the log, of which the other group needs all,
@@ -39,8 +38,7 @@ func (p *process) knowsGone() bool {
 func TestAGroupThatIsGoneKeepsNothing(t *testing.T) {
 	t.Parallel()
 	c := checkpointing(t, 2)
-	c.boot()
-	session, other := c.register(0), c.register(1)
+	session, other := c.start(), c.register(1)
 	for i := 1; i <= 3*every; i++ {
 		require.Zero(t, c.request(write(1, other, i, 1, uint64(i))).Status)
 	}
@@ -57,10 +55,8 @@ func TestAGroupThatIsGoneKeepsNothing(t *testing.T) {
 		assert.False(t, p.knowsGone())
 		assert.Zero(t, p.storage.Deletions())
 		assert.Empty(t, must(p.disk.List(datadir.Snapshots(1))))
-		p.kill(true)
 	}
-	c.sent = nil
-	c.boot()
+	c.reboot()
 	for _, p := range c.processes {
 		assert.Empty(t, p.storage.Unclaimed())
 	}
@@ -74,15 +70,11 @@ func TestAGroupThatIsGoneKeepsNothing(t *testing.T) {
 func TestAMarkOfDoubtWaitsForGroupsWithoutAHost(t *testing.T) {
 	t.Parallel()
 	c := checkpointing(t, 2)
-	c.boot()
-	session := c.register(0)
-	body := make([]byte, 8*memdisk.SectorBytes)
-	long := write(0, session, 1, 1, 1)
-	long.Body = append(long.Body, body...)
-	require.Zero(t, c.request(long).Status)
+	session := c.start()
+	require.Zero(t, c.request(pad(write(0, session, 1, 1, 1), rotLong)).Status)
 	c.writes(session, 2, 3)
 	p := c.processes[2]
-	rotten := p.batchOf(len(body))
+	rotten := p.newestLongBatch()
 	for at := range rotten.Bytes {
 		require.NoError(t, p.disk.FlipBits(rotten.Path, rotten.Offset+at, 0x55))
 	}
@@ -113,8 +105,7 @@ func TestTheFirstGroupFindsRoomWhileAnotherHasNoHost(t *testing.T) {
 	c := checkpointing(t, 2)
 	c.processes = c.processes[:1]
 	c.config = func(config *replica.Config) { config.ReplicaCount = 1 }
-	c.boot()
-	c.register(0)
+	c.start()
 	c.register(1)
 	c.groups = 1
 	for range ringFiles * ringFileBytes / (2 * memdisk.SectorBytes) {
@@ -136,8 +127,7 @@ func TestAGroupThatIsGoneIsBackAfterABootBelowItsRemoval(t *testing.T) {
 	t.Parallel()
 	c := checkpointing(t, 2)
 	c.config = func(config *replica.Config) { config.CheckpointOps = -1 }
-	c.boot()
-	session, other := c.register(0), c.register(1)
+	session, other := c.start(), c.register(1)
 	for i := 1; i <= every; i++ {
 		require.Zero(t, c.request(write(1, other, i, 1, uint64(i))).Status)
 	}
@@ -177,23 +167,14 @@ func TestAGroupThatIsGoneStaysUntilTheSnapshotIsPaired(t *testing.T) {
 	c.ticks(100)
 	p := c.processes[2]
 	removal := p.hosts[0].Sessions().Op()
-	require.False(t, p.hosts[0].Cover())
-	p.append()
-	p.append()
-	must(p.storage.Work(replica.StateQueue))
-	p.kill(false)
+	p.dieAfterSnapshot()
 	c.groups = 1
 	c.drop = func(m wire.Message) bool { return m.GroupID() == 1 }
-	config := c.config
-	c.config = func(k *replica.Config) {
-		config(k)
-		p.disk.Inject(func(op memdisk.Operation) *memdisk.Fault {
-			if op.Kind == memdisk.OperationCreate && path.Dir(op.Path) == datadir.Snapshots(0) {
-				return &memdisk.Fault{Err: storage.ErrFull}
-			}
-			return nil
+	c.configure(func(*replica.Config) {
+		p.fail(storage.ErrFull, func(op memdisk.Operation) bool {
+			return op.Kind == memdisk.OperationCreate && path.Dir(op.Path) == datadir.Snapshots(0)
 		})
-	}
+	})
 	p.boot()
 	require.Equal(t, removal, p.hosts[0].Checkpoint().Op)
 	p.storage.Forget(1, 0, removal)

@@ -5,11 +5,11 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
-	"go.uber.org/multierr"
 
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/runtime/replica"
+	"github.com/viewstamp/viewstamp/internal/storage"
 	"github.com/viewstamp/viewstamp/internal/storage/memdisk"
 )
 
@@ -85,8 +85,7 @@ func TestAWorkingReplicaHaltsOnlyIfAViewWithoutItsOpsKeepsRunning(t *testing.T) 
 	for _, running := range []bool{false, true} {
 		c := newCluster(t, vsr.PolicyPersisted, 1)
 		c.logged()
-		c.boot()
-		request := write(0, c.register(0), 1, 1, 1)
+		request := write(0, c.start(), 1, 1, 1)
 		require.Zero(t, c.request(request).Status)
 		c.ticks(100)
 		backup := c.processes[2].hosts[0]
@@ -120,14 +119,10 @@ func copyOf(t *testing.T, disk *memdisk.Disk) *memdisk.Disk {
 	t.Helper()
 	backup := memdisk.New(99)
 	for _, directory := range []string{".", "wal"} {
-		names, err := disk.List(directory)
-		require.NoError(t, err)
-		for _, name := range names {
+		for _, name := range must(disk.List(directory)) {
 			name = path.Join(directory, name)
-			f, err := backup.Create(name)
-			require.NoError(t, err)
-			_, err = f.WriteAt(disk.Contents(name, false), 0)
-			require.NoError(t, multierr.Combine(err, f.Sync(), backup.SyncDir(directory)))
+			require.NoError(t, storage.WriteFile(backup, name, disk.Contents(name, false)))
+			require.NoError(t, backup.SyncDir(directory))
 		}
 	}
 	return backup

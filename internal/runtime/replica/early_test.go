@@ -29,8 +29,7 @@ func failOverToASlowBackup(t *testing.T, c *cluster) (primary, backup *process) 
 func TestAReadWaitsForTheViewThatIsBeingStored(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, vsr.PolicyPersisted, 1)
-	c.boot()
-	c.register(0)
+	c.start()
 	primary, backup := failOverToASlowBackup(t, c)
 
 	var answers []vsr.Refusal
@@ -44,9 +43,7 @@ func TestAReadWaitsForTheViewThatIsBeingStored(t *testing.T) {
 
 func TestAPrepareWaitsForTheViewThatIsBeingStored(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, vsr.PolicyPersisted, 1)
-	c.boot()
-	session := c.register(0)
+	c, session := started(t)
 	primary, backup := failOverToASlowBackup(t, c)
 
 	c.replies = nil
@@ -65,8 +62,7 @@ func TestAPrepareWaitsForTheViewThatIsBeingStored(t *testing.T) {
 func TestAnInheritedOpWaitsForTheViewThatIsBeingStored(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, vsr.PolicyPersisted, 1)
-	c.boot()
-	large := write(0, c.register(0), 1, 1, 7)
+	large := write(0, c.start(), 1, 1, 7)
 	large.Body = make([]byte, 4<<10)
 	prepares := 0
 	c.drop = func(m wire.Message) bool { // Only replica 1 gets the op, and it stays uncommitted.

@@ -12,6 +12,7 @@ import (
 	"github.com/viewstamp/viewstamp/internal/runtime/replica"
 	"github.com/viewstamp/viewstamp/internal/storage/datadir"
 	"github.com/viewstamp/viewstamp/internal/storage/memdisk"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // zero overwrites a file from an offset on, durably.
@@ -21,19 +22,18 @@ func (p *process) zero(name string, from int64) {
 	require.NoError(p.c.t, multierr.Combine(f.Sync(), f.Close()))
 }
 
-// batchEnd returns where the n-th batch of the log's first file ends.
-func (p *process) batchEnd(n int) int64 {
-	var writes []memdisk.Operation
-	for _, op := range p.disk.Operations() {
-		if op.Kind == memdisk.OperationWrite && path.Ext(op.Path) == ".wal" {
-			writes = append(writes, op)
-		}
-	}
-	return writes[n].Offset
+// logWrites returns the writes to the WAL behind so many operations of the disk.
+func (p *process) logWrites(since int) []memdisk.Operation {
+	return lists.Filter(p.disk.Operations()[since:], func(op memdisk.Operation) bool {
+		return op.Kind == memdisk.OperationWrite && path.Ext(op.Path) == ".wal"
+	})
 }
 
-// loseOtherEvidence removes the files beside the WAL that record how far it reached.
-func (p *process) loseOtherEvidence(directories ...string) {
+// batchEnd returns where the n-th batch of the log's first file ends.
+func (p *process) batchEnd(n int) int64 { return p.logWrites(0)[n].Offset }
+
+// removeFiles empties some directories.
+func (p *process) removeFiles(directories ...string) {
 	for _, directory := range directories {
 		for _, name := range must(p.disk.List(directory)) {
 			require.NoError(p.c.t, p.disk.Remove(path.Join(directory, name)))
@@ -53,24 +53,24 @@ func TestALogThatHasLostItsEndIsUntrusted(t *testing.T) {
 		trusted              bool
 	}{
 		"no fault":               {35, 1000, func(*process) {}, true},
-		"only the witness lost":  {35, 1000, func(p *process) { p.loseOtherEvidence(witness) }, true},
+		"only the witness lost":  {35, 1000, func(p *process) { p.removeFiles(witness) }, true},
 		"the newest file gone":   {35, 1000, remove, false},
 		"the newest file zeroed": {35, 1000, func(p *process) { p.zero(newest(p), 0) }, false},
 		"the last batches zeroed": {5, 1000, func(p *process) {
 			p.zero(newest(p), p.batchEnd(4))
-			p.loseOtherEvidence(datadir.Segments(1))
+			p.removeFiles(datadir.Segments(1))
 		}, false},
 		"only the superblock knows": {5, 1000, func(p *process) {
 			p.zero(newest(p), 0)
-			p.loseOtherEvidence(witness, datadir.Segments(1))
+			p.removeFiles(witness, datadir.Segments(1))
 		}, false},
 		"only a checkpoint knows": {20, 16, func(p *process) {
 			p.zero(newest(p), p.batchEnd(12))
-			p.loseOtherEvidence(witness, datadir.Segments(1))
+			p.removeFiles(witness, datadir.Segments(1))
 		}, false},
 		"only a segment knows": {35, 1000, func(p *process) {
 			remove(p)
-			p.loseOtherEvidence(witness)
+			p.removeFiles(witness)
 		}, false},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -106,11 +106,8 @@ func TestALostEndIsStillKnownAfterAPowerLossInTheBoot(t *testing.T) {
 	p := c.processes[1]
 	p.kill(false)
 	p.zero(p.file(datadir.Log, ".wal", -1), p.batchEnd(4))
-	p.disk.Inject(func(op memdisk.Operation) *memdisk.Fault {
-		if op.Kind == memdisk.OperationWrite && path.Dir(op.Path) == datadir.Log {
-			return &memdisk.Fault{Err: errors.New("the power fails")}
-		}
-		return nil
+	p.fail(errors.New("the power fails"), func(op memdisk.Operation) bool {
+		return op.Kind == memdisk.OperationWrite && path.Dir(op.Path) == datadir.Log
 	})
 	_, err := replica.Open(p.disk, p.storageOptions())
 	require.Error(t, err)

@@ -72,8 +72,7 @@ func TestAFullDiskIsATypedAnswer(t *testing.T) {
 			t.Parallel()
 			c := newCluster(t, vsr.PolicyPersisted, 1)
 			c.options = small
-			c.boot()
-			session := c.register(0)
+			session := c.start()
 			require.Zero(t, c.request(write(0, session, 1, 1, 1001)).Status)
 			require.Same(t, c.processes[0], c.primary(0))
 			c.limit(tc.full...)
@@ -104,22 +103,12 @@ func TestAFullDiskIsATypedAnswer(t *testing.T) {
 	}
 }
 
-// reboot kills all processes at once, and boots them.
-func (c *cluster) reboot() {
-	for _, p := range c.processes {
-		p.kill(true)
-	}
-	c.sent = nil
-	c.boot()
-}
-
 // A backup that has no room holds up nobody: the others are a quorum. It catches up when it has.
 func TestABackupWithAFullDiskHoldsUpNobody(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, vsr.PolicyPersisted, 1)
 	c.options = small
-	c.boot()
-	session := c.register(0)
+	session := c.start()
 	c.limit(2)
 	for n := 1; n <= 60; n++ {
 		require.Zero(t, c.request(write(0, session, n, uint64(n), uint64(n))).Status)
@@ -138,8 +127,7 @@ func TestACheckpointThatFoundNoRoomIsTakenLater(t *testing.T) {
 	c := newCluster(t, vsr.PolicyPersisted, 1)
 	c.options = func(o *replica.Options) { o.Log.FileBytes, o.Log.FilesMax = 32<<10, 64 }
 	c.config = func(config *replica.Config) { config.CheckpointOps = 8 }
-	c.boot()
-	session := c.register(0)
+	session := c.start()
 	for n := 1; n <= 100; n++ {
 		for _, p := range c.processes {
 			p.disk.Limit(0)
@@ -166,8 +154,7 @@ func TestASuperblockThatFindsTheDiskFullWaitsForTicks(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, vsr.PolicyPersisted, 1)
 	c.options = small
-	c.boot()
-	c.register(0)
+	c.start()
 	p := c.processes[1]
 	updates := p.storage.Updates()
 	p.disk.Limit(1)
@@ -179,8 +166,7 @@ func TestASuperblockThatFindsTheDiskFullWaitsForTicks(t *testing.T) {
 		ready = false
 		for _, lane := range replica.Queues() {
 			if p.storage.Ready(lane) {
-				_, err := p.storage.Work(lane)
-				require.NoError(t, err)
+				must(p.storage.Work(lane))
 				ready = true
 				jobs++
 			}
@@ -203,8 +189,7 @@ func TestAFileIsSyncedAlthoughItsFirstWriteFoundTheDiskFull(t *testing.T) {
 		small(o)
 		o.Bounds = wal.Bounds{UnflushedTicks: 1000, UnflushedBytes: 1 << 20}
 	}
-	c.boot()
-	session, p := c.register(0), c.processes[1]
+	session, p := c.start(), c.processes[1]
 	p.still = replica.StateQueue // The state record of a checkpoint would sync the file.
 	file := ""
 	p.disk.Inject(func(op memdisk.Operation) *memdisk.Fault {

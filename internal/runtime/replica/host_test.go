@@ -27,26 +27,19 @@ func TestNothingAcknowledgedIsLostWhenEverythingIsKilled(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			c := newCluster(t, tc.policy, 1)
-			c.boot()
-			session := c.register(0)
+			session := c.start()
 			for i := 1; i <= 30; i++ {
 				require.Zero(t, c.request(write(0, session, i, uint64(i), uint64(1000+i))).Status)
 			}
-			for _, p := range c.processes {
-				p.kill(tc.powerLoss)
-			}
+			c.kill(tc.powerLoss)
 			c.sent = nil
 			c.boot()
 			c.primary(0)
 			c.ticks(100)
 			for _, p := range c.processes {
-				found := 0
 				for i := 1; i <= 30; i++ {
-					if p.value(uint64(i)) == uint64(1000+i) {
-						found++
-					}
+					assert.Equal(t, uint64(1000+i), p.value(uint64(i)), "replica %d", p.id)
 				}
-				assert.Equal(t, 30, found, "replica %d", p.id)
 			}
 			// The client goes on in its session, and what it repeats is not executed again.
 			again := c.request(write(0, session, 30, 30, 1030))
@@ -93,9 +86,7 @@ func TestGroupsShareFlushesAndUpdatesOfTheSuperblock(t *testing.T) {
 
 func TestABackupAnswersWhatItKnowsAndSendsTheRestElsewhere(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, vsr.PolicyPersisted, 1)
-	c.boot()
-	session := c.register(0)
+	c, session := started(t)
 	c.request(write(0, session, 1, 1, 2))
 	c.ticks(20) // the backups hear of the commit
 	ask := func(m *wire.Request) []*wire.Reply {
@@ -117,11 +108,8 @@ func TestABackupAnswersWhatItKnowsAndSendsTheRestElsewhere(t *testing.T) {
 // What fits into no file of the log is refused by its reason, and the session goes on.
 func TestARequestThatIsTooLargeForTheLogIsToldSo(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, vsr.PolicyPersisted, 1)
-	c.boot()
-	session := c.register(0)
-	large := write(0, session, 1, 1, 2)
-	large.Body = append(large.Body, make([]byte, 1<<20)...)
+	c, session := started(t)
+	large := pad(write(0, session, 1, 1, 2), 1<<20)
 	assert.Equal(t, replica.StatusTooLarge, c.request(large).Status)
 	assert.Zero(t, c.request(write(0, session, 1, 1, 2)).Status)
 }
@@ -135,9 +123,7 @@ func TestMessagesDoNotProlongAReplay(t *testing.T) {
 		c.ticks(20)
 		session := c.register(0)
 		for number := 1; number < test.ops; number++ {
-			request := write(0, session, number, 1, 1)
-			request.Body = append(request.Body, make([]byte, test.bodyBytes)...)
-			c.request(request)
+			c.request(pad(write(0, session, number, 1, 1), test.bodyBytes))
 		}
 		backup := c.processes[2]
 		backup.kill(false)

@@ -29,9 +29,7 @@ func TestOpsThatALostSnapshotCoveredCountAsPossiblyAcknowledged(t *testing.T) {
 	t.Parallel()
 	c := newPartitions(t, -1, nil)
 	c.config = func(config *replica.Config) { config.CheckpointOps = -1 }
-	for _, p := range c.processes {
-		p.kill(false)
-	}
+	c.kill(false)
 	c.boot()
 	c.send(5)
 	p, session := c.processes[2], c.register(0)
@@ -40,11 +38,8 @@ func TestOpsThatALostSnapshotCoveredCountAsPossiblyAcknowledged(t *testing.T) {
 	p.hosts[0].Cover()
 	c.ticks(2 * replica.RestTicks)
 
-	p.disk.Inject(func(op memdisk.Operation) *memdisk.Fault {
-		if op.Kind == memdisk.OperationWrite && path.Dir(op.Path) == datadir.Log {
-			return &memdisk.Fault{Err: errors.New("crash")}
-		}
-		return nil
+	p.fail(errors.New("crash"), func(op memdisk.Operation) bool {
+		return op.Kind == memdisk.OperationWrite && path.Dir(op.Path) == datadir.Log
 	})
 	c.fatal = func(p *process, _ error) { p.kill(false) }
 	p.hosts[1].Cover()
@@ -107,17 +102,12 @@ func TestARestoredReplicaThatLosesItsSnapshotIsNotNew(t *testing.T) {
 func TestALostHeaderIsNoticedBelowASnapshotToo(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, vsr.PolicyPersisted, 1)
-	c.boot()
-	c.writes(c.register(0), 1, 7)
+	c.writes(c.start(), 1, 7)
 	c.ticks(2 * replica.RestTicks)
 	p := c.processes[2]
 	head := p.hosts[0].State()
 	last := must(p.storage.Read(0, wire.PrepareID{Op: head.OpHead, Checksum: head.HeadChecksum}))
-	require.False(t, p.hosts[0].Cover())
-	p.append()
-	p.append()
-	must(p.storage.Work(replica.StateQueue))
-	p.kill(false)
+	p.dieAfterSnapshot()
 
 	file := p.file(datadir.Log, ".wal", -1)
 	at := bytes.Index(p.disk.Contents(file, false), wire.AppendPrepareHeader(nil, &last.Header))

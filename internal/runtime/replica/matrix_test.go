@@ -13,10 +13,8 @@ import (
 	"github.com/viewstamp/viewstamp/internal/broker/partition"
 	"github.com/viewstamp/viewstamp/internal/runtime/replica"
 	"github.com/viewstamp/viewstamp/internal/runtime/statemachine"
-	"github.com/viewstamp/viewstamp/internal/storage/datadir"
 	"github.com/viewstamp/viewstamp/internal/storage/faultmatrix"
 	"github.com/viewstamp/viewstamp/internal/storage/memdisk"
-	"github.com/viewstamp/viewstamp/internal/storage/segment"
 	"github.com/viewstamp/viewstamp/internal/storage/wal"
 )
 
@@ -41,10 +39,7 @@ func newStruck(t *testing.T, disk *memdisk.Disk, replicas, files int) *struck {
 	}
 	s.config = func(c *replica.Config) { c.ReplicaCount, c.CheckpointOps = replicas, every }
 	s.machine = func(p *process) statemachine.Machine {
-		s.machines[p] = partition.New(partition.Config{
-			Stream: 1, Topic: 1, PollBytes: 1 << 20, Disk: p.disk,
-			Segments: segment.Config{Directory: datadir.Segments(0), SegmentBytes: 2000, IndexBytes: 400},
-		})
+		s.machines[p] = smallPartition(p.disk)
 		return s.machines[p]
 	}
 	s.fatal = func(p *process, err error) { p.storage, s.failure = nil, err }

@@ -16,13 +16,9 @@ import (
 func TestViewChangesWithoutACommitDoNotFillTheLog(t *testing.T) {
 	t.Parallel()
 	c := checkpointing(t, 2)
-	c.boot()
-	session := c.register(0)
+	session := c.start()
 	c.writes(session, 1, 5)
-	c.drop = func(m wire.Message) bool {
-		_, is := m.(*wire.PrepareOK)
-		return is
-	}
+	c.drop = func(m wire.Message) bool { return m.Command() == wire.CommandPrepareOK }
 	c.primary(0).hosts[0].Request(write(0, session, 6, 6, 6))
 	c.settle()
 	for range 200 {

@@ -4,17 +4,13 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
-
-	"github.com/viewstamp/viewstamp/impl/vsr"
 )
 
 // What a primary has prepared in one of its views and lost in another's does not count as under
 // way when it leads again: nobody else might ask for anything, and the client would wait for good.
 func TestARequestThatAnotherViewHasDroppedIsPreparedAgain(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, vsr.PolicyPersisted, 1)
-	c.boot()
-	session := c.register(0)
+	c, session := started(t)
 	first := c.processes[0]
 	request := write(0, session, 1, 1, 7)
 	first.hosts[0].Request(request)

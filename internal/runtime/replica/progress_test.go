@@ -11,24 +11,18 @@ import (
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/runtime/replica"
-	"github.com/viewstamp/viewstamp/internal/storage/memdisk"
 )
 
 // A replica on a new disk has adopted the log, and its repair gets no answer. It must not complete
 // a replication quorum for later ops: they would be unreadable if the primary's disk were lost too.
 func TestAReplicaAcknowledgesNothingAboveWhatItLacks(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, vsr.PolicyPersisted, 1)
-	c.boot()
-	session := c.register(0)
+	c, session := started(t)
 	for i := 1; i <= 5; i++ {
 		require.Zero(t, c.request(write(0, session, i, 1, uint64(i))).Status)
 	}
 	lost := c.processes[2]
-	lost.kill(false)
-	lost.disk = memdisk.New(99)
-	require.NoError(t, replica.Format(lost.disk, clusterID))
-	c.config = func(config *replica.Config) { config.Fresh = false }
+	lost.replaceDisk(99)
 	c.drop = func(m wire.Message) bool { return m.Command() == wire.CommandRequestPrepares }
 	lost.boot()
 	c.ticks(30)
@@ -70,13 +64,7 @@ func TestAnEmptyReplicaIsUnconfirmedUntilItHasHeardFromItsGroup(t *testing.T) {
 // logged collects the log of all hosts that boot from now on.
 func (c *cluster) logged() *bytes.Buffer {
 	var out bytes.Buffer
-	before := c.config
-	c.config = func(config *replica.Config) {
-		if before != nil {
-			before(config)
-		}
-		config.Log = slog.New(slog.NewTextHandler(&out, nil))
-	}
+	c.configure(func(config *replica.Config) { config.Log = slog.New(slog.NewTextHandler(&out, nil)) })
 	return &out
 }
 
@@ -98,8 +86,7 @@ func TestACommittedOpThatIsCorruptEverywhereIsLogged(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, vsr.PolicyPersisted, 1)
 	log := c.logged()
-	c.boot()
-	session := c.register(0)
+	session := c.start()
 	const value = 0x1122334455667788
 	for i := 1; i <= 3; i++ {
 		require.Zero(t, c.request(write(0, session, i, uint64(i), value)).Status)
@@ -120,8 +107,7 @@ func TestNetworkFaultsAloneDoNotPointToGiveUp(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, vsr.PolicyPersisted, 1)
 	log := c.logged()
-	c.boot()
-	session := c.register(0)
+	session := c.start()
 	c.processes[1].kill(false)
 	require.Zero(t, c.request(write(0, session, 1, 1, 7)).Status)
 	c.processes[0].kill(false)

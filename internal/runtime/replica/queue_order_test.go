@@ -1,7 +1,6 @@
 package replica_test
 
 import (
-	"path"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -15,7 +14,6 @@ import (
 // Then all die in the middle of a write, so that no vote is trusted.
 func TestLogsInDoubtGoOnWithoutAnOpThatNobodyStored(t *testing.T) {
 	t.Parallel()
-	const long = 8 * memdisk.SectorBytes
 	for name, tc := range map[string]struct {
 		replicas int
 		torn     bool
@@ -29,20 +27,17 @@ func TestLogsInDoubtGoOnWithoutAnOpThatNobodyStored(t *testing.T) {
 			c.processes = c.processes[:tc.replicas]
 			c.config = func(config *replica.Config) { config.ReplicaCount = tc.replicas }
 			c.options = func(o *replica.Options) { o.Log.RecordsMax = 12 }
-			c.boot()
-			session, p, n := c.register(0), c.primary(0), 1
+			session, p, n := c.start(), c.primary(0), 1
 			for ; !tc.torn && !p.storage.Full(); n++ {
 				p.hosts[0].Request(write(0, session, n, 1, uint64(n)))
 				c.settle()
 			}
 			stored := p.hosts[0].Standing().Head
-			last := write(0, session, n, 1, 0)
-			last.Body = append(last.Body, make([]byte, long)...)
-			p.hosts[0].Request(last)
+			p.hosts[0].Request(pad(write(0, session, n, 1, 0), rotLong))
 			p.hosts[0].RepeatState()
 			p.work()
 			if tc.torn {
-				p.rotBody(long)
+				p.rotBody()
 			}
 			for _, p := range c.processes {
 				p.dieInWrite()
@@ -59,8 +54,7 @@ func TestLogsInDoubtGoOnWithoutAnOpThatNobodyStored(t *testing.T) {
 func TestAPrepareThatAStateRecordPassesStaysInTheLog(t *testing.T) {
 	t.Parallel()
 	c := soloCluster(t, 1)
-	c.boot()
-	session, p := c.register(0), c.processes[0]
+	session, p := c.start(), c.processes[0]
 	p.hosts[0].Request(write(0, session, 1, 1, 7))
 	p.hosts[0].RepeatState()
 	p.work()
@@ -73,11 +67,7 @@ func TestAPrepareThatAStateRecordPassesStaysInTheLog(t *testing.T) {
 // dieInWrite kills the process, and leaves garbage behind the last batch of its log.
 func (p *process) dieInWrite() {
 	p.kill(false)
-	var last memdisk.Operation
-	for _, op := range p.disk.Operations() {
-		if op.Kind == memdisk.OperationWrite && path.Ext(op.Path) == ".wal" {
-			last = op
-		}
-	}
+	writes := p.logWrites(0)
+	last := writes[len(writes)-1]
 	require.NoError(p.c.t, p.disk.FlipBits(last.Path, last.Offset+last.Bytes-memdisk.SectorBytes, 1))
 }

@@ -18,15 +18,11 @@ func TestAReadErrorStopsABootWithItsRemedy(t *testing.T) {
 		"superblock.a", "superblock.b", "wal-synced", "wal-first", ".wal", ".snap",
 	} {
 		c := checkpointing(t, 1)
-		c.boot()
-		c.writes(c.register(0), 1, 2*every)
+		c.writes(c.start(), 1, 2*every)
 		p := c.processes[0]
 		p.kill(false)
-		p.disk.Inject(func(op memdisk.Operation) *memdisk.Fault {
-			if op.Kind == memdisk.OperationRead && strings.Contains(op.Path, file) {
-				return &memdisk.Fault{Err: syscall.EIO}
-			}
-			return nil
+		p.fail(syscall.EIO, func(op memdisk.Operation) bool {
+			return op.Kind == memdisk.OperationRead && strings.Contains(op.Path, file)
 		})
 		p.boots++
 		storage, err := replica.Open(p.disk, p.storageOptions())

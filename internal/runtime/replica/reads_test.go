@@ -15,9 +15,7 @@ import (
 // it; a local one at once; and none is without an answer.
 func TestReadsAreAnsweredOnceWithWhatTheyPromise(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, vsr.PolicyPersisted, 1)
-	c.boot()
-	session := c.register(0)
+	c, session := started(t)
 	require.Zero(t, c.request(write(0, session, 1, 1, 7)).Status)
 	primary, backup := c.processes[0], c.processes[1]
 	var strict, local, elsewhere []vsr.Refusal

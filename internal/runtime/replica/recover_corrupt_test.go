@@ -1,8 +1,6 @@
 package replica_test
 
 import (
-	"path"
-	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -23,7 +21,7 @@ var rots = map[string][]int64{
 	"batch": {0, -1 - memdisk.SectorBytes}, // A sector of zeros is written behind it.
 }
 
-func (p *process) rotNewest(offsets []int64) { p.rotIn(p.batchOf(rotLong), offsets) }
+func (p *process) rotNewest(offsets []int64) { p.rotIn(p.newestLongBatch(), offsets) }
 
 func (p *process) rotIn(batch memdisk.Operation, offsets []int64) {
 	for _, at := range offsets {
@@ -36,9 +34,7 @@ func (p *process) rotIn(batch memdisk.Operation, offsets []int64) {
 func rebootedOverRot(
 	t *testing.T, offsets []int64, chosen func(request, process int) bool,
 ) *cluster {
-	c := newCluster(t, vsr.PolicyPersisted, 1)
-	c.boot()
-	session := c.register(0)
+	c, session := started(t)
 	for n := range 4 {
 		require.Zero(t, c.request(longWrite(session, n+1)).Status)
 		for i, p := range c.processes {
@@ -105,8 +101,7 @@ func TestNoViewBeginsWithoutAnOpThatRottedEverywhere(t *testing.T) {
 // committed. After so many ticks another of them rots at each process.
 func rottenInOneBatch(t *testing.T, ticks int) *cluster {
 	c := newCluster(t, vsr.PolicyPersisted, 1)
-	c.boot()
-	session, primary := c.register(0), c.primary(0).hosts[0]
+	session, primary := c.start(), c.primary(0).hosts[0]
 	for n := range c.processes {
 		primary.Request(longWrite(session, n+1))
 	}
@@ -153,15 +148,14 @@ func TestLogsThatAllEndBelowTheirRotArePutTogether(t *testing.T) {
 func TestNoViewBeginsBelowWhatDetachedPreparesCallCommitted(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, vsr.PolicyPersisted, 1)
-	c.boot()
-	session, holders := c.register(0), c.processes[1:]
+	session, holders := c.start(), c.processes[1:]
 	c.ticks(replica.RestTicks + 30)
 	c.processes[0].kill(false)
 	before := []int{len(holders[0].disk.Operations()), len(holders[1].disk.Operations())}
 	c.primary(0)
 	c.writes(session, 1, 3)
 	for i, p := range holders {
-		p.rotIn(p.firstBatchSince(before[i]), rots["batch"])
+		p.rotIn(p.logWrites(before[i])[0], rots["batch"])
 	}
 	c.reboot()
 	c.ticks(1500)
@@ -173,14 +167,6 @@ func TestNoViewBeginsBelowWhatDetachedPreparesCallCommitted(t *testing.T) {
 	assert.Positive(t, refused)
 }
 
-// firstBatchSince is the first write to the log behind so many operations of the disk.
-func (p *process) firstBatchSince(operations int) memdisk.Operation {
-	since := p.disk.Operations()[operations:]
-	return since[slices.IndexFunc(since, func(o memdisk.Operation) bool {
-		return o.Kind == memdisk.OperationWrite && path.Ext(o.Path) == ".wal"
-	})]
-}
-
 // R11, R13: all logs have a hole of more windows than a view change has ticks.
 func TestANewPrimaryClosesALongHoleInTime(t *testing.T) {
 	t.Parallel()
@@ -188,8 +174,7 @@ func TestANewPrimaryClosesALongHoleInTime(t *testing.T) {
 	c := newCluster(t, vsr.PolicyPersisted, 1)
 	c.options = func(o *replica.Options) { o.Log.FileBytes = 4 << 20 }
 	c.config = func(config *replica.Config) { config.Timers.ViewChangeStatusTicks = ticks }
-	c.boot()
-	session := c.register(0)
+	session := c.start()
 	for n := range ops {
 		c.request(write(0, session, n+1, 1, 2))
 	}
@@ -206,18 +191,14 @@ func TestANewPrimaryClosesALongHoleInTime(t *testing.T) {
 func TestAReplicaThatHasRejoinedIsNotWipedAgainByRot(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, vsr.PolicyPersisted, 1)
-	c.boot()
-	session, p := c.register(0), c.processes[2]
+	session, p := c.start(), c.processes[2]
 	c.reboot()
 	c.primary(0)
-	p.kill(false)
-	p.disk = memdisk.New(9)
-	require.NoError(t, replica.Format(p.disk, clusterID))
-	c.config = func(config *replica.Config) { config.Fresh = false }
+	p.replaceDisk(9)
 	p.boot()
 	booted := len(p.disk.Operations())
 	c.ticks(200)
-	state := p.firstBatchSince(booted)
+	state := p.logWrites(booted)[0]
 	c.request(longWrite(session, 1))
 	c.processes[1].rotNewest(rots["header"])
 	c.request(write(0, session, 2, 1, 7))

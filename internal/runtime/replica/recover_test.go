@@ -13,6 +13,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/members"
 	"github.com/viewstamp/viewstamp/internal/runtime/replica"
+	"github.com/viewstamp/viewstamp/internal/storage"
 	"github.com/viewstamp/viewstamp/internal/storage/datadir"
 	"github.com/viewstamp/viewstamp/internal/storage/memdisk"
 	"github.com/viewstamp/viewstamp/internal/storage/wal"
@@ -54,8 +55,7 @@ func (p *process) tearQueued() {
 func TestASoloReplicaBootsOverWhatADeathTore(t *testing.T) {
 	t.Parallel()
 	c := soloCluster(t, 2)
-	c.boot()
-	session := c.register(0)
+	session := c.start()
 	require.Zero(t, c.request(write(0, session, 1, 1, 2)).Status)
 	p := c.processes[0]
 	for i := range 3 {
@@ -80,17 +80,13 @@ func TestASoloReplicaBootsOverWhatAStateRecordNamesAndADeathTore(t *testing.T) {
 	t.Parallel()
 	c := soloCluster(t, 1)
 	c.policy = vsr.PolicyReplicated
-	c.boot()
-	session := c.register(0)
+	session := c.start()
 	p := c.processes[0]
-	body := make([]byte, 8*memdisk.SectorBytes)
-	long := write(0, session, 1, 1, 2)
-	long.Body = append(long.Body, body...)
-	p.hosts[0].Request(long)
+	p.hosts[0].Request(pad(write(0, session, 1, 1, 2), rotLong))
 	p.append()
 	p.hosts[0].RepeatState()
 	p.append()
-	p.rotBody(len(body))
+	p.rotBody()
 	p.kill(false)
 	p.boot()
 	require.Zero(t, c.request(write(0, session, 1, 1, 3)).Status)
@@ -106,8 +102,7 @@ func TestASoloReplicaKeepsAnOpThatWasTornAndRepaired(t *testing.T) {
 	t.Parallel()
 	for _, policy := range []vsr.Policy{vsr.PolicyPersisted, vsr.PolicyReplicated} {
 		c := newCluster(t, policy, 1)
-		c.boot()
-		session, primary, last := c.register(0), c.processes[0], c.processes[1]
+		session, primary, last := c.start(), c.processes[0], c.processes[1]
 		long := write(0, session, 1, 1, 2)
 		long.Body = append(long.Body, bytes.Repeat([]byte{7}, 4*memdisk.SectorBytes)...)
 		primary.hosts[0].Request(long)
@@ -125,9 +120,7 @@ func TestASoloReplicaKeepsAnOpThatWasTornAndRepaired(t *testing.T) {
 		c.ticks(replica.RestTicks)
 		require.Equal(t, uint64(3), last.value(1))
 
-		for _, p := range c.processes {
-			p.kill(false)
-		}
+		c.kill(false)
 		c.config = func(config *replica.Config) {
 			config.Members = &members.List{
 				Members: []members.Member{{Node: 1}}, Epochs: []members.Epoch{{Voters: members.Only(1)}},
@@ -145,8 +138,7 @@ func TestASoloReplicaDoesNotBootOverRot(t *testing.T) {
 	for name, offsets := range rots {
 		for behind := range 2 {
 			c := soloCluster(t, 1)
-			c.boot()
-			session, p := c.register(0), c.processes[0]
+			session, p := c.start(), c.processes[0]
 			require.Zero(t, c.request(longWrite(session, 1)).Status)
 			for range behind {
 				require.Zero(t, c.request(write(0, session, 2, 1, 3)).Status)
@@ -171,8 +163,7 @@ func TestASoloReplicaDoesNotBootOverRot(t *testing.T) {
 func TestASoloReplicaDoesNotBootOverAGap(t *testing.T) {
 	t.Parallel()
 	c := soloCluster(t, 1)
-	c.boot()
-	c.writes(c.register(0), 1, 3)
+	c.writes(c.start(), 1, 3)
 	p := c.processes[0]
 	p.kill(false)
 	const batch = 2 * memdisk.SectorBytes
@@ -190,16 +181,16 @@ func TestASoloReplicaDoesNotBootOverAGap(t *testing.T) {
 	}
 }
 
-// rotBody flips a bit in the middle of the batch with a body so long, whose index stays legible.
-func (p *process) rotBody(long int) {
-	batch := p.batchOf(long)
+// rotBody flips a bit in the middle of the newest long batch, whose index stays legible.
+func (p *process) rotBody() {
+	batch := p.newestLongBatch()
 	require.NoError(p.c.t, p.disk.FlipBits(batch.Path, batch.Offset+batch.Bytes/2, 1))
 }
 
-// batchOf is the write of the newest batch with a body so long.
-func (p *process) batchOf(long int) (batch memdisk.Operation) {
+// newestLongBatch is the write of the newest batch with a body of rotLong bytes.
+func (p *process) newestLongBatch() (batch memdisk.Operation) {
 	for _, op := range p.disk.Operations() {
-		if op.Kind == memdisk.OperationWrite && op.Bytes > int64(long) && op.Bytes < 4*int64(long) {
+		if op.Kind == memdisk.OperationWrite && op.Bytes > rotLong && op.Bytes < 4*rotLong {
 			batch = op
 		}
 	}
@@ -211,17 +202,12 @@ func (p *process) batchOf(long int) (batch memdisk.Operation) {
 // short log would nack what it has forgotten, and one more that never had it would cut it.
 func TestALogThatEndsBelowARottenPrepareIsInDoubt(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, vsr.PolicyPersisted, 1)
-	c.boot()
-	session := c.register(0)
-	body := make([]byte, 8*memdisk.SectorBytes)
-	request := write(0, session, 1, 1, 2)
-	request.Body = append(request.Body, body...)
-	require.Zero(t, c.request(request).Status)
+	c, session := started(t)
+	require.Zero(t, c.request(pad(write(0, session, 1, 1, 2), rotLong)).Status)
 	c.ticks(20)
 	p := c.processes[2]
 	require.EqualValues(t, 2, p.hosts[0].Standing().Head)
-	p.rotBody(len(body))
+	p.rotBody()
 	p.kill(false)
 	p.boot()
 	assert.EqualValues(t, 1, p.hosts[0].Standing().Head)
@@ -236,26 +222,23 @@ func TestALogGoesOnBehindARottenPrepareOfACheckpoint(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, vsr.PolicyPersisted, 1)
 	c.config = func(config *replica.Config) { config.CheckpointOps = 8 }
-	c.boot()
-	session := c.register(0)
+	session := c.start()
 	p := c.processes[2]
 	p.still = replica.StateQueue
-	body := make([]byte, 8*memdisk.SectorBytes)
 	for n := 1; n <= 11; n++ {
 		request := write(0, session, n, 1, uint64(n))
 		if n == 1 {
-			request.Body = append(request.Body, body...)
+			pad(request, rotLong)
 		}
 		require.Zero(t, c.request(request).Status)
 		c.ticks(20)
 	}
 	require.EqualValues(t, 12, p.hosts[0].Standing().Head)
 	for p.storage.Ready(replica.StateQueue) { // The host does not hear of these writes.
-		_, err := p.storage.Work(replica.StateQueue)
-		require.NoError(t, err)
+		must(p.storage.Work(replica.StateQueue))
 	}
 	require.EqualValues(t, 8, p.storage.Groups()[0].Checkpoint.Op)
-	p.rotBody(len(body))
+	p.rotBody()
 	p.kill(false)
 	p.still = 0
 	p.boot()
@@ -267,30 +250,11 @@ func TestALogGoesOnBehindARottenPrepareOfACheckpoint(t *testing.T) {
 
 // logFiles returns the content of the log's files, by name.
 func (p *process) logFiles() map[string][]byte {
-	t := p.c.t
-	names, err := p.disk.List(datadir.Log)
-	require.NoError(t, err)
 	files := make(map[string][]byte)
-	for _, name := range names {
-		f, err := p.disk.Open(path.Join(datadir.Log, name))
-		require.NoError(t, err)
-		size, err := f.Size()
-		require.NoError(t, err)
-		files[name] = make([]byte, size)
-		_, err = f.ReadAt(files[name], 0)
-		require.NoError(t, err)
-		require.NoError(t, f.Close())
+	for _, name := range must(p.disk.List(datadir.Log)) {
+		files[name] = must(storage.ReadFile(p.disk, path.Join(datadir.Log, name)))
 	}
 	return files
-}
-
-// removeLog is what somebody does who needs room.
-func (p *process) removeLog() {
-	names, err := p.disk.List(datadir.Log)
-	require.NoError(p.c.t, err)
-	for _, name := range names {
-		require.NoError(p.c.t, p.disk.Remove(path.Join(datadir.Log, name)))
-	}
 }
 
 // A replica whose newest state records are gone, as somebody has put back files of its log that are
@@ -298,9 +262,7 @@ func (p *process) removeLog() {
 // quorum, and comes back with the log of the others.
 func TestALostStateRecordDoesNotTakeTheLogViewBack(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, vsr.PolicyPersisted, 1)
-	c.boot()
-	session := c.register(0)
+	c, session := started(t)
 	p := c.processes[2]
 	older := p.logFiles()
 	c.processes[1].hosts[0].LeaveView()
@@ -309,7 +271,7 @@ func TestALostStateRecordDoesNotTakeTheLogViewBack(t *testing.T) {
 	require.Zero(t, c.request(write(0, session, 1, 1, 2)).Status)
 	require.Equal(t, wire.View(1), p.storage.Groups()[0].LogView)
 	p.kill(false)
-	p.removeLog()
+	p.removeFiles(datadir.Log)
 	for name, content := range older {
 		f, err := p.disk.Create(path.Join(datadir.Log, name))
 		require.NoError(t, err)
@@ -332,13 +294,11 @@ func TestALostStateRecordDoesNotTakeTheLogViewBack(t *testing.T) {
 // committed with its word (R15, R16).
 func TestAReplicaWhoseLogWasRemovedDoesNotBoot(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, vsr.PolicyPersisted, 1)
-	c.boot()
-	session := c.register(0)
+	c, session := started(t)
 	require.Zero(t, c.request(write(0, session, 1, 1, 2)).Status)
 	p := c.processes[1]
 	p.kill(false)
-	p.removeLog()
+	p.removeFiles(datadir.Log)
 	_, err := replica.Open(p.disk, p.storageOptions())
 	require.ErrorIs(t, err, wal.ErrGone)
 	require.NotContains(t, err.Error(), "\n")

@@ -54,19 +54,15 @@ func newHistory(t *testing.T) *history {
 // requestsOfHistory take one op each. The third client evicts the second, which was used less
 // recently than the first. One list comes too late to succeed.
 func requestsOfHistory() []*wire.Request {
-	register := func(client uint64) *wire.Request {
-		return &wire.Request{
-			Client: wire.ClientID{Lo: client}, Number: 1, Operation: wire.OperationRegister,
-		}
-	}
 	list := func(version uint64, cluster string) *wire.Request {
 		l := members.Founders(cluster, []members.Address{{Mesh: "a:1"}, {Mesh: "b:1"}, {Mesh: "c:1"}})
 		l.Version = version
 		return &wire.Request{Operation: members.OperationList, Body: l.Encode()}
 	}
 	return []*wire.Request{
-		register(1), register(2), write(0, 1, 1, 1, 10), list(1, "first"), register(3),
-		list(1, "late"), write(0, 1, 2, 1, 20), list(2, "second"), write(0, 1, 3, 2, 30),
+		registration(0, 1), registration(0, 2), write(0, 1, 1, 1, 10), list(1, "first"),
+		registration(0, 3), list(1, "late"), write(0, 1, 2, 1, 20), list(2, "second"),
+		write(0, 1, 3, 2, 30),
 	}
 }
 

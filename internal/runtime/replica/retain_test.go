@@ -14,8 +14,7 @@ import (
 func lagging(t *testing.T) (*cluster, wire.SessionNumber) {
 	c := checkpointing(t, 1)
 	c.options = nil // A large WAL asks for no space.
-	c.boot()
-	session := c.register(0)
+	session := c.start()
 	c.writes(session, 1, every/2)
 	c.processes[2].kill(false)
 	c.writes(session, every/2+1, every+2)
@@ -55,8 +54,7 @@ func TestBackupsExecuteWithoutHeartbeats(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, vsr.PolicyPersisted, 1)
 	c.drop = func(m wire.Message) bool { return m.Command() == wire.CommandCommit }
-	c.boot()
-	c.writes(c.register(0), 1, 5)
+	c.writes(c.start(), 1, 5)
 	for _, p := range c.processes[1:] {
 		now := p.hosts[0].Standing()
 		assert.Equal(t, now.Head-1, now.CommitMin)
@@ -70,9 +68,7 @@ func TestAPrimaryThatLostItsFirstPrepareDoesNotResume(t *testing.T) {
 		c := newCluster(t, policy, 1)
 		c.boot()
 		first := c.processes[0]
-		first.hosts[0].Request(&wire.Request{
-			Client: wire.ClientID{Lo: 2}, Number: 1, Operation: wire.OperationRegister,
-		})
+		first.hosts[0].Request(registration(0, 2))
 		first.kill(false)
 		c.settle()
 		require.EqualValues(t, 1, c.processes[1].hosts[0].Standing().Head, "sent before the write")

@@ -18,8 +18,7 @@ import (
 func TestAStateRecordCountsWhenItIsFlushedWhateverThePolicy(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, vsr.PolicyReplicated, 1)
-	c.boot()
-	session := c.register(0)
+	session := c.start()
 	require.Zero(t, c.request(write(0, session, 1, 1, 2)).Status)
 	var before []int
 	for _, p := range c.processes {
@@ -61,8 +60,7 @@ func TestAnUnreadableOpIsRepairedAndExecuted(t *testing.T) {
 	c := newCluster(t, vsr.PolicyPersisted, 1)
 	c.machine = func(*process) statemachine.Machine { return &counter{} }
 	log := c.logged()
-	c.boot()
-	session := c.register(0)
+	session := c.start()
 	long := bytes.Repeat([]byte{7}, 8*memdisk.SectorBytes)
 	for i := 1; i <= 3; i++ {
 		request := write(0, session, i, 1, 2)

@@ -20,8 +20,7 @@ func TestTheScrubDoesNotFillTheQueueOfASlowDisk(t *testing.T) {
 	}
 	jobs := 0
 	for ; storage.Ready(replica.SegmentQueue); jobs++ {
-		_, err := storage.Work(replica.SegmentQueue)
-		require.NoError(t, err)
+		must(storage.Work(replica.SegmentQueue))
 	}
 	require.Equal(t, 1, jobs)
 }
@@ -51,8 +50,7 @@ func TestASnapshotThatCannotBeReproducedIsReplacedAtTheNextOp(t *testing.T) {
 		machines[p.id] = &varying{Register: statemachine.NewRegister().(*statemachine.Register)}
 		return machines[p.id]
 	}
-	c.boot()
-	session := c.register(0)
+	session := c.start()
 	c.writes(session, 1, 3)
 	p := c.primary(0)
 	p.hosts[0].Cover()

@@ -26,8 +26,7 @@ func TestAGroupGoesOnAfterAPowerLossThatFollowsAnAdoption(t *testing.T) {
 		o.Kernel = kernel
 		o.Bounds = wal.Bounds{UnflushedTicks: 1000, UnflushedBytes: 1 << 20}
 	}
-	c.boot()
-	session := c.register(0)
+	session := c.start()
 	c.processes[2].kill(false)
 	c.writes(session, 1, 6)
 	c.drop = func(m wire.Message) bool { return m.Command() == wire.CommandRepairPrepare }
@@ -56,8 +55,7 @@ func TestALogIsSyncedAlthoughItsLastOpWaitedForSpace(t *testing.T) {
 	c.options = func(o *replica.Options) {
 		o.Bounds = wal.Bounds{UnflushedTicks: 1000, UnflushedBytes: 1 << 20}
 	}
-	c.boot()
-	session, p := c.register(0), c.processes[0]
+	session, p := c.start(), c.processes[0]
 	h := p.hosts[0]
 	askForLog := func() {
 		h.Receive(&wire.RequestStartView{Cluster: p.storageOptions().Cluster, Replica: 2, Head: 1})
@@ -101,8 +99,7 @@ func TestASoloReplicaSyncsItsOpsBeforeItStoresANewView(t *testing.T) {
 	c.options = func(o *replica.Options) {
 		o.Bounds = wal.Bounds{UnflushedTicks: 1000, UnflushedBytes: 1 << 20}
 	}
-	c.boot()
-	c.writes(c.register(0), 1, 2)
+	c.writes(c.start(), 1, 2)
 	p := c.processes[0]
 	before, view := len(p.disk.Operations()), p.hosts[0].Standing().LogView
 	p.hosts[0].LeaveView()

@@ -23,46 +23,52 @@ func TestABackupWithASmallerWALCatchesUp(t *testing.T) {
 				name := fmt.Sprintf("%d groups, %d files, ops of %d bytes", groups, files, bodyBytes)
 				t.Run(name, func(t *testing.T) {
 					t.Parallel()
-					catchUpWithSmallWAL(t, groups, files, bodyBytes)
+					l := lag{groups: groups, ops: 150, bodyBytes: bodyBytes, files: files, fileBytes: 16 << 10}
+					for _, h := range l.catchUp(t, 30_000).hosts {
+						require.Zero(t, h.Counters().Installed)
+					}
 				})
 			}
 		}
 	}
 }
 
-func catchUpWithSmallWAL(t *testing.T, groups, files, bodyBytes int) {
+// lag describes a backup that has missed so many ops in each group, and the files of its WAL.
+type lag struct {
+	groups, ops, bodyBytes, files int
+	fileBytes                     int64
+}
+
+// catchUp boots the backup, and requires that it executes all ops within so many ticks.
+func (l lag) catchUp(t *testing.T, ticks int) *process {
 	t.Helper()
-	const ops = 150
-	c := newCluster(t, vsr.PolicyPersisted, groups)
+	c := newCluster(t, vsr.PolicyPersisted, l.groups)
 	backup := c.processes[2]
 	c.options = func(o *replica.Options) {
 		o.Log.FileBytes = 16 << 20
 		if o.Incarnation.Hi == uint64(backup.id)+1 {
-			o.Log.FileBytes, o.Log.FilesMax = 16<<10, files
+			o.Log.FileBytes, o.Log.FilesMax = l.fileBytes, l.files
 		}
 	}
 	c.boot()
 	c.ticks(20)
 	backup.kill(false)
-	for group := range wire.GroupID(groups) {
+	for group := range wire.GroupID(l.groups) {
 		session := c.register(group)
-		for number := 1; number < ops; number++ {
-			request := write(group, session, number, 1, 1)
-			request.Body = append(request.Body, make([]byte, bodyBytes)...)
-			c.request(request)
+		for number := 1; number < l.ops; number++ {
+			c.request(pad(write(group, session, number, 1, 1), l.bodyBytes))
 		}
 	}
 	backup.boot()
-	behind := func(h *replica.Host) bool { return h.Standing().CommitMin < ops }
+	behind := func(h *replica.Host) bool { return h.Standing().CommitMin < wire.Op(l.ops) }
 	hosts := slices.Collect(maps.Values(backup.hosts))
-	for tick := 0; tick < 30_000 && slices.ContainsFunc(hosts, behind); tick++ {
+	for tick := 0; tick < ticks && slices.ContainsFunc(hosts, behind); tick++ {
 		c.ticks(1)
 	}
-	for group := range wire.GroupID(groups) {
-		require.Zero(t, backup.hosts[group].Counters().Installed)
-		now := backup.hosts[group].Standing()
-		require.Equal(t, wire.Op(ops), now.CommitMin, "group %d: %+v", group, now)
+	for group, h := range backup.hosts {
+		require.EqualValues(t, l.ops, h.Standing().CommitMin, "group %d: %+v", group, h.Standing())
 	}
+	return backup
 }
 
 func TestALongWALIsReleasedInStepsBetweenAppends(t *testing.T) {
@@ -76,9 +82,7 @@ func TestALongWALIsReleasedInStepsBetweenAppends(t *testing.T) {
 		c.ticks(20)
 		session := c.register(0)
 		for number := 1; number < 40; number++ {
-			request := write(0, session, number, 1, 1)
-			request.Body = append(request.Body, make([]byte, 40<<10)...)
-			c.request(request)
+			c.request(pad(write(0, session, number, 1, 1), 40<<10))
 		}
 		c.ticks(50)
 		batches, _ = c.processes[0].storage.Counts()
@@ -95,29 +99,5 @@ func TestALongWALIsReleasedInStepsBetweenAppends(t *testing.T) {
 // larger than its WAL.
 func TestTheHeadersOfManyLaggingGroupsDoNotFillAWAL(t *testing.T) {
 	t.Parallel()
-	const groups, ops = 24, 30
-	c := newCluster(t, vsr.PolicyPersisted, groups)
-	backup := c.processes[2]
-	c.options = func(o *replica.Options) {
-		o.Log.FileBytes = 16 << 20
-		if o.Incarnation.Hi == uint64(backup.id)+1 {
-			o.Log.FileBytes, o.Log.FilesMax = 32<<10, 6
-		}
-	}
-	c.boot()
-	c.ticks(20)
-	backup.kill(false)
-	for group := range wire.GroupID(groups) {
-		session := c.register(group)
-		for number := 1; number < ops; number++ {
-			c.request(write(group, session, number, 1, 1))
-		}
-	}
-	backup.boot()
-	behind := func(h *replica.Host) bool { return h.Standing().CommitMin < ops }
-	hosts := slices.Collect(maps.Values(backup.hosts))
-	for tick := 0; tick < 3000 && slices.ContainsFunc(hosts, behind); tick++ {
-		c.ticks(1)
-	}
-	require.False(t, slices.ContainsFunc(hosts, behind))
+	lag{groups: 24, ops: 30, files: 6, fileBytes: 32 << 10}.catchUp(t, 3000)
 }

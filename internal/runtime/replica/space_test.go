@@ -93,9 +93,7 @@ func TestALogThatIsTooFullToMoveAsksAllGroups(t *testing.T) {
 	c.drop = func(m wire.Message) bool {
 		return m.GroupID() == 1 && m.Command() == wire.CommandPrepareOK
 	}
-	c.primary(1).hosts[1].Request(&wire.Request{
-		Group: 1, Client: wire.ClientID{Lo: 1}, Number: 1, Operation: wire.OperationRegister,
-	})
+	c.primary(1).hosts[1].Request(registration(1, 1))
 	c.settle()
 	for _, p := range c.processes {
 		for range 100 { // The rest of the first file's share of the index.
@@ -114,9 +112,7 @@ func TestMoreGroupsThanTheReserveHoldsDoNotFillTheLog(t *testing.T) {
 	c := checkpointing(t, groups)
 	c.boot()
 	for g := wire.GroupID(1); g < groups; g++ {
-		c.primary(g).hosts[g].Request(&wire.Request{
-			Group: g, Client: wire.ClientID{Lo: 1}, Number: 1, Operation: wire.OperationRegister,
-		})
+		c.primary(g).hosts[g].Request(registration(g, 1))
 	}
 	c.settle()
 	session := c.register(0)
@@ -137,8 +133,7 @@ func TestMoreGroupsThanTheReserveHoldsDoNotFillTheLog(t *testing.T) {
 func withALackingBackup(t *testing.T) (*cluster, wire.SessionNumber, *process) {
 	t.Helper()
 	c := checkpointing(t, 1)
-	c.boot()
-	session, behind := c.register(0), c.processes[2]
+	session, behind := c.start(), c.processes[2]
 	behind.kill(false)
 	c.writes(session, 1, 2)
 	c.drop = func(m wire.Message) bool {
@@ -226,8 +221,7 @@ func TestAPrepareWithoutSpaceDoesNotBlockAViewChange(t *testing.T) {
 			t.Parallel()
 			c := newCluster(t, vsr.PolicyPersisted, 1)
 			c.options = small
-			c.boot()
-			session, p := c.register(0), c.processes[full]
+			session, p := c.start(), c.processes[full]
 			c.limit(full)
 			n := 0
 			for !p.storage.Full() {
@@ -244,9 +238,7 @@ func TestAPrepareWithoutSpaceDoesNotBlockAViewChange(t *testing.T) {
 
 			c.limit()
 			c.ticks(500)
-			for _, p := range c.processes {
-				p.kill(true)
-			}
+			c.kill(true)
 			c.boot()
 			c.ticks(500)
 			for _, p := range c.processes {
@@ -268,8 +260,7 @@ func TestAStateRecordFitsIntoAFileHoweverLongTheLogIs(t *testing.T) {
 			small(o)
 		}
 	}
-	c.boot()
-	session, behind := c.register(0), c.processes[2]
+	session, behind := c.start(), c.processes[2]
 	behind.still = replica.StateQueue
 	c.writes(session, 1, ops)
 	c.ticks(200)

@@ -40,8 +40,7 @@ func TestATransferGoesOnWithASenderWhoseSnapshotIsShorter(t *testing.T) {
 		}
 		return m
 	}
-	c.boot()
-	session := c.register(0)
+	session := c.start()
 	away := c.processes[2]
 	away.kill(false)
 	c.writes(session, 1, 50)

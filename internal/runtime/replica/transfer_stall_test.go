@@ -3,7 +3,6 @@ package replica_test
 import (
 	"bytes"
 	"encoding/binary"
-	"log/slog"
 	"path"
 	"strings"
 	"testing"
@@ -46,19 +45,11 @@ func (p *process) segmentBytes() (sum int64) {
 // of the 600 that it has missed. The others log to the buffer.
 func halfFetched(t *testing.T) (*partitions, *bytes.Buffer) {
 	t.Helper()
-	c, log := newPartitions(t, 10, nil), &bytes.Buffer{}
-	c.send(30)
-	c.ticks(60)
-	configure := c.config
-	c.config = func(config *replica.Config) {
-		configure(config)
-		config.Grows = partition.Sends
-		config.Log = slog.New(slog.NewTextHandler(log, nil))
-	}
+	c := withMessages(t, 30)
+	c.configure(func(config *replica.Config) { config.Grows = partition.Sends })
+	log := c.logged()
 	away := c.processes[2]
-	for _, p := range c.processes {
-		p.kill(false)
-	}
+	c.kill(false)
 	c.processes[0].boot()
 	c.processes[1].boot()
 	c.send(600)
@@ -146,11 +137,8 @@ func TestAPurgeFreesAReplicaThatHasNoRoomToCatchUp(t *testing.T) {
 		},
 		"a quota": func(p *process, limit int64) {
 			isFull := p.segmentBytes() >= limit
-			p.disk.Inject(func(op memdisk.Operation) *memdisk.Fault {
-				if isFull && op.Kind == memdisk.OperationWrite && strings.HasSuffix(op.Path, ".log") {
-					return &memdisk.Fault{Err: storage.ErrFull}
-				}
-				return nil
+			p.fail(storage.ErrFull, func(op memdisk.Operation) bool {
+				return isFull && op.Kind == memdisk.OperationWrite && strings.HasSuffix(op.Path, ".log")
 			})
 		},
 	} {

@@ -6,7 +6,6 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/internal/runtime/replica"
 )
 
@@ -21,9 +20,7 @@ func TestACheckpointTakesThePlaceOfAnExecutedOpThatIsUnreadable(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			const writes = 200
-			c := newCluster(t, vsr.PolicyPersisted, 1)
-			c.boot()
-			session := c.register(0)
+			c, session := started(t)
 			c.processes[of.lags].kill(false)
 			require.Zero(t, c.request(longWrite(session, 1)).Status)
 			c.processes[of.corrupt].rotNewest(rots["body"])

@@ -9,7 +9,6 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/runtime/replica"
 	"github.com/viewstamp/viewstamp/internal/storage/datadir"
-	"github.com/viewstamp/viewstamp/internal/storage/memdisk"
 	"github.com/viewstamp/viewstamp/internal/storage/superblock"
 	"github.com/viewstamp/viewstamp/internal/storage/wal"
 )
@@ -18,17 +17,12 @@ import (
 // holds the log of a current view, however often it restarts before; then it counts again (R16).
 func TestAReplicaOnANewDiskStaysOutUntilItHoldsTheLog(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, vsr.PolicyPersisted, 1)
-	c.boot()
-	session := c.register(0)
+	c, session := started(t)
 	for i := 1; i <= 5; i++ {
 		require.Zero(t, c.request(write(0, session, i, uint64(i), uint64(100+i))).Status)
 	}
 	lost := c.processes[2]
-	lost.kill(false)
-	lost.disk = memdisk.New(99)
-	require.NoError(t, replica.Format(lost.disk, clusterID))
-	c.config = func(config *replica.Config) { config.Fresh = false }
+	lost.replaceDisk(99)
 	c.sent = nil
 	for range 2 {
 		lost.boot()
@@ -71,17 +65,14 @@ func TestAnEmptyLogInDoubtIsNoNewDisk(t *testing.T) {
 	c.register(0)
 }
 
-// replaceDisk gives the last process of a cluster with one op an empty disk, and does not boot it.
-func replaceDisk(t *testing.T) (*cluster, *process) {
+// withEmptyDisk gives the last process of a cluster with one op an empty disk, and does not boot
+// it.
+func withEmptyDisk(t *testing.T) (*cluster, *process) {
 	t.Helper()
 	c := newCluster(t, vsr.PolicyPersisted, 1)
-	c.boot()
-	c.register(0)
+	c.start()
 	p := c.processes[2]
-	p.kill(false)
-	p.disk = memdisk.New(99)
-	require.NoError(t, replica.Format(p.disk, clusterID))
-	c.config = func(config *replica.Config) { config.Fresh = false }
+	p.replaceDisk(99)
 	return c, p
 }
 
@@ -101,7 +92,7 @@ func (p *process) rotStateRecords() {
 // R16: corruption of its new WAL does not let a replica vote that has forgotten its promises.
 func TestAReplicaOnANewDiskStaysOutWhenItsLogIsCorrupt(t *testing.T) {
 	t.Parallel()
-	c, p := replaceDisk(t)
+	c, p := withEmptyDisk(t)
 	p.boot()
 	p.kill(false)
 	p.rotStateRecords()
@@ -116,7 +107,7 @@ func TestAReplicaOnANewDiskStaysOutWhenItsLogIsCorrupt(t *testing.T) {
 // also if it has repeated its state record while it was wiped.
 func TestAReplicaThatHasRejoinedInViewZeroIsNotWipedAgain(t *testing.T) {
 	t.Parallel()
-	c, p := replaceDisk(t)
+	c, p := withEmptyDisk(t)
 	p.boot()
 	p.hosts[0].RepeatState()
 	p.work()
@@ -125,7 +116,7 @@ func TestAReplicaThatHasRejoinedInViewZeroIsNotWipedAgain(t *testing.T) {
 	require.Equal(t, vsr.StatusNormal, p.hosts[0].Standing().Status)
 	require.Zero(t, p.hosts[0].Standing().View)
 	p.kill(false)
-	p.rotIn(p.firstBatchSince(booted), []int64{128 + 64})
+	p.rotIn(p.logWrites(booted)[0], []int64{128 + 64})
 	p.boot()
 	require.True(t, p.hosts[0].Standing().Untrusted)
 	require.False(t, p.hosts[0].Wiped())
@@ -136,7 +127,7 @@ func TestAReplicaThatHasRejoinedInViewZeroIsNotWipedAgain(t *testing.T) {
 func TestTheWipedMarkOfTheFirstReleaseCounts(t *testing.T) {
 	t.Parallel()
 	for view, wiped := range []bool{true, false} {
-		_, p := replaceDisk(t)
+		_, p := withEmptyDisk(t)
 		store, err := superblock.Open(p.disk, datadir.Superblock, clusterID, datadir.Log)
 		require.NoError(t, err)
 		require.NoError(t, store.Write(superblock.GroupState{VsrState: superblock.VsrState{

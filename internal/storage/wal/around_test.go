@@ -12,6 +12,7 @@ import (
 	"github.com/viewstamp/viewstamp/internal/storage/disktest"
 	"github.com/viewstamp/viewstamp/internal/storage/memdisk"
 	"github.com/viewstamp/viewstamp/internal/storage/wal"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 func TestOnlyBatchesThatAreFlushedNextGoAroundThePageCache(t *testing.T) {
@@ -20,10 +21,9 @@ func TestOnlyBatchesThatAreFlushedNextGoAroundThePageCache(t *testing.T) {
 	l, _ := open(t, disk, 1)
 	for i, size := range []int{0, 1, 317, 4096, 9000, 100} { // Over a roll, and growing memory.
 		op := wire.Op(2*i + 1)
-		_, err := l.Append(prepare(1, op, size))
-		require.NoError(t, err)
+		mustAppend(t, l, prepare(1, op, size))
 		require.Equal(t, i, disk.Writes)
-		_, err = l.AppendToFlush(prepare(1, op+1, size), state(1, op+1, false))
+		_, err := l.AppendToFlush(prepare(1, op+1, size), state(1, op+1, false))
 		require.NoError(t, err)
 		require.Equal(t, i+1, disk.Writes)
 		require.NoError(t, l.Sync())
@@ -38,13 +38,9 @@ func TestOnlyBatchesThatAreFlushedNextGoAroundThePageCache(t *testing.T) {
 
 // prepares counts those that are present.
 func prepares(report wal.Report) int {
-	n := 0
-	for _, r := range report.Records {
-		if r.Kind == wal.KindPrepare && r.Present {
-			n++
-		}
-	}
-	return n
+	return lists.Count(report.Records, func(r wal.Recovered) bool {
+		return r.Kind == wal.KindPrepare && r.Present
+	})
 }
 
 func TestAFailedWriteAroundThePageCachePoisons(t *testing.T) {
@@ -68,8 +64,7 @@ func TestBatchesOfBothWaysShareTheirPages(t *testing.T) {
 	t.Cleanup(func() { require.NoError(t, disk.Close()) })
 	c := config(1)
 	c.FileBytes = 256 << 10
-	l, _, err := wal.Open(disk, c)
-	require.NoError(t, err)
+	l, _ := openWith(t, disk, c)
 	const ops = 300
 	written := make(chan wal.Record, ops)
 	var readers sync.WaitGroup
@@ -102,15 +97,11 @@ func TestBatchesOfBothWaysShareTheirPages(t *testing.T) {
 	require.NoError(t, l.Close())
 
 	c.Incarnation = wire.Uint128{Lo: 2}
-	l, report, err := wal.Open(disk, c)
-	require.NoError(t, err)
+	l, report := openWith(t, disk, c)
 	assert.False(t, report.Damaged, report.String())
 	assert.Equal(t, ops, prepares(report))
 	for i := range ops {
-		r := prepare(1, wire.Op(i+1), 100+i*7)
-		body, err := l.Read(r.Group, r.ID())
-		require.NoError(t, err)
-		require.Equal(t, r.Body, body)
+		requireBody(t, l, prepare(1, wire.Op(i+1), 100+i*7))
 	}
 	require.NoError(t, l.Close())
 }

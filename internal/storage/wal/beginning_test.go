@@ -25,9 +25,7 @@ func recording(boot uint64) wal.Config {
 
 func openRecording(t *testing.T, disk *memdisk.Disk, boot uint64) (*wal.Log, wal.Report) {
 	t.Helper()
-	l, report, err := wal.Open(disk, recording(boot))
-	require.NoError(t, err)
-	return l, report
+	return openWith(t, disk, recording(boot))
 }
 
 // fourFiles returns a log that records its beginning, and checkpoints that free three of its files.
@@ -40,8 +38,7 @@ func fourFiles(t *testing.T) (*memdisk.Disk, *wal.Log, map[wire.GroupID]wire.Op)
 	return disk, l, map[wire.GroupID]wire.Op{1: head}
 }
 
-func liveFiles(t *testing.T, disk *memdisk.Disk) (files []string) {
-	t.Helper()
+func liveFiles(t require.TestingT, disk storage.Disk) (files []string) {
 	names, err := disk.List(directory)
 	require.NoError(t, err)
 	for _, name := range names {
@@ -112,14 +109,6 @@ func TestWithoutTheRecordTheLowestFileIsTheBeginningAndIsRecorded(t *testing.T) 
 // The process dies at each operation of a release, and then at each operation of the next boot.
 func TestNoCrashInAReleaseLooksLikeALoss(t *testing.T) {
 	t.Parallel()
-	dieAt := func(disk *memdisk.Disk, operations int) {
-		disk.Inject(func(memdisk.Operation) *memdisk.Fault {
-			if operations--; operations < 0 {
-				return &memdisk.Fault{Err: errDisk}
-			}
-			return nil
-		})
-	}
 	for inRelease, finished := 0, false; !finished; inRelease++ {
 		disk, l, checkpoints := fourFiles(t)
 		dieAt(disk, inRelease)
@@ -164,9 +153,7 @@ func TestWithoutSpaceForTheRecordTheLogRemovesItAndReleases(t *testing.T) {
 		}
 		return nil
 	})
-	released, err := l.Release(checkpoints)
-	require.NoError(t, err)
-	assert.Equal(t, 3, released)
+	assert.Equal(t, 3, release(t, l, checkpoints))
 	disk.Inject(nil)
 	disk.PowerLoss(memdisk.Nothing)
 	_, report := openRecording(t, disk, 2)

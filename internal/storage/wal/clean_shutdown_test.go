@@ -17,18 +17,14 @@ func rebooted(t *testing.T, disk *memdisk.Disk, boot uint64) (*wal.Log, wal.Repo
 	disk.PowerLoss(memdisk.Nothing)
 	c := config(boot)
 	c.Kernel = wire.Uint128{Hi: boot}
-	l, report, err := wal.Open(disk, c)
-	require.NoError(t, err)
-	return l, report
+	return openWith(t, disk, c)
 }
 
 func TestASealedLogIsTrustedAfterAReboot(t *testing.T) {
 	t.Parallel()
-	disk := memdisk.New(1)
-	l, _ := open(t, disk, 1)
+	disk, l := fresh(t)
 	for boot := uint64(2); boot <= 3; boot++ {
-		_, err := l.Append(prepare(1, wire.Op(boot-1), 100))
-		require.NoError(t, err)
+		mustAppend(t, l, prepare(1, wire.Op(boot-1), 100))
 		require.NoError(t, l.MarkCleanShutdown())
 		var report wal.Report
 		l, report = rebooted(t, disk, boot)
@@ -46,8 +42,7 @@ func TestASealedLogIsTrustedAfterAReboot(t *testing.T) {
 func TestAnOverwriteWithoutSpaceIsAFullLog(t *testing.T) {
 	t.Parallel()
 	for _, written := range []int{0, wal.SectorBytes, 1 << 20} {
-		disk := memdisk.New(1)
-		l, _ := open(t, disk, 1)
+		disk, l := fresh(t)
 		first, retried := prepare(1, 1, 3000), prepare(1, 2, 15_000) // The retry needs a new file.
 		store(t, l, first)
 		refused := false

@@ -1,7 +1,6 @@
 package wal_test
 
 import (
-	"errors"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -47,8 +46,7 @@ func withEmptySecondFile(t *testing.T) *memdisk.Disk {
 		store(t, l, prepare(1, op+1, 317))
 		require.NoError(t, w.Update(false))
 	}
-	_, err = l.Append(prepare(1, 16, 317))
-	require.NoError(t, err)
+	mustAppend(t, l, prepare(1, 16, 317))
 	disk.PowerLoss(memdisk.Nothing)
 	return disk
 }
@@ -80,24 +78,15 @@ func TestALogThatEndsBelowAnEmptyFileIsUntrusted(t *testing.T) {
 func TestALogThatWasCutStaysUntrustedAfterACrashInItsBoot(t *testing.T) {
 	t.Parallel()
 	withOneFile := func(t *testing.T) *memdisk.Disk {
-		disk := memdisk.New(1)
-		l, _ := open(t, disk, 1)
-		for op := range wire.Op(3) {
-			store(t, l, prepare(1, op+1, 317))
-		}
+		disk, l := withThreeOps(t)
 		require.NoError(t, l.Close())
 		return disk
 	}
 	for _, prepared := range []func(*testing.T) *memdisk.Disk{withOneFile, withEmptySecondFile} {
 		for allowed, booted := 0, false; !booted; allowed++ {
-			disk, seen := prepared(t), 0
+			disk := prepared(t)
 			shortenFirstFile(t, disk)
-			disk.Inject(func(memdisk.Operation) *memdisk.Fault {
-				if seen++; seen > allowed {
-					return &memdisk.Fault{Err: errors.New("killed")}
-				}
-				return nil
-			})
+			dieAt(disk, allowed)
 			_, _, err := wal.Open(disk, config(2))
 			booted = err == nil
 			disk.Inject(nil)
@@ -110,8 +99,7 @@ func TestALogThatWasCutStaysUntrustedAfterACrashInItsBoot(t *testing.T) {
 
 func TestACorruptBodyLeavesTheOtherRecordsOfItsBatch(t *testing.T) {
 	t.Parallel()
-	disk := memdisk.New(1)
-	l, _ := open(t, disk, 1)
+	disk, l := fresh(t)
 	corrupt, last := prepare(1, 2, 2000), state(2, 4, false)
 	store(t, l, prepare(1, 1, 317), corrupt, last)
 	store(t, l, prepare(1, 3, 317))
@@ -126,11 +114,7 @@ func TestACorruptBodyLeavesTheOtherRecordsOfItsBatch(t *testing.T) {
 
 func TestALogResumesAtABatchThatHasOnlyItsBackIndex(t *testing.T) {
 	t.Parallel()
-	disk := memdisk.New(1)
-	l, _ := open(t, disk, 1)
-	for op := range wire.Op(3) {
-		store(t, l, prepare(1, op+1, 317))
-	}
+	disk, l := withThreeOps(t)
 	require.NoError(t, l.Close())
 	flip(2048, 3072-10, 3072)(t, disk) // Op 2 loses both indexes, and op 3 its front one.
 	l, report := open(t, disk, 2)

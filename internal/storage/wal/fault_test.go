@@ -73,15 +73,13 @@ func TestTheMatrixNoticesAMissingFlush(t *testing.T) {
 
 func TestAFailedFlushPoisonsForGood(t *testing.T) {
 	t.Parallel()
-	disk := memdisk.New(1)
-	l, _ := open(t, disk, 1)
-	_, err := l.Append(prepare(1, 1, 10))
-	require.NoError(t, err)
+	disk, l := fresh(t)
+	mustAppend(t, l, prepare(1, 1, 10))
 	disk.InjectAt(0, memdisk.Fault{Err: errBroken})
 	require.ErrorIs(t, l.Sync(), errBroken)
 	disk.Inject(nil)
 	require.ErrorIs(t, l.Sync(), wal.ErrPoisoned)
-	_, err = l.Append(prepare(1, 2, 10))
+	_, err := l.Append(prepare(1, 2, 10))
 	require.ErrorIs(t, err, wal.ErrPoisoned)
 	_, err = l.Release(nil)
 	require.ErrorIs(t, err, wal.ErrPoisoned)
@@ -107,15 +105,13 @@ func TestTheDoubtOfARestartEndsWithAStateRecordOnly(t *testing.T) {
 	after := func(boot, kernel uint64) (*wal.Log, bool) {
 		c := config(boot)
 		c.Kernel.Lo = kernel
-		l, report, err := wal.Open(disk, c)
-		require.NoError(t, err)
+		l, report := openWith(t, disk, c)
 		assert.False(t, report.Untrusted(1, true), "persisted")
 		return l, report.Untrusted(1, false)
 	}
 	l, _ := after(1, 77)
 	store(t, l, state(1, 1, false))
-	_, err := l.Append(prepare(1, 2, 100))
-	require.NoError(t, err)
+	mustAppend(t, l, prepare(1, 2, 100))
 	disk.PowerLoss(memdisk.Nothing)
 	_, doubt := after(2, 78)
 	assert.True(t, doubt, "another kernel")
@@ -135,8 +131,7 @@ func TestTheDoubtOfARestartEndsWithAStateRecordOnly(t *testing.T) {
 // What is left of a misdirected batch below a torn one is its index at the end.
 func TestAMisdirectedBatchBelowATornOnePutsTheLogInDoubt(t *testing.T) {
 	t.Parallel()
-	disk := memdisk.New(1)
-	l, _ := open(t, disk, 1)
+	disk, l := fresh(t)
 	batch := func(op wire.Op) (records []wal.Record) {
 		for i := range wire.Op(8) { // Their index is longer than a sector.
 			records = append(records, prepare(1, op+i, 300))
@@ -146,8 +141,7 @@ func TestAMisdirectedBatchBelowATornOnePutsTheLogInDoubt(t *testing.T) {
 	const first, bytes = 2 * wal.SectorBytes, 8 * wal.SectorBytes // Behind that of boot.
 	disk.InjectAt(0, memdisk.Fault{Elsewhere: &memdisk.Place{Path: firstFile, Offset: first + bytes}})
 	store(t, l, batch(1)...)
-	_, err := l.Append(batch(9)...)
-	require.NoError(t, err)
+	mustAppend(t, l, batch(9)...)
 	disk.PowerLoss(func(u memdisk.Unsynced) bool {
 		return u.Sector == (first+bytes)/wal.SectorBytes
 	})

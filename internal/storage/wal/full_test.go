@@ -37,15 +37,12 @@ func TestAFullDiskIsAnAnswer(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			disk := memdisk.New(1)
-			l, _ := open(t, disk, 1)
+			disk, l := fresh(t)
 			head := fillFiles(t, disk, l, 3)
 			limit(disk)
 			head = untilFull(t, l, head)
 			store(t, l, state(1, head, false))
-			n, err := l.Release(map[wire.GroupID]wire.Op{1: head})
-			require.NoError(t, err)
-			assert.Positive(t, n)
+			assert.Positive(t, release(t, l, map[wire.GroupID]wire.Op{1: head}))
 			store(t, l, prepare(1, head+1, 3000))
 		})
 	}
@@ -58,8 +55,7 @@ func TestALogResumesWhenSpaceReturns(t *testing.T) {
 	for name, restarts := range map[string]bool{"in the same process": false, "after a boot": true} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			disk := memdisk.New(1)
-			l, _ := open(t, disk, 1)
+			disk, l := fresh(t)
 			head := fillFiles(t, disk, l, 2)
 			disk.Limit(disk.UsedBytes())
 			head = untilFull(t, l, head)
@@ -78,9 +74,7 @@ func TestALogResumesWhenSpaceReturns(t *testing.T) {
 			l, report := open(t, disk, 3)
 			require.False(t, report.Damaged)
 			for op := wire.Op(1); op <= head; op++ {
-				body, err := l.Read(1, prepare(1, op, 0).ID())
-				require.NoError(t, err)
-				require.Equal(t, prepare(1, op, 3000).Body, body)
+				requireBody(t, l, prepare(1, op, 3000))
 			}
 			_, err := l.Read(2, prepare(2, 1, 0).ID())
 			require.NoError(t, err)
@@ -159,8 +153,7 @@ func TestAnErrorOfTheDiskIsPassedOn(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			disk := memdisk.New(1)
-			l, _ := open(t, disk, 1)
+			disk, l := fresh(t)
 			store(t, l, prepare(1, 1, 100))
 			disk.InjectAt(0, memdisk.Fault{Err: errBroken})
 			require.ErrorIs(t, do(l), errBroken)

@@ -6,15 +6,13 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/viewstamp/viewstamp/internal/storage/memdisk"
 	"github.com/viewstamp/viewstamp/internal/storage/wal"
 )
 
 // R14: the files of a gap are read into the memory in which the batch behind it was found.
 func TestAStateRecordBehindAGapOfFilesKeepsItsBytes(t *testing.T) {
 	t.Parallel()
-	disk := memdisk.New(1)
-	l, _ := open(t, disk, 1)
+	disk, l := fresh(t)
 	for range 3 {
 		store(t, l, prepare(1, 1, 15_500))
 		name, _, bytes := l.NewestPlace()

@@ -7,7 +7,6 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
-	"github.com/viewstamp/viewstamp/internal/storage/memdisk"
 )
 
 // The index against a map of identities, in files that go from the oldest on.
@@ -75,16 +74,13 @@ func TestIndexFindsWhatAMapOfIdentitiesFinds(t *testing.T) {
 // R17: what is moved counts when the disk has it, or a crash would leave neither.
 func TestACopyCountsOnceItIsFlushed(t *testing.T) {
 	t.Parallel()
-	log, _, err := Open(memdisk.New(1), Config{
-		Directory: "wal", FileBytes: 4096, FilesMax: 8, RecordsMax: 100,
-		Incarnation: wire.Uint128{Lo: 1},
-	})
-	require.NoError(t, err)
+	config := smallConfig()
+	config.FileBytes, config.FilesMax = 4096, 8
+	log := openSmall(t, config)
 	prepare := func(op wire.Op, fill bool) {
-		_, err := log.Append(Record{Head: Head{
+		mustAppend(t, log, Record{Head: Head{
 			Kind: KindPrepare, Group: 1, Op: op, Checksum: wire.Checksum{Lo: uint64(op)}, Fill: fill,
 		}, Body: make([]byte, 1200)})
-		require.NoError(t, err)
 	}
 	prepare(1, false)
 	for op := wire.Op(2); log.Files() < 2; op++ {

@@ -15,11 +15,7 @@ import (
 // read.
 func tornDisk(t *testing.T) *memdisk.Disk {
 	t.Helper()
-	disk := memdisk.New(1)
-	l, _ := open(t, disk, 1)
-	for op := wire.Op(1); op <= 3; op++ {
-		store(t, l, prepare(1, op, 317))
-	}
+	disk, l := withThreeOps(t)
 	name, offset, bytes := l.NewestPlace()
 	disk.PowerLoss(memdisk.Everything)
 	for at := offset + 100; at < offset+bytes; at++ {
@@ -38,13 +34,10 @@ func TestAMarkOfDoubtStaysWhileAGroupReliesOnIt(t *testing.T) {
 	head := fillFiles(t, disk, l, 4)
 	store(t, l, prepare(2, 1, 100), state(1, head, false))
 	checkpoints := map[wire.GroupID]wire.Op{1: head, 2: 1}
-	n, err := l.Release(checkpoints)
-	require.NoError(t, err)
-	assert.Zero(t, n, "group 2 has no state record: it is in doubt by the mark alone")
+	assert.Zero(t, release(t, l, checkpoints),
+		"group 2 has no state record: it is in doubt by the mark alone")
 	store(t, l, state(2, 1, true))
-	n, err = l.Release(checkpoints)
-	require.NoError(t, err)
-	assert.Positive(t, n)
+	assert.Positive(t, release(t, l, checkpoints))
 	disk.PowerLoss(memdisk.Nothing)
 	_, report = open(t, disk, 3)
 	assert.True(t, report.Untrusted(2, true), "says its state record")
@@ -60,14 +53,10 @@ func TestAMarkOfDoubtStaysForAGroupOfWhichTheLogHasNothing(t *testing.T) {
 	head := fillFiles(t, disk, l, 4)
 	store(t, l, state(1, head, false))
 	checkpoints := map[wire.GroupID]wire.Op{1: head, 2: 0}
-	n, err := l.Release(checkpoints)
-	require.NoError(t, err)
-	assert.Zero(t, n)
+	assert.Zero(t, release(t, l, checkpoints))
 	assert.Equal(t, map[wire.GroupID]wal.Need{2: {State: true}}, l.Blocking(checkpoints))
 	store(t, l, state(2, 0, true))
-	n, err = l.Release(checkpoints)
-	require.NoError(t, err)
-	assert.Positive(t, n)
+	assert.Positive(t, release(t, l, checkpoints))
 	disk.PowerLoss(memdisk.Nothing)
 	_, report := open(t, disk, 3)
 	assert.True(t, report.Untrusted(2, true))
@@ -76,18 +65,11 @@ func TestAMarkOfDoubtStaysForAGroupOfWhichTheLogHasNothing(t *testing.T) {
 // R14: what lies in an older file is flushed, or a flush of the newest would speak for it.
 func TestARollFlushesTheFileBefore(t *testing.T) {
 	t.Parallel()
-	disk := memdisk.New(1)
-	l, _ := open(t, disk, 1)
+	disk, l := fresh(t)
 	var records []wal.Record
-	for op := wire.Op(1); ; op++ {
+	for op := wire.Op(1); len(liveFiles(t, disk)) < 2; op++ {
 		records = append(records, prepare(1, op, 3000))
-		_, err := l.Append(records[op-1])
-		require.NoError(t, err)
-		names, err := disk.List(directory)
-		require.NoError(t, err)
-		if live(names) == 2 {
-			break
-		}
+		mustAppend(t, l, records[op-1])
 	}
 	require.NoError(t, l.Sync())
 	disk.PowerLoss(memdisk.Nothing)
@@ -125,12 +107,10 @@ func TestTheDamageStaysUntilTheMarkOfDoubtIsDurable(t *testing.T) {
 // it do not change that.
 func TestAReportKnowsWhichRecordsTheirBootSawFlushed(t *testing.T) {
 	t.Parallel()
-	disk := memdisk.New(1)
-	l, _ := open(t, disk, 1)
+	disk, l := fresh(t)
 	store(t, l, prepare(1, 1, 317))
 	for op := wire.Op(2); op <= 3; op++ {
-		_, err := l.Append(prepare(1, op, 317))
-		require.NoError(t, err)
+		mustAppend(t, l, prepare(1, op, 317))
 	}
 	for boot := range uint64(3) {
 		disk.Kill()

@@ -2,6 +2,7 @@ package wal_test
 
 import (
 	"bufio"
+	"bytes"
 	"encoding/binary"
 	"fmt"
 	"os"
@@ -15,6 +16,7 @@ import (
 	"github.com/viewstamp/viewstamp/internal/harness/spawn"
 	"github.com/viewstamp/viewstamp/internal/storage"
 	"github.com/viewstamp/viewstamp/internal/storage/wal"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 const (
@@ -169,18 +171,14 @@ func TestAKilledProcessLosesNothingThatItAcknowledged(t *testing.T) {
 				if test.otherKernel {
 					c.Kernel.Lo++
 				}
-				l, report, err := wal.Open(disk, c)
-				require.NoError(t, err)
+				l, report := openWith(t, disk, c)
 				defer func() { require.NoError(t, l.Close()) }()
 				want := make([]wal.Record, test.want)
 				for i := range want {
 					want[i] = prepare(1, wire.Op(i+1), killedBytes)
 				}
 				requireHolds(t, l, report, want...)
-				var reasons []wal.Reason
-				for _, d := range report.Discarded {
-					reasons = append(reasons, d.Reason)
-				}
+				reasons := lists.Map(report.Discarded, func(d wal.Discard) wal.Reason { return d.Reason })
 				assert.Equal(t, test.wantReasons, reasons)
 				inDoubt := test.wantPersists
 				if policy != policyPersisted {
@@ -213,9 +211,7 @@ func setMarks(t *testing.T, path string, mark uint64) {
 		if chain != nil {
 			copy(front[32:48], chain)
 		}
-		sum := wire.ChecksumOf(front[:112])
-		binary.LittleEndian.PutUint64(front[112:], sum.Lo)
-		binary.LittleEndian.PutUint64(front[120:], sum.Hi)
+		reseal(front, wire.ChecksumOf(front[:112]))
 		chain = append([]byte(nil), front[112:128]...)
 		copy(batch[len(batch)-len(front):], front[128:])
 		copy(batch[len(batch)-128:], front[:128])
@@ -229,10 +225,6 @@ func damage(t *testing.T, path string, from, to int64) {
 	f, err := os.OpenFile(path, os.O_RDWR, 0)
 	require.NoError(t, err)
 	defer func() { require.NoError(t, f.Close()) }()
-	garbage := make([]byte, to-from)
-	for i := range garbage {
-		garbage[i] = 0xa5
-	}
-	_, err = f.WriteAt(garbage, from)
+	_, err = f.WriteAt(bytes.Repeat([]byte{0xa5}, int(to-from)), from)
 	require.NoError(t, err)
 }

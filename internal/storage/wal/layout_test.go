@@ -20,11 +20,7 @@ func TestTheLayoutOfABatchIsTheOneInTheDocuments(t *testing.T) {
 	r := prepare(3, 9, 30)
 	r.LogView, r.Fill = 4, true
 	store(t, l, r)
-	f, err := disk.Open(firstFile)
-	require.NoError(t, err)
-	b := make([]byte, 2048)
-	_, err = f.ReadAt(b, 0)
-	require.NoError(t, err)
+	b := readFirstFile(t, disk)[:2048]
 	boot, batch := b[:1024], b[1024:]
 	assert.Equal(t, "VSJ3", string(batch[:4]))
 	u32 := func(at int) uint32 { return binary.LittleEndian.Uint32(batch[at:]) }
@@ -56,11 +52,7 @@ func TestABatchOfSeveralRecordsHasOneChecksumOfAll(t *testing.T) {
 	disk := memdisk.New(1)
 	l, _ := open(t, disk, 5)
 	store(t, l, prepare(3, 9, 30), prepare(4, 1, 40))
-	f, err := disk.Open(firstFile)
-	require.NoError(t, err)
-	batch := make([]byte, 1024)
-	_, err = f.ReadAt(batch, 1024)
-	require.NoError(t, err)
+	batch := readFirstFile(t, disk)[1024:2048]
 	assert.Equal(t, sumOf(batch[128:256])[:8], batch[96:104], "index")
 	assert.Equal(t, sumOf(batch[128 : 256+70])[:8], batch[104:112], "index and bodies")
 }
@@ -77,9 +69,7 @@ func TestAKnownChecksumOfABodyIsTaken(t *testing.T) {
 	known, wrong := prepare(1, 1, 300), prepare(1, 2, 300)
 	known.ChecksumBody, wrong.ChecksumBody = wire.ChecksumOf(known.Body), wire.Checksum{Lo: 1}
 	store(t, l, known, wrong)
-	body, err := l.Read(1, known.ID())
-	require.NoError(t, err)
-	assert.Equal(t, known.Body, body)
-	_, err = l.Read(1, wrong.ID())
+	requireBody(t, l, known)
+	_, err := l.Read(1, wrong.ID())
 	require.ErrorIs(t, err, wal.ErrDamaged)
 }

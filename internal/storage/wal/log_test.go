@@ -8,11 +8,13 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+	"go.uber.org/multierr"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/storage"
 	"github.com/viewstamp/viewstamp/internal/storage/memdisk"
 	"github.com/viewstamp/viewstamp/internal/storage/wal"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 const (
@@ -29,9 +31,29 @@ func config(boot uint64) wal.Config {
 }
 
 func open(t require.TestingT, disk storage.Disk, boot uint64) (*wal.Log, wal.Report) {
-	l, report, err := wal.Open(disk, config(boot))
+	return openWith(t, disk, config(boot))
+}
+
+func openWith(t require.TestingT, disk storage.Disk, c wal.Config) (*wal.Log, wal.Report) {
+	l, report, err := wal.Open(disk, c)
 	require.NoError(t, err)
 	return l, report
+}
+
+// fresh returns a new disk and the log of its first boot.
+func fresh(t require.TestingT) (*memdisk.Disk, *wal.Log) {
+	disk := memdisk.New(1)
+	l, _ := open(t, disk, 1)
+	return disk, l
+}
+
+// withThreeOps is fresh with three synced batches of one prepare each.
+func withThreeOps(t require.TestingT) (*memdisk.Disk, *wal.Log) {
+	disk, l := fresh(t)
+	for op := range wire.Op(3) {
+		store(t, l, prepare(1, op+1, 317))
+	}
+	return disk, l
 }
 
 // prepare is an op of a group with a body that is like no other's.
@@ -50,9 +72,40 @@ func state(group wire.GroupID, head wire.Op, doubt bool) wal.Record {
 }
 
 func store(t require.TestingT, l *wal.Log, records ...wal.Record) {
+	mustAppend(t, l, records...)
+	require.NoError(t, l.Sync())
+}
+
+func mustAppend(t require.TestingT, l *wal.Log, records ...wal.Record) {
 	_, err := l.Append(records...)
 	require.NoError(t, err)
-	require.NoError(t, l.Sync())
+}
+
+// release returns how many files the checkpoints have freed.
+func release(t require.TestingT, l *wal.Log, checkpoints map[wire.GroupID]wire.Op) int {
+	n, err := l.Release(checkpoints)
+	require.NoError(t, err)
+	return n
+}
+
+func requireBody(t require.TestingT, l *wal.Log, r wal.Record) {
+	body, err := l.Read(r.Group, r.ID())
+	require.NoError(t, err, "op %d", r.Op)
+	require.Equal(t, r.Body, body)
+}
+
+func readFirstFile(t require.TestingT, disk storage.Disk) []byte {
+	content, err := storage.ReadFile(disk, firstFile)
+	require.NoError(t, err)
+	return content
+}
+
+// overwrite changes a part of a file, and does not sync it.
+func overwrite(t require.TestingT, disk storage.Disk, name string, offset int64, b []byte) {
+	f, err := disk.Open(name)
+	require.NoError(t, err)
+	_, err = f.WriteAt(b, offset)
+	require.NoError(t, multierr.Combine(err, f.Close()))
 }
 
 // requireHolds checks that the log has exactly these prepares, with their bodies.
@@ -67,9 +120,7 @@ func requireHolds(
 			require.Equal(t, r.Body, report.Records[i].Body)
 			continue
 		}
-		body, err := l.Read(r.Group, r.ID())
-		require.NoError(t, err)
-		require.Equal(t, r.Body, body)
+		requireBody(t, l, r)
 	}
 }
 
@@ -114,9 +165,7 @@ func TestALogOnTheOperatingSystem(t *testing.T) {
 			store(t, l, prepare(1, head, 3000))
 		}
 		store(t, l, state(1, head, false))
-		n, err := l.Release(map[wire.GroupID]wire.Op{1: head})
-		require.NoError(t, err)
-		require.Positive(t, n)
+		require.Positive(t, release(t, l, map[wire.GroupID]wire.Op{1: head}))
 		require.NoError(t, l.Close())
 	}
 }
@@ -142,26 +191,20 @@ func TestSeed003(t *testing.T) {
 			disk := memdisk.New(1)
 			c := config(1)
 			c.FileBytes = 64 << 10
-			l, _, err := wal.Open(disk, c)
-			require.NoError(t, err)
+			l, _ := openWith(t, disk, c)
 			var records []wal.Record
 			for op := range wire.Op(30) {
 				records = append(records, prepare(1, op+1, 317))
-				_, err := l.Append(records[op])
-				require.NoError(t, err)
+				mustAppend(t, l, records[op])
 				if tc.flushed {
 					require.NoError(t, l.Sync())
 				}
 			}
 			tc.crash(disk)
 			c.Incarnation.Lo++
-			l, report, err := wal.Open(disk, c)
-			require.NoError(t, err)
+			l, report := openWith(t, disk, c)
 			requireHolds(t, l, report, records[:tc.kept]...)
-			var reasons []wal.Reason
-			for _, d := range report.Discarded {
-				reasons = append(reasons, d.Reason)
-			}
+			reasons := lists.Map(report.Discarded, func(d wal.Discard) wal.Reason { return d.Reason })
 			assert.Equal(t, tc.reasons, reasons)
 		})
 	}
@@ -197,11 +240,7 @@ func TestDoubt(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			disk := memdisk.New(1)
-			l, _ := open(t, disk, 1)
-			for op := range wire.Op(3) {
-				store(t, l, prepare(1, op+1, 317))
-			}
+			disk, _ := withThreeOps(t)
 			disk.Kill()
 			if tc.harm != nil {
 				tc.harm(t, disk)
@@ -209,8 +248,7 @@ func TestDoubt(t *testing.T) {
 			c := config(2)
 			c.Kernel.Lo = tc.kernel
 			for boot := range 2 { // The second boot knows it from the first one's mark.
-				l, report, err := wal.Open(disk, c)
-				require.NoError(t, err)
+				l, report := openWith(t, disk, c)
 				if boot == 0 || tc.persisted {
 					assert.Equal(t, tc.persisted, report.Untrusted(1, true), "boot %d: %s", boot, report)
 					assert.Equal(t, tc.replicated, report.Untrusted(1, false))
@@ -233,8 +271,7 @@ func flip(places ...int64) func(*testing.T, *memdisk.Disk) {
 // A group's doubt ends with its own state record, and with nothing else.
 func TestDoubtEndsWithAStateRecord(t *testing.T) {
 	t.Parallel()
-	disk := memdisk.New(1)
-	l, _ := open(t, disk, 1)
+	disk, l := fresh(t)
 	store(t, l, prepare(1, 1, 10), prepare(2, 1, 10))
 	store(t, l, prepare(1, 2, 10))
 	disk.Kill()
@@ -260,8 +297,7 @@ func TestEachFlippedBitIsClassified(t *testing.T) {
 		disk := memdisk.New(1)
 		c := config(1)
 		c.FileBytes = 8 << 10
-		l, _, err := wal.Open(disk, c)
-		require.NoError(t, err)
+		l, _ := openWith(t, disk, c)
 		for _, r := range records {
 			store(t, l, r)
 		}
@@ -278,8 +314,7 @@ func TestEachFlippedBitIsClassified(t *testing.T) {
 		require.NoError(t, disk.FlipBits(firstFile, int64(bit/8), 1<<(bit%8)))
 		c := config(2)
 		c.FileBytes = 8 << 10
-		l, report, err := wal.Open(disk, c)
-		require.NoError(t, err)
+		l, report := openWith(t, disk, c)
 		require.NotEmpty(t, report.Discarded, "bit %d: %s", bit, report)
 		at := int64(bit / 8)
 		d := report.Discarded[0]
@@ -315,46 +350,27 @@ func TestEachFlippedBitIsClassified(t *testing.T) {
 func fillFiles(t require.TestingT, disk storage.Disk, l *wal.Log, files int) wire.Op {
 	for op := wire.Op(1); ; op++ {
 		store(t, l, prepare(1, op, 3000))
-		if names, err := disk.List(directory); err != nil || live(names) == files {
-			require.NoError(t, err)
+		if len(liveFiles(t, disk)) == files {
 			return op
 		}
 	}
 }
 
-func live(names []string) int {
-	n := 0
-	for _, name := range names {
-		if len(name) == len("0000000000000001.wal") {
-			n++
-		}
-	}
-	return n
-}
-
 // R17: only what a checkpoint covers goes, and only under a newer state record.
 func TestRelease(t *testing.T) {
 	t.Parallel()
-	disk := memdisk.New(1)
-	l, _ := open(t, disk, 1)
+	disk, l := fresh(t)
 	head := fillFiles(t, disk, l, 3)
-	release := func(op wire.Op) int {
-		n, err := l.Release(map[wire.GroupID]wire.Op{1: op})
-		require.NoError(t, err)
-		return n
-	}
-	assert.Zero(t, release(head), "no state record stands above")
-	_, err := l.Append(state(1, head, false))
-	require.NoError(t, err)
-	assert.Zero(t, release(head), "it is not flushed")
+	releaseTo := func(op wire.Op) int { return release(t, l, map[wire.GroupID]wire.Op{1: op}) }
+	assert.Zero(t, releaseTo(head), "no state record stands above")
+	mustAppend(t, l, state(1, head, false))
+	assert.Zero(t, releaseTo(head), "it is not flushed")
 	require.NoError(t, l.Sync())
-	assert.Zero(t, release(1), "the checkpoint covers too little")
-	assert.Equal(t, 2, release(head))
-	_, err = l.Read(1, prepare(1, 1, 0).ID())
+	assert.Zero(t, releaseTo(1), "the checkpoint covers too little")
+	assert.Equal(t, 2, releaseTo(head))
+	_, err := l.Read(1, prepare(1, 1, 0).ID())
 	require.ErrorIs(t, err, wal.ErrAbsent, "released bodies count no more (R3)")
-	body, err := l.Read(1, prepare(1, head, 0).ID())
-	require.NoError(t, err)
-	assert.Equal(t, prepare(1, head, 3000).Body, body)
+	requireBody(t, l, prepare(1, head, 3000))
 
 	// Files are used again as they are, and what is left over in them is known for what it is.
 	next := head
@@ -383,8 +399,7 @@ func TestMisdirectedAndLostWritesPutTheLogInDoubt(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			disk := memdisk.New(1)
-			l, _ := open(t, disk, 1)
+			disk, l := fresh(t)
 			store(t, l, prepare(1, 1, 100))
 			disk.Inject(func(op memdisk.Operation) *memdisk.Fault {
 				if op.Kind == memdisk.OperationWrite {
@@ -407,8 +422,7 @@ func TestMisdirectedAndLostWritesPutTheLogInDoubt(t *testing.T) {
 
 func TestForeignFilesAreRefused(t *testing.T) {
 	t.Parallel()
-	disk := memdisk.New(1)
-	l, _ := open(t, disk, 1)
+	disk, l := fresh(t)
 	require.NoError(t, l.Close())
 	_, err := disk.Create("wal/notes.txt")
 	require.NoError(t, err)
@@ -454,8 +468,7 @@ func TestBadInputIsRefused(t *testing.T) {
 // that takes its place.
 func TestABodyIsFoundBehindAFileThatWasDropped(t *testing.T) {
 	t.Parallel()
-	disk := memdisk.New(1)
-	l, _ := open(t, disk, 1)
+	disk, l := fresh(t)
 	op := fillFiles(t, disk, l, 2)
 	empty, err := disk.Create(fmt.Sprintf("wal/%016x.wal", uint64(l.Newest()+1)))
 	require.NoError(t, err)
@@ -465,8 +478,6 @@ func TestABodyIsFoundBehindAFileThatWasDropped(t *testing.T) {
 	for next := op + 1; next < op+8; next++ {
 		r := prepare(1, next, 3000)
 		store(t, l, r)
-		body, err := l.Read(1, r.ID())
-		require.NoError(t, err)
-		require.Equal(t, r.Body, body)
+		requireBody(t, l, r)
 	}
 }

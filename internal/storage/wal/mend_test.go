@@ -13,10 +13,8 @@ import (
 // and every later batch are corrupted (R15).
 func TestCorruptionBehindAnEmptyFirstSectorIsDetected(t *testing.T) {
 	t.Parallel()
-	disk := memdisk.New(1)
-	l, _ := open(t, disk, 1)
-	_, err := l.Append(prepare(1, 1, 2000))
-	require.NoError(t, err)
+	disk, l := fresh(t)
+	mustAppend(t, l, prepare(1, 1, 2000))
 	_, torn, size := l.NewestPlace()
 	disk.PowerLoss(func(u memdisk.Unsynced) bool { return u.Sector != torn/wal.SectorBytes })
 
@@ -67,10 +65,7 @@ func TestALostWriteStaysDetectedWhenAllLaterBatchesAreDestroyed(t *testing.T) {
 	_, last, size := l.NewestPlace()
 	disk.PowerLoss(memdisk.Nothing)
 
-	f, err := disk.Open(firstFile)
-	require.NoError(t, err)
-	_, err = f.WriteAt(make([]byte, last+size-behind), behind)
-	require.NoError(t, err)
+	overwrite(t, disk, firstFile, behind, make([]byte, last+size-behind))
 	_, report = open(t, disk, 3)
 	require.Empty(t, report.Records)
 	require.True(t, report.Untrusted(1, true))

@@ -20,8 +20,7 @@ func TestStateRecordsAloneDoNotFillTheLog(t *testing.T) {
 	for name, moves := range map[string]bool{"with moving": true, "without": false} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			disk := memdisk.New(1)
-			l, _ := open(t, disk, 1)
+			disk, l := fresh(t)
 			head := untilFull(t, l, 0)
 			store(t, l, prepare(2, 1, 100), state(2, 1, false)) // Another group, in the same file.
 			refused, moved := 0, 0
@@ -49,9 +48,7 @@ func TestStateRecordsAloneDoNotFillTheLog(t *testing.T) {
 			l, report := open(t, disk, 2)
 			require.False(t, report.Damaged)
 			for op := wire.Op(1); op <= head; op++ {
-				body, err := l.Read(1, prepare(1, op, 0).ID())
-				require.NoError(t, err, "op %d", op)
-				require.Equal(t, prepare(1, op, 3000).Body, body)
+				requireBody(t, l, prepare(1, op, 3000))
 			}
 			_, err := l.Read(2, prepare(2, 1, 0).ID())
 			require.NoError(t, err)
@@ -70,9 +67,7 @@ func moveOldest(t *testing.T, l *wal.Log) int {
 			require.NoError(t, l.Sync())
 		}
 	}
-	released, err := l.Release(nil)
-	require.NoError(t, err)
-	require.Positive(t, released)
+	require.Positive(t, release(t, l, nil))
 	require.LessOrEqual(t, l.Files(), config(1).FilesMax+2)
 	return moved
 }
@@ -80,18 +75,14 @@ func moveOldest(t *testing.T, l *wal.Log) int {
 // Mutant release_unsynced_copy: a file whose bodies have copies goes only when these are flushed.
 func TestACopyThatIsNotFlushedLetsNothingGo(t *testing.T) {
 	t.Parallel()
-	disk := memdisk.New(1)
-	l, _ := open(t, disk, 1)
+	disk, l := fresh(t)
 	head := fillFiles(t, disk, l, 2)
 	_, err := l.Move(nil)
 	require.NoError(t, err)
 	store(t, l, state(1, head, false))
-	n, err := l.Release(nil)
-	require.NoError(t, err)
-	require.Equal(t, 1, n, "the file that was moved")
+	require.Equal(t, 1, release(t, l, nil), "the file that was moved")
 
-	disk = memdisk.New(1)
-	l, _ = open(t, disk, 1)
+	disk, l = fresh(t)
 	head = fillFiles(t, disk, l, 2)
 	store(t, l, state(1, head, false))
 	written := 0
@@ -121,8 +112,7 @@ func TestACopyThatIsNotFlushedLetsNothingGo(t *testing.T) {
 // R12: a boot knows of a body that was lost after the file has gone in which it was.
 func TestTheLossOfABodyIsMovedWithItsNeighbours(t *testing.T) {
 	t.Parallel()
-	disk := memdisk.New(1)
-	l, _ := open(t, disk, 1)
+	disk, l := fresh(t)
 	store(t, l, prepare(1, 1, 317), prepare(1, 2, 317))
 	store(t, l, prepare(2, 1, 15_000))
 	flip(1024+260)(t, disk)
@@ -171,8 +161,7 @@ func TestALogIsNotTightByWhatItsFilesCannotHold(t *testing.T) {
 func smallIndex(t *testing.T, disk *memdisk.Disk, boot uint64) *wal.Log {
 	c := config(boot)
 	c.RecordsMax = 40
-	l, _, err := wal.Open(disk, c)
-	require.NoError(t, err)
+	l, _ := openWith(t, disk, c)
 	return l
 }
 
@@ -213,8 +202,7 @@ func TestAnOnlyFileThatFillsTheIndexGoes(t *testing.T) {
 	store(t, l, slices.Repeat([]wal.Record{state(1, 0, false)}, 40)...)
 	_, err := l.Append(prepare(1, 1, 10))
 	require.ErrorIs(t, err, wal.ErrFull)
-	_, err = l.Release(nil)
-	require.NoError(t, err)
+	release(t, l, nil)
 	moveOldest(t, l)
 	store(t, l, prepare(1, 1, 10))
 }

@@ -10,15 +10,10 @@ import (
 
 // FuzzOpen: whatever a file holds, Open makes a log of it that a second boot finds again.
 func FuzzOpen(f *testing.F) {
-	disk := memdisk.New(1)
-	l, _ := open(f, disk, 1)
+	disk, l := fresh(f)
 	store(f, l, prepare(1, 1, 30), state(1, 1, true))
 	store(f, l, prepare(1, 2, 900))
-	file, err := disk.Open(firstFile)
-	require.NoError(f, err)
-	valid := make([]byte, 4096)
-	_, err = file.ReadAt(valid, 0)
-	require.NoError(f, err)
+	valid := readFirstFile(f, disk)[:4096]
 	f.Add(valid)
 	f.Add(valid[1024:])
 	f.Add([]byte{})

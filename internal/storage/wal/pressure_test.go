@@ -7,32 +7,26 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
-	"github.com/viewstamp/viewstamp/internal/storage/memdisk"
 )
 
 // What keeps the oldest file is named: ops above a checkpoint, or a state record that none has
 // followed. Exactly then the file stays.
 func TestTheGroupsThatKeepTheOldestFileAreNamed(t *testing.T) {
 	t.Parallel()
-	config := Config{
-		Directory: "wal", FileBytes: 4096, FilesMax: 8, RecordsMax: 100,
-		Incarnation: wire.Uint128{Lo: 1},
-	}
-	log, _, err := Open(memdisk.New(1), config)
-	require.NoError(t, err)
+	config := smallConfig()
+	config.FileBytes, config.FilesMax = 4096, 8
+	log := openSmall(t, config)
 	prepare := func(group wire.GroupID, op wire.Op) {
-		_, err := log.Append(Record{
+		mustAppend(t, log, Record{
 			Head: Head{
 				Kind: KindPrepare, Group: group, Op: op,
 				Checksum: wire.Checksum{Lo: uint64(op), Hi: uint64(group)},
 			},
 			Body: make([]byte, 1200),
 		})
-		require.NoError(t, err)
 	}
 	state := func(group wire.GroupID) {
-		_, err := log.Append(Record{Head: Head{Kind: KindState, Group: group}})
-		require.NoError(t, err)
+		mustAppend(t, log, Record{Head: Head{Kind: KindState, Group: group}})
 		require.NoError(t, log.Sync())
 	}
 	checkpoints := map[wire.GroupID]wire.Op{}

@@ -92,11 +92,9 @@ func TestEachReason(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			disk := memdisk.New(1)
-			l, _ := open(t, disk, 1)
+			disk, l := fresh(t)
 			for op := wire.Op(1); op <= 4; op++ {
-				_, err := l.Append(prepare(1, op, 100))
-				require.NoError(t, err)
+				mustAppend(t, l, prepare(1, op, 100))
 				if tc.flushed {
 					require.NoError(t, l.Sync())
 				}
@@ -118,37 +116,24 @@ func TestEachReason(t *testing.T) {
 
 // copyBatch copies a batch to another place of the file.
 func copyBatch(t *testing.T, disk *memdisk.Disk, from, to int64) {
-	f, err := disk.Open(firstFile)
-	require.NoError(t, err)
-	b := make([]byte, batchBytes)
-	_, err = f.ReadAt(b, from*batchBytes)
-	require.NoError(t, err)
-	_, err = f.WriteAt(b, to*batchBytes)
-	require.NoError(t, err)
+	overwrite(t, disk, firstFile, to*batchBytes, readFirstFile(t, disk)[from*batchBytes:][:batchBytes])
 }
 
 // dieBeforeClearing boots up to where the boot's own batch is flushed, and puts back what the
 // boot has cleared behind it.
 func dieBeforeClearing(t *testing.T, disk *memdisk.Disk) {
-	f, err := disk.Open(firstFile)
-	require.NoError(t, err)
-	left := make([]byte, batchBytes)
-	_, err = f.ReadAt(left, 4*batchBytes)
-	require.NoError(t, err)
+	left := readFirstFile(t, disk)[4*batchBytes:][:batchBytes]
 	_, report := open(t, disk, 2)
 	require.True(t, report.Damaged)
-	_, err = f.WriteAt(left, 4*batchBytes)
-	require.NoError(t, err)
+	overwrite(t, disk, firstFile, 4*batchBytes, left)
 	disk.Kill()
 }
 
 // A later boot syncs the torn batch that it has adopted. That does not make the damage corruption.
 func TestATornWriteIsNotCalledCorruptionAtLaterBoots(t *testing.T) {
 	t.Parallel()
-	disk := memdisk.New(1)
-	l, _ := open(t, disk, 1)
-	_, err := l.Append(prepare(1, 1, 100))
-	require.NoError(t, err)
+	disk, l := fresh(t)
+	mustAppend(t, l, prepare(1, 1, 100))
 	disk.Kill()
 	require.NoError(t, disk.FlipBits(firstFile, batchBytes+300, 1))
 	for boot := range uint64(3) {

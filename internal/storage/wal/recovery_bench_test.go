@@ -21,8 +21,7 @@ func BenchmarkOpen(b *testing.B) {
 			require.NoError(b, err)
 			c := wal.DefaultConfig(directory)
 			c.FileBytes, c.Incarnation.Lo = 4<<20, 1
-			l, _, err := wal.Open(disk, c)
-			require.NoError(b, err)
+			l, _ := openWith(b, disk, c)
 			body := make([]byte, size)
 			for op := wire.Op(1); int(op)*size < logBytes; {
 				var records []wal.Record
@@ -31,8 +30,7 @@ func BenchmarkOpen(b *testing.B) {
 					records[len(records)-1].Body = body
 					op++
 				}
-				_, err := l.Append(records...)
-				require.NoError(b, err)
+				mustAppend(b, l, records...)
 			}
 			require.NoError(b, l.Sync())
 			require.NoError(b, l.Close())
@@ -40,8 +38,7 @@ func BenchmarkOpen(b *testing.B) {
 			b.ReportAllocs()
 			for b.Loop() {
 				c.Incarnation.Lo++
-				l, _, err := wal.Open(disk, c)
-				require.NoError(b, err)
+				l, _ := openWith(b, disk, c)
 				require.NoError(b, l.Close())
 			}
 			require.NoError(b, disk.Close())

@@ -16,19 +16,12 @@ import (
 // then goes into another, whose bodies are found.
 func TestBodiesAreFoundBehindAFileThatWasRemoved(t *testing.T) {
 	t.Parallel()
-	disk := memdisk.New(1)
-	l, _ := open(t, disk, 1)
+	disk, l := fresh(t)
 	op := wire.Op(0)
-	files := func() int {
-		names, err := disk.List(directory)
-		require.NoError(t, err)
-		return live(names)
-	}
-	for files() < 2 { // The first batch of the second file is not flushed.
+	for len(liveFiles(t, disk)) < 2 { // The first batch of the second file is not flushed.
 		require.NoError(t, l.Sync())
 		op++
-		_, err := l.Append(prepare(1, op, 900))
-		require.NoError(t, err)
+		mustAppend(t, l, prepare(1, op, 900))
 	}
 	powerOff(disk)
 
@@ -40,9 +33,7 @@ func TestBodiesAreFoundBehindAFileThatWasRemoved(t *testing.T) {
 	requireHolds(t, l, report, kept...)
 	again := prepare(1, op, 700)
 	store(t, l, again)
-	body, err := l.Read(again.Group, again.ID())
-	require.NoError(t, err)
-	require.Equal(t, again.Body, body)
+	requireBody(t, l, again)
 }
 
 // R15: files have their whole size before they have a name, so no crash leaves one that ends early.
@@ -51,8 +42,7 @@ func TestAFileThatWasCutShortIsNoCleanEnd(t *testing.T) {
 	for name, size := range map[string]int64{"between two batches": 2048, "to nothing": 0} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			disk := memdisk.New(1)
-			l, _ := open(t, disk, 1)
+			disk, l := fresh(t)
 			store(t, l, prepare(1, 1, 317))
 			store(t, l, prepare(1, 2, 317))
 			file, err := disk.Open(firstFile)
@@ -73,21 +63,15 @@ func TestAFileThatWasCutShortIsNoCleanEnd(t *testing.T) {
 // has left. It is no part of that.
 func TestABatchWithinAStaleOneHasItsOwnReason(t *testing.T) {
 	t.Parallel()
-	disk := memdisk.New(1)
-	l, _ := open(t, disk, 1)
+	disk, l := fresh(t)
 	store(t, l, prepare(1, 1, 14_900))
 	stale := slices.Clone(disk.Contents(firstFile, false)[1024:2048])
 	store(t, l, state(1, 1, false))
-	_, err := l.Release(map[wire.GroupID]wire.Op{1: 1})
-	require.NoError(t, err)
+	release(t, l, map[wire.GroupID]wire.Op{1: 1})
 	for op := range wire.Op(2) {
-		_, err = l.Append(prepare(1, 2+op, 317))
-		require.NoError(t, err)
+		mustAppend(t, l, prepare(1, 2+op, 317))
 	}
-	file, err := disk.Open("wal/0000000000000003.wal")
-	require.NoError(t, err)
-	_, err = file.WriteAt(stale, 1024)
-	require.NoError(t, err)
+	overwrite(t, disk, "wal/0000000000000003.wal", 1024, stale)
 	disk.Kill()
 	_, report := open(t, disk, 2)
 	require.Contains(t, report.String(), "offset=2048 bytes=1024 records=1 body_bytes=317 reason=orph")
@@ -103,12 +87,10 @@ func TestTheSignOfARestartStaysForAGroupWithoutARecord(t *testing.T) {
 	for boot := range uint64(3) {
 		c := config(2 + boot)
 		c.Kernel.Lo++
-		l, report, err := wal.Open(disk, c)
-		require.NoError(t, err)
+		l, report := openWith(t, disk, c)
 		require.True(t, report.Untrusted(2, false), "at boot %d", 2+boot)
 		store(t, l, prepare(1, wire.Op(1+boot), 14_900), state(1, wire.Op(1+boot), false))
-		_, err = l.Release(map[wire.GroupID]wire.Op{1: wire.Op(1 + boot), 2: 0})
-		require.NoError(t, err)
+		release(t, l, map[wire.GroupID]wire.Op{1: wire.Op(1 + boot), 2: 0})
 		disk.Kill()
 	}
 }

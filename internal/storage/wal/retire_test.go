@@ -25,9 +25,7 @@ func TestAReleasedFileDoesNotComeBack(t *testing.T) {
 		require.ErrorIs(t, err, errDisk)
 		disk.Kill()
 		l, _ = open(t, disk, 2)
-		released, err := l.Release(covered)
-		require.NoError(t, err)
-		require.Positive(t, released)
+		require.Positive(t, release(t, l, covered))
 		disk.PowerLoss(memdisk.Nothing)
 		_, report := open(t, disk, 3)
 		require.False(t, report.Damaged, "seed %d: %s", seed, report)
@@ -49,6 +47,16 @@ func failNth(disk *memdisk.Disk, kind memdisk.OperationKind, n uint64, after boo
 			if n--; n == 0 {
 				return &memdisk.Fault{Err: errDisk, After: after}
 			}
+		}
+		return nil
+	})
+}
+
+// dieAt lets so many operations succeed, and all later ones fail.
+func dieAt(disk *memdisk.Disk, operations int) {
+	disk.Inject(func(memdisk.Operation) *memdisk.Fault {
+		if operations--; operations < 0 {
+			return &memdisk.Fault{Err: errDisk}
 		}
 		return nil
 	})

@@ -28,17 +28,13 @@ func TestEveryByteOfASealedRecordIsGuarded(t *testing.T) {
 	disk, record := memdisk.New(1), sealed(1, 40)
 	l, _ := open(t, disk, 1)
 	store(t, l, record)
-	file, err := disk.Open(firstFile)
-	require.NoError(t, err)
 	start := bytes.Index(disk.Contents(firstFile, false), record.Body)
 	require.Positive(t, start)
 	for i, b := range record.Body {
-		_, err = file.WriteAt([]byte{b ^ 1}, int64(start+i))
-		require.NoError(t, err)
-		_, err = l.Read(1, record.ID())
+		overwrite(t, disk, firstFile, int64(start+i), []byte{b ^ 1})
+		_, err := l.Read(1, record.ID())
 		require.ErrorIs(t, err, wal.ErrDamaged, "byte %d", i)
-		_, err = file.WriteAt([]byte{b}, int64(start+i))
-		require.NoError(t, err)
+		overwrite(t, disk, firstFile, int64(start+i), []byte{b})
 	}
 	require.NoError(t, l.Close())
 	l, report := open(t, disk, 2)
@@ -49,18 +45,14 @@ func TestEveryByteOfASealedRecordIsGuarded(t *testing.T) {
 // batches of version 3 in the same file for damage, and erase them.
 func TestAFileOfVersion2IsFilledInThatVersion(t *testing.T) {
 	t.Parallel()
-	disk := memdisk.New(1)
-	l, _ := open(t, disk, 1)
+	disk, l := fresh(t)
 	require.NoError(t, l.Close())
 	first := bytes.Clone(disk.Contents(firstFile, false)[:1024]) // The boot's empty batch.
 	for _, header := range [][]byte{first, first[1024-128:]} {
 		header[3] = '2'
 		reseal(header, wire.ChecksumOf(header[:112]))
 	}
-	file, err := disk.Open(firstFile)
-	require.NoError(t, err)
-	_, err = file.WriteAt(first, 0)
-	require.NoError(t, err)
+	overwrite(t, disk, firstFile, 0, first)
 
 	l, _ = open(t, disk, 2)
 	var records []wal.Record

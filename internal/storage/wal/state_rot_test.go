@@ -6,15 +6,13 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
-	"github.com/viewstamp/viewstamp/internal/storage/memdisk"
 )
 
 // The last batch holds a prepare and a state record that rots: its index is legible and says that
 // the log went on. What it held is gone, so every group is in doubt, also after the next boot.
 func TestALastBatchWhoseStateRecordRotsPutsAllInDoubt(t *testing.T) {
 	t.Parallel()
-	disk := memdisk.New(1)
-	l, _ := open(t, disk, 1)
+	disk, l := fresh(t)
 	store(t, l, prepare(1, 1, 317))
 	store(t, l, state(2, 4, false), prepare(1, 2, 317))
 	require.NoError(t, l.Close())
@@ -38,19 +36,12 @@ func TestALogThatLosesItsOnlyBatchIsInDoubt(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			disk := memdisk.New(1)
-			l, _ := open(t, disk, 1)
+			disk, l := fresh(t)
 			store(t, l, prepare(1, 1, 14_900))
 			store(t, l, state(1, 1, false))
-			released, err := l.Release(map[wire.GroupID]wire.Op{1: 1})
-			require.NoError(t, err)
-			require.Equal(t, 1, released)
+			require.Equal(t, 1, release(t, l, map[wire.GroupID]wire.Op{1: 1}))
 			require.NoError(t, l.Close())
-			file, err := disk.Open("wal/0000000000000003.wal")
-			require.NoError(t, err)
-			_, err = file.WriteAt(make([]byte, lost.bytes), lost.offset)
-			require.NoError(t, err)
-			require.NoError(t, file.Close())
+			overwrite(t, disk, "wal/0000000000000003.wal", lost.offset, make([]byte, lost.bytes))
 			for boot := range uint64(2) {
 				l, report := open(t, disk, 2+boot)
 				require.True(t, report.Untrusted(1, true), report)

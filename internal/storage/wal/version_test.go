@@ -9,7 +9,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
-	"github.com/viewstamp/viewstamp/internal/storage/memdisk"
 	"github.com/viewstamp/viewstamp/internal/storage/wal"
 )
 
@@ -47,19 +46,13 @@ func TestALogOfAnotherVersionIsRefusedAndLeftAlone(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			disk := memdisk.New(1)
-			l, _ := open(t, disk, 1)
+			disk, l := fresh(t)
 			kept := prepare(1, 1, 100)
 			store(t, l, kept)
 			require.NoError(t, l.Close())
-			file, err := disk.Open(firstFile)
-			require.NoError(t, err)
-			before := make([]byte, 16<<10)
-			_, err = file.ReadAt(before, 0)
-			require.NoError(t, err)
+			before := readFirstFile(t, disk)
 			tc.harm(before)
-			_, err = file.WriteAt(before, 0)
-			require.NoError(t, err)
+			overwrite(t, disk, firstFile, 0, before)
 			names, err := disk.List(directory)
 			require.NoError(t, err)
 
@@ -79,10 +72,7 @@ func TestALogOfAnotherVersionIsRefusedAndLeftAlone(t *testing.T) {
 			assert.Equal(t, wal.VersionError{Path: firstFile, Version: tc.want}, *version)
 			require.ErrorContains(t, err, "open log: "+firstFile+" has version '"+
 				string(rune(tc.want))+"' of the log's format, expected '3': ")
-			after := make([]byte, len(before))
-			_, err = file.ReadAt(after, 0)
-			require.NoError(t, err)
-			assert.True(t, slices.Equal(before, after), "the file is as it was")
+			assert.True(t, slices.Equal(before, readFirstFile(t, disk)), "the file is as it was")
 			left, err := disk.List(directory)
 			require.NoError(t, err)
 			assert.Equal(t, names, left)

@@ -27,9 +27,7 @@ func withNewSpare(t *testing.T, bodyBytes int) *growingLog {
 	t.Helper()
 	g := &growingLog{t: t, disk: memdisk.New(1), config: config(1)}
 	g.config.FileBytes, g.config.RecordsMax = 14<<20, 16 // A file ends after four records.
-	var err error
-	g.Log, _, err = wal.Open(g.disk, g.config)
-	require.NoError(t, err)
+	g.Log, _ = openWith(t, g.disk, g.config)
 	for range 9 {
 		require.Empty(t, g.store(bodyBytes))
 	}
@@ -62,8 +60,7 @@ func (g *growingLog) requireSurvivesPowerLoss() {
 	g.disk.Inject(nil)
 	g.disk.PowerLoss(memdisk.Nothing)
 	g.config.Incarnation = config(2).Incarnation
-	_, report, err := wal.Open(g.disk, g.config)
-	require.NoError(g.t, err)
+	_, report := openWith(g.t, g.disk, g.config)
 	require.False(g.t, report.Damaged, "%s", report)
 	require.EqualValues(g.t, g.head, prepares(report))
 }

@@ -10,18 +10,14 @@ import (
 	"github.com/viewstamp/viewstamp/impl/client"
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/internal/runtime/groups"
-	"github.com/viewstamp/viewstamp/internal/runtime/process"
 )
 
 var errNotPermitted = client.StatusError(protocol.StatusUnauthorized)
 
 // reformatForIggy gives all directories the Iggy profile.
 func (p *processes) reformatForIggy() {
-	for i, dir := range p.dirs {
-		require.NoError(p.t, os.RemoveAll(dir))
-		require.NoError(p.t, process.Format(dir, groups.Identity{
-			Cluster: "processes", Replica: i, Replicas: len(p.dirs), Iggy: true,
-		}, 1))
+	for i := range p.dirs {
+		p.reformat(i, groups.Identity{Iggy: true})
 	}
 }
 

@@ -176,10 +176,7 @@ func TestSendsAndPollsSayWhyNoConnectionWasMade(t *testing.T) {
 	c := newCertified(t)
 	c.serve()
 	app := connect(t, c.options())
-	_, err := app.CreateStream(t.Context(), "s")
-	require.NoError(t, err)
-	_, err = app.CreateTopic(t.Context(), inS.Stream, topicName, 1)
-	require.NoError(t, err)
+	createInS(t, app, 1)
 	require.NoError(t, sendBytes(t, app, 1))
 	c.stop()
 	c.issue(meshtest.Sign(nil, time.Now().Add(month)), month, loopback)
@@ -187,6 +184,7 @@ func TestSendsAndPollsSayWhyNoConnectionWasMade(t *testing.T) {
 
 	var b batch.Builder
 	require.NoError(t, b.Append(batch.Message{Payload: []byte("next")}))
+	var err error
 	for name, call := range map[string]func(context.Context) error{
 		"send": func(ctx context.Context) error {
 			_, err := app.Send(ctx, inS, b.Bytes(), false)

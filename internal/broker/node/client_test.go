@@ -6,12 +6,14 @@ import (
 	"io"
 	"math/rand/v2"
 	"net"
+	"slices"
 	"time"
 
 	"github.com/viewstamp/viewstamp/impl/batch"
 	"github.com/viewstamp/viewstamp/impl/client"
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // tester is a client of these tests: the session of package client on a blocking connection,
@@ -80,14 +82,14 @@ func (c *tester) next(out client.Output) client.Output {
 			return c.session.Disconnected()
 		}
 	case out.Pause != 0:
-		pause(20 * time.Millisecond)
+		time.Sleep(20 * time.Millisecond)
 		return c.session.Retry()
 	}
 	if c.conn == nil {
 		conn, err := net.DialTimeout("tcp", c.addresses[c.at], time.Second)
 		if err != nil {
 			c.leave()
-			pause(20 * time.Millisecond)
+			time.Sleep(20 * time.Millisecond)
 			return client.Output{}
 		}
 		c.conn = conn
@@ -103,12 +105,6 @@ func (c *tester) next(out client.Output) client.Output {
 		c.heard = append(c.heard, from.Reply)
 	}
 	return c.session.Receive(frame)
-}
-
-// pause lets the others work for a while.
-func pause(d time.Duration) {
-	timer := time.NewTimer(d)
-	<-timer.C
 }
 
 // leave goes to the next address.
@@ -160,6 +156,10 @@ func (c *tester) do(code protocol.Code, body protocol.Body) ([]byte, error) {
 
 // topicName is that of all topics here.
 const topicName = "t"
+
+func topicOf(stream string) *protocol.TopicRef {
+	return &protocol.TopicRef{Stream: protocol.Named(stream), Topic: protocol.Named(topicName)}
+}
 
 // createTopic makes a stream with one topic.
 func (c *tester) createTopic(
@@ -272,11 +272,7 @@ func (c *tester) pollAs(
 	code protocol.Code, stream string, partition uint32, from uint64, count uint32,
 ) ([]string, error) {
 	messages, err := c.pollMessages(code, stream, partition, from, count)
-	var payloads []string
-	for _, m := range messages {
-		payloads = append(payloads, string(m.Payload))
-	}
-	return payloads, err
+	return lists.Map(messages, func(m batch.Message) string { return string(m.Payload) }), err
 }
 
 func (c *tester) pollMessages(
@@ -301,9 +297,7 @@ func (c *tester) pollMessages(
 		if err != nil {
 			return nil, err
 		}
-		for m := range b.Messages() {
-			messages = append(messages, m)
-		}
+		messages = slices.AppendSeq(messages, b.Messages())
 		rest = behind
 	}
 	return messages, nil

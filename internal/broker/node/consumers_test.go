@@ -33,11 +33,8 @@ func TestProcessConsumerGroupsShareATopic(t *testing.T) {
 	a, b, dead := open(0), open(1), open(2)
 	defer a.Close()
 	stream, topic := protocol.Named("s"), protocol.Named("t")
-	_, err := a.CreateStream(ctx, "s")
-	require.NoError(t, err)
-	_, err = a.CreateTopic(ctx, stream, "t", 4)
-	require.NoError(t, err)
-	_, err = a.CreateGroup(ctx, stream, topic, "g")
+	createInS(t, a, 4)
+	_, err := a.CreateGroup(ctx, stream, topic, "g")
 	require.NoError(t, err)
 	group := protocol.GroupRef{Stream: stream, Topic: topic, Group: protocol.Named("g")}
 	for partition := range uint32(4) {

@@ -16,6 +16,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/batch"
 	"github.com/viewstamp/viewstamp/impl/client"
 	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // shop is a stream with one topic, and a client of the library.
@@ -91,11 +92,8 @@ func (s *shop) put(prefix string, count int, repeat bool) {
 	require.NoError(s.t, err)
 }
 
-func payloads(messages []client.Message) (all []string) {
-	for _, m := range messages {
-		all = append(all, string(m.Payload))
-	}
-	return all
+func payloads(messages []client.Message) []string {
+	return lists.Map(messages, func(m client.Message) string { return string(m.Payload) })
 }
 
 // all polls the whole partition.
@@ -237,7 +235,7 @@ func expiresInNewestSegment(t *testing.T, p *processes) {
 	s := p.newShop(t, 1, protocol.TextOption(protocol.OptionExpiry, "500ms"))
 	s.put("first", 1, false)
 	// New messages keep the segment young, and the first one must still expire.
-	for deadline := time.Now().Add(patience); ; pause(50 * time.Millisecond) {
+	for deadline := time.Now().Add(patience); ; time.Sleep(50 * time.Millisecond) {
 		s.put("later", 1, false)
 		if all := s.all(); len(all) > 0 && all[0] != "first-0" {
 			break

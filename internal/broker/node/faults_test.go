@@ -16,13 +16,8 @@ import (
 func TestProcessThatWasStoppedShowsNothingOld(t *testing.T) {
 	t.Parallel()
 	p := newProcesses(t, 3)
-	p.startAll()
-	c := newTester(p.clients, rootPassword)
-	require.NoError(t, c.createTopic("persisted", 1, "persisted"))
-	for n := range 5 {
-		_, err := c.send("persisted", 0, fmt.Sprintf("persisted-0-%d", n))
-		require.NoError(t, err)
-	}
+	c := p.startWithTopic("persisted", "persisted")
+	c.sendCounted(t, 0, 5)
 	for round := range 2 {
 		stopped := int(p.group(round, 1).Primary)
 		other := (stopped + 1) % 3
@@ -39,10 +34,7 @@ func TestProcessThatWasStoppedShowsNothingOld(t *testing.T) {
 		})
 		p.eventually("another primary", func() bool { return p.group(other, 1).View > view })
 		elsewhere := newTester(p.clients[other:other+1], rootPassword)
-		for n := range 5 {
-			_, err := elsewhere.send("persisted", 0, fmt.Sprintf("persisted-0-%d", 5+5*round+n))
-			require.NoError(t, err)
-		}
+		elsewhere.sendCounted(t, 5+5*round, 5)
 		asked := newTester(p.clients[stopped:stopped+1], rootPassword)
 		answers.Go(func() { // Asked after the others have gone on.
 			messages, err := asked.pollStrictly("persisted", 0, 100)
@@ -63,15 +55,12 @@ func TestProcessCutOffAcknowledgesNothing(t *testing.T) {
 	t.Parallel()
 	links := newProxies(t)
 	p := newProcessesAs(t, 3, layout{reach: links.reach})
-	p.startAll()
-	c := newTester(p.clients, rootPassword)
-	require.NoError(t, c.createTopic("persisted", 1, "persisted"))
-	_, err := c.send("persisted", 0, "persisted-0-0")
-	require.NoError(t, err)
+	c := p.startWithTopic("persisted", "persisted")
+	require.NoError(t, c.sendOnce("persisted", "persisted-0-0"))
 	alone := int(p.group(0, 1).Primary)
 	other := (alone + 1) % 3
 	there := newTester(p.clients[alone:alone+1], rootPassword)
-	_, err = there.pollStrictly("persisted", 0, 1)
+	_, err := there.pollStrictly("persisted", 0, 1)
 	require.NoError(t, err)
 	links.cut(alone, true)
 	p.eventually("it does not name itself", func() bool { return there.primaryOf("persisted") == 0 })
@@ -81,10 +70,7 @@ func TestProcessCutOffAcknowledgesNothing(t *testing.T) {
 	_, err = there.trySend("persisted", "lost or not")
 	require.ErrorContains(t, err, "not accepted", "nobody else has it")
 	elsewhere := newTester(p.clients[other:other+1], rootPassword)
-	for n := range 10 {
-		_, err := elsewhere.send("persisted", 0, fmt.Sprintf("persisted-0-%d", 1+n))
-		require.NoError(t, err)
-	}
+	elsewhere.sendCounted(t, 1, 10)
 	links.cut(alone, false)
 	for i := range 3 {
 		at := newTester(p.clients[i:i+1], rootPassword)
@@ -100,9 +86,7 @@ func TestProcessCutOffAcknowledgesNothing(t *testing.T) {
 func TestProcessProducerIsAnsweredAfterARestart(t *testing.T) {
 	t.Parallel()
 	p := newProcesses(t, 3)
-	p.startAll()
-	c := newTester(p.clients, rootPassword)
-	require.NoError(t, c.createTopic("persisted", 1, "persisted"))
+	c := p.startWithTopic("persisted", "persisted")
 	sent := 0
 	send := func(what string, n int) {
 		t.Helper()
@@ -117,16 +101,14 @@ func TestProcessProducerIsAnsweredAfterARestart(t *testing.T) {
 		p.kill(original)
 		send("without the original primary", 10)
 		next := int(p.group((original+1)%3, 1).Primary)
-		p.start(original)
-		p.ready(original)
+		p.startReady(original)
 		down := 3 - original - next // Neither of the two,
 		if round == 1 {
 			down = next // or the new primary.
 		}
 		p.kill(down)
 		send("with the original primary, one process down", 20)
-		p.start(down)
-		p.ready(down)
+		p.startReady(down)
 	}
 	for i := range 3 {
 		p.holds(newTester(p.clients[i:i+1], rootPassword), "persisted", 0, sent)

@@ -23,8 +23,7 @@ func TestManyPartitionsNeedFewOpenFiles(t *testing.T) {
 	const partitions, files = 100, 64
 	p := newProcesses(t, 1)
 	start := func() {
-		p.start(0, "sh", "-c", fmt.Sprintf(`ulimit -n %d && exec "$0"`, files))
-		p.ready(0)
+		p.startReady(0, "sh", "-c", fmt.Sprintf(`ulimit -n %d && exec "$0"`, files))
 	}
 	start()
 	c := newTester(p.clients, rootPassword)
@@ -62,20 +61,17 @@ func TestNodesStartWithDamagedPartitionsAndRepairThem(t *testing.T) {
 		t.Skip("long; make test-full runs it")
 	}
 	t.Parallel()
-	p := newProcesses(t, 3)
-	p.startAll()
+	p := started(t, 3)
 	p.fillLarge()
 	p.stop(1)
 	p.damage(1, datadir.Snapshots(1), "*.snapshot", 150)
-	p.start(1)
-	p.ready(1)
+	p.startReady(1)
 	p.requireLarge(1)
 
 	p.stop(2)
 	first := filepath.Join(p.dirs[2], datadir.Segments(1), "00000000000000000000.log")
 	require.NoError(t, os.Truncate(first, 3*largeBytes))
-	p.start(2)
-	p.ready(2)
+	p.startReady(2)
 	p.requireLarge(2)
 
 	primary := int(p.group(0, 1).Primary)
@@ -88,11 +84,8 @@ func TestNodesStartWithDamagedPartitionsAndRepairThem(t *testing.T) {
 func TestASmallSegmentThatIsCutAtBootIsRepaired(t *testing.T) {
 	t.Parallel()
 	p := newProcesses(t, 3)
-	p.startAll()
-	c := newTester(p.clients, rootPassword)
-	require.NoError(t, c.createTopic("small", 1, "persisted"))
-	_, err := c.send("small", 0, "small-0-0")
-	require.NoError(t, err)
+	c := p.startWithTopic("small", "persisted")
+	require.NoError(t, c.sendOnce("small", "small-0-0"))
 	p.holds(newTester(p.clients[2:], rootPassword), "small", 0, 1)
 	p.eventually("node 2 has executed the send", func() bool {
 		return p.group(2, 1).CommitMin >= max(p.group(0, 1).CommitMin, p.group(1, 1).CommitMin)
@@ -106,8 +99,7 @@ func TestASmallSegmentThatIsCutAtBootIsRepaired(t *testing.T) {
 	require.NoError(t, err)
 	require.True(t, report.Groups[1].Repairable)
 	require.Contains(t, report.Groups[1].Refused, "keep the directory and start the node")
-	p.start(2)
-	p.ready(2)
+	p.startReady(2)
 	repaired, err := os.ReadFile(name)
 	require.NoError(t, err)
 	require.Equal(t, whole, repaired)
@@ -118,8 +110,7 @@ func TestASingleNodeServesItsOtherPartitionsBesideADamagedOne(t *testing.T) {
 		t.Skip("long; make test-full runs it")
 	}
 	t.Parallel()
-	p := newProcesses(t, 1)
-	p.startAll()
+	p := started(t, 1)
 	p.fillLarge()
 	c := newTester(p.clients, rootPassword)
 	require.NoError(t, c.createTopic("other", 1, "persisted"))
@@ -139,8 +130,7 @@ func TestASingleNodeServesItsOtherPartitionsBesideADamagedOne(t *testing.T) {
 func TestAPollRightAfterADeletionOfSegmentsSkipsThem(t *testing.T) {
 	t.Parallel()
 	const rounds = 3
-	p := newProcesses(t, 3)
-	p.startAll()
+	p := started(t, 3)
 	c := newTester(p.clients, rootPassword)
 	require.NoError(t, c.createTopic("cut", 1, "replicated",
 		protocol.TextOption(protocol.OptionSegmentSize, "1048576")))

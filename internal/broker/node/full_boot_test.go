@@ -2,7 +2,6 @@ package node_test
 
 import (
 	"fmt"
-	"net/http"
 	"os"
 	"path/filepath"
 	"strings"
@@ -46,10 +45,7 @@ func TestAProcessBootsOnAFullDiskAndSaysSo(t *testing.T) {
 	p.kill(0)
 	fillDisk(t, ballast) // It takes the space of the reserve too.
 	p.start(0)
-	p.eventually("it answers", func() bool {
-		code, _ := p.get(0, "/livez")
-		return code == http.StatusOK
-	})
+	p.awaitOK(0, "/livez")
 	refused()
 
 	require.NoError(t, os.Remove(ballast))

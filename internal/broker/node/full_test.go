@@ -24,8 +24,7 @@ func TestProcessWithAFullDisk(t *testing.T) {
 	p, c, disk := onSmallDisk(t, "persisted")
 	reader := newTester(p.clients, rootPassword)
 	chunk := strings.Repeat("x", 100<<10)
-	_, err := c.send("persisted", 0, chunk+"-0")
-	require.NoError(t, err)
+	require.NoError(t, c.sendOnce("persisted", chunk+"-0"))
 	ballast := filepath.Join(disk, "ballast")
 	fillDisk(t, ballast)
 	p.eventually("the disk is full", func() bool { return p.status(0).StorageFull })
@@ -60,11 +59,9 @@ func TestProcessWithAFullDisk(t *testing.T) {
 	require.NoError(t, os.Remove(ballast))
 	c.limit = patience
 	p.ready(0)
-	_, err = c.send("persisted", 0, "again")
-	require.NoError(t, err)
+	require.NoError(t, c.sendOnce("persisted", "again"))
 	p.kill(0)
-	p.start(0)
-	p.ready(0)
+	p.startReady(0)
 	whole()
 	require.NoError(t, c.sendOnce("persisted", "and again"))
 }
@@ -76,10 +73,7 @@ func onSmallDisk(t *testing.T, topic string) (p *processes, c *tester, disk stri
 	p = newProcessesAs(t, 1, layout{
 		directory: func(int) string { return filepath.Join(disk, "data") },
 	})
-	p.startAll()
-	c = newTester(p.clients, rootPassword)
-	require.NoError(t, c.createTopic(topic, 1, "persisted"))
-	return p, c, disk
+	return p, p.startWithTopic(topic, "persisted"), disk
 }
 
 // fillDisk takes all the room that a disk has.
@@ -118,9 +112,7 @@ func TestFullDisksAreNoLockOut(t *testing.T) {
 			p := newProcessesAs(t, 3, layout{
 				directory: func(i int) string { return filepath.Join(disks[i], "data") },
 			})
-			p.startAll()
-			c := newTester(p.clients, rootPassword)
-			require.NoError(t, c.createTopic("big", 1, "persisted"))
+			c := p.startWithTopic("big", "persisted")
 			require.NoError(t, c.createTopic("small", 1, "persisted"))
 			chunk := strings.Repeat("x", 100<<10)
 			for sent := 0; tc.ballast == nil && !p.status(0).StorageFull || sent < 200; sent++ {
@@ -136,10 +128,7 @@ func TestFullDisksAreNoLockOut(t *testing.T) {
 				p.eventually("the node reports it", func() bool { return p.status(i).StorageFull })
 				assert.Contains(t, p.metrics(i), "\nviewstamp_storage_full 1\n")
 				p.awaitLog(i, "the disk is full")
-				p.eventually("it serves once its reserve has made room for the WAL", func() bool {
-					code, _ := p.get(i, "/readyz?check=serving")
-					return code == http.StatusOK
-				})
+				p.awaitOK(i, "/readyz?check=serving") // Its reserve has made room for the WAL.
 			}
 			p.eventually("sends are refused", func() bool {
 				c := newTester(p.clients, rootPassword)
@@ -156,8 +145,7 @@ func TestFullDisksAreNoLockOut(t *testing.T) {
 				assert.Equal(t, []string{chunk}, messages)
 			}
 			c = newTester(p.clients, rootPassword)
-			_, err := c.do(tc.remedy,
-				&protocol.TopicRef{Stream: protocol.Named("big"), Topic: protocol.Named(topicName)})
+			_, err := c.do(tc.remedy, topicOf("big"))
 			require.NoError(t, err)
 			for i := range 3 {
 				p.ready(i)
@@ -175,8 +163,7 @@ func TestADiskWithoutInodesIsNoLockOut(t *testing.T) {
 	p, c, disk := onSmallDisk(t, "big")
 	chunk := strings.Repeat("x", 100<<10)
 	for range 100 {
-		_, err := c.send("big", 0, chunk)
-		require.NoError(t, err)
+		require.NoError(t, c.sendOnce("big", chunk))
 	}
 	ballast := filepath.Join(disk, "ballast")
 	require.NoError(t, os.Mkdir(ballast, 0o700))
@@ -186,8 +173,7 @@ func TestADiskWithoutInodesIsNoLockOut(t *testing.T) {
 	p.eventually("the node reports it", func() bool { return p.status(0).StorageFull })
 	p.awaitLog(0, "free_inodes=")
 	for range 3 { // Each is a new login.
-		_, err := newTester(p.clients, rootPassword).do(protocol.CodePurgeTopic,
-			&protocol.TopicRef{Stream: protocol.Named("big"), Topic: protocol.Named(topicName)})
+		_, err := newTester(p.clients, rootPassword).do(protocol.CodePurgeTopic, topicOf("big"))
 		require.NoError(t, err)
 	}
 	p.eventually("a checkpoint has freed the purged messages", func() bool {
@@ -238,13 +224,11 @@ func TestANodeThatIsShortOfSpaceAppliesSizeLimitsAtOnce(t *testing.T) {
 	p := newProcessesAs(t, 1, layout{
 		directory: func(int) string { return filepath.Join(disk, "data") },
 	})
-	p.start(0, "env", "VIEWSTAMP_RUN_RETENTION=24h")
-	p.ready(0)
+	p.startReady(0, "env", "VIEWSTAMP_RUN_RETENTION=24h")
 	c := newTester(p.clients, rootPassword)
 	require.NoError(t, c.createTopic("s", 1, "persisted",
 		protocol.TextOption(protocol.OptionMaxTopicSize, "8 MiB")))
 	for range 150 { // This is more than the disk holds.
-		_, err := c.send("s", 0, strings.Repeat("x", 500<<10))
-		require.NoError(t, err)
+		require.NoError(t, c.sendOnce("s", strings.Repeat("x", 500<<10)))
 	}
 }

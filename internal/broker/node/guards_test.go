@@ -42,14 +42,20 @@ func alone(t *testing.T, more string) (*processes, *client.Client) {
 	p := newProcessesAs(t, 1, layout{more: func(int) string { return more }})
 	p.startAll()
 	c := connect(t, client.Options{Addresses: p.clients, User: "root", Password: rootPassword})
-	_, err := c.CreateStream(t.Context(), "s")
-	require.NoError(t, err)
-	_, err = c.CreateTopic(t.Context(), inS.Stream, topicName, 1)
-	require.NoError(t, err)
+	createInS(t, c, 1)
 	return p, c
 }
 
 var inS = client.Partition{Stream: protocol.Named("s"), Topic: protocol.Named(topicName)}
+
+// createInS creates the stream and the topic of inS.
+func createInS(t testing.TB, c *client.Client, partitions uint32, options ...protocol.Option) {
+	t.Helper()
+	_, err := c.CreateStream(t.Context(), "s")
+	require.NoError(t, err)
+	_, err = c.CreateTopic(t.Context(), inS.Stream, topicName, partitions, options...)
+	require.NoError(t, err)
+}
 
 func connect(t *testing.T, options client.Options) *client.Client {
 	t.Helper()
@@ -192,8 +198,6 @@ func (l *lockedLog) String() string {
 func TestReloadReplacesCertificatesAndWarnsOfOpenSecrets(t *testing.T) {
 	t.Parallel()
 	old, renewed := newAuthority(t), newAuthority(t)
-	old.issue()
-	renewed.issue()
 	p := newProcessesAs(t, 1, layout{more: func(int) string {
 		return fmt.Sprintf("[clients.tls]\ncertificate = %q\nkey = %q\nauthority = %q\n",
 			old.path("node.pem"), old.path("node.key"), old.path("authority.pem"))

@@ -65,12 +65,12 @@ func chaos(t *testing.T, round uint64, long bool) {
 	var raw protocol.RawToken
 	require.NoError(t, protocol.Decode(token, &raw))
 	w.token = raw.Token
-	ended := make(chan struct{})
+	var ended atomic.Bool
 	var clients sync.WaitGroup
 	for i := range uint64(4) {
-		clients.Go(func() { w.run(rand.New(rand.NewPCG(round, i)), ended, long) })
+		clients.Go(func() { w.run(rand.New(rand.NewPCG(round, i)), &ended, long) })
 	}
-	actors := startActors(t, p, admin, round, ended, &clients)
+	actors := startActors(t, p, admin, round, &ended, &clients)
 	faults := 4
 	if long {
 		faults = 30
@@ -79,7 +79,7 @@ func chaos(t *testing.T, round uint64, long bool) {
 	for f := range faults {
 		w.hurt(f, random, links)
 	}
-	close(ended)
+	ended.Store(true)
 	clients.Wait()
 	assert.Greater(t, w.outcomes[client.Succeeded].Load(), uint64(50))
 	for _, model := range []lin.Model{lin.Partition, lin.Offsets, lin.Metadata} {
@@ -95,9 +95,7 @@ func chaos(t *testing.T, round uint64, long bool) {
 	t.Logf("round %d: %d succeeded, %d failed, %d unknown", round,
 		w.outcomes[client.Succeeded].Load(), w.outcomes[client.Failed].Load(),
 		w.outcomes[client.Unknown].Load())
-	for i := range 3 {
-		p.kill(i)
-	}
+	p.killAll()
 }
 
 // workload is what the clients of a round share.
@@ -130,9 +128,7 @@ func (w *workload) hurt(fault int, random *rand.Rand, links *proxies) {
 		links.cut(victim, true)
 		heal = func() { links.cut(victim, false) }
 	case 4:
-		for i := range 3 {
-			p.kill(i)
-		}
+		p.killAll()
 		for i := range 3 {
 			p.start(i)
 		}
@@ -146,32 +142,22 @@ func (w *workload) hurt(fault int, random *rand.Rand, links *proxies) {
 	})
 	wentOn := time.Since(began)
 	heal()
-	for i := range 3 {
-		p.ready(i)
-	}
+	p.readyAll()
 	w.t.Logf("fault %d: kind %d at process %d, clients go on after %v, all are ready after %v", fault,
 		kind, victim, wentOn.Round(time.Millisecond), time.Since(began).Round(time.Millisecond))
 }
 
 // run is one client; unless it is hard the machine has other tests to run, too.
-func (w *workload) run(random *rand.Rand, ended <-chan struct{}, hard bool) {
+func (w *workload) run(random *rand.Rand, ended *atomic.Bool, hard bool) {
 	options := client.Options{
 		Addresses: w.p.clients, Token: w.token, Recorder: w.recorder,
 		Timeout: 10 * time.Second, Silence: 2 * time.Second, Patience: 200 * time.Millisecond,
 		Pause: 10 * time.Millisecond, PauseMax: 100 * time.Millisecond,
 	}
 	var c *client.Client
-	for n := 0; ; n++ {
-		select {
-		case <-ended:
-			if c != nil {
-				c.Close()
-			}
-			return
-		default:
-		}
+	for n := 0; !ended.Load(); n++ {
 		if !hard {
-			pause(5 * time.Millisecond)
+			time.Sleep(5 * time.Millisecond)
 		}
 		ctx, cancel := context.WithTimeout(context.Background(), options.Timeout)
 		if c == nil {
@@ -180,6 +166,9 @@ func (w *workload) run(random *rand.Rand, ended <-chan struct{}, hard bool) {
 			w.count(w.ask(ctx, c, random, n))
 		}
 		cancel()
+	}
+	if c != nil {
+		c.Close()
 	}
 }
 

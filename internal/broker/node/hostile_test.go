@@ -5,9 +5,8 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"net"
-	"regexp"
-	"strconv"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -23,11 +22,9 @@ import (
 func TestProcessStandsHostileSockets(t *testing.T) {
 	t.Parallel()
 	p := newProcesses(t, 1)
-	p.startAll()
-	c := newTester(p.clients, rootPassword)
-	require.NoError(t, c.createTopic("s", 1, "replicated"))
-	before := p.memory(0)
-	h := &hostile{addresses: []string{p.clients[0], p.meshes[0]}, ended: make(chan struct{})}
+	c := p.startWithTopic("s", "replicated")
+	before := p.metric(0, "process_resident_memory_bytes")
+	h := &hostile{addresses: []string{p.clients[0], p.meshes[0]}}
 	for i := range 1000 {
 		h.idle(t, i)
 	}
@@ -40,14 +37,13 @@ func TestProcessStandsHostileSockets(t *testing.T) {
 	}
 	const sent = 50 // The attacks go on until all of these are acknowledged.
 	for i := range sent {
-		_, err := c.send("s", 0, fmt.Sprint(i))
-		require.NoError(t, err)
-		pause(10 * time.Millisecond)
+		require.NoError(t, c.sendOnce("s", fmt.Sprint(i)))
+		time.Sleep(10 * time.Millisecond)
 	}
 	code, _ := p.get(0, "/livez")
 	assert.Equal(t, 200, code)
-	grown := p.memory(0) - before
-	close(h.ended)
+	grown := p.metric(0, "process_resident_memory_bytes") - before
+	h.ended.Store(true)
 	h.attackers.Wait()
 	for _, conn := range h.idlers {
 		_ = conn.Close()
@@ -56,28 +52,16 @@ func TestProcessStandsHostileSockets(t *testing.T) {
 	messages, err := c.pollStrictly("s", 0, 1000)
 	require.NoError(t, err)
 	assert.Len(t, messages, sent)
-	t.Logf("%.0f MiB of memory more, %d attacks", grown/(1<<20), h.count)
-}
-
-// memory is what the process has resident, in bytes.
-func (p *processes) memory(i int) float64 {
-	p.t.Helper()
-	_, body := p.get(i, "/metrics")
-	found := regexp.MustCompile(`(?m)^process_resident_memory_bytes (\S+)$`).FindStringSubmatch(body)
-	require.NotNil(p.t, found)
-	bytes, err := strconv.ParseFloat(found[1], 64)
-	require.NoError(p.t, err)
-	return bytes
+	t.Logf("%.0f MiB of memory more, %d attacks", grown/(1<<20), h.count.Load())
 }
 
 // hostile are clients that mean no good.
 type hostile struct {
 	addresses []string
-	ended     chan struct{}
+	ended     atomic.Bool
 	attackers sync.WaitGroup
 	idlers    []net.Conn
-	mu        sync.Mutex
-	count     int
+	count     atomic.Int64
 }
 
 // idle connects and says nothing.
@@ -91,12 +75,7 @@ func (h *hostile) idle(t *testing.T, i int) {
 // run attacks one connection after the other.
 func (h *hostile) run(random *rand.Rand, attack func(*rand.Rand, net.Conn)) {
 	h.attackers.Go(func() {
-		for {
-			select {
-			case <-h.ended:
-				return
-			default:
-			}
+		for !h.ended.Load() {
 			conn, err := net.DialTimeout("tcp", h.addresses[random.IntN(2)], time.Second)
 			if err != nil {
 				continue
@@ -104,10 +83,8 @@ func (h *hostile) run(random *rand.Rand, attack func(*rand.Rand, net.Conn)) {
 			_ = conn.SetDeadline(time.Now().Add(time.Second))
 			attack(random, conn)
 			_ = conn.Close()
-			h.mu.Lock()
-			h.count++
-			h.mu.Unlock()
-			pause(10 * time.Millisecond)
+			h.count.Add(1)
+			time.Sleep(10 * time.Millisecond)
 		}
 	})
 }
@@ -155,15 +132,10 @@ func (h *hostile) hugeFrame(random *rand.Rand, conn net.Conn) {
 
 func (h *hostile) slow(random *rand.Rand, conn net.Conn) {
 	for _, b := range h.login(random) {
-		if _, err := conn.Write([]byte{b}); err != nil {
+		if _, err := conn.Write([]byte{b}); err != nil || h.ended.Load() {
 			return
 		}
-		select {
-		case <-h.ended:
-			return
-		default:
-			pause(20 * time.Millisecond)
-		}
+		time.Sleep(20 * time.Millisecond)
 	}
 }
 

@@ -17,17 +17,14 @@ var chunk = strings.Repeat("x", 250<<10)
 func (c *tester) fill(t *testing.T, stream string, segments int) {
 	t.Helper()
 	for range 4*segments + 1 {
-		_, err := c.send(stream, 0, chunk)
-		require.NoError(t, err)
+		require.NoError(t, c.sendOnce(stream, chunk))
 	}
 }
 
 // state is what the process that the client is at says of the only partition of a topic.
 func (c *tester) state(t testing.TB, stream string) protocol.PartitionState {
 	t.Helper()
-	payload, err := c.do(protocol.CodeGetTopic, &protocol.TopicRef{
-		Stream: protocol.Named(stream), Topic: protocol.Named(topicName),
-	})
+	payload, err := c.do(protocol.CodeGetTopic, topicOf(stream))
 	require.NoError(t, err)
 	var details protocol.TopicDetails
 	require.NoError(t, protocol.Decode(payload, &details))
@@ -49,8 +46,7 @@ func (p *processes) keeps(at []*tester, stream string, messages uint64) {
 // processes: also on one that was down meanwhile.
 func TestProcessPurgeAndRetentionReachPartitions(t *testing.T) {
 	t.Parallel()
-	p := newProcesses(t, 3)
-	p.startAll()
+	p := started(t, 3)
 	c := newTester(p.clients[:1], rootPassword)
 	at := []*tester{c}
 	for i := 1; i < 3; i++ {
@@ -62,7 +58,7 @@ func TestProcessPurgeAndRetentionReachPartitions(t *testing.T) {
 	p.keeps(at, "whole", 13)
 	assert.Equal(t, uint64(12), c.state(t, "whole").Current)
 
-	ref := protocol.TopicRef{Stream: protocol.Named("whole"), Topic: protocol.Named(topicName)}
+	ref := topicOf("whole")
 	_, err := at[1].do(protocol.CodeDeleteSegments, &protocol.DeleteSegments{
 		Stream: ref.Stream, Topic: ref.Topic, Segments: 2,
 	})
@@ -73,14 +69,13 @@ func TestProcessPurgeAndRetentionReachPartitions(t *testing.T) {
 	require.Len(t, messages, 1)
 
 	p.kill(2)
-	_, err = c.do(protocol.CodePurgeTopic, &ref)
+	_, err = c.do(protocol.CodePurgeTopic, ref)
 	require.NoError(t, err)
 	p.keeps(at[:2], "whole", 0)
 	offset, err := c.send("whole", 0, "next")
 	require.NoError(t, err)
 	assert.Equal(t, uint64(13), offset, "offsets go on")
-	p.start(2)
-	p.ready(2)
+	p.startReady(2)
 	p.keeps(at, "whole", 1)
 
 	require.NoError(t, c.createTopic("bounded", 1, "replicated", small,

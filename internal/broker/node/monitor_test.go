@@ -131,8 +131,7 @@ func TestTheSystemdUnitIsValid(t *testing.T) {
 
 func TestTheLogTellsWhatHappensAndACleanRestartHasNoWarning(t *testing.T) {
 	t.Parallel()
-	p := newProcesses(t, 3)
-	p.startAll()
+	p := started(t, 3)
 	c := newTester(p.clients[:1], rootPassword)
 	require.NoError(t, c.createTopic("s", 1, "replicated"))
 	_, err := c.do(protocol.CodeCreateUser,
@@ -148,8 +147,7 @@ func TestTheLogTellsWhatHappensAndACleanRestartHasNoWarning(t *testing.T) {
 	p.stop(2)
 	p.awaitLog(0, `msg="a peer has shut down" replica=2`)
 	require.NoError(t, c.sendOnce("s", "missed"))
-	p.start(2)
-	p.ready(2)
+	p.startReady(2)
 	p.awaitLog(0, `msg="a peer is back" replica=2`)
 	p.eventually("the catch-up is logged", func() bool {
 		return regexp.MustCompile(`(repairing the log|state transfer).* group=1`).MatchString(p.logOf(2))

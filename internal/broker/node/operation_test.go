@@ -34,8 +34,7 @@ func TestSimultaneousLoginsStayWithinTheMemoryLimit(t *testing.T) {
 	t.Parallel()
 	p := newProcesses(t, 1)
 	// The heap must show the hashes in progress, and not the garbage that a high GOGC would allow.
-	p.start(0, "env", "GOMAXPROCS=32", "GOGC=1")
-	p.ready(0)
+	p.startReady(0, "env", "GOMAXPROCS=32", "GOGC=1")
 	var logins sync.WaitGroup
 	for i := range 16 { // A wrong password is never remembered, so each login takes a hash.
 		logins.Go(func() {
@@ -51,8 +50,7 @@ func TestSimultaneousLoginsStayWithinTheMemoryLimit(t *testing.T) {
 
 func TestTheSystemdUnitRestartsANodeThatHasCrashed(t *testing.T) {
 	t.Parallel()
-	p := newProcesses(t, 1)
-	p.startAll()
+	p := started(t, 1)
 	p.signal(0, syscall.SIGQUIT) // The Go runtime then exits as after a panic.
 	status := p.nodes[0].Wait()
 	require.NotZero(t, status)
@@ -68,8 +66,7 @@ func TestOtherUsersCannotReadADataDirectory(t *testing.T) {
 	p, _ := alone(t, "")
 	require.NoError(t, os.Chmod(p.dirs[0], 0o755))
 	p.stop(0) // It writes snapshots.
-	p.start(0)
-	p.ready(0)
+	p.startReady(0)
 	p.kill(0) // It leaves the lock file.
 	require.NoError(t, fs.WalkDir(os.DirFS(p.dirs[0]), ".",
 		func(name string, entry fs.DirEntry, err error) error {
@@ -90,8 +87,6 @@ func TestOtherUsersCannotReadADataDirectory(t *testing.T) {
 func TestAWrongCertificateIsAWarningWithItsCause(t *testing.T) {
 	t.Parallel()
 	ours, others := newAuthority(t), newAuthority(t)
-	ours.issue()
-	others.issue()
 	p := newProcessesAs(t, 2, layout{more: func(i int) string {
 		by := []*authority{ours, others}[i]
 		return fmt.Sprintf("[mesh.tls]\ncertificate = %q\nkey = %q\nauthority = %q\n",

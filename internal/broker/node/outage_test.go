@@ -26,9 +26,7 @@ func TestSIGTERMHandsOverFirst(t *testing.T) {
 	p.startAll()
 	s := p.newShop(t, 3)
 	s.put("before", 1, true)
-	for i := range 3 {
-		p.ready(i)
-	}
+	p.readyAll()
 	before := p.group(0, 1)
 	node := int(before.Primary)
 	p.stop(node)
@@ -57,9 +55,7 @@ func BenchmarkOutage(b *testing.B) {
 			{"SIGSTOP", func(p *processes) { p.signal(0, syscall.SIGSTOP) }},
 			{"SIGTERM", func(p *processes) { p.signal(0, syscall.SIGTERM) }},
 			{"restart", func(p *processes) {
-				for i := range 3 {
-					p.kill(i)
-				}
+				p.killAll()
 				for i := range 3 {
 					p.start(i)
 				}
@@ -90,23 +86,16 @@ func outage(b *testing.B, partitions uint32, inject func(*processes)) (longest t
 	})
 	require.NoError(b, err)
 	defer c.Close()
-	to := client.Partition{Stream: protocol.Named("s"), Topic: protocol.Named("t")}
-	_, err = c.CreateStream(ctx, "s")
-	require.NoError(b, err)
-	_, err = c.CreateTopic(ctx, to.Stream, "t", partitions,
-		protocol.TextOption(protocol.OptionDurability, "persisted"))
-	require.NoError(b, err)
+	createInS(b, c, partitions, protocol.TextOption(protocol.OptionDurability, "persisted"))
 	var messages batch.Builder
 	require.NoError(b, messages.Append(batch.Message{Payload: []byte("m")}))
 	send := func() {
-		_, err := c.Send(ctx, to, messages.Bytes(), false)
+		_, err := c.Send(ctx, inS, messages.Bytes(), false)
 		require.NoError(b, err)
 	}
 	send()
-	for i := range 3 {
-		p.ready(i)
-	}
-	pause(time.Second) // The partitions fall asleep.
+	p.readyAll()
+	time.Sleep(time.Second) // The partitions fall asleep.
 	require.Zero(b, p.group(1, 0).Primary)
 	require.Zero(b, p.group(1, 1).Primary)
 	began := time.Now()

@@ -51,9 +51,7 @@ func TestALostPageCacheWithoutARebootLosesNoMessage(t *testing.T) {
 	t.Parallel()
 	p := newProcesses(t, 3)
 	remount := bindMount(t, p.dirs[1])
-	p.startAll()
-	c := newTester(p.clients, rootPassword)
-	require.NoError(t, c.createTopic("replicated", 1, "replicated"))
+	c := p.startWithTopic("replicated", "replicated")
 	require.NoError(t, c.sendOnce("replicated", "replicated-0-0"))
 	for i := range 3 {
 		p.holds(newTester(p.clients[i:i+1], rootPassword), "replicated", 0, 1)
@@ -104,13 +102,10 @@ func TestWhenAReplicatedLogIsTrustedAfterARestart(t *testing.T) {
 			if _, err := storage.MountID(p.dirs[0], p.dirs[0]); err != nil && tc.setting == "auto" {
 				t.Skipf("there is never evidence here: %v", err)
 			}
-			p.startAll()
-			c := newTester(p.clients, rootPassword)
-			require.NoError(t, c.createTopic("replicated", 1, "replicated"))
+			c := p.startWithTopic("replicated", "replicated")
 			require.NoError(t, c.sendOnce("replicated", "message"))
 			p.stop(0) // Its checkpoint of the metadata lets it host the partition without a peer.
-			p.start(0)
-			p.ready(0)
+			p.startReady(0)
 			p.kill(1)
 			if tc.clean {
 				p.stop(0)

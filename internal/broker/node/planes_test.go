@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -19,8 +20,7 @@ import (
 // An acknowledged purge has happened, whichever node is asked next.
 func TestProcessPurgeIsOrderedWithSendsAndPolls(t *testing.T) {
 	t.Parallel()
-	p := newProcesses(t, 3)
-	p.startAll()
+	p := started(t, 3)
 	var at []*tester
 	for i := range 3 {
 		at = append(at, newTester(p.clients[i:i+1], rootPassword))
@@ -28,8 +28,7 @@ func TestProcessPurgeIsOrderedWithSendsAndPolls(t *testing.T) {
 	require.NoError(t, at[0].createTopic("s", 1, "persisted"))
 	purge := func(t *testing.T, c *tester) {
 		t.Helper()
-		_, err := c.do(protocol.CodePurgeTopic,
-			&protocol.TopicRef{Stream: protocol.Named("s"), Topic: protocol.Named(topicName)})
+		_, err := c.do(protocol.CodePurgeTopic, topicOf("s"))
 		require.NoError(t, err)
 	}
 	const rounds = 18
@@ -37,9 +36,8 @@ func TestProcessPurgeIsOrderedWithSendsAndPolls(t *testing.T) {
 		for round := range rounds {
 			purge(t, at[round%3])
 			message := fmt.Sprint("kept-", round)
-			_, err := at[round/3%3].send("s", 0, message)
-			require.NoError(t, err)
-			pause(10 * time.Millisecond) // A late purge would have run by now.
+			require.NoError(t, at[round/3%3].sendOnce("s", message))
+			time.Sleep(10 * time.Millisecond) // A late purge would have run by now.
 			messages, err := at[0].pollStrictly("s", 0, 100)
 			require.NoError(t, err)
 			require.Equal(t, []string{message}, messages)
@@ -47,8 +45,7 @@ func TestProcessPurgeIsOrderedWithSendsAndPolls(t *testing.T) {
 	})
 	t.Run("no message sent before it is returned", func(t *testing.T) {
 		for round := range rounds {
-			_, err := at[0].send("s", 0, "purged")
-			require.NoError(t, err)
+			require.NoError(t, at[0].sendOnce("s", "purged"))
 			purge(t, at[round%3])
 			messages, err := at[round/3%3].pollStrictly("s", 0, 100)
 			require.NoError(t, err)
@@ -57,8 +54,8 @@ func TestProcessPurgeIsOrderedWithSendsAndPolls(t *testing.T) {
 	})
 }
 
-// startActors runs the workload of both planes until ended is closed.
-func startActors(t *testing.T, p *processes, admin *tester, round uint64, ended <-chan struct{},
+// startActors runs the workload of both planes until ended is set.
+func startActors(t *testing.T, p *processes, admin *tester, round uint64, ended *atomic.Bool,
 	running *sync.WaitGroup,
 ) *crossplane.History {
 	t.Helper()
@@ -78,14 +75,9 @@ func startActors(t *testing.T, p *processes, admin *tester, round uint64, ended 
 		random := rand.New(rand.NewPCG(round, uint64(100+id)))
 		running.Go(func() {
 			defer c.leave()
-			for {
-				select {
-				case <-ended:
-					return
-				default:
-				}
+			for !ended.Load() {
 				if random.IntN(4) == 0 { // The other requests follow back to back.
-					pause(40 * time.Millisecond)
+					time.Sleep(40 * time.Millisecond)
 				}
 				outcome := c.persist(actor.Next(random.IntN), random)
 				if !assert.NotNil(t, outcome, "actor %d has no answer", id) {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -50,9 +51,7 @@ func TestProcessesKilledAtOnceLoseNothing(t *testing.T) {
 		}
 	}
 	producers.Wait()
-	for i := range 3 {
-		p.kill(i)
-	}
+	p.killAll()
 	p.startAll()
 	for replica := range 3 {
 		c := newTester(p.clients[replica:replica+1], rootPassword)
@@ -64,6 +63,14 @@ func TestProcessesKilledAtOnceLoseNothing(t *testing.T) {
 	}
 	for i := range 3 {
 		p.stop(i)
+	}
+}
+
+// sendCounted sends to the stream "persisted" the messages that holds expects from an offset on.
+func (c *tester) sendCounted(t *testing.T, from, count int) {
+	t.Helper()
+	for n := from; n < from+count; n++ {
+		require.NoError(t, c.sendOnce("persisted", fmt.Sprintf("persisted-0-%d", n)))
 	}
 }
 
@@ -85,17 +92,12 @@ func (p *processes) holds(c *tester, policy string, partition uint32, count int)
 func TestProcessKillsAreSurvived(t *testing.T) {
 	t.Parallel()
 	p := newProcesses(t, 3)
-	p.startAll()
-	c := newTester(p.clients, rootPassword)
-	require.NoError(t, c.createTopic("persisted", 1, "persisted"))
+	c := p.startWithTopic("persisted", "persisted")
 	sent := 0
 	send := func(n int) {
 		t.Helper()
-		for range n {
-			_, err := c.send("persisted", 0, fmt.Sprintf("persisted-0-%d", sent))
-			require.NoError(t, err)
-			sent++
-		}
+		c.sendCounted(t, sent, n)
+		sent += n
 	}
 	send(20)
 	primary := int(p.group(0, 0).Primary)
@@ -105,15 +107,13 @@ func TestProcessKillsAreSurvived(t *testing.T) {
 	}
 	p.kill(backup)
 	send(10)
-	p.start(backup)
-	p.ready(backup)
+	p.startReady(backup)
 	c.leave()
 	c.session.Disconnected()
 	c.addresses, c.at = []string{p.clients[backup]}, 0
 	p.kill(primary)
 	send(10)
-	p.start(primary)
-	p.ready(primary)
+	p.startReady(primary)
 	p.holds(newTester(p.clients[primary:primary+1], rootPassword), "persisted", 0, sent)
 }
 
@@ -122,22 +122,15 @@ func TestProcessKillsAreSurvived(t *testing.T) {
 func TestProcessHistoryIsLinearizable(t *testing.T) {
 	t.Parallel()
 	p := newProcesses(t, 3)
-	p.startAll()
-	require.NoError(t, newTester(p.clients, rootPassword).
-		createTopic("persisted", 1, "persisted"))
+	p.startWithTopic("persisted", "persisted")
 	seen := &observed{began: time.Now()}
-	ended := make(chan struct{})
+	var ended atomic.Bool
 	var clients sync.WaitGroup
 	for client := range 4 {
 		clients.Go(func() {
 			c := newTester(p.clients, rootPassword)
-			for n := 0; ; n++ {
-				select {
-				case <-ended:
-					return
-				default:
-				}
-				pause(4 * time.Millisecond) // The machine has other tests to run.
+			for n := 0; !ended.Load(); n++ {
+				time.Sleep(4 * time.Millisecond) // The machine has other tests to run.
 				switch n % 8 {
 				case 3:
 					seen.poll(c, client, n, lin.LevelSerializable)
@@ -160,10 +153,9 @@ func TestProcessHistoryIsLinearizable(t *testing.T) {
 		p.eventually("the others go on", func() bool {
 			return p.group(other, 1).CommitMax > before+20
 		})
-		p.start(victim)
-		p.ready(victim)
+		p.startReady(victim)
 	}
-	close(ended)
+	ended.Store(true)
 	clients.Wait()
 	history := &lin.History{
 		Model: lin.Partition, Unit: lin.Nanoseconds, Operations: seen.operations,
@@ -183,8 +175,7 @@ func TestProcessHistoryIsLinearizable(t *testing.T) {
 // What a person can get wrong ends a process with one line; what it says of itself is there.
 func TestProcessRefusalsAndStatus(t *testing.T) {
 	t.Parallel()
-	p := newProcesses(t, 1)
-	p.startAll()
+	p := started(t, 1)
 	second := spawn.Run(t, spawn.Self(configVariable+"="+p.configs[0]))
 	require.NotZero(t, second.Status)
 	assert.Contains(t, second.Stderr, "another process uses it")

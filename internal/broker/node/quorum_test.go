@@ -10,8 +10,7 @@ import (
 // so.
 func TestANodeWithoutAQuorumSaysSoInItsMetricsAndItsLog(t *testing.T) {
 	t.Parallel()
-	p := newProcesses(t, 3)
-	p.startAll()
+	p := started(t, 3)
 	p.newShop(t, 1)
 	survivor := int(p.group(0, 0).Primary)
 	p.kill((survivor + 1) % 3)

@@ -14,8 +14,7 @@ import (
 // offsets, streams, and where to send to.
 func TestProcessReadsAtAnyProcessShowWhatWasAcknowledged(t *testing.T) {
 	t.Parallel()
-	p := newProcesses(t, 3)
-	p.startAll()
+	p := started(t, 3)
 	var at []*tester
 	for i := range 3 {
 		at = append(at, newTester(p.clients[i:i+1], rootPassword))
@@ -26,9 +25,7 @@ func TestProcessReadsAtAnyProcessShowWhatWasAcknowledged(t *testing.T) {
 		writer, reader := at[n%3], at[(n+1+n/3%2)%3]
 		stream := fmt.Sprintf("s%d", n)
 		require.NoError(t, writer.createTopic(stream, 1, "replicated"))
-		found, err := reader.do(protocol.CodeGetTopic.Linearizable(), &protocol.TopicRef{
-			Stream: protocol.Named(stream), Topic: protocol.Named(topicName),
-		})
+		found, err := reader.do(protocol.CodeGetTopic.Linearizable(), topicOf(stream))
 		require.NoError(t, err)
 		assert.NotEmpty(t, found, "topic %s", stream)
 		_, err = reader.send(stream, 0, "first", "second")

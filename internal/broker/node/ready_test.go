@@ -27,8 +27,7 @@ func (p *processes) fillLarge() {
 	c := newTester(p.clients, rootPassword)
 	require.NoError(p.t, c.createTopic("large", 1, "persisted"))
 	for n := range largeMessages {
-		_, err := c.send("large", 0, largeMessage(n))
-		require.NoError(p.t, err)
+		require.NoError(p.t, c.sendOnce("large", largeMessage(n)))
 	}
 }
 
@@ -46,14 +45,12 @@ func (p *processes) requireLarge(i int) {
 // An operator replaces each disk as soon as the node before it is ready.
 func TestReplacingEveryDiskInTurnOnReadyLosesNothing(t *testing.T) {
 	t.Parallel()
-	p := newProcesses(t, 3)
-	p.startAll()
+	p := started(t, 3)
 	p.fillLarge()
 	committed := p.groupAt(int(p.group(0, 1).Primary), 1).CommitMin
 	for i := range 3 {
 		p.replace(i)
-		p.start(i)
-		p.ready(i)
+		p.startReady(i)
 		require.GreaterOrEqual(t, p.groupAt(i, 1).CommitMin, committed, "node %d is ready", i)
 	}
 	p.requireLarge(0)
@@ -66,8 +63,7 @@ func TestANodeIsNotReadyWithoutAPartitionThatItMissed(t *testing.T) {
 	for _, absent := range []int{0, 2} {
 		t.Run(fmt.Sprint("node ", absent), func(t *testing.T) {
 			t.Parallel()
-			p := newProcesses(t, 3)
-			p.startAll()
+			p := started(t, 3)
 			p.kill(absent)
 			c := newTester(p.clients, rootPassword)
 			require.NoError(t, c.createTopic("missed", 1, "persisted"))
@@ -75,8 +71,7 @@ func TestANodeIsNotReadyWithoutAPartitionThatItMissed(t *testing.T) {
 				require.NoError(t, c.sendOnce("missed", fmt.Sprint(n)))
 			}
 			committed := p.groupAt(int(p.group(1, 1).Primary), 1).CommitMin
-			p.start(absent)
-			p.ready(absent)
+			p.startReady(absent)
 			require.GreaterOrEqual(t, p.groupAt(absent, 1).CommitMin, committed)
 		})
 	}
@@ -85,14 +80,10 @@ func TestANodeIsNotReadyWithoutAPartitionThatItMissed(t *testing.T) {
 func TestANodeWithACorruptSegmentSaysSoAndIsNotReady(t *testing.T) {
 	t.Parallel()
 	p := newProcesses(t, 1)
-	p.startAll()
-	c := newTester(p.clients, rootPassword)
-	require.NoError(t, c.createTopic("large", 1, "persisted"))
-	_, err := c.send("large", 0, largeMessage(0))
-	require.NoError(t, err)
+	c := p.startWithTopic("large", "persisted")
+	require.NoError(t, c.sendOnce("large", largeMessage(0)))
 	p.stop(0)
-	p.start(0)
-	p.ready(0)
+	p.startReady(0)
 	segments, err := filepath.Glob(filepath.Join(p.dirs[0], datadir.Segments(1), "*.log"))
 	require.NoError(t, err)
 	require.Len(t, segments, 1)

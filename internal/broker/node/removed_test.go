@@ -3,6 +3,7 @@ package node_test
 import (
 	"fmt"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -36,20 +37,14 @@ func TestProcessDisksAreFreedOfRemovedTopics(t *testing.T) {
 		_, err := c.do(protocol.CodeDeleteStream, &protocol.StreamRef{Stream: protocol.Named(name)})
 		require.NoError(t, err)
 	}
-	p.start(2)
-	p.ready(2)
+	p.startReady(2)
 	for i := range 3 {
 		p.eventually(fmt.Sprintf("process %d keeps no group", i), func() bool {
 			report, err := inspect.Directory(p.dirs[i], wire.ClusterID{})
 			if err != nil {
 				return false // it was read while it changed
 			}
-			for _, g := range report.Groups {
-				if g.Group != 0 {
-					return false
-				}
-			}
-			return true
+			return !slices.ContainsFunc(report.Groups, func(g inspect.Group) bool { return g.Group != 0 })
 		})
 		files, err := filepath.Glob(filepath.Join(p.dirs[i], "groups", "*", "*", "*"))
 		require.NoError(t, err)

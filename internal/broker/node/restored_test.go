@@ -15,17 +15,14 @@ import (
 func TestMessagesLostToARestoredCopyAreKeptAndReported(t *testing.T) {
 	t.Parallel()
 	p := newProcesses(t, 3)
-	p.startAll()
-	c := newTester(p.clients, rootPassword)
-	require.NoError(t, c.createTopic("persisted", 1, "persisted"))
+	c := p.startWithTopic("persisted", "persisted")
 	require.NoError(t, c.sendOnce("persisted", "before the copy"))
 	// Node 2 stays up during the copy. Without a quorum node 0 would change its view, and its
 	// later log would then win the last view change and save the messages.
 	p.ready(2)
 	p.stop(1)
 	older := filesOf(t, p.dirs[1])
-	p.start(1)
-	p.ready(1)
+	p.startReady(1)
 	p.kill(2)
 	const count = 10
 	for n := range count {

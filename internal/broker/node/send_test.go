@@ -11,8 +11,7 @@ import (
 // The tester looks for a message only after a rare stall, so no other test would show a mistake.
 func TestTheTesterFindsAMessageByItsID(t *testing.T) {
 	t.Parallel()
-	p := newProcesses(t, 1)
-	p.startAll()
+	p := started(t, 1)
 	c, id := newTester(p.clients, rootPassword), wire.Uint128{Lo: 7}
 	require.NoError(t, c.createTopic("s", 1, "persisted"))
 	require.NoError(t, c.sendOnce("s", "same"))

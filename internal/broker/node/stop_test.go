@@ -15,9 +15,7 @@ import (
 func TestProcessThatIsStoppedLeavesACheckpoint(t *testing.T) {
 	t.Parallel()
 	p := newProcesses(t, 1)
-	p.startAll()
-	c := newTester(p.clients, rootPassword)
-	require.NoError(t, c.createTopic("persisted", 1, "persisted"))
+	c := p.startWithTopic("persisted", "persisted")
 	require.NoError(t, c.createTopic("replicated", 1, "replicated"))
 	for _, stream := range []string{"persisted", "replicated"} {
 		_, err := c.send(stream, 0, stream+"-0-0", stream+"-0-1")

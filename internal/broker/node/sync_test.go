@@ -2,11 +2,9 @@ package node_test
 
 import (
 	"bytes"
-	"fmt"
 	"log/slog"
 	"os"
 	"path/filepath"
-	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -17,19 +15,9 @@ import (
 	"github.com/viewstamp/viewstamp/internal/broker/node"
 )
 
-// syncs returns how often a process has synced its WAL.
-func (p *processes) syncs(i int) (count int) {
-	p.t.Helper()
-	_, page := p.get(i, "/metrics")
-	_, rest, _ := strings.Cut(page, "\nviewstamp_wal_flushes_total ")
-	_, err := fmt.Sscan(rest, &count)
-	require.NoError(p.t, err)
-	return count
-}
-
 func TestANodeSyncsEachSendUnlessItAndTheTopicAllowOtherwise(t *testing.T) {
 	t.Parallel()
-	const sends = 50
+	const sends, flushes = 50, "viewstamp_wal_flushes_total"
 	for _, skips := range []bool{false, true} {
 		// With this tick, a node that skips syncs makes one of its own after a second.
 		as := layout{storage: "wal_file = \"2 MiB\"\n", tick: "100ms"}
@@ -43,11 +31,11 @@ func TestANodeSyncsEachSendUnlessItAndTheTopicAllowOtherwise(t *testing.T) {
 		for _, policy := range []string{"persisted", "replicated"} {
 			require.NoError(t, c.createTopic(policy, 1, policy))
 			require.NoError(t, c.sendOnce(policy, "first"))
-			before := p.syncs(0)
+			before := p.metric(0, flushes)
 			for range sends {
 				require.NoError(t, c.sendOnce(policy, "message"))
 			}
-			assert.Equal(t, !skips || policy == "persisted", p.syncs(0)-before >= sends,
+			assert.Equal(t, !skips || policy == "persisted", p.metric(0, flushes)-before >= sends,
 				"skip_sync is %t, and the topic %s", skips, policy)
 		}
 	}
@@ -65,9 +53,7 @@ func TestAVariableSetsSkipSync(t *testing.T) {
 func TestASingleNodeRefusesALostEndOfItsLogAndInspectAgrees(t *testing.T) {
 	t.Parallel()
 	p := newProcesses(t, 1)
-	p.startAll()
-	c := newTester(p.clients, rootPassword)
-	require.NoError(t, c.createTopic("s", 1, "persisted"))
+	c := p.startWithTopic("s", "persisted")
 	for _, message := range []string{"kept message", "gone message", "later message"} {
 		require.NoError(t, c.sendOnce("s", message))
 	}

@@ -25,7 +25,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/protocol"
 )
 
-// authority signs certificates for processes on loopback addresses.
+// authority has signed one certificate for processes on loopback addresses.
 type authority struct {
 	t           *testing.T
 	directory   string
@@ -47,6 +47,7 @@ func newAuthority(t *testing.T) *authority {
 	a.certificate, err = x509.ParseCertificate(der)
 	require.NoError(t, err)
 	a.write("authority.pem", "CERTIFICATE", der)
+	a.issue()
 	return a
 }
 
@@ -86,8 +87,6 @@ func (a *authority) issue() {
 func TestProcessesSpeakTLS(t *testing.T) {
 	t.Parallel()
 	ours, others := newAuthority(t), newAuthority(t)
-	ours.issue()
-	others.issue()
 	p := newProcessesAs(t, 3, layout{more: func(i int) string {
 		by := ours
 		if i == 2 {
@@ -113,16 +112,12 @@ func TestProcessesSpeakTLS(t *testing.T) {
 	c, err := client.Open(ctx, options)
 	require.NoError(t, err)
 	defer c.Close()
-	_, err = c.CreateStream(ctx, "s")
-	require.NoError(t, err)
-	_, err = c.CreateTopic(ctx, protocol.Named("s"), "t", 1)
-	require.NoError(t, err)
-	to := client.Partition{Stream: protocol.Named("s"), Topic: protocol.Named("t")}
+	createInS(t, c, 1)
 	var b batch.Builder
 	require.NoError(t, b.Append(batch.Message{Payload: []byte("hidden")}))
-	_, err = c.Send(ctx, to, b.Bytes(), false)
+	_, err = c.Send(ctx, inS, b.Bytes(), false)
 	require.NoError(t, err)
-	polled, err := c.Poll(ctx, to, protocol.Consumer{},
+	polled, err := c.Poll(ctx, inS, protocol.Consumer{},
 		client.PollFrom{Strategy: protocol.FromFirst}, 1, false, client.Linearizable)
 	require.NoError(t, err)
 	require.Len(t, polled.Messages, 1)
@@ -145,7 +140,6 @@ func TestProcessesSpeakTLS(t *testing.T) {
 func TestTheExpiryMetricCoversTheAuthority(t *testing.T) {
 	t.Parallel()
 	a := newAuthority(t)
-	a.issue()
 	expiring := *a.certificate
 	expiring.NotAfter = time.Now().Add(time.Minute)
 	der, err := x509.CreateCertificate(rand.Reader, &expiring, &expiring, a.key.Public(), a.key)

@@ -27,9 +27,7 @@ func TestProcessTracesConform(t *testing.T) {
 	p := newProcessesAs(t, 3, layout{more: func(i int) string {
 		return fmt.Sprintf("[trace]\nfile = %q\n", file(i))
 	}})
-	p.startAll()
-	c := newTester(p.clients, rootPassword)
-	require.NoError(t, c.createTopic("persisted", 1, "persisted"))
+	c := p.startWithTopic("persisted", "persisted")
 	require.NoError(t, c.createTopic("replicated", 1, "replicated"))
 	send := func(round int) {
 		for n := range 10 {
@@ -44,8 +42,7 @@ func TestProcessTracesConform(t *testing.T) {
 		primary := int(p.group(round, 1).Primary)
 		p.kill(primary)
 		send(1 + 2*round)
-		p.start(primary)
-		p.ready(primary)
+		p.startReady(primary)
 		send(2 + 2*round)
 	}
 	for i := range 3 {
@@ -148,13 +145,10 @@ func TestProcessTraceIsBounded(t *testing.T) {
 	p := newProcessesAs(t, 1, layout{more: func(int) string {
 		return fmt.Sprintf("[trace]\nfile = %q\nmax = \"2 MiB\"\n", file)
 	}})
-	p.startAll()
-	c := newTester(p.clients, rootPassword)
-	require.NoError(t, c.createTopic("s", 1, "replicated"))
+	c := p.startWithTopic("s", "replicated")
 	old := func() bool { _, err := os.Stat(file + ".old"); return err == nil }
 	for n := 0; !old() && n < 5000; n++ {
-		_, err := c.send("s", 0, "x")
-		require.NoError(t, err)
+		require.NoError(t, c.sendOnce("s", "x"))
 	}
 	require.True(t, old())
 	p.kill(0) // What was recorded is there all the same.

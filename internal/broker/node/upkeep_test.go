@@ -19,8 +19,7 @@ import (
 func TestForeignFilesStopNoStartAndStay(t *testing.T) {
 	t.Parallel()
 	p := newProcesses(t, 1)
-	p.startAll()
-	require.NoError(t, newTester(p.clients, rootPassword).createTopic("s", 1, "persisted"))
+	p.startWithTopic("s", "persisted")
 	require.NoError(t, newTester(p.clients, rootPassword).sendOnce("s", "s-0-0"))
 	p.stop(0)
 	var foreign []string

@@ -49,9 +49,9 @@ func TestAPausingNodeIsNamedAsTheFaultAndNotItsGroups(t *testing.T) {
 	const pausing = 2
 	p.eventually("the node is degraded", func() bool {
 		p.signal(pausing, syscall.SIGSTOP)
-		pause(800 * time.Millisecond)
+		time.Sleep(800 * time.Millisecond)
 		p.signal(pausing, syscall.SIGCONT)
-		pause(300 * time.Millisecond)
+		time.Sleep(300 * time.Millisecond)
 		return p.status(pausing).Degraded
 	})
 	assert.NotZero(t, p.metric(pausing, "viewstamp_degraded"))

@@ -75,7 +75,7 @@ func (w *waitingClient) begin(s *shop) <-chan error {
 		go func() { ended <- w.Wait(s.ctx, w.consumers...) }()
 		for writes := int64(-1); writes != w.writes.Load() && len(ended) == 0; {
 			writes = w.writes.Load()
-			pause(700 * time.Millisecond)
+			time.Sleep(700 * time.Millisecond)
 		}
 		if len(ended) == 0 {
 			return ended
@@ -96,8 +96,7 @@ func requireEnded(t *testing.T, ended <-chan error) {
 
 func TestAConsumerWaitsWithoutPollingUntilSomethingHappens(t *testing.T) {
 	t.Parallel()
-	p := newProcesses(t, 3)
-	p.startAll()
+	p := started(t, 3)
 	const partitions = 3
 	s := p.newShop(t, partitions)
 	w := p.newWaitingClient(s, partitions)
@@ -132,8 +131,7 @@ func TestAConsumerWaitsWithoutPollingUntilSomethingHappens(t *testing.T) {
 
 func TestAFrozenNodeDoesNotHideAMessageFromAWaitingConsumer(t *testing.T) {
 	t.Parallel()
-	p := newProcesses(t, 3)
-	p.startAll()
+	p := started(t, 3)
 	s := p.newShop(t, 1)
 	w := p.newWaitingClient(s, 1)
 	for node := range w.frozen {
@@ -147,8 +145,7 @@ func TestAFrozenNodeDoesNotHideAMessageFromAWaitingConsumer(t *testing.T) {
 
 func TestANodeEndsTheWaitOfAClientThatHasGone(t *testing.T) {
 	t.Parallel()
-	p := newProcesses(t, 3)
-	p.startAll()
+	p := started(t, 3)
 	s := p.newShop(t, 1)
 	total := func(metric string) (sum float64) {
 		for node := range p.clients {
@@ -170,16 +167,14 @@ func TestANodeEndsTheWaitOfAClientThatHasGone(t *testing.T) {
 
 func TestAConsumerWaitsAtASecondNodeAgainAfterThatNodeHasFailed(t *testing.T) {
 	t.Parallel()
-	p := newProcesses(t, 3)
-	p.startAll()
+	p := started(t, 3)
 	s := p.newShop(t, 1)
 	w := p.newWaitingClient(s, 1)
 	ended := w.begin(s)
 	primary := int(p.group(0, 1).Primary)
 	for _, backup := range []int{(primary + 1) % 3, (primary + 2) % 3} {
 		p.kill(backup)
-		p.start(backup)
-		p.ready(backup)
+		p.startReady(backup)
 	}
 	w.frozen[primary].Store(true)
 	s.put("m", 1, false)

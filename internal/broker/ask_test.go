@@ -12,6 +12,10 @@ import (
 
 func isReply(_, _ wire.ReplicaID, m wire.Message) bool { return m.Command() == wire.CommandReply }
 
+func isPartitionAck(_, _ wire.ReplicaID, m wire.Message) bool {
+	return m.GroupID() == firstPartition && m.Command() == wire.CommandPrepareOK
+}
+
 // "Not accepted" lets a client send again without a number that anybody counts: it must be true.
 func TestWhatAClientIsToldOfItsRequest(t *testing.T) {
 	t.Parallel()

@@ -196,11 +196,9 @@ func TestLevelsAreReportedOnlyFromCurrentMetadata(t *testing.T) {
 				return m.Command() == wire.CommandReply && w.now < until
 			}
 		}},
-		"the primary does not answer": {want: protocol.StatusNotAccepted, lose: func(*world) loss {
-			return func(_, _ wire.ReplicaID, m wire.Message) bool {
-				return m.Command() == wire.CommandReply
-			}
-		}},
+		"the primary does not answer": {
+			want: protocol.StatusNotAccepted, lose: func(*world) loss { return isReply },
+		},
 		"the node is behind the client": {
 			want: protocol.StatusNotAccepted, unseen: 100, lose: func(*world) loss { return nil },
 		},

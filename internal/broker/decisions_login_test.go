@@ -66,8 +66,7 @@ func TestALoginGetsTheReasonOfItsRefusal(t *testing.T) {
 func TestALoginBindsTheConnectionUntilItsLogout(t *testing.T) {
 	t.Parallel()
 	p := newWorld(t, 1).processes[0]
-	require.Zero(t, p.connect().do(protocol.OperationCreateUser,
-		&protocol.CreateUser{Name: "ann", Password: "secret", Status: protocol.UserActive}))
+	p.connect().createUser("ann")
 	body, sizes := loginBody(protocol.ProtocolVersion, "ann", "secret"), []int{}
 	for number := range wire.RequestNumber(2) {
 		s, id, other := p.Open("test"), p.runtime.DrawClient(), p.runtime.DrawClient()

@@ -19,9 +19,7 @@ func TestAWriterKeepsItsSessionUntilAnOutcomeIsUnknown(t *testing.T) {
 	require.Zero(t, c.send("second"))
 	assert.Equal(t, writer{first.client, first.session, first.last + 1}, *c.writers[firstPartition])
 
-	w.loses = func(_, _ wire.ReplicaID, m wire.Message) bool {
-		return m.GroupID() == firstPartition && m.Command() == wire.CommandPrepareOK
-	}
+	w.loses = isPartitionAck
 	assert.Equal(t, protocol.StatusNotCommitted, c.send("third"))
 	assert.Nil(t, c.writers[firstPartition])
 }

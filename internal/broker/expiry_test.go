@@ -41,16 +41,12 @@ func TestNoPollSkipsMessagesByReplacedOptions(t *testing.T) {
 			c.update(option)
 			c.sendAndWait(w)
 
-			count, status := c.poll(protocol.CodePoll)
-			assert.Zero(t, status)
-			assert.Equal(t, 1, count, "a local poll")
-			_, status = c.poll(strictPoll)
+			assert.Equal(t, 1, c.count(protocol.CodePoll), "a local poll")
+			_, status := c.poll(strictPoll)
 			assert.Equal(t, protocol.StatusNotAccepted, status, "a linearizable poll waits")
 
 			w.processes[0].reconcileBusy = false
-			count, status = c.poll(strictPoll)
-			assert.Zero(t, status)
-			assert.Equal(t, 1, count)
+			assert.Equal(t, 1, c.count(strictPoll))
 		})
 	}
 }
@@ -61,9 +57,7 @@ func TestAPollWaitsOnlyForItsOwnExpiry(t *testing.T) {
 	w.processes[0].reconcileBusy = true
 	c.update(oneSegment)
 	c.sendAndWait(w)
-	count, status := c.poll(strictPoll)
-	assert.Zero(t, status, "the topic has no expiry")
-	assert.Equal(t, 1, count)
+	assert.Equal(t, 1, c.count(strictPoll), "the topic has no expiry")
 
 	w, c = withSmallSegments(t, 1, expiresAfter("100ms"))
 	c.sendAndWait(w)
@@ -71,9 +65,7 @@ func TestAPollWaitsOnlyForItsOwnExpiry(t *testing.T) {
 	require.Zero(t, c.do(protocol.OperationCreateTopic,
 		&protocol.CreateTopic{Stream: stream, Name: "other", Partitions: 1}))
 	for _, code := range []protocol.Code{strictPoll, protocol.CodePoll} {
-		count, status = c.poll(code)
-		assert.Zero(t, status, "the change is of another topic")
-		assert.Zero(t, count)
+		assert.Zero(t, c.count(code), "the change is of another topic")
 	}
 }
 
@@ -86,9 +78,7 @@ func TestABackupDoesNotServeARangeByReplacedOptions(t *testing.T) {
 	backup.reconcileBusy = true
 	c.update(expiresAfter("100ms"))
 	c.sendAndWait(w)
-	count, status := c.poll(strictPoll)
-	assert.Zero(t, status)
-	assert.Zero(t, count)
+	assert.Zero(t, c.count(strictPoll))
 }
 
 func TestAPartitionStartsWithItsLastDescription(t *testing.T) {

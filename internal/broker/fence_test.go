@@ -14,22 +14,31 @@ import (
 // poll returns how many messages the first partition has.
 func (c *client) poll(code protocol.Code) (int, protocol.Status) {
 	c.t.Helper()
-	frame, err := c.Serve(c.t.Context(), wire.AppendClientRequest(nil, &wire.Request{
+	return c.countPolled(&wire.Request{
 		Client: c.client, Operation: wire.OperationNonReplicated, Code: uint32(code),
 		Body: protocol.MustAppend(nil, &protocol.Poll{
 			Consumer: protocol.Consumer{Kind: protocol.Single, ID: protocol.ID(1)},
 			Stream:   stream, Topic: topic.Topic, Partition: protocol.InPartition(0),
 			Strategy: protocol.FromFirst, Count: 100,
 		}),
-	}))
-	require.NoError(c.t, err)
-	from, err := wire.DecodeFromNode(frame)
-	require.NoError(c.t, err)
-	var reply protocol.PollReply
-	if from.Reply.Status == 0 {
-		require.NoError(c.t, protocol.Decode(from.Reply.Body, &reply))
+	})
+}
+
+func (c *client) countPolled(poll *wire.Request) (int, protocol.Status) {
+	c.t.Helper()
+	reply := replyTo(c.t, c.Session, wire.AppendClientRequest(nil, poll))
+	if reply.Status != 0 {
+		return 0, protocol.Status(reply.Status)
 	}
-	return int(reply.Count), protocol.Status(from.Reply.Status)
+	return int(decoded[protocol.PollReply](c.t, reply.Body).Count), protocol.StatusOK
+}
+
+// count is poll for a poll that must succeed.
+func (c *client) count(code protocol.Code) int {
+	c.t.Helper()
+	count, status := c.poll(code)
+	require.Zero(c.t, status)
+	return count
 }
 
 var strictPoll = protocol.CodePoll.Linearizable()
@@ -65,9 +74,7 @@ func TestAPurgeIsSeenAtOnceAtEveryNode(t *testing.T) {
 		c := p.connect()
 		for _, code := range []protocol.Code{strictPoll, protocol.CodePoll} {
 			require.Zero(t, admin.do(protocol.OperationPurgeTopic, topic))
-			count, status := c.poll(code)
-			require.Zero(t, status)
-			require.Zero(t, count, "a purged message is returned")
+			require.Zero(t, c.count(code), "a purged message is returned")
 			require.Zero(t, admin.do(protocol.OperationPurgeTopic, topic))
 			require.Zero(t, c.send("after the purge"))
 			w.pass(150)
@@ -105,9 +112,7 @@ func TestSendsAndPollsAskNothingOfTheMetadata(t *testing.T) {
 		return m.GroupID() == metadata.MetadataGroup
 	}
 	require.Zero(t, c.send("second"))
-	count, status := c.poll(strictPoll)
-	require.Zero(t, status)
-	assert.Equal(t, 1, count)
+	assert.Equal(t, 1, c.count(strictPoll))
 }
 
 func TestAStaleNodeServesNoPurgedMessage(t *testing.T) {
@@ -166,9 +171,7 @@ func TestAFenceWithoutTheOldPrimaryCommitsAnOpOfTheNewView(t *testing.T) {
 func TestAReadWaitsForWritesThatOlderMetadataAllowed(t *testing.T) {
 	t.Parallel()
 	w, c := withTopic(t)
-	w.loses = func(_, _ wire.ReplicaID, m wire.Message) bool {
-		return m.GroupID() == firstPartition && m.Command() == wire.CommandPrepareOK
-	}
+	w.loses = isPartitionAck
 	require.Equal(t, protocol.StatusNotCommitted, c.send("second"))
 	require.Zero(t, c.do(protocol.OperationUpdateStream,
 		&protocol.UpdateStream{Stream: stream, Name: stream.Name}))

@@ -10,7 +10,6 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/viewstamp/viewstamp/impl/batch"
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/broker/metadata"
@@ -125,18 +124,10 @@ func (c *sdk) create(partitions uint32, options ...protocol.Option) protocol.Top
 	return decoded[protocol.TopicDetails](c.t, created)
 }
 
-func sendTo(t *testing.T, to protocol.Partitioning) *protocol.Send {
-	t.Helper()
-	var b batch.Builder
-	require.NoError(t, b.Append(batch.Message{Timestamp: 1, Payload: []byte("m")}))
-	return &protocol.Send{
-		Stream: stream, Topic: topic.Topic, Messages: 1, Batch: b.Bytes(), Partitioning: to,
-	}
-}
-
 func (c *sdk) send(to protocol.Partitioning) protocol.Confirmation {
 	c.t.Helper()
-	return decoded[protocol.SendReply](c.t, c.ok(protocol.CodeSend, sendTo(c.t, to))).Confirmations[0]
+	reply := c.ok(protocol.CodeSend, sendOf(c.t, "m", to))
+	return decoded[protocol.SendReply](c.t, reply).Confirmations[0]
 }
 
 func partitionNumber(p uint32) protocol.Partitioning {
@@ -290,7 +281,7 @@ func TestTheIggyProfile(t *testing.T) {
 		{protocol.CodeListTopics, &protocol.StreamRef{Stream: none}, 0},
 		{protocol.CodeGetOffset, new(groupOffset(7)), 3007},
 		{protocol.CodeStoreOffset, &protocol.StoreOffset{GetOffset: ofNoGroup}, 5000},
-		{protocol.CodeSend, sendTo(t, partitionNumber(7)), 20},
+		{protocol.CodeSend, sendOf(t, "m", partitionNumber(7)), 20},
 		{protocol.CodeStoreOffset, &protocol.StoreOffset{GetOffset: unnamed}, 6},
 		{protocol.CodeCreatePartitions, &protocol.ChangePartitions{Stream: stream, Topic: none}, 2015},
 		{protocol.CodeCreateTopic, withOption("colour", "red"), 4041},

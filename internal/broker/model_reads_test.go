@@ -91,8 +91,7 @@ func brokerOutcome(t *testing.T, at situation) (o outcome) {
 	o.answers = asker.broker.meta.waitFor(ctx, created[at.index-1]) == nil
 	group, named := asker.broker.Group(firstPartition), pollRange{Count: uint32(at.index)}
 	if body := asker.readRange(t.Context(), group, group.Host().Standing().View, named); body != nil {
-		var reply protocol.PollReply
-		require.NoError(t, protocol.Decode(body, &reply))
+		reply := decoded[protocol.PollReply](t, body)
 		o.polled = int(reply.Count)
 	}
 	return o

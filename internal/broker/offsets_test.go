@@ -29,22 +29,14 @@ func storeOf(who protocol.Consumer, offset uint64) *protocol.StoreOffset {
 // pollAs returns how many messages the first partition shows, or why it shows none.
 func (c *client) pollAs(who protocol.Consumer, autoCommit bool) (int, protocol.Status) {
 	c.t.Helper()
-	frame, err := c.Serve(c.t.Context(), wire.AppendClientRequest(nil, &wire.Request{
+	return c.countPolled(&wire.Request{
 		Client: c.client, Session: c.session, Number: 1, Operation: wire.OperationNonReplicated,
 		Code: uint32(protocol.CodePoll.Linearizable()),
 		Body: protocol.MustAppend(nil, &protocol.Poll{
 			Consumer: who, Stream: stream, Topic: topic.Topic, Partition: protocol.InPartition(0),
 			Strategy: protocol.FromFirst, Count: 100, AutoCommit: autoCommit,
 		}),
-	}))
-	require.NoError(c.t, err)
-	from, err := wire.DecodeFromNode(frame)
-	require.NoError(c.t, err)
-	var polled protocol.PollReply
-	if from.Reply.Status == 0 {
-		require.NoError(c.t, protocol.Decode(from.Reply.Body, &polled))
-	}
-	return int(polled.Count), protocol.Status(from.Reply.Status)
+	})
 }
 
 func (p *process) stats() partition.Stats {

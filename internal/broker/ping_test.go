@@ -17,11 +17,7 @@ func (w *world) ping(node int, body string) protocol.Status {
 		Client: wire.ClientID{Lo: 1}, Operation: wire.OperationNonReplicated,
 		Code: uint32(protocol.CodePing), Body: []byte(body),
 	})
-	frame, err := w.processes[node].Open("test").Serve(w.t.Context(), request)
-	require.NoError(w.t, err)
-	from, err := wire.DecodeFromNode(frame)
-	require.NoError(w.t, err)
-	return protocol.Status(from.Reply.Status)
+	return protocol.Status(replyTo(w.t, w.processes[node].Open("test"), request).Status)
 }
 
 // A goroutine for the answer would get its turn behind those of thousands of other requests.

@@ -15,14 +15,10 @@ import (
 // query sends a linearizable query, and returns the reply.
 func (c *client) query(code protocol.Code, body protocol.Body) *wire.Reply {
 	c.t.Helper()
-	frame, err := c.Serve(c.t.Context(), wire.AppendClientRequest(nil, &wire.Request{
+	return replyTo(c.t, c.Session, wire.AppendClientRequest(nil, &wire.Request{
 		Client: c.client, Session: c.session, Operation: wire.OperationNonReplicated,
 		Code: uint32(code.Linearizable()), Body: protocol.MustAppend(nil, body),
 	}))
-	require.NoError(c.t, err)
-	from, err := wire.DecodeFromNode(frame)
-	require.NoError(c.t, err)
-	return from.Reply
 }
 
 // pollAll returns the payloads of the first partition, and the offset of its newest message.
@@ -34,8 +30,7 @@ func (c *client) pollAll() (payloads []string, current uint64) {
 		Strategy: protocol.FromFirst, Count: 100,
 	})
 	require.Zero(c.t, reply.Status)
-	var polled protocol.PollReply
-	require.NoError(c.t, protocol.Decode(reply.Body, &polled))
+	polled := decoded[protocol.PollReply](c.t, reply.Body)
 	for rest := polled.Batches; len(rest) > 0; {
 		b, behind, err := batch.DecodeFirst(rest)
 		require.NoError(c.t, err)

@@ -68,18 +68,15 @@ func (c *client) sendAs(p *producer) protocol.Status {
 		Client: c.client, Session: c.session, Number: 1, Operation: protocol.OperationSendNumbered,
 		Body: protocol.MustAppend(nil, &protocol.NumberedSend{
 			Producer: p.id, Session: p.attached.Session, Number: p.last + 1,
-			Send: *sendTo(c.t, partitionNumber(0)),
+			Send: *sendOf(c.t, "m", partitionNumber(0)),
 		}),
 	})
 	wire.PinRequest(frame, p.attached.Incarnation)
-	frame, err := c.Serve(c.t.Context(), frame)
-	require.NoError(c.t, err)
-	from, err := wire.DecodeFromNode(frame)
-	require.NoError(c.t, err)
-	if from.Reply.Status == 0 {
+	reply := replyTo(c.t, c.Session, frame)
+	if reply.Status == 0 {
 		p.last++
 	}
-	return protocol.Status(from.Reply.Status)
+	return protocol.Status(reply.Status)
 }
 
 // Clients of every release open a new session when they hear that theirs has expired.
@@ -128,9 +125,7 @@ func TestAPrimaryThatCannotCommitEndsNoSession(t *testing.T) {
 	w, c := withTopic(t)
 	p := c.attachProducer()
 	p.last++
-	w.loses = func(_, _ wire.ReplicaID, m wire.Message) bool {
-		return m.GroupID() == firstPartition && m.Command() == wire.CommandPrepareOK
-	}
+	w.loses = isPartitionAck
 	assert.Equal(t, protocol.StatusNotCommitted, c.sendAs(p))
 }
 
@@ -167,9 +162,7 @@ func (w *world) loseDeletion(operation wire.Operation, body protocol.Body) *clie
 		}
 	}
 	require.Zero(w.t, c.do(operation, body))
-	count, status := c.poll(strictPoll)
-	require.Zero(w.t, status)
-	require.Less(w.t, count, before)
+	require.Less(w.t, c.count(strictPoll), before)
 
 	w.underWay, w.afterTick = nil, nil
 	w.processes[0].losePower()
@@ -203,9 +196,7 @@ func TestAPurgeThatAPowerLossHasTakenDeletesNoLaterMessage(t *testing.T) {
 	w.reconnectPrimary()
 	require.Zero(t, c.send("after the purge"))
 	w.pass(calmTicks)
-	count, status := c.poll(strictPoll)
-	require.Zero(t, status)
-	assert.Equal(t, 1, count)
+	assert.Equal(t, 1, c.count(strictPoll))
 }
 
 // The poll reaches the primary when that knows of the deletion, but has not yet repeated it.
@@ -222,11 +213,7 @@ func TestADeletionThatAPowerLossHasTakenIsRepeatedBeforeAPoll(t *testing.T) {
 	} {
 		w := newWorld(t, 3)
 		c := w.processes[1].connect()
-		require.Zero(t, c.do(protocol.OperationCreateStream, &protocol.CreateStream{Name: "s"}))
-		require.Zero(t, c.do(protocol.OperationCreateTopic, &protocol.CreateTopic{
-			Stream: stream, Name: "t", Partitions: 1,
-			Options: append(replicated, protocol.TextOption(protocol.OptionSegmentSize, "1 MiB")),
-		}))
+		c.createTopicWith(1, replicated[0], protocol.TextOption(protocol.OptionSegmentSize, "1 MiB"))
 		for range 6 { // Five fill a segment.
 			require.Zero(t, c.send(strings.Repeat("x", 200_000)))
 		}
@@ -235,8 +222,6 @@ func TestADeletionThatAPowerLossHasTakenIsRepeatedBeforeAPoll(t *testing.T) {
 		assert.Equal(t, protocol.StatusNotAccepted, status, operation)
 
 		w.reconnectPrimary()
-		count, status := c.poll(strictPoll)
-		require.Zero(t, status, operation)
-		assert.Equal(t, deletion.kept, count, operation)
+		assert.Equal(t, deletion.kept, c.count(strictPoll), operation)
 	}
 }

@@ -20,10 +20,6 @@ func TestAQueryForTheRosterOvertakesSendsOnlyIfItAsksTo(t *testing.T) {
 			Code: uint32(protocol.CodeClusterMetadata), Body: []byte(body),
 		})
 		require.Equal(t, overlaps, c.Overlaps(query))
-		frame, err := c.Fork().Serve(t.Context(), query)
-		require.NoError(t, err)
-		from, err := wire.DecodeFromNode(frame)
-		require.NoError(t, err)
-		require.Zero(t, from.Reply.Status)
+		require.Zero(t, replyTo(t, c.Fork(), query).Status)
 	}
 }

@@ -6,7 +6,6 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/viewstamp/viewstamp/impl/batch"
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/runtime/exchange"
@@ -15,14 +14,9 @@ import (
 // begin begins a plain send, and returns its responder and the work that is left.
 func (c *client) begin() (*waitingResponder, func()) {
 	c.t.Helper()
-	var b batch.Builder
-	require.NoError(c.t, b.Append(batch.Message{Timestamp: 1, Payload: []byte("begun")}))
 	frame := wire.AppendClientRequest(nil, &wire.Request{
 		Client: c.client, Session: c.session, Number: 1, Operation: protocol.OperationSend,
-		Body: protocol.MustAppend(nil, &protocol.Send{
-			Stream: stream, Topic: topic.Topic, Messages: 1, Batch: b.Bytes(),
-			Partitioning: protocol.Partitioning{Kind: protocol.ToPartition},
-		}),
+		Body: protocol.MustAppend(nil, sendOf(c.t, "begun", partitionNumber(0))),
 	})
 	to := newWaitingResponder()
 	return to, c.Requests().Begin(c.t.Context(), frame, to)
@@ -38,9 +32,7 @@ func statusOfReply(t *testing.T, reply exchange.Reply) protocol.Status {
 func TestTheEventLoopAloneRepeatsAndAnswersASend(t *testing.T) {
 	t.Parallel()
 	w, c := withTopic(t)
-	w.loses = func(_, _ wire.ReplicaID, m wire.Message) bool {
-		return m.Command() == wire.CommandReply
-	}
+	w.loses = isReply
 	to, rest := c.begin()
 	require.Nil(t, rest)
 	w.pass(20)

@@ -135,10 +135,7 @@ func TestARestartedNodeDeletesNothingByOutdatedOptions(t *testing.T) {
 		p.meta.group.Host().Cover()
 	}
 	w.pass(50)
-	require.Zero(t, c.do(protocol.OperationUpdateTopic, &protocol.UpdateTopic{
-		Stream: stream, Topic: topic.Topic, Name: "t",
-		Options: []protocol.Option{protocol.TextOption(protocol.OptionExpiry, "7 days")},
-	}))
+	c.update(expiresAfter("7 days"))
 	c.fillSegments()
 	w.pass(300)
 

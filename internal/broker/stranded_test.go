@@ -15,34 +15,24 @@ import (
 // In a chain, node 4 reaches a quorum, and node 0 stays the primary with another one.
 func TestARequestDoesNotWaitAtANodeThatCannotReachThePrimary(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, 5, func(w *world) { w.scheduled = true })
+	w, c := inChain(t, 5, 0)
 	end := w.processes[4]
-	w.pass(calmTicks)
-	w.enableLevel2()
-	c := end.connect()
-	c.createTopic()
-	w.pass(calmTicks)
-	require.Zero(t, c.send("first"))
-
 	end.config.Deadline = time.Minute
-	w.loses = func(from, to wire.ReplicaID, _ wire.Message) bool {
-		return from+1 != to && to+1 != from
-	}
 	began := w.now
 	assert.Equal(t, protocol.StatusNotCommitted, c.send("second"))
 	assert.Less(t, w.now-began, 4*time.Second)
 	assert.True(t, end.runtime.ReachesQuorum())
 }
 
-// inShortChain returns four nodes that have links only to their neighbours. Node 0 leads the
-// metadata, and the client is at node 3. The partition has a new primary, which serves only once a
+// inChain returns nodes that have links only to their neighbours. Node 0 leads the metadata, and
+// the client is at the last node. If another node leads the partition, it serves only once a
 // session has read the metadata for it.
-func inShortChain(t *testing.T, primary int) (*world, *client) {
+func inChain(t *testing.T, nodes, primary int) (*world, *client) {
 	t.Helper()
-	w := newWorld(t, 4, func(w *world) { w.scheduled = true })
+	w := newWorld(t, nodes, func(w *world) { w.scheduled = true })
 	w.pass(calmTicks)
 	w.enableLevel2()
-	c := w.processes[3].connect()
+	c := w.processes[nodes-1].connect()
 	c.createTopic()
 	w.pass(calmTicks)
 	require.Zero(t, c.send("first"))
@@ -55,7 +45,7 @@ func inShortChain(t *testing.T, primary int) (*world, *client) {
 
 func TestANodeThatCannotReachTheMetadataSendsItsClientsAway(t *testing.T) {
 	t.Parallel()
-	w, c := inShortChain(t, 2)
+	w, c := inChain(t, 4, 2)
 	w.processes[3].config.Deadline = time.Minute
 	began := w.now
 	assert.NotEqual(t, protocol.StatusOK, c.send("second"))
@@ -67,7 +57,7 @@ func TestANodeThatCannotReachTheMetadataSendsItsClientsAway(t *testing.T) {
 
 func TestANodeThatCannotReachTheMetadataLosesItsPrimaries(t *testing.T) {
 	t.Parallel()
-	w, _ := inShortChain(t, 3)
+	w, _ := inChain(t, 4, 3)
 	w.pass(400)
 	assert.NotEqualValues(t, 3, w.processes[2].Group(firstPartition).Host().Standing().Primary)
 }

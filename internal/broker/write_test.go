@@ -33,9 +33,7 @@ func TestALargeSendReusesItsHashInTheSegment(t *testing.T) {
 		require.Zero(t, c.send(strings.Repeat("large", 1000)))
 		require.Zero(t, c.send("small"))
 		w.pass(100)
-		count, status := c.poll(protocol.CodePoll)
-		require.Zero(t, status)
-		require.Equal(t, 3+2*i, count)
+		require.Equal(t, 3+2*i, c.count(protocol.CodePoll))
 	}
 	require.Len(t, logged, 6)
 	for _, p := range w.processes {

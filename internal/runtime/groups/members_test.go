@@ -178,6 +178,8 @@ func TestAnIdentityIsCheckedAtItsLimits(t *testing.T) {
 		{Replicas: 1}:                               false,
 		{Cluster: "c"}:                              false,
 		{Cluster: "c", Replicas: most + 1}:          false,
+		{Cluster: "c", Replicas: 2, Replica: -1}:    false,
+		{Cluster: "c", Replicas: 2, Replica: 2}:     false,
 		{Cluster: "c", Replicas: 3, Replica: -1}:    false,
 		{Cluster: "c", Replicas: 3, Replica: 3}:     false,
 		{Cluster: "c", Replicas: 1, Replaces: true}: false,

@@ -17,6 +17,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/client/clienttest"
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 	lin "github.com/viewstamp/viewstamp/linearizability"
 )
 
@@ -56,6 +57,15 @@ func shop(t *testing.T, c *client.Client) {
 	require.NoError(t, err)
 }
 
+// withShop returns a cluster of one node, and a client that has made the shop.
+func withShop(t *testing.T) (*clienttest.Cluster, *client.Client) {
+	t.Helper()
+	cluster := start(t, 1)
+	c := open(t, cluster, nil)
+	shop(t, c)
+	return cluster, c
+}
+
 func messages(t require.TestingT, payloads ...string) []byte {
 	var b batch.Builder
 	for i, p := range payloads {
@@ -68,9 +78,8 @@ func messages(t require.TestingT, payloads ...string) []byte {
 
 func TestEverythingThatCanBeAsked(t *testing.T) {
 	t.Parallel()
-	c := open(t, start(t, 1), nil)
+	_, c := withShop(t)
 	ctx := t.Context()
-	shop(t, c)
 	require.NoError(t, c.Ping(ctx))
 	streams, err := c.Streams(ctx)
 	require.NoError(t, err)
@@ -124,18 +133,14 @@ func TestEverythingThatCanBeAsked(t *testing.T) {
 }
 
 func texts(all []client.Message) []string {
-	var out []string
-	for _, m := range all {
-		out = append(out, fmt.Sprintf("%d %s", m.Offset, m.Payload))
-	}
-	return out
+	return lists.Map(all, func(m client.Message) string {
+		return fmt.Sprintf("%d %s", m.Offset, m.Payload)
+	})
 }
 
 func TestErrorsSayWhetherItHappened(t *testing.T) {
 	t.Parallel()
-	cluster := start(t, 1)
-	c := open(t, cluster, nil)
-	shop(t, c)
+	cluster, c := withShop(t)
 	_, err := c.CreateStream(t.Context(), "shop")
 	require.ErrorIs(t, err, client.StatusError(protocol.StatusStreamExists))
 	require.NotErrorIs(t, err, client.ErrUnknown)
@@ -246,9 +251,7 @@ func TestPrimariesAreFollowed(t *testing.T) {
 
 func TestDeadlinesEndRequests(t *testing.T) {
 	t.Parallel()
-	cluster := start(t, 1)
-	c := open(t, cluster, nil)
-	shop(t, c)
+	cluster, c := withShop(t)
 	cluster.Stop(0)
 	ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 	defer cancel()
@@ -265,9 +268,7 @@ func TestDeadlinesEndRequests(t *testing.T) {
 // The error names the last refusal, also if the last try has no answer.
 func TestAnUnknownOutcomeKeepsTheLastRefusal(t *testing.T) {
 	t.Parallel()
-	cluster := start(t, 1)
-	c := open(t, cluster, nil)
-	shop(t, c)
+	cluster, c := withShop(t)
 	cluster.Inject(
 		clienttest.Fault{Code: protocol.CodeSend, Status: protocol.StatusDiskFull},
 		clienttest.Fault{Code: protocol.CodeSend, Lose: true})
@@ -316,9 +317,7 @@ func TestLoginsThatFail(t *testing.T) {
 
 func TestProducerAndConsumer(t *testing.T) {
 	t.Parallel()
-	cluster := start(t, 1)
-	c := open(t, cluster, nil)
-	shop(t, c)
+	_, c := withShop(t)
 	p := c.NewProducer(orders, client.ProducerOptions{Messages: 10})
 	var results []<-chan client.Sent
 	for i := range 95 {
@@ -360,9 +359,7 @@ func TestProducerAndConsumer(t *testing.T) {
 
 func TestAProducerSplitsABatchThatIsTooLarge(t *testing.T) {
 	t.Parallel()
-	cluster := start(t, 1)
-	c := open(t, cluster, nil)
-	shop(t, c)
+	cluster, c := withShop(t)
 	tooLarge := clienttest.Fault{Code: protocol.CodeSend, Status: protocol.StatusMessagesTooLarge}
 	cluster.Inject(tooLarge, tooLarge, tooLarge) // Four messages, two, and then the first alone.
 	p := c.NewProducer(orders, client.ProducerOptions{Linger: time.Hour})

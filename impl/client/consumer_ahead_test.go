@@ -14,8 +14,7 @@ import (
 // filled returns a client of a new cluster whose partition has so many messages.
 func filled(t *testing.T, messages int) *client.Client {
 	t.Helper()
-	c := open(t, start(t, 1), nil)
-	shop(t, c)
+	_, c := withShop(t)
 	for range messages {
 		var b batch.Builder
 		require.NoError(t, b.Append(batch.Message{Payload: fmt.Append(nil, "one of ", messages)}))

@@ -13,8 +13,7 @@ import (
 
 func TestCloseReturnsAFailureThatTheProgramHasNotRead(t *testing.T) {
 	t.Parallel()
-	opened := open(t, start(t, 1), nil)
-	shop(t, opened)
+	_, opened := withShop(t)
 	missing := orders
 	missing.ID = 99
 	for _, c := range []struct{ messages, unread int }{
@@ -38,9 +37,7 @@ func TestCloseReturnsAFailureThatTheProgramHasNotRead(t *testing.T) {
 
 func TestCloseOfATopicProducerReturnsTheFailureOfOnePartition(t *testing.T) {
 	t.Parallel()
-	cluster := start(t, 1)
-	c := open(t, cluster, nil)
-	shop(t, c)
+	cluster, c := withShop(t)
 	p := c.NewTopicProducer(orders.Stream, orders.Topic, client.ProducerOptions{})
 	cluster.Inject(clienttest.Fault{Code: protocol.CodeSend, Status: protocol.StatusUnauthorized})
 	_, err := p.Send([]byte("job"))

@@ -65,11 +65,9 @@ func TestAnOpWithoutABodyIsDroppedForAnAbstainer(t *testing.T) {
 			Replica: 1, Untrusted: true, Headers: headers, Present: wire.Bits{false},
 			Nack: wire.Bits{false}, Faulty: wire.Bits{c.faulty},
 		}
-		merge := Votes{
-			Votes:   []*wire.DoViewChange{{Replica: 0}, torn, {Replica: 2, Untrusted: true}},
-			Quorums: QuorumsOf(3), Replicas: 3, Policy: PolicyPersisted, abstention: c.abstention,
-			Held: func(wire.PrepareID) bool { return false },
-		}.Decide()
-		require.Equal(t, c.want, merge.Outcome, name)
+		votes := votesOf(3, PolicyPersisted,
+			&wire.DoViewChange{Replica: 0}, torn, &wire.DoViewChange{Replica: 2, Untrusted: true})
+		votes.abstention = c.abstention
+		require.Equal(t, c.want, votes.Decide().Outcome, name)
 	}
 }

@@ -43,19 +43,7 @@ func backupOp(tb testing.TB, r *Replica, p *wire.Prepare) {
 }
 
 // chainOf returns n prepares of view 0, each the parent of the next.
-func chainOf(n int) []*wire.Prepare {
-	var out []*wire.Prepare
-	parent := wire.Checksum{}
-	for i := range n {
-		p := &wire.Prepare{Header: wire.PrepareHeader{
-			Op: wire.Op(i + 1), Parent: parent, Operation: 240, Client: wire.ClientID{Lo: 1},
-		}}
-		p.Seal()
-		parent = p.Header.Checksum
-		out = append(out, p)
-	}
-	return out
-}
+func chainOf(n int) []*wire.Prepare { return sized(make([]int, n)...) }
 
 func aRequest() *wire.Request {
 	return &wire.Request{
@@ -78,10 +66,7 @@ func TestNormalPathAllocatesOnlyWhatItsMessagesNeed(t *testing.T) {
 }
 
 func BenchmarkPrimaryOp(b *testing.B) {
-	r, err := New(Config{
-		ReplicaCount: 3, Timers: DefaultTimers(), Incarnation: wire.Incarnation{Lo: 1},
-	}, Recovered{Formatted: true})
-	require.NoError(b, err)
+	r := booted(b, Config{}, formatted)
 	request := aRequest()
 	b.ReportAllocs()
 	for b.Loop() {
@@ -90,10 +75,7 @@ func BenchmarkPrimaryOp(b *testing.B) {
 }
 
 func BenchmarkBackupOp(b *testing.B) {
-	r, err := New(Config{
-		Replica: 1, ReplicaCount: 3, Timers: DefaultTimers(), Incarnation: wire.Incarnation{Lo: 1},
-	}, Recovered{Formatted: true})
-	require.NoError(b, err)
+	r := booted(b, Config{Replica: 1}, formatted)
 	chain := chainOf(b.N)
 	b.ReportAllocs()
 	b.ResetTimer()

@@ -6,34 +6,24 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // logOf is the log of prepares.
 func logOf(chain []*wire.Prepare) []wire.PrepareHeader {
-	var headers []wire.PrepareHeader
-	for _, p := range chain {
-		headers = append(headers, p.Header)
-	}
-	return headers
+	return lists.Map(chain, func(p *wire.Prepare) wire.PrepareHeader { return p.Header })
 }
 
 func idsOf(chain []*wire.Prepare) []wire.PrepareID {
-	var ids []wire.PrepareID
-	for _, p := range chain {
-		ids = append(ids, p.Header.ID())
-	}
-	return ids
+	return lists.Map(chain, func(p *wire.Prepare) wire.PrepareID { return p.Header.ID() })
 }
 
 // rebooted is replica 1 of three with a storage.
 func rebooted(t *testing.T, stored Recovered) *Replica {
 	t.Helper()
-	r, err := New(Config{
-		Replica: 1, ReplicaCount: 3, Timers: DefaultTimers(), Incarnation: wire.Incarnation{Lo: 9},
-		Suffix: 1,
+	return booted(t, Config{
+		Replica: 1, Incarnation: wire.Incarnation{Lo: 9}, Suffix: 1,
 	}, stored)
-	require.NoError(t, err)
-	return r
 }
 
 // adopts gives a recovering replica the log of view 3, primary r0, and finishes the writes.
@@ -41,8 +31,7 @@ func adopts(r *Replica, base wire.PrepareID, above []wire.PrepareHeader, commit 
 	r.Step(Receive{Message: &wire.StartView{
 		View: 3, Base: base, Headers: above, Commit: commit, Incarnation: r.config.Incarnation,
 	}})
-	r.Step(StateStored{LogView: 3})
-	return r.Step(SuperblockStored{Superblock: Superblock{View: 3, LogView: 3}})
+	return finishAdoption(r, 3)
 }
 
 // executes finishes executions up to op.
@@ -241,10 +230,7 @@ func TestWhatStorageHoldsIsFittedToTheNewestSnapshot(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			r, err := New(Config{
-				Replica: 1, ReplicaCount: 3, Timers: DefaultTimers(),
-				Incarnation: wire.Incarnation{Lo: 9},
-			}, tc.stored)
+			r, err := tryBoot(Config{Replica: 1, Incarnation: wire.Incarnation{Lo: 9}}, tc.stored)
 			if tc.fails != "" {
 				require.ErrorContains(t, err, tc.fails)
 				return

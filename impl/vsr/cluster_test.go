@@ -86,10 +86,14 @@ func (s *stage) settleOne() bool {
 // tick lets time pass at every replica, n ticks, and settles after each.
 func (s *stage) tick(n int) {
 	for range n {
-		for r := range s.Replicas() {
-			s.Input(r, vsr.Tick{})
-		}
+		s.tickAll()
 		s.settle()
+	}
+}
+
+func (s *stage) tickAll() {
+	for r := range s.Replicas() {
+		s.Input(r, vsr.Tick{})
 	}
 }
 
@@ -108,9 +112,7 @@ func (s *stage) stepWithout(replica int) {
 		s.Deliver(p)
 		return
 	}
-	for r := range s.Replicas() {
-		s.Input(r, vsr.Tick{})
-	}
+	s.tickAll()
 }
 
 // request sends a write of the next number as value to a replica.
@@ -121,6 +123,13 @@ func (s *stage) request(replica int) {
 		Operation: statemachine.RegisterWrite,
 		Body:      statemachine.RegisterBody(1, uint64(s.number)),
 	})
+}
+
+// requests sends n writes to replica 0.
+func (s *stage) requests(n int) {
+	for range n {
+		s.request(0)
+	}
 }
 
 func (s *stage) requireCaughtUp(op wire.Op) {

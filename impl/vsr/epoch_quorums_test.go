@@ -110,7 +110,7 @@ func bootOf(node wire.ReplicaID) wire.Incarnation { return wire.Incarnation{Lo: 
 func (b *ballot) elect() {
 	self := b.voter(0)
 	if members.EpochOf(b.asked) == 0 {
-		b.boot(self, Recovered{Formatted: true})
+		b.boot(self, formatted)
 		b.step(LeaveView{})
 		b.step(LeaveView{})
 	} else {

@@ -1,6 +1,7 @@
 package vsr
 
 import (
+	"cmp"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -15,14 +16,48 @@ func header(op wire.Op, view wire.View) wire.PrepareHeader {
 	}
 }
 
-func running(t *testing.T, replica wire.ReplicaID) *Replica {
+// formatted is the storage of a replica of a new group.
+var formatted = Recovered{Formatted: true}
+
+// tryBoot is New with defaults: three replicas, the default timers and incarnation 1.
+func tryBoot(c Config, stored Recovered) (*Replica, error) {
+	c.ReplicaCount, c.Timers = cmp.Or(c.ReplicaCount, 3), cmp.Or(c.Timers, DefaultTimers())
+	c.Incarnation = cmp.Or(c.Incarnation, wire.Incarnation{Lo: 1})
+	return New(c, stored)
+}
+
+func booted(t testing.TB, c Config, stored Recovered) *Replica {
 	t.Helper()
-	r, err := New(Config{
-		Replica: replica, ReplicaCount: 3, Timers: DefaultTimers(),
-		Incarnation: wire.Incarnation{Lo: 1},
-	}, Recovered{Formatted: true})
+	r, err := tryBoot(c, stored)
 	require.NoError(t, err)
 	return r
+}
+
+// finishAdoption completes the two writes with which a replica adopts the log of a view.
+func finishAdoption(r *Replica, view wire.View) Output {
+	r.Step(StateStored{LogView: view})
+	return r.Step(SuperblockStored{Superblock: Superblock{View: view, LogView: view}})
+}
+
+// receiveAndStore delivers a prepare, and completes its write.
+func receiveAndStore(r *Replica, p *wire.Prepare) {
+	r.Step(Receive{Message: p})
+	r.Step(PrepareStored{ID: p.Header.ID()})
+}
+
+// sentIn returns the messages of one type in an output.
+func sentIn[M wire.Message](out Output) (all []M) {
+	for _, e := range out.Messages {
+		if m, is := e.Message.(M); is {
+			all = append(all, m)
+		}
+	}
+	return all
+}
+
+func running(t *testing.T, replica wire.ReplicaID) *Replica {
+	t.Helper()
+	return booted(t, Config{Replica: replica}, formatted)
 }
 
 // What was promised in another view counts for nothing in this one (VRR 4.1, step 5).

@@ -185,7 +185,7 @@ func TestTheNackOfOneReplicaCountsOnce(t *testing.T) {
 	lost, hollow := voteWith(0, chain, wire.Bits{false}), voteWith(2, chain, wire.Bits{false})
 	lost.Nack, lost.Faulty, hollow.Nack = wire.Bits{false}, wire.Bits{true}, wire.Bits{true}
 	for name, nack := range map[string]*wire.DoViewChange{"no body": hollow, "no op": emptyVote(2)} {
-		r := newVoter(t, 1, 5, Recovered{Formatted: true}).Replica
+		r := newVoter(t, 1, 5, formatted).Replica
 		r.Step(SuperblockStored{Superblock: *r.Step(LeaveView{}).StoreSuperblock})
 		for range 3 { // Each retransmission is another message with the same content.
 			receiveVotes(r, new(*lost), new(*nack))

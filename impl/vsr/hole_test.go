@@ -35,12 +35,8 @@ func TestAHoleIsServedFromItsTop(t *testing.T) {
 	t.Parallel()
 	r, first := backupWith(t)
 	r.config.Limits.RepairOps = 1
-	top := &wire.Prepare{
-		Header: wire.PrepareHeader{Op: 2, Operation: 240, Parent: first.Header.Checksum},
-	}
-	top.Seal()
-	r.Step(Receive{Message: top})
-	r.Step(PrepareStored{ID: top.Header.ID()})
+	top := prepareAfter(2, first.Header.Checksum)
+	receiveAndStore(r, top)
 	out := r.Step(Receive{Message: &wire.RequestPrepares{
 		Replica: 2, FromOp: 1, ToOp: 2, Wanted: []wire.Checksum{wire.AnyPrepare, top.Header.Checksum},
 	}})
@@ -102,11 +98,9 @@ func TestAHoleIsFetchedInWholeWindowsAtEachBandwidth(t *testing.T) {
 		ticks, sent := 0, 0
 		for ; r.hasHole() && ticks < 10*ops; ticks++ {
 			r.heardFromPrimary()
-			for _, e := range r.Step(Tick{}).Messages {
-				if m, is := e.Message.(*wire.RequestPrepares); is {
-					for op := m.ToOp; op >= m.FromOp; op-- {
-						link, sent = append(link, op), sent+1
-					}
+			for _, m := range sentIn[*wire.RequestPrepares](r.Step(Tick{})) {
+				for op := m.ToOp; op >= m.FromOp; op-- {
+					link, sent = append(link, op), sent+1
 				}
 			}
 			for n := min(opsPerTick, len(link)); n > 0; n-- {

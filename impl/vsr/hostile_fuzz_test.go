@@ -250,10 +250,8 @@ func (h *hostile) stepTransfer(out Output) {
 // play runs a script: frames, ticks, the end of writes, a body lost.
 func play(t testing.TB, choices []byte) (installed int) {
 	h := &hostile{t: t, script: choices}
-	boot := Recovered{Formatted: true}
-	for _, p := range chainOf(3) {
-		h.seen = append(h.seen, p.Header)
-	}
+	boot := formatted
+	h.seen = logOf(chainOf(3))
 	switch h.script.below(3) {
 	case 1:
 		boot = Recovered{Headers: h.seen[:2:2], Stored: []wire.PrepareID{h.seen[0].ID()}}

@@ -97,11 +97,7 @@ func TestEachFieldIsInTheKeyOrDecidesNothing(t *testing.T) {
 
 func exploredReplica(t *testing.T, id wire.ReplicaID) *Replica {
 	t.Helper()
-	r, err := New(Config{
-		Replica: id, ReplicaCount: 3, Timers: DefaultTimers(),
-		Incarnation: wire.Incarnation{Lo: 1}, RecordEvents: true,
-	}, Recovered{Formatted: true})
-	require.NoError(t, err)
+	r := booted(t, Config{Replica: id, RecordEvents: true}, formatted)
 	r.ForgetTime()
 	return r
 }

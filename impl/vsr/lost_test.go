@@ -12,10 +12,8 @@ import (
 func backupWith(t *testing.T) (*Replica, *wire.Prepare) {
 	t.Helper()
 	r := running(t, 1)
-	p := &wire.Prepare{Header: wire.PrepareHeader{Op: 1, Operation: 240}}
-	p.Seal()
-	r.Step(Receive{Message: p})
-	r.Step(PrepareStored{ID: p.Header.ID()})
+	p := prepareAfter(1, wire.Checksum{})
+	receiveAndStore(r, p)
 	return r, p
 }
 
@@ -40,14 +38,10 @@ func TestAnOpLostBeforeItsExecutionIsExecutedAfterItsRepair(t *testing.T) {
 func parked(t *testing.T) (*Replica, *wire.Prepare) {
 	t.Helper()
 	r := running(t, 1)
-	p := &wire.Prepare{Header: wire.PrepareHeader{Op: 1, Operation: 240}}
-	p.Seal()
+	p := prepareAfter(1, wire.Checksum{})
 	r.Step(Receive{Message: &wire.StartViewChange{View: 1, Replica: 0}})
 	r.Step(SuperblockStored{Superblock: Superblock{View: 1}})
-	r.Step(Receive{Message: &wire.DoViewChange{
-		View: 1, Headers: []wire.PrepareHeader{p.Header}, Present: wire.Bits{true},
-		Nack: wire.Bits{false}, Faulty: wire.Bits{false},
-	}})
+	r.Step(Receive{Message: voteWith(0, []*wire.Prepare{p}, wire.Bits{true})})
 	r.Step(Expire{Timer: TimerNone})
 	r.Step(Expire{Timer: TimerNone})
 	out := r.Step(Receive{Message: &wire.RepairPrepare{View: 1, Prepare: *p}})
@@ -65,8 +59,7 @@ func TestABodyLostWhileAViewIsStartedIsRepairedByItsPrimary(t *testing.T) {
 	r, p := parked(t)
 	id := p.Header.ID()
 	r.Step(PrepareLost{ID: id})
-	r.Step(StateStored{LogView: 1})
-	r.Step(SuperblockStored{Superblock: Superblock{View: 1, LogView: 1}})
+	finishAdoption(r, 1)
 	require.Equal(t, StatusNormal, r.State().Status)
 	require.Equal(t, []wire.Op{1}, r.State().Hollow)
 	out := r.Step(Expire{Timer: TimerRepair})
@@ -81,9 +74,8 @@ func TestABodyLostWhileAViewIsStartedIsRepairedByItsPrimary(t *testing.T) {
 func TestASoloReplicaThatHasLostABodyRefusesToBoot(t *testing.T) {
 	t.Parallel()
 	h := header(1, 1)
-	_, err := New(Config{
-		ReplicaCount: 1, Timers: DefaultTimers(), Incarnation: wire.Incarnation{Lo: 1},
-	}, Recovered{Headers: []wire.PrepareHeader{h}, Faulty: []wire.PrepareID{h.ID()}})
+	_, err := tryBoot(Config{ReplicaCount: 1},
+		Recovered{Headers: []wire.PrepareHeader{h}, Faulty: []wire.PrepareID{h.ID()}})
 	require.EqualError(t, err, "recover replica 0: body of op 1: unreadable, and a solo replica "+
 		"has no peer to repair it from: restore its data from a backup")
 }
@@ -113,8 +105,7 @@ func TestAPrimaryLeavesItsViewIfNobodyHasTheBodyThatItLost(t *testing.T) {
 			t.Parallel()
 			r, p := parked(t)
 			id := p.Header.ID()
-			r.Step(StateStored{LogView: 1})
-			r.Step(SuperblockStored{Superblock: Superblock{View: 1, LogView: 1}})
+			finishAdoption(r, 1)
 			if committed {
 				r.Step(Receive{Message: &wire.PrepareOK{View: 1, Op: 1, PrepareChecksum: id.Checksum}})
 			}
@@ -180,8 +171,7 @@ func TestACommitNumberEndsWithTheOpsThatAPowerLossHasTaken(t *testing.T) {
 				start.Headers = append(start.Headers, p.Header)
 			}
 			r.Step(Receive{Message: start})
-			r.Step(StateStored{LogView: 1})
-			r.Step(SuperblockStored{Superblock: Superblock{View: 1, LogView: 1}})
+			finishAdoption(r, 1)
 			require.Equal(t, StatusNormal, r.Standing().Status)
 			require.Equal(t, tc.want, r.Standing().CommitMax)
 		})

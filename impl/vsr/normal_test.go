@@ -57,9 +57,7 @@ func TestPrepareOKLeavesABackupAfterThePrepareIsStored(t *testing.T) {
 func TestPreparesStoredOutOfOrderEnterTheLogInOrder(t *testing.T) {
 	t.Parallel()
 	s := newStage(t, 0)
-	for range 3 {
-		s.request(0)
-	}
+	s.requests(3)
 	s.FinishWrite(0, 2)
 	s.FinishWrite(0, 1)
 	require.Equal(t, wire.Op(0), s.State(0).OpHead)
@@ -89,9 +87,7 @@ func TestRequestsAreRefusedWithAReason(t *testing.T) {
 	require.Len(t, s.replies, 1)
 	require.Equal(t, vsr.ReplyNotPrimary, s.replies[0].Status)
 	require.Equal(t, uint64(1), s.Core(1).Refused(vsr.RefuseNotPrimary))
-	for range vsr.PipelineMax + vsr.QueueMax + 1 {
-		s.request(0)
-	}
+	s.requests(vsr.PipelineMax + vsr.QueueMax + 1)
 	require.Len(t, s.replies, 2)
 	require.Equal(t, wire.ReplyQueueFull, s.replies[1].Status)
 	s.settle()

@@ -15,11 +15,10 @@ type voter struct{ *Replica }
 
 func newVoter(t *testing.T, replica wire.ReplicaID, replicas int, stored Recovered) voter {
 	t.Helper()
-	r, err := New(Config{
-		Replica: replica, ReplicaCount: replicas, Timers: DefaultTimers(), EarlyPrepare: true,
+	r := booted(t, Config{
+		Replica: replica, ReplicaCount: replicas, EarlyPrepare: true,
 		Incarnation: wire.Incarnation{Lo: 5},
 	}, stored)
-	require.NoError(t, err)
 	r.Step(EnablePreVote{})
 	return voter{r}
 }
@@ -64,7 +63,7 @@ func TestAReplicaLeavesItsViewOnlyWithAQuorumOfGrants(t *testing.T) {
 
 func TestGrantsOfDifferentRoundsDoNotAddUp(t *testing.T) {
 	t.Parallel()
-	v := newVoter(t, 1, 5, Recovered{Formatted: true})
+	v := newVoter(t, 1, 5, formatted)
 	v.sentDuring(timeoutTicks)
 	v.grant(2)
 	require.Positive(t, v.sentDuring(2 * timeoutTicks)[wire.CommandPreVote])
@@ -74,7 +73,7 @@ func TestGrantsOfDifferentRoundsDoNotAddUp(t *testing.T) {
 
 func TestABackupGrantsOnlyWhileItHasGivenUpOnItsPrimary(t *testing.T) {
 	t.Parallel()
-	v, request := newVoter(t, 1, 3, Recovered{Formatted: true}), &wire.PreVote{Replica: 2}
+	v, request := newVoter(t, 1, 3, formatted), &wire.PreVote{Replica: 2}
 	assert.False(t, v.grants(request))
 	v.sentDuring(timeoutTicks)
 	assert.True(t, v.grants(request))
@@ -91,14 +90,14 @@ func TestABackupGrantsOnlyWhileItHasGivenUpOnItsPrimary(t *testing.T) {
 
 func TestAReplicaInALaterViewGetsGrants(t *testing.T) {
 	t.Parallel()
-	v := newVoter(t, 0, 3, Recovered{Formatted: true})
+	v := newVoter(t, 0, 3, formatted)
 	assert.False(t, v.grants(&wire.PreVote{Replica: 2}))
 	assert.True(t, v.grants(&wire.PreVote{Replica: 2, View: 1}))
 }
 
 func TestDuringAViewChangeOnlyTheGrantsOfThoseWhoJoinedCount(t *testing.T) {
 	t.Parallel()
-	v := newVoter(t, 2, 3, Recovered{Formatted: true})
+	v := newVoter(t, 2, 3, formatted)
 	v.Step(SuperblockStored{Superblock: *v.Step(LeaveView{}).StoreSuperblock})
 	v.Step(SuspectPrimary{})
 	v.grant(0)
@@ -112,7 +111,7 @@ func TestAPrimaryWithoutProgressStopsItsHeartbeats(t *testing.T) {
 	t.Parallel()
 	stallTicks := stallHeartbeats*DefaultTimers().HeartbeatTicks + 2
 	for name, diskWorks := range map[string]bool{"no acknowledgement": true, "a hung disk": false} {
-		v := newVoter(t, 0, 3, Recovered{Formatted: true})
+		v := newVoter(t, 0, 3, formatted)
 		v.sentDuring(2 * stallTicks)
 		require.Positive(t, v.sentDuring(timeoutTicks)[wire.CommandCommit], "an idle primary")
 		request := &wire.Request{Client: wire.ClientID{Lo: 1}, Number: 1, Operation: 200}
@@ -133,10 +132,10 @@ func TestAPrimaryWithoutProgressStopsItsHeartbeats(t *testing.T) {
 
 func TestARetransmittedPrepareIsNoHeartbeat(t *testing.T) {
 	t.Parallel()
-	primary := newVoter(t, 0, 3, Recovered{Formatted: true})
+	primary := newVoter(t, 0, 3, formatted)
 	request := &wire.Request{Client: wire.ClientID{Lo: 1}, Number: 1, Operation: 200}
 	prepare := primary.Step(Receive{Message: request}).StorePrepares[0].Prepare
-	v := newVoter(t, 1, 3, Recovered{Formatted: true})
+	v := newVoter(t, 1, 3, formatted)
 	v.sentDuring(timeoutTicks)
 	v.Step(Receive{Message: prepare})
 	require.False(t, v.wantsViewChange(), "a new op is one")
@@ -148,8 +147,8 @@ func TestARetransmittedPrepareIsNoHeartbeat(t *testing.T) {
 // Replica 2 has acknowledged op 1, and is gone. Replica 1 has missed that op and all heartbeats.
 func TestAStalledPrimaryLetsABackupCatchUp(t *testing.T) {
 	t.Parallel()
-	primary := newVoter(t, 0, 3, Recovered{Formatted: true})
-	backup := newVoter(t, 1, 3, Recovered{Formatted: true})
+	primary := newVoter(t, 0, 3, formatted)
+	backup := newVoter(t, 1, 3, formatted)
 	for client := range uint64(2) {
 		request := &wire.Request{Client: wire.ClientID{Lo: client + 1}, Number: 1, Operation: 200}
 		prepare := primary.Step(Receive{Message: request}).StorePrepares[0].Prepare

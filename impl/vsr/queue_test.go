@@ -6,16 +6,12 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 func limited(t *testing.T, limits Limits) *reader {
 	t.Helper()
-	r, err := New(Config{
-		ReplicaCount: 3, Timers: DefaultTimers(), Incarnation: wire.Incarnation{Lo: 1},
-		Limits: limits,
-	}, Recovered{Formatted: true})
-	require.NoError(t, err)
-	return newReader(t, r)
+	return newReader(t, booted(t, Config{Limits: limits}, formatted))
 }
 
 // numbered is the n-th request of a client.
@@ -37,20 +33,14 @@ func (r *reader) store(out Output) (*wire.Prepare, Output) {
 
 // commit has a backup promise an op; the output may prepare what waits.
 func (r *reader) commit(p *wire.Prepare) Output {
-	return r.step(Receive{Message: &wire.PrepareOK{
-		View: r.view, Replica: 1, Op: p.Header.Op, PrepareChecksum: p.Header.Checksum,
-	}})
+	return r.promise(1, p.Header.ID())
 }
 
 func numbersOf(t *testing.T, p *wire.Prepare) []wire.RequestNumber {
 	t.Helper()
 	requests, err := wire.Unbatch(p)
 	require.NoError(t, err)
-	var numbers []wire.RequestNumber
-	for _, q := range requests {
-		numbers = append(numbers, q.Header.Request)
-	}
-	return numbers
+	return lists.Map(requests, func(q *wire.Prepare) wire.RequestNumber { return q.Header.Request })
 }
 
 // Each reason why a request does not enter the log, what its client is told, and that nothing
@@ -340,10 +330,7 @@ func TestLimitsUnderWhichNothingGoesOnAreRefused(t *testing.T) {
 		"limit of queue bytes -5: expected 1 to":      {QueueBytes: -5},
 		"limit of reads -1: expected 1 to 1048576":    {Reads: -1},
 	} {
-		_, err := New(Config{
-			ReplicaCount: 3, Timers: DefaultTimers(), Incarnation: wire.Incarnation{Lo: 1},
-			Limits: limits,
-		}, Recovered{Formatted: true})
+		_, err := tryBoot(Config{Limits: limits}, formatted)
 		require.ErrorContains(t, err, want)
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // reader is a replica whose reads a test asks for and follows.
@@ -40,25 +41,18 @@ func (r *reader) confirmRound(from wire.ReplicaID, round uint64) {
 
 // prepare takes a request up to its place in the log of this primary.
 func (r *reader) prepare() wire.PrepareID {
-	out := r.step(Receive{Message: aRequest()})
-	require.Len(r.t, out.StorePrepares, 1)
-	id := out.StorePrepares[0].Prepare.Header.ID()
-	r.step(PrepareStored{ID: id})
-	return id
+	p, _ := r.store(r.request(aRequest()))
+	return p.Header.ID()
 }
 
-func (r *reader) promise(from wire.ReplicaID, id wire.PrepareID) {
-	r.step(Receive{Message: &wire.PrepareOK{
+func (r *reader) promise(from wire.ReplicaID, id wire.PrepareID) Output {
+	return r.step(Receive{Message: &wire.PrepareOK{
 		View: r.view, Replica: from, Op: id.Op, PrepareChecksum: id.Checksum,
 	}})
 }
 
 func (r *reader) answered() []uint64 {
-	var ids []uint64
-	for _, ready := range r.ready {
-		ids = append(ids, ready.ID)
-	}
-	return ids
+	return lists.Map(r.ready, func(ready ReadReady) uint64 { return ready.ID })
 }
 
 // inheritor returns the new primary of view 1 that has inherited op 1 and does not know whether
@@ -72,10 +66,7 @@ func inheritor(t *testing.T) (*reader, wire.PrepareID) {
 	r.step(Receive{Message: &wire.StartViewChange{View: 1, Replica: 2}})
 	r.step(SuperblockStored{Superblock: Superblock{View: 1}})
 	r.step(Tick{})
-	r.step(Receive{Message: &wire.DoViewChange{
-		View: 1, Replica: 2, Headers: []wire.PrepareHeader{p.Header},
-		Present: wire.Bits{true}, Nack: wire.Bits{false}, Faulty: wire.Bits{false},
-	}})
+	r.step(Receive{Message: voteWith(2, []*wire.Prepare{p}, wire.Bits{true})})
 	r.step(Tick{})
 	out := r.step(Tick{})
 	require.NotNil(t, out.StoreState)
@@ -121,11 +112,7 @@ func TestReadsDoNotWhatTheMutantsDo(t *testing.T) {
 			require.Empty(t, r.ready)
 		},
 		"primary_counts_twice: of five replicas three must be in the view": func(t *testing.T) {
-			five, err := New(Config{
-				ReplicaCount: 5, Timers: DefaultTimers(), Incarnation: wire.Incarnation{Lo: 1},
-			}, Recovered{Formatted: true})
-			require.NoError(t, err)
-			r := newReader(t, five)
+			r := newReader(t, booted(t, Config{ReplicaCount: 5}, formatted))
 			r.read(1)
 			r.confirm(4)
 			r.confirm(4)
@@ -307,11 +294,7 @@ func TestReadsAreRefusedWithAReason(t *testing.T) {
 // A lost question is asked again of whom it went to in vain, in the same round.
 func TestARoundIsRepeatedUntilItIsConfirmed(t *testing.T) {
 	t.Parallel()
-	five, err := New(Config{
-		ReplicaCount: 5, Timers: DefaultTimers(), Incarnation: wire.Incarnation{Lo: 1},
-	}, Recovered{Formatted: true})
-	require.NoError(t, err)
-	r := newReader(t, five)
+	r := newReader(t, booted(t, Config{ReplicaCount: 5}, formatted))
 	r.read(1)
 	r.confirm(3)
 	r.sent = nil
@@ -332,11 +315,7 @@ func TestARoundIsRepeatedUntilItIsConfirmed(t *testing.T) {
 
 func TestAReplicaThatIsAloneNeedsNobody(t *testing.T) {
 	t.Parallel()
-	solo, err := New(Config{
-		ReplicaCount: 1, Timers: DefaultTimers(), Incarnation: wire.Incarnation{Lo: 1},
-	}, Recovered{Formatted: true})
-	require.NoError(t, err)
-	r := newReader(t, solo)
+	r := newReader(t, booted(t, Config{ReplicaCount: 1}, formatted))
 	r.read(1)
 	require.Equal(t, []uint64{1}, r.answered())
 	id := r.prepare()

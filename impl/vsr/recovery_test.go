@@ -106,11 +106,7 @@ func TestConfigurationsThatAreNotValidAreRefused(t *testing.T) {
 // The WAL counts where it is ahead of the superblock (R2).
 func TestStateRecordAheadOfTheSuperblockGivesTheView(t *testing.T) {
 	t.Parallel()
-	config := vsr.Config{
-		ReplicaCount: 3, Timers: vsr.DefaultTimers(), Incarnation: wire.Incarnation{Lo: 1},
-	}
-	r, err := vsr.New(config, vsr.Recovered{View: 1, LogView: 4})
-	require.NoError(t, err)
+	r := boot(t, 0, vsr.Recovered{View: 1, LogView: 4})
 	require.Equal(t, wire.View(4), r.State().View)
 	require.Equal(t, wire.View(4), r.State().LogView)
 }
@@ -119,9 +115,7 @@ func TestStateRecordAheadOfTheSuperblockGivesTheView(t *testing.T) {
 func TestCloneIsIndependentAndEqual(t *testing.T) {
 	t.Parallel()
 	s := newStage(t, 0)
-	for range 3 {
-		s.request(0)
-	}
+	s.requests(3)
 	s.settle()
 	original := s.Core(0)
 	clone := original.Clone()

@@ -27,8 +27,7 @@ func changing(r *Replica) {
 // executedOne has a backup execute op 1 of a chain.
 func executedOne(r *Replica) {
 	p := chainOf(1)[0]
-	r.Step(Receive{Message: p})
-	r.Step(PrepareStored{ID: p.Header.ID()})
+	receiveAndStore(r, p)
 	r.Step(Receive{Message: &wire.Commit{Commit: 1}})
 	r.Step(Executed{ID: p.Header.ID()})
 }
@@ -121,11 +120,9 @@ func TestWhatIsRefusedChangesNothing(t *testing.T) {
 				return // it is what a change of view does: TestReadsAreRefusedWithAReason has it
 			}
 			require.True(t, ok, "a refusal without a row")
-			r, err := New(Config{
-				Replica: tc.replica, ReplicaCount: 3, Timers: DefaultTimers(), Limits: tc.limits,
-				Incarnation: wire.Incarnation{Lo: 1}, RecordEvents: true,
-			}, Recovered{Formatted: true})
-			require.NoError(t, err)
+			r := booted(t, Config{
+				Replica: tc.replica, Limits: tc.limits, RecordEvents: true,
+			}, formatted)
 			if tc.setup != nil {
 				tc.setup(r)
 			}

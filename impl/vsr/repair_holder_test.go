@@ -6,6 +6,7 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 func TestAPrimaryElectFirstAsksAVoterThatHasTheBody(t *testing.T) {
@@ -22,17 +23,14 @@ func TestAPrimaryElectFirstAsksAVoterThatHasTheBody(t *testing.T) {
 		"only the header":  {wire.DoViewChange{Headers: headers, Present: wire.Bits{false}}, inTurn},
 		"another prepare":  {wire.DoViewChange{Headers: others, Present: wire.Bits{true}}, inTurn},
 	} {
-		v := newVoter(t, 2, 5, Recovered{Formatted: true})
+		v := newVoter(t, 2, 5, formatted)
 		v.view, v.status, v.merged = 2, StatusViewChange, &merged{log: log{headers: headers}}
 		v.merged.unstored = v.bodies.unstoredOf(headers)
 		v.votes[0] = &tc.vote
 		for range tc.want {
 			v.requestPrepares()
 		}
-		var asked []wire.ReplicaID
-		for _, e := range v.out.Messages {
-			asked = append(asked, e.To)
-		}
+		asked := lists.Map(v.out.Messages, func(e Envelope) wire.ReplicaID { return e.To })
 		assert.Equal(t, tc.want, asked, name)
 	}
 }

@@ -32,8 +32,7 @@ func questionsWhileTheLogGrows(t *testing.T, ticks int) []question {
 	for tick := range ticks {
 		next := prepareAfter(wire.Op(tick+2), parent)
 		parent = next.Header.Checksum
-		r.Step(Receive{Message: next})
-		r.Step(PrepareStored{ID: next.Header.ID()})
+		receiveAndStore(r, next)
 		for _, m := range r.Step(Tick{}).Messages {
 			if q, ok := m.Message.(*wire.RequestPrepares); ok {
 				require.Equal(t, wire.Op(1), q.FromOp)
@@ -84,8 +83,7 @@ func TestTheSecondAttemptOfAViewAsksAnotherPeer(t *testing.T) {
 	r.Step(Receive{Message: &wire.StartView{
 		View: 2, Replica: 2, Headers: []wire.PrepareHeader{p.Header, next.Header},
 	}})
-	r.Step(StateStored{LogView: 2})
-	note(r.Step(SuperblockStored{Superblock: Superblock{View: 2, LogView: 2}}))
+	note(finishAdoption(r, 2))
 	require.Equal(t, []wire.ReplicaID{2}, asked, "the primary first")
 	for range 2 * DefaultTimers().RepairTicks {
 		note(r.Step(Tick{}))
@@ -116,8 +114,7 @@ func TestAPrimaryElectReturnsToThePeerThatOfferedACheckpoint(t *testing.T) {
 			require.Equal(t, peer, nextAsked())
 		}
 		require.NotNil(t, r.Step(offerOf(peer, checkpoint)).StoreState)
-		r.Step(StateStored{LogView: 1})
-		r.Step(SuperblockStored{Superblock: Superblock{View: 1, LogView: 1}})
+		finishAdoption(r, 1)
 		require.Equal(t, peer, nextAsked())
 		require.Len(t, questions(r.Step(offerOf(peer, checkpoint))), 1)
 	}

@@ -6,6 +6,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // sized is a chain of prepares with bodies of these many bytes.
@@ -26,12 +27,9 @@ func sized(bytes ...int) []*wire.Prepare {
 // limitedBackup is r1 of view 0 with these limits of repair.
 func limitedBackup(t *testing.T, ops, bytes int) *Replica {
 	t.Helper()
-	r, err := New(Config{
-		Replica: 1, ReplicaCount: 3, Timers: DefaultTimers(), Incarnation: wire.Incarnation{Lo: 1},
-		Limits: Limits{RepairOps: ops, RepairBytes: bytes},
-	}, Recovered{Formatted: true})
-	require.NoError(t, err)
-	return r
+	return booted(t, Config{
+		Replica: 1, Limits: Limits{RepairOps: ops, RepairBytes: bytes},
+	}, formatted)
 }
 
 // A peer may ask for what it likes; what is read for it is bounded, in ops and in bytes (R9).
@@ -41,25 +39,24 @@ func TestWhatIsServedIsBounded(t *testing.T) {
 		ops, bytes int
 		bodies     []int
 		skip       int // the first are not asked for
-		want       []wire.Op
+		want       []int
 	}{
-		"all that is asked for":              {8, 100, []int{10, 10, 10}, 0, []wire.Op{1, 2, 3}},
-		"as many ops as may be":              {2, 100, []int{10, 10, 10}, 0, []wire.Op{1, 2}},
-		"as many bytes as may be":            {8, 20, []int{10, 10, 10}, 0, []wire.Op{1, 2}},
-		"not a byte more":                    {8, 20, []int{10, 11, 1}, 0, []wire.Op{1}},
-		"the first, whatever its size":       {8, 20, []int{500, 1}, 0, []wire.Op{1}},
-		"... wherever the question begins":   {8, 20, []int{1, 500, 1}, 1, []wire.Op{2}},
-		"what is not wanted takes no room":   {1, 20, []int{10, 10, 10}, 2, []wire.Op{3}},
-		"bodies of no bytes count as ops":    {2, 20, []int{0, 0, 0}, 0, []wire.Op{1, 2}},
-		"the defaults, where nothing is set": {0, 0, make([]int, 40), 0, firstOps(RepairWindow)},
+		"all that is asked for":              {8, 100, []int{10, 10, 10}, 0, []int{1, 2, 3}},
+		"as many ops as may be":              {2, 100, []int{10, 10, 10}, 0, []int{1, 2}},
+		"as many bytes as may be":            {8, 20, []int{10, 10, 10}, 0, []int{1, 2}},
+		"not a byte more":                    {8, 20, []int{10, 11, 1}, 0, []int{1}},
+		"the first, whatever its size":       {8, 20, []int{500, 1}, 0, []int{1}},
+		"... wherever the question begins":   {8, 20, []int{1, 500, 1}, 1, []int{2}},
+		"what is not wanted takes no room":   {1, 20, []int{10, 10, 10}, 2, []int{3}},
+		"bodies of no bytes count as ops":    {2, 20, []int{0, 0, 0}, 0, []int{1, 2}},
+		"the defaults, where nothing is set": {0, 0, make([]int, 40), 0, lists.Span(1, RepairWindow)},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			r := limitedBackup(t, tc.ops, tc.bytes)
 			ask := &wire.RequestPrepares{Replica: 2, FromOp: 1, ToOp: wire.Op(len(tc.bodies))}
 			for i, p := range sized(tc.bodies...) {
-				r.Step(Receive{Message: p})
-				r.Step(PrepareStored{ID: p.Header.ID()})
+				receiveAndStore(r, p)
 				ask.Wanted = append(ask.Wanted, p.Header.Checksum)
 				if i < tc.skip {
 					ask.Wanted[i] = wire.NoPrepare
@@ -67,21 +64,10 @@ func TestWhatIsServedIsBounded(t *testing.T) {
 			}
 			out := r.Step(Receive{Message: ask})
 			require.Len(t, out.Reads, 1)
-			var ops []wire.Op
-			for _, id := range out.Reads[0].IDs {
-				ops = append(ops, id.Op)
-			}
+			ops := lists.Map(out.Reads[0].IDs, func(id wire.PrepareID) int { return int(id.Op) })
 			require.Equal(t, tc.want, ops)
 		})
 	}
-}
-
-func firstOps(n wire.Op) []wire.Op {
-	var ops []wire.Op
-	for op := wire.Op(1); op <= n; op++ {
-		ops = append(ops, op)
-	}
-	return ops
 }
 
 // The log does not tell the size of a body that a view change has superseded.
@@ -103,9 +89,7 @@ func TestASupersededBodyIsServedAlone(t *testing.T) {
 func hollowBackup(t *testing.T, ops, bytes int, chain []*wire.Prepare) *Replica {
 	t.Helper()
 	r := limitedBackup(t, ops, bytes)
-	for _, p := range chain {
-		r.log.headers = append(r.log.headers, p.Header)
-	}
+	r.log.headers = logOf(chain)
 	r.unstored = r.bodies.unstoredOf(r.log.headers)
 	return r
 }
@@ -149,7 +133,7 @@ func TestWhatIsAskedForIsBounded(t *testing.T) {
 // its timer, of the same peer, as long as that answers.
 func TestTheNextWindowIsAskedForWhenThisOneIsStored(t *testing.T) {
 	t.Parallel()
-	chain := sized(make([]int, 10)...)
+	chain := chainOf(10)
 	r := hollowBackup(t, 4, 0, chain)
 	r.timers.rearm(r)
 	r.timers.heartbeat.stop()
@@ -175,7 +159,7 @@ func TestTheNextWindowIsAskedForWhenThisOneIsStored(t *testing.T) {
 // each time until something comes.
 func TestAWindowThatDoesNotComeIsAskedForAgain(t *testing.T) {
 	t.Parallel()
-	chain := sized(make([]int, 6)...)
+	chain := chainOf(6)
 	r := hollowBackup(t, 4, 0, chain)
 	r.timers.rearm(r)
 	r.timers.heartbeat.stop()

@@ -21,11 +21,7 @@ func TestAPrepareIsSentAgainToWhomItIsOwed(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			five, err := New(Config{
-				ReplicaCount: 5, Timers: DefaultTimers(), Incarnation: wire.Incarnation{Lo: 1},
-			}, Recovered{Formatted: true})
-			require.NoError(t, err)
-			r := newReader(t, five)
+			r := newReader(t, booted(t, Config{ReplicaCount: 5}, formatted))
 			r.prepare()
 			id := r.request(numbered(2)).StorePrepares[0].Prepare.Header.ID()
 			r.step(PrepareStored{ID: id})

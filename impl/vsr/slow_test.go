@@ -28,9 +28,9 @@ func TestOnlyTheBytesOfThePrimarysNextOpAreAHeartbeat(t *testing.T) {
 		"a repair":        {Arriving{0, wire.Preview{Command: wire.CommandRepairPrepare}}, false},
 		"a chunk":         {Arriving{0, wire.Preview{Command: wire.CommandCheckpointChunk}}, false},
 	} {
-		primary := newVoter(t, 0, 3, Recovered{Formatted: true})
+		primary := newVoter(t, 0, 3, formatted)
 		request := &wire.Request{Client: wire.ClientID{Lo: 1}, Number: 1, Operation: 200}
-		v := newVoter(t, 1, 3, Recovered{Formatted: true})
+		v := newVoter(t, 1, 3, formatted)
 		v.Step(Receive{Message: primary.Step(Receive{Message: request}).StorePrepares[0].Prepare})
 		for range timeoutTicks {
 			v.Step(tc.in)
@@ -56,7 +56,7 @@ func TestOnlyTheNextChunkRenewsTheTimeOfATransfer(t *testing.T) {
 func TestOnlyAnAcknowledgementThatCommitsEndsThePrimarysBackoff(t *testing.T) {
 	t.Parallel()
 	for second, counts := range map[wire.ReplicaID]bool{1: false, 2: true} {
-		primary := newVoter(t, 0, 5, Recovered{Formatted: true})
+		primary := newVoter(t, 0, 5, formatted)
 		request := &wire.Request{Client: wire.ClientID{Lo: 1}, Number: 1, Operation: 200}
 		id := primary.Step(Receive{Message: request}).StorePrepares[0].Prepare.Header.ID()
 		primary.Step(PrepareStored{ID: id})

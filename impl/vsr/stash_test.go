@@ -43,8 +43,7 @@ func TestStashIsDroppedWhenTheViewChanges(t *testing.T) {
 	r, chain := running(t, 1), chainOf(2)
 	r.Step(Receive{Message: chain[1]})
 	require.NotEqual(t, stash{}, r.stash)
-	r.Step(LeaveView{})
-	r.Step(SuperblockStored{Superblock: Superblock{View: 1}})
+	changing(r)
 	require.Equal(t, stash{}, r.stash)
 }
 
@@ -116,7 +115,6 @@ func TestABackupAsksForNoDroppedPrepareOfAnEarlierView(t *testing.T) {
 	r.TrimStash(-1)
 	require.False(t, r.Idle())
 	r.Step(Receive{Message: &wire.StartView{View: 2, Replica: 2}})
-	r.Step(StateStored{LogView: 2})
-	r.Step(SuperblockStored{Superblock: Superblock{View: 2, LogView: 2}})
+	finishAdoption(r, 2)
 	require.True(t, r.Idle())
 }

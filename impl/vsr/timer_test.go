@@ -1,6 +1,7 @@
 package vsr
 
 import (
+	"cmp"
 	"reflect"
 	"testing"
 
@@ -43,9 +44,7 @@ func TestEachTimerIsConfigurable(t *testing.T) {
 			set := func(ticks int64) (*Replica, error) {
 				timers := DefaultTimers()
 				reflect.ValueOf(&timers).Elem().Field(i).SetInt(ticks)
-				return New(Config{
-					ReplicaCount: 3, Timers: timers, Incarnation: wire.Incarnation{Lo: 1},
-				}, Recovered{Formatted: true})
+				return tryBoot(Config{Timers: timers}, formatted)
 			}
 			r, err := set(777)
 			require.NoError(t, err)
@@ -117,10 +116,7 @@ func TestProbeAttemptsAreConfigurable(t *testing.T) {
 	for _, attempts := range []int{1, 3, 0} {
 		timers := DefaultTimers()
 		timers.ProbeAttempts = attempts
-		r, err := New(Config{
-			ReplicaCount: 3, Timers: timers, Incarnation: wire.Incarnation{Lo: 1},
-		}, Recovered{})
-		require.NoError(t, err)
+		r := booted(t, Config{Timers: timers}, Recovered{})
 		probes := 0
 		for ticks := 0; r.transition == nil; ticks++ {
 			require.Less(t, ticks, 50_000)
@@ -128,10 +124,7 @@ func TestProbeAttemptsAreConfigurable(t *testing.T) {
 				probes++
 			}
 		}
-		if attempts == 0 {
-			attempts = ProbeAttemptsMax
-		}
-		require.Equal(t, attempts, probes)
+		require.Equal(t, cmp.Or(attempts, ProbeAttemptsMax), probes)
 	}
 }
 

@@ -1,6 +1,7 @@
 package vsr_test
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"testing"
@@ -10,6 +11,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/sim"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // away is a cluster whose replica 2 was down while the others committed ten ops, and released
@@ -17,9 +19,7 @@ import (
 // travel in pieces of 16 bytes. Replica 2 has booted again and asks for the view's log.
 func away(t *testing.T, checkpoints sim.Checkpoints) *stage {
 	t.Helper()
-	if checkpoints.ChunkBytes == 0 {
-		checkpoints.ChunkBytes = 16
-	}
+	checkpoints.ChunkBytes = cmp.Or(checkpoints.ChunkBytes, 16)
 	s := newStageOf(t, sim.Config{Suffix: 1, Checkpoints: checkpoints})
 	s.request(0)
 	s.settle()
@@ -45,13 +45,7 @@ func (s *stage) checkpoint(replica int) {
 
 // saw counts an event.
 func (s *stage) saw(event string) int {
-	n := 0
-	for _, e := range s.events {
-		if e == event {
-			n++
-		}
-	}
-	return n
+	return lists.Count(s.events, func(e string) bool { return e == event })
 }
 
 // requireOneState demands that all have executed the log to op, to one state.
@@ -117,9 +111,7 @@ func (s *stage) crashAtWrite(replica, n int, landed bool) bool {
 			continue
 		}
 		if !s.settleOne() {
-			for r := range s.Replicas() {
-				s.Input(r, vsr.Tick{})
-			}
+			s.tickAll()
 			ticks++
 		}
 	}
@@ -147,9 +139,7 @@ func (s *stage) untilTwoPieces() (sender int) {
 			continue
 		}
 		if !s.settleOne() {
-			for r := range s.Replicas() {
-				s.Input(r, vsr.Tick{})
-			}
+			s.tickAll()
 			ticks++
 		}
 	}

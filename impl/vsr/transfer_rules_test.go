@@ -1,12 +1,12 @@
 package vsr
 
 import (
-	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 // lacking is replica 1, which has adopted the log of view 3 above op 3 and has executed nothing:
@@ -20,9 +20,7 @@ func lacking(t *testing.T) (*reader, []*wire.Prepare) {
 }
 
 func (r *reader) offered(from wire.ReplicaID, checkpoint wire.PrepareID) Output {
-	return r.step(Receive{Message: &wire.CheckpointChunk{
-		View: 3, Replica: from, Checkpoint: checkpoint,
-	}})
+	return r.step(offerOf(from, checkpoint))
 }
 
 // chunk delivers four of the eight bytes of a checkpoint.
@@ -45,28 +43,19 @@ func asks(out Output) (to []wire.ReplicaID, offsets []uint64) {
 
 // promised are the ops that an output acknowledges.
 func promised(out Output) []wire.Op {
-	var ops []wire.Op
-	for _, m := range out.Messages {
-		if ok, is := m.Message.(*wire.PrepareOK); is {
-			ops = append(ops, ok.Op)
-		}
-	}
-	return ops
+	return lists.Map(sentIn[*wire.PrepareOK](out), func(m *wire.PrepareOK) wire.Op { return m.Op })
 }
 
 // fetched fetches the checkpoint whole, and returns what the last chunk came to.
-func (r *reader) fetched(from wire.ReplicaID, checkpoint wire.PrepareID) Output {
+func (r *reader) fetched(from wire.ReplicaID, checkpoint wire.PrepareID) (out Output) {
 	r.offered(from, checkpoint)
 	for offset := uint64(0); offset < 8; offset += 4 {
-		out := r.chunk(from, checkpoint, 1, offset)
+		out = r.chunk(from, checkpoint, 1, offset)
 		require.NotNil(r.t, out.StoreChunk)
 		require.Equal(r.t, offset, out.StoreChunk.Offset)
-		if offset == 4 {
-			return r.step(ChunkStored{Checkpoint: checkpoint, Offset: 8})
-		}
-		r.step(ChunkStored{Checkpoint: checkpoint, Offset: 4})
+		out = r.step(ChunkStored{Checkpoint: checkpoint, Offset: offset + 4})
 	}
-	return Output{}
+	return out
 }
 
 // The target is in the verified chain, above what is executed, and known to be committed: a
@@ -171,9 +160,7 @@ func TestAnOfferBeyondTheHeadDuringAFetchRaisesTheHead(t *testing.T) {
 	r, chain := lacking(t)
 	r.offered(2, chain[4].Header.ID())
 	out := r.offered(2, wire.PrepareID{Op: r.log.head() + 10, Checksum: wire.Checksum{Lo: 1}})
-	require.True(t, slices.ContainsFunc(out.Messages, func(e Envelope) bool {
-		return e.Message.Command() == wire.CommandRequestStartView
-	}))
+	require.NotEmpty(t, sentIn[*wire.RequestStartView](out))
 }
 
 // A change of view ends a fetch, and no install (R21).
@@ -206,18 +193,11 @@ func TestAViewChangeDropsAFetchAndNoInstall(t *testing.T) {
 func TestRepairLeavesOutWhatATransferFetches(t *testing.T) {
 	t.Parallel()
 	r, chain := lacking(t)
-	repairs := func() (asked bool) {
-		r.step(Receive{Message: &wire.Commit{View: 3, Commit: 5}})
-		for _, m := range r.step(Tick{}).Messages {
-			_, is := m.Message.(*wire.RequestPrepares)
-			asked = asked || is
-		}
-		return asked
-	}
 	r.offered(2, chain[4].Header.ID())
 	require.True(t, r.transferring())
 	for range 20_000 { // No sender answers, so the transfer is abandoned and repair goes on.
-		if repairs() {
+		r.step(Receive{Message: &wire.Commit{View: 3, Commit: 5}})
+		if asked(t, r.step(Tick{})) != nil {
 			require.False(t, r.transferring())
 			return
 		}

@@ -33,46 +33,40 @@ func chunkOf(id wire.PrepareID, offset uint64) Receive {
 	}}
 }
 
-// questions returns the questions for pieces in an output.
-func questions(out Output) []*wire.RequestCheckpoint {
-	var all []*wire.RequestCheckpoint
-	for _, e := range out.Messages {
-		if m, ok := e.Message.(*wire.RequestCheckpoint); ok {
-			all = append(all, m)
-		}
-	}
-	return all
+// fetchWhole delivers and stores both pieces of a checkpoint, and returns the last output.
+func fetchWhole(r *Replica, target wire.PrepareID) Output {
+	r.Step(chunkOf(target, 0))
+	r.Step(ChunkStored{Checkpoint: target, Offset: 2})
+	r.Step(chunkOf(target, 2))
+	return r.Step(ChunkStored{Checkpoint: target, Offset: 4})
 }
+
+// questions returns the questions for pieces in an output.
+func questions(out Output) []*wire.RequestCheckpoint { return sentIn[*wire.RequestCheckpoint](out) }
 
 // A target lies in the verified chain, above commit min and at or below the known commit max: a
 // sender's word is neither (R21; mutants loose and serve_checkpoint_ahead_of_commit of
 // Transfer.tla).
 func TestOnlyACheckpointInTheChainAndKnownAsCommittedIsFetched(t *testing.T) {
 	t.Parallel()
-	id := func(i int) func([]*wire.Prepare) wire.PrepareID {
-		return func(chain []*wire.Prepare) wire.PrepareID { return chain[i].Header.ID() }
-	}
+	ids := idsOf(chainOf(6)) // These are the ops of behind.
 	for name, tc := range map[string]struct {
-		offered func(chain []*wire.Prepare) wire.PrepareID
+		offered wire.PrepareID
 		want    bool
 	}{
-		"of a committed op":                       {id(3), true},
-		"below the commit max":                    {id(2), true},
-		"of an op that is not known as committed": {id(4), false},
-		"of what is executed here":                {id(0), false},
+		"of a committed op":                       {ids[3], true},
+		"below the commit max":                    {ids[2], true},
+		"of an op that is not known as committed": {ids[4], false},
+		"of what is executed here":                {ids[0], false},
 		"of another prepare at the op": {
-			func(chain []*wire.Prepare) wire.PrepareID {
-				return wire.PrepareID{Op: 3, Checksum: chain[3].Header.Checksum}
-			}, false,
+			wire.PrepareID{Op: 3, Checksum: ids[3].Checksum}, false,
 		},
-		"of an op beyond the head": {
-			func([]*wire.Prepare) wire.PrepareID { return wire.PrepareID{Op: 9} }, false,
-		},
+		"of an op beyond the head": {wire.PrepareID{Op: 9}, false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			r, chain := behind(t)
-			out := r.Step(offerOf(2, tc.offered(chain)))
+			r, _ := behind(t)
+			out := r.Step(offerOf(2, tc.offered))
 			assert.Equal(t, tc.want, r.transferring())
 			assert.Equal(t, tc.want, len(questions(out)) == 1)
 			if tc.want {
@@ -109,10 +103,7 @@ func TestACheckpointSupersedesADeclinedOp(t *testing.T) {
 	require.True(t, r.holds(2))
 
 	require.Len(t, questions(r.Step(offerOf(2, target))), 1)
-	r.Step(chunkOf(target, 0))
-	r.Step(ChunkStored{Checkpoint: target, Offset: 2})
-	r.Step(chunkOf(target, 2))
-	require.NotNil(t, r.Step(ChunkStored{Checkpoint: target, Offset: 4}).InstallCheckpoint)
+	require.NotNil(t, fetchWhole(r, target).InstallCheckpoint)
 	r.Step(CheckpointInstalled{ID: target})
 	require.Equal(t, idsOf(chain[3:4]), r.Step(StateStored{LogView: 3}).Executes)
 	require.Empty(t, questions(r.Step(offerOf(2, chain[3].Header.ID()))), "it needs no other")
@@ -137,8 +128,7 @@ func TestABackupWhoseNextOpIsReleasedRaisesItsHead(t *testing.T) {
 		}}
 	}
 	r.Step(log(6, 5))
-	r.Step(StateStored{LogView: 3})
-	r.Step(SuperblockStored{Superblock: Superblock{View: 3, LogView: 3}})
+	finishAdoption(r, 3)
 	require.Equal(t, wire.Op(6), r.log.head())
 	require.True(t, r.hasHole())
 	require.Nil(t, r.Step(log(5, 5)).StoreState, "it never lowers the head")
@@ -185,13 +175,7 @@ func TestAnInstallKeepsItsOrder(t *testing.T) {
 	require.Equal(t, uint64(77), r.appliedAt)
 	require.Equal(t, wire.Op(6), r.log.head())
 	require.False(t, r.transferring())
-	var owed []wire.Op
-	for _, e := range out.Messages {
-		if m, ok := e.Message.(*wire.PrepareOK); ok {
-			owed = append(owed, m.Op)
-		}
-	}
-	require.Equal(t, []wire.Op{5, 6}, owed)
+	require.Equal(t, []wire.Op{5, 6}, promised(out))
 	require.Equal(t, Transfers{Started: 1, Finished: 1}, r.Transfers())
 }
 
@@ -202,10 +186,7 @@ func TestARefusedInstallOwesItsAcknowledgements(t *testing.T) {
 	r, chain := behind(t)
 	target := chain[3].Header.ID()
 	r.Step(offerOf(2, target))
-	for offset := uint64(0); offset < 4; offset += 2 {
-		r.Step(chunkOf(target, offset))
-		r.Step(ChunkStored{Checkpoint: target, Offset: offset + 2})
-	}
+	fetchWhole(r, target)
 	out := r.Step(CheckpointRefused{ID: target})
 	require.False(t, r.transferring())
 	require.Equal(t, StopMissingBody, r.walkStop())
@@ -227,10 +208,7 @@ func TestAVoteDoesNotWaitForATransfer(t *testing.T) {
 			target := chain[3].Header.ID()
 			r.Step(offerOf(2, target))
 			if installing {
-				for offset := uint64(0); offset < 4; offset += 2 {
-					r.Step(chunkOf(target, offset))
-					r.Step(ChunkStored{Checkpoint: target, Offset: offset + 2})
-				}
+				fetchWhole(r, target)
 			}
 			r.Step(Receive{Message: &wire.StartViewChange{View: 5, Replica: 0}})
 			r.Step(SuperblockStored{Superblock: Superblock{View: 5, LogView: 3}})
@@ -269,8 +247,7 @@ func TestACheckpointOfAnOpThatDoesNotCountYetWaits(t *testing.T) {
 	require.Nil(t, r.Step(Checkpointed{ID: chain[1].Header.ID()}).StoreState)
 
 	r.Step(Receive{Message: &wire.StartView{View: 5, Replica: 2, Headers: logOf(chain), Commit: 2}})
-	r.Step(StateStored{LogView: 5})
-	out = r.Step(SuperblockStored{Superblock: Superblock{View: 5, LogView: 5}})
+	out = finishAdoption(r, 5)
 	require.Equal(t, wire.Op(2), r.commitMin)
 	require.Equal(t, chain[1].Header.ID(), out.StoreState.Base)
 	require.Equal(t, wire.Op(2), r.Step(StateStored{LogView: 5}).Release)
@@ -280,10 +257,8 @@ func TestACheckpointOfAnOpThatDoesNotCountYetWaits(t *testing.T) {
 func TestAPrimaryKnowsTheTimeOfItsCheckpoint(t *testing.T) {
 	t.Parallel()
 	chain := chainOf(2)
-	r, err := New(Config{
-		ReplicaCount: 1, Timers: DefaultTimers(), Incarnation: wire.Incarnation{Lo: 9},
-	}, Recovered{Base: chain[1].Header.ID(), Timestamp: 1000})
-	require.NoError(t, err)
+	r := booted(t, Config{ReplicaCount: 1, Incarnation: wire.Incarnation{Lo: 9}},
+		Recovered{Base: chain[1].Header.ID(), Timestamp: 1000})
 	r.status = StatusNormal
 	out := r.Step(Receive{Message: &wire.Request{
 		Client: wire.ClientID{Lo: 1}, Session: 1, Number: 1, Operation: 240, Timestamp: 5,
@@ -306,11 +281,7 @@ func TestAPrimaryThatLostAnOpTransfers(t *testing.T) {
 	out := r.Step(Tick{})
 	require.Equal(t, wire.CommandRequestPrepares, out.Messages[0].Message.Command())
 	require.Len(t, questions(r.Step(offerOf(2, target))), 1)
-	for offset := uint64(0); offset < 4; offset += 2 {
-		r.Step(chunkOf(target, offset))
-		out = r.Step(ChunkStored{Checkpoint: target, Offset: offset + 2})
-	}
-	require.Equal(t, target, out.InstallCheckpoint.Checkpoint)
+	require.Equal(t, target, fetchWhole(r, target).InstallCheckpoint.Checkpoint)
 	r.Step(CheckpointInstalled{ID: target})
 	r.Step(StateStored{LogView: 1})
 	require.Equal(t, target.Op, r.commitMin)

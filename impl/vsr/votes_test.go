@@ -173,13 +173,7 @@ func TestTheBodyOfAnotherPrepareAcknowledgesNothing(t *testing.T) {
 			r.Step(vsr.StateStored{LogView: 1})
 			out := r.Step(vsr.SuperblockStored{Superblock: vsr.Superblock{View: 1, LogView: 1}})
 			require.Equal(t, vsr.StatusNormal, r.State().Status)
-			oks := 0
-			for _, m := range out.Messages {
-				if _, ok := m.Message.(*wire.PrepareOK); ok {
-					oks++
-				}
-			}
-			require.Equal(t, tc.oks, oks)
+			require.Len(t, oksIn(out), tc.oks)
 		})
 	}
 }

@@ -18,9 +18,7 @@ func TestAWipedReplicaComesBackAndCountsAgain(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			s := newStage(t, 0)
-			for range 20 {
-				s.request(0)
-			}
+			s.requests(20)
 			s.settle()
 			s.tick(80)
 			s.Wipe(lost)
@@ -84,17 +82,12 @@ func TestACrashOnTheWayBackLosesNoMark(t *testing.T) {
 	t.Parallel()
 	for _, landed := range []bool{false, true} {
 		s := newStage(t, 0)
-		for range 3 {
-			s.request(0)
-		}
+		s.requests(3)
 		s.settle()
 		s.tick(80)
 		s.Wipe(2)
 		require.NoError(t, s.Restart(2))
-		for range 10_000 {
-			if s.Writes(2) > 0 {
-				break
-			}
+		for step := 0; step < 10_000 && s.Writes(2) == 0; step++ {
 			s.stepWithout(2)
 		}
 		require.Equal(t, 1, s.Writes(2), "the state record of the log that it adopts")

@@ -12,25 +12,20 @@ import (
 // wiped returns a replica of a group that has lost its disk and boots on an empty one.
 func wiped(t *testing.T, replica wire.ReplicaID, replicas int) *reader {
 	t.Helper()
-	r, err := New(Config{
-		Replica: replica, ReplicaCount: replicas, Timers: DefaultTimers(),
-		Incarnation: wire.Incarnation{Lo: 5}, RecordEvents: true,
+	r := booted(t, Config{
+		Replica: replica, ReplicaCount: replicas, Incarnation: wire.Incarnation{Lo: 5},
+		RecordEvents: true,
 	}, Recovered{Wiped: true})
-	require.NoError(t, err)
 	require.True(t, r.Standing().Wiped)
 	return newReader(t, r)
 }
 
 // offer delivers the answer of a view's primary to a probe of this boot.
 func (r *reader) offer(view wire.View, commit wire.Op, chain ...*wire.Prepare) Output {
-	m := &wire.StartView{
+	return r.step(Receive{Message: &wire.StartView{
 		View: view, Replica: r.primaryOf(view), Incarnation: r.config.Incarnation,
-		Commit: commit,
-	}
-	for _, p := range chain {
-		m.Headers = append(m.Headers, p.Header)
-	}
-	return r.step(Receive{Message: m})
+		Commit: commit, Headers: logOf(chain),
+	}})
 }
 
 // inView delivers the answer of a replica that is in a view.
@@ -130,11 +125,8 @@ func (r *reader) startView(view wire.View) Output {
 // It has no log to vote with, and may have voted already (mutant wiped_votes).
 func TestAWipedReplicaTakesNoPartInAViewChange(t *testing.T) {
 	t.Parallel()
-	chain := chainOf(1)
-	vote := &wire.DoViewChange{
-		View: 2, Replica: 0, Headers: []wire.PrepareHeader{chain[0].Header},
-		Present: wire.Bits{true}, Nack: wire.Bits{false}, Faulty: wire.Bits{false},
-	}
+	vote := voteWith(0, chainOf(1), wire.Bits{true})
+	vote.View = 2
 	for name, in := range map[string]Input{
 		"another wants a view":        Receive{Message: &wire.StartViewChange{View: 1, Replica: 0}},
 		"its own vote is waited for":  Receive{Message: vote},
@@ -200,13 +192,9 @@ func TestWhatAWipedReplicaAdoptsIsInDoubt(t *testing.T) {
 	r.offer(0, 1, chain...)
 	out := r.inView(1, 0)
 	require.NotNil(t, out.StoreState)
-	require.Equal(t, []wire.PrepareID{chain[0].Header.ID(), chain[1].Header.ID()},
-		out.StoreState.Doubtful)
+	require.Equal(t, idsOf(chain), out.StoreState.Doubtful)
 	r.step(StateStored{})
-	out = r.step(SuperblockStored{})
-	for _, m := range out.Messages {
-		require.NotEqual(t, wire.CommandPrepareOK, m.Message.Command(), "it holds nothing yet")
-	}
+	require.Empty(t, promised(r.step(SuperblockStored{})), "it holds nothing yet")
 	vote := r.newVote()
 	require.False(t, vote.Untrusted)
 	require.Equal(t, wire.Bits{false, false}, vote.Present)
@@ -221,9 +209,7 @@ func TestWhatAWipedReplicaAdoptsIsInDoubt(t *testing.T) {
 
 func TestASoloReplicaThatLostItsDiskIsRefused(t *testing.T) {
 	t.Parallel()
-	_, err := New(Config{
-		ReplicaCount: 1, Timers: DefaultTimers(), Incarnation: wire.Incarnation{Lo: 1},
-	}, Recovered{Wiped: true})
+	_, err := tryBoot(Config{ReplicaCount: 1}, Recovered{Wiped: true})
 	require.EqualError(t, err, "recover replica 0: no durable identity, and a solo replica has "+
 		"no peer to get its log from: restore its data from a backup, or format it as a new cluster")
 }

@@ -5,7 +5,6 @@ import (
 	"crypto/tls"
 	"net"
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -36,8 +35,7 @@ func TestOnePortServesClientsWithAndWithoutTLS(t *testing.T) {
 		assert.Positive(t, server.Stats().Plaintext)
 		require.NoError(t, plain.Close())
 	}
-	require.Eventually(t, func() bool { return server.Stats().Plaintext == 0 }, patience,
-		time.Millisecond)
+	eventually(t, func() bool { return server.Stats().Plaintext == 0 })
 	assert.EqualValues(t, len(hello)+1, server.Stats().PlaintextAccepted)
 
 	ctx, cancel := context.WithTimeout(t.Context(), patience)

@@ -3,12 +3,9 @@ package transport_test
 import (
 	"bytes"
 	"context"
-	"crypto/tls"
 	"errors"
 	"io"
 	"net"
-	"net/http"
-	"net/http/httptest"
 	"slices"
 	"sync"
 	"testing"
@@ -136,21 +133,9 @@ func TestAnExclusiveRequestRunsAlone(t *testing.T) {
 // flushed. A flush that waited for the client would therefore never return.
 func TestAClientThatDoesNotReadHoldsUpNoFlush(t *testing.T) {
 	t.Parallel()
-	certified := httptest.NewTLSServer(nil) // Only its certificate is needed.
-	defer certified.Close()
-	trust := certified.Client().Transport.(*http.Transport).TLSClientConfig.Clone()
-	trust.ServerName = "example.com"
-	for _, secure := range []*tls.Config{nil, certified.TLS} {
-		session, listener := newLooped(), listen(t)
-		server, err := transport.OpenServer(transport.ServerConfig{
-			Listener: listener, TLS: secure, Log: quiet(),
-			Open: func(net.Addr) transport.Session { return session },
-		})
-		require.NoError(t, err)
-		conn := dial(t, listener.Addr().String())
-		if secure != nil {
-			conn = tls.Client(conn, trust)
-		}
+	for _, secure := range []bool{false, true} {
+		session := newLooped()
+		server, conn := connectTo(t, session, secure)
 		send(t, conn, bytes.Repeat(request(1), 16))
 		var replies [][]byte
 		for i := range 16 {

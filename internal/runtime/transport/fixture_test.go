@@ -2,9 +2,12 @@ package transport_test
 
 import (
 	"context"
+	"crypto/tls"
 	"io"
 	"log/slog"
 	"net"
+	"net/http"
+	"net/http/httptest"
 	"testing"
 	"time"
 
@@ -99,6 +102,30 @@ func openServer(
 	return server, listener.Addr().String()
 }
 
+// connectTo opens a server that the test must shut down, and dials it with or without TLS.
+func connectTo(t *testing.T, session transport.Session, secure bool) (*transport.Server, net.Conn) {
+	t.Helper()
+	config := transport.ServerConfig{
+		Listener: listen(t), Log: quiet(), Open: func(net.Addr) transport.Session { return session },
+	}
+	conn := dial(t, config.Listener.Addr().String())
+	if secure {
+		certified := httptest.NewTLSServer(nil) // Only its certificate is needed.
+		defer certified.Close()
+		trust := certified.Client().Transport.(*http.Transport).TLSClientConfig.Clone()
+		trust.ServerName = "example.com"
+		config.TLS, conn = certified.TLS, tls.Client(conn, trust)
+	}
+	server, err := transport.OpenServer(config)
+	require.NoError(t, err)
+	return server, conn
+}
+
+func eventually(t *testing.T, holds func() bool, msgAndArgs ...any) {
+	t.Helper()
+	require.Eventually(t, holds, patience, time.Millisecond, msgAndArgs...)
+}
+
 func dial(t *testing.T, address string) net.Conn {
 	t.Helper()
 	conn, err := net.Dial("tcp", address)
@@ -118,10 +145,9 @@ func request(body int) []byte {
 // roundTrip sends a frame and reads one of the same size.
 func roundTrip(t *testing.T, conn net.Conn, frame []byte) []byte {
 	t.Helper()
-	_, err := conn.Write(frame)
-	require.NoError(t, err)
+	send(t, conn, frame)
 	answer := make([]byte, len(frame))
-	_, err = io.ReadFull(conn, answer)
+	_, err := io.ReadFull(conn, answer)
 	require.NoError(t, err)
 	return answer
 }

@@ -8,7 +8,6 @@ import (
 	"net"
 	"sync"
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -183,8 +182,7 @@ func TestAChangedHelloCannotForcePlaintext(t *testing.T) {
 				c.Listener = &tap{Listener: c.Listener, isRemote: true, edit: edit}
 			}
 		})
-		require.Eventually(t, func() bool { return peers[0].Stats().HandshakesFailed > 1 }, patience,
-			time.Millisecond, name)
+		eventually(t, func() bool { return peers[0].Stats().HandshakesFailed > 1 }, name)
 		assert.Zero(t, peers[0].Stats().Dialed, name)
 	}
 }

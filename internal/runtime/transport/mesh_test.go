@@ -18,6 +18,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/members"
 	"github.com/viewstamp/viewstamp/internal/runtime/transport"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 var cluster = wire.ClusterIDOf("mesh")
@@ -69,10 +70,9 @@ func openPeer(t *testing.T, config transport.MeshConfig) *peer {
 		config.Receive = func(from wire.ReplicaID, m wire.Message) { p.arrivals <- arrival{from, m} }
 	}
 	if config.Members == nil {
-		var founders []members.Address
-		for _, address := range config.Addresses {
-			founders = append(founders, members.Address{Mesh: address})
-		}
+		founders := lists.Map(config.Addresses, func(address string) members.Address {
+			return members.Address{Mesh: address}
+		})
 		config.Members, config.Roster = newDirectory(t, config.Replica, founders)
 	}
 	config.Log = quiet()
@@ -86,7 +86,7 @@ func openPeer(t *testing.T, config transport.MeshConfig) *peer {
 
 func (p *peer) await(t *testing.T, to wire.ReplicaID) {
 	t.Helper()
-	require.Eventually(t, func() bool { return p.Connected(to) }, patience, time.Millisecond)
+	eventually(t, func() bool { return p.Connected(to) })
 }
 
 func (p *peer) next(t *testing.T) arrival {
@@ -133,8 +133,7 @@ func TestMeshKeepsOrder(t *testing.T) {
 			Client: wire.ClientID{Lo: 1}, Session: 1, Number: n + 1, Operation: 240,
 			Body: make([]byte, int(n*n)),
 		})
-		require.Eventually(t, func() bool { return peers[0].Send(1, frame) },
-			patience, time.Millisecond)
+		eventually(t, func() bool { return peers[0].Send(1, frame) })
 	}
 	for n := range wire.RequestNumber(500) {
 		got := peers[1].next(t)
@@ -148,7 +147,7 @@ func TestMeshReconnects(t *testing.T) {
 	peers := openPeers(t, 2, nil)
 	peers[0].await(t, 1)
 	require.NoError(t, peers[1].Close())
-	require.Eventually(t, func() bool { return !peers[0].Connected(1) }, patience, time.Millisecond)
+	eventually(t, func() bool { return !peers[0].Connected(1) })
 	assert.False(t, peers[0].Send(1, wire.Encode(commit(0, 1))))
 	assert.Equal(t, uint64(1), peers[0].Stats().Dropped[transport.DropDisconnected])
 	again := peers[1].config
@@ -184,8 +183,7 @@ func TestMeshRefusesStrangers(t *testing.T) {
 				}
 			})
 			for _, p := range peers {
-				require.Eventually(t, func() bool { return p.Stats().HandshakesFailed > 1 },
-					patience, time.Millisecond)
+				eventually(t, func() bool { return p.Stats().HandshakesFailed > 1 })
 				assert.Zero(t, p.Stats().Dialed)
 				assert.Zero(t, p.Stats().Accepted)
 			}
@@ -203,10 +201,9 @@ func TestMeshRefusesAnotherVersion(t *testing.T) {
 		"vsmesh\x00\x03": transport.VerdictCluster, // The control: it gets as far as its name.
 	} {
 		conn := dial(t, peers[1].address)
-		_, err := conn.Write(append([]byte(magic), make([]byte, 56)...))
-		require.NoError(t, err)
+		send(t, conn, append([]byte(magic), make([]byte, 56)...))
 		var verdict [1]byte
-		_, err = io.ReadFull(conn, verdict[:])
+		_, err := io.ReadFull(conn, verdict[:])
 		require.NoError(t, err)
 		assert.Equal(t, want, transport.Verdict(verdict[0]))
 	}
@@ -238,8 +235,7 @@ func TestMeshRefusesAReplayedHandshake(t *testing.T) {
 	require.Len(t, said, 96)
 	before := peers[1].Stats()
 	conn := dial(t, peers[1].address)
-	_, err := conn.Write(said)
-	require.NoError(t, err)
+	send(t, conn, said)
 	ended(t, conn)
 	require.Eventually(t, func() bool {
 		return peers[1].Stats().HandshakesFailed > before.HandshakesFailed
@@ -290,8 +286,7 @@ func TestMeshRefusesDamagedFrames(t *testing.T) {
 	damaged := wire.Encode(commit(0, 7))
 	damaged[200] ^= 1
 	require.True(t, peers[0].Send(1, damaged))
-	require.Eventually(t, func() bool { return peers[0].Stats().Dialed == 2 },
-		patience, time.Millisecond)
+	eventually(t, func() bool { return peers[0].Stats().Dialed == 2 })
 	peers[0].await(t, 1)
 	require.True(t, peers[0].Send(1, wire.Encode(commit(0, 8))))
 	assert.Equal(t, arrival{0, commit(0, 8)}, peers[1].next(t))
@@ -338,9 +333,8 @@ func TestMeshGoesThroughTLS(t *testing.T) {
 	conn := tls.Client(dial(t, peers[1].address), &tls.Config{
 		RootCAs: pool, ServerName: "127.0.0.1", MinVersion: tls.VersionTLS13,
 	})
-	_, err := conn.Write(make([]byte, 64))
-	require.NoError(t, err)
-	_, err = conn.Read(make([]byte, 1))
+	send(t, conn, make([]byte, 64))
+	_, err := conn.Read(make([]byte, 1))
 	require.Error(t, err)
 }
 
@@ -362,8 +356,7 @@ func TestWithoutAKeyADialerNeedsTheCertificateOfItsReplica(t *testing.T) {
 			MinVersion: tls.VersionTLS13,
 		}
 	})
-	require.Eventually(t, func() bool { return peers[0].Stats().HandshakesFailed > 1 }, patience,
-		time.Millisecond)
+	eventually(t, func() bool { return peers[0].Stats().HandshakesFailed > 1 })
 	assert.Zero(t, peers[0].Stats().Accepted)
 }
 

@@ -2,7 +2,6 @@ package transport_test
 
 import (
 	"bytes"
-	"io"
 	"net"
 	"sync/atomic"
 	"testing"
@@ -47,18 +46,14 @@ func TestRepliesThatAreReadyTogetherShareWrites(t *testing.T) {
 	require.NoError(t, err)
 	conn, requests := dial(t, listener.Addr().String()), bytes.Repeat(request(5000), depth)
 	for range rounds {
-		_, err := conn.Write(requests)
-		require.NoError(t, err)
+		send(t, conn, requests)
 		for range depth {
 			<-session.entered
 		}
 		for range depth {
 			session.release <- struct{}{}
 		}
-		got := make([]byte, len(requests))
-		_, err = io.ReadFull(conn, got)
-		require.NoError(t, err)
-		require.Equal(t, requests, got)
+		expect(t, conn, requests)
 	}
 	require.NoError(t, server.Shutdown(t.Context()))
 	require.Less(t, listener.writes.Load(), int64(rounds*depth))

@@ -2,7 +2,7 @@ package transport_test
 
 import (
 	"context"
-	"io"
+	"encoding/binary"
 	"math/rand/v2"
 	"net"
 	"slices"
@@ -37,8 +37,7 @@ func TestServerSurvivesTruncatedFrames(t *testing.T) {
 	frame := request(200_000)
 	for _, n := range []int{0, 1, 47, 255, 256, 257, 65_536, len(frame) - 1} {
 		conn := dial(t, address)
-		_, err := conn.Write(frame[:n])
-		require.NoError(t, err)
+		send(t, conn, frame[:n])
 		require.NoError(t, conn.Close())
 		<-session.closed
 		require.Equal(t, request(3), roundTrip(t, other, request(3)))
@@ -59,8 +58,7 @@ func TestServerSurvivesRandomBytes(t *testing.T) {
 			noise[i] = byte(random.Uint32())
 		}
 		conn := dial(t, address)
-		_, err := conn.Write(noise)
-		require.NoError(t, err)
+		send(t, conn, noise)
 		require.NoError(t, conn.(*net.TCPConn).CloseWrite())
 		ended(t, conn)
 		<-session.closed
@@ -83,8 +81,7 @@ func TestServerRefusesOversizeDeclarations(t *testing.T) {
 			server, address := openServer(t, inOrder{session}, transport.ServerLimits{FrameBytes: 1 << 20})
 			conn := dial(t, address)
 			header := request(0)
-			header[48], header[49] = byte(declared), byte(declared>>8)
-			header[50], header[51] = byte(declared>>16), byte(declared>>24)
+			binary.LittleEndian.PutUint32(header[48:], declared)
 			answer := roundTrip(t, conn, header)
 			assert.Equal(t, byte(transport.RefusedSize), answer[61])
 			require.NoError(t, conn.(*net.TCPConn).CloseWrite())
@@ -103,8 +100,7 @@ func TestServerEndsSlowSenders(t *testing.T) {
 		Pace: transport.Pace{Frame: 50 * time.Millisecond, BytesPerSecond: 1 << 30},
 	})
 	slow, other := dial(t, address), dial(t, address)
-	_, err := slow.Write(request(100)[:300])
-	require.NoError(t, err)
+	send(t, slow, request(100)[:300])
 	require.Equal(t, request(3), roundTrip(t, other, request(3)))
 	ended(t, slow)
 	assert.Equal(t, uint64(1), server.Stats().Broken)
@@ -130,17 +126,14 @@ func TestServerBoundsMemory(t *testing.T) {
 	idle := make([]net.Conn, 15)
 	for i := range idle { // 15 frames of 8 MiB are declared, and hold 64 KiB each.
 		idle[i] = dial(t, address)
-		_, err := idle[i].Write(request(8<<20 - 256)[:1000])
-		require.NoError(t, err)
+		send(t, idle[i], request(8<<20 - 256)[:1000])
 	}
-	require.Eventually(t, func() bool { return server.Stats().MemoryBytes == 15*64<<10 },
-		patience, time.Millisecond)
+	eventually(t, func() bool { return server.Stats().MemoryBytes == 15*64<<10 })
 	conn := dial(t, address)
 	frame := request(2 << 20)
-	_, err := conn.Write(frame)
-	require.NoError(t, err)
+	send(t, conn, frame)
 	answer := make([]byte, wire.HeaderBytes)
-	_, err = conn.Read(answer)
+	_, err := conn.Read(answer)
 	require.NoError(t, err)
 	assert.Equal(t, byte(transport.RefusedMemory), answer[61])
 	require.Equal(t, request(1000), roundTrip(t, conn, request(1000)), "a small one fits")
@@ -176,14 +169,25 @@ func (s *stubborn) Serve(ctx context.Context, frame []byte) ([]byte, error) {
 func (s *stubborn) Refuse([]byte, transport.Refusal) []byte { return nil }
 func (s *stubborn) Close()                                  {}
 
+// enter waits until so many further requests have begun.
+func (s *stubborn) enter(t *testing.T, requests int) {
+	t.Helper()
+	for range requests {
+		select {
+		case <-s.entered:
+		case <-time.After(patience):
+			require.FailNow(t, "a request waits for the one before it")
+		}
+	}
+}
+
 // Shutting down answers what is under way and ends what waits.
 func TestServerShutsDownGracefully(t *testing.T) {
 	t.Parallel()
 	session := &stubborn{entered: make(chan struct{}), release: make(chan struct{})}
 	server, address := openServer(t, inOrder{session}, transport.ServerLimits{})
 	idle, busy := dial(t, address), dial(t, address)
-	_, err := busy.Write(request(7))
-	require.NoError(t, err)
+	send(t, busy, request(7))
 	<-session.entered
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()
@@ -191,13 +195,10 @@ func TestServerShutsDownGracefully(t *testing.T) {
 	go func() { down <- server.Shutdown(ctx) }()
 	ended(t, idle)
 	close(session.release)
-	answer := make([]byte, len(request(7)))
-	_, err = busy.Read(answer)
-	require.NoError(t, err)
-	assert.Equal(t, request(7), answer)
+	expect(t, busy, request(7))
 	ended(t, busy)
 	require.NoError(t, <-down)
-	_, err = net.Dial("tcp", address)
+	_, err := net.Dial("tcp", address)
 	assert.Error(t, err, "nobody listens any more")
 }
 
@@ -207,8 +208,7 @@ func TestServerShutdownIsBounded(t *testing.T) {
 	session := &stubborn{entered: make(chan struct{}), release: make(chan struct{})}
 	server, address := openServer(t, inOrder{session}, transport.ServerLimits{})
 	busy := dial(t, address)
-	_, err := busy.Write(request(7))
-	require.NoError(t, err)
+	send(t, busy, request(7))
 	<-session.entered
 	ctx, cancel := context.WithTimeout(context.Background(), 20*time.Millisecond)
 	defer cancel()
@@ -222,22 +222,15 @@ func TestASlowRequestDoesNotHoldUpAConnectionThatHasPipelined(t *testing.T) {
 	_, address := openServer(t, overlapping{inOrder{session}}, transport.ServerLimits{})
 	conn, small := dial(t, address), request(1)
 	earlier := slices.Concat(small, small, request(0)) // The last one waits until no other runs.
-	_, err := conn.Write(earlier)
-	require.NoError(t, err)
+	send(t, conn, earlier)
 	for range 3 {
 		<-session.entered
 		session.release <- struct{}{}
 	}
-	_, err = io.ReadFull(conn, earlier)
-	require.NoError(t, err)
+	expect(t, conn, earlier)
 	for range 2 {
-		_, err = conn.Write(small)
-		require.NoError(t, err)
-		select {
-		case <-session.entered:
-		case <-time.After(patience):
-			require.FailNow(t, "a request waits for the one before it")
-		}
+		send(t, conn, small)
+		session.enter(t, 1)
 	}
 }
 
@@ -246,31 +239,18 @@ func TestServerOverlapsPipelinedRequests(t *testing.T) {
 	session := &stubborn{entered: make(chan struct{}, 8), release: make(chan struct{})}
 	server, address := openServer(t, overlapping{inOrder{session}}, transport.ServerLimits{})
 	conn, large := dial(t, address), request(5000)
-	enter := func(requests int) {
-		for range requests {
-			select {
-			case <-session.entered:
-			case <-time.After(patience):
-				require.FailNow(t, "a request waits for the one before it")
-			}
-		}
-	}
 	answer := func(frame []byte) {
 		session.release <- struct{}{}
-		got := make([]byte, len(frame))
-		_, err := io.ReadFull(conn, got)
-		require.NoError(t, err)
-		require.Equal(t, frame, got)
+		expect(t, conn, frame)
 	}
-	_, err := conn.Write(slices.Concat(large, large, request(0), large, large))
-	require.NoError(t, err)
-	enter(2)
+	send(t, conn, large, large, request(0), large, large)
+	session.enter(t, 2)
 	answer(large)
 	assert.Empty(t, session.entered, "another kind of request waits for those in flight")
 	answer(large)
-	enter(1)
+	session.enter(t, 1)
 	answer(request(0))
-	enter(2)
+	session.enter(t, 2)
 
 	down := make(chan error)
 	go func() { down <- server.Shutdown(t.Context()) }()

@@ -26,6 +26,14 @@ func restored[M replicate.Machine](t testing.TB, size int, file string) *cluster
 	return c
 }
 
+// restoredNode returns a running cluster of one node from a backup.
+func restoredNode[M replicate.Machine](t *testing.T, file string, newMachine func() M) *cluster[M] {
+	t.Helper()
+	c := restored[M](t, 1, file)
+	c.open(0, newMachine)
+	return c
+}
+
 func TestBackupStartsANewClusterOfAnotherSize(t *testing.T) {
 	t.Parallel()
 	c, file := started(t, 3, newCounter), filepath.Join(t.TempDir(), "backup")
@@ -48,9 +56,7 @@ func TestBackupBeforeTheFirstCommandRestores(t *testing.T) {
 	t.Parallel()
 	c, file := started(t, 1, newCounter), filepath.Join(t.TempDir(), "backup")
 	require.NoError(t, c.nodes[0].Backup(c.ctx, file))
-	next := restored[*counter](t, 1, file)
-	next.open(0, newCounter)
-	assert.Equal(t, "1", next.submit(0, ""))
+	assert.Equal(t, "1", restoredNode(t, file, newCounter).submit(0, ""))
 }
 
 func TestDamagedBackupIsRefusedAndLeavesNothing(t *testing.T) {
@@ -86,9 +92,7 @@ func TestBackupToAWriterRestoresUnlessItIsCutShort(t *testing.T) {
 	require.NoError(t, os.WriteFile(file, written.Bytes()[:written.Len()-1], 0o600))
 	require.ErrorContains(t, replicate.Restore(config, file), "cut short")
 	require.NoError(t, os.WriteFile(file, written.Bytes(), 0o600))
-	next := restored[*counter](t, 1, file)
-	next.open(0, newCounter)
-	assert.Equal(t, "2", next.submit(0, ""))
+	assert.Equal(t, "2", restoredNode(t, file, newCounter).submit(0, ""))
 }
 
 func TestBackupReplacesNoFileThatAppearsMeanwhile(t *testing.T) {
@@ -145,8 +149,7 @@ func TestRecoverUsesNoDivergedState(t *testing.T) {
 	require.ErrorContains(t, err, "set-aside/diverged")
 	report, err := replicate.Recover(c.configs[1], newCounter, file, c.configs[0].Dir)
 	require.NoError(t, err, report)
-	next := restored[*counter](t, 1, file)
-	next.open(0, newCounter)
+	next := restoredNode(t, file, newCounter)
 	assert.Equal(t, 1, countAt(next, 0))
 }
 
@@ -206,8 +209,7 @@ func TestRecoverKeepsEachCommandOfASurvivor(t *testing.T) {
 	report, err := replicate.Recover(survivor, newCounter, file)
 	require.NoError(t, err)
 	assert.Regexp(t, `^kept up to op \d+ of \S+\nMAY BE LOST: later`, strings.Join(report, "\n"))
-	next := restored[*counter](t, 1, file)
-	next.open(0, newCounter)
+	next := restoredNode(t, file, newCounter)
 	assert.Equal(t, "101", next.submit(0, ""))
 
 	report, err = replicate.Recover(c.configs[0], newCounter, file+"2", c.configs[1].Dir,
@@ -239,8 +241,7 @@ func TestRecoverContinuesAMachineOnDisk(t *testing.T) {
 	}{"behind its log": {survivor, behind}, "ahead of its log": {older, files}} {
 		_, err = replicate.Recover(from.config, from.files.open, file+name)
 		require.NoError(t, err)
-		next := restored[onDisk](t, 1, file+name)
-		next.open(0, new(volume).open)
+		next := restoredNode(t, file+name, new(volume).open)
 		assert.Equal(t, "6", next.submit(0, ""), name)
 	}
 }

@@ -38,9 +38,7 @@ func TestANodeIsNotReadyWithAnExpiredCertificateUntilThatIsRenewed(t *testing.T)
 	renewing.GetClientCertificate = func(*tls.CertificateRequestInfo) (*tls.Certificate, error) {
 		return own.Load(), nil
 	}
-	for i := range 2 {
-		c.open(i, newCounter)
-	}
+	c.openAll(newCounter)
 	c.submit(0, "")
 	c.await(1, ready)
 	c.eventually(func() bool { return c.nodes[0].Status().Applied > 0 })

@@ -112,9 +112,7 @@ func formatted[M replicate.Machine](t testing.TB, size int) *cluster[M] {
 func started[M replicate.Machine](t *testing.T, size int, newMachine func() M) *cluster[M] {
 	t.Helper()
 	c := formatted[M](t, size)
-	for i := range size {
-		c.open(i, newMachine)
-	}
+	c.openAll(newMachine)
 	return c
 }
 
@@ -123,6 +121,13 @@ func (c *cluster[M]) open(i int, newMachine func() M) {
 	var err error
 	c.nodes[i], err = replicate.Open(c.configs[i], newMachine)
 	require.NoError(c.t, err)
+}
+
+func (c *cluster[M]) openAll(newMachine func() M) {
+	c.t.Helper()
+	for i := range c.nodes {
+		c.open(i, newMachine)
+	}
 }
 
 func (c *cluster[M]) closeAll() {
@@ -154,6 +159,13 @@ func (c *cluster[M]) await(i int, meets func(replicate.Status) bool) replicate.S
 	}
 	require.FailNow(c.t, "the awaited status did not come", "node %d: %+v", i, c.nodes[i].Status())
 	return replicate.Status{}
+}
+
+func (c *cluster[M]) awaitReady() {
+	c.t.Helper()
+	for i := range c.nodes {
+		c.await(i, ready)
+	}
 }
 
 func ready(s replicate.Status) bool   { return s.Ready }

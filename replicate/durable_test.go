@@ -42,6 +42,9 @@ func (v *volume) copy() *volume {
 	return &volume{ledger: v.ledger}
 }
 
+// onNewVolume gives each machine empty files of its own.
+func onNewVolume() onDisk { return new(volume).open() }
+
 func (v *volume) calls() (applied, snapshots, restores int) {
 	v.mu.Lock()
 	defer v.mu.Unlock()

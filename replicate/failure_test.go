@@ -52,18 +52,14 @@ func TestClusterRecoversAfterAllNodesHaveDiverged(t *testing.T) {
 	for i := range 3 {
 		c.open(i, skewed(i))
 	}
-	for i := range 3 {
-		c.await(i, ready)
-	}
+	c.awaitReady()
 	c.fillLog(0)
 	for i := range 3 {
 		require.ErrorIs(t, c.nodes[i].Wait(), replicate.ErrDiverged)
 		require.NoError(t, os.Remove(filepath.Join(c.configs[i].Dir, "set-aside", "diverged")))
 		c.configs[i].Version = "diverged " + strconv.Itoa(i)
 	}
-	for i := range 3 {
-		c.open(i, newCounter)
-	}
+	c.openAll(newCounter)
 	// A node may have stopped before its snapshot was durable, so the states need not differ now.
 	for i := range 3 {
 		before := countAt(c, i)
@@ -147,9 +143,7 @@ func TestBlockedLogStopsNoNode(t *testing.T) {
 	c := formatted[*counter](t, 3)
 	c.log.mu.Lock()
 	defer c.log.mu.Unlock()
-	for i := range 3 {
-		c.open(i, newCounter)
-	}
+	c.openAll(newCounter)
 	c.submit(1, "")
 	require.NoError(t, c.nodes[0].Close()) // The others log the change of primary.
 	assert.Equal(t, "2", c.submit(1, ""))

@@ -37,18 +37,14 @@ func TestAddedNodeGetsTheRowsOfAnExistingDatabase(t *testing.T) {
 		for range commands {
 			c.submit(0, "")
 		}
-		add := func(address string) error { return c.nodes[0].AddMember(c.ctx, address) }
-		added := c.join(0, new(volume).open, add)
+		added := c.add(new(volume).open)
 		assert.Equal(t, 1000+commands, rowsAt(c, added))
 	}
 }
 
 func TestReplacedDiskGetsTheRowsThatAllFoundersBeganWith(t *testing.T) {
 	t.Parallel()
-	c := formatted[onDisk](t, 3)
-	for i := range c.nodes {
-		c.open(i, existing().open)
-	}
+	c := started(t, 3, func() onDisk { return existing().open() })
 	c.submit(0, "")
 	c.awaitCheckpoints(0, 1)
 	c.replaceDisk(2, new(volume).open)
@@ -92,9 +88,7 @@ func TestBackupOfAnEmptyLogHasTheExistingRows(t *testing.T) {
 	t.Parallel()
 	c, file := started(t, 1, existing().open), filepath.Join(t.TempDir(), "backup")
 	require.NoError(t, c.nodes[0].Backup(c.ctx, file))
-	next := restored[onDisk](t, 1, file)
-	next.open(0, new(volume).open)
-	assert.Equal(t, "1001", next.submit(0, ""))
+	assert.Equal(t, "1001", restoredNode(t, file, new(volume).open).submit(0, ""))
 }
 
 func TestImportedDatabaseIsTheFirstStateOfAllNodes(t *testing.T) {
@@ -104,9 +98,7 @@ func TestImportedDatabaseIsTheFirstStateOfAllNodes(t *testing.T) {
 		source.Index = index
 		require.NoError(t, replicate.Import(source.open(), file), name)
 		c := restored[onDisk](t, 3, file)
-		for i := range c.nodes {
-			c.open(i, new(volume).open)
-		}
+		c.openAll(onNewVolume)
 		assert.Equal(t, "1001", c.submit(1, ""), name)
 		assert.Equal(t, 1001, rowsAt(c, 0), name)
 		c.replaceDisk(2, new(volume).open)
@@ -125,8 +117,7 @@ func TestImportTakesAMachineInMemoryAndRefusesBadInput(t *testing.T) {
 	require.Empty(t, left)
 
 	require.NoError(t, replicate.Import(&counter{Count: 7}, file))
-	c := restored[*counter](t, 1, file)
-	c.open(0, newCounter)
+	c := restoredNode(t, file, newCounter)
 	assert.Equal(t, "8", c.submit(0, ""))
 }
 
@@ -135,8 +126,7 @@ func TestCheckpointWithoutAnIndexDoesNotTrustTheFiles(t *testing.T) {
 	t.Parallel()
 	file := filepath.Join(t.TempDir(), "backup")
 	require.NoError(t, replicate.Import(existing().open(), file))
-	c := restored[onDisk](t, 1, file)
-	c.open(0, new(volume).open)
+	c := restoredNode(t, file, new(volume).open)
 	c.eventually(func() bool { return c.nodes[0].Status().Applied > 1 }) // The cluster's identity.
 	require.NoError(t, c.nodes[0].Close())
 	c.open(0, new(volume).open)
@@ -394,9 +384,7 @@ func TestDiskThatIsReplacedBeforeTheFirstCommandGetsTheFirstState(t *testing.T) 
 	t.Parallel()
 	long(t)
 	c := started(t, 3, func() onDisk { return existing().open() })
-	for i := range c.nodes {
-		c.await(i, ready)
-	}
+	c.awaitReady()
 	c.replaceDisk(2, new(volume).open)
 	assert.Equal(t, 1000, rowsAt(c, 2))
 }

@@ -61,7 +61,6 @@ func TestInspectReadsTheDirectoryOfAMachineOnDisk(t *testing.T) {
 	assert.Equal(t, inspect.Library{FeatureLevel: 5, Durable: true, Index: files.Index},
 		*report.Library)
 
-	require.NoError(t, os.MkdirAll(filepath.Join(directory, "set-aside"), 0o700))
-	require.NoError(t, os.WriteFile(filepath.Join(directory, "set-aside", "diverged"), nil, 0o600))
+	markDiverged(t, c.configs[0])
 	assert.Contains(t, inspected(t, directory).Groups[0].Refused, "set-aside/diverged")
 }

@@ -65,10 +65,8 @@ func TestDigesterTakesADatabaseThatIsInstalledNodeByNode(t *testing.T) {
 func TestDigesterThatAloneGetsADatabaseStopsAtTheFirstCommand(t *testing.T) {
 	t.Parallel()
 	long(t)
-	c := started(t, 3, func() onDisk { return new(volume).open() })
-	for i := range c.nodes {
-		c.await(i, ready)
-	}
+	c := started(t, 3, onNewVolume)
+	c.awaitReady()
 	installAt(c, 2)
 	c.submit(0, "")
 	require.ErrorIs(t, c.await(2, stopped).Err, replicate.ErrDiverged)

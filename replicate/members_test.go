@@ -39,6 +39,12 @@ func (c *cluster[M]) join(via int, newMachine func() M, change func(address stri
 	return i
 }
 
+// add adds a node that has the key and the TLS settings of node 0, and returns its index.
+func (c *cluster[M]) add(newMachine func() M) int {
+	c.t.Helper()
+	return c.join(0, newMachine, func(a string) error { return c.nodes[0].AddMember(c.ctx, a) })
+}
+
 func (c *cluster[M]) self(i int) replicate.Member {
 	all := c.nodes[i].Members()
 	return all[slices.IndexFunc(all, func(m replicate.Member) bool { return m.Self })]
@@ -57,7 +63,7 @@ func TestAClusterGrowsReplacesAllItsNodesAndShrinks(t *testing.T) {
 	}
 	submitAt(0)
 	for range 2 {
-		submitAt(c.join(0, newCounter, func(a string) error { return c.nodes[0].AddMember(c.ctx, a) }))
+		submitAt(c.add(newCounter))
 		for _, m := range c.nodes[0].Members() {
 			require.Equal(t, "voter", m.Role)
 		}

@@ -21,12 +21,6 @@ import (
 
 // These tests make the ordinary mistakes of an operator.
 
-// grow adds a node that has the key and the TLS settings of node 0, and returns its index.
-func grow(c *cluster[*counter]) int {
-	c.t.Helper()
-	return c.join(0, newCounter, func(a string) error { return c.nodes[0].AddMember(c.ctx, a) })
-}
-
 // formatAgain stops a node and formats its directory as at the installation.
 func formatAgain(c *cluster[*counter], i int) {
 	c.t.Helper()
@@ -71,7 +65,7 @@ func TestAFounderThatIsFormattedAgainFoundsNoSecondCluster(t *testing.T) {
 	c := formatted[*counter](t, 1)
 	c.configs[0].Key = []byte("key")
 	c.open(0, newCounter)
-	grow(c)
+	c.add(newCounter)
 	formatAgain(c, 0)
 	for range 2 {
 		_, err := replicate.Open(c.configs[0], newCounter)
@@ -82,9 +76,7 @@ func TestAFounderThatIsFormattedAgainFoundsNoSecondCluster(t *testing.T) {
 func TestJoinWaitsWhileTheMemberAtItsAddressRuns(t *testing.T) {
 	t.Parallel()
 	c := started(t, 3, newCounter)
-	for i := range 3 {
-		c.await(i, ready)
-	}
+	c.awaitReady()
 	c.submit(2, "")
 	copied, peers := replicate.Config{Dir: t.TempDir(), Log: c.configs[0].Log}, c.configs[0].Peers
 	ctx, cancel := context.WithCancel(c.ctx)
@@ -167,7 +159,7 @@ func TestGetConfigForClientCannotDropTheVerificationOfPeers(t *testing.T) {
 	c.configs[1].TLS = careless
 	c.open(1, newCounter)
 	c.submit(1, "")
-	grow(c)
+	c.add(newCounter)
 }
 
 // rejoin gives a founder an empty directory by Join, with a configuration.
@@ -197,7 +189,7 @@ func TestAFounderJoinsAfterALostDiskAndKeepsItsPeers(t *testing.T) {
 	t.Parallel()
 	long(t)
 	c := started(t, 3, newCounter)
-	grow(c)
+	c.add(newCounter)
 	rejoin(c, 1, c.configs[1])
 	c.open(1, newCounter)
 	c.submit(1, "")
@@ -207,7 +199,7 @@ func TestTheFoundersMayMoveAfterANodeHasJoined(t *testing.T) {
 	t.Parallel()
 	long(t)
 	c := started(t, 3, newCounter)
-	joined := grow(c)
+	joined := c.add(newCounter)
 	c.closeAll()
 	moved, err := ports.Free(3)
 	require.NoError(t, err)
@@ -217,8 +209,7 @@ func TestTheFoundersMayMoveAfterANodeHasJoined(t *testing.T) {
 	}
 	c.open(joined, newCounter)
 	c.submit(joined, "")
-	require.Eventually(t, func() bool { return c.nodes[joined].Members()[2].Address == moved[2] },
-		patience, 10*time.Millisecond)
+	c.eventually(func() bool { return c.nodes[joined].Members()[2].Address == moved[2] })
 }
 
 func TestNodesThatAreRestoredFromTwoBackupsRefuseEachOther(t *testing.T) {

@@ -64,9 +64,7 @@ func TestStateSurvivesARestartOfAllNodes(t *testing.T) {
 		c := started(t, size, newCounter)
 		c.submit(0, "")
 		c.closeAll()
-		for i := range size {
-			c.open(i, newCounter)
-		}
+		c.openAll(newCounter)
 		assert.Equal(t, "2", c.submit(size-1, ""))
 	}
 }
@@ -160,9 +158,7 @@ func TestResultsOfAnySizeArrive(t *testing.T) {
 	t.Parallel()
 	c := started(t, 3, func() sizer { return sizer{} })
 	var clients sync.WaitGroup
-	for i := range 3 {
-		c.await(i, ready)
-	}
+	c.awaitReady()
 	for i := range 6 {
 		clients.Go(func() {
 			for _, size := range []int{0, 4096, 4097, 2 * replicate.MaxBytes} {

@@ -45,8 +45,7 @@ func TestAnOldClusterReplacesADiskGrowsAndIsRestored(t *testing.T) {
 	}
 	require.Equal(t, count, rowsAt(c, 2))
 
-	add := func(address string) error { return c.nodes[0].AddMember(c.ctx, address) }
-	added := c.join(0, new(volume).open, add)
+	added := c.add(new(volume).open)
 	require.Equal(t, count, rowsAt(c, added))
 
 	file = filepath.Join(t.TempDir(), "backup")
@@ -89,9 +88,7 @@ func (cost *replacementCost) measure(b *testing.B, op uint64) {
 	require.NoError(b, replicate.Import(source.open(), file))
 	c := restored[onDisk](b, 3, file)
 	defer c.closeAll()
-	for i := range c.nodes {
-		c.open(i, new(volume).open)
-	}
+	c.openAll(onNewVolume)
 	for i := range c.nodes {
 		c.submit(i, "")
 	}

@@ -131,8 +131,7 @@ func TestOnlyNodesWithTheClustersCredentialsJoin(t *testing.T) {
 				c.open(i, newCounter)
 			}
 			assert.Equal(t, "1", c.submit(1, ""))
-			require.Eventually(t, func() bool { return strings.Contains(c.log.String(), test.logged) },
-				patience, 5*time.Millisecond)
+			c.eventually(func() bool { return strings.Contains(c.log.String(), test.logged) })
 			assert.InDelta(t, 1, c.nodes[2].Metrics()["nodes_reachable"], 0)
 			assert.Zero(t, c.nodes[2].Status().Applied)
 		})

@@ -99,9 +99,7 @@ func TestFirstBurstOpensFewSessions(t *testing.T) {
 	long(t)
 	const callers = 3000
 	c := started(t, 3, newCounter)
-	for i := range c.nodes {
-		c.await(i, ready)
-	}
+	c.awaitReady()
 	c.burst(callers, 1)
 	countAt(c, 0)
 	assert.Less(t, c.nodes[0].Status().Committed, uint64(callers*2/3))

@@ -89,8 +89,7 @@ func TestNodeOnADirectoryOfAnEarlierClusterSuspectsItself(t *testing.T) {
 	c := started(t, 3, newCounter)
 	meet := func() {
 		for i := range c.nodes {
-			require.Eventually(t, func() bool { return c.nodes[i].Metrics()["nodes_reachable"] == 3 },
-				patience, 5*time.Millisecond)
+			c.eventually(func() bool { return c.nodes[i].Metrics()["nodes_reachable"] == 3 })
 			c.submit(i, "")
 		}
 	}

@@ -38,9 +38,7 @@ func TestDisksBehaveAlike(t *testing.T) {
 			})
 			t.Run("on the operating system", func(t *testing.T) {
 				t.Parallel()
-				disk, err := storage.OpenDirectory(t.TempDir())
-				require.NoError(t, err)
-				t.Cleanup(func() { require.NoError(t, disk.Close()) })
+				disk, _ := directory(t)
 				test(t, disk)
 			})
 		})
@@ -103,10 +101,7 @@ func allocates(t *testing.T, disk storage.Disk) {
 // Opening a pipe would hang, and what a link leads to is not ours.
 func TestDirectoryOpensRegularFilesOnly(t *testing.T) {
 	t.Parallel()
-	root := t.TempDir()
-	disk, err := storage.OpenDirectory(root)
-	require.NoError(t, err)
-	t.Cleanup(func() { require.NoError(t, disk.Close()) })
+	disk, root := directory(t)
 	create(t, disk, "file")
 	require.NoError(t, os.Symlink("file", root+"/link"))
 	require.NoError(t, os.Symlink("loop", root+"/loop"))

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"testing"
 
@@ -167,12 +166,7 @@ func TestAFailedSyncIsNotRepairedByASecondOne(t *testing.T) {
 		f := create(t, disk, "f")
 		require.NoError(t, disk.SyncDir("."))
 		write(t, f, 0, []byte("content"))
-		disk.Inject(func(op memdisk.Operation) *memdisk.Fault {
-			if op.Kind == memdisk.OperationSync {
-				return &memdisk.Fault{Err: broken}
-			}
-			return nil
-		})
+		disk.Inject(onEach(memdisk.OperationSync, memdisk.Fault{Err: broken}))
 		require.ErrorIs(t, f.Sync(), broken)
 		disk.Inject(nil)
 		require.NoError(t, f.Sync())
@@ -243,12 +237,7 @@ func TestFaultsHitTheOperationTheyAreMeantFor(t *testing.T) {
 			t.Parallel()
 			disk := memdisk.New(1)
 			f := create(t, disk, "f")
-			disk.Inject(func(op memdisk.Operation) *memdisk.Fault {
-				if op.Kind != kind {
-					return nil
-				}
-				return &memdisk.Fault{Err: broken, Bytes: 2}
-			})
+			disk.Inject(onEach(kind, memdisk.Fault{Err: broken, Bytes: 2}))
 			require.ErrorIs(t, act(disk, f), broken)
 			operations := disk.Operations()
 			last := operations[len(operations)-1]
@@ -435,21 +424,11 @@ func write(t require.TestingT, f storage.File, offset int64, p []byte) {
 
 // save writes and syncs a new file.
 func save(t require.TestingT, disk *memdisk.Disk, path, text string) {
-	f := create(t, disk, path)
-	write(t, f, 0, []byte(text))
-	require.NoError(t, f.Sync())
-	require.NoError(t, f.Close())
+	require.NoError(t, storage.WriteFile(disk, path, []byte(text)))
 }
 
 func read(t require.TestingT, disk *memdisk.Disk, path string) []byte {
-	f := open(t, disk, path)
-	size, err := f.Size()
+	data, err := storage.ReadFile(disk, path)
 	require.NoError(t, err)
-	data := make([]byte, size)
-	if n, err := f.ReadAt(data, 0); err != nil {
-		require.ErrorIs(t, err, io.EOF)
-		data = data[:n]
-	}
-	require.NoError(t, f.Close())
 	return data
 }

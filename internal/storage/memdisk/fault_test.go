@@ -11,12 +11,13 @@ import (
 	"github.com/viewstamp/viewstamp/internal/storage/memdisk"
 )
 
-func onWrite(fault memdisk.Fault) func(memdisk.Operation) *memdisk.Fault {
+// onEach gives a fault to each operation of a kind.
+func onEach(kind memdisk.OperationKind, f memdisk.Fault) func(memdisk.Operation) *memdisk.Fault {
 	return func(op memdisk.Operation) *memdisk.Fault {
-		if op.Kind != memdisk.OperationWrite {
+		if op.Kind != kind {
 			return nil
 		}
-		return &fault
+		return &f
 	}
 }
 
@@ -58,7 +59,7 @@ func TestWritesThatGoAstrayShowWhenTheCacheIsGone(t *testing.T) {
 				save(t, disk, "g", string(sectors('p', 2)))
 				require.NoError(t, disk.SyncDir("."))
 				f := open(t, disk, "f")
-				disk.Inject(onWrite(tc.fault))
+				disk.Inject(onEach(memdisk.OperationWrite, tc.fault))
 				write(t, f, 0, sectors('n', 1))
 				disk.Inject(nil)
 				if tc.rewrites {

@@ -14,13 +14,10 @@ func TestNothingShowsOfADiskThatWasDiscarded(t *testing.T) {
 	const size = 32 << 10
 	for seed := range uint64(8) {
 		d := memdisk.New(seed)
-		f, err := d.Create("a/x")
-		require.NoError(t, err)
-		_, err = f.WriteAt([]byte{0}, size-1)
-		require.NoError(t, err)
+		f := create(t, d, "a/x")
+		write(t, f, size-1, []byte{0})
 		require.Equal(t, make([]byte, size), d.Contents("a/x", false))
-		_, err = f.WriteAt(bytes.Repeat([]byte{1}, size), 0)
-		require.NoError(t, err)
+		write(t, f, 0, bytes.Repeat([]byte{1}, size))
 
 		d.Discard()
 		require.ErrorIs(t, f.Sync(), memdisk.ErrKilled)

@@ -14,24 +14,14 @@ import (
 
 func put(t *testing.T, disk storage.Disk, name, text string) {
 	t.Helper()
-	f, err := disk.Create(name)
-	require.NoError(t, err)
-	_, err = f.WriteAt([]byte(text), 0)
-	require.NoError(t, err)
-	require.NoError(t, f.Close())
+	require.NoError(t, storage.WriteFile(disk, name, []byte(text)))
 }
 
 func get(t *testing.T, disk storage.Disk, name string) string {
 	t.Helper()
-	f, err := disk.Open(name)
+	content, err := storage.ReadFile(disk, name)
 	require.NoError(t, err)
-	size, err := f.Size()
-	require.NoError(t, err)
-	p := make([]byte, size)
-	_, err = f.ReadAt(p, 0)
-	require.NoError(t, err)
-	require.NoError(t, f.Close())
-	return string(p)
+	return string(content)
 }
 
 func TestChangesStayAbove(t *testing.T) {

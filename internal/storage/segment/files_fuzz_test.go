@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/viewstamp/viewstamp/internal/storage"
 	"github.com/viewstamp/viewstamp/internal/storage/memdisk"
 	"github.com/viewstamp/viewstamp/internal/storage/segment"
 )
@@ -22,10 +23,7 @@ func FuzzOpen(f *testing.F) {
 	f.Fuzz(func(t *testing.T, log, index []byte) {
 		disk := memdisk.New(1)
 		for name, p := range map[string][]byte{firstLog: log, firstIndex: index} {
-			file, err := disk.Create(path.Join(directory, name))
-			require.NoError(t, err)
-			_, err = file.WriteAt(p, 0)
-			require.NoError(t, err)
+			require.NoError(t, storage.WriteFile(disk, path.Join(directory, name), p))
 		}
 		checked := segment.Check(disk, config, l.Mark())
 		got, _, err := segment.Open(disk, config, l.Mark())

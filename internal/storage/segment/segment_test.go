@@ -65,14 +65,8 @@ func scan(t require.TestingT, l *segment.Log) []segment.Batch {
 }
 
 func content(t require.TestingT, disk storage.Disk, name string) []byte {
-	f, err := disk.Open(path.Join(directory, name))
+	p, err := storage.ReadFile(disk, path.Join(directory, name))
 	require.NoError(t, err)
-	size, err := f.Size()
-	require.NoError(t, err)
-	p := make([]byte, size)
-	_, err = f.ReadAt(p, 0)
-	require.NoError(t, err)
-	require.NoError(t, f.Close())
 	return p
 }
 
@@ -174,9 +168,7 @@ func TestOpenKeepsWhatTheMarkCoversAndSaysWhyTheRestGoes(t *testing.T) {
 			tc.harm(t, disk)
 			got, report, err := segment.Open(disk, config, mark)
 			if tc.lost {
-				var lost *segment.LostError
-				require.ErrorAs(t, err, &lost)
-				assert.Equal(t, tc.want, lost.Reason)
+				assert.Equal(t, tc.want, lostReason(t, err))
 				return
 			}
 			require.NoError(t, err)

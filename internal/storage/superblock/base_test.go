@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/storage"
 	"github.com/viewstamp/viewstamp/internal/storage/faultmatrix"
 	"github.com/viewstamp/viewstamp/internal/storage/memdisk"
 	"github.com/viewstamp/viewstamp/internal/storage/superblock"
@@ -136,7 +137,7 @@ func TestTheOlderCopyCountsIfTheNewerOneHasLostItsBase(t *testing.T) {
 		old := content(t, disk, "node/"+older)
 		require.NoError(t, s.Write(states(257, 2)...))
 		require.NoError(t, disk.Remove("node/"+older))
-		put(t, disk, "node/"+older, old)
+		require.NoError(t, storage.WriteFile(disk, "node/"+older, old))
 		for _, name := range bases(t, disk) {
 			require.NoError(t, disk.FlipBits("node/"+name, 1000, 1))
 		}

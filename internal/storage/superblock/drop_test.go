@@ -24,7 +24,5 @@ func TestGroupsAreDropped(t *testing.T) {
 	require.NoError(t, s.Drop(1, 3, 9))
 	assert.Equal(t, before+1, s.Record().Sequence)
 	disk.PowerLoss(memdisk.Nothing)
-	s, err := superblock.Open(disk, "node", example.Cluster)
-	require.NoError(t, err)
-	assert.Equal(t, []superblock.GroupState{second}, s.Record().Groups)
+	assert.Equal(t, []superblock.GroupState{second}, reopened(t, disk).Groups)
 }

@@ -2,7 +2,6 @@ package superblock_test
 
 import (
 	"encoding/binary"
-	"io"
 
 	"github.com/stretchr/testify/require"
 
@@ -46,16 +45,8 @@ func image(t require.TestingT, n int) []byte {
 }
 
 func content(t require.TestingT, disk storage.Disk, name string) []byte {
-	f, err := disk.Open(name)
+	b, err := storage.ReadFile(disk, name)
 	require.NoError(t, err)
-	size, err := f.Size()
-	require.NoError(t, err)
-	b := make([]byte, size)
-	if n, err := f.ReadAt(b, 0); err != nil {
-		require.ErrorIs(t, err, io.EOF)
-		b = b[:n]
-	}
-	require.NoError(t, f.Close())
 	return b
 }
 
@@ -64,20 +55,11 @@ func diskWith(t require.TestingT, a, b []byte) *memdisk.Disk {
 	disk := memdisk.New(1)
 	for name, content := range map[string][]byte{superblock.FileA: a, superblock.FileB: b} {
 		if content != nil {
-			put(t, disk, "node/"+name, content)
+			require.NoError(t, storage.WriteFile(disk, "node/"+name, content))
 		}
 	}
 	require.NoError(t, disk.SyncDir("node"))
 	return disk
-}
-
-func put(t require.TestingT, disk storage.Disk, name string, content []byte) {
-	f, err := disk.Create(name)
-	require.NoError(t, err)
-	_, err = f.WriteAt(content, 0)
-	require.NoError(t, err)
-	require.NoError(t, f.Sync())
-	require.NoError(t, f.Close())
 }
 
 // newer is a record of a version that this program does not know.

@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/storage"
 	"github.com/viewstamp/viewstamp/internal/storage/memdisk"
 	"github.com/viewstamp/viewstamp/internal/storage/superblock"
 )
@@ -114,7 +115,7 @@ func TestALostSuperblockIsNoFreshDirectory(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			disk := memdisk.New(1)
-			put(t, disk, file, []byte("x"))
+			require.NoError(t, storage.WriteFile(disk, file, []byte("x")))
 			_, err := superblock.Open(disk, "node", example.Cluster, "node/wal")
 			require.ErrorContains(t, err, "no superblock, although "+filepath.Dir(file))
 			_, err = superblock.Format(disk, "node", example.Cluster, "node/wal")
@@ -125,7 +126,7 @@ func TestALostSuperblockIsNoFreshDirectory(t *testing.T) {
 	t.Run("what a crash in Format leaves is no such thing", func(t *testing.T) {
 		t.Parallel()
 		disk := memdisk.New(1)
-		put(t, disk, "node/superblock.tmp", []byte("VSSB"))
+		require.NoError(t, storage.WriteFile(disk, "node/superblock.tmp", []byte("VSSB")))
 		outcome, err := superblock.Read(disk, "node", "node/wal")
 		require.NoError(t, err)
 		assert.Equal(t, superblock.Empty{}, outcome)

@@ -100,8 +100,7 @@ func clearRange(from, to int) func([]byte) []byte {
 func TestTheBytesOfARecord(t *testing.T) {
 	t.Parallel()
 	disk := memdisk.New(1)
-	s, err := superblock.Format(disk, "node", example.Cluster)
-	require.NoError(t, err)
+	s := formatted(t, disk, 0)
 	second := example
 	second.View, second.Checkpoint = 0x15141313, wire.PrepareID{}
 	require.NoError(t, s.Write(

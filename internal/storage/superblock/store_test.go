@@ -84,9 +84,7 @@ func TestNothingGoesBackwards(t *testing.T) {
 			}
 			require.ErrorContains(t, err, tc.want)
 			assert.Equal(t, before, s.Record())
-			again, err := superblock.Open(disk, "node", example.Cluster)
-			require.NoError(t, err)
-			assert.Equal(t, before, again.Record())
+			assert.Equal(t, before, reopened(t, disk))
 		})
 	}
 }
@@ -132,9 +130,7 @@ func TestADiskThatFillsBetweenTheCopiesDoesNotPoisonTheStore(t *testing.T) {
 	}
 	disk.Inject(nil)
 	require.NoError(t, s.Write(state(3)))
-	s, err := superblock.Open(disk, "node", example.Cluster)
-	require.NoError(t, err)
-	assert.Equal(t, record(3), s.Record())
+	assert.Equal(t, record(3), reopened(t, disk))
 }
 
 func TestAFailedSyncPoisonsTheStore(t *testing.T) {
@@ -153,7 +149,5 @@ func TestAFailedSyncPoisonsTheStore(t *testing.T) {
 	err := s.Write(state(2))
 	require.ErrorIs(t, err, superblock.ErrPoisoned)
 	require.ErrorIs(t, err, broken)
-	s, err = superblock.Open(disk, "node", example.Cluster)
-	require.NoError(t, err)
-	assert.Equal(t, record(1), s.Record())
+	assert.Equal(t, record(1), reopened(t, disk))
 }

@@ -27,10 +27,8 @@ func TestFaultMatrix(t *testing.T) {
 		t.Run(strings.TrimPrefix(subject.Name, "host/"), func(t *testing.T) {
 			t.Parallel()
 			r := faultmatrix.Run(subject, seeds, stride)
-			for i, wrong := range r.Wrong {
-				if i < 5 {
-					t.Errorf("%s: %v", wrong.Case, wrong.Err)
-				}
+			for _, wrong := range r.Wrong[:min(5, len(r.Wrong))] {
+				t.Errorf("%s: %v", wrong.Case, wrong.Err)
 			}
 			assert.Empty(t, r.Wrong)
 			require.Greater(t, r.Cases, 20)

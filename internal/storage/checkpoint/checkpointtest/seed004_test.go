@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/storage"
 	"github.com/viewstamp/viewstamp/internal/storage/checkpoint"
 	"github.com/viewstamp/viewstamp/internal/storage/datadir"
 	"github.com/viewstamp/viewstamp/internal/storage/memdisk"
@@ -27,23 +28,14 @@ var (
 )
 
 func load(t *testing.T, disk *memdisk.Disk, name string) []byte {
-	f, err := disk.Open(name)
-	require.NoError(t, err)
-	size, err := f.Size()
-	require.NoError(t, err)
-	content := make([]byte, size)
-	_, err = f.ReadAt(content, 0)
+	content, err := storage.ReadFile(disk, name)
 	require.NoError(t, err)
 	return content
 }
 
 func save(t *testing.T, disk *memdisk.Disk, name string, content []byte) {
 	_ = disk.Remove(name)
-	f, err := disk.Create(name)
-	require.NoError(t, err)
-	_, err = f.WriteAt(content, 0)
-	require.NoError(t, err)
-	require.NoError(t, f.Sync())
+	require.NoError(t, storage.WriteFile(disk, name, content))
 	require.NoError(t, disk.SyncDir(path.Dir(name)))
 }
 

@@ -6,8 +6,6 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
-func ptr[T any](v T) *T { return &v }
-
 var (
 	sampleVersion = Version{Protocol: ProtocolVersion, Library: "viewstamp", Release: "1"}
 	sampleOptions = []Option{
@@ -165,7 +163,7 @@ func samplesOfRest() []sample {
 			Name: "ada", Password: "secret", Status: UserActive, Permissions: samplePermissions,
 		}),
 		of("user", UserRef{User: Named("ada")}),
-		of("update_user", UpdateUser{User: ID(1), Name: ptr("bob"), Status: ptr(UserInactive)}),
+		of("update_user", UpdateUser{User: ID(1), Name: new("bob"), Status: new(UserInactive)}),
 		of("update_permissions", UpdatePermissions{User: ID(1), Permissions: samplePermissions}),
 		of("change_password", ChangePassword{User: ID(1), Current: "old", New: "new"}),
 		of("user_header", sampleUser),

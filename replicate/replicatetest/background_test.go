@@ -96,10 +96,7 @@ func TestAStoreThatCompactsInTheBackgroundPasses(t *testing.T) {
 func TestASyncThatLeavesItsWritesToTheBackgroundFails(t *testing.T) {
 	t.Parallel()
 	for _, traits := range []string{"sync returns early", "sync returns early, timer"} {
-		failure := ""
-		for seed := uint64(0); seed < 20 && failure == ""; seed++ {
-			failure = replicatetest.Seed(t, compactingTest(traits), seed, replicatetest.Controls{}).Failure
-		}
+		failure := firstFailure(t, compactingTest(traits), 20)
 		assert.Regexp(t, "when Sync returned|after Restore and Sync", failure, traits)
 	}
 }

@@ -21,12 +21,9 @@ func (a almostLarge) Apply(c replicate.Command) []byte {
 
 func TestCombinedCommandsPassAllChecks(t *testing.T) {
 	t.Parallel()
-	onDisk := storeTest("")
-	onDisk.New = nil
-	onDisk.Open = func(directory string) (getter, error) { return openFiled(directory, "") }
 	for name, each := range map[string]test{
 		"in memory":     storeTest(""),
-		"on disk":       onDisk,
+		"on disk":       filedTest(""),
 		"large results": {New: func() getter { return padded{newStore("")} }, Client: submit},
 		"kept results": {
 			New: func() getter { return almostLarge{newStore("")} },

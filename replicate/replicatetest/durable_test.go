@@ -135,11 +135,7 @@ func TestEachMistakeOfAMachineOnDiskIsFoundAndNamed(t *testing.T) {
 	} {
 		t.Run(mistake, func(t *testing.T) {
 			t.Parallel()
-			failure := ""
-			for seed := uint64(0); seed < 20 && failure == ""; seed++ {
-				failure = replicatetest.Seed(t, filedTest(mistake), seed, replicatetest.Controls{}).Failure
-			}
-			assert.Regexp(t, named, failure)
+			assert.Regexp(t, named, firstFailure(t, filedTest(mistake), 20))
 		})
 	}
 }
@@ -148,8 +144,7 @@ func TestOpenMustReturnADurable(t *testing.T) {
 	t.Parallel()
 	test := filedTest("")
 	test.Open = func(string) (getter, error) { return newStore(""), nil }
-	failure := replicatetest.Seed(t, test, 0, replicatetest.Controls{}).Failure
-	assert.Contains(t, failure, "no replicate.Durable")
+	assert.Contains(t, firstFailure(t, test, 1), "no replicate.Durable")
 }
 
 // counted counts the frozen states that are not written yet. A store holds a transaction for each.

@@ -168,11 +168,7 @@ func TestADigestFromTheRowsShowsEachLoss(t *testing.T) {
 			if testing.Short() && mistake != "restore loses all" {
 				t.Skip("long; it runs without -short")
 			}
-			test, failure := tallyTest(mistake+", computed digest"), ""
-			for seed := uint64(0); seed < 3 && failure == ""; seed++ {
-				failure = replicatetest.Seed(t, test, seed, replicatetest.Controls{}).Failure
-			}
-			assert.Contains(t, failure, named)
+			assert.Contains(t, firstFailure(t, tallyTest(mistake+", computed digest"), 3), named)
 		})
 	}
 }

@@ -36,6 +36,16 @@ func withClient(t *testing.T, operate func(*client)) replicatetest.Outcome {
 	return replicatetest.Seed(t, store, 0, replicatetest.Controls{Impatient: true})
 }
 
+// firstFailure tries some seeds from 0 on, until one fails.
+func firstFailure[M replicate.Machine](t *testing.T, test replicatetest.Test[M], seeds int) string {
+	for seed := range uint64(seeds) {
+		if failure := replicatetest.Seed(t, test, seed, replicatetest.Controls{}).Failure; failure != "" {
+			return failure
+		}
+	}
+	return ""
+}
+
 func TestASeedDeterminesItsRun(t *testing.T) {
 	t.Parallel()
 	var outcomes []replicatetest.Outcome
@@ -98,16 +108,14 @@ func TestASharedMachineIsFound(t *testing.T) {
 	t.Parallel()
 	shared := newStore("")
 	same := test{New: func() getter { return shared }, Client: submit}
-	failure := replicatetest.Seed(t, same, 0, replicatetest.Controls{}).Failure
-	assert.Contains(t, failure, "variables that copies share")
+	assert.Contains(t, firstFailure(t, same, 1), "variables that copies share")
 }
 
 func TestAModelThatPanicsIsNamed(t *testing.T) {
 	t.Parallel()
 	store := storeTest("")
 	store.Model.Step = func(state, _, output any) (bool, any) { return output.(int) > 0, state }
-	failure := replicatetest.Seed(t, store, 0, replicatetest.Controls{}).Failure
-	assert.Contains(t, failure, "The Step of Test.Model panicked")
+	assert.Contains(t, firstFailure(t, store, 1), "The Step of Test.Model panicked")
 }
 
 func TestAnUndecidedHistoryIsNoPass(t *testing.T) {
@@ -126,10 +134,7 @@ func TestAnUndecidedHistoryIsNoPass(t *testing.T) {
 		key, _ := strconv.Atoi(input.(change).Key)
 		return o.length < 100, order{o.length + 1, o.hash*31 + key}
 	}
-	failure := ""
-	for seed := uint64(0); failure == "" && seed < 5; seed++ { // A seed may have too few operations.
-		failure = replicatetest.Seed(t, store, seed, replicatetest.Controls{}).Failure
-	}
+	failure := firstFailure(t, store, 5) // A seed may have too few operations.
 	assert.Contains(t, failure, "The check of linearizability is undecided")
 }
 

@@ -41,10 +41,9 @@ func TestPasswordsAreHashedOnTheirWayIn(t *testing.T) {
 	assert.Empty(t, m.Login("root").Hash, "nobody can log in as root yet")
 	first, err := metadata.RootPassword(fixed(), "correct horse")
 	require.NoError(t, err)
-	code, _ := run(t, m, 1, opChangePassword, first)
-	require.Zero(t, code)
+	mustRun(t, m, 1, opChangePassword, first)
 	assert.True(t, credentials.VerifyPassword(m.Login("root").Hash, "correct horse"))
-	code, _ = run(t, m, 2, opChangePassword, first)
+	code, _ := run(t, m, 2, opChangePassword, first)
 	assert.Equal(t, uint32(42), code, "at the next start the root has a password")
 
 	code = admitted(t, m, 0, opCreateUser,
@@ -154,23 +153,14 @@ func TestWhoIsGoneOrInactiveCanDoNothing(t *testing.T) {
 	t.Parallel()
 	m := metadata.New(smallLimits)
 	all := body(bytes.Repeat([]byte{1}, 10), uint8(0))
-	for _, s := range []struct {
-		op   wire.Operation
-		body []byte
-	}{
-		{opCreateUser, body("ann", hashOne, uint8(1), uint8(1), uint32(len(all)), all)},
-		{opCreateUser, body("bob", hashOne, uint8(1), uint8(0))},
-	} {
-		code, _ := run(t, m, 1, s.op, s.body)
-		require.Zero(t, code)
-	}
+	mustRun(t, m, 1, opCreateUser, body("ann", hashOne, uint8(1), uint8(1), uint32(len(all)), all))
+	mustRun(t, m, 1, opCreateUser, body("bob", hashOne, uint8(1), uint8(0)))
 	digest := credentials.DigestOf("ann's")
 	code, _ := runAs(t, m, 1, 2, opCreateToken, body("ci", uint64(0), digest))
 	require.Zero(t, code)
 	code, _ = runAs(t, m, 1, 2, opCreateStream, body("a"))
 	require.Zero(t, code, "ann may do everything")
-	code, _ = run(t, m, 3, opUpdateUser, body(id(1), uint8(0), uint8(1), uint8(2)))
-	require.Zero(t, code)
+	mustRun(t, m, 3, opUpdateUser, body(id(1), uint8(0), uint8(1), uint8(2)))
 	assert.False(t, m.Login("ann").Active)
 	_, status := m.TokenLogin(digest, 3)
 	assert.Equal(t, protocol.StatusUserInactive, status)
@@ -182,8 +172,7 @@ func TestWhoIsGoneOrInactiveCanDoNothing(t *testing.T) {
 	assert.Equal(t, uint32(41), code, "what needs no permission, neither")
 	_, status = m.QueryAs(1, codeListTokens, nil)
 	assert.Equal(t, protocol.StatusUnauthorized, status)
-	code, _ = run(t, m, 5, opDeleteUser, body(named("ann")))
-	require.Zero(t, code)
+	mustRun(t, m, 5, opDeleteUser, body(named("ann")))
 	_, status = m.TokenLogin(digest, 6)
 	assert.Equal(t, protocol.StatusInvalidToken, status)
 	for _, user := range []uint32{1, 9} {

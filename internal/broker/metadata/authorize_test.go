@@ -16,19 +16,15 @@ import (
 func permitted(t *testing.T, p *protocol.Permissions) *metadata.Machine {
 	m := metadata.New(metadata.DefaultLimits())
 	for _, stream := range []string{"a", "b"} {
-		code, _ := run(t, m, 1, opCreateStream, body(stream))
-		require.Zero(t, code)
+		mustRun(t, m, 1, opCreateStream, body(stream))
 		for _, topic := range []string{"x", "y"} {
-			code, _ = run(t, m, 1, opCreateTopic, body(named(stream), uint32(1), topic))
-			require.Zero(t, code)
-			code, _ = run(t, m, 1, opCreateGroup, body(named(stream), named(topic), "g"))
-			require.Zero(t, code)
+			mustRun(t, m, 1, opCreateTopic, body(named(stream), uint32(1), topic))
+			mustRun(t, m, 1, opCreateGroup, body(named(stream), named(topic), "g"))
 		}
 	}
-	code, _ := run(t, m, 2, opCreateUser, protocol.MustAppend(nil, &protocol.CreateUser{
+	mustRun(t, m, 2, opCreateUser, protocol.MustAppend(nil, &protocol.CreateUser{
 		Name: "ann", Password: hashOne, Status: protocol.UserActive, Permissions: p,
 	}))
-	require.Zero(t, code)
 	return m
 }
 
@@ -235,11 +231,9 @@ func TestPermissionsDoNotReachWhatCameLater(t *testing.T) {
 	m := permitted(t, &protocol.Permissions{Streams: []protocol.StreamPermissions{
 		{Stream: 1, ManageStream: true},
 	}})
-	code, _ := run(t, m, 3, opDeleteStream, body(named("a")))
-	require.Zero(t, code)
-	code, _ = run(t, m, 4, opCreateStream, body("a"))
-	require.Zero(t, code)
-	code, _ = runAs(t, m, 1, 5, opDeleteStream, body(named("a")))
+	mustRun(t, m, 3, opDeleteStream, body(named("a")))
+	mustRun(t, m, 4, opCreateStream, body("a"))
+	code, _ := runAs(t, m, 1, 5, opDeleteStream, body(named("a")))
 	assert.Equal(t, uint32(41), code)
 	_, found := m.Group(1)
 	assert.False(t, found)

@@ -4,8 +4,6 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/stretchr/testify/require"
-
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/broker/metadata"
@@ -18,9 +16,8 @@ func large(b *testing.B) *metadata.Machine {
 	for s := range uint32(1000) {
 		run(b, m, 1, opCreateStream, body(fmt.Sprintf("stream-%d", s)))
 		for t := range 10 {
-			code, _ := run(b, m, 1, opCreateTopic,
+			mustRun(b, m, 1, opCreateTopic,
 				body(id(s+1), uint32(10), fmt.Sprintf("topic-%d", t)))
-			require.Zero(b, code)
 		}
 	}
 	m.TakeChanges()
@@ -31,34 +28,27 @@ func BenchmarkExecute(b *testing.B) {
 	prepare := func(op wire.Operation, body []byte) *wire.Prepare {
 		return &wire.Prepare{Header: wire.PrepareHeader{Operation: op}, Body: body}
 	}
-	b.Run("create and delete a stream", func(b *testing.B) {
-		m := large(b)
-		create := prepare(opCreateStream, body("new"))
-		drop := prepare(opDeleteStream, body(named("new")))
-		b.ReportAllocs()
-		for b.Loop() {
-			m.Execute(create)
-			m.Execute(drop)
-		}
-	})
-	b.Run("create and delete a topic of 10 partitions", func(b *testing.B) {
-		m := large(b)
-		create := prepare(opCreateTopic, body(id(500), uint32(10), "new"))
-		drop := prepare(opDeleteTopic, body(id(500), named("new")))
-		b.ReportAllocs()
-		for b.Loop() {
-			m.Execute(create)
-			m.Execute(drop)
-		}
-	})
-	b.Run("refuse", func(b *testing.B) {
-		m := large(b)
-		create := prepare(opCreateStream, body("stream-7"))
-		b.ReportAllocs()
-		for b.Loop() {
-			m.Execute(create)
-		}
-	})
+	for name, ops := range map[string][]*wire.Prepare{
+		"create and delete a stream": {
+			prepare(opCreateStream, body("new")),
+			prepare(opDeleteStream, body(named("new"))),
+		},
+		"create and delete a topic of 10 partitions": {
+			prepare(opCreateTopic, body(id(500), uint32(10), "new")),
+			prepare(opDeleteTopic, body(id(500), named("new"))),
+		},
+		"refuse": {prepare(opCreateStream, body("stream-7"))},
+	} {
+		b.Run(name, func(b *testing.B) {
+			m := large(b)
+			b.ReportAllocs()
+			for b.Loop() {
+				for _, p := range ops {
+					m.Execute(p)
+				}
+			}
+		})
+	}
 }
 
 func BenchmarkQuery(b *testing.B) {

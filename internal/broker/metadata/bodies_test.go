@@ -107,6 +107,12 @@ func run(
 	return runAs(t, m, metadata.RootID, now, op, body)
 }
 
+// mustRun executes one op as the root and requires that it succeeds.
+func mustRun(t require.TestingT, m *metadata.Machine, now uint64, op wire.Operation, body []byte) {
+	code, _ := run(t, m, now, op, body)
+	require.Zero(t, code)
+}
+
 func runAs(
 	t require.TestingT, m *metadata.Machine, user uint32, now uint64, op wire.Operation,
 	body []byte,

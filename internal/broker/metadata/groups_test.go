@@ -20,8 +20,7 @@ func twoTopics(t *testing.T) *metadata.Machine {
 	m := metadata.New(metadata.DefaultLimits())
 	run(t, m, 1, opCreateStream, body("s"))
 	run(t, m, 2, opCreateTopic, body(id(1), uint32(2), "x"))
-	code, _ := run(t, m, 3, opCreateTopic, body(id(1), uint32(1), "y"))
-	require.Zero(t, code)
+	mustRun(t, m, 3, opCreateTopic, body(id(1), uint32(1), "y"))
 	return m
 }
 

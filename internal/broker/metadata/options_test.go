@@ -172,10 +172,9 @@ func TestSomeOptionsCanChange(t *testing.T) {
 	t.Parallel()
 	m := metadata.New(smallLimits)
 	run(t, m, 1, opCreateStream, body("s"))
-	code, _ := run(t, m, 2, opCreateTopic, body(id(1), uint32(2), "t",
+	mustRun(t, m, 2, opCreateTopic, body(id(1), uint32(2), "t",
 		option("message_expiry", kindUint64, uint64(5)),
 		option("durability", kindText, text("persisted"))))
-	require.Zero(t, code)
 	m.TakeChanges()
 	update := func(parts ...any) uint32 {
 		code, _ := run(t, m, 3, opUpdateTopic,

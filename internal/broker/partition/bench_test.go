@@ -2,6 +2,7 @@ package partition_test
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -24,10 +25,7 @@ func benchConfig(disk storage.Disk) partition.Config {
 func BenchmarkAppend(b *testing.B) {
 	for _, size := range []struct{ messages, bytes int }{{1, 100}, {1, 4096}, {100, 100}} {
 		b.Run(fmt.Sprintf("%dx%d", size.messages, size.bytes), func(b *testing.B) {
-			payloads := make([]string, size.messages)
-			for i := range payloads {
-				payloads[i] = string(make([]byte, size.bytes))
-			}
+			payloads := slices.Repeat([]string{string(make([]byte, size.bytes))}, size.messages)
 			body := sendBody(b, payloads...)
 			m := partition.New(benchConfig(nil))
 			op := wire.Op(0)
@@ -83,10 +81,7 @@ func benchPoll(b *testing.B, where string, count uint32) {
 	disk, err := storage.OpenDirectory(b.TempDir())
 	require.NoError(b, err)
 	m := partition.New(benchConfig(disk))
-	payloads := make([]string, 10)
-	for i := range payloads {
-		payloads[i] = string(make([]byte, 100))
-	}
+	payloads := slices.Repeat([]string{string(make([]byte, 100))}, 10)
 	body := sendBody(b, payloads...)
 	const batches = 10_000
 	for op := range wire.Op(batches) {

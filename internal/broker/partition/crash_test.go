@@ -230,8 +230,6 @@ func crashSubject(
 	}
 }
 
-func asItIs(d *memdisk.Disk) storage.Disk { return d }
-
 // checkCrash boots again, and once more after a power loss that takes whatever it may.
 func (h *host) checkCrash(raw *memdisk.Disk, acted error) error {
 	if acted != nil && !errors.Is(acted, faultmatrix.ErrStruck) {
@@ -288,7 +286,7 @@ func TestFaultMatrix(t *testing.T) {
 	for name, act := range crashActs {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			r := faultmatrix.Run(crashSubject(name, act, asItIs), seeds, stride)
+			r := faultmatrix.Run(crashSubject(name, act, faultmatrix.AsItIs), seeds, stride)
 			for _, wrong := range r.Wrong[:min(5, len(r.Wrong))] {
 				t.Errorf("%s: %v", wrong.Case, wrong.Err)
 			}
@@ -304,7 +302,7 @@ func TestTheMatrixNotices(t *testing.T) {
 	for name, act := range wrongActs {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			r := faultmatrix.Run(crashSubject(name, act, asItIs), 1, 6)
+			r := faultmatrix.Run(crashSubject(name, act, faultmatrix.AsItIs), 1, 6)
 			assert.NotEmpty(t, r.Wrong)
 			t.Logf("%d of %d cases notice", len(r.Wrong), r.Cases)
 		})

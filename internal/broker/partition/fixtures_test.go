@@ -138,14 +138,8 @@ func files(t require.TestingT, disk storage.Disk) map[string]string {
 	require.NoError(t, err)
 	all := map[string]string{}
 	for _, name := range names {
-		f, err := disk.Open(path.Join("segments", name))
+		content, err := storage.ReadFile(disk, path.Join("segments", name))
 		require.NoError(t, err)
-		size, err := f.Size()
-		require.NoError(t, err)
-		content := make([]byte, size)
-		_, err = f.ReadAt(content, 0)
-		require.NoError(t, err)
-		require.NoError(t, f.Close())
 		all[name] = string(content)
 	}
 	return all

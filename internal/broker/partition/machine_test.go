@@ -10,6 +10,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/broker/partition"
+	"github.com/viewstamp/viewstamp/internal/storage"
 	"github.com/viewstamp/viewstamp/internal/storage/memdisk"
 )
 
@@ -50,15 +51,12 @@ func TestPollStrategies(t *testing.T) {
 		"from a time behind the last":        {protocol.FromTimestamp, 501, 99, 0, 0},
 		"next of a consumer, behind its own": {protocol.FromNext, 0, 2, 4, 2},
 	} {
-		for where, disk := range map[string]*memdisk.Disk{
+		for where, disk := range map[string]storage.Disk{
 			"in memory": nil, "on disk": memdisk.New(1), "on both": memdisk.New(1),
 		} {
 			t.Run(name+", "+where, func(t *testing.T) {
 				t.Parallel()
-				c := config(nil)
-				if disk != nil {
-					c = config(disk)
-				}
+				c := config(disk)
 				m := ten(t, c)
 				if where == "on both" {
 					// Again, with a checkpoint in the middle.

@@ -181,9 +181,8 @@ func (c *cluster) retain(t *rapid.T) {
 	c.execute(t, partition.OperationRetain, partition.RetainBody(uint64(age), uint64(bytes), hold))
 	m.drop(func(end, kept int) bool {
 		old := age > 0 && c.time >= m.times[end-1]+uint64(age)
-		read := !hold
+		read := true
 		if hold {
-			read = true
 			for _, offset := range m.offsets {
 				read = read && offset+1 >= end
 			}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/internal/broker/partition"
+	"github.com/viewstamp/viewstamp/internal/storage"
 	"github.com/viewstamp/viewstamp/internal/storage/memdisk"
 	"github.com/viewstamp/viewstamp/internal/storage/segment"
 )
@@ -121,12 +122,8 @@ func FuzzRestore(f *testing.F) {
 	f.Add(partition.New(config(nil)).AppendSnapshot(nil))
 	f.Fuzz(func(t *testing.T, p []byte) {
 		_, marked := partition.MarkOf(p)
-		for _, disk := range []*memdisk.Disk{nil, memdisk.New(1)} {
-			c := config(nil)
-			if disk != nil {
-				c = config(disk)
-			}
-			m := closes(t, partition.New(c))
+		for _, disk := range []storage.Disk{nil, memdisk.New(1)} {
+			m := closes(t, partition.New(config(disk)))
 			if m.Restore(p) != nil {
 				continue
 			}

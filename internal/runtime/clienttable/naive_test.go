@@ -2,6 +2,7 @@ package clienttable_test
 
 import (
 	"bytes"
+	"maps"
 	"slices"
 	"testing"
 
@@ -213,14 +214,6 @@ func (n *naive) rows() map[int]clienttable.Row {
 	return rows
 }
 
-func rowsOf(made *table) map[int]clienttable.Row {
-	rows := map[int]clienttable.Row{}
-	for slot, w := range made.Rows() {
-		rows[slot] = w
-	}
-	return rows
-}
-
 // The table is compared with the naive one after each op. At each step it may also be copied,
 // or go through its snapshot, and must be the same to the byte afterwards.
 func TestTableIsTheNaiveOne(t *testing.T) {
@@ -257,7 +250,7 @@ func TestTableIsTheNaiveOne(t *testing.T) {
 			}
 			require.NoError(t, made.CheckInvariants())
 			require.Equal(t, len(model.slots), made.Capacity())
-			require.Equal(t, model.rows(), rowsOf(made))
+			require.Equal(t, model.rows(), maps.Collect(made.Rows()))
 		}
 		t.Repeat(map[string]func(*rapid.T){
 			"execute": ops, "execute more": ops, "execute most": ops,

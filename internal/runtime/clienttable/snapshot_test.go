@@ -3,6 +3,7 @@ package clienttable_test
 import (
 	"encoding/binary"
 	"encoding/hex"
+	"maps"
 	"os"
 	"slices"
 	"strings"
@@ -65,10 +66,10 @@ func TestTheLayoutIsPinned(t *testing.T) {
 	assert.Equal(t, want, made.AppendSnapshot(nil))
 	restored, err := clienttable.Restore(made.Config(), want)
 	require.NoError(t, err)
-	assert.Equal(t, rowsOf(made), rowsOf(restored))
+	assert.Equal(t, maps.Collect(made.Rows()), maps.Collect(restored.Rows()))
 	assert.Equal(t, wire.Op(9), restored.Op())
 	clear(want) // The table keeps nothing of the bytes.
-	assert.Equal(t, rowsOf(made), rowsOf(restored))
+	assert.Equal(t, maps.Collect(made.Rows()), maps.Collect(restored.Rows()))
 	assert.Equal(t, 3, restored.Capacity())
 }
 

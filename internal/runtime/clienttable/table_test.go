@@ -135,7 +135,7 @@ type decision struct {
 }
 
 func (d decision) check(t *testing.T) {
-	t.Helper()
+	t.Parallel()
 	if d.config == (config{}) {
 		d.config = small
 	}
@@ -234,10 +234,7 @@ func TestRegister(t *testing.T) {
 			outcome: clienttable.Ignored, answer: taken,
 		},
 	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			tc.check(t)
-		})
+		t.Run(name, tc.check)
 	}
 }
 
@@ -346,10 +343,7 @@ func TestRequest(t *testing.T) {
 			message: request(1, 1, 1), outcome: clienttable.Ignored, answer: over(1),
 		},
 	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			tc.check(t)
-		})
+		t.Run(name, tc.check)
 	}
 }
 
@@ -413,9 +407,6 @@ func TestLogoutResizeAndOther(t *testing.T) {
 			outcome: clienttable.Passed, answer: silent,
 		},
 	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			tc.check(t)
-		})
+		t.Run(name, tc.check)
 	}
 }

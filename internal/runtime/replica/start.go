@@ -68,7 +68,7 @@ func (h *Host) start(boot *Boot) error {
 		h.report(h.core.BootEvents())
 		return nil
 	}
-	h.group.unreferenced = 0 // From here on, startReferenced releases the log.
+	h.group.unreferenced = 0 // startReferenced, and not the state queue, will release the log.
 	job := &checkpointJob{
 		group: h.group, snapshot: *boot.Snapshot, id: h.group.state.Checkpoint, ofBoot: true,
 	}
@@ -88,8 +88,8 @@ func (h *Host) start(boot *Boot) error {
 	return nil
 }
 
-// startReferenced ends a boot that has written its reference. The release of the log comes second,
-// because only a running replica may release it (Disk!Drop).
+// startReferenced ends a boot that has written its reference. It reports the boot before the WAL
+// may release the snapshot's ops, because a trace could not otherwise explain their absence.
 func (h *Host) startReferenced() {
 	h.report(h.core.BootEvents())
 	h.storage.release(h.group, h.checkpoints.prepare.Op)

@@ -5,8 +5,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/stretchr/testify/require"
-
 	"github.com/viewstamp/viewstamp/internal/tla/ownspec/stepper"
 	"github.com/viewstamp/viewstamp/internal/tla/tlc"
 )
@@ -27,7 +25,7 @@ func Tools(t *testing.T) *tlc.Tools {
 func Start(t *testing.T, source stepper.Source) *stepper.Stepper {
 	t.Helper()
 	running := StartWithoutOutline(t, source)
-	require.NoError(t, running.NeedOutline())
+	must(t, running.NeedOutline())
 	return running
 }
 
@@ -35,10 +33,10 @@ func Start(t *testing.T, source stepper.Source) *stepper.Stepper {
 func StartWithoutOutline(t *testing.T, source stepper.Source) *stepper.Stepper {
 	t.Helper()
 	spec, err := source.Load()
-	require.NoError(t, err)
+	must(t, err)
 	running, err := stepper.Start(t.Context(), Tools(t), spec, nil, Patience)
 	skipIfUnavailable(t, err)
-	t.Cleanup(func() { require.NoError(t, running.Close()) })
+	t.Cleanup(func() { must(t, running.Close()) })
 	return running
 }
 
@@ -47,5 +45,12 @@ func skipIfUnavailable(t *testing.T, err error) {
 	if _, missing := errors.AsType[*tlc.Unavailable](err); missing && !tlc.Required() {
 		t.Skip("SKIPPED: ", err)
 	}
-	require.NoError(t, err)
+	must(t, err)
+}
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
 }

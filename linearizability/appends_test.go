@@ -33,7 +33,7 @@ func appendRun(random *rand.Rand, count, clients int, next func(i int) Operation
 
 // spoiltAppends returns a short history with puts, deletes, pending writes and perhaps a fault.
 func spoiltAppends(seed uint64) *History {
-	random := newSource(seed).rand
+	random := newRandom(seed)
 	format := []string{"v%d", "%d"}[seed%2] // With bare numbers, "12" may also be "1" and "2".
 	h := appendRun(random, 2+random.IntN(9), 1+random.IntN(5), func(i int) Operation {
 		value := fmt.Sprintf(format, []int{1, 2, 12, 3, 21, 4, 5, 6, 7, 8}[i])
@@ -102,7 +102,7 @@ func requireKVOrder(t *testing.T, order, all []*Operation) {
 
 // manyAppends returns a history of which half is appends. stale is a get that lacks half its text.
 func manyAppends(count, clients, keys int, hasStale bool) (h *History, stale uint64) {
-	random := newSource(1).rand
+	random := newRandom(1)
 	h = appendRun(random, count, clients, func(i int) Operation {
 		o := []Operation{appended(fmt.Sprintf("x%dy", i)), get("")}[random.IntN(2)]
 		o.Key = fmt.Sprint("k", random.IntN(keys))
@@ -131,7 +131,7 @@ func TestManyConcurrentAppendsNeedNoSearch(t *testing.T) {
 
 // appendsAndDeletes returns a history of one key, in which one operation of so many is a delete.
 func appendsAndDeletes(seed uint64, count, clients, period int) *History {
-	random := newSource(seed).rand
+	random := newRandom(seed)
 	return appendRun(random, count, clients, func(i int) Operation {
 		if random.IntN(period) == 0 {
 			return Operation{Kind: Delete}

@@ -71,8 +71,7 @@ func coarseHistory(keys, clients, operations int) (history []porcupine.Operation
 func TestTheTiesOfManyKeysCostFewSteps(t *testing.T) {
 	t.Parallel()
 	model, steps := counted(registersOf(10))
-	result, err := lin.CheckModel(t.Context(), model, coarseHistory(10, 10, 1000))
-	require.NoError(t, err)
+	result := checkModel(t, model, coarseHistory(10, 10, 1000))
 	assert.Equal(t, lin.Linearizable, result.Verdict)
 	assert.Less(t, steps.Load(), int64(20*1000))
 }
@@ -98,7 +97,7 @@ func TestMergedOrdersAgreeWithAllInterleavings(t *testing.T) {
 		}
 		want := hasInterleaving(history, [clients]int{}, [keys]int{})
 		seen[want]++
-		got := verdictOfModel(t, registersOf(keys), history...)
+		got := checkModel(t, registersOf(keys), history).Verdict
 		require.Equal(t, want, got == lin.Linearizable, "%v", history)
 	}
 	assert.Greater(t, min(seen[true], seen[false]), 50)

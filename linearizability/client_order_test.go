@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
-	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -94,7 +93,7 @@ func hasOrder(spec *specification, left []Operation, states map[string]any, inOr
 func TestTiesGetTheVerdictOfTryingEveryOrder(t *testing.T) {
 	t.Parallel()
 	for _, model := range []Model{Register, Set, Queue, Mutex} {
-		random, spec, byTies := newSource(1).rand, specifications[model], 0
+		random, spec, byTies := newRandom(1), specifications[model], 0
 		var initial any = spec.initial
 		if spec.machine != nil {
 			initial = spec.machine.initial
@@ -121,18 +120,16 @@ func TestACoarseClockLeavesAHistoryLinearizable(t *testing.T) {
 	t.Parallel()
 	for _, model := range histgen.Models() {
 		for _, coarser := range []int64{4, 20} {
-			h, err := histgen.Generate(histgen.Options{
+			h := mustGenerate(t, histgen.Options{
 				Seed: 1, Model: model, Operations: 400, Clients: 3, Keys: 2, PlainWrites: true,
 				Plant: histgen.PlantNone,
 			})
-			require.NoError(t, err)
 			for i := range h.Operations {
 				o := &h.Operations[i]
 				o.Call, o.Return = o.Call/coarser, o.Return/coarser
 			}
 			require.NotNil(t, clientOrderOf(h))
-			report, err := Check(t.Context(), h, CheckOptions{})
-			require.NoError(t, err)
+			report := mustCheck(t, h, CheckOptions{})
 			assert.Equal(t, Linearizable, report.Verdict, "%s: %s", model, report.Summary())
 		}
 	}
@@ -168,10 +165,7 @@ func TestTiesOfSeveralKindsAreExplained(t *testing.T) {
 			`no order of the keys ["x" "y"] together`,
 		},
 	} {
-		source, err := LoadFrom(t.Context(), strings.NewReader(c[0]), "h", LoadOptions{})
-		require.NoError(t, err)
-		result, err := source.Check(t.Context(), CheckOptions{})
-		require.NoError(t, err)
+		result := checkText(t, c[0], LoadOptions{}, CheckOptions{})
 		assert.Contains(t, result.Explanation(), c[1], c[0])
 	}
 }

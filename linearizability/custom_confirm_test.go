@@ -14,13 +14,6 @@ import (
 	lin "github.com/viewstamp/viewstamp/linearizability"
 )
 
-func verdictOfModel(t *testing.T, model porcupine.Model, all ...porcupine.Operation) lin.Verdict {
-	t.Helper()
-	r, err := lin.CheckModel(t.Context(), model, all)
-	require.NoError(t, err)
-	return r.Verdict
-}
-
 type boxed struct{ n int }
 
 // Four keys have one operation each, so Porcupine passes, although Step changes its state. If the
@@ -51,12 +44,8 @@ func TestKeysDoNotShareTheirInitialState(t *testing.T) {
 		{ClientId: 2, Input: request{2, 2}, Call: 0, Return: 5},
 		{ClientId: 2, Input: request{3, 0}, Output: 0, Call: 5, Return: 9},
 	}
-	if !porcupine.CheckOperations(model, history) {
-		t.Fatal("Porcupine should pass")
-	}
-	if got := verdictOfModel(t, model, history...); got != lin.Linearizable {
-		t.Errorf("got %v, want linearizable", got)
-	}
+	require.True(t, porcupine.CheckOperations(model, history))
+	assert.Equal(t, lin.Linearizable, checkModel(t, model, history).Verdict)
 }
 
 // Seven increments and a wrong read. The confirmation by address must not put all states with equal
@@ -79,13 +68,9 @@ func TestASmallViolationAmongFreshPointersIsCheap(t *testing.T) {
 	}
 	var before, after runtime.MemStats
 	runtime.ReadMemStats(&before)
-	if got := verdictOfModel(t, model, history...); got != lin.Violation {
-		t.Errorf("got %v, want violation", got)
-	}
+	assert.Equal(t, lin.Violation, checkModel(t, model, history).Verdict)
 	runtime.ReadMemStats(&after)
-	if n := after.Mallocs - before.Mallocs; n > 400_000 {
-		t.Errorf("%d allocations for 8 operations", n)
-	}
+	assert.LessOrEqual(t, after.Mallocs-before.Mallocs, uint64(400_000))
 }
 
 // Equal ignores a version, so a write of the present value seems to change nothing. Only
@@ -125,9 +110,7 @@ func TestTheConfirmationSavesALooseEqual(t *testing.T) {
 			}
 			history = append(history, o)
 		}
-		if got := verdictOfModel(t, model, history...); got != lin.Linearizable {
-			t.Errorf("seed %d: got %v, want linearizable", seed, got)
-		}
+		assert.Equal(t, lin.Linearizable, checkModel(t, model, history).Verdict, "seed %d", seed)
 	}
 }
 
@@ -157,6 +140,7 @@ func TestPartitionMayDropOnlyATimeout(t *testing.T) {
 		{ClientId: 2, Return: math.MaxInt64}:      lin.Linearizable,
 	} {
 		evict.Input, evict.Call = "evict", 2
-		assert.Equal(t, want, verdictOfModel(t, model, put, evict, get), "%+v", evict)
+		r := checkModel(t, model, []porcupine.Operation{put, evict, get})
+		assert.Equal(t, want, r.Verdict, "%+v", evict)
 	}
 }

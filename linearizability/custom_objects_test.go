@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 	"slices"
 	"sync/atomic"
+	"testing"
 
 	"github.com/anishathalye/porcupine"
 	"github.com/stretchr/testify/require"
@@ -222,6 +223,13 @@ var queue = object{
 		}
 		return held, free >= 0
 	},
+}
+
+func checkModel(t *testing.T, model porcupine.Model, history []porcupine.Operation) *lin.Result {
+	t.Helper()
+	r, err := lin.CheckModel(t.Context(), model, history)
+	require.NoError(t, err)
+	return r
 }
 
 func checkWith(

@@ -61,9 +61,7 @@ func TestAPartitionThatReturnsNothingDecidesNothing(t *testing.T) {
 	t.Parallel()
 	model := register.model()
 	model.Partition = func([]porcupine.Operation) [][]porcupine.Operation { return nil }
-	r, err := lin.CheckModel(t.Context(), model, oneAtATime(write(1), read(2)))
-	require.NoError(t, err)
-	assert.Equal(t, lin.Undecided, r.Verdict)
+	assert.Equal(t, lin.Undecided, checkModel(t, model, oneAtATime(write(1), read(2))).Verdict)
 }
 
 func TestTheRecordedTimesStayIfPartitionReturnsNoInterval(t *testing.T) {
@@ -73,9 +71,7 @@ func TestTheRecordedTimesStayIfPartitionReturnsNoInterval(t *testing.T) {
 		all[1].Return = -1
 		return [][]porcupine.Operation{all}
 	}
-	r, err := lin.CheckModel(t.Context(), model, oneAtATime(write(1), read(1)))
-	require.NoError(t, err)
-	assert.Equal(t, lin.Linearizable, r.Verdict)
+	assert.Equal(t, lin.Linearizable, checkModel(t, model, oneAtATime(write(1), read(1))).Verdict)
 }
 
 func TestTheCheckCoversWhatPartitionEventReturns(t *testing.T) {
@@ -108,10 +104,6 @@ func TestTheCheckCoversWhatPartitionEventReturns(t *testing.T) {
 // write whose return it touches.
 func TestAPartitionThatOmitsClientIdsAddsNoOrderOfAClient(t *testing.T) {
 	t.Parallel()
-	by := func(client int, o porcupine.Operation, call, end int64) porcupine.Operation {
-		o.ClientId, o.Call, o.Return = client, call, end
-		return o
-	}
 	for name, test := range map[string]struct {
 		history []porcupine.Operation
 		copies  int
@@ -149,9 +141,7 @@ func TestTheOrderOfAClientStaysIfPartitionChangesOnlyOutputs(t *testing.T) {
 			all[2].Output = 0
 			return [][]porcupine.Operation{all}
 		}
-		r, err := lin.CheckModel(t.Context(), model, history)
-		require.NoError(t, err)
-		assert.Equal(t, lin.Violation, r.Verdict)
+		assert.Equal(t, lin.Violation, checkModel(t, model, history).Verdict)
 	}
 }
 
@@ -179,8 +169,7 @@ func TestPartitionMayLeaveOutOnlyOperationsWithoutAResult(t *testing.T) {
 			}
 			return c.partition(all)
 		}
-		r, err := lin.CheckModel(t.Context(), model, oneAtATime(write(1), read(1), lost(read(1))))
-		require.NoError(t, err)
+		r := checkModel(t, model, oneAtATime(write(1), read(1), lost(read(1))))
 		assert.Equal(t, c.want, r.Stop, name)
 		assert.Equal(t, c.want == lin.StopNone, r.Verdict == lin.Linearizable, name)
 	}

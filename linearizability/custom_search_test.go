@@ -82,8 +82,7 @@ func TestALongWitnessHasAShortForm(t *testing.T) {
 			}
 			return `<p style="` + strings.Repeat("margin: 0;", 20) + `">a &amp; b</p>`
 		}
-		r, err := lin.CheckModel(t.Context(), model, history)
-		require.NoError(t, err)
+		r := checkModel(t, model, history)
 		w := r.Witness
 		require.EqualValues(t, stale, w.First.ID, name)
 		require.NotEmpty(t, w.Short, name)
@@ -134,12 +133,11 @@ func TestAnEqualThatIgnoresTheVersionGetsPorcupinesVerdict(t *testing.T) {
 		Equal: func(a, b any) bool { return a.(state).value == b.(state).value },
 	}
 	for lastVersion, want := range map[int]lin.Verdict{3: lin.Linearizable, 2: lin.Violation} {
-		r, err := lin.CheckModel(t.Context(), model, []porcupine.Operation{
+		r := checkModel(t, model, []porcupine.Operation{
 			{Input: 7, Output: 1, Call: 0, Return: 1},
 			{Input: 7, Output: 2, Call: 2, Return: 3},
 			{Input: 8, Output: lastVersion, Call: 4, Return: 5},
 		})
-		require.NoError(t, err)
 		assert.Equal(t, want, r.Verdict)
 	}
 	// Porcupine's search would need more memory than this history gets.
@@ -152,28 +150,17 @@ func TestAnEqualThatIgnoresTheVersionGetsPorcupinesVerdict(t *testing.T) {
 	assert.Equal(t, lin.Linearizable, r.Verdict)
 	// The pending write changes only the version.
 	for lastVersion, want := range map[int]lin.Verdict{3: lin.Linearizable, 4: lin.Violation} {
-		r, err := lin.CheckModel(t.Context(), model, []porcupine.Operation{
+		r := checkModel(t, model, []porcupine.Operation{
 			{Input: 7, Output: 1, Call: 0, Return: 1},
 			{ClientId: 1, Input: 7, Call: 2, Return: math.MaxInt64},
 			{Input: 8, Output: lastVersion, Call: 4, Return: 5},
 		})
-		require.NoError(t, err)
 		assert.Equal(t, want, r.Verdict)
 	}
 }
 
 func TestAStepThatAppendsToItsStatePassesWherePorcupineDoes(t *testing.T) {
 	t.Parallel()
-	model := porcupine.Model{
-		Init: func() any { return []int(nil) },
-		Step: func(s, input, output any) (bool, any) {
-			if input != 0 {
-				return true, append(s.([]int), input.(int))
-			}
-			return slices.Equal(s.([]int), output.([]int)), s
-		},
-		Equal: func(a, b any) bool { return slices.Equal(a.([]int), b.([]int)) },
-	}
 	random := rand.New(rand.NewPCG(1, 1)) //nolint:forbidigo // The seed is fixed.
 	for range 2000 {
 		var history []porcupine.Operation
@@ -188,8 +175,8 @@ func TestAStepThatAppendsToItsStatePassesWherePorcupineDoes(t *testing.T) {
 				Call: at - random.Int64N(15), Return: at + random.Int64N(15),
 			})
 		}
-		if porcupine.CheckOperations(model, history) {
-			r := checkWith(t.Context(), t, model, history, lin.CheckOptions{})
+		if porcupine.CheckOperations(appendsInPlace, history) {
+			r := checkWith(t.Context(), t, appendsInPlace, history, lin.CheckOptions{})
 			require.Equal(t, lin.Linearizable, r.Verdict)
 		}
 	}

@@ -69,6 +69,11 @@ func lost(o porcupine.Operation) porcupine.Operation {
 	return o
 }
 
+func by(client int, o porcupine.Operation, call, end int64) porcupine.Operation {
+	o.ClientId, o.Call, o.Return = client, call, end
+	return o
+}
+
 // oneAtATime gives the operations times in their order. One without an output is pending.
 func oneAtATime(history ...porcupine.Operation) []porcupine.Operation {
 	for i := range history {

@@ -13,21 +13,17 @@ import (
 // Porcupine would need 20,000²/8 bytes, which is 50 MB.
 func TestALongHistoryIsOrderedInLinearMemory(t *testing.T) {
 	t.Parallel()
-	h, err := histgen.Generate(histgen.Options{
+	h := mustGenerate(t, histgen.Options{
 		Seed: 1, Model: Register, Operations: 20_000, Clients: 8, Keys: 1, Plant: histgen.PlantNone,
 	})
-	require.NoError(t, err)
 	for searchAlways, want := range map[bool]Verdict{false: Linearizable, true: Undecided} {
 		options := CheckOptions{MemoryMaxBytes: 16 << 20, SearchAlways: searchAlways}
-		report, err := Check(t.Context(), h, options)
-		require.NoError(t, err)
-		assert.Equal(t, want, report.Verdict)
+		assert.Equal(t, want, mustCheck(t, h, options).Verdict)
 	}
 }
 
 func TestTheDescentFindsAnOrderExactlyIfPorcupineDoes(t *testing.T) {
 	t.Parallel()
-	running := func() StopReason { return StopNone }
 	rapid.Check(t, func(t *rapid.T) {
 		model := rapid.SampledFrom(histgen.Models()).Draw(t, "model")
 		h, err := histgen.Generate(histgen.Options{
@@ -44,8 +40,8 @@ func TestTheDescentFindsAnOrderExactlyIfPorcupineDoes(t *testing.T) {
 		spec := specifications[model]
 		candidates := reduce(spec, partitionsOf(h)[0].operations)
 		prepared, empty := moves(spec, candidates)
-		s := &searcher{spec: spec, ended: running, stop: StopNone, deepest: empty}
-		want := search(running, spec, candidates, limits{porcupineOnly: true}).verdict
+		s := &searcher{spec: spec, ended: unlimited, stop: StopNone, deepest: empty}
+		want := search(unlimited, spec, candidates, limits{porcupineOnly: true}).verdict
 		require.Equal(t, want == Linearizable, s.descend(empty, candidates, prepared))
 		called := int64(0)
 		for _, o := range s.deepest.effective() {

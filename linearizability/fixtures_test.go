@@ -3,6 +3,7 @@ package linearizability
 import (
 	"context"
 	"fmt"
+	"math/rand/v2"
 	"testing"
 	"time"
 
@@ -10,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/internal/judge/histgen"
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 	"github.com/viewstamp/viewstamp/linearizability/internal/schema"
 )
 
@@ -43,13 +45,7 @@ func (b *builder) from(call int64, o Operation) *builder {
 	return b.add(o)
 }
 
-func (b *builder) pointers() []*Operation {
-	result := make([]*Operation, len(b.history.Operations))
-	for i := range result {
-		result[i] = &b.history.Operations[i]
-	}
-	return result
-}
+func (b *builder) pointers() []*Operation { return lists.Pointers(b.history.Operations) }
 
 func write(value string) Operation {
 	return Operation{Kind: Write, Input: Input{Value: Text(value)}}
@@ -125,17 +121,17 @@ func unlimited() StopReason { return StopNone }
 // randomPartition makes a small history of one key out of thin air: right or
 // wrong, with open operations, and with values that are written once or often.
 func randomPartition(seed uint64, model Model) *builder {
-	random := newSource(seed)
+	random := newRandom(seed)
 	b := &builder{history: History{Model: model, Unit: Steps}}
-	if spec := specifications[model]; spec.opaque {
+	spec := specifications[model]
+	if spec.opaque {
 		return randomShaped(random, b, spec)
 	}
-	domain := 1 + random.below(4)
+	domain := 1 + random.IntN(4)
 	values := []string{"a", "b", "ab", "c"}
-	openOneIn := 2 + 2*random.below(2)
-	for range 2 + random.below(8) {
-		value := func() Value { return Text(values[random.below(domain)]) }
-		spec := specifications[model]
+	openOneIn := 2 + 2*random.IntN(2)
+	for range 2 + random.IntN(8) {
+		value := func() Value { return Text(values[random.IntN(domain)]) }
 		o := Operation{Kind: randomKind(random, spec.model)}
 		fields := fieldsOf(o.Kind)
 		if fields.inputValue {
@@ -143,29 +139,29 @@ func randomPartition(seed uint64, model Model) *builder {
 		}
 		if fields.fromTo {
 			o.Input.From, o.Input.To = value(), value()
-			if random.below(4) == 0 {
+			if random.IntN(4) == 0 {
 				o.Input.From = Value{}
 			}
 		}
-		call := int64(random.below(20))
-		if random.below(openOneIn) == 0 {
+		call := int64(random.IntN(20))
+		if random.IntN(openOneIn) == 0 {
 			b.from(call, o)
 			continue
 		}
 		switch {
-		case fields.outputValue && random.below(8) == 0:
+		case fields.outputValue && random.IntN(8) == 0:
 			o.Output.Unknown = true
-		case fields.outputValue && random.below(6) == 0:
+		case fields.outputValue && random.IntN(6) == 0:
 			o.Output.Value = spec.initial
 		case fields.outputValue:
 			o.Output.Value = value()
-			if model == KV && random.below(2) == 0 {
+			if model == KV && random.IntN(2) == 0 {
 				o.Output.Value.Text += value().Text
 			}
 		case fields.outputOK:
-			o.Output.OK = random.below(2) == 0
+			o.Output.OK = random.IntN(2) == 0
 		}
-		b.during(call, call+int64(random.below(12)), o)
+		b.during(call, call+int64(random.IntN(12)), o)
 	}
 	b.history.Sort()
 	return b
@@ -173,53 +169,53 @@ func randomPartition(seed uint64, model Model) *builder {
 
 // randomShaped is randomPartition for the models with shapes. Most answers are those of
 // an object that takes the operations one after the other.
-func randomShaped(random source, b *builder, spec *specification) *builder {
+func randomShaped(random *rand.Rand, b *builder, spec *specification) *builder {
 	draw := func(slots []schema.Slot, o *Operation) {
 		for _, s := range slots {
 			switch field := fieldOf(o, s.Field).(type) {
 			case *Value:
 				*field = Value{}
-				if !s.Null || random.below(3) > 0 {
-					*field = Text([]string{"a", "b"}[random.below(2)])
+				if !s.Null || random.IntN(3) > 0 {
+					*field = Text([]string{"a", "b"}[random.IntN(2)])
 				}
 			case *Number:
 				*field = Number{}
-				if !s.Null || random.below(3) > 0 {
-					*field = Int(int64(random.below(3)))
+				if !s.Null || random.IntN(3) > 0 {
+					*field = Int(int64(random.IntN(3)))
 				}
 				if s.Name == "max" {
 					field.Value++
 				}
 			case *bool:
-				*field = random.below(2) == 0
+				*field = random.IntN(2) == 0
 			case *[]string:
 				*field = nil
-				for range random.below(3) {
-					*field = append(*field, []string{"a", "b"}[random.below(2)])
+				for range random.IntN(3) {
+					*field = append(*field, []string{"a", "b"}[random.IntN(2)])
 				}
 			case *Level:
-				if random.below(3) == 0 {
+				if random.IntN(3) == 0 {
 					*field = LevelSerializable
 				}
 			}
 		}
 	}
 	holds := spec.initial
-	for i := range 2 + random.below(7) {
+	for i := range 2 + random.IntN(7) {
 		o := Operation{Kind: randomKind(random, spec.model)}
 		shape := schema.Find(string(spec.model)).Shape(string(o.Kind))
 		draw(shape.Input, &o)
-		call := int64(4*i) - int64(random.below(12))
-		if random.below(4) == 0 {
+		call := int64(4*i) - int64(random.IntN(12))
+		if random.IntN(4) == 0 {
 			open := o
 			open.Open = true
-			if random.below(2) == 0 {
+			if random.IntN(2) == 0 {
 				_, holds = spec.step(holds, &open)
 			}
 			b.from(call, o)
 			continue
 		}
-		honest := random.below(8) > 0
+		honest := random.IntN(8) > 0
 		for range 30 {
 			draw(shape.Output, &o)
 			if possible, after := spec.step(holds, &o); possible || !honest {
@@ -227,7 +223,7 @@ func randomShaped(random source, b *builder, spec *specification) *builder {
 				break
 			}
 		}
-		b.during(call, int64(4*i)+int64(random.below(12)), o)
+		b.during(call, int64(4*i)+int64(random.IntN(12)), o)
 	}
 	b.history.Sort()
 	return b
@@ -241,9 +237,9 @@ func describe(operations []*Operation) string {
 	return text
 }
 
-func randomKind(random source, model Model) Kind {
+func randomKind(random *rand.Rand, model Model) Kind {
 	shapes := schema.Find(string(model)).Shapes
-	return Kind(shapes[random.below(len(shapes))].Kind)
+	return Kind(shapes[random.IntN(len(shapes))].Kind)
 }
 
 // fields says which fields a kind of Register or KV has.

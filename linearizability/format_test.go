@@ -244,22 +244,14 @@ func TestCompressedHistoriesAreReadTransparently(t *testing.T) {
 	require.NoError(t, err)
 	assert.Less(t, 5*len(small), len(large))
 
-	t.Run("a truncated one is refused", func(t *testing.T) {
-		t.Parallel()
-		_, err := ReadHistory(bytes.NewReader(small[:len(small)/2]), "h.zst")
+	damaged := bytes.Clone(small)
+	damaged[len(damaged)-3] ^= 0xff // The frame's checksum.
+	for name, data := range map[string][]byte{"truncated": small[:len(small)/2], "damaged": damaged} {
+		_, err := ReadHistory(bytes.NewReader(data), "h.zst")
 		var format *FormatError
-		require.ErrorAs(t, err, &format)
-		assert.Equal(t, "intact zstd data", format.Expected)
-	})
-	t.Run("a damaged one is refused", func(t *testing.T) {
-		t.Parallel()
-		damaged := bytes.Clone(small)
-		damaged[len(damaged)-3] ^= 0xff // The frame's checksum.
-		_, err := ReadHistory(bytes.NewReader(damaged), "h.zst")
-		var format *FormatError
-		require.ErrorAs(t, err, &format)
-		assert.Equal(t, "intact zstd data", format.Expected)
-	})
+		require.ErrorAs(t, err, &format, name)
+		assert.Equal(t, "intact zstd data", format.Expected, name)
+	}
 	t.Run("a bad line within is found by its number", func(t *testing.T) {
 		t.Parallel()
 		encoder, err := zstd.NewWriter(nil)

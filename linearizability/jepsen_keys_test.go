@@ -85,8 +85,7 @@ func TestAViolationNamesAnInvocationThatWasLoggedLate(t *testing.T) {
 		{:process 1 :type :ok :f :read :value nil :time 40}`
 	const note = "the invocation on line 3 has an earlier :time"
 	check := func(call string) string {
-		timed := strings.Replace(text, "CALL", call, 1)
-		return checkText(t, timed, LoadOptions{}, CheckOptions{}).String()
+		return reportOf(t, strings.Replace(text, "CALL", call, 1))
 	}
 	assert.Contains(t, check("20"), note)
 	assert.NotContains(t, check("35"), note)

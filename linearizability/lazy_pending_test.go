@@ -155,7 +155,7 @@ func (c smallCase) compare(t *testing.T, prepare func(*lazySearch)) (Verdict, er
 	spec := source.custom.specification(t.Context())
 	spec = spec.withTies(clientOrderOf(source.History), CheckOptions{})
 	candidates := recorded(partitionsOf(source.History)[0].operations)
-	l := newLazySearch(func() StopReason { return StopNone }, spec, candidates, limits{})
+	l := newLazySearch(unlimited, spec, candidates, limits{})
 	prepare(l)
 	found, want := l.decide(), Violation
 	if c.hasOrder(c.model.Init(), 0, map[string]bool{}) {

@@ -65,7 +65,6 @@ func TestTheLazySearchAgreesWithPorcupine(t *testing.T) {
 	if testing.Short() {
 		runs = 6000
 	}
-	goOn := func() StopReason { return StopNone }
 	for seed := range runs {
 		r := rand.New(rand.NewPCG(seed, 1)) //nolint:forbidigo // The seed is fixed.
 		model, history := randomModel(r, 1+r.IntN(2)), randomOperations(r, r.Int64N(2))
@@ -76,11 +75,11 @@ func TestTheLazySearchAgreesWithPorcupine(t *testing.T) {
 		candidates := recorded(partitionsOf(source.History)[0].operations)
 		want := Violation
 		if ties != nil { // Porcupine alone does not keep the order within a client.
-			want = search(goOn, spec, candidates, limits{porcupineOnly: true}).verdict
+			want = search(unlimited, spec, candidates, limits{porcupineOnly: true}).verdict
 		} else if porcupine.CheckOperations(model, history) {
 			want = Linearizable
 		}
-		found := searchLazily(goOn, spec, candidates, limits{})
+		found := searchLazily(unlimited, spec, candidates, limits{})
 		require.Equal(t, want, found.verdict, "seed %d", seed)
 		require.True(t, want == Violation || int(found.deepest.length) == len(history))
 		ordered := found.deepest.effective()

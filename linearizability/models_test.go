@@ -74,19 +74,19 @@ func bruteForce(s object, rest []*Operation) bool {
 
 // shuffledRun runs an object, and then moves some operations in time.
 func shuffledRun(seed uint64, model Model) *builder {
-	random, s := newSource(seed), object{model: model}
+	random, s := newRandom(seed), object{model: model}
 	b := &builder{history: History{Model: model, Unit: Steps}}
-	unique := random.below(4) > 0
-	for i := range 3 + random.below(6) {
+	unique := random.IntN(4) > 0
+	for i := range 3 + random.IntN(6) {
 		o, value := Operation{Kind: randomKind(random, model)}, int64(i+1)
 		if !unique {
-			value = int64(random.below(2))
+			value = int64(random.IntN(2))
 		}
 		switch {
 		case o.Kind == CAS:
 			o.Kind = Read
 		case o.Kind == Txn:
-			form := []string{"[[:r :x nil] [:w :y %d]]", "[[:r :y nil] [:w :x %d]]"}[random.below(2)]
+			form := []string{"[[:r :x nil] [:w :y %d]]", "[[:r :y nil] [:w :x %d]]"}[random.IntN(2)]
 			o.Input.Value = literalOf(fmt.Sprintf(form, value))
 		case o.Kind == Add && model == Counter:
 			o.Input.Number = Int(value - 2)
@@ -98,18 +98,18 @@ func shuffledRun(seed uint64, model Model) *builder {
 			continue
 		}
 		moment := int64(4 * i)
-		if random.below(3) == 0 {
-			moment = int64(random.below(32))
+		if random.IntN(3) == 0 {
+			moment = int64(random.IntN(32))
 		}
-		call := moment - int64(random.below(6))
-		if random.below(5) == 0 {
-			if b.from(call, o); random.below(2) == 0 {
+		call := moment - int64(random.IntN(6))
+		if random.IntN(5) == 0 {
+			if b.from(call, o); random.IntN(2) == 0 {
 				s = next
 			}
 			continue
 		}
 		o.Output = out
-		if b.during(call, moment+int64(random.below(6)), o); random.below(10) > 0 {
+		if b.during(call, moment+int64(random.IntN(6)), o); random.IntN(10) > 0 {
 			s = next
 		}
 	}
@@ -233,10 +233,7 @@ func TestKafkaAnomalies(t *testing.T) {
 
 func TestAMachinesWitnessKeepsWhatExplainsTheState(t *testing.T) {
 	t.Parallel()
-	var run []string
-	for range 100 {
-		run = append(run, "acquire nil", "release nil")
-	}
+	run := slices.Repeat([]string{"acquire nil", "release nil"}, 100)
 	r := checkText(t, sequential(append(run, "acquire nil", "1 acquire nil", "release nil")...),
 		LoadOptions{}, CheckOptions{})
 	require.Len(t, r.Witness.Operations, 2)

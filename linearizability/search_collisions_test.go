@@ -7,7 +7,6 @@ import (
 
 	"github.com/anishathalye/porcupine"
 	"github.com/stretchr/testify/assert"
-	"github.com/stretchr/testify/require"
 
 	lin "github.com/viewstamp/viewstamp/linearizability"
 )
@@ -30,10 +29,7 @@ func TestTheStepLimitBoundsTheComparisonsOfAModelWithoutAHash(t *testing.T) {
 			ClientId: 1 + i, Input: fmt.Sprint(i), Call: int64(i), Return: math.MaxInt64,
 		})
 	}
-	source, err := lin.NewSource(model, history)
-	require.NoError(t, err)
-	result, err := source.Check(t.Context(), lin.CheckOptions{Workers: 1, StepsMax: steps})
-	require.NoError(t, err)
+	result := checkWith(t.Context(), t, model, history, lin.CheckOptions{Workers: 1, StepsMax: steps})
 	assert.Equal(t, lin.StopSteps, result.Stop)
 	assert.Less(t, comparisons, 150*steps)
 }

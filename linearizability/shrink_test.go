@@ -32,23 +32,18 @@ func TestNoDropMakesAViolation(t *testing.T) {
 						seed, how, describe(operations), describe(rest))
 					return len(operations) - len(rest)
 				}
-				for to := range len(operations) {
-					if spec.opaque {
+				if spec.opaque {
+					for to := range len(operations) {
 						s.stepsLeft, s.stepsEach = 1_000, 1_000
 						require.Equal(t, operations, s.forget(operations, to+1), "seed %d", seed)
 					}
-				}
-				for _, at := range cutTimes(operations) {
-					if spec.opaque {
-						break
+				} else {
+					for _, at := range cutTimes(operations) {
+						ends += still(s.endsAt(operations, at), "cut of the end")
 					}
-					ends += still(s.endsAt(operations, at), "cut of the end")
-				}
-				for _, w := range cutWrites(operations) {
-					if spec.opaque {
-						break
+					for _, w := range cutWrites(operations) {
+						beginnings += still(s.beginsWith(operations, w), "cut of the beginning")
 					}
-					beginnings += still(s.beginsWith(operations, w), "cut of the beginning")
 				}
 				for to := range len(operations) {
 					for from := range to {

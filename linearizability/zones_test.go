@@ -11,27 +11,27 @@ import (
 // uniqueWrites makes a random partition of reads and of writes of unique values, right
 // or wrong, some of them open, some answers of values that nobody wrote.
 func uniqueWrites(seed uint64) *builder {
-	random := newSource(seed)
+	random := newRandom(seed)
 	b := registerHistory()
-	size := 2 + random.below(8)
+	size := 2 + random.IntN(8)
 	for i := range size {
-		call := int64(random.below(20))
+		call := int64(random.IntN(20))
 		o := write(fmt.Sprint(i))
-		if random.below(2) == 0 {
-			o = read(fmt.Sprint(random.below(size)))
-			if random.below(4) == 0 {
+		if random.IntN(2) == 0 {
+			o = read(fmt.Sprint(random.IntN(size)))
+			if random.IntN(4) == 0 {
 				o = readNull()
 			}
 		}
 		switch {
-		case random.below(6) == 0:
+		case random.IntN(6) == 0:
 			o.Output = Output{}
 			b.from(call, o)
-		case o.Kind == Read && random.below(10) == 0:
+		case o.Kind == Read && random.IntN(10) == 0:
 			o.Output = Output{Unknown: true}
 			b.during(call, call+3, o)
 		default:
-			b.during(call, call+int64(random.below(12)), o)
+			b.during(call, call+int64(random.IntN(12)), o)
 		}
 	}
 	b.history.Sort()

@@ -235,16 +235,16 @@ func TestRepeatedValuesAreLeftToTheCaller(t *testing.T) {
 	assert.False(t, decided)
 }
 
+func firstAnsweredPoll(h []Operation) *Operation {
+	return &h[slices.IndexFunc(h, func(o Operation) bool { return o.Kind == Poll && !o.Open })]
+}
+
 func TestLongLogsAreDecidedBothWays(t *testing.T) {
 	t.Parallel()
 	h := clients(20_000, 64, 101)
 	require.Equal(t, Linearizable, swept(t, h).Verdict)
-	for i := 15_000; ; i++ {
-		if o := &h[i]; o.Kind == Poll && !o.Open {
-			o.Offset, o.Records = 100, nil // As if the log ended there.
-			break
-		}
-	}
+	o := firstAnsweredPoll(h[15_000:])
+	o.Offset, o.Records = 100, nil // As if the log ended there.
 	report := swept(t, h)
 	require.Equal(t, Violation, report.Verdict)
 	assert.Contains(t, report.Reason, "at offset 100 returned at 2635, but an operation")
@@ -266,13 +266,9 @@ func TestALongLogsWitnessIsSmall(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			h := clients(50_000, 64, 101)
-			for i := 40_000; ; i++ {
-				if o := &h[i]; o.Kind == Poll && !o.Open {
-					o.Records = slices.Clone(o.Records)
-					spoil(o)
-					break
-				}
-			}
+			o := firstAnsweredPoll(h[40_000:])
+			o.Records = slices.Clone(o.Records)
+			spoil(o)
 			report := swept(t, h)
 			require.Equal(t, Violation, report.Verdict)
 			assert.True(t, report.Minimal)

@@ -5,7 +5,6 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/assert"
-	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 )
@@ -14,15 +13,13 @@ import (
 func TestPagesMarkTheStepThatTheTerminalNames(t *testing.T) {
 	t.Parallel()
 	trace := filepath.Join(t.TempDir(), "trace.jsonl")
-	status, page, report := program.Do(t, "check", "--bug", "no_nonce", "--trace", trace, "--html",
+	page, report := program.Exits(t, cli.StatusPassed, "check --bug no_nonce --trace", trace, "--html",
 		"-")
-	require.Equal(t, cli.StatusPassed, status)
 	assert.Contains(t, report, "PrepareOKBacked does not hold in state 12: op 1: r2 acknowledged")
 	assert.Contains(t, page, `"step":11,"title":"PrepareOKBacked does not hold","why":"op 1: r2 ack`)
 	assert.Contains(t, page, `(R4)"}],"offset":1`)
 
-	status, page, report = program.Do(t, "trace", "conform", "--html", "-", trace)
-	require.Equal(t, cli.StatusFailed, status)
+	page, report = program.Exits(t, cli.StatusFailed, "trace conform --html -", trace)
 	assert.Contains(t, report, "explains event 11")
 	assert.Regexp(t, `"step":11,"title":"The checker rejects this step".*\(R4\).*"offset":0`, page)
 
@@ -32,7 +29,7 @@ func TestPagesMarkTheStepThatTheTerminalNames(t *testing.T) {
 		{"trace", "conform", "--html", "-", "--engine", "tlc", trace},
 		{"check", "--cfg", "reads", "--html", "-"},
 	} {
-		status, _, report = program.Do(t, arguments...)
+		status, _, report := program.Do(t, arguments...)
 		assert.Equal(t, 2, status, arguments)
 		assert.Contains(t, report, "--html")
 	}

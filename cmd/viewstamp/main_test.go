@@ -33,8 +33,7 @@ func TestMain(m *testing.M) {
 
 func TestHelpListsEveryCommand(t *testing.T) {
 	t.Parallel()
-	status, help, _ := program.Do(t, "--help")
-	require.Equal(t, cli.StatusPassed, status)
+	help, _ := program.Exits(t, cli.StatusPassed, "--help")
 	require.Regexp(t, `(?m)^  completion +\S`, help)
 	for verb, zero := range map[string]string{
 		"verify": "", "check": "passed", "trace": "passed", "sim": "passed", "lin": "",
@@ -42,8 +41,7 @@ func TestHelpListsEveryCommand(t *testing.T) {
 		"inspect": "a server would start", "version": "done",
 	} {
 		require.Regexp(t, `(?m)^  `+verb+` +\S`, help)
-		status, stdout, _ := program.Do(t, "help", verb)
-		require.Equal(t, cli.StatusPassed, status, verb)
+		stdout, _ := program.Exits(t, cli.StatusPassed, "help", verb)
 		require.Contains(t, stdout, "Exit status: 0 "+zero, verb)
 	}
 	status, stdout, stderr := program.Do(t)
@@ -79,8 +77,7 @@ func TestStatusesOfVerdicts(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			status, stdout, stderr := program.Do(t, strings.Fields(tc.line)...)
-			require.Equal(t, tc.want, status, stdout+stderr)
+			stdout, _ := program.Exits(t, tc.want, tc.line)
 			if tc.want == cli.StatusFailed {
 				require.Contains(t, stdout, "reproduce: viewstamp ")
 			}
@@ -93,9 +90,7 @@ func TestATraceGoesRoundTheTool(t *testing.T) {
 	folder := t.TempDir()
 	// line runs a command line in which {} stands for the folder.
 	line := func(want int, text string) (stdout, stderr string) {
-		status, stdout, stderr := program.Do(t, strings.Fields(strings.ReplaceAll(text, "{}", folder))...)
-		require.Equal(t, want, status, "%s: %s%s", text, stdout, stderr)
-		return stdout, stderr
+		return program.Exits(t, want, strings.ReplaceAll(text, "{}", folder))
 	}
 	line(cli.StatusPassed, "sim run --seed 3 --ticks 400 --trace {}/run.jsonl --history {}/h.jsonl")
 	line(cli.StatusPassed, "trace conform {}/run.jsonl")
@@ -121,15 +116,11 @@ func TestATraceGoesRoundTheTool(t *testing.T) {
 func TestATraceWithoutItsEndIsExplainedUpToALine(t *testing.T) {
 	t.Parallel()
 	run := filepath.Join(t.TempDir(), "run.jsonl")
-	status, _, stderr := program.Do(t, "sim", "run", "--seed", "7", "--ticks", "300", "--trace", run)
-	require.Equal(t, cli.StatusPassed, status, stderr)
-	data, err := os.ReadFile(run)
-	require.NoError(t, err)
-	text := string(data)
+	program.Exits(t, cli.StatusPassed, "sim run --seed 7 --ticks 300 --trace", run)
+	text := clitest.Read(t, run)
 	cut := clitest.Write(t, "cut.jsonl", text[:len(text)*2/3])
 	whole := strings.Count(text[:len(text)*2/3], "\n")
-	status, stdout, _ := program.Do(t, "trace", "conform", cut)
-	require.Equal(t, cli.StatusUndecided, status, stdout)
+	stdout, _ := program.Exits(t, cli.StatusUndecided, "trace conform", cut)
 	require.Contains(t, stdout, fmt.Sprintf("accepted up to line %d;", whole))
 }
 
@@ -137,14 +128,11 @@ func TestATraceWithoutItsEndIsExplainedUpToALine(t *testing.T) {
 func TestATraceOfWholeProcessesExplainsAnOp(t *testing.T) {
 	t.Parallel()
 	file := filepath.Join(t.TempDir(), "run.jsonl")
-	status, stdout, _ := program.Do(t, "sim", "nodes", "--seeds", "3..3", "--ticks", "300",
-		"--clients", "3",
-		"--faults", "none",
-		"--defect", "execute_twice", "--trace", file)
-	require.Equal(t, cli.StatusFailed, status, stdout)
+	stdout, _ := program.Exits(t, cli.StatusFailed,
+		"sim nodes --seeds 3..3 --ticks 300 --clients 3 --faults none --defect execute_twice --trace",
+		file)
 	require.Contains(t, stdout, "execution at tick")
-	status, stdout, _ = program.Do(t, "trace", "show", "--group", "0", "--op", "1", file)
-	require.Equal(t, cli.StatusPassed, status)
+	stdout, _ = program.Exits(t, cli.StatusPassed, "trace show --group 0 --op 1", file)
 	require.Contains(t, stdout, "ClientRequest op=1")
 	require.NotContains(t, stdout, "op=2 ")
 }
@@ -152,21 +140,17 @@ func TestATraceOfWholeProcessesExplainsAnOp(t *testing.T) {
 func TestAFailingSeedBecomesAScenarioAndATrace(t *testing.T) {
 	t.Parallel()
 	story, trace := filepath.Join(t.TempDir(), "s.txt"), filepath.Join(t.TempDir(), "s.jsonl")
-	status, stdout, _ := program.Do(t, "sim", "shrink", "--seed", "3", "--ticks", "200", "--defect",
-		"execute_twice", "--out", story)
-	require.Equal(t, 1, status)
+	stdout, _ := program.Exits(t, 1, "sim shrink --seed 3 --ticks 200 --defect execute_twice --out",
+		story)
 	require.Contains(t, stdout, "viewstamp sim scenario "+story)
-	status, stdout, _ = program.Do(t, "sim", "scenario", story, "--trace", trace)
-	require.Equal(t, 1, status)
+	stdout, _ = program.Exits(t, 1, "sim scenario", story, "--trace", trace)
 	require.Contains(t, stdout, "execution at tick")
-	status, stdout, _ = program.Do(t, "trace", "show", "--group", "0", "--op", "3", trace)
-	require.Zero(t, status)
+	stdout, _ = program.Exits(t, cli.StatusPassed, "trace show --group 0 --op 3", trace)
 	require.Contains(t, stdout, "WalkExecute")
 
 	for fault, want := range map[string]int{"9 kill p0": 0, "9 kill p5": 3, "9 flood": 2} {
 		story := clitest.Write(t, "own.txt", "nodes seed=5 ticks=50 replicas=3\n"+fault)
-		status, _, _ = program.Do(t, "sim", "scenario", story)
-		require.Equal(t, want, status, fault)
+		program.Exits(t, want, "sim scenario", story)
 	}
 }
 
@@ -177,8 +161,7 @@ func TestATraceIsShownToPeopleAndToOtherTools(t *testing.T) {
 	passes := func(text string) string {
 		t.Helper()
 		text = strings.NewReplacer("{}", folder, "{trace}", trace).Replace(text)
-		status, stdout, stderr := program.Do(t, strings.Fields(text)...)
-		require.Equal(t, cli.StatusPassed, status, "%s: %s%s", text, stdout, stderr)
+		stdout, _ := program.Exits(t, cli.StatusPassed, text)
 		return stdout
 	}
 	passes("sim run --seed 6 --faults heavy --ticks 600 --trace {trace}")
@@ -189,9 +172,7 @@ func TestATraceIsShownToPeopleAndToOtherTools(t *testing.T) {
 		text := passes("trace export --to " + format + " {trace}")
 		require.True(t, strings.HasPrefix(text, begin), format)
 		passes("trace export --to " + format + " --out {}/x {trace}")
-		written, err := os.ReadFile(filepath.Join(folder, "x"))
-		require.NoError(t, err)
-		require.Equal(t, text, string(written))
+		require.Equal(t, text, clitest.Read(t, filepath.Join(folder, "x")))
 	}
 	all := passes("trace show {trace}")
 	in0, in1 := passes("trace show --view 0 {trace}"), passes("trace show --view 1 {trace}")
@@ -205,9 +186,8 @@ func TestATraceIsShownToPeopleAndToOtherTools(t *testing.T) {
 	passes("trace show --html {}/run.html {trace}")
 	require.FileExists(t, filepath.Join(folder, "run.html"))
 	passes("check --cfg bug-start_hollow --itf {}/x.itf.json")
-	itf, err := os.ReadFile(filepath.Join(folder, "x.itf.json"))
-	require.NoError(t, err)
-	require.Contains(t, string(itf), `"action_taken":"BecomePrimary(`)
+	itf := clitest.Read(t, filepath.Join(folder, "x.itf.json"))
+	require.Contains(t, itf, `"action_taken":"BecomePrimary(`)
 
 	covered := passes("trace gen --cfg ci-111 --cover goals --out {}/goals")
 	require.Regexp(t, `(?m)^ +[1-9]\d* +a nack drops an op$`, covered)
@@ -215,9 +195,8 @@ func TestATraceIsShownToPeopleAndToOtherTools(t *testing.T) {
 	require.NotContains(t, covered, "never seen")
 	passes("trace replay {}/goals")
 	require.Contains(t, passes("trace gen --cfg ci-111 --goal list"), "a nack drops an op\n")
-	status, out, complaint := program.Do(t, "trace", "gen", "--cfg", "ci-111", "--count", "2",
-		"--goal", "a rejoined primary repairs a hollow op", "--out", filepath.Join(folder, "one"))
-	require.Zero(t, status, complaint)
+	out, _ := program.Exits(t, cli.StatusPassed, "trace gen --cfg ci-111 --count 2 --goal",
+		"a rejoined primary repairs a hollow op", "--out", filepath.Join(folder, "one"))
 	require.Regexp(t, `(?m)^ +2 +a rejoined primary repairs a hollow op$`, out)
 	covered = passes("trace gen --cfg ci-111 --cover walks --count 1 --out {}/walk")
 	require.Contains(t, covered, "never seen: ")

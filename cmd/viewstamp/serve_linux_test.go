@@ -21,9 +21,7 @@ func TestAServerOutlivesSIGHUPAndShowsInStatus(t *testing.T) {
 	free, err := ports.Free(3)
 	require.NoError(t, err)
 	directory := filepath.Join(t.TempDir(), "data")
-	status, _, _ := program.Do(t, "format", "--cluster", "c", "--replica", "0", "--replicas", "1",
-		directory)
-	require.Equal(t, cli.StatusPassed, status)
+	program.Exits(t, cli.StatusPassed, "format --cluster c --replica 0 --replicas 1", directory)
 	key := clitest.Write(t, "key", "secret")
 	require.NoError(t, os.Chmod(key, 0o666))
 	config := clitest.Write(t, "node.toml", fmt.Sprintf(
@@ -40,7 +38,8 @@ func TestAServerOutlivesSIGHUPAndShowsInStatus(t *testing.T) {
 
 	var table string
 	spawn.Eventually(t, "the node is ready", func() bool {
-		status, table, _ = program.Do(t, "status", free[2])
+		status, stdout, _ := program.Do(t, "status", free[2])
+		table = stdout
 		return status == cli.StatusPassed
 	})
 	assert.Regexp(t, `^NODE .* RELEASE\n0 +\S+ +ready +0/0 +1/1 +1 +\d+ +0 +0 B +\S+ .iB +after .*\n$`,

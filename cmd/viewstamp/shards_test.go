@@ -6,7 +6,6 @@ import (
 	"bytes"
 	"compress/gzip"
 	"fmt"
-	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -37,13 +36,6 @@ func mergeShards(t *testing.T, arguments ...string) (status int, output string) 
 	return status, stdout + stderr
 }
 
-func reportText(t *testing.T, file string) string {
-	t.Helper()
-	text, err := os.ReadFile(file)
-	require.NoError(t, err)
-	return string(text)
-}
-
 func TestFourMergedShardsEqualTheUnshardedRun(t *testing.T) {
 	t.Parallel()
 	const good, bad = " testdata/fresh_read.jsonl", " testdata/stale_read.jsonl"
@@ -59,8 +51,7 @@ func TestFourMergedShardsEqualTheUnshardedRun(t *testing.T) {
 	} {
 		t.Run(tc.line, func(t *testing.T) {
 			t.Parallel()
-			status, whole, _ := program.Do(t, strings.Fields(tc.line+" --json")...)
-			require.Equal(t, tc.want, status, whole)
+			whole, _ := program.Exits(t, tc.want, tc.line+" --json")
 			files := runShards(t, 4, strings.Fields(tc.line)...)
 			slices.Reverse(files)
 			status, merged := mergeShards(t, append(files, "--json")...)
@@ -99,8 +90,7 @@ func TestShardsOfCheckAllHoldEveryCfgOnce(t *testing.T) {
 	require.Equal(t, cli.StatusUndecided, status)
 	require.ElementsMatch(t, names(whole), names(merged))
 
-	status, small, _ := program.Do(t, "check", "--all", "--shard", "300/1000", "--json")
-	require.Equal(t, cli.StatusPassed, status, small)
+	small, _ := program.Exits(t, cli.StatusPassed, "check --all --shard 300/1000 --json")
 	require.Len(t, names(small), 1, "a shard does not judge coverage")
 	require.Regexp(t, `"check/coverage":\{.*"action \w+":true`, small)
 }
@@ -114,8 +104,7 @@ func TestADefectInOneShardFailsTheMergeWithItsCommand(t *testing.T) {
 	require.Contains(t, out, "3 of 4 checks passed")
 	_, line, _ := strings.Cut(out, "reproduce: viewstamp ")
 	line, _, _ = strings.Cut(line, "\n")
-	status, _, _ = program.Do(t, strings.Fields(line)...)
-	require.Equal(t, cli.StatusFailed, status, line)
+	program.Exits(t, cli.StatusFailed, line)
 }
 
 func TestShardsOfTestAreMerged(t *testing.T) {
@@ -196,7 +185,7 @@ func TestTheMergeRefusesWhatIsNotOneWholeRun(t *testing.T) {
 	t.Parallel()
 	const good = "testdata/fresh_read.jsonl"
 	files := runShards(t, 2, "lin", "check", good, good)
-	text := reportText(t, files[1])
+	text := clitest.Read(t, files[1])
 	changed := func(old, now string) string {
 		require.Contains(t, text, old)
 		return clitest.Write(t, "changed.json", strings.Replace(text, old, now, 1))
@@ -249,8 +238,7 @@ func TestWorkThatCannotBeSplitIsRefused(t *testing.T) {
 		"check --cfg ci-110 --serve 127.0.0.1:1 --engine go": "remove --engine",
 		"check --cfg ci-110 --worker 10997":                  "cannot be combined with --cfg",
 	} {
-		status, _, stderr := program.Do(t, strings.Fields(line)...)
-		assert.Equal(t, cli.StatusUsage, status, line)
+		_, stderr := program.Exits(t, cli.StatusUsage, line)
 		assert.Contains(t, stderr, want, line)
 	}
 }

@@ -31,25 +31,18 @@ func pipeToStdin(t *testing.T, text string) {
 
 // No t.Parallel: standard input belongs to the process.
 func TestCommandsReadPipes(t *testing.T) {
-	log, err := os.ReadFile("../../traces/iggysim/testdata/primary_crash.log")
-	require.NoError(t, err)
-	pipeToStdin(t, string(log))
-	status, trace, summary := program.Do(t, "trace", "import", "--from", "iggy.sim", "-", "--out", "-")
-	require.Equal(t, cli.StatusPassed, status, summary)
+	pipeToStdin(t, clitest.Read(t, "../../traces/iggysim/testdata/primary_crash.log"))
+	trace, _ := program.Exits(t, cli.StatusPassed, "trace import --from iggy.sim - --out -")
 	pipeToStdin(t, "\ufeff"+strings.ReplaceAll(trace, "\n", "\r\n\r\n"))
-	status, stdout, stderr := program.Do(t, "trace", "conform", "-")
-	require.Equal(t, cli.StatusPassed, status, stdout+stderr)
+	program.Exits(t, cli.StatusPassed, "trace conform -")
 
 	pipeToStdin(t, "")
-	status, _, stderr = program.Do(t, "trace", "import", "--from", "iggy.sim", "-")
-	require.Equal(t, cli.StatusUsage, status, "an import without events")
+	_, stderr := program.Exits(t, cli.StatusUsage, "trace import --from iggy.sim -")
 	require.Contains(t, stderr, "no line of iggy.sim")
 
-	status, search, _ := program.Do(t, "check", "--cfg", "ci-110", "--memory", "1KiB", "--save", "-")
-	require.Equal(t, cli.StatusUndecided, status)
+	search, _ := program.Exits(t, cli.StatusUndecided, "check --cfg ci-110 --memory 1KiB --save -")
 	pipeToStdin(t, search)
-	status, stdout, stderr = program.Do(t, "check", "--cfg", "ci-110", "--resume", "-")
-	require.Equal(t, cli.StatusPassed, status, stdout+stderr)
+	program.Exits(t, cli.StatusPassed, "check --cfg ci-110 --resume -")
 }
 
 func TestADashWritesToStdoutWhatAFileWouldHold(t *testing.T) {
@@ -65,14 +58,11 @@ func TestADashWritesToStdoutWhatAFileWouldHold(t *testing.T) {
 		t.Run(line, func(t *testing.T) {
 			t.Parallel()
 			file := filepath.Join(t.TempDir(), "Counterexample") // --tla names its module so.
-			status, _, stderr := program.Do(t, append(strings.Fields(line), file)...)
-			require.Equal(t, cli.StatusPassed, status, stderr)
-			want, err := os.ReadFile(file)
-			require.NoError(t, err)
-			status, stdout, stderr := program.Do(t, append(strings.Fields(line), "-")...)
-			require.Equal(t, cli.StatusPassed, status, stderr)
+			program.Exits(t, cli.StatusPassed, line, file)
+			want := clitest.Read(t, file)
+			stdout, _ := program.Exits(t, cli.StatusPassed, line, "-")
 			require.NotEmpty(t, stdout)
-			require.Equal(t, string(want), stdout)
+			require.Equal(t, want, stdout)
 			require.NoFileExists(t, "-")
 		})
 	}
@@ -85,15 +75,13 @@ func TestNamesAndUnitsAreSpelledFreely(t *testing.T) {
 		"check --bug Narrow-Repair",
 		"sim nodes --seeds 7 --ticks 20 --only KILL --season Storm",
 	} {
-		status, stdout, stderr := program.Do(t, strings.Fields(line)...)
-		require.Equal(t, cli.StatusPassed, status, line+stdout+stderr)
+		program.Exits(t, cli.StatusPassed, line)
 	}
 	for _, line := range []string{
 		"check --cfg nope", "check --bug nope", "check --cfg ci-110 --bug nope", "nope",
 		"check --nope", "sim nodes --seeds 1 --defect nope", "sim nodes --seeds 1 --only nope",
 	} {
-		status, _, stderr := program.Do(t, strings.Fields(line)...)
-		require.Equal(t, cli.StatusUsage, status, line)
+		_, stderr := program.Exits(t, cli.StatusUsage, line)
 		require.Regexp(t, `did you mean \S+, \S+ or \S+\?`, stderr)
 		require.Less(t, len(stderr), 250, stderr)
 	}

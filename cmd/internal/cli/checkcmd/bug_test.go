@@ -1,19 +1,18 @@
 package checkcmd_test
 
 import (
-	"os"
 	"path/filepath"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
+	"github.com/viewstamp/viewstamp/cmd/internal/cli/clitest"
 )
 
 func TestAMutantOfSeveralModulesIsToldOfEach(t *testing.T) {
 	t.Parallel()
-	status, stdout, stderr := program.Do(t, "check", "--bug", "adopt_torn")
-	require.Equal(t, cli.StatusPassed, status)
+	stdout, stderr := program.Exits(t, cli.StatusPassed, "check --bug adopt_torn")
 	require.Contains(t, stdout, "Mutant adopt_torn of PartitionLog: ")
 	require.Contains(t, stdout, "Mutant adopt_torn of Journal: ")
 	require.Contains(t, stdout, "2 of 2 checks passed")
@@ -28,15 +27,12 @@ func TestACounterexampleOfCoreNamesItsOpsAndMessages(t *testing.T) {
 	t.Parallel()
 	const vote = "DoViewChange view=2 log_view=0 log=[1@0 2@0]"
 	page, diagram := filepath.Join(t.TempDir(), "run.html"), filepath.Join(t.TempDir(), "run.mmd")
-	status, stdout, _ := program.Do(t, "check", "--bug", "core_longest_log", "--html", page,
+	stdout, _ := program.Exits(t, cli.StatusPassed, "check --bug core_longest_log --html", page,
 		"--mermaid", diagram)
-	require.Equal(t, cli.StatusPassed, status)
 	require.Contains(t, stdout, "from r0, step 31: "+vote)
 	require.NotContains(t, stdout, `"change":`)
 	for file, want := range map[string]string{page: vote + `",true]`, diagram: "->>p3: 32. " + vote} {
-		text, err := os.ReadFile(file)
-		require.NoError(t, err)
-		require.Contains(t, string(text), want)
+		require.Contains(t, clitest.Read(t, file), want)
 	}
 }
 
@@ -52,20 +48,15 @@ func TestAMutantWithoutAPageNamesTheCfgThatHasOne(t *testing.T) {
 func TestABootThatDiscardsAnOpIsDrawnUpToTheFalseVote(t *testing.T) {
 	t.Parallel()
 	page := filepath.Join(t.TempDir(), "run.html")
-	status, _, _ := program.Do(t, "check", "--bug", "core_truncate_to_frontier", "--html", page)
-	require.Equal(t, cli.StatusPassed, status)
-	text, err := os.ReadFile(page)
-	require.NoError(t, err)
-	require.Contains(t, string(text), `DoViewChange view=1 log_view=0 log=[]",true]`)
+	program.Exits(t, cli.StatusPassed, "check --bug core_truncate_to_frontier --html", page)
+	require.Contains(t, clitest.Read(t, page), `DoViewChange view=1 log_view=0 log=[]",true]`)
 }
 
 func TestADefectThatShowsNothingSaysSo(t *testing.T) {
 	t.Parallel()
-	status, stdout, _ := program.Do(t, "check", "--cfg", "ci-110", "--bug", "no_nonce")
-	require.Equal(t, cli.StatusPassed, status)
+	stdout, _ := program.Exits(t, cli.StatusPassed, "check --cfg ci-110 --bug no_nonce")
 	require.Contains(t, stdout, "mutant no_nonce shows nothing at cfg ci-110")
-	status, stdout, _ = program.Do(t, "check", "--cfg", "ci-110", "--bug", "narrow_repair")
-	require.Equal(t, cli.StatusFailed, status)
+	stdout, _ = program.Exits(t, cli.StatusFailed, "check --cfg ci-110 --bug narrow_repair")
 	require.Contains(t, stdout, "mutant narrow_repair ")
 }
 

@@ -18,6 +18,7 @@ import (
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 	"github.com/viewstamp/viewstamp/cmd/internal/cli/clitest"
 	"github.com/viewstamp/viewstamp/internal/check"
+	"github.com/viewstamp/viewstamp/internal/tla/tlatest"
 	"github.com/viewstamp/viewstamp/internal/tla/tlc"
 	"github.com/viewstamp/viewstamp/internal/util/ports"
 )
@@ -40,12 +41,9 @@ func distribute(
 	t *testing.T, workers int, arguments ...string,
 ) (status int, stdout, stderr string, ended []int) {
 	t.Helper()
-	_, err := tlc.Locate(t.Context())
-	if err == nil {
-		_, err = exec.LookPath("javac")
-	}
-	if err != nil && !tlc.Required() {
-		t.Skipf("distributed TLC needs a JDK and the jar: %v", err)
+	tlatest.Tools(t)
+	if _, err := exec.LookPath("javac"); err != nil && !tlc.Required() {
+		t.Skipf("distributed TLC needs a JDK: %v", err)
 	}
 	free, err := ports.Free(1)
 	require.NoError(t, err)

@@ -2,7 +2,6 @@ package checkcmd_test
 
 import (
 	"encoding/json"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -33,8 +32,6 @@ func TestACounterexampleOfAnOwnSpecIsDrawnInEachForm(t *testing.T) {
 	assert.Equal(t, "Relay.tla:12", e.Fault.Place)
 	assert.Equal(t, "{n1, n2}", e.Steps[4].Values["up"].Text)
 	for file, want := range map[string]string{page: `"lanes":["n1","n2"]`, diagram: "p1->>p0"} {
-		content, err := os.ReadFile(file)
-		require.NoError(t, err)
-		assert.Contains(t, string(content), want)
+		assert.Contains(t, clitest.Read(t, file), want)
 	}
 }

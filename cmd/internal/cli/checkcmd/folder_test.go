@@ -26,20 +26,19 @@ func writeFiles(t *testing.T, dir string, files map[string]string) {
 func TestEachCfgOfAFolderGetsItsModuleOrItsOwnRow(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	write := func(files map[string]string) { writeFiles(t, dir, files) }
-	write(map[string]string{
+	writeFiles(t, dir, map[string]string{
 		"Gate.tla": "Spec == TRUE", "GateTimer.tla": "EXTENDS Gate",
 		"GateTimer.fair.cfg": "SPECIFICATION Spec", "small.cfg": "SPECIFICATION Spec",
 	})
 	program.Expect(t, "check --list "+dir, cli.StatusPassed, "GateTimer.fair  GateTimer")
 
 	require.NoError(t, os.Remove(filepath.Join(dir, "GateTimer.fair.cfg")))
-	write(map[string]string{"large.cfg": "SPECIFICATION Spec"})
+	writeFiles(t, dir, map[string]string{"large.cfg": "SPECIFICATION Spec"})
 	program.Expect(t, "check "+dir, cli.StatusUndecided, "check/large", "check/small",
 		"--module: Gate, GateTimer")
 	program.Expect(t, "check "+dir+" --cfg small", cli.StatusUsage, "--module: Gate, GateTimer")
 
-	write(map[string]string{"Gate_bug.cfg": "\\* expect: fail\nSPECIFICATION Spec"})
+	writeFiles(t, dir, map[string]string{"Gate_bug.cfg": "\\* expect: fail\nSPECIFICATION Spec"})
 	program.Expect(t, "check "+dir, cli.StatusUsage, "check/small", "Gate_bug.cfg:1: cannot read",
 		"1 of 3 cfgs were refused", "(module Gate)")
 	program.Expect(t, "check --list "+filepath.Join(dir, "Gate.tla"), cli.StatusPassed,

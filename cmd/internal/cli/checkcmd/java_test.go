@@ -17,6 +17,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 	"github.com/viewstamp/viewstamp/cmd/internal/cli/clitest"
+	"github.com/viewstamp/viewstamp/internal/tla/tlatest"
 	"github.com/viewstamp/viewstamp/internal/tla/tlc"
 )
 
@@ -26,11 +27,10 @@ var allSpecs = flag.Bool("all-specs", false, "compare shared and fresh JVMs on e
 // that it returns has the starts since its last call.
 func countJava(t *testing.T) (starts func() int) {
 	t.Helper()
-	tools, err := tlc.Locate(t.Context())
-	if err != nil && !tlc.Required() || err == nil && !tools.Pinned {
+	tools := tlatest.Tools(t)
+	if !tools.Pinned {
 		t.Skip("only the pinned TLC shares a JVM")
 	}
-	require.NoError(t, err)
 	dir := t.TempDir()
 	log := filepath.Join(dir, "starts")
 	script := fmt.Sprintf("#!/bin/sh\necho >>%s\nexec %s \"$@\"\n", cli.ShellWord(log),

@@ -11,7 +11,7 @@ import (
 	"github.com/viewstamp/viewstamp/cmd/internal/cli/checkcmd"
 	"github.com/viewstamp/viewstamp/cmd/internal/cli/clitest"
 	"github.com/viewstamp/viewstamp/internal/spec"
-	"github.com/viewstamp/viewstamp/internal/tla/tlc"
+	"github.com/viewstamp/viewstamp/internal/tla/tlatest"
 )
 
 var program = clitest.With(checkcmd.Command, checkcmd.SpecCommand)
@@ -80,9 +80,7 @@ func TestTLCChecksOwnBoundsAndASpecOnDisk(t *testing.T) {
 	if testing.Short() { // The manual's page on own questions checks the same edit with TLC.
 		return
 	}
-	if _, err := tlc.Locate(t.Context()); err != nil && !tlc.Required() {
-		t.Skip(err)
-	}
+	tlatest.Tools(t)
 	program.Expect(t, "check --spec "+dir+" --cfg ci-110", 1, "AckedDurable",
 		"no longer corresponds to Normal.tla")
 	edit("ClientRequest(p) ==", "ClientRequest(p) = =")

@@ -14,25 +14,23 @@ import (
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 	"github.com/viewstamp/viewstamp/cmd/internal/cli/checkcmd"
+	"github.com/viewstamp/viewstamp/internal/tla/tlatest"
 )
 
 // runCheck runs "check", where @ stands for the folder of the specs.
 func runCheck(t *testing.T, line string) (status int, text string) {
 	t.Helper()
-	var stdout, stderr bytes.Buffer
 	words := strings.Fields("check " + strings.ReplaceAll(line, "@", "testdata/specs/"))
-	status = program.Run(t.Context(), words, &stdout, &stderr)
-	return status, stdout.String() + stderr.String()
+	status, stdout, stderr := program.Do(t, words...)
+	return status, stdout + stderr
 }
 
 func TestASavedRunFailsOnlyWhileTheSpecAllowsIt(t *testing.T) {
 	t.Parallel()
+	tlatest.Tools(t)
 	dir := t.TempDir()
 	itf := filepath.Join(dir, "run.json")
 	status, text := runCheck(t, "@roles/Roles.tla --replay @roles/roles.txt --itf "+itf)
-	if strings.HasPrefix(text, "skipped") {
-		t.Skip(text)
-	}
 	assert.Equal(t, cli.StatusFailed, status, text)
 	assert.Contains(t, text, `Expire("a") > Resign("a")`)
 	assert.Contains(t, text, "false in Inv")
@@ -50,11 +48,9 @@ func TestASavedRunFailsOnlyWhileTheSpecAllowsIt(t *testing.T) {
 
 func TestTheModuleThatTLCLeavesBesideASpecIsReplayed(t *testing.T) {
 	t.Parallel()
+	tlatest.Tools(t)
 	status, text := runCheck(t, "@starve -config Small.cfg --set Client=a,b,c "+
 		"--replay @starve/Starve_TTrace_1799065640.tla")
-	if strings.HasPrefix(text, "skipped") {
-		t.Skip(text)
-	}
 	assert.Equal(t, cli.StatusFailed, status, text)
 	assert.Contains(t, text, "Live is violated in state 6")
 	assert.Contains(t, text, "back to state 4")
@@ -65,10 +61,8 @@ func TestTheModuleThatTLCLeavesBesideASpecIsReplayed(t *testing.T) {
 
 func TestASearchExplainsLivenessInTheWordsOfTheSpec(t *testing.T) {
 	t.Parallel()
+	tlatest.Tools(t)
 	status, text := runCheck(t, "@toolbox/MC.tla --workers 1")
-	if strings.HasPrefix(text, "skipped") {
-		t.Skip(text)
-	}
 	assert.Equal(t, cli.StatusFailed, status, text)
 	for _, want := range []string{
 		"prop_1293897152974431000 (Termination) is violated", "false in Termination (Pair.tla:",
@@ -81,10 +75,8 @@ func TestASearchExplainsLivenessInTheWordsOfTheSpec(t *testing.T) {
 
 func TestASpecWithOnlyAssertionsIsToldThatTheyWereChecked(t *testing.T) {
 	t.Parallel()
+	tlatest.Tools(t)
 	status, text := runCheck(t, "@asserts/Sum.tla")
-	if strings.HasPrefix(text, "skipped") {
-		t.Skip(text)
-	}
 	assert.Equal(t, cli.StatusUndecided, status, text)
 	assert.Contains(t, text, "TLC checked only the assertions that it reached and deadlock")
 }

@@ -16,27 +16,24 @@ import (
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 	"github.com/viewstamp/viewstamp/cmd/internal/cli/clitest"
+	"github.com/viewstamp/viewstamp/internal/tla/tlatest"
 	"github.com/viewstamp/viewstamp/internal/tla/tlc"
 )
 
-// checkSpec runs "check --spec" on a folder of testdata/specs. The text is stdout and then stderr.
-func checkSpec(t *testing.T, name string, arguments ...string) (status int, text string) {
+// checkSpec runs "check --spec" with a line that begins with a folder of testdata/specs. The text
+// is stdout and then stderr.
+func checkSpec(t *testing.T, line string, more ...string) (status int, text string) {
 	t.Helper()
-	return checkFolder(t, filepath.Join("testdata", "specs", name), arguments...)
+	words := append(strings.Fields(line), more...)
+	return checkFolder(t, filepath.Join("testdata", "specs", words[0]), words[1:]...)
 }
 
 func checkFolder(t *testing.T, dir string, arguments ...string) (status int, text string) {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("long; make test-full runs it")
-	}
-	if _, err := tlc.Locate(t.Context()); err != nil && !tlc.Required() {
-		t.Skip(err)
-	}
-	var stdout, stderr bytes.Buffer
-	line := append([]string{"check", "--spec", dir}, arguments...)
-	status = program.Run(t.Context(), line, &stdout, &stderr)
-	return status, stdout.String() + stderr.String()
+	skipIfShort(t)
+	tlatest.Tools(t)
+	status, stdout, stderr := program.Do(t, append([]string{"check", "--spec", dir}, arguments...)...)
+	return status, stdout + stderr
 }
 
 func TestOwnSpecsGetTheirVerdictsWithAllThatTLCKnows(t *testing.T) {
@@ -85,8 +82,7 @@ func TestOwnSpecsGetTheirVerdictsWithAllThatTLCKnows(t *testing.T) {
 	} {
 		t.Run(line, func(t *testing.T) {
 			t.Parallel()
-			words := strings.Fields(line)
-			status, text := checkSpec(t, words[0], words[1:]...)
+			status, text := checkSpec(t, line)
 			require.Equal(t, want.status, status, text)
 			for _, part := range want.texts {
 				assert.Contains(t, text, part)
@@ -128,8 +124,7 @@ func TestAReportSaysWhatItsSearchHasReached(t *testing.T) {
 	} {
 		t.Run(line, func(t *testing.T) {
 			t.Parallel()
-			words := strings.Fields(line)
-			status, text := checkSpec(t, words[0], words[1:]...)
+			status, text := checkSpec(t, line)
 			require.Equal(t, want.status, status, text)
 			for _, part := range want.texts {
 				assert.Contains(t, text, part)
@@ -197,8 +192,7 @@ func TestAPassOfAnOwnSpecNeedsEvidence(t *testing.T) {
 			if os.Getenv(tlc.EnvTools) != "" {
 				t.Skip("these are the results of the pinned TLC")
 			}
-			words := strings.Fields(line)
-			status, text := checkSpec(t, words[0], words[1:]...)
+			status, text := checkSpec(t, line)
 			require.Equal(t, want.status, status, text)
 			assert.Contains(t, text, want.text)
 			assert.LessOrEqual(t, strings.Count(text, "issues/1332"), 1)
@@ -219,11 +213,10 @@ func TestTheCounterexampleOfAnOwnSpecIsInTheJSONAndTheITF(t *testing.T) {
 	require.NoError(t, json.Unmarshal(clitest.Checks(t, report)[0].Counterexamples, &all))
 	require.Len(t, all, 1)
 	assert.Equal(t, "Live", all[0].Property)
-	written, err := os.ReadFile(file)
-	require.NoError(t, err)
-	assert.JSONEq(t, string(written), string(all[0].ITF))
-	assert.Contains(t, string(written), `"loop":1`)
-	assert.Contains(t, string(written), `"x":{"#bigint":"3"}`)
+	written := clitest.Read(t, file)
+	assert.JSONEq(t, written, string(all[0].ITF))
+	assert.Contains(t, written, `"loop":1`)
+	assert.Contains(t, written, `"x":{"#bigint":"3"}`)
 }
 
 func TestALibraryMayBeAJar(t *testing.T) {
@@ -235,26 +228,20 @@ func TestALibraryMayBeAJar(t *testing.T) {
 	status, text := checkSpec(t, "needs-library", "--library", jar)
 	require.Equal(t, cli.StatusPassed, status, text)
 
-	tools, err := tlc.Locate(t.Context())
-	require.NoError(t, err)
-	t.Setenv(tlc.EnvTools, jar+string(filepath.ListSeparator)+tools.Jar)
+	t.Setenv(tlc.EnvTools, jar+string(filepath.ListSeparator)+tlatest.Tools(t).Jar)
 	status, text = checkSpec(t, "needs-library")
 	require.Equal(t, cli.StatusPassed, status, text)
 }
 
 func TestListShowsTheCfgsOfAFolder(t *testing.T) {
 	t.Parallel()
-	var stdout, stderr bytes.Buffer
-	line := []string{"check", "--list", "--spec", filepath.Join("testdata", "specs", "lock")}
-	require.Equal(t, cli.StatusPassed, program.Run(t.Context(), line, &stdout, &stderr),
-		stderr.String())
-	assert.Regexp(t, `Safety +Lock +TypeOK Few Idle +Procs=\{p1, p2\} Most=1\n`, stdout.String())
+	stdout, _ := program.Exits(t, cli.StatusPassed, "check --list --spec testdata/specs/lock")
+	assert.Regexp(t, `Safety +Lock +TypeOK Few Idle +Procs=\{p1, p2\} Most=1\n`, stdout)
 }
 
 func TestBadInputGivesOneJSONObject(t *testing.T) {
 	t.Parallel()
-	status, stdout, stderr := program.Do(t, "check", "--json", "--cfg", "no-such-cfg")
-	require.Equal(t, cli.StatusUsage, status)
+	stdout, stderr := program.Exits(t, cli.StatusUsage, "check --json --cfg no-such-cfg")
 	var report struct {
 		Passed *bool
 		Error  string

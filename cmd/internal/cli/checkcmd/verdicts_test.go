@@ -28,8 +28,7 @@ func expectReports(t *testing.T, reports map[string]report) {
 			if os.Getenv(tlc.EnvTools) != "" {
 				t.Skip("these are the results of the pinned TLC")
 			}
-			words := strings.Fields(line)
-			status, text := checkSpec(t, words[0], append(words[1:], "--no-coverage")...)
+			status, text := checkSpec(t, line, "--no-coverage")
 			require.Equal(t, want.status, status, text)
 			assert.Contains(t, text, want.has)
 			if want.lacks != "" {

@@ -58,8 +58,7 @@ func TestCommonStarvationGetsItsReason(t *testing.T) {
 func TestAFailurePrintsItsHeadlineOnce(t *testing.T) {
 	t.Parallel()
 	for _, line := range []string{"desk", "lock --cfg Safety"} {
-		words := strings.Fields(line)
-		_, text := checkSpec(t, words[0], words[1:]...)
+		_, text := checkSpec(t, line)
 		assert.Equal(t, 1, strings.Count(text, "Served is violated")+
 			strings.Count(text, "Idle is violated"), text)
 	}

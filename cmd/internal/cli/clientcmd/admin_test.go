@@ -55,9 +55,7 @@ func (a *asked) as(user, password string) *asked {
 
 func TestClientManagesUsers(t *testing.T) {
 	t.Parallel()
-	a := newNode(t)
-	a.ok("stream create shop")
-	a.ok("topic create shop orders")
+	a := newNode(t).withTopic("orders")
 	out, status := a.typed("", "user create ann")
 	assert.Equal(t, cli.StatusUsage, status)
 	assert.Contains(t, out, "the new password has 0 bytes")
@@ -154,9 +152,7 @@ func TestClientUpdatesTopicsAndShowsLag(t *testing.T) {
 
 func TestPollSaysWhenItsReplyWasFull(t *testing.T) {
 	t.Parallel()
-	a := newNode(t)
-	a.ok("stream create shop")
-	a.ok("topic create shop orders")
+	a := newNode(t).withTopic("orders")
 	for range 5 {
 		a.ok("send shop orders", clitest.Write(t, "line", strings.Repeat("x", 1200<<10)))
 	}
@@ -170,9 +166,7 @@ func TestPollSaysWhenItsReplyWasFull(t *testing.T) {
 
 func TestClientEscapesTextAndTellsNamesFromIDs(t *testing.T) {
 	t.Parallel()
-	a := newNode(t)
-	a.ok("stream create shop")
-	a.ok("topic create shop orders")
+	a := newNode(t).withTopic("orders")
 	const hostile, escaped = "a\x1b[2J\n9\u009b\u202eé", `a\x1b[2J\n9\u009b\u202eé`
 	assert.Equal(t, "created stream "+escaped+", id 2\n", a.ok("stream create", hostile))
 	a.ok("stream create", "b\tc")

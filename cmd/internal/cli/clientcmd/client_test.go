@@ -54,6 +54,14 @@ func (a *asked) ok(line string, more ...string) string {
 	return stdout
 }
 
+// withTopic creates the stream shop, and a topic in it. line has the topic's name and flags.
+func (a *asked) withTopic(line string) *asked {
+	a.t.Helper()
+	a.ok("stream create shop")
+	a.ok("topic create shop " + line)
+	return a
+}
+
 func TestClientCommands(t *testing.T) {
 	t.Parallel()
 	a := newAsked(t)
@@ -107,9 +115,7 @@ func TestClientPrintsJSON(t *testing.T) {
 
 func TestClientFailuresAreOneLine(t *testing.T) {
 	t.Parallel()
-	a := newAsked(t)
-	a.ok("stream create shop")
-	a.ok("topic create shop orders")
+	a := newAsked(t).withTopic("orders")
 	for name, tc := range map[string]struct {
 		line, want string
 		status     int
@@ -172,9 +178,7 @@ func TestClientFailuresAreOneLine(t *testing.T) {
 // A full disk is waited out, and then said: nothing was done.
 func TestClientSaysThatTheDiskIsFull(t *testing.T) {
 	t.Parallel()
-	a := newAsked(t)
-	a.ok("stream create shop")
-	a.ok("topic create shop orders")
+	a := newAsked(t).withTopic("orders")
 	for range 1000 {
 		a.cluster.Inject(clienttest.Fault{Code: protocol.CodeSend, Status: protocol.StatusDiskFull})
 	}
@@ -188,9 +192,7 @@ func TestClientSaysThatTheDiskIsFull(t *testing.T) {
 
 func TestClientSaysWhatIsUnknown(t *testing.T) {
 	t.Parallel()
-	a := newAsked(t)
-	a.ok("stream create shop")
-	a.ok("topic create shop orders")
+	a := newAsked(t).withTopic("orders")
 	a.cluster.Inject(clienttest.Fault{Code: protocol.CodeSend, Lose: true})
 	status, _, stderr := a.do("send shop orders", clitest.Write(t, "lines", "a\n"))
 	assert.Equal(t, cli.StatusUndecided, status)
@@ -209,13 +211,16 @@ func TestClientSaysWhatIsUnknown(t *testing.T) {
 // A tail that follows goes on when the primary moves.
 func TestTailFollowsThePrimary(t *testing.T) {
 	t.Parallel()
-	a := newAsked(t)
-	a.ok("stream create shop")
-	a.ok("topic create shop orders")
+	a := newAsked(t).withTopic("orders")
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
-	seen := &waitingBuffer{want: "0/2", found: cancel}
-	var stderr bytes.Buffer
+	var stdout, stderr bytes.Buffer
+	seen := onWrite(func(b []byte) {
+		stdout.Write(b)
+		if strings.Contains(stdout.String(), "0/2") {
+			cancel()
+		}
+	})
 	done := make(chan int)
 	go func() {
 		arguments := append([]string{
@@ -228,23 +233,8 @@ func TestTailFollowsThePrimary(t *testing.T) {
 		a.ok("send shop orders", clitest.Write(t, "lines", strings.Repeat("x", i+1)+"\n"))
 	}
 	assert.Equal(t, cli.StatusPassed, <-done)
-	assert.Equal(t, "0/0  x\n0/1  xx\n0/2  xxx\n", seen.text.String())
+	assert.Equal(t, "0/0  x\n0/1  xx\n0/2  xxx\n", stdout.String())
 	assert.Empty(t, stderr.String())
-}
-
-// waitingBuffer calls found when it has seen a text.
-type waitingBuffer struct {
-	text  bytes.Buffer
-	want  string
-	found func()
-}
-
-func (w *waitingBuffer) Write(b []byte) (int, error) {
-	n, err := w.text.Write(b)
-	if strings.Contains(w.text.String(), w.want) {
-		w.found()
-	}
-	return n, err
 }
 
 func TestAClientWritesItsHistoryToStdout(t *testing.T) {

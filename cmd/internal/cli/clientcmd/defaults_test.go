@@ -17,9 +17,7 @@ import (
 
 func TestAnExpiryWithoutAUnitIsRefused(t *testing.T) {
 	t.Parallel()
-	a := newNode(t)
-	a.ok("stream create shop")
-	a.ok("topic create shop jobs --option message_expiry=86400s")
+	a := newNode(t).withTopic("jobs --option message_expiry=86400s")
 	for _, number := range []string{"1", "86400", "86399999999"} {
 		option := "--option=message_expiry=" + number
 		assert.Contains(t, a.fails("topic create shop other", option), "has no unit")
@@ -35,9 +33,7 @@ func TestPollPrintsExactlyWhatItHasCommitted(t *testing.T) {
 	for from, code := range map[string]protocol.Code{
 		"next": protocol.CodePoll, "first": protocol.CodeStoreOffset,
 	} {
-		a := newAsked(t)
-		a.ok("stream create shop")
-		a.ok("topic create shop jobs --partitions 2")
+		a := newAsked(t).withTopic("jobs --partitions 2")
 		a.ok("send shop jobs", clitest.Write(t, "lines", "a\nb\n"))
 		poll := "poll shop jobs --consumer c --commit --from " + from
 		refusal := clienttest.Fault{Code: code, Status: protocol.StatusUnauthorized}
@@ -54,9 +50,7 @@ func TestPollPrintsExactlyWhatItHasCommitted(t *testing.T) {
 
 func TestABinaryMessageIsPrintedAsItsBytes(t *testing.T) {
 	t.Parallel()
-	a := newAsked(t)
-	a.ok("stream create shop")
-	a.ok("topic create shop jobs")
+	a := newAsked(t).withTopic("jobs")
 	a.ok("send shop jobs", clitest.Write(t, "lines", "caf\xe9\n"))
 	for _, command := range []string{"poll shop jobs", "tail shop jobs"} {
 		assert.Equal(t, "0/0  caf\xe9\n", a.ok(command+" --raw"))
@@ -66,9 +60,7 @@ func TestABinaryMessageIsPrintedAsItsBytes(t *testing.T) {
 
 func TestAHistoryIsClosedToOtherUsers(t *testing.T) {
 	t.Parallel()
-	a := newAsked(t)
-	a.ok("stream create shop")
-	a.ok("topic create shop jobs")
+	a := newAsked(t).withTopic("jobs")
 	existing := clitest.Write(t, "history.jsonl", "")
 	require.NoError(t, os.Chmod(existing, 0o644))
 	for _, file := range []string{existing, existing + ".zst"} {
@@ -119,9 +111,7 @@ func (a *asked) into(failure error, line string) (int, string) {
 
 func TestACommandFailsIfItsOutputIsLost(t *testing.T) {
 	t.Parallel()
-	a := newNode(t)
-	a.ok("stream create shop")
-	a.ok("topic create shop jobs --partitions 2")
+	a := newNode(t).withTopic("jobs --partitions 2")
 	a.ok("group create shop jobs workers")
 	a.ok("send shop jobs --partition 1", clitest.Write(t, "lines", "a\nb\n"))
 	const committed = "committed offsets 0 to 1 of partition 1;"

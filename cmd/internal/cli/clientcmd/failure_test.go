@@ -46,9 +46,7 @@ func (a *asked) sendFrom(ctx context.Context, input io.Reader) (wait func() (str
 
 func TestSendEndsAtTheFirstFailedBatchOrASignal(t *testing.T) {
 	t.Parallel()
-	a := newAsked(t)
-	a.ok("stream create shop")
-	a.ok("topic create shop orders")
+	a := newAsked(t).withTopic("orders")
 	refusal := clienttest.Fault{Code: protocol.CodeSend, Status: protocol.StatusUnauthorized}
 	a.cluster.Inject(refusal)
 	a.fails("send shop orders", clitest.Write(t, "lines", strings.Repeat("x\n", 5000)))
@@ -80,9 +78,7 @@ func TestSendEndsAtTheFirstFailedBatchOrASignal(t *testing.T) {
 // Status 1 says that nothing was done, so a script could send the whole file again.
 func TestASendThatFailsAfterSomeMessagesSaysSo(t *testing.T) {
 	t.Parallel()
-	a := newNode(t)
-	a.ok("stream create shop")
-	a.ok("topic create shop orders")
+	a := newNode(t).withTopic("orders")
 	status, stdout, stderr := a.do("send shop orders",
 		clitest.Write(t, "lines", "one\ntwo\n"+strings.Repeat("x", 20<<20)))
 	assert.Equal(t, cli.StatusUndecided, status)
@@ -93,28 +89,25 @@ func TestASendThatFailsAfterSomeMessagesSaysSo(t *testing.T) {
 func TestAProducersBatchesFitIntoTheSmallestWALFile(t *testing.T) {
 	t.Parallel()
 	a := newNodeIn(t, filepath.Join(t.TempDir(), "data"), io.Discard, `wal_file = "1 MiB"`)
-	a.ok("stream create shop")
-	a.ok("topic create shop orders")
+	a.withTopic("orders")
 	lines := strings.Repeat(strings.Repeat("x", 2000)+"\n", 5000)
 	assert.Contains(t, a.ok("send shop orders", clitest.Write(t, "lines", lines)), "5000 messages")
 }
 
 // onWrite calls a function for each write.
-type onWrite func()
+type onWrite func([]byte)
 
-func (f onWrite) Write(b []byte) (int, error) { f(); return len(b), nil }
+func (f onWrite) Write(b []byte) (int, error) { f(b); return len(b), nil }
 
 func TestTailEndsWithItsToken(t *testing.T) {
-	a := newNode(t)
-	a.ok("stream create shop")
-	a.ok("topic create shop orders")
+	a := newNode(t).withTopic("orders")
 	a.ok("send shop orders", clitest.Write(t, "lines", "one\n"))
 	t.Setenv("VIEWSTAMP_TOKEN", strings.TrimSpace(a.ok("token create t")))
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	var stderr bytes.Buffer
 	status := program.Run(ctx, append(strings.Fields("client tail shop orders --follow"), a.flags...),
-		onWrite(func() {
+		onWrite(func([]byte) {
 			t.Setenv("VIEWSTAMP_TOKEN", "")
 			a.ok("token delete t")
 		}), &stderr)
@@ -160,8 +153,7 @@ func TestAdministrationSaysWhatHappened(t *testing.T) {
 	require.NoError(t, err)
 	t.Cleanup(func() { _ = logged.Close() })
 	a := newNodeIn(t, filepath.Join(t.TempDir(), "data"), logged)
-	a.ok("stream create shop")
-	a.ok("topic create shop orders")
+	a.withTopic("orders")
 	a.typed("first\n", "user create ann")
 	assert.NotContains(t, a.ok("user list"), "1970")
 	assert.Contains(t, a.ok("user revoke ann send"), "unchanged")
@@ -170,8 +162,7 @@ func TestAdministrationSaysWhatHappened(t *testing.T) {
 	assert.Contains(t, a.fails("topic create shop t --partitions 99999"), "at most 1000 in a topic")
 	assert.NotContains(t, a.fails("topic update shop orders --option durabilty=1"), "durability")
 	a.ok("user disable ann")
-	text, err := os.ReadFile(logged.Name())
-	require.NoError(t, err)
-	assert.Contains(t, string(text), `permissions="stream 1 topic 1: send"`)
-	assert.Contains(t, string(text), "user=ann active=false")
+	text := clitest.Read(t, logged.Name())
+	assert.Contains(t, text, `permissions="stream 1 topic 1: send"`)
+	assert.Contains(t, text, "user=ann active=false")
 }

@@ -148,9 +148,7 @@ func (p *proxy) awaitIdle() {
 
 func newTopic(t *testing.T) *asked {
 	t.Helper()
-	a := newNode(t)
-	a.ok("stream create shop")
-	a.ok("topic create shop orders --partitions 2")
+	a := newNode(t).withTopic("orders --partitions 2")
 	a.sendTo(1, "old\n")
 	return a
 }

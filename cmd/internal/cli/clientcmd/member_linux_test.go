@@ -19,17 +19,10 @@ import (
 	"github.com/viewstamp/viewstamp/cmd/internal/cli/clitest"
 )
 
-// failingWriter is an output on a full disk.
-type failingWriter struct{}
-
-func (failingWriter) Write([]byte) (int, error) { return 0, errors.New("no space left") }
-
 // A member whose output is lost has not committed it, so the next member prints it again.
 func TestAMemberCommitsOnlyWhatWasWrittenOut(t *testing.T) {
 	t.Parallel()
-	a := newNode(t)
-	a.ok("stream create shop")
-	a.ok("topic create shop orders --partitions 1")
+	a := newNode(t).withTopic("orders --partitions 1")
 	a.ok("group create shop orders billing")
 	a.ok("send shop orders", clitest.Write(t, "lines", strings.Repeat("message\n", 1000)))
 	join := func(stdout io.Writer) int {
@@ -46,7 +39,7 @@ func TestAMemberCommitsOnlyWhatWasWrittenOut(t *testing.T) {
 	}()
 	assert.Equal(t, cli.StatusPassed, join(w))
 	require.NoError(t, w.Close())
-	require.Equal(t, cli.StatusUndecided, join(failingWriter{}))
+	require.Equal(t, cli.StatusUndecided, join(fullDisk{errors.New("no space left")}))
 	assert.Equal(t, "MEMBER  PARTITIONS\n", a.ok("group show shop orders billing"))
 	a.ok("send shop orders", clitest.Write(t, "more", "last\n"))
 	require.Equal(t, "0/0  message\n", a.ok("group join shop orders billing --limit 1"))
@@ -57,8 +50,7 @@ func TestAMemberCommitsOnlyWhatWasWrittenOut(t *testing.T) {
 // function closes the pipe's reader, requires the member to end, and returns its standard error.
 func pipedMember(a *asked) (*bufio.Reader, func() string) {
 	t := a.t
-	a.ok("stream create shop")
-	a.ok("topic create shop orders")
+	a.withTopic("orders")
 	a.ok("group create shop orders billing")
 	a.ok("send shop orders", clitest.Write(t, "lines", "one\n"))
 	r, w, err := os.Pipe()
@@ -107,11 +99,6 @@ func TestAMemberWaitsForAReaderThatTakesNothing(t *testing.T) {
 	assert.Contains(t, a.ok("lag shop orders --json"), `"stored":null`)
 }
 
-// writerFunc is an output that calls a function.
-type writerFunc func([]byte)
-
-func (f writerFunc) Write(p []byte) (int, error) { f(p); return len(p), nil }
-
 func TestAMemberSaysThatItsTopicWasCreatedAgain(t *testing.T) {
 	t.Parallel()
 	a := newNode(t)
@@ -123,7 +110,7 @@ func TestAMemberSaysThatItsTopicWasCreatedAgain(t *testing.T) {
 	a.ok("stream create shop")
 	create("old")
 	var stdout, stderr bytes.Buffer
-	output := writerFunc(func(p []byte) {
+	output := onWrite(func(p []byte) {
 		if stdout.Len() == 0 { // The member makes no request while the topic is missing.
 			a.ok("topic delete shop orders")
 			create("new")

@@ -6,7 +6,6 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
-	"github.com/viewstamp/viewstamp/cmd/internal/cli/clitest"
 )
 
 func TestAMemberThatLosesItsPermissionReleasesItsPartitions(t *testing.T) {
@@ -15,10 +14,7 @@ func TestAMemberThatLosesItsPermissionReleasesItsPartitions(t *testing.T) {
 	a.ok("group create shop orders billing")
 	a.typed("secret\n", "user create ann")
 	a.ok("user grant ann read_topic shop orders")
-	ann := asked{t: t, flags: []string{
-		"--address", a.flags[1], "--user", "ann", "--password-file", clitest.Write(t, "ann", "secret"),
-	}}
-	member := ann.start("group join shop orders billing")
+	member := a.as("ann", "secret").start("group join shop orders billing")
 	member.await("1/0  old\n")
 	a.ok("user revoke ann read_topic shop orders")
 	assert.Equal(t, cli.StatusFailed, <-member.status)

@@ -29,9 +29,7 @@ func newNodeIn(t *testing.T, directory string, log io.Writer, more ...string) *a
 // The xxHash32 of "a" is even, and that of "abc" is odd.
 func TestSendPutsTheLinesOfAKeyIntoOnePartition(t *testing.T) {
 	t.Parallel()
-	a := newNode(t)
-	a.ok("stream create shop")
-	a.ok("topic create shop orders --partitions 2")
+	a := newNode(t).withTopic("orders --partitions 2")
 	lines := clitest.Write(t, "lines", "abc,1\na,2\r\nabc,3\n")
 	a.ok("send shop orders --key-separator ,", lines)
 	assert.Equal(t, "0/0  a,2\n1/0  abc,1\n1/1  abc,3\n", a.ok("poll shop orders"))
@@ -52,9 +50,7 @@ func TestSendPutsTheLinesOfAKeyIntoOnePartition(t *testing.T) {
 
 func TestSendByKeyChecksTheTopicFirstAndSkipsEmptyLines(t *testing.T) {
 	t.Parallel()
-	a := newNode(t)
-	a.ok("stream create shop")
-	a.ok("topic create shop orders")
+	a := newNode(t).withTopic("orders")
 	a.ok("topic create shop bare --partitions 0")
 	empty := clitest.Write(t, "empty", "")
 	for _, flag := range []string{"", "--key a", "--key-separator ,"} {
@@ -72,9 +68,7 @@ func TestSendByKeyChecksTheTopicFirstAndSkipsEmptyLines(t *testing.T) {
 // Commands that ask a node for what the cluster in memory does not have.
 func TestClientCommandsOfConsumerGroups(t *testing.T) {
 	t.Parallel()
-	a := newNode(t)
-	a.ok("stream create shop")
-	a.ok("topic create shop orders --partitions 2")
+	a := newNode(t).withTopic("orders --partitions 2")
 	assert.Equal(t, "created group billing, id 1\n", a.ok("group create shop orders billing"))
 	assert.Contains(t, a.ok("group list shop orders"), "1   billing  2           0")
 	a.ok("send shop orders", clitest.Write(t, "lines", "one\ntwo\nthree\n"))
@@ -110,9 +104,7 @@ func TestClientCommandsOfConsumerGroups(t *testing.T) {
 
 func TestANewTopicIsPersistedUnlessItsCreatorChooses(t *testing.T) {
 	t.Parallel()
-	a := newNode(t)
-	a.ok("stream create shop")
-	a.ok("topic create shop usual")
+	a := newNode(t).withTopic("usual")
 	a.ok("topic create shop chosen --option durability=replicated")
 	a.ok("topic create shop offsets --option durability=replicated " +
 		"--option consumer_offset_durability=persisted")

@@ -16,9 +16,7 @@ import (
 
 func TestAGroupSkipsItsBacklogAndGoesBackToATime(t *testing.T) {
 	t.Parallel()
-	a := newNode(t)
-	a.ok("stream create shop")
-	a.ok("topic create shop jobs --partitions 3 --option keep_unread=true")
+	a := newNode(t).withTopic("jobs --partitions 3 --option keep_unread=true")
 	a.ok("group create shop jobs pool")
 	a.ok("send shop jobs --partition 1", clitest.Write(t, "lines", "only\n"))
 	a.ok("send shop jobs --partition 0", clitest.Write(t, "lines", "a\nb\n"))
@@ -62,9 +60,7 @@ func TestAGroupSkipsItsBacklogAndGoesBackToATime(t *testing.T) {
 
 func TestStoringAFutureTimeIsRefused(t *testing.T) {
 	t.Parallel()
-	a := newNode(t)
-	a.ok("stream create shop")
-	a.ok("topic create shop jobs --partitions 2")
+	a := newNode(t).withTopic("jobs --partitions 2")
 	a.ok("send shop jobs", clitest.Write(t, "lines", "a\nb\n"))
 	const store = "offset shop jobs --consumer c --store"
 	in := func(ahead time.Duration) string { return time.Now().Add(ahead).Format(time.RFC3339) }
@@ -78,9 +74,7 @@ func TestStoringAFutureTimeIsRefused(t *testing.T) {
 
 func TestAPartialChangeOfOffsetsExitsWith3(t *testing.T) {
 	t.Parallel()
-	a := newAsked(t)
-	a.ok("stream create shop")
-	a.ok("topic create shop jobs --partitions 2")
+	a := newAsked(t).withTopic("jobs --partitions 2")
 	a.ok("send shop jobs", clitest.Write(t, "lines", "a\nb\n"))
 	refusal := clienttest.Fault{Code: protocol.CodeStoreOffset, Status: protocol.StatusUnauthorized}
 	a.cluster.Inject(refusal)

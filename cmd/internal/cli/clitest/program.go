@@ -52,6 +52,18 @@ func (p Program) Do(t *testing.T, arguments ...string) (status int, stdout, stde
 	return status, out.String(), err.String()
 }
 
+// Exits runs the words of line and then more, and ends the test unless they give the status.
+func (p Program) Exits(
+	t *testing.T, status int, line string, more ...string,
+) (stdout, stderr string) {
+	t.Helper()
+	got, stdout, stderr := p.Do(t, append(strings.Fields(line), more...)...)
+	if got != status {
+		t.Fatalf("%s %q: exit status %d, expected %d\n%s%s", line, more, got, status, stdout, stderr)
+	}
+	return stdout, stderr
+}
+
 // Expect runs a command line and requires its status and some of its output.
 func (p Program) Expect(t *testing.T, line string, status int, parts ...string) {
 	t.Helper()
@@ -72,6 +84,14 @@ func Write(t *testing.T, name, text string) string {
 	path := filepath.Join(t.TempDir(), name)
 	must(t, os.WriteFile(path, []byte(text), 0o644))
 	return path
+}
+
+// Read returns the text of a file.
+func Read(t *testing.T, path string) string {
+	t.Helper()
+	text, err := os.ReadFile(path)
+	must(t, err)
+	return string(text)
 }
 
 // Report is what --json prints.

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
-	"os"
 	"path/filepath"
 	"regexp"
 	"strconv"
@@ -37,9 +36,8 @@ func TestHistoriesGetTheirExitStatus(t *testing.T) {
 		"history-txt.txt":                 "format jepsen-txt, model register",
 		"only-failures.edn":               "0 ok, 1 of unknown outcome, 2 failed",
 	}
-	table, err := os.ReadFile(histories + "expected.tsv")
-	require.NoError(t, err)
-	for _, row := range strings.Split(strings.TrimSpace(string(table)), "\n")[1:] {
+	table := clitest.Read(t, histories+"expected.tsv")
+	for _, row := range strings.Split(strings.TrimSpace(table), "\n")[1:] {
 		columns := strings.Split(row, "\t")
 		status, stdout, stderr := program.Do(t,
 			strings.Fields("lin check "+columns[1]+" "+histories+columns[0])...)
@@ -65,26 +63,23 @@ func TestTheLibrarysSampleHistoriesAreChecked(t *testing.T) {
 			strings.Contains(name, "lost") {
 			want = cli.StatusFailed
 		}
-		status, stdout, stderr := program.Do(t, "lin", "check", file)
-		assert.Equal(t, want, status, stdout+stderr)
+		program.Exits(t, want, "lin check", file)
 	}
 }
 
 func TestAnUnreadableHistoryDoesNotEndABatch(t *testing.T) {
 	t.Parallel()
-	status, stdout, stderr := program.Do(t, "lin", "check", "no-such-file", histories+"vector.edn")
-	assert.Equal(t, cli.StatusUsage, status)
+	stdout, stderr := program.Exits(t, cli.StatusUsage, "lin check no-such-file",
+		histories+"vector.edn")
 	assert.Contains(t, stdout, "UNDECIDED: 1 of 2 checks passed")
 	assert.Contains(t, stderr, "could not read 1 of 2 files")
 }
 
 func TestTheMemoryLimitIncludesReading(t *testing.T) {
 	t.Parallel()
-	path := filepath.Join(t.TempDir(), "history.txt")
 	text := strings.Repeat("0 :invoke :write 1\n0 :ok :write 1\n", 5_000)
-	require.NoError(t, os.WriteFile(path, []byte(text), 0o600))
-	status, stdout, _ := program.Do(t, "lin", "check", "--memory", "1MiB", path)
-	assert.Equal(t, cli.StatusUndecided, status)
+	path := clitest.Write(t, "history.txt", text)
+	stdout, _ := program.Exits(t, cli.StatusUndecided, "lin check --memory 1MiB", path)
 	assert.Contains(t, stdout, "raise --memory")
 }
 
@@ -112,15 +107,12 @@ var seconds = regexp.MustCompile(`"seconds":[0-9.]+`)
 
 func TestJSONIsOneObjectOfTheDocumentedForm(t *testing.T) {
 	t.Parallel()
-	status, stdout, stderr := program.Do(t, "lin", "check", "--json", "--model", "register",
-		"testdata/fresh_read.jsonl", "testdata/stale_read.jsonl")
-	require.Equal(t, cli.StatusFailed, status)
+	stdout, stderr := program.Exits(t, cli.StatusFailed,
+		"lin check --json --model register testdata/fresh_read.jsonl testdata/stale_read.jsonl")
 	require.Empty(t, stderr)
 	got := strings.ReplaceAll(seconds.ReplaceAllString(stdout, `"seconds":0`),
 		`"version":"`+runner.Version()+`"`, `"version":"v"`)
-	golden, err := os.ReadFile("testdata/lin_check.json")
-	require.NoError(t, err)
-	require.Equal(t, string(golden), got)
+	require.Equal(t, clitest.Read(t, "testdata/lin_check.json"), got)
 }
 
 // A signal ends the check of a history: what it says is that it was interrupted, not that some
@@ -142,11 +134,9 @@ func TestACheckOfHistoriesEndsByASignal(t *testing.T) {
 
 func TestAnEmptyHistoryIsNoEvidence(t *testing.T) {
 	t.Parallel()
-	empty := filepath.Join(t.TempDir(), "empty.log")
-	require.NoError(t, os.WriteFile(empty, nil, 0o600))
+	empty := clitest.Write(t, "empty.log", "")
 	for _, from := range []string{"jepsen-etcd", "porcupine-kv"} {
-		status, _, complaint := program.Do(t, "lin", "check", "--from", from, empty)
-		require.Equal(t, cli.StatusUsage, status, from)
+		_, complaint := program.Exits(t, cli.StatusUsage, "lin check --from", from, empty)
 		require.Contains(t, complaint, "expected at least one operation", from)
 	}
 }

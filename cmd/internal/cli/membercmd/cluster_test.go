@@ -85,9 +85,14 @@ func newCluster(tb testing.TB) *cluster {
 	}
 }
 
-func (c *cluster) newProcess() *process {
-	free, err := ports.Free(4)
+func (c *cluster) freeAddresses(n int) []string {
+	free, err := ports.Free(n)
 	require.NoError(c.t, err)
+	return free
+}
+
+func (c *cluster) newProcess() *process {
+	free := c.freeAddresses(4)
 	dir, err := os.MkdirTemp(c.home, "node")
 	require.NoError(c.t, err)
 	p := &process{Address: members.Address{Mesh: free[0], Client: free[1]}, admin: free[2], dir: dir}
@@ -136,16 +141,26 @@ func (c *cluster) formatAll(n int) *cluster {
 // needs each founder, so it can come after the cluster's identity.
 func (c *cluster) awaitLevel(p *process) {
 	spawn.Eventually(c.t, "the node has enabled a feature level", func() bool {
-		request, err := http.NewRequestWithContext(c.t.Context(), http.MethodGet,
-			"http://"+p.admin+"/status", nil)
-		require.NoError(c.t, err)
-		response, err := http.DefaultClient.Do(request)
-		require.NoError(c.t, err)
-		defer func() { _ = response.Body.Close() }()
-		var status node.Status
-		require.NoError(c.t, json.NewDecoder(response.Body).Decode(&status))
-		return status.FeatureLevel >= groups.MembersLevel
+		return c.status(p).FeatureLevel >= groups.MembersLevel
 	})
+}
+
+func (c *cluster) awaitIdentity() {
+	spawn.Eventually(c.t, "the cluster has an identity", func() bool {
+		return c.list().ClusterID != ""
+	})
+}
+
+// status asks a node's admin port.
+func (c *cluster) status(p *process) (status node.Status) {
+	request, err := http.NewRequestWithContext(c.t.Context(), http.MethodGet,
+		"http://"+p.admin+"/status", nil)
+	require.NoError(c.t, err)
+	response, err := http.DefaultClient.Do(request)
+	require.NoError(c.t, err)
+	require.NoError(c.t, json.NewDecoder(response.Body).Decode(&status))
+	require.NoError(c.t, response.Body.Close())
+	return status
 }
 
 func (c *cluster) formatAs(replica, replicas int, dir string) {
@@ -205,6 +220,12 @@ func (c *cluster) start(p *process) {
 func (c *cluster) restart(p *process) {
 	p.Stop()
 	c.start(p)
+}
+
+func (c *cluster) killAll() {
+	for _, p := range c.nodes {
+		p.Kill()
+	}
 }
 
 func (c *cluster) forget(p *process) {

@@ -17,7 +17,6 @@ import (
 	"github.com/viewstamp/viewstamp/internal/broker/metadata"
 	"github.com/viewstamp/viewstamp/internal/harness/meshtest"
 	"github.com/viewstamp/viewstamp/internal/harness/spawn"
-	"github.com/viewstamp/viewstamp/internal/util/ports"
 )
 
 // featuresVariable names one seed to run in place of the usual ones.
@@ -60,8 +59,7 @@ func (f features) newCluster(t *testing.T) *cluster {
 
 // addLearner adds a member that never starts, and returns its mesh address.
 func (c *cluster) addLearner() string {
-	absent, err := ports.Free(2)
-	require.NoError(c.t, err)
+	absent := c.freeAddresses(2)
 	c.must("member", "add", "--mesh", absent[0], "--client", absent[1], "--no-wait")
 	return absent[0]
 }
@@ -104,9 +102,7 @@ func (f features) run(t *testing.T, release string) {
 		exit, _, _ := c.execute(c.asRoot("level", "--enable", highest)...)
 		return exit == 0
 	})
-	spawn.Eventually(c.t, "the cluster has an identity", func() bool {
-		return c.list().ClusterID != ""
-	})
+	c.awaitIdentity()
 	load.advance()
 	load.verify()
 	f.recover(t, c, load)
@@ -129,16 +125,12 @@ func (f features) recover(t *testing.T, c *cluster, load *load) {
 		next.found(2, func(replica int, dir string) {
 			require.NoError(t, os.CopyFS(dir, os.DirFS(dirs[replica])))
 		})
-		spawn.Eventually(next.t, "the cluster has an identity", func() bool {
-			return next.list().ClusterID != ""
-		})
+		next.awaitIdentity()
 		assert.NotContains(t, ids, next.list().ClusterID)
 		ids = append(ids, next.list().ClusterID)
 		next.add()
 		load.cluster = next
 		load.verify()
-		for _, p := range next.nodes {
-			p.Kill()
-		}
+		next.killAll()
 	}
 }

@@ -19,7 +19,6 @@ import (
 	"github.com/viewstamp/viewstamp/impl/client"
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/internal/harness/spawn"
-	"github.com/viewstamp/viewstamp/internal/util/ports"
 )
 
 func TestWrongUsageIsRefusedBeforeAnyConnection(t *testing.T) {
@@ -53,8 +52,7 @@ func TestChangeIsRefusedOrTakenBack(t *testing.T) {
 	c.refused("read_servers", "member", "list", "--user", "guest")
 
 	// A node that never starts stays a learner, and the cluster serves without it.
-	absent, err := ports.Free(2)
-	require.NoError(t, err)
+	absent := c.freeAddresses(2)
 	out := c.must("member", "add", "--mesh", absent[0], "--client", absent[1], "--no-wait")
 	assert.Regexp(t, `1 +learner .* no `, out)
 	assert.Contains(t, out, "waiting for node 1; start it")
@@ -117,10 +115,8 @@ func restoredName(out string) string {
 func TestNodeMovesToAnotherAddress(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t).format()
-	p := c.joiner()
-	c.must("member", "add", "--mesh", p.Mesh, "--client", p.Client)
-	free, err := ports.Free(2)
-	require.NoError(t, err)
+	p := c.add()
+	free := c.freeAddresses(2)
 	out := c.must("member", "address", "1", "--mesh", free[0], "--client", free[1])
 	assert.Contains(t, out, free[1])
 	p.Kill()
@@ -136,14 +132,10 @@ func TestNodeMovesToAnotherAddress(t *testing.T) {
 func TestNodeLearnsOfAMoveThatWasAnnouncedWhileItWasDown(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t).format()
-	for range 2 {
-		p := c.joiner()
-		c.must("member", "add", "--mesh", p.Mesh, "--client", p.Client)
-	}
-	p := c.nodes[2]
+	c.add()
+	p := c.add()
 	p.Kill()
-	free, err := ports.Free(2)
-	require.NoError(t, err)
+	free := c.freeAddresses(2)
 	c.must("member", "address", "2", "--mesh", free[0], "--client", free[1])
 	spawn.Eventually(c.t, "the node in cluster.join has stored the new address", func() bool {
 		_, out, _ := c.execute("status", "--json", c.nodes[1].admin)
@@ -161,10 +153,8 @@ func TestNodeLearnsOfAMoveThatWasAnnouncedWhileItWasDown(t *testing.T) {
 func TestAMistypedAddressCanBeCorrected(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t).format()
-	p := c.joiner()
-	c.must("member", "add", "--mesh", p.Mesh, "--client", p.Client)
-	wrong, err := ports.Free(1)
-	require.NoError(t, err)
+	p := c.add()
+	wrong := c.freeAddresses(1)
 	assert.Contains(t, c.must("member", "address", p.Mesh, "--mesh", wrong[0]), "restart node 1")
 	spawn.Eventually(c.t, "the node has stored its new address", func() bool {
 		_, out, _ := c.execute("status", "--json", p.admin)
@@ -183,13 +173,12 @@ func TestAMistypedAddressCanBeCorrected(t *testing.T) {
 func TestAClientSendsThroughAnotherNodeIfItCannotReachThePrimary(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t).format()
-	wrong, err := ports.Free(1)
-	require.NoError(t, err)
+	wrong := c.freeAddresses(1)
 	c.must("member", "address", "0", "--client", wrong[0])
 	c.must("client", "stream", "create", "load")
 	c.must("client", "topic", "create", "load", "t")
 	ctx, cancel := context.WithTimeout(t.Context(), spawn.Patience)
 	defer cancel()
-	_, err = send(ctx, c.open(client.Options{}), partition("t", 0), "x")
+	_, err := send(ctx, c.open(client.Options{}), partition("t", 0), "x")
 	require.NoError(t, err)
 }

@@ -17,7 +17,6 @@ import (
 	"github.com/viewstamp/viewstamp/impl/client"
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/internal/harness/spawn"
-	"github.com/viewstamp/viewstamp/internal/util/ports"
 )
 
 // These tests make the ordinary mistakes of an operator, on real processes.
@@ -97,8 +96,7 @@ func TestACopyOfAMembersConfigurationTakesNoPlace(t *testing.T) {
 	long(t)
 	c := grown(t)
 	load, member := c.startLoad(2), c.nodes[2]
-	elsewhere, err := ports.Free(1)
-	require.NoError(t, err)
+	elsewhere := c.freeAddresses(1)
 	copied := c.newProcess()
 	c.forget(copied)
 	copied.identity = member.identity
@@ -124,9 +122,7 @@ func TestACopyOfAMembersConfigurationTakesNoPlace(t *testing.T) {
 func TestTheCopyThatAMoveLeavesBehindTakesNoPlace(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t).formatAll(3)
-	spawn.Eventually(c.t, "the cluster has an identity", func() bool {
-		return c.list().ClusterID != ""
-	})
+	c.awaitIdentity()
 	old, moved := c.nodes[2], c.newProcess()
 	c.must("member", "address", "2", "--mesh", moved.Mesh, "--client", moved.Client)
 	old.Kill()
@@ -206,9 +202,7 @@ func TestAClientFollowsAClusterThatIsRestoredAtItsAddresses(t *testing.T) {
 	out := c.offline("backup", "restore", "--from", p.dir+".backup", p.dir)
 	p.settings = append(p.settings, "cluster.name="+restoredName(out))
 	c.start(p)
-	spawn.Eventually(c.t, "the new cluster has an identity", func() bool {
-		return c.list().ClusterID != ""
-	})
+	c.awaitIdentity()
 	assert.NotEqual(t, before, c.list().ClusterID)
 	offset, err := send(t.Context(), producer, partition("t", 0), "second")
 	require.NoError(t, err)

@@ -4,11 +4,9 @@ package membercmd_test
 
 import (
 	"encoding/binary"
-	"encoding/json"
 	"fmt"
 	"io"
 	"net"
-	"net/http"
 	"os"
 	"path/filepath"
 	"slices"
@@ -38,9 +36,7 @@ const oldGroup wire.GroupID = 1
 
 // Ops, offsets and one producer's request numbers pass 2^32, in the last two epochs.
 func TestAnOldBrokerReplacesADiskGrowsRestartsAndIsRestored(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long; make test-full runs it")
-	}
+	long(t)
 	t.Parallel()
 	young := newCluster(t).format()
 	young.must("client", "stream", "create", "load")
@@ -73,9 +69,7 @@ func TestAnOldBrokerReplacesADiskGrowsRestartsAndIsRestored(t *testing.T) {
 	producer.send(c, 5)
 	c.refused("which is the limit", "member", "remove", "0")
 
-	for _, p := range c.nodes {
-		p.Kill()
-	}
+	c.killAll()
 	for _, p := range c.nodes {
 		c.start(p)
 	}
@@ -97,9 +91,7 @@ func TestAnOldBrokerReplacesADiskGrowsRestartsAndIsRestored(t *testing.T) {
 func (c *cluster) restore(nodes int, edit func(next *cluster, dir string)) *cluster {
 	backup, next := filepath.Join(c.home, "backup"), newCluster(c.t)
 	c.must("backup", "create", backup)
-	for _, p := range c.nodes {
-		p.Kill()
-	}
+	c.killAll()
 	next.found(nodes, func(replica int, dir string) {
 		next.name = restoredName(c.offline("backup", "restore", "--from", backup, "--replica",
 			fmt.Sprint(replica), "--replicas", fmt.Sprint(nodes), dir))
@@ -109,11 +101,7 @@ func (c *cluster) restore(nodes int, edit func(next *cluster, dir string)) *clus
 }
 
 func (c *cluster) groupsAt(p *process) []node.GroupStatus {
-	response, err := http.Get("http://" + p.admin + "/status")
-	require.NoError(c.t, err)
-	var status node.Status
-	require.NoError(c.t, json.NewDecoder(response.Body).Decode(&status))
-	require.NoError(c.t, response.Body.Close())
+	status := c.status(p)
 	require.Len(c.t, status.Groups, 2)
 	return status.Groups
 }

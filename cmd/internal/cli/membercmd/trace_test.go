@@ -13,7 +13,6 @@ import (
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli/clitest"
 	"github.com/viewstamp/viewstamp/cmd/internal/cli/tracecmd"
-	"github.com/viewstamp/viewstamp/internal/util/ports"
 	"github.com/viewstamp/viewstamp/traces"
 )
 
@@ -27,13 +26,12 @@ func TestNodesRecordAcrossChangesOfMembers(t *testing.T) {
 		c.start(p)
 	}
 	node := c.newProcess()
-	c.offline("format", "--cluster", c.name, "--replica", "0", "--replicas", "1", node.dir)
+	c.formatAs(0, 1, node.dir)
 	record(node, fmt.Sprintf("name = %q\nreplica = 0\n[[replicas]]\nmesh = %q\nclient = %q\n",
 		c.name, node.Mesh, node.Client))
 	c.must("client", "stream", "create", "first")
 
-	free, err := ports.Free(1)
-	require.NoError(t, err)
+	free := c.freeAddresses(1)
 	c.must("member", "address", "0", "--mesh", free[0])
 	c.must("member", "address", "0", "--mesh", node.Mesh)
 	node.Kill()

@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
+	"github.com/viewstamp/viewstamp/cmd/internal/cli/clitest"
 	"github.com/viewstamp/viewstamp/internal/tla/prove"
 )
 
@@ -31,9 +32,7 @@ func copyFolder(t *testing.T, name string) sample {
 
 func (s sample) read(t *testing.T, file string) string {
 	t.Helper()
-	text, err := os.ReadFile(filepath.Join(string(s), file))
-	require.NoError(t, err)
-	return string(text)
+	return clitest.Read(t, filepath.Join(string(s), file))
 }
 
 func (s sample) replace(t *testing.T, file, old, replacement string) {

@@ -9,8 +9,6 @@ import (
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 	"github.com/viewstamp/viewstamp/cmd/internal/cli/clitest"
-	"github.com/viewstamp/viewstamp/internal/tla/prove"
-	"github.com/viewstamp/viewstamp/internal/tla/tlc"
 )
 
 // counterProof takes a bound of the counter, and the value that must follow 2. Only 3 is right for
@@ -37,13 +35,7 @@ EndsDueStep == TRUE
 // would reject these claims even if the prover accepted everything.
 func TestTheProverAloneRejectsFalseClaims(t *testing.T) {
 	t.Parallel()
-	_, err := prove.LocateSolver(t.Context())
-	if err == nil {
-		_, err = tlc.Locate(t.Context())
-	}
-	if err != nil && !prove.Required() {
-		t.Skipf("SKIPPED: %v", err)
-	}
+	skipWithoutTools(t)
 	for name, c := range map[string]struct {
 		bound, goal, status int
 		text                string

@@ -63,8 +63,7 @@ func flipLastBit(path string) error {
 
 func TestInspectAdoptsTheSegmentsThatANodeHasWritten(t *testing.T) {
 	t.Parallel()
-	status, stdout, stderr := program.Do(t, "inspect", withMessages(t))
-	require.Equal(t, cli.StatusPassed, status, stderr)
+	stdout, _ := program.Exits(t, cli.StatusPassed, "inspect", withMessages(t))
 	assert.Contains(t, stdout, "offsets 0 to 3")
 	assert.NotContains(t, stdout, "discard "+datadir.Segments(1))
 }
@@ -86,8 +85,7 @@ func TestBadFilesOfAGroupGetOneLineAndStayAsTheyAre(t *testing.T) {
 			directory := filepath.Join(t.TempDir(), "data")
 			require.NoError(t, os.CopyFS(directory, good))
 			each(t, directory, tc.pattern, tc.change)
-			status, stdout, stderr := program.Do(t, "inspect", directory)
-			assert.Equal(t, cli.StatusFailed, status)
+			stdout, stderr := program.Exits(t, cli.StatusFailed, "inspect", directory)
 			assert.Contains(t, stdout+stderr, tc.want)
 			// A node starts with damaged files of a partition; internal/broker/node tests their repair.
 			if repaired, _ := filepath.Match("groups/?1/*/*", tc.pattern); !repaired {
@@ -116,11 +114,10 @@ func TestANodeStartsWithADamagedPartition(t *testing.T) {
 			directory := filepath.Join(t.TempDir(), "data")
 			require.NoError(t, os.CopyFS(directory, good))
 			each(t, directory, tc.pattern, tc.change)
-			status, stdout, stderr := program.Do(t, "inspect", directory)
-			assert.Equal(t, cli.StatusFailed, status)
+			stdout, stderr := program.Exits(t, cli.StatusFailed, "inspect", directory)
 			assert.Contains(t, stdout+stderr, tc.want)
 			require.NoError(t, boot(t.TempDir(), directory))
-			status, stdout, stderr = program.Do(t, "inspect", directory)
+			status, stdout, stderr := program.Do(t, "inspect", directory)
 			assert.Equal(t, cli.StatusFailed, status, "the boot has hidden the damage: %s%s", stdout, stderr)
 		})
 	}
@@ -141,7 +138,6 @@ func TestWhatABootDoesWithoutIsNotMissed(t *testing.T) {
 	require.NoError(t, super.Write(superblock.GroupState{Group: 2, VsrState: paired}))
 	require.NoError(t, disk.Close())
 
-	status, stdout, stderr := program.Do(t, "inspect", directory)
-	assert.Equal(t, cli.StatusPassed, status, stdout+stderr)
+	program.Exits(t, cli.StatusPassed, "inspect", directory)
 	require.NoError(t, boot(t.TempDir(), directory))
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
+	"github.com/viewstamp/viewstamp/cmd/internal/cli/clitest"
 	"github.com/viewstamp/viewstamp/internal/broker/inspect"
 	"github.com/viewstamp/viewstamp/internal/storage"
 	"github.com/viewstamp/viewstamp/internal/storage/checkpoint/checkpointtest"
@@ -28,9 +29,7 @@ func golden(t *testing.T, name, got string) {
 	if *update {
 		require.NoError(t, os.WriteFile(name, []byte(got), 0o600))
 	}
-	want, err := os.ReadFile(name)
-	require.NoError(t, err)
-	assert.Equal(t, string(want), got)
+	assert.Equal(t, clitest.Read(t, name), got)
 }
 
 func TestInspectExplainsADataDirectory(t *testing.T) {
@@ -41,13 +40,11 @@ func TestInspectExplainsADataDirectory(t *testing.T) {
 	require.NoError(t, checkpointtest.Fill(disk))
 	require.NoError(t, disk.Close())
 
-	status, stdout, stderr := program.Do(t, "inspect", directory)
-	assert.Equal(t, cli.StatusPassed, status)
+	stdout, stderr := program.Exits(t, cli.StatusPassed, "inspect", directory)
 	assert.Empty(t, stderr)
 	golden(t, "inspect.txt", strings.ReplaceAll(stdout, directory, "DIR"))
 
-	status, stdout, _ = program.Do(t, "inspect", "--json", directory)
-	assert.Equal(t, cli.StatusPassed, status)
+	stdout, _ = program.Exits(t, cli.StatusPassed, "inspect --json", directory)
 	golden(t, "inspect.json", strings.ReplaceAll(stdout, directory, "DIR"))
 	decoder := json.NewDecoder(strings.NewReader(stdout))
 	var r inspect.Report
@@ -60,8 +57,7 @@ func TestInspectExplainsADataDirectory(t *testing.T) {
 			"snapshots/00000000000000000008.snapshot")
 		require.NoError(t, os.Truncate(at, 40))
 	}
-	status, stdout, _ = program.Do(t, "inspect", directory)
-	assert.Equal(t, cli.StatusFailed, status)
+	stdout, _ = program.Exits(t, cli.StatusFailed, "inspect", directory)
 	golden(t, "inspect_refused.txt", strings.ReplaceAll(stdout, directory, "DIR"))
 	assert.Equal(t, 2, strings.Count(stdout, "REFUSED"))
 }
@@ -75,8 +71,7 @@ func TestInspectNamesADirectoryOfTheLibrary(t *testing.T) {
 	require.NoError(t, statefile.Store{Disk: disk}.MarkMachine())
 	require.NoError(t, disk.Close())
 
-	status, stdout, _ := program.Do(t, "inspect", config.Dir)
-	assert.Equal(t, cli.StatusPassed, status)
+	stdout, _ := program.Exits(t, cli.StatusPassed, "inspect", config.Dir)
 	assert.Contains(t, stdout, "a node of package replicate at feature level 5")
 	assert.Contains(t, stdout, "not checked: the machine's own files")
 }
@@ -95,8 +90,7 @@ func TestInspectRefusesInOneLine(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			status, stdout, stderr := program.Do(t, strings.Fields(tc.line)...)
-			assert.Equal(t, tc.want, status)
+			stdout, stderr := program.Exits(t, tc.want, tc.line)
 			assert.Empty(t, stdout)
 			assert.Equal(t, 1, strings.Count(stderr, "\n"), stderr)
 		})

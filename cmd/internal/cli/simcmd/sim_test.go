@@ -57,22 +57,17 @@ func TestASingleScenarioShowsItsRun(t *testing.T) {
 func TestAScenarioIsRewrittenOnRequest(t *testing.T) {
 	t.Parallel()
 	path := clitest.Write(t, "mine.txt", "cluster\n----\nsomething else\n")
-	status, stdout, _ := program.Do(t, "sim", "scenario", path)
-	require.Equal(t, cli.StatusFailed, status)
+	stdout, _ := program.Exits(t, cli.StatusFailed, "sim scenario", path)
 	require.Contains(t, stdout, path+":3: expected")
-	status, _, stderr := program.Do(t, "sim", "scenario", "-update", path)
-	require.Equal(t, cli.StatusPassed, status)
+	_, stderr := program.Exits(t, cli.StatusPassed, "sim scenario -update", path)
 	require.Contains(t, stderr, "rewritten")
-	status, _, _ = program.Do(t, "sim", "scenario", path)
-	require.Equal(t, cli.StatusPassed, status)
+	program.Exits(t, cli.StatusPassed, "sim scenario", path)
 }
 
 // The README names these seeds as ones that find a stall.
 func TestTheReadmesDefectIsFound(t *testing.T) {
 	t.Parallel()
-	status, text, _ := program.Do(t,
-		strings.Fields("sim swarm --seeds 1..40 --defect narrow_repair")...)
-	require.Equal(t, cli.StatusFailed, status)
+	text, _ := program.Exits(t, cli.StatusFailed, "sim swarm --seeds 1..40 --defect narrow_repair")
 	require.Contains(t, text, "stalled")
 }
 
@@ -83,8 +78,7 @@ func TestASwarmHasWholeProcessesUnlessAFlagShapesItsCores(t *testing.T) {
 		seeds = "1..1"
 	}
 	for flags, whole := range map[string]bool{"": true, "--json": true, "--wipe": false} {
-		status, text, _ := program.Do(t, strings.Fields("sim swarm --seeds "+seeds+" "+flags)...)
-		require.Equal(t, cli.StatusPassed, status)
+		text, _ := program.Exits(t, cli.StatusPassed, "sim swarm --seeds "+seeds+" "+flags)
 		require.Contains(t, text, "sim/swarm")
 		require.Equal(t, whole, strings.Contains(text, "sim/nodes"), flags)
 	}

@@ -17,22 +17,25 @@ import (
 
 var program = clitest.With(statuscmd.Command)
 
+// serving returns the address of a server that gives each request the same answer.
+func serving(t *testing.T, body string) string {
+	t.Helper()
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		fmt.Fprint(w, body)
+	}))
+	t.Cleanup(server.Close)
+	return server.Listener.Addr().String()
+}
+
 func TestStatusNamesWhatKeepsAClusterFromBeingReady(t *testing.T) {
 	t.Parallel()
-	serving := func(body string) string {
-		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-			fmt.Fprint(w, body)
-		}))
-		t.Cleanup(server.Close)
-		return server.Listener.Addr().String()
-	}
 	nodes := []string{
-		serving(`{"replica": 0, "replicas": 3, "ready": true, "peers": [{"replica": 2}],
+		serving(t, `{"replica": 0, "replicas": 3, "ready": true, "peers": [{"replica": 2}],
 			"groups": [{"group": 1, "ready": true, "commit_min": 9, "commit_max": 9}]}`),
-		serving(`{"replica": 1, "replicas": 3, "storage_full": true, "remaining": {"groups": 1},
+		serving(t, `{"replica": 1, "replicas": 3, "storage_full": true, "remaining": {"groups": 1},
 			"groups": [{"group": 1, "not_ready": "fetching", "commit_min": 2, "commit_max": 2,
 			"place": {"stream": "s\u001b", "topic": "t"}}]}`),
-		serving("<html>"),
+		serving(t, "<html>"),
 	}
 	status, out, _ := program.Do(t, append([]string{"status", "--timeout", "1m"}, nodes...)...)
 	assert.Equal(t, cli.StatusFailed, status)
@@ -52,16 +55,12 @@ func TestStatusNamesWhatKeepsAClusterFromBeingReady(t *testing.T) {
 
 func TestStatusWarnsOfClocksAndUnstableNodesButSucceeds(t *testing.T) {
 	t.Parallel()
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-		fmt.Fprint(w, `{"replica": 0, "replicas": 1, "ready": true, "peers": [
+	address := serving(t, `{"replica": 0, "replicas": 1, "ready": true, "peers": [
 			{"replica": 1, "connected": true, "clock_offset_seconds": -3600},
 			{"replica": 2, "connected": true, "clock_offset_seconds": 5},
 			{"replica": 3, "connected": true, "clock_offset_seconds": -3, "unstable": true},
 			{"replica": 4, "connected": true, "clock_offset_seconds": 0.4}]}`)
-	}))
-	t.Cleanup(server.Close)
-	status, out, _ := program.Do(t, "status", "--timeout", "1m", server.Listener.Addr().String())
-	assert.Zero(t, status)
+	out, _ := program.Exits(t, cli.StatusPassed, "status --timeout 1m", address)
 	assert.Contains(t, out, "warning: node 0: the clock of node 1 is 1h0m0s behind this node's")
 	assert.Contains(t, out, "warning: node 0: the clock of node 2 is 5s ahead of this node's")
 	assert.Contains(t, out, "warning: node 0: node 3 keeps failing")
@@ -78,11 +77,8 @@ func TestStatusShowsReleasesLinksWithoutTLSAndAWaitingLevel(t *testing.T) {
 		`"release": "after 0.11.0", "level_wait": {"level": 7, "nodes": [0, 2]}`,
 		`"feature_level": 1`,
 	} {
-		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-			fmt.Fprintf(w, `{"replica": %d, "replicas": 3, "ready": true, %s}`, replica, fields)
-		}))
-		t.Cleanup(server.Close)
-		arguments = append(arguments, server.Listener.Addr().String())
+		body := fmt.Sprintf(`{"replica": %d, "replicas": 3, "ready": true, %s}`, replica, fields)
+		arguments = append(arguments, serving(t, body))
 	}
 	status, out, _ := program.Do(t, arguments...)
 	assert.Zero(t, status)

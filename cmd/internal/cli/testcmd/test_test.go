@@ -19,17 +19,14 @@ var program = clitest.With(testcmd.Command)
 func TestTestReportsSavesAndReplaysAFailure(t *testing.T) {
 	t.Parallel()
 	saved, page := filepath.Join(t.TempDir(), "f.json"), filepath.Join(t.TempDir(), "f.html")
-	status, out, _ := program.Do(t, "test", "--exec", clitest.IdleReplica, "--replicas", "1",
-		"--steps", "4",
-		"--save", saved, "--html", page, "--timeout", "1m")
-	require.Equal(t, cli.StatusFailed, status, out)
+	out, _ := program.Exits(t, cli.StatusFailed, "test --exec", clitest.IdleReplica, "--replicas", "1",
+		"--steps", "4", "--save", saved, "--html", page, "--timeout", "1m")
 	require.Contains(t, out, "FAILED: liveness violation (progress)")
 	require.Contains(t, out, "--timeout 1m0s --replay "+saved)
 	require.FileExists(t, page)
 
-	status, out, _ = program.Do(t, "test", "--exec", clitest.IdleReplica, "--replay", saved, "--json",
-		"--timeout", "1m")
-	require.Equal(t, cli.StatusFailed, status)
+	out, _ = program.Exits(t, cli.StatusFailed, "test --exec", clitest.IdleReplica, "--replay", saved,
+		"--json", "--timeout", "1m")
 	require.Contains(t, out, `"rule":"progress"`)
 }
 
@@ -44,23 +41,20 @@ func TestARunWithoutAFailureSaysThatItHasWrittenNoPage(t *testing.T) {
 func TestAnIgnoredRuleIsCountedAndStaysInTheCommandThatReproduces(t *testing.T) {
 	t.Parallel()
 	saved := filepath.Join(t.TempDir(), "f.json")
-	run := func(more ...string) (int, string) {
-		status, out, _ := program.Do(t, append([]string{
-			"test", "--exec", clitest.IdleReplica, "--timeout", "1m",
-		}, more...)...)
-		return status, out
+	run := func(status int, more ...string) string {
+		more = append([]string{clitest.IdleReplica, "--timeout", "1m"}, more...)
+		out, _ := program.Exits(t, status, "test --exec", more...)
+		return out
 	}
-	status, out := run("--replicas", "1", "--steps", "4", "--save", saved, "--ignore", "view-start",
-		"--ignore", "catch-up,reply-again")
-	require.Equal(t, cli.StatusFailed, status, out)
+	out := run(cli.StatusFailed, "--replicas", "1", "--steps", "4", "--save", saved,
+		"--ignore", "view-start", "--ignore", "catch-up,reply-again")
 	require.Contains(t, out, " --ignore view-start --ignore catch-up --ignore reply-again ")
 
 	// The replica commits nothing, so it cannot pass.
-	status, out = run("--replay", saved, "--ignore", "progress")
-	require.Equal(t, cli.StatusUndecided, status, out)
+	out = run(cli.StatusUndecided, "--replay", saved, "--ignore", "progress")
 	require.Contains(t, out, "unchecked:  progress: ignored; 1 of 1 runs broke it")
 	require.Contains(t, out, "no rule was broken except the ignored progress")
-	_, out = run("--replay", saved, "--ignore", "progress", "--json")
+	out = run(cli.StatusUndecided, "--replay", saved, "--ignore", "progress", "--json")
 	require.Contains(t, out, `"ignored":[{"rule":"progress","broken":1,"unjudged":0}]`)
 }
 
@@ -70,10 +64,9 @@ func TestTestReportsACrashAsAFinding(t *testing.T) {
 	// The node is stuck in seed 1, and crashes in seed 2.
 	node := strings.Replace(clitest.IdleReplica, "do ", `do case $l in *init*) run=$l;; `+
 		`*tick*) case $run in *'"seed":2'*) echo boom >&2; exit 9;; esac;; esac; `, 1)
-	status, out, _ := program.Do(t, "test", "--exec", node, "--replicas", "1", "--seeds", "1..2",
-		"--steps",
-		"4", "--keep-going", "--save", dir+"/f.json", "--html", dir+"/f.html", "--timeout", "1m")
-	require.Equal(t, cli.StatusFailed, status, out)
+	out, _ := program.Exits(t, cli.StatusFailed, "test --exec", node, "--replicas", "1", "--seeds",
+		"1..2", "--steps", "4", "--keep-going", "--save", dir+"/f.json", "--html", dir+"/f.html",
+		"--timeout", "1m")
 	for _, want := range []string{
 		"crashed on tick: the program ended (exit status 9)", "\n  boom\n", " crashed\n",
 		"fault 2 of 2", "crash (no-crash)", "liveness violation (progress)",
@@ -96,8 +89,7 @@ func TestTestRefusesBadUsageAndBrokenProcesses(t *testing.T) {
 		"expected a schedule":        {"--exec", "true", "--replay", clitest.Write(t, "f.json", "[]")},
 		`last input: {"type":"init"`: {"--exec", "exit 3"},
 	} {
-		status, _, stderr := program.Do(t, append([]string{"test"}, args...)...)
-		require.Equal(t, cli.StatusUsage, status, want)
+		_, stderr := program.Exits(t, cli.StatusUsage, "test", args...)
 		require.Contains(t, stderr, want)
 	}
 }

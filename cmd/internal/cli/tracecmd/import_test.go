@@ -17,17 +17,14 @@ func TestAnImportedLogGetsAVerdict(t *testing.T) {
 	log := clitest.Write(t, "cluster.log", "a line of another target\n"+
 		strings.Join(sample.Standard(3), "\n")+"\n")
 	out := filepath.Join(t.TempDir(), "cluster.jsonl")
-	status, stdout, stderr := program.Do(t, "trace", "import", "--from", "iggy.sim", log, "--out", out)
-	require.Equal(t, cli.StatusPassed, status, stderr)
+	stdout, _ := program.Exits(t, cli.StatusPassed, "trace import --from iggy.sim", log, "--out", out)
 	require.Contains(t, stdout, "1 foreign lines, 0 lost lines; 3 replicas, quorum 2, 2 groups")
 
-	status, stdout, stderr = program.Do(t, "trace", "conform", out)
-	require.Equal(t, cli.StatusPassed, status, stdout+stderr)
+	stdout, _ = program.Exits(t, cli.StatusPassed, "trace conform", out)
 	require.Contains(t, stdout, "could not be checked")
 	require.Contains(t, stdout, "what the trace cannot show")
 
-	status, stdout, stderr = program.Do(t, "trace", "import", "--from", "iggy.sim", log)
-	require.Equal(t, cli.StatusPassed, status, stderr)
+	stdout, stderr := program.Exits(t, cli.StatusPassed, "trace import --from iggy.sim", log)
 	require.True(t, strings.HasPrefix(stdout, `{"format":"viewstamp.trace"`), stdout)
 	require.Contains(t, stderr, "foreign lines")
 }
@@ -37,10 +34,8 @@ func TestABrokenLogIsRejectedAtItsLine(t *testing.T) {
 	place := sample.Break(sample.Standard(3), sample.ChecksumChanged)[0]
 	log := clitest.Write(t, "cluster.log", strings.Join(place.Lines, "\n")+"\n")
 	out := filepath.Join(t.TempDir(), "cluster.jsonl.zst")
-	status, _, stderr := program.Do(t, "trace", "import", "--from", "iggy.sim", log, "--out", out)
-	require.Equal(t, cli.StatusPassed, status, stderr)
-	status, stdout, _ := program.Do(t, "trace", "conform", out)
-	require.Equal(t, cli.StatusFailed, status)
+	program.Exits(t, cli.StatusPassed, "trace import --from iggy.sim", log, "--out", out)
+	stdout, _ := program.Exits(t, cli.StatusFailed, "trace conform", out)
 	require.Contains(t, stdout, "SameChecksum: args.checksum expected")
 	require.Contains(t, stdout, "known:")
 }

@@ -2,7 +2,6 @@ package tracecmd_test
 
 import (
 	"html"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -23,23 +22,19 @@ func TestEachFormOfOutputHasTheWholeAccount(t *testing.T) {
 	const store = "testdata/logs/store/"
 	conform := func(more ...string) string {
 		line := "trace conform --collect Key --spec " + store + " --map " + store + "service.toml"
-		status, stdout, stderr := program.Do(t, append(strings.Fields(line), more...)...)
-		require.Equal(t, cli.StatusPassed, status, stdout+stderr)
+		stdout, _ := program.Exits(t, cli.StatusPassed, line, more...)
 		return stdout
 	}
-	text, err := os.ReadFile(store + "service.log")
-	require.NoError(t, err)
+	text := clitest.Read(t, store+"service.log")
 	each := []string{"--each"}
 	for range 2 {
-		each = append(each, clitest.Write(t, "run.log", string(text)))
+		each = append(each, clitest.Write(t, "run.log", text))
 	}
 	log, page := each[1], filepath.Join(t.TempDir(), "run.html")
 	outputs := map[string]string{
 		"one run": conform("--html", page, log), "several runs": conform(each...),
 	}
-	drawn, err := os.ReadFile(page)
-	require.NoError(t, err)
-	outputs["page"] = html.UnescapeString(string(drawn))
+	outputs["page"] = html.UnescapeString(clitest.Read(t, page))
 
 	supplied := clitest.Checks(t, conform("--json", log))[0].Supplied
 	unchecked := lists.Filter(supplied, func(p *account.Part) bool { return p.Reason != "" })

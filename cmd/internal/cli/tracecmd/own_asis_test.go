@@ -11,7 +11,7 @@ func TestLogsAreTakenAsTheyAre(t *testing.T) {
 	t.Parallel()
 	needJava(t)
 	const store = "@store @store/"
-	for line, want := range map[string]verdict{
+	expectVerdicts(t, map[string]verdict{
 		store + "structlog.jsonl": {cli.StatusUsage, "--map can rename such lines, or skip them"},
 		store + "structlog.jsonl --map @store/skip.toml --strict": {
 			cli.StatusUsage, `found field "level"`,
@@ -26,12 +26,7 @@ func TestLogsAreTakenAsTheyAre(t *testing.T) {
 		"@bank @bank/debt.jsonl --collect Account --resume": {cli.StatusFailed, "NoDebt"},
 		store + "resume.jsonl --resume":                     {cli.StatusPassed, "assumed: first state"},
 		"@mutex @mutex/swapped-lines.jsonl":                 {cli.StatusUndecided, "--order clocks"},
-	} {
-		t.Run(line, func(t *testing.T) {
-			t.Parallel()
-			want.expect(t, "conform --spec "+line)
-		})
-	}
+	})
 }
 
 func TestAHistoryVariableDoesNotHideTheActions(t *testing.T) {

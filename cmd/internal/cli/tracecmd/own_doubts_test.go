@@ -1,13 +1,9 @@
 package tracecmd_test
 
 import (
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
-	"testing/fstest"
-
-	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 )
@@ -16,7 +12,6 @@ func TestLogsPassOnlyInTheirOwnOrderAndWithAllTheirSteps(t *testing.T) {
 	t.Parallel()
 	needJava(t)
 	passed, undecided := cli.StatusPassed, cli.StatusUndecided
-	type files = map[string]string
 	overlap := files{
 		"a.log": `+a,"@timestamp":1 -a,"@timestamp":5`, "b.log": `+b,"@timestamp":3 -b,"@timestamp":7`,
 	}
@@ -49,11 +44,7 @@ func TestLogsPassOnlyInTheirOwnOrderAndWithAllTheirSteps(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			dir, folder := t.TempDir(), fstest.MapFS{}
-			for path, words := range c.files {
-				folder[path] = lockLog(words)
-			}
-			require.NoError(t, os.CopyFS(dir, folder))
+			dir := lockLogs(t, c.files)
 			arguments := strings.ReplaceAll(filepath.FromSlash(c.arguments), "%", dir)
 			c.expect(t, "conform --spec @mutex", strings.Fields(arguments)...)
 		})
@@ -65,7 +56,7 @@ func TestAPassNeedsTheWholeSpec(t *testing.T) {
 	needJava(t)
 	passed, undecided := cli.StatusPassed, cli.StatusUndecided
 	const collect, defined = "@quorum @quorum/stranger.log --collect Node ", "@quorum --cfg Defined "
-	for line, want := range map[string]verdict{
+	expectVerdicts(t, map[string]verdict{
 		collect + "--cfg Counts":        {undecided, "--set Node="},
 		collect + "--cfg CountsNoNodes": {passed, "not checked: size of Node"},
 		defined + "@quorum/n2.log":      {undecided, "TLC cannot evaluate it"},
@@ -77,10 +68,5 @@ func TestAPassNeedsTheWholeSpec(t *testing.T) {
 		"../checkcmd/testdata/specs/shift/Shift.cfg @doubt/shift.jsonl": {undecided, "issues/1145"},
 
 		"@doubt @doubt/run.jsonl": {cli.StatusFailed, "would fit if it had other arguments"},
-	} {
-		t.Run(line, func(t *testing.T) {
-			t.Parallel()
-			want.expect(t, "conform --spec "+line)
-		})
-	}
+	})
 }

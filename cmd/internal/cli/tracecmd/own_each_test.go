@@ -1,27 +1,23 @@
 package tracecmd_test
 
 import (
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
-	"testing/fstest"
 
 	"github.com/stretchr/testify/assert"
-	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 )
 
 func TestARunIsAFileOrAFolderAsTheUserSays(t *testing.T) {
 	t.Parallel()
-	dir := t.TempDir()
-	require.NoError(t, os.CopyFS(dir, fstest.MapFS{
-		"1/a.log":     lockLog(`+a,"clock":1 -a,"clock":2`),
-		"1/b.log":     lockLog(`+b,"clock":3 -b,"clock":4`),
-		"2/a/app.log": lockLog(`+a,"clock":1 -a,"clock":3`),
-		"2/b/app.log": lockLog(`+b,"clock":2 -b,"clock":4`),
-	}))
+	dir := lockLogs(t, files{
+		"1/a.log":     `+a,"clock":1 -a,"clock":2`,
+		"1/b.log":     `+b,"clock":3 -b,"clock":4`,
+		"2/a/app.log": `+a,"clock":1 -a,"clock":3`,
+		"2/b/app.log": `+b,"clock":2 -b,"clock":4`,
+	})
 	run := func(arguments string) (int, string) {
 		line := "trace conform --spec testdata/logs/mutex " +
 			strings.ReplaceAll(filepath.FromSlash(arguments), "%", dir)

@@ -12,21 +12,29 @@ import (
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 )
 
-// lockLog returns a line for each word such as +a (a locks) or -a,"ts":3 (a unlocks).
-func lockLog(words string) *fstest.MapFile {
-	var text strings.Builder
-	for word := range strings.FieldsSeq(words) {
-		action := map[byte]string{'+': "Lock", '-': "Unlock"}[word[0]]
-		text.WriteString(`{"action":"` + action + `","args":["` + word[1:2] + `"]` + word[2:] + "}\n")
+type files = map[string]string
+
+// lockLogs returns a folder of logs. Each has a line for each of its words, such as +a (a locks) or
+// -a,"ts":3 (a unlocks).
+func lockLogs(t *testing.T, logs files) string {
+	t.Helper()
+	dir, folder := t.TempDir(), fstest.MapFS{}
+	for path, words := range logs {
+		var text strings.Builder
+		for word := range strings.FieldsSeq(words) {
+			action := map[byte]string{'+': "Lock", '-': "Unlock"}[word[0]]
+			text.WriteString(`{"action":"` + action + `","args":["` + word[1:2] + `"]` + word[2:] + "}\n")
+		}
+		folder[path] = &fstest.MapFile{Data: []byte(text.String())}
 	}
-	return &fstest.MapFile{Data: []byte(text.String())}
+	require.NoError(t, os.CopyFS(dir, folder))
+	return dir
 }
 
 func TestFilesTimesAndFlagsAreReadByStatedRules(t *testing.T) {
 	t.Parallel()
 	needJava(t)
 	passed, failed, undecided := cli.StatusPassed, cli.StatusFailed, cli.StatusUndecided
-	type files = map[string]string
 	plain, stray := files{"n1.log": "+a"}, files{"n1.log": "+a", "old/n2.txt": "+a"}
 	for name, c := range map[string]struct {
 		files files
@@ -118,11 +126,7 @@ func TestFilesTimesAndFlagsAreReadByStatedRules(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			dir, folder := t.TempDir(), fstest.MapFS{}
-			for path, words := range c.files {
-				folder[path] = lockLog(words)
-			}
-			require.NoError(t, os.CopyFS(dir, folder))
+			dir := lockLogs(t, c.files)
 			c.expect(t, "conform --spec @mutex "+c.flags, dir)
 		})
 	}
@@ -131,8 +135,7 @@ func TestFilesTimesAndFlagsAreReadByStatedRules(t *testing.T) {
 func TestALinkToALogOfTheFolderIsNotReadAgain(t *testing.T) {
 	t.Parallel()
 	needJava(t)
-	dir := t.TempDir()
-	require.NoError(t, os.CopyFS(dir, fstest.MapFS{"n1.2026-01-05.log": lockLog("+a")}))
+	dir := lockLogs(t, files{"n1.2026-01-05.log": "+a"})
 	require.NoError(t, os.Symlink("n1.2026-01-05.log", filepath.Join(dir, "current.log")))
 	verdict{cli.StatusPassed, "1 event"}.expect(t, "conform --spec @mutex --strict", dir)
 }

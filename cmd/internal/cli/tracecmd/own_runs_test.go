@@ -50,14 +50,13 @@ func TestSeveralRunsAreReportedByCause(t *testing.T) {
 	} {
 		assert.Equal(t, 1, strings.Count(text, want), "%s\n%s", want, text)
 	}
-	drawn, err := os.ReadFile(page)
-	require.NoError(t, err)
+	drawn := clitest.Read(t, page)
 	for _, want := range []string{
 		"<h1>126 runs: 84 failed, 28 passed, 14 undecided</h1>", "in 28 runs: sold has another value",
 		"in 14 runs: NoneOwed is violated", "Cause 5, in 14 runs: undecided",
 		`"text":"IsOpen == open","used":true`,
 	} {
-		assert.True(t, strings.Contains(string(drawn), want), want) //nolint:testifylint // It is long.
+		assert.True(t, strings.Contains(drawn, want), want) //nolint:testifylint // It is long.
 	}
 	_, longer := conformRuns(t, "--html "+page, 30, stockRuns...)
 	assert.Equal(t, strings.Count(text, "\n"), strings.Count(longer, "\n"), longer)

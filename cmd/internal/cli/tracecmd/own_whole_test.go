@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
-	"github.com/viewstamp/viewstamp/internal/tla/tlc"
+	"github.com/viewstamp/viewstamp/internal/tla/tlatest"
 )
 
 func needJava(t *testing.T) {
@@ -15,9 +15,7 @@ func needJava(t *testing.T) {
 	if testing.Short() {
 		t.Skip("starts Java")
 	}
-	if _, err := tlc.Locate(t.Context()); err != nil && !tlc.Required() {
-		t.Skip("SKIPPED: ", err)
-	}
+	tlatest.Tools(t)
 }
 
 type verdict struct {
@@ -28,10 +26,20 @@ type verdict struct {
 // expect runs "trace" with a line in which @ stands for the folder of the samples.
 func (want verdict) expect(t *testing.T, line string, more ...string) {
 	t.Helper()
-	words := strings.Fields("trace " + strings.ReplaceAll(line, "@", "testdata/logs/"))
-	status, stdout, stderr := program.Do(t, append(words, more...)...)
-	require.Equal(t, want.status, status, stdout+stderr)
+	line = "trace " + strings.ReplaceAll(line, "@", "testdata/logs/")
+	stdout, stderr := program.Exits(t, want.status, line, more...)
 	require.Contains(t, stdout+stderr, want.text)
+}
+
+// expectVerdicts runs "trace conform --spec" with each line.
+func expectVerdicts(t *testing.T, verdicts map[string]verdict) {
+	t.Helper()
+	for line, want := range verdicts {
+		t.Run(line, func(t *testing.T) {
+			t.Parallel()
+			want.expect(t, "conform --spec "+line)
+		})
+	}
 }
 
 func TestNoPartOfALogOrItsCfgDropsOut(t *testing.T) {
@@ -40,7 +48,7 @@ func TestNoPartOfALogOrItsCfgDropsOut(t *testing.T) {
 	const epoch = "@properties @properties/wraps.jsonl --module Epoch --cfg "
 	const store, mutex = "@store @store/", "@mutex @mutex/"
 	passed, failed, refused := cli.StatusPassed, cli.StatusFailed, cli.StatusUsage
-	for line, want := range map[string]verdict{
+	expectVerdicts(t, map[string]verdict{
 		epoch + "Action":  {failed, "wraps.jsonl:4: Bump does not fit: the state then breaks NeverGoes"},
 		epoch + "Refines": {failed, "breaks Refines (Counter.tla:4: [n' = n + 1]_n)"},
 		epoch + "InSpec":  {failed, "breaks SpecWithAlways (Epoch.tla:10: epoch > 0)"},
@@ -65,12 +73,7 @@ func TestNoPartOfALogOrItsCfgDropsOut(t *testing.T) {
 		"@empty-tuple @empty-tuple/one.jsonl":      {passed, "order: that of the file"},
 		"@forms @forms/gap3.jsonl --unlogged IncY": {cli.StatusUndecided, "add --gap 3"},
 		"@branch @branch/bad.jsonl":                {failed, "breaks the invariant Low at"},
-	} {
-		t.Run(line, func(t *testing.T) {
-			t.Parallel()
-			want.expect(t, "conform --spec "+line)
-		})
-	}
+	})
 }
 
 // answering returns a program with one answer to Init, and another to inputs that match a pattern.

@@ -13,41 +13,35 @@ import (
 
 func TestPlayShowsWhereTheHostsRefuse(t *testing.T) {
 	t.Parallel()
-	status, stdout, _ := program.Do(t, "trace", "play", "core_no_nonce")
-	require.Equal(t, cli.StatusPassed, status)
+	stdout, _ := program.Exits(t, cli.StatusPassed, "trace play core_no_nonce")
 	require.Contains(t, stdout, "23. BeginAdopt r2 view=1 op=none")
 	require.Contains(t, stdout, "The hosts refuse this step.")
 	require.Contains(t, stdout, "With the defect no_nonce, Core refuses r2 BeginAdopt")
 
-	status, _, stderr := program.Do(t, "trace", "play", "no_nonse")
-	require.Equal(t, cli.StatusUsage, status)
+	_, stderr := program.Exits(t, cli.StatusUsage, "trace play no_nonse")
 	require.Contains(t, stderr, "no_nonce")
 }
 
 func TestASavedRunPlaysAgainHoweverAnEditorHasSavedIt(t *testing.T) {
 	t.Parallel()
 	file := filepath.Join(t.TempDir(), "mine.run")
-	status, _, stderr := program.Do(t, "trace", "play", "core_volatile_view", "--save", file)
-	require.Equal(t, cli.StatusPassed, status, stderr)
+	program.Exits(t, cli.StatusPassed, "trace play core_volatile_view --save", file)
 	text, err := os.ReadFile(file)
 	require.NoError(t, err)
 	edited := "\ufeff" + strings.ReplaceAll(string(text), "\n", " \r\n")
 	require.NoError(t, os.WriteFile(file, []byte(edited), 0o600))
-	status, stdout, stderr := program.Do(t, "trace", "play", file)
-	require.Equal(t, cli.StatusPassed, status, stderr)
+	stdout, _ := program.Exits(t, cli.StatusPassed, "trace play", file)
 	require.Contains(t, stdout, "Restart r2: view=1 log_view=0 head=none")
 
 	require.NoError(t, os.WriteFile(file, append(text, "Restart r9\n"...), 0o600))
-	status, _, stderr = program.Do(t, "trace", "play", file)
-	require.Equal(t, cli.StatusUsage, status)
+	_, stderr := program.Exits(t, cli.StatusUsage, "trace play", file)
 	require.Regexp(t, `mine.run: line \d+: found "r9"`, stderr)
 }
 
 func TestPlayTakesAnIncidentsNumberAndWalks(t *testing.T) {
 	t.Parallel()
 	file := filepath.Join(t.TempDir(), "failure.run")
-	status, stdout, stderr := program.Do(t, "trace", "play", "4632", "--walks", "5", "--save", file)
-	require.Equal(t, cli.StatusPassed, status)
+	stdout, stderr := program.Exits(t, cli.StatusPassed, "trace play 4632 --walks 5 --save", file)
 	require.Contains(t, stdout, "play/iggy_4632")
 	require.Contains(t, stdout, "play/walks")
 	require.Contains(t, stderr, "was not written")

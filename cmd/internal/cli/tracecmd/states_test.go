@@ -1,7 +1,6 @@
 package tracecmd_test
 
 import (
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -24,9 +23,7 @@ func TestConformRecognisesRecordedStates(t *testing.T) {
 		if strings.HasPrefix(filepath.Base(file), "correct") {
 			want = cli.StatusPassed
 		}
-		text, err := os.ReadFile(file)
-		require.NoError(t, err)
-		saved := "\uFEFF\r\n" + strings.ReplaceAll(strings.TrimSpace(string(text)), "\n", "\r\n")
+		saved := "\uFEFF\r\n" + strings.ReplaceAll(strings.TrimSpace(clitest.Read(t, file)), "\n", "\r\n")
 		for _, path := range []string{file, clitest.Write(t, "windows.jsonl", saved)} {
 			status, out, stderr := program.Do(t, "trace", "conform", path)
 			require.Equal(t, want, status, "%s: %s%s", file, out, stderr)
@@ -36,36 +33,30 @@ func TestConformRecognisesRecordedStates(t *testing.T) {
 
 func TestAFieldOfAnotherTypeIsIgnoredWithANote(t *testing.T) {
 	t.Parallel()
-	text, err := os.ReadFile(recorded + "ack-without-body.states.jsonl")
-	require.NoError(t, err)
-	path := clitest.Write(t, "s.jsonl", strings.Replace(string(text), "[2]", `"b.1"`, 1))
-	status, out, _ := program.Do(t, "trace", "conform", path)
-	require.Equal(t, cli.StatusPassed, status)
+	text := clitest.Read(t, recorded+"ack-without-body.states.jsonl")
+	path := clitest.Write(t, "s.jsonl", strings.Replace(text, "[2]", `"b.1"`, 1))
+	out, _ := program.Exits(t, cli.StatusPassed, "trace conform", path)
 	require.Contains(t, out, `"hollow" was ignored where it was not a list of op numbers`)
 }
 
 func TestSafetyOnlyIgnoresADeviation(t *testing.T) {
 	t.Parallel()
-	text, err := os.ReadFile(recorded + "request-executed-twice.states.jsonl")
-	require.NoError(t, err)
-	path := clitest.Write(t, "s.jsonl", strings.Join(strings.Split(string(text), "\n")[:30], "\n"))
-	status, out, _ := program.Do(t, "trace", "conform", path)
-	require.Equal(t, cli.StatusFailed, status)
+	text := clitest.Read(t, recorded+"request-executed-twice.states.jsonl")
+	path := clitest.Write(t, "s.jsonl", strings.Join(strings.Split(text, "\n")[:30], "\n"))
+	out, _ := program.Exits(t, cli.StatusFailed, "trace conform", path)
 	require.Contains(t, out, ":22: deviation: replica 0 logged request b.1 as op 3")
-	status, _, _ = program.Do(t, "trace", "conform", "--safety-only", path)
-	require.Equal(t, cli.StatusPassed, status)
+	program.Exits(t, cli.StatusPassed, "trace conform --safety-only", path)
 }
 
 func TestIgnoreHidesOneDeviationAndNoViolation(t *testing.T) {
 	t.Parallel()
 	const deviates = recorded + "production/skips-hollow-op.states.jsonl"
-	status, out, _ := program.Do(t, "trace", "conform", "--ignore", "view-start", deviates)
-	require.Equal(t, cli.StatusFailed, status)
+	out, _ := program.Exits(t, cli.StatusFailed, "trace conform --ignore view-start", deviates)
 	require.Contains(t, out, "view-start: ignored; 0 of 1 runs broke it, and 1 left it unjudged")
 	require.Contains(t, out, deviates+" --ignore view-start")
 
 	both := []string{"trace", "conform", "--ignore", "execute-with-body", "--ignore", "progress"}
-	status, out, _ = program.Do(t, append(both, deviates)...)
+	status, out, _ := program.Do(t, append(both, deviates)...)
 	require.Equal(t, cli.StatusPassed, status, out)
 	require.Contains(t, out, "execute-with-body: ignored; 1 of 1 runs broke it")
 	require.Contains(t, out, "1 unjudged/progress,", "a rule's name has no singular")
@@ -76,28 +67,24 @@ func TestIgnoreHidesOneDeviationAndNoViolation(t *testing.T) {
 	require.Regexp(t, `"broken/execute-with-body": ?1`, out)
 	require.Regexp(t, `"unjudged/progress": ?1`, out)
 
-	status, out, _ = program.Do(t, "trace", "conform", "--ignore", "client-table",
+	out, _ = program.Exits(t, cli.StatusFailed, "trace conform --ignore client-table",
 		recorded+"request-executed-twice.states.jsonl")
-	require.Equal(t, cli.StatusFailed, status)
 	require.Contains(t, out, "safety violation")
 
-	status, _, stderr := program.Do(t, "trace", "conform", "--ignore", "at-most-once", deviates)
-	require.Equal(t, cli.StatusUsage, status)
+	_, stderr := program.Exits(t, cli.StatusUsage, "trace conform --ignore at-most-once", deviates)
 	require.Contains(t, stderr, "it is a rule of safety")
 }
 
 // Two replicas execute different ops. The model cannot follow a trace that begins in the middle.
 func TestATraceThatBeginsInTheMiddleIsCheckedForAgreement(t *testing.T) {
 	t.Parallel()
-	text, err := os.ReadFile(recorded + "split-brain-with-open-field.jsonl")
-	require.NoError(t, err)
-	split := strings.Replace(string(text), `"open"`, `"continues":5,"open"`, 1)
+	text := clitest.Read(t, recorded+"split-brain-with-open-field.jsonl")
+	split := strings.Replace(text, `"open"`, `"continues":5,"open"`, 1)
 	for trace, want := range map[string]int{
 		split:                                   cli.StatusFailed,
 		strings.ReplaceAll(split, `"B"`, `"A"`): cli.StatusPassed,
 		split[:strings.Index(split, `{"step":2`)]: cli.StatusUndecided,
 	} {
-		status, out, _ := program.Do(t, "trace", "conform", clitest.Write(t, "t.jsonl", trace))
-		require.Equal(t, want, status, out)
+		program.Exits(t, want, "trace conform", clitest.Write(t, "t.jsonl", trace))
 	}
 }

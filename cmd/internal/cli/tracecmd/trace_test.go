@@ -28,8 +28,7 @@ func TestVerbsThatJudgeNothingHaveJSONToo(t *testing.T) {
 		"trace gen --cfg ci-110 --cover walks --count 2 --json --out " + folder,
 		"trace show --json " + trace,
 	} {
-		status, text, _ := program.Do(t, strings.Fields(line)...)
-		require.Equal(t, cli.StatusPassed, status, line)
+		text, _ := program.Exits(t, cli.StatusPassed, line)
 		var o clitest.Report
 		require.NoError(t, json.Unmarshal([]byte(text), &o), line)
 		require.True(t, o.Passed, line)
@@ -42,8 +41,7 @@ func TestVerbsThatJudgeNothingHaveJSONToo(t *testing.T) {
 	for _, line := range []string{
 		"trace gen --goal list --json", "trace gen --cfg ci-111 --goal list --json",
 	} {
-		status, text, _ := program.Do(t, strings.Fields(line)...)
-		require.Equal(t, cli.StatusPassed, status, line)
+		text, _ := program.Exits(t, cli.StatusPassed, line)
 		var o clitest.Report
 		require.NoError(t, json.Unmarshal([]byte(text), &o), line)
 		require.True(t, slices.ContainsFunc(o.Checks, func(c runner.Check) bool {
@@ -58,8 +56,7 @@ func TestVerbsOfTracesEndByASignal(t *testing.T) {
 	folder := t.TempDir()
 	log := filepath.Join("..", "..", "..", "..", "traces", "iggysim", "testdata", "primary_crash.log")
 	trace := filepath.Join(folder, "run.jsonl")
-	status, _, _ := program.Do(t, "trace", "import", "--from", "iggy.sim", log, "--out", trace)
-	require.Equal(t, cli.StatusPassed, status)
+	program.Exits(t, cli.StatusPassed, "trace import --from iggy.sim", log, "--out", trace)
 	ended, stop := context.WithCancel(t.Context())
 	stop()
 	out := filepath.Join(folder, "out")

@@ -13,13 +13,19 @@ import (
 	"pgregory.net/rapid"
 )
 
+func mustCheck[S any, A Action](t *testing.T, m Model[S, A], o Options) *Result[S, A] {
+	t.Helper()
+	r, err := Check(t.Context(), m, o)
+	require.NoError(t, err)
+	return r
+}
+
 // The counts are those that TLC and other checkers report for the same systems.
 func TestKnownSystemsHaveTheirKnownCounts(t *testing.T) {
 	t.Parallel()
 	t.Run("jugs", func(t *testing.T) {
 		t.Parallel()
-		r, err := Check(t.Context(), jugs(), Options{})
-		require.NoError(t, err)
+		r := mustCheck(t, jugs(), Options{})
 		assert.True(t, r.Complete)
 		assert.Nil(t, r.Violation)
 		assert.Equal(t, []int{16, 96, 8}, []int{r.Distinct, r.Transitions, r.Depth})
@@ -36,8 +42,7 @@ func TestKnownSystemsHaveTheirKnownCounts(t *testing.T) {
 	for n, want := range map[int][3]int{3: {288, 1145, 11}, 5: {8832, 58145, 17}} {
 		t.Run(fmt.Sprintf("two-phase commit of %d", n), func(t *testing.T) {
 			t.Parallel()
-			r, err := Check(t.Context(), twoPhase(n, false), Options{})
-			require.NoError(t, err)
+			r := mustCheck(t, twoPhase(n, false), Options{})
 			assert.Equal(t, want, [3]int{r.Distinct, r.Transitions, r.Depth})
 			assert.True(t, r.Complete)
 			assert.Nil(t, r.Violation)
@@ -53,8 +58,7 @@ func TestBrokenInvariantsAreFoundOnAShortestPath(t *testing.T) {
 		t.Parallel()
 		m := jugs()
 		m.Always = []Property[jugsState]{neverFour()}
-		r, err := Check(t.Context(), m, Options{})
-		require.NoError(t, err)
+		r := mustCheck(t, m, Options{})
 		require.NotNil(t, r.Violation)
 		assert.False(t, r.Complete)
 		assert.Equal(t, "NeverFour", r.Violation.Property)
@@ -67,8 +71,7 @@ func TestBrokenInvariantsAreFoundOnAShortestPath(t *testing.T) {
 	})
 	t.Run("a manager that does not wait for the last one", func(t *testing.T) {
 		t.Parallel()
-		r, err := Check(t.Context(), twoPhase(3, true), Options{})
-		require.NoError(t, err)
+		r := mustCheck(t, twoPhase(3, true), Options{})
 		require.NotNil(t, r.Violation)
 		// Two prepare and are heard, the manager commits, one hears it, the third gives up.
 		assert.Len(t, r.Violation.Path, 8)
@@ -77,8 +80,7 @@ func TestBrokenInvariantsAreFoundOnAShortestPath(t *testing.T) {
 	for n := 2; n <= 5; n++ {
 		t.Run(fmt.Sprintf("%d philosophers starve after %d steps", n, n), func(t *testing.T) {
 			t.Parallel()
-			r, err := Check(t.Context(), dining(n), Options{})
-			require.NoError(t, err)
+			r := mustCheck(t, dining(n), Options{})
 			require.NotNil(t, r.Violation)
 			assert.Len(t, r.Violation.Path, n+1)
 		})
@@ -88,8 +90,7 @@ func TestBrokenInvariantsAreFoundOnAShortestPath(t *testing.T) {
 		m := jugs()
 		m.Init = func() []jugsState { return []jugsState{{}, {0, 4}} }
 		m.Always = []Property[jugsState]{neverFour()}
-		r, err := Check(t.Context(), m, Options{})
-		require.NoError(t, err)
+		r := mustCheck(t, m, Options{})
 		require.NotNil(t, r.Violation)
 		assert.Equal(t, []Step[jugsState, label]{{State: jugsState{0, 4}}}, r.Violation.Path)
 		assert.Equal(t, 1, r.Depth)
@@ -103,8 +104,7 @@ func TestAGoalThatNoStateReachesIsReported(t *testing.T) {
 		{Name: "full", Reached: func(s jugsState) bool { return s == jugsState{3, 5} }},
 		{Name: "six", Reached: func(s jugsState) bool { return s.big == 6 }},
 	}
-	r, err := Check(t.Context(), m, Options{})
-	require.NoError(t, err)
+	r := mustCheck(t, m, Options{})
 	assert.Equal(t, map[string]bool{"full": true, "six": false}, r.Goals)
 	assert.Equal(t, []string{"six"}, r.Unreached())
 }
@@ -129,8 +129,7 @@ func TestAnInvariantMayRelyOnThoseBeforeIt(t *testing.T) {
 		require.NoError(t, check(s))
 		return second(s)
 	}
-	r, err := Check(t.Context(), m, Options{Workers: 1})
-	require.NoError(t, err)
+	r := mustCheck(t, m, Options{Workers: 1})
 	require.NotNil(t, r.Violation)
 	// Once per state, and once more when the counterexample is confirmed.
 	assert.Len(t, evaluated, r.Distinct)
@@ -154,8 +153,7 @@ func TestKeepGoingFindsOneViolationPerProperty(t *testing.T) {
 		neverFour(), reached("NeverFull", jugsState{3, 5}),
 		reached("NeverSix", jugsState{0, 6}),
 	}
-	r, err := Check(t.Context(), m, Options{KeepGoing: true})
-	require.NoError(t, err)
+	r := mustCheck(t, m, Options{KeepGoing: true})
 	require.Len(t, r.Violations, 2)
 	assert.Equal(t, "NeverFull", r.Violations[0].Property)
 	assert.Len(t, r.Violations[0].Path, 3)
@@ -183,15 +181,13 @@ func TestBoundedRunsSayThatTheyAreIncomplete(t *testing.T) {
 	t.Parallel()
 	t.Run("MaxDepth visits that depth and does not expand it", func(t *testing.T) {
 		t.Parallel()
-		r, err := Check(t.Context(), doubling(), Options{MaxDepth: 5})
-		require.NoError(t, err)
+		r := mustCheck(t, doubling(), Options{MaxDepth: 5})
 		assert.Equal(t, []int{31, 30, 5}, []int{r.Distinct, r.Transitions, r.Depth})
 		assert.False(t, r.Complete)
 	})
 	t.Run("MaxStates stops midway in a level", func(t *testing.T) {
 		t.Parallel()
-		r, err := Check(t.Context(), doubling(), Options{MaxStates: 20000})
-		require.NoError(t, err)
+		r := mustCheck(t, doubling(), Options{MaxStates: 20000})
 		assert.False(t, r.Complete)
 		// 16,383 states in 14 levels, then one block of the 8,192 that wait.
 		assert.Equal(t, 16383+2*4096, r.Distinct)
@@ -210,8 +206,7 @@ func TestBoundedRunsSayThatTheyAreIncomplete(t *testing.T) {
 		}
 		var results []*Result[uint64, label]
 		for _, workers := range []int{1, 2, 4} {
-			r, err := Check(t.Context(), m, Options{MaxStates: 20000, Workers: workers})
-			require.NoError(t, err)
+			r := mustCheck(t, m, Options{MaxStates: 20000, Workers: workers})
 			r.CPUSeconds = 0
 			results = append(results, r)
 		}
@@ -221,8 +216,7 @@ func TestBoundedRunsSayThatTheyAreIncomplete(t *testing.T) {
 	})
 	t.Run("a bound that is not reached changes nothing", func(t *testing.T) {
 		t.Parallel()
-		r, err := Check(t.Context(), twoPhase(5, false), Options{MaxStates: 9000, MaxDepth: 18})
-		require.NoError(t, err)
+		r := mustCheck(t, twoPhase(5, false), Options{MaxStates: 9000, MaxDepth: 18})
 		assert.Equal(t, 8832, r.Distinct)
 		assert.True(t, r.Complete)
 	})
@@ -341,8 +335,7 @@ func TestOfManyViolationsTheSmallestKeyIsReported(t *testing.T) {
 		}},
 	}
 	for _, workers := range []int{1, 4} {
-		r, err := Check(t.Context(), m, Options{Workers: workers})
-		require.NoError(t, err)
+		r := mustCheck(t, m, Options{Workers: workers})
 		require.NotNil(t, r.Violation)
 		// Keys are decimal numbers, so of 8192..16383 the first in byte order is 10000.
 		assert.Equal(t, uint64(10000), r.Violation.Path[13].State, "%d workers", workers)
@@ -365,13 +358,11 @@ func TestOfManyViolationsTheSmallestKeyIsReported(t *testing.T) {
 
 func TestResultFitsInOneLine(t *testing.T) {
 	t.Parallel()
-	r, err := Check(t.Context(), twoPhase(3, true), Options{})
-	require.NoError(t, err)
+	r := mustCheck(t, twoPhase(3, true), Options{})
 	line := r.String()
 	assert.True(t, strings.HasPrefix(line, "two_phase_3: Consistent violated in 8 states; "), line)
 	assert.NotContains(t, line, "\n")
-	tree, err := Check(t.Context(), doubling(), Options{MaxDepth: 2})
-	require.NoError(t, err)
+	tree := mustCheck(t, doubling(), Options{MaxDepth: 2})
 	assert.Contains(t, tree.String(),
 		"no violation, incomplete; 3 distinct states, 2 transitions, depth 2")
 }

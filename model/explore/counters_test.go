@@ -54,12 +54,10 @@ func renameCounters(s [3]int, to []int) (t [3]int) {
 
 func TestSymmetryShrinksTheSearchAndKeepsRealCounterexamples(t *testing.T) {
 	t.Parallel()
-	r, err := Check(t.Context(), Symmetric(threeCounters(9), 3, renameCounters), Options{})
-	require.NoError(t, err)
+	r := mustCheck(t, Symmetric(threeCounters(9), 3, renameCounters), Options{})
 	assert.Equal(t, 20, r.Distinct, "the multisets of 3 from 4 values, instead of 64 states")
 
-	r, err = Check(t.Context(), Symmetric(threeCounters(2), 3, renameCounters), Options{})
-	require.NoError(t, err)
+	r = mustCheck(t, Symmetric(threeCounters(2), 3, renameCounters), Options{})
 	assert.Equal(t, []string{"Increment(0)", "Increment(0)"}, Labels(r.Violation.Path))
 	assert.Equal(t, "counter 0", r.Violation.Reason)
 
@@ -67,7 +65,7 @@ func TestSymmetryShrinksTheSearchAndKeepsRealCounterexamples(t *testing.T) {
 	lopsided.Always[0].Check = func(s [3]int) error {
 		return map[bool]error{true: errors.New("the last")}[s[2] > 0]
 	}
-	_, err = Check(t.Context(), Symmetric(lopsided, 3, renameCounters), Options{})
+	_, err := Check(t.Context(), Symmetric(lopsided, 3, renameCounters), Options{})
 	assert.ErrorContains(t, err, "not symmetric")
 }
 
@@ -101,8 +99,7 @@ func TestSimulationFindsAndShrinksAViolation(t *testing.T) {
 func TestITFIsReadBackOnlyIfTheModelFollows(t *testing.T) {
 	t.Parallel()
 	m := threeCounters(2)
-	r, err := Check(t.Context(), m, Options{})
-	require.NoError(t, err)
+	r := mustCheck(t, m, Options{})
 	var text bytes.Buffer
 	require.NoError(t, WriteITF(&text, "C.tla", m, r.Violation.Path))
 	path, err := ReadITF(strings.NewReader(text.String()), m)

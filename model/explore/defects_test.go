@@ -18,14 +18,12 @@ func TestADeadlockIsAStateWithoutASuccessorThatIsNotFinal(t *testing.T) {
 	m := threeCounters(9)
 	for _, m := range []triple{m, Symmetric(m, 3, renameCounters)} {
 		m.Always = []Property[[3]int]{NoDeadlock(m)}
-		r, err := Check(t.Context(), m, Options{})
-		require.NoError(t, err)
+		r := mustCheck(t, m, Options{})
 		assert.Len(t, r.Violation.Path, 10)
 
 		m.Final = func(s [3]int) bool { return s == [3]int{3, 3, 3} }
 		m.Always = []Property[[3]int]{NoDeadlock(m)}
-		r, err = Check(t.Context(), m, Options{})
-		require.NoError(t, err)
+		r = mustCheck(t, m, Options{})
 		assert.Nil(t, r.Violation)
 		assert.Contains(t, r.String(), "1 states without a successor")
 	}

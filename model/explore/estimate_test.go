@@ -34,10 +34,9 @@ func TestAnEstimateOfABellIsItsArea(t *testing.T) {
 func TestProgressEstimatesTheStates(t *testing.T) {
 	t.Parallel()
 	var seen []Progress
-	r, err := Check(t.Context(), twoPhase(6, false), Options{
+	r := mustCheck(t, twoPhase(6, false), Options{
 		Progress: func(p Progress) { seen = append(seen, p) },
 	})
-	require.NoError(t, err)
 	require.Len(t, seen, r.Depth+1)
 	half := 0
 	for _, p := range seen {

@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -108,11 +109,7 @@ func TestAnyChangeChangesTheDigest(t *testing.T) {
 			d.edges[i%len(d.edges)].to = "extra"
 		},
 	}
-	names := []string{}
-	for name := range bends {
-		names = append(names, name)
-	}
-	slices.Sort(names)
+	names := slices.Sorted(maps.Keys(bends))
 	rapid.Check(t, func(t *rapid.T) {
 		d := drawDrawing(t)
 		bent := drawing{slices.Clone(d.states), slices.Clone(d.edges)}

@@ -61,6 +61,5 @@ func TestITFRefusesATextThatBreaksTheGrammar(t *testing.T) {
 	} {
 		assert.ErrorContains(t, write(bad), "state 1", bad)
 	}
-	m.Canonical = func(dst []byte, s string) []byte { return append(dst, s...) }
 	assert.Error(t, WriteITF(brokenPipe{}, "Text.tla", m, []Step[string, label]{{State: `["x":1]`}}))
 }

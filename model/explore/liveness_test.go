@@ -139,17 +139,11 @@ func TestLivenessAgreesWithTheDefinition(t *testing.T) {
 		p := leadsTo(flags("from"), flags("to"))
 		fair := pushIsFair()
 		found, err := CheckLiveness(context.Background(), z.model(false), fair, []LeadsTo[int]{p}, 0)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if live := liveByDefinition(z, fair, p); live != (found.Violation == nil) {
-			t.Fatalf("by definition %v, found %+v", live, found.Violation)
-		}
+		require.NoError(t, err)
+		require.Equal(t, liveByDefinition(z, fair, p), found.Violation == nil, "%+v", found.Violation)
 		if found.Violation != nil {
 			broken++
-			if reason := z.notFairLasso(found.Violation, fair, p); reason != "" {
-				t.Fatalf("%s: %+v", reason, found.Violation)
-			}
+			require.Empty(t, z.notFairLasso(found.Violation, fair, p), "%+v", found.Violation)
 		}
 	})
 }
@@ -239,9 +233,7 @@ func TestFairCycleIsFoundIfAndOnlyIfThereIsOne(t *testing.T) {
 		z := drawMaze(t, 7, 14)
 		fair := pushIsFair()
 		cycle, err := FairCycle(context.Background(), z.model(false), fair, 0)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		pushes := maze{initial: z.initial, out: make([][]arrow, len(z.out))}
 		for s, out := range z.out {
 			for _, a := range out {
@@ -257,18 +249,14 @@ func TestFairCycleIsFoundIfAndOnlyIfThereIsOne(t *testing.T) {
 				exists = exists || d > 0 && back[s]
 			}
 		}
-		if exists != (cycle != nil) {
-			t.Fatalf("there is one: %v, found %v", exists, cycle)
-		}
+		require.Equal(t, exists, cycle != nil, "found %v", cycle)
 		if cycle == nil {
 			return
 		}
 		cycles++
 		at := cycle[len(cycle)-1].State
 		for _, step := range cycle {
-			if !slices.Contains(pushes.out[at], arrow{step.Action, step.State}) {
-				t.Fatalf("%v is no cycle", cycle)
-			}
+			require.Contains(t, pushes.out[at], arrow{step.Action, step.State}, "%v is no cycle", cycle)
 			at = step.State
 		}
 	})

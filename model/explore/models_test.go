@@ -1,6 +1,7 @@
 package explore
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 )
@@ -170,14 +171,7 @@ func consistent(s twoPhaseState) error {
 	return nil
 }
 
-func allAre(rm []uint8, want uint8) bool {
-	for _, r := range rm {
-		if r != want {
-			return false
-		}
-	}
-	return true
-}
+func allAre(rm []uint8, want uint8) bool { return bytes.Count(rm, []byte{want}) == len(rm) }
 
 // diningState is what each of up to 8 philosophers holds: 0 nothing, 1 the left
 // fork, 2 both.

@@ -15,8 +15,7 @@ func TestPrintShowsOnlyWhatChanged(t *testing.T) {
 	t.Parallel()
 	m := jugs()
 	m.Always = []Property[jugsState]{neverFour()}
-	r, err := Check(t.Context(), m, Options{})
-	require.NoError(t, err)
+	r := mustCheck(t, m, Options{})
 	var b bytes.Buffer
 	require.NoError(t, Print(&b, m, r.Violation))
 	assert.Equal(t, `jugs: NeverFour is violated in state 7: the big jug holds 4

@@ -48,27 +48,20 @@ func TestRefineAgreesWithTheDefinition(t *testing.T) {
 		image := rapid.SliceOfN(state, len(concrete.out), len(concrete.out)).Draw(t, "image")
 		found, err := Refine(context.Background(), concrete.model(true), abstract.model(true),
 			func(s int) int { return image[s] }, Options{Workers: rapid.IntRange(1, 3).Draw(t, "w")})
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		want := lengthByDefinition(concrete, abstract, image)
 		v := found.Violation
 		if v == nil {
 			refined++
-			if want != 0 {
-				t.Fatalf("found nothing, by definition %d states", want)
-			}
+			require.Zero(t, want, "found nothing")
 			return
 		}
 		broken++
-		if want != len(v.Path) || !concrete.isPath(v.Path) {
-			t.Fatalf("by definition %d states, found %v", want, v.Path)
-		}
-		if last := v.Path[len(v.Path)-1].State; v.To != image[last] {
-			t.Fatalf("state %d is seen as %d, not as %d", last, image[last], v.To)
-		}
-		if n := len(v.Path); n > 1 && v.From != image[v.Path[n-2].State] {
-			t.Fatalf("state %d is not seen as %d", v.Path[n-2].State, v.From)
+		require.Len(t, v.Path, want)
+		require.True(t, concrete.isPath(v.Path), "%v", v.Path)
+		require.Equal(t, image[v.Path[want-1].State], v.To)
+		if want > 1 {
+			require.Equal(t, image[v.Path[want-2].State], v.From)
 		}
 	})
 }

@@ -26,8 +26,9 @@ func interruptAfter(
 	m Model[twoPhaseState, label], calls int, cancel func(),
 ) Model[twoPhaseState, label] {
 	next := m.Next
+	var made atomic.Int64
 	m.Next = func(s twoPhaseState, yield func(label, twoPhaseState)) {
-		if calls--; calls == 0 {
+		if made.Add(1) == int64(calls) {
 			cancel()
 		}
 		next(s, yield)
@@ -81,25 +82,15 @@ func TestAResumedSearchEndsLikeOneThatWasNeverInterrupted(t *testing.T) {
 // Several workers leave their chunks half done as well.
 func TestAResumedSearchOfSeveralWorkersHasTheSameFigures(t *testing.T) {
 	t.Parallel()
-	want, err := Check(t.Context(), twoPhase(5, false), Options{})
-	require.NoError(t, err)
-	for _, after := range []int64{1, 700, 4000, 8000} {
+	want := mustCheck(t, twoPhase(5, false), Options{})
+	for _, after := range []int{1, 700, 4000, 8000} {
 		file := filepath.Join(t.TempDir(), "search")
 		ctx, cancel := context.WithCancel(t.Context())
-		m := twoPhase(5, false)
-		next := m.Next
-		var calls atomic.Int64
-		m.Next = func(s twoPhaseState, yield func(label, twoPhaseState)) {
-			if calls.Add(1) == after {
-				cancel()
-			}
-			next(s, yield)
-		}
+		m := interruptAfter(twoPhase(5, false), after, cancel)
 		r, err := Check(ctx, m, Options{Workers: 3, SaveTo: file})
 		require.NoError(t, err)
 		require.True(t, r.Saved)
-		r, err = Check(t.Context(), m, Options{Workers: 3, ResumeFrom: file})
-		require.NoError(t, err)
+		r = mustCheck(t, m, Options{Workers: 3, ResumeFrom: file})
 		assert.Equal(t, withoutCost(want), withoutCost(r))
 	}
 }
@@ -107,8 +98,7 @@ func TestAResumedSearchOfSeveralWorkersHasTheSameFigures(t *testing.T) {
 // Bounds leave a search that goes on without them, with any number of workers.
 func TestABoundedSearchGoesOnWithoutItsBound(t *testing.T) {
 	t.Parallel()
-	want, err := Check(t.Context(), twoPhase(5, false), Options{})
-	require.NoError(t, err)
+	want := mustCheck(t, twoPhase(5, false), Options{})
 	for name, bounded := range map[string]Options{
 		"states": {MaxStates: 3000, Workers: 2}, "depth": {MaxDepth: 9, Workers: 2},
 		"one level": {MaxDepth: 1, Workers: 1},
@@ -117,12 +107,10 @@ func TestABoundedSearchGoesOnWithoutItsBound(t *testing.T) {
 			t.Parallel()
 			file := filepath.Join(t.TempDir(), "search")
 			bounded.SaveTo = file
-			r, err := Check(t.Context(), twoPhase(5, false), bounded)
-			require.NoError(t, err)
+			r := mustCheck(t, twoPhase(5, false), bounded)
 			require.True(t, r.Saved)
 			require.Less(t, r.Distinct, want.Distinct)
-			r, err = Check(t.Context(), twoPhase(5, false), Options{ResumeFrom: file, Workers: 2})
-			require.NoError(t, err)
+			r = mustCheck(t, twoPhase(5, false), Options{ResumeFrom: file, Workers: 2})
 			assert.Equal(t, withoutCost(want), withoutCost(r))
 			files, err := filepath.Glob(file + "*")
 			require.NoError(t, err)
@@ -142,14 +130,12 @@ func TestAMemoryLimitEndsTheSearchAndLeavesItResumable(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, StopMemory, stop)
 	require.NoError(t, s.save(file))
-	r, err := Check(t.Context(), twoPhase(5, false), Options{ResumeFrom: file})
-	require.NoError(t, err)
+	r := mustCheck(t, twoPhase(5, false), Options{ResumeFrom: file})
 	assert.Equal(t, 8832, r.Distinct)
 	assert.True(t, r.Complete)
 	assert.Positive(t, memoryUsed())
 	// A limit that the process is beyond already.
-	r, err = Check(t.Context(), twoPhase(5, false), Options{MemoryMax: 1})
-	require.NoError(t, err)
+	r = mustCheck(t, twoPhase(5, false), Options{MemoryMax: 1})
 	assert.Equal(t, StopMemory, r.Stop)
 	assert.False(t, r.Complete)
 	assert.Equal(t, 1, r.Waiting)
@@ -158,10 +144,9 @@ func TestAMemoryLimitEndsTheSearchAndLeavesItResumable(t *testing.T) {
 func saveSome(t *testing.T) string {
 	t.Helper()
 	file := filepath.Join(t.TempDir(), "search")
-	r, err := Check(t.Context(), twoPhase(4, false), Options{
+	r := mustCheck(t, twoPhase(4, false), Options{
 		MaxDepth: 5, SaveTo: file, Identity: "a",
 	})
-	require.NoError(t, err)
 	require.True(t, r.Saved)
 	return file
 }

@@ -1,11 +1,11 @@
 package explore
 
 import (
+	"sync"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
-	"golang.org/x/sync/errgroup"
 	"pgregory.net/rapid"
 )
 
@@ -40,19 +40,18 @@ func TestVisitedCountsAStateOnceWhenWorkersRace(t *testing.T) {
 	const states, workers = 20000, 4
 	v := newVisited()
 	var fresh [workers]int
-	var group errgroup.Group
+	var group sync.WaitGroup
 	for w := range workers {
-		group.Go(func() error {
+		group.Go(func() {
 			for i := range uint64(states) {
 				fp := (i + 1) * 0x9e3779b97f4a7c15
 				if v.insert(slot{fp: fp, parent: uint64(10 - w), depth: 2}) {
 					fresh[w]++
 				}
 			}
-			return nil
 		})
 	}
-	require.NoError(t, group.Wait())
+	group.Wait()
 	assert.Equal(t, states, fresh[0]+fresh[1]+fresh[2]+fresh[3])
 	for i := range uint64(states) {
 		fp := (i + 1) * 0x9e3779b97f4a7c15

@@ -4,6 +4,8 @@ import (
 	"context"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/viewstamp/viewstamp/model/explore"
 )
 
@@ -15,9 +17,7 @@ func BenchmarkSearch(b *testing.B) {
 	for b.Loop() {
 		result, err := explore.Check(context.Background(), Model(bound(1, 2, 0, Walk)),
 			explore.Options{Workers: 1})
-		if err != nil {
-			b.Fatal(err)
-		}
+		require.NoError(b, err)
 		distinct += result.Distinct
 	}
 	b.ReportMetric(float64(distinct)/b.Elapsed().Seconds(), "states/s")

@@ -1,6 +1,7 @@
 package vsr
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -56,10 +57,7 @@ func TestCanonicalText(t *testing.T) {
 func TestCanonicalTextSortsNumbersAsTexts(t *testing.T) {
 	t.Parallel()
 	c := bound(Unbounded, Unbounded, 0, Walk)
-	s := Init(c)
-	for range 11 {
-		s = take(t, c, s, "ClientRequest(0)")
-	}
+	s := follow(t, c, slices.Repeat([]string{"ClientRequest(0)"}, 11)...)
 	for range 10 {
 		s = take(t, c, s, "StartViewChange(1)")
 	}

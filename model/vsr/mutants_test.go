@@ -123,11 +123,7 @@ func TestLongestLogLosesAnAcknowledgedOp(t *testing.T) {
 		"CommitAgree: op 1: r2 has 1.0.1, acknowledged is 1.1.3")
 
 	// The correct merge keeps the log of the higher log view.
-	clean := c.Clean()
-	s = Init(clean)
-	for _, label := range longestLog[:16] {
-		s = take(t, clean, s, label)
-	}
+	s = follow(t, c.Clean(), longestLog[:16]...)
 	assert.Equal(t, "<1.1.3> commit 0", s.Merged(2).String())
 }
 

@@ -3,6 +3,7 @@ package vsr
 import (
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -74,13 +75,7 @@ func same(c *Config, random *rand.Rand, full, low State, n Op, restarts bool) st
 		ofFull, ofLow := successors(c, &full, 0), successors(c, &low, n)
 		steps := sorted(c, &full)
 		if !restarts { // A restart is what low cannot take.
-			kept := steps[:0]
-			for _, step := range steps {
-				if step.label[0:7] != "Restart" {
-					kept = append(kept, step)
-				}
-			}
-			steps = kept
+			steps = slices.DeleteFunc(steps, func(s successor) bool { return s.label[0:7] == "Restart" })
 		}
 		if len(steps) == 0 {
 			return ""
@@ -127,12 +122,8 @@ func TestAStateWithoutItsHistoryTakesTheSameSteps(t *testing.T) {
 	t.Parallel()
 	told, tried := 0, 0
 	for seed := range uint64(100) {
-		//nolint:forbidigo // Seeded: each walk is the same on every run.
-		random := rand.New(rand.NewPCG(seed, 1))
-		c := Config{
-			N: 1 + int(seed%3), Drivers: Walk,
-			MaxRequest: Unbounded, MaxView: Unbounded, MaxCrash: Unbounded,
-		}
+		random := newRandom(seed)
+		c := of(1+int(seed%3), bound(Unbounded, Unbounded, Unbounded, Walk))
 		s, found := settledWalk(&c, random)
 		if !found {
 			continue

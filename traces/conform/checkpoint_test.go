@@ -43,8 +43,7 @@ func TestRunsWithCheckpointsConform(t *testing.T) {
 	checkpoints, installs := 0, 0
 	for seed := range uint64(24) {
 		trace := compacted(t, seed)
-		report, err := conform.Trace(trace)
-		require.NoError(t, err)
+		report := reportOf(t, trace)
 		require.True(t, report.Passed(), "seed %d: %v", seed, report.Mismatch)
 		require.Equal(t, len(trace.Events), report.Events)
 		checkpoints += report.Checkpoints
@@ -114,8 +113,7 @@ func TestAnAlteredCheckpointIsRejectedAtItsLine(t *testing.T) {
 				at = first(trace, tc.action)
 			}
 			tc.change(&trace.Events[at])
-			report, err := conform.Trace(trace)
-			require.NoError(t, err)
+			report := reportOf(t, trace)
 			require.NotNil(t, report.Mismatch, "seed %d, event %d", seed-1, at+1)
 			assert.Equal(t, at+2, report.Mismatch.Line, "%v", report.Mismatch)
 			assert.Contains(t, report.Mismatch.String(), tc.want)
@@ -169,8 +167,7 @@ func TestARestartBelowTheCheckpointIsRejected(t *testing.T) {
 		}
 		trace.Events[at].After.CommitMin--
 		trace.Events[at].After.CommitMax--
-		report, err := conform.Trace(trace)
-		require.NoError(t, err)
+		report := reportOf(t, trace)
 		require.NotNil(t, report.Mismatch)
 		assert.Equal(t, at+2, report.Mismatch.Line)
 		return
@@ -230,8 +227,7 @@ func TestCheckpointsThatTheHeaderDoesNotNameAreRejected(t *testing.T) {
 			continue
 		}
 		trace.Header.Checkpoints = false
-		report, err := conform.Trace(trace)
-		require.NoError(t, err)
+		report := reportOf(t, trace)
 		require.NotNil(t, report.Mismatch)
 		assert.LessOrEqual(t, report.Mismatch.Step, at+1)
 		return

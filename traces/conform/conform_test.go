@@ -65,8 +65,7 @@ func TestRecordedRunsConform(t *testing.T) {
 			t.Parallel()
 			for seed := range uint64(10) {
 				trace := recording(t, sim.Options{Seed: seed, Ticks: 1500, Faults: faults})
-				report, err := conform.Trace(trace)
-				require.NoError(t, err)
+				report := reportOf(t, trace)
 				require.True(t, report.Passed(), "seed %d: %v", seed, report.Mismatch)
 				require.Equal(t, len(trace.Events), report.Events)
 			}
@@ -85,8 +84,7 @@ func TestWalksOfTheModelConform(t *testing.T) {
 		walks, err := generate.Walks(config, 1, 5, 120, generate.Options{})
 		require.NoError(t, err)
 		for _, trace := range walks {
-			report, err := conform.Trace(trace)
-			require.NoError(t, err)
+			report := reportOf(t, trace)
 			require.True(t, report.Passed(), "%d replicas: %v", replicas, report.Mismatch)
 			require.Equal(t, 120, report.Events)
 		}
@@ -143,8 +141,7 @@ func TestAChangedFieldIsRejectedAtItsLine(t *testing.T) {
 			require.NotEmpty(t, places)
 			at := places[len(places)/2]
 			change(&trace.Events[at])
-			report, err := conform.Trace(trace)
-			require.NoError(t, err)
+			report := reportOf(t, trace)
 			require.NotNil(t, report.Mismatch)
 			require.Equal(t, at+1, report.Mismatch.Step)
 			require.Equal(t, at+2, report.Mismatch.Line, "the header is line 1")
@@ -177,16 +174,13 @@ func TestAChangedArgumentIsRejectedAtItsLine(t *testing.T) {
 		t.Run(action, func(t *testing.T) {
 			t.Parallel()
 			base := recording(t, sim.Options{Seed: 4, Ticks: 3000, Faults: sim.FaultsHeavy})
-			at := slices.IndexFunc(base.Events, func(e traces.Event) bool {
-				return e.Action == action
-			})
+			at := first(base, action)
 			require.GreaterOrEqual(t, at, 0, "the run has no %s", action)
 			for i, change := range changes {
 				trace := *base
 				trace.Events = slices.Clone(base.Events)
 				change(&trace.Events[at])
-				report, err := conform.Trace(&trace)
-				require.NoError(t, err)
+				report := reportOf(t, &trace)
 				require.NotNil(t, report.Mismatch, "change %d", i)
 				require.Equal(t, at+2, report.Mismatch.Line, "change %d", i)
 			}
@@ -206,8 +200,7 @@ func TestADroppedEventIsRejected(t *testing.T) {
 		}
 		trace.Events = append(append([]traces.Event{}, base.Events[:at]...), base.Events[at+1:]...)
 		renumber(&trace)
-		report, err := conform.Trace(&trace)
-		require.NoError(t, err)
+		report := reportOf(t, &trace)
 		require.NotNil(t, report.Mismatch, "without event %d: %s", at+1,
 			traces.Describe(base.Events[at]))
 		require.Greater(t, report.Mismatch.Step, at, "not before the place of the dropped event")
@@ -242,8 +235,7 @@ func TestSwappedEventsAreRejected(t *testing.T) {
 		trace.Events = append([]traces.Event{}, base.Events...)
 		trace.Events[at], trace.Events[at+1] = b, a
 		renumber(&trace)
-		report, err := conform.Trace(&trace)
-		require.NoError(t, err)
+		report := reportOf(t, &trace)
 		require.NotNil(t, report.Mismatch, "swapped at event %d", at+1)
 		require.Equal(t, at+1, report.Mismatch.Step)
 	}
@@ -263,8 +255,7 @@ func TestRunsOfADefectiveCoreDoNotConform(t *testing.T) {
 				trace := recording(t, sim.Options{
 					Seed: seed, Ticks: 1500, Faults: sim.FaultsSwarm, Defects: defect,
 				})
-				report, err := conform.Trace(trace)
-				require.NoError(t, err)
+				report := reportOf(t, trace)
 				if !report.Passed() {
 					require.NotEmpty(t, report.Mismatch.Nearest)
 					return
@@ -288,10 +279,19 @@ func TestARestartWithAnAbsurdHeadIsRejected(t *testing.T) {
 				},
 			}},
 		}
-		report, err := conform.Trace(trace)
-		require.NoError(t, err)
-		require.Equal(t, head <= 1024, report.Passed(), "head %d", head)
+		require.Equal(t, head <= 1024, reportOf(t, trace).Passed(), "head %d", head)
 	}
+}
+
+// conforming reads a trace, and requires that all its events are explained.
+func conforming(t *testing.T, path string) *traces.Trace {
+	t.Helper()
+	trace, err := traces.ReadFile(t.Context(), path)
+	require.NoError(t, err)
+	report := reportOf(t, trace)
+	require.True(t, report.Passed(), "%v", report.Mismatch)
+	require.Len(t, trace.Events, report.Events)
+	return trace
 }
 
 // A new primary fetched a body for its merged log and died; later it adopted a log that has the op,
@@ -299,53 +299,30 @@ func TestARestartWithAnAbsurdHeadIsRejected(t *testing.T) {
 // processes.
 func TestABodyFetchedForAMergedLogMayBeAdoptedUnseen(t *testing.T) {
 	t.Parallel()
-	trace, err := traces.ReadFile(t.Context(), "testdata/fetched_body_is_adopted_unseen.jsonl.zst")
-	require.NoError(t, err)
-	report, err := conform.Trace(trace)
-	require.NoError(t, err)
-	require.True(t, report.Passed(), "%v", report.Mismatch)
-	require.Len(t, trace.Events, report.Events)
-
+	trace := conforming(t, "testdata/fetched_body_is_adopted_unseen.jsonl.zst")
 	last := &trace.Events[len(trace.Events)-1]
 	require.Equal(t, []uint64{6, 8, 9}, last.After.Hollow)
 	last.After.Hollow = []uint64{6, 8} // the merged log had no op 9
-	report, err = conform.Trace(trace)
-	require.NoError(t, err)
-	require.False(t, report.Passed())
+	require.False(t, reportOf(t, trace).Passed())
 }
 
 // A primary-elect crashed before it reported a body. In a later view change it adopted a merged log
 // with that body, and crashed before it reported that either.
 func TestAPrimaryElectMayAdoptAnUnseenBodyUnseen(t *testing.T) {
 	t.Parallel()
-	trace, err := traces.ReadFile(t.Context(), "testdata/fetched_body_is_elected_unseen.jsonl.zst")
-	require.NoError(t, err)
-	report, err := conform.Trace(trace)
-	require.NoError(t, err)
-	require.True(t, report.Passed(), "%v", report.Mismatch)
-
+	trace := conforming(t, "testdata/fetched_body_is_elected_unseen.jsonl.zst")
 	trace.Events[len(trace.Events)-1].After.Hollow = []uint64{20} // No view starts without a body.
-	report, err = conform.Trace(trace)
-	require.NoError(t, err)
-	require.False(t, report.Passed())
+	require.False(t, reportOf(t, trace).Passed())
 }
 
 // A backup crashed after it had installed a checkpoint and stored a prepare, and before it had
 // reported either.
 func TestACrashMayHideAnInstallAndAPrepare(t *testing.T) {
 	t.Parallel()
-	trace, err := traces.ReadFile(t.Context(), "testdata/install_and_prepare_unseen.jsonl.zst")
-	require.NoError(t, err)
-	report, err := conform.Trace(trace)
-	require.NoError(t, err)
-	require.True(t, report.Passed(), "%v", report.Mismatch)
-	require.Len(t, trace.Events, report.Events)
-
+	trace := conforming(t, "testdata/install_and_prepare_unseen.jsonl.zst")
 	last := &trace.Events[len(trace.Events)-1].After
 	last.CommitMin, last.CommitMax = 36, 36 // The checkpoint was that of op 35.
-	report, err = conform.Trace(trace)
-	require.NoError(t, err)
-	require.False(t, report.Passed())
+	require.False(t, reportOf(t, trace).Passed())
 }
 
 func TestTracesThatCannotBeCheckedAreRefused(t *testing.T) {
@@ -411,8 +388,7 @@ func TestManyGroupsAreCheckedEachForItself(t *testing.T) {
 		}))
 	}
 	trace := grouped(all...)
-	report, err := conform.Trace(trace)
-	require.NoError(t, err)
+	report := reportOf(t, trace)
 	require.True(t, report.Passed(), "%v", report.Mismatch)
 	require.Equal(t, 3, report.Groups)
 	require.Greater(t, report.Compared, report.Fields/2)
@@ -422,8 +398,7 @@ func TestManyGroupsAreCheckedEachForItself(t *testing.T) {
 		return e.Group == "b" && e.After.Equal(all[1].Events[places[len(places)/2]].After)
 	})
 	trace.Events[at].After.CommitMin += 3
-	report, err = conform.Trace(trace)
-	require.NoError(t, err)
+	report = reportOf(t, trace)
 	require.NotNil(t, report.Mismatch)
 	require.Equal(t, trace.Events[at].Line(), report.Mismatch.Line)
 }

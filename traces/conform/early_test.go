@@ -1,7 +1,6 @@
 package conform_test
 
 import (
-	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -10,7 +9,6 @@ import (
 	"github.com/viewstamp/viewstamp/internal/runtime/record"
 	"github.com/viewstamp/viewstamp/internal/sim"
 	"github.com/viewstamp/viewstamp/traces"
-	"github.com/viewstamp/viewstamp/traces/conform"
 )
 
 // R23: the header decides which of the two orders of sending and storing the model accepts.
@@ -30,16 +28,12 @@ func TestEarlyPreparesConformOnlyUnderTheirHeader(t *testing.T) {
 		require.NoError(t, w.Close())
 		trace, err := traces.ReadFile(t.Context(), path)
 		require.NoError(t, err)
-		assert.Equal(t, early, slices.ContainsFunc(trace.Events, func(e traces.Event) bool {
-			return e.Action == traces.ActionPrimaryStore
-		}))
-		report, err := conform.Trace(trace)
-		require.NoError(t, err)
+		assert.Equal(t, early, first(trace, traces.ActionPrimaryStore) >= 0)
+		report := reportOf(t, trace)
 		assert.True(t, report.Passed(), "%v", report.Mismatch)
 
 		trace.Header.EarlyPrepare = !early
-		report, err = conform.Trace(trace)
-		require.NoError(t, err)
+		report = reportOf(t, trace)
 		require.NotNil(t, report.Mismatch)
 		assert.Equal(t, traces.ActionClientRequest, trace.Events[report.Mismatch.Step-1].Action)
 	}

@@ -1,7 +1,6 @@
 package conform_test
 
 import (
-	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -22,7 +21,7 @@ func reportOf(t *testing.T, trace *traces.Trace) conform.Report {
 
 func firstEvent(t *testing.T, trace *traces.Trace, action string) *traces.Event {
 	t.Helper()
-	at := slices.IndexFunc(trace.Events, func(e traces.Event) bool { return e.Action == action })
+	at := first(trace, action)
 	require.GreaterOrEqual(t, at, 0, action)
 	return &trace.Events[at]
 }

@@ -1,8 +1,8 @@
 package vsrtest_test
 
 import (
-	"bytes"
 	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -31,8 +31,7 @@ func TestTheCorePassesEveryMode(t *testing.T) {
 		}
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			result, err := vsrtest.Run(t.Context(), cores(flaws{}), o)
-			require.NoError(t, err)
+			result := run(t, cores(flaws{}), o)
 			require.True(t, result.Passed(), "%v", result)
 			require.Equal(t, o.OneWay, result.Coverage.OneWayCuts > 0)
 			require.Equal(t, o.Recovery == vsrtest.Durable, result.Coverage.Damaged > 0)
@@ -46,8 +45,7 @@ func TestTheCorePassesWithDamage(t *testing.T) {
 	t.Parallel()
 	o := defaultRun(3, vsrtest.Durable)
 	o.OneWay, o.Steps = true, 24
-	result, err := vsrtest.Run(t.Context(), cores(flaws{}), o)
-	require.NoError(t, err)
+	result := run(t, cores(flaws{}), o)
 	require.True(t, result.Passed(), "%v", result)
 	require.Positive(t, result.Coverage.OneWayCuts)
 	require.NotContains(t, result.String(), `see "damage"`)
@@ -115,8 +113,7 @@ func TestADirectedScheduleFindsEachFlawOfTheCore(t *testing.T) {
 			if tc.flaws.defects == vsr.DefectNarrowRepair {
 				o.FirstSeed = 112 // It also stalls a backup that lags, which earlier seeds show first.
 			}
-			result, err := vsrtest.Run(t.Context(), cores(tc.flaws), o)
-			require.NoError(t, err)
+			result := run(t, cores(tc.flaws), o)
 			f := result.Violation
 			require.NotNil(t, f, "%v", result)
 			require.Equal(t, tc.rule, f.Rule, "%v", f)
@@ -124,14 +121,10 @@ func TestADirectedScheduleFindsEachFlawOfTheCore(t *testing.T) {
 			require.NotEmpty(t, f.Script, "%v", f)
 			require.Contains(t, f.Script, tc.script)
 
-			var file bytes.Buffer
-			require.NoError(t, f.Schedule.Write(&file))
-			damaged := bytes.Contains(file.Bytes(), []byte(`"damage"`))
-			saved, err := vsrtest.ReadSchedule(&file)
-			require.NoError(t, err)
-			require.Equal(t, damaged, saved.Version == 3)
-			again, err := vsrtest.Replay(t.Context(), cores(tc.flaws), saved, vsrtest.Options{})
-			require.NoError(t, err)
+			text := saved(t, f)
+			schedule := readSchedule(t, text)
+			require.Equal(t, strings.Contains(text, `"damage"`), schedule.Version == 3)
+			again := replay(t, cores(tc.flaws), schedule, vsrtest.Options{})
 			require.Equal(t, f.Finding, again.Violation.Finding)
 		})
 	}
@@ -141,8 +134,7 @@ func TestADirectedScheduleFindsEachFlawOfTheCore(t *testing.T) {
 func TestTheCoreNeedsThePreVoteUnderAOneWayCut(t *testing.T) {
 	t.Parallel()
 	o := vsrtest.Options{OneWay: true, FirstSeed: 7, Seeds: 24, Steps: 24}
-	result, err := vsrtest.Run(t.Context(), cores(flaws{withoutPreVote: true}), o)
-	require.NoError(t, err)
+	result := run(t, cores(flaws{withoutPreVote: true}), o)
 	require.NotNil(t, result.Violation, "%v", result)
 	require.Equal(t, "progress-with-one-way-cut", result.Violation.Rule)
 }
@@ -152,8 +144,7 @@ func TestTheCoreNeedsThePreVoteUnderAOneWayCut(t *testing.T) {
 func TestAnIdlePrimaryThatCannotReceiveMayKeepItsView(t *testing.T) {
 	t.Parallel()
 	o := vsrtest.Options{Recovery: vsrtest.Durable, OneWay: true, FirstSeed: 1495, Seeds: 1}
-	result, err := vsrtest.Run(t.Context(), cores(flaws{}), o)
-	require.NoError(t, err)
+	result := run(t, cores(flaws{}), o)
 	require.True(t, result.Passed(), "%v", result)
 	require.Equal(t, 1, result.Coverage.OneWayCuts)
 }

@@ -23,9 +23,8 @@ func plain(chosen variations, durable bool) func() vsrtest.Node {
 func TestTheReportNamesWhatWasNotTested(t *testing.T) {
 	t.Parallel()
 	report := func(nodes func() vsrtest.Node) string {
-		result, err := vsrtest.Run(t.Context(), nodes,
+		result := run(t, nodes,
 			vsrtest.Options{Recovery: vsrtest.Diskless, FirstSeed: 1, Seeds: 12})
-		require.NoError(t, err)
 		require.True(t, result.Passed(), "%v", result)
 		return result.String()
 	}
@@ -53,9 +52,8 @@ func TestAcknowledgementsKeptAcrossViewsAreFound(t *testing.T) {
 	}
 	var found []string
 	for seed := uint64(4); seed <= 52; seed += 4 {
-		result, err := vsrtest.Run(t.Context(), nodes,
+		result := run(t, nodes,
 			vsrtest.Options{Replicas: 5, FirstSeed: seed, Seeds: 1})
-		require.NoError(t, err)
 		if f := result.Violation; f != nil {
 			found = append(found, f.Script+": "+f.Rule)
 		}

@@ -45,8 +45,7 @@ func TestDamageKeepsToTheOfferAndToAMinority(t *testing.T) {
 		}
 	})
 	o := vsrtest.Options{Replicas: 5, Recovery: vsrtest.Durable, FirstSeed: 1, Seeds: 12, Steps: 200}
-	result, err := vsrtest.Run(t.Context(), nodes, o)
-	require.NoError(t, err)
+	result := run(t, nodes, o)
 	require.True(t, result.Passed(), "%v", result)
 	require.Positive(t, asked["body"])
 	require.Positive(t, asked["tail"])
@@ -57,14 +56,12 @@ func TestDamageKeepsToTheOfferAndToAMinority(t *testing.T) {
 // afterDamage is a schedule in which replicas 0 and 1 commit an op, and then one of them restarts.
 func afterDamage(t *testing.T, restart, outage string) vsrtest.Schedule {
 	t.Helper()
-	s, err := vsrtest.ReadSchedule(strings.NewReader(`{"format":"viewstamp.schedule","version":3,
-		"replicas":3,"recovery":"durable","seed":3,"settle":true,"outage":` + outage + `,"steps":[
+	return readSchedule(t, `{"format":"viewstamp.schedule","version":3,
+		"replicas":3,"recovery":"durable","seed":3,"settle":true,"outage":`+outage+`,"steps":[
 		{"type":"request","replica":0,"client":"a","number":1},
 		{"type":"deliver","replica":1,"from":0,"kind":"Prepare"},
 		{"type":"deliver","replica":0,"from":1,"kind":"PrepareOK"},
-		{"type":"restart","replica":1,` + restart + `}]}`))
-	require.NoError(t, err)
-	return s
+		{"type":"restart","replica":1,`+restart+`}]}`)
 }
 
 func TestAWaitIsExcusedOnlyWhileTheOutageWithholdsABodyOrAVote(t *testing.T) {
@@ -84,8 +81,7 @@ func TestAWaitIsExcusedOnlyWhileTheOutageWithholdsABodyOrAVote(t *testing.T) {
 		{`"damage":""`, "0", 0},
 	} {
 		s := afterDamage(t, tc.restart, `{"kind":"down","replicas":[`+tc.down+`],"requests":1}`)
-		result, err := vsrtest.Replay(t.Context(), cores(flaws{}), s, vsrtest.Options{})
-		require.NoError(t, err)
+		result := replay(t, cores(flaws{}), s, vsrtest.Options{})
 		require.True(t, result.Passed(), "%v: %v", tc, result)
 		require.Equal(t, tc.excused, result.Coverage.Excused, tc)
 		require.Equal(t, 1-tc.excused, result.Coverage.Outages, tc)
@@ -102,8 +98,7 @@ func TestAReplicaThatNeverRepairsHasNoExcuse(t *testing.T) {
 	for down, rule := range map[string]string{"0": "progress", "2": "progress-with-minority-down"} {
 		s := afterDamage(t, `"damage":"body","op":1`,
 			`{"kind":"down","replicas":[`+down+`],"requests":1}`)
-		result, err := vsrtest.Replay(t.Context(), nodes, s, vsrtest.Options{})
-		require.NoError(t, err)
+		result := replay(t, nodes, s, vsrtest.Options{})
 		require.Equal(t, rule, result.Violation.Rule)
 		require.Contains(t, result.String(), "replica 1 has lacked the body of op 1 since step 4")
 	}
@@ -127,17 +122,15 @@ func TestAScheduleWithImpossibleDamageIsRefused(t *testing.T) {
 // learns that only in answer to its pre-vote, so it needs a timeout although all are in one view.
 func TestABackupOfASilentPrimaryTimesOut(t *testing.T) {
 	t.Parallel()
-	s, err := vsrtest.ReadSchedule(strings.NewReader(`{"format":"viewstamp.schedule","version":2,
+	s := readSchedule(t, `{"format":"viewstamp.schedule","version":2,
 		"replicas":3,"recovery":"none","seed":3,"settle":true,
 		"outage":{"kind":"down","replicas":[2],"requests":1},"steps":[
 		{"type":"request","replica":0,"client":"a","number":1},
 		{"type":"request","replica":0,"client":"b","number":1},
 		{"type":"deliver","replica":2,"from":0,"kind":"Prepare","sent_at":1},
 		{"type":"deliver","replica":0,"from":2,"kind":"PrepareOK"},
-		{"type":"timeout","replica":0}]}`))
-	require.NoError(t, err)
-	result, err := vsrtest.Replay(t.Context(), cores(flaws{}), s, vsrtest.Options{})
-	require.NoError(t, err)
+		{"type":"timeout","replica":0}]}`)
+	result := replay(t, cores(flaws{}), s, vsrtest.Options{})
 	require.True(t, result.Passed(), "%v", result)
 	require.Positive(t, result.Coverage.Delivered["PreVote"])
 }
@@ -145,9 +138,8 @@ func TestABackupOfASilentPrimaryTimesOut(t *testing.T) {
 func TestTheTableHasTheStepsThatTheMessageNames(t *testing.T) {
 	t.Parallel()
 	s := afterDamage(t, `"damage":""`, `{"kind":"down","replicas":[0],"requests":1}`)
-	result, err := vsrtest.Replay(t.Context(), cores(flaws{defects: vsr.DefectNarrowRepair}), s,
+	result := replay(t, cores(flaws{defects: vsr.DefectNarrowRepair}), s,
 		vsrtest.Options{})
-	require.NoError(t, err)
 	report := result.String()
 	step := regexp.MustCompile(`replica 2 has lacked the body of op 1 since step (\d+)`).
 		FindStringSubmatch(report)
@@ -174,8 +166,7 @@ func TestWithoutDisksAReplicaRecoversUntilItHasItsBodies(t *testing.T) {
 		vsrtest.Step{Type: vsrtest.Deliver, Replica: 0, From: 1, Kind: "Recovery"},
 		vsrtest.Step{Type: vsrtest.Deliver, Replica: 1, From: 0, Kind: "RecoveryResponse"},
 		vsrtest.Step{Type: vsrtest.Restart, Replica: 0})
-	result, err := vsrtest.Replay(t.Context(), nodes, s, vsrtest.Options{})
-	require.NoError(t, err)
+	result := replay(t, nodes, s, vsrtest.Options{})
 	require.True(t, result.Passed(), "%v", result)
 	require.Equal(t, 1, result.Coverage.Restarts)
 }
@@ -184,10 +175,9 @@ func TestWithoutDisksAReplicaRecoversUntilItHasItsBodies(t *testing.T) {
 // a view change would hide that.
 func TestAHeartbeatOfAnyNameKeepsABackupFromTimingOut(t *testing.T) {
 	t.Parallel()
-	s, err := vsrtest.ReadSchedule(strings.NewReader(`{"format":"viewstamp.schedule","version":1,
+	s := readSchedule(t, `{"format":"viewstamp.schedule","version":1,
 		"replicas":3,"recovery":"none","seed":1,"settle":true,
-		"steps":[{"type":"request","replica":0,"client":"a","number":1}]}`))
-	require.NoError(t, err)
+		"steps":[{"type":"request","replica":0,"client":"a","number":1}]}`)
 	for _, heartbeat := range []string{"Commit", "Ping"} {
 		nodes := watched(func(_ int, in vsrtest.Input, out *vsrtest.Output) {
 			out.Send = slices.DeleteFunc(out.Send, func(m vsrtest.Message) bool {
@@ -199,8 +189,7 @@ func TestAHeartbeatOfAnyNameKeepsABackupFromTimingOut(t *testing.T) {
 				}
 			}
 		})
-		result, err := vsrtest.Replay(t.Context(), nodes, s, vsrtest.Options{})
-		require.NoError(t, err)
+		result := replay(t, nodes, s, vsrtest.Options{})
 		require.NotNil(t, result.Violation, "%s: %v", heartbeat, result)
 		require.Equal(t, "progress", result.Violation.Rule, heartbeat)
 	}
@@ -215,8 +204,7 @@ func TestAPassSaysThatHeartbeatsWithoutAKindWereNotSeen(t *testing.T) {
 				out.Send[i].Kind = ""
 			}
 		})
-		result, err := vsrtest.Run(t.Context(), nodes, vsrtest.Options{Seeds: 1, Steps: 24})
-		require.NoError(t, err)
+		result := run(t, nodes, vsrtest.Options{Seeds: 1, Steps: 24})
 		require.True(t, result.Passed(), "%v", result)
 		require.Equal(t, !named, strings.Contains(result.String(), note), "%v", result)
 	}

@@ -63,9 +63,7 @@ func executesBackwards(nodes func() vsrtest.Node) func() vsrtest.Node {
 func ignoring(t *testing.T, nodes func() vsrtest.Node, rules ...string) vsrtest.Result {
 	t.Helper()
 	o := vsrtest.Options{FirstSeed: 1, Seeds: 24, Ignore: rules}
-	result, err := vsrtest.Run(t.Context(), nodes, o)
-	require.NoError(t, err)
-	return result
+	return run(t, nodes, o)
 }
 
 func TestAnIgnoredRulePassesAndIsCounted(t *testing.T) {
@@ -118,14 +116,11 @@ func TestASafetyBugFailsBesideAnIgnoredStallAndPassesOnceItIsRepaired(t *testing
 	require.NotNil(t, f)
 	require.Equal(t, vsrtest.Safety, f.Class)
 
-	replay := func(nodes func() vsrtest.Node, o vsrtest.Options) vsrtest.Result {
-		result, err := vsrtest.Replay(t.Context(), nodes, f.Schedule, o)
-		require.NoError(t, err)
-		return result
-	}
-	require.Equal(t, f.Rule, replay(with(stalls, dropsUncommittedOps), ignore).Violation.Rule)
-	require.Contains(t, replay(with(stalls), vsrtest.Options{}).String(), "rule progress")
-	repaired := replay(with(stalls), ignore)
+	again := replay(t, with(stalls, dropsUncommittedOps), f.Schedule, ignore)
+	require.Equal(t, f.Rule, again.Violation.Rule)
+	stalled := replay(t, with(stalls), f.Schedule, vsrtest.Options{})
+	require.Contains(t, stalled.String(), "rule progress")
+	repaired := replay(t, with(stalls), f.Schedule, ignore)
 	require.True(t, repaired.Passed(), "%v", repaired)
 }
 
@@ -144,8 +139,7 @@ func TestASavedFailureWithoutACommitPassesBesideAnIgnoredStall(t *testing.T) {
 	require.NotNil(t, f)
 	require.Equal(t, "commit-on-quorum", f.Rule)
 
-	repaired, err := vsrtest.Replay(t.Context(), with(neverRetransmits), f.Schedule, ignore)
-	require.NoError(t, err)
+	repaired := replay(t, with(neverRetransmits), f.Schedule, ignore)
 	require.True(t, repaired.Passed(), "%v", repaired)
 	require.Contains(t, repaired.Coverage.Ignored, vsrtest.IgnoredRule{Rule: "progress", Broken: 1})
 }
@@ -181,16 +175,14 @@ func TestAnIgnoredRuleHidesNoOtherFinding(t *testing.T) {
 	} {
 		for _, keepGoing := range []bool{false, true} {
 			o := vsrtest.Options{FirstSeed: 1, Seeds: 16, Ignore: c.ignored, KeepGoing: keepGoing}
-			result, err := vsrtest.Run(t.Context(), c.nodes, o)
-			require.NoError(t, err)
+			result := run(t, c.nodes, o)
 			require.NotNil(t, result.Failure(), "%v", c.ignored)
 			require.Contains(t, result.String(), "rule "+c.reported+" ", "%v", c.ignored)
 			for _, f := range append(result.Failures, result.Failure()) {
 				require.NotContains(t, c.ignored, f.Rule)
 				require.True(t, f.Cause == nil || !slices.Contains(c.ignored, f.Cause.Rule))
 				require.Empty(t, f.ShrinkError)
-				again, err := vsrtest.Replay(t.Context(), c.nodes, f.Schedule, o)
-				require.NoError(t, err)
+				again := replay(t, c.nodes, f.Schedule, o)
 				require.Equal(t, f.Finding, again.Failure().Finding)
 			}
 		}

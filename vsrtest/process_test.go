@@ -86,8 +86,7 @@ func TestNewFieldsOfAnotherTypeAreIgnoredWithANote(t *testing.T) {
 	p, err := vsrtest.Command(t.Context(), script, time.Minute, nil)
 	require.NoError(t, err)
 	s := vsrtest.Schedule{Format: "viewstamp.schedule", Version: 1, Replicas: 1, Recovery: "none"}
-	result, err := vsrtest.Replay(t.Context(), func() vsrtest.Node { return p }, s, vsrtest.Options{})
-	require.NoError(t, err)
+	result := replay(t, func() vsrtest.Node { return p }, s, vsrtest.Options{})
 	for _, field := range []string{"damage", "hollow", "untrusted"} {
 		require.Contains(t, result.String(), `"`+field+`" was ignored where it was not `)
 	}

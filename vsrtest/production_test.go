@@ -34,8 +34,7 @@ func TestAGroupMayBeginInAnyView(t *testing.T) {
 		vsrtest.Test(t, inView(view, flaws{}), vsrtest.Options{Seeds: 24, Steps: 24, OneWay: true})
 	}
 	o := vsrtest.Options{FirstSeed: 4, Seeds: 200}
-	result, err := vsrtest.Run(t.Context(), inView(1, flaws{defects: vsr.DefectNackFaulty}), o)
-	require.NoError(t, err)
+	result := run(t, inView(1, flaws{defects: vsr.DefectNackFaulty}), o)
 	require.NotNil(t, result.Violation, "%v", result)
 	require.Equal(t, "lost_body_is_nacked", result.Violation.Script)
 }
@@ -65,13 +64,12 @@ func TestAViewMustNotOutliveInit(t *testing.T) {
 // Replica 1 starts view 1, sends one message, and loses the view in a restart.
 func TestAMessageToItselfIsNoPromise(t *testing.T) {
 	t.Parallel()
-	s, err := vsrtest.ReadSchedule(strings.NewReader(`{"format":"viewstamp.schedule","version":1,
+	s := readSchedule(t, `{"format":"viewstamp.schedule","version":1,
 		"replicas":3,"recovery":"durable","steps":[{"type":"timeout","replica":2},
 		{"type":"deliver","replica":1,"from":2,"kind":"StartViewChange"},
 		{"type":"deliver","replica":2,"from":1,"kind":"StartViewChange"},
 		{"type":"deliver","replica":1,"from":2,"kind":"DoViewChange"},
-		{"type":"restart","replica":1}]}`))
-	require.NoError(t, err)
+		{"type":"restart","replica":1}]}`)
 	for _, to := range []int{1, 2} {
 		nodes := reporting(func(v *variant, in vsrtest.Input, out *vsrtest.Output) {
 			v.variations = variations{}
@@ -82,8 +80,7 @@ func TestAMessageToItselfIsNoPromise(t *testing.T) {
 				out.Send = []vsrtest.Message{{To: to, Kind: "Written", Message: []byte("{}")}}
 			}
 		})
-		result, err := vsrtest.Replay(t.Context(), nodes, s, vsrtest.Options{})
-		require.NoError(t, err)
+		result := replay(t, nodes, s, vsrtest.Options{})
 		require.Equal(t, to == 1, result.Passed(), "%v", result)
 	}
 }
@@ -101,8 +98,7 @@ func TestAnOfferOfDamageTurnsRestartsOn(t *testing.T) {
 		{plain(variations{}, false), "", false, false},
 	} {
 		o := vsrtest.Options{Recovery: tc.recovery, Seeds: 4}
-		result, err := vsrtest.Run(t.Context(), tc.nodes, o)
-		require.NoError(t, err)
+		result := run(t, tc.nodes, o)
 		require.Equal(t, tc.restarts, result.Coverage.Restarts > 0, "%v", result)
 		require.Equal(t, tc.unused, strings.Contains(result.String(), "was not used"), "%v", result)
 	}
@@ -115,8 +111,7 @@ func TestACommitMustNotRelyOnAnUnfinishedWrite(t *testing.T) {
 			out.State.Unstored = append(out.State.Unstored, op)
 		}
 	})
-	result, err := vsrtest.Run(t.Context(), nodes, vsrtest.Options{Seeds: 4})
-	require.NoError(t, err)
+	result := run(t, nodes, vsrtest.Options{Seeds: 4})
 	require.NotNil(t, result.Violation, "%v", result)
 	require.Equal(t, "commit-on-quorum", result.Violation.Rule)
 	require.Regexp(t, `(?s)has not finished its write of op 1.*unstored=\[1\]`, result.String())
@@ -157,8 +152,7 @@ func TestKeepGoingTellsStallsOfOneRuleApart(t *testing.T) {
 		return !refuses && v.status != vsrtest.Recovering
 	})
 	o := vsrtest.Options{Recovery: vsrtest.Diskless, Seeds: 12, Steps: 48, KeepGoing: true}
-	result, err := vsrtest.Run(t.Context(), nodes, o)
-	require.NoError(t, err)
+	result := run(t, nodes, o)
 	var symptoms []string
 	for _, f := range result.Failures {
 		_, symptom, _ := strings.Cut(f.Message, "symptom: ")
@@ -175,8 +169,7 @@ func randomRuns(t *testing.T, nodes func() vsrtest.Node, recovery vsrtest.Recove
 	var rules []string
 	for seed := uint64(1); seed < 100 && len(rules) < 3; seed += 4 {
 		o := vsrtest.Options{Recovery: recovery, FirstSeed: seed, Seeds: 1, SafetyOnly: true}
-		result, err := vsrtest.Run(t.Context(), nodes, o)
-		require.NoError(t, err)
+		result := run(t, nodes, o)
 		if f := result.Failure(); f != nil {
 			require.Empty(t, f.ShrinkError)
 			rules = append(rules, f.Rule)

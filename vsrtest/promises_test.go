@@ -96,9 +96,8 @@ func TestAnAdapterForRelease020KeepsWorking(t *testing.T) {
 	for recovery, replicas := range map[vsrtest.Recovery]int{
 		vsrtest.NoRestarts: 3, vsrtest.Diskless: 5, vsrtest.Durable: 3,
 	} {
-		result, err := vsrtest.Run(t.Context(), strict(recovery, nil),
+		result := run(t, strict(recovery, nil),
 			vsrtest.Options{Replicas: replicas, Recovery: recovery, FirstSeed: 1, Seeds: 60})
-		require.NoError(t, err)
 		require.True(t, result.Passed(), "%v", result)
 		require.Greater(t, result.Coverage.LongestLog, 256)
 		require.Contains(t, result.String(), `more than 4 clients (see "max_clients")`)
@@ -108,8 +107,7 @@ func TestAnAdapterForRelease020KeepsWorking(t *testing.T) {
 func TestMoreClientsNeedTheConsentOfEveryNode(t *testing.T) {
 	t.Parallel()
 	o := vsrtest.Options{FirstSeed: 1, Seeds: 20}
-	_, err := vsrtest.Run(t.Context(), strict(vsrtest.NoRestarts, map[int]int{0: 20, 2: 20}), o)
-	require.NoError(t, err)
-	_, err = vsrtest.Run(t.Context(), strict(vsrtest.NoRestarts, map[int]int{0: 20, 1: 5, 2: 99}), o)
+	run(t, strict(vsrtest.NoRestarts, map[int]int{0: 20, 2: 20}), o)
+	_, err := vsrtest.Run(t.Context(), strict(vsrtest.NoRestarts, map[int]int{0: 20, 1: 5, 2: 99}), o)
 	require.ErrorContains(t, err, `client "e" is not one of four`)
 }

@@ -16,6 +16,37 @@ type nodeFunc func(vsrtest.Input) (vsrtest.Output, error)
 
 func (f nodeFunc) Handle(in vsrtest.Input) (vsrtest.Output, error) { return f(in) }
 
+func run(t *testing.T, nodes func() vsrtest.Node, o vsrtest.Options) vsrtest.Result {
+	t.Helper()
+	result, err := vsrtest.Run(t.Context(), nodes, o)
+	require.NoError(t, err)
+	return result
+}
+
+func replay(
+	t *testing.T, nodes func() vsrtest.Node, s vsrtest.Schedule, o vsrtest.Options,
+) vsrtest.Result {
+	t.Helper()
+	result, err := vsrtest.Replay(t.Context(), nodes, s, o)
+	require.NoError(t, err)
+	return result
+}
+
+func readSchedule(t *testing.T, text string) vsrtest.Schedule {
+	t.Helper()
+	s, err := vsrtest.ReadSchedule(strings.NewReader(text))
+	require.NoError(t, err)
+	return s
+}
+
+// saved returns the text of a failure's schedule.
+func saved(t *testing.T, f *vsrtest.Failure) string {
+	t.Helper()
+	var text strings.Builder
+	require.NoError(t, f.Schedule.Write(&text))
+	return text.String()
+}
+
 // eager commits each request at once, without asking another replica.
 func eager() vsrtest.Node {
 	var log []string
@@ -44,33 +75,28 @@ func ExampleRun() {
 
 func TestAFailureIsSavedReplayedAndDrawn(t *testing.T) {
 	t.Parallel()
-	result, err := vsrtest.Run(t.Context(), eager, vsrtest.Options{})
-	require.NoError(t, err)
-	var file, page bytes.Buffer
-	require.NoError(t, result.Violation.Schedule.Write(&file))
-	saved := file.String()
-	schedule, err := vsrtest.ReadSchedule(&file)
-	require.NoError(t, err)
-	again, err := vsrtest.Replay(t.Context(), eager, schedule, vsrtest.Options{})
-	require.NoError(t, err)
+	result := run(t, eager, vsrtest.Options{})
+	text := saved(t, result.Violation)
+	schedule := readSchedule(t, text)
+	again := replay(t, eager, schedule, vsrtest.Options{})
 	require.Equal(t, result.Violation.Finding, again.Violation.Finding)
 
+	var page bytes.Buffer
 	require.NoError(t, again.Violation.WriteHTML(&page))
 	require.Contains(t, page.String(), `and sends \u003cscript\u003e`)
 
-	_, err = vsrtest.ReadSchedule(strings.NewReader(
-		strings.Replace(saved, `"replica":0`, `"replica":9`, 1)))
+	_, err := vsrtest.ReadSchedule(strings.NewReader(
+		strings.Replace(text, `"replica":0`, `"replica":9`, 1)))
 	require.ErrorContains(t, err, "step 1 is for replica 9")
 }
 
 func TestANodeThatDoesNothingDoesNotPass(t *testing.T) {
 	t.Parallel()
-	result, err := vsrtest.Run(t.Context(), func() vsrtest.Node {
+	result := run(t, func() vsrtest.Node {
 		return nodeFunc(func(vsrtest.Input) (vsrtest.Output, error) {
 			return vsrtest.Output{State: vsrtest.State{Status: vsrtest.Normal}}, nil
 		})
 	}, vsrtest.Options{SafetyOnly: true})
-	require.NoError(t, err)
 	require.Equal(t, vsrtest.Liveness, result.Violation.Class)
 }
 
@@ -90,25 +116,23 @@ func TestACrashIsAFindingWithItsSteps(t *testing.T) {
 		}
 		return true
 	})
-	result, err := vsrtest.Run(t.Context(), nodes, vsrtest.Options{FirstSeed: 1})
-	require.NoError(t, err)
+	result := run(t, nodes, vsrtest.Options{FirstSeed: 1})
 	f := result.Violation
 	require.Equal(t, vsrtest.Crash, f.Class)
 	require.LessOrEqual(t, len(f.Schedule.Steps), 10)
 	require.Regexp(t, `(?s)crashed on tick: panic: boom\n  \S*run_test.go:.* tick +crashed\n`,
 		f.String())
 
-	again, err := vsrtest.Replay(t.Context(), nodes, f.Schedule, vsrtest.Options{})
-	require.NoError(t, err)
+	again := replay(t, nodes, f.Schedule, vsrtest.Options{})
 	require.Equal(t, f.Finding, again.Violation.Finding)
 }
 
 // The nodes watch for inputs that the node protocol rules out.
 func TestRunsKeepToTheProtocolAndRepeat(t *testing.T) {
 	t.Parallel()
-	run := func() vsrtest.Result {
+	once := func() vsrtest.Result {
 		var nodes []*variant
-		result, err := vsrtest.Run(t.Context(), func() vsrtest.Node {
+		return run(t, func() vsrtest.Node {
 			v := &variant{}
 			nodes = append(nodes, v)
 			return nodeFunc(func(in vsrtest.Input) (vsrtest.Output, error) {
@@ -123,10 +147,8 @@ func TestRunsKeepToTheProtocolAndRepeat(t *testing.T) {
 				return out, err
 			})
 		}, vsrtest.Options{Replicas: 5, Recovery: vsrtest.Diskless, Seeds: 20})
-		require.NoError(t, err)
-		return result
 	}
-	first := run()
+	first := once()
 	require.Positive(t, first.Coverage.Recoveries)
-	require.Equal(t, first, run())
+	require.Equal(t, first, once())
 }

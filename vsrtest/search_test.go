@@ -1,7 +1,6 @@
 package vsrtest_test
 
 import (
-	"bytes"
 	"encoding/json"
 	"strings"
 	"testing"
@@ -50,30 +49,24 @@ func TestProgressIsCheckedWithEachMinorityDown(t *testing.T) {
 			t.Parallel()
 			var f *vsrtest.Failure
 			for seed := uint64(3); seed < 40 && f == nil; seed += 4 {
-				result, err := vsrtest.Run(t.Context(), tampered(defect),
+				result := run(t, tampered(defect),
 					vsrtest.Options{FirstSeed: seed, Seeds: 1})
-				require.NoError(t, err)
 				if v := result.Violation; v != nil && v.Rule == "progress-with-minority-down" {
 					f = v
 				}
 			}
 			require.NotNil(t, f)
 
-			var file bytes.Buffer
-			require.NoError(t, f.Schedule.Write(&file))
-			saved := file.String()
-			require.Contains(t, saved, `"version":2`)
-			schedule, err := vsrtest.ReadSchedule(&file)
-			require.NoError(t, err)
-			again, err := vsrtest.Replay(t.Context(), tampered(defect), schedule, vsrtest.Options{})
-			require.NoError(t, err)
+			text := saved(t, f)
+			require.Contains(t, text, `"version":2`)
+			schedule := readSchedule(t, text)
+			again := replay(t, tampered(defect), schedule, vsrtest.Options{})
 			require.Equal(t, f.Finding, again.Violation.Finding)
-			again, err = vsrtest.Replay(t.Context(), plain(variations{}, false), schedule, vsrtest.Options{})
-			require.NoError(t, err)
+			again = replay(t, plain(variations{}, false), schedule, vsrtest.Options{})
 			require.True(t, again.Passed(), "%v", again)
 
-			_, err = vsrtest.ReadSchedule(strings.NewReader(
-				strings.Replace(saved, `"replicas":[`, `"replicas":[0,1,`, 1)))
+			_, err := vsrtest.ReadSchedule(strings.NewReader(
+				strings.Replace(text, `"replicas":[`, `"replicas":[0,1,`, 1)))
 			require.ErrorContains(t, err, "must name a minority")
 		})
 	}
@@ -82,54 +75,43 @@ func TestProgressIsCheckedWithEachMinorityDown(t *testing.T) {
 func TestAOneWayCutStopsOnlyAPrimaryThatNeverStepsDown(t *testing.T) {
 	t.Parallel()
 	o := vsrtest.Options{FirstSeed: 1, Seeds: 60, OneWay: true}
-	result, err := vsrtest.Run(t.Context(), plain(variations{}, false), o)
-	require.NoError(t, err)
+	result := run(t, plain(variations{}, false), o)
 	require.True(t, result.Passed(), "%v", result)
 	require.GreaterOrEqual(t, result.Coverage.OneWayCuts, 6)
 
 	stubborn := tampered(func(v *variant, in vsrtest.Input) bool {
 		return in.Type != vsrtest.Timeout || !v.leads()
 	})
-	result, err = vsrtest.Run(t.Context(), stubborn, o)
-	require.NoError(t, err)
+	result = run(t, stubborn, o)
 	require.Equal(t, "progress-with-one-way-cut", result.Violation.Rule)
 	require.Contains(t, result.Violation.Message, "cannot receive")
 }
 
 func TestABackupMustCatchUpInAnIdleGroup(t *testing.T) {
 	t.Parallel()
-	result, err := vsrtest.Run(t.Context(), tampered(func(v *variant, in vsrtest.Input) bool {
-		m := noteOf(in)
-		return m.Kind != "Prepare" || len(m.Log) > 0 || m.Commit <= len(v.log)
-	}), vsrtest.Options{FirstSeed: 1, Seeds: 12})
-	require.NoError(t, err)
+	result := run(t, with(neverCatchesUp), vsrtest.Options{FirstSeed: 1, Seeds: 12})
 	require.Equal(t, "catch-up", result.Deviation.Rule)
 }
 
 // reporting returns correct nodes whose outputs a function changes.
 func reporting(change func(v *variant, in vsrtest.Input, out *vsrtest.Output)) func() vsrtest.Node {
-	return func() vsrtest.Node { return &reporter{change: change} }
-}
-
-type reporter struct {
-	variant
-	change func(v *variant, in vsrtest.Input, out *vsrtest.Output)
-}
-
-func (r *reporter) Handle(in vsrtest.Input) (vsrtest.Output, error) {
-	out, err := r.variant.Handle(in)
-	r.change(&r.variant, in, &out)
-	return out, err
+	return func() vsrtest.Node {
+		v := &variant{}
+		return nodeFunc(func(in vsrtest.Input) (vsrtest.Output, error) {
+			out, err := v.Handle(in)
+			change(v, in, &out)
+			return out, err
+		})
+	}
 }
 
 func TestWithoutExecutedTheCommitNumberMustNotGoBack(t *testing.T) {
 	t.Parallel()
-	result, err := vsrtest.Run(t.Context(),
+	result := run(t,
 		reporting(func(v *variant, _ vsrtest.Input, out *vsrtest.Output) {
 			v.lowersCommit, v.logsRepeats, v.compacts = true, false, false
 			out.State.Executed, out.State.Applied = nil, nil
 		}), vsrtest.Options{FirstSeed: 1, Seeds: 60})
-	require.NoError(t, err)
 	require.NotNil(t, result.Violation)
 	require.Equal(t, "at-most-once", result.Violation.Rule)
 	require.Contains(t, result.Violation.Message, `report "executed"`)
@@ -138,13 +120,12 @@ func TestWithoutExecutedTheCommitNumberMustNotGoBack(t *testing.T) {
 
 func TestAClientWithoutAReplyIsMissingProgress(t *testing.T) {
 	t.Parallel()
-	result, err := vsrtest.Run(t.Context(),
+	result := run(t,
 		reporting(func(_ *variant, in vsrtest.Input, out *vsrtest.Output) {
 			if in.Type == vsrtest.Request {
 				out.Replies = nil
 			}
 		}), vsrtest.Options{FirstSeed: 1, Seeds: 60, SafetyOnly: true})
-	require.NoError(t, err)
 	require.NotNil(t, result.Violation)
 	require.Equal(t, "reply-again", result.Violation.Rule)
 	require.Contains(t, result.String(), "--safety-only ignores them")
@@ -152,13 +133,12 @@ func TestAClientWithoutAReplyIsMissingProgress(t *testing.T) {
 
 func TestADefectOfLongLogsIsFound(t *testing.T) {
 	t.Parallel()
-	result, err := vsrtest.Run(t.Context(), tampered(func(v *variant, in vsrtest.Input) bool {
+	result := run(t, tampered(func(v *variant, in vsrtest.Input) bool {
 		if in.Type == vsrtest.Timeout && len(v.log) > max(v.commit, 64) {
 			v.log = v.log[:max(v.commit, 64)]
 		}
 		return true
 	}), vsrtest.Options{FirstSeed: 1, Seeds: 40})
-	require.NoError(t, err)
 	require.Equal(t, vsrtest.Safety, result.Violation.Class)
 	require.Contains(t, result.Violation.String(), "\n  ...\n")
 }
@@ -177,8 +157,7 @@ func TestADeviationIsFollowedToItsHarm(t *testing.T) {
 	followed := 0
 	for seed := uint64(1); seed <= 200 && followed < 2; seed++ {
 		o := vsrtest.Options{FirstSeed: seed, Seeds: 1}
-		result, err := vsrtest.Run(t.Context(), tampered(repeatsStartView), o)
-		require.NoError(t, err)
+		result := run(t, tampered(repeatsStartView), o)
 		if result.Deviation == nil {
 			continue
 		}
@@ -186,8 +165,7 @@ func TestADeviationIsFollowedToItsHarm(t *testing.T) {
 		require.NotNil(t, result.Violation, "%v", result)
 
 		o.SafetyOnly = true
-		result, err = vsrtest.Run(t.Context(), tampered(repeatsStartView), o)
-		require.NoError(t, err)
+		result = run(t, tampered(repeatsStartView), o)
 		require.Equal(t, vsrtest.Safety, result.Violation.Class)
 		require.Nil(t, result.Deviation)
 	}
@@ -196,7 +174,7 @@ func TestADeviationIsFollowedToItsHarm(t *testing.T) {
 
 func TestKeepGoingListsEachFaultOnce(t *testing.T) {
 	t.Parallel()
-	result, err := vsrtest.Run(t.Context(), tampered(func(v *variant, in vsrtest.Input) bool {
+	result := run(t, tampered(func(v *variant, in vsrtest.Input) bool {
 		if in.Type == vsrtest.Request && in.Client == "d" && in.Number == 2 {
 			panic("first")
 		}
@@ -205,7 +183,6 @@ func TestKeepGoingListsEachFaultOnce(t *testing.T) {
 		}
 		return repeatsStartView(v, in)
 	}), vsrtest.Options{FirstSeed: 1, Seeds: 40, KeepGoing: true})
-	require.NoError(t, err)
 	var faults []string
 	for _, f := range result.Failures {
 		faults = append(faults, string(f.Class))

@@ -14,9 +14,7 @@ const carefulToy = "fast no_gaps careful"
 func runToy(t *testing.T, switches string, seeds int) vsrtest.Result {
 	t.Helper()
 	o := vsrtest.Options{Recovery: vsrtest.Durable, FirstSeed: 1, Seeds: seeds}
-	result, err := vsrtest.Run(t.Context(), newToy(switches), o)
-	require.NoError(t, err)
-	return result
+	return run(t, newToy(switches), o)
 }
 
 func TestAReplicaThatErasesAnAcknowledgedOpFails(t *testing.T) {

@@ -30,16 +30,14 @@ func TestASavedFailureDoesNotPassOnceItsMessagesAreRenamed(t *testing.T) {
 	t.Parallel()
 	f := ignoring(t, with(dropsUncommittedOps)).Violation
 	require.NotNil(t, f)
-	replay := func(nodes func() vsrtest.Node) vsrtest.Result {
-		result, err := vsrtest.Replay(t.Context(), nodes, f.Schedule, vsrtest.Options{})
-		require.NoError(t, err)
-		return result
+	again := func(nodes func() vsrtest.Node) vsrtest.Result {
+		return replay(t, nodes, f.Schedule, vsrtest.Options{})
 	}
-	require.True(t, replay(with()).Passed(), "the repaired replica")
+	require.True(t, again(with()).Passed(), "the repaired replica")
 	for _, step := range f.Schedule.Steps {
 		if step.Type == vsrtest.Deliver {
-			require.False(t, replay(renaming(with(dropsUncommittedOps), step.Kind)).Passed(), step.Kind)
-			require.Contains(t, replay(renaming(with(), step.Kind)).Undecided, `"`+step.Kind+`"`)
+			require.False(t, again(renaming(with(dropsUncommittedOps), step.Kind)).Passed(), step.Kind)
+			require.Contains(t, again(renaming(with(), step.Kind)).Undecided, `"`+step.Kind+`"`)
 		}
 	}
 }
@@ -52,11 +50,10 @@ func TestAReplayMaySkipAMessageThatOtherRunsHave(t *testing.T) {
 	for passes, steps := range map[bool][]vsrtest.Step{
 		true: {request, prepare, unsent}, false: {request, unsent},
 	} {
-		result, err := vsrtest.Replay(t.Context(), with(), vsrtest.Schedule{
+		result := replay(t, with(), vsrtest.Schedule{
 			Format: "viewstamp.schedule", Version: 1, Replicas: 3, Recovery: vsrtest.NoRestarts,
 			Steps: steps,
 		}, vsrtest.Options{})
-		require.NoError(t, err)
 		require.Equal(t, passes, result.Passed(), "%v", result)
 	}
 }

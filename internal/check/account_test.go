@@ -11,8 +11,7 @@ import (
 
 func TestAccountOfASearch(t *testing.T) {
 	t.Parallel()
-	outcome, err := Go(t.Context(), lookup(t, "ci-110"), Options{Workers: 1})
-	require.NoError(t, err)
+	outcome := byGo(t, lookup(t, "ci-110"), Options{Workers: 1})
 	require.Equal(t, runner.Passed, outcome.Status)
 	for _, text := range []string{
 		"successors of a state: 3.1 on average", "beyond the state itself",

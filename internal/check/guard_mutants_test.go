@@ -9,17 +9,13 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/internal/spec"
+	"github.com/viewstamp/viewstamp/internal/tla/tlatest"
 	"github.com/viewstamp/viewstamp/internal/tla/tlc"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
 func weigh(t *testing.T, module, config string) *Worth {
 	t.Helper()
-	tools, err := tlc.Locate(t.Context())
-	if err != nil && !tlc.Required() {
-		t.Skip(err)
-	}
-	require.NoError(t, err)
 	// The folder has the unedited module, which TLC must not take for the edited one.
 	const dir = "testdata/worth"
 	text, err := os.ReadFile(dir + "/" + module + ".tla")
@@ -32,7 +28,7 @@ func weigh(t *testing.T, module, config string) *Worth {
 		},
 		Doubt:    func(context.Context, map[string][]byte, *tlc.Outcome) string { return "" },
 		Progress: func(int, int) {},
-	}.Weigh(t.Context(), tools)
+	}.Weigh(t.Context(), tlatest.Tools(t))
 	require.NoError(t, err)
 	return worth
 }

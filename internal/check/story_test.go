@@ -1,7 +1,6 @@
 package check
 
 import (
-	"context"
 	"strings"
 	"testing"
 
@@ -16,8 +15,7 @@ import (
 func counterexampleOf(t *testing.T, name string) (spec.Cfg, *Counterexample) {
 	t.Helper()
 	cfg := lookup(t, name)
-	outcome, err := Go(context.Background(), cfg, Options{Workers: 1})
-	require.NoError(t, err)
+	outcome := byGo(t, cfg, Options{Workers: 1})
 	require.NotNil(t, outcome.Counterexample)
 	return cfg, outcome.Counterexample
 }

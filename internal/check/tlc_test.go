@@ -1,7 +1,6 @@
 package check
 
 import (
-	"errors"
 	"os"
 	"path/filepath"
 	"sync"
@@ -11,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/internal/spec"
+	"github.com/viewstamp/viewstamp/internal/tla/tlatest"
 	"github.com/viewstamp/viewstamp/internal/tla/tlc"
 	"github.com/viewstamp/viewstamp/internal/verdict/runner"
 )
@@ -25,20 +25,13 @@ func tools(t *testing.T) *tlc.Tools {
 	if testing.Short() {
 		t.Skip("needs Java; make test-full runs it")
 	}
-	found, err := tlc.Locate(t.Context())
-	if missing, is := errors.AsType[*tlc.Unavailable](err); is && !tlc.Required() {
-		t.Skip("SKIPPED: " + missing.Reason)
-	}
-	require.NoError(t, err)
+	found := tlatest.Tools(t)
 	oneRun.Lock()
 	t.Cleanup(oneRun.Unlock)
 	return found
 }
 
 func TestTLCAgreesWithTheManifest(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long; make test-full runs it")
-	}
 	t.Parallel()
 	found := tools(t)
 	clean := lookup(t, "ci-110-pipeline")
@@ -72,9 +65,6 @@ func TestTLCNamesTheStepsOfACounterexample(t *testing.T) {
 }
 
 func TestTLCNamesTemporalProperties(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long; make test-full runs it")
-	}
 	t.Parallel()
 	found := tools(t)
 	for name, want := range map[string]string{
@@ -90,9 +80,6 @@ func TestTLCNamesTemporalProperties(t *testing.T) {
 }
 
 func TestGraphsAreEqual(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long; make test-full runs it")
-	}
 	t.Parallel()
 	found := tools(t)
 	cfg := lookup(t, "ci-110-pipeline")

@@ -26,8 +26,7 @@ func TestWalksOfEachModuleReachItsGoals(t *testing.T) {
 		{"merge-graph-fetch", "ParkedWithoutABody"},
 		{"merge-graph-fetch", "CarriedOver"},
 	} {
-		cfg, err := spec.Lookup(tc.cfg)
-		require.NoError(t, err)
+		cfg := lookup(t, tc.cfg)
 		way, err := Towards(t.Context(), cfg, tc.goal, 1, 300, seeded)
 		require.NoError(t, err)
 		assert.Positive(t, way.Steps)
@@ -47,18 +46,14 @@ func TestWalksOfEachModuleReachItsGoals(t *testing.T) {
 
 func TestAGoalThatIsNoneIsRefused(t *testing.T) {
 	t.Parallel()
-	cfg, err := spec.Lookup("ci-110")
-	require.NoError(t, err)
-	_, err = Towards(t.Context(), cfg, "fly", 1, 10, seeded)
+	_, err := Towards(t.Context(), lookup(t, "ci-110"), "fly", 1, 10, seeded)
 	require.ErrorContains(t, err, `no such goal of cfg ci-110`)
 }
 
 func TestEachModuleWithGoalsNamesThem(t *testing.T) {
 	t.Parallel()
-	manifest, err := spec.Read()
-	require.NoError(t, err)
 	modules := map[string]int{}
-	for _, cfg := range manifest.Select(spec.Cfg.IsClean) {
+	for _, cfg := range manifest(t).Select(spec.Cfg.IsClean) {
 		names, err := GoalNames(cfg)
 		if err == nil {
 			modules[cfg.Module] = max(modules[cfg.Module], len(names))

@@ -55,8 +55,7 @@ func TestASoundRunWithChangesOfMembersIsUndecidedInVersion2(t *testing.T) {
 	}
 	for seed := range seeds {
 		trace := recordChanges(t, seed+1)
-		check, err := conformFile(t, trace.Path)
-		require.NoError(t, err)
+		check := conformFile(t, trace.Path)
 		require.Equal(t, runner.Undecided, check.Status, check.Reason)
 		require.Regexp(t, `accepts [1-9]\d* events, and [1-9]\d* more`, check.Reason)
 		require.Len(t, trace.Events, int(check.Figures[runner.FigureEvents]))
@@ -94,18 +93,19 @@ func TestAWrongStepFailsBeforeAndAfterAChangeOfMembers(t *testing.T) {
 		require.Positive(t, at, reason)
 		tc.tamper(&bad.Events[at])
 		require.NoError(t, traces.WriteFile(sound.Path, bad))
-		check, err := conformFile(t, sound.Path)
-		require.NoError(t, err)
+		check := conformFile(t, sound.Path)
 		require.Equal(t, runner.Failed, check.Status, reason)
 		require.Contains(t, check.Reason, reason)
 		require.Equal(t, at+1, check.Step)
 	}
 }
 
-func conformFile(t *testing.T, path string) (runner.Check, error) {
+func conformFile(t *testing.T, path string) runner.Check {
 	t.Helper()
 	reader, err := traces.Open(path)
 	require.NoError(t, err)
 	defer func() { require.NoError(t, reader.Close()) }()
-	return ConformReader(reader, path)
+	check, err := ConformReader(reader, path)
+	require.NoError(t, err)
+	return check
 }

@@ -79,8 +79,7 @@ func TestTheTraceOfASoundRunOfWholeProcessesIsNotRejected(t *testing.T) {
 			tc.options.Trace = record.New(w, record.Options{})
 			_, err = nodes.Run(tc.options)
 			require.NoError(t, multierr.Combine(err, w.Close()))
-			check, err := conformFile(t, path)
-			require.NoError(t, err)
+			check := conformFile(t, path)
 			require.Equal(t, tc.want, check.Status, check.Reason)
 		})
 	}

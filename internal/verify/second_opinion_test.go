@@ -165,8 +165,7 @@ func TestATraceOfOtherQuorumsIsRejectedAndEndsNothing(t *testing.T) {
 	require.NoError(t, traces.WriteFile(path, other))
 	want := "other.jsonl:1: expected the model's quorums {Replication:2 ViewChange:2 Nack:2}"
 
-	c, err := conformFile(t, path)
-	require.NoError(t, err)
+	c := conformFile(t, path)
 	assert.Equal(t, runner.Failed, c.Status)
 	assert.Contains(t, c.Reason, want)
 

@@ -6,6 +6,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/viewstamp/viewstamp/internal/util/lists"
 	"github.com/viewstamp/viewstamp/internal/verdict/runner"
 )
 
@@ -42,11 +43,7 @@ func TestATallyNamesTheFirstFailure(t *testing.T) {
 }
 
 func names(checks []runner.Check) []string {
-	var all []string
-	for _, c := range checks {
-		all = append(all, c.Name)
-	}
-	return all
+	return lists.Map(checks, func(c runner.Check) string { return c.Name })
 }
 
 func summed(checks ...runner.Check) runner.Check {

@@ -9,18 +9,13 @@ import (
 
 	"github.com/viewstamp/viewstamp/internal/judge/coreeval"
 	"github.com/viewstamp/viewstamp/internal/spec"
-	"github.com/viewstamp/viewstamp/internal/tla/tlc"
+	"github.com/viewstamp/viewstamp/internal/tla/tlatest"
 )
 
 // loadText needs Java, so make test-specs has this package.
 func loadText(t *testing.T) *coreeval.Judge {
 	t.Helper()
-	tools, err := tlc.Locate(t.Context())
-	if err != nil && !tlc.Required() {
-		t.Skip(err)
-	}
-	require.NoError(t, err)
-	judge, err := coreeval.Load(t.Context(), tools)
+	judge, err := coreeval.Load(t.Context(), tlatest.Tools(t))
 	require.NoError(t, err)
 	return judge
 }

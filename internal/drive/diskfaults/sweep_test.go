@@ -16,7 +16,7 @@ import (
 	"github.com/viewstamp/viewstamp/internal/judge/diskeval"
 	"github.com/viewstamp/viewstamp/internal/judge/diskimage"
 	"github.com/viewstamp/viewstamp/internal/storage/datadir"
-	"github.com/viewstamp/viewstamp/internal/tla/tlc"
+	"github.com/viewstamp/viewstamp/internal/tla/tlatest"
 	"github.com/viewstamp/viewstamp/internal/util/lists"
 )
 
@@ -29,11 +29,7 @@ var parsed struct {
 // text returns the parsed module. The parser needs Java.
 func text(t *testing.T) *diskeval.Judge {
 	t.Helper()
-	tools, err := tlc.Locate(t.Context())
-	if err != nil && !tlc.Required() {
-		t.Skip("needs Java: ", err)
-	}
-	require.NoError(t, err)
+	tools := tlatest.Tools(t)
 	parsed.once.Do(func() { parsed.text, parsed.err = diskeval.Load(t.Context(), tools) })
 	require.NoError(t, parsed.err)
 	return parsed.text

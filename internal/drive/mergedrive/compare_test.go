@@ -111,10 +111,7 @@ func withGaps(replica uint8, whole merge.Log) (out []merge.Vote) {
 func TestVotesWithDetachedPreparesAreMergedAsTheModelSays(t *testing.T) {
 	t.Parallel()
 	ignores := func(v vsr.Votes) vsr.Merge {
-		for _, vote := range v.Votes {
-			vote.Detached = nil
-		}
-		return v.Decide()
+		return changed(v, func(vote *wire.DoViewChange) { vote.Detached = nil })
 	}
 	for _, whole := range []merge.Log{logOf(0, 0, 1), logOf(0, 1, 1), logOf(1, 1, 1)} {
 		others := append(withGaps(1, whole), votesFor(1, []merge.Log{{}, whole})...)

@@ -66,11 +66,7 @@ func (sum *counts) follow(n int, m machine, p path) error {
 			continue // The core has answered already, and the model does so next.
 		}
 		if err := g.compare(&p[i].State); err != nil {
-			var actions []model.Action
-			for _, step := range p[1 : i+1] {
-				actions = append(actions, step.Action)
-			}
-			return fmt.Errorf("after %v: %w", actions, err)
+			return fmt.Errorf("after %v: %w", explore.Labels(p[:i+1]), err)
 		}
 	}
 	sum.answered, sum.refused = sum.answered+len(g.answered), sum.refused+len(g.refused)

@@ -4,7 +4,6 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/assert"
-	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/model/explore"
@@ -14,13 +13,11 @@ import (
 func TestAProbeDuringThePrimarysWriteRefinesTheModel(t *testing.T) {
 	t.Parallel()
 	bounds := Bounds{Replicas: 2, Requests: 1, Crashes: 1, EarlyPrepare: true, Full: true}
-	r, err := Check(t.Context(), bounds, explore.Options{})
-	require.NoError(t, err)
+	r := mustCheck(t, bounds, explore.Options{})
 	assert.Empty(t, r.Story)
 	assert.Empty(t, r.Missing)
 
 	bounds.Defects = vsr.DefectAnswerBeforeStore
-	r, err = Check(t.Context(), bounds, explore.Options{})
-	require.NoError(t, err)
+	r = mustCheck(t, bounds, explore.Options{})
 	assert.Contains(t, r.Story, "Recover")
 }

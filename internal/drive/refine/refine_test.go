@@ -17,20 +17,20 @@ import (
 	"github.com/viewstamp/viewstamp/model/explore"
 )
 
-func TestCoresRefineTheModel(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long; make test-full runs it")
-	}
-	t.Parallel()
-	for _, b := range []Bounds{
-		{Replicas: 3, Requests: 1, Views: 1},
-		{Replicas: 3, Requests: 1, Views: 1, Crashes: 1},
-		{Replicas: 3, Requests: 2, Crashes: 1},
-	} {
+func mustCheck(t *testing.T, b Bounds, o explore.Options) *Result {
+	t.Helper()
+	r, err := Check(t.Context(), b, o)
+	require.NoError(t, err)
+	return r
+}
+
+// requireRefinement searches within each of the bounds, and requires a complete search that passes.
+func requireRefinement(t *testing.T, all []Bounds) {
+	t.Helper()
+	for _, b := range all {
 		t.Run(b.String(), func(t *testing.T) {
 			t.Parallel()
-			r, err := Check(t.Context(), b, explore.Options{Workers: 1})
-			require.NoError(t, err)
+			r := mustCheck(t, b, explore.Options{Workers: 1})
 			require.Nil(t, r.Violation, "%s", r.Story)
 			require.True(t, r.Complete)
 			require.Empty(t, r.Missing, "actions of the specification that no core took")
@@ -39,6 +39,18 @@ func TestCoresRefineTheModel(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestCoresRefineTheModel(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long; make test-full runs it")
+	}
+	t.Parallel()
+	requireRefinement(t, []Bounds{
+		{Replicas: 3, Requests: 1, Views: 1},
+		{Replicas: 3, Requests: 1, Views: 1, Crashes: 1},
+		{Replicas: 3, Requests: 2, Crashes: 1},
+	})
 }
 
 // Each defect of a core is found where the bounds can show it, and the story names its steps.
@@ -63,8 +75,7 @@ func TestADefectOfTheCoreIsFound(t *testing.T) {
 			defect, err := vsr.ParseDefect(tc.defect)
 			require.NoError(t, err)
 			tc.bounds.Replicas, tc.bounds.Defects = 3, defect
-			r, err := Check(t.Context(), tc.bounds, explore.Options{Workers: 1})
-			require.NoError(t, err)
+			r := mustCheck(t, tc.bounds, explore.Options{Workers: 1})
 			require.NotNil(t, r.Violation)
 			require.LessOrEqual(t, len(r.Violation.Path), tc.states)
 			require.Contains(t, r.Violation.Reason, tc.says)
@@ -128,10 +139,7 @@ func TestTheReducedSearchShowsWhatTheUnreducedShows(t *testing.T) {
 	} {
 		t.Run(b.String(), func(t *testing.T) {
 			t.Parallel()
-			reduced := projections(t, b)
-			b.Full = true
-			full := projections(t, b)
-			requireEqualSets(t, full, reduced)
+			requireEqualProjections(t, b)
 		})
 	}
 }
@@ -142,16 +150,16 @@ func TestTheReducedSearchShowsWhatTheUnreducedShowsOfTransfers(t *testing.T) {
 	if os.Getenv("VIEWSTAMP_UNREDUCED") == "" {
 		t.Skip("VIEWSTAMP_UNREDUCED is not set")
 	}
-	b := fetching(Bounds{})
+	requireEqualProjections(t, fetching(Bounds{}))
+}
+
+// requireEqualProjections compares the reduced search with the unreduced one. If they differ, it
+// says by how much, and by what for example.
+func requireEqualProjections(t *testing.T, b Bounds) {
+	t.Helper()
 	reduced := projections(t, b)
 	b.Full = true
 	full := projections(t, b)
-	requireEqualSets(t, full, reduced)
-}
-
-// requireEqualSets says of two sets that differ by how much, and by what for example.
-func requireEqualSets(t *testing.T, full, reduced map[string]bool) {
-	t.Helper()
 	for _, pair := range [][2]map[string]bool{{full, reduced}, {reduced, full}} {
 		missing := slices.DeleteFunc(slices.Sorted(maps.Keys(pair[0])),
 			func(state string) bool { return pair[1][state] })
@@ -165,11 +173,9 @@ func TestTheUnreducedSearchFindsTheSameDefects(t *testing.T) {
 	t.Parallel()
 	for _, defect := range []vsr.Defects{vsr.DefectVolatileView, vsr.DefectNoNonce} {
 		b := Bounds{Replicas: 3, Views: 1, Crashes: 1, Defects: defect}
-		reduced, err := Check(t.Context(), b, explore.Options{Workers: 1})
-		require.NoError(t, err)
+		reduced := mustCheck(t, b, explore.Options{Workers: 1})
 		b.Full = true
-		full, err := Check(t.Context(), b, explore.Options{Workers: 1})
-		require.NoError(t, err)
+		full := mustCheck(t, b, explore.Options{Workers: 1})
 		require.NotNil(t, reduced.Violation)
 		require.NotNil(t, full.Violation)
 	}

@@ -25,8 +25,7 @@ func TestTheSearchesTakeWhatWalksMiss(t *testing.T) {
 			require.NoError(t, err)
 			require.Zero(t, cfg.Walks)
 			require.True(t, cfg.Verify, "a search that each run of everything does")
-			r, err := Check(t.Context(), cfg.Bounds, explore.Options{Workers: 1})
-			require.NoError(t, err)
+			r := mustCheck(t, cfg.Bounds, explore.Options{Workers: 1})
 			require.Subset(t, r.Covered, branches)
 		})
 	}

@@ -4,7 +4,6 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/assert"
-	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/model/explore"
@@ -46,14 +45,12 @@ func TestTheServersConfigurationRefinesCoreAndItsMutantsDoNot(t *testing.T) {
 			bounds := tc.bounds
 			bounds.Server = true
 			if bounds.Views < 2 { // A whole search of two view changes takes too long.
-				r, err := Check(t.Context(), bounds, explore.Options{})
-				require.NoError(t, err)
+				r := mustCheck(t, bounds, explore.Options{})
 				assert.Empty(t, r.Story)
 				assert.True(t, r.Complete)
 			}
 			bounds.Defects = tc.defect
-			r, err := Check(t.Context(), bounds, explore.Options{})
-			require.NoError(t, err)
+			r := mustCheck(t, bounds, explore.Options{})
 			assert.Contains(t, r.Story, tc.reason)
 		})
 	}

@@ -3,7 +3,6 @@ package refine
 import (
 	"testing"
 
-	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/impl/vsr"
@@ -19,24 +18,12 @@ func fetching(b Bounds) Bounds {
 
 func TestCoresWithCheckpointsOrLostDisksRefineCore(t *testing.T) {
 	t.Parallel()
-	for _, b := range []Bounds{
+	requireRefinement(t, []Bounds{
 		fetching(Bounds{}),
 		fetching(Bounds{Crashes: 1, Chunks: 2, Retain: 1}),
 		{Replicas: 3, Requests: 1, Wipes: 1},
 		{Replicas: 3, Views: 1, Wipes: 1},
-	} {
-		t.Run(b.String(), func(t *testing.T) {
-			t.Parallel()
-			r, err := Check(t.Context(), b, explore.Options{Workers: 1})
-			require.NoError(t, err)
-			require.Nil(t, r.Violation, "%s", r.Story)
-			require.True(t, r.Complete)
-			require.Empty(t, r.Missing, "actions of the specification that no core took")
-			for _, u := range r.Untaken {
-				assert.NotEmpty(t, u.Why, u.Branch)
-			}
-		})
-	}
+	})
 }
 
 // Each defect of a core or of its host is found, and the story tells why.
@@ -81,8 +68,7 @@ func TestADefectOfTransferIsFound(t *testing.T) {
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			t.Parallel()
-			r, err := Check(t.Context(), tc.bounds, explore.Options{Workers: 1})
-			require.NoError(t, err)
+			r := mustCheck(t, tc.bounds, explore.Options{Workers: 1})
 			require.NotNil(t, r.Violation)
 			require.Contains(t, r.Violation.Reason, tc.says)
 		})

@@ -74,8 +74,7 @@ func forEachRelease(t *testing.T, check func(t *testing.T, release string)) {
 func forEachStored(t *testing.T, name string, check func(t *testing.T, release, file string)) {
 	t.Helper()
 	skipIfShort(t)
-	all := releases(t)
-	require.FileExists(t, filepath.Join("testdata", all[len(all)-1], name))
+	require.FileExists(t, filepath.Join("testdata", lastRelease(t), name))
 	forEachThatStored(t, name, check)
 }
 

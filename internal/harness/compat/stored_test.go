@@ -17,7 +17,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/internal/harness/spawn"
 	"github.com/viewstamp/viewstamp/internal/spec"
-	"github.com/viewstamp/viewstamp/internal/tla/tlc"
+	"github.com/viewstamp/viewstamp/internal/tla/tlatest"
 )
 
 func TestTheStoredClusterOfEachReleaseOpensWhole(t *testing.T) {
@@ -227,13 +227,6 @@ func TestTheStoredTraceWithEpochsOfEachReleaseOpensWhole(t *testing.T) {
 	})
 }
 
-func needTLC(t *testing.T) {
-	t.Helper()
-	if _, err := tlc.Locate(t.Context()); err != nil && !tlc.Required() {
-		t.Skip(err)
-	}
-}
-
 // A search goes on, or starts again if its module has changed or has no Go model.
 func TestEachSavedSearchOfEachReleaseGivesItsVerdict(t *testing.T) {
 	t.Parallel()
@@ -249,7 +242,7 @@ func TestEachSavedSearchOfEachReleaseGivesItsVerdict(t *testing.T) {
 			require.NoError(t, err)
 			t.Run(cfg.Name, func(t *testing.T) {
 				if cfg.Tier == spec.TierNever {
-					needTLC(t)
+					tlatest.Tools(t)
 				}
 				p := p
 				p.t = t

@@ -1,9 +1,11 @@
 package house
 
 import (
+	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -39,11 +41,7 @@ func TestRepository(t *testing.T) {
 func TestReadersAgreeWithTheProgram(t *testing.T) {
 	t.Parallel()
 	tree := repository(t)
-	var listed []string
-	for name := range tree.schemaActions() {
-		listed = append(listed, name)
-	}
-	assert.ElementsMatch(t, traces.Actions(), listed)
+	assert.ElementsMatch(t, traces.Actions(), slices.Collect(maps.Keys(tree.schemaActions())))
 	assert.ElementsMatch(t, traces.Actions(), tree.nextActions("VSR"))
 	assert.Equal(t, []string{
 		"AppendPrepare", "Replicate", "WriteLog", "PublishFrontier", "Kill", "PowerLoss",

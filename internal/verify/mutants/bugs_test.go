@@ -49,9 +49,7 @@ func TestTheRunsOfCoreCatchEachRealisticBugOfTheCore(t *testing.T) {
 		t.Skip("it builds the cores five times")
 	}
 	root, _ := tree(t)
-	runner, err := NewRunner(root)
-	require.NoError(t, err)
-	defer func() { assert.NoError(t, runner.Close()) }()
+	runner := runnerOf(t, root)
 	for _, p := range patchesIn(t, "bugs") {
 		if !strings.HasPrefix(p.Name, "core_") {
 			continue
@@ -70,9 +68,7 @@ func TestHowManyRealisticBugsAreFound(t *testing.T) {
 		t.Skip("up to an hour of CPU time; pass -bugs -v -timeout 0")
 	}
 	root, _ := tree(t)
-	runner, err := NewRunner(root)
-	require.NoError(t, err)
-	defer func() { assert.NoError(t, runner.Close()) }()
+	runner := runnerOf(t, root)
 	bugs, found := patchesIn(t, "bugs"), 0
 	for _, p := range bugs {
 		verdict := runner.Try(t.Context(), p)

@@ -61,10 +61,7 @@ func newFixture(t *testing.T) *Runner {
 		require.NoError(t, os.MkdirAll(filepath.Dir(at), 0o700))
 		require.NoError(t, os.WriteFile(at, []byte(text), 0o600))
 	}
-	r, err := NewRunner(root)
-	require.NoError(t, err)
-	t.Cleanup(func() { require.NoError(t, r.Close()) })
-	return r
+	return runnerOf(t, root)
 }
 
 // mutant is the example with some of its text replaced.

@@ -4,7 +4,6 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/assert"
-	"github.com/stretchr/testify/require"
 )
 
 // The core has no switch for these defects. 'viewstamp test' must find them through the node
@@ -19,12 +18,8 @@ func TestTheNodeTesterCatchesTheMutantsOfUntrustedLogs(t *testing.T) {
 		"vsr_untrusted_makes_quorum": "3", "vsr_boots_trusting": "3", "vsr_nacks_in_doubt": "3",
 		"vsr_doubt_ends_with_adoption": "3", "vsr_doubt_is_volatile": "3", "vsr_untrusted_nacks": "5",
 	}
-	root, _ := tree(t)
-	patches, err := Read(root)
-	require.NoError(t, err)
-	runner, err := NewRunner(root)
-	require.NoError(t, err)
-	defer func() { assert.NoError(t, runner.Close()) }()
+	root, patches := tree(t)
+	runner := runnerOf(t, root)
 	for _, p := range patches {
 		replicas, ok := wanted[p.Name]
 		if !ok {

@@ -21,6 +21,14 @@ func tree(t *testing.T) (string, []Patch) {
 	return root, patches
 }
 
+func runnerOf(t *testing.T, root string) *Runner {
+	t.Helper()
+	r, err := NewRunner(root)
+	require.NoError(t, err)
+	t.Cleanup(func() { assert.NoError(t, r.Close()) })
+	return r
+}
+
 // A patch that no longer applies must be noticed by whoever changes the code, not later.
 func TestEachPatchApplies(t *testing.T) {
 	t.Parallel()
@@ -35,9 +43,6 @@ func TestEachPatchApplies(t *testing.T) {
 	}
 }
 
-// without has the rules that no code of this tree follows yet, and so no mutant breaks.
-var without = map[string]string{}
-
 func TestEachRuleThatHasCodeIsBroken(t *testing.T) {
 	t.Parallel()
 	_, patches := tree(t)
@@ -50,9 +55,7 @@ func TestEachRuleThatHasCodeIsBroken(t *testing.T) {
 	}
 	for number := 1; number <= 24; number++ {
 		rule := fmt.Sprintf("R%d", number)
-		if _, excused := without[rule]; !excused {
-			require.True(t, broken[rule], "no mutant breaks %s", rule)
-		}
+		require.True(t, broken[rule], "no mutant breaks %s", rule)
 	}
 	for _, seed := range []string{"iggy#4294", "iggy#4075", "iggy#4632", "iggy#3767"} {
 		require.True(t, bugs[seed], "no mutant is like %s", seed)

@@ -128,7 +128,7 @@ func (q *quickSearch) run() (state any, found bool) {
 
 func (q *quickSearch) operation(i int32) *Operation { return q.candidates[i].operation }
 
-// addCalls adds the operations that are called before the next return.
+// addCalls adds the operations that are called no later than the next return.
 func (q *quickSearch) addCalls(t *turn) {
 	for ; int(t.called) < len(q.candidates); t.called++ {
 		if len(q.running) > 0 && q.operation(t.called).Call > q.candidates[q.running[0]].until {
@@ -190,7 +190,8 @@ func (q *quickSearch) turnBack(current turn) (earlier turn, found bool) {
 
 // advance finds the next untried candidate that is possible in the turn's state, records it in the
 // turn, and returns the resulting state. It tries the running operations in the order of their
-// returns, and then the newest timeouts.
+// returns, and then the newest timeouts. If the model rejects the first of them, advance tries to
+// place it at an earlier state (lookBack).
 func (q *quickSearch) advance(t *turn) (next any, possible bool) {
 	here, running := int32(len(q.path)), int32(len(q.running))
 	for ways := running + int32(min(len(q.timeouts), quickTimeouts)); t.tried < ways; {

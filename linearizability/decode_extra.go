@@ -90,7 +90,6 @@ func reportsFailure(name string, value edn.Value) bool {
 	return false
 }
 
-// extraFields handles the fields of an operation that the format does not have.
 func (r *Reader) extraFields(w *wireOperation) *fault {
 	if len(w.extra) == 0 {
 		return nil

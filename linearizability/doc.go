@@ -24,8 +24,10 @@
 // To check a file against a model of your own, see [CustomModel].
 //
 // docs/reference/histories.md defines the file formats, the operations of each model, and the
-// meaning of times, keys and pending operations. [Operation] has the rules for clients and ids.
-// A file without its end mark is refused, because the missing part may explain a read.
+// meaning of times, keys and pending operations. [Operation] has the rules for clients and ids. A
+// file in this package's format ends with a line that counts its operations. A file without that
+// line is refused, because the missing part may explain a read. Flags such as --model, and the exit
+// status, are those of the command "viewstamp lin check".
 //
 // # Methods
 //
@@ -44,14 +46,14 @@
 // kv method tries the possible deletes in turn (appends_deletes.go). That takes quadratic time, and
 // the search decides instead if the attempts exceed their budget.
 //
-// Everything else is searched, unless a counter's read is out of bounds (model_counter.go). A
-// reduction removes pending operations which cannot matter (reduce.go), and pruning (order.go,
-// machine.go) cuts the search. A depth-first search in linear memory, the descent, then looks for
-// an order (descend.go). If it finds none, Porcupine decides. For a model that the caller supplies,
-// two more searches come before the descent. The first follows the order of the returns
-// (custom_quick.go). The second branches only where the state changes (lazy.go), and does not try
-// each subset of the pending operations (lazy_pending.go). Tests compare each method with Porcupine
-// or brute force.
+// Everything else is searched, unless a counter's read is outside the range that the adds allow
+// (model_counter.go). A reduction removes pending operations which cannot matter (reduce.go), and
+// pruning (order.go, machine.go) cuts the search. A depth-first search in linear memory, the
+// descent, then looks for an order (descend.go). If it finds none, Porcupine decides. For a model
+// that the caller supplies, two more searches come before the descent. The first follows the order
+// of the returns (custom_quick.go). The second branches only where the state changes (lazy.go), and
+// does not try each subset of the pending operations (lazy_pending.go). Tests compare each method
+// with Porcupine or brute force.
 //
 // A client's operation precedes its next one even if a coarse clock gives the return and the next
 // call the same timestamp. client_order.go adds that constraint to each method.
@@ -60,8 +62,6 @@
 // is pending if its outcome is unknown, as after a timeout. A witness may show a write as pending
 // if the violation does not need that write's result. shrink.go and machine.go explain which
 // operations may be dropped without making the witness misleading.
-//
-// Writing is deterministic: equal histories give equal files.
 //
 // # Values and fields
 //
@@ -87,7 +87,8 @@
 //
 // # Models of the broker
 //
-// The project's own tests use three more models. S is a string, and N a whole number.
+// The tests of this project's message broker use three more models. S is a string, and N a whole
+// number.
 //
 //   - offsets: store_offset takes {"offset":N}. get_offset returns {"offset":N} or null.
 //     delete_offset returns {"ok":true} or false.
@@ -100,11 +101,11 @@
 //
 // # Jepsen and Maelstrom
 //
-// The report counts every entry that is not checked. The report also counts the values that the
-// model does not use: the argument of a read, the result of an :incr, a lock's fencing token, a
-// result with :info, and fields other than :index and :node. The verdict says nothing about them. A
-// completion that contradicts its invocation is refused. So is a Kafka offset that is neither a
-// whole number nor nil, and a successful :generate without an id.
+// The report counts every entry that is not checked, and also the values that the model does not
+// use: the argument of a read, the result of an :incr, a lock's fencing token, a result with :info,
+// and fields other than :index and :node. The verdict says nothing about them. A completion that
+// contradicts its invocation is refused. So is a Kafka offset that is neither a whole number nor
+// nil, and a successful :generate without an id.
 //
 // :final-read and :strong-read are reads of a register or a set. :set, :del, :inc and :dec stand
 // for :write, :delete, :incr and :decr. The completion of a write repeats its value, or has nil,
@@ -142,8 +143,8 @@
 //
 // The verdict may depend on a flag that says how to interpret the file. So after the verdict, the
 // checker tries other settings with a short search, and prints a note for each setting that changes
-// the verdict. For --initial it tries the first value that was read, and then --initial-unknown.
-// --failed-cas is compared only up to 100,000 operations.
+// the verdict. For --initial it tries the first value that was read, and then --initial-unknown. It
+// tries the other setting of --failed-cas only for up to 100,000 operations.
 //
 // Several clients may each have a return and their next call at the same timestamp. Each such pair
 // of operations is ordered, although their times overlap. Only a search can check the orders of all
@@ -153,12 +154,11 @@
 // A violation is reported for one key, unless it appears only when the orders of such clients are
 // checked across keys. The first operation that cannot be ordered is the one whose return turns
 // that key's history into a violation. If the search for that operation runs out of steps, a later
-// one may be named; for kafka it is the last operation of the witness. The witness is a subset of
-// the operations that shows this violation, and the explanation describes it. A result that came
-// after the return of that first operation may be shown as "?". A queue's witness can lack that
-// first operation. That happens if the operation is a dequeue that was the last chance to remove
-// one of the witness's elements, and did not remove it. If a limit stops the search, the witness
-// may show a later violation.
+// one may be named; for kafka it is the last operation of the witness. The witness and the
+// explanation describe this violation. A result that came after the return of that first operation
+// may be shown as "?". A queue's witness can lack that first operation. That happens if the
+// operation is a dequeue that was the last chance to remove one of the witness's elements, and did
+// not remove it. If a limit stops the search, the witness may show a later violation.
 //
 // # The JSON report
 //
@@ -173,13 +173,13 @@
 //   - order: for each key, the client, id and line of its operations in a valid order. A drain
 //     appears once for each element and once for its end. Reads of nil are left out with --nil-read
 //     unknown.
-//   - keys_without_order: keys missing from order: all above 100,000 operations, and long or highly
-//     concurrent queues and partitions.
+//   - keys_without_order: the number of keys that order lacks. It lacks all keys of a history of
+//     more than 100,000 operations, and may lack a long or highly concurrent queue or partition.
 //
 // # The Kafka workload
 //
-// In the Kafka workload, an operation of several sends or polls is refused. Offsets may have gaps,
-// and polls may lag. These are violations:
+// An operation of several sends or polls is refused. Offsets may have gaps, and polls may lag.
+// These are violations:
 //
 //   - An offset with two records, a record at two offsets, or a record that was not sent.
 //   - Offsets that contradict the order of the sends in time, or a record polled before its send.

@@ -11,7 +11,7 @@ const (
 	// readableOperations is the length above which a witness of a caller's model gets a short form.
 	readableOperations = 20
 	// shortFormReach is how many operations at the end of a witness are searched for the state that a
-	// stale result came from. A short form begins in that state if it can. It exceeds
+	// stale result came from. A short form begins in that state if it can. The reach exceeds
 	// readableOperations because the trimmer (machine_trim.go) later drops the reads among them.
 	shortFormReach = 5 * readableOperations
 )

@@ -23,9 +23,9 @@ type specification struct {
 	// machine, if set, defines the model as a plain state machine, in place of step and note.
 	// It has an initial state of its own. A counter also sets initial, which long reads.
 	machine *machine
-	// explains reports whether a write of v can have produced one of some observed values, or a part
-	// of one. A register's value comes from one write, so explains then deletes it from results. A
-	// value of kv, such as "ab", can come from several appends, so it stays.
+	// explains reports whether a write of v can have produced one of the observed values in results,
+	// or a part of one. A register's value comes from one write, so explains also deletes it from
+	// results. A value of kv, such as "ab", can come from several appends, so it stays.
 	explains func(results map[Value]bool, v Value) bool
 	// opaque is set if only step can read the state, so that a result does not identify the
 	// write that produced it. explains does not apply then.

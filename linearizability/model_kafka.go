@@ -86,7 +86,7 @@ func decideKafka(operations []*Operation, bounds longBounds) (longResult, bool) 
 			l.sends[o.Input.Value] = o
 		}
 	}
-	for _, check := range []func([]*Operation) longResult{l.collect, l.gaps, l.lost} {
+	for _, check := range []func([]*Operation) longResult{l.collect, l.skips, l.lost} {
 		if found := check(operations); found.verdict == Violation {
 			return found, true
 		}
@@ -131,10 +131,10 @@ func (l *kafkaLog) rank(offset int64) int64 {
 	return int64(at)
 }
 
-// gaps looks for a poll that goes back or skips a record. It compares each record with the previous
-// one in the result. It compares the first with Input.Number, the offset at which the consumer
-// should have continued.
-func (l *kafkaLog) gaps(operations []*Operation) longResult {
+// skips looks for a poll that goes back or skips a record. It compares each record with the
+// previous one in the result. It compares the first with Input.Number, the offset at which the
+// consumer should have continued.
+func (l *kafkaLog) skips(operations []*Operation) longResult {
 	for _, o := range operations {
 		next := o.Input.Number
 		for _, r := range l.polls[o] {
@@ -178,8 +178,8 @@ func (l *kafkaLog) lost(operations []*Operation) longResult {
 
 // sweep checks with package logcheck that the offsets agree with the call and return times. It
 // replaces each offset by its rank, because logcheck needs a log without gaps. Polls may lag, so
-// they are marked as stale. Each operation gets a client of its own, because gaps has already
-// checked the order within a consumer.
+// they are marked as stale. Each operation gets a client of its own, because the method skips has
+// already checked the order within a consumer.
 func (l *kafkaLog) sweep(operations []*Operation, bounds longBounds) longResult {
 	var dense []logcheck.Operation
 	var line timeline

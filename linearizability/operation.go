@@ -53,9 +53,8 @@ type partition struct {
 	operations []*Operation // Sorted by call time.
 }
 
-// partitionsOf splits a history by key, in the order of the keys. A history is
-// linearizable if and only if each of its partitions is (Herlihy and Wing,
-// locality).
+// partitionsOf splits a history by key, in the order of the keys. A history is linearizable if and
+// only if each of its partitions is (Herlihy and Wing, locality).
 func partitionsOf(h *History) []partition {
 	byKey := map[string][]*Operation{}
 	for i := range h.Operations {

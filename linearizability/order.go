@@ -284,8 +284,7 @@ func (o *order) extend(spec *specification, m *move) (order, bool) {
 	return next, true
 }
 
-// takesEffect says whether the mutator, which is possible, changes an object that
-// holds the value.
+// takesEffect reports whether a mutator that the model has accepted writes in the state holds.
 func takesEffect(o *Operation, holds Value) bool {
 	return o.Kind != CAS || holds == o.Input.From
 }

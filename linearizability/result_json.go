@@ -6,7 +6,7 @@ import (
 	"github.com/viewstamp/viewstamp/linearizability/internal/schema"
 )
 
-// The JSON form of a result. docs/reference/histories.md describes it.
+// The JSON form of a result. The package comment describes it.
 type (
 	jsonResult struct {
 		Path        string         `json:"path"`

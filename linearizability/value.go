@@ -54,7 +54,6 @@ func parsedValue(v Value) edn.Value {
 // brief shows a value within a sentence.
 func brief(v Value) string { return shorten(v.String()) }
 
-// shorten cuts a text to a readable length.
 func shorten(text string) string {
 	const longest = 80
 	if len(text) <= longest {

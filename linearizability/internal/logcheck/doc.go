@@ -11,9 +11,9 @@
 // # The specification
 //
 // An append takes the next offset, from 0, and returns it. A poll returns the records from its
-// offset on: Max of them, or fewer if the log ends. Records are never removed. A pending append
-// takes effect at any moment after its call, or never. A pending poll shows nothing. The code calls
-// a pending operation open.
+// offset on: Max of them, or fewer if the log ends. A poll that is marked Stale may read an older
+// prefix of the log. Records are never removed. A pending append takes effect at any moment after
+// its call, or never. A pending poll shows nothing. The code calls a pending operation open.
 //
 // Times are closed intervals: an operation that returns at 20 overlaps one called at 20.
 //

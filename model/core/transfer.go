@@ -60,7 +60,6 @@ func (s *State) startTransfer(r *Replica, step *Step) Refusal {
 	return ""
 }
 
-// abandonTransfer gives up a fetch or an install.
 func (s *State) abandonTransfer(r *Replica, _ *Step) Refusal {
 	if r.Fetching == nil && r.Installing == nil {
 		return "no state transfer is in progress"

@@ -15,9 +15,10 @@ import (
 )
 
 // Check searches the states of m breadth first, level by level, and stops after the level in which
-// an invariant fails. The verdict is in the result. An error means that the search itself could not
-// be done, because the model lacks a function, has no initial state, is not deterministic
-// ([ErrNondeterministic]), is not as symmetric as it claims, or panics (*[PanicError]).
+// an invariant fails, unless Options.KeepGoing is set. The verdict is in the result. An error means
+// that the search itself could not be done, because the model lacks a function, has no initial
+// state, is not deterministic ([ErrNondeterministic]), is not as symmetric as it claims, or panics
+// (*[PanicError]).
 //
 // If ctx ends, the search stops within milliseconds and returns its result so far, with Complete =
 // false. The counts then depend on timing, as they do if Options.MemoryMax ends the search. A

@@ -49,7 +49,6 @@ func (f *fairGraph[S, A]) components(
 	return t.component, t.count
 }
 
-// tarjan is the state of the search for components.
 type tarjan struct {
 	component  []int // By state; 0 until its component is complete.
 	order, low []int // By state: Tarjan's index, from 1, and low link. 0 means not seen.

@@ -18,12 +18,12 @@
 //   - [PrintPath] and [PrintStory] print a path. [WriteTLA] saves it as a TLA+ module, and
 //     [WriteMermaid] as a sequence diagram.
 //
-// The package knows nothing of VSR, and writes no file except Options.SaveTo.
+// The package knows nothing of Viewstamped Replication, and writes no file except Options.SaveTo.
 //
 // # Invariants
 //
 //   - The search is deterministic. It uses no clock or map order, and no randomness except the
-//     source passed to [Walk].
+//     source that the caller passes to a random walk.
 //   - A run that did not visit every state reports that (Result.Complete).
 //   - Every field of [Result] except CPUSeconds is independent of the number of workers, unless the
 //     context or the memory limit ended the run.
@@ -56,13 +56,19 @@
 //
 // # Saved searches
 //
-// In the file, numbers are 8 bytes, little-endian. Lists and strings follow their length.
+// The file has the following parts, in this order. Numbers are 8 bytes, little-endian, and a list
+// or a string begins with its length. The current level is the one that was being expanded.
 //
-//	"explore\n" | version | model, identity, invariants, goals | depth, states of the level,
-//	distinct, transitions, the largest two levels, smallest fingerprint | out-degrees |
-//	successors per action | goals reached | invariants broken before, where, why |
-//	waiting: fingerprints to expand | next: fingerprints of the level below |
-//	visited: fp, parent, depth<<32|step each | XXH3-128 of all before [16]
+//   - "explore\n", the format's version, the model's name, and Options.Identity.
+//   - The names of the invariants, and those of the goals.
+//   - The current level's depth and size, the numbers of states and of transitions, the largest
+//     combined size of two consecutive levels, and the current level's smallest fingerprint.
+//   - The number of states for each out-degree, and the number of successors for each action name.
+//   - A flag for each goal (reached), and one for each invariant (violated).
+//   - For each violation: the invariant's index, the state's fingerprint, and the reason.
+//   - The fingerprints of the current level's unexpanded states, and then those of the next level.
+//   - For each visited state: fp, parent, and depth<<32|step.
+//   - The XXH3-128 of all earlier bytes.
 //
 // The file contains no states. To resume, [Check] runs the model along the paths to the unexpanded
 // states and verifies each fingerprint. That takes a fraction of the original search time.
@@ -76,8 +82,8 @@
 //
 // # Graph digest
 //
-// A state's id is the first 16 bytes of the SHA-256 of its canonical text. The
-// digest is the SHA-256 of the following bytes, numbers in little-endian order:
+// A state's id is the first 16 bytes of the SHA-256 of its canonical text. The digest is the
+// SHA-256 of the following bytes, numbers in little-endian order:
 //
 //	"states" | count u64 | per state, sorted by id: id [16], initial u8 (0 or 1)
 //	"edges"  | count u64 | per edge, sorted by hash: SHA-256(from [16], to [16], label)

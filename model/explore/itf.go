@@ -23,10 +23,9 @@ const itfAction = "action_taken"
 // they are written as strings. This field then keeps the variable's original value in each state.
 const itfExact = "exact"
 
-// WriteITF writes a path in the Informal Trace Format of the TLA+ tools: the variables of the
-// model in each state, and beside them action_taken, the label of the step that led there.
-// If the model has a variable of that name, the labels are left out.
-// source names the specification. It needs the model's Canonical function, like [WriteTLA].
+// WriteITF writes a path in the Informal Trace Format of the TLA+ tools: the variables of the model
+// in each state, and beside them action_taken, the label of the step that led there. If the model
+// has a variable of that name, the labels are left out. source names the specification.
 //
 // The text that Canonical returns for a state does not distinguish a sequence from a function on
 // 1..n, or a record from a function on strings. WriteITF prefers the sequence or the record, and
@@ -127,7 +126,6 @@ func itfState(text []byte) (state itfObject, names []string, err error) {
 	return state, names, err
 }
 
-// itfValue reads one value and returns its representation in ITF.
 func (r *textReader) itfValue() (any, error) {
 	switch r.peek() {
 	case '[':

@@ -12,11 +12,10 @@ import (
 
 // WriteTLA writes a path as a TLA+ module that defines one operator per state, a record of the
 // model's variables, and the sequence Behaviour of them all. Comments name the action of each step
-// and say which variables it changed. It needs the model's Canonical function, whose texts must
-// follow the grammar of the package comment.
+// and say which variables it changed.
 //
 // It returns an error if the model has no Canonical function, if a canonical text breaks the
-// grammar, or if writing to w fails.
+// grammar in the package comment, or if writing to w fails.
 func WriteTLA[S any, A Action](
 	w io.Writer, module string, m Model[S, A], path []Step[S, A],
 ) error {

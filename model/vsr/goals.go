@@ -153,7 +153,6 @@ func canStep(c *Config, s *State, kind ActionKind) bool {
 	return taken
 }
 
-// hollowAdopted reports whether a backup's log has an op whose body the backup lacks.
 func hollowAdopted(c *Config, s State) bool {
 	return scaffold.Exists(s.n, func(r int) bool { return s.isBackup(r) && s.hasHole(c, r) })
 }
@@ -167,8 +166,6 @@ func hollowFilled(c *Config, s State) bool {
 	})
 }
 
-// repairsBeforeStart reports whether a new primary has merged the votes, and cannot start its view
-// because it lacks a body.
 func repairsBeforeStart(c *Config, s State) bool {
 	return scaffold.Exists(s.n, func(p int) bool {
 		return s.merged[p] != nil && !becomePrimaryGuard(c, &s, p).ok()
@@ -194,8 +191,6 @@ func mergeCutsOp(c *Config, s State) bool {
 	})
 }
 
-// logViewsCompete reports whether some possible merge has votes whose logs are from different
-// views.
 func logViewsCompete(c *Config, s State) bool {
 	return eachMerge(c, &s, func(votes []*Vote) bool {
 		return slices.ContainsFunc(votes, func(vote *Vote) bool {
@@ -222,8 +217,6 @@ func inheritedCommitted(_ *Config, s State) bool {
 	})
 }
 
-// acknowledgedAboveHole reports whether a backup has acknowledged an op although it lacks the body
-// of an earlier one.
 func acknowledgedAboveHole(c *Config, s State) bool {
 	for _, m := range s.network {
 		for r, vouched := range m.prepareOKs {
@@ -236,7 +229,6 @@ func acknowledgedAboveHole(c *Config, s State) bool {
 	return false
 }
 
-// twoEntries reports whether a replica stores the bodies of two different entries of one op.
 func twoEntries(_ *Config, s State) bool {
 	return slices.ContainsFunc(s.bodies[:s.n], func(set EntrySet) bool {
 		return scaffold.ExistsIn(1, len(set)-1, func(i int) bool { return set[i-1].Op == set[i].Op })

@@ -144,9 +144,9 @@ func CommitAgree(_ *Config, s *State) error {
 	return nil
 }
 
-// AckedDurable is VSR!AckedDurable: an acknowledged op is in the logs and journals of a replication
-// quorum, in every state. Mutants send_first, volatile_view, headers_volatile, dvc_drops_hollow and
-// longest_log break it.
+// AckedDurable is VSR!AckedDurable: an op that was acknowledged to a client is in the logs and
+// journals of a replication quorum, in every state. Mutants send_first, volatile_view,
+// headers_volatile, dvc_drops_hollow and longest_log break it.
 func AckedDurable(c *Config, s *State) error {
 	for _, e := range s.acknowledged {
 		holders := scaffold.Where[ReplicaSet](s.n, func(r int) bool { return s.holds(r, e) })

@@ -32,8 +32,8 @@ func (s *State) wantedHead(r int) Op {
 	return head
 }
 
-// RepairPrepare is RepairPrepare(r, op): the body of op arrives from another replica,
-// which may have crashed or moved on since it sent it. R8, class "fill"; R9.
+// RepairPrepare is RepairPrepare(r, op): the body of op arrives from another replica, which may
+// have crashed or moved on since it sent it. A backup then acknowledges the op. R8, R9.
 func RepairPrepare(c *Config, s *State, r int, op Op, yield Yield) {
 	if !repairPrepareGuard(c, s, r, op, false).ok() {
 		return
@@ -95,7 +95,6 @@ func repairOrderGuard(c *Config, s *State, r int, op Op) refusal {
 	return enabled
 }
 
-// liveRepairEnabled reports whether the spec's LiveRepair(r) is enabled.
 func liveRepairEnabled(c *Config, s *State, r int) bool {
 	return scaffold.ExistsIn(1, s.wantedHead(r), func(op Op) bool {
 		return repairPrepareGuard(c, s, r, op, true).ok()

@@ -199,12 +199,10 @@ func (s *State) Requests() Request { return s.requests }
 // Restarts is the number of restarts so far.
 func (s *State) Restarts() int { return int(s.restarts) }
 
-// isPrimary is the spec's IsPrimary: r is the primary of its view, in status normal.
 func (s *State) isPrimary(r int) bool {
 	return s.status[r] == StatusNormal && s.primaryOf(s.view[r]) == r
 }
 
-// isBackup is the spec's IsBackup: r is in status normal, and is not the primary.
 func (s *State) isBackup(r int) bool {
 	return s.status[r] == StatusNormal && s.primaryOf(s.view[r]) != r
 }

@@ -62,8 +62,9 @@ type Machine interface {
 //
 //	func (*Store) Traits() replicate.Traits { return replicate.Traits{IsolatedReads: true} }
 type Traits struct {
-	// IsolatedReads lets commands go on during a long read, and checkpoints during a long snapshot.
-	// Set it if the store isolates readers from its writer, as bbolt and SQLite in WAL mode do.
+	// IsolatedReads lets commands go on during a long read, and lets the node call Sync and shorten
+	// its log during a long snapshot. Set it if the store isolates readers from its writer, as bbolt
+	// and SQLite in WAL mode do.
 	//
 	// A read must see all commands whose Apply or ApplyBatch returned before it began, and no part of
 	// a command. It may see later commands, so use one transaction for queries that must agree. Sync
@@ -102,8 +103,8 @@ type Digester interface {
 // examples/sqlite are complete examples.
 //
 // To begin with an existing database, use [Import], or format one node and add the others. An
-// imported state has no index until the first command. Until then each start restores it, and each
-// checkpoint copies it.
+// imported state has no index until the first command. Until then each start restores it, and the
+// node copies it at each checkpoint (the point up to which it may discard its log).
 //
 // The nodes that a cluster is formatted with must begin with equal states. A node whose digest
 // shows a different state stops with [ErrDiverged] before it changes the machine. Without a digest

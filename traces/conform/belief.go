@@ -49,7 +49,7 @@ func (b Belief) States() []vsr.State {
 func (b Belief) AppendKey(dst []byte) []byte {
 	keys := lists.Map(b.checker.now, func(x explanation) string {
 		return string(b.checker.key(nil, x.state)) + fmt.Sprint(x.perhaps, x.hole, x.adopted,
-			x.bound.settled().entries)
+			x.bound.flattened().entries)
 	})
 	slices.Sort(keys)
 	return append(dst, strings.Join(keys, "")...)

@@ -56,13 +56,13 @@ func (b *binding) with(checksum string, e vsr.Entry) (*binding, bool) {
 	}
 	c := *b
 	if len(c.latest) == latestMax {
-		c = b.settled()
+		c = b.flattened()
 	}
 	c.latest = append(slices.Clip(c.latest), pair{checksum, e})
 	return &c, true
 }
 
-func (b *binding) settled() binding {
+func (b *binding) flattened() binding {
 	c := binding{
 		entries: maps.Clone(b.entries), checksums: maps.Clone(b.checksums), past: b.past,
 	}

@@ -20,7 +20,7 @@ type Report struct {
 	// with the model.
 	Compared, Fields int
 	// Checkpoints and Installs count the checkpoints that replicas took and installed. The checker
-	// verifies only that each has the op and checksum of a committed entry.
+	// verifies that each has the op and checksum of a committed entry, but not its contents.
 	Checkpoints, Installs int
 	// States is the largest number of model states that explained a prefix at once: 1 means
 	// that the trace left no choice.
@@ -188,7 +188,7 @@ func (c *Checker) Add(e traces.Event) *Mismatch {
 	c.hasChecksum = c.hasChecksum || namesOp(e)
 	g.now = next
 	g.seen.see(e)
-	g.settled()
+	g.putAside()
 	c.report.Events++
 	c.report.States = max(c.report.States, len(next))
 	c.report.Fields += traces.FieldsOfState

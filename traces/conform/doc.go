@@ -14,7 +14,8 @@
 // # How events map to steps
 //
 //   - An action is exactly one model step.
-//   - A stutter is no step, and the replica's projection must be unchanged.
+//   - A stutter (an event that is no action of the spec) is no step, and the replica's projection
+//     must be unchanged.
 //   - A message that no replica can act on any more is no step; the model discards such messages.
 //   - A Restart may follow hidden steps, because writes can reach the disk without the replica
 //     seeing them complete. These are any number of prepares and bodies in log order, or one change
@@ -44,8 +45,8 @@
 // # Changes of members
 //
 // VSR.tla has fixed voters and no learners. In a trace of version 2, the checker therefore follows
-// each group up to its first event with an epoch, and the result is then undecided. Package partial
-// can check the remaining events.
+// each group up to its first event with an epoch (a numbered set of members), and the result is
+// then undecided. Package internal/judge/partial can check the remaining events.
 //
 // # Long traces
 //
@@ -56,10 +57,5 @@
 // Checksums are opaque. The first occurrence binds a checksum to a model entry, and the mapping
 // must stay one to one.
 //
-// # Imported logs
-//
-// A trace can also be imported from a text log of Apache Iggy. Such a log may be coloured or
-// gzipped, start in the middle, or lack lines. After a lost line, only values that never decrease
-// count as known. Checks that compare the times of two servers count as not checked. The flag
-// --replicas corrects a wrong guess of the cluster's size.
+// Traces imported from the logs of Apache Iggy are described in internal/judge/iggysim.
 package conform

@@ -26,7 +26,7 @@ type history struct {
 // settleEvery is how many ops must have settled before they are put aside.
 const settleEvery = 128
 
-func (c *checker) settled() {
+func (c *checker) putAside() {
 	if len(c.now) != 1 || c.every == 0 {
 		return
 	}
@@ -225,7 +225,7 @@ func lowered(e traces.Event, n uint64) (traces.Event, bool) {
 func (b *binding) withoutFirst(n, earlier vsr.Op, past *settledOps) *binding {
 	c := newBinding()
 	c.past = past
-	all := b.settled()
+	all := b.flattened()
 	for checksum, e := range all.entries { //nolint:maporder // Into maps.
 		if e.Op <= n {
 			past.name(checksum, e.Raised(earlier))
@@ -240,7 +240,7 @@ func (b *binding) withoutFirst(n, earlier vsr.Op, past *settledOps) *binding {
 // on is the inverse of withoutFirst: it raises all ops by count, and adds the checksums in past.
 func (b *binding) on(count vsr.Op, past *settledOps) *binding {
 	c := newBinding()
-	all := b.settled()
+	all := b.flattened()
 	for checksum, e := range all.entries { //nolint:maporder // Into maps.
 		e = e.Raised(count)
 		c.entries[checksum], c.checksums[e] = e, checksum

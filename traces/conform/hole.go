@@ -12,8 +12,8 @@ import (
 // has a hole (R11): it lacks the headers between its last executed op and the first op that it
 // received. The trace shows those ops as hollow (without a body), even if their bodies are stored.
 // In the model, the replica knows the whole log. So within the hole, the checker must accept an
-// event that shows an op as hollow although the model has its body. Only an adoption can open or
-// widen a hole.
+// event that shows an op as hollow although the model has its body. Only an adoption or a RaiseHead
+// event can open or widen a hole, but a restart can reopen one.
 
 func opens(e traces.Event) bool {
 	return e.Action == traces.ActionReceiveStartView || e.Action == traces.ActionRecover ||
@@ -60,7 +60,7 @@ func overHole(want *traces.ReplicaState, got traces.ReplicaState, hole vsr.Op) {
 // reopen a hole, because the log's record on disk lacks the headers that were repaired after the
 // adoption. The hole may even be that of an earlier adoption, because a later log may build on
 // headers that were repaired in the earlier one. So a restart sets the hole to the highest op that
-// any adoption's hole has reached.
+// any adoption's hole has reached. A restart also ends a transfer of a checkpoint.
 func (c *checker) wider(x explanation, e traces.Event) explanation {
 	switch r := e.Replica; {
 	case !c.compact:

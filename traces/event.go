@@ -34,7 +34,8 @@ type Event struct {
 	// Args are the action's parameters, and further details of the event.
 	Args Args `json:"args"`
 	// Stutter marks an event that is not an action of the spec. It must not change any part of After
-	// that the spec models.
+	// that the spec models. The exceptions are [EventInstall], [EventRaiseHead] and
+	// [EventRepairHeader].
 	Stutter bool `json:"stutter"`
 	// After is the state of the replica once the step is done.
 	After ReplicaState `json:"after"`
@@ -94,7 +95,8 @@ type Args struct {
 	// From is the index of the replica that a message came from, nil when absent.
 	From *int `json:"from,omitempty"`
 	// Incarnation identifies the boot of the recovering replica in a probe (its request for the
-	// primary's log), or in the answer to one (R4).
+	// primary's log), or in the answer to one (R4). The package comment lists its other uses in
+	// version 3.
 	Incarnation string `json:"incarnation,omitempty"`
 	// Class is the admission class of a prepare: the case that applied when the replica decided
 	// whether to accept it (R8).

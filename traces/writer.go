@@ -73,8 +73,9 @@ func (t *Writer) writeHeader(h Header) error {
 // value.
 func (t *Writer) EarlyPrepare() bool { return t.early }
 
-// Write writes one event. It numbers the steps itself: the first is 1, whatever
-// e.Step says.
+// Write writes one event. It numbers the steps itself: the first is 1, whatever e.Step says. The
+// first event with an epoch raises a file of version 1 to version 2, and fails unless the writer
+// came from [Append].
 //
 // The error is a [FormatError] if the event breaks the format, and otherwise comes from the file.
 // After any error nothing more is written, and Write, Flush and Close return that error.

@@ -44,9 +44,9 @@
 // adversary continue. A test plays seeds 0 to 3 first, then the seeds up to 200 that have a
 // directed schedule, and then the others. Twelve of the schedules restart the primary or a backup
 // while another replica lags a view, and deliver answers from several views in three orders
-// (directed_recovery.go). Others aim at hollow ops, at what a boot forgets, and at damage
-// (directed_disk.go). If the nodes offer damage, about half of the random restarts ask for it too
-// (damage.go).
+// (directed_recovery.go). Others aim at hollow ops, at the state that a replica loses in a restart,
+// and at damage (directed_disk.go). If the nodes offer damage, about half of the random restarts
+// ask for it too (damage.go).
 //
 // With random faults, each seed draws its own rates of loss, duplication, reordering, requests,
 // timeouts and restarts. Partitions isolate a minority, cut one direction or cut single links.
@@ -108,7 +108,8 @@
 //     it writes.
 //   - View change: more votes than a quorum; a quorum without the new primary; voting without
 //     waiting for StartViewChange; returning to the old view before a vote; a noop or queued
-//     requests in the new log; a lower commit from StartView, if the state has executed or applied.
+//     requests in the new log; a lower commit from StartView, if the state reports Executed or
+//     Applied.
 //   - Nacks and hollow ops: dropping a hollow or unacknowledged op on a quorum of nacks; starting a
 //     view before all bodies are there; a primary-elect that stores its merged log before the view
 //     starts.

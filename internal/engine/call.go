@@ -60,7 +60,6 @@ func (c *call) Done() <-chan struct{} {
 	return c.joined.Done()
 }
 
-// pause waits before a request is sent again.
 func (e *Engine) pause(c *call) { e.env.Clock.Wait(c, nil, refusedTicks*e.config.Tick) }
 
 // mustEnd returns why a call cannot go on, or nil. A call ends at once on a node that is degraded

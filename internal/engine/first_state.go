@@ -55,7 +55,9 @@ type origin struct {
 }
 
 // identify computes the identity of the machine's state, unless that is known. It uses the
-// machine's own digest if there is one, and otherwise the checksum of a snapshot.
+// machine's own digest if there is one, and otherwise the checksum of a snapshot. It keeps that
+// snapshot in origin.image if it is small enough. If the snapshot fails, identify warns and uses
+// noSnapshot.
 func (a *Applier) identify(ctx context.Context) error {
 	o := &a.origin
 	if o.own.Known() {
@@ -174,7 +176,8 @@ func (a *Applier) giveUpOwnState() error {
 }
 
 // keepsFirstState reports whether a machine with index 0 keeps its own files when it loads a
-// checkpoint. If not, and if there is no error, the caller may replace the machine's state.
+// checkpoint. If not, and if there is no error, the caller may replace the machine's state. As a
+// side effect it may accept the files (keepOwnState), or save a snapshot of them (giveUpOwnState).
 func (a *Applier) keepsFirstState(m *statefile.Manifest) (bool, error) {
 	o := &a.origin
 	switch {

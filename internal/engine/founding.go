@@ -230,7 +230,8 @@ func (e *Engine) votersOnDisk() (voters members.Nodes) {
 	return voters
 }
 
-// chooseFirstState returns the identity that this node should propose, if any.
+// chooseFirstState returns the identity that this node should propose, if any. It also updates
+// founding.differs and founding.disagreedTicks.
 func (e *Engine) chooseFirstState() (first statefile.FirstState, proposes bool) {
 	f, voters := &e.founding, e.votersOnDisk()
 	majority := voters.Count()/2 + 1

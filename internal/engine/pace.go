@@ -102,7 +102,6 @@ func (p *pace) limit() int {
 // p.commands, so that one command can be replicated while the others are applied.
 func (p *pace) inFlight() int { return int(max(p.commands.Load(), 1)) + 1 }
 
-// timeOf returns how long the given number of ops will probably take.
 func (p *pace) timeOf(ops uint64) time.Duration {
 	return time.Duration(int64(ops) * p.opTime.Load())
 }

@@ -100,7 +100,6 @@ func (p *sessions) endOpening(s *session) {
 	wake.Up(p.freed)
 }
 
-// put returns a session to the pool.
 func (p *sessions) put(s *session) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

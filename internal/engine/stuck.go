@@ -96,7 +96,8 @@ type stall struct {
 }
 
 // checkMachine checks at each tick that the machine makes progress. If the machine makes none
-// within the time limit of its call, the node hands over its role as primary.
+// within the time limit of its call, the node hands over its role as primary. If the node is
+// already stopping, it also fails.
 func (e *Engine) checkMachine() {
 	s, w := &e.stall, &e.state.applier.watch
 	running, steps := w.running.Load(), w.steps.Load()

@@ -78,7 +78,6 @@ func (t *turns) take(ctx context.Context, clock groups.Clock, shared bool) bool 
 	return false
 }
 
-// end releases the lock.
 func (t *turns) end() {
 	t.mu.Lock()
 	defer t.mu.Unlock()

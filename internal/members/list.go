@@ -42,8 +42,8 @@ type Member struct {
 type List struct {
 	// Version is 0 for the members that the cluster was formatted with.
 	Version uint64 `json:"version"`
-	// Cluster is the cluster's name, and Iggy says whether the cluster runs with the profile for
-	// compatibility with Apache Iggy. A node that joins is formatted with both values.
+	// Cluster is the cluster's name, and Iggy says whether the cluster was formatted to behave like
+	// the broker Apache Iggy. A node that joins is formatted with both values.
 	Cluster string `json:"cluster"`
 	Iggy    bool   `json:"iggy,omitempty"`
 	Founding

@@ -191,7 +191,8 @@ func (h *Host) executed(header *wire.PrepareHeader) {
 }
 
 // takeCheckpoint begins a checkpoint at the last executed op. The I/O queues sync the segments,
-// write the snapshot and update the superblock.
+// write the snapshot and update the superblock. It begins none if that op changes the voters, or
+// while a streaming state machine has applied later ops than the host.
 func (h *Host) takeCheckpoint() {
 	c := &h.checkpoints
 	if c.atChange { // A log needs the change's header to show that its epoch has ended (R30).

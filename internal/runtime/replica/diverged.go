@@ -76,7 +76,6 @@ func (s *Storage) SetAside() []string {
 	return slices.Clone(s.setAside)
 }
 
-// findSetAside lists the files that earlier boots have created in datadir.SetAside.
 func (s *Storage) findSetAside() error {
 	names, err := s.disk.List(datadir.SetAside)
 	for _, name := range names {
@@ -87,7 +86,6 @@ func (s *Storage) findSetAside() error {
 	return err
 }
 
-// asideName is the path of one of a group's files in datadir.SetAside.
 func asideName(group wire.GroupID, rest string) string {
 	return fmt.Sprintf("%s/group-%d%s", datadir.SetAside, group, rest)
 }

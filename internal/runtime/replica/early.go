@@ -59,7 +59,6 @@ func (h *Host) takeEarly() []wire.Message {
 	return kept.messages
 }
 
-// receiveEarly handles the kept messages once the transition has ended.
 func (h *Host) receiveEarly() {
 	if len(h.early.messages) > 0 && !h.InTransition() {
 		for _, m := range h.takeEarly() {

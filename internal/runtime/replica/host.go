@@ -127,7 +127,7 @@ type Counters struct {
 //
 // Errors, each in one line: an invalid configuration; stored data that contradicts the
 // configuration or itself; a state machine that refuses the snapshot; disk errors. The process
-// cannot host the group then, and the storage is as it was.
+// cannot host the group then. The storage stays usable, but the boot may have written to it.
 func NewHost(
 	config Config, storage *Storage, machine statemachine.Machine, clock Clock, network Network,
 ) (_ *Host, err error) {

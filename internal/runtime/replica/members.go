@@ -28,7 +28,7 @@ func (h *Host) Ended() bool { return h.core.Ended() }
 func (h *Host) Settled() bool { return h.core.Settled() }
 
 // ExecutedMembers returns the member list as of the last executed op. It is nil in all groups but
-// the first, and until the members have changed.
+// the first, and until the log has accepted a list.
 func (h *Host) ExecutedMembers() *members.List { return h.executedMembers }
 
 // nodes returns the replicas of the group, learners included.
@@ -89,7 +89,6 @@ func (h *Host) executeList(p *wire.Prepare) {
 	}
 }
 
-// restoreList loads the member list from a snapshot.
 func (h *Host) restoreList(encoded []byte) (err error) {
 	if len(encoded) == 0 || h.config.OnMembers == nil {
 		return nil

@@ -25,7 +25,6 @@ const (
 
 func (p phase) is(reason phase) bool { return p&reason != 0 }
 
-// sendTo sends a message to another replica, if the host takes part in its group.
 func (h *Host) sendTo(to wire.ReplicaID, m wire.Message) {
 	if h.phase == serving {
 		h.network.Send(h.config.Group, to, m)

@@ -36,7 +36,6 @@ var (
 	untrustedEmptyState = emptyState + "\x01"
 )
 
-// prepareRecord returns the WAL record of a prepare.
 func prepareRecord(p vsr.StorePrepare) wal.Record {
 	h := &p.Prepare.Header
 	return wal.Record{
@@ -48,7 +47,6 @@ func prepareRecord(p vsr.StorePrepare) wal.Record {
 	}
 }
 
-// decodePrepare reads the record of a prepare.
 func decodePrepare(body []byte) (*wire.Prepare, error) {
 	m, err := wire.Decode(body)
 	if err != nil {

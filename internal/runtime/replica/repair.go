@@ -95,7 +95,6 @@ func (h *Host) repairStep(first func(*segment.Store), at segment.Place, data []b
 	})
 }
 
-// askPeer fills in the sender of a request, and sends it to the peer whose turn it is.
 func (h *Host) askPeer(m wire.RequestCheckpoint) {
 	r := &h.repair
 	if peers := h.config.peers(); !peers.Has(r.peer) {

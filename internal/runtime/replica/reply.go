@@ -118,7 +118,6 @@ func replyTo(m *wire.Request) *wire.Reply {
 	}
 }
 
-// send completes a reply with its status and sender, and sends it.
 func (h *Host) send(r *wire.Reply, status uint32) {
 	r.Cluster, r.Group = h.storage.options.Cluster, h.config.Group
 	r.View, r.Replica, r.Status = h.core.View(), h.config.Replica, status

@@ -198,7 +198,6 @@ func (h *Host) readOnce(
 	})
 }
 
-// loadSnapshot reads and verifies the snapshot with the superblock reference ref.
 func (s *Storage) loadSnapshot(group wire.GroupID, ref wire.PrepareID) (
 	content []byte, snapshot checkpoint.Snapshot, err error,
 ) {

@@ -181,7 +181,6 @@ func (h *Host) keepReadAhead(results []readResult) {
 	}
 }
 
-// dropReadAhead forgets the oldest n ops that were read for execution.
 func (h *Host) dropReadAhead(n int) {
 	w := &h.walReads
 	for i := range n {

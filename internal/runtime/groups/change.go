@@ -224,8 +224,6 @@ func (g *Group) beginTurn(standing vsr.Standing, target members.Epoch) {
 	g.host.Request(&wire.Request{Operation: members.OperationChange})
 }
 
-// takeTurn gives the group a turn that lasts for ticks. It reports false if the node has no turn
-// left.
 func (g *Group) takeTurn(purpose turn, ticks uint64) bool {
 	limit := fetchesMax
 	if purpose != turnToFetch {

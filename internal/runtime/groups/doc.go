@@ -1,19 +1,16 @@
 // Package groups is the deterministic part of a node's runtime. The broker and package replicate
 // both run on it, in a real process (package process) and in the simulator.
 //
-// A [Node] hosts one replica of each [Group]. A group passes a request to its host or forwards it
-// to the primary, and returns the reply (forward.go). A [Submission] repeats a request until its
-// outcome is known, and [Group.Ask] waits for that outcome. The group's [Service] interprets the
-// requests.
+// A [Node] has one replica of each [Group], which is one replicated log. A host (package replica)
+// runs that replica. A group passes a request to its host or forwards it to the primary, and
+// returns the reply (forward.go). A [Submission] repeats a request until its outcome is known, and
+// [Group.Ask] waits for that outcome. The group's [Service] interprets the requests.
 //
 // One failure detector serves all groups (peers.go), and routes messages around a broken link
 // (relay.go). Each group steers its view away from nodes that are down or shutting down, and
 // towards its preferred node (steer.go). A [Schedule] ticks only the groups that are awake
 // (schedule.go, sleep.go). The group [First], which has the broker's metadata, never sleeps,
 // because its ticks drive the detector and the cluster clock (clock.go).
-//
-// The first group also orders the versions of the member list (members.go). Each group then moves
-// to the new voters by itself (change.go).
 //
 // The package starts no goroutine, opens no socket and reads no clock. It gets all of these from
 // its [Environment], and nothing depends on map order.
@@ -31,10 +28,10 @@
 //
 // # Sleep and failover
 //
-// An idle partition gets no ticks and sends no heartbeats. A backup whose state has not changed for
-// 200 ms reports its commit number, and sleeps if the primary confirms it. The primary sleeps once
-// it has confirmed that number to each backup that it can reach. Any message or request wakes a
-// replica.
+// Each of the broker's partitions is a group. An idle one gets no ticks and sends no heartbeats. A
+// backup whose state has not changed for 200 ms reports its commit number, and sleeps if the
+// primary confirms it. The primary sleeps once it has confirmed that number to each backup that it
+// can reach. Any message or request wakes a replica.
 //
 // A shard, which is one event loop of the node, may have many awake partitions. It then gives each
 // its ticks in batches of up to 100 ms. A partition gets every tick at once while it changes its
@@ -60,13 +57,15 @@
 // # Changes of members
 //
 // No node directs a change, so a crash cannot leave a change half done. The metadata's log orders
-// the versions of the member list. Each node also stores the newest version in a file, and passes
-// it to peers that have an older one. Those peers cannot rely on the log, because they might not
-// know the voters of the metadata group itself.
+// the versions of the member list (members.go), and each group then moves to the new voters by
+// itself (change.go). Each node also stores the newest version in a file, and passes it to peers
+// that have an older one. Those peers cannot rely on the log, because they might not know the
+// voters of the metadata group itself.
 //
-//  1. An operator's request adds a learner to the list, or names a voter that leaves.
+//  1. An operator's request adds a learner, which does not vote yet, or names a voter that leaves.
 //  2. A learner fetches eight groups at a time. Once it has caught up in all, it proposes the next
-//     version, with an epoch in which it votes.
+//     version, with an epoch in which it votes. An epoch is a range of views with one set of
+//     voters.
 //  3. The primary of each group prepares a no-op. If every new voter acknowledges that within a
 //     second, the primary prepares the change. It waits half a second for the group's preferred
 //     node, so that the preferred node can lead the first view. The cluster moves at most 14 groups

@@ -12,7 +12,6 @@ import (
 // other clusters of the same name (R31). This is called founding. Primaries of several views may
 // each propose one, and the first that is executed stays.
 
-// tickFounding proposes the identity once the feature level allows it.
 func (g *Group) tickFounding() {
 	n := g.node
 	if g.id != First || n.Members().Founded() {

@@ -19,8 +19,8 @@ type Identity struct {
 	// Replaces reports that the replica had another directory, which is lost. The replica then joins
 	// no quorum until it has fetched the data from the others (R16).
 	Replaces bool
-	// Iggy asks for the profile that is compatible with Apache Iggy. The first primary of a new
-	// cluster proposes it.
+	// Iggy asks for the Iggy profile, in which the cluster uses the root user, ids and error codes of
+	// the broker Apache Iggy. The first primary of a new cluster proposes it.
 	Iggy bool
 }
 
@@ -42,7 +42,7 @@ func (id Identity) Check() error {
 
 // State returns the identity as the superblock stores it: as the entry of a pseudo-group, with two
 // fields reused. CommitMax has the highest group that may have had a log on a replaced disk, and
-// View is 1 for the profile of Apache Iggy.
+// View is 1 if Iggy is set.
 func (id Identity) State() superblock.GroupState {
 	state := superblock.GroupState{Group: datadir.Identity, VsrState: superblock.VsrState{
 		Cluster: wire.ClusterIDOf(id.Cluster), Replica: wire.ReplicaID(id.Replica),

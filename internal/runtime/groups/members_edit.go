@@ -152,7 +152,6 @@ func (n *Node) editSeen(ctx context.Context, request members.Request) (*members.
 	}
 }
 
-// recentList returns a committed version of the list, or nil if this node does not remember it.
 func (n *Node) recentList(version uint64) *members.List {
 	list := n.members.recent[version%recentLists].Load()
 	if list == nil || list.Version != version {
@@ -183,7 +182,6 @@ func (n *Node) AnnounceAddress(ctx context.Context, mesh string) error {
 	return nil // The only error is the end of the context.
 }
 
-// health returns this node's information on the health of the list's members.
 func (n *Node) health(list *members.List) *tolerance.Health {
 	verdict := n.peers.Verdict()
 	h := &tolerance.Health{

@@ -29,7 +29,8 @@ func newTurns(config *replica.Config) chan struct{} {
 }
 
 // Register is [Group.Ask] for a Register. It refuses a Register that cannot acquire the semaphore
-// within registerWait. Such a request never reaches the log.
+// within registerWait. Such a request never reaches the log. If the primary refuses the Register,
+// it is sent again after pauses that double, up to about half of [RetryPause].
 func (g *Group) Register(ctx context.Context, request *wire.Request) *wire.Reply {
 	n := g.node
 	select {

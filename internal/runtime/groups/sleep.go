@@ -48,7 +48,6 @@ func (g *Group) Wake() {
 // Asleep reports whether the group gets no ticks.
 func (g *Group) Asleep() bool { return g.sleep.asleep }
 
-// trySleep puts the group to sleep if it may, and reports whether it did.
 func (g *Group) trySleep() bool {
 	s := &g.sleep
 	if !g.maySleep() {

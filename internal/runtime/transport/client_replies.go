@@ -137,7 +137,6 @@ func (q *replyQueue) writeRest() error {
 	return nil
 }
 
-// limitWrite bounds the time for a write of the given size.
 func (q *replyQueue) limitWrite(bytes int) {
 	limits := &q.conn.server.config.Limits
 	limit := limits.Write + limits.Pace.limit(bytes)

@@ -121,7 +121,6 @@ type requestTable struct {
 // inFlight returns how many requests are in flight. The caller holds the lock.
 func (t *requestTable) inFlight() int { return len(t.all) - len(t.free) }
 
-// count returns how many requests are in flight.
 func (t *requestTable) count() int {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -200,7 +199,6 @@ func (t *requestTable) end(written []*request, err error) {
 	t.changed.Signal()
 }
 
-// awaitIdle waits until no request is in flight.
 func (t *requestTable) awaitIdle() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -209,7 +207,6 @@ func (t *requestTable) awaitIdle() {
 	}
 }
 
-// idleFor returns the time since the last request ended, or 0 while a request is in flight.
 func (t *requestTable) idleFor() time.Duration {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -219,7 +216,6 @@ func (t *requestTable) idleFor() time.Duration {
 	return time.Since(t.lastReply)
 }
 
-// failed returns the error that has closed the connection, or nil.
 func (t *requestTable) failed() error {
 	t.mu.Lock()
 	defer t.mu.Unlock()

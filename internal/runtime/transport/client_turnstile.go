@@ -27,7 +27,6 @@ type turnstile struct {
 
 func newTurnstile() *turnstile { return &turnstile{passing: make(chan struct{}, turnstileWidth)} }
 
-// run does the work of a request, once its goroutine has passed.
 func (t *turnstile) run(work func()) {
 	t.requests.Add(1)
 	defer t.requests.Add(-1)

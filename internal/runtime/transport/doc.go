@@ -11,15 +11,12 @@
 // blocks: a full queue drops the frame and counts it. Frames for a disconnected peer are dropped
 // too, because the protocol retransmits what it needs (R10).
 //
-// On a congested link, small frames overtake large ones (outbox.go), so heartbeats do not wait.
-//
 // # Invariants
 //
 //   - A frame starts with its 256-byte header. Memory for the body is allocated only after the
-//     declared size is known to be within the limit. The allocation is at most the largest of
-//     three sizes. The first is 64 KiB. The second is one piece, if a peer sends the frame in
-//     pieces (see "Bad links"). The third is twice the bytes that have arrived of this frame or of
-//     an earlier one.
+//     declared size is known to be within the limit. The allocation is at most the largest of three
+//     sizes: 64 KiB, one piece of a frame that comes in pieces (see "Bad links"), and twice the
+//     bytes that have arrived of this frame or of an earlier one.
 //   - No connection can delay another. Each has its own goroutine, its share of one memory budget,
 //     and deadlines for every write and for the rest of a frame that has begun.
 //   - The mesh delivers a frame only if the peer has proved that it knows the cluster's key, and
@@ -28,16 +25,17 @@
 //
 // # Handshake of the mesh
 //
-// The numbers are sizes in bytes.
+// A verdict is a welcome, or the reason for a refusal. The numbers are sizes in bytes.
 //
 //	dialer -> listener   hello 64
 //	listener -> dialer   verdict 1 | hello 64 | proof 32     (only the verdict, if refused)
 //	dialer -> listener   proof 32
 //	listener -> dialer   verdict 1
 //
-//	hello: magic 8 | cluster 16 | replica 1 | to 1 | replica_count 1
-//	       | lowest level 1 | highest level 1 | the value 1 | member list 1 | revision 1
-//	       | is private 1 | nonce 31
+//	hello: magic 8 | cluster ID 16 | sender's number 1 | receiver's number 1 | replica count 1
+//	       | lowest feature level 1 | highest feature level 1 | unused byte 1
+//	       | whether the member list has changed 1 | handshake revision 1
+//	       | the flag "is private" 1 | nonce 31
 //	proof: HMAC-SHA256(key, "viewstamp mesh dialer" or "viewstamp mesh listener",
 //	       hello of the dialer, hello of the listener)
 //
@@ -55,8 +53,8 @@
 //
 // The listener sends a pulse at least once a second. The dialer thus notices a machine that has
 // vanished, even behind a proxy that keeps the connection open. The dialer connects again after
-// three periods of mesh.keepalive without a pulse. It waits only 2.5 s if another process has
-// connected to it as the same member.
+// three periods of [MeshLimits].Keepalive without a pulse. It waits only 2.5 s if another process
+// has connected to it as the same member.
 //
 // # Pipelined requests
 //
@@ -67,11 +65,11 @@
 // # Bad links
 //
 // A link is the connection on which a node sends to one peer. A link that has had a backlog for 50
-// ms lets frames of up to 16 KiB overtake larger ones, which it sends in pieces. Heartbeats and
-// small requests therefore do not wait for a large message. A link drops a frame while an equal
-// frame is still in transit (receipt.go). A link whose data stays unacknowledged for mesh.keepalive
-// connects again, and resolves the peer's name again. When its route to a primary changes, a node
-// repeats the requests that it has forwarded.
+// ms lets frames of up to 16 KiB overtake larger ones, which it sends in pieces (outbox.go).
+// Heartbeats and small requests therefore do not wait for a large message. A link drops a frame
+// while an equal frame is still in transit (receipt.go). A link whose data stays unacknowledged for
+// one period of Keepalive connects again, and resolves the peer's name again. When its route to a
+// primary changes, a node repeats the requests that it has forwarded.
 //
 // TCP waits 200 ms before it retransmits, and doubles that wait each time. On Linux, links, the
 // broker's client connections and the Go client's default dialer use linear timeouts for the first

@@ -221,7 +221,6 @@ func (r *frameReader) extend() error {
 	return r.conn.SetReadDeadline(r.deadline)
 }
 
-// skip reads and discards the rest of a frame.
 func (r *frameReader) skip(left int) error {
 	if err := r.expect(left, r.pace.limit(left)); err != nil {
 		return err
@@ -230,7 +229,6 @@ func (r *frameReader) skip(left int) error {
 	return unexpected(err)
 }
 
-// unexpected turns an io.EOF within a frame into io.ErrUnexpectedEOF.
 func unexpected(err error) error {
 	if errors.Is(err, io.EOF) {
 		return io.ErrUnexpectedEOF

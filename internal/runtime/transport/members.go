@@ -19,7 +19,7 @@ import (
 // list (R30). They therefore exchange their lists after they have proved that they know the key
 // (handshake.go), and only then decide whether both are members. The dialer sends first:
 //
-//	since 8 | size 4 | list | flags 1 | founders 56
+//	since 8 | size of the list 4 | list | flags 1 | founders 56
 //
 // The numbers are sizes in bytes. "since" is the version of the list that added the sender. The
 // flags have bit N set for each member N that the sender reaches at its address, and may have

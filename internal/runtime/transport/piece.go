@@ -114,7 +114,6 @@ func (r *meshReader) readPiece() ([]byte, error) {
 	return frame, nil
 }
 
-// arrivals is a reader that reports the size of each read.
 type arrivals struct {
 	io.Reader
 	report func(bytes int)

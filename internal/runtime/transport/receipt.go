@@ -47,7 +47,6 @@ func (u *unconfirmed) add(f outgoing) {
 	}
 }
 
-// confirm forgets the oldest frames.
 func (u *unconfirmed) confirm(count int) {
 	u.frames = slices.Delete(u.frames, 0, min(count, len(u.frames)))
 }

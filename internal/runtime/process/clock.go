@@ -27,6 +27,7 @@ func (systemClock) Wait(ctx context.Context, signal <-chan struct{}, limit time.
 		<-signal
 		return true
 	}
+	// Most signals come soon, and ctx.Done is costly, so ignore the context for lazy.Grace.
 	if signal != nil && limit > lazy.Grace {
 		grace := time.NewTimer(lazy.Grace)
 		defer grace.Stop()

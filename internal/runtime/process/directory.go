@@ -14,7 +14,6 @@ import (
 	"github.com/viewstamp/viewstamp/internal/storage/wal"
 )
 
-// lockDirectory locks the data directory, which must exist.
 func (p *Process) lockDirectory() (*DirectoryLock, error) {
 	c := &p.config
 	if err := CheckPlatform(); err != nil {

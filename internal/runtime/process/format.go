@@ -95,8 +95,6 @@ func format(
 	return nil
 }
 
-// makeDirectory creates a directory and its parents. If the name exists, it checks that it is a
-// directory.
 func makeDirectory(name string) error {
 	if _, err := os.Lstat(name); !errors.Is(err, fs.ErrNotExist) {
 		return datadir.Exists(name)

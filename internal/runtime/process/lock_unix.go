@@ -37,7 +37,6 @@ func LockDirectory(name string) (*DirectoryLock, error) {
 	return nil, fmt.Errorf("lock data directory %s: %w", name, err)
 }
 
-// lockExclusively locks an open file, or returns [ErrBusy].
 func lockExclusively(f *os.File) error { return flock(f, syscall.LOCK_EX) }
 
 // lockShared is lockExclusively with a shared lock, which NFS requires for a file that is open only

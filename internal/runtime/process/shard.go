@@ -312,7 +312,6 @@ func (s *Shard) gather(limit int) {
 	}
 }
 
-// deliver runs an iteration that hands completions to their hosts.
 func (s *Shard) deliver(done []replica.Completion) {
 	if s.iterate(func() { s.complete(done) }) {
 		s.wakeWorker()

@@ -56,7 +56,8 @@ type Meeting struct {
 }
 
 // Admit checks that a peer is of this node's cluster, stores its list if that is newer, and checks
-// that both nodes are members by the newer list.
+// that both nodes are members by the newer list. If the peer's cluster runs without this node (see
+// isSuperfluous), Admit also dismisses this node, which then stops.
 //
 // Errors: [ErrStranger], [ErrNotBacked], [ErrNoMember]; disk errors.
 func (g *Gate) Admit(m Meeting) error {

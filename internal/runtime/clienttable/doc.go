@@ -79,40 +79,41 @@
 //
 // # Snapshot
 //
-// Numbers are little-endian. Nothing follows the checksum. Offset, bytes:
+// Numbers are little-endian. Nothing follows the checksum. Each line gives the offset of a field,
+// its size in bytes, its name and its content:
 //
 //	 0   4  magic             "VCT1", or "VCT2" if a body is larger than the reply bytes
 //	 4   1  shape             1 Numbered, 2 Upstream
 //	 5   3  zero
 //	 8   4  capacity          slots: 1 to 65536
-//	12   4  ring              of the configuration
-//	16   4  reply bytes       of the configuration
-//	20   4  rows              that follow
-//	24   8  op                the last that was executed
-//	32      slots             one byte for each: 1 if it is used, else 0
-//	        rows              of the used slots, in their order
+//	12   4  ring              Config.Ring
+//	16   4  reply bytes       Config.ReplyBytes
+//	20   4  rows              the number of rows
+//	24   8  op                the last executed op
+//	32      slots             one byte for each slot: 1 if it is used, else 0
+//	        rows              the row of each used slot, in the order of the slots
 //	    16  checksum          BLAKE3-128 of all bytes before it
 //
 // Row, 72 bytes and its replies:
 //
-//	 0  16  client            nonzero, in one row only
-//	16   4  owner
-//	20   2  replies           that follow, oldest first
-//	22   2  place             of the newest request in its batch, 0 if it had the op alone
-//	24   8  registration
-//	32   8  session
-//	40   8  born
-//	48   8  watermark
-//	56   8  bound watermark
-//	64   8  newest            which is, with the place, the order of eviction
+//	 0  16  client            the client's ID: nonzero, and in one row only
+//	16   4  owner             the user who registered the row
+//	20   2  replies           the number of replies that follow, oldest first
+//	22   2  place             the newest request's position in its batch, from 0
+//	24   8  registration      the number of the Register that opened the session
+//	32   8  session           the op of that Register
+//	40   8  born              the op of the Register that created the row
+//	48   8  watermark         the highest executed request number
+//	56   8  bound watermark   the watermark at the last Register
+//	64   8  newest            the op that last used the row; with place, it orders evictions
 //
 // Reply, 44 bytes and its body:
 //
-//	 0   8  session
-//	 8   8  number
-//	16  16  checksum          of the request
-//	32   8  op
-//	40   4  size              of the body; 0xffffffff: it was not kept
+//	 0   8  session           the session in which the request executed
+//	 8   8  number            the request's number
+//	16  16  checksum          the request's checksum
+//	32   8  op                the op at which the request executed
+//	40   4  size              the body's size, or 0xffffffff if the body was not kept
 //	44      body
 //
 // The snapshot records shape, ring and reply bytes, because replicas that differed in them would

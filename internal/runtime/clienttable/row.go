@@ -100,7 +100,6 @@ func (w *row) push(ring int) *Reply {
 	return &w.Replies[len(w.Replies)-1]
 }
 
-// cached returns the reply with that number, nil if the ring has none.
 func (w *row) cached(number wire.RequestNumber) *Reply {
 	for i := len(w.Replies) - 1; i >= 0; i-- {
 		if r := w.reply(i); r.Number == number {

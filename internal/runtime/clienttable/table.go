@@ -131,7 +131,6 @@ func (t *Table) drop(w *row) {
 	t.order.remove(w)
 }
 
-// firstFree returns the first empty slot; false if the table is full.
 func (t *Table) firstFree() (int, bool) {
 	for t.free < len(t.slots) && t.slots[t.free] != nil {
 		t.free++

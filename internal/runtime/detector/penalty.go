@@ -72,7 +72,6 @@ func (p *penalty) tick(unfit bool, c Times) {
 // excuse keeps new lapses from counting for as long as a node needs to restore its links.
 func (p *penalty) excuse(c Times) { p.excused = max(p.excused, c.linkTicks()) }
 
-// cancel drops a lapse that has not been added yet.
 func (p *penalty) cancel() {
 	if p.due > 0 {
 		p.due, p.excused = 0, 0

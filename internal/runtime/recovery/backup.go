@@ -100,7 +100,6 @@ func Create(name, cluster string, fill func(*Backup) error, verify func(name str
 	})
 }
 
-// end returns the offset at which the last group ends.
 func (b *Backup) end() int64 {
 	end := int64(len(header))
 	for _, e := range b.Groups {

@@ -9,11 +9,11 @@
 //
 // Numbers are little-endian. A checksum is the first 128 bits of a BLAKE3 digest.
 //
-//	magic "VSBACKUP" 8 | version 4, which is 1
-//	for each group of a broker: its snapshot (package checkpoint), then its segments (segment)
-//	for the library's group: its state file (internal/storage/statefile), then its snapshot
-//	manifest, as JSON: id, cluster, time, and of each group: at, bytes, checksum, state_bytes
-//	size of the manifest 8 | its checksum 16
+//	the magic "VSBACKUP" (8 bytes), then the format's version, which is 1 (4 bytes)
+//	for each group of a broker: its snapshot (package checkpoint), then its segment files
+//	for package replicate's group: its state file (internal/storage/statefile), then its snapshot
+//	the [Manifest], as JSON
+//	the manifest's size (8 bytes), then its checksum (16 bytes)
 //
 // The manifest has each snapshot's checksum. A snapshot has the end of its segments' hash chain, or
 // the checksums of its state file. A broker's metadata comes last, so it is at least as new as

@@ -9,7 +9,8 @@ import (
 	"github.com/viewstamp/viewstamp/internal/runtime/clienttable"
 )
 
-// answerBytes is the size of an encoded answer without its body:
+// answerBytes is the size of an encoded answer without its body. [clienttable.Answer] explains the
+// fields:
 //
 //	offset  bytes
 //	     0      1  kind

@@ -74,8 +74,6 @@ func (m *Register) Execute(p *wire.Prepare) []byte {
 	return registerResult(ResultOK, m.values[key])
 }
 
-// registerWords returns the number of 64-bit words in the body of an operation, or 0 if a Register
-// does not have that operation.
 func registerWords(operation wire.Operation) int {
 	switch operation { //nolint:exhaustive // the others are not this machine's
 	case RegisterRead:

@@ -31,7 +31,7 @@ func NewSessions(machine Machine, config clienttable.Config) *Sessions {
 // Machine returns the machine behind the table.
 func (s *Sessions) Machine() Machine { return s.machine }
 
-// Table returns the client table. The caller must not change it.
+// Table returns the client table. The caller must not change its rows.
 func (s *Sessions) Table() *clienttable.Table { return s.table }
 
 // Op returns the op that was executed last, 0 before the first.

@@ -164,5 +164,4 @@ func (f *file) rotate(limit int64) error {
 
 func (f *file) close() error { return multierr.Combine(f.to.Close(), f.unlock()) }
 
-// abort closes the file after an error.
 func (f *file) abort() error { return multierr.Combine(f.to.Abort(), f.unlock()) }

@@ -137,7 +137,6 @@ func (r *Recorder) record(e traces.Event) {
 	}
 }
 
-// await returns the writer's next result, or errHangs if none comes in time.
 func (r *Recorder) await() error {
 	defer r.timer.Stop()
 	for range waitPeriods {

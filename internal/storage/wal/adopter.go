@@ -28,7 +28,6 @@ type adopter struct {
 	done chan struct{}
 }
 
-// newAdopter starts an adopter for a log with the given number of files.
 func newAdopter(l *Log, report *Report, files int) *adopter {
 	a := &adopter{
 		log: l, report: report, fileCount: files,

@@ -270,7 +270,6 @@ func (h header) plausible(maxBytes int) bool {
 		2*(headerBytes+int64(h.records)*indexBytes) <= int64(h.size)
 }
 
-// decodeIndex verifies an index against its header, and decodes it.
 func decodeIndex(h header, index []byte) (header, []indexEntry, bool) {
 	if h.checksumIndex != checksum64(index) {
 		return header{}, nil, false

@@ -1,7 +1,8 @@
 // Package wal is a node's write-ahead log (WAL). It stores the prepares and state records of all
 // the node's groups in one hash-chained sequence of batches. It does not interpret records: the
 // caller decides at replay which prepares belong to a group's log. A state record holds a group's
-// log view and the headers of its log.
+// log view and the headers of its log. A batch is the records of one write, with an index that
+// lists them. The caller, package replica, is also called the host.
 //
 // # Use
 //
@@ -35,9 +36,9 @@
 //     truncated last file and a missing first file count. So does a log that has released files
 //     but has no batch, that ends below the first batch of a later file, or that the caller of
 //     [OpenChecked] contradicts.
-//   - The policy is replicated, and the page cache may have been lost at any boot since that
-//     record. Nothing was lost after a clean shutdown ([Log.MarkCleanShutdown]), or if
-//     Config.Kernel matches the newest batch.
+//   - The group acknowledges writes before their sync (policy "replicated"), and the page cache may
+//     have been lost at any boot since that record. Nothing was lost after a clean shutdown
+//     ([Log.MarkCleanShutdown]), or if Config.Kernel matches the newest batch.
 //
 // Recovery overwrites a damaged end of the log, which destroys the evidence of damage. The batch
 // that it writes there therefore carries the untrusted flag. A file with that flag, or with the
@@ -93,34 +94,35 @@
 //
 //	header, index, records, zeros, index again, header again
 //
-//	header, 128 bytes            index, 64 bytes for each record
-//	 0   4  magic "VSJ3"         0   8  group
-//	 4   4  records              8   8  op                of a state record: its head
-//	 8   8  sequence            16  16  checksum          the identity; zero in state records
-//	16   8  synced through      32  16  checksum of the body
-//	24   4  size in bytes       48   4  log view
-//	28   4  flags: 1 untrusted  52   4  size of the body in bytes
-//	32  16  chain               56   1  kind: 1 prepare, 2 state
-//	48  16  incarnation         57   1  flags: 1 fill, 2 untrusted
-//	64  16  page cache          58   6  zero
-//	80   8  file
-//	88   8  offset
-//	96   8  half of the checksum of the index
-//	104  8  half of the checksum of index and bodies in a row; zero if there is one record,
-//	        or one whose body is lost: that has size 0, and 1 as the checksum of the body,
-//	        or if the records have more than 16 KiB on average
-//	112 16  checksum of bytes 0 to 111
+//	header, 128 bytes                       index, 64 bytes for each record
+//	  0   4  magic "VSJ3"                    0   8  group
+//	  4   4  number of records               8   8  op; in a state record, the log's last op
+//	  8   8  sequence number                16  16  the prepare's checksum; zero in a state record
+//	 16   8  newest batch that was synced   32  16  checksum of the body
+//	 24   4  size in bytes                  48   4  log view
+//	 28   4  flags: 1 untrusted             52   4  size of the body in bytes
+//	 32  16  chain                          56   1  kind: 1 prepare, 2 state record
+//	 48  16  incarnation: the boot's ID     57   1  flags: 1 [Head].Fill, 2 untrusted
+//	 64  16  identity of the page cache     58   6  zero
+//	 80   8  file, by its first batch
+//	 88   8  offset in that file
+//	 96   8  64-bit checksum of the index
+//	104   8  64-bit checksum of the index and all bodies, or zero
+//	112  16  checksum of bytes 0 to 111
+//
+// The checksum at offset 104 is zero if the batch has one record, if its records average more than
+// 16 KiB, or if a body is lost. The record of a lost body has size 0, and 1 as the body's checksum.
 //
 // A prepare's body is usually a sealed frame: the prepare's network encoding, which already has
-// checksums of its header and body. The index then repeats the identity as the checksum of the
-// body, and a reader verifies the frame's own checksums. That is version 3 of the format. Version 2
-// differs only in having no such records. A file that was begun in version 2 is continued in that
-// version, so the first batch of a file tells the version of all its batches.
+// checksums of its header and body. The index then repeats the prepare's checksum as the checksum
+// of the body, and a reader verifies the frame's own checksums. That is version 3 of the format.
+// Version 2 differs only in having no such records. A file that was begun in version 2 is continued
+// in that version, so the first batch of a file tells the version of all its batches.
 //
 // The last character of the magic is the format version. Every version has a checksum at offset
 // 112, so Open can tell another version from damage, and refuses it ([VersionError]).
 //
-// The header's field "page cache" is Config.Kernel, or all ones in the empty batch that records a
+// The identity of the page cache is Config.Kernel, or all ones in the empty batch that records a
 // clean shutdown. Chain is the previous batch's checksum at offset 112. File and offset record
 // where the batch belongs; a batch found elsewhere was misdirected or is left over in a recycled
 // file.
@@ -163,8 +165,8 @@
 //     untrusted.
 //   - Old batches in a recycled file: ignore. The log is trusted. Reported as stale_recycled.
 //   - A batch with a valid index and a damaged body: adopt the batch; repair that body from a peer.
-//     The log is trusted if the op keeps its place in the log; the op is never nacked. Reported as
-//     rot or torn_tail.
+//     The log is trusted if the op keeps its place in the log; the replica never denies having
+//     acknowledged it. Reported as rot or torn_tail.
 //   - A batch with one damaged index: adopt it by the other index; restore the first index if its
 //     sector is empty. The log is trusted. Reported as rot or torn_tail.
 //   - An unreadable batch, and a later one shows that it was synced: read past it; repair what is

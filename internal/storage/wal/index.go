@@ -25,7 +25,6 @@ type index struct {
 	lastKey pageKey
 }
 
-// pageKey identifies a page of the index.
 type pageKey struct {
 	group wire.GroupID
 	// page is the op divided by pageOps.

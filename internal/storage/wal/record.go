@@ -73,7 +73,6 @@ type Head struct {
 // ID returns the identity of a prepare.
 func (h Head) ID() wire.PrepareID { return wire.PrepareID{Op: h.Op, Checksum: h.Checksum} }
 
-// check refuses a record whose fields do not fit its kind.
 func (r Record) check() error {
 	switch {
 	case r.Kind != KindPrepare && r.Kind != KindState:

@@ -301,7 +301,6 @@ func (s *scanner) decodeIntact(b []byte, at place) (scannedBatch, bool) {
 	}, true
 }
 
-// indexesMatch reports whether the back index equals the front index.
 func indexesMatch(b []byte, records int) bool {
 	end := indexSize(records)
 	return string(b[:headerBytes]) == string(b[len(b)-headerBytes:]) &&

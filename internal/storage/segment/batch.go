@@ -72,7 +72,6 @@ func (b Batch) bodyBytes() int64 { return int64(len(b.Origin) + len(b.Body) + le
 
 func (b Batch) diskBytes() int64 { return BatchHeaderBytes + b.bodyBytes() }
 
-// nextOffset is the offset after the batch's last message.
 func (b Batch) nextOffset() uint64 { return b.Offset + uint64(b.Messages) }
 
 // encode returns the bytes of a batch and its checksum. It writes them into the slice memory, if
@@ -104,7 +103,6 @@ func magicOf(originBytes int64) string {
 	return magicBatch
 }
 
-// bodyAt returns the position of the body in a batch.
 func bodyAt(header []byte) int64 {
 	return BatchHeaderBytes + int64(binary.LittleEndian.Uint32(header[offsetOriginSize:]))
 }

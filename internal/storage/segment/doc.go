@@ -42,13 +42,13 @@
 //	batch, 80 bytes                           index, 112 bytes
 //	 0 16  checksum of all that follows        0 16  checksum of all that follows
 //	16  4  magic "VSB1", "VSB2"               16  4  magic "VSX1"
-//	20  4  size in bytes, with the header     20  4  entries
+//	20  4  size in bytes, with the header     20  4  number of entries
 //	24  8  group                              24  8  group
 //	32 16  chain                              32  8  offset of the first message
 //	48  8  op                                 40  8  bytes of the segment that it covers
 //	56  8  offset of the first message        48  8  offset after those bytes
 //	64  8  timestamp                          56  8  op of the last batch
-//	72  4  messages                           64  8  timestamp of the last batch
+//	72  4  number of messages                 64  8  timestamp of the last batch
 //	76  4  bytes of the origin                72  8  position of the last batch
 //	80     origin, body                       80 16  chain before the first batch
 //	                                          96 16  chain after the last batch
@@ -59,12 +59,14 @@
 // the first batch of a segment, and for each batch that begins at least IndexBytes after the last
 // indexed one.
 //
-// A batch of version 1 has no origin. Version 2 lets a node reuse the hash of the request that
-// carried the body. The stored body differs from that request: it lacks the request's leading
-// fields, and execution has rewritten its first 48 bytes. The origin is a copy of the request's
-// start, through the original of those 48 bytes. So the request consists of the origin, followed by
-// the body from byte 48 on. The batch's checksum covers the rest of its header, the origin, the
-// body's first 48 bytes and then the request's checksum. A file may contain both versions.
+// A batch of version 1 has no origin. Version 2, for a request that sends more than 1 KiB, lets a
+// node reuse the hash of that request. Hashing the body again would cost a tenth of a node's CPU
+// time. The stored body differs from that request: it lacks the request's leading fields, and
+// execution has rewritten its first 48 bytes. The origin is a copy of the request's start, through
+// the original of those 48 bytes. So the request consists of the origin, followed by the body from
+// byte 48 on. The batch's checksum covers the rest of its header, the origin, the body's first 48
+// bytes and then the request's checksum, which a read computes again. A file may contain both
+// versions.
 //
 // # Use in the server
 //
@@ -77,8 +79,4 @@
 //
 // If no consumer has polled a replica for a minute, appends of 512 KiB or more bypass the page
 // cache. A consumer that comes later reads those messages from the disk.
-//
-// Hashing a body again for its segment would cost a tenth of a node's CPU time. For a request that
-// sends more than 1 KiB, the segment's checksum therefore covers the hash that the request already
-// has. A read recomputes that hash from the stored bytes.
 package segment

@@ -108,7 +108,6 @@ func (e *extent) positionAtOrBefore(i int, found bool) int64 {
 	return e.entries[i].position
 }
 
-// encode returns the bytes of the index file.
 func (e *extent) encode(group wire.GroupID) []byte {
 	p := make([]byte, indexHeaderBytes, indexHeaderBytes+indexEntryBytes*len(e.entries))
 	copy(p[offsetMagic:], magicIndex)

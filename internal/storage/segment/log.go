@@ -182,7 +182,6 @@ func (l *Log) undoWrite(s *segment) error {
 	return l.disk.Remove(l.path(logName(s.start)))
 }
 
-// advanceMark moves the end of the mark to the end of s, which is the last segment.
 func (l *Log) advanceMark(s *segment) {
 	l.mark.Last, l.mark.Bytes, l.mark.Next = s.start, s.size, s.next
 	l.mark.Op, l.mark.Timestamp, l.mark.Chain = s.op, s.timestamp, s.chainAfter
@@ -266,7 +265,6 @@ func (s *segment) forceSizeUpdate() error {
 	return s.file.Truncate(found - 1)
 }
 
-// segmentAt returns the segment that begins at an offset, or nil.
 func (l *Log) segmentAt(start uint64) *segment {
 	if i, found := l.search(start); found {
 		return l.segments[i]
@@ -373,7 +371,6 @@ func (l *Log) closeFile(s *segment) error {
 
 func (l *Log) path(name string) string { return path.Join(l.config.Directory, name) }
 
-// poisonUnlessFull returns err, and poisons the log unless the disk was only full.
 func (l *Log) poisonUnlessFull(err error) error {
 	if errors.Is(err, storage.ErrFull) {
 		return err

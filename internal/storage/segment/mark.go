@@ -31,7 +31,6 @@ type Mark struct {
 	Chain wire.Checksum
 }
 
-// check returns an error if the fields of a mark contradict each other.
 func (m Mark) check() error {
 	switch {
 	case m.Start > m.Last, m.Last > m.Next, m.Bytes < 0:

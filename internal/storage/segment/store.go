@@ -129,7 +129,9 @@ func (s *Store) Open(layout Layout) error {
 	return s.Update(func(*Log) error { return nil })
 }
 
-// Update lets change append to the log, sync it or trim it, and then publishes the result.
+// Update lets change append to the log, sync it or trim it, and then publishes the result. It also
+// closes the files, and queues the repair of damaged segments. If change fails or moves the mark, a
+// state transfer must verify its fetched bytes again.
 func (s *Store) Update(change func(*Log) error) error {
 	before := s.log.mark
 	s.log.unread = s.Unread.Load()

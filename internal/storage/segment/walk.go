@@ -83,7 +83,6 @@ func (w *walker) next() (Batch, chainLink, Reason, error) {
 // raw returns the bytes of the batch that began at a position and was returned last.
 func (w *walker) raw(at int64) []byte { return w.window[at-w.windowAt : w.at-w.windowAt] }
 
-// checkContinuity returns the reason why an intact batch cannot come next, or zero if it can.
 func (w *walker) checkContinuity(b Batch, l chainLink) Reason {
 	switch {
 	case l.group != w.group:

@@ -102,7 +102,6 @@ func kind(mode fs.FileMode) string {
 	return "a device"
 }
 
-// skip returns the value with which fs.WalkDir skips an entry.
 func skip(entry fs.DirEntry) error {
 	if entry.IsDir() {
 		return fs.SkipDir

@@ -1,10 +1,9 @@
 // Package datadir defines the layout of a node's data directory.
 //
-// Paths are clean, use slashes, and are relative to the data directory. Apart from the root, each
-// directory belongs to one group and one component. [Check] reports whether a directory can be a
-// data directory. The package knows no file format. It changes only two things: it writes the file
-// that records the feature level, and removes the empty folders of deleted groups. [Own] hides the
-// files that other programs have left.
+// Paths are clean, use slashes, and are relative to the data directory. [Check] reports whether a
+// directory can be a data directory. The package knows no file format. It changes only two things:
+// it writes the file that records the feature level, and removes the empty folders of deleted
+// groups. [Own] hides the files that other programs have left.
 //
 // # Files
 //

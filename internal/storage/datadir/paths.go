@@ -55,8 +55,8 @@ func Snapshots(group wire.GroupID) string { return folderOf(group, snapshots) }
 func Segments(group wire.GroupID) string { return folderOf(group, segments) }
 
 // Incoming is the directory in which earlier releases kept a fetched checkpoint. A boot empties it,
-// with two exceptions. The directory of group 0 has the file that records where the WAL ends (the
-// witness), and the directory of [Identity] has the identities of the cluster's data directories.
+// with two exceptions. The directory of group 0 has the files that record where the WAL begins and
+// ends. That of [Identity] has files of the whole node, such as the member list.
 func Incoming(group wire.GroupID) string { return folderOf(group, incoming) }
 
 // levelOf returns the level that a file name pins, or 0.

@@ -69,7 +69,6 @@ type around struct {
 	done bool
 }
 
-// aroundFile is what is needed of the second descriptor.
 type aroundFile interface {
 	io.ReaderAt
 	io.WriterAt

@@ -57,7 +57,6 @@ func MountID(directory, witness string) (id [16]byte, err error) {
 	return [16]byte(sum[:16]), nil
 }
 
-// statMount returns the unique mount id, the inode number and the times of a path.
 func statMount(name string) (s unix.Statx_t, err error) {
 	const wanted = unix.STATX_MNT_ID_UNIQUE | unix.STATX_INO | unix.STATX_CTIME | unix.STATX_MTIME
 	if err := unix.Statx(unix.AT_FDCWD, name, 0, wanted, &s); err != nil {

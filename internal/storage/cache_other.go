@@ -12,5 +12,4 @@ func MountID(_, _ string) (id [16]byte, err error) {
 	return id, errors.New("only Linux reports whether a mount is still the same")
 }
 
-// overwriteInPlace does nothing here.
 func overwriteInPlace(*os.File) {}

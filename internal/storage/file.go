@@ -104,7 +104,6 @@ func full(err error) error {
 	return err
 }
 
-// ignoringInterrupts repeats a system call that a signal has interrupted.
 func ignoringInterrupts(call func() error) error {
 	for {
 		if err := call(); !errors.Is(err, syscall.EINTR) {
@@ -113,7 +112,6 @@ func ignoringInterrupts(call func() error) error {
 	}
 }
 
-// onDescriptor makes a system call on an open file.
 func onDescriptor(f *os.File, call func(descriptor int) error) error {
 	conn, err := f.SyscallConn()
 	if err != nil {

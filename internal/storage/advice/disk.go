@@ -5,7 +5,6 @@ import (
 	"syscall"
 )
 
-// diskError is an I/O error with its remedy.
 type diskError struct{ error }
 
 func (e diskError) Unwrap() error { return e.error }

@@ -5,8 +5,8 @@
 //
 //  1. Sync the segments and make the snapshot durable ([Write]).
 //  2. Store the checkpoint reference, its op and checksum, in the superblock.
-//  3. Only then reclaim space: segments below the partition's start, older snapshots ([Clean]) and,
-//     after a state record with the new base, the log below the checkpoint.
+//  3. Only then reclaim space: segments below the partition's start, older snapshots ([Clean]) and
+//     the log below the checkpoint. The WAL must first record that the log begins there.
 //
 // For example, the superblock refers to the snapshot of op 100, and a checkpoint of op 200 begins.
 // A crash in phase 1 leaves snapshot 100 and the log from op 101. After phase 1 either snapshot
@@ -24,8 +24,8 @@
 //
 //   - The snapshot that the superblock refers to is always complete on disk, and is never removed.
 //   - After a crash at any operation, Recover finds the old checkpoint or the new one. Package
-//     checkpointtest shows that the mutants release_before_pairing and trim_before_pairing violate
-//     this.
+//     checkpointtest shows that this fails if phase 3 precedes phase 2 (mutants
+//     release_before_pairing and trim_before_pairing).
 //   - Equal states give byte-identical snapshots: a snapshot contains no wall-clock time, boot
 //     number or sequence number.
 //

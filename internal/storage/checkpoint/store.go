@@ -26,7 +26,6 @@ func parseName(name string) (wire.Op, bool) {
 	return wire.Op(n), found && err == nil && len(number) == nameDigits
 }
 
-// removeAllExcept removes every file of the directory except the snapshot for the op keep.
 func removeAllExcept(disk storage.Disk, directory string, keep wire.Op) error {
 	names, err := disk.List(directory)
 	if err != nil {

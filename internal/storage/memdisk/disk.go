@@ -255,7 +255,6 @@ func (d *Disk) handle(name string, node *inode) *file {
 	return f
 }
 
-// done adds a finished operation to the operation log, and wraps its error.
 func (d *Disk) done(op Operation, err error) error {
 	if err != nil {
 		err = &fs.PathError{Op: op.Kind.String(), Path: op.Path, Err: err}

@@ -91,7 +91,6 @@ func (d *Disk) room(growth int64) int64 {
 	return min(growth, max(0, d.limitBytes-d.used()))
 }
 
-// fault asks whether the operation is to fail.
 func (d *Disk) fault(op Operation) *Fault {
 	if d.inject == nil {
 		return nil

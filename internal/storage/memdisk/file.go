@@ -125,7 +125,6 @@ func (n *inode) land(path string, survives Survival) {
 	n.astray = nil
 }
 
-// landEach copies the sizes and sectors that survive.
 func (n *inode) landEach(path string, survives Survival) {
 	for _, size := range n.sizes {
 		if survives != nil && !survives(Unsynced{Kind: UnsyncedSize, Path: path, Size: size}) {
@@ -175,7 +174,6 @@ type file struct {
 // Path implements storage.File.
 func (f *file) Path() string { return f.path }
 
-// usable refuses the calls of closed handles and dead processes.
 func (f *file) usable() error {
 	if f.process != f.disk.process {
 		return ErrKilled

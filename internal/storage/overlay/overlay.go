@@ -125,7 +125,6 @@ func (d *Disk) Close() error {
 	return nil
 }
 
-// file is an open file of the overlay. It implements [storage.File].
 type file struct {
 	*content
 	name string

@@ -21,7 +21,8 @@
 //
 // # Manifest
 //
-// Numbers are little-endian. A checksum is the first 128 bits of a BLAKE3 digest.
+// Numbers are little-endian. A checksum is the first 128 bits of a BLAKE3 digest. The first state
+// is the data that the cluster had before its first command ([FirstState]).
 //
 //	offset  bytes
 //	     0      4  magic "VSSF"

@@ -31,7 +31,6 @@ type head struct {
 // baseID derives the identity of a base from its content. It is never 0.
 func baseID(content []byte) uint64 { return wire.ChecksumOf(content).Lo | 1 }
 
-// baseFiles returns the paths of the two copies of a base.
 func baseFiles(directory string, base uint64) [2]string {
 	name := path.Join(directory, fmt.Sprintf("%s%016x", basePrefix, base))
 	return [2]string{name + ".a", name + ".b"}

@@ -73,7 +73,7 @@
 //	    17      1  replica count
 //	    18      4  view
 //	    22      4  log view              at most the view
-//	    26      8  commit max            a lower bound, no promise
+//	    26      8  commit max            an op that is known to be committed
 //	    34      8  checkpoint op         0: no checkpoint
 //	    42     16  checkpoint checksum   zero if and only if the op is zero
 package superblock

@@ -144,7 +144,6 @@ func Read(disk storage.Disk, directory string, beside ...string) (Outcome, error
 	return outcome, nil
 }
 
-// read is Read, and also returns the two copies.
 func read(disk storage.Disk, directory string, beside []string) (Outcome, [2]fileCopy, error) {
 	var copies [2]fileCopy
 	for i, name := range []string{FileA, FileB} {

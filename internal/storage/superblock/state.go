@@ -41,7 +41,6 @@ type VsrState struct {
 	Checkpoint wire.PrepareID
 }
 
-// check returns an error if the fields of the state contradict each other.
 func (s VsrState) check() error {
 	switch {
 	case s.LogView > s.View:

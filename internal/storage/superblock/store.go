@@ -236,7 +236,6 @@ func (s *Store) Drop(groups ...wire.GroupID) error {
 	return nil
 }
 
-// set checks the state of a group, and adds it to the record or replaces the older state.
 func (r *Record) set(change GroupState) error {
 	if err := change.check(); err != nil {
 		return fmt.Errorf("write superblock: group %d: %w", change.Group, err)
@@ -257,7 +256,6 @@ func (r *Record) set(change GroupState) error {
 	return nil
 }
 
-// checkNoRegression refuses a change of a group's state that goes backwards or changes the replica.
 func checkNoRegression(from, to GroupState) error {
 	back := func(field string, a, b any) error {
 		return &RegressionError{from.Group, field, fmt.Sprint(a), fmt.Sprint(b)}
@@ -319,7 +317,6 @@ func (s *Store) mirror() error {
 	return s.failure
 }
 
-// replaceCopy writes one copy.
 func (s *Store) replaceCopy(name string, h head) error {
 	return s.poisonUnlessFull(s.replaceFile(path.Join(s.directory, name), h.encode()))
 }

@@ -91,7 +91,6 @@ func (h *host) state(group wire.GroupID) superblock.VsrState {
 	return superblock.VsrState{Cluster: cluster, ReplicaCount: 1}
 }
 
-// recover restores both groups to their checkpoints.
 func (h *host) recover() error {
 	meta, err := h.checkpoint(metadata)
 	if err != nil {
@@ -198,7 +197,6 @@ func (h *host) execute(group wire.GroupID, op wire.Op, body []byte) error {
 	})
 }
 
-// take makes a checkpoint of both groups.
 func (h *host) take() error {
 	part := func(group wire.GroupID) Part {
 		op := h.executed[group]

@@ -110,7 +110,6 @@ func (a act) trial(disk *memdisk.Disk) (faultmatrix.Trial, error) {
 	}, nil
 }
 
-// fill formats a superblock, and applies the given number of updates.
 func fill(disk storage.Disk, updates int) error {
 	s, err := superblock.Format(disk, directory, cluster)
 	if err != nil {

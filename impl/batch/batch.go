@@ -72,7 +72,6 @@ func sizeOf(p []byte) (uint64, *Error) {
 // compares them with this array in one call, and not byte by byte.
 var blank [HeaderBytes - atReserved]byte
 
-// check verifies exactly one batch.
 func check(p []byte) *Error {
 	if reserved := p[atReserved:HeaderBytes]; !bytes.Equal(reserved, blank[:]) {
 		at := slices.IndexFunc(reserved, func(x byte) bool { return x != 0 })

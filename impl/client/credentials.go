@@ -36,13 +36,13 @@ type credentials struct {
 	refused bool
 }
 
-// release is the version of this library in a login. It is unrelated to the release of partitions.
-// Its suffix tells the node that the client's group members send periodic pings.
-const release = "1" + heartbeat.Pings
+// libraryVersion is the version of this library in a login. Its suffix tells the node that the
+// client's group members send periodic pings.
+const libraryVersion = "1" + heartbeat.Pings
 
-func encodeLogin(release, user, password, token string) ([]byte, error) {
+func encodeLogin(library, user, password, token string) ([]byte, error) {
 	version := protocol.Version{
-		Protocol: protocol.ProtocolVersion, Library: "viewstamp-go", Release: release,
+		Protocol: protocol.ProtocolVersion, Library: "viewstamp-go", Release: library,
 	}
 	var body protocol.Body = &protocol.Login{Version: version, User: user, Password: password}
 	if token != "" {
@@ -51,13 +51,12 @@ func encodeLogin(release, user, password, token string) ([]byte, error) {
 	return protocol.Encode(body)
 }
 
-// set replaces the credentials by a user with a password, or by a token.
 func (k *credentials) set(user, password, token string) error {
-	login, err := encodeLogin(release, user, password, token)
+	login, err := encodeLogin(libraryVersion, user, password, token)
 	if err != nil {
 		return err
 	}
-	releasing, err := encodeLogin(release+heartbeat.Releases, user, password, token)
+	releasing, err := encodeLogin(libraryVersion+heartbeat.Releases, user, password, token)
 	if err != nil {
 		return err
 	}

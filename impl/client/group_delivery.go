@@ -67,7 +67,6 @@ func deliveryOf(ctx context.Context, p *ownPartition) *delivery {
 // isDraining reports whether the delivery only waits for its running jobs. d may be nil.
 func (d *delivery) isDraining() bool { return d != nil && d.open.Err() != nil }
 
-// start records a job, unless the delivery is draining.
 func (d *delivery) start(offset uint64) bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()

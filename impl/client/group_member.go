@@ -118,9 +118,10 @@ func (g *GroupConsumer) assignment(ctx context.Context) (share protocol.Assignme
 	return share, err
 }
 
-// sync adopts the member's present assignment, and joins again if need be. It releases the turn
-// (the consumer's lock) while it first asks for the assignment, so that a call of Next need not
-// wait for the reply.
+// sync adopts the member's present assignment, and joins again if need be. It unlocks the consumer
+// (g.turn) while it first asks for the assignment, so that a call of Next need not wait for the
+// reply. Afterwards it checks whether the member has lost a partition whose jobs still run
+// (checkHandovers).
 func (g *GroupConsumer) sync(ctx context.Context) error {
 	g.syncDue = time.Now().Add(heartbeat.Period)
 	g.turn <- struct{}{}

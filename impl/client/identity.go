@@ -153,7 +153,6 @@ func (k *cluster) pingOnce(
 	return from.Reply
 }
 
-// clusterIn returns the cluster that a node's frame names, or zero.
 func clusterIn(frame []byte) wire.ClusterID {
 	from, err := wire.DecodeFromNode(frame)
 	if err != nil || from.Reply == nil {

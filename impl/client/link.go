@@ -201,7 +201,6 @@ func (l *link) advance(ctx context.Context, r Request, out Output) Output {
 	return l.afterStep(ctx, out, err)
 }
 
-// connect logs in at the next node.
 func (l *link) connect(ctx context.Context) Output {
 	l.known = l.client.candidates()
 	substitute := l.client.cluster.substituteFor(l.client.closing, l.address)

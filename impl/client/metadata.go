@@ -174,7 +174,6 @@ const (
 	Local
 )
 
-// code returns the code of query c at this level.
 func (l Level) code(c protocol.Code) protocol.Code {
 	if l == Linearizable {
 		return c.Linearizable()

@@ -141,7 +141,6 @@ func outcomeOrFailure(err error) Outcome {
 	return Outcome{Verdict: Failed, Cause: err}
 }
 
-// hasStatus reports whether a request has failed with one of some statuses.
 func hasStatus(err error, statuses ...protocol.Status) bool {
 	o, found := outcomeOf(err)
 	return found && o.Verdict == Failed && slices.Contains(statuses, o.Status)

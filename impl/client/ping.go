@@ -22,8 +22,8 @@ func (c *Client) ping(address string, deadline time.Time, done func(selector.Pin
 	for _, conn := range c.connectionsTo(address) {
 		if answer := conn.sendPing(); answer != nil {
 			go func() {
-				result, ended := conn.awaitPing(answer, deadline)
-				if !ended {
+				result, hasResult := conn.awaitPing(answer, deadline)
+				if !hasResult {
 					result = c.cluster.pingOnNewConnection(address, deadline)
 				}
 				done(result)

@@ -67,7 +67,6 @@ func (o *opening) isOver() bool {
 	}
 }
 
-// needsLogin reports whether the next request would start a login.
 func (p *pipe) needsLogin() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -80,7 +80,6 @@ func (r *Recorder) end(model lin.Model, o lin.Operation, v Verdict) {
 	r.histories[model] = append(r.histories[model], o)
 }
 
-// verdictOf returns the verdict that a method's error implies.
 func verdictOf(err error) Verdict {
 	o, ok := outcomeOf(err)
 	switch {

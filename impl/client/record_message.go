@@ -62,7 +62,6 @@ func (r *Recorder) poll(
 	return p, err
 }
 
-// offset records an operation on a consumer's stored offset.
 func (r *Recorder) offset(
 	of Partition, consumer protocol.Consumer, o lin.Operation, do func(*lin.Output) error,
 ) error {

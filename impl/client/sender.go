@@ -54,7 +54,6 @@ func (c *Client) newSender(at route, repeat bool) *sender.Sender {
 	})
 }
 
-// inBackground starts work that no caller waits for.
 func (c *Client) inBackground(work func(context.Context)) {
 	go func() {
 		ctx, cancel := c.withDefaultTimeout(c.closing)

@@ -138,7 +138,7 @@ func (o *call) repeatable() bool {
 // [Output].
 //
 // One request is pending at a time. It ends with exactly one [Outcome], whatever the order of the
-// inputs. The rules are R18 and client-protocol section 8.
+// inputs. The rule is R18.
 type Session struct {
 	config SessionConfig
 	phase  phase
@@ -400,7 +400,6 @@ func (s *Session) frame(o *call) []byte {
 	return frame
 }
 
-// end returns an outcome without a payload.
 func (o *call) end(v Verdict) *Outcome {
 	return &Outcome{Verdict: v, Code: o.Code, Status: o.status}
 }
@@ -414,5 +413,4 @@ func (o *call) refused() *Outcome {
 	return o.end(Failed)
 }
 
-// readOnly reports whether the request changes nothing.
 func (o *call) readOnly() bool { return o.operation == wire.OperationNonReplicated && !o.commits }

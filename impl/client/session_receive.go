@@ -111,7 +111,6 @@ func (s *Session) onReply(r *wire.Reply) Output {
 	}
 }
 
-// outcomeFrom decodes the reply to an executed request.
 func (o *call) outcomeFrom(r *wire.Reply) *Outcome {
 	// The reply to a framed operation begins with a list of rejections, which is empty on success.
 	if !protocol.Framed(o.operation) {

@@ -74,7 +74,6 @@ func (o *Outcome) addCause(cause error) {
 	}
 }
 
-// stopCause returns why a call must make no further attempt, or nil.
 func (c *Client) stopCause(ctx context.Context) error {
 	switch {
 	case ctx.Err() != nil:

@@ -28,9 +28,9 @@ const (
 // can return although there are none, as after a failover, a purge or a rebalance, and it
 // returns after about two minutes at the latest.
 //
-// The consumers must belong to this client and read one topic, and their last polls should have
-// been empty. Wait pauses for the shortest of their intervals instead if they do not meet these
-// conditions, or if the node does not support waits, like those of Apache Iggy.
+// The consumers' last polls should have been empty. Wait merely sleeps for the shortest of their
+// intervals if they do not all belong to this client and read one topic, or if the node does not
+// support waits, like those of Apache Iggy.
 //
 // Errors: the context has ended.
 func (c *Client) Wait(ctx context.Context, consumers ...*Consumer) error {
@@ -184,7 +184,6 @@ func (c *Client) waitBody(consumers []*Consumer) *protocol.Wait {
 	return body
 }
 
-// takeWaitPipe returns an idle pipe to a node, or a new one.
 func (c *Client) takeWaitPipe(address string) *pipe {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -203,7 +202,6 @@ func (c *Client) returnWaitPipe(p *pipe) {
 	c.idleWaitPipes = append(c.idleWaitPipes, p)
 }
 
-// sleep waits, unless the context ends first.
 func sleep(ctx context.Context, d time.Duration) {
 	select {
 	case <-time.After(d):

@@ -34,7 +34,6 @@ func (c *Cluster) answer(i int, r *wire.Request) []byte {
 	return frame
 }
 
-// fault removes and returns the first injected fault for a code.
 func (c *Cluster) fault(code protocol.Code) Fault {
 	for i, f := range c.faults {
 		if f.Code == code {
@@ -57,7 +56,6 @@ func codeOf(r *wire.Request) protocol.Code {
 	return protocol.CodeOf(r.Operation)
 }
 
-// deny returns the reply to a request that is refused with a status.
 func deny(r *wire.Request, status protocol.Status) []byte {
 	return reply(r, status, 0, nil)
 }

@@ -27,7 +27,8 @@
 //
 // The requests and their replies follow. The column op has the operation of a request that enters a
 // log. "has" is a flag of one byte, and a part in square brackets is present only if that flag is
-// set. "as 20" means the layout of code 20.
+// set. "as 20" means the layout of code 20. In a request, stream, topic and group are idents.
+// "current" is the offset of a partition's newest message, and n counts the items that follow it.
 //
 //	code  op   request                                        reply
 //	   1       -                                              -
@@ -90,7 +91,7 @@
 //	 605 149   as 603                                         -
 //	 606       as 603                                         generation u64, n u32, partition u32*
 //
-// The table uses these parts:
+// The table uses these parts. "size" is the length in bytes of the field after it.
 //
 //	version        protocol u32, library name, version name
 //	node           name text32, address text32, four ports u16 (tcp, quic, http, ws), role u8
@@ -98,7 +99,7 @@
 //	consumer       kind u8, ident
 //	user           id u32, created u64, status u8, name
 //	stream header  id u32, created u64, topics u32, bytes u64, messages u64, name, size u32, options
-//	topic header   id u32, created u64, partitions u32, expiry u64, compression u8, largest u64,
+//	topic header   id u32, created u64, partitions u32, expiry u64, compression u8, max bytes u64,
 //	               bytes u64, messages u64, name, size u32, options, size u32, derived options
 //	partition      id u32, created u64, segments u32, current u64, bytes u64, messages u64
 //	group          id u32, partitions u32, members u32, name
@@ -149,7 +150,7 @@
 //   - snapshot: an uncompressed ZIP archive with one file, node.json, whatever the request selects.
 //   - me, client, clients: they show the connections of the node that is asked.
 //   - the old logins, flush: refused, as by Iggy.
-//   - poll, get an offset: reads are linearizable, so they need a quorum.
+//   - poll, get an offset: after Iggy's login, they are always linearizable, and so need a quorum.
 //   - routing of polls and offsets: the route names the node that is asked; code 14 works only on
 //     that node.
 //

@@ -65,7 +65,7 @@ func Reject(dst []byte, status Status) []byte {
 }
 
 // Framed reports whether the reply to an operation is wrapped in a [Result]. That holds for
-// operations on the metadata and on offsets, and for a login whose reply is not empty.
+// operations on the metadata and on offsets, and for a login, but not for a logout or a send.
 func Framed(o wire.Operation) bool {
 	switch PlaneOf(o) {
 	case PlaneMetadata:

@@ -1,7 +1,6 @@
 package protocol
 
-// CreateTopic creates a topic with its partitions. The node decides whether their numbers begin at
-// 0 or at 1.
+// CreateTopic creates a topic with its partitions. They are numbered from 0.
 type CreateTopic struct {
 	Stream     Identifier
 	Partitions uint32

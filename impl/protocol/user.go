@@ -58,8 +58,8 @@ func (u *UpdatePermissions) layout(c *coder) {
 	c.permitted(&u.Permissions)
 }
 
-// ChangePassword changes a user's password. It may come from that user, with the current password,
-// or from an administrator.
+// ChangePassword changes a user's password. It may come from that user or from an administrator. In
+// both cases Current must be that user's present password.
 type ChangePassword struct {
 	User         Identifier
 	Current, New string
